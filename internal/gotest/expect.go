@@ -94,7 +94,7 @@ func (w *writer) comparison(s *Step) string {
 	if e.That == Code {
 		return w.codeComparison()
 	}
-	compare, what := "equal", e.Path.field()
+	compare, what := "equal", cmp.Or(e.Path.field(), "the response")
 	if e.Not {
 		compare = "differs"
 	}

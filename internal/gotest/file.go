@@ -19,8 +19,8 @@ var helperSource string
 
 var (
 	standardImports = []string{
-		"bytes", "cmp", "crypto/rand", "encoding/binary", "fmt", "hash/crc32", "io", "net", "os",
-		"os/exec", "reflect", "slices", "strings", "testing", "time",
+		"bytes", "cmp", "crypto/rand", "encoding/binary", "errors", "fmt", "hash/crc32", "io", "net",
+		"os", "os/exec", "reflect", "slices", "strings", "testing", "time",
 	}
 	franzImports = []string{
 		"github.com/twmb/franz-go/pkg/kerr", "github.com/twmb/franz-go/pkg/kgo", "github.com/twmb/franz-go/pkg/kmsg",

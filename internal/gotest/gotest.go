@@ -45,6 +45,8 @@ type Step struct {
 	Lookup bool
 	// MayFail lets the test go on after an error code, although Response has none.
 	MayFail bool
+	// Final are error codes that a correct server may give here for good, so they are not retried.
+	Final []int16
 	// Links say where values of the request come from. Member ids, generations, producer ids and
 	// epochs, topic ids, leader epochs and broker ids are found without them.
 	Links []FieldLink
@@ -103,7 +105,8 @@ type Record struct {
 	Headers    []kmsg.Header
 }
 
-// Link is a value of an earlier step's response, or a number that differs from it.
+// Link is a value of an earlier step's response, or a number that differs from it. An expectation
+// may also link to the last step.
 type Link struct {
 	Step *Step
 	Path Path

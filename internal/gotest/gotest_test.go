@@ -11,6 +11,7 @@ import (
 
 	"soak/history"
 	"soak/internal/decompress"
+	"soak/internal/secret"
 	"soak/internal/single"
 )
 
@@ -98,6 +99,9 @@ func TestValuesAreReadableAndLinked(t *testing.T) {
 	if formatted, _ := format.Source([]byte(source)); string(formatted) != source {
 		t.Error("gofmt changes the source")
 	}
+	if secret.Hide(source) != source {
+		t.Error("a bug report would take a part of the source for a secret")
+	}
 	flat := strings.Join(strings.Fields(source), "")
 	for _, want := range []string{
 		`ProducerEpoch:initProducerID2.ProducerEpoch`, `Generation:joinGroup2.Generation-1`, `MemberID:joinGroup1.MemberID`,
@@ -139,7 +143,7 @@ func TestBadTranscriptsAreRefused(t *testing.T) {
 		"no codes":    {Steps: []*Step{create()}, Expect: Expect{That: Code}},
 		"no request":  {Steps: []*Step{{Wait: 1}}, Expect: Expect{That: Count}},
 		"not held":    {Steps: []*Step{later, {Collect: later}}},
-		"not earlier": {Steps: []*Step{later}, Expect: Expect{That: Field, Path: Path{"Topics"}, Value: Link{Step: later}}},
+		"not earlier": {Steps: []*Step{later}, Expect: Expect{That: Field, Path: Path{"Topics"}, Value: Link{Step: create()}}},
 	} {
 		if _, err := Write(test); err == nil {
 			t.Errorf("%s: no error", name)

@@ -132,11 +132,14 @@ func itemIndex(list reflect.Value, element any) int {
 
 // link writes a linked value. It converts it to a type, unless that is nil.
 func (w *writer) link(l Link, to reflect.Type) string {
-	if !w.answered(l.Step) {
+	response := "resp"
+	if w.answered(l.Step) {
+		w.linked[l.Step] = true
+		response = w.responseName(l.Step)
+	} else if to != nil || l.Step != w.Steps[w.at] || l.Step.Request == nil {
 		return w.fail("a link leads to no earlier response")
 	}
-	w.linked[l.Step] = true
-	text, from := w.follow(w.responseName(l.Step), l.Step, l.Path)
+	text, from := w.follow(response, l.Step, l.Path)
 	if to != nil && from.Kind() == reflect.Pointer {
 		text, from = "*"+text, from.Elem()
 	}

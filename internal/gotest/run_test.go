@@ -140,7 +140,7 @@ func TestLongTheTestsFailOnlyOnTheFaultyServer(t *testing.T) {
 	})
 	program := compile(t)
 	expect := func(name, restart, want string) {
-		run := exec.Command(program, "-test.v", "-test.run", functionName(name))
+		run := exec.Command(program, "-test.v", "-test.run", Test{Name: name}.Function())
 		run.Env = append(os.Environ(), "KAFKA_BOOTSTRAP="+addr, "KAFKA_RESTART="+restart)
 		out, _ := run.CombinedOutput() // the output says how it ended
 		if !strings.Contains(string(out), want) {

@@ -59,14 +59,15 @@ func writeFunction(test Test) (string, error) {
 	blocks = append(blocks, head)
 	slices.Reverse(blocks)
 	body := strings.Join(blocks, "\n\n")
-	return fmt.Sprintf("%sfunc %s(t *testing.T) {\n%s\n}\n", comment(w.Comment), functionName(w.Name), body), w.err
+	return fmt.Sprintf("%sfunc %s(t *testing.T) {\n%s\n}\n", comment(w.Comment), w.Function(), body), w.err
 }
 
 var words = regexp.MustCompile(`[A-Za-z0-9]+`)
 
-func functionName(name string) string {
+// Function is the name of the test's function.
+func (t Test) Function() string {
 	function := "Test"
-	for _, word := range words.FindAllString(name, -1) {
+	for _, word := range words.FindAllString(t.Name, -1) {
 		function += strings.ToUpper(word[:1]) + word[1:]
 	}
 	if function == "TestMain" {
@@ -174,7 +175,7 @@ func (w *writer) heldName(s *Step) string {
 // arguments are the route, the request, and those of the codes that must not be retried.
 func (w *writer) arguments(s *Step, codes []int16) string {
 	text := w.route(s) + ", " + w.request(s)
-	for _, code := range slices.Compact(slices.Sorted(slices.Values(codes))) {
+	for _, code := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(codes, s.Final)))) {
 		if code != 0 {
 			text += ", " + errorName(code)
 		}
