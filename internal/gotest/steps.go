@@ -183,7 +183,7 @@ func (w *writer) arguments(s *Step, codes []int16) string {
 	return text
 }
 
-// errorName is the variable of kerr for a code. Its names cannot all be derived from the message.
+// errorName uses the number, as kerr's names cannot all be derived from their messages.
 func errorName(code int16) string {
 	if code == 0 {
 		return "nil"
@@ -214,7 +214,7 @@ func (w *writer) route(s *Step) string {
 	return to
 }
 
-// firstOf finds the first string or int32 in a field with one of the names, or gives the zero value.
+// firstOf finds the first string or int32 in a field with one of the names; else a zero.
 func firstOf(message reflect.Value, kind reflect.Kind, names ...string) reflect.Value {
 	for path, v := range leaves(message) {
 		if v.Kind() == kind && slices.Contains(names, path.field()) && (kind != reflect.String || v.Len() > 0) {

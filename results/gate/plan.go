@@ -21,6 +21,8 @@ type Plan struct {
 	Retry   int           // how often a repetition that proved too little, or whose harness failed, is tried again
 	Entries []Entry
 	Known   []Known
+	// KnownOfProbe are the entries of known_failures that `soak probe --known` reads.
+	KnownOfProbe []Known
 
 	Label    string    // of all runs, as --label
 	Baseline *Baseline // nil: none
@@ -134,6 +136,8 @@ type Known struct {
 	Owner   string    `json:"owner"`
 	Until   time.Time `json:"until"` // it counts again from then on: the day after the one that is written
 	Why     string    `json:"why,omitempty"`
+
+	probe *probeLimits // nil unless Failure names a check of the probe
 }
 
 // Signature is what it matches, as people write it.

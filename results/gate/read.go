@@ -87,6 +87,7 @@ func (p *Plan) read(o *yamlfile.Object, now time.Time) {
 				p.File, o.Line("signature"), k.Checker, k.Kind, strings.Join(kinds, ", ")))
 		}
 	})
+	p.setProbeApart()
 }
 
 // shared reads what a file may say for all scenarios, and for one.
@@ -243,6 +244,7 @@ func (k *Known) read(o *yamlfile.Object, now time.Time) {
 	o.Text("expires", &expires, "")
 	o.Text("why", &k.Why, "")
 	switch {
+	case k.readProbe(o):
 	case k.Failure == "":
 		k.readSignature(o, signature)
 	case signature != "":

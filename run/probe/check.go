@@ -89,7 +89,12 @@ const stagger = 200 * time.Millisecond
 
 // each makes a check in each version, except those in which it was made before.
 func (p *prober) each(c check, try func(*trial) error) Ability {
-	if p.short {
+	switch {
+	case !p.needs(c):
+		return Ability{}
+	case p.short:
+		return p.first(c, try)
+	case p.chosen != nil && nameOf(c.area, c.name) != p.Only: // it only prepares the chosen check
 		return p.first(c, try)
 	}
 	if c.serial {
@@ -126,7 +131,7 @@ func (p *prober) inTurn(c check, try func(*trial) error, untilWorks bool) Abilit
 			silences++
 		}
 		if rest := slices.Sorted(slices.Values(versions[i+1:])); len(rest) > 0 && (f.lasted || silences == 2) {
-			p.record(Result{Area: c.area, Check: c.name, API: c.key.Name(), Versions: rest, Outcome: NotTested, TimedOut: true, Why: "a newer version took the whole timeout"})
+			p.record(Result{Area: c.area, Check: c.name, API: c.key.Name(), Versions: rest, Outcome: NotTested, TimedOut: true, Why: "a newer version took the whole timeout", Behind: c.key.Name()})
 			break
 		}
 	}
@@ -135,7 +140,7 @@ func (p *prober) inTurn(c check, try func(*trial) error, untilWorks bool) Abilit
 
 // once makes a check in the newest version that works. A short probe leaves it out.
 func (p *prober) once(c check, try func(*trial) error) {
-	if !p.short {
+	if !p.short && p.needs(c) {
 		c.aside = true
 		p.attempt(c, anyVersion, try)
 	}
@@ -156,13 +161,18 @@ func (p *prober) untried(c check) []int16 {
 // conclude records the end of a check that sent nothing.
 func (p *prober) conclude(c check, err error) Ability {
 	f := found(err)
-	p.record(Result{Area: c.area, Check: c.name, API: c.key.Name(), Outcome: f.outcome, Why: f.why, Kafka: c.kafka})
+	r := Result{Area: c.area, Check: c.name, API: c.key.Name(), Outcome: f.outcome, Why: f.why, Kafka: c.kafka}
+	if f.step != nil { // the only step before such a check
+		r.Behind = kmsg.CreateTopics.Name()
+	}
+	p.record(r)
 	return Ability{f.outcome, f.why}
 }
 
 func (p *prober) attempt(c check, version int16, try func(*trial) error) *finding {
 	t := p.begin(c, version)
 	f := found(t.explain(try(t)))
+	t.failed = f.outcome != Works
 	if f.reported {
 		return f
 	}
@@ -171,11 +181,22 @@ func (p *prober) attempt(c check, version int16, try func(*trial) error) *findin
 		shown = t.tested
 	}
 	r := Result{Area: c.area, Check: c.name, API: c.key.Name(), Outcome: f.outcome, Why: f.why, TimedOut: f.silent || f.lasted, Request: shown.request, Response: shown.response, Kafka: c.kafka}
+	r.AnyVersion, r.Behind = version == anyVersion, f.behind
+	if f.step != nil {
+		r.Behind = shown.key.Name()
+	}
 	if version == anyVersion && t.tested.request != "" {
 		version = t.tested.version
 	}
 	if version != anyVersion {
 		r.Versions = []int16{version}
+	}
+	if f.outcome == Wrong {
+		if shown.key != c.key && (shown.key == kmsg.Metadata || shown.key == kmsg.FindCoordinator) {
+			f.refusals = nil // the look-up of the broker has failed, which Kafka does not refuse
+		}
+		p.rate(&r, c.key, f.consequenceOf(shown.key))
+		r.testCase = testCase{f, t.sent}
 	}
 	p.record(r)
 	switch v := (versionOf{c.key, version}); {

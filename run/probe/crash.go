@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"soak/internal/gotest"
 )
 
 // Nodes are those of a server that was started for the probe.
@@ -73,7 +75,7 @@ func (all crashes) forbid(f *flight) error {
 		}
 		if same := c.culprit.check == f.check; same || c.always {
 			why := fmt.Sprintf("this version of %s crashes a node", f.key.Name())
-			return &finding{outcome: NotTested, why: why, unusable: c.always, crashes: true, reported: same}
+			return &finding{outcome: NotTested, why: why, unusable: c.always, crashes: true, reported: same, behind: f.key.Name()}
 		}
 	}
 	return nil
@@ -90,7 +92,9 @@ func (all crashes) report(r *Report, started bool) {
 
 func (c *crash) result(started bool) Result {
 	r := Result{Area: Metadata, Check: "each node stays up", Outcome: Wrong, Request: "none", Response: "none", Kafka: "no request ends a broker", Log: c.log}
+	r.Harm, r.Consequence = crashesNode.Harm, crashesNode.Sentence
 	if f := c.culprit; f != nil {
+		r.testCase = testCase{new(finding).whereKafka(gotest.Expect{That: gotest.Survives}), f.sent}
 		r.Area, r.Check = cmp.Or(f.check.area, r.Area), cmp.Or(f.check.name, r.Check)
 		r.API, r.Versions, r.Request, r.Why = f.key.Name(), []int16{f.version}, f.request, f.key.Name()+" crashes a node"
 		return r
@@ -106,6 +110,7 @@ func (c *crash) result(started bool) Result {
 	}
 	if r.Why += "; requests in flight: " + r.Request; !started { // its owner may have stopped it
 		r.Outcome, r.Why = NotTested, r.Why+"; its log shows whether it has crashed"
+		r.Harm, r.Consequence = "", ""
 	}
 	return r
 }

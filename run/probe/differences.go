@@ -36,7 +36,8 @@ func (p *prober) checkCommitMetadata(m *member, offset int64) {
 		case got == "":
 			return differs("it keeps the offset, and drops the string")
 		}
-		return wrong("OffsetFetch gives the string %.40q instead of %q", got, commitMetadata)
+		return wrong("OffsetFetch gives the string %.40q instead of %q", got, commitMetadata).so(wrongMetadata).
+			whereKafka(equals(t.committedField("Metadata"), commitMetadata))
 	})
 }
 
@@ -60,7 +61,7 @@ func (p *prober) checkKeyless() {
 		case has(err, kerr.InvalidRecord, kerr.CorruptMessage):
 			return nil
 		default:
-			return err
+			return insteadOf(err, kerr.InvalidRecord, kerr.CorruptMessage)
 		}
 	})
 }

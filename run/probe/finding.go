@@ -3,8 +3,13 @@ package probe
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/clientharm"
+	"soak/internal/gotest"
 )
 
 // finding is the error of a check that does not end in Works.
@@ -25,6 +30,38 @@ type finding struct {
 
 	vanished    bool // the start of the log is gone, as after retention
 	otherOffset bool // OffsetFetch has answered, but not with the expected offset
+
+	behind     string // see Result.Behind
+	unreadable bool
+	accepted   bool                   // the request has succeeded
+	refusals   []int16                // of which Kafka gives one, the usual first; nil: it succeeds
+	effect     clientharm.Consequence // of a wrong value
+	expect     *gotest.Expect         // instead of a wrong value
+	offset     *int64                 // of the record that the finding is about
+}
+
+// so adds what a wrong value does to clients.
+func (f *finding) so(effect clientharm.Consequence) *finding {
+	f.effect = effect
+	return f
+}
+
+// whereKafka adds what a test should expect of the trial's last response.
+func (f *finding) whereKafka(expect gotest.Expect) *finding {
+	f.expect = &expect
+	return f
+}
+
+// after names the request whose wrong response keeps a check from being tested.
+func (f *finding) after(request kmsg.Key) *finding {
+	f.behind = request.Name()
+	return f
+}
+
+// at names the record. The expectation is then about the Fetch that should have given it.
+func (f *finding) at(offset int64) *finding {
+	f.offset = &offset
+	return f
 }
 
 func (f *finding) Error() string { return f.why }
@@ -42,7 +79,10 @@ func passing(format string, args ...any) *finding {
 
 func unreadable(format string, args ...any) *finding {
 	f := wrong("the response is unreadable: "+format, args...)
-	f.unusable = true
+	f.unusable, f.unreadable = true, true
+	if strings.Contains(f.why, "bytes follow the last field") {
+		f.effect = ignoresExtra
+	}
 	return f
 }
 
@@ -90,7 +130,7 @@ func refusal(code int16) error {
 	case kerr.UnsupportedVersion:
 		f.why, f.unusable = "it advertises the version, and answers "+err.Message, true
 	case kerr.CorruptMessage: // a retry sends the same bytes
-	default:
+	default: // whether clients would retry it too is judged when it has passed
 		f.passing = err.Retriable || err == kerr.ConcurrentTransactions
 	}
 	return f
@@ -121,9 +161,19 @@ func has(err error, codes ...*kerr.Error) bool {
 func refusedWith(err error, accepted string, codes ...*kerr.Error) error {
 	switch {
 	case err == nil:
-		return wrong("%s", accepted)
+		err = wrong("%s", accepted)
+		found(err).accepted = true
 	case has(err, codes...):
 		return nil
+	}
+	return insteadOf(err, codes...)
+}
+
+// insteadOf adds the codes with which Kafka refuses the request.
+func insteadOf(err error, codes ...*kerr.Error) error {
+	f := found(err)
+	for _, c := range codes {
+		f.refusals = append(f.refusals, c.Code)
 	}
 	return err
 }

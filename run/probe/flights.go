@@ -16,6 +16,7 @@ type flight struct {
 	versionOf
 	check   check
 	request string
+	sent    *sentRequest
 }
 
 // flights keeps track of the requests on their way. A closed connection says little by itself:
@@ -52,7 +53,8 @@ func (t *trial) deliver(addr string, req kmsg.Request) (resp kmsg.Response, raw 
 
 func (t *trial) fly(addr string, req kmsg.Request, send func() error) (err error) {
 	fs := &t.flights
-	f := &flight{versionOf{kmsg.Key(req.Key()), req.GetVersion()}, t.check, showRequest(req)}
+	t.remember(addr, req)
+	f := &flight{versionOf{kmsg.Key(req.Key()), req.GetVersion()}, t.check, t.sent.shown.request, t.sent}
 	if err := t.crashes.forbid(f); err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/gotest"
 	"soak/internal/single"
 )
 
@@ -52,7 +53,7 @@ func (c coordinated) route(t *trial, again bool) (string, error) {
 	found := single.Coordinator(resp)
 	addr = hostPort(found.Host, found.Port)
 	if !slices.ContainsFunc(t.brokerIDs(), func(id int32) bool { return t.address(id) == addr }) {
-		return "", wrong("it names broker %d at %s, an address that Metadata does not list", found.NodeID, addr)
+		return "", wrong("it names broker %d at %s, an address that Metadata does not list", found.NodeID, addr).so(findsNoBroker)
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -134,13 +135,17 @@ func (t *trial) join(tp *topic) (*member, error) {
 	m.id, m.generation, m.session = resp.MemberID, resp.Generation, t.lease
 	switch {
 	case m.id == "" || resp.LeaderID != m.id:
-		return nil, wrong("the only member is not the group's leader")
+		return nil, wrong("the only member is not the group's leader").so(neverAssigned).
+			whereKafka(equals(gotest.Path{"LeaderID"}, fieldOf{t.sent, "MemberID", 0}))
 	case resp.Protocol == nil || *resp.Protocol != assignor:
-		return nil, wrong("the group does not have the member's protocol")
+		return nil, wrong("the group's protocol is %.40q, and its only member has offered %q", *cmp.Or(resp.Protocol, new("")), assignor).so(failsPoll).
+			whereKafka(equals(gotest.Path{"Protocol"}, assignor))
 	case len(resp.Members) != 1 || resp.Members[0].MemberID != m.id:
-		return nil, wrong("the leader is not given the group's one member")
+		return nil, wrong("the leader is not given the group's one member").so(neverAssigned).
+			whereKafka(equals(gotest.Path{"Members", 0, "MemberID"}, fieldOf{t.sent, "MemberID", 0}))
 	case !subscribes(resp.Members[0].ProtocolMetadata, tp.name):
-		return nil, wrong("the leader is not given the member's subscription")
+		return nil, wrong("the leader is not given the member's subscription").so(neverAssigned).
+			whereKafka(equals(gotest.Path{"Members", 0, "ProtocolMetadata"}, m.subscription()))
 	}
 	return m, nil
 }
@@ -161,7 +166,8 @@ func (t *trial) sync(m *member) error {
 	}
 	var got kmsg.ConsumerMemberAssignment
 	if got.ReadFrom(resp.MemberAssignment) != nil || !bytes.Equal((&kmsg.ConsumerMemberAssignment{Topics: got.Topics}).AppendTo(nil), m.assignment()) {
-		return wrong("the member is not given the assignment that the leader sent")
+		return wrong("the member is not given the assignment that the leader sent").so(readsOtherParts).
+			whereKafka(equals(gotest.Path{"MemberAssignment"}, m.assignment()))
 	}
 	return nil
 }
@@ -255,11 +261,19 @@ func (t *trial) committedWith(m *member, want int64) (string, error) {
 		return "", wrong(otherPartition)
 	}
 	if got != want {
-		f := wrong("OffsetFetch gives %d instead of %d", got, want)
+		f := wrong("OffsetFetch gives %d instead of %d", got, want).so(resumesWrongly).whereKafka(equals(t.committedField("Offset"), want))
 		f.otherOffset = true
 		return "", f
 	}
 	return *cmp.Or(metadata, new("")), nil
+}
+
+// committedField is the path to a field of the partition, in the last response to OffsetFetch.
+func (t *trial) committedField(name string) gotest.Path {
+	if t.last.version < firstWithGroups {
+		return inPartition(name)
+	}
+	return append(gotest.Path{"Groups", 0}, inPartition(name)...)
 }
 
 var groupRequests = []kmsg.Key{kmsg.FindCoordinator, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.LeaveGroup, kmsg.OffsetCommit, kmsg.OffsetFetch}
@@ -270,6 +284,9 @@ func (p *prober) checkCoordinator() bool {
 	ability := &p.report.Abilities.Groups
 	if err := p.lacking(groupRequests...); err != nil || p.short {
 		*ability = p.conclude(c, err)
+		return false
+	}
+	if !p.needs(c) {
 		return false
 	}
 	find := func(t *trial) error {
@@ -285,7 +302,7 @@ func (p *prober) checkCoordinator() bool {
 
 func (p *prober) checkGroups(main *topic) {
 	if main == nil {
-		p.skip(noTopic, Groups)
+		p.skip(noTopic, kmsg.CreateTopics.Name(), Groups)
 		return
 	}
 	var joined stock[*member]
@@ -316,6 +333,9 @@ func (p *prober) checkCommits(m *member) {
 	// The first commit is for the versions of OffsetFetch, which then bear out those of OffsetCommit.
 	offset := int64(1)
 	commit := check{area: Groups, name: "committing an offset", key: kmsg.OffsetCommit, serial: true, kafka: "no error; OffsetFetch then gives the offset"}
+	if !p.needs(commit) {
+		return
+	}
 	if p.survey.ZooKeeper() && p.served[kmsg.OffsetCommit].min == 0 && !p.Disposable && !p.Keep {
 		commit.from = 1
 		p.note("OffsetCommit v0 was not sent, as no request removes its offset from ZooKeeper; --keep-topic sends it")
@@ -386,6 +406,9 @@ func (p *prober) checkLeaving(main *topic, joined *stock[*member]) {
 			return err
 		}
 		err = refusedWith(t.heartbeat(m), "the member still belongs to the group", kerr.UnknownMemberID, kerr.GroupIDNotFound, kerr.IllegalGeneration)
+		if f := found(err); f.accepted {
+			f.so(keepsMember)
+		}
 		if err == nil {
 			m.id = ""
 			emptied.add(m)

@@ -2,11 +2,12 @@ package probe
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/gotest"
 )
 
 // newProducer gets a producer id. With a transactional id, it aborts the open transaction.
@@ -27,13 +28,14 @@ func (t *trial) newProducer(transactional *string) (producer, error) {
 		return producer{}, err
 	}
 	if resp.ProducerID < 0 || resp.ProducerEpoch < 0 {
-		return producer{}, wrong("it gives neither an error nor a producer id")
+		return producer{}, wrong("it gives neither an error nor a producer id").so(noProducer).
+			whereKafka(isNot(gotest.Path{"ProducerID"}, min(resp.ProducerID, -1)))
 	}
 	return producer{id: resp.ProducerID, epoch: resp.ProducerEpoch, transactional: transactional}, nil
 }
 
 func (p *prober) checkIdempotence(main *topic) {
-	var ids []int64
+	ids := map[int64]*sentRequest{}
 	slow := false
 	c := check{area: Idempotence, name: "a producer id", key: kmsg.InitProducerID, serial: true, kafka: "no error, and an id that no other producer has"}
 	p.report.Abilities.Idempotence = p.each(c, func(t *trial) error {
@@ -42,10 +44,10 @@ func (p *prober) checkIdempotence(main *topic) {
 			slow = slow || found(err).lasted || found(err).silent
 			return err
 		}
-		if slices.Contains(ids, by.id) {
-			return wrong("it gives two producers the same id")
+		if first := ids[by.id]; first != nil {
+			return wrong("it gives two producers the same id").so(sharesProducerID).whereKafka(isNot(gotest.Path{"ProducerID"}, fieldOf{first, "ProducerID", 0}))
 		}
-		ids = append(ids, by.id)
+		ids[by.id] = t.sent
 		return nil
 	})
 	if a := &p.report.Abilities.Idempotence; !p.passed(c, *a) {
@@ -59,7 +61,7 @@ func (p *prober) checkIdempotence(main *topic) {
 	remembered := p.producerLease()
 	p.once(check{area: Idempotence, name: "a retried write", key: kmsg.Produce, kafka: "the offset of the first attempt; the records are stored once"}, func(t *trial) (err error) {
 		if main == nil {
-			return untested(noTopic)
+			return untested(noTopic).after(kmsg.CreateTopics)
 		}
 		own, err := t.newTopic()
 		if err != nil {
@@ -102,13 +104,17 @@ func (p *prober) checkEpochs(tp *topic, by producer, remembered lease) {
 		w := t.newWrite(producer{id: by.id, epoch: by.epoch + 1})
 		err := t.produce(tp, w, allReplicas)
 		if has(err, kerr.DuplicateSequenceNumber) || err == nil && w.offset < 2*perWrite {
-			return wrong("it takes new records for a retry from the old epoch, so they are lost")
+			f := wrong("it takes new records for a retry from the old epoch, so they are lost").so(losesRecords)
+			if err != nil {
+				return f.whereKafka(answers(0))
+			}
+			return f.whereKafka(isNot(inPartition("BaseOffset"), writtenAt(w.offset)))
 		}
 		if raised = err == nil; !raised {
 			return err
 		}
 		records, err := t.readTo(tp, w.offset, w.end(), uncommitted)
-		return cmp.Or(needed("reading", err), holds(records, w, 0))
+		return cmp.Or(needed("reading", err), t.holds(records, w, 0))
 	})
 	if !raised {
 		return
@@ -132,14 +138,16 @@ func (t *trial) storedOnce(tp *topic, w *write) error {
 	case err != nil:
 		return err
 	case retry.offset != w.offset:
-		return wrong("the retry is acknowledged at offset %d, and the first attempt at %d", retry.offset, w.offset)
+		return wrong("the retry is acknowledged at offset %d, and the first attempt at %d", retry.offset, w.offset).so(repeatsRecords).
+			whereKafka(equals(inPartition("BaseOffset"), writtenAt(w.offset)))
 	}
 	by := w.by
 	by.sequence += perWrite
 	next := t.newWrite(by)
 	err := t.produce(tp, next, allReplicas)
 	if err == nil && next.offset != w.end() {
-		err = wrong("the write after the retry is at offset %d instead of %d", next.offset, w.end())
+		err = wrong("the write after the retry is at offset %d instead of %d", next.offset, w.end()).so(repeatsRecords).
+			whereKafka(equals(inPartition("BaseOffset"), writtenAt(w.end())))
 	}
 	return err
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/gotest"
 	"soak/internal/single"
 )
 
@@ -29,7 +30,8 @@ func (t *trial) metadata(req *kmsg.MetadataRequest) (*kmsg.MetadataResponse, err
 		return nil, err
 	}
 	if len(resp.Brokers) == 0 {
-		return nil, passing("it lists no broker")
+		return nil, passing("it lists no broker").so(findsNoBroker).
+			whereKafka(gotest.Expect{That: gotest.Count, Path: gotest.Path{"Brokers"}, Value: 0, Not: true})
 	}
 	brokers := map[int32]string{}
 	for _, b := range resp.Brokers {
@@ -37,7 +39,7 @@ func (t *trial) metadata(req *kmsg.MetadataRequest) (*kmsg.MetadataResponse, err
 			return nil, wrong("it lists broker %d twice", b.NodeID)
 		}
 		if b.Host == "" || b.Port < 1 || b.Port > 65535 {
-			return nil, wrong("broker %d has no valid address", b.NodeID)
+			return nil, wrong("broker %d has no valid address", b.NodeID).so(findsNoBroker)
 		}
 		brokers[b.NodeID] = hostPort(b.Host, b.Port)
 	}
@@ -119,6 +121,11 @@ func (t *trial) allNodesListed() error {
 	return nil
 }
 
+// inTopic is the path to a field of a topic in a response to Metadata.
+func inTopic(name, field string) gotest.Path {
+	return gotest.Path{"Topics", gotest.Key{Field: "Topic", Value: name}, field}
+}
+
 func topicIn(resp *kmsg.MetadataResponse, name string) *kmsg.MetadataResponseTopic {
 	i := slices.IndexFunc(resp.Topics, func(t kmsg.MetadataResponseTopic) bool { return t.Topic != nil && *t.Topic == name })
 	if i < 0 {
@@ -186,25 +193,26 @@ func (p *prober) checkStillMissing(missing map[int16]string) {
 	for v, name := range missing {
 		jobs = append(jobs, func() {
 			p.attempt(c, v, func(t *trial) error {
-				return t.poll(func() error {
+				err := t.poll(func() error {
 					resp, err := t.metadata(single.Metadata(name))
 					if err != nil {
 						return err
 					}
 					switch described := topicIn(resp, name); {
 					case described == nil:
-						return wrong("the response leaves the topic out")
+						return wrong("the response leaves the topic out").so(notKnown)
 					case described.ErrorCode == kerr.UnknownTopicOrPartition.Code:
 						p.made.topics.forget(name)
 						return nil
 					case described.ErrorCode == 0 && len(described.Partitions) == 0:
-						return wrong("it gives no error for a topic that does not exist")
+						return wrong("it gives no error for a topic that does not exist").so(wrongTopic)
 					case described.ErrorCode == 0:
-						return wrong(created)
+						return wrong(created).so(createsTopics)
 					default:
 						return refusal(described.ErrorCode)
 					}
 				})
+				return insteadOf(err, kerr.UnknownTopicOrPartition)
 			})
 		})
 	}
@@ -237,7 +245,7 @@ func (p *prober) checkDescription(main *topic) {
 			}
 			described := topicIn(resp, main.name)
 			if described == nil {
-				return wrong("the response leaves the topic out")
+				return wrong("the response leaves the topic out").so(findsNoTopic).whereKafka(equals(inTopic(main.name, "ErrorCode"), 0))
 			}
 			if err := t.led(described); err != nil {
 				return err
@@ -253,14 +261,14 @@ func (p *prober) led(described *kmsg.MetadataResponseTopic) error {
 		return err
 	}
 	if len(described.Partitions) == 0 {
-		return passing("the topic has no partition")
+		return passing("the topic has no partition").so(findsNoTopic)
 	}
 	for _, part := range described.Partitions {
 		if part.ErrorCode != 0 && part.ErrorCode != kerr.ReplicaNotAvailable.Code { // which is about a follower
 			return refusal(part.ErrorCode)
 		}
 		if p.address(part.Leader) == "" {
-			return passing("a partition's leader is not among the brokers")
+			return passing("a partition's leader is not among the brokers").so(findsNoBroker)
 		}
 	}
 	return nil
@@ -268,19 +276,20 @@ func (p *prober) led(described *kmsg.MetadataResponseTopic) error {
 
 func consistent(described *kmsg.MetadataResponseTopic, partitions int) error {
 	if len(described.Partitions) != partitions {
-		return wrong("it lists %d partitions of %d", len(described.Partitions), partitions)
+		return wrong("it lists %d partitions of %d", len(described.Partitions), partitions).so(wrongTopic).
+			whereKafka(counts(inTopic(*described.Topic, "Partitions"), partitions))
 	}
 	seen := map[int32]bool{}
 	for _, part := range described.Partitions {
 		switch {
 		case seen[part.Partition] || part.Partition < 0 || int(part.Partition) >= partitions:
-			return wrong("the partitions are not numbered from 0 on")
+			return wrong("the partitions are not numbered from 0 on").so(wrongTopic)
 		case !slices.Contains(part.Replicas, part.Leader):
-			return wrong("a partition's leader is not among its replicas")
+			return wrong("a partition's leader is not among its replicas").so(wrongTopic)
 		case !slices.Contains(part.ISR, part.Leader):
-			return wrong("a partition's leader is not in its ISR")
+			return wrong("a partition's leader is not in its ISR").so(wrongTopic)
 		case slices.ContainsFunc(part.ISR, func(id int32) bool { return !slices.Contains(part.Replicas, id) }):
-			return wrong("a partition's ISR has a broker that is no replica")
+			return wrong("a partition's ISR has a broker that is no replica").so(wrongTopic)
 		}
 		seen[part.Partition] = true
 	}

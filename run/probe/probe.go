@@ -20,6 +20,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"soak/internal/clientprotocol"
 	"soak/internal/hinted"
 	"soak/internal/survey"
@@ -52,6 +54,12 @@ type Server struct {
 	Timeout time.Duration
 	// Stated is what the server's profile says already. No line is suggested for it.
 	Stated Stated
+	// Exact keeps a result wrong, although it harms no client.
+	Exact bool
+	// Only is the name of the one check to report; "": all. Those that it builds on run too.
+	Only string
+	// Tests has a Go test written for each wrong result.
+	Tests bool
 	// Logf is told what the probe is waiting for. It may be nil.
 	Logf func(format string, args ...any)
 }
@@ -71,6 +79,10 @@ type prober struct {
 	Server
 	short bool
 	limit func(key int16) (int16, bool) // of Server.Limit
+
+	chosen  []string // the names of the checks to run; nil: all
+	journal stock[*sentRequest]
+	times   stock[int64] // of the writes
 
 	ctx      context.Context // no request is sent after its end
 	stop     context.CancelCauseFunc
@@ -119,6 +131,11 @@ func probe(ctx context.Context, s Server, short bool) (*Report, error) {
 	if err := clientprotocol.Check(s.Limit); err != nil {
 		return &Report{}, err
 	}
+	if s.Only != "" {
+		if err := CheckName(s.Only); err != nil {
+			return &Report{}, err
+		}
+	}
 	var all crashes
 	for {
 		p := newProber(s, short, all)
@@ -137,7 +154,16 @@ func probe(ctx context.Context, s Server, short bool) (*Report, error) {
 			p.report.Cut = c.result(s.Nodes != nil).Why
 			p.report.add(Result{Area: Metadata, Check: "the other checks of all areas", Outcome: NotTested, Why: "a node is away"})
 		}
-		p.report.finish()
+		p.report.finish(p.chosen == nil)
+		if !s.Exact {
+			p.report.excuseHarmless()
+		}
+		if s.Only != "" && len(p.report.Results) > 0 {
+			p.report.keepOnly(s.Only)
+		}
+		if s.Tests {
+			p.report.writeTests()
+		}
 		return &p.report, err
 	}
 }
@@ -147,7 +173,7 @@ func newProber(s Server, short bool, earlier crashes) *prober {
 		Server: s, short: short, limit: clientprotocol.Newest(s.Limit), started: time.Now(), crashes: earlier,
 		patience: &patience{timeout: s.Timeout}, coordinators: map[coordinated]string{}, flaws: map[versionOf]flaw{},
 	}
-	p.conns = newPool(s.Access, p.patience)
+	p.conns, p.chosen = newPool(s.Access, p.patience), withBasis(s.Only)
 	return p
 }
 
@@ -212,12 +238,12 @@ func (p *prober) reach() error {
 
 func (p *prober) checkAll() error {
 	if a := p.checkVersions(); a.Outcome != Works {
-		p.skip("no list of requests can be read", Metadata, Create, Write, Read, Offsets, Idempotence, Groups, Transactions, Delete)
+		p.skip("no list of requests can be read", kmsg.ApiVersions.Name(), Metadata, Create, Write, Read, Offsets, Idempotence, Groups, Transactions, Delete)
 		return nil
 	}
 	a := p.checkBrokers()
 	if p.checkNewerVersions(); a.Outcome != Works {
-		p.skip("no list of brokers can be read", Create, Write, Read, Offsets, Idempotence, Groups, Transactions, Delete)
+		p.skip("no list of brokers can be read", kmsg.Metadata.Name(), Create, Write, Read, Offsets, Idempotence, Groups, Transactions, Delete)
 		return nil
 	}
 	if err := p.takeSurvey(); err != nil {
@@ -266,16 +292,20 @@ func together(jobs ...func()) {
 }
 
 // skip records that whole areas cannot be tested.
-func (p *prober) skip(why string, areas ...Area) {
+func (p *prober) skip(why, behind string, areas ...Area) {
 	for _, area := range areas {
-		p.record(Result{Area: area, Check: "all checks", Outcome: NotTested, Why: why})
+		p.record(Result{Area: area, Check: "all checks", Outcome: NotTested, Why: why, Behind: behind})
 	}
 }
 
 // passed reports whether the checks that build on one can follow. If not, the report says so.
 func (p *prober) passed(c check, a Ability) bool {
 	if a.Outcome == Wrong || a.Outcome == NotTested {
-		p.record(Result{Area: c.area, Check: "further checks", Outcome: NotTested, Why: fmt.Sprintf("they build on %q", c.name)})
+		behind := c.key.Name()
+		if results := p.resultsOf(c); a.Outcome == NotTested && len(results) > 0 {
+			behind = results[0].Behind
+		}
+		p.record(Result{Area: c.area, Check: "further checks", Outcome: NotTested, Why: fmt.Sprintf("they build on %q", c.name), Behind: behind})
 	}
 	return a.Outcome == Works
 }

@@ -346,6 +346,7 @@ func TestFlawsAreNamed(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			server := start(t, 1, c.quirks...)
+			server.Tests = true
 			r := server.full(t)
 			for outcome, want := range map[Outcome][]string{Wrong: c.wrong, NotTested: c.untested} {
 				if got := lines(r, outcome); !slices.EqualFunc(got, want, strings.Contains) {
@@ -358,7 +359,7 @@ func TestFlawsAreNamed(t *testing.T) {
 				}
 			}
 			for _, x := range r.Results {
-				if x.Outcome == Wrong && (x.Request == "" || x.Response == "" || x.Kafka == "") {
+				if x.Outcome == Wrong && slices.Contains([]string{x.Request, x.Response, x.Kafka, x.Consequence, x.Test}, "") {
 					t.Errorf("a wrong result without its evidence: %+v", x)
 				}
 			}

@@ -16,6 +16,7 @@ import (
 
 	"soak/history"
 	"soak/internal/decompress"
+	"soak/internal/gotest"
 	"soak/internal/single"
 )
 
@@ -56,6 +57,7 @@ func (p *prober) newWrite(by producer) *write {
 	defer p.mu.Unlock()
 	p.written++
 	p.clock = max(p.clock+1, time.Now().UnixMilli())
+	p.times.add(p.clock)
 	return &write{by: by, number: p.written, millis: p.clock}
 }
 
@@ -124,7 +126,7 @@ func (t *trial) produce(tp *topic, w *write, acks int16) error {
 		return wrong(otherPartition)
 	}
 	if w.offset = resp.Topics[0].Partitions[0].BaseOffset; w.offset < 0 {
-		return wrong("it acknowledges the write without an offset")
+		return wrong("it acknowledges the write without an offset").so(wrongOffset).whereKafka(isNot(inPartition("BaseOffset"), w.offset))
 	}
 	return nil
 }
@@ -151,7 +153,8 @@ func (t *trial) fetch(tp *topic, offset int64, isolation int8) (fetched, error) 
 	}
 	later, err := t.fetchOnce(tp, offset, isolation)
 	if got.highWatermark = later.highWatermark; err == nil && got.next > got.highWatermark {
-		return fetched{}, wrong("it returns records above its high watermark")
+		return fetched{}, wrong("it returns records above its high watermark").so(wrongLag).
+			whereKafka(isNot(inPartition("HighWatermark"), writtenAt(got.highWatermark)))
 	}
 	return got, err
 }
@@ -178,12 +181,31 @@ func (t *trial) fetchOnce(tp *topic, offset int64, isolation int8) (fetched, err
 	}
 	got, next := kgo.ProcessFetchPartition(how, &resp.Topics[0].Partitions[0], decompress.Franz{}, nil)
 	if got.Err != nil {
-		return fetched{}, wrong("its records cannot be read: %v", got.Err)
+		return fetched{}, wrong("its records cannot be read: %v", got.Err).so(failsPoll).whereKafka(givesRecords)
+	}
+	if isolation == committed {
+		t.noteSkipped(&resp.Topics[0].Partitions[0], offset, got.Records)
 	}
 	if part := resp.Topics[0].Partitions[0]; next <= offset && offset < part.HighWatermark && len(part.RecordBatches) > 0 && isolation == uncommitted {
-		return fetched{}, wrong("its bytes have no record from the offset on, so a consumer stays there")
+		return fetched{}, wrong("its bytes have no record from the offset on, so a consumer stays there").so(stallsConsumer).whereKafka(givesRecords)
 	}
 	return fetched{got.Records, next, got.HighWatermark}, nil
+}
+
+// consumed is the path to the records that a consumer gets.
+func consumed(rest ...any) gotest.Path { return append(inPartition(gotest.Consumed{}), rest...) }
+
+var givesRecords = gotest.Expect{That: gotest.Count, Path: consumed(), Value: 0, Not: true}
+
+// noteSkipped keeps the offsets that a response has, and that read_committed skips.
+func (t *trial) noteSkipped(p *kmsg.FetchResponseTopicPartition, from int64, given []*kgo.Record) {
+	how := kgo.ProcessFetchPartitionOpts{Offset: from, IsolationLevel: kgo.ReadUncommitted()}
+	all, _ := kgo.ProcessFetchPartition(how, p, decompress.Franz{}, nil)
+	for _, r := range all.Records {
+		if !slices.ContainsFunc(given, func(g *kgo.Record) bool { return g.Offset == r.Offset }) {
+			t.skipped = append(t.skipped, r.Offset)
+		}
+	}
 }
 
 // readableIn is nil if the clients of a version of Fetch know the format. franz-go reads any.
@@ -192,7 +214,8 @@ func readableIn(version int16, records []byte) error {
 		return nil
 	}
 	if format := records[formatAt]; format > 1 || format == 1 && version < firstWithTimes {
-		return wrong("it gives records in format %d, which clients of this version cannot read", format)
+		return wrong("it gives records in format %d, which clients of this version cannot read", format).so(failsPoll).
+			whereKafka(isNot(inPartition("RecordBatches", formatAt), format))
 	}
 	return nil
 }
@@ -203,7 +226,7 @@ func (t *trial) readTo(tp *topic, from, end int64, isolation int8) (records []*k
 		err = t.poll(func() error {
 			got, err := t.fetch(tp, from, isolation)
 			if has(err, kerr.OffsetOutOfRange) || err == nil && got.next <= from { // the high watermark may lag
-				f := passing("acknowledged records do not come")
+				f := passing("acknowledged records do not come").so(losesRecords).whereKafka(givesRecords)
 				f.vanished = err != nil
 				return f
 			}
@@ -217,15 +240,26 @@ func (t *trial) readTo(tp *topic, from, end int64, isolation int8) (records []*k
 }
 
 // holds is nil if the records have each record of a write at its offset, from an offset on.
-func holds(records []*kgo.Record, w *write, from int64) error {
+func (t *trial) holds(records []*kgo.Record, w *write, from int64) error {
 	for i := int(max(from-w.offset, 0)); i < perWrite; i++ {
-		at := slices.IndexFunc(records, func(r *kgo.Record) bool { return r.Offset == w.offset+int64(i) })
-		if at < 0 {
-			return wrong("the record that was acknowledged at offset %d is missing", w.offset+int64(i))
+		offset, field := w.offset+int64(i), "Value"
+		at := slices.IndexFunc(records, func(r *kgo.Record) bool { return r.Offset == offset })
+		var f *finding
+		switch {
+		case at < 0 && slices.Contains(t.skipped, offset):
+			f = wrong("Fetch has the committed records, but read_committed skips them, as its list of aborted transactions is wrong").so(losesRecords)
+		case at < 0:
+			f = wrong("Fetch lacks the record that was acknowledged at offset %d", offset).so(losesRecords)
+		case string(records[at].Key) != w.value(i):
+			field = "Key"
+			fallthrough
+		case string(records[at].Value) != w.value(i):
+			r := records[at]
+			f = wrong("offset %d has the key %.40q and the value %.40q; both were written as %q", offset, r.Key, r.Value, w.value(i)).so(changesRecords)
+		default:
+			continue
 		}
-		if r := records[at]; string(r.Value) != w.value(i) || string(r.Key) != w.value(i) {
-			return wrong("offset %d has the key %.40q and the value %.40q; both were written as %q", r.Offset, r.Key, r.Value, w.value(i))
-		}
+		return f.at(offset).whereKafka(equals(consumed(gotest.Key{Field: "Offset", Value: writtenAt(offset)}, field), w.value(i)))
 	}
 	return nil
 }
@@ -256,7 +290,8 @@ func (l *log) write(t *trial, acks int16) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if slices.ContainsFunc(l.writes, func(o *write) bool { return o.offset < w.end() && w.offset < o.end() }) {
-		return wrong("it acknowledges two writes at the same offset")
+		return wrong("it acknowledges two writes at the same offset").so(sharesOffsets).at(w.offset).
+			whereKafka(isNot(inPartition("BaseOffset"), writtenAt(w.offset)))
 	}
 	l.writes = append(l.writes, w)
 	return nil
@@ -269,13 +304,13 @@ func (l *log) last() *write {
 
 func (p *prober) checkRecords(main *topic) {
 	if main == nil {
-		p.skip(noTopic, Write, Read, Offsets)
+		p.skip(noTopic, kmsg.CreateTopics.Name(), Write, Read, Offsets)
 		return
 	}
 	l := &log{topic: main}
 	p.checkWrites(l)
 	if len(l.writes) == 0 {
-		p.skip("no write was acknowledged", Read, Offsets)
+		p.skip("no write was acknowledged", kmsg.Produce.Name(), Read, Offsets)
 		return
 	}
 	records := p.checkReads(l)
@@ -290,7 +325,7 @@ func (p *prober) checkRecords(main *topic) {
 func (p *prober) checkMessageSets() {
 	c := check{area: Write, name: "records in the old format", key: kmsg.Produce, before: firstWithBatches, serial: true,
 		kafka: "Kafka 3 converts them; Kafka 4 closes the connection"}
-	if p.served[kmsg.Produce].min >= firstWithBatches {
+	if p.served[kmsg.Produce].min >= firstWithBatches || !p.needs(c) {
 		return
 	}
 	tp, err := p.begin(check{}, anyVersion).newTopic()
@@ -308,8 +343,9 @@ func (p *prober) checkMessageSets() {
 			return err
 		}
 		records, err := t.readTo(tp, w.offset, w.end(), uncommitted)
-		if err = cmp.Or(err, holds(records, w, 0)); found(err).outcome == Wrong && !found(err).lasted {
-			return wrong("it acknowledges them, and Fetch does not give them back")
+		if err = cmp.Or(err, t.holds(records, w, 0)); found(err).outcome == Wrong && !found(err).lasted {
+			return wrong("it acknowledges them, and Fetch does not give them back").so(losesRecords).at(w.offset).
+				whereKafka(equals(consumed(0, "Value"), w.value(0)))
 		}
 		return err
 	})
@@ -337,7 +373,8 @@ func (p *prober) checkWrites(l *log) {
 			l.unsure = err != nil
 			return err
 		}
-		return wrong("a later write gets a lower offset")
+		return wrong("a later write gets a lower offset").so(sharesOffsets).at(before.offset).
+			whereKafka(equals(inPartition("BaseOffset"), writtenAt(before.end())))
 	})
 }
 
@@ -359,7 +396,8 @@ func (t *trial) produceUnanswered(tp *topic) error {
 		_, raw, err := c.exchange(ctx, next)
 		if len(raw) >= 4 && int32(binary.BigEndian.Uint32(raw)) == unanswered {
 			t.saw(req, nil, raw, 0)
-			return wrong("it responds, and a client takes that for the response to its next request")
+			return wrong("it responds, and a client takes that for the response to its next request").so(breaksConnection).
+				whereKafka(gotest.Expect{That: gotest.HeldBack})
 		}
 		t.saw(req, nil, nil, 0)
 		return err
@@ -386,7 +424,7 @@ func (p *prober) checkReads(l *log) (all []*kgo.Record) {
 			}
 		}
 		for _, w := range l.writes {
-			err = cmp.Or(err, holds(records, w, 0))
+			err = cmp.Or(err, t.holds(records, w, 0))
 		}
 		if err == nil && t.version >= firstWithIsolation {
 			reading.Lock()
@@ -400,15 +438,16 @@ func (p *prober) checkReads(l *log) (all []*kgo.Record) {
 	}
 	p.once(check{area: Read, name: "from the middle of a batch", key: kmsg.Fetch, kafka: "the batch that has the offset"}, func(t *trial) error {
 		records, err := t.readTo(l.topic, end-1, end, uncommitted)
-		return cmp.Or(err, holds(records, l.last(), end-1))
+		return cmp.Or(err, t.holds(records, l.last(), end-1))
 	})
 	p.once(check{area: Read, name: "at the end", key: kmsg.Fetch, kafka: "no error, no records, and the end as the high watermark"}, func(t *trial) error {
 		if l.unsure {
-			return untested(unknownEnd)
+			return untested(unknownEnd).after(kmsg.Produce)
 		}
 		got, err := t.fetch(l.topic, end, uncommitted)
 		if err == nil && (len(got.records) > 0 || got.highWatermark != end) {
-			return wrong("the last acknowledged record is at %d, and the high watermark is %d", end-1, got.highWatermark)
+			return wrong("the last acknowledged record is at %d, and the high watermark is %d", end-1, got.highWatermark).so(wrongLag).
+				whereKafka(equals(inPartition("HighWatermark"), writtenAt(end)))
 		}
 		return err
 	})
@@ -425,6 +464,9 @@ const (
 	earliest = -2
 )
 
+// wroteAt reports whether the probe has given a write this time.
+func (p *prober) wroteAt(millis int64) bool { return slices.Contains(p.times.all(), millis) }
+
 // wantOffset is nil if ListOffsets gives the offset for a time.
 func (t *trial) wantOffset(tp *topic, millis, want int64) error {
 	part := kmsg.NewListOffsetsRequestTopicPartition()
@@ -440,14 +482,19 @@ func (t *trial) wantOffset(tp *topic, millis, want int64) error {
 		return wrong(otherPartition)
 	}
 	got := resp.Topics[0].Partitions[0]
+	path := inPartition("Offset")
 	if req.Version == 0 {
+		path = inPartition("OldStyleOffsets", 0)
 		if len(got.OldStyleOffsets) == 0 {
-			return wrong("it gives no offset")
+			return wrong("it gives an empty list of offsets").so(failsPoll).whereKafka(counts(inPartition("OldStyleOffsets"), 1))
 		}
 		got.Offset = got.OldStyleOffsets[0]
 	}
 	if got.Offset != want {
-		f := wrong("it gives offset %d instead of %d", got.Offset, want)
+		f := wrong("it gives offset %d instead of %d", got.Offset, want).so(seeksWrongly).whereKafka(equals(path, writtenAt(want)))
+		if millis > 0 && !t.wroteAt(millis) { // the time is the server's own, which a test cannot know
+			f.whereKafka(isNot(path, got.Offset))
+		}
 		f.vanished = millis != latest && (got.Offset > want || got.Offset == none)
 		return f
 	}
@@ -461,7 +508,7 @@ func (p *prober) checkOffsets(l *log, records []*kgo.Record) {
 			return err
 		}
 		if l.unsure {
-			return untested(unknownEnd)
+			return untested(unknownEnd).after(kmsg.Produce)
 		}
 		return t.wantOffset(l.topic, latest, l.last().end())
 	})
@@ -473,7 +520,7 @@ func (p *prober) checkOffsets(l *log, records []*kgo.Record) {
 	first := records[slices.IndexFunc(records, func(r *kgo.Record) bool { return r.Timestamp.UnixMilli() >= millis })]
 	p.once(check{area: Offsets, name: "by time", key: kmsg.ListOffsets, from: 1, kafka: "the first offset whose record has that time or a later one"}, func(t *trial) error {
 		if millis <= 0 {
-			return wrong("records are read without their time")
+			return wrong("records are read without their time").so(wrongTimes)
 		}
 		return t.wantOffset(l.topic, millis, first.Offset)
 	})

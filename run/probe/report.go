@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"soak/internal/clientharm"
 	"soak/internal/survey"
 )
 
@@ -40,6 +41,7 @@ const (
 
 // Result is the outcome of one check, for all versions in which it was the same.
 type Result struct {
+	Name     string  `json:"name"` // of the check, for --check and for gate files
 	Area     Area    `json:"area"`
 	Check    string  `json:"check"`
 	Outcome  Outcome `json:"outcome"`
@@ -48,11 +50,28 @@ type Result struct {
 	Why      string  `json:"why,omitempty"`       // for any outcome but Works
 	TimedOut bool    `json:"timed_out,omitempty"` // a longer Server.Timeout may change the outcome
 
+	// What clients do with a response that is wrong, or that is harmless and so only differs.
+	Harm        clientharm.Harm `json:"harm,omitempty"`
+	Consequence string          `json:"consequence,omitempty"`
+	Unsent      bool            `json:"unsent,omitempty"` // no supported client sends these versions
+	// Behind is the request whose wrong response has kept the check from being tested.
+	Behind string `json:"behind,omitempty"`
+	// AnyVersion says that the check uses only the newest version that works.
+	AnyVersion bool `json:"-"`
+	// Known says who has accepted a wrong result. The caller sets it.
+	Known string `json:"known,omitempty"`
+
 	// The exchange that decided, in the newest of the versions. Fields at their default are left out.
 	Request  string `json:"request,omitempty"`
 	Response string `json:"response,omitempty"`
 	Kafka    string `json:"kafka,omitempty"` // what Apache Kafka answers
 	Log      string `json:"log,omitempty"`   // the end of that of a node that has crashed
+
+	// With Server.Tests, a wrong result has its exchanges, and a function of Report.Tests.
+	Steps []string `json:"-"`
+	Test  string   `json:"-"`
+
+	testCase testCase
 }
 
 // Ability says whether clients can begin to use a feature. It Works even if a later check finds the
@@ -101,6 +120,8 @@ type Report struct {
 	Survey *survey.Survey `json:"survey,omitempty"`
 	// Cut says why the checks have ended early; "" if they have not.
 	Cut string `json:"cut,omitempty"`
+	// Tests is a Go file with a test for each wrong result, if Server.Tests is set.
+	Tests string `json:"-"`
 }
 
 // Count is the number of results with an outcome.
@@ -115,6 +136,7 @@ func (r *Report) Count(o Outcome) (n int) {
 
 // add joins a result to that of other versions, if they ended alike.
 func (r *Report) add(next Result) {
+	next.Name = nameOf(next.Area, next.Check)
 	i := slices.IndexFunc(r.Results, func(old Result) bool {
 		return old.Area == next.Area && old.Check == next.Check && old.Outcome == next.Outcome && old.Why == next.Why
 	})
@@ -127,12 +149,12 @@ func (r *Report) add(next Result) {
 	if len(versions) > 0 && slices.Contains(next.Versions, versions[len(versions)-1]) {
 		old = next
 	}
-	old.Versions = versions
+	old.Versions, old.Unsent = versions, r.Results[i].Unsent && next.Unsent
 	r.Results[i] = old
 }
 
 // finish orders the results by area. A check keeps the place of its first result.
-func (r *Report) finish() {
+func (r *Report) finish(allChecks bool) {
 	place := map[[2]string]int{}
 	of := func(x Result) [2]string { return [2]string{string(x.Area), x.Check} }
 	for i, x := range slices.Backward(r.Results) {
@@ -143,10 +165,13 @@ func (r *Report) finish() {
 	})
 	slices.Sort(r.Notes)
 	slices.Sort(r.Left)
-	a := &r.Abilities
+	a, why := &r.Abilities, "an earlier step has failed"
+	if !allChecks {
+		why = "another check was chosen"
+	}
 	for _, ability := range []*Ability{&a.Idempotence, &a.Groups, &a.Transactions, &a.AutoCreation} {
 		if ability.Outcome == "" {
-			*ability = Ability{NotTested, "an earlier step has failed"}
+			*ability = Ability{NotTested, why}
 		}
 	}
 }

@@ -67,7 +67,7 @@ func show(v reflect.Value) string {
 
 func showList(v reflect.Value) string {
 	if v.Type().Elem().Kind() == reflect.Uint8 {
-		return fmt.Sprintf("%d bytes", v.Len())
+		return showBytes(v.Bytes())
 	}
 	var items []string
 	for i := range min(v.Len(), shownItems) {
@@ -77,6 +77,15 @@ func showList(v reflect.Value) string {
 		items = append(items, fmt.Sprintf("and %d more", v.Len()-shownItems))
 	}
 	return "[" + strings.Join(items, ", ") + "]"
+}
+
+// showBytes adds who has written a batch, if that is an idempotent producer.
+func showBytes(raw []byte) string {
+	var b kmsg.RecordBatch
+	if b.ReadFrom(raw) != nil || b.Magic != 2 || b.ProducerID < 0 {
+		return fmt.Sprintf("%d bytes", len(raw))
+	}
+	return fmt.Sprintf("%d bytes (producer %d, epoch %d, sequence %d)", len(raw), b.ProducerID, b.ProducerEpoch, b.FirstSequence)
 }
 
 func showFields(v reflect.Value) string {

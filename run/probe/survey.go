@@ -115,6 +115,10 @@ func (p *prober) checkTopicSettings() {
 	if p.autoOnly || p.frugal && !p.short {
 		return
 	}
+	c := check{area: Create, name: "a topic's settings", key: kmsg.CreateTopics, kafka: "it takes them"}
+	if !p.needs(c) {
+		return
+	}
 	sets := p.TopicSettings
 	if !p.short {
 		sets = append(slices.Clip(sets), usualSettings)
@@ -122,7 +126,6 @@ func (p *prober) checkTopicSettings() {
 	for _, settings := range sets {
 		p.survey.AskTopic(p.ctx, p.source, survey.Trial{Name: p.newTopicName, Replicas: p.replication}, settings)
 	}
-	c := check{area: Create, name: "a topic's settings", key: kmsg.CreateTopics, kafka: "it takes them"}
 	for _, setting := range slices.Sorted(maps.Keys(p.survey.Refused)) {
 		p.conclude(c, unoffered("it refuses %s: %s", setting, p.survey.Refused[setting]))
 	}

@@ -48,14 +48,14 @@ func (t *trial) find(tp *topic) (*kmsg.MetadataResponseTopic, error) {
 		return nil, err
 	}
 	if described == nil {
-		return nil, passing("Metadata does not know the new topic")
+		return nil, passing("Metadata does not know the new topic").so(findsNoTopic).whereKafka(equals(inTopic(tp.name, "ErrorCode"), 0))
 	}
 	if err := t.led(described); err != nil {
 		return nil, err
 	}
 	i := slices.IndexFunc(described.Partitions, func(p kmsg.MetadataResponseTopicPartition) bool { return p.Partition == 0 })
 	if i < 0 {
-		return nil, wrong("the topic has no partition 0")
+		return nil, wrong("the topic has no partition 0").so(findsNoTopic)
 	}
 	leader := t.address(described.Partitions[i].Leader)
 	tp.mu.Lock()
@@ -129,7 +129,8 @@ var creation = check{area: Create, name: "a new topic", key: kmsg.CreateTopics,
 
 func complete(tp *topic) error {
 	if tp.partitions != partitions {
-		return wrong("the topic has %d partitions instead of %d", tp.partitions, partitions)
+		return wrong("the topic has %d partitions instead of %d", tp.partitions, partitions).so(wrongTopic).
+			whereKafka(counts(inTopic(tp.name, "Partitions"), partitions))
 	}
 	return nil
 }
@@ -214,7 +215,7 @@ func (p *prober) checkCreationAndDeletion(main *topic) {
 	var spare stock[*topic]
 	switch {
 	case main == nil:
-		p.skip(noTopic, Delete)
+		p.skip(noTopic, kmsg.CreateTopics.Name(), Delete)
 		return
 	case p.autoOnly:
 	case p.frugal:
@@ -236,7 +237,7 @@ func (p *prober) checkCreationAndDeletion(main *topic) {
 		})
 	}
 	if p.survey.Deletion == survey.DeletionDenied {
-		p.skip(string(p.survey.Deletion), Delete)
+		p.skip(string(p.survey.Deletion), "", Delete)
 	}
 	if p.undeletable {
 		return
@@ -252,7 +253,8 @@ func (p *prober) checkCreationAndDeletion(main *topic) {
 		return t.poll(func() error {
 			described, err := t.lookUp(tp.name)
 			if described != nil {
-				return passing("Metadata lists the deleted topic")
+				t.sent.Request.(*kmsg.MetadataRequest).Topics = single.Metadata(tp.name).Topics // it may have listed all
+				return passing("Metadata lists the deleted topic").so(wrongTopic).whereKafka(answers(kerr.UnknownTopicOrPartition.Code))
 			}
 			if err == nil {
 				p.made.topics.forget(tp.name)

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientprotocol"
+	"soak/internal/gotest"
 )
 
 // firstCurrent are the versions from which a request belongs to the current transaction protocol
@@ -19,8 +20,9 @@ var firstCurrent = map[kmsg.Key]int16{kmsg.Produce: 12, kmsg.TxnOffsetCommit: 5,
 type transaction struct {
 	*trial
 	coordinated
-	by      producer
-	current bool // its protocol, in which partitions and groups join by their first write
+	by          producer
+	initialized *sentRequest // which gave the producer its epoch
+	current     bool         // its protocol, in which partitions and groups join by their first write
 }
 
 // speaksCurrent reports whether clients use the current protocol with this server.
@@ -46,6 +48,7 @@ func (t *trial) open(id string) (*transaction, error) {
 	t.made.open.add(id)
 	var err error
 	x.by, err = t.newProducer(&id)
+	x.initialized = t.sent
 	return x, needed("getting a producer id", err)
 }
 
@@ -97,7 +100,8 @@ func (x *transaction) end(commit bool) error {
 	}
 	x.made.open.forget(x.name)
 	if x.current && resp.ProducerID == x.by.id && resp.ProducerEpoch <= x.by.epoch {
-		return wrong("the producer's epoch does not rise")
+		given := fieldOf{x.initialized, "ProducerEpoch", int64(resp.ProducerEpoch - x.by.epoch)}
+		return wrong("the producer's epoch does not rise").whereKafka(isNot(gotest.Path{"ProducerEpoch"}, given))
 	}
 	return nil
 }
@@ -107,6 +111,9 @@ func (p *prober) checkTransactions(main *topic) {
 	ability := &p.report.Abilities.Transactions
 	if err := p.lacking(kmsg.FindCoordinator, kmsg.InitProducerID, kmsg.AddPartitionsToTxn, kmsg.EndTxn); err != nil || p.short {
 		*ability = p.conclude(c, err)
+		return
+	}
+	if !p.needs(c) {
 		return
 	}
 	// No request removes a transactional id, so the checks share two, and take turns.
@@ -122,7 +129,7 @@ func (p *prober) checkTransactions(main *topic) {
 		p.note("transactional ids cannot be deleted; those that begin with %s expire by themselves", p.Prefix)
 	}
 	if main == nil {
-		p.skip(noTopic, Transactions)
+		p.skip(noTopic, kmsg.CreateTopics.Name(), Transactions)
 		return
 	}
 	together(
@@ -133,6 +140,10 @@ func (p *prober) checkTransactions(main *topic) {
 
 func (p *prober) checkTransactionalRecords(id string) {
 	commits := check{area: Transactions, name: "a commit", key: kmsg.EndTxn, serial: true, kafka: "no error; read_committed then gives the records"}
+	adding := check{area: Transactions, name: "adding a partition", key: kmsg.AddPartitionsToTxn, serial: true, kafka: "no error; the partition then takes the transaction's records"}
+	if !p.needs(adding) {
+		return
+	}
 	tp, err := p.begin(check{}, anyVersion).newTopic()
 	if err != nil {
 		p.conclude(commits, needed("creating a topic", err))
@@ -152,19 +163,23 @@ func (p *prober) checkTransactionalRecords(id string) {
 			return rest(x, w)
 		}
 	}
+	ended := false
 	commit := written(func(x *transaction, w *write) error {
 		if err := x.end(true); err != nil {
 			return err
 		}
+		ended = true
 		records, err := x.readTo(tp, w.offset, w.end(), committed)
-		return cmp.Or(err, holds(records, w, 0))
+		return cmp.Or(err, x.holds(records, w, 0))
 	})
-	p.each(check{area: Transactions, name: "adding a partition", key: kmsg.AddPartitionsToTxn, serial: true, kafka: "no error; the partition then takes the transaction's records"},
+	p.each(adding,
 		written(func(x *transaction, _ *write) error {
 			x.end(false) // it has its own check
 			return nil
 		}))
-	if !p.passed(commits, p.each(commits, commit)) {
+	// Where only the read is wrong, the other checks still have transactions to look at.
+	a := p.each(commits, commit)
+	if (!ended || a.Outcome != Wrong) && !p.passed(commits, a) {
 		return
 	}
 	p.once(check{area: Transactions, name: "an open transaction, and its abort", key: kmsg.EndTxn, kafka: "read_committed never gives the records"},
@@ -178,11 +193,11 @@ func (p *prober) checkTransactionalRecords(id string) {
 			return refusedWith(x.end(true), "it acknowledges the old producer's commit", kerr.ProducerFenced, kerr.InvalidProducerEpoch, kerr.InvalidProducerIDMapping, kerr.InvalidTxnState)
 		}))
 	p.once(check{area: Transactions, name: "the records of a replaced producer", key: kmsg.EndTxn, kafka: "they are aborted, so read_committed gives only those of its successor"},
-		written(func(x *transaction, w *write) error { return x.replaced(tp, w) }))
+		written(func(x *transaction, w *write) error { return x.replaced(tp, w, a.Outcome == Works) }))
 }
 
 // replaced has a successor commit a transaction of its own, which must not take this one's write.
-func (x *transaction) replaced(tp *topic, old *write) error {
+func (x *transaction) replaced(tp *topic, old *write, commitsShow bool) error {
 	next, err := x.open(x.name)
 	if err != nil {
 		return err
@@ -196,16 +211,20 @@ func (x *transaction) replaced(tp *topic, old *write) error {
 	}
 	records, err := x.readTo(tp, old.offset, w.end(), committed)
 	if slices.ContainsFunc(records, func(r *kgo.Record) bool { return string(r.Value) == old.value(0) }) {
-		return wrong("read_committed gives them, although nobody has committed them")
+		return wrong("read_committed gives them, although nobody has committed them").so(showsUncommitted).at(old.offset).
+			whereKafka(isNot(consumed(0, "Value"), old.value(0)))
 	}
-	return cmp.Or(err, holds(records, w, 0))
+	if !commitsShow { // the check of commits has reported that
+		return needed("reading", err)
+	}
+	return cmp.Or(err, x.holds(records, w, 0))
 }
 
 // hidden aborts the transaction. Its write must not show before that, nor after.
 func (x *transaction) hidden(tp *topic, w *write) error {
 	got, err := x.fetch(tp, w.offset, committed)
 	if err == nil && len(got.records) > 0 {
-		return wrong("read_committed gives the records of an open transaction")
+		return wrong("read_committed gives the records of an open transaction").so(showsUncommitted).whereKafka(counts(consumed(), 0))
 	}
 	if err != nil {
 		return err
@@ -215,7 +234,8 @@ func (x *transaction) hidden(tp *topic, w *write) error {
 	}
 	records, err := x.readTo(tp, w.offset, w.end(), committed)
 	if len(records) > 0 {
-		return wrong("read_committed gives the records of an aborted transaction")
+		return wrong("read_committed gives the records of an aborted transaction").so(showsUncommitted).at(w.offset).
+			whereKafka(counts(consumed(), 0))
 	}
 	return err
 }
@@ -250,7 +270,7 @@ func (p *prober) checkTransactionalOffsets(id string, main *topic) {
 		return t.poll(func() error {
 			err := x.wantCommitted(m, 1)
 			if found(err).otherOffset { // the marker follows the response
-				return passing("%v", err)
+				found(err).passing = true
 			}
 			return err
 		})

@@ -29,11 +29,16 @@ type trial struct {
 	last    exchange
 	tested  exchange // the last with the request under test
 	retried bool     // the last request was sent more than once, so it may have met its own effect
+
+	sent    *sentRequest // the last one
+	failed  bool         // the check has not worked
+	skipped []int64      // offsets that a Fetch had, and that read_committed skips as aborted
 }
 
 // exchange is a request and its response, as the report shows them.
 type exchange struct {
 	request, response string
+	key               kmsg.Key
 	version           int16
 	took              time.Duration
 }
@@ -61,6 +66,7 @@ func to(addr string) route { return func(*trial, bool) (string, error) { return 
 // finding. Those in final are not retried. The response is there whenever the server gave one.
 func ask[R kmsg.Response](t *trial, where route, req kmsg.Request, final ...*kerr.Error) (resp R, err error) {
 	again, retried := false, false
+	passed := map[int16]exchange{}
 	err = t.poll(func() error {
 		addr, err := where(t, again)
 		if err != nil {
@@ -78,9 +84,17 @@ func ask[R kmsg.Response](t *trial, where route, req kmsg.Request, final ...*ker
 		if err = refusal(single.Code(got)); has(err, final...) {
 			found(err).passing = false
 		}
+		if f := found(err); f.passing {
+			passed[f.code] = t.last
+		}
 		return err
 	})
 	t.retried = retried
+	if err == nil {
+		for code, shown := range passed {
+			t.reportPassed(found(refusal(code)), shown)
+		}
+	}
 	return resp, err
 }
 
@@ -102,8 +116,9 @@ func (t *trial) poll(try func() error) error {
 		}
 		if time.Since(began) >= t.patience.now() {
 			lasted := t.patience.exhausted(f.why + ", still after")
-			lasted.code, lasted.vanished, lasted.lasted = f.code, f.vanished, true
-			return lasted
+			ended := *f
+			ended.outcome, ended.why, ended.passing, ended.lasted = lasted.outcome, lasted.why, false, true
+			return &ended
 		}
 		if !said && time.Since(began) >= sayAfter {
 			said = true
@@ -171,7 +186,7 @@ func (t *trial) choose(key kmsg.Key) (int16, error) {
 	defer t.mu.Unlock()
 	best := slices.MinFunc(versions, func(a, b int16) int { return int(t.flaws[versionOf{key, a}] - t.flaws[versionOf{key, b}]) })
 	if t.flaws[versionOf{key, best}] == unusable {
-		return 0, untested("no version of %s works", key.Name())
+		return 0, untested("no version of %s works", key.Name()).after(key)
 	}
 	return best, nil
 }
@@ -191,7 +206,8 @@ func (t *trial) sendIn(version int16, addr string, req kmsg.Request) (kmsg.Respo
 }
 
 func (t *trial) saw(req kmsg.Request, resp kmsg.Response, raw []byte, took time.Duration) {
-	t.last = exchange{request: showRequest(req), response: showResponse(resp, raw), version: req.GetVersion(), took: took}
+	t.last = exchange{request: showRequest(req), response: showResponse(resp, raw), key: kmsg.Key(req.Key()), version: req.GetVersion(), took: took}
+	t.sent.Response, t.sent.shown = resp, t.last
 	if kmsg.Key(req.Key()) == t.check.key {
 		t.tested = t.last
 	}

@@ -44,7 +44,7 @@ func (p *prober) checkVersions() Ability {
 		s := servedIn(resp)
 		switch {
 		case len(s) == 0:
-			return wrong("it lists no request")
+			return wrong("it lists no request").so(findsNoBroker)
 		case first == nil:
 			first = s
 		case !maps.Equal(s, first):
@@ -99,7 +99,7 @@ func (p *prober) checkNewerVersions() {
 				if has(err, kerr.UnsupportedVersion) {
 					return nil
 				}
-				return err
+				return insteadOf(err, kerr.UnsupportedVersion)
 			})
 		})
 	}
@@ -145,7 +145,7 @@ func (p *prober) checkEachBroker() {
 					return err
 				}
 				if err != nil {
-					return wrong("the broker at %s does not serve clients: %v", addr, err)
+					return wrong("the broker at %s does not serve clients: %v", addr, err).so(findsNoBroker)
 				}
 				lists[i] = servedIn(resp)
 				return nil

@@ -42,7 +42,7 @@ var helpSections = map[string][]section{
 		under("start a server", "profile release set config driver image nodes logs"),
 		under("use a running server", "bootstrap command-config map kubernetes context prefix keep-topic"),
 		under("search for unknown bugs", "search against seed fail-fast out label quiet verbose"),
-		under("requests and output", "client-protocol timeout json"),
+		under("requests and output", "check known client-protocol timeout json markdown"),
 	},
 	"soak app": {
 		under("the application's input", "input sample invalid key keys header join write preload time-scale"),

@@ -33,6 +33,10 @@ type probeFlags struct {
 	timeout time.Duration
 	release string
 	search  searchFlags
+
+	only     string
+	known    string
+	markdown bool
 }
 
 // probeStarts are the flags that say something of nodes that the probe starts.
@@ -75,6 +79,9 @@ func probeCommand(e *env) *cobra.Command {
 	protocolFlag(fs, &f.release)
 	fs.DurationVar(&f.timeout, "timeout", probe.DefaultTimeout, "timeout for a response, and for retries after a retriable error")
 	positive(fs, "timeout")
+	fs.StringVar(&f.only, "check", "", "run only the check with this name, and what it builds on")
+	fs.StringVar(&f.known, "known", "", "accept the wrong results that this gate file lists in known_failures")
+	fs.BoolVar(&f.markdown, "markdown", false, "print a bug report, with a Go test for each wrong result")
 	f.search.add(e, c)
 	e.jsonFlag(c, "print one JSON object, with a request and its response for each result; with --search, lines as soak run does")
 	return c
@@ -93,8 +100,18 @@ func checkProtocol(release string) error {
 }
 
 func (f *probeFlags) check(fs *pflag.FlagSet) error {
-	if err := cmp.Or(f.checkSearch(fs), checkProtocol(f.release), f.to.check(fs)); err != nil {
+	if err := cmp.Or(f.checkSearch(fs), checkProtocol(f.release), f.to.check(fs), exclusive(fs, "markdown", "json")); err != nil {
 		return err
+	}
+	for _, name := range []string{"check", "known"} {
+		if fs.Changed(name) && fs.Lookup(name).Value.String() == "" {
+			return usage("--"+name+" has an empty value", "add it; a variable that is not set gives nothing")
+		}
+	}
+	if f.only != "" {
+		if err := probe.CheckName(f.only); err != nil {
+			return err
+		}
 	}
 	for _, name := range probeStarts {
 		switch {
@@ -112,8 +129,12 @@ func (f *probeFlags) check(fs *pflag.FlagSet) error {
 }
 
 func (e *env) probe(f *probeFlags) (int, error) {
+	known, err := knownOfProbe(f.known)
+	if err != nil {
+		return 0, err
+	}
 	e.stoppable("stopping: removing what the probe made (a second signal stops at once)")
-	s := probe.Server{Timeout: f.timeout, Limit: f.release, Keep: f.to.KeepTopic, Logf: e.say}
+	s := probe.Server{Timeout: f.timeout, Limit: f.release, Keep: f.to.KeepTopic, Only: f.only, Tests: f.markdown, Logf: e.say}
 	do := e.probeStarted
 	if f.to.Given() {
 		do = e.probeRunning
@@ -131,17 +152,28 @@ func (e *env) probe(f *probeFlags) (int, error) {
 		return 0, err
 	}
 	code := exitHolds
-	if report.Count(probe.Wrong) > 0 {
+	if acceptKnown(report, known) < report.Count(probe.Wrong) {
 		code = exitViolated
-	} else if report.Count(probe.NotTested)+len(report.Left) > 0 {
+	} else if untested(report)+len(report.Left) > 0 {
 		code = exitInconclusive
 	}
-	if e.json {
+	switch {
+	case e.json:
 		e.printJSON(report)
-	} else {
-		e.printProbe(report)
+	case f.markdown:
+		e.print("%s", show.ProbeReport(report, f.subject()))
+	default:
+		e.printProbe(report, f.known != "")
 	}
 	return code, err
+}
+
+// subject names the server, without the user's folders and addresses.
+func (f *probeFlags) subject() string {
+	if f.to.Given() {
+		return "a running server"
+	}
+	return filepath.Base(cmp.Or(f.start.Profile, "the reference broker"))
 }
 
 func (e *env) probeRunning(f *probeFlags, s probe.Server) (*probe.Report, error) {

@@ -2,31 +2,39 @@ package cli
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
+	"soak/cmd/soak/internal/show"
 	"soak/run/probe"
 )
 
 // printProbe prints a line for each result, the evidence of the wrong ones, and what to do.
-func (e *env) printProbe(r *probe.Report) {
+func (e *env) printProbe(r *probe.Report, withKnown bool) {
 	st := e.style()
 	var rows [][]string
 	for _, x := range r.Results {
-		text := checkWords(x)
+		text := show.CheckWords(x)
 		if x.Why != "" {
 			text += ": " + x.Why
+		}
+		if x.Outcome == probe.Differs && x.Consequence != "" {
+			text += "; harmless: " + x.Consequence
 		}
 		rows = append(rows, []string{string(x.Area), string(x.Outcome), st.Text(text)})
 	}
 	e.table(rows)
-	slow := false
-	for _, x := range r.Results {
-		slow = slow || x.TimedOut
-		if x.Outcome != probe.Wrong {
+	slow := slices.ContainsFunc(r.Results, func(x probe.Result) bool { return x.TimedOut })
+	known := 0
+	for _, x := range r.WorstFirst() {
+		if x.Known != "" {
+			known++
+			e.print("\n")
+			e.printText("%s: %s", show.CheckWords(x), x.Known)
 			continue
 		}
-		e.print("\n%s  %s\n", st.Bad("wrong"), st.Text(string(x.Area)+": "+checkWords(x)))
-		evidence := [][]string{{"  problem", st.Text(x.Why)}, {"  request", st.Text(x.Request)}, {"  response", st.Text(x.Response)}, {"  Kafka", x.Kafka}}
+		e.print("\n%s  %s\n", st.Bad("wrong"), st.Text(string(x.Area)+": "+show.CheckWords(x)))
+		evidence := [][]string{{"  name", x.Name}, {"  problem", st.Text(x.Why)}, {"  harm", show.ProbeHarm(x)}, {"  request", st.Text(x.Request)}, {"  response", st.Text(x.Response)}, {"  Kafka", x.Kafka}}
 		if x.Log != "" {
 			evidence = append(evidence, []string{"  log", st.Text(x.Log)})
 		}
@@ -38,7 +46,13 @@ func (e *env) printProbe(r *probe.Report) {
 			e.print("%-24s # %s\n", s.Line, s.Why)
 		}
 	}
+	if entries := knownEntries(r); withKnown && entries != "" {
+		e.print("\n%s\n%s", st.Bold("lines for known_failures, to accept these results"), entries)
+	}
 	e.print("\n")
+	if r.Count(probe.Wrong) > known {
+		e.printText("note: --check NAME runs one check; --markdown writes a bug report with Go tests; --known GATE accepts results")
+	}
 	for _, note := range r.Notes {
 		e.printText("note: %s", note)
 	}
@@ -56,28 +70,11 @@ func (e *env) printProbe(r *probe.Report) {
 			counts = append(counts, "nothing wrong")
 		}
 	}
+	if known > 0 {
+		counts[0] += fmt.Sprintf(" (%d known)", known)
+	}
 	if n := r.Count(probe.Differs); n > 0 {
 		counts = append(counts, fmt.Sprintf("%d different from Kafka", n))
 	}
 	e.printText("%s; %d of %d results work", strings.Join(counts, ", "), r.Count(probe.Works), len(r.Results))
-}
-
-// checkWords is as in "all records (Fetch v4-11, 13)".
-func checkWords(x probe.Result) string {
-	var ranges []string
-	for rest := x.Versions; len(rest) > 0; {
-		n := 1
-		for n < len(rest) && rest[n] == rest[n-1]+1 {
-			n++
-		}
-		text := fmt.Sprint(rest[0])
-		if n > 1 {
-			text += fmt.Sprint("-", rest[n-1])
-		}
-		ranges, rest = append(ranges, text), rest[n:]
-	}
-	if ranges == nil {
-		return x.Check
-	}
-	return fmt.Sprintf("%s (%s v%s)", x.Check, x.API, strings.Join(ranges, ", "))
 }

@@ -27,7 +27,7 @@ type searchFlags struct {
 // These flags of the probe mean something only with --search, or only without it.
 var (
 	onlySearching = []string{"against", "seed", "fail-fast", "out", "label", "quiet", "verbose"}
-	notSearching  = []string{"logs", "client-protocol", "timeout"}
+	notSearching  = []string{"logs", "client-protocol", "timeout", "check", "known", "markdown"}
 )
 
 func (f *searchFlags) add(e *env, c *cobra.Command) {

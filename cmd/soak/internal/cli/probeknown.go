@@ -1,0 +1,65 @@
+package cli
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"soak/results/gate"
+	"soak/run/probe"
+)
+
+// knownOfProbe reads the probe's entries from a gate file; none if file is "".
+func knownOfProbe(file string) ([]gate.Known, error) {
+	if file == "" {
+		return nil, nil
+	}
+	plan, err := gate.Load(file, time.Now())
+	if err != nil {
+		return nil, err
+	}
+	for _, k := range plan.KnownOfProbe {
+		if err := probe.CheckName(k.Failure); err != nil {
+			return nil, fmt.Errorf("%s: %w", file, err)
+		}
+	}
+	return plan.KnownOfProbe, nil
+}
+
+// acceptKnown marks the wrong results that an entry accepts, and counts them.
+func acceptKnown(r *probe.Report, known []gate.Known) (accepted int) {
+	for i, x := range r.Results {
+		result := gate.ProbeResult{Name: x.Name, Versions: x.Versions, Harm: x.Harm}
+		at := slices.IndexFunc(known, func(k gate.Known) bool { return k.Accepts(result) })
+		if x.Outcome == probe.Wrong && at >= 0 {
+			r.Results[i].Known = known[at].Words()
+			accepted++
+		}
+	}
+	return accepted
+}
+
+// untested counts the results that are not tested, except where a known one is in their way.
+func untested(r *probe.Report) (n int) {
+	for _, x := range r.Results {
+		blocks := func(other probe.Result) bool { return other.Known != "" && x.Behind != "" && other.API == x.Behind }
+		if x.Outcome == probe.NotTested && !slices.ContainsFunc(r.Results, blocks) {
+			n++
+		}
+	}
+	return n
+}
+
+// knownEntries would accept the wrong results that are not known yet.
+func knownEntries(r *probe.Report) (lines string) {
+	for _, x := range r.WorstFirst() {
+		result := gate.ProbeResult{Name: x.Name, Versions: x.Versions, Harm: x.Harm}
+		if x.AnyVersion { // the entry should outlast a new version of the request
+			result.Versions = nil
+		}
+		if x.Known == "" {
+			lines += result.Entry(time.Now())
+		}
+	}
+	return lines
+}
