@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/clientprotocol"
 	"soak/internal/operror"
 	"soak/internal/tap"
 	"soak/workloads/internal/kafkago"
@@ -72,7 +73,7 @@ func (c *Clients) askOnce(ctx context.Context, node int32, req kmsg.Request) (km
 func (c *Clients) ask(ctx context.Context, client *kgo.Client, node int32, req kmsg.Request, within time.Duration) (kmsg.Response, error) {
 	ctx, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
-	r := &request{Request: req, newest: req.GetVersion()}
+	r := &request{Request: req, newest: min(req.GetVersion(), clientprotocol.MaxVersion(req))}
 	resp, err := c.broker(client, node).Request(ctx, r)
 	if err == nil {
 		return resp, nil

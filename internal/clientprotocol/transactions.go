@@ -1,6 +1,7 @@
 package clientprotocol
 
 import (
+	"math"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -25,14 +26,22 @@ func CurrentFinalized(r *kmsg.ApiVersionsResponse) bool {
 // EndTxnLike limits a new client as another one is limited. Unless current is set, it also keeps
 // its EndTxn in the older protocol.
 func EndTxnLike(other *kgo.Client, current bool) kgo.Opt {
+	if current {
+		return limitLike(other, kmsg.EndTxn, math.MaxInt16)
+	}
+	return limitLike(other, kmsg.EndTxn, OlderEndTxn)
+}
+
+// limitLike is the limit of another client, with one request kept to a version.
+func limitLike(other *kgo.Client, request kmsg.Key, version int16) kgo.Opt {
 	old, _ := other.OptValue(kgo.MaxVersions).(*kversion.Versions)
 	if old == nil {
 		old = kversion.Stable()
 	}
 	limit := new(kversion.Versions)
 	old.EachMaxKeyVersion(func(key, newest int16) {
-		if key == int16(kmsg.EndTxn) && !current {
-			newest = min(newest, OlderEndTxn)
+		if key == int16(request) {
+			newest = min(newest, version)
 		}
 		limit.SetMaxKeyVersion(key, newest)
 	})

@@ -23,6 +23,7 @@ var named = map[string]Quirk{
 	"old-list-offsets":   ClosesFrom(kmsg.ListOffsets, 6),
 	"closes-when-named":  ClosesWhenNamed,
 	"always-creates":     AlwaysCreates,
+	"no-topic-ids":       withoutTopicIDs,
 	"one-replica":        Replicas(1),
 	"unreadable-create":  LayoutOf(kmsg.CreateTopics, 1, 2),
 	"stores-retries":     StoresRetries,

@@ -132,3 +132,19 @@ var OneBatchAFetch = OnResponse(func(resp *kmsg.FetchResponse) {
 		}
 	}
 })
+
+// withoutTopicIDs gives each topic the zero id, whatever versions are advertised.
+var withoutTopicIDs Quirk = func(req kmsg.Request, next Handler) (kmsg.Response, error) {
+	resp, err := next(req)
+	switch r := resp.(type) {
+	case *kmsg.MetadataResponse:
+		for i := range r.Topics {
+			r.Topics[i].TopicID = [16]byte{}
+		}
+	case *kmsg.CreateTopicsResponse:
+		for i := range r.Topics {
+			r.Topics[i].TopicID = [16]byte{}
+		}
+	}
+	return resp, err
+}

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
+	"soak/internal/clientprotocol"
 	"soak/workloads/groups/internal/script"
 	"soak/workloads/internal/session"
 	"soak/workloads/internal/wire"
@@ -89,7 +90,8 @@ func (a *actor) plan(ctx context.Context) error {
 	for _, f := range a.settings.chosen() {
 		g := &group{
 			Group: a.settings.group(f, a.env.Topics), env: a.env, site: site, admin: kadm.NewClient(a.admin),
-			name: a.env.Prefix + string(f), seats: make([]*member, a.settings.Members),
+			byName: clientprotocol.OffsetsByName(a.admin),
+			name:   a.env.Prefix + string(f), seats: make([]*member, a.settings.Members),
 		}
 		var err error
 		if f == flavourKIP848 {

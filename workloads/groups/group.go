@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
 	"soak/workloads/groups/internal/script"
@@ -25,6 +26,8 @@ type group struct {
 	site  *wire.Site
 	admin *kadm.Client // for requests that are no part of the history
 	name  string
+
+	byName kgo.Opt // for its observers
 
 	seats    []*member // nil while a member is away
 	started  int       // members so far

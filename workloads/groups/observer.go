@@ -35,7 +35,7 @@ func newObserver(g *group, final bool) (*observer, error) {
 	}
 	line := g.site.Line(name)
 	line.Final = final
-	client, err := line.Client(kgo.RequestTimeoutOverhead(askWithin))
+	client, err := line.Client(kgo.RequestTimeoutOverhead(askWithin), g.byName)
 	if err != nil {
 		return nil, err
 	}

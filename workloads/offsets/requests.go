@@ -6,14 +6,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/clientprotocol"
 	"soak/internal/single"
 	"soak/workloads/workload"
 )
-
-// byName is an OffsetCommit or OffsetFetch in a version that names topics. Later ones need ids.
-type byName struct{ kmsg.Request }
-
-func (byName) MaxVersion() int16 { return 9 }
 
 func commitRequest(group string, topic history.TopicInfo, offset int64, metadata string) kmsg.Request {
 	t := kmsg.OffsetCommitRequestTopic{Topic: topic.Name}
@@ -24,7 +20,7 @@ func commitRequest(group string, topic history.TopicInfo, offset int64, metadata
 	}
 	req := kmsg.NewPtrOffsetCommitRequest()
 	req.Group, req.Topics = group, []kmsg.OffsetCommitRequestTopic{t}
-	return byName{req}
+	return clientprotocol.Limited(req)
 }
 
 // acknowledged reports whether the answer to a commit accepts some of its partitions, and all.
@@ -44,7 +40,7 @@ func acknowledged(resp kmsg.Response) (some, all bool) {
 
 // stableFetch names each partition, so that the answer also lists those without an offset.
 func stableFetch(group string, topic history.TopicInfo) kmsg.Request {
-	return byName{single.OffsetFetch(group, true, workload.Partitions(topic)...)}
+	return clientprotocol.Limited(single.OffsetFetch(group, true, workload.Partitions(topic)...))
 }
 
 // fetched reports whether there is an answer to a fetch, without any error in it.
@@ -64,7 +60,7 @@ func newBusyFetch(group string, entries int) kmsg.Request {
 	g.Group = group
 	req := kmsg.NewPtrOffsetFetchRequest()
 	req.Group, req.Groups = group, slices.Repeat([]kmsg.OffsetFetchRequestGroup{g}, entries)
-	return busyFetch{byName{req}}
+	return busyFetch{clientprotocol.Limited(req)}
 }
 
 func (f busyFetch) ResponseKind() kmsg.Response { return unread{f.Request.ResponseKind()} }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/clientprotocol"
 	"soak/workloads/internal/catchup"
 	"soak/workloads/internal/position"
 	"soak/workloads/transactions/internal/script"
@@ -113,7 +114,7 @@ func (p *pipeline) finalFetch(ctx context.Context) {
 func (p *pipeline) observe(ctx context.Context, final bool, enough func(committed catchup.Offsets) bool) bool {
 	line := p.site.Line(script.Observer)
 	line.Final = final
-	client, err := line.Client()
+	client, err := line.Client(clientprotocol.OffsetsByName(p.client))
 	if err != nil {
 		return false
 	}

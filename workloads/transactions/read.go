@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/clientprotocol"
 	"soak/internal/decompress"
 	"soak/workloads/transactions/internal/script"
 )
@@ -63,11 +64,12 @@ func (a *actor) fetch(ctx context.Context, client *kgo.Client, p history.TopicPa
 	partition.Partition, partition.FetchOffset, partition.PartitionMaxBytes, partition.CurrentLeaderEpoch = p.Partition, from, maxBytes, detail.LeaderEpoch
 	topic.Topic, topic.TopicID, topic.Partitions = p.Topic, meta.Topics[p.Topic].ID, append(topic.Partitions, partition)
 	req.IsolationLevel, req.MaxBytes, req.Topics = 1, maxBytes, append(req.Topics, topic)
-	resp, err := req.RequestWith(ctx, client.Broker(int(detail.Leader)))
-	if err == nil {
-		err = kerr.ErrorForCode(resp.ErrorCode)
-	}
+	response, err := client.Broker(int(detail.Leader)).Request(ctx, clientprotocol.Limited(req))
 	if err != nil {
+		return nil, 0, err
+	}
+	resp := response.(*kmsg.FetchResponse)
+	if err := kerr.ErrorForCode(resp.ErrorCode); err != nil {
 		return nil, 0, err
 	}
 	if len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1 {

@@ -72,6 +72,22 @@ func (k *keeper) hasTopicIDs() bool {
 			return false
 		}
 	}
+	return !k.Real || k.givesTopicIDs()
+}
+
+// givesTopicIDs looks at a record topic. A server may list the versions with ids, and give none.
+func (k *keeper) givesTopicIDs() bool {
+	for len(k.Site.Topics) > 0 && !k.LoadOver() {
+		switch known := lane.Describe(k, k.anyNode(), k.wait, k.Site.Topics[0].Name); {
+		case len(known) == 0:
+			k.rest(tick)
+		case known[0].TopicID == [16]byte{}:
+			k.leaveOut("Metadata gives no topic ids")
+			return false
+		default:
+			return true
+		}
+	}
 	return true
 }
 
