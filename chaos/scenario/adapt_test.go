@@ -19,7 +19,7 @@ func TestFullAdaptsToAServerThatOffersLittle(t *testing.T) {
 	for _, c := range s.Workloads.Active() {
 		names = append(names, c.Name)
 	}
-	if got := strings.Join(names, " "); got != "produce consume retention census rounds inflight replicas" {
+	if got := strings.Join(names, " "); got != "produce consume retention census rounds inflight replicas bursts" {
 		t.Errorf("the workloads are %s", got)
 	}
 	if slices.Contains(s.FaultKinds(), chaos.DiskLoss) || s.Minimums.Faults != len(s.Faults) || s.LeftOut.Faults+len(s.Faults) != len(builtIn(t, "full").Faults) {

@@ -27,6 +27,7 @@ workloads:
   retention: {every: 1500ms, by_size: true, closed_segments: true}
   inflight: {groups: true, transactions: true}
   replicas: {}
+  bursts: {groups: true, producer_ids: true, transactions: true, topics: true}
   census: {partitions: 64}
   rounds: {}   # they end before the first fault, and the first boots last long enough to show what stays
 search: {for: 55s, sequences: 300}   # afterwards, on fresh nodes

@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"soak/workloads/admin"
+	"soak/workloads/bursts"
 	"soak/workloads/census"
 	"soak/workloads/groups"
 	"soak/workloads/inflight"
@@ -54,6 +55,7 @@ var kinds = []workload.Kind{
 	operator.Kind,
 	inflight.Kind,
 	replicas.Kind,
+	bursts.Kind,
 }
 
 // Kinds lists all workloads.

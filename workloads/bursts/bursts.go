@@ -1,0 +1,83 @@
+// Package bursts is the workload that sends each common request on several connections at once, so
+// that a server's races show. The checkers responses and no-crash judge what comes of it. Only
+// package catalogue imports it.
+package bursts
+
+import (
+	"fmt"
+	"time"
+
+	"soak/workloads/bursts/internal/script"
+	"soak/workloads/lane"
+	"soak/workloads/lane/live"
+	"soak/workloads/workload"
+)
+
+// Kind is the workload's entry in the catalogue.
+var Kind = workload.Kind{Name: "bursts", New: func() workload.Settings { return new(settings) }, Simulated: true, Extra: true}
+
+// settings are the entry bursts of a scenario's workloads.
+type settings script.Config
+
+// Fields implements workload.Settings.
+func (s *settings) Fields(o *workload.Fields) {
+	o.Duration("every", &s.Every, time.Second, 100*time.Millisecond, time.Minute)
+	o.Flag("groups", &s.Groups)
+	o.Flag("producer_ids", &s.ProducerIDs)
+	o.Flag("transactions", &s.Transactions)
+	o.Flag("topics", &s.Topics)
+}
+
+// On implements workload.Settings.
+func (*settings) On() bool { return true }
+
+// Explain implements workload.Settings.
+func (s *settings) Explain() string {
+	return fmt.Sprintf("%d clients send one type of request at the same moment, every %s", script.Clients, s.Every)
+}
+
+// Demands implements workload.Demanding.
+func (s *settings) Demands() workload.Demands {
+	d := workload.Demands{Connections: script.Connections, Logs: script.Clients}
+	if s.Topics {
+		d.Deletions = int(time.Minute / s.Every) // on average, less than one topic a burst
+	}
+	return d
+}
+
+// Smaller implements workload.Shrinking.
+func (s *settings) Smaller() []workload.Settings {
+	return workload.Changed(s,
+		func(s *settings) { s.Groups = false }, func(s *settings) { s.Topics = false },
+		func(s *settings) { s.Transactions = false }, func(s *settings) { s.ProducerIDs = false })
+}
+
+// Without implements coordinator.Sparing.
+func (s *settings) Without(f workload.Feature) workload.Settings {
+	c := *s
+	switch f {
+	case workload.Groups:
+		c.Groups = false
+	case workload.Transactions:
+		c.Transactions = false
+	case workload.Idempotence:
+		c.ProducerIDs, c.Transactions = false, false
+	case workload.TopicDeletion:
+		c.Topics = false
+	}
+	return &c
+}
+
+// Lacking implements workload.Adapting.
+func (s *settings) Lacking(f workload.Feature) workload.Settings { return s.Without(f) }
+
+// Lanes implements lane.Scripted. A simulated node takes one request at a time, so it has no races.
+func (s *settings) Lanes(site lane.Site) []lane.Lane {
+	if !site.Real {
+		return nil
+	}
+	return script.Lanes(site, script.Config(*s))
+}
+
+// Actor implements workload.Acting.
+func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }
