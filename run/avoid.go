@@ -13,9 +13,11 @@ import (
 	"soak/workloads/coordinator"
 )
 
+const noteAvoided = "left out for a known bug: "
+
 // avoidKnownBugs takes what provokes them out of the fitted scenario, if that asks for it. Only a
 // server that has started shows its release.
-func (r *Run) avoidKnownBugs(ctx context.Context, open outside.Open, brokers []connect.Broker, logf func(string, ...any)) error {
+func (r *Run) avoidKnownBugs(ctx context.Context, open outside.Open, brokers []connect.Broker) error {
 	fitted := r.fitted.Load()
 	if fitted == nil || !fitted.AvoidKnownBugs {
 		return nil
@@ -30,9 +32,7 @@ func (r *Run) avoidKnownBugs(ctx context.Context, open outside.Open, brokers []c
 	}
 	f.Scenario, f.avoided = f.Avoid(&f.server, older)
 	for _, what := range f.avoided {
-		note := "left out for a known bug: " + what
-		f.Notes = append(f.Notes, note)
-		logf("note: %s", note)
+		f.Notes = append(f.Notes, noteAvoided+what)
 	}
 	r.fitted.Store(&f)
 	return nil

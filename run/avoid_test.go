@@ -26,9 +26,9 @@ faults: [{kind: pause, target: n1, at: 3}]
 	}
 	r.runs("3.6.2")
 	for _, err := range []error{
-		r.fit(t.Context(), to.Brokers(), t.Logf),
+		r.fit(t.Context(), to.Brokers()),
 		r.awaitCoordinators(t.Context(), to.Client, to.Brokers()),
-		r.avoidKnownBugs(t.Context(), to.Client, to.Brokers(), t.Logf),
+		r.avoidKnownBugs(t.Context(), to.Client, to.Brokers()),
 	} {
 		if err != nil {
 			t.Fatal(err)

@@ -89,12 +89,15 @@ func (r *Run) describeSkipped() {
 	}
 	load := r.load(r.o.Plan.Workloads)
 	for _, name := range slices.Sorted(maps.Keys(*lacks)) {
-		if note := fmt.Sprintf("the optional workload %s is left out: %s", name, (*lacks)[name]); !slices.Contains(r.Desc.Notes, note) {
+		if note := noteSkipped(name, (*lacks)[name]); !slices.Contains(r.Desc.Notes, note) {
 			r.Desc.Notes, r.Desc.Payloads = append(r.Desc.Notes, note), load.Payloads()
-			r.logf("%s", note)
 			if !strings.HasSuffix(note, coordinator.Tearable) {
 				r.Desc.NotOffered = append(r.Desc.NotOffered, name)
 			}
 		}
 	}
+}
+
+func noteSkipped(workload, why string) string {
+	return fmt.Sprintf("the optional workload %s is left out: %s", workload, why)
 }

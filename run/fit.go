@@ -46,7 +46,7 @@ func Lengthen(s *scenario.Scenario, interval time.Duration) (notes []string) {
 }
 
 // fit asks a server that has just started what it offers, and adapts the run.
-func (r *Run) fit(ctx context.Context, brokers []connect.Broker, logf func(string, ...any)) error {
+func (r *Run) fit(ctx context.Context, brokers []connect.Broker) error {
 	p := r.o.Server
 	if r.o.Called == nil {
 		return nil
@@ -93,9 +93,6 @@ func (r *Run) fit(ctx context.Context, brokers []connect.Broker, logf func(strin
 		f.server.Logged = slices.DeleteFunc(slices.Clone(f.server.Logged), func(is string) bool { return slices.Contains(p.Older.Logged, is) })
 	}
 	f.Notes = append(f.Notes, notes...)
-	for _, note := range f.Notes {
-		logf("note: %s", note)
-	}
 	r.fitted.Store(f)
 	return nil
 }

@@ -52,7 +52,7 @@ workloads: {produce: {}, keyed: {}, admin: {}, groups: {optional: true}}
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := r.fit(t.Context(), to.Brokers(), t.Logf); err != nil || c.gone == "" {
+		if err := r.fit(t.Context(), to.Brokers()); err != nil || c.gone == "" {
 			if err == nil || c.gone != "" || !strings.Contains(err.Error(), c.says) {
 				t.Errorf("%s: %v", c.says, err)
 			}

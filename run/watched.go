@@ -92,16 +92,21 @@ func (c *watched) Start(ctx context.Context) error {
 		return err
 	}
 	brokers := startedBrokers(c, c.run.brokerIDs())
-	if err := c.run.fit(ctx, brokers, c.logf); err != nil {
+	if err := c.run.fit(ctx, brokers); err != nil {
 		return err
 	}
+	defer func() { // also after an error, which the notes may explain
+		for _, note := range c.run.opening() {
+			c.logf("note: %s", note)
+		}
+	}()
 	if c.settings != nil {
 		c.settings.readAll(ctx, open, brokers)
 	}
 	if err := c.run.awaitCoordinators(ctx, open, brokers); err != nil {
 		return err
 	}
-	if err := c.run.avoidKnownBugs(ctx, open, brokers, c.logf); err != nil {
+	if err := c.run.avoidKnownBugs(ctx, open, brokers); err != nil {
 		return err
 	}
 	if err := c.run.stillHidden(ctx, c.Cluster); err != nil {

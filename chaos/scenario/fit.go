@@ -85,7 +85,7 @@ func (f *fitter) lacks(what, format string, args ...any) {
 	if !slices.Contains(f.NotOffered, what) {
 		f.NotOffered = append(f.NotOffered, what)
 	}
-	if note := "not offered: " + what + "; so " + fmt.Sprintf(format, args...); !slices.Contains(f.Notes, note) {
+	if note := noteNotOffered + what + "; so " + fmt.Sprintf(format, args...); !slices.Contains(f.Notes, note) {
 		f.Notes = append(f.Notes, note)
 	}
 }

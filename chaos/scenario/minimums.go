@@ -77,5 +77,5 @@ func (s *Scenario) lowered(own *Scenario) string {
 	if out == nil {
 		return ""
 	}
-	return "minimums lowered with this server's load and faults: " + strings.Join(out, ", ")
+	return noteLowered + strings.Join(out, ", ")
 }

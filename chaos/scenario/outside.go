@@ -87,7 +87,7 @@ func (s *Scenario) ForProfile(p chaos.Profile, can chaos.Capabilities) (*Scenari
 	notes := c.dropUnseenMoments()
 	c.noteLeftOut(s)
 	if left != nil {
-		notes = append(notes, fmt.Sprintf("left out, as this server and driver cannot have them: %s", strings.Join(left, ", ")))
+		notes = append(notes, noteNoFaults+strings.Join(left, ", "))
 	}
 	if unsafe && c.Nodes == 1 {
 		notes = append(notes, noteOnlyPower)

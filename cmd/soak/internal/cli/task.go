@@ -92,7 +92,8 @@ func (t *task) once(nth int) (outcome, error) {
 
 // ready warns of what may spoil a run, and removes what earlier ones have left.
 func (t *task) ready(o run.Options, notes []string) error {
-	for _, n := range notes {
+	shown, _ := scenario.Opening(notes) // the run names what the server lacks, once that has started
+	for _, n := range shown {
 		t.note("%s", n)
 	}
 	t.suggestRounds()
