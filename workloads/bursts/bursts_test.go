@@ -26,7 +26,7 @@ type server struct {
 	pending map[kmsg.Key][]string // the objects of the requests in progress
 	// The requests of which all clients had one in progress, for one object or for as many.
 	same, different map[kmsg.Key]bool
-	topics          map[string]bool
+	topics, groups  map[string]bool
 }
 
 func (*server) Access() (map[int32]string, connect.Access) {
@@ -81,6 +81,7 @@ func (s *server) respond(req kmsg.Request) (resp kmsg.Response, object string) {
 		object = fmt.Sprint(r.Topics[0].Partitions[0].Partition)
 	case *kmsg.OffsetCommitRequest:
 		object = r.Group
+		s.groups[object] = true
 	case *kmsg.JoinGroupRequest:
 		object = r.Group
 	}
@@ -88,7 +89,7 @@ func (s *server) respond(req kmsg.Request) (resp kmsg.Response, object string) {
 }
 
 func runFor(t *testing.T, load time.Duration, s workload.Settings) *server {
-	server := &server{pending: map[kmsg.Key][]string{}, same: map[kmsg.Key]bool{}, different: map[kmsg.Key]bool{}, topics: map[string]bool{}}
+	server := &server{pending: map[kmsg.Key][]string{}, same: map[kmsg.Key]bool{}, different: map[kmsg.Key]bool{}, topics: map[string]bool{}, groups: map[string]bool{}}
 	synctest.Test(t, func(t *testing.T) {
 		actor, err := s.(*settings).Actor(&workload.Env{Connector: server, Now: func() int64 { return time.Now().UnixNano() }})
 		if err != nil {
@@ -108,7 +109,7 @@ func runFor(t *testing.T, load time.Duration, s workload.Settings) *server {
 var all = &settings{Every: time.Second, Groups: true, ProducerIDs: true, Transactions: true, Topics: true}
 
 func TestAllClientsSendEachCommonRequestAtOnce(t *testing.T) {
-	s := runFor(t, 64*time.Second, all)
+	s := runFor(t, 40*time.Second, all)
 	for _, key := range []kmsg.Key{
 		kmsg.Produce, kmsg.Fetch, kmsg.ListOffsets, kmsg.Metadata, kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.FindCoordinator,
 		kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.LeaveGroup, kmsg.DescribeGroups, kmsg.ListGroups,
@@ -122,6 +123,9 @@ func TestAllClientsSendEachCommonRequestAtOnce(t *testing.T) {
 		if !s.different[key] {
 			t.Errorf("no burst of %s for different objects", key.Name())
 		}
+	}
+	if len(s.groups) < 90 {
+		t.Errorf("only %d groups got their first commits", len(s.groups))
 	}
 	if len(s.topics) != 1 {
 		t.Errorf("the topics %v are left", s.topics)

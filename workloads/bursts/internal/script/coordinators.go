@@ -12,10 +12,11 @@ import (
 
 // The bursts of groups and of producer ids.
 
-// The kinds of name. A group with members refuses the commits of others, so there are two groups.
+// The kinds of name. A group with members refuses the commits of others, so groups have kinds.
 const (
 	offsetsGroup    = "offsets"
 	membersGroup    = "members"
+	newGroup        = "new" // another one in each volley, for all clients
 	transactionalID = "producer"
 )
 
@@ -29,6 +30,9 @@ var (
 	offsetRequests = []request{
 		(*client).commit, (*client).fetchOffsets, (*client).askForCoordinator, describeGroup(offsetsGroup), (*client).listGroups,
 	}
+
+	// A server that adds entries to a new group is the most likely to race, but only once a group.
+	ofFirstCommits = family{locate: findCoordinator(newGroup), bursts: []request{(*client).commitOwnPartition}, repeats: 1, volleys: 48}
 
 	ofOffsets = family{locate: findCoordinator(offsetsGroup), bursts: offsetRequests, repeats: repeats, mixed: offsetRequests}
 	ofMembers = family{
@@ -83,6 +87,13 @@ func (c *client) commitRequest(group string) *kmsg.OffsetCommitRequest {
 }
 
 func (c *client) commit() error { return c.send(c.commitRequest(c.nameOf(offsetsGroup))) }
+
+// commitOwnPartition is what the members of a group do.
+func (c *client) commitOwnPartition() error {
+	req := c.commitRequest(c.nameOf(newGroup))
+	req.Topics[0].Partitions = req.Topics[0].Partitions[c.index : c.index+1]
+	return c.send(req)
+}
 
 func (c *client) fetchOffsets() error {
 	req := single.OffsetFetch(c.nameOf(offsetsGroup), false, c.partition())

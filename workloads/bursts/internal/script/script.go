@@ -27,10 +27,14 @@ const (
 
 	// repeats is how often a client sends a request in a row. A race needs many tries.
 	repeats = 8
+	// longestRow is how long it goes on with that.
+	longestRow = 2 * time.Second
 	// timeout is that of a request which waits for no other client.
 	timeout = 4 * time.Second
-	// poll is how often a waiting client looks up. It is below the shortest Config.Every.
-	poll = 50 * time.Millisecond
+	// volleyPause lies between the volleys of a burst.
+	volleyPause = 20 * time.Millisecond
+	// newGroups is after how many the names repeat, so that a long run leaves no pile of groups.
+	newGroups = 256
 )
 
 // request sends one request to the client's node. An error ends the client's part in the burst.
@@ -41,14 +45,15 @@ type family struct {
 	locate  func(*client) bool // sets the client's node, and reports whether it has
 	bursts  []request          // each gets a burst of its own
 	repeats int
-	// mixed are drawn in the second half of each burst. Many races are between a reader and a writer.
+	volleys int // how often the clients start together in one burst; 0: once
+	// mixed are drawn at the end of each burst. Many races are between a reader and a writer.
 	mixed []request
 }
 
 func familiesOf(config Config) []family {
 	all := []family{ofRecords}
 	if config.Groups {
-		all = append(all, ofOffsets, ofMembers)
+		all = append(all, ofFirstCommits, ofOffsets, ofMembers)
 	}
 	if config.ProducerIDs {
 		all = append(all, ofProducerIDs)
@@ -79,6 +84,7 @@ type client struct {
 	index    int32
 	pass     int // through all families
 	barriers int // that it has reached
+	volleys  int // so far, of the families that have several
 	node     int32
 	created  string // a topic that may still exist
 }
@@ -100,16 +106,13 @@ func (c *client) run() {
 	if c.index == 0 {
 		c.hasTopic = c.Ensure(c.topic, Clients, c.Safe()...)
 	}
-	if !c.awaitOthers() || !c.hasTopic {
+	if !c.awaitOthers(c.Every) || !c.hasTopic {
 		return
 	}
 	for ; !c.LoadOver(); c.pass++ {
 		for _, f := range familiesOf(c.Config) {
-			for _, first := range f.bursts {
-				located := !c.LoadOver() && f.locate(c)
-				if c.awaitOthers() && located {
-					c.burst(f, first)
-				}
+			for _, send := range f.bursts {
+				c.burst(f, send)
 			}
 			// Servers also race when they accept and close connections.
 			if live, is := c.Client.Client.(interface{ HangUp() }); is {
@@ -119,20 +122,39 @@ func (c *client) run() {
 	}
 }
 
-// awaitOthers returns at the same instant in all clients, and reports whether the load goes on.
-func (c *client) awaitOthers() bool {
+// burst sends one type of request, and then the family's mix. A client whose node has failed still
+// comes to each barrier, as the others count on it.
+func (c *client) burst(f family, send request) {
+	responds, pause := true, c.Every
+	for range max(f.volleys, 1) {
+		responds = responds && !c.LoadOver() && f.locate(c)
+		responds = c.awaitOthers(pause) && responds && c.repeat(f.repeats, send)
+		pause = volleyPause
+		if f.volleys > 0 {
+			c.volleys++
+		}
+	}
+	if responds && f.mixed != nil {
+		c.repeat(f.repeats, f.mixed...)
+	}
+}
+
+// awaitOthers returns at the same instant in all clients, a pause after the last has called it. It
+// reports whether the load goes on.
+func (c *client) awaitOthers(pause time.Duration) bool {
+	const longestSleep = 100 * time.Millisecond // to see the end of the load
 	c.barriers++
 	c.arrivals++
 	if c.arrivals == c.barriers*Clients {
-		c.start = c.Now() + int64(c.Every)
+		c.start = c.Now() + int64(pause)
 	}
 	for !c.LoadOver() {
 		left := time.Duration(c.start - c.Now())
 		switch {
 		case c.arrivals < c.barriers*Clients:
-			c.Sleep(poll)
+			c.Sleep(min(pause/2, longestSleep))
 		case left > 0:
-			c.Sleep(min(left, 5*poll))
+			c.Sleep(min(left, longestSleep))
 		default:
 			return true
 		}
@@ -140,17 +162,17 @@ func (c *client) awaitOthers() bool {
 	return false
 }
 
-// burst sends requests without a pause. It goes on after error codes, which may announce a crash.
-func (c *client) burst(f family, send request) {
-	for i := 0; i < 2*f.repeats && !c.LoadOver(); i++ {
-		if i >= f.repeats {
-			send = gen.Pick(c.Rand, f.mixed...)
-		}
-		err := send(c)
+// repeat draws from the requests, and reports whether the node still responds. It goes on after
+// error codes, which may announce a crash. A slow node gets fewer requests.
+func (c *client) repeat(times int, requests ...request) bool {
+	end := c.Now() + int64(longestRow)
+	for i := 0; i < times && c.Now() < end && !c.LoadOver(); i++ {
+		err := gen.Pick(c.Rand, requests...)(c)
 		if err != nil && !errors.Is(err, varied.ErrUnserved) {
-			return
+			return false
 		}
 	}
+	return true
 }
 
 // object numbers the partition, group, id or topic that the client uses. In every other pass all
@@ -163,6 +185,9 @@ func (c *client) object() int32 {
 }
 
 func (c *client) nameOf(kind string) string {
+	if kind == newGroup {
+		return fmt.Sprintf("%s-%s-%d", c.topic, kind, c.volleys%newGroups)
+	}
 	return fmt.Sprintf("%s-%s-%d", c.topic, kind, c.object())
 }
 
