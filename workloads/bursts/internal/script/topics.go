@@ -109,7 +109,8 @@ func (c *client) deleteTopic() error {
 	if err != nil {
 		return err
 	}
-	if code := single.Code(resp); code == 0 || code == kerr.UnknownTopicOrPartition.Code {
+	switch single.Code(resp) {
+	case 0, kerr.UnknownTopicOrPartition.Code, kerr.UnknownTopicID.Code: // Kafka may give either
 		c.created = ""
 	}
 	return nil
