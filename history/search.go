@@ -55,16 +55,23 @@ type SearchFinding struct {
 	Impact string `json:"impact,omitempty"`
 	// Consequence says what a client does: "a Java consumer skips to the end of the partition".
 	Consequence string `json:"consequence,omitempty"`
+	// Also are the sentences of the defect's other symptoms. Aliases are the failure names that those
+	// would have alone.
+	Also    []string `json:"also,omitempty"`
+	Aliases []string `json:"aliases,omitempty"`
 
 	// Starved says that it depends on a wait, and that the machine lacked processors.
 	Starved bool `json:"starved,omitempty"`
 	// Change says that it is only listed: see Search.Lenient.
 	Change bool `json:"change,omitempty"`
 
-	Steps  []string `json:"steps,omitempty"`
-	Got    string   `json:"got,omitempty"`    // the response to the last step
-	Wanted string   `json:"wanted,omitempty"` // that of the second server
-	File   string   `json:"file,omitempty"`   // of the run's folder: a scenario with these steps
+	Steps   []string `json:"steps,omitempty"`
+	Sent    []string `json:"sent,omitempty"`    // the steps with literal values
+	Minimal bool     `json:"minimal,omitempty"` // no step can go
+	Got     string   `json:"got,omitempty"`     // the response to the last step
+	Wanted  string   `json:"wanted,omitempty"`  // that of the second server
+	File    string   `json:"file,omitempty"`    // of the run's folder: a scenario with these steps
+	Test    string   `json:"test,omitempty"`    // of the run's folder: a Go test with these steps
 }
 
 // Harmless reports whether clients cope with the difference.

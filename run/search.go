@@ -150,13 +150,14 @@ func (r *Run) search(ctx context.Context, h Hooks, status *searchStatus, loadErr
 		}
 	}
 	o.Progress(search.Progress{Doing: "starting the nodes"})
+	var tests map[string]string
 	remove, err := r.startServers(ctx, &o, h.Logf)
 	if err == nil {
 		r.began.Store(true)
 		searching = time.Now()
 		var report *search.Report
 		report, err = runSearch(ctx, o)
-		err = errors.Join(err, r.keepSearch(report))
+		tests = r.keepSearch(report)
 	}
 	if ctx.Err() != nil {
 		why := cmp.Or(h.Signal(), context.Cause(ctx).Error())
@@ -173,7 +174,7 @@ func (r *Run) search(ctx context.Context, h Hooks, status *searchStatus, loadErr
 	if d.End = time.Now().UnixNano(); d.Alone {
 		r.Desc.Phases[0].End = d.End
 	}
-	return err
+	return errors.Join(err, r.storeFindings(tests))
 }
 
 // untilEnded is a context that also ends with a reason from Hooks.End.
@@ -194,7 +195,10 @@ func (r *Run) searchOptions() search.Options {
 	plan, d := r.o.Plan, r.Desc
 	o := search.Options{
 		Seed: d.Seed, For: plan.Search.For, Sequences: plan.Search.Sequences, Steps: plan.Search.Steps,
+		Finding: plan.Search.Finding, Shrink: plan.Search.Shrink,
 		Replicas: min(plan.Nodes, 3), Restarts: true,
+		// Kafka itself is not held to the reference broker's details.
+		Exact: d.Server == nil || d.Server.Exact,
 		// A mere change must not end the search, which would then hold.
 		FailFast: r.o.FailFast && d.Search.Lenient == "",
 	}

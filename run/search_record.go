@@ -1,14 +1,17 @@
 package run
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"soak/checkers"
 	"soak/history"
 	"soak/internal/secret"
+	"soak/results/narrate"
 	"soak/results/words"
 	"soak/run/internal/search"
 )
@@ -24,7 +27,11 @@ const (
 func (r *Run) recorded(f search.Finding) history.SearchFinding {
 	found := history.SearchFinding{
 		Harm: string(f.Harm), Request: f.Request, Field: f.Field, Versions: f.Versions, Signature: f.Signature,
-		Sentence: f.Sentence, Why: f.Why, Seen: f.Seen, Starved: f.Starved, Steps: f.Steps, Got: f.Got, Wanted: f.Wanted,
+		Sentence: f.Sentence, Seen: f.Seen, Starved: f.Starved, Steps: f.Steps, Got: f.Got, Wanted: f.Wanted,
+		Impact: string(f.Impact), Consequence: f.Consequence, Also: f.Also, Aliases: f.Aliases, Sent: f.Sent, Minimal: f.Minimal,
+	}
+	if found.Harmless() {
+		found.Why, found.Consequence = f.Consequence, ""
 	}
 	for _, secrets := range r.allSecrets() {
 		found = secret.Hidden(secrets, found)
@@ -46,21 +53,19 @@ func (r *Run) keepFinding(f search.Finding) history.SearchFinding {
 	return found
 }
 
-// keepSearch records the search's result, and writes a scenario for each harmful finding.
-func (r *Run) keepSearch(report *search.Report) (err error) {
+// keepSearch records the search's result. It returns the findings' Go tests by signature.
+func (r *Run) keepSearch(report *search.Report) (tests map[string]string) {
 	d := r.Desc.Search
 	d.Sequences, d.Requests, d.Restarts, d.Unrepeated, d.Open = report.Sequences, report.Requests, report.Restarts, report.Unrepeated, report.Open
-	d.Findings = nil
+	d.Findings, tests = nil, map[string]string{}
 	for _, f := range report.Findings {
 		d.Findings = append(d.Findings, r.recorded(f))
+		tests[f.Signature] = r.hideKnown(f.GoTest)
 	}
+	// A finding's place is its failure's number, so those that are no failures come last.
+	slices.SortStableFunc(d.Findings, func(a, b history.SearchFinding) int { return cmp.Compare(standing(a), standing(b)) })
 	if d.Unkept = max(0, len(d.Findings)-findingsKept); d.Unkept > 0 {
 		d.Findings = d.Findings[:findingsKept]
-	}
-	for i := range d.Findings {
-		if f := &d.Findings[i]; !f.Harmless() && len(f.Steps) > 0 {
-			err = errors.Join(err, r.storeFinding(f, i+1))
-		}
 	}
 	for _, t := range report.Tallies {
 		d.Tallies = append(d.Tallies, history.SearchTally{
@@ -71,21 +76,65 @@ func (r *Run) keepSearch(report *search.Report) (err error) {
 	for _, note := range report.Notes {
 		r.Desc.Notes = append(r.Desc.Notes, "search: "+words.Shorten(r.hideKnown(note), sentenceChars))
 	}
+	return tests
+}
+
+func standing(f history.SearchFinding) int {
+	switch {
+	case f.Violates():
+		return 0
+	case !f.Harmless():
+		return 1
+	}
+	return 2
+}
+
+// storeFindings writes the files of each harmful finding, under the number of its failure.
+func (r *Run) storeFindings(tests map[string]string) (err error) {
+	findings := r.Desc.Search.Findings
+	if !slices.ContainsFunc(findings, func(f history.SearchFinding) bool { return !f.Harmless() }) {
+		return nil
+	}
+	var failures []checkers.Failure
+	if report, _, err := checkers.Judge(r.Folder.Path(), r.Desc); err == nil { // an error comes again with the verdict
+		failures = report.Failures()
+	}
+	last := len(failures)
+	for i := range findings {
+		f := &findings[i]
+		if f.Harmless() || len(f.Steps) == 0 {
+			continue
+		}
+		number := narrate.FailureNumber(failures, f)
+		if number == 0 {
+			last++
+			number = last
+		}
+		err = errors.Join(err, r.storeFinding(f, fmt.Sprint("finding-", number), tests[f.Signature]))
+	}
 	return err
 }
 
-// storeFinding writes a scenario that sends only the finding's steps.
-func (r *Run) storeFinding(f *history.SearchFinding, number int) error {
-	plan := r.o.Plan.OnlySteps(fmt.Sprint("finding-", number), f.Steps)
+// storeFinding writes a scenario that sends only the finding's steps, and a Go test that does.
+func (r *Run) storeFinding(f *history.SearchFinding, name, test string) error {
+	plan := r.o.Plan.OnlySteps(name, f.Steps)
+	plan.Search.Finding = f.Signature
 	if r.o.Server != nil {
 		plan.Server, plan.OwnSettings = r.o.Server.Name, r.o.Laid != nil
 	}
 	plan.Description = strings.Join(strings.Fields(f.Sentence), " ")
-	name := plan.Name + ".yaml"
-	if err := history.WriteFileAtomic(filepath.Join(r.Folder.Path(), name), plan.YAML()); err != nil {
+	if err := history.WriteFileAtomic(filepath.Join(r.Folder.Path(), name+".yaml"), plan.YAML()); err != nil {
 		return err
 	}
-	f.File = name
+	f.File = name + ".yaml"
+	if test == "" {
+		return nil
+	}
+	// Go would compile a file that ends in .go, if the results lie in a module.
+	if err := history.WriteFileAtomic(filepath.Join(r.Folder.Path(), name+"_test.go.txt"), []byte(test)); err != nil {
+		return err
+	}
+	f.Test = name + "_test.go.txt"
 	return nil
 }
 

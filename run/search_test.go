@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
 	"soak/checkers"
+	"soak/internal/clientharm"
 	"soak/results"
 	"soak/run/internal/search"
 )
@@ -32,6 +34,7 @@ func findingOf(harm search.Harm, signature string) search.Finding {
 	return search.Finding{
 		Harm: harm, Request: "Fetch", Signature: signature, Sentence: "Fetch differs in " + signature, Seen: 2,
 		Steps: []string{`CreateTopics v7 {Topic: "it's # a: b"}`, "Fetch v12 \t{é\\}"}, Got: hostileText, Wanted: "{Offset: 0}",
+		Consequence: hostileText, Also: []string{hostileText}, GoTest: "// " + signature,
 	}
 }
 
@@ -88,9 +91,28 @@ func TestEachHarmfulFindingIsAFailureWithItsOwnScenario(t *testing.T) {
 	if err != nil || !stored.OnlySearches() || !slices.Equal(stored.Search.Steps, found[1].Steps) {
 		t.Errorf("the finding's scenario is %+v, %v", stored, err)
 	}
+	test, err := os.ReadFile(filepath.Join(r.Folder.Path(), "finding-2_test.go.txt"))
+	if err != nil || string(test) != found[1].GoTest || stored.Search.Finding != "Fetch.Epoch" {
+		t.Errorf("its test is %q, %v; its scenario tests %q", test, err, stored.Search.Finding)
+	}
 	page, err := os.ReadFile(filepath.Join(r.Folder.Path(), results.ReportFile))
 	if err != nil || strings.Contains(string(page), "<script>") || !strings.Contains(string(page), "&lt;script&gt;alert") {
 		t.Errorf("the page must show the response as text: %v", err)
+	}
+}
+
+func TestAFindingsFileHasTheNumberOfItsFailure(t *testing.T) {
+	starved, mild := findingOf(search.Unanswered, "Fetch:no-response"), findingOf(search.WrongValue, "Fetch.Offset")
+	starved.Starved, mild.Impact = true, clientharm.Unknown
+	r, report := searchedBy(t.Context(), t, shortLoad+onlySearch, Options{Bugs: []string{"elector-gate-has-leader"}}, Hooks{},
+		func(search.Options) (*search.Report, error) { return searchReport(starved, mild), nil })
+	failures := report.Failures()
+	last := failures[len(failures)-1].Root.Facts.Sequence
+	if len(failures) < 2 || last == nil || last.File != fmt.Sprintf("finding-%d.yaml", len(failures)) {
+		t.Fatalf("the last of %d failures is %+v", len(failures), last)
+	}
+	if unsure := r.Desc.Search.Findings[1]; unsure.File != fmt.Sprintf("finding-%d.yaml", len(failures)+1) {
+		t.Errorf("the finding that is no failure is %+v", unsure)
 	}
 }
 

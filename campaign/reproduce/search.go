@@ -1,8 +1,11 @@
 package reproduce
 
 import (
+	"context"
+	"fmt"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
@@ -10,7 +13,9 @@ import (
 	"soak/internal/kafkarelease"
 	"soak/internal/runfiles"
 	"soak/internal/secret"
+	"soak/results"
 	"soak/results/again"
+	"soak/results/words"
 )
 
 // The search has repeated a finding before it reported it, so few tries must do.
@@ -33,7 +38,8 @@ func (c *Case) chooseSteps(f *history.SearchFinding, o Options) (choice, error) 
 	if err != nil {
 		return choice{}, err
 	}
-	p := stored.OnlySteps("finding", f.Steps)
+	p := stored.OnlySteps("finding", c.shortestSteps(f))
+	p.Search.Finding = f.Signature
 	if o.Whole || len(f.Steps) == 0 {
 		p.Search, p.AvoidKnownBugs = stored.Search, stored.AvoidKnownBugs
 	}
@@ -86,14 +92,84 @@ func withoutSearch(p *scenario.Scenario) error {
 	return nil
 }
 
-// shrunkBySearch says that a finding needs no more shrinking.
-func (c *Case) shrunkBySearch(f *history.SearchFinding) (*Shrunk, error) {
+// shortestSteps are those of an earlier soak shrink, or else the finding's own.
+func (c *Case) shortestSteps(f *history.SearchFinding) []string {
+	text, err := runfiles.Read(c.shrunkFile())
+	if err != nil {
+		return f.Steps
+	}
+	p, err := scenario.Parse(c.shrunkFile(), text)
+	if err != nil || p.Search.Finding != f.Signature {
+		return f.Steps
+	}
+	return p.Search.Steps
+}
+
+// shrinkFinding goes on where the search's time for shrinking ran out.
+func (c *Case) shrinkFinding(ctx context.Context, f *history.SearchFinding, o Options) (*Shrunk, error) {
 	if f.File == "" {
 		return nil, problem("soak reproduce repeats the search", "the search has no steps for this finding, so there is nothing to shrink")
 	}
-	lines := []string{oneLine(c.failure.ID) + ": the search has shrunk it to these steps"}
-	for _, step := range f.Steps {
+	stored := &Shrunk{File: c.file(filepath.Base(f.File)), Lines: withSteps(oneLine(c.failure.ID)+": the search has shrunk it to these steps", f.Steps)}
+	if f.Minimal {
+		return stored, nil
+	}
+	chosen, err := c.chooseSteps(f, Options{})
+	if err != nil {
+		return nil, err
+	}
+	plan := chosen.plan
+	plan.Search.Shrink = max(o.Budget, time.Second)
+	if _, err := c.prepare(ctx, plan, &o); err != nil {
+		return nil, err
+	}
+	o.Say("shrinking %s, for at most %s", size(plan), o.Budget)
+	t, err := c.try(ctx, plan, c.run.Seed, o)
+	if err != nil {
+		return nil, err
+	}
+	shorter := findingIn(t.Folder, f.Signature)
+	if shorter == nil {
+		stored.Lines = append(stored.Lines, "They cannot be shrunk further, as they have not shown the failure on this build.")
+		return stored, nil
+	}
+	if shorter.Minimal && len(shorter.Steps) == len(f.Steps) {
+		return stored, nil
+	}
+	head := fmt.Sprintf("%s: %s became %s", oneLine(c.failure.ID), size(plan), words.Plural(int64(len(shorter.Steps)), "step"))
+	lines := withSteps(head, shorter.Steps)
+	if !shorter.Minimal {
+		lines = append(lines, "Not every cut was tried: the same command goes on from here.")
+	}
+	text, err := runfiles.Read(filepath.Join(t.Folder, filepath.Base(shorter.File)))
+	if err != nil {
+		return nil, err
+	}
+	return &Shrunk{c.shrunkFile(), lines, t.Folder}, history.WriteFileAtomic(c.shrunkFile(), text)
+}
+
+// findingIn is nil unless the run in a folder has the finding, with steps.
+func findingIn(path, signature string) *history.SearchFinding {
+	folder, err := results.Open("", path)
+	if err != nil {
+		return nil
+	}
+	tried, err := folder.Run()
+	if err != nil || tried.Search == nil {
+		return nil
+	}
+	for _, f := range tried.Search.Findings {
+		if f.Signature == signature && f.File != "" {
+			return &f
+		}
+	}
+	return nil
+}
+
+func withSteps(head string, steps []string) []string {
+	lines := []string{head}
+	for _, step := range steps {
 		lines = append(lines, "  "+oneLine(step))
 	}
-	return &Shrunk{File: c.file(filepath.Base(f.File)), Lines: lines}, nil
+	return lines
 }

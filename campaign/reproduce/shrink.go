@@ -45,7 +45,7 @@ func (c *Case) Shrink(ctx context.Context, o Options) (*Shrunk, error) {
 		return nil, problem("soak reproduce repeats the night", "no single round shows this failure, so there is no schedule to shrink")
 	}
 	if f := c.finding(); f != nil {
-		return c.shrunkBySearch(f)
+		return c.shrinkFinding(ctx, f, o)
 	}
 	if c.spec.App.Given() {
 		return nil, problem("soak explain names the fault, and soak app --faults NAME injects only that", "an application's test has no schedule to shrink")

@@ -17,6 +17,8 @@ type Search struct {
 	Sequences int           // 0: no limit
 	Against   string        // a release of Kafka or a profile; "": the reference broker
 	Steps     []string      // one sequence, instead of generated ones
+	Finding   string        // the signature that Steps test; "": each difference counts
+	Shrink    time.Duration // for shrinking what Steps show; 0: none
 
 	// NamedIn is the scenario's file, if that names a second server. It is no field of the file.
 	NamedIn string
@@ -37,7 +39,7 @@ func (x Search) Expected() time.Duration {
 	if !x.On() {
 		return 0
 	}
-	return searchAround + cmp.Or(x.For, time.Duration(x.Sequences)*sequenceLasts)
+	return searchAround + x.Shrink + cmp.Or(x.For, time.Duration(x.Sequences)*sequenceLasts)
 }
 
 // Words are as in "generated sequences for 45s, at most 300".
@@ -58,12 +60,18 @@ func (x *Search) fields(o *yamlfile.Object) {
 	yamlfile.Number(o, "sequences", &x.Sequences, 0, 1, maxSequences)
 	o.Text("against", &x.Against, "")
 	o.Lines("steps", &x.Steps)
+	o.Text("finding", &x.Finding, "")
+	o.Duration("shrink", &x.Shrink, 0, minSearch, maxDuration)
 	switch {
 	case !o.Reading():
 	case o.Has("steps") && len(x.Steps) == 0:
 		o.Fail("steps", "leave it out for generated sequences", "steps: the list is empty")
 	case o.Has("steps") && (o.Has("for") || o.Has("sequences")):
 		o.Fail("steps", "leave out for and sequences", "steps: one given sequence has no limits")
+	case o.Has("finding") && !o.Has("steps"):
+		o.Fail("finding", "copy both from a finding's file", "finding: it needs the steps that show it")
+	case o.Has("shrink") && !o.Has("steps"):
+		o.Fail("shrink", "leave it out: generated sequences are always shrunk", "shrink: it needs steps")
 	case !x.On():
 		x.For = usualSearch
 	}

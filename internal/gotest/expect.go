@@ -99,6 +99,9 @@ func (w *writer) comparison(s *Step) string {
 		compare = "differs"
 	}
 	got, _ := w.follow("resp", s, e.Path)
+	if key, isKey := e.Value.(Key); isKey && e.That == Has {
+		return fmt.Sprintf("hasItem(%t, %s, %q, %s)", !e.Not, got, key.Field, w.untyped(key.Value))
+	}
 	if e.That == Count {
 		got, what = "len("+got+")", "the number of "+what
 	}

@@ -145,4 +145,5 @@ const (
 	Code                    // the response's first error code
 	Field                   // the value at Path
 	Count                   // the number of items at Path
+	Has                     // the list at Path has the item that Value, a Key, chooses
 )

@@ -1,19 +1,33 @@
 package narrate
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/clientharm"
 	"soak/results/words"
 )
 
-// Sequence tells a finding's requests, and both responses to the last one.
+// FailureNumber is the number by which --failure chooses a finding; 0 if it is no failure.
+func FailureNumber(failures []checkers.Failure, f *history.SearchFinding) int {
+	return 1 + slices.IndexFunc(failures, func(x checkers.Failure) bool {
+		return x.Root.Kind == f.Harm && x.Root.Facts.Symptom == f.Signature
+	})
+}
+
+// Sequence tells a finding's consequence, its requests, and both responses to the last one.
 func (n Narrator) Sequence(f *history.SearchFinding) (lines []Line) {
-	label := "requests"
-	for _, step := range f.Steps {
+	lines = []Line{{"so", f.Consequence}}
+	label := "also"
+	for _, symptom := range f.Also {
+		lines, label = append(lines, Line{label, symptom}), ""
+	}
+	label = "requests"
+	for _, step := range SentSteps(f) {
 		lines, label = append(lines, Line{label, step}), ""
 	}
 	wanted := "expected"
@@ -24,11 +38,20 @@ func (n Narrator) Sequence(f *history.SearchFinding) (lines []Line) {
 	return slices.DeleteFunc(lines, func(l Line) bool { return l.Text == "" })
 }
 
+// SentSteps have literal values, except in older runs.
+func SentSteps(f *history.SearchFinding) []string {
+	if len(f.Sent) > 0 {
+		return f.Sent
+	}
+	return f.Steps
+}
+
 // tellFinding has room only for the request whose response differs.
 func (n Narrator) tellFinding(s *Summary, f history.SearchFinding) {
 	s.add(Main, "first", f.Sentence)
-	if count := len(f.Steps); count > 1 {
-		f.Steps = []string{fmt.Sprintf("%d steps, the last: %s", count, f.Steps[count-1])}
+	f.Also = nil
+	if steps := SentSteps(&f); len(steps) > 1 {
+		f.Sent = []string{fmt.Sprintf("%d steps, the last: %s", len(steps), steps[len(steps)-1])}
 	}
 	for _, l := range n.Sequence(&f) {
 		s.add(Main, l.Label, l.Text)
@@ -44,8 +67,14 @@ func (n Narrator) FindingLabel(f *history.SearchFinding) string {
 		return "difference"
 	case f.Starved && !f.Harmless():
 		return "unsure"
+	case f.Harmless() || f.Impact == "":
+		return f.Harm
 	}
-	return f.Harm
+	return cmp.Or(impactLabels[clientharm.Harm(f.Impact)], "unknown")
+}
+
+var impactLabels = map[clientharm.Harm]string{
+	clientharm.Data: "data", clientharm.Crash: "crash", clientharm.Hang: "hang", clientharm.Failure: "failing", clientharm.None: "inexact",
 }
 
 // countFindings counts those of the run's search that are such.
@@ -129,14 +158,16 @@ func (n Narrator) searchedOnly(s *Summary, r *checkers.Report) {
 	}
 }
 
-// harms is as in "3 findings: 1 crash, 2 wrong-value".
+// harms is as in "3 findings: 1 crash, 2 hang".
 func (n Narrator) harms() string {
-	var harms, parts []string
-	for _, f := range n.Run.Search.Findings {
-		if f.Violates() && !slices.Contains(harms, f.Harm) {
-			harms = append(harms, f.Harm)
-			count := n.countFindings(func(o *history.SearchFinding) bool { return o.Violates() && o.Harm == f.Harm })
-			parts = append(parts, words.Count(count)+" "+f.Harm)
+	var labels, parts []string
+	for i := range n.Run.Search.Findings {
+		f := &n.Run.Search.Findings[i]
+		label := n.FindingLabel(f)
+		if f.Violates() && !slices.Contains(labels, label) {
+			labels = append(labels, label)
+			count := n.countFindings(func(o *history.SearchFinding) bool { return o.Violates() && n.FindingLabel(o) == label })
+			parts = append(parts, words.Count(count)+" "+label)
 		}
 	}
 	return words.Plural(n.countFindings((*history.SearchFinding).Violates), "finding") + ": " + strings.Join(parts, ", ")

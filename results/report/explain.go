@@ -21,6 +21,7 @@ type Explanation struct {
 	Steps    []Moment       // all that led to the violation and shows it, in the order of time
 	Log      []Moment
 	Notes    []string // what could not be read
+	GoTest   string   // that shows a finding of the search without Soak
 
 	// These repeat parts of the above.
 	Origin     []narrate.Line // the step that went wrong, and the violation at the other end

@@ -1,11 +1,12 @@
 package report
 
 import (
-	"slices"
+	"path/filepath"
 	"strconv"
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/runfiles"
 	"soak/internal/shell"
 	"soak/results/narrate"
 )
@@ -16,6 +17,7 @@ const mostFindings = 60
 // searchFinding is a finding of the run's search, on the page.
 type searchFinding struct {
 	*history.SearchFinding
+	Number  int // of its failure; 0 if it is none
 	Label   string
 	Command string // that repeats it; "" if it is no failure
 }
@@ -33,16 +35,14 @@ func (c *collected) Search() *searchSection {
 	}
 	s := &searchSection{Search: c.Run.Search}
 	var failures []checkers.Failure
-	if c.Report != nil && c.Dir != "" {
+	if c.Report != nil {
 		failures = c.Report.Failures()
 	}
 	for i := range s.Findings {
 		f := searchFinding{SearchFinding: &s.Findings[i], Label: c.Narrator().FindingLabel(&s.Findings[i])}
-		at := slices.IndexFunc(failures, func(x checkers.Failure) bool {
-			return x.Root.Kind == f.Harm && x.Root.Facts.Symptom == f.Signature
-		})
-		if at >= 0 {
-			f.Command = shell.Command("soak", "reproduce", c.Dir, "--failure", strconv.Itoa(at+1))
+		f.Number = narrate.FailureNumber(failures, f.SearchFinding)
+		if f.Number > 0 && c.Dir != "" {
+			f.Command = shell.Command("soak", "reproduce", c.Dir, "--failure", strconv.Itoa(f.Number))
 		}
 		switch {
 		case f.Harmless():
@@ -66,5 +66,10 @@ func explainFinding(in Input) *Explanation {
 		return nil
 	}
 	account := narrate.Narrator{Run: in.Run}.Account(failures[0].Worst.Violation)
-	return &Explanation{Report: narrate.ByHarm(in.Report), Observed: account}
+	x := &Explanation{Report: narrate.ByHarm(in.Report), Observed: account}
+	if name := failures[0].Worst.Facts.Sequence.Test; name != "" && in.Dir != "" {
+		test, _ := runfiles.Read(filepath.Join(in.Dir, filepath.Base(name))) // the report is of use without it
+		x.GoTest = string(test)
+	}
+	return x
 }

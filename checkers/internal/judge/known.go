@@ -46,7 +46,10 @@ func (x exhibit) shows(sign kafkabugs.Sign) bool {
 		return signs[sign](x)
 	}
 	s, has := searchSigns[sign]
-	return has && strings.HasPrefix(x.Facts.Sequence.Signature, s.signature) && s.steps(strings.Join(x.Facts.Sequence.Steps, "\n"))
+	f := x.Facts.Sequence
+	inAlias := slices.ContainsFunc(f.Aliases, func(alias string) bool { return strings.Contains(alias, ":"+s.signature) })
+	named := inAlias || strings.HasPrefix(f.Signature, s.signature)
+	return has && named && s.steps(strings.Join(f.Steps, "\n"))
 }
 
 func (x exhibit) is(kinds ...string) bool { return slices.Contains(kinds, x.Kind) }

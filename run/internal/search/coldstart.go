@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/clientharm"
 )
 
 // Servers make much on first use, such as their coordinators' topics, and may forget the request
@@ -39,11 +41,12 @@ func (s *searcher) lookIntoColdStart(ctx context.Context) error {
 			return nil
 		}
 	}
+	consequence := clientharm.OfSilence(kmsg.Key(req.Key()))
 	s.record(&Finding{
 		Harm: Unanswered, Request: name, Versions: []int16{req.GetVersion()}, Signature: signature, Seen: 1,
 		Sentence: fmt.Sprintf("the first %s to new nodes gets no response within %v, and its retry gets one", name, meeting),
 		Got:      string(silent), Wanted: "a response",
-		Starved: wasStarved(),
+		Starved: wasStarved(), Impact: consequence.Harm, Consequence: consequence.Sentence,
 	})
 	return nil
 }

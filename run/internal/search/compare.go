@@ -9,12 +9,17 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/clientharm"
 )
 
 // outcome is how a request ended.
 type outcome struct {
 	view object
 	lost word // why there is no view
+
+	exchanges []exchange // one for each broker that got a part of the request
+	unusual   string     // why no client would have sent its content
 }
 
 // The ways in which a response is lost.
@@ -35,15 +40,20 @@ type difference struct {
 	path      []string // the fields that lead to it; none if a response is lost
 	keys      []string // the items on that way
 	got, want any
-	response  object // of the server under test
-	gotItem   object // that has the field
+	sent      outcome // on the server under test
+	response  object  // its view
+	gotItem   object  // that has the field
 	wantItem  object
 
 	amidDeletions bool // the search has just deleted a topic, of any sequence
+	unmarkedAbort bool // the partition's response lists an aborted transaction, and lacks its marker
+	oldVersion    bool // no supported client sends the step's version to this server
+	strict        bool // it is a violation even without a consequence
 
-	harm  Harm
-	why   string // of a harmless one
-	parts bool   // the two servers are in different states from here on
+	harm        Harm
+	consequence clientharm.Consequence // of a harmless one, it says why
+	lawful      bool                   // a correct server may show it
+	parts       bool                   // the two servers are in different states from here on
 }
 
 // field is the name of the field itself. The way to it varies with the version.
@@ -101,13 +111,15 @@ func (d *difference) signature() string {
 type comparison struct {
 	step  *step
 	of    *play // on the server under test
-	got   object
+	got   outcome
 	found []*difference
+
+	unmarkedAbort bool // as in difference, while records are compared
 }
 
 // compare returns the differences that are worth a report, each with its harm.
 func compare(s *step, p *play, got, want outcome) []*difference {
-	c := &comparison{step: s, of: p, got: got.view}
+	c := &comparison{step: s, of: p, got: got}
 	switch {
 	case got.lost != "" && want.lost == "":
 		c.add(&difference{got: got.lost, want: want.view.refusal(), wantItem: want.view})
@@ -118,9 +130,12 @@ func compare(s *step, p *play, got, want outcome) []*difference {
 }
 
 func (c *comparison) add(d *difference) {
-	d.step, d.response, d.world, d.traits = c.step, c.got, c.of.world, &c.of.stage.traits
+	d.step, d.world, d.traits = c.step, c.of.world, &c.of.stage.traits
+	d.sent, d.response, d.unmarkedAbort = c.got, c.got.view, c.unmarkedAbort
 	d.amidDeletions = c.of.stage.deletedWithin(3*time.Second + c.of.waited)
 	d.path, d.keys = slices.Clone(d.path), slices.Clone(d.keys)
+	d.oldVersion = !c.of.stage.clientsSend(c.step.kind.key, c.step.version)
+	d.strict = c.of.stage.exact || d.signature() == c.of.stage.tested
 	if judge(d) {
 		c.found = append(c.found, d)
 	}
@@ -154,8 +169,7 @@ func (c *comparison) objects(got, want object, path, keys []string) {
 		wantInner, bothObjects := w.value.(object)
 		switch wantItems, isList := w.value.(list); {
 		case isList && w.name == "Records":
-			until := min(got.get("Until").(int64), want.get("Until").(int64))
-			c.lists(before(g.value.(list), until), before(wantItems, until), append(path, w.name), keys)
+			c.records(got, want, append(path, w.name), keys)
 		case isList:
 			c.lists(g.value.(list), wantItems, append(path, w.name), keys)
 		case isObject && bothObjects:
@@ -179,6 +193,26 @@ func comesWith(name string, c code) bool {
 		return c == code(kerr.UnknownProducerID.Code)
 	}
 	return name == "ThrottleMillis"
+}
+
+// records compares what both servers have returned of a partition. If the server says that it has
+// no more, it also lacks the second server's further records.
+func (c *comparison) records(got, want object, path, keys []string) {
+	gotUntil, wantUntil := got.get("Until").(int64), want.get("Until").(int64)
+	until := min(gotUntil, wantUntil)
+	gotRecords, wantRecords := before(got.list("Records"), until), before(want.list("Records"), until)
+	if end, _ := got.get("HighWatermark").(int64); gotUntil >= end {
+		for _, further := range want.list("Records")[len(wantRecords):] {
+			if further.(object).get("Marker") == nil {
+				wantRecords = append(wantRecords, further)
+			}
+		}
+	}
+	isAbort := func(record any) bool { return record.(object).get("Marker") == abortMarker }
+	lacksAbort := slices.ContainsFunc(wantRecords, isAbort) && !slices.ContainsFunc(gotRecords, isAbort)
+	c.unmarkedAbort = lacksAbort && len(got.list("AbortedTransactions")) > 0
+	c.lists(gotRecords, wantRecords, path, keys)
+	c.unmarkedAbort = false
 }
 
 func before(records list, offset int64) list {
@@ -215,32 +249,4 @@ func (c *comparison) lists(got, want list, path, keys []string) {
 			c.add(&difference{path: path, keys: append(keys, key), got: word(key), want: absent, gotItem: got[i].(object)})
 		}
 	}
-}
-
-// judge gives a difference its harm. It is false for one that is not worth a report.
-func judge(d *difference) bool {
-	got, want, isCode := d.codes()
-	oneRefuses := isCode && inEffect.has(got) != inEffect.has(want)
-	lost := len(d.path) == 0
-	for i := range lawful {
-		if r := &lawful[i]; r.covers(d) {
-			d.harm, d.why = Harmless, r.why
-			d.parts = r.effect == parting || d.step.changes() && (oneRefuses || lost || d.step.repeatsItem())
-			return r.effect != unjudged || d.parts
-		}
-	}
-	d.parts = d.step.changes() && (isCode || lost)
-	switch {
-	case lost:
-		d.harm = Unanswered
-	case !isCode:
-		d.harm = WrongValue
-	case want == 0:
-		d.harm = Refused
-	case got == 0:
-		d.harm = Unguarded
-	default:
-		d.harm = WrongError
-	}
-	return true
 }

@@ -5,11 +5,31 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"soak/internal/clientharm"
 )
 
 var harms = []Harm{Crash, Forgotten, Unanswered, Refused, Unguarded, WrongValue, WrongError, Harmless}
 
 func byHarm(a, b Harm) int { return cmp.Compare(slices.Index(harms, a), slices.Index(harms, b)) }
+
+// byImpact puts first what is worst for clients, and then what more sequences have met.
+func byImpact(a, b *Finding) int {
+	return cmp.Or(
+		cmp.Compare(a.Impact.Rank(), b.Impact.Rank()),
+		byHarm(a.forRanking(), b.forRanking()),
+		cmp.Compare(b.Seen, a.Seen),
+		cmp.Compare(a.Signature, b.Signature),
+	)
+}
+
+// forRanking puts a wrong value before a missing check, as that needs a second mishap to do harm.
+func (f *Finding) forRanking() Harm {
+	if f.Harm == Unguarded {
+		return WrongError
+	}
+	return f.Harm
+}
 
 // count adds a sighting.
 func (f *Finding) count(version int16, firstInSequence bool) {
@@ -24,21 +44,40 @@ func (f *Finding) count(version int16, firstInSequence bool) {
 func describe(seen sighting, steps sequence) *Finding {
 	d := seen.difference
 	return &Finding{
-		Harm: d.harm, Request: d.step.kind.name(), Field: strings.Join(d.path, "."), Signature: d.signature(), Why: d.why,
-		Sentence: d.sentence(), Steps: steps.lines(), Got: seen.got.show(d), Wanted: seen.want.show(d),
+		Harm: d.harm, Request: d.step.kind.name(), Field: strings.Join(d.path, "."), Signature: d.signature(),
+		Sentence: d.sentence(), Impact: d.consequence.Harm, Consequence: d.consequence.Sentence,
+		Steps: steps.lines(), Got: seen.got.literal(d), Wanted: seen.want.literal(d),
 	}
 }
 
+// sentLines are the steps as the server got them.
+func (seen *sighting) sentLines() (lines []string) {
+	for i, s := range seen.steps {
+		switch {
+		case s.disruption != "":
+			lines = append(lines, s.String())
+		case i < len(seen.results) && !seen.results[i].void:
+			lines = append(lines, seen.results[i].text)
+		}
+	}
+	return lines
+}
+
 func (d *difference) sentence() string {
-	request, got, want := d.step.kind.name(), show(d.got), show(d.want)
+	request := d.step.kind.name()
 	gotCode, wantCode, isCode := d.codes()
+	got, want := d.valueInWords(d.got), d.valueInWords(d.want)
 	switch {
+	case len(d.path) == 0 && d.want != code(0):
+		return fmt.Sprintf("%s gets %s instead of %s", request, got, want)
 	case len(d.path) == 0:
 		return fmt.Sprintf("%s gets %s", request, got)
 	case d.field() == earlyField:
 		return request + " gets its response at once, and should wait"
-	case d.harm == Forgotten && (d.got == absent || d.want == absent):
-		return fmt.Sprintf("%s: the %s are not the same after a restart", request, d.field())
+	case d.harm == Forgotten && d.got == absent:
+		return fmt.Sprintf("%s: %s is gone after a restart", request, d.itemInWords(d.wantItem))
+	case d.harm == Forgotten && d.want == absent:
+		return fmt.Sprintf("%s: %s appears after a restart", request, d.itemInWords(d.gotItem))
 	case d.harm == Forgotten:
 		return fmt.Sprintf("%s: %s is %s after a restart, and was %s before", request, d.field(), got, want)
 	case isCode && wantCode == 0:
@@ -48,15 +87,59 @@ func (d *difference) sentence() string {
 	case isCode:
 		return fmt.Sprintf("%s is refused with %s instead of %s", request, got, want)
 	case d.got == absent:
-		return fmt.Sprintf("%s: %s lacks %s", request, d.field(), want)
+		return fmt.Sprintf("%s leaves out %s", request, d.itemInWords(d.wantItem))
 	case d.want == absent:
-		return fmt.Sprintf("%s: %s has %s, which should not be there", request, d.field(), got)
+		return fmt.Sprintf("%s returns %s, which should not be there", request, d.itemInWords(d.gotItem))
+	case d.field() == "Progress" && d.got == false:
+		return request + " returns no records, although there are some"
+	case d.field() == "Progress":
+		return request + " returns records, although there are none to read"
+	case d.field() == "Batches":
+		return fmt.Sprintf("%s returns batches %s", request, strings.Replace(got, "unreadable", "that are unreadable", 1))
 	}
 	return fmt.Sprintf("%s: %s is %s instead of %s", request, d.field(), got, want)
 }
 
-// show gives the part of a response that has the difference.
+func (d *difference) valueInWords(value any) string {
+	if c, isCode := value.(code); isCode && c != 0 {
+		return clientharm.CodeName(int16(c))
+	}
+	if value == usualValue && d.field() == "Value" {
+		return "the default"
+	}
+	return show(d.world.literal(value, d.place()))
+}
+
+// itemNouns name an item of a list.
+var itemNouns = map[string]string{
+	"Topics": "topic", "Partitions": "partition", "Groups": "group", "Members": "member", "Configs": "config", "Brokers": "broker",
+	"Resources": "resource", "Coordinators": "coordinator of", "ActiveProducers": "producer", "TransactionStates": "transactional id",
+}
+
+// itemInWords names an item of the difference's list.
+func (d *difference) itemInWords(item object) string {
+	noun := cmp.Or(itemNouns[d.field()], "item of "+d.field())
+	switch key := keyField(item); {
+	case item.get("Marker") != nil:
+		return fmt.Sprintf("the %s marker at offset %d", item.get("Marker"), item.get("Offset"))
+	case d.field() == "Records":
+		return fmt.Sprintf("the record at offset %d", item.get("Offset"))
+	case key != "":
+		return fmt.Sprintf("the %s %s", noun, d.valueInWords(item.get(key)))
+	}
+	return "a nameless " + noun
+}
+
+// show gives the part of a response that has the difference, in terms that hold on any server.
 func (o outcome) show(d *difference) string {
+	if o.lost != "" || o.view == nil {
+		return string(o.lost)
+	}
+	return show(excerpt(o.view, d.path, d.keys))
+}
+
+// literal is show for people. It has the names and ids of the server under test.
+func (o outcome) literal(d *difference) string {
 	const longest = 600
 	if o.lost != "" {
 		return string(o.lost)
@@ -64,7 +147,7 @@ func (o outcome) show(d *difference) string {
 	if o.view == nil {
 		return "a response"
 	}
-	text := show(excerpt(o.view, d.path, d.keys))
+	text := show(d.world.literal(excerpt(o.view, d.path, d.keys), place{}))
 	if len(text) > longest {
 		text = strings.ToValidUTF8(text[:longest], "") + " …"
 	}

@@ -47,39 +47,3 @@ var limits = codeSet{
 	kerr.OffsetMetadataTooLarge, kerr.UnsupportedVersion, kerr.UnsupportedCompressionType, kerr.UnsupportedEndpointType,
 	kerr.MismatchedEndpointType,
 }
-
-// reactions groups the errors by what clients do about them. They give up after any other.
-var reactions = []codeSet{
-	// look up the leader or the topic, and try again
-	{kerr.NotLeaderForPartition, kerr.LeaderNotAvailable, kerr.ReplicaNotAvailable, kerr.FencedLeaderEpoch, kerr.UnknownLeaderEpoch,
-		kerr.UnknownTopicOrPartition, kerr.UnknownTopicID, kerr.InconsistentTopicID, kerr.KafkaStorageError},
-	// look up the coordinator
-	{kerr.NotCoordinator, kerr.CoordinatorNotAvailable},
-	// try again
-	{kerr.CoordinatorLoadInProgress, kerr.ConcurrentTransactions, kerr.NotController, kerr.RequestTimedOut, kerr.NotEnoughReplicas,
-		kerr.NotEnoughReplicasAfterAppend, kerr.UnstableOffsetCommit, kerr.OffsetNotAvailable, kerr.NetworkException},
-	// join again, and keep the partitions
-	{kerr.RebalanceInProgress},
-	// give up the partitions, and join again
-	{kerr.UnknownMemberID, kerr.IllegalGeneration, kerr.StaleMemberEpoch},
-	{kerr.MemberIDRequired},
-	// end, as a successor has taken over
-	{kerr.FencedInstanceID},
-	{kerr.ProducerFenced, kerr.InvalidProducerEpoch},
-	// begin with a new epoch
-	{kerr.OutOfOrderSequenceNumber, kerr.UnknownProducerID},
-	// count the batch as written
-	{kerr.DuplicateSequenceNumber},
-	{kerr.OffsetOutOfRange},
-	{kerr.MessageTooLarge, kerr.RecordListTooLarge},
-	{kerr.FetchSessionIDNotFound, kerr.InvalidFetchSessionEpoch},
-	// count the job as done
-	{kerr.TopicAlreadyExists},
-	{kerr.ElectionNotNeeded},
-	{kerr.GroupIDNotFound, kerr.TransactionalIDNotFound},
-}
-
-// reaction is the index in reactions, or -1.
-func reaction(c code) int {
-	return slices.IndexFunc(reactions, func(set codeSet) bool { return set.has(c) })
-}

@@ -46,3 +46,18 @@ func Reprint(lines []string) ([]string, error) {
 	q, err := parseSequence(lines)
 	return q.lines(), err
 }
+
+// Examine treats a sequence as if the search had drawn it, but plays past its differences.
+func (b Bench) Examine(ctx context.Context, lines []string) (*Report, error) {
+	steps, err := parseSequence(lines)
+	if err != nil {
+		return nil, err
+	}
+	second := b.s.newPlay(b.s.second, steps, searching)
+	second.goesOn = true
+	plays, err := b.s.play(ctx, []*play{second}, searching, b.s.known)
+	if err == nil {
+		err = b.s.examine(ctx, plays)
+	}
+	return b.s.finish(), err
+}

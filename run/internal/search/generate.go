@@ -23,6 +23,9 @@ func (o *offer) versions(k *kind) (all []int16) {
 		return nil
 	}
 	for v := max(offered[0], 0); v <= min(offered[1], k.key.Request().MaxVersion()); v++ {
+		if o.server.noTopicIDs && hasOnlyTopicIDs(k.key, v) {
+			continue
+		}
 		if _, shared := o.second.nearest(k, v); unsent(k.key, v) == "" && (shared || !k.changes) {
 			all = append(all, v)
 		}

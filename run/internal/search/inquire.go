@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"soak/internal/machine"
@@ -19,6 +18,15 @@ type inquiry struct {
 	best      sighting // with the shortest sequence so far
 	seen      Finding  // counts its sequences and versions
 	shrinker  shrinker
+	finding   *Finding // once it is confirmed
+}
+
+// is reports whether a difference is the inquiry's, with as bad a consequence.
+func (q *inquiry) is(d *difference) bool {
+	if q.first.difference == nil || d.harm == Harmless {
+		return false
+	}
+	return d.signature() == q.signature && d.rank() <= q.first.rank()
 }
 
 // with adds a sighting. A sequence without disruptions is cheaper to repeat than a shorter one.
@@ -26,7 +34,12 @@ func (q *inquiry) with(seen sighting, firstInSequence bool) *inquiry {
 	if q == nil {
 		q = &inquiry{signature: seen.signature(), first: seen}
 	}
-	if cmp.Or(len(seen.steps.plot())-len(q.first.steps.plot()), byHarm(seen.harm, q.first.harm), len(seen.steps)-len(q.first.steps)) < 0 {
+	order := cmp.Or(seen.rank()-q.first.rank(), len(seen.steps.plot())-len(q.first.steps.plot()), byHarm(seen.harm, q.first.harm), len(seen.steps)-len(q.first.steps))
+	better := order < 0
+	if seen.moved != q.first.moved { // one that was really seen goes before a guess
+		better = q.first.moved
+	}
+	if better {
 		q.first = seen
 	}
 	q.best = q.first
@@ -38,23 +51,20 @@ func (q *inquiry) with(seen sighting, firstInSequence bool) *inquiry {
 type trial struct {
 	of    *inquiry
 	steps sequence
+	began bool // before the time ran out
 	shown *sighting
 	also  []sighting // in the same response
 }
 
-// crashSignature is that of an inquiry into a crash, whose request is not known before its end.
-const crashSignature = "crash"
-
 // try plays trials on fresh objects. Those of one plot share their disruptions.
 func (s *searcher) try(ctx context.Context, trials []*trial, at pace, until time.Time) error {
-	known := maps.Clone(s.known)
 	plots := map[string][]*trial{}
 	for i, t := range trials {
 		plot := t.steps.plot()
 		if t.of.signature == crashSignature { // a crash ends all plays
 			plot = fmt.Sprintf("%4d", i)
 		}
-		plots[plot], known[t.of.signature] = append(plots[plot], t), true
+		plots[plot] = append(plots[plot], t)
 	}
 	for _, plot := range slices.Sorted(maps.Keys(plots)) {
 		if s.late(until) {
@@ -63,9 +73,13 @@ func (s *searcher) try(ctx context.Context, trials []*trial, at pace, until time
 		var seconds []*play
 		for _, t := range plots[plot] {
 			p := s.newPlay(s.second, t.steps, at)
-			p.sought, seconds = t.of.signature, append(seconds, p)
+			p.sought = t.of
+			if !s.Server.Virtual() {
+				p.notAfter = until
+			}
+			seconds = append(seconds, p)
 		}
-		plays, err := s.play(ctx, seconds, at, known)
+		plays, err := s.play(ctx, seconds, at, s.known)
 		if err != nil {
 			return err
 		}
@@ -73,9 +87,10 @@ func (s *searcher) try(ctx context.Context, trials []*trial, at pace, until time
 			s.recordCrash(crash, nil)
 		}
 		for i, t := range plots[plot] {
+			t.began = len(plays[i].results) > 0 || !s.late(until)
 			t.shown = plays[i].shows(t.of)
 			t.also = slices.DeleteFunc(slices.Clone(plays[i].found), func(other sighting) bool {
-				return t.shown == nil || t.shown.difference == nil || other.step != t.shown.step || other.harm == Harmless
+				return t.shown == nil || t.shown.difference == nil || other.step != t.shown.step || other.lawful
 			})
 		}
 	}
@@ -93,32 +108,49 @@ func (p *play) shows(q *inquiry) *sighting {
 		if n < len(p.steps) && p.steps[n].disruption != "" {
 			n++
 		}
-		return &sighting{steps: p.steps[:n]}
+		return &sighting{play: p, steps: p.steps[:n], results: p.results}
 	} else if crashed {
 		return nil
 	}
 	for i, seen := range p.found {
-		if q.first.difference != nil && (seen.harm == q.first.harm || seen.harm == Forgotten) && seen.signature() == q.signature {
+		if q.is(seen.difference) && (seen.harm == q.first.harm || seen.harm == Forgotten) {
 			return &p.found[i]
 		}
 	}
 	return nil
 }
 
+// How long after its time a search goes on with what it has seen.
+const (
+	shrinkingGrace  = 15 * time.Second
+	confirmingGrace = 30 * time.Second
+)
+
+// mayShrink is false where the first form of a finding must do.
+func (s *searcher) mayShrink() bool { return !s.FailFast && (s.Steps == nil || s.Shrink > 0) }
+
 // shrinkUntil leaves the search most of its time, and the last findings theirs.
 func (s *searcher) shrinkUntil() time.Time {
-	allowed := cmp.Or(s.Shrink, time.Minute)
-	if s.FailFast || s.Steps != nil {
-		return s.began
+	const least = 20 * time.Second
+	switch {
+	case s.Steps != nil:
+		return s.began.Add(s.Shrink)
+	case s.For == 0:
+		return time.Now().Add(time.Minute)
 	}
-	if s.For == 0 {
-		return time.Now().Add(allowed)
-	}
-	end := s.began.Add(s.For + allowed/2)
-	if soon := time.Now().Add(max(allowed/3, s.For/8)); soon.Before(end) {
+	end, soon := s.began.Add(s.For+shrinkingGrace), time.Now().Add(max(least, s.For/8))
+	if soon.Before(end) {
 		return soon
 	}
 	return end
+}
+
+// confirmUntil is zero while the verdict depends on the inquiries: it is worth any wait.
+func (s *searcher) confirmUntil() time.Time {
+	if s.For == 0 || len(s.findings) == 0 {
+		return time.Time{}
+	}
+	return s.began.Add(s.For + confirmingGrace)
 }
 
 // inquire takes all inquiries through each stage together, so that they share waits and restarts.
@@ -126,11 +158,10 @@ func (s *searcher) inquire(ctx context.Context, open []*inquiry) (err error) {
 	if len(open) == 0 {
 		return nil
 	}
-	s.doing(fmt.Sprintf("repeating %s", open[0].signature))
+	s.doingFor("repeating", open)
 	if open, err = s.repeat(ctx, open); err != nil || len(open) == 0 {
 		return err
 	}
-	s.doing(fmt.Sprintf("shrinking %s", open[0].signature))
 	if err := s.shrink(ctx, open); err != nil {
 		return err
 	}
@@ -141,23 +172,69 @@ func (s *searcher) inquire(ctx context.Context, open []*inquiry) (err error) {
 	var again []*inquiry
 	for _, q := range open {
 		if q.best.steps.size() < q.first.steps.size() {
-			q.best, again = q.first, append(again, q)
+			q.best, q.shrinker = q.first, shrinker{gaveUp: true}
+			again = append(again, q)
 		} else {
-			s.fickle[q.signature]++
+			s.missesOf(q.first)[q.signature]++
 		}
 	}
 	again, err = s.confirm(ctx, again)
 	for _, q := range again {
-		s.fickle[q.signature]++
+		s.missesOf(q.first)[q.signature]++
 	}
 	return err
 }
 
+// shrinkFurther gives the time that is left to the findings whose shrinking was cut short.
+func (s *searcher) shrinkFurther(ctx context.Context) error {
+	open := slices.DeleteFunc(slices.Clone(s.confirmed), func(q *inquiry) bool {
+		return q.finding.Minimal || s.findings[q.signature] != q.finding
+	})
+	if len(open) == 0 || s.For == 0 {
+		return nil
+	}
+	slices.SortFunc(open, func(a, b *inquiry) int { return byImpact(a.finding, b.finding) })
+	if err := s.shrinkTill(ctx, open, s.began.Add(s.For+shrinkingGrace)); err != nil {
+		return err
+	}
+	var shorter []*inquiry
+	for _, q := range open {
+		if len(q.best.steps.sent(q.best.results)) < len(q.finding.Steps) {
+			shorter = append(shorter, q)
+		} else {
+			q.finding.Minimal = q.shrinker.noStepCanGo
+		}
+	}
+	_, err := s.confirm(ctx, shorter) // one that fails keeps its longer steps
+	return err
+}
+
+// doingFor names one difference, or counts several.
+func (s *searcher) doingFor(verb string, open []*inquiry) {
+	if len(open) == 1 {
+		s.doing(verb + " " + open[0].signature)
+	} else {
+		s.doing(fmt.Sprintf("%s %d differences", verb, len(open)))
+	}
+}
+
+// giveUp counts a difference for which there was no time.
+func (s *searcher) giveUp(q *inquiry) {
+	if q.finding == nil && !q.first.moved {
+		s.report.Open++
+		s.unconfirmed = append(s.unconfirmed, q.signature)
+	}
+}
+
 // repeat returns the inquiries whose difference comes again. It tries the cheaper forms first.
 func (s *searcher) repeat(ctx context.Context, open []*inquiry) (repeated []*inquiry, err error) {
+	until := s.confirmUntil()
 	for _, calm := range []bool{true, false} {
 		var trials []*trial
 		for _, q := range open {
+			if s.late(until) {
+				break
+			}
 			steps := q.first.steps
 			if calm {
 				steps = steps.without(func(i int) bool { return steps[i].stopsOrStarts() })
@@ -169,9 +246,12 @@ func (s *searcher) repeat(ctx context.Context, open []*inquiry) (repeated []*inq
 			if around := steps.aroundRestart(q.first.step); around != nil && q.first.harm != Forgotten {
 				trials = append(trials, &trial{of: q, steps: around})
 			}
-			trials = append(trials, &trial{of: q, steps: s.essence(ctx, q, changes)}, &trial{of: q, steps: changes}, &trial{of: q, steps: steps})
+			if s.mayShrink() {
+				trials = append(trials, &trial{of: q, steps: s.essence(ctx, q, changes)})
+			}
+			trials = append(trials, &trial{of: q, steps: changes}, &trial{of: q, steps: steps})
 		}
-		if err := s.try(ctx, trials, repeating, time.Time{}); err != nil {
+		if err := s.try(ctx, trials, repeating, until); err != nil {
 			return nil, err
 		}
 		for _, t := range trials {
@@ -185,7 +265,11 @@ func (s *searcher) repeat(ctx context.Context, open []*inquiry) (repeated []*inq
 		}
 	}
 	for _, q := range open {
-		s.fickle[q.signature]++
+		if s.late(until) {
+			s.giveUp(q)
+		} else {
+			s.missesOf(q.first)[q.signature]++
+		}
 	}
 	return repeated, nil
 }
@@ -204,7 +288,7 @@ func (q sequence) aroundRestart(read *step) sequence {
 // need no others, and an embedded second server says so in no time.
 func (s *searcher) essence(ctx context.Context, q *inquiry, steps sequence) sequence {
 	want := q.first.want.show(q.first.difference)
-	for i := len(steps) - 2; i >= 0 && s.Second.Virtual() && !s.FailFast && s.Steps == nil; i-- {
+	for i := len(steps) - 2; i >= 0 && s.Second.Virtual(); i-- {
 		if steps[i].disruption != "" || steps[i] == q.first.step {
 			continue
 		}
@@ -223,30 +307,33 @@ func (s *searcher) essence(ctx context.Context, q *inquiry, steps sequence) sequ
 var repeating = pace{response: searching.response, lag: searching.lag, pause: 30 * time.Millisecond}
 
 func (s *searcher) shrink(ctx context.Context, open []*inquiry) error {
-	const together = 4 // more would each get too little of the time
-	for until := s.shrinkUntil(); !s.FailFast && s.Steps == nil && !s.late(until); {
+	return s.shrinkTill(ctx, open, s.shrinkUntil())
+}
+
+// shrinkTill begins with the first inquiries, and takes on others as those end.
+func (s *searcher) shrinkTill(ctx context.Context, open []*inquiry, until time.Time) error {
+	const enough = 6 * atOnce // trials in a round; all wait for its slowest
+	for s.mayShrink() && !s.late(until) {
+		open = slices.DeleteFunc(slices.Clone(open), func(q *inquiry) bool { return q.shrinker.done() })
+		if len(open) == 0 {
+			break
+		}
+		s.doingFor("shrinking", open)
 		var trials []*trial
-		var active []*inquiry
+		active := map[*inquiry][]*trial{}
 		for _, q := range open {
-			if len(active) == together {
+			if len(trials) >= enough {
 				break
 			}
-			candidates := q.shrinker.candidates(q.best.steps)
-			for _, steps := range candidates {
-				trials = append(trials, &trial{of: q, steps: steps})
+			for _, steps := range q.shrinker.candidates(q.best.steps) {
+				active[q] = append(active[q], &trial{of: q, steps: steps})
 			}
-			if len(candidates) > 0 {
-				active = append(active, q)
-			}
-		}
-		if len(active) == 0 {
-			break
+			trials = append(trials, active[q]...)
 		}
 		if err := s.try(ctx, trials, shrinking, until); err != nil {
 			return err
 		}
-		for _, q := range active {
-			own := slices.DeleteFunc(slices.Clone(trials), func(t *trial) bool { return t.of != q })
+		for q, own := range active {
 			if shorter := q.shrinker.learn(own); shorter != nil {
 				q.best = *shorter
 			}
@@ -267,99 +354,86 @@ func (s *searcher) watchPressure() (wasStarved func() bool) {
 // confirm records the differences that come twice more, with patience. The second server plays
 // anew each time, so what varies there is no finding. It returns the other inquiries.
 func (s *searcher) confirm(ctx context.Context, open []*inquiry) (failed []*inquiry, err error) {
+	if len(open) == 0 {
+		return nil, nil
+	}
+	s.doingFor("confirming", open)
 	var trials []*trial
 	for _, q := range open {
-		s.doing(fmt.Sprintf("confirming %s", open[0].signature))
 		trials = append(trials, &trial{of: q, steps: q.best.steps}, &trial{of: q, steps: q.best.steps})
 	}
 	wasStarved := s.watchPressure()
-	if err := s.try(ctx, trials, confirming, time.Time{}); err != nil {
+	if err := s.try(ctx, trials, confirming, s.confirmUntil()); err != nil {
 		s.report.Open += len(open)
 		return nil, err
 	}
 	starved := wasStarved()
 	for i, q := range open {
-		a, b := trials[2*i].shown, trials[2*i+1].shown
-		if a == nil || b == nil || show(a.difference.want) != show(b.difference.want) {
+		a, b := trials[2*i], trials[2*i+1]
+		switch {
+		case !a.began || !b.began:
+			s.giveUp(q)
+		case a.shown == nil || b.shown == nil || show(a.shown.difference.want) != show(b.shown.difference.want):
 			failed = append(failed, q)
-			continue
+		case q.finding != nil || !s.known.has(a.shown.difference):
+			s.recordConfirmed(a, b, starved)
 		}
-		if s.covered[q.signature] != nil {
-			continue
-		}
-		f := describe(*a, a.steps.sent(a.results))
-		got, _, _ := a.codes()
-		f.Seen, f.Versions, f.Starved = q.seen.Seen, q.seen.Versions, starved && (a.difference.got == silent || waited.has(got))
-		s.known[q.signature], s.known[a.step.kind.name()+":"+got.String()], s.covered[q.signature] = true, true, f
-		for _, other := range trials[2*i].also {
-			signature := other.signature()
-			twice := slices.ContainsFunc(trials[2*i+1].also, func(again sighting) bool { return again.signature() == signature })
-			if twice && s.covered[signature] == nil && !strings.Contains(f.Sentence, strings.TrimPrefix(other.sentence(), f.Request+": ")) {
-				s.known[signature], s.covered[signature] = true, f
-				f.Sentence += "; " + strings.TrimPrefix(other.sentence(), f.Request+": ")
-			}
-		}
-		s.record(f)
 	}
 	return failed, nil
 }
 
-// lookIntoCrash finds the sequence that has ended a node. A crash is a finding even without one.
-func (s *searcher) lookIntoCrash(ctx context.Context, crash error, plays []*play) error {
-	q := &inquiry{signature: crashSignature}
-	plays = slices.DeleteFunc(slices.Clone(plays), func(p *play) bool { return !p.cut })
-	// The one that has lost its response is the likeliest.
-	slices.SortStableFunc(plays, func(a, b *play) int { return cmp.Compare(b.closings, a.closings) })
-	s.doing("looking for the request that ends a node")
-	for _, p := range plays {
-		t := &trial{of: q, steps: p.steps}
-		if err := s.try(ctx, []*trial{t}, shrinking, s.began.Add(s.For+cmp.Or(s.Shrink, time.Minute))); err != nil {
-			s.recordCrash(crash, nil)
-			return err
-		}
-		if t.shown != nil {
-			q.best, crash = *t.shown, s.Server.Crashed()
-			break
-		}
+// recordConfirmed makes a finding of two trials. It replaces one with its signature.
+func (s *searcher) recordConfirmed(a, b *trial, starved bool) {
+	q, seen := a.of, a.shown
+	got, _, _ := seen.codes()
+	f := describe(*seen, seen.steps.sent(seen.results))
+	f.Seen, f.Versions = q.seen.Seen, q.seen.Versions
+	f.Starved = starved && (seen.difference.got == silent || waited.has(got))
+	f.defectKey = seen.defectKey()
+	s.addEvidence(f, seen, q)
+	if old := s.findings[q.signature]; old != nil {
+		f.Also, f.Aliases, f.Seen = old.Also, old.Aliases, max(f.Seen, old.Seen)
 	}
-	if blamed := q.best.steps.blamed(); blamed != nil {
-		for _, tag := range blamed.tags {
-			s.tried.ended[tag] += 3
+	if q.finding == nil {
+		s.confirmed = append(s.confirmed, q)
+	} else {
+		f.Versions = q.finding.Versions
+	}
+	q.finding = f
+	s.known[q.signature], s.covered[q.signature] = seen.rank(), f
+	s.known[seen.step.kind.name()+":"+got.String()] = seen.rank()
+	for _, other := range a.also {
+		twice := slices.ContainsFunc(b.also, func(again sighting) bool { return again.signature() == other.signature() })
+		if twice && other.signature() != q.signature {
+			s.addSymptom(f, other)
 		}
-		if f := s.findings[blamed.kind.name()+":crash"]; f != nil {
-			f.count(blamed.version, true)
-			return nil
-		}
-	}
-	var err error
-	if q.best.steps != nil {
-		err = s.shrink(ctx, []*inquiry{q})
-	}
-	s.recordCrash(crash, q.best.steps)
-	s.doing("")
-	return err
-}
-
-// blamed is the last request of a sequence that ends in a crash; nil if it has none.
-func (q sequence) blamed() *step {
-	for _, s := range slices.Backward(q) {
-		if s.kind != nil {
-			return s
-		}
-	}
-	return nil
-}
-
-func (s *searcher) recordCrash(crash error, steps sequence) {
-	f := &Finding{Harm: Crash, Signature: crashSignature, Seen: 1, Steps: steps.lines(), Got: crash.Error(), Wanted: "the node goes on"}
-	f.Sentence = "a node ended by itself, and no single sequence repeats that"
-	if blamed := steps.blamed(); blamed != nil {
-		f.Request, f.Versions, f.Signature = blamed.kind.name(), []int16{blamed.version}, blamed.kind.name()+":crash"
-		f.Sentence = "a node ends by itself after " + f.Request
-	}
-	if old := s.findings[f.Signature]; old != nil {
-		old.Seen++
-		return
 	}
 	s.record(f)
+}
+
+// addSymptom joins another difference of the same response to a finding.
+func (s *searcher) addSymptom(f *Finding, other sighting) {
+	signature := other.signature()
+	kind := other.harm
+	if kind == Harmless { // older releases named a finding by any of its differences
+		kind = other.kind()
+	}
+	alias := string(kind) + ":" + signature
+	if s.covered[signature] != nil || slices.Contains(f.Aliases, alias) {
+		return
+	}
+	f.Aliases = append(f.Aliases, alias)
+	if other.harm != Harmless {
+		s.known[signature], s.covered[signature] = other.rank(), f
+		f.Also = append(f.Also, other.sentence())
+	}
+}
+
+// addEvidence adds what a bug report needs.
+func (s *searcher) addEvidence(f *Finding, seen *sighting, q *inquiry) {
+	f.Sent, f.Minimal = seen.sentLines(), q.shrinker.noStepCanGo || len(f.Steps) == 1
+	var err error
+	if f.GoTest, err = seen.goTest(f); err != nil {
+		s.note(fmt.Sprintf("%s has no Go test: %v", f.Signature, err))
+	}
 }

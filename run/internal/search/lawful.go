@@ -46,8 +46,8 @@ func (r *rule) covers(d *difference) bool {
 func in(keys ...kmsg.Key) []kmsg.Key { return keys }
 func of(fields ...string) []string   { return fields }
 
-// lawful serves every server alike. A difference that no row covers is a violation. The first row
-// that covers one counts.
+// lawful lists what a correct server may do differently, even an exact one. The first row that covers
+// a difference counts. For any other, the table of clients decides (consequence.go).
 var lawful = []rule{
 	// Fields in which no two servers agree.
 	{fields: of("ErrorMessage", "Documentation"), effect: unjudged, why: "each server has its own words"},
@@ -69,9 +69,7 @@ var lawful = []rule{
 
 	// Fields that only inform.
 	{when: besideError, why: "clients do not read it together with this error"},
-	{fields: of("ThrottleMillis"), why: "a quota may ask clients to wait"},
-	{fields: of("ClientHost", "ClientID", "ConfigType", "ReadOnly", "IsSensitive", "LastTimestamp", "IsInternal", "OfflineReplicas", "CoordinatorEpoch", "UnknownStateFilters", unsupportedField),
-		why: "only tools show it"},
+	{fields: of("ThrottleMillis"), when: waitsBriefly, why: "a quota may ask clients to wait"},
 	{fields: of("Value"), when: setsDefault, effect: unjudged, why: "the topic sets what is the default anyway; the source is judged"},
 	{requests: in(kmsg.CreateTopics), fields: of("Configs"), when: func(d *difference) bool { return d.got == absent }, why: "a server need not return a new topic's configs"},
 	{requests: in(kmsg.ListOffsets), fields: of("Timestamp"), when: sameOffsetWithoutTime, why: "clients read no time with the first or the last offset"},
@@ -80,7 +78,6 @@ var lawful = []rule{
 	{requests: in(kmsg.DescribeGroups), fields: of("MemberAssignment", "ProtocolMetadata", "Protocol"), when: unsettledGroup, effect: unjudged, why: "they have a meaning only in a stable group"},
 	{fields: of("ProtocolType"), when: withoutMembers, effect: unjudged, why: "it has a meaning only in a group with members"},
 	{when: nearInTime, why: "the server's clock may be a little off"},
-	{fields: of("TopicID", "LeaderEpoch"), when: leftOut, why: "clients do without it"},
 	{requests: in(kmsg.Produce), fields: of("LogStartOffset"), when: leftOutOfSuccess, why: "a producer needs it only with an error"},
 	{requests: in(kmsg.OffsetForLeaderEpoch), fields: of("LeaderEpoch", "EndOffset"), when: asksNoEpoch, why: "no client asks for the end of no epoch"},
 	{requests: in(kmsg.Produce, kmsg.Fetch), fields: of("Brokers"), when: hintsWithoutAddress, why: "a client can look up the address of the leader that an error points to"},
@@ -130,6 +127,8 @@ var lawful = []rule{
 		why: "it has lower limits"},
 	{got: codeSet{kerr.InvalidReplicationFactor, kerr.InvalidReplicaAssignment, kerr.NotEnoughReplicas}, when: whileDown, why: "it needs all brokers for that"},
 	{got: codeSet{none}, when: sentElsewhere, why: "any of its brokers serves any partition or group"},
+	{requests: in(kmsg.Fetch), got: codeSet{kerr.NotLeaderForPartition}, when: sentElsewhere, why: "a follower need not serve consumers"},
+	{requests: in(kmsg.Produce), got: codeSet{none}, want: codeSet{kerr.MessageTooLarge}, when: withinOwnLimit, why: "it has a higher limit"},
 	{requests: in(kmsg.ElectLeaders), got: elections, want: elections, when: afterDisruption, effect: unjudged, why: "each server places and moves its leaders itself"},
 	{requests: in(kmsg.Produce), want: codeSet{kerr.UnknownProducerID}, why: "Kafka lets a producer that it does not know begin with any sequence"},
 	{requests: in(kmsg.Produce), got: codeSet{kerr.UnknownProducerID}, want: codeSet{none}, when: skipsSequence, why: "a server may hold a new producer to sequence 0"},
@@ -155,9 +154,8 @@ var lawful = []rule{
 		why: "whenever a topic is deleted, Kafka 3 drops empty groups with the member ids that they have handed out"},
 	{got: badNames, want: limits, when: func(d *difference) bool { return !d.world.topic(d.key("Resources", "Topics")).exists }, why: "the topic is missing, too"},
 	{got: badNames, want: badNames, why: "a topic with an illegal name does not exist"},
-	{when: closesInstead, why: "it closes the connection instead of refusing the request"},
 	{want: codeSet{kerr.UnknownServerError}, why: "the second server has failed"},
-	{when: sameReaction, why: "clients treat both errors alike"},
+	{when: eitherRefusal, why: "clients treat both errors alike, and Kafka's releases choose differently too"},
 }
 
 var badNames = codeSet{kerr.InvalidTopicException, kerr.UnknownTopicOrPartition}

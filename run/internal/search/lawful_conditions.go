@@ -5,9 +5,12 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/clientharm"
 )
 
 // These are the conditions of the rows of lawful. Each says where its excuse ends.
@@ -124,8 +127,10 @@ func noHint(d *difference) bool {
 	return within("CurrentLeader")(d) && (d.got == int64(-1) || d.want == int64(-1) || d.gotItem.get("LeaderID") == int64(-1))
 }
 
+// aboutMarker is false where a consumer would take an aborted transaction for one that never ends.
 func aboutMarker(d *difference) bool {
-	return d.gotItem.get("Marker") != nil || d.wantItem.get("Marker") != nil
+	isMarker := d.gotItem.get("Marker") != nil || d.wantItem.get("Marker") != nil
+	return isMarker && !d.unmarkedAbort
 }
 
 // moreMarkers allows one offset more for each transaction that a partition has had. A doubtful one
@@ -133,7 +138,7 @@ func aboutMarker(d *difference) bool {
 func moreMarkers(d *difference) bool {
 	got, isNumber := d.got.(int64)
 	want, _ := d.want.(int64)
-	retried := d.step.has("Sequence", func(v any) bool { s, _ := v.(symbol); return s.plus < 0 })
+	retried := d.step.retriesBatch()
 	allowed := int64(d.world.marked[d.place()])
 	if !isNumber || min(got, want) < 0 || retried && !d.world.doubtful[d.place()] {
 		return false
@@ -316,7 +321,7 @@ func forgetsProducer(d *difference) bool {
 	switch got, want, isCode := d.codes(); {
 	case d.step.is(kmsg.Produce):
 		checks := append(codeSet{none, kerr.OutOfOrderSequenceNumber, kerr.UnknownProducerID}, unverified...)
-		retried := d.step.has("Sequence", func(v any) bool { s, _ := v.(symbol); return s.plus < 0 })
+		retried := d.step.retriesBatch()
 		return slices.Contains(forgotten, d.world.producer(d.step.actor)) &&
 			(isCode && checks.has(got) && checks.has(want) || retried && d.field() == "BaseOffset")
 	case d.field() == "ActiveProducers":
@@ -350,17 +355,31 @@ func either(a, b any) func(*difference) bool {
 
 func repeatsItem(d *difference) bool { return d.step.repeatsItem() }
 
-func closesInstead(d *difference) bool { return d.got == closed && d.want != code(0) }
+// waitsBriefly is false for a throttle that stalls a client.
+func waitsBriefly(d *difference) bool {
+	const stalling = 1000
+	millis, _ := d.got.(int64)
+	return millis < stalling
+}
 
-// sameReaction is false for UNKNOWN_SERVER_ERROR, by which a server says that it did not expect the
-// case. A tool does not look up leaders, and takes a missing topic for a fact.
-func sameReaction(d *difference) bool {
+// withinOwnLimit is true for a batch that only Kafka's default limit refuses, if the server's is
+// higher or unknown.
+func withinOwnLimit(d *difference) bool {
+	limit, err := strconv.Atoi(d.traits.defaults["max.message.bytes"])
+	return asks("Value", longText(oversized))(d) && (err != nil || limit > oversized)
+}
+
+// eitherRefusal is true for two errors that clients treat alike. UNKNOWN_SERVER_ERROR is never a
+// choice: by it a server says that it did not expect the case.
+func eitherRefusal(d *difference) bool {
 	got, want, isCode := d.codes()
-	if !isCode || got == 0 || want == 0 || got == code(kerr.UnknownServerError.Code) {
+	if !isCode || got == 0 || want == 0 {
 		return false
 	}
-	if d.step.kind.route != toLeader && missingTopic.has(got) != missingTopic.has(want) {
-		return false
-	}
-	return reaction(got) == reaction(want)
+	return got != code(kerr.UnknownServerError.Code) && alike(d.step, got, want) && alike(d.step, want, got)
+}
+
+// alike reports whether clients get as far with one error as with the other.
+func alike(s *step, got, want code) bool {
+	return clientharm.OfError(s.kind.key, int16(got), int16(want)).Harm == clientharm.None
 }

@@ -227,10 +227,10 @@ func TestEachExcuseHasAnEnd(t *testing.T) {
 		{"a zombie's sequence", instead(kmsg.Produce, kerr.OutOfOrderSequenceNumber, kerr.InvalidProducerEpoch), of(create, begin, enlist, oldWrite("0"),
 			strings.Replace(oldAbort, "{", "{Commit: true, ", 1), begin, strings.Replace(oldWrite("5"), "$producerEpoch", "$oldEpoch", 1)),
 			of(create, begin, enlist, oldWrite("0"), oldWrite("5")), nil},
-		{"closing instead", losing(kmsg.DeleteRecords, search.ErrClosed), of(create, trim), of(create, write, trim), nil},
+		{"a follower refuses", instead(kmsg.Fetch, kerr.OffsetOutOfRange, kerr.NotLeaderForPartition),
+			of(create, strings.NewReplacer(" {Topics", " elsewhere {Topics", "$start", "5").Replace(read)), of(create, strings.Replace(read, "$start", "5", 1)), nil},
+		{"a brief throttle", field(kmsg.Metadata, "ThrottleMillis", always(50)), of(metadata), of(metadata), field(kmsg.Metadata, "ThrottleMillis", always(30_000))},
 		{"elections", instead(kmsg.ElectLeaders, kerr.ElectionNotNeeded, success), of(create, restarted, elect, elect), of(create, elect), nil},
-		{"no epochs", field(kmsg.ListOffsets, "LeaderEpoch", always(-1)), of(create, write, byTime), of(create, write, byTime),
-			field(kmsg.ListOffsets, "LeaderEpoch", plus(1))},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			o := options(t, c.defect)

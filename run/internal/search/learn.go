@@ -40,6 +40,7 @@ func (w *world) sending(s *step, req kmsg.Request) {
 	case *kmsg.JoinGroupRequest:
 		m.group, m.before, m.phase, m.awaitsID = w.short(r.Group), m.phase, joining, r.MemberID == ""
 		m.brief = m.brief && m.before != outside || r.SessionTimeoutMillis == briefMillis
+		m.protocols = protocolNames(r)
 		if r.InstanceID != nil {
 			m.instance = *r.InstanceID
 		}

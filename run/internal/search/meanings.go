@@ -236,8 +236,10 @@ func (v *viewer) generation(n int32, at scope) any {
 		return word("a lower one")
 	}
 	m.generation = n
-	return word("a higher one")
+	return higherGeneration
 }
+
+const higherGeneration word = "a higher one"
 
 // memberID also gives a new id to the member that waits for one: others may see it first.
 func (v *viewer) memberID(id string, at scope) any {
@@ -265,9 +267,18 @@ func (v *viewer) memberID(id string, at scope) any {
 	return word("an unknown member")
 }
 
+// These count the producer ids that a server has given to a play, and the epochs of one id.
+type (
+	grantedID    int
+	grantedEpoch int
+)
+
+func (n grantedID) String() string    { return fmt.Sprint("id no. ", int(n)+1) }
+func (n grantedEpoch) String() string { return fmt.Sprint("the producer's epoch no. ", int(n)+1) }
+
 func (v *viewer) producerID(id int64) any {
 	if i := slices.IndexFunc(v.world.granted, func(g grant) bool { return g.id == id }); i >= 0 {
-		return word(fmt.Sprint("id no. ", i+1))
+		return grantedID(i)
 	}
 	if id >= 0 {
 		return word("an unknown producer")
@@ -286,7 +297,7 @@ func (v *viewer) producerEpoch(epoch int64, at scope) any {
 	given := v.world.granted[i].epochs
 	switch n, found := slices.BinarySearch(given, epoch); {
 	case found:
-		return word(fmt.Sprint("epoch no. ", n+1))
+		return grantedEpoch(n)
 	case n == len(given):
 		return word("above all that were given")
 	}

@@ -8,6 +8,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/clientharm"
 )
 
 // pace says how long a play waits.
@@ -25,6 +27,11 @@ type result struct {
 	// after is the step after which the response came: a JoinGroup waits for other members, and a
 	// Fetch for records.
 	after int
+
+	offsets    map[place]logOffsets // that the second server's play knew before the step
+	text       string               // the request with its literal values
+	lookups    []exchange           // that were needed to send it
+	wantsError bool                 // the second server has given one
 }
 
 const never = -1
@@ -37,12 +44,14 @@ type play struct {
 	pace  pace
 
 	notAfter time.Time // it does not begin later; zero: any time
+	endBy    time.Time // it takes no step later; zero: any time
 
 	steps    sequence
-	more     func() *step    // draws further steps; may be nil
-	expected []result        // nil on the second server
-	known    map[string]bool // the signatures of findings: it need not wait for these to pass
-	sought   string          // the signature that it is to show again, known or not
+	more     func() *step // draws further steps; may be nil
+	expected []result     // nil on the second server
+	known    knownRanks   // it need not wait for these to pass
+	sought   *inquiry     // whose difference it is to show again; it passes over all others
+	goesOn   bool         // past a new difference
 
 	aside  func(wait func()) // gives its place to another play meanwhile
 	ticks  time.Time         // since when a brief timer runs; zero: none does
@@ -61,12 +70,23 @@ type play struct {
 	found  []sighting
 }
 
+// knownRanks has the rank of the worst consequence that was found, by signature.
+type knownRanks map[string]int
+
+// has is false for a difference that is worse than the finding with its signature.
+func (k knownRanks) has(d *difference) bool {
+	rank, found := k[d.signature()]
+	return found && rank <= d.rank()
+}
+
 // sighting is a difference with its sequence.
 type sighting struct {
 	*difference
+	play      *play
 	steps     sequence // up to the one that showed it
 	results   []result
 	got, want outcome
+	moved     bool // to a version that clients send, in which it has not been seen yet
 }
 
 // advance plays until the end, or until a disruption, which is the stage's to bring about.
@@ -81,6 +101,8 @@ func (p *play) advance(ctx context.Context) disruption {
 		}
 		switch {
 		case i == len(p.steps) || p.expected != nil && i == len(p.expected) || p.overdue():
+			p.ended = true
+		case !p.endBy.IsZero() && time.Now().After(p.endBy):
 			p.ended = true
 		case p.steps[i].disruption == "":
 			began := p.stage.cluster.Now()
@@ -129,12 +151,16 @@ func (p *play) do(ctx context.Context, i int) {
 	var want *result
 	if p.expected != nil {
 		want = &p.expected[i]
+		p.world.given, r.wantsError = want.offsets, len(want.view.codes()) > 0
+	} else {
+		r.offsets = p.world.knownOffsets()
 	}
 	if _, offered := p.stage.traits.nearest(s.kind, s.version); !offered && want == nil && !s.changes() {
 		r.alone = true
 		return
 	}
-	if _, err := p.request(ctx, s, s.fields); err != nil || want != nil && want.void {
+	req, err := p.request(ctx, s, s.fields)
+	if err != nil || want != nil && want.void {
 		r.void = true
 		p.ended = want != nil && !want.void && s.changes()
 		return
@@ -142,13 +168,21 @@ func (p *play) do(ctx context.Context, i int) {
 	if s.changes() {
 		p.seen, p.before = nil, nil
 	}
+	unusual := ""
+	if want != nil {
+		unusual, r.text = p.unusual(s, req), p.world.literalText(s)
+	}
 	began := p.stage.cluster.Now()
-	for again := p.retries(p.pace.lag); again(ctx); {
+	for again, tries := p.retries(p.pace.lag), 1; again(ctx); tries++ {
 		var held *flight
 		r.outcome, held = p.exchange(ctx, s, want, p.waitFor(s, i, want))
+		r.unusual = unusual
 		if held != nil {
 			p.held[i], r.after = held, never
 			break
+		}
+		if tries < mostTries && p.preparationFailed(i) {
+			continue
 		}
 		if want == nil || s.changes() || r.lost == silent || !p.worthWaiting(p.differences(s, r.outcome, want), began) {
 			break
@@ -166,6 +200,16 @@ func (p *play) do(ctx context.Context, i int) {
 	} else if s.changes() {
 		p.stage.cluster.Sleep(ctx, p.pace.pause)
 	}
+}
+
+// preparationFailed is true if the server has refused a change that only leads up to a sought
+// difference. Another defect may do that now and then.
+func (p *play) preparationFailed(i int) bool {
+	seeks := p.sought != nil || p.stage.tested != ""
+	if !seeks || p.expected == nil || i == len(p.steps)-1 {
+		return false
+	}
+	return p.steps[i].changes() && p.results[i].view.refusal() != 0 && p.expected[i].view.refusal() == 0
 }
 
 // waitFor says how soon a request counts as held; 0 if it must get its response.
@@ -203,14 +247,19 @@ func (p *play) collect(ctx context.Context, i int) {
 			delete(p.held, j)
 		}
 		p.stage.count(p.steps[j], got)
-		p.results[j] = result{outcome: got, after: i}
+		got.unusual = p.results[j].unusual
+		p.results[j].outcome, p.results[j].after = got, i
 		p.judge(j, i)
 	}
 }
 
-// isNew is true for a violation that the search does not know yet.
+// isNew is true for the difference that a trial seeks, or for a violation that the search does not
+// know yet.
 func (p *play) isNew(d *difference) bool {
-	return d.harm != Harmless && (!p.known[d.signature()] || p.sought == d.signature())
+	if p.sought != nil {
+		return p.sought.is(d)
+	}
+	return d.harm != Harmless && !p.known.has(d)
 }
 
 // worthWaiting is true if differences may be a lag. One that only ends the sequence gets less time.
@@ -256,13 +305,13 @@ func (p *play) judge(j, i int) {
 		p.seen[s.String()] = got
 	}
 	p.stage.compared(s, !p.expected[j].alone && want.lost == "")
-	lawfulPart := slices.ContainsFunc(found, func(d *difference) bool { return d.parts && d.harm == Harmless })
+	lawfulPart := slices.ContainsFunc(found, func(d *difference) bool { return d.parts && d.lawful })
 	for _, d := range found {
 		if d.harm != Harmless && !s.changes() && !p.ticks.IsZero() { // there is no time to wait for a lag to end
 			p.ended = p.ended || p.isNew(d)
 		} else if d.harm == Harmless || !lawfulPart {
-			p.found = append(p.found, sighting{d, p.steps[:i+1], p.results, got, want})
-			p.ended = p.ended || d.parts || p.isNew(d)
+			p.found = append(p.found, sighting{difference: d, play: p, steps: p.steps[:i+1], results: p.results, got: got, want: want})
+			p.ended = p.ended || d.parts || p.isNew(d) && !p.goesOn
 		}
 	}
 	p.ended = p.ended || want.lost != "" && s.changes()
@@ -271,7 +320,7 @@ func (p *play) judge(j, i int) {
 // compareAlone judges a request that the second server lacks: it must get a response that clients
 // can act on.
 func compareAlone(s *step, p *play, got outcome) []*difference {
-	c := &comparison{step: s, of: p}
+	c := &comparison{step: s, of: p, got: got}
 	if got.lost != "" {
 		c.add(&difference{got: got.lost, want: code(0)})
 	} else if unknown := code(kerr.UnknownServerError.Code); slices.Contains(got.view.codes(), unknown) {
@@ -282,7 +331,7 @@ func compareAlone(s *step, p *play, got outcome) []*difference {
 
 // compareEarly judges a response to a request that the second server holds back.
 func compareEarly(s *step, p *play, got outcome) []*difference {
-	c := &comparison{step: s, of: p}
+	c := &comparison{step: s, of: p, got: got}
 	if refusal := got.view.refusal(); refusal != 0 {
 		c.add(&difference{path: []string{"ErrorCode"}, got: refusal, want: code(0)})
 	} else if got.lost != "" {
@@ -309,10 +358,18 @@ func compareOwn(s *step, p *play, got, before outcome) (forgotten []*difference)
 		}
 		if d.harm != Harmless && !slices.Contains(volatile, d.field()) {
 			d.harm = Forgotten
+			if d.losesTopic() {
+				d.consequence = clientharm.Consequence{Harm: clientharm.Data, Sentence: "after a restart, clients no longer find the partition and its records"}
+			}
 			forgotten = append(forgotten, d)
 		}
 	}
 	return forgotten
+}
+
+func (d *difference) losesTopic() bool {
+	got, want, isCode := d.codes()
+	return isCode && want == 0 && missingTopic.has(got)
 }
 
 // volatile are the fields whose meaning changes with a restart.

@@ -95,7 +95,7 @@ func (v *viewer) fetched(p *kmsg.FetchResponseTopicPartition, at scope) object {
 		}
 	}
 	if problem == nil && until > max(from, limit) {
-		problem = errors.New("past the offset up to which a consumer may read")
+		problem = errors.New(string(pastLimit))
 	}
 	state := word("sound")
 	if problem != nil {
@@ -115,7 +115,10 @@ func fetchOffset(req *kmsg.FetchRequest, topic string, partition int32) int64 {
 	return 0
 }
 
-const abortMarker word = "abort"
+const (
+	abortMarker word = "abort"
+	pastLimit   word = "past the offset up to which a consumer may read"
+)
 
 func marker(r kmsg.Record) word {
 	switch string(r.Key) {

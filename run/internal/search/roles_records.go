@@ -16,6 +16,9 @@ var lookUps = []struct {
 
 const lookUpMaximum = -3
 
+// oversized is a number of bytes above Kafka's default limit for a batch.
+const oversized = 1_100_000
+
 func someTime(a *aim) symbol { return named("time").add(10 * int64(a.rand.Intn(8))) }
 
 func longText(n int) symbol { return symbol{name: "text", of: fmt.Sprint(n)} }
@@ -66,7 +69,7 @@ func someBatch(a *aim) any {
 func oddBatches(a *aim) []any {
 	b := object{{"Records", someRecords(a, 1)}}
 	if a.producer == "" {
-		return []any{b.with("Damaged", true), b.with("Control", true), b.with("Records", list{object{{"Time", someTime(a)}, {"Key", "large"}, {"Value", longText(1_100_000)}}})}
+		return []any{b.with("Damaged", true), b.with("Control", true), b.with("Records", list{object{{"Time", someTime(a)}, {"Key", "large"}, {"Value", longText(oversized)}}})}
 	}
 	sequence := symbol{name: "sequence", of: a.producer}
 	b = append(object{{"ProducerID", producerID(a)}, {"ProducerEpoch", producerEpoch(a)}, {"Sequence", sequence}}, b...)

@@ -154,7 +154,7 @@ func oddReplicas(a *aim) []any {
 // byNameOrID names a topic in one of the two ways.
 func byNameOrID(first int16) func(aim) []aim {
 	return func(a aim) []aim {
-		items, byID := byTopic(a), a.version >= first && a.rand.OneIn(3)
+		items, byID := byTopic(a), a.version >= first && !a.server.noTopicIDs && a.rand.OneIn(3)
 		for i := range items {
 			if t := a.world.topic(items[i].at.topic); byID {
 				items[i].fixed = map[string]any{"Topic": skip{}, "TopicID": symbol{name: "id", of: items[i].at.topic}}

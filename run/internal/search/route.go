@@ -108,10 +108,13 @@ func (p *play) locate(ctx context.Context, name string) {
 		return !slices.ContainsFunc(t.partitions, func(p *partition) bool { return !p.located && !w.offline(p) })
 	}
 	for again := p.retries(p.pace.lag); !located() && again(ctx); {
-		resp, _ := p.stage.ask(ctx, w.up()[p.turn()], single.Metadata(w.fullName(name)), p.pace.response).(*kmsg.MetadataResponse)
+		req := single.Metadata(w.fullName(name))
+		resp, _ := p.stage.ask(ctx, w.up()[p.turn()], req, p.pace.response).(*kmsg.MetadataResponse)
 		if resp == nil || len(resp.Topics) != 1 || slices.Contains(t.oldIDs, resp.Topics[0].TopicID) {
 			continue
 		}
+		current := &p.results[len(p.results)-1]
+		current.lookups = append(current.lookups, exchange{request: req, response: resp})
 		if t.id == [16]byte{} {
 			t.id = resp.Topics[0].TopicID
 		}

@@ -13,8 +13,10 @@
 //     becomes a view, in which such values are replaced by what they mean.
 //  3. The server under test plays the same steps. It repeats a read until the views agree, or until
 //     a lag must have ended. After a restart, it is also compared with itself.
-//  4. The table lawful says which differences harm nobody. Any other is repeated on fresh objects,
-//     shrunk, and confirmed twice with patience (inquire.go).
+//  4. The table lawful says what a correct server may do differently. For the rest, package
+//     clientharm says what clients do (consequence.go).
+//  5. A difference that harms them is repeated on fresh objects, shrunk, and confirmed twice with
+//     patience (inquire.go). Findings of one defect are joined (symptoms.go).
 //
 // It must not predict a response: the second server is its only model.
 package search
@@ -22,6 +24,8 @@ package search
 import (
 	"errors"
 	"time"
+
+	"soak/internal/clientharm"
 )
 
 // ErrUnsearchable is for a server that does not say what it offers, or where its brokers are.
@@ -39,6 +43,8 @@ type Options struct {
 	Outages bool
 	// SharedStorage: any broker may serve any partition, whatever its replicas are.
 	SharedStorage bool
+	// Exact makes a difference a violation even if it harms no client.
+	Exact bool
 	// Releases of Kafka limit the versions that are sent to their own. "" among them is no limit.
 	Releases []string
 	// Avoid leaves out what triggers these known bugs of Kafka, such as "KAFKA-16310".
@@ -49,10 +55,14 @@ type Options struct {
 	Seed      uint64
 	For       time.Duration // after this time no sequence begins; 0: no limit
 	Sequences int           // at most; 0: no limit
-	Shrink    time.Duration // for repeating and shrinking findings after that; 0: a minute
 	FailFast  bool          // end at the first harmful finding, and do not shrink it
 	// Steps replaces the search by this one sequence, as in Finding.Steps.
 	Steps []string
+	// Finding is the signature that Steps test. Other differences before their last step are passed
+	// over then.
+	Finding string
+	// Shrink is how long a finding of Steps is shrunk.
+	Shrink time.Duration
 
 	Progress func(Progress) // about once a second; may be nil
 	Found    func(Finding)  // for each finding, once it is shrunk; may be nil
@@ -65,10 +75,10 @@ type Progress struct {
 	Doing               string // such as "restarting the nodes"; "": sending sequences
 }
 
-// Harm says what a difference does to clients.
+// Harm is the kind of a difference.
 type Harm string
 
-// The harms, from the worst.
+// The kinds. Their order decides among findings with the same consequence.
 const (
 	Crash      Harm = "crash"       // a node ends
 	Forgotten  Harm = "forgotten"   // the server's own responses differ before and after a restart
@@ -89,12 +99,21 @@ type Finding struct {
 	// Signature is the same for the same difference, with any seed. It has no spaces.
 	Signature string
 	Sentence  string // one line for people
-	Why       string // the reason why a Harmless one is so
 	Seen      int    // in how many sequences
 	Starved   bool   // it depends on a wait, and the machine lacked processors when it was repeated
 
+	Impact      clientharm.Harm
+	Consequence string   // what clients do; of a Harmless one, the reason why it is so
+	Also        []string // the sentences of the defect's other symptoms
+	Aliases     []string // the kinds and signatures of those, as "wrong-value:Fetch.HighWatermark"
+
 	Steps       []string // the shrunk sequence, a line for each step
+	Sent        []string // the same with literal values
+	Minimal     bool     // no step can go
 	Got, Wanted string   // the last step's responses: of the server, and of the second one
+	GoTest      string   // that sends the steps; "" if none could be written
+
+	defectKey string
 }
 
 // Tally counts the requests of one kind and version that the server advertises.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -38,12 +39,18 @@ type searcher struct {
 	began          time.Time
 	numbers        int // of plays
 
-	known    map[string]bool // as in play
+	known    knownRanks
 	findings map[string]*Finding
 	covered  map[string]*Finding // by the signature of each difference that it names
 	harmless map[string]*Finding
 	fickle   map[string]int // differences that did not repeat
 	report   Report
+
+	onlyInOld map[string]int // differences that did not repeat in a version that clients send
+
+	confirmed   []*inquiry
+	unconfirmed []string      // signatures for which the time ran out
+	inquiring   time.Duration // what the last batch's differences took
 
 	mu     sync.Mutex // guards status and tried.drawn
 	status Progress
@@ -53,7 +60,8 @@ func newSearcher(o Options) *searcher {
 	s := &searcher{
 		Options: o, server: newStage(o.Server, o), second: newStage(o.Second, o), seeds: gen.NewRand(o.Seed), began: time.Now(),
 		tried: experience{map[string]int{}, map[string]int{}, map[string]int{}},
-		known: map[string]bool{}, findings: map[string]*Finding{}, covered: map[string]*Finding{}, harmless: map[string]*Finding{}, fickle: map[string]int{},
+		known: knownRanks{}, findings: map[string]*Finding{}, covered: map[string]*Finding{}, harmless: map[string]*Finding{}, fickle: map[string]int{},
+		onlyInOld: map[string]int{},
 	}
 	s.numbers = s.seeds.Intn(500_000) // other names have other coordinators
 	s.offer = offer{&s.server.traits, &s.second.traits, len(o.Server.Brokers()), o.Replicas, o.Without, o.Avoid}
@@ -125,7 +133,10 @@ func (s *searcher) run(ctx context.Context) error {
 			disrupted += last
 		}
 	}
-	return ctx.Err()
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	return s.shrinkFurther(ctx)
 }
 
 func (s *searcher) plots() (plots [][]disruption) {
@@ -142,8 +153,16 @@ func (s *searcher) plots() (plots [][]disruption) {
 }
 
 func (s *searcher) over() bool {
-	return s.For > 0 && time.Since(s.began) >= s.For || s.Sequences > 0 && s.report.Sequences >= s.Sequences ||
-		s.FailFast && len(s.findings) > 0 || len(s.findings) >= mostFindings
+	outOfTime := s.For > 0 && !time.Now().Before(s.lastStart())
+	enough := s.Sequences > 0 && s.report.Sequences >= s.Sequences
+	failed := s.FailFast && len(s.findings) > 0
+	return outOfTime || enough || failed || len(s.findings) >= mostFindings
+}
+
+// lastStart is when the last sequence may begin. Where each batch brings new differences, it keeps
+// time for those of the last one.
+func (s *searcher) lastStart() time.Time {
+	return s.began.Add(s.For - min(max(0, s.inquiring-shrinkingGrace), s.For/3))
 }
 
 // mostFindings ends the search of a server whose author has enough to do.
@@ -170,7 +189,10 @@ func (s *searcher) batch(ctx context.Context, plot []disruption, timed bool) err
 	for i := range size {
 		p := s.drawnPlay(s.seeds.Uint64(), plot, timed && 2*i < size)
 		if s.For > 0 && s.report.Sequences > 0 {
-			p.notAfter = s.began.Add(s.For)
+			p.notAfter = s.lastStart()
+		}
+		if !p.notAfter.IsZero() && plot == nil && !s.Server.Virtual() {
+			p.endBy = s.began.Add(s.For)
 		}
 		drawn = append(drawn, p)
 	}
@@ -203,36 +225,6 @@ func (s *searcher) drawnPlay(seed uint64, plot []disruption, timed bool) *play {
 	return p
 }
 
-func (s *searcher) replay(ctx context.Context) error {
-	steps, err := parseSequence(s.Steps)
-	if err != nil {
-		return err
-	}
-	down := false
-	for i, next := range steps {
-		if !next.stopsOrStarts() {
-			continue
-		}
-		d := next.disruption
-		if !s.Restarts || d != killAll && down != (d == startOne) || d != killAll && d != restartAll && !s.Outages {
-			return fmt.Errorf("step %d: these nodes cannot %s here", i+1, d)
-		}
-		down = d == stopOne || d == killOne
-	}
-	plays, err := s.play(ctx, []*play{s.newPlay(s.second, steps, confirming)}, confirming, nil)
-	s.report.Sequences++
-	if err != nil {
-		return err
-	}
-	p := plays[0]
-	harmful := slices.ContainsFunc(p.found, func(f sighting) bool { return f.harm != Harmless })
-	if done := len(steps[:len(p.results)].sent(p.results)); done < len(steps) && !harmful && s.Server.Crashed() == nil {
-		s.report.Open++
-		s.note(fmt.Sprintf("the servers could be compared for only %d of the %d steps", done, len(steps)))
-	}
-	return s.examine(ctx, plays)
-}
-
 func (s *searcher) newPlay(on *stage, steps sequence, at pace) *play {
 	if s.numbers++; on == s.second {
 		at = at.ofSecond(on.cluster)
@@ -241,7 +233,7 @@ func (s *searcher) newPlay(on *stage, steps sequence, at pace) *play {
 }
 
 // play has the second server play sequences of one plot, and then the server under test.
-func (s *searcher) play(ctx context.Context, seconds []*play, at pace, known map[string]bool) (plays []*play, err error) {
+func (s *searcher) play(ctx context.Context, seconds []*play, at pace, known knownRanks) (plays []*play, err error) {
 	if err := s.second.perform(ctx, seconds, func(string) {}); err != nil {
 		return nil, fmt.Errorf("on the second server: %w", err)
 	}
@@ -251,7 +243,8 @@ func (s *searcher) play(ctx context.Context, seconds []*play, at pace, known map
 	for _, second := range seconds {
 		p := s.newPlay(s.server, second.steps, at)
 		p.expected, p.known = append([]result{}, second.results...), known
-		p.sought, p.notAfter = second.sought, second.notAfter
+		p.sought, p.goesOn = second.sought, second.goesOn
+		p.notAfter, p.endBy = second.notAfter, second.endBy
 		plays = append(plays, p)
 	}
 	return plays, s.server.perform(ctx, plays, s.doing)
@@ -266,39 +259,88 @@ func (s *searcher) note(text string) {
 
 // examine counts what the plays have seen, and looks into what is new.
 func (s *searcher) examine(ctx context.Context, plays []*play) error {
-	// A difference that does not repeat gets fewer tries, but never none: a defect may look like it.
-	const mostTries, retryEvery = 3, 8
 	suspects := map[string]*inquiry{}
 	for _, p := range plays {
 		s.gainExperience(p)
-		counted, suspected := map[string]bool{}, map[*step]bool{}
-		for _, seen := range p.found {
-			signature := seen.signature()
-			first := !counted[signature]
-			counted[signature] = true
-			switch {
-			case seen.harm == Harmless:
-				if s.harmless[signature] == nil {
-					s.harmless[signature] = describe(seen, sequence{seen.step})
-				}
-				s.harmless[signature].count(seen.step.version, first)
-			case s.covered[signature] != nil:
-				s.covered[signature].count(seen.step.version, first && s.covered[signature].Signature == signature)
-			case s.fickle[signature] >= mostTries && s.fickle[signature]%retryEvery != 0:
-				s.fickle[signature]++
-			case !suspected[seen.step]: // the others of that response go with it
-				suspects[signature], suspected[seen.step] = suspects[signature].with(seen, first), true
-			}
-		}
+		s.sortOut(p, suspects)
 	}
 	if crash := s.Server.Crashed(); crash != nil { // what the others saw may be its consequence
 		return s.lookIntoCrash(ctx, crash, plays)
 	}
+	began := time.Now()
 	err := s.inquire(ctx, slices.SortedFunc(maps.Values(suspects), func(a, b *inquiry) int {
-		return cmp.Or(byHarm(a.best.harm, b.best.harm), cmp.Compare(a.signature, b.signature))
+		return cmp.Or(worstFirst(a.best.difference, b.best.difference), cmp.Compare(a.signature, b.signature))
 	}))
+	s.inquiring = time.Since(began)
 	s.doing("")
 	return err
+}
+
+// sortOut counts a play's differences, and adds the new ones to the suspects.
+func (s *searcher) sortOut(p *play, suspects map[string]*inquiry) {
+	counted, suspected := map[string]bool{}, map[*step]bool{}
+	for _, seen := range s.leadersFirst(p.found) {
+		signature, played := seen.signature(), seen.step
+		first := !counted[signature]
+		counted[signature] = true
+		if s.known.has(seen.difference) && seen.harm != Harmless {
+			s.covered[signature].count(played.version, first && s.covered[signature].Signature == signature)
+			continue
+		}
+		if seen.harm == Harmless {
+			s.countHarmless(seen, first)
+			seen = s.inSupportedVersion(seen)
+		}
+		isNew := seen.harm != Harmless && !s.known.has(seen.difference)
+		if isNew && !suspected[played] && s.deservesTry(seen) { // the others of that response go with it
+			suspected[played] = true
+			suspects[signature] = suspects[signature].with(seen, first)
+		}
+	}
+}
+
+func (s *searcher) countHarmless(seen sighting, firstInSequence bool) {
+	signature := seen.signature()
+	if s.harmless[signature] == nil {
+		s.harmless[signature] = describe(seen, sequence{seen.step})
+	}
+	s.harmless[signature].count(seen.step.version, firstInSequence)
+}
+
+// mostTries is how often a difference that does not repeat is looked into at once.
+const mostTries = 3
+
+// deservesTry is true less often for a difference that does not repeat, but never stays false: a
+// defect may look like it.
+func (s *searcher) deservesTry(seen sighting) bool {
+	const retryEvery = 8
+	misses, signature := s.missesOf(seen), seen.signature()
+	if misses[signature] >= mostTries && misses[signature]%retryEvery != 0 {
+		misses[signature]++
+		return false
+	}
+	return true
+}
+
+// missesOf counts how often differences like this one did not repeat. That is no news for one that
+// was moved to another version.
+func (s *searcher) missesOf(seen sighting) map[string]int {
+	if seen.moved {
+		return s.onlyInOld
+	}
+	return s.fickle
+}
+
+// leadersFirst orders differences, so that the worst of a response names its finding. Given steps
+// keep the name that they test.
+func (s *searcher) leadersFirst(found []sighting) []sighting {
+	rank := func(seen sighting) int {
+		if seen.signature() == s.Finding {
+			return -1
+		}
+		return s.inSupportedVersion(seen).rank()
+	}
+	return slices.SortedStableFunc(slices.Values(found), func(a, b sighting) int { return cmp.Compare(rank(a), rank(b)) })
 }
 
 func (s *searcher) gainExperience(p *play) {
@@ -316,8 +358,9 @@ func (s *searcher) gainExperience(p *play) {
 }
 
 func (s *searcher) record(f *Finding) {
+	old := s.findings[f.Signature]
 	s.findings[f.Signature] = f
-	if s.Found != nil {
+	if s.Found != nil && old == nil {
 		s.Found(*f)
 	}
 }
@@ -345,6 +388,9 @@ func (s *searcher) reportProgress() (stop func()) {
 				now := s.status
 				s.mu.Unlock()
 				now.Requests = s.server.requests()
+				if s.For > 0 && time.Since(s.began) > s.For {
+					now.Doing = "time is up; finishing: " + cmp.Or(now.Doing, "the last sequences")
+				}
 				s.Progress(now)
 			}
 		}
@@ -357,10 +403,11 @@ func (s *searcher) reportProgress() (stop func()) {
 }
 
 // repeatedHarmless leaves out those that only one sequence has shown: they may be chance.
-func (s *searcher) repeatedHarmless() (all []Finding) {
+func (s *searcher) repeatedHarmless() (all []*Finding) {
 	for _, f := range s.harmless {
-		if f.Seen > 1 || s.Steps != nil {
-			all = append(all, *f)
+		ofFinding := s.covered[f.Signature] != nil // its harmless forms would only confuse
+		if !ofFinding && (f.Seen > 1 || s.Steps != nil) {
+			all = append(all, f)
 		}
 	}
 	return all
@@ -369,16 +416,17 @@ func (s *searcher) repeatedHarmless() (all []Finding) {
 func (s *searcher) finish() *Report {
 	r := &s.report
 	r.Requests, r.Restarts, r.Tallies = s.server.requests(), s.server.restarts, s.server.tallied(&s.second.traits)
-	r.Findings = s.repeatedHarmless()
-	for i := range r.Findings {
-		r.Findings[i].Signature += ":harmless"
-	}
-	for _, f := range s.findings {
+	for _, f := range joinSymptoms(slices.SortedFunc(maps.Values(s.findings), byImpact)) {
 		r.Findings = append(r.Findings, *f)
 	}
-	slices.SortFunc(r.Findings, func(a, b Finding) int {
-		return cmp.Or(byHarm(a.Harm, b.Harm), cmp.Compare(b.Seen, a.Seen), cmp.Compare(a.Signature, b.Signature))
-	})
+	for _, f := range slices.SortedFunc(slices.Values(s.repeatedHarmless()), byImpact) {
+		listed := *f
+		listed.Signature += ":harmless"
+		r.Findings = append(r.Findings, listed)
+	}
+	if len(s.unconfirmed) > 0 {
+		s.note("the time ran out before these differences were confirmed: " + strings.Join(s.unconfirmed, ", "))
+	}
 	for _, signature := range slices.Sorted(maps.Keys(s.fickle)) {
 		if n := s.fickle[signature]; s.covered[signature] == nil {
 			if r.Unrepeated += n; n > 2 {

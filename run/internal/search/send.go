@@ -31,11 +31,22 @@ func (p *play) retries(patience time.Duration) func(context.Context) bool {
 			if !c.Now().Before(end) || c.Crashed() != nil {
 				return false
 			}
-			c.Sleep(ctx, pause)
+			p.sleep(ctx, pause)
 		}
 		pause = min(2*pause+5*time.Millisecond, 500*time.Millisecond)
 		return ctx.Err() == nil
 	}
+}
+
+// sleep lets another trial have the machine meanwhile, as most trials wait for a lag that never ends.
+func (p *play) sleep(ctx context.Context, d time.Duration) {
+	const long = 100 * time.Millisecond
+	wait := func() { p.stage.cluster.Sleep(ctx, d) }
+	if p.sought == nil || d < long || !p.ticks.IsZero() {
+		wait()
+		return
+	}
+	p.aside(wait)
 }
 
 // request makes a step's request in the version nearest to its own that the server has.
@@ -73,33 +84,50 @@ func (p *play) launch(ctx context.Context, s *step, to part) (*flight, bool) {
 }
 
 // land waits for a flight's response. A flight that stays silent can be landed again.
-func (p *play) land(ctx context.Context, f *flight, patience time.Duration) outcome {
+func (p *play) land(ctx context.Context, f *flight, patience time.Duration) (got outcome) {
+	resp, lost := p.await(ctx, f, patience)
+	if resp != nil {
+		got.view = p.receive(f, resp)
+	} else if lost == "" {
+		got.view = object{}
+	}
+	got.lost, got.exchanges = lost, []exchange{{f.part.broker, f.request, resp, got.view}}
+	return got
+}
+
+// await returns neither a response nor its loss for a Produce with acks 0.
+func (p *play) await(ctx context.Context, f *flight, patience time.Duration) (_ kmsg.Response, lost word) {
 	if f.conn == nil {
-		return outcome{lost: closed}
+		return nil, closed
 	}
 	if produce, is := f.request.(*kmsg.ProduceRequest); is && produce.Acks == 0 {
 		p.kept = append(p.kept, f.conn) // the server may close it, instead of an error
-		return outcome{view: object{}}
+		return nil, ""
 	}
 	resp, err := f.conn.Await(ctx, patience)
 	switch {
 	case errors.Is(err, ErrWaiting):
-		return outcome{lost: silent}
+		return nil, silent
 	case errors.Is(err, ErrUnreadable):
 		f.conn.Close()
-		return outcome{lost: unreadable}
+		return nil, unreadable
 	case err != nil:
 		p.closings++
 		f.conn.Close()
-		return outcome{lost: closed}
+		return nil, closed
 	}
 	p.stage.release(f.part.broker, f.conn)
+	return resp, ""
+}
+
+// receive learns from a response, and returns its view.
+func (p *play) receive(f *flight, resp kmsg.Response) object {
 	if f.step.changes() {
 		p.world.changing = append(p.world.changing, [2]int64{f.sent.UnixMilli(), p.stage.cluster.Now().UnixMilli()})
 	}
 	p.world.learn(f.step, f.request, resp)
 	v := viewer{world: p.world, traits: &p.stage.traits, step: f.step, request: f.request}
-	return outcome{view: v.view(resp)}
+	return v.view(resp)
 }
 
 // exchange sends a step to the brokers in charge, and joins their responses. With a wait above 0,
@@ -132,7 +160,7 @@ func (p *play) exchange(ctx context.Context, s *step, want *result, wait time.Du
 		case got.lost != "":
 			return got, nil
 		default:
-			out.view = merge(out.view, got.view)
+			out.view, out.exchanges = merge(out.view, got.view), append(out.exchanges, got.exchanges...)
 		}
 	}
 	return out, nil
@@ -160,9 +188,10 @@ func (p *play) notReady(f *flight, got outcome, want *result) bool {
 		if c == code(kerr.NotEnoughReplicas.Code) && p.world.down && want.view.refusal() != 0 { // it has two reasons
 			return false
 		}
-		alike := func(wanted code) bool { return reaction(wanted) == reaction(c) }
+		isAlike := func(wanted code) bool { return alike(f.step, c, wanted) }
 		waits := passing.has(c) || lagging.has(c) && f.step.changes() // a read is repeated as a whole
-		return waits && !p.known[f.step.kind.name()+":"+c.String()] && !slices.ContainsFunc(want.view.codes(), alike)
+		_, lasts := p.known[f.step.kind.name()+":"+c.String()]
+		return waits && !lasts && !slices.ContainsFunc(want.view.codes(), isAlike)
 	})
 }
 

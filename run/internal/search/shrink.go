@@ -9,12 +9,15 @@ import (
 
 // shrinker proposes shorter sequences, many at a time: a real server plays them side by side. One
 // round finds each cut that can be made alone, and the next tries those together. Cuts first take
-// runs of steps, then single steps, and then items and fields.
+// runs of steps, then single steps, and then items and fields. That may free further steps.
 type shrinker struct {
 	pass     pass
 	cuts     [][]int // of the last round
 	possible [][]int // each alone; nil: the next round asks that
 	trials   int
+
+	noStepCanGo bool // of the best sequence
+	gaveUp      bool
 }
 
 type pass int
@@ -23,8 +26,14 @@ const (
 	ofRuns pass = iota
 	ofSteps
 	ofDetails
+	ofFreedSteps
 	shrunk
 )
+
+func (k *shrinker) done() bool {
+	const mostTrials = 600
+	return k.pass == shrunk || k.gaveUp || k.trials > mostTrials
+}
 
 func (q sequence) without(drop func(i int) bool) (kept sequence) {
 	for i, s := range q {
@@ -41,12 +50,12 @@ func (q sequence) sent(results []result) sequence {
 }
 
 func (k *shrinker) candidates(q sequence) (all []sequence) {
-	const runs, mostTrials = 8, 400
+	const runs = 8
 	if k.pass == ofRuns && len(q) <= 2*runs {
 		k.pass = ofSteps
 	}
 	switch k.cuts = nil; {
-	case k.pass == shrunk || k.trials > mostTrials:
+	case k.done():
 		return nil
 	case k.possible != nil:
 		n := len(k.possible)
@@ -71,7 +80,7 @@ func (k *shrinker) candidates(q sequence) (all []sequence) {
 		}
 	}
 	if k.trials += len(all); len(all) == 0 {
-		k.pass++
+		k.endPass()
 		return k.candidates(q)
 	}
 	return all
@@ -117,16 +126,30 @@ func (k *shrinker) learn(trials []*trial) (shortest *sighting) {
 			shortest = t.shown
 		}
 	}
-	if k.possible == nil && len(possible) > 1 {
+	allPlayed := !slices.ContainsFunc(trials, func(t *trial) bool { return !t.began })
+	if allPlayed && k.possible == nil && len(possible) > 1 {
 		k.possible = possible
 		return nil
 	}
-	// After the only possible cut, a further round would rarely find another.
-	if shortest == nil || k.possible == nil && k.pass != ofSteps {
-		k.pass++
+	if shortest != nil {
+		k.noStepCanGo = false
+	}
+	// After the only possible cut of a run or a detail, a further round would rarely find another.
+	onlyCut := k.possible == nil && (k.pass == ofRuns || k.pass == ofDetails)
+	if allPlayed && (shortest == nil || onlyCut) {
+		k.endPass()
 	}
 	k.possible = nil
 	return shortest
+}
+
+func (k *shrinker) endPass() {
+	if k.pass == ofSteps || k.pass == ofFreedSteps {
+		k.noStepCanGo = true
+	}
+	if k.pass++; k.pass == ofFreedSteps && k.noStepCanGo {
+		k.pass = shrunk
+	}
 }
 
 func (q sequence) size() int { return 1000*len(q) + q.countDetails() }
@@ -156,6 +179,9 @@ func (c *detailCutter) cut(value any) any {
 				out = append(out, &field{f.name, inner})
 			}
 		}
+		if plain := plainForm(v, out); plain != nil && c.drops() {
+			return plain
+		}
 		return out
 	case list:
 		out := list{}
@@ -170,6 +196,24 @@ func (c *detailCutter) cut(value any) any {
 		return out
 	}
 	return value
+}
+
+// plainForm lacks fields that can only go together; nil if the original has none. A topic then
+// has no replica assignment, a batch no producer, and a commit no member.
+func plainForm(original, cut object) object {
+	without := func(names ...string) object {
+		return slices.DeleteFunc(slices.Clone(cut), func(f *field) bool { return slices.Contains(names, f.name) })
+	}
+	switch assigned := original.list("ReplicaAssignment"); {
+	case len(assigned) > 0:
+		first, _ := assigned[0].(object)
+		return without("ReplicaAssignment").with("NumPartitions", int64(len(assigned))).with("ReplicationFactor", int64(len(first.list("Replicas"))))
+	case original.find("Sequence") != nil && original.find("Transactional") == nil:
+		return without("ProducerID", "ProducerEpoch", "Sequence")
+	case original.find("Generation") != nil && original.find("Topics") != nil:
+		return without("Generation", "MemberID", "InstanceID")
+	}
+	return nil
 }
 
 func (f *field) optional() bool {

@@ -21,6 +21,8 @@ type stage struct {
 	cluster       Cluster
 	replicas      int
 	sharesStorage bool
+	exact         bool
+	tested        string   // the signature of Options.Finding
 	without       []string // as in Options
 	releases      []string // the same
 	advertised    map[kmsg.Key][2]int16
@@ -51,7 +53,8 @@ type tallyKey struct {
 
 func newStage(c Cluster, o Options) *stage {
 	return &stage{
-		cluster: c, replicas: o.Replicas, sharesStorage: o.SharedStorage, without: o.Without, releases: o.Releases,
+		cluster: c, replicas: o.Replicas, sharesStorage: o.SharedStorage, exact: o.Exact, tested: o.Finding,
+		without: o.Without, releases: o.Releases,
 		fallbacks: map[kmsg.Key]int16{}, idle: map[int32][]Conn{}, tallies: map[tallyKey]*Tally{},
 		firstPatience: searching.response,
 	}

@@ -77,6 +77,14 @@ func (s *step) has(name string, matches func(any) bool) (found bool) {
 
 func isAny(any) bool { return true }
 
+// retriesBatch is true for a Produce that repeats an earlier sequence number.
+func (s *step) retriesBatch() bool {
+	return s.has("Sequence", func(value any) bool {
+		sequence, _ := value.(symbol)
+		return sequence.plus < 0
+	})
+}
+
 func (s *step) hasKeyless() bool {
 	return s.has("Records", func(value any) bool {
 		records, _ := value.(list)

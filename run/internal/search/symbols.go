@@ -23,9 +23,9 @@ func unknownID(name string) [16]byte {
 }
 
 var functions = map[string]function{
-	"start":  {int64(0), func(w *world, _ symbol, at place) (any, bool) { return w.partition(at).start, true }},
-	"end":    {int64(0), func(w *world, _ symbol, at place) (any, bool) { return w.partition(at).end, true }},
-	"stable": {int64(0), func(w *world, _ symbol, at place) (any, bool) { return w.partition(at).stable, true }},
+	"start":  {int64(0), func(w *world, _ symbol, at place) (any, bool) { return w.offsets(at).start, true }},
+	"end":    {int64(0), func(w *world, _ symbol, at place) (any, bool) { return w.offsets(at).end, true }},
+	"stable": {int64(0), func(w *world, _ symbol, at place) (any, bool) { return w.offsets(at).stable, true }},
 	"time":   {int64(0), func(w *world, _ symbol, _ place) (any, bool) { return w.base, true }},
 	// One below the first epoch would be -1, which turns the server's check off.
 	"epoch": {int64(0), func(w *world, s symbol, at place) (any, bool) {

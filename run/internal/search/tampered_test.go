@@ -39,7 +39,7 @@ func embedded(t testing.TB, seed uint64) search.Cluster {
 // options compare a broker with a defect, which may be nil, to one without.
 func options(t testing.TB, d defect) search.Options {
 	server := &tampered{Cluster: embedded(t, 1), defect: d, notes: map[string]bool{}}
-	return search.Options{Server: server, Second: embedded(t, 2), Replicas: 3, Restarts: true, Outages: true, Seed: 1}
+	return search.Options{Server: server, Second: embedded(t, 2), Replicas: 3, Restarts: true, Outages: true, Exact: true, Seed: 1}
 }
 
 func (c *tampered) Dial(ctx context.Context, broker int32) (search.Conn, error) {
@@ -115,6 +115,9 @@ func run(t testing.TB, o search.Options) *search.Report {
 	r, err := search.Run(t.Context(), o)
 	if err != nil {
 		t.Fatal(err)
+	}
+	for i := range r.Findings { // a failure prints the findings
+		r.Findings[i].GoTest, _, _ = strings.Cut(r.Findings[i].GoTest, "import")
 	}
 	return r
 }

@@ -21,6 +21,7 @@ type traits struct {
 	newestProduce    int16 // whatever may be sent
 	newProtocol      bool  // of transactions
 	alwaysCreates    bool  // Metadata creates a missing topic, whatever the request says
+	noTopicIDs       bool  // Metadata gives none, so clients use names
 	takesAssignments bool  // it replicates, and puts replicas where CreateTopics says
 	addresses        map[int32]address
 	clusterID        string
@@ -155,6 +156,9 @@ func (st *stage) learnDefaults(ctx context.Context) {
 			st.traits.readOnly = append(st.traits.readOnly, c.Name)
 		}
 	}
+	if described, _ := st.until(ctx, single.Metadata(first)).(*kmsg.MetadataResponse); described != nil && len(described.Topics) == 1 {
+		st.traits.noTopicIDs = described.Topics[0].ErrorCode == 0 && described.Topics[0].TopicID == [16]byte{}
+	}
 	resp, _ := st.ask(ctx, st.cluster.Brokers()[0], single.Metadata(missing), searching.response).(*kmsg.MetadataResponse)
 	st.traits.alwaysCreates = resp != nil && len(resp.Topics) == 1 && !lagging.has(code(resp.Topics[0].ErrorCode))
 }
@@ -209,6 +213,8 @@ func (st *stage) tallied(second *traits) (all []Tally) {
 			if k := kindOf(key); t.Why == "" && t.Sent == 0 {
 				if allowed, is := st.traits.versions[key]; !is || v > allowed[1] {
 					t.Why = "clients are limited to an older release"
+				} else if st.traits.noTopicIDs && hasOnlyTopicIDs(key, v) {
+					t.Why = "the server gives no topic ids"
 				} else if _, shared := second.nearest(k, v); !shared && k.changes {
 					t.Why = "the second server lacks it"
 				} else if slices.Contains(st.without, string(k.needs)) {

@@ -183,9 +183,16 @@ func keyOf(item any) string {
 	if o.find("Marker") != nil {
 		return show(o.get("Offset"))
 	}
+	if name := keyField(o); name != "" {
+		return show(o.get(name))
+	}
+	return ""
+}
+
+func keyField(item object) string {
 	for _, name := range keyFields {
-		if value := o.get(name); value != nil && value != "" {
-			return show(value)
+		if value := item.get(name); value != nil && value != "" {
+			return name
 		}
 	}
 	return ""

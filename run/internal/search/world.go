@@ -25,6 +25,10 @@ type world struct {
 	doubtful map[place]bool
 	rolls    bool // a topic may have several segments
 
+	// given are the offsets that the second server's play had for the current step. Both servers
+	// must get the same request, even if this one has reported other offsets.
+	given map[place]logOffsets
+
 	disrupted bool
 	killed    bool
 	down      bool       // the last broker is
@@ -62,6 +66,28 @@ type partition struct {
 	forgotten     []*producer         // it had no record of them when nodes were disrupted
 }
 
+type logOffsets struct{ start, end, stable int64 }
+
+// knownOffsets are those of all partitions, as responses have shown them.
+func (w *world) knownOffsets() map[place]logOffsets {
+	all := map[place]logOffsets{}
+	for name, t := range w.topics {
+		for i, p := range t.partitions {
+			all[place{name, int32(i)}] = logOffsets{p.start, p.end, p.stable}
+		}
+	}
+	return all
+}
+
+// offsets are the values of $start, $end and $stable.
+func (w *world) offsets(at place) logOffsets {
+	if w.given != nil {
+		return w.given[at]
+	}
+	p := w.partition(at)
+	return logOffsets{p.start, p.end, p.stable}
+}
+
 type group struct {
 	state   string // as last described
 	offsets map[place]bool
@@ -84,7 +110,8 @@ type member struct {
 	group, id  string
 	oldIDs     []string
 	instance   string
-	protocol   string // that the group has chosen
+	protocols  []string // that it has offered
+	protocol   string   // that the group has chosen
 	generation int32
 	fromZero   bool // its first generation was 0, where Kafka begins with 1
 	phase      phase

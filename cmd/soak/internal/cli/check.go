@@ -147,7 +147,7 @@ func (e *env) ending(f *results.Folder, run *history.Run, j *results.Judged, cod
 	explain := append(e.program(), "explain", f.Path())
 	end := show.Ending{Run: run, Report: r, Facts: facts, Folder: f.Path(), Reproduce: again, Explain: explain}
 	if run.OnlySearches() {
-		for _, line := range show.Findings(st, run, verbose) {
+		for _, line := range show.Findings(st, run, r, verbose) {
 			e.print("%s\n", line)
 		}
 	} else if verbose {

@@ -28,7 +28,7 @@ func BugReport(run *history.Run, r *checkers.Report, f *checkers.Failure, x *rep
 		b.run.Server.Profile = filepath.Base(run.Server.Profile)
 	}
 	if finding := f.Worst.Facts.Sequence; finding != nil {
-		b.finding(f, finding)
+		b.finding(f, finding, x.GoTest)
 		return b.String()
 	}
 	b.heading(1, narrate.Headline(r))
@@ -71,15 +71,17 @@ type bugReport struct {
 func item(label, text string) narrate.Line { return narrate.Line{Label: label, Text: text} }
 
 // finding is the whole report of a failure that the search has found.
-func (b *bugReport) finding(failure *checkers.Failure, f *history.SearchFinding) {
+func (b *bugReport) finding(failure *checkers.Failure, f *history.SearchFinding, test string) {
 	b.heading(1, words.Shorten(f.Sentence, asideLength))
+	b.list(item("consequence", f.Consequence))
 	b.paragraph("Found by Soak, which sends generated requests to a Kafka-protocol cluster, and compares the responses with a second server's.")
 	b.versions()
 	b.settings()
 	b.heading(2, "Steps to reproduce")
 	repeated := "the search"
 	if len(f.Steps) > 0 {
-		b.code(f.Steps...)
+		b.paragraph("Send these requests. Fields have franz-go's names, and the others keep their usual values.")
+		b.code(narrate.SentSteps(f)...)
 		repeated = "these steps"
 	}
 	b.paragraph("The reporter packs the run, and anybody repeats " + repeated + " from that file:")
@@ -95,6 +97,15 @@ func (b *bugReport) finding(failure *checkers.Failure, f *history.SearchFinding)
 	b.list(item(f.Harm, f.Sentence))
 	if f.Got != "" {
 		b.code(f.Got)
+	}
+	for _, symptom := range f.Also {
+		b.list(item("also", symptom))
+	}
+	if test != "" {
+		b.heading(2, "A test that fails")
+		b.paragraph("Save this as finding_test.go in an empty folder. It needs only franz-go, and not Soak.")
+		b.code("go mod init finding && go mod tidy", "KAFKA_BOOTSTRAP=localhost:9092 go test")
+		b.code(strings.Split(strings.ReplaceAll(strings.TrimSpace(test), "\t", "    "), "\n")...)
 	}
 }
 

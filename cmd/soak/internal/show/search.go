@@ -3,58 +3,68 @@ package show
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
+	"soak/checkers"
 	"soak/history"
 	"soak/results"
 	"soak/results/narrate"
 	"soak/results/words"
 )
 
-// A screen has room for a few findings with their requests, and for a line of several more.
+// The first screen names a few findings. It has room for the requests of only one or two.
 const (
-	findingsTold   = 4
-	findingsListed = 16
+	findingsNamed = 5
+	findingsTold  = 2
 )
 
-// Findings are those of a run's search, the worst first, and an empty line after them. With all,
-// none is left out or shortened, and the harmless ones get a line each.
-func Findings(s Style, run *history.Run, all bool) (lines []string) {
+// Findings are those of a run's search, the worst first, and an empty line after them. Each has the
+// number of its failure. With all, none is left out or shortened, and the harmless ones follow.
+func Findings(s Style, run *history.Run, r *checkers.Report, all bool) (lines []string) {
 	n := narrate.Narrator{Run: run}
-	told, listed, length := findingsTold, findingsListed, sentenceLength
+	failures := r.Failures()
+	harmful := slices.DeleteFunc(slices.Clone(run.Search.Findings), func(f history.SearchFinding) bool { return f.Harmless() })
+	named, length := harmful[:min(len(harmful), findingsNamed)], sentenceLength
 	if all {
-		told, listed, length = math.MaxInt, math.MaxInt, math.MaxInt
+		named, length = harmful, math.MaxInt
 	}
-	more := run.Search.Unkept
-	for i := range run.Search.Findings {
-		f := &run.Search.Findings[i]
+	for i := range named {
+		f := &named[i]
 		head := pad(n.FindingLabel(f))
-		if f.Violates() {
-			head = s.Bad(head)
+		if number := narrate.FailureNumber(failures, f); number > 0 {
+			head = s.Bad(pad(fmt.Sprint(number, " ", n.FindingLabel(f))))
 		}
-		switch {
-		case f.Harmless() && !all:
-		case f.Harmless():
-			lines = append(lines, s.hanging(head, f.Sentence)...)
-		case i < told:
-			lines = append(lines, s.hanging(head, words.Shorten(f.Sentence, length)+where(f))...)
-			for _, l := range n.Sequence(f) {
-				lines = append(lines, s.hanging(pad("  "+l.Label), words.Cut(l.Text, length))...)
-			}
-			lines = append(lines, "")
-		case i < listed:
-			lines = append(lines, s.hanging(head, words.Shorten(f.Sentence, asideLength)+where(f))...)
-		default:
-			more++
+		sentence := words.Shorten(f.Sentence, length) + where(f)
+		if !all && len(harmful) > findingsTold {
+			lines = append(lines, s.hanging(head, withConsequence(sentence, f))...)
+			continue
 		}
+		lines = append(lines, s.hanging(head, sentence)...)
+		for _, l := range n.Sequence(f) {
+			lines = append(lines, s.hanging(pad("  "+l.Label), words.Cut(l.Text, length))...)
+		}
+		lines = append(lines, "")
 	}
-	if more > 0 {
-		lines = append(lines, pad("")+fmt.Sprintf("and %d more; see %s", more, results.ReportFile))
+	if more := len(harmful) - len(named) + run.Search.Unkept; more > 0 {
+		lines = append(lines, pad("")+fmt.Sprintf("and %d more; see %s, or add --verbose", more, results.ReportFile))
+	}
+	for _, f := range run.Search.Findings {
+		if all && f.Harmless() {
+			lines = append(lines, s.hanging(pad(f.Harm), fmt.Sprintf("%s (%s)", f.Sentence, f.Why))...)
+		}
 	}
 	if len(lines) > 0 && lines[len(lines)-1] != "" {
 		lines = append(lines, "")
 	}
 	return lines
+}
+
+func withConsequence(sentence string, f *history.SearchFinding) string {
+	if f.Consequence == "" {
+		return sentence
+	}
+	return sentence + "; " + f.Consequence
 }
 
 // where says how often a finding came, and its versions if they are few: the defect may be theirs.

@@ -1,0 +1,189 @@
+package search
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/clientharm"
+)
+
+// judge gives a difference its kind and its consequence. It is false for one that is not worth a
+// report.
+func judge(d *difference) bool {
+	got, want, isCode := d.codes()
+	lost := len(d.path) == 0
+	statesDiffer := d.step.changes() && (lost || isCode && inEffect.has(got) != inEffect.has(want))
+	for i := range lawful {
+		if r := &lawful[i]; r.covers(d) {
+			d.harm, d.consequence = Harmless, clientharm.Consequence{Harm: clientharm.None, Sentence: r.why}
+			d.parts = r.effect == parting || statesDiffer || d.step.changes() && d.step.repeatsItem()
+			d.lawful = true
+			return r.effect != unjudged || d.parts
+		}
+	}
+	d.harm, d.consequence = d.kind(), d.clientsDo()
+	if d.oldVersion && d.consequence.Harm != clientharm.None {
+		d.consequence = harmless("no supported client sends the versions in which it was seen")
+	}
+	d.parts = d.step.changes() && (isCode || lost)
+	if d.consequence.Harm == clientharm.None && !d.strict {
+		d.harm = Harmless
+		d.parts = statesDiffer || d.shiftsNumbers()
+	}
+	return true
+}
+
+// kind is what a difference is called if it is a violation.
+func (d *difference) kind() Harm {
+	got, want, isCode := d.codes()
+	switch {
+	case len(d.path) == 0:
+		return Unanswered
+	case !isCode:
+		return WrongValue
+	case want == 0:
+		return Refused
+	case got == 0:
+		return Unguarded
+	}
+	return WrongError
+}
+
+// shiftsNumbers is true if later offsets, ids or generations cannot be compared.
+func (d *difference) shiftsNumbers() bool {
+	counted := d.step.changes() && slices.Contains([]string{"ProducerID", "ProducerEpoch", "Generation"}, d.field())
+	return counted || d.lacksMarkers() || d.step.changes() && d.sent.unusual != ""
+}
+
+// clientsDo asks the table of clients.
+func (d *difference) clientsDo() clientharm.Consequence {
+	key := d.step.kind.key
+	got, want, isCode := d.codes()
+	switch {
+	case d.sent.unusual != "":
+		return harmless(d.sent.unusual)
+	case d.got == silent:
+		return clientharm.OfSilence(key)
+	case d.got == unreadable:
+		return clientharm.OfUnreadable(key)
+	case d.got == closed:
+		refusal, _ := d.want.(code)
+		return clientharm.OfClosedConnection(key, int16(refusal))
+	case isCode && d.field() == "ErrorCode":
+		return clientharm.OfError(key, int16(got), int16(want))
+	case d.lacksMarkers():
+		return harmless("the server spends fewer offsets on markers, which consumers skip")
+	case d.field() == "LeaderEpoch" && d.world.partition(d.place()).epoch < 0:
+		return harmless("clients check no leader epochs, as Metadata gives none")
+	}
+	last := d.sent.lastExchange()
+	beside, _ := d.gotItem.get("ErrorCode").(code)
+	return clientharm.OfField(clientharm.Field{
+		Request: last.request, Response: last.response, Path: d.path, Deviation: d.deviation(), Code: int16(beside),
+	})
+}
+
+func harmless(why string) clientharm.Consequence {
+	return clientharm.Consequence{Harm: clientharm.None, Sentence: why}
+}
+
+// deviation says in which way the value is wrong.
+func (d *difference) deviation() clientharm.Deviation {
+	switch {
+	case d.got == absent && isPlaceholder(d.wantItem), d.want == absent && isPlaceholder(d.gotItem):
+		return clientharm.Placeholder
+	case d.got == absent:
+		return clientharm.Missing
+	case d.want == absent, d.got == pastLimit, d.field() == "Progress" && d.got == true:
+		return clientharm.Extra
+	case slices.Contains([]any{nil, int64(-1), false}, d.got):
+		return clientharm.Unset
+	case d.want == int64(-1):
+		return clientharm.Extra
+	case d.got == "":
+		return clientharm.Empty
+	}
+	switch order := compareValues(d.got, d.want); {
+	case order < 0:
+		return clientharm.Lower
+	case order > 0:
+		return clientharm.Higher
+	}
+	return clientharm.Other
+}
+
+// isPlaceholder is true for an item that has only errors, or says that no offset is committed.
+func isPlaceholder(item object) bool {
+	if item.refusal() != 0 || item.get("Offset") == int64(-1) {
+		return true
+	}
+	parts := item.list("Partitions")
+	holdsMore := func(part any) bool { return !isPlaceholder(part.(object)) }
+	return len(parts) > 0 && !slices.ContainsFunc(parts, holdsMore)
+}
+
+// compareValues orders two numbers, or two meanings of numbers. It is 0 for all else.
+func compareValues(a, b any) int {
+	switch x := a.(type) {
+	case int64:
+		if y, is := b.(int64); is {
+			return cmp.Compare(x, y)
+		}
+	case symbol:
+		if y, is := b.(symbol); is && x.name == y.name && x.of == y.of {
+			return cmp.Compare(x.plus, y.plus)
+		}
+	case grantedID:
+		if y, is := b.(grantedID); is {
+			return cmp.Compare(x, y)
+		}
+	case grantedEpoch:
+		if y, is := b.(grantedEpoch); is {
+			return cmp.Compare(x, y)
+		}
+	}
+	switch any(higherGeneration) {
+	case a:
+		return 1
+	case b:
+		return -1
+	}
+	return 0
+}
+
+// lacksMarkers is true for an offset that is lower only by the markers of transactions, and for a
+// Fetch that lacks nothing but markers. Records that are missing are another difference.
+func (d *difference) lacksMarkers() bool {
+	if d.field() == "Progress" {
+		isData := func(record any) bool { return record.(object).get("Marker") == nil }
+		return d.got == false && !slices.ContainsFunc(d.wantItem.list("Records"), isData)
+	}
+	got, isNumber := d.got.(int64)
+	want, _ := d.want.(int64)
+	gap := want - got
+	if !isNumber || got < 0 || gap <= 0 {
+		return false
+	}
+	fits := gap <= int64(d.world.marked[d.place()])
+	switch {
+	case d.field() == "LastStableOffset": // a transaction that hangs holds it further back than the end
+		gotEnd, _ := d.gotItem.get("HighWatermark").(int64)
+		wantEnd, _ := d.wantItem.get("HighWatermark").(int64)
+		return fits && gap <= wantEnd-gotEnd
+	case d.step.is(kmsg.Produce):
+		return fits && d.field() == "BaseOffset" && !d.step.retriesBatch()
+	case d.step.is(kmsg.ListOffsets):
+		return fits && d.field() == "Offset" && asks("Timestamp", -1)(d) && !asks("IsolationLevel", 1)(d)
+	}
+	return fits && d.field() == "HighWatermark"
+}
+
+// worstFirst orders differences by what they do to clients.
+func worstFirst(a, b *difference) int {
+	return cmp.Or(cmp.Compare(a.rank(), b.rank()), byHarm(a.harm, b.harm))
+}
+
+// rank is lower for a worse consequence.
+func (d *difference) rank() int { return d.consequence.Harm.Rank() }

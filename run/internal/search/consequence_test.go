@@ -1,0 +1,312 @@
+package search_test
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/clientharm"
+	"soak/internal/longtest"
+	"soak/run/internal/search"
+)
+
+func together(all ...defect) defect {
+	return func(c *tampered, req kmsg.Request, resp kmsg.Response) (err error) {
+		for _, d := range all {
+			err = errors.Join(err, d(c, req, resp))
+		}
+		return err
+	}
+}
+
+// inexact are options for a server that promises only to serve clients.
+func inexact(t *testing.T, d defect, steps ...string) search.Options {
+	o := options(t, d)
+	o.Exact, o.Steps = false, steps
+	return o
+}
+
+// withoutBatch takes a batch out of each Fetch response that has so many.
+func withoutBatch(index int) defect {
+	return on(func(r *kmsg.FetchResponse) {
+		p := &r.Topics[0].Partitions[0]
+		var kept []byte
+		for i, rest := 0, p.RecordBatches; len(rest) > 0; i++ {
+			var b kmsg.RecordBatch
+			_ = b.ReadFrom(rest) // only its length counts
+			if i != index {
+				kept = append(kept, rest[:12+b.Length]...)
+			}
+			rest = rest[12+b.Length:]
+		}
+		p.RecordBatches = kept
+	})
+}
+
+var (
+	internalTopics = on(func(r *kmsg.MetadataResponse) {
+		for i := range r.Topics {
+			r.Topics[i].IsInternal = true
+		}
+	})
+	nullProtocolType = on(func(r *kmsg.JoinGroupResponse) { r.ProtocolType = nil })
+	emptyInstance    = on(func(r *kmsg.DescribeGroupsResponse) {
+		for _, g := range r.Groups {
+			for i := range g.Members {
+				g.Members[i].InstanceID = new("")
+			}
+		}
+	})
+)
+
+const (
+	readCommitted = `Fetch v12 {IsolationLevel: 1, Topics: [{Topic: $c, Partitions: [{Partition: 0, FetchOffset: $start}]}]}`
+	commitTxn     = `EndTxn v5 as p3 {TransactionalID: $t1, ProducerID: $producer(p3), ProducerEpoch: $producerEpoch(p3), Commit: true}`
+	staticJoin    = `JoinGroup v7 as m1 {Group: $g1, InstanceID: "instance", ProtocolType: "connect", Protocols: [{Name: "range"}]}`
+	oversized     = `Produce v9 {Topics: [{Topic: $c, Partitions: [{Partition: 0, Records: {Records: [{Time: $time, Key: "k", Value: $text(1100000)}]}}]}]}`
+)
+
+func TestHarmIsWhatClientsDo(t *testing.T) {
+	longtest.Medium(t)
+	for _, c := range []struct {
+		name   string
+		defect defect
+		steps  []string
+		impact clientharm.Harm
+		says   string
+	}{
+		{"a closed connection for a refusal", losing(kmsg.Fetch, search.ErrClosed), of(create, strings.Replace(read, "$start", "5", 1)), clientharm.Hang, "never learns of OFFSET_OUT_OF_RANGE"},
+		{"a code of other groups", instead(kmsg.Heartbeat, kerr.UnknownMemberID, kerr.StaleMemberEpoch), of(join, leave, heartbeat), clientharm.Hang, "consumer"},
+		{"a batch that is not split", instead(kmsg.Produce, kerr.MessageTooLarge, kerr.RecordListTooLarge), of(create, oversized), clientharm.Failure, "producer"},
+		{"the end of an epoch without one", field(kmsg.OffsetForLeaderEpoch, "LeaderEpoch", always(-1)), of(create, write, epochEnd), clientharm.Data, "skips to the end"},
+		{"an internal topic", internalTopics, of(create, metadata), clientharm.Data, "by pattern"},
+		{"a long throttle", field(kmsg.Metadata, "ThrottleMillis", always(30_000)), of(metadata), clientharm.Hang, "for that long"},
+		{"no abort marker", withoutBatch(1), of(create, begin, transact, abort, transact, commitTxn, readCommitted), clientharm.Data, "does not get a record"},
+		{"a lost last record", together(withoutBatch(1), field(kmsg.Fetch, "HighWatermark", func(n int64) int64 { return min(n, 2) })),
+			of(create, write, write, read), clientharm.Data, "does not get a record"},
+		{"a retry at a new offset", storesTwice, of(create, getID, writeAs("p1", "0", ""), writeAs("p1", "$sequence(p1)-1", "")), clientharm.Data, "callback"},
+		{"a stale generation", instead(kmsg.Heartbeat, kerr.UnknownMemberID, success), of(join, leave, heartbeat), clientharm.Data, "another member"},
+		{"a field without a row", field(kmsg.EndTxn, "ProducerID", always(-5)), of(create, begin, transact, abort), clientharm.Unknown, "unknown"},
+
+		{"a null protocol type", nullProtocolType, of(staticJoin), clientharm.None, "accept null"},
+		{"an empty instance id", emptyInstance, of(join, describe), clientharm.None, "member ids"},
+		{"a version that Kafka has dropped", failingFrom(kmsg.Fetch, 0), of(create, strings.Replace(read, "v12", "v4", 1)), clientharm.None, "no supported client"},
+		{"no keys", losing(kmsg.FindCoordinator, search.ErrUnreadable), of(`FindCoordinator v4 {}`), clientharm.None, "without a key"},
+		{"a generation from the future", instead(kmsg.Heartbeat, kerr.IllegalGeneration, success), of(join, strings.Replace(heartbeat, "(m1),", "(m1)+100,", 1)), clientharm.None, "not given"},
+		{"no key on a compacted topic", instead(kmsg.Produce, kerr.InvalidRecord, success), of(compacted, write), clientharm.None, "less strict"},
+		{"no leader epochs", field(kmsg.ListOffsets, "LeaderEpoch", always(-1)), of(create, write, byTime), clientharm.None, "truncation"},
+		{"no offset for a marker", together(withoutBatch(1), field(kmsg.Fetch, "HighWatermark", plus(-1)), field(kmsg.Fetch, "LastStableOffset", plus(-1))),
+			of(create, begin, transact, commitTxn, read), clientharm.None, "markers"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			found := run(t, inexact(t, c.defect, c.steps...)).Findings
+			if len(found) == 0 || found[0].Impact != c.impact || !strings.Contains(found[0].Consequence, c.says) {
+				t.Fatalf("want %s with %q first; got %+v", c.impact, c.says, found)
+			}
+			if violates := found[0].Harm != search.Harmless; violates == (c.impact == clientharm.None) {
+				t.Errorf("its kind is %s", found[0].Harm)
+			}
+			exact := options(t, c.defect)
+			exact.Steps = c.steps
+			if len(harmful(run(t, exact))) == 0 {
+				t.Error("an exact server gets away with it")
+			}
+		})
+	}
+}
+
+func TestAHigherLimitIsLawful(t *testing.T) {
+	higher := on(func(r *kmsg.DescribeConfigsResponse) {
+		for _, resource := range r.Resources {
+			for i, c := range resource.Configs {
+				if c.Name == "max.message.bytes" {
+					resource.Configs[i].Value = new("8000000")
+				}
+			}
+		}
+	})
+	accepts := instead(kmsg.Produce, kerr.MessageTooLarge, success)
+	for want, d := range []defect{together(higher, accepts), accepts} {
+		o := options(t, d)
+		o.Steps = of(strings.Replace(create, "v7", "v4", 1), oversized)
+		if found := harmful(run(t, o)); len(found) != want {
+			t.Errorf("want %d findings, got %+v", want, found)
+		}
+	}
+}
+
+func TestBothServersGetTheSameOffsets(t *testing.T) {
+	var deleted int64
+	notesOffset := func(_ *tampered, req kmsg.Request, _ kmsg.Response) error {
+		if r, is := req.(*kmsg.DeleteRecordsRequest); is {
+			deleted = r.Topics[0].Partitions[0].Offset
+		}
+		return nil
+	}
+	steps := of(create, write, strings.Replace(read, "v12", "v4", 1), strings.Replace(trim, "Offset: 1", "Offset: $end", 1))
+	found := harmful(run(t, inexact(t, together(failingFrom(kmsg.Fetch, 0), notesOffset), steps...)))
+	if deleted != 2 || len(found) > 0 {
+		t.Errorf("after a failed Fetch, it deleted up to %d, and found %+v", deleted, found)
+	}
+}
+
+// A defect of all versions harms clients, even if the search happens to see it in an old one.
+func TestAnOldVersionExcusesOnlyItsOwnDefects(t *testing.T) {
+	wrongEnd := field(kmsg.Fetch, "HighWatermark", plus(1))
+	onlyOld := func(c *tampered, req kmsg.Request, resp kmsg.Response) error {
+		if req.GetVersion() > 4 {
+			return nil
+		}
+		return wrongEnd(c, req, resp)
+	}
+	for want, d := range []defect{onlyOld, wrongEnd} {
+		found, err := search.NewBench(t, inexact(t, d)).Examine(t.Context(), of(create, write, strings.Replace(read, "v12", "v4", 1)))
+		if err != nil || len(harmful(found)) != want {
+			t.Errorf("want %d findings, got %+v, %v", want, found.Findings, err)
+		}
+	}
+}
+
+func TestMissingTopicIDsHarmNobody(t *testing.T) {
+	longtest.Medium(t)
+	o := inexact(t, together(on(func(r *kmsg.MetadataResponse) {
+		for i := range r.Topics {
+			r.Topics[i].TopicID = [16]byte{}
+		}
+	}), on(func(r *kmsg.CreateTopicsResponse) {
+		for i := range r.Topics {
+			r.Topics[i].TopicID = [16]byte{}
+		}
+	}), on(func(r *kmsg.DeleteTopicsResponse) {
+		for i := range r.Topics {
+			r.Topics[i].TopicID = [16]byte{}
+		}
+	})))
+	o.Sequences, o.Restarts = 15, false
+	r := run(t, o)
+	listed := slices.ContainsFunc(r.Findings, func(f search.Finding) bool { return f.Signature == "Metadata.TopicID:harmless" })
+	if found := harmful(r); len(found) > 0 || !listed {
+		t.Errorf("listed: %t; found %+v", listed, found)
+	}
+}
+
+// keepsDeletedRecords reports the old log start wherever a response has one.
+var keepsDeletedRecords = together(
+	field(kmsg.DeleteRecords, "LowWatermark", func(n int64) int64 { return min(n, 0) }),
+	func(_ *tampered, req kmsg.Request, resp kmsg.Response) error {
+		asked, isList := req.(*kmsg.ListOffsetsRequest)
+		if !isList || asked.Version == 0 {
+			return nil
+		}
+		for _, t := range resp.(*kmsg.ListOffsetsResponse).Topics {
+			for i, p := range t.Partitions {
+				if asksEarliest(asked, t.Topic, p.Partition) {
+					t.Partitions[i].Offset = min(p.Offset, 0)
+				}
+			}
+		}
+		return nil
+	},
+)
+
+func asksEarliest(r *kmsg.ListOffsetsRequest, topic string, partition int32) bool {
+	for _, t := range r.Topics {
+		for _, p := range t.Partitions {
+			if t.Topic == topic && p.Partition == partition {
+				return p.Timestamp == -2
+			}
+		}
+	}
+	return false
+}
+
+var tenDefects = together(
+	keepsDeletedRecords, internalTopics, cannotCreateAgain,
+	field(kmsg.CreateTopics, "ReplicationFactor", func(n int64) int64 { return min(n, 1) }),
+	field(kmsg.Produce, "LogAppendTime", func(n int64) int64 { return max(n, 0) }),
+	field(kmsg.OffsetFetch, "Offset", func(n int64) int64 { return max(n, 0) }),
+	field(kmsg.OffsetForLeaderEpoch, "LeaderEpoch", always(-1)),
+	instead(kmsg.Heartbeat, kerr.UnknownMemberID, success),
+	losing(kmsg.AddOffsetsToTxn, search.ErrClosed),
+	nullProtocolType,
+)
+
+func TestTenDefectsGiveAShortListThatRepeats(t *testing.T) {
+	longtest.Medium(t)
+	o := inexact(t, tenDefects)
+	o.Sequences, o.Restarts = 100, false
+	found := harmful(run(t, o))
+	if len(found) < 8 || len(found) > 10 {
+		t.Errorf("nine harmful defects gave %d findings: %+v", len(found), found)
+	}
+	if !slices.IsSortedFunc(found, func(a, b search.Finding) int { return a.Impact.Rank() - b.Impact.Rank() }) {
+		t.Errorf("the worst is not first: %+v", found)
+	}
+	var lengths []int
+	for _, f := range found {
+		lengths = append(lengths, len(f.Steps))
+		if text := f.Sentence + f.Got + f.Wanted + strings.Join(f.Sent, ""); !f.Minimal || strings.Contains(text, "$") || len(f.Sent) != len(f.Steps) {
+			t.Errorf("it is not shrunk, or not literal: %+v", f)
+		}
+		if f.GoTest == "" {
+			t.Errorf("%s has no Go test", f.Signature)
+		}
+		again := inexact(t, tenDefects, f.Steps...)
+		again.Finding = f.Signature
+		if got := harmful(run(t, again)); len(got) != 1 || got[0].Signature != f.Signature {
+			t.Errorf("the steps of %s give %+v", f.Signature, got)
+		}
+	}
+	if slices.Sort(lengths); lengths[len(lengths)/2] > 5 {
+		t.Errorf("the findings have %v steps", lengths)
+	}
+}
+
+func TestOneWrongChangeIsOneFinding(t *testing.T) {
+	longtest.Medium(t)
+	earliest := strings.Replace(maximum, "-3", "-2", 1)
+	for want, d := range map[int]defect{1: keepsDeletedRecords, 2: together(keepsDeletedRecords, internalTopics)} {
+		r, err := search.NewBench(t, inexact(t, d)).Examine(t.Context(), of(create, write, trim, earliest, metadata))
+		found := harmful(r)
+		if err != nil || len(found) != want || len(found[want-1].Also) != 1 || len(found[want-1].Aliases) != 1 {
+			t.Errorf("want %d findings, the last with two symptoms; got %+v, %v", want, found, err)
+		}
+	}
+}
+
+func TestGivenStepsTestTheirOwnFinding(t *testing.T) {
+	const own = "OffsetForLeaderEpoch.LeaderEpoch"
+	steps := of(create, metadata, write, epochEnd)
+	ownDefect := field(kmsg.OffsetForLeaderEpoch, "LeaderEpoch", always(-1))
+	for _, c := range []struct {
+		name, finding string
+		defect        defect
+		want          int
+	}{
+		{"it is found behind another", own, together(internalTopics, ownDefect), 1},
+		{"another does not keep it red", own, internalTopics, 0},
+		{"but one in its last response does", own, field(kmsg.OffsetForLeaderEpoch, "EndOffset", plus(-1)), 1},
+		{"and so does one that blocks the way", own, instead(kmsg.Produce, success, kerr.UnknownServerError), 1},
+		{"without a finding, all count", "", together(internalTopics, ownDefect), 2},
+	} {
+		o := inexact(t, c.defect, steps...)
+		o.Finding = c.finding
+		if found := harmful(run(t, o)); len(found) != c.want {
+			t.Errorf("%s: %+v", c.name, found)
+		}
+	}
+}
+
+func TestGivenStepsAreShrunkOnRequest(t *testing.T) {
+	assigned := strings.Replace(onLastBroker, "$broker(3)", "$broker(1), $broker(2), $broker(3)", 1)
+	o := inexact(t, field(kmsg.Fetch, "HighWatermark", plus(1)), join, assigned, getID, writeAs("p1", "0", ""), metadata, read)
+	o.Shrink = 1
+	found := harmful(run(t, o))
+	if len(found) != 1 || !found[0].Minimal || len(found[0].Steps) != 2 || strings.Contains(found[0].Steps[0], "ReplicaAssignment") {
+		t.Errorf("got %+v", found)
+	}
+}

@@ -1,0 +1,79 @@
+package search
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"soak/internal/clientharm"
+)
+
+// crashSignature is that of an inquiry into a crash, whose request is not known before its end.
+const crashSignature = "crash"
+
+// lookIntoCrash finds the sequence that has ended a node. A crash is a finding even without one.
+func (s *searcher) lookIntoCrash(ctx context.Context, crash error, plays []*play) error {
+	q := &inquiry{signature: crashSignature}
+	plays = slices.DeleteFunc(slices.Clone(plays), func(p *play) bool { return !p.cut })
+	// The one that has lost its response is the likeliest.
+	slices.SortStableFunc(plays, func(a, b *play) int { return cmp.Compare(b.closings, a.closings) })
+	s.doing("looking for the request that ends a node")
+	for _, p := range plays {
+		t := &trial{of: q, steps: p.steps}
+		if err := s.try(ctx, []*trial{t}, shrinking, s.began.Add(s.For+confirmingGrace)); err != nil {
+			s.recordCrash(crash, nil)
+			return err
+		}
+		if t.shown != nil {
+			q.best, crash = *t.shown, s.Server.Crashed()
+			break
+		}
+	}
+	if blamed := q.best.steps.blamed(); blamed != nil {
+		for _, tag := range blamed.tags {
+			s.tried.ended[tag] += 3
+		}
+		if f := s.findings[blamed.kind.name()+":crash"]; f != nil {
+			f.count(blamed.version, true)
+			return nil
+		}
+	}
+	var err error
+	if q.best.steps != nil {
+		err = s.shrink(ctx, []*inquiry{q})
+	}
+	s.recordCrash(crash, q)
+	s.doing("")
+	return err
+}
+
+// blamed is the last request of a sequence that ends in a crash; nil if it has none.
+func (q sequence) blamed() *step {
+	for _, s := range slices.Backward(q) {
+		if s.kind != nil {
+			return s
+		}
+	}
+	return nil
+}
+
+// recordCrash takes the inquiry that has found the steps, or nil.
+func (s *searcher) recordCrash(crash error, q *inquiry) {
+	f := &Finding{
+		Harm: Crash, Signature: crashSignature, Seen: 1, Got: crash.Error(), Wanted: "the node goes on",
+		Sentence: "a node ended by itself, and no single sequence repeats that",
+		Impact:   clientharm.Crash, Consequence: "all clients lose the node",
+	}
+	if q != nil && q.best.steps.blamed() != nil {
+		blamed := q.best.steps.blamed()
+		f.Request, f.Versions, f.Signature = blamed.kind.name(), []int16{blamed.version}, blamed.kind.name()+":crash"
+		f.Sentence = "a node ends by itself after " + f.Request
+		f.Steps = q.best.steps.lines()
+		s.addEvidence(f, &q.best, q)
+	}
+	if old := s.findings[f.Signature]; old != nil {
+		old.Seen++
+		return
+	}
+	s.record(f)
+}

@@ -1,0 +1,110 @@
+package search
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// A change that goes wrong shows in each request that looks at its effect. Two findings are one
+// defect if their shortest sequences end in the same change, and they differ in the same state.
+
+// defectKey is "" for a difference that stands alone.
+func (seen *sighting) defectKey() string {
+	cause, state := seen.steps.lastCause(), seen.state()
+	if cause == "" || state == "" {
+		return ""
+	}
+	return cause + ": " + state
+}
+
+// lastCause names the last change that is more than a preparation; "" if there is none.
+func (q sequence) lastCause() string {
+	for _, s := range slices.Backward(q) {
+		if cause := s.cause(); cause != "" {
+			return cause
+		}
+	}
+	return ""
+}
+
+// cause is "" for a read, and for a change that most sequences need, whatever their defect.
+func (s *step) cause() string {
+	switch {
+	case s.stopsOrStarts():
+		return "restart"
+	case s.disruption != "":
+		return "timeout"
+	case !s.changes() || s.is(kmsg.JoinGroup, kmsg.SyncGroup, kmsg.InitProducerID):
+		return ""
+	}
+	var traits []string
+	for _, name := range []string{"ReplicaAssignment", "Assignment", "Configs", "ValidateOnly", "Transactional", "Commit", "Codec", "Acks"} {
+		if s.has(name, isAny) {
+			traits = append(traits, name)
+		}
+	}
+	if s.retriesBatch() {
+		traits = append(traits, "retry")
+	}
+	if traits == nil && s.is(kmsg.CreateTopics, kmsg.Produce) {
+		return ""
+	}
+	return s.kind.name() + " " + strings.Join(traits, " ")
+}
+
+// states says which part of a server's state a field or an error code shows.
+var states = []struct {
+	name   string
+	fields []string
+	codes  codeSet
+}{
+	{"partitions", of("Topics", "Partitions", "NumPartitions", "Replicas", "ISR"), append(codeSet{kerr.TopicAlreadyExists, kerr.InvalidPartitions}, missingTopic...)},
+	{"log", of("Records", "Progress", "HighWatermark", "LastStableOffset", "LogStartOffset", "LowWatermark", "BaseOffset", "Offset", "EndOffset", "Timestamp"),
+		codeSet{kerr.OffsetOutOfRange}},
+	{"configs", of("Configs", "Source"), codeSet{kerr.MessageTooLarge}},
+	{"members", of("Members", "State", "GroupState", "Groups"),
+		codeSet{kerr.UnknownMemberID, kerr.IllegalGeneration, kerr.RebalanceInProgress, kerr.NonEmptyGroup, kerr.GroupIDNotFound}},
+}
+
+func (d *difference) state() string {
+	got, want, isCode := d.codes()
+	switch {
+	case len(d.path) == 0:
+		return ""
+	case d.step.is(kmsg.OffsetFetch):
+		return "committed offsets"
+	case d.step.is(kmsg.DescribeTransactions, kmsg.ListTransactions):
+		return "transactions"
+	case slices.Contains(d.path, "Configs"):
+		return "configs"
+	}
+	for _, s := range states {
+		byCode := isCode && (s.codes.has(got) || s.codes.has(want))
+		if byCode || slices.Contains(s.fields, d.field()) {
+			return s.name
+		}
+	}
+	return ""
+}
+
+// joinSymptoms leaves one finding for each defect. The findings come worst first, so that one stays.
+func joinSymptoms(findings []*Finding) (defects []*Finding) {
+	leaders := map[string]*Finding{}
+	for _, f := range findings {
+		leader := leaders[f.defectKey]
+		switch {
+		case f.defectKey == "" || !f.Minimal || f.Starved: // a longer sequence may end in any change
+			defects = append(defects, f)
+		case leader == nil:
+			leaders[f.defectKey] = f
+			defects = append(defects, f)
+		default:
+			leader.Also = slices.Concat(leader.Also, []string{f.Sentence}, f.Also)
+			leader.Aliases = slices.Concat(leader.Aliases, []string{string(f.Harm) + ":" + f.Signature}, f.Aliases)
+		}
+	}
+	return defects
+}
