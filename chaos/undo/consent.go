@@ -3,6 +3,7 @@ package undo
 import (
 	"context"
 	"encoding/json"
+	"path/filepath"
 	"slices"
 
 	"soak/internal/consent"
@@ -10,6 +11,9 @@ import (
 
 // Ask returns nil if the list is of the user's own run, or if the user agrees to its commands.
 func (b *Book) Ask(ctx context.Context) error {
+	if b.isOwn() {
+		return nil
+	}
 	l := b.List()
 	request := consent.Request{Source: b.file, Key: l.consentKey(), Hint: "add --yes; soak list shows your own runs"}
 	l.Brokers = slices.Clone(l.Brokers)
@@ -20,6 +24,10 @@ func (b *Book) Ask(ctx context.Context) error {
 	}
 	request.Lines = l.Commands()
 	return consent.Require(ctx, request)
+}
+
+func (b *Book) isOwn() bool {
+	return consent.Known(b.List().consentKey()) || consent.MadeInPlace(filepath.Dir(b.file))
 }
 
 // consentKey covers all that says what is started, and where. The rest changes with each fault.

@@ -184,7 +184,7 @@ func (l List) late() time.Duration {
 // has written needs consent.
 func (b *Book) Heal(ctx context.Context) ([]int32, error) {
 	l := b.List()
-	if len(l.Broken) == 0 && !consent.Known(l.consentKey()) {
+	if len(l.Broken) == 0 && !b.isOwn() {
 		return nil, nil // not even the list's Docker daemon is contacted
 	}
 	if err := b.Ask(ctx); err != nil {

@@ -7,9 +7,9 @@
 //		return err
 //	}
 //
-// No file or folder can vouch for itself. Trust comes only from the user's state directory, which
-// has an empty file for each set of commands that the user has run or agreed to. The package
-// starts nothing.
+// No file or folder can vouch for itself. Trust comes from the user's state directory, which has an
+// empty file for each set of commands that the user has run or agreed to, or from the kernel's
+// record of a folder's birth. The package starts nothing.
 package consent
 
 import (

@@ -128,5 +128,5 @@ func searchedAgainst(dir, profile string) bool {
 
 func isOwnRun(dir string) bool {
 	r, err := history.ReadRun(dir)
-	return err == nil && Known(RunKey(dir, r))
+	return err == nil && Known(RunKey(dir, r)) || MadeInPlace(dir)
 }
