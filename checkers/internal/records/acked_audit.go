@@ -316,7 +316,7 @@ func (a *audit) reportConflicts() {
 		if older, _ := first.inOrder(); older.from.acknowledged() && !a.wasRead(older) {
 			a.blameLossyLeader(&v, older.from.op(), first.offset)
 		}
-		if first.first.from.acknowledged() && first.second.from.acknowledged() && !explainsLoss(v.Facts) {
+		if a.givenTwice(first, v.Facts) {
 			v.Facts.Symptom = judge.GivenTwice
 			v.Sentence = fmt.Sprintf("different records were acknowledged at the same offset of %s: %s", a.partition, v.Sentence)
 		}
@@ -327,10 +327,23 @@ func (a *audit) reportConflicts() {
 	}
 }
 
-// explainsLoss reports whether the facts name a fault or a change of the log that removed a record.
-func explainsLoss(f judge.Facts) bool {
-	blamed := f.Cause != nil || len(f.PossibleCauses) > 0
-	return blamed || f.Takeover != nil || f.Truncation != nil
+// settlesWithin is how long after a fault a deposed leader may still acknowledge a write.
+const settlesWithin = 10 * judge.NanosOfSecond
+
+// givenTwice reports whether both records were acknowledged, and nothing can have removed the first
+// in between. Otherwise the conflict only follows from a loss.
+func (a *audit) givenTwice(c conflict, facts judge.Facts) bool {
+	first, second := c.inOrder()
+	if !first.from.acknowledged() || !second.from.acknowledged() {
+		return false
+	}
+	if facts.Takeover != nil || facts.Truncation != nil {
+		return false
+	}
+	from, to := first.from.op().Invoke-settlesWithin, second.from.op().Complete
+	return !slices.ContainsFunc(a.checker.Faults(), func(f *history.Fault) bool {
+		return f.Asked != 0 && f.Asked <= to && (f.Healed == 0 || f.Healed >= from)
+	})
 }
 
 // cite adds a source to a violation's evidence. Of the final read it shows only the records next to
