@@ -15,7 +15,7 @@ nodes: 1
 election_interval: 500ms
 intervals: 24   # recreate begins after 10 s
 topics: [{name: orders, partitions: 1}]
-workloads: {produce: {rate: 200}, transactions: {producers: 1, partitions: 2}, recreate: {topics: 1}}
+workloads: {produce: {rate: 200}, transactions: {producers: 1}, recreate: {topics: 1}}
 `
 	profile := strings.Replace(quirkyProfile, "quirks: none", "quirks: no-topic-ids", 1)
 	r := runOn(t, load, profile, "--seed", "1")
