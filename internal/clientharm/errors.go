@@ -73,10 +73,16 @@ func OfUnreadable(request kmsg.Key) Consequence {
 	})
 }
 
-// Recovers reports whether every client gets over one such error, unseen by its application.
-func Recovers(request kmsg.Key, code int16) bool {
-	return OfOneError(request, code).Harm == None
+// OfExtraBytes is the consequence of bytes after a response's last field.
+func OfExtraBytes() Consequence {
+	return Consequence{Unknown, "clients ignore extra bytes, but whether they read the fields before them rightly is unknown"}
 }
+
+// OfCrash is the consequence of a request that ends a node.
+func OfCrash() Consequence { return Consequence{Crash, "all clients lose the node"} }
+
+// OfOther is the consequence of a deviation that no other function describes.
+func OfOther() Consequence { return unknown }
 
 // Transient reports whether a code, to whatever request, means "try again". It names kinds of
 // violation, which gate files store, so it must not change with what clients do.

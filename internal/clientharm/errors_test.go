@@ -96,7 +96,7 @@ func TestClosedConnection(t *testing.T) {
 	}
 }
 
-func TestRecovers(t *testing.T) {
+func TestClientsGetOverOneError(t *testing.T) {
 	for _, c := range []struct {
 		request kmsg.Key
 		code    *kerr.Error
@@ -111,7 +111,7 @@ func TestRecovers(t *testing.T) {
 		{kmsg.LeaveGroup, kerr.UnknownServerError, true},
 		{kmsg.CreateTopics, kerr.NotController, true},
 	} {
-		if got := Recovers(c.request, c.code.Code); got != c.want {
+		if got := OfOneError(c.request, c.code.Code).Harm == None; got != c.want {
 			t.Errorf("%s to %s: %v", c.code.Message, c.request.Name(), got)
 		}
 	}

@@ -15,7 +15,7 @@ const (
 	Extra                             // a list has an item too many, or a field a value where Kafka has none
 	Placeholder                       // a missing or extra item holds only an error, or no offset
 	Unset                             // null, -1 or false
-	Empty                             // ""
+	Empty                             // "", or a list without any item
 	Lower
 	Higher
 	Other
@@ -27,7 +27,8 @@ type Field struct {
 	Response kmsg.Response
 	// Path has kmsg's names, as in Topics, Partitions, Offset. A Fetch is judged as consumers decode
 	// it: Records has the fields Key, Value, Headers and Time; Batches says whether they are readable;
-	// Progress whether there are any. The path Response stands for one that comes too early.
+	// Progress whether there are any. The path Response stands for one that comes too early,
+	// or that is not due. The Records of a Produce are those that it has stored.
 	Path      []string
 	Deviation Deviation
 	Code      int16 // the error of the item that has the field

@@ -35,6 +35,8 @@ var fieldTable = []fieldRow{
 
 	// Sender.handleProduceResponse, TransactionManager.canRetry
 	{toProduce, named("BaseOffset"), 0, nil, Consequence{Data, "a Java producer's callback gets an offset that is not that of its record"}},
+	{toProduce, named("Records"), Extra, nil, Consequence{Data, "a producer's retry stores its records twice"}},
+	{toProduce, named("Response"), Extra, nil, Consequence{Failure, "a client takes it for the response to its next request, and drops the connection"}},
 	{toProduce, named("LogAppendTime"), 0, nil, Consequence{Failure, "a Java producer's callback gets a wrong timestamp"}},
 	{toProduce, named("LogStartOffset"), 0, besideAnError, Consequence{Hang, "a Java producer cannot tell that its records were deleted, and retries until its delivery timeout"}},
 	{toProduce, named("LogStartOffset"), 0, nil, Consequence{None, "a producer reads it only with UNKNOWN_PRODUCER_ID"}},
@@ -120,9 +122,13 @@ var fieldTable = []fieldRow{
 
 	// TransactionManager.InitProducerIdHandler
 	{toInit, named("ProducerID", "ProducerEpoch"), Higher, nil, Consequence{None, "a producer takes any new id or epoch"}},
+	{toInit, named("ProducerID", "ProducerEpoch"), Unset, nil, Consequence{Failure, "an idempotent producer cannot begin"}},
 	{toInit, named("ProducerID"), Lower, namesOwnProducerID, Consequence{None, "a producer may keep its id with a new epoch"}},
 	{toInit, named("ProducerID"), Lower, nil, Consequence{Data, "two producers share an id, so one's records can pass for duplicates of the other's"}},
 	{toInit, named("ProducerEpoch"), Lower, nil, Consequence{Data, "a replaced producer is not fenced, and can still commit"}},
+
+	// NodeApiVersions.latestUsableVersion
+	{responseTo(kmsg.ApiVersions), named("ApiKeys"), Empty, nil, Consequence{Failure, "a Java client finds no version for any request, so each call fails"}},
 
 	// KafkaAdminClient and its handlers
 	{toAdminChange, nil, Missing, func(f Field) bool { return !inside("Configs")(f) }, Consequence{Failure, "Java's Admin fails the call, as the response lacks its result"}},

@@ -9,6 +9,14 @@ import (
 	"soak/internal/decompress"
 )
 
+// record has the fields of the helpers' type of that name.
+type record struct {
+	Offset     int64
+	Time       int64
+	Key, Value []byte
+	Headers    []kmsg.Header
+}
+
 // batch has the fields of the helpers' type of that name.
 type batch struct {
 	ProducerID    int64
@@ -16,7 +24,7 @@ type batch struct {
 	Sequence      int32
 	Attributes    int16
 	WrongCRC      bool
-	Records       []Record
+	Records       []record
 }
 
 const codecBits = 0x07
@@ -33,7 +41,8 @@ func readBatch(raw []byte) (batch, bool) {
 	data := in.Records
 	if codec := int8(in.Attributes & codecBits); codec != 0 {
 		var err error
-		if data, err = decompress.Records(codec, data); err != nil {
+		data, err = decompress.Records(codec, data)
+		if err != nil {
 			return batch{}, false
 		}
 	}
@@ -46,7 +55,7 @@ func readBatch(raw []byte) (batch, bool) {
 		if r.ReadFrom(data[:n+int(size)]) != nil || int(r.OffsetDelta) != len(b.Records) {
 			return batch{}, false
 		}
-		next := Record{Time: in.FirstTimestamp + r.TimestampDelta64, Key: r.Key, Value: r.Value}
+		next := record{Time: in.FirstTimestamp + r.TimestampDelta64, Key: r.Key, Value: r.Value}
 		next.Headers = append(next.Headers, r.Headers...)
 		b.Records, data = append(b.Records, next), data[n+int(size):]
 	}

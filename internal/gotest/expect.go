@@ -6,7 +6,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -14,8 +13,9 @@ import (
 // lastStep writes the step that the expectation is about.
 func (w *writer) lastStep(s *Step) string {
 	e := w.Expect
+	getsResponse := s.Collect != nil || s.Request != nil && !unacknowledged(s.Request)
 	switch {
-	case s.Request == nil && s.Collect == nil && (e.That == Survives || e.That == Responds):
+	case !getsResponse && (e.That == Survives || e.That == Responds):
 		return w.surviving(w.step(s))
 	case s.Request == nil && s.Collect == nil:
 		return w.fail("the expectation needs a request")
@@ -29,16 +29,12 @@ func (w *writer) lastStep(s *Step) string {
 		arguments := w.arguments(s, w.finalCodes())
 		call, try = "call(t, "+arguments+")", "exchange("+arguments+")"
 	}
-	switch {
-	case e.That == HeldBack:
+	switch e.That {
+	case HeldBack:
 		return w.heldBack(s)
-	case e.That == Responds && e.Not:
-		return "check(t, noResponse(" + try + "))"
-	case (e.That == Responds || e.That == Survives) && unacknowledged(s.Request):
-		return w.surviving(w.step(s))
-	case e.That == Responds:
+	case Responds:
 		return w.surviving(call)
-	case e.That == Survives:
+	case Survives:
 		return w.surviving(try)
 	}
 	asked := cmp.Or(s.Collect, s)
@@ -55,7 +51,7 @@ func (w *writer) lastStep(s *Step) string {
 // finalCodes are not retried, as a correct server may give them here.
 func (w *writer) finalCodes() []int16 {
 	e := w.Expect
-	if e.That == Code && !e.Not {
+	if e.That == Code {
 		return e.Codes
 	}
 	if v := reflect.ValueOf(e.Value); e.Path.field() == "ErrorCode" && v.CanInt() && !e.Not {
@@ -69,14 +65,13 @@ func (w *writer) surviving(step string) string {
 }
 
 func (w *writer) heldBack(s *Step) string {
-	wait := duration(cmp.Or(w.Expect.Wait, 2*time.Second))
 	switch {
 	case s.Collect != nil:
-		return fmt.Sprintf("check(t, staysHeld(%s, %s))", w.heldName(s.Collect), wait)
+		return fmt.Sprintf("check(t, staysHeld(%s))", w.heldName(s.Collect))
 	case unacknowledged(s.Request):
-		return fmt.Sprintf("conn := sendOnly(t, %s)\ncheck(t, staysSilent(conn, %s))", w.arguments(s, nil), wait)
+		return fmt.Sprintf("conn := sendOnly(t, %s)\ncheck(t, staysSilent(conn))", w.arguments(s, nil))
 	}
-	return fmt.Sprintf("held := hold(t, %s)\ncheck(t, staysHeld(held, %s))", w.arguments(s, nil), wait)
+	return fmt.Sprintf("held := hold(t, %s)\ncheck(t, staysHeld(held))", w.arguments(s, nil))
 }
 
 func onlyReads(req kmsg.Request) bool {
@@ -113,9 +108,6 @@ func (w *writer) codeComparison() string {
 		return w.fail("the expectation has no codes")
 	}
 	text := "hasCode(resp"
-	if w.Expect.Not {
-		text = "lacksCode(resp"
-	}
 	for _, code := range w.Expect.Codes {
 		text += ", " + errorName(code)
 	}

@@ -10,8 +10,9 @@
 //		Expect: gotest.Expect{That: gotest.Code, Codes: []int16{kerr.OffsetOutOfRange.Code}},
 //	})
 //
-// The test finds its server in KAFKA_BOOTSTRAP. It is skipped on a server that lacks a request's
-// version, or has too few brokers. The package sends nothing, and must not decide what is right.
+// The test finds its server in KAFKA_BOOTSTRAP, and fails without it. It is skipped on a server
+// that lacks a request's version, or has too few brokers. The package sends nothing, and must not
+// decide what is right.
 package gotest
 
 import (
@@ -25,7 +26,7 @@ type Test struct {
 	Name    string    // its letters and digits name the function
 	Comment string    // any text
 	Prefix  string    // of names; each run replaces it by a fresh one of the same length
-	Began   time.Time // times within a year of it move with the test's clock; zero: now
+	Began   time.Time // times within a year of it move with the test's clock
 	Brokers []int32   // the server's broker ids, ascending
 	Steps   []*Step
 	Expect  Expect
@@ -47,9 +48,9 @@ type Step struct {
 	MayFail bool
 	// Final are error codes that a correct server may give here for good, so they are not retried.
 	Final []int16
-	// Links say where values of the request come from. Member ids, generations, producer ids and
-	// epochs, topic ids, leader epochs and broker ids are found without them.
-	Links []FieldLink
+	// FetchOffset says where the offset of a Fetch comes from. Member ids, generations, producer ids
+	// and epochs, topic ids, leader epochs and broker ids are linked unasked.
+	FetchOffset *Link
 
 	Collect *Step // an earlier one that is Held
 	Wait    time.Duration
@@ -81,7 +82,7 @@ const (
 	StartLast  NodeAction = "start-last"
 )
 
-// Path leads to a value in a message. An element is a field's name, an index, a Key, an Each, or
+// Path leads to a value in a message. An element is a field's name, an index, a Key, or
 // Consumed: Path{"Topics", 0, "Partitions", Key{"Partition", 1}, "HighWatermark"}.
 type Path []any
 
@@ -91,19 +92,9 @@ type Key struct {
 	Value any
 }
 
-// Each ends a path. It turns a list into the list of its items' fields of this name.
-type Each string
-
-// Consumed follows a partition of a Fetch response. It is the []Record that a consumer gets.
+// Consumed follows a partition of a Fetch response. It is the list of records that a consumer
+// gets, with the fields Offset, Time, Key, Value and Headers.
 type Consumed struct{}
-
-// Record is a record of a batch, or one that a consumer gets.
-type Record struct {
-	Offset     int64
-	Time       int64
-	Key, Value []byte
-	Headers    []kmsg.Header
-}
 
 // Link is a value of an earlier step's response, or a number that differs from it. An expectation
 // may also link to the last step.
@@ -113,25 +104,17 @@ type Link struct {
 	Plus int64
 }
 
-// FieldLink gives a field of a request its value. The path has only names and indexes. In a
-// batch it goes on with ProducerID, ProducerEpoch or Sequence.
-type FieldLink struct {
-	Field Path
-	From  Link
-}
-
 // Expect is about the last step. A request that only reads is repeated for some seconds until it
 // holds.
 type Expect struct {
 	That Subject
-	Not  bool // the opposite is expected; not for HeldBack and Survives
-	Path Path // for Field and Count
+	Not  bool // the opposite is expected; for Field, Count and Has
+	Path Path // for Field, Count and Has
 
-	// Value is a Link, or a literal: nil, a number, a bool, a string, bytes, a topic id, a Record,
-	// a struct of kmsg, or a list of those. Bytes equal a string, and null differs from empty.
+	// Value is a Link, or a literal: nil, a number, a bool, a string, bytes, a topic id, a struct of
+	// kmsg, or a list of those. Bytes equal a string, and null differs from empty.
 	Value any
-	Codes []int16       // for Code: any of them; 0 is success
-	Wait  time.Duration // for HeldBack; 0: two seconds
+	Codes []int16 // for Code: any of them; 0 is success
 }
 
 // Subject is what an expectation looks at.
@@ -141,7 +124,7 @@ type Subject int
 const (
 	Responds Subject = iota // a readable response comes, and the brokers still answer afterwards
 	Survives                // the brokers still answer afterwards, with or without a response
-	HeldBack                // no response comes for a while, and the connection stays open
+	HeldBack                // no response comes for two seconds, and the connection stays open
 	Code                    // the response's first error code
 	Field                   // the value at Path
 	Count                   // the number of items at Path

@@ -70,10 +70,10 @@ func samples() []Test {
 	long.Held = true
 	away := produce(anonymous, -1)
 	away.Elsewhere = true
-	written := Record{Time: began.UnixMilli() + 5, Value: []byte("<" + strings.Repeat("x", 500)), Headers: []kmsg.Header{{Key: "h", Value: []byte("`\n")}}}
+	written := record{Time: began.UnixMilli() + 5, Value: []byte("<" + strings.Repeat("x", 500)), Headers: []kmsg.Header{{Key: "h", Value: []byte("`\n")}}}
 	tests := []Test{
 		{Name: "records", Steps: []*Step{create(), long, produce(anonymous, 0), {Collect: long}},
-			Expect: Expect{That: Field, Path: append(partition[:4:4], Consumed{}), Value: []Record{written}}},
+			Expect: Expect{That: Field, Path: append(partition[:4:4], Consumed{}), Value: []record{written}}},
 		{Name: "retry", Steps: []*Step{create(), id, first, {Nodes: RestartAll}, produce(history.ProducerEpoch{ID: 777, Epoch: 40}, -1)},
 			Expect: Expect{That: Field, Path: offset, Value: Link{Step: first, Path: offset}}},
 		{Name: "generation", Steps: []*Step{
@@ -111,7 +111,7 @@ func TestValuesAreReadableAndLinked(t *testing.T) {
 			t.Errorf("it lacks %s", want)
 		}
 	}
-	for _, unwanted := range []string{prefix, "777", "`", "ProducerID:-1,})", "funceach"} {
+	for _, unwanted := range []string{prefix, "777", "`", "ProducerID:-1,})", "funchasItem"} {
 		if strings.Contains(flat, unwanted) {
 			t.Errorf("it has %s", unwanted)
 		}
@@ -147,6 +147,25 @@ func TestBadTranscriptsAreRefused(t *testing.T) {
 	} {
 		if _, err := Write(test); err == nil {
 			t.Errorf("%s: no error", name)
+		}
+	}
+}
+
+func TestAPathReadsAMessage(t *testing.T) {
+	resp := &kmsg.MetadataResponse{Topics: []kmsg.MetadataResponseTopic{{Topic: new("a")}, {Topic: new("b"), ErrorCode: 3}}}
+	for _, c := range []struct {
+		path Path
+		want any
+	}{
+		{Path{"Topics", Key{"Topic", "b"}, "ErrorCode"}, int16(3)},
+		{Path{"Topics", 0, "Topic"}, "a"},
+		{Path{"Topics", Key{"Topic", "c"}, "ErrorCode"}, nil},
+		{Path{"Topics", 2}, nil},
+		{Path{"ClusterID"}, nil},
+		{Path{"Groups", 0}, nil},
+	} {
+		if got := c.path.In(resp); got != c.want {
+			t.Errorf("%v: got %v, want %v", c.path, got, c.want)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"reflect"
@@ -8,47 +9,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
-
-func (p Path) with(element any) Path { return append(slices.Clip(p), element) }
-
-// field is the last name of the path.
-func (p Path) field() string {
-	for _, element := range slices.Backward(p) {
-		switch e := element.(type) {
-		case string:
-			return e
-		case Each:
-			return string(e)
-		case Consumed:
-			return "records"
-		}
-	}
-	return ""
-}
-
-// leaves yields the numbers, strings and ids of a message.
-func leaves(message reflect.Value) iter.Seq2[Path, reflect.Value] {
-	return func(yield func(Path, reflect.Value) bool) { walk(message, nil, yield) }
-}
-
-func walk(v reflect.Value, path Path, yield func(Path, reflect.Value) bool) bool {
-	v = reflect.Indirect(v)
-	goOn := true
-	switch {
-	case !v.IsValid() || !v.CanInterface() || v.Type() == bytesType:
-	case v.Kind() == reflect.Struct:
-		for i := range v.NumField() {
-			goOn = goOn && walk(v.Field(i), path.with(v.Type().Field(i).Name), yield)
-		}
-	case v.Kind() == reflect.Slice:
-		for i := range v.Len() {
-			goOn = goOn && walk(v.Index(i), path.with(i), yield)
-		}
-	default:
-		return yield(path, v)
-	}
-	return goOn
-}
 
 // follow writes the expression for a path into a step's response, and gives its type.
 func (w *writer) follow(expression string, s *Step, path Path) (string, reflect.Type) {
@@ -70,13 +30,9 @@ func (w *writer) follow(expression string, s *Step, path Path) (string, reflect.
 			if list && fieldType(t.Elem(), e.Field) != nil {
 				expression, next = fmt.Sprintf("with(%s, %q, %s)", expression, e.Field, w.untyped(e.Value)), t.Elem()
 			}
-		case Each:
-			if list && fieldType(t.Elem(), string(e)) != nil {
-				expression, next = fmt.Sprintf("each(%s, %q)", expression, e), reflect.TypeFor[[]any]()
-			}
 		case Consumed:
 			if t == reflect.TypeFor[kmsg.FetchResponseTopicPartition]() {
-				expression, next = w.consume(expression, s, path[:i]), reflect.TypeFor[[]Record]()
+				expression, next = w.consume(expression, s, path[:i]), reflect.TypeFor[[]record]()
 			}
 		}
 		if next == nil {
@@ -99,16 +55,16 @@ func fieldType(t reflect.Type, name string) reflect.Type {
 // consume needs the offset that was asked for. The path to the partition fits the request too.
 func (w *writer) consume(partition string, s *Step, path Path) string {
 	req := s.Request.(*kmsg.FetchRequest)
-	topic := itemIndex(reflect.ValueOf(req.Topics), path[1])
+	topic := askedIndex(req.Topics, path[1])
 	if topic < 0 {
 		return w.fail("the request lacks the topic of %v", path)
 	}
-	index := itemIndex(reflect.ValueOf(req.Topics[topic].Partitions), path[3])
+	index := askedIndex(req.Topics[topic].Partitions, path[3])
 	if index < 0 {
 		return w.fail("the request lacks the partition of %v", path)
 	}
 	offset := reflect.ValueOf(req.Topics[topic].Partitions[index].FetchOffset)
-	from := (&literal{writer: w, links: s.Links}).value(offset, Path{"Topics", topic, "Partitions", index, "FetchOffset"})
+	from := (&literal{writer: w, fetchOffset: s.FetchOffset}).value(offset, Path{"FetchOffset"})
 	level := "kgo.ReadUncommitted()"
 	if req.IsolationLevel == 1 {
 		level = "kgo.ReadCommitted()"
@@ -116,18 +72,13 @@ func (w *writer) consume(partition string, s *Step, path Path) string {
 	return fmt.Sprintf("consume(%s, %s, %s)", partition, from, level)
 }
 
-// itemIndex finds the item that an index or a Key chooses; -1 if there is none.
-func itemIndex(list reflect.Value, element any) int {
-	for i := range list.Len() {
-		key, byKey := element.(Key)
-		if list.Len() == 1 || !byKey && element == i {
-			return i
-		}
-		if byKey && fmt.Sprint(list.Index(i).FieldByName(key.Field)) == fmt.Sprint(key.Value) {
-			return i
-		}
+// askedIndex takes a request's only item for the one that the response has, whatever its key.
+func askedIndex(list any, element any) int {
+	items := reflect.ValueOf(list)
+	if items.Len() == 1 {
+		return 0
 	}
-	return -1
+	return itemIndex(items, element)
 }
 
 // link writes a linked value. It converts it to a type, unless that is nil.
@@ -158,29 +109,27 @@ func (w *writer) answered(s *Step) bool {
 		return false
 	}
 	return slices.ContainsFunc(w.Steps[:w.at], func(earlier *Step) bool {
-		return earlier == s && !s.Held || earlier.Collect == s && s.Response != nil
+		if s.Held {
+			return earlier.Collect == s && s.Response != nil
+		}
+		return earlier == s
 	})
 }
 
-// earlier yields the fields with these names from earlier responses, the latest response first.
-// Only the requests that give out such values count, as the others repeat them.
-func (w *writer) earlier(names ...string) iter.Seq2[Link, reflect.Value] {
-	givers := []kmsg.Key{
-		kmsg.Metadata, kmsg.CreateTopics, kmsg.InitProducerID, kmsg.EndTxn, kmsg.JoinGroup, kmsg.ConsumerGroupHeartbeat,
-	}
+// givers are the requests that give out ids and epochs. The others only repeat them.
+var givers = []kmsg.Key{kmsg.Metadata, kmsg.CreateTopics, kmsg.InitProducerID, kmsg.EndTxn, kmsg.JoinGroup}
+
+// givenOut yields the fields with these names from earlier responses of givers, the latest first.
+func (w *writer) givenOut(names ...string) iter.Seq2[Link, reflect.Value] {
 	return func(yield func(Link, reflect.Value) bool) {
 		for _, s := range slices.Backward(w.Steps[:w.at]) {
-			if s.Collect != nil {
-				s = s.Collect
-			}
-			if s.Response == nil || !w.answered(s) {
+			s = cmp.Or(s.Collect, s)
+			if s.Response == nil || !w.answered(s) || !slices.Contains(givers, kmsg.Key(s.Request.Key())) {
 				continue
 			}
-			gives := slices.Contains(givers, kmsg.Key(s.Request.Key()))
-			for path, v := range leaves(reflect.ValueOf(s.Response)) {
-				name := path.field()
+			for path, v := range Leaves(s.Response) {
 				ofOtherMember := path[0] == "Members"
-				if !slices.Contains(names, name) || ofOtherMember || !gives && name != "SessionID" {
+				if ofOtherMember || !slices.Contains(names, path.field()) {
 					continue
 				}
 				if !yield(Link{Step: s, Path: path}, v) {
@@ -194,7 +143,7 @@ func (w *writer) earlier(names ...string) iter.Seq2[Link, reflect.Value] {
 // givenEarlier finds a member id or a topic id. Those cannot be equal by chance.
 func (w *writer) givenEarlier(v reflect.Value) (Link, bool) {
 	if !v.IsZero() && (v.Kind() == reflect.String || v.Kind() == reflect.Array) {
-		for link, given := range w.earlier("MemberID", "TopicID") {
+		for link, given := range w.givenOut("MemberID", "TopicID") {
 			if given.Equal(v) {
 				return link, true
 			}
@@ -207,21 +156,19 @@ func (w *writer) givenEarlier(v reflect.Value) (Link, bool) {
 // beside it that says whose number it is.
 var counters = map[string]struct{ field, owner string }{
 	"ProducerID":         {"ProducerID", ""},
-	"SessionID":          {"SessionID", ""},
 	"ProducerEpoch":      {"ProducerEpoch", "ProducerID"},
 	"Generation":         {"Generation", "MemberID"},
-	"MemberEpoch":        {"MemberEpoch", "MemberID"},
 	"CurrentLeaderEpoch": {"LeaderEpoch", "Partition"},
 }
 
 // counterOf links a number to the latest response that gave it to the same owner. Failing that, it
 // takes the owner's latest number, and the difference.
-func (w *writer) counterOf(name string, n int64, parent reflect.Value) (nearest Link, found bool) {
+func (w *writer) counterOf(name string, n int64, parent any) (nearest Link, found bool) {
 	counter, is := counters[name]
-	if !is || n < 0 || name == "SessionID" && n == 0 {
+	if !is || n < 0 {
 		return Link{}, false
 	}
-	for link, given := range w.earlier(counter.field) {
+	for link, given := range w.givenOut(counter.field) {
 		if given.Int() < 0 || !sameOwner(link, parent, counter.owner) {
 			continue
 		}
@@ -237,19 +184,11 @@ func (w *writer) counterOf(name string, n int64, parent reflect.Value) (nearest 
 	return nearest, found
 }
 
-func sameOwner(l Link, parent reflect.Value, owner string) bool {
+// sameOwner compares a field beside the linked one with that field of a request's struct.
+func sameOwner(l Link, parent any, owner string) bool {
 	if owner == "" {
 		return true
 	}
-	beside := reflect.ValueOf(l.Step.Response)
-	for _, element := range l.Path[:len(l.Path)-1] {
-		if name, is := element.(string); is {
-			beside = reflect.Indirect(beside).FieldByName(name)
-		} else {
-			beside = beside.Index(element.(int))
-		}
-	}
-	theirs := reflect.Indirect(reflect.Indirect(beside).FieldByName(owner))
-	ours := reflect.Indirect(parent.FieldByName(owner))
-	return theirs.IsValid() && ours.IsValid() && theirs.Equal(ours)
+	theirs := l.Path[:len(l.Path)-1].with(owner).In(l.Step.Response)
+	return theirs != nil && theirs == Path{owner}.In(parent)
 }

@@ -17,18 +17,18 @@ var bytesType = reflect.TypeFor[[]byte]()
 // literal writes one value as Go.
 type literal struct {
 	*writer
-	links  []FieldLink
-	encode func() []byte // of the whole message; nil: each field counts
-	parent reflect.Value // the struct whose field is being written
+	fetchOffset *Link
+	encode      func() []byte // of the whole message; nil: each field counts
+	parent      any           // the struct whose field is being written
 }
 
 func (w *writer) request(s *Step) string {
-	l := &literal{writer: w, links: s.Links, encode: func() []byte { return s.Request.AppendTo(nil) }}
+	l := &literal{writer: w, fetchOffset: s.FetchOffset, encode: func() []byte { return s.Request.AppendTo(nil) }}
 	return l.value(reflect.ValueOf(s.Request), nil)
 }
 
 func typeName(t reflect.Type) string {
-	return strings.NewReplacer("gotest.Record", "record", "gotest.", "", "uint8", "byte").Replace(t.String())
+	return strings.NewReplacer("gotest.", "", "uint8", "byte").Replace(t.String())
 }
 
 func (l *literal) value(v reflect.Value, path Path) string {
@@ -73,22 +73,17 @@ func (l *literal) value(v reflect.Value, path Path) string {
 	return l.fail("a %s cannot be written", v.Type())
 }
 
-// brokerFields hold broker ids.
-var brokerFields = []string{"Replicas", "ReplicaID", "BrokerID"}
-
 // variable is the expression for a value that differs from run to run; "" for any other.
 func (l *literal) variable(v reflect.Value, path Path) string {
-	for _, given := range l.links {
-		if slices.Equal(given.Field, path) {
-			return l.link(given.From, v.Type())
-		}
+	name := path.field()
+	if name == "FetchOffset" && l.fetchOffset != nil {
+		return l.link(*l.fetchOffset, v.Type())
 	}
 	if link, found := l.givenEarlier(v); found {
 		return l.link(link, v.Type())
 	}
-	name := path.field()
 	if name == "TopicID" && !v.IsZero() {
-		if topic := firstOf(l.parent, reflect.String, "Topic").String(); topic != "" {
+		if topic := firstName(l.parent, "Topic"); topic != "" {
 			return "topicID(" + l.text(topic) + ")"
 		}
 	}
@@ -110,7 +105,7 @@ func (l *literal) variableNumber(name string, v reflect.Value) string {
 		return l.link(link, v.Type())
 	}
 	switch {
-	case slices.Contains(brokerFields, name) && slices.Contains(l.Brokers, int32(n)):
+	case name == "Replicas" && slices.Contains(l.Brokers, int32(n)):
 		return fmt.Sprintf("brokerID(t, %d)", slices.Index(l.Brokers, int32(n)))
 	case name == "ReplicationFactor" && n > 1 && n <= int64(len(l.Brokers)):
 		return fmt.Sprintf("replicas(t, %d)", n)
@@ -135,10 +130,10 @@ func (l *literal) fields(v reflect.Value, path Path) string {
 		if name == "UnknownTags" || !l.isSent(field) {
 			continue
 		}
-		l.parent = v
+		l.parent = v.Interface()
 		text := l.value(field, path.with(name))
 		plainZero := field.IsZero() && (!field.CanInt() || text[0] == '0')
-		stated := slices.Contains(alwaysWritten, name) && v.Type() != reflect.TypeFor[Record]()
+		stated := slices.Contains(alwaysWritten, name) && v.Type() != reflect.TypeFor[record]()
 		if !plainZero || stated {
 			items = append(items, name+": "+text)
 		}
@@ -168,7 +163,9 @@ func (l *literal) isSent(field reflect.Value) bool {
 func braces(items []string) string {
 	const short = 70
 	line := strings.Join(items, ", ")
-	if len(line) <= short && !strings.Contains(line, "\n") || len(items) == 1 && line[0] == '{' {
+	fits := len(line) <= short && !strings.Contains(line, "\n")
+	oneStruct := len(items) == 1 && strings.HasPrefix(line, "{")
+	if fits || oneStruct {
 		return "{" + line + "}"
 	}
 	return "{\n" + strings.Join(items, ",\n") + ",\n}"
@@ -227,7 +224,7 @@ type embedded interface {
 
 // bytes writes a batch, a subscription or an assignment as the values that it holds.
 func (l *literal) bytes(raw []byte, path Path) string {
-	inner := &literal{writer: l.writer, links: l.links}
+	inner := &literal{writer: l.writer}
 	var message embedded
 	switch path.field() {
 	case "Records":

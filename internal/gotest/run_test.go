@@ -147,6 +147,11 @@ func TestLongTheTestsFailOnlyOnTheFaultyServer(t *testing.T) {
 			t.Errorf("%s, faulty: %v; want %q:\n%s", name, faulty.Load(), want, out)
 		}
 	}
+	unset := exec.Command(program, "-test.run", "TestRecords")
+	unset.Env = append(os.Environ(), "KAFKA_BOOTSTRAP=")
+	if out, err := unset.CombinedOutput(); err == nil || !strings.Contains(string(out), "set KAFKA_BOOTSTRAP") {
+		t.Errorf("without a server: %v\n%s", err, out)
+	}
 	var all sync.WaitGroup
 	all.Go(func() { expect("retry", "", "set KAFKA_RESTART") })
 	for _, test := range samples() {

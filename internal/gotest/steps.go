@@ -38,9 +38,6 @@ func writeFunction(test Test) (string, error) {
 	if len(test.Steps) == 0 {
 		return "", errors.New("it has no steps")
 	}
-	if test.Began.IsZero() {
-		test.Began = time.Now()
-	}
 	w := &writer{Test: test, at: len(test.Steps) - 1, linked: map[*Step]bool{}, held: map[*Step]bool{}}
 	blocks := []string{w.lastStep(w.Steps[w.at])}
 	for w.at--; w.at >= 0; w.at-- {
@@ -48,7 +45,7 @@ func writeFunction(test Test) (string, error) {
 			blocks = append(blocks, w.step(s))
 		}
 	}
-	head := "defer failOnPanic(t)"
+	head := "needBootstrap(t)\ndefer failOnPanic(t)"
 	if w.usesPrefix {
 		const shortest = 6 // fewer letters would repeat
 		head += fmt.Sprintf("\nprefix := freshPrefix(%d)", max(len(w.Prefix), shortest))
@@ -192,8 +189,7 @@ func errorName(code int16) string {
 }
 
 func (w *writer) route(s *Step) string {
-	req := reflect.ValueOf(s.Request)
-	named := func(fields ...string) string { return w.text(firstOf(req, reflect.String, fields...).String()) }
+	named := func(fields ...string) string { return w.text(firstName(s.Request, fields...)) }
 	to := "anyBroker"
 	switch s.To {
 	case AnyBroker:
@@ -202,9 +198,9 @@ func (w *writer) route(s *Step) string {
 	case Controller:
 		to = "controller"
 	case Leader:
-		to = fmt.Sprintf("leader(%s, %d)", named("Topic"), firstOf(req, reflect.Int32, "Partition", "Partitions").Int())
+		to = fmt.Sprintf("leader(%s, %d)", named("Topic"), firstPartition(s.Request))
 	case GroupCoordinator:
-		to = fmt.Sprintf("groupCoordinator(%s)", named("Group", "Groups", "GroupID"))
+		to = fmt.Sprintf("groupCoordinator(%s)", named("Group", "Groups"))
 	case TransactionCoordinator:
 		to = fmt.Sprintf("transactionCoordinator(%s)", named("TransactionalID", "TransactionalIDs"))
 	}
@@ -214,15 +210,21 @@ func (w *writer) route(s *Step) string {
 	return to
 }
 
-// firstOf finds the first string or int32 in a field with one of the names; else a zero.
-func firstOf(message reflect.Value, kind reflect.Kind, names ...string) reflect.Value {
-	for path, v := range leaves(message) {
-		if v.Kind() == kind && slices.Contains(names, path.field()) && (kind != reflect.String || v.Len() > 0) {
-			return v
+// firstName finds the first text in one of the fields; "" if there is none.
+func firstName(message any, fields ...string) string {
+	for path, v := range Leaves(message) {
+		if v.Kind() == reflect.String && v.Len() > 0 && slices.Contains(fields, path.field()) {
+			return v.String()
 		}
 	}
-	if kind == reflect.String {
-		return reflect.ValueOf("")
+	return ""
+}
+
+func firstPartition(req kmsg.Request) int64 {
+	for path, v := range Leaves(req) {
+		if v.CanInt() && slices.Contains([]string{"Partition", "Partitions"}, path.field()) {
+			return v.Int()
+		}
 	}
-	return reflect.ValueOf(0)
+	return 0
 }

@@ -195,7 +195,7 @@ func (p *prober) attempt(c check, version int16, try func(*trial) error) *findin
 		if shown.key != c.key && (shown.key == kmsg.Metadata || shown.key == kmsg.FindCoordinator) {
 			f.refusals = nil // the look-up of the broker has failed, which Kafka does not refuse
 		}
-		p.rate(&r, c.key, f.consequenceOf(shown.key))
+		p.rate(&r, c.key, f.consequenceOf(shown.key, t.sent))
 		r.testCase = testCase{f, t.sent}
 	}
 	p.record(r)

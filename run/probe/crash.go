@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"soak/internal/clientharm"
 	"soak/internal/gotest"
 )
 
@@ -92,7 +93,8 @@ func (all crashes) report(r *Report, started bool) {
 
 func (c *crash) result(started bool) Result {
 	r := Result{Area: Metadata, Check: "each node stays up", Outcome: Wrong, Request: "none", Response: "none", Kafka: "no request ends a broker", Log: c.log}
-	r.Harm, r.Consequence = crashesNode.Harm, crashesNode.Sentence
+	effect := clientharm.OfCrash()
+	r.Harm, r.Consequence = effect.Harm, effect.Sentence
 	if f := c.culprit; f != nil {
 		r.testCase = testCase{new(finding).whereKafka(gotest.Expect{That: gotest.Survives}), f.sent}
 		r.Area, r.Check = cmp.Or(f.check.area, r.Area), cmp.Or(f.check.name, r.Check)

@@ -3,6 +3,8 @@ package probe
 import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/clientharm"
 )
 
 // These checks find where a server differs from Kafka, and harms no record and no offset.
@@ -36,7 +38,8 @@ func (p *prober) checkCommitMetadata(m *member, offset int64) {
 		case got == "":
 			return differs("it keeps the offset, and drops the string")
 		}
-		return wrong("OffsetFetch gives the string %.40q instead of %q", got, commitMetadata).so(wrongMetadata).
+		return wrong("OffsetFetch gives the string %.40q instead of %q", got, commitMetadata).
+			inField(kmsg.OffsetFetch, "Metadata", clientharm.Other).
 			whereKafka(equals(t.committedField("Metadata"), commitMetadata))
 	})
 }

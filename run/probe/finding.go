@@ -35,12 +35,19 @@ type finding struct {
 	unreadable bool
 	accepted   bool                   // the request has succeeded
 	refusals   []int16                // of which Kafka gives one, the usual first; nil: it succeeds
-	effect     clientharm.Consequence // of a wrong value
-	expect     *gotest.Expect         // instead of a wrong value
-	offset     *int64                 // of the record that the finding is about
+	effect     clientharm.Consequence // where no code or field says it
+	field      *wrongField
+	expect     *gotest.Expect // instead of a wrong value
+	offset     *int64         // of the record that the finding is about
 }
 
-// so adds what a wrong value does to clients.
+// inField names the wrong value of the response to a request.
+func (f *finding) inField(request kmsg.Key, name string, deviation clientharm.Deviation) *finding {
+	f.field = &wrongField{request, name, deviation}
+	return f
+}
+
+// so adds what the response does to clients.
 func (f *finding) so(effect clientharm.Consequence) *finding {
 	f.effect = effect
 	return f
@@ -81,7 +88,7 @@ func unreadable(format string, args ...any) *finding {
 	f := wrong("the response is unreadable: "+format, args...)
 	f.unusable, f.unreadable = true, true
 	if strings.Contains(f.why, "bytes follow the last field") {
-		f.effect = ignoresExtra
+		f.effect = clientharm.OfExtraBytes()
 	}
 	return f
 }

@@ -3,7 +3,6 @@ package probe
 import (
 	"cmp"
 	"fmt"
-	"reflect"
 	"slices"
 	"time"
 
@@ -57,10 +56,10 @@ func (f *finding) expectation(resp kmsg.Response) gotest.Expect {
 		return answers(0)
 	}
 	// Kafka's response is right, so it is not this one. Its items say more than its header.
-	fields := reflect.ValueOf(resp).Elem()
 	for _, name := range []string{"Groups", "Coordinators", "Topics", "ApiKeys", "Brokers"} {
-		if list := fields.FieldByName(name); list.IsValid() && list.Len() > 0 {
-			return isNot(gotest.Path{name}, list.Interface())
+		list := gotest.Path{name}
+		if (gotest.Path{name, 0}).In(resp) != nil {
+			return isNot(list, list.In(resp))
 		}
 	}
 	return isNot(nil, resp)
@@ -133,9 +132,12 @@ func (c testCase) test() (test gotest.Test, shown []string) {
 
 // fetchOf finds the Fetch of a trial that should have given an offset; nil if there is none.
 func fetchOf(journal []*sentRequest, last *sentRequest, offset int64) *sentRequest {
+	if last.key() != kmsg.Fetch {
+		return nil
+	}
 	for _, s := range slices.Backward(journal) {
 		req, is := s.Request.(*kmsg.FetchRequest)
-		if is && s.trial == last.trial && last.key() == kmsg.Fetch && req.Topics[0].Partitions[0].FetchOffset <= offset {
+		if is && s.trial == last.trial && req.Topics[0].Partitions[0].FetchOffset <= offset {
 			return s
 		}
 	}
@@ -160,11 +162,11 @@ func writeAt(earlier []*sentRequest, of *sentRequest, offset int64) (found *sent
 }
 
 func (s *sentRequest) baseOffset() (offset int64, acknowledged bool) {
-	resp, is := s.Response.(*kmsg.ProduceResponse)
-	if !is || s.refused() || len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1 {
+	if s.key() != kmsg.Produce || s.refused() {
 		return 0, false
 	}
-	return resp.Topics[0].Partitions[0].BaseOffset, true
+	offset, acknowledged = inPartition("BaseOffset").In(s.Response).(int64)
+	return offset, acknowledged
 }
 
 // testBuilder makes the steps of one test. The journal's are shared by all tests.
@@ -187,7 +189,7 @@ func (b *testBuilder) add(s, last *sentRequest) {
 	if req, is := s.Request.(*kmsg.FetchRequest); is {
 		offset := req.Topics[0].Partitions[0].FetchOffset
 		if link, linked := b.linked(writtenAt(offset), s).(gotest.Link); linked && offset > 0 {
-			step.Links = []gotest.FieldLink{{Field: inPartition("FetchOffset"), From: link}}
+			step.FetchOffset = &link
 		}
 	}
 	b.sent, b.steps[s], b.list = append(b.sent, s), step, append(b.list, step)

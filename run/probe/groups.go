@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/clientharm"
 	"soak/internal/gotest"
 	"soak/internal/single"
 )
@@ -53,7 +54,8 @@ func (c coordinated) route(t *trial, again bool) (string, error) {
 	found := single.Coordinator(resp)
 	addr = hostPort(found.Host, found.Port)
 	if !slices.ContainsFunc(t.brokerIDs(), func(id int32) bool { return t.address(id) == addr }) {
-		return "", wrong("it names broker %d at %s, an address that Metadata does not list", found.NodeID, addr).so(findsNoBroker)
+		return "", wrong("it names broker %d at %s, an address that Metadata does not list", found.NodeID, addr).
+			inField(kmsg.FindCoordinator, "Host", clientharm.Other)
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -135,16 +137,18 @@ func (t *trial) join(tp *topic) (*member, error) {
 	m.id, m.generation, m.session = resp.MemberID, resp.Generation, t.lease
 	switch {
 	case m.id == "" || resp.LeaderID != m.id:
-		return nil, wrong("the only member is not the group's leader").so(neverAssigned).
+		return nil, wrong("the only member is not the group's leader").inField(kmsg.JoinGroup, "LeaderID", clientharm.Other).
 			whereKafka(equals(gotest.Path{"LeaderID"}, fieldOf{t.sent, "MemberID", 0}))
 	case resp.Protocol == nil || *resp.Protocol != assignor:
-		return nil, wrong("the group's protocol is %.40q, and its only member has offered %q", *cmp.Or(resp.Protocol, new("")), assignor).so(failsPoll).
+		return nil, wrong("the group's protocol is %.40q, and its only member has offered %q", *cmp.Or(resp.Protocol, new("")), assignor).
+			inField(kmsg.JoinGroup, "Protocol", clientharm.Other).
 			whereKafka(equals(gotest.Path{"Protocol"}, assignor))
 	case len(resp.Members) != 1 || resp.Members[0].MemberID != m.id:
-		return nil, wrong("the leader is not given the group's one member").so(neverAssigned).
+		return nil, wrong("the leader is not given the group's one member").inField(kmsg.JoinGroup, "Members", clientharm.Other).
 			whereKafka(equals(gotest.Path{"Members", 0, "MemberID"}, fieldOf{t.sent, "MemberID", 0}))
 	case !subscribes(resp.Members[0].ProtocolMetadata, tp.name):
-		return nil, wrong("the leader is not given the member's subscription").so(neverAssigned).
+		return nil, wrong("the leader is not given the member's subscription").
+			inField(kmsg.JoinGroup, "ProtocolMetadata", clientharm.Other).
 			whereKafka(equals(gotest.Path{"Members", 0, "ProtocolMetadata"}, m.subscription()))
 	}
 	return m, nil
@@ -166,7 +170,8 @@ func (t *trial) sync(m *member) error {
 	}
 	var got kmsg.ConsumerMemberAssignment
 	if got.ReadFrom(resp.MemberAssignment) != nil || !bytes.Equal((&kmsg.ConsumerMemberAssignment{Topics: got.Topics}).AppendTo(nil), m.assignment()) {
-		return wrong("the member is not given the assignment that the leader sent").so(readsOtherParts).
+		return wrong("the member is not given the assignment that the leader sent").
+			inField(kmsg.SyncGroup, "MemberAssignment", clientharm.Other).
 			whereKafka(equals(gotest.Path{"MemberAssignment"}, m.assignment()))
 	}
 	return nil
@@ -261,7 +266,12 @@ func (t *trial) committedWith(m *member, want int64) (string, error) {
 		return "", wrong(otherPartition)
 	}
 	if got != want {
-		f := wrong("OffsetFetch gives %d instead of %d", got, want).so(resumesWrongly).whereKafka(equals(t.committedField("Offset"), want))
+		deviation := clientharm.Other
+		if want == none {
+			deviation = clientharm.Extra
+		}
+		f := wrong("OffsetFetch gives %d instead of %d", got, want).inField(kmsg.OffsetFetch, "Offset", deviation).
+			whereKafka(equals(t.committedField("Offset"), want))
 		f.otherOffset = true
 		return "", f
 	}
@@ -406,9 +416,6 @@ func (p *prober) checkLeaving(main *topic, joined *stock[*member]) {
 			return err
 		}
 		err = refusedWith(t.heartbeat(m), "the member still belongs to the group", kerr.UnknownMemberID, kerr.GroupIDNotFound, kerr.IllegalGeneration)
-		if f := found(err); f.accepted {
-			f.so(keepsMember)
-		}
 		if err == nil {
 			m.id = ""
 			emptied.add(m)

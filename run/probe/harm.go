@@ -10,42 +10,29 @@ import (
 	"soak/internal/clientharm"
 )
 
-func consequence(harm clientharm.Harm, sentence string) clientharm.Consequence {
-	return clientharm.Consequence{Harm: harm, Sentence: sentence}
+// wrongField is a wrong value, in the terms of clientharm's table.
+type wrongField struct {
+	request   kmsg.Key
+	name      string
+	deviation clientharm.Deviation
 }
 
-// The consequences of wrong values. Those of wrong codes and missing responses are clientharm's.
-var (
-	losesRecords     = consequence(clientharm.Data, "a consumer never gets records whose send has succeeded")
-	changesRecords   = consequence(clientharm.Data, "a consumer gets other records than were sent")
-	repeatsRecords   = consequence(clientharm.Data, "a producer's retry stores its records twice")
-	sharesOffsets    = consequence(clientharm.Data, "a producer is given offsets at which a consumer finds other records")
-	sharesProducerID = consequence(clientharm.Data, "one producer's records can be dropped as the retries of another")
-	showsUncommitted = consequence(clientharm.Data, "a consumer with read_committed processes records that were never committed")
-	seeksWrongly     = consequence(clientharm.Data, "a consumer that seeks there skips records, or repeats them")
-	resumesWrongly   = consequence(clientharm.Data, "a consumer resumes at the wrong offset, so it skips records, or repeats them")
-	readsOtherParts  = consequence(clientharm.Data, "a consumer reads other partitions than it was assigned")
-	crashesNode      = consequence(clientharm.Crash, "all clients of the node lose it")
-	stallsConsumer   = consequence(clientharm.Hang, "a consumer fetches the same offset again and again")
-	findsNoBroker    = consequence(clientharm.Hang, "a client finds no broker for its requests, and retries until its timeout")
-	findsNoTopic     = consequence(clientharm.Hang, "a producer waits for the topic until its timeout")
-	neverAssigned    = consequence(clientharm.Hang, "a consumer joins, and is assigned no partitions")
-	keepsMember      = consequence(clientharm.Hang, "the partitions of a closed consumer stay unread until its session expires")
-	failsPoll        = consequence(clientharm.Failure, "a Java consumer's poll throws")
-	wrongLag         = consequence(clientharm.Failure, "a consumer computes a wrong lag, and a wrong end of the partition")
-	wrongTimes       = consequence(clientharm.Failure, "a consumer gets records without their time")
-	wrongOffset      = consequence(clientharm.Failure, "a producer's send returns a wrong offset")
-	wrongMetadata    = consequence(clientharm.Failure, "a consumer's committed returns another string than it committed")
-	wrongTopic       = consequence(clientharm.Failure, "Java's Admin.describeTopics gives a wrong result")
-	createsTopics    = consequence(clientharm.Failure, "a consumer or an admin tool that only asks for a topic creates it")
-	noProducer       = consequence(clientharm.Failure, "an idempotent producer cannot begin")
-	breaksConnection = consequence(clientharm.Failure, "a client takes it for the response to its next request, and drops the connection")
-	ignoresExtra     = consequence(clientharm.Unknown, "clients ignore extra bytes, but whether they read the fields before them rightly is unknown")
-	notKnown         = consequence(clientharm.Unknown, "what clients do with it is unknown")
-)
+// consequence needs the trial's last request, as the harm may depend on what was asked.
+func (w wrongField) consequence(last *sentRequest) clientharm.Consequence {
+	field := clientharm.Field{Request: w.request.Request(), Path: []string{w.name}, Deviation: w.deviation}
+	if last != nil && last.key() == w.request {
+		field.Request = last.Request
+	}
+	return clientharm.OfField(field)
+}
+
+// listsMissingTopic is for a Metadata response with a topic that should not exist.
+func listsMissingTopic() clientharm.Consequence {
+	return clientharm.OfError(kmsg.Metadata, 0, kerr.UnknownTopicOrPartition.Code)
+}
 
 // consequenceOf is what clients do with the wrong response to a request.
-func (f *finding) consequenceOf(request kmsg.Key) clientharm.Consequence {
+func (f *finding) consequenceOf(request kmsg.Key, last *sentRequest) clientharm.Consequence {
 	var want int16
 	if len(f.refusals) > 0 {
 		want = f.refusals[0]
@@ -53,6 +40,8 @@ func (f *finding) consequenceOf(request kmsg.Key) clientharm.Consequence {
 	switch {
 	case f.effect.Harm != "":
 		return f.effect
+	case f.field != nil:
+		return f.field.consequence(last)
 	case f.silent:
 		return clientharm.OfSilence(request)
 	case f.closed:
@@ -62,7 +51,7 @@ func (f *finding) consequenceOf(request kmsg.Key) clientharm.Consequence {
 	case f.code != 0 || f.accepted:
 		return clientharm.OfError(request, f.code, want)
 	}
-	return notKnown
+	return clientharm.OfOther()
 }
 
 // rate says how much a wrong result matters.

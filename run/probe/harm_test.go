@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/clientharm"
 	"soak/internal/foreign"
 	"soak/internal/longtest"
 )
@@ -74,6 +75,28 @@ func TestWrongResultsAreListedByTheirHarm(t *testing.T) {
 		if !slices.Contains(summaries(r.Results), want) {
 			t.Errorf("no %q in %q", want, summaries(r.Results))
 		}
+	}
+}
+
+// A row that becomes harmless would turn a lost, damaged or misplaced record into a pass.
+func TestWrongRecordsStayWrong(t *testing.T) {
+	for _, w := range []wrongField{
+		{kmsg.Fetch, "Records", clientharm.Missing}, {kmsg.Fetch, "Records", clientharm.Extra},
+		{kmsg.Fetch, "Key", clientharm.Other}, {kmsg.Fetch, "Value", clientharm.Other}, {kmsg.Fetch, "Time", clientharm.Unset},
+		{kmsg.Fetch, "Batches", clientharm.Other}, {kmsg.Fetch, "Progress", clientharm.Missing}, {kmsg.Fetch, "HighWatermark", clientharm.Other},
+		{kmsg.Produce, "Records", clientharm.Extra}, {kmsg.Produce, "Response", clientharm.Extra},
+		{kmsg.Produce, "BaseOffset", clientharm.Lower}, {kmsg.Produce, "BaseOffset", clientharm.Unset},
+		{kmsg.ListOffsets, "Offset", clientharm.Lower}, {kmsg.ListOffsets, "Offset", clientharm.Higher},
+		{kmsg.OffsetFetch, "Offset", clientharm.Other}, {kmsg.OffsetFetch, "Offset", clientharm.Extra},
+		{kmsg.InitProducerID, "ProducerID", clientharm.Lower}, {kmsg.InitProducerID, "ProducerID", clientharm.Unset},
+		{kmsg.ApiVersions, "ApiKeys", clientharm.Empty},
+	} {
+		if c := w.consequence(nil); c.Harm.Rank() > clientharm.Failure.Rank() {
+			t.Errorf("%s of %s: %v", w.name, w.request.Name(), c)
+		}
+	}
+	if c := listsMissingTopic(); c.Harm != clientharm.Failure {
+		t.Errorf("a topic that should not exist: %v", c)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/clientharm"
 	"soak/internal/gotest"
 )
 
@@ -28,7 +29,8 @@ func (t *trial) newProducer(transactional *string) (producer, error) {
 		return producer{}, err
 	}
 	if resp.ProducerID < 0 || resp.ProducerEpoch < 0 {
-		return producer{}, wrong("it gives neither an error nor a producer id").so(noProducer).
+		return producer{}, wrong("it gives neither an error nor a producer id").
+			inField(kmsg.InitProducerID, "ProducerID", clientharm.Unset).
 			whereKafka(isNot(gotest.Path{"ProducerID"}, min(resp.ProducerID, -1)))
 	}
 	return producer{id: resp.ProducerID, epoch: resp.ProducerEpoch, transactional: transactional}, nil
@@ -45,7 +47,8 @@ func (p *prober) checkIdempotence(main *topic) {
 			return err
 		}
 		if first := ids[by.id]; first != nil {
-			return wrong("it gives two producers the same id").so(sharesProducerID).whereKafka(isNot(gotest.Path{"ProducerID"}, fieldOf{first, "ProducerID", 0}))
+			return wrong("it gives two producers the same id").inField(kmsg.InitProducerID, "ProducerID", clientharm.Lower).
+				whereKafka(isNot(gotest.Path{"ProducerID"}, fieldOf{first, "ProducerID", 0}))
 		}
 		ids[by.id] = t.sent
 		return nil
@@ -104,7 +107,8 @@ func (p *prober) checkEpochs(tp *topic, by producer, remembered lease) {
 		w := t.newWrite(producer{id: by.id, epoch: by.epoch + 1})
 		err := t.produce(tp, w, allReplicas)
 		if has(err, kerr.DuplicateSequenceNumber) || err == nil && w.offset < 2*perWrite {
-			f := wrong("it takes new records for a retry from the old epoch, so they are lost").so(losesRecords)
+			f := wrong("it takes new records for a retry from the old epoch, so they are lost").
+				inField(kmsg.Fetch, "Records", clientharm.Missing)
 			if err != nil {
 				return f.whereKafka(answers(0))
 			}
@@ -138,7 +142,8 @@ func (t *trial) storedOnce(tp *topic, w *write) error {
 	case err != nil:
 		return err
 	case retry.offset != w.offset:
-		return wrong("the retry is acknowledged at offset %d, and the first attempt at %d", retry.offset, w.offset).so(repeatsRecords).
+		return wrong("the retry is acknowledged at offset %d, and the first attempt at %d", retry.offset, w.offset).
+			inField(kmsg.Produce, "Records", clientharm.Extra).
 			whereKafka(equals(inPartition("BaseOffset"), writtenAt(w.offset)))
 	}
 	by := w.by
@@ -146,7 +151,8 @@ func (t *trial) storedOnce(tp *topic, w *write) error {
 	next := t.newWrite(by)
 	err := t.produce(tp, next, allReplicas)
 	if err == nil && next.offset != w.end() {
-		err = wrong("the write after the retry is at offset %d instead of %d", next.offset, w.end()).so(repeatsRecords).
+		err = wrong("the write after the retry is at offset %d instead of %d", next.offset, w.end()).
+			inField(kmsg.Produce, "Records", clientharm.Extra).
 			whereKafka(equals(inPartition("BaseOffset"), writtenAt(w.end())))
 	}
 	return err

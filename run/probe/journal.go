@@ -57,21 +57,10 @@ func (s *sentRequest) asksPlainID() bool {
 }
 
 // names lists the topics, groups and transactional ids of the request.
-func (s *sentRequest) names() []string { return namesIn(reflect.ValueOf(s.Request), s.trial.Prefix) }
-
-func namesIn(v reflect.Value, prefix string) (names []string) {
-	switch v = reflect.Indirect(v); v.Kind() {
-	case reflect.String:
-		if strings.HasPrefix(v.String(), prefix) {
-			names = []string{v.String()}
-		}
-	case reflect.Struct:
-		for i := range v.NumField() {
-			names = append(names, namesIn(v.Field(i), prefix)...)
-		}
-	case reflect.Slice:
-		for i := range v.Len() {
-			names = append(names, namesIn(v.Index(i), prefix)...)
+func (s *sentRequest) names() (names []string) {
+	for _, v := range gotest.Leaves(s.Request) {
+		if v.Kind() == reflect.String && strings.HasPrefix(v.String(), s.trial.Prefix) {
+			names = append(names, v.String())
 		}
 	}
 	return names

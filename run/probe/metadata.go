@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/clientharm"
 	"soak/internal/gotest"
 	"soak/internal/single"
 )
@@ -30,7 +31,7 @@ func (t *trial) metadata(req *kmsg.MetadataRequest) (*kmsg.MetadataResponse, err
 		return nil, err
 	}
 	if len(resp.Brokers) == 0 {
-		return nil, passing("it lists no broker").so(findsNoBroker).
+		return nil, passing("it lists no broker").inField(kmsg.Metadata, "Brokers", clientharm.Missing).
 			whereKafka(gotest.Expect{That: gotest.Count, Path: gotest.Path{"Brokers"}, Value: 0, Not: true})
 	}
 	brokers := map[int32]string{}
@@ -39,7 +40,7 @@ func (t *trial) metadata(req *kmsg.MetadataRequest) (*kmsg.MetadataResponse, err
 			return nil, wrong("it lists broker %d twice", b.NodeID)
 		}
 		if b.Host == "" || b.Port < 1 || b.Port > 65535 {
-			return nil, wrong("broker %d has no valid address", b.NodeID).so(findsNoBroker)
+			return nil, wrong("broker %d has no valid address", b.NodeID).inField(kmsg.Metadata, "Host", clientharm.Other)
 		}
 		brokers[b.NodeID] = hostPort(b.Host, b.Port)
 	}
@@ -200,14 +201,14 @@ func (p *prober) checkStillMissing(missing map[int16]string) {
 					}
 					switch described := topicIn(resp, name); {
 					case described == nil:
-						return wrong("the response leaves the topic out").so(notKnown)
+						return wrong("the response leaves the topic out").inField(kmsg.Metadata, "Topics", clientharm.Placeholder)
 					case described.ErrorCode == kerr.UnknownTopicOrPartition.Code:
 						p.made.topics.forget(name)
 						return nil
 					case described.ErrorCode == 0 && len(described.Partitions) == 0:
-						return wrong("it gives no error for a topic that does not exist").so(wrongTopic)
+						return wrong("it gives no error for a topic that does not exist").so(listsMissingTopic())
 					case described.ErrorCode == 0:
-						return wrong(created).so(createsTopics)
+						return wrong(created).so(listsMissingTopic())
 					default:
 						return refusal(described.ErrorCode)
 					}
@@ -245,7 +246,8 @@ func (p *prober) checkDescription(main *topic) {
 			}
 			described := topicIn(resp, main.name)
 			if described == nil {
-				return wrong("the response leaves the topic out").so(findsNoTopic).whereKafka(equals(inTopic(main.name, "ErrorCode"), 0))
+				return wrong("the response leaves the topic out").inField(kmsg.Metadata, "Topics", clientharm.Missing).
+					whereKafka(equals(inTopic(main.name, "ErrorCode"), 0))
 			}
 			if err := t.led(described); err != nil {
 				return err
@@ -261,14 +263,14 @@ func (p *prober) led(described *kmsg.MetadataResponseTopic) error {
 		return err
 	}
 	if len(described.Partitions) == 0 {
-		return passing("the topic has no partition").so(findsNoTopic)
+		return passing("the topic has no partition").inField(kmsg.Metadata, "Leader", clientharm.Unset)
 	}
 	for _, part := range described.Partitions {
 		if part.ErrorCode != 0 && part.ErrorCode != kerr.ReplicaNotAvailable.Code { // which is about a follower
 			return refusal(part.ErrorCode)
 		}
 		if p.address(part.Leader) == "" {
-			return passing("a partition's leader is not among the brokers").so(findsNoBroker)
+			return passing("a partition's leader is not among the brokers").inField(kmsg.Metadata, "Leader", clientharm.Unset)
 		}
 	}
 	return nil
@@ -276,20 +278,21 @@ func (p *prober) led(described *kmsg.MetadataResponseTopic) error {
 
 func consistent(described *kmsg.MetadataResponseTopic, partitions int) error {
 	if len(described.Partitions) != partitions {
-		return wrong("it lists %d partitions of %d", len(described.Partitions), partitions).so(wrongTopic).
+		return wrong("it lists %d partitions of %d", len(described.Partitions), partitions).
+			inField(kmsg.Metadata, "Partitions", clientharm.Other).
 			whereKafka(counts(inTopic(*described.Topic, "Partitions"), partitions))
 	}
 	seen := map[int32]bool{}
 	for _, part := range described.Partitions {
 		switch {
 		case seen[part.Partition] || part.Partition < 0 || int(part.Partition) >= partitions:
-			return wrong("the partitions are not numbered from 0 on").so(wrongTopic)
+			return wrong("the partitions are not numbered from 0 on").inField(kmsg.Metadata, "Partitions", clientharm.Other)
 		case !slices.Contains(part.Replicas, part.Leader):
-			return wrong("a partition's leader is not among its replicas").so(wrongTopic)
+			return wrong("a partition's leader is not among its replicas").inField(kmsg.Metadata, "Replicas", clientharm.Other)
 		case !slices.Contains(part.ISR, part.Leader):
-			return wrong("a partition's leader is not in its ISR").so(wrongTopic)
+			return wrong("a partition's leader is not in its ISR").inField(kmsg.Metadata, "ISR", clientharm.Missing)
 		case slices.ContainsFunc(part.ISR, func(id int32) bool { return !slices.Contains(part.Replicas, id) }):
-			return wrong("a partition's ISR has a broker that is no replica").so(wrongTopic)
+			return wrong("a partition's ISR has a broker that is no replica").inField(kmsg.Metadata, "ISR", clientharm.Extra)
 		}
 		seen[part.Partition] = true
 	}

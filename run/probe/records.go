@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/clientharm"
 	"soak/internal/decompress"
 	"soak/internal/gotest"
 	"soak/internal/single"
@@ -126,7 +127,8 @@ func (t *trial) produce(tp *topic, w *write, acks int16) error {
 		return wrong(otherPartition)
 	}
 	if w.offset = resp.Topics[0].Partitions[0].BaseOffset; w.offset < 0 {
-		return wrong("it acknowledges the write without an offset").so(wrongOffset).whereKafka(isNot(inPartition("BaseOffset"), w.offset))
+		return wrong("it acknowledges the write without an offset").inField(kmsg.Produce, "BaseOffset", clientharm.Unset).
+			whereKafka(isNot(inPartition("BaseOffset"), w.offset))
 	}
 	return nil
 }
@@ -153,7 +155,7 @@ func (t *trial) fetch(tp *topic, offset int64, isolation int8) (fetched, error) 
 	}
 	later, err := t.fetchOnce(tp, offset, isolation)
 	if got.highWatermark = later.highWatermark; err == nil && got.next > got.highWatermark {
-		return fetched{}, wrong("it returns records above its high watermark").so(wrongLag).
+		return fetched{}, wrong("it returns records above its high watermark").inField(kmsg.Fetch, "HighWatermark", clientharm.Other).
 			whereKafka(isNot(inPartition("HighWatermark"), writtenAt(got.highWatermark)))
 	}
 	return got, err
@@ -181,13 +183,16 @@ func (t *trial) fetchOnce(tp *topic, offset int64, isolation int8) (fetched, err
 	}
 	got, next := kgo.ProcessFetchPartition(how, &resp.Topics[0].Partitions[0], decompress.Franz{}, nil)
 	if got.Err != nil {
-		return fetched{}, wrong("its records cannot be read: %v", got.Err).so(failsPoll).whereKafka(givesRecords)
+		return fetched{}, wrong("its records cannot be read: %v", got.Err).
+			inField(kmsg.Fetch, "Batches", clientharm.Other).whereKafka(givesRecords)
 	}
 	if isolation == committed {
 		t.noteSkipped(&resp.Topics[0].Partitions[0], offset, got.Records)
 	}
 	if part := resp.Topics[0].Partitions[0]; next <= offset && offset < part.HighWatermark && len(part.RecordBatches) > 0 && isolation == uncommitted {
-		return fetched{}, wrong("its bytes have no record from the offset on, so a consumer stays there").so(stallsConsumer).whereKafka(givesRecords)
+		return fetched{}, wrong("its bytes have no record from the offset on, so a consumer stays there").
+			inField(kmsg.Fetch, "Progress", clientharm.Missing).
+			whereKafka(givesRecords)
 	}
 	return fetched{got.Records, next, got.HighWatermark}, nil
 }
@@ -214,7 +219,8 @@ func readableIn(version int16, records []byte) error {
 		return nil
 	}
 	if format := records[formatAt]; format > 1 || format == 1 && version < firstWithTimes {
-		return wrong("it gives records in format %d, which clients of this version cannot read", format).so(failsPoll).
+		return wrong("it gives records in format %d, which clients of this version cannot read", format).
+			inField(kmsg.Fetch, "Batches", clientharm.Other).
 			whereKafka(isNot(inPartition("RecordBatches", formatAt), format))
 	}
 	return nil
@@ -226,7 +232,8 @@ func (t *trial) readTo(tp *topic, from, end int64, isolation int8) (records []*k
 		err = t.poll(func() error {
 			got, err := t.fetch(tp, from, isolation)
 			if has(err, kerr.OffsetOutOfRange) || err == nil && got.next <= from { // the high watermark may lag
-				f := passing("acknowledged records do not come").so(losesRecords).whereKafka(givesRecords)
+				f := passing("acknowledged records do not come").
+					inField(kmsg.Fetch, "Records", clientharm.Missing).whereKafka(givesRecords)
 				f.vanished = err != nil
 				return f
 			}
@@ -242,26 +249,37 @@ func (t *trial) readTo(tp *topic, from, end int64, isolation int8) (records []*k
 // holds is nil if the records have each record of a write at its offset, from an offset on.
 func (t *trial) holds(records []*kgo.Record, w *write, from int64) error {
 	for i := int(max(from-w.offset, 0)); i < perWrite; i++ {
-		offset, field := w.offset+int64(i), "Value"
-		at := slices.IndexFunc(records, func(r *kgo.Record) bool { return r.Offset == offset })
-		var f *finding
-		switch {
-		case at < 0 && slices.Contains(t.skipped, offset):
-			f = wrong("Fetch has the committed records, but read_committed skips them, as its list of aborted transactions is wrong").so(losesRecords)
-		case at < 0:
-			f = wrong("Fetch lacks the record that was acknowledged at offset %d", offset).so(losesRecords)
-		case string(records[at].Key) != w.value(i):
-			field = "Key"
-			fallthrough
-		case string(records[at].Value) != w.value(i):
-			r := records[at]
-			f = wrong("offset %d has the key %.40q and the value %.40q; both were written as %q", offset, r.Key, r.Value, w.value(i)).so(changesRecords)
-		default:
-			continue
+		offset := w.offset + int64(i)
+		if f, field := t.compareRecord(records, offset, w.value(i)); f != nil {
+			path := consumed(gotest.Key{Field: "Offset", Value: writtenAt(offset)}, field)
+			return f.at(offset).whereKafka(equals(path, w.value(i)))
 		}
-		return f.at(offset).whereKafka(equals(consumed(gotest.Key{Field: "Offset", Value: writtenAt(offset)}, field), w.value(i)))
 	}
 	return nil
+}
+
+// compareRecord is nil if the record at an offset has want as its key and its value. Else it also
+// names the field that a test should look at.
+func (t *trial) compareRecord(records []*kgo.Record, offset int64, want string) (f *finding, field string) {
+	at := slices.IndexFunc(records, func(r *kgo.Record) bool { return r.Offset == offset })
+	if at < 0 {
+		f = wrong("Fetch lacks the record that was acknowledged at offset %d", offset)
+		if slices.Contains(t.skipped, offset) {
+			f = wrong("Fetch has the committed records, but read_committed skips them, as its list of aborted transactions is wrong")
+		}
+		return f.inField(kmsg.Fetch, "Records", clientharm.Missing), "Value"
+	}
+	r := records[at]
+	switch {
+	case string(r.Key) != want:
+		field = "Key"
+	case string(r.Value) != want:
+		field = "Value"
+	default:
+		return nil, ""
+	}
+	f = wrong("offset %d has the key %.40q and the value %.40q; both were written as %q", offset, r.Key, r.Value, want)
+	return f.inField(kmsg.Fetch, field, clientharm.Other), field
 }
 
 // log is what was acknowledged in a partition.
@@ -290,7 +308,8 @@ func (l *log) write(t *trial, acks int16) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if slices.ContainsFunc(l.writes, func(o *write) bool { return o.offset < w.end() && w.offset < o.end() }) {
-		return wrong("it acknowledges two writes at the same offset").so(sharesOffsets).at(w.offset).
+		return wrong("it acknowledges two writes at the same offset").
+			inField(kmsg.Produce, "BaseOffset", clientharm.Lower).at(w.offset).
 			whereKafka(isNot(inPartition("BaseOffset"), writtenAt(w.offset)))
 	}
 	l.writes = append(l.writes, w)
@@ -344,7 +363,8 @@ func (p *prober) checkMessageSets() {
 		}
 		records, err := t.readTo(tp, w.offset, w.end(), uncommitted)
 		if err = cmp.Or(err, t.holds(records, w, 0)); found(err).outcome == Wrong && !found(err).lasted {
-			return wrong("it acknowledges them, and Fetch does not give them back").so(losesRecords).at(w.offset).
+			return wrong("it acknowledges them, and Fetch does not give them back").
+				inField(kmsg.Fetch, "Records", clientharm.Missing).at(w.offset).
 				whereKafka(equals(consumed(0, "Value"), w.value(0)))
 		}
 		return err
@@ -373,7 +393,7 @@ func (p *prober) checkWrites(l *log) {
 			l.unsure = err != nil
 			return err
 		}
-		return wrong("a later write gets a lower offset").so(sharesOffsets).at(before.offset).
+		return wrong("a later write gets a lower offset").inField(kmsg.Produce, "BaseOffset", clientharm.Lower).at(before.offset).
 			whereKafka(equals(inPartition("BaseOffset"), writtenAt(before.end())))
 	})
 }
@@ -396,7 +416,8 @@ func (t *trial) produceUnanswered(tp *topic) error {
 		_, raw, err := c.exchange(ctx, next)
 		if len(raw) >= 4 && int32(binary.BigEndian.Uint32(raw)) == unanswered {
 			t.saw(req, nil, raw, 0)
-			return wrong("it responds, and a client takes that for the response to its next request").so(breaksConnection).
+			return wrong("it responds, and a client takes that for the response to its next request").
+				inField(kmsg.Produce, "Response", clientharm.Extra).
 				whereKafka(gotest.Expect{That: gotest.HeldBack})
 		}
 		t.saw(req, nil, nil, 0)
@@ -446,7 +467,8 @@ func (p *prober) checkReads(l *log) (all []*kgo.Record) {
 		}
 		got, err := t.fetch(l.topic, end, uncommitted)
 		if err == nil && (len(got.records) > 0 || got.highWatermark != end) {
-			return wrong("the last acknowledged record is at %d, and the high watermark is %d", end-1, got.highWatermark).so(wrongLag).
+			return wrong("the last acknowledged record is at %d, and the high watermark is %d", end-1, got.highWatermark).
+				inField(kmsg.Fetch, "HighWatermark", clientharm.Other).
 				whereKafka(equals(inPartition("HighWatermark"), writtenAt(end)))
 		}
 		return err
@@ -486,12 +508,18 @@ func (t *trial) wantOffset(tp *topic, millis, want int64) error {
 	if req.Version == 0 {
 		path = inPartition("OldStyleOffsets", 0)
 		if len(got.OldStyleOffsets) == 0 {
-			return wrong("it gives an empty list of offsets").so(failsPoll).whereKafka(counts(inPartition("OldStyleOffsets"), 1))
+			return wrong("it gives an empty list of offsets").inField(kmsg.ListOffsets, "Offset", clientharm.Unset).
+				whereKafka(counts(inPartition("OldStyleOffsets"), 1))
 		}
 		got.Offset = got.OldStyleOffsets[0]
 	}
 	if got.Offset != want {
-		f := wrong("it gives offset %d instead of %d", got.Offset, want).so(seeksWrongly).whereKafka(equals(path, writtenAt(want)))
+		deviation := clientharm.Lower
+		if got.Offset > want {
+			deviation = clientharm.Higher
+		}
+		f := wrong("it gives offset %d instead of %d", got.Offset, want).inField(kmsg.ListOffsets, "Offset", deviation).
+			whereKafka(equals(path, writtenAt(want)))
 		if millis > 0 && !t.wroteAt(millis) { // the time is the server's own, which a test cannot know
 			f.whereKafka(isNot(path, got.Offset))
 		}
@@ -520,7 +548,7 @@ func (p *prober) checkOffsets(l *log, records []*kgo.Record) {
 	first := records[slices.IndexFunc(records, func(r *kgo.Record) bool { return r.Timestamp.UnixMilli() >= millis })]
 	p.once(check{area: Offsets, name: "by time", key: kmsg.ListOffsets, from: 1, kafka: "the first offset whose record has that time or a later one"}, func(t *trial) error {
 		if millis <= 0 {
-			return wrong("records are read without their time").so(wrongTimes)
+			return wrong("records are read without their time").inField(kmsg.Fetch, "Time", clientharm.Unset)
 		}
 		return t.wantOffset(l.topic, millis, first.Offset)
 	})

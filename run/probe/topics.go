@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/clientharm"
 	"soak/internal/ctxtime"
 	"soak/internal/single"
 	"soak/internal/survey"
@@ -48,14 +49,15 @@ func (t *trial) find(tp *topic) (*kmsg.MetadataResponseTopic, error) {
 		return nil, err
 	}
 	if described == nil {
-		return nil, passing("Metadata does not know the new topic").so(findsNoTopic).whereKafka(equals(inTopic(tp.name, "ErrorCode"), 0))
+		return nil, passing("Metadata does not know the new topic").inField(kmsg.Metadata, "Topics", clientharm.Missing).
+			whereKafka(equals(inTopic(tp.name, "ErrorCode"), 0))
 	}
 	if err := t.led(described); err != nil {
 		return nil, err
 	}
 	i := slices.IndexFunc(described.Partitions, func(p kmsg.MetadataResponseTopicPartition) bool { return p.Partition == 0 })
 	if i < 0 {
-		return nil, wrong("the topic has no partition 0").so(findsNoTopic)
+		return nil, wrong("the topic has no partition 0").inField(kmsg.Metadata, "Leader", clientharm.Unset)
 	}
 	leader := t.address(described.Partitions[i].Leader)
 	tp.mu.Lock()
@@ -129,7 +131,8 @@ var creation = check{area: Create, name: "a new topic", key: kmsg.CreateTopics,
 
 func complete(tp *topic) error {
 	if tp.partitions != partitions {
-		return wrong("the topic has %d partitions instead of %d", tp.partitions, partitions).so(wrongTopic).
+		return wrong("the topic has %d partitions instead of %d", tp.partitions, partitions).
+			inField(kmsg.Metadata, "Partitions", clientharm.Other).
 			whereKafka(counts(inTopic(tp.name, "Partitions"), partitions))
 	}
 	return nil
@@ -254,7 +257,7 @@ func (p *prober) checkCreationAndDeletion(main *topic) {
 			described, err := t.lookUp(tp.name)
 			if described != nil {
 				t.sent.Request.(*kmsg.MetadataRequest).Topics = single.Metadata(tp.name).Topics // it may have listed all
-				return passing("Metadata lists the deleted topic").so(wrongTopic).whereKafka(answers(kerr.UnknownTopicOrPartition.Code))
+				return passing("Metadata lists the deleted topic").so(listsMissingTopic()).whereKafka(answers(kerr.UnknownTopicOrPartition.Code))
 			}
 			if err == nil {
 				p.made.topics.forget(tp.name)

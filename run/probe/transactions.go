@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/clientharm"
 	"soak/internal/clientprotocol"
 	"soak/internal/gotest"
 )
@@ -211,7 +212,8 @@ func (x *transaction) replaced(tp *topic, old *write, commitsShow bool) error {
 	}
 	records, err := x.readTo(tp, old.offset, w.end(), committed)
 	if slices.ContainsFunc(records, func(r *kgo.Record) bool { return string(r.Value) == old.value(0) }) {
-		return wrong("read_committed gives them, although nobody has committed them").so(showsUncommitted).at(old.offset).
+		return wrong("read_committed gives them, although nobody has committed them").
+			inField(kmsg.Fetch, "Records", clientharm.Extra).at(old.offset).
 			whereKafka(isNot(consumed(0, "Value"), old.value(0)))
 	}
 	if !commitsShow { // the check of commits has reported that
@@ -224,7 +226,8 @@ func (x *transaction) replaced(tp *topic, old *write, commitsShow bool) error {
 func (x *transaction) hidden(tp *topic, w *write) error {
 	got, err := x.fetch(tp, w.offset, committed)
 	if err == nil && len(got.records) > 0 {
-		return wrong("read_committed gives the records of an open transaction").so(showsUncommitted).whereKafka(counts(consumed(), 0))
+		return wrong("read_committed gives the records of an open transaction").
+			inField(kmsg.Fetch, "Records", clientharm.Extra).whereKafka(counts(consumed(), 0))
 	}
 	if err != nil {
 		return err
@@ -234,7 +237,8 @@ func (x *transaction) hidden(tp *topic, w *write) error {
 	}
 	records, err := x.readTo(tp, w.offset, w.end(), committed)
 	if len(records) > 0 {
-		return wrong("read_committed gives the records of an aborted transaction").so(showsUncommitted).at(w.offset).
+		return wrong("read_committed gives the records of an aborted transaction").
+			inField(kmsg.Fetch, "Records", clientharm.Extra).at(w.offset).
 			whereKafka(counts(consumed(), 0))
 	}
 	return err

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/clientharm"
 	"soak/internal/single"
 )
 
@@ -44,7 +45,7 @@ func (p *prober) checkVersions() Ability {
 		s := servedIn(resp)
 		switch {
 		case len(s) == 0:
-			return wrong("it lists no request").so(findsNoBroker)
+			return wrong("it lists no request").inField(kmsg.ApiVersions, "ApiKeys", clientharm.Empty)
 		case first == nil:
 			first = s
 		case !maps.Equal(s, first):
@@ -145,7 +146,8 @@ func (p *prober) checkEachBroker() {
 					return err
 				}
 				if err != nil {
-					return wrong("the broker at %s does not serve clients: %v", addr, err).so(findsNoBroker)
+					return wrong("the broker at %s does not serve clients: %v", addr, err).
+						inField(kmsg.Metadata, "Host", clientharm.Other)
 				}
 				lists[i] = servedIn(resp)
 				return nil

@@ -1,7 +1,6 @@
 package search
 
 import (
-	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -109,7 +108,7 @@ func (o outcome) lastExchange() exchange {
 	return o.exchanges[len(o.exchanges)-1]
 }
 
-// pathTo leads to the item that has the difference's field. The item is nil if the response lacks it.
+// pathTo leads to the item with the difference's field. The item is nil if the response lacks it.
 func pathTo(x exchange, d *difference) (path gotest.Path, item object) {
 	item = x.view
 	for i, name := range d.path[:max(len(d.path)-1, 0)] {
@@ -189,7 +188,7 @@ func (seen *sighting) expectation(x exchange) gotest.Expect {
 	if value, isLiteral := d.testValue(d.want); isLiteral {
 		return gotest.Expect{That: gotest.Field, Path: path, Value: value}
 	}
-	return gotest.Expect{That: gotest.Field, Path: path, Not: true, Value: valueAt(reflect.ValueOf(x.response), path)}
+	return gotest.Expect{That: gotest.Field, Path: path, Not: true, Value: path.In(x.response)}
 }
 
 // expectationOfList is about an item that is missing, or should not be there.
@@ -206,7 +205,7 @@ func (seen *sighting) expectationOfList(path gotest.Path, parent object) gotest.
 	return gotest.Expect{That: gotest.Count, Not: true, Path: path, Value: count}
 }
 
-// expectationOfRecord takes the second server's record, as a view has only checksums of long values.
+// expectationOfRecord takes the second server's record, as a view has checksums of long values.
 func (seen *sighting) expectationOfRecord(path gotest.Path) gotest.Expect {
 	d := seen.difference
 	expect := gotest.Expect{That: gotest.Field, Path: path}
@@ -258,31 +257,4 @@ func countData(records list) (n int) {
 		}
 	}
 	return n
-}
-
-// valueAt reads a response along a path; nil if it has nothing there.
-func valueAt(v reflect.Value, path gotest.Path) any {
-	for _, element := range path {
-		switch e := element.(type) {
-		case string:
-			v = reflect.Indirect(v).FieldByName(e)
-		case int:
-			v = v.Index(e)
-		case gotest.Key:
-			v = itemWith(v, e)
-		}
-		if !reflect.Indirect(v).IsValid() {
-			return nil
-		}
-	}
-	return reflect.Indirect(v).Interface()
-}
-
-func itemWith(items reflect.Value, key gotest.Key) reflect.Value {
-	for i := range items.Len() {
-		if show(valueAt(items.Index(i), gotest.Path{key.Field})) == show(key.Value) {
-			return items.Index(i)
-		}
-	}
-	return reflect.Value{}
 }

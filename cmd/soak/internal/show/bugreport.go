@@ -103,8 +103,9 @@ func (b *bugReport) finding(failure *checkers.Failure, f *history.SearchFinding,
 	}
 	if test != "" {
 		b.heading(2, "A test that fails")
-		b.paragraph("Save this as finding_test.go in an empty folder. It needs only franz-go, and not Soak.")
-		b.code("go mod init finding && go mod tidy", "KAFKA_BOOTSTRAP=localhost:9092 go test")
+		b.paragraph("Save this as finding_test.go in an empty folder. It needs only franz-go, and not Soak. " +
+			"HOST:PORT is the address of a server on which it may create topics and groups.")
+		b.code("go mod init finding && go mod tidy", "KAFKA_BOOTSTRAP=HOST:PORT go test")
 		b.code(strings.Split(strings.ReplaceAll(strings.TrimSpace(test), "\t", "    "), "\n")...)
 	}
 }

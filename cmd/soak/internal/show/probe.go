@@ -34,8 +34,8 @@ func ProbeReport(r *probe.Report, subject string) string {
 	}
 	m.heading(2, "Go tests")
 	m.paragraph("They fail on this server. On Apache Kafka they pass, or are skipped where it has dropped the version. " +
-		"They leave their topics behind. Save them as bug_test.go in an empty folder, and run:")
-	m.code("go mod init bug && go mod tidy", "KAFKA_BOOTSTRAP=localhost:9092 go test")
+		"They leave their topics behind. Save them as bug_test.go in an empty folder, and run them with the address of a test server:")
+	m.code("go mod init bug && go mod tidy", "KAFKA_BOOTSTRAP=HOST:PORT go test")
 	fence := fenceOf(r.Tests, "```")
 	m.blocks = append(m.blocks, fence+"go\n"+r.Tests+fence)
 	return m.String()
