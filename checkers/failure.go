@@ -78,6 +78,15 @@ type Failure struct {
 	depth int // of its root
 }
 
+// Aliases are the IDs that the other symptoms of a search's finding would have alone. Which symptom
+// names a finding depends on what a search happens to see, and on Soak's release.
+func (f *Failure) Aliases() []string {
+	if f.Root.Violation == nil || f.Root.Facts.Sequence == nil {
+		return nil
+	}
+	return f.Root.Facts.Sequence.Aliases
+}
+
 // Has reports whether a violation of the report belongs to the failure.
 func (f *Failure) Has(checker string, v *Violation) bool {
 	return slices.Contains(f.parts, partKey{checker, v.Kind, v.Facts.Symptom})

@@ -28,7 +28,7 @@ func (t judged) reached(s history.Situation) bool {
 func (c *Case) judge(t judged) (Outcome, string) {
 	var others []string
 	for _, f := range t.report.Failures() {
-		if f.ID == c.failure.ID || slices.Contains(c.roots, f.ID) || hasAlias(f, c.failure.ID) {
+		if f.ID == c.failure.ID || slices.Contains(c.roots, f.ID) || slices.Contains(f.Aliases(), c.failure.ID) {
 			return Shown, narrate.Deed(f.Root.Violation)
 		}
 		others = append(others, f.ID)
@@ -43,12 +43,6 @@ func (c *Case) judge(t judged) (Outcome, string) {
 		return Undecided, why
 	}
 	return Clean, strings.Join(others, ", ")
-}
-
-// hasAlias reports whether a finding of the search has that failure among its symptoms.
-func hasAlias(f checkers.Failure, id string) bool {
-	finding := f.Root.Facts.Sequence
-	return finding != nil && slices.Contains(finding.Aliases, id)
 }
 
 // isNew reports whether the stored run lacked a failure. Those that it had hid nothing.

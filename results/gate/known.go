@@ -97,7 +97,7 @@ func (p *Plan) claim(f *checkers.Failure, scenario string, rep *checkers.Report,
 		}
 		return ""
 	}
-	whole, all := find(func(k *Known) bool { return k.Failure == f.ID && now.Before(k.Until) }), true
+	whole, all := find(func(k *Known) bool { return k.names(f, now) }), true
 	if whole != "" {
 		use.by = []string{whole}
 	}
@@ -126,6 +126,15 @@ func (p *Plan) claim(f *checkers.Failure, scenario string, rep *checkers.Report,
 		use.Known, use.Refused = use.by[0], ""
 	}
 	return use, claims
+}
+
+// names reports whether an entry has a failure's ID, or names one of its symptoms in either form.
+func (k *Known) names(f *checkers.Failure, now time.Time) bool {
+	namesAlias := slices.ContainsFunc(f.Aliases(), func(alias string) bool {
+		kind, signature, _ := strings.Cut(alias, ":")
+		return k.Failure == alias || k.Matches(checkers.Signature{Checker: checkers.Sequences, Kind: kind, Place: signature}, now)
+	})
+	return (k.Failure == f.ID || namesAlias) && now.Before(k.Until)
 }
 
 // countKnown counts the runs in which each entry has accepted something.

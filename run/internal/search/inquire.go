@@ -419,11 +419,11 @@ func (s *searcher) addSymptom(f *Finding, other sighting) {
 		kind = other.kind()
 	}
 	alias := string(kind) + ":" + signature
-	if s.covered[signature] != nil || slices.Contains(f.Aliases, alias) {
+	if slices.Contains(f.Aliases, alias) {
 		return
 	}
 	f.Aliases = append(f.Aliases, alias)
-	if other.harm != Harmless {
+	if other.harm != Harmless && s.covered[signature] == nil {
 		s.known[signature], s.covered[signature] = other.rank(), f
 		f.Also = append(f.Also, other.sentence())
 	}

@@ -20,7 +20,9 @@ func chooseFailure(r *checkers.Report, which string) (*checkers.Failure, error) 
 	for _, f := range all {
 		ids = append(ids, f.ID)
 	}
-	formerly := slices.IndexFunc(all, func(f checkers.Failure) bool { return f.Broad != nil && f.Broad.ID == which })
+	formerly := slices.IndexFunc(all, func(f checkers.Failure) bool {
+		return f.Broad != nil && f.Broad.ID == which || slices.Contains(f.Aliases(), which)
+	})
 	if formerly >= 0 && !slices.Contains(ids, which) {
 		return &all[formerly], nil
 	}
