@@ -28,12 +28,12 @@ func (t judged) reached(s history.Situation) bool {
 func (c *Case) judge(t judged) (Outcome, string) {
 	var others []string
 	for _, f := range t.report.Failures() {
-		if f.ID == c.failure.ID || slices.Contains(c.roots, f.ID) || slices.Contains(f.Aliases(), c.failure.ID) {
+		if c.isSought(&f) {
 			return Shown, narrate.Deed(f.Root.Violation)
 		}
 		others = append(others, f.ID)
 	}
-	if slices.ContainsFunc(others, c.isNew) {
+	if slices.ContainsFunc(t.report.Failures(), func(f checkers.Failure) bool { return c.isNew(f.ID) && c.isNew(broadID(&f)) }) {
 		return Other, strings.Join(others, ", ")
 	}
 	switch why := cmp.Or(t.report.HarnessError, c.uncovered(t), c.unjudged(t), c.unstruck(t), c.unloaded(t)); {
@@ -45,9 +45,27 @@ func (c *Case) judge(t judged) (Outcome, string) {
 	return Clean, strings.Join(others, ", ")
 }
 
+// isSought reports whether a try's failure is the stored one. How failures split varies with the
+// seed, so the stored root may also lie in another part of the failure that it split off from.
+func (c *Case) isSought(f *checkers.Failure) bool {
+	if f.ID == c.failure.ID || slices.Contains(c.roots, f.ID) || slices.Contains(f.Aliases(), c.failure.ID) {
+		return true
+	}
+	root := c.failure.Root
+	return broadID(f) == broadID(c.failure) && f.Has(root.Checker, root.Violation)
+}
+
+// broadID names a failure before it is split by objects.
+func broadID(f *checkers.Failure) string {
+	if f.Broad != nil {
+		return f.Broad.ID
+	}
+	return f.ID
+}
+
 // isNew reports whether the stored run lacked a failure. Those that it had hid nothing.
 func (c *Case) isNew(id string) bool {
-	return !slices.ContainsFunc(c.report.Failures(), func(f checkers.Failure) bool { return f.ID == id })
+	return !slices.ContainsFunc(c.report.Failures(), func(f checkers.Failure) bool { return f.ID == id || broadID(&f) == id })
 }
 
 // deeper is a failure of a try that would have the stored run's root among its consequences; nil if
