@@ -314,6 +314,7 @@ func (c *cluster) await(n *node, p *process) {
 		nodeclock.CleanAfter(p.ident.PID)
 	}
 	p.code, p.signal = exitOf(p.cmd.ProcessState)
+	endGroup(p.ident.PID, p.signal)
 	if err := c.record.DropProcess(p.ident); err != nil {
 		c.logf("%v", err)
 	}

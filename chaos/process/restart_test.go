@@ -38,3 +38,15 @@ func TestWhoIsAtFaultIfANodeDoesNotStartAgain(t *testing.T) {
 		})
 	}
 }
+
+func TestAKillAlsoEndsALaunchersChild(t *testing.T) {
+	f := buildGuests(t)
+	f.profile.Command = append([]string{"sh", "-c", `"$@"; exit $?`, "sh"}, f.profile.Command...)
+	if err := f.Start(f.ctx); err != nil {
+		t.Fatal(err)
+	}
+	f.inject(t, chaos.Spec{ID: 1, Kind: chaos.Kill, Nodes: []int32{1}})
+	if err := f.HealAll(f.ctx); err != nil {
+		t.Errorf("the old server is in the way: %v", err)
+	}
+}
