@@ -52,7 +52,7 @@ var topicConfigs = []topicConfig{
 	{"min.cleanable.dirty.ratio", "0.5", ratio, "The share of a log that must be new before it is compacted."},
 	{"min.compaction.lag.ms", "0", longFrom(0), "How long a record is safe from compaction."},
 	{"min.insync.replicas", "2", replicaCount, "How many replicas must be in sync for a write with acks=all."},
-	{"retention.bytes", "-1", longFrom(-1), "The size of a partition beyond which its oldest segments are deleted; -1 for no limit."},
+	{"retention.bytes", "-1", longFrom(-1 << 63), "The size of a partition beyond which its oldest segments are deleted; -1 for no limit."},
 	{"retention.ms", "-1", longFrom(-1), "The age at which a segment's records are deleted; -1 for no limit."},
 	{"segment.bytes", "67108864", intFrom(1 << 10), "The size at which a segment ends."},
 	{"segment.index.bytes", "10485760", intFrom(4), noEffect},
