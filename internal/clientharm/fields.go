@@ -31,11 +31,17 @@ type Field struct {
 	// or that is not due. The Records of a Produce are those that it has stored.
 	Path      []string
 	Deviation Deviation
-	Code      int16 // the error of the item that has the field
+	Code      int16 // the error of the item that has the field, or that is missing
 }
 
 // OfField is the consequence of a wrong value.
 func OfField(f Field) Consequence {
+	// To a consumer, a partition whose error is left out has none.
+	key := kmsg.Key(f.Request.Key())
+	ofOffsets := key == kmsg.OffsetCommit || key == kmsg.OffsetFetch
+	if ofOffsets && f.Deviation == Placeholder && f.Code != 0 {
+		return OfError(key, 0, f.Code)
+	}
 	for _, row := range fieldTable {
 		if row.covers(f) {
 			return row.consequence
@@ -70,6 +76,8 @@ func inside(list string) func(Field) bool {
 }
 
 func besideAnError(f Field) bool { return f.Code != 0 }
+
+func omitsCaughtError(f Field) bool { return actedOn.has(f.Code) }
 
 func asksAllTopics(f Field) bool {
 	r, isMetadata := f.Request.(*kmsg.MetadataRequest)

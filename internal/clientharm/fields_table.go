@@ -118,6 +118,7 @@ var fieldTable = []fieldRow{
 	{toOffsetFetch, named("Offset", "Topics", "Partitions"), 0, nil, Consequence{Data, "a consumer does not resume at its committed offset, so it skips or repeats records"}},
 	{toOffsetFetch, named("Metadata"), Unset, nil, Consequence{None, "the offset is kept, and consumers do not need the string"}},
 	{toOffsetFetch, named("Metadata"), 0, nil, Consequence{Failure, "a Java consumer's committed() returns a string that was not committed"}},
+	{responseTo(kmsg.TxnOffsetCommit), named("Topics", "Partitions"), Missing | Placeholder, nil, Consequence{Hang, "a Java producer's sendOffsetsToTransaction repeats the request until its timeout"}},
 	{responseTo(kmsg.OffsetCommit, kmsg.TxnOffsetCommit), named("Topics", "Partitions"), anyItem, nil, Consequence{None, "clients read only the errors that are listed"}},
 
 	// TransactionManager.InitProducerIdHandler
@@ -132,6 +133,7 @@ var fieldTable = []fieldRow{
 
 	// KafkaAdminClient and its handlers
 	{toAdminChange, nil, Missing, func(f Field) bool { return !inside("Configs")(f) }, Consequence{Failure, "Java's Admin fails the call, as the response lacks its result"}},
+	{toAdminChange, nil, Placeholder, omitsCaughtError, Consequence{Failure, "Java's Admin fails with another exception than the one that applications catch"}},
 	{toAdminChange, nil, Extra | Placeholder, func(f Field) bool { return len(f.Path) == 1 }, Consequence{None, "the call ends as it would on Kafka"}},
 	{responseTo(kmsg.CreateTopics), named("NumPartitions", "ReplicationFactor"), Unset, nil, Consequence{None, "the topic is created; Admin.describeTopics has its shape"}},
 	{responseTo(kmsg.CreateTopics), named("NumPartitions", "ReplicationFactor"), 0, nil, Consequence{Failure, "Java's Admin.createTopics reports other partitions or replicas than were asked for"}},

@@ -132,7 +132,7 @@ func (p *Plan) claim(f *checkers.Failure, scenario string, rep *checkers.Report,
 func (k *Known) names(f *checkers.Failure, now time.Time) bool {
 	namesAlias := slices.ContainsFunc(f.Aliases(), func(alias string) bool {
 		kind, signature, _ := strings.Cut(alias, ":")
-		return k.Failure == alias || k.Matches(checkers.Signature{Checker: checkers.Sequences, Kind: kind, Place: signature}, now)
+		return k.Failure == alias || k.Place != "" && k.Matches(checkers.Signature{Checker: checkers.Sequences, Kind: kind, Place: signature}, now)
 	})
 	return (k.Failure == f.ID || namesAlias) && now.Before(k.Until)
 }

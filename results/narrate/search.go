@@ -142,7 +142,9 @@ func (n Narrator) searchedOnly(s *Summary, r *checkers.Report) {
 			s.add(Main, "known", Known(failures[0].Worst.Violation))
 		}
 		s.add(Main, "tested", n.searchedWhat())
-		s.add(Caveat, "but", n.Run.Search.Cut)
+		if n.Run.HarnessError == "" { // which has a row of its own
+			s.add(Caveat, "but", n.Run.Search.Cut)
+		}
 	default:
 		n.inconclusive(s, r)
 	}

@@ -3,13 +3,13 @@ package probe
 import (
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientharm"
 	"soak/internal/gotest"
+	"soak/run/internal/rawconn"
 )
 
 // finding is the error of a check that does not end in Works.
@@ -87,7 +87,7 @@ func passing(format string, args ...any) *finding {
 func unreadable(format string, args ...any) *finding {
 	f := wrong("the response is unreadable: "+format, args...)
 	f.unusable, f.unreadable = true, true
-	if strings.Contains(f.why, "bytes follow the last field") {
+	if rawconn.OnlyExtraBytes(f) {
 		f.effect = clientharm.OfExtraBytes()
 	}
 	return f

@@ -13,6 +13,7 @@ import (
 	"fmt"
 	"io"
 	"sort"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -32,6 +33,11 @@ const (
 type UnreadableError string
 
 func (e UnreadableError) Error() string { return string(e) }
+
+// OnlyExtraBytes reports whether Decode has filled in the whole response, and more bytes followed.
+func OnlyExtraBytes(err error) bool { return err != nil && strings.Contains(err.Error(), extraBytes) }
+
+const extraBytes = "bytes follow the last field of this version"
 
 // Frames cuts the bytes of one connection into responses.
 type Frames struct {
@@ -92,14 +98,14 @@ func Decode(resp kmsg.Response, correlation int32, raw []byte) error {
 		return shorter.ReadFrom(body[:n]) == nil
 	}
 	if len(body) > 0 && fits(len(body)-1) {
-		return UnreadableError(fmt.Sprintf("%d bytes follow the last field of this version", len(body)-sort.Search(len(body), fits)))
+		return UnreadableError(fmt.Sprintf("%d %s", len(body)-sort.Search(len(body), fits), extraBytes))
 	}
 	return nil
 }
 
 // DecodeWithin is Decode for bytes from outside, and returns ctx.Err() if ctx ends first: kmsg
 // counts through as many tagged fields as garbage announces, which can take a minute. After an
-// error the caller must not read resp.
+// error other than extra bytes, the caller must not read resp.
 func DecodeWithin(ctx context.Context, resp kmsg.Response, correlation int32, raw []byte) error {
 	done := make(chan error, 1)
 	go func() { done <- Decode(resp, correlation, raw) }()

@@ -3,6 +3,7 @@ package search
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -51,4 +52,6 @@ var (
 	ErrWaiting    = errors.New("no response")
 	ErrClosed     = errors.New("the connection is closed")
 	ErrUnreadable = errors.New("the response cannot be read")
+	// ErrExtraBytes comes with the response. Clients ignore bytes after its last field.
+	ErrExtraBytes = fmt.Errorf("%w: bytes follow its last field", ErrUnreadable)
 )

@@ -18,8 +18,9 @@ type outcome struct {
 	view object
 	lost word // why there is no view
 
-	exchanges []exchange // one for each broker that got a part of the request
-	unusual   string     // why no client would have sent its content
+	extraBytes bool       // followed the last field
+	exchanges  []exchange // one for each broker that got a part of the request
+	unusual    string     // why no client would have sent its content
 }
 
 // The ways in which a response is lost.
@@ -47,6 +48,7 @@ type difference struct {
 
 	amidDeletions bool // the search has just deleted a topic, of any sequence
 	unmarkedAbort bool // the partition's response lists an aborted transaction, and lacks its marker
+	withItself    bool // the server is compared with its own response before a restart
 	oldVersion    bool // no supported client sends the step's version to this server
 	strict        bool // it is a violation even without a consequence
 
@@ -114,24 +116,32 @@ type comparison struct {
 	got   outcome
 	found []*difference
 
+	withItself    bool // as in difference
 	unmarkedAbort bool // as in difference, while records are compared
 }
 
 // compare returns the differences that are worth a report, each with its harm.
 func compare(s *step, p *play, got, want outcome) []*difference {
-	c := &comparison{step: s, of: p, got: got}
-	switch {
+	return (&comparison{step: s, of: p, got: got}).with(want)
+}
+
+func (c *comparison) with(want outcome) []*difference {
+	switch got := c.got; {
 	case got.lost != "" && want.lost == "":
 		c.add(&difference{got: got.lost, want: want.view.refusal(), wantItem: want.view})
 	case got.lost == "" && want.lost == "":
 		c.objects(got.view, want.view, nil, nil)
+	}
+	if c.got.extraBytes && !want.extraBytes && want.lost == "" {
+		c.add(&difference{got: unreadable, want: code(0)})
 	}
 	return c.found
 }
 
 func (c *comparison) add(d *difference) {
 	d.step, d.world, d.traits = c.step, c.of.world, &c.of.stage.traits
-	d.sent, d.response, d.unmarkedAbort = c.got, c.got.view, c.unmarkedAbort
+	d.sent, d.response = c.got, c.got.view
+	d.unmarkedAbort, d.withItself = c.unmarkedAbort, c.withItself
 	d.amidDeletions = c.of.stage.deletedWithin(3*time.Second + c.of.waited)
 	d.path, d.keys = slices.Clone(d.path), slices.Clone(d.keys)
 	d.oldVersion = !c.of.stage.clientsSend(c.step.kind.key, c.step.version)

@@ -13,7 +13,7 @@ import (
 // report.
 func judge(d *difference) bool {
 	got, want, isCode := d.codes()
-	lost := len(d.path) == 0
+	lost := d.sent.lost != ""
 	statesDiffer := d.step.changes() && (lost || isCode && inEffect.has(got) != inEffect.has(want))
 	for i := range lawful {
 		if r := &lawful[i]; r.covers(d) {
@@ -66,6 +66,8 @@ func (d *difference) clientsDo() clientharm.Consequence {
 		return harmless(d.sent.unusual)
 	case d.got == silent:
 		return clientharm.OfSilence(key)
+	case d.got == unreadable && d.sent.extraBytes:
+		return harmless("clients ignore bytes after the last field; the fields are judged")
 	case d.got == unreadable:
 		return clientharm.OfUnreadable(key)
 	case d.got == closed:
@@ -80,6 +82,9 @@ func (d *difference) clientsDo() clientharm.Consequence {
 	}
 	last := d.sent.lastExchange()
 	beside, _ := d.gotItem.get("ErrorCode").(code)
+	if d.got == absent {
+		beside = d.wantItem.refusal()
+	}
 	return clientharm.OfField(clientharm.Field{
 		Request: last.request, Response: last.response, Path: d.path, Deviation: d.deviation(), Code: int16(beside),
 	})
@@ -156,9 +161,13 @@ func compareValues(a, b any) int {
 // lacksMarkers is true for an offset that is lower only by the markers of transactions, and for a
 // Fetch that lacks nothing but markers. Records that are missing are another difference.
 func (d *difference) lacksMarkers() bool {
+	if d.withItself {
+		return false
+	}
 	if d.field() == "Progress" {
-		isData := func(record any) bool { return record.(object).get("Marker") == nil }
-		return d.got == false && !slices.ContainsFunc(d.wantItem.list("Records"), isData)
+		end, _ := d.gotItem.get("HighWatermark").(int64)
+		atOwnEnd := d.gotItem.get("Until").(int64) >= end
+		return d.got == false && atOwnEnd && countData(d.wantItem.list("Records")) == 0
 	}
 	got, isNumber := d.got.(int64)
 	want, _ := d.want.(int64)
@@ -166,7 +175,7 @@ func (d *difference) lacksMarkers() bool {
 	if !isNumber || got < 0 || gap <= 0 {
 		return false
 	}
-	fits := gap <= int64(d.world.marked[d.place()])
+	fits := gap <= int64(d.world.endedTransactions(d.place()))
 	switch {
 	case d.field() == "LastStableOffset": // a transaction that hangs holds it further back than the end
 		gotEnd, _ := d.gotItem.get("HighWatermark").(int64)
@@ -178,6 +187,17 @@ func (d *difference) lacksMarkers() bool {
 		return fits && d.field() == "Offset" && asks("Timestamp", -1)(d) && !asks("IsolationLevel", 1)(d)
 	}
 	return fits && d.field() == "HighWatermark"
+}
+
+// endedTransactions counts those that can have written a marker to a partition.
+func (w *world) endedTransactions(at place) int {
+	ended := w.marked[at]
+	for _, p := range w.producers {
+		if p.open && slices.Contains(p.partitions, at) {
+			ended--
+		}
+	}
+	return ended
 }
 
 // worstFirst orders differences by what they do to clients.

@@ -65,6 +65,7 @@ var (
 
 const (
 	readCommitted = `Fetch v12 {IsolationLevel: 1, Topics: [{Topic: $c, Partitions: [{Partition: 0, FetchOffset: $start}]}]}`
+	atMarker      = `Fetch v12 {Topics: [{Topic: $c, Partitions: [{Partition: 0, FetchOffset: 1, PartitionMaxBytes: 1}]}]}`
 	commitTxn     = `EndTxn v5 as p3 {TransactionalID: $t1, ProducerID: $producer(p3), ProducerEpoch: $producerEpoch(p3), Commit: true}`
 	staticJoin    = `JoinGroup v7 as m1 {Group: $g1, InstanceID: "instance", ProtocolType: "connect", Protocols: [{Name: "range"}]}`
 	oversized     = `Produce v9 {Topics: [{Topic: $c, Partitions: [{Partition: 0, Records: {Records: [{Time: $time, Key: "k", Value: $text(1100000)}]}}]}]}`
@@ -90,9 +91,14 @@ func TestHarmIsWhatClientsDo(t *testing.T) {
 			of(create, write, write, read), clientharm.Data, "does not get a record"},
 		{"a retry at a new offset", storesTwice, of(create, getID, writeAs("p1", "0", ""), writeAs("p1", "$sequence(p1)-1", "")), clientharm.Data, "callback"},
 		{"a stale generation", instead(kmsg.Heartbeat, kerr.UnknownMemberID, success), of(join, leave, heartbeat), clientharm.Data, "another member"},
+		{"an offset given twice in an open transaction", field(kmsg.Produce, "BaseOffset", always(0)), of(create, begin, transact, transact), clientharm.Data, "callback"},
+		{"a marker that a consumer cannot pass", withoutBatch(0), of(create, begin, transact, commitTxn, write, atMarker), clientharm.Hang, "gets no records"},
+		{"an offset that is left out of a transaction", on(func(r *kmsg.TxnOffsetCommitResponse) { r.Topics = nil }), of(create, begin, commitAs("$c")), clientharm.Hang, "repeats"},
+		{"extra bytes behind a wrong field", together(internalTopics, losing(kmsg.Metadata, search.ErrExtraBytes)), of(create, metadata), clientharm.Data, "by pattern"},
 		{"a field without a row", field(kmsg.EndTxn, "ProducerID", always(-5)), of(create, begin, transact, abort), clientharm.Unknown, "unknown"},
 
 		{"a null protocol type", nullProtocolType, of(staticJoin), clientharm.None, "accept null"},
+		{"extra bytes", losing(kmsg.Produce, search.ErrExtraBytes), of(create, write), clientharm.None, "ignore bytes"},
 		{"an empty instance id", emptyInstance, of(join, describe), clientharm.None, "member ids"},
 		{"a version that Kafka has dropped", failingFrom(kmsg.Fetch, 0), of(create, strings.Replace(read, "v12", "v4", 1)), clientharm.None, "no supported client"},
 		{"no keys", losing(kmsg.FindCoordinator, search.ErrUnreadable), of(`FindCoordinator v4 {}`), clientharm.None, "without a key"},
@@ -168,6 +174,38 @@ func TestAnOldVersionExcusesOnlyItsOwnDefects(t *testing.T) {
 		if err != nil || len(harmful(found)) != want {
 			t.Errorf("want %d findings, got %+v, %v", want, found.Findings, err)
 		}
+	}
+}
+
+func TestAFindingSaysIfOnlyOlderClientsSuffer(t *testing.T) {
+	wrongEnd := field(kmsg.Fetch, "HighWatermark", plus(1))
+	for _, newest := range []int16{11, 99} {
+		o := inexact(t, func(c *tampered, req kmsg.Request, resp kmsg.Response) error {
+			if req.GetVersion() > newest {
+				return nil
+			}
+			return wrongEnd(c, req, resp)
+		}, strings.Replace(create, "v7", "v0", 1), strings.Replace(read, "v12", "v11", 1))
+		o.Shrink = 1
+		f := harmful(run(t, o))[0]
+		saysOld := strings.Contains(f.Consequence, "old enough to send version 11")
+		if saysOld != (newest == 11) || strings.Contains(f.Steps[1], "v11") != saysOld || strings.Contains(f.Steps[0], "v0") {
+			t.Errorf("with the defect up to version %d: %+v", newest, f)
+		}
+	}
+}
+
+func TestMarkersExcuseNothingThatARestartChanges(t *testing.T) {
+	latest := strings.Replace(maximum, "-3", "-1", 1)
+	lower := field(kmsg.ListOffsets, "Offset", plus(-1))
+	found := harmful(run(t, inexact(t, func(c *tampered, req kmsg.Request, resp kmsg.Response) error {
+		if !c.restarted {
+			return nil
+		}
+		return lower(c, req, resp)
+	}, create, begin, transact, commitTxn, write, latest, killAll, latest)))
+	if len(found) != 1 || found[0].Harm != search.Forgotten {
+		t.Errorf("got %+v", found)
 	}
 }
 
@@ -272,7 +310,7 @@ func TestOneWrongChangeIsOneFinding(t *testing.T) {
 	for want, d := range map[int]defect{1: keepsDeletedRecords, 2: together(keepsDeletedRecords, internalTopics)} {
 		r, err := search.NewBench(t, inexact(t, d)).Examine(t.Context(), of(create, write, trim, earliest, metadata))
 		found := harmful(r)
-		if err != nil || len(found) != want || len(found[want-1].Also) != 1 || len(found[want-1].Aliases) != 1 {
+		if err != nil || len(found) != want || len(found[want-1].Also) != 1 {
 			t.Errorf("want %d findings, the last with two symptoms; got %+v, %v", want, found, err)
 		}
 	}

@@ -20,7 +20,7 @@ func (s *searcher) lookIntoCrash(ctx context.Context, crash error, plays []*play
 	s.doing("looking for the request that ends a node")
 	for _, p := range plays {
 		t := &trial{of: q, steps: p.steps}
-		if err := s.try(ctx, []*trial{t}, shrinking, s.began.Add(s.For+confirmingGrace)); err != nil {
+		if err := s.try(ctx, []*trial{t}, shrinking, s.lastConfirmation()); err != nil {
 			s.recordCrash(crash, nil)
 			return err
 		}
@@ -62,7 +62,7 @@ func (s *searcher) recordCrash(crash error, q *inquiry) {
 	f := &Finding{
 		Harm: Crash, Signature: crashSignature, Seen: 1, Got: crash.Error(), Wanted: "the node goes on",
 		Sentence: "a node ended by itself, and no single sequence repeats that",
-		Impact:   clientharm.Crash, Consequence: "all clients lose the node",
+		Impact:   clientharm.Crash, Consequence: clientharm.OfCrash().Sentence,
 	}
 	if q != nil && q.best.steps.blamed() != nil {
 		blamed := q.best.steps.blamed()

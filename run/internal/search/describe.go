@@ -17,10 +17,21 @@ func byHarm(a, b Harm) int { return cmp.Compare(slices.Index(harms, a), slices.I
 func byImpact(a, b *Finding) int {
 	return cmp.Or(
 		cmp.Compare(a.Impact.Rank(), b.Impact.Rank()),
+		compareBools(a.onlyOlder, b.onlyOlder),
 		byHarm(a.forRanking(), b.forRanking()),
 		cmp.Compare(b.Seen, a.Seen),
 		cmp.Compare(a.Signature, b.Signature),
 	)
+}
+
+func compareBools(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case a:
+		return 1
+	}
+	return -1
 }
 
 // forRanking puts a wrong value before a missing check, as that needs a second mishap to do harm.
@@ -68,7 +79,9 @@ func (d *difference) sentence() string {
 	gotCode, wantCode, isCode := d.codes()
 	got, want := d.valueInWords(d.got), d.valueInWords(d.want)
 	switch {
-	case len(d.path) == 0 && d.want != code(0):
+	case len(d.path) == 0 && d.sent.extraBytes:
+		return request + " gets a response with bytes after its last field"
+	case len(d.path) == 0 && d.want != code(0) && d.got != unreadable:
 		return fmt.Sprintf("%s gets %s instead of %s", request, got, want)
 	case len(d.path) == 0:
 		return fmt.Sprintf("%s gets %s", request, got)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"soak/internal/clientharm"
 	"soak/internal/machine"
 )
 
@@ -147,7 +148,15 @@ func (s *searcher) shrinkUntil() time.Time {
 
 // confirmUntil is zero while the verdict depends on the inquiries: it is worth any wait.
 func (s *searcher) confirmUntil() time.Time {
-	if s.For == 0 || len(s.findings) == 0 {
+	if len(s.findings) == 0 {
+		return time.Time{}
+	}
+	return s.lastConfirmation()
+}
+
+// lastConfirmation is zero for a search without a limit of time.
+func (s *searcher) lastConfirmation() time.Time {
+	if s.For == 0 {
 		return time.Time{}
 	}
 	return s.began.Add(s.For + confirmingGrace)
@@ -325,7 +334,7 @@ func (s *searcher) shrinkTill(ctx context.Context, open []*inquiry, until time.T
 			if len(trials) >= enough {
 				break
 			}
-			for _, steps := range q.shrinker.candidates(q.best.steps) {
+			for _, steps := range q.shrinker.candidates(q.best.steps, &s.offer) {
 				active[q] = append(active[q], &trial{of: q, steps: steps})
 			}
 			trials = append(trials, active[q]...)
@@ -387,7 +396,12 @@ func (s *searcher) recordConfirmed(a, b *trial, starved bool) {
 	q, seen := a.of, a.shown
 	got, _, _ := seen.codes()
 	f := describe(*seen, seen.steps.sent(seen.results))
-	f.Seen, f.Versions = q.seen.Seen, q.seen.Versions
+	f.Seen, f.Versions = q.seen.Seen, slices.Clone(q.seen.Versions)
+	f.count(seen.step.version, false)
+	if q.shrinker.onlyOlder && f.Impact != clientharm.None {
+		f.Consequence += fmt.Sprintf(", if the client is old enough to send version %d", seen.step.version)
+		f.onlyOlder = true
+	}
 	f.Starved = starved && (seen.difference.got == silent || waited.has(got))
 	f.defectKey = seen.defectKey()
 	s.addEvidence(f, seen, q)

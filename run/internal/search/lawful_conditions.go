@@ -39,6 +39,12 @@ func whileDown(d *difference) bool       { return d.world.down }
 func afterDisruption(d *difference) bool { return d.world.disrupted }
 func sentElsewhere(d *difference) bool   { return d.step.elsewhere }
 
+func inDoubtfulPlace(d *difference) bool { return d.world.doubtful[d.place()] }
+
+func firstWrite(d *difference) bool {
+	return len(d.world.producer(d.step.actor).batches[d.place()]) == 0
+}
+
 func othersFirst(d *difference) (progress bool) {
 	d.response.walk(func(f *field) { progress = progress || f.name == "Progress" && f.value == true })
 	return progress

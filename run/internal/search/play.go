@@ -209,7 +209,9 @@ func (p *play) preparationFailed(i int) bool {
 	if !seeks || p.expected == nil || i == len(p.steps)-1 {
 		return false
 	}
-	return p.steps[i].changes() && p.results[i].view.refusal() != 0 && p.expected[i].view.refusal() == 0
+	refusal := p.results[i].view.refusal()
+	hadNoEffect := refusal != 0 && !waited.has(refusal)
+	return p.steps[i].changes() && hadNoEffect && p.expected[i].view.refusal() == 0
 }
 
 // waitFor says how soon a request counts as held; 0 if it must get its response.
@@ -352,7 +354,8 @@ func compareOwn(s *step, p *play, got, before outcome) (forgotten []*difference)
 	if got.lost != "" || slices.ContainsFunc(got.view.codes(), passing.has) {
 		return nil
 	}
-	for _, d := range compare(s, p, got, before) {
+	c := &comparison{step: s, of: p, got: got, withItself: true}
+	for _, d := range c.with(before) {
 		if d.parts {
 			return nil
 		}

@@ -114,6 +114,7 @@ type Finding struct {
 	GoTest      string   // that sends the steps; "" if none could be written
 
 	defectKey string
+	onlyOlder bool // current clients send a version without the difference
 }
 
 // Tally counts the requests of one kind and version that the server advertises.

@@ -20,6 +20,8 @@ type flight struct {
 	request kmsg.Request
 	conn    Conn // nil: it could not be sent
 	sent    time.Time
+
+	extraBytes bool // followed its response
 }
 
 // retries returns a function that is true at once, and then after growing pauses, for so long.
@@ -91,7 +93,8 @@ func (p *play) land(ctx context.Context, f *flight, patience time.Duration) (got
 	} else if lost == "" {
 		got.view = object{}
 	}
-	got.lost, got.exchanges = lost, []exchange{{f.part.broker, f.request, resp, got.view}}
+	got.lost, got.extraBytes = lost, f.extraBytes
+	got.exchanges = []exchange{{f.part.broker, f.request, resp, got.view}}
 	return got
 }
 
@@ -108,6 +111,8 @@ func (p *play) await(ctx context.Context, f *flight, patience time.Duration) (_ 
 	switch {
 	case errors.Is(err, ErrWaiting):
 		return nil, silent
+	case errors.Is(err, ErrExtraBytes):
+		f.extraBytes = true
 	case errors.Is(err, ErrUnreadable):
 		f.conn.Close()
 		return nil, unreadable
@@ -161,6 +166,7 @@ func (p *play) exchange(ctx context.Context, s *step, want *result, wait time.Du
 			return got, nil
 		default:
 			out.view, out.exchanges = merge(out.view, got.view), append(out.exchanges, got.exchanges...)
+			out.extraBytes = out.extraBytes || got.extraBytes
 		}
 	}
 	return out, nil

@@ -18,6 +18,7 @@ type shrinker struct {
 
 	noStepCanGo bool // of the best sequence
 	gaveUp      bool
+	onlyOlder   bool // the last step shows the difference in its version, and not in a newer one
 }
 
 type pass int
@@ -27,6 +28,7 @@ const (
 	ofSteps
 	ofDetails
 	ofFreedSteps
+	ofVersions
 	shrunk
 )
 
@@ -49,7 +51,7 @@ func (q sequence) sent(results []result) sequence {
 	return q.without(func(i int) bool { return results[i].void && q[i].disruption == "" })
 }
 
-func (k *shrinker) candidates(q sequence) (all []sequence) {
+func (k *shrinker) candidates(q sequence, o *offer) (all []sequence) {
 	const runs = 8
 	if k.pass == ofRuns && len(q) <= 2*runs {
 		k.pass = ofSteps
@@ -57,6 +59,11 @@ func (k *shrinker) candidates(q sequence) (all []sequence) {
 	switch k.cuts = nil; {
 	case k.done():
 		return nil
+	case k.pass == ofVersions:
+		if all = o.inNewerVersions(q); all == nil {
+			k.endPass()
+		}
+		return all
 	case k.possible != nil:
 		n := len(k.possible)
 		for _, some := range [][][]int{k.possible, k.possible[:(3*n+3)/4], k.possible[n/4:], k.possible[:(n+1)/2], k.possible[n/2:], k.possible[:1]} {
@@ -81,7 +88,7 @@ func (k *shrinker) candidates(q sequence) (all []sequence) {
 	}
 	if k.trials += len(all); len(all) == 0 {
 		k.endPass()
-		return k.candidates(q)
+		return k.candidates(q, o)
 	}
 	return all
 }
@@ -116,6 +123,9 @@ func (q sequence) stepCuts(length int) (cuts [][]int) {
 
 // learn takes the trials of the last candidates. It returns a shorter sighting, if there is one.
 func (k *shrinker) learn(trials []*trial) (shortest *sighting) {
+	if k.pass == ofVersions {
+		return k.learnVersions(trials)
+	}
 	var possible [][]int
 	for i, t := range trials {
 		if t.shown == nil {
@@ -147,8 +157,9 @@ func (k *shrinker) endPass() {
 	if k.pass == ofSteps || k.pass == ofFreedSteps {
 		k.noStepCanGo = true
 	}
-	if k.pass++; k.pass == ofFreedSteps && k.noStepCanGo {
-		k.pass = shrunk
+	k.pass++
+	if k.pass == ofFreedSteps && k.noStepCanGo {
+		k.pass++
 	}
 }
 

@@ -3,6 +3,7 @@ package search
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -120,7 +121,7 @@ func (st *stage) ask(ctx context.Context, broker int32, req kmsg.Request, patien
 		return nil
 	}
 	resp, err := conn.Await(ctx, patience)
-	if err != nil {
+	if err != nil && !errors.Is(err, ErrExtraBytes) {
 		conn.Close()
 		return nil
 	}
@@ -297,7 +298,11 @@ func (st *stage) freshen(ctx context.Context, coming int) error {
 	}
 	if worn || st.unwell || st.cluster.Crashed() != nil {
 		st.hangUp()
-		if err := st.cluster.Renew(ctx); err != nil {
+		err := st.cluster.Renew(ctx)
+		if err != nil && ctx.Err() == nil { // these nodes have started before, so it may be chance
+			err = st.cluster.Renew(ctx)
+		}
+		if err != nil {
 			return fmt.Errorf("starting new nodes: %w", err)
 		}
 		st.plays, st.unwell, st.restarted = 0, false, false

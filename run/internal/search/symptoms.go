@@ -1,6 +1,7 @@
 package search
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -17,7 +18,8 @@ func (seen *sighting) defectKey() string {
 	if cause == "" || state == "" {
 		return ""
 	}
-	return cause + ": " + state
+	// What a server forgets is a violation against any second server, so it hides behind no other kind.
+	return fmt.Sprint(cause, ": ", state, seen.harm == Forgotten)
 }
 
 // lastCause names the last change that is more than a preparation; "" if there is none.
@@ -103,7 +105,9 @@ func joinSymptoms(findings []*Finding) (defects []*Finding) {
 			defects = append(defects, f)
 		default:
 			leader.Also = slices.Concat(leader.Also, []string{f.Sentence}, f.Also)
-			leader.Aliases = slices.Concat(leader.Aliases, []string{string(f.Harm) + ":" + f.Signature}, f.Aliases)
+			if f.Impact == leader.Impact { // a gate that accepts a milder symptom has not accepted this harm
+				leader.Aliases = slices.Concat(leader.Aliases, []string{string(f.Harm) + ":" + f.Signature}, f.Aliases)
+			}
 		}
 	}
 	return defects

@@ -75,7 +75,11 @@ func (s *searcher) inSupportedVersion(seen sighting) sighting {
 	}
 	newer.version, d.step = versions[i], &newer
 	steps := slices.Clone(seen.steps)
-	steps[slices.Index(steps, seen.step)] = &newer
+	for i := range steps { // a read comes before a restart, and again after it
+		if steps[i] == seen.step {
+			steps[i] = &newer
+		}
+	}
 	seen.difference, seen.steps, seen.moved = &d, steps, true
 	return seen
 }

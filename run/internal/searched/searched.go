@@ -15,6 +15,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/run/internal/rawconn"
 	"soak/run/internal/search"
 )
 
@@ -56,7 +57,11 @@ func (r *requests) settle(decode func(empty kmsg.Response, correlation int32) er
 	}
 	oldest := r.open[0]
 	r.open = r.open[1:]
-	if err := decode(oldest.response, oldest.correlation); err != nil {
+	err := decode(oldest.response, oldest.correlation)
+	if rawconn.OnlyExtraBytes(err) {
+		return oldest.response, search.ErrExtraBytes
+	}
+	if err != nil {
 		return nil, fmt.Errorf("%w: %w", search.ErrUnreadable, err)
 	}
 	return oldest.response, nil
