@@ -35,9 +35,9 @@ func Probe(ctx context.Context, o Options, dir string, s probe.Server) (report *
 	}
 	s.Nodes, s.Access.Dial = nodes, nodes.Dial
 	s.Brokers, s.Prefix, s.Disposable = len(s.Bootstrap), attached.Prefix(id), true
+	s.Exact = o.Server == nil || o.Server.Exact
 	if p := o.Server; p != nil {
 		s.Stated = probe.Stated{Client: p.Client, Replication: p.Replication, NoIdempotence: withoutIdempotence(*p), RequestTimeout: p.RequestTimeout}
-		s.Exact = p.Exact
 		s.Stated.GroupsOpen, s.Stated.TransactionsOpen = p.Groups == nil, p.Transactions == nil
 	}
 	report, err = probe.Full(ctx, s)

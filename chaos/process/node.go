@@ -2,6 +2,7 @@ package process
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -314,7 +315,11 @@ func (c *cluster) await(n *node, p *process) {
 		nodeclock.CleanAfter(p.ident.PID)
 	}
 	p.code, p.signal = exitOf(p.cmd.ProcessState)
-	endGroup(p.ident.PID, p.signal)
+	var grace time.Duration
+	if p.asked.Load() && p.signal != "killed" {
+		grace = cmp.Or(c.profile.StopWithin, 10*time.Second)
+	}
+	endGroup(p.ident.PID, grace)
 	if err := c.record.DropProcess(p.ident); err != nil {
 		c.logf("%v", err)
 	}

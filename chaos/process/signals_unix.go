@@ -22,18 +22,18 @@ func signalGroup(p *os.Process, s syscall.Signal) error {
 	return nil
 }
 
-// endGroup ends what a node's process has left behind, such as a launcher's server. After SIGTERM,
-// that may shut down in order.
-func endGroup(leader int, signal string) {
-	const graceful, reaping, poll = 5 * time.Second, 2 * time.Second, 10 * time.Millisecond
+// endGroup ends what a node's process has left behind, such as a launcher's server. With a grace
+// above 0, that may first shut down in order.
+func endGroup(leader int, grace time.Duration) {
+	const reaping, poll = 2 * time.Second, 10 * time.Millisecond
 	send := func(s syscall.Signal, patience time.Duration) {
 		err := syscall.Kill(-leader, s)
 		for end := time.Now().Add(patience); err == nil && time.Now().Before(end); time.Sleep(poll) {
 			err = syscall.Kill(-leader, 0)
 		}
 	}
-	if signal == syscall.SIGTERM.String() {
-		send(syscall.SIGTERM, graceful)
+	if grace > 0 {
+		send(syscall.SIGTERM, grace)
 	}
 	send(syscall.SIGKILL, reaping)
 }

@@ -21,7 +21,7 @@ func (s *Setup) allowProfiles(ctx context.Context) error {
 	if !isProfileFile(search.Against) || search.Against == s.Profile {
 		return nil
 	}
-	isFinding := len(search.Steps) > 0 || strings.HasPrefix(filepath.Base(search.NamedIn), "finding")
+	isFinding := search.Finding != "" || strings.HasPrefix(filepath.Base(search.NamedIn), "finding")
 	return consent.ForSecondServer(ctx, search.Against, search.NamedIn, isFinding)
 }
 
