@@ -4,7 +4,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-release=${1:-31c87e2d} # 0.5.0
+release=${1:-52d969de} # 0.6.0
 tools/need-commit.sh "$release"
 
 work=$(mktemp -d)
