@@ -64,6 +64,15 @@ func OfSilence(request kmsg.Key) Consequence {
 	})
 }
 
+// OfHeldFetch is the consequence of a Fetch that waits for its MaxWaitMillis, although Kafka responds
+// at once with records or with the code want.
+func OfHeldFetch(want int16) Consequence {
+	if want != 0 {
+		return Consequence{None, "a consumer only learns of the error after fetch.max.wait.ms"}
+	}
+	return Consequence{Hang, "a consumer gets records that are there only after fetch.max.wait.ms"}
+}
+
 // OfUnreadable is the consequence of a response whose bytes do not fit its version. It is not for
 // extra bytes at the end, which clients ignore.
 func OfUnreadable(request kmsg.Key) Consequence {

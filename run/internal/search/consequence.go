@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientharm"
@@ -64,6 +65,9 @@ func (d *difference) clientsDo() clientharm.Consequence {
 	switch {
 	case d.sent.unusual != "":
 		return harmless(d.sent.unusual)
+	case d.got == silent && d.step.is(kmsg.Fetch) && d.step.mayWait():
+		refusal, _ := d.want.(code)
+		return clientharm.OfHeldFetch(int16(refusal))
 	case d.got == silent:
 		return clientharm.OfSilence(key)
 	case d.got == unreadable && d.sent.extraBytes:
@@ -73,6 +77,10 @@ func (d *difference) clientsDo() clientharm.Consequence {
 	case d.got == closed:
 		refusal, _ := d.want.(code)
 		return clientharm.OfClosedConnection(key, int16(refusal))
+	case got == code(kerr.MemberIDRequired.Code) && want == 0 && d.step.mayAskForMemberID():
+		return harmless("the consumer joins again with the member id that it gets")
+	case d.field() == earlyField && d.step.is(kmsg.JoinGroup) && !d.world.othersOwnPartitions(d.step.actor):
+		return harmless("no other member has partitions yet, so the group only rebalances once more")
 	case isCode && d.field() == "ErrorCode":
 		return clientharm.OfError(key, int16(got), int16(want))
 	case d.lacksMarkers():
@@ -187,6 +195,17 @@ func (d *difference) lacksMarkers() bool {
 		return fits && d.field() == "Offset" && asks("Timestamp", -1)(d) && !asks("IsolationLevel", 1)(d)
 	}
 	return fits && d.field() == "HighWatermark"
+}
+
+func (s *step) mayAskForMemberID() bool {
+	return s.version >= firstWithMemberIDRequired && !s.has("MemberID", isAny)
+}
+
+// othersOwnPartitions is true if a member's group has another that has completed a join.
+func (w *world) othersOwnPartitions(name string) bool {
+	return slices.ContainsFunc(w.membersOf(w.member(name).group), func(other string) bool {
+		return other != name && w.member(other).phase >= joined
+	})
 }
 
 // endedTransactions counts those that can have written a marker to a partition.

@@ -66,6 +66,7 @@ var (
 const (
 	readCommitted = `Fetch v12 {IsolationLevel: 1, Topics: [{Topic: $c, Partitions: [{Partition: 0, FetchOffset: $start}]}]}`
 	atMarker      = `Fetch v12 {Topics: [{Topic: $c, Partitions: [{Partition: 0, FetchOffset: 1, PartitionMaxBytes: 1}]}]}`
+	longPoll      = `Fetch v12 {MaxWaitMillis: 200000, MinBytes: 1, Topics: [{Topic: $c, Partitions: [{Partition: 0, FetchOffset: 0}]}]}`
 	commitTxn     = `EndTxn v5 as p3 {TransactionalID: $t1, ProducerID: $producer(p3), ProducerEpoch: $producerEpoch(p3), Commit: true}`
 	staticJoin    = `JoinGroup v7 as m1 {Group: $g1, InstanceID: "instance", ProtocolType: "connect", Protocols: [{Name: "range"}]}`
 	oversized     = `Produce v9 {Topics: [{Topic: $c, Partitions: [{Partition: 0, Records: {Records: [{Time: $time, Key: "k", Value: $text(1100000)}]}}]}]}`
@@ -95,10 +96,14 @@ func TestHarmIsWhatClientsDo(t *testing.T) {
 		{"a marker that a consumer cannot pass", withoutBatch(0), of(create, begin, transact, commitTxn, write, atMarker), clientharm.Hang, "gets no records"},
 		{"an offset that is left out of a transaction", on(func(r *kmsg.TxnOffsetCommitResponse) { r.Topics = nil }), of(create, begin, commitAs("$c")), clientharm.Hang, "repeats"},
 		{"extra bytes behind a wrong field", together(internalTopics, losing(kmsg.Metadata, search.ErrExtraBytes)), of(create, metadata), clientharm.Data, "by pattern"},
+		{"records after a long poll", losing(kmsg.Fetch, search.ErrWaiting), of(create, write, longPoll), clientharm.Hang, "only after"},
+		{"an old client must ask for its id", instead(kmsg.JoinGroup, success, kerr.MemberIDRequired), of(join), clientharm.Unknown, "unknown"},
 		{"a field without a row", field(kmsg.EndTxn, "ProducerID", always(-5)), of(create, begin, transact, abort), clientharm.Unknown, "unknown"},
 
 		{"a null protocol type", nullProtocolType, of(staticJoin), clientharm.None, "accept null"},
 		{"extra bytes", losing(kmsg.Produce, search.ErrExtraBytes), of(create, write), clientharm.None, "ignore bytes"},
+		{"a static member must ask for its id", instead(kmsg.JoinGroup, success, kerr.MemberIDRequired), of(staticJoin), clientharm.None, "joins again"},
+		{"an error after a long poll", losing(kmsg.Fetch, search.ErrWaiting), of(create, strings.Replace(longPoll, "Partition: 0", "Partition: 9", 1)), clientharm.None, "only learns"},
 		{"an empty instance id", emptyInstance, of(join, describe), clientharm.None, "member ids"},
 		{"a version that Kafka has dropped", failingFrom(kmsg.Fetch, 0), of(create, strings.Replace(read, "v12", "v4", 1)), clientharm.None, "no supported client"},
 		{"no keys", losing(kmsg.FindCoordinator, search.ErrUnreadable), of(`FindCoordinator v4 {}`), clientharm.None, "without a key"},
@@ -336,6 +341,38 @@ func TestGivenStepsTestTheirOwnFinding(t *testing.T) {
 		if found := harmful(run(t, o)); len(found) != c.want {
 			t.Errorf("%s: %+v", c.name, found)
 		}
+	}
+}
+
+func TestADefectThatComesNowAndThenHidesNoOther(t *testing.T) {
+	creations := 0
+	everyThird := func(c *tampered, req kmsg.Request, resp kmsg.Response) error {
+		if r, is := req.(*kmsg.CreateTopicsRequest); !is || r.Topics[0].Topic == "soak-first" {
+			return nil
+		}
+		if creations++; creations%3 != 2 {
+			return nil
+		}
+		return instead(kmsg.CreateTopics, success, kerr.InvalidPartitions)(c, req, resp)
+	}
+	o := inexact(t, together(everyThird, internalTopics), create, metadata)
+	if found := harmful(run(t, o)); len(found) != 1 || found[0].Signature != "Metadata.IsInternal" {
+		t.Errorf("got %+v", found)
+	}
+}
+
+func TestOneCrashIsOneFinding(t *testing.T) {
+	longtest.Medium(t)
+	o := inexact(t, func(c *tampered, req kmsg.Request, _ kmsg.Response) error {
+		if kmsg.Key(req.Key()) != kmsg.DescribeGroups && kmsg.Key(req.Key()) != kmsg.OffsetFetch {
+			return nil
+		}
+		c.crash = errors.New("panic: nil map, in group.load (group.go:7)")
+		return search.ErrClosed
+	})
+	o.Sequences, o.Restarts = 40, false
+	if found := harmful(run(t, o)); len(found) != 1 || found[0].Seen < 2 || !strings.Contains(found[0].Sentence, "group.go:7") {
+		t.Errorf("got %+v", found)
 	}
 }
 

@@ -3,7 +3,9 @@ package search
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
+	"strings"
 
 	"soak/internal/clientharm"
 )
@@ -15,6 +17,13 @@ const crashSignature = "crash"
 func (s *searcher) lookIntoCrash(ctx context.Context, crash error, plays []*play) error {
 	q := &inquiry{signature: crashSignature}
 	plays = slices.DeleteFunc(slices.Clone(plays), func(p *play) bool { return !p.cut })
+	if f := s.crashWith(crash); f != nil && f.Steps != nil { // each further search for its request would cost restarts
+		f.Seen++
+		for _, p := range plays {
+			s.avoidLastRequest(p.steps[:len(p.results)], 1)
+		}
+		return nil
+	}
 	// The one that has lost its response is the likeliest.
 	slices.SortStableFunc(plays, func(a, b *play) int { return cmp.Compare(b.closings, a.closings) })
 	s.doing("looking for the request that ends a node")
@@ -29,10 +38,8 @@ func (s *searcher) lookIntoCrash(ctx context.Context, crash error, plays []*play
 			break
 		}
 	}
+	s.avoidLastRequest(q.best.steps, 3)
 	if blamed := q.best.steps.blamed(); blamed != nil {
-		for _, tag := range blamed.tags {
-			s.tried.ended[tag] += 3
-		}
 		if f := s.findings[blamed.kind.name()+":crash"]; f != nil {
 			f.count(blamed.version, true)
 			return nil
@@ -45,6 +52,26 @@ func (s *searcher) lookIntoCrash(ctx context.Context, crash error, plays []*play
 	s.recordCrash(crash, q)
 	s.doing("")
 	return err
+}
+
+// crashWith is the finding of an earlier crash that has left the same message and stack frame; nil
+// if there is none.
+func (s *searcher) crashWith(crash error) *Finding {
+	for _, signature := range slices.Sorted(maps.Keys(s.findings)) {
+		if f := s.findings[signature]; f.Harm == Crash && f.Got == crash.Error() && strings.Contains(f.Got, ", in ") {
+			return f
+		}
+	}
+	return nil
+}
+
+// avoidLastRequest makes the generator draw its choices less often.
+func (s *searcher) avoidLastRequest(steps sequence, weight int) {
+	if blamed := steps.blamed(); blamed != nil {
+		for _, tag := range blamed.tags {
+			s.tried.ended[tag] += weight
+		}
+	}
 }
 
 // blamed is the last request of a sequence that ends in a crash; nil if it has none.
@@ -71,9 +98,15 @@ func (s *searcher) recordCrash(crash error, q *inquiry) {
 		f.Steps = q.best.steps.lines()
 		s.addEvidence(f, &q.best, q)
 	}
-	if old := s.findings[f.Signature]; old != nil {
+	old := s.findings[f.Signature]
+	if twin := s.crashWith(crash); twin != nil && f.Steps == nil {
+		old = twin
+	}
+	if old != nil {
 		old.Seen++
 		return
 	}
+	reason, _, _ := strings.Cut(f.Got, "\n")
+	f.Sentence += " (" + reason + ")"
 	s.record(f)
 }

@@ -53,12 +53,25 @@ type trial struct {
 	of    *inquiry
 	steps sequence
 	began bool // before the time ran out
+	upset bool // another defect has ended it early
 	shown *sighting
 	also  []sighting // in the same response
 }
 
-// try plays trials on fresh objects. Those of one plot share their disruptions.
+// try plays trials on fresh objects. It gives one that another defect has upset further chances,
+// each among fewer others: a young server may fail when many create topics at once.
 func (s *searcher) try(ctx context.Context, trials []*trial, at pace, until time.Time) error {
+	for range mostTries {
+		if err := s.tryOnce(ctx, trials, at, until); err != nil {
+			return err
+		}
+		trials = slices.DeleteFunc(slices.Clone(trials), func(t *trial) bool { return !t.upset || t.steps.plot() != "" })
+	}
+	return nil
+}
+
+// tryOnce lets the trials of one plot share their disruptions.
+func (s *searcher) tryOnce(ctx context.Context, trials []*trial, at pace, until time.Time) error {
 	plots := map[string][]*trial{}
 	for i, t := range trials {
 		plot := t.steps.plot()
@@ -90,6 +103,9 @@ func (s *searcher) try(ctx context.Context, trials []*trial, at pace, until time
 		for i, t := range plots[plot] {
 			t.began = len(plays[i].results) > 0 || !s.late(until)
 			t.shown = plays[i].shows(t.of)
+			t.upset = t.shown == nil && slices.ContainsFunc(plays[i].found, func(other sighting) bool {
+				return other.parts && other.kind() == Refused && !other.lawful
+			})
 			t.also = slices.DeleteFunc(slices.Clone(plays[i].found), func(other sighting) bool {
 				return t.shown == nil || t.shown.difference == nil || other.step != t.shown.step || other.lawful
 			})

@@ -173,16 +173,13 @@ func (p *play) do(ctx context.Context, i int) {
 		unusual, r.text = p.unusual(s, req), p.world.literalText(s)
 	}
 	began := p.stage.cluster.Now()
-	for again, tries := p.retries(p.pace.lag), 1; again(ctx); tries++ {
+	for again := p.retries(p.pace.lag); again(ctx); {
 		var held *flight
 		r.outcome, held = p.exchange(ctx, s, want, p.waitFor(s, i, want))
 		r.unusual = unusual
 		if held != nil {
 			p.held[i], r.after = held, never
 			break
-		}
-		if tries < mostTries && p.preparationFailed(i) {
-			continue
 		}
 		if want == nil || s.changes() || r.lost == silent || !p.worthWaiting(p.differences(s, r.outcome, want), began) {
 			break
@@ -200,18 +197,6 @@ func (p *play) do(ctx context.Context, i int) {
 	} else if s.changes() {
 		p.stage.cluster.Sleep(ctx, p.pace.pause)
 	}
-}
-
-// preparationFailed is true if the server has refused a change that only leads up to a sought
-// difference. Another defect may do that now and then.
-func (p *play) preparationFailed(i int) bool {
-	seeks := p.sought != nil || p.stage.tested != ""
-	if !seeks || p.expected == nil || i == len(p.steps)-1 {
-		return false
-	}
-	refusal := p.results[i].view.refusal()
-	hadNoEffect := refusal != 0 && !waited.has(refusal)
-	return p.steps[i].changes() && hadNoEffect && p.expected[i].view.refusal() == 0
 }
 
 // waitFor says how soon a request counts as held; 0 if it must get its response.

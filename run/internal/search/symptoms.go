@@ -39,7 +39,7 @@ func (s *step) cause() string {
 		return "restart"
 	case s.disruption != "":
 		return "timeout"
-	case !s.changes() || s.is(kmsg.JoinGroup, kmsg.SyncGroup, kmsg.InitProducerID):
+	case !s.changes() || s.is(kmsg.JoinGroup, kmsg.SyncGroup, kmsg.InitProducerID, kmsg.OffsetCommit):
 		return ""
 	}
 	var traits []string

@@ -103,6 +103,9 @@ func (w *world) unusualContent(s *step, req kmsg.Request) string {
 			return v.what
 		}
 	}
+	if s.is(kmsg.LeaveGroup) && s.has("MemberID", w.isOnlyInvited) {
+		return "a LeaveGroup before it has joined, unless it closes and ignores the result"
+	}
 	if s.namesNothing() {
 		return "an empty list"
 	}
@@ -110,6 +113,11 @@ func (w *world) unusualContent(s *step, req kmsg.Request) string {
 		return "a FindCoordinator without a key"
 	}
 	return w.unusualOfMember(s, req)
+}
+
+func (w *world) isOnlyInvited(id any) bool {
+	s, _ := id.(symbol)
+	return s.name == "member" && w.member(s.of).phase == invited
 }
 
 // unusualOfMember finds a member that changes what is fixed in a client's settings, or repeats a
