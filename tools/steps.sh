@@ -93,6 +93,7 @@ step_examples() {
 # The skipped tests have one goroutine, and are slow with the detector.
 step_race() {
   local searches='EachFalseField|TheUnchangedBrokerHasNo|DefectsAreFoundShrunk|AFindingDoesNotHide|ASliceMeets'
+  searches+='|TenDefects|OneCrashIsOne|MissingTopicIDsHarm|HarmIsWhatClientsDo'
   local simulated='TheScriptedWorkloadsFind|NoLossOfTheBlackBox'
   # By default, each of the many test programs sleeps for a second when it exits.
   GORACE=atexit_sleep_ms=0 tests . -race -run . -skip "$long|ALogWithoutEndIsCut|ADecompressionBomb|$searches|$simulated" $(race_packages) &&
