@@ -65,6 +65,9 @@ func (r *Run) fenced(dial tap.Dial) tap.Dial {
 	return dial
 }
 
+// Dialer reaches each address of the session's cluster, and no other. It is for after the start.
+func (s *Session) Dialer() tap.Dial { return s.r.fenced(nil) }
+
 // foreignAddress is the refusal with which a fence has ended ctx, or nil.
 func foreignAddress(ctx context.Context) error {
 	if refusal, is := errors.AsType[*roster.ForeignAddressError](context.Cause(ctx)); is {

@@ -19,6 +19,7 @@ import (
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/tap"
 	"soak/results"
 	"soak/run"
 )
@@ -219,5 +220,29 @@ func TestTheStatusOfNodesBehindAGateway(t *testing.T) {
 	s.info.Bootstrap = s.info.Bootstrap[:1]
 	if nodes := s.Status(t.Context()).State; len(nodes) != 3 || nodes[2].Addr != s.info.Bootstrap[0] {
 		t.Errorf("%+v", nodes)
+	}
+}
+
+var errOfFence = errors.New("the fence was asked")
+
+type fencedFake struct{ fake }
+
+func (*fencedFake) Dialer() tap.Dial {
+	return func(context.Context, string, string) (net.Conn, error) { return nil, errOfFence }
+}
+
+func TestTheOwnersClientDialsThroughTheFenceOfItsRun(t *testing.T) {
+	state(t)
+	home, err := Home("aabbccdd00112233")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s, err := Serve(Info{ID: "aabbccdd00112233", Home: home}, &fencedFake{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close(nil)
+	if err := s.client.Ping(t.Context()); !errors.Is(err, errOfFence) {
+		t.Errorf("another dialer was used: %v", err)
 	}
 }

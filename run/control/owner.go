@@ -33,6 +33,11 @@ type Cluster interface {
 	HealAll() ([]history.Fault, error)
 }
 
+// fenced is a Cluster that knows which advertised addresses are its own. Groups are asked there.
+type fenced interface{ Dialer() tap.Dial }
+
+var _ fenced = (*run.Session)(nil)
+
 // Server answers those who ask for a cluster.
 type Server struct {
 	info    Info
@@ -53,8 +58,12 @@ type Server struct {
 func Serve(i Info, c Cluster) (*Server, error) {
 	i.PID, i.Started, i.Bootstrap = os.Getpid(), time.Now(), c.Addrs()
 	s := &Server{info: i, cluster: c, down: make(chan struct{}), ended: make(chan struct{})}
+	dial := roster.Only(i.Bootstrap...)
+	if f, is := c.(fenced); is {
+		dial = f.Dialer()
+	}
 	var err error
-	if s.client, err = kgo.NewClient(kgo.SeedBrokers(i.Bootstrap...), tap.FranzDialer(roster.Only(i.Bootstrap...)), kgo.RequestRetries(0),
+	if s.client, err = kgo.NewClient(kgo.SeedBrokers(i.Bootstrap...), tap.FranzDialer(dial), kgo.RequestRetries(0),
 		kgo.RequestTimeoutOverhead(askTime), kgo.ClientID("soak-cluster")); err != nil {
 		return nil, fmt.Errorf("making a client: %w", err)
 	}
