@@ -131,7 +131,10 @@ func (p *prober) inTurn(c check, try func(*trial) error, untilWorks bool) Abilit
 			silences++
 		}
 		if rest := slices.Sorted(slices.Values(versions[i+1:])); len(rest) > 0 && (f.lasted || silences == 2) {
-			p.record(Result{Area: c.area, Check: c.name, API: c.key.Name(), Versions: rest, Outcome: NotTested, TimedOut: true, Why: "a newer version took the whole timeout", Behind: c.key.Name()})
+			p.record(Result{
+				Area: c.area, Check: c.name, API: c.key.Name(), Versions: rest, Outcome: NotTested, TimedOut: true,
+				Why: "a newer version took the whole timeout", Behind: c.key.Name(), BehindVersions: []int16{v},
+			})
 			break
 		}
 	}
@@ -181,9 +184,10 @@ func (p *prober) attempt(c check, version int16, try func(*trial) error) *findin
 		shown = t.tested
 	}
 	r := Result{Area: c.area, Check: c.name, API: c.key.Name(), Outcome: f.outcome, Why: f.why, TimedOut: f.silent || f.lasted, Request: shown.request, Response: shown.response, Kafka: c.kafka}
-	r.AnyVersion, r.Behind = version == anyVersion, f.behind
+	r.AnyVersion = version == anyVersion
+	r.Behind, r.BehindVersions = f.behind, f.behindVersions
 	if f.step != nil {
-		r.Behind = shown.key.Name()
+		r.Behind, r.BehindVersions = shown.key.Name(), []int16{shown.version}
 	}
 	if version == anyVersion && t.tested.request != "" {
 		version = t.tested.version

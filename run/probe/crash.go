@@ -76,7 +76,7 @@ func (all crashes) forbid(f *flight) error {
 		}
 		if same := c.culprit.check == f.check; same || c.always {
 			why := fmt.Sprintf("this version of %s crashes a node", f.key.Name())
-			return &finding{outcome: NotTested, why: why, unusable: c.always, crashes: true, reported: same, behind: f.key.Name()}
+			return &finding{outcome: NotTested, why: why, unusable: c.always, crashes: true, reported: same, behind: f.key.Name(), behindVersions: []int16{f.version}}
 		}
 	}
 	return nil

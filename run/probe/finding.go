@@ -31,7 +31,9 @@ type finding struct {
 	vanished    bool // the start of the log is gone, as after retention
 	otherOffset bool // OffsetFetch has answered, but not with the expected offset
 
-	behind     string // see Result.Behind
+	behind         string // see Result.Behind
+	behindVersions []int16
+
 	unreadable bool
 	accepted   bool                   // the request has succeeded
 	refusals   []int16                // of which Kafka gives one, the usual first; nil: it succeeds

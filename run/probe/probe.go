@@ -301,11 +301,11 @@ func (p *prober) skip(why, behind string, areas ...Area) {
 // passed reports whether the checks that build on one can follow. If not, the report says so.
 func (p *prober) passed(c check, a Ability) bool {
 	if a.Outcome == Wrong || a.Outcome == NotTested {
-		behind := c.key.Name()
+		further := Result{Area: c.area, Check: "further checks", Outcome: NotTested, Why: fmt.Sprintf("they build on %q", c.name), Behind: c.key.Name()}
 		if results := p.resultsOf(c); a.Outcome == NotTested && len(results) > 0 {
-			behind = results[0].Behind
+			further.Behind, further.BehindVersions = results[0].Behind, results[0].BehindVersions
 		}
-		p.record(Result{Area: c.area, Check: "further checks", Outcome: NotTested, Why: fmt.Sprintf("they build on %q", c.name), Behind: behind})
+		p.record(further)
 	}
 	return a.Outcome == Works
 }

@@ -56,6 +56,8 @@ type Result struct {
 	Unsent      bool            `json:"unsent,omitempty"` // no supported client sends these versions
 	// Behind is the request whose wrong response has kept the check from being tested.
 	Behind string `json:"behind,omitempty"`
+	// BehindVersions are the versions of that request; none if no certain one is to blame.
+	BehindVersions []int16 `json:"-"`
 	// AnyVersion says that the check uses only the newest version that works.
 	AnyVersion bool `json:"-"`
 	// Known says who has accepted a wrong result. The caller sets it.
@@ -149,6 +151,7 @@ func (r *Report) add(next Result) {
 	if len(versions) > 0 && slices.Contains(next.Versions, versions[len(versions)-1]) {
 		old = next
 	}
+	old.BehindVersions = slices.Concat(r.Results[i].BehindVersions, next.BehindVersions)
 	old.Versions, old.Unsent = versions, r.Results[i].Unsent && next.Unsent
 	r.Results[i] = old
 }

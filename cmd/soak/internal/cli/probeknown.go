@@ -42,12 +42,24 @@ func acceptKnown(r *probe.Report, known []gate.Known) (accepted int) {
 // untested counts the results that are not tested, except where a known one is in their way.
 func untested(r *probe.Report) (n int) {
 	for _, x := range r.Results {
-		blocks := func(other probe.Result) bool { return other.Known != "" && x.Behind != "" && other.API == x.Behind }
-		if x.Outcome == probe.NotTested && !slices.ContainsFunc(r.Results, blocks) {
+		if x.Outcome == probe.NotTested && !behindKnown(x, r.Results) {
 			n++
 		}
 	}
 	return n
+}
+
+// behindKnown reports whether known results have the request that blocked x, in each such version.
+func behindKnown(x probe.Result, all []probe.Result) bool {
+	found := false
+	var versions []int16
+	for _, other := range all {
+		if other.Known != "" && x.Behind != "" && other.API == x.Behind {
+			found = true
+			versions = append(versions, other.Versions...)
+		}
+	}
+	return found && !slices.ContainsFunc(x.BehindVersions, func(v int16) bool { return !slices.Contains(versions, v) })
 }
 
 // knownEntries would accept the wrong results that are not known yet.

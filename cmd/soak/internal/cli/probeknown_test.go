@@ -1,0 +1,20 @@
+package cli
+
+import (
+	"testing"
+
+	"soak/run/probe"
+)
+
+func TestAKnownResultExcusesOnlyWhatItsVersionsBlock(t *testing.T) {
+	known := probe.Result{Outcome: probe.Wrong, API: "Produce", Versions: []int16{3, 4}, Known: "by us"}
+	for _, c := range []struct {
+		behind []int16
+		want   int
+	}{{[]int16{4}, 0}, {nil, 0}, {[]int16{9}, 1}, {[]int16{4, 9}, 1}} {
+		blocked := probe.Result{Outcome: probe.NotTested, Behind: "Produce", BehindVersions: c.behind}
+		if got := untested(&probe.Report{Results: []probe.Result{known, blocked}}); got != c.want {
+			t.Errorf("behind the versions %v: %d untested, want %d", c.behind, got, c.want)
+		}
+	}
+}
