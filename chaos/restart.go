@@ -6,10 +6,6 @@ import (
 	"time"
 )
 
-// restartWithin is how long a node may take to start again before that is its own failure, unless
-// its profile has a time for the start.
-const restartWithin = 2 * time.Minute
-
 // RestartError is a node that has been up before, and does not start again. That is a violation of
 // the server, and no failure of the harness.
 type RestartError struct {

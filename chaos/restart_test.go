@@ -23,10 +23,10 @@ func TestANodeThatHangsInItsRestartIsBlamedOnlyAfterAFairWait(t *testing.T) {
 		answers bool
 		want    string
 	}{
-		"it hangs":           {boots: 1, wait: 3 * time.Minute, want: "after 3m0s; its log ends: waiting for the lock"},
-		"a short wait":       {boots: 1, wait: time.Minute},
-		"its first start":    {wait: 3 * time.Minute},
-		"it answers clients": {boots: 1, wait: 3 * time.Minute, answers: true},
+		"it hangs":           {boots: 1, wait: 5 * time.Minute, want: "after 4m0s; its log ends: waiting for the lock"},
+		"a short wait":       {boots: 1, wait: 3 * time.Minute},
+		"its first start":    {wait: 5 * time.Minute},
+		"it answers clients": {boots: 1, wait: 5 * time.Minute, answers: true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			server := &Profile{Silent: true, Log: []LogPattern{{Is: logStarted, Match: regexp.MustCompile("ready")}}}

@@ -73,7 +73,7 @@ func (c Config) AwaitStart(ctx context.Context, id int32, log *Collector, above 
 	// A node that answers clients has started, although the profile's pattern has missed that.
 	_, ofProfile := errors.AsType[*ProfileError](err)
 	since, lastLine := log.starting()
-	if ofProfile || errors.Is(err, context.Canceled) || since < cmp.Or(p.StartWithin, restartWithin) {
+	if ofProfile || errors.Is(err, context.Canceled) || since < cmp.Or(p.StartWithin, startWithin) {
 		return err
 	}
 	hang := fmt.Sprintf("after %v; its log ends: %s", since.Round(time.Second), cmp.Or(lastLine, "(no line)"))

@@ -97,6 +97,7 @@ func (f *faults) looks() map[int]runloop.Look {
 // healed with the rest.
 func (s *shell) inject(spec chaos.Spec) {
 	s.faults.byID[spec.ID] = &activeFault{kind: spec.Kind}
+	s.restarts.unhealed = append(s.restarts.unhealed, spec)
 	go func() {
 		within := s.patience(faultTimeout)
 		if chaos.Does(spec.Kind, chaos.Rotting) { // a kill, work on the disk, and a start

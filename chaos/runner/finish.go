@@ -4,9 +4,6 @@ import (
 	"context"
 	"fmt"
 	"time"
-
-	"soak/chaos"
-	"soak/history"
 )
 
 // overrun is how much longer than its context a cluster's method may take before it is left to itself.
@@ -24,11 +21,12 @@ func (s *shell) finish(interrupted bool) {
 		healBudget = interruptedHeal
 		closeBudget = interruptedTotal - interruptedLoop - interruptedHeal
 	}
+	blame := s.restarts.blame(s.o.Loop.Phases(), interrupted)
 	done := make(chan []error, 1)
 	go func() {
 		var errs []error
 		waitFor(&s.starting, startGrace)
-		if err := s.healAll(healBudget, interrupted); err != nil {
+		if err := s.healAll(healBudget, blame); err != nil {
 			errs = append(errs, fmt.Errorf("healing all faults at the end: %w", err))
 		}
 		began, closeBudget := time.Now(), closeBudget
@@ -87,25 +85,6 @@ func (s *shell) finish(interrupted bool) {
 	s.o.Run.Interrupted = s.o.Loop.Status().CutShort
 	s.tellStatus()
 	s.flush()
-}
-
-// healAll leaves a node that does not start again to the checker no-crash.
-func (s *shell) healAll(budget time.Duration, interrupted bool) error {
-	err := bounded(budget, s.cluster.HealAll)
-	restarts := chaos.FailedRestarts(err)
-	if restarts == nil {
-		return err
-	}
-	for _, r := range restarts {
-		if r.Hang == "" {
-			continue
-		}
-		if interrupted { // a fault may have held the node until now
-			return err
-		}
-		sink{s}.Event(history.Event{Time: s.now(), Body: &history.LogLine{Of: r.Node, What: "no_start", Line: chaos.Quote([]byte(r.Hang))}})
-	}
-	return nil
 }
 
 // recordUnfinished writes the line of each fault that a loop which was given up has not recorded.

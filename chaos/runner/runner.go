@@ -130,10 +130,13 @@ type shell struct {
 	clients Clients
 	pool    *pool
 	faults  faults
-	win     window
-	actors  *actors
-	cpu     machine.Pressure
-	disk    *diskProbe // nil where the disk is not probed
+
+	restarts restarts
+
+	win    window
+	actors *actors
+	cpu    machine.Pressure
+	disk   *diskProbe // nil where the disk is not probed
 
 	work       context.Context // of what an early end cuts short: the start, injections, probes
 	cancelWork context.CancelFunc
@@ -316,6 +319,11 @@ func (s *shell) take(x any) {
 		s.faults.injected(s.now(), x)
 		s.step(x)
 		s.tellStatus() // somebody may wait for it
+	case runloop.FaultHealed:
+		if x.Err == nil {
+			s.restarts.healed(x.ID)
+		}
+		s.step(x)
 	case runloop.Input:
 		s.step(x)
 	default:
@@ -331,6 +339,7 @@ func (s *shell) event(e history.Event) {
 	if l, ok := e.Body.(*history.LogLine); ok && l.What == history.CutLog {
 		s.note("n%d logs very much: logs/n%d.log has its beginning and its end, but not all in between", l.Of, l.Of)
 	}
+	s.restarts.seen(e)
 	if crash(&e) {
 		s.hold(e)
 	} else {

@@ -471,28 +471,57 @@ func TestWhatIsLeftBehindIsAnError(t *testing.T) {
 	})
 }
 
-func TestANodeThatDoesNotStartAgainIsNoErrorOfTheHarness(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var loop *script
-		loop = newScript(func(_ int64, in runloop.Input) {
-			if _, ok := in.(runloop.ClusterStarted); ok {
-				loop.do(runloop.Finished{})
+func TestANodeThatDoesNotStartAgainIsLeftToNoCrashOnlyIfThatReportsIt(t *testing.T) {
+	exits := &chaos.RestartError{Err: errors.New("n1 has ended"), Node: 1}
+	hangs := &chaos.RestartError{Err: errors.New("n2 hangs"), Node: 2, Hang: "loading"}
+	const inTheRun, afterIt = 1, 2 // the script's only phase has the time 1
+	for name, c := range map[string]struct {
+		fault              string
+		healed             bool
+		exitAt             int64
+		err                error
+		wantErr, wantsHang bool
+	}{
+		"a hang":                       {fault: chaos.Kill, err: hangs, wantsHang: true},
+		"an exit in the run":           {fault: chaos.Kill, exitAt: inTheRun, err: exits},
+		"an exit after the last phase": {fault: chaos.Kill, exitAt: afterIt, err: exits, wantErr: true},
+		"a hang beside an exit":        {fault: chaos.Kill, exitAt: inTheRun, err: errors.Join(hangs, exits)},
+		"a hang without its disk":      {fault: chaos.DiskLoss, err: hangs, wantErr: true},
+		"a hang on a full disk":        {fault: chaos.DiskFull, err: hangs, wantErr: true},
+		"a hang after a healed fault":  {fault: chaos.DiskFull, healed: true, err: hangs, wantsHang: true},
+		"an exit in a downgrade":       {fault: chaos.Downgrade, exitAt: inTheRun, err: exits, wantErr: true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var loop *script
+			loop = newScript(func(_ int64, in runloop.Input) {
+				switch in.(type) {
+				case runloop.ClusterStarted:
+					loop.do(runloop.Inject{Spec: chaos.Spec{ID: 1, Kind: c.fault, Nodes: []int32{1, 2}}})
+				case runloop.FaultInjected:
+					loop.do(runloop.Heal{ID: 1})
+				case runloop.FaultHealed:
+					loop.do(runloop.Finished{})
+				}
+			})
+			h := newHarness(loop)
+			h.cluster.heal = func(context.Context, int) ([]history.Evidence, error) {
+				if c.exitAt != 0 {
+					h.cluster.sink.Event(history.Event{Time: c.exitAt, Body: &history.Exit{Of: 1, Code: 1}})
+				}
+				if c.healed {
+					return nil, nil
+				}
+				return nil, c.err
+			}
+			h.cluster.healAll = func(context.Context) error { return c.err }
+			err := h.run(t.Context())
+			hang := history.LogLine{Of: 2, What: "no_start", Line: "loading"}
+			accused := slices.ContainsFunc(h.recorder.events, func(e history.Event) bool { l, is := e.Body.(*history.LogLine); return is && *l == hang })
+			if (err != nil) != c.wantErr || accused != c.wantsHang {
+				t.Errorf("%s: n2 is accused: %t; the error is %v", name, accused, err)
 			}
 		})
-		h := newHarness(loop)
-		h.cluster.healAll = func(context.Context) error {
-			return errors.Join(
-				&chaos.RestartError{Err: errors.New("n1 has ended"), Node: 1},
-				&chaos.RestartError{Err: errors.New("n2 hangs"), Node: 2, Hang: "loading"})
-		}
-		if err := h.run(t.Context()); err != nil {
-			t.Error(err)
-		}
-		want := history.LogLine{Of: 2, What: "no_start", Line: "loading"}
-		if !slices.ContainsFunc(h.recorder.events, func(e history.Event) bool { l, is := e.Body.(*history.LogLine); return is && *l == want }) {
-			t.Errorf("no event says that n2 hangs: %v", h.recorder.events)
-		}
-	})
+	}
 }
 
 func TestProbesThatFailAreNoted(t *testing.T) {

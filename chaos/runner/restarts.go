@@ -1,0 +1,87 @@
+package runner
+
+import (
+	"slices"
+	"time"
+
+	"soak/chaos"
+	"soak/history"
+)
+
+// restarts keeps what decides whose failure it is if a node does not start again at the end.
+type restarts struct {
+	unhealed []chaos.Spec
+	exits    []history.Event // that nobody has asked for
+}
+
+func (r *restarts) healed(id int) {
+	r.unhealed = slices.DeleteFunc(r.unhealed, func(spec chaos.Spec) bool { return spec.ID == id })
+}
+
+func (r *restarts) seen(e history.Event) {
+	if exit, is := e.Body.(*history.Exit); is && !exit.Asked {
+		r.exits = append(r.exits, e)
+	}
+}
+
+// blame is what was known when the last healing began.
+type blame struct {
+	interrupted bool
+	hindered    []int32 // a fault may keep them from starting
+	crashed     []int32 // early enough for no-crash, which excuses exits after the last phase
+}
+
+func (r *restarts) blame(phases []history.Phase, interrupted bool) blame {
+	b := blame{interrupted: interrupted}
+	for _, spec := range r.unhealed {
+		if hindersStart(spec.Kind) {
+			b.hindered = append(b.hindered, spec.Nodes...)
+		}
+	}
+	var judgedUntil int64
+	for _, phase := range phases {
+		judgedUntil = max(phase.Start, phase.End)
+	}
+	for _, e := range r.exits {
+		if e.Time <= judgedUntil {
+			b.crashed = append(b.crashed, e.Body.(*history.Exit).Of)
+		}
+	}
+	return b
+}
+
+// hindersStart reports whether a fault does more to a node than to end it.
+func hindersStart(kind string) bool {
+	if slices.Contains([]string{chaos.DiskLoss, chaos.Upgrade, chaos.Downgrade}, kind) {
+		return true
+	}
+	class := chaos.KindOf(kind).Class
+	return class != chaos.Ending && class != chaos.Cycling
+}
+
+// onServer reports whether no-crash can be left to report a failed restart.
+func (b blame) onServer(r *chaos.RestartError) bool {
+	switch {
+	case slices.Contains(b.hindered, r.Node):
+		return false
+	case r.Hang == "":
+		return slices.Contains(b.crashed, r.Node)
+	}
+	return !b.interrupted // else a fault may have held the node until now
+}
+
+// healAll leaves a node that does not start again to the checker no-crash, if that will report it.
+func (s *shell) healAll(budget time.Duration, b blame) error {
+	err := bounded(budget, s.cluster.HealAll)
+	failed := chaos.FailedRestarts(err)
+	if failed == nil || slices.ContainsFunc(failed, func(r *chaos.RestartError) bool { return !b.onServer(r) }) {
+		return err
+	}
+	if slices.ContainsFunc(failed, func(r *chaos.RestartError) bool { return r.Hang == "" }) {
+		return nil // those that hang may wait for the one that has exited
+	}
+	for _, r := range failed {
+		sink{s}.Event(history.Event{Time: s.now(), Body: &history.LogLine{Of: r.Node, What: "no_start", Line: chaos.Quote([]byte(r.Hang))}})
+	}
+	return nil
+}
