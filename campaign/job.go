@@ -336,11 +336,12 @@ func (a *Answer) take(r *checkers.Report, began int64) {
 	a.number(r)
 }
 
-// add keeps a violation, if it is the earliest of its class. Responses, crashes and findings count
-// for each symptom, as each may be another failure.
+// add keeps a violation, if it is the earliest of its class. Responses, crashes, findings and
+// inconsistent offsets count for each symptom, as each may be another failure.
 func (a *Answer) add(checker string, v *checkers.Violation, began int64) {
 	c := Class{checker, v.Kind}
 	each := checker == checkers.Responses || checker == checkers.NoCrash || checker == checkers.Sequences
+	each = each || v.Kind == checkers.KindInconsistent
 	known := slices.IndexFunc(a.Failures, func(f Failure) bool { return f.Class == c && (!each || f.Symptom == v.Facts.Symptom) })
 	if known >= 0 && (v.Time == 0 || a.Failures[known].At != 0 && a.Failures[known].At <= max(1, v.Time-began)) {
 		return
