@@ -6,6 +6,8 @@ import (
 	"net"
 	"os"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -13,6 +15,7 @@ import (
 // named are the quirks that Main knows.
 var named = map[string]Quirk{
 	"panics":             OnRequest(panicAtVersionNine),
+	"commits-race":       OnRequest(panicIfCommitsOverlap),
 	"no-segment-bytes":   WithoutSetting("segment.bytes"),
 	"no-version-zero":    LayoutOf(kmsg.ApiVersions, 0, 3),
 	"no-idempotence":     Without(kmsg.InitProducerID),
@@ -34,6 +37,25 @@ func panicAtVersionNine(req *kmsg.MetadataRequest) {
 	if req.Version == 9 {
 		panic("a version that nobody has tried")
 	}
+}
+
+// committing has the OffsetCommits in progress, with their groups.
+var committing sync.Map
+
+// panicIfCommitsOverlap needs more commits to one group than a run's consumers send at once.
+func panicIfCommitsOverlap(req *kmsg.OffsetCommitRequest) {
+	committing.Store(req, req.Group)
+	defer committing.Delete(req)
+	overlapping := 0
+	for _, group := range committing.Range {
+		if group == req.Group {
+			overlapping++
+		}
+	}
+	if overlapping >= 6 {
+		panic("concurrent map writes")
+	}
+	time.Sleep(50 * time.Millisecond) // so that a busy machine still shows the overlap
 }
 
 // Main runs a broker behind the proxy in one process, so that a fault hits both. It returns the
