@@ -42,6 +42,12 @@
 //	survey.json      of the profile black-box
 //	campaign/        the journal of a simulated campaign; servers/ has one of that profile
 //
+// testdata/0.6.0 has:
+//
+//	runs/*.tar.zst   night (process) has two rounds, whose logs were removed. search (sim) has ten
+//	                 findings of an injected bug; the script search_older of cmd/soak repeats them
+//	shards.zip       two shards of a gate with a known failure, and two of a simulated campaign
+//
 // A stored run keeps its outcomes and findings, except for those in corrected_test.go.
 //
 // tools/apidiff.sh holds the exported names to those of the last release, and e2e/promise runs the

@@ -38,6 +38,7 @@ const (
 	third  = "testdata/0.3.0" // de97e712
 	fourth = "testdata/0.4.0" // 2cf6c3bc
 	fifth  = "testdata/0.5.0" // 31c87e2d
+	sixth  = "testdata/0.6.0" // 52d969de
 )
 
 // stored is a run as the release left it.

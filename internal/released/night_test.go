@@ -1,0 +1,56 @@
+package released
+
+import (
+	"bytes"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"soak/checkers"
+	"soak/internal/night"
+	"soak/results"
+)
+
+// opensWhole checks that no value of a run's description or verdict is lost, and that it is judged
+// as it was. It returns today's verdict.
+func opensWhole(t *testing.T, f *results.Folder) *checkers.Report {
+	t.Helper()
+	run, err := f.Run()
+	if err != nil {
+		t.Fatal(err)
+	}
+	isWhole(t, contents(t, f.Path(), "run.json"), run)
+	report, err := f.Report()
+	if err != nil {
+		t.Fatal(err)
+	}
+	isWhole(t, contents(t, f.Path(), "verdict.json"), report)
+	c, err := results.Check(f)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !c.Stored || !c.Same {
+		t.Errorf("the stored verdict of %s is not today's: %v", f.Name(), c.Changes)
+	}
+	keepsItsCheckers(t, f, c.Report)
+	return c.Report
+}
+
+func TestTheNightOpensWithAllItsRounds(t *testing.T) {
+	f := open(t, sixth, "night")
+	opensWhole(t, f)
+	journal, err := night.Read(f.Path())
+	if err != nil || len(journal.Done) != 2 || journal.Torn {
+		t.Fatalf("%+v, %v", journal, err)
+	}
+	lines := slices.Collect(bytes.Lines(contents(t, f.Path(), night.File)))
+	isWhole(t, lines[0], journal.Plan)
+	for i, round := range journal.Done {
+		isWhole(t, lines[1+i], round)
+		kept, err := results.Open("", filepath.Join(f.Path(), round.Kept(f.Path())))
+		if err != nil {
+			t.Fatal(err)
+		}
+		opensWhole(t, kept)
+	}
+}
