@@ -93,6 +93,9 @@ func (s facts) addObject(source string, text []byte) {
 // keyedByData are the objects whose keys are no fields. They change with what a seed draws.
 var keyedByData = regexp.MustCompile(`\.(met|kinds|by_excuse|decisions|inconclusive|files)$`)
 
+// runID is a key that is no field either. Each run draws another.
+var runID = regexp.MustCompile(`^[0-9a-f]{16}$`)
+
 func (s facts) addFields(path string, value any) {
 	switch v := value.(type) {
 	case []any:
@@ -101,7 +104,7 @@ func (s facts) addFields(path string, value any) {
 		}
 	case map[string]any:
 		for name, field := range v {
-			if keyedByData.MatchString(path) {
+			if keyedByData.MatchString(path) || runID.MatchString(name) {
 				name = "*"
 			}
 			if field != nil {

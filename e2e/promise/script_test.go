@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/rogpeppe/go-internal/txtar"
@@ -207,7 +208,8 @@ func mkrun(ts *testscript.TestScript, _ bool, args []string) {
 	earlier, err := filepath.Glob(filepath.Join(parent, "2*"))
 	ts.Check(err)
 	id := 0xa0000000 + uint64(len(earlier))
-	name := fmt.Sprintf("20260101T00000%dZ-quick-%08x", len(earlier), id)
+	// Soak knows the user's own folder by a name that has the time of its birth.
+	name := fmt.Sprintf("%s-quick-%08x", time.Now().UTC().Format("20060102T150405Z"), id)
 	dir, latest := filepath.Join(parent, name), filepath.Join(parent, "latest")
 	ts.Check(os.MkdirAll(filepath.Join(dir, "logs"), 0o755))
 	for file, text := range map[string]string{
