@@ -64,7 +64,7 @@ func OfSilence(request kmsg.Key) Consequence {
 	})
 }
 
-// OfHeldFetch is the consequence of a Fetch that waits for its MaxWaitMillis, although Kafka responds
+// OfHeldFetch is the consequence of a Fetch that waits for its MaxWaitMillis, where Kafka responds
 // at once with records or with the code want.
 func OfHeldFetch(want int16) Consequence {
 	if want != 0 {

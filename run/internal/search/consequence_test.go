@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -358,6 +359,23 @@ func TestADefectThatComesNowAndThenHidesNoOther(t *testing.T) {
 	o := inexact(t, together(everyThird, internalTopics), create, metadata)
 	if found := harmful(run(t, o)); len(found) != 1 || found[0].Signature != "Metadata.IsInternal" {
 		t.Errorf("got %+v", found)
+	}
+}
+
+func TestAPartitionThatNeverComesIsWaitedForOnce(t *testing.T) {
+	onePartition := on(func(r *kmsg.MetadataResponse) {
+		for i, topic := range r.Topics {
+			r.Topics[i].Partitions = topic.Partitions[:min(1, len(topic.Partitions))]
+		}
+	})
+	spent := func(reads int) time.Duration { // of virtual time
+		o := inexact(t, onePartition, append(of(create), slices.Repeat(of(read), reads)...)...)
+		began := o.Server.Now()
+		run(t, o)
+		return o.Server.Now().Sub(began)
+	}
+	if more := spent(11) - spent(1); more > 3*time.Second {
+		t.Errorf("ten more reads took %v", more)
 	}
 }
 

@@ -50,12 +50,12 @@ func (q *inquiry) with(seen sighting, firstInSequence bool) *inquiry {
 
 // trial is a sequence that may show an inquiry's difference.
 type trial struct {
-	of    *inquiry
-	steps sequence
-	began bool // before the time ran out
-	upset bool // another defect has ended it early
-	shown *sighting
-	also  []sighting // in the same response
+	of     *inquiry
+	steps  sequence
+	inTime bool // it was played before the time ran out
+	upset  bool // another defect has ended it early
+	shown  *sighting
+	also   []sighting // in the same response
 }
 
 // try plays trials on fresh objects. It gives one that another defect has upset further chances,
@@ -88,8 +88,8 @@ func (s *searcher) tryOnce(ctx context.Context, trials []*trial, at pace, until 
 		for _, t := range plots[plot] {
 			p := s.newPlay(s.second, t.steps, at)
 			p.sought = t.of
-			if !s.Server.Virtual() {
-				p.notAfter = until
+			if !s.Server.Virtual() && !until.IsZero() {
+				p.notAfter, p.endBy = until, until.Add(at.lag)
 			}
 			seconds = append(seconds, p)
 		}
@@ -101,7 +101,8 @@ func (s *searcher) tryOnce(ctx context.Context, trials []*trial, at pace, until 
 			s.recordCrash(crash, nil)
 		}
 		for i, t := range plots[plot] {
-			t.began = len(plays[i].results) > 0 || !s.late(until)
+			cutShort := len(plays[i].results) == 0 || plays[i].outOfTime || seconds[i].outOfTime
+			t.inTime = !cutShort || !s.late(until)
 			t.shown = plays[i].shows(t.of)
 			t.upset = t.shown == nil && slices.ContainsFunc(plays[i].found, func(other sighting) bool {
 				return other.parts && other.kind() == Refused && !other.lawful
@@ -396,7 +397,7 @@ func (s *searcher) confirm(ctx context.Context, open []*inquiry) (failed []*inqu
 	for i, q := range open {
 		a, b := trials[2*i], trials[2*i+1]
 		switch {
-		case !a.began || !b.began:
+		case !a.inTime || !b.inTime:
 			s.giveUp(q)
 		case a.shown == nil || b.shown == nil || show(a.shown.difference.want) != show(b.shown.difference.want):
 			failed = append(failed, q)

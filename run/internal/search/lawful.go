@@ -46,8 +46,8 @@ func (r *rule) covers(d *difference) bool {
 func in(keys ...kmsg.Key) []kmsg.Key { return keys }
 func of(fields ...string) []string   { return fields }
 
-// lawful lists what a correct server may do differently, even an exact one. The first row that covers
-// a difference counts. For any other, the table of clients decides (consequence.go).
+// lawful lists what a correct server may do differently, even an exact one. The first row that
+// covers a difference counts. For any other, the table of clients decides (consequence.go).
 var lawful = []rule{
 	// Fields in which no two servers agree.
 	{fields: of("ErrorMessage", "Documentation"), effect: unjudged, why: "each server has its own words"},

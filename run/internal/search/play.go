@@ -57,13 +57,14 @@ type play struct {
 	ticks  time.Time         // since when a brief timer runs; zero: none does
 	waited time.Duration     // for such timers
 
-	results  []result
-	held     map[int]*flight
-	kept     []Conn
-	lookups  int
-	ended    bool
-	cut      bool // by a crash
-	closings int  // connections that the server has closed instead of responding
+	results   []result
+	held      map[int]*flight
+	kept      []Conn
+	lookups   int
+	ended     bool
+	cut       bool // by a crash
+	outOfTime bool
+	closings  int // connections that the server has closed instead of responding
 
 	seen   map[string]outcome // reads since the last change, by their text
 	before map[string]outcome // those from before a restart
@@ -103,7 +104,7 @@ func (p *play) advance(ctx context.Context) disruption {
 		case i == len(p.steps) || p.expected != nil && i == len(p.expected) || p.overdue():
 			p.ended = true
 		case !p.endBy.IsZero() && time.Now().After(p.endBy):
-			p.ended = true
+			p.ended, p.outOfTime = true, true
 		case p.steps[i].disruption == "":
 			began := p.stage.cluster.Now()
 			p.do(ctx, i)

@@ -107,7 +107,12 @@ func (p *play) locate(ctx context.Context, name string) {
 	located := func() bool {
 		return !slices.ContainsFunc(t.partitions, func(p *partition) bool { return !p.located && !w.offline(p) })
 	}
-	for again := p.retries(p.pace.lag); !located() && again(ctx); {
+	patience := p.pace.lag
+	if t.incomplete { // each request would wait for it anew
+		patience = 0
+	}
+	defer func() { t.incomplete = !located() }()
+	for again := p.retries(patience); !located() && again(ctx); {
 		req := single.Metadata(w.fullName(name))
 		resp, _ := p.stage.ask(ctx, w.up()[p.turn()], req, p.pace.response).(*kmsg.MetadataResponse)
 		if resp == nil || len(resp.Topics) != 1 || slices.Contains(t.oldIDs, resp.Topics[0].TopicID) {

@@ -40,7 +40,7 @@ func (p *play) retries(patience time.Duration) func(context.Context) bool {
 	}
 }
 
-// sleep lets another trial have the machine meanwhile, as most trials wait for a lag that never ends.
+// sleep lets another trial have the machine meanwhile: most trials wait for a lag that never ends.
 func (p *play) sleep(ctx context.Context, d time.Duration) {
 	const long = 100 * time.Millisecond
 	wait := func() { p.stage.cluster.Sleep(ctx, d) }

@@ -136,7 +136,7 @@ func (k *shrinker) learn(trials []*trial) (shortest *sighting) {
 			shortest = t.shown
 		}
 	}
-	allPlayed := !slices.ContainsFunc(trials, func(t *trial) bool { return !t.began })
+	allPlayed := !slices.ContainsFunc(trials, func(t *trial) bool { return !t.inTime })
 	if allPlayed && k.possible == nil && len(possible) > 1 {
 		k.possible = possible
 		return nil

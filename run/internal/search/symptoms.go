@@ -18,7 +18,7 @@ func (seen *sighting) defectKey() string {
 	if cause == "" || state == "" {
 		return ""
 	}
-	// What a server forgets is a violation against any second server, so it hides behind no other kind.
+	// What a server forgets is a violation against any second server. No other kind may hide it.
 	return fmt.Sprint(cause, ": ", state, seen.harm == Forgotten)
 }
 
@@ -92,7 +92,7 @@ func (d *difference) state() string {
 	return ""
 }
 
-// joinSymptoms leaves one finding for each defect. The findings come worst first, so that one stays.
+// joinSymptoms leaves one finding for each defect. They come worst first, and the worst stays.
 func joinSymptoms(findings []*Finding) (defects []*Finding) {
 	leaders := map[string]*Finding{}
 	for _, f := range findings {

@@ -59,7 +59,7 @@ func (k *shrinker) learnVersions(trials []*trial) *sighting {
 	k.endPass()
 	for i, t := range trials {
 		if t.shown != nil {
-			k.onlyOlder = i > 0 && trials[0].began
+			k.onlyOlder = i > 0 && trials[0].inTime
 			return t.shown
 		}
 	}

@@ -49,6 +49,7 @@ func newWorld(prefix string, now time.Time, brokers []int32) *world {
 type topic struct {
 	exists     bool
 	deleted    bool // one of its name was
+	incomplete bool // the last look-up has waited in vain for a partition
 	id         [16]byte
 	oldIDs     [][16]byte
 	partitions []*partition
