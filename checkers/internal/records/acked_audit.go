@@ -341,6 +341,9 @@ func (a *audit) givenTwice(c conflict, facts judge.Facts) bool {
 		return false
 	}
 	from, to := first.from.op().Invoke-settlesWithin, second.from.op().Complete
+	if first.from.node == second.from.node { // only a fault after its first response can have removed the record
+		from = first.from.op().Complete
+	}
 	return !slices.ContainsFunc(a.checker.Faults(), func(f *history.Fault) bool {
 		return f.Asked != 0 && f.Asked <= to && (f.Healed == 0 || f.Healed >= from)
 	})

@@ -531,3 +531,22 @@ func TestACrashedProducer(t *testing.T) {
 		})
 	}
 }
+
+func TestANodeGivesAnOffsetTwiceUnlessAFaultLiesBetweenItsResponses(t *testing.T) {
+	for _, between := range []bool{false, true} {
+		s := judgetest.NewLedgerStory()
+		before := s.Tick()
+		first := *s.Send(1, 1)
+		fault := &history.Fault{ID: 1, Kind: "pause", Nodes: []int32{first.Node}, Asked: before, Effective: before, Healed: first.Invoke}
+		if between {
+			fault.Healed = s.Tick()
+		}
+		s.Faults = append(s.Faults, fault)
+		s.Send(2, 1).Produce.Offsets[0] = 0
+		s.DrainAll()
+		twice := slices.ContainsFunc(s.Verdict(AckedRecords).Violations, func(v judge.Violation) bool { return v.Facts.Symptom == judge.GivenTwice })
+		if twice == between {
+			t.Errorf("with a fault between the responses: %t; given twice: %t", between, twice)
+		}
+	}
+}

@@ -162,7 +162,7 @@ func (s *searcher) over() bool {
 // lastStart is when the last sequence may begin. Where each batch brings new differences, it keeps
 // time for those of the last one.
 func (s *searcher) lastStart() time.Time {
-	return s.began.Add(s.For - min(max(0, s.inquiring-shrinkingGrace), s.For/3))
+	return s.began.Add(s.For - min(max(0, s.inquiring-shrinkingGrace), s.For/8))
 }
 
 // mostFindings ends the search of a server whose author has enough to do.
