@@ -28,7 +28,7 @@ func TestTheSecondServerOfAStrangersRunNeedsConsent(t *testing.T) {
 	if err := os.WriteFile(copied, []byte("command: [their-program]\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	c, err := open(&Case{folder: folder, failure: failure})
+	c, err := open(&Case{folder: folder, failure: failure, report: &checkers.Report{}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -32,6 +32,7 @@ type Field struct {
 	Path      []string
 	Deviation Deviation
 	Code      int16 // the error of the item that has the field, or that is missing
+	Retry     bool  // the request repeats a batch that the server has stored
 }
 
 // OfField is the consequence of a wrong value.
@@ -76,6 +77,8 @@ func inside(list string) func(Field) bool {
 }
 
 func besideAnError(f Field) bool { return f.Code != 0 }
+
+func isRetry(f Field) bool { return f.Retry }
 
 func omitsCaughtError(f Field) bool { return actedOn.has(f.Code) }
 

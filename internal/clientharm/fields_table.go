@@ -28,12 +28,17 @@ var (
 // fieldTable is searched in order. Comments name the classes of the Java client, or the files of
 // librdkafka, that read the fields.
 var fieldTable = []fieldRow{
+	// See JavaRejects.
+	{toProduce, named(Rejected), 0, nil, Consequence{Failure, "a current Java producer cannot parse the response, so its sends fail"}},
+	{nil, named(Rejected), 0, nil, Consequence{Failure, "Java's Admin.createTopics fails with a NullPointerException"}},
+
 	// NetworkClient.maybeThrottle
 	{nil, named("ThrottleMillis"), Higher, nil, Consequence{Hang, "a Java client sends that broker nothing for that long"}},
 	{nil, named("ThrottleMillis"), 0, nil, Consequence{None, "clients ignore a wait below zero"}},
 	{nil, named("TopicID"), Unset, nil, Consequence{None, "clients use names where a server has no topic ids"}},
 
 	// Sender.handleProduceResponse, TransactionManager.canRetry
+	{toProduce, named("BaseOffset"), Higher, isRetry, Consequence{Data, "an idempotent producer's retried batch is written twice, or its callback gets a wrong offset"}},
 	{toProduce, named("BaseOffset"), 0, nil, Consequence{Data, "a Java producer's callback gets an offset that is not that of its record"}},
 	{toProduce, named("Records"), Extra, nil, Consequence{Data, "a producer's retry stores its records twice"}},
 	{toProduce, named("Response"), Extra, nil, Consequence{Failure, "a client takes it for the response to its next request, and drops the connection"}},
@@ -65,6 +70,7 @@ var fieldTable = []fieldRow{
 	// OffsetFetcherUtils, ListOffsetsHandler
 	{toListOffsets, named("Offset"), Higher, asksPosition, Consequence{Data, "a Java consumer's seekToBeginning or seekToEnd goes too far, so it skips records"}},
 	{toListOffsets, named("Offset"), Lower, asksPosition, Consequence{Failure, "Java's beginningOffsets or endOffsets returns too low an offset"}},
+	{toListOffsets, named("Offset"), Unset, nil, Consequence{Failure, "Java's Admin.listOffsets finds no offset, although there is one"}},
 	{toListOffsets, named("Offset"), 0, nil, Consequence{Failure, "Java's Admin.listOffsets returns a wrong offset"}},
 	{toListOffsets, named("Timestamp"), 0, nil, Consequence{Failure, "Java's Admin.listOffsets returns a wrong timestamp"}},
 	{toListOffsets, named("Topics", "Partitions"), Missing, nil, Consequence{Failure, "Java's Admin.listOffsets fails"}},
@@ -84,7 +90,7 @@ var fieldTable = []fieldRow{
 	{toMetadata, named("Topics"), Extra, asksAllTopics, Consequence{Failure, "Java's Admin.listTopics lists a topic that does not exist"}},
 	{toTopicLookUp, named("Topics"), Extra, nil, Consequence{None, "clients pass over a topic that they have not asked for"}},
 	{toTopicLookUp, named("Topics"), Missing, nil, Consequence{Failure, "Java's Admin.describeTopics says that the topic does not exist"}},
-	{toTopicLookUp, named("Partitions"), 0, nil, Consequence{Failure, "Java's Admin.describeTopics shows other partitions than were created"}},
+	{toTopicLookUp, named("Partitions"), 0, nil, Consequence{Failure, "Java's Admin.describeTopics shows other partitions than were created, or fails if it gets none"}},
 	{toMetadata, named("Leader"), Unset, nil, Consequence{Hang, "producers and consumers wait for a leader"}},
 	{toTopicLookUp, named("Leader", "LeaderID", "Replicas", "ISR"), 0, nil, Consequence{Failure, "Java's Admin.describeTopics shows a wrong leader, replicas or ISR"}},
 	{toMetadata, named("LeaderEpoch"), Lower, nil, Consequence{Hang, "a Java client ignores the partition's metadata, and keeps its old leader"}},
@@ -143,7 +149,8 @@ var fieldTable = []fieldRow{
 	{responseTo(kmsg.ElectLeaders), nil, anyItem, nil, Consequence{None, "the election takes place either way"}},
 	{responseTo(kmsg.DescribeConfigs), named("Value", "Configs", "Resources"), ^(Extra | Placeholder), nil, Consequence{Failure, "Java's Admin.describeConfigs does not return the topic's value"}},
 	{responseTo(kmsg.DescribeConfigs), nil, 0, nil, Consequence{None, "Admin gets the values that it has asked for"}},
-	{toGroupLookUp, named("Groups"), Missing | Extra, nil, Consequence{Failure, "Java's Admin.listGroups or describeClassicGroups shows other groups than there are"}},
+	{responseTo(kmsg.DescribeGroups), named("Groups"), Missing, nil, Consequence{Failure, "Java's Admin cannot describe the group: the call fails"}},
+	{responseTo(kmsg.ListGroups), named("Groups"), Missing | Extra, nil, Consequence{Failure, "Java's Admin.listGroups shows other groups than there are"}},
 	{toGroupLookUp, named("State", "GroupState", "Members", "MemberAssignment"), 0, nil, Consequence{Failure, "Java's Admin.describeClassicGroups or listGroups shows a wrong state, members or assignment"}},
 	{toGroupLookUp, nil, 0, nil, Consequence{None, "only tools show it"}},
 	{toTxnLookUp, named("State", "TransactionState", "TransactionStates", "Topics", "Partitions"), ^Placeholder, nil, Consequence{Failure, "Java's Admin.describeTransactions or listTransactions shows wrong transactions"}},

@@ -88,13 +88,14 @@ func (d *difference) clientsDo() clientharm.Consequence {
 	case d.field() == "LeaderEpoch" && d.world.partition(d.place()).epoch < 0:
 		return harmless("clients check no leader epochs, as Metadata gives none")
 	}
-	last := d.sent.lastExchange()
+	part := d.sent.exchangeWith(d)
 	beside, _ := d.gotItem.get("ErrorCode").(code)
 	if d.got == absent {
 		beside = d.wantItem.refusal()
 	}
 	return clientharm.OfField(clientharm.Field{
-		Request: last.request, Response: last.response, Path: d.path, Deviation: d.deviation(), Code: int16(beside),
+		Request: part.request, Response: part.response, Path: d.path, Deviation: d.deviation(), Code: int16(beside),
+		Retry: d.step.retriesBatch(),
 	})
 }
 

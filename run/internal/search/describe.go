@@ -107,6 +107,8 @@ func (d *difference) sentence() string {
 		return request + " returns no records, although there are some"
 	case d.field() == "Progress":
 		return request + " returns records, although there are none to read"
+	case d.field() == clientharm.Rejected:
+		return fmt.Sprintf("%s returns %s", request, d.got)
 	case d.field() == "Batches":
 		return fmt.Sprintf("%s returns batches %s", request, strings.Replace(got, "unreadable", "that are unreadable", 1))
 	}

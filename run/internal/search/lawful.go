@@ -5,6 +5,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/clientharm"
 )
 
 // effect is what a lawful difference means for the search.
@@ -51,6 +53,7 @@ func of(fields ...string) []string   { return fields }
 var lawful = []rule{
 	// Fields in which no two servers agree.
 	{fields: of("ErrorMessage", "Documentation"), effect: unjudged, why: "each server has its own words"},
+	{fields: of(clientharm.Rejected), when: func(d *difference) bool { return d.got == "" }, effect: unjudged, why: "only the second server has that flaw"},
 	{fields: of("Rack"), effect: unjudged, why: "it is a setting"},
 	{fields: of("AuthorizedOperations", "ClusterAuthorizedOperations"), effect: unjudged, why: "it depends on the authorizer"},
 	{requests: in(kmsg.ApiVersions), fields: of("SupportedFeatures", "FinalizedFeatures", "FinalizedFeaturesEpoch", "ZkMigrationReady", "ApiKeys", "MinVersion", "MaxVersion", "MinVersionLevel", "MaxVersionLevel"),

@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/clientharm"
 	"soak/internal/gotest"
 )
 
@@ -173,6 +174,10 @@ func (seen *sighting) expectation(x exchange) gotest.Expect {
 	switch {
 	case len(d.path) == 0:
 		return gotest.Expect{That: gotest.Responds}
+	case d.field() == clientharm.Rejected && d.step.is(kmsg.CreateTopics):
+		return gotest.Expect{That: gotest.Field, Path: gotest.Path{"Topics", 0, "Configs"}, Not: true}
+	case d.field() == clientharm.Rejected:
+		return gotest.Expect{That: gotest.Field, Path: gotest.Path{"Topics", 0, "Partitions", 0, "CurrentLeader", "LeaderID"}, Value: -1}
 	case d.field() == earlyField:
 		return gotest.Expect{That: gotest.HeldBack}
 	case isCode && (item == nil || item.get(d.field()) != got): // one server refuses the whole, and the other each part

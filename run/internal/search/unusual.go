@@ -128,6 +128,9 @@ func (w *world) unusualOfMember(s *step, req kmsg.Request) string {
 		return ""
 	}
 	m := w.member(id.of)
+	if s.fields.name("Group") != m.group {
+		return "a member's request to a group that it has never joined"
+	}
 	instance, _ := s.fields.get("InstanceID").(string)
 	if instance != m.instance {
 		return "another instance id than it has joined with"

@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/clientharm"
 )
 
 // viewer turns a response into a view: an object with every field of the response's version, in
@@ -37,7 +39,7 @@ func (v *viewer) view(resp kmsg.Response) object {
 	if offer, is := resp.(*kmsg.ApiVersionsResponse); is && offer.Version >= apiVersionsWithAllFeatures {
 		out = append(out, &field{unsupportedField, unsupportedLevels(offer)})
 	}
-	return out
+	return append(out, &field{clientharm.Rejected, clientharm.JavaRejects(resp)})
 }
 
 const unsupportedField = "FinalizedButUnsupported"
