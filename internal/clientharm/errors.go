@@ -110,6 +110,9 @@ func OfOneError(request kmsg.Key, code int16) Consequence {
 		rare := h.admin && !handlers[request][0].admin
 		r := h.reactionTo(code)
 		disrupts := r.visible() || r == resetsOffset || r == losesPartitions
+		if request == kmsg.Heartbeat && r == retries { // nothing prompts the server to answer the next one otherwise
+			disrupts = !Transient(code)
+		}
 		if rare || !disrupts {
 			return alike
 		}

@@ -3,6 +3,7 @@ package clientharm
 import (
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -37,12 +38,6 @@ type Field struct {
 
 // OfField is the consequence of a wrong value.
 func OfField(f Field) Consequence {
-	// To a consumer, a partition whose error is left out has none.
-	key := kmsg.Key(f.Request.Key())
-	ofOffsets := key == kmsg.OffsetCommit || key == kmsg.OffsetFetch
-	if ofOffsets && f.Deviation == Placeholder && f.Code != 0 {
-		return OfError(key, 0, f.Code)
-	}
 	for _, row := range fieldTable {
 		if row.covers(f) {
 			return row.consequence
@@ -77,6 +72,11 @@ func inside(list string) func(Field) bool {
 }
 
 func besideAnError(f Field) bool { return f.Code != 0 }
+
+// omitsRealError is false for an error that only says that there is nothing.
+func omitsRealError(f Field) bool {
+	return f.Code != 0 && !missing.has(f.Code) && f.Code != kerr.GroupIDNotFound.Code
+}
 
 func isRetry(f Field) bool { return f.Retry }
 

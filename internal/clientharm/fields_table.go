@@ -119,6 +119,8 @@ var fieldTable = []fieldRow{
 	{responseTo(kmsg.LeaveGroup), nil, 0, nil, Consequence{None, "a consumer that leaves reads only the error codes"}},
 
 	// ConsumerCoordinator.OffsetFetchResponseHandler, ListConsumerGroupOffsetsHandler
+	{toOffsetFetch, nil, Placeholder, omitsRealError, Consequence{Data, "a consumer gets no error and no offset, so it begins by auto.offset.reset, and skips or repeats records"}},
+	{responseTo(kmsg.OffsetCommit), nil, Placeholder, omitsRealError, Consequence{Data, "a consumer takes a refused commit for done"}},
 	{toOffsetFetch, named("Topics", "Partitions"), Placeholder, nil, Consequence{None, "a consumer has no committed offset either way"}},
 	{toOffsetFetch, named("Offset", "Topics", "Partitions"), Extra, nil, Consequence{Data, "a consumer begins at an offset that its group should not have, instead of by auto.offset.reset"}},
 	{toOffsetFetch, named("Offset", "Topics", "Partitions"), 0, nil, Consequence{Data, "a consumer does not resume at its committed offset, so it skips or repeats records"}},

@@ -27,3 +27,17 @@ func Sent(request kmsg.Key, version, newest int16) bool {
 	}
 	return version >= min(oldestSent[request], newest)
 }
+
+// oldestServed are the first versions that Kafka 4 has kept, where that is not 0. Old clients, and
+// libraries with fixed versions such as kafka-go, send those below oldestSent.
+var oldestServed = map[kmsg.Key]int16{
+	kmsg.Produce: 3, kmsg.Fetch: 4, kmsg.ListOffsets: 1, kmsg.OffsetForLeaderEpoch: 2, kmsg.OffsetCommit: 2, kmsg.OffsetFetch: 1,
+	kmsg.CreateTopics: 2, kmsg.DeleteTopics: 1, kmsg.DescribeConfigs: 1, kmsg.DescribeLogDirs: 1,
+	kmsg.DescribeACLs: 1, kmsg.CreateACLs: 1, kmsg.DeleteACLs: 1,
+}
+
+// Dropped reports whether Kafka 4 has dropped this version, and the server has a newer one. Any
+// client that works with Kafka 4 then leaves it alone.
+func Dropped(request kmsg.Key, version, newest int16) bool {
+	return version < min(oldestServed[request], newest)
+}

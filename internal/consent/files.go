@@ -128,5 +128,9 @@ func searchedAgainst(dir, profile string) bool {
 
 func isOwnRun(dir string) bool {
 	r, err := history.ReadRun(dir)
-	return err == nil && Known(RunKey(dir, r)) || MadeInPlace(dir)
+	if err != nil {
+		return false
+	}
+	notedNothing := r.Version >= "0.1." && r.Version < "0.5."
+	return Known(RunKey(dir, r)) || notedNothing && MadeInPlace(dir)
 }

@@ -48,8 +48,8 @@ func SentSteps(f *history.SearchFinding) []string {
 
 // tellFinding has room only for the request whose response differs.
 func (n Narrator) tellFinding(s *Summary, f history.SearchFinding) {
-	s.add(Main, "first", f.Sentence)
-	f.Also = nil
+	s.add(Main, "first", join("; ", f.Sentence, f.Consequence))
+	f.Also, f.Consequence = nil, ""
 	if steps := SentSteps(&f); len(steps) > 1 {
 		f.Sent = []string{fmt.Sprintf("%d steps, the last: %s", len(steps), steps[len(steps)-1])}
 	}

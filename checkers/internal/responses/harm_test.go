@@ -66,11 +66,11 @@ func TestAServerMayLackOnlyWhatItHasNotServed(t *testing.T) {
 
 func TestClientsDoNotGetOverACodeThatStays(t *testing.T) {
 	s := blackBox()
-	s.asks(kmsg.Heartbeat, kerr.InvalidTxnState, fromM)
-	judgetest.Wants(t, s.Verdict(Responses), judge.Holds, "Heartbeat gets INVALID_TXN_STATE")
+	s.asks(kmsg.LeaveGroup, kerr.InvalidTxnState, fromM)
+	judgetest.Wants(t, s.Verdict(Responses), judge.Holds, "LeaveGroup gets INVALID_TXN_STATE")
 	for range longestLag / second {
 		s.wait(1)
-		s.asks(kmsg.Heartbeat, kerr.InvalidTxnState, fromM)
+		s.asks(kmsg.LeaveGroup, kerr.InvalidTxnState, fromM)
 	}
 	judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "it had responded like that for 25", judge.KindUnlisted)
 }

@@ -26,7 +26,7 @@ func judge(d *difference) bool {
 	}
 	d.harm, d.consequence = d.kind(), d.clientsDo()
 	if d.oldVersion && d.consequence.Harm != clientharm.None {
-		d.consequence = harmless("no supported client sends the versions in which it was seen")
+		d.consequence = harmless("Kafka 4 has dropped the versions in which it was seen, so no supported client sends them")
 	}
 	d.parts = d.step.changes() && (isCode || lost)
 	if d.consequence.Harm == clientharm.None && !d.strict {

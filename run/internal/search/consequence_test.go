@@ -101,6 +101,8 @@ func TestHarmIsWhatClientsDo(t *testing.T) {
 		{"an old client must ask for its id", instead(kmsg.JoinGroup, success, kerr.MemberIDRequired), of(join), clientharm.Unknown, "unknown"},
 		{"null configs", on(func(r *kmsg.CreateTopicsResponse) { r.Topics[0].Configs = nil }), of(create), clientharm.Failure, "NullPointerException"},
 		{"a tag of a later version", field(kmsg.Produce, "LeaderID", always(0)), of(create, write), clientharm.Failure, "cannot parse"},
+		{"an error that is left out", on(func(r *kmsg.OffsetFetchResponse) { r.Topics = nil }),
+			of(create, `OffsetFetch v1 elsewhere {Group: $g1, Topics: [{Topic: $c, Partitions: [0]}]}`), clientharm.Data, "no error and no offset"},
 		{"a field without a row", field(kmsg.EndTxn, "ProducerID", always(-5)), of(create, begin, transact, abort), clientharm.Unknown, "unknown"},
 
 		{"a null protocol type", nullProtocolType, of(staticJoin), clientharm.None, "accept null"},
@@ -109,7 +111,7 @@ func TestHarmIsWhatClientsDo(t *testing.T) {
 		{"an error after a long poll", losing(kmsg.Fetch, search.ErrWaiting), of(create, strings.Replace(longPoll, "Partition: 0", "Partition: 9", 1)), clientharm.None, "only learns"},
 		{"another member's group", instead(kmsg.Heartbeat, kerr.UnknownMemberID, kerr.InvalidGroupID), of(join, strings.Replace(heartbeat, "$g1", "$g3", 1)), clientharm.None, "never joined"},
 		{"an empty instance id", emptyInstance, of(join, describe), clientharm.None, "member ids"},
-		{"a version that Kafka has dropped", failingFrom(kmsg.Fetch, 0), of(create, strings.Replace(read, "v12", "v4", 1)), clientharm.None, "no supported client"},
+		{"a version that Kafka has dropped", failingFrom(kmsg.DeleteTopics, 0), of(create, `DeleteTopics v0 {TopicNames: [$c]}`), clientharm.None, "no supported client"},
 		{"no keys", losing(kmsg.FindCoordinator, search.ErrUnreadable), of(`FindCoordinator v4 {}`), clientharm.None, "without a key"},
 		{"a generation from the future", instead(kmsg.Heartbeat, kerr.IllegalGeneration, success), of(join, strings.Replace(heartbeat, "(m1),", "(m1)+100,", 1)), clientharm.None, "not given"},
 		{"no key on a compacted topic", instead(kmsg.Produce, kerr.InvalidRecord, success), of(compacted, write), clientharm.None, "less strict"},
@@ -162,24 +164,24 @@ func TestBothServersGetTheSameOffsets(t *testing.T) {
 		}
 		return nil
 	}
-	steps := of(create, write, strings.Replace(read, "v12", "v4", 1), strings.Replace(trim, "Offset: 1", "Offset: $end", 1))
-	found := harmful(run(t, inexact(t, together(failingFrom(kmsg.Fetch, 0), notesOffset), steps...)))
-	if deleted != 2 || len(found) > 0 {
-		t.Errorf("after a failed Fetch, it deleted up to %d, and found %+v", deleted, found)
+	steps := of(create, write, read, strings.Replace(trim, "Offset: 1", "Offset: $end", 1))
+	found := harmful(run(t, inexact(t, together(field(kmsg.Fetch, "HighWatermark", plus(5)), notesOffset), steps...)))
+	if deleted != 2 || len(found) != 1 {
+		t.Errorf("after a wrong Fetch, it deleted up to %d, and found %+v", deleted, found)
 	}
 }
 
 // A defect of all versions harms clients, even if the search happens to see it in an old one.
 func TestAnOldVersionExcusesOnlyItsOwnDefects(t *testing.T) {
-	wrongEnd := field(kmsg.Fetch, "HighWatermark", plus(1))
+	wrongEnd := field(kmsg.OffsetForLeaderEpoch, "EndOffset", plus(-1))
 	onlyOld := func(c *tampered, req kmsg.Request, resp kmsg.Response) error {
-		if req.GetVersion() > 4 {
+		if req.GetVersion() > 1 {
 			return nil
 		}
 		return wrongEnd(c, req, resp)
 	}
 	for want, d := range []defect{onlyOld, wrongEnd} {
-		found, err := search.NewBench(t, inexact(t, d)).Examine(t.Context(), of(create, write, strings.Replace(read, "v12", "v4", 1)))
+		found, err := search.NewBench(t, inexact(t, d)).Examine(t.Context(), of(create, write, strings.Replace(epochEnd, "v4", "v1", 1)))
 		if err != nil || len(harmful(found)) != want {
 			t.Errorf("want %d findings, got %+v, %v", want, found.Findings, err)
 		}
@@ -201,6 +203,21 @@ func TestAFindingSaysIfOnlyOlderClientsSuffer(t *testing.T) {
 		if saysOld != (newest == 11) || strings.Contains(f.Steps[1], "v11") != saysOld || strings.Contains(f.Steps[0], "v0") {
 			t.Errorf("with the defect up to version %d: %+v", newest, f)
 		}
+	}
+}
+
+func TestVersionsOfOutdatedClientsRankLast(t *testing.T) {
+	onlyFirst := func(c *tampered, req kmsg.Request, resp kmsg.Response) error {
+		if req.GetVersion() != 1 {
+			return nil
+		}
+		return field(kmsg.OffsetFetch, "Offset", always(7))(c, req, resp)
+	}
+	o := inexact(t, together(onlyFirst, field(kmsg.Fetch, "HighWatermark", plus(1))),
+		create, `OffsetFetch v1 {Group: $g1, Topics: [{Topic: $c, Partitions: [0]}]}`, read)
+	o.Shrink = 1
+	if found := harmful(run(t, o)); len(found) != 2 || found[1].Impact != clientharm.Data {
+		t.Errorf("got %+v", found)
 	}
 }
 

@@ -16,6 +16,7 @@ func byHarm(a, b Harm) int { return cmp.Compare(slices.Index(harms, a), slices.I
 // byImpact puts first what is worst for clients, and then what more sequences have met.
 func byImpact(a, b *Finding) int {
 	return cmp.Or(
+		compareBools(a.outdated, b.outdated),
 		cmp.Compare(a.Impact.Rank(), b.Impact.Rank()),
 		compareBools(a.onlyOlder, b.onlyOlder),
 		byHarm(a.forRanking(), b.forRanking()),

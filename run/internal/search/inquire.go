@@ -418,6 +418,7 @@ func (s *searcher) recordConfirmed(a, b *trial, starved bool) {
 	if q.shrinker.onlyOlder && f.Impact != clientharm.None {
 		f.Consequence += fmt.Sprintf(", if the client is old enough to send version %d", seen.step.version)
 		f.onlyOlder = true
+		f.outdated = !clientharm.Sent(seen.step.kind.key, seen.step.version, s.server.advertised[seen.step.kind.key][1])
 	}
 	f.Starved = starved && (seen.difference.got == silent || waited.has(got))
 	f.defectKey = seen.defectKey()

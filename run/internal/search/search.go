@@ -115,6 +115,7 @@ type Finding struct {
 
 	defectKey string
 	onlyOlder bool // current clients send a version without the difference
+	outdated  bool // so do all supported releases of the Java client and librdkafka
 }
 
 // Tally counts the requests of one kind and version that the server advertises.

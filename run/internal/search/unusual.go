@@ -55,8 +55,9 @@ func isAhead(value any) bool {
 	return s.plus > 0
 }
 
+// clientsSend is false for a version that Kafka 4 has dropped.
 func (st *stage) clientsSend(key kmsg.Key, version int16) bool {
-	return clientharm.Sent(key, version, st.advertised[key][1])
+	return !clientharm.Dropped(key, version, st.advertised[key][1])
 }
 
 // inSupportedVersion moves a difference from a version that no client sends to the oldest that one

@@ -39,7 +39,8 @@ func (v *viewer) view(resp kmsg.Response) object {
 	if offer, is := resp.(*kmsg.ApiVersionsResponse); is && offer.Version >= apiVersionsWithAllFeatures {
 		out = append(out, &field{unsupportedField, unsupportedLevels(offer)})
 	}
-	return append(out, &field{clientharm.Rejected, clientharm.JavaRejects(resp)})
+	// It comes first, as Java reads no further.
+	return append(object{{clientharm.Rejected, clientharm.JavaRejects(resp)}}, out...)
 }
 
 const unsupportedField = "FinalizedButUnsupported"
