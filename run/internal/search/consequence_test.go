@@ -199,7 +199,7 @@ func TestAFindingSaysIfOnlyOlderClientsSuffer(t *testing.T) {
 		}, strings.Replace(create, "v7", "v0", 1), strings.Replace(read, "v12", "v11", 1))
 		o.Shrink = 1
 		f := harmful(run(t, o))[0]
-		saysOld := strings.Contains(f.Consequence, "old enough to send version 11")
+		saysOld := strings.Contains(f.Consequence, "sends version 11")
 		if saysOld != (newest == 11) || strings.Contains(f.Steps[1], "v11") != saysOld || strings.Contains(f.Steps[0], "v0") {
 			t.Errorf("with the defect up to version %d: %+v", newest, f)
 		}
@@ -410,6 +410,20 @@ func TestOneCrashIsOneFinding(t *testing.T) {
 	})
 	o.Sequences, o.Restarts = 40, false
 	if found := harmful(run(t, o)); len(found) != 1 || found[0].Seen < 2 || !strings.Contains(found[0].Sentence, "group.go:7") {
+		t.Errorf("got %+v", found)
+	}
+}
+
+func TestGivenStepsKeepTheNameOfTheirCrash(t *testing.T) {
+	o := inexact(t, func(c *tampered, req kmsg.Request, _ kmsg.Response) error {
+		if kmsg.Key(req.Key()) != kmsg.DescribeGroups {
+			return nil
+		}
+		c.crash = errors.New("out of memory")
+		return search.ErrClosed
+	}, describe, join)
+	o.Finding = "JoinGroup:crash"
+	if found := harmful(run(t, o)); len(found) != 1 || found[0].Signature != o.Finding {
 		t.Errorf("got %+v", found)
 	}
 }

@@ -98,6 +98,10 @@ func (s *searcher) recordCrash(crash error, q *inquiry) {
 		f.Steps = q.best.steps.lines()
 		s.addEvidence(f, &q.best, q)
 	}
+	// A node may take a few requests to die, so a finding's steps may blame another one each time.
+	if strings.HasSuffix(s.Finding, crashSignature) {
+		f.Signature = s.Finding
+	}
 	old := s.findings[f.Signature]
 	if twin := s.crashWith(crash); twin != nil && f.Steps == nil {
 		old = twin

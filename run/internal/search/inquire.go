@@ -416,7 +416,7 @@ func (s *searcher) recordConfirmed(a, b *trial, starved bool) {
 	f.Seen, f.Versions = q.seen.Seen, slices.Clone(q.seen.Versions)
 	f.count(seen.step.version, false)
 	if q.shrinker.onlyOlder && f.Impact != clientharm.None {
-		f.Consequence += fmt.Sprintf(", if the client is old enough to send version %d", seen.step.version)
+		f.Consequence += fmt.Sprintf("; this needs a client that sends version %d, and not a newer one", seen.step.version)
 		f.onlyOlder = true
 		f.outdated = !clientharm.Sent(seen.step.kind.key, seen.step.version, s.server.advertised[seen.step.kind.key][1])
 	}
