@@ -157,6 +157,8 @@ func (h handler) compare(gotCode, wantCode int16) Consequence {
 		return alike
 	case got == takesMemberID && want == goesOn:
 		return unknown // harmless only if the request had no member id
+	case got == rejoins && want == goesOn:
+		return Consequence{Unknown, h.name + " joins its group again; whether it then gets on is unknown"}
 	case got.replaces(want):
 		return alike
 	case got == resetsOffset:
