@@ -289,6 +289,19 @@ func namesOldEpoch(d *difference) bool {
 func retriesAfterDisruption(d *difference) bool { return d.world.disrupted && namesOldEpoch(d) }
 func writesInOldEpoch(d *difference) bool       { return names("TransactionID")(d) && namesOldEpoch(d) }
 
+// repeatsEpoch is true if a producer has named its previous epoch, and has kept its current one.
+func repeatsEpoch(d *difference) bool {
+	sent, _ := d.sent.lastExchange().request.(*kmsg.InitProducerIDRequest)
+	previous, has := last(d.world.producer(d.step.actor).oldEpochs)
+	return namesOldEpoch(d) && has && previous == int64(sent.ProducerEpoch)
+}
+
+func secondStillEnds(d *difference) bool {
+	commits := d.got == "CompleteCommit" && d.want == "PrepareCommit"
+	aborts := d.got == "CompleteAbort" && d.want == "PrepareAbort"
+	return commits || aborts
+}
+
 func abortsNothing(d *difference) bool {
 	return !asks("Commit", true)(d) && !d.world.producer(d.step.actor).begun
 }

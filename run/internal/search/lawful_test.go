@@ -257,3 +257,33 @@ func TestEachExcuseHasAnEnd(t *testing.T) {
 const heartbeat = `Heartbeat v4 {Group: $g1, Generation: $generation(m1), MemberID: $member(m1)}`
 
 func of(steps ...string) []string { return steps }
+
+// These excuses are for what the second server does.
+func TestASlowOrStrictSecondServerAccusesNobody(t *testing.T) {
+	prepares := on(func(r *kmsg.DescribeTransactionsResponse) { r.TransactionStates[0].State = "PrepareAbort" })
+	bumpsAgain := func(c *tampered, req kmsg.Request, resp kmsg.Response) error {
+		r, is := req.(*kmsg.InitProducerIDRequest)
+		if is && r.ProducerID >= 0 && c.notes[*r.TransactionalID] {
+			resp.(*kmsg.InitProducerIDResponse).ProducerEpoch++
+		} else if is && r.ProducerID >= 0 {
+			c.notes[*r.TransactionalID] = true
+		}
+		return nil
+	}
+	for name, c := range map[string]struct {
+		server, second defect
+		steps          []string
+		findings       int
+	}{
+		"it still writes markers": {nil, prepares, of(create, begin, transact, abort, inspect), 0},
+		"but the server must end": {prepares, nil, of(create, begin, transact, abort, inspect), 1},
+		"it fences a late retry":  {nil, fencesRetries, of(begin, resume, resumeAgain), 0},
+		"but gives no new epoch":  {bumpsAgain, fencesRetries, of(begin, resume, resumeAgain), 1},
+	} {
+		o := options(t, c.server)
+		o.Second, o.Steps = &tampered{Cluster: o.Second, defect: c.second, notes: map[string]bool{}}, c.steps
+		if found := harmful(run(t, o)); len(found) != c.findings {
+			t.Errorf("%s: %+v", name, found)
+		}
+	}
+}
