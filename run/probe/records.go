@@ -521,7 +521,7 @@ func (t *trial) wantOffset(tp *topic, millis, want int64) error {
 		f := wrong("it gives offset %d instead of %d", got.Offset, want).inField(kmsg.ListOffsets, "Offset", deviation).
 			whereKafka(equals(path, writtenAt(want)))
 		if millis > 0 && !t.wroteAt(millis) { // the time is the server's own, which a test cannot know
-			f.whereKafka(isNot(path, got.Offset))
+			f = f.whereKafka(isNot(path, got.Offset))
 		}
 		f.vanished = millis != latest && (got.Offset > want || got.Offset == none)
 		return f

@@ -91,6 +91,9 @@ func (s *searcher) recordCrash(crash error, q *inquiry) {
 		Sentence: "a node ended by itself, and no single sequence repeats that",
 		Impact:   clientharm.Crash, Consequence: clientharm.OfCrash().Sentence,
 	}
+	if s.Steps != nil {
+		f.Sentence = "a node ends by itself during the given steps"
+	}
 	if q != nil && q.best.steps.blamed() != nil {
 		blamed := q.best.steps.blamed()
 		f.Request, f.Versions, f.Signature = blamed.kind.name(), []int16{blamed.version}, blamed.kind.name()+":crash"

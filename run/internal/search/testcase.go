@@ -44,8 +44,7 @@ func (seen *sighting) goTest(f *Finding) (string, error) {
 		test.Expect = seen.expectation(shown)
 		test.Steps = endingWith(test.Steps, shown.request)
 	}
-	source, err := gotest.Write(test)
-	return string(source), err
+	return gotest.Write(test)
 }
 
 // testSteps are the requests of step i, and the responses to earlier steps that it has released.
@@ -144,7 +143,9 @@ func itemElement(d *difference, item object, index int) any {
 	name := keyField(item)
 	value, isLiteral := d.testValue(item.get(name))
 	goesByID := name == "Topic" && d.step.needsTopicIDs()
-	if !isLiteral || goesByID || name == "NodeID" {
+	givenNow := name == "MemberID" && d.step.is(kmsg.JoinGroup) && !d.step.has("MemberID", isAny)
+	varies := goesByID || givenNow || name == "NodeID"
+	if varies || !isLiteral {
 		return index
 	}
 	return gotest.Key{Field: name, Value: value}
