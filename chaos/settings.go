@@ -101,8 +101,13 @@ func (p Profile) LastWords(log []byte) error {
 			}
 		}
 	}
-	return errors.New("its log ends: " + Tail(log))
+	return &logEndError{quote: Tail(log), end: string(log[max(0, len(log)-maxQuote):])}
 }
+
+// logEndError quotes why a log has ended. A profile's hints also see the log's last bytes.
+type logEndError struct{ quote, end string }
+
+func (e *logEndError) Error() string { return "its log ends: " + e.quote }
 
 // group is what a named group of a pattern finds in a line that it matches; the line without one.
 func group(r *regexp.Regexp, name string, line []byte) []byte {
@@ -120,8 +125,12 @@ type StartHint struct {
 
 // HintFor returns the profile's advice for a failed start, or "".
 func (p Profile) HintFor(err error) string {
+	text := err.Error()
+	if log, has := errors.AsType[*logEndError](err); has {
+		text += "\n" + log.end
+	}
 	for _, h := range p.Hints {
-		if h.Match.MatchString(err.Error()) {
+		if h.Match.MatchString(text) {
 			return h.Hint
 		}
 	}

@@ -3,6 +3,7 @@ package chaos
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -60,5 +61,13 @@ func TestOnlyFailedRestartsAreLeftToTheCheckers(t *testing.T) {
 	}
 	if got := FailedRestarts(errors.Join(restart, errors.New("n2 stays paused"))); got != nil {
 		t.Errorf("a failure of the harness is hidden behind %v", got)
+	}
+}
+
+func TestAHintSeesWhatTheQuoteLeavesOut(t *testing.T) {
+	p := Profile{Hints: []StartHint{{Match: regexp.MustCompile("Could not find"), Hint: "name the jars"}}}
+	log := "Error: Could not find or load main class kafka.Kafka\nCaused by: java.lang.ClassNotFoundException: kafka.Kafka\n"
+	if got := p.HintFor(fmt.Errorf("starting n1: %w", p.LastWords([]byte(log)))); got != "name the jars" {
+		t.Errorf("the hint is %q", got)
 	}
 }
