@@ -82,7 +82,7 @@ const (
 	StartLast  NodeAction = "start-last"
 )
 
-// Path leads to a value in a message. An element is a field's name, an index, a Key, or
+// Path leads to a value in a message. An element is a field's name, an index, a Key, a BatchAt, or
 // Consumed: Path{"Topics", 0, "Partitions", Key{"Partition", 1}, "HighWatermark"}.
 type Path []any
 
@@ -95,6 +95,9 @@ type Key struct {
 // Consumed follows a partition of a Fetch response. It is the list of records that a consumer
 // gets, with the fields Offset, Time, Key, Value and Headers.
 type Consumed struct{}
+
+// BatchAt follows a partition of a Fetch response. It is the kmsg.RecordBatch that has an offset.
+type BatchAt struct{ Offset int64 }
 
 // Link is a value of an earlier step's response, or a number that differs from it. An expectation
 // may also link to the last step.

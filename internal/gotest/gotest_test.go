@@ -74,6 +74,8 @@ func samples() []Test {
 	tests := []Test{
 		{Name: "records", Steps: []*Step{create(), long, produce(anonymous, 0), {Collect: long}},
 			Expect: Expect{That: Field, Path: append(partition[:4:4], Consumed{}), Value: []record{written}}},
+		{Name: "batch", Steps: []*Step{create(), id, first, fetch(0, 0)},
+			Expect: Expect{That: Field, Path: append(partition[:4:4], BatchAt{}, "FirstSequence"), Not: true, Value: -1}},
 		{Name: "retry", Steps: []*Step{create(), id, first, {Nodes: RestartAll}, produce(history.ProducerEpoch{ID: 777, Epoch: 40}, -1)},
 			Expect: Expect{That: Field, Path: offset, Value: Link{Step: first, Path: offset}}},
 		{Name: "generation", Steps: []*Step{

@@ -34,6 +34,10 @@ func (w *writer) follow(expression string, s *Step, path Path) (string, reflect.
 			if t == reflect.TypeFor[kmsg.FetchResponseTopicPartition]() {
 				expression, next = w.consume(expression, s, path[:i]), reflect.TypeFor[[]record]()
 			}
+		case BatchAt:
+			if t == reflect.TypeFor[kmsg.FetchResponseTopicPartition]() {
+				expression, next = fmt.Sprintf("batchAt(%s, %d)", expression, e.Offset), reflect.TypeFor[kmsg.RecordBatch]()
+			}
 		}
 		if next == nil {
 			return w.fail("the path %v does not fit the response at %v", path, element), t

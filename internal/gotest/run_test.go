@@ -36,6 +36,12 @@ func tamper(req kmsg.Request, next foreign.Handler) (kmsg.Response, error) {
 		if p.ErrorCode == kerr.NotLeaderForPartition.Code {
 			p.ErrorCode = kerr.UnknownServerError.Code
 		}
+	case *kmsg.FetchResponse:
+		var b kmsg.RecordBatch
+		if len(r.Topics) > 0 && b.ReadFrom(r.Topics[0].Partitions[0].RecordBatches) == nil {
+			b.FirstSequence = -1
+			r.Topics[0].Partitions[0].RecordBatches = b.AppendTo(nil)
+		}
 	case *kmsg.HeartbeatResponse:
 		r.ErrorCode = 0
 	case *kmsg.ListGroupsResponse:
@@ -162,6 +168,7 @@ func TestLongTheTestsFailOnlyOnTheFaultyServer(t *testing.T) {
 	for name, want := range map[string]string{
 		"records": "records is [], want [{Offset: 0", "retry": "BaseOffset is", "generation": "want [ILLEGAL_GENERATION",
 		"follower": "want [NOT_LEADER", "held": "want no response", "responds": "ListGroups v3: no response",
+		"batch": "FirstSequence must not be -1",
 	} {
 		all.Go(func() { expect(name, "true", want) })
 	}

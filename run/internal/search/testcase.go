@@ -187,6 +187,8 @@ func (seen *sighting) expectation(x exchange) gotest.Expect {
 		return seen.expectationOfList(path, item)
 	case d.field() == "Progress" || d.field() == "Batches":
 		return gotest.Expect{That: gotest.Count, Path: append(path, gotest.Consumed{}), Value: countData(d.wantItem.list("Records"))}
+	case slices.Contains(d.path, "Records") && batchFields[d.field()] != "" && item != nil:
+		return expectationOfBatch(x, path[:len(path)-2], item.get("Offset").(int64), batchFields[d.field()])
 	case slices.Contains(d.path, "Records"):
 		return seen.expectationOfRecord(append(path, d.field()))
 	}
@@ -225,6 +227,25 @@ func (seen *sighting) expectationOfRecord(path gotest.Path) gotest.Expect {
 		expect.Value = record.Headers
 	default:
 		expect.Value, _ = d.testValue(d.want)
+	}
+	return expect
+}
+
+// batchFields are the fields of a record's view that its batch holds, with their names there.
+var batchFields = map[string]string{
+	"ProducerID": "ProducerID", "ProducerEpoch": "ProducerEpoch", "Sequence": "FirstSequence",
+	"Transactional": "Attributes", "LeaderEpoch": "PartitionLeaderEpoch",
+}
+
+// expectationOfBatch refuses the wrong value, since the right one differs from run to run.
+func expectationOfBatch(x exchange, partition gotest.Path, offset int64, name string) gotest.Expect {
+	expect := gotest.Expect{That: gotest.Field, Not: true, Path: append(slices.Clip(partition), gotest.BatchAt{Offset: offset}, name)}
+	fetched, _ := partition.In(x.response).(kmsg.FetchResponseTopicPartition)
+	batches, _ := splitBatches(fetched.RecordBatches) // the view has said what is wrong with them
+	for _, b := range batches {
+		if b.FirstOffset <= offset {
+			expect.Value = gotest.Path{name}.In(b)
+		}
 	}
 	return expect
 }
