@@ -238,12 +238,13 @@ func (c Config) repeat(ctx context.Context, name string, words []string, run fun
 // the error.
 func (c Config) Ended(exit history.Exit, status string, boots uint64, log []byte) error {
 	name, of := c.Name(exit.Of), c.Companion(exit.Of)
+	nodeCrashed := of == nil && !exit.Asked
 	switch {
 	case of != nil && exit.Asked:
 		return nil
 	case c.Server != nil && c.Server.Silent && boots == 0 && !exit.Asked:
 		return nil // it has never been up, which is no crash: the start fails, and says why
-	case of == nil && !exit.Asked && c.watches() && interrupted(log[max(0, len(log)-maxQuote):]):
+	case nodeCrashed && c.watches() && interrupted(log[max(0, len(log)-maxQuote):]):
 		exit.Asked = true
 		c.Sink.Event(history.Event{Time: time.Now().UnixNano(), Body: &exit})
 		return fmt.Errorf("%s ended of an interrupted call (%s), which Soak's watch of its disk may have caused; its log ends: %s", name, status, Tail(c.Hidden(log)))

@@ -112,8 +112,12 @@ func describesResults(path string) bool {
 // in that folder do not count: a stranger can add them to a copy of the run, and send it back.
 func isOwnCopy(path string) bool {
 	target, err := filepath.EvalSymlinks(path)
+	if err != nil {
+		return false
+	}
 	name := filepath.Base(target)
-	return err == nil && (name == profileFile || name == againstFile) && isOwnRun(filepath.Dir(target))
+	isProfile := name == profileFile || name == againstFile
+	return isProfile && isOwnRun(filepath.Dir(target))
 }
 
 // searchedAgainst reports whether the user's run in dir had this profile as its second server.

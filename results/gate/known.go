@@ -59,7 +59,8 @@ func (p *Plan) accept(a *Attempt, scenario string, rep *checkers.Report, now tim
 		if use.Known == "" && f.Broad != nil { // the gate file may be older than the split
 			broad, broadClaims := p.claim(f.Broad, scenario, rep, now)
 			if broad.Known != "" {
-				use.Known, use.Refused, use.by = broad.Known, "", broad.by
+				use.Known, use.by = broad.Known, broad.by
+				use.Refused = ""
 				claims = slices.DeleteFunc(broadClaims, func(c claim) bool { return !f.Has(c.Checker, c.Violation) })
 			} else {
 				use.Refused = cmp.Or(use.Refused, broad.Refused)
@@ -118,9 +119,12 @@ func (p *Plan) claim(f *checkers.Failure, scenario string, rep *checkers.Report,
 			use.by = append(use.by, c.by)
 		}
 	}
+	isCutShort := func(v checkers.Verdict) bool {
+		return slices.Contains(f.Checkers, v.Checker) && hidesMore(&v, claims)
+	}
 	switch {
 	case !all || len(use.by) == 0:
-	case f.Unsure || whole == "" && slices.ContainsFunc(rep.Verdicts, func(v checkers.Verdict) bool { return slices.Contains(f.Checkers, v.Checker) && hidesMore(&v, claims) }):
+	case f.Unsure, whole == "" && slices.ContainsFunc(rep.Verdicts, isCutShort):
 		use.Refused = "there are more violations than the verdict stores, so they may not all be known failures"
 	default:
 		use.Known, use.Refused = use.by[0], ""

@@ -424,7 +424,8 @@ func (s *searcher) recordConfirmed(a, b *trial, starved bool) {
 	f.defectKey = seen.defectKey()
 	s.addEvidence(f, seen, q)
 	if old := s.findings[q.signature]; old != nil {
-		f.Also, f.Aliases, f.Seen = old.Also, old.Aliases, max(f.Seen, old.Seen)
+		f.Also, f.Aliases = old.Also, old.Aliases
+		f.Seen = max(f.Seen, old.Seen)
 	}
 	if q.finding == nil {
 		s.confirmed = append(s.confirmed, q)

@@ -60,7 +60,8 @@ func (k *shrinker) candidates(q sequence, o *offer) (all []sequence) {
 	case k.done():
 		return nil
 	case k.pass == ofVersions:
-		if all = o.inNewerVersions(q); all == nil {
+		all = o.inNewerVersions(q)
+		if all == nil {
 			k.endPass()
 		}
 		return all
