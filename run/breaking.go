@@ -16,7 +16,7 @@ import (
 	"soak/chaos/guard"
 	"soak/chaos/undo"
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/run/platform"
 	"soak/workloads/connect"
 )
@@ -98,7 +98,7 @@ func newAsk(to *connect.Cluster) (*ask, error) {
 func (a *ask) answers(ctx context.Context, broker int32) error {
 	ctx, cancel := context.WithTimeout(ctx, askWithin)
 	defer cancel()
-	_, err := a.client.Broker(int(broker)).Request(ctx, single.Metadata())
+	_, err := a.client.Broker(int(broker)).Request(ctx, request.Metadata())
 	if errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf("no answer within %v", askWithin)
 	}

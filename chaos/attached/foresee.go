@@ -18,7 +18,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/hinted"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/internal/survey"
 	"soak/workloads/connect"
 	"soak/workloads/workload"
@@ -242,7 +242,7 @@ var coordinatorTopics = []struct {
 
 // mostReplicas are those of a topic's partition with the most.
 func mostReplicas(ctx context.Context, client *kgo.Client, topic string) (most int, seen bool) {
-	resp, err := single.Metadata(topic).RequestWith(ctx, client)
+	resp, err := request.Metadata(topic).RequestWith(ctx, client)
 	if err != nil || len(resp.Topics) != 1 || resp.Topics[0].ErrorCode != 0 {
 		return 0, false
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // listGroups returns the groups of runs that the user may see, by the run's id. After an error it
@@ -17,7 +17,7 @@ import (
 func (n naming) listGroups(ctx context.Context, client *kgo.Client) (found map[string][]kmsg.ListGroupsResponseGroup, failed error) {
 	found = map[string][]kmsg.ListGroupsResponseGroup{}
 	for _, shard := range client.RequestSharded(ctx, kmsg.NewPtrListGroupsRequest()) {
-		if err := single.Err(shard.Resp, shard.Err); err != nil {
+		if err := request.Err(shard.Resp, shard.Err); err != nil {
 			failed = fmt.Errorf("listing the groups: %w", err)
 			continue
 		}
@@ -46,7 +46,7 @@ func removeGroup(ctx context.Context, client *kgo.Client, group string) error {
 }
 
 func deleteGroup(ctx context.Context, client *kgo.Client, group string) error {
-	err := single.Err(client.Request(ctx, &kmsg.DeleteGroupsRequest{Groups: []string{group}}))
+	err := request.Err(client.Request(ctx, &kmsg.DeleteGroupsRequest{Groups: []string{group}}))
 	if errors.Is(err, kerr.GroupIDNotFound) {
 		return nil
 	}
@@ -101,7 +101,7 @@ func removeShareGroup(ctx context.Context, client *kgo.Client, group string) err
 		settings.Configs = append(settings.Configs, kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: name, Op: kmsg.IncrementalAlterConfigOpDelete})
 	}
 	req := &kmsg.IncrementalAlterConfigsRequest{Resources: []kmsg.IncrementalAlterConfigsRequestResource{settings}}
-	if err := single.Err(client.Request(ctx, req)); err != nil {
+	if err := request.Err(client.Request(ctx, req)); err != nil {
 		return fmt.Errorf("deleting the settings of the group %s: %w", group, err)
 	}
 	dismiss(ctx, client, group, &kmsg.ShareGroupDescribeRequest{GroupIDs: []string{group}})

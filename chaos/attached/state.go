@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos/internal/admin"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/connect"
 )
 
@@ -112,7 +112,7 @@ func minISRs(ctx context.Context, of asker, names []string) (least map[string]in
 	if len(names) == 0 {
 		return least, nil, nil
 	}
-	resp, err := of.Request(ctx, single.DescribeConfigs(kmsg.ConfigResourceTypeTopic, []string{minISR}, names...))
+	resp, err := of.Request(ctx, request.DescribeConfigs(kmsg.ConfigResourceTypeTopic, []string{minISR}, names...))
 	if err != nil {
 		return least, nil, err
 	}
@@ -123,7 +123,7 @@ func minISRs(ctx context.Context, of asker, names []string) (least map[string]in
 			}
 			continue
 		}
-		least[topic.ResourceName], _ = strconv.Atoi(single.Configs(topic.Configs).Value(minISR))
+		least[topic.ResourceName], _ = strconv.Atoi(request.Configs(topic.Configs).Value(minISR))
 	}
 	return least, unread, nil
 }

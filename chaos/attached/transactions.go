@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // ongoing is the state of a transaction that its producer has not ended.
@@ -21,7 +21,7 @@ func (n naming) listOpen(ctx context.Context, client *kgo.Client) (found map[str
 	req := kmsg.NewPtrListTransactionsRequest()
 	req.StateFilters = []string{ongoing, "PrepareCommit", "PrepareAbort", "PrepareEpochFence"}
 	for _, shard := range client.RequestSharded(ctx, req) {
-		if err := single.Err(shard.Resp, shard.Err); err != nil {
+		if err := request.Err(shard.Resp, shard.Err); err != nil {
 			failed = fmt.Errorf("listing the transactions: %w", err)
 			continue
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos/internal/admin"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // The permissions that questions need, as kafka-acls names them.
@@ -127,7 +127,7 @@ func (l *looker) listReassignments(ctx context.Context) (*kmsg.ListPartitionReas
 func (l *looker) askDefaults(ctx context.Context) {
 	names := slices.Concat(safetySettings, limitSettings, []string{longestTxn, admin.AllowEveryone, roles, cleaner})
 	l.eachBroker(kmsg.DescribeConfigs, func(broker int32) {
-		resources, err := l.settingsOf(ctx, broker, single.DescribeConfigs(kmsg.ConfigResourceTypeBroker, names, strconv.Itoa(int(broker))))
+		resources, err := l.settingsOf(ctx, broker, request.DescribeConfigs(kmsg.ConfigResourceTypeBroker, names, strconv.Itoa(int(broker))))
 		if err == nil {
 			err = kerr.ErrorForCode(resources[0].ErrorCode)
 		}
@@ -200,7 +200,7 @@ func (l *looker) askSettingsOf(ctx context.Context, broker int32, some []topic) 
 		names[i], at[some[i].name] = some[i].name, &some[i]
 	}
 	keys := []string{unclean, minISR, cleanup, throttledFrom, throttledTo}
-	answers, err := l.settingsOf(ctx, broker, single.DescribeConfigs(kmsg.ConfigResourceTypeTopic, keys, names...))
+	answers, err := l.settingsOf(ctx, broker, request.DescribeConfigs(kmsg.ConfigResourceTypeTopic, keys, names...))
 	if err != nil {
 		l.gapOf(topicSettings, err, readTopics)
 		return

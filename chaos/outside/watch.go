@@ -13,7 +13,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/internal/sighting"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/connect"
 )
 
@@ -67,7 +67,7 @@ func poll(ctx context.Context, open Open, b connect.Broker, topic string, seen *
 func ask(ctx context.Context, client *kgo.Client, topics ...string) (*kmsg.MetadataResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
-	return single.Metadata(topics...).RequestWith(ctx, client.SeedBrokers()[0])
+	return request.Metadata(topics...).RequestWith(ctx, client.SeedBrokers()[0])
 }
 
 // why says in a few words why a broker does not answer, without our own port.

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/connect"
 )
 
@@ -110,7 +110,7 @@ func ask[R kmsg.Response](ctx context.Context, w *wire, req kmsg.Request, read f
 
 // offered fails if the server lacks the requests for moves.
 func (w *wire) offered(ctx context.Context) error {
-	return ask(ctx, w, single.APIVersions(0), func(resp *kmsg.ApiVersionsResponse) error {
+	return ask(ctx, w, request.APIVersions(0), func(resp *kmsg.ApiVersionsResponse) error {
 		if err := kerr.ErrorForCode(resp.ErrorCode); err != nil {
 			return err
 		}
@@ -167,14 +167,14 @@ func (w *wire) look(ctx context.Context) (*sight, error) {
 
 func (w *wire) minInSync(ctx context.Context, topics []string) (map[string]int, error) {
 	const name = "min.insync.replicas"
-	req := single.DescribeConfigs(kmsg.ConfigResourceTypeTopic, []string{name}, topics...)
+	req := request.DescribeConfigs(kmsg.ConfigResourceTypeTopic, []string{name}, topics...)
 	least := map[string]int{}
 	return least, ask(ctx, w, req, func(resp *kmsg.DescribeConfigsResponse) error {
 		for _, r := range resp.Resources {
 			if err := kerr.ErrorForCode(r.ErrorCode); err != nil {
 				return err
 			}
-			least[r.ResourceName], _ = strconv.Atoi(single.Configs(r.Configs).Value(name)) // servers without the setting have 0
+			least[r.ResourceName], _ = strconv.Atoi(request.Configs(r.Configs).Value(name)) // servers without the setting have 0
 		}
 		return nil
 	})

@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // OnRequest changes the requests of one type.
@@ -116,7 +116,7 @@ var StoresRetries = OnRequest(func(req *kmsg.ProduceRequest) {
 				continue
 			}
 			b.ProducerID, b.ProducerEpoch, b.FirstSequence = -1, -1, -1
-			t.Partitions[i].Records = single.Seal(b)
+			t.Partitions[i].Records = request.Seal(b)
 		}
 	}
 })

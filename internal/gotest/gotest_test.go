@@ -11,8 +11,8 @@ import (
 
 	"soak/history"
 	"soak/internal/decompress"
+	"soak/internal/kafka/request"
 	"soak/internal/secret"
-	"soak/internal/single"
 )
 
 // The transcripts are of a server whose ids no other has, so only links make them pass.
@@ -34,9 +34,9 @@ func create() *Step {
 }
 
 func produce(by history.ProducerEpoch, acks int16) *Step {
-	b := single.Batch{By: by, Millis: began.UnixMilli() + 5, Codec: decompress.Zstd, Compress: decompress.Stored}
+	b := request.Batch{By: by, Millis: began.UnixMilli() + 5, Codec: decompress.Zstd, Compress: decompress.Stored}
 	b.Records = []kmsg.Record{{Value: []byte("<" + strings.Repeat("x", 500)), Headers: []kmsg.Header{{Key: "h", Value: []byte("`\n")}}}}
-	req := single.Produce(history.TopicPartition{Topic: topic}, b.Encode())
+	req := request.Produce(history.TopicPartition{Topic: topic}, b.Encode())
 	req.Version, req.Acks, req.TimeoutMillis = 9, acks, 9000
 	return &Step{Request: req, Response: &kmsg.ProduceResponse{}, To: Leader}
 }

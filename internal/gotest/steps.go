@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // writer writes one test function, from its last step to its first. So it knows at each step
@@ -111,7 +111,7 @@ func (w *writer) step(s *Step) string {
 	}
 	var codes []int16
 	if s.Response != nil {
-		codes = single.Codes(s.Response)
+		codes = request.Codes(s.Response)
 	}
 	arguments := w.arguments(s, codes)
 	switch {
@@ -121,7 +121,7 @@ func (w *writer) step(s *Step) string {
 		return fmt.Sprintf("hold(t, %s)", arguments)
 	case s.Response == nil && !w.linked[s]:
 		return fmt.Sprintf("exchange(%s) // it may get no response", arguments)
-	case s.Response == nil || s.MayFail || single.Code(s.Response) != 0:
+	case s.Response == nil || s.MayFail || request.Code(s.Response) != 0:
 		return w.assigned(s, "call(t, "+arguments+")") + spread(s)
 	}
 	return w.assigned(s, "succeed(t, "+arguments+")") + spread(s)

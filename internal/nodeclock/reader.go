@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/internal/roster"
-	"soak/internal/single"
 	"soak/internal/tap"
 )
 
@@ -61,12 +61,12 @@ func (r *Reader) Read(ctx context.Context) (Lead, error) {
 	}
 	// The record's own time is too old to be taken for the server's.
 	const own = 24 * time.Hour
-	batch := single.Batch{By: history.ProducerEpoch{ID: -1, Epoch: -1}, Sequence: -1, Millis: time.Now().Add(-own).UnixMilli(), Records: []kmsg.Record{{Value: []byte("time?")}}}
-	req := single.Produce(history.TopicPartition{Topic: r.topic()}, batch.Encode())
+	batch := request.Batch{By: history.ProducerEpoch{ID: -1, Epoch: -1}, Sequence: -1, Millis: time.Now().Add(-own).UnixMilli(), Records: []kmsg.Record{{Value: []byte("time?")}}}
+	req := request.Produce(history.TopicPartition{Topic: r.topic()}, batch.Encode())
 	sent := time.Now()
 	resp, err := req.RequestWith(ctx, r.client.SeedBrokers()[0])
 	received := time.Now()
-	if err := single.Err(resp, err); errors.Is(err, kerr.InvalidTimestamp) {
+	if err := request.Err(resp, err); errors.Is(err, kerr.InvalidTimestamp) {
 		return Lead{}, ErrUntold
 	} else if err != nil {
 		return Lead{}, fmt.Errorf("writing to %s: %w", r.topic(), err)
@@ -102,7 +102,7 @@ func (r *Reader) create(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("creating %s: %w", r.topic(), err)
 		}
-		switch refusal = single.Err(resp, nil); {
+		switch refusal = request.Err(resp, nil); {
 		case refusal == nil, errors.Is(refusal, kerr.TopicAlreadyExists):
 			return nil
 		case kerr.IsRetriable(refusal), errors.Is(refusal, kerr.InvalidReplicaAssignment): // the node may be fenced

@@ -15,7 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/internal/clientprotocol"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/internal/tap"
 )
 
@@ -74,7 +74,7 @@ func list(ctx context.Context, open Open, addr string) (Listing, error) {
 		return nil, err
 	}
 	defer client.Close()
-	resp, err := single.Metadata().RequestWith(ctx, client.SeedBrokers()[0])
+	resp, err := request.Metadata().RequestWith(ctx, client.SeedBrokers()[0])
 	if err != nil {
 		return nil, err
 	}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // inherited are the settings of topics that change what a client sees, with the brokers' setting
@@ -55,13 +55,13 @@ var coarserTimes = []struct {
 }{{"log.retention.minutes", time.Minute}, {"log.retention.hours", time.Hour}}
 
 func askSettings(ctx context.Context, from Source, broker int32) (map[string]string, error) {
-	req := single.DescribeConfigs(kmsg.ConfigResourceTypeBroker, ofBrokers, strconv.Itoa(int(broker)))
+	req := request.DescribeConfigs(kmsg.ConfigResourceTypeBroker, ofBrokers, strconv.Itoa(int(broker)))
 	resp, err := ask[*kmsg.DescribeConfigsResponse](ctx, from, broker, req)
-	if err = single.Err(resp, err); err != nil {
+	if err = request.Err(resp, err); err != nil {
 		return nil, err
 	}
 	values := map[string]string{}
-	for _, c := range single.ConfigsOf(resp) {
+	for _, c := range request.ConfigsOf(resp) {
 		if c.Value != nil && slices.Contains(ofBrokers, c.Name) {
 			values[c.Name] = strings.TrimSpace(*c.Value)
 		}

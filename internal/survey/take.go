@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"golang.org/x/sync/errgroup"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // atOnce is how many brokers are asked at a time.
@@ -57,12 +57,12 @@ func (s *Survey) failed(question string, err error) error {
 }
 
 func askBrokers(ctx context.Context, from Source) (*kmsg.MetadataResponse, error) {
-	return ask[*kmsg.MetadataResponse](ctx, from, AnyBroker, single.Metadata())
+	return ask[*kmsg.MetadataResponse](ctx, from, AnyBroker, request.Metadata())
 }
 
 func askVersions(ctx context.Context, from Source, broker int32) (*kmsg.ApiVersionsResponse, error) {
-	resp, err := ask[*kmsg.ApiVersionsResponse](ctx, from, broker, single.APIVersions(0))
-	return resp, single.Err(resp, err)
+	resp, err := ask[*kmsg.ApiVersionsResponse](ctx, from, broker, request.APIVersions(0))
+	return resp, request.Err(resp, err)
 }
 
 // requestsIn leaves out the requests without a version: some servers list those as -1 to -1.

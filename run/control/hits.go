@@ -54,7 +54,7 @@ func (s *Server) lastHitting() []history.Fault {
 // the fault ends before that.
 func AskHit(ctx context.Context, i Info, id int) (FaultStatus, error) {
 	for {
-		r, err := call(ctx, i, request{Op: opAwait, Fault: id})
+		r, err := call(ctx, i, controlRequest{Op: opAwait, Fault: id})
 		if err != nil {
 			return FaultStatus{}, err
 		}

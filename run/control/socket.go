@@ -38,7 +38,7 @@ const (
 // protocol is the version that a request names. An owner of another one refuses it.
 const protocol = 1
 
-type request struct {
+type controlRequest struct {
 	V      int               `json:"v"`
 	Op     string            `json:"op"`
 	Fields map[string]string `json:"fields,omitempty"` // of a fault
@@ -87,7 +87,7 @@ func (s *Server) listen() (err error) {
 // serve answers one request.
 func (s *Server) serve(conn net.Conn) {
 	conn.SetDeadline(time.Now().Add(requestTime))
-	var q request
+	var q controlRequest
 	d := json.NewDecoder(io.LimitReader(conn, maxRequest))
 	d.DisallowUnknownFields()
 	var r reply
@@ -116,7 +116,7 @@ func refused(hint, format string, args ...any) error {
 	return &scenario.Error{Msg: fmt.Sprintf(format, args...), Hint: hint}
 }
 
-func (s *Server) answer(q request) reply {
+func (s *Server) answer(q controlRequest) reply {
 	switch {
 	case q.V != protocol:
 		return failed(refused("take it down with the program that brought it up, or end process "+fmt.Sprint(s.info.PID), "the cluster's owner speaks version %d of the protocol, and not %d", protocol, q.V))
@@ -171,7 +171,7 @@ func (s *Server) heal(id int) reply {
 }
 
 // call asks the owner of a cluster.
-func call(ctx context.Context, i Info, q request) (reply, error) {
+func call(ctx context.Context, i Info, q controlRequest) (reply, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTime)
 	defer cancel()
 	var d net.Dialer
@@ -214,7 +214,7 @@ func (p *Problem) Advice() string { return p.Hint }
 
 // AskStatus asks a cluster's owner how it stands.
 func AskStatus(ctx context.Context, i Info) (Status, error) {
-	r, err := call(ctx, i, request{Op: opStatus})
+	r, err := call(ctx, i, controlRequest{Op: opStatus})
 	if err == nil && r.Status == nil {
 		err = errors.New("the cluster's owner gave no status")
 	}
@@ -226,7 +226,7 @@ func AskStatus(ctx context.Context, i Info) (Status, error) {
 
 // AskFault asks for a fault. It comes at once, and lasts until it is healed or its time is over.
 func AskFault(ctx context.Context, i Info, fields map[string]string) (FaultStatus, error) {
-	r, err := call(ctx, i, request{Op: opFault, Fields: fields})
+	r, err := call(ctx, i, controlRequest{Op: opFault, Fields: fields})
 	if err == nil && len(r.Faults) != 1 {
 		err = errors.New("the cluster's owner gave no fault")
 	}
@@ -238,12 +238,12 @@ func AskFault(ctx context.Context, i Info, fields map[string]string) (FaultStatu
 
 // AskHeal asks for the end of a fault, or of all if id is 0. What has ended is given with an error too.
 func AskHeal(ctx context.Context, i Info, id int) ([]FaultStatus, error) {
-	r, err := call(ctx, i, request{Op: opHeal, Fault: id})
+	r, err := call(ctx, i, controlRequest{Op: opHeal, Fault: id})
 	return r.Faults, err
 }
 
 // AskDown asks for the cluster's end, and returns when all of it is gone.
 func AskDown(ctx context.Context, i Info) error {
-	_, err := call(ctx, i, request{Op: opDown})
+	_, err := call(ctx, i, controlRequest{Op: opDown})
 	return err
 }

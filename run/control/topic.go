@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/kafka/request"
 	"soak/internal/roster"
-	"soak/internal/single"
 	"soak/internal/tap"
 )
 
@@ -62,13 +62,13 @@ func CreateTopic(ctx context.Context, bootstrap []string, name string, partition
 // toController sends a request to the controller. If that advertises another address than Soak's
 // own for it, each node is tried instead: only the cluster's owner can tell whose address that is.
 func toController(ctx context.Context, client *kgo.Client, req kmsg.Request) error {
-	err := single.Err(client.Request(ctx, req))
+	err := request.Err(client.Request(ctx, req))
 	if !errors.Is(err, roster.ErrOtherAddress) {
 		return err
 	}
 	for _, node := range client.SeedBrokers() {
 		resp, unsent := node.Request(ctx, req)
-		err = single.Err(resp, unsent)
+		err = request.Err(resp, unsent)
 		if unsent == nil && !errors.Is(err, kerr.NotController) {
 			break
 		}
@@ -78,7 +78,7 @@ func toController(ctx context.Context, client *kgo.Client, req kmsg.Request) err
 
 // led says why a broker does not name the preferred leader of each partition, nil if it does.
 func led(ctx context.Context, b *kgo.Broker, topic string) error {
-	resp, err := single.Metadata(topic).RequestWith(ctx, b)
+	resp, err := request.Metadata(topic).RequestWith(ctx, b)
 	if err != nil {
 		return err
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/bounded"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/run/internal/rawconn"
 	"soak/workloads/connect"
 )
@@ -166,7 +166,7 @@ func ended(err error) error {
 func (c *conn) login(ctx context.Context, addr string, l *connect.Login) error {
 	resp, _, err := c.exchange(ctx, &kmsg.SASLHandshakeRequest{Version: 1, Mechanism: l.Mechanism})
 	if err == nil {
-		err = refusal(single.Code(resp))
+		err = refusal(request.Code(resp))
 	}
 	if err != nil {
 		return err
@@ -176,7 +176,7 @@ func (c *conn) login(ctx context.Context, addr string, l *connect.Login) error {
 		if resp, _, err = c.exchange(ctx, &kmsg.SASLAuthenticateRequest{SASLAuthBytes: message}); err != nil {
 			return err
 		}
-		if err, message = refusal(single.Code(resp)), nil; err == nil && !done {
+		if err, message = refusal(request.Code(resp)), nil; err == nil && !done {
 			done, message, err = session.Challenge(resp.(*kmsg.SASLAuthenticateResponse).SASLAuthBytes)
 		}
 	}

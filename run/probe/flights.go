@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/ctxtime"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // flight is a request that has got no response yet.
@@ -116,7 +116,7 @@ func (t *trial) responds(addr string) bool {
 	if i < 0 || !slices.Contains(t.flights.nodes.all(), addr) {
 		return true
 	}
-	ping := single.APIVersions(0)
+	ping := request.APIVersions(0)
 	ping.Version = answered[i].version
 	for range pingTries {
 		if _, _, err := t.conns.exchange(t.ctx, addr, ping); !found(err).closed && !found(err).unsent {

@@ -12,7 +12,7 @@ import (
 	"soak/history"
 	"soak/internal/clientharm"
 	"soak/internal/gotest"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // Kinds of coordinator, as FindCoordinator numbers them.
@@ -38,7 +38,7 @@ func (c coordinated) route(t *trial, again bool) (string, error) {
 	if c.kind == ofTransactions {
 		t.within[kmsg.FindCoordinator] = since(1) // version 0 knows only groups
 	}
-	req := single.FindCoordinator(c.kind, c.name)
+	req := request.FindCoordinator(c.kind, c.name)
 	resp, err := ask[*kmsg.FindCoordinatorResponse](t, to(t.seed), req)
 	if has(err, kerr.CoordinatorNotAvailable) {
 		f := untested("%v; %s", err, cmp.Or(t.coordinatorsNeed(), "Kafka does that while it cannot create its internal topic, as with too few brokers"))
@@ -51,7 +51,7 @@ func (c coordinated) route(t *trial, again bool) (string, error) {
 	if req.Version >= firstWithKeys && (len(resp.Coordinators) != 1 || resp.Coordinators[0].Key != c.name) {
 		return "", wrong("the response is not about the key of the request")
 	}
-	found := single.Coordinator(resp)
+	found := request.Coordinator(resp)
 	addr = hostPort(found.Host, found.Port)
 	if !slices.ContainsFunc(t.brokerIDs(), func(id int32) bool { return t.address(id) == addr }) {
 		return "", wrong("it names broker %d at %s, an address that Metadata does not list", found.NodeID, addr).
@@ -240,7 +240,7 @@ func (t *trial) wantCommitted(m *member, want int64) error {
 
 // committedWith is wantCommitted, and also returns the commit's metadata.
 func (t *trial) committedWith(m *member, want int64) (string, error) {
-	req := single.OffsetFetch(m.name, false, history.TopicPartition{Topic: m.topic.name})
+	req := request.OffsetFetch(m.name, false, history.TopicPartition{Topic: m.topic.name})
 	req.Groups[0].Topics[0].TopicID = m.topic.id
 	absent := []*kerr.Error{kerr.GroupIDNotFound}
 	if t.check.key == kmsg.OffsetFetch && t.version == 0 { // which says so for what ZooKeeper lacks

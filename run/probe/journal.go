@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/gotest"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // sentRequest is an entry of the journal, which has all requests of a probe in their order.
@@ -114,7 +114,7 @@ func (s *sentRequest) refused() bool {
 		produce, is := s.Request.(*kmsg.ProduceRequest)
 		return !is || produce.Acks != 0
 	}
-	code := single.Code(s.Response)
+	code := request.Code(s.Response)
 	return code != 0 && code != kerr.MemberIDRequired.Code
 }
 

@@ -12,7 +12,7 @@ import (
 
 	"soak/internal/clientharm"
 	"soak/internal/gotest"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // firstWithAutoFlag is the version of Metadata from which a client can forbid auto-creation.
@@ -61,7 +61,7 @@ func (p *prober) address(broker int32) string {
 
 func toController(t *trial, again bool) (string, error) {
 	if again {
-		if _, err := t.metadata(single.Metadata()); err != nil {
+		if _, err := t.metadata(request.Metadata()); err != nil {
 			return "", err
 		}
 	}
@@ -77,7 +77,7 @@ func (p *prober) checkBrokers() Ability {
 	c := check{area: Metadata, name: "the list of brokers", key: kmsg.Metadata, kafka: "each live broker, with its id and address"}
 	a := p.first(c, func(t *trial) error {
 		return t.poll(func() error {
-			_, err := t.metadata(single.Metadata())
+			_, err := t.metadata(request.Metadata())
 			return err
 		})
 	})
@@ -97,11 +97,11 @@ func (p *prober) checkBrokers() Ability {
 // allNodesListed demands what the start of a run does: each node lists all. A node is known by its
 // port, as a host has many names, or else by its number.
 func (t *trial) allNodesListed() error {
-	if _, err := t.metadata(single.Metadata()); err != nil {
+	if _, err := t.metadata(request.Metadata()); err != nil {
 		return err
 	}
 	for i, addr := range t.Bootstrap {
-		got, err := t.send(addr, single.Metadata())
+		got, err := t.send(addr, request.Metadata())
 		if err != nil {
 			found(err).passing = found(err).unsent // it may not listen yet
 			return err
@@ -137,7 +137,7 @@ func topicIn(resp *kmsg.MetadataResponse, name string) *kmsg.MetadataResponseTop
 
 // lookUp describes a topic without creating it; nil if there is none.
 func (t *trial) lookUp(name string) (*kmsg.MetadataResponseTopic, error) {
-	req := single.Metadata(name)
+	req := request.Metadata(name)
 	if v, _ := t.choose(kmsg.Metadata); t.listAll || v < firstWithAutoFlag {
 		req.Topics = nil
 	}
@@ -165,7 +165,7 @@ func (p *prober) askForMissing() (missing map[int16]string, auto string) {
 	var jobs []func()
 	poke := func(c check, version int16, name string) {
 		jobs = append(jobs, func() {
-			req := single.Metadata(name)
+			req := request.Metadata(name)
 			req.AllowAutoTopicCreation = c == autoCreation
 			_, _ = p.begin(c, version).metadata(req) // the later check meets the same failure
 		})
@@ -195,7 +195,7 @@ func (p *prober) checkStillMissing(missing map[int16]string) {
 		jobs = append(jobs, func() {
 			p.attempt(c, v, func(t *trial) error {
 				err := t.poll(func() error {
-					resp, err := t.metadata(single.Metadata(name))
+					resp, err := t.metadata(request.Metadata(name))
 					if err != nil {
 						return err
 					}
@@ -240,7 +240,7 @@ func (p *prober) checkDescription(main *topic) {
 		kafka: "each partition once, with a leader that is a listed broker, a replica, and in sync"}
 	p.each(c, func(t *trial) error {
 		return t.poll(func() error {
-			resp, err := t.metadata(single.Metadata(main.name))
+			resp, err := t.metadata(request.Metadata(main.name))
 			if err != nil {
 				return err
 			}

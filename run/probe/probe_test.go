@@ -24,8 +24,8 @@ import (
 	"soak/chaos/ports"
 	"soak/internal/foreign"
 	"soak/internal/hinted"
+	"soak/internal/kafka/request"
 	"soak/internal/longtest"
-	"soak/internal/single"
 	"soak/internal/tap"
 	"soak/workloads/connect"
 )
@@ -90,7 +90,7 @@ func start(t *testing.T, nodes int, quirks ...foreign.Quirk) *cluster {
 	defer c.honest.Store(false)
 	admin := c.admin(t)
 	for until := time.Now().Add(patient); time.Now().Before(until); time.Sleep(20 * time.Millisecond) {
-		if resp, err := single.Metadata().RequestWith(t.Context(), admin.client.SeedBrokers()[0]); err == nil && len(resp.Brokers) == nodes {
+		if resp, err := request.Metadata().RequestWith(t.Context(), admin.client.SeedBrokers()[0]); err == nil && len(resp.Brokers) == nodes {
 			return c
 		}
 	}
@@ -474,7 +474,7 @@ func TestATimeoutAccusesOnlyAServerThatIsOtherwiseQuick(t *testing.T) {
 			}}, p)
 			time.AfterFunc(9*time.Second, func() { p.saw(c.slowest) }) // another check's request
 			began := time.Now()
-			_, _, err := conns.exchange(t.Context(), "silent:1", single.APIVersions(0))
+			_, _, err := conns.exchange(t.Context(), "silent:1", request.APIVersions(0))
 			if f := found(err); f.outcome != c.want || f.unusable != (c.want == Wrong) || time.Since(began) != c.waits {
 				t.Errorf("with a step of %v: %+v after %v", c.slowest, f, time.Since(began))
 			}

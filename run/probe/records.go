@@ -18,7 +18,7 @@ import (
 	"soak/internal/clientharm"
 	"soak/internal/decompress"
 	"soak/internal/gotest"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 const (
@@ -74,7 +74,7 @@ const (
 )
 
 func (w *write) batch() []byte {
-	b := single.Batch{By: history.ProducerEpoch{ID: w.by.id, Epoch: w.by.epoch}, Sequence: w.by.sequence, Transactional: w.by.transactional != nil, Millis: w.millis}
+	b := request.Batch{By: history.ProducerEpoch{ID: w.by.id, Epoch: w.by.epoch}, Sequence: w.by.sequence, Transactional: w.by.transactional != nil, Millis: w.millis}
 	for i := range perWrite {
 		r := kmsg.Record{Key: []byte(w.value(i)), Value: []byte(w.value(i))} // a compacted topic needs keys
 		if w.keyless {
@@ -400,7 +400,7 @@ func (p *prober) checkWrites(l *log) {
 
 // produceUnanswered shows by a second request on the connection that the first got no response.
 func (t *trial) produceUnanswered(tp *topic) error {
-	req, next := t.produceRequest(tp, t.newWrite(anonymous), 0), single.APIVersions(0)
+	req, next := t.produceRequest(tp, t.newWrite(anonymous), 0), request.APIVersions(0)
 	var err, errNext error
 	req.Version, err = t.choose(kmsg.Produce)
 	next.Version, errNext = t.choose(kmsg.ApiVersions)

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/ctxtime"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // throttled is a passing finding if a quota has kept a request from being served. It has then
@@ -18,7 +18,7 @@ func (t *trial) throttled(resp kmsg.Response) error {
 		millis, _ = r.Throttle()
 	}
 	fetch, is := resp.(*kmsg.FetchResponse)
-	empty, exceeded := is && fetch.ErrorCode == 0 && len(fetch.Topics) == 0, single.Code(resp) == kerr.ThrottlingQuotaExceeded.Code
+	empty, exceeded := is && fetch.ErrorCode == 0 && len(fetch.Topics) == 0, request.Code(resp) == kerr.ThrottlingQuotaExceeded.Code
 	if millis <= 0 && !exceeded {
 		if empty && fetch.Version == 0 { // which has no field for the wait
 			return passing(otherPartition)

@@ -11,7 +11,7 @@ import (
 
 	"soak/internal/clientharm"
 	"soak/internal/ctxtime"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/internal/survey"
 )
 
@@ -110,7 +110,7 @@ func (t *trial) newTopic() (*topic, error) { return t.newTopicWith(nil) }
 func (t *trial) newTopicWith(settings map[string]string) (*topic, error) {
 	name := t.newTopicName()
 	if t.autoOnly {
-		req := single.Metadata(name)
+		req := request.Metadata(name)
 		req.AllowAutoTopicCreation = true
 		if _, err := t.metadata(req); err != nil {
 			return nil, err
@@ -256,7 +256,7 @@ func (p *prober) checkCreationAndDeletion(main *topic) {
 		return t.poll(func() error {
 			described, err := t.lookUp(tp.name)
 			if described != nil {
-				t.sent.Request.(*kmsg.MetadataRequest).Topics = single.Metadata(tp.name).Topics // it may have listed all
+				t.sent.Request.(*kmsg.MetadataRequest).Topics = request.Metadata(tp.name).Topics // it may have listed all
 				return passing("Metadata lists the deleted topic").so(listsMissingTopic()).whereKafka(answers(kerr.UnknownTopicOrPartition.Code))
 			}
 			if err == nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/ctxtime"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // anyVersion has a trial choose the newest version that works.
@@ -81,7 +81,7 @@ func ask[R kmsg.Response](t *trial, where route, req kmsg.Request, final ...*ker
 		if err := t.throttled(got); err != nil {
 			return err
 		}
-		if err = refusal(single.Code(got)); has(err, final...) {
+		if err = refusal(request.Code(got)); has(err, final...) {
 			found(err).passing = false
 		}
 		if f := found(err); f.passing {

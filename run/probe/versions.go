@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientharm"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // tested are the requests that the checks send.
@@ -38,7 +38,7 @@ func (p *prober) checkVersions() Ability {
 		kafka: "no error, and the versions of each request, the same in each version of ApiVersions"}
 	var first served
 	listed := func(t *trial) error {
-		resp, err := ask[*kmsg.ApiVersionsResponse](t, to(p.seed), single.APIVersions(0))
+		resp, err := ask[*kmsg.ApiVersionsResponse](t, to(p.seed), request.APIVersions(0))
 		if err != nil {
 			return err
 		}
@@ -81,7 +81,7 @@ func (p *prober) checkNewerVersions() {
 	c := check{area: Versions, name: "a client that is newer than the server", key: kmsg.ApiVersions,
 		kafka: "UNSUPPORTED_VERSION in the layout of version 0, so that the client asks again (KIP-511)"}
 	own := p.served[kmsg.ApiVersions].max
-	if known := single.APIVersions(0).MaxVersion(); own > known {
+	if known := request.APIVersions(0).MaxVersion(); own > known {
 		return // it has more than any request that Soak can write
 	}
 	last := p.newest(kmsg.ApiVersions)
@@ -93,7 +93,7 @@ func (p *prober) checkNewerVersions() {
 		jobs = append(jobs, func() {
 			p.attempt(c, v, func(t *trial) error {
 				// A proper response in the newer version serves the client too.
-				_, err := ask[*kmsg.ApiVersionsResponse](t, to(p.seed), single.APIVersions(0))
+				_, err := ask[*kmsg.ApiVersionsResponse](t, to(p.seed), request.APIVersions(0))
 				if ids := p.brokerIDs(); len(ids) > 0 && (err == nil || has(err, kerr.UnsupportedVersion)) {
 					_, err = ask[*kmsg.ApiVersionsResponse](t, to(p.address(ids[0])), p.apiVersionsFor(ids[0]))
 				}
@@ -112,7 +112,7 @@ func (p *prober) checkNewerVersions() {
 func (p *prober) apiVersionsFor(broker int32) *kmsg.ApiVersionsRequest {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	req := single.APIVersions(0)
+	req := request.APIVersions(0)
 	if p.clusterID != nil {
 		req.ClusterID, req.NodeID = p.clusterID, broker
 	}
@@ -124,7 +124,7 @@ func (p *prober) newestAPIVersions() int16 {
 	newest := int16(-1)
 	for _, r := range p.report.Results {
 		if r.Area == Versions && r.Outcome == Works {
-			newest = max(newest, min(slices.Max(r.Versions), single.APIVersions(0).MaxVersion()))
+			newest = max(newest, min(slices.Max(r.Versions), request.APIVersions(0).MaxVersion()))
 		}
 	}
 	return newest

@@ -16,7 +16,7 @@ import (
 
 	"soak/history"
 	"soak/internal/ctxtime"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/internal/tap"
 	"soak/workloads/app/internal/traffic"
 )
@@ -249,7 +249,7 @@ func (a *admin) fence(ctx context.Context, id string, wanted func(id string) boo
 		}
 		req := kmsg.NewPtrInitProducerIDRequest()
 		req.TransactionalID, req.TransactionTimeoutMillis = &id, 1000 // no transaction follows
-		return single.Err(a.client.Request(ctx, req))
+		return request.Err(a.client.Request(ctx, req))
 	})
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientprotocol"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // errTooNew is the cause of a Problem that older requests avoid.
@@ -25,7 +25,7 @@ func (s *security) tooNew(ctx context.Context, to endpoint) *Problem {
 	answers := func(release string) bool {
 		older := *s
 		older.protocolOf = release
-		_, err := older.ask(ctx, to, single.Metadata())
+		_, err := older.ask(ctx, to, request.Metadata())
 		return err == nil
 	}
 	i := slices.IndexFunc(olderReleases, answers)

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"soak/internal/clientprotocol"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // check refuses options that cannot work, before anything is dialled.
@@ -89,7 +89,7 @@ func (c *Cluster) askAny(ctx context.Context, brokers []endpoint) (*kmsg.Metadat
 	answers := make(chan answer, len(brokers))
 	for _, to := range brokers {
 		go func() {
-			meta, err := c.security.ask(ctx, to, single.Metadata())
+			meta, err := c.security.ask(ctx, to, request.Metadata())
 			if err != nil {
 				err = c.explain(ctx, to, err)
 			}

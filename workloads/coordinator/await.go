@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/hinted"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/internal/survey"
 	"soak/workloads/workload"
 )
@@ -110,15 +110,15 @@ func (p Probe) try(ctx context.Context, need workload.Feature) error {
 	if err != nil {
 		return err
 	}
-	if err = single.Err(resp, nil); errors.Is(err, kerr.UnknownMemberID) || errors.Is(err, kerr.GroupIDNotFound) || errors.Is(err, kerr.IllegalGeneration) {
+	if err = request.Err(resp, nil); errors.Is(err, kerr.UnknownMemberID) || errors.Is(err, kerr.GroupIDNotFound) || errors.Is(err, kerr.IllegalGeneration) {
 		return nil
 	}
 	return err
 }
 
 func (p Probe) find(ctx context.Context, need workload.Feature, key string) (node int32, err error) {
-	resp, err := p.anyBroker(ctx, single.FindCoordinator(features[need].keyType, key))
-	return single.Coordinator(resp).NodeID, single.Err(resp, err)
+	resp, err := p.anyBroker(ctx, request.FindCoordinator(features[need].keyType, key))
+	return request.Coordinator(resp).NodeID, request.Err(resp, err)
 }
 
 // enoughBrokers spares the wait for a topic that Kafka cannot create: FindCoordinator never says

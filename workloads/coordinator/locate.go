@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // Key is a group, or a transactional id.
@@ -90,12 +90,12 @@ func vote(ctx context.Context, brokers []*kgo.Broker, key Key) (int32, error) {
 }
 
 func find(ctx context.Context, b *kgo.Broker, key Key) (int32, error) {
-	kind := single.OfGroup
+	kind := request.OfGroup
 	if key.Transactional {
-		kind = single.OfTransaction
+		kind = request.OfTransaction
 	}
-	resp, err := b.Request(ctx, single.FindCoordinator(kind, key.Name))
-	return single.Coordinator(resp).NodeID, single.Err(resp, err)
+	resp, err := b.Request(ctx, request.FindCoordinator(kind, key.Name))
+	return request.Coordinator(resp).NodeID, request.Err(resp, err)
 }
 
 // Describe says in a few words what a coordinator has of a key, so that a mistyped name shows:

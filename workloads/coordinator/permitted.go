@@ -9,7 +9,7 @@ import (
 
 	"soak/internal/clientprotocol"
 	"soak/internal/hinted"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/workload"
 )
 
@@ -34,7 +34,7 @@ func (p Probe) Permitted(ctx context.Context, deleting bool) error {
 	remove.Groups = []string{p.name()}
 	end := kmsg.NewPtrEndTxnRequest()
 	end.TransactionalID = p.name()
-	settings := single.DescribeConfigs(kmsg.ConfigResourceTypeTopic, nil, p.name())
+	settings := request.DescribeConfigs(kmsg.ConfigResourceTypeTopic, nil, p.name())
 	grow := &kmsg.CreatePartitionsRequest{ValidateOnly: true, TimeoutMillis: 5000, Topics: []kmsg.CreatePartitionsRequestTopic{{Topic: p.name(), Count: 2}}}
 
 	var lacks []string
@@ -54,7 +54,7 @@ func (p Probe) Permitted(ctx context.Context, deleting bool) error {
 		if !try.needed {
 			continue
 		}
-		if resp, err := p.anyBroker(ctx, try.req); err == nil && denied(single.Err(resp, nil)) {
+		if resp, err := p.anyBroker(ctx, try.req); err == nil && denied(request.Err(resp, nil)) {
 			lacks = append(lacks, try.permission)
 		}
 	}

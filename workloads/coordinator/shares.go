@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"soak/internal/hinted"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/workload"
 )
 
@@ -31,7 +31,7 @@ func (p Probe) sharesOn(ctx context.Context, server string) error {
 	}
 	leave := kmsg.NewPtrShareGroupHeartbeatRequest() // of nobody, so it changes nothing
 	leave.GroupID, leave.MemberID, leave.MemberEpoch = p.name(), "nobody", -1
-	if resp, err := p.anyBroker(ctx, leave); err == nil && errors.Is(single.Err(resp, nil), kerr.UnsupportedVersion) {
+	if resp, err := p.anyBroker(ctx, leave); err == nil && errors.Is(request.Err(resp, nil), kerr.UnsupportedVersion) {
 		return &Refusal{hinted.Problem{
 			Msg:  server + " has share groups switched off, and the scenario needs them",
 			Hint: "kafka-features.sh upgrade --feature share.version=1 switches them on; a fresh cluster has them from Kafka 4.2 on",
@@ -54,6 +54,6 @@ func (p Probe) tryShares(ctx context.Context) error {
 // groupSettings are a description of the probe's group, and a change that is only validated.
 func (p Probe) groupSettings() (describe, alter kmsg.Request) {
 	const group = kmsg.ConfigResourceTypeGroupConfig
-	return single.DescribeConfigs(group, nil, p.name()),
+	return request.DescribeConfigs(group, nil, p.name()),
 		&kmsg.IncrementalAlterConfigsRequest{ValidateOnly: true, Resources: []kmsg.IncrementalAlterConfigsRequestResource{{ResourceType: group, ResourceName: p.name()}}}
 }

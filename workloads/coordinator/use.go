@@ -11,7 +11,7 @@ import (
 
 	"soak/internal/ctxtime"
 	"soak/internal/hinted"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/internal/survey"
 	"soak/workloads/workload"
 )
@@ -82,7 +82,7 @@ func (p Probe) useOnce(ctx context.Context, need workload.Feature, withGroups bo
 func ask[R kmsg.Response](ctx context.Context, p Probe, node int32, req kmsg.Request) (R, error) {
 	resp, err := survey.ByClient(p.Client)(ctx, node, req)
 	typed, _ := resp.(R)
-	if err = single.Err(resp, err); err != nil {
+	if err = request.Err(resp, err); err != nil {
 		return typed, fmt.Errorf("%s: %w", kmsg.NameForKey(req.Key()), err)
 	}
 	return typed, nil

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/internal/session"
 )
 
@@ -38,7 +38,7 @@ func limited(client *kgo.Client) bool {
 func lacksKIP848(ctx context.Context, client kmsg.Requestor, group string) (why string, err error) {
 	var version int16
 	_, err = session.Insist(ctx, func(ctx context.Context) (int16, error) {
-		resp, err := single.APIVersions(0).RequestWith(ctx, client)
+		resp, err := request.APIVersions(0).RequestWith(ctx, client)
 		if err != nil {
 			return 0, err
 		}
@@ -66,8 +66,8 @@ func lacksKIP848(ctx context.Context, client kmsg.Requestor, group string) (why 
 // serverSession reads the session of a KIP-848 group. Without permission it is not known.
 func serverSession(ctx context.Context, client kmsg.Requestor, group string) (_ time.Duration, known bool) {
 	const name = "consumer.session.timeout.ms"
-	resp, err := client.Request(ctx, single.DescribeConfigs(kmsg.ConfigResourceTypeGroupConfig, []string{name}, group))
-	if ms, bad := strconv.ParseInt(single.ConfigsOf(resp).Value(name), 10, 32); err == nil && bad == nil && ms >= 1000 {
+	resp, err := client.Request(ctx, request.DescribeConfigs(kmsg.ConfigResourceTypeGroupConfig, []string{name}, group))
+	if ms, bad := strconv.ParseInt(request.ConfigsOf(resp).Value(name), 10, 32); err == nil && bad == nil && ms >= 1000 {
 		return time.Duration(ms) * time.Millisecond, true
 	}
 	return usualSession, false

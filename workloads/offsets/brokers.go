@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/workload"
 )
 
@@ -68,8 +68,8 @@ func (f *finder) ask(ctx context.Context, group string, turn int) int32 {
 	ctx, cancel := context.WithTimeout(ctx, lookupTime)
 	defer cancel()
 	ids := f.brokers.ids
-	resp, err := f.brokers.node(ids[turn%len(ids)]).Request(ctx, single.FindCoordinator(single.OfGroup, group))
-	if node := single.Coordinator(resp).NodeID; single.Err(resp, err) == nil && slices.Contains(ids, node) {
+	resp, err := f.brokers.node(ids[turn%len(ids)]).Request(ctx, request.FindCoordinator(request.OfGroup, group))
+	if node := request.Coordinator(resp).NodeID; request.Err(resp, err) == nil && slices.Contains(ids, node) {
 		return node
 	}
 	return nobody

@@ -7,7 +7,7 @@ import (
 
 	"soak/history"
 	"soak/internal/clientprotocol"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/workload"
 )
 
@@ -40,13 +40,13 @@ func acknowledged(resp kmsg.Response) (some, all bool) {
 
 // stableFetch names each partition, so that the answer also lists those without an offset.
 func stableFetch(group string, topic history.TopicInfo) kmsg.Request {
-	return clientprotocol.Limited(single.OffsetFetch(group, true, workload.Partitions(topic)...))
+	return clientprotocol.Limited(request.OffsetFetch(group, true, workload.Partitions(topic)...))
 }
 
 // fetched reports whether there is an answer to a fetch, without any error in it.
 func fetched(resp kmsg.Response) bool {
 	_, answered := resp.(*kmsg.OffsetFetchResponse)
-	return answered && single.Code(resp) == 0
+	return answered && request.Code(resp) == 0
 }
 
 // busyFetch asks for all offsets of a group many times over. Before version 8 it asks once. Its

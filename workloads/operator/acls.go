@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/workload"
 )
 
@@ -100,7 +100,7 @@ func (a *actor) flipACL(ctx context.Context, index int) {
 		req = &kmsg.CreateACLsRequest{Creations: []kmsg.CreateACLsRequestCreation{after.creation(b)}}
 	}
 	c := history.ChangeOp{What: fmt.Sprintf("add or remove the ACL %s %s", b.permission, b.name), Sets: after.decisions().list()}
-	if a.change(ctx, c, func(ctx context.Context) error { return single.Err(a.client.Request(ctx, req)) }) {
+	if a.change(ctx, c, func(ctx context.Context) error { return request.Err(a.client.Request(ctx, req)) }) {
 		maps.Copy(a.acls.present, after.present)
 	}
 }
@@ -110,7 +110,7 @@ func (w *watcher) readAsGuest(ctx context.Context, into states) error {
 	for _, name := range guarded {
 		topics = append(topics, w.acls.prefix+name)
 	}
-	got, err := w.ask(ctx, w.acls.clientID, single.Metadata(topics...))
+	got, err := w.ask(ctx, w.acls.clientID, request.Metadata(topics...))
 	if err != nil {
 		return err
 	}

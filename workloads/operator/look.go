@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // leaders stands for whichever nodes lead the topic and coordinate the group.
@@ -103,15 +103,15 @@ func ofOthers(key string) bool {
 
 func (w *watcher) readBroker(ctx context.Context, into states) error {
 	got, err := w.ask(ctx, clientID,
-		single.DescribeConfigs(kmsg.ConfigResourceTypeBroker, nil, strconv.Itoa(int(w.node))),
-		single.DescribeConfigs(kmsg.ConfigResourceTypeTopic, nil, w.topic))
+		request.DescribeConfigs(kmsg.ConfigResourceTypeBroker, nil, strconv.Itoa(int(w.node))),
+		request.DescribeConfigs(kmsg.ConfigResourceTypeTopic, nil, w.topic))
 	if err == nil {
-		err = errors.Join(single.Err(got[0], nil), single.Err(got[1], nil))
+		err = errors.Join(request.Err(got[0], nil), request.Err(got[1], nil))
 	}
 	if err != nil {
 		return err
 	}
-	for _, c := range single.ConfigsOf(got[0]) {
+	for _, c := range request.ConfigsOf(got[0]) {
 		if c.Value == nil || !public.MatchString(*c.Value) || ofOthers(c.Name) {
 			continue
 		}
@@ -119,7 +119,7 @@ func (w *watcher) readBroker(ctx context.Context, into states) error {
 			into[settingOf(c.Name)] += history.DefaultMark
 		}
 	}
-	for _, c := range single.ConfigsOf(got[1]) {
+	for _, c := range request.ConfigsOf(got[1]) {
 		if c.Value == nil || strings.Contains(c.Name, "throttled") {
 			continue
 		}

@@ -15,7 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // This file has what is made before the first change, and is changed after the last fault.
@@ -43,7 +43,7 @@ type oldState struct {
 }
 
 func (a *actor) makeState(ctx context.Context) error {
-	var configs single.Configs
+	var configs request.Configs
 	_, err := insist(ctx, func(ctx context.Context) error {
 		_, err := a.admin.CreateTopic(ctx, 2, int16(min(3, len(a.addrs))), nil, a.topic)
 		if err == nil || errors.Is(err, kerr.TopicAlreadyExists) {
@@ -64,16 +64,16 @@ func (a *actor) makeState(ctx context.Context) error {
 	return err
 }
 
-func (a *actor) describe(ctx context.Context, kind kmsg.ConfigResourceType, name string) (single.Configs, error) {
-	resp, err := a.client.Request(ctx, single.DescribeConfigs(kind, nil, name))
-	if err = single.Err(resp, err); err != nil {
+func (a *actor) describe(ctx context.Context, kind kmsg.ConfigResourceType, name string) (request.Configs, error) {
+	resp, err := a.client.Request(ctx, request.DescribeConfigs(kind, nil, name))
+	if err = request.Err(resp, err); err != nil {
 		return nil, err
 	}
-	return single.ConfigsOf(resp), nil
+	return request.ConfigsOf(resp), nil
 }
 
 // timeOf is a setting in milliseconds, but no more than most. So is one that has no limit.
-func timeOf(configs single.Configs, key string, most time.Duration) time.Duration {
+func timeOf(configs request.Configs, key string, most time.Duration) time.Duration {
 	for _, c := range configs {
 		if c.Name != key || c.Value == nil {
 			continue
@@ -93,7 +93,7 @@ func (a *actor) configure(key, value string) func(context.Context) error {
 
 // writeAged writes a record that has used up two thirds of its retention. It shows a shorter one
 // even if the brokers go on reporting the longer.
-func (a *actor) writeAged(ctx context.Context, configs single.Configs) error {
+func (a *actor) writeAged(ctx context.Context, configs request.Configs) error {
 	stamp := time.Now().Add(-timeOf(configs, "retention.ms", 365*24*time.Hour) / 3 * 2)
 	_, err := insist(ctx, func(ctx context.Context) error {
 		client, err := a.open(kgo.DisableIdempotentWrite(), kgo.WithContext(ctx))
@@ -112,7 +112,7 @@ func (a *actor) writeAged(ctx context.Context, configs single.Configs) error {
 
 // carry gives the topic every config of this release as its own, so that the next release finds
 // those too that it has dropped.
-func (a *actor) carry(ctx context.Context, configs single.Configs) {
+func (a *actor) carry(ctx context.Context, configs request.Configs) {
 	for _, c := range configs {
 		if c.Value != nil && *c.Value != "" && c.Name != marker {
 			_, _ = insist(ctx, a.configure(c.Name, *c.Value)) // the first look shows which it took
@@ -187,7 +187,7 @@ func (a *actor) changeState(ctx context.Context) {
 				return err
 			}
 			defer client.Close()
-			return single.Err(client.Request(ctx, a.old.commit))
+			return request.Err(client.Request(ctx, a.old.commit))
 		})
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // CreateRequest asks for a topic that does not exist yet, which creates it.
@@ -36,7 +36,7 @@ func CreateAnswer(op *history.Operation, resp kmsg.Response) {
 func CreateByMetadataRequest(op *history.Operation) kmsg.Request { return createBy(op, 8) }
 
 func createBy(op *history.Operation, version int16) *kmsg.MetadataRequest {
-	req := single.Metadata(op.Create.Topic)
+	req := request.Metadata(op.Create.Topic)
 	req.Version, req.AllowAutoTopicCreation = version, true
 	return req
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // MetaRequest is a metadata operation as its one request; timeout is how long the client waits. The request carries the
@@ -111,7 +111,7 @@ func deleteTopic(op *history.Operation, timeout time.Duration) kmsg.Request {
 }
 
 func describeTopic(op *history.Operation) kmsg.Request {
-	req := single.Metadata(op.Meta.Name)
+	req := request.Metadata(op.Meta.Name)
 	req.SetVersion(12)
 	tagged(&req.UnknownTags, op)
 	return req
@@ -157,7 +157,7 @@ func writeConfig(op *history.Operation) kmsg.Request {
 }
 
 func readConfig(op *history.Operation) kmsg.Request {
-	req := single.DescribeConfigs(kmsg.ConfigResourceTypeTopic, []string{op.Meta.Config}, op.Meta.Name)
+	req := request.DescribeConfigs(kmsg.ConfigResourceTypeTopic, []string{op.Meta.Config}, op.Meta.Name)
 	req.SetVersion(4)
 	tagged(&req.UnknownTags, op)
 	return req

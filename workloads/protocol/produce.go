@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
 )
 
@@ -61,7 +61,7 @@ func produceRequest(ops []*history.Operation, v *Values, now int64, timeout time
 }
 
 func produceTo(topic string, partition int32, acks int16, timeout time.Duration, records []byte) *kmsg.ProduceRequest {
-	req := single.Produce(history.TopicPartition{Topic: topic, Partition: partition}, records)
+	req := request.Produce(history.TopicPartition{Topic: topic, Partition: partition}, records)
 	req.Version, req.Acks, req.TimeoutMillis = 9, acks, requestMillis(timeout)
 	return req
 }

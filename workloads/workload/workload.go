@@ -39,7 +39,7 @@ import (
 //     (offsets, groups). Then set Simulated only if the settings also have a Simulate method.
 //
 // Two packages help with the client: workloads/internal/varied finds leaders and coordinators, and
-// internal/single builds batches and common requests.
+// internal/kafka/request builds batches and common requests.
 type Kind struct {
 	Name string          // below workloads: in a scenario
 	New  func() Settings // empty ones, for a scenario to fill

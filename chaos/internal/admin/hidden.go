@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // absentTopic must not begin with "soak": Soak's user usually has all rights on that prefix.
@@ -39,5 +39,5 @@ func Hidden(ctx context.Context, of kmsg.Requestor, topic string) (hidden bool, 
 	first.Timestamp = latest
 	req.Topics = []kmsg.ListOffsetsRequestTopic{{Topic: topic, Partitions: []kmsg.ListOffsetsRequestTopicPartition{first}}}
 	resp, err := of.Request(ctx, req)
-	return err == nil && slices.Contains(single.Codes(resp), kerr.TopicAuthorizationFailed.Code), err
+	return err == nil && slices.Contains(request.Codes(resp), kerr.TopicAuthorizationFailed.Code), err
 }

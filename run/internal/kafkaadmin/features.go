@@ -15,7 +15,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/faults"
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 const (
@@ -40,8 +40,8 @@ type levels map[string]int16
 
 // levelsOf returns what a broker supports at most, and what is in force by its metadata.
 func (r *Raiser) levelsOf(ctx context.Context, node int32) (supported, finalized levels, err error) {
-	resp, err := ask[*kmsg.ApiVersionsResponse](ctx, r.brokers, node, single.APIVersions(0))
-	if err = single.Err(resp, err); err != nil {
+	resp, err := ask[*kmsg.ApiVersionsResponse](ctx, r.brokers, node, request.APIVersions(0))
+	if err = request.Err(resp, err); err != nil {
 		return nil, nil, err
 	}
 	supported, finalized = levels{}, levels{}

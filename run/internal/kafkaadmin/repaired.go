@@ -9,7 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/internal/ctxtime"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 const (
@@ -62,7 +62,7 @@ func (r *Repairs) Healed(id int) {
 		for ctxtime.Sleep(ctx, electEvery) == nil {
 			// Without topics it is for all partitions, and the response has those that needed it.
 			resp, err := ask[*kmsg.ElectLeadersResponse](ctx, r.Brokers, node, kmsg.NewPtrElectLeadersRequest())
-			if single.Err(resp, err) == nil {
+			if request.Err(resp, err) == nil {
 				return
 			}
 		}

@@ -13,7 +13,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // Setting is what a broker says of a setting that it knows.
@@ -32,14 +32,14 @@ type Answer struct {
 
 // Ask returns the settings that a broker knows.
 func Ask(ctx context.Context, broker kmsg.Requestor, id int32) (map[string]Setting, error) {
-	req := single.DescribeConfigs(kmsg.ConfigResourceTypeBroker, nil, strconv.Itoa(int(id)))
+	req := request.DescribeConfigs(kmsg.ConfigResourceTypeBroker, nil, strconv.Itoa(int(id)))
 	req.IncludeSynonyms = true
 	resp, err := broker.Request(ctx, req)
-	if err = single.Err(resp, err); err != nil {
+	if err = request.Err(resp, err); err != nil {
 		return nil, err
 	}
 	known := map[string]Setting{}
-	for _, c := range single.ConfigsOf(resp) {
+	for _, c := range request.ConfigsOf(resp) {
 		// Kafka also lists the unknown keys of its file. They have no type, and it hides their values.
 		if !c.IsSensitive || c.ConfigType == kmsg.ConfigTypePassword {
 			known[c.Name] = settingOf(c)

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // short is the symbol's name of a topic or group that this play has named.
@@ -66,8 +66,8 @@ func (w *world) learn(s *step, req kmsg.Request, resp kmsg.Response) {
 	w.learnProducers(w.producer(s.actor), req, resp)
 }
 
-func (w *world) learnTopics(request kmsg.Request, response kmsg.Response) {
-	switch req := request.(type) {
+func (w *world) learnTopics(sent kmsg.Request, response kmsg.Response) {
+	switch req := sent.(type) {
 	case *kmsg.CreateTopicsRequest:
 		for _, t := range req.Topics {
 			done := func(r kmsg.CreateTopicsResponseTopic) bool { return r.Topic == t.Topic && r.ErrorCode == 0 }
@@ -157,10 +157,10 @@ func (m *member) rename(id string) {
 	m.awaitsID = false
 }
 
-func (w *world) learnMembers(m *member, request kmsg.Request, response kmsg.Response) {
+func (w *world) learnMembers(m *member, sent kmsg.Request, response kmsg.Response) {
 	switch resp := response.(type) {
 	case *kmsg.JoinGroupResponse:
-		w.learnJoin(m, request.(*kmsg.JoinGroupRequest), resp)
+		w.learnJoin(m, sent.(*kmsg.JoinGroupRequest), resp)
 	case *kmsg.SyncGroupResponse:
 		if m.phase == syncing && resp.ErrorCode == 0 {
 			m.phase = assigned
@@ -173,7 +173,7 @@ func (w *world) learnMembers(m *member, request kmsg.Request, response kmsg.Resp
 				byInstance := r.MemberID == "" && other.instance != "" && text(r.InstanceID) == other.instance
 				return r.ErrorCode == 0 && (r.MemberID == other.id || byInstance)
 			}
-			req := request.(*kmsg.LeaveGroupRequest)
+			req := sent.(*kmsg.LeaveGroupRequest)
 			named := req.MemberID == other.id || slices.ContainsFunc(resp.Members, left)
 			if resp.ErrorCode == 0 && named && other.group == w.short(req.Group) {
 				other.phase = outside
@@ -204,10 +204,10 @@ func (w *world) learnJoin(m *member, req *kmsg.JoinGroupRequest, resp *kmsg.Join
 	}
 }
 
-func (w *world) learnOffsets(request kmsg.Request, response kmsg.Response) {
+func (w *world) learnOffsets(sent kmsg.Request, response kmsg.Response) {
 	switch resp := response.(type) {
 	case *kmsg.OffsetCommitResponse:
-		g := w.group(w.short(request.(*kmsg.OffsetCommitRequest).Group))
+		g := w.group(w.short(sent.(*kmsg.OffsetCommitRequest).Group))
 		for _, t := range resp.Topics {
 			for _, p := range t.Partitions {
 				if p.ErrorCode == 0 {
@@ -216,7 +216,7 @@ func (w *world) learnOffsets(request kmsg.Request, response kmsg.Response) {
 			}
 		}
 	case *kmsg.OffsetDeleteResponse:
-		g := w.group(w.short(request.(*kmsg.OffsetDeleteRequest).Group))
+		g := w.group(w.short(sent.(*kmsg.OffsetDeleteRequest).Group))
 		for _, t := range resp.Topics {
 			for _, p := range t.Partitions {
 				if p.ErrorCode == 0 {
@@ -241,24 +241,24 @@ func (g *group) commit(at place) {
 	g.offsets[at] = true
 }
 
-func (w *world) learnProducers(p *producer, request kmsg.Request, response kmsg.Response) {
+func (w *world) learnProducers(p *producer, sent kmsg.Request, response kmsg.Response) {
 	if produced, is := response.(*kmsg.ProduceResponse); is {
-		w.learnWrites(p, request.(*kmsg.ProduceRequest), produced)
+		w.learnWrites(p, sent.(*kmsg.ProduceRequest), produced)
 		return
 	}
-	if single.Code(response) != 0 {
-		if req, is := request.(*kmsg.InitProducerIDRequest); is && req.ProducerID >= 0 {
+	if request.Code(response) != 0 {
+		if req, is := sent.(*kmsg.InitProducerIDRequest); is && req.ProducerID >= 0 {
 			for _, other := range w.producers {
 				other.doubtful = other.doubtful || other.open && other.transactional == p.transactional
 			}
 		}
-		if req, is := request.(*kmsg.TxnOffsetCommitRequest); is && req.Version >= newProtocol[kmsg.TxnOffsetCommit] {
-			refusal := code(single.Code(response))
+		if req, is := sent.(*kmsg.TxnOffsetCommitRequest); is && req.Version >= newProtocol[kmsg.TxnOffsetCommit] {
+			refusal := code(request.Code(response))
 			p.doubtful = p.doubtful || !passing.has(refusal) && !unverified.has(refusal)
 		}
 		return
 	}
-	switch req := request.(type) {
+	switch req := sent.(type) {
 	case *kmsg.InitProducerIDRequest:
 		resp := response.(*kmsg.InitProducerIDResponse)
 		p.transactional, p.resumed = w.short(text(req.TransactionalID)), req.ProducerID >= 0

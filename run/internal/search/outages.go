@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // Most topics serve as ever while the last broker is down. Those of a frail sequence cannot, and
@@ -96,9 +96,9 @@ func (st *stage) obeysAssignment(ctx context.Context, topic string, replicas []i
 			ReplicaAssignment: []kmsg.CreateTopicsRequestTopicReplicaAssignment{{Replicas: replicas}},
 		}},
 	}, meeting)
-	if st.unwell = created == nil; st.unwell || single.Code(created) != 0 {
+	if st.unwell = created == nil; st.unwell || request.Code(created) != 0 {
 		return false
 	}
-	resp, _ := st.until(ctx, single.Metadata(topic)).(*kmsg.MetadataResponse)
+	resp, _ := st.until(ctx, request.Metadata(topic)).(*kmsg.MetadataResponse)
 	return resp != nil && len(resp.Topics) == 1 && len(resp.Topics[0].Partitions) == 1 && slices.Equal(resp.Topics[0].Partitions[0].Replicas, replicas)
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/kafka/request"
 	"soak/internal/longtest"
-	"soak/internal/single"
 	"soak/run/internal/search"
 )
 
@@ -18,7 +18,7 @@ func TestASliceMeetsRefusalsInEachVersionAndInOutages(t *testing.T) {
 	longtest.Medium(t)
 	met := map[string]bool{}
 	o := options(t, func(_ *tampered, req kmsg.Request, resp kmsg.Response) error {
-		for _, code := range single.Codes(resp) {
+		for _, code := range request.Codes(resp) {
 			met[fmt.Sprint(req.Key(), req.GetVersion(), code)], met[fmt.Sprint(req.Key(), code)] = true, true
 		}
 		return nil

@@ -12,7 +12,7 @@ import (
 
 	"soak/history"
 	"soak/internal/decompress"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // batch is how a step writes the field Records.
@@ -45,7 +45,7 @@ func (b batch) encode() ([]byte, error) {
 	if len(b.Records) == 0 || b.Codec < 0 || b.Codec > decompress.Zstd {
 		return nil, errors.New("a batch needs Records, and a Codec from 0 to 4")
 	}
-	out := single.Batch{
+	out := request.Batch{
 		By: history.ProducerEpoch{ID: b.ProducerID, Epoch: b.ProducerEpoch}, Sequence: b.Sequence, Transactional: b.Transactional,
 		Millis: b.Records[0].Time, Codec: b.Codec, Compress: decompress.Stored, Damaged: b.Damaged, Control: b.Control,
 	}

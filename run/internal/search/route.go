@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // part is what one broker gets of a step. Clients split a request by leader or coordinator.
@@ -28,9 +28,9 @@ func (p *play) split(ctx context.Context, s *step, fields object) (parts []part)
 	case toLeader:
 		parts = p.byLeader(ctx, fields)
 	case toGroup:
-		parts = p.byCoordinator(ctx, fields, single.OfGroup, "Group", "Groups")
+		parts = p.byCoordinator(ctx, fields, request.OfGroup, "Group", "Groups")
 	case toTransaction:
-		parts = p.byCoordinator(ctx, fields, single.OfTransaction, "TransactionalID", "TransactionalIDs")
+		parts = p.byCoordinator(ctx, fields, request.OfTransaction, "TransactionalID", "TransactionalIDs")
 	}
 	if len(parts) == 0 {
 		parts = []part{{up[max(s.at-1, 0)%len(up)], fields}}
@@ -113,7 +113,7 @@ func (p *play) locate(ctx context.Context, name string) {
 	}
 	defer func() { t.incomplete = !located() }()
 	for again := p.retries(patience); !located() && again(ctx); {
-		req := single.Metadata(w.fullName(name))
+		req := request.Metadata(w.fullName(name))
 		resp, _ := p.stage.ask(ctx, w.up()[p.turn()], req, p.pace.response).(*kmsg.MetadataResponse)
 		if resp == nil || len(resp.Topics) != 1 || slices.Contains(t.oldIDs, resp.Topics[0].TopicID) {
 			continue
@@ -142,9 +142,9 @@ func (p *play) coordinator(ctx context.Context, sort int8, name string) int32 {
 	w := p.world
 	broker, known := w.coordinators[name]
 	for again := p.retries(p.pace.lag); !known && again(ctx); {
-		resp := p.stage.ask(ctx, w.up()[p.turn()], single.FindCoordinator(sort, w.fullName(name)), p.pace.response)
-		broker = single.Coordinator(resp).NodeID
-		known = resp != nil && single.Code(resp) == 0 && w.isUp(broker)
+		resp := p.stage.ask(ctx, w.up()[p.turn()], request.FindCoordinator(sort, w.fullName(name)), p.pace.response)
+		broker = request.Coordinator(resp).NodeID
+		known = resp != nil && request.Code(resp) == 0 && w.isUp(broker)
 	}
 	if !known {
 		broker = w.brokers[0]

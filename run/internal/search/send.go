@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // flight is a request that is on its way.
@@ -240,7 +240,7 @@ func (p *play) cleanUp(ctx context.Context) {
 		}
 	}
 	if len(deletion.Topics) > 0 {
-		if resp := st.ask(ctx, st.controller(ctx, w.up()), deletion, brief); resp == nil || single.Code(resp) != 0 {
+		if resp := st.ask(ctx, st.controller(ctx, w.up()), deletion, brief); resp == nil || request.Code(resp) != 0 {
 			st.littered.Add(int64(len(deletion.Topics)))
 		}
 	}

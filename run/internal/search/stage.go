@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // stage is a cluster on which sequences are played. Several play at once, each on its own
@@ -138,7 +138,7 @@ func (st *stage) controller(ctx context.Context, up []int32) int32 {
 	if known {
 		return broker
 	}
-	resp, _ := st.ask(ctx, up[0], single.Metadata(), searching.response).(*kmsg.MetadataResponse)
+	resp, _ := st.ask(ctx, up[0], request.Metadata(), searching.response).(*kmsg.MetadataResponse)
 	if resp == nil || !slices.Contains(up, resp.ControllerID) {
 		return up[0]
 	}
@@ -254,7 +254,7 @@ func (st *stage) noticeCrash(ctx context.Context, plays []*play) {
 	const patience, pause = 5 * time.Second, 100 * time.Millisecond
 	c := st.cluster
 	if slices.ContainsFunc(plays, func(p *play) bool { return p.closings > 0 }) {
-		gone := func(broker int32) bool { return st.ask(ctx, broker, single.APIVersions(0), patience) == nil }
+		gone := func(broker int32) bool { return st.ask(ctx, broker, request.APIVersions(0), patience) == nil }
 		for end := c.Now().Add(patience); c.Crashed() == nil && c.Now().Before(end) && slices.ContainsFunc(plays[0].world.up(), gone); {
 			c.Sleep(ctx, pause)
 		}

@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // Most sequences let no timer run out. In the others, one member's session or one producer's
@@ -157,7 +157,7 @@ func (p *play) outwait(ctx context.Context, i int) {
 func (p *play) mayBeOpen(ctx context.Context) bool {
 	return slices.ContainsFunc(p.world.briefTransactions(), func(by *producer) bool {
 		req := &kmsg.DescribeTransactionsRequest{TransactionalIDs: []string{p.world.fullName(by.transactional)}}
-		coordinator := p.coordinator(ctx, single.OfTransaction, by.transactional)
+		coordinator := p.coordinator(ctx, request.OfTransaction, by.transactional)
 		resp, _ := p.stage.ask(ctx, coordinator, req, p.pace.response).(*kmsg.DescribeTransactionsResponse)
 		return resp == nil || len(resp.TransactionStates) != 1 ||
 			!slices.Contains([]string{"Empty", "CompleteAbort", "CompleteCommit"}, resp.TransactionStates[0].State)

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientprotocol"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // traits are what a server has of its own. The search asks for them once, and then holds the
@@ -56,7 +56,7 @@ func (st *stage) until(ctx context.Context, req kmsg.Request) (resp kmsg.Respons
 		}
 		_, offered := st.traits.versions[kmsg.Key(req.Key())]
 		resp = st.askFirst(ctx, broker, req)
-		if resp != nil && !passing.has(code(single.Code(resp))) && !lagging.has(code(single.Code(resp))) {
+		if resp != nil && !passing.has(code(request.Code(resp))) && !lagging.has(code(request.Code(resp))) {
 			return resp
 		}
 		if c.Now().After(end) || !offered && st.traits.versions != nil {
@@ -69,9 +69,9 @@ func (st *stage) until(ctx context.Context, req kmsg.Request) (resp kmsg.Respons
 // meet learns a server's traits.
 func (st *stage) meet(ctx context.Context) error {
 	const withFeatures = 3
-	offer, _ := st.ask(ctx, st.cluster.Brokers()[0], single.APIVersions(withFeatures), searching.response).(*kmsg.ApiVersionsResponse)
+	offer, _ := st.ask(ctx, st.cluster.Brokers()[0], request.APIVersions(withFeatures), searching.response).(*kmsg.ApiVersionsResponse)
 	if offer == nil || offer.ErrorCode != 0 {
-		offer, _ = st.until(ctx, single.APIVersions(0)).(*kmsg.ApiVersionsResponse)
+		offer, _ = st.until(ctx, request.APIVersions(0)).(*kmsg.ApiVersionsResponse)
 	}
 	if offer == nil || offer.ErrorCode != 0 {
 		return errors.Join(errors.New("it does not say which requests it offers"), st.cluster.Crashed())
@@ -127,7 +127,7 @@ func (st *stage) firstLookUp(ctx context.Context, req kmsg.Request) kmsg.Respons
 
 // greet learns the addresses of new nodes, and has them make their coordinators.
 func (st *stage) greet(ctx context.Context) error {
-	cluster, _ := st.firstLookUp(ctx, single.Metadata()).(*kmsg.MetadataResponse)
+	cluster, _ := st.firstLookUp(ctx, request.Metadata()).(*kmsg.MetadataResponse)
 	if cluster == nil {
 		return errors.Join(errors.New("it does not respond to Metadata"), ctx.Err(), st.cluster.Crashed())
 	}
@@ -135,9 +135,9 @@ func (st *stage) greet(ctx context.Context) error {
 	for _, b := range cluster.Brokers {
 		st.traits.addresses[b.NodeID] = address{b.Host, b.Port}
 	}
-	for sort, needs := range []feature{single.OfGroup: groups, single.OfTransaction: transactions} {
+	for sort, needs := range []feature{request.OfGroup: groups, request.OfTransaction: transactions} {
 		if !slices.Contains(st.without, string(needs)) {
-			st.firstLookUp(ctx, single.FindCoordinator(int8(sort), "soak-first"))
+			st.firstLookUp(ctx, request.FindCoordinator(int8(sort), "soak-first"))
 		}
 	}
 	return nil
@@ -150,16 +150,16 @@ func (st *stage) learnDefaults(ctx context.Context) {
 		Topics:        []kmsg.CreateTopicsRequestTopic{{Topic: first, NumPartitions: 1, ReplicationFactor: int16(st.replicas)}},
 	})
 	st.traits.defaults = map[string]string{}
-	for _, c := range single.ConfigsOf(st.until(ctx, single.DescribeConfigs(kmsg.ConfigResourceTypeTopic, nil, first))) {
+	for _, c := range request.ConfigsOf(st.until(ctx, request.DescribeConfigs(kmsg.ConfigResourceTypeTopic, nil, first))) {
 		st.traits.defaults[c.Name] = text(c.Value)
 		if c.ReadOnly {
 			st.traits.readOnly = append(st.traits.readOnly, c.Name)
 		}
 	}
-	if described, _ := st.until(ctx, single.Metadata(first)).(*kmsg.MetadataResponse); described != nil && len(described.Topics) == 1 {
+	if described, _ := st.until(ctx, request.Metadata(first)).(*kmsg.MetadataResponse); described != nil && len(described.Topics) == 1 {
 		st.traits.noTopicIDs = described.Topics[0].ErrorCode == 0 && described.Topics[0].TopicID == [16]byte{}
 	}
-	resp, _ := st.ask(ctx, st.cluster.Brokers()[0], single.Metadata(missing), searching.response).(*kmsg.MetadataResponse)
+	resp, _ := st.ask(ctx, st.cluster.Brokers()[0], request.Metadata(missing), searching.response).(*kmsg.MetadataResponse)
 	st.traits.alwaysCreates = resp != nil && len(resp.Topics) == 1 && !lagging.has(code(resp.Topics[0].ErrorCode))
 }
 
@@ -167,8 +167,8 @@ func (st *stage) learnSweep(ctx context.Context) {
 	const name, longest = "transaction.abort.timed.out.transaction.cleanup.interval.ms", 5 * time.Minute
 	broker := st.cluster.Brokers()[0]
 	st.traits.sweep = usualSweep
-	req := single.DescribeConfigs(kmsg.ConfigResourceTypeBroker, []string{name}, fmt.Sprint(broker))
-	for _, c := range single.ConfigsOf(st.ask(ctx, broker, req, searching.lag)) {
+	req := request.DescribeConfigs(kmsg.ConfigResourceTypeBroker, []string{name}, fmt.Sprint(broker))
+	for _, c := range request.ConfigsOf(st.ask(ctx, broker, req, searching.lag)) {
 		if millis, err := strconv.ParseInt(text(c.Value), 10, 32); c.Name == name && err == nil {
 			st.traits.sweep = min(max(usualSweep, time.Duration(millis)*time.Millisecond), longest)
 		}

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/internal/attempt"
 	"soak/workloads/internal/catchup"
 	"soak/workloads/protocol"
@@ -22,10 +22,10 @@ type Key struct {
 }
 
 // Group is the key of a consumer group.
-func Group(name string) Key { return Key{single.OfGroup, name} }
+func Group(name string) Key { return Key{request.OfGroup, name} }
 
 // Transactional is the key of a transactional id.
-func Transactional(id string) Key { return Key{single.OfTransaction, id} }
+func Transactional(id string) Key { return Key{request.OfTransaction, id} }
 
 // Err is the error of a code, nil for 0.
 func Err(code int16) error {
@@ -40,11 +40,11 @@ func (c *Client) coordinator(key Key) (int32, error) {
 	if node, known := c.coordinators[key]; known {
 		return node, nil
 	}
-	answer, err := c.ToAny(single.FindCoordinator(key.kind, key.name))
+	answer, err := c.ToAny(request.FindCoordinator(key.kind, key.name))
 	if err != nil {
 		return 0, err
 	}
-	found := single.Coordinator(answer)
+	found := request.Coordinator(answer)
 	if found.ErrorCode != 0 || !slices.Contains(c.env.Nodes, found.NodeID) {
 		return 0, Err(cmp.Or(found.ErrorCode, kerr.CoordinatorNotAvailable.Code))
 	}
@@ -91,7 +91,7 @@ func Passing(code int16) bool {
 
 // Code is the first error code in a coordinator's answer, 0 if it has none.
 func Code(answer kmsg.Response) (code int16) {
-	for _, code = range single.Codes(answer) {
+	for _, code = range request.Codes(answer) {
 		if code != kerr.OperationNotAttempted.Code { // else another partition has the reason
 			break
 		}
@@ -109,7 +109,7 @@ func fetchedGroup(resp *kmsg.OffsetFetchResponse) kmsg.OffsetFetchResponseGroup 
 // Committed makes one attempt to fetch a group's stable offsets. It returns those that came
 // without an error, and whether that is all of them.
 func (c *Client) Committed(group string, partitions []history.TopicPartition) (got catchup.Offsets, whole bool) {
-	answer, err := c.ToCoordinator(Group(group), single.OffsetFetch(group, true, partitions...), 0)
+	answer, err := c.ToCoordinator(Group(group), request.OffsetFetch(group, true, partitions...), 0)
 	if err != nil {
 		return nil, false
 	}

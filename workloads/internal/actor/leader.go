@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // NoLeader stands for a leader that is not known.
@@ -71,7 +71,7 @@ func (c *Client) Distrust(p history.TopicPartition, node int32) {
 }
 
 func (c *Client) refresh(name string, t *topic) {
-	answer, err := c.ToAny(single.Metadata(name))
+	answer, err := c.ToAny(request.Metadata(name))
 	if err != nil {
 		return
 	}

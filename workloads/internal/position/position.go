@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/internal/catchup"
 	"soak/workloads/workload"
 )
@@ -18,7 +18,7 @@ import (
 // whether that is all of them.
 func Committed(ctx context.Context, client kmsg.Requestor, group string, topics ...history.TopicInfo) (got catchup.Offsets, whole bool) {
 	partitions := workload.Partitions(topics...) // unnamed ones without an offset would be left out
-	resp, err := single.OffsetFetch(group, true, partitions...).RequestWith(ctx, client)
+	resp, err := request.OffsetFetch(group, true, partitions...).RequestWith(ctx, client)
 	if err != nil || len(resp.Groups) != 1 || resp.Groups[0].ErrorCode != 0 {
 		return nil, false
 	}

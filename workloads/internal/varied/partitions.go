@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
@@ -46,7 +46,7 @@ var Plain = protocol.Sequence{Producer: -1, Epoch: -1, First: -1}
 
 // Batch encodes one record for each key, with the key as its value, too.
 func Batch(s protocol.Sequence, millis int64, keys ...string) []byte {
-	b := single.Batch{By: history.ProducerEpoch{ID: s.Producer, Epoch: s.Epoch}, Sequence: s.First, Millis: millis}
+	b := request.Batch{By: history.ProducerEpoch{ID: s.Producer, Epoch: s.Epoch}, Sequence: s.First, Millis: millis}
 	for _, key := range keys {
 		b.Records = append(b.Records, kmsg.Record{Key: []byte(key), Value: []byte(key)})
 	}
@@ -56,7 +56,7 @@ func Batch(s protocol.Sequence, millis int64, keys ...string) []byte {
 // Produce sends a batch once, with acks=all. The error says that there is no response for the
 // partition. The server's timeout is short enough for the client to see it pass.
 func (c *Client) Produce(node int32, to history.TopicPartition, batch []byte) (kmsg.ProduceResponseTopicPartition, error) {
-	req := single.Produce(to, batch)
+	req := request.Produce(to, batch)
 	req.Version, req.TimeoutMillis = c.Version(kmsg.Produce, 3, 11), protocol.TimeoutMillis(c.Patience)
 	resp, err := Send[kmsg.ProduceResponse](c, node, req, c.Patience)
 	if err == nil && (len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1) {

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
@@ -58,7 +58,7 @@ func (c *Client) Find(k *Coordinator) bool {
 	}
 	req := kmsg.NewPtrFindCoordinatorRequest()
 	if k.Transactional {
-		req.CoordinatorType = single.OfTransaction
+		req.CoordinatorType = request.OfTransaction
 	}
 	req.Version = c.Version(kmsg.FindCoordinator, int16(req.CoordinatorType), 4)
 	req.CoordinatorKey, req.CoordinatorKeys = k.Key, []string{k.Key + ".other", k.Key}
@@ -164,7 +164,7 @@ func (p *Producer) Add(topic string, partitions []int32) error {
 		if len(topics) != 1 || len(topics[0].Partitions) != len(partitions) {
 			return protocol.ErrNotAnswered
 		}
-		return Code(single.Code(resp))
+		return Code(request.Code(resp))
 	})
 }
 

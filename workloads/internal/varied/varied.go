@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
@@ -56,7 +56,7 @@ func (t *Team) Lane(name string, run func(*Client)) lane.Lane {
 }
 
 func (c *Client) learnVersions() bool {
-	resp, err := c.Ask(c.AnyNode(), single.APIVersions(3), c.Hasty())
+	resp, err := c.Ask(c.AnyNode(), request.APIVersions(3), c.Hasty())
 	if r, ok := resp.(*kmsg.ApiVersionsResponse); err == nil && ok && r.ErrorCode == 0 && c.served == nil {
 		c.served = map[int16]*span{}
 		for _, k := range r.ApiKeys {

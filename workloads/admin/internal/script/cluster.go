@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/internal/varied"
 )
 
@@ -62,7 +62,7 @@ func (c *client) describeVersions(node int32) {
 	if c.Foreign {
 		return
 	}
-	req := single.APIVersions(c.Version(kmsg.ApiVersions, 0, 4))
+	req := request.APIVersions(c.Version(kmsg.ApiVersions, 0, 4))
 	k := c.begin(node, req)
 	resp, err := varied.Send[kmsg.ApiVersionsResponse](c.Client, node, req, c.Wait())
 	sum := crc32.NewIEEE()

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
 	"soak/workloads/internal/attempt"
 	"soak/workloads/internal/varied"
@@ -189,7 +189,7 @@ func (g *group) commit(asMember bool) {
 	if err == nil && len(a.Partitions) != len(t.Partitions) {
 		err = protocol.ErrNotAnswered
 	}
-	err = cmp.Or(err, varied.Code(single.Code(resp)))
+	err = cmp.Or(err, varied.Code(request.Code(resp)))
 	g.committed = k.end(g.failed(err, refusals...), saw, refusals...) || g.committed
 	if asMember && varied.Is(err, kerr.UnknownMemberID, kerr.IllegalGeneration, kerr.GroupIDNotFound, kerr.FencedInstanceID) {
 		g.member = "" // a coordinator that has lost the member must get a commit that it can take
@@ -360,7 +360,7 @@ func (g *group) leave() {
 	req := g.leaveRequest()
 	k := g.begin(g.Node, req)
 	resp, err := varied.Send[kmsg.LeaveGroupResponse](g.Client, g.Node, req, g.Wait())
-	err = cmp.Or(err, varied.Code(single.Code(resp)))
+	err = cmp.Or(err, varied.Code(request.Code(resp)))
 	g.changedMembers(k, err, nil, is(exists, history.AdminAny), is(state, ""), is(members, ""), is(assignment, ""))
 	g.member, g.committed = "", false
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
 	"soak/workloads/internal/varied"
 	"soak/workloads/lane"
@@ -329,7 +329,7 @@ func (t *topic) describe(node int32) (calls []*call) {
 }
 
 func (t *topic) describeConfigs(node int32) []*call {
-	req := single.DescribeConfigs(kmsg.ConfigResourceTypeTopic, nil, t.name)
+	req := request.DescribeConfigs(kmsg.ConfigResourceTypeTopic, nil, t.name)
 	if t.Rand.OneIn(2) {
 		req.Resources[0].ConfigNames = configs
 	}

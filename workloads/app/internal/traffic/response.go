@@ -5,7 +5,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/internal/tap"
 )
 
@@ -22,7 +22,7 @@ func (r *Request) codeOf(rest []byte) (code int16) {
 		return kerr.UnknownServerError.Code
 	}
 	if r.key == kmsg.Produce || r.key == kmsg.OffsetCommit || r.key == kmsg.TxnOffsetCommit || r.key == kmsg.EndTxn {
-		code = single.Code(resp)
+		code = request.Code(resp)
 	}
 	return code
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/internal/varied"
 )
 
@@ -27,25 +27,25 @@ const (
 )
 
 var (
-	offsetRequests = []request{
+	offsetRequests = []requestSender{
 		(*client).commit, (*client).fetchOffsets, (*client).askForCoordinator, describeGroup(offsetsGroup), (*client).listGroups,
 	}
 
 	// A server that adds entries to a new group is the most likely to race, but only once a group.
-	ofFirstCommits = family{locate: findCoordinator(newGroup), bursts: []request{(*client).commitOwnPartition}, repeats: 1, volleys: 48}
+	ofFirstCommits = family{locate: findCoordinator(newGroup), bursts: []requestSender{(*client).commitOwnPartition}, repeats: 1, volleys: 48}
 
 	ofOffsets = family{locate: findCoordinator(offsetsGroup), bursts: offsetRequests, repeats: repeats, mixed: offsetRequests}
 	ofMembers = family{
-		locate: findCoordinator(membersGroup), bursts: []request{(*client).joinAndLeave},
-		repeats: 1, mixed: []request{describeGroup(membersGroup), (*client).listGroups},
+		locate: findCoordinator(membersGroup), bursts: []requestSender{(*client).joinAndLeave},
+		repeats: 1, mixed: []requestSender{describeGroup(membersGroup), (*client).listGroups},
 	}
 	ofProducerIDs = family{
-		locate: (*client).pickNode, bursts: []request{(*client).initProducer},
-		repeats: repeats / 2, mixed: []request{(*client).initProducer},
+		locate: (*client).pickNode, bursts: []requestSender{(*client).initProducer},
+		repeats: repeats / 2, mixed: []requestSender{(*client).initProducer},
 	}
 	ofTransactionalIDs = family{
-		locate: findCoordinator(transactionalID), bursts: []request{(*client).initTransactional},
-		repeats: repeats / 2, mixed: []request{(*client).initTransactional},
+		locate: findCoordinator(transactionalID), bursts: []requestSender{(*client).initTransactional},
+		repeats: repeats / 2, mixed: []requestSender{(*client).initTransactional},
 	}
 )
 
@@ -67,7 +67,7 @@ func (c *client) pickNode() bool {
 }
 
 func (c *client) askForCoordinator() error {
-	req := single.FindCoordinator(single.OfGroup, c.nameOf(offsetsGroup))
+	req := request.FindCoordinator(request.OfGroup, c.nameOf(offsetsGroup))
 	req.Version = c.Version(kmsg.FindCoordinator, 0, 4)
 	return c.send(req)
 }
@@ -96,12 +96,12 @@ func (c *client) commitOwnPartition() error {
 }
 
 func (c *client) fetchOffsets() error {
-	req := single.OffsetFetch(c.nameOf(offsetsGroup), false, c.partition())
+	req := request.OffsetFetch(c.nameOf(offsetsGroup), false, c.partition())
 	req.Version = c.Version(kmsg.OffsetFetch, 1, 8)
 	return c.send(req)
 }
 
-func describeGroup(kind string) request {
+func describeGroup(kind string) requestSender {
 	return func(c *client) error {
 		return c.send(&kmsg.DescribeGroupsRequest{Version: c.Version(kmsg.DescribeGroups, 0, 5), Groups: []string{c.nameOf(kind)}})
 	}
@@ -123,12 +123,12 @@ func (c *client) joinAndLeave() error {
 		return err
 	}
 	member, generation := joined.MemberID, joined.Generation
-	err = single.Err(c.Ask(c.node, c.syncRequest(group, joined), rebalanceWait))
+	err = request.Err(c.Ask(c.node, c.syncRequest(group, joined), rebalanceWait))
 	for i := 0; i < repeats/2 && err == nil; i++ {
 		commit := c.commitRequest(group)
 		commit.MemberID, commit.Generation = member, generation
 		heartbeat := &kmsg.HeartbeatRequest{Version: c.Version(kmsg.Heartbeat, 0, 4), Group: group, MemberID: member, Generation: generation}
-		err = single.Err(c.Ask(c.node, heartbeat, timeout))
+		err = request.Err(c.Ask(c.node, heartbeat, timeout))
 		if err == nil {
 			err = c.send(commit)
 		}

@@ -37,17 +37,17 @@ const (
 	newGroups = 256
 )
 
-// request sends one request to the client's node. An error ends the client's part in the burst.
-type request func(*client) error
+// requestSender sends one request to the client's node. An error ends the client's part in the burst.
+type requestSender func(*client) error
 
 // family is requests that touch the same state of a server.
 type family struct {
 	locate  func(*client) bool // sets the client's node, and reports whether it has
-	bursts  []request          // each gets a burst of its own
+	bursts  []requestSender    // each gets a burst of its own
 	repeats int
 	volleys int // how often the clients start together in one burst; 0: once
 	// mixed are drawn at the end of each burst. Many races are between a reader and a writer.
-	mixed []request
+	mixed []requestSender
 }
 
 func familiesOf(config Config) []family {
@@ -124,7 +124,7 @@ func (c *client) run() {
 
 // burst sends one type of request, and then the family's mix. A client whose node has failed still
 // comes to each barrier, as the others count on it.
-func (c *client) burst(f family, send request) {
+func (c *client) burst(f family, send requestSender) {
 	responds, pause := true, c.Every
 	for range max(f.volleys, 1) {
 		responds = responds && !c.LoadOver() && f.locate(c)
@@ -164,7 +164,7 @@ func (c *client) awaitOthers(pause time.Duration) bool {
 
 // repeat draws from the requests, and reports whether the node still responds. It goes on after
 // error codes, which may announce a crash. A slow node gets fewer requests.
-func (c *client) repeat(times int, requests ...request) bool {
+func (c *client) repeat(times int, requests ...requestSender) bool {
 	end := c.Now() + int64(longestRow)
 	for i := 0; i < times && c.Now() < end && !c.LoadOver(); i++ {
 		err := gen.Pick(c.Rand, requests...)(c)

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
 	"soak/workloads/internal/varied"
 	"soak/workloads/protocol"
@@ -17,12 +17,12 @@ import (
 // The bursts of records and of topics.
 
 var (
-	recordRequests = []request{(*client).produce, (*client).fetch, (*client).listOffsets, (*client).describeTopic}
+	recordRequests = []requestSender{(*client).produce, (*client).fetch, (*client).listOffsets, (*client).describeTopic}
 
 	ofRecords = family{locate: (*client).findLeader, bursts: recordRequests, repeats: repeats, mixed: recordRequests}
 	ofTopics  = family{
-		locate: (*client).findController, bursts: []request{(*client).createTopic, (*client).deleteTopic},
-		repeats: 1, mixed: []request{(*client).listTopics},
+		locate: (*client).findController, bursts: []requestSender{(*client).createTopic, (*client).deleteTopic},
+		repeats: 1, mixed: []requestSender{(*client).listTopics},
 	}
 )
 
@@ -62,7 +62,7 @@ func (c *client) listOffsets() error {
 }
 
 func (c *client) metadata(topics ...string) *kmsg.MetadataRequest {
-	req := single.Metadata(topics...)
+	req := request.Metadata(topics...)
 	req.Version = c.Version(kmsg.Metadata, 1, 12)
 	return req
 }
@@ -109,7 +109,7 @@ func (c *client) deleteTopic() error {
 	if err != nil {
 		return err
 	}
-	switch single.Code(resp) {
+	switch request.Code(resp) {
 	case 0, kerr.UnknownTopicOrPartition.Code, kerr.UnknownTopicID.Code: // Kafka may give either
 		c.created = ""
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
 	"soak/workloads/internal/varied"
 	"soak/workloads/lane"
@@ -50,7 +50,7 @@ func errandsOf(config Config) []errand {
 const configKey = "retention.ms"
 
 func (c *client) describeConfigs() kmsg.Request {
-	req := single.DescribeConfigs(kmsg.ConfigResourceTypeTopic, []string{configKey}, c.name)
+	req := request.DescribeConfigs(kmsg.ConfigResourceTypeTopic, []string{configKey}, c.name)
 	req.Version = c.Version(kmsg.DescribeConfigs, 0, 4)
 	return req
 }
@@ -72,7 +72,7 @@ func (c *client) produce() kmsg.Request {
 	if !leads {
 		return nil
 	}
-	req := single.Produce(at, varied.Batch(varied.Plain, c.Now()/1e6, "key"))
+	req := request.Produce(at, varied.Batch(varied.Plain, c.Now()/1e6, "key"))
 	req.Version, req.TimeoutMillis = c.Version(kmsg.Produce, 3, 11), 2000
 	return req
 }
@@ -115,13 +115,13 @@ func (c *client) coordinated(sort int8) string {
 	const tries = 3
 	for range tries {
 		name := fmt.Sprintf("%s%s.%d", c.Prefix, c.Name, c.turn)
-		req := single.FindCoordinator(sort, name)
+		req := request.FindCoordinator(sort, name)
 		req.Version = c.Version(kmsg.FindCoordinator, int16(sort), 4)
 		resp, err := c.Ask(c.node, req, c.Hasty())
-		if single.Err(resp, err) != nil {
+		if request.Err(resp, err) != nil {
 			return ""
 		}
-		if single.Coordinator(resp).NodeID == c.node {
+		if request.Coordinator(resp).NodeID == c.node {
 			return name
 		}
 		c.turn = (c.turn + 1) % names
@@ -137,7 +137,7 @@ func (c *client) commitTo(group string) kmsg.Request {
 }
 
 func (c *client) commit() kmsg.Request {
-	group := c.coordinated(single.OfGroup)
+	group := c.coordinated(request.OfGroup)
 	if group == "" {
 		return nil
 	}
@@ -146,7 +146,7 @@ func (c *client) commit() kmsg.Request {
 
 // groupWithOffset returns a group of the client's node that has an offset for partition 0, or "".
 func (c *client) groupWithOffset() string {
-	group := c.coordinated(single.OfGroup)
+	group := c.coordinated(request.OfGroup)
 	if group == "" || !c.succeeds(c.commitTo(group)) {
 		return ""
 	}
@@ -154,11 +154,11 @@ func (c *client) groupWithOffset() string {
 }
 
 func (c *client) fetchOffset() kmsg.Request {
-	group := c.coordinated(single.OfGroup)
+	group := c.coordinated(request.OfGroup)
 	if group == "" {
 		return nil
 	}
-	req := single.OffsetFetch(group, false, history.TopicPartition{Topic: c.name})
+	req := request.OffsetFetch(group, false, history.TopicPartition{Topic: c.name})
 	req.Version = c.Version(kmsg.OffsetFetch, 1, 8)
 	return req
 }
@@ -188,10 +188,10 @@ func (c *client) join() kmsg.Request {
 	const lastWithoutInvitation = 3
 	c.turn = (c.turn + 1) % names
 	req := kmsg.NewPtrJoinGroupRequest()
-	req.Version, req.Group = c.Version(kmsg.JoinGroup, 1, lastWithoutInvitation), c.coordinated(single.OfGroup)
+	req.Version, req.Group = c.Version(kmsg.JoinGroup, 1, lastWithoutInvitation), c.coordinated(request.OfGroup)
 	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis, req.ProtocolType = 10_000, 6000, "consumer"
 	req.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: new(kmsg.ConsumerMemberMetadata).AppendTo(nil)}}
-	if req.Group == "" || single.Err(c.Ask(c.node, new(*req), patience)) != nil {
+	if req.Group == "" || request.Err(c.Ask(c.node, new(*req), patience)) != nil {
 		return nil
 	}
 	return req
@@ -201,7 +201,7 @@ func (c *client) initProducer() kmsg.Request {
 	if !c.Transacts() {
 		return nil
 	}
-	id := c.coordinated(single.OfTransaction)
+	id := c.coordinated(request.OfTransaction)
 	if id == "" {
 		return nil
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/internal/varied"
 	"soak/workloads/lane"
 )
@@ -98,7 +98,7 @@ func (c *client) insist(w *watch, req kmsg.Request) {
 		w.sent = c.Now()
 		resp, err := c.Ask(c.node, req, patience)
 		w.sent = 0
-		gaveUp := err == nil && varied.Is(varied.Code(single.Code(resp)), kerr.RequestTimedOut, kerr.CoordinatorNotAvailable)
+		gaveUp := err == nil && varied.Is(varied.Code(request.Code(resp)), kerr.RequestTimedOut, kerr.CoordinatorNotAvailable)
 		if !gaveUp || !c.Rest(c.every/4) {
 			return
 		}
@@ -121,5 +121,5 @@ func (c *client) overtake(watches []*watch) {
 }
 
 func (c *client) succeeds(req kmsg.Request) bool {
-	return single.Err(c.Ask(c.node, req, c.Hasty())) == nil
+	return request.Err(c.Ask(c.node, req, c.Hasty())) == nil
 }

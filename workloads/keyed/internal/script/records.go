@@ -11,7 +11,7 @@ import (
 
 	"soak/history"
 	"soak/internal/decompress"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 )
 
 // Why a batch must be refused.
@@ -45,7 +45,7 @@ func valueOf(batch uint32, index int32) []byte {
 
 // encode gives the same bytes for each attempt of a batch.
 func encode(w *history.KeyedWriteOp, portable bool) []byte {
-	b := single.Batch{
+	b := request.Batch{
 		By: w.Producer, Sequence: w.Sequence, Transactional: w.Txn != 0, Millis: w.Records[0].Time,
 		Compress: compress, Damaged: w.Invalid == damaged,
 	}

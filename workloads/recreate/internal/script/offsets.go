@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/lane"
 )
 
@@ -16,10 +16,10 @@ import (
 
 // offsets asks which incarnation's offset the coordinator has, and then commits this one's.
 func (k *keeper) offsets() {
-	find := single.FindCoordinator(single.OfGroup, k.name)
+	find := request.FindCoordinator(request.OfGroup, k.name)
 	find.Version = 3
 	resp, err := k.Ask(k.anyNode(), find, k.wait)
-	found := single.Coordinator(resp)
+	found := request.Coordinator(resp)
 	if err != nil || found.ErrorCode != 0 || !slices.Contains(k.Nodes, found.NodeID) {
 		return
 	}
@@ -31,7 +31,7 @@ func (k *keeper) offsets() {
 }
 
 func (k *keeper) fetchOffset(node int32) {
-	req := single.OffsetFetch(k.name, false, history.TopicPartition{Topic: k.name})
+	req := request.OffsetFetch(k.name, false, history.TopicPartition{Topic: k.name})
 	req.Version = 7
 	op := lane.Begin(k, k.who, node)
 	resp, err := k.Ask(node, req, k.wait)

@@ -4,7 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/internal/varied"
 	"soak/workloads/protocol"
 )
@@ -21,7 +21,7 @@ func stray(c *varied.Client, about history.TopicPartition) {
 		req.Version, req.Topics[0].Partitions[0].PartitionMaxBytes = c.Version(kmsg.Fetch, 10, 12), 1024
 		_, _ = c.Ask(node, req, c.Hasty())
 	case 2:
-		req := single.OffsetFetch(about.Topic, false, about)
+		req := request.OffsetFetch(about.Topic, false, about)
 		req.Version = c.Version(kmsg.OffsetFetch, 2, 7)
 		_, _ = c.Ask(node, req, c.Hasty())
 	default:

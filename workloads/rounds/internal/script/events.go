@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/internal/varied"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
@@ -69,7 +69,7 @@ func connection(reset bool) func(*client) error {
 	return func(c *client) error {
 		c.EndByReset(reset)
 		defer c.HangUp()
-		_, err := c.call(c.node, single.APIVersions(c.Version(kmsg.ApiVersions, 0, 3)))
+		_, err := c.call(c.node, request.APIVersions(c.Version(kmsg.ApiVersions, 0, 3)))
 		return err
 	}
 }
@@ -184,7 +184,7 @@ func (c *client) write(topic string, by protocol.Sequence) error {
 		if !c.Locate(l) {
 			return errNoLeader
 		}
-		req := single.Produce(l.TopicPartition, varied.Batch(by, c.Now()/1e6, "round"))
+		req := request.Produce(l.TopicPartition, varied.Batch(by, c.Now()/1e6, "round"))
 		req.Version, req.TimeoutMillis = c.Version(kmsg.Produce, 3, 11), protocol.TimeoutMillis(c.Patience)
 		if by == varied.Plain {
 			req.Acks = 1

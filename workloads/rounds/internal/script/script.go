@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/internal/varied"
 	"soak/workloads/lane"
 )
@@ -97,7 +97,7 @@ func each(event func(*client) error) func(*client, int) error {
 // call sends a request once. Any error code in the response is an error.
 func (c *client) call(node int32, req kmsg.Request) (kmsg.Response, error) {
 	resp, err := c.Ask(node, req, c.Patience)
-	return resp, single.Err(resp, err)
+	return resp, request.Err(resp, err)
 }
 
 // insist repeats a step until it succeeds, or the patience or the load ends.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/internal/varied"
 	"soak/workloads/lane"
 )
@@ -26,7 +26,7 @@ func (n *busyNode) Ask(_ int32, req kmsg.Request, _ time.Duration) (kmsg.Respons
 		n.marked = true
 		return &kmsg.IncrementalAlterConfigsResponse{Resources: []kmsg.IncrementalAlterConfigsResponseResource{{}}}, nil
 	case *kmsg.DescribeConfigsRequest:
-		settings := single.Configs{{Name: markKey, Value: new("45000"), Source: kmsg.ConfigSourceDefaultConfig}}
+		settings := request.Configs{{Name: markKey, Value: new("45000"), Source: kmsg.ConfigSourceDefaultConfig}}
 		if n.marked && n.busy <= 0 {
 			settings[0].Source = kmsg.ConfigSourceGroupConfig
 		}

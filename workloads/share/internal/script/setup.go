@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/internal/varied"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
@@ -147,8 +147,8 @@ func (g *group) attempts() int {
 	return slices.Min(g.limits)
 }
 
-func (c client) describe(node int32, kind kmsg.ConfigResourceType, name string, keys ...string) (single.Configs, error) {
-	req := single.DescribeConfigs(kind, keys, name)
+func (c client) describe(node int32, kind kmsg.ConfigResourceType, name string, keys ...string) (request.Configs, error) {
+	req := request.DescribeConfigs(kind, keys, name)
 	req.Version = c.Version(kmsg.DescribeConfigs, 1, 4)
 	resp, err := varied.Send[kmsg.DescribeConfigsResponse](c.Client, node, req, c.Hasty())
 	if len(resp.Resources) != 1 {

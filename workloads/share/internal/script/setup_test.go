@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/internal/varied"
 	"soak/workloads/lane"
 )
@@ -24,9 +24,9 @@ func (n *olderNode) Ask(_ int32, req kmsg.Request, _ time.Duration) (kmsg.Respon
 	if !is {
 		return &kmsg.ApiVersionsResponse{ApiKeys: []kmsg.ApiVersionsResponseApiKey{{ApiKey: int16(kmsg.DescribeConfigs), MinVersion: 1, MaxVersion: 4}}}, nil
 	}
-	r := kmsg.DescribeConfigsResponseResource{Configs: single.Configs{{Name: resetKey, Value: new(string(Latest))}, {Name: isolationKey, Value: new(readCommitted)}}}
+	r := kmsg.DescribeConfigsResponseResource{Configs: request.Configs{{Name: resetKey, Value: new(string(Latest))}, {Name: isolationKey, Value: new(readCommitted)}}}
 	if describe.Resources[0].ResourceType == kmsg.ConfigResourceTypeBroker {
-		r.ErrorCode, r.Configs = n.code, single.Configs{{Name: "group." + limitKey, Value: n.limit}}
+		r.ErrorCode, r.Configs = n.code, request.Configs{{Name: "group." + limitKey, Value: n.limit}}
 	}
 	return &kmsg.DescribeConfigsResponse{Resources: []kmsg.DescribeConfigsResponseResource{r}}, nil
 }

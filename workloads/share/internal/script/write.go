@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
 	"soak/workloads/internal/varied"
 	"soak/workloads/lane"
@@ -32,7 +32,7 @@ func (c client) draw() *history.ShareWriteOp {
 
 // encode gives each record its number as its value.
 func encode(w *history.ShareWriteOp, s protocol.Sequence, millis int64) []byte {
-	b := single.Batch{By: history.ProducerEpoch{ID: s.Producer, Epoch: s.Epoch}, Sequence: s.First, Transactional: w.Txn != 0, Millis: millis}
+	b := request.Batch{By: history.ProducerEpoch{ID: s.Producer, Epoch: s.Epoch}, Sequence: s.First, Transactional: w.Txn != 0, Millis: millis}
 	for i := range uint32(w.Count) {
 		b.Records = append(b.Records, kmsg.Record{Value: strconv.AppendUint(nil, uint64(w.First+i), 10)})
 	}
@@ -49,7 +49,7 @@ func (c client) write(w *history.ShareWriteOp, id *string, s protocol.Sequence) 
 	op, wait := lane.Begin(c, c.Name, p.leader), c.Wait()
 	op.Tagged = history.Tag(w)
 	defer lane.End(c, op)
-	req := single.Produce(w.TopicPartition, encode(w, s, op.Invoke/1e6))
+	req := request.Produce(w.TopicPartition, encode(w, s, op.Invoke/1e6))
 	req.Version, req.TransactionID, req.TimeoutMillis = c.Version(kmsg.Produce, 3, 11), id, c.ServerTimeout(wait)
 	c.expect(w, !w.Probe) // a member may finish them before the response is here
 	switch resp, err := varied.Send[kmsg.ProduceResponse](c.Client, op.Node, req, wait); {

@@ -5,13 +5,13 @@ import (
 
 	"soak/history"
 	"soak/internal/decompress"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/transactions/internal/script"
 )
 
 // batchOf makes a transactional batch.
 func batchOf(values [][]byte, now int64, by history.ProducerEpoch, sequence int32, codec script.Codec) []byte {
-	b := single.Batch{By: by, Sequence: sequence, Transactional: true, Millis: now / 1e6, Codec: codecs[codec], Compress: decompress.Stored}
+	b := request.Batch{By: by, Sequence: sequence, Transactional: true, Millis: now / 1e6, Codec: codecs[codec], Compress: decompress.Stored}
 	for _, v := range values {
 		b.Records = append(b.Records, kmsg.Record{Value: v})
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/single"
+	"soak/internal/kafka/request"
 	"soak/workloads/internal/actor"
 	"soak/workloads/protocol"
 	"soak/workloads/transactions/internal/script"
@@ -44,8 +44,8 @@ func (c *cast) createTopic(t, like history.TopicInfo, own map[string]*string) bo
 }
 
 // describe asks for settings until a node tells them.
-func (c *cast) describe(kind kmsg.ConfigResourceType, name string) single.Configs {
-	req := single.DescribeConfigs(kind, nil, name)
+func (c *cast) describe(kind kmsg.ConfigResourceType, name string) request.Configs {
+	req := request.DescribeConfigs(kind, nil, name)
 	for try := 0; ; try++ {
 		if answer, err := c.admin.ToAny(req); err == nil {
 			if told := answer.(*kmsg.DescribeConfigsResponse).Resources; len(told) == 1 && told[0].ErrorCode == 0 {

@@ -1,10 +1,10 @@
-// Package single makes single requests of the Kafka protocol, and reads their responses. Workloads,
+// Package request makes single requests of the Kafka protocol, and reads their responses. Workloads,
 // drivers and the probe call it, in real and in virtual time. It must send nothing: versions,
 // timeouts and retries are the caller's.
 //
-//	resp, err := broker.Request(ctx, single.FindCoordinator(single.OfGroup, "billing"))
-//	return single.Coordinator(resp).NodeID, single.Err(resp, err)
-package single
+//	resp, err := broker.Request(ctx, request.FindCoordinator(request.OfGroup, "billing"))
+//	return request.Coordinator(resp).NodeID, request.Err(resp, err)
+package request
 
 import (
 	"github.com/twmb/franz-go/pkg/kmsg"
