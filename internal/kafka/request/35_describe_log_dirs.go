@@ -1,0 +1,55 @@
+package request
+
+import (
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+)
+
+// DescribeLogDirs lists one broker's log directories, and the replicas in each. A failed directory
+// has the code KAFKA_STORAGE_ERROR.
+//
+//   - v3: the response has its own error code, for a user without permission (KIP-784).
+//   - v4: each directory has its total and usable bytes (KIP-827).
+
+// DescribeLogDirs asks for the directories, and for the replicas of these partitions, which may
+// be none.
+func DescribeLogDirs(partitions ...history.TopicPartition) *kmsg.DescribeLogDirsRequest {
+	req := kmsg.NewPtrDescribeLogDirsRequest()
+	req.Topics = []kmsg.DescribeLogDirsRequestTopic{} // nil would mean all
+	for _, t := range numbersByTopic(partitions) {
+		req.Topics = append(req.Topics, kmsg.DescribeLogDirsRequestTopic(t))
+	}
+	return req
+}
+
+// DescribeLogDirsOfAll asks for the directories, and for all replicas in them.
+func DescribeLogDirsOfAll() *kmsg.DescribeLogDirsRequest {
+	return kmsg.NewPtrDescribeLogDirsRequest()
+}
+
+// StoredReplica is a partition's copy in one log directory.
+type StoredReplica struct {
+	history.TopicPartition
+	Dir    string
+	Bytes  int64
+	Future bool // a copy that is still moving here from another directory (KIP-113)
+}
+
+// StoredReplicas lists the replicas in all directories of a response.
+func StoredReplicas(resp *kmsg.DescribeLogDirsResponse) []StoredReplica {
+	var replicas []StoredReplica
+	for _, dir := range resp.Dirs {
+		for _, t := range dir.Topics {
+			for _, p := range t.Partitions {
+				replicas = append(replicas, StoredReplica{
+					TopicPartition: history.TopicPartition{Topic: t.Topic, Partition: p.Partition},
+					Dir:            dir.Dir,
+					Bytes:          p.Size,
+					Future:         p.IsFuture,
+				})
+			}
+		}
+	}
+	return replicas
+}
