@@ -82,7 +82,11 @@ func TestEachFalseFieldIsReported(t *testing.T) {
 	for seed := range uint64(sequences) {
 		steps, play, err := bench.Draw(t.Context(), seed, seed%10 == 9)
 		falsified, present = "", map[string]bool{}
-		if found := play(); err != nil || len(found) > 0 {
+		found := play()
+		if err == nil && onlyAnElectionDiffers(found) {
+			continue // any false field would seem to be reported
+		}
+		if err != nil || len(found) > 0 {
 			t.Fatalf("sequence %d differs by itself: %v %v", seed, err, found)
 		}
 		for _, falsified = range slices.Sorted(maps.Keys(present)) {
@@ -105,4 +109,17 @@ func TestEachFalseFieldIsReported(t *testing.T) {
 	if len(missed) < 200 {
 		t.Errorf("only %d fields were falsified", len(missed))
 	}
+}
+
+// onlyAnElectionDiffers is true if the stopped broker was a preferred leader in only one of the two
+// clusters. Each places its replicas itself, so the search ends such a sequence as harmless.
+func onlyAnElectionDiffers(found map[string]search.Harm) bool {
+	for signature, harm := range found {
+		ofElection := strings.HasPrefix(signature, "ElectLeaders:")
+		unavailable := strings.Contains(signature, "PREFERRED_LEADER_NOT_AVAILABLE")
+		if !ofElection || !unavailable || harm != search.Harmless {
+			return false
+		}
+	}
+	return len(found) > 0
 }
