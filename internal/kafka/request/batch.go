@@ -70,10 +70,3 @@ func Seal(b kmsg.RecordBatch) []byte {
 	binary.BigEndian.PutUint32(raw[checksumAt:], crc32.Checksum(raw[afterChecksum:], castagnoli))
 	return raw
 }
-
-// Produce writes a batch to one partition, with acks=all.
-func Produce(to history.TopicPartition, batch []byte) *kmsg.ProduceRequest {
-	return &kmsg.ProduceRequest{Acks: -1, Topics: []kmsg.ProduceRequestTopic{{
-		Topic: to.Topic, Partitions: []kmsg.ProduceRequestTopicPartition{{Partition: to.Partition, Records: batch}},
-	}}}
-}
