@@ -12,6 +12,8 @@ import (
 
 	"soak/chaos/runloop"
 	"soak/history"
+	lanes "soak/workloads/lane"
+	"soak/workloads/lane/live"
 	"soak/workloads/workload"
 )
 
@@ -71,11 +73,11 @@ func (s *shell) startWorkloads() (acting bool) {
 				s.actors.senders[u.Kind] = func(ctx context.Context, op *history.Operation) { sending.Send(ctx, env, op) }
 			}
 		}
-		if settings, ok := c.Settings.(workload.Acting); ok {
+		if c.Acts() {
 			acting = true
 			s.actors.preparing.Add(1)
 			s.actors.working.Add(1)
-			s.actors.open.Go(func() { s.actors.run(settings, env, func(err error) { s.workloadError(c.Name, err) }) })
+			s.actors.open.Go(func() { s.actors.run(c.Settings, env, func(err error) { s.workloadError(c.Name, err) }) })
 		}
 	}
 	if acting {
@@ -145,9 +147,17 @@ func (s *shell) workloadError(name string, err error) {
 	}
 }
 
+// newActor makes a workload's own actor if it has one, or else one that runs its lanes.
+func newActor(settings workload.Settings, env *workload.Env) (workload.Actor, error) {
+	if own, ok := settings.(workload.Acting); ok {
+		return own.Actor(env)
+	}
+	return live.Actor(env, settings.(lanes.Scripted))
+}
+
 // run takes one actor through all its steps.
-func (a *actors) run(settings workload.Acting, env *workload.Env, report func(error)) {
-	actor, err := settings.Actor(env)
+func (a *actors) run(settings workload.Settings, env *workload.Env, report func(error)) {
+	actor, err := newActor(settings, env)
 	if err != nil {
 		report(err)
 		a.preparing.Done()

@@ -8,7 +8,10 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"os"
 	"os/exec"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -29,14 +32,43 @@ var purePackages = []string{
 	"soak/workloads/.../internal/script", "soak/workloads/.../internal/simulated", // of each workload
 }
 
+// laneWorkloads finds the packages whose type has the method Lanes. They are pure too, so that a
+// new one is covered without an entry above.
+func laneWorkloads(t *testing.T) (found []string) {
+	files, err := filepath.Glob("../../workloads/*/*.go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	method := regexp.MustCompile(`(?m)^func \(.*\) Lanes\(`)
+	for _, file := range files {
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if method.Match(text) && !strings.HasSuffix(file, "_test.go") {
+			found = append(found, "soak/workloads/"+filepath.Base(filepath.Dir(file)))
+		}
+	}
+	if !slices.Contains(found, "soak/workloads/sticky") {
+		t.Fatalf("the workloads with lanes are %v", found)
+	}
+	return found
+}
+
+// realOnly is the one file of a pure package that never runs in virtual time.
+const realOnly = "workloads/share/actor.go"
+
 // noFloats are those whose results must be bit for bit the same on every machine.
 var noFloats = []string{"soak/broker/core", "soak/broker/meta"}
 
 // refusedImports reach a clock, other goroutines, the machine or randomness that no seed decides.
-var refusedImports = []string{"sync", "sync/atomic", "os", "os/", "io/fs", "net", "net/", "math/rand", "math/rand/v2", "crypto/rand", "hash/maphash", "runtime", "context", "log", "log/slog", "unsafe"}
+var refusedImports = []string{"sync", "sync/atomic", "os", "os/", "io/fs", "net", "net/", "math/rand", "math/rand/v2", "crypto/rand", "hash/maphash", "runtime", "context", "log", "log/slog", "unsafe", "soak/workloads/lane/live"}
 
-// clock names the functions of package time that read a clock or wait for one.
-var clock = []string{"Now", "Sleep", "After", "AfterFunc", "NewTimer", "NewTicker", "Tick", "Since", "Until"}
+// refusedNames, by package, lead to a real clock or connection.
+var refusedNames = map[string][]string{
+	"time":                    {"Now", "Sleep", "After", "AfterFunc", "NewTimer", "NewTicker", "Tick", "Since", "Until"},
+	"soak/workloads/workload": {"Sleep", "Env", "Actor", "Clients", "Connector"},
+}
 
 // sources imports packages of the standard library from their source. A test that is built with -trimpath does not know where that is;
 // the go command does.
@@ -94,8 +126,8 @@ func impure(fset *token.FileSet, f *ast.File, info *types.Info, floats bool) []s
 			}
 		case *ast.SelectorExpr:
 			if pkg, ok := n.X.(*ast.Ident); ok {
-				if use, ok := info.Uses[pkg].(*types.PkgName); ok && use.Imported().Path() == "time" && slices.Contains(clock, n.Sel.Name) {
-					report(n, "time."+n.Sel.Name)
+				if use, ok := info.Uses[pkg].(*types.PkgName); ok && slices.Contains(refusedNames[use.Imported().Path()], n.Sel.Name) {
+					report(n, use.Imported().Name()+"."+n.Sel.Name)
 				}
 			}
 		case ast.Expr:
@@ -112,7 +144,7 @@ func impure(fset *token.FileSet, f *ast.File, info *types.Info, floats bool) []s
 
 func TestPurePackagesArePure(t *testing.T) {
 	cfg := &packages.Config{Mode: packages.NeedName | packages.NeedSyntax | packages.NeedTypes | packages.NeedTypesInfo | packages.NeedFiles, Dir: "../.."}
-	pkgs, err := packages.Load(cfg, purePackages...)
+	pkgs, err := packages.Load(cfg, slices.Concat(purePackages, laneWorkloads(t))...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -132,6 +164,9 @@ func TestPurePackagesArePure(t *testing.T) {
 			t.Fatalf("%s: no files", p.PkgPath)
 		}
 		for _, f := range p.Syntax {
+			if strings.HasSuffix(p.Fset.Position(f.Pos()).Filename, realOnly) {
+				continue
+			}
 			for _, what := range impure(p.Fset, f, p.TypesInfo, slices.Contains(noFloats, p.PkgPath)) {
 				t.Error(what)
 			}

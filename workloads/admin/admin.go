@@ -1,6 +1,12 @@
 // Package admin is the workload of administrators. They change topics, a group and a transactional
 // id of their own, and describe them before and after each change. The checker admin-state judges
 // what they record. Only package catalogue imports it.
+//
+// The checker relies on two things:
+//
+//   - An object has one client, with one request at a time.
+//   - The first change at another coordinator is one that it must write to its log. A deposed
+//     coordinator may acknowledge a change that it takes for none.
 package admin
 
 import (
@@ -9,10 +15,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/workloads/admin/internal/script"
 	"soak/workloads/gen"
-	"soak/workloads/lane"
-	"soak/workloads/lane/live"
 	"soak/workloads/workload"
 )
 
@@ -40,7 +43,12 @@ func drawReal(r *gen.Rand, sketch workload.Sketch) workload.Settings {
 }
 
 // settings are the entry admin of a scenario's workloads.
-type settings script.Config
+type settings struct {
+	Every                time.Duration // between the changes of one object; 0: the workload is off
+	Groups, Transactions bool
+	QuietGroups          bool
+	Patience             time.Duration
+}
 
 // Fields implements workload.Settings.
 func (s *settings) Fields(o *workload.Fields) {
@@ -90,9 +98,3 @@ func (s *settings) Without(f workload.Feature) workload.Settings {
 	}
 	return &c
 }
-
-// Lanes implements lane.Scripted.
-func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, script.Config(*s)) }
-
-// Actor implements workload.Acting.
-func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }

@@ -7,9 +7,6 @@ import (
 	"fmt"
 	"time"
 
-	"soak/workloads/bursts/internal/script"
-	"soak/workloads/lane"
-	"soak/workloads/lane/live"
 	"soak/workloads/workload"
 )
 
@@ -17,7 +14,10 @@ import (
 var Kind = workload.Kind{Name: "bursts", New: func() workload.Settings { return new(settings) }, Simulated: true, Extra: true}
 
 // settings are the entry bursts of a scenario's workloads.
-type settings script.Config
+type settings struct {
+	Every                                     time.Duration // between two bursts
+	Groups, ProducerIDs, Transactions, Topics bool
+}
 
 // Fields implements workload.Settings.
 func (s *settings) Fields(o *workload.Fields) {
@@ -33,12 +33,12 @@ func (*settings) On() bool { return true }
 
 // Explain implements workload.Settings.
 func (s *settings) Explain() string {
-	return fmt.Sprintf("%d clients send one type of request at the same moment, every %s", script.Clients, s.Every)
+	return fmt.Sprintf("%d clients send one type of request at the same moment, every %s", clientCount, s.Every)
 }
 
 // Demands implements workload.Demanding.
 func (s *settings) Demands() workload.Demands {
-	d := workload.Demands{Connections: script.Connections, Logs: script.Clients}
+	d := workload.Demands{Connections: connectionsPerNode, Logs: clientCount}
 	if s.Topics {
 		d.Deletions = int(time.Minute / s.Every) // on average, less than one topic a burst
 	}
@@ -70,14 +70,3 @@ func (s *settings) Without(f workload.Feature) workload.Settings {
 
 // Lacking implements workload.Adapting.
 func (s *settings) Lacking(f workload.Feature) workload.Settings { return s.Without(f) }
-
-// Lanes implements lane.Scripted. A simulated node takes one request at a time, so it has no races.
-func (s *settings) Lanes(site lane.Site) []lane.Lane {
-	if !site.Real {
-		return nil
-	}
-	return script.Lanes(site, script.Config(*s))
-}
-
-// Actor implements workload.Acting.
-func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }

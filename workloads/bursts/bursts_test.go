@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/workloads/bursts/internal/script"
 	"soak/workloads/connect"
+	"soak/workloads/lane/live"
 	"soak/workloads/protocol"
 	"soak/workloads/workload"
 )
@@ -40,10 +40,10 @@ func (s *server) Ask(_ context.Context, _ *kgo.Client, _ int32, req kmsg.Request
 	s.mu.Lock()
 	resp, object := s.respond(req)
 	s.pending[key] = append(s.pending[key], object)
-	if len(s.pending[key]) == script.Clients {
+	if len(s.pending[key]) == clientCount {
 		objects := len(slices.Compact(slices.Sorted(slices.Values(s.pending[key]))))
 		s.same[key] = s.same[key] || objects == 1
-		s.different[key] = s.different[key] || objects == script.Clients
+		s.different[key] = s.different[key] || objects == clientCount
 	}
 	s.mu.Unlock()
 	time.Sleep(time.Millisecond)
@@ -63,7 +63,7 @@ func (s *server) respond(req kmsg.Request) (resp kmsg.Response, object string) {
 		}
 	case *kmsg.MetadataRequest:
 		topic := kmsg.MetadataResponseTopic{Topic: new("bursts")}
-		for p := range int32(script.Clients) {
+		for p := range int32(clientCount) {
 			topic.Partitions = append(topic.Partitions, kmsg.MetadataResponseTopicPartition{Partition: p, Leader: 1})
 		}
 		resp = &kmsg.MetadataResponse{Topics: []kmsg.MetadataResponseTopic{topic}}
@@ -91,7 +91,7 @@ func (s *server) respond(req kmsg.Request) (resp kmsg.Response, object string) {
 func runFor(t *testing.T, load time.Duration, s workload.Settings) *server {
 	server := &server{pending: map[kmsg.Key][]string{}, same: map[kmsg.Key]bool{}, different: map[kmsg.Key]bool{}, topics: map[string]bool{}, groups: map[string]bool{}}
 	synctest.Test(t, func(t *testing.T) {
-		actor, err := s.(*settings).Actor(&workload.Env{Connector: server, Now: func() int64 { return time.Now().UnixNano() }})
+		actor, err := live.Actor(&workload.Env{Connector: server, Now: func() int64 { return time.Now().UnixNano() }}, s.(*settings))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -27,11 +27,7 @@ type acting struct{ idle }
 
 func (*acting) Actor(*workload.Env) (workload.Actor, error) { return nil, nil }
 
-type onlyLanes struct{ idle }
-
-func (*onlyLanes) Lanes(lane.Site) []lane.Lane { return nil }
-
-type lanes struct{ acting }
+type lanes struct{ idle }
 
 func (*lanes) Lanes(lane.Site) []lane.Lane { return nil }
 
@@ -89,7 +85,6 @@ func TestEntriesWithoutTheirClientsAreRefused(t *testing.T) {
 	}{
 		{workload.Kind{}, "no New"},
 		{workload.Kind{New: empty[idle]}, "no real clients"},
-		{workload.Kind{New: empty[onlyLanes], Simulated: true}, "no real clients"},
 		{workload.Kind{New: empty[acting], Simulated: true}, "no simulated clients"},
 		{workload.Kind{New: empty[sending], Simulated: true}, "no simulated clients"},
 		{workload.Kind{New: empty[lanes], DrawSimulated: workload.Draw{Settings: drawLanes}}, "not Simulated"},

@@ -80,15 +80,15 @@ func check(k workload.Kind) error {
 		return errors.New("has no New")
 	}
 	s := k.New()
-	_, acts := s.(workload.Acting)
+	acts := workload.Configured{Settings: s}.Acts()
 	_, generates := s.(workload.Generating)
 	_, sends := s.(workload.Sending)
 	_, scripted := s.(lane.Scripted)
 	_, simulating := s.(actor.Simulating)
 	_, builtIn := s.(*workload.Consume) // the simulator has readers of its own
 	switch {
-	case !acts && (!generates || scripted || simulating):
-		return errors.New("has no real clients: its settings need the method Actor, which for lanes calls live.Actor")
+	case !acts && (!generates || simulating):
+		return errors.New("has no real clients: its settings need the method Lanes or Actor")
 	case k.Simulated && (sends || acts && !scripted && !simulating && !builtIn):
 		return errors.New("has no simulated clients: write it as lanes, or leave Simulated out")
 	case k.DrawSimulated.Settings != nil && !k.Simulated:

@@ -8,9 +8,6 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/workloads/census/internal/script"
-	"soak/workloads/lane"
-	"soak/workloads/lane/live"
 	"soak/workloads/workload"
 )
 
@@ -47,11 +44,3 @@ func (s *settings) Demands() workload.Demands { return workload.Demands{Files: i
 
 // Smaller implements workload.Shrinking. The workload can only be left out.
 func (*settings) Smaller() []workload.Settings { return nil }
-
-// Lanes implements lane.Scripted.
-func (s *settings) Lanes(site lane.Site) []lane.Lane {
-	return script.Lanes(site, s.Partitions, s.Patience)
-}
-
-// Actor implements workload.Acting.
-func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }

@@ -7,9 +7,6 @@ import (
 	"fmt"
 	"time"
 
-	"soak/workloads/inflight/internal/script"
-	"soak/workloads/lane"
-	"soak/workloads/lane/live"
 	"soak/workloads/workload"
 )
 
@@ -17,7 +14,10 @@ import (
 var Kind = workload.Kind{Name: "inflight", New: func() workload.Settings { return new(settings) }, Simulated: true, Extra: true}
 
 // settings are the entry inflight of a scenario's workloads.
-type settings script.Config
+type settings struct {
+	Every                time.Duration // between the requests of one client
+	Groups, Transactions bool
+}
 
 // Fields implements workload.Settings.
 func (s *settings) Fields(o *workload.Fields) {
@@ -36,7 +36,7 @@ func (s *settings) Explain() string {
 
 // Demands implements workload.Demanding.
 func (*settings) Demands() workload.Demands {
-	return workload.Demands{Connections: script.Connections, Files: script.Partitions}
+	return workload.Demands{Connections: connectionsPerNode, Files: partitionCount}
 }
 
 // Smaller implements workload.Shrinking.
@@ -54,9 +54,3 @@ func (s *settings) Without(f workload.Feature) workload.Settings {
 
 // Lacking implements workload.Adapting.
 func (s *settings) Lacking(f workload.Feature) workload.Settings { return s.Without(f) }
-
-// Lanes implements lane.Scripted.
-func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, script.Config(*s)) }
-
-// Actor implements workload.Acting.
-func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }

@@ -2,6 +2,9 @@
 // write records with keys, and tombstones. Other clients read from any offset and any replica, look
 // up offsets, and delete the oldest records. The checker keyed-logs judges what they record. Only
 // package catalogue imports it.
+//
+// Each client has its own idea of the leaders, and keeps it until a request fails. So patient
+// clients stay with deposed leaders.
 package keyed
 
 import (
@@ -13,9 +16,6 @@ import (
 	"soak/history/kafkabugs"
 	"soak/internal/yamlfile"
 	"soak/workloads/gen"
-	"soak/workloads/keyed/internal/script"
-	"soak/workloads/lane"
-	"soak/workloads/lane/live"
 	"soak/workloads/workload"
 )
 
@@ -32,7 +32,7 @@ const kept = 30 * 24 * time.Hour
 
 func drawSimulated(r *gen.Rand, _ workload.Sketch) workload.Settings {
 	return &settings{
-		Partitions: int32(r.Between(1, 2)), Policy: gen.Pick(r, script.Compact, script.Both, script.Both, script.Both, script.Delete),
+		Partitions: int32(r.Between(1, 2)), Policy: gen.Pick(r, policyCompact, policyBoth, policyBoth, policyBoth, policyDelete),
 		Every: gen.Pick(r, 300*time.Millisecond, 500*time.Millisecond), Segment: gen.Pick(r, time.Second, 3*time.Second),
 		Tombstones: gen.Pick(r, 100*time.Millisecond, time.Second, 6*time.Second, kept), Lag: gen.Pick(r, 0, 0, 0, 5*time.Second),
 		Transactions: !r.OneIn(3), Patience: gen.Pick(r, 2*time.Second, 7*time.Second, 15*time.Second),
@@ -44,19 +44,37 @@ func drawSimulated(r *gen.Rand, _ workload.Sketch) workload.Settings {
 // keeps the records that they have deleted or aborted, which is no news.
 func drawReal(r *gen.Rand, sketch workload.Sketch) workload.Settings {
 	return &settings{
-		Partitions: int32(r.Between(1, 4)), Policy: gen.Pick(r, script.Compact, script.Both, script.Both, script.Delete),
+		Partitions: int32(r.Between(1, 4)), Policy: gen.Pick(r, policyCompact, policyBoth, policyBoth, policyDelete),
 		Every: 300 * time.Millisecond, Segment: 4 * time.Second, Tombstones: kept, Lag: gen.Pick(r, 0, 0, 5*time.Second),
 		Transactions: slices.Contains(sketch.Used, workload.Transactions), Patience: gen.Pick(r, 7*time.Second, 15*time.Second),
 	}
 }
 
 // settings are the entry keyed of a scenario's workloads.
-type settings script.Config
+type settings struct {
+	Partitions   int32 // 0: the workload is off
+	Policy       cleanupPolicy
+	Every        time.Duration // between the requests of one client
+	Segment      time.Duration // segment.ms
+	Tombstones   time.Duration // delete.retention.ms
+	Lag          time.Duration // min.compaction.lag.ms
+	Transactions bool
+	Patience     time.Duration
+
+	AllEpochs      bool // the final read asks where each leader epoch ends
+	NoMaxTimestamp bool // nobody looks it up
+	// PromptCompaction holds another server to the reference broker's time for compaction.
+	PromptCompaction bool
+	// Portable batches are made without a compression library. Their sizes decide what a small
+	// fetch gets, so runs that were stored without it keep their hashes only without it.
+	// Real servers always get what real compressors make.
+	Portable bool
+}
 
 // Fields implements workload.Settings.
 func (s *settings) Fields(o *workload.Fields) {
 	workload.Number(o, "partitions", &s.Partitions, 2, 0, 64)
-	yamlfile.Value(o, "policy", &s.Policy, script.Both, parsePolicy)
+	yamlfile.Value(o, "policy", &s.Policy, policyBoth, parsePolicy)
 	o.Duration("every", &s.Every, 300*time.Millisecond, 10*time.Millisecond, time.Minute)
 	o.Duration("segment", &s.Segment, 3*time.Second, 100*time.Millisecond, 5*time.Second)
 	o.Duration("tombstones", &s.Tombstones, kept, time.Millisecond, kept)
@@ -69,8 +87,8 @@ func (s *settings) Fields(o *workload.Fields) {
 	o.Flag("portable", &s.Portable)
 }
 
-func parsePolicy(word string) (script.Policy, error) {
-	if p := script.Policy(word); p == script.Compact || p == script.Delete || p == script.Both {
+func parsePolicy(word string) (cleanupPolicy, error) {
+	if p := cleanupPolicy(word); p == policyCompact || p == policyDelete || p == policyBoth {
 		return p, nil
 	}
 	return "", &yamlfile.Error{Msg: fmt.Sprintf("unknown policy %q", word), Hint: "policy: compact, delete or both"}
@@ -82,10 +100,10 @@ func (s *settings) On() bool { return s.Partitions > 0 }
 // Explain implements workload.Settings.
 func (s *settings) Explain() string {
 	line := fmt.Sprintf("records with keys in %d partitions, every %s", s.Partitions, s.Every)
-	if s.Policy != script.Delete {
+	if s.Policy != policyDelete {
 		line += "; they are compacted"
 	}
-	if s.Policy != script.Compact {
+	if s.Policy != policyCompact {
 		line += "; a client deletes the oldest"
 	}
 	return line
@@ -109,16 +127,6 @@ func (s *settings) Without(f workload.Feature) workload.Settings {
 	c := *s
 	c.Transactions = c.Transactions && f != workload.Transactions
 	return &c
-}
-
-// Lanes implements lane.Scripted.
-func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, script.Config(*s)) }
-
-// Actor implements workload.Acting. Real servers get what real compressors make.
-func (s *settings) Actor(env *workload.Env) (workload.Actor, error) {
-	c := *s
-	c.Portable = false
-	return live.Actor(env, &c)
 }
 
 // Avoid implements workload.Avoiding.

@@ -2,6 +2,13 @@
 // under the same name. Its writers live across the deletions, and its readers ask each replica by
 // topic id. The checker recreated-topics judges what they record. Only package catalogue imports
 // it.
+//
+// The checker relies on three things:
+//
+//   - Only the keeper deletes, and by topic id. So a late request cannot end a later incarnation.
+//   - Reads go by topic id. So a node with old metadata cannot answer for the wrong one.
+//   - Each request carries a record with a stamp of its own. So a late write can be told from a
+//     record that has survived a deletion.
 package recreate
 
 import (
@@ -12,9 +19,6 @@ import (
 	"soak/history"
 	"soak/history/kafkabugs"
 	"soak/workloads/gen"
-	"soak/workloads/lane"
-	"soak/workloads/lane/live"
-	"soak/workloads/recreate/internal/script"
 	"soak/workloads/workload"
 )
 
@@ -43,7 +47,12 @@ func drawReal(r *gen.Rand, _ workload.Sketch) workload.Settings {
 }
 
 // settings are the entry recreate of a scenario's workloads.
-type settings script.Config
+type settings struct {
+	Topics     int           // names; 0: the workload is off
+	Partitions int32         // at most; each incarnation draws its number
+	Life       time.Duration // of an incarnation, from when all its replicas have records
+	Offsets    bool          // a group commits an offset in each incarnation
+}
 
 // Fields implements workload.Settings.
 func (s *settings) Fields(o *workload.Fields) {
@@ -70,12 +79,6 @@ func (*settings) Payloads() []history.PayloadUse {
 func (s *settings) Smaller() []workload.Settings {
 	return workload.Changed(s, func(s *settings) { s.Topics = 1 }, func(s *settings) { s.Partitions = 1 }, func(s *settings) { s.Offsets = false })
 }
-
-// Lanes implements lane.Scripted.
-func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, script.Config(*s)) }
-
-// Actor implements workload.Acting.
-func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }
 
 // Demands implements workload.Demanding.
 func (s *settings) Demands() workload.Demands {

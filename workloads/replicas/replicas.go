@@ -8,9 +8,6 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/workloads/lane"
-	"soak/workloads/lane/live"
-	"soak/workloads/replicas/internal/script"
 	"soak/workloads/workload"
 )
 
@@ -40,14 +37,8 @@ func (*settings) Payloads() []history.PayloadUse {
 
 // Demands implements workload.Demanding.
 func (*settings) Demands() workload.Demands {
-	return workload.Demands{Connections: script.Connections, Files: 1}
+	return workload.Demands{Connections: connectionsPerNode, Files: 1}
 }
 
 // Smaller implements workload.Shrinking. The workload can only be left out.
 func (*settings) Smaller() []workload.Settings { return nil }
-
-// Lanes implements lane.Scripted.
-func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, s.Every) }
-
-// Actor implements workload.Acting.
-func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }

@@ -8,9 +8,6 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/workloads/lane"
-	"soak/workloads/lane/live"
-	"soak/workloads/retention/internal/script"
 	"soak/workloads/workload"
 )
 
@@ -18,7 +15,11 @@ import (
 var Kind = workload.Kind{Name: "retention", New: func() workload.Settings { return new(settings) }, Simulated: true, Extra: true}
 
 // settings are the entry retention of a scenario's workloads.
-type settings script.Config
+type settings struct {
+	Every          time.Duration // between the writes to one partition
+	BySize         bool
+	ClosedSegments bool
+}
 
 // Fields implements workload.Settings.
 func (s *settings) Fields(o *workload.Fields) {
@@ -49,9 +50,3 @@ func (s *settings) Lacking(f workload.Feature) workload.Settings {
 	c.BySize = c.BySize && f != workload.SizeRetention
 	return &c
 }
-
-// Lanes implements lane.Scripted.
-func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, script.Config(*s)) }
-
-// Actor implements workload.Acting.
-func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }

@@ -1,6 +1,9 @@
 // Package retries is the workload of idempotent producers that do on purpose what faults make
 // others do by chance: resend, skip a batch, raise their epoch, or ask the wrong node. The checker
 // producer-state judges what they record. Only package catalogue imports it.
+//
+// The checker relies on this: a partition has one producer, which sends a batch until it is
+// acknowledged or refused for good, and no other batch meanwhile.
 package retries
 
 import (
@@ -8,9 +11,6 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/workloads/lane"
-	"soak/workloads/lane/live"
-	"soak/workloads/retries/internal/script"
 	"soak/workloads/workload"
 )
 
@@ -42,12 +42,6 @@ func (*settings) Payloads() []history.PayloadUse {
 
 // Smaller implements workload.Shrinking. The workload can only be left out.
 func (*settings) Smaller() []workload.Settings { return nil }
-
-// Lanes implements lane.Scripted.
-func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, s.Every) }
-
-// Actor implements workload.Acting.
-func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }
 
 // Demands implements workload.Demanding.
 func (*settings) Demands() workload.Demands { return workload.Demands{Idempotent: true} }

@@ -9,9 +9,6 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/workloads/lane"
-	"soak/workloads/lane/live"
-	"soak/workloads/rounds/internal/script"
 	"soak/workloads/workload"
 )
 
@@ -29,8 +26,8 @@ func (s *settings) Fields(o *workload.Fields) {
 	workload.Number(o, "rounds", &s.Rounds, 5, 4, 1000)
 	workload.Values(o, "without", &s.Without, func(name string) (string, error) {
 		var names []string
-		for _, e := range script.Events {
-			names = append(names, e.Name)
+		for _, e := range allEvents {
+			names = append(names, e.name)
 		}
 		if !slices.Contains(names, name) {
 			return "", fmt.Errorf("%q is no event; there are %s", name, strings.Join(names, ", "))
@@ -39,16 +36,16 @@ func (s *settings) Fields(o *workload.Fields) {
 	})
 }
 
-func (s *settings) events() []script.Event {
-	return slices.DeleteFunc(slices.Clone(script.Events), func(e script.Event) bool { return slices.Contains(s.Without, e.Name) })
+func (s *settings) events() []event {
+	return slices.DeleteFunc(slices.Clone(allEvents), func(e event) bool { return slices.Contains(s.Without, e.name) })
 }
 
 // Lacking implements workload.Adapting.
 func (s *settings) Lacking(f workload.Feature) workload.Settings {
 	fewer := &settings{Rounds: s.Rounds, Without: slices.Clone(s.Without)}
 	for _, e := range s.events() {
-		if e.Needs == f {
-			fewer.Without = append(fewer.Without, e.Name)
+		if e.needs == f {
+			fewer.Without = append(fewer.Without, e.name)
 		}
 	}
 	return fewer
@@ -70,19 +67,8 @@ func (*settings) Payloads() []history.PayloadUse {
 // Demands implements workload.Demanding. A server may keep the connections of one round, and the
 // files of a minute's topics.
 func (s *settings) Demands() workload.Demands {
-	return workload.Demands{Connections: script.Connections, Files: script.Topics * min(s.Rounds, 60)}
+	return workload.Demands{Connections: connectionsPerRound, Files: topicsPerRound * min(s.Rounds, 60)}
 }
 
 // Smaller implements workload.Shrinking. The workload can only be left out.
 func (*settings) Smaller() []workload.Settings { return nil }
-
-// Lanes implements lane.Scripted. A simulated node holds nothing that could be measured.
-func (s *settings) Lanes(site lane.Site) []lane.Lane {
-	if !site.Real {
-		return nil
-	}
-	return script.Lanes(site, s.events(), s.Rounds)
-}
-
-// Actor implements workload.Acting.
-func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }

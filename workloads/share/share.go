@@ -5,11 +5,14 @@
 //
 // It sends single requests. A client library prefetches and acknowledges by itself, so nobody could
 // tell its mistakes from a broker's.
+//
+// A keeper sets the group up and ends it (keeper.go). A scout tells the others who leads. Each
+// member has one lane for its heartbeats (membership.go) and one for its sessions (member.go,
+// session.go), because a request that times out closes all connections of its lane.
 package share
 
 import (
 	"fmt"
-	"sync"
 	"time"
 
 	"soak/history"
@@ -17,16 +20,13 @@ import (
 	"soak/internal/yamlfile"
 	"soak/workloads/gen"
 	"soak/workloads/internal/varied"
-	"soak/workloads/lane"
-	"soak/workloads/lane/live"
-	"soak/workloads/share/internal/script"
 	"soak/workloads/workload"
 )
 
 // Kind is the workload's entry in the catalogue.
 var Kind = workload.Kind{
 	Name: "share", New: func() workload.Settings { return new(settings) },
-	Attached: true, Topics: []string{script.Name},
+	Attached: true, Topics: []string{baseName},
 	DrawReal: workload.Draw{OneIn: 3, Settings: draw},
 }
 
@@ -34,20 +34,30 @@ var Kind = workload.Kind{
 func draw(r *gen.Rand, _ workload.Sketch) workload.Settings {
 	return &settings{
 		Members: r.Between(2, 4), Partitions: int32(r.Between(1, 3)), Every: 300 * time.Millisecond,
-		Reset: gen.Pick(r, script.Earliest, script.Latest), Transactions: r.OneIn(2),
+		Reset: gen.Pick(r, resetEarliest, resetLatest), Transactions: r.OneIn(2),
 		Added: gen.Pick[int32](r, 0, 2, 4), AddEvery: gen.Pick(r, 7*time.Second, 15*time.Second),
 	}
 }
 
 // settings are the entry share of a scenario's workloads.
-type settings script.Config
+type settings struct {
+	Members      int // 0: the workload is off
+	Partitions   int32
+	Every        time.Duration // between the batches of a writer
+	Reset        offsetReset
+	Transactions bool
+	Added        int32 // partitions
+	AddEvery     time.Duration
+	// Idle leaves all partitions but the first empty, until all members are away for a moment.
+	Idle bool
+}
 
 // Fields implements workload.Settings.
 func (s *settings) Fields(o *workload.Fields) {
 	workload.Number(o, "members", &s.Members, 3, 0, 16)
 	workload.Number(o, "partitions", &s.Partitions, 3, 1, 32)
 	o.Duration("every", &s.Every, 300*time.Millisecond, 50*time.Millisecond, 2*time.Second)
-	yamlfile.Value(o, "reset", &s.Reset, script.Earliest, parseReset)
+	yamlfile.Value(o, "reset", &s.Reset, resetEarliest, parseReset)
 	o.Flag("transactions", &s.Transactions)
 	workload.Number(o, "added", &s.Added, 0, 0, 32)
 	o.Duration("add_every", &s.AddEvery, 15*time.Second, time.Second, time.Hour)
@@ -56,8 +66,8 @@ func (s *settings) Fields(o *workload.Fields) {
 	}
 }
 
-func parseReset(word string) (script.Reset, error) {
-	if r := script.Reset(word); r == script.Earliest || r == script.Latest {
+func parseReset(word string) (offsetReset, error) {
+	if r := offsetReset(word); r == resetEarliest || r == resetLatest {
 		return r, nil
 	}
 	return "", &yamlfile.Error{Msg: fmt.Sprintf("unknown reset %q", word), Hint: "reset: earliest or latest"}
@@ -94,7 +104,7 @@ func (*settings) Requires() []workload.Feature { return []workload.Feature{workl
 
 // Names implements workload.Naming.
 func (s *settings) Names(prefix string) workload.Names {
-	name := prefix + script.Name
+	name := prefix + baseName
 	names := workload.Names{Topics: []string{name}, Groups: []string{name}, Partitions: map[string]int32{name: s.Partitions + s.Added}}
 	if s.Transactions {
 		names.TransactionalIDs = []string{name}
@@ -125,31 +135,9 @@ func (s *settings) Avoid(t kafkabugs.Trigger) workload.Settings {
 	c := *s
 	switch {
 	case t == kafkabugs.AddedUnderLatest && c.Added > 0, t == kafkabugs.IdleUnderLatest && c.Idle:
-		c.Reset = script.Earliest
+		c.Reset = resetEarliest
 	case t == kafkabugs.LateWrites:
 		c.Transactions = false
 	}
 	return &c
 }
-
-// Actor implements workload.Acting.
-func (s *settings) Actor(env *workload.Env) (_ workload.Actor, err error) {
-	a := &actor{config: script.Config(*s), started: make(chan struct{})}
-	a.Actor, err = live.Actor(env, a)
-	return a, err
-}
-
-// actor keeps faults back until the group consumes.
-type actor struct {
-	workload.Actor
-	config  script.Config
-	started chan struct{}
-}
-
-// Lanes implements lane.Scripted.
-func (a *actor) Lanes(site lane.Site) []lane.Lane {
-	return script.Lanes(site, a.config, sync.OnceFunc(func() { close(a.started) }))
-}
-
-// Started implements workload.Starting.
-func (a *actor) Started() <-chan struct{} { return a.started }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"soak/internal/yamlfile"
-	"soak/workloads/share/internal/script"
 )
 
 func parse(text string) (*settings, error) {
@@ -15,7 +14,7 @@ func parse(text string) (*settings, error) {
 }
 
 func TestDefaults(t *testing.T) {
-	want := settings{Members: 3, Partitions: 3, Every: 300 * time.Millisecond, Reset: script.Earliest, AddEvery: 15 * time.Second}
+	want := settings{Members: 3, Partitions: 3, Every: 300 * time.Millisecond, Reset: resetEarliest, AddEvery: 15 * time.Second}
 	if s, err := parse("{}"); err != nil || *s != want || !s.On() {
 		t.Errorf("got %+v, %v", s, err)
 	}

@@ -11,9 +11,6 @@ import (
 	"time"
 
 	"soak/workloads/gen"
-	"soak/workloads/lane"
-	"soak/workloads/lane/live"
-	"soak/workloads/sticky/internal/script"
 	"soak/workloads/workload"
 )
 
@@ -56,9 +53,3 @@ func (s *settings) Explain() string {
 func (s *settings) Smaller() []workload.Settings {
 	return workload.Changed(s, func(s *settings) { s.Every = max(s.Every, time.Second) })
 }
-
-// Lanes implements lane.Scripted.
-func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, s.Every, s.Readers) }
-
-// Actor implements workload.Acting.
-func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }

@@ -8,9 +8,6 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/workloads/lane"
-	"soak/workloads/lane/live"
-	"soak/workloads/tiered/internal/script"
 	"soak/workloads/workload"
 )
 
@@ -41,9 +38,3 @@ func (s *settings) Explain() string {
 func (*settings) Payloads() []history.PayloadUse {
 	return []history.PayloadUse{{Kind: history.KindTierRange}, {Kind: history.KindTierRead}}
 }
-
-// Lanes implements lane.Scripted.
-func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, s.Readers, s.Every) }
-
-// Actor implements workload.Acting.
-func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }

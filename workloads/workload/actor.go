@@ -9,6 +9,7 @@ import (
 	"soak/history"
 	"soak/internal/ctxtime"
 	"soak/workloads/connect"
+	"soak/workloads/lane"
 )
 
 // Acting is implemented by Settings whose clients run a loop of their own.
@@ -16,10 +17,11 @@ type Acting interface {
 	Actor(*Env) (Actor, error)
 }
 
-// Acts reports whether the workload's clients run a loop of their own.
+// Acts reports whether the workload's clients run a loop of their own, as an Actor or as lanes.
 func (c Configured) Acts() bool {
 	_, acting := c.Settings.(Acting)
-	return acting
+	_, scripted := c.Settings.(lane.Scripted)
+	return acting || scripted
 }
 
 // Actor is such a client. Its methods are called one after the other, and return soon after their

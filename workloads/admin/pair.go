@@ -1,0 +1,109 @@
+package admin
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/workloads/gen"
+	"soak/workloads/internal/varied"
+)
+
+// subscriber is one of two members of a group, which change their subscriptions. It takes two,
+// since a leader's JoinGroup starts a rebalance whatever it says. They record no operations: the
+// checker responses judges their requests.
+type subscriber struct {
+	*group
+	subscription kmsg.ConsumerMemberMetadata
+	assignors    []string
+	synced       bool
+	sessions     []time.Duration // those that the server has not refused; it asks for the first
+}
+
+// usualSessions are tried in turn. The checker knows a subscriber's session, so any will do.
+var usualSessions = []time.Duration{
+	longSession, 5 * time.Minute, time.Minute, 45 * time.Second, 30 * time.Second, 20 * time.Second,
+	10 * time.Second, 6 * time.Second, 3 * time.Second, time.Second,
+}
+
+// subscribe is the lane of a member, which may be a static one.
+func (c *client) subscribe(static bool) {
+	if !c.Serves(kmsg.FindCoordinator, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.LeaveGroup) {
+		return
+	}
+	c.name = c.Prefix + "admin.pair"
+	s := &subscriber{
+		group:        &group{client: c, Coordinator: varied.Coordinator{Key: c.name}},
+		subscription: kmsg.ConsumerMemberMetadata{Topics: []string{c.base}}, assignors: []string{"range"},
+		sessions: usualSessions,
+	}
+	if static {
+		s.instance = new(c.Name)
+	}
+	for len(s.sessions) > 0 && s.Rest(s.every) {
+		switch {
+		case !s.Find(&s.Coordinator):
+		case !s.synced:
+			s.answered(s.enter())
+		case s.Rand.OneIn(8):
+			s.resubscribe()
+			s.answered(s.enter())
+		default:
+			resp, err := varied.Send[kmsg.HeartbeatResponse](s.Client, s.Node, s.heartbeatRequest(), s.Wait())
+			s.answered(cmp.Or(err, varied.Code(resp.ErrorCode)))
+		}
+	}
+	if len(s.sessions) == 0 {
+		c.Note("%s is left out: the server refuses all usual sessions (group.min.session.timeout.ms, group.max.session.timeout.ms)", c.Name)
+	}
+	if s.member != "" && s.Known { // or the other would wait for it
+		_, _ = s.Ask(s.Node, s.leaveRequest(), s.Hasty())
+	}
+}
+
+// resubscribe changes one thing that a JoinGroup says, or nothing.
+func (s *subscriber) resubscribe() {
+	switch s.Rand.Intn(4) {
+	case 0:
+		s.subscription.Topics = []string{s.base, fmt.Sprint(s.base, s.fresh())}
+	case 1:
+		s.subscription.UserData = fmt.Append(nil, s.fresh())
+	case 2:
+		s.assignors = gen.Pick(s.Rand, []string{"range"}, []string{"range", "roundrobin"}, []string{"roundrobin", "range"})
+	}
+}
+
+func (s *subscriber) answered(err error) {
+	if varied.Is(err, kerr.UnknownMemberID, kerr.FencedInstanceID) {
+		s.member = ""
+	}
+	if varied.Is(err, kerr.InconsistentGroupProtocol) { // Kafka loads only the chosen assignor
+		s.assignors = []string{"range", "roundrobin"}
+	}
+	if varied.Is(err, kerr.InvalidSessionTimeout) {
+		s.sessions = s.sessions[1:]
+	}
+	s.synced = s.failed(err, kerr.RebalanceInProgress) == nil
+}
+
+// enter joins and syncs. The leader assigns no partitions.
+func (s *subscriber) enter() error {
+	req := s.joinRequest(s.sessions[0], s.subscription, s.assignors...)
+	req.MemberID = s.member
+	joined, err := s.sendJoin(req)
+	if err != nil {
+		return err
+	}
+	s.member, s.generation = joined.MemberID, joined.Generation
+	sync := s.syncRequest(joined.Protocol)
+	for _, m := range joined.Members {
+		sync.GroupAssignment = append(sync.GroupAssignment, kmsg.SyncGroupRequestGroupAssignment{
+			MemberID: m.MemberID, MemberAssignment: new(kmsg.ConsumerMemberAssignment).AppendTo(nil),
+		})
+	}
+	resp, err := varied.Send[kmsg.SyncGroupResponse](s.Client, s.Node, sync, rebalance+s.Wait())
+	return cmp.Or(err, varied.Code(resp.ErrorCode))
+}

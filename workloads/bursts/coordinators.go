@@ -1,0 +1,178 @@
+package bursts
+
+import (
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/kafka/request"
+	"soak/workloads/internal/varied"
+)
+
+// The bursts of groups and of producer ids.
+
+// The kinds of name. A group with members refuses the commits of others, so groups have kinds.
+const (
+	offsetsGroup    = "offsets"
+	membersGroup    = "members"
+	newGroup        = "new" // another one in each volley, for all clients
+	transactionalID = "producer"
+)
+
+const (
+	sessionMillis, rebalanceMillis = 10_000, 6000
+	// rebalanceWait outlasts both, as a member may wait for one that has lost its connection.
+	rebalanceWait = 15 * time.Second
+)
+
+var (
+	offsetRequests = []requestSender{
+		(*client).commit, (*client).fetchOffsets, (*client).askForCoordinator, describeGroup(offsetsGroup), (*client).listGroups,
+	}
+
+	// A server that adds entries to a new group is the most likely to race, but only once a group.
+	ofFirstCommits = family{locate: findCoordinator(newGroup), bursts: []requestSender{(*client).commitOwnPartition}, repeats: 1, volleys: 48}
+
+	ofOffsets = family{locate: findCoordinator(offsetsGroup), bursts: offsetRequests, repeats: repeats, mixed: offsetRequests}
+	ofMembers = family{
+		locate: findCoordinator(membersGroup), bursts: []requestSender{(*client).joinAndLeave},
+		repeats: 1, mixed: []requestSender{describeGroup(membersGroup), (*client).listGroups},
+	}
+	ofProducerIDs = family{
+		locate: (*client).pickNode, bursts: []requestSender{(*client).initProducer},
+		repeats: repeats / 2, mixed: []requestSender{(*client).initProducer},
+	}
+	ofTransactionalIDs = family{
+		locate: findCoordinator(transactionalID), bursts: []requestSender{(*client).initTransactional},
+		repeats: repeats / 2, mixed: []requestSender{(*client).initTransactional},
+	}
+)
+
+func findCoordinator(kind string) func(*client) bool {
+	return func(c *client) bool {
+		coordinator := &varied.Coordinator{Key: c.nameOf(kind), Transactional: kind == transactionalID}
+		if coordinator.Transactional && !c.Transacts() {
+			return false
+		}
+		found := c.Find(coordinator)
+		c.node = coordinator.Node
+		return found
+	}
+}
+
+func (c *client) pickNode() bool {
+	c.node = c.Nodes[int(c.object())%len(c.Nodes)]
+	return true
+}
+
+func (c *client) askForCoordinator() error {
+	req := request.FindCoordinator(request.OfGroup, c.nameOf(offsetsGroup))
+	req.Version = c.Version(kmsg.FindCoordinator, 0, 4)
+	return c.send(req)
+}
+
+// commitRequest has all partitions, as that of a consumer does.
+func (c *client) commitRequest(group string) *kmsg.OffsetCommitRequest {
+	topic := kmsg.OffsetCommitRequestTopic{Topic: c.topic}
+	for partition, offset := range c.written {
+		p := kmsg.NewOffsetCommitRequestTopicPartition()
+		p.Partition, p.Offset = int32(partition), offset
+		topic.Partitions = append(topic.Partitions, p)
+	}
+	req := kmsg.NewPtrOffsetCommitRequest()
+	req.Version, req.Group = c.Version(kmsg.OffsetCommit, 2, 8), group
+	req.Topics = append(req.Topics, topic)
+	return req
+}
+
+func (c *client) commit() error { return c.send(c.commitRequest(c.nameOf(offsetsGroup))) }
+
+// commitOwnPartition is what the members of a group do.
+func (c *client) commitOwnPartition() error {
+	req := c.commitRequest(c.nameOf(newGroup))
+	req.Topics[0].Partitions = req.Topics[0].Partitions[c.index : c.index+1]
+	return c.send(req)
+}
+
+func (c *client) fetchOffsets() error {
+	req := request.OffsetFetch(c.nameOf(offsetsGroup), false, c.partition())
+	req.Version = c.Version(kmsg.OffsetFetch, 1, 8)
+	return c.send(req)
+}
+
+func describeGroup(kind string) requestSender {
+	return func(c *client) error {
+		return c.send(&kmsg.DescribeGroupsRequest{Version: c.Version(kmsg.DescribeGroups, 0, 5), Groups: []string{c.nameOf(kind)}})
+	}
+}
+
+func (c *client) listGroups() error {
+	return c.send(&kmsg.ListGroupsRequest{Version: c.Version(kmsg.ListGroups, 0, 4)})
+}
+
+// joinAndLeave is the short life of a member. It leaves at the first error code, and does not
+// join again: the others come and go too, so the group need never settle.
+func (c *client) joinAndLeave() error {
+	group := c.nameOf(membersGroup)
+	joined, err := c.join(group, "")
+	if joined.ErrorCode == kerr.MemberIDRequired.Code {
+		joined, err = c.join(group, joined.MemberID)
+	}
+	if err != nil || joined.ErrorCode != 0 {
+		return err
+	}
+	member, generation := joined.MemberID, joined.Generation
+	err = request.Err(c.Ask(c.node, c.syncRequest(group, joined), rebalanceWait))
+	for i := 0; i < repeats/2 && err == nil; i++ {
+		commit := c.commitRequest(group)
+		commit.MemberID, commit.Generation = member, generation
+		heartbeat := &kmsg.HeartbeatRequest{Version: c.Version(kmsg.Heartbeat, 0, 4), Group: group, MemberID: member, Generation: generation}
+		err = request.Err(c.Ask(c.node, heartbeat, timeout))
+		if err == nil {
+			err = c.send(commit)
+		}
+	}
+	return c.send(&kmsg.LeaveGroupRequest{
+		Version: c.Version(kmsg.LeaveGroup, 0, 5), Group: group,
+		MemberID: member, Members: []kmsg.LeaveGroupRequestMember{{MemberID: member}},
+	})
+}
+
+const protocolType, assignor = "consumer", "range"
+
+func (c *client) join(group, member string) (*kmsg.JoinGroupResponse, error) {
+	subscription := kmsg.ConsumerMemberMetadata{Topics: []string{c.topic}}
+	return varied.Send[kmsg.JoinGroupResponse](c.Client, c.node, &kmsg.JoinGroupRequest{
+		Version: c.Version(kmsg.JoinGroup, 2, 9), Group: group, MemberID: member,
+		SessionTimeoutMillis: sessionMillis, RebalanceTimeoutMillis: rebalanceMillis,
+		ProtocolType: protocolType, Protocols: []kmsg.JoinGroupRequestProtocol{{Name: assignor, Metadata: subscription.AppendTo(nil)}},
+	}, rebalanceWait)
+}
+
+// syncRequest of a leader gives each member an assignment without partitions.
+func (c *client) syncRequest(group string, joined *kmsg.JoinGroupResponse) kmsg.Request {
+	req := &kmsg.SyncGroupRequest{
+		Version: c.Version(kmsg.SyncGroup, 0, 5), Group: group, MemberID: joined.MemberID, Generation: joined.Generation,
+		ProtocolType: new(protocolType), Protocol: new(assignor),
+	}
+	for _, m := range joined.Members {
+		req.GroupAssignment = append(req.GroupAssignment, kmsg.SyncGroupRequestGroupAssignment{
+			MemberID: m.MemberID, MemberAssignment: new(kmsg.ConsumerMemberAssignment).AppendTo(nil),
+		})
+	}
+	return req
+}
+
+func (c *client) initRequest(id *string) kmsg.Request {
+	req := kmsg.NewPtrInitProducerIDRequest()
+	req.Version, req.TransactionalID = c.Version(kmsg.InitProducerID, 0, 4), id
+	req.TransactionTimeoutMillis = int32(varied.ShortestTimeout.Milliseconds())
+	return req
+}
+
+func (c *client) initProducer() error { return c.send(c.initRequest(nil)) }
+
+func (c *client) initTransactional() error {
+	return c.send(c.initRequest(new(c.nameOf(transactionalID))))
+}

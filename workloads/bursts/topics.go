@@ -1,0 +1,117 @@
+package bursts
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/internal/kafka/request"
+	"soak/workloads/gen"
+	"soak/workloads/internal/varied"
+	"soak/workloads/protocol"
+)
+
+// The bursts of records and of topics.
+
+var (
+	recordRequests = []requestSender{(*client).produce, (*client).fetch, (*client).listOffsets, (*client).describeTopic}
+
+	ofRecords = family{locate: (*client).findLeader, bursts: recordRequests, repeats: repeats, mixed: recordRequests}
+	ofTopics  = family{
+		locate: (*client).findController, bursts: []requestSender{(*client).createTopic, (*client).deleteTopic},
+		repeats: 1, mixed: []requestSender{(*client).listTopics},
+	}
+)
+
+func (c *client) partition() history.TopicPartition {
+	return history.TopicPartition{Topic: c.topic, Partition: c.object()}
+}
+
+func (c *client) findLeader() bool {
+	leader := &varied.Leader{TopicPartition: c.partition()}
+	found := c.Locate(leader)
+	c.node = leader.Node
+	return found
+}
+
+func (c *client) produce() error {
+	written, err := c.Produce(c.node, c.partition(), varied.Batch(varied.Plain, c.Now()/1e6, "key"))
+	if err == nil && written.ErrorCode == 0 {
+		c.written[c.object()] = max(written.BaseOffset, 0)
+	}
+	return err
+}
+
+// fetch reads near the end of the log, where it meets the writes.
+func (c *client) fetch() error {
+	const maxBytes = 4 << 10
+	p := kmsg.NewFetchRequestTopicPartition()
+	p.Partition, p.FetchOffset, p.PartitionMaxBytes = c.object(), c.written[c.object()], maxBytes
+	req := kmsg.NewPtrFetchRequest()
+	req.Version, req.MaxBytes = c.Version(kmsg.Fetch, 4, 12), maxBytes
+	req.Topics = []kmsg.FetchRequestTopic{{Topic: c.topic, Partitions: []kmsg.FetchRequestTopicPartition{p}}}
+	return c.send(req)
+}
+
+func (c *client) listOffsets() error {
+	_, err := c.ListOffset(c.node, c.partition(), gen.Pick[int64](c.Rand, varied.Earliest, varied.Latest))
+	return err
+}
+
+func (c *client) metadata(topics ...string) *kmsg.MetadataRequest {
+	req := request.Metadata(topics...)
+	req.Version = c.Version(kmsg.Metadata, 1, 12)
+	return req
+}
+
+func (c *client) describeTopic() error { return c.send(c.metadata(c.topic)) }
+
+// listTopics names no topic, since some servers would create a deleted one again.
+func (c *client) listTopics() error {
+	req := c.metadata()
+	req.Topics = nil
+	return c.send(req)
+}
+
+func (c *client) findController() bool {
+	c.node = c.AnyNode()
+	resp, err := varied.Send[kmsg.MetadataResponse](c.Client, c.node, c.metadata(), c.Hasty())
+	if err == nil && slices.Contains(c.Nodes, resp.ControllerID) {
+		c.node = resp.ControllerID
+	}
+	return err == nil
+}
+
+// createTopic waits until the client's last topic is gone, so that faults leave no pile of them.
+// It uses no name twice, as that provokes known bugs of older Kafka releases.
+func (c *client) createTopic() error {
+	if c.created != "" {
+		return nil
+	}
+	c.created = fmt.Sprintf("%s-%d", c.nameOf("topic"), c.pass)
+	return c.send(&kmsg.CreateTopicsRequest{
+		Version: c.Version(kmsg.CreateTopics, 0, 7), TimeoutMillis: protocol.TimeoutMillis(timeout),
+		Topics: []kmsg.CreateTopicsRequestTopic{{Topic: c.created, NumPartitions: 1, ReplicationFactor: c.Replicas()}},
+	})
+}
+
+func (c *client) deleteTopic() error {
+	if c.created == "" {
+		return nil
+	}
+	resp, err := c.Ask(c.node, &kmsg.DeleteTopicsRequest{
+		Version: c.Version(kmsg.DeleteTopics, 0, 6), TimeoutMillis: protocol.TimeoutMillis(timeout),
+		Topics: []kmsg.DeleteTopicsRequestTopic{{Topic: new(c.created)}},
+	}, timeout)
+	if err != nil {
+		return err
+	}
+	switch request.Code(resp) {
+	case 0, kerr.UnknownTopicOrPartition.Code, kerr.UnknownTopicID.Code: // Kafka may give either
+		c.created = ""
+	}
+	return nil
+}

@@ -1,0 +1,212 @@
+package inflight
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/internal/kafka/request"
+	"soak/workloads/gen"
+	"soak/workloads/internal/varied"
+	"soak/workloads/lane"
+)
+
+// errand is a type of request that may wait for other nodes. The other workloads keep fetches
+// and transactions in flight.
+type errand struct {
+	key kmsg.Key
+	// prepare returns a request that gives the client's node real work; nil if there is none now.
+	prepare func(*client) kmsg.Request
+}
+
+var (
+	ofTopics = [...]errand{
+		{kmsg.DescribeConfigs, (*client).describeConfigs}, {kmsg.IncrementalAlterConfigs, (*client).alterConfigs},
+		{kmsg.Produce, (*client).produce}, {kmsg.DeleteRecords, (*client).deleteRecords},
+	}
+	ofGroups = [...]errand{
+		{kmsg.OffsetCommit, (*client).commit}, {kmsg.OffsetFetch, (*client).fetchOffset},
+		{kmsg.OffsetDelete, (*client).deleteOffset}, {kmsg.DeleteGroups, (*client).deleteGroup},
+		{kmsg.JoinGroup, (*client).join},
+	}
+	ofTransactions = [...]errand{{kmsg.InitProducerID, (*client).initProducer}}
+)
+
+func errandsOf(config *settings) []errand {
+	all := ofTopics[:]
+	if config.Groups {
+		all = slices.Concat(all, ofGroups[:])
+	}
+	if config.Transactions {
+		all = slices.Concat(all, ofTransactions[:])
+	}
+	return all
+}
+
+const configKey = "retention.ms"
+
+func (c *client) describeConfigs() kmsg.Request {
+	req := request.DescribeConfigs(kmsg.ConfigResourceTypeTopic, []string{configKey}, c.name)
+	req.Version = c.Version(kmsg.DescribeConfigs, 0, 4)
+	return req
+}
+
+func (c *client) alterConfigs() kmsg.Request {
+	const day = int(24 * time.Hour / time.Millisecond)
+	return &kmsg.IncrementalAlterConfigsRequest{
+		Version: c.Version(kmsg.IncrementalAlterConfigs, 0, 1),
+		Resources: []kmsg.IncrementalAlterConfigsRequestResource{{
+			ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: c.name,
+			Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: configKey, Value: new(strconv.Itoa(day + c.Rand.Intn(day)))}},
+		}},
+	}
+}
+
+// produce has a time-out that ends within any fault.
+func (c *client) produce() kmsg.Request {
+	at, leads := c.ledPartition()
+	if !leads {
+		return nil
+	}
+	req := request.Produce(at, varied.Batch(varied.Plain, c.Now()/1e6, "key"))
+	req.Version, req.TimeoutMillis = c.Version(kmsg.Produce, 3, 11), 2000
+	return req
+}
+
+// deleteRecords deletes all before a new record. The short time-out ends within a fault, and the
+// long one after it.
+func (c *client) deleteRecords() kmsg.Request {
+	at, leads := c.ledPartition()
+	if !leads {
+		return nil
+	}
+	written, err := c.Produce(c.node, at, varied.Batch(varied.Plain, c.Now()/1e6, "key"))
+	if err != nil || written.ErrorCode != 0 || written.BaseOffset <= 0 {
+		return nil
+	}
+	return &kmsg.DeleteRecordsRequest{
+		Version: c.Version(kmsg.DeleteRecords, 0, 2), TimeoutMillis: gen.Pick[int32](c.Rand, 3000, 15000),
+		Topics: []kmsg.DeleteRecordsRequestTopic{{
+			Topic: c.name, Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Partition: at.Partition, Offset: written.BaseOffset}},
+		}},
+	}
+}
+
+func (c *client) ledPartition() (_ history.TopicPartition, leads bool) {
+	for _, t := range lane.Describe(c, c.node, c.Hasty(), c.name) {
+		for _, p := range t.Partitions {
+			if p.Leader == c.node {
+				return history.TopicPartition{Topic: c.name, Partition: p.Partition}, true
+			}
+		}
+	}
+	return history.TopicPartition{}, false
+}
+
+// names is how many groups or transactional ids one client has.
+const names = 8
+
+// coordinated returns a name of the client's own that its node says it coordinates, or "".
+func (c *client) coordinated(sort int8) string {
+	const tries = 3
+	for range tries {
+		name := fmt.Sprintf("%s%s.%d", c.Prefix, c.Name, c.turn)
+		req := request.FindCoordinator(sort, name)
+		req.Version = c.Version(kmsg.FindCoordinator, int16(sort), 4)
+		resp, err := c.Ask(c.node, req, c.Hasty())
+		if request.Err(resp, err) != nil {
+			return ""
+		}
+		if request.Coordinator(resp).NodeID == c.node {
+			return name
+		}
+		c.turn = (c.turn + 1) % names
+	}
+	return ""
+}
+
+func (c *client) commitTo(group string) kmsg.Request {
+	req, p := kmsg.NewPtrOffsetCommitRequest(), kmsg.NewOffsetCommitRequestTopicPartition()
+	req.Version, req.Group = c.Version(kmsg.OffsetCommit, 2, 8), group
+	req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: c.name, Partitions: []kmsg.OffsetCommitRequestTopicPartition{p}}}
+	return req
+}
+
+func (c *client) commit() kmsg.Request {
+	group := c.coordinated(request.OfGroup)
+	if group == "" {
+		return nil
+	}
+	return c.commitTo(group)
+}
+
+// groupWithOffset returns a group of the client's node that has an offset for partition 0, or "".
+func (c *client) groupWithOffset() string {
+	group := c.coordinated(request.OfGroup)
+	if group == "" || !c.succeeds(c.commitTo(group)) {
+		return ""
+	}
+	return group
+}
+
+func (c *client) fetchOffset() kmsg.Request {
+	group := c.coordinated(request.OfGroup)
+	if group == "" {
+		return nil
+	}
+	req := request.OffsetFetch(group, false, history.TopicPartition{Topic: c.name})
+	req.Version = c.Version(kmsg.OffsetFetch, 1, 8)
+	return req
+}
+
+func (c *client) deleteOffset() kmsg.Request {
+	group := c.groupWithOffset()
+	if group == "" {
+		return nil
+	}
+	return &kmsg.OffsetDeleteRequest{
+		Version: c.Version(kmsg.OffsetDelete, 0, 0), Group: group,
+		Topics: []kmsg.OffsetDeleteRequestTopic{{Topic: c.name, Partitions: []kmsg.OffsetDeleteRequestTopicPartition{{}}}},
+	}
+}
+
+func (c *client) deleteGroup() kmsg.Request {
+	group := c.groupWithOffset()
+	if group == "" {
+		return nil
+	}
+	return &kmsg.DeleteGroupsRequest{Version: c.Version(kmsg.DeleteGroups, 0, 2), Groups: []string{group}}
+}
+
+// join waits for a member that never joins again. It takes turns among its groups, so that it also
+// meets those which its node coordinates only until another node is back.
+func (c *client) join() kmsg.Request {
+	const lastWithoutInvitation = 3
+	c.turn = (c.turn + 1) % names
+	req := kmsg.NewPtrJoinGroupRequest()
+	req.Version, req.Group = c.Version(kmsg.JoinGroup, 1, lastWithoutInvitation), c.coordinated(request.OfGroup)
+	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis, req.ProtocolType = 10_000, 6000, "consumer"
+	req.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: new(kmsg.ConsumerMemberMetadata).AppendTo(nil)}}
+	if req.Group == "" || request.Err(c.Ask(c.node, new(*req), patience)) != nil {
+		return nil
+	}
+	return req
+}
+
+func (c *client) initProducer() kmsg.Request {
+	if !c.Transacts() {
+		return nil
+	}
+	id := c.coordinated(request.OfTransaction)
+	if id == "" {
+		return nil
+	}
+	req := kmsg.NewPtrInitProducerIDRequest()
+	req.Version, req.TransactionalID = c.Version(kmsg.InitProducerID, 0, 4), &id
+	req.TransactionTimeoutMillis = int32(varied.ShortestTimeout.Milliseconds())
+	return req
+}

@@ -1,0 +1,176 @@
+package keyed
+
+import (
+	"slices"
+	"strconv"
+	"time"
+
+	"soak/history"
+	"soak/workloads/internal/varied"
+	"soak/workloads/lane"
+)
+
+// cleanupPolicy is the topic's cleanup.policy. Records are deleted unless it is policyCompact.
+type cleanupPolicy string
+
+const (
+	policyCompact cleanupPolicy = "compact"
+	policyDelete  cleanupPolicy = "delete"
+	policyBoth    cleanupPolicy = "both"
+)
+
+const (
+	// largestBatch is the topic's max.message.bytes.
+	largestBatch = 2048
+	// viewAge is when a client asks for the leaders anew. A leader that is cut off gives no error.
+	viewAge = 8 * time.Second
+)
+
+// topic is what the clients share.
+type topic struct {
+	config *settings
+	name   string
+	parts  []*part
+	ready  bool // it exists
+
+	writers       int // that have not returned
+	batches, txns uint32
+}
+
+// part is what the clients have seen of a partition. It only guides their choices.
+type part struct {
+	history.TopicPartition
+	start, high int64
+	batches     int32
+}
+
+// client is one lane.
+type client struct {
+	*varied.Client
+	*topic
+	id      [16]byte // of the topic; zero if the server has none
+	leaders []leader // by partition
+	viewed  int64    // when; 0: it must ask
+}
+
+type leader struct {
+	node, epoch int32 // node -1: unknown
+	replicas    []int32
+}
+
+// Lanes are all clients.
+func (s *settings) Lanes(site lane.Site) (lanes []lane.Lane) {
+	team, t := &varied.Team{Site: site, Patience: s.Patience}, &topic{config: s, name: site.Prefix + "keyed"}
+	for n := range s.Partitions {
+		t.parts = append(t.parts, &part{TopicPartition: history.TopicPartition{Topic: t.name, Partition: n}})
+	}
+	add := func(job string, run func(*client)) {
+		lanes = append(lanes, team.Lane("keyed-"+job, func(v *varied.Client) {
+			run(&client{Client: v, topic: t, leaders: slices.Repeat([]leader{{node: -1, epoch: -1}}, len(t.parts))})
+		}))
+	}
+	write := func(job string, run func(*client)) {
+		add(job, func(c *client) {
+			t.writers++
+			defer func() { t.writers-- }()
+			if c.await() {
+				run(c)
+			}
+		})
+	}
+	add("keeper", (*client).keep)
+	add("reader", (*client).follow)
+	add("monitor", (*client).monitor)
+	write("writer", (*client).writePlain)
+	write("idempotent-writer", (*client).writeIdempotent)
+	if s.Transactions {
+		write("transactional-writer", (*client).writeTransactions)
+	}
+	return lanes
+}
+
+// await reports whether the topic came to be before the load was over.
+func (c *client) await() bool {
+	for !c.ready && c.Rest(c.config.Every) {
+	}
+	return c.ready
+}
+
+// keep creates the topic, probes it under load, and reads it in the end.
+func (c *client) keep() {
+	op := lane.Begin(c, c.Name, -1)
+	if !c.Ensure(c.name, c.config.Partitions, c.configs()...) {
+		return
+	}
+	c.Succeed(op, &history.KeyedTopicOp{
+		Topic: c.name, Compact: c.config.Policy != policyDelete, Tombstones: c.config.Tombstones, Lag: c.config.Lag, Prompt: c.config.PromptCompaction,
+	})
+	for c.ready = true; c.Rest(c.config.Every / 2); {
+		c.probe()
+	}
+	for c.writers > 0 {
+		c.Sleep(poll)
+	}
+	for _, p := range c.parts {
+		c.readFinally(p)
+	}
+}
+
+// configs leave it to compaction and DeleteRecords alone to remove records.
+func (c *client) configs() []string {
+	millis := func(d time.Duration) string { return strconv.FormatInt(d.Milliseconds(), 10) }
+	policy, retention := string(c.config.Policy), "-1"
+	switch c.config.Policy {
+	case policyBoth:
+		policy = "compact,delete"
+	case policyCompact:
+		retention = "1000" // ms and bytes, which this policy must ignore
+	}
+	return []string{
+		"cleanup.policy", policy, "retention.ms", retention, "retention.bytes", retention,
+		"segment.ms", millis(c.config.Segment), "min.cleanable.dirty.ratio", "0",
+		"delete.retention.ms", millis(c.config.Tombstones), "min.compaction.lag.ms", millis(c.config.Lag),
+		"min.insync.replicas", strconv.Itoa(int(min(2, c.Replicas()))), "unclean.leader.election.enable", "false",
+		"max.message.bytes", strconv.Itoa(largestBatch), "message.timestamp.type", "CreateTime", "compression.type", "producer",
+	}
+}
+
+// view asks any node for the leaders, if the client's idea of them is old or has failed.
+func (c *client) view() {
+	if c.viewed != 0 && c.Now()-c.viewed < int64(viewAge) {
+		return
+	}
+	for _, t := range lane.Describe(c, c.AnyNode(), c.Hasty(), c.name) {
+		c.id, c.viewed = t.TopicID, c.Now()
+		for _, told := range t.Partitions {
+			if n := int(told.Partition); n >= 0 && n < len(c.leaders) && told.LeaderEpoch >= c.leaders[n].epoch {
+				c.leaders[n] = leader{told.Leader, told.LeaderEpoch, told.Replicas}
+			}
+		}
+	}
+}
+
+// distrust makes the client ask for the leaders before its next request.
+func (c *client) distrust() { c.viewed = 0 }
+
+// leaderOf reports false if no node of the cluster is known to lead the partition.
+func (c *client) leaderOf(p *part) (node int32, known bool) {
+	c.view()
+	if node = c.leaders[p.Partition].node; !slices.Contains(c.Nodes, node) {
+		c.distrust()
+		return node, false
+	}
+	return node, true
+}
+
+// some draws partitions of one leader, for one request. It returns none if it knows no leader.
+func (c *client) some() (node int32, parts []*part) {
+	order := c.Rand.Perm(len(c.parts))
+	node, known := c.leaderOf(c.parts[order[0]])
+	for i, n := range order {
+		if known && c.leaders[n].node == node && (i == 0 || !c.Rand.OneIn(4)) {
+			parts = append(parts, c.parts[n])
+		}
+	}
+	return node, parts
+}

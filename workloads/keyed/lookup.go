@@ -1,0 +1,231 @@
+package keyed
+
+import (
+	"slices"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/workloads/gen"
+	"soak/workloads/internal/varied"
+	"soak/workloads/lane"
+	"soak/workloads/protocol"
+)
+
+// lookup is how a request asks for offsets.
+type lookup struct {
+	what                      history.Lookup
+	committed, replica, stale bool // as in fetch
+}
+
+// probe makes one request of any sort.
+func (c *client) probe() {
+	node, parts := c.some()
+	if parts == nil {
+		return
+	}
+	l := lookup{committed: c.Rand.OneIn(2), stale: c.Rand.OneIn(16)}
+	switch n := c.Rand.Intn(20); {
+	case n < 8:
+		c.readSomewhere(node, parts)
+	case n < 15:
+		l.what = gen.Pick(c.Rand, history.LookupEarliest, history.LookupLatest, history.LookupLatest, history.LookupTime, history.LookupTime, history.LookupMaxTime)
+		if l.what == history.LookupMaxTime && c.config.NoMaxTimestamp {
+			l.what = history.LookupTime
+		}
+		c.record(c.lookUp(node, l, parts...))
+	case n < 17:
+		c.epochEnds(node, l.stale, parts)
+	case n < 19:
+		c.producers(node, parts[0])
+	case c.config.Policy != policyCompact:
+		c.deleteRecords(node, parts)
+	}
+}
+
+// monitor asks for the leaders and their latest offsets again and again, as a monitor of lag does.
+// So it meets a new leader before that knows its high watermark.
+func (c *client) monitor() {
+	for c.await() && c.Rest(c.config.Every/2) {
+		c.distrust()
+		if node, parts := c.some(); parts != nil {
+			c.record(c.lookUp(node, lookup{what: history.LookupLatest}, parts...))
+		}
+	}
+}
+
+// lookUpOne asks the leader, and returns nil if that fails. The caller records the operation.
+func (c *client) lookUpOne(p *part, what history.Lookup, committed bool) *history.Operation {
+	if node, known := c.leaderOf(p); known {
+		if ops := c.lookUp(node, lookup{what: what, committed: committed}, p); len(ops) > 0 {
+			return ops[0]
+		}
+	}
+	return nil
+}
+
+// lookUp sends ListOffsets. It returns an operation for each success, for the caller to record.
+func (c *client) lookUp(node int32, l lookup, parts ...*part) (ops []*history.Operation) {
+	const withIsolation, withEpochs, withMaxTime = 2, 4, 7
+	req, oldest := kmsg.NewPtrListOffsetsRequest(), int16(1)
+	if l.committed {
+		req.IsolationLevel, oldest = 1, withIsolation
+	}
+	if l.what == history.LookupMaxTime {
+		oldest = withMaxTime
+	}
+	if req.Version = c.Version(kmsg.ListOffsets, oldest, 8); l.replica {
+		req.ReplicaID = anyReplica
+	}
+	t := kmsg.ListOffsetsRequestTopic{Topic: c.name}
+	for _, p := range parts {
+		q := kmsg.ListOffsetsRequestTopicPartition{Partition: p.Partition, CurrentLeaderEpoch: -1, Timestamp: c.timestamp(l.what)}
+		if !l.replica {
+			q.CurrentLeaderEpoch = c.epochOf(p, l.stale)
+		}
+		t.Partitions = append(t.Partitions, q)
+	}
+	req.Topics = []kmsg.ListOffsetsRequestTopic{t}
+	invoke := c.Now()
+	resp, _ := varied.Send[kmsg.ListOffsetsResponse](c.Client, node, req, c.Wait())
+	for _, rt := range resp.Topics {
+		for _, a := range rt.Partitions {
+			i := slices.IndexFunc(parts, func(p *part) bool { return p.Partition == a.Partition })
+			if i < 0 || a.ErrorCode != protocol.CodeNone || req.Version < oldest { // a scenario may limit versions
+				continue
+			}
+			got := &history.KeyedLookupOp{
+				TopicPartition: parts[i].TopicPartition, Lookup: l.what, Asked: max(0, t.Partitions[i].Timestamp), Committed: l.committed,
+				LeaderEpoch: -1, Offset: a.Offset, Time: a.Timestamp, Epoch: -1,
+			}
+			if req.Version >= withEpochs {
+				got.LeaderEpoch, got.Epoch = t.Partitions[i].CurrentLeaderEpoch, a.LeaderEpoch
+			}
+			if l.what == history.LookupEarliest {
+				parts[i].start = max(parts[i].start, a.Offset)
+			}
+			ops = append(ops, c.answered(node, invoke, got))
+		}
+	}
+	if len(ops) < len(parts) {
+		c.distrust()
+	}
+	return ops
+}
+
+func (c *client) answered(node int32, invoke int64, p *history.KeyedLookupOp) *history.Operation {
+	return &history.Operation{Client: c.Name, Node: node, Invoke: invoke, Complete: c.Now(), Outcome: history.OK, Tagged: history.Tag(p)}
+}
+
+// timestamp is what ListOffsets asks for.
+func (c *client) timestamp(what history.Lookup) int64 {
+	switch what {
+	case history.LookupLatest:
+		return -1
+	case history.LookupEarliest:
+		return -2
+	case history.LookupMaxTime:
+		return -3
+	}
+	return c.Now()/1e6 - int64(c.Rand.Intn(gen.Pick(c.Rand, 2*disorder, 10*disorder, 40*disorder)))
+}
+
+// epochEnds asks where any leader epoch so far ends, or the next.
+func (c *client) epochEnds(node int32, stale bool, parts []*part) {
+	t := kmsg.OffsetForLeaderEpochRequestTopic{Topic: c.name}
+	for _, p := range parts {
+		epoch := c.epochOf(p, stale)
+		asked := max(0, epoch-int32(c.Rand.Intn(gen.Pick(c.Rand, 3, 10))))
+		if c.Rand.OneIn(8) {
+			asked = epoch + 1
+		}
+		t.Partitions = append(t.Partitions, kmsg.OffsetForLeaderEpochRequestTopicPartition{Partition: p.Partition, CurrentLeaderEpoch: epoch, LeaderEpoch: asked})
+	}
+	c.askEpochEnds(node, t, parts)
+}
+
+// allEpochEnds asks for each of the last leader epochs. Faults leave some of them without records.
+func (c *client) allEpochEnds(p *part) {
+	const most = 32
+	node, known := c.leaderOf(p)
+	current := c.epochOf(p, false)
+	for asked := max(0, current-most); known && asked <= current && c.Serves(kmsg.OffsetForLeaderEpoch); asked++ {
+		q := kmsg.OffsetForLeaderEpochRequestTopicPartition{Partition: p.Partition, CurrentLeaderEpoch: current, LeaderEpoch: asked}
+		known = c.askEpochEnds(node, kmsg.OffsetForLeaderEpochRequestTopic{Topic: c.name, Partitions: []kmsg.OffsetForLeaderEpochRequestTopicPartition{q}}, []*part{p})
+	}
+}
+
+// askEpochEnds reports whether the node has responded.
+func (c *client) askEpochEnds(node int32, t kmsg.OffsetForLeaderEpochRequestTopic, parts []*part) bool {
+	const withEpochs = 2
+	req := &kmsg.OffsetForLeaderEpochRequest{Version: c.Version(kmsg.OffsetForLeaderEpoch, withEpochs, 4), ReplicaID: -1, Topics: []kmsg.OffsetForLeaderEpochRequestTopic{t}}
+	invoke := c.Now()
+	resp, err := varied.Send[kmsg.OffsetForLeaderEpochResponse](c.Client, node, req, c.Wait())
+	for _, rt := range resp.Topics {
+		for _, a := range rt.Partitions {
+			if i := slices.IndexFunc(parts, func(p *part) bool { return p.Partition == a.Partition }); i >= 0 && a.ErrorCode == protocol.CodeNone {
+				c.Record(c.answered(node, invoke, &history.KeyedLookupOp{
+					TopicPartition: parts[i].TopicPartition, Lookup: history.LookupEpochEnd, Asked: int64(t.Partitions[i].LeaderEpoch),
+					LeaderEpoch: t.Partitions[i].CurrentLeaderEpoch, Offset: a.EndOffset, Epoch: a.LeaderEpoch,
+				}))
+			}
+		}
+	}
+	return err == nil
+}
+
+// producers asks for the high watermark first. That tells which batches the node surely has.
+func (c *client) producers(node int32, p *part) {
+	ops := c.lookUp(node, lookup{what: history.LookupLatest}, p)
+	if len(ops) == 0 {
+		return
+	}
+	req := &kmsg.DescribeProducersRequest{
+		Version: c.Version(kmsg.DescribeProducers, 0, 0), Topics: []kmsg.DescribeProducersRequestTopic{{Topic: c.name, Partitions: []int32{p.Partition}}},
+	}
+	resp, _ := varied.Send[kmsg.DescribeProducersResponse](c.Client, node, req, c.Hasty())
+	if t := resp.Topics; len(t) == 1 && len(t[0].Partitions) == 1 && t[0].Partitions[0].ErrorCode == protocol.CodeNone {
+		got := ops[0].Payload().(*history.KeyedLookupOp)
+		got.Lookup, ops[0].Complete = history.LookupProducers, c.Now()
+		for _, a := range t[0].Partitions[0].ActiveProducers {
+			producer := history.ProducerEpoch{ID: a.ProducerID, Epoch: int16(a.ProducerEpoch)}
+			got.Producers = append(got.Producers, history.KeyedProducer{ProducerEpoch: producer, Sequence: a.LastSequence, Open: a.CurrentTxnStartOffset})
+		}
+	}
+	c.Record(ops[0])
+}
+
+// deleteRecords mostly leaves the greater part of a log, for compaction to work on.
+func (c *client) deleteRecords(node int32, parts []*part) {
+	t, wait := kmsg.DeleteRecordsRequestTopic{Topic: c.name}, c.Wait()
+	var ops []*history.Operation
+	for _, p := range parts {
+		offset := p.start + int64(c.Rand.Intn(int(max(0, p.high-p.start)/3+1)))
+		if c.Rand.OneIn(12) {
+			offset = gen.Pick(c.Rand, -1, p.high, p.start/2)
+		}
+		op := lane.Begin(c, c.Name, node)
+		op.Tagged = history.Tag(&history.KeyedLookupOp{TopicPartition: p.TopicPartition, Lookup: history.LookupDelete, Asked: offset, LeaderEpoch: -1, Offset: -1, Epoch: -1})
+		t.Partitions, ops = append(t.Partitions, kmsg.DeleteRecordsRequestTopicPartition{Partition: p.Partition, Offset: offset}), append(ops, op)
+		defer lane.End(c, op)
+	}
+	req := &kmsg.DeleteRecordsRequest{Version: c.Version(kmsg.DeleteRecords, 0, 2), TimeoutMillis: c.ServerTimeout(wait), Topics: []kmsg.DeleteRecordsRequestTopic{t}}
+	resp, lost := varied.Send[kmsg.DeleteRecordsResponse](c.Client, node, req, wait)
+	for i, op := range ops {
+		if protocol.Settle(op, history.Unknown, protocol.ErrNotAnswered); lost != nil {
+			protocol.Settle(op, lane.Lost(lost), lost)
+		}
+		for _, rt := range resp.Topics {
+			for _, a := range rt.Partitions {
+				switch {
+				case a.Partition != parts[i].Partition:
+				case a.ErrorCode != protocol.CodeNone:
+					protocol.Settle(op, history.Unknown, varied.Code(a.ErrorCode))
+				default:
+					protocol.Settle(op, history.OK, nil)
+					op.Payload().(*history.KeyedLookupOp).Offset, parts[i].start = a.LowWatermark, max(parts[i].start, a.LowWatermark)
+				}
+			}
+		}
+	}
+}

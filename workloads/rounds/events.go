@@ -1,0 +1,251 @@
+package rounds
+
+import (
+	"cmp"
+	"errors"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/internal/kafka/request"
+	"soak/workloads/internal/varied"
+	"soak/workloads/lane"
+	"soak/workloads/protocol"
+	"soak/workloads/workload"
+)
+
+// event is a sort of ordinary event.
+type event struct {
+	name  string           // in scenarios
+	needs workload.Feature // "": nothing
+
+	plural    string
+	ofCluster bool       // it is not aimed at one node
+	requests  []kmsg.Key // that the server must know
+	count     int        // in a round
+	linger    time.Duration
+	round     func(c *client, count int) error
+}
+
+// How many a round has. Three cold JVMs on two cores must bear them beside the other workloads.
+const (
+	connectionsPerRound = 16
+	topicsPerRound      = 5
+)
+
+const (
+	// afterRequest is above Kafka's time-out of a request. It may notice only then that a client left.
+	afterRequest = 35 * time.Second
+	// afterDeletion is above the default of log.segment.delete.delay.ms.
+	afterDeletion = 61 * time.Second
+)
+
+// allEvents happen in this order: those of each node, and meanwhile those of the cluster.
+var allEvents = []event{
+	{name: "abandon", plural: "connections that close while a fetch waits", count: connectionsPerRound, linger: afterRequest, round: (*client).abandonFetches},
+	{name: "close", plural: "connections that close cleanly", count: connectionsPerRound, linger: afterRequest, round: each(connection(false))},
+	{name: "reset", plural: "connections that are reset", count: connectionsPerRound, linger: afterRequest, round: each(connection(true))},
+	{name: "session", plural: "fetch sessions that are opened and closed", count: 5, linger: afterRequest, round: each((*client).fetchSession)},
+	{
+		name: "topic", plural: "topics that are created, written and deleted", count: topicsPerRound, linger: afterDeletion, round: (*client).topics,
+		ofCluster: true, needs: workload.TopicDeletion, requests: []kmsg.Key{kmsg.CreateTopics, kmsg.DeleteTopics},
+	},
+	{
+		name: "group", plural: "groups that are joined, left and deleted", count: 5, linger: afterRequest, round: each((*client).group),
+		ofCluster: true, needs: workload.Groups, requests: []kmsg.Key{kmsg.FindCoordinator, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.LeaveGroup, kmsg.DeleteGroups},
+	},
+	{
+		name: "producer", plural: "producers that write once", count: 5, linger: afterRequest, round: (*client).producers,
+		ofCluster: true, needs: workload.Idempotence, requests: []kmsg.Key{kmsg.CreateTopics, kmsg.InitProducerID},
+	},
+}
+
+var errNoLeader = errors.New("the topic has no leader")
+
+// connection has one response before it ends, so the node has surely accepted it.
+func connection(reset bool) func(*client) error {
+	return func(c *client) error {
+		c.EndByReset(reset)
+		defer c.HangUp()
+		_, err := c.call(c.node, request.APIVersions(c.Version(kmsg.ApiVersions, 0, 3)))
+		return err
+	}
+}
+
+// fetch reads nothing, at the end of a partition that the node leads.
+func (c *client) fetch(oldest int16) (*kmsg.FetchRequest, error) {
+	req := kmsg.NewPtrFetchRequest()
+	if req.Version = c.Version(kmsg.Fetch, oldest, 12); req.Version < 0 || len(c.Topics) == 0 {
+		return nil, errUnavailable
+	}
+	// At the start of the load, the topic may not be ready on this node.
+	err := c.insist(func() (err error) {
+		req.Topics, err = c.endOfOwnPartition(c.Topics[0].Name)
+		return err
+	})
+	if err == nil && req.Topics == nil {
+		err = errUnavailable
+	}
+	return req, err
+}
+
+// endOfOwnPartition is nil if other nodes lead all partitions.
+func (c *client) endOfOwnPartition(topic string) ([]kmsg.FetchRequestTopic, error) {
+	known := lane.Describe(c, c.node, c.Patience, topic)
+	if len(known) == 0 {
+		return nil, errNoLeader
+	}
+	var err error
+	for _, p := range known[0].Partitions {
+		if p.Leader == c.node {
+			part := kmsg.NewFetchRequestTopicPartition()
+			part.Partition, part.PartitionMaxBytes = p.Partition, 1<<20
+			part.FetchOffset, err = c.ListOffset(c.node, history.TopicPartition{Topic: topic, Partition: p.Partition}, varied.Latest)
+			return []kmsg.FetchRequestTopic{{Topic: topic, Partitions: []kmsg.FetchRequestTopicPartition{part}}}, err
+		}
+		if p.Leader < 0 {
+			err = errNoLeader
+		}
+	}
+	return nil, err
+}
+
+// abandonFetches does not count a fetch that is answered at once, as the load may fill it.
+func (c *client) abandonFetches(count int) error {
+	const serverWaits, clientWaits = 500, 20 * time.Millisecond
+	quick, err := c.fetch(4)
+	if err != nil {
+		return err
+	}
+	waiting := *quick
+	waiting.MinBytes, waiting.MaxWaitMillis = 1<<20, serverWaits
+	for tries := 2 * count; count > 0; tries-- {
+		if tries == 0 {
+			return errUnavailable
+		}
+		if _, err := c.call(c.node, quick); err != nil { // it opens the connection
+			return err
+		}
+		sent := waiting // the library may still hold the last one
+		if _, err := c.Ask(c.node, &sent, clientWaits); err != nil && lane.Lost(err) == history.Unknown {
+			count--
+		}
+	}
+	return nil
+}
+
+func (c *client) fetchSession() error {
+	const withSessions, opens, closes = 7, 0, -1
+	req, err := c.fetch(withSessions)
+	if err != nil {
+		return err
+	}
+	req.SessionEpoch = opens
+	resp, err := c.call(c.node, req)
+	if err != nil {
+		return err
+	}
+	if req.SessionID, req.SessionEpoch = resp.(*kmsg.FetchResponse).SessionID, closes; req.SessionID == 0 {
+		return errUnavailable
+	}
+	_, err = c.call(c.node, req)
+	return err
+}
+
+// topics shares the requests to the controller, which a cold server serves slowly.
+func (c *client) topics(count int) error {
+	timeout := protocol.TimeoutMillis(c.Patience)
+	create := &kmsg.CreateTopicsRequest{Version: c.Version(kmsg.CreateTopics, 0, 7), TimeoutMillis: timeout}
+	remove := &kmsg.DeleteTopicsRequest{Version: c.Version(kmsg.DeleteTopics, 0, 5), TimeoutMillis: timeout}
+	for range count {
+		name := c.newName()
+		create.Topics = append(create.Topics, kmsg.CreateTopicsRequestTopic{Topic: name, NumPartitions: 1, ReplicationFactor: c.Replicas()})
+		remove.TopicNames = append(remove.TopicNames, name)
+	}
+	if _, err := c.call(c.AnyNode(), create); err != nil {
+		return err
+	}
+	var failed error
+	for _, name := range remove.TopicNames {
+		if failed == nil {
+			failed = c.write(name, varied.Plain)
+		}
+	}
+	_, err := c.call(c.AnyNode(), remove)
+	return cmp.Or(failed, err)
+}
+
+// write does not wait for followers, which take up to a second to find a new topic.
+func (c *client) write(topic string, by protocol.Sequence) error {
+	return c.insist(func() error {
+		l := varied.Leaders(topic, 1)[0]
+		if !c.Locate(l) {
+			return errNoLeader
+		}
+		req := request.Produce(l.TopicPartition, varied.Batch(by, c.Now()/1e6, "round"))
+		req.Version, req.TimeoutMillis = c.Version(kmsg.Produce, 3, 11), protocol.TimeoutMillis(c.Patience)
+		if by == varied.Plain {
+			req.Acks = 1
+		}
+		_, err := c.call(l.Node, req)
+		return err
+	})
+}
+
+func (c *client) producers(count int) error {
+	topic := c.Prefix + "rounds.producers"
+	if !c.Ensure(topic, 1) {
+		return errUnavailable
+	}
+	return each(func(c *client) error {
+		req := kmsg.NewPtrInitProducerIDRequest()
+		req.Version = c.Version(kmsg.InitProducerID, 0, 4)
+		var resp kmsg.Response
+		err := c.insist(func() (err error) { // a broker may first have to get a block of ids
+			resp, err = c.call(c.AnyNode(), req)
+			return err
+		})
+		if err != nil {
+			return err
+		}
+		given := resp.(*kmsg.InitProducerIDResponse)
+		return c.write(topic, protocol.Sequence{Producer: given.ProducerID, Epoch: given.ProducerEpoch})
+	})(c, count)
+}
+
+func (c *client) group() error {
+	const sessionMillis, rebalanceMillis = 10_000, 3000
+	k := &varied.Coordinator{Key: c.newName()}
+	if !c.Find(k) {
+		return errors.New("the group has no coordinator")
+	}
+	join := kmsg.NewPtrJoinGroupRequest()
+	join.Version, join.Group, join.ProtocolType = c.Version(kmsg.JoinGroup, 1, 9), k.Key, "consumer"
+	join.SessionTimeoutMillis, join.RebalanceTimeoutMillis = sessionMillis, rebalanceMillis
+	join.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: new(kmsg.ConsumerMemberMetadata).AppendTo(nil)}}
+	resp, err := c.call(k.Node, join)
+	if errors.Is(err, kerr.MemberIDRequired) {
+		join.MemberID = resp.(*kmsg.JoinGroupResponse).MemberID
+		resp, err = c.call(k.Node, join)
+	}
+	if err != nil {
+		return err
+	}
+	joined := resp.(*kmsg.JoinGroupResponse)
+	nothing := kmsg.SyncGroupRequestGroupAssignment{MemberID: joined.MemberID, MemberAssignment: new(kmsg.ConsumerMemberAssignment).AppendTo(nil)}
+	for _, req := range []kmsg.Request{
+		&kmsg.SyncGroupRequest{
+			Version: c.Version(kmsg.SyncGroup, 0, 4), Group: k.Key, Generation: joined.Generation, MemberID: joined.MemberID,
+			GroupAssignment: []kmsg.SyncGroupRequestGroupAssignment{nothing},
+		},
+		&kmsg.LeaveGroupRequest{Version: c.Version(kmsg.LeaveGroup, 0, 2), Group: k.Key, MemberID: joined.MemberID},
+		&kmsg.DeleteGroupsRequest{Version: c.Version(kmsg.DeleteGroups, 0, 2), Groups: []string{k.Key}},
+	} {
+		if _, err := c.call(k.Node, req); err != nil {
+			return err
+		}
+	}
+	return nil
+}

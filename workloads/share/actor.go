@@ -1,0 +1,31 @@
+package share
+
+import (
+	"sync"
+
+	"soak/workloads/lane"
+	"soak/workloads/lane/live"
+	"soak/workloads/workload"
+)
+
+// Actor implements workload.Acting.
+func (s *settings) Actor(env *workload.Env) (_ workload.Actor, err error) {
+	a := &actor{config: *s, started: make(chan struct{})}
+	a.Actor, err = live.Actor(env, a)
+	return a, err
+}
+
+// actor keeps faults back until the group consumes.
+type actor struct {
+	workload.Actor
+	config  settings
+	started chan struct{}
+}
+
+// Lanes implements lane.Scripted.
+func (a *actor) Lanes(site lane.Site) []lane.Lane {
+	return newLanes(site, a.config, sync.OnceFunc(func() { close(a.started) }))
+}
+
+// Started implements workload.Starting.
+func (a *actor) Started() <-chan struct{} { return a.started }

@@ -1,0 +1,108 @@
+package share
+
+import (
+	"slices"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/workloads/internal/varied"
+	"soak/workloads/lane"
+	"soak/workloads/protocol"
+)
+
+const (
+	// firstRecords go to a partition before the group can have any of it.
+	firstRecords = 10
+	// closeLimit leaves a part of the two minutes in which a workload must finish.
+	closeLimit = 90 * time.Second
+)
+
+// keep leads the group through its phases.
+func (c client) keep(started func()) {
+	defer started()
+	defer func() { c.phase = over }()
+	if err := c.setUp(); err != nil {
+		c.Note("the workload share has not started: %v", err)
+		return
+	}
+	c.phase = consuming
+	if c.await(c.consumed) && c.config.Idle {
+		c.wakeIdle()
+	}
+	started()
+	for n := int32(0); n < c.config.Added && c.Rest(c.config.AddEvery); n++ {
+		c.grow()
+	}
+	for c.Rest(time.Second) {
+	}
+	c.close()
+}
+
+// wakeIdle writes to the idle partitions while no member is there. Leaders forget a group then.
+func (c client) wakeIdle() {
+	idle := c.parts[1:]
+	if !c.await(func() bool { return !slices.ContainsFunc(idle, func(p *part) bool { return !p.idled }) }) {
+		return
+	}
+	c.recess = true
+	defer func() { c.recess = false }()
+	c.await(func() bool { return !slices.ContainsFunc(c.members, func(m *membership) bool { return m.id != "" }) })
+	c.Rest(2 * time.Second) // leaders must see the connections close
+	for _, p := range idle {
+		c.writeFirst(p)
+	}
+}
+
+// grow adds a partition. Members take it up only after its first records, as slow ones would.
+func (c client) grow() {
+	op, p := lane.Begin(c, c.Name, -1), c.addPart()
+	p.held, p.hidden = true, true
+	for asked := false; p.epoch < 0; c.view() {
+		if !c.Rest(poll) {
+			return
+		}
+		asked = asked || c.createPartitions()
+	}
+	c.Succeed(op, c.step(history.ShareAdded, p.Partition))
+	c.writeFirst(p)
+}
+
+func (c client) createPartitions() bool {
+	req := &kmsg.CreatePartitionsRequest{Version: c.Version(kmsg.CreatePartitions, 0, 3), TimeoutMillis: protocol.TimeoutMillis(c.Hasty())}
+	req.Topics = []kmsg.CreatePartitionsRequestTopic{{Topic: c.name, Count: int32(len(c.parts))}}
+	resp, _ := varied.Send[kmsg.CreatePartitionsResponse](c.Client, c.AnyNode(), req, c.Hasty())
+	return len(resp.Topics) == 1 && (resp.Topics[0].ErrorCode == 0 || resp.Topics[0].ErrorCode == kerr.InvalidPartitions.Code)
+}
+
+func (c client) writeFirst(p *part) {
+	for !c.write(c.batch(p, firstRecords), nil, varied.Plain) && c.Rest(poll) {
+	}
+	p.held, p.hidden = false, false
+}
+
+// close lets the members finish all records. A leader hands out its lowest offsets first. So if a
+// later record arrives after all locks have ended, the missing ones will never come.
+func (c client) close() {
+	c.phase = closing
+	op := lane.Begin(c, c.Name, -1)
+	c.dismissDead()
+	for c.writers > 0 {
+		c.Sleep(poll)
+	}
+	c.firstProbe = c.records + 1
+	for waiting := true; waiting && c.Now()-op.Invoke < int64(closeLimit); {
+		c.Sleep(time.Second)
+		waiting = false
+		for _, p := range c.parts {
+			if len(p.open) > 0 && p.probed <= max(op.Invoke, p.stirred)+int64(c.lock+history.ShareGrace) {
+				probe := c.batch(p, 1)
+				probe.Probe, waiting = true, true
+				c.write(probe, nil, varied.Plain)
+			}
+		}
+	}
+	c.Succeed(op, c.step(history.ShareEnd, 0))
+}

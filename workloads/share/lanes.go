@@ -1,0 +1,185 @@
+package share
+
+import (
+	"encoding/base64"
+	"fmt"
+	"slices"
+	"time"
+
+	"soak/history"
+	"soak/workloads/internal/varied"
+	"soak/workloads/lane"
+)
+
+// baseName follows the run's prefix in the names of the topic, the group and the transactional id.
+const baseName = "shares"
+
+// offsetReset is the group's share.auto.offset.reset.
+type offsetReset string
+
+const (
+	resetEarliest offsetReset = "earliest"
+	resetLatest   offsetReset = "latest"
+)
+
+const (
+	// patience is above the 5 s in which a share coordinator gives up a write.
+	patience = 8 * time.Second
+	// poll is the pause of a lane that waits for another one, or for the cluster.
+	poll = 200 * time.Millisecond
+)
+
+// phase is how far the workload is.
+type phase int
+
+const (
+	creating  phase = iota // the topic
+	joining                // members join, and the group gets its settings
+	consuming              // members misbehave
+	closing                // they accept all that they get
+	over
+)
+
+// group is what the lanes share.
+type group struct {
+	config  settings
+	name    string
+	topicID [16]byte
+	parts   []*part
+	members []*membership
+
+	phase   phase
+	recess  bool          // all members stay away
+	limits  []int         // of deliveries, as the nodes show them; 0: hidden
+	lock    time.Duration // the longest that a response has named
+	writers int           // that have not returned
+
+	records, txns       uint32 // the last numbers that were given out
+	memberIDs, sessions int32
+	lastDeath, lastNap  int64    // of any member
+	located             int64    // when the share coordinator was last asked for
+	dead                []string // the ids of members that have not left
+	firstProbe          uint32   // 0: none was written
+}
+
+// part is what the lanes know of a partition. It only guides their choices.
+type part struct {
+	history.TopicPartition
+	leader int32           // -1: unknown
+	epoch  int32           // of that leader
+	epochs map[int32]int32 // the last in which each node has led
+
+	held    bool // its first records are still to come, from the keeper
+	hidden  bool // members do not fetch it yet
+	reached bool // it has delivered a record
+	stored  bool // an acknowledgement was confirmed, so the group has a start offset for good
+
+	idleSince int64 // since when fetches succeed without a record; 0: they do not
+	idled     bool  // that is recorded
+
+	open    map[uint32]bool // the records that the group has yet to finish
+	stirred int64           // when one of them may last have been locked
+	probed  int64           // when the last fetch was sent that got a probe
+}
+
+func (g *group) addPart() *part {
+	p := &part{
+		TopicPartition: history.TopicPartition{Topic: g.name, Partition: int32(len(g.parts))},
+		leader:         -1, epoch: -1, epochs: map[int32]int32{}, open: map[uint32]bool{},
+	}
+	g.parts = append(g.parts, p)
+	return p
+}
+
+// client is one lane.
+type client struct {
+	*varied.Client
+	*group
+}
+
+// newLanes makes all clients. One calls started once the group consumes, or never will.
+func newLanes(site lane.Site, config settings, started func()) (lanes []lane.Lane) {
+	team, g := &varied.Team{Site: site, Patience: patience}, &group{config: config, name: site.Prefix + baseName}
+	for n := range config.Partitions {
+		g.addPart().held = config.Idle && n > 0
+	}
+	add := func(job string, run func(client)) {
+		lanes = append(lanes, team.Lane("share-"+job, func(v *varied.Client) { run(client{v, g}) }))
+	}
+	write := func(job string, run func(client)) {
+		add(job, func(c client) {
+			g.writers++
+			defer func() { g.writers-- }()
+			if c.await(func() bool { return g.phase >= consuming }) {
+				run(c)
+			}
+		})
+	}
+	add("keeper", func(c client) { c.keep(started) })
+	add("scout", client.scout)
+	write("writer", client.writePlain)
+	if config.Transactions {
+		write("transactional-writer", client.writeTransactions)
+	}
+	for n := range config.Members {
+		m := new(membership)
+		g.members = append(g.members, m)
+		add(fmt.Sprint("heartbeat-", n+1), func(c client) { c.keepMembership(m) })
+		add(fmt.Sprint("member-", n+1), func(c client) { (&member{client: c, membership: m}).run() })
+	}
+	return lanes
+}
+
+// await reports whether something came true before the load was over.
+func (c client) await(done func() bool) bool {
+	for !done() && c.Rest(poll) {
+	}
+	return done() && !c.LoadOver()
+}
+
+// going reports whether members are needed. If the load ends during the setup, no keeper may be
+// there to say so.
+func (c client) going() bool { return c.phase != over && (c.phase >= consuming || !c.LoadOver()) }
+
+// consumed reports whether the group has stored its state for each partition that gets records.
+func (g *group) consumed() bool {
+	return !slices.ContainsFunc(g.parts[:g.config.Partitions], func(p *part) bool { return !p.held && !p.stored })
+}
+
+// scout keeps the leaders up to date.
+func (c client) scout() {
+	for ; c.going(); c.Sleep(time.Second) {
+		if c.phase > creating {
+			c.view()
+		}
+	}
+}
+
+// view asks any node for the leaders.
+func (c client) view() {
+	for _, t := range lane.Describe(c, c.AnyNode(), c.Hasty(), c.name) {
+		c.topicID = t.TopicID
+		for _, told := range t.Partitions {
+			if p := c.part(told.Partition); p != nil && told.LeaderEpoch >= p.epoch {
+				if p.leader, p.epoch = -1, told.LeaderEpoch; slices.Contains(c.Nodes, told.Leader) {
+					p.leader, p.epochs[told.Leader] = told.Leader, told.LeaderEpoch
+				}
+			}
+		}
+	}
+}
+
+// part is nil for a number that the topic should not have.
+func (g *group) part(n int32) *part {
+	if n < 0 || int(n) >= len(g.parts) {
+		return nil
+	}
+	return g.parts[n]
+}
+
+func (g *group) step(s history.ShareStep, partition int32) *history.ShareStepOp {
+	return &history.ShareStepOp{Step: s, Group: g.name, TopicPartition: history.TopicPartition{Topic: g.name, Partition: partition}}
+}
+
+// uuid is Kafka's spelling of one.
+func uuid(id [16]byte) string { return base64.RawURLEncoding.EncodeToString(id[:]) }

@@ -1,0 +1,158 @@
+package share
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/internal/kafka/request"
+	"soak/workloads/internal/varied"
+	"soak/workloads/lane"
+	"soak/workloads/protocol"
+)
+
+const (
+	resetKey, isolationKey, readCommitted = "share.auto.offset.reset", "share.isolation.level", "read_committed"
+	limitKey                              = "share.delivery.count.limit"
+	// usualAttempts is Kafka's default limit. The group waits for so many if it is unknown.
+	usualAttempts = 5
+)
+
+// setUp makes the topic and the group. The settings come after the first member: they outlast
+// everything else, and a clean-up finds them only by their group.
+func (c client) setUp() error {
+	if err := c.insist("creating its topic", c.createTopic); err != nil {
+		return err
+	}
+	c.phase = joining
+	op := lane.Begin(c, c.Name, -1)
+	if err := c.insist("joining its group", c.joined); err != nil {
+		return err
+	}
+	if err := c.insist("changing its group's settings", c.configure); err != nil {
+		return err
+	}
+	for _, node := range c.Nodes {
+		if err := c.insist(fmt.Sprintf("reading its group's settings from n%d", node), func() error { return c.configured(node) }); err != nil {
+			return err
+		}
+	}
+	c.awaitApplied()
+	start := c.step(history.ShareStart, 0)
+	start.Setup = &history.ShareSetup{
+		Members: c.config.Members, Latest: c.config.Reset == resetLatest, Transactions: c.config.Transactions,
+		Grows: c.config.Added > 0, Idle: c.config.Idle, Attempts: c.attempts(),
+	}
+	c.Succeed(op, start)
+	return nil
+}
+
+// insist tries until the load is over: a cluster may be slow, or broken for a while.
+func (c client) insist(what string, try func() error) error {
+	for {
+		err := try()
+		if err == nil {
+			return nil
+		}
+		if !c.Rest(poll) {
+			return fmt.Errorf("%s: %w", what, err)
+		}
+	}
+}
+
+func (c client) joined() error {
+	if !slices.ContainsFunc(c.members, func(m *membership) bool { return m.epoch > 0 }) {
+		return cmp.Or(c.members[0].refusal, errors.New("no coordinator was found"))
+	}
+	return nil
+}
+
+// createTopic copies the first record topic, which suits the cluster's rules. It leaves out a
+// scenario's retention, which would delete records that the group waits for.
+func (c client) createTopic() error {
+	like := c.Topics[0]
+	settings, err := c.describe(c.AnyNode(), kmsg.ConfigResourceTypeTopic, like.Name)
+	if err != nil {
+		return err
+	}
+	t := kmsg.CreateTopicsRequestTopic{Topic: c.name, NumPartitions: c.config.Partitions, ReplicationFactor: cmp.Or(int16(len(like.ReplicasOf(0))), c.Replicas())}
+	for _, s := range settings {
+		deletes := strings.Contains(s.Name, "retention.") && (like.RetentionMillis > 0 || like.RetentionBytes > 0)
+		if s.Source == kmsg.ConfigSourceDynamicTopicConfig && !deletes {
+			t.Configs = append(t.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: s.Name, Value: s.Value})
+		}
+	}
+	req := &kmsg.CreateTopicsRequest{Version: c.Version(kmsg.CreateTopics, 4, 7), TimeoutMillis: protocol.TimeoutMillis(patience), Topics: []kmsg.CreateTopicsRequestTopic{t}}
+	resp, err := varied.Send[kmsg.CreateTopicsResponse](c.Client, c.AnyNode(), req, patience)
+	if len(resp.Topics) != 1 {
+		return cmp.Or(err, protocol.ErrNotAnswered)
+	}
+	if err = varied.Code(resp.Topics[0].ErrorCode); varied.Is(err, kerr.TopicAlreadyExists) { // an earlier try got no response
+		return nil
+	}
+	return err
+}
+
+func (c client) configure() error {
+	return c.alter([]kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: resetKey, Value: new(string(c.config.Reset))}, {Name: isolationKey, Value: new(readCommitted)}})
+}
+
+func (c client) alter(settings []kmsg.IncrementalAlterConfigsRequestResourceConfig) error {
+	req := &kmsg.IncrementalAlterConfigsRequest{Version: c.Version(kmsg.IncrementalAlterConfigs, 0, 1)}
+	req.Resources = []kmsg.IncrementalAlterConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: c.name, Configs: settings}}
+	resp, err := varied.Send[kmsg.IncrementalAlterConfigsResponse](c.Client, c.AnyNode(), req, patience)
+	if len(resp.Resources) != 1 {
+		return cmp.Or(err, protocol.ErrNotAnswered)
+	}
+	return varied.Code(resp.Resources[0].ErrorCode)
+}
+
+// configured returns nil once a node has the settings, and notes its limit of deliveries. A node
+// that is down reads them before it leads again.
+func (c client) configured(node int32) error {
+	settings, err := c.describe(node, kmsg.ConfigResourceTypeGroupConfig, c.name)
+	switch {
+	case err != nil && lane.Lost(err) == history.Failed:
+		return nil
+	case err != nil:
+		return err
+	case settings.Value(resetKey) != string(c.config.Reset) || settings.Value(isolationKey) != readCommitted:
+		return errors.New("it shows the old ones")
+	}
+	limit := settings.Value(limitKey)
+	if limit == "" { // older releases have only the broker's setting
+		settings, err = c.describe(node, kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(node)), "group."+limitKey)
+		if err != nil && !varied.Is(err, kerr.ClusterAuthorizationFailed, kerr.PolicyViolation, kerr.InvalidRequest) {
+			return err
+		}
+		limit = settings.Value("group." + limitKey)
+	}
+	n, _ := strconv.Atoi(limit) // without a number, it is unknown
+	c.limits = append(c.limits, max(n, 0))
+	return nil
+}
+
+// attempts is the lowest limit of deliveries, or 0 if a node hides its own.
+func (g *group) attempts() int {
+	if len(g.limits) == 0 {
+		return 0
+	}
+	return slices.Min(g.limits)
+}
+
+func (c client) describe(node int32, kind kmsg.ConfigResourceType, name string, keys ...string) (request.Configs, error) {
+	req := request.DescribeConfigs(kind, keys, name)
+	req.Version = c.Version(kmsg.DescribeConfigs, 1, 4)
+	resp, err := varied.Send[kmsg.DescribeConfigsResponse](c.Client, node, req, c.Hasty())
+	if len(resp.Resources) != 1 {
+		return nil, cmp.Or(err, protocol.ErrNotAnswered)
+	}
+	return resp.Resources[0].Configs, varied.Code(resp.Resources[0].ErrorCode)
+}

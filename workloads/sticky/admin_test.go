@@ -1,0 +1,41 @@
+package sticky
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/workloads/lane"
+)
+
+// agreeable acknowledges every creation and deletion, and notes their kinds.
+type agreeable struct {
+	lane.Client
+	kinds []string
+}
+
+func (*agreeable) Now() int64 { return 1 }
+
+func (c *agreeable) Record(op *history.Operation) { c.kinds = append(c.kinds, op.Meta.Kind) }
+
+func (*agreeable) Ask(_ int32, req kmsg.Request, _ time.Duration) (kmsg.Response, error) {
+	if r, is := req.(*kmsg.DeleteTopicsRequest); is {
+		return &kmsg.DeleteTopicsResponse{Topics: []kmsg.DeleteTopicsResponseTopic{{Topic: r.Topics[0].Topic}}}, nil
+	}
+	return &kmsg.CreateTopicsResponse{Topics: []kmsg.CreateTopicsResponseTopic{{Topic: req.(*kmsg.CreateTopicsRequest).Topics[0].Topic}}}, nil
+}
+
+// Each change is repeated once, to confirm it.
+func TestOnARealServerItLooksAtATopicBeforeItDeletesIt(t *testing.T) {
+	for isReal, want := range map[bool]string{true: "create create create delete delete", false: "create create delete delete"} {
+		a, c := &admin{client: client{Site: lane.Site{Nodes: []int32{1}, Foreign: true, Real: isReal}}}, &agreeable{}
+		a.change(c)
+		a.change(c)
+		if got := strings.Join(c.kinds, " "); got != want {
+			t.Errorf("real: %t: %s", isReal, got)
+		}
+	}
+}
