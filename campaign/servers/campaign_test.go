@@ -19,6 +19,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/series"
 )
 
 // fake is a server and a clock. Each run is expected to take 2 minutes.
@@ -46,7 +47,7 @@ func (f *fake) Survey() (survey, error) {
 	return survey{Release: "3.9.2", Offers: swarm.Offers{Transactions: true, Tearable: true}, Violated: f.violatedSurvey}, nil
 }
 
-func (f *fake) Plan(_ uint64, offers swarm.Offers) (*scenario.Scenario, time.Duration, error) {
+func (f *fake) Plan(_ job, offers swarm.Offers) (*scenario.Scenario, time.Duration, error) {
 	f.offers = offers
 	return &scenario.Scenario{}, 2 * time.Minute, nil
 }
@@ -55,7 +56,7 @@ func (f *fake) Run(j job) (Result, error) {
 	takes := min(f.takes, cmp.Or(j.Within, f.takes))
 	f.ran, f.now = append(f.ran, j.Seed), f.now.Add(takes)
 	if len(f.ran) == f.stopAt || takes < f.takes {
-		return Result{}, errStopped
+		return Result{}, series.ErrStopped
 	}
 	r := Result{Outcome: Held}
 	if next := f.outcomes[j.Seed]; len(next) > 0 {

@@ -11,9 +11,12 @@
 // With Request.CrashPoints it is a sweep: one run shows the server's calls on its files, and each
 // seed tries faults at some of them.
 //
-// Files: sweep.go (which points come next), sweepplan.go (their scenarios),
-// prepare.go (Campaign), campaign.go (which run comes next), budget.go (how long it takes),
-// underway.go (several at once), room.go (how many the machine can take),
-// runs.go (one run and its folder), remote.go (runs on other machines), shards.go (MergeShards),
-// journal.go, result.go, tally.go, detection.go (Detect).
+// Package series decides when and where runs are made. Another kind of campaign is a campaignKind,
+// with its scenarios in profileRuns.Plan. If it has sums of its own, merging.tally joins them.
+//
+// Files: prepare.go (Campaign), campaign.go (its journal and tally), kind.go (what its runs try),
+// sweep.go (which points come next), sweepplan.go (their scenarios), local.go (its plan on this
+// machine), budget.go (how long a run takes), runs.go (one run and its folder), remote.go (its plan
+// on other machines), shards.go (MergeShards), journal.go, result.go, tally.go,
+// detection.go (Detect).
 package servers

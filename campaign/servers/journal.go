@@ -30,6 +30,14 @@ type survey struct {
 	Failures []campaign.Failure `json:"failures,omitempty"`
 }
 
+// offers are none without a survey.
+func (s *survey) offers() swarm.Offers {
+	if s == nil {
+		return swarm.Offers{}
+	}
+	return s.Offers
+}
+
 // openJournal passes each stored entry to each.
 func openJournal(dir string, h journal.Header, each func(entry)) (*journal.Journal[entry], error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {

@@ -19,6 +19,7 @@ import (
 	"soak/internal/hinted"
 	"soak/internal/machine"
 	"soak/internal/runspec"
+	"soak/internal/series"
 	"soak/internal/version"
 	"soak/results/again"
 	"soak/run"
@@ -159,15 +160,13 @@ func (c *Campaign) Run(ctx context.Context, runs child.Runner, o Options) (*Endi
 	}
 	p := &profileRuns{Campaign: &own, ctx: ctx, child: runs}
 	s := schedule{Options: o, dir: runs.Out, header: c.header, runner: p, now: time.Now, stopped: p.stopped, room: room, note: own.request.Note}
-	if asked := c.request.CrashPoints; asked != nil {
-		s.sweep, s.trying, s.From, s.Seeds = newSweep(*asked, o.Shard), c.trying, 1, 0
-	}
-	s.manifest = c.manifestWriter(&s)
+	s.sweepPoints(c.request.CrashPoints)
+	s.manifest = c.manifest(s)
 	return runSeeds(s)
 }
 
 // room is nil if the machine's load does not decide how many runs there are at a time.
-func (c *Campaign) room(jobs int) (*room, error) {
+func (c *Campaign) room(jobs int) (*series.Room, error) {
 	switch crowded := child.Admit(c.server.Profile, max(jobs, 2)); {
 	case jobs > 1:
 		return nil, crowded
@@ -180,7 +179,7 @@ func (c *Campaign) room(jobs int) (*room, error) {
 		c.request.Say("one run at a time, because the load of Docker's virtual machine is unknown; --jobs gives more")
 		return nil, nil
 	}
-	return &room{read: machine.NewMeter().Read}, nil
+	return &series.Room{Read: machine.NewMeter().Read}, nil
 }
 
 // Reproduce is the command that repeats a group's first run, with the settings as its folder has

@@ -14,6 +14,8 @@ import (
 	"soak/campaign/internal/journal"
 	"soak/internal/exitcode"
 	"soak/internal/hinted"
+	"soak/internal/series"
+	"soak/internal/shard"
 	"soak/results"
 )
 
@@ -71,7 +73,7 @@ func (c *Campaign) Make(ctx context.Context, runs child.Runner, t Task, given js
 	m := &Made{Header: c.header}
 	var err error
 	switch m.Entry, err = (&profileRuns{Campaign: c, ctx: ctx, child: runs}).make(t, given, within); {
-	case errors.Is(err, errStopped):
+	case errors.Is(err, series.ErrStopped):
 		return nil
 	case err != nil:
 		m.Trouble = TroubleOf(err)
@@ -104,10 +106,12 @@ func (p *profileRuns) make(t Task, given json.RawMessage, within time.Duration) 
 	if t.Survey || b.Survey != nil && b.Survey.Violated != "" {
 		return entry{Survey: b.Survey}, nil
 	}
-	known, j := cmp.Or(b.Survey, &survey{}), job{Seed: t.Seed, Repeat: t.Repeat, Trials: b.Trials[t.Seed], Within: within}
-	if j.Release = known.Release; p.request.CrashPoints != nil {
-		j.Scenario, j.Needs = p.trying(j.Trials)
-	} else if j.Scenario, j.Needs, err = p.Plan(t.Seed, known.Offers); err != nil {
+	j := job{Seed: t.Seed, Repeat: t.Repeat, Trials: b.Trials[t.Seed], Within: within}
+	if b.Survey != nil {
+		j.Release = b.Survey.Release
+	}
+	j.Scenario, j.Needs, err = p.Plan(j, b.Survey.offers())
+	if err != nil {
 		return none, err
 	}
 	began := time.Now()
@@ -131,9 +135,15 @@ type Remote func(tasks []Task, given json.RawMessage, back func(Task, Returned) 
 // RunRemote is Campaign.Run with the journal in dir. First one machine surveys the server, and all
 // others must have the same build of it. Then all runs that are due go out together, in waves.
 func RunRemote(dir string, asked *CrashPoints, o Options, remote Remote) (*Ending, error) {
-	w := &waves{running: running{schedule: schedule{Options: o, dir: dir}, Ending: Ending{Tally: newTally()}}, sent: map[Task]bool{}}
-	if asked != nil {
-		w.sweep, w.From, w.Options.Seeds = newSweep(*asked, o.Shard), 1, 0
+	s := schedule{Options: o, dir: dir}
+	s.sweepPoints(asked)
+	s.Shard = shard.Part{} // the machines share the seeds already
+	w := &remotePlan{
+		running: newRunning(s),
+		remote:  remote,
+		sent:    map[Task]bool{},
+		trials:  map[uint64][]trial{},
+		lowest:  s.From,
 	}
 	var surveyed Returned
 	err := remote([]Task{{Survey: true}}, nil, func(_ Task, back Returned) error {
@@ -147,18 +157,24 @@ func RunRemote(dir string, asked *CrashPoints, o Options, remote Remote) (*Endin
 		return nil, err
 	}
 	w.Progress(w.Tally, nil)
-	return &w.Ending, errors.Join(w.sendAll(remote), w.journal.Close())
+	return &w.Ending, errors.Join(series.InPods(w, w.send), w.journal.Close())
 }
 
-// waves is a campaign under way on other machines.
-type waves struct {
-	running
-	sent map[Task]bool
-	cut  bool // a task was not made, and no later one will be
+// remotePlan is the series.Plan of a campaign on other machines.
+type remotePlan struct {
+	*running
+	remote Remote
+	sent   map[Task]bool
+	lowest uint64 // each seed below it was sent or is done
+	cut    bool   // a task was not made, and no later one will be
+
+	// Of the next wave.
+	trials    map[uint64][]trial // by seed
+	firstRuns bool               // it has some, so repeats must wait
 }
 
 // begin takes the survey, which tells what the journal must have been made with.
-func (w *waves) begin(back Returned) (err error) {
+func (w *remotePlan) begin(back Returned) (err error) {
 	switch {
 	case back.Made == nil:
 		return exitcode.Wrap(exitcode.Inconclusive, "the server was not surveyed: "+cmp.Or(back.Missing, "the campaign ended before"), nil, "")
@@ -166,14 +182,14 @@ func (w *waves) begin(back Returned) (err error) {
 		return w.trouble(back.Made)
 	}
 	w.header = back.Header
-	if w.journal, err = openJournal(w.dir, w.header, w.resume()); err != nil {
+	if err := w.openJournal(); err != nil {
 		return err
 	}
 	if found := back.Entry.Survey; found != nil && (w.survey == nil || w.ViolatedSurvey == "" && found.Violated != "") {
 		err = w.record(back.Entry)
 	}
 	if err == nil {
-		err = w.refuseEmptySweep()
+		err = w.kind.refuseEmpty(w.dir)
 	}
 	if err != nil {
 		return errors.Join(err, w.journal.Close())
@@ -181,7 +197,7 @@ func (w *waves) begin(back Returned) (err error) {
 	return nil
 }
 
-func (w *waves) trouble(m *Made) error {
+func (w *remotePlan) trouble(m *Made) error {
 	t := *m.Trouble
 	if m.Folder != "" {
 		t.Hint = "the nodes' logs are in " + filepath.Join(w.dir, m.Folder)
@@ -189,63 +205,60 @@ func (w *waves) trouble(m *Made) error {
 	return t.Err()
 }
 
-func (w *waves) sendAll(remote Remote) error {
-	for !w.cut {
-		b := brief{Survey: w.survey}
-		tasks, err := w.due(&b)
-		if err != nil || len(tasks) == 0 {
-			return err
-		}
-		if b.Survey != nil { // the calls are many, and only this machine needs them
-			b.Survey = &survey{Release: b.Survey.Release, Offers: b.Survey.Offers}
-		}
-		given, err := json.Marshal(b)
-		if err == nil {
-			err = remote(tasks, given, w.land)
-		}
-		if err != nil {
-			return err
-		}
+// Next chooses a task that has not been sent. Repeats have a wave of their own, after the seeds.
+func (w *remotePlan) Next() (t Task, due bool, err error) {
+	if w.cut {
+		return Task{}, false, nil
 	}
-	return nil
+	j, found := w.kind.nextRun(w.lowest, func(seed uint64) bool { return w.sent[Task{Seed: seed}] })
+	endless := w.sweep == nil && w.Options.Seeds == 0 // no Job can have all these seeds
+	if !found || endless {
+		t, due = w.nextRepeat()
+		return t, due, nil
+	}
+	t = Task{Seed: j.Seed}
+	w.sent[t] = true
+	w.lowest = j.Seed
+	w.firstRuns = true
+	if len(j.Trials) > 0 {
+		w.trials[j.Seed] = j.Trials
+	}
+	return t, true, w.recordBatch(j)
 }
 
-// due are the tasks that can begin now, and have not been sent.
-func (w *waves) due(b *brief) (tasks []Task, err error) {
-	add := func(t Task) {
-		if !w.sent[t] {
-			w.sent[t], tasks = true, append(tasks, t)
-		}
-	}
-	if w.sweep != nil {
-		b.Trials = map[uint64][]trial{}
-		sent := func(seed uint64) bool { return w.sent[Task{Seed: seed}] }
-		for next := w.sweep.next(sent); len(next.Trials) > 0 && err == nil; next = w.sweep.next(sent) {
-			if b.Trials[next.Seed] = next.Trials; w.sweep.open[next.Seed] == nil {
-				err = w.record(entry{Batch: &next})
-			}
-			add(Task{Seed: next.Seed})
-		}
-		return tasks, err
-	}
-	for i := range w.Options.Seeds {
-		if seed := w.From + i; len(w.bySeed[seed]) == 0 {
-			add(Task{Seed: seed})
-		}
-	}
-	if len(tasks) > 0 {
-		return tasks, nil
+// nextRepeat chooses another run of a seed with a new failure, unless the wave has first runs.
+func (w *remotePlan) nextRepeat() (t Task, due bool) {
+	if w.firstRuns {
+		return Task{}, false
 	}
 	for _, g := range w.Groups {
 		for repeat := g.Runs; repeat <= w.Repeat; repeat++ {
-			add(Task{Seed: g.Seed, Repeat: repeat})
+			if t := (Task{Seed: g.Seed, Repeat: repeat}); !w.sent[t] {
+				w.sent[t] = true
+				return t, true
+			}
 		}
 	}
-	return tasks, nil
+	return Task{}, false
 }
 
-// land counts a run. One of another build says nothing for this one, but a violation stands.
-func (w *waves) land(t Task, back Returned) error {
+// send has other machines make a wave of tasks. Their brief has the survey and their trials.
+func (w *remotePlan) send(wave []Task, ended func(Task, Returned) error) error {
+	b := brief{Trials: w.trials}
+	if w.survey != nil { // the calls are many, and only this machine needs them
+		b.Survey = &survey{Release: w.survey.Release, Offers: w.survey.Offers}
+	}
+	given, err := json.Marshal(b)
+	if err != nil {
+		return err
+	}
+	clear(w.trials)
+	w.firstRuns = false
+	return w.remote(wave, given, ended)
+}
+
+// Record counts a run. One of another build says nothing for this one, but a violation stands.
+func (w *remotePlan) Record(t Task, back Returned, _ series.Crowd) error {
 	why := back.Missing
 	switch {
 	case back.Made == nil:

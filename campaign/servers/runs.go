@@ -27,6 +27,7 @@ import (
 	"soak/internal/exitcode"
 	"soak/internal/hinted"
 	"soak/internal/runfiles"
+	"soak/internal/series"
 	"soak/results"
 	"soak/results/again"
 	"soak/results/words"
@@ -43,12 +44,16 @@ type profileRuns struct {
 func (p *profileRuns) stopped() bool { return p.ctx.Err() != nil }
 
 // Plan implements runner.
-func (p *profileRuns) Plan(seed uint64, offers swarm.Offers) (*scenario.Scenario, time.Duration, error) {
+func (p *profileRuns) Plan(j job, offers swarm.Offers) (*scenario.Scenario, time.Duration, error) {
+	if p.request.CrashPoints != nil {
+		s, expected := p.trying(j.Trials)
+		return s, expected, nil
+	}
 	if p.named != nil {
 		return p.named, p.expected, nil
 	}
 	p.server.Offers = offers
-	s := swarm.Draw(seed, p.server)
+	s := swarm.Draw(j.Seed, p.server)
 	return s, s.Expected(), nil
 }
 
@@ -72,7 +77,7 @@ func (p *profileRuns) Survey() (none survey, err error) {
 	made := p.runFile(p.ctx, file, surveySeed, s, needs)
 	if made.Folder == nil || made.Report == nil {
 		if p.stopped() {
-			return none, errStopped
+			return none, series.ErrStopped
 		}
 		return none, made.Err
 	}
@@ -82,7 +87,7 @@ func (p *profileRuns) Survey() (none survey, err error) {
 	switch {
 	case p.stopped() && wouldVanish: // the next pod's survey might hold
 	case p.stopped():
-		err = errStopped
+		err = series.ErrStopped
 	case err == nil && !again.Whole(run):
 		return none, exitcode.Wrap(exitcode.Harness, "starting the server", errors.New(cmp.Or(report.HarnessError, report.Sentence)), "the nodes' logs are in "+folder.Logs())
 	}
@@ -112,7 +117,7 @@ func (p *profileRuns) Survey() (none survey, err error) {
 	found.Offers.Administered = scenario.Administered(*setup.Options(0).Server)
 	found.Offers.Tiered, found.Offers.LogDirs, found.Offers.OldLevels = offers(chaos.ExtraTiered), offers(chaos.ExtraLogDir), offers(chaos.ExtraOldLevels)
 	if p.stopped() && !wouldVanish {
-		return none, errStopped
+		return none, series.ErrStopped
 	}
 	p.request.Say("%s has %s", run.Server.Name(), found.Offers)
 	return found, nil
@@ -137,7 +142,7 @@ func (p *profileRuns) Run(j job) (none Result, err error) {
 	now, err := p.identify(p.ctx)
 	p.placing.Unlock()
 	if p.stopped() {
-		return none, errStopped
+		return none, series.ErrStopped
 	}
 	if err = cmp.Or(err, p.header.Admit(p.child.Out, now)); err != nil {
 		return none, err
@@ -168,7 +173,7 @@ func (p *profileRuns) Run(j job) (none Result, err error) {
 	if !p.stopped() {
 		p.request.Note("the run of seed %d was interrupted, as --time is over; the same command makes it again", j.Seed)
 	}
-	return none, errStopped
+	return none, series.ErrStopped
 }
 
 // jobWords say what a run is about to do.

@@ -5,11 +5,10 @@ import (
 	"encoding/json"
 	"errors"
 	"maps"
-	"os"
 	"slices"
 
 	"soak/campaign/internal/journal"
-	"soak/internal/hinted"
+	"soak/internal/series"
 	"soak/internal/shard"
 )
 
@@ -22,8 +21,8 @@ type shardDetails struct {
 	CrashPoints *CrashPoints   `json:"crash_points,omitempty"`
 }
 
-// manifestWriter gives what notes whether the shard has finished.
-func (c *Campaign) manifestWriter(s *schedule) func(finished bool) error {
+// manifest says what a shard of the campaign was asked to do.
+func (c *Campaign) manifest(s schedule) series.Shard {
 	h, asked := c.header, c.request.CrashPoints
 	limit := s.Time
 	if asked != nil { // a sweep ends with its last point
@@ -39,9 +38,10 @@ func (c *Campaign) manifestWriter(s *schedule) func(finished bool) error {
 		"the flags that shape runs": shard.Sum(c.portable.Hidden().ByFlag(), c.portable.SecretsSum(), h.Flags["duration"], asked),
 		shard.Extent:                shard.ExtentOf(s.From, s.Seeds, limit),
 	}
-	details := shardDetails{h, c.Software(), s.From, s.Seeds, asked}
-	return func(finished bool) error {
-		return shard.Manifest{Kind: shard.Real, Part: s.Shard, Plan: plan, Finished: finished, Journal: journal.File}.Write(s.dir, details)
+	return series.Shard{
+		Manifest: shard.Manifest{Kind: shard.Real, Part: s.Shard, Plan: plan, Journal: journal.File},
+		Dir:      s.dir,
+		Details:  shardDetails{h, c.Software(), s.From, s.Seeds, asked},
 	}
 }
 
@@ -58,13 +58,8 @@ func MergeShards(set *shard.Set, dir string) (*Merged, error) {
 	if err := set.Shards[0].ReadDetails(&m.shardDetails); err != nil {
 		return nil, err
 	}
-	if err := os.MkdirAll(dir, 0o755); err != nil {
-		return nil, &hinted.Problem{Msg: "making the merged folder", Err: err, Hint: "choose another with --out DIR"}
-	}
-	for _, s := range set.Shards {
-		if err := m.take(s); err != nil {
-			return nil, err
-		}
+	if err := series.Merge(set, dir, m.take); err != nil {
+		return nil, err
 	}
 	m.order()
 	return &Merged{m.tally(), m.Software, m.Seeds}, m.store()
@@ -178,12 +173,7 @@ func (m *merging) tally() *Tally {
 		t.Release, t.ViolatedSurvey = m.survey.Release, m.survey.Violated
 	}
 	for _, e := range m.runs {
-		if r := e.Result; r.Seed >= m.From && (m.Seeds == 0 || r.Seed-m.From < m.Seeds) {
-			t.add(r)
-		}
-		if e.Result.judged() {
-			t.Release = cmp.Or(t.Release, e.Result.Release)
-		}
+		t.addInRange(e.Result, series.SeedRange{From: m.From, Count: m.Seeds})
 	}
 	if m.CrashPoints != nil {
 		t.Swept = sweptTogether(m.sweeps)

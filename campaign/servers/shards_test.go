@@ -9,11 +9,10 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"soak/chaos"
-	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/series"
 	"soak/internal/shard"
 )
 
@@ -27,7 +26,7 @@ type filed struct {
 func (f filed) Run(j job) (Result, error) {
 	r, err := f.runner.Run(j)
 	if err != nil {
-		f.stopped.Store(errors.Is(err, errStopped))
+		f.stopped.Store(errors.Is(err, series.ErrStopped))
 		return r, err
 	}
 	folder, err := os.MkdirTemp(f.dir, "run-")
@@ -49,11 +48,8 @@ func runShard(t *testing.T, f *fake, server runner, number int, asked *CrashPoin
 	if number > 0 {
 		s.Shard = shard.Part{Number: number, Of: 3}
 	}
-	if asked != nil {
-		s.sweep, s.Seeds = newSweep(*asked, s.Shard), 0
-		s.trying = func([]trial) (*scenario.Scenario, time.Duration) { return &scenario.Scenario{}, time.Minute }
-	}
-	s.manifest = (&Campaign{header: s.header, request: Request{CrashPoints: asked}}).manifestWriter(&s)
+	s.sweepPoints(asked)
+	s.manifest = (&Campaign{header: s.header, request: Request{CrashPoints: asked}}).manifest(s)
 	end, err := runSeeds(s)
 	if err != nil {
 		t.Fatal(err)

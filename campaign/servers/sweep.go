@@ -4,13 +4,16 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
+	"fmt"
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"soak/campaign"
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/hinted"
 	"soak/internal/nodedisk"
 	"soak/internal/shard"
 )
@@ -111,7 +114,7 @@ func (p *progress) turn() int {
 	return 1 + p.room()
 }
 
-// sweep decides which trials come next. All that it knows follows from the journal.
+// sweep is the campaignKind that tries crash points. It decides which trials come next.
 type sweep struct {
 	CrashPoints
 	part   shard.Part
@@ -124,6 +127,7 @@ type sweep struct {
 	last   uint64             // seed
 	failed []FailedPoint
 
+	surveyed bool
 	ofSurvey []campaign.Failure // that the server has without any trial
 }
 
@@ -138,11 +142,32 @@ func (t trial) call() nodedisk.Point {
 	return nodedisk.Point{Call: nodedisk.Call(t.Call), File: t.File}
 }
 
+func (s *sweep) takeEntry(e entry, t *Tally) {
+	s.take(e)
+	t.Swept = s.summary()
+}
+
+func (s *sweep) nextRun(_ uint64, underWay func(seed uint64) bool) (job, bool) {
+	b := s.next(underWay)
+	return job{Seed: b.Seed, Trials: b.Trials, newBatch: s.open[b.Seed] == nil}, len(b.Trials) > 0
+}
+
+func (s *sweep) refuseEmpty(dir string) error {
+	if !s.surveyed || len(s.trials)+len(s.others) > 0 {
+		return nil
+	}
+	return &hinted.Problem{
+		Msg:  fmt.Sprintf("no point to try: the server made %d sorts of call on its data folder, and none fits", len(s.parts)),
+		Hint: "the line survey of " + filepath.Join(dir, campaign.JournalFile) + " lists them; change --crash-files or --crash-faults, or the profile's data folder",
+	}
+}
+
 // take counts an entry of the journal in.
 func (s *sweep) take(e entry) {
 	switch {
 	case e.Survey != nil:
 		s.learn(e.Survey.Calls)
+		s.surveyed = true
 		s.ofSurvey = e.Survey.Failures
 	case e.Batch != nil:
 		s.begin(e.Batch)

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"soak/chaos"
 	"soak/chaos/scenario"
@@ -50,8 +49,8 @@ func (s *sweptServer) Run(j job) (Result, error) {
 func (s *sweptServer) sweep(t *testing.T, dir string, asked CrashPoints) (*Swept, error) {
 	t.Helper()
 	o := s.options(dir)
-	o.runner, o.sweep = s, newSweep(asked, o.Shard)
-	o.trying = func([]trial) (*scenario.Scenario, time.Duration) { return &scenario.Scenario{}, time.Minute }
+	o.runner = s
+	o.sweepPoints(&asked)
 	end, err := runSeeds(o)
 	return end.Swept, err
 }

@@ -1,11 +1,13 @@
 package servers
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"time"
 
 	"soak/campaign"
+	"soak/internal/series"
 )
 
 // Group is the seeds whose runs have one failure, by its identity.
@@ -87,6 +89,17 @@ func sum[K comparable](counts map[K]int) (all int) {
 		all += n
 	}
 	return all
+}
+
+// addInRange counts a result whose seed is in the range. Any run with a verdict may name the
+// release; an upgrade that ended early has none, and names only its first release.
+func (t *Tally) addInRange(r *Result, seeds series.SeedRange) {
+	if r.judged() {
+		t.Release = cmp.Or(t.Release, r.Release)
+	}
+	if seeds.Contains(r.Seed) {
+		t.add(r)
+	}
 }
 
 func (t *Tally) add(r *Result) {

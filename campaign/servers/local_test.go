@@ -11,6 +11,7 @@ import (
 	"soak/campaign"
 	"soak/checkers"
 	"soak/internal/machine"
+	"soak/internal/series"
 )
 
 // host is a machine and a server whose runs take two minutes of a bubble's time.
@@ -78,7 +79,7 @@ func (h *host) campaign(t *testing.T, o Options) (end *Ending, err error) {
 	s.Seeds, s.Time, s.Jobs = o.Seeds, o.Time, o.Jobs
 	s.runner, s.now, s.note = h, time.Now, func(string, ...any) { h.notes++ }
 	if o.Jobs == 0 {
-		s.room = &room{read: h.read}
+		s.room = &series.Room{Read: h.read}
 	}
 	synctest.Test(t, func(*testing.T) { end, err = runSeeds(s) })
 	if len(h.crowds) > 0 {
@@ -194,19 +195,6 @@ func TestAViolationCountsAlthoughStarvedAndIsRepeatedAlone(t *testing.T) {
 	end, err := h.campaign(t, Options{Seeds: 12})
 	if err != nil || end.Seeds != 12 || end.Groups[0].Shown != 4 || !slices.Equal(crowds, []int{5, 1, 1, 1}) || h.notes != 1 {
 		t.Errorf("seed 2 ran as one of %v, with %d notes; %+v: %v", crowds, h.notes, end.Tally, err)
-	}
-}
-
-func TestTheCeilingRisesAgain(t *testing.T) {
-	var r room
-	r.backOff(4)
-	r.backOff(5)
-	for range forgiving - 1 {
-		r.ended()
-	}
-	before := r.ceiling
-	if r.ended(); before != 3 || r.ceiling != 4 {
-		t.Errorf("the ceiling was %d, then %d", before, r.ceiling)
 	}
 }
 

@@ -1,9 +1,8 @@
-package servers
+package series
 
 import (
 	"slices"
 
-	"soak/checkers"
 	"soak/internal/machine"
 )
 
@@ -30,31 +29,31 @@ const (
 	forgiving = 10
 )
 
-// second is one reading, and how many runs were under way.
-type second struct {
+// loadSample is one reading, and how many runs were under way.
+type loadSample struct {
 	machine.Load
 	runs int
 }
 
-// room decides whether the machine can take one more run. It knows no server: the cost of a run is
+// Room decides whether the machine can take one more run. It knows no server: the cost of a run is
 // the machine's load divided by the runs. Other programs' work counts as theirs, which errs towards
 // fewer runs. Containers count too, although they are no children of Soak.
-type room struct {
-	read func() (machine.Load, error)
+type Room struct {
+	Read func() (machine.Load, error)
 
-	seconds   []second // the last ones
-	known     bool     // the cost of a run
-	sinceLast int      // seconds since a run began
-	mostFree  int64    // memory
-	memory    int64    // the most that a run took
-	ceiling   int      // of runs at once, after starvation; 0: none
-	unstarved int      // runs since the ceiling moved
+	seconds   []loadSample // the last ones
+	known     bool         // the cost of a run
+	sinceLast int          // seconds since a run began
+	mostFree  int64        // memory
+	memory    int64        // the most that a run took
+	ceiling   int          // of runs at once, after starvation; 0: none
+	unstarved int          // runs since the ceiling moved
 }
 
 // look takes a reading, and reports whether the machine is starved. A machine that cannot be read
 // has no room.
-func (r *room) look(runs int) (starved bool) {
-	l, err := r.read()
+func (r *Room) look(runs int) (starved bool) {
+	l, err := r.Read()
 	if err != nil {
 		r.seconds = nil
 		return false
@@ -64,14 +63,14 @@ func (r *room) look(runs int) (starved bool) {
 		return false
 	}
 	r.memory = max(r.memory, (r.mostFree-l.Free)/int64(runs))
-	r.seconds = append(r.seconds[max(0, len(r.seconds)+1-remembered):], second{l, runs})
+	r.seconds = append(r.seconds[max(0, len(r.seconds)+1-remembered):], loadSample{l, runs})
 	r.sinceLast++
 	r.known = r.known || len(r.seconds) >= firstLook
 	return len(r.seconds) >= starving && r.pressure(starving) >= starvedPressure
 }
 
 // pressure is the mean of the last n seconds.
-func (r *room) pressure(n int) (mean int) {
+func (r *Room) pressure(n int) (mean int) {
 	for _, s := range r.seconds[len(r.seconds)-n:] {
 		mean += s.Pressure
 	}
@@ -79,7 +78,7 @@ func (r *room) pressure(n int) (mean int) {
 }
 
 // cost is that of one run, in cores.
-func (r *room) cost() float64 {
+func (r *Room) cost() float64 {
 	var busy, runs float64
 	for _, s := range r.seconds {
 		busy, runs = busy+s.Busy, runs+float64(s.runs)
@@ -87,9 +86,12 @@ func (r *room) cost() float64 {
 	return busy / runs
 }
 
-// admits reports whether a run may begin beside so many others.
-func (r *room) admits(others int) bool {
-	if !r.known || min(r.sinceLast, len(r.seconds)) < settling || r.ceiling > 0 && others >= r.ceiling {
+// admits reports whether a run may begin beside so many others. The load must be known, have
+// settled since the last run began, and leave enough CPU and memory.
+func (r *Room) admits(others int) bool {
+	settled := min(r.sinceLast, len(r.seconds)) >= settling
+	atCeiling := r.ceiling > 0 && others >= r.ceiling
+	if !r.known || !settled || atCeiling {
 		return false
 	}
 	now, share := r.seconds[len(r.seconds)-1], usableShare
@@ -101,25 +103,46 @@ func (r *room) admits(others int) bool {
 		now.Free >= 2*r.memory+spareMemory
 }
 
-func (r *room) began() { r.sinceLast = 0 }
+func (r *Room) began() { r.sinceLast = 0 }
 
-// ended takes a run that did not suffer from the others.
-func (r *room) ended() {
+// Suffered reports whether the runs beside it have starved a run that has ended, and then admits
+// fewer at a time. A run that held did not suffer. blamesMachine is BlamesMachine of its verdict.
+// Without a Room, no run suffers.
+func (r *Room) Suffered(crowd Crowd, held, blamesMachine bool) bool {
+	if r == nil {
+		return false
+	}
+	starved := crowd.Starved || blamesMachine
+	if crowd.Peak == 1 || held || !starved {
+		r.ended()
+		return false
+	}
+	r.backOff(crowd.Peak)
+	return true
+}
+
+// Ceiling is the most runs at a time since a run has suffered; 0 if none has.
+func (r *Room) Ceiling() int { return r.ceiling }
+
+// ended counts a run that did not suffer from the others. After enough of them, the ceiling rises.
+func (r *Room) ended() {
 	r.known = true
-	if r.unstarved++; r.ceiling > 0 && r.unstarved >= forgiving {
-		r.ceiling, r.unstarved = r.ceiling+1, 0
+	r.unstarved++
+	if r.ceiling > 0 && r.unstarved >= forgiving {
+		r.ceiling++
+		r.unstarved = 0
 	}
 }
 
-// backOff takes a run that was starved as one of so many.
-func (r *room) backOff(crowd int) {
+// backOff lowers the ceiling below the size of a crowd in which a run was starved.
+func (r *Room) backOff(crowd int) {
 	if r.ceiling == 0 || r.ceiling >= crowd {
 		r.ceiling = crowd - 1
 	}
 	r.unstarved = 0
 }
 
-// blamesMachine reports whether checkers put something down to a machine that was too slow.
-func (r *Result) blamesMachine() bool {
-	return slices.ContainsFunc(r.Excused, func(x checkers.Excuse) bool { return x == "cpu-starvation" || x == "stall" })
+// BlamesMachine reports whether a verdict's excuses put something down to a slow machine.
+func BlamesMachine[Excuse ~string](excuses []Excuse) bool {
+	return slices.Contains(excuses, "cpu-starvation") || slices.Contains(excuses, "stall")
 }

@@ -1,0 +1,33 @@
+package servers
+
+import "soak/internal/series"
+
+// campaignKind decides what the runs of a campaign try: a range of seeds, or a sweep. All that it
+// knows must follow from the journal. Then it resumes, and runs in shards and in pods.
+type campaignKind interface {
+	// takeEntry learns from an entry of the journal, and renews the kind's own sums in the tally.
+	takeEntry(entry, *Tally)
+	// nextRun chooses a run whose seed is not under way. Seeds below lowest need no look.
+	nextRun(lowest uint64, underWay func(seed uint64) bool) (j job, found bool)
+	// refuseEmpty returns an error if the survey has left nothing to try. dir has the journal.
+	refuseEmpty(dir string) error
+}
+
+// seedCampaign is the kind of campaign that runs each seed of a range.
+type seedCampaign struct {
+	seeds series.SeedRange
+	done  map[uint64]bool
+}
+
+func (s *seedCampaign) takeEntry(e entry, _ *Tally) {
+	if e.Result != nil {
+		s.done[e.Result.Seed] = true
+	}
+}
+
+func (s *seedCampaign) nextRun(lowest uint64, underWay func(seed uint64) bool) (job, bool) {
+	seed, found := s.seeds.Next(lowest, func(seed uint64) bool { return s.done[seed] || underWay(seed) })
+	return job{Seed: seed}, found
+}
+
+func (s *seedCampaign) refuseEmpty(string) error { return nil }
