@@ -3,18 +3,25 @@ package wire
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/kafka/schema"
 )
 
 // message is what kmsg's requests and responses have in common.
 type message interface {
-	Key() int16
+	schema.Message
 	MaxVersion() int16
-	GetVersion() int16
-	SetVersion(int16)
-	AppendTo([]byte) []byte
 	ReadFrom([]byte) error
+}
+
+// peerKeys are the requests that brokers send each other, or forward to the controller.
+var peerKeys = []kmsg.Key{
+	kmsg.Fetch, kmsg.CreateTopics, kmsg.DeleteTopics, kmsg.CreatePartitions, kmsg.InitProducerID,
+	kmsg.AlterConfigs, kmsg.IncrementalAlterConfigs, kmsg.ElectLeaders, kmsg.ControlledShutdown,
+	kmsg.AlterPartition, kmsg.BrokerRegistration,
 }
 
 // peerVersion is the version in which a body travels between brokers: the newest, whose fields include all older ones. DeleteTopics
@@ -29,7 +36,7 @@ func peerVersion(m message) int16 {
 // appendBody appends key, version and body. The message's own version, in which a client may have to be answered, is
 // put back.
 func appendBody(buf []byte, m message) ([]byte, error) {
-	if _, ok := responseShapes[m.Key()]; !ok {
+	if !slices.Contains(peerKeys, kmsg.Key(m.Key())) {
 		return buf, fmt.Errorf("encoding a peer message: a %T is not among what brokers send each other", m)
 	}
 	own := m.GetVersion()
@@ -41,14 +48,13 @@ func appendBody(buf []byte, m message) ([]byte, error) {
 	return m.AppendTo(buf), nil
 }
 
-// readBody decodes a body that must be a T. Brokers send each other those requests whose responses
-// have shapes.
-func readBody[T message](b []byte, shapes map[int16]shape, make func(key int16) message) (body T, err error) {
+// readBody decodes a body that must be a T.
+func readBody[T message](b []byte, make func(key int16) message) (body T, err error) {
 	if len(b) < 4 {
 		return body, errShort
 	}
 	key, version, rest := int16(binary.BigEndian.Uint16(b)), int16(binary.BigEndian.Uint16(b[2:])), b[4:]
-	if _, ok := responseShapes[key]; !ok {
+	if !slices.Contains(peerKeys, kmsg.Key(key)) {
 		return body, fmt.Errorf("body of key %d, which brokers do not send each other", key)
 	}
 	m := make(key)
@@ -57,7 +63,7 @@ func readBody[T message](b []byte, shapes map[int16]shape, make func(key int16) 
 	if !ok || version < 0 || version != peerVersion(m) {
 		return body, fmt.Errorf("%T in version %d", m, version)
 	}
-	left, err := shapes[key].check(version, rest)
+	left, err := checkBody(m, rest)
 	if err == nil && left != 0 {
 		err = fmt.Errorf("%d bytes too many", left)
 	}
@@ -71,9 +77,9 @@ func readBody[T message](b []byte, shapes map[int16]shape, make func(key int16) 
 }
 
 func readRequest[T message](b []byte) (T, error) {
-	return readBody[T](b, requestShapes, func(key int16) message { return kmsg.RequestForKey(key) })
+	return readBody[T](b, func(key int16) message { return kmsg.RequestForKey(key) })
 }
 
 func readResponse[T message](b []byte) (T, error) {
-	return readBody[T](b, responseShapes, func(key int16) message { return kmsg.ResponseForKey(key) })
+	return readBody[T](b, func(key int16) message { return kmsg.ResponseForKey(key) })
 }

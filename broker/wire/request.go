@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/broker/api"
+	"soak/internal/kafka/schema"
 )
 
 // MaxRequest is the default bound of a client request, in bytes without its length prefix: Kafka's
@@ -119,12 +120,12 @@ func ParseRequest(frame []byte) (*Request, error) {
 	out.ClientID = string(w.skip(w.length(2)))
 	if req.IsFlexible() {
 		w.flexible = true
-		w.taggedFields(nil)
+		w.taggedFields("", &schema.StructLayout{})
 	}
 	if w.err != nil {
 		return nil, fmt.Errorf("%w: header of %s version %d: %w", ErrMalformed, kmsg.NameForKey(key), version, w.err)
 	}
-	if _, err := requestShapes[key].check(version, w.src); err != nil {
+	if _, err := checkBody(req, w.src); err != nil {
 		return nil, fmt.Errorf("%w: %s version %d: %w", ErrMalformed, kmsg.NameForKey(key), version, err)
 	}
 	if err := req.ReadFrom(w.src); err != nil {

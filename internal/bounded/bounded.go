@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/kafka/schema"
 	"soak/internal/operror"
 )
 
@@ -79,62 +80,79 @@ func (w *walk) charge(bytes int64) {
 	}
 }
 
-func (w *walk) response(key kmsg.Key, version int16, rest []byte) error {
-	l := layoutOf(key, version)
-	if l == nil {
+// emptyResponse returns nil if franz-go does not know the response or its version.
+func emptyResponse(key kmsg.Key, version int16) kmsg.Response {
+	resp := key.Response()
+	if resp == nil || version < 0 || version > resp.MaxVersion() {
 		return nil
 	}
-	w.Src, w.flexible = rest, l.flexible
+	resp.SetVersion(version)
+	return resp
+}
+
+func (w *walk) response(key kmsg.Key, version int16, rest []byte) error {
+	resp := emptyResponse(key, version)
+	if resp == nil {
+		return nil
+	}
+	w.Src, w.flexible = rest, resp.IsFlexible()
 	if key != kmsg.ApiVersions { // whose header never has tags
 		w.tags(nil)
-	} else if head := w.Reader; head.Int16() == kerr.UnsupportedVersion.Code && l.flexible {
+	} else if head := w.Reader; head.Int16() == kerr.UnsupportedVersion.Code && w.flexible {
 		return nil // servers refuse in several layouts, and franz-go reads them without tags
-	} else if w.library == KafkaGo && !l.flexible && head.Int32() < 0 {
+	} else if w.library == KafkaGo && !w.flexible && head.Int32() < 0 {
 		return errors.New("ApiKeys is null") // kafka-go would panic
 	}
-	if w.field(&l.body); w.err == nil && !w.Ok() {
+	w.structure(schema.Of(resp))
+	if w.err == nil && !w.Ok() {
 		return errCut
 	}
 	return w.err
 }
 
-func (w *walk) field(f *field) {
-	switch f.shape {
-	case fixed:
-		w.Span(f.size)
-	case text:
+func (w *walk) structure(layout *schema.StructLayout) {
+	for _, f := range layout.Untagged {
+		w.field(f)
+	}
+	w.tags(layout.Tagged)
+}
+
+// field passes over one field, and charges the memory that its arrays will take.
+func (w *walk) field(f *schema.Field) {
+	switch f.Kind {
+	case schema.Fixed:
+		w.Span(f.Size)
+	case schema.String:
 		w.Span(w.length(f))
-	case blob:
-		w.open(f.name, w.Span(w.length(f)))
-	case array:
+	case schema.Bytes:
+		w.open(f.Name, w.Span(w.length(f)))
+	case schema.Array:
 		n := w.length(f)
-		for w.charge(int64(n) * int64(f.size)); n > 0 && w.ok(); n-- {
-			w.field(&f.parts[0])
+		w.charge(int64(n) * int64(f.Element.Size))
+		for ; n > 0 && w.ok(); n-- {
+			w.field(f.Element)
 		}
-	case nullable:
+	case schema.NullableStruct:
 		if w.Int8() != -1 {
-			w.field(&f.parts[0])
+			w.structure(f.Layout)
 		}
-	case structure:
-		for i := range f.parts {
-			w.field(&f.parts[i])
-		}
-		w.tags(f.tagged)
+	case schema.Struct:
+		w.structure(f.Layout)
 	}
 }
 
 // length is 0 for null, and after a failure.
-func (w *walk) length(f *field) int {
+func (w *walk) length(f *schema.Field) int {
 	var n int64
 	switch {
 	case w.flexible:
 		n = int64(w.Uvarint()) - 1
-	case f.shape == text:
+	case f.Kind == schema.String:
 		n = int64(w.Int16())
 	default:
 		n = int64(w.Int32())
 	}
-	return w.fitting(f.name, n, len(w.Src))
+	return w.fitting(f.Name, n, len(w.Src))
 }
 
 func (w *walk) fitting(name string, n int64, left int) int {
@@ -145,7 +163,7 @@ func (w *walk) fitting(name string, n int64, left int) int {
 	return int(max(n, 0))
 }
 
-func (w *walk) tags(known map[uint32]*field) {
+func (w *walk) tags(known map[uint32]*schema.Field) {
 	if !w.flexible {
 		return
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/decompress"
+	"soak/internal/kafka/schema"
 )
 
 // fill leaves no field at its default, and no array empty.
@@ -24,11 +25,20 @@ func fill(v reflect.Value) {
 		}
 	case v.Kind() == reflect.Slice:
 		for i := range 2 {
-			change(v)
+			v.Set(reflect.Append(v, schema.NewDefault(v.Type().Elem())))
 			fill(v.Index(i))
 		}
+	case v.Kind() == reflect.Pointer:
+		v.Set(schema.NewDefault(v.Type().Elem()).Addr())
+		fill(v.Elem())
+	case v.Kind() == reflect.Array:
+		fill(v.Index(0))
+	case v.Kind() == reflect.String:
+		v.SetString("x")
+	case v.Kind() == reflect.Bool:
+		v.SetBool(!v.Bool())
 	default:
-		change(v)
+		v.Set(reflect.ValueOf(7).Convert(v.Type()))
 	}
 }
 
@@ -119,7 +129,7 @@ func FuzzResponse(f *testing.F) {
 	f.Fuzz(func(t *testing.T, k, version int16, rest []byte) {
 		key := kmsg.Key(k)
 		_ = KafkaGo.Response(key, version, rest)
-		if FranzGo.Response(key, version, rest) != nil || layoutOf(key, version) == nil || len(rest) < 2 || rest[0] != 0 {
+		if FranzGo.Response(key, version, rest) != nil || emptyResponse(key, version) == nil || len(rest) < 2 || rest[0] != 0 {
 			return
 		}
 		resp := key.Response()

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/kafka/schema"
 )
 
 // Bounds of what a report shows of a message.
@@ -89,17 +91,14 @@ func showBytes(raw []byte) string {
 }
 
 func showFields(v reflect.Value) string {
-	usual := reflect.New(v.Type())
-	if d, has := usual.Interface().(interface{ Default() }); has {
-		d.Default()
-	}
+	usual := schema.NewDefault(v.Type())
 	var fields []string
 	for i := range v.NumField() {
 		name, value := v.Type().Field(i).Name, v.Field(i)
 		switch {
 		case name == "Version" || name == "UnknownTags" || !value.CanInterface():
 		case value.Kind() == reflect.Slice && value.Len() == 0:
-		case reflect.DeepEqual(value.Interface(), usual.Elem().Field(i).Interface()) && !slices.Contains(alwaysShown, name):
+		case reflect.DeepEqual(value.Interface(), usual.Field(i).Interface()) && !slices.Contains(alwaysShown, name):
 		case name == "HighWatermark" && value.Int() == math.MaxInt64: // a request's, for followers
 		case name == "ErrorCode":
 			fields = append(fields, name+": "+codeName(int16(value.Int())))

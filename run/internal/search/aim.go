@@ -7,6 +7,8 @@ import (
 	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/kafka/schema"
 )
 
 // aim is what a step is about. It is copied into each item of a list, and narrowed there.
@@ -92,25 +94,26 @@ func (a *aim) fits(key kmsg.Key, version int16) bool {
 }
 
 // object draws the fields that a version has. One without a role keeps its default.
-func (a aim) object(l layout) (fields object) {
-	for _, s := range l {
-		r, has := roles[a.step.kind.name()+"."+s.name]
+func (a aim) object(l *schema.StructLayout) (fields object) {
+	for _, s := range l.Fields {
+		name := s.Name
+		r, has := roles[a.step.kind.name()+"."+name]
 		if !has {
-			r = roles[s.name]
+			r = roles[name]
 		}
-		if s.name == "TopicID" && !l.has("Topic") {
-			s.name, r = "Topic", role{usual: topicName, odd: odd(named("none"))}
+		if name == "TopicID" && !l.Has("Topic") {
+			name, r = "Topic", role{usual: topicName, odd: odd(named("none"))}
 		}
-		f := &field{s.name, skip{}}
-		switch value, fixed := a.fixed[s.name]; {
+		f := &field{name, skip{}}
+		switch value, fixed := a.fixed[name]; {
 		case fixed:
 			f.value = value
-		case s.inner != nil && r.each != nil:
+		case s.Struct() != nil && r.each != nil:
 			f.value = a.items(s, r)
 		case r.usual != nil:
 			f.value = r.usual(&a)
 		}
-		if _, fixed := a.fixed[s.name]; r.odd != nil && !fixed {
+		if _, fixed := a.fixed[name]; r.odd != nil && !fixed {
 			*a.sites = append(*a.sites, site{f, r.odd(&a)})
 		}
 		if items, is := f.value.(list); is && len(items) > 0 && a.mayVary(s) {
@@ -121,14 +124,14 @@ func (a aim) object(l layout) (fields object) {
 	return fields
 }
 
-func (a aim) items(s slot, r role) any {
+func (a aim) items(s *schema.Field, r role) any {
 	narrowed := r.each(a)
 	if narrowed == nil {
 		return skip{}
 	}
 	items := list{}
 	for _, inner := range narrowed {
-		items = append(items, inner.object(s.inner))
+		items = append(items, inner.object(s.Struct()))
 	}
 	return items
 }
@@ -136,10 +139,10 @@ func (a aim) items(s slot, r role) any {
 // mayVary is true at times for a list that may be empty, or have an item twice. Servers differ
 // much there, and clients rarely send that. A producer's requests never vary: Kafka writes only one
 // of two batches for a partition, and begins a transaction without partitions.
-func (a *aim) mayVary(of slot) bool {
+func (a *aim) mayVary(of *schema.Field) bool {
 	names := []string{"Topics", "Partitions", "Groups", "Resources", "TopicNames", "TransactionalIDs", "CoordinatorKeys"}
 	writes := a.step.is(kmsg.Produce, kmsg.AddPartitionsToTxn, kmsg.TxnOffsetCommit)
-	return slices.Contains(names, of.name) && !writes && a.fixed["MaxWaitMillis"] == nil && a.rand.OneIn(6)
+	return slices.Contains(names, of.Name) && !writes && a.fixed["MaxWaitMillis"] == nil && a.rand.OneIn(6)
 }
 
 // makeOdd gives one field an odd value, or sends the step to the wrong broker.

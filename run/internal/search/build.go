@@ -6,6 +6,8 @@ import (
 	"reflect"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/kafka/schema"
 )
 
 // place is a partition, by the symbol of its topic.
@@ -67,7 +69,8 @@ func (b builder) object(v reflect.Value, fields object) error {
 	}
 	for _, f := range fields {
 		declared, has := v.Type().FieldByName(f.name)
-		if !has || isOwn(declared) {
+		addedByKmsg := declared.Name == "Version" || declared.Name == "UnknownTags"
+		if !has || addedByKmsg {
 			return fmt.Errorf("there is no field %.40q", f.name)
 		}
 		if err := b.set(v.Field(declared.Index[0]), f.value); err != nil {
@@ -88,7 +91,7 @@ func (b builder) set(v reflect.Value, value any) (err error) {
 		return nil
 	}
 	if v.Kind() == reflect.Pointer {
-		v.Set(newDefault(v.Type().Elem()).Addr())
+		v.Set(schema.NewDefault(v.Type().Elem()).Addr())
 		v = v.Elem()
 	}
 	isBytes := v.Type() == reflect.TypeFor[[]byte]()
@@ -126,7 +129,7 @@ func (b builder) set(v reflect.Value, value any) (err error) {
 func (b builder) list(v reflect.Value, items list) error {
 	v.Set(reflect.MakeSlice(v.Type(), len(items), len(items)))
 	for i, item := range items {
-		v.Index(i).Set(newDefault(v.Type().Elem()))
+		v.Index(i).Set(schema.NewDefault(v.Type().Elem()))
 		if err := b.set(v.Index(i), item); err != nil {
 			return err
 		}

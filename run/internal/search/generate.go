@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/kafka/schema"
 	"soak/workloads/gen"
 )
 
@@ -266,7 +267,10 @@ func (g *generator) draw(key kmsg.Key, a aim, odd bool) *step {
 		req.SetVersion(shared)
 	}
 	a.step, a.version, a.several, a.sites = s, req.GetVersion(), len(a.places) > 1, new([]site)
-	s.fields = a.object(layoutOf(req))
+	if key == kmsg.DescribeACLs && a.version == 0 {
+		req.SetVersion(1) // Version 0 lacks ResourcePatternType, but seeds depend on its draw.
+	}
+	s.fields = a.object(schema.Of(req))
 	if odd && (shared == s.version || !has) {
 		a.makeOdd()
 	}

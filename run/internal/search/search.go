@@ -7,7 +7,7 @@
 // # The way of a sequence
 //
 //  1. The second server plays first. The generator draws each step from what a client would know
-//     by then (world): a move chooses objects, and roles fill the fields of the version (layout).
+//     by then (world): a move chooses objects, and roles fill the fields of the version (schema).
 //     Reads follow each change.
 //  2. A step has symbols instead of ids, epochs and offsets, so it plays on any server. A response
 //     becomes a view, in which such values are replaced by what they mean.

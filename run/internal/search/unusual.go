@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientharm"
+	"soak/internal/kafka/schema"
 )
 
 // The search sends much that no client sends. A wrong response to that harms nobody. A crash does,
@@ -161,10 +162,15 @@ func (s *step) needsTopicIDs() bool {
 func hasOnlyTopicIDs(key kmsg.Key, version int16) bool {
 	req := key.Request()
 	req.SetVersion(version)
-	return layoutOf(req).hasOnlyTopicIDs()
+	return namesTopicByID(schema.Of(req))
 }
 
-func (l layout) hasOnlyTopicIDs() bool {
-	deeper := slices.ContainsFunc(l, func(s slot) bool { return s.inner.hasOnlyTopicIDs() })
-	return deeper || l.has("TopicID") && !l.has("Topic")
+// namesTopicByID reports whether a struct, or one inside it, has a topic's id but not its name.
+func namesTopicByID(l *schema.StructLayout) bool {
+	for _, f := range l.Fields {
+		if f.Struct() != nil && namesTopicByID(f.Struct()) {
+			return true
+		}
+	}
+	return l.Has("TopicID") && !l.Has("Topic")
 }

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/kafka/schema"
 )
 
 // A shrunk sequence ends up in the versions that current clients send, where it can. So its Go test
@@ -22,7 +24,7 @@ func (o *offer) newestAlike(s *step) int16 {
 	for _, v := range o.versions(s.kind) {
 		req := s.kind.key.Request()
 		req.SetVersion(v)
-		lacksField := slices.ContainsFunc(s.fields, func(f *field) bool { return !layoutOf(req).has(f.name) })
+		lacksField := slices.ContainsFunc(s.fields, func(f *field) bool { return !schema.Of(req).Has(f.name) })
 		crosses := s.version < otherMeaning && otherMeaning <= v
 		shared, _ := o.second.nearest(s.kind, v)
 		comparable := shared == v && !s.is(kmsg.ApiVersions)

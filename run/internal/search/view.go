@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientharm"
+	"soak/internal/kafka/schema"
 )
 
 // viewer turns a response into a view: an object with every field of the response's version, in
@@ -35,7 +36,7 @@ type scope struct {
 
 func (v *viewer) view(resp kmsg.Response) object {
 	at := scope{group: v.step.fields.name("Group"), producer: -1}
-	out, _ := v.object(reflect.ValueOf(resp).Elem(), layoutOf(resp), at)
+	out, _ := v.object(reflect.ValueOf(resp).Elem(), schema.Of(resp), at)
 	if offer, is := resp.(*kmsg.ApiVersionsResponse); is && offer.Version >= apiVersionsWithAllFeatures {
 		out = append(out, &field{unsupportedField, unsupportedLevels(offer)})
 	}
@@ -60,40 +61,40 @@ func unsupportedLevels(offer *kmsg.ApiVersionsResponse) word {
 }
 
 // object is false for an item about another play's objects.
-func (v *viewer) object(item reflect.Value, l layout, at scope) (object, bool) {
+func (v *viewer) object(item reflect.Value, l *schema.StructLayout, at scope) (object, bool) {
 	at.item = item
 	if !v.enter(l, &at) {
 		return nil, false
 	}
-	out := make(object, 0, len(l))
-	for _, s := range l {
-		value := item.Field(s.index)
+	out := make(object, 0, len(l.Fields))
+	for _, s := range l.Fields {
+		value := item.Field(s.Index)
 		switch {
-		case s.name == "RecordBatches":
+		case s.Name == "RecordBatches":
 			out = append(out, v.fetched(item.Addr().Interface().(*kmsg.FetchResponseTopicPartition), at)...)
-		case s.name == "TopicID" && !l.has("Topic"): // so that it compares with an older version
+		case s.Name == "TopicID" && !l.Has("Topic"): // so that it compares with an older version
 			out = append(out, &field{"Topic", v.topicByID(value.Interface().([16]byte))})
-		case s.name == "Topic" && v.step.is(kmsg.DeleteTopics) && v.step.has("TopicID", isAny): // its id says it
-			out = append(out, &field{s.name, nil})
-		case s.inner == nil:
-			out = append(out, &field{s.name, v.value(s.name, value, at)})
+		case s.Name == "Topic" && v.step.is(kmsg.DeleteTopics) && v.step.has("TopicID", isAny): // its id says it
+			out = append(out, &field{s.Name, nil})
+		case s.Struct() == nil:
+			out = append(out, &field{s.Name, v.value(s.Name, value, at)})
 		case value.Kind() == reflect.Slice:
-			out = append(out, &field{s.name, v.items(value, s, at)})
+			out = append(out, &field{s.Name, v.items(value, s, at)})
 		case value.Kind() == reflect.Pointer && value.IsNil():
-			out = append(out, &field{s.name, nil})
+			out = append(out, &field{s.Name, nil})
 		default:
-			inner, _ := v.object(reflect.Indirect(value), s.inner, at)
-			out = append(out, &field{s.name, inner})
+			inner, _ := v.object(reflect.Indirect(value), s.Struct(), at)
+			out = append(out, &field{s.Name, inner})
 		}
 	}
 	return out, true
 }
 
-func (v *viewer) items(value reflect.Value, s slot, at scope) list {
-	at.list = s.name
+func (v *viewer) items(value reflect.Value, s *schema.Field, at scope) list {
+	at.list = s.Name
 	items := list{}
 	for i := range value.Len() {
-		if inner, own := v.object(value.Index(i), s.inner, at); own {
+		if inner, own := v.object(value.Index(i), s.Struct(), at); own {
 			items = append(items, inner)
 		}
 	}
@@ -101,25 +102,25 @@ func (v *viewer) items(value reflect.Value, s slot, at scope) list {
 }
 
 // enter narrows the scope by the fields that say what an item is about.
-func (v *viewer) enter(l layout, at *scope) (own bool) {
-	for _, s := range l {
-		value := reflect.Indirect(at.item.Field(s.index))
+func (v *viewer) enter(l *schema.StructLayout, at *scope) (own bool) {
+	for _, s := range l.Fields {
+		value := reflect.Indirect(at.item.Field(s.Index))
 		if !value.IsValid() {
 			continue
 		}
-		switch s.name {
+		switch s.Name {
 		case "Topic", "ResourceName", "Group", "TransactionalID":
 			name, isOwn := v.world.shortName(value.String())
 			if !isOwn && v.listsAll() && at.list != "" {
 				return false
 			}
-			if s.name == "Group" {
+			if s.Name == "Group" {
 				at.group = name
-			} else if s.name != "TransactionalID" && name != "" {
+			} else if s.Name != "TransactionalID" && name != "" {
 				at.topic = name
 			}
 		case "TopicID":
-			if at.topicID = value.Interface().([16]byte); !l.has("Topic") {
+			if at.topicID = value.Interface().([16]byte); !l.Has("Topic") {
 				at.topic = v.world.topicWith("", at.topicID)
 			}
 		case "Partition":
