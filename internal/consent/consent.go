@@ -36,6 +36,10 @@ type Request struct {
 	Lines  []string // that show the commands; a stranger's text
 	Key    string   // changes whenever the commands do; see Key
 	Hint   string   // another way to go on, such as "add --yes"; may be ""
+
+	// OnlyAtTerminal is set for files that are probably the user's own. Scripts have always been
+	// able to run these unattended, so the commands start if nobody can be asked.
+	OnlyAtTerminal bool
 }
 
 // Asker shows a request to the user, and reports whether the user agrees.
@@ -60,6 +64,9 @@ func Require(ctx context.Context, r Request) error {
 	ask, canAsk := ctx.Value(askerKey{}).(Asker)
 	if canAsk && ask(r) {
 		return Remember(r.Key)
+	}
+	if !canAsk && r.OnlyAtTerminal {
+		return nil
 	}
 	hint := fmt.Sprintf("read them, and set %s=%s to agree", variable, r.Key)
 	if r.Hint != "" {

@@ -21,20 +21,23 @@ func ForFile(ctx context.Context, kind, path string) error {
 	if !AmongResults(path) || isOwnCopy(path) {
 		return nil
 	}
-	return requireFile(ctx, kind, path)
+	return requireFile(ctx, kind, path, Request{})
 }
 
 // ForSecondServer is ForFile for the profile that a scenario names. A scenario looks harmless, so
-// if it may be somebody else's, the profile needs consent wherever it lies. That includes any
-// finding, as users copy them out of their folders. scenario is "" if it is no file.
+// if it lies among results, the profile needs consent wherever it lies. Users also copy findings
+// out of such folders, so a person at a terminal is asked about any finding. scenario is "" if it
+// is no file.
 func ForSecondServer(ctx context.Context, profile, scenario string, isFinding bool) error {
 	const kind = "second server's profile"
-	received := isFinding || scenario != "" && AmongResults(scenario)
+	received := scenario != "" && AmongResults(scenario)
 	switch {
 	case isOwnCopy(profile), scenario != "" && searchedAgainst(filepath.Dir(scenario), profile):
 		return nil
 	case received || AmongResults(profile):
-		return requireFile(ctx, kind, profile)
+		return requireFile(ctx, kind, profile, Request{})
+	case isFinding:
+		return requireFile(ctx, kind, profile, Request{OnlyAtTerminal: true})
 	}
 	_ = RememberFile(profile) // otherwise the findings of this search ask
 	return nil
@@ -49,7 +52,8 @@ func RememberFile(path string) error {
 	return Remember(Key("file", text))
 }
 
-func requireFile(ctx context.Context, kind, path string) error {
+// requireFile completes a request with the text of a file, and requires consent for it.
+func requireFile(ctx context.Context, kind, path string, r Request) error {
 	text, err := readText(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil // the file's reader has the better hint
@@ -57,7 +61,10 @@ func requireFile(ctx context.Context, kind, path string) error {
 	if err != nil {
 		return err
 	}
-	return Require(ctx, Request{Source: "the " + kind + " " + path, Lines: []string{strings.TrimSpace(text)}, Key: Key("file", text)})
+	r.Source = "the " + kind + " " + path
+	r.Lines = []string{strings.TrimSpace(text)}
+	r.Key = Key("file", text)
+	return Require(ctx, r)
 }
 
 // readText decodes a file as the YAML reader does, so that the user sees what would start.

@@ -56,7 +56,7 @@ func TestWhichFilesNeedConsent(t *testing.T) {
 
 func TestAFindingMayNameOnlyAProfileThatTheUserHasSearchedAgainst(t *testing.T) {
 	ownRun(t)
-	ctx := t.Context()
+	ctx := WithAsker(t.Context(), func(Request) bool { return false })
 	must(t, ForSecondServer(ctx, "old.yaml", "mine/finding-1.yaml", true), write("other.yaml", "command: [other]\n"))
 	for _, scenario := range []string{"mine/finding-1.yaml", "copied.yaml", ""} {
 		if ForSecondServer(ctx, "other.yaml", scenario, true) == nil {
@@ -64,6 +64,19 @@ func TestAFindingMayNameOnlyAProfileThatTheUserHasSearchedAgainst(t *testing.T) 
 		}
 	}
 	must(t, ForSecondServer(ctx, "other.yaml", "search.yaml", false), ForSecondServer(ctx, "other.yaml", "copied.yaml", true))
+}
+
+func TestAScriptRunsAFindingThatLiesOutsideResults(t *testing.T) {
+	ownRun(t)
+	ctx := t.Context() // without an asker
+	must(t, write("kept.yaml", "command: [kept]\n"), write("mine/more.yaml", "command: [theirs]\n"))
+	must(t, ForSecondServer(ctx, "kept.yaml", "finding-1.yaml", true))
+	if ForSecondServer(ctx, "kept.yaml", "mine/finding-1.yaml", true) == nil {
+		t.Error("a finding among results starts an unknown profile")
+	}
+	if ForSecondServer(ctx, "mine/more.yaml", "finding-1.yaml", true) == nil {
+		t.Error("a finding starts an unknown profile that lies among results")
+	}
 }
 
 func TestConsentLastsUntilTheCommandsChange(t *testing.T) {

@@ -92,7 +92,13 @@ func (e *env) mayStart(r consent.Request) bool {
 	for _, line := range r.Lines {
 		fmt.Fprintln(e.stderr, "  | "+style.Text(line))
 	}
-	return e.yes || term.IsTerminal(int(os.Stdin.Fd())) && e.typesYes("Start them?")
+	if e.yes {
+		return true
+	}
+	if !term.IsTerminal(int(os.Stdin.Fd())) {
+		return r.OnlyAtTerminal
+	}
+	return e.typesYes("Start them?")
 }
 
 // typesYes asks the person at the terminal.
