@@ -1,6 +1,6 @@
 name: Weekly
 
-# The suites that are too slow for each commit. `make help` says what each does.
+# The suites that are too slow for each commit. `make help-all` says what each does.
 on:
   schedule:
     - cron: "17 2 * * 6"
