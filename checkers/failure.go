@@ -74,7 +74,7 @@ type Failure struct {
 	Broad *Failure
 
 	parts []partKey
-	rank  rank
+	rank  harmRank
 	depth int // of its root
 }
 

@@ -7,12 +7,12 @@ import (
 	"soak/internal/clientharm"
 )
 
-// rank orders failures, from the least. It is finer than Harm, whose values are released, and it
+// harmRank orders failures, from the least. It is finer than Harm, whose values are released, and it
 // puts a hang above a failing request.
-type rank int
+type harmRank int
 
 const (
-	rankHarmless rank = iota
+	rankHarmless harmRank = iota
 	rankUnknown
 	rankSlow
 	rankFailingRequest
@@ -23,12 +23,12 @@ const (
 	rankLoss
 )
 
-var impactRanks = map[clientharm.Harm]rank{
+var impactRanks = map[clientharm.Harm]harmRank{
 	clientharm.Data: rankWrongData, clientharm.Crash: rankCrash, clientharm.Hang: rankHang,
 	clientharm.Failure: rankFailingRequest, clientharm.None: rankHarmless,
 }
 
-func (p *part) rank() rank {
+func (p *part) rank() harmRank {
 	if finding := p.first.Facts.Sequence; finding != nil && finding.Impact != "" {
 		if r, known := impactRanks[clientharm.Harm(finding.Impact)]; known {
 			return r

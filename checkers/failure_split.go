@@ -63,21 +63,21 @@ func (p *part) precedes(cause *part) bool {
 
 // sharesObjects reports whether each violation of the part has an object in common with a cause.
 func (p *part) sharesObjects(causes []*part) bool {
-	var reaches []reach
+	var reaches []touchedSubjects
 	for _, q := range causes {
 		reaches = append(reaches, reachOf(q))
 	}
 	for _, v := range p.kept {
 		objects := objectsOf(v)
-		if !slices.ContainsFunc(reaches, func(r reach) bool { return r.includes(p, v, objects) }) {
+		if !slices.ContainsFunc(reaches, func(r touchedSubjects) bool { return r.includes(p, v, objects) }) {
 			return false
 		}
 	}
 	return true
 }
 
-// object is something that violations can have in common.
-type object struct {
+// sharedSubject is something that violations can have in common.
+type sharedSubject struct {
 	kind objectKind
 	name string
 }
@@ -94,26 +94,26 @@ const (
 )
 
 // objectsOf a violation are those of its facts, and the producers in its evidence.
-func objectsOf(v *Violation) (objects []object) {
+func objectsOf(v *Violation) (objects []sharedSubject) {
 	f := &v.Facts
 	if f.Partition != nil {
-		objects = append(objects, object{aPartition, f.Subject()})
+		objects = append(objects, sharedSubject{aPartition, f.Subject()})
 	} else if f.Topic != "" {
-		objects = append(objects, object{aTopic, f.Topic})
+		objects = append(objects, sharedSubject{aTopic, f.Topic})
 	}
 	if f.Group != "" {
-		objects = append(objects, object{aGroup, f.Group})
+		objects = append(objects, sharedSubject{aGroup, f.Group})
 	}
 	if f.Transaction != nil {
-		objects = append(objects, object{aTransaction, f.Transaction.String()})
+		objects = append(objects, sharedSubject{aTransaction, f.Transaction.String()})
 	}
 	for _, line := range v.Evidence {
 		if id := jsonValue(line, `"transactional_id":"`); id != "" {
-			objects = append(objects, object{aTransactionalID, id})
+			objects = append(objects, sharedSubject{aTransactionalID, id})
 		}
 		for _, key := range []string{`"producer":{"id":`, `"producer_id":`} {
 			if id := jsonValue(line, key); id != "" && id != "-1" {
-				objects = append(objects, object{aProducerID, id})
+				objects = append(objects, sharedSubject{aProducerID, id})
 			}
 		}
 	}
@@ -127,18 +127,18 @@ func jsonValue(line, key string) string {
 	return rest[:max(0, strings.IndexAny(rest, `",}`))]
 }
 
-// reach is what the violations of a cause have touched.
-type reach struct {
+// touchedSubjects is what the violations of a cause have touched.
+type touchedSubjects struct {
 	cause   *part
-	objects map[object]bool
+	objects map[sharedSubject]bool
 	topics  map[string]bool // of its partitions
 	// nodes are those of the violations without an object. anyNode: one has no node either.
 	nodes   []int32
 	anyNode bool
 }
 
-func reachOf(cause *part) reach {
-	r := reach{cause: cause, objects: map[object]bool{}, topics: map[string]bool{}, anyNode: len(cause.kept) == 0}
+func reachOf(cause *part) touchedSubjects {
+	r := touchedSubjects{cause: cause, objects: map[sharedSubject]bool{}, topics: map[string]bool{}, anyNode: len(cause.kept) == 0}
 	for _, v := range cause.kept {
 		objects := objectsOf(v)
 		for _, o := range objects {
@@ -147,7 +147,7 @@ func reachOf(cause *part) reach {
 		if topic := v.Facts.Topic; topic != "" {
 			r.topics[topic] = true
 			if cause.count > int64(len(cause.kept)) { // those that were not kept may be in any partition
-				r.objects[object{aTopic, topic}] = true
+				r.objects[sharedSubject{aTopic, topic}] = true
 			}
 		}
 		if objects == nil {
@@ -157,7 +157,7 @@ func reachOf(cause *part) reach {
 	return r
 }
 
-func (r reach) includes(effect *part, v *Violation, objects []object) bool {
+func (r touchedSubjects) includes(effect *part, v *Violation, objects []sharedSubject) bool {
 	if r.cause.OfCluster() || r.cause.checker == invariants.CoordinatorStateID { // they act on every partition
 		return true
 	}
@@ -180,10 +180,10 @@ func (r reach) includes(effect *part, v *Violation, objects []object) bool {
 }
 
 // holds reports whether the cause has hit what contains an object, or a part of it.
-func (r reach) holds(o object, topic string) bool {
+func (r touchedSubjects) holds(o sharedSubject, topic string) bool {
 	switch o.kind {
 	case aPartition:
-		return r.objects[object{aTopic, topic}]
+		return r.objects[sharedSubject{aTopic, topic}]
 	case aTopic:
 		return r.topics[topic]
 	case aGroup:

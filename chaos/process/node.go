@@ -333,7 +333,8 @@ func (c *cluster) await(n *node, p *process) {
 	// A taken port, a missing program or unknown flags are the harness's fault: launch says so, and
 	// it is no crash.
 	misused := p.signal == "" && p.code == c.profile.Misused && !panicked(tail)
-	harness := !asked && n.collector.Boot() == p.boot && (portTaken(tail) || chaos.NoProgram(p.code) || misused)
+	couldNotStart := portTaken(tail) || chaos.NoProgram(p.code) || misused
+	harness := !asked && n.collector.Boot() == p.boot && couldNotStart
 	if !harness {
 		exit := history.Exit{Of: n.id, Code: p.code, Signal: p.signal, Asked: asked || n.companion != nil && p.asked.Load()}
 		if !exit.Asked {

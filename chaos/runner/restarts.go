@@ -8,31 +8,31 @@ import (
 	"soak/history"
 )
 
-// restarts keeps what decides whose failure it is if a node does not start again at the end.
-type restarts struct {
+// restartWatch keeps what decides whose failure it is if a node does not start again at the end.
+type restartWatch struct {
 	unhealed []chaos.Spec
 	exits    []history.Event // that nobody has asked for
 }
 
-func (r *restarts) healed(id int) {
+func (r *restartWatch) healed(id int) {
 	r.unhealed = slices.DeleteFunc(r.unhealed, func(spec chaos.Spec) bool { return spec.ID == id })
 }
 
-func (r *restarts) seen(e history.Event) {
+func (r *restartWatch) seen(e history.Event) {
 	if exit, is := e.Body.(*history.Exit); is && !exit.Asked {
 		r.exits = append(r.exits, e)
 	}
 }
 
-// blame is what was known when the last healing began.
-type blame struct {
+// stateAtHealing is what was known when the last healing began.
+type stateAtHealing struct {
 	interrupted bool
 	hindered    []int32 // a fault may keep them from starting
 	crashed     []int32 // early enough for no-crash, which excuses exits after the last phase
 }
 
-func (r *restarts) blame(phases []history.Phase, interrupted bool) blame {
-	b := blame{interrupted: interrupted}
+func (r *restartWatch) blame(phases []history.Phase, interrupted bool) stateAtHealing {
+	b := stateAtHealing{interrupted: interrupted}
 	for _, spec := range r.unhealed {
 		if hindersStart(spec.Kind) {
 			b.hindered = append(b.hindered, spec.Nodes...)
@@ -60,7 +60,7 @@ func hindersStart(kind string) bool {
 }
 
 // onServer reports whether no-crash can be left to report a failed restart.
-func (b blame) onServer(r *chaos.RestartError) bool {
+func (b stateAtHealing) onServer(r *chaos.RestartError) bool {
 	switch {
 	case slices.Contains(b.hindered, r.Node):
 		return false
@@ -71,7 +71,7 @@ func (b blame) onServer(r *chaos.RestartError) bool {
 }
 
 // healAll leaves a node that does not start again to the checker no-crash, if that will report it.
-func (s *shell) healAll(budget time.Duration, b blame) error {
+func (s *shell) healAll(budget time.Duration, b stateAtHealing) error {
 	err := bounded(budget, s.cluster.HealAll)
 	failed := chaos.FailedRestarts(err)
 	if failed == nil || slices.ContainsFunc(failed, func(r *chaos.RestartError) bool { return !b.onServer(r) }) {

@@ -131,7 +131,7 @@ type shell struct {
 	pool    *pool
 	faults  faults
 
-	restarts restarts
+	restarts restartWatch
 
 	win    window
 	actors *actors

@@ -7,63 +7,63 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-type requests []kmsg.Key
+type requestKeys []kmsg.Key
 
-// acceptance is what follows if a server accepts what Kafka refuses with one of the codes.
-type acceptance struct {
-	requests requests // none stands for all
-	refusals codes
+// acceptanceHarm is what follows if a server accepts what Kafka refuses with one of the codes.
+type acceptanceHarm struct {
+	requests requestKeys // none stands for all
+	refusals errorCodes
 	harm     Harm
 	sentence string
 }
 
-var expelled = slices.Concat(staleMember, replaced, codes{kerr.StaleMemberEpoch, kerr.FencedMemberEpoch})
+var expelled = slices.Concat(staleMember, replaced, errorCodes{kerr.StaleMemberEpoch, kerr.FencedMemberEpoch})
 
 // acceptances is searched in order.
-var acceptances = []acceptance{
-	{requests{kmsg.Produce}, fenced, Data, "a Java producer's send succeeds although the producer is fenced"},
-	{requests{kmsg.Produce}, codes{kerr.OutOfOrderSequenceNumber}, Data,
+var acceptances = []acceptanceHarm{
+	{requestKeys{kmsg.Produce}, fenced, Data, "a Java producer's send succeeds although the producer is fenced"},
+	{requestKeys{kmsg.Produce}, errorCodes{kerr.OutOfOrderSequenceNumber}, Data,
 		"a Java producer's batch is written although the one before it failed, so records are out of order or missing"},
-	{requests{kmsg.Produce}, codes{kerr.InvalidTxnState, kerr.TransactionAbortable}, Data,
+	{requestKeys{kmsg.Produce}, errorCodes{kerr.InvalidTxnState, kerr.TransactionAbortable}, Data,
 		"a Java producer's delayed batch is written after its transaction has ended"},
-	{requests{kmsg.Produce}, codes{kerr.NotEnoughReplicas, kerr.NotEnoughReplicasAfterAppend}, Data,
+	{requestKeys{kmsg.Produce}, errorCodes{kerr.NotEnoughReplicas, kerr.NotEnoughReplicasAfterAppend}, Data,
 		"a Java producer's send with acks=all succeeds with fewer copies than min.insync.replicas"},
-	{requests{kmsg.Produce}, codes{kerr.CorruptMessage}, Failure,
+	{requestKeys{kmsg.Produce}, errorCodes{kerr.CorruptMessage}, Failure,
 		"a Java producer's batch that was damaged on its way is acknowledged, and not sent again"},
-	{requests{kmsg.Produce}, missing, Failure, "a Java producer's send succeeds although its partition has been deleted"},
-	{requests{kmsg.Fetch}, codes{kerr.OffsetOutOfRange}, Hang,
+	{requestKeys{kmsg.Produce}, missing, Failure, "a Java producer's send succeeds although its partition has been deleted"},
+	{requestKeys{kmsg.Fetch}, errorCodes{kerr.OffsetOutOfRange}, Hang,
 		"a Java consumer at an offset outside the log gets no error, so it never applies auto.offset.reset"},
-	{requests{kmsg.ListOffsets}, codes{kerr.OffsetNotAvailable}, Failure, "a Java consumer's endOffsets may go back after a change of leader"},
-	{requests{kmsg.Metadata}, missing, Failure, "Java's Admin.describeTopics succeeds for a topic that does not exist"},
+	{requestKeys{kmsg.ListOffsets}, errorCodes{kerr.OffsetNotAvailable}, Failure, "a Java consumer's endOffsets may go back after a change of leader"},
+	{requestKeys{kmsg.Metadata}, missing, Failure, "Java's Admin.describeTopics succeeds for a topic that does not exist"},
 
-	{requests{kmsg.JoinGroup}, codes{kerr.UnknownMemberID, kerr.MemberIDRequired}, None, "the consumer joins, as it would with its next request"},
-	{requests{kmsg.JoinGroup}, codes{kerr.InconsistentGroupProtocol}, Failure,
+	{requestKeys{kmsg.JoinGroup}, errorCodes{kerr.UnknownMemberID, kerr.MemberIDRequired}, None, "the consumer joins, as it would with its next request"},
+	{requestKeys{kmsg.JoinGroup}, errorCodes{kerr.InconsistentGroupProtocol}, Failure,
 		"a Java consumer is admitted to a group with which it shares no assignor"},
-	{requests{kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.ConsumerGroupHeartbeat}, expelled, Data,
+	{requestKeys{kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.ConsumerGroupHeartbeat}, expelled, Data,
 		"a Java consumer that has lost its place in the group is not told, and reads partitions that another member owns"},
-	{requests{kmsg.Heartbeat}, rebalancing, Hang, "a Java consumer does not learn of a rebalance, so the other members wait for it"},
-	{requests{kmsg.SyncGroup, kmsg.OffsetCommit}, rebalancing, None, "the consumer learns of the rebalance from its next heartbeat"},
-	{requests{kmsg.OffsetCommit, kmsg.TxnOffsetCommit}, expelled, Data,
+	{requestKeys{kmsg.Heartbeat}, rebalancing, Hang, "a Java consumer does not learn of a rebalance, so the other members wait for it"},
+	{requestKeys{kmsg.SyncGroup, kmsg.OffsetCommit}, rebalancing, None, "the consumer learns of the rebalance from its next heartbeat"},
+	{requestKeys{kmsg.OffsetCommit, kmsg.TxnOffsetCommit}, expelled, Data,
 		"a Java client that is no current member of the group overwrites the group's committed offset"},
-	{requests{kmsg.OffsetFetch}, codes{kerr.UnstableOffsetCommit}, Data,
+	{requestKeys{kmsg.OffsetFetch}, errorCodes{kerr.UnstableOffsetCommit}, Data,
 		"a Java consumer starts from the offset before an open transaction's, and repeats its records"},
 
-	{requests{kmsg.EndTxn}, fenced, Data, "a Java producer's commitTransaction or abortTransaction succeeds although the producer is fenced"},
-	{requests{kmsg.TxnOffsetCommit}, fenced, Data, "a Java producer's sendOffsetsToTransaction succeeds although the producer is fenced"},
-	{requests{kmsg.TxnOffsetCommit}, codes{kerr.InvalidTxnState, kerr.TransactionAbortable}, Data,
+	{requestKeys{kmsg.EndTxn}, fenced, Data, "a Java producer's commitTransaction or abortTransaction succeeds although the producer is fenced"},
+	{requestKeys{kmsg.TxnOffsetCommit}, fenced, Data, "a Java producer's sendOffsetsToTransaction succeeds although the producer is fenced"},
+	{requestKeys{kmsg.TxnOffsetCommit}, errorCodes{kerr.InvalidTxnState, kerr.TransactionAbortable}, Data,
 		"a Java producer's delayed offsets are accepted after its transaction has ended"},
-	{requests{kmsg.InitProducerID}, fenced, Failure, "a fenced Java producer gets a new epoch, and fences its successor"},
-	{requests{kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn}, fenced, Failure, "a fenced Java producer goes on with its transaction"},
-	{nil, codes{kerr.InvalidTxnState, kerr.InvalidProducerIDMapping, kerr.UnknownProducerID}, None, "clients keep to their own producer id and transaction"},
+	{requestKeys{kmsg.InitProducerID}, fenced, Failure, "a fenced Java producer gets a new epoch, and fences its successor"},
+	{requestKeys{kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn}, fenced, Failure, "a fenced Java producer goes on with its transaction"},
+	{nil, errorCodes{kerr.InvalidTxnState, kerr.InvalidProducerIDMapping, kerr.UnknownProducerID}, None, "clients keep to their own producer id and transaction"},
 
-	{requests{kmsg.DeleteTopics, kmsg.DeleteGroups, kmsg.OffsetDelete, kmsg.LeaveGroup},
-		slices.Concat(missing, expelled, codes{kerr.GroupIDNotFound}), None, "it is gone, as the application wants"},
-	{requests{kmsg.DescribeGroups, kmsg.OffsetFetch, kmsg.OffsetCommit}, append(codes{kerr.GroupIDNotFound}, missing...), None,
+	{requestKeys{kmsg.DeleteTopics, kmsg.DeleteGroups, kmsg.OffsetDelete, kmsg.LeaveGroup},
+		slices.Concat(missing, expelled, errorCodes{kerr.GroupIDNotFound}), None, "it is gone, as the application wants"},
+	{requestKeys{kmsg.DescribeGroups, kmsg.OffsetFetch, kmsg.OffsetCommit}, append(errorCodes{kerr.GroupIDNotFound}, missing...), None,
 		"clients treat what does not exist as empty"},
-	{requests{kmsg.ConsumerGroupDescribe}, codes{kerr.GroupIDNotFound}, Failure,
+	{requestKeys{kmsg.ConsumerGroupDescribe}, errorCodes{kerr.GroupIDNotFound}, Failure,
 		"Java's Admin.describeConsumerGroups describes a classic or missing group as one of the new protocol"},
-	{nil, codes{kerr.ElectionNotNeeded}, None, "the right replica leads, as the application wants"},
-	{nil, codes{
+	{nil, errorCodes{kerr.ElectionNotNeeded}, None, "the right replica leads, as the application wants"},
+	{nil, errorCodes{
 		kerr.InvalidRequest, kerr.InvalidConfig, kerr.InvalidTopicException, kerr.InvalidGroupID, kerr.InvalidRecord,
 		kerr.InvalidTimestamp, kerr.MessageTooLarge, kerr.RecordListTooLarge, kerr.OffsetMetadataTooLarge,
 		kerr.InvalidCommitOffsetSize, kerr.InvalidSessionTimeout, kerr.InvalidTransactionTimeout, kerr.GroupMaxSizeReached,

@@ -15,7 +15,7 @@ var (
 )
 
 // actedOn are the errors of Admin calls that applications commonly catch.
-var actedOn = codes{
+var actedOn = errorCodes{
 	kerr.TopicAlreadyExists, kerr.UnknownTopicOrPartition, kerr.GroupIDNotFound, kerr.NonEmptyGroup,
 	kerr.TransactionalIDNotFound, kerr.ElectionNotNeeded,
 }
@@ -37,7 +37,7 @@ func OfError(request kmsg.Key, got, want int16) Consequence {
 	case got == kerr.DuplicateSequenceNumber.Code && request == kmsg.Produce && want != 0:
 		return Consequence{Data, "a Java producer's send succeeds for a batch that Kafka refuses"}
 	}
-	return firstHarm(request, want, func(h handler) Consequence { return h.compare(got, want) })
+	return firstHarm(request, want, func(h errorHandler) Consequence { return h.compare(got, want) })
 }
 
 // OfClosedConnection is the consequence of a closed connection, where Kafka gives the code want.
@@ -45,7 +45,7 @@ func OfClosedConnection(request kmsg.Key, want int16) Consequence {
 	if unprovoked(request, want) {
 		return notSent
 	}
-	return firstHarm(request, want, func(h handler) Consequence {
+	return firstHarm(request, want, func(h errorHandler) Consequence {
 		got, wanted := cmp.Or(h.disconnected, looksUp), h.reactionTo(want)
 		switch {
 		case got == wanted || got.replaces(wanted) || wanted == reports:
@@ -59,7 +59,7 @@ func OfClosedConnection(request kmsg.Key, want int16) Consequence {
 
 // OfSilence is the consequence of a request that gets no response.
 func OfSilence(request kmsg.Key) Consequence {
-	return firstHarm(request, 0, func(h handler) Consequence {
+	return firstHarm(request, 0, func(h errorHandler) Consequence {
 		return Consequence{Hang, h.name + " waits for the response until its timeout"}
 	})
 }
@@ -77,7 +77,7 @@ func OfHeldFetch(want int16) Consequence {
 // extra bytes at the end, which clients ignore.
 func OfUnreadable(request kmsg.Key) Consequence {
 	// NetworkClient.parseResponse throws.
-	return firstHarm(request, 0, func(h handler) Consequence {
+	return firstHarm(request, 0, func(h errorHandler) Consequence {
 		return Consequence{Failure, h.name + " cannot parse the response, and does not succeed"}
 	})
 }
@@ -105,7 +105,7 @@ func Transient(code int16) bool {
 
 // OfOneError is the consequence of an error that does not come again, instead of a success.
 func OfOneError(request kmsg.Key, code int16) Consequence {
-	return firstHarm(request, 0, func(h handler) Consequence {
+	return firstHarm(request, 0, func(h errorHandler) Consequence {
 		// Where producers or consumers send the request, an Admin call is the rare case.
 		rare := h.admin && !handlers[request][0].admin
 		r := h.reactionTo(code)
@@ -129,7 +129,7 @@ func OfOneTopLevelError(request kmsg.Key, code int16) Consequence {
 }
 
 // firstHarm is the consequence for the first client that is harmed, of those that can get want.
-func firstHarm(request kmsg.Key, want int16, of func(handler) Consequence) Consequence {
+func firstHarm(request kmsg.Key, want int16, of func(errorHandler) Consequence) Consequence {
 	if handlers[request] == nil {
 		return ofUnlisted(request)
 	}
@@ -143,7 +143,7 @@ func firstHarm(request kmsg.Key, want int16, of func(handler) Consequence) Conse
 }
 
 // compare derives the consequence for one client from its reactions to the two codes.
-func (h handler) compare(gotCode, wantCode int16) Consequence {
+func (h errorHandler) compare(gotCode, wantCode int16) Consequence {
 	got, want := h.reactionTo(gotCode), h.reactionTo(wantCode)
 	harm, effect := Failure, h.does(got, gotCode)
 	switch {
@@ -192,7 +192,7 @@ func unprovoked(request kmsg.Key, code int16) bool {
 		return handlers[request] != nil && !handlers[request][0].admin
 	case kerr.UnsupportedVersion.Code:
 		// Clients learn the versions first. Only these requests try one out.
-		return !slices.Contains(requests{kmsg.ApiVersions, kmsg.ConsumerGroupDescribe, kmsg.ConsumerGroupHeartbeat}, request)
+		return !slices.Contains(requestKeys{kmsg.ApiVersions, kmsg.ConsumerGroupDescribe, kmsg.ConsumerGroupHeartbeat}, request)
 	}
 	return false
 }

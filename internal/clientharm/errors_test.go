@@ -119,7 +119,7 @@ func TestClientsGetOverOneError(t *testing.T) {
 
 // Released versions named a violation fatal-error or groundless-error by this rule.
 func TestTransientKeepsTheReleasedNames(t *testing.T) {
-	again := codes{kerr.RebalanceInProgress, kerr.MemberIDRequired, kerr.ConcurrentTransactions}
+	again := errorCodes{kerr.RebalanceInProgress, kerr.MemberIDRequired, kerr.ConcurrentTransactions}
 	for code := int16(1); code <= highestCode; code++ {
 		want := kerr.TypedErrorForCode(code).Retriable || again.has(code)
 		if Transient(code) != want {
@@ -151,7 +151,7 @@ func TestSent(t *testing.T) {
 func TestEachCodeHasOneReaction(t *testing.T) {
 	for request, clients := range handlers {
 		for _, h := range clients {
-			seen := map[*kerr.Error]reaction{}
+			seen := map[*kerr.Error]clientReaction{}
 			for r, set := range h.on {
 				for _, e := range set {
 					if seen[e] != 0 && seen[e] != r {

@@ -6,11 +6,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 )
 
-// reaction is what a client does about an error code.
-type reaction int
+// clientReaction is what a client does about an error code.
+type clientReaction int
 
 const (
-	goesOn reaction = iota + 1 // as after a success
+	goesOn clientReaction = iota + 1 // as after a success
 
 	// The client tries to recover, and its application sees no error.
 	retries
@@ -31,10 +31,10 @@ const (
 	ends
 )
 
-func (r reaction) visible() bool { return r >= reports }
+func (r clientReaction) visible() bool { return r >= reports }
 
 // replaces reports whether a client that reacts with r gets as far as with want.
-func (r reaction) replaces(want reaction) bool {
+func (r clientReaction) replaces(want clientReaction) bool {
 	switch r {
 	case looksUp:
 		return want == retries
@@ -49,7 +49,7 @@ func (r reaction) replaces(want reaction) bool {
 	return false
 }
 
-var verbs = map[reaction]string{
+var verbs = map[clientReaction]string{
 	goesOn:          "succeeds",
 	retries:         "retries",
 	looksUp:         "looks up the right broker",
@@ -66,20 +66,20 @@ var verbs = map[reaction]string{
 	ends:            "fails for good",
 }
 
-type codes []*kerr.Error
+type errorCodes []*kerr.Error
 
-func (set codes) has(code int16) bool {
+func (set errorCodes) has(code int16) bool {
 	return slices.ContainsFunc(set, func(e *kerr.Error) bool { return e.Code == code })
 }
 
 // Java's subclasses of InvalidMetadataException, and its other subclasses of RetriableException.
 var (
-	invalidMetadata = codes{
+	invalidMetadata = errorCodes{
 		kerr.UnknownTopicOrPartition, kerr.LeaderNotAvailable, kerr.NotLeaderForPartition, kerr.ReplicaNotAvailable,
 		kerr.NetworkException, kerr.KafkaStorageError, kerr.ListenerNotFound, kerr.FencedLeaderEpoch, kerr.UnknownTopicID,
 		kerr.InconsistentTopicID, kerr.PreferredLeaderNotAvailable, kerr.EligibleLeadersNotAvailable, kerr.ElectionNotNeeded,
 	}
-	otherRetriable = codes{
+	otherRetriable = errorCodes{
 		kerr.CorruptMessage, kerr.RequestTimedOut, kerr.CoordinatorLoadInProgress, kerr.CoordinatorNotAvailable,
 		kerr.NotCoordinator, kerr.NotEnoughReplicas, kerr.NotEnoughReplicasAfterAppend, kerr.NotController,
 		kerr.ConcurrentTransactions, kerr.FetchSessionIDNotFound, kerr.InvalidFetchSessionEpoch, kerr.UnknownLeaderEpoch,
@@ -89,32 +89,32 @@ var (
 
 func retriableInJava(code int16) bool { return invalidMetadata.has(code) || otherRetriable.has(code) }
 
-// call is where an application meets a request, in the words of a Sentence.
-type call struct {
+// clientCall is where an application meets a request, in the words of a Sentence.
+type clientCall struct {
 	name   string
 	fails  string
 	stalls string // what retries without progress look like
 	admin  bool
 }
 
-func timedCall(name string) call {
-	return call{name: name, fails: "fails", stalls: "retries until its timeout"}
+func timedCall(name string) clientCall {
+	return clientCall{name: name, fails: "fails", stalls: "retries until its timeout"}
 }
 
 // on lists the codes for each reaction. No code may be in two lists.
-type on map[reaction]codes
+type on map[clientReaction]errorCodes
 
-// handler is how one client treats the errors of one request.
-type handler struct {
-	call
+// errorHandler is how one client treats the errors of one request.
+type errorHandler struct {
+	clientCall
 	on           on
-	retriable    reaction // to the other codes of Java's RetriableException, if they are special
-	otherwise    reaction
-	disconnected reaction // to a closed connection, if it is not looksUp
-	never        codes    // Kafka gives these only to other clients
+	retriable    clientReaction // to the other codes of Java's RetriableException, if they are special
+	otherwise    clientReaction
+	disconnected clientReaction // to a closed connection, if it is not looksUp
+	never        errorCodes     // Kafka gives these only to other clients
 }
 
-func (h handler) reactionTo(code int16) reaction {
+func (h errorHandler) reactionTo(code int16) clientReaction {
 	if code == 0 {
 		return goesOn
 	}
@@ -130,7 +130,7 @@ func (h handler) reactionTo(code int16) reaction {
 }
 
 // does words a reaction to a code, to follow the name of the call.
-func (h handler) does(r reaction, code int16) string {
+func (h errorHandler) does(r clientReaction, code int16) string {
 	switch {
 	case r == fails && h.admin:
 		return "fails with " + CodeName(code)

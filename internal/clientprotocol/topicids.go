@@ -21,11 +21,11 @@ func MaxVersion(req kmsg.Request) int16 {
 
 // Limited keeps a request to its MaxVersion. It is for a kgo.Broker: a kgo.Client routes a request
 // by its type, and needs OffsetsByName instead.
-func Limited(req kmsg.Request) kmsg.Request { return limited{req} }
+func Limited(req kmsg.Request) kmsg.Request { return cappedRequest{req} }
 
-type limited struct{ kmsg.Request }
+type cappedRequest struct{ kmsg.Request }
 
-func (l limited) MaxVersion() int16 { return MaxVersion(l.Request) }
+func (l cappedRequest) MaxVersion() int16 { return MaxVersion(l.Request) }
 
 // OffsetsByName limits a new client as another one is limited, and has it name topics in
 // OffsetFetch. In a request that it is given, franz-go would send the zero id.

@@ -11,7 +11,7 @@ import (
 )
 
 // lastStep writes the step that the expectation is about.
-func (w *writer) lastStep(s *Step) string {
+func (w *stepWriter) lastStep(s *Step) string {
 	e := w.Expect
 	getsResponse := s.Collect != nil || s.Request != nil && !unacknowledged(s.Request)
 	switch {
@@ -49,7 +49,7 @@ func (w *writer) lastStep(s *Step) string {
 }
 
 // finalCodes are not retried, as a correct server may give them here.
-func (w *writer) finalCodes() []int16 {
+func (w *stepWriter) finalCodes() []int16 {
 	e := w.Expect
 	if e.That == Code {
 		return e.Codes
@@ -60,11 +60,11 @@ func (w *writer) finalCodes() []int16 {
 	return nil
 }
 
-func (w *writer) surviving(step string) string {
+func (w *stepWriter) surviving(step string) string {
 	return "before := needBrokers(t, 1)\n" + step + "\ncheck(t, stillAnswer(before))"
 }
 
-func (w *writer) heldBack(s *Step) string {
+func (w *stepWriter) heldBack(s *Step) string {
 	switch {
 	case s.Collect != nil:
 		return fmt.Sprintf("check(t, staysHeld(%s))", w.heldName(s.Collect))
@@ -84,7 +84,7 @@ func onlyReads(req kmsg.Request) bool {
 }
 
 // comparison is an expression of the type error, about the variable resp.
-func (w *writer) comparison(s *Step) string {
+func (w *stepWriter) comparison(s *Step) string {
 	e := w.Expect
 	if e.That == Code {
 		return w.codeComparison()
@@ -103,7 +103,7 @@ func (w *writer) comparison(s *Step) string {
 	return fmt.Sprintf("%s(%q, %s, %s)", compare, what, got, w.untyped(e.Value))
 }
 
-func (w *writer) codeComparison() string {
+func (w *stepWriter) codeComparison() string {
 	if len(w.Expect.Codes) == 0 {
 		return w.fail("the expectation has no codes")
 	}
@@ -115,7 +115,7 @@ func (w *writer) codeComparison() string {
 }
 
 // untyped writes a value for a helper that compares values of any type.
-func (w *writer) untyped(value any) string {
+func (w *stepWriter) untyped(value any) string {
 	if link, is := value.(Link); is {
 		return w.link(link, nil)
 	}
@@ -135,5 +135,5 @@ func (w *writer) untyped(value any) string {
 	if link, found := w.givenEarlier(v); found {
 		return w.link(link, nil)
 	}
-	return (&literal{writer: w}).value(v, nil)
+	return (&literalWriter{stepWriter: w}).value(v, nil)
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // follow writes the expression for a path into a step's response, and gives its type.
-func (w *writer) follow(expression string, s *Step, path Path) (string, reflect.Type) {
+func (w *stepWriter) follow(expression string, s *Step, path Path) (string, reflect.Type) {
 	t := reflect.TypeOf(s.Request.ResponseKind())
 	for i, element := range path {
 		if t.Kind() == reflect.Pointer {
@@ -57,7 +57,7 @@ func fieldType(t reflect.Type, name string) reflect.Type {
 }
 
 // consume needs the offset that was asked for. The path to the partition fits the request too.
-func (w *writer) consume(partition string, s *Step, path Path) string {
+func (w *stepWriter) consume(partition string, s *Step, path Path) string {
 	req := s.Request.(*kmsg.FetchRequest)
 	topic := askedIndex(req.Topics, path[1])
 	if topic < 0 {
@@ -68,7 +68,7 @@ func (w *writer) consume(partition string, s *Step, path Path) string {
 		return w.fail("the request lacks the partition of %v", path)
 	}
 	offset := reflect.ValueOf(req.Topics[topic].Partitions[index].FetchOffset)
-	from := (&literal{writer: w, fetchOffset: s.FetchOffset}).value(offset, Path{"FetchOffset"})
+	from := (&literalWriter{stepWriter: w, fetchOffset: s.FetchOffset}).value(offset, Path{"FetchOffset"})
 	level := "kgo.ReadUncommitted()"
 	if req.IsolationLevel == 1 {
 		level = "kgo.ReadCommitted()"
@@ -86,7 +86,7 @@ func askedIndex(list any, element any) int {
 }
 
 // link writes a linked value. It converts it to a type, unless that is nil.
-func (w *writer) link(l Link, to reflect.Type) string {
+func (w *stepWriter) link(l Link, to reflect.Type) string {
 	response := "resp"
 	if w.answered(l.Step) {
 		w.linked[l.Step] = true
@@ -108,7 +108,7 @@ func (w *writer) link(l Link, to reflect.Type) string {
 }
 
 // answered reports whether the test has a step's response before the current step.
-func (w *writer) answered(s *Step) bool {
+func (w *stepWriter) answered(s *Step) bool {
 	if s == nil || s.Request == nil || unacknowledged(s.Request) {
 		return false
 	}
@@ -124,7 +124,7 @@ func (w *writer) answered(s *Step) bool {
 var givers = []kmsg.Key{kmsg.Metadata, kmsg.CreateTopics, kmsg.InitProducerID, kmsg.EndTxn, kmsg.JoinGroup}
 
 // givenOut yields the fields with these names from earlier responses of givers, the latest first.
-func (w *writer) givenOut(names ...string) iter.Seq2[Link, reflect.Value] {
+func (w *stepWriter) givenOut(names ...string) iter.Seq2[Link, reflect.Value] {
 	return func(yield func(Link, reflect.Value) bool) {
 		for _, s := range slices.Backward(w.Steps[:w.at]) {
 			s = cmp.Or(s.Collect, s)
@@ -145,7 +145,7 @@ func (w *writer) givenOut(names ...string) iter.Seq2[Link, reflect.Value] {
 }
 
 // givenEarlier finds a member id or a topic id. Those cannot be equal by chance.
-func (w *writer) givenEarlier(v reflect.Value) (Link, bool) {
+func (w *stepWriter) givenEarlier(v reflect.Value) (Link, bool) {
 	if !v.IsZero() && (v.Kind() == reflect.String || v.Kind() == reflect.Array) {
 		for link, given := range w.givenOut("MemberID", "TopicID") {
 			if given.Equal(v) {
@@ -167,7 +167,7 @@ var counters = map[string]struct{ field, owner string }{
 
 // counterOf links a number to the latest response that gave it to the same owner. Failing that, it
 // takes the owner's latest number, and the difference.
-func (w *writer) counterOf(name string, n int64, parent any) (nearest Link, found bool) {
+func (w *stepWriter) counterOf(name string, n int64, parent any) (nearest Link, found bool) {
 	counter, is := counters[name]
 	if !is || n < 0 {
 		return Link{}, false

@@ -14,16 +14,16 @@ import (
 
 var bytesType = reflect.TypeFor[[]byte]()
 
-// literal writes one value as Go.
-type literal struct {
-	*writer
+// literalWriter writes one value as Go.
+type literalWriter struct {
+	*stepWriter
 	fetchOffset *Link
 	encode      func() []byte // of the whole message; nil: each field counts
 	parent      any           // the struct whose field is being written
 }
 
-func (w *writer) request(s *Step) string {
-	l := &literal{writer: w, fetchOffset: s.FetchOffset, encode: func() []byte { return s.Request.AppendTo(nil) }}
+func (w *stepWriter) request(s *Step) string {
+	l := &literalWriter{stepWriter: w, fetchOffset: s.FetchOffset, encode: func() []byte { return s.Request.AppendTo(nil) }}
 	return l.value(reflect.ValueOf(s.Request), nil)
 }
 
@@ -31,7 +31,7 @@ func typeName(t reflect.Type) string {
 	return strings.NewReplacer("gotest.", "", "uint8", "byte").Replace(t.String())
 }
 
-func (l *literal) value(v reflect.Value, path Path) string {
+func (l *literalWriter) value(v reflect.Value, path Path) string {
 	if v.Kind() == reflect.Pointer && !v.IsNil() {
 		if v.Elem().Kind() == reflect.String {
 			return "kmsg.StringPtr(" + l.value(v.Elem(), path) + ")"
@@ -74,7 +74,7 @@ func (l *literal) value(v reflect.Value, path Path) string {
 }
 
 // variable is the expression for a value that differs from run to run; "" for any other.
-func (l *literal) variable(v reflect.Value, path Path) string {
+func (l *literalWriter) variable(v reflect.Value, path Path) string {
 	name := path.field()
 	if name == "FetchOffset" && l.fetchOffset != nil {
 		return l.link(*l.fetchOffset, v.Type())
@@ -98,7 +98,7 @@ func (l *literal) variable(v reflect.Value, path Path) string {
 	return l.variableNumber(name, v)
 }
 
-func (l *literal) variableNumber(name string, v reflect.Value) string {
+func (l *literalWriter) variableNumber(name string, v reflect.Value) string {
 	const year = int64(365 * 24 * time.Hour / time.Millisecond)
 	n, began := v.Int(), l.Began.UnixMilli()
 	if link, found := l.counterOf(name, n, l.parent); found {
@@ -119,7 +119,7 @@ func (l *literal) variableNumber(name string, v reflect.Value) string {
 // alwaysWritten are the fields whose zero says something.
 var alwaysWritten = []string{"Partition", "FetchOffset", "Offset", "Acks", "Commit", "Sequence"}
 
-func (l *literal) fields(v reflect.Value, path Path) string {
+func (l *literalWriter) fields(v reflect.Value, path Path) string {
 	var items []string
 	for i := range v.NumField() {
 		name, field := v.Type().Field(i).Name, v.Field(i)
@@ -142,7 +142,7 @@ func (l *literal) fields(v reflect.Value, path Path) string {
 }
 
 // isSent reports whether another value of a field changes the message's bytes.
-func (l *literal) isSent(field reflect.Value) bool {
+func (l *literalWriter) isSent(field reflect.Value) bool {
 	if l.encode == nil || !field.CanSet() {
 		return true
 	}
@@ -172,7 +172,7 @@ func braces(items []string) string {
 }
 
 // text writes a string, with the prefix of the test's run.
-func (w *writer) text(s string) string {
+func (w *stepWriter) text(s string) string {
 	parts := []string{s}
 	if w.Prefix != "" {
 		parts = strings.Split(s, w.Prefix)
@@ -216,16 +216,16 @@ func withRepeats(s string) (terms []string) {
 // quote leaves no backtick, which could end a block of Markdown.
 func quote(s string) string { return strings.ReplaceAll(strconv.Quote(s), "`", `\x60`) }
 
-// embedded is a message inside a field of bytes.
-type embedded interface {
+// embeddedMessage is a message inside a field of bytes.
+type embeddedMessage interface {
 	ReadFrom([]byte) error
 	AppendTo([]byte) []byte
 }
 
 // bytes writes a batch, a subscription or an assignment as the values that it holds.
-func (l *literal) bytes(raw []byte, path Path) string {
-	inner := &literal{writer: l.writer}
-	var message embedded
+func (l *literalWriter) bytes(raw []byte, path Path) string {
+	inner := &literalWriter{stepWriter: l.stepWriter}
+	var message embeddedMessage
 	switch path.field() {
 	case "Records":
 		if b, readable := readBatch(raw); readable {

@@ -17,9 +17,9 @@ import (
 	"soak/internal/kafka/request"
 )
 
-// writer writes one test function, from its last step to its first. So it knows at each step
+// stepWriter writes one test function, from its last step to its first. So it knows at each step
 // whether a later one needs the response.
-type writer struct {
+type stepWriter struct {
 	Test
 	at     int            // index of the step that is being written
 	linked map[*Step]bool // its response is needed
@@ -29,7 +29,7 @@ type writer struct {
 	usesPrefix, usesNow bool
 }
 
-func (w *writer) fail(format string, args ...any) string {
+func (w *stepWriter) fail(format string, args ...any) string {
 	w.err = cmp.Or(w.err, fmt.Errorf("step %d: %s", w.at+1, fmt.Sprintf(format, args...)))
 	return "nil"
 }
@@ -38,7 +38,7 @@ func writeFunction(test Test) (string, error) {
 	if len(test.Steps) == 0 {
 		return "", errors.New("it has no steps")
 	}
-	w := &writer{Test: test, at: len(test.Steps) - 1, linked: map[*Step]bool{}, held: map[*Step]bool{}}
+	w := &stepWriter{Test: test, at: len(test.Steps) - 1, linked: map[*Step]bool{}, held: map[*Step]bool{}}
 	blocks := []string{w.lastStep(w.Steps[w.at])}
 	for w.at--; w.at >= 0; w.at-- {
 		if s := w.Steps[w.at]; !s.Lookup || w.linked[s] {
@@ -96,7 +96,7 @@ var spreading = []kmsg.Key{
 }
 
 // step writes a step that only prepares the last one.
-func (w *writer) step(s *Step) string {
+func (w *stepWriter) step(s *Step) string {
 	switch {
 	case s.Nodes != "":
 		return fmt.Sprintf("nodes(t, %q)", s.Nodes)
@@ -147,20 +147,20 @@ func duration(d time.Duration) string {
 }
 
 // assigned keeps the response of a call, if a later step needs it.
-func (w *writer) assigned(s *Step, call string) string {
+func (w *stepWriter) assigned(s *Step, call string) string {
 	if !w.linked[s] {
 		return call
 	}
 	return fmt.Sprintf("%s := %s.(%T)", w.responseName(s), call, s.Request.ResponseKind())
 }
 
-func (w *writer) responseName(s *Step) string {
+func (w *stepWriter) responseName(s *Step) string {
 	name := reflect.TypeOf(s.Request).Elem().Name()
 	name = strings.ToLower(name[:1]) + strings.TrimSuffix(name[1:], "Request")
 	return fmt.Sprint(name, slices.Index(w.Steps, s)+1)
 }
 
-func (w *writer) heldName(s *Step) string {
+func (w *stepWriter) heldName(s *Step) string {
 	i := slices.Index(w.Steps[:w.at], s)
 	if i < 0 || !s.Held || s.Request == nil {
 		return w.fail("it collects no earlier request that is held")
@@ -170,7 +170,7 @@ func (w *writer) heldName(s *Step) string {
 }
 
 // arguments are the route, the request, and those of the codes that must not be retried.
-func (w *writer) arguments(s *Step, codes []int16) string {
+func (w *stepWriter) arguments(s *Step, codes []int16) string {
 	text := w.route(s) + ", " + w.request(s)
 	for _, code := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(codes, s.Final)))) {
 		if code != 0 {
@@ -188,7 +188,7 @@ func errorName(code int16) string {
 	return fmt.Sprintf("kerr.ErrorForCode(%d) /* %s */", code, kerr.TypedErrorForCode(code).Message)
 }
 
-func (w *writer) route(s *Step) string {
+func (w *stepWriter) route(s *Step) string {
 	named := func(fields ...string) string { return w.text(firstName(s.Request, fields...)) }
 	to := "anyBroker"
 	switch s.To {

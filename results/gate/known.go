@@ -115,7 +115,8 @@ func (p *Plan) claim(f *checkers.Failure, scenario string, rep *checkers.Report,
 		use.Refused = cmp.Or(use.Refused, "no entry accepts "+missing)
 	}
 	for _, c := range claims {
-		if all = all && c.by != ""; c.by != "" && !slices.Contains(use.by, c.by) {
+		all = all && c.by != ""
+		if c.by != "" && !slices.Contains(use.by, c.by) {
 			use.by = append(use.by, c.by)
 		}
 	}

@@ -33,10 +33,10 @@ type Cluster interface {
 	HealAll() ([]history.Fault, error)
 }
 
-// fenced is a Cluster that knows which advertised addresses are its own. Groups are asked there.
-type fenced interface{ Dialer() tap.Dial }
+// fencedCluster is a Cluster that knows which advertised addresses are its own. Groups are asked there.
+type fencedCluster interface{ Dialer() tap.Dial }
 
-var _ fenced = (*run.Session)(nil)
+var _ fencedCluster = (*run.Session)(nil)
 
 // Server answers those who ask for a cluster.
 type Server struct {
@@ -59,7 +59,7 @@ func Serve(i Info, c Cluster) (*Server, error) {
 	i.PID, i.Started, i.Bootstrap = os.Getpid(), time.Now(), c.Addrs()
 	s := &Server{info: i, cluster: c, down: make(chan struct{}), ended: make(chan struct{})}
 	dial := roster.Only(i.Bootstrap...)
-	if f, is := c.(fenced); is {
+	if f, is := c.(fencedCluster); is {
 		dial = f.Dialer()
 	}
 	var err error

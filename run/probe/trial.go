@@ -117,7 +117,8 @@ func (t *trial) poll(try func() error) error {
 		if time.Since(began) >= t.patience.now() {
 			lasted := t.patience.exhausted(f.why + ", still after")
 			ended := *f
-			ended.outcome, ended.why, ended.passing, ended.lasted = lasted.outcome, lasted.why, false, true
+			ended.outcome, ended.why = lasted.outcome, lasted.why
+			ended.passing, ended.lasted = false, true
 			return &ended
 		}
 		if !said && time.Since(began) >= sayAfter {

@@ -345,7 +345,9 @@ func (a *audit) givenTwice(c conflict, facts judge.Facts) bool {
 		from = first.from.op().Complete
 	}
 	return !slices.ContainsFunc(a.checker.Faults(), func(f *history.Fault) bool {
-		return f.Asked != 0 && f.Asked <= to && (f.Healed == 0 || f.Healed >= from)
+		began := f.Asked != 0 && f.Asked <= to
+		endedEarlier := f.Healed != 0 && f.Healed < from
+		return began && !endedEarlier
 	})
 }
 

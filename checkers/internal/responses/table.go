@@ -202,7 +202,8 @@ func (q *inquiry) reasonOf() finding {
 		f = lacks("clients know that only from version %d on", r.from)
 	}
 	f.kind = judge.KindUnlisted
-	undisturbed := q.calm(q.during()) || q.readsOwnState() || q.misdirects() || q.blamesIntactData()
+	noFaultExplains := q.readsOwnState() || q.misdirects() || q.blamesIntactData()
+	undisturbed := q.calm(q.during()) || noFaultExplains
 	return q.unlessDisturbed(q.unlessHarmless(f), undisturbed)
 }
 

@@ -139,7 +139,8 @@ func (c *comparison) with(want outcome) []*difference {
 }
 
 func (c *comparison) add(d *difference) {
-	d.step, d.world, d.traits = c.step, c.of.world, &c.of.stage.traits
+	d.step = c.step
+	d.world, d.traits = c.of.world, &c.of.stage.traits
 	d.sent, d.response = c.got, c.got.view
 	d.unmarkedAbort, d.withItself = c.unmarkedAbort, c.withItself
 	d.amidDeletions = c.of.stage.deletedWithin(3*time.Second + c.of.waited)

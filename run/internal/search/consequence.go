@@ -15,11 +15,13 @@ import (
 func judge(d *difference) bool {
 	got, want, isCode := d.codes()
 	lost := d.sent.lost != ""
-	statesDiffer := d.step.changes() && (lost || isCode && inEffect.has(got) != inEffect.has(want))
+	onlyOneApplied := isCode && inEffect.has(got) != inEffect.has(want)
+	statesDiffer := d.step.changes() && (lost || onlyOneApplied)
 	for i := range lawful {
 		if r := &lawful[i]; r.covers(d) {
 			d.harm, d.consequence = Harmless, clientharm.Consequence{Harm: clientharm.None, Sentence: r.why}
-			d.parts = r.effect == parting || statesDiffer || d.step.changes() && d.step.repeatsItem()
+			changesTwice := d.step.changes() && d.step.repeatsItem()
+			d.parts = r.effect == parting || statesDiffer || changesTwice
 			d.lawful = true
 			return r.effect != unjudged || d.parts
 		}
@@ -55,7 +57,8 @@ func (d *difference) kind() Harm {
 // shiftsNumbers is true if later offsets, ids or generations cannot be compared.
 func (d *difference) shiftsNumbers() bool {
 	counted := d.step.changes() && slices.Contains([]string{"ProducerID", "ProducerEpoch", "Generation"}, d.field())
-	return counted || d.lacksMarkers() || d.step.changes() && d.sent.unusual != ""
+	unusualChange := d.step.changes() && d.sent.unusual != ""
+	return counted || d.lacksMarkers() || unusualChange
 }
 
 // clientsDo asks the table of clients.
@@ -193,7 +196,8 @@ func (d *difference) lacksMarkers() bool {
 	case d.step.is(kmsg.Produce):
 		return fits && d.field() == "BaseOffset" && !d.step.retriesBatch()
 	case d.step.is(kmsg.ListOffsets):
-		return fits && d.field() == "Offset" && asks("Timestamp", -1)(d) && !asks("IsolationLevel", 1)(d)
+		asksHighWatermark := asks("Timestamp", -1)(d) && !asks("IsolationLevel", 1)(d)
+		return fits && d.field() == "Offset" && asksHighWatermark
 	}
 	return fits && d.field() == "HighWatermark"
 }

@@ -108,7 +108,8 @@ func (s *searcher) tryOnce(ctx context.Context, trials []*trial, at pace, until 
 				return other.parts && other.kind() == Refused && !other.lawful
 			})
 			t.also = slices.DeleteFunc(slices.Clone(plays[i].found), func(other sighting) bool {
-				return t.shown == nil || t.shown.difference == nil || other.step != t.shown.step || other.lawful
+				noDifference := t.shown == nil || t.shown.difference == nil
+				return noDifference || other.step != t.shown.step || other.lawful
 			})
 		}
 	}

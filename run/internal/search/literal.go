@@ -62,7 +62,8 @@ func (w *world) literalOfSymbol(s symbol, at place) any {
 // literalText is the step as it is about to be sent.
 func (w *world) literalText(s *step) string {
 	sent := *s
-	sent.actor, sent.at, sent.elsewhere = "", 0, false
+	sent.actor = ""
+	sent.at, sent.elsewhere = 0, false
 	sent.fields = w.literal(s.fields, place{}).(object)
 	switch {
 	case s.elsewhere:

@@ -299,7 +299,9 @@ func (p *play) judge(j, i int) {
 			p.ended = p.ended || p.isNew(d)
 		} else if d.harm == Harmless || !lawfulPart {
 			p.found = append(p.found, sighting{difference: d, play: p, steps: p.steps[:i+1], results: p.results, got: got, want: want})
-			p.ended = p.ended || d.parts || p.isNew(d) && !p.goesOn
+			if !p.ended {
+				p.ended = d.parts || p.isNew(d) && !p.goesOn
+			}
 		}
 	}
 	p.ended = p.ended || want.lost != "" && s.changes()

@@ -60,7 +60,8 @@ func (s *searcher) checkDisruptions(steps sequence) error {
 		d := next.disruption
 		ofOneNode := d != killAll && d != restartAll
 		outOfTurn := d != killAll && down != (d == startOne)
-		if !s.Restarts || outOfTurn || ofOneNode && !s.Outages {
+		unsupported := !s.Restarts || ofOneNode && !s.Outages
+		if unsupported || outOfTurn {
 			return fmt.Errorf("step %d: these nodes cannot %s here", i+1, d)
 		}
 		down = d == stopOne || d == killOne

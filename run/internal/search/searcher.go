@@ -155,8 +155,8 @@ func (s *searcher) plots() (plots [][]disruption) {
 func (s *searcher) over() bool {
 	outOfTime := s.For > 0 && !time.Now().Before(s.lastStart())
 	enough := s.Sequences > 0 && s.report.Sequences >= s.Sequences
-	failed := s.FailFast && len(s.findings) > 0
-	return outOfTime || enough || failed || len(s.findings) >= mostFindings
+	enoughFindings := s.FailFast && len(s.findings) > 0 || len(s.findings) >= mostFindings
+	return outOfTime || enough || enoughFindings
 }
 
 // lastStart is when the last sequence may begin. Where each batch brings new differences, it keeps

@@ -82,7 +82,8 @@ func (s *searcher) inSupportedVersion(seen sighting) sighting {
 			steps[i] = &newer
 		}
 	}
-	seen.difference, seen.steps, seen.moved = &d, steps, true
+	seen.difference, seen.steps = &d, steps
+	seen.moved = true
 	return seen
 }
 
