@@ -32,11 +32,11 @@ const (
 //
 // Read returns when ctx has ended and no call of sink is under way any more; answers to fetches under way are dropped then.
 func (c *Clients) Read(ctx context.Context, topics []history.TopicInfo, n int, now func() int64, sink func(*history.Operation)) {
-	var parts []place
+	var parts []history.TopicPartition
 	for _, t := range topics {
 		c.leaders.want(t.Name)
 		for p := range t.Partitions {
-			parts = append(parts, place{t.Name, p})
+			parts = append(parts, history.TopicPartition{Topic: t.Name, Partition: p})
 		}
 	}
 	if len(parts) == 0 || n <= 0 {
@@ -47,7 +47,7 @@ func (c *Clients) Read(ctx context.Context, topics []history.TopicInfo, n int, n
 	for i := range n {
 		x := &consumer{c: c, now: now, sink: sink, id: i + 1}
 		for j := i % len(parts); j < len(parts); j += n {
-			x.parts = append(x.parts, &consumed{place: parts[j], read: protocol.NewReading(parts[j].topic, parts[j].partition)})
+			x.parts = append(x.parts, &consumed{TopicPartition: parts[j], read: protocol.NewReading(parts[j].Topic, parts[j].Partition)})
 		}
 		client, err := c.client()
 		if err != nil { // New has made one, with the same options
@@ -78,7 +78,7 @@ func (x *consumer) run(ctx context.Context, client *kgo.Client) {
 	for started := map[int32]bool{}; ctx.Err() == nil; {
 		changed := x.c.leaders.next()
 		for _, p := range x.parts {
-			led, known := x.c.leaders.of(p.place)
+			led, known := x.c.leaders.of(p.TopicPartition)
 			if !known || started[led.node] {
 				continue
 			}
@@ -96,7 +96,7 @@ func (x *consumer) run(ctx context.Context, client *kgo.Client) {
 
 // consumed is a partition as one consumer reads it. read belongs to the lane that has asked for it.
 type consumed struct {
-	place
+	history.TopicPartition
 	read  protocol.Reading
 	asked bool // in a fetch under way; under consumer.mu
 }
@@ -147,7 +147,7 @@ func (l *fetchLane) take() bool {
 	defer l.of.mu.Unlock()
 	l.asks = l.asks[:0]
 	for _, p := range l.of.parts {
-		led, known := l.of.c.leaders.of(p.place)
+		led, known := l.of.c.leaders.of(p.TopicPartition)
 		if known && led.node == l.node && !p.asked {
 			p.asked = true
 			l.asks = append(l.asks, fetchAsk{of: p, epoch: led.epoch})
@@ -166,8 +166,8 @@ func (l *fetchLane) fetch(ctx context.Context) bool {
 	req := protocol.ConsumeRequest(readWait)
 	for i := range l.asks {
 		a := &l.asks[i]
-		a.acked = l.of.c.acked.of(a.of.place)
-		protocol.AddPartition(req, a.of.topic, a.of.partition, a.epoch, a.of.read.Offset)
+		a.acked = l.of.c.acked.of(a.of.TopicPartition)
+		protocol.AddPartition(req, a.of.Topic, a.of.Partition, a.epoch, a.of.read.Offset)
 	}
 	invoke := l.of.now()
 	resp, err := l.ask(ctx, req)
@@ -196,11 +196,11 @@ func (l *fetchLane) fetch(ctx context.Context) bool {
 			l.of.give(a.throttled(l.node, wait), invoke, complete)
 			return true
 		}
-		rp := protocol.AnswerOf(resp, a.of.topic, a.of.partition)
+		rp := protocol.AnswerOf(resp, a.of.Topic, a.of.Partition)
 		if rp == nil {
 			return false
 		}
-		l.fillLogStart(ctx, a.of.place, rp)
+		l.fillLogStart(ctx, a.of.TopicPartition, rp)
 		op, trust := a.of.read.Given(l.node, a.epoch, a.acked, rp, l.of.c.cfg.RunHash)
 		if op != nil {
 			op.Throttle = int64(wait)
@@ -219,7 +219,7 @@ func (a fetchAsk) throttled(node int32, wait time.Duration) *history.Operation {
 	at := a.of.read.Offset
 	return &history.Operation{
 		Node: node, Outcome: history.OK, Throttle: int64(wait),
-		Consume: &history.ConsumeOp{Topic: a.of.topic, Partition: a.of.partition, LeaderEpoch: -1, From: at, To: at, High: -1},
+		Consume: &history.ConsumeOp{Topic: a.of.Topic, Partition: a.of.Partition, LeaderEpoch: -1, From: at, To: at, High: -1},
 	}
 }
 
@@ -268,7 +268,7 @@ func (l *fetchLane) ask(ctx context.Context, req *kmsg.FetchRequest) (*kmsg.Fetc
 func (l *fetchLane) landed(given func(fetchAsk) bool) {
 	for _, a := range l.asks {
 		if !given(a) {
-			l.of.c.leaders.distrust(a.of.place, l.node)
+			l.of.c.leaders.distrust(a.of.TopicPartition, l.node)
 		}
 		l.of.mu.Lock()
 		a.of.asked = false
@@ -289,7 +289,7 @@ func (x *consumer) give(op *history.Operation, invoke, complete int64) {
 // ackedOffsets knows the highest offset acknowledged in each partition. The zero value knows of none.
 type ackedOffsets struct {
 	mu    sync.Mutex
-	above map[place]int64 // the first offset above it
+	above map[history.TopicPartition]int64 // the first offset above it
 }
 
 // see takes a produce operation that is over.
@@ -301,14 +301,14 @@ func (a *ackedOffsets) see(op *history.Operation) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.above == nil {
-		a.above = map[place]int64{}
+		a.above = map[history.TopicPartition]int64{}
 	}
-	at := place{p.Topic, p.Partition}
+	at := history.TopicPartition{Topic: p.Topic, Partition: p.Partition}
 	a.above[at] = max(a.above[at], slices.Max(p.Offsets)+1)
 }
 
 // of is the highest offset known acknowledged in a partition, -1 if there is none.
-func (a *ackedOffsets) of(at place) int64 {
+func (a *ackedOffsets) of(at history.TopicPartition) int64 {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.above[at] - 1

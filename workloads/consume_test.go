@@ -490,7 +490,7 @@ func TestConsumersKnowWhatWasAcknowledged(t *testing.T) {
 	a.see(op(0, history.OK, 3, 4))
 	a.see(op(0, history.Unknown, 12))
 	a.see(op(1, history.OK))
-	if a.of(place{"orders", 0}) != 8 || a.of(place{"orders", 1}) != -1 || a.of(place{"payments", 0}) != -1 {
+	if a.of(history.TopicPartition{Topic: "orders", Partition: 0}) != 8 || a.of(history.TopicPartition{Topic: "orders", Partition: 1}) != -1 || a.of(history.TopicPartition{Topic: "payments", Partition: 0}) != -1 {
 		t.Errorf("acknowledged %v", a.above)
 	}
 }

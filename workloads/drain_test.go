@@ -176,7 +176,7 @@ func TestOlderDeletionsNameTheirTopicsApart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	(&request{Request: req}).SetVersion(5)
+	(&cappedRequest{Request: req}).SetVersion(5)
 	sent := kmsg.NewPtrDeleteTopicsRequest()
 	sent.SetVersion(5)
 	if err := sent.ReadFrom(req.AppendTo(nil)); err != nil || !slices.Equal(sent.TopicNames, []string{"orders"}) {

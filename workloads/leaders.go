@@ -3,9 +3,7 @@ package workloads
 import (
 	"context"
 	"fmt"
-	"net"
 	"slices"
-	"strconv"
 	"sync"
 	"time"
 
@@ -13,6 +11,7 @@ import (
 
 	"soak/history"
 	"soak/internal/ctxtime"
+	"soak/internal/kafka/request"
 	"soak/internal/operror"
 	"soak/workloads/protocol"
 )
@@ -27,12 +26,6 @@ const (
 
 var errNoLeader = fmt.Errorf("%w: %s of the partition is known", errNotSent, operror.NoLeader)
 
-// place names a partition.
-type place struct {
-	topic     string
-	partition int32
-}
-
 // leading is who leads a partition, and in which epoch.
 type leading struct{ node, epoch int32 }
 
@@ -46,23 +39,23 @@ type leaders struct {
 
 	mu      sync.Mutex
 	topics  []string // those that were asked for
-	known   map[place]leading
+	known   map[history.TopicPartition]leading
 	brokers []kmsg.MetadataResponseBroker
 	changed chan struct{} // closed when there is another answer
 }
 
 func newLeaders(ask func(context.Context, int32, kmsg.Request) (kmsg.Response, error)) *leaders {
-	return &leaders{ask: ask, wanted: make(chan struct{}, 1), known: map[place]leading{}, changed: make(chan struct{})}
+	return &leaders{ask: ask, wanted: make(chan struct{}, 1), known: map[history.TopicPartition]leading{}, changed: make(chan struct{})}
 }
 
 // find waits until a partition's leader is known.
-func (l *leaders) find(ctx context.Context, at place) (leading, error) {
+func (l *leaders) find(ctx context.Context, at history.TopicPartition) (leading, error) {
 	if led, ok := l.of(at); ok { // nearly always, and it needs no timer
 		return led, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, leaderWait)
 	defer cancel()
-	l.want(at.topic)
+	l.want(at.Topic)
 	for {
 		changed := l.next()
 		if led, ok := l.of(at); ok {
@@ -93,7 +86,7 @@ func (l *leaders) next() <-chan struct{} {
 	return l.changed
 }
 
-func (l *leaders) of(at place) (leading, bool) {
+func (l *leaders) of(at history.TopicPartition) (leading, bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	led, ok := l.known[at]
@@ -106,14 +99,14 @@ func (l *leaders) advertised(node int32) (string, bool) {
 	defer l.mu.Unlock()
 	for _, b := range l.brokers {
 		if b.NodeID == node {
-			return net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port))), true
+			return request.BrokerAddress(b), true
 		}
 	}
 	return "", false
 }
 
 // distrust forgets a leader that was not the one that it was taken for.
-func (l *leaders) distrust(at place, node int32) {
+func (l *leaders) distrust(at history.TopicPartition, node int32) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.known[at].node == node {
@@ -153,15 +146,8 @@ func (l *leaders) follow(ctx context.Context, nodes []int32) {
 // refresh takes what a node says, whatever was believed before. lacking means that a partition has
 // no leader.
 func (l *leaders) refresh(ctx context.Context, node int32) (lacking bool, err error) {
-	req := kmsg.NewPtrMetadataRequest()
-	req.SetVersion(12)
-	req.AllowAutoTopicCreation = false
 	l.mu.Lock()
-	for _, name := range l.topics {
-		t := kmsg.NewMetadataRequestTopic()
-		t.Topic = new(name)
-		req.Topics = append(req.Topics, t)
-	}
+	req := request.InVersion(12, request.Metadata(l.topics...))
 	l.mu.Unlock()
 	resp, err := l.ask(ctx, node, req)
 	if err != nil {
@@ -180,7 +166,7 @@ func (l *leaders) refresh(ctx context.Context, node int32) (lacking bool, err er
 			if p.Leader < 0 {
 				lacking = true
 			} else if t.Topic != nil {
-				l.known[place{*t.Topic, p.Partition}] = leading{p.Leader, p.LeaderEpoch}
+				l.known[history.TopicPartition{Topic: *t.Topic, Partition: p.Partition}] = leading{p.Leader, p.LeaderEpoch}
 			}
 		}
 	}

@@ -73,7 +73,7 @@ func (c *Clients) askOnce(ctx context.Context, node int32, req kmsg.Request) (km
 func (c *Clients) ask(ctx context.Context, client *kgo.Client, node int32, req kmsg.Request, within time.Duration) (kmsg.Response, error) {
 	ctx, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
-	r := &request{Request: req, newest: min(req.GetVersion(), clientprotocol.MaxVersion(req))}
+	r := &cappedRequest{Request: req, newest: min(req.GetVersion(), clientprotocol.MaxVersion(req))}
 	resp, err := c.broker(client, node).Request(ctx, r)
 	if err == nil {
 		return resp, nil
@@ -88,19 +88,20 @@ func (c *Clients) ask(ctx context.Context, client *kgo.Client, node int32, req k
 	return nil, fmt.Errorf("awaiting the answer to %s: %w", name, err)
 }
 
-// request is sent in the version that it was made in, or in an older one if the node speaks no other.
-type request struct {
+// cappedRequest is sent in the version that it was made in, or in an older one if the node speaks
+// no other.
+type cappedRequest struct {
 	kmsg.Request
 	newest int16
 	begun  atomic.Bool // it may have been sent
 }
 
 // MaxVersion is what franz-go asks for first.
-func (r *request) MaxVersion() int16 { return r.newest }
+func (r *cappedRequest) MaxVersion() int16 { return r.newest }
 
 // SetVersion is called when there is a connection. Only then franz-go looks whether the request is
 // still wanted, and writes it. So one that was given up before this call is never sent.
-func (r *request) SetVersion(version int16) {
+func (r *cappedRequest) SetVersion(version int16) {
 	r.begun.Store(true)
 	r.Request.SetVersion(version)
 	if d, is := r.Request.(*kmsg.DeleteTopicsRequest); is && version < 6 { // these name their topics apart

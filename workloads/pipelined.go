@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
 	"soak/internal/ctxtime"
+	"soak/internal/kafka/request"
 	"soak/internal/operror"
 	"soak/workloads/protocol"
 )
@@ -44,7 +44,7 @@ type pipeline struct {
 	mu    sync.Mutex
 	users int       // operations under way
 	left  time.Time // when the last one ended
-	parts map[place]*pipelinedPart
+	parts map[history.TopicPartition]*pipelinedPart
 }
 
 // pipelinedPart is what a producer has under way in a partition.
@@ -65,7 +65,7 @@ func (p *producers) join(k producerKey) (*pipeline, error) {
 				delete(p.pipelines, old)
 			}
 		}
-		x = &pipeline{asking: make(chan struct{}, 1), id: -1, parts: map[place]*pipelinedPart{}}
+		x = &pipeline{asking: make(chan struct{}, 1), id: -1, parts: map[history.TopicPartition]*pipelinedPart{}}
 		x.life, x.giveUp = context.WithCancel(p.clients.life)
 		p.pipelines[k] = x
 	}
@@ -93,7 +93,7 @@ func (x *pipeline) rested() bool {
 }
 
 // begin gives the next batch of a partition its sequence.
-func (x *pipeline) begin(at place, records int32) (sequence int32) {
+func (x *pipeline) begin(at history.TopicPartition, records int32) (sequence int32) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	part := x.parts[at]
@@ -109,14 +109,14 @@ func (x *pipeline) begin(at place, records int32) (sequence int32) {
 
 // turn reports whether all batches of the partition before this one are acknowledged, and whether the
 // broker knows the producer there.
-func (x *pipeline) turn(at place, sequence int32) (first, known bool) {
+func (x *pipeline) turn(at history.TopicPartition, sequence int32) (first, known bool) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	part := x.parts[at]
 	return part.under[0] == sequence, part.known
 }
 
-func (x *pipeline) acked(at place, sequence int32) {
+func (x *pipeline) acked(at history.TopicPartition, sequence int32) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	part := x.parts[at]
@@ -135,7 +135,7 @@ func (x *pipeline) producerID(ctx context.Context, from *kgo.Client) (int64, err
 	if x.id >= 0 {
 		return x.id, nil
 	}
-	resp, err := kmsg.NewPtrInitProducerIDRequest().RequestWith(ctx, from)
+	resp, err := request.InitProducerID("", 0).RequestWith(ctx, from)
 	if err != nil {
 		return -1, err
 	}
@@ -150,7 +150,7 @@ func (x *pipeline) producerID(ctx context.Context, from *kgo.Client) (int64, err
 // waits: an operation that began before an id was given up must not be sent with the next one.
 func (p *producers) pipe(ctx context.Context, k producerKey, op *history.Operation) {
 	q := op.Produce
-	b := pipelinedBatch{op: op, clients: p.clients, at: place{q.Topic, q.Partition}, made: time.Now().UnixNano()}
+	b := pipelinedBatch{op: op, clients: p.clients, at: history.TopicPartition{Topic: q.Topic, Partition: q.Partition}, made: time.Now().UnixNano()}
 	var idle error
 	if b.pipeline, idle = p.join(k); idle == nil {
 		defer b.leave()
@@ -178,7 +178,7 @@ type pipelinedBatch struct {
 	*pipeline
 	op       *history.Operation
 	clients  *Clients
-	at       place
+	at       history.TopicPartition
 	sequence int32
 	made     int64 // its timestamp
 	sent     bool  // to a broker, whose id may be 0

@@ -21,7 +21,7 @@ import (
 // acknowledged, failed if surely none was appended, and otherwise unknown.
 func (p *producers) plain(ctx context.Context, op *history.Operation) {
 	all := op.Produce
-	l := p.lane(laneKey{all.Producer, place{all.Topic, all.Partition}})
+	l := p.lane(laneKey{all.Producer, history.TopicPartition{Topic: all.Topic, Partition: all.Partition}})
 	var offsets []int64
 	for rest := *all; rest.Count > 0; {
 		some := rest
@@ -51,7 +51,7 @@ func (p *producers) plain(ctx context.Context, op *history.Operation) {
 // that come meanwhile go together into the next.
 type lane struct {
 	of *producers
-	at place
+	at history.TopicPartition
 
 	mu      sync.Mutex
 	waiting []*waiter
@@ -61,7 +61,7 @@ type lane struct {
 
 type laneKey struct {
 	producer uint32
-	place
+	history.TopicPartition
 }
 
 // waiter is an operation whose records fit into one batch. It is a copy: the caller may give it up.
@@ -77,7 +77,7 @@ func (p *producers) lane(k laneKey) *lane {
 	defer p.mu.Unlock()
 	l := p.lanes[k]
 	if l == nil {
-		l = &lane{of: p, at: k.place}
+		l = &lane{of: p, at: k.TopicPartition}
 		p.lanes[k] = l
 	}
 	return l

@@ -21,7 +21,7 @@ var (
 
 type turnKey struct {
 	producerKey
-	place
+	history.TopicPartition
 }
 
 // sequencer has the operations of one producer, incarnation and partition pass in the order of
@@ -90,7 +90,7 @@ func (p *producers) turn(k turnKey) (*sequencer, error) {
 
 // pass waits until it is an operation's turn, and leaves the sequencer locked.
 func (p *producers) pass(ctx context.Context, k producerKey, q *history.ProduceOp) (*sequencer, error) {
-	t, err := p.turn(turnKey{k, place{q.Topic, q.Partition}})
+	t, err := p.turn(turnKey{k, history.TopicPartition{Topic: q.Topic, Partition: q.Partition}})
 	if err == nil {
 		err = t.enter(ctx, q.FirstSeq)
 	}

@@ -156,7 +156,7 @@ func (a *admin) fetchCommits(ctx context.Context, groups, topics []string) (all 
 		})
 	}
 	slices.SortFunc(all, func(a, b history.PartitionOffset) int {
-		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition), cmp.Compare(a.Offset, b.Offset))
+		return cmp.Or(request.ComparePartitions(a.TopicPartition, b.TopicPartition), cmp.Compare(a.Offset, b.Offset))
 	})
 	return slices.CompactFunc(all, func(a, b history.PartitionOffset) bool { return a.TopicPartition == b.TopicPartition }), nil
 }
@@ -164,9 +164,9 @@ func (a *admin) fetchCommits(ctx context.Context, groups, topics []string) (all 
 // evict removes those members of a classic group, or of one of KIP-848, that are dead. It counts
 // them.
 func (a *admin) evict(ctx context.Context, group string, dead func(id string) bool) (evicted int, err error) {
-	find := func(ctx context.Context) ([]kmsg.LeaveGroupRequestMember, error) {
+	find := func(ctx context.Context) ([]history.Membership, error) {
 		all, err := a.members(ctx, group)
-		return slices.DeleteFunc(all, func(m kmsg.LeaveGroupRequestMember) bool { return !dead(m.MemberID) }), err
+		return slices.DeleteFunc(all, func(m history.Membership) bool { return !dead(m.Member) }), err
 	}
 	err = a.retry(ctx, "removing the dead members of the group "+group, func(ctx context.Context) error {
 		members, err := find(ctx)
@@ -174,8 +174,7 @@ func (a *admin) evict(ctx context.Context, group string, dead func(id string) bo
 			return err
 		}
 		evicted += len(members)
-		leave := kmsg.NewPtrLeaveGroupRequest()
-		leave.Group, leave.Members, leave.MemberID = group, members, members[0].MemberID
+		leave := request.LeaveGroup(members[0], members[1:]...)
 		if _, err := leave.RequestWith(ctx, a.client); err != nil {
 			return err
 		}
@@ -190,31 +189,22 @@ func (a *admin) evict(ctx context.Context, group string, dead func(id string) bo
 // leaveAs sends the last heartbeat of a dead member of a streams group or a share group. These
 // know no LeaveGroup.
 func (a *admin) leaveAs(ctx context.Context, m traffic.Member) error {
-	const leaving = -1 // as the member's epoch
+	var leave kmsg.Request = request.ShareGroupHeartbeat(m.Group, m.ID, request.LeaveEpoch)
+	if m.Heartbeat != kmsg.ShareGroupHeartbeat {
+		member := request.Member(m.Group, m.ID, m.Instance)
+		member.Generation = request.LeaveEpoch
+		leave = request.StreamsGroupHeartbeat(member)
+	}
 	return a.retry(ctx, "removing a dead member of the group "+m.Group, func(ctx context.Context) error {
 		found := a.FindGroupCoordinators(ctx, m.Group)[m.Group]
 		if found.Err != nil {
 			return found.Err
 		}
-		coordinator, code := a.client.Broker(int(found.NodeID)), int16(0)
-		if m.Heartbeat == kmsg.ShareGroupHeartbeat {
-			req := kmsg.NewPtrShareGroupHeartbeatRequest()
-			req.GroupID, req.MemberID, req.MemberEpoch = m.Group, m.ID, leaving
-			resp, err := req.RequestWith(ctx, coordinator)
-			if err != nil {
-				return err
-			}
-			code = resp.ErrorCode
-		} else {
-			req := kmsg.NewPtrStreamsGroupHeartbeatRequest()
-			req.Group, req.MemberID, req.InstanceID, req.MemberEpoch = m.Group, m.ID, m.Instance, leaving
-			resp, err := req.RequestWith(ctx, coordinator)
-			if err != nil {
-				return err
-			}
-			code = resp.ErrorCode
+		resp, err := a.client.Broker(int(found.NodeID)).Request(ctx, leave)
+		if err != nil {
+			return err
 		}
-		if err := kerr.ErrorForCode(code); kerr.IsRetriable(err) {
+		if err := request.Err(resp, nil); kerr.IsRetriable(err) {
 			return err
 		}
 		return nil // after any other error it has left already, or its session ends it
@@ -222,20 +212,20 @@ func (a *admin) leaveAs(ctx context.Context, m traffic.Member) error {
 }
 
 // members lists those of a classic group, or of one of KIP-848.
-func (a *admin) members(ctx context.Context, group string) (all []kmsg.LeaveGroupRequestMember, err error) {
+func (a *admin) members(ctx context.Context, group string) (all []history.Membership, err error) {
 	classic, err := a.DescribeGroups(ctx, group)
 	if err = cmp.Or(err, classic[group].Err); err != nil && !errors.Is(err, kerr.GroupIDNotFound) {
 		return nil, err
 	}
 	for _, m := range classic[group].Members {
-		all = append(all, kmsg.LeaveGroupRequestMember{MemberID: m.MemberID, InstanceID: m.InstanceID})
+		all = append(all, request.Member(group, m.MemberID, m.InstanceID))
 	}
 	if err == nil && classic[group].State != "Dead" {
 		return all, nil
 	}
 	newer, _ := a.DescribeConsumerGroups(ctx, group) // not every server knows the request
 	for _, m := range newer[group].Members {
-		all = append(all, kmsg.LeaveGroupRequestMember{MemberID: m.MemberID, InstanceID: m.InstanceID})
+		all = append(all, request.Member(group, m.MemberID, m.InstanceID))
 	}
 	return all, nil
 }
@@ -247,8 +237,7 @@ func (a *admin) fence(ctx context.Context, id string, wanted func(id string) boo
 		if !wanted(id) {
 			return nil
 		}
-		req := kmsg.NewPtrInitProducerIDRequest()
-		req.TransactionalID, req.TransactionTimeoutMillis = &id, 1000 // no transaction follows
+		req := request.InitProducerID(id, time.Second) // no transaction follows
 		return request.Err(a.client.Request(ctx, req))
 	})
 }

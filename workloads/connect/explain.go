@@ -13,6 +13,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/kafka/request"
 )
 
 // explain finds out why a connection failed, and what to change. A broker that is spoken to in the wrong
@@ -145,9 +147,7 @@ func (s *security) speaksTLS(ctx context.Context, to endpoint) bool {
 
 // wrongLogin compares the login with what a listener takes; nil if it fits.
 func (s *security) wrongLogin(ctx context.Context, to endpoint) *Problem {
-	begin := kmsg.NewPtrSASLHandshakeRequest()
-	begin.Mechanism = "PLAIN"
-	answer, err := (&security{encrypt: s.encrypt, reach: s.reach}).ask(ctx, to, begin)
+	answer, err := (&security{encrypt: s.encrypt, reach: s.reach}).ask(ctx, to, request.SASLHandshake("PLAIN"))
 	if err != nil {
 		return nil
 	}

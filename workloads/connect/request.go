@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientprotocol"
+	"soak/internal/kafka/request"
 	"soak/internal/operror"
 	"soak/internal/tap"
 )
@@ -95,7 +96,7 @@ var errClosed = errors.New("the connection was " + operror.Closed)
 
 // apiVersions asks for the requests that a broker knows.
 func apiVersions() kmsg.Request {
-	req := kmsg.NewPtrApiVersionsRequest()
-	req.ClientSoftwareName, req.ClientSoftwareVersion = clientID, "0" // Kafka refuses empty ones
+	req := request.APIVersions(0)
+	req.ClientSoftwareVersion = "0"
 	return req
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/ctxtime"
 	"soak/internal/hinted"
 	"soak/internal/kafka/request"
 	"soak/internal/survey"
@@ -59,10 +60,7 @@ func (p Probe) await(ctx context.Context, need workload.Feature, within time.Dur
 		case answered || last == nil: // an answer says more than the end of the wait
 			last = err
 		}
-		select {
-		case <-wait.Done():
-		case <-time.After(retryAfter):
-		}
+		_ = ctxtime.Sleep(wait, retryAfter) // the loop looks at wait
 	}
 	if ctx.Err() != nil {
 		return ctx.Err()
@@ -102,9 +100,7 @@ func (p Probe) try(ctx context.Context, need workload.Feature) error {
 	}
 	var req kmsg.Request = p.heartbeat()
 	if need == workload.Transactions {
-		begin := kmsg.NewPtrInitProducerIDRequest()
-		begin.TransactionalID, begin.TransactionTimeoutMillis = new(p.name()), 1000
-		req = begin
+		req = request.InitProducerID(p.name(), time.Second)
 	}
 	resp, err := survey.ByClient(p.Client)(ctx, node, req)
 	if err != nil {

@@ -8,8 +8,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/ctxtime"
 	"soak/internal/kafka/request"
 )
 
@@ -47,10 +47,8 @@ func Locate(ctx context.Context, client *kgo.Client, key Key, usable func(node i
 		} else if ctx.Err() == nil {
 			why = err
 		}
-		select {
-		case <-ctx.Done():
+		if ctxtime.Sleep(ctx, locateAgain) != nil {
 			return 0, why
-		case <-time.After(locateAgain):
 		}
 	}
 }
@@ -105,9 +103,7 @@ func Describe(ctx context.Context, b *kgo.Broker, key Key) string {
 	defer cancel()
 	const unused = "no client has used it yet"
 	if key.Transactional {
-		req := kmsg.NewPtrDescribeTransactionsRequest()
-		req.TransactionalIDs = []string{key.Name}
-		switch resp, err := req.RequestWith(ctx, b); {
+		switch resp, err := request.DescribeTransactions(key.Name).RequestWith(ctx, b); {
 		case err != nil || len(resp.TransactionStates) != 1:
 		case resp.TransactionStates[0].ErrorCode == kerr.TransactionalIDNotFound.Code:
 			return unused
@@ -116,9 +112,7 @@ func Describe(ctx context.Context, b *kgo.Broker, key Key) string {
 		}
 		return ""
 	}
-	req := kmsg.NewPtrDescribeGroupsRequest()
-	req.Groups = []string{key.Name}
-	switch resp, err := req.RequestWith(ctx, b); {
+	switch resp, err := request.DescribeGroups(key.Name).RequestWith(ctx, b); {
 	case err != nil || len(resp.Groups) != 1:
 	case resp.Groups[0].ErrorCode == kerr.GroupIDNotFound.Code || resp.Groups[0].ErrorCode == 0 && resp.Groups[0].State == "Dead":
 		return "it knows no classic group of this name"

@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history"
 	"soak/internal/clientprotocol"
 	"soak/internal/hinted"
 	"soak/internal/kafka/request"
@@ -30,12 +31,10 @@ func (p Probe) Permitted(ctx context.Context, deleting bool) error {
 	shares := slices.Contains(p.Needs, workload.ShareGroups)
 	describeGroup, alterGroup := p.groupSettings()
 	groups, transactions := slices.Contains(p.Needs, workload.Groups), slices.Contains(p.Needs, workload.Transactions)
-	remove := kmsg.NewPtrDeleteGroupsRequest()
-	remove.Groups = []string{p.name()}
-	end := kmsg.NewPtrEndTxnRequest()
-	end.TransactionalID = p.name()
-	settings := request.DescribeConfigs(kmsg.ConfigResourceTypeTopic, nil, p.name())
-	grow := &kmsg.CreatePartitionsRequest{ValidateOnly: true, TimeoutMillis: 5000, Topics: []kmsg.CreatePartitionsRequestTopic{{Topic: p.name(), Count: 2}}}
+	end := request.EndTxn(p.name(), history.ProducerEpoch{}, false)
+	settings := request.DescribeTopicConfigs(nil, p.name())
+	grow := request.CreatePartitions(5000, p.name(), 2)
+	grow.ValidateOnly = true
 
 	var lacks []string
 	for _, try := range []struct {
@@ -44,7 +43,7 @@ func (p Probe) Permitted(ctx context.Context, deleting bool) error {
 		req        kmsg.Request
 	}{
 		{groups, "Read on groups", p.heartbeat()},
-		{groups && deleting, "Delete on groups", remove},
+		{groups && deleting, "Delete on groups", request.DeleteGroups(p.name())},
 		{transactions, "Write on transactional ids", olderEndTxn{end}},
 		{transactions || shares, "DescribeConfigs on topics", settings}, // to make further topics like the first
 		{shares, "DescribeConfigs on groups", describeGroup},

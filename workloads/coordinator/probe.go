@@ -11,8 +11,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
+	"soak/history"
 	"soak/internal/clientprotocol"
 	"soak/internal/hinted"
+	"soak/internal/kafka/request"
 	"soak/internal/survey"
 	"soak/workloads/workload"
 )
@@ -107,23 +109,16 @@ func (p Probe) Topics(ctx context.Context) (missing, hidden []string, err error)
 }
 
 func (p Probe) metadata(ctx context.Context, of ...workload.Feature) (*kmsg.MetadataResponse, error) {
-	req := kmsg.NewPtrMetadataRequest()
-	req.AllowAutoTopicCreation = false
+	var topics []string
 	for _, need := range of {
-		req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: new(features[need].topic)})
+		topics = append(topics, features[need].topic)
 	}
-	resp, err := p.anyBroker(ctx, req)
-	if err != nil {
-		return nil, err
-	}
-	return resp.(*kmsg.MetadataResponse), nil
+	return request.As[*kmsg.MetadataResponse](p.anyBroker(ctx, request.Metadata(topics...)))
 }
 
 // heartbeat needs Read on the group. A working coordinator answers that it knows no such member.
 func (p Probe) heartbeat() *kmsg.HeartbeatRequest {
-	req := kmsg.NewPtrHeartbeatRequest()
-	req.Group, req.MemberID = p.name(), "nobody"
-	return req
+	return request.Heartbeat(history.Membership{Group: p.name(), Member: "nobody"})
 }
 
 func denied(err error) bool {

@@ -29,8 +29,7 @@ func (p Probe) sharesOn(ctx context.Context, server string) error {
 			return &Refusal{hinted.Problem{Msg: "the scenario needs share groups, and clients are limited to an older protocol", Hint: "leave out --client-protocol"}}
 		}
 	}
-	leave := kmsg.NewPtrShareGroupHeartbeatRequest() // of nobody, so it changes nothing
-	leave.GroupID, leave.MemberID, leave.MemberEpoch = p.name(), "nobody", -1
+	leave := request.ShareGroupHeartbeat(p.name(), "nobody", request.LeaveEpoch) // it changes nothing
 	if resp, err := p.anyBroker(ctx, leave); err == nil && errors.Is(request.Err(resp, nil), kerr.UnsupportedVersion) {
 		return &Refusal{hinted.Problem{
 			Msg:  server + " has share groups switched off, and the scenario needs them",
@@ -54,6 +53,7 @@ func (p Probe) tryShares(ctx context.Context) error {
 // groupSettings are a description of the probe's group, and a change that is only validated.
 func (p Probe) groupSettings() (describe, alter kmsg.Request) {
 	const group = kmsg.ConfigResourceTypeGroupConfig
-	return request.DescribeConfigs(group, nil, p.name()),
-		&kmsg.IncrementalAlterConfigsRequest{ValidateOnly: true, Resources: []kmsg.IncrementalAlterConfigsRequestResource{{ResourceType: group, ResourceName: p.name()}}}
+	change := request.IncrementalAlterConfigs(group, p.name())
+	change.ValidateOnly = true
+	return request.DescribeConfigs(group, nil, p.name()), change
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history"
 	"soak/internal/ctxtime"
 	"soak/internal/hinted"
 	"soak/internal/kafka/request"
@@ -89,12 +90,10 @@ func ask[R kmsg.Response](ctx context.Context, p Probe, node int32, req kmsg.Req
 }
 
 func (p Probe) join(ctx context.Context, node int32) error {
-	join := kmsg.NewPtrJoinGroupRequest()
-	join.Group, join.ProtocolType = p.name(), "consumer"
-	// Kafka's first rebalance waits no longer than this timeout, whatever its initial delay is.
-	join.SessionTimeoutMillis, join.RebalanceTimeoutMillis = 10_000, 5_000
-	subscription := kmsg.ConsumerMemberMetadata{Topics: []string{p.name()}}
-	join.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: subscription.AppendTo(nil)}}
+	// Kafka's first rebalance waits no longer than its timeout, whatever its initial delay is.
+	const session, rebalance = 10 * time.Second, 5 * time.Second
+	newMember := history.Membership{Group: p.name()}
+	join := request.JoinGroup(newMember, session, rebalance, request.Subscribe("range", p.name()))
 	joined, err := ask[*kmsg.JoinGroupResponse](ctx, p, node, join)
 	if errors.Is(err, kerr.MemberIDRequired) {
 		join.MemberID = joined.MemberID
@@ -104,32 +103,24 @@ func (p Probe) join(ctx context.Context, node int32) error {
 		return err
 	}
 
-	sync := kmsg.NewPtrSyncGroupRequest()
-	sync.Group, sync.MemberID, sync.Generation = p.name(), joined.MemberID, joined.Generation
-	sync.ProtocolType, sync.Protocol = new("consumer"), new("range")
-	sync.GroupAssignment = []kmsg.SyncGroupRequestGroupAssignment{{MemberID: joined.MemberID, MemberAssignment: new(kmsg.ConsumerMemberAssignment).AppendTo(nil)}}
-	_, err = ask[*kmsg.SyncGroupResponse](ctx, p, node, sync)
-
-	leave := kmsg.NewPtrLeaveGroupRequest()
-	leave.Group, leave.MemberID, leave.Members = p.name(), joined.MemberID, []kmsg.LeaveGroupRequestMember{{MemberID: joined.MemberID}}
-	_, _ = ask[*kmsg.LeaveGroupResponse](ctx, p, node, leave) // otherwise its session ends
+	member := request.ReadJoinGroup(joined, p.name())
+	nothing := request.Assign(member.Member, kmsg.ConsumerMemberAssignment{})
+	_, err = ask[*kmsg.SyncGroupResponse](ctx, p, node, request.SyncGroup(member, new("range"), nothing))
+	_, _ = ask[*kmsg.LeaveGroupResponse](ctx, p, node, request.LeaveGroup(member)) // or its session ends
 	return err
 }
 
 func (p Probe) transact(ctx context.Context, node int32, withGroups bool) error {
-	init := kmsg.NewPtrInitProducerIDRequest()
-	init.TransactionalID, init.TransactionTimeoutMillis = new(p.name()), 10_000
-	producer, err := ask[*kmsg.InitProducerIDResponse](ctx, p, node, init)
+	given, err := ask[*kmsg.InitProducerIDResponse](ctx, p, node, request.InitProducerID(p.name(), 10*time.Second))
 	if err != nil || !withGroups {
 		return err
 	}
-	add := kmsg.NewPtrAddOffsetsToTxnRequest()
-	add.TransactionalID, add.ProducerID, add.ProducerEpoch, add.Group = p.name(), producer.ProducerID, producer.ProducerEpoch, p.name()
+	producer := request.ReadInitProducerID(given)
+	add := request.AddOffsetsToTxn(p.name(), producer, p.name())
 	if _, err := ask[*kmsg.AddOffsetsToTxnResponse](ctx, p, node, add); err != nil {
 		return err
 	}
-	abort := kmsg.NewPtrEndTxnRequest()
-	abort.TransactionalID, abort.ProducerID, abort.ProducerEpoch = p.name(), producer.ProducerID, producer.ProducerEpoch
+	abort := request.EndTxn(p.name(), producer, false)
 	_, err = ask[*kmsg.EndTxnResponse](ctx, p, node, olderEndTxn{abort})
 	return err
 }

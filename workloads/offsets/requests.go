@@ -12,14 +12,10 @@ import (
 )
 
 func commitRequest(group string, topic history.TopicInfo, offset int64, metadata string) kmsg.Request {
-	t := kmsg.OffsetCommitRequestTopic{Topic: topic.Name}
-	for partition := range topic.Partitions {
-		p := kmsg.NewOffsetCommitRequestTopicPartition()
-		p.Partition, p.Offset, p.Metadata = partition, offset, &metadata
-		t.Partitions = append(t.Partitions, p)
+	req := request.OffsetCommit(request.NonMember(group), nil)
+	for _, p := range workload.Partitions(topic) {
+		request.AddToOffsetCommit(req, p, offset).Metadata = &metadata
 	}
-	req := kmsg.NewPtrOffsetCommitRequest()
-	req.Group, req.Topics = group, []kmsg.OffsetCommitRequestTopic{t}
 	return clientprotocol.Limited(req)
 }
 
@@ -56,10 +52,8 @@ type busyFetch struct{ kmsg.Request }
 // newBusyFetch does not ask for stable offsets. Such a request would wait for pending commits, and
 // give the coordinator a rest.
 func newBusyFetch(group string, entries int) kmsg.Request {
-	g := kmsg.NewOffsetFetchRequestGroup()
-	g.Group = group
-	req := kmsg.NewPtrOffsetFetchRequest()
-	req.Group, req.Groups = group, slices.Repeat([]kmsg.OffsetFetchRequestGroup{g}, entries)
+	req := request.OffsetFetch(group, false)
+	req.Groups = slices.Repeat(req.Groups, entries)
 	return busyFetch{clientprotocol.Limited(req)}
 }
 

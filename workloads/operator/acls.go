@@ -68,8 +68,8 @@ func (a acls) decisions() states {
 	return all
 }
 
-func (a acls) creation(b binding) kmsg.CreateACLsRequestCreation {
-	c := kmsg.CreateACLsRequestCreation{
+func (a acls) creation(b binding) request.ACL {
+	c := request.ACL{
 		ResourceType: kmsg.ACLResourceTypeTopic, ResourceName: a.prefix + b.name, ResourcePatternType: kmsg.ACLResourcePatternTypeLiteral,
 		Principal: a.guest, Host: "*", Operation: kmsg.ACLOperationDescribe, PermissionType: b.permission,
 	}
@@ -80,15 +80,11 @@ func (a acls) creation(b binding) kmsg.CreateACLsRequestCreation {
 }
 
 func (a acls) deletion(of ...binding) *kmsg.DeleteACLsRequest {
-	req := kmsg.NewPtrDeleteACLsRequest()
+	var created []request.ACL
 	for _, b := range of {
-		c := a.creation(b)
-		req.Filters = append(req.Filters, kmsg.DeleteACLsRequestFilter{
-			ResourceType: c.ResourceType, ResourceName: &c.ResourceName, ResourcePatternType: c.ResourcePatternType,
-			Principal: &c.Principal, Operation: c.Operation, PermissionType: c.PermissionType,
-		})
+		created = append(created, a.creation(b))
 	}
-	return req
+	return request.DeleteACLs(created...)
 }
 
 // flipACL creates a binding, or deletes it.
@@ -97,7 +93,7 @@ func (a *actor) flipACL(ctx context.Context, index int) {
 	after.present = maps.Clone(after.present)
 	var req kmsg.Request = after.deletion(b)
 	if after.present[b] = !after.present[b]; after.present[b] {
-		req = &kmsg.CreateACLsRequest{Creations: []kmsg.CreateACLsRequestCreation{after.creation(b)}}
+		req = request.CreateACLs(after.creation(b))
 	}
 	c := history.ChangeOp{What: fmt.Sprintf("add or remove the ACL %s %s", b.permission, b.name), Sets: after.decisions().list()}
 	if a.change(ctx, c, func(ctx context.Context) error { return request.Err(a.client.Request(ctx, req)) }) {

@@ -7,7 +7,6 @@ import (
 	"maps"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -102,9 +101,7 @@ func ofOthers(key string) bool {
 }
 
 func (w *watcher) readBroker(ctx context.Context, into states) error {
-	got, err := w.ask(ctx, clientID,
-		request.DescribeConfigs(kmsg.ConfigResourceTypeBroker, nil, strconv.Itoa(int(w.node))),
-		request.DescribeConfigs(kmsg.ConfigResourceTypeTopic, nil, w.topic))
+	got, err := w.ask(ctx, clientID, request.DescribeBrokerConfigs(nil, w.node), request.DescribeTopicConfigs(nil, w.topic))
 	if err == nil {
 		err = errors.Join(request.Err(got[0], nil), request.Err(got[1], nil))
 	}

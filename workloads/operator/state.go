@@ -74,13 +74,9 @@ func (a *actor) describe(ctx context.Context, kind kmsg.ConfigResourceType, name
 
 // timeOf is a setting in milliseconds, but no more than most. So is one that has no limit.
 func timeOf(configs request.Configs, key string, most time.Duration) time.Duration {
-	for _, c := range configs {
-		if c.Name != key || c.Value == nil {
-			continue
-		}
-		if ms, err := strconv.ParseInt(*c.Value, 10, 64); err == nil && ms >= 0 && ms < most.Milliseconds() {
-			return time.Duration(ms) * time.Millisecond
-		}
+	ms, err := strconv.ParseInt(configs.Value(key), 10, 64)
+	if err == nil && ms >= 0 && ms < most.Milliseconds() {
+		return time.Duration(ms) * time.Millisecond
 	}
 	return most
 }
@@ -153,7 +149,8 @@ func (a *actor) begin(ctx context.Context) error {
 	}
 	record, err := client.ProduceSync(ctx, &kgo.Record{Topic: a.topic, Partition: openPartition, Key: []byte("open")}).First()
 	if err == nil {
-		a.old.at, a.old.commit = record.Offset, &kmsg.EndTxnRequest{TransactionalID: a.topic, ProducerID: record.ProducerID, ProducerEpoch: record.ProducerEpoch, Commit: true}
+		producer := history.ProducerEpoch{ID: record.ProducerID, Epoch: record.ProducerEpoch}
+		a.old.at, a.old.commit = record.Offset, request.EndTxn(a.topic, producer, true)
 	}
 	return err
 }

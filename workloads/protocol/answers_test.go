@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
 )
 
@@ -215,7 +216,7 @@ func TestAPieceGoesOnAtTheLogStart(t *testing.T) {
 	silent := kmsg.NewFetchResponseTopicPartition()
 	silent.ErrorCode, silent.LogStartOffset = CodeOffsetOutOfRange, -1
 	p.Answer(&kmsg.FetchResponse{Topics: []kmsg.FetchResponseTopic{{Partitions: []kmsg.FetchResponseTopicPartition{silent}}}})
-	if asked, is := p.Request().(*kmsg.ListOffsetsRequest); !is || asked.ReplicaID != debuggingReplica || asked.Topics[0].Partitions[0].Partition != 3 {
+	if asked, is := p.Request().(*kmsg.ListOffsetsRequest); !is || asked.ReplicaID != request.AnyReplica || asked.Topics[0].Partitions[0].Partition != 3 {
 		t.Fatalf("the next request is %+v", p.Request())
 	}
 	p.Answer(&kmsg.ListOffsetsResponse{Topics: []kmsg.ListOffsetsResponseTopic{{Partitions: []kmsg.ListOffsetsResponseTopicPartition{{Offset: 40}}}}})

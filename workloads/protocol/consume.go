@@ -2,12 +2,12 @@ package protocol
 
 import (
 	"errors"
-	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
 )
 
@@ -17,20 +17,16 @@ const consumeBytes = 1 << 20
 // ConsumeRequest is a consumer's fetch from a leader, of no partition yet: it waits up to wait for a byte to give. AddPartition
 // says what it reads.
 func ConsumeRequest(wait time.Duration) *kmsg.FetchRequest {
-	req := newFetch(consumerReplica, int32(wait/time.Millisecond), consumeBytes)
-	req.MinBytes = 1
+	req := request.InVersion(fetchByName, request.Fetch(consumeBytes))
+	req.MinBytes, req.MaxWaitMillis = 1, int32(wait.Milliseconds())
 	return req
 }
 
 // AddPartition adds a partition to a consumer's fetch, to be read from an offset in a leader epoch (-1: whichever the node is in).
 // A fetch whose topics were cut to none uses their memory again.
 func AddPartition(req *kmsg.FetchRequest, topic string, partition, epoch int32, offset int64) {
-	if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != topic {
-		req.Topics = slices.Grow(req.Topics, 1)[:n+1]
-		req.Topics[n] = kmsg.FetchRequestTopic{Topic: topic, Partitions: req.Topics[n].Partitions[:0]}
-	}
-	t := &req.Topics[len(req.Topics)-1]
-	t.Partitions = append(t.Partitions, fetchPartition(partition, epoch, offset, consumeBytes))
+	from := history.TopicPartition{Topic: topic, Partition: partition}
+	request.AddToFetch(req, from, offset, consumeBytes).CurrentLeaderEpoch = epoch
 }
 
 // ConsumeAnswer takes what a fetch answered of op's partition, asked from op.Consume.From: it fills in what the consumer was given and

@@ -9,14 +9,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
 )
 
 const (
-	// debuggingReplica is Kafka's debugging consumer: it reads any replica up to its log end.
-	debuggingReplica = -2
-	// consumerReplica is any consumer: it reads from leaders, up to the high watermark.
-	consumerReplica = -1
+	// fetchByName is the last version of Fetch that names topics.
+	fetchByName = 12
 	// pieceBytes is how much of a log one drain operation reads, at least, unless the log ends before.
 	pieceBytes = 1 << 20
 	// pieceFetches bounds the requests of one drain operation.
@@ -47,19 +46,16 @@ func NewPiece(op *history.Operation, runHash uint64) Piece {
 	return Piece{op: op, runHash: runHash, sequences: sequences{whole: d.From == 0}}
 }
 
-// Request is the next fetch, or the question where the log begins. Version 12 is the last that names topics; replica ids stand in it
-// up to 14.
+// Request is the next fetch, or the question where the log begins. It reads any replica up to its
+// log end.
 func (p *Piece) Request() kmsg.Request {
 	d := p.op.Drain
 	if p.lost {
 		return LogStartRequest(d.Topic, d.Partition)
 	}
-	req := newFetch(debuggingReplica, 0, pieceBytes)
-	req.MinBytes = 0
-	t := kmsg.NewFetchRequestTopic()
-	t.Topic = d.Topic
-	t.Partitions = append(t.Partitions, fetchPartition(d.Partition, -1, d.To, pieceBytes))
-	req.Topics = append(req.Topics, t)
+	req := request.InVersion(fetchByName, request.Fetch(pieceBytes))
+	req.ReplicaID = request.AnyReplica
+	request.AddToFetch(req, history.TopicPartition{Topic: d.Topic, Partition: d.Partition}, d.To, pieceBytes)
 	return req
 }
 
@@ -151,14 +147,8 @@ func (p *Piece) goOn(start int64) {
 
 // LogStartRequest asks a replica where its log of a partition begins.
 func LogStartRequest(topic string, partition int32) kmsg.Request {
-	const earliest = -2 // a timestamp that stands for the first offset
-	req := kmsg.NewPtrListOffsetsRequest()
-	req.SetVersion(2)
-	req.ReplicaID = debuggingReplica
-	t, p := kmsg.NewListOffsetsRequestTopic(), kmsg.NewListOffsetsRequestTopicPartition()
-	t.Topic, p.Partition, p.Timestamp = topic, partition, earliest
-	t.Partitions = append(t.Partitions, p)
-	req.Topics = append(req.Topics, t)
+	req := request.ListOffsets(request.Earliest, history.TopicPartition{Topic: topic, Partition: partition})
+	req.Version, req.ReplicaID = 2, request.AnyReplica
 	return req
 }
 
@@ -186,27 +176,6 @@ func cutBack(d *history.DrainOp, to int64) {
 	d.Bad = slices.DeleteFunc(d.Bad, func(b history.BadRecord) bool { return b.Offset >= to })
 	d.Markers = slices.DeleteFunc(d.Markers, func(m int64) bool { return m >= to })
 	d.Stretches = slices.DeleteFunc(d.Stretches, func(s history.Stretch) bool { return s.To > to })
-}
-
-func newFetch(replica, waitMillis, maxBytes int32) *kmsg.FetchRequest {
-	req := kmsg.NewPtrFetchRequest()
-	req.SetVersion(12)
-	req.ReplicaID = replica
-	req.MaxWaitMillis = waitMillis
-	req.MaxBytes = maxBytes
-	req.SessionEpoch = -1
-	return req
-}
-
-func fetchPartition(partition, epoch int32, offset int64, maxBytes int32) kmsg.FetchRequestTopicPartition {
-	p := kmsg.NewFetchRequestTopicPartition()
-	p.Partition = partition
-	p.CurrentLeaderEpoch = epoch
-	p.FetchOffset = offset
-	p.LastFetchedEpoch = -1
-	p.LogStartOffset = -1
-	p.PartitionMaxBytes = maxBytes
-	return p
 }
 
 // reader turns records into spans and bad records.

@@ -3,8 +3,6 @@ package protocol
 import (
 	"encoding/hex"
 	"fmt"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -16,19 +14,34 @@ import (
 // MetaRequest is a metadata operation as its one request; timeout is how long the client waits. The request carries the
 // operation's id in a tag. The error tells of a kind that is none.
 func MetaRequest(op *history.Operation, timeout time.Duration) (kmsg.Request, error) {
-	switch op.Meta.Kind {
+	m := op.Meta
+	switch m.Kind {
 	case history.MetaCreate:
-		return createTopic(op, timeout), nil
+		topic := request.NewTopic(m.Name, m.Partitions, m.Replication, request.SortedConfigs(m.Configs)...)
+		req := request.CreateTopics(TimeoutMillis(timeout), topic)
+		tagged(&req.UnknownTags, op)
+		return request.InVersion(7, req), nil
 	case history.MetaDelete:
-		return deleteTopic(op, timeout), nil
+		req := request.DeleteTopics(TimeoutMillis(timeout), m.Name)
+		req.TopicNames = nil // the simulator does not encode requests: its broker would read both fields
+		tagged(&req.UnknownTags, op)
+		return request.InVersion(6, req), nil
 	case history.MetaDescribe:
-		return describeTopic(op), nil
+		req := request.Metadata(m.Name)
+		tagged(&req.UnknownTags, op)
+		return request.InVersion(12, req), nil
 	case history.MetaWrite:
-		return writeConfig(op), nil
+		// The empty value stands for "unset" in a read; writing it takes the setting away.
+		change := request.SetConfig(m.Config, m.Value)
+		req := request.IncrementalAlterConfigs(kmsg.ConfigResourceTypeTopic, m.Name, change)
+		tagged(&req.UnknownTags, op)
+		return request.InVersion(1, req), nil
 	case history.MetaRead:
-		return readConfig(op), nil
+		req := request.DescribeTopicConfigs([]string{m.Config}, m.Name)
+		tagged(&req.UnknownTags, op)
+		return request.InVersion(4, req), nil
 	}
-	return nil, fmt.Errorf("no metadata operation is called %q", op.Meta.Kind)
+	return nil, fmt.Errorf("no metadata operation is called %q", m.Kind)
 }
 
 // MetaAnswer takes the answer to MetaRequest: it fills in the operation's results and settles it.
@@ -80,87 +93,22 @@ func MetaAnswer(op *history.Operation, resp kmsg.Response) {
 	}
 }
 
-func createTopic(op *history.Operation, timeout time.Duration) kmsg.Request {
-	m := op.Meta
-	req := kmsg.NewPtrCreateTopicsRequest()
-	req.SetVersion(7)
-	req.TimeoutMillis = requestMillis(timeout)
-	tagged(&req.UnknownTags, op)
-	t := kmsg.NewCreateTopicsRequestTopic()
-	t.Topic = m.Name
-	t.NumPartitions = m.Partitions
-	t.ReplicationFactor = m.Replication
-	for _, k := range slices.Sorted(maps.Keys(m.Configs)) {
-		cfg := kmsg.NewCreateTopicsRequestTopicConfig()
-		cfg.Name, cfg.Value = k, new(m.Configs[k])
-		t.Configs = append(t.Configs, cfg)
-	}
-	req.Topics = append(req.Topics, t)
-	return req
-}
-
-func deleteTopic(op *history.Operation, timeout time.Duration) kmsg.Request {
-	req := kmsg.NewPtrDeleteTopicsRequest()
-	req.SetVersion(6)
-	req.TimeoutMillis = requestMillis(timeout)
-	tagged(&req.UnknownTags, op)
-	t := kmsg.NewDeleteTopicsRequestTopic()
-	t.Topic = new(op.Meta.Name)
-	req.Topics = append(req.Topics, t)
-	return req
-}
-
-func describeTopic(op *history.Operation) kmsg.Request {
-	req := request.Metadata(op.Meta.Name)
-	req.SetVersion(12)
-	tagged(&req.UnknownTags, op)
-	return req
-}
-
 func described(m *history.MetaOp, resp *kmsg.MetadataResponse) bool {
 	m.Index = echoedIndex(&resp.UnknownTags)
-	for i := range resp.Topics {
-		rt := &resp.Topics[i]
-		if rt.Topic == nil || *rt.Topic != m.Name {
-			continue
-		}
-		m.Code = rt.ErrorCode
-		// A topic without a leader for some partition is there all the same.
-		if m.Code == CodeLeaderNotAvailable {
-			m.Code = CodeNone
-		}
-		if m.Exists = m.Code == CodeNone; m.Exists {
-			m.TopicID = topicID(rt.TopicID)
-		}
-		return true
+	topic := request.TopicMetadata(resp, m.Name)
+	if topic == nil {
+		return false
 	}
-	return false
-}
-
-func writeConfig(op *history.Operation) kmsg.Request {
-	m := op.Meta
-	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
-	req.SetVersion(1)
-	tagged(&req.UnknownTags, op)
-	cfg := kmsg.NewIncrementalAlterConfigsRequestResourceConfig()
-	cfg.Name = m.Config
-	// The empty value stands for "unset" in a read; writing it takes the setting away.
-	if cfg.Op = kmsg.IncrementalAlterConfigOpDelete; m.Value != "" {
-		cfg.Op, cfg.Value = kmsg.IncrementalAlterConfigOpSet, new(m.Value)
+	m.Code = topic.ErrorCode
+	// A topic without a leader for some partition is there all the same.
+	if m.Code == CodeLeaderNotAvailable {
+		m.Code = CodeNone
 	}
-	r := kmsg.NewIncrementalAlterConfigsRequestResource()
-	r.ResourceType = kmsg.ConfigResourceTypeTopic
-	r.ResourceName = m.Name
-	r.Configs = append(r.Configs, cfg)
-	req.Resources = append(req.Resources, r)
-	return req
-}
-
-func readConfig(op *history.Operation) kmsg.Request {
-	req := request.DescribeConfigs(kmsg.ConfigResourceTypeTopic, []string{op.Meta.Config}, op.Meta.Name)
-	req.SetVersion(4)
-	tagged(&req.UnknownTags, op)
-	return req
+	m.Exists = m.Code == CodeNone
+	if m.Exists {
+		m.TopicID = topicID(topic.TopicID)
+	}
+	return true
 }
 
 func configRead(m *history.MetaOp, resp *kmsg.DescribeConfigsResponse) bool {

@@ -31,14 +31,11 @@ func echoedIndex(tags *kmsg.Tags) uint64 {
 	return index
 }
 
-// requestMillis is the time-out written into requests that have one, in milliseconds: shorter than the client's own, so
-// that a broker which gives up says so before the client does.
-func requestMillis(timeout time.Duration) int32 {
+// TimeoutMillis is the time-out to write into a request for which the client waits this long. It is
+// shorter than the client's own, so that a broker which gives up says so before the client does.
+func TimeoutMillis(timeout time.Duration) int32 {
 	return int32((timeout - timeout/6) / time.Millisecond)
 }
-
-// TimeoutMillis is the time-out to write into a request for which the client waits this long.
-func TimeoutMillis(timeout time.Duration) int32 { return requestMillis(timeout) }
 
 // ChooseNode picks one of nodes for an operation that leaves it open. It is a function of the operation's id, so that the same
 // history asks the same nodes.

@@ -76,7 +76,7 @@ func (c *Clients) Read(now int64, topics []gen.Topic) {
 			r.lanes = append(r.lanes, l)
 		}
 		for j := i % len(parts); j < len(parts); j += c.c.Readers {
-			r.parts = append(r.parts, &consumed{part: parts[j], read: protocol.NewReading(parts[j].topic, parts[j].partition)})
+			r.parts = append(r.parts, &consumed{part: parts[j], read: protocol.NewReading(parts[j].Topic, parts[j].Partition)})
 		}
 		c.consumers = append(c.consumers, r)
 	}
@@ -132,7 +132,7 @@ func (c *Clients) poll(now int64, l *fetchLane) {
 	req.Topics = req.Topics[:0]
 	for _, a := range l.asks {
 		a.of.asked = true
-		protocol.AddPartition(req, a.of.part.topic, a.of.part.partition, a.epoch, a.of.read.Offset)
+		protocol.AddPartition(req, a.of.part.Topic, a.of.part.Partition, a.epoch, a.of.read.Offset)
 	}
 	if l.conn == nil {
 		c.open(l.node, &l.conn)
@@ -168,7 +168,7 @@ func (c *Clients) consumeAnswered(now int64, l *fetchLane, answer kmsg.Response)
 	}
 	c.staleAnswered(now, l, resp)
 	for _, a := range l.asks {
-		rp := protocol.AnswerOf(resp, a.of.part.topic, a.of.part.partition)
+		rp := protocol.AnswerOf(resp, a.of.part.Topic, a.of.part.Partition)
 		if rp == nil || !c.given(now, l, a, rp) {
 			c.distrust(now, a.of.part, l.node)
 		}

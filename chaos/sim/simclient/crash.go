@@ -141,7 +141,7 @@ func (r *consumer) crash() {
 		l.asks, l.stale = l.asks[:0], l.stale[:0]
 	}
 	for _, p := range r.parts {
-		p.read, p.asked = protocol.NewReading(p.part.topic, p.part.partition), false
+		p.read, p.asked = protocol.NewReading(p.part.Topic, p.part.Partition), false
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/internal/operror"
 	"soak/workloads/gen"
 	"soak/workloads/protocol"
@@ -82,7 +83,7 @@ func (c *Clients) askID(now int64, s *session) {
 	if s.conn != nil {
 		c.hangUp(s.conn)
 	}
-	c.send(now, c.open(node, &s.conn), &s.asks, kmsg.NewPtrInitProducerIDRequest(), "", metadataTimeout)
+	c.send(now, c.open(node, &s.conn), &s.asks, request.InitProducerID("", 0), "", metadataTimeout)
 }
 
 func (c *Clients) idAnswered(now int64, s *session, resp kmsg.Response) {

@@ -5,6 +5,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
 	"soak/workloads/protocol"
 )
@@ -28,11 +30,10 @@ type topic struct {
 }
 
 type part struct {
-	topic     string
-	partition int32
-	leader    int32
-	epoch     int32
-	acked     int64 // highest offset acknowledged to our producers, -1 none
+	history.TopicPartition
+	leader int32
+	epoch  int32
+	acked  int64 // highest offset acknowledged to our producers, -1 none
 }
 
 // cache is the state of the metadata cache that producers and consumers share, but the topics themselves.
@@ -88,7 +89,8 @@ func (c *Clients) partition(name string, number int32) *part {
 		c.topics = append(c.topics, t)
 	}
 	for int(number) >= len(t.parts) {
-		t.parts = append(t.parts, &part{topic: name, partition: int32(len(t.parts)), leader: noLeader, epoch: -1, acked: -1})
+		next := history.TopicPartition{Topic: name, Partition: int32(len(t.parts))}
+		t.parts = append(t.parts, &part{TopicPartition: next, leader: noLeader, epoch: -1, acked: -1})
 	}
 	return t.parts[number]
 }
@@ -123,13 +125,11 @@ func (c *Clients) refresh(now int64) {
 	if m.conn == nil {
 		c.open(node, &m.conn)
 	}
-	req := kmsg.NewPtrMetadataRequest()
-	req.SetVersion(12)
-	req.AllowAutoTopicCreation = false
-	req.Topics = make([]kmsg.MetadataRequestTopic, len(c.topics))
+	names := make([]string, len(c.topics))
 	for i, t := range c.topics {
-		req.Topics[i].Topic = &t.name
+		names[i] = t.name
 	}
+	req := request.InVersion(12, request.Metadata(names...))
 	c.send(now, m.conn, &m.task, req, "", metadataTimeout)
 }
 

@@ -7,7 +7,7 @@ import "github.com/twmb/franz-go/pkg/kmsg"
 //   - v1: a resource's name may be a prefix (KIP-290).
 
 // DeleteACLs removes what CreateACLs has added. Its filters match any host.
-func DeleteACLs(acls ...kmsg.CreateACLsRequestCreation) *kmsg.DeleteACLsRequest {
+func DeleteACLs(acls ...ACL) *kmsg.DeleteACLsRequest {
 	req := kmsg.NewPtrDeleteACLsRequest()
 	for _, acl := range acls {
 		req.Filters = append(req.Filters, kmsg.DeleteACLsRequestFilter{
