@@ -1,11 +1,9 @@
 package pods
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"path/filepath"
 	"slices"
 
@@ -60,16 +58,15 @@ type Scenario struct {
 
 // gateRuns are the units of a gate. It collects their run folders.
 type gateRuns struct {
+	*runRecords[runRecord]
 	work     jobs.Work
 	returned func(gate.Job, gate.Returned) // may be nil
 
-	plan    *gate.Plan
-	all     []gate.Job
-	spec    gateSpec
-	out     string
-	salt    uint64
-	records map[int][]runRecord // by unit: of each of its pods
-	ended   func(job int, r gate.Returned) error
+	plan  *gate.Plan
+	all   []gate.Job
+	spec  gateSpec
+	salt  uint64
+	ended func(job int, r gate.Returned) error
 
 	entries   map[*gate.Entry]int
 	hosts     map[string]jobs.Host // by image
@@ -78,8 +75,16 @@ type gateRuns struct {
 }
 
 func splitGate(plan *gate.Plan, scenarios []Scenario, out string) (*gateRuns, error) {
-	g := &gateRuns{plan: plan, all: plan.Jobs(), spec: gateSpec{Name: plan.Name, Label: plan.Label, Budget: plan.Budget}, out: out, records: map[int][]runRecord{}}
-	g.entries, g.hosts, g.checksums, g.refused = map[*gate.Entry]int{}, map[string]jobs.Host{}, map[int]string{}, map[int]error{}
+	g := &gateRuns{
+		plan:      plan,
+		all:       plan.Jobs(),
+		spec:      gateSpec{Name: plan.Name, Label: plan.Label, Budget: plan.Budget},
+		entries:   map[*gate.Entry]int{},
+		hosts:     map[string]jobs.Host{},
+		checksums: map[int]string{},
+		refused:   map[int]error{},
+	}
+	g.runRecords = newRunRecords[runRecord](g, out)
 	for i := range plan.Entries {
 		e := &plan.Entries[i]
 		spec := entrySpec{Drivers: e.Drivers, Repetitions: e.Repetitions}
@@ -129,18 +134,6 @@ func (g *gateRuns) spread(ctx context.Context, s *jobs.Session, width int) gate.
 	}
 }
 
-// Take implements jobs.Collector.
-func (g *gateRuns) Take(unit int, data json.RawMessage) error {
-	var rec runRecord
-	if err := json.Unmarshal(data, &rec); err != nil {
-		return fmt.Errorf("reading a pod's result: %w", err)
-	}
-	if !slices.Contains(g.records[unit], rec) {
-		g.records[unit] = append(g.records[unit], rec)
-	}
-	return nil
-}
-
 // folder is a record's run if it is here, perhaps from an earlier command; else nil.
 func (g *gateRuns) folder(rec runRecord) *results.Folder {
 	if rec.Folder == "" || rec.Folder != filepath.Base(rec.Folder) || !filepath.IsLocal(rec.Folder) {
@@ -158,43 +151,17 @@ func (g *gateRuns) folder(rec runRecord) *results.Folder {
 
 func (g *gateRuns) complete(rec runRecord) bool { return rec.Folder == "" || g.folder(rec) != nil }
 
-// weight orders the records of one unit's pods. What one has found, no other can take back.
+func (g *gateRuns) found(rec runRecord) bool { return rec.found() }
+
 func (g *gateRuns) weight(rec runRecord) int {
 	return weigh(rec.Violated, rec.Crossed, rec.Starved, g.complete(rec), rec.Folder != "")
-}
-
-// best is the record that speaks for a unit.
-func (g *gateRuns) best(unit int) (rec runRecord, came bool) {
-	if len(g.records[unit]) == 0 {
-		return rec, false
-	}
-	return slices.MaxFunc(g.records[unit], func(a, b runRecord) int { return cmp.Compare(g.weight(a), g.weight(b)) }), true
 }
 
 // WantsFile implements jobs.Collector. A second run that adds nothing would count twice in `soak
 // list`.
 func (g *gateRuns) WantsFile(unit int, data json.RawMessage) bool {
-	var rec runRecord
-	_ = json.Unmarshal(data, &rec) // Take has read it
 	best, _ := g.best(unit)
-	return !g.complete(rec) && g.folder(best) == nil
-}
-
-// TakeFile implements jobs.Collector.
-func (g *gateRuns) TakeFile(_ int, _ json.RawMessage, export io.Reader) error {
-	return importRun(g.out, export)
-}
-
-// Has implements jobs.Collector.
-func (g *gateRuns) Has(unit int) bool {
-	rec, came := g.best(unit)
-	return came && g.complete(rec)
-}
-
-// Found implements jobs.Collector.
-func (g *gateRuns) Found(unit int) bool {
-	rec, _ := g.best(unit)
-	return rec.found()
+	return g.runRecords.WantsFile(unit, data) && g.folder(best) == nil
 }
 
 // Repeatable implements jobs.Collector.
@@ -207,7 +174,8 @@ func (g *gateRuns) isCheck(unit int) bool { return g.spec.Checks > 0 && unit >= 
 // Ended implements jobs.Collector.
 func (g *gateRuns) Ended(unit int, end jobs.End) error {
 	rec, _ := g.best(unit)
-	if delete(g.records, unit); g.isCheck(unit) {
+	delete(g.byUnit, unit)
+	if g.isCheck(unit) {
 		g.checked(unit-g.spec.Checks, rec, end)
 		return nil
 	}

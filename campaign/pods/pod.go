@@ -17,6 +17,7 @@ import (
 	"soak/checkers"
 	"soak/internal/runspec"
 	"soak/internal/version"
+	"soak/results"
 )
 
 // The kinds of work.
@@ -86,4 +87,27 @@ func probe() string {
 	_ = json.NewEncoder(sum).Encode(checkers.List()) // a hash takes all, and these are plain data
 	_ = json.NewEncoder(sum).Encode(campaign.Simulate(campaign.Job{Seed: 1, Scenario: string(short.YAML())}))
 	return fmt.Sprintf("%x", sum.Sum(nil)[:8])
+}
+
+// report sends a pod's record, with its run if it has one.
+func report(p *jobs.Pod, record any, found bool, folder *results.Folder) (jobs.Outcome, error) {
+	outcome := jobs.Clean
+	if found {
+		outcome = jobs.Found
+	}
+	data, err := json.Marshal(record)
+	switch {
+	case err != nil:
+		return outcome, err
+	case folder == nil:
+		return outcome, p.Send(data)
+	case found: // packing the folder takes time, in which the pod may be killed
+		if err := p.Send(data); err != nil {
+			return outcome, err
+		}
+	}
+	return outcome, p.SendFile(data, func(w io.Writer) error {
+		_, err := results.Export(folder, w)
+		return err
+	})
 }

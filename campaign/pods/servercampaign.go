@@ -5,12 +5,9 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"math"
 	"os"
 	"path/filepath"
-	"reflect"
-	"slices"
 	"time"
 
 	"soak/campaign/child"
@@ -59,10 +56,6 @@ type ServerCampaign struct {
 	o    servers.Options
 	spec serversSpec
 	work jobs.Work
-
-	dir     string
-	records map[int][]madeRecord // by unit: of each of its pods
-	back    func(servers.Task, servers.Returned) error
 }
 
 const (
@@ -89,7 +82,7 @@ func NewServerCampaign(ctx context.Context, r servers.Request, o servers.Options
 		return nil, err
 	}
 	host, profile := packed.host, packed.Setup.Options(0).Server
-	c := &ServerCampaign{Software: cmp.Or(profile.Software, profile.Name), Profile: profile.Name, on: on, o: o, records: map[int][]madeRecord{}}
+	c := &ServerCampaign{Software: cmp.Or(profile.Software, profile.Name), Profile: profile.Name, on: on, o: o}
 	c.spec = serversSpec{Server: packed.spec, Scenario: r.Scenario, CrashPoints: r.CrashPoints, From: o.From, Seeds: o.Seeds, Time: o.Time}
 	c.spec.Server.Run.Shape.Duration = r.Shape.Duration
 	if _, builtIn := scenario.Source(r.Scenario); r.Scenario == "" {
@@ -141,14 +134,16 @@ func (c *ServerCampaign) Open(ctx context.Context) (*Session, error) { return c.
 
 // Run has the runs made that the journal in dir lacks, and sums all of them up.
 func (c *ServerCampaign) Run(ctx context.Context, s *Session, dir string, progress func(*servers.Tally, *servers.Result)) (*servers.Ending, error) {
-	c.dir, c.o.Progress = dir, progress
+	c.o.Progress = progress
+	runs := &serverRuns{spec: &c.spec}
+	runs.runRecords = newRunRecords[madeRecord](runs, dir)
 	return servers.RunRemote(dir, c.spec.CrashPoints, c.o, func(tasks []servers.Task, given json.RawMessage, back func(servers.Task, servers.Returned) error) error {
 		units := make([]int, len(tasks))
 		for i, t := range tasks {
 			units[i] = c.spec.unit(t)
 		}
-		s.jobs.Given, c.back = given, back
-		return s.jobs.Do(ctx, units, serverRuns{c})
+		s.jobs.Given, runs.back = given, back
+		return s.jobs.Do(ctx, units, runs)
 	})
 }
 
@@ -159,69 +154,34 @@ type madeRecord struct {
 }
 
 // serverRuns is the campaign as a jobs.Collector.
-type serverRuns struct{ *ServerCampaign }
-
-// Take implements jobs.Collector.
-func (c serverRuns) Take(unit int, data json.RawMessage) error {
-	var rec madeRecord
-	if err := json.Unmarshal(data, &rec); err != nil {
-		return fmt.Errorf("reading a pod's result: %w", err)
-	}
-	if !slices.ContainsFunc(c.records[unit], func(r madeRecord) bool { return reflect.DeepEqual(r, rec) }) {
-		c.records[unit] = append(c.records[unit], rec)
-	}
-	return nil
+type serverRuns struct {
+	*runRecords[madeRecord]
+	spec *serversSpec
+	back func(servers.Task, servers.Returned) error
 }
 
 // complete reports whether a record's folder is here, perhaps from an earlier command.
-func (c serverRuns) complete(rec madeRecord) bool {
+func (c *serverRuns) complete(rec madeRecord) bool {
 	if rec.Folder == "" {
 		return true
 	}
-	info, err := os.Stat(filepath.Join(c.dir, rec.Folder))
+	info, err := os.Stat(filepath.Join(c.out, rec.Folder))
 	return rec.Folder == filepath.Base(rec.Folder) && filepath.IsLocal(rec.Folder) && err == nil && info.IsDir()
 }
 
-// best is the record that speaks for a unit. What one pod has found, no other can take back.
-func (c serverRuns) best(unit int) (rec madeRecord, came bool) {
-	if len(c.records[unit]) == 0 {
-		return rec, false
-	}
-	weight := func(r madeRecord) int { return weigh(r.Violated(), r.Starved, c.complete(r)) }
-	return slices.MaxFunc(c.records[unit], func(a, b madeRecord) int { return cmp.Compare(weight(a), weight(b)) }), true
-}
+func (c *serverRuns) found(rec madeRecord) bool { return rec.Violated() || rec.Starved }
 
-// WantsFile implements jobs.Collector.
-func (c serverRuns) WantsFile(_ int, data json.RawMessage) bool {
-	var rec madeRecord
-	_ = json.Unmarshal(data, &rec) // Take has read it
-	return !c.complete(rec)
-}
-
-// TakeFile implements jobs.Collector.
-func (c serverRuns) TakeFile(_ int, _ json.RawMessage, export io.Reader) error {
-	return importRun(c.dir, export)
-}
-
-// Has implements jobs.Collector.
-func (c serverRuns) Has(unit int) bool {
-	rec, came := c.best(unit)
-	return came && c.complete(rec)
-}
-
-// Found implements jobs.Collector.
-func (c serverRuns) Found(unit int) bool {
-	rec, _ := c.best(unit)
-	return rec.Violated() || rec.Starved
+func (c *serverRuns) weight(rec madeRecord) int {
+	return weigh(rec.Violated(), rec.Starved, c.complete(rec))
 }
 
 // Repeatable implements jobs.Collector.
-func (c serverRuns) Repeatable(int) bool { return false }
+func (c *serverRuns) Repeatable(int) bool { return false }
 
 // Ended implements jobs.Collector.
-func (c serverRuns) Ended(unit int, end jobs.End) error {
+func (c *serverRuns) Ended(unit int, end jobs.End) error {
 	rec, came := c.best(unit)
-	delete(c.records, unit)
+	delete(c.byUnit, unit)
 	back := servers.Returned{Missing: end.Missing}
 	if !c.complete(rec) {
 		rec.Folder = ""
