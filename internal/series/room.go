@@ -106,14 +106,14 @@ func (r *Room) admits(others int) bool {
 func (r *Room) began() { r.sinceLast = 0 }
 
 // Suffered reports whether the runs beside it have starved a run that has ended, and then admits
-// fewer at a time. A run that held did not suffer. blamesMachine is BlamesMachine of its verdict.
-// Without a Room, no run suffers.
-func (r *Room) Suffered(crowd Crowd, held, blamesMachine bool) bool {
+// fewer at a time. unharmed says that its outcome rules that out. blamesMachine is BlamesMachine of
+// its verdict. Without a Room, no run suffers.
+func (r *Room) Suffered(crowd Crowd, unharmed, blamesMachine bool) bool {
 	if r == nil {
 		return false
 	}
 	starved := crowd.Starved || blamesMachine
-	if crowd.Peak == 1 || held || !starved {
+	if crowd.Peak == 1 || unharmed || !starved {
 		r.ended()
 		return false
 	}

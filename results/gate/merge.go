@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"soak/internal/series"
 	"soak/internal/shard"
 	"soak/results"
 )
@@ -17,27 +18,29 @@ import (
 // Merge joins the shards of a gate. It brings their runs into parent, and makes a gate's folder
 // there for Write. baseline may be nil.
 func Merge(set *shard.Set, parent string, baseline *Baseline) (*Stored, error) {
-	if err := os.MkdirAll(parent, 0o755); err != nil {
-		return nil, &results.Problem{Msg: "making the merged folder", Err: err, Hint: "choose another with --out DIR"}
-	}
 	var r *Result
 	byPosition := map[int][]Repetition{}
-	lacking := *set
-	lacking.Shards = slices.Clone(set.Shards)
-	for i, s := range set.Shards {
+	var lacking shard.Set
+	err := series.Merge(set, parent, func(s shard.Stored) error {
 		part, err := readShard(s, parent)
-		if errors.Is(err, ErrNoGate) { // it was killed between its first two files
-			lacking.Shards[i].Finished = false
-			continue
+		killed := errors.Is(err, ErrNoGate) // between its first two files
+		s.Finished = s.Finished && !killed
+		lacking.Shards = append(lacking.Shards, s)
+		if killed {
+			return nil
 		}
 		if err != nil {
-			return nil, err
+			return err
 		}
 		r = widened(r, part)
 		for k, rep := range part.Repetitions {
 			position := k*s.Part.Of + s.Part.Number - 1
 			byPosition[position] = append(byPosition[position], rep)
 		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
 	}
 	if r == nil {
 		return nil, shard.Damaged(filepath.Join(set.Shards[0].Dir, ResultFile), fs.ErrNotExist)

@@ -78,7 +78,7 @@ func (e *Entry) Spec(driver string) runspec.Spec {
 
 // clientOn is the client that the file chose for the runs on a driver. The simulator has its own.
 func (e *Entry) clientOn(driver string) history.Library {
-	if driver == "sim" {
+	if driver == simulated {
 		return ""
 	}
 	return e.Client

@@ -1,10 +1,10 @@
 package gate
 
 import (
-	"fmt"
 	"time"
 
 	"soak/history"
+	"soak/internal/series"
 	"soak/results"
 	"soak/results/measure"
 )
@@ -34,65 +34,108 @@ func (p *Plan) Run(o Options) (*Result, error) {
 	return p.RunSpread(o, Spread{Started: o.Now()})
 }
 
-// repetition makes a run, and again where the rules allow it.
-func (p *Plan) repetition(r *Result, rep *Repetition, e *Entry, driver string, o Options) error {
-	for attempt := 1; ; attempt++ {
-		if why := p.mayNot(r, e, o); why != "" {
-			if attempt == 1 {
-				rep.Why = why
-			}
-			break
-		}
-		if attempt > 1 {
-			rep.Attempts[attempt-2].Retried = true
-		}
-		job := Job{Entry: e, Driver: driver, Number: rep.Number, Attempt: attempt, Words: rep.Words()}
-		if len(e.Seeds) > 0 {
-			job.Seed = e.Seeds[rep.Number-1]
-		} else {
-			job.Seed = o.Seed()
-		}
-		rep.Attempts = append(rep.Attempts, p.assess(e, o.Do(job), o.Now()))
-		rep.conclude()
-		if err := p.save(r, o); err != nil {
-			return err
-		}
-		if last := &rep.Attempts[attempt-1]; !last.again() || attempt > p.Retry {
-			break
-		}
+// RunSpread is Run with the same rules, but s makes the runs that it takes: all first attempts
+// together, then the second ones. An error is of s.Do or of Save.
+func (p *Plan) RunSpread(o Options, s Spread) (*Result, error) {
+	g := p.begin(o, s.Started)
+	r := g.result
+	g.makeDue(s.takes)
+	if err := g.runElsewhere(s); err != nil {
+		return r, err
 	}
-	return nil
+	g.makeDue(func(j Job) bool { return !s.takes(j) })
+	if err := g.runHere(s.widthHere(), p.roomFor(s.widthHere())); err != nil {
+		return r, err
+	}
+	r.Interrupted = o.Stopped()
+	if p.Baseline != nil && r.Interrupted == "" {
+		r.compareWith(p.Baseline)
+	}
+	r.manifest.Finished = r.Interrupted == ""
+	return r, g.save()
 }
 
-// mayNot says why no further run is begun, "" if one may be.
-func (p *Plan) mayNot(r *Result, e *Entry, o Options) string {
-	if sig := o.Stopped(); sig != "" {
-		return "the gate was ended by " + sig
-	}
-	if used := o.Now().Sub(r.Started) - r.afterLoads(); p.Budget > 0 && used+e.Expected > p.Budget {
-		return fmt.Sprintf("the time budget of %s does not suffice: %s are used, and this run takes about %s", p.Budget, used.Round(time.Second), e.Expected.Round(time.Second))
-	}
-	return ""
+// progress is a gate under way, here or in pods. A position is an index of both jobs and the
+// result's repetitions.
+type progress struct {
+	*Plan
+	o      Options
+	jobs   []Job
+	result *Result
+	due    []int // the positions that wait for an attempt, in turn
+	// searching is the time of the searches that have followed a load. A budget leaves it out, so one
+	// that was written for a scenario without its search still does.
+	searching time.Duration
 }
 
-// afterLoads is the time of the searches that have followed a load. A budget leaves it out, so one
-// that was written for a scenario without its search still does.
-func (r *Result) afterLoads() (all time.Duration) {
-	for _, rep := range r.Repetitions {
-		for _, a := range rep.Attempts {
-			if a.run != nil && a.run.Search != nil && !a.run.Search.Alone && a.run.Search.End > 0 {
-				all += time.Duration(a.run.Search.End - a.run.Search.Start)
-			}
+// begin makes the result of a gate in which no repetition has run yet.
+func (p *Plan) begin(o Options, started time.Time) *progress {
+	r := &Result{
+		Format:   Format,
+		Name:     p.Name,
+		File:     p.File,
+		Started:  started.UTC(),
+		Version:  o.Version,
+		Build:    p.Label,
+		Part:     p.part,
+		manifest: p.manifest(o.Version),
+	}
+	for _, k := range p.Known {
+		r.Known = append(r.Known, KnownUse{Known: k})
+	}
+	jobs := p.Jobs()
+	for _, j := range jobs {
+		r.Repetitions = append(r.Repetitions, j.repetition())
+	}
+	return &progress{Plan: p, o: o, jobs: jobs, result: r}
+}
+
+// makeDue queues the first attempts at the chosen jobs.
+func (g *progress) makeDue(chosen func(Job) bool) {
+	for position, j := range g.jobs {
+		if chosen(j) {
+			g.due = append(g.due, position)
 		}
 	}
-	return all
 }
 
-func (p *Plan) save(r *Result, o Options) error {
-	r.Ended = o.Now().UTC()
-	r.countKnown()
-	r.sum()
-	return o.Save(r)
+// add gives the repetition in a position one more attempt, and reports whether a retry is allowed.
+func (g *progress) add(position int, a Attempt, crowd series.Crowd) (retry bool) {
+	rep := &g.result.Repetitions[position]
+	if n := len(rep.Attempts); n > 0 {
+		rep.Attempts[n-1].Retried = true
+	}
+	rep.Attempts = append(rep.Attempts, a)
+	rep.conclude()
+	// Searches at the same time must not give the budget more than the time that they took together.
+	g.searching += searchAfterLoad(a.run) / time.Duration(crowd.Peak)
+	return a.again() && len(rep.Attempts) <= g.Retry
+}
+
+// searchAfterLoad is how long a run has searched for unknown bugs after its load. run may be nil.
+func searchAfterLoad(run *history.Run) time.Duration {
+	if run == nil || run.Search == nil {
+		return 0
+	}
+	if run.Search.Alone || run.Search.End <= 0 {
+		return 0
+	}
+	return time.Duration(run.Search.End - run.Search.Start)
+}
+
+// leaveOut says why the repetition in a position has no run. After an attempt, that has the reason.
+func (g *progress) leaveOut(position int, why string) {
+	if rep := &g.result.Repetitions[position]; len(rep.Attempts) == 0 {
+		rep.Why = why
+	}
+}
+
+// save sums the result up, and has it written down.
+func (g *progress) save() error {
+	g.result.Ended = g.o.Now().UTC()
+	g.result.countKnown()
+	g.result.sum()
+	return g.o.Save(g.result)
 }
 
 // Read takes what a run left in its folder. What cannot be read is in Trouble: the run then has not passed.

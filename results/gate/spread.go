@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"time"
 
+	"soak/internal/series"
 	"soak/results"
 )
 
 // Spread has runs made on other machines, several at a time. Jobs are named by their positions in
-// Plan.Jobs.
+// Plan.Jobs. Without Takes, all runs are made here, up to Width at a time. Options.Do must then be
+// safe for concurrent use.
 type Spread struct {
 	Takes   func(Job) bool // the others are made on this machine, afterwards
 	Width   int            // runs at a time
@@ -63,7 +65,8 @@ func (p *Plan) Expected(s Spread) time.Duration {
 	var total time.Duration
 	sum, longest := map[string]time.Duration{}, map[string]time.Duration{}
 	for _, j := range p.Jobs() {
-		if !s.takes(j) {
+		sharesThisMachine := s.widthHere() > 1 && !p.needsMachine(j)
+		if !s.takes(j) && !sharesThisMachine {
 			total += j.Entry.Expected
 			continue
 		}
@@ -82,87 +85,85 @@ func (p *Plan) Expected(s Spread) time.Duration {
 
 func (s Spread) takes(j Job) bool { return s.Takes != nil && s.Takes(j) }
 
+// widthHere is the most runs at a time on this machine.
+func (s Spread) widthHere() int {
+	if s.Takes != nil {
+		return 1
+	}
+	return s.Width
+}
+
 // CheckSpreadBudget is CheckBudget for runs of which some are made at the same time.
 func (p *Plan) CheckSpreadBudget(s Spread) error {
+	widthFlag := "--parallelism"
+	if s.widthHere() > 1 {
+		widthFlag = "--jobs"
+	}
 	if total := p.Expected(s); p.Budget > 0 && total > p.Budget {
 		return &results.Problem{
 			Msg:  fmt.Sprintf("%s:%d:1: the runs take about %s, %d at a time, more than the time budget of %s", p.File, p.budgetLine, total.Round(time.Second), s.Width, p.Budget),
-			Hint: "raise time_budget or --parallelism, or ask for fewer repetitions or shorter runs",
+			Hint: "raise time_budget or " + widthFlag + ", or ask for fewer repetitions or shorter runs",
 		}
 	}
 	return nil
 }
 
-// RunSpread is Run with the same rules, but s makes the runs that it takes: all first attempts
-// together, then the second ones. An error is of s.Do or of Save.
-func (p *Plan) RunSpread(o Options, s Spread) (*Result, error) {
-	r := &Result{Format: Format, Name: p.Name, File: p.File, Started: s.Started.UTC(), Version: o.Version, Build: p.Label, Part: p.part}
-	r.manifest = p.manifest(o.Version)
-	for _, k := range p.Known {
-		r.Known = append(r.Known, KnownUse{Known: k})
-	}
-	jobs := p.Jobs()
-	var due []int
-	for i, j := range jobs {
-		r.Repetitions = append(r.Repetitions, j.repetition())
-		if s.takes(j) {
-			due = append(due, i)
+// remotePlan is the series.Plan of the runs that other machines make. A run is its position.
+type remotePlan struct{ *progress }
+
+// runElsewhere has s make the due runs. Each wave is one attempt at all of them.
+func (g *progress) runElsewhere(s Spread) error {
+	attempt := 0
+	return series.InPods(remotePlan{g}, func(wave []int, ended func(int, Returned) error) error {
+		if err := g.save(); err != nil {
+			return err
 		}
-	}
-	for attempt := 1; len(due) > 0; attempt++ {
-		if err := p.save(r, o); err != nil {
-			return r, err
+		attempt++
+		if err := s.Do(attempt, wave, ended); err != nil {
+			return errors.Join(err, g.save())
 		}
-		var again []int
-		err := s.Do(attempt, due, func(i int, back Returned) error {
-			if p.take(&r.Repetitions[i], jobs[i].Entry, back, o) && attempt <= p.Retry {
-				again = append(again, i)
-			}
-			if back.Report == nil && !back.Violated { // thousands may end at once, and the end saves them all
-				return nil
-			}
-			return p.save(r, o)
-		})
-		if due = again; err != nil {
-			return r, errors.Join(err, p.save(r, o))
-		}
-	}
-	for i, j := range jobs {
-		if s.takes(j) {
-			continue
-		}
-		if err := p.repetition(r, &r.Repetitions[i], j.Entry, j.Driver, o); err != nil {
-			return r, err
-		}
-	}
-	if r.Interrupted = o.Stopped(); p.Baseline != nil && r.Interrupted == "" {
-		r.compareWith(p.Baseline)
-	}
-	r.manifest.Finished = r.Interrupted == ""
-	return r, p.save(r, o)
+		return nil
+	})
 }
 
-// take adds an attempt to its repetition, and reports whether the rules allow another.
-func (p *Plan) take(rep *Repetition, e *Entry, back Returned, o Options) (again bool) {
-	n := len(rep.Attempts)
-	if back.NotRun {
-		if sig := o.Stopped(); n == 0 && sig != "" {
-			rep.Why = "the gate was ended by " + sig
-		} else if n == 0 {
-			rep.Why = fmt.Sprintf("the time budget of %s does not suffice: this run takes about %s, and its turn came too late", p.Budget, e.Expected.Round(time.Second))
+// Next takes the first due run. Its machine decides whether it fits the time budget.
+func (g remotePlan) Next() (position int, due bool, err error) {
+	if len(g.due) == 0 {
+		return 0, false, nil
+	}
+	position = g.due[0]
+	g.due = g.due[1:]
+	return position, true, nil
+}
+
+// Record adds what came back to its repetition. A lost run may have found something, so it gets no
+// retry.
+func (g remotePlan) Record(position int, back Returned, crowd series.Crowd) error {
+	entry := g.jobs[position].Entry
+	switch {
+	case back.NotRun:
+		g.leaveOut(position, g.whyNotRun(entry))
+	case back.Lost != "":
+		lost := Attempt{Seed: back.Seed, Seconds: back.Took.Seconds(), Outcome: Inconclusive, Why: back.Lost}
+		if back.Violated {
+			lost.Outcome = Violated
 		}
-		return false
+		g.add(position, lost, crowd)
+	default:
+		if retry := g.add(position, g.assess(entry, back.Done, g.o.Now()), crowd); retry {
+			g.due = append(g.due, position)
+		}
 	}
-	a := Attempt{Seed: back.Seed, Seconds: back.Took.Seconds(), Outcome: Inconclusive, Why: back.Lost}
-	if back.Lost == "" {
-		a = p.assess(e, back.Done, o.Now())
-	} else if back.Violated {
-		a.Outcome = Violated
+	if back.Report == nil && !back.Violated { // thousands may end at once, and the end saves them all
+		return nil
 	}
-	if n > 0 {
-		rep.Attempts[n-1].Retried = true
+	return g.save()
+}
+
+// whyNotRun says why another machine has not begun a run of an entry.
+func (g remotePlan) whyNotRun(e *Entry) string {
+	if signal := g.o.Stopped(); signal != "" {
+		return "the gate was ended by " + signal
 	}
-	rep.Attempts = append(rep.Attempts, a)
-	rep.conclude()
-	return back.Lost == "" && a.again()
+	return fmt.Sprintf("the time budget of %s does not suffice: this run takes about %s, and its turn came too late", g.Budget, e.Expected.Round(time.Second))
 }

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -25,6 +26,7 @@ import (
 	"soak/internal/version"
 	"soak/results/gate"
 	"soak/results/narrate"
+	"soak/run"
 	"soak/run/launch"
 )
 
@@ -39,6 +41,9 @@ type gateTask struct {
 	dir   string                 // the gate's own folder
 	files map[*gate.Entry]string // the scenarios in it
 	shard shard.Part
+	jobs  int // the most runs at a time on this machine
+
+	printing sync.Mutex // runs at a time print their lines in turn
 
 	on      *onFlags                     // nil for a merged gate
 	servers map[*gate.Entry]*pods.Server // that pods run
@@ -47,8 +52,9 @@ type gateTask struct {
 
 func gateCommand(e *env) *cobra.Command {
 	on, builtIn, earlier := &onFlags{}, &settingsGate{}, &earlierGate{}
+	var jobs int
 	c := e.command("gate [FILE] [FLAGS]", "run the scenarios of a gate file, and decide: passed or failed",
-		"Run the scenarios that a gate file lists, one after the other or in pods on Kubernetes, and decide. Exit code: 0 passed, 1 violated or a threshold crossed, 3 inconclusive, "+
+		"Run the scenarios that a gate file lists, on this machine or in pods on Kubernetes, and decide. Exit code: 0 passed, 1 violated or a threshold crossed, 3 inconclusive, "+
 			"4 the harness failed. Runs go into DIR; gate.json, index.html, junit.xml and summary.md into DIR/gates/TIME-NAME, and DIR/gates/latest points there.\n"+
 			"With --config instead of a file, a built-in gate decides whether your broker settings are safe.",
 		0, 1, func(fs *pflag.FlagSet) (int, error) {
@@ -74,7 +80,7 @@ func gateCommand(e *env) *cobra.Command {
 			for _, warning := range plan.Warnings {
 				e.note("%s", warning)
 			}
-			g := &gateTask{env: e, plan: plan, files: map[*gate.Entry]string{}, shard: part, on: on}
+			g := &gateTask{env: e, plan: plan, files: map[*gate.Entry]string{}, shard: part, jobs: jobs, on: on}
 			g.servers, g.here = map[*gate.Entry]*pods.Server{}, map[*gate.Entry]error{}
 			scenarios, err := g.prepare()
 			if g.stop.asked() { // then err only says that questions were cut off
@@ -86,13 +92,7 @@ func gateCommand(e *env) *cobra.Command {
 			if on.pods() {
 				return g.inPods(scenarios)
 			}
-			if err := plan.CheckBudget(); err != nil {
-				return 0, err
-			}
-			if err := g.makeFolder(scenarios); err != nil {
-				return 0, err
-			}
-			return g.run(gate.Spread{Started: time.Now()})
+			return g.onThisMachine(scenarios)
 		})
 	c.Example = "examples:\n" +
 		"  soak gate release.yaml                                       run a gate file on this machine\n" +
@@ -101,6 +101,8 @@ func gateCommand(e *env) *cobra.Command {
 	e.outFlag(c)
 	e.jsonFlag(c, "print one JSON object with the result")
 	e.quietFlag(c, "print the result only")
+	c.Flags().IntVar(&jobs, "jobs", 1, "make up to this many runs at a time, if the machine has room; a real run with thresholds or a baseline runs alone")
+	positive(c.Flags(), "jobs")
 	shardFlag(c.Flags(), "run")
 	earlier.add(c)
 	builtIn.add(c)
@@ -112,6 +114,9 @@ func gateCommand(e *env) *cobra.Command {
 // for a slip. It gives the entries' scenarios as the gate wants them, nil for an attached
 // cluster with the default load.
 func (g *gateTask) prepare() ([]*scenario.Scenario, error) {
+	if err := g.refuseJobsOnAttached(); err != nil {
+		return nil, err
+	}
 	var scenarios []*scenario.Scenario
 	for i := range g.plan.Entries {
 		entry := &g.plan.Entries[i]
@@ -131,6 +136,17 @@ func (g *gateTask) prepare() ([]*scenario.Scenario, error) {
 		scenarios = append(scenarios, s)
 	}
 	return scenarios, nil
+}
+
+// refuseJobsOnAttached refuses --jobs above 1 if an entry has an attached cluster.
+func (g *gateTask) refuseJobsOnAttached() error {
+	for _, entry := range g.plan.Entries {
+		if g.jobs > 1 && entry.Running.Given() {
+			msg := fmt.Sprintf("%s:%d: --jobs %d does not go with an attached cluster: two runs would load and break it together", g.plan.File, entry.Line, g.jobs)
+			return usage(msg, "leave out --jobs, or give that entry a gate of its own")
+		}
+	}
+	return nil
 }
 
 // request is what the entry asks for, with paths from here. The entry has them from then on.
@@ -183,23 +199,31 @@ func (g *gateTask) starts(entry *gate.Entry) (s *scenario.Scenario, err error) {
 				return nil, err
 			}
 			entry.Expected = max(entry.Expected, time.Duration(night.Rounds)*night.From.ExpectedInAll())
-			if err := g.identify(entry, s, setup); err != nil {
-				return nil, err
+		} else {
+			if err := setup.Place(g.stop.ctx); err != nil {
+				return nil, g.neither(entry, err)
 			}
-			continue
+			entry.Expected = max(entry.Expected, budgeted(s, setup.Scenario))
 		}
-		if err := setup.Place(g.stop.ctx); err != nil {
-			return nil, g.neither(entry, err)
+		if err := g.admitJobs(setup); err != nil {
+			return nil, err
 		}
 		if err := g.identify(entry, s, setup); err != nil {
 			return nil, err
 		}
-		entry.Expected = max(entry.Expected, budgeted(s, setup.Scenario))
 	}
 	if slices.Equal(entry.Drivers, []string{"sim"}) {
 		entry.Expected /= simulatedFaster
 	}
 	return s, nil
+}
+
+// admitJobs refuses --jobs above 1 if the profile of a real server allows one cluster at a time.
+func (g *gateTask) admitJobs(placed *launch.Setup) error {
+	if g.jobs <= 1 || placed.Profile == "" || placed.Driver == run.Simulated {
+		return nil
+	}
+	return child.Admit(*placed.Options(0).Server, g.jobs)
 }
 
 // budgeted is how much of a gate's budget a scenario needs.
@@ -281,6 +305,23 @@ func scenarioFile(entry int, s *scenario.Scenario) string {
 	return fmt.Sprintf("scenario-%d-%s.yaml", entry+1, s.Name)
 }
 
+// onThisMachine is `soak gate` without pods, once the entries are checked.
+func (g *gateTask) onThisMachine(scenarios []*scenario.Scenario) (int, error) {
+	spread := gate.Spread{Width: g.jobs}
+	err := g.plan.CheckBudget()
+	if g.jobs > 1 {
+		err = g.plan.CheckSpreadBudget(spread)
+	}
+	if err == nil {
+		err = g.makeFolder(scenarios)
+	}
+	if err != nil {
+		return 0, err
+	}
+	spread.Started = time.Now()
+	return g.run(spread)
+}
+
 func (g *gateTask) run(spread gate.Spread) (int, error) {
 	total := g.plan.Expected(spread)
 	g.say("gate %s: %s, about %s", g.plan.Name, show.Plural(int64(len(g.plan.Entries)), "scenario"), show.Seconds(total.Round(time.Second)))
@@ -332,16 +373,18 @@ func (g *gateTask) spec(j gate.Job) runspec.Spec {
 	return s
 }
 
-// once makes a run.
+// once makes a run, and prints a line before and after it. Several calls may be under way.
 func (g *gateTask) once(j gate.Job) gate.Done {
 	s := g.spec(j)
 	seed := fmt.Sprintf(", seed %d", j.Seed)
 	if s.Seed == nil {
 		seed = "" // there is nothing to choose
 	}
+	g.printing.Lock()
 	g.say("%s%s%s", j.Words, attemptWords(j), seed)
+	g.printing.Unlock()
 	progress := g.stderr
-	if g.quiet {
+	if g.quiet || g.jobs > 1 { // the logs of several runs would mix
 		progress = io.Discard
 	}
 	made := g.childRuns(g.out).Do(g.stop.ctx, s, j.Entry.Expected, progress)
@@ -353,7 +396,9 @@ func (g *gateTask) once(j gate.Job) gate.Done {
 		return done
 	}
 	if !g.quiet {
+		g.printing.Lock()
 		g.print("%s\n", g.style().Text(fmt.Sprintf("%s%s: %s", j.Words, seed, narrate.Headline(narrate.ByHarm(made.Report)))))
+		g.printing.Unlock()
 	}
 	done := gate.Read(made.Folder, j.Seed, made.Took)
 	done.Refusal = refusalWords(made.Refusal)

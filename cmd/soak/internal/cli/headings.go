@@ -60,6 +60,7 @@ var helpSections = map[string][]section{
 		under("output", "out metrics-addr json quiet"),
 	},
 	"soak gate": {
+		under("several runs at a time", "jobs"),
 		under("on several machines", "shard"),
 		under("build on an earlier gate", "baseline threshold failed"),
 		under("test your broker settings, without a gate file", "config profile release set image"),

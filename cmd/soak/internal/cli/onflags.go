@@ -76,6 +76,8 @@ func (f *onFlags) check(fs *pflag.FlagSet) error {
 		return nil
 	}
 	switch {
+	case fs.Changed("jobs") && fs.Lookup("seeds-per-pod") == nil: // a gate
+		return usage("--jobs is for this machine", "--parallelism says how many pods run at a time")
 	case fs.Changed("jobs"):
 		return usage("--jobs is for this machine", "a pod has one worker for each core of --pod-cpu")
 	case fs.Changed("seeds-per-pod") && (fs.Changed("profile") || fs.Changed("release")):
