@@ -12,9 +12,11 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"strconv"
+	"regexp"
 	"strings"
 	"unicode/utf16"
+
+	"github.com/magiconair/properties"
 
 	"soak/internal/userfile"
 )
@@ -48,45 +50,56 @@ func ReadFile(path string) ([]byte, error) { return userfile.ReadFile(path, maxS
 // Without a byte order mark the text is ISO-8859-1, as for Java: a file has the same meaning for Kafka's own
 // tools and here. Java fails on byte order marks and UTF-16, so these are read as they were meant.
 func Parse(text []byte) (map[string]string, error) {
+	loader := properties.Loader{Encoding: properties.UTF8, DisableExpansion: true}
+	parsed, err := loader.LoadBytes([]byte(joinSurrogates(joinLines(decode(text)))))
+	if err != nil {
+		// Only an escape can be wrong in joined lines. The library's text could quote a value.
+		var line int
+		_, _ = fmt.Sscanf(err.Error(), "properties: Line %d", &line) // 0 if it names none
+		return nil, fmt.Errorf("line %d: %w", line, errEscape)
+	}
 	p := map[string]string{}
-	var line strings.Builder // what a property's lines say so far
-	var begun int
-	lines := splitLines(decode(text))
-	for i, part := range lines {
-		part = strings.TrimLeft(part, blanks)
-		if line.Len() == 0 {
-			if part == "" || part[0] == '#' || part[0] == '!' {
-				continue
-			}
-			begun = i + 1
-		}
-		more := continues(part)
-		if more {
-			part = part[:len(part)-1]
-		}
-		line.WriteString(part)
-		if line.Len() == 0 || more && i+1 < len(lines) {
-			continue
-		}
-		key, value := cut(line.String())
-		line.Reset()
-		key, err := unescape(key)
-		if err == nil {
-			value, err = unescape(value)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("line %d: %w", begun, err)
-		}
-		p[key] = trim(value)
+	for key, value := range parsed.Map() {
+		p[strings.TrimPrefix(key, keyPrefix)] = trim(value)
 	}
 	return p, nil
 }
 
+var errEscape = errors.New(`\u is not followed by four hexadecimal digits (write a backslash as \\)`)
+
+// keyPrefix is put before each key for the library. Java allows an empty key, but it does not.
+const keyPrefix = "_"
+
+// joinLines puts each property wholly on its first line, behind keyPrefix, and empties all other
+// lines. Unlike Java, the library continues no key, and no line that ends in \r\n.
+func joinLines(text string) string {
+	lines := splitLines(text)
+	joined := make([]string, len(lines))
+	var property strings.Builder // its lines so far
+	var first int
+	for i, line := range lines {
+		line = strings.TrimLeft(line, " \t\f")
+		if property.Len() == 0 {
+			if line == "" || line[0] == '#' || line[0] == '!' {
+				continue
+			}
+			first = i
+		}
+		more := continues(line)
+		if more {
+			line = line[:len(line)-1]
+		}
+		property.WriteString(line)
+		if property.Len() > 0 && (!more || i == len(lines)-1) {
+			joined[first] = keyPrefix + property.String()
+			property.Reset()
+		}
+	}
+	return strings.Join(joined, "\n")
+}
+
 // trim removes what Java's String.trim does.
 func trim(s string) string { return strings.TrimFunc(s, func(c rune) bool { return c <= ' ' }) }
-
-// blanks separate a key from its value, and may begin a line.
-const blanks = " \t\f"
 
 func decode(text []byte) string {
 	if text, ok := bytes.CutPrefix(text, []byte("\xef\xbb\xbf")); ok {
@@ -129,55 +142,17 @@ func continues(line string) bool {
 	return (len(line)-len(strings.TrimRight(line, `\`)))%2 == 1
 }
 
-// cut finds where the key ends: at the first =, : or blank that is not escaped.
-func cut(line string) (key, value string) {
-	end := len(line)
-	for i := 0; i < len(line); i++ {
-		if line[i] == '\\' {
-			i++
-		} else if strings.IndexByte("=:"+blanks, line[i]) >= 0 {
-			end = i
-			break
+// surrogatePair matches two escapes that together are one letter, such as \uD83D\uDE00. It also
+// matches an escaped backslash, since that begins no such escape.
+var surrogatePair = regexp.MustCompile(`\\\\|\\u((?i)d[89ab][0-9a-f]{2})\\u((?i)d[c-f][0-9a-f]{2})`)
+
+// joinSurrogates replaces each surrogate pair by its letter. The library would spoil both halves.
+func joinSurrogates(line string) string {
+	return surrogatePair.ReplaceAllStringFunc(line, func(match string) string {
+		var high, low rune
+		if _, err := fmt.Sscanf(match, `\u%x\u%x`, &high, &low); err != nil {
+			return match // the escaped backslash
 		}
-	}
-	key, value = line[:end], strings.TrimLeft(line[end:], blanks)
-	if value != "" && (value[0] == '=' || value[0] == ':') {
-		value = strings.TrimLeft(value[1:], blanks)
-	}
-	return key, value
+		return string(utf16.DecodeRune(high, low))
+	})
 }
-
-var errEscape = errors.New(`\u is not followed by four hexadecimal digits (write a backslash as \\)`)
-
-func unescape(s string) (string, error) {
-	if !strings.Contains(s, `\`) {
-		return s, nil
-	}
-	letters := []rune(s)
-	var out []uint16 // UTF-16: Java writes letters beyond it as two escapes
-	for i := 0; i < len(letters); i++ {
-		c := letters[i]
-		if c == '\\' {
-			i++
-			if i == len(letters) {
-				break
-			}
-			if c = letters[i]; c == 'u' {
-				n, err := strconv.ParseUint(string(letters[i+1:min(i+5, len(letters))]), 16, 16)
-				if err != nil || i+4 >= len(letters) {
-					return "", errEscape
-				}
-				out = append(out, uint16(n))
-				i += 4
-				continue
-			}
-			if control, ok := controls[c]; ok {
-				c = control
-			}
-		}
-		out = utf16.AppendRune(out, c)
-	}
-	return string(utf16.Decode(out)), nil
-}
-
-var controls = map[rune]rune{'t': '\t', 'n': '\n', 'r': '\r', 'f': '\f'}

@@ -24,6 +24,10 @@ func TestParse(t *testing.T) {
 		"continued at the end": {"a=x\\", map[string]string{"a": "x"}},
 		"escapes":              {`a\ b\=\:c=\t\u00fc\q\"`, map[string]string{"a b=:c": "\u00fcq\""}},
 		"two escapes a letter": {`a=\uD83D\uDE00`, map[string]string{"a": "\U0001F600"}},
+		"no pair of escapes":   {`a=\\uD83D\uDE00`, map[string]string{"a": "\\uD83D\ufffd"}},
+		"continued key":        {"a\\\n  b=1", map[string]string{"ab": "1"}},
+		"empty key":            {"=1\n_a=2", map[string]string{"": "1", "_a": "2"}},
+		"no expansion":         {"a=${a}${HOME}${", map[string]string{"a": "${a}${HOME}${"}},
 		"line ends":            {"a=1\r\nb=2\rc=3\\\r\n  4\n", map[string]string{"a": "1", "b": "2", "c": "34"}},
 		"UTF-8, marked":        {"\xef\xbb\xbfa=\u00fc", map[string]string{"a": "\u00fc"}},
 		"UTF-8, not marked":    {"a=\u00fc", map[string]string{"a": "\u00c3\u00bc"}}, // as Kafka's tools read it
