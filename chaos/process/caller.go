@@ -1,8 +1,6 @@
 package process
 
 import (
-	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"maps"
@@ -18,13 +16,9 @@ import (
 // This file finds the process at the other end of a connection on this machine. Linux lists the
 // inodes of all sockets with their addresses, and the same inodes among the open files of a process.
 
-// socketTables are the lists of TCP connections. Java's sockets are in the second one, with IPv4
-// addresses in the form of IPv6.
-var socketTables = []string{"/proc/net/tcp", "/proc/net/tcp6"}
-
 // callersHidden is why nobody can be found here, "" if they can.
 func callersHidden() string {
-	if _, err := os.Stat(socketTables[0]); err != nil {
+	if _, err := os.Stat("/proc/net/tcp"); err != nil {
 		return "the nodes connect to each other directly: only where Linux's /proc says whose a connection is can they be told apart"
 	}
 	return ""
@@ -60,7 +54,7 @@ func (c *callers) of(from, to netip.AddrPort, pids []int) (pid int, open bool, e
 			return 0, false, err
 		}
 		for _, pid := range pids {
-			if holds(pid, fmt.Sprintf("socket:[%d]", inode)) {
+			if holds(pid, socketName(inode)) {
 				return pid, true, nil
 			}
 		}
@@ -90,40 +84,18 @@ func (c *callers) inode(from, to netip.AddrPort) (uint64, error) {
 
 // inodeOf finds the inode of the socket from, 0 if no process has it open.
 func inodeOf(from, to netip.AddrPort) (uint64, error) {
-	pairs := [][]byte{socketPair(from, to, ""), socketPair(from, to, mapped)}
-	for i, table := range socketTables {
-		list, err := os.ReadFile(table)
-		if os.IsNotExist(err) && i > 0 {
-			continue // a kernel without IPv6
+	sockets, err := tcpSockets()
+	if err != nil {
+		return 0, fmt.Errorf("finding whose connection it is: %w", err)
+	}
+	from = netip.AddrPortFrom(from.Addr().Unmap(), from.Port())
+	to = netip.AddrPortFrom(to.Addr().Unmap(), to.Port())
+	for _, socket := range sockets {
+		if socket.local == from && socket.remote == to {
+			return socket.inode, nil
 		}
-		if err != nil {
-			return 0, fmt.Errorf("finding whose connection it is: %w", err)
-		}
-		at := bytes.Index(list, pairs[i])
-		if at < 0 {
-			continue
-		}
-		line, _, _ := bytes.Cut(list[at:], []byte("\n"))
-		const inodeColumn = 8 // from the local address on
-		columns := bytes.Fields(line)
-		if len(columns) <= inodeColumn {
-			return 0, fmt.Errorf("finding whose connection it is: %s has the line %q", table, line)
-		}
-		return strconv.ParseUint(string(columns[inodeColumn]), 10, 64)
 	}
 	return 0, nil
-}
-
-// mapped begins an IPv4 address in the form of IPv6, as the kernel writes it.
-var mapped = fmt.Sprintf("%016X%08X", 0, binary.NativeEndian.Uint32([]byte{0, 0, 0xff, 0xff}))
-
-// socketPair is how the kernel writes the two addresses of a connection.
-func socketPair(from, to netip.AddrPort, prefix string) []byte {
-	address := func(a netip.AddrPort) string {
-		ip := a.Addr().Unmap().As4()
-		return fmt.Sprintf("%s%08X:%04X", prefix, binary.NativeEndian.Uint32(ip[:]), a.Port())
-	}
-	return []byte(" " + address(from) + " " + address(to) + " ")
 }
 
 // holdsLikely looks at a process's descriptors that were sockets, or free. A new socket gets the

@@ -1,12 +1,10 @@
 package process
 
 import (
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 
 	"golang.org/x/sys/unix"
 )
@@ -59,19 +57,15 @@ func (c *cluster) ListenersAt(port uint16) (own, others bool) {
 }
 
 // listeningSockets names the sockets that listen at a port, as a process's descriptors do.
-func listeningSockets(port uint16) (sockets []string) {
-	const localColumn, stateColumn, inodeColumn, listening = 1, 3, 9, "0A"
-	portSuffix := fmt.Sprintf(":%04X", port)
-	for _, table := range socketTables {
-		list, _ := os.ReadFile(table) // a kernel without IPv6 has one table
-		for line := range strings.Lines(string(list)) {
-			columns := strings.Fields(line)
-			if len(columns) > inodeColumn && columns[stateColumn] == listening && strings.HasSuffix(columns[localColumn], portSuffix) {
-				sockets = append(sockets, "socket:["+columns[inodeColumn]+"]")
-			}
+func listeningSockets(port uint16) []string {
+	sockets, _ := tcpSockets() // without the tables, no listener is known
+	var names []string
+	for _, socket := range sockets {
+		if socket.state == tcpListening && socket.local.Port() == port {
+			names = append(names, socketName(socket.inode))
 		}
 	}
-	return sockets
+	return names
 }
 
 // findHolder looks for a socket in the process groups of the nodes and companions.

@@ -3,13 +3,10 @@ package process
 import (
 	"cmp"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"os"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"soak/chaos"
@@ -85,35 +82,13 @@ func advertised(n *node, port string) string {
 // established lists the open sockets of this machine that are connected to 127.0.0.1, by the
 // address at their other end.
 func established() map[string][]string {
-	const remote, state, inode, connected = 2, 3, 9, "01"
-	loopback := fmt.Sprintf("%08X:", binary.NativeEndian.Uint32([]byte{127, 0, 0, 1}))
+	sockets, _ := tcpSockets() // without the tables, no connection is known
 	calls := map[string][]string{}
-	for _, table := range socketTables {
-		list, _ := os.ReadFile(table) // a kernel without IPv6 lacks one
-		for line := range strings.Lines(string(list)) {
-			columns := strings.Fields(line)
-			if len(columns) <= inode || columns[state] != connected {
-				continue
-			}
-			hex, local := strings.CutPrefix(strings.TrimPrefix(columns[remote], mapped), loopback)
-			if port, err := strconv.ParseUint(hex, 16, 16); local && err == nil {
-				addr := fmt.Sprintf("127.0.0.1:%d", port)
-				calls[addr] = append(calls[addr], "socket:["+columns[inode]+"]")
-			}
+	for _, socket := range sockets {
+		if socket.state == tcpEstablished && socket.remote.Addr().String() == "127.0.0.1" {
+			addr := socket.remote.String()
+			calls[addr] = append(calls[addr], socketName(socket.inode))
 		}
 	}
 	return calls
-}
-
-// socketsOf are those that a process has open.
-func socketsOf(pid int) map[string]bool {
-	dir := fmt.Sprintf("/proc/%d/fd/", pid)
-	open := map[string]bool{}
-	entries, _ := os.ReadDir(dir) // one that has ended has none
-	for _, e := range entries {
-		if is, _ := os.Readlink(dir + e.Name()); strings.HasPrefix(is, "socket:") {
-			open[is] = true
-		}
-	}
-	return open
 }

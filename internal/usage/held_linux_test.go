@@ -74,10 +74,10 @@ func TestTheChildOfAScriptCounts(t *testing.T) {
 }
 
 func FuzzConnections(f *testing.F) {
-	f.Add("0: 0100007F:2384 0100007F:9C40 01 00000000:00000000 00:00000000 00000000 0 0 77 1\n")
-	f.Fuzz(func(t *testing.T, table string) {
+	f.Add(uint8(tcpEstablished), uint8(tcpEstablished), uint16(9092))
+	f.Fuzz(func(t *testing.T, state, laterState uint8, port uint16) {
 		c := tally{sockets: map[string]string{"77": "fd/3"}}
-		c.connections(parseSockets(table+"\n"+table), 9092)
+		c.connections([]tcpSocket{{"77", tcpState(state), port}, {"77", tcpState(laterState), port}}, 9092)
 		if n := c.ClientSockets + c.ClosedSockets + int64(len(c.sockets)); n > 1 {
 			t.Errorf("one socket counts %d times", n)
 		}

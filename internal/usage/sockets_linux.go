@@ -5,11 +5,11 @@ import (
 	"errors"
 	"os"
 	"strconv"
-	"strings"
 	"sync"
 	"syscall"
 	"time"
 
+	"github.com/prometheus/procfs"
 	"golang.org/x/sys/unix"
 )
 
@@ -59,31 +59,32 @@ func socketTable(pid int, name string, after time.Time) []tcpSocket {
 		r.sockets, _ = askSockets(name) // not every kernel answers
 	}
 	if r.sockets == nil {
-		text, err := os.ReadFile(procPath(pid, "net/"+name))
+		r.sockets, err = readSockets(pid, name)
 		if err != nil { // IPv6 may be switched off
 			return nil
 		}
-		r.sockets = parseSockets(string(text))
 	}
 	readings.last[name] = r
 	return r.sockets
 }
 
-// parseSockets reads a table like /proc/net/tcp.
-func parseSockets(table string) (sockets []tcpSocket) {
-	const local, state, inode = 1, 3, 9 // columns
-	for line := range strings.Lines(table) {
-		f := strings.Fields(line)
-		if len(f) <= inode {
-			continue
-		}
-		_, digits, _ := strings.Cut(f[local], ":")
-		port, noPort := strconv.ParseUint(digits, 16, 16)
-		if number, err := strconv.ParseUint(f[state], 16, 8); err == nil && noPort == nil {
-			sockets = append(sockets, tcpSocket{f[inode], tcpState(number), uint16(port)})
-		}
+// readSockets reads the table "tcp" or "tcp6" of a process's network from /proc.
+func readSockets(pid int, name string) ([]tcpSocket, error) {
+	proc, err := procfs.NewFS(procPath(pid, ""))
+	if err != nil {
+		return nil, err
 	}
-	return sockets
+	read := proc.NetTCP
+	if name == "tcp6" {
+		read = proc.NetTCP6
+	}
+	rows, err := read()
+	var sockets []tcpSocket
+	for _, row := range rows {
+		inode := strconv.FormatUint(row.Inode, 10)
+		sockets = append(sockets, tcpSocket{inode, tcpState(row.St), uint16(row.LocalPort)})
+	}
+	return sockets, err
 }
 
 // askSockets gets a table of Soak's own network through sock_diag(7). That is much faster than

@@ -33,11 +33,11 @@ func TestTheKernelListsWhatProcShows(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		text, err := os.ReadFile("/proc/net/tcp")
+		read, err := readSockets(os.Getpid(), "tcp")
 		if err != nil {
 			t.Fatal(err)
 		}
-		asked, shown = append(asked, more...), append(shown, parseSockets(string(text))...)
+		asked, shown = append(asked, more...), append(shown, read...)
 	}
 	ours := func(all []tcpSocket) []tcpSocket {
 		all = slices.DeleteFunc(all, func(s tcpSocket) bool { return int(s.port) != listener.Addr().(*net.TCPAddr).Port || s.inode == "0" })
