@@ -27,9 +27,9 @@ var purePackages = []string{
 	"soak/broker/internal/compact",
 	"soak/broker/internal/group", "soak/broker/internal/txn", "soak/broker/internal/journal",
 	"soak/workloads/protocol", "soak/chaos/sim/simclient", "soak/chaos/situation", "soak/internal/transition", "soak/chaos/internal/loop",
-	"soak/workloads/lane", "soak/workloads/stage/...", "soak/workloads/internal/actor", "soak/workloads/internal/member", "soak/workloads/internal/catchup",
+	"soak/workloads/lane", "soak/workloads/stage", "soak/workloads/internal/actor", "soak/workloads/internal/member", "soak/workloads/internal/client",
 	"soak/workloads/internal/varied", "soak/internal/kafka/request",
-	"soak/workloads/.../internal/script", "soak/workloads/.../internal/simulated", // of each workload
+	"soak/workloads/.../internal/script", // of groups and transactions
 }
 
 // laneWorkloads finds the packages whose type has the method Lanes. They are pure too, so that a

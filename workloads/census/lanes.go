@@ -10,7 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/workloads/internal/varied"
+	"soak/internal/kafka/request"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
@@ -23,21 +24,21 @@ const (
 	leastRounds = 3
 )
 
-type client struct {
-	*varied.Client
+type censusClient struct {
+	*client.Client
 	topics []*history.CensusOp
 }
 
 // Lanes is the one client.
 func (s *settings) Lanes(site lane.Site) []lane.Lane {
-	team := &varied.Team{Site: site, Patience: 10 * time.Second}
-	return []lane.Lane{team.Lane("census", func(v *varied.Client) {
-		c := &client{Client: v}
+	team := &client.Team{Site: site, Patience: 10 * time.Second}
+	return []lane.Lane{team.Lane("census", func(v *client.Client) {
+		c := &censusClient{Client: v}
 		for try := 1; try <= tries && len(c.topics) == 0 && c.Rest(time.Duration(try*try)*pause); try++ {
 			c.create(try, int32(len(site.Nodes)), s.Partitions, 1)
 		}
 		if len(c.topics) > 0 && c.Serves(kmsg.DeleteRecords) {
-			for _, l := range varied.Leaders(c.topics[0].Topic, c.topics[0].Partitions) {
+			for _, l := range client.Leaders(c.topics[0].Topic, c.topics[0].Partitions) {
 				c.trim(l)
 			}
 		}
@@ -47,42 +48,41 @@ func (s *settings) Lanes(site lane.Site) []lane.Lane {
 }
 
 // create asks for several topics in one request, and keeps those that are acknowledged.
-func (c *client) create(try int, partitions ...int32) {
-	req := &kmsg.CreateTopicsRequest{Version: c.Version(kmsg.CreateTopics, 0, 7), TimeoutMillis: protocol.TimeoutMillis(c.Patience)}
+func (c *censusClient) create(try int, partitions ...int32) {
+	var topics []request.TopicSpec
 	for i, n := range partitions {
 		name := fmt.Sprintf("%scensus.%d%c", c.Prefix, try, 'a'+i)
-		req.Topics = append(req.Topics, kmsg.CreateTopicsRequestTopic{Topic: name, NumPartitions: n, ReplicationFactor: c.Replicas()})
+		topics = append(topics, request.NewTopic(name, n, c.Replicas()))
 	}
-	resp, _ := varied.Send[kmsg.CreateTopicsResponse](c.Client, c.AnyNode(), req, c.Patience)
-	for _, t := range req.Topics {
-		if slices.ContainsFunc(resp.Topics, func(a kmsg.CreateTopicsResponseTopic) bool { return a.Topic == t.Topic && a.ErrorCode == 0 }) {
+	results, _ := c.CreateTopics(c.Patience, topics...) // after an error there are none
+	for _, t := range topics {
+		if slices.ContainsFunc(results, func(a kmsg.CreateTopicsResponseTopic) bool { return a.Topic == t.Topic && a.ErrorCode == 0 }) {
 			c.topics = append(c.topics, &history.CensusOp{Topic: t.Topic, Partitions: t.NumPartitions, Among: len(partitions)})
 		}
 	}
 }
 
 // trim has a log start inside a batch. A replica that loses its disk must begin there.
-func (c *client) trim(l *varied.Leader) {
+func (c *censusClient) trim(l *client.Leader) {
 	for try := 0; try < 4*tries && c.Rest(pause); try++ {
-		if l.Known = false; !c.Locate(l) {
+		if l.Known = false; !c.FindLeader(l) {
 			continue
 		}
-		a, err := c.Produce(l.Node, l.TopicPartition, varied.Batch(varied.Plain, c.Now()/1e6, "deleted", "kept"))
+		a, err := c.Produce(l.Node, l.TopicPartition, client.Batch(client.Plain, c.Now()/1e6, "deleted", "kept"))
 		if err != nil || a.ErrorCode != protocol.CodeNone {
 			continue
 		}
-		req := &kmsg.DeleteRecordsRequest{
-			Version: c.Version(kmsg.DeleteRecords, 0, 2), TimeoutMillis: protocol.TimeoutMillis(c.Hasty()),
-			Topics: []kmsg.DeleteRecordsRequestTopic{{Topic: l.Topic, Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Partition: l.Partition, Offset: a.BaseOffset + 1}}}},
-		}
-		if _, err := c.Ask(l.Node, req, c.Hasty()); err == nil {
+		kept := history.PartitionOffset{TopicPartition: l.TopicPartition, Offset: a.BaseOffset + 1}
+		req := request.DeleteRecords(protocol.TimeoutMillis(c.ShortTimeout()), kept)
+		req.Version = c.Version(kmsg.DeleteRecords, 0, 2)
+		if _, err := c.Ask(l.Node, req, c.ShortTimeout()); err == nil {
 			return
 		}
 	}
 }
 
 // count asks until all is settled. Each node is also asked to auto-create a topic of its own.
-func (c *client) count(patience time.Duration) {
+func (c *censusClient) count(patience time.Duration) {
 	for _, node := range c.Nodes {
 		c.topics = append(c.topics, &history.CensusOp{Topic: fmt.Sprintf("%scensus.n%d", c.Prefix, node), Through: node})
 	}
@@ -109,13 +109,12 @@ func (c *client) count(patience time.Duration) {
 }
 
 // look adds a node's view of a topic, and reports whether the node has responded.
-func (c *client) look(node int32, t *history.CensusOp) bool {
+func (c *censusClient) look(node int32, t *history.CensusOp) bool {
 	const withChoice, withEpochs = 4, 7
-	req := &kmsg.MetadataRequest{
-		Version: max(c.Version(kmsg.Metadata, withEpochs, 12), c.Version(kmsg.Metadata, withChoice, withEpochs-1)),
-		Topics:  []kmsg.MetadataRequestTopic{{Topic: &t.Topic}}, AllowAutoTopicCreation: t.Partitions == 0 && t.Through == node,
-	}
-	resp, err := varied.Send[kmsg.MetadataResponse](c.Client, node, req, c.Hasty())
+	req := request.Metadata(t.Topic)
+	req.Version = max(c.Version(kmsg.Metadata, withEpochs, 12), c.Version(kmsg.Metadata, withChoice, withEpochs-1))
+	req.AllowAutoTopicCreation = t.Partitions == 0 && t.Through == node
+	resp, err := client.Send[kmsg.MetadataResponse](c.Client, node, req, c.ShortTimeout())
 	if err != nil || len(resp.Topics) != 1 {
 		return false
 	}
@@ -124,7 +123,7 @@ func (c *client) look(node int32, t *history.CensusOp) bool {
 	for _, p := range slices.SortedFunc(slices.Values(resp.Topics[0].Partitions), byNumber) {
 		seen := history.PartitionView{Leader: p.Leader, LeaderEpoch: p.LeaderEpoch, Replicas: slices.Clone(p.Replicas), InSync: len(p.ISR)}
 		if p.Leader == node {
-			_, err := c.ListOffset(node, history.TopicPartition{Topic: t.Topic, Partition: p.Partition}, varied.Latest)
+			_, err := c.ListOffset(node, history.TopicPartition{Topic: t.Topic, Partition: p.Partition}, request.Latest)
 			if refusal, responded := errors.AsType[*protocol.BrokerError](err); responded {
 				seen.Refusal = protocol.CodeName(refusal.Code)
 			} else if err != nil {

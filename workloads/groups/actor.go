@@ -12,7 +12,7 @@ import (
 
 	"soak/internal/clientprotocol"
 	"soak/workloads/groups/internal/script"
-	"soak/workloads/internal/session"
+	"soak/workloads/internal/groupinfo"
 	"soak/workloads/internal/wire"
 	"soak/workloads/workload"
 )
@@ -116,11 +116,11 @@ func (a *actor) plan(ctx context.Context) error {
 // sessionOfClassic is 0 if the classic groups are left out.
 func (a *actor) sessionOfClassic(ctx context.Context) (time.Duration, error) {
 	wanted := a.settings.Session
-	taken, err := session.Nearest(ctx, a.admin, a.env.Prefix+session.TrialGroup, wanted, script.LongestSession)
+	taken, err := groupinfo.NearestSession(ctx, a.admin, a.env.Prefix+groupinfo.TrialGroup, wanted, script.LongestSession)
 	switch {
 	case err != nil:
 	case taken == 0:
-		a.env.Note("the classic groups are left out: %s", session.AllRefused(script.LongestSession))
+		a.env.Note("the classic groups are left out: %s", groupinfo.AllSessionsRefused(script.LongestSession))
 	case taken != wanted:
 		a.env.Note("members of classic groups have sessions of %s: the cluster refuses %s", taken, wanted)
 	}
@@ -132,7 +132,7 @@ func (a *actor) sessionOfKIP848(ctx context.Context, group string) (time.Duratio
 	why := "the clients are limited to an older protocol"
 	if !limited(a.admin) {
 		var err error
-		if why, err = lacksKIP848(ctx, a.admin, a.env.Prefix+session.TrialGroup); err != nil {
+		if why, err = lacksKIP848(ctx, a.admin, a.env.Prefix+groupinfo.TrialGroup); err != nil {
 			return 0, err
 		}
 	}

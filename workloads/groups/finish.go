@@ -8,8 +8,8 @@ import (
 
 	"soak/history"
 	"soak/workloads/groups/internal/script"
-	"soak/workloads/internal/catchup"
-	"soak/workloads/internal/position"
+	"soak/workloads/internal/client"
+	"soak/workloads/internal/groupinfo"
 	"soak/workloads/workload"
 )
 
@@ -43,7 +43,7 @@ func (a *actor) readEnds(ctx context.Context) []history.PartitionOffset {
 	ctx, cancel := context.WithTimeout(ctx, script.EndsWithin)
 	defer cancel()
 	for {
-		ends := position.Ends(ctx, kadm.NewClient(a.admin), a.groups[0].Topics...)
+		ends := groupinfo.Ends(ctx, kadm.NewClient(a.admin), a.groups[0].Topics...)
 		if ends != nil || !workload.Sleep(ctx, retryAfter) {
 			return ends
 		}
@@ -70,9 +70,9 @@ func (g *group) await(ctx context.Context, ends []history.PartitionOffset) bool 
 	defer cancel()
 	p := &history.GroupEndOp{Group: g.name, Ends: ends, Replaced: g.replaced}
 	op := &history.Operation{Client: g.Flavour + "-observer", Node: -1, Invoke: g.env.Now(), Tagged: history.Tag(p)}
-	starts := catchup.Offsets{}
+	starts := client.Offsets{}
 	for len(g.observer.behind(ends, starts)) > 0 && workload.Sleep(wait, script.ObserveEvery/5) {
-		position.RaiseStarts(wait, g.admin, starts, g.Topics...)
+		groupinfo.RaiseStarts(wait, g.admin, starts, g.Topics...)
 	}
 	p.Behind, op.Complete = g.observer.behind(ends, starts), g.env.Now()
 	script.Settle(op, p)

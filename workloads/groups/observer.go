@@ -9,8 +9,8 @@ import (
 
 	"soak/history"
 	"soak/workloads/groups/internal/script"
-	"soak/workloads/internal/catchup"
-	"soak/workloads/internal/position"
+	"soak/workloads/internal/client"
+	"soak/workloads/internal/groupinfo"
 	"soak/workloads/workload"
 )
 
@@ -25,7 +25,7 @@ type observer struct {
 	cut    func()
 
 	mu      sync.Mutex
-	highest catchup.Offsets
+	highest client.Offsets
 }
 
 func newObserver(g *group, final bool) (*observer, error) {
@@ -35,11 +35,11 @@ func newObserver(g *group, final bool) (*observer, error) {
 	}
 	line := g.site.Line(name)
 	line.Final = final
-	client, err := line.Client(kgo.RequestTimeoutOverhead(askWithin), g.byName)
+	franz, err := line.Client(kgo.RequestTimeoutOverhead(askWithin), g.byName)
 	if err != nil {
 		return nil, err
 	}
-	return &observer{group: g, client: client, cut: line.Cut, highest: catchup.Offsets{}}, nil
+	return &observer{group: g, client: franz, cut: line.Cut, highest: client.Offsets{}}, nil
 }
 
 func (o *observer) close() {
@@ -58,7 +58,7 @@ func (o *observer) watch(ctx context.Context) {
 func (o *observer) fetch(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, 2*askWithin)
 	defer cancel()
-	got, whole := position.Committed(ctx, o.client, o.group.name, o.group.Topics...)
+	got, whole := groupinfo.Committed(ctx, o.client, o.group.name, o.group.Topics...)
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for p, offset := range got {
@@ -69,7 +69,7 @@ func (o *observer) fetch(ctx context.Context) bool {
 
 // behind lists the partitions whose end the group was never seen to commit. A later step back does
 // not count: Kafka accepts lower commits, and no new record would move the offset again.
-func (o *observer) behind(ends []history.PartitionOffset, starts catchup.Offsets) []history.PartitionOffset {
+func (o *observer) behind(ends []history.PartitionOffset, starts client.Offsets) []history.PartitionOffset {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.highest.Behind(ends, starts)

@@ -10,8 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
+	"soak/history"
 	"soak/internal/kafka/request"
-	"soak/workloads/internal/session"
+	"soak/workloads/internal/groupinfo"
 )
 
 const (
@@ -37,7 +38,7 @@ func limited(client *kgo.Client) bool {
 // lacksKIP848 says why the server cannot have such a group, "" if it can.
 func lacksKIP848(ctx context.Context, client kmsg.Requestor, group string) (why string, err error) {
 	var version int16
-	_, err = session.Insist(ctx, func(ctx context.Context) (int16, error) {
+	_, err = groupinfo.Retry(ctx, func(ctx context.Context) (int16, error) {
 		resp, err := request.APIVersions(0).RequestWith(ctx, client)
 		if err != nil {
 			return 0, err
@@ -48,9 +49,9 @@ func lacksKIP848(ctx context.Context, client kmsg.Requestor, group string) (why 
 	if err != nil || version < stableHeartbeat {
 		return "the server lacks this protocol, which came with Kafka 4.0", err
 	}
-	code, err := session.Insist(ctx, func(ctx context.Context) (int16, error) {
-		req := kmsg.NewPtrConsumerGroupHeartbeatRequest()
-		req.Group, req.MemberID, req.MemberEpoch = group, session.Stranger, -1 // it leaves
+	code, err := groupinfo.Retry(ctx, func(ctx context.Context) (int16, error) {
+		leaving := history.Membership{Group: group, Member: groupinfo.Stranger, Generation: request.LeaveEpoch}
+		req := request.ConsumerGroupHeartbeat(leaving)
 		resp, err := req.RequestWith(ctx, client)
 		if err != nil {
 			return 0, err

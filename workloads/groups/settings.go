@@ -18,6 +18,7 @@ import (
 	"soak/history"
 	"soak/internal/yamlfile"
 	"soak/workloads/groups/internal/script"
+	simactor "soak/workloads/internal/actor"
 	"soak/workloads/workload"
 )
 
@@ -156,4 +157,13 @@ func (s *settings) Names(prefix string) (n workload.Names) {
 		n.Groups = append(n.Groups, prefix+string(f))
 	}
 	return n
+}
+
+// Simulate implements actor.Simulating.
+func (s *settings) Simulate(env *simactor.Env) simactor.Actor {
+	var groups []script.Group
+	for _, f := range s.chosen() {
+		groups = append(groups, s.group(f, env.Topics))
+	}
+	return script.Simulate(env, groups)
 }

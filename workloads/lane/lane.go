@@ -23,6 +23,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
 	"soak/workloads/protocol"
 )
@@ -143,11 +144,11 @@ func Rest(c Client, d time.Duration) bool {
 
 // Describe asks a node about topics. It returns those that the node knows, with their partitions.
 func Describe(c Client, node int32, wait time.Duration, names ...string) (known []kmsg.MetadataResponseTopic) {
-	req := kmsg.NewPtrMetadataRequest()
-	req.SetVersion(12)
-	for _, name := range names {
-		req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: &name})
+	req := request.Metadata(names...)
+	if len(names) == 0 {
+		req = request.MetadataOfAll()
 	}
+	req.Version = 12
 	resp, err := c.Ask(node, req, wait)
 	if err != nil {
 		return nil

@@ -7,65 +7,97 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/history"
-	"soak/workloads/gen"
+	"soak/internal/kafka/request"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
 
-// client is one lane of a name.
-type client struct {
-	lane.Client
+// topicClient is one lane of a name.
+type topicClient struct {
+	*client.Client
 	*topic
-	who  string
-	rand *gen.Rand
-	wait time.Duration // for the next answer
 }
 
-// Ask notes which nodes are silent. A client that gets no answers waits longer and longer.
-func (c *client) Ask(node int32, req kmsg.Request, wait time.Duration) (kmsg.Response, error) {
-	begin := c.Now()
-	resp, err := c.Client.Ask(node, req, wait)
-	c.silent[node] = err != nil
-	if took := time.Duration(c.Now() - begin); took > wait/2 {
-		c.wait = min(wait+firstWait/2, longestWait)
-	} else if err == nil {
-		c.wait = max(c.Stretch(firstWait), 2*took)
-	}
-	return resp, err
+// versions are fixed, because the workload needs topic ids.
+var versions = map[kmsg.Key]int16{
+	kmsg.Fetch:           13, // the first with topic ids
+	kmsg.DeleteTopics:    6,  // the first with topic ids
+	kmsg.FindCoordinator: 3,
+	kmsg.OffsetFetch:     7,
+	kmsg.OffsetCommit:    7,
+	kmsg.InitProducerID:  4,
 }
 
-func (c *client) rest(d time.Duration) { c.Sleep(lane.Around(c.rand, c.Stretch(d))) }
-
-// describe asks any node about the name, and reports whether it knows a topic of it.
-func (c *client) describe() (kmsg.MetadataResponseTopic, bool) {
-	known := lane.Describe(c, c.anyNode(), c.wait, c.name)
-	if len(known) != 1 {
-		return kmsg.MetadataResponseTopic{}, false
-	}
-	return known[0], true
+// newClient makes a client with fixed versions, whose timeout adapts, and which asks the nodes in
+// turn.
+func (t *topic) newClient(name string, transport lane.Client) *topicClient {
+	shortest := t.team.Stretch(firstWait)
+	adaptive := &adaptiveTransport{Client: transport, shortest: shortest, timeout: shortest}
+	c := t.team.NewClient(name, adaptive)
+	c.AnyNode = t.nextNode
+	c.ShortTimeout = func() time.Duration { return adaptive.timeout }
+	c.Version = func(key kmsg.Key, _, _ int16) int16 { return versions[key] }
+	return &topicClient{c, t}
 }
 
-// refresh takes an incarnation's leaders and replicas from any node that knows it.
-func (c *client) refresh(in *incarnation) {
-	t, ok := c.describe()
-	if !ok || t.TopicID != in.id {
-		return
-	}
-	for n := len(in.parts); n < len(t.Partitions); n++ {
-		in.parts = append(in.parts, &part{TopicPartition: history.TopicPartition{Topic: c.name, Partition: int32(n)}, leader: -1, read: map[int32]int64{}})
-	}
-	for _, told := range t.Partitions {
-		if n := int(told.Partition); n >= 0 && n < len(in.parts) {
-			p := in.parts[n]
-			p.leader, p.replicas, p.isr = told.Leader, told.Replicas, told.ISR
+// nextNode lets the nodes take turns, and passes over the silent ones unless all are.
+func (t *topic) nextNode() int32 {
+	nodes := t.team.Nodes
+	someAnswer := slices.ContainsFunc(nodes, func(node int32) bool { return !t.team.Silent(node) })
+	for {
+		t.turn++
+		node := nodes[t.turn%len(nodes)]
+		if !someAnswer || !t.team.Silent(node) {
+			return node
 		}
 	}
 }
 
-// leaderOf returns an error if no node of the cluster is known to lead the partition.
-func (c *client) leaderOf(p *part) (int32, error) {
-	if !slices.Contains(c.Nodes, p.leader) {
+// adaptiveTransport works out the timeout of a client's next request.
+type adaptiveTransport struct {
+	lane.Client
+	shortest, timeout time.Duration
+}
+
+// Ask sends a request. A slow or missing response lengthens the next timeout, and a quick one
+// shortens it.
+func (a *adaptiveTransport) Ask(node int32, req kmsg.Request, timeout time.Duration) (kmsg.Response, error) {
+	begin := a.Now()
+	resp, err := a.Client.Ask(node, req, timeout)
+	took := time.Duration(a.Now() - begin)
+	if took > timeout/2 {
+		a.timeout = min(timeout+firstWait/2, longestWait)
+	} else if err == nil {
+		a.timeout = max(a.shortest, 2*took)
+	}
+	return resp, err
+}
+
+// versioned gives a request its fixed version.
+func versioned[R kmsg.Request](req R) R { return request.InVersion(versions[kmsg.Key(req.Key())], req) }
+
+func (c *topicClient) rest(d time.Duration) { c.Sleep(lane.Around(c.Rand, c.Stretch(d))) }
+
+// refresh takes an incarnation's leaders and replicas from any node that knows it.
+func (c *topicClient) refresh(in *incarnation) {
+	described := c.DescribeTopic(c.name)
+	if described == nil || described.TopicID != in.id {
+		return
+	}
+	for n := len(in.parts); n < len(described.Partitions); n++ {
+		in.parts = append(in.parts, &part{Leader: client.NewLeader(c.name, int32(n)), read: map[int32]int64{}})
+	}
+	for _, p := range described.Partitions {
+		if p.Partition >= 0 && int(p.Partition) < len(in.parts) {
+			c.UpdateLeader(in.parts[p.Partition].Leader, p)
+		}
+	}
+}
+
+// leaderNode returns an error if no node of the cluster is known to lead the partition.
+func (p *part) leaderNode() (int32, error) {
+	if !p.Known {
 		return 0, fmt.Errorf("%s has no leader", p.TopicPartition)
 	}
-	return p.leader, nil
+	return p.Node, nil
 }

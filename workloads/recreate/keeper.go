@@ -11,6 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
@@ -22,7 +24,6 @@ const (
 	// from a node.
 	remembered = 4096
 
-	deleteByID         = 6 // the first version of DeleteTopics with topic ids
 	codeUnknownTopicID = 100
 )
 
@@ -30,7 +31,7 @@ var errUndescribed = errors.New("no node describes it")
 
 // keeper takes a name through its incarnations.
 type keeper struct {
-	*client
+	*topicClient
 	first bool // it speaks for the workload in the run's notes
 	gone  [][16]byte
 
@@ -54,12 +55,12 @@ func (k *keeper) run() {
 func (k *keeper) hasTopicIDs() bool {
 	for _, probe := range []func() kmsg.Request{
 		func() kmsg.Request { return fetchRequest(consumer) },
-		func() kmsg.Request { return k.deleteRequest() },
+		func() kmsg.Request { return versioned(request.DeleteTopics(protocol.TimeoutMillis(k.ShortTimeout()))) },
 	} {
 		req := probe()
 		needed := req.GetVersion()
 		for ; ; req = probe() {
-			if _, err := k.Ask(k.anyNode(), req, k.wait); err == nil {
+			if _, err := k.ToAny(req); err == nil {
 				break
 			} else if k.LoadOver() {
 				k.leaveOut(err.Error())
@@ -78,7 +79,7 @@ func (k *keeper) hasTopicIDs() bool {
 // givesTopicIDs looks at a record topic. A server may list the versions with ids, and give none.
 func (k *keeper) givesTopicIDs() bool {
 	for len(k.Site.Topics) > 0 && !k.LoadOver() {
-		switch known := lane.Describe(k, k.anyNode(), k.wait, k.Site.Topics[0].Name); {
+		switch known := lane.Describe(k, k.AnyNode(), k.ShortTimeout(), k.Site.Topics[0].Name); {
 		case len(known) == 0:
 			k.rest(tick)
 		case known[0].TopicID == [16]byte{}:
@@ -109,9 +110,9 @@ func (k *keeper) live() bool {
 	if k.Offsets && !k.Foreign { // Kafka deletes offsets in the background
 		k.offsets()
 	}
-	hasty := k.rand.Intn(4) == 0
+	hasty := k.Rand.Intn(4) == 0
 	if hasty {
-		k.linger(k.Stretch(k.Life) >> k.rand.Intn(6))
+		k.linger(k.Stretch(k.Life) >> k.Rand.Intn(6))
 	}
 	if !hasty || k.LoadOver() {
 		if !k.step(history.StepWrite, k.written) || !k.step(history.StepReplicate, k.replicated()) {
@@ -126,17 +127,17 @@ func (k *keeper) live() bool {
 	if slices.ContainsFunc(in.parts, (*part).servedByAll) {
 		k.fullyRead++
 	}
-	lane.End(k, &history.Operation{Client: k.who, Node: -1, Invoke: born, Outcome: history.OK,
+	lane.End(k, &history.Operation{Client: k.Name, Node: -1, Invoke: born, Outcome: history.OK,
 		Tagged: history.Tag(&history.IncarnationOp{Topic: k.name, TopicID: in.hex(), Step: history.StepLive})})
 	return true
 }
 
 // linger waits for about d, or until the load is over.
-func (k *keeper) linger(d time.Duration) { lane.Rest(k, lane.Around(k.rand, d)) }
+func (k *keeper) linger(d time.Duration) { lane.Rest(k, lane.Around(k.Rand, d)) }
 
 // step tries until it succeeds, and reports whether it has. It gives up only long after the load.
 func (k *keeper) step(step history.IncarnationStep, try func() error) bool {
-	op, what := lane.Begin(k, k.who, -1), &history.IncarnationOp{Topic: k.name, Step: step}
+	op, what := lane.Begin(k, k.Name, -1), &history.IncarnationOp{Topic: k.name, Step: step}
 	op.Tagged = history.Tag(what)
 	defer func() {
 		if step != history.StepCreate || op.Outcome == history.OK {
@@ -160,8 +161,8 @@ func (k *keeper) step(step history.IncarnationStep, try func() error) bool {
 // create succeeds when the name has an incarnation that is new to the keeper. An earlier request
 // without an answer may have made it.
 func (k *keeper) create() error {
-	op := &history.Operation{ID: k.who, Meta: &history.MetaOp{
-		Kind: history.MetaCreate, Name: k.name, Partitions: int32(1 + k.rand.Intn(int(k.Partitions))), Replication: k.Replicas(),
+	op := &history.Operation{ID: k.Name, Meta: &history.MetaOp{
+		Kind: history.MetaCreate, Name: k.name, Partitions: int32(1 + k.Rand.Intn(int(k.Partitions))), Replication: k.Replicas(),
 		Configs: map[string]string{ // whatever the server's defaults are, no record may go
 			"min.insync.replicas": strconv.Itoa(int(min(2, k.Replicas()))), "retention.ms": "-1", "retention.bytes": "-1",
 			"unclean.leader.election.enable": "false",
@@ -171,11 +172,11 @@ func (k *keeper) create() error {
 		delete(op.Meta.Configs, "min.insync.replicas")
 		delete(op.Meta.Configs, "unclean.leader.election.enable")
 	}
-	req, err := protocol.MetaRequest(op, k.wait)
+	req, err := protocol.MetaRequest(op, k.ShortTimeout())
 	if err != nil {
 		return err
 	}
-	resp, err := k.Ask(k.anyNode(), req, k.wait)
+	resp, err := k.ToAny(req)
 	if err != nil {
 		return err
 	}
@@ -186,11 +187,11 @@ func (k *keeper) create() error {
 	id, code := answers[0].TopicID, answers[0].ErrorCode
 	if code != protocol.CodeNone && code != protocol.CodeTopicExists {
 		k.unreplicated = k.unreplicated || code == protocol.CodeInvalidConfig && k.Replicas() == 1
-		return &protocol.BrokerError{Code: code}
+		return client.CodeError(code)
 	}
 	if code != protocol.CodeNone || id == [16]byte{} {
-		t, known := k.describe()
-		if !known {
+		t := k.DescribeTopic(k.name)
+		if t == nil {
 			return fmt.Errorf("it is said to exist, but %w", errUndescribed)
 		}
 		id = t.TopicID
@@ -202,17 +203,9 @@ func (k *keeper) create() error {
 	return nil
 }
 
-func (k *keeper) deleteRequest() *kmsg.DeleteTopicsRequest {
-	req := kmsg.NewPtrDeleteTopicsRequest()
-	req.SetVersion(deleteByID)
-	req.TimeoutMillis = protocol.TimeoutMillis(k.wait)
-	return req
-}
-
 func (k *keeper) delete(id [16]byte) error {
-	req := k.deleteRequest()
-	req.Topics = []kmsg.DeleteTopicsRequestTopic{{TopicID: id}}
-	resp, err := k.Ask(k.anyNode(), req, k.wait)
+	req := versioned(request.DeleteTopicByID(protocol.TimeoutMillis(k.ShortTimeout()), id))
+	resp, err := k.ToAny(req)
 	if err != nil {
 		return err
 	}
@@ -221,7 +214,7 @@ func (k *keeper) delete(id [16]byte) error {
 		return protocol.ErrNotAnswered
 	}
 	if code := answers[0].ErrorCode; code != protocol.CodeNone && code != codeUnknownTopicID && code != protocol.CodeUnknownTopic {
-		return &protocol.BrokerError{Code: code}
+		return client.CodeError(code)
 	}
 	return nil
 }
@@ -248,8 +241,8 @@ func (k *keeper) replicated() func() error {
 			k.refresh(k.now)
 		}
 		for _, p := range k.now.parts {
-			for _, node := range p.replicas {
-				if p.read[node] == 0 && (k.followersRead() || !slices.Contains(p.isr, node)) {
+			for _, node := range p.ReplicaNodes {
+				if p.read[node] == 0 && (k.followersRead() || !slices.Contains(p.ISR, node)) {
 					return fmt.Errorf("n%d serves no committed record of %s", node, p.TopicPartition)
 				}
 			}
@@ -271,7 +264,7 @@ func (k *keeper) verified() func() error {
 			if at.next >= ends[i] {
 				continue
 			}
-			node, err := k.leaderOf(at.part)
+			node, err := at.leaderNode()
 			if err == nil {
 				err = k.fetch(in, node, consumer, at)
 			}

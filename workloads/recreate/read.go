@@ -7,7 +7,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
@@ -18,10 +20,7 @@ const (
 	debugger = -2 // any replica answers, up to the end of its log
 )
 
-const (
-	fetchByID  = 13 // the first version of Fetch with topic ids
-	fetchBytes = 256 << 10
-)
+const fetchBytes = 256 << 10
 
 // cursor is a reader's place in one replica.
 type cursor struct {
@@ -33,7 +32,7 @@ type cursor struct {
 
 // readAlong reads one node's replicas. After an error it begins again at offset 0, as the node may
 // have restarted with another log.
-func (c *client) readAlong(node int32) {
+func (c *topicClient) readAlong(node int32) {
 	var in *incarnation
 	var cursors []*cursor
 	for ; !c.over; c.rest(tick) {
@@ -53,23 +52,21 @@ func (c *client) readAlong(node int32) {
 }
 
 func fetchRequest(replica int32) *kmsg.FetchRequest {
-	req := kmsg.NewPtrFetchRequest()
-	req.SetVersion(fetchByID)
-	req.ReplicaID, req.MaxBytes = replica, 4*fetchBytes
+	req := versioned(request.Fetch(4 * fetchBytes))
+	req.ReplicaID = replica
 	return req
 }
 
 // fetch reads on at a node, and records what is new. The error is the last of any partition.
-func (c *client) fetch(in *incarnation, node, replica int32, cursors ...*cursor) (failed error) {
-	req, asked := fetchRequest(replica), kmsg.FetchRequestTopic{TopicID: in.id}
+func (c *topicClient) fetch(in *incarnation, node, replica int32, cursors ...*cursor) (failed error) {
+	req := fetchRequest(replica)
 	for _, at := range cursors {
-		p := kmsg.NewFetchRequestTopicPartition()
-		p.Partition, p.FetchOffset, p.PartitionMaxBytes = at.Partition, at.next, fetchBytes
-		asked.Partitions = append(asked.Partitions, p)
+		unnamed := history.TopicPartition{Partition: at.Partition}
+		request.AddToFetch(req, unnamed, at.next, fetchBytes)
 	}
-	req.Topics = []kmsg.FetchRequestTopic{asked}
+	req.Topics[0].TopicID = in.id
 	invoke := c.Now()
-	resp, lost := c.Ask(node, req, c.wait)
+	resp, lost := c.Ask(node, req, c.ShortTimeout())
 	for _, at := range cursors {
 		read, err := (*history.IncarnationReadOp)(nil), lost
 		if err == nil {
@@ -78,13 +75,13 @@ func (c *client) fetch(in *incarnation, node, replica int32, cursors ...*cursor)
 		if err != nil {
 			*at, failed = cursor{part: at.part}, fmt.Errorf("n%d does not serve %s: %w", node, at.TopicPartition, err)
 		} else if at.advance(node, read) {
-			lane.End(c, &history.Operation{Client: c.who, Node: node, Invoke: invoke, Outcome: history.OK, Tagged: history.Tag(read)})
+			lane.End(c, &history.Operation{Client: c.Name, Node: node, Invoke: invoke, Outcome: history.OK, Tagged: history.Tag(read)})
 		}
 	}
 	return failed
 }
 
-func (c *client) answerFor(in *incarnation, at *cursor, resp *kmsg.FetchResponse) (*history.IncarnationReadOp, error) {
+func (c *topicClient) answerFor(in *incarnation, at *cursor, resp *kmsg.FetchResponse) (*history.IncarnationReadOp, error) {
 	for _, t := range resp.Topics {
 		for _, p := range t.Partitions {
 			if t.TopicID != in.id || p.Partition != at.Partition {
@@ -93,7 +90,7 @@ func (c *client) answerFor(in *incarnation, at *cursor, resp *kmsg.FetchResponse
 			read := &history.IncarnationReadOp{TopicPartition: at.TopicPartition, TopicID: in.hex(), From: at.next, High: p.HighWatermark}
 			read.OutOfRange = p.ErrorCode == protocol.CodeOffsetOutOfRange && at.next == 0 // higher ones may have been truncated
 			if p.ErrorCode != protocol.CodeNone && !read.OutOfRange {
-				return nil, &protocol.BrokerError{Code: p.ErrorCode}
+				return nil, client.CodeError(p.ErrorCode)
 			}
 			v := &stamps{read: read, run: c.Values.RunHash, partition: gen.PartitionHash(at.Topic, at.Partition)}
 			err := protocol.ReadBatches(p.RecordBatches, v)

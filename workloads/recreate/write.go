@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
@@ -22,7 +23,7 @@ const (
 // writer writes one record at a time. It does not pause for a deletion, and keeps its producer id
 // and sequences across it.
 type writer struct {
-	*client
+	*topicClient
 	id         uint32
 	idempotent bool
 
@@ -47,7 +48,7 @@ func (w *writer) run() {
 		}
 		turn++
 		p := in.parts[turn%len(in.parts)]
-		if p.acked >= plenty && w.rand.Intn(8) > 0 {
+		if p.acked >= plenty && w.Rand.Intn(8) > 0 {
 			continue
 		}
 		if err := w.write(in, p); err != nil && !in.retired {
@@ -58,9 +59,7 @@ func (w *writer) run() {
 }
 
 func (w *writer) initProducer() bool {
-	req := kmsg.NewPtrInitProducerIDRequest()
-	req.SetVersion(4)
-	resp, err := w.Ask(w.anyNode(), req, w.wait)
+	resp, err := w.ToAny(versioned(request.InitProducerID("", 0)))
 	if r, ok := resp.(*kmsg.InitProducerIDResponse); err == nil && ok && r.ErrorCode == protocol.CodeNone {
 		w.producer, w.sequences = &r.ProducerID, map[int32]*sequence{}
 	}
@@ -68,7 +67,7 @@ func (w *writer) initProducer() bool {
 }
 
 func (w *writer) write(in *incarnation, p *part) error {
-	node, err := w.leaderOf(p)
+	node, err := p.leaderNode()
 	if err != nil {
 		return err
 	}
@@ -105,7 +104,7 @@ func (w *writer) next(in *incarnation, p *part) *sequence {
 		s = &sequence{Sequence: protocol.Sequence{Producer: *w.producer}}
 		w.sequences[p.Partition] = s
 	}
-	if s.acked == in || s.acked != nil && w.rand.Intn(2) == 0 {
+	if s.acked == in || s.acked != nil && w.Rand.Intn(2) == 0 {
 		s.First, s.record = s.First+1, 0
 	}
 	if s.acked = nil; s.record == 0 {
@@ -122,7 +121,7 @@ func (w *writer) send(in *incarnation, p *part, node int32, record uint64, s *pr
 		TopicPartition: p.TopicPartition, TopicID: in.hex(), Stamp: history.Stamp{Writer: w.id, Number: record, Send: w.sends},
 		Idempotent: s != nil, Pending: true, Offset: -1,
 	}
-	op := lane.Begin(w, w.who, node)
+	op := lane.Begin(w, w.Name, node)
 	op.Tagged = history.Tag(write)
 	defer lane.End(w, op)
 
@@ -132,11 +131,11 @@ func (w *writer) send(in *incarnation, p *part, node int32, record uint64, s *pr
 	}}
 	var req kmsg.Request
 	if s == nil {
-		req = protocol.ProduceRequest(plain, &w.Values, op.Invoke, w.wait)
+		req = protocol.ProduceRequest(plain, &w.Values, op.Invoke, w.ShortTimeout())
 	} else {
-		req = protocol.IdempotentProduceRequest(plain, &w.Values, op.Invoke, w.wait, *s)
+		req = protocol.IdempotentProduceRequest(plain, &w.Values, op.Invoke, w.ShortTimeout(), *s)
 	}
-	resp, err := w.Ask(node, req, w.wait)
+	resp, err := w.Ask(node, req, w.ShortTimeout())
 	if err != nil {
 		protocol.Settle(op, lane.Lost(err), err)
 		write.Pending = op.Outcome == history.Unknown

@@ -8,7 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/workloads/internal/varied"
+	"soak/internal/kafka/request"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
@@ -40,23 +41,23 @@ func (s *settings) Lanes(site lane.Site) []lane.Lane {
 	if site.Replicas() == 1 {
 		return nil
 	}
-	team := &varied.Team{Site: site, Patience: patience}
+	team := &client.Team{Site: site, Patience: patience}
 	var topics []string
 	for _, t := range site.Topics {
 		topics = append(topics, t.Name)
 	}
-	lanes := []lane.Lane{team.Lane("replicas", func(c *varied.Client) {
+	lanes := []lane.Lane{team.Lane("replicas", func(c *client.Client) {
 		if name := site.Prefix + history.SingleReplicaTopic; createSingle(c, name) {
 			topics = append(topics, name)
 		}
 	})}
 	for _, node := range site.Nodes {
 		w := &watcher{node: node}
-		lanes = append(lanes, team.Lane(fmt.Sprintf("replicas-n%d-isrs", node), func(c *varied.Client) {
+		lanes = append(lanes, team.Lane(fmt.Sprintf("replicas-n%d-isrs", node), func(c *client.Client) {
 			for c.Rest(s.Every) {
 				w.recordISRs(c, topics)
 			}
-		}), team.Lane(fmt.Sprintf("replicas-n%d-ends", node), func(c *varied.Client) {
+		}), team.Lane(fmt.Sprintf("replicas-n%d-ends", node), func(c *client.Client) {
 			for c.Rest(s.Every) {
 				w.recordEnds(c)
 			}
@@ -66,11 +67,11 @@ func (s *settings) Lanes(site lane.Site) []lane.Lane {
 }
 
 // createSingle tries once, since a server may forbid such topics.
-func createSingle(c *varied.Client, name string) bool {
-	resp, _ := varied.Send[kmsg.CreateTopicsResponse](c, c.AnyNode(), &kmsg.CreateTopicsRequest{
-		Version: c.Version(kmsg.CreateTopics, 0, 7), TimeoutMillis: protocol.TimeoutMillis(patience),
-		Topics: []kmsg.CreateTopicsRequestTopic{{Topic: name, NumPartitions: int32(len(c.Nodes)), ReplicationFactor: 1}},
-	}, patience)
+func createSingle(c *client.Client, name string) bool {
+	node := c.AnyNode() // before the version, as stored hashes have it
+	req := request.CreateTopics(protocol.TimeoutMillis(patience), request.NewTopic(name, int32(len(c.Nodes)), 1))
+	req.Version = c.Version(kmsg.CreateTopics, 0, 7)
+	resp, _ := client.Send[kmsg.CreateTopicsResponse](c, node, req, patience)
 	created := len(resp.Topics) == 1 && resp.Topics[0].ErrorCode == protocol.CodeNone
 	if !created {
 		c.Note("partitions with a single replica are not tested: the topic %s could not be created", name)
@@ -78,14 +79,14 @@ func createSingle(c *varied.Client, name string) bool {
 	return created
 }
 
-func (w *watcher) recordEnds(c *varied.Client) {
+func (w *watcher) recordEnds(c *client.Client) {
 	op := lane.Begin(c, c.Name, w.node)
 	if ends := w.latest(c, debugger, w.held); len(ends) > 0 {
 		c.Succeed(op, &history.ReplicasOp{Ends: ends})
 	}
 }
 
-func (w *watcher) recordISRs(c *varied.Client, topics []string) {
+func (w *watcher) recordISRs(c *client.Client, topics []string) {
 	op, seen := lane.Begin(c, c.Name, w.node), &history.ReplicasOp{}
 	highs := map[history.TopicPartition]int64{}
 	for _, high := range w.latest(c, consumer, w.led) {
@@ -116,26 +117,17 @@ func (w *watcher) recordISRs(c *varied.Client, topics []string) {
 	c.Succeed(op, seen)
 }
 
-// latest leaves out the partitions that the node refuses. Those of one topic must be adjacent.
-func (w *watcher) latest(c *varied.Client, as asker, partitions []history.TopicPartition) (ends []history.LogEnd) {
+// latest leaves out the partitions that the node refuses.
+func (w *watcher) latest(c *client.Client, as asker, partitions []history.TopicPartition) (ends []history.LogEnd) {
 	if len(partitions) == 0 {
 		return nil
 	}
-	req := kmsg.NewPtrListOffsetsRequest()
+	req := request.ListOffsets(request.Latest, partitions...)
 	req.Version, req.ReplicaID = c.Version(kmsg.ListOffsets, 1, 7), int32(as)
-	for i, at := range partitions {
-		if i == 0 || at.Topic != partitions[i-1].Topic {
-			req.Topics = append(req.Topics, kmsg.ListOffsetsRequestTopic{Topic: at.Topic})
-		}
-		t := &req.Topics[len(req.Topics)-1]
-		t.Partitions = append(t.Partitions, kmsg.ListOffsetsRequestTopicPartition{Partition: at.Partition, CurrentLeaderEpoch: -1, Timestamp: varied.Latest})
-	}
-	resp, _ := varied.Send[kmsg.ListOffsetsResponse](c, w.node, req, c.Hasty())
-	for _, t := range resp.Topics {
-		for _, p := range t.Partitions {
-			if p.ErrorCode == protocol.CodeNone && p.Offset >= 0 {
-				ends = append(ends, history.LogEnd{TopicPartition: history.TopicPartition{Topic: t.Topic, Partition: p.Partition}, End: p.Offset})
-			}
+	resp, _ := c.Ask(w.node, req, c.ShortTimeout()) // without a response, no partition has a result
+	for _, p := range request.ReadListOffsets(resp) {
+		if p.Result.ErrorCode == protocol.CodeNone && p.Result.Offset >= 0 {
+			ends = append(ends, history.LogEnd{TopicPartition: p.TopicPartition, End: p.Result.Offset})
 		}
 	}
 	return ends

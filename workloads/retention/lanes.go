@@ -10,7 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/workloads/internal/varied"
+	"soak/internal/kafka/request"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
 
@@ -36,7 +37,7 @@ type topic struct {
 // Lanes are a writer and a watcher for each partition. A write that waits for a
 // follower must not keep the watcher from seeing what retention does meanwhile.
 func (s *settings) Lanes(site lane.Site) (lanes []lane.Lane) {
-	team := &varied.Team{Site: site, Patience: patience}
+	team := &client.Team{Site: site, Patience: patience}
 	topics := []*topic{
 		{fate: history.AgingExpired, policy: "delete", partitions: int32(len(site.Nodes))},
 		{fate: history.AgingYoung, policy: "delete", partitions: 1},
@@ -53,11 +54,11 @@ func (s *settings) Lanes(site lane.Site) (lanes []lane.Lane) {
 	for _, t := range topics {
 		label := cmp.Or(t.label, string(t.fate))
 		t.name = site.Prefix + "retention." + label
-		for _, leader := range varied.Leaders(t.name, t.partitions) {
+		for _, leader := range client.Leaders(t.name, t.partitions) {
 			name := fmt.Sprintf("retention-%s-%d", label, leader.Partition)
 			lanes = append(lanes,
-				team.Lane(name, func(c *varied.Client) { t.write(c, *leader, s.Every) }),
-				team.Lane(name+"-watcher", func(c *varied.Client) { t.watch(c, *leader, s.Every) }))
+				team.Lane(name, func(c *client.Client) { t.write(c, *leader, s.Every) }),
+				team.Lane(name+"-watcher", func(c *client.Client) { t.watch(c, *leader, s.Every) }))
 		}
 	}
 	return lanes
@@ -71,29 +72,29 @@ func (t *topic) configs() []string {
 	return configs
 }
 
-func (t *topic) write(c *varied.Client, to varied.Leader, every time.Duration) {
+func (t *topic) write(c *client.Client, to client.Leader, every time.Duration) {
 	if to.Partition == 0 {
-		t.ready = c.Ensure(t.name, t.partitions, append(c.Safe(), t.configs()...)...)
+		t.ready = c.EnsureTopic(t.name, t.partitions, append(c.SafeConfigs(), t.configs()...)...)
 	}
 	firstAge := expiredAge
 	if t.segment != "" {
 		firstAge = 0
 	}
 	for key, written := 0, 0; (t.writes == 0 || written < t.writes) && c.Rest(every); key++ {
-		if !t.ready || !c.Locate(&to) {
+		if !t.ready || !c.FindLeader(&to) {
 			continue
 		}
 		op := lane.Begin(c, c.Name, to.Node)
 		send := func(age time.Duration) (kmsg.ProduceResponseTopicPartition, error) {
-			a, err := c.Produce(to.Node, to.TopicPartition, varied.Batch(varied.Plain, (c.Now()-int64(age))/1e6, strconv.Itoa(key)))
-			return a, cmp.Or(err, varied.Code(a.ErrorCode))
+			a, err := c.Produce(to.Node, to.TopicPartition, client.Batch(client.Plain, (c.Now()-int64(age))/1e6, strconv.Itoa(key)))
+			return a, cmp.Or(err, client.CodeError(a.ErrorCode))
 		}
 		a, err := send(firstAge)
 		if err == nil && t.fate == history.AgingYoung && firstAge > 0 {
 			a, err = send(0)
 		}
 		switch to.Known = err == nil; {
-		case varied.Is(err, kerr.InvalidTimestamp), err == nil && a.LogAppendTime > 0:
+		case client.Is(err, kerr.InvalidTimestamp), err == nil && a.LogAppendTime > 0:
 			c.Note("%s is left out: the server takes no old timestamps", c.Name)
 			return
 		case err == nil:
@@ -103,15 +104,15 @@ func (t *topic) write(c *varied.Client, to varied.Leader, every time.Duration) {
 	}
 }
 
-func (t *topic) watch(c *varied.Client, of varied.Leader, every time.Duration) {
+func (t *topic) watch(c *client.Client, of client.Leader, every time.Duration) {
 	for c.Rest(every) {
-		if !t.ready || !c.Locate(&of) {
+		if !t.ready || !c.FindLeader(&of) {
 			continue
 		}
 		op, seen := lane.Begin(c, c.Name, of.Node), &history.LogRangeOp{TopicPartition: of.TopicPartition}
 		var err error
-		if seen.Start, err = c.ListOffset(of.Node, of.TopicPartition, varied.Earliest); err == nil {
-			seen.High, err = c.ListOffset(of.Node, of.TopicPartition, varied.Latest)
+		if seen.Start, err = c.ListOffset(of.Node, of.TopicPartition, request.Earliest); err == nil {
+			seen.High, err = c.ListOffset(of.Node, of.TopicPartition, request.Latest)
 		}
 		if of.Known = err == nil; of.Known {
 			c.Succeed(op, seen)

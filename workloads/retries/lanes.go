@@ -11,7 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/workloads/internal/varied"
+	"soak/internal/kafka/request"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
@@ -26,8 +27,8 @@ const (
 
 // producer is the only writer of a partition.
 type producer struct {
-	*varied.Client
-	*varied.Leader
+	*client.Client
+	*client.Leader
 	history.ProducerEpoch
 	next          int32
 	pending, last *batch // not acknowledged yet; acknowledged last
@@ -49,21 +50,21 @@ type twin struct {
 
 // Lanes has a partition for each node, so that every fault meets a leader.
 func (s *settings) Lanes(site lane.Site) []lane.Lane {
-	team, topic, ready := &varied.Team{Site: site, Patience: patience}, site.Prefix+"retries", false
+	team, topic, ready := &client.Team{Site: site, Patience: patience}, site.Prefix+"retries", false
 	partitions := int32(len(site.Nodes))
-	lanes := []lane.Lane{team.Lane("retries-stray", func(c *varied.Client) {
+	lanes := []lane.Lane{team.Lane("retries-stray", func(c *client.Client) {
 		if !c.Serves(kmsg.InitProducerID) {
 			c.Note("the workload retries is left out: the server gives no producer ids")
 			return
 		}
-		for ready = c.Ensure(topic, partitions, c.Safe()...); ready && c.Rest(2*s.Every); {
+		for ready = c.EnsureTopic(topic, partitions, c.SafeConfigs()...); ready && c.Rest(2*s.Every); {
 			stray(c, history.TopicPartition{Topic: topic, Partition: int32(c.Rand.Intn(int(partitions)))})
 		}
 	})}
-	for _, leader := range varied.Leaders(topic, partitions) {
+	for _, leader := range client.Leaders(topic, partitions) {
 		p := &producer{Leader: leader, ProducerEpoch: history.ProducerEpoch{ID: -1}}
 		name := fmt.Sprint("retries-", leader.Partition)
-		lanes = append(lanes, team.Lane(name+"-twin", p.echo), team.Lane(name, func(c *varied.Client) {
+		lanes = append(lanes, team.Lane(name+"-twin", p.echo), team.Lane(name, func(c *client.Client) {
 			for p.Client = c; c.Rest(s.Every); {
 				if ready {
 					p.step()
@@ -75,14 +76,14 @@ func (s *settings) Lanes(site lane.Site) []lane.Lane {
 }
 
 // newID returns the id -1 if it gets none.
-func newID(c *varied.Client) history.ProducerEpoch {
-	req, op := kmsg.NewPtrInitProducerIDRequest(), lane.Begin(c, c.Name, c.AnyNode())
+func newID(c *client.Client) history.ProducerEpoch {
+	req, op := request.InitProducerID("", 0), lane.Begin(c, c.Name, c.AnyNode())
 	req.Version = c.Version(kmsg.InitProducerID, 0, 4)
-	resp, err := varied.Send[kmsg.InitProducerIDResponse](c, op.Node, req, c.Hasty())
+	resp, err := client.Send[kmsg.InitProducerIDResponse](c, op.Node, req, c.ShortTimeout())
 	if err != nil || resp.ErrorCode != protocol.CodeNone {
 		return history.ProducerEpoch{ID: -1}
 	}
-	given := history.ProducerEpoch{ID: resp.ProducerID, Epoch: resp.ProducerEpoch}
+	given := request.ReadInitProducerID(resp)
 	c.Succeed(op, &history.ProducerIDOp{Producer: given})
 	return given
 }
@@ -91,7 +92,7 @@ func (p *producer) step() {
 	if p.ID < 0 {
 		p.ProducerEpoch = newID(p.Client)
 	}
-	if p.ID < 0 || !p.Locate(p.Leader) {
+	if p.ID < 0 || !p.FindLeader(p.Leader) {
 		return
 	}
 	if p.pending == nil && p.last == nil {
@@ -129,7 +130,7 @@ func (p *producer) batchAt(sequence int32) *batch {
 	keys := []string{"first", "second"}
 	return &batch{
 		history.SequencedOp{TopicPartition: p.TopicPartition, Producer: p.ProducerEpoch, Sequence: sequence, Count: int32(len(keys)), Offset: -1},
-		varied.Batch(protocol.Sequence{Producer: p.ID, Epoch: p.Epoch, First: sequence}, p.Now()/1e6, keys...),
+		client.Batch(protocol.Sequence{Producer: p.ID, Epoch: p.Epoch, First: sequence}, p.Now()/1e6, keys...),
 	}
 }
 
@@ -150,9 +151,9 @@ func (p *producer) raiseEpoch() {
 
 func (p *producer) write(node int32, b *batch) (acked bool) {
 	err := attempt(p.Client, node, b)
-	refused := varied.Is(err, kerr.OutOfOrderSequenceNumber, kerr.UnknownProducerID, kerr.InvalidProducerEpoch)
+	refused := client.Is(err, kerr.OutOfOrderSequenceNumber, kerr.UnknownProducerID, kerr.InvalidProducerEpoch)
 	switch due := b == p.pending || b == p.last; {
-	case due && (err == nil || varied.Is(err, kerr.DuplicateSequenceNumber)):
+	case due && (err == nil || client.Is(err, kerr.DuplicateSequenceNumber)):
 		p.pending, p.last = nil, b
 		return true
 	case due && refused:
@@ -178,7 +179,7 @@ func (p *producer) writeTwice() {
 }
 
 // echo is the producer's second lane, and so its second connection.
-func (p *producer) echo(c *varied.Client) {
+func (p *producer) echo(c *client.Client) {
 	for lane.Rest(c, beat) {
 		if t := p.twin; t.batch != nil {
 			c.Sleep(time.Duration(max(0, t.at-c.Now())))
@@ -188,7 +189,7 @@ func (p *producer) echo(c *varied.Client) {
 	}
 }
 
-func attempt(c *varied.Client, node int32, b *batch) error {
+func attempt(c *client.Client, node int32, b *batch) error {
 	sent, op := b.SequencedOp, lane.Begin(c, c.Name, node)
 	b.Again, op.Tagged = true, history.Tag(&sent)
 	defer lane.End(c, op)
@@ -197,7 +198,7 @@ func attempt(c *varied.Client, node int32, b *batch) error {
 		protocol.Settle(op, lane.Lost(err), err)
 		return err
 	}
-	sent.Code, sent.Offset, err = a.ErrorCode, a.BaseOffset, varied.Code(a.ErrorCode)
+	sent.Code, sent.Offset, err = a.ErrorCode, a.BaseOffset, client.CodeError(a.ErrorCode)
 	protocol.Settle(op, protocol.ProduceOutcome(a.ErrorCode), err)
 	return err
 }

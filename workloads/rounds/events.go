@@ -3,6 +3,7 @@ package rounds
 import (
 	"cmp"
 	"errors"
+	"math"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -10,7 +11,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 	"soak/workloads/workload"
@@ -26,7 +27,7 @@ type event struct {
 	requests  []kmsg.Key // that the server must know
 	count     int        // in a round
 	linger    time.Duration
-	round     func(c *client, count int) error
+	round     func(c *roundsClient, count int) error
 }
 
 // How many a round has. Three cold JVMs on two cores must bear them beside the other workloads.
@@ -44,20 +45,20 @@ const (
 
 // allEvents happen in this order: those of each node, and meanwhile those of the cluster.
 var allEvents = []event{
-	{name: "abandon", plural: "connections that close while a fetch waits", count: connectionsPerRound, linger: afterRequest, round: (*client).abandonFetches},
+	{name: "abandon", plural: "connections that close while a fetch waits", count: connectionsPerRound, linger: afterRequest, round: (*roundsClient).abandonFetches},
 	{name: "close", plural: "connections that close cleanly", count: connectionsPerRound, linger: afterRequest, round: each(connection(false))},
 	{name: "reset", plural: "connections that are reset", count: connectionsPerRound, linger: afterRequest, round: each(connection(true))},
-	{name: "session", plural: "fetch sessions that are opened and closed", count: 5, linger: afterRequest, round: each((*client).fetchSession)},
+	{name: "session", plural: "fetch sessions that are opened and closed", count: 5, linger: afterRequest, round: each((*roundsClient).fetchSession)},
 	{
-		name: "topic", plural: "topics that are created, written and deleted", count: topicsPerRound, linger: afterDeletion, round: (*client).topics,
+		name: "topic", plural: "topics that are created, written and deleted", count: topicsPerRound, linger: afterDeletion, round: (*roundsClient).topics,
 		ofCluster: true, needs: workload.TopicDeletion, requests: []kmsg.Key{kmsg.CreateTopics, kmsg.DeleteTopics},
 	},
 	{
-		name: "group", plural: "groups that are joined, left and deleted", count: 5, linger: afterRequest, round: each((*client).group),
+		name: "group", plural: "groups that are joined, left and deleted", count: 5, linger: afterRequest, round: each((*roundsClient).group),
 		ofCluster: true, needs: workload.Groups, requests: []kmsg.Key{kmsg.FindCoordinator, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.LeaveGroup, kmsg.DeleteGroups},
 	},
 	{
-		name: "producer", plural: "producers that write once", count: 5, linger: afterRequest, round: (*client).producers,
+		name: "producer", plural: "producers that write once", count: 5, linger: afterRequest, round: (*roundsClient).producers,
 		ofCluster: true, needs: workload.Idempotence, requests: []kmsg.Key{kmsg.CreateTopics, kmsg.InitProducerID},
 	},
 }
@@ -65,8 +66,8 @@ var allEvents = []event{
 var errNoLeader = errors.New("the topic has no leader")
 
 // connection has one response before it ends, so the node has surely accepted it.
-func connection(reset bool) func(*client) error {
-	return func(c *client) error {
+func connection(reset bool) func(*roundsClient) error {
+	return func(c *roundsClient) error {
 		c.EndByReset(reset)
 		defer c.HangUp()
 		_, err := c.call(c.node, request.APIVersions(c.Version(kmsg.ApiVersions, 0, 3)))
@@ -75,45 +76,46 @@ func connection(reset bool) func(*client) error {
 }
 
 // fetch reads nothing, at the end of a partition that the node leads.
-func (c *client) fetch(oldest int16) (*kmsg.FetchRequest, error) {
-	req := kmsg.NewPtrFetchRequest()
-	if req.Version = c.Version(kmsg.Fetch, oldest, 12); req.Version < 0 || len(c.Topics) == 0 {
+func (c *roundsClient) fetch(oldest int16) (*kmsg.FetchRequest, error) {
+	req := request.Fetch(math.MaxInt32)
+	req.Version = c.Version(kmsg.Fetch, oldest, 12)
+	if req.Version < 0 || len(c.Topics) == 0 {
 		return nil, errUnavailable
 	}
 	// At the start of the load, the topic may not be ready on this node.
-	err := c.insist(func() (err error) {
-		req.Topics, err = c.endOfOwnPartition(c.Topics[0].Name)
-		return err
-	})
+	err := c.Retry(func() error { return c.addOwnPartition(req, c.Topics[0].Name) })
 	if err == nil && req.Topics == nil {
 		err = errUnavailable
 	}
 	return req, err
 }
 
-// endOfOwnPartition is nil if other nodes lead all partitions.
-func (c *client) endOfOwnPartition(topic string) ([]kmsg.FetchRequestTopic, error) {
+// addOwnPartition adds the end of a partition that the client's node leads to a fetch. It adds
+// nothing if other nodes lead all partitions of the topic.
+func (c *roundsClient) addOwnPartition(req *kmsg.FetchRequest, topic string) error {
 	known := lane.Describe(c, c.node, c.Patience, topic)
 	if len(known) == 0 {
-		return nil, errNoLeader
+		return errNoLeader
 	}
-	var err error
+	var leaderless error
 	for _, p := range known[0].Partitions {
 		if p.Leader == c.node {
-			part := kmsg.NewFetchRequestTopicPartition()
-			part.Partition, part.PartitionMaxBytes = p.Partition, 1<<20
-			part.FetchOffset, err = c.ListOffset(c.node, history.TopicPartition{Topic: topic, Partition: p.Partition}, varied.Latest)
-			return []kmsg.FetchRequestTopic{{Topic: topic, Partitions: []kmsg.FetchRequestTopicPartition{part}}}, err
+			own := history.TopicPartition{Topic: topic, Partition: p.Partition}
+			end, err := c.ListOffset(c.node, own, request.Latest)
+			if err == nil {
+				request.AddToFetch(req, own, end, 1<<20)
+			}
+			return err
 		}
 		if p.Leader < 0 {
-			err = errNoLeader
+			leaderless = errNoLeader
 		}
 	}
-	return nil, err
+	return leaderless
 }
 
 // abandonFetches does not count a fetch that is answered at once, as the load may fill it.
-func (c *client) abandonFetches(count int) error {
+func (c *roundsClient) abandonFetches(count int) error {
 	const serverWaits, clientWaits = 500, 20 * time.Millisecond
 	quick, err := c.fetch(4)
 	if err != nil {
@@ -136,7 +138,7 @@ func (c *client) abandonFetches(count int) error {
 	return nil
 }
 
-func (c *client) fetchSession() error {
+func (c *roundsClient) fetchSession() error {
 	const withSessions, opens, closes = 7, 0, -1
 	req, err := c.fetch(withSessions)
 	if err != nil {
@@ -155,22 +157,25 @@ func (c *client) fetchSession() error {
 }
 
 // topics shares the requests to the controller, which a cold server serves slowly.
-func (c *client) topics(count int) error {
+func (c *roundsClient) topics(count int) error {
 	timeout := protocol.TimeoutMillis(c.Patience)
-	create := &kmsg.CreateTopicsRequest{Version: c.Version(kmsg.CreateTopics, 0, 7), TimeoutMillis: timeout}
-	remove := &kmsg.DeleteTopicsRequest{Version: c.Version(kmsg.DeleteTopics, 0, 5), TimeoutMillis: timeout}
+	create := request.CreateTopics(timeout)
+	var names []string
 	for range count {
 		name := c.newName()
-		create.Topics = append(create.Topics, kmsg.CreateTopicsRequestTopic{Topic: name, NumPartitions: 1, ReplicationFactor: c.Replicas()})
-		remove.TopicNames = append(remove.TopicNames, name)
+		names = append(names, name)
+		create.Topics = append(create.Topics, request.NewTopic(name, 1, c.Replicas()))
 	}
+	remove := request.DeleteTopics(timeout, names...)
+	create.Version = c.Version(kmsg.CreateTopics, 0, 7)
+	remove.Version = c.Version(kmsg.DeleteTopics, 0, 5)
 	if _, err := c.call(c.AnyNode(), create); err != nil {
 		return err
 	}
 	var failed error
-	for _, name := range remove.TopicNames {
+	for _, name := range names {
 		if failed == nil {
-			failed = c.write(name, varied.Plain)
+			failed = c.write(name, client.Plain)
 		}
 	}
 	_, err := c.call(c.AnyNode(), remove)
@@ -178,15 +183,15 @@ func (c *client) topics(count int) error {
 }
 
 // write does not wait for followers, which take up to a second to find a new topic.
-func (c *client) write(topic string, by protocol.Sequence) error {
-	return c.insist(func() error {
-		l := varied.Leaders(topic, 1)[0]
-		if !c.Locate(l) {
+func (c *roundsClient) write(topic string, by protocol.Sequence) error {
+	return c.Retry(func() error {
+		l := client.NewLeader(topic, 0)
+		if !c.FindLeader(l) {
 			return errNoLeader
 		}
-		req := request.Produce(l.TopicPartition, varied.Batch(by, c.Now()/1e6, "round"))
+		req := request.Produce(l.TopicPartition, client.Batch(by, c.Now()/1e6, "round"))
 		req.Version, req.TimeoutMillis = c.Version(kmsg.Produce, 3, 11), protocol.TimeoutMillis(c.Patience)
-		if by == varied.Plain {
+		if by == client.Plain {
 			req.Acks = 1
 		}
 		_, err := c.call(l.Node, req)
@@ -194,16 +199,16 @@ func (c *client) write(topic string, by protocol.Sequence) error {
 	})
 }
 
-func (c *client) producers(count int) error {
+func (c *roundsClient) producers(count int) error {
 	topic := c.Prefix + "rounds.producers"
-	if !c.Ensure(topic, 1) {
+	if !c.EnsureTopic(topic, 1) {
 		return errUnavailable
 	}
-	return each(func(c *client) error {
-		req := kmsg.NewPtrInitProducerIDRequest()
+	return each(func(c *roundsClient) error {
+		req := request.InitProducerID("", 0)
 		req.Version = c.Version(kmsg.InitProducerID, 0, 4)
 		var resp kmsg.Response
-		err := c.insist(func() (err error) { // a broker may first have to get a block of ids
+		err := c.Retry(func() (err error) { // a broker may first have to get a block of ids
 			resp, err = c.call(c.AnyNode(), req)
 			return err
 		})
@@ -215,16 +220,14 @@ func (c *client) producers(count int) error {
 	})(c, count)
 }
 
-func (c *client) group() error {
-	const sessionMillis, rebalanceMillis = 10_000, 3000
-	k := &varied.Coordinator{Key: c.newName()}
-	if !c.Find(k) {
+func (c *roundsClient) group() error {
+	const session, rebalance = 10 * time.Second, 3 * time.Second
+	k := &client.Coordinator{Key: c.newName()}
+	if !c.FindCoordinator(k) {
 		return errors.New("the group has no coordinator")
 	}
-	join := kmsg.NewPtrJoinGroupRequest()
-	join.Version, join.Group, join.ProtocolType = c.Version(kmsg.JoinGroup, 1, 9), k.Key, "consumer"
-	join.SessionTimeoutMillis, join.RebalanceTimeoutMillis = sessionMillis, rebalanceMillis
-	join.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: new(kmsg.ConsumerMemberMetadata).AppendTo(nil)}}
+	join := request.JoinGroup(history.Membership{Group: k.Key}, session, rebalance, request.Subscribe("range"))
+	join.Version = c.Version(kmsg.JoinGroup, 1, 9)
 	resp, err := c.call(k.Node, join)
 	if errors.Is(err, kerr.MemberIDRequired) {
 		join.MemberID = resp.(*kmsg.JoinGroupResponse).MemberID
@@ -233,15 +236,12 @@ func (c *client) group() error {
 	if err != nil {
 		return err
 	}
-	joined := resp.(*kmsg.JoinGroupResponse)
-	nothing := kmsg.SyncGroupRequestGroupAssignment{MemberID: joined.MemberID, MemberAssignment: new(kmsg.ConsumerMemberAssignment).AppendTo(nil)}
+	member := request.ReadJoinGroup(resp, k.Key)
+	nothing := request.Assign(member.Member, kmsg.ConsumerMemberAssignment{})
 	for _, req := range []kmsg.Request{
-		&kmsg.SyncGroupRequest{
-			Version: c.Version(kmsg.SyncGroup, 0, 4), Group: k.Key, Generation: joined.Generation, MemberID: joined.MemberID,
-			GroupAssignment: []kmsg.SyncGroupRequestGroupAssignment{nothing},
-		},
-		&kmsg.LeaveGroupRequest{Version: c.Version(kmsg.LeaveGroup, 0, 2), Group: k.Key, MemberID: joined.MemberID},
-		&kmsg.DeleteGroupsRequest{Version: c.Version(kmsg.DeleteGroups, 0, 2), Groups: []string{k.Key}},
+		request.InVersion(c.Version(kmsg.SyncGroup, 0, 4), request.SyncGroup(member, nil, nothing)),
+		request.InVersion(c.Version(kmsg.LeaveGroup, 0, 2), request.LeaveGroup(member)),
+		request.InVersion(c.Version(kmsg.DeleteGroups, 0, 2), request.DeleteGroups(k.Key)),
 	} {
 		if _, err := c.call(k.Node, req); err != nil {
 			return err

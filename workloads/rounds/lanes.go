@@ -9,7 +9,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
 
@@ -29,8 +29,8 @@ type connections interface {
 	EndByReset(bool)
 }
 
-type client struct {
-	*varied.Client
+type roundsClient struct {
+	*client.Client
 	connections
 	node int32 // -1 for events of the cluster
 	made int   // names so far
@@ -45,10 +45,10 @@ func (s *settings) Lanes(site lane.Site) (lanes []lane.Lane) {
 	early := site
 	early.Foreign = false
 	add := func(name string, node int32, wait time.Duration) {
-		team := &varied.Team{Site: early, Patience: patience}
-		lanes = append(lanes, team.Lane(name, func(v *varied.Client) {
+		team := &client.Team{Site: early, Patience: patience}
+		lanes = append(lanes, team.Lane(name, func(v *client.Client) {
 			team.Site = site
-			c := &client{Client: v, connections: v.Client.(connections), node: node}
+			c := &roundsClient{Client: v, connections: v.Client.(connections), node: node}
 			lane.Rest(c, wait)
 			for _, e := range s.events() {
 				if e.ofCluster == (node < 0) && c.Serves(e.requests...) {
@@ -65,7 +65,7 @@ func (s *settings) Lanes(site lane.Site) (lanes []lane.Lane) {
 }
 
 // repeat stops at the first round that fails, because the next one would not be equal.
-func (c *client) repeat(e event, rounds int) {
+func (c *roundsClient) repeat(e event, rounds int) {
 	defer c.EndByReset(false)
 	for i := 0; i < rounds && !c.LoadOver(); i++ {
 		op := lane.Begin(c, c.Name, c.node)
@@ -85,8 +85,8 @@ func (c *client) repeat(e event, rounds int) {
 }
 
 // each makes a round of single events.
-func each(event func(*client) error) func(*client, int) error {
-	return func(c *client, count int) error {
+func each(event func(*roundsClient) error) func(*roundsClient, int) error {
+	return func(c *roundsClient, count int) error {
 		for range count {
 			if err := event(c); err != nil {
 				return err
@@ -97,23 +97,13 @@ func each(event func(*client) error) func(*client, int) error {
 }
 
 // call sends a request once. Any error code in the response is an error.
-func (c *client) call(node int32, req kmsg.Request) (kmsg.Response, error) {
+func (c *roundsClient) call(node int32, req kmsg.Request) (kmsg.Response, error) {
 	resp, err := c.Ask(node, req, c.Patience)
 	return resp, request.Err(resp, err)
 }
 
-// insist repeats a step until it succeeds, or the patience or the load ends.
-func (c *client) insist(step func() error) error {
-	for began := c.Now(); ; {
-		err := step()
-		if err == nil || c.Now()-began > int64(c.Patience) || !lane.Rest(c, 100*time.Millisecond) {
-			return err
-		}
-	}
-}
-
 // newName is for a topic or a group. None is used twice, so a server cannot reuse what it has kept.
-func (c *client) newName() string {
+func (c *roundsClient) newName() string {
 	c.made++
 	return fmt.Sprintf("%srounds.%d", c.Prefix, c.made)
 }

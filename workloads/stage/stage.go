@@ -19,7 +19,6 @@ import (
 	"soak/workloads/internal/actor"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
-	"soak/workloads/stage/internal/forgotten"
 	"soak/workloads/workload"
 )
 
@@ -66,7 +65,7 @@ func Start(now int64, c Config, out Outlet) *Stage {
 		}
 	}
 	if len(c.Forgetting) > 0 && len(c.Topics) > 0 {
-		s.Start(forgotten.New(s.Env(history.ForgottenClient), c.Forgetting))
+		s.Start(&forgottenClient{s.Env(history.ForgottenClient), c.Forgetting})
 	}
 	return &Stage{s}
 }

@@ -8,8 +8,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
@@ -31,7 +32,7 @@ type log struct {
 
 // Lanes are the readers, and a watcher for each tiered topic.
 func (s *settings) Lanes(site lane.Site) (lanes []lane.Lane) {
-	team := &varied.Team{Site: site, Patience: patience}
+	team := &client.Team{Site: site, Patience: patience}
 	var all []*log
 	for _, t := range site.Topics {
 		if !t.Tiered {
@@ -42,16 +43,16 @@ func (s *settings) Lanes(site lane.Site) (lanes []lane.Lane) {
 			logs = append(logs, &log{TopicPartition: history.TopicPartition{Topic: t.Name, Partition: n}})
 		}
 		all = append(all, logs...)
-		lanes = append(lanes, team.Lane("tiered-watcher-"+t.Name, func(c *varied.Client) { watch(c, logs) }))
+		lanes = append(lanes, team.Lane("tiered-watcher-"+t.Name, func(c *client.Client) { watch(c, logs) }))
 	}
 	for n := 1; n <= s.Readers && all != nil; n++ {
-		lanes = append(lanes, team.Lane(fmt.Sprintf("tiered-reader-%d", n), func(c *varied.Client) { read(c, all, s.Every) }))
+		lanes = append(lanes, team.Lane(fmt.Sprintf("tiered-reader-%d", n), func(c *client.Client) { read(c, all, s.Every) }))
 	}
 	return lanes
 }
 
-func watch(c *varied.Client, logs []*log) {
-	leaders := varied.Leaders(logs[0].Topic, int32(len(logs)))
+func watch(c *client.Client, logs []*log) {
+	leaders := client.Leaders(logs[0].Topic, int32(len(logs)))
 	for going := true; going; { // the last look comes after the load
 		going = c.Rest(watchEvery)
 		for i, l := range logs {
@@ -65,12 +66,12 @@ func watch(c *varied.Client, logs []*log) {
 }
 
 // look asks a partition's leader for the range of its log. It returns nil if that fails.
-func look(c *varied.Client, of *varied.Leader) *history.TierRangeOp {
-	if !c.Locate(of) {
+func look(c *client.Client, of *client.Leader) *history.TierRangeOp {
+	if !c.FindLeader(of) {
 		return nil
 	}
 	var offsets [3]int64
-	for i, timestamp := range []int64{varied.Earliest, varied.EarliestLocal, varied.Latest} {
+	for i, timestamp := range []int64{request.Earliest, request.EarliestLocal, request.Latest} {
 		var err error
 		if offsets[i], err = c.ListOffset(of.Node, of.TopicPartition, timestamp); err != nil {
 			of.Known = false
@@ -82,13 +83,13 @@ func look(c *varied.Client, of *varied.Leader) *history.TierRangeOp {
 
 // read returns to a random offset again and again, mostly to one that is only in the remote store.
 // From there it reads on for a few fetches, and so crosses the ends of segments and of that store.
-func read(c *varied.Client, all []*log, every time.Duration) {
+func read(c *client.Client, all []*log, every time.Duration) {
 	for c.Rest(every) {
 		from := slices.DeleteFunc(slices.Clone(all), func(l *log) bool { return !l.remote })
 		if len(from) == 0 || c.Rand.OneIn(4) {
 			from = all
 		}
-		leader := &varied.Leader{TopicPartition: gen.Pick(c.Rand, from...).TopicPartition}
+		leader := &client.Leader{TopicPartition: gen.Pick(c.Rand, from...).TopicPartition}
 		seen := look(c, leader)
 		if seen == nil || seen.Start >= seen.High {
 			continue
@@ -114,7 +115,7 @@ func read(c *varied.Client, all []*log, every time.Duration) {
 
 // fetch returns the next offset to read. It records neither an error nor an empty response: a
 // broker gives both while it loads the metadata of its remote segments.
-func fetch(c *varied.Client, node int32, r history.TierReadOp) (to int64) {
+func fetch(c *client.Client, node int32, r history.TierReadOp) (to int64) {
 	req := protocol.ConsumeRequest(fetchWait)
 	protocol.AddPartition(req, r.Topic, r.Partition, -1, r.From)
 	req.Version, req.MaxBytes, req.Topics[0].Partitions[0].PartitionMaxBytes = c.Version(kmsg.Fetch, 4, 12), r.MaxBytes, r.MaxBytes
@@ -122,7 +123,7 @@ func fetch(c *varied.Client, node int32, r history.TierReadOp) (to int64) {
 		req.IsolationLevel = 1
 	}
 	op := lane.Begin(c, c.Name, node)
-	resp, _ := varied.Send[kmsg.FetchResponse](c, node, req, patience) // an error leaves it empty
+	resp, _ := client.Send[kmsg.FetchResponse](c, node, req, patience) // an error leaves it empty
 	answer := protocol.AnswerOf(resp, r.Topic, r.Partition)
 	if answer == nil {
 		return r.From

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/workloads/internal/session"
+	"soak/workloads/internal/groupinfo"
 	"soak/workloads/transactions/internal/script"
 )
 
@@ -55,7 +55,7 @@ func (p *pipeline) choosePace(ctx context.Context) {
 		return // the members get the same error
 	}
 	defer client.Close()
-	p.chosen.Store(new(paceOf(ctx, client, p.env.Prefix+session.TrialGroup, p.env.Note)))
+	p.chosen.Store(new(paceOf(ctx, client, p.env.Prefix+groupinfo.TrialGroup, p.env.Note)))
 }
 
 // paceOf keeps the script's session if it finds none that the cluster takes. The members' refusals
@@ -63,10 +63,10 @@ func (p *pipeline) choosePace(ctx context.Context) {
 func paceOf(ctx context.Context, cluster kmsg.Requestor, group string, note func(string, ...any)) pace {
 	ctx, cancel := context.WithTimeout(ctx, trialWithin)
 	defer cancel()
-	switch taken, err := session.Nearest(ctx, cluster, group, script.Session, longestSession); {
+	switch taken, err := groupinfo.NearestSession(ctx, cluster, group, script.Session, longestSession); {
 	case err != nil:
 	case taken == 0:
-		note("the pipeline cannot be tested: %s", session.AllRefused(longestSession))
+		note("the pipeline cannot be tested: %s", groupinfo.AllSessionsRefused(longestSession))
 	case taken != script.Session:
 		note("members of the pipeline have sessions of %s: the cluster refuses %s", taken, script.Session)
 		return pace{taken}

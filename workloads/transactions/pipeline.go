@@ -8,8 +8,8 @@ import (
 
 	"soak/history"
 	"soak/internal/clientprotocol"
-	"soak/workloads/internal/catchup"
-	"soak/workloads/internal/position"
+	"soak/workloads/internal/client"
+	"soak/workloads/internal/groupinfo"
 	"soak/workloads/transactions/internal/script"
 	"soak/workloads/workload"
 )
@@ -49,7 +49,7 @@ func (p *pipeline) start(load context.Context) {
 		}
 	})
 	p.working.Go(func() {
-		p.observe(ctx, false, func(catchup.Offsets) bool { return false })
+		p.observe(ctx, false, func(client.Offsets) bool { return false })
 	})
 }
 
@@ -77,9 +77,9 @@ func (p *pipeline) catchUp(life context.Context, limit time.Duration, replaced b
 	wait := &history.GroupEndOp{Group: p.group, Replaced: replaced}
 	op := &history.Operation{Client: script.Observer, Library: history.FranzGo, Node: -1, Invoke: p.env.Now(), Outcome: history.OK, Tagged: history.Tag(wait)}
 	if wait.Ends = p.inputEnds(ctx); wait.Ends != nil {
-		starts := catchup.Offsets{}
-		done = p.observe(ctx, false, func(committed catchup.Offsets) bool {
-			position.RaiseStarts(ctx, p.admin, starts, p.input)
+		starts := client.Offsets{}
+		done = p.observe(ctx, false, func(committed client.Offsets) bool {
+			groupinfo.RaiseStarts(ctx, p.admin, starts, p.input)
 			wait.Behind = committed.Behind(wait.Ends, starts)
 			return wait.Behind == nil
 		})
@@ -97,7 +97,7 @@ func (p *pipeline) catchUp(life context.Context, limit time.Duration, replaced b
 func (p *pipeline) inputEnds(ctx context.Context) []history.PartitionOffset {
 	for {
 		try, cancel := context.WithTimeout(ctx, requestTimeout)
-		ends := position.Ends(try, p.admin, p.input)
+		ends := groupinfo.Ends(try, p.admin, p.input)
 		if cancel(); ends != nil || !workload.Sleep(ctx, script.RetryPause) {
 			return ends
 		}
@@ -107,21 +107,21 @@ func (p *pipeline) inputEnds(ctx context.Context) []history.PartitionOffset {
 func (p *pipeline) finalFetch(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, script.EndLimit)
 	defer cancel()
-	p.observe(ctx, true, func(catchup.Offsets) bool { return true })
+	p.observe(ctx, true, func(client.Offsets) bool { return true })
 }
 
 // observe fetches the group's stable offsets until enough accepts a whole answer, or ctx ends.
-func (p *pipeline) observe(ctx context.Context, final bool, enough func(committed catchup.Offsets) bool) bool {
+func (p *pipeline) observe(ctx context.Context, final bool, enough func(committed client.Offsets) bool) bool {
 	line := p.site.Line(script.Observer)
 	line.Final = final
-	client, err := line.Client(clientprotocol.OffsetsByName(p.client))
+	franz, err := line.Client(clientprotocol.OffsetsByName(p.client))
 	if err != nil {
 		return false
 	}
-	defer client.Close()
+	defer franz.Close()
 	for {
 		try, cancel := context.WithTimeout(ctx, requestTimeout)
-		committed, whole := position.Committed(try, client, p.group, p.input)
+		committed, whole := groupinfo.Committed(try, franz, p.group, p.input)
 		if cancel(); whole && enough(committed) {
 			return true
 		}

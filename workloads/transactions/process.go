@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
 	"soak/internal/clientprotocol"
+	"soak/internal/kafka/request"
 	"soak/internal/operror"
 	"soak/workloads/internal/attempt"
 	"soak/workloads/internal/wire"
@@ -165,8 +165,7 @@ func (t *transaction) giveUp(ctx context.Context) {
 	defer line.Cut()
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	req := kmsg.NewPtrEndTxnRequest()
-	req.TransactionalID, req.ProducerID, req.ProducerEpoch = t.op.TransactionalID, t.epoch.ID, t.epoch.Epoch
+	req := request.EndTxn(t.op.TransactionalID, t.epoch, false)
 	_, _ = req.RequestWith(ctx, client) // if it fails, the successor aborts
 }
 

@@ -12,6 +12,7 @@ import (
 	"soak/history"
 	"soak/internal/clientprotocol"
 	"soak/internal/decompress"
+	"soak/internal/kafka/request"
 	"soak/workloads/transactions/internal/script"
 )
 
@@ -60,25 +61,24 @@ func (a *actor) fetch(ctx context.Context, client *kgo.Client, p history.TopicPa
 	if !known || detail.Leader < 0 {
 		return nil, 0, errors.New("it has no leader")
 	}
-	partition, topic, req := kmsg.NewFetchRequestTopicPartition(), kmsg.NewFetchRequestTopic(), kmsg.NewPtrFetchRequest()
-	partition.Partition, partition.FetchOffset, partition.PartitionMaxBytes, partition.CurrentLeaderEpoch = p.Partition, from, maxBytes, detail.LeaderEpoch
-	topic.Topic, topic.TopicID, topic.Partitions = p.Topic, meta.Topics[p.Topic].ID, append(topic.Partitions, partition)
-	req.IsolationLevel, req.MaxBytes, req.Topics = 1, maxBytes, append(req.Topics, topic)
+	req := request.Fetch(maxBytes)
+	req.IsolationLevel = request.ReadCommitted
+	request.AddToFetch(req, p, from, maxBytes).CurrentLeaderEpoch = detail.LeaderEpoch
+	req.Topics[0].TopicID = meta.Topics[p.Topic].ID
 	response, err := client.Broker(int(detail.Leader)).Request(ctx, clientprotocol.Limited(req))
 	if err != nil {
 		return nil, 0, err
 	}
-	resp := response.(*kmsg.FetchResponse)
-	if err := kerr.ErrorForCode(resp.ErrorCode); err != nil {
+	if err := kerr.ErrorForCode(response.(*kmsg.FetchResponse).ErrorCode); err != nil {
 		return nil, 0, err
 	}
-	if len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1 {
+	answer, answered := request.ReadFetch(response).Sole()
+	if !answered {
 		return nil, 0, errors.New("the answer lacks the partition")
 	}
-	answer := &resp.Topics[0].Partitions[0]
 	answer.AbortedTransactions = distinct(answer.AbortedTransactions)
 	options := kgo.ProcessFetchPartitionOpts{Offset: from, IsolationLevel: kgo.ReadCommitted(), Topic: p.Topic, Partition: p.Partition}
-	got, next := kgo.ProcessFetchPartition(options, answer, decompress.Franz{}, nil)
+	got, next := kgo.ProcessFetchPartition(options, &answer, decompress.Franz{}, nil)
 	if got.Err == nil && next <= from {
 		got.Err = errors.New("the leader sends no records")
 	}

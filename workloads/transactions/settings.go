@@ -16,6 +16,7 @@ import (
 
 	"soak/history"
 	"soak/history/kafkabugs"
+	simactor "soak/workloads/internal/actor"
 	"soak/workloads/transactions/internal/script"
 	"soak/workloads/workload"
 )
@@ -158,4 +159,9 @@ func (s *settings) Avoid(t kafkabugs.Trigger) workload.Settings {
 		c.Compression = []script.Codec{"none"}
 	}
 	return &c
+}
+
+// Simulate implements actor.Simulating.
+func (s *settings) Simulate(env *simactor.Env) simactor.Actor {
+	return script.Simulate(env, &s.Config)
 }

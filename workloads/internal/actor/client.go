@@ -11,6 +11,7 @@ import (
 	"soak/internal/operror"
 	"soak/workloads/gen"
 	"soak/workloads/internal/attempt"
+	"soak/workloads/internal/client"
 )
 
 // RequestTimeout is how long a client waits for an answer, beyond what the request lets its node
@@ -33,6 +34,7 @@ var (
 // recorded. Several tasks may use it at once.
 type Client struct {
 	*attempt.Log
+	client.Router
 	env  *Env
 	rand *gen.Rand
 
@@ -41,14 +43,27 @@ type Client struct {
 	cut    bool
 	thawed Event
 
-	turn         int // index of the node that is asked next, if any will do
-	topics       map[string]*topic
-	coordinators map[Key]int32
+	turn         int // index of the node that was asked last, if any will do
+	topics       map[string]*topicCache
+	coordinators map[Key]*client.Coordinator
 }
 
 // Client makes a client. Its name is Operation.Client, and must be unique in the run.
 func (e *Env) Client(name string) *Client {
-	c := &Client{Log: e.logs.Log(name, ""), env: e, rand: e.Rand("client " + name), topics: map[string]*topic{}, coordinators: map[Key]int32{}}
+	c := &Client{
+		Log:          e.logs.Log(name, ""),
+		env:          e,
+		rand:         e.Rand("client " + name),
+		topics:       map[string]*topicCache{},
+		coordinators: map[Key]*client.Coordinator{},
+	}
+	c.Router = client.NewRouter(c, e.Nodes, client.Policy{
+		AnyNode:      c.nextNode,
+		ShortTimeout: func() time.Duration { return RequestTimeout },
+		Version:      func(key kmsg.Key, _, _ int16) int16 { return c.VersionOf(key) },
+		Backoff:      c.pauseAndGoOn,
+		StaleLimit:   staleResponses,
+	})
 	c.turn = c.rand.Intn(len(e.Nodes))
 	c.thawed.Set()
 	e.stage.clients = append(e.stage.clients, c)
@@ -96,8 +111,8 @@ func (c *Client) Thaw() { c.thawed.Set() }
 // AwaitThaw blocks while the client is frozen.
 func (c *Client) AwaitThaw() { c.env.Wait(&c.thawed) }
 
-// Version is the version in which requests of a kind are sent.
-func (c *Client) Version(key kmsg.Key) int16 {
+// VersionOf is the version in which requests of a kind are sent.
+func (c *Client) VersionOf(key kmsg.Key) int16 {
 	version, _ := c.env.Version(int16(key))
 	return version
 }
@@ -109,12 +124,20 @@ func (c *Client) Send(node int32, req kmsg.Request, wait time.Duration) (kmsg.Re
 	return c.sendWithin(RequestTimeout, node, req, wait)
 }
 
+// Ask implements client.Transport. It is Send for a request that its node does not hold.
+func (c *Client) Ask(node int32, req kmsg.Request, timeout time.Duration) (kmsg.Response, error) {
+	return c.sendWithin(timeout, node, req, 0)
+}
+
+// Now implements client.Transport.
+func (c *Client) Now() int64 { return c.env.now }
+
 func (c *Client) sendWithin(timeout time.Duration, node int32, req kmsg.Request, wait time.Duration) (kmsg.Response, error) {
 	late := errNoAnswer
 	if timeout != RequestTimeout {
 		late = fmt.Errorf("%s %v", operror.NoAnswer, timeout)
 	}
-	req.SetVersion(c.Version(kmsg.Key(req.Key())))
+	req.SetVersion(c.VersionOf(kmsg.Key(req.Key())))
 	return c.send(node, req, wait+timeout, late, attempt.Observed(req.Key()))
 }
 
@@ -168,16 +191,22 @@ func (c *Client) idle(node int32) *conn {
 	return cn
 }
 
-// ToAny makes one attempt. The nodes take turns, so that none misleads the client for long.
-func (c *Client) ToAny(req kmsg.Request) (kmsg.Response, error) {
+// nextNode lets the nodes take turns, so that none misleads the client for long.
+func (c *Client) nextNode() int32 {
 	c.turn = (c.turn + 1) % len(c.env.Nodes)
-	return c.Send(c.env.Nodes[c.turn], req, 0)
+	return c.env.Nodes[c.turn]
 }
 
-// BackOff pauses after a try that has failed. Tries count from 0.
-func (c *Client) BackOff(try int) {
+// PauseAfter pauses after a try that has failed, longer for each. Tries count from 0.
+func (c *Client) PauseAfter(try int) {
 	pause := min(firstPause<<min(try, 8), longestPause)
 	c.env.Sleep(pause + time.Duration(c.rand.Intn(int(pause/2))))
+}
+
+// pauseAndGoOn makes Retry go on for ever. Its caller bounds it with Within or Until.
+func (c *Client) pauseAndGoOn(try int, _ time.Duration) bool {
+	c.PauseAfter(try)
+	return true
 }
 
 type message interface {

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/workloads/internal/client"
 )
 
 // bench is a client of two nodes, whose answers a test gives.
@@ -98,10 +99,12 @@ func TestEachAttemptIsRecordedOnce(t *testing.T) {
 	}
 }
 
-func TestInsistFollowsTheCoordinator(t *testing.T) {
+func TestARetryFollowsTheCoordinator(t *testing.T) {
 	b := newBench(t, 3)
 	var code int16
-	b.do(func() { code = Code(b.client.Insist(Transactional("t"), new(kmsg.EndTxnRequest), 0)) })
+	b.do(func() {
+		code = client.MainCode(b.client.RetryAtCoordinator(Transactional("t"), new(kmsg.EndTxnRequest), 0))
+	})
 	var nodes []int32
 	for i, resp := range []kmsg.Response{
 		&kmsg.FindCoordinatorResponse{NodeID: 1},

@@ -2,7 +2,7 @@ package actor
 
 import (
 	"cmp"
-	"slices"
+	"errors"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -10,109 +10,66 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
-	"soak/workloads/internal/attempt"
-	"soak/workloads/internal/catchup"
-	"soak/workloads/protocol"
+	"soak/workloads/internal/client"
 )
 
 // Key names what a coordinator is of.
 type Key struct {
-	kind int8
-	name string
+	name          string
+	transactional bool
 }
 
 // Group is the key of a consumer group.
-func Group(name string) Key { return Key{request.OfGroup, name} }
+func Group(name string) Key { return Key{name, false} }
 
 // Transactional is the key of a transactional id.
-func Transactional(id string) Key { return Key{request.OfTransaction, id} }
+func Transactional(id string) Key { return Key{id, true} }
 
-// Err is the error of a code, nil for 0.
-func Err(code int16) error {
-	if code == 0 {
-		return nil
-	}
-	return &protocol.BrokerError{Code: code}
-}
+var errNoCoordinator = errors.New("no coordinator is known")
 
-// coordinator returns the node that is believed to coordinate, and asks once if none is.
-func (c *Client) coordinator(key Key) (int32, error) {
-	if node, known := c.coordinators[key]; known {
-		return node, nil
-	}
-	answer, err := c.ToAny(request.FindCoordinator(key.kind, key.name))
-	if err != nil {
-		return 0, err
-	}
-	found := request.Coordinator(answer)
-	if found.ErrorCode != 0 || !slices.Contains(c.env.Nodes, found.NodeID) {
-		return 0, Err(cmp.Or(found.ErrorCode, kerr.CoordinatorNotAvailable.Code))
-	}
-	c.coordinators[key] = found.NodeID
-	return found.NodeID, nil
-}
-
-// ForgetCoordinator makes the client look for the coordinator anew.
-func (c *Client) ForgetCoordinator(key Key) { delete(c.coordinators, key) }
-
-// ToCoordinator makes one attempt, as Send does. If it shows that the coordinator is elsewhere,
-// the next one looks for it anew.
+// ToCoordinator makes one attempt at a key's coordinator, as Send does. If the attempt shows that
+// the coordinator is elsewhere, the next one looks for it anew.
 func (c *Client) ToCoordinator(key Key, req kmsg.Request, wait time.Duration) (kmsg.Response, error) {
-	node, err := c.coordinator(key)
-	if err != nil {
-		return nil, err
+	coordinator := c.coordinators[key]
+	if coordinator == nil {
+		coordinator = &client.Coordinator{Key: key.name, Transactional: key.transactional}
+		c.coordinators[key] = coordinator
 	}
+	if !c.FindCoordinator(coordinator) {
+		return nil, errNoCoordinator
+	}
+	node := coordinator.Node
 	resp, err := c.sendWithin(cmp.Or(c.env.CoordinatorTimeout, RequestTimeout), node, req, wait)
-	if (err != nil || moved(Code(resp))) && c.coordinators[key] == node {
-		c.ForgetCoordinator(key)
+	wrongNode := err != nil || coordinatorMoved(client.MainCode(resp))
+	if wrongNode && coordinator.Node == node { // else another task has found the new one meanwhile
+		coordinator.Known = false
 	}
 	return resp, err
 }
 
-// Insist repeats a request until a coordinator gives an answer that another try would not change.
-// The caller bounds it with Within or Until. The answer has the request's type.
-func (c *Client) Insist(key Key, req kmsg.Request, wait time.Duration) kmsg.Response {
-	for try := 0; ; try++ {
-		if resp, err := c.ToCoordinator(key, req, wait); err == nil && !Passing(Code(resp)) {
-			return resp
-		}
-		c.BackOff(try)
-	}
-}
-
-func moved(code int16) bool {
+func coordinatorMoved(code int16) bool {
 	return code == kerr.NotCoordinator.Code || code == kerr.CoordinatorNotAvailable.Code || code == kerr.RequestTimedOut.Code
 }
 
-// Passing reports whether a coordinator's error code asks for the same request again.
-func Passing(code int16) bool {
-	return code != 0 && (code == kerr.ConcurrentTransactions.Code || kerr.IsRetriable(kerr.ErrorForCode(code)))
-}
-
-// Code is the first error code in a coordinator's answer, 0 if it has none.
-func Code(answer kmsg.Response) (code int16) {
-	for _, code = range request.Codes(answer) {
-		if code != kerr.OperationNotAttempted.Code { // else another partition has the reason
-			break
+// RetryAtCoordinator repeats a request until a coordinator gives a response that another try would
+// not change. The caller bounds it with Within or Until. The response has the request's type.
+func (c *Client) RetryAtCoordinator(key Key, req kmsg.Request, wait time.Duration) kmsg.Response {
+	for try := 0; ; try++ {
+		resp, err := c.ToCoordinator(key, req, wait)
+		if err == nil && !client.Retriable(client.MainCode(resp)) {
+			return resp
 		}
+		c.PauseAfter(try)
 	}
-	return code
-}
-
-func fetchedGroup(resp *kmsg.OffsetFetchResponse) kmsg.OffsetFetchResponseGroup {
-	if len(resp.Groups) > 0 {
-		return resp.Groups[0]
-	}
-	return attempt.SoleGroup("", resp)
 }
 
 // Committed makes one attempt to fetch a group's stable offsets. It returns those that came
 // without an error, and whether that is all of them.
-func (c *Client) Committed(group string, partitions []history.TopicPartition) (got catchup.Offsets, whole bool) {
-	answer, err := c.ToCoordinator(Group(group), request.OffsetFetch(group, true, partitions...), 0)
+func (c *Client) Committed(group string, partitions []history.TopicPartition) (got client.Offsets, whole bool) {
+	resp, err := c.ToCoordinator(Group(group), request.OffsetFetch(group, true, partitions...), 0)
 	if err != nil {
 		return nil, false
 	}
-	got = catchup.Fetched(fetchedGroup(answer.(*kmsg.OffsetFetchResponse)))
+	got = client.ReadOffsets(request.ReadOffsetFetch(resp))
 	return got, got != nil && len(got) == len(partitions)
 }

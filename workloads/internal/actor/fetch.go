@@ -11,6 +11,8 @@ import (
 
 	"soak/history"
 	"soak/internal/decompress"
+	"soak/internal/kafka/request"
+	"soak/workloads/internal/client"
 	"soak/workloads/protocol"
 )
 
@@ -46,26 +48,26 @@ var errLeftOut = errors.New("the answer lacks the partition")
 
 // TryFetch is Fetch, and also returns the errors of the other partitions.
 func (c *Client) TryFetch(node int32, from []history.PartitionOffset, level Isolation, wait time.Duration) (got []Fetched, refused []Refused) {
-	req := kmsg.NewPtrFetchRequest()
-	req.ReplicaID, req.IsolationLevel, req.MaxWaitMillis, req.MinBytes, req.MaxBytes = -1, int8(level), int32(wait.Milliseconds()), 1, fetchBytes
+	req := request.Fetch(fetchBytes)
+	req.IsolationLevel = int8(level)
+	req.MinBytes, req.MaxWaitMillis = 1, int32(wait.Milliseconds())
 	for _, p := range from {
-		if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != p.Topic {
-			req.Topics = append(req.Topics, kmsg.FetchRequestTopic{Topic: p.Topic, TopicID: c.topics[p.Topic].id})
-		}
-		t, asked := &req.Topics[len(req.Topics)-1], kmsg.NewFetchRequestTopicPartition()
-		asked.Partition, asked.FetchOffset, asked.PartitionMaxBytes, asked.CurrentLeaderEpoch = p.Partition, p.Offset, fetchBytes, c.epoch(p.TopicPartition)
-		t.Partitions = append(t.Partitions, asked)
+		entry := request.AddToFetch(req, p.TopicPartition, p.Offset, fetchBytes)
+		entry.CurrentLeaderEpoch = c.epoch(p.TopicPartition)
+	}
+	for i, t := range req.Topics {
+		req.Topics[i].TopicID = c.topics[t.Topic].id
 	}
 	answer, failure := c.Send(node, req, wait)
 	resp, _ := answer.(*kmsg.FetchResponse)
 	if resp != nil {
-		failure = Err(resp.ErrorCode)
+		failure = client.CodeError(resp.ErrorCode)
 	}
 	for _, p := range from {
 		if f, err := c.fetched(resp, p, level); err == nil {
 			got = append(got, f)
 		} else {
-			c.Distrust(p.TopicPartition, node)
+			c.ForgetLeader(p.TopicPartition, node)
 			refused = append(refused, Refused{p.TopicPartition, cmp.Or(failure, err)})
 		}
 	}
@@ -82,7 +84,7 @@ func (c *Client) fetched(resp *kmsg.FetchResponse, p history.PartitionOffset, le
 		f.Next, f.More = part.LogStartOffset, true
 		return f, nil
 	case part.ErrorCode != 0 || len(part.RecordBatches) == 0:
-		return f, Err(part.ErrorCode)
+		return f, client.CodeError(part.ErrorCode)
 	}
 	options := kgo.ProcessFetchPartitionOpts{Offset: p.Offset, IsolationLevel: kgo.ReadUncommitted(), Topic: p.Topic, Partition: p.Partition}
 	if level == ReadCommitted {

@@ -1,17 +1,12 @@
 package actor
 
 import (
-	"slices"
 	"time"
-
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
 	"soak/internal/kafka/request"
+	"soak/workloads/internal/client"
 )
-
-// NoLeader stands for a leader that is not known.
-const NoLeader = -1
 
 const (
 	// metadataAge is when metadata is asked for anew. A deposed leader that is cut off from the
@@ -19,83 +14,111 @@ const (
 	metadataAge = 2 * time.Second
 	// metadataPause is the least time between two requests for a topic's metadata.
 	metadataPause = 50 * time.Millisecond
-	// staleAnswers is how many answers in a row with a lower epoch are ignored, as franz-go does.
-	staleAnswers = 5
+	// staleResponses is how many responses in a row with a lower epoch are ignored, as franz-go does.
+	staleResponses = 5
 )
 
-// topic is what a client knows of a topic.
-type topic struct {
-	id      [16]byte
-	asked   int64
-	asking  *Task
-	leaders []leader
+// topicCache is what a client knows of a topic.
+type topicCache struct {
+	id        [16]byte
+	leaders   []*client.Leader // by partition
+	askedAt   int64
+	refresher *Task // the last that has asked for metadata
 }
 
-type leader struct {
-	node, epoch int32
-	stale       int
-}
-
-// Leader returns the node that is believed to lead a partition, or NoLeader. It does not block:
-// if metadata is missing or old, a task of the client asks for it.
-func (c *Client) Leader(p history.TopicPartition) int32 {
+// knownLeader returns nil if the client knows no leader of a partition.
+func (c *Client) knownLeader(p history.TopicPartition) *client.Leader {
 	t := c.topics[p.Topic]
-	if t == nil {
-		t = new(topic)
-		c.topics[p.Topic] = t
+	if t == nil || int(p.Partition) >= len(t.leaders) || !t.leaders[p.Partition].Known {
+		return nil
 	}
-	node, age := int32(NoLeader), metadataPause
-	if int(p.Partition) < len(t.leaders) && t.leaders[p.Partition].node != NoLeader {
-		node, age = t.leaders[p.Partition].node, metadataAge
-	}
-	if c.env.now-t.asked >= int64(age) && (t.asking == nil || t.asking.Done.IsSet()) {
-		t.asked, t.asking = c.env.now, c.Go(func() { c.refresh(p.Topic, t) })
-	}
-	return node
+	return t.leaders[p.Partition]
 }
 
-// FindLeader is Leader, but waits for one answer if no leader is known.
-func (c *Client) FindLeader(p history.TopicPartition) int32 {
-	if node := c.Leader(p); node != NoLeader {
+// Leader returns the node that is believed to lead a partition, or client.NoNode. It does not
+// block: if metadata is missing or old, a task of the client asks for it.
+func (c *Client) Leader(p history.TopicPartition) int32 {
+	leader := c.knownLeader(p)
+	if leader == nil {
+		c.refreshIfOlder(p.Topic, metadataPause)
+		return client.NoNode
+	}
+	c.refreshIfOlder(p.Topic, metadataAge)
+	return leader.Node
+}
+
+// AwaitLeader is Leader, but waits for one response if no leader is known.
+func (c *Client) AwaitLeader(p history.TopicPartition) int32 {
+	if node := c.Leader(p); node != client.NoNode {
 		return node
 	}
-	c.env.Wait(&c.topics[p.Topic].asking.Done)
+	c.env.Wait(&c.topics[p.Topic].refresher.Done)
 	return c.Leader(p)
 }
 
-// Distrust forgets a partition's leader, if it still is this node.
-func (c *Client) Distrust(p history.TopicPartition, node int32) {
-	if t := c.topics[p.Topic]; t != nil && int(p.Partition) < len(t.leaders) && t.leaders[p.Partition].node == node {
-		t.leaders[p.Partition].node = NoLeader
+// ForgetLeader forgets a partition's leader, if it still is this node.
+func (c *Client) ForgetLeader(p history.TopicPartition, node int32) {
+	if leader := c.knownLeader(p); leader != nil && leader.Node == node {
+		leader.Known = false
 	}
 }
 
-func (c *Client) refresh(name string, t *topic) {
-	answer, err := c.ToAny(request.Metadata(name))
-	if err != nil {
+// refreshIfOlder starts a task that asks for a topic's metadata, unless one is still running, or
+// has begun less than maxAge ago.
+func (c *Client) refreshIfOlder(topic string, maxAge time.Duration) {
+	t := c.topics[topic]
+	if t == nil {
+		t = new(topicCache)
+		c.topics[topic] = t
+	}
+	running := t.refresher != nil && !t.refresher.Done.IsSet()
+	if !running && c.env.now-t.askedAt >= int64(maxAge) {
+		t.askedAt = c.env.now
+		t.refresher = c.Go(func() { c.refresh(topic, t) })
+	}
+}
+
+// refresh asks any node for a topic's metadata, and updates the cache.
+func (c *Client) refresh(topic string, t *topicCache) {
+	described := c.DescribeTopic(topic)
+	if described == nil {
 		return
 	}
-	for _, rt := range answer.(*kmsg.MetadataResponse).Topics {
-		for _, rp := range rt.Partitions {
-			for int(rp.Partition) >= len(t.leaders) {
-				t.leaders = append(t.leaders, leader{node: NoLeader, epoch: -1})
-			}
-			l := &t.leaders[rp.Partition]
-			if rp.LeaderEpoch < l.epoch && l.stale < staleAnswers {
-				l.stale++
-				continue
-			}
-			t.id, *l = rt.TopicID, leader{node: rp.Leader, epoch: rp.LeaderEpoch}
-			if !slices.Contains(c.env.Nodes, l.node) {
-				l.node = NoLeader
-			}
+	for _, p := range described.Partitions {
+		for int(p.Partition) >= len(t.leaders) {
+			t.leaders = append(t.leaders, client.NewLeader(topic, int32(len(t.leaders))))
+		}
+		if c.UpdateLeader(t.leaders[p.Partition], p) {
+			t.id = described.TopicID
 		}
 	}
 }
 
 // epoch is that of a partition whose leader is known.
 func (c *Client) epoch(p history.TopicPartition) int32 {
-	return c.topics[p.Topic].leaders[p.Partition].epoch
+	return c.topics[p.Topic].leaders[p.Partition].LeaderEpoch
+}
+
+// EachLeader groups partitions by leader, and calls f for all leaders at once. It leaves out the
+// partitions whose leader is not known after one response. It returns the number of leaders.
+func (c *Client) EachLeader(partitions []history.TopicPartition, f func(node int32, led []history.TopicPartition)) int {
+	var nodes []int32 // in the order of their first partitions
+	led := map[int32][]history.TopicPartition{}
+	for i, p := range partitions {
+		if i == 0 || p.Topic != partitions[i-1].Topic {
+			c.AwaitLeader(p)
+		}
+		node := c.Leader(p)
+		if node == client.NoNode {
+			continue
+		}
+		if led[node] == nil {
+			nodes = append(nodes, node)
+		}
+		led[node] = append(led[node], p)
+	}
+	c.env.Each(len(nodes), func(i int) { f(nodes[i], led[nodes[i]]) })
+	return len(nodes)
 }
 
 // Isolation says whether a reader sees the records of open and aborted transactions.
@@ -108,51 +131,38 @@ const (
 )
 
 // Ends asks each leader once for the high watermarks, or with ReadCommitted for the last stable
-// offsets. It returns those that were told, in the order of the partitions.
-func (c *Client) Ends(partitions []history.TopicPartition, level Isolation) (ends []history.PartitionOffset) {
-	var nodes []int32
-	led := map[int32][]history.TopicPartition{}
-	for i, p := range partitions {
-		if i == 0 || p.Topic != partitions[i-1].Topic {
-			c.FindLeader(p)
-		}
-		if node := c.Leader(p); node != NoLeader {
-			if led[node] = append(led[node], p); len(led[node]) == 1 {
-				nodes = append(nodes, node)
-			}
-		}
-	}
-	told := map[history.TopicPartition]int64{}
-	c.env.Each(len(nodes), func(i int) { c.listOffsets(nodes[i], led[nodes[i]], level, told) })
+// offsets. It returns those that it got, in the order of the partitions.
+func (c *Client) Ends(partitions []history.TopicPartition, level Isolation) []history.PartitionOffset {
+	found := client.Offsets{}
+	c.EachLeader(partitions, func(node int32, led []history.TopicPartition) {
+		c.listEnds(node, led, level, found)
+	})
+	var ends []history.PartitionOffset
 	for _, p := range partitions {
-		if offset, ok := told[p]; ok {
+		if offset, ok := found[p]; ok {
 			ends = append(ends, history.PartitionOffset{TopicPartition: p, Offset: offset})
 		}
 	}
 	return ends
 }
 
-func (c *Client) listOffsets(node int32, partitions []history.TopicPartition, level Isolation, told map[history.TopicPartition]int64) {
-	req := &kmsg.ListOffsetsRequest{ReplicaID: -1, IsolationLevel: int8(level)}
+// listEnds asks a leader for the ends of its partitions, and adds them to found. The client forgets
+// the leader of each partition that gets none.
+func (c *Client) listEnds(node int32, partitions []history.TopicPartition, level Isolation, found client.Offsets) {
+	req := request.ListOffsets(request.Latest)
+	req.IsolationLevel = int8(level)
 	for _, p := range partitions {
-		if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != p.Topic {
-			req.Topics = append(req.Topics, kmsg.ListOffsetsRequestTopic{Topic: p.Topic})
-		}
-		t := &req.Topics[len(req.Topics)-1]
-		t.Partitions = append(t.Partitions, kmsg.ListOffsetsRequestTopicPartition{Partition: p.Partition, CurrentLeaderEpoch: c.epoch(p), Timestamp: -1})
+		request.AddToListOffsets(req, p, request.Latest).CurrentLeaderEpoch = c.epoch(p)
 	}
-	if answer, err := c.Send(node, req, 0); err == nil {
-		for _, t := range answer.(*kmsg.ListOffsetsResponse).Topics {
-			for _, p := range t.Partitions {
-				if p.ErrorCode == 0 && p.Offset >= 0 {
-					told[history.TopicPartition{Topic: t.Topic, Partition: p.Partition}] = p.Offset
-				}
-			}
+	resp, _ := c.Send(node, req, 0) // without a response, no partition has a result
+	for _, p := range request.ReadListOffsets(resp) {
+		if p.Result.ErrorCode == 0 && p.Result.Offset >= 0 {
+			found[p.TopicPartition] = p.Result.Offset
 		}
 	}
 	for _, p := range partitions {
-		if _, ok := told[p]; !ok {
-			c.Distrust(p, node)
+		if _, ok := found[p]; !ok {
+			c.ForgetLeader(p, node)
 		}
 	}
 }

@@ -5,7 +5,7 @@
 //	c := env.Client("member-1")
 //	c.Go(func() {
 //		for {
-//			resp := c.Insist(actor.Group(name), heartbeat, 0).(*kmsg.HeartbeatResponse)
+//			resp := c.RetryAtCoordinator(actor.Group(name), heartbeat, 0).(*kmsg.HeartbeatResponse)
 //			env.Sleep(time.Second)
 //		}
 //	})

@@ -17,11 +17,12 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
 	"soak/workloads/internal/actor"
+	"soak/workloads/internal/client"
 	"soak/workloads/workload"
 )
 
@@ -65,13 +66,18 @@ const (
 )
 
 // Start records a member's start. It joins in its first Poll, and ends when its client is cut.
-func Start(env *actor.Env, client *actor.Client, config Config) *Member {
+func Start(env *actor.Env, c *actor.Client, config Config) *Member {
 	m := &Member{
-		env: env, client: client, config: config, rand: env.Rand("member " + client.Name()),
-		generation: -1, need: needJoin, fetching: map[int32]*actor.Task{},
+		env:        env,
+		client:     c,
+		config:     config,
+		rand:       env.Rand("member " + c.Name()),
+		generation: -1,
+		need:       needJoin,
+		fetching:   map[int32]*actor.Task{},
 	}
 	m.Changed(history.MemberStarted)
-	client.Go(m.beat)
+	c.Go(m.beat)
 	return m
 }
 
@@ -117,17 +123,17 @@ func (m *Member) beat() {
 		m.env.Sleep(m.config.Heartbeat)
 		for try := 0; m.beating; try++ {
 			as := m.Membership()
-			req := &kmsg.HeartbeatRequest{Group: as.Group, MemberID: as.Member, InstanceID: optional(as.Instance), Generation: as.Generation}
-			if resp, err := m.client.ToCoordinator(m.key(), req, 0); err == nil && !actor.Passing(actor.Code(resp)) {
-				m.Answered(as, actor.Code(resp))
+			resp, err := m.client.ToCoordinator(m.key(), request.Heartbeat(as), 0)
+			if err == nil && !client.Retriable(client.MainCode(resp)) {
+				m.Answered(as, client.MainCode(resp))
 				break
 			}
-			m.client.BackOff(try + slowRetry)
+			m.client.PauseAfter(try + slowRetry)
 		}
 	}
 }
 
-// slowRetry skips the shortest pauses of BackOff. A failover outlasts them anyway.
+// slowRetry skips the shortest pauses of PauseAfter. A failover outlasts them anyway.
 const slowRetry = 3
 
 // commitWait lets a member hear what a coordinator says when it gives up a commit, after 5 s.
@@ -135,21 +141,12 @@ const commitWait = 3 * time.Second
 
 // Commit makes one attempt to commit offsets, and reports whether it was acknowledged.
 func (m *Member) Commit(as history.Membership, offsets []history.PartitionOffset, metadata string) bool {
-	req := kmsg.NewPtrOffsetCommitRequest()
-	req.Group, req.MemberID, req.InstanceID, req.Generation = as.Group, as.Member, optional(as.Instance), as.Generation
-	for _, o := range offsets {
-		if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != o.Topic {
-			req.Topics = append(req.Topics, kmsg.OffsetCommitRequestTopic{Topic: o.Topic})
-		}
-		t, p := &req.Topics[len(req.Topics)-1], kmsg.NewOffsetCommitRequestTopicPartition()
-		p.Partition, p.Offset, p.Metadata = o.Partition, o.Offset, &metadata
-		t.Partitions = append(t.Partitions, p)
-	}
+	req := request.OffsetCommit(as, &metadata, offsets...)
 	resp, err := m.client.ToCoordinator(m.key(), req, commitWait)
 	if err != nil {
 		return false
 	}
-	code := actor.Code(resp)
+	code := client.MainCode(resp)
 	m.Answered(as, code)
 	return code == 0
 }
@@ -158,15 +155,8 @@ func (m *Member) Commit(as history.Membership, offsets []history.PartitionOffset
 func (m *Member) Leave() {
 	m.beating = false
 	if m.id != "" && m.config.Instance == "" {
-		m.client.Insist(m.key(), &kmsg.LeaveGroupRequest{Group: m.config.Group, MemberID: m.id, Members: []kmsg.LeaveGroupRequestMember{{MemberID: m.id}}}, 0)
+		m.client.RetryAtCoordinator(m.key(), request.LeaveGroup(m.Membership()), 0)
 	}
 }
 
 func (m *Member) key() actor.Key { return actor.Group(m.config.Group) }
-
-func optional(text string) *string {
-	if text == "" {
-		return nil
-	}
-	return &text
-}

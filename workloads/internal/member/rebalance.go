@@ -8,10 +8,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/workload"
 )
-
-const protocolType = "consumer"
 
 // rebalance blocks until the member is in a generation, and has no reason to leave it.
 func (m *Member) rebalance() {
@@ -26,7 +25,7 @@ func (m *Member) rebalance() {
 		m.need = needJoin
 		if code := m.enter(); code != 0 && code != kerr.MemberIDRequired.Code {
 			m.need = max(needJoin, needOf(code))
-			m.client.BackOff(failures)
+			m.client.PauseAfter(failures)
 			failures++
 		}
 	}
@@ -37,22 +36,20 @@ func (m *Member) cooperative() bool { return m.config.Protocol == history.Protoc
 // enter joins and syncs once. It returns the error code that has ended this early.
 func (m *Member) enter() int16 {
 	c := &m.config
-	joined := m.client.Insist(m.key(), m.joinRequest(), c.RebalanceTimeout).(*kmsg.JoinGroupResponse)
+	joined := m.client.RetryAtCoordinator(m.key(), m.joinRequest(), c.RebalanceTimeout).(*kmsg.JoinGroupResponse)
 	if joined.ErrorCode == 0 || joined.ErrorCode == kerr.MemberIDRequired.Code {
 		m.id = joined.MemberID
 	}
 	if joined.ErrorCode != 0 {
 		return joined.ErrorCode
 	}
-	req := &kmsg.SyncGroupRequest{
-		Group: c.Group, MemberID: m.id, InstanceID: optional(c.Instance), Generation: joined.Generation,
-		ProtocolType: new(protocolType), Protocol: joined.Protocol,
-	}
+	req := request.SyncGroup(m.Membership(), joined.Protocol)
+	req.Generation = joined.Generation
 	if joined.LeaderID == m.id && !joined.SkipAssignment {
 		req.GroupAssignment = assign(workload.Partitions(c.Topics...), joined.Members, m.rand.Intn(len(joined.Members)+1))
 	}
 	m.env.Sleep(m.thinking())
-	synced := m.client.Insist(m.key(), req, c.RebalanceTimeout).(*kmsg.SyncGroupResponse)
+	synced := m.client.RetryAtCoordinator(m.key(), req, c.RebalanceTimeout).(*kmsg.SyncGroupResponse)
 	if synced.ErrorCode == 0 {
 		m.generation, m.beating, m.need = joined.Generation, true, needNothing
 		m.accept(decodeAssignment(synced.MemberAssignment))
@@ -83,11 +80,8 @@ func (m *Member) joinRequest() *kmsg.JoinGroupRequest {
 			subscription.OwnedPartitions = append(subscription.OwnedPartitions, kmsg.ConsumerMemberMetadataOwnedPartition(t))
 		}
 	}
-	return &kmsg.JoinGroupRequest{
-		Group: c.Group, MemberID: m.id, InstanceID: optional(c.Instance), ProtocolType: protocolType,
-		SessionTimeoutMillis: int32(c.Session.Milliseconds()), RebalanceTimeoutMillis: int32(c.RebalanceTimeout.Milliseconds()),
-		Protocols: []kmsg.JoinGroupRequestProtocol{{Name: name, Metadata: subscription.AppendTo(nil)}},
-	}
+	protocol := kmsg.JoinGroupRequestProtocol{Name: name, Metadata: subscription.AppendTo(nil)}
+	return request.JoinGroup(m.Membership(), c.Session, c.RebalanceTimeout, protocol)
 }
 
 // accept takes an assignment. A cooperative member that gives partitions up joins again, so that

@@ -1,6 +1,8 @@
-// Package script is what the groups workload does, whoever plays it: which topics a group reads,
-// its pace, and when its members come and go. Package groups plays it with real clients, and
-// package simulated with simulated ones. So it must not have a clock or a connection.
+// Package script is the part of the workload groups that needs no clock and no connection, and must
+// have none. It says which topics a group reads, its pace, and when its members come and go.
+//
+// Package groups plays that with real clients. The files sim_*.go play it in the simulator, and
+// make the same records. They must not judge.
 package script
 
 import (

@@ -1,6 +1,9 @@
-// Package script is what the transactions workload does, whoever plays it: its names, its pace, its
-// values and how a transaction is recorded. Package transactions plays it with franz-go, and
-// package simulated with simulated clients. So it must not have a clock or a connection.
+// Package script is the part of the workload transactions that needs no clock and no connection,
+// and must have none: its names, its pace, its values, and how a transaction is recorded.
+//
+// Package transactions plays that with franz-go. The files sim_*.go play it in the simulator, and
+// make the same records. Their clients must be correct: whatever a checker finds is then the
+// broker's fault.
 package script
 
 import (
@@ -14,6 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/internal/attempt"
 	"soak/workloads/protocol"
 )
@@ -106,20 +110,15 @@ func CreateTopic(t, like history.TopicInfo, own map[string]*string, oneBroker bo
 	if !like.KeepsAll() {
 		settings["retention.ms"], settings["retention.bytes"] = new("-1"), new("-1")
 	}
-	topic, req := kmsg.NewCreateTopicsRequestTopic(), kmsg.NewPtrCreateTopicsRequest()
-	topic.Topic, topic.NumPartitions, topic.ReplicationFactor = t.Name, t.Partitions, cmp.Or(int16(len(replicas)), -1)
+	topic := request.NewTopic(t.Name, t.Partitions, cmp.Or(int16(len(replicas)), -1))
 	if oneBroker && len(replicas) > 0 {
-		topic.NumPartitions, topic.ReplicationFactor = -1, -1
-		for n := range t.Partitions {
-			topic.ReplicaAssignment = append(topic.ReplicaAssignment, kmsg.CreateTopicsRequestTopicReplicaAssignment{Partition: n, Replicas: replicas[:1]})
-		}
+		topic = request.NewPlacedTopic(t.Name, slices.Repeat([][]int32{replicas[:1]}, int(t.Partitions)))
 		settings["min.insync.replicas"] = new("1")
 	}
 	for _, name := range slices.Sorted(maps.Keys(settings)) {
-		topic.Configs = append(topic.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: name, Value: settings[name]})
+		topic.Configs = append(topic.Configs, request.TopicConfig{Name: name, Value: settings[name]})
 	}
-	req.Topics = append(req.Topics, topic)
-	return req
+	return request.CreateTopics(request.DefaultTimeoutMillis, topic)
 }
 
 // errorWords is an error as the history has it.
