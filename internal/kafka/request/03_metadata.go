@@ -10,15 +10,12 @@ import (
 	"soak/history"
 )
 
-// Metadata lists the brokers, and the leader, replicas and ISR of each partition. Any broker
-// responds from its own cache, which may be stale.
+// Metadata asks for the brokers, and for the leaders, replicas and ISRs of these topics, which may
+// be none. Any broker responds from its own cache, which may be stale.
 //
-//   - v0: an empty list of topics means all topics. From v1 it means none, and null means all.
-//   - v4: the client can forbid auto-creation. Older versions may create any topic that they name.
-//   - v7: leader epochs (KIP-320).
-//   - v10: topic ids (KIP-516). From v12 a topic's name in the response may be null.
-
-// Metadata asks for the brokers and for these topics, which may be none. It creates no topic.
+// In version 0, no topics means all. Version 4 can forbid auto-creation, as this request does;
+// older ones may create the topics. Version 7 has leader epochs (KIP-320), and 10 topic IDs
+// (KIP-516).
 func Metadata(topics ...string) *kmsg.MetadataRequest {
 	req := kmsg.NewPtrMetadataRequest()
 	req.Topics = make([]kmsg.MetadataRequestTopic, len(topics)) // nil would mean all

@@ -2,14 +2,11 @@ package request
 
 import "github.com/twmb/franz-go/pkg/kmsg"
 
-// ApiVersions lists the requests that a broker serves, with their versions. A broker that does not
-// know the request's own version responds in v0, with UNSUPPORTED_VERSION.
+// APIVersions asks a broker which requests it serves, in which versions. A broker that lacks this
+// request's own version responds in version 0, with UNSUPPORTED_VERSION.
 //
-//   - v3: the client names its software (KIP-511), and the response has feature levels (KIP-584).
-//   - v5: the client may name the cluster and the broker that it expects (KIP-1242).
-
-// APIVersions builds a request that Kafka accepts in any version. Kafka refuses an empty software
-// name.
+// Version 3 names the client's software, which must not be empty (KIP-511), and returns feature
+// levels (KIP-584). Version 5 may name the cluster and the broker that it expects (KIP-1242).
 func APIVersions(version int16) *kmsg.ApiVersionsRequest {
 	req := kmsg.NewPtrApiVersionsRequest()
 	req.Version = version

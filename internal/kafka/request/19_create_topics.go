@@ -7,25 +7,22 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// CreateTopics creates topics. KRaft brokers forward it to the controller; in older clusters the
-// client must find the controller. Each topic has its own error code.
+// CreateTopics asks the controller for new topics. It responds after timeoutMillis at the latest,
+// with an error code for each topic. Only KRaft brokers forward the request.
 //
-//   - v1: ValidateOnly. Version 0 lacks the field, and creates the topics.
-//   - v4: -1 partitions or replicas mean the cluster's default (KIP-464).
-//   - v5: the response has the topic's configs (KIP-525).
-//   - v7: the response has the topic's id (KIP-516).
+// Version 1 has ValidateOnly; version 0 ignores it, and creates the topics. From version 4 on, -1
+// partitions or replicas mean the cluster's default (KIP-464). Version 5 returns the topic's
+// configs (KIP-525), and 7 its ID (KIP-516).
+func CreateTopics(timeoutMillis int32, topics ...TopicSpec) *kmsg.CreateTopicsRequest {
+	return &kmsg.CreateTopicsRequest{TimeoutMillis: timeoutMillis, Topics: topics}
+}
 
 // TopicSpec describes a topic to create.
 type TopicSpec = kmsg.CreateTopicsRequestTopic
 
-// DefaultTimeoutMillis is Kafka's default for how long the controller may work on CreateTopics or
-// ElectLeaders.
+// DefaultTimeoutMillis is how long the controller may work on CreateTopics, ElectLeaders or
+// ListPartitionReassignments, unless the caller has a limit of its own.
 const DefaultTimeoutMillis = 60_000
-
-// CreateTopics asks for new topics. The controller responds after timeoutMillis at the latest.
-func CreateTopics(timeoutMillis int32, topics ...TopicSpec) *kmsg.CreateTopicsRequest {
-	return &kmsg.CreateTopicsRequest{TimeoutMillis: timeoutMillis, Topics: topics}
-}
 
 // NewTopic describes a topic whose replicas the controller places.
 func NewTopic(name string, partitions int32, replicas int16, configs ...TopicConfig) TopicSpec {

@@ -2,13 +2,10 @@ package request
 
 import "github.com/twmb/franz-go/pkg/kmsg"
 
-// DeleteTopics deletes topics. Like CreateTopics, it is for the controller.
+// DeleteTopics asks the controller to delete topics by name.
 //
-//   - v3: a cluster that forbids deletion responds with TOPIC_DELETION_DISABLED. Older versions
-//     get INVALID_REQUEST.
-//   - v6: the topics move to another field, which has either a name or an id (KIP-516).
-
-// DeleteTopics deletes topics by name, in any version.
+// From version 3 on, a cluster that forbids deletion responds with TOPIC_DELETION_DISABLED instead
+// of INVALID_REQUEST. Version 6 names the topics in another field (KIP-516).
 func DeleteTopics(timeoutMillis int32, topics ...string) *kmsg.DeleteTopicsRequest {
 	req := &kmsg.DeleteTopicsRequest{TimeoutMillis: timeoutMillis, TopicNames: topics}
 	for _, name := range topics {

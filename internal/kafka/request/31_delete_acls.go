@@ -2,11 +2,8 @@ package request
 
 import "github.com/twmb/franz-go/pkg/kmsg"
 
-// DeleteAcls removes the ACLs that match any of its filters. A filter without a match is no error.
-//
-//   - v1: a resource's name may be a prefix (KIP-290).
-
-// DeleteACLs removes what CreateACLs has added. Its filters match any host.
+// DeleteACLs removes ACLs that CreateACLs has added, for any host. An ACL that does not exist is no
+// error. From version 1 on, a resource's name may be a prefix (KIP-290).
 func DeleteACLs(acls ...ACL) *kmsg.DeleteACLsRequest {
 	req := kmsg.NewPtrDeleteACLsRequest()
 	for _, acl := range acls {

@@ -6,13 +6,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// DescribeConfigs reads the configs of topics, brokers or groups. Only a broker itself knows its
-// own. The value of a sensitive config is null.
+// DescribeConfigs asks for some configs of each topic, broker or group, or for all if keys is nil.
+// Only a broker itself knows its own. The value of a sensitive config is null.
 //
-//   - v1: each config has its source, and its synonyms on request (KIP-226).
-//   - v3: each config has its type (KIP-569).
-
-// DescribeConfigs asks for some configs of each resource, or for all if keys is nil.
+// Version 1 returns each config's source, and its synonyms on request (KIP-226). Version 3 returns
+// its type (KIP-569).
 func DescribeConfigs(
 	kind kmsg.ConfigResourceType, keys []string, resources ...string,
 ) *kmsg.DescribeConfigsRequest {

@@ -2,10 +2,8 @@ package request
 
 import "github.com/twmb/franz-go/pkg/kmsg"
 
-// AlterConfigs replaces all configs of a resource: those that it does not name return to their
+// AlterConfigs replaces all configs of a topic: those that it does not name return to their
 // defaults. IncrementalAlterConfigs has succeeded it (KIP-339).
-
-// AlterConfigs replaces the configs of one topic.
 func AlterConfigs(topic string, configs ...TopicConfig) *kmsg.AlterConfigsRequest {
 	resource := kmsg.NewAlterConfigsRequestResource()
 	resource.ResourceType, resource.ResourceName = kmsg.ConfigResourceTypeTopic, topic

@@ -6,14 +6,11 @@ import (
 	"soak/history"
 )
 
-// DescribeLogDirs lists one broker's log directories, and the replicas in each. A failed directory
-// has the code KAFKA_STORAGE_ERROR.
+// DescribeLogDirs asks a broker for its log directories, and for its replicas of these partitions,
+// which may be none. A failed directory has the code KAFKA_STORAGE_ERROR.
 //
-//   - v3: the response has its own error code, for a user without permission (KIP-784).
-//   - v4: each directory has its total and usable bytes (KIP-827).
-
-// DescribeLogDirs asks for the directories, and for the replicas of these partitions, which may
-// be none.
+// Version 3 has an error code for the whole response (KIP-784). Version 4 returns each directory's
+// total and usable bytes (KIP-827).
 func DescribeLogDirs(partitions ...history.TopicPartition) *kmsg.DescribeLogDirsRequest {
 	req := kmsg.NewPtrDescribeLogDirsRequest()
 	req.Topics = []kmsg.DescribeLogDirsRequestTopic{} // nil would mean all

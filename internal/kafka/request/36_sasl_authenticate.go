@@ -2,11 +2,8 @@ package request
 
 import "github.com/twmb/franz-go/pkg/kmsg"
 
-// SaslAuthenticate carries one step of a login, after SaslHandshake (KIP-152).
-//
-//   - v1: the response says when the client must log in again (KIP-368).
-
-// SASLAuthenticate sends the mechanism's next message.
+// SASLAuthenticate sends the next message of a login, after SASLHandshake (KIP-152). From version 1
+// on, the response says when the client must log in again (KIP-368).
 func SASLAuthenticate(message []byte) *kmsg.SASLAuthenticateRequest {
 	return &kmsg.SASLAuthenticateRequest{SASLAuthBytes: message}
 }

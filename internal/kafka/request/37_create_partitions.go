@@ -2,10 +2,8 @@ package request
 
 import "github.com/twmb/franz-go/pkg/kmsg"
 
-// CreatePartitions adds partitions to topics (KIP-195). It is for the controller, which responds
-// with INVALID_PARTITIONS if a topic has that many already.
-
-// CreatePartitions grows a topic to a total number of partitions.
+// CreatePartitions asks the controller to grow a topic to a total number of partitions (KIP-195). A
+// topic that has so many already gets INVALID_PARTITIONS.
 func CreatePartitions(timeoutMillis int32, topic string, total int32) *kmsg.CreatePartitionsRequest {
 	return &kmsg.CreatePartitionsRequest{
 		TimeoutMillis: timeoutMillis,

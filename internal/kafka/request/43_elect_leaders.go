@@ -6,12 +6,10 @@ import (
 	"soak/history"
 )
 
-// ElectLeaders makes the first replica of each partition its leader, if it is in sync (KIP-183).
-// A partition that it leads already gets ELECTION_NOT_NEEDED.
+// ElectLeaders makes the first replica the leader of each of these partitions, which may be none
+// (KIP-183). The replica must be in sync. If it leads already, the code is ELECTION_NOT_NEEDED.
 //
-//   - v1: unclean elections, and an error code for the whole response (KIP-460).
-
-// ElectLeaders elects the preferred leaders of these partitions, which may be none.
+// Version 1 has unclean elections, and an error code for the whole response (KIP-460).
 func ElectLeaders(
 	timeoutMillis int32, partitions ...history.TopicPartition,
 ) *kmsg.ElectLeadersRequest {

@@ -7,8 +7,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// IncrementalAlterConfigs changes some configs of topics, brokers or groups, and leaves the others
-// as they are (KIP-339). A broker's own configs must be sent to that broker.
+// IncrementalAlterConfigs changes some configs of a topic, a broker or a group, and leaves the
+// others as they are (KIP-339). A broker's own configs must be sent to that broker.
+func IncrementalAlterConfigs(
+	kind kmsg.ConfigResourceType, resource string, changes ...ConfigChange,
+) *kmsg.IncrementalAlterConfigsRequest {
+	return IncrementalAlterConfigsOfMany(kind, map[string][]ConfigChange{resource: changes})
+}
 
 // ConfigChange sets or deletes one config.
 type ConfigChange = kmsg.IncrementalAlterConfigsRequestResourceConfig
@@ -20,13 +25,6 @@ func SetConfig(name, value string) ConfigChange {
 		return ConfigChange{Name: name, Op: kmsg.IncrementalAlterConfigOpDelete}
 	}
 	return ConfigChange{Name: name, Op: kmsg.IncrementalAlterConfigOpSet, Value: &value}
-}
-
-// IncrementalAlterConfigs changes the configs of one resource.
-func IncrementalAlterConfigs(
-	kind kmsg.ConfigResourceType, resource string, changes ...ConfigChange,
-) *kmsg.IncrementalAlterConfigsRequest {
-	return IncrementalAlterConfigsOfMany(kind, map[string][]ConfigChange{resource: changes})
 }
 
 // IncrementalAlterConfigsOfMany changes the configs of several resources. The map's keys are the

@@ -6,11 +6,8 @@ import (
 	"soak/history"
 )
 
-// AlterPartitionReassignments starts or cancels moves of replicas (KIP-455). It is for the
-// controller, which responds before the data has moved. kmsg calls it AlterPartitionAssignments.
-
-// AlterPartitionReassignments moves each partition to its target replicas. A nil target cancels
-// the partition's move.
+// AlterPartitionReassignments asks the controller to move each partition to its target replicas
+// (KIP-455). A nil target cancels the move. The response comes before the data has moved.
 func AlterPartitionReassignments(
 	timeoutMillis int32, partitions []history.TopicPartition,
 	targets map[history.TopicPartition][]int32,

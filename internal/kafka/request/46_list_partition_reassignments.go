@@ -6,10 +6,8 @@ import (
 	"soak/history"
 )
 
-// ListPartitionReassignments lists the moves of replicas that are in progress (KIP-455). It is for
-// the controller; only KRaft brokers forward it.
-
-// ListPartitionReassignments asks for the moves of all topics.
+// ListPartitionReassignments asks the controller for all moves of replicas that are in progress
+// (KIP-455). Only KRaft brokers forward the request.
 func ListPartitionReassignments(timeoutMillis int32) *kmsg.ListPartitionReassignmentsRequest {
 	return &kmsg.ListPartitionReassignmentsRequest{TimeoutMillis: timeoutMillis}
 }

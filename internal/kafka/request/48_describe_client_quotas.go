@@ -2,9 +2,7 @@ package request
 
 import "github.com/twmb/franz-go/pkg/kmsg"
 
-// DescribeClientQuotas lists the quotas of users, client ids and addresses (KIP-546).
-
-// DescribeClientQuotas asks for all quotas.
+// DescribeClientQuotas asks for all quotas of users, client IDs and addresses (KIP-546).
 func DescribeClientQuotas() *kmsg.DescribeClientQuotasRequest {
 	return kmsg.NewPtrDescribeClientQuotasRequest()
 }

@@ -2,13 +2,9 @@ package request
 
 import "github.com/twmb/franz-go/pkg/kmsg"
 
-// FetchSnapshot reads a snapshot of the KRaft metadata log from the quorum's leader (KIP-630). A
-// Fetch names the snapshot if the log no longer has the offset that it asks for.
-
-// SnapshotID names a snapshot by the offset and epoch at which it ends.
-type SnapshotID = kmsg.FetchSnapshotRequestTopicPartitionSnapshotID
-
-// FetchSnapshot asks, as an observer, for up to maxBytes of a snapshot, from a byte position on.
+// FetchSnapshot asks the quorum's leader for up to maxBytes of a snapshot of the metadata log, from
+// a byte position on (KIP-630). A response to Fetch names the snapshot if the log no longer has the
+// offset.
 func FetchSnapshot(
 	id SnapshotID, leaderEpoch int32, position int64, maxBytes int32,
 ) *kmsg.FetchSnapshotRequest {
@@ -22,3 +18,6 @@ func FetchSnapshot(
 	}}
 	return req
 }
+
+// SnapshotID names a snapshot by the offset and epoch at which it ends.
+type SnapshotID = kmsg.FetchSnapshotRequestTopicPartitionSnapshotID

@@ -6,11 +6,11 @@
 //	req.ValidateOnly = true
 //	err := request.Err(client.Request(ctx, req))
 //
-// Each request has one file, named by its key. The file's head says what the request does, and
-// which versions matter to Soak. It has:
+// Each request has one file, named by its key. The file has:
 //
-//   - a builder with the request's name. It fills in the fields of all versions, so that the caller
-//     can choose any. Callers set rare fields on the result.
+//   - a builder with the request's name. Its comment says what the request does, and which versions
+//     matter to Soak. It fills in the fields of all versions, so that the caller can choose any.
+//     Callers set rare fields on the result.
 //   - readers, if several callers need the same part of the response.
 //
 // [Err] and [Codes] find the error codes of any response.
