@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -92,12 +91,12 @@ func (f *forecast) askController(ctx context.Context, client *kgo.Client) error 
 	}
 	ctx, cancel := context.WithTimeout(ctx, foreseeWithin)
 	defer cancel()
-	topics := []kmsg.CreateTopicsRequestTopic{t.request(t.Name, t.Partitions)}
+	topics := []request.TopicSpec{t.spec(t.Name, t.Partitions)}
 	for _, name := range t.Uses.Topics {
-		topics = append(topics, t.request(name, cmp.Or(t.Uses.Partitions[name], t.Partitions)))
+		topics = append(topics, t.spec(name, cmp.Or(t.Uses.Partitions[name], t.Partitions)))
 	}
 	if f.load.Metadata.Rate > 0 {
-		topics = append(topics, kmsg.CreateTopicsRequestTopic{Topic: t.Scratch() + "0", NumPartitions: 1, ReplicationFactor: -1})
+		topics = append(topics, request.NewTopic(t.Scratch()+"0", 1, -1))
 	}
 	answers, err := admin.Validate(ctx, client, topics...)
 	if f.unanswered = cmp.Or(err, kerr.ErrorForCode(answers[t.Name].ErrorCode)); err != nil {
@@ -140,12 +139,9 @@ func refusedBy(a kmsg.CreateTopicsResponseTopic) error {
 	return fmt.Errorf("%w: %s", err, *a.ErrorMessage)
 }
 
-func (t *Topic) request(name string, partitions int32) kmsg.CreateTopicsRequestTopic {
-	r := kmsg.CreateTopicsRequestTopic{Topic: name, NumPartitions: partitions, ReplicationFactor: t.Replicas}
-	for _, key := range slices.Sorted(maps.Keys(t.Configs)) {
-		r.Configs = append(r.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: key, Value: new(t.Configs[key])})
-	}
-	return r
+// spec describes a topic with the replicas and configs of the run's.
+func (t *Topic) spec(name string, partitions int32) request.TopicSpec {
+	return request.NewTopic(name, partitions, t.Replicas, request.SortedConfigs(t.Configs)...)
 }
 
 // number is a setting of the topic: its own, else the brokers' default, which they apply, else

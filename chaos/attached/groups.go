@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history"
 	"soak/internal/kafka/request"
 )
 
@@ -16,7 +17,7 @@ import (
 // still has those of the brokers that answered.
 func (n naming) listGroups(ctx context.Context, client *kgo.Client) (found map[string][]kmsg.ListGroupsResponseGroup, failed error) {
 	found = map[string][]kmsg.ListGroupsResponseGroup{}
-	for _, shard := range client.RequestSharded(ctx, kmsg.NewPtrListGroupsRequest()) {
+	for _, shard := range client.RequestSharded(ctx, request.ListGroups()) {
 		if err := request.Err(shard.Resp, shard.Err); err != nil {
 			failed = fmt.Errorf("listing the groups: %w", err)
 			continue
@@ -35,8 +36,8 @@ func (n naming) listGroups(ctx context.Context, client *kgo.Client) (found map[s
 func removeGroup(ctx context.Context, client *kgo.Client, group string) error {
 	err := deleteGroup(ctx, client, group)
 	if errors.Is(err, kerr.NonEmptyGroup) {
-		dismiss(ctx, client, group, &kmsg.DescribeGroupsRequest{Groups: []string{group}})
-		dismiss(ctx, client, group, &kmsg.ConsumerGroupDescribeRequest{Groups: []string{group}})
+		dismiss(ctx, client, group, request.DescribeGroups(group))
+		dismiss(ctx, client, group, request.ConsumerGroupDescribe(group))
 		err = deleteGroup(ctx, client, group)
 	}
 	if err != nil {
@@ -46,15 +47,12 @@ func removeGroup(ctx context.Context, client *kgo.Client, group string) error {
 }
 
 func deleteGroup(ctx context.Context, client *kgo.Client, group string) error {
-	err := request.Err(client.Request(ctx, &kmsg.DeleteGroupsRequest{Groups: []string{group}}))
+	err := request.Err(client.Request(ctx, request.DeleteGroups(group)))
 	if errors.Is(err, kerr.GroupIDNotFound) {
 		return nil
 	}
 	return err
 }
-
-// leaveForGood is the epoch by which a member of a KIP-848 group leaves, even a static one.
-const leaveForGood = -1
 
 // dismiss has the members leave that a description of the group lists, static ones too. The next
 // deletion shows what came of it.
@@ -69,7 +67,8 @@ func dismiss(ctx context.Context, client *kgo.Client, group string, describe kms
 // leaving are the requests by which the members of a classic, a KIP-848 or a share group leave.
 func leaving(group string, described kmsg.Response) (all []kmsg.Request) {
 	if d, is := described.(*kmsg.DescribeGroupsResponse); is && len(d.Groups) == 1 && len(d.Groups[0].Members) > 0 {
-		leave := &kmsg.LeaveGroupRequest{Group: group}
+		leave := request.LeaveGroup(history.Membership{Group: group})
+		leave.Members = nil // the described ones replace it, with their instance ids as they came
 		for _, m := range d.Groups[0].Members {
 			leave.Members = append(leave.Members, kmsg.LeaveGroupRequestMember{MemberID: m.MemberID, InstanceID: m.InstanceID})
 		}
@@ -77,14 +76,14 @@ func leaving(group string, described kmsg.Response) (all []kmsg.Request) {
 	}
 	if d, is := described.(*kmsg.ConsumerGroupDescribeResponse); is && len(d.Groups) == 1 {
 		for _, m := range d.Groups[0].Members {
-			leave := kmsg.NewPtrConsumerGroupHeartbeatRequest()
-			leave.Group, leave.MemberID, leave.InstanceID, leave.MemberEpoch = group, m.MemberID, m.InstanceID, leaveForGood
+			leave := request.ConsumerGroupHeartbeat(history.Membership{Group: group, Member: m.MemberID})
+			leave.InstanceID, leave.MemberEpoch = m.InstanceID, request.LeaveEpoch
 			all = append(all, leave)
 		}
 	}
 	if d, is := described.(*kmsg.ShareGroupDescribeResponse); is && len(d.Groups) == 1 {
 		for _, m := range d.Groups[0].Members {
-			all = append(all, &kmsg.ShareGroupHeartbeatRequest{GroupID: group, MemberID: m.MemberID, MemberEpoch: leaveForGood})
+			all = append(all, request.ShareGroupHeartbeat(group, m.MemberID, request.LeaveEpoch))
 		}
 	}
 	return all
@@ -96,14 +95,14 @@ var shareSettings = []string{"share.auto.offset.reset", "share.isolation.level",
 
 // removeShareGroup tries once. The settings go first, as only their group leads to them.
 func removeShareGroup(ctx context.Context, client *kgo.Client, group string) error {
-	settings := kmsg.IncrementalAlterConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: group}
+	var deletions []request.ConfigChange
 	for _, name := range shareSettings {
-		settings.Configs = append(settings.Configs, kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: name, Op: kmsg.IncrementalAlterConfigOpDelete})
+		deletions = append(deletions, request.SetConfig(name, ""))
 	}
-	req := &kmsg.IncrementalAlterConfigsRequest{Resources: []kmsg.IncrementalAlterConfigsRequestResource{settings}}
+	req := request.IncrementalAlterConfigs(kmsg.ConfigResourceTypeGroupConfig, group, deletions...)
 	if err := request.Err(client.Request(ctx, req)); err != nil {
 		return fmt.Errorf("deleting the settings of the group %s: %w", group, err)
 	}
-	dismiss(ctx, client, group, &kmsg.ShareGroupDescribeRequest{GroupIDs: []string{group}})
+	dismiss(ctx, client, group, request.ShareGroupDescribe(group))
 	return removeGroup(ctx, client, group)
 }

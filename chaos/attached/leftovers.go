@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/chaos/owner"
+	"soak/internal/ctxtime"
 	"soak/workloads/connect"
 )
 
@@ -178,10 +179,8 @@ func unseen(ctx context.Context, client *kgo.Client, topic string) string {
 
 // lookAgain keeps what belongs to runs that have written since the first look.
 func lookAgain(ctx context.Context, client *kgo.Client, names naming, found []Leftover, firsts map[string]sight) ([]Leftover, error) {
-	select {
-	case <-ctx.Done():
+	if ctxtime.Sleep(ctx, listen) != nil {
 		return nil, fmt.Errorf("watching the topics: %w", ctx.Err())
-	case <-time.After(listen):
 	}
 	topics, err := names.listTopics(ctx, client)
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos/internal/admin"
+	"soak/internal/ctxtime"
 	"soak/workloads/connect"
 )
 
@@ -93,10 +94,8 @@ func (w *quorumWatch) run(ctx context.Context, client *kgo.Client) {
 		} else {
 			w.found.Store(new(w.check(ctx, client)))
 		}
-		select {
-		case <-ctx.Done():
+		if ctxtime.Sleep(ctx, quorumEvery) != nil {
 			return
-		case <-time.After(quorumEvery):
 		}
 	}
 }

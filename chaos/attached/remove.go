@@ -10,6 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/ctxtime"
 )
 
 // removePause is the pause between two looks whether a topic is gone.
@@ -22,10 +24,8 @@ func Remove(ctx context.Context, admin *kgo.Client, topics ...string) error {
 		if refused, answered := errors.AsType[*kerr.Error](err); err == nil || answered && !refused.Retriable {
 			return err
 		}
-		select {
-		case <-ctx.Done():
+		if ctxtime.Sleep(ctx, removePause) != nil {
 			return err
-		case <-time.After(removePause):
 		}
 	}
 }
@@ -77,10 +77,8 @@ func allowed(ctx context.Context, admin *kgo.Client, topic string, needs ...kmsg
 			}
 			return nil
 		}
-		select { // a broker may know of the topic later than the controller
-		case <-ctx.Done():
+		if ctxtime.Sleep(ctx, removePause) != nil { // a broker may know of the topic later than the controller
 			return ctx.Err()
-		case <-time.After(removePause):
 		}
 	}
 }

@@ -8,6 +8,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"soak/internal/ctxtime"
 )
 
 // Times of the wait until a cluster is as it was.
@@ -44,10 +46,8 @@ func restore(ctx context.Context, client *kgo.Client, before *State) (differs []
 				_, _ = kadm.NewClient(client).ElectLeaders(ctx, kadm.ElectPreferredReplica, led)
 			}
 		}
-		select {
-		case <-ctx.Done():
+		if ctxtime.Sleep(ctx, restoreEvery) != nil {
 			return differs, compared
-		case <-time.After(restoreEvery):
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos/internal/admin"
 )
@@ -26,7 +27,7 @@ const blindRetry = 2 * time.Second
 func newTopicsSight() *topicsSight { return &topicsSight{least: map[string]int{}} }
 
 // complete gives the topics of s their settings, and says what it cannot see.
-func (v *topicsSight) complete(ctx context.Context, of asker, s *State) *Refusal {
+func (v *topicsSight) complete(ctx context.Context, of kmsg.Requestor, s *State) *Refusal {
 	var all, fresh []string
 	for i := range s.Topics {
 		if t := &s.Topics[i]; !t.Own() {
@@ -50,7 +51,7 @@ func (v *topicsSight) complete(ctx context.Context, of asker, s *State) *Refusal
 	return v.blind
 }
 
-func (v *topicsSight) ask(ctx context.Context, of asker, names []string) {
+func (v *topicsSight) ask(ctx context.Context, of kmsg.Requestor, names []string) {
 	found, unread, err := minISRs(ctx, of, names)
 	maps.Copy(v.least, found)
 	v.blind = v.probe(ctx, of)
@@ -62,7 +63,7 @@ func (v *topicsSight) ask(ctx context.Context, of asker, names []string) {
 	}
 }
 
-func (v *topicsSight) probe(ctx context.Context, of asker) *Refusal {
+func (v *topicsSight) probe(ctx context.Context, of kmsg.Requestor) *Refusal {
 	hidden, err := admin.TopicsHidden(ctx, of)
 	if hidden {
 		err = kerr.TopicAuthorizationFailed

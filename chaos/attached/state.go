@@ -75,15 +75,12 @@ func (s *State) noteRelease(to *connect.Cluster) {
 }
 
 // listState asks a broker, or any, for all topics, without their settings.
-func listState(ctx context.Context, of asker) (*State, error) {
-	resp, err := kmsg.NewPtrMetadataRequest().RequestWith(ctx, of)
+func listState(ctx context.Context, of kmsg.Requestor) (*State, error) {
+	resp, err := request.MetadataOfAll().RequestWith(ctx, of)
 	if err != nil {
 		return nil, err
 	}
-	s := &State{}
-	for _, b := range resp.Brokers {
-		s.live = append(s.live, b.NodeID)
-	}
+	s := &State{live: request.BrokerIDs(resp)}
 	for _, t := range resp.Topics {
 		if t.Topic == nil || t.ErrorCode != 0 { // one that is being created or deleted
 			continue
@@ -100,23 +97,18 @@ func listState(ctx context.Context, of asker) (*State, error) {
 	return s, nil
 }
 
-// asker is a client, or one of its brokers.
-type asker interface {
-	Request(context.Context, kmsg.Request) (kmsg.Response, error)
-}
-
 // minISRs reads min.insync.replicas of topics. It is 0 where the server has no such setting. A
 // topic that cannot be read is missing, and unread says why.
-func minISRs(ctx context.Context, of asker, names []string) (least map[string]int, unread, err error) {
+func minISRs(ctx context.Context, of kmsg.Requestor, names []string) (least map[string]int, unread, err error) {
 	least = map[string]int{}
 	if len(names) == 0 {
 		return least, nil, nil
 	}
-	resp, err := of.Request(ctx, request.DescribeConfigs(kmsg.ConfigResourceTypeTopic, []string{minISR}, names...))
+	resp, err := request.DescribeTopicConfigs([]string{minISR}, names...).RequestWith(ctx, of)
 	if err != nil {
 		return least, nil, err
 	}
-	for _, topic := range resp.(*kmsg.DescribeConfigsResponse).Resources {
+	for _, topic := range resp.Resources {
 		if topic.ErrorCode != 0 {
 			if topic.ErrorCode != kerr.UnknownTopicOrPartition.Code { // deleted since it was listed
 				unread = kerr.ErrorForCode(topic.ErrorCode)

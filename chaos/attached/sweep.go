@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/ctxtime"
 	"soak/workloads/connect"
 )
 
@@ -75,22 +76,9 @@ func (s sweep) coordinated(ctx context.Context) error {
 }
 
 // untilGone repeats a round until it returns nil, ctx ends, or a permission is missing.
-func untilGone(ctx context.Context, round func(context.Context) error) (last error) {
-	for {
-		err := round(ctx)
-		switch {
-		case err == nil, errors.Is(err, kerr.GroupAuthorizationFailed), errors.Is(err, kerr.TransactionalIDAuthorizationFailed),
-			errors.Is(err, kerr.ClusterAuthorizationFailed):
-			return err
-		case last == nil || ctx.Err() == nil: // a round that was cut off says less than the one before
-			last = err
-		}
-		select {
-		case <-ctx.Done():
-			return last
-		case <-time.After(removePause):
-		}
-	}
+func untilGone(ctx context.Context, round func(context.Context) error) error {
+	return ctxtime.Retry(ctx, removePause, func() error { return round(ctx) },
+		kerr.GroupAuthorizationFailed, kerr.TransactionalIDAuthorizationFailed, kerr.ClusterAuthorizationFailed)
 }
 
 // abortOpen returns nil once no transaction is listed as open.

@@ -10,6 +10,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/ctxtime"
 	"soak/workloads/connect"
 )
 
@@ -48,10 +49,8 @@ func (w *topicsWatch) run(ctx context.Context) {
 			w.said, w.spoken = now, true
 			w.sink.Event(history.Event{Body: &now})
 		}
-		select {
-		case <-ctx.Done():
+		if ctxtime.Sleep(ctx, min(max(topicsEvery, leastPause*w.took), longestPause)) != nil {
 			return
-		case <-time.After(min(max(topicsEvery, leastPause*w.took), longestPause)):
 		}
 	}
 }

@@ -2,7 +2,9 @@ package attached
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -18,8 +20,7 @@ const ongoing = "Ongoing"
 // still has those of the brokers that answered.
 func (n naming) listOpen(ctx context.Context, client *kgo.Client) (found map[string][]kmsg.ListTransactionsResponseTransactionState, failed error) {
 	found = map[string][]kmsg.ListTransactionsResponseTransactionState{}
-	req := kmsg.NewPtrListTransactionsRequest()
-	req.StateFilters = []string{ongoing, "PrepareCommit", "PrepareAbort", "PrepareEpochFence"}
+	req := request.ListTransactions(ongoing, "PrepareCommit", "PrepareAbort", "PrepareEpochFence")
 	for _, shard := range client.RequestSharded(ctx, req) {
 		if err := request.Err(shard.Resp, shard.Err); err != nil {
 			failed = fmt.Errorf("listing the transactions: %w", err)
@@ -36,13 +37,9 @@ func (n naming) listOpen(ctx context.Context, client *kgo.Client) (found map[str
 
 // fence has the coordinator abort the open transaction of an id, as the start of a successor does.
 func fence(ctx context.Context, client *kgo.Client, id string) error {
-	req := kmsg.NewPtrInitProducerIDRequest()
-	req.TransactionalID, req.TransactionTimeoutMillis = &id, 1000 // no transaction follows
-	resp, err := req.RequestWith(ctx, client)
-	if err == nil && resp.ErrorCode != kerr.ConcurrentTransactions.Code { // the abort has begun
-		err = kerr.ErrorForCode(resp.ErrorCode)
-	}
-	if err != nil {
+	req := request.InitProducerID(id, time.Second) // no transaction follows
+	err := request.Err(client.Request(ctx, req))
+	if err != nil && !errors.Is(err, kerr.ConcurrentTransactions) { // the abort has begun
 		return fmt.Errorf("aborting the transaction of %s: %w", id, err)
 	}
 	return nil

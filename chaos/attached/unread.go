@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/connect"
 )
 
@@ -155,9 +156,7 @@ func failedDisks(ctx context.Context, to *connect.Cluster, brokers []int32) map[
 	defer cancel()
 	failed := map[int32][]string{}
 	for _, id := range brokers {
-		req := kmsg.NewPtrDescribeLogDirsRequest()
-		req.Topics = []kmsg.DescribeLogDirsRequestTopic{} // the disks without what is on them
-		resp, err := req.RequestWith(ctx, client.Broker(int(id)))
+		resp, err := request.DescribeLogDirs().RequestWith(ctx, client.Broker(int(id)))
 		if err != nil {
 			continue
 		}

@@ -56,22 +56,16 @@ func listens(ctx context.Context, addr string) bool {
 // insist runs a command until it works or the broker answers. A paused broker may have been killed
 // by a watchdog: then it has to be started.
 func (b Broker) insist(ctx context.Context, command string, ended bool, addr string) error {
-	var failed error
-	for {
+	return ctxtime.Retry(ctx, tryEvery, func() error {
 		err := once(ctx, command)
 		if !ended && b.Start != "" {
 			_ = once(ctx, b.Start)
 		}
-		if err == nil || addr != "" && ping.Answered(ctx, addr) == nil {
+		if err != nil && addr != "" && ping.Answered(ctx, addr) == nil {
 			return nil
 		}
-		if ctx.Err() == nil || failed == nil { // that the time is up says less than the failure before it
-			failed = err
-		}
-		if ctxtime.Sleep(ctx, tryEvery) != nil {
-			return failed
-		}
-	}
+		return err
+	})
 }
 
 // once runs a command. One that goes on may be the broker itself, and has worked.

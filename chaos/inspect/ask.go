@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos/internal/admin"
+	"soak/history"
 	"soak/internal/kafka/request"
 )
 
@@ -33,12 +33,10 @@ const (
 
 // askTopics learns all topics that the user may see.
 func (l *looker) askTopics(ctx context.Context) error {
-	req := kmsg.NewPtrMetadataRequest() // without topics: all of them
-	answer, err := l.anyBroker(ctx, req)
+	resp, err := request.MetadataOfAll().RequestWith(ctx, l.anyBroker())
 	if err != nil {
 		return fmt.Errorf("asking the cluster for its topics: %w", err)
 	}
-	resp := answer.(*kmsg.MetadataResponse)
 	l.controller, l.c.redpanda = resp.ControllerID, admin.FromRedpanda(resp)
 	if l.c.kraft = l.known(kmsg.DescribeQuorum); l.c.kraft {
 		l.controller = -1
@@ -46,9 +44,8 @@ func (l *looker) askTopics(ctx context.Context) error {
 	if resp.ClusterID != nil {
 		l.c.id = *resp.ClusterID
 	}
-	gone := func(id int32) bool { // since the connection was made
-		return !slices.ContainsFunc(resp.Brokers, func(r kmsg.MetadataResponseBroker) bool { return r.NodeID == id })
-	}
+	live := request.BrokerIDs(resp)
+	gone := func(id int32) bool { return !slices.Contains(live, id) } // since the connection was made
 	l.c.brokers = slices.DeleteFunc(l.c.brokers, func(b Broker) bool { return gone(b.ID) })
 	l.c.silent = slices.DeleteFunc(l.c.silent, func(s silent) bool { return gone(s.id) })
 	for _, t := range resp.Topics {
@@ -69,7 +66,7 @@ func (l *looker) askTopics(ctx context.Context) error {
 
 // askHidden finds out whether there may be topics that the user does not see.
 func (l *looker) askHidden(ctx context.Context) {
-	switch hidden, err := admin.TopicsHidden(ctx, requestFunc(l.anyBroker)); {
+	switch hidden, err := admin.TopicsHidden(ctx, l.anyBroker()); {
 	case err != nil:
 		l.gapOf(hiddenTopics, err, seeTopics)
 	case hidden:
@@ -83,7 +80,7 @@ func (l *looker) askQuorum(ctx context.Context) {
 		return // ZooKeeper, or another server: then Metadata names the controller
 	}
 	var err error
-	switch l.c.quorum, err = admin.DescribeQuorum(ctx, requestFunc(l.anyBroker)); {
+	switch l.c.quorum, err = admin.DescribeQuorum(ctx, l.anyBroker()); {
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, kerr.RequestTimedOut):
 		l.c.headless = true
 	case err != nil:
@@ -96,38 +93,27 @@ func (l *looker) askMoving(ctx context.Context) {
 	if !l.known(kmsg.ListPartitionReassignments) {
 		return
 	}
-	resp, err := l.listReassignments(ctx)
-	if err == nil {
-		err = kerr.ErrorForCode(resp.ErrorCode)
+	controller := l.anyBroker()
+	if l.controller >= 0 { // only KRaft brokers forward this request
+		controller = l.broker(l.controller)
 	}
-	if err != nil {
+	req := request.ListPartitionReassignments(request.DefaultTimeoutMillis)
+	resp, err := req.RequestWith(ctx, controller)
+	if err := request.Err(resp, err); err != nil {
 		l.gapOf("reassignments that are under way", err, seeCluster)
 		return
 	}
-	l.c.moving = map[place]move{}
-	for _, t := range resp.Topics {
-		for _, p := range t.Partitions {
-			l.c.moving[place{t.Topic, p.Partition}] = move{adding: len(p.AddingReplicas), target: len(p.Replicas) - len(p.RemovingReplicas)}
-		}
+	l.c.moving = map[history.TopicPartition]move{}
+	for p, r := range request.Reassignments(resp) {
+		l.c.moving[p] = move{adding: len(r.AddingReplicas), target: len(r.Replicas) - len(r.RemovingReplicas)}
 	}
-}
-
-// listReassignments asks the controller: only KRaft brokers forward this request.
-func (l *looker) listReassignments(ctx context.Context) (*kmsg.ListPartitionReassignmentsResponse, error) {
-	req := kmsg.NewPtrListPartitionReassignmentsRequest() // without topics: all of them
-	if l.controller < 0 {
-		return req.RequestWith(ctx, requestFunc(l.anyBroker))
-	}
-	return req.RequestWith(ctx, requestFunc(func(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
-		return l.ask(ctx, l.controller, req)
-	}))
 }
 
 // askDefaults learns the settings of each broker.
 func (l *looker) askDefaults(ctx context.Context) {
 	names := slices.Concat(safetySettings, limitSettings, []string{longestTxn, admin.AllowEveryone, roles, cleaner})
 	l.eachBroker(kmsg.DescribeConfigs, func(broker int32) {
-		resources, err := l.settingsOf(ctx, broker, request.DescribeConfigs(kmsg.ConfigResourceTypeBroker, names, strconv.Itoa(int(broker))))
+		resources, err := l.settingsOf(ctx, broker, request.DescribeBrokerConfigs(names, broker))
 		if err == nil {
 			err = kerr.ErrorForCode(resources[0].ErrorCode)
 		}
@@ -150,15 +136,14 @@ func (l *looker) askDefaults(ctx context.Context) {
 
 // settingsOf asks a broker for settings. There are as many answers as questions.
 func (l *looker) settingsOf(ctx context.Context, broker int32, req *kmsg.DescribeConfigsRequest) ([]kmsg.DescribeConfigsResponseResource, error) {
-	answer, err := l.ask(ctx, broker, req)
+	resp, err := req.RequestWith(ctx, l.broker(broker))
 	if err != nil {
 		return nil, err
 	}
-	resources := answer.(*kmsg.DescribeConfigsResponse).Resources
-	if len(resources) != len(req.Resources) {
-		return nil, fmt.Errorf("broker %d answers %d of %d questions about settings", broker, len(resources), len(req.Resources))
+	if len(resp.Resources) != len(req.Resources) {
+		return nil, fmt.Errorf("broker %d answers %d of %d questions about settings", broker, len(resp.Resources), len(req.Resources))
 	}
-	return resources, nil
+	return resp.Resources, nil
 }
 
 func valueOf(s kmsg.DescribeConfigsResponseResourceConfig) string {
@@ -200,7 +185,7 @@ func (l *looker) askSettingsOf(ctx context.Context, broker int32, some []topic) 
 		names[i], at[some[i].name] = some[i].name, &some[i]
 	}
 	keys := []string{unclean, minISR, cleanup, throttledFrom, throttledTo}
-	answers, err := l.settingsOf(ctx, broker, request.DescribeConfigs(kmsg.ConfigResourceTypeTopic, keys, names...))
+	answers, err := l.settingsOf(ctx, broker, request.DescribeTopicConfigs(keys, names...))
 	if err != nil {
 		l.gapOf(topicSettings, err, readTopics)
 		return
@@ -225,11 +210,9 @@ func (l *looker) askSettingsOf(ctx context.Context, broker int32, some []topic) 
 // askDisks learns how full the disks are, and which have failed.
 func (l *looker) askDisks(ctx context.Context) {
 	l.eachBroker(kmsg.DescribeLogDirs, func(broker int32) {
-		req := kmsg.NewPtrDescribeLogDirsRequest()
-		req.Topics = []kmsg.DescribeLogDirsRequestTopic{} // the disks without what is on them
-		answer, err := l.ask(ctx, broker, req)
+		resp, err := request.DescribeLogDirs().RequestWith(ctx, l.broker(broker))
 		if err == nil {
-			err = kerr.ErrorForCode(answer.(*kmsg.DescribeLogDirsResponse).ErrorCode)
+			err = kerr.ErrorForCode(resp.ErrorCode)
 		}
 		if err != nil {
 			l.gapOf("the disks", err, seeCluster)
@@ -237,7 +220,7 @@ func (l *looker) askDisks(ctx context.Context) {
 		}
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		for _, d := range answer.(*kmsg.DescribeLogDirsResponse).Dirs {
+		for _, d := range resp.Dirs {
 			l.c.disks = append(l.c.disks, disk{broker: broker, path: d.Dir, failed: d.ErrorCode == kerr.KafkaStorageError.Code, total: d.TotalBytes, usable: d.UsableBytes})
 		}
 	})

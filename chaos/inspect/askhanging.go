@@ -12,6 +12,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/internal/kafka/request"
 )
 
 // No transaction may last longer than this setting of the brokers.
@@ -44,14 +47,14 @@ func (l *looker) askHanging(ctx context.Context) {
 	}
 	if blind = cmp.Or(blind, l.unseenCoordinators(ctx)); blind != nil {
 		first := slices.MinFunc(slices.Collect(maps.Keys(old)), compareTxns)
-		l.gapOf(fmt.Sprintf("%s (%s, first in %s)", hangingGap, count(len(old), "old open one"), first.place), blind, seeTransactions)
+		l.gapOf(fmt.Sprintf("%s (%s, first in %s)", hangingGap, count(len(old), "old open one"), first.TopicPartition), blind, seeTransactions)
 		return
 	}
 	l.c.hanging = old
 }
 
 func compareTxns(a, b openTxn) int {
-	return cmp.Or(cmp.Compare(a.topic, b.topic), cmp.Compare(a.partition, b.partition), cmp.Compare(a.start, b.start))
+	return cmp.Or(request.ComparePartitions(a.TopicPartition, b.TopicPartition), cmp.Compare(a.start, b.start))
 }
 
 // longestTxn is the longest that any broker allows.
@@ -85,50 +88,47 @@ func (l *looker) dropKnown(ctx context.Context, open opened) (blind error) {
 		blind = cmp.Or(blind, err)
 		for _, s := range states {
 			blind = cmp.Or(blind, kerr.ErrorForCode(s.ErrorCode))
-			maps.DeleteFunc(open, func(t openTxn, _ time.Time) bool { return t.producer == s.ProducerID && includes(s, t.place) })
+			maps.DeleteFunc(open, func(t openTxn, _ time.Time) bool { return t.producer == s.ProducerID && includes(s, t.TopicPartition) })
 		}
 	})
 	return blind
 }
 
 // includes reports whether the coordinator will write a marker to a partition.
-func includes(s kmsg.DescribeTransactionsResponseTransactionState, p place) bool {
+func includes(s kmsg.DescribeTransactionsResponseTransactionState, p history.TopicPartition) bool {
 	return slices.ContainsFunc(s.Topics, func(t kmsg.DescribeTransactionsResponseTransactionStateTopic) bool {
-		return t.Topic == p.topic && slices.Contains(t.Partitions, p.partition)
+		return t.Topic == p.Topic && slices.Contains(t.Partitions, p.Partition)
 	})
 }
 
 // coordinated asks a broker for the transactions of those producers that it coordinates.
 func (l *looker) coordinated(ctx context.Context, broker int32, producers []int64) ([]kmsg.DescribeTransactionsResponseTransactionState, error) {
-	list := kmsg.NewPtrListTransactionsRequest()
+	list := request.ListTransactions()
 	list.ProducerIDFilters = producers
-	answer, err := l.ask(ctx, broker, list)
+	listed, err := list.RequestWith(ctx, l.broker(broker))
+	if err := request.Err(listed, err); err != nil || len(listed.TransactionStates) == 0 {
+		return nil, err
+	}
+	var ids []string
+	for _, t := range listed.TransactionStates {
+		ids = append(ids, t.TransactionalID)
+	}
+	described, err := request.DescribeTransactions(ids...).RequestWith(ctx, l.broker(broker))
 	if err != nil {
 		return nil, err
 	}
-	listed := answer.(*kmsg.ListTransactionsResponse)
-	if listed.ErrorCode != 0 || len(listed.TransactionStates) == 0 {
-		return nil, kerr.ErrorForCode(listed.ErrorCode)
-	}
-	describe := kmsg.NewPtrDescribeTransactionsRequest()
-	for _, t := range listed.TransactionStates {
-		describe.TransactionalIDs = append(describe.TransactionalIDs, t.TransactionalID)
-	}
-	if answer, err = l.ask(ctx, broker, describe); err != nil {
-		return nil, err
-	}
-	return answer.(*kmsg.DescribeTransactionsResponse).TransactionStates, nil
+	return described.TransactionStates, nil
 }
 
 // stillOpen asks the leaders again.
 func (l *looker) stillOpen(ctx context.Context, before opened) opened {
-	suspect := map[place]bool{}
+	suspect := map[history.TopicPartition]bool{}
 	for t := range before {
-		suspect[t.place] = true
+		suspect[t.TopicPartition] = true
 	}
 	still := opened{}
 	l.eachBroker(kmsg.DescribeProducers, func(broker int32) {
-		now := l.openAt(ctx, broker, slices.DeleteFunc(l.c.ledBy(broker), func(p place) bool { return !suspect[p] }))
+		now := l.openAt(ctx, broker, slices.DeleteFunc(l.c.ledBy(broker), func(p history.TopicPartition) bool { return !suspect[p] }))
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		for t, last := range now {
@@ -147,16 +147,12 @@ func (l *looker) unseenCoordinators(ctx context.Context) error {
 	if l.c.redpanda {
 		return errors.New("they are not judged on Redpanda")
 	}
-	req := kmsg.NewPtrDescribeTransactionsRequest()
-	req.TransactionalIDs = []string{absentID}
-	resp, err := req.RequestWith(ctx, requestFunc(l.anyBroker))
+	resp, err := request.DescribeTransactions(absentID).RequestWith(ctx, l.anyBroker())
 	if err != nil {
 		return err
 	}
-	for _, s := range resp.TransactionStates {
-		if s.ErrorCode == kerr.TransactionalIDAuthorizationFailed.Code {
-			return kerr.TransactionalIDAuthorizationFailed
-		}
+	if slices.Contains(request.Codes(resp), kerr.TransactionalIDAuthorizationFailed.Code) {
+		return kerr.TransactionalIDAuthorizationFailed
 	}
 	i := slices.IndexFunc(l.c.topics, func(t topic) bool { return t.name == transTopic })
 	if i < 0 {
@@ -167,7 +163,7 @@ func (l *looker) unseenCoordinators(ctx context.Context) error {
 	}
 	for _, p := range l.c.topics[i].partitions {
 		if !slices.ContainsFunc(l.c.brokers, func(b Broker) bool { return b.ID == p.leader }) {
-			return fmt.Errorf("the coordinator of %s is away", place{transTopic, p.id})
+			return fmt.Errorf("the coordinator of %s is away", l.c.topics[i].at(p.id))
 		}
 	}
 	return nil

@@ -9,6 +9,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/internal/kafka/request"
 )
 
 // The permissions that the search for hanging transactions needs, and its gap.
@@ -20,7 +23,7 @@ const (
 
 // openTxn is a transaction as the leader of a partition knows it.
 type openTxn struct {
-	place
+	history.TopicPartition
 	producer int64
 	start    int64 // offset of its first record
 }
@@ -45,7 +48,7 @@ func (l *looker) askOpen(ctx context.Context) {
 
 // unstable leaves out the partitions that surely have no old open transaction. Most are such, and
 // their producers are many, and take a further permission to list.
-func (l *looker) unstable(ctx context.Context, broker int32, places []place) []place {
+func (l *looker) unstable(ctx context.Context, broker int32, places []history.TopicPartition) []history.TopicPartition {
 	const (
 		uncommitted, committed = 0, 1
 		isolatedSince          = 2 // this version of ListOffsets came with transactions
@@ -55,7 +58,7 @@ func (l *looker) unstable(ctx context.Context, broker int32, places []place) []p
 	}
 	// The end comes first, so that records which arrive in between do not look unstable.
 	ends, err := l.ends(ctx, broker, places, uncommitted)
-	var stable map[place]int64
+	var stable map[history.TopicPartition]int64
 	if err == nil {
 		stable, err = l.ends(ctx, broker, places, committed)
 	}
@@ -63,7 +66,7 @@ func (l *looker) unstable(ctx context.Context, broker int32, places []place) []p
 		l.gapOf(hangingGap, err, "")
 		return nil
 	}
-	return slices.DeleteFunc(places, func(p place) bool {
+	return slices.DeleteFunc(places, func(p history.TopicPartition) bool {
 		end, endKnown := ends[p]
 		last, lastKnown := stable[p]
 		return endKnown && lastKnown && last >= end
@@ -71,44 +74,24 @@ func (l *looker) unstable(ctx context.Context, broker int32, places []place) []p
 }
 
 // ends lists how far consumers may read. Partitions with an error are missing.
-func (l *looker) ends(ctx context.Context, broker int32, places []place, isolation int8) (map[place]int64, error) {
-	const latest = -1
-	req := kmsg.NewPtrListOffsetsRequest()
+func (l *looker) ends(ctx context.Context, broker int32, places []history.TopicPartition, isolation int8) (map[history.TopicPartition]int64, error) {
+	req := request.ListOffsets(request.Latest, places...)
 	req.IsolationLevel = isolation
-	for name, ids := range byTopic(places) {
-		t := kmsg.ListOffsetsRequestTopic{Topic: name}
-		for _, id := range ids {
-			p := kmsg.NewListOffsetsRequestTopicPartition()
-			p.Partition, p.Timestamp = id, latest
-			t.Partitions = append(t.Partitions, p)
-		}
-		req.Topics = append(req.Topics, t)
-	}
-	answer, err := l.ask(ctx, broker, req)
+	resp, err := l.ask(ctx, broker, req)
 	if err != nil {
 		return nil, err
 	}
-	ends := map[place]int64{}
-	for _, t := range answer.(*kmsg.ListOffsetsResponse).Topics {
-		for _, p := range t.Partitions {
-			if p.ErrorCode == 0 {
-				ends[place{t.Topic, p.Partition}] = p.Offset
-			}
+	ends := map[history.TopicPartition]int64{}
+	for _, p := range request.ReadListOffsets(resp) {
+		if p.Result.ErrorCode == 0 {
+			ends[p.TopicPartition] = p.Result.Offset
 		}
 	}
 	return ends, nil
 }
 
-func byTopic(places []place) map[string][]int32 {
-	ids := map[string][]int32{}
-	for _, p := range places {
-		ids[p.topic] = append(ids[p.topic], p.partition)
-	}
-	return ids
-}
-
 // openAt asks a leader for the open transactions of some partitions.
-func (l *looker) openAt(ctx context.Context, broker int32, places []place) opened {
+func (l *looker) openAt(ctx context.Context, broker int32, places []history.TopicPartition) opened {
 	if len(places) == 0 {
 		return nil
 	}
@@ -116,25 +99,21 @@ func (l *looker) openAt(ctx context.Context, broker int32, places []place) opene
 		l.gap(hangingGap, "transactions are open, and the cluster does not know DescribeProducers", "")
 		return nil
 	}
-	req := kmsg.NewPtrDescribeProducersRequest()
-	for name, ids := range byTopic(places) {
-		req.Topics = append(req.Topics, kmsg.DescribeProducersRequestTopic{Topic: name, Partitions: ids})
-	}
-	answer, err := l.ask(ctx, broker, req)
+	resp, err := l.ask(ctx, broker, request.DescribeProducers(places...))
 	if err != nil {
 		l.gapOf(hangingGap, err, readOpen)
 		return nil
 	}
 	found := opened{}
-	for _, t := range answer.(*kmsg.DescribeProducersResponse).Topics {
-		for _, p := range t.Partitions {
-			if err := kerr.ErrorForCode(p.ErrorCode); err != nil && !errors.Is(err, kerr.UnknownTopicOrPartition) { // deleted meanwhile
-				l.gapOf(hangingGap, err, readOpen)
-			}
-			for _, producer := range p.ActiveProducers {
-				if producer.CurrentTxnStartOffset >= 0 {
-					found[openTxn{place{t.Topic, p.Partition}, producer.ProducerID, producer.CurrentTxnStartOffset}] = time.UnixMilli(producer.LastTimestamp)
-				}
+	for _, p := range request.ReadDescribeProducers(resp) {
+		err := kerr.ErrorForCode(p.Result.ErrorCode)
+		if err != nil && !errors.Is(err, kerr.UnknownTopicOrPartition) { // deleted meanwhile
+			l.gapOf(hangingGap, err, readOpen)
+		}
+		for _, producer := range p.Result.ActiveProducers {
+			if producer.CurrentTxnStartOffset >= 0 {
+				txn := openTxn{p.TopicPartition, producer.ProducerID, producer.CurrentTxnStartOffset}
+				found[txn] = time.UnixMilli(producer.LastTimestamp)
 			}
 		}
 	}

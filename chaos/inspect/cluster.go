@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"soak/chaos/internal/admin"
+	"soak/history"
 )
 
 // cluster is what the brokers answered, before anything is judged.
@@ -23,15 +24,15 @@ type cluster struct {
 	pinned   map[int32]map[string]bool // those that were set for this broker alone while it ran
 	quorum   *admin.Quorum             // nil: ZooKeeper, another server, or not readable
 	disks    []disk
-	headless bool           // the brokers reach no controller
-	moving   map[place]move // partitions under reassignment; nil: not readable
+	headless bool                            // the brokers reach no controller
+	moving   map[history.TopicPartition]move // partitions under reassignment; nil: not readable
 	hanging  opened
 
 	certificates map[int32]*x509.Certificate // the first to expire in each broker's chain, or nil
 	unused       []safetyFeature             // supported, and not finalized
 
-	controller settings                   // of the active controller, if it is no broker; nil: unknown
-	placed     map[int32]map[place]string // the disks of some replicas, by broker
+	controller settings                                    // of the active controller, if it is no broker; nil: unknown
+	placed     map[int32]map[history.TopicPartition]string // the disks of some replicas, by broker
 }
 
 // silent is a broker that the others take for one that is up, and that does not answer.
@@ -56,13 +57,10 @@ type partition struct {
 	offline       []int32 // replicas whose broker or disk is away
 }
 
-// place names a partition.
-type place struct {
-	topic     string
-	partition int32
+// at names one of the topic's partitions.
+func (t *topic) at(partition int32) history.TopicPartition {
+	return history.TopicPartition{Topic: t.name, Partition: partition}
 }
-
-func (p place) String() string { return p.topic + "-" + strconv.Itoa(int(p.partition)) }
 
 // settings are values by name.
 type settings map[string]string
@@ -77,7 +75,7 @@ type move struct {
 func (c *cluster) noteTargets() {
 	for _, t := range c.topics {
 		for i, p := range t.partitions {
-			t.partitions[i].target = cmp.Or(c.moving[place{t.name, p.id}].target, len(p.replicas))
+			t.partitions[i].target = cmp.Or(c.moving[t.at(p.id)].target, len(p.replicas))
 		}
 	}
 }
@@ -164,11 +162,11 @@ func (c *cluster) where(is func(t *topic) bool) []string {
 }
 
 // ledBy lists the partitions that a broker leads.
-func (c *cluster) ledBy(broker int32) (places []place) {
+func (c *cluster) ledBy(broker int32) (places []history.TopicPartition) {
 	for _, t := range c.topics {
 		for _, p := range t.partitions {
 			if p.leader == broker {
-				places = append(places, place{t.name, p.id})
+				places = append(places, t.at(p.id))
 			}
 		}
 	}

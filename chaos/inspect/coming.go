@@ -10,8 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
+	"soak/internal/kafka/request"
 )
 
 // These checks are about failures that need no fault: time or a reboot brings them.
@@ -98,27 +97,17 @@ func (l *looker) askFeatures(ctx context.Context) {
 	if !l.c.kraft {
 		return
 	}
-	req := kmsg.NewPtrApiVersionsRequest()
-	req.ClientSoftwareName, req.ClientSoftwareVersion = "soak", "1"
-	resp, err := req.RequestWith(ctx, requestFunc(l.anyBroker))
-	if err == nil {
-		err = kerr.ErrorForCode(resp.ErrorCode)
-	}
-	if err != nil {
+	resp, err := request.APIVersions(0).RequestWith(ctx, l.anyBroker())
+	if err := request.Err(resp, err); err != nil {
 		l.gapOf("the feature levels", err, "")
 		return
 	}
 	if resp.FinalizedFeaturesEpoch < 0 {
 		return
 	}
+	supported, finalized := request.SupportedFeatures(resp), request.FinalizedFeatures(resp)
 	for _, f := range safetyFeatures {
-		supported := slices.ContainsFunc(resp.SupportedFeatures, func(s kmsg.ApiVersionsResponseSupportedFeature) bool {
-			return s.Name == f.name && s.MaxVersion >= f.level
-		})
-		finalized := slices.ContainsFunc(resp.FinalizedFeatures, func(s kmsg.ApiVersionsResponseFinalizedFeature) bool {
-			return s.Name == f.name && s.MaxVersionLevel >= f.level
-		})
-		if supported && !finalized {
+		if supported[f.name] >= f.level && finalized[f.name] < f.level {
 			l.c.unused = append(l.c.unused, f)
 		}
 	}

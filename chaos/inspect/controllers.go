@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos/internal/admin"
+	"soak/internal/kafka/request"
 )
 
 const roles = "process.roles"
@@ -36,7 +37,7 @@ func (l *looker) askController(ctx context.Context) {
 			return
 		}
 	}
-	answers, _ := admin.Validate(ctx, requestFunc(l.anyBroker), kmsg.CreateTopicsRequestTopic{Topic: unmadeTopic, NumPartitions: 1, ReplicationFactor: -1})
+	answers, _ := admin.Validate(ctx, l.anyBroker(), request.NewTopic(unmadeTopic, 1, -1))
 	if a := answers[unmadeTopic]; a.ErrorCode == 0 && a.ReplicationFactor > 0 {
 		l.c.controller = settings{newReplicas: strconv.Itoa(int(a.ReplicationFactor)), unclean: admin.Validated(a)[unclean]}
 	}

@@ -9,6 +9,9 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/internal/kafka/request"
 )
 
 // Domain is a rack, broker or disk whose failure would do harm now. Partitions that are broken
@@ -47,13 +50,13 @@ func (c *cluster) needs(t *topic, p *partition) int {
 }
 
 // without finds the harm of each domain. domainOf is that of a replica, "" for none.
-func (c *cluster) without(kind string, domainOf func(place, int32) string) map[string]*Domain {
+func (c *cluster) without(kind string, domainOf func(history.TopicPartition, int32) string) map[string]*Domain {
 	all := map[string]*Domain{}
 	for i := range c.topics {
 		t := &c.topics[i]
 		needs := map[int]int{} // by the number of replicas: a topic has thousands of like partitions
 		for j := range t.partitions {
-			p, at := &t.partitions[j], place{t.name, t.partitions[j].id}
+			p, at := &t.partitions[j], t.at(t.partitions[j].id)
 			if needs[len(p.replicas)] == 0 {
 				needs[len(p.replicas)] = c.needs(t, p)
 			}
@@ -120,9 +123,9 @@ func (c *cluster) domains() (all []Domain) {
 			all = append(all, *found[name])
 		}
 	}
-	add("rack", c.without("rack", func(_ place, id int32) string { return rackOf(id) }), c.losesQuorum(rackOf, late))
-	add("broker", c.without("broker", func(_ place, id int32) string { return brokerOf(id) }), c.losesQuorum(brokerOf, late))
-	add("disk", c.without("disk", func(p place, id int32) string { return c.placed[id][p] }), nil)
+	add("rack", c.without("rack", func(_ history.TopicPartition, id int32) string { return rackOf(id) }), c.losesQuorum(rackOf, late))
+	add("broker", c.without("broker", func(_ history.TopicPartition, id int32) string { return brokerOf(id) }), c.losesQuorum(brokerOf, late))
+	add("disk", c.without("disk", func(p history.TopicPartition, id int32) string { return c.placed[id][p] }), nil)
 	return all
 }
 
@@ -141,40 +144,32 @@ func (l *looker) askPlaces(ctx context.Context) {
 	for _, d := range l.c.disks {
 		disks[d.broker]++
 	}
-	needed := map[int32][]place{}
+	needed := map[int32][]history.TopicPartition{}
 	for i := range l.c.topics {
 		t := &l.c.topics[i]
 		for j := range t.partitions {
 			p := &t.partitions[j]
 			for _, id := range p.isr {
 				if disks[id] > 1 && len(p.isr) <= l.c.needs(t, p) {
-					needed[id] = append(needed[id], place{t.name, p.id})
+					needed[id] = append(needed[id], t.at(p.id))
 				}
 			}
 		}
 	}
-	l.c.placed = map[int32]map[place]string{}
+	l.c.placed = map[int32]map[history.TopicPartition]string{}
 	l.eachBroker(kmsg.DescribeLogDirs, func(broker int32) {
 		if len(needed[broker]) == 0 {
 			return
 		}
-		req := kmsg.NewPtrDescribeLogDirsRequest()
-		for name, ids := range byTopic(needed[broker]) {
-			req.Topics = append(req.Topics, kmsg.DescribeLogDirsRequestTopic{Topic: name, Partitions: ids})
-		}
-		answer, err := l.ask(ctx, broker, req)
+		resp, err := request.DescribeLogDirs(needed[broker]...).RequestWith(ctx, l.broker(broker))
 		if err != nil {
 			l.gapOf("what each disk holds", err, seeCluster)
 			return
 		}
-		placed := map[place]string{}
-		for _, d := range answer.(*kmsg.DescribeLogDirsResponse).Dirs {
-			for _, t := range d.Topics {
-				for _, p := range t.Partitions {
-					if !p.IsFuture { // a copy on its way to another disk
-						placed[place{t.Topic, p.Partition}] = fmt.Sprintf("%s of broker %d", d.Dir, broker)
-					}
-				}
+		placed := map[history.TopicPartition]string{}
+		for _, r := range request.StoredReplicas(resp) {
+			if !r.Future {
+				placed[r.TopicPartition] = fmt.Sprintf("%s of broker %d", r.Dir, broker)
 			}
 		}
 		l.mu.Lock()

@@ -115,7 +115,7 @@ func (d Deployment) Judge() (found []history.UnsafeSetting) {
 const mostCopies = 100
 
 func clusterWith(values settings, controllers int) *cluster {
-	c := &cluster{defaults: map[int32]settings{}, moving: map[place]move{}}
+	c := &cluster{defaults: map[int32]settings{}, moving: map[history.TopicPartition]move{}}
 	nodes := func(n int) (ids []int32) {
 		for id := range int32(min(max(n, 1), mostCopies)) {
 			ids = append(ids, id+1)

@@ -21,14 +21,14 @@ func hangingTransactions(c *cluster) *Finding {
 		Fix:   "Abort it, which discards its records in that partition. That takes a super user, or one who already has ClusterAction on the cluster.",
 	}
 	for i, t := range slices.SortedFunc(maps.Keys(c.hanging), compareTxns) {
-		f.Partitions = append(f.Partitions, t.place.String())
+		f.Partitions = append(f.Partitions, t.TopicPartition.String())
 		if i >= mostHanging {
 			continue
 		}
-		f.Details = append(f.Details, fmt.Sprintf("%s: producer %d, open since offset %d, last record of %s", t.place, t.producer, t.start, c.hanging[t].UTC().Format(time.RFC3339)))
-		if strings.Trim(t.topic, topicCharacters) == "" { // the server chose this text
+		f.Details = append(f.Details, fmt.Sprintf("%s: producer %d, open since offset %d, last record of %s", t.TopicPartition, t.producer, t.start, c.hanging[t].UTC().Format(time.RFC3339)))
+		if strings.Trim(t.Topic, topicCharacters) == "" { // the server chose this text
 			// With "=", because a name may begin with a dash.
-			f.Commands = append(f.Commands, fmt.Sprintf("kafka-transactions.sh %s abort --topic=%s --partition %d --start-offset %d", Server, t.topic, t.partition, t.start))
+			f.Commands = append(f.Commands, fmt.Sprintf("kafka-transactions.sh %s abort --topic=%s --partition %d --start-offset %d", Server, t.Topic, t.Partition, t.start))
 		}
 	}
 	if len(c.hanging) > mostHanging {

@@ -9,16 +9,18 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
 )
 
 // fakeTxn is a transaction that is open in a partition. Broker 3 is its coordinator.
 type fakeTxn struct {
 	openTxn
 	age       time.Duration
-	id        string  // "": no coordinator knows its producer
-	included  []place // by its coordinator
-	endsAfter int     // so many answers to DescribeProducers; 0: never
-	missed    int     // so many listings of its coordinator lack it
+	id        string                   // "": no coordinator knows its producer
+	included  []history.TopicPartition // by its coordinator
+	endsAfter int                      // so many answers to DescribeProducers; 0: never
+	missed    int                      // so many listings of its coordinator lack it
 }
 
 // transactions answers the requests about them, and returns nil for any other.
@@ -34,7 +36,7 @@ func (f *fake) transactions(broker int32, req kmsg.Request, code int16) kmsg.Res
 			for _, p := range t.Partitions {
 				end := int64(1000)
 				for _, txn := range f.txns {
-					if req.IsolationLevel == 1 && txn.place == (place{t.Topic, p.Partition}) {
+					if req.IsolationLevel == 1 && txn.TopicPartition == (history.TopicPartition{Topic: t.Topic, Partition: p.Partition}) {
 						end = min(end, txn.start)
 					}
 				}
@@ -48,7 +50,7 @@ func (f *fake) transactions(broker int32, req kmsg.Request, code int16) kmsg.Res
 		for _, t := range req.Topics {
 			answer := kmsg.DescribeProducersResponseTopic{Topic: t.Topic}
 			for _, id := range t.Partitions {
-				answer.Partitions = append(answer.Partitions, f.producers(place{t.Topic, id}, code))
+				answer.Partitions = append(answer.Partitions, f.producers(history.TopicPartition{Topic: t.Topic, Partition: id}, code))
 			}
 			resp.Topics = append(resp.Topics, answer)
 		}
@@ -71,7 +73,7 @@ func (f *fake) transactions(broker int32, req kmsg.Request, code int16) kmsg.Res
 			if i := slices.IndexFunc(f.txns, func(t *fakeTxn) bool { return t.id == id }); i >= 0 && broker == 3 {
 				s.ErrorCode, s.ProducerID = code, f.txns[i].producer
 				for _, p := range f.txns[i].included {
-					s.Topics = append(s.Topics, kmsg.DescribeTransactionsResponseTransactionStateTopic{Topic: p.topic, Partitions: []int32{p.partition}})
+					s.Topics = append(s.Topics, kmsg.DescribeTransactionsResponseTransactionStateTopic{Topic: p.Topic, Partitions: []int32{p.Partition}})
 				}
 			}
 			resp.TransactionStates = append(resp.TransactionStates, s)
@@ -81,15 +83,15 @@ func (f *fake) transactions(broker int32, req kmsg.Request, code int16) kmsg.Res
 	return nil
 }
 
-func (f *fake) producers(at place, code int16) kmsg.DescribeProducersResponseTopicPartition {
-	p := kmsg.DescribeProducersResponseTopicPartition{Partition: at.partition, ErrorCode: code}
+func (f *fake) producers(at history.TopicPartition, code int16) kmsg.DescribeProducersResponseTopicPartition {
+	p := kmsg.DescribeProducersResponseTopicPartition{Partition: at.Partition, ErrorCode: code}
 	if code != 0 {
 		return p
 	}
 	type producer = kmsg.DescribeProducersResponseTopicPartitionActiveProducer
 	p.ActiveProducers = []producer{{ProducerID: 99, CurrentTxnStartOffset: -1}} // an old one without transactions
 	for _, txn := range f.txns {
-		if txn.place != at {
+		if txn.TopicPartition != at {
 			continue
 		}
 		start := txn.start
@@ -103,7 +105,7 @@ func (f *fake) producers(at place, code int16) kmsg.DescribeProducersResponseTop
 
 // Each case begins with a transaction of an hour ago in orders-1, which no coordinator knows.
 func TestHangingTransactions(t *testing.T) {
-	here, other := place{"orders", 1}, place{"orders", 0}
+	here, other := history.TopicPartition{Topic: "orders", Partition: 1}, history.TopicPartition{Topic: "orders", Partition: 0}
 	const hangs = "kafka-transactions.sh " + Server + " abort --topic=orders --partition 1 --start-offset 40"
 	for _, c := range []struct {
 		name       string
@@ -112,16 +114,18 @@ func TestHangingTransactions(t *testing.T) {
 	}{
 		{"no coordinator knows its producer", func(*fake, *fakeTxn) {}, hangs, ""},
 		{"its coordinator has ended it", func(_ *fake, t *fakeTxn) { t.id = "shop" }, hangs, ""},
-		{"its producer goes on elsewhere", func(_ *fake, t *fakeTxn) { t.id, t.included = "shop", []place{other, {"payments", 1}} }, hangs, ""},
-		{"another producer's is known there", func(f *fake, _ *fakeTxn) {
-			f.txns = append(f.txns, &fakeTxn{openTxn: openTxn{here, 8, 50}, age: time.Hour, id: "long", included: []place{here}})
+		{"its producer goes on elsewhere", func(_ *fake, t *fakeTxn) {
+			t.id, t.included = "shop", []history.TopicPartition{other, {Topic: "payments", Partition: 1}}
 		}, hangs, ""},
-		{"long, and known", func(_ *fake, t *fakeTxn) { t.id, t.included = "shop", []place{here} }, "", ""},
+		{"another producer's is known there", func(f *fake, _ *fakeTxn) {
+			f.txns = append(f.txns, &fakeTxn{openTxn: openTxn{here, 8, 50}, age: time.Hour, id: "long", included: []history.TopicPartition{here}})
+		}, hangs, ""},
+		{"long, and known", func(_ *fake, t *fakeTxn) { t.id, t.included = "shop", []history.TopicPartition{here} }, "", ""},
 		{"young", func(_ *fake, t *fakeTxn) { t.age = 5 * time.Minute }, "", ""},
 		{"older than these brokers allow", func(f *fake, t *fakeTxn) { t.age = 5 * time.Minute; f.setAll(longestTxn, "60000") }, hangs, ""},
 		{"younger than one broker allows", func(f *fake, _ *fakeTxn) { f.setAll(longestTxn, "60000"); f.defaults[2][longestTxn] = "86400000" }, "", ""},
 		{"it ends during the questions", func(_ *fake, t *fakeTxn) { t.id, t.endsAfter = "shop", 1 }, "", ""},
-		{"its coordinator moves", func(_ *fake, t *fakeTxn) { t.id, t.included, t.missed = "shop", []place{here}, 1 }, "", ""},
+		{"its coordinator moves", func(_ *fake, t *fakeTxn) { t.id, t.included, t.missed = "shop", []history.TopicPartition{here}, 1 }, "", ""},
 		{"offsets cannot be listed", func(f *fake, _ *fakeTxn) { f.refused[kmsg.ListOffsets] = kerr.OffsetNotAvailable }, hangs, ""},
 
 		{"no Read", func(f *fake, _ *fakeTxn) { f.refused[kmsg.DescribeProducers] = kerr.TopicAuthorizationFailed }, "", readOpen},
@@ -129,7 +133,7 @@ func TestHangingTransactions(t *testing.T) {
 			f.txns, f.refused[kmsg.DescribeProducers] = nil, kerr.TopicAuthorizationFailed
 		}, "", ""},
 		{"its id is hidden", func(f *fake, t *fakeTxn) {
-			t.id, t.included, f.refused[kmsg.DescribeTransactions] = "shop", []place{here}, kerr.TransactionalIDAuthorizationFailed
+			t.id, t.included, f.refused[kmsg.DescribeTransactions] = "shop", []history.TopicPartition{here}, kerr.TransactionalIDAuthorizationFailed
 		}, "", "(1 old open one, first in orders-1) permission is missing " + seeTransactions},
 		{"a coordinator loads", func(f *fake, _ *fakeTxn) { f.refused[kmsg.ListTransactions] = kerr.CoordinatorLoadInProgress }, "", "COORDINATOR_LOAD_IN_PROGRESS"},
 		{"a coordinator is silent", func(f *fake, _ *fakeTxn) { f.open = map[kmsg.Key]bool{kmsg.ListTransactions: true} }, "", "no answer in time"},
@@ -160,9 +164,9 @@ func TestHangingTransactions(t *testing.T) {
 }
 
 func TestHangingTransactionsGetFewAndSafeCommands(t *testing.T) {
-	c := &cluster{hanging: opened{{place: place{"a; reboot", 0}}: {}}}
+	c := &cluster{hanging: opened{{TopicPartition: history.TopicPartition{Topic: "a; reboot", Partition: 0}}: {}}}
 	for i := range 30 {
-		c.hanging[openTxn{place: place{fmt.Sprint("t", i), 0}}] = time.Time{}
+		c.hanging[openTxn{TopicPartition: history.TopicPartition{Topic: fmt.Sprint("t", i), Partition: 0}}] = time.Time{}
 	}
 	f := hangingTransactions(c)
 	if len(f.Partitions) != 31 || len(f.Commands) != mostHanging-1 || strings.Contains(fmt.Sprint(f.Commands), "reboot") {

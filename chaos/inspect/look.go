@@ -180,8 +180,17 @@ func (f requestFunc) Request(ctx context.Context, req kmsg.Request) (kmsg.Respon
 	return f(ctx, req)
 }
 
-// anyBroker asks one broker after the other, until one answers.
-func (l *looker) anyBroker(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
+// broker sends requests to one broker.
+func (l *looker) broker(id int32) kmsg.Requestor {
+	return requestFunc(func(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
+		return l.ask(ctx, id, req)
+	})
+}
+
+// anyBroker sends requests to one broker after the other, until one responds.
+func (l *looker) anyBroker() kmsg.Requestor { return requestFunc(l.askInTurn) }
+
+func (l *looker) askInTurn(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
 	err, asked := errors.New("no broker knows this request"), 0
 	for _, b := range l.c.brokers {
 		if _, ok := l.Version(b.ID, kmsg.Key(req.Key())); !ok || asked == forwardedBy && forwarded(req.Key()) {

@@ -51,7 +51,7 @@ func (c *cluster) moves() Reassignment {
 	for _, t := range c.topics {
 		for _, p := range t.partitions {
 			// If reassignments could not be listed, any replica out of sync may belong to one.
-			if _, moving := c.moving[place{t.name, p.id}]; moving || len(p.replicas) == 0 || c.moving == nil && len(p.isr) < len(p.replicas) {
+			if _, moving := c.moving[t.at(p.id)]; moving || len(p.replicas) == 0 || c.moving == nil && len(p.isr) < len(p.replicas) {
 				continue
 			}
 			replicas := slices.Clone(p.replicas)

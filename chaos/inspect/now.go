@@ -17,7 +17,7 @@ func (c *cluster) partitionsWhere(is func(*topic, *partition) bool) (places []st
 			if !is(t, p) {
 				continue
 			}
-			places = append(places, place{t.name, p.id}.String())
+			places = append(places, t.at(p.id).String())
 			for _, r := range p.replicas {
 				if !slices.Contains(p.isr, r) || slices.Contains(p.offline, r) {
 					missing = append(missing, r)
@@ -115,7 +115,7 @@ func writesRefused(c *cluster) *Finding {
 func underReplicated(c *cluster) *Finding {
 	last := 0
 	places, missing := c.partitionsWhere(func(t *topic, p *partition) bool {
-		wanted := len(p.replicas) - c.moving[place{t.name, p.id}].adding
+		wanted := len(p.replicas) - c.moving[t.at(p.id)].adding
 		if p.leader < 0 || c.tooFew(t, p) || len(p.isr) >= wanted {
 			return false
 		}

@@ -12,7 +12,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"soak/history"
+	"soak/internal/ctxtime"
 	"soak/internal/decompress"
+	"soak/internal/kafka/request"
 	"soak/internal/tap"
 )
 
@@ -37,9 +39,7 @@ const (
 	fetchID                 = 13 // the first version of Fetch that names a topic by its id, in Kafka since 3.1
 )
 
-const metadataName = "__cluster_metadata"
-
-// metadataTopic is the id of that topic.
+// metadataTopic is the id of request.MetadataTopic.
 var metadataTopic = [16]byte{15: 1}
 
 // reader is where in the log the next fetch begins.
@@ -82,10 +82,7 @@ func Follow(ctx context.Context, c Config) {
 		case said == another, time.Since(heard) > commitTime:
 			i, pause, heard = (i+1)%len(clients), tryEvery, time.Now()
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-		}
+		_ = ctxtime.Sleep(ctx, pause) // the loop checks ctx
 	}
 }
 
@@ -102,11 +99,11 @@ const (
 func (r *reader) fetch(ctx context.Context, from *kgo.Client) (answer, error) {
 	ask, cancel := context.WithTimeout(ctx, askTime)
 	defer cancel()
-	resp, err := r.request().RequestWith(ask, from.SeedBrokers()[0])
-	if err != nil || len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1 {
+	resp, err := r.fetchRequest().RequestWith(ask, from.SeedBrokers()[0])
+	p, found := request.ReadFetch(resp).Sole()
+	if err != nil || !found {
 		return another, nil // it is down, or no controller yet
 	}
-	p := &resp.Topics[0].Partitions[0]
 	if p.CurrentLeader.LeaderEpoch > r.epoch {
 		if p.CurrentLeader.LeaderID < 0 {
 			// Before Kafka 4.0, a controller that is cut off raises its epoch again and again. The
@@ -127,22 +124,18 @@ func (r *reader) fetch(ctx context.Context, from *kgo.Client) (answer, error) {
 		return goesOn, fmt.Errorf("what was committed at offset %d is gone", r.next)
 	}
 	before := r.next
-	if err := r.take(p); err != nil || r.next > before || len(p.RecordBatches) == 0 {
+	if err := r.take(&p); err != nil || r.next > before || len(p.RecordBatches) == 0 {
 		return goesOn, err
 	}
 	return uncommitted, nil
 }
 
-func (r *reader) request() *kmsg.FetchRequest {
-	req := kmsg.NewPtrFetchRequest()
-	req.ReplicaID, req.MaxWaitMillis, req.MinBytes, req.MaxBytes = -1, int32(fetchTime.Milliseconds()), 1, fetchSize
-	req.SessionEpoch = -1
-	t := kmsg.NewFetchRequestTopic()
-	t.Topic, t.TopicID = metadataName, metadataTopic
-	p := kmsg.NewFetchRequestTopicPartition()
-	p.CurrentLeaderEpoch, p.FetchOffset, p.LastFetchedEpoch, p.PartitionMaxBytes = r.epoch, r.next, r.fetched, fetchSize
-	t.Partitions = append(t.Partitions, p)
-	req.Topics = append(req.Topics, t)
+func (r *reader) fetchRequest() *kmsg.FetchRequest {
+	req := request.Fetch(fetchSize)
+	req.MaxWaitMillis, req.MinBytes = int32(fetchTime.Milliseconds()), 1
+	p := request.AddToFetch(req, history.TopicPartition{Topic: request.MetadataTopic}, r.next, fetchSize)
+	p.CurrentLeaderEpoch, p.LastFetchedEpoch = r.epoch, r.fetched
+	req.Topics[0].TopicID = metadataTopic
 	return req
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"soak/history"
 	"soak/internal/decompress"
+	"soak/internal/kafka/request"
 )
 
 // causeSnapshot marks a change that stands for entries which the controllers had already dropped.
@@ -56,12 +57,8 @@ func (r *reader) restore(ctx context.Context, from *kgo.Client, id snapshotID) (
 // download reads a snapshot piece by piece.
 func (r *reader) download(ctx context.Context, from *kgo.Client, id snapshotID) (data []byte, whole bool) {
 	for {
-		p := kmsg.NewFetchSnapshotRequestTopicPartition()
-		p.CurrentLeaderEpoch, p.Position = r.epoch, int64(len(data))
-		p.SnapshotID.EndOffset, p.SnapshotID.Epoch = id.EndOffset, id.Epoch
-		req := kmsg.NewPtrFetchSnapshotRequest()
-		req.ReplicaID, req.MaxBytes = -1, fetchSize
-		req.Topics = []kmsg.FetchSnapshotRequestTopic{{Topic: metadataName, Partitions: []kmsg.FetchSnapshotRequestTopicPartition{p}}}
+		position := int64(len(data))
+		req := request.FetchSnapshot(request.SnapshotID(id), r.epoch, position, fetchSize)
 		ask, cancel := context.WithTimeout(ctx, askTime)
 		resp, err := req.RequestWith(ask, from.SeedBrokers()[0])
 		cancel()
@@ -69,7 +66,7 @@ func (r *reader) download(ctx context.Context, from *kgo.Client, id snapshotID) 
 			return nil, false
 		}
 		piece := &resp.Topics[0].Partitions[0]
-		if piece.ErrorCode != 0 || piece.Position != p.Position || len(piece.Bytes) == 0 || piece.Size > maxSnapshot {
+		if piece.ErrorCode != 0 || piece.Position != position || len(piece.Bytes) == 0 || piece.Size > maxSnapshot {
 			return nil, false
 		}
 		if data = append(data, piece.Bytes...); int64(len(data)) >= piece.Size {

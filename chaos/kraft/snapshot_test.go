@@ -12,6 +12,7 @@ import (
 
 	"soak/broker/partlog/batch/batchtest"
 	"soak/history"
+	"soak/internal/kafka/request"
 )
 
 // snapshotPiece answers a FetchSnapshot request with 50 bytes at most.
@@ -26,7 +27,7 @@ func (c *controller) snapshotPiece(version int16, body []byte) kmsg.Response {
 	p.Size, p.Position, p.Bytes = int64(len(all)), from, all[from:min(from+50, int64(len(all)))]
 	resp := kmsg.NewPtrFetchSnapshotResponse()
 	resp.SetVersion(version)
-	resp.Topics = []kmsg.FetchSnapshotResponseTopic{{Topic: metadataName, Partitions: []kmsg.FetchSnapshotResponseTopicPartition{p}}}
+	resp.Topics = []kmsg.FetchSnapshotResponseTopic{{Topic: request.MetadataTopic, Partitions: []kmsg.FetchSnapshotResponseTopicPartition{p}}}
 	return resp
 }
 

@@ -2,9 +2,7 @@ package outside
 
 import (
 	"context"
-	"net"
 	"slices"
-	"strconv"
 	"sync"
 	"time"
 
@@ -14,6 +12,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/internal/sighting"
 	"soak/internal/ctxtime"
+	"soak/internal/kafka/request"
 	"soak/workloads/connect"
 )
 
@@ -57,8 +56,7 @@ type members struct {
 
 // look reports the brokers that were retired, and returns those that have joined.
 func (m *members) look(ctx context.Context, cluster kmsg.Requestor, broker func(id int32) kmsg.Requestor) (joined []connect.Broker) {
-	own := []kmsg.MetadataRequestTopic{{Topic: &m.topic}}
-	resp, err := metadata(ctx, cluster, own)
+	resp, err := metadata(ctx, cluster, request.Metadata(m.topic))
 	if err != nil {
 		return nil
 	}
@@ -67,15 +65,15 @@ func (m *members) look(ctx context.Context, cluster kmsg.Requestor, broker func(
 			continue
 		}
 		// One that this machine cannot reach would pass for a disturbance.
-		if _, err := metadata(ctx, broker(b.NodeID), own); err == nil {
-			address := net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
+		if _, err := metadata(ctx, broker(b.NodeID), request.Metadata(m.topic)); err == nil {
+			address := request.BrokerAddress(b)
 			joined = append(joined, connect.Broker{ID: b.NodeID, Advertised: address, Address: address})
 		}
 	}
 	gone := slices.DeleteFunc(slices.Clone(m.ids), func(id int32) bool { return !m.seen.Missed(id) || needs(resp, id) })
 	if len(gone) > 0 && time.Since(m.listed) >= allTopicsEvery {
 		m.listed = time.Now()
-		all, err := metadata(ctx, cluster, nil)
+		all, err := metadata(ctx, cluster, request.MetadataOfAll())
 		for _, id := range gone {
 			if err == nil && !needs(all, id) {
 				m.seen.Retire(id)
@@ -83,15 +81,6 @@ func (m *members) look(ctx context.Context, cluster kmsg.Requestor, broker func(
 		}
 	}
 	return joined
-}
-
-// metadata asks for some topics; nil stands for all.
-func metadata(ctx context.Context, of kmsg.Requestor, topics []kmsg.MetadataRequestTopic) (*kmsg.MetadataResponse, error) {
-	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
-	defer cancel()
-	req := kmsg.NewPtrMetadataRequest()
-	req.Topics = topics
-	return req.RequestWith(ctx, of)
 }
 
 // needs reports whether a cluster may still count on a broker. A response without replicas cannot
@@ -105,5 +94,5 @@ func needs(resp *kmsg.MetadataResponse, id int32) bool {
 			}
 		}
 	}
-	return !shown || slices.ContainsFunc(resp.Brokers, func(b kmsg.MetadataResponseBroker) bool { return b.NodeID == id })
+	return !shown || slices.Contains(request.BrokerIDs(resp), id)
 }

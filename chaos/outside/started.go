@@ -2,16 +2,15 @@ package outside
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
 	"soak/history"
 	"soak/internal/ctxtime"
+	"soak/internal/kafka/request"
 	"soak/workloads/connect"
 )
 
@@ -36,12 +35,11 @@ func awaitListed(ctx context.Context, open Open, brokers []connect.Broker, topic
 	}
 	defer client.Close()
 	for turn := 0; ; turn++ {
-		call, cancel := context.WithTimeout(ctx, pollTimeout)
-		resp, err := kmsg.NewPtrMetadataRequest().RequestWith(call, client.SeedBrokers()[turn%len(addrs)])
-		cancel()
-		named := func(t kmsg.MetadataResponseTopic) bool { return t.Topic != nil && *t.Topic == topic }
+		resp, err := metadata(ctx, client.SeedBrokers()[turn%len(addrs)], request.MetadataOfAll())
+		listed := err == nil && request.TopicMetadata(resp, topic) != nil
 		// Asking all the same is better than never seeing a topic that no list has.
-		if err == nil && slices.ContainsFunc(resp.Topics, named) || time.Duration(turn)*pollEvery > listedWithin || ctxtime.Sleep(ctx, pollEvery) != nil {
+		overdue := time.Duration(turn)*pollEvery > listedWithin
+		if listed || overdue || ctxtime.Sleep(ctx, pollEvery) != nil {
 			return
 		}
 	}

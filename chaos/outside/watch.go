@@ -46,7 +46,7 @@ func poll(ctx context.Context, open Open, b connect.Broker, topic string, seen *
 	every := time.NewTicker(pollEvery)
 	defer every.Stop()
 	for {
-		resp, err := ask(ctx, client, topic)
+		resp, err := metadata(ctx, client.SeedBrokers()[0], request.Metadata(topic))
 		switch {
 		case ctx.Err() != nil:
 			return
@@ -63,11 +63,11 @@ func poll(ctx context.Context, open Open, b connect.Broker, topic string, seen *
 	}
 }
 
-// ask asks the client's one broker for all brokers, and for some topics.
-func ask(ctx context.Context, client *kgo.Client, topics ...string) (*kmsg.MetadataResponse, error) {
+// metadata sends one poll, and waits for pollTimeout at most.
+func metadata(ctx context.Context, to kmsg.Requestor, req *kmsg.MetadataRequest) (*kmsg.MetadataResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
-	return request.Metadata(topics...).RequestWith(ctx, client.SeedBrokers()[0])
+	return req.RequestWith(ctx, to)
 }
 
 // why says in a few words why a broker does not answer, without our own port.

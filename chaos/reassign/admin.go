@@ -1,22 +1,11 @@
 package reassign
 
 import (
-	"cmp"
 	"context"
-	"fmt"
 	"slices"
+
+	"soak/history"
 )
-
-type partition struct {
-	topic  string
-	number int32
-}
-
-func (p partition) String() string { return fmt.Sprintf("%s-%d", p.topic, p.number) }
-
-func (p partition) compare(o partition) int {
-	return cmp.Or(cmp.Compare(p.topic, o.topic), cmp.Compare(p.number, o.number))
-}
 
 // placement is where a partition is. While it moves, replicas holds the old and the new ones.
 type placement struct {
@@ -29,8 +18,8 @@ func (p placement) moving() bool { return len(p.adding)+len(p.removing) > 0 }
 // sight is the cluster at one look.
 type sight struct {
 	alive      []int32 // brokers that the controller has not fenced
-	partitions map[partition]placement
-	inDoubt    []partition // an overdue request may still move them; partitions lacks them
+	partitions map[history.TopicPartition]placement
+	inDoubt    []history.TopicPartition // an overdue request may still move them; partitions lacks them
 }
 
 // lacks reports whether one of the brokers is away.
@@ -45,11 +34,11 @@ type admin interface {
 	look(ctx context.Context) (*sight, error)
 	minInSync(ctx context.Context, topics []string) (map[string]int, error)
 	// sizes are in bytes. Those that no broker tells are missing.
-	sizes(ctx context.Context, brokers []int32) map[partition]int64
+	sizes(ctx context.Context, brokers []int32) map[history.TopicPartition]int64
 	// alter asks for new replicas; nil cancels a move. It returns those that were accepted.
-	alter(ctx context.Context, goals map[partition][]int32) ([]partition, error)
+	alter(ctx context.Context, goals map[history.TopicPartition][]int32) ([]history.TopicPartition, error)
 	// elect asks for the preferred leaders, and returns how many were elected.
-	elect(ctx context.Context, partitions []partition) (int, error)
+	elect(ctx context.Context, partitions []history.TopicPartition) (int, error)
 	// throttle sets the topics' lists. An empty list is removed.
 	throttle(ctx context.Context, topics map[string]throttled) error
 	// limit sets the brokers' rate for throttled replicas, and returns those that took it. 0

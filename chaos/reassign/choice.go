@@ -4,6 +4,8 @@ import (
 	"maps"
 	"slices"
 
+	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
 )
 
@@ -23,30 +25,30 @@ var internalTopics = []string{"__consumer_offsets", "__transaction_state"}
 
 // choose draws the partitions of a fault from those at rest: those with a replica on a target, or
 // any if the targets have none.
-func choose(s *sight, topics []string, targets []int32, sizes map[partition]int64, rand *gen.Rand) []partition {
-	all := slices.DeleteFunc(slices.SortedFunc(maps.Keys(s.partitions), partition.compare), func(p partition) bool {
-		ours := topics == nil || slices.Contains(topics, p.topic) || slices.Contains(internalTopics, p.topic)
+func choose(s *sight, topics []string, targets []int32, sizes map[history.TopicPartition]int64, rand *gen.Rand) []history.TopicPartition {
+	all := slices.DeleteFunc(slices.SortedFunc(maps.Keys(s.partitions), request.ComparePartitions), func(p history.TopicPartition) bool {
+		ours := topics == nil || slices.Contains(topics, p.Topic) || slices.Contains(internalTopics, p.Topic)
 		return !ours || s.partitions[p].moving() || len(s.partitions[p].replicas) == 0
 	})
-	on := slices.DeleteFunc(slices.Clone(all), func(p partition) bool {
+	on := slices.DeleteFunc(slices.Clone(all), func(p history.TopicPartition) bool {
 		return len(without(targets, s.partitions[p].replicas)) == len(targets)
 	})
 	if len(on) == 0 {
 		on = all
 	}
-	var chosen []partition
+	var chosen []history.TopicPartition
 	var bytes int64
 	ofTopic := map[string]int{}
 	for _, p := range shuffled(on, rand) {
 		switch {
 		case len(chosen) == mostPartitions, len(chosen) > 0 && bytes+sizes[p] > mostBytes:
-		case slices.Contains(internalTopics, p.topic) && ofTopic[p.topic] == mostInternal:
+		case slices.Contains(internalTopics, p.Topic) && ofTopic[p.Topic] == mostInternal:
 		default:
 			chosen, bytes = append(chosen, p), bytes+sizes[p]
-			ofTopic[p.topic]++
+			ofTopic[p.Topic]++
 		}
 	}
-	slices.SortFunc(chosen, partition.compare)
+	slices.SortFunc(chosen, request.ComparePartitions)
 	return chosen
 }
 

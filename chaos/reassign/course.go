@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"soak/history"
 	"soak/workloads/gen"
 )
 
@@ -28,7 +29,7 @@ const (
 
 // course takes one partition away from home and back, again and again. It sends nothing itself.
 type course struct {
-	partition
+	history.TopicPartition
 	home []int32
 	away func() []int32
 	rand *gen.Rand

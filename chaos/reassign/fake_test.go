@@ -10,6 +10,8 @@ import (
 	"sync"
 
 	"soak/chaos"
+	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/connect"
 )
 
@@ -17,7 +19,7 @@ import (
 type fake struct {
 	mu         sync.Mutex
 	alive      []int32
-	partitions map[partition]placement
+	partitions map[history.TopicPartition]placement
 	lists      map[string]throttled
 	rates      map[int32]int64
 
@@ -35,9 +37,9 @@ var errDown = errors.New("no controller")
 
 // newFake has three partitions of orders, and one of a topic that is not the run's.
 func newFake(brokers int32) (*fake, *Mover) {
-	f := &fake{lists: map[string]throttled{}, rates: map[int32]int64{}, partitions: map[partition]placement{
-		{"orders", 0}: {replicas: []int32{1, 2, 3}}, {"orders", 1}: {replicas: []int32{2, 3, 1}}, {"orders", 2}: {replicas: []int32{3, 1, 2}},
-		{"other", 0}: {replicas: []int32{1, 2, 3}},
+	f := &fake{lists: map[string]throttled{}, rates: map[int32]int64{}, partitions: map[history.TopicPartition]placement{
+		{Topic: "orders", Partition: 0}: {replicas: []int32{1, 2, 3}}, {Topic: "orders", Partition: 1}: {replicas: []int32{2, 3, 1}}, {Topic: "orders", Partition: 2}: {replicas: []int32{3, 1, 2}},
+		{Topic: "other", Partition: 0}: {replicas: []int32{1, 2, 3}},
 	}}
 	c := Config{Topics: []string{"orders"}, Seed: 1}
 	for id := int32(1); id <= brokers; id++ {
@@ -63,7 +65,7 @@ func (f *fake) look(context.Context) (*sight, error) {
 	}
 	for p, at := range f.partitions {
 		held := func(id int32) bool {
-			return !slices.Contains(f.alive, id) || slices.Contains(strings.Split(f.lists[p.topic].followers, ","), fmt.Sprintf("%d:%d", p.number, id))
+			return !slices.Contains(f.alive, id) || slices.Contains(strings.Split(f.lists[p.Topic].followers, ","), fmt.Sprintf("%d:%d", p.Partition, id))
 		}
 		if !f.stuck && !slices.ContainsFunc(at.adding, held) {
 			f.partitions[p] = placement{replicas: without(at.replicas, at.removing)}
@@ -72,10 +74,10 @@ func (f *fake) look(context.Context) (*sight, error) {
 	return &sight{alive: slices.Clone(f.alive), partitions: maps.Clone(f.partitions)}, nil
 }
 
-func (f *fake) alter(_ context.Context, goals map[partition][]int32) (accepted []partition, _ error) {
+func (f *fake) alter(_ context.Context, goals map[history.TopicPartition][]int32) (accepted []history.TopicPartition, _ error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	for _, p := range slices.SortedFunc(maps.Keys(goals), partition.compare) {
+	for _, p := range slices.SortedFunc(maps.Keys(goals), request.ComparePartitions) {
 		at, goal := f.partitions[p], goals[p]
 		f.goals, accepted = append(f.goals, fmt.Sprint(p, goal)), append(accepted, p)
 		old := without(at.replicas, at.adding)
@@ -116,8 +118,10 @@ func (f *fake) minInSync(context.Context, []string) (map[string]int, error) {
 	return map[string]int{"orders": 2}, nil
 }
 
-func (f *fake) sizes(context.Context, []int32) map[partition]int64 { return nil }
+func (f *fake) sizes(context.Context, []int32) map[history.TopicPartition]int64 { return nil }
 
-func (f *fake) elect(_ context.Context, all []partition) (int, error) { return len(all), nil }
+func (f *fake) elect(_ context.Context, all []history.TopicPartition) (int, error) {
+	return len(all), nil
+}
 
 func (f *fake) close() {}

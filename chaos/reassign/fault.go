@@ -69,7 +69,7 @@ func (f *fault) prepare(ctx context.Context) error {
 	}
 	lists := map[string]throttled{}
 	for _, p := range chosen {
-		lists[p.topic] = throttled{}
+		lists[p.Topic] = throttled{}
 	}
 	least, err := f.admin.minInSync(ctx, slices.Sorted(maps.Keys(lists)))
 	if err != nil {
@@ -83,8 +83,8 @@ func (f *fault) prepare(ctx context.Context) error {
 		if f.homes[p] == nil {
 			f.homes[p] = s.partitions[p].replicas
 		}
-		c := &course{partition: p, home: f.homes[p], rand: gen.NewRand(rand.Uint64()), overrides: f.spec.Override}
-		c.away = func() []int32 { return away(c.home, f.spec.Nodes, f.brokers, least[p.topic], c.rand) }
+		c := &course{TopicPartition: p, home: f.homes[p], rand: gen.NewRand(rand.Uint64()), overrides: f.spec.Override}
+		c.away = func() []int32 { return away(c.home, f.spec.Nodes, f.brokers, least[p.Topic], c.rand) }
 		f.courses = append(f.courses, c)
 	}
 	return nil
@@ -116,10 +116,10 @@ func (f *fault) round(ctx context.Context) error {
 	}
 	// A request that is given up halfway may come late, so only the end of the cluster stops these.
 	ctx = f.life
-	goals, overrides := map[partition][]int32{}, map[partition]bool{}
-	var elect []partition
+	goals, overrides := map[history.TopicPartition][]int32{}, map[history.TopicPartition]bool{}
+	var elect []history.TopicPartition
 	for _, c := range f.courses {
-		at, known := s.partitions[c.partition]
+		at, known := s.partitions[c.TopicPartition]
 		if !known { // it is in doubt, this broker is behind, or the user has deleted the topic
 			continue
 		}
@@ -127,11 +127,11 @@ func (f *fault) round(ctx context.Context) error {
 		f.saw(c, at, step)
 		switch {
 		case step.ask:
-			goals[c.partition], overrides[c.partition] = c.goal, step.override
+			goals[c.TopicPartition], overrides[c.TopicPartition] = c.goal, step.override
 		case step.cancel:
-			goals[c.partition] = nil
+			goals[c.TopicPartition] = nil
 		case step.elect:
-			elect = append(elect, c.partition)
+			elect = append(elect, c.TopicPartition)
 		}
 	}
 	return errors.Join(f.throttle(ctx, s), f.alter(ctx, goals, overrides), f.elect(ctx, elect))
@@ -147,15 +147,15 @@ func (f *fault) saw(c *course, at placement, s step) {
 		return
 	}
 	if f.tally.began++; f.tally.began == 1 {
-		f.first = fmt.Sprintf("%s has moved from %s to %s", c.partition, names(c.from), names(c.goal))
+		f.first = fmt.Sprintf("%s has moved from %s to %s", c.TopicPartition, names(c.from), names(c.goal))
 		if at.moving() {
-			f.first = fmt.Sprintf("%s is moving from %s to %s", c.partition, names(c.from), names(c.goal))
+			f.first = fmt.Sprintf("%s is moving from %s to %s", c.TopicPartition, names(c.from), names(c.goal))
 		}
 		close(f.began)
 	}
 }
 
-func (f *fault) alter(ctx context.Context, goals map[partition][]int32, overrides map[partition]bool) error {
+func (f *fault) alter(ctx context.Context, goals map[history.TopicPartition][]int32, overrides map[history.TopicPartition]bool) error {
 	if len(goals) == 0 {
 		return nil
 	}
@@ -172,7 +172,7 @@ func (f *fault) alter(ctx context.Context, goals map[partition][]int32, override
 	return err
 }
 
-func (f *fault) elect(ctx context.Context, partitions []partition) error {
+func (f *fault) elect(ctx context.Context, partitions []history.TopicPartition) error {
 	if len(partitions) == 0 {
 		return nil
 	}
@@ -188,8 +188,8 @@ func (f *fault) throttle(ctx context.Context, s *sight) error {
 	lists := f.noLists()
 	for _, c := range f.courses {
 		leaders, followers := c.throttle()
-		t := lists[c.topic]
-		lists[c.topic] = throttled{listed(t.leaders, c.number, leaders), listed(t.followers, c.number, followers)}
+		t := lists[c.Topic]
+		lists[c.Topic] = throttled{listed(t.leaders, c.Partition, leaders), listed(t.followers, c.Partition, followers)}
 	}
 	if maps.Equal(lists, f.lists) {
 		return nil

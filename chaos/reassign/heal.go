@@ -30,7 +30,7 @@ func (f *fault) heal(ctx context.Context) ([]history.Evidence, error) {
 		return nil, fmt.Errorf("lifting the throttle: %w", err)
 	}
 	evidence := []history.Evidence{seen("after", 0, "the throttle is lifted")}
-	way := homeward{fault: f, sent: map[partition]bool{}, cancelled: map[partition]bool{}}
+	way := homeward{fault: f, sent: map[history.TopicPartition]bool{}, cancelled: map[history.TopicPartition]bool{}}
 	var s *sight
 	for limit, busy := time.Now().Add(homeTime), true; busy && time.Now().Before(limit); {
 		err := retry(ctx, func(ctx context.Context) (err error) {
@@ -50,28 +50,28 @@ func (f *fault) heal(ctx context.Context) ([]history.Evidence, error) {
 // homeward is what healing has asked for so far.
 type homeward struct {
 	*fault
-	sent, cancelled map[partition]bool
+	sent, cancelled map[history.TopicPartition]bool
 }
 
 // round asks for what brings the partitions home, and reports whether more is to come. No move
 // waits for a broker that is away: another fault may keep it so for long. Only a partition in doubt
 // does, as it cannot be sent anywhere before that broker has responded.
 func (h homeward) round(ctx context.Context, s *sight) (busy bool, err error) {
-	goals := map[partition][]int32{}
+	goals := map[history.TopicPartition][]int32{}
 	for _, c := range h.courses {
-		at, known := s.partitions[c.partition]
+		at, known := s.partitions[c.TopicPartition]
 		switch {
 		case !known:
-			busy = busy || slices.Contains(s.inDoubt, c.partition)
+			busy = busy || slices.Contains(s.inDoubt, c.TopicPartition)
 		case !at.moving():
 			// Once even if it seems to be at home: the broker may not know of the last move yet.
-			if !h.sent[c.partition] || !slices.Equal(at.replicas, c.home) {
-				goals[c.partition] = c.home
+			if !h.sent[c.TopicPartition] || !slices.Equal(at.replicas, c.home) {
+				goals[c.TopicPartition] = c.home
 			}
 		case !s.lacks(at.replicas):
 			busy = true
-		case !h.cancelled[c.partition] && !slices.Equal(without(at.replicas, at.removing), c.home):
-			goals[c.partition] = nil
+		case !h.cancelled[c.TopicPartition] && !slices.Equal(without(at.replicas, at.removing), c.home):
+			goals[c.TopicPartition] = nil
 		}
 	}
 	if len(goals) == 0 {
@@ -89,15 +89,15 @@ func (h homeward) round(ctx context.Context, s *sight) (busy bool, err error) {
 // finish gives the leaders back, and says where the partitions are. The rates do nothing without
 // the topics' lists, so a broker that is away may keep its own.
 func (f *fault) finish(ctx context.Context, s *sight) history.Evidence {
-	var home []partition
+	var home []history.TopicPartition
 	var left []string
 	for _, c := range f.courses {
-		switch at, known := s.partitions[c.partition]; {
-		case !known && !slices.Contains(s.inDoubt, c.partition):
+		switch at, known := s.partitions[c.TopicPartition]; {
+		case !known && !slices.Contains(s.inDoubt, c.TopicPartition):
 		case known && !at.moving() && slices.Equal(at.replicas, c.home):
-			home = append(home, c.partition)
+			home = append(home, c.TopicPartition)
 		default:
-			left = append(left, c.partition.String())
+			left = append(left, c.TopicPartition.String())
 		}
 	}
 	_ = f.elect(ctx, home) // any leader will do

@@ -37,7 +37,7 @@ type Mover struct {
 	end  context.CancelFunc
 
 	work     sync.Mutex // held by Inject, Heal and Close
-	homes    map[partition][]int32
+	homes    map[history.TopicPartition][]int32
 	doubtful map[string]throttled // topics for which a request to throttle got no answer; all empty
 	sweeping task
 
@@ -49,7 +49,7 @@ type Mover struct {
 func New(c Config) *Mover { return newMover(c, &wire{c: c, clients: map[int32]*kgo.Client{}}) }
 
 func newMover(c Config, a admin) *Mover {
-	m := &Mover{c: c, admin: a, homes: map[partition][]int32{}, doubtful: map[string]throttled{}}
+	m := &Mover{c: c, admin: a, homes: map[history.TopicPartition][]int32{}, doubtful: map[string]throttled{}}
 	m.life, m.end = context.WithCancel(context.Background())
 	for _, b := range c.Brokers {
 		m.brokers = append(m.brokers, b.ID)

@@ -213,16 +213,16 @@ func TestWhereAPartitionGoes(t *testing.T) {
 }
 
 func TestWhatAFaultMovesIsBounded(t *testing.T) {
-	s, sizes := &sight{partitions: map[partition]placement{}}, map[partition]int64{}
+	s, sizes := &sight{partitions: map[history.TopicPartition]placement{}}, map[history.TopicPartition]int64{}
 	for n := range int32(50) {
 		for _, topic := range []string{"small", "large", "__consumer_offsets"} {
-			s.partitions[partition{topic, n}] = placement{replicas: []int32{1 + n%2, 3}}
+			s.partitions[history.TopicPartition{Topic: topic, Partition: n}] = placement{replicas: []int32{1 + n%2, 3}}
 		}
-		sizes[partition{"large", n}] = mostBytes * 2 / 3
+		sizes[history.TopicPartition{Topic: "large", Partition: n}] = mostBytes * 2 / 3
 	}
 	for topic, want := range map[string]int{"small": mostPartitions, "large": 1 + mostInternal} {
 		chosen := choose(s, []string{topic}, []int32{1}, sizes, gen.NewRand(1))
-		if len(chosen) != want || slices.ContainsFunc(chosen, func(p partition) bool { return p.number%2 == 1 }) {
+		if len(chosen) != want || slices.ContainsFunc(chosen, func(p history.TopicPartition) bool { return p.Partition%2 == 1 }) {
 			t.Errorf("%s: %v, want %d that are on n1", topic, chosen, want)
 		}
 	}

@@ -7,6 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
 )
 
 // overdueTime is how long a response to moves is awaited. It outlasts the faults of a mix.
@@ -49,7 +51,7 @@ func (w *wire) askForMoves(ctx context.Context, id int32, req kmsg.Request) (kms
 }
 
 // inDoubt lists the partitions that an overdue request may still move.
-func (w *wire) inDoubt() (all []partition) {
+func (w *wire) inDoubt() (all []history.TopicPartition) {
 	w.overdue = slices.DeleteFunc(w.overdue, func(p *pendingMoves) bool {
 		select {
 		case <-p.done:
@@ -62,7 +64,7 @@ func (w *wire) inDoubt() (all []partition) {
 	for _, p := range w.overdue {
 		for _, t := range p.req.Topics {
 			for _, moved := range t.Partitions {
-				all = append(all, partition{t.Topic, moved.Partition})
+				all = append(all, history.TopicPartition{Topic: t.Topic, Partition: moved.Partition})
 			}
 		}
 	}

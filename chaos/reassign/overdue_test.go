@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history"
 	"soak/workloads/connect"
 )
 
@@ -61,8 +62,8 @@ func TestAPartitionIsLeftAloneWhileARequestForItsMoveIsOverdue(t *testing.T) {
 			Open:    func(more ...kgo.Opt) (*kgo.Client, error) { return kgo.NewClient(append(more, dial)...) },
 		})
 		defer m.Close()
-		asked, other := partition{"orders", 0}, partition{"orders", 1}
-		sees := func(p partition) bool {
+		asked, other := history.TopicPartition{Topic: "orders", Partition: 0}, history.TopicPartition{Topic: "orders", Partition: 1}
+		sees := func(p history.TopicPartition) bool {
 			s, err := m.admin.look(t.Context())
 			if err != nil {
 				t.Fatal(err)
@@ -70,7 +71,7 @@ func TestAPartitionIsLeftAloneWhileARequestForItsMoveIsOverdue(t *testing.T) {
 			_, known := s.partitions[p]
 			return known
 		}
-		if _, err := m.admin.alter(t.Context(), map[partition][]int32{asked: {1}}); err == nil {
+		if _, err := m.admin.alter(t.Context(), map[history.TopicPartition][]int32{asked: {1}}); err == nil {
 			t.Error("a request without a response has succeeded")
 		}
 		time.Sleep(time.Minute)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"sync"
@@ -14,12 +15,15 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
+	"soak/history"
 	"soak/internal/kafka/request"
 	"soak/workloads/connect"
 )
 
 // askTime is how long a broker may take to answer. Then another one is asked.
 const askTime = 3 * time.Second
+
+const askMillis = int32(askTime / time.Millisecond)
 
 // wire is admin on a real cluster. It stays with a broker until that fails: the broker may be down
 // or cut off, or it does not reach the controller. One goroutine at a time may use it.
@@ -75,12 +79,12 @@ func (w *wire) askBroker(ctx context.Context, id int32, req kmsg.Request) (kmsg.
 }
 
 // askEach asks brokers side by side, and returns the answers that came.
-func askEach[R kmsg.Response](ctx context.Context, w *wire, brokers []int32, request func(id int32) kmsg.Request) map[int32]R {
+func askEach[R kmsg.Response](ctx context.Context, w *wire, brokers []int32, build func(id int32) kmsg.Request) map[int32]R {
 	answers := map[int32]R{}
 	var all sync.WaitGroup
 	for _, id := range brokers {
 		all.Go(func() {
-			if resp, err := w.askBroker(ctx, id, request(id)); err == nil {
+			if resp, err := w.askBroker(ctx, id, build(id)); err == nil {
 				w.mu.Lock()
 				defer w.mu.Unlock()
 				answers[id] = resp.(R)
@@ -130,14 +134,11 @@ func (w *wire) offered(ctx context.Context) error {
 // look asks for the moves first. Only the controller lists them, so the broker that answers is in
 // touch with it, and its metadata is recent. It leaves out the partitions of overdue requests.
 func (w *wire) look(ctx context.Context) (*sight, error) {
-	s := &sight{partitions: map[partition]placement{}, inDoubt: w.inDoubt()}
-	list := kmsg.NewPtrListPartitionReassignmentsRequest()
-	list.TimeoutMillis = int32(askTime.Milliseconds())
+	s := &sight{partitions: map[history.TopicPartition]placement{}, inDoubt: w.inDoubt()}
+	list := request.ListPartitionReassignments(askMillis)
 	err := ask(ctx, w, list, func(resp *kmsg.ListPartitionReassignmentsResponse) error {
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				s.partitions[partition{t.Topic, p.Partition}] = placement{p.Replicas, p.AddingReplicas, p.RemovingReplicas}
-			}
+		for p, r := range request.Reassignments(resp) {
+			s.partitions[p] = placement{r.Replicas, r.AddingReplicas, r.RemovingReplicas}
 		}
 		return kerr.ErrorForCode(resp.ErrorCode)
 	})
@@ -147,15 +148,11 @@ func (w *wire) look(ctx context.Context) (*sight, error) {
 		}
 		return nil, err
 	}
-	return s, ask(ctx, w, kmsg.NewPtrMetadataRequest(), func(resp *kmsg.MetadataResponse) error {
-		for _, b := range resp.Brokers {
-			s.alive = append(s.alive, b.NodeID)
-		}
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				if t.Topic != nil && !s.partitions[partition{*t.Topic, p.Partition}].moving() {
-					s.partitions[partition{*t.Topic, p.Partition}] = placement{replicas: p.Replicas}
-				}
+	return s, ask(ctx, w, request.MetadataOfAll(), func(resp *kmsg.MetadataResponse) error {
+		s.alive = request.BrokerIDs(resp)
+		for p, described := range request.PartitionMetadata(resp) {
+			if !s.partitions[p].moving() {
+				s.partitions[p] = placement{replicas: described.Replicas}
 			}
 		}
 		for _, p := range s.inDoubt {
@@ -167,7 +164,7 @@ func (w *wire) look(ctx context.Context) (*sight, error) {
 
 func (w *wire) minInSync(ctx context.Context, topics []string) (map[string]int, error) {
 	const name = "min.insync.replicas"
-	req := request.DescribeConfigs(kmsg.ConfigResourceTypeTopic, []string{name}, topics...)
+	req := request.DescribeTopicConfigs([]string{name}, topics...)
 	least := map[string]int{}
 	return least, ask(ctx, w, req, func(resp *kmsg.DescribeConfigsResponse) error {
 		for _, r := range resp.Resources {
@@ -180,37 +177,25 @@ func (w *wire) minInSync(ctx context.Context, topics []string) (map[string]int, 
 	})
 }
 
-func (w *wire) sizes(ctx context.Context, brokers []int32) map[partition]int64 {
-	sizes := map[partition]int64{}
-	request := func(int32) kmsg.Request { return kmsg.NewPtrDescribeLogDirsRequest() }
-	for _, resp := range askEach[*kmsg.DescribeLogDirsResponse](ctx, w, brokers, request) {
-		for _, dir := range resp.Dirs {
-			for _, t := range dir.Topics {
-				for _, p := range t.Partitions {
-					key := partition{t.Topic, p.Partition}
-					sizes[key] = max(sizes[key], p.Size)
-				}
-			}
+func (w *wire) sizes(ctx context.Context, brokers []int32) map[history.TopicPartition]int64 {
+	sizes := map[history.TopicPartition]int64{}
+	describe := func(int32) kmsg.Request { return request.DescribeLogDirsOfAll() }
+	for _, resp := range askEach[*kmsg.DescribeLogDirsResponse](ctx, w, brokers, describe) {
+		for _, r := range request.StoredReplicas(resp) {
+			sizes[r.TopicPartition] = max(sizes[r.TopicPartition], r.Bytes)
 		}
 	}
 	return sizes
 }
 
-func (w *wire) alter(ctx context.Context, goals map[partition][]int32) (accepted []partition, err error) {
-	req := kmsg.NewPtrAlterPartitionAssignmentsRequest()
-	req.TimeoutMillis = int32(askTime.Milliseconds())
-	byTopic := map[string][]kmsg.AlterPartitionAssignmentsRequestTopicPartition{}
-	for p, goal := range goals {
-		byTopic[p.topic] = append(byTopic[p.topic], kmsg.AlterPartitionAssignmentsRequestTopicPartition{Partition: p.number, Replicas: goal})
-	}
-	for topic, partitions := range byTopic {
-		req.Topics = append(req.Topics, kmsg.AlterPartitionAssignmentsRequestTopic{Topic: topic, Partitions: partitions})
-	}
+func (w *wire) alter(ctx context.Context, goals map[history.TopicPartition][]int32) (accepted []history.TopicPartition, err error) {
+	partitions := slices.SortedFunc(maps.Keys(goals), request.ComparePartitions)
+	req := request.AlterPartitionReassignments(askMillis, partitions, goals)
 	err = ask(ctx, w, req, func(resp *kmsg.AlterPartitionAssignmentsResponse) error {
 		refused := kerr.ErrorForCode(resp.ErrorCode)
 		for _, t := range resp.Topics {
 			for _, p := range t.Partitions {
-				key := partition{t.Topic, p.Partition}
+				key := history.TopicPartition{Topic: t.Topic, Partition: p.Partition}
 				switch why := kerr.ErrorForCode(p.ErrorCode); {
 				case why == nil:
 					accepted = append(accepted, key)
@@ -224,40 +209,21 @@ func (w *wire) alter(ctx context.Context, goals map[partition][]int32) (accepted
 	return accepted, err
 }
 
-func (w *wire) elect(ctx context.Context, partitions []partition) (elected int, err error) {
-	req := kmsg.NewPtrElectLeadersRequest() // of the type "preferred"
-	req.TimeoutMillis = int32(askTime.Milliseconds())
-	byTopic := map[string][]int32{}
-	for _, p := range partitions {
-		byTopic[p.topic] = append(byTopic[p.topic], p.number)
-	}
-	for topic, numbers := range byTopic {
-		req.Topics = append(req.Topics, kmsg.ElectLeadersRequestTopic{Topic: topic, Partitions: numbers})
-	}
+func (w *wire) elect(ctx context.Context, partitions []history.TopicPartition) (elected int, err error) {
+	req := request.ElectLeaders(askMillis, partitions...)
 	err = ask(ctx, w, req, func(resp *kmsg.ElectLeadersResponse) error {
-		for _, t := range resp.Topics {
-			for _, p := range t.Partitions {
-				if p.ErrorCode == 0 { // else it leads already, or is not in sync
-					elected++
-				}
-			}
-		}
+		elected = len(request.Elected(resp)) // for the others it leads already, or is not in sync
 		return kerr.ErrorForCode(resp.ErrorCode)
 	})
 	return elected, err
 }
 
-// settings sets a value for leaders and one for followers. An empty value is removed.
-func settings(kind kmsg.ConfigResourceType, resource, suffix, leaders, followers string) kmsg.IncrementalAlterConfigsRequestResource {
-	r := kmsg.IncrementalAlterConfigsRequestResource{ResourceType: kind, ResourceName: resource}
-	for role, value := range map[string]string{"leader": leaders, "follower": followers} {
-		c := kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: role + ".replication.throttled." + suffix, Op: kmsg.IncrementalAlterConfigOpDelete}
-		if value != "" {
-			c.Op, c.Value = kmsg.IncrementalAlterConfigOpSet, &value
-		}
-		r.Configs = append(r.Configs, c)
+// throttleChanges set a value for leaders and one for followers. An empty value is removed.
+func throttleChanges(suffix, leaders, followers string) []request.ConfigChange {
+	return []request.ConfigChange{
+		request.SetConfig("leader.replication.throttled."+suffix, leaders),
+		request.SetConfig("follower.replication.throttled."+suffix, followers),
 	}
-	return r
 }
 
 // configured reads the answer to new settings. A server may move replicas and know no throttle:
@@ -272,10 +238,11 @@ func configured(resp *kmsg.IncrementalAlterConfigsResponse) error {
 }
 
 func (w *wire) throttle(ctx context.Context, topics map[string]throttled) error {
-	req := kmsg.NewPtrIncrementalAlterConfigsRequest()
+	changes := map[string][]request.ConfigChange{}
 	for topic, t := range topics {
-		req.Resources = append(req.Resources, settings(kmsg.ConfigResourceTypeTopic, topic, "replicas", t.leaders, t.followers))
+		changes[topic] = throttleChanges("replicas", t.leaders, t.followers)
 	}
+	req := request.IncrementalAlterConfigsOfMany(kmsg.ConfigResourceTypeTopic, changes)
 	return ask(ctx, w, req, configured)
 }
 
@@ -285,12 +252,11 @@ func (w *wire) limit(ctx context.Context, brokers []int32, bytesPerSecond int64)
 	if bytesPerSecond > 0 {
 		rate = strconv.FormatInt(bytesPerSecond, 10)
 	}
-	request := func(id int32) kmsg.Request {
-		req := kmsg.NewPtrIncrementalAlterConfigsRequest()
-		req.Resources = append(req.Resources, settings(kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(id)), "rate", rate, rate))
-		return req
+	changes := throttleChanges("rate", rate, rate)
+	alter := func(id int32) kmsg.Request {
+		return request.IncrementalAlterConfigs(kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(id)), changes...)
 	}
-	for id, resp := range askEach[*kmsg.IncrementalAlterConfigsResponse](ctx, w, brokers, request) {
+	for id, resp := range askEach[*kmsg.IncrementalAlterConfigsResponse](ctx, w, brokers, alter) {
 		if configured(resp) == nil {
 			done = append(done, id)
 		}

@@ -13,6 +13,7 @@ import (
 	"soak/history"
 	"soak/history/traffic"
 	"soak/internal/exchange"
+	"soak/internal/kafka/request"
 	"soak/internal/plainlog"
 )
 
@@ -93,11 +94,11 @@ func (v *outsideView) poll(n *node) {
 	s := v.s
 	conn := clientConn{id: firstPollConn + simclient.Conn(s.order), node: n, life: n.life}
 	v.polls[n.id] = poll{conn: conn, open: true}
-	req := kmsg.NewPtrMetadataRequest()
-	req.Version = 12
+	var topics []string
 	for _, t := range s.o.Scenario.Topics {
-		req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: &t.Name})
+		topics = append(topics, t.Name)
 	}
+	req := request.InVersion(12, request.Metadata(topics...))
 	wait := sighting.Timeout
 	if l := s.link(0, n.id); n.core == nil {
 		wait = 0 // the connection is refused

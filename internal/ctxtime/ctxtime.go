@@ -1,5 +1,5 @@
-// Package ctxtime has the sleep that a context cuts short. Drivers, workloads and campaigns call it
-// between two attempts.
+// Package ctxtime has the sleep and the retry loop that a context cuts short. Drivers, workloads and
+// campaigns call it between two attempts.
 //
 //	for !ready() {
 //		if err := ctxtime.Sleep(ctx, time.Second); err != nil {
@@ -10,6 +10,8 @@ package ctxtime
 
 import (
 	"context"
+	"errors"
+	"slices"
 	"time"
 )
 
@@ -20,4 +22,22 @@ func Sleep(ctx context.Context, d time.Duration) error {
 	case <-ctx.Done():
 	}
 	return ctx.Err()
+}
+
+// Retry calls try until it succeeds, returns one of the final errors, or ctx ends. In the last case
+// it returns the last error from before the end: an attempt that was cut short says less.
+func Retry(ctx context.Context, pause time.Duration, try func() error, final ...error) error {
+	var last error
+	for {
+		err := try()
+		if err == nil || slices.ContainsFunc(final, func(f error) bool { return errors.Is(err, f) }) {
+			return err
+		}
+		if last == nil || ctx.Err() == nil {
+			last = err
+		}
+		if Sleep(ctx, pause) != nil {
+			return last
+		}
+	}
 }

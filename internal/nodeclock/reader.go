@@ -71,11 +71,9 @@ func (r *Reader) Read(ctx context.Context) (Lead, error) {
 	} else if err != nil {
 		return Lead{}, fmt.Errorf("writing to %s: %w", r.topic(), err)
 	}
-	if len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1 {
-		return Lead{}, ErrUntold
-	}
-	millis := resp.Topics[0].Partitions[0].LogAppendTime
-	if millis <= 0 || millis == batch.Millis {
+	written, found := request.ReadProduce(resp).Sole()
+	millis := written.LogAppendTime
+	if !found || millis <= 0 || millis == batch.Millis {
 		return Lead{}, ErrUntold
 	}
 	stamp := time.UnixMilli(millis)
@@ -85,19 +83,14 @@ func (r *Reader) Read(ctx context.Context) (Lead, error) {
 // create puts the topic on the node. A server that assigns replicas only by itself may have just
 // one node, so it is asked again without the assignment.
 func (r *Reader) create(ctx context.Context) error {
-	stamped := kmsg.CreateTopicsRequestTopicConfig{Name: "message.timestamp.type", Value: new("LogAppendTime")}
-	alone := kmsg.CreateTopicsRequestTopicConfig{Name: "min.insync.replicas", Value: new("1")}
+	stamped := request.Config("message.timestamp.type", "LogAppendTime")
+	alone := request.Config("min.insync.replicas", "1")
 	var refusal error
-	for _, t := range []kmsg.CreateTopicsRequestTopic{
-		{
-			NumPartitions: -1, ReplicationFactor: -1, Configs: []kmsg.CreateTopicsRequestTopicConfig{stamped, alone},
-			ReplicaAssignment: []kmsg.CreateTopicsRequestTopicReplicaAssignment{{Replicas: []int32{r.node}}},
-		},
-		{NumPartitions: 1, ReplicationFactor: 1, Configs: []kmsg.CreateTopicsRequestTopicConfig{stamped}},
+	for _, topic := range []request.TopicSpec{
+		request.NewPlacedTopic(r.topic(), [][]int32{{r.node}}, stamped, alone),
+		request.NewTopic(r.topic(), 1, 1, stamped),
 	} {
-		req := kmsg.NewPtrCreateTopicsRequest()
-		t.Topic = r.topic()
-		req.Topics = append(req.Topics, t)
+		req := request.CreateTopics(request.DefaultTimeoutMillis, topic)
 		resp, err := req.RequestWith(ctx, r.client.SeedBrokers()[0])
 		if err != nil {
 			return fmt.Errorf("creating %s: %w", r.topic(), err)

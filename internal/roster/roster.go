@@ -9,7 +9,6 @@ import (
 	"context"
 	"errors"
 	"net"
-	"strconv"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -81,7 +80,7 @@ func list(ctx context.Context, open Open, addr string) (Listing, error) {
 	listed := Listing{}
 	for _, b := range resp.Brokers {
 		if b.NodeID >= 0 {
-			listed[b.NodeID] = net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
+			listed[b.NodeID] = request.BrokerAddress(b)
 		}
 	}
 	return listed, nil

@@ -11,13 +11,15 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/kafka/request"
 )
 
 func (s *Survey) askQuotas(ctx context.Context, from Source) error {
 	if !s.Knows(kmsg.DescribeClientQuotas) {
 		return nil
 	}
-	resp, err := ask[*kmsg.DescribeClientQuotasResponse](ctx, from, AnyBroker, kmsg.NewPtrDescribeClientQuotasRequest())
+	resp, err := ask[*kmsg.DescribeClientQuotasResponse](ctx, from, AnyBroker, request.DescribeClientQuotas())
 	if err != nil {
 		return err
 	}

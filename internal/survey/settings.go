@@ -10,8 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/twmb/franz-go/pkg/kmsg"
-
 	"soak/internal/kafka/request"
 )
 
@@ -55,8 +53,7 @@ var coarserTimes = []struct {
 }{{"log.retention.minutes", time.Minute}, {"log.retention.hours", time.Hour}}
 
 func askSettings(ctx context.Context, from Source, broker int32) (map[string]string, error) {
-	req := request.DescribeConfigs(kmsg.ConfigResourceTypeBroker, ofBrokers, strconv.Itoa(int(broker)))
-	resp, err := ask[*kmsg.DescribeConfigsResponse](ctx, from, broker, req)
+	resp, err := from(ctx, broker, request.DescribeBrokerConfigs(ofBrokers, broker))
 	if err = request.Err(resp, err); err != nil {
 		return nil, err
 	}

@@ -8,6 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
+
+	"soak/internal/kafka/request"
 )
 
 // Source has one request answered by a broker, within a time limit of its own. It chooses the
@@ -56,10 +58,6 @@ func (s *Survey) AskVersionZero(ctx context.Context, open func(...kgo.Opt) (*kgo
 	return ctx.Err()
 }
 
-func ask[R kmsg.Response](ctx context.Context, from Source, broker int32, req kmsg.Request) (none R, err error) {
-	resp, err := from(ctx, broker, req)
-	if err != nil {
-		return none, err
-	}
-	return resp.(R), nil
+func ask[R kmsg.Response](ctx context.Context, from Source, broker int32, req kmsg.Request) (R, error) {
+	return request.As[R](from(ctx, broker, req))
 }

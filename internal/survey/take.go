@@ -5,9 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"slices"
-	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -29,9 +27,7 @@ func Take(ctx context.Context, from Source) (*Survey, error) {
 	}
 	s.Requests, s.Features = requestsIn(versions), map[string]int16{}
 	if versions.FinalizedFeaturesEpoch >= 0 {
-		for _, f := range versions.FinalizedFeatures {
-			s.Features[f.Name] = f.MaxVersionLevel
-		}
+		s.Features = request.FinalizedFeatures(versions)
 	}
 	meta, err := askBrokers(ctx, from)
 	if err != nil {
@@ -39,7 +35,7 @@ func Take(ctx context.Context, from Source) (*Survey, error) {
 	}
 	s.Controller = meta.ControllerID
 	for _, b := range meta.Brokers {
-		s.Brokers = append(s.Brokers, Broker{ID: b.NodeID, Address: net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port))), Rack: *cmp.Or(b.Rack, new(""))})
+		s.Brokers = append(s.Brokers, Broker{ID: b.NodeID, Address: request.BrokerAddress(b), Rack: *cmp.Or(b.Rack, new(""))})
 	}
 	slices.SortFunc(s.Brokers, func(a, b Broker) int { return cmp.Compare(a.ID, b.ID) })
 	s.askEachBroker(ctx, from)

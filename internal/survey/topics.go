@@ -12,7 +12,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history"
 	"soak/internal/ctxtime"
+	"soak/internal/kafka/request"
 )
 
 // Deletion says whether a topic could be removed again. The zero value is unknown.
@@ -39,8 +41,7 @@ func (s *Survey) AskDeletion(ctx context.Context, from Source, missing string) {
 		s.Deletion = DeletionMissing
 		return
 	}
-	req := kmsg.NewPtrDeleteTopicsRequest()
-	req.TopicNames, req.Topics, req.TimeoutMillis = []string{missing}, []kmsg.DeleteTopicsRequestTopic{{Topic: &missing}}, serverMillis
+	req := request.DeleteTopics(serverMillis, missing)
 	err := s.atController(ctx, from, func(controller int32) error {
 		resp, err := ask[*kmsg.DeleteTopicsResponse](ctx, from, controller, req)
 		if err != nil || len(resp.Topics) != 1 {
@@ -66,17 +67,13 @@ func (s *Survey) AskPermission(ctx context.Context, from Source, missing string)
 	if s.Deletion != Deletes || !s.Knows(kmsg.DeleteRecords) {
 		return
 	}
-	req := kmsg.NewPtrDeleteRecordsRequest()
-	req.Topics = []kmsg.DeleteRecordsRequestTopic{{Topic: missing, Partitions: make([]kmsg.DeleteRecordsRequestTopicPartition, 1)}}
-	req.TimeoutMillis = serverMillis
-	resp, err := ask[*kmsg.DeleteRecordsResponse](ctx, from, AnyBroker, req)
+	start := history.PartitionOffset{TopicPartition: history.TopicPartition{Topic: missing}}
+	resp, err := from(ctx, AnyBroker, request.DeleteRecords(serverMillis, start))
 	if s.failed("the permission to delete", err) != nil {
 		return
 	}
-	for _, t := range resp.Topics {
-		if len(t.Partitions) == 1 && t.Partitions[0].ErrorCode == kerr.TopicAuthorizationFailed.Code {
-			s.Deletion = DeletionDenied
-		}
+	if slices.Contains(request.Codes(resp), kerr.TopicAuthorizationFailed.Code) {
+		s.Deletion = DeletionDenied
 	}
 }
 
@@ -133,12 +130,12 @@ type Trial struct {
 // servers take all, so it tries them one by one only after a refusal.
 func (s *Survey) AskTopic(ctx context.Context, from Source, t Trial, settings map[string]string) {
 	refusal := func(names ...string) (why string) {
-		topic := kmsg.CreateTopicsRequestTopic{Topic: t.Name(), NumPartitions: 1, ReplicationFactor: t.Replicas}
+		topic := request.NewTopic(t.Name(), 1, t.Replicas)
 		for _, name := range names {
-			topic.Configs = append(topic.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: name, Value: new(settings[name])})
+			topic.Configs = append(topic.Configs, request.Config(name, settings[name]))
 		}
-		req := kmsg.NewPtrCreateTopicsRequest()
-		req.Topics, req.ValidateOnly, req.TimeoutMillis = append(req.Topics, topic), t.Validate, serverMillis
+		req := request.CreateTopics(serverMillis, topic)
+		req.ValidateOnly = t.Validate
 		s.failed("the settings of topics", s.atController(ctx, from, func(controller int32) (err error) {
 			why, err = create(ctx, from, controller, req)
 			return err

@@ -14,6 +14,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/ping"
 	"soak/history"
+	"soak/internal/kafka/request"
 )
 
 // askTime bounds one question to a node.
@@ -160,26 +161,15 @@ func (s *Server) partitions(ctx context.Context, st *Status) {
 			continue
 		}
 		st.PartitionsFrom, st.PartitionsWhy = n.Node, ""
-		for _, t := range m.Topics {
-			for _, p := range t.Partitions {
-				if t.Topic == nil {
-					continue
-				}
-				if len(st.Partitions) == maxPartitions {
-					st.Omitted++
-					continue
-				}
-				st.Partitions = append(st.Partitions, PartitionStatus{Topic: *t.Topic, Partition: p.Partition, Leader: p.Leader, Epoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR})
+		for id, p := range request.PartitionMetadata(m) {
+			if len(st.Partitions) == maxPartitions {
+				st.Omitted++
+				continue
 			}
+			st.Partitions = append(st.Partitions, PartitionStatus{Topic: id.Topic, Partition: p.Partition, Leader: p.Leader, Epoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR})
 		}
 		slices.SortFunc(st.Partitions, func(a, b PartitionStatus) int {
-			if a.Topic != b.Topic {
-				if a.Topic < b.Topic {
-					return -1
-				}
-				return 1
-			}
-			return int(a.Partition - b.Partition)
+			return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
 		})
 		return
 	}
@@ -193,16 +183,12 @@ func (s *Server) metadata(ctx context.Context, node int32) (*kmsg.MetadataRespon
 		return s.ask(ctx, node)
 	}
 	b := s.client.SeedBrokers()[s.entrance(node)]
-	r, err := b.Request(ctx, kmsg.NewPtrMetadataRequest())
+	m, err := request.MetadataOfAll().RequestWith(ctx, b)
 	if err != nil && ctx.Err() == nil { // the connection may be one of the node's last life
-		r, err = b.Request(ctx, kmsg.NewPtrMetadataRequest())
+		m, err = request.MetadataOfAll().RequestWith(ctx, b)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("asking for its metadata: %w", err)
-	}
-	m, ok := r.(*kmsg.MetadataResponse)
-	if !ok {
-		return nil, fmt.Errorf("asking for its metadata: it answered with %T", r)
 	}
 	for _, t := range m.Topics {
 		if t.ErrorCode == kerr.RequestTimedOut.Code { // it could not make sure; other errors are of the topic

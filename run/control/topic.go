@@ -10,6 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history"
+	"soak/internal/ctxtime"
 	"soak/internal/kafka/request"
 	"soak/internal/roster"
 	"soak/internal/tap"
@@ -34,25 +36,21 @@ func CreateTopic(ctx context.Context, bootstrap []string, name string, partition
 	defer client.Close()
 	ctx, cancel := context.WithTimeout(ctx, createWithin)
 	defer cancel()
-	req := kmsg.NewPtrCreateTopicsRequest()
-	req.Topics = []kmsg.CreateTopicsRequestTopic{{Topic: name, NumPartitions: int32(partitions), ReplicationFactor: int16(min(ownReplicas, len(bootstrap)))}}
-	if err := toController(ctx, client, req); err != nil {
+	topic := request.NewTopic(name, int32(partitions), int16(min(ownReplicas, len(bootstrap))))
+	if err := toController(ctx, client, request.CreateTopics(request.DefaultTimeoutMillis, topic)); err != nil {
 		return err
 	}
 	// The reference broker would move the leaders a little later, under the user's clients. If this
 	// fails, it still does, and the wait below covers that.
-	elect := kmsg.NewPtrElectLeadersRequest()
-	elect.Topics = []kmsg.ElectLeadersRequestTopic{{Topic: name}}
+	var all []history.TopicPartition
 	for p := range int32(partitions) {
-		elect.Topics[0].Partitions = append(elect.Topics[0].Partitions, p)
+		all = append(all, history.TopicPartition{Topic: name, Partition: p})
 	}
-	_ = toController(ctx, client, elect)
+	_ = toController(ctx, client, request.ElectLeaders(request.DefaultTimeoutMillis, all...))
 	for _, b := range client.SeedBrokers() {
 		for err := led(ctx, b, name); err != nil; err = led(ctx, b, name) {
-			select {
-			case <-ctx.Done():
+			if ctxtime.Sleep(ctx, createAgain) != nil {
 				return fmt.Errorf("waiting for its leaders: %w", err)
-			case <-time.After(createAgain):
 			}
 		}
 	}

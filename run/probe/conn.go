@@ -164,7 +164,7 @@ func ended(err error) error {
 // login uses the versions that every server with SaslAuthenticate has. Its errors leave out the
 // server's message, which may repeat a secret.
 func (c *conn) login(ctx context.Context, addr string, l *connect.Login) error {
-	resp, _, err := c.exchange(ctx, &kmsg.SASLHandshakeRequest{Version: 1, Mechanism: l.Mechanism})
+	resp, _, err := c.exchange(ctx, request.InVersion(1, request.SASLHandshake(l.Mechanism)))
 	if err == nil {
 		err = refusal(request.Code(resp))
 	}
@@ -173,7 +173,7 @@ func (c *conn) login(ctx context.Context, addr string, l *connect.Login) error {
 	}
 	session, message, err := l.Begin(ctx, addr)
 	for done := false; err == nil && (!done || len(message) > 0); {
-		if resp, _, err = c.exchange(ctx, &kmsg.SASLAuthenticateRequest{SASLAuthBytes: message}); err != nil {
+		if resp, _, err = c.exchange(ctx, request.SASLAuthenticate(message)); err != nil {
 			return err
 		}
 		if err, message = refusal(request.Code(resp)), nil; err == nil && !done {

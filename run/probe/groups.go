@@ -15,12 +15,6 @@ import (
 	"soak/internal/kafka/request"
 )
 
-// Kinds of coordinator, as FindCoordinator numbers them.
-const (
-	ofGroups int8 = iota
-	ofTransactions
-)
-
 // coordinated is a group or a transactional id.
 type coordinated struct {
 	name string
@@ -35,7 +29,7 @@ func (c coordinated) route(t *trial, again bool) (string, error) {
 	if addr != "" && !again {
 		return addr, nil
 	}
-	if c.kind == ofTransactions {
+	if c.kind == request.OfTransaction {
 		t.within[kmsg.FindCoordinator] = since(1) // version 0 knows only groups
 	}
 	req := request.FindCoordinator(c.kind, c.name)
@@ -86,17 +80,14 @@ func (m *member) route(t *trial, again bool) (string, error) {
 }
 
 func (p *prober) newGroup(tp *topic) *member {
-	return &member{coordinated: coordinated{p.newName("group"), ofGroups}, topic: tp, generation: -1}
+	return &member{coordinated: coordinated{p.newName("group"), request.OfGroup}, topic: tp, generation: -1}
 }
 
-// Kafka and others read these two, so they must be a real consumer's.
-const (
-	protocolType = "consumer"
-	assignor     = "range"
-)
+// assignor must be a real consumer's, as Kafka and others read it.
+const assignor = "range"
 
-func (m *member) subscription() []byte {
-	return (&kmsg.ConsumerMemberMetadata{Topics: []string{m.topic.name}}).AppendTo(nil)
+func (m *member) membership() history.Membership {
+	return history.Membership{Group: m.name, Member: m.id, Generation: m.generation}
 }
 
 func (m *member) assignment() []byte {
@@ -111,9 +102,8 @@ func (m *member) assignment() []byte {
 func (t *trial) join(tp *topic) (*member, error) {
 	m := t.newGroup(tp)
 	t.made.groups.add(m)
-	req := kmsg.NewPtrJoinGroupRequest()
-	req.Group, req.ProtocolType, req.RebalanceTimeoutMillis = m.name, protocolType, int32(t.ample().Milliseconds())
-	req.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: assignor, Metadata: m.subscription()}}
+	subscription := request.Subscribe(assignor, tp.name)
+	req := request.JoinGroup(m.membership(), 0, t.ample(), subscription)
 	var resp *kmsg.JoinGroupResponse
 	err := t.withTimeout(sessions, func(millis int32) (err error) {
 		req.SessionTimeoutMillis = millis
@@ -149,7 +139,7 @@ func (t *trial) join(tp *topic) (*member, error) {
 	case !subscribes(resp.Members[0].ProtocolMetadata, tp.name):
 		return nil, wrong("the leader is not given the member's subscription").
 			inField(kmsg.JoinGroup, "ProtocolMetadata", clientharm.Other).
-			whereKafka(equals(gotest.Path{"Members", 0, "ProtocolMetadata"}, m.subscription()))
+			whereKafka(equals(gotest.Path{"Members", 0, "ProtocolMetadata"}, subscription.Metadata))
 	}
 	return m, nil
 }
@@ -161,9 +151,8 @@ func subscribes(metadata []byte, topic string) bool {
 }
 
 func (t *trial) sync(m *member) error {
-	req := kmsg.NewPtrSyncGroupRequest()
-	req.Group, req.Generation, req.MemberID, req.ProtocolType, req.Protocol = m.name, m.generation, m.id, new(protocolType), new(assignor)
-	req.GroupAssignment = []kmsg.SyncGroupRequestGroupAssignment{{MemberID: m.id, MemberAssignment: m.assignment()}}
+	assigned := kmsg.SyncGroupRequestGroupAssignment{MemberID: m.id, MemberAssignment: m.assignment()}
+	req := request.SyncGroup(m.membership(), new(assignor), assigned)
 	resp, err := ask[*kmsg.SyncGroupResponse](t, m.route, req)
 	if err != nil {
 		return err
@@ -178,16 +167,12 @@ func (t *trial) sync(m *member) error {
 }
 
 func (t *trial) heartbeat(m *member) error {
-	req := kmsg.NewPtrHeartbeatRequest()
-	req.Group, req.Generation, req.MemberID = m.name, m.generation, m.id
-	_, err := ask[*kmsg.HeartbeatResponse](t, m.route, req)
+	_, err := ask[*kmsg.HeartbeatResponse](t, m.route, request.Heartbeat(m.membership()))
 	return err
 }
 
 func (t *trial) leave(m *member) error {
-	req := kmsg.NewPtrLeaveGroupRequest()
-	req.Group, req.MemberID, req.Members = m.name, m.id, []kmsg.LeaveGroupRequestMember{{MemberID: m.id}}
-	_, err := ask[*kmsg.LeaveGroupResponse](t, m.route, req)
+	_, err := ask[*kmsg.LeaveGroupResponse](t, m.route, request.LeaveGroup(m.membership()))
 	if t.retried && has(err, kerr.UnknownMemberID) {
 		return nil
 	}
@@ -195,7 +180,7 @@ func (t *trial) leave(m *member) error {
 }
 
 func (t *trial) deleteGroup(m *member) error {
-	resp, err := ask[*kmsg.DeleteGroupsResponse](t, m.route, &kmsg.DeleteGroupsRequest{Groups: []string{m.name}})
+	resp, err := ask[*kmsg.DeleteGroupsResponse](t, m.route, request.DeleteGroups(m.name))
 	if err == nil && (len(resp.Groups) != 1 || resp.Groups[0].Group != m.name) {
 		return wrong("the response is not about the group of the request")
 	}
@@ -205,11 +190,8 @@ func (t *trial) deleteGroup(m *member) error {
 func (t *trial) commit(m *member, offset int64) error { return t.commitWith(m, offset, "") }
 
 func (t *trial) commitWith(m *member, offset int64, metadata string) error {
-	part := kmsg.NewOffsetCommitRequestTopicPartition()
-	part.Offset, part.Metadata = offset, &metadata
-	req := kmsg.NewPtrOffsetCommitRequest()
-	req.Group, req.Generation, req.MemberID = m.name, m.generation, m.id
-	req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: m.topic.name, TopicID: m.topic.id, Partitions: []kmsg.OffsetCommitRequestTopicPartition{part}}}
+	req := request.OffsetCommit(m.membership(), &metadata, history.PartitionOffset{TopicPartition: m.topic.first(), Offset: offset})
+	req.Topics[0].TopicID = m.topic.id
 	resp, err := ask[*kmsg.OffsetCommitResponse](t, m.route, req)
 	if err == nil && (len(resp.Topics) != 1 || !m.topic.about(resp.Topics[0].Topic, resp.Topics[0].TopicID) || len(resp.Topics[0].Partitions) != 1) {
 		return wrong(otherPartition)
@@ -240,7 +222,7 @@ func (t *trial) wantCommitted(m *member, want int64) error {
 
 // committedWith is wantCommitted, and also returns the commit's metadata.
 func (t *trial) committedWith(m *member, want int64) (string, error) {
-	req := request.OffsetFetch(m.name, false, history.TopicPartition{Topic: m.topic.name})
+	req := request.OffsetFetch(m.name, false, m.topic.first())
 	req.Groups[0].Topics[0].TopicID = m.topic.id
 	absent := []*kerr.Error{kerr.GroupIDNotFound}
 	if t.check.key == kmsg.OffsetFetch && t.version == 0 { // which says so for what ZooKeeper lacks

@@ -9,6 +9,7 @@ import (
 
 	"soak/internal/clientharm"
 	"soak/internal/gotest"
+	"soak/internal/kafka/request"
 )
 
 // newProducer gets a producer id. With a transactional id, it aborts the open transaction.
@@ -17,7 +18,7 @@ func (t *trial) newProducer(transactional *string) (producer, error) {
 	req.TransactionalID = transactional
 	where := to(t.seed)
 	if transactional != nil {
-		where = coordinated{*transactional, ofTransactions}.route
+		where = coordinated{*transactional, request.OfTransaction}.route
 	}
 	var resp *kmsg.InitProducerIDResponse
 	err := t.withTimeout(transactionTimes, func(millis int32) (err error) {

@@ -127,14 +127,6 @@ func inTopic(name, field string) gotest.Path {
 	return gotest.Path{"Topics", gotest.Key{Field: "Topic", Value: name}, field}
 }
 
-func topicIn(resp *kmsg.MetadataResponse, name string) *kmsg.MetadataResponseTopic {
-	i := slices.IndexFunc(resp.Topics, func(t kmsg.MetadataResponseTopic) bool { return t.Topic != nil && *t.Topic == name })
-	if i < 0 {
-		return nil
-	}
-	return &resp.Topics[i]
-}
-
 // lookUp describes a topic without creating it; nil if there is none.
 func (t *trial) lookUp(name string) (*kmsg.MetadataResponseTopic, error) {
 	req := request.Metadata(name)
@@ -145,7 +137,7 @@ func (t *trial) lookUp(name string) (*kmsg.MetadataResponseTopic, error) {
 	if err != nil {
 		return nil, err
 	}
-	described := topicIn(resp, name)
+	described := request.TopicMetadata(resp, name)
 	if described == nil || described.ErrorCode == kerr.UnknownTopicOrPartition.Code {
 		return nil, nil
 	}
@@ -199,7 +191,7 @@ func (p *prober) checkStillMissing(missing map[int16]string) {
 					if err != nil {
 						return err
 					}
-					switch described := topicIn(resp, name); {
+					switch described := request.TopicMetadata(resp, name); {
 					case described == nil:
 						return wrong("the response leaves the topic out").inField(kmsg.Metadata, "Topics", clientharm.Placeholder)
 					case described.ErrorCode == kerr.UnknownTopicOrPartition.Code:
@@ -244,7 +236,7 @@ func (p *prober) checkDescription(main *topic) {
 			if err != nil {
 				return err
 			}
-			described := topicIn(resp, main.name)
+			described := request.TopicMetadata(resp, main.name)
 			if described == nil {
 				return wrong("the response leaves the topic out").inField(kmsg.Metadata, "Topics", clientharm.Missing).
 					whereKafka(equals(inTopic(main.name, "ErrorCode"), 0))

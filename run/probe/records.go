@@ -40,6 +40,10 @@ type producer struct {
 	transactional *string
 }
 
+func (p producer) identity() history.ProducerEpoch {
+	return history.ProducerEpoch{ID: p.id, Epoch: p.epoch}
+}
+
 var anonymous = producer{id: -1, epoch: -1, sequence: -1}
 
 // write is a batch of records. Its values say which write they belong to.
@@ -74,7 +78,7 @@ const (
 )
 
 func (w *write) batch() []byte {
-	b := request.Batch{By: history.ProducerEpoch{ID: w.by.id, Epoch: w.by.epoch}, Sequence: w.by.sequence, Transactional: w.by.transactional != nil, Millis: w.millis}
+	b := request.Batch{By: w.by.identity(), Sequence: w.by.sequence, Transactional: w.by.transactional != nil, Millis: w.millis}
 	for i := range perWrite {
 		r := kmsg.Record{Key: []byte(w.value(i)), Value: []byte(w.value(i))} // a compacted topic needs keys
 		if w.keyless {
@@ -101,9 +105,9 @@ func (t *trial) produceRequest(tp *topic, w *write, acks int16) *kmsg.ProduceReq
 	if t.oldProduce() {
 		records = w.messageSet()
 	}
-	req := kmsg.NewPtrProduceRequest()
+	req := request.Produce(tp.first(), records)
 	req.Acks, req.TimeoutMillis, req.TransactionID = acks, t.millis(), w.by.transactional
-	req.Topics = []kmsg.ProduceRequestTopic{{Topic: tp.name, TopicID: tp.id, Partitions: []kmsg.ProduceRequestTopicPartition{{Records: records}}}}
+	req.Topics[0].TopicID = tp.id
 	return req
 }
 
@@ -162,11 +166,11 @@ func (t *trial) fetch(tp *topic, offset int64, isolation int8) (fetched, error) 
 }
 
 func (t *trial) fetchOnce(tp *topic, offset int64, isolation int8) (fetched, error) {
-	part := kmsg.NewFetchRequestTopicPartition()
-	part.FetchOffset, part.PartitionMaxBytes = offset, 1<<20
-	req := kmsg.NewPtrFetchRequest()
-	req.ReplicaID, req.MaxWaitMillis, req.MinBytes, req.MaxBytes, req.IsolationLevel, req.SessionEpoch = -1, 50, 1, 1<<20, isolation, -1
-	req.Topics = []kmsg.FetchRequestTopic{{Topic: tp.name, TopicID: tp.id, Partitions: []kmsg.FetchRequestTopicPartition{part}}}
+	const maxBytes = 1 << 20
+	req := request.Fetch(maxBytes)
+	req.MaxWaitMillis, req.MinBytes, req.IsolationLevel = 50, 1, isolation
+	request.AddToFetch(req, tp.first(), offset, maxBytes)
+	req.Topics[0].TopicID = tp.id
 	resp, err := ask[*kmsg.FetchResponse](t, tp.toLeader, req)
 	if err != nil {
 		return fetched{}, err
@@ -491,11 +495,8 @@ func (p *prober) wroteAt(millis int64) bool { return slices.Contains(p.times.all
 
 // wantOffset is nil if ListOffsets gives the offset for a time.
 func (t *trial) wantOffset(tp *topic, millis, want int64) error {
-	part := kmsg.NewListOffsetsRequestTopicPartition()
-	part.Timestamp, part.MaxNumOffsets = millis, 1
-	req := kmsg.NewPtrListOffsetsRequest()
-	req.ReplicaID, req.TimeoutMillis = -1, t.millis()
-	req.Topics = []kmsg.ListOffsetsRequestTopic{{Topic: tp.name, Partitions: []kmsg.ListOffsetsRequestTopicPartition{part}}}
+	req := request.ListOffsets(millis, tp.first())
+	req.TimeoutMillis = t.millis()
 	resp, err := ask[*kmsg.ListOffsetsResponse](t, tp.toLeader, req)
 	if err != nil {
 		return err

@@ -1,7 +1,6 @@
 package probe
 
 import (
-	"maps"
 	"slices"
 	"strconv"
 	"sync"
@@ -9,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history"
 	"soak/internal/clientharm"
 	"soak/internal/ctxtime"
 	"soak/internal/kafka/request"
@@ -29,6 +29,9 @@ type topic struct {
 	mu     sync.Mutex
 	leader string
 }
+
+// first names the partition that gets the records.
+func (tp *topic) first() history.TopicPartition { return history.TopicPartition{Topic: tp.name} }
 
 // toLeader is a route.
 func (tp *topic) toLeader(t *trial, again bool) (string, error) {
@@ -80,18 +83,12 @@ func (t *trial) await(name string) (*topic, error) {
 
 // create sends CreateTopics, with the replication that the server has accepted.
 func (t *trial) create(name string, own map[string]string) (none kmsg.CreateTopicsResponseTopic, err error) {
-	rt := kmsg.NewCreateTopicsRequestTopic()
-	rt.Topic, rt.NumPartitions, rt.ReplicationFactor = name, partitions, t.replication
+	var configs []request.TopicConfig
 	if t.configs { // the cluster's default may be above the number of replicas
-		rt.Configs = []kmsg.CreateTopicsRequestTopicConfig{{Name: "min.insync.replicas", Value: new(t.minISR())}}
+		configs = append(configs, request.Config("min.insync.replicas", t.minISR()))
 	}
-	for _, settings := range []map[string]string{t.overrides, own} {
-		for _, key := range slices.Sorted(maps.Keys(settings)) {
-			rt.Configs = append(rt.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: key, Value: new(settings[key])})
-		}
-	}
-	req := kmsg.NewPtrCreateTopicsRequest()
-	req.Topics, req.TimeoutMillis = append(req.Topics, rt), t.millis()
+	configs = slices.Concat(configs, request.SortedConfigs(t.overrides), request.SortedConfigs(own))
+	req := request.CreateTopics(t.millis(), request.NewTopic(name, partitions, t.replication, configs...))
 	resp, err := ask[*kmsg.CreateTopicsResponse](t, toController, req)
 	if err != nil {
 		return none, err
@@ -273,8 +270,7 @@ const noTopic = "no topic can be created"
 const firstWithDisabled = 3
 
 func (t *trial) delete(name string) error {
-	req := kmsg.NewPtrDeleteTopicsRequest()
-	req.TopicNames, req.Topics, req.TimeoutMillis = []string{name}, []kmsg.DeleteTopicsRequestTopic{{Topic: &name}}, t.millis()
+	req := request.DeleteTopics(t.millis(), name)
 	resp, err := ask[*kmsg.DeleteTopicsResponse](t, toController, req, kerr.UnknownTopicOrPartition)
 	switch {
 	case has(err, kerr.TopicDeletionDisabled) || has(err, kerr.InvalidRequest) && req.Version < firstWithDisabled:

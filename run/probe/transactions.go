@@ -8,9 +8,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history"
 	"soak/internal/clientharm"
 	"soak/internal/clientprotocol"
 	"soak/internal/gotest"
+	"soak/internal/kafka/request"
 )
 
 // firstCurrent are the versions from which a request belongs to the current transaction protocol
@@ -33,7 +35,7 @@ func (p *prober) speaksCurrent() bool {
 
 // open begins a transaction with a new epoch, in the protocol of the request under test.
 func (t *trial) open(id string) (*transaction, error) {
-	x := &transaction{trial: t, coordinated: coordinated{id, ofTransactions}}
+	x := &transaction{trial: t, coordinated: coordinated{id, request.OfTransaction}}
 	if first, differs := firstCurrent[t.check.key]; t.version == anyVersion {
 		x.current = t.speaksCurrent() && differs
 	} else if x.current = differs && t.version >= first; x.current && !t.speaksCurrent() {
@@ -54,9 +56,7 @@ func (t *trial) open(id string) (*transaction, error) {
 }
 
 func (x *transaction) addPartition(tp *topic) error {
-	req := kmsg.NewPtrAddPartitionsToTxnRequest()
-	req.TransactionalID, req.ProducerID, req.ProducerEpoch = x.name, x.by.id, x.by.epoch
-	req.Topics = []kmsg.AddPartitionsToTxnRequestTopic{{Topic: tp.name, Partitions: []int32{0}}}
+	req := request.AddPartitionsToTxn(x.name, x.by.identity(), tp.name, 0)
 	resp, err := ask[*kmsg.AddPartitionsToTxnResponse](x.trial, x.route, req)
 	if err == nil && (len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1) {
 		return wrong(otherPartition)
@@ -76,16 +76,14 @@ func (x *transaction) write(tp *topic) (*write, error) {
 
 func (x *transaction) commitOffset(m *member, offset int64) error {
 	if !x.current {
-		add := &kmsg.AddOffsetsToTxnRequest{TransactionalID: x.name, ProducerID: x.by.id, ProducerEpoch: x.by.epoch, Group: m.name}
+		add := request.AddOffsetsToTxn(x.name, x.by.identity(), m.name)
 		if _, err := ask[*kmsg.AddOffsetsToTxnResponse](x.trial, x.route, add); err != nil {
 			return err
 		}
 	}
-	part := kmsg.NewTxnOffsetCommitRequestTopicPartition()
-	part.Offset, part.Metadata = offset, new("")
-	req := kmsg.NewPtrTxnOffsetCommitRequest()
-	req.TransactionalID, req.Group, req.ProducerID, req.ProducerEpoch = x.name, m.name, x.by.id, x.by.epoch
-	req.Topics = []kmsg.TxnOffsetCommitRequestTopic{{Topic: m.topic.name, TopicID: m.topic.id, Partitions: []kmsg.TxnOffsetCommitRequestTopicPartition{part}}}
+	at := history.PartitionOffset{TopicPartition: m.topic.first(), Offset: offset}
+	req := request.TxnOffsetCommit(x.name, x.by.identity(), request.NonMember(m.name), new(""), at)
+	req.Topics[0].TopicID = m.topic.id
 	resp, err := ask[*kmsg.TxnOffsetCommitResponse](x.trial, m.route, req)
 	if err == nil && (len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1) {
 		return wrong(otherPartition)
@@ -94,7 +92,7 @@ func (x *transaction) commitOffset(m *member, offset int64) error {
 }
 
 func (x *transaction) end(commit bool) error {
-	req := &kmsg.EndTxnRequest{TransactionalID: x.name, ProducerID: x.by.id, ProducerEpoch: x.by.epoch, Commit: commit}
+	req := request.EndTxn(x.name, x.by.identity(), commit)
 	resp, err := ask[*kmsg.EndTxnResponse](x.trial, x.route, req)
 	if err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history"
 	"soak/internal/kafka/request"
 )
 
@@ -34,10 +35,6 @@ func Hidden(ctx context.Context, of kmsg.Requestor, topic string) (hidden bool, 
 		}
 		return hidden, err
 	}
-	const latest = -1
-	req, first := kmsg.NewPtrListOffsetsRequest(), kmsg.NewListOffsetsRequestTopicPartition()
-	first.Timestamp = latest
-	req.Topics = []kmsg.ListOffsetsRequestTopic{{Topic: topic, Partitions: []kmsg.ListOffsetsRequestTopicPartition{first}}}
-	resp, err := of.Request(ctx, req)
+	resp, err := of.Request(ctx, request.ListOffsets(request.Latest, history.TopicPartition{Topic: topic}))
 	return err == nil && slices.Contains(request.Codes(resp), kerr.TopicAuthorizationFailed.Code), err
 }

@@ -8,6 +8,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/ctxtime"
+	"soak/internal/kafka/request"
 )
 
 const (
@@ -38,10 +41,7 @@ func DescribeQuorum(ctx context.Context, of kmsg.Requestor) (*Quorum, error) {
 	if !unheard {
 		return q, nil
 	}
-	select {
-	case <-time.After(firstFetchAfter):
-	case <-ctx.Done():
-	}
+	_ = ctxtime.Sleep(ctx, firstFetchAfter) // if ctx has ended, the request fails
 	if p, err = metadataPartition(ctx, of); err != nil {
 		return nil, err
 	}
@@ -52,10 +52,7 @@ func DescribeQuorum(ctx context.Context, of kmsg.Requestor) (*Quorum, error) {
 var errNoVoters = errors.New("the answer names no controllers")
 
 func metadataPartition(ctx context.Context, of kmsg.Requestor) (*kmsg.DescribeQuorumResponseTopicPartition, error) {
-	req, t := kmsg.NewPtrDescribeQuorumRequest(), kmsg.NewDescribeQuorumRequestTopic()
-	t.Topic, t.Partitions = "__cluster_metadata", append(t.Partitions, kmsg.NewDescribeQuorumRequestTopicPartition())
-	req.Topics = append(req.Topics, t)
-	resp, err := req.RequestWith(ctx, of)
+	resp, err := request.DescribeQuorum().RequestWith(ctx, of)
 	if err == nil {
 		err = kerr.ErrorForCode(resp.ErrorCode)
 	}

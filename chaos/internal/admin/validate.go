@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/kafka/request"
 )
 
 // ValidateSince is the version of CreateTopics that Validate needs. An older request would create
@@ -12,9 +14,9 @@ const ValidateSince = 1
 
 // Validate asks the controller what it would make of topics, and creates none. The answers are by
 // name. They show replicas and settings only to a user with DescribeConfigs on the topic.
-func Validate(ctx context.Context, of kmsg.Requestor, topics ...kmsg.CreateTopicsRequestTopic) (map[string]kmsg.CreateTopicsResponseTopic, error) {
-	req := kmsg.NewPtrCreateTopicsRequest()
-	req.Topics, req.ValidateOnly, req.TimeoutMillis = topics, true, 5000
+func Validate(ctx context.Context, of kmsg.Requestor, topics ...request.TopicSpec) (map[string]kmsg.CreateTopicsResponseTopic, error) {
+	req := request.CreateTopics(5000, topics...)
+	req.ValidateOnly = true
 	resp, err := req.RequestWith(ctx, of)
 	if err != nil {
 		return nil, err

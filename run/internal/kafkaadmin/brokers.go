@@ -14,7 +14,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/ctxtime"
 	"soak/workloads/connect"
 )
 
@@ -47,21 +46,4 @@ func ask[R kmsg.Response](ctx context.Context, b Brokers, id int32, req kmsg.Req
 		return resp, fmt.Errorf("%s to n%d: %w", kmsg.NameForKey(req.Key()), id, err)
 	}
 	return got.(R), nil
-}
-
-// insist repeats try until it succeeds or ctx ends. It then returns the last error that the end did
-// not cause.
-func insist(ctx context.Context, try func() error) (last error) {
-	for {
-		err := try()
-		if err == nil {
-			return nil
-		}
-		if last == nil || ctx.Err() == nil {
-			last = err
-		}
-		if ctxtime.Sleep(ctx, retryPause) != nil {
-			return last
-		}
-	}
 }

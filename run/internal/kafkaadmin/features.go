@@ -15,6 +15,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/faults"
 	"soak/history"
+	"soak/internal/ctxtime"
 	"soak/internal/kafka/request"
 )
 
@@ -44,13 +45,7 @@ func (r *Raiser) levelsOf(ctx context.Context, node int32) (supported, finalized
 	if err = request.Err(resp, err); err != nil {
 		return nil, nil, err
 	}
-	supported, finalized = levels{}, levels{}
-	for _, f := range resp.SupportedFeatures {
-		supported[f.Name] = f.MaxVersion
-	}
-	for _, f := range resp.FinalizedFeatures {
-		finalized[f.Name] = f.MaxVersionLevel
-	}
+	supported, finalized = request.SupportedFeatures(resp), request.FinalizedFeatures(resp)
 	if finalized[metadataVersion] == 0 {
 		return nil, nil, fmt.Errorf("n%d does not show its metadata version", node)
 	}
@@ -61,7 +56,7 @@ func (r *Raiser) levelsOf(ctx context.Context, node int32) (supported, finalized
 func (r *Raiser) plan(ctx context.Context) (now, goal levels, err error) {
 	for _, b := range r.brokers.All {
 		var supported levels
-		if err := insist(ctx, func() (err error) { supported, now, err = r.levelsOf(ctx, b.ID); return err }); err != nil {
+		if err := ctxtime.Retry(ctx, retryPause, func() (err error) { supported, now, err = r.levelsOf(ctx, b.ID); return err }); err != nil {
 			return nil, nil, err
 		}
 		if goal == nil {
@@ -77,12 +72,9 @@ func (r *Raiser) plan(ctx context.Context) (now, goal levels, err error) {
 
 // raise asks one broker after the other. A repeat does no harm, so a lost response does not matter.
 func (r *Raiser) raise(ctx context.Context, name string, level int16) error {
-	const upgrade = 1
 	try := 0
-	return insist(ctx, func() error {
-		req := kmsg.NewPtrUpdateFeaturesRequest()
-		req.TimeoutMillis = int32(askTime.Milliseconds())
-		req.FeatureUpdates = []kmsg.UpdateFeaturesRequestFeatureUpdate{{Feature: name, MaxVersionLevel: level, UpgradeType: upgrade}}
+	return ctxtime.Retry(ctx, retryPause, func() error {
+		req := request.UpdateFeatures(int32(askTime.Milliseconds()), name, level)
 		try++
 		resp, err := ask[*kmsg.UpdateFeaturesResponse](ctx, r.brokers, r.brokers.All[try%len(r.brokers.All)].ID, req)
 		if err != nil {
@@ -106,7 +98,7 @@ func refusal(code int16, message *string) error {
 
 // await waits until a broker shows the levels.
 func (r *Raiser) await(ctx context.Context, node int32, goal levels) error {
-	return insist(ctx, func() error {
+	return ctxtime.Retry(ctx, retryPause, func() error {
 		_, now, err := r.levelsOf(ctx, node)
 		for _, name := range slices.Sorted(maps.Keys(goal)) {
 			if err == nil && now[name] < goal[name] {

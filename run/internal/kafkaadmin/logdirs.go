@@ -13,6 +13,8 @@ import (
 	"soak/chaos"
 	"soak/chaos/faults"
 	"soak/history"
+	"soak/internal/ctxtime"
+	"soak/internal/kafka/request"
 )
 
 // Driver fails and repairs the directory itself.
@@ -39,7 +41,7 @@ type directory struct {
 }
 
 func (l *LogDirs) describe(ctx context.Context, node int32) (d directory, err error) {
-	resp, err := ask[*kmsg.DescribeLogDirsResponse](ctx, l.Brokers, node, kmsg.NewPtrDescribeLogDirsRequest())
+	resp, err := ask[*kmsg.DescribeLogDirsResponse](ctx, l.Brokers, node, request.DescribeLogDirsOfAll())
 	if err != nil {
 		return d, err
 	}
@@ -60,7 +62,7 @@ func (l *LogDirs) describe(ctx context.Context, node int32) (d directory, err er
 
 // await asks until a broker says that the directory has failed, or that it works.
 func (l *LogDirs) await(ctx context.Context, node int32, failed bool) (d directory, err error) {
-	err = insist(ctx, func() (err error) {
+	err = ctxtime.Retry(ctx, retryPause, func() (err error) {
 		if d, err = l.describe(ctx, node); err == nil && d.failed != failed {
 			err = fmt.Errorf("no evidence: n%d says that its log directory %s %s", node, l.Dir, map[bool]string{true: "has failed", false: "works"}[d.failed])
 		}

@@ -60,8 +60,8 @@ func (r *Repairs) Healed(id int) {
 	go func() {
 		defer stop()
 		for ctxtime.Sleep(ctx, electEvery) == nil {
-			// Without topics it is for all partitions, and the response has those that needed it.
-			resp, err := ask[*kmsg.ElectLeadersResponse](ctx, r.Brokers, node, kmsg.NewPtrElectLeadersRequest())
+			elect := request.ElectLeadersOfAll(request.DefaultTimeoutMillis)
+			resp, err := ask[*kmsg.ElectLeadersResponse](ctx, r.Brokers, node, elect)
 			if request.Err(resp, err) == nil {
 				return
 			}

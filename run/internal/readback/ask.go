@@ -9,7 +9,6 @@ package readback
 import (
 	"context"
 	"errors"
-	"strconv"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -32,7 +31,7 @@ type Answer struct {
 
 // Ask returns the settings that a broker knows.
 func Ask(ctx context.Context, broker kmsg.Requestor, id int32) (map[string]Setting, error) {
-	req := request.DescribeConfigs(kmsg.ConfigResourceTypeBroker, nil, strconv.Itoa(int(id)))
+	req := request.DescribeBrokerConfigs(nil, id)
 	req.IncludeSynonyms = true
 	resp, err := broker.Request(ctx, req)
 	if err = request.Err(resp, err); err != nil {

@@ -33,10 +33,10 @@ func numbers(n int) []int32 {
 // requests are those of one connection that await a response.
 type requests struct {
 	last int32 // correlation id
-	open []request
+	open []openRequest
 }
 
-type request struct {
+type openRequest struct {
 	correlation int32
 	response    kmsg.Response // empty
 }
@@ -45,7 +45,7 @@ type request struct {
 func (r *requests) encode(req kmsg.Request) []byte {
 	r.last++
 	if produce, is := req.(*kmsg.ProduceRequest); !is || produce.Acks != 0 {
-		r.open = append(r.open, request{r.last, req.ResponseKind()})
+		r.open = append(r.open, openRequest{r.last, req.ResponseKind()})
 	}
 	return formatter.AppendRequest(make([]byte, 0, 256), req, r.last)
 }

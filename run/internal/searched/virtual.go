@@ -12,6 +12,7 @@ import (
 
 	"soak/broker/bugs"
 	"soak/broker/core"
+	"soak/internal/kafka/request"
 	"soak/internal/vfs"
 	"soak/run/internal/rawconn"
 	"soak/run/internal/search"
@@ -106,7 +107,7 @@ func (v *Virtual) serves(ctx context.Context) bool {
 		if err != nil {
 			return false
 		}
-		resp, _ := exchange(ctx, c, &kmsg.MetadataRequest{Version: 1, Topics: []kmsg.MetadataRequestTopic{}}, time.Second)
+		resp, _ := exchange(ctx, c, request.InVersion(1, request.Metadata()), time.Second)
 		c.Close()
 		if m, is := resp.(*kmsg.MetadataResponse); !is || len(m.Brokers) < len(v.nodes) || m.ControllerID < 0 {
 			return false

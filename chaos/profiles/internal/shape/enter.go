@@ -17,6 +17,8 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl"
 	saslplain "github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
+
+	"soak/internal/kafka/request"
 )
 
 const (
@@ -116,14 +118,14 @@ func (s *session) logIn(next func() ([]byte, error)) error {
 		return resp.ReadFrom(body)
 	}
 	greeted := &kmsg.SASLHandshakeResponse{Version: 1}
-	err := ask(&kmsg.SASLHandshakeRequest{Version: 1, Mechanism: s.login.Name()}, greeted)
+	err := ask(request.InVersion(1, request.SASLHandshake(s.login.Name())), greeted)
 	if err = errors.Join(err, kerr.ErrorForCode(greeted.ErrorCode)); err != nil {
 		return err
 	}
 	exchange, message, err := s.login.Authenticate(context.Background(), "")
 	for done := false; !done && err == nil; {
 		resp := &kmsg.SASLAuthenticateResponse{Version: 1}
-		err = ask(&kmsg.SASLAuthenticateRequest{Version: 1, SASLAuthBytes: message}, resp)
+		err = ask(request.InVersion(1, request.SASLAuthenticate(message)), resp)
 		if err = errors.Join(err, kerr.ErrorForCode(resp.ErrorCode)); err != nil {
 			return err
 		}
