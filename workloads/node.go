@@ -104,7 +104,8 @@ func (r *cappedRequest) MaxVersion() int16 { return r.newest }
 func (r *cappedRequest) SetVersion(version int16) {
 	r.begun.Store(true)
 	r.Request.SetVersion(version)
-	if d, is := r.Request.(*kmsg.DeleteTopicsRequest); is && version < 6 { // these name their topics apart
+	// Older versions of DeleteTopics name their topics in another field.
+	if d, is := r.Request.(*kmsg.DeleteTopicsRequest); is && version < 6 && d.TopicNames == nil {
 		for _, t := range d.Topics {
 			if t.Topic != nil {
 				d.TopicNames = append(d.TopicNames, *t.Topic)

@@ -30,8 +30,7 @@ func address(node int32, host string, port int32) facts {
 }
 
 func (c *client) describeCluster(node int32) {
-	req := kmsg.NewPtrDescribeClusterRequest()
-	req.Version = c.Version(kmsg.DescribeCluster, 0, 1)
+	req := request.InVersion(c.Version(kmsg.DescribeCluster, 0, 1), request.DescribeCluster())
 	k := c.begin(node, req)
 	resp, err := varied.Send[kmsg.DescribeClusterResponse](c.Client, node, req, c.Wait())
 	saw := facts{is("id", resp.ClusterID)}
@@ -43,7 +42,7 @@ func (c *client) describeCluster(node int32) {
 
 // describeBrokers asks for no topic. In version 0 that would mean all.
 func (c *client) describeBrokers(node int32) {
-	req := &kmsg.MetadataRequest{Version: c.Version(kmsg.Metadata, 1, 13), Topics: []kmsg.MetadataRequestTopic{}}
+	req := request.InVersion(c.Version(kmsg.Metadata, 1, 13), request.Metadata())
 	req.AllowAutoTopicCreation = true // older versions cannot say otherwise
 	k := c.begin(node, req)
 	resp, err := varied.Send[kmsg.MetadataResponse](c.Client, node, req, c.Wait())

@@ -14,7 +14,6 @@ import (
 	"soak/history"
 	"soak/internal/kafka/request"
 	"soak/workloads/gen"
-	"soak/workloads/internal/attempt"
 	"soak/workloads/internal/varied"
 	"soak/workloads/protocol"
 )
@@ -45,7 +44,7 @@ type group struct {
 	varied.Coordinator
 	committed  bool   // the coordinator has acknowledged a commit, and nothing has failed since
 	member     string // "": it has none
-	instance   *string
+	instance   string // "": its member is a dynamic one
 	generation int32
 	commits    int
 	only       []int // the partitions that commits and deletions name; nil: they draw some
@@ -65,7 +64,7 @@ func (c *client) keepGroups() {
 		c.name += ".Aa"
 		g := &group{client: c, Coordinator: varied.Coordinator{Key: c.name}}
 		if c.Rand.OneIn(2) {
-			g.instance = new(c.Name)
+			g.instance = c.Name
 		}
 		g.live()
 	}
@@ -73,6 +72,10 @@ func (c *client) keepGroups() {
 
 // twin is a group that nobody uses.
 func (g *group) twin() string { return strings.TrimSuffix(g.name, "Aa") + "BB" }
+
+func (g *group) membership() history.Membership {
+	return history.Membership{Group: g.name, Member: g.member, Instance: g.instance, Generation: g.generation}
+}
 
 func (g *group) live() {
 	for n, going := 0, true; going; n++ {
@@ -153,17 +156,17 @@ func (g *group) refused(k *call, err error) {
 // commit may also move an offset back, as a tool does that resets a group.
 func (g *group) commit(asMember bool) {
 	const withEpochs, withInstances = 6, 7
-	req := kmsg.NewPtrOffsetCommitRequest()
-	req.Version, req.Group = g.Version(kmsg.OffsetCommit, 2, 9), g.name
-	req.RetentionTimeMillis = gen.Pick(g.Rand, -1, (24 * time.Hour).Milliseconds())
+	version, by := g.Version(kmsg.OffsetCommit, 2, 9), request.NonMember(g.name)
 	saw, refusals := g.guarded(kerr.UnknownMemberID)
 	if asMember {
-		req.MemberID, req.Generation, saw, refusals = g.member, g.generation, facts{is(members, g.member)}, nil
-		if req.Version >= withInstances {
-			req.InstanceID = g.instance
-		}
+		by = g.membership()
+		saw, refusals = facts{is(members, g.member)}, nil
 	}
-	t := kmsg.OffsetCommitRequestTopic{Topic: g.base}
+	if version < withInstances {
+		by.Instance = ""
+	}
+	req := request.InVersion(version, request.OffsetCommit(by, nil))
+	req.RetentionTimeMillis = gen.Pick(g.Rand, -1, (24 * time.Hour).Milliseconds())
 	some := g.Rand.Perm(cold)[:g.Rand.Between(1, cold)]
 	if g.commits++; g.commits%10 == 1 {
 		some = append(some, cold)
@@ -172,21 +175,20 @@ func (g *group) commit(asMember bool) {
 		some = g.only
 	}
 	for _, n := range some {
-		p := kmsg.NewOffsetCommitRequestTopicPartition()
-		p.Partition, p.Offset, p.LeaderEpoch, p.Metadata = int32(n), gen.Pick(g.Rand, 0, int64(g.Rand.Intn(1000)), 1<<40), int32(g.Rand.Intn(3))-1, new(fmt.Sprint("m", g.fresh()))
-		t.Partitions = append(t.Partitions, p)
+		offset := gen.Pick(g.Rand, 0, int64(g.Rand.Intn(1000)), 1<<40)
+		p := request.AddToOffsetCommit(req, g.basePartition(n), offset)
+		p.LeaderEpoch, p.Metadata = int32(g.Rand.Intn(3))-1, new(fmt.Sprint("m", g.fresh()))
 	}
-	req.Topics = []kmsg.OffsetCommitRequestTopic{t}
 	k := g.begin(g.Node, req, is(exists, yes))
 	resp, err := varied.Send[kmsg.OffsetCommitResponse](g.Client, g.Node, req, g.Wait())
-	for _, p := range t.Partitions {
+	for _, p := range req.Topics[0].Partitions {
 		if req.Version < withEpochs {
 			p.LeaderEpoch = -1
 		}
 		k.Sets = append(k.Sets, offsetFacts(p.Partition, p.Offset, p.Metadata, p.LeaderEpoch)...)
 	}
 	a, err := one(resp.Topics, err, func(kmsg.OffsetCommitResponseTopic) int16 { return 0 })
-	if err == nil && len(a.Partitions) != len(t.Partitions) {
+	if err == nil && len(a.Partitions) != len(some) {
 		err = protocol.ErrNotAnswered
 	}
 	err = cmp.Or(err, varied.Code(request.Code(resp)))
@@ -194,6 +196,10 @@ func (g *group) commit(asMember bool) {
 	if asMember && varied.Is(err, kerr.UnknownMemberID, kerr.IllegalGeneration, kerr.GroupIDNotFound, kerr.FencedInstanceID) {
 		g.member = "" // a coordinator that has lost the member must get a commit that it can take
 	}
+}
+
+func (g *group) basePartition(n int) history.TopicPartition {
+	return history.TopicPartition{Topic: g.base, Partition: int32(n)}
 }
 
 func offsetFacts(partition int32, offset int64, metadata *string, epoch int32) facts {
@@ -209,14 +215,12 @@ func offsetFacts(partition int32, offset int64, metadata *string, epoch int32) f
 
 // deleteOffset may end a group that has no other: servers differ in when they do that.
 func (g *group) deleteOffset() {
-	partition := gen.Pick[int32](g.Rand, 0, cold, cold)
+	partition := g.basePartition(gen.Pick(g.Rand, 0, cold, cold))
 	if g.only != nil {
-		partition = int32(g.only[0])
+		partition = g.basePartition(g.only[0])
 	}
-	req := &kmsg.OffsetDeleteRequest{Version: g.Version(kmsg.OffsetDelete, 0, 0), Group: g.name, Topics: []kmsg.OffsetDeleteRequestTopic{
-		{Topic: g.base, Partitions: []kmsg.OffsetDeleteRequestTopicPartition{{Partition: partition}}},
-	}}
-	k := g.begin(g.Node, req, append(offsetFacts(partition, -1, nil, -1), is(exists, history.AdminAny))...)
+	req := request.InVersion(g.Version(kmsg.OffsetDelete, 0, 0), request.OffsetDelete(g.name, partition))
+	k := g.begin(g.Node, req, append(offsetFacts(partition.Partition, -1, nil, -1), is(exists, history.AdminAny))...)
 	resp, err := varied.Send[kmsg.OffsetDeleteResponse](g.Client, g.Node, req, g.Wait())
 	t, err := one(resp.Topics, cmp.Or(err, varied.Code(resp.ErrorCode)), func(kmsg.OffsetDeleteResponseTopic) int16 { return 0 })
 	_, err = one(t.Partitions, err, func(p kmsg.OffsetDeleteResponseTopicPartition) int16 { return p.ErrorCode })
@@ -228,7 +232,7 @@ func (g *group) deleteOffset() {
 }
 
 func (g *group) delete() {
-	req := &kmsg.DeleteGroupsRequest{Version: g.Version(kmsg.DeleteGroups, 0, 2), Groups: []string{g.name}}
+	req := request.InVersion(g.Version(kmsg.DeleteGroups, 0, 2), request.DeleteGroups(g.name))
 	k := g.begin(g.Node, req, is(exists, ""))
 	for p := range int32(basePartitions) {
 		k.Sets = append(k.Sets, offsetFacts(p, -1, nil, -1)...)
@@ -255,18 +259,17 @@ func (g *group) changedMembers(k *call, err error, saw facts, sets ...history.Ad
 
 // oldest is the first version that has the field for a static member, if the member is one.
 func (g *group) oldest(withInstances int16) int16 {
-	if g.instance == nil {
+	if g.instance == "" {
 		return 0
 	}
 	return withInstances
 }
 
 func (g *group) joinRequest(session time.Duration, subscription kmsg.ConsumerMemberMetadata, assignors ...string) *kmsg.JoinGroupRequest {
-	req := kmsg.NewPtrJoinGroupRequest()
-	req.Version, req.Group, req.InstanceID, req.ProtocolType = g.Version(kmsg.JoinGroup, max(1, g.oldest(5)), 9), g.name, g.instance, "consumer"
-	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis = int32(session.Milliseconds()), int32(rebalance.Milliseconds())
+	req := request.JoinGroup(g.membership(), session, rebalance)
+	req.Version = g.Version(kmsg.JoinGroup, max(1, g.oldest(5)), 9)
 	for _, name := range assignors {
-		req.Protocols = append(req.Protocols, kmsg.JoinGroupRequestProtocol{Name: name, Metadata: subscription.AppendTo(nil)})
+		req.Protocols = append(req.Protocols, request.JoinProtocol(name, subscription))
 	}
 	return req
 }
@@ -290,8 +293,8 @@ func (g *group) join() {
 		return
 	}
 	req := g.joinRequest(longSession, kmsg.ConsumerMemberMetadata{Topics: []string{g.base}}, "range")
-	if g.instance == nil || g.Rand.OneIn(2) {
-		req.MemberID = g.member
+	if restarts := g.instance != "" && !g.Rand.OneIn(2); restarts {
+		req.MemberID = ""
 	}
 	k := g.begin(g.Node, req)
 	resp, err := g.sendJoin(req)
@@ -317,10 +320,7 @@ func assignmentOf(raw []byte) history.AdminFact {
 }
 
 func (g *group) syncRequest(assignor *string) *kmsg.SyncGroupRequest {
-	return &kmsg.SyncGroupRequest{
-		Version: g.Version(kmsg.SyncGroup, g.oldest(3), 5), Group: g.name, Generation: g.generation, MemberID: g.member, InstanceID: g.instance,
-		ProtocolType: new("consumer"), Protocol: assignor,
-	}
+	return request.InVersion(g.Version(kmsg.SyncGroup, g.oldest(3), 5), request.SyncGroup(g.membership(), assignor))
 }
 
 func (g *group) sync(assign bool) {
@@ -328,7 +328,7 @@ func (g *group) sync(assign bool) {
 	var sets facts
 	if assign {
 		own := kmsg.ConsumerMemberAssignment{UserData: fmt.Append(nil, g.fresh())}
-		req.GroupAssignment = []kmsg.SyncGroupRequestGroupAssignment{{MemberID: g.member, MemberAssignment: own.AppendTo(nil)}}
+		req.GroupAssignment = append(req.GroupAssignment, request.Assign(g.member, own))
 		sets = facts{is(state, stable), assignmentOf(req.GroupAssignment[0].MemberAssignment)}
 	}
 	k := g.begin(g.Node, req)
@@ -339,7 +339,7 @@ func (g *group) sync(assign bool) {
 }
 
 func (g *group) heartbeatRequest() *kmsg.HeartbeatRequest {
-	return &kmsg.HeartbeatRequest{Version: g.Version(kmsg.Heartbeat, g.oldest(3), 4), Group: g.name, Generation: g.generation, MemberID: g.member, InstanceID: g.instance}
+	return request.InVersion(g.Version(kmsg.Heartbeat, g.oldest(3), 4), request.Heartbeat(g.membership()))
 }
 
 func (g *group) heartbeat() {
@@ -350,10 +350,7 @@ func (g *group) heartbeat() {
 }
 
 func (g *group) leaveRequest() *kmsg.LeaveGroupRequest {
-	return &kmsg.LeaveGroupRequest{
-		Version: g.Version(kmsg.LeaveGroup, g.oldest(3), 5), Group: g.name, MemberID: g.member,
-		Members: []kmsg.LeaveGroupRequestMember{{MemberID: g.member, InstanceID: g.instance}},
-	}
+	return request.InVersion(g.Version(kmsg.LeaveGroup, g.oldest(3), 5), request.LeaveGroup(g.membership()))
 }
 
 func (g *group) leave() {
@@ -411,7 +408,7 @@ func existence(is bool) string {
 }
 
 func (g *group) describe() (ok bool) {
-	req := &kmsg.DescribeGroupsRequest{Version: g.Version(kmsg.DescribeGroups, 0, 6), Groups: g.names()}
+	req := request.InVersion(g.Version(kmsg.DescribeGroups, 0, 6), request.DescribeGroups(g.names()...))
 	k := g.begin(g.Node, req)
 	resp, _ := varied.Send[kmsg.DescribeGroupsResponse](g.Client, g.Node, req, g.Wait())
 	for _, a := range resp.Groups {
@@ -439,7 +436,8 @@ func (g *group) list() *call {
 	if !g.Rand.OneIn(3) {
 		return nil
 	}
-	req := &kmsg.ListGroupsRequest{Version: g.Version(kmsg.ListGroups, 0, 5), StatesFilter: gen.Pick(g.Rand, nil, []string{stable})}
+	req := request.InVersion(g.Version(kmsg.ListGroups, 0, 5), request.ListGroups())
+	req.StatesFilter = gen.Pick(g.Rand, nil, []string{stable})
 	k := g.begin(g.Node, req)
 	resp, err := varied.Send[kmsg.ListGroupsResponse](g.Client, g.Node, req, g.Hasty())
 	i := slices.IndexFunc(resp.Groups, func(a kmsg.ListGroupsResponseGroup) bool { return a.Group == g.name })
@@ -462,23 +460,20 @@ func (g *group) list() *call {
 // fetchOffsets names the partitions, or asks for all.
 func (g *group) fetchOffsets() (ok bool) {
 	const withAll, withEpochs, withGroups = 2, 5, 8
-	req := &kmsg.OffsetFetchRequest{Version: g.Version(kmsg.OffsetFetch, 1, 9), Group: g.name, RequireStable: g.Rand.OneIn(2)}
-	var topics []kmsg.OffsetFetchRequestGroupTopic
-	if req.Version < withAll || g.Rand.OneIn(2) {
-		var all []int32
+	version, onlyStable := g.Version(kmsg.OffsetFetch, 1, 9), g.Rand.OneIn(2)
+	var named []history.TopicPartition
+	if version < withAll || g.Rand.OneIn(2) {
 		for _, n := range g.Rand.Perm(basePartitions) {
-			all = append(all, int32(n))
+			named = append(named, g.basePartition(n))
 		}
-		req.Topics, topics = []kmsg.OffsetFetchRequestTopic{{Topic: g.base, Partitions: all}}, []kmsg.OffsetFetchRequestGroupTopic{{Topic: g.base, Partitions: all}}
 	}
-	for _, name := range g.names() {
-		req.Groups = append(req.Groups, kmsg.OffsetFetchRequestGroup{Group: name, MemberEpoch: -1, Topics: topics})
-	}
+	req := request.InVersion(version, request.OffsetFetch(g.name, onlyStable, named...))
+	request.SetOffsetFetchGroups(req, g.names()...)
 	k := g.begin(g.Node, req)
 	resp, lost := varied.Send[kmsg.OffsetFetchResponse](g.Client, g.Node, req, g.Wait())
 	groups := resp.Groups
 	if lost == nil && req.Version < withGroups {
-		groups = append(groups, attempt.SoleGroup(g.name, resp))
+		groups = append(groups, request.SoleGroup(g.name, resp))
 	}
 	for _, a := range groups {
 		err, told := varied.Code(a.ErrorCode), map[int32]facts{}

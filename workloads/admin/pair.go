@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
 	"soak/workloads/internal/varied"
 )
@@ -41,7 +42,7 @@ func (c *client) subscribe(static bool) {
 		sessions: usualSessions,
 	}
 	if static {
-		s.instance = new(c.Name)
+		s.instance = c.Name
 	}
 	for len(s.sessions) > 0 && s.Rest(s.every) {
 		switch {
@@ -91,19 +92,13 @@ func (s *subscriber) answered(err error) {
 
 // enter joins and syncs. The leader assigns no partitions.
 func (s *subscriber) enter() error {
-	req := s.joinRequest(s.sessions[0], s.subscription, s.assignors...)
-	req.MemberID = s.member
-	joined, err := s.sendJoin(req)
+	joined, err := s.sendJoin(s.joinRequest(s.sessions[0], s.subscription, s.assignors...))
 	if err != nil {
 		return err
 	}
 	s.member, s.generation = joined.MemberID, joined.Generation
 	sync := s.syncRequest(joined.Protocol)
-	for _, m := range joined.Members {
-		sync.GroupAssignment = append(sync.GroupAssignment, kmsg.SyncGroupRequestGroupAssignment{
-			MemberID: m.MemberID, MemberAssignment: new(kmsg.ConsumerMemberAssignment).AppendTo(nil),
-		})
-	}
+	sync.GroupAssignment = request.AssignNothing(joined)
 	resp, err := varied.Send[kmsg.SyncGroupResponse](s.Client, s.Node, sync, rebalance+s.Wait())
 	return cmp.Or(err, varied.Code(resp.ErrorCode))
 }

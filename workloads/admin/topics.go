@@ -109,7 +109,7 @@ func (t *topic) ended(k *call, err error, saw facts, refusals ...*kerr.Error) bo
 	return k.end(err, saw, refusals...)
 }
 
-func (t *topic) value() *string { return new(strconv.Itoa(firstValue + t.fresh())) }
+func (t *topic) value() string { return strconv.Itoa(firstValue + t.fresh()) }
 
 // mayHaveSet tells the client's values from a broker's. DescribeConfigs v0 has no source, and
 // Kafka 3.9 does not mark every inherited value as a default.
@@ -123,10 +123,11 @@ func (c *client) mayHaveSet(value *string) bool {
 
 // createRequest has a second topic, which must be refused and must not harm the first.
 func (t *topic) createRequest(validate bool, wait time.Duration) *kmsg.CreateTopicsRequest {
-	req := &kmsg.CreateTopicsRequest{Version: t.Version(kmsg.CreateTopics, 1, 7), ValidateOnly: validate, TimeoutMillis: t.ServerTimeout(wait)}
-	req.Topics = []kmsg.CreateTopicsRequestTopic{{Topic: t.name, NumPartitions: 1, ReplicationFactor: t.Replicas()}}
+	version := t.Version(kmsg.CreateTopics, 1, 7)
+	req := request.CreateTopics(t.ServerTimeout(wait), request.NewTopic(t.name, 1, t.Replicas()))
+	req.Version, req.ValidateOnly = version, validate
 	if len(t.Topics) > 0 && t.Rand.OneIn(2) {
-		req.Topics = slices.Insert(req.Topics, t.Rand.Intn(2), kmsg.CreateTopicsRequestTopic{Topic: t.Topics[0].Name, NumPartitions: 1, ReplicationFactor: t.Replicas()})
+		req.Topics = slices.Insert(req.Topics, t.Rand.Intn(2), request.NewTopic(t.Topics[0].Name, 1, t.Replicas()))
 	}
 	return req
 }
@@ -140,10 +141,10 @@ func (t *topic) sendCreate(node int32, req *kmsg.CreateTopicsRequest, wait time.
 func (t *topic) create(validate bool) bool {
 	node, wait := t.AnyNode(), t.Wait()
 	req := t.createRequest(validate, wait)
-	own := &req.Topics[slices.IndexFunc(req.Topics, func(q kmsg.CreateTopicsRequestTopic) bool { return q.Topic == t.name })]
-	config := kmsg.CreateTopicsRequestTopicConfig{Name: gen.Pick(t.Rand, configs...), Value: t.value()}
+	own := &req.Topics[slices.IndexFunc(req.Topics, func(q request.TopicSpec) bool { return q.Topic == t.name })]
+	config := request.Config(gen.Pick(t.Rand, configs...), t.value())
 	t.count = int32(t.Rand.Between(1, 2))
-	own.NumPartitions, own.Configs = t.count, []kmsg.CreateTopicsRequestTopicConfig{config}
+	own.NumPartitions, own.Configs = t.count, []request.TopicConfig{config}
 	k := t.begin(node, req)
 	a, err := t.sendCreate(node, req, wait)
 	if id := history.AdminAny; !validate {
@@ -167,11 +168,11 @@ func (t *topic) createAgain() {
 // delete reports whether the topic is gone.
 func (t *topic) delete() bool {
 	node, wait := t.AnyNode(), t.Wait()
-	req := &kmsg.DeleteTopicsRequest{Version: t.Version(kmsg.DeleteTopics, 0, 6), TimeoutMillis: t.ServerTimeout(wait)}
-	if req.Version < 6 {
-		req.TopicNames = []string{t.name}
+	req := request.InVersion(t.Version(kmsg.DeleteTopics, 0, 6), request.DeleteTopics(t.ServerTimeout(wait), t.name))
+	if req.Version < 6 { // the simulator does not encode requests: its broker would read both fields
+		req.Topics = nil
 	} else {
-		req.Topics = []kmsg.DeleteTopicsRequestTopic{{Topic: new(t.name)}}
+		req.TopicNames = nil
 	}
 	sets := facts{is(partitions, ""), is(replication, ""), is(topicID, "")}
 	for _, name := range configs { // a late CreateTopics may bring the topic back with others
@@ -186,10 +187,9 @@ func (t *topic) delete() bool {
 // grow must be refused once the topic has all its partitions.
 func (t *topic) grow(validate bool) {
 	node, wait, count := t.AnyNode(), t.Wait(), min(t.count+int32(t.Rand.Between(1, 2)), mostPartitions)
-	req := &kmsg.CreatePartitionsRequest{
-		Version: t.Version(kmsg.CreatePartitions, 0, 3), TimeoutMillis: t.ServerTimeout(wait), ValidateOnly: validate,
-		Topics: []kmsg.CreatePartitionsRequestTopic{{Topic: t.name, Count: count}},
-	}
+	version := t.Version(kmsg.CreatePartitions, 0, 3)
+	req := request.CreatePartitions(t.ServerTimeout(wait), t.name, count)
+	req.Version, req.ValidateOnly = version, validate
 	k := t.begin(node, req)
 	if !validate && count > t.count {
 		k.Sets = facts{is(partitions, fmt.Sprint(count))}
@@ -210,19 +210,20 @@ func (t *topic) someConfigs() (some []string) {
 }
 
 func (t *topic) alterIncrementally(validate bool) {
-	r, sets := kmsg.IncrementalAlterConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: t.name}, facts(nil)
+	var changes []request.ConfigChange
+	var sets facts
 	for _, name := range t.someConfigs() {
-		change, value := kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: name, Op: kmsg.IncrementalAlterConfigOpDelete}, ""
+		value := "" // deletes it
 		if !t.Rand.OneIn(3) {
-			change.Op, change.Value = kmsg.IncrementalAlterConfigOpSet, t.value()
-			value = *change.Value
+			value = t.value()
 		}
-		if r.Configs = append(r.Configs, change); !validate {
+		changes = append(changes, request.SetConfig(name, value))
+		if !validate {
 			sets = append(sets, is(name, value))
 		}
 	}
-	node, req := t.AnyNode(), &kmsg.IncrementalAlterConfigsRequest{Version: t.Version(kmsg.IncrementalAlterConfigs, 0, 1), ValidateOnly: validate}
-	req.Resources = append(req.Resources, r)
+	node, req := t.AnyNode(), request.IncrementalAlterConfigs(kmsg.ConfigResourceTypeTopic, t.name, changes...)
+	req.Version, req.ValidateOnly = t.Version(kmsg.IncrementalAlterConfigs, 0, 1), validate
 	k := t.begin(node, req, sets...)
 	resp, err := varied.Send[kmsg.IncrementalAlterConfigsResponse](t.Client, node, req, t.Wait())
 	_, err = one(resp.Resources, err, func(a kmsg.IncrementalAlterConfigsResponseResource) int16 { return a.ErrorCode })
@@ -231,19 +232,21 @@ func (t *topic) alterIncrementally(validate bool) {
 
 // alter resets every config that it does not name.
 func (t *topic) alter(validate bool) {
-	r, named, sets := kmsg.AlterConfigsRequestResource{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: t.name}, t.someConfigs(), facts(nil)
+	var values []request.TopicConfig
+	var sets facts
+	named := t.someConfigs()
 	for _, name := range configs {
-		value := new("")
+		value := ""
 		if slices.Contains(named, name) {
 			value = t.value()
-			r.Configs = append(r.Configs, kmsg.AlterConfigsRequestResourceConfig{Name: name, Value: value})
+			values = append(values, request.Config(name, value))
 		}
 		if !validate {
-			sets = append(sets, is(name, *value))
+			sets = append(sets, is(name, value))
 		}
 	}
-	node, req := t.AnyNode(), &kmsg.AlterConfigsRequest{Version: t.Version(kmsg.AlterConfigs, 0, 2), ValidateOnly: validate}
-	req.Resources = append(req.Resources, r)
+	node, req := t.AnyNode(), request.AlterConfigs(t.name, values...)
+	req.Version, req.ValidateOnly = t.Version(kmsg.AlterConfigs, 0, 2), validate
 	k := t.begin(node, req, sets...)
 	resp, err := varied.Send[kmsg.AlterConfigsResponse](t.Client, node, req, t.Wait())
 	_, err = one(resp.Resources, err, func(a kmsg.AlterConfigsResponseResource) int16 { return a.ErrorCode })
@@ -256,21 +259,22 @@ func (t *topic) elect() {
 	if len(before) != 1 {
 		return
 	}
-	asked, old := kmsg.ElectLeadersRequestTopic{Topic: t.name}, map[int32]kmsg.MetadataResponseTopicPartition{}
+	var asked []history.TopicPartition
+	old := map[int32]kmsg.MetadataResponseTopicPartition{}
 	for _, p := range before[0].Partitions {
 		if len(p.Replicas) > 0 {
-			asked.Partitions, old[p.Partition] = append(asked.Partitions, p.Partition), p
+			asked = append(asked, history.TopicPartition{Topic: t.name, Partition: p.Partition})
+			old[p.Partition] = p
 		}
 	}
 	node, wait := t.AnyNode(), t.Wait()
-	req := &kmsg.ElectLeadersRequest{Version: t.Version(kmsg.ElectLeaders, 0, 2), TimeoutMillis: t.ServerTimeout(wait), Topics: []kmsg.ElectLeadersRequestTopic{asked}}
+	req := request.InVersion(t.Version(kmsg.ElectLeaders, 0, 2), request.ElectLeaders(t.ServerTimeout(wait), asked...))
 	k, elected := t.begin(node, req), map[int32]bool{}
 	resp, _ := varied.Send[kmsg.ElectLeadersResponse](t.Client, node, req, wait)
-	for _, rt := range resp.Topics {
-		for _, a := range rt.Partitions {
-			if p, known := old[a.Partition]; known && resp.ErrorCode == protocol.CodeNone && a.ErrorCode == protocol.CodeNone {
-				k.Sets, elected[a.Partition] = append(k.Sets, is(ofPartition(history.AdminLeader, a.Partition), fmt.Sprint("n", p.Replicas[0]))), true
-			}
+	for _, e := range request.Elected(resp) {
+		if p, known := old[e.Partition]; known && resp.ErrorCode == protocol.CodeNone {
+			k.Sets = append(k.Sets, is(ofPartition(history.AdminLeader, e.Partition), fmt.Sprint("n", p.Replicas[0])))
+			elected[e.Partition] = true
 		}
 	}
 	if k.Sets == nil {
@@ -289,7 +293,7 @@ func (t *topic) elect() {
 
 // metadata leaves it to the caller to end the call. Before version 4 it would create the topic.
 func (t *topic) metadata(node int32, oldest int16) (*call, kmsg.MetadataResponseTopic, error) {
-	req := &kmsg.MetadataRequest{Version: t.Version(kmsg.Metadata, oldest, 13), Topics: []kmsg.MetadataRequestTopic{{Topic: new(t.name)}}}
+	req := request.InVersion(t.Version(kmsg.Metadata, oldest, 13), request.Metadata(t.name))
 	k := t.begin(node, req)
 	resp, err := varied.Send[kmsg.MetadataResponse](t.Client, node, req, t.Wait())
 	a, err := one(resp.Topics, cmp.Or(err, varied.Code(resp.ErrorCode)), func(a kmsg.MetadataResponseTopic) int16 { return a.ErrorCode })
@@ -329,7 +333,7 @@ func (t *topic) describe(node int32) (calls []*call) {
 }
 
 func (t *topic) describeConfigs(node int32) []*call {
-	req := request.DescribeConfigs(kmsg.ConfigResourceTypeTopic, nil, t.name)
+	req := request.DescribeTopicConfigs(nil, t.name)
 	if t.Rand.OneIn(2) {
 		req.Resources[0].ConfigNames = configs
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
 	"soak/workloads/internal/varied"
 )
@@ -105,7 +106,7 @@ func (t *transactional) look() bool {
 }
 
 func (t *transactional) describe() bool {
-	req := &kmsg.DescribeTransactionsRequest{Version: t.Version(kmsg.DescribeTransactions, 0, 0), TransactionalIDs: []string{t.name}}
+	req := request.InVersion(t.Version(kmsg.DescribeTransactions, 0, 0), request.DescribeTransactions(t.name))
 	k := t.begin(t.p.Node, req)
 	resp, err := varied.Send[kmsg.DescribeTransactionsResponse](t.Client, t.p.Node, req, t.Wait())
 	a, err := one(resp.TransactionStates, err, func(a kmsg.DescribeTransactionsResponseTransactionState) int16 { return a.ErrorCode })
@@ -127,8 +128,8 @@ func (t *transactional) describe() bool {
 
 // list returns nil unless it has succeeded.
 func (t *transactional) list() *call {
-	req := kmsg.NewPtrListTransactionsRequest()
-	req.Version, req.StateFilters = t.Version(kmsg.ListTransactions, 0, 1), gen.Pick(t.Rand, nil, []string{ongoing})
+	req := request.InVersion(t.Version(kmsg.ListTransactions, 0, 1), request.ListTransactions())
+	req.StateFilters = gen.Pick(t.Rand, nil, []string{ongoing})
 	if t.ready && t.Rand.OneIn(2) {
 		req.ProducerIDFilters = []int64{t.p.ID + 1, t.p.ID}
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history"
 	"soak/internal/kafka/request"
 	"soak/workloads/internal/varied"
 )
@@ -21,7 +22,7 @@ const (
 )
 
 const (
-	sessionMillis, rebalanceMillis = 10_000, 6000
+	sessionTimeout, rebalanceTimeout = 10 * time.Second, 6 * time.Second
 	// rebalanceWait outlasts both, as a member may wait for one that has lost its connection.
 	rebalanceWait = 15 * time.Second
 )
@@ -73,24 +74,21 @@ func (c *client) askForCoordinator() error {
 }
 
 // commitRequest has all partitions, as that of a consumer does.
-func (c *client) commitRequest(group string) *kmsg.OffsetCommitRequest {
-	topic := kmsg.OffsetCommitRequestTopic{Topic: c.topic}
-	for partition, offset := range c.written {
-		p := kmsg.NewOffsetCommitRequestTopicPartition()
-		p.Partition, p.Offset = int32(partition), offset
-		topic.Partitions = append(topic.Partitions, p)
+func (c *client) commitRequest(by history.Membership) *kmsg.OffsetCommitRequest {
+	req := request.InVersion(c.Version(kmsg.OffsetCommit, 2, 8), request.OffsetCommit(by, nil))
+	for n, offset := range c.written {
+		request.AddToOffsetCommit(req, history.TopicPartition{Topic: c.topic, Partition: int32(n)}, offset)
 	}
-	req := kmsg.NewPtrOffsetCommitRequest()
-	req.Version, req.Group = c.Version(kmsg.OffsetCommit, 2, 8), group
-	req.Topics = append(req.Topics, topic)
 	return req
 }
 
-func (c *client) commit() error { return c.send(c.commitRequest(c.nameOf(offsetsGroup))) }
+func (c *client) commit() error {
+	return c.send(c.commitRequest(request.NonMember(c.nameOf(offsetsGroup))))
+}
 
 // commitOwnPartition is what the members of a group do.
 func (c *client) commitOwnPartition() error {
-	req := c.commitRequest(c.nameOf(newGroup))
+	req := c.commitRequest(request.NonMember(c.nameOf(newGroup)))
 	req.Topics[0].Partitions = req.Topics[0].Partitions[c.index : c.index+1]
 	return c.send(req)
 }
@@ -103,12 +101,12 @@ func (c *client) fetchOffsets() error {
 
 func describeGroup(kind string) requestSender {
 	return func(c *client) error {
-		return c.send(&kmsg.DescribeGroupsRequest{Version: c.Version(kmsg.DescribeGroups, 0, 5), Groups: []string{c.nameOf(kind)}})
+		return c.send(request.InVersion(c.Version(kmsg.DescribeGroups, 0, 5), request.DescribeGroups(c.nameOf(kind))))
 	}
 }
 
 func (c *client) listGroups() error {
-	return c.send(&kmsg.ListGroupsRequest{Version: c.Version(kmsg.ListGroups, 0, 4)})
+	return c.send(request.InVersion(c.Version(kmsg.ListGroups, 0, 4), request.ListGroups()))
 }
 
 // joinAndLeave is the short life of a member. It leaves at the first error code, and does not
@@ -122,57 +120,36 @@ func (c *client) joinAndLeave() error {
 	if err != nil || joined.ErrorCode != 0 {
 		return err
 	}
-	member, generation := joined.MemberID, joined.Generation
-	err = request.Err(c.Ask(c.node, c.syncRequest(group, joined), rebalanceWait))
+	member := request.ReadJoinGroup(joined, group)
+	sync := request.SyncGroup(member, new(assignor), request.AssignNothing(joined)...)
+	sync.Version = c.Version(kmsg.SyncGroup, 0, 5)
+	err = request.Err(c.Ask(c.node, sync, rebalanceWait))
 	for i := 0; i < repeats/2 && err == nil; i++ {
-		commit := c.commitRequest(group)
-		commit.MemberID, commit.Generation = member, generation
-		heartbeat := &kmsg.HeartbeatRequest{Version: c.Version(kmsg.Heartbeat, 0, 4), Group: group, MemberID: member, Generation: generation}
+		commit := c.commitRequest(member)
+		heartbeat := request.InVersion(c.Version(kmsg.Heartbeat, 0, 4), request.Heartbeat(member))
 		err = request.Err(c.Ask(c.node, heartbeat, timeout))
 		if err == nil {
 			err = c.send(commit)
 		}
 	}
-	return c.send(&kmsg.LeaveGroupRequest{
-		Version: c.Version(kmsg.LeaveGroup, 0, 5), Group: group,
-		MemberID: member, Members: []kmsg.LeaveGroupRequestMember{{MemberID: member}},
-	})
+	return c.send(request.InVersion(c.Version(kmsg.LeaveGroup, 0, 5), request.LeaveGroup(member)))
 }
 
-const protocolType, assignor = "consumer", "range"
+const assignor = "range"
 
 func (c *client) join(group, member string) (*kmsg.JoinGroupResponse, error) {
-	subscription := kmsg.ConsumerMemberMetadata{Topics: []string{c.topic}}
-	return varied.Send[kmsg.JoinGroupResponse](c.Client, c.node, &kmsg.JoinGroupRequest{
-		Version: c.Version(kmsg.JoinGroup, 2, 9), Group: group, MemberID: member,
-		SessionTimeoutMillis: sessionMillis, RebalanceTimeoutMillis: rebalanceMillis,
-		ProtocolType: protocolType, Protocols: []kmsg.JoinGroupRequestProtocol{{Name: assignor, Metadata: subscription.AppendTo(nil)}},
-	}, rebalanceWait)
+	by := history.Membership{Group: group, Member: member}
+	req := request.JoinGroup(by, sessionTimeout, rebalanceTimeout, request.Subscribe(assignor, c.topic))
+	req.Version = c.Version(kmsg.JoinGroup, 2, 9)
+	return varied.Send[kmsg.JoinGroupResponse](c.Client, c.node, req, rebalanceWait)
 }
 
-// syncRequest of a leader gives each member an assignment without partitions.
-func (c *client) syncRequest(group string, joined *kmsg.JoinGroupResponse) kmsg.Request {
-	req := &kmsg.SyncGroupRequest{
-		Version: c.Version(kmsg.SyncGroup, 0, 5), Group: group, MemberID: joined.MemberID, Generation: joined.Generation,
-		ProtocolType: new(protocolType), Protocol: new(assignor),
-	}
-	for _, m := range joined.Members {
-		req.GroupAssignment = append(req.GroupAssignment, kmsg.SyncGroupRequestGroupAssignment{
-			MemberID: m.MemberID, MemberAssignment: new(kmsg.ConsumerMemberAssignment).AppendTo(nil),
-		})
-	}
-	return req
+func (c *client) initWith(id string) error {
+	req := request.InitProducerID(id, varied.ShortestTimeout)
+	req.Version = c.Version(kmsg.InitProducerID, 0, 4)
+	return c.send(req)
 }
 
-func (c *client) initRequest(id *string) kmsg.Request {
-	req := kmsg.NewPtrInitProducerIDRequest()
-	req.Version, req.TransactionalID = c.Version(kmsg.InitProducerID, 0, 4), id
-	req.TransactionTimeoutMillis = int32(varied.ShortestTimeout.Milliseconds())
-	return req
-}
+func (c *client) initProducer() error { return c.initWith("") }
 
-func (c *client) initProducer() error { return c.send(c.initRequest(nil)) }
-
-func (c *client) initTransactional() error {
-	return c.send(c.initRequest(new(c.nameOf(transactionalID))))
-}
+func (c *client) initTransactional() error { return c.initWith(c.nameOf(transactionalID)) }

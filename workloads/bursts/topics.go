@@ -48,11 +48,8 @@ func (c *client) produce() error {
 // fetch reads near the end of the log, where it meets the writes.
 func (c *client) fetch() error {
 	const maxBytes = 4 << 10
-	p := kmsg.NewFetchRequestTopicPartition()
-	p.Partition, p.FetchOffset, p.PartitionMaxBytes = c.object(), c.written[c.object()], maxBytes
-	req := kmsg.NewPtrFetchRequest()
-	req.Version, req.MaxBytes = c.Version(kmsg.Fetch, 4, 12), maxBytes
-	req.Topics = []kmsg.FetchRequestTopic{{Topic: c.topic, Partitions: []kmsg.FetchRequestTopicPartition{p}}}
+	req := request.InVersion(c.Version(kmsg.Fetch, 4, 12), request.Fetch(maxBytes))
+	request.AddToFetch(req, c.partition(), c.written[c.object()], maxBytes)
 	return c.send(req)
 }
 
@@ -62,18 +59,14 @@ func (c *client) listOffsets() error {
 }
 
 func (c *client) metadata(topics ...string) *kmsg.MetadataRequest {
-	req := request.Metadata(topics...)
-	req.Version = c.Version(kmsg.Metadata, 1, 12)
-	return req
+	return request.InVersion(c.Version(kmsg.Metadata, 1, 12), request.Metadata(topics...))
 }
 
 func (c *client) describeTopic() error { return c.send(c.metadata(c.topic)) }
 
 // listTopics names no topic, since some servers would create a deleted one again.
 func (c *client) listTopics() error {
-	req := c.metadata()
-	req.Topics = nil
-	return c.send(req)
+	return c.send(request.InVersion(c.Version(kmsg.Metadata, 1, 12), request.MetadataOfAll()))
 }
 
 func (c *client) findController() bool {
@@ -92,20 +85,17 @@ func (c *client) createTopic() error {
 		return nil
 	}
 	c.created = fmt.Sprintf("%s-%d", c.nameOf("topic"), c.pass)
-	return c.send(&kmsg.CreateTopicsRequest{
-		Version: c.Version(kmsg.CreateTopics, 0, 7), TimeoutMillis: protocol.TimeoutMillis(timeout),
-		Topics: []kmsg.CreateTopicsRequestTopic{{Topic: c.created, NumPartitions: 1, ReplicationFactor: c.Replicas()}},
-	})
+	req := request.CreateTopics(protocol.TimeoutMillis(timeout), request.NewTopic(c.created, 1, c.Replicas()))
+	return c.send(request.InVersion(c.Version(kmsg.CreateTopics, 0, 7), req))
 }
 
 func (c *client) deleteTopic() error {
 	if c.created == "" {
 		return nil
 	}
-	resp, err := c.Ask(c.node, &kmsg.DeleteTopicsRequest{
-		Version: c.Version(kmsg.DeleteTopics, 0, 6), TimeoutMillis: protocol.TimeoutMillis(timeout),
-		Topics: []kmsg.DeleteTopicsRequestTopic{{Topic: new(c.created)}},
-	}, timeout)
+	req := request.DeleteTopics(protocol.TimeoutMillis(timeout), c.created)
+	req.Version = c.Version(kmsg.DeleteTopics, 0, 6)
+	resp, err := c.Ask(c.node, req, timeout)
 	if err != nil {
 		return err
 	}

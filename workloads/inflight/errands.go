@@ -50,20 +50,16 @@ func errandsOf(config *settings) []errand {
 const configKey = "retention.ms"
 
 func (c *client) describeConfigs() kmsg.Request {
-	req := request.DescribeConfigs(kmsg.ConfigResourceTypeTopic, []string{configKey}, c.name)
+	req := request.DescribeTopicConfigs([]string{configKey}, c.name)
 	req.Version = c.Version(kmsg.DescribeConfigs, 0, 4)
 	return req
 }
 
 func (c *client) alterConfigs() kmsg.Request {
 	const day = int(24 * time.Hour / time.Millisecond)
-	return &kmsg.IncrementalAlterConfigsRequest{
-		Version: c.Version(kmsg.IncrementalAlterConfigs, 0, 1),
-		Resources: []kmsg.IncrementalAlterConfigsRequestResource{{
-			ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: c.name,
-			Configs: []kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: configKey, Value: new(strconv.Itoa(day + c.Rand.Intn(day)))}},
-		}},
-	}
+	version := c.Version(kmsg.IncrementalAlterConfigs, 0, 1)
+	change := request.SetConfig(configKey, strconv.Itoa(day+c.Rand.Intn(day)))
+	return request.InVersion(version, request.IncrementalAlterConfigs(kmsg.ConfigResourceTypeTopic, c.name, change))
 }
 
 // produce has a time-out that ends within any fault.
@@ -88,12 +84,9 @@ func (c *client) deleteRecords() kmsg.Request {
 	if err != nil || written.ErrorCode != 0 || written.BaseOffset <= 0 {
 		return nil
 	}
-	return &kmsg.DeleteRecordsRequest{
-		Version: c.Version(kmsg.DeleteRecords, 0, 2), TimeoutMillis: gen.Pick[int32](c.Rand, 3000, 15000),
-		Topics: []kmsg.DeleteRecordsRequestTopic{{
-			Topic: c.name, Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Partition: at.Partition, Offset: written.BaseOffset}},
-		}},
-	}
+	version := c.Version(kmsg.DeleteRecords, 0, 2)
+	before := history.PartitionOffset{TopicPartition: at, Offset: written.BaseOffset}
+	return request.InVersion(version, request.DeleteRecords(gen.Pick[int32](c.Rand, 3000, 15000), before))
 }
 
 func (c *client) ledPartition() (_ history.TopicPartition, leads bool) {
@@ -130,9 +123,9 @@ func (c *client) coordinated(sort int8) string {
 }
 
 func (c *client) commitTo(group string) kmsg.Request {
-	req, p := kmsg.NewPtrOffsetCommitRequest(), kmsg.NewOffsetCommitRequestTopicPartition()
-	req.Version, req.Group = c.Version(kmsg.OffsetCommit, 2, 8), group
-	req.Topics = []kmsg.OffsetCommitRequestTopic{{Topic: c.name, Partitions: []kmsg.OffsetCommitRequestTopicPartition{p}}}
+	req := request.OffsetCommit(request.NonMember(group), nil)
+	req.Version = c.Version(kmsg.OffsetCommit, 2, 8)
+	request.AddToOffsetCommit(req, history.TopicPartition{Topic: c.name}, 0)
 	return req
 }
 
@@ -168,10 +161,8 @@ func (c *client) deleteOffset() kmsg.Request {
 	if group == "" {
 		return nil
 	}
-	return &kmsg.OffsetDeleteRequest{
-		Version: c.Version(kmsg.OffsetDelete, 0, 0), Group: group,
-		Topics: []kmsg.OffsetDeleteRequestTopic{{Topic: c.name, Partitions: []kmsg.OffsetDeleteRequestTopicPartition{{}}}},
-	}
+	req := request.OffsetDelete(group, history.TopicPartition{Topic: c.name})
+	return request.InVersion(c.Version(kmsg.OffsetDelete, 0, 0), req)
 }
 
 func (c *client) deleteGroup() kmsg.Request {
@@ -179,7 +170,7 @@ func (c *client) deleteGroup() kmsg.Request {
 	if group == "" {
 		return nil
 	}
-	return &kmsg.DeleteGroupsRequest{Version: c.Version(kmsg.DeleteGroups, 0, 2), Groups: []string{group}}
+	return request.InVersion(c.Version(kmsg.DeleteGroups, 0, 2), request.DeleteGroups(group))
 }
 
 // join waits for a member that never joins again. It takes turns among its groups, so that it also
@@ -187,10 +178,10 @@ func (c *client) deleteGroup() kmsg.Request {
 func (c *client) join() kmsg.Request {
 	const lastWithoutInvitation = 3
 	c.turn = (c.turn + 1) % names
-	req := kmsg.NewPtrJoinGroupRequest()
-	req.Version, req.Group = c.Version(kmsg.JoinGroup, 1, lastWithoutInvitation), c.coordinated(request.OfGroup)
-	req.SessionTimeoutMillis, req.RebalanceTimeoutMillis, req.ProtocolType = 10_000, 6000, "consumer"
-	req.Protocols = []kmsg.JoinGroupRequestProtocol{{Name: "range", Metadata: new(kmsg.ConsumerMemberMetadata).AppendTo(nil)}}
+	version := c.Version(kmsg.JoinGroup, 1, lastWithoutInvitation)
+	newMember := history.Membership{Group: c.coordinated(request.OfGroup)}
+	req := request.JoinGroup(newMember, 10*time.Second, 6*time.Second, request.Subscribe("range"))
+	req.Version = version
 	if req.Group == "" || request.Err(c.Ask(c.node, new(*req), patience)) != nil {
 		return nil
 	}
@@ -205,8 +196,5 @@ func (c *client) initProducer() kmsg.Request {
 	if id == "" {
 		return nil
 	}
-	req := kmsg.NewPtrInitProducerIDRequest()
-	req.Version, req.TransactionalID = c.Version(kmsg.InitProducerID, 0, 4), &id
-	req.TransactionTimeoutMillis = int32(varied.ShortestTimeout.Milliseconds())
-	return req
+	return request.InVersion(c.Version(kmsg.InitProducerID, 0, 4), request.InitProducerID(id, varied.ShortestTimeout))
 }

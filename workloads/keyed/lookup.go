@@ -6,6 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
 	"soak/workloads/internal/varied"
 	"soak/workloads/lane"
@@ -67,50 +68,52 @@ func (c *client) lookUpOne(p *part, what history.Lookup, committed bool) *histor
 // lookUp sends ListOffsets. It returns an operation for each success, for the caller to record.
 func (c *client) lookUp(node int32, l lookup, parts ...*part) (ops []*history.Operation) {
 	const withIsolation, withEpochs, withMaxTime = 2, 4, 7
-	req, oldest := kmsg.NewPtrListOffsetsRequest(), int16(1)
+	req, oldest := request.ListOffsets(request.Latest), int16(1)
 	if l.committed {
-		req.IsolationLevel, oldest = 1, withIsolation
+		req.IsolationLevel, oldest = request.ReadCommitted, withIsolation
 	}
 	if l.what == history.LookupMaxTime {
 		oldest = withMaxTime
 	}
-	if req.Version = c.Version(kmsg.ListOffsets, oldest, 8); l.replica {
-		req.ReplicaID = anyReplica
+	req.Version = c.Version(kmsg.ListOffsets, oldest, 8)
+	if l.replica {
+		req.ReplicaID = request.AnyReplica
 	}
-	t := kmsg.ListOffsetsRequestTopic{Topic: c.name}
 	for _, p := range parts {
-		q := kmsg.ListOffsetsRequestTopicPartition{Partition: p.Partition, CurrentLeaderEpoch: -1, Timestamp: c.timestamp(l.what)}
+		asked := request.AddToListOffsets(req, p.TopicPartition, c.timestamp(l.what))
 		if !l.replica {
-			q.CurrentLeaderEpoch = c.epochOf(p, l.stale)
+			asked.CurrentLeaderEpoch = c.epochOf(p, l.stale)
 		}
-		t.Partitions = append(t.Partitions, q)
 	}
-	req.Topics = []kmsg.ListOffsetsRequestTopic{t}
 	invoke := c.Now()
 	resp, _ := varied.Send[kmsg.ListOffsetsResponse](c.Client, node, req, c.Wait())
-	for _, rt := range resp.Topics {
-		for _, a := range rt.Partitions {
-			i := slices.IndexFunc(parts, func(p *part) bool { return p.Partition == a.Partition })
-			if i < 0 || a.ErrorCode != protocol.CodeNone || req.Version < oldest { // a scenario may limit versions
-				continue
-			}
-			got := &history.KeyedLookupOp{
-				TopicPartition: parts[i].TopicPartition, Lookup: l.what, Asked: max(0, t.Partitions[i].Timestamp), Committed: l.committed,
-				LeaderEpoch: -1, Offset: a.Offset, Time: a.Timestamp, Epoch: -1,
-			}
-			if req.Version >= withEpochs {
-				got.LeaderEpoch, got.Epoch = t.Partitions[i].CurrentLeaderEpoch, a.LeaderEpoch
-			}
-			if l.what == history.LookupEarliest {
-				parts[i].start = max(parts[i].start, a.Offset)
-			}
-			ops = append(ops, c.answered(node, invoke, got))
+	for _, p := range request.ReadListOffsets(resp) {
+		i, listed := indexOf(parts, p.Partition), p.Result
+		if i < 0 || listed.ErrorCode != protocol.CodeNone || req.Version < oldest { // a scenario may limit versions
+			continue
 		}
+		asked := req.Topics[0].Partitions[i]
+		got := &history.KeyedLookupOp{
+			TopicPartition: parts[i].TopicPartition, Lookup: l.what, Asked: max(0, asked.Timestamp), Committed: l.committed,
+			LeaderEpoch: -1, Offset: listed.Offset, Time: listed.Timestamp, Epoch: -1,
+		}
+		if req.Version >= withEpochs {
+			got.LeaderEpoch, got.Epoch = asked.CurrentLeaderEpoch, listed.LeaderEpoch
+		}
+		if l.what == history.LookupEarliest {
+			parts[i].start = max(parts[i].start, listed.Offset)
+		}
+		ops = append(ops, c.answered(node, invoke, got))
 	}
 	if len(ops) < len(parts) {
 		c.distrust()
 	}
 	return ops
+}
+
+// indexOf finds a partition by its number. It returns -1 if it is not there.
+func indexOf(parts []*part, partition int32) int {
+	return slices.IndexFunc(parts, func(p *part) bool { return p.Partition == partition })
 }
 
 func (c *client) answered(node int32, invoke int64, p *history.KeyedLookupOp) *history.Operation {
@@ -121,27 +124,27 @@ func (c *client) answered(node int32, invoke int64, p *history.KeyedLookupOp) *h
 func (c *client) timestamp(what history.Lookup) int64 {
 	switch what {
 	case history.LookupLatest:
-		return -1
+		return request.Latest
 	case history.LookupEarliest:
-		return -2
+		return request.Earliest
 	case history.LookupMaxTime:
-		return -3
+		return request.MaxTimestamp
 	}
 	return c.Now()/1e6 - int64(c.Rand.Intn(gen.Pick(c.Rand, 2*disorder, 10*disorder, 40*disorder)))
 }
 
 // epochEnds asks where any leader epoch so far ends, or the next.
 func (c *client) epochEnds(node int32, stale bool, parts []*part) {
-	t := kmsg.OffsetForLeaderEpochRequestTopic{Topic: c.name}
+	var queries []request.EpochQuery
 	for _, p := range parts {
 		epoch := c.epochOf(p, stale)
 		asked := max(0, epoch-int32(c.Rand.Intn(gen.Pick(c.Rand, 3, 10))))
 		if c.Rand.OneIn(8) {
 			asked = epoch + 1
 		}
-		t.Partitions = append(t.Partitions, kmsg.OffsetForLeaderEpochRequestTopicPartition{Partition: p.Partition, CurrentLeaderEpoch: epoch, LeaderEpoch: asked})
+		queries = append(queries, request.EpochQuery{Partition: p.Partition, CurrentLeaderEpoch: epoch, LeaderEpoch: asked})
 	}
-	c.askEpochEnds(node, t, parts)
+	c.askEpochEnds(node, queries...)
 }
 
 // allEpochEnds asks for each of the last leader epochs. Faults leave some of them without records.
@@ -150,25 +153,25 @@ func (c *client) allEpochEnds(p *part) {
 	node, known := c.leaderOf(p)
 	current := c.epochOf(p, false)
 	for asked := max(0, current-most); known && asked <= current && c.Serves(kmsg.OffsetForLeaderEpoch); asked++ {
-		q := kmsg.OffsetForLeaderEpochRequestTopicPartition{Partition: p.Partition, CurrentLeaderEpoch: current, LeaderEpoch: asked}
-		known = c.askEpochEnds(node, kmsg.OffsetForLeaderEpochRequestTopic{Topic: c.name, Partitions: []kmsg.OffsetForLeaderEpochRequestTopicPartition{q}}, []*part{p})
+		query := request.EpochQuery{Partition: p.Partition, CurrentLeaderEpoch: current, LeaderEpoch: asked}
+		known = c.askEpochEnds(node, query)
 	}
 }
 
 // askEpochEnds reports whether the node has responded.
-func (c *client) askEpochEnds(node int32, t kmsg.OffsetForLeaderEpochRequestTopic, parts []*part) bool {
+func (c *client) askEpochEnds(node int32, queries ...request.EpochQuery) bool {
 	const withEpochs = 2
-	req := &kmsg.OffsetForLeaderEpochRequest{Version: c.Version(kmsg.OffsetForLeaderEpoch, withEpochs, 4), ReplicaID: -1, Topics: []kmsg.OffsetForLeaderEpochRequestTopic{t}}
+	req := request.OffsetForLeaderEpoch(c.name, queries...)
+	req.Version = c.Version(kmsg.OffsetForLeaderEpoch, withEpochs, 4)
 	invoke := c.Now()
 	resp, err := varied.Send[kmsg.OffsetForLeaderEpochResponse](c.Client, node, req, c.Wait())
-	for _, rt := range resp.Topics {
-		for _, a := range rt.Partitions {
-			if i := slices.IndexFunc(parts, func(p *part) bool { return p.Partition == a.Partition }); i >= 0 && a.ErrorCode == protocol.CodeNone {
-				c.Record(c.answered(node, invoke, &history.KeyedLookupOp{
-					TopicPartition: parts[i].TopicPartition, Lookup: history.LookupEpochEnd, Asked: int64(t.Partitions[i].LeaderEpoch),
-					LeaderEpoch: t.Partitions[i].CurrentLeaderEpoch, Offset: a.EndOffset, Epoch: a.LeaderEpoch,
-				}))
-			}
+	for _, p := range request.ReadOffsetForLeaderEpoch(resp) {
+		i := slices.IndexFunc(queries, func(q request.EpochQuery) bool { return q.Partition == p.Partition })
+		if i >= 0 && p.Result.ErrorCode == protocol.CodeNone {
+			c.Record(c.answered(node, invoke, &history.KeyedLookupOp{
+				TopicPartition: c.parts[p.Partition].TopicPartition, Lookup: history.LookupEpochEnd, Asked: int64(queries[i].LeaderEpoch),
+				LeaderEpoch: queries[i].CurrentLeaderEpoch, Offset: p.Result.EndOffset, Epoch: p.Result.LeaderEpoch,
+			}))
 		}
 	}
 	return err == nil
@@ -180,14 +183,12 @@ func (c *client) producers(node int32, p *part) {
 	if len(ops) == 0 {
 		return
 	}
-	req := &kmsg.DescribeProducersRequest{
-		Version: c.Version(kmsg.DescribeProducers, 0, 0), Topics: []kmsg.DescribeProducersRequestTopic{{Topic: c.name, Partitions: []int32{p.Partition}}},
-	}
+	req := request.InVersion(c.Version(kmsg.DescribeProducers, 0, 0), request.DescribeProducers(p.TopicPartition))
 	resp, _ := varied.Send[kmsg.DescribeProducersResponse](c.Client, node, req, c.Hasty())
-	if t := resp.Topics; len(t) == 1 && len(t[0].Partitions) == 1 && t[0].Partitions[0].ErrorCode == protocol.CodeNone {
+	if described, ok := request.ReadDescribeProducers(resp).Sole(); ok && described.ErrorCode == protocol.CodeNone {
 		got := ops[0].Payload().(*history.KeyedLookupOp)
 		got.Lookup, ops[0].Complete = history.LookupProducers, c.Now()
-		for _, a := range t[0].Partitions[0].ActiveProducers {
+		for _, a := range described.ActiveProducers {
 			producer := history.ProducerEpoch{ID: a.ProducerID, Epoch: int16(a.ProducerEpoch)}
 			got.Producers = append(got.Producers, history.KeyedProducer{ProducerEpoch: producer, Sequence: a.LastSequence, Open: a.CurrentTxnStartOffset})
 		}
@@ -197,7 +198,8 @@ func (c *client) producers(node int32, p *part) {
 
 // deleteRecords mostly leaves the greater part of a log, for compaction to work on.
 func (c *client) deleteRecords(node int32, parts []*part) {
-	t, wait := kmsg.DeleteRecordsRequestTopic{Topic: c.name}, c.Wait()
+	wait := c.Wait()
+	var before []history.PartitionOffset
 	var ops []*history.Operation
 	for _, p := range parts {
 		offset := p.start + int64(c.Rand.Intn(int(max(0, p.high-p.start)/3+1)))
@@ -206,26 +208,24 @@ func (c *client) deleteRecords(node int32, parts []*part) {
 		}
 		op := lane.Begin(c, c.Name, node)
 		op.Tagged = history.Tag(&history.KeyedLookupOp{TopicPartition: p.TopicPartition, Lookup: history.LookupDelete, Asked: offset, LeaderEpoch: -1, Offset: -1, Epoch: -1})
-		t.Partitions, ops = append(t.Partitions, kmsg.DeleteRecordsRequestTopicPartition{Partition: p.Partition, Offset: offset}), append(ops, op)
+		before = append(before, history.PartitionOffset{TopicPartition: p.TopicPartition, Offset: offset})
+		ops = append(ops, op)
 		defer lane.End(c, op)
 	}
-	req := &kmsg.DeleteRecordsRequest{Version: c.Version(kmsg.DeleteRecords, 0, 2), TimeoutMillis: c.ServerTimeout(wait), Topics: []kmsg.DeleteRecordsRequestTopic{t}}
+	req := request.InVersion(c.Version(kmsg.DeleteRecords, 0, 2), request.DeleteRecords(c.ServerTimeout(wait), before...))
 	resp, lost := varied.Send[kmsg.DeleteRecordsResponse](c.Client, node, req, wait)
 	for i, op := range ops {
-		if protocol.Settle(op, history.Unknown, protocol.ErrNotAnswered); lost != nil {
+		switch deleted, ok := request.ReadDeleteRecords(resp).Of(parts[i].TopicPartition); {
+		case lost != nil:
 			protocol.Settle(op, lane.Lost(lost), lost)
-		}
-		for _, rt := range resp.Topics {
-			for _, a := range rt.Partitions {
-				switch {
-				case a.Partition != parts[i].Partition:
-				case a.ErrorCode != protocol.CodeNone:
-					protocol.Settle(op, history.Unknown, varied.Code(a.ErrorCode))
-				default:
-					protocol.Settle(op, history.OK, nil)
-					op.Payload().(*history.KeyedLookupOp).Offset, parts[i].start = a.LowWatermark, max(parts[i].start, a.LowWatermark)
-				}
-			}
+		case !ok:
+			protocol.Settle(op, history.Unknown, protocol.ErrNotAnswered)
+		case deleted.ErrorCode != protocol.CodeNone:
+			protocol.Settle(op, history.Unknown, varied.Code(deleted.ErrorCode))
+		default:
+			protocol.Settle(op, history.OK, nil)
+			op.Payload().(*history.KeyedLookupOp).Offset = deleted.LowWatermark
+			parts[i].start = max(parts[i].start, deleted.LowWatermark)
 		}
 	}
 }

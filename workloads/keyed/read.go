@@ -8,14 +8,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
 	"soak/workloads/internal/varied"
 	"soak/workloads/protocol"
 )
 
 const (
-	// anyReplica is the replica id of a reader whom followers answer too.
-	anyReplica = -2
 	// The first versions of Fetch with sessions, leader epochs and topic ids.
 	fetchSessions, fetchEpochs, fetchByID = 7, 9, 13
 
@@ -47,28 +46,27 @@ type cursor struct {
 }
 
 func (c *client) fetchRequest(f fetch, cursors []*cursor) *kmsg.FetchRequest {
-	req, newest := kmsg.NewPtrFetchRequest(), int16(17)
+	req, newest := request.Fetch(f.bytes), int16(17)
 	if f.replica || c.id == [16]byte{} {
 		newest = fetchByID - 1
 	}
-	req.Version, req.MaxBytes, req.MinBytes, req.MaxWaitMillis = c.Version(kmsg.Fetch, 4, newest), f.bytes, 1, int32(f.wait.Milliseconds())
+	req.Version = c.Version(kmsg.Fetch, 4, newest)
+	req.MinBytes, req.MaxWaitMillis = 1, int32(f.wait.Milliseconds())
 	if f.committed {
-		req.IsolationLevel = 1
+		req.IsolationLevel = request.ReadCommitted
 	}
 	if f.replica {
-		req.ReplicaID = anyReplica
+		req.ReplicaID = request.AnyReplica
 	}
-	t := kmsg.FetchRequestTopic{Topic: c.name, TopicID: c.id}
 	var partitions []int32
 	for _, at := range cursors {
-		p := kmsg.NewFetchRequestTopicPartition()
-		p.Partition, p.FetchOffset, p.PartitionMaxBytes = at.Partition, at.next, f.partBytes
+		asked := request.AddToFetch(req, at.TopicPartition, at.next, f.partBytes)
+		req.Topics[0].TopicID = c.id
 		if !f.replica {
-			p.CurrentLeaderEpoch = c.epochOf(at.part, f.stale)
+			asked.CurrentLeaderEpoch = c.epochOf(at.part, f.stale)
 		}
-		t.Partitions, partitions = append(t.Partitions, p), append(partitions, at.Partition)
+		partitions = append(partitions, at.Partition)
 	}
-	req.Topics = []kmsg.FetchRequestTopic{t}
 	if s := f.session; s != nil {
 		if slices.Sort(partitions); s.id == 0 || !slices.Equal(partitions, s.partitions) {
 			s.epoch, s.partitions = 0, partitions // the node closes the old session, and may open another

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
 	"soak/workloads/internal/varied"
 	"soak/workloads/lane"
@@ -47,15 +48,13 @@ func (c *client) produce(node int32, id *string, batches []*history.KeyedWriteOp
 	if id != nil {
 		newest = 11 // later ones belong to the newer protocol of transactions
 	}
-	req := &kmsg.ProduceRequest{
-		Version: c.Version(kmsg.Produce, 3, newest), TransactionID: id, Acks: -1, TimeoutMillis: c.ServerTimeout(wait),
-		Topics: []kmsg.ProduceRequestTopic{{Topic: c.name}},
-	}
+	req := request.InVersion(c.Version(kmsg.Produce, 3, newest), request.EmptyProduce())
+	req.TransactionID, req.TimeoutMillis = id, c.ServerTimeout(wait)
 	var ops []*history.Operation
 	for _, b := range batches {
 		attempt, op := *b, lane.Begin(c, c.Name, node)
 		attempt.LeaderEpoch, op.Tagged = c.leaders[b.Partition].epoch, history.Tag(&attempt)
-		req.Topics[0].Partitions = append(req.Topics[0].Partitions, kmsg.ProduceRequestTopicPartition{Partition: b.Partition, Records: encode(b, c.config.Portable && !c.Real)})
+		request.AddToProduce(req, b.TopicPartition, encode(b, c.config.Portable))
 		ops = append(ops, op)
 		defer lane.End(c, op)
 	}
@@ -76,22 +75,19 @@ func (c *client) produce(node int32, id *string, batches []*history.KeyedWriteOp
 
 func (c *client) produced(op *history.Operation, resp *kmsg.ProduceResponse) error {
 	w := op.Payload().(*history.KeyedWriteOp)
-	for _, t := range resp.Topics {
-		for _, a := range t.Partitions {
-			if t.Topic != w.Topic || a.Partition != w.Partition {
-				continue
-			}
-			err := varied.Code(a.ErrorCode)
-			protocol.Settle(op, protocol.ProduceOutcome(a.ErrorCode), err)
-			if w.Code = a.ErrorCode; err == nil {
-				p := c.parts[w.Partition]
-				w.Offset, p.high = a.BaseOffset, max(p.high, a.BaseOffset+int64(len(w.Records)))
-			}
-			return err
-		}
+	written, ok := request.ReadProduce(resp).Of(w.TopicPartition)
+	if !ok {
+		protocol.Settle(op, history.Unknown, protocol.ErrNotAnswered)
+		return protocol.ErrNotAnswered
 	}
-	protocol.Settle(op, history.Unknown, protocol.ErrNotAnswered)
-	return protocol.ErrNotAnswered
+	w.Code = written.ErrorCode
+	err := varied.Code(w.Code)
+	protocol.Settle(op, protocol.ProduceOutcome(w.Code), err)
+	if err == nil {
+		p := c.parts[w.Partition]
+		w.Offset, p.high = written.BaseOffset, max(p.high, written.BaseOffset+int64(len(w.Records)))
+	}
+	return err
 }
 
 // writePlain sends each batch once. A few must be refused, and leave the others of their request
@@ -177,13 +173,12 @@ func (c *client) writeIdempotent() {
 
 // newStreams returns nil if it gets no producer id.
 func (c *client) newStreams() []stream {
-	req := kmsg.NewPtrInitProducerIDRequest()
-	req.Version = c.Version(kmsg.InitProducerID, 0, 4)
+	req := request.InVersion(c.Version(kmsg.InitProducerID, 0, 4), request.InitProducerID("", 0))
 	resp, err := varied.Send[kmsg.InitProducerIDResponse](c.Client, c.AnyNode(), req, c.Hasty())
 	if err != nil || resp.ErrorCode != protocol.CodeNone {
 		return nil
 	}
-	return c.streamsOf(history.ProducerEpoch{ID: resp.ProducerID, Epoch: resp.ProducerEpoch})
+	return c.streamsOf(request.ReadInitProducerID(resp))
 }
 
 func (c *client) streamsOf(p history.ProducerEpoch) []stream {

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/lane"
 )
 
@@ -40,7 +41,7 @@ func (c client) awaitApplied() {
 func (c client) mark() bool {
 	settings, _ := c.describe(c.AnyNode(), kmsg.ConfigResourceTypeGroupConfig, c.name) // then it has no value
 	value := settings.Value(markKey)
-	return value != "" && c.alter([]kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: markKey, Value: &value}}) == nil
+	return value != "" && c.alter(request.SetConfig(markKey, value)) == nil
 }
 
 // showsMark is also true of a node that is down, as for configured.

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/internal/varied"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
@@ -71,8 +72,8 @@ func (c client) grow() {
 }
 
 func (c client) createPartitions() bool {
-	req := &kmsg.CreatePartitionsRequest{Version: c.Version(kmsg.CreatePartitions, 0, 3), TimeoutMillis: protocol.TimeoutMillis(c.Hasty())}
-	req.Topics = []kmsg.CreatePartitionsRequestTopic{{Topic: c.name, Count: int32(len(c.parts))}}
+	req := request.CreatePartitions(protocol.TimeoutMillis(c.Hasty()), c.name, int32(len(c.parts)))
+	req.Version = c.Version(kmsg.CreatePartitions, 0, 3)
 	resp, _ := varied.Send[kmsg.CreatePartitionsResponse](c.Client, c.AnyNode(), req, c.Hasty())
 	return len(resp.Topics) == 1 && (resp.Topics[0].ErrorCode == 0 || resp.Topics[0].ErrorCode == kerr.InvalidPartitions.Code)
 }

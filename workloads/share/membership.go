@@ -10,12 +10,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/internal/varied"
 	"soak/workloads/lane"
 )
-
-// leaving is the member epoch of a last heartbeat.
-const leaving = -1
 
 // membership is what the two lanes of a member share.
 type membership struct {
@@ -83,8 +81,9 @@ func (c client) heartbeat(k *varied.Coordinator, id string, epoch int32) (*kmsg.
 	if !c.Find(k) {
 		return nil, varied.Code(kerr.CoordinatorNotAvailable.Code)
 	}
-	req := &kmsg.ShareGroupHeartbeatRequest{Version: c.Version(kmsg.ShareGroupHeartbeat, 1, 1), GroupID: c.name, MemberID: id, MemberEpoch: epoch}
-	if epoch != leaving {
+	req := request.ShareGroupHeartbeat(c.name, id, epoch)
+	req.Version = c.Version(kmsg.ShareGroupHeartbeat, 1, 1)
+	if epoch != request.LeaveEpoch {
 		req.SubscribedTopicNames = []string{c.name}
 	}
 	resp, err := varied.Send[kmsg.ShareGroupHeartbeatResponse](c.Client, k.Node, req, c.Wait())
@@ -94,7 +93,9 @@ func (c client) heartbeat(k *varied.Coordinator, id string, epoch int32) (*kmsg.
 }
 
 // leave tries once. If that fails, the member's session expires.
-func (c client) leave(k *varied.Coordinator, id string) { _, _ = c.heartbeat(k, id, leaving) }
+func (c client) leave(k *varied.Coordinator, id string) {
+	_, _ = c.heartbeat(k, id, request.LeaveEpoch)
+}
 
 // dismissDead spares the end of the run the wait for sessions, by default 45 s.
 func (c client) dismissDead() {

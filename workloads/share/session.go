@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/gen"
 	"soak/workloads/internal/varied"
 	"soak/workloads/lane"
@@ -122,47 +123,48 @@ func (m *member) fetch(node int32, acks []ack) (got []*history.ShareFetchOp) {
 }
 
 func (x *exchange) fetchRequest() *kmsg.ShareFetchRequest {
-	req := &kmsg.ShareFetchRequest{
-		Version: x.Version(kmsg.ShareFetch, 1, 2), GroupID: &x.name, MemberID: new(x.id), ShareSessionEpoch: x.session.epoch,
-		MaxWaitMillis: fetchWait, MinBytes: 1, MaxBytes: 1 << 20, MaxRecords: gen.Pick[int32](x.Rand, 2, 7, 50, 500),
-		BatchSize: gen.Pick[int32](x.Rand, 2, 500), ShareAcquireMode: int8(x.Rand.Intn(2)),
-	}
 	wanted := x.wanted(x.node)
 	for _, a := range x.acks { // it stays in the session until the next fetch
 		if !slices.Contains(wanted, a.part.Partition) {
 			wanted = append(wanted, a.part.Partition)
 		}
 	}
-	t := kmsg.ShareFetchRequestTopic{TopicID: x.topicID}
+	var partitions []request.SharePartition
 	for _, n := range wanted {
 		x.fetchOf(n)
-		p := kmsg.ShareFetchRequestTopicPartition{Partition: n}
+		p := request.SharePartition{Partition: n}
 		if i := x.ackOf(n); i >= 0 {
-			for _, b := range x.acks[i].batches() {
-				p.AcknowledgementBatches = append(p.AcknowledgementBatches, kmsg.ShareFetchRequestTopicPartitionAcknowledgementBatch(b))
-			}
+			p.AcknowledgementBatches = x.acks[i].batches()
 		}
-		t.Partitions = append(t.Partitions, p)
+		partitions = append(partitions, p)
 	}
-	req.Topics = []kmsg.ShareFetchRequestTopic{t}
+	req := request.ShareFetch(x.shareSession(), x.topicID, partitions...)
+	req.Version = x.Version(kmsg.ShareFetch, 1, 2)
+	req.MaxWaitMillis = fetchWait
+	req.MinBytes, req.MaxBytes = 1, 1<<20
+	req.MaxRecords = gen.Pick[int32](x.Rand, 2, 7, 50, 500)
+	req.BatchSize = gen.Pick[int32](x.Rand, 2, 500)
+	req.ShareAcquireMode = int8(x.Rand.Intn(2))
 	if gone := slices.DeleteFunc(x.session.partitions, func(n int32) bool { return slices.Contains(wanted, n) }); len(gone) > 0 {
-		req.ForgottenTopicsData = []kmsg.ShareFetchRequestForgottenTopicsData{{TopicID: x.topicID, Partitions: gone}}
+		request.ForgetInShareFetch(req, x.topicID, gone)
 	}
 	x.session.partitions = wanted
 	return req
 }
 
+func (x *exchange) shareSession() request.ShareSession {
+	return request.ShareSession{Group: x.name, MemberID: x.id, Epoch: x.session.epoch}
+}
+
 func (m *member) acknowledge(node int32, acks []ack) {
 	x := m.begin(node, acks)
 	defer x.record()
-	req := &kmsg.ShareAcknowledgeRequest{Version: m.Version(kmsg.ShareAcknowledge, 1, 2), GroupID: &m.name, MemberID: new(m.id), ShareSessionEpoch: x.session.epoch}
-	if acks != nil {
-		t := kmsg.ShareAcknowledgeRequestTopic{TopicID: m.topicID}
-		for _, a := range acks {
-			t.Partitions = append(t.Partitions, kmsg.ShareAcknowledgeRequestTopicPartition{Partition: a.part.Partition, AcknowledgementBatches: a.batches()})
-		}
-		req.Topics = append(req.Topics, t)
+	var partitions []request.SharePartition
+	for _, a := range acks {
+		partitions = append(partitions, request.SharePartition{Partition: a.part.Partition, AcknowledgementBatches: a.batches()})
 	}
+	req := request.ShareAcknowledge(x.shareSession(), m.topicID, partitions...)
+	req.Version = m.Version(kmsg.ShareAcknowledge, 1, 2)
 	resp, err := varied.Send[kmsg.ShareAcknowledgeResponse](m.Client, node, req, m.Wait())
 	if x.answered(err, resp.ErrorCode) {
 		for _, t := range resp.Topics {

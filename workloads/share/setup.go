@@ -82,14 +82,14 @@ func (c client) createTopic() error {
 	if err != nil {
 		return err
 	}
-	t := kmsg.CreateTopicsRequestTopic{Topic: c.name, NumPartitions: c.config.Partitions, ReplicationFactor: cmp.Or(int16(len(like.ReplicasOf(0))), c.Replicas())}
+	t := request.NewTopic(c.name, c.config.Partitions, cmp.Or(int16(len(like.ReplicasOf(0))), c.Replicas()))
 	for _, s := range settings {
 		deletes := strings.Contains(s.Name, "retention.") && (like.RetentionMillis > 0 || like.RetentionBytes > 0)
 		if s.Source == kmsg.ConfigSourceDynamicTopicConfig && !deletes {
-			t.Configs = append(t.Configs, kmsg.CreateTopicsRequestTopicConfig{Name: s.Name, Value: s.Value})
+			t.Configs = append(t.Configs, request.TopicConfig{Name: s.Name, Value: s.Value})
 		}
 	}
-	req := &kmsg.CreateTopicsRequest{Version: c.Version(kmsg.CreateTopics, 4, 7), TimeoutMillis: protocol.TimeoutMillis(patience), Topics: []kmsg.CreateTopicsRequestTopic{t}}
+	req := request.InVersion(c.Version(kmsg.CreateTopics, 4, 7), request.CreateTopics(protocol.TimeoutMillis(patience), t))
 	resp, err := varied.Send[kmsg.CreateTopicsResponse](c.Client, c.AnyNode(), req, patience)
 	if len(resp.Topics) != 1 {
 		return cmp.Or(err, protocol.ErrNotAnswered)
@@ -101,12 +101,12 @@ func (c client) createTopic() error {
 }
 
 func (c client) configure() error {
-	return c.alter([]kmsg.IncrementalAlterConfigsRequestResourceConfig{{Name: resetKey, Value: new(string(c.config.Reset))}, {Name: isolationKey, Value: new(readCommitted)}})
+	return c.alter(request.SetConfig(resetKey, string(c.config.Reset)), request.SetConfig(isolationKey, readCommitted))
 }
 
-func (c client) alter(settings []kmsg.IncrementalAlterConfigsRequestResourceConfig) error {
-	req := &kmsg.IncrementalAlterConfigsRequest{Version: c.Version(kmsg.IncrementalAlterConfigs, 0, 1)}
-	req.Resources = []kmsg.IncrementalAlterConfigsRequestResource{{ResourceType: kmsg.ConfigResourceTypeGroupConfig, ResourceName: c.name, Configs: settings}}
+func (c client) alter(changes ...request.ConfigChange) error {
+	req := request.IncrementalAlterConfigs(kmsg.ConfigResourceTypeGroupConfig, c.name, changes...)
+	req.Version = c.Version(kmsg.IncrementalAlterConfigs, 0, 1)
 	resp, err := varied.Send[kmsg.IncrementalAlterConfigsResponse](c.Client, c.AnyNode(), req, patience)
 	if len(resp.Resources) != 1 {
 		return cmp.Or(err, protocol.ErrNotAnswered)

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 	"soak/workloads/protocol"
 )
 
@@ -62,10 +63,10 @@ func (r *reader) Damaged(first, _ int64, err error) {
 func (*reader) End([]byte, int64, int64) {}
 
 // batches has one for each run of consecutive offsets. One verdict stands for a run that is alike.
-func (a ack) batches() (all []kmsg.ShareAcknowledgeRequestTopicPartitionAcknowledgementBatch) {
+func (a ack) batches() (all []request.AcknowledgementBatch) {
 	for i, r := range a.offsets {
 		if i == 0 || a.offsets[i-1].Offset+1 != r.Offset {
-			all = append(all, kmsg.ShareAcknowledgeRequestTopicPartitionAcknowledgementBatch{FirstOffset: r.Offset})
+			all = append(all, request.AcknowledgementBatch{FirstOffset: r.Offset})
 		}
 		b := &all[len(all)-1]
 		b.LastOffset, b.AcknowledgeTypes = r.Offset, append(b.AcknowledgeTypes, int8(a.verdicts[i]))

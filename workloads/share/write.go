@@ -52,13 +52,13 @@ func (c client) write(w *history.ShareWriteOp, id *string, s protocol.Sequence) 
 	req := request.Produce(w.TopicPartition, encode(w, s, op.Invoke/1e6))
 	req.Version, req.TransactionID, req.TimeoutMillis = c.Version(kmsg.Produce, 3, 11), id, c.ServerTimeout(wait)
 	c.expect(w, !w.Probe) // a member may finish them before the response is here
-	switch resp, err := varied.Send[kmsg.ProduceResponse](c.Client, op.Node, req, wait); {
+	resp, err := c.Ask(op.Node, req, wait)
+	switch a, ok := request.ReadProduce(resp).Sole(); {
 	case err != nil:
 		protocol.Settle(op, lane.Lost(err), err)
-	case len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1:
+	case !ok:
 		protocol.Settle(op, history.Unknown, protocol.ErrNotAnswered)
 	default:
-		a := resp.Topics[0].Partitions[0]
 		if protocol.Settle(op, protocol.ProduceOutcome(a.ErrorCode), varied.Code(a.ErrorCode)); op.Outcome == history.OK {
 			w.Offset = a.BaseOffset
 			if !w.Probe {

@@ -29,7 +29,11 @@ const consumerProtocol = "consumer"
 
 // Subscribe is the protocol of a consumer that offers an assignor, such as "range", for some topics.
 func Subscribe(assignor string, topics ...string) kmsg.JoinGroupRequestProtocol {
-	subscription := kmsg.ConsumerMemberMetadata{Topics: topics}
+	return JoinProtocol(assignor, kmsg.ConsumerMemberMetadata{Topics: topics})
+}
+
+// JoinProtocol is Subscribe for a subscription that has more than topics.
+func JoinProtocol(assignor string, subscription kmsg.ConsumerMemberMetadata) kmsg.JoinGroupRequestProtocol {
 	return kmsg.JoinGroupRequestProtocol{Name: assignor, Metadata: subscription.AppendTo(nil)}
 }
 
