@@ -6,13 +6,10 @@ import (
 	"fmt"
 	"time"
 
-	"example.org/ends/internal/script"
 	"example.org/ends/record"
 
 	"soak/history"
 	"soak/workloads/gen"
-	"soak/workloads/lane"
-	"soak/workloads/lane/live"
 	"soak/workloads/workload"
 )
 
@@ -49,9 +46,3 @@ func (s *settings) Explain() string { return fmt.Sprintf("asks for all end offse
 func (s *settings) Payloads() []history.PayloadUse {
 	return []history.PayloadUse{{Kind: record.KindEnd, Minimum: s.Minimum}}
 }
-
-// Lanes implements lane.Scripted.
-func (s *settings) Lanes(site lane.Site) []lane.Lane { return script.Lanes(site, s.Every) }
-
-// Actor implements workload.Acting.
-func (s *settings) Actor(env *workload.Env) (workload.Actor, error) { return live.Actor(env, s) }

@@ -24,6 +24,8 @@ import (
 	"soak/soaktest"
 	"soak/workloads/catalogue"
 	"soak/workloads/connect"
+	"soak/workloads/lane"
+	"soak/workloads/lane/live"
 	"soak/workloads/workload"
 )
 
@@ -36,7 +38,7 @@ func registerVariants() {
 type scripted interface {
 	workload.Settings
 	workload.Recording
-	workload.Acting
+	lane.Scripted
 }
 
 // wrongEnds stands for a broker which answers that every partition is empty.
@@ -48,7 +50,7 @@ func (w wrongEnds) Actor(env *workload.Env) (workload.Actor, error) {
 		op.Payload().(*record.EndOp).End = 0
 		env.Record(op)
 	}
-	return w.scripted.Actor(&wrong)
+	return live.Actor(&wrong, w)
 }
 
 func plan(t *testing.T, load string) *scenario.Scenario {

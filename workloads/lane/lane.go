@@ -37,7 +37,8 @@ type Lane struct {
 	Run    func(Client)
 }
 
-// Scripted is implemented by the settings of a workload that consists of lanes.
+// Scripted is implemented by the settings of a workload that consists of lanes. They need no method
+// Actor: real runs and the simulator both run the lanes.
 type Scripted interface{ Lanes(Site) []Lane }
 
 // Site is what lanes know of their run.

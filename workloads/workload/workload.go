@@ -38,8 +38,8 @@ import (
 //   - To test a client library, write an Actor instead of lanes, and connect it through a wire.Line
 //     (offsets, groups). Then set Simulated only if the settings also have a Simulate method.
 //
-// Two packages help with the client: workloads/internal/varied finds leaders and coordinators, and
-// internal/kafka/request builds batches and common requests.
+// Two packages help with the client: workloads/internal/client finds leaders and coordinators, and
+// internal/kafka/request builds batches and requests.
 type Kind struct {
 	Name string          // below workloads: in a scenario
 	New  func() Settings // empty ones, for a scenario to fill

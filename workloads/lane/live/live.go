@@ -44,7 +44,8 @@ type actor struct {
 	running  sync.WaitGroup
 }
 
-// Actor makes the actor of a workload's lanes.
+// Actor makes the actor of a workload's lanes. The runner calls it for settings that have no actor
+// of their own.
 func Actor(env *workload.Env, script lane.Scripted) (workload.Actor, error) {
 	asker, ok := env.Connector.(asker)
 	if !ok {

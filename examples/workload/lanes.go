@@ -1,6 +1,4 @@
-// Package script is what the client of the workload ends does, on real and on simulated clusters.
-// So it must have no clock, goroutine or random numbers of its own. It records, and must not judge.
-package script
+package ends
 
 import (
 	"errors"
@@ -27,11 +25,12 @@ const (
 	finalTries = 10
 )
 
-// Lanes is the workload's one client.
-func Lanes(site lane.Site, every time.Duration) []lane.Lane {
+// Lanes is the workload's one client. It runs on real and on simulated clusters, so it must have no
+// clock, goroutine or random numbers of its own. It records, and must not judge.
+func (s *settings) Lanes(site lane.Site) []lane.Lane {
 	a := &asker{site: site, rand: site.Rand(client)}
 	return []lane.Lane{{Client: client, Run: func(c lane.Client) {
-		for lane.Rest(c, every) {
+		for lane.Rest(c, s.Every) {
 			a.askAll(c, false)
 		}
 		c.AwaitLastWrite()
