@@ -5,7 +5,7 @@
 //	  groups: {flavours: [kafka-go, kip-848], members: 3, change_every: 5s, session: 3s}
 //
 // Only package catalogue imports it. The real clients are here, and the simulated ones in
-// internal/simulated. Package wire records the members' requests. This package records what members
+// internal/script. Package wire records the members' requests. This package records what members
 // process and what is done to them, and must not judge.
 package groups
 

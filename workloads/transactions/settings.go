@@ -1,6 +1,6 @@
 // Package transactions is the workload of transactional producers, of read_committed consumers and
 // of a consume-transform-produce pipeline. Its real clients use franz-go, and its simulated ones
-// are in internal/simulated. Only package catalogue imports it.
+// are in internal/script. Only package catalogue imports it.
 //
 // It writes to two topics of its own. So the record topics have no markers and no aborted records,
 // and a hole in them is still a violation.
