@@ -3,10 +3,10 @@ package campaign
 import (
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"soak/chaos/scenario"
+	"soak/internal/series"
 	"soak/internal/shard"
 )
 
@@ -37,66 +37,81 @@ func Run(o Options) (*Tally, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &running{o: o, began: began, seed: o.From, merger: m, resumed: uint64(m.tally.Seeds)}
-	if err := o.writeManifest(false); err != nil {
+	manifest := o.manifest()
+	if err := manifest.Begin(); err != nil {
 		return nil, errors.Join(err, m.Close())
 	}
-	if err = errors.Join(inParallel(o.Workers, c.next), m.Close()); err == nil && !closed(o.Stop) {
-		err = o.writeManifest(true)
+	plan := &seedPlan{
+		o:       o,
+		merger:  m,
+		began:   began,
+		lowest:  o.From,
+		resumed: uint64(m.tally.Seeds),
 	}
-	return m.tally, err
+	err = errors.Join(series.Local(plan, series.Limits{Jobs: o.Workers}, o.simulate), m.Close())
+	return m.tally, manifest.End(err, closed(o.Stop))
 }
 
-func (o *Options) inRange(seed uint64) bool {
-	return seed >= o.From && (o.Seeds == 0 || seed-o.From < o.Seeds)
+func (o *Options) seedRange() series.SeedRange {
+	return series.SeedRange{From: o.From, Count: o.Seeds, Shard: o.Shard}
 }
 
-// running is a campaign under way.
-type running struct {
-	o       Options
-	began   time.Time
-	seed    uint64 // the next one
-	resumed uint64 // found in the journal
-
-	mu     sync.Mutex
-	merger *Merger
-	count  uint64 // done here
-}
-
-// next takes a seed that is not done, if there is one and time for it.
-func (c *running) next() func() error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for c.seed = c.o.Shard.NextSeed(c.o.From, c.seed); c.merger.Has(c.seed) && c.o.inRange(c.seed); {
-		c.seed = c.o.Shard.NextSeed(c.o.From, c.seed+1)
-	}
-	seed := c.seed
-	if closed(c.o.Stop) || c.o.Time > 0 && c.o.Now().Sub(c.began) >= c.o.Time || !c.o.inRange(seed) {
-		return nil
-	}
-	c.seed++
-	return func() error { return c.run(seed) }
-}
-
-func (c *running) run(seed uint64) error {
-	j := Job{Seed: seed, Scenario: c.o.Scenario, Bugs: c.o.Bugs, Twice: Again(seed)}
+// simulate has the Doer run one seed.
+func (o *Options) simulate(seed uint64) (*Answer, error) {
+	j := Job{Seed: seed, Scenario: o.Scenario, Bugs: o.Bugs, Twice: Again(seed)}
 	if j.Scenario == "" { // the rest of a failed run would only show what came of the violation
 		j.Until = []Class{{}}
 	}
-	a, err := c.o.Doer.Do(j)
+	a, err := o.Doer.Do(j)
 	if err != nil {
-		return fmt.Errorf("seed %d: %w", seed, err)
+		return nil, fmt.Errorf("seed %d: %w", seed, err)
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if _, err := c.merger.Add(a); err != nil {
+	return a, nil
+}
+
+// seedPlan is the series.Plan of a simulated campaign. A run is its seed.
+type seedPlan struct {
+	o       Options
+	merger  *Merger
+	began   time.Time
+	lowest  uint64 // each seed below it has begun or is done
+	resumed uint64 // seeds found in the journal
+	done    uint64 // seeds done here
+}
+
+// Next takes a seed that is not done, if there is one and time for it.
+func (p *seedPlan) Next() (seed uint64, due bool, err error) {
+	timeOver := p.o.Time > 0 && p.o.Now().Sub(p.began) >= p.o.Time
+	if timeOver || closed(p.o.Stop) {
+		return 0, false, nil
+	}
+	seed, due = p.o.seedRange().Next(p.lowest, p.merger.Has)
+	if due {
+		p.lowest = seed + 1
+	}
+	return seed, due, nil
+}
+
+// Record writes a seed's answer to the journal, and reports the progress.
+func (p *seedPlan) Record(_ uint64, a *Answer, _ series.Crowd) error {
+	if _, err := p.merger.Add(a); err != nil {
 		return err
 	}
-	c.count++
-	if c.o.Progress != nil {
-		c.o.Progress(c.merger.tally, c.count, c.resumed, c.o.Now().Sub(c.began))
+	p.done++
+	if p.o.Progress != nil {
+		p.o.Progress(p.merger.tally, p.done, p.resumed, p.o.Now().Sub(p.began))
 	}
 	return nil
+}
+
+// closed reports whether somebody asked to stop.
+func closed(stop <-chan struct{}) bool {
+	select {
+	case <-stop:
+		return true
+	default:
+		return false
+	}
 }
 
 // doneSet is the seeds that a journal holds. They are dense but for the last few, so that it stays small.

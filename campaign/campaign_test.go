@@ -16,6 +16,7 @@ import (
 
 	"soak/campaign/internal/journal"
 	"soak/chaos/scenario"
+	"soak/internal/series"
 )
 
 // fake answers as if every third seed failed; it counts who was asked for.
@@ -154,8 +155,8 @@ func (f *full) Close() error { return nil }
 
 func TestAFullDiskEndsACampaignAndLosesNothing(t *testing.T) {
 	o := options(t.TempDir(), &fake{})
-	c := &running{o: o, began: o.Now(), seed: o.From, merger: &Merger{o: o, tally: NewTally(Kinds()), done: &doneSet{above: map[uint64]bool{}, next: o.From}, failed: map[uint64]bool{}, open: map[uint64]*Shortfall{}, journal: &Journal{journal.New[Answer](&full{left: 3}, journal.Header{})}}}
-	err := inParallel(1, c.next)
+	c := &seedPlan{o: o, began: o.Now(), lowest: o.From, merger: &Merger{o: o, tally: NewTally(Kinds()), done: &doneSet{above: map[uint64]bool{}, next: o.From}, failed: map[uint64]bool{}, open: map[uint64]*Shortfall{}, journal: &Journal{journal.New[Answer](&full{left: 3}, journal.Header{})}}}
+	err := series.Local(c, series.Limits{}, o.simulate)
 	if err == nil || !strings.Contains(err.Error(), "journal: no space left") || c.merger.tally.Seeds != 3 {
 		t.Errorf("%v after %d seeds", err, c.merger.tally.Seeds)
 	}

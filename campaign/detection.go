@@ -3,11 +3,11 @@ package campaign
 import (
 	"cmp"
 	"slices"
-	"sync"
 	"time"
 
 	"soak/broker/bugs"
 	"soak/chaos/scenario"
+	"soak/internal/series"
 	"soak/run"
 )
 
@@ -194,63 +194,75 @@ func Detect(o DetectionOptions) (*Detection, error) {
 	for i, b := range o.Bugs {
 		d.rows[1+i].Bug = b
 	}
-	err := inParallel(o.Width, d.next)
+	err := series.Local(d, series.Limits{Jobs: o.Width}, d.run)
 	for _, row := range d.rows {
 		slices.SortFunc(row.Runs, func(a, b BugRun) int { return cmp.Compare(a.Seed, b.Seed) })
 	}
 	return &Detection{Unmodified: d.rows[0], Bugs: d.rows[1:], Stopped: d.stopped}, err
 }
 
-// detector is a detection under way.
+// detector is the series.Plan of a detection.
 type detector struct {
-	o       DetectionOptions
-	src     string
-	begun   int // runs
-	stopped bool
-
-	mu   sync.Mutex
-	rows []BugRuns // the first is of the unmodified broker
-	done int
+	o           DetectionOptions
+	src         string
+	rows        []BugRuns // the first is of the unmodified broker
+	begun, done int       // runs
+	stopped     bool
 }
 
-func (d *detector) next() func() error {
-	seed, row := d.begun/len(d.rows), &d.rows[d.begun%len(d.rows)]
-	if seed == d.o.Seeds {
-		return nil
+// detectionRun is one seed with the bug of one row.
+type detectionRun struct {
+	row  *BugRuns
+	seed uint64
+}
+
+// Next takes the next bug with the current seed, or else the first with the next seed.
+func (d *detector) Next() (next detectionRun, due bool, err error) {
+	seedsBegun := d.begun / len(d.rows)
+	if seedsBegun == d.o.Seeds {
+		return next, false, nil
 	}
-	if d.stopped = closed(d.o.Stop); d.stopped {
-		return nil
+	d.stopped = closed(d.o.Stop)
+	if d.stopped {
+		return next, false, nil
 	}
+	next = detectionRun{&d.rows[d.begun%len(d.rows)], d.o.From + uint64(seedsBegun)}
 	d.begun++
-	return func() error { return d.run(row, d.o.From+uint64(seed)) }
+	return next, true, nil
 }
 
-// run does one run and adds its result to row.
-func (d *detector) run(row *BugRuns, seed uint64) error {
-	x := BugRun{Seed: seed, Result: ResultLacking, Why: d.o.cannotShow(row.Bug, seed)}
-	if x.Why == "" {
-		j := Job{Seed: seed, Scenario: d.src}
-		if row.Bug.Name != "" {
-			j.Bugs = []string{row.Bug.Name}
-			for _, checker := range slices.Concat(row.Bug.Checkers, row.Bug.May) {
-				j.Until = append(j.Until, Class{Checker: checker})
-			}
-		}
-		a, err := d.o.Doer.Do(j)
-		if err != nil && closed(d.o.Stop) {
-			return nil // it was cut short
-		}
-		if err != nil {
-			return err
-		}
-		x = classify(row.Bug, a, d.o.BlackBox)
+// run makes one run, and says whether it found its bug. It returns nil if a stop cut the run short.
+func (d *detector) run(r detectionRun) (*BugRun, error) {
+	bug := r.row.Bug
+	if why := d.o.cannotShow(bug, r.seed); why != "" {
+		return &BugRun{Seed: r.seed, Result: ResultLacking, Why: why}, nil
 	}
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	row.Runs = append(row.Runs, x)
+	j := Job{Seed: r.seed, Scenario: d.src}
+	if bug.Name != "" {
+		j.Bugs = []string{bug.Name}
+		for _, checker := range slices.Concat(bug.Checkers, bug.May) {
+			j.Until = append(j.Until, Class{Checker: checker})
+		}
+	}
+	a, err := d.o.Doer.Do(j)
+	if err != nil && closed(d.o.Stop) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return new(classify(bug, a, d.o.BlackBox)), nil
+}
+
+// Record adds a result to the row of its bug, and reports the progress.
+func (d *detector) Record(r detectionRun, result *BugRun, _ series.Crowd) error {
+	if result == nil {
+		return nil
+	}
+	r.row.Runs = append(r.row.Runs, *result)
 	d.done++
 	if d.o.Progress != nil {
-		d.o.Progress(Progress{Done: d.done, Of: d.o.Seeds * len(d.rows), Bug: row.Bug.Name, Run: x})
+		d.o.Progress(Progress{Done: d.done, Of: d.o.Seeds * len(d.rows), Bug: r.row.Bug.Name, Run: *result})
 	}
 	return nil
 }

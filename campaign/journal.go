@@ -24,7 +24,7 @@ func (h Header) stored() journal.Header {
 func Done(o Options) (has func(seed uint64) bool, err error) {
 	done := &doneSet{above: map[uint64]bool{}, next: o.From}
 	return done.has, journal.Read(o.Dir, o.stored(), func(a *Answer) error {
-		if o.inRange(a.Seed) {
+		if o.seedRange().Contains(a.Seed) {
 			done.add(a.Seed)
 		}
 		return nil

@@ -25,7 +25,7 @@ func Merge(o Options) (*Merger, error) {
 
 // news reports whether an answer counts. A failure does even if another run of its seed held.
 func (m *Merger) news(a *Answer) bool {
-	return m.o.inRange(a.Seed) && (!m.done.has(a.Seed) || len(a.Failures) > 0 && !m.failed[a.Seed])
+	return m.o.seedRange().Contains(a.Seed) && (!m.done.has(a.Seed) || len(a.Failures) > 0 && !m.failed[a.Seed])
 }
 
 func (m *Merger) count(a *Answer) {

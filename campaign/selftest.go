@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"soak/broker/bugs"
@@ -13,6 +12,7 @@ import (
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/series"
 )
 
 // SelftestOptions say which bugs to inject.
@@ -137,53 +137,76 @@ func RunSelftest(o SelftestOptions) (*Selftest, error) {
 	for i, b := range o.Bugs {
 		t.out.Found[i].Bug = b
 	}
-	begun := 0
-	err := inParallel(o.Width, func() func() error {
-		i := begun
-		begun++
-		switch {
-		case closed(o.Stop):
-			return nil
-		case i < len(o.Bugs):
-			return func() error { return t.plant(i) }
-		case i < len(o.Bugs)+o.Clean:
-			return func() error { return t.clean(i - len(o.Bugs)) }
-		}
-		return nil
-	})
+	err := series.Local(t, series.Limits{Jobs: o.Width}, t.run)
 	t.out.Stopped = closed(o.Stop)
 	slices.SortFunc(t.out.Clean, func(a, b Answer) int { return cmp.Compare(a.Seed, b.Seed) })
 	return &t.out, err
 }
 
-// selftest is one under way.
+// selftest is the series.Plan of a selftest. Its runs are numbered: first the search for each bug,
+// then the runs of the unmodified broker.
 type selftest struct {
-	o   SelftestOptions
-	mu  sync.Mutex
-	out Selftest
+	o     SelftestOptions
+	begun int
+	out   Selftest
 }
 
-func (t *selftest) plant(i int) error {
-	f := Found{Bug: t.o.Bugs[i]}
+// selftestResult has one of its fields.
+type selftestResult struct {
+	found      *Found
+	unmodified *Answer
+}
+
+// Next takes the next number, until all have begun or a stop is asked for.
+func (t *selftest) Next() (number int, due bool, err error) {
+	if t.begun >= len(t.o.Bugs)+t.o.Clean || closed(t.o.Stop) {
+		return 0, false, nil
+	}
+	t.begun++
+	return t.begun - 1, true, nil
+}
+
+// run searches for the bug with this number. Beyond the bugs, it runs the unmodified broker.
+func (t *selftest) run(number int) (selftestResult, error) {
+	if number < len(t.o.Bugs) {
+		found, err := t.searchFor(t.o.Bugs[number])
+		return selftestResult{found: found}, err
+	}
+	j, _ := selftestJob(number-len(t.o.Bugs), nil)
+	a, err := t.o.Doer.Do(j)
+	return selftestResult{unmodified: a}, err
+}
+
+// Record keeps what came of a bug, or a run of the unmodified broker that has failed.
+func (t *selftest) Record(number int, r selftestResult, _ series.Crowd) error {
+	switch {
+	case r.found != nil:
+		t.out.Found[number] = *r.found
+		if t.o.Progress != nil {
+			t.o.Progress(*r.found)
+		}
+	case len(r.unmodified.Failures) > 0:
+		t.out.Clean = append(t.out.Clean, *r.unmodified)
+	}
+	return nil
+}
+
+// searchFor injects a bug into run after run, until it is found or the tries are used up.
+func (t *selftest) searchFor(bug bugs.Entry) (*Found, error) {
+	f := &Found{Bug: bug}
 	began := t.o.Now()
 	for !f.Right && f.Tries < t.o.Tries && !closed(t.o.Stop) {
 		j, what := selftestJob(f.Tries, []string{f.Bug.Name})
 		a, err := t.o.Doer.Do(j)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		f.Tries++
 		f.Reached = f.Reached || a.Decisions[f.Bug.Name] > 0
 		f.take(a, j, what)
 	}
 	f.Took = t.o.Now().Sub(began)
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.out.Found[i] = f
-	if t.o.Progress != nil {
-		t.o.Progress(f)
-	}
-	return nil
+	return f, nil
 }
 
 // take looks for the bug in a run. Checkers that reported only in earlier runs, which did not find
@@ -204,18 +227,4 @@ func (f *Found) take(a *Answer, j Job, what string) {
 	f.By = append(f.By, by...)
 	slices.Sort(f.By)
 	f.By = slices.Compact(f.By)
-}
-
-func (t *selftest) clean(try int) error {
-	j, _ := selftestJob(try, nil)
-	a, err := t.o.Doer.Do(j)
-	if err != nil {
-		return err
-	}
-	if len(a.Failures) > 0 {
-		t.mu.Lock()
-		t.out.Clean = append(t.out.Clean, *a)
-		t.mu.Unlock()
-	}
-	return nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"soak/campaign/internal/journal"
 	"soak/chaos/scenario"
+	"soak/internal/series"
 	"soak/internal/shard"
 )
 
@@ -23,15 +24,19 @@ type shardDetails struct {
 	Seeds  uint64 `json:"seeds,string"`
 }
 
-func (o *Options) writeManifest(finished bool) error {
+// manifest says what a shard of the campaign was asked to do.
+func (o *Options) manifest() series.Shard {
 	plan := map[string]string{
 		"the build of soak": o.Version + " " + o.Build,
 		"the injected bugs": fmt.Sprint(o.Bugs),
 		"the scenario":      shard.Sum(o.Scenario),
 		shard.Extent:        shard.ExtentOf(o.From, o.Seeds, o.Time),
 	}
-	m := shard.Manifest{Kind: shard.Simulated, Part: o.Shard, Plan: plan, Finished: finished, Journal: JournalFile}
-	return m.Write(o.Dir, shardDetails{o.Header, o.From, o.Seeds})
+	return series.Shard{
+		Manifest: shard.Manifest{Kind: shard.Simulated, Part: o.Shard, Plan: plan, Journal: JournalFile},
+		Dir:      o.Dir,
+		Details:  shardDetails{o.Header, o.From, o.Seeds},
+	}
 }
 
 // MergeShards joins the shards of a simulated campaign in dir, where the whole campaign's command
@@ -53,11 +58,7 @@ func MergeShards(set *shard.Set, dir string) (o Options, t *Tally, err error) {
 	if err != nil {
 		return o, nil, err
 	}
-	for _, s := range set.Shards {
-		if err = m.takeShard(s); err != nil {
-			break
-		}
-	}
+	err = series.Merge(set, dir, m.takeShard)
 	return o, m.tally, errors.Join(err, m.Close())
 }
 

@@ -107,7 +107,7 @@ func (e *env) campaign(f *campaignFlags) (int, error) {
 	info := version.Get()
 	f.Version, f.Commit, f.Build = info.Version, info.Commit, runspec.OwnBuild()
 	if f.on.dryRun {
-		return exitHolds, e.dryCampaign(f)
+		return exitHolds, e.printManifest(pods.NewCampaign(f.Options, f.on.perPod, e.podOptions(&f.on)))
 	}
 	pool := e.newPool(f.Workers)
 	simulate, stopping := func() (*campaign.Tally, error) { return campaign.Run(f.Options) }, "stopping after the runs under way"
@@ -166,18 +166,22 @@ func (e *env) campaign(f *campaignFlags) (int, error) {
 func (e *env) concludeCampaign(ctx context.Context, f *campaignFlags, t *campaign.Tally, took time.Duration) int {
 	kept := campaign.Keep(ctx, f.Options, t, e.childRuns(f.Dir))
 	e.campaignEnd(f, t, kept, took, e.stop.asked())
-	code := exitHolds
-	switch {
-	case t.Failed > 0 || slices.ContainsFunc(kept, func(k campaign.Kept) bool { return k.Differs != "" }):
+	code := f.exit(t)
+	if slices.ContainsFunc(kept, func(k campaign.Kept) bool { return k.Differs != "" }) {
 		code = exitViolated
-	case f.inconclusive(t):
-		code = exitInconclusive
 	}
 	return e.stop.or(shardExit(f.Shard, code))
 }
 
-func (f *campaignFlags) inconclusive(t *campaign.Tally) bool {
-	return t.Unjudged() || f.missing.Seeds > 0 || f.lacking != ""
+// exit is the exit code that a simulated campaign's seeds call for.
+func (f *campaignFlags) exit(t *campaign.Tally) int {
+	switch {
+	case t.Failed > 0:
+		return exitViolated
+	case t.Unjudged() || f.missing.Seeds > 0 || f.lacking != "":
+		return exitInconclusive
+	}
+	return exitHolds
 }
 
 // progressEvery is how often a line of progress is printed.
@@ -212,17 +216,8 @@ func (e *env) campaignEnd(f *campaignFlags, t *campaign.Tally, kept []campaign.K
 		e.campaignJSON(f, t, kept, took)
 		return
 	}
-	head := "HOLDS"
-	switch {
-	case t.Failed > 0:
-		head = "VIOLATED"
-	case f.inconclusive(t):
-		head = "INCONCLUSIVE"
-	case early:
-		head = "ENDED EARLY, holds so far"
-	case !f.Shard.Whole():
-		head = shardHead
-	case t.Outcomes().Holds == 0: // the exit code is 0 all the same
+	head := campaignHead(f.exit(t), early, f.Shard)
+	if head == holdsHead && t.Outcomes().Holds == 0 { // the exit code is 0 all the same
 		head = "NO VIOLATION"
 	}
 	e.printLine("%s  %s: %s; %s simulated in %s, %s, %s simulated twice",

@@ -9,15 +9,6 @@ import (
 	"soak/internal/secret"
 )
 
-// dryCampaign is `soak campaign --on kubernetes --dry-run`.
-func (e *env) dryCampaign(f *campaignFlags) error {
-	work, err := pods.NewCampaign(f.Options, f.on.perPod, e.podOptions(&f.on))
-	if err != nil {
-		return err
-	}
-	return e.printManifest(work.Manifest())
-}
-
 // campaignInPods is campaign.Run on Kubernetes.
 func (e *env) campaignInPods(f *campaignFlags) (t *campaign.Tally, err error) {
 	work, err := pods.NewCampaign(f.Options, f.on.perPod, e.podOptions(&f.on))
@@ -34,15 +25,6 @@ func (e *env) campaignInPods(f *campaignFlags) (t *campaign.Tally, err error) {
 		return nil, err
 	}
 	return t, err
-}
-
-// dryServerCampaign is dryCampaign with --profile.
-func (e *env) dryServerCampaign(r servers.Request, o servers.Options, on *onFlags) error {
-	work, err := pods.NewServerCampaign(e.stop.ctx, r, o, e.podOptions(on))
-	if err != nil {
-		return err
-	}
-	return e.printManifest(work.Manifest())
 }
 
 // serverCampaignInPods is campaignHere on Kubernetes.

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"soak/campaign/pods"
 	"soak/campaign/servers"
 	"soak/chaos/profiles"
 	"soak/cmd/soak/internal/metrics"
@@ -124,7 +125,7 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 	var err error
 	switch {
 	case f.on.dryRun:
-		return exitHolds, e.dryServerCampaign(r, o, &f.on)
+		return exitHolds, e.printManifest(pods.NewServerCampaign(e.stop.ctx, r, o, e.podOptions(&f.on)))
 	case f.on.pods():
 		c, err = e.serverCampaignInPods(r, o, &f.on)
 	default:

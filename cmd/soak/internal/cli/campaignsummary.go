@@ -60,17 +60,8 @@ func (s profileSummary) server() string {
 }
 
 func (s profileSummary) head() string {
-	switch code := s.exit(); {
-	case code == exitViolated:
-		return "VIOLATED"
-	case code != exitHolds:
-		return "INCONCLUSIVE"
-	case s.early, s.Swept != nil && s.Swept.Left > 0:
-		return "ENDED EARLY, holds so far"
-	case !s.shard.Whole():
-		return shardHead
-	}
-	return "HOLDS"
+	pointsLeft := s.Swept != nil && s.Swept.Left > 0
+	return campaignHead(s.exit(), s.early || pointsLeft, s.shard)
 }
 
 func (s profileSummary) folder(name string) string {

@@ -11,6 +11,7 @@ import (
 	"soak/campaign"
 	"soak/cmd/soak/internal/show"
 	"soak/internal/hinted"
+	"soak/internal/shard"
 	"soak/results/words"
 )
 
@@ -19,6 +20,23 @@ import (
 func count(n int, word string) string { return show.Plural(int64(n), word) }
 
 func thousands(n int) string { return words.Count(int64(n)) }
+
+const holdsHead = "HOLDS"
+
+// campaignHead is the first word of a campaign's summary.
+func campaignHead(exit int, endedEarly bool, part shard.Part) string {
+	switch {
+	case exit == exitViolated:
+		return "VIOLATED"
+	case exit != exitHolds:
+		return "INCONCLUSIVE"
+	case endedEarly:
+		return "ENDED EARLY, holds so far"
+	case !part.Whole(): // it must not read as a pass
+		return "NOTHING FOUND"
+	}
+	return holdsHead
+}
 
 // findings are what a campaign's headline says of its faults and failures.
 func findings(faults, failed, groups int) string {

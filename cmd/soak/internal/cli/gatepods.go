@@ -60,7 +60,7 @@ func (g *gateTask) inPods(scenarios []*scenario.Scenario) (int, error) {
 	}
 	if g.on.dryRun {
 		g.noteLocalRuns(work)
-		return exitHolds, g.printManifest(work.Manifest())
+		return exitHolds, g.printManifest(work, nil)
 	}
 	session, err := g.openJobs(work.Open)
 	if err == nil {

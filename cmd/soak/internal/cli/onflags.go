@@ -93,8 +93,12 @@ func (e *env) podOptions(f *onFlags) pods.Options {
 	return o
 }
 
-// printManifest is --dry-run. It needs neither kubectl nor a cluster.
-func (e *env) printManifest(text []byte, err error) error {
+// printManifest is --dry-run. It needs neither kubectl nor a cluster. err is that of making work.
+func (e *env) printManifest(work interface{ Manifest() ([]byte, error) }, err error) error {
+	if err != nil {
+		return err
+	}
+	text, err := work.Manifest()
 	if err == nil && text == nil {
 		e.note("the journal has all seeds: there would be no Job")
 		return nil

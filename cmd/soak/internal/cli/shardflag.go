@@ -40,9 +40,6 @@ func shardExit(part shard.Part, code int) int {
 	return code
 }
 
-// shardHead is the first word of a shard that has found nothing. It must not read as a pass.
-const shardHead = "NOTHING FOUND"
-
 // printShard ends the summary of a campaign that is a shard, or that lacks some.
 func (e *env) printShard(part shard.Part, lacking string) {
 	if !part.Whole() {
