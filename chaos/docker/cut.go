@@ -16,6 +16,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/docker/sidecar"
 	"soak/history"
+	"soak/internal/ctxtime"
 )
 
 // renewEvery is how often a lease of sidecar.LeaseTime is renewed: one that is lost now and then does no harm.
@@ -190,10 +191,8 @@ func (k *cut) fresh(ctx context.Context) (sidecar.Report, error) {
 		case r.State == sidecar.Dropping && heard.After(since):
 			return r, nil
 		}
-		select {
-		case <-ctx.Done():
+		if ctxtime.Sleep(ctx, lookEvery) != nil {
 			return r, fmt.Errorf("the sidecar of n%d says nothing: %w", k.node.id, ctx.Err())
-		case <-time.After(lookEvery):
 		}
 	}
 }

@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 	"sync"
-	"time"
 
 	"github.com/moby/moby/client"
 
 	"soak/chaos/faults"
+	"soak/internal/ctxtime"
 )
 
 // lentNode is a broker's container that somebody else made. Nobody reads its log: it runs when its
@@ -55,10 +55,8 @@ func (n *lentNode) await(l *life) {
 			n.of.unprepare(n.node)
 			return
 		}
-		select {
-		case <-n.of.ended.Done():
+		if ctxtime.Sleep(n.of.ended, retryAfter) != nil {
 			return
-		case <-time.After(retryAfter):
 		}
 	}
 }
@@ -95,10 +93,8 @@ func (n *lentNode) Start(ctx context.Context) error {
 		if err == nil {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if ctxtime.Sleep(ctx, retryAfter) != nil {
 			return fmt.Errorf("%s was started, and its broker does not answer: %w", n.name(), err)
-		case <-time.After(retryAfter):
 		}
 	}
 }

@@ -5,13 +5,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"strconv"
-	"time"
 
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/ctxtime"
 	"soak/internal/meter"
 )
 
@@ -26,10 +26,8 @@ func (c *cluster) measure(n *node, l *life) {
 	if err != nil {
 		return
 	}
-	select {
-	case <-ctx.Done():
+	if ctxtime.Sleep(ctx, spareAfter) != nil { // a node in a crash loop gets no meter
 		return
-	case <-time.After(spareAfter): // a node in a crash loop gets no meter
 	}
 	err = c.runMeter(ctx, n, func(m history.NodeMetric) {
 		m.Node, m.Boot, m.HeapLogged = n.id, boot, n.collector.Heap()

@@ -11,6 +11,7 @@ import (
 	cerrdefs "github.com/containerd/errdefs"
 
 	"soak/chaos/owner"
+	"soak/internal/ctxtime"
 )
 
 // engineNames are the environment variables that say which engine is meant.
@@ -81,10 +82,8 @@ func (e *engine) mend(ctx context.Context, id string, late time.Duration) error 
 		if time.Now().After(end) {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if ctxtime.Sleep(ctx, time.Second) != nil {
 			return fmt.Errorf("container %.12s may still go away: %w", id, ctx.Err())
-		case <-time.After(time.Second):
 		}
 	}
 }

@@ -25,6 +25,7 @@ import (
 	"soak/chaos/guard"
 	"soak/chaos/ports"
 	"soak/history"
+	"soak/internal/ctxtime"
 )
 
 // portTries is how often a node's host port is chosen anew when somebody else has taken it.
@@ -388,10 +389,8 @@ func (c *cluster) await(n *node, l *life) {
 			return
 		}
 		l.orphaned = l.orphaned || c.ended.Err() == nil
-		select {
-		case <-c.ended.Done():
+		if ctxtime.Sleep(c.ended, retryAfter) != nil {
 			return
-		case <-time.After(retryAfter):
 		}
 	}
 }

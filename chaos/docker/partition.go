@@ -18,6 +18,7 @@ import (
 	"soak/chaos/faults"
 	"soak/chaos/ping"
 	"soak/history"
+	"soak/internal/ctxtime"
 )
 
 // cutsOf are the parts of a fault of links, one for each namespace that needs rules.
@@ -170,10 +171,8 @@ func (c *cluster) counted(ctx context.Context, k *cut, state string) error {
 		if err := k.failed(); err != nil {
 			return err
 		}
-		select {
-		case <-ctx.Done():
+		if ctxtime.Sleep(ctx, lookEvery) != nil {
 			return fmt.Errorf("no evidence: waiting at %s for %s: %w", k.node.name(), missing, ctx.Err())
-		case <-time.After(lookEvery):
 		}
 	}
 }

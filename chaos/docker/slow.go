@@ -14,6 +14,7 @@ import (
 	"soak/chaos/faults"
 	"soak/chaos/ping"
 	"soak/history"
+	"soak/internal/ctxtime"
 )
 
 // A link is slowed down where its packets come in, at both of its ends. At the way out the sender's own stack would be in the way: it leaves
@@ -107,10 +108,8 @@ func (c *cluster) awaitSlow(ctx context.Context, f *linkFault, cuts []*cut, phas
 		if missing == "" || phase == "during" && f.spec.Kind == chaos.Bandwidth && len(evidence) > 0 {
 			return evidence, nil
 		}
-		select {
-		case <-ctx.Done():
+		if ctxtime.Sleep(ctx, lookEvery) != nil {
 			return evidence, fmt.Errorf("no evidence of phase %s of %s: waiting for %s: %w", phase, f.spec.Kind, missing, ctx.Err())
-		case <-time.After(lookEvery):
 		}
 	}
 }
@@ -290,7 +289,7 @@ func mostIn(span time.Duration, rate int64) int64 {
 // settled reports whether both ends of a link have been slowed down for long enough that a round trip must show it.
 func (f *linkFault) settled(k *cut, peer *node) bool {
 	o := f.at(peer)
-	return o != nil && o.report().State == sidecar.Dropping && min(k.age(), o.age()) > 4*(f.spec.By+f.spec.Jitter)+2*time.Second
+	return o != nil && o.report().State == sidecar.Dropping && min(k.since(), o.since()) > 4*(f.spec.By+f.spec.Jitter)+2*time.Second
 }
 
 // at is the fault's cut in a node's present namespace, nil if there is none.
@@ -309,13 +308,6 @@ func (f *linkFault) at(n *node) *cut {
 func (k *cut) present() bool {
 	l, up := k.node.running()
 	return k.begun() && up && l == k.life
-}
-
-// age is how long the sidecar has been in its state.
-func (k *cut) age() time.Duration {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	return time.Since(k.entered)
 }
 
 // moveOn has a cut's work done in the namespace of the node's present life.

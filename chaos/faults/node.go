@@ -9,6 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/ctxtime"
 )
 
 // Driver is what the engine needs of a driver.
@@ -165,9 +166,7 @@ func (h hit) await(ctx context.Context, frozen bool) (State, error) {
 		if err != nil || s.Frozen == frozen {
 			return s, err
 		}
-		select {
-		case <-time.After(lookEvery):
-		case <-ctx.Done():
+		if ctxtime.Sleep(ctx, lookEvery) != nil {
 			return s, fmt.Errorf("no evidence: %s: %w", s.Words, ctx.Err())
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/faults"
 	"soak/history"
+	"soak/internal/ctxtime"
 )
 
 // Config is what an Injector works with.
@@ -273,10 +274,8 @@ func await(ctx context.Context, check func() error) error {
 		if ctx.Err() == nil || lacking == nil {
 			lacking = err
 		}
-		select {
-		case <-ctx.Done():
+		if ctxtime.Sleep(ctx, every) != nil {
 			return lacking
-		case <-time.After(every):
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"soak/internal/ctxtime"
 	"soak/internal/kubectl"
 )
 
@@ -78,10 +79,8 @@ func (l *lease) until(ctx context.Context, what string, shows func(line string) 
 		if line != "" && shows(line) {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
+		if ctxtime.Sleep(ctx, every) != nil {
 			return fmt.Errorf("waiting until %s, last seen %q: %w", what, line, ctx.Err())
-		case <-time.After(every):
 		}
 	}
 }

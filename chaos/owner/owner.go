@@ -200,7 +200,10 @@ func ValidID(id string) error {
 	return nil
 }
 
-func lockPath(id string) (string, error) {
+func lockPath(id string) (string, error) { return statePath("locks", id, ".lock") }
+
+// statePath is the path of a run's file in a folder of the state directory.
+func statePath(folder, id, extension string) (string, error) {
 	if err := ValidID(id); err != nil {
 		return "", err
 	}
@@ -208,5 +211,5 @@ func lockPath(id string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return filepath.Join(dir, "locks", id+".lock"), nil
+	return filepath.Join(dir, folder, id+extension), nil
 }

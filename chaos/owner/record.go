@@ -129,13 +129,4 @@ func RemoveRecord(id string) error {
 	return nil
 }
 
-func recordPath(id string) (string, error) {
-	if err := ValidID(id); err != nil {
-		return "", err
-	}
-	dir, err := StateDir()
-	if err != nil {
-		return "", err
-	}
-	return filepath.Join(dir, "records", id+".json"), nil
-}
+func recordPath(id string) (string, error) { return statePath("records", id, ".json") }

@@ -59,13 +59,4 @@ func ForgetTopic(id string) error {
 	return nil
 }
 
-func notePath(id string) (string, error) {
-	if err := ValidID(id); err != nil {
-		return "", err
-	}
-	dir, err := StateDir()
-	if err != nil {
-		return "", err
-	}
-	return filepath.Join(dir, "topics", id), nil
-}
+func notePath(id string) (string, error) { return statePath("topics", id, "") }
