@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/request"
 )
 
 func groupOffset(topic string, partition int32, offset int64, metadata *string) history.GroupOffset {
@@ -21,7 +22,7 @@ type codes map[history.TopicPartition]int16
 
 // recordCommit gives each offset its outcome. An answer that leaves a partition out says nothing
 // about it.
-func (x *exchange) recordCommit(request history.Request, p *history.OffsetCommitOp, answer codes) {
+func (x *exchange) recordCommit(kind history.Request, p *history.OffsetCommitOp, answer codes) {
 	var all []int16
 	for i := range p.Offsets {
 		code, ok := answer[p.Offsets[i].TopicPartition]
@@ -30,7 +31,7 @@ func (x *exchange) recordCommit(request history.Request, p *history.OffsetCommit
 		}
 		p.Offsets[i].Outcome, all = x.outcome(code), append(all, code)
 	}
-	x.record(request, p, all...)
+	x.record(kind, p, all...)
 }
 
 func (x *exchange) commit(req *kmsg.OffsetCommitRequest, resp *kmsg.OffsetCommitResponse) {
@@ -75,7 +76,8 @@ func (x *exchange) txnCommit(req *kmsg.TxnOffsetCommitRequest, resp *kmsg.TxnOff
 func (x *exchange) fetch(req *kmsg.OffsetFetchRequest, resp *kmsg.OffsetFetchResponse) {
 	groups := req.Groups
 	if req.Version < 8 {
-		groups, resp.Groups = []kmsg.OffsetFetchRequestGroup{{Group: req.Group}}, []kmsg.OffsetFetchResponseGroup{SoleGroup(req.Group, resp)}
+		groups = []kmsg.OffsetFetchRequestGroup{{Group: req.Group}}
+		resp.Groups = []kmsg.OffsetFetchResponseGroup{request.SoleGroup(req.Group, resp)}
 	}
 	for _, g := range groups {
 		p := &history.OffsetFetchOp{Group: g.Group, Stable: req.RequireStable, Final: x.Final}
@@ -100,17 +102,4 @@ func (x *exchange) fetch(req *kmsg.OffsetFetchRequest, resp *kmsg.OffsetFetchRes
 		}
 		x.record(history.RequestOffsetFetch, p, all...)
 	}
-}
-
-// SoleGroup gives an answer of before version 8 the form of later ones.
-func SoleGroup(group string, resp *kmsg.OffsetFetchResponse) kmsg.OffsetFetchResponseGroup {
-	g := kmsg.OffsetFetchResponseGroup{Group: group, ErrorCode: resp.ErrorCode}
-	for _, t := range resp.Topics {
-		topic := kmsg.OffsetFetchResponseGroupTopic{Topic: t.Topic}
-		for _, o := range t.Partitions {
-			topic.Partitions = append(topic.Partitions, kmsg.OffsetFetchResponseGroupTopicPartition(o))
-		}
-		g.Topics = append(g.Topics, topic)
-	}
-	return g
 }
