@@ -14,7 +14,7 @@ import (
 	"soak/history"
 	"soak/internal/kafka/request"
 	"soak/workloads/gen"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/protocol"
 )
 
@@ -40,8 +40,8 @@ const (
 
 // group is the client's group. It has one member at most.
 type group struct {
-	*client
-	varied.Coordinator
+	*adminClient
+	client.Coordinator
 	committed  bool   // the coordinator has acknowledged a commit, and nothing has failed since
 	member     string // "": it has none
 	instance   string // "": its member is a dynamic one
@@ -50,19 +50,19 @@ type group struct {
 	only       []int // the partitions that commits and deletions name; nil: they draw some
 }
 
-func (c *client) keepGroups() {
+func (c *adminClient) keepGroups() {
 	if !c.Serves(kmsg.FindCoordinator, kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.DescribeGroups) {
 		c.Note("the workload admin has no groups: the server does not know their requests")
 		return
 	}
-	if !c.Ensure(c.base, basePartitions) {
+	if !c.EnsureTopic(c.base, basePartitions) {
 		return
 	}
 	for !c.LoadOver() {
 		// "Aa" and "BB" have the same hash in Java, so the twin of a group has the same coordinator.
 		c.next()
 		c.name += ".Aa"
-		g := &group{client: c, Coordinator: varied.Coordinator{Key: c.name}}
+		g := &group{adminClient: c, Coordinator: client.Coordinator{Key: c.name}}
 		if c.Rand.OneIn(2) {
 			g.instance = c.Name
 		}
@@ -84,7 +84,7 @@ func (g *group) live() {
 			pause = idle
 		}
 		going = g.Rest(pause)
-		if !g.Find(&g.Coordinator) || !g.look() {
+		if !g.FindCoordinator(&g.Coordinator) || !g.look() {
 			continue
 		}
 		if going = going && n < groupChanges && g.doubts < mostDoubts; !going {
@@ -108,7 +108,7 @@ func (g *group) retire() {
 
 // failed forgets the coordinator after an error, other than one of the refusals.
 func (g *group) failed(err error, refusals ...*kerr.Error) error {
-	if err != nil && !varied.Is(err, refusals...) {
+	if err != nil && !client.Is(err, refusals...) {
 		g.Known, g.committed = false, false
 	}
 	return err
@@ -146,7 +146,7 @@ func (g *group) guarded(refusal *kerr.Error) (facts, []*kerr.Error) {
 
 // refused records what a refusal shows that only a member can cause, if the client knows of none.
 func (g *group) refused(k *call, err error) {
-	if g.member == "" && varied.Is(err, kerr.NonEmptyGroup, kerr.GroupSubscribedToTopic) {
+	if g.member == "" && client.Is(err, kerr.NonEmptyGroup, kerr.GroupSubscribedToTopic) {
 		shown := g.begin(k.op.Node, k.req)
 		shown.op.Invoke = k.op.Invoke
 		shown.end(nil, facts{isNot(members, "")})
@@ -180,7 +180,7 @@ func (g *group) commit(asMember bool) {
 		p.LeaderEpoch, p.Metadata = int32(g.Rand.Intn(3))-1, new(fmt.Sprint("m", g.fresh()))
 	}
 	k := g.begin(g.Node, req, is(exists, yes))
-	resp, err := varied.Send[kmsg.OffsetCommitResponse](g.Client, g.Node, req, g.Wait())
+	resp, err := client.Send[kmsg.OffsetCommitResponse](g.Client, g.Node, req, g.RandomTimeout())
 	for _, p := range req.Topics[0].Partitions {
 		if req.Version < withEpochs {
 			p.LeaderEpoch = -1
@@ -191,9 +191,9 @@ func (g *group) commit(asMember bool) {
 	if err == nil && len(a.Partitions) != len(some) {
 		err = protocol.ErrNotAnswered
 	}
-	err = cmp.Or(err, varied.Code(request.Code(resp)))
+	err = cmp.Or(err, client.CodeError(request.Code(resp)))
 	g.committed = k.end(g.failed(err, refusals...), saw, refusals...) || g.committed
-	if asMember && varied.Is(err, kerr.UnknownMemberID, kerr.IllegalGeneration, kerr.GroupIDNotFound, kerr.FencedInstanceID) {
+	if asMember && client.Is(err, kerr.UnknownMemberID, kerr.IllegalGeneration, kerr.GroupIDNotFound, kerr.FencedInstanceID) {
 		g.member = "" // a coordinator that has lost the member must get a commit that it can take
 	}
 }
@@ -221,8 +221,8 @@ func (g *group) deleteOffset() {
 	}
 	req := request.InVersion(g.Version(kmsg.OffsetDelete, 0, 0), request.OffsetDelete(g.name, partition))
 	k := g.begin(g.Node, req, append(offsetFacts(partition.Partition, -1, nil, -1), is(exists, history.AdminAny))...)
-	resp, err := varied.Send[kmsg.OffsetDeleteResponse](g.Client, g.Node, req, g.Wait())
-	t, err := one(resp.Topics, cmp.Or(err, varied.Code(resp.ErrorCode)), func(kmsg.OffsetDeleteResponseTopic) int16 { return 0 })
+	resp, err := client.Send[kmsg.OffsetDeleteResponse](g.Client, g.Node, req, g.RandomTimeout())
+	t, err := one(resp.Topics, cmp.Or(err, client.CodeError(resp.ErrorCode)), func(kmsg.OffsetDeleteResponseTopic) int16 { return 0 })
 	_, err = one(t.Partitions, err, func(p kmsg.OffsetDeleteResponseTopicPartition) int16 { return p.ErrorCode })
 	saw, refusals := g.guarded(kerr.GroupSubscribedToTopic)
 	if k.end(g.failed(err, refusals...), saw, refusals...) {
@@ -237,7 +237,7 @@ func (g *group) delete() {
 	for p := range int32(basePartitions) {
 		k.Sets = append(k.Sets, offsetFacts(p, -1, nil, -1)...)
 	}
-	resp, err := varied.Send[kmsg.DeleteGroupsResponse](g.Client, g.Node, req, g.Wait())
+	resp, err := client.Send[kmsg.DeleteGroupsResponse](g.Client, g.Node, req, g.RandomTimeout())
 	_, err = one(resp.Groups, err, func(a kmsg.DeleteGroupsResponseGroup) int16 { return a.ErrorCode })
 	saw, refusals := g.guarded(kerr.NonEmptyGroup)
 	if k.end(g.failed(err, refusals...), saw, refusals...) {
@@ -276,13 +276,13 @@ func (g *group) joinRequest(session time.Duration, subscription kmsg.ConsumerMem
 
 // sendJoin asks again if it is given a member id.
 func (g *group) sendJoin(req *kmsg.JoinGroupRequest) (*kmsg.JoinGroupResponse, error) {
-	wait := rebalance + g.Wait()
-	resp, err := varied.Send[kmsg.JoinGroupResponse](g.Client, g.Node, req, wait)
+	wait := rebalance + g.RandomTimeout()
+	resp, err := client.Send[kmsg.JoinGroupResponse](g.Client, g.Node, req, wait)
 	if resp.ErrorCode == kerr.MemberIDRequired.Code {
 		req.MemberID = resp.MemberID
-		resp, err = varied.Send[kmsg.JoinGroupResponse](g.Client, g.Node, req, wait)
+		resp, err = client.Send[kmsg.JoinGroupResponse](g.Client, g.Node, req, wait)
 	}
-	return resp, cmp.Or(err, varied.Code(resp.ErrorCode))
+	return resp, cmp.Or(err, client.CodeError(resp.ErrorCode))
 }
 
 // join joins, joins again, or has a static member restart. That one keeps its assignment.
@@ -298,7 +298,7 @@ func (g *group) join() {
 	}
 	k := g.begin(g.Node, req)
 	resp, err := g.sendJoin(req)
-	if varied.Is(err, kerr.InvalidSessionTimeout) && !*g.noMembers {
+	if client.Is(err, kerr.InvalidSessionTimeout) && !*g.noMembers {
 		*g.noMembers = true
 		g.Note("the workload admin does not test how members are described: the server refuses a session of %s (group.max.session.timeout.ms)", longSession)
 	}
@@ -332,8 +332,8 @@ func (g *group) sync(assign bool) {
 		sets = facts{is(state, stable), assignmentOf(req.GroupAssignment[0].MemberAssignment)}
 	}
 	k := g.begin(g.Node, req)
-	resp, err := varied.Send[kmsg.SyncGroupResponse](g.Client, g.Node, req, g.Wait())
-	if g.changedMembers(k, cmp.Or(err, varied.Code(resp.ErrorCode)), nil, sets...) {
+	resp, err := client.Send[kmsg.SyncGroupResponse](g.Client, g.Node, req, g.RandomTimeout())
+	if g.changedMembers(k, cmp.Or(err, client.CodeError(resp.ErrorCode)), nil, sets...) {
 		g.begin(g.Node, req).end(nil, facts{assignmentOf(resp.MemberAssignment)}) // it shows the state after its own change
 	}
 }
@@ -345,8 +345,8 @@ func (g *group) heartbeatRequest() *kmsg.HeartbeatRequest {
 func (g *group) heartbeat() {
 	req := g.heartbeatRequest()
 	k := g.begin(g.Node, req)
-	resp, err := varied.Send[kmsg.HeartbeatResponse](g.Client, g.Node, req, g.Wait())
-	k.end(g.failed(cmp.Or(err, varied.Code(resp.ErrorCode))), facts{is(members, g.member)})
+	resp, err := client.Send[kmsg.HeartbeatResponse](g.Client, g.Node, req, g.RandomTimeout())
+	k.end(g.failed(cmp.Or(err, client.CodeError(resp.ErrorCode))), facts{is(members, g.member)})
 }
 
 func (g *group) leaveRequest() *kmsg.LeaveGroupRequest {
@@ -356,8 +356,8 @@ func (g *group) leaveRequest() *kmsg.LeaveGroupRequest {
 func (g *group) leave() {
 	req := g.leaveRequest()
 	k := g.begin(g.Node, req)
-	resp, err := varied.Send[kmsg.LeaveGroupResponse](g.Client, g.Node, req, g.Wait())
-	err = cmp.Or(err, varied.Code(request.Code(resp)))
+	resp, err := client.Send[kmsg.LeaveGroupResponse](g.Client, g.Node, req, g.RandomTimeout())
+	err = cmp.Or(err, client.CodeError(request.Code(resp)))
 	g.changedMembers(k, err, nil, is(exists, history.AdminAny), is(state, ""), is(members, ""), is(assignment, ""))
 	g.member, g.committed = "", false
 }
@@ -410,10 +410,10 @@ func existence(is bool) string {
 func (g *group) describe() (ok bool) {
 	req := request.InVersion(g.Version(kmsg.DescribeGroups, 0, 6), request.DescribeGroups(g.names()...))
 	k := g.begin(g.Node, req)
-	resp, _ := varied.Send[kmsg.DescribeGroupsResponse](g.Client, g.Node, req, g.Wait())
+	resp, _ := client.Send[kmsg.DescribeGroupsResponse](g.Client, g.Node, req, g.RandomTimeout())
 	for _, a := range resp.Groups {
-		err := varied.Code(a.ErrorCode)
-		if varied.Is(err, kerr.GroupIDNotFound) {
+		err := client.CodeError(a.ErrorCode)
+		if client.Is(err, kerr.GroupIDNotFound) {
 			a.State, err = "Dead", nil
 		}
 		var ids []string
@@ -439,7 +439,7 @@ func (g *group) list() *call {
 	req := request.InVersion(g.Version(kmsg.ListGroups, 0, 5), request.ListGroups())
 	req.StatesFilter = gen.Pick(g.Rand, nil, []string{stable})
 	k := g.begin(g.Node, req)
-	resp, err := varied.Send[kmsg.ListGroupsResponse](g.Client, g.Node, req, g.Hasty())
+	resp, err := client.Send[kmsg.ListGroupsResponse](g.Client, g.Node, req, g.ShortTimeout())
 	i := slices.IndexFunc(resp.Groups, func(a kmsg.ListGroupsResponseGroup) bool { return a.Group == g.name })
 	saw := facts{is(exists, existence(i >= 0))}
 	switch filtered := req.StatesFilter != nil; {
@@ -451,7 +451,7 @@ func (g *group) list() *call {
 	case filtered:
 		saw = facts{isNot(state, stable)}
 	}
-	if !k.settle(cmp.Or(err, varied.Code(resp.ErrorCode)), saw) {
+	if !k.settle(cmp.Or(err, client.CodeError(resp.ErrorCode)), saw) {
 		return nil
 	}
 	return k
@@ -470,19 +470,19 @@ func (g *group) fetchOffsets() (ok bool) {
 	req := request.InVersion(version, request.OffsetFetch(g.name, onlyStable, named...))
 	request.SetOffsetFetchGroups(req, g.names()...)
 	k := g.begin(g.Node, req)
-	resp, lost := varied.Send[kmsg.OffsetFetchResponse](g.Client, g.Node, req, g.Wait())
+	resp, lost := client.Send[kmsg.OffsetFetchResponse](g.Client, g.Node, req, g.RandomTimeout())
 	groups := resp.Groups
 	if lost == nil && req.Version < withGroups {
 		groups = append(groups, request.SoleGroup(g.name, resp))
 	}
 	for _, a := range groups {
-		err, told := varied.Code(a.ErrorCode), map[int32]facts{}
-		if varied.Is(err, kerr.GroupIDNotFound) {
+		err, told := client.CodeError(a.ErrorCode), map[int32]facts{}
+		if client.Is(err, kerr.GroupIDNotFound) {
 			err = nil
 		}
 		for _, t := range a.Topics {
 			for _, p := range t.Partitions {
-				if err = cmp.Or(err, varied.Code(p.ErrorCode)); t.Topic == g.base {
+				if err = cmp.Or(err, client.CodeError(p.ErrorCode)); t.Topic == g.base {
 					told[p.Partition] = offsetFacts(p.Partition, p.Offset, p.Metadata, p.LeaderEpoch)
 				}
 			}

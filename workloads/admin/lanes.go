@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
@@ -25,9 +25,9 @@ const (
 	cold = basePartitions - 1
 )
 
-// client is one lane, and the object that it works on.
-type client struct {
-	*varied.Client
+// adminClient is one lane, and the object that it works on.
+type adminClient struct {
+	*client.Client
 	every time.Duration
 	base  string // a topic that never changes
 	// noMembers is shared by all lanes. It is set once the server has refused the long session.
@@ -43,46 +43,46 @@ type client struct {
 
 // Lanes are all clients.
 func (s *settings) Lanes(site lane.Site) (lanes []lane.Lane) {
-	team := &varied.Team{Site: site, Patience: s.Patience}
+	team := &client.Team{Site: site, Patience: s.Patience}
 	noMembers := new(bool)
-	add := func(job string, object history.AdminObject, run func(*client)) {
-		lanes = append(lanes, team.Lane("admin-"+job, func(v *varied.Client) {
-			c := &client{Client: v, every: s.Every, base: site.Prefix + "admin.base", object: object, noMembers: noMembers}
+	add := func(job string, object history.AdminObject, run func(*adminClient)) {
+		lanes = append(lanes, team.Lane("admin-"+job, func(v *client.Client) {
+			c := &adminClient{Client: v, every: s.Every, base: site.Prefix + "admin.base", object: object, noMembers: noMembers}
 			if run(c); c.Foreign && c.objects > 0 && !c.changed {
 				c.Note("the workload admin has not tested changes of a %s: none was acknowledged", object)
 			}
 		}))
 	}
-	add("cluster", history.AdminCluster, (*client).watchCluster)
-	add("topics", history.AdminTopic, (*client).keepTopics)
+	add("cluster", history.AdminCluster, (*adminClient).watchCluster)
+	add("topics", history.AdminTopic, (*adminClient).keepTopics)
 	if s.Groups {
-		add("groups", history.AdminGroup, (*client).keepGroups)
-		add("member-1", history.AdminGroup, func(c *client) { c.subscribe(false) })
-		add("member-2", history.AdminGroup, func(c *client) { c.subscribe(c.Rand.OneIn(2)) })
+		add("groups", history.AdminGroup, (*adminClient).keepGroups)
+		add("member-1", history.AdminGroup, func(c *adminClient) { c.subscribe(false) })
+		add("member-2", history.AdminGroup, func(c *adminClient) { c.subscribe(c.Rand.OneIn(2)) })
 	}
 	if s.QuietGroups {
 		for _, h := range habits {
 			for i, node := range site.Nodes {
 				if i == 0 || h.visits == 0 { // new groups spread by themselves
-					add(fmt.Sprintf("%s-group-%d", h.name, node), history.AdminGroup, func(c *client) { c.keepQuietGroup(h, node) })
+					add(fmt.Sprintf("%s-group-%d", h.name, node), history.AdminGroup, func(c *adminClient) { c.keepQuietGroup(h, node) })
 				}
 			}
 		}
 	}
 	if s.Transactions {
-		add("transactions", history.AdminTransaction, (*client).keepTransactions)
+		add("transactions", history.AdminTransaction, (*adminClient).keepTransactions)
 	}
 	return lanes
 }
 
 // next turns to a new object.
-func (c *client) next() {
+func (c *adminClient) next() {
 	c.objects++
 	c.name, c.doubts = fmt.Sprintf("%sadmin.%s%d", c.Prefix, c.object[:2], c.objects), 0
 }
 
 // fresh is a number that the client has not used yet.
-func (c *client) fresh() int {
+func (c *adminClient) fresh() int {
 	c.values++
 	return c.values
 }
@@ -103,14 +103,14 @@ func ofPartition(property string, partition int32) string {
 
 // call is a request about an object, until it is recorded.
 type call struct {
-	c   *client
+	c   *adminClient
 	op  *history.Operation
 	req kmsg.Request
 	*history.AdminOp
 }
 
 // begin is called before the request is sent.
-func (c *client) begin(node int32, req kmsg.Request, sets ...history.AdminFact) *call {
+func (c *adminClient) begin(node int32, req kmsg.Request, sets ...history.AdminFact) *call {
 	k := &call{c: c, op: lane.Begin(c, c.Name, node), req: req, AdminOp: &history.AdminOp{Object: c.object, Name: c.name, Sets: sets}}
 	k.op.Tagged = history.Tag(k.AdminOp)
 	return k
@@ -124,7 +124,7 @@ func (k *call) settle(err error, saw facts, refusals ...*kerr.Error) bool {
 	case err == nil:
 		k.Saw = saw
 		protocol.Settle(k.op, history.OK, nil)
-	case varied.Is(err, refusals...):
+	case client.Is(err, refusals...):
 		protocol.Settle(k.op, history.Failed, err)
 	default:
 		protocol.Settle(k.op, lane.Lost(err), err)
@@ -154,7 +154,7 @@ func one[T any](items []T, err error, code func(T) int16) (item T, _ error) {
 	if len(items) != 1 {
 		return item, protocol.ErrNotAnswered
 	}
-	return items[0], varied.Code(code(items[0]))
+	return items[0], client.CodeError(code(items[0]))
 }
 
 // atOnce is the longest time in which no node loses a role and gets it back.
@@ -162,7 +162,7 @@ const atOnce = time.Second
 
 // listed records a response to ListGroups or ListTransactions. Any node gives one, with what it
 // coordinates. So it counts only between two responses that only the coordinator gives.
-func (c *client) listed(k *call, since int64) {
+func (c *adminClient) listed(k *call, since int64) {
 	if k != nil && c.Now()-since < int64(atOnce) {
 		c.Record(k.op)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
 
@@ -66,10 +66,10 @@ func (s *stubborn) Ask(_ int32, req kmsg.Request, _ time.Duration) (kmsg.Respons
 	return resp, nil
 }
 
-func recorded(object history.AdminObject, run func(*client)) []*history.Operation {
-	s, team := new(stubborn), &varied.Team{Site: lane.Site{Seed: 1, Nodes: []int32{1}, Foreign: true}}
-	team.Lane("admin", func(v *varied.Client) {
-		run(&client{Client: v, every: 100 * time.Millisecond, object: object, noMembers: new(bool)})
+func recorded(object history.AdminObject, run func(*adminClient)) []*history.Operation {
+	s, team := new(stubborn), &client.Team{Site: lane.Site{Seed: 1, Nodes: []int32{1}, Foreign: true}}
+	team.Lane("admin", func(v *client.Client) {
+		run(&adminClient{Client: v, every: 100 * time.Millisecond, object: object, noMembers: new(bool)})
 	}).Run(s)
 	return s.ops
 }
@@ -77,7 +77,7 @@ func recorded(object history.AdminObject, run func(*client)) []*history.Operatio
 func TestARefusalShowsAMemberThatTheClientDoesNotKnow(t *testing.T) {
 	for name, request := range map[string]func(*group){"DeleteGroups": (*group).delete, "OffsetDelete": (*group).deleteOffset} {
 		for member, want := range map[string]bool{"": true, "m1": false} {
-			ops := recorded(history.AdminGroup, func(c *client) { request(&group{client: c, member: member}) })
+			ops := recorded(history.AdminGroup, func(c *adminClient) { request(&group{adminClient: c, member: member}) })
 			shown := slices.ContainsFunc(ops, func(op *history.Operation) bool {
 				return op.Outcome == history.OK && slices.Contains(op.Payload().(*history.AdminOp).Saw, isNot(members, ""))
 			})
@@ -90,7 +90,7 @@ func TestARefusalShowsAMemberThatTheClientDoesNotKnow(t *testing.T) {
 
 func TestATopicThatLagsGetsItsTimeBeforeItIsDeleted(t *testing.T) {
 	var changed, described int64
-	for _, op := range recorded(history.AdminTopic, (*client).keepTopics) {
+	for _, op := range recorded(history.AdminTopic, (*adminClient).keepTopics) {
 		switch p := op.Payload().(*history.AdminOp); {
 		case p.Request == "DeleteTopics":
 			if waited := time.Duration(described - changed); waited < catchUp {
@@ -108,7 +108,7 @@ func TestATopicThatLagsGetsItsTimeBeforeItIsDeleted(t *testing.T) {
 
 func TestATopicThatStaysBehindIsDescribedAgainAtTheEnd(t *testing.T) {
 	final := map[string]bool{}
-	for _, op := range recorded(history.AdminTopic, (*client).keepTopics) {
+	for _, op := range recorded(history.AdminTopic, (*adminClient).keepTopics) {
 		if p := op.Payload().(*history.AdminOp); p.Final {
 			final[p.Name] = true
 		}

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
 
@@ -51,20 +51,20 @@ func (s *strict) Ask(node int32, req kmsg.Request, wait time.Duration) (kmsg.Res
 }
 
 func TestARefusedTimeoutIsAdaptedOrNotedOnce(t *testing.T) {
-	subscribes := func(c *client) { c.subscribe(false) }
-	joins := func(c *client) {
+	subscribes := func(c *adminClient) { c.subscribe(false) }
+	joins := func(c *adminClient) {
 		for range 3 {
-			(&group{client: c}).join()
+			(&group{adminClient: c}).join()
 		}
 	}
-	inits := func(c *client) {
-		p := varied.NewProducer(c.Client, "id")
+	inits := func(c *adminClient) {
+		p := client.NewProducer(c.Client, "id")
 		for range 3 {
 			_ = p.InitUpTo(20 * time.Second) // the server counts what it takes
 		}
 	}
 	for name, c := range map[string]struct {
-		run     func(*client)
+		run     func(*adminClient)
 		longest time.Duration
 		taken   bool
 		refused int
@@ -74,14 +74,14 @@ func TestARefusedTimeoutIsAdaptedOrNotedOnce(t *testing.T) {
 		"a subscriber finds no session":  {subscribes, 0, false, len(usualSessions), "group.min.session.timeout.ms"},
 		"a described member is let in":   {joins, time.Hour, true, 0, ""},
 		"a described member is left out": {joins, 45 * time.Second, false, 1, "group.max.session.timeout.ms"},
-		"a described id is left out":     {(*client).keepTransactions, 5 * time.Second, false, 1, "transaction.max.timeout.ms"},
+		"a described id is left out":     {(*adminClient).keepTransactions, 5 * time.Second, false, 1, "transaction.max.timeout.ms"},
 		"a producer keeps its timeout":   {inits, time.Minute, true, 0, ""},
 		"a producer adapts":              {inits, 5 * time.Second, true, 2, "have a timeout of 5s"},
 		"a producer finds no timeout":    {inits, 0, false, 8, "are not tested"},
 	} {
-		s, team := &strict{longest: c.longest}, &varied.Team{Site: lane.Site{Seed: 1, Nodes: []int32{1}, Foreign: true}}
-		team.Lane("admin", func(v *varied.Client) {
-			c.run(&client{Client: v, every: time.Second, object: history.AdminGroup, noMembers: new(bool)})
+		s, team := &strict{longest: c.longest}, &client.Team{Site: lane.Site{Seed: 1, Nodes: []int32{1}, Foreign: true}}
+		team.Lane("admin", func(v *client.Client) {
+			c.run(&adminClient{Client: v, every: time.Second, object: history.AdminGroup, noMembers: new(bool)})
 		}).Run(s)
 		if s.taken > 0 != c.taken || s.refused != c.refused || len(s.notes) != min(len(c.note), 1) || !strings.Contains(strings.Join(s.notes, ""), c.note) {
 			t.Errorf("%s: %d taken, %d refused, notes %q", name, s.taken, s.refused, s.notes)

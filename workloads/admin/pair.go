@@ -10,7 +10,7 @@ import (
 
 	"soak/internal/kafka/request"
 	"soak/workloads/gen"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 )
 
 // subscriber is one of two members of a group, which change their subscriptions. It takes two,
@@ -31,13 +31,13 @@ var usualSessions = []time.Duration{
 }
 
 // subscribe is the lane of a member, which may be a static one.
-func (c *client) subscribe(static bool) {
+func (c *adminClient) subscribe(static bool) {
 	if !c.Serves(kmsg.FindCoordinator, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.LeaveGroup) {
 		return
 	}
 	c.name = c.Prefix + "admin.pair"
 	s := &subscriber{
-		group:        &group{client: c, Coordinator: varied.Coordinator{Key: c.name}},
+		group:        &group{adminClient: c, Coordinator: client.Coordinator{Key: c.name}},
 		subscription: kmsg.ConsumerMemberMetadata{Topics: []string{c.base}}, assignors: []string{"range"},
 		sessions: usualSessions,
 	}
@@ -46,22 +46,22 @@ func (c *client) subscribe(static bool) {
 	}
 	for len(s.sessions) > 0 && s.Rest(s.every) {
 		switch {
-		case !s.Find(&s.Coordinator):
+		case !s.FindCoordinator(&s.Coordinator):
 		case !s.synced:
 			s.answered(s.enter())
 		case s.Rand.OneIn(8):
 			s.resubscribe()
 			s.answered(s.enter())
 		default:
-			resp, err := varied.Send[kmsg.HeartbeatResponse](s.Client, s.Node, s.heartbeatRequest(), s.Wait())
-			s.answered(cmp.Or(err, varied.Code(resp.ErrorCode)))
+			resp, err := client.Send[kmsg.HeartbeatResponse](s.Client, s.Node, s.heartbeatRequest(), s.RandomTimeout())
+			s.answered(cmp.Or(err, client.CodeError(resp.ErrorCode)))
 		}
 	}
 	if len(s.sessions) == 0 {
 		c.Note("%s is left out: the server refuses all usual sessions (group.min.session.timeout.ms, group.max.session.timeout.ms)", c.Name)
 	}
 	if s.member != "" && s.Known { // or the other would wait for it
-		_, _ = s.Ask(s.Node, s.leaveRequest(), s.Hasty())
+		_, _ = s.Ask(s.Node, s.leaveRequest(), s.ShortTimeout())
 	}
 }
 
@@ -78,13 +78,13 @@ func (s *subscriber) resubscribe() {
 }
 
 func (s *subscriber) answered(err error) {
-	if varied.Is(err, kerr.UnknownMemberID, kerr.FencedInstanceID) {
+	if client.Is(err, kerr.UnknownMemberID, kerr.FencedInstanceID) {
 		s.member = ""
 	}
-	if varied.Is(err, kerr.InconsistentGroupProtocol) { // Kafka loads only the chosen assignor
+	if client.Is(err, kerr.InconsistentGroupProtocol) { // Kafka loads only the chosen assignor
 		s.assignors = []string{"range", "roundrobin"}
 	}
-	if varied.Is(err, kerr.InvalidSessionTimeout) {
+	if client.Is(err, kerr.InvalidSessionTimeout) {
 		s.sessions = s.sessions[1:]
 	}
 	s.synced = s.failed(err, kerr.RebalanceInProgress) == nil
@@ -99,6 +99,6 @@ func (s *subscriber) enter() error {
 	s.member, s.generation = joined.MemberID, joined.Generation
 	sync := s.syncRequest(joined.Protocol)
 	sync.GroupAssignment = request.AssignNothing(joined)
-	resp, err := varied.Send[kmsg.SyncGroupResponse](s.Client, s.Node, sync, rebalance+s.Wait())
-	return cmp.Or(err, varied.Code(resp.ErrorCode))
+	resp, err := client.Send[kmsg.SyncGroupResponse](s.Client, s.Node, sync, rebalance+s.RandomTimeout())
+	return cmp.Or(err, client.CodeError(resp.ErrorCode))
 }

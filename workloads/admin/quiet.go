@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 )
 
 // A quiet group gets one state of each sort: an offset that has replaced another, a deleted offset,
@@ -32,14 +32,14 @@ const mostNames = 12
 
 // keepQuietGroup begins with a group of one node, so that each coordinator has one. The first
 // node's client makes do with any group.
-func (c *client) keepQuietGroup(h habit, node int32) {
-	if !c.Serves(kmsg.FindCoordinator, kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.DescribeGroups) || !c.Ensure(c.base, basePartitions) {
+func (c *adminClient) keepQuietGroup(h habit, node int32) {
+	if !c.Serves(kmsg.FindCoordinator, kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.DescribeGroups) || !c.EnsureTopic(c.base, basePartitions) {
 		return
 	}
 	for n := 1; !c.LoadOver(); n++ {
 		c.name, c.doubts = fmt.Sprintf("%sadmin.%s.n%d.%d.Aa", c.Prefix, h.name, node, n), 0
-		g := &group{client: c, Coordinator: varied.Coordinator{Key: c.name}}
-		if elsewhere := h.visits == 0 && g.Find(&g.Coordinator) && g.Node != node; elsewhere && n < mostNames {
+		g := &group{adminClient: c, Coordinator: client.Coordinator{Key: c.name}}
+		if elsewhere := h.visits == 0 && g.FindCoordinator(&g.Coordinator) && g.Node != node; elsewhere && n < mostNames {
 			continue
 		} else if elsewhere && node != c.Nodes[0] {
 			return
@@ -60,7 +60,7 @@ func (c *client) keepQuietGroup(h habit, node int32) {
 // the commit, so what it shows then counts.
 func (g *group) visit(partition int, pause time.Duration) {
 	for afterLoad := 0; afterLoad < mostDoubts; {
-		if g.only = []int{partition}; g.Find(&g.Coordinator) {
+		if g.only = []int{partition}; g.FindCoordinator(&g.Coordinator) {
 			g.commit(g.member != "")
 		}
 		if g.Known {
@@ -76,7 +76,7 @@ func (g *group) visit(partition int, pause time.Duration) {
 // furnish reports whether the group has its offsets. A server may refuse the member's long session.
 func (g *group) furnish() bool {
 	commit := func(partitions ...int) bool {
-		if g.only = partitions; g.Find(&g.Coordinator) {
+		if g.only = partitions; g.FindCoordinator(&g.Coordinator) {
 			g.commit(false)
 		}
 		return g.committed

@@ -14,7 +14,7 @@ import (
 	"soak/history"
 	"soak/internal/kafka/request"
 	"soak/workloads/gen"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
@@ -41,17 +41,17 @@ const (
 
 // topic is the client's topic.
 type topic struct {
-	*client
+	*adminClient
 	count    int32             // of its partitions, at least
 	expected map[string]string // by property: what the last change has set, if it was acknowledged
 }
 
-func (c *client) keepTopics() {
+func (c *adminClient) keepTopics() {
 	pause := c.Stretch(c.every)
 	var last []*topic // to be described after the load
 	for c.Rest(pause) {
 		c.next()
-		t := &topic{client: c, expected: map[string]string{}}
+		t := &topic{adminClient: c, expected: map[string]string{}}
 		if c.Rand.OneIn(4) && t.create(true) {
 			t.look(c.AnyNode())
 		}
@@ -63,7 +63,7 @@ func (c *client) keepTopics() {
 		behind := exists && c.Foreign && !c.LoadOver() && t.lookPatiently(c.AnyNode())
 		if c.LoadOver() || behind && c.doubts == 0 && len(last) < mostKept {
 			own := *c // with the topic's name and doubts
-			t.client, last = &own, append(last, t)
+			t.adminClient, last = &own, append(last, t)
 			if c.LoadOver() {
 				break
 			}
@@ -113,7 +113,7 @@ func (t *topic) value() string { return strconv.Itoa(firstValue + t.fresh()) }
 
 // mayHaveSet tells the client's values from a broker's. DescribeConfigs v0 has no source, and
 // Kafka 3.9 does not mark every inherited value as a default.
-func (c *client) mayHaveSet(value *string) bool {
+func (c *adminClient) mayHaveSet(value *string) bool {
 	if value == nil {
 		return false
 	}
@@ -133,13 +133,13 @@ func (t *topic) createRequest(validate bool, wait time.Duration) *kmsg.CreateTop
 }
 
 func (t *topic) sendCreate(node int32, req *kmsg.CreateTopicsRequest, wait time.Duration) (kmsg.CreateTopicsResponseTopic, error) {
-	resp, err := varied.Send[kmsg.CreateTopicsResponse](t.Client, node, req, wait)
+	resp, err := client.Send[kmsg.CreateTopicsResponse](t.Client, node, req, wait)
 	own := slices.DeleteFunc(slices.Clone(resp.Topics), func(a kmsg.CreateTopicsResponseTopic) bool { return a.Topic != t.name })
 	return one(own, err, func(a kmsg.CreateTopicsResponseTopic) int16 { return a.ErrorCode })
 }
 
 func (t *topic) create(validate bool) bool {
-	node, wait := t.AnyNode(), t.Wait()
+	node, wait := t.AnyNode(), t.RandomTimeout()
 	req := t.createRequest(validate, wait)
 	own := &req.Topics[slices.IndexFunc(req.Topics, func(q request.TopicSpec) bool { return q.Topic == t.name })]
 	config := request.Config(gen.Pick(t.Rand, configs...), t.value())
@@ -158,7 +158,7 @@ func (t *topic) create(validate bool) bool {
 
 // createAgain must be refused. Without an answer it could bring the topic back after its deletion.
 func (t *topic) createAgain() {
-	node, wait := t.AnyNode(), t.Wait()
+	node, wait := t.AnyNode(), t.RandomTimeout()
 	req := t.createRequest(false, wait)
 	k := t.begin(node, req, is(partitions, "1"), is(replication, fmt.Sprint(t.Replicas())), is(topicID, history.AdminAny))
 	_, err := t.sendCreate(node, req, wait)
@@ -167,7 +167,7 @@ func (t *topic) createAgain() {
 
 // delete reports whether the topic is gone.
 func (t *topic) delete() bool {
-	node, wait := t.AnyNode(), t.Wait()
+	node, wait := t.AnyNode(), t.RandomTimeout()
 	req := request.InVersion(t.Version(kmsg.DeleteTopics, 0, 6), request.DeleteTopics(t.ServerTimeout(wait), t.name))
 	if req.Version < 6 { // the simulator does not encode requests: its broker would read both fields
 		req.Topics = nil
@@ -179,14 +179,14 @@ func (t *topic) delete() bool {
 		sets = append(sets, is(name, history.AdminAny))
 	}
 	k := t.begin(node, req, sets...)
-	resp, err := varied.Send[kmsg.DeleteTopicsResponse](t.Client, node, req, wait)
+	resp, err := client.Send[kmsg.DeleteTopicsResponse](t.Client, node, req, wait)
 	_, err = one(resp.Topics, err, func(a kmsg.DeleteTopicsResponseTopic) int16 { return a.ErrorCode })
-	return t.ended(k, err, nil) || varied.Is(err, kerr.UnknownTopicOrPartition)
+	return t.ended(k, err, nil) || client.Is(err, kerr.UnknownTopicOrPartition)
 }
 
 // grow must be refused once the topic has all its partitions.
 func (t *topic) grow(validate bool) {
-	node, wait, count := t.AnyNode(), t.Wait(), min(t.count+int32(t.Rand.Between(1, 2)), mostPartitions)
+	node, wait, count := t.AnyNode(), t.RandomTimeout(), min(t.count+int32(t.Rand.Between(1, 2)), mostPartitions)
 	version := t.Version(kmsg.CreatePartitions, 0, 3)
 	req := request.CreatePartitions(t.ServerTimeout(wait), t.name, count)
 	req.Version, req.ValidateOnly = version, validate
@@ -194,7 +194,7 @@ func (t *topic) grow(validate bool) {
 	if !validate && count > t.count {
 		k.Sets = facts{is(partitions, fmt.Sprint(count))}
 	}
-	resp, err := varied.Send[kmsg.CreatePartitionsResponse](t.Client, node, req, wait)
+	resp, err := client.Send[kmsg.CreatePartitionsResponse](t.Client, node, req, wait)
 	_, err = one(resp.Topics, err, func(a kmsg.CreatePartitionsResponseTopic) int16 { return a.ErrorCode })
 	if t.ended(k, err, facts{isNot(partitions, fmt.Sprint(count))}) && !validate {
 		t.count = count
@@ -225,7 +225,7 @@ func (t *topic) alterIncrementally(validate bool) {
 	node, req := t.AnyNode(), request.IncrementalAlterConfigs(kmsg.ConfigResourceTypeTopic, t.name, changes...)
 	req.Version, req.ValidateOnly = t.Version(kmsg.IncrementalAlterConfigs, 0, 1), validate
 	k := t.begin(node, req, sets...)
-	resp, err := varied.Send[kmsg.IncrementalAlterConfigsResponse](t.Client, node, req, t.Wait())
+	resp, err := client.Send[kmsg.IncrementalAlterConfigsResponse](t.Client, node, req, t.RandomTimeout())
 	_, err = one(resp.Resources, err, func(a kmsg.IncrementalAlterConfigsResponseResource) int16 { return a.ErrorCode })
 	t.ended(k, err, nil)
 }
@@ -248,29 +248,29 @@ func (t *topic) alter(validate bool) {
 	node, req := t.AnyNode(), request.AlterConfigs(t.name, values...)
 	req.Version, req.ValidateOnly = t.Version(kmsg.AlterConfigs, 0, 2), validate
 	k := t.begin(node, req, sets...)
-	resp, err := varied.Send[kmsg.AlterConfigsResponse](t.Client, node, req, t.Wait())
+	resp, err := client.Send[kmsg.AlterConfigsResponse](t.Client, node, req, t.RandomTimeout())
 	_, err = one(resp.Resources, err, func(a kmsg.AlterConfigsResponseResource) int16 { return a.ErrorCode })
 	t.ended(k, err, nil)
 }
 
 // elect asks for the preferred leaders. After a success the next leader epoch must be theirs.
 func (t *topic) elect() {
-	before := lane.Describe(t, t.AnyNode(), t.Hasty(), t.name)
-	if len(before) != 1 {
+	before := t.DescribeTopic(t.name)
+	if before == nil {
 		return
 	}
 	var asked []history.TopicPartition
 	old := map[int32]kmsg.MetadataResponseTopicPartition{}
-	for _, p := range before[0].Partitions {
+	for _, p := range before.Partitions {
 		if len(p.Replicas) > 0 {
 			asked = append(asked, history.TopicPartition{Topic: t.name, Partition: p.Partition})
 			old[p.Partition] = p
 		}
 	}
-	node, wait := t.AnyNode(), t.Wait()
+	node, wait := t.AnyNode(), t.RandomTimeout()
 	req := request.InVersion(t.Version(kmsg.ElectLeaders, 0, 2), request.ElectLeaders(t.ServerTimeout(wait), asked...))
 	k, elected := t.begin(node, req), map[int32]bool{}
-	resp, _ := varied.Send[kmsg.ElectLeadersResponse](t.Client, node, req, wait)
+	resp, _ := client.Send[kmsg.ElectLeadersResponse](t.Client, node, req, wait)
 	for _, e := range request.Elected(resp) {
 		if p, known := old[e.Partition]; known && resp.ErrorCode == protocol.CodeNone {
 			k.Sets = append(k.Sets, is(ofPartition(history.AdminLeader, e.Partition), fmt.Sprint("n", p.Replicas[0])))
@@ -295,8 +295,8 @@ func (t *topic) elect() {
 func (t *topic) metadata(node int32, oldest int16) (*call, kmsg.MetadataResponseTopic, error) {
 	req := request.InVersion(t.Version(kmsg.Metadata, oldest, 13), request.Metadata(t.name))
 	k := t.begin(node, req)
-	resp, err := varied.Send[kmsg.MetadataResponse](t.Client, node, req, t.Wait())
-	a, err := one(resp.Topics, cmp.Or(err, varied.Code(resp.ErrorCode)), func(a kmsg.MetadataResponseTopic) int16 { return a.ErrorCode })
+	resp, err := client.Send[kmsg.MetadataResponse](t.Client, node, req, t.RandomTimeout())
+	a, err := one(resp.Topics, cmp.Or(err, client.CodeError(resp.ErrorCode)), func(a kmsg.MetadataResponseTopic) int16 { return a.ErrorCode })
 	return k, a, err
 }
 
@@ -320,7 +320,7 @@ func (t *topic) describe(node int32) (calls []*call) {
 			saw = append(saw, f)
 		}
 	}
-	if varied.Is(err, kerr.UnknownTopicOrPartition) {
+	if client.Is(err, kerr.UnknownTopicOrPartition) {
 		saw, err = facts{is(partitions, "")}, nil
 	}
 	if !k.settle(err, saw) {
@@ -339,7 +339,7 @@ func (t *topic) describeConfigs(node int32) []*call {
 	}
 	req.Version = t.Version(kmsg.DescribeConfigs, 0, 4)
 	k := t.begin(node, req)
-	resp, err := varied.Send[kmsg.DescribeConfigsResponse](t.Client, node, req, t.Wait())
+	resp, err := client.Send[kmsg.DescribeConfigsResponse](t.Client, node, req, t.RandomTimeout())
 	a, err := one(resp.Resources, err, func(a kmsg.DescribeConfigsResponseResource) int16 { return a.ErrorCode })
 	var saw facts
 	for _, name := range configs {

@@ -13,7 +13,7 @@ import (
 	"soak/history"
 	"soak/internal/kafka/request"
 	"soak/workloads/gen"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 )
 
 // Properties of a transactional id, beside its state, its partitions and its producer.
@@ -28,29 +28,29 @@ const (
 
 // transactional is the client's transactional id.
 type transactional struct {
-	*client
-	p     *varied.Producer
+	*adminClient
+	p     *client.Producer
 	ready bool    // the coordinator has given the epoch, and nothing has failed since
 	added []int32 // to the open transaction, ascending
 }
 
-func (c *client) keepTransactions() {
+func (c *adminClient) keepTransactions() {
 	if !c.Transacts() || !c.Serves(kmsg.DescribeTransactions) {
 		c.Note("the workload admin has no transactions: the server does not know their requests")
 		return
 	}
-	if !c.Ensure(c.base, basePartitions) {
+	if !c.EnsureTopic(c.base, basePartitions) {
 		return
 	}
 	for !c.LoadOver() {
 		c.next()
-		t := &transactional{client: c, p: varied.NewProducer(c.Client, c.name)}
+		t := &transactional{adminClient: c, p: client.NewProducer(c.Client, c.name)}
 		for n, going := 0, true; going; n++ {
 			going = c.Rest(c.every)
-			if c.Find(&t.p.Coordinator) && t.look() {
+			if c.FindCoordinator(&t.p.Coordinator) && t.look() {
 				going = going && n < idChanges && c.doubts == 0
 				t.ready = t.ready && going // the last change aborts what is open
-				if err := t.change(); varied.Is(err, kerr.InvalidTransactionTimeout) {
+				if err := t.change(); client.Is(err, kerr.InvalidTransactionTimeout) {
 					c.Note("the workload admin has no transactions: the server refuses a timeout of %s (transaction.max.timeout.ms)", longTimeout)
 					return
 				}
@@ -108,9 +108,9 @@ func (t *transactional) look() bool {
 func (t *transactional) describe() bool {
 	req := request.InVersion(t.Version(kmsg.DescribeTransactions, 0, 0), request.DescribeTransactions(t.name))
 	k := t.begin(t.p.Node, req)
-	resp, err := varied.Send[kmsg.DescribeTransactionsResponse](t.Client, t.p.Node, req, t.Wait())
+	resp, err := client.Send[kmsg.DescribeTransactionsResponse](t.Client, t.p.Node, req, t.RandomTimeout())
 	a, err := one(resp.TransactionStates, err, func(a kmsg.DescribeTransactionsResponseTransactionState) int16 { return a.ErrorCode })
-	if varied.Is(err, kerr.TransactionalIDNotFound) {
+	if client.Is(err, kerr.TransactionalIDNotFound) {
 		return k.end(nil, facts{is(state, "")})
 	}
 	producer := history.ProducerEpoch{ID: a.ProducerID, Epoch: a.ProducerEpoch}
@@ -134,7 +134,7 @@ func (t *transactional) list() *call {
 		req.ProducerIDFilters = []int64{t.p.ID + 1, t.p.ID}
 	}
 	k := t.begin(t.p.Node, req)
-	resp, err := varied.Send[kmsg.ListTransactionsResponse](t.Client, t.p.Node, req, t.Hasty())
+	resp, err := client.Send[kmsg.ListTransactionsResponse](t.Client, t.p.Node, req, t.ShortTimeout())
 	i := slices.IndexFunc(resp.TransactionStates, func(a kmsg.ListTransactionsResponseTransactionState) bool { return a.TransactionalID == t.name })
 	saw := facts{is(state, "")}
 	switch filtered := req.StateFilters != nil; {
@@ -145,7 +145,7 @@ func (t *transactional) list() *call {
 	case filtered:
 		saw = facts{isNot(state, ongoing)}
 	}
-	if !k.settle(cmp.Or(err, varied.Code(resp.ErrorCode)), saw) {
+	if !k.settle(cmp.Or(err, client.CodeError(resp.ErrorCode)), saw) {
 		return nil
 	}
 	return k

@@ -8,7 +8,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 )
 
 // The bursts of groups and of producer ids.
@@ -29,52 +29,52 @@ const (
 
 var (
 	offsetRequests = []requestSender{
-		(*client).commit, (*client).fetchOffsets, (*client).askForCoordinator, describeGroup(offsetsGroup), (*client).listGroups,
+		(*burstsClient).commit, (*burstsClient).fetchOffsets, (*burstsClient).askForCoordinator, describeGroup(offsetsGroup), (*burstsClient).listGroups,
 	}
 
 	// A server that adds entries to a new group is the most likely to race, but only once a group.
-	ofFirstCommits = family{locate: findCoordinator(newGroup), bursts: []requestSender{(*client).commitOwnPartition}, repeats: 1, volleys: 48}
+	ofFirstCommits = family{locate: findCoordinator(newGroup), bursts: []requestSender{(*burstsClient).commitOwnPartition}, repeats: 1, volleys: 48}
 
 	ofOffsets = family{locate: findCoordinator(offsetsGroup), bursts: offsetRequests, repeats: repeats, mixed: offsetRequests}
 	ofMembers = family{
-		locate: findCoordinator(membersGroup), bursts: []requestSender{(*client).joinAndLeave},
-		repeats: 1, mixed: []requestSender{describeGroup(membersGroup), (*client).listGroups},
+		locate: findCoordinator(membersGroup), bursts: []requestSender{(*burstsClient).joinAndLeave},
+		repeats: 1, mixed: []requestSender{describeGroup(membersGroup), (*burstsClient).listGroups},
 	}
 	ofProducerIDs = family{
-		locate: (*client).pickNode, bursts: []requestSender{(*client).initProducer},
-		repeats: repeats / 2, mixed: []requestSender{(*client).initProducer},
+		locate: (*burstsClient).pickNode, bursts: []requestSender{(*burstsClient).initProducer},
+		repeats: repeats / 2, mixed: []requestSender{(*burstsClient).initProducer},
 	}
 	ofTransactionalIDs = family{
-		locate: findCoordinator(transactionalID), bursts: []requestSender{(*client).initTransactional},
-		repeats: repeats / 2, mixed: []requestSender{(*client).initTransactional},
+		locate: findCoordinator(transactionalID), bursts: []requestSender{(*burstsClient).initTransactional},
+		repeats: repeats / 2, mixed: []requestSender{(*burstsClient).initTransactional},
 	}
 )
 
-func findCoordinator(kind string) func(*client) bool {
-	return func(c *client) bool {
-		coordinator := &varied.Coordinator{Key: c.nameOf(kind), Transactional: kind == transactionalID}
+func findCoordinator(kind string) func(*burstsClient) bool {
+	return func(c *burstsClient) bool {
+		coordinator := &client.Coordinator{Key: c.nameOf(kind), Transactional: kind == transactionalID}
 		if coordinator.Transactional && !c.Transacts() {
 			return false
 		}
-		found := c.Find(coordinator)
+		found := c.FindCoordinator(coordinator)
 		c.node = coordinator.Node
 		return found
 	}
 }
 
-func (c *client) pickNode() bool {
+func (c *burstsClient) pickNode() bool {
 	c.node = c.Nodes[int(c.object())%len(c.Nodes)]
 	return true
 }
 
-func (c *client) askForCoordinator() error {
+func (c *burstsClient) askForCoordinator() error {
 	req := request.FindCoordinator(request.OfGroup, c.nameOf(offsetsGroup))
 	req.Version = c.Version(kmsg.FindCoordinator, 0, 4)
 	return c.send(req)
 }
 
 // commitRequest has all partitions, as that of a consumer does.
-func (c *client) commitRequest(by history.Membership) *kmsg.OffsetCommitRequest {
+func (c *burstsClient) commitRequest(by history.Membership) *kmsg.OffsetCommitRequest {
 	req := request.InVersion(c.Version(kmsg.OffsetCommit, 2, 8), request.OffsetCommit(by, nil))
 	for n, offset := range c.written {
 		request.AddToOffsetCommit(req, history.TopicPartition{Topic: c.topic, Partition: int32(n)}, offset)
@@ -82,36 +82,36 @@ func (c *client) commitRequest(by history.Membership) *kmsg.OffsetCommitRequest 
 	return req
 }
 
-func (c *client) commit() error {
+func (c *burstsClient) commit() error {
 	return c.send(c.commitRequest(request.NonMember(c.nameOf(offsetsGroup))))
 }
 
 // commitOwnPartition is what the members of a group do.
-func (c *client) commitOwnPartition() error {
+func (c *burstsClient) commitOwnPartition() error {
 	req := c.commitRequest(request.NonMember(c.nameOf(newGroup)))
 	req.Topics[0].Partitions = req.Topics[0].Partitions[c.index : c.index+1]
 	return c.send(req)
 }
 
-func (c *client) fetchOffsets() error {
+func (c *burstsClient) fetchOffsets() error {
 	req := request.OffsetFetch(c.nameOf(offsetsGroup), false, c.partition())
 	req.Version = c.Version(kmsg.OffsetFetch, 1, 8)
 	return c.send(req)
 }
 
 func describeGroup(kind string) requestSender {
-	return func(c *client) error {
+	return func(c *burstsClient) error {
 		return c.send(request.InVersion(c.Version(kmsg.DescribeGroups, 0, 5), request.DescribeGroups(c.nameOf(kind))))
 	}
 }
 
-func (c *client) listGroups() error {
+func (c *burstsClient) listGroups() error {
 	return c.send(request.InVersion(c.Version(kmsg.ListGroups, 0, 4), request.ListGroups()))
 }
 
 // joinAndLeave is the short life of a member. It leaves at the first error code, and does not
 // join again: the others come and go too, so the group need never settle.
-func (c *client) joinAndLeave() error {
+func (c *burstsClient) joinAndLeave() error {
 	group := c.nameOf(membersGroup)
 	joined, err := c.join(group, "")
 	if joined.ErrorCode == kerr.MemberIDRequired.Code {
@@ -137,19 +137,19 @@ func (c *client) joinAndLeave() error {
 
 const assignor = "range"
 
-func (c *client) join(group, member string) (*kmsg.JoinGroupResponse, error) {
+func (c *burstsClient) join(group, member string) (*kmsg.JoinGroupResponse, error) {
 	by := history.Membership{Group: group, Member: member}
 	req := request.JoinGroup(by, sessionTimeout, rebalanceTimeout, request.Subscribe(assignor, c.topic))
 	req.Version = c.Version(kmsg.JoinGroup, 2, 9)
-	return varied.Send[kmsg.JoinGroupResponse](c.Client, c.node, req, rebalanceWait)
+	return client.Send[kmsg.JoinGroupResponse](c.Client, c.node, req, rebalanceWait)
 }
 
-func (c *client) initWith(id string) error {
-	req := request.InitProducerID(id, varied.ShortestTimeout)
+func (c *burstsClient) initWith(id string) error {
+	req := request.InitProducerID(id, client.ShortestTimeout)
 	req.Version = c.Version(kmsg.InitProducerID, 0, 4)
 	return c.send(req)
 }
 
-func (c *client) initProducer() error { return c.initWith("") }
+func (c *burstsClient) initProducer() error { return c.initWith("") }
 
-func (c *client) initTransactional() error { return c.initWith(c.nameOf(transactionalID)) }
+func (c *burstsClient) initTransactional() error { return c.initWith(c.nameOf(transactionalID)) }

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/workloads/gen"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
 
@@ -31,12 +31,12 @@ const (
 )
 
 // requestSender sends one request to the client's node. An error ends the client's part in the burst.
-type requestSender func(*client) error
+type requestSender func(*burstsClient) error
 
 // family is requests that touch the same state of a server.
 type family struct {
-	locate  func(*client) bool // sets the client's node, and reports whether it has
-	bursts  []requestSender    // each gets a burst of its own
+	locate  func(*burstsClient) bool // sets the client's node, and reports whether it has
+	bursts  []requestSender          // each gets a burst of its own
 	repeats int
 	volleys int // how often the clients start together in one burst; 0: once
 	// mixed are drawn at the end of each burst. Many races are between a reader and a writer.
@@ -71,8 +71,8 @@ type shared struct {
 	start    int64 // of the next burst
 }
 
-type client struct {
-	*varied.Client
+type burstsClient struct {
+	*client.Client
 	*shared
 	index    int32
 	pass     int // through all families
@@ -87,20 +87,20 @@ func (s *settings) Lanes(site lane.Site) (lanes []lane.Lane) {
 	if !site.Real {
 		return nil // a simulated node takes one request at a time, so it has no races
 	}
-	team := &varied.Team{Site: site, Patience: timeout}
+	team := &client.Team{Site: site, Patience: timeout}
 	all := &shared{settings: s, topic: site.Prefix + "bursts"}
 	for index := range int32(clientCount) {
-		lanes = append(lanes, team.Lane(fmt.Sprintf("bursts-%d", index), func(v *varied.Client) {
-			c := &client{Client: v, shared: all, index: index}
+		lanes = append(lanes, team.Lane(fmt.Sprintf("bursts-%d", index), func(v *client.Client) {
+			c := &burstsClient{Client: v, shared: all, index: index}
 			c.run()
 		}))
 	}
 	return lanes
 }
 
-func (c *client) run() {
+func (c *burstsClient) run() {
 	if c.index == 0 {
-		c.hasTopic = c.Ensure(c.topic, clientCount, c.Safe()...)
+		c.hasTopic = c.EnsureTopic(c.topic, clientCount, c.SafeConfigs()...)
 	}
 	if !c.awaitOthers(c.Every) || !c.hasTopic {
 		return
@@ -120,7 +120,7 @@ func (c *client) run() {
 
 // burst sends one type of request, and then the family's mix. A client whose node has failed still
 // comes to each barrier, as the others count on it.
-func (c *client) burst(f family, send requestSender) {
+func (c *burstsClient) burst(f family, send requestSender) {
 	responds, pause := true, c.Every
 	for range max(f.volleys, 1) {
 		responds = responds && !c.LoadOver() && f.locate(c)
@@ -137,7 +137,7 @@ func (c *client) burst(f family, send requestSender) {
 
 // awaitOthers returns at the same instant in all clients, a pause after the last has called it. It
 // reports whether the load goes on.
-func (c *client) awaitOthers(pause time.Duration) bool {
+func (c *burstsClient) awaitOthers(pause time.Duration) bool {
 	const longestSleep = 100 * time.Millisecond // to see the end of the load
 	c.barriers++
 	c.arrivals++
@@ -160,11 +160,11 @@ func (c *client) awaitOthers(pause time.Duration) bool {
 
 // repeat draws from the requests, and reports whether the node still responds. It goes on after
 // error codes, which may announce a crash. A slow node gets fewer requests.
-func (c *client) repeat(times int, requests ...requestSender) bool {
+func (c *burstsClient) repeat(times int, requests ...requestSender) bool {
 	end := c.Now() + int64(longestRow)
 	for i := 0; i < times && c.Now() < end && !c.LoadOver(); i++ {
 		err := gen.Pick(c.Rand, requests...)(c)
-		if err != nil && !errors.Is(err, varied.ErrUnserved) {
+		if err != nil && !errors.Is(err, client.ErrUnserved) {
 			return false
 		}
 	}
@@ -173,14 +173,14 @@ func (c *client) repeat(times int, requests ...requestSender) bool {
 
 // object numbers the partition, group, id or topic that the client uses. In every other pass all
 // clients use the same one.
-func (c *client) object() int32 {
+func (c *burstsClient) object() int32 {
 	if c.pass%2 == 0 {
 		return int32(c.pass / 2 % clientCount)
 	}
 	return c.index
 }
 
-func (c *client) nameOf(kind string) string {
+func (c *burstsClient) nameOf(kind string) string {
 	if kind == newGroup {
 		return fmt.Sprintf("%s-%s-%d", c.topic, kind, c.volleys%newGroups)
 	}
@@ -188,7 +188,7 @@ func (c *client) nameOf(kind string) string {
 }
 
 // send leaves the response to the recorded traffic.
-func (c *client) send(req kmsg.Request) error {
+func (c *burstsClient) send(req kmsg.Request) error {
 	_, err := c.Ask(c.node, req, timeout)
 	return err
 }

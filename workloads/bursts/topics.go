@@ -10,35 +10,35 @@ import (
 	"soak/history"
 	"soak/internal/kafka/request"
 	"soak/workloads/gen"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/protocol"
 )
 
 // The bursts of records and of topics.
 
 var (
-	recordRequests = []requestSender{(*client).produce, (*client).fetch, (*client).listOffsets, (*client).describeTopic}
+	recordRequests = []requestSender{(*burstsClient).produce, (*burstsClient).fetch, (*burstsClient).listOffsets, (*burstsClient).describeTopic}
 
-	ofRecords = family{locate: (*client).findLeader, bursts: recordRequests, repeats: repeats, mixed: recordRequests}
+	ofRecords = family{locate: (*burstsClient).findLeader, bursts: recordRequests, repeats: repeats, mixed: recordRequests}
 	ofTopics  = family{
-		locate: (*client).findController, bursts: []requestSender{(*client).createTopic, (*client).deleteTopic},
-		repeats: 1, mixed: []requestSender{(*client).listTopics},
+		locate: (*burstsClient).findController, bursts: []requestSender{(*burstsClient).createTopic, (*burstsClient).deleteTopic},
+		repeats: 1, mixed: []requestSender{(*burstsClient).listTopics},
 	}
 )
 
-func (c *client) partition() history.TopicPartition {
+func (c *burstsClient) partition() history.TopicPartition {
 	return history.TopicPartition{Topic: c.topic, Partition: c.object()}
 }
 
-func (c *client) findLeader() bool {
-	leader := &varied.Leader{TopicPartition: c.partition()}
-	found := c.Locate(leader)
+func (c *burstsClient) findLeader() bool {
+	leader := &client.Leader{TopicPartition: c.partition()}
+	found := c.FindLeader(leader)
 	c.node = leader.Node
 	return found
 }
 
-func (c *client) produce() error {
-	written, err := c.Produce(c.node, c.partition(), varied.Batch(varied.Plain, c.Now()/1e6, "key"))
+func (c *burstsClient) produce() error {
+	written, err := c.Produce(c.node, c.partition(), client.Batch(client.Plain, c.Now()/1e6, "key"))
 	if err == nil && written.ErrorCode == 0 {
 		c.written[c.object()] = max(written.BaseOffset, 0)
 	}
@@ -46,32 +46,32 @@ func (c *client) produce() error {
 }
 
 // fetch reads near the end of the log, where it meets the writes.
-func (c *client) fetch() error {
+func (c *burstsClient) fetch() error {
 	const maxBytes = 4 << 10
 	req := request.InVersion(c.Version(kmsg.Fetch, 4, 12), request.Fetch(maxBytes))
 	request.AddToFetch(req, c.partition(), c.written[c.object()], maxBytes)
 	return c.send(req)
 }
 
-func (c *client) listOffsets() error {
-	_, err := c.ListOffset(c.node, c.partition(), gen.Pick[int64](c.Rand, varied.Earliest, varied.Latest))
+func (c *burstsClient) listOffsets() error {
+	_, err := c.ListOffset(c.node, c.partition(), gen.Pick[int64](c.Rand, request.Earliest, request.Latest))
 	return err
 }
 
-func (c *client) metadata(topics ...string) *kmsg.MetadataRequest {
+func (c *burstsClient) metadata(topics ...string) *kmsg.MetadataRequest {
 	return request.InVersion(c.Version(kmsg.Metadata, 1, 12), request.Metadata(topics...))
 }
 
-func (c *client) describeTopic() error { return c.send(c.metadata(c.topic)) }
+func (c *burstsClient) describeTopic() error { return c.send(c.metadata(c.topic)) }
 
 // listTopics names no topic, since some servers would create a deleted one again.
-func (c *client) listTopics() error {
+func (c *burstsClient) listTopics() error {
 	return c.send(request.InVersion(c.Version(kmsg.Metadata, 1, 12), request.MetadataOfAll()))
 }
 
-func (c *client) findController() bool {
+func (c *burstsClient) findController() bool {
 	c.node = c.AnyNode()
-	resp, err := varied.Send[kmsg.MetadataResponse](c.Client, c.node, c.metadata(), c.Hasty())
+	resp, err := client.Send[kmsg.MetadataResponse](c.Client, c.node, c.metadata(), c.ShortTimeout())
 	if err == nil && slices.Contains(c.Nodes, resp.ControllerID) {
 		c.node = resp.ControllerID
 	}
@@ -80,7 +80,7 @@ func (c *client) findController() bool {
 
 // createTopic waits until the client's last topic is gone, so that faults leave no pile of them.
 // It uses no name twice, as that provokes known bugs of older Kafka releases.
-func (c *client) createTopic() error {
+func (c *burstsClient) createTopic() error {
 	if c.created != "" {
 		return nil
 	}
@@ -89,7 +89,7 @@ func (c *client) createTopic() error {
 	return c.send(request.InVersion(c.Version(kmsg.CreateTopics, 0, 7), req))
 }
 
-func (c *client) deleteTopic() error {
+func (c *burstsClient) deleteTopic() error {
 	if c.created == "" {
 		return nil
 	}

@@ -11,7 +11,7 @@ import (
 	"soak/history"
 	"soak/internal/kafka/request"
 	"soak/workloads/gen"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
 
@@ -20,20 +20,20 @@ import (
 type errand struct {
 	key kmsg.Key
 	// prepare returns a request that gives the client's node real work; nil if there is none now.
-	prepare func(*client) kmsg.Request
+	prepare func(*inflightClient) kmsg.Request
 }
 
 var (
 	ofTopics = [...]errand{
-		{kmsg.DescribeConfigs, (*client).describeConfigs}, {kmsg.IncrementalAlterConfigs, (*client).alterConfigs},
-		{kmsg.Produce, (*client).produce}, {kmsg.DeleteRecords, (*client).deleteRecords},
+		{kmsg.DescribeConfigs, (*inflightClient).describeConfigs}, {kmsg.IncrementalAlterConfigs, (*inflightClient).alterConfigs},
+		{kmsg.Produce, (*inflightClient).produce}, {kmsg.DeleteRecords, (*inflightClient).deleteRecords},
 	}
 	ofGroups = [...]errand{
-		{kmsg.OffsetCommit, (*client).commit}, {kmsg.OffsetFetch, (*client).fetchOffset},
-		{kmsg.OffsetDelete, (*client).deleteOffset}, {kmsg.DeleteGroups, (*client).deleteGroup},
-		{kmsg.JoinGroup, (*client).join},
+		{kmsg.OffsetCommit, (*inflightClient).commit}, {kmsg.OffsetFetch, (*inflightClient).fetchOffset},
+		{kmsg.OffsetDelete, (*inflightClient).deleteOffset}, {kmsg.DeleteGroups, (*inflightClient).deleteGroup},
+		{kmsg.JoinGroup, (*inflightClient).join},
 	}
-	ofTransactions = [...]errand{{kmsg.InitProducerID, (*client).initProducer}}
+	ofTransactions = [...]errand{{kmsg.InitProducerID, (*inflightClient).initProducer}}
 )
 
 func errandsOf(config *settings) []errand {
@@ -49,13 +49,13 @@ func errandsOf(config *settings) []errand {
 
 const configKey = "retention.ms"
 
-func (c *client) describeConfigs() kmsg.Request {
+func (c *inflightClient) describeConfigs() kmsg.Request {
 	req := request.DescribeTopicConfigs([]string{configKey}, c.name)
 	req.Version = c.Version(kmsg.DescribeConfigs, 0, 4)
 	return req
 }
 
-func (c *client) alterConfigs() kmsg.Request {
+func (c *inflightClient) alterConfigs() kmsg.Request {
 	const day = int(24 * time.Hour / time.Millisecond)
 	version := c.Version(kmsg.IncrementalAlterConfigs, 0, 1)
 	change := request.SetConfig(configKey, strconv.Itoa(day+c.Rand.Intn(day)))
@@ -63,24 +63,24 @@ func (c *client) alterConfigs() kmsg.Request {
 }
 
 // produce has a time-out that ends within any fault.
-func (c *client) produce() kmsg.Request {
+func (c *inflightClient) produce() kmsg.Request {
 	at, leads := c.ledPartition()
 	if !leads {
 		return nil
 	}
-	req := request.Produce(at, varied.Batch(varied.Plain, c.Now()/1e6, "key"))
+	req := request.Produce(at, client.Batch(client.Plain, c.Now()/1e6, "key"))
 	req.Version, req.TimeoutMillis = c.Version(kmsg.Produce, 3, 11), 2000
 	return req
 }
 
 // deleteRecords deletes all before a new record. The short time-out ends within a fault, and the
 // long one after it.
-func (c *client) deleteRecords() kmsg.Request {
+func (c *inflightClient) deleteRecords() kmsg.Request {
 	at, leads := c.ledPartition()
 	if !leads {
 		return nil
 	}
-	written, err := c.Produce(c.node, at, varied.Batch(varied.Plain, c.Now()/1e6, "key"))
+	written, err := c.Produce(c.node, at, client.Batch(client.Plain, c.Now()/1e6, "key"))
 	if err != nil || written.ErrorCode != 0 || written.BaseOffset <= 0 {
 		return nil
 	}
@@ -89,8 +89,8 @@ func (c *client) deleteRecords() kmsg.Request {
 	return request.InVersion(version, request.DeleteRecords(gen.Pick[int32](c.Rand, 3000, 15000), before))
 }
 
-func (c *client) ledPartition() (_ history.TopicPartition, leads bool) {
-	for _, t := range lane.Describe(c, c.node, c.Hasty(), c.name) {
+func (c *inflightClient) ledPartition() (_ history.TopicPartition, leads bool) {
+	for _, t := range lane.Describe(c, c.node, c.ShortTimeout(), c.name) {
 		for _, p := range t.Partitions {
 			if p.Leader == c.node {
 				return history.TopicPartition{Topic: c.name, Partition: p.Partition}, true
@@ -104,13 +104,13 @@ func (c *client) ledPartition() (_ history.TopicPartition, leads bool) {
 const names = 8
 
 // coordinated returns a name of the client's own that its node says it coordinates, or "".
-func (c *client) coordinated(sort int8) string {
+func (c *inflightClient) coordinated(sort int8) string {
 	const tries = 3
 	for range tries {
 		name := fmt.Sprintf("%s%s.%d", c.Prefix, c.Name, c.turn)
 		req := request.FindCoordinator(sort, name)
 		req.Version = c.Version(kmsg.FindCoordinator, int16(sort), 4)
-		resp, err := c.Ask(c.node, req, c.Hasty())
+		resp, err := c.Ask(c.node, req, c.ShortTimeout())
 		if request.Err(resp, err) != nil {
 			return ""
 		}
@@ -122,14 +122,14 @@ func (c *client) coordinated(sort int8) string {
 	return ""
 }
 
-func (c *client) commitTo(group string) kmsg.Request {
+func (c *inflightClient) commitTo(group string) kmsg.Request {
 	req := request.OffsetCommit(request.NonMember(group), nil)
 	req.Version = c.Version(kmsg.OffsetCommit, 2, 8)
 	request.AddToOffsetCommit(req, history.TopicPartition{Topic: c.name}, 0)
 	return req
 }
 
-func (c *client) commit() kmsg.Request {
+func (c *inflightClient) commit() kmsg.Request {
 	group := c.coordinated(request.OfGroup)
 	if group == "" {
 		return nil
@@ -138,7 +138,7 @@ func (c *client) commit() kmsg.Request {
 }
 
 // groupWithOffset returns a group of the client's node that has an offset for partition 0, or "".
-func (c *client) groupWithOffset() string {
+func (c *inflightClient) groupWithOffset() string {
 	group := c.coordinated(request.OfGroup)
 	if group == "" || !c.succeeds(c.commitTo(group)) {
 		return ""
@@ -146,7 +146,7 @@ func (c *client) groupWithOffset() string {
 	return group
 }
 
-func (c *client) fetchOffset() kmsg.Request {
+func (c *inflightClient) fetchOffset() kmsg.Request {
 	group := c.coordinated(request.OfGroup)
 	if group == "" {
 		return nil
@@ -156,7 +156,7 @@ func (c *client) fetchOffset() kmsg.Request {
 	return req
 }
 
-func (c *client) deleteOffset() kmsg.Request {
+func (c *inflightClient) deleteOffset() kmsg.Request {
 	group := c.groupWithOffset()
 	if group == "" {
 		return nil
@@ -165,7 +165,7 @@ func (c *client) deleteOffset() kmsg.Request {
 	return request.InVersion(c.Version(kmsg.OffsetDelete, 0, 0), req)
 }
 
-func (c *client) deleteGroup() kmsg.Request {
+func (c *inflightClient) deleteGroup() kmsg.Request {
 	group := c.groupWithOffset()
 	if group == "" {
 		return nil
@@ -175,7 +175,7 @@ func (c *client) deleteGroup() kmsg.Request {
 
 // join waits for a member that never joins again. It takes turns among its groups, so that it also
 // meets those which its node coordinates only until another node is back.
-func (c *client) join() kmsg.Request {
+func (c *inflightClient) join() kmsg.Request {
 	const lastWithoutInvitation = 3
 	c.turn = (c.turn + 1) % names
 	version := c.Version(kmsg.JoinGroup, 1, lastWithoutInvitation)
@@ -188,7 +188,7 @@ func (c *client) join() kmsg.Request {
 	return req
 }
 
-func (c *client) initProducer() kmsg.Request {
+func (c *inflightClient) initProducer() kmsg.Request {
 	if !c.Transacts() {
 		return nil
 	}
@@ -196,5 +196,5 @@ func (c *client) initProducer() kmsg.Request {
 	if id == "" {
 		return nil
 	}
-	return request.InVersion(c.Version(kmsg.InitProducerID, 0, 4), request.InitProducerID(id, varied.ShortestTimeout))
+	return request.InVersion(c.Version(kmsg.InitProducerID, 0, 4), request.InitProducerID(id, client.ShortestTimeout))
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/kafka/request"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
 
@@ -33,8 +33,8 @@ type topic struct {
 }
 
 // client talks to one node only.
-type client struct {
-	*varied.Client
+type inflightClient struct {
+	*client.Client
 	*topic
 	node  int32
 	every time.Duration
@@ -49,12 +49,12 @@ type watch struct {
 
 // Lanes are a patient client for each node and type of request, and an overtaker for each node.
 func (s *settings) Lanes(site lane.Site) []lane.Lane {
-	team, t := &varied.Team{Site: site, Patience: overdue}, &topic{name: site.Prefix + "inflight"}
-	lanes := []lane.Lane{team.Lane("inflight", func(c *varied.Client) { t.ready = c.Ensure(t.name, partitionCount, c.Safe()...) })}
+	team, t := &client.Team{Site: site, Patience: overdue}, &topic{name: site.Prefix + "inflight"}
+	lanes := []lane.Lane{team.Lane("inflight", func(c *client.Client) { t.ready = c.EnsureTopic(t.name, partitionCount, c.SafeConfigs()...) })}
 	for _, node := range site.Nodes {
-		add := func(job string, run func(*client)) {
-			lanes = append(lanes, team.Lane(fmt.Sprintf("inflight-n%d-%s", node, job), func(v *varied.Client) {
-				run(&client{Client: v, topic: t, node: node, every: s.Every})
+		add := func(job string, run func(*inflightClient)) {
+			lanes = append(lanes, team.Lane(fmt.Sprintf("inflight-n%d-%s", node, job), func(v *client.Client) {
+				run(&inflightClient{Client: v, topic: t, node: node, every: s.Every})
 			}))
 		}
 		var watches []*watch
@@ -63,16 +63,16 @@ func (s *settings) Lanes(site lane.Site) []lane.Lane {
 			if e.key != kmsg.JoinGroup { // it would hold the overtaker up, and other groups join often
 				watches = append(watches, w)
 			}
-			add(e.key.Name(), func(c *client) { c.repeat(w) })
+			add(e.key.Name(), func(c *inflightClient) { c.repeat(w) })
 		}
-		add("overtaker", func(c *client) { c.overtake(watches) })
+		add("overtaker", func(c *inflightClient) { c.overtake(watches) })
 	}
 	return lanes
 }
 
 // repeat rests between preparing a request and sending it. So a fault holds up the request itself,
 // and seldom its preparation.
-func (c *client) repeat(w *watch) {
+func (c *inflightClient) repeat(w *watch) {
 	var req kmsg.Request
 	for c.Serves(w.key) && c.Rest(c.every) {
 		if req != nil {
@@ -85,12 +85,12 @@ func (c *client) repeat(w *watch) {
 }
 
 // insist sends a request again while the node gives up on it.
-func (c *client) insist(w *watch, req kmsg.Request) {
+func (c *inflightClient) insist(w *watch, req kmsg.Request) {
 	for range mostRetries {
 		w.sent = c.Now()
 		resp, err := c.Ask(c.node, req, patience)
 		w.sent = 0
-		gaveUp := err == nil && varied.Is(varied.Code(request.Code(resp)), kerr.RequestTimedOut, kerr.CoordinatorNotAvailable)
+		gaveUp := err == nil && client.Is(client.CodeError(request.Code(resp)), kerr.RequestTimedOut, kerr.CoordinatorNotAvailable)
 		if !gaveUp || !c.Rest(c.every/4) {
 			return
 		}
@@ -99,7 +99,7 @@ func (c *client) insist(w *watch, req kmsg.Request) {
 
 // overtake sends a request of each type of which one is overdue. Its success shows that the node
 // could have responded.
-func (c *client) overtake(watches []*watch) {
+func (c *inflightClient) overtake(watches []*watch) {
 	for c.Rest(c.every / 2) {
 		for _, w := range watches {
 			if w.sent == 0 || c.Now()-w.sent < int64(overdue) || c.LoadOver() {
@@ -112,6 +112,6 @@ func (c *client) overtake(watches []*watch) {
 	}
 }
 
-func (c *client) succeeds(req kmsg.Request) bool {
-	return request.Err(c.Ask(c.node, req, c.Hasty())) == nil
+func (c *inflightClient) succeeds(req kmsg.Request) bool {
+	return request.Err(c.Ask(c.node, req, c.ShortTimeout())) == nil
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/workloads/gen"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
 
@@ -33,7 +33,7 @@ func TestARequestIsRepeatedOnlyWhileTheNodeGivesUpOnIt(t *testing.T) {
 		kerr.RequestTimedOut: mostRetries, kerr.CoordinatorNotAvailable: mostRetries, kerr.NotCoordinator: 1,
 	} {
 		node, w := &refuser{code: refusal.Code}, new(watch)
-		c := &client{Client: &varied.Client{Client: node, Team: new(varied.Team), Rand: gen.NewRand(1)}}
+		c := &inflightClient{Client: &client.Client{Client: node, Team: new(client.Team), Rand: gen.NewRand(1)}}
 		c.insist(w, new(kmsg.OffsetDeleteRequest))
 		if node.asked != want || w.sent != 0 {
 			t.Errorf("%s: sent %d times, want %d; still waiting: %v", refusal.Message, node.asked, want, w.sent != 0)

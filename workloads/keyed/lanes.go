@@ -1,12 +1,12 @@
 package keyed
 
 import (
-	"slices"
+	"math"
 	"strconv"
 	"time"
 
 	"soak/history"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
 
@@ -44,33 +44,29 @@ type part struct {
 	batches     int32
 }
 
-// client is one lane.
-type client struct {
-	*varied.Client
+// keyedClient is one lane.
+type keyedClient struct {
+	*client.Client
 	*topic
-	id      [16]byte // of the topic; zero if the server has none
-	leaders []leader // by partition
-	viewed  int64    // when; 0: it must ask
-}
-
-type leader struct {
-	node, epoch int32 // node -1: unknown
-	replicas    []int32
+	id      [16]byte         // of the topic; zero if the server has none
+	leaders []*client.Leader // by partition
+	viewed  int64            // when; 0: it must ask
 }
 
 // Lanes are all clients.
 func (s *settings) Lanes(site lane.Site) (lanes []lane.Lane) {
-	team, t := &varied.Team{Site: site, Patience: s.Patience}, &topic{config: s, name: site.Prefix + "keyed"}
+	team, t := &client.Team{Site: site, Patience: s.Patience}, &topic{config: s, name: site.Prefix + "keyed"}
 	for n := range s.Partitions {
 		t.parts = append(t.parts, &part{TopicPartition: history.TopicPartition{Topic: t.name, Partition: n}})
 	}
-	add := func(job string, run func(*client)) {
-		lanes = append(lanes, team.Lane("keyed-"+job, func(v *varied.Client) {
-			run(&client{Client: v, topic: t, leaders: slices.Repeat([]leader{{node: -1, epoch: -1}}, len(t.parts))})
+	add := func(job string, run func(*keyedClient)) {
+		lanes = append(lanes, team.Lane("keyed-"+job, func(v *client.Client) {
+			v.StaleLimit = math.MaxInt // it never goes back to an older leader epoch
+			run(&keyedClient{Client: v, topic: t, leaders: client.Leaders(t.name, s.Partitions)})
 		}))
 	}
-	write := func(job string, run func(*client)) {
-		add(job, func(c *client) {
+	write := func(job string, run func(*keyedClient)) {
+		add(job, func(c *keyedClient) {
 			t.writers++
 			defer func() { t.writers-- }()
 			if c.await() {
@@ -78,28 +74,28 @@ func (s *settings) Lanes(site lane.Site) (lanes []lane.Lane) {
 			}
 		})
 	}
-	add("keeper", (*client).keep)
-	add("reader", (*client).follow)
-	add("monitor", (*client).monitor)
-	write("writer", (*client).writePlain)
-	write("idempotent-writer", (*client).writeIdempotent)
+	add("keeper", (*keyedClient).keep)
+	add("reader", (*keyedClient).follow)
+	add("monitor", (*keyedClient).monitor)
+	write("writer", (*keyedClient).writePlain)
+	write("idempotent-writer", (*keyedClient).writeIdempotent)
 	if s.Transactions {
-		write("transactional-writer", (*client).writeTransactions)
+		write("transactional-writer", (*keyedClient).writeTransactions)
 	}
 	return lanes
 }
 
 // await reports whether the topic came to be before the load was over.
-func (c *client) await() bool {
+func (c *keyedClient) await() bool {
 	for !c.ready && c.Rest(c.config.Every) {
 	}
 	return c.ready
 }
 
 // keep creates the topic, probes it under load, and reads it in the end.
-func (c *client) keep() {
+func (c *keyedClient) keep() {
 	op := lane.Begin(c, c.Name, -1)
-	if !c.Ensure(c.name, c.config.Partitions, c.configs()...) {
+	if !c.EnsureTopic(c.name, c.config.Partitions, c.configs()...) {
 		return
 	}
 	c.Succeed(op, &history.KeyedTopicOp{
@@ -117,7 +113,7 @@ func (c *client) keep() {
 }
 
 // configs leave it to compaction and DeleteRecords alone to remove records.
-func (c *client) configs() []string {
+func (c *keyedClient) configs() []string {
 	millis := func(d time.Duration) string { return strconv.FormatInt(d.Milliseconds(), 10) }
 	policy, retention := string(c.config.Policy), "-1"
 	switch c.config.Policy {
@@ -136,39 +132,41 @@ func (c *client) configs() []string {
 }
 
 // view asks any node for the leaders, if the client's idea of them is old or has failed.
-func (c *client) view() {
+func (c *keyedClient) view() {
 	if c.viewed != 0 && c.Now()-c.viewed < int64(viewAge) {
 		return
 	}
-	for _, t := range lane.Describe(c, c.AnyNode(), c.Hasty(), c.name) {
-		c.id, c.viewed = t.TopicID, c.Now()
-		for _, told := range t.Partitions {
-			if n := int(told.Partition); n >= 0 && n < len(c.leaders) && told.LeaderEpoch >= c.leaders[n].epoch {
-				c.leaders[n] = leader{told.Leader, told.LeaderEpoch, told.Replicas}
-			}
+	t := c.DescribeTopic(c.name)
+	if t == nil {
+		return
+	}
+	c.id, c.viewed = t.TopicID, c.Now()
+	for _, p := range t.Partitions {
+		if n := int(p.Partition); n >= 0 && n < len(c.leaders) {
+			c.UpdateLeader(c.leaders[n], p)
 		}
 	}
 }
 
 // distrust makes the client ask for the leaders before its next request.
-func (c *client) distrust() { c.viewed = 0 }
+func (c *keyedClient) distrust() { c.viewed = 0 }
 
 // leaderOf reports false if no node of the cluster is known to lead the partition.
-func (c *client) leaderOf(p *part) (node int32, known bool) {
+func (c *keyedClient) leaderOf(p *part) (node int32, known bool) {
 	c.view()
-	if node = c.leaders[p.Partition].node; !slices.Contains(c.Nodes, node) {
+	leader := c.leaders[p.Partition]
+	if !leader.Known {
 		c.distrust()
-		return node, false
 	}
-	return node, true
+	return leader.Node, leader.Known
 }
 
 // some draws partitions of one leader, for one request. It returns none if it knows no leader.
-func (c *client) some() (node int32, parts []*part) {
+func (c *keyedClient) some() (node int32, parts []*part) {
 	order := c.Rand.Perm(len(c.parts))
 	node, known := c.leaderOf(c.parts[order[0]])
 	for i, n := range order {
-		if known && c.leaders[n].node == node && (i == 0 || !c.Rand.OneIn(4)) {
+		if known && c.leaders[n].Node == node && (i == 0 || !c.Rand.OneIn(4)) {
 			parts = append(parts, c.parts[n])
 		}
 	}

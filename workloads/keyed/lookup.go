@@ -8,7 +8,7 @@ import (
 	"soak/history"
 	"soak/internal/kafka/request"
 	"soak/workloads/gen"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
@@ -20,7 +20,7 @@ type lookup struct {
 }
 
 // probe makes one request of any sort.
-func (c *client) probe() {
+func (c *keyedClient) probe() {
 	node, parts := c.some()
 	if parts == nil {
 		return
@@ -46,7 +46,7 @@ func (c *client) probe() {
 
 // monitor asks for the leaders and their latest offsets again and again, as a monitor of lag does.
 // So it meets a new leader before that knows its high watermark.
-func (c *client) monitor() {
+func (c *keyedClient) monitor() {
 	for c.await() && c.Rest(c.config.Every/2) {
 		c.distrust()
 		if node, parts := c.some(); parts != nil {
@@ -56,7 +56,7 @@ func (c *client) monitor() {
 }
 
 // lookUpOne asks the leader, and returns nil if that fails. The caller records the operation.
-func (c *client) lookUpOne(p *part, what history.Lookup, committed bool) *history.Operation {
+func (c *keyedClient) lookUpOne(p *part, what history.Lookup, committed bool) *history.Operation {
 	if node, known := c.leaderOf(p); known {
 		if ops := c.lookUp(node, lookup{what: what, committed: committed}, p); len(ops) > 0 {
 			return ops[0]
@@ -66,7 +66,7 @@ func (c *client) lookUpOne(p *part, what history.Lookup, committed bool) *histor
 }
 
 // lookUp sends ListOffsets. It returns an operation for each success, for the caller to record.
-func (c *client) lookUp(node int32, l lookup, parts ...*part) (ops []*history.Operation) {
+func (c *keyedClient) lookUp(node int32, l lookup, parts ...*part) (ops []*history.Operation) {
 	const withIsolation, withEpochs, withMaxTime = 2, 4, 7
 	req, oldest := request.ListOffsets(request.Latest), int16(1)
 	if l.committed {
@@ -86,7 +86,7 @@ func (c *client) lookUp(node int32, l lookup, parts ...*part) (ops []*history.Op
 		}
 	}
 	invoke := c.Now()
-	resp, _ := varied.Send[kmsg.ListOffsetsResponse](c.Client, node, req, c.Wait())
+	resp, _ := client.Send[kmsg.ListOffsetsResponse](c.Client, node, req, c.RandomTimeout())
 	for _, p := range request.ReadListOffsets(resp) {
 		i, listed := indexOf(parts, p.Partition), p.Result
 		if i < 0 || listed.ErrorCode != protocol.CodeNone || req.Version < oldest { // a scenario may limit versions
@@ -116,12 +116,12 @@ func indexOf(parts []*part, partition int32) int {
 	return slices.IndexFunc(parts, func(p *part) bool { return p.Partition == partition })
 }
 
-func (c *client) answered(node int32, invoke int64, p *history.KeyedLookupOp) *history.Operation {
+func (c *keyedClient) answered(node int32, invoke int64, p *history.KeyedLookupOp) *history.Operation {
 	return &history.Operation{Client: c.Name, Node: node, Invoke: invoke, Complete: c.Now(), Outcome: history.OK, Tagged: history.Tag(p)}
 }
 
 // timestamp is what ListOffsets asks for.
-func (c *client) timestamp(what history.Lookup) int64 {
+func (c *keyedClient) timestamp(what history.Lookup) int64 {
 	switch what {
 	case history.LookupLatest:
 		return request.Latest
@@ -134,7 +134,7 @@ func (c *client) timestamp(what history.Lookup) int64 {
 }
 
 // epochEnds asks where any leader epoch so far ends, or the next.
-func (c *client) epochEnds(node int32, stale bool, parts []*part) {
+func (c *keyedClient) epochEnds(node int32, stale bool, parts []*part) {
 	var queries []request.EpochQuery
 	for _, p := range parts {
 		epoch := c.epochOf(p, stale)
@@ -148,7 +148,7 @@ func (c *client) epochEnds(node int32, stale bool, parts []*part) {
 }
 
 // allEpochEnds asks for each of the last leader epochs. Faults leave some of them without records.
-func (c *client) allEpochEnds(p *part) {
+func (c *keyedClient) allEpochEnds(p *part) {
 	const most = 32
 	node, known := c.leaderOf(p)
 	current := c.epochOf(p, false)
@@ -159,12 +159,12 @@ func (c *client) allEpochEnds(p *part) {
 }
 
 // askEpochEnds reports whether the node has responded.
-func (c *client) askEpochEnds(node int32, queries ...request.EpochQuery) bool {
+func (c *keyedClient) askEpochEnds(node int32, queries ...request.EpochQuery) bool {
 	const withEpochs = 2
 	req := request.OffsetForLeaderEpoch(c.name, queries...)
 	req.Version = c.Version(kmsg.OffsetForLeaderEpoch, withEpochs, 4)
 	invoke := c.Now()
-	resp, err := varied.Send[kmsg.OffsetForLeaderEpochResponse](c.Client, node, req, c.Wait())
+	resp, err := client.Send[kmsg.OffsetForLeaderEpochResponse](c.Client, node, req, c.RandomTimeout())
 	for _, p := range request.ReadOffsetForLeaderEpoch(resp) {
 		i := slices.IndexFunc(queries, func(q request.EpochQuery) bool { return q.Partition == p.Partition })
 		if i >= 0 && p.Result.ErrorCode == protocol.CodeNone {
@@ -178,13 +178,13 @@ func (c *client) askEpochEnds(node int32, queries ...request.EpochQuery) bool {
 }
 
 // producers asks for the high watermark first. That tells which batches the node surely has.
-func (c *client) producers(node int32, p *part) {
+func (c *keyedClient) producers(node int32, p *part) {
 	ops := c.lookUp(node, lookup{what: history.LookupLatest}, p)
 	if len(ops) == 0 {
 		return
 	}
 	req := request.InVersion(c.Version(kmsg.DescribeProducers, 0, 0), request.DescribeProducers(p.TopicPartition))
-	resp, _ := varied.Send[kmsg.DescribeProducersResponse](c.Client, node, req, c.Hasty())
+	resp, _ := client.Send[kmsg.DescribeProducersResponse](c.Client, node, req, c.ShortTimeout())
 	if described, ok := request.ReadDescribeProducers(resp).Sole(); ok && described.ErrorCode == protocol.CodeNone {
 		got := ops[0].Payload().(*history.KeyedLookupOp)
 		got.Lookup, ops[0].Complete = history.LookupProducers, c.Now()
@@ -197,8 +197,8 @@ func (c *client) producers(node int32, p *part) {
 }
 
 // deleteRecords mostly leaves the greater part of a log, for compaction to work on.
-func (c *client) deleteRecords(node int32, parts []*part) {
-	wait := c.Wait()
+func (c *keyedClient) deleteRecords(node int32, parts []*part) {
+	wait := c.RandomTimeout()
 	var before []history.PartitionOffset
 	var ops []*history.Operation
 	for _, p := range parts {
@@ -213,7 +213,7 @@ func (c *client) deleteRecords(node int32, parts []*part) {
 		defer lane.End(c, op)
 	}
 	req := request.InVersion(c.Version(kmsg.DeleteRecords, 0, 2), request.DeleteRecords(c.ServerTimeout(wait), before...))
-	resp, lost := varied.Send[kmsg.DeleteRecordsResponse](c.Client, node, req, wait)
+	resp, lost := client.Send[kmsg.DeleteRecordsResponse](c.Client, node, req, wait)
 	for i, op := range ops {
 		switch deleted, ok := request.ReadDeleteRecords(resp).Of(parts[i].TopicPartition); {
 		case lost != nil:
@@ -221,7 +221,7 @@ func (c *client) deleteRecords(node int32, parts []*part) {
 		case !ok:
 			protocol.Settle(op, history.Unknown, protocol.ErrNotAnswered)
 		case deleted.ErrorCode != protocol.CodeNone:
-			protocol.Settle(op, history.Unknown, varied.Code(deleted.ErrorCode))
+			protocol.Settle(op, history.Unknown, client.CodeError(deleted.ErrorCode))
 		default:
 			protocol.Settle(op, history.OK, nil)
 			op.Payload().(*history.KeyedLookupOp).Offset = deleted.LowWatermark

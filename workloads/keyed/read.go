@@ -10,7 +10,7 @@ import (
 	"soak/history"
 	"soak/internal/kafka/request"
 	"soak/workloads/gen"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/protocol"
 )
 
@@ -45,7 +45,7 @@ type cursor struct {
 	outOfRange bool // by the last response
 }
 
-func (c *client) fetchRequest(f fetch, cursors []*cursor) *kmsg.FetchRequest {
+func (c *keyedClient) fetchRequest(f fetch, cursors []*cursor) *kmsg.FetchRequest {
 	req, newest := request.Fetch(f.bytes), int16(17)
 	if f.replica || c.id == [16]byte{} {
 		newest = fetchByID - 1
@@ -79,8 +79,8 @@ func (c *client) fetchRequest(f fetch, cursors []*cursor) *kmsg.FetchRequest {
 	return req
 }
 
-func (c *client) epochOf(p *part, stale bool) int32 {
-	epoch := c.leaders[p.Partition].epoch
+func (c *keyedClient) epochOf(p *part, stale bool) int32 {
+	epoch := c.leaders[p.Partition].LeaderEpoch
 	if stale && epoch > 0 {
 		epoch--
 	}
@@ -89,9 +89,9 @@ func (c *client) epochOf(p *part, stale bool) int32 {
 
 // read makes one request, and moves the cursors on. It returns an operation for each partition
 // that was served, and leaves it to the caller to record them.
-func (c *client) read(node int32, f fetch, cursors ...*cursor) (ops []*history.Operation) {
+func (c *keyedClient) read(node int32, f fetch, cursors ...*cursor) (ops []*history.Operation) {
 	req, invoke := c.fetchRequest(f, cursors), c.Now()
-	resp, err := varied.Send[kmsg.FetchResponse](c.Client, node, req, f.wait+c.Wait())
+	resp, err := client.Send[kmsg.FetchResponse](c.Client, node, req, f.wait+c.RandomTimeout())
 	if s := f.session; s != nil {
 		s.id, s.epoch = resp.SessionID, s.epoch+1
 	}
@@ -158,14 +158,14 @@ func (at *cursor) take(f fetch, a *kmsg.FetchResponseTopicPartition) *history.Ke
 	return r
 }
 
-func (c *client) record(ops []*history.Operation) {
+func (c *keyedClient) record(ops []*history.Operation) {
 	for _, op := range ops {
 		c.Record(op)
 	}
 }
 
 // follow reads along at the end of the logs. Of two fetches in a row, the second has to wait.
-func (c *client) follow() {
+func (c *keyedClient) follow() {
 	if !c.await() {
 		return
 	}
@@ -181,7 +181,7 @@ func (c *client) follow() {
 		if sessions[node] == nil {
 			sessions[node] = new(session)
 		}
-		cursors := slices.DeleteFunc(slices.Clone(all), func(at *cursor) bool { return c.leaders[at.Partition].node != node })
+		cursors := slices.DeleteFunc(slices.Clone(all), func(at *cursor) bool { return c.leaders[at.Partition].Node != node })
 		f := fetch{committed: c.config.Transactions && c.Rand.OneIn(2), bytes: plenty, partBytes: plenty, session: sessions[node]}
 		c.record(c.read(node, f, cursors...))
 		if f.wait = gen.Pick(c.Rand, c.config.Every/2, longPoll); !f.committed && !c.LoadOver() {
@@ -196,10 +196,10 @@ func (c *client) follow() {
 }
 
 // readSomewhere reads from any offset, even a deleted one, within small limits.
-func (c *client) readSomewhere(node int32, parts []*part) {
+func (c *keyedClient) readSomewhere(node int32, parts []*part) {
 	limit := func() int32 { return gen.Pick[int32](c.Rand, 1, 200, 600, 2000, 4000) }
 	f := fetch{committed: c.Rand.OneIn(2), bytes: limit(), partBytes: limit(), stale: c.Rand.OneIn(16)}
-	if replicas := c.leaders[parts[0].Partition].replicas; c.Rand.OneIn(3) && len(replicas) > 0 {
+	if replicas := c.leaders[parts[0].Partition].ReplicaNodes; c.Rand.OneIn(3) && len(replicas) > 0 {
 		if follower := gen.Pick(c.Rand, replicas...); slices.Contains(c.Nodes, follower) {
 			node, f.committed, f.replica = follower, false, true
 		}
@@ -222,7 +222,7 @@ const (
 )
 
 // retry reports whether try has succeeded in time. The pauses grow.
-func (c *client) retry(try func() bool) bool {
+func (c *keyedClient) retry(try func() bool) bool {
 	for begin := c.Now(); !try(); c.Sleep(poll + time.Duration(c.Now()-begin)/8) {
 		if c.Now()-begin > int64(lastTry) {
 			return false
@@ -233,7 +233,7 @@ func (c *client) retry(try func() bool) bool {
 
 // readFinally reads the leader's whole log as a consumer, and then that of each replica. A replica
 // is read twice: a scan may meet a record, and miss its tombstone, while both are being removed.
-func (c *client) readFinally(p *part) {
+func (c *keyedClient) readFinally(p *part) {
 	var high, stable *history.Operation
 	offset := func(op *history.Operation) int64 { return op.Payload().(*history.KeyedLookupOp).Offset }
 	c.retry(func() bool {
@@ -256,7 +256,7 @@ func (c *client) readFinally(p *part) {
 	if c.config.AllEpochs {
 		c.allEpochEnds(p)
 	}
-	for _, node := range c.leaders[p.Partition].replicas {
+	for _, node := range c.leaders[p.Partition].ReplicaNodes {
 		if slices.Contains(c.Nodes, node) {
 			c.readReplica(p, node, offset(high))
 		}
@@ -265,7 +265,7 @@ func (c *client) readFinally(p *part) {
 
 // readReplica goes on while compaction is overdue. Other servers may refuse to serve followers, and
 // may compact whenever they like, unless they promise more.
-func (c *client) readReplica(p *part, node int32, end int64) {
+func (c *keyedClient) readReplica(p *part, node int32, end int64) {
 	mayBeLate := c.Foreign && !c.config.PromptCompaction
 	pass, old, tries := 1, (c.Now()-int64(overdue))/1e6, 0
 	c.retry(func() bool {
@@ -294,7 +294,7 @@ func repeatsKey(ops []*history.Operation, before int64) bool {
 
 // scan reads a log from its start to an end, and records that. It returns the fetches, or nil if it
 // did not get there.
-func (c *client) scan(p *part, node int32, f fetch, end int64, pass int) (ops []*history.Operation) {
+func (c *keyedClient) scan(p *part, node int32, f fetch, end int64, pass int) (ops []*history.Operation) {
 	start := c.lookUp(node, lookup{what: history.LookupEarliest, replica: f.replica}, p)
 	if len(start) == 0 {
 		return nil

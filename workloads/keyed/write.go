@@ -11,7 +11,7 @@ import (
 	"soak/history"
 	"soak/internal/kafka/request"
 	"soak/workloads/gen"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
@@ -27,7 +27,7 @@ const (
 )
 
 // draw makes a batch without a producer.
-func (c *client) draw(p *part) *history.KeyedWriteOp {
+func (c *keyedClient) draw(p *part) *history.KeyedWriteOp {
 	c.batches++
 	p.batches++
 	w := &history.KeyedWriteOp{TopicPartition: p.TopicPartition, Batch: c.batches, Producer: history.ProducerEpoch{ID: -1}, Offset: -1}
@@ -43,8 +43,8 @@ func (c *client) draw(p *part) *history.KeyedWriteOp {
 
 // produce sends batches for different partitions in one request, and returns the error of each.
 // The transactional id is nil outside a transaction.
-func (c *client) produce(node int32, id *string, batches []*history.KeyedWriteOp) []error {
-	wait, newest := c.Wait(), int16(12)
+func (c *keyedClient) produce(node int32, id *string, batches []*history.KeyedWriteOp) []error {
+	wait, newest := c.RandomTimeout(), int16(12)
 	if id != nil {
 		newest = 11 // later ones belong to the newer protocol of transactions
 	}
@@ -53,12 +53,12 @@ func (c *client) produce(node int32, id *string, batches []*history.KeyedWriteOp
 	var ops []*history.Operation
 	for _, b := range batches {
 		attempt, op := *b, lane.Begin(c, c.Name, node)
-		attempt.LeaderEpoch, op.Tagged = c.leaders[b.Partition].epoch, history.Tag(&attempt)
+		attempt.LeaderEpoch, op.Tagged = c.leaders[b.Partition].LeaderEpoch, history.Tag(&attempt)
 		request.AddToProduce(req, b.TopicPartition, encode(b, c.config.Portable))
 		ops = append(ops, op)
 		defer lane.End(c, op)
 	}
-	resp, lost := varied.Send[kmsg.ProduceResponse](c.Client, node, req, wait)
+	resp, lost := client.Send[kmsg.ProduceResponse](c.Client, node, req, wait)
 	errs := make([]error, len(ops))
 	for i, op := range ops {
 		if errs[i] = lost; lost != nil {
@@ -73,7 +73,7 @@ func (c *client) produce(node int32, id *string, batches []*history.KeyedWriteOp
 	return errs
 }
 
-func (c *client) produced(op *history.Operation, resp *kmsg.ProduceResponse) error {
+func (c *keyedClient) produced(op *history.Operation, resp *kmsg.ProduceResponse) error {
 	w := op.Payload().(*history.KeyedWriteOp)
 	written, ok := request.ReadProduce(resp).Of(w.TopicPartition)
 	if !ok {
@@ -81,7 +81,7 @@ func (c *client) produced(op *history.Operation, resp *kmsg.ProduceResponse) err
 		return protocol.ErrNotAnswered
 	}
 	w.Code = written.ErrorCode
-	err := varied.Code(w.Code)
+	err := client.CodeError(w.Code)
 	protocol.Settle(op, protocol.ProduceOutcome(w.Code), err)
 	if err == nil {
 		p := c.parts[w.Partition]
@@ -92,7 +92,7 @@ func (c *client) produced(op *history.Operation, resp *kmsg.ProduceResponse) err
 
 // writePlain sends each batch once. A few must be refused, and leave the others of their request
 // unharmed.
-func (c *client) writePlain() {
+func (c *keyedClient) writePlain() {
 	flaws := []string{tooLarge, damaged}
 	if c.config.Policy != policyDelete {
 		flaws = append(flaws, keyless)
@@ -121,7 +121,7 @@ type stream struct {
 	acked   []*history.KeyedWriteOp // the last few
 }
 
-func (s *stream) batch(c *client, p *part) *history.KeyedWriteOp {
+func (s *stream) batch(c *keyedClient, p *part) *history.KeyedWriteOp {
 	if s.pending == nil {
 		s.pending = c.draw(p)
 		s.pending.Producer, s.pending.Sequence = s.ProducerEpoch, s.next
@@ -136,7 +136,7 @@ func (s *stream) acknowledged() {
 
 // writeIdempotent also sends acknowledged batches again, as if their responses had been lost. At
 // times it pauses, so that compaction and DeleteRecords reach its last batches.
-func (c *client) writeIdempotent() {
+func (c *keyedClient) writeIdempotent() {
 	var streams []stream
 	for c.Rest(c.config.Every) && (!c.Rand.OneIn(30) || c.Rest(2*c.config.Segment)) {
 		if streams == nil {
@@ -164,7 +164,7 @@ func (c *client) writeIdempotent() {
 			case batches[i] != s.pending:
 			case err == nil:
 				s.acknowledged()
-			case varied.Is(err, kerr.OutOfOrderSequenceNumber, kerr.UnknownProducerID, kerr.InvalidProducerEpoch) && s.Epoch < math.MaxInt16-1:
+			case client.Is(err, kerr.OutOfOrderSequenceNumber, kerr.UnknownProducerID, kerr.InvalidProducerEpoch) && s.Epoch < math.MaxInt16-1:
 				*s = stream{ProducerEpoch: history.ProducerEpoch{ID: s.ID, Epoch: s.Epoch + 1}} // as Java's producer does (KIP-360)
 			}
 		}
@@ -172,16 +172,16 @@ func (c *client) writeIdempotent() {
 }
 
 // newStreams returns nil if it gets no producer id.
-func (c *client) newStreams() []stream {
+func (c *keyedClient) newStreams() []stream {
 	req := request.InVersion(c.Version(kmsg.InitProducerID, 0, 4), request.InitProducerID("", 0))
-	resp, err := varied.Send[kmsg.InitProducerIDResponse](c.Client, c.AnyNode(), req, c.Hasty())
+	resp, err := client.Send[kmsg.InitProducerIDResponse](c.Client, c.AnyNode(), req, c.ShortTimeout())
 	if err != nil || resp.ErrorCode != protocol.CodeNone {
 		return nil
 	}
 	return c.streamsOf(request.ReadInitProducerID(resp))
 }
 
-func (c *client) streamsOf(p history.ProducerEpoch) []stream {
+func (c *keyedClient) streamsOf(p history.ProducerEpoch) []stream {
 	return slices.Repeat([]stream{{ProducerEpoch: p}}, len(c.parts))
 }
 
@@ -192,13 +192,13 @@ const (
 )
 
 // writeTransactions gets a new epoch after each error, and in the end.
-func (c *client) writeTransactions() {
+func (c *keyedClient) writeTransactions() {
 	if !c.Transacts() {
 		c.Note("the workload keyed has no transactions: the server does not know their requests")
 		return
 	}
-	p := varied.NewProducer(c.Client, c.name)
-	fence := func() bool { return c.Find(&p.Coordinator) && p.InitUpTo(transactionTimeout) == nil }
+	p := client.NewProducer(c.Client, c.name)
+	fence := func() bool { return c.FindCoordinator(&p.Coordinator) && p.InitUpTo(transactionTimeout) == nil }
 	for c.Rest(c.config.Every) {
 		if fence() {
 			for streams := c.streamsOf(p.ProducerEpoch); c.transact(p, streams) && c.Rest(c.config.Every); {
@@ -216,7 +216,7 @@ func (c *client) writeTransactions() {
 }
 
 // transact reports whether the transaction has surely ended.
-func (c *client) transact(p *varied.Producer, streams []stream) bool {
+func (c *keyedClient) transact(p *client.Producer, streams []stream) bool {
 	c.txns++
 	var added []int32
 	for range c.Rand.Between(1, 3) {
@@ -249,7 +249,7 @@ func (c *client) transact(p *varied.Producer, streams []stream) bool {
 	return true
 }
 
-func (c *client) writeInTransaction(p *varied.Producer, s *stream, to *part) bool {
+func (c *keyedClient) writeInTransaction(p *client.Producer, s *stream, to *part) bool {
 	w := s.batch(c, to)
 	w.Txn = c.txns
 	for range writeTries {

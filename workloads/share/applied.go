@@ -23,7 +23,7 @@ const (
 // awaitApplied is for after all nodes have shown the group's settings. Kafka shows a batch of
 // metadata first, and applies its settings after its new partitions, which may take many seconds.
 // A node that shows a later change has finished that batch.
-func (c client) awaitApplied() {
+func (c shareClient) awaitApplied() {
 	for try := 1; !c.mark(); try++ {
 		if !c.Rest(poll) || try == markTries {
 			return
@@ -38,14 +38,14 @@ func (c client) awaitApplied() {
 }
 
 // mark gives the group a value that it has anyway, and reports whether that has worked.
-func (c client) mark() bool {
+func (c shareClient) mark() bool {
 	settings, _ := c.describe(c.AnyNode(), kmsg.ConfigResourceTypeGroupConfig, c.name) // then it has no value
 	value := settings.Value(markKey)
 	return value != "" && c.alter(request.SetConfig(markKey, value)) == nil
 }
 
 // showsMark is also true of a node that is down, as for configured.
-func (c client) showsMark(node int32) bool {
+func (c shareClient) showsMark(node int32) bool {
 	settings, err := c.describe(node, kmsg.ConfigResourceTypeGroupConfig, c.name)
 	if err != nil {
 		return lane.Lost(err) == history.Failed

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/kafka/request"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
 
@@ -38,8 +38,8 @@ func (n *busyNode) Ask(_ int32, req kmsg.Request, _ time.Duration) (kmsg.Respons
 }
 
 func TestTheGroupBeginsOnceItsSettingsAreApplied(t *testing.T) {
-	n, team := &busyNode{busy: 8 * time.Second}, &varied.Team{Site: lane.Site{Nodes: []int32{1}}}
-	team.Lane("keeper", func(v *varied.Client) { client{v, &group{}}.awaitApplied() }).Run(n)
+	n, team := &busyNode{busy: 8 * time.Second}, &client.Team{Site: lane.Site{Nodes: []int32{1}}}
+	team.Lane("keeper", func(v *client.Client) { shareClient{v, &group{}}.awaitApplied() }).Run(n)
 	if n.busy > 0 || n.busy < -time.Second {
 		t.Errorf("it begins %s before the node has applied them", n.busy)
 	}

@@ -9,7 +9,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
@@ -22,7 +22,7 @@ const (
 )
 
 // keep leads the group through its phases.
-func (c client) keep(started func()) {
+func (c shareClient) keep(started func()) {
 	defer started()
 	defer func() { c.phase = over }()
 	if err := c.setUp(); err != nil {
@@ -43,7 +43,7 @@ func (c client) keep(started func()) {
 }
 
 // wakeIdle writes to the idle partitions while no member is there. Leaders forget a group then.
-func (c client) wakeIdle() {
+func (c shareClient) wakeIdle() {
 	idle := c.parts[1:]
 	if !c.await(func() bool { return !slices.ContainsFunc(idle, func(p *part) bool { return !p.idled }) }) {
 		return
@@ -58,7 +58,7 @@ func (c client) wakeIdle() {
 }
 
 // grow adds a partition. Members take it up only after its first records, as slow ones would.
-func (c client) grow() {
+func (c shareClient) grow() {
 	op, p := lane.Begin(c, c.Name, -1), c.addPart()
 	p.held, p.hidden = true, true
 	for asked := false; p.epoch < 0; c.view() {
@@ -71,22 +71,22 @@ func (c client) grow() {
 	c.writeFirst(p)
 }
 
-func (c client) createPartitions() bool {
-	req := request.CreatePartitions(protocol.TimeoutMillis(c.Hasty()), c.name, int32(len(c.parts)))
+func (c shareClient) createPartitions() bool {
+	req := request.CreatePartitions(protocol.TimeoutMillis(c.ShortTimeout()), c.name, int32(len(c.parts)))
 	req.Version = c.Version(kmsg.CreatePartitions, 0, 3)
-	resp, _ := varied.Send[kmsg.CreatePartitionsResponse](c.Client, c.AnyNode(), req, c.Hasty())
+	resp, _ := client.Send[kmsg.CreatePartitionsResponse](c.Client, c.AnyNode(), req, c.ShortTimeout())
 	return len(resp.Topics) == 1 && (resp.Topics[0].ErrorCode == 0 || resp.Topics[0].ErrorCode == kerr.InvalidPartitions.Code)
 }
 
-func (c client) writeFirst(p *part) {
-	for !c.write(c.batch(p, firstRecords), nil, varied.Plain) && c.Rest(poll) {
+func (c shareClient) writeFirst(p *part) {
+	for !c.write(c.batch(p, firstRecords), nil, client.Plain) && c.Rest(poll) {
 	}
 	p.held, p.hidden = false, false
 }
 
 // close lets the members finish all records. A leader hands out its lowest offsets first. So if a
 // later record arrives after all locks have ended, the missing ones will never come.
-func (c client) close() {
+func (c shareClient) close() {
 	c.phase = closing
 	op := lane.Begin(c, c.Name, -1)
 	c.dismissDead()
@@ -101,7 +101,7 @@ func (c client) close() {
 			if len(p.open) > 0 && p.probed <= max(op.Invoke, p.stirred)+int64(c.lock+history.ShareGrace) {
 				probe := c.batch(p, 1)
 				probe.Probe, waiting = true, true
-				c.write(probe, nil, varied.Plain)
+				c.write(probe, nil, client.Plain)
 			}
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
 
@@ -91,23 +91,23 @@ func (g *group) addPart() *part {
 	return p
 }
 
-// client is one lane.
-type client struct {
-	*varied.Client
+// shareClient is one lane.
+type shareClient struct {
+	*client.Client
 	*group
 }
 
 // newLanes makes all clients. One calls started once the group consumes, or never will.
 func newLanes(site lane.Site, config settings, started func()) (lanes []lane.Lane) {
-	team, g := &varied.Team{Site: site, Patience: patience}, &group{config: config, name: site.Prefix + baseName}
+	team, g := &client.Team{Site: site, Patience: patience}, &group{config: config, name: site.Prefix + baseName}
 	for n := range config.Partitions {
 		g.addPart().held = config.Idle && n > 0
 	}
-	add := func(job string, run func(client)) {
-		lanes = append(lanes, team.Lane("share-"+job, func(v *varied.Client) { run(client{v, g}) }))
+	add := func(job string, run func(shareClient)) {
+		lanes = append(lanes, team.Lane("share-"+job, func(v *client.Client) { run(shareClient{v, g}) }))
 	}
-	write := func(job string, run func(client)) {
-		add(job, func(c client) {
+	write := func(job string, run func(shareClient)) {
+		add(job, func(c shareClient) {
 			g.writers++
 			defer func() { g.writers-- }()
 			if c.await(func() bool { return g.phase >= consuming }) {
@@ -115,23 +115,23 @@ func newLanes(site lane.Site, config settings, started func()) (lanes []lane.Lan
 			}
 		})
 	}
-	add("keeper", func(c client) { c.keep(started) })
-	add("scout", client.scout)
-	write("writer", client.writePlain)
+	add("keeper", func(c shareClient) { c.keep(started) })
+	add("scout", shareClient.scout)
+	write("writer", shareClient.writePlain)
 	if config.Transactions {
-		write("transactional-writer", client.writeTransactions)
+		write("transactional-writer", shareClient.writeTransactions)
 	}
 	for n := range config.Members {
 		m := new(membership)
 		g.members = append(g.members, m)
-		add(fmt.Sprint("heartbeat-", n+1), func(c client) { c.keepMembership(m) })
-		add(fmt.Sprint("member-", n+1), func(c client) { (&member{client: c, membership: m}).run() })
+		add(fmt.Sprint("heartbeat-", n+1), func(c shareClient) { c.keepMembership(m) })
+		add(fmt.Sprint("member-", n+1), func(c shareClient) { (&member{shareClient: c, membership: m}).run() })
 	}
 	return lanes
 }
 
 // await reports whether something came true before the load was over.
-func (c client) await(done func() bool) bool {
+func (c shareClient) await(done func() bool) bool {
 	for !done() && c.Rest(poll) {
 	}
 	return done() && !c.LoadOver()
@@ -139,7 +139,7 @@ func (c client) await(done func() bool) bool {
 
 // going reports whether members are needed. If the load ends during the setup, no keeper may be
 // there to say so.
-func (c client) going() bool { return c.phase != over && (c.phase >= consuming || !c.LoadOver()) }
+func (c shareClient) going() bool { return c.phase != over && (c.phase >= consuming || !c.LoadOver()) }
 
 // consumed reports whether the group has stored its state for each partition that gets records.
 func (g *group) consumed() bool {
@@ -147,7 +147,7 @@ func (g *group) consumed() bool {
 }
 
 // scout keeps the leaders up to date.
-func (c client) scout() {
+func (c shareClient) scout() {
 	for ; c.going(); c.Sleep(time.Second) {
 		if c.phase > creating {
 			c.view()
@@ -156,8 +156,8 @@ func (c client) scout() {
 }
 
 // view asks any node for the leaders.
-func (c client) view() {
-	for _, t := range lane.Describe(c, c.AnyNode(), c.Hasty(), c.name) {
+func (c shareClient) view() {
+	for _, t := range lane.Describe(c, c.AnyNode(), c.ShortTimeout(), c.name) {
 		c.topicID = t.TopicID
 		for _, told := range t.Partitions {
 			if p := c.part(told.Partition); p != nil && told.LeaderEpoch >= p.epoch {

@@ -12,14 +12,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
 
 type span = kmsg.ShareFetchResponseTopicPartitionAcquiredRecord
 
 // batchOf has the records 11 to 14 at the offsets 0 to 3.
-var batchOf = encode(&history.ShareWriteOp{First: 11, Count: 4}, varied.Plain, 1)
+var batchOf = encode(&history.ShareWriteOp{First: 11, Count: 4}, client.Plain, 1)
 
 func TestOnlyAcquiredOffsetsAreDelivered(t *testing.T) {
 	damaged := append([]byte(nil), batchOf...)
@@ -34,7 +34,7 @@ func TestOnlyAcquiredOffsetsAreDelivered(t *testing.T) {
 		{batchOf, []span{{FirstOffset: 2, LastOffset: 1}}, "[]", "it acquires the offsets 2 to 1"},
 		{batchOf, []span{{}, {}}, "[{0 11 0}]", "twice"},
 		{damaged, []span{{}}, "[{0 0 0}]", "checksum"},
-		{varied.Batch(varied.Plain, 1, "x"), []span{{}}, "[{0 0 0}]", "no writer"},
+		{client.Batch(client.Plain, 1, "x"), []span{{}}, "[{0 0 0}]", "no writer"},
 	} {
 		got, damage := acquired(kmsg.ShareFetchResponseTopicPartition{Records: c.records, AcquiredRecords: c.spans})
 		if fmt.Sprint(got) != c.want || !strings.Contains(damage, c.damage) || (damage == "") != (c.damage == "") {
@@ -94,9 +94,9 @@ func TestOutcomesOfAFetchWithAnAcknowledgement(t *testing.T) {
 		"no response":   {node{err: errors.New("timeout")}, []history.Outcome{history.Unknown, history.Unknown}, false},
 		"not sent":      {node{err: lane.Unsent(errors.New("refused"))}, []history.Outcome{history.Failed}, false},
 	} {
-		team, m := &varied.Team{Site: lane.Site{Nodes: []int32{1}}}, &member{membership: new(membership)}
-		team.Lane("member", func(v *varied.Client) {
-			m.client = client{v, new(group)}
+		team, m := &client.Team{Site: lane.Site{Nodes: []int32{1}}}, &member{membership: new(membership)}
+		team.Lane("member", func(v *client.Client) {
+			m.shareClient = shareClient{v, new(group)}
 			m.fetch(1, []ack{{m.addPart(), []history.ShareAcquired{{Record: 11}}, []verdict{accept}}})
 		}).Run(&c.node)
 		var got []history.Outcome

@@ -20,7 +20,7 @@ const (
 
 // member fetches and acknowledges.
 type member struct {
-	client
+	shareClient
 	*membership
 	open    map[int32]*session // by node
 	leaders []int32            // by partition, as it believes

@@ -11,7 +11,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
 
@@ -27,7 +27,7 @@ type membership struct {
 }
 
 // beget gives a member a new id. It must look like a UUID to Kafka 4.1.
-func (c client) beget(m *membership) {
+func (c shareClient) beget(m *membership) {
 	c.memberIDs++
 	var id [16]byte
 	binary.BigEndian.PutUint64(id[:], c.Rand.Uint64())
@@ -36,8 +36,8 @@ func (c client) beget(m *membership) {
 }
 
 // keepMembership sends the heartbeats of one member, under each id that it has.
-func (c client) keepMembership(m *membership) {
-	k := &varied.Coordinator{Key: c.name}
+func (c shareClient) keepMembership(m *membership) {
+	k := &client.Coordinator{Key: c.name}
 	var next int64
 	for ; c.going(); c.Sleep(poll) {
 		for ; len(m.left) > 0; m.left = m.left[1:] {
@@ -61,7 +61,7 @@ func (c client) keepMembership(m *membership) {
 }
 
 func (m *membership) take(resp *kmsg.ShareGroupHeartbeatResponse, err error) {
-	if m.refusal = err; varied.Is(err, kerr.UnknownMemberID, kerr.FencedMemberEpoch, kerr.GroupIDNotFound) {
+	if m.refusal = err; client.Is(err, kerr.UnknownMemberID, kerr.FencedMemberEpoch, kerr.GroupIDNotFound) {
 		m.epoch, m.assigned = 0, nil
 	}
 	if err != nil {
@@ -77,30 +77,30 @@ func (m *membership) take(resp *kmsg.ShareGroupHeartbeatResponse, err error) {
 }
 
 // heartbeat always names the subscription, so the response to the one before may have been lost.
-func (c client) heartbeat(k *varied.Coordinator, id string, epoch int32) (*kmsg.ShareGroupHeartbeatResponse, error) {
-	if !c.Find(k) {
-		return nil, varied.Code(kerr.CoordinatorNotAvailable.Code)
+func (c shareClient) heartbeat(k *client.Coordinator, id string, epoch int32) (*kmsg.ShareGroupHeartbeatResponse, error) {
+	if !c.FindCoordinator(k) {
+		return nil, client.CodeError(kerr.CoordinatorNotAvailable.Code)
 	}
 	req := request.ShareGroupHeartbeat(c.name, id, epoch)
 	req.Version = c.Version(kmsg.ShareGroupHeartbeat, 1, 1)
 	if epoch != request.LeaveEpoch {
 		req.SubscribedTopicNames = []string{c.name}
 	}
-	resp, err := varied.Send[kmsg.ShareGroupHeartbeatResponse](c.Client, k.Node, req, c.Wait())
-	err = cmp.Or(err, varied.Code(resp.ErrorCode))
+	resp, err := client.Send[kmsg.ShareGroupHeartbeatResponse](c.Client, k.Node, req, c.RandomTimeout())
+	err = cmp.Or(err, client.CodeError(resp.ErrorCode))
 	k.Known = err == nil
 	return resp, err
 }
 
 // leave tries once. If that fails, the member's session expires.
-func (c client) leave(k *varied.Coordinator, id string) {
+func (c shareClient) leave(k *client.Coordinator, id string) {
 	_, _ = c.heartbeat(k, id, request.LeaveEpoch)
 }
 
 // dismissDead spares the end of the run the wait for sessions, by default 45 s.
-func (c client) dismissDead() {
+func (c shareClient) dismissDead() {
 	const recent = 3 // earlier ones have expired
-	k := &varied.Coordinator{Key: c.name}
+	k := &client.Coordinator{Key: c.name}
 	for _, id := range c.dead[max(0, len(c.dead)-recent):] {
 		c.leave(k, id)
 	}
@@ -111,7 +111,7 @@ const stateTopic = "__share_group_state"
 
 // locate asks a leader that has just stored the first partition's state where it has done so.
 // Faults are aimed by that. FindCoordinator would need a broker's permissions.
-func (c client) locate(leader int32) {
+func (c shareClient) locate(leader int32) {
 	if c.Now()-c.located < int64(time.Second) {
 		return
 	}
@@ -121,7 +121,7 @@ func (c client) locate(leader int32) {
 		hash = 31*hash + int32(b)
 	}
 	op := lane.Begin(c, c.Name, -1)
-	for _, t := range lane.Describe(c, leader, c.Hasty(), stateTopic) {
+	for _, t := range lane.Describe(c, leader, c.ShortTimeout(), stateTopic) {
 		for _, p := range t.Partitions {
 			if p.Partition == max(hash, -hash, 0)%int32(len(t.Partitions)) && p.Leader >= 0 {
 				op.Node = p.Leader

@@ -11,7 +11,7 @@ import (
 	"soak/history"
 	"soak/internal/kafka/request"
 	"soak/workloads/gen"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
@@ -98,7 +98,7 @@ func requestOf(op *history.Operation) *history.ShareRequest {
 func (m *member) fetch(node int32, acks []ack) (got []*history.ShareFetchOp) {
 	x := m.begin(node, acks)
 	defer x.record()
-	resp, err := varied.Send[kmsg.ShareFetchResponse](m.Client, node, x.fetchRequest(), m.Wait())
+	resp, err := client.Send[kmsg.ShareFetchResponse](m.Client, node, x.fetchRequest(), m.RandomTimeout())
 	if !x.answered(err, resp.ErrorCode) {
 		return nil
 	}
@@ -112,7 +112,7 @@ func (m *member) fetch(node int32, acks []ack) (got []*history.ShareFetchOp) {
 			f := op.Payload().(*history.ShareFetchOp)
 			f.InSession, f.Code, f.Lock = true, a.ErrorCode, time.Duration(resp.AcquisitionLockTimeoutMillis)*time.Millisecond
 			if protocol.Settle(op, history.OK, nil); a.ErrorCode != 0 {
-				protocol.Settle(op, history.Failed, varied.Code(a.ErrorCode))
+				protocol.Settle(op, history.Failed, client.CodeError(a.ErrorCode))
 				m.viewed = 0
 			} else if f.Acquired, f.Damage = acquired(a); f.Acquired != nil {
 				m.lock, got = max(m.lock, f.Lock), append(got, f)
@@ -165,7 +165,7 @@ func (m *member) acknowledge(node int32, acks []ack) {
 	}
 	req := request.ShareAcknowledge(x.shareSession(), m.topicID, partitions...)
 	req.Version = m.Version(kmsg.ShareAcknowledge, 1, 2)
-	resp, err := varied.Send[kmsg.ShareAcknowledgeResponse](m.Client, node, req, m.Wait())
+	resp, err := client.Send[kmsg.ShareAcknowledgeResponse](m.Client, node, req, m.RandomTimeout())
 	if x.answered(err, resp.ErrorCode) {
 		for _, t := range resp.Topics {
 			for _, a := range t.Partitions {
@@ -189,11 +189,11 @@ func (m *member) closeSessions() {
 // answered reports whether the node has served the request. It gives each operation the outcome
 // that stands if the response says no more of it.
 func (x *exchange) answered(lost error, code int16) bool {
-	err, outcome := cmp.Or(lost, varied.Code(code)), history.Unknown
+	err, outcome := cmp.Or(lost, client.CodeError(code)), history.Unknown
 	switch {
 	case lost != nil: // all connections are closed now
 		x.open, outcome = nil, lane.Lost(lost)
-	case varied.Is(err, kerr.ShareSessionNotFound, kerr.InvalidShareSessionEpoch, kerr.ShareSessionLimitReached):
+	case client.Is(err, kerr.ShareSessionNotFound, kerr.InvalidShareSessionEpoch, kerr.ShareSessionLimitReached):
 		outcome = history.Failed
 	}
 	for _, op := range x.operations() {
@@ -230,5 +230,5 @@ func (x *exchange) acknowledged(partition int32, code int16) {
 		outcome = history.Failed
 	}
 	requestOf(x.ackOps[i]).Code = code
-	protocol.Settle(x.ackOps[i], outcome, varied.Code(code))
+	protocol.Settle(x.ackOps[i], outcome, client.CodeError(code))
 }

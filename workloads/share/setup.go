@@ -13,7 +13,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
@@ -27,7 +27,7 @@ const (
 
 // setUp makes the topic and the group. The settings come after the first member: they outlast
 // everything else, and a clean-up finds them only by their group.
-func (c client) setUp() error {
+func (c shareClient) setUp() error {
 	if err := c.insist("creating its topic", c.createTopic); err != nil {
 		return err
 	}
@@ -55,7 +55,7 @@ func (c client) setUp() error {
 }
 
 // insist tries until the load is over: a cluster may be slow, or broken for a while.
-func (c client) insist(what string, try func() error) error {
+func (c shareClient) insist(what string, try func() error) error {
 	for {
 		err := try()
 		if err == nil {
@@ -67,7 +67,7 @@ func (c client) insist(what string, try func() error) error {
 	}
 }
 
-func (c client) joined() error {
+func (c shareClient) joined() error {
 	if !slices.ContainsFunc(c.members, func(m *membership) bool { return m.epoch > 0 }) {
 		return cmp.Or(c.members[0].refusal, errors.New("no coordinator was found"))
 	}
@@ -76,7 +76,7 @@ func (c client) joined() error {
 
 // createTopic copies the first record topic, which suits the cluster's rules. It leaves out a
 // scenario's retention, which would delete records that the group waits for.
-func (c client) createTopic() error {
+func (c shareClient) createTopic() error {
 	like := c.Topics[0]
 	settings, err := c.describe(c.AnyNode(), kmsg.ConfigResourceTypeTopic, like.Name)
 	if err != nil {
@@ -90,33 +90,33 @@ func (c client) createTopic() error {
 		}
 	}
 	req := request.InVersion(c.Version(kmsg.CreateTopics, 4, 7), request.CreateTopics(protocol.TimeoutMillis(patience), t))
-	resp, err := varied.Send[kmsg.CreateTopicsResponse](c.Client, c.AnyNode(), req, patience)
+	resp, err := client.Send[kmsg.CreateTopicsResponse](c.Client, c.AnyNode(), req, patience)
 	if len(resp.Topics) != 1 {
 		return cmp.Or(err, protocol.ErrNotAnswered)
 	}
-	if err = varied.Code(resp.Topics[0].ErrorCode); varied.Is(err, kerr.TopicAlreadyExists) { // an earlier try got no response
+	if err = client.CodeError(resp.Topics[0].ErrorCode); client.Is(err, kerr.TopicAlreadyExists) { // an earlier try got no response
 		return nil
 	}
 	return err
 }
 
-func (c client) configure() error {
+func (c shareClient) configure() error {
 	return c.alter(request.SetConfig(resetKey, string(c.config.Reset)), request.SetConfig(isolationKey, readCommitted))
 }
 
-func (c client) alter(changes ...request.ConfigChange) error {
+func (c shareClient) alter(changes ...request.ConfigChange) error {
 	req := request.IncrementalAlterConfigs(kmsg.ConfigResourceTypeGroupConfig, c.name, changes...)
 	req.Version = c.Version(kmsg.IncrementalAlterConfigs, 0, 1)
-	resp, err := varied.Send[kmsg.IncrementalAlterConfigsResponse](c.Client, c.AnyNode(), req, patience)
+	resp, err := client.Send[kmsg.IncrementalAlterConfigsResponse](c.Client, c.AnyNode(), req, patience)
 	if len(resp.Resources) != 1 {
 		return cmp.Or(err, protocol.ErrNotAnswered)
 	}
-	return varied.Code(resp.Resources[0].ErrorCode)
+	return client.CodeError(resp.Resources[0].ErrorCode)
 }
 
 // configured returns nil once a node has the settings, and notes its limit of deliveries. A node
 // that is down reads them before it leads again.
-func (c client) configured(node int32) error {
+func (c shareClient) configured(node int32) error {
 	settings, err := c.describe(node, kmsg.ConfigResourceTypeGroupConfig, c.name)
 	switch {
 	case err != nil && lane.Lost(err) == history.Failed:
@@ -129,7 +129,7 @@ func (c client) configured(node int32) error {
 	limit := settings.Value(limitKey)
 	if limit == "" { // older releases have only the broker's setting
 		settings, err = c.describe(node, kmsg.ConfigResourceTypeBroker, strconv.Itoa(int(node)), "group."+limitKey)
-		if err != nil && !varied.Is(err, kerr.ClusterAuthorizationFailed, kerr.PolicyViolation, kerr.InvalidRequest) {
+		if err != nil && !client.Is(err, kerr.ClusterAuthorizationFailed, kerr.PolicyViolation, kerr.InvalidRequest) {
 			return err
 		}
 		limit = settings.Value("group." + limitKey)
@@ -147,12 +147,12 @@ func (g *group) attempts() int {
 	return slices.Min(g.limits)
 }
 
-func (c client) describe(node int32, kind kmsg.ConfigResourceType, name string, keys ...string) (request.Configs, error) {
+func (c shareClient) describe(node int32, kind kmsg.ConfigResourceType, name string, keys ...string) (request.Configs, error) {
 	req := request.DescribeConfigs(kind, keys, name)
 	req.Version = c.Version(kmsg.DescribeConfigs, 1, 4)
-	resp, err := varied.Send[kmsg.DescribeConfigsResponse](c.Client, node, req, c.Hasty())
+	resp, err := client.Send[kmsg.DescribeConfigsResponse](c.Client, node, req, c.ShortTimeout())
 	if len(resp.Resources) != 1 {
 		return nil, cmp.Or(err, protocol.ErrNotAnswered)
 	}
-	return resp.Resources[0].Configs, varied.Code(resp.Resources[0].ErrorCode)
+	return resp.Resources[0].Configs, client.CodeError(resp.Resources[0].ErrorCode)
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/kafka/request"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
 
@@ -43,8 +43,8 @@ func TestTheLimitOfDeliveriesIsNeverGuessed(t *testing.T) {
 		"timed out": {olderNode{code: kerr.RequestTimedOut.Code}, 7, true},
 	} {
 		var err error
-		team, g := &varied.Team{Site: lane.Site{Nodes: []int32{1}}}, &group{config: settings{Reset: resetLatest}, limits: []int{7}}
-		team.Lane("keeper", func(v *varied.Client) { err = client{v, g}.configured(1) }).Run(&c.node)
+		team, g := &client.Team{Site: lane.Site{Nodes: []int32{1}}}, &group{config: settings{Reset: resetLatest}, limits: []int{7}}
+		team.Lane("keeper", func(v *client.Client) { err = shareClient{v, g}.configured(1) }).Run(&c.node)
 		if g.attempts() != c.want || (err != nil) != c.retried {
 			t.Errorf("%s: %d attempts, error %v", name, g.attempts(), err)
 		}

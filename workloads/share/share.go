@@ -19,7 +19,7 @@ import (
 	"soak/history/kafkabugs"
 	"soak/internal/yamlfile"
 	"soak/workloads/gen"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/workload"
 )
 
@@ -118,7 +118,7 @@ func (s *settings) Demands() workload.Demands {
 	const ofOtherLanes = 8
 	d := workload.Demands{Connections: 3*s.Members + ofOtherLanes, Logs: int(s.Partitions)}
 	if s.Transactions {
-		d.TxnTimeout, d.Idempotent = varied.ShortestTimeout, true
+		d.TxnTimeout, d.Idempotent = client.ShortestTimeout, true
 	}
 	return d
 }

@@ -10,7 +10,7 @@ import (
 	"soak/history"
 	"soak/internal/kafka/request"
 	"soak/workloads/gen"
-	"soak/workloads/internal/varied"
+	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
@@ -25,7 +25,7 @@ func (g *group) batch(p *part, records int) *history.ShareWriteOp {
 }
 
 // draw makes a batch for any partition that takes records.
-func (c client) draw() *history.ShareWriteOp {
+func (c shareClient) draw() *history.ShareWriteOp {
 	ready := slices.DeleteFunc(slices.Clone(c.parts), func(p *part) bool { return p.held })
 	return c.batch(gen.Pick(c.Rand, ready...), c.Rand.Between(1, 5))
 }
@@ -41,12 +41,12 @@ func encode(w *history.ShareWriteOp, s protocol.Sequence, millis int64) []byte {
 
 // write sends a batch once, and reports whether it was acknowledged. The transactional id is nil
 // outside a transaction.
-func (c client) write(w *history.ShareWriteOp, id *string, s protocol.Sequence) bool {
+func (c shareClient) write(w *history.ShareWriteOp, id *string, s protocol.Sequence) bool {
 	p := c.parts[w.Partition]
 	if p.leader < 0 {
 		return false
 	}
-	op, wait := lane.Begin(c, c.Name, p.leader), c.Wait()
+	op, wait := lane.Begin(c, c.Name, p.leader), c.RandomTimeout()
 	op.Tagged = history.Tag(w)
 	defer lane.End(c, op)
 	req := request.Produce(w.TopicPartition, encode(w, s, op.Invoke/1e6))
@@ -59,7 +59,7 @@ func (c client) write(w *history.ShareWriteOp, id *string, s protocol.Sequence) 
 	case !ok:
 		protocol.Settle(op, history.Unknown, protocol.ErrNotAnswered)
 	default:
-		if protocol.Settle(op, protocol.ProduceOutcome(a.ErrorCode), varied.Code(a.ErrorCode)); op.Outcome == history.OK {
+		if protocol.Settle(op, protocol.ProduceOutcome(a.ErrorCode), client.CodeError(a.ErrorCode)); op.Outcome == history.OK {
 			w.Offset = a.BaseOffset
 			if !w.Probe {
 				p.stirred = c.Now()
@@ -81,20 +81,20 @@ func (g *group) expect(w *history.ShareWriteOp, due bool) {
 	}
 }
 
-func (c client) writePlain() {
+func (c shareClient) writePlain() {
 	for c.Rest(c.config.Every) {
-		c.write(c.draw(), nil, varied.Plain)
+		c.write(c.draw(), nil, client.Plain)
 	}
 }
 
 // writeTransactions gives each transaction an epoch of its own. That aborts what the one before has
 // left open, and no late request can tear the next (KAFKA-17754).
-func (c client) writeTransactions() {
+func (c shareClient) writeTransactions() {
 	if !c.await(c.consumed) {
 		return
 	}
-	p := varied.NewProducer(c.Client, c.name)
-	fence := func() bool { return c.Find(&p.Coordinator) && p.InitUpTo(transactionTimeout) == nil }
+	p := client.NewProducer(c.Client, c.name)
+	fence := func() bool { return c.FindCoordinator(&p.Coordinator) && p.InitUpTo(transactionTimeout) == nil }
 	for c.Rest(c.config.Every) {
 		if fence() {
 			c.transact(p)
@@ -106,7 +106,7 @@ func (c client) writeTransactions() {
 	}
 }
 
-func (c client) transact(p *varied.Producer) {
+func (c shareClient) transact(p *client.Producer) {
 	c.txns++
 	end := c.step(history.ShareAbort, 0)
 	end.Txn = c.txns
@@ -132,7 +132,7 @@ func (c client) transact(p *varied.Producer) {
 }
 
 // fill writes a transaction's batches. It pauses after each, so that plain ones lie between them.
-func (c client) fill(p *varied.Producer, txn uint32) (batches []*history.ShareWriteOp, whole bool) {
+func (c shareClient) fill(p *client.Producer, txn uint32) (batches []*history.ShareWriteOp, whole bool) {
 	next := map[int32]int32{} // sequences, by partition
 	for range c.Rand.Between(1, 3) {
 		w := c.draw()
