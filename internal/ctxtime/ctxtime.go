@@ -1,5 +1,5 @@
-// Package ctxtime has the sleep and the retry loop that a context cuts short. Drivers, workloads and
-// campaigns call it between two attempts.
+// Package ctxtime has the sleep and the retry loop that a context cuts short. Drivers, workloads
+// and campaigns call it between two attempts.
 //
 //	for !ready() {
 //		if err := ctxtime.Sleep(ctx, time.Second); err != nil {

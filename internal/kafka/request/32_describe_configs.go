@@ -55,14 +55,3 @@ func (all Configs) Value(name string) string {
 	}
 	return ""
 }
-
-// Values returns the values by name, without the hidden ones.
-func (all Configs) Values() map[string]string {
-	values := map[string]string{}
-	for _, c := range all {
-		if c.Value != nil {
-			values[c.Name] = *c.Value
-		}
-	}
-	return values
-}

@@ -140,7 +140,6 @@ func TestAdminResponsesAreRead(t *testing.T) {
 	}
 	expectEqual(t, SupportedFeatures(versions), map[string]int16{"f": 4})
 	expectEqual(t, FinalizedFeatures(versions), map[string]int16{"f": 3})
-	expectEqual(t, Configs{{Name: "hidden"}, {Name: "x", Value: new("")}}.Values(), map[string]string{"x": ""})
 
 	dirs := &kmsg.DescribeLogDirsResponse{Dirs: []kmsg.DescribeLogDirsResponseDir{{Dir: "/d", Topics: []kmsg.DescribeLogDirsResponseDirTopic{
 		{Topic: "a", Partitions: []kmsg.DescribeLogDirsResponseDirTopicPartition{{Partition: 1, Size: 7, IsFuture: true}}},
