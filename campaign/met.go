@@ -6,6 +6,7 @@ import (
 
 	"soak/chaos/sim"
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // States of the brokers that a fault may find them in.
@@ -47,19 +48,14 @@ type window struct{ from, to int64 }
 type met struct {
 	states     map[string][]window
 	snapshots  map[string]int
-	applied    uint64 // the highest index so far
-	lacking    map[partition]bool
+	reader     state.Reader
+	lacking    map[history.TopicPartition]bool
 	candidates map[int32]bool
 	faults     []history.Fault
 }
 
-type partition struct {
-	topic string
-	id    int32
-}
-
 func newMet() *met {
-	return &met{states: map[string][]window{}, lacking: map[partition]bool{}, candidates: map[int32]bool{}, snapshots: map[string]int{}}
+	return &met{states: map[string][]window{}, lacking: map[history.TopicPartition]bool{}, candidates: map[int32]bool{}, snapshots: map[string]int{}}
 }
 
 func (m *met) event(e *history.Event) {
@@ -67,16 +63,12 @@ func (m *met) event(e *history.Event) {
 	case *history.RoleChange:
 		m.role(e.Node, b.Role, e.Time)
 	case *history.Apply:
-		if b.Index <= m.applied {
-			return // a node that lags applies what was, not what is
-		}
-		m.applied = b.Index
-		for _, c := range b.Changes {
-			k := partition{c.Topic, c.Partition}
-			if !c.Gone && len(c.ISR) < len(c.Replicas) {
-				m.lacking[k] = true
+		changed, _ := m.reader.Read(e)
+		for _, p := range changed {
+			if p.UnderReplicated() {
+				m.lacking[p.ID()] = true
 			} else {
-				delete(m.lacking, k)
+				delete(m.lacking, p.ID())
 			}
 		}
 		m.holds(ISRShrunk, len(m.lacking) > 0, e.Time)

@@ -255,7 +255,7 @@ func (l *Loop) advanceRecover() {
 	}
 	l.unbroken()
 	l.finalRead, l.unread, l.failed, l.away = true, l.view.unreadable(l.now), failed, map[int32]bool{}
-	for id := range l.view.silent {
+	for _, id := range l.view.Silent {
 		l.away[id] = true
 	}
 	l.run.Final.Brokers = l.view.holders()

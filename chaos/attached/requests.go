@@ -59,7 +59,7 @@ func (l *Loop) injectRequests(r *requestFault) {
 	nodes := l.c.Brokers
 	if r.plan.Target != scenario.TargetAll {
 		id, known := l.coordinators.Of(history.Coordinator(r.plan.Target))
-		if !known || l.view.silent[id] != nil {
+		if !known || l.view.IsSilent(id) {
 			l.awaitCoordinator(r)
 			return
 		}

@@ -51,16 +51,17 @@ func (v *view) failed(now int64) map[replica]bool {
 // copy of a record, which would look lost.
 func (v *view) unreadable(now int64) map[replica]history.ObstacleKind {
 	out, failed := map[replica]history.ObstacleKind{}, v.failed(now)
-	for _, p := range v.partitions {
-		if p == nil || p.Leader < 0 || v.silent[p.Leader] != nil {
+	for _, partition := range v.Partitions {
+		p := v.Of(partition)
+		if p == nil || p.Leader < 0 || v.IsSilent(p.Leader) {
 			continue
 		}
 		for _, id := range p.Replicas {
 			switch r := (replica{p.Partition, id}); {
-			case id == p.Leader || slices.Contains(p.ISR, id):
+			case id == p.Leader || slices.Contains(p.Poll.ISR, id): // even if it is offline
 			case failed[r]:
 				out[r] = history.ObstacleDisk
-			case v.silent[id] != nil && slices.Contains(v.brokers, id):
+			case v.IsSilent(id) && slices.Contains(v.brokers, id):
 				out[r] = history.ObstacleBrokerAway
 			}
 		}
@@ -86,7 +87,7 @@ func (l *Loop) Obstacles(ctx context.Context, to *connect.Cluster) []history.Obs
 func (l *Loop) suspects() (ids []int32) {
 	othersLag := l.breaking != nil && l.breaking.topics != nil && l.breaking.topics.Lagging > 0
 	for _, id := range l.view.brokers {
-		if l.finalRead && l.view.silent[id] == nil && (othersLag || !l.view.inSync(id)) {
+		if l.finalRead && !l.view.IsSilent(id) && (othersLag || !l.view.inSync(id)) {
 			ids = append(ids, id)
 		}
 	}
@@ -136,7 +137,11 @@ func (l *Loop) obstacles(disks map[int32][]string) (found []history.Obstacle) {
 
 // unreplicated reports whether the topic has one replica, although there are brokers for more.
 func (v *view) unreplicated() bool {
-	return len(v.brokers) > 1 && v.partitions[0] != nil && len(v.partitions[0].Replicas) == 1
+	if len(v.brokers) <= 1 {
+		return false
+	}
+	first := v.Of(v.Partitions[0])
+	return first != nil && len(first.Replicas) == 1
 }
 
 // disksWithin is short: the verdict waits, and needs no name.

@@ -7,6 +7,7 @@ import (
 
 	"soak/chaos/internal/loop"
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // A disturbance without a broker that is away ends after so long without a change (ns). An orderly shutdown moves the leaders first: the broker
@@ -15,11 +16,10 @@ const calm = 5 * int64(time.Second)
 
 // view is what the loop knows of the cluster, from what the brokers answer.
 type view struct {
-	topic      string
-	brokers    []int32
-	silent     map[int32]*history.Event // brokers that do not answer: when that was seen
-	partitions []*history.PartitionSeen
-	watching   bool // the load has begun: changes are disturbances
+	*state.Cluster // of the run's topic
+
+	brokers  []int32
+	watching bool // the load has begun: changes are disturbances
 
 	offline map[replica]int64 // on a failed disk: since when
 
@@ -39,21 +39,22 @@ type disturbance struct {
 }
 
 func newView(c Config) *view {
-	return &view{topic: c.Topic, brokers: c.Brokers, silent: map[int32]*history.Event{}, offline: map[replica]int64{}, partitions: make([]*history.PartitionSeen, c.Partitions)}
+	var partitions []history.TopicPartition
+	for p := range int32(c.Partitions) {
+		partitions = append(partitions, history.TopicPartition{Topic: c.Topic, Partition: p})
+	}
+	return &view{Cluster: state.NewCluster(partitions), brokers: c.Brokers, offline: map[replica]int64{}}
 }
 
 func (v *view) event(e *history.Event) {
 	switch b := e.Body.(type) {
 	case *history.BrokerSeen:
 		if b.Answers {
-			delete(v.silent, b.Of)
 			v.answers(e, b.Of)
-			return
-		}
-		if v.silent[b.Of] == nil {
-			v.silent[b.Of] = e
+		} else if !v.IsSilent(b.Of) {
 			v.away(e, b)
 		}
+		v.Read(e)
 	case *history.Stall:
 		for _, d := range v.open {
 			if b.What == history.StallForward && d.f.Asked >= e.Time-b.Nanos-second {
@@ -61,16 +62,18 @@ func (v *view) event(e *history.Event) {
 			}
 		}
 	case *history.PartitionSeen:
-		if b.Topic != v.topic || b.Partition < 0 || int(b.Partition) >= len(v.partitions) {
-			return
-		}
-		old := v.partitions[b.Partition]
-		v.partitions[b.Partition] = b
-		v.noteOffline(e.Time, b)
-		if old != nil && (old.Leader != b.Leader || old.LeaderEpoch != b.LeaderEpoch || !slices.Equal(old.ISR, b.ISR)) {
-			v.moved(e, old, b)
+		for _, change := range v.Read(e) {
+			v.noteOffline(e.Time, b)
+			if change.Old != nil && (elected(change) || !slices.Equal(change.Old.ISR, change.New.ISR)) {
+				v.moved(e, change)
+			}
 		}
 	}
+}
+
+// elected reports whether a partition has a new leader or a new leader epoch.
+func elected(c state.Change) bool {
+	return c.Old.Leader != c.New.Leader || c.Old.LeaderEpoch != c.New.LeaderEpoch
 }
 
 // away begins a broker's absence. A leaders-moved disturbance that is open becomes it: the broker handed its leaders over before it went.
@@ -107,7 +110,7 @@ func (v *view) answers(e *history.Event, broker int32) {
 }
 
 // moved takes a change of a partition's leader or ISR. While a broker is away, or catches up, that is part of it.
-func (v *view) moved(e *history.Event, old, b *history.PartitionSeen) {
+func (v *view) moved(e *history.Event, c state.Change) {
 	if !v.watching || len(v.ours) > 0 {
 		return
 	}
@@ -122,9 +125,9 @@ func (v *view) moved(e *history.Event, old, b *history.PartitionSeen) {
 		d = v.start(e.Time)
 	}
 	d.changed, d.shown = e.Time, true
-	what := fmt.Sprintf("the ISR of %s-%d went from %v to %v", b.Topic, b.Partition, old.ISR, b.ISR)
-	if old.Leader != b.Leader || old.LeaderEpoch != b.LeaderEpoch {
-		what = fmt.Sprintf("the leader of %s-%d went from broker %d to %d", b.Topic, b.Partition, old.Leader, b.Leader)
+	what := fmt.Sprintf("the ISR of %s went from %v to %v", c.New.ID(), c.Old.ISR, c.New.ISR)
+	if elected(c) {
+		what = fmt.Sprintf("the leader of %s went from broker %d to %d", c.New.ID(), c.Old.Leader, c.New.Leader)
 	}
 	d.say(e.Time, "during", what)
 }
@@ -205,7 +208,8 @@ func (v *view) active() []history.Fault {
 
 // inSync reports whether a broker is in the ISR of every partition of which it has a replica.
 func (v *view) inSync(broker int32) bool {
-	return !slices.ContainsFunc(v.partitions, func(p *history.PartitionSeen) bool {
+	return !slices.ContainsFunc(v.Partitions, func(id history.TopicPartition) bool {
+		p := v.Of(id)
 		return p != nil && slices.Contains(p.Replicas, broker) && !slices.Contains(p.ISR, broker)
 	})
 }
@@ -218,21 +222,22 @@ func (v *view) lacks() string { return v.lacksBut(nil) }
 // lacksBut does not count what follows from these failed replicas.
 func (v *view) lacksBut(failed map[replica]bool) string {
 	for _, id := range v.brokers {
-		if v.silent[id] != nil {
+		if v.IsSilent(id) {
 			return fmt.Sprintf("broker %d does not answer", id)
 		}
 	}
-	for i, p := range v.partitions {
+	for _, partition := range v.Partitions {
+		p := v.Of(partition)
 		if p == nil {
-			return fmt.Sprintf("no broker knows %s-%d", v.topic, i)
+			return fmt.Sprintf("no broker knows %s", partition)
 		}
 		working := slices.DeleteFunc(slices.Clone(p.Replicas), func(id int32) bool { return failed[replica{p.Partition, id}] })
 		switch {
 		case len(working) == 0 && len(p.Replicas) > 0:
 		case p.Leader < 0:
-			return fmt.Sprintf("%s-%d has no leader", v.topic, i)
+			return fmt.Sprintf("%s has no leader", partition)
 		case len(p.ISR) < len(working):
-			return fmt.Sprintf("%s-%d has %d of %d replicas in sync", v.topic, i, len(p.ISR), len(p.Replicas))
+			return fmt.Sprintf("%s has %d of %d replicas in sync", partition, len(p.ISR), len(p.Replicas))
 		}
 	}
 	return ""
@@ -240,13 +245,17 @@ func (v *view) lacksBut(failed map[replica]bool) string {
 
 // unlisted reports whether the server lists no replicas, as Azure Event Hubs is said to.
 func (v *view) unlisted() bool {
-	return !slices.ContainsFunc(v.partitions, func(p *history.PartitionSeen) bool { return p == nil || len(p.Replicas) > 0 })
+	return !slices.ContainsFunc(v.Partitions, func(id history.TopicPartition) bool {
+		p := v.Of(id)
+		return p == nil || len(p.Replicas) > 0
+	})
 }
 
 // assigned is the replicas of each partition that are to be read, nil before all are known.
 func (v *view) assigned(unread map[replica]history.ObstacleKind) [][]int32 {
 	var out [][]int32
-	for _, p := range v.partitions {
+	for _, partition := range v.Partitions {
+		p := v.Of(partition)
 		if p == nil {
 			return nil
 		}

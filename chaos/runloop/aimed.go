@@ -209,7 +209,7 @@ func (a *aims) followStart(e *history.Event) {
 func (l *Loop) aimedNodes(st *step, s transition.Sighting) []int32 {
 	kind := st.plan.Kind
 	var candidates []int32
-	switch c := l.view.partitions[partition{s.Topic, s.Partition}]; {
+	switch c := l.view.Of(history.TopicPartition{Topic: s.Topic, Partition: s.Partition}); {
 	case moves(kind) && st.target.Role != scenario.TargetEventNode && st.target.Role != scenario.TargetEventLeader:
 		return l.movesOff(st)
 	case moves(kind) && len(l.faults.hitBy(moves)) > 0:
@@ -241,7 +241,7 @@ func (l *Loop) strikable(node int32, kind string) bool {
 	// A real node of the reference broker must run to bring such a fault about, and to confirm its
 	// end.
 	needsNode := func(kind string) bool { return chaos.KindOf(kind).Shimmed && !l.c.Simulated && !l.c.Outside }
-	if l.view.down[node] && (!l.aims.starting[node] || !chaos.StrikesStarting(kind) || needsNode(kind)) {
+	if l.view.IsDown(node) && (!l.aims.starting[node] || !chaos.StrikesStarting(kind) || needsNode(kind)) {
 		return false
 	}
 	return !slices.ContainsFunc(l.faults.open(), func(o step) bool {

@@ -29,8 +29,8 @@ type fake struct {
 	index      uint64 // of the newest raft entry
 	leader     int32
 	hit        map[int32]bool // killed, paused or partitioned
-	epochs     map[partition]*history.PartitionChange
-	logs       map[partition]int64
+	epochs     map[history.TopicPartition]*history.PartitionChange
+	logs       map[history.TopicPartition]int64
 	specs      map[int]chaos.Spec
 
 	invokes   []*history.Operation
@@ -66,8 +66,8 @@ func newFake(t *testing.T, s *scenario.Scenario, seed uint64) *fake {
 		t.Fatal(err)
 	}
 	return &fake{
-		t: t, loop: loop, s: s, now: start, hit: map[int32]bool{}, epochs: map[partition]*history.PartitionChange{},
-		logs: map[partition]int64{}, specs: map[int]chaos.Spec{}, busyNames: map[string]int{},
+		t: t, loop: loop, s: s, now: start, hit: map[int32]bool{}, epochs: map[history.TopicPartition]*history.PartitionChange{},
+		logs: map[history.TopicPartition]int64{}, specs: map[int]chaos.Spec{}, busyNames: map[string]int{},
 	}
 }
 
@@ -191,7 +191,7 @@ func (f *fake) reassign() {
 	}
 	for _, t := range f.s.Topics {
 		for p := range t.Partitions {
-			old := f.epochs[partition{t.Name, p}]
+			old := f.epochs[history.TopicPartition{Topic: t.Name, Partition: p}]
 			if old == nil {
 				continue
 			}
@@ -208,7 +208,7 @@ func (f *fake) reassign() {
 }
 
 func (f *fake) change(c history.PartitionChange) {
-	f.epochs[partition{c.Topic, c.Partition}] = &c
+	f.epochs[history.TopicPartition{Topic: c.Topic, Partition: c.Partition}] = &c
 	f.index++
 	for _, id := range f.alive() {
 		f.event(id, &history.Apply{Index: f.index, Outcome: history.Applied, Command: "set_partition_leader", Changes: []history.PartitionChange{c}})
@@ -222,7 +222,7 @@ func (f *fake) invoke(op *history.Operation) {
 	switch {
 	case op.Produce != nil:
 		delay += f.slow
-		c := f.epochs[partition{op.Produce.Topic, op.Produce.Partition}]
+		c := f.epochs[history.TopicPartition{Topic: op.Produce.Topic, Partition: op.Produce.Partition}]
 		if c == nil || f.hit[c.Leader] {
 			delay, outcome, errText = 3*second, history.Unknown, "timed out"
 		}
@@ -255,14 +255,14 @@ func (f *fake) invoke(op *history.Operation) {
 func (f *fake) answer(op *history.Operation) {
 	switch {
 	case op.Produce != nil:
-		p := partition{op.Produce.Topic, op.Produce.Partition}
+		p := history.TopicPartition{Topic: op.Produce.Topic, Partition: op.Produce.Partition}
 		for range op.Produce.Count {
 			op.Produce.Offsets = append(op.Produce.Offsets, f.logs[p])
 			f.logs[p]++
 		}
 	case op.Drain != nil:
 		d := op.Drain
-		end := f.logs[partition{d.Topic, d.Partition}]
+		end := f.logs[history.TopicPartition{Topic: d.Topic, Partition: d.Partition}]
 		d.To, d.LogEnd, d.High = min(d.From+1000, end), end, end
 		d.End = d.To == end
 	case op.Meta != nil && op.Meta.Owner == ownerSetup:
@@ -271,7 +271,7 @@ func (f *fake) answer(op *history.Operation) {
 }
 
 func (f *fake) topic(m *history.MetaOp) {
-	_, exists := f.epochs[partition{m.Name, 0}]
+	_, exists := f.epochs[history.TopicPartition{Topic: m.Name, Partition: 0}]
 	m.Exists = exists
 	if m.Kind != history.MetaCreate {
 		return
@@ -281,7 +281,7 @@ func (f *fake) topic(m *history.MetaOp) {
 		return
 	}
 	for p := range m.Partitions {
-		f.epochs[partition{m.Name, p}] = nil
+		f.epochs[history.TopicPartition{Topic: m.Name, Partition: p}] = nil
 	}
 	f.after(50*ms, func() {
 		for p := range m.Partitions {
@@ -321,7 +321,7 @@ func (f *fake) inject(spec chaos.Spec) {
 func (f *fake) follow(node int32) {
 	for _, t := range f.s.Topics {
 		for p := range t.Partitions {
-			if c := f.epochs[partition{t.Name, p}]; c != nil && c.Leader != node {
+			if c := f.epochs[history.TopicPartition{Topic: t.Name, Partition: p}]; c != nil && c.Leader != node {
 				f.event(node, &history.Partition{Topic: t.Name, Partition: p, Role: "follower", Leader: c.Leader, ISR: c.ISR, Cause: "boot"})
 			}
 		}

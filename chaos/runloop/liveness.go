@@ -10,6 +10,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 const (
@@ -31,7 +32,7 @@ type core struct {
 	fault  int // id of what keeps the others broken
 	result *history.Liveness
 	ops    int
-	writes []probe // by view.order
+	writes []probe // by view.Partitions
 	change probe   // of metadata
 }
 
@@ -63,7 +64,7 @@ func (l *Loop) endFaults() {
 	}})
 	l.faults.reached = len(l.faults.steps)
 	l.core.fault = id
-	l.core.writes = make([]probe, len(l.view.order))
+	l.core.writes = make([]probe, len(l.view.Partitions))
 	l.core.result = &history.Liveness{Core: slices.Clone(l.s.Liveness.Core), Others: plan.Kind, Bound: l.coreBound()}
 	l.inject(l.step(id), rest)
 }
@@ -109,7 +110,7 @@ func (l *Loop) advanceLiveness() {
 		l.askCore()
 		return
 	}
-	for i := range l.view.order {
+	for i := range l.view.Partitions {
 		if l.exempt(i) {
 			r.Exempt = append(r.Exempt, l.whyExempt(i))
 		}
@@ -148,23 +149,23 @@ func (l *Loop) healAllBut(keep *step) bool {
 // exempt reports whether the core alone need not serve a partition. It must if a member of the ISR
 // is in the core, and the core has as many replicas as acks=all needs.
 func (l *Loop) exempt(i int) bool {
-	p := l.view.order[i]
-	c := l.view.partitions[p]
-	need, have := l.coreReplicas(p.topic, c)
+	p := l.view.Partitions[i]
+	c := l.view.Of(p)
+	need, have := l.coreReplicas(p.Topic, c)
 	return need > have || c != nil && !slices.ContainsFunc(c.ISR, func(id int32) bool { return l.inCore(c, id) })
 }
 
 func (l *Loop) whyExempt(i int) string {
-	p := l.view.order[i]
-	c := l.view.partitions[p]
-	if need, have := l.coreReplicas(p.topic, c); need > have {
-		return fmt.Sprintf("%s-%d needs %d replicas in the ISR, and the core has %d", p.topic, p.id, need, have)
+	p := l.view.Partitions[i]
+	c := l.view.Of(p)
+	if need, have := l.coreReplicas(p.Topic, c); need > have {
+		return fmt.Sprintf("%s needs %d replicas in the ISR, and the core has %d", p, need, have)
 	}
-	return fmt.Sprintf("%s-%d has its ISR (%s) outside of the core", p.topic, p.id, scenario.NodesTarget(c.ISR))
+	return fmt.Sprintf("%s has its ISR (%s) outside of the core", p, scenario.NodesTarget(c.ISR))
 }
 
 // coreReplicas is how many replicas of a partition acks=all needs, and how many the core has.
-func (l *Loop) coreReplicas(topic string, c *history.PartitionChange) (need, have int) {
+func (l *Loop) coreReplicas(topic string, c *state.Partition) (need, have int) {
 	need = 1
 	for i := range l.s.Topics {
 		if t := &l.s.Topics[i]; t.Name == topic {
@@ -181,7 +182,7 @@ func (l *Loop) coreReplicas(topic string, c *history.PartitionChange) (need, hav
 
 // inCore reports whether a node is of the core and holds a replica of a partition. All of the core
 // do, while that is not known.
-func (l *Loop) inCore(c *history.PartitionChange, id int32) bool {
+func (l *Loop) inCore(c *state.Partition, id int32) bool {
 	return slices.Contains(l.s.Liveness.Core, id) && (c == nil || slices.Contains(c.Replicas, id))
 }
 
@@ -201,21 +202,21 @@ func (l *Loop) coreLacks(enough int) (lacks []string) {
 	if c := &l.core.change; !c.done {
 		add("no change of metadata was completed%s", c.why())
 	}
-	for i, p := range l.view.order {
+	for i, p := range l.view.Partitions {
 		if len(lacks) >= enough {
 			break
 		}
 		if l.exempt(i) {
 			continue
 		}
-		c, w := l.view.partitions[p], &l.core.writes[i]
+		c, w := l.view.Of(p), &l.core.writes[i]
 		switch {
 		case c == nil || !slices.Contains(core, c.Leader):
-			add("%s-%d has no leader in the core", p.topic, p.id)
+			add("%s has no leader in the core", p)
 		case slices.ContainsFunc(core, func(id int32) bool { return l.inCore(c, id) && !slices.Contains(c.ISR, id) }):
-			add("not all of the core is in the ISR of %s-%d (%s)", p.topic, p.id, scenario.NodesTarget(c.ISR))
+			add("not all of the core is in the ISR of %s (%s)", p, scenario.NodesTarget(c.ISR))
 		case !w.done:
-			add("no write to %s-%d was acknowledged%s", p.topic, p.id, w.why())
+			add("no write to %s was acknowledged%s", p, w.why())
 		}
 	}
 	return lacks
@@ -255,14 +256,14 @@ func (l *Loop) askCore() {
 			Kind: history.MetaWrite, Name: l.s.Topics[0].Name, Owner: ownerCore, Config: coreConfig, Value: strconv.Itoa(firstCoreConfig + n),
 		}
 	})
-	for i, p := range l.view.order {
+	for i, p := range l.view.Partitions {
 		if l.exempt(i) {
 			continue
 		}
 		w := &l.core.writes[i]
 		ask(w, func(op *history.Operation) {
 			op.Produce = &history.ProduceOp{
-				Topic: p.topic, Partition: p.id, Producer: coreProducer, Incarnation: 1, FirstSeq: uint64(w.asked), Count: 1, Acked: -1, Acks: -1,
+				Topic: p.Topic, Partition: p.Partition, Producer: coreProducer, Incarnation: 1, FirstSeq: uint64(w.asked), Count: 1, Acked: -1, Acks: -1,
 			}
 		})
 	}

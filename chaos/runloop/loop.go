@@ -151,7 +151,7 @@ func New(c Config) (*Loop, error) {
 	}
 	l := &Loop{c: c, s: c.Scenario, rand: gen.NewRand(c.Seed), now: c.Start, scheduled: c.Scenario.ScheduleLength()}
 	l.view = newView(c.Scenario)
-	l.view.anyTopic = c.Endless
+	l.view.AllTopics = c.Endless
 	l.view.raftUnseen = c.Server != nil && !slices.Contains(c.Server.Logged, "leader")
 	l.view.gateway = c.Server != nil && c.Server.Gateway
 	l.run = loop.Start(l.now, vocabulary, l.newFinalRead())
@@ -246,7 +246,7 @@ func (l *Loop) assigned(t scenario.Topic) [][]int32 {
 	}
 	var out [][]int32
 	for p := range t.Partitions {
-		c := l.view.partitions[partition{t.Name, p}]
+		c := l.view.Of(history.TopicPartition{Topic: t.Name, Partition: p})
 		if c == nil { // the topics are not there yet
 			return nil
 		}
@@ -315,14 +315,14 @@ func (l *Loop) eventSeen(e *history.Event) {
 	if b, ok := e.Body.(*history.LogLine); ok {
 		l.logLine(b)
 	}
-	if b, ok := e.Body.(*history.BrokerSeen); ok && !l.c.Simulated { // whose stored runs must repeat
-		l.view.polled(b)
-	}
 	l.seeCrash(e)
 	if l.situations != nil {
 		l.situations.Event(e)
 	}
 	seen := l.view.event(e)
+	if l.c.Simulated { // its stored runs did not wait for silent brokers, and must repeat
+		l.view.Silent = nil
+	}
 	// A line may be read after its phase has ended, so its own time decides. Coverage counts in the
 	// same way.
 	if seen.intervalCheck && l.loadFrom != 0 && e.Time > l.loadFrom && (l.loadTo == 0 || e.Time <= l.loadTo) {

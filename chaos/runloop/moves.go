@@ -7,6 +7,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 func moves(kind string) bool { return chaos.Does(kind, chaos.Moving) }
@@ -37,9 +38,9 @@ func (l *Loop) leaveOut(st *step, why error) {
 
 // unhealthy says what keeps a cluster whose nodes all answer from being healthy.
 func (v *view) unhealthy() string {
-	for _, p := range v.order {
-		if c := v.partitions[p]; c != nil && c.Moving() {
-			return fmt.Sprintf("the reassignment of %s-%d has not completed", p.topic, p.id)
+	for _, p := range v.Partitions {
+		if c := v.Of(p); c != nil && c.Moving() {
+			return fmt.Sprintf("the reassignment of %s has not completed", p)
 		}
 	}
 	return "not every record partition has its whole ISR"
@@ -48,7 +49,7 @@ func (v *view) unhealthy() string {
 // everywhere reports whether each partition of a topic has a replica on every node now.
 func (v *view) everywhere(t scenario.Topic) bool {
 	for p := range t.Partitions {
-		if c := v.partitions[partition{t.Name, p}]; c != nil && len(c.Replicas) < v.nodes {
+		if c := v.Of(history.TopicPartition{Topic: t.Name, Partition: p}); c != nil && len(c.Replicas) < v.nodes {
 			return false
 		}
 	}
@@ -56,4 +57,4 @@ func (v *view) everywhere(t scenario.Topic) bool {
 }
 
 // inSync reports whether a partition is at rest, with all its replicas in the ISR.
-func inSync(c *history.PartitionChange) bool { return len(c.ISR) >= len(c.Replicas) && !c.Moving() }
+func inSync(c *state.Partition) bool { return !c.UnderReplicated() && !c.Moving() }

@@ -86,7 +86,7 @@ func (l *Loop) awaitedFault(least int64) (what string) {
 		case st.state == injecting && l.now >= f.Asked+least:
 			return fmt.Sprintf("the effect of fault %d", f.ID)
 		case st.state == healing && l.now >= f.HealAsked+least:
-			if down := slices.IndexFunc(f.Nodes, func(id int32) bool { return int(id) < len(l.view.down) && l.view.down[id] }); down >= 0 {
+			if down := slices.IndexFunc(f.Nodes, l.view.IsDown); down >= 0 {
 				return fmt.Sprintf("n%d to start", f.Nodes[down])
 			}
 			return fmt.Sprintf("fault %d to be healed", f.ID)
@@ -117,20 +117,20 @@ func (l *Loop) awaitedBefore(st *step) string {
 // awaitedHealth names the first thing that keeps the cluster from being healthy.
 func (l *Loop) awaitedHealth() string {
 	v := &l.view
-	switch down := slices.Index(v.down, true); {
-	case down >= 0:
+	switch down := v.firstDown(); {
+	case down != 0:
 		return fmt.Sprintf("n%d to start", down)
 	case v.leader == 0 && !v.raftUnseen:
 		return "a raft leader"
-	case len(v.mute) > 0:
-		return "a response of " + l.silentWords([]string{fmt.Sprint("n", v.mute[0])})
+	case len(v.Silent) > 0:
+		return "a response of " + l.silentWords([]string{fmt.Sprint("n", v.Silent[0])})
 	case !v.led():
 		return "a leader of " + l.leaderless()
 	}
-	for _, p := range v.order {
-		c := v.partitions[p]
+	for _, p := range v.Partitions {
+		c := v.Of(p)
 		if out := slices.IndexFunc(c.Replicas, func(id int32) bool { return !slices.Contains(c.ISR, id) }); out >= 0 {
-			return fmt.Sprintf("n%d to join the ISR of %s-%d", c.Replicas[out], p.topic, p.id)
+			return fmt.Sprintf("n%d to join the ISR of %s", c.Replicas[out], p)
 		}
 	}
 	return "a reassignment to complete"

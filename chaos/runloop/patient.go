@@ -70,13 +70,13 @@ func (l *Loop) lastCopy(kind string) int32 {
 	if !l.patient() || !l.destroys(kind) {
 		return 0
 	}
-	for _, p := range l.view.order {
-		c := l.view.partitions[p]
+	for _, p := range l.view.Partitions {
+		c := l.view.Of(p)
 		if c == nil || len(c.Replicas) < 2 {
 			continue
 		}
 		hit := l.faults.hit()
-		safe := slices.DeleteFunc(slices.Clone(c.ISR), func(id int32) bool { return l.view.down[id] || slices.Contains(hit, id) })
+		safe := slices.DeleteFunc(slices.Clone(c.ISR), func(id int32) bool { return l.view.IsDown(id) || slices.Contains(hit, id) })
 		if len(safe) == 1 {
 			return safe[0]
 		}

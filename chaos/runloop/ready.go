@@ -95,9 +95,9 @@ func (l *Loop) setupWords() string {
 
 // leaderless names a record partition without a leader.
 func (l *Loop) leaderless() string {
-	for _, p := range l.view.order {
+	for _, p := range l.view.Partitions {
 		if !l.view.hasLeader(p) {
-			return fmt.Sprintf("%s-%d", p.topic, p.id)
+			return p.String()
 		}
 	}
 	return "each record partition"

@@ -74,7 +74,7 @@ func TestOnlyLaggingReplicasAreLeftUnjudgedAtTheEnd(t *testing.T) {
 	}{{1, 0, ""}, {1, 2, "no answer from n2"}, {-1, 0, "no leader is named for orders-0"}} {
 		l, _ := starting(t, 0, 3)
 		l.c.Server.Failover, l.c.Server.RequestTimeout = second, second
-		l.view.answered(&history.PartitionSeen{Topic: "orders", Leader: c.leader, ISR: []int32{1}, Replicas: []int32{1, 2, 3}})
+		l.view.event(&history.Event{Body: &history.PartitionSeen{Topic: "orders", Leader: c.leader, ISR: []int32{1}, Replicas: []int32{1, 2, 3}}})
 		l.run.Enter(PhaseRecover, l.now)
 		l.now += l.recoverBound()
 		for id := int32(1); id <= 3; id++ {

@@ -35,7 +35,7 @@ func (v *view) choose(t scenario.Target, kind string, hit []int32, rand *gen.Ran
 			candidates = []int32{id}
 		}
 	case "leader":
-		if c := v.partitions[partition{t.Topic, t.Partition}]; c != nil {
+		if c := v.Of(history.TopicPartition{Topic: t.Topic, Partition: t.Partition}); c != nil {
 			candidates = []int32{c.Leader}
 		}
 	case "node":
@@ -44,9 +44,9 @@ func (v *view) choose(t scenario.Target, kind string, hit []int32, rand *gen.Ran
 		candidates = slices.Clone(t.Nodes)
 	}
 	up := v.up()
-	for id := v.nodes + 1; id < len(v.down); id++ {
-		if !v.down[id] && chaos.HitsControllers(kind) {
-			up = append(up, int32(id))
+	for id := int32(v.nodes + 1); int(id) <= v.nodes+v.controllers; id++ {
+		if !v.IsDown(id) && chaos.HitsControllers(kind) {
+			up = append(up, id)
 		}
 	}
 	candidates = slices.DeleteFunc(candidates, func(id int32) bool { return !slices.Contains(up, id) || slices.Contains(hit, id) })

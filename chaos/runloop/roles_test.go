@@ -12,7 +12,7 @@ import (
 
 func TestTargetsWhereTopicsComeAndGo(t *testing.T) {
 	v, rand := newView(&scenario.Scenario{Nodes: 3}), gen.NewRand(1)
-	v.anyTopic = true
+	v.AllTopics = true
 	at := func(node int32, b history.Body) { v.event(&history.Event{Node: node, Boot: 1, Body: b}) }
 	resolve := func(target string, hit ...int32) []int32 {
 		t.Helper()
@@ -54,11 +54,11 @@ func TestTargetsWhereTopicsComeAndGo(t *testing.T) {
 	}
 
 	v.event(&history.Event{Body: &history.Exit{Of: 1}})
-	if got := resolve("leader(a-0)"); got != nil || !v.down[1] || v.down[2] {
-		t.Errorf("leader(a-0) is %v, down %v, want none and n1 down", got, v.down[1])
+	if got := resolve("leader(a-0)"); got != nil || !v.IsDown(1) || v.IsDown(2) {
+		t.Errorf("leader(a-0) is %v, down %v, want none and n1 down", got, v.IsDown(1))
 	}
 	at(1, &history.Started{})
-	if v.down[1] {
+	if v.IsDown(1) {
 		t.Error("n1 is down after it has started again")
 	}
 }

@@ -129,7 +129,7 @@ func TestTargets(t *testing.T) {
 // one, and is recorded as given up if none comes.
 func TestTargetThatIsNotThere(t *testing.T) {
 	lone := func(f *fake) {
-		for _, p := range f.loop.view.order {
+		for _, p := range f.loop.view.Partitions {
 			c := *f.epochs[p]
 			c.Leader, c.PartitionEpoch = 1, c.PartitionEpoch+1
 			f.change(c)
@@ -172,7 +172,7 @@ func TestWaitsForTheClusterToBeWhole(t *testing.T) {
 			case f.loop.loadFrom == 0:
 			case !short && since > 5*time.Second:
 				short = true
-				c := *f.epochs[partition{"orders", 0}]
+				c := *f.epochs[history.TopicPartition{Topic: "orders", Partition: 0}]
 				c.ISR, c.PartitionEpoch = []int32{1, 2}, c.PartitionEpoch+1
 				f.change(c)
 			case short && mended == 0 && since > 6*time.Second+mends:

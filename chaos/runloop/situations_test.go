@@ -29,7 +29,7 @@ faults:
 	s.SessionTimeout = session
 	f := newFake(t, s, 1)
 	f.deaf = func(_ int64, op *history.Operation) bool { // acks=all waits for the dead until they leave the ISR
-		return op.Produce != nil && slices.ContainsFunc(f.epochs[partition{"orders", op.Produce.Partition}].ISR, func(id int32) bool { return f.hit[id] })
+		return op.Produce != nil && slices.ContainsFunc(f.epochs[history.TopicPartition{Topic: "orders", Partition: op.Produce.Partition}].ISR, func(id int32) bool { return f.hit[id] })
 	}
 	return f
 }

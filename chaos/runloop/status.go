@@ -75,7 +75,7 @@ func (l *Loop) Status() Status {
 		}
 	}
 	for _, id := range l.nodes() {
-		s.Nodes = append(s.Nodes, NodeStatus{ID: id, Down: l.view.down[id], Role: l.view.roleOf(id)})
+		s.Nodes = append(s.Nodes, NodeStatus{ID: id, Down: l.view.IsDown(id), Role: l.view.roleOf(id)})
 	}
 	s.Left, s.Overdue = l.outlook()
 	return s

@@ -6,38 +6,27 @@ import (
 	"soak/chaos/internal/loop"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/kafka/state"
 	"soak/internal/transition"
 )
 
 // view is what the loop knows of the cluster, from events and from what actors were answered.
 type view struct {
+	*state.Cluster // of the record topics
+
 	nodes       int
 	controllers int    // of their own, whose ids follow
 	term        uint64 // highest seen in any event
 	leader      int32  // raft leader of the highest term that had one; 0 if it is known to lead no more
 	leaderTerm  uint64
-	down        []bool // by node id: exited and not started again
-	partitions  map[partition]*history.PartitionChange
-	order       []partition // of the record topics, fixed
-	topics      uint64      // raft index of the newest creation or deletion of a topic
+	topics      uint64 // raft index of the newest creation or deletion of a topic
 
 	coordinators loop.Coordinators
 
 	raftUnseen bool // the server does not log who leads raft
 	gateway    bool // it leads all partitions, as history.GatewayNode
 
-	// mute are the brokers whose last poll had no response. What they said before may be stale.
-	mute []int32
-
 	seenOf map[string]int32 // how many partitions brokers have named of each record topic
-
-	anyTopic bool   // partitions and order are those of all topics, which come and go
-	applied  uint64 // then: raft index of the last entry that was counted
-}
-
-type partition struct {
-	topic string
-	id    int32
 }
 
 // seen is what an event meant, for counting and triggers.
@@ -71,14 +60,18 @@ func (s seen) is(when string) bool {
 }
 
 func newView(s *scenario.Scenario) view {
-	v := view{nodes: s.Nodes, controllers: s.Controllers, down: make([]bool, s.Nodes+s.Controllers+1), partitions: map[partition]*history.PartitionChange{}}
+	var partitions []history.TopicPartition
 	for _, t := range s.Topics {
 		for p := range t.Partitions {
-			v.order = append(v.order, partition{t.Name, p})
-			v.partitions[partition{t.Name, p}] = nil
+			partitions = append(partitions, history.TopicPartition{Topic: t.Name, Partition: p})
 		}
 	}
-	return v
+	return view{
+		Cluster:     state.NewCluster(partitions),
+		nodes:       s.Nodes,
+		controllers: s.Controllers,
+		seenOf:      map[string]int32{},
+	}
 }
 
 // Concerns reports whether an event changes what the loop knows, or may fire a fault. A caller need
@@ -100,11 +93,9 @@ func (l *Loop) Concerns(e *history.Event) bool {
 
 func (v *view) event(e *history.Event) seen {
 	v.term = max(v.term, e.Term())
+	isrShrunk := slices.ContainsFunc(v.Read(e), state.Change.ShrinksISR)
 	switch b := e.Body.(type) {
-	case *history.Started:
-		v.setDown(e.Node, false)
 	case *history.Exit:
-		v.setDown(b.Of, true)
 		if v.leader == b.Of {
 			v.leader = 0
 		}
@@ -113,17 +104,18 @@ func (v *view) event(e *history.Event) seen {
 	case *history.LeaderCheck:
 		if b.Role == history.RoleLeader && b.Term == v.term {
 			s := seen{leaderCheck: true, intervalCheck: b.Cause == history.CauseInterval}
-			if n := int(e.Node); n > 0 && n < len(v.down) && !v.down[n] {
+			if !v.IsDown(e.Node) {
 				s.leaderChanged = v.lead(e.Node, b.Term) // the event of its election may have been lost
 			}
 			return s
 		}
 	case *history.Apply:
-		s := seen{isrShrunk: v.apply(b)}
+		s := seen{isrShrunk: isrShrunk && !v.AllTopics}
 		s.topicCreated, s.topicDeleted = v.topicChange(b)
 		return s
 	case *history.PartitionSeen:
-		return seen{isrShrunk: v.answered(b)}
+		v.seenOf[b.Topic] = max(v.seenOf[b.Topic], b.Partition+1)
+		return seen{isrShrunk: isrShrunk}
 	case *history.Partition:
 		return seen{catchingUp: v.catchingUp(e.Node, b)}
 	}
@@ -150,14 +142,18 @@ func (v *view) topicChange(b *history.Apply) (created, deleted bool) {
 // not. Nodes report each replica at the beginning of a boot. The first boots are over before any
 // fault waits.
 func (v *view) catchingUp(node int32, b *history.Partition) bool {
-	_, ours := v.partitions[partition{b.Topic, b.Partition}]
+	ours := v.Follows(history.TopicPartition{Topic: b.Topic, Partition: b.Partition})
 	return ours && b.Cause == "boot" && b.Role == "follower" && !slices.Contains(b.ISR, node)
 }
 
-func (v *view) setDown(node int32, down bool) {
-	if node >= 1 && int(node) < len(v.down) {
-		v.down[node] = down
+// firstDown is the lowest node or controller that is down, 0 if all run.
+func (v *view) firstDown() int32 {
+	for id := int32(1); int(id) <= v.nodes+v.controllers; id++ {
+		if v.IsDown(id) {
+			return id
+		}
 	}
+	return 0
 }
 
 // role reports whether another node became raft leader.
@@ -182,89 +178,15 @@ func (v *view) lead(node int32, term uint64) bool {
 	return changed
 }
 
-// apply keeps the newest state of each record partition and reports whether an ISR lost a member. Every node applies
-// every entry, and after a restart applies old ones again: the partition epoch tells new from old.
-func (v *view) apply(b *history.Apply) (shrunk bool) {
-	if v.anyTopic {
-		v.follow(b)
-		return false
-	}
-	if b.Outcome != history.Applied {
-		return false
-	}
-	for i := range b.Changes {
-		c := &b.Changes[i]
-		key := partition{c.Topic, c.Partition}
-		old, ours := v.partitions[key]
-		if !ours || old != nil && c.PartitionEpoch <= old.PartitionEpoch {
-			continue
-		}
-		shrunk = shrunk || old != nil && len(c.ISR) < len(old.ISR)
-		v.partitions[key] = new(*c)
-	}
-	return shrunk
-}
-
-// answered takes what brokers answer of a record partition, and reports whether its ISR lost a member.
-func (v *view) answered(b *history.PartitionSeen) (shrunk bool) {
-	if v.seenOf == nil {
-		v.seenOf = map[string]int32{}
-	}
-	v.seenOf[b.Topic] = max(v.seenOf[b.Topic], b.Partition+1)
-	key := partition{b.Topic, b.Partition}
-	old, ours := v.partitions[key]
-	if !ours {
-		return false
-	}
-	v.partitions[key] = &history.PartitionChange{
-		Topic: b.Topic, Partition: b.Partition, Leader: b.Leader, LeaderEpoch: b.LeaderEpoch, ISR: b.ISR, Replicas: b.Replicas,
-	}
-	return old != nil && len(b.ISR) < len(old.ISR)
-}
-
-func (v *view) polled(b *history.BrokerSeen) {
-	if v.mute = slices.DeleteFunc(v.mute, func(id int32) bool { return id == b.Of }); !b.Answers {
-		v.mute = append(v.mute, b.Of)
-	}
-}
-
-// maxPartitions bounds what is kept of topics that no scenario limits.
-const maxPartitions = 100_000
-
-// follow keeps the newest state of every partition. Every node applies every entry, and some of them
-// again after a start: each index counts once.
-func (v *view) follow(b *history.Apply) {
-	if b.Index <= v.applied {
-		return
-	}
-	v.applied = b.Index
-	for i := range b.Changes {
-		c := &b.Changes[i]
-		key := partition{c.Topic, c.Partition}
-		_, known := v.partitions[key]
-		switch {
-		case b.Outcome != history.Applied:
-		case c.Gone:
-			delete(v.partitions, key)
-			v.order = slices.DeleteFunc(v.order, func(p partition) bool { return p == key })
-		case known || len(v.partitions) < maxPartitions:
-			if !known {
-				v.order = append(v.order, key)
-			}
-			v.partitions[key] = c
-		}
-	}
-}
-
 // hasLeader reports whether a broker that exists leads a partition.
-func (v *view) hasLeader(p partition) bool {
-	c := v.partitions[p]
+func (v *view) hasLeader(p history.TopicPartition) bool {
+	c := v.Of(p)
 	return c != nil && (c.Leader >= 1 && int(c.Leader) <= v.nodes || v.gateway && c.Leader == history.GatewayNode)
 }
 
 // led reports whether every record partition has a leader.
 func (v *view) led() bool {
-	for _, p := range v.order {
+	for _, p := range v.Partitions {
 		if !v.hasLeader(p) {
 			return false
 		}
@@ -275,11 +197,11 @@ func (v *view) led() bool {
 // whole reports whether the cluster is healthy: all nodes up, a raft leader, and every record
 // partition led, with all its replicas in the ISR.
 func (v *view) whole() bool {
-	if v.leader == 0 && !v.raftUnseen || slices.Contains(v.down, true) || len(v.mute) > 0 || !v.led() {
+	if v.leader == 0 && !v.raftUnseen || v.firstDown() != 0 || len(v.Silent) > 0 || !v.led() {
 		return false
 	}
-	for _, p := range v.order {
-		if !inSync(v.partitions[p]) {
+	for _, p := range v.Partitions {
+		if !inSync(v.Of(p)) {
 			return false
 		}
 	}
@@ -289,8 +211,8 @@ func (v *view) whole() bool {
 // leaders is the nodes that lead a record partition, ascending.
 func (v *view) leaders() []int32 {
 	var ids []int32
-	for _, p := range v.order {
-		if c := v.partitions[p]; c != nil && c.Leader > 0 && !slices.Contains(ids, c.Leader) {
+	for _, p := range v.Partitions {
+		if c := v.Of(p); c != nil && c.Leader > 0 && !slices.Contains(ids, c.Leader) {
 			ids = append(ids, c.Leader)
 		}
 	}
@@ -300,13 +222,7 @@ func (v *view) leaders() []int32 {
 
 // up is the nodes that run, ascending.
 func (v *view) up() []int32 {
-	var ids []int32
-	for id := int32(1); int(id) <= v.nodes; id++ {
-		if !v.down[id] {
-			ids = append(ids, id)
-		}
-	}
-	return ids
+	return slices.DeleteFunc(v.all(), v.IsDown)
 }
 
 // followers is the running nodes that are not the raft leader; none while no leader is known.

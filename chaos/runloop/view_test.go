@@ -96,7 +96,7 @@ func TestViewKeepsTheNewestEpoch(t *testing.T) {
 	if apply(0, 1, 1, 2, 3) || apply(1, 2, 2, 3) {
 		t.Error("an old entry applied again shrank an ISR")
 	}
-	if c := v.partitions[partition{"orders", 0}]; c.Leader != 2 || len(c.ISR) != 2 {
+	if c := v.Of(history.TopicPartition{Topic: "orders", Partition: 0}); c.Leader != 2 || len(c.ISR) != 2 {
 		t.Errorf("the newest state is %+v", c)
 	}
 	if v.led() {

@@ -29,7 +29,7 @@ const (
 
 // mostEvents is how many events the run may have recorded by now.
 func (l *Loop) mostEvents() int64 {
-	each := eventsOfNode + eventsOfPartition*len(l.view.order) + eventsOfMetadataOp*l.s.Workloads.Metadata.Rate
+	each := eventsOfNode + eventsOfPartition*len(l.view.Partitions) + eventsOfMetadataOp*l.s.Workloads.Metadata.Rate
 	return eventsAtOnce + int64(l.s.Nodes*each)*((l.now-l.c.Start)/second)
 }
 

@@ -155,7 +155,7 @@ func (t *Timeline) elected(s survivor, w window) (outcome string, decided bool) 
 		return "none was elected", t.Bounds.Silence > 0 && w.length() >= int64(t.Bounds.Silence)
 	case now.leader < 0:
 		return "none was elected", w.to-max(w.from, now.since) >= int64(electionGrace)
-	case t.applied == 0 && now.since < s.others[0].Effective: // no poll has had a response since
+	case t.reader.Newest == 0 && now.since < s.others[0].Effective: // no poll has had a response since
 		return "", false
 	default:
 		return fmt.Sprintf("n%d was elected", now.leader), true

@@ -182,7 +182,7 @@ func TestOnlyABrokerThatExistsTakesOver(t *testing.T) {
 func TestALeaderOfBeforeTheFaultsWasNotElected(t *testing.T) {
 	for named, want := range map[int64]bool{5: false, 40: true} {
 		s := newScript()
-		s.applied = 0 // its brokers are polled
+		s.reader.Newest = 0 // its brokers are polled
 		s.lastDies(50)
 		s.Event(&history.Event{Time: at(named), Body: &history.PartitionSeen{Topic: "orders", Leader: 2, Replicas: []int32{1, 2, 3}}})
 		if sentence, got := s.staleReplicaFirst(s.Faults[1]); got != want {

@@ -9,6 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // Timeline is what situations are recognised by. All times are Unix ns.
@@ -28,10 +29,10 @@ type Timeline struct {
 	// Writes are the completed writes to a partition, in any order.
 	Writes func(Partition) iter.Seq[*history.Operation]
 
-	states    map[Partition][]state
+	states    map[Partition][]leadership
 	elections []election
 	topics    topics
-	applied   uint64 // raft index of the newest entry
+	reader    state.Reader
 }
 
 // Partition is one of a record topic.
@@ -42,8 +43,8 @@ type Partition struct {
 
 func (p Partition) String() string { return fmt.Sprintf("%s-%d", p.Topic, p.Number) }
 
-// state is a partition's leader from a time on.
-type state struct {
+// leadership is a partition's leader from a time on.
+type leadership struct {
 	since    int64
 	leader   int32 // negative: none
 	replicas []int32
@@ -63,36 +64,37 @@ func (t *Timeline) Event(e *history.Event) {
 		if b.Role == history.RoleLeader {
 			t.elections = append(t.elections, election{e.Time, e.Node})
 		}
-	case *history.PartitionSeen:
-		leader := b.Leader
-		if leader < 1 || int(leader) > t.Nodes { // some servers name a broker that does not exist
-			leader = -1
-		}
-		t.change(Partition{b.Topic, b.Partition}, state{since: e.Time, leader: leader, replicas: b.Replicas}, b.ISR)
 	case *history.Apply:
-		if b.Outcome != history.Applied || b.Index <= t.applied {
+		if b.Outcome != history.Applied { // another node may yet apply it
 			return
 		}
-		t.applied = b.Index
-		for i := range b.Changes {
-			c := &b.Changes[i]
-			t.change(Partition{c.Topic, c.Partition}, state{since: e.Time, leader: c.Leader, replicas: c.Replicas}, c.ISR)
-			t.topics.change(e.Time, c)
+	}
+	states, _ := t.reader.Read(e)
+	for _, next := range states {
+		t.change(next)
+		if next.Poll == nil {
+			t.topics.change(e.Time, next.PartitionChange)
 		}
 	}
 }
 
-func (t *Timeline) change(p Partition, s state, isr []int32) {
+// change takes the next state of a record partition, if its leader or its replicas differ.
+func (t *Timeline) change(next state.Partition) {
+	p := Partition{next.Topic, next.Partition}
 	if !slices.ContainsFunc(t.Topics, func(topic history.TopicInfo) bool { return topic.Name == p.Topic }) {
 		return
 	}
 	if t.states == nil {
-		t.states = map[Partition][]state{}
+		t.states = map[Partition][]leadership{}
+	}
+	s := leadership{since: next.Time, leader: next.Leader, replicas: next.Replicas}
+	if next.Poll != nil && (s.leader < 1 || int(s.leader) > t.Nodes) {
+		s.leader = -1 // some servers name a broker that does not exist
 	}
 	old := t.states[p]
 	n := len(old)
 	if n > 0 && len(old[n-1].replicas) > 0 {
-		s.added = old[n-1].adding(s.replicas, isr)
+		s.added = old[n-1].adding(s.replicas, next.ISR)
 	}
 	if n == 0 || old[n-1].leader != s.leader || !slices.Equal(old[n-1].replicas, s.replicas) || !slices.Equal(old[n-1].added, s.added) {
 		t.states[p] = append(old, s)
@@ -100,13 +102,13 @@ func (t *Timeline) change(p Partition, s state, isr []int32) {
 }
 
 // stateAt has no leader and no replicas before the partition was created.
-func (t *Timeline) stateAt(p Partition, at int64) state {
+func (t *Timeline) stateAt(p Partition, at int64) leadership {
 	for _, s := range slices.Backward(t.states[p]) {
 		if s.since <= at {
 			return s
 		}
 	}
-	return state{leader: -1}
+	return leadership{leader: -1}
 }
 
 // window is a period of time, both ends included.

@@ -4,12 +4,8 @@ import (
 	"slices"
 
 	"soak/history"
+	"soak/internal/kafka/state"
 )
-
-type partitionID struct {
-	topic  string
-	number int32
-}
 
 // partition is the recent past of a record partition, or of a coordinator's.
 type partition struct {
@@ -21,12 +17,12 @@ type partition struct {
 }
 
 // change takes a partition's next state.
-func (w *Watcher) change(c *history.PartitionChange) {
-	coordinates := slices.Contains(coordinatorTopics, c.Topic)
+func (w *Watcher) change(c state.Partition) {
+	coordinates := c.Topic == state.OffsetsTopic || c.Topic == state.TransactionsTopic
 	if !coordinates && !slices.Contains(w.topics, c.Topic) {
 		return
 	}
-	id := partitionID{c.Topic, c.Partition}
+	id := c.ID()
 	p := w.partitions[id]
 	if p == nil {
 		w.partitions[id] = &partition{isr: c.ISR, leader: c.Leader}

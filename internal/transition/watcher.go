@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // A node creates or deletes replicas "at once" if it is so many within so long. The load makes
@@ -17,9 +18,6 @@ const (
 	several = 3
 	atOnce  = int64(200 * time.Millisecond)
 )
-
-// coordinatorTopics hold the state of groups and of transactions.
-var coordinatorTopics = []string{"__consumer_offsets", "__transaction_state"}
 
 // Sighting is a transition that has just come.
 type Sighting struct {
@@ -44,9 +42,9 @@ type Watcher struct {
 	topics []string        // the record topics
 	server *history.Server // nil for the reference broker
 
-	partitions map[partitionID]*partition
-	applied    uint64           // raft index of the newest entry
-	appliedBy  map[int32]uint64 // the same by node: after a restart it applies old ones again
+	partitions map[history.TopicPartition]*partition
+	reader     state.Reader
+	appliedBy  map[int32]uint64 // the newest entry of each node: after a restart it applies old ones again
 	raftTerm   uint64
 	raftLeader int32
 	bursts     map[burstID]*burst
@@ -70,7 +68,7 @@ type burst struct {
 func NewWatcher(topics []string, server *history.Server) *Watcher {
 	return &Watcher{
 		topics: topics, server: server,
-		partitions: map[partitionID]*partition{}, appliedBy: map[int32]uint64{}, bursts: map[burstID]*burst{},
+		partitions: map[history.TopicPartition]*partition{}, appliedBy: map[int32]uint64{}, bursts: map[burstID]*burst{},
 	}
 }
 
@@ -107,9 +105,9 @@ func (w *Watcher) See(now int64, e *history.Event) []Sighting {
 			w.infer(Sighting{Name: name, Node: e.Node, Topic: b.Topic, Partition: b.Partition})
 		}
 	case *history.PartitionSeen:
-		w.change(&history.PartitionChange{Topic: b.Topic, Partition: b.Partition, Leader: b.Leader, ISR: b.ISR, Replicas: b.Replicas})
+		w.change(state.Polled(b, e.Time))
 	case *history.Apply:
-		w.apply(e.Node, b)
+		w.apply(e, b)
 	}
 	return w.found
 }
@@ -179,7 +177,8 @@ func (w *Watcher) snapshot(node int32, b *history.Snapshot) {
 
 // apply takes a raft entry. Every node reports it, and the first report counts for the cluster.
 // Node 0 has read it from a metadata log.
-func (w *Watcher) apply(node int32, b *history.Apply) {
+func (w *Watcher) apply(e *history.Event, b *history.Apply) {
+	node := e.Node
 	if b.Outcome != history.Applied {
 		return
 	}
@@ -187,10 +186,10 @@ func (w *Watcher) apply(node int32, b *history.Apply) {
 		w.appliedBy[node] = b.Index
 		w.replicas(node, b)
 	}
-	if b.Index <= w.applied {
+	states, fresh := w.reader.Read(e)
+	if !fresh {
 		return
 	}
-	w.applied = b.Index
 	switch {
 	case b.Command == "register_broker":
 		if id, err := strconv.ParseInt(strings.TrimPrefix(b.Key, "broker-"), 10, 32); err == nil {
@@ -201,8 +200,8 @@ func (w *Watcher) apply(node int32, b *history.Apply) {
 	case b.Command == "delete_topic" && len(b.Changes) > 0:
 		w.infer(Sighting{Name: history.TopicDeleted, Node: cmp.Or(node, b.Changes[0].Leader), Topic: b.Changes[0].Topic, Partition: b.Changes[0].Partition})
 	}
-	for i := range b.Changes {
-		w.change(&b.Changes[i])
+	for _, next := range states {
+		w.change(next)
 	}
 }
 

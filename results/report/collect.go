@@ -265,7 +265,7 @@ func (c *collected) operation(h opHead, whole func() (*history.Operation, error)
 		return
 	}
 	for _, s := range c.sends {
-		if s.Partition.id == h.partition && s.Partition.topic == string(h.topic) {
+		if s.Partition.Partition == h.partition && s.Partition.Topic == string(h.topic) {
 			s.take(h, whole)
 		}
 	}

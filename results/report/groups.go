@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"soak/history"
+	"soak/internal/kafka/state"
 	"soak/results/internal/groupstats"
 	"soak/results/words"
 )
@@ -45,8 +46,6 @@ func (c *collected) Stalled(g Group) string {
 	}
 	return text + ", faults " + words.Shorten(strings.Join(during, ", "), 24)
 }
-
-func labelOf(p history.TopicPartition) string { return partition{p.Topic, p.Partition}.label() }
 
 // Heights in pixels. Five groups must not push the load far out of sight.
 const (
@@ -166,7 +165,7 @@ func (d groupDrawing) memberLook(h holding) stretch {
 }
 
 func (d groupDrawing) partitionOwners() {
-	list := slices.SortedFunc(maps.Keys(d.ownerLanes), comparePartitions)
+	list := slices.SortedFunc(maps.Keys(d.ownerLanes), state.ComparePartitions)
 	if len(list) == 0 {
 		return
 	}

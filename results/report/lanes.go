@@ -11,7 +11,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/retrace"
+	"soak/internal/kafka/state"
 	"soak/results/words"
 )
 
@@ -71,35 +71,24 @@ type check struct {
 type states struct {
 	up         map[int32]course[stretch] // of nodes, and down
 	leads      map[int32]course[uint64]  // the term in which a node believes that it is raft leader, or 0
-	placings   map[partition]retrace.Course
+	placings   map[history.TopicPartition]state.History
 	checks     []check
-	reader     retrace.Reader
+	reader     state.Reader
 	wanted     func(topic string) bool
 	passedOver int // states and checks that were too many to keep
 }
 
-type partition struct {
-	topic string
-	id    int32
-}
-
-func (p partition) String() string { return fmt.Sprintf("%s-%d", p.topic, p.id) }
-
 // ownTopic begins the topics that a run makes in a cluster of somebody else.
 var ownTopic = regexp.MustCompile("^.*soak-[0-9a-f]{16}-")
 
-// label is its name in the margin of the timeline, which has no room for the run's id.
-func (p partition) label() string { return ownTopic.ReplaceAllString(p.String(), "") }
-
-func (p partition) compare(o partition) int {
-	return cmp.Or(cmp.Compare(p.topic, o.topic), cmp.Compare(p.id, o.id))
-}
+// labelOf is a partition's name in the margin of the timeline, which has no room for the run's id.
+func labelOf(p history.TopicPartition) string { return ownTopic.ReplaceAllString(p.String(), "") }
 
 // maxStates bounds the states of a course, and the checks. Only an edited file comes near it.
 const maxStates = 50_000
 
 func newStates(wanted func(string) bool) states {
-	return states{up: map[int32]course[stretch]{}, leads: map[int32]course[uint64]{}, placings: map[partition]retrace.Course{}, wanted: wanted}
+	return states{up: map[int32]course[stretch]{}, leads: map[int32]course[uint64]{}, placings: map[history.TopicPartition]state.History{}, wanted: wanted}
 }
 
 // keep appends to a list that is not too long yet.
@@ -128,8 +117,8 @@ func (s *states) event(e *history.Event) {
 		s.checks = keep(s, s.checks, check{e.Time, e.Node, b})
 	}
 	changed, _ := s.reader.Read(e)
-	for _, state := range changed {
-		s.place(state)
+	for _, next := range changed {
+		s.place(next)
 	}
 }
 
@@ -144,13 +133,13 @@ func (s *states) lead(node int32, at int64, term uint64) {
 	}
 }
 
-func (s *states) place(state retrace.State) {
-	switch p := (partition{state.Topic, state.Partition}); {
-	case state.Index > 0 && !s.wanted(p.topic): // the log has all topics; polls have only the run's
+func (s *states) place(next state.Partition) {
+	switch p := next.ID(); {
+	case next.Index > 0 && !s.wanted(p.Topic): // the log has all topics; polls have only the run's
 	case len(s.placings[p]) >= maxStates:
 		s.passedOver++
 	default:
-		s.placings[p] = s.placings[p].With(state)
+		s.placings[p] = s.placings[p].With(next)
 	}
 }
 
@@ -235,13 +224,13 @@ func nodeClass(node int32) string {
 }
 
 // placed are a partition's leaders and ISRs.
-func (c *collected) placed(p partition) []stretch {
+func (c *collected) placed(p history.TopicPartition) []stretch {
 	moved := slices.ContainsFunc(c.faults, func(f history.Fault) bool { return chaos.Does(f.Kind, chaos.Moving) })
-	var drawn course[retrace.State]
-	for _, state := range c.states.placings[p] {
-		drawn = append(drawn, since[retrace.State]{state.At, state})
+	var drawn course[state.Partition]
+	for _, s := range c.states.placings[p] {
+		drawn = append(drawn, since[state.Partition]{s.At, s})
 	}
-	return drawn.stretches(c.To, func(x retrace.State) stretch {
+	return drawn.stretches(c.To, func(x state.Partition) stretch {
 		if x.Gone || len(x.Replicas) == 0 {
 			return stretch{}
 		}

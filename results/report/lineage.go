@@ -9,7 +9,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/history/traffic"
-	"soak/internal/retrace"
+	"soak/internal/kafka/state"
 	"soak/results/internal/lineage"
 	"soak/results/narrate"
 )
@@ -63,7 +63,7 @@ func (c *collected) followTraffic() {
 	if len(stories) == 0 && !shifted {
 		return
 	}
-	clocks := retrace.Clocks{}
+	clocks := state.Clocks{}
 	_, _ = traffic.Read(c.Dir, func(r *traffic.Record) { // damage is the matter of the checker that reads it
 		if r.Clock != nil && shifted {
 			clocks.Add(r.Clock)

@@ -15,7 +15,7 @@ import (
 // lostStory is what the clients saw of lost records: the send that lost the first, and the next
 // send that was given its offset. The lineage tells what the nodes did with it.
 type lostStory struct {
-	partition partition
+	partition history.TopicPartition
 	op        *history.Operation // the first send that lost records
 	offset    int64              // of the first lost record; -1: the client was not told
 	seq       uint64             // of that record
@@ -37,7 +37,7 @@ func newLostStory(v *checkers.Violation) *lostStory {
 	if op == nil || op.Produce == nil {
 		return nil
 	}
-	l := &lostStory{partition: partition{op.Produce.Topic, op.Produce.Partition}, op: op, offset: -1, seq: op.Produce.FirstSeq}
+	l := &lostStory{partition: history.TopicPartition{Topic: op.Produce.Topic, Partition: op.Produce.Partition}, op: op, offset: -1, seq: op.Produce.FirstSeq}
 	if p := v.Facts.Producer; p != nil && p.FirstSeq >= l.seq && p.FirstSeq < l.seq+uint64(max(op.Produce.Count, 1)) {
 		l.seq = p.FirstSeq
 	}
@@ -60,7 +60,7 @@ func (l *lostStory) wants(kind []byte, at int64, line []byte) bool {
 // event takes a state of the partition.
 func (l *lostStory) event(e *history.Event) {
 	b, ok := e.Body.(*history.Partition)
-	if ok && l.partition == (partition{b.Topic, b.Partition}) && e.Node == l.op.Node && b.Role == "leader" && len(l.said) < maxSaid {
+	if ok && l.partition == (history.TopicPartition{Topic: b.Topic, Partition: b.Partition}) && e.Node == l.op.Node && b.Role == "leader" && len(l.said) < maxSaid {
 		l.said = append(l.said, e)
 	}
 }
@@ -70,7 +70,7 @@ func (l *lostStory) operation(h opHead, whole func() (*history.Operation, error)
 	if l.offset < 0 || h.kind != "produce" || string(h.outcome) != string(history.OK) {
 		return
 	}
-	if string(h.topic) != l.partition.topic || h.partition != l.partition.id {
+	if string(h.topic) != l.partition.Topic || h.partition != l.partition.Partition {
 		return
 	}
 	if l.took != nil && h.complete >= l.took.Complete {
@@ -101,7 +101,7 @@ func (l *lostStory) record() string {
 // holds says what a replica holds in place of the first lost record; "" if the read does not tell.
 func (l *lostStory) holds(op *history.Operation) string {
 	d := op.Drain
-	if l.offset < 0 || op.Outcome != history.OK || l.partition != (partition{d.Topic, d.Partition}) {
+	if l.offset < 0 || op.Outcome != history.OK || l.partition != (history.TopicPartition{Topic: d.Topic, Partition: d.Partition}) {
 		return ""
 	}
 	promised := fmt.Sprintf("where %s was acknowledged", l.record())

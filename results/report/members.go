@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // Bounds of what is kept of groups for the timeline. The table of groups has them all.
@@ -188,12 +189,8 @@ func (g *groupLanes) assign(s *states, op *history.Operation, a *history.Assignm
 }
 
 func (g *groupLanes) owned(m *member) []history.TopicPartition {
-	return slices.DeleteFunc(slices.SortedFunc(maps.Keys(g.owners), comparePartitions),
+	return slices.DeleteFunc(slices.SortedFunc(maps.Keys(g.owners), state.ComparePartitions),
 		func(p history.TopicPartition) bool { return g.owners[p].member != m })
-}
-
-func comparePartitions(a, b history.TopicPartition) int {
-	return partition{a.Topic, a.Partition}.compare(partition{b.Topic, b.Partition})
 }
 
 // redraw brings a member's row, and the lanes of its partitions, up to date.

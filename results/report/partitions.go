@@ -6,6 +6,9 @@ import (
 	"maps"
 	"math"
 	"slices"
+
+	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // Bounds of the partitions' lanes. Few are open, so that the load stays in sight.
@@ -16,7 +19,7 @@ const (
 
 // partitionLanes chooses the partitions that are in sight and those that are folded. In sight are
 // those of the stories; in a run without violations, those whose leader or ISR changed most.
-func (c *collected) partitionLanes() (open, folded []partition) {
+func (c *collected) partitionLanes() (open, folded []history.TopicPartition) {
 	for _, s := range c.stories {
 		for _, p := range s.Partitions() {
 			if len(open) < openPartitions && !slices.Contains(open, p) {
@@ -24,21 +27,21 @@ func (c *collected) partitionLanes() (open, folded []partition) {
 			}
 		}
 	}
-	changes := func(p partition) int {
-		if c.Run.Rests(p.topic) {
+	changes := func(p history.TopicPartition) int {
+		if c.Run.Rests(p.Topic) {
 			return 0
 		}
 		return len(c.states.placings[p])
 	}
-	folded = slices.SortedFunc(maps.Keys(c.states.placings), func(a, b partition) int {
-		return cmp.Or(cmp.Compare(changes(b), changes(a)), a.compare(b))
+	folded = slices.SortedFunc(maps.Keys(c.states.placings), func(a, b history.TopicPartition) int {
+		return cmp.Or(cmp.Compare(changes(b), changes(a)), state.ComparePartitions(a, b))
 	})
 	if len(c.stories) == 0 {
 		open = slices.Clone(folded[:min(len(folded), openPartitions)])
 	}
-	folded = slices.DeleteFunc(folded, func(p partition) bool { return slices.Contains(open, p) })
+	folded = slices.DeleteFunc(folded, func(p history.TopicPartition) bool { return slices.Contains(open, p) })
 	folded = folded[:min(len(folded), maxPartitions-len(open))]
-	slices.SortFunc(folded, partition.compare)
+	slices.SortFunc(folded, state.ComparePartitions)
 	return open, folded
 }
 
@@ -57,10 +60,10 @@ func (t *timeline) partitions() {
 	}
 }
 
-func (t *timeline) leaders(list []partition) {
+func (t *timeline) leaders(list []history.TopicPartition) {
 	t.Partitions = len(list)
 	for _, p := range list {
-		y := t.lane(p.label(), fmt.Sprintf("%s: its leader; the bar's height is the share of its replicas that are in sync (ISR)", p), 16)
+		y := t.lane(labelOf(p), fmt.Sprintf("%s: its leader; the bar's height is the share of its replicas that are in sync (ISR)", p), 16)
 		for _, s := range t.thin(t.c.placed(p)) {
 			h := 16
 			if s.size < s.full {

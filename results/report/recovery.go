@@ -153,11 +153,11 @@ func (o *outages) next(t *track, at int64) {
 	}
 }
 
-func (o *outages) each(do func(partition, *track)) {
+func (o *outages) each(do func(history.TopicPartition, *track)) {
 	for _, topic := range slices.Sorted(maps.Keys(o.of)) {
 		for id, t := range o.of[topic] {
 			if t != nil {
-				do(partition{topic, int32(id)}, t)
+				do(history.TopicPartition{Topic: topic, Partition: int32(id)}, t)
 			}
 		}
 	}
@@ -166,7 +166,7 @@ func (o *outages) each(do func(partition, *track)) {
 // worst are the longest gaps of all partitions, by fault; 0 is that without one.
 func (o *outages) worst() map[int]Gap {
 	out := map[int]Gap{}
-	o.each(func(p partition, t *track) {
+	o.each(func(p history.TopicPartition, t *track) {
 		o.take(t, len(t.queue)) // what waits still
 		if o.sent && o.from != 0 {
 			o.next(t, max(t.last, cmp.Or(o.to, o.lastSeen)))
@@ -199,7 +199,7 @@ func (o *outages) regained() map[int]Gap {
 	for _, f := range o.healed {
 		out[f.ID] = Gap{From: f.Healed, To: f.Healed, Fault: f.ID}
 	}
-	o.each(func(p partition, t *track) {
+	o.each(func(p history.TopicPartition, t *track) {
 		for f, at := range t.first {
 			if g := out[f]; at > g.To {
 				out[f] = Gap{p.String(), g.From, at, f}

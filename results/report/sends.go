@@ -13,7 +13,7 @@ import (
 // sends are all sends to one partition that lost records, as points by time and offset.
 type sends struct {
 	c         *collected
-	Partition partition
+	Partition history.TopicPartition
 	points    []sendPoint
 	grid      map[[2]int64]bool // of sound sends, where one stands for its neighbours
 	Merged    int64
@@ -82,7 +82,7 @@ func (c *collected) findSends() {
 	}
 }
 
-func (c *collected) sendsTo(p partition) *sends {
+func (c *collected) sendsTo(p history.TopicPartition) *sends {
 	for _, s := range c.sends {
 		if s.Partition == p {
 			return s

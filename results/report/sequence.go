@@ -3,6 +3,8 @@ package report
 import (
 	"html/template"
 	"slices"
+
+	"soak/history"
 )
 
 // maxSteps bounds the rows of a story, beside its lineage.
@@ -54,7 +56,7 @@ func digitsOf(steps []step, from int64) int {
 }
 
 // drawStep draws a row's lanes: what each node was then, and what happened.
-func (c *collected) drawStep(st step, led []partition) template.HTML {
+func (c *collected) drawStep(st step, led []history.TopicPartition) template.HTML {
 	var out svg
 	x := func(place int32) percent { // of the clients, or of a node
 		return percent((float64(slices.Index(c.Nodes, place)) + 1.5) / float64(len(c.Nodes)+1) * 100)
@@ -71,7 +73,7 @@ func (c *collected) drawStep(st step, led []partition) template.HTML {
 			lane("leads", node)
 		}
 		lane("life "+c.stateAt(node, st.at), node)
-		if slices.ContainsFunc(led, func(p partition) bool { return c.states.placings[p].At(runnerTime).LedBy(node) }) {
+		if slices.ContainsFunc(led, func(p history.TopicPartition) bool { return c.states.placings[p].At(runnerTime).LedBy(node) }) {
 			lane("pleads", node)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/kafka/state"
 	"soak/results/internal/lineage"
 	"soak/results/narrate"
 )
@@ -315,13 +316,13 @@ func (s *story) During() string {
 }
 
 // Partitions are those whose leaders the story draws.
-func (s *story) Partitions() []partition {
-	var out []partition
+func (s *story) Partitions() []history.TopicPartition {
+	var out []history.TopicPartition
 	for p := range s.c.states.placings {
 		if s.keys[p.String()] {
 			out = append(out, p)
 		}
 	}
-	slices.SortFunc(out, partition.compare)
+	slices.SortFunc(out, state.ComparePartitions)
 	return out[:min(len(out), 2)]
 }

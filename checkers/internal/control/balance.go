@@ -7,7 +7,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
-	"soak/internal/retrace"
+	"soak/internal/kafka/state"
 )
 
 // Kinds of violation of balance that nothing excuses.
@@ -55,7 +55,7 @@ var Balance = &judge.Entry{
 type balance struct {
 	judge.Base
 	members []int32
-	clocks  retrace.Clocks
+	clocks  state.Clocks
 
 	snapshots []uint64 // indexes of the snapshots that replaced some node's state
 

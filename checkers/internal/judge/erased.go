@@ -9,7 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/retrace"
+	"soak/internal/kafka/state"
 )
 
 // A lost disk excuses nothing while another replica is in sync, or is eligible to lead
@@ -98,7 +98,7 @@ func registeredBy(a *history.Apply) (id int32, is bool) {
 
 // byStates looks for a state in which only nodes were left that had lost their disks and
 // were not back yet.
-func (e *erasures) byStates(s *Shared, of map[Partition]retrace.Course) {
+func (e *erasures) byStates(s *Shared, of map[Partition]state.History) {
 	ended := func(p Partition, states []ISRAt, until int64) {
 		st := states[len(states)-1]
 		var last *history.Fault

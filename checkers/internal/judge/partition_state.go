@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"soak/history"
-	"soak/internal/retrace"
+	"soak/internal/kafka/state"
 )
 
 // Values in the nodes' events.
@@ -22,7 +22,7 @@ type Change struct {
 
 // ISRAt is a state of a partition. Its Time is the earliest at which a node had applied it, so no
 // event that follows from it is earlier.
-type ISRAt = retrace.State
+type ISRAt = state.Partition
 
 // IsCoordinatorLog reports whether a topic is the log of a coordinator.
 func IsCoordinatorLog(topic string) bool {

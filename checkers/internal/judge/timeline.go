@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/retrace"
+	"soak/internal/kafka/state"
 )
 
 // Source says how surely leaders and ISRs are known. A higher one is surer.
@@ -41,13 +41,13 @@ type Timeline struct {
 
 	s      *Shared
 	traits Traits
-	clocks retrace.Clocks
+	clocks state.Clocks
 	settle int64
 
-	states        map[Partition]retrace.Course // by Source
-	logged        map[Partition]retrace.Course // the same, unless those are polled
-	lives         []*history.Event             // starts and exits, by time
-	sizes         map[string]int32             // the most partitions that each topic had
+	states        map[Partition]state.History // by Source
+	logged        map[Partition]state.History // the same, unless those are polled
+	lives         []*history.Event            // starts and exits, by time
+	sizes         map[string]int32            // the most partitions that each topic had
 	deleted       map[string]bool
 	registrations []registration
 	carried       bool     // this is a night's later round, so all nodes have registered before
@@ -79,7 +79,7 @@ func (s *Shared) seeForTimeline(e *history.Event) {
 func (s *Shared) newTimeline() *Timeline {
 	t := &Timeline{
 		s: s, traits: s.Traits(), clocks: s.readClocks(), settle: int64(s.Calm(ForResponses).After), Slack: int64(500 * time.Millisecond),
-		states: map[Partition]retrace.Course{}, sizes: map[string]int32{}, deleted: map[string]bool{},
+		states: map[Partition]state.History{}, sizes: map[string]int32{}, deleted: map[string]bool{},
 	}
 	t.nodes, t.outages = sync.OnceValue(t.readNodes), sync.OnceValue(t.readOutages)
 	switch {
@@ -135,8 +135,8 @@ func (t *Timeline) readEntries() (whole bool) {
 		if id, is := registeredBy(a); is {
 			t.registrations, registered[id] = append(t.registrations, registration{id, a.Index, at, registered[id], t.LastEntry}), at
 		}
-		for _, state := range retrace.Logged(a, at, t.LastEntry) {
-			t.add(state)
+		for _, next := range state.Logged(a, at, t.LastEntry) {
+			t.add(next)
 		}
 	})
 	return whole
@@ -146,7 +146,7 @@ func (t *Timeline) readEntries() (whole bool) {
 // or follow unseen.
 func (t *Timeline) readPolls() {
 	// A reference broker under a profile logs its entries, but is judged like any other server.
-	t.states, t.changes = map[Partition]retrace.Course{}, nil
+	t.states, t.changes = map[Partition]state.History{}, nil
 	clear(t.sizes)
 	clear(t.deleted)
 	silent := map[int32]int{}
@@ -154,7 +154,7 @@ func (t *Timeline) readPolls() {
 		switch b := e.Body.(type) {
 		case *history.PartitionSeen:
 			t.Source = Polled
-			t.add(retrace.Polled(b, e.Time))
+			t.add(state.Polled(b, e.Time))
 		case *history.BrokerSeen:
 			if i, was := silent[b.Of]; was && b.Answers {
 				t.changes[i].To = e.Time + t.Slack

@@ -8,7 +8,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
-	"soak/internal/retrace"
+	"soak/internal/kafka/state"
 )
 
 // This file judges the recovery of a server without a metadata log. Its evidence is what clients
@@ -115,7 +115,7 @@ func (c *recovery) boundISRs(p judge.Partition) []judge.ISRAt {
 	}
 	var polled []judge.ISRAt
 	for _, e := range c.named[p] {
-		polled = append(polled, retrace.Polled(e.Body.(*history.PartitionSeen), e.Time))
+		polled = append(polled, state.Polled(e.Body.(*history.PartitionSeen), e.Time))
 	}
 	return polled
 }

@@ -12,6 +12,7 @@ import (
 // clusterEvent takes what happens to whole nodes. It leads to a violation of the metadata; for a
 // partition or a coordinator, their own threads tell what came of it.
 func (l *Lineage) clusterEvent(e *history.Event) {
+	l.cluster.Read(e)
 	alone, at := l.alone(), l.states.Clocks.TimeOf(e)
 	switch b := e.Body.(type) {
 	case *history.Session:
@@ -23,10 +24,7 @@ func (l *Lineage) clusterEvent(e *history.Event) {
 		if (alone || l.overdue && !l.coordinated()) && b.Role == history.RoleLeader {
 			l.note(thread{sort: controllerChanged}, e.Time, useful, words.Event(e))
 		}
-	case *history.Exit:
-		l.down[b.Of] = true
 	case *history.Started:
-		l.down[e.Node] = false
 		if e.Boot > 1 && len(l.partitions) == 0 {
 			l.note(thread{sort: restarted, node: e.Node}, e.Time, l.ifInvolved(e.Node), fmt.Sprintf("n%d restarts%s", e.Node, l.struck(e.Node, at, restarting)))
 		}

@@ -10,7 +10,7 @@ import (
 	"soak/chaos"
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/retrace"
+	"soak/internal/kafka/state"
 	"soak/results/narrate"
 	"soak/results/words"
 )
@@ -105,12 +105,12 @@ type Lineage struct {
 	fate     []*Link // who led without a lost record, and who cut it off
 	wire     []Link  // the evidence as it passed between client and node
 
-	states       retrace.Reader
+	states       state.Reader
 	places       map[history.TopicPartition]*place
 	coordinators map[history.Coordinator]*coordinator
 	progress     map[int32]progress        // of each node through the metadata log
 	open         map[string]*history.Event // transactions in the partition that have not ended
-	down         map[int32]bool
+	cluster      state.Nodes
 	silent       map[int32]int64 // how long each broker had been silent when its session last expired
 }
 
@@ -119,7 +119,7 @@ func Of(v *checkers.Violation, events []*history.Event, ops []*history.Operation
 	l := &Lineage{
 		subject: subjectOf(v, events, ops), faults: faults, threads: map[thread]*kept{},
 		places: map[history.TopicPartition]*place{}, coordinators: map[history.Coordinator]*coordinator{}, silent: map[int32]int64{},
-		progress: map[int32]progress{}, open: map[string]*history.Event{}, down: map[int32]bool{},
+		progress: map[int32]progress{}, open: map[string]*history.Event{},
 	}
 	l.findCoordinators()
 	l.reachCause(v)
@@ -152,7 +152,7 @@ func (l *Lineage) FollowLeaders(until int64) {
 }
 
 // UseClocks lets it compare the times of events with those of faults, where clocks were changed.
-func (l *Lineage) UseClocks(clocks retrace.Clocks) { l.states.Clocks = clocks }
+func (l *Lineage) UseClocks(clocks state.Clocks) { l.states.Clocks = clocks }
 
 func (l *Lineage) findCoordinators() {
 	if l.group != "" {
@@ -189,7 +189,7 @@ func (l *Lineage) Wants(kind []byte, at int64, line []byte) bool {
 	case "txn_state":
 		return names(l.txnID) || l.seeksTransaction()
 	case "apply", "partition", "partition_seen", "isr_request", "isr_refusal", "truncation", "compaction":
-		return l.namesPlace(line) || l.group != "" && names(groupLogs) || l.txnID != "" && names(txnLogs)
+		return l.namesPlace(line) || l.group != "" && names(state.OffsetsTopic) || l.txnID != "" && names(state.TransactionsTopic)
 	}
 	return false
 }
@@ -341,12 +341,6 @@ func (l *Lineage) worth(link Link) weight {
 func (l *Lineage) distance(link Link) int64 {
 	return min(max(l.since-link.At, link.At-l.since), max(l.until-link.At, link.At-l.until))
 }
-
-// The topics of the coordinators' logs.
-const (
-	groupLogs = "__consumer_offsets"
-	txnLogs   = "__transaction_state"
-)
 
 func nodeName(id int32) string { return fmt.Sprintf("n%d", id) }
 

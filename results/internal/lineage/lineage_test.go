@@ -7,7 +7,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/retrace"
+	"soak/internal/kafka/state"
 )
 
 const second = int64(1e9)
@@ -78,7 +78,7 @@ func TestItSaysHowTheLeaderCameIntoTheISRHoweverLongAgo(t *testing.T) {
 }
 
 func TestItSaysWhatACoordinatorLoaded(t *testing.T) {
-	log := history.Journal{TopicPartition: history.TopicPartition{Topic: groupLogs, Partition: 2}, End: 5}
+	log := history.Journal{TopicPartition: history.TopicPartition{Topic: state.OffsetsTopic, Partition: 2}, End: 5}
 	v := &checkers.Violation{Time: 60 * second, Facts: checkers.Facts{Group: "billing"}}
 	text := play(Of(v, nil, nil, nil),
 		event(1, 1, &history.GroupState{Journal: log, Group: "billing", Phase: history.PhaseStable, Generation: 4}),
@@ -186,7 +186,7 @@ func TestAFaultIsNamedByTheRunnersClock(t *testing.T) {
 		{ID: 2, Kind: "pause", Nodes: []int32{2}, Asked: 19 * second, Effective: 19 * second},
 	}
 	l := Of(inOrders(30), nil, nil, faults)
-	l.UseClocks(retrace.Clocks{1: {{Node: 1, Boot: 1, Ahead: 10 * second}}})
+	l.UseClocks(state.Clocks{1: {{Node: 1, Boot: 1, Ahead: 10 * second}}})
 	text := play(l, entry(11, "", 0, 2, 1, 2), entry(20, "expiry", 0, 1, 1))
 	wants(t, text, []string{"n1 becomes the leader", "fault 1"}, []string{"fault 2"})
 }

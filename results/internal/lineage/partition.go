@@ -7,7 +7,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/retrace"
+	"soak/internal/kafka/state"
 	"soak/results/words"
 )
 
@@ -23,7 +23,7 @@ type place struct {
 
 // place is nil for a partition that has no part in the violation.
 func (l *Lineage) place(p history.TopicPartition) *place {
-	if !l.has(p) && (l.group == "" || p.Topic != groupLogs) && (l.txnID == "" || p.Topic != txnLogs) {
+	if !l.has(p) && (l.group == "" || p.Topic != state.OffsetsTopic) && (l.txnID == "" || p.Topic != state.TransactionsTopic) {
 		return nil
 	}
 	if l.places[p] == nil {
@@ -37,7 +37,7 @@ func (l *Lineage) partitionEvent(e *history.Event) {
 	case *history.Apply:
 		l.entry(e, b)
 	case *history.PartitionSeen:
-		l.change(retrace.Polled(b, e.Time), "", b.Offline)
+		l.change(state.Polled(b, e.Time), "")
 	case *history.Partition:
 		l.replica(e, b)
 	case *history.ISRRequest:
@@ -72,8 +72,8 @@ func (l *Lineage) entry(e *history.Event, a *history.Apply) {
 	if a.Key == l.topic && !created && !slices.ContainsFunc(a.Changes, l.goesOn) {
 		l.note(thread{sort: topicChanged}, e.Time, useful, fmt.Sprintf("the controller commits entry %d: %s %s", a.Index, spaced(a.Command), a.Key))
 	}
-	for _, state := range states {
-		l.change(state, a.Cause, nil)
+	for _, next := range states {
+		l.change(next, a.Cause)
 	}
 }
 
@@ -84,8 +84,8 @@ func (l *Lineage) goesOn(c history.PartitionChange) bool {
 	return !c.Gone && (c.PartitionEpoch > 0 || at != nil && at.state != nil)
 }
 
-func (l *Lineage) change(now retrace.State, cause string, offline []int32) {
-	p := history.TopicPartition{Topic: now.Topic, Partition: now.Partition}
+func (l *Lineage) change(now state.Partition, cause string) {
+	p := now.ID()
 	at := l.place(p)
 	if at == nil {
 		return
@@ -116,7 +116,7 @@ func (l *Lineage) change(now retrace.State, cause string, offline []int32) {
 	for _, id := range was.ISR {
 		if !slices.Contains(now.ISR, id) && (!moved || id != was.Leader) {
 			why := cmp.Or(at.asked(id, false, was), l.because(id, cause))
-			if slices.Contains(offline, id) {
+			if now.Poll != nil && slices.Contains(now.Poll.Offline, id) {
 				why = ", as its replica is offline"
 			}
 			text := fmt.Sprintf("n%d leaves the ISR of %s, which is now %s%s%s", id, p, isrWords(now.ISR), why, l.struck(id, now.At, hindering))
@@ -125,7 +125,7 @@ func (l *Lineage) change(now retrace.State, cause string, offline []int32) {
 	}
 }
 
-func (l *Lineage) electionWords(p history.TopicPartition, was *history.PartitionChange, now retrace.State, cause string) string {
+func (l *Lineage) electionWords(p history.TopicPartition, was *history.PartitionChange, now state.Partition, cause string) string {
 	text := fmt.Sprintf("n%d becomes the leader of %s in epoch %d", now.Leader, p, now.LeaderEpoch)
 	switch {
 	case now.Leader < 0:
@@ -241,7 +241,7 @@ func (l *Lineage) replica(e *history.Event, now *history.Partition) {
 			w = decisive
 		}
 		why := startCauses[now.Cause]
-		if leads && now.LogStart > was.LogStart && (p.Topic == groupLogs || p.Topic == txnLogs) {
+		if leads && now.LogStart > was.LogStart && (p.Topic == state.OffsetsTopic || p.Topic == state.TransactionsTopic) {
 			w, why = decisive, ": a checkpoint of its coordinator's state replaces those entries"
 		}
 		l.note(t, e.Time, w, fmt.Sprintf("n%d moves the start of %s from offset %d to %d%s", e.Node, p, was.LogStart, now.LogStart, why))

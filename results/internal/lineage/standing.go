@@ -66,7 +66,7 @@ func (l *Lineage) standing() (links []Link) {
 		}
 	}
 	for _, node := range slices.Sorted(maps.Keys(l.progress)) {
-		if p := l.progress[node]; l.overdue && !l.down[node] && p.index < front.index && front.at-p.at >= halt {
+		if p := l.progress[node]; l.overdue && !l.cluster.IsDown(node) && p.index < front.index && front.at-p.at >= halt {
 			add(p.at, fmt.Sprintf("n%d applies raft entry %d%s, and none after it. The others reach entry %d", node, p.index, l.struck(node, p.at, hindering), front.index))
 		}
 	}
@@ -80,7 +80,7 @@ func (l *Lineage) standing() (links []Link) {
 			switch {
 			case r != nil && r.Joins != in && l.until-at.askedAt[id][0] >= halt:
 				add(at.askedAt[id][0], at.vainRequest(r, at.askedAt[id]))
-			case !in && l.overdue && !l.down[id]:
+			case !in && l.overdue && !l.cluster.IsDown(id):
 				add(l.until, fmt.Sprintf("n%d is missing from the ISR of %s%s", id, p, at.lag(id)))
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"soak/history"
+	"soak/internal/kafka/state"
 	"soak/results/words"
 )
 
@@ -33,7 +34,7 @@ func (l *Lineage) bearingOf(s *history.StepSeen) bearing {
 		return samePlace
 	case here, named, s.Topic != "" && s.Topic == l.topic && (s.Partition < 0 || len(l.partitions) == 0):
 		return sameSubject
-	case s.Topic == "" && s.Group == "" && s.TransactionalID == "", s.Topic == groupLogs && l.group != "", s.Topic == txnLogs && l.txnID != "":
+	case s.Topic == "" && s.Group == "" && s.TransactionalID == "", s.Topic == state.OffsetsTopic && l.group != "", s.Topic == state.TransactionsTopic && l.txnID != "":
 		return underlies
 	case l.alone() && l.topic == "", s.Partition < 0 && s.Group == "" && slices.Contains(l.nodes, s.Of):
 		return underlies
@@ -130,7 +131,7 @@ func (l *Lineage) step(e *history.Event, s *history.StepSeen) {
 		return
 	case s.Partition < 0 && bearing == sameSubject && len(l.partitions) == 0:
 		t.sort, w = steppedHere, decisive
-	case s.Group != "" && s.Group != l.group, s.Group != "" && s.Partition >= 0 && len(l.partitions) > 0 && l.topic != groupLogs:
+	case s.Group != "" && s.Group != l.group, s.Group != "" && s.Partition >= 0 && len(l.partitions) > 0 && l.topic != state.OffsetsTopic:
 		return // the offset of another group or partition
 	case s.First >= 0 && (l.txnID == "" || s.TransactionalID != l.txnID):
 		w = background
