@@ -40,11 +40,6 @@ type tally struct {
 
 func (t *tally) sent() int64 { return t.acked + t.failed + t.unknown }
 
-type partition struct {
-	topic string
-	id    int32
-}
-
 // ending is the end of a proven fault, and what came after it.
 type ending struct {
 	id      int
@@ -65,13 +60,13 @@ type reading struct {
 	busy    []gap            // the proven faults' times, merged and in order
 	frozen  bool             // busy and ended are complete and sorted
 	ended   []*ending
-	waiting map[partition]int // how many of ended a partition has recovered from
-	outages map[partition]*gaps
+	waiting map[history.TopicPartition]int // how many of ended a partition has recovered from
+	outages map[history.TopicPartition]*gaps
 	stats   groupstats.Stats // of the whole run: a stall may outlast the load
 }
 
 func newReading(run *history.Run) *reading {
-	r := &reading{run: run, per: map[int64]*tally{}, waiting: map[partition]int{}, outages: map[partition]*gaps{}}
+	r := &reading{run: run, per: map[int64]*tally{}, waiting: map[history.TopicPartition]int{}, outages: map[history.TopicPartition]*gaps{}}
 	for _, p := range run.Phases {
 		switch p.Name {
 		case "steady":
@@ -85,7 +80,7 @@ func newReading(run *history.Run) *reading {
 			continue
 		}
 		for id := range t.Partitions {
-			r.outages[partition{t.Name, id}] = r.outage()
+			r.outages[history.TopicPartition{Topic: t.Name, Partition: id}] = r.outage()
 		}
 	}
 	return r
@@ -195,7 +190,7 @@ func (r *reading) operation(op *history.Operation) error {
 		}
 	}
 	if op.Produce != nil && op.Outcome == history.OK {
-		r.acknowledged(partition{op.Produce.Topic, op.Produce.Partition}, at)
+		r.acknowledged(history.TopicPartition{Topic: op.Produce.Topic, Partition: op.Produce.Partition}, at)
 	}
 	return nil
 }
@@ -219,7 +214,7 @@ func (r *reading) sent(t *tally, op *history.Operation) {
 	}
 }
 
-func (r *reading) acknowledged(p partition, at int64) {
+func (r *reading) acknowledged(p history.TopicPartition, at int64) {
 	g := r.outages[p]
 	if g == nil {
 		if len(r.run.RecordTopics) > 0 {

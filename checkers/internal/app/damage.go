@@ -78,7 +78,7 @@ func (s *story) violation(kind, harm string, group []damage, steps steps) judge.
 	d, n := group[0], int64(len(group))
 	var facts judge.Facts
 	if d.At.Topic != "" {
-		facts = judge.About(judge.Partition{Topic: d.At.Topic, Number: d.At.Partition}).At(d.At.Offset, d.At.Offset)
+		facts = judge.About(judge.Partition{Topic: d.At.Topic, Partition: d.At.Partition}).At(d.At.Offset, d.At.Offset)
 	}
 	steps.sort()
 	facts.Records, facts.App = n, &judge.AppFacts{Token: s.app.Token(d.Token), Steps: steps, Reason: d.reason, Remedy: d.remedy}

@@ -37,7 +37,7 @@ func (c *attachedEpochs) Event(e *history.Event) {
 		return
 	}
 	c.highest = max(c.highest, b.LeaderEpoch)
-	key := seenEpoch{judge.Partition{Topic: b.Topic, Number: b.Partition}, b.LeaderEpoch}
+	key := seenEpoch{judge.Partition{Topic: b.Topic, Partition: b.Partition}, b.LeaderEpoch}
 	c.parts[key.Partition] = true
 	first := c.leaders[key]
 	if first == nil {

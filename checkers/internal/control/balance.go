@@ -146,7 +146,7 @@ func (l *controllerLife) apply(e *history.Event, a *history.Apply) {
 		return
 	}
 	for _, ch := range a.Changes {
-		p := judge.Partition{Topic: ch.Topic, Number: ch.Partition}
+		p := judge.Partition{Topic: ch.Topic, Partition: ch.Partition}
 		if ch.Gone {
 			delete(l.parts, p)
 			continue
@@ -225,7 +225,7 @@ func (l *controllerLife) check(e *history.Event, b *history.LeaderCheck) {
 }
 
 func (l *controllerLife) count(before int64, e *history.Event) {
-	for _, p := range slices.SortedFunc(maps.Keys(l.parts), judge.Partition.Compare) {
+	for _, p := range slices.SortedFunc(maps.Keys(l.parts), state.ComparePartitions) {
 		w := l.parts[p]
 		if len(w.Replicas) == 0 || w.Leader == w.Replicas[0] {
 			w.checks = 0
@@ -260,7 +260,7 @@ func (c *balance) elections() {
 			return
 		}
 		for _, ch := range a.Changes {
-			p := judge.Partition{Topic: ch.Topic, Number: ch.Partition}
+			p := judge.Partition{Topic: ch.Topic, Partition: ch.Partition}
 			epoch, known := now[p]
 			now[p] = ch.LeaderEpoch
 			if ch.Gone || a.Command == judge.CreateTopicCommand {

@@ -89,7 +89,7 @@ func bears(a *history.Apply, claim *history.Claim) bool {
 	}
 	// "elected" and "isr_changed" name a partition, its leader and its leader epoch.
 	return slices.ContainsFunc(a.Changes, func(ch history.PartitionChange) bool {
-		return !ch.Gone && judge.Partition{Topic: ch.Topic, Number: ch.Partition}.String() == claim.Key && ch.Leader == claim.Leader && ch.LeaderEpoch == claim.LeaderEpoch
+		return !ch.Gone && judge.Partition{Topic: ch.Topic, Partition: ch.Partition}.String() == claim.Key && ch.Leader == claim.Leader && ch.LeaderEpoch == claim.LeaderEpoch
 	})
 }
 

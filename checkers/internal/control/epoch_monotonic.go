@@ -99,7 +99,7 @@ func (c *epochMonotonic) once(kind string, about any, nodes []int32, facts judge
 
 // changeFacts hold the entry's proposer responsible, not the leader that it names.
 func changeFacts(c judge.Change) judge.Facts {
-	return proposed(judge.About(judge.Partition{Topic: c.Topic, Number: c.Partition}).InEpoch(c.LeaderEpoch), c.By.Body.(*history.Apply))
+	return proposed(judge.About(judge.Partition{Topic: c.Topic, Partition: c.Partition}).InEpoch(c.LeaderEpoch), c.By.Body.(*history.Apply))
 }
 
 // alongTheLog follows each partition from entry to entry.
@@ -111,7 +111,7 @@ func (c *epochMonotonic) alongTheLog() {
 		}
 		for i := range a.Changes {
 			next := judge.Change{By: e, PartitionChange: &a.Changes[i]}
-			p := judge.Partition{Topic: next.Topic, Number: next.Partition}
+			p := judge.Partition{Topic: next.Topic, Partition: next.Partition}
 			if next.Gone {
 				delete(now, p)
 				continue
@@ -199,7 +199,7 @@ func (c *epochMonotonic) asTheySay(b judge.Boot) {
 			return
 		}
 		c.views++
-		p := judge.Lived{Partition: judge.Partition{Topic: view.Topic, Number: view.Partition}, Life: c.Events().TopicLife(view.Topic, applied)}
+		p := judge.Lived{Partition: judge.Partition{Topic: view.Topic, Partition: view.Partition}, Life: c.Events().TopicLife(view.Topic, applied)}
 		if before := said[p]; before != nil {
 			was := before.Body.(*history.Partition)
 			if view.LeaderEpoch < was.LeaderEpoch || view.PartitionEpoch < was.PartitionEpoch {

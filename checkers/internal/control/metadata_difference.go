@@ -77,8 +77,8 @@ func differingResult(first, second *history.Event) string {
 		return both("the number of changed partitions", fmt.Sprint(len(a.Changes)), fmt.Sprint(len(b.Changes)))
 	}
 	for i, x := range a.Changes {
-		y, p := b.Changes[i], judge.Partition{Topic: x.Topic, Number: x.Partition}
-		switch other := (judge.Partition{Topic: y.Topic, Number: y.Partition}); {
+		y, p := b.Changes[i], judge.Partition{Topic: x.Topic, Partition: x.Partition}
+		switch other := (judge.Partition{Topic: y.Topic, Partition: y.Partition}); {
 		case p != other:
 			return both("the changed partition", p.String(), other.String())
 		case !slices.Equal(x.Replicas, y.Replicas):

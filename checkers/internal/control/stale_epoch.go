@@ -44,7 +44,7 @@ func (s *staleEpochs) take(op *history.Operation) {
 		}
 		return
 	}
-	by := judge.Replica{Partition: judge.Partition{Topic: f.Topic, Number: f.Partition}, Node: op.Node}
+	by := judge.Replica{Partition: judge.Partition{Topic: f.Topic, Partition: f.Partition}, Node: op.Node}
 	answered := s.answered[by]
 	n := len(answered)
 	if n == 0 || f.LeaderEpoch > answered[n-1].Consume.LeaderEpoch {
@@ -73,7 +73,7 @@ func staleServed(l *judge.Base, stale *staleEpochs) {
 		f := s.op.Consume
 		l.Report(KindStaleEpochServed, []int32{s.op.Node}, l.AnswerTo(s.op),
 			fmt.Sprintf("n%d, leader of %s in epoch %d, answered a fetch for epoch %d at %s instead of refusing it",
-				s.op.Node, judge.Partition{Topic: f.Topic, Number: f.Partition}, s.newer.Consume.LeaderEpoch, f.LeaderEpoch, l.Clock(s.op.Complete)), s.newer, s.op)
+				s.op.Node, judge.Partition{Topic: f.Topic, Partition: f.Partition}, s.newer.Consume.LeaderEpoch, f.LeaderEpoch, l.Clock(s.op.Complete)), s.newer, s.op)
 	}
 	l.Tally(KindStaleEpochServed, stale.more)
 }

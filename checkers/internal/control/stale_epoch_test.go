@@ -106,7 +106,7 @@ func TestAStaleFetchIsNoRead(t *testing.T) {
 	judgetest.Wants(t, s.Verdict(records.PhantomRead), judge.NotApplicable, "")
 	shared := judgetest.Alone(&s.Run)
 	judgetest.Feed(liveness.LatencyQuiet.Make(shared), s)
-	if n := shared.Operations().Fetches(judge.Partition{Topic: "orders", Number: 0}).Len(); n != 1 {
+	if n := shared.Operations().Fetches(judge.Partition{Topic: "orders", Partition: 0}).Len(); n != 1 {
 		t.Errorf("%d fetches are kept, want the read alone", n)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // Kinds of violation of group-delivery that nothing excuses.
@@ -56,7 +57,7 @@ type groupPartition struct {
 }
 
 func (a groupPartition) compare(b groupPartition) int {
-	return cmp.Or(cmp.Compare(a.group, b.group), a.Partition.Compare(b.Partition))
+	return cmp.Or(cmp.Compare(a.group, b.group), state.ComparePartitions(a.Partition, b.Partition))
 }
 
 type groupDeliveries struct {
@@ -95,14 +96,14 @@ func (c *groupDelivery) Operation(op *history.Operation) {
 			delete(c.latest, op.Client)
 		}
 	case *history.DeliveryOp:
-		g, at := c.group(p.Group), judge.PartitionOf(p.TopicPartition)
+		g, at := c.group(p.Group), p.TopicPartition
 		g.members, g.delivered[at] = true, g.delivered[at].with(p.From, p.To)
 		c.follow(op, p)
 		c.corrupt(op, p)
 	case *history.OffsetFetchOp:
 		for _, o := range p.Offsets {
 			if p.Final && offsetOK(o) {
-				at := judge.PartitionOf(o.TopicPartition)
+				at := o.TopicPartition
 				c.group(p.Group).finals[at] = onlyPartition(op, at)
 			}
 		}
@@ -112,7 +113,7 @@ func (c *groupDelivery) Operation(op *history.Operation) {
 func deliveryOf(op *history.Operation) *history.DeliveryOp { return op.Payload().(*history.DeliveryOp) }
 
 func (c *groupDelivery) follow(op *history.Operation, d *history.DeliveryOp) {
-	at := groupPartition{d.Group, judge.PartitionOf(d.TopicPartition)}
+	at := groupPartition{d.Group, d.TopicPartition}
 	if c.latest[op.Client] == nil {
 		c.latest[op.Client] = map[groupPartition]*history.Operation{}
 	}
@@ -136,7 +137,7 @@ func (c *groupDelivery) Finish() judge.Verdict {
 	var groups int64
 	for _, name := range slices.Sorted(maps.Keys(c.groups)) {
 		g := c.groups[name]
-		for _, p := range slices.SortedFunc(maps.Keys(g.delivered), judge.Partition.Compare) {
+		for _, p := range slices.SortedFunc(maps.Keys(g.delivered), state.ComparePartitions) {
 			c.identify(groupPartition{name, p})
 		}
 		if g.members {
@@ -208,7 +209,7 @@ func firstAckedFrom(s *judge.Shared, p judge.Partition, offset int64) *judge.Win
 // complete judges a group by its final offsets.
 func (c *groupDelivery) complete(name string, g *groupDeliveries) {
 	before := c.checked
-	for _, p := range slices.SortedFunc(maps.Keys(g.finals), judge.Partition.Compare) {
+	for _, p := range slices.SortedFunc(maps.Keys(g.finals), state.ComparePartitions) {
 		c.compare(groupPartition{name, p}, g.delivered[p], g.finals[p])
 	}
 	unfetched := len(g.finals) == 0
@@ -332,7 +333,7 @@ func (c *groupDelivery) firstCommitPast(at groupPartition, offset int64) *histor
 	log := c.Operations().Commits(at.group)
 	for n, op := range log.All() {
 		if commit, ok := op.Payload().(*history.OffsetCommitOp); ok && slices.ContainsFunc(commit.Offsets, func(o history.GroupOffset) bool {
-			return judge.PartitionOf(o.TopicPartition) == at.Partition && o.Offset > offset && o.Outcome != history.Failed
+			return o.TopicPartition == at.Partition && o.Offset > offset && o.Outcome != history.Failed
 		}) {
 			return onlyPartition(log.At(n), at.Partition)
 		}

@@ -23,7 +23,7 @@ func (c *groupDelivery) corrupt(op *history.Operation, d *history.DeliveryOp) {
 	if d.Got == nil || len(d.Got.Bad) == 0 || c.Counted(KindDeliveryCorrupt) {
 		return
 	}
-	p, first, n := judge.PartitionOf(d.TopicPartition), d.Got.Bad[0], len(d.Got.Bad)
+	p, first, n := d.TopicPartition, d.Got.Bad[0], len(d.Got.Bad)
 	v := judge.Violation{Kind: KindDeliveryCorrupt, Facts: judge.AboutGroup(d.Group, p).At(first.Offset, d.Got.Bad[n-1].Offset)}
 	v.Facts.Records = int64(n)
 	v.Sentence = fmt.Sprintf("%s of group %s got %s of %s, the first at offset %d (%s)",

@@ -160,7 +160,7 @@ func (c *membersFenced) judge(before int64) {
 }
 
 func (c *membersFenced) accepted(sync, op *history.Operation, o history.GroupOffset) {
-	p, at := op.Payload().(*history.OffsetCommitOp), judge.PartitionOf(o.TopicPartition)
+	p, at := op.Payload().(*history.OffsetCommitOp), o.TopicPartition
 	anew := c.beganAnew(p.Membership, sync)
 	if !anew && c.Counted(judge.KindStaleCommit) {
 		return

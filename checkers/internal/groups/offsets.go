@@ -9,6 +9,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // CommittedOffsetsID is the id in verdicts.
@@ -135,7 +136,7 @@ func (g *groupOffsets) survey() {
 			g.checker.acked++
 		}
 		for _, o := range offsetsOf(op) {
-			p := judge.PartitionOf(o.TopicPartition)
+			p := o.TopicPartition
 			histories[p] = maphash.Comparable(seed, step{histories[p], record, valueOf(o), o.Outcome})
 			if _, commits := op.Payload().(*history.OffsetCommitOp); commits {
 				shortestSent = min(shortestSent, len(o.Metadata))
@@ -155,7 +156,7 @@ func (g *groupOffsets) survey() {
 	}
 	g.service.sort()
 	first := map[uint64]*offsetRegister{}
-	for _, p := range slices.SortedFunc(maps.Keys(histories), judge.Partition.Compare) {
+	for _, p := range slices.SortedFunc(maps.Keys(histories), state.ComparePartitions) {
 		if r := first[histories[p]]; r != nil {
 			r.partitions++
 			continue
@@ -198,7 +199,7 @@ func (g *groupOffsets) fetch(record int, op *history.Operation, p *history.Offse
 	c := g.checker
 	f := &offsetFetch{record: record, node: op.Node, call: op.Invoke, ret: op.Complete, final: p.Final, plain: !p.Stable && !p.Final}
 	for _, o := range p.Offsets {
-		if r := g.registers[judge.PartitionOf(o.TopicPartition)]; r != nil && offsetOK(o) {
+		if r := g.registers[o.TopicPartition]; r != nil && offsetOK(o) {
 			r.read(offsetRead{g.valueOf(o), f})
 			c.fetched += r.partitions
 		}

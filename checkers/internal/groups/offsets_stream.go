@@ -5,7 +5,6 @@ import (
 	"math"
 	"slices"
 
-	"soak/checkers/internal/judge"
 	"soak/history"
 )
 
@@ -111,7 +110,7 @@ func (s *commitStream) commit(record int, op *history.Operation, p *history.Offs
 // pass hands a commit on. Its offsets have the outcome atBest, unless their own is worse.
 func (s *commitStream) pass(c heldCommit, atBest history.Outcome) {
 	for _, o := range c.offsets {
-		if r := s.group.registers[judge.PartitionOf(o.TopicPartition)]; r != nil {
+		if r := s.group.registers[o.TopicPartition]; r != nil {
 			if o.Outcome == history.OK || atBest == history.Failed {
 				o.Outcome = atBest
 			}

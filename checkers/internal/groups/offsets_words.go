@@ -231,7 +231,7 @@ func (g *groupOffsets) cited(record int, p judge.Partition) *history.Operation {
 // onlyPartition is a commit or a fetch as evidence: without the offsets of other partitions.
 func onlyPartition(whole *history.Operation, p judge.Partition) *history.Operation {
 	op := *whole
-	offsets := slices.DeleteFunc(slices.Clone(offsetsOf(whole)), func(o history.GroupOffset) bool { return judge.PartitionOf(o.TopicPartition) != p })
+	offsets := slices.DeleteFunc(slices.Clone(offsetsOf(whole)), func(o history.GroupOffset) bool { return o.TopicPartition != p })
 	switch payload := op.Payload().(type) {
 	case *history.OffsetCommitOp:
 		short := *payload

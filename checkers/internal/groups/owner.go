@@ -118,7 +118,7 @@ func (c *oneOwner) twoOwners(first, second *history.Operation, p history.TopicPa
 		return
 	}
 	a, b := first.Payload().(*history.AssignmentOp), second.Payload().(*history.AssignmentOp)
-	v := judge.Violation{Kind: judge.KindTwoOwners, Nodes: judge.KnownNodes(first, second), Facts: judge.AboutGroup(b.Group, judge.PartitionOf(p))}
+	v := judge.Violation{Kind: judge.KindTwoOwners, Nodes: judge.KnownNodes(first, second), Facts: judge.AboutGroup(b.Group, p)}
 	period, note := "generation", "; in a classic group, one of the members computes the assignment"
 	if b.Request == history.RequestGroupHeartbeat {
 		period, note, v.Facts = "member epoch", "", v.Facts.By(judge.KnownNodes(second)...)

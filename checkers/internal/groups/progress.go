@@ -8,6 +8,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 const (
@@ -143,7 +144,7 @@ func outside(w judge.Window, cuts ...[]judge.Window) int64 {
 // reports only the longest stall that nothing excuses, and names only a client's longest.
 func (c *groupProgress) underLoad(g *groupCourse) {
 	var worst, byClient judge.Anomaly
-	for _, p := range slices.SortedFunc(maps.Keys(g.partitions), judge.Partition.Compare) {
+	for _, p := range slices.SortedFunc(maps.Keys(g.partitions), state.ComparePartitions) {
 		for _, s := range g.partitions[p].past {
 			for _, a := range c.anomalies(g, p, s) {
 				switch {

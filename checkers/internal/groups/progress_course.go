@@ -133,12 +133,12 @@ func (g *groupCourse) assigned(op *history.Operation, a *history.AssignmentOp) {
 	who.generation = a.Generation
 	for at, p := range g.partitions {
 		if p.owner != nil && p.owner.Client == op.Client && moved &&
-			!slices.Contains(a.Partitions, history.TopicPartition{Topic: at.Topic, Partition: at.Number}) {
+			!slices.Contains(a.Partitions, history.TopicPartition{Topic: at.Topic, Partition: at.Partition}) {
 			g.handOver(p, nil, op.Complete)
 		}
 	}
 	for _, at := range a.Partitions {
-		if p := g.partition(judge.PartitionOf(at)); p.owner == nil || p.owner.Client != op.Client {
+		if p := g.partition(at); p.owner == nil || p.owner.Client != op.Client {
 			g.handOver(p, op, op.Complete)
 		}
 	}
@@ -157,7 +157,7 @@ func (g *groupCourse) handOver(p *partitionCourse, to *history.Operation, at int
 }
 
 func (g *groupCourse) delivered(op *history.Operation, d *history.DeliveryOp) {
-	if p := g.partition(judge.PartitionOf(d.TopicPartition)); d.To > p.stall.next {
+	if p := g.partition(d.TopicPartition); d.To > p.stall.next {
 		g.endStall(p, op.Complete)
 		p.stall = groupStall{Window: judge.Window{From: op.Complete}, next: d.To, last: op, changed: op.Complete}
 	}

@@ -21,7 +21,7 @@ const (
 
 func (g *groupCourse) noteSlowness(op *history.Operation, e *history.GroupEndOp) {
 	g.slow = len(e.Behind) > 0 && !slices.ContainsFunc(e.Behind, func(o history.PartitionOffset) bool {
-		return g.partition(judge.PartitionOf(o.TopicPartition)).stall.From < op.Complete-lately
+		return g.partition(o.TopicPartition).stall.From < op.Complete-lately
 	})
 }
 
@@ -56,7 +56,7 @@ func (c *groupProgress) atTheEnd(g *groupCourse) {
 // old ones: the cluster may have recovered just then, or failed only them.
 func (c *groupProgress) replaced(g *groupCourse) {
 	wait, e := judge.Window{From: g.first.Invoke, To: g.first.Complete}, groupEndOf(g.first)
-	p := judge.PartitionOf(append(slices.Clip(e.Behind), e.Ends...)[0].TopicPartition)
+	p := append(slices.Clip(e.Behind), e.Ends...)[0].TopicPartition
 	v := judge.Violation{Kind: judge.KindGroupStuck, Facts: judge.AboutGroup(g.name, p).Overdue(time.Duration(min(leastWait, wait.Length())), wait.Length())}
 	v.Sentence = fmt.Sprintf("group %s had not caught up after %s, and did so only with new members", g.name, roughly(wait.Length()))
 	plea := unknownCause(g, wait)
@@ -128,11 +128,11 @@ func (g *groupCourse) stopped() (p judge.Partition, words string, found bool) {
 	before, after := groupEndOf(g.first), groupEndOf(g.second)
 	for _, at := range after.Behind {
 		i := slices.IndexFunc(before.Behind, func(o history.PartitionOffset) bool { return o.TopicPartition == at.TopicPartition })
-		p = judge.PartitionOf(at.TopicPartition)
+		p = at.TopicPartition
 		if i >= 0 && at.Offset <= before.Behind[i].Offset || i < 0 && g.partition(p).stall.From < g.second.Invoke {
 			return p, fmt.Sprintf("%s stayed at %s", p, valueOf(history.GroupOffset{PartitionOffset: at})), true
 		}
 	}
 	consuming := slices.ContainsFunc(slices.Collect(maps.Values(g.partitions)), func(p *partitionCourse) bool { return p.stall.From >= g.second.Invoke })
-	return judge.PartitionOf(after.Ends[0].TopicPartition), "no fetch of all its offsets succeeded", len(after.Behind) == 0 && !consuming
+	return after.Ends[0].TopicPartition, "no fetch of all its offsets succeeded", len(after.Behind) == 0 && !consuming
 }

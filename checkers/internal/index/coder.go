@@ -147,9 +147,12 @@ func (c *coder) spans(end int64, all *[]history.Span) {
 	}
 }
 
+// partitionCodec codes the operations on one partition, without the partition's name.
+type partitionCodec Partition
+
 // sentOrRead codes a produce operation or a fetch of a partition. One that is read is valid until
 // the next one.
-func (p Partition) sentOrRead(c *coder, op *history.Operation) *history.Operation {
+func (p partitionCodec) sentOrRead(c *coder, op *history.Operation) *history.Operation {
 	if c.reads {
 		op = &c.operation
 		op.ID, op.Produce, op.Consume = "", nil, nil // head sets the rest
@@ -159,10 +162,10 @@ func (p Partition) sentOrRead(c *coder, op *history.Operation) *history.Operatio
 	c.head(op)
 	switch {
 	case sent && c.reads:
-		c.produce = history.ProduceOp{Topic: p.Topic, Partition: p.Number, Offsets: c.produce.Offsets}
+		c.produce = history.ProduceOp{Topic: p.Topic, Partition: p.Partition, Offsets: c.produce.Offsets}
 		op.Produce = &c.produce
 	case c.reads:
-		c.consume = history.ConsumeOp{Topic: p.Topic, Partition: p.Number, Spans: c.consume.Spans}
+		c.consume = history.ConsumeOp{Topic: p.Topic, Partition: p.Partition, Spans: c.consume.Spans}
 		op.Consume = &c.consume
 	}
 	if sent {

@@ -25,13 +25,13 @@ func TestEveryFieldSurvivesTheCoder(t *testing.T) {
 		eachfield.Vary(op, func(path string) {
 			var p Partition
 			if op.Produce != nil {
-				p = Partition{op.Produce.Topic, op.Produce.Partition}
+				p = Partition{Topic: op.Produce.Topic, Partition: op.Produce.Partition}
 			} else {
-				p = Partition{op.Consume.Topic, op.Consume.Partition}
+				p = Partition{Topic: op.Consume.Topic, Partition: op.Consume.Partition}
 			}
 			w := &coder{names: &interner{}}
-			p.sentOrRead(w, op)
-			got := p.sentOrRead(readerOf(w), nil)
+			partitionCodec(p).sentOrRead(w, op)
+			got := partitionCodec(p).sentOrRead(readerOf(w), nil)
 			if diff := cmp.Diff(op, got); diff != "" {
 				t.Errorf("%s is lost in the checkers' store:\n%s", path, diff)
 			}
@@ -67,11 +67,11 @@ func TestAnOperationInheritsNothingFromTheOneBefore(t *testing.T) {
 	var p Partition
 	w := &coder{names: &interner{}}
 	for _, op := range ops {
-		p.sentOrRead(w, op)
+		partitionCodec(p).sentOrRead(w, op)
 	}
 	r := readerOf(w)
 	for i, op := range ops {
-		if diff := cmp.Diff(op, p.sentOrRead(r, nil)); diff != "" {
+		if diff := cmp.Diff(op, partitionCodec(p).sentOrRead(r, nil)); diff != "" {
 			t.Errorf("operation %d:\n%s", i, diff)
 		}
 	}

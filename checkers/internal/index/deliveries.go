@@ -17,7 +17,7 @@ func (r *Operations) addDelivery(op *history.Operation, d *history.DeliveryOp) {
 	if d.Got == nil || len(d.Got.Spans) == 0 {
 		return
 	}
-	at := groupPartition{d.Group, Partition{d.Topic, d.Partition}}
+	at := groupPartition{d.Group, Partition{Topic: d.Topic, Partition: d.Partition}}
 	if r.delivered[at] == nil {
 		r.delivered[at] = &OperationLog{spill: r.spill, code: at.delivery}
 	}
@@ -29,7 +29,7 @@ func (at groupPartition) delivery(c *coder, op *history.Operation) *history.Oper
 	if c.reads {
 		op = &c.operation
 		*op = history.Operation{}
-		c.delivery.Group, c.delivery.Topic, c.delivery.Partition = at.group, at.Topic, at.Number
+		c.delivery.Group, c.delivery.Topic, c.delivery.Partition = at.group, at.Topic, at.Partition.Partition
 	}
 	c.head(op)
 	d := payloadOf(c, op, &c.delivery)

@@ -12,7 +12,7 @@ import (
 func TestEveryFieldOfADeliverySurvivesTheCoder(t *testing.T) {
 	d := &history.DeliveryOp{Got: &history.Delivered{}}
 	eachfield.Vary(d, func(path string) {
-		at := groupPartition{d.Group, Partition{d.Topic, d.Partition}}
+		at := groupPartition{d.Group, Partition{Topic: d.Topic, Partition: d.Partition}}
 		op, w := &history.Operation{ID: "op7", Tagged: history.Tag(d)}, &coder{names: &interner{}}
 		at.delivery(w, op)
 		if diff := cmp.Diff(op, at.delivery(readerOf(w), nil)); diff != "" {

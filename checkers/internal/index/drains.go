@@ -12,18 +12,8 @@ import (
 	"soak/history"
 )
 
-// Partition names a partition.
-type Partition struct {
-	Topic  string
-	Number int32
-}
-
-func (p Partition) String() string { return fmt.Sprintf("%s-%d", p.Topic, p.Number) }
-
-// Compare orders by topic, then by number.
-func (p Partition) Compare(q Partition) int {
-	return cmp.Or(cmp.Compare(p.Topic, q.Topic), cmp.Compare(p.Number, q.Number))
-}
+// Partition is a short name for a topic's partition.
+type Partition = history.TopicPartition
 
 // Replica names one node's copy of a partition.
 type Replica struct {
@@ -149,7 +139,7 @@ type SpanBuffer struct {
 // add takes an operation. It ignores those that are not of the final read, or that read nothing.
 func (d *Drains) add(op *history.Operation) {
 	if op.Drain != nil && op.Outcome == history.OK {
-		r := Replica{Partition{op.Drain.Topic, op.Drain.Partition}, op.Drain.Replica}
+		r := Replica{Partition{Topic: op.Drain.Topic, Partition: op.Drain.Partition}, op.Drain.Replica}
 		pieces := d.pieces[r]
 		at := sort.Search(len(pieces), func(i int) bool { return pieces[i].From > op.Drain.From })
 		d.pieces[r] = slices.Insert(pieces, at, d.piece(op))
@@ -244,7 +234,7 @@ func (d *Drains) wanted() iter.Seq[Replica] {
 			t := &d.run.RecordTopics[i]
 			for p := range t.Partitions {
 				for _, n := range t.ReplicasOf(p) {
-					if !yield(Replica{Partition{t.Name, p}, n}) {
+					if !yield(Replica{Partition{Topic: t.Name, Partition: p}, n}) {
 						return
 					}
 				}

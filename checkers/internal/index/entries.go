@@ -98,7 +98,7 @@ func (x *Entries) PartitionsAt(indexes []uint64) map[uint64]map[Partition]histor
 			return
 		}
 		for _, ch := range a.Changes {
-			if p := (Partition{ch.Topic, ch.Partition}); ch.Gone {
+			if p := (Partition{Topic: ch.Topic, Partition: ch.Partition}); ch.Gone {
 				delete(now, p)
 			} else {
 				now[p] = ch

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // Operations is what clients did with records, by partition.
@@ -35,10 +36,10 @@ func (r *Operations) add(op *history.Operation) {
 	r.count++
 	switch p, f := op.Produce, op.Consume; {
 	case p != nil:
-		r.log(r.sent, Partition{p.Topic, p.Partition}).add(op)
+		r.log(r.sent, Partition{Topic: p.Topic, Partition: p.Partition}).add(op)
 		r.records[op.Outcome] += int64(p.Count)
 	case f != nil && !f.StaleEpoch: // nothing is read by a fetch that is to be refused
-		r.log(r.given, Partition{f.Topic, f.Partition}).add(op)
+		r.log(r.given, Partition{Topic: f.Topic, Partition: f.Partition}).add(op)
 	case op.Tagged != nil:
 		r.addTagged(op)
 	}
@@ -47,7 +48,7 @@ func (r *Operations) add(op *history.Operation) {
 func (r *Operations) log(of map[Partition]*OperationLog, p Partition) *OperationLog {
 	t := of[p]
 	if t == nil {
-		t = &OperationLog{spill: r.spill, code: p.sentOrRead}
+		t = &OperationLog{spill: r.spill, code: partitionCodec(p).sentOrRead}
 		of[p] = t
 	}
 	return t
@@ -68,7 +69,7 @@ func (r *Operations) AllFetches() iter.Seq2[Partition, *OperationLog] { return a
 // A checker keeps only its first violations, so the order decides what its verdict says.
 func ascending(logs map[Partition]*OperationLog) iter.Seq2[Partition, *OperationLog] {
 	return func(yield func(Partition, *OperationLog) bool) {
-		for _, p := range slices.SortedFunc(maps.Keys(logs), Partition.Compare) {
+		for _, p := range slices.SortedFunc(maps.Keys(logs), state.ComparePartitions) {
 			if !yield(p, logs[p]) {
 				return
 			}
@@ -78,12 +79,12 @@ func ascending(logs map[Partition]*OperationLog) iter.Seq2[Partition, *Operation
 
 // Written are the partitions with produce operations, ascending.
 func (r *Operations) Written() []Partition {
-	return slices.SortedFunc(maps.Keys(r.sent), Partition.Compare)
+	return slices.SortedFunc(maps.Keys(r.sent), state.ComparePartitions)
 }
 
 // Fetched are the partitions with fetches, ascending.
 func (r *Operations) Fetched() []Partition {
-	return slices.SortedFunc(maps.Keys(r.given), Partition.Compare)
+	return slices.SortedFunc(maps.Keys(r.given), state.ComparePartitions)
 }
 
 // Records counts the records that were sent with an outcome.

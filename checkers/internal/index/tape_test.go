@@ -51,7 +51,7 @@ func TestATapeGivesBackWhatItTook(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := newSpill(&Storage{Dirs: []string{dir}, Limit: 200, Block: 100})
 		defer s.close()
-		tape := &OperationLog{spill: s, code: Partition{"orders", 3}.sentOrRead}
+		tape := &OperationLog{spill: s, code: partitionCodec{"orders", 3}.sentOrRead}
 		var want []string
 		for range rapid.IntRange(1, 30).Draw(t, "operations") {
 			op := drawOperation(t, "fetch")

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // bookSize is how many transactions a checker holds in memory at a time.
@@ -196,12 +197,7 @@ func (x *Transactions) FinalRead() bool { return x.finalRead }
 
 // Written are the partitions that transactions wrote to, ascending.
 func (x *Transactions) Written() []history.TopicPartition {
-	return slices.SortedFunc(maps.Keys(x.written), ComparePartitions)
-}
-
-// ComparePartitions orders by topic, then by number.
-func ComparePartitions(a, b history.TopicPartition) int {
-	return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+	return slices.SortedFunc(maps.Keys(x.written), state.ComparePartitions)
 }
 
 // TxnOf is the transaction that an operation of a book is about.

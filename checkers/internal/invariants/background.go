@@ -24,7 +24,7 @@ func (c *boundedWork) kept(e *history.Event, s *history.SegmentSeen) {
 	if c.Topic(s.Topic) == nil {
 		return
 	}
-	r := judge.Replica{Partition: partitionOf(s.TopicPartition), Node: s.Of}
+	r := judge.Replica{Partition: s.TopicPartition, Node: s.Of}
 	k, known := c.keeps[r]
 	first := s
 	if known {
@@ -37,7 +37,7 @@ func (c *boundedWork) kept(e *history.Event, s *history.SegmentSeen) {
 	took := s.Clock - first.Clock
 	c.keeps[r] = keeping{k.since, took > s.Every}
 	if k.passed && took > s.Every && c.told.first(workFinding{kind: kindRetentionStopped, Boot: judge.Boot{Node: s.Of, Number: s.Boot}}) {
-		facts := about(s.TopicPartition).InEpoch(s.LeaderEpoch).By(s.Of).Overdue(time.Duration(s.Every), took)
+		facts := judge.About(s.TopicPartition).InEpoch(s.LeaderEpoch).By(s.Of).Overdue(time.Duration(s.Every), took)
 		c.Violate(shown(kindRetentionStopped, s.Of, facts, fmt.Sprintf("the leader n%d still had offsets %d to %d of %s %s after %s let their segment go; it is to check every %s",
 			s.Of, s.Base, s.End-1, s.TopicPartition, length(took), s.Config, length(s.Every)), k.since, e))
 	}
@@ -55,14 +55,14 @@ type ignoring struct {
 
 // ignored checks that a follower stores what its leader gives it, or cuts its log.
 func (c *replication) ignored(e *history.Event, f *history.FetchSeen) {
-	r := judge.Replica{Partition: partitionOf(f.TopicPartition), Node: f.Of}
+	r := judge.Replica{Partition: f.TopicPartition, Node: f.Of}
 	x := c.ignores[r]
 	if x.since == nil || *x.since.Body.(*history.FetchSeen) != *f {
 		x = ignoring{since: e}
 	}
 	x.times++
 	if c.ignores[r] = x; x.times > mostIgnored && c.told.first(finding{kindFollowerStuck, r, f.LeaderEpoch}) {
-		c.Violate(shown(kindFollowerStuck, f.Of, about(f.TopicPartition).InEpoch(f.LeaderEpoch), fmt.Sprintf(
+		c.Violate(shown(kindFollowerStuck, f.Of, judge.About(f.TopicPartition).InEpoch(f.LeaderEpoch), fmt.Sprintf(
 			"the follower n%d got %s from offset %d on from its leader n%d again and again, and stored nothing; its log starts at %d and ends at %d",
 			f.Of, f.TopicPartition, f.First, f.Leader, f.Start, f.End), c.decisions[r], x.since, e))
 	}

@@ -18,12 +18,6 @@ func (r reported[K]) first(key K) bool {
 	return !was
 }
 
-func partitionOf(p history.TopicPartition) judge.Partition {
-	return judge.Partition{Topic: p.Topic, Number: p.Partition}
-}
-
-func about(p history.TopicPartition) judge.Facts { return judge.About(partitionOf(p)) }
-
 func bootOf(e *history.Event) judge.Boot { return judge.Boot{Node: e.Node, Number: e.Boot} }
 
 func length(nanos int64) time.Duration { return time.Duration(nanos).Round(time.Millisecond) }

@@ -45,8 +45,8 @@ func (c *replication) toldEpochEnd(e *history.Event, s *history.EpochEndSeen) {
 	if s.Epoch == right.epoch && right.first <= s.Offset && s.Offset <= right.last {
 		return
 	}
-	if r := (judge.Replica{Partition: partitionOf(s.TopicPartition), Node: s.Of}); c.told.first(finding{kindEpochEnd, r, s.LeaderEpoch}) {
-		c.Violate(shown(kindEpochEnd, s.Of, about(s.TopicPartition).InEpoch(s.LeaderEpoch).By(s.Of), fmt.Sprintf(
+	if r := (judge.Replica{Partition: s.TopicPartition, Node: s.Of}); c.told.first(finding{kindEpochEnd, r, s.LeaderEpoch}) {
+		c.Violate(shown(kindEpochEnd, s.Of, judge.About(s.TopicPartition).InEpoch(s.LeaderEpoch).By(s.Of), fmt.Sprintf(
 			"asked where leader epoch %d of %s ends, n%d gave epoch %d and offset %d; by its log, that is epoch %d and offset %d",
 			s.Asked, s.TopicPartition, s.Of, s.Epoch, s.Offset, right.epoch, right.last), e))
 	}

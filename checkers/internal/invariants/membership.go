@@ -22,8 +22,8 @@ type drop struct {
 // requested checks a leader's request by its own figures. A replica joins with the high watermark
 // and the start of the leader's epoch (KAFKA-7128), and leaves only after the lag time.
 func (c *replication) requested(e *history.Event, r *history.ISRRequest) {
-	at := judge.Replica{Partition: partitionOf(r.TopicPartition), Node: r.Replica}
-	facts := about(r.TopicPartition).InEpoch(r.LeaderEpoch).By(e.Node)
+	at := judge.Replica{Partition: r.TopicPartition, Node: r.Replica}
+	facts := judge.About(r.TopicPartition).InEpoch(r.LeaderEpoch).By(e.Node)
 	lag := max(c.Run.SessionTimeout, int64(time.Second))
 	switch {
 	case r.Joins:
@@ -137,7 +137,7 @@ func (s *sessions) applied(e *history.Event, a *history.Apply) {
 	delete(s.proposals, key)
 	for i := range a.Changes {
 		ch := &a.Changes[i]
-		at := judge.Partition{Topic: ch.Topic, Number: ch.Partition}
+		at := judge.Partition{Topic: ch.Topic, Partition: ch.Partition}
 		for _, expiry := range p.expired {
 			id := brokerOf(expiry)
 			stays := a.Cause == "alter_partition" && slices.Contains(s.isr[at], id)
@@ -164,7 +164,7 @@ func (c *replication) expiredChosen() {
 			return (class == chaos.Freezing || class == chaos.Slowing) && slices.Contains(f.Nodes, controller) &&
 				f.Asked-int64(time.Second) <= x.proposal.Time && (f.Healed == 0 || x.proposal.Time <= f.Healed+c.Run.SessionTimeout+int64(time.Second))
 		})
-		at, index := judge.Partition{Topic: x.change.Topic, Number: x.change.Partition}, x.entry.Body.(*history.Apply).Index
+		at, index := judge.Partition{Topic: x.change.Topic, Partition: x.change.Partition}, x.entry.Body.(*history.Apply).Index
 		if heldUp || !c.told.first(finding{kind: kindExpiredChosen, Replica: judge.Replica{Partition: at, Node: brokerOf(x.expiry)}}) {
 			continue
 		}

@@ -101,13 +101,13 @@ func (c *replication) Event(e *history.Event) {
 	case *history.ISRRequest:
 		c.checked++
 		c.requested(e, b)
-		if at := (judge.Replica{Partition: partitionOf(b.TopicPartition), Node: b.Replica}); b.Joins {
+		if at := (judge.Replica{Partition: b.TopicPartition, Node: b.Replica}); b.Joins {
 			delete(c.leaving, at)
 		} else {
 			c.leaving[at] = e.Node
 		}
 	case *history.Truncation:
-		c.decisions[judge.Replica{Partition: partitionOf(b.TopicPartition), Node: e.Node}] = e
+		c.decisions[judge.Replica{Partition: b.TopicPartition, Node: e.Node}] = e
 	case *history.Session:
 		c.session(e, b)
 	case *history.Propose:
@@ -126,7 +126,7 @@ func (c *replication) complete(e *history.Event, s *history.CopiesSeen) {
 			x = s.Copies[i]
 		}
 		lacks, first := lack(x, s.Committed)
-		at := judge.Replica{Partition: partitionOf(s.TopicPartition), Node: id}
+		at := judge.Replica{Partition: s.TopicPartition, Node: id}
 		kind := kindISRLacks
 		if x.Damage != "" && len(s.ISR) == 1 {
 			kind = judge.KindLastCopyLost
@@ -136,7 +136,7 @@ func (c *replication) complete(e *history.Event, s *history.CopiesSeen) {
 		}
 		sentence := fmt.Sprintf("n%d was in the ISR of %s (%s) without what is committed: n%d had responded to %s for offset %d, but n%d %s. This came about when %s",
 			id, s.TopicPartition, judge.NodeNames(s.ISR), s.Committed.By, s.Committed.In, s.Committed.End-1, id, lacks, s.Cause)
-		a := judge.Anomaly{Violation: shown(kind, id, about(s.TopicPartition).InEpoch(s.LeaderEpoch).At(first, s.Committed.End-1), sentence, c.decisions[at], e)}
+		a := judge.Anomaly{Violation: shown(kind, id, judge.About(s.TopicPartition).InEpoch(s.LeaderEpoch).At(first, s.Committed.End-1), sentence, c.decisions[at], e)}
 		a.Facts.Symptom = c.howItLacks(s, at)
 		if kind == judge.KindLastCopyLost {
 			excuse := judge.ExcuseUnsynced
@@ -194,9 +194,9 @@ func (c *replication) matching(e *history.Event, s *history.CopiesSeen) {
 		for i := 1; i < len(a.Epochs); i++ {
 			at, before := a.Epochs[i], a.Epochs[i-1]
 			report := func(node int32, sentence string) {
-				r := judge.Replica{Partition: partitionOf(s.TopicPartition), Node: node}
+				r := judge.Replica{Partition: s.TopicPartition, Node: node}
 				if c.told.first(finding{kindLogsMismatch, judge.Replica{Partition: r.Partition}, at.Epoch}) {
-					facts := about(s.TopicPartition).InEpoch(at.Epoch).At(at.Start, at.Start)
+					facts := judge.About(s.TopicPartition).InEpoch(at.Epoch).At(at.Start, at.Start)
 					c.Violate(shown(kindLogsMismatch, node, facts, sentence+". This was seen when "+s.Cause, c.decisions[r], e))
 				}
 			}
@@ -241,9 +241,9 @@ func (c *replication) believed(e *history.Event, s *history.ReplicaSeen) {
 	default:
 		return
 	}
-	if r := (judge.Replica{Partition: partitionOf(s.TopicPartition), Node: s.Of}); c.told.first(finding{kind, r, s.LeaderEpoch}) {
+	if r := (judge.Replica{Partition: s.TopicPartition, Node: s.Of}); c.told.first(finding{kind, r, s.LeaderEpoch}) {
 		when := map[string]string{"boot": " after its start", "change": " as leader"}[s.Cause]
-		c.Violate(shown(kind, s.Of, about(s.TopicPartition).InEpoch(s.LeaderEpoch).By(s.Of), fmt.Sprintf("for %s, n%d%s had %s", s.TopicPartition, s.Of, when, what), c.decisions[r], e))
+		c.Violate(shown(kind, s.Of, judge.About(s.TopicPartition).InEpoch(s.LeaderEpoch).By(s.Of), fmt.Sprintf("for %s, n%d%s had %s", s.TopicPartition, s.Of, when, what), c.decisions[r], e))
 	}
 }
 

@@ -1,5 +1,7 @@
 package judge
 
+import "soak/internal/kafka/state"
+
 // Entry is a line of the table of checkers: all that others know of a checker.
 type Entry struct {
 	Info
@@ -24,8 +26,8 @@ type Kinds map[string]string
 
 // The topics in which coordinators keep their state.
 const (
-	OffsetsLog      = "__consumer_offsets"
-	TransactionsLog = "__transaction_state"
+	OffsetsLog      = state.OffsetsTopic
+	TransactionsLog = state.TransactionsTopic
 	SharesLog       = "__share_group_state"
 )
 

@@ -137,9 +137,7 @@ func (e *erasures) byStates(s *Shared, of map[Partition]state.History) {
 // away and may have left the ISR unseen.
 func (e *erasures) byReplicas(s *Shared) {
 	all := slices.AppendSeq([]Partition{{Topic: OffsetsLog}, {Topic: TransactionsLog}}, s.Partitions())
-	for _, p := range s.Transactions().Written() {
-		all = append(all, PartitionOf(p))
-	}
+	all = append(all, s.Transactions().Written()...)
 	for _, p := range all {
 		var replicas []int32
 		for _, r := range s.Drains().Replicas(p) {
@@ -215,7 +213,7 @@ func (s *Shared) findErasedCoordinator(a *Anomaly) (Grounds, bool) {
 		return Grounds{}, false
 	}
 	exempt := s.Exempt()
-	for _, p := range slices.SortedFunc(maps.Keys(exempt), Partition.Compare) {
+	for _, p := range slices.SortedFunc(maps.Keys(exempt), state.ComparePartitions) {
 		x := exempt[p]
 		before := a.checker.Instant && a.Time != 0 && a.Time < x.From || a.overBefore(x.From)
 		if x.Erased && slices.Contains(a.checker.Logs, p.Topic) && !before && a.Written <= x.Until {

@@ -10,7 +10,7 @@ import (
 )
 
 // About begins the facts of a violation in a partition.
-func About(p Partition) Facts { return Facts{Topic: p.Topic, Partition: new(p.Number)} }
+func About(p Partition) Facts { return Facts{Topic: p.Topic, Partition: new(p.Partition)} }
 
 // By sets the nodes at fault.
 func (f Facts) By(nodes ...int32) Facts {
@@ -65,14 +65,14 @@ func AboutKey(key string) Facts {
 	if i < 0 || err != nil {
 		return Facts{}
 	}
-	return About(Partition{Topic: key[:i], Number: int32(n)})
+	return About(Partition{Topic: key[:i], Partition: int32(n)})
 }
 
 // DoneBy are the facts of an event in which a node reports its own wrong action or state.
 func DoneBy(e *history.Event) (f Facts) {
 	switch b := e.Body.(type) {
 	case *history.Partition:
-		f = About(Partition{Topic: b.Topic, Number: b.Partition}).InEpoch(b.LeaderEpoch)
+		f = About(Partition{Topic: b.Topic, Partition: b.Partition}).InEpoch(b.LeaderEpoch)
 	case *history.LeaderCheck:
 		f = AboutKey(b.Checked)
 		f.Term = b.Term
@@ -92,10 +92,10 @@ func DoneBy(e *history.Event) (f Facts) {
 func (s *Shared) AnswerTo(op *history.Operation) (f Facts) {
 	switch p, c, m := op.Produce, op.Consume, op.Meta; {
 	case p != nil:
-		f = About(Partition{Topic: p.Topic, Number: p.Partition}).SentBy(ProducerOf(p).Sequences(p.FirstSeq, p.FirstSeq+uint64(max(1, p.Count))-1))
+		f = About(Partition{Topic: p.Topic, Partition: p.Partition}).SentBy(ProducerOf(p).Sequences(p.FirstSeq, p.FirstSeq+uint64(max(1, p.Count))-1))
 		f.Records = int64(p.Count)
 	case c != nil:
-		f = About(Partition{Topic: c.Topic, Number: c.Partition}).InEpoch(c.LeaderEpoch)
+		f = About(Partition{Topic: c.Topic, Partition: c.Partition}).InEpoch(c.LeaderEpoch)
 	case m != nil:
 		f = Facts{Topic: m.Name, Index: m.Index}
 	}

@@ -67,8 +67,3 @@ func ReplacedBySnapshot(e *history.Event) (index uint64, ok bool) {
 	}
 	return s.Index, true
 }
-
-// PartitionOf converts the name that operations of groups and transactions use.
-func PartitionOf(p history.TopicPartition) Partition {
-	return Partition{Topic: p.Topic, Number: p.Partition}
-}

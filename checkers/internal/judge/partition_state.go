@@ -32,7 +32,7 @@ func IsCoordinatorLog(topic string) bool {
 // IsRecord reports whether the run writes records to a partition.
 func (s *Shared) IsRecord(p Partition) bool {
 	t := s.Topic(p.Topic)
-	return t != nil && p.Number < t.Partitions
+	return t != nil && p.Partition < t.Partitions
 }
 
 // Except lists the nodes of all that are not in some.

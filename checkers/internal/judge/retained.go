@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // retained judges where logs begin: which records retention was allowed to delete. Other checkers
@@ -71,7 +72,7 @@ func (c *retained) see(e *history.Event) {
 	if !ok {
 		return
 	}
-	r := Replica{Partition: Partition{Topic: p.Topic, Number: p.Partition}, Node: e.Node}
+	r := Replica{Partition: Partition{Topic: p.Topic, Partition: p.Partition}, Node: e.Node}
 	if c.lines[r] == nil {
 		c.lines[r] = map[uint64]*startLine{}
 	}
@@ -182,7 +183,7 @@ func (c *retained) judgeAll() {
 	for r := range c.Drains().All() {
 		take(r)
 	}
-	for _, p := range slices.SortedFunc(maps.Keys(of), Partition.Compare) {
+	for _, p := range slices.SortedFunc(maps.Keys(of), state.ComparePartitions) {
 		slices.SortStableFunc(of[p], func(a, b move) int {
 			return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.Node, b.Node), cmp.Compare(a.to, b.to))
 		})

@@ -44,7 +44,7 @@ func (s *Shared) Partitions() iter.Seq[Partition] {
 	return func(yield func(Partition) bool) {
 		for _, t := range s.Run.RecordTopics {
 			for n := range t.Partitions {
-				if !yield(Partition{Topic: t.Name, Number: n}) {
+				if !yield(Partition{Topic: t.Name, Partition: n}) {
 					return
 				}
 			}

@@ -306,7 +306,7 @@ func (s *Shared) refusedCopies() map[copyKey][]refusedCopy {
 }
 
 func keyOfCopy(e *traffic.Exchange, it traffic.Item) copyKey {
-	return copyKey{e.Node, Partition{Topic: it.Topic, Number: it.Partition}, it.Batch.Producer}
+	return copyKey{e.Node, Partition{Topic: it.Topic, Partition: it.Partition}, it.Batch.Producer}
 }
 
 // refusedAfterCopy needs a copy that came after the last acknowledged batch was sent: an append
@@ -325,7 +325,7 @@ func (x exhibit) refusedAfterCopy() bool {
 			acked = op.Invoke
 		}
 		w, is := op.Payload().(*history.KeyedWriteOp)
-		return is && follows(w.Code, copyKey{op.Node, PartitionOf(w.TopicPartition), w.Producer}, w.Sequence, acked)
+		return is && follows(w.Code, copyKey{op.Node, w.TopicPartition, w.Producer}, w.Sequence, acked)
 	})
 }
 

@@ -30,7 +30,7 @@ func either[T any](s *signStory, sign, near T) T {
 var signed = history.TopicPartition{Topic: "a.b"}
 
 func (s *signStory) violation(kind string, by ...*history.Operation) judge.Violation {
-	return judge.Evidenced(judge.Violation{Kind: kind, Time: s.Tick(), Nodes: []int32{1}, Facts: judge.About(judge.PartitionOf(signed)).At(5, 5)}, by...)
+	return judge.Evidenced(judge.Violation{Kind: kind, Time: s.Tick(), Nodes: []int32{1}, Facts: judge.About(signed).At(5, 5)}, by...)
 }
 
 func (s *signStory) does(p history.Payload) *history.Operation {

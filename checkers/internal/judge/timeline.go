@@ -167,7 +167,7 @@ func (t *Timeline) readPolls() {
 }
 
 func (t *Timeline) add(now ISRAt) {
-	p := Partition{Topic: now.Topic, Number: now.Partition}
+	p := Partition{Topic: now.Topic, Partition: now.Partition}
 	old := t.states[p].Last()
 	t.states[p] = t.states[p].With(now)
 	now = t.states[p].Last()
@@ -178,7 +178,7 @@ func (t *Timeline) add(now ISRAt) {
 	if old.Short() || old.Exists() && now.Exists() || IsCoordinatorLog(p.Topic) {
 		t.changes = append(t.changes, w)
 	}
-	t.sizes[p.Topic] = max(t.sizes[p.Topic], p.Number+1)
+	t.sizes[p.Topic] = max(t.sizes[p.Topic], p.Partition+1)
 	if now.Gone {
 		t.deleted[p.Topic] = true
 	}
@@ -199,7 +199,7 @@ func (t *Timeline) Log(p Partition) []ISRAt { return t.logged[p] }
 // Logs visits the Log of each partition, by topic and number.
 func (t *Timeline) Logs() iter.Seq2[Partition, []ISRAt] {
 	return func(yield func(Partition, []ISRAt) bool) {
-		for _, p := range slices.SortedFunc(maps.Keys(t.logged), Partition.Compare) {
+		for _, p := range slices.SortedFunc(maps.Keys(t.logged), state.ComparePartitions) {
 			if !yield(p, t.logged[p]) {
 				return
 			}

@@ -79,7 +79,7 @@ func (t *Timeline) readBoot(n *nodeStory, b Boot, start int64) (serves int64) {
 				n.applied = append(n.applied, applied{t.clocks.TimeOf(e), index, true})
 			}
 		case *history.Partition:
-			p, at := Partition{Topic: body.Topic, Number: body.Partition}, t.clocks.TimeOf(e)
+			p, at := Partition{Topic: body.Topic, Partition: body.Partition}, t.clocks.TimeOf(e)
 			serves = min(serves, at)
 			n.views[p] = append(n.views[p], View{
 				Time: at, High: body.HighWatermark, End: body.LogEnd, Start: body.LogStart, Epoch: body.LeaderEpoch,

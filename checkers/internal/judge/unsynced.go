@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // Exemption says why the records of a partition are no longer guaranteed, in a cluster that does
@@ -103,9 +104,9 @@ func (s *Shared) findExempt(a *Anomaly, erased bool) (Grounds, bool) {
 	}
 	var among []Partition
 	if n := a.Facts.Partition; n != nil {
-		among = []Partition{{Topic: a.Facts.Topic, Number: *n}}
+		among = []Partition{{Topic: a.Facts.Topic, Partition: *n}}
 	} else {
-		among = slices.SortedFunc(maps.Keys(s.Exempt()), Partition.Compare)
+		among = slices.SortedFunc(maps.Keys(s.Exempt()), state.ComparePartitions)
 	}
 	for _, p := range among {
 		x := s.Exempt()[p]
@@ -131,7 +132,7 @@ func (s *Shared) Unclaimed(among []Partition) string {
 	if len(parts) == 0 {
 		return ""
 	}
-	slices.SortFunc(parts, Partition.Compare)
+	slices.SortFunc(parts, state.ComparePartitions)
 	names := make([]string, len(parts))
 	for i, p := range parts {
 		names[i] = p.String()

@@ -14,6 +14,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // KeyedLogsID is the id in verdicts.
@@ -120,8 +121,7 @@ func (c *keyedLogs) Operation(op *history.Operation) {
 	}
 }
 
-func (c *keyedLogs) logOf(at history.TopicPartition) *log {
-	p := judge.PartitionOf(at)
+func (c *keyedLogs) logOf(p history.TopicPartition) *log {
 	if c.logs[p] == nil {
 		c.logs[p] = &log{c: c, p: p, batches: map[uint32]*batch{}, at: map[int64]*entry{}, byKey: map[int32]*key{}, reported: map[finding]bool{}}
 	}
@@ -133,7 +133,7 @@ func (c *keyedLogs) Finish() judge.Verdict {
 	c.traits, c.clocks, c.visible = c.Traits(), c.MayTrustClocks(), map[uint32]bool{}
 	var logs []*log
 	if c.topic != nil {
-		for _, p := range slices.SortedFunc(maps.Keys(c.logs), judge.Partition.Compare) {
+		for _, p := range slices.SortedFunc(maps.Keys(c.logs), state.ComparePartitions) {
 			logs = append(logs, c.logs[p])
 		}
 	}

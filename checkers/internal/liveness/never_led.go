@@ -9,6 +9,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // Nodes report the role of a replica after each change of its leader. For example:
@@ -66,13 +67,13 @@ func (x *elected) see(e *history.Event, isRecord func(judge.Partition) bool) {
 	switch body := e.Body.(type) {
 	case *history.Apply:
 		for i := range body.Changes {
-			if p := (judge.Partition{Topic: body.Changes[i].Topic, Number: body.Changes[i].Partition}); isRecord(p) {
+			if p := (judge.Partition{Topic: body.Changes[i].Topic, Partition: body.Changes[i].Partition}); isRecord(p) {
 				x.changed(b, p, &body.Changes[i], e)
 			}
 		}
 	case *history.Partition:
 		b.works = cmp.Or(b.works, e.Time)
-		p := judge.Partition{Topic: body.Topic, Number: body.Partition}
+		p := judge.Partition{Topic: body.Topic, Partition: body.Partition}
 		if w, ok := b.waiting[p]; ok && body.LeaderEpoch >= w.epoch && (body.Role == judge.PartitionRoleLeader || w.leader != e.Node) {
 			delete(b.waiting, p)
 		}
@@ -131,7 +132,7 @@ func (c *recovery) neverLed() map[judge.Partition][]judge.Window {
 	}
 	idle = slices.DeleteFunc(idle, func(w unheeded) bool { return !w.leads() && ledByNone[election{w.p, w.epoch}] })
 	slices.SortFunc(idle, func(a, b unheeded) int {
-		return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(judge.Btoi(b.leads()), judge.Btoi(a.leads())), cmp.Compare(a.from, b.from), a.p.Compare(b.p))
+		return cmp.Or(cmp.Compare(a.Node, b.Node), cmp.Compare(judge.Btoi(b.leads()), judge.Btoi(a.leads())), cmp.Compare(a.from, b.from), state.ComparePartitions(a.p, b.p))
 	})
 	out := map[judge.Partition][]judge.Window{}
 	atOneTime := func(first, next *unheeded, _ int) bool {

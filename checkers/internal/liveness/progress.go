@@ -86,7 +86,7 @@ func (c *progress) watched(f *history.Fault) judge.Window {
 // judge looks for a time without an acknowledged write to one partition while a fault lasted.
 func (c *progress) judge(f *history.Fault, p judge.Partition, states []judge.ISRAt) {
 	w, bound := c.watched(f), c.boundOf(f)
-	full := c.Traits().FaultsAwaitSync && c.takesWrites(p.Topic, c.Topic(p.Topic).ReplicasOf(p.Number), f.Nodes)
+	full := c.Traits().FaultsAwaitSync && c.takesWrites(p.Topic, c.Topic(p.Topic).ReplicasOf(p.Partition), f.Nodes)
 	if c.Traits().ClientsOnly {
 		full = c.owesWrites(f, p)
 	}

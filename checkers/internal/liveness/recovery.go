@@ -133,7 +133,7 @@ func (c *recovery) Event(e *history.Event) {
 			c.won[b.Term] = true
 		}
 	case *history.Partition:
-		p := judge.Partition{Topic: b.Topic, Number: b.Partition}
+		p := judge.Partition{Topic: b.Topic, Partition: b.Partition}
 		if c.leading != nil && b.Role == judge.PartitionRoleLeader && c.IsRecord(p) {
 			c.leading[p] = append(c.leading[p], leading{e.Time, e.Node, b.LeaderEpoch, c.Events().Last()})
 		}

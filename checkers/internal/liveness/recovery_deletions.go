@@ -26,7 +26,7 @@ func (c *recovery) behindOnDeletions(from int64, facts judge.Facts) []judge.Grou
 		var node int32
 		var busyUntil int64
 		for _, at := range deletions {
-			if s := c.Timeline().LastSeen(judge.Partition{Topic: judge.OffsetsLog, Number: number}, at); s.Exists() && len(s.ISR) == 1 && !s.Full() {
+			if s := c.Timeline().LastSeen(judge.Partition{Topic: judge.OffsetsLog, Partition: number}, at); s.Exists() && len(s.ISR) == 1 && !s.Full() {
 				node, busyUntil = s.Leader, max(busyUntil, at)+int64(cleanUpTakes)
 			}
 		}
@@ -44,7 +44,7 @@ func (c *recovery) behindOnDeletions(from int64, facts judge.Facts) []judge.Grou
 func (c *recovery) deletionsBetween(from, to int64) (times []int64) {
 	for p, states := range c.Timeline().Logs() {
 		for _, s := range states {
-			if s.Gone && p.Number == 0 && from <= s.Time && s.Time <= to {
+			if s.Gone && p.Partition == 0 && from <= s.Time && s.Time <= to {
 				times = append(times, s.Time)
 			}
 		}

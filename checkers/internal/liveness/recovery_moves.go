@@ -10,6 +10,7 @@ import (
 	"soak/chaos"
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // Kinds of violation of recovery, for reassignments.
@@ -48,7 +49,7 @@ func (c *recovery) reassignments() {
 		at := c.Entries().Time(a.Index)
 		for i := range a.Changes {
 			next := judge.Change{By: e, PartitionChange: &a.Changes[i]}
-			p := judge.Partition{Topic: next.Topic, Number: next.Partition}
+			p := judge.Partition{Topic: next.Topic, Partition: next.Partition}
 			moving := next.Moving() && !next.Gone && next.Leader != judge.NoPartitionLeader
 			m, was := open[p]
 			if was && (!moving || !slices.Equal(judge.GoalOf(next.PartitionChange), judge.GoalOf(m.last.PartitionChange))) {
@@ -66,7 +67,7 @@ func (c *recovery) reassignments() {
 			}
 		}
 	})
-	for _, p := range slices.SortedFunc(maps.Keys(open), judge.Partition.Compare) {
+	for _, p := range slices.SortedFunc(maps.Keys(open), state.ComparePartitions) {
 		c.stuckAtEnd = c.completes(p, open[p], c.LoadEnd()) || c.stuckAtEnd
 	}
 }

@@ -24,7 +24,7 @@ func (c *recovery) seeNamed(e *history.Event, b *history.PartitionSeen) {
 	if c.named == nil {
 		c.named = map[judge.Partition][]*history.Event{}
 	}
-	p := judge.Partition{Topic: b.Topic, Number: b.Partition}
+	p := judge.Partition{Topic: b.Topic, Partition: b.Partition}
 	c.named[p] = append(c.named[p], e)
 }
 

@@ -102,7 +102,7 @@ func (l *workload) laneOf(noun string, key laneKey) *lane {
 		}
 		switch {
 		case key.work == workCommits && made.narrow:
-			p := judge.Partition{Topic: key.part, Number: key.partition}
+			p := judge.Partition{Topic: key.part, Partition: key.partition}
 			made.place, made.facts = made.place+", "+p.String(), judge.AboutGroup(key.name, p)
 		case made.narrow:
 			made.place += ", " + key.part
@@ -123,7 +123,7 @@ func (l *workload) add(op *history.Operation) {
 	case op.Consume != nil:
 		l.throttle(workReads, op)
 		if read := op.Consume; op.Outcome == history.OK && read.To > read.From {
-			lanes := l.partition(judge.Partition{Topic: read.Topic, Number: read.Partition})
+			lanes := l.partition(judge.Partition{Topic: read.Topic, Partition: read.Partition})
 			lanes.next = read.To
 			l.serve(lanes.reads, during.To)
 		}
@@ -154,7 +154,7 @@ func (l *workload) throttle(of *work, op *history.Operation) {
 
 func (l *workload) write(op *history.Operation, during judge.Window) {
 	sent, acked := op.Produce, op.Outcome == history.OK
-	p := judge.Partition{Topic: sent.Topic, Number: sent.Partition}
+	p := judge.Partition{Topic: sent.Topic, Partition: sent.Partition}
 	if sent.Acks == 0 || !l.IsRecord(p) {
 		return
 	}
@@ -293,7 +293,7 @@ const keptOffers = 256
 
 func (l *workload) look(op *history.Operation, look *history.StableOffsetsOp) {
 	for _, o := range look.Partitions {
-		lanes := l.partition(judge.PartitionOf(o.TopicPartition))
+		lanes := l.partition(o.TopicPartition)
 		if n := len(lanes.stable); n == 0 || n < keptOffers && o.Stable > lanes.stable[n-1] {
 			lanes.offers, lanes.stable = append(lanes.offers, op), append(lanes.stable, o.Stable)
 		}
@@ -307,7 +307,7 @@ func (l *workload) committedRead(op *history.Operation, read *history.TxnReadOp)
 	if len(read.Spans) == 0 || read.Final || read.Remote {
 		return
 	}
-	lanes := l.partition(judge.PartitionOf(read.TopicPartition))
+	lanes := l.partition(read.TopicPartition)
 	for i, look := range lanes.offers {
 		if lanes.stable[i] > read.Spans[0].Offset {
 			l.try(lanes.reads, look, judge.Window{From: look.Complete, To: judge.Never})

@@ -9,6 +9,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // Kinds of violation of acked-records that nothing excuses. Lost records have the kind "lost-" with
@@ -133,7 +134,7 @@ func (c *ackedRecords) Finish() judge.Verdict {
 			parts = append(parts, r.Partition)
 		}
 	}
-	slices.SortFunc(parts, judge.Partition.Compare)
+	slices.SortFunc(parts, state.ComparePartitions)
 	c.Retention.Judge()
 	for i := range c.Retention.Early {
 		c.Suspect(c.Retention.Early[i])

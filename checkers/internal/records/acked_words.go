@@ -11,7 +11,7 @@ import (
 // partitionEvent keeps who led a partition and who truncated its log. This explains how a record
 // was lost.
 func (c *ackedRecords) partitionEvent(e *history.Event, b *history.Partition) {
-	p := judge.Partition{Topic: b.Topic, Number: b.Partition}
+	p := judge.Partition{Topic: b.Topic, Partition: b.Partition}
 	if b.Cause == "truncation" {
 		s := c.partition(p)
 		s.truncated = append(s.truncated, judge.LogChange{Node: e.Node, Time: e.Time, LeaderEpoch: b.LeaderEpoch, LogEnd: b.LogEnd})

@@ -34,7 +34,7 @@ func (c *phantomRead) corrupt(op *history.Operation) {
 			facts.Records = int64(n)
 		}
 		c.Report(KindReadCorrupt, []int32{op.Node}, facts,
-			fmt.Sprintf("%s fetched %s from %s, and got %s", op.Client, judge.Partition{Topic: f.Topic, Number: f.Partition}, judge.NodeName(op.Node), what), op)
+			fmt.Sprintf("%s fetched %s from %s, and got %s", op.Client, judge.Partition{Topic: f.Topic, Partition: f.Partition}, judge.NodeName(op.Node), what), op)
 	}
 }
 

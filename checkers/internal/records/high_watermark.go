@@ -8,6 +8,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // Kinds of violation of high-watermark that nothing excuses.
@@ -133,7 +134,7 @@ func (c *highWatermark) staleOf(t *judge.OperationLog, reads []fetched) {
 		before, op := t.At(int(highest.i)), t.At(int(reads[i].i))
 		c.Report(KindStaleRead, []int32{op.Node}, c.AnswerTo(op).At(op.Consume.High, before.Consume.High-1),
 			fmt.Sprintf("n%d, asked as leader of %s in epoch %d, showed a consumer the high watermark %d after it had shown %d",
-				op.Node, judge.Partition{Topic: op.Consume.Topic, Number: op.Consume.Partition}, op.Consume.LeaderEpoch, op.Consume.High, before.Consume.High), before, op)
+				op.Node, judge.Partition{Topic: op.Consume.Topic, Partition: op.Consume.Partition}, op.Consume.LeaderEpoch, op.Consume.High, before.Consume.High), before, op)
 	}
 }
 
@@ -149,7 +150,7 @@ func (c *highWatermark) replay(b judge.Boot) {
 			return
 		}
 		c.views++
-		p := judge.Lived{Partition: judge.Partition{Topic: view.Topic, Number: view.Partition}, Life: c.Events().TopicLife(view.Topic, applied)}
+		p := judge.Lived{Partition: judge.Partition{Topic: view.Topic, Partition: view.Partition}, Life: c.Events().TopicLife(view.Topic, applied)}
 		if view.HighWatermark > view.LogEnd {
 			c.Report(KindHighBeyondEnd, []int32{e.Node}, judge.DoneBy(e).At(view.LogEnd, view.HighWatermark-1),
 				fmt.Sprintf("n%d showed the high watermark %d of %s above its log end %d", e.Node, view.HighWatermark, p.Partition, view.LogEnd), e)
@@ -210,7 +211,7 @@ func (c *highWatermark) logStart(p judge.Lived, applied uint64, before, decided,
 // rests on the records that it had when it was last in sync, however long ago that was.
 func (c *highWatermark) wentBack(e *history.Event, applied uint64, v judge.Violation) {
 	found, view := judge.Anomaly{Violation: v, During: c.ByNodes(e.Time)}, e.Body.(*history.Partition)
-	p := judge.Partition{Topic: view.Topic, Number: view.Partition}
+	p := judge.Partition{Topic: view.Topic, Partition: view.Partition}
 	if (view.Cause == "truncation" || view.Cause == history.CauseRestart) && c.MayRewind(p) {
 		found.Written = 1
 		for _, st := range c.Timeline().Log(p) {
@@ -247,7 +248,7 @@ func (h *epochHighs) add(e *history.Event, view *history.Partition) {
 // reported in an earlier epoch.
 func (c *highWatermark) leadersHaveAll() {
 	byPartition := func(a, b judge.Lived) int {
-		return cmp.Or(a.Partition.Compare(b.Partition), cmp.Compare(a.Life, b.Life))
+		return cmp.Or(state.ComparePartitions(a.Partition, b.Partition), cmp.Compare(a.Life, b.Life))
 	}
 	for _, p := range slices.SortedFunc(maps.Keys(c.parts), byPartition) {
 		h := c.parts[p]

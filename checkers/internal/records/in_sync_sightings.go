@@ -87,7 +87,7 @@ type unled struct {
 
 func (s *isrSightings) see(op *history.Operation, r *history.ReplicasOp, nodes []int32) {
 	for _, e := range r.Ends {
-		s.seeEnd(op, copyOf{judge.PartitionOf(e.TopicPartition), op.Node}, e.End)
+		s.seeEnd(op, copyOf{e.TopicPartition, op.Node}, e.End)
 	}
 	for _, led := range r.Led {
 		s.seeView(isrView{led, op}, nodes)
@@ -105,7 +105,7 @@ func (s *isrSightings) stateOf(of copyOf) *copyState {
 }
 
 func (s *isrSightings) seeView(now isrView, nodes []int32) {
-	p := judge.PartitionOf(now.TopicPartition)
+	p := now.TopicPartition
 	was, known := s.views[p]
 	if known && now.LeaderEpoch < was.LeaderEpoch { // of a deposed leader
 		return
@@ -176,7 +176,7 @@ func (s *isrSightings) seeUnled(op *history.Operation, partitions []history.Topi
 	before := s.unledAt[op.Node]
 	s.unledAt[op.Node] = nil
 	for _, p := range partitions {
-		u := &unled{copyOf: copyOf{judge.PartitionOf(p), op.Node}, first: op}
+		u := &unled{copyOf: copyOf{p, op.Node}, first: op}
 		// After a silence, the partition may have had a leader in between.
 		goesOn := func(old *unled) bool { return old.copyOf == u.copyOf && op.Complete < old.last.Complete+viewLag }
 		if i := slices.IndexFunc(before, goesOn); i >= 0 {

@@ -52,7 +52,7 @@ func (c *noDuplicates) Operation(op *history.Operation) {
 	if op.Produce != nil && op.Produce.Idempotent {
 		c.sent += int64(op.Produce.Count)
 		if op.Outcome != history.Failed {
-			p := judge.Partition{Topic: op.Produce.Topic, Number: op.Produce.Partition}
+			p := judge.Partition{Topic: op.Produce.Topic, Partition: op.Produce.Partition}
 			c.written[p] = max(c.written[p], op.Invoke)
 		}
 	}

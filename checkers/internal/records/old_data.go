@@ -45,7 +45,7 @@ func (c *oldData) Operation(op *history.Operation) {
 	if !is {
 		return
 	}
-	p := judge.Partition{Topic: o.Topic, Number: o.Partition}
+	p := judge.Partition{Topic: o.Topic, Partition: o.Partition}
 	if op.Outcome != history.OK {
 		c.missing = append(c.missing, fmt.Sprintf("the old %s of %s could not be verified: %s", o.Part, p, op.Error))
 		return

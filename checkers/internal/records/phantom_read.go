@@ -59,7 +59,7 @@ func (c *phantomRead) Operation(op *history.Operation) {
 		c.throttled[l] = append(c.throttled[l], judge.Window{From: op.Invoke, To: op.Complete + op.Throttle})
 	}
 	if judge.GaveRecords(op) {
-		c.given[judge.Partition{Topic: f.Topic, Number: f.Partition}] = true
+		c.given[judge.Partition{Topic: f.Topic, Partition: f.Partition}] = true
 	}
 }
 
@@ -139,7 +139,7 @@ func (c *phantomRead) gone(t *judge.OperationLog, i int, op *history.Operation, 
 	if above {
 		kind, what = judge.KindReadGone, "every replica ends below it"
 	}
-	p := judge.Partition{Topic: op.Consume.Topic, Number: op.Consume.Partition}
+	p := judge.Partition{Topic: op.Consume.Topic, Partition: op.Consume.Partition}
 	seq := s.Seq + uint64(offset-s.Offset)
 	last := judge.RecordID{Sender: judge.Sender{ID: s.Producer, Incarnation: s.Incarnation}, Seq: seq + uint64(count) - 1}
 	found := judge.Anomaly{Violation: judge.Violation{Kind: kind, Facts: judge.About(p)}, Written: min(op.Complete, c.times.Record(last, judge.Never)), Count: count}

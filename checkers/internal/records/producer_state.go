@@ -10,6 +10,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 const kindIDReused = "producer-id-reused" // two new producers got the same id
@@ -88,7 +89,7 @@ func (c *producerState) Operation(op *history.Operation) {
 		}
 		c.ids[p.Producer.ID] = op
 	case *history.SequencedOp:
-		at := judge.Partition{Topic: p.Topic, Number: p.Partition}
+		at := judge.Partition{Topic: p.Topic, Partition: p.Partition}
 		if c.logs[at] == nil {
 			c.logs[at] = &soleProducer{offset: -1}
 		}
@@ -171,7 +172,7 @@ func (c *producerState) release(l *soleProducer, ack *history.Operation) {
 }
 
 func (l *soleProducer) anomaly(kind string, s sequenced, did string) judge.Anomaly {
-	at, by := judge.Partition{Topic: s.Topic, Number: s.Partition}, []*history.Operation{s.op}
+	at, by := judge.Partition{Topic: s.Topic, Partition: s.Partition}, []*history.Operation{s.op}
 	v := judge.Violation{Kind: kind, Nodes: []int32{s.op.Node}, Facts: judge.About(at).By(s.op.Node), Sentence: fmt.Sprintf("%s: %s %s", at, judge.NodeName(s.op.Node), did)}
 	if l.last.op != nil {
 		by = []*history.Operation{l.last.op, s.op}
@@ -182,7 +183,7 @@ func (l *soleProducer) anomaly(kind string, s sequenced, did string) judge.Anoma
 
 // Finish implements Checker.
 func (c *producerState) Finish() judge.Verdict {
-	for _, at := range slices.SortedFunc(maps.Keys(c.logs), judge.Partition.Compare) {
+	for _, at := range slices.SortedFunc(maps.Keys(c.logs), state.ComparePartitions) {
 		c.release(c.logs[at], nil)
 	}
 	for _, a := range c.unanswered {

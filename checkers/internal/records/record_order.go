@@ -9,6 +9,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // Kinds of violation of record-order that nothing excuses.
@@ -67,7 +68,7 @@ func (c *recordOrder) Operation(op *history.Operation) {
 			fmt.Sprintf("%s got the answer to a produce to %s-%d after that to a later request on the same connection", op.Client, p.Topic, p.Partition), op)
 	}
 	if judge.HasOffsets(op) || open(op) {
-		c.parts[judge.Partition{Topic: p.Topic, Number: p.Partition}] = true
+		c.parts[judge.Partition{Topic: p.Topic, Partition: p.Partition}] = true
 	}
 }
 
@@ -82,7 +83,7 @@ func open(op *history.Operation) bool {
 func (c *recordOrder) Release() { c.acked, c.numbers = nil, [2][]uint32{} }
 
 func (c *recordOrder) Finish() judge.Verdict {
-	parts := slices.SortedFunc(maps.Keys(c.parts), judge.Partition.Compare)
+	parts := slices.SortedFunc(maps.Keys(c.parts), state.ComparePartitions)
 	c.Retention.Judge()
 	unclaimed := c.Unclaimed(parts)
 	var records int64

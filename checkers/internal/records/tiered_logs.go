@@ -8,6 +8,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // TieredLogs is a line of the table of checkers.
@@ -43,8 +44,7 @@ type tieredLog struct {
 	starts, reads []*history.Operation // of the starts, only those that rose
 }
 
-func (c *tieredLogs) log(of history.TopicPartition) *tieredLog {
-	p := judge.PartitionOf(of)
+func (c *tieredLogs) log(p history.TopicPartition) *tieredLog {
 	if c.logs[p] == nil {
 		c.logs[p] = new(tieredLog)
 	}
@@ -122,7 +122,7 @@ func recordAt(spans []history.Span, offset int64) (id judge.RecordID, has bool) 
 // Finish implements Checker.
 func (c *tieredLogs) Finish() judge.Verdict {
 	var starts int64
-	for _, p := range slices.SortedFunc(maps.Keys(c.logs), judge.Partition.Compare) {
+	for _, p := range slices.SortedFunc(maps.Keys(c.logs), state.ComparePartitions) {
 		if c.Topic(p.Topic) == nil { // a damaged file
 			continue
 		}

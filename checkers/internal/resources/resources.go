@@ -174,7 +174,7 @@ func (c *resources) Event(e *history.Event) {
 	}
 	for i := range a.Changes {
 		ch := &a.Changes[i]
-		p := judge.Partition{Topic: ch.Topic, Number: ch.Partition}
+		p := judge.Partition{Topic: ch.Topic, Partition: ch.Partition}
 		old, now := c.replicas[p], ch.Replicas
 		if ch.Gone {
 			now = nil

@@ -32,7 +32,7 @@ func (c *checker) copiesDue(p judge.Partition, w judge.Window) (due int, among [
 	if c.topics[p.Topic].changed <= w.To || c.traits.OtherClients {
 		return 0, nil
 	}
-	replicas := len(t.ReplicasOf(p.Number))
+	replicas := len(t.ReplicasOf(p.Partition))
 	if last := c.LastSeen(p, w.From); last.Exists() {
 		replicas = len(last.Replicas)
 	}

@@ -116,7 +116,7 @@ func (c *checker) believed(node int32, p judge.Partition, w judge.Window) (state
 // seen reports whether the timeline has the states of the item's partition. A poll does not show
 // that a topic is gone.
 func (q *inquiry) seen() bool {
-	p := judge.Partition{Topic: q.it.Topic, Number: max(q.it.Partition, 0)}
+	p := judge.Partition{Topic: q.it.Topic, Partition: max(q.it.Partition, 0)}
 	return q.logged || q.SourceOf(p) == judge.Polled && q.asCreated(p.Topic)
 }
 
@@ -179,7 +179,7 @@ func leadsThroughout(node int32, states []state) bool {
 // logOf is the partition of a coordinator's log that has a key, as Kafka computes it. Its number
 // is 0 if the log is not known.
 func (c *checker) logOf(topic, key string) judge.Partition {
-	return judge.Partition{Topic: topic, Number: judge.LogPartition(key, c.PartitionCount(topic))}
+	return judge.Partition{Topic: topic, Partition: judge.LogPartition(key, c.PartitionCount(topic))}
 }
 
 // sameNode reports whether the node that was asked is one that answered at an earlier instant.

@@ -28,7 +28,7 @@ func (q *inquiry) standing() (states []state, sure bool) {
 
 func (q *inquiry) absent() finding {
 	p := q.partition()
-	p.Number = max(p.Number, 0)
+	p.Partition = max(p.Partition, 0)
 	switch {
 	case q.it.Topic == "":
 		return untold
@@ -361,7 +361,7 @@ func (q *inquiry) wrongCount() finding {
 	if !q.logged {
 		return untold
 	}
-	last := judge.Partition{Topic: q.it.Topic, Number: int32(min(n, most) - 1)}
+	last := judge.Partition{Topic: q.it.Topic, Partition: int32(min(n, most) - 1)}
 	believed, _ := q.believed(q.x.Node, last, q.during())
 	had := slices.ContainsFunc(slices.Concat(believed, q.Committed(last, q.during())), state.Exists)
 	return foundIf(had || n < 1 || n > most, "the topic had fewer partitions").given(q.audited, unseenState)

@@ -183,7 +183,7 @@ type inquiry struct {
 var wholeResponse = &traffic.Item{Partition: -1}
 
 func (q *inquiry) partition() judge.Partition {
-	return judge.Partition{Topic: q.it.Topic, Number: q.it.Partition}
+	return judge.Partition{Topic: q.it.Topic, Partition: q.it.Partition}
 }
 
 func (q *inquiry) during() judge.Window { return judge.Window{From: q.x.Sent, To: q.x.Ended} }

@@ -104,7 +104,7 @@ func (c *checker) collectOfRoles(x *traffic.Exchange) {
 	})
 	for i := range x.Items {
 		if it := &x.Items[i]; it.LeaderEpoch != nil && it.Code == 0 && x.Code == 0 && x.Ending == "" {
-			p := judge.Partition{Topic: it.Topic, Number: it.Partition}
+			p := judge.Partition{Topic: it.Topic, Partition: it.Partition}
 			c.epochs[p] = max(c.epochs[p], *it.LeaderEpoch)
 		}
 	}

@@ -61,7 +61,7 @@ func (c *checker) collectOfTopics(x *traffic.Exchange) {
 			c.useOf(it.Topic).trimmed = true
 		case x.Is(kmsg.Produce, kmsg.Fetch) && x.Ending == "" && x.Code == 0 && it.Code == 0:
 			if c.useOf(it.Topic); it.LogStart == 0 {
-				c.fromZero[judge.Partition{Topic: it.Topic, Number: it.Partition}] = x.Sent
+				c.fromZero[judge.Partition{Topic: it.Topic, Partition: it.Partition}] = x.Sent
 			}
 		}
 	}

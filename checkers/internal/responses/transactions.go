@@ -90,7 +90,7 @@ func (q *inquiry) target(it *traffic.Item) string {
 	if q.x.Group != "" {
 		return "group " + q.x.Group
 	}
-	return judge.Partition{Topic: it.Topic, Number: it.Partition}.String()
+	return judge.Partition{Topic: it.Topic, Partition: it.Partition}.String()
 }
 
 func (q *inquiry) enlists() bool {

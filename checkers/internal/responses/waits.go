@@ -109,7 +109,7 @@ func (q *inquiry) nothingToAwait(w judge.Window) finding {
 	switch x := q.x; {
 	case x.Is(kmsg.Produce) && x.TransactionalID == "" && !q.traits.SmallQueue:
 		for _, it := range x.Items {
-			logs = append(logs, judge.Partition{Topic: it.Topic, Number: it.Partition})
+			logs = append(logs, judge.Partition{Topic: it.Topic, Partition: it.Partition})
 		}
 	case x.Is(kmsg.Heartbeat, kmsg.OffsetCommit, kmsg.LeaveGroup, kmsg.OffsetDelete), x.Is(kmsg.OffsetFetch) && x.Group != "":
 		logs = append(logs, q.logOf(judge.OffsetsLog, x.Group))
@@ -167,7 +167,7 @@ func (q *inquiry) judgeMismatches() {
 			continue
 		}
 		if m.Topic != "" && m.Partition >= 0 {
-			f = f.in(judge.Partition{Topic: m.Topic, Number: m.Partition})
+			f = f.in(judge.Partition{Topic: m.Topic, Partition: m.Partition})
 		}
 		to := " to " + q.request()
 		if m.Kind == traffic.Unasked && q.x.Sent == q.x.Ended && q.x.Ending != "" {
@@ -195,7 +195,7 @@ func (q *inquiry) binding(m traffic.Mismatch) finding {
 		// At the first start, the reference broker may name a leader that has not registered yet.
 		// The load does not wait for that.
 		starting := q.x.Is(kmsg.Metadata) && m.Kind == traffic.WrongFields && (q.x.Sent < cmp.Or(q.Run.Phase("steady").Start, judge.Never) ||
-			q.LedByNewcomer(judge.Partition{Topic: m.Topic, Number: m.Partition}, q.during()))
+			q.LedByNewcomer(judge.Partition{Topic: m.Topic, Partition: m.Partition}, q.during()))
 		// Kafka takes the partitions from one image of its metadata, and the brokers from the next.
 		// That cannot set a partition against its own ISR.
 		ofISR := strings.Contains(m.What, "outside the ISR") || strings.Contains(m.What, "an ISR that")
@@ -308,7 +308,7 @@ func (q *inquiry) unsteady() finding {
 // logsConcerned lists the partitions on whose state the item depends.
 func (q *inquiry) logsConcerned() (logs []judge.Partition) {
 	if q.it.Topic != "" {
-		logs = append(logs, judge.Partition{Topic: q.it.Topic, Number: max(q.it.Partition, 0)})
+		logs = append(logs, judge.Partition{Topic: q.it.Topic, Partition: max(q.it.Partition, 0)})
 	}
 	if q.x.TransactionalID != "" {
 		logs = append(logs, q.logOf(judge.TransactionsLog, q.x.TransactionalID))

@@ -15,6 +15,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 const family = "shares"
@@ -153,8 +154,7 @@ func (l *ledger) step(op *history.Operation, p *history.ShareStepOp) {
 	}
 }
 
-func (l *ledger) partition(of history.TopicPartition) *partition {
-	key := judge.PartitionOf(of)
+func (l *ledger) partition(key history.TopicPartition) *partition {
 	if l.partitions[key] == nil {
 		l.partitions[key] = &partition{Partition: key, offsets: map[int64]*course{}}
 	}
@@ -200,7 +200,7 @@ func (p *partition) course(offset int64) *course {
 
 // all lists the partitions in order.
 func (l *ledger) all() []*partition {
-	return slices.SortedFunc(maps.Values(l.partitions), func(a, b *partition) int { return a.Compare(b.Partition) })
+	return slices.SortedFunc(maps.Values(l.partitions), func(a, b *partition) int { return state.ComparePartitions(a.Partition, b.Partition) })
 }
 
 // courses lists those of offsets with a record, ascending. Markers are acquired too.

@@ -93,7 +93,7 @@ func (c *convergence) judgeTopic(t census) {
 	}
 	for _, v := range t.Views {
 		for n := range v.Partitions {
-			at := judge.Partition{Topic: t.Topic, Number: int32(n)}
+			at := judge.Partition{Topic: t.Topic, Partition: int32(n)}
 			if kind, did := c.judgePartition(t, at, v); kind != "" {
 				c.accuse(t, kind, judge.About(at), v.Node, did)
 				return
@@ -107,7 +107,7 @@ func (c *convergence) judgePartition(t census, at judge.Partition, v history.Top
 	words := func(p history.PartitionView) string {
 		return fmt.Sprintf("leader %d in epoch %d and replicas %v", p.Leader, p.LeaderEpoch, p.Replicas)
 	}
-	p, other := v.Partitions[at.Number], first.Partitions[at.Number]
+	p, other := v.Partitions[at.Partition], first.Partitions[at.Partition]
 	// With shared storage, each node may offer itself as the leader.
 	bothServe := len(p.Replicas) == 1 && p.Leader == v.Node && other.Leader == first.Node
 	switch {

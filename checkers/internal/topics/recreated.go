@@ -175,7 +175,7 @@ func (c *recreatedTopics) write(op *history.Operation, w *history.IncarnationWri
 	if w.Pending {
 		n.pending[request] = true
 	}
-	in, p := n.find(w.TopicID), judge.PartitionOf(w.TopicPartition)
+	in, p := n.find(w.TopicID), w.TopicPartition
 	if in == nil || in.retired || op.Outcome != history.OK || w.Offset < 0 {
 		return
 	}
@@ -187,7 +187,7 @@ func (c *recreatedTopics) write(op *history.Operation, w *history.IncarnationWri
 }
 
 func (c *recreatedTopics) read(op *history.Operation, r *history.IncarnationReadOp) {
-	n, p := c.name(r.Topic), judge.PartitionOf(r.TopicPartition)
+	n, p := c.name(r.Topic), r.TopicPartition
 	in := n.find(r.TopicID)
 	if in == nil {
 		return
@@ -242,7 +242,7 @@ func (n *recreatedName) survived(in *incarnation, request send) (why string, by 
 
 // place compares a committed record with what else was seen at its offset.
 func (c *recreatedTopics) place(in *incarnation, p judge.Partition, offset int64, w witness) {
-	at := logPlace{p.Number, offset}
+	at := logPlace{p.Partition, offset}
 	old, seen := in.log[at]
 	if !seen || w.acked && !old.acked {
 		in.log[at] = w

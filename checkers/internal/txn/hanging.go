@@ -11,6 +11,7 @@ import (
 	"soak/checkers/internal/index"
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 const txnRecovery = judge.CoordinatorRecovery
@@ -142,7 +143,7 @@ func (c *txnHanging) Finish() judge.Verdict {
 		c.overdue(b, disturbed, true)
 	}
 	partitions := slices.AppendSeq(c.Transactions().Written(), maps.Keys(c.of))
-	slices.SortFunc(partitions, index.ComparePartitions)
+	slices.SortFunc(partitions, state.ComparePartitions)
 	for _, p := range slices.Compact(partitions) {
 		switch t := c.of[p]; {
 		case t != nil && t.open != nil:

@@ -6,9 +6,9 @@ import (
 	"maps"
 	"slices"
 
-	"soak/checkers/internal/index"
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // noOffset is a group's offset before its first commit.
@@ -28,7 +28,7 @@ type groupInput struct {
 }
 
 func (a groupInput) compare(b groupInput) int {
-	return cmp.Or(cmp.Compare(a.group, b.group), index.ComparePartitions(a.TopicPartition, b.TopicPartition))
+	return cmp.Or(cmp.Compare(a.group, b.group), state.ComparePartitions(a.TopicPartition, b.TopicPartition))
 }
 
 func (f *finalOffsets) add(op *history.Operation) {

@@ -191,7 +191,7 @@ func (c *exactlyOnce) logsAtFault(m *miscopy) (pleas []judge.Grounds) {
 	if m.kind != judge.KindNotCopied {
 		return pleas
 	}
-	for _, r := range c.Drains().Replicas(judge.PartitionOf(m.in)) {
+	for _, r := range c.Drains().Replicas(m.in) {
 		if slices.ContainsFunc(c.Drains().Pieces(r), func(p *judge.Piece) bool { return p.LogStart >= m.To }) {
 			pleas = append(pleas, judge.Grounds{Excuse: judge.ExcuseRetention, Place: m.in.String(), Why: fmt.Sprintf("retention may have deleted records of %s before the pipeline read them", m.in)})
 		}

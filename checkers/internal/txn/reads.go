@@ -163,7 +163,7 @@ type lostLogs struct {
 
 func (c *readCommitted) findLostLogs() *lostLogs {
 	l := &lostLogs{end: map[history.TopicPartition]int64{}, resumed: map[txnConsumer]int64{}}
-	until := func(in history.TopicPartition) int64 { return c.Exempt()[judge.PartitionOf(in)].Until }
+	until := func(in history.TopicPartition) int64 { return c.Exempt()[in].Until }
 	for t := range transactionsOf(c.Shared) {
 		for _, s := range t.live {
 			k := txnConsumer{s.in, s.op.Client}

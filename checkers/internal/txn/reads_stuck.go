@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"soak/checkers/internal/index"
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 const (
@@ -139,7 +139,7 @@ func (c *readCommitted) stuckReaders() {
 	for _, p := range c.readers.pauses {
 		c.paused(p)
 	}
-	for _, in := range slices.SortedFunc(maps.Keys(c.readers.offers), index.ComparePartitions) {
+	for _, in := range slices.SortedFunc(maps.Keys(c.readers.offers), state.ComparePartitions) {
 		for _, at := range c.readers.of(in) {
 			for _, unread := range []*sighting{at.unpassed, at.unread} {
 				if unread != nil && c.stuck(at, *unread) {
@@ -174,7 +174,7 @@ func (c *readCommitted) stuck(at *readerPosition, unread sighting) bool {
 	f := txnFinding{
 		kind: judge.KindReaderStuck, facts: aboutPartition(unread.in).At(first, first).Overdue(judge.StuckAfter*time.Second, waited*judge.NanosOfSecond),
 		at: during.From, during: during, by: []*history.Operation{unread.op}, pleas: c.passedBeforeLoss(unread.in, at.Client, unread.Offset),
-		sentence: fmt.Sprintf("%s; the final read got the next committed record, at offset %d", c.StuckSentence(judge.PartitionOf(unread.in), at.Position, waited), first),
+		sentence: fmt.Sprintf("%s; the final read got the next committed record, at offset %d", c.StuckSentence(unread.in, at.Position, waited), first),
 	}
 	if seconds, _ := c.offered(at, unread, calm); seconds <= judge.StuckAfter {
 		f.pleas = append(f.pleas, judge.Grounds{Excuse: judge.ExcuseLittleCalm, Place: unread.in.String(), Window: during, Why: fmt.Sprintf("only %d s of the wait were free of faults and stalls", seconds)})
@@ -210,7 +210,7 @@ func (c *readCommitted) paused(p readerPause) {
 	f := txnFinding{
 		kind: judge.KindReaderStuck, facts: aboutPartition(p.in).At(p.first, p.first).Missed(pausedAfter*time.Second, waited*judge.NanosOfSecond),
 		at: during.From, during: during, by: []*history.Operation{p.ended},
-		sentence: fmt.Sprintf("%s; it got offset %d only at %s", c.StuckSentence(judge.PartitionOf(p.in), p.Position, waited), p.first, c.Clock(during.To)),
+		sentence: fmt.Sprintf("%s; it got offset %d only at %s", c.StuckSentence(p.in, p.Position, waited), p.first, c.Clock(during.To)),
 	}
 	if w, was := c.readers.throttled[p.Client]; was && seconds(judge.Without(calm, []judge.Window{w})) <= pausedAfter {
 		f.pleas = []judge.Grounds{{Excuse: judge.ExcuseQuota, Place: p.in.String(), Window: w, Why: "a quota throttled it meanwhile"}}
