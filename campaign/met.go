@@ -40,13 +40,10 @@ func Kinds() []string {
 // shortly is how long a truncation and a boot count as just now, in ns.
 const shortly = int64(1_000_000_000)
 
-// window is a time in which a state held, to 0 while it does.
-type window struct{ from, to int64 }
-
 // met follows the state of the cluster, to say in which states a fault began. Faults are recorded
 // only when they are over, so past states are kept.
 type met struct {
-	states     map[string][]window
+	states     map[string][]state.Window // To is 0 while a state holds
 	snapshots  map[string]int
 	reader     state.Reader
 	lacking    map[history.TopicPartition]bool
@@ -55,7 +52,7 @@ type met struct {
 }
 
 func newMet() *met {
-	return &met{states: map[string][]window{}, lacking: map[history.TopicPartition]bool{}, candidates: map[int32]bool{}, snapshots: map[string]int{}}
+	return &met{states: map[string][]state.Window{}, lacking: map[history.TopicPartition]bool{}, candidates: map[int32]bool{}, snapshots: map[string]int{}}
 }
 
 func (m *met) event(e *history.Event) {
@@ -100,20 +97,20 @@ func (m *met) role(node int32, r history.Role, at int64) {
 }
 
 // holds says whether the cluster is in a state from an instant on.
-func (m *met) holds(state string, is bool, at int64) {
-	ws := m.states[state]
-	was := len(ws) > 0 && ws[len(ws)-1].to == 0
+func (m *met) holds(name string, is bool, at int64) {
+	ws := m.states[name]
+	was := len(ws) > 0 && ws[len(ws)-1].To == 0
 	switch {
 	case is && !was:
-		m.states[state] = append(ws, window{from: at})
+		m.states[name] = append(ws, state.Window{From: at})
 	case was && !is:
-		ws[len(ws)-1].to = at
+		ws[len(ws)-1].To = at
 	}
 }
 
 // happened puts the cluster into a state for a moment.
-func (m *met) happened(state string, at int64) {
-	m.states[state] = append(m.states[state], window{at, at + shortly})
+func (m *met) happened(name string, at int64) {
+	m.states[name] = append(m.states[name], state.Window{From: at, To: at + shortly})
 }
 
 func (m *met) fault(f *history.Fault) { m.faults = append(m.faults, *f) }
@@ -141,9 +138,9 @@ func (m *met) sum() (proven int, found map[string]int) {
 func (m *met) at(f *history.Fault) []string {
 	during := func(from, to int64) bool { return from <= f.Asked && (to == 0 || f.Asked < to) }
 	var out []string
-	for _, state := range States() {
-		if slices.ContainsFunc(m.states[state], func(w window) bool { return during(w.from, w.to) }) {
-			out = append(out, state)
+	for _, name := range States() {
+		if slices.ContainsFunc(m.states[name], func(w state.Window) bool { return during(w.From, w.To) }) {
+			out = append(out, name)
 		}
 	}
 	if slices.ContainsFunc(m.faults, func(o history.Fault) bool { return o.ID != f.ID && o.Effective != 0 && during(o.Effective, o.Healed) }) {

@@ -14,7 +14,7 @@ func (t *Timeline) failover(f *history.Fault) (string, bool) {
 	if !ok {
 		return "", false
 	}
-	w.from = f.Asked // a node that stops in order hands over before it is gone
+	w.From = f.Asked // a node that stops in order hands over before it is gone
 	for _, topic := range t.Topics {
 		for n := range topic.Partitions {
 			p := Partition{topic.Name, n}
@@ -23,7 +23,7 @@ func (t *Timeline) failover(f *history.Fault) (string, bool) {
 				continue
 			}
 			for _, s := range t.states[p] {
-				if w.has(s.since) && s.leader >= 0 && !slices.Contains(f.Nodes, s.leader) {
+				if w.Has(s.since) && s.leader >= 0 && !slices.Contains(f.Nodes, s.leader) {
 					return fmt.Sprintf("n%d took over %s from n%d", s.leader, p, old), true
 				}
 			}
@@ -37,9 +37,9 @@ func (t *Timeline) raftFailover(f *history.Fault) (string, bool) {
 	if !ok || !f.OnRaftLeader {
 		return "", false
 	}
-	w.from = f.Asked
+	w.From = f.Asked
 	for _, e := range t.elections {
-		if w.has(e.time) && !slices.Contains(f.Nodes, e.node) {
+		if w.Has(e.time) && !slices.Contains(f.Nodes, e.node) {
 			return fmt.Sprintf("n%d became raft leader without %s", e.node, names(f.Nodes)), true
 		}
 	}
@@ -54,9 +54,9 @@ func (t *Timeline) longOutage(f *history.Fault) (string, bool) {
 	}
 	for _, other := range t.Faults {
 		if other != f && other.Asked != 0 && other.Hinders(history.PlainWrite()...) && (other.Healed == 0 || other.Healed > f.Asked) {
-			w.to = min(w.to, other.Asked)
+			w.To = min(w.To, other.Asked)
 		}
 	}
-	lasted := time.Duration(w.length())
+	lasted := time.Duration(w.Length())
 	return fmt.Sprintf("%s stayed away for %s", names(f.Nodes), lasted.Round(time.Second)), lasted >= t.Bounds.Outage
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/kafka/state"
 )
 
 // electionGrace is how long a partition must stay without a leader, with a stale replica at hand,
@@ -32,7 +33,7 @@ func (s survivor) String() string {
 // survivorAt finds the last replica of a partition at an instant. It counts only if clients have
 // learned whether it acknowledges writes alone.
 func (t *Timeline) survivorAt(p Partition, at int64) (survivor, bool) {
-	s, alone := survivor{partition: p}, window{to: t.Now}
+	s, alone := survivor{partition: p}, state.Window{To: t.Now}
 	replicas := t.stateAt(p, at).replicas
 	for _, id := range replicas {
 		f := t.keptAway(id, at)
@@ -41,14 +42,14 @@ func (t *Timeline) survivorAt(p Partition, at int64) (survivor, bool) {
 			continue
 		}
 		w, _ := t.away(f)
-		s.others, alone = append(s.others, f), window{max(alone.from, w.from), min(alone.to, w.to)}
+		s.others, alone = append(s.others, f), alone.Within(w)
 	}
 	if len(s.others) == 0 || len(s.others) != len(replicas)-1 {
 		return s, false
 	}
 	for _, f := range t.Faults {
-		if w, ok := t.away(f); ok && w.from > at && slices.Contains(f.Nodes, s.node) {
-			alone.to = min(alone.to, w.from)
+		if w, ok := t.away(f); ok && w.From > at && slices.Contains(f.Nodes, s.node) {
+			alone.To = min(alone.To, w.From)
 		}
 	}
 	var refused bool
@@ -57,24 +58,24 @@ func (t *Timeline) survivorAt(p Partition, at int64) (survivor, bool) {
 }
 
 // writesIntercepted reports whether Soak itself kept writes from being acknowledged in a window.
-func (t *Timeline) writesIntercepted(w window) bool {
+func (t *Timeline) writesIntercepted(w state.Window) bool {
 	return slices.ContainsFunc(t.Faults, func(f *history.Fault) bool {
-		return f.Request != "" && f.Hinders(history.PlainWrite()...) && f.Asked != 0 && f.Asked < w.to && (f.Healed == 0 || f.Healed > w.from)
+		return f.Request != "" && f.Hinders(history.PlainWrite()...) && f.Asked != 0 && f.Asked < w.To && (f.Healed == 0 || f.Healed > w.From)
 	})
 }
 
 // answers says what became of the writes that began and ended in a window.
-func (t *Timeline) answers(s survivor, w window) (acked, refused bool) {
+func (t *Timeline) answers(s survivor, w state.Window) (acked, refused bool) {
 	var asked, silent bool
 	for op := range t.Writes(s.partition) {
-		if !w.has(op.Invoke) || !w.has(op.Complete) {
+		if !w.Has(op.Invoke) || !w.Has(op.Complete) {
 			continue
 		}
 		if op.Outcome == history.OK {
 			return true, false
 		}
 		asked = asked || op.Node == s.node // a write to a dead leader shows nothing of this replica
-		silent = silent || t.Bounds.Silence > 0 && op.Complete-w.from >= int64(t.Bounds.Silence)
+		silent = silent || t.Bounds.Silence > 0 && op.Complete-w.From >= int64(t.Bounds.Silence)
 		refused = refused || strings.HasPrefix(op.Error, "NOT_ENOUGH_REPLICAS")
 	}
 	return false, refused || asked && silent
@@ -134,10 +135,10 @@ func (t *Timeline) staleReplicaFirst(f *history.Fault) (string, bool) {
 			return "", false
 		}
 		for _, other := range s.others {
-			if !down.has(other.Healed) {
+			if !down.Has(other.Healed) {
 				continue
 			}
-			if outcome, decided := t.elected(s, window{other.Healed, down.to}); decided {
+			if outcome, decided := t.elected(s, state.Window{From: other.Healed, To: down.To}); decided {
 				return fmt.Sprintf("%s, then went down; %s came back first, and %s", s, names(other.Nodes), outcome), true
 			}
 		}
@@ -147,14 +148,14 @@ func (t *Timeline) staleReplicaFirst(f *history.Fault) (string, bool) {
 
 // elected says what the cluster has decided by the end of a window in which only stale replicas
 // ran. Nothing is decided while it still takes the last replica for the leader.
-func (t *Timeline) elected(s survivor, w window) (outcome string, decided bool) {
-	switch now := t.stateAt(s.partition, w.to); {
+func (t *Timeline) elected(s survivor, w state.Window) (outcome string, decided bool) {
+	switch now := t.stateAt(s.partition, w.To); {
 	case (now.leader == s.node || now.leader < 0) && s.acked && slices.Contains(t.Unclean, s.partition.Topic):
 		return "", false
 	case now.leader == s.node: // some servers name the former leader while none leads
-		return "none was elected", t.Bounds.Silence > 0 && w.length() >= int64(t.Bounds.Silence)
+		return "none was elected", t.Bounds.Silence > 0 && w.Length() >= int64(t.Bounds.Silence)
 	case now.leader < 0:
-		return "none was elected", w.to-max(w.from, now.since) >= int64(electionGrace)
+		return "none was elected", w.To-max(w.From, now.since) >= int64(electionGrace)
 	case t.reader.Newest == 0 && now.since < s.others[0].Effective: // no poll has had a response since
 		return "", false
 	default:

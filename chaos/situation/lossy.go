@@ -13,13 +13,13 @@ import (
 func (t *Timeline) lossyReplicaFirst(f *history.Fault) (string, bool) {
 	away, _ := t.away(f)
 	for _, loss := range t.Faults {
-		if loss.Kind != chaos.PowerLoss || loss.Healed == 0 || away.to-loss.Healed < int64(electionGrace) {
+		if loss.Kind != chaos.PowerLoss || loss.Healed == 0 || away.To-loss.Healed < int64(electionGrace) {
 			continue
 		}
 		sentence, ok := t.inEveryTopic(func(p Partition) (string, bool) {
 			s, ok := t.takenBy(loss, p)
 			outcome := "was not elected"
-			if t.stateAt(p, away.to).leader == s.node {
+			if t.stateAt(p, away.To).leader == s.node {
 				outcome = "led again"
 			}
 			return fmt.Sprintf("%s, then lost its power; it came back first, and %s", s, outcome), ok && slices.Contains(s.others, f)

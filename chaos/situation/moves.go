@@ -25,9 +25,9 @@ func (t *Timeline) moveDisturbed(f *history.Fault) (string, bool) {
 		for n := range topic.Partitions {
 			p := Partition{topic.Name, n}
 			for i, s := range t.states[p] {
-				over := i+1 < len(t.states[p]) && t.states[p][i+1].since <= w.from
+				over := i+1 < len(t.states[p]) && t.states[p][i+1].since <= w.From
 				hit := slices.ContainsFunc(f.Nodes, func(id int32) bool { return slices.Contains(s.replicas, id) })
-				if len(s.added) > 0 && !over && s.since <= w.to && hit {
+				if len(s.added) > 0 && !over && s.since <= w.To && hit {
 					return fmt.Sprintf("%s was moving to %s while %s was away", p, names(s.added), names(f.Nodes)), true
 				}
 			}

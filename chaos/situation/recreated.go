@@ -55,14 +55,14 @@ func (t *Timeline) missed(f *history.Fault) iter.Seq2[*incarnation, int32] {
 	return func(yield func(*incarnation, int32) bool) {
 		w, ok := t.away(f)
 		for _, topic := range t.topics.recreated {
-			if !ok || !w.has(topic.created) {
+			if !ok || !w.Has(topic.created) {
 				continue
 			}
 			old := topic.before
 			for old != nil && old.created > f.Asked {
 				old = old.before
 			}
-			if old == nil || !w.has(old.deleted) {
+			if old == nil || !w.Has(old.deleted) {
 				continue
 			}
 			for _, id := range f.Nodes {

@@ -111,22 +111,15 @@ func (t *Timeline) stateAt(p Partition, at int64) leadership {
 	return leadership{leader: -1}
 }
 
-// window is a period of time, both ends included.
-type window struct{ from, to int64 }
-
-func (w window) has(at int64) bool { return w.from <= at && at <= w.to }
-
-func (w window) length() int64 { return w.to - w.from }
-
 // away is the time in which a fault surely kept its nodes from all others.
-func (t *Timeline) away(f *history.Fault) (window, bool) {
-	return window{f.Effective, cmp.Or(f.Lapsed, f.HealAsked, t.Now)}, f.Proven() && chaos.KindOf(f.Kind).Away() && len(f.Nodes) > 0
+func (t *Timeline) away(f *history.Fault) (state.Window, bool) {
+	return state.Window{From: f.Effective, To: cmp.Or(f.Lapsed, f.HealAsked, t.Now)}, f.Proven() && chaos.KindOf(f.Kind).Away() && len(f.Nodes) > 0
 }
 
 // keptAway finds the fault that keeps a node away at an instant.
 func (t *Timeline) keptAway(node int32, at int64) *history.Fault {
 	for _, f := range t.Faults {
-		if w, ok := t.away(f); ok && w.has(at) && slices.Contains(f.Nodes, node) {
+		if w, ok := t.away(f); ok && w.Has(at) && slices.Contains(f.Nodes, node) {
 			return f
 		}
 	}

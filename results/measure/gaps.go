@@ -3,6 +3,8 @@ package measure
 import (
 	"cmp"
 	"slices"
+
+	"soak/internal/kafka/state"
 )
 
 // gapsKept is how many of the longest gaps of a partition are remembered. A gap is split when a record comes that belongs into its middle, which only
@@ -12,12 +14,8 @@ const gapsKept = 8
 // gaps finds the longest time between two acknowledgements in a row, from instants that come nearly in order.
 type gaps struct {
 	last    int64
-	longest []gap // the longest first
+	longest []state.Window // the longest first
 }
-
-type gap struct{ from, to int64 }
-
-func (g gap) length() int64 { return g.to - g.from }
 
 // begin sets the instant from which on an acknowledgement is waited for.
 func (g *gaps) begin(at int64) { g.last = at }
@@ -25,25 +23,25 @@ func (g *gaps) begin(at int64) { g.last = at }
 // see takes an acknowledgement.
 func (g *gaps) see(at int64) {
 	if at > g.last {
-		g.keep(gap{g.last, at})
+		g.keep(state.Window{From: g.last, To: at})
 		g.last = at
 		return
 	}
 	for i, x := range g.longest {
-		if x.from < at && at < x.to {
+		if x.From < at && at < x.To {
 			g.longest = slices.Delete(g.longest, i, i+1)
-			g.keep(gap{x.from, at})
-			g.keep(gap{at, x.to})
+			g.keep(state.Window{From: x.From, To: at})
+			g.keep(state.Window{From: at, To: x.To})
 			return
 		}
 	}
 }
 
-func (g *gaps) keep(x gap) {
-	if len(g.longest) == gapsKept && x.length() <= g.longest[gapsKept-1].length() {
+func (g *gaps) keep(x state.Window) {
+	if len(g.longest) == gapsKept && x.Length() <= g.longest[gapsKept-1].Length() {
 		return
 	}
-	at, _ := slices.BinarySearchFunc(g.longest, x, func(a, b gap) int { return cmp.Compare(b.length(), a.length()) })
+	at, _ := slices.BinarySearchFunc(g.longest, x, func(a, b state.Window) int { return cmp.Compare(b.Length(), a.Length()) })
 	g.longest = slices.Insert(g.longest, at, x)
 	g.longest = g.longest[:min(len(g.longest), gapsKept)]
 }
@@ -52,7 +50,7 @@ func (g *gaps) keep(x gap) {
 func (g *gaps) most(end int64) int64 {
 	n := max(0, end-g.last)
 	if len(g.longest) > 0 {
-		n = max(n, g.longest[0].length())
+		n = max(n, g.longest[0].Length())
 	}
 	return n
 }

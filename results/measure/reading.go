@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/kafka/state"
 	"soak/results/internal/groupstats"
 	"soak/results/internal/histogram"
 )
@@ -57,7 +58,7 @@ type reading struct {
 
 	total   tally
 	per     map[int64]*tally // by the window's number
-	busy    []gap            // the proven faults' times, merged and in order
+	busy    state.Windows    // the proven faults' times, merged and in order
 	frozen  bool             // busy and ended are complete and sorted
 	ended   []*ending
 	waiting map[history.TopicPartition]int // how many of ended a partition has recovered from
@@ -118,7 +119,7 @@ func (r *reading) fault(f *history.Fault) error {
 	if until == 0 {
 		until = 1<<63 - 1 // never seen healed
 	}
-	r.busy = append(r.busy, gap{f.Asked, until})
+	r.busy = append(r.busy, state.Window{From: f.Asked, To: until})
 	if f.Healed != 0 && r.inLoad(f.Healed) {
 		r.ended = append(r.ended, &ending{id: f.ID, healed: f.Healed})
 	}
@@ -132,25 +133,10 @@ func (r *reading) freeze() {
 	}
 	r.frozen = true
 	slices.SortFunc(r.ended, func(a, b *ending) int { return cmp.Compare(a.healed, b.healed) })
-	slices.SortFunc(r.busy, func(a, b gap) int { return cmp.Compare(a.from, b.from) })
-	var merged []gap
-	for _, b := range r.busy {
-		if n := len(merged); n > 0 && b.from <= merged[n-1].to {
-			merged[n-1].to = max(merged[n-1].to, b.to)
-			continue
-		}
-		merged = append(merged, b)
-	}
-	r.busy = merged
+	r.busy = state.Merge(r.busy)
 }
 
 func (r *reading) anyProven() bool { return len(r.busy) > 0 }
-
-// touched reports whether a fault was active in a time.
-func (r *reading) touched(from, to int64) bool {
-	i, _ := slices.BinarySearchFunc(r.busy, from, func(b gap, at int64) int { return cmp.Compare(b.to, at) })
-	return i < len(r.busy) && r.busy[i].from <= to
-}
 
 // at is the window of an instant of the load.
 func (r *reading) at(t int64) *tally {
@@ -206,7 +192,7 @@ func (r *reading) sent(t *tally, op *history.Operation) {
 		t.acked += n
 		took := max(0, op.Complete-op.Invoke)
 		t.latency[anyTime].Add(took)
-		if r.touched(op.Invoke, op.Complete) {
+		if r.busy.Touch(op.Invoke, op.Complete) {
 			t.latency[duringFault].Add(took)
 		} else {
 			t.latency[inQuiet].Add(took)

@@ -9,10 +9,10 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"sort"
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/kafka/state"
 	"soak/internal/operror"
 	"soak/results/internal/groupstats"
 	"soak/results/internal/histogram"
@@ -58,7 +58,7 @@ type collected struct {
 
 	acked, failed, unknown int64               // records
 	quiet, faulty          histogram.Histogram // latency of acknowledged sends outside and inside of the faults' time
-	windows                [][2]int64          // of the faults, merged
+	windows                state.Windows       // of the faults, merged
 	seenLast               int64               // the last instant that any record tells of
 }
 
@@ -179,29 +179,14 @@ func (c *collected) span() {
 var errEnough = errors.New("enough was read")
 
 // faultWindows are the times in which a fault was asked for and not seen healed, merged.
-func faultWindows(faults []history.Fault) [][2]int64 {
-	var all [][2]int64
+func faultWindows(faults []history.Fault) state.Windows {
+	var all []state.Window
 	for i := range faults {
 		if f := &faults[i]; f.Asked != 0 {
-			all = append(all, [2]int64{f.Asked, faultEnd(f, math.MaxInt64)})
+			all = append(all, state.Window{From: f.Asked, To: faultEnd(f, math.MaxInt64)})
 		}
 	}
-	slices.SortFunc(all, func(a, b [2]int64) int { return cmp.Compare(a[0], b[0]) })
-	var out [][2]int64
-	for _, w := range all {
-		if n := len(out); n > 0 && w[0] <= out[n-1][1] {
-			out[n-1][1] = max(out[n-1][1], w[1])
-			continue
-		}
-		out = append(out, w)
-	}
-	return out
-}
-
-// disturbed reports whether a stretch of time touches a fault's.
-func (c *collected) disturbed(from, to int64) bool {
-	i := sort.Search(len(c.windows), func(i int) bool { return c.windows[i][1] >= from })
-	return i < len(c.windows) && c.windows[i][0] <= to
+	return state.Merge(all)
 }
 
 // topicsWanted tells the topics whose partitions are drawn: those with records, the metadata's own,
@@ -288,7 +273,7 @@ func (c *collected) operation(h opHead, whole func() (*history.Operation, error)
 			return
 		}
 		took := h.complete - h.invoke
-		if c.disturbed(h.invoke, h.complete) {
+		if c.windows.Touch(h.invoke, h.complete) {
 			c.faulty.Add(took)
 		} else {
 			c.quiet.Add(took)

@@ -1,13 +1,13 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/kafka/state"
 	"soak/results/narrate"
 	"soak/results/words"
 )
@@ -152,28 +152,19 @@ func (l *lostStory) above(op *history.Operation) string {
 	return fmt.Sprintf("although its high watermark is at most %d", b.HighWatermark)
 }
 
-// lostSpan is when lost records were acknowledged.
-type lostSpan struct{ from, to int64 }
-
-func (s *lostSpan) take(at int64) {
-	if at == 0 {
-		return
+// period says when lost records were acknowledged.
+func (c *collected) period(from, to int64) string {
+	if from == to {
+		return "at " + c.Clock(from)
 	}
-	s.from, s.to = min(cmp.Or(s.from, at), at), max(s.to, at)
-}
-
-func (s lostSpan) words(c *collected) string {
-	if s.from == s.to {
-		return "at " + c.Clock(s.from)
-	}
-	return fmt.Sprintf("from %s to %s", c.Clock(s.from), c.Clock(s.to))
+	return fmt.Sprintf("from %s to %s", c.Clock(from), c.Clock(to))
 }
 
 // lostInAll tells how much was lost in the whole run; "" where nothing was.
 func (c *collected) lostInAll() string {
 	for _, v := range c.broken() {
 		if lost := narrate.Lost(v); lost != "" {
-			return fmt.Sprintf("In all, %s, acknowledged %s.", lost, lostSpan{v.Totals.Lost.From, v.Totals.Lost.To}.words(c))
+			return fmt.Sprintf("In all, %s, acknowledged %s.", lost, c.period(v.Totals.Lost.From, v.Totals.Lost.To))
 		}
 	}
 	return ""
@@ -185,21 +176,23 @@ func (s *story) Lost() string {
 		return ""
 	}
 	all := s.c.lostInAll()
-	var span lostSpan
+	var acked state.Window
 	sends := int64(0)
 	for _, op := range s.operations {
 		if op.Produce == nil || !slices.Contains(s.V.Operations, op.ID) {
 			continue
 		}
 		sends++
-		span.take(op.Complete)
+		if op.Complete != 0 {
+			acked = acked.Span(state.Window{From: op.Complete, To: op.Complete})
+		}
 	}
 	n := s.V.Facts.Records
 	if sends == 0 || n == 0 {
 		return all
 	}
 	text := fmt.Sprintf("%s This story is about %s, acknowledged in %s %s.", all,
-		words.Plural(n, "record"), words.Plural(sends, "write"), span.words(s.c))
+		words.Plural(n, "record"), words.Plural(sends, "write"), s.c.period(acked.From, acked.To))
 	if o := s.V.Facts.Offsets; o != nil && o.Last-o.First+1 > n {
 		text += fmt.Sprintf(" They have %s of the %s offsets from %d to %d. Other offsets belong to other writes.",
 			words.Count(n), words.Count(o.Last-o.First+1), o.First, o.Last)

@@ -31,7 +31,7 @@ func (a *Abandonments) Add(op *history.Operation) {
 	case *history.TransactionOp:
 		// One that failed may have sent an abort.
 		if p.Abandoned && op.Outcome == history.OK && AckedIn(p) > 0 && a.started[p.TransactionalID] <= op.Invoke {
-			x := &Abandonment{ID: p.Txn, In: p.Writes[0].TopicPartition, left: op.Complete, Timeout: Window{op.Invoke, op.Invoke + p.Timeout}}
+			x := &Abandonment{ID: p.Txn, In: p.Writes[0].TopicPartition, left: op.Complete, Timeout: Window{From: op.Invoke, To: op.Invoke + p.Timeout}}
 			a.All, a.pending[p.TransactionalID] = append(a.All, x), x
 		}
 	case *history.TxnRequestOp:

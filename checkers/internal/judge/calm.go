@@ -109,7 +109,7 @@ func (c Calm) disturbances(after, stalled time.Duration) []Window {
 	busy := slices.Clone(c.also)
 	for _, f := range c.s.Faults() {
 		if f.Asked != 0 && f.Hinders(c.requests...) && (c.ignores == nil || !c.ignores(f)) {
-			busy = append(busy, Window{f.Asked, f.Healed})
+			busy = append(busy, Window{From: f.Asked, To: f.Healed})
 		}
 	}
 	if c.shortISRs {
@@ -137,7 +137,7 @@ func prolonged(windows []Window, by time.Duration) []Window {
 // Until lists the fault-free times up to an end. They are disjoint and ascending.
 func (c Calm) Until(end int64) []Window {
 	run := c.s.Run
-	whole := Window{run.Phase("steady").Start, end}
+	whole := Window{From: run.Phase("steady").Start, To: end}
 	if whole.From == 0 || c.noise && len(run.Noise) > 0 {
 		return nil
 	}
@@ -145,7 +145,7 @@ func (c Calm) Until(end int64) []Window {
 		whole.From += int64(c.After)
 	}
 	if p := run.Phase("liveness"); p.Name != "" {
-		c = c.Besides(Window{p.Start, p.End})
+		c = c.Besides(Window{From: p.Start, To: p.End})
 	}
 	return Without([]Window{whole}, c.disturbances(c.After, c.stalled))
 }

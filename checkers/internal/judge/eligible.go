@@ -54,7 +54,7 @@ func (s *Shared) spared(p Partition, states []ISRAt, at int64) bool {
 	whole, lost := 0, 0
 	for _, id := range holders {
 		switch {
-		case slices.Contains(isr, id) || s.damaged(id, Window{joined[id], at}):
+		case slices.Contains(isr, id) || s.damaged(id, Window{From: joined[id], To: at}):
 			lost++
 		case slices.Contains(last.Replicas, id):
 			whole++
@@ -102,7 +102,7 @@ func (s *Shared) endedUncleanly(r registration) bool {
 			continue
 		}
 		paused := slices.ContainsFunc(s.Faults(), func(f *history.Fault) bool {
-			return chaos.KindOf(f.Kind).Class == chaos.Freezing && slices.Contains(f.Nodes, r.node) && Overlapping(f, Window{e.Time, e.Time})
+			return chaos.KindOf(f.Kind).Class == chaos.Freezing && slices.Contains(f.Nodes, r.node) && Overlapping(f, Window{From: e.Time, To: e.Time})
 		})
 		if exits++; exits > 1 || exit.Code != 0 || paused {
 			return true

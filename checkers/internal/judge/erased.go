@@ -174,14 +174,14 @@ func (e *erasures) leftNoCopy(s *Shared, f *history.Fault, replicas []int32, lea
 	}
 	away := func(g *history.Fault) bool { return s.Erases(g) || chaos.KindOf(g.Kind).Away() }
 	lost := func(g *history.Fault) bool { return s.Erases(g) || s.costsTrust(g) }
-	during := Window{f.Asked, cmp.Or(f.HealAsked, Never)}
+	during := Window{From: f.Asked, To: cmp.Or(f.HealAsked, Never)}
 	if hit(during, s.Erases) >= max(len(replicas), least) {
 		return true
 	}
 	latest := min(during.To, f.Effective+int64(s.Traits().Bounds.Failover))
 	return slices.ContainsFunc(s.Faults(), func(g *history.Fault) bool {
 		at := max(g.Asked, f.Asked)
-		now := Window{at, at}
+		now := Window{From: at, To: at}
 		return at <= latest && hit(now, away) == len(replicas) && hit(now, s.Erases) > 0 && hit(now, lost) >= least
 	})
 }
@@ -189,7 +189,7 @@ func (e *erasures) leftNoCopy(s *Shared, f *history.Fault, replicas []int32, lea
 // tookOver reports whether polls show an undamaged leader after a loss, which stayed in the ISR
 // until the fault was healed.
 func (s *Shared) tookOver(p Partition, f *history.Fault) bool {
-	w := Window{f.Asked, cmp.Or(f.Healed, Never)}
+	w := Window{From: f.Asked, To: cmp.Or(f.Healed, Never)}
 	if s.Timeline().SourceOf(p) != Polled {
 		return false
 	}
@@ -217,7 +217,7 @@ func (s *Shared) findErasedCoordinator(a *Anomaly) (Grounds, bool) {
 		x := exempt[p]
 		before := a.checker.Instant && a.Time != 0 && a.Time < x.From || a.overBefore(x.From)
 		if x.Erased && slices.Contains(a.checker.Logs, p.Topic) && !before && a.Written <= x.Until {
-			return Grounds{Place: p.String(), Window: Window{x.From, x.Until}, Why: "a coordinator has lost its log: " + x.Why}, true
+			return Grounds{Place: p.String(), Window: Window{From: x.From, To: x.Until}, Why: "a coordinator has lost its log: " + x.Why}, true
 		}
 	}
 	return Grounds{}, false

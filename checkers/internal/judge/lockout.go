@@ -9,7 +9,7 @@ const lockoutReach = 2 * NanosOfSecond
 func (s *Shared) LockedOut(w Window) (Grounds, bool) {
 	for _, o := range s.Run.Obstacles {
 		if o.Kind == history.ObstacleLockout && w.From <= o.To+lockoutReach && o.From <= w.To {
-			return Grounds{Excuse: ExcuseLockout, Place: "Soak's clients", Window: Window{o.From, o.To}, Why: "new connections or logins were refused meanwhile"}, true
+			return Grounds{Excuse: ExcuseLockout, Place: "Soak's clients", Window: Window{From: o.From, To: o.To}, Why: "new connections or logins were refused meanwhile"}, true
 		}
 	}
 	return Grounds{}, false

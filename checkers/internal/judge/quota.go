@@ -38,7 +38,7 @@ type Waits []Window
 
 func (ws *Waits) Add(op *history.Operation) {
 	if op.Throttle > 0 {
-		*ws = append(*ws, Window{op.Invoke, op.Invoke + op.Throttle})
+		*ws = append(*ws, Window{From: op.Invoke, To: op.Invoke + op.Throttle})
 	}
 }
 
@@ -72,7 +72,7 @@ type quotas struct {
 
 func (q *quotas) add(op *history.Operation) {
 	if op.Produce != nil {
-		q.load = Window{min(cmp.Or(q.load.From, op.Invoke), op.Invoke), max(q.load.To, op.Complete)}
+		q.load = Window{From: min(cmp.Or(q.load.From, op.Invoke), op.Invoke), To: max(q.load.To, op.Complete)}
 	}
 	switch {
 	case op.Throttle <= 0:

@@ -93,7 +93,7 @@ func (s *Shared) ByNodes(at int64) Window {
 	if !s.MayTrustClocks() {
 		return Window{}
 	}
-	return Window{at, at}
+	return Window{From: at, To: at}
 }
 
 // RunnersTime is a time of a node's clock, for anomaly.written. If a fault changed clocks, it may

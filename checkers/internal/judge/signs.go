@@ -97,7 +97,7 @@ func commitsInTwoEpochs(steps string) bool {
 
 func (x exhibit) stepFailsCoordinator() bool {
 	ofGroups := []kmsg.Key{kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.TxnOffsetCommit, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.LeaveGroup, kmsg.ConsumerGroupHeartbeat}
-	if x.in.LargestStep(Window{x.Time - briefly, x.Time}).By == 0 {
+	if x.in.LargestStep(Window{From: x.Time - briefly, To: x.Time}).By == 0 {
 		return false
 	}
 	return x.is(KindUnexpected) && x.operation(func(op *history.Operation) bool {
@@ -109,7 +109,7 @@ func (x exhibit) stepFailsCoordinator() bool {
 
 // stepStallsTopics needs a step that is at least as long as the bound.
 func (x exhibit) stepStallsTopics() bool {
-	step := x.in.LargestStep(Window{x.Time - int64(x.Facts.Bound), x.Time})
+	step := x.in.LargestStep(Window{From: x.Time - int64(x.Facts.Bound), To: x.Time})
 	return x.is(KindNoProgress) && x.Facts.Symptom == "topic changes" && step.By.Abs() >= x.Facts.Bound
 }
 

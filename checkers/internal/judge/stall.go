@@ -56,7 +56,7 @@ func (s *Shared) StallGrounds(stall *history.Event) Grounds {
 		who = NodeName(stall.Node)
 	}
 	return Grounds{
-		Excuse: ExcuseStall, Place: who, Window: Window{stall.Time - b.Nanos, stall.Time},
+		Excuse: ExcuseStall, Place: who, Window: Window{From: stall.Time - b.Nanos, To: stall.Time},
 		Why: fmt.Sprintf("%s stalled meanwhile, for %s until %s", who, time.Duration(b.Nanos).Round(time.Millisecond), s.Clock(stall.Time)),
 	}
 }
@@ -74,7 +74,7 @@ func (s *Shared) StallWindows() []StallWindow {
 	for _, e := range s.Stalls() {
 		from := e.Time - e.Body.(*history.Stall).Nanos
 		if s.Stalled(from, e.Time) != nil {
-			all = append(all, StallWindow{Window{from - int64(stallReach), e.Time + int64(stallReach)}, e})
+			all = append(all, StallWindow{Window{From: from - int64(stallReach), To: e.Time + int64(stallReach)}, e})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b StallWindow) int { return cmp.Compare(a.From, b.From) })

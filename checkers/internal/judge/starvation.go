@@ -24,7 +24,7 @@ type pressure struct {
 // core is slow all the time, and never stands still.
 func (s *Shared) notePressure(m *history.Metric) {
 	if m.CPUPressure > 0 {
-		s.pressures = append(s.pressures, pressure{Window{m.Time - m.Interval, m.Time}, int64(m.CPUPressure)})
+		s.pressures = append(s.pressures, pressure{Window{From: m.Time - m.Interval, To: m.Time}, int64(m.CPUPressure)})
 	}
 }
 
@@ -70,7 +70,7 @@ func (s *Shared) StarvedBefore(w Window) (Grounds, bool) {
 	if len(s.pressures) == 0 {
 		return Grounds{}, false
 	}
-	return s.Starvation(Window{w.From - backlog, w.To})
+	return s.Starvation(Window{From: w.From - backlog, To: w.To})
 }
 
 // slowStart stands in for the pressure in runs that were stored without it. It looks for a start of
@@ -84,7 +84,7 @@ func (s *Shared) slowStart(from, to int64) string {
 	starts := []Window{{first.Start, first.End}}
 	for _, f := range s.Faults() {
 		if chaos.Does(f.Kind, chaos.Ending) && f.HealAsked != 0 {
-			starts = append(starts, Window{f.HealAsked, f.Healed})
+			starts = append(starts, Window{From: f.HealAsked, To: f.Healed})
 		}
 	}
 	for _, w := range starts {

@@ -51,7 +51,7 @@ func (s Step) Felt() Window {
 	if s.Fault.Healed == 0 {
 		return Window{From: s.Fault.Asked}
 	}
-	return Window{s.Fault.Asked, s.Fault.Healed + int64(max(s.By, 0))}
+	return Window{From: s.Fault.Asked, To: s.Fault.Healed + int64(max(s.By, 0))}
 }
 
 func (s Step) feltIn(w Window) bool {
@@ -85,7 +85,7 @@ func (s *Shared) findStep(a *Anomaly) (Grounds, bool) {
 	}
 	during := a.During
 	if during.To == 0 {
-		during = Window{a.Time - int64(a.Facts.Took), a.Time}
+		during = Window{From: a.Time - int64(a.Facts.Took), To: a.Time}
 	}
 	step := s.LargestStep(during)
 	if step.By == 0 || a.Facts.Took-a.Facts.Bound > step.By.Abs() {

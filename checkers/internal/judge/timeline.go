@@ -108,7 +108,7 @@ func (s *Shared) newTimeline() *Timeline {
 			t.lives = append(t.lives, e)
 		case *history.RoleChange:
 			at := t.clocks.TimeOf(e)
-			t.Elections = append(t.Elections, Window{at - NanosOfSecond - t.Slack, at + 4*NanosOfSecond})
+			t.Elections = append(t.Elections, Window{From: at - NanosOfSecond - t.Slack, To: at + 4*NanosOfSecond})
 		}
 	}
 	slices.SortStableFunc(t.lives, func(a, b *history.Event) int { return cmp.Compare(t.clocks.TimeOf(a), t.clocks.TimeOf(b)) })
@@ -171,7 +171,7 @@ func (t *Timeline) add(now ISRAt) {
 	old := t.states[p].Last()
 	t.states[p] = t.states[p].With(now)
 	now = t.states[p].Last()
-	w := Window{now.At - NanosOfSecond - t.Slack, now.At + 2*NanosOfSecond + t.Slack}
+	w := Window{From: now.At - NanosOfSecond - t.Slack, To: now.At + 2*NanosOfSecond + t.Slack}
 	if old.Short() {
 		w.From = min(w.From, old.At)
 	}

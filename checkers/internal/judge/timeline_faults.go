@@ -15,7 +15,7 @@ import (
 // Struck reports whether a fault of which is holds, or the recovery from it, may reach into a time.
 func (t *Timeline) Struck(w Window, is func(*history.Fault) bool) bool {
 	return slices.ContainsFunc(t.s.Faults(), func(f *history.Fault) bool {
-		return Overlapping(f, Window{w.From - t.settle, w.To}) && is(f)
+		return Overlapping(f, Window{From: w.From - t.settle, To: w.To}) && is(f)
 	})
 }
 
@@ -37,7 +37,7 @@ func (t *Timeline) readOutages() (out []outage) {
 		if !f.Proven() || f.Observed || !stops && !cuts {
 			continue
 		}
-		w := Window{f.Effective, f.Effective + f.Lasted()}
+		w := Window{From: f.Effective, To: f.Effective + f.Lasted()}
 		for _, other := range t.s.Faults() {
 			// Two faults of one node may heal each other.
 			if other != f && Overlapping(other, w) && len(Except(f.Nodes, other.Nodes)) < len(f.Nodes) && chaos.Clash(f.Kind, other.Kind) {

@@ -187,7 +187,7 @@ func (t *Timeline) Down(nodes ...int32) (out []Window) {
 			since[b.Of] = e.Time
 		case *history.Started:
 			if from := since[e.Node]; from != 0 && slices.Contains(nodes, e.Node) {
-				out = append(out, Window{from, t.clocks.TimeOf(e)})
+				out = append(out, Window{From: from, To: t.clocks.TimeOf(e)})
 			}
 			delete(since, e.Node)
 		}

@@ -48,7 +48,7 @@ func (s *Shared) unsynced() map[Partition]Exemption {
 	trusted := s.MayTrustClocks()
 	for _, r := range s.Timeline().registrations {
 		i := slices.IndexFunc(losses, func(f *history.Fault) bool {
-			return slices.Contains(f.Nodes, r.node) && (!trusted || Overlapping(f, Window{r.before, r.at}))
+			return slices.Contains(f.Nodes, r.node) && (!trusted || Overlapping(f, Window{From: r.before, To: r.at}))
 		})
 		if i < 0 {
 			continue

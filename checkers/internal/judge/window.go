@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"math"
 	"slices"
+
+	"soak/internal/kafka/state"
 )
 
 // Window is a period of time, in Unix ns.
-type Window struct{ From, To int64 }
+type Window = state.Window
 
 // Without cuts times out of windows, which must be disjoint and ascending. The cuts may overlap,
 // and be in any order. One that ends at 0 has no end.
@@ -19,7 +21,7 @@ func Without(windows, cuts []Window) (out []Window) {
 				break
 			}
 			if cut.From > w.From {
-				out = append(out, Window{w.From, cut.From})
+				out = append(out, Window{From: w.From, To: cut.From})
 			}
 			w.From = max(w.From, cmp.Or(cut.To, w.To))
 		}
@@ -44,14 +46,6 @@ func Inside(windows []Window, w Window) bool {
 	return i < len(windows) && windows[i].From <= w.From && w.To <= windows[i].To
 }
 
-// Span is the shortest window that has both. The zero window has nothing.
-func (w Window) Span(x Window) Window {
-	if w == (Window{}) {
-		return x
-	}
-	return Window{min(w.From, x.From), max(w.To, x.To)}
-}
-
 // Covered reports whether one of the windows has an instant in it. It drops those that ended before
 // it: the caller asks in the order of time.
 func Covered(windows *[]Window, at int64) bool {
@@ -74,10 +68,6 @@ func Overlaps(windows []Window) (count int64) {
 }
 
 const NanosOfSecond = int64(1e9)
-
-func (w Window) Length() int64 { return max(0, w.To-w.From) }
-
-func (w Window) Within(x Window) Window { return Window{max(w.From, x.From), min(w.To, x.To)} }
 
 // Never is the time of what did not happen.
 const Never = math.MaxInt64

@@ -15,5 +15,7 @@
 //	past = past.With(states[0])
 //	led := past.At(fault.Asked).LedBy(node)
 //
+// A [Window] is a period of that time.
+//
 // It must not judge, and it reads no file and no clock.
 package state
