@@ -16,6 +16,7 @@ import (
 	"soak/chaos/internal/admin"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/english"
 	"soak/internal/hinted"
 	"soak/internal/kafka/request"
 	"soak/internal/survey"
@@ -158,14 +159,14 @@ func (f *forecast) number(ofTopic string) (n int64, known bool) {
 func (f *forecast) words() string {
 	replicas := "the cluster's default number of replicas"
 	if f.replicas > 0 {
-		replicas = plural(f.replicas, "replica")
+		replicas = english.Plural(f.replicas, "replica")
 	}
 	least := "the cluster's default " + minISR
 	n, known := f.number(minISR)
 	if known {
 		least = fmt.Sprintf("%s=%d", minISR, n)
 	}
-	text := fmt.Sprintf("the run's topic gets %s, %s and %s", plural(int(f.topic.Partitions), "partition"), replicas, least)
+	text := fmt.Sprintf("the run's topic gets %s, %s and %s", english.Plural(int(f.topic.Partitions), "partition"), replicas, least)
 	const hidden = "; the cluster does not show its defaults, "
 	switch {
 	case known && f.replicas > 0:
@@ -186,7 +187,7 @@ func (f *forecast) checkMinimum() error {
 		return nil
 	}
 	return &hinted.Problem{
-		Msg:  fmt.Sprintf("the run's topic would take no write: it gets %s, and %s is %d", plural(f.replicas, "replica"), minISR, n),
+		Msg:  fmt.Sprintf("the run's topic would take no write: it gets %s, and %s is %d", english.Plural(f.replicas, "replica"), minISR, n),
 		Hint: fmt.Sprintf("add --replication-factor %d, or --like TOPIC", n+1),
 	}
 }
@@ -246,11 +247,4 @@ func mostReplicas(ctx context.Context, client *kgo.Client, topic string) (most i
 		most = max(most, len(p.Replicas))
 	}
 	return most, true
-}
-
-func plural(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }

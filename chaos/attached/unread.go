@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/english"
 	"soak/internal/kafka/request"
 	"soak/workloads/connect"
 )
@@ -110,7 +111,7 @@ func (l *Loop) obstacles(disks map[int32][]string) (found []history.Obstacle) {
 		}
 		judged := ""
 		if unread > 0 {
-			judged = fmt.Sprintf(", so the records are judged without its %s", plural(unread, "replica"))
+			judged = fmt.Sprintf(", so the records are judged without its %s", english.Plural(unread, "replica"))
 		}
 		switch {
 		case l.away[id]:

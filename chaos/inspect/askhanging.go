@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/english"
 	"soak/internal/kafka/request"
 )
 
@@ -47,7 +48,7 @@ func (l *looker) askHanging(ctx context.Context) {
 	}
 	if blind = cmp.Or(blind, l.unseenCoordinators(ctx)); blind != nil {
 		first := slices.MinFunc(slices.Collect(maps.Keys(old)), compareTxns)
-		l.gapOf(fmt.Sprintf("%s (%s, first in %s)", hangingGap, count(len(old), "old open one"), first.TopicPartition), blind, seeTransactions)
+		l.gapOf(fmt.Sprintf("%s (%s, first in %s)", hangingGap, english.Count(len(old), "old open one"), first.TopicPartition), blind, seeTransactions)
 		return
 	}
 	l.c.hanging = old

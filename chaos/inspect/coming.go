@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"soak/internal/english"
 	"soak/internal/kafka/request"
 )
 
@@ -47,7 +48,7 @@ func cleanerOff(c *cluster) *Finding {
 		return nil
 	}
 	return &Finding{
-		Title:  "the log cleaner is off, with " + count(len(compacted), "compacted topic"),
+		Title:  "the log cleaner is off, with " + english.Count(len(compacted), "compacted topic"),
 		Why:    "They grow until the disk is full.",
 		Fix:    fmt.Sprintf("Remove %s=false from the file of %s, and restart.", cleaner, brokers(off)),
 		Topics: compacted, Brokers: off,

@@ -8,6 +8,7 @@ import (
 
 	"soak/chaos/internal/admin"
 	"soak/history"
+	"soak/internal/english"
 )
 
 // kafkaDefaults are those of the settings that are judged in a file.
@@ -61,7 +62,7 @@ func JudgeFile(file map[string]string, controllers int) (found []history.UnsafeS
 			Kind: findings[i].Kind, Setting: h.setting + "=" + values[h.setting], Default: file[h.setting] == "", Harm: h.harm, Fix: h.fix, Scenario: h.scenario,
 		}
 		if h.setting == voters {
-			u.Setting, u.Default = "a quorum of "+count(controllers, "controller"), false
+			u.Setting, u.Default = "a quorum of "+english.Count(controllers, "controller"), false
 		}
 		found = append(found, u)
 	}
@@ -103,7 +104,7 @@ func (d Deployment) Judge() (found []history.UnsafeSetting) {
 			if n, _ := strconv.Atoi(cmp.Or(file[s.name], kafkaDefaults[s.name])); d.Brokers > 0 && n > d.Brokers {
 				add(history.UnsafeSetting{
 					Kind: "few-brokers", Setting: s.name + "=" + strconv.Itoa(n), Default: file[s.name] == "",
-					Harm: "with " + count(d.Brokers, "broker") + " " + s.unmet, Fix: "run " + count(n, "broker"),
+					Harm: "with " + english.Count(d.Brokers, "broker") + " " + s.unmet, Fix: "run " + english.Count(n, "broker"),
 				})
 			}
 		}

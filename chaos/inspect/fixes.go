@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"soak/internal/english"
 )
 
 // People paste printed commands unread. So a fix that would do harm now has none.
@@ -23,7 +25,7 @@ func (c *cluster) raiseMinISR(topics []string, strimzi string, commands []string
 		return concerned && len(p.replicas) > 1 && len(p.isr) < 2
 	})
 	if len(alone) > 0 {
-		first += fmt.Sprintf(" First get a second replica in sync for %s, or writes stop at once.", count(len(alone), "partition"))
+		first += fmt.Sprintf(" First get a second replica in sync for %s, or writes stop at once.", english.Count(len(alone), "partition"))
 	}
 	if first != "" {
 		return fix + first + " Then inspect again for the command.", nil
@@ -61,7 +63,7 @@ func (c *cluster) replaceDisk() (fix string, commands []string) {
 	switch {
 	case len(onlyCopy) > 0:
 		return fmt.Sprintf("Repair the disk, or copy its files to a new one. Do not start with an empty disk: "+
-			"this one may hold the only complete copy of %s.", count(len(onlyCopy), "partition")), nil
+			"this one may hold the only complete copy of %s.", english.Count(len(onlyCopy), "partition")), nil
 	case !c.kraft:
 		return "Replace the disk and restart the broker." + copies, nil
 	}

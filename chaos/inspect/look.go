@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/english"
 	"soak/workloads/connect"
 )
 
@@ -138,7 +139,7 @@ func (l *looker) report() *Report {
 	}
 	l.unknownRacks()
 	if unlisted := c.where(func(t *topic) bool { return t.replicas() == 0 }); len(unlisted) > 0 {
-		l.gap("the replicas of "+count(len(unlisted), "topic"), "the server lists none, so it alone knows how safe their records are", "")
+		l.gap("the replicas of "+english.Count(len(unlisted), "topic"), "the server lists none, so it alone knows how safe their records are", "")
 	}
 	r.Findings, r.Moves, r.Domains = c.judge(), c.moves(), c.domains()
 	slices.SortFunc(l.gaps, func(a, b Gap) int { return cmp.Compare(a.What, b.What) })

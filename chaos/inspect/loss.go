@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"soak/internal/english"
 )
 
 // These checks are about acknowledged records that can be lost.
@@ -45,7 +47,7 @@ func uncleanTopics(c *cluster) *Finding {
 		return nil
 	}
 	return &Finding{
-		Title:    "unclean elections are on for " + count(len(topics), "topic"),
+		Title:    "unclean elections are on for " + english.Count(len(topics), "topic"),
 		Why:      uncleanWhy,
 		Fix:      "Switch them off." + strimziTopic,
 		Commands: alterTopic(topics[0], "--add-config "+unclean+"=false"),
@@ -109,7 +111,7 @@ func minISRTopics(c *cluster) *Finding {
 	}
 	fix, commands := c.raiseMinISR(topics, strimziTopic, alterTopic(topics[0], "--add-config "+minISR+"=2"))
 	return &Finding{
-		Title:    minISR + " is 1 for " + count(len(topics), "topic"),
+		Title:    minISR + " is 1 for " + english.Count(len(topics), "topic"),
 		Why:      minISRWhy,
 		Fix:      fix,
 		Commands: commands,
@@ -127,10 +129,10 @@ func (c *cluster) spareFirst(topics []string) string {
 	}
 	warning := ""
 	if with[1] > 0 && (c.release == release{} || c.release.before(3, 7)) {
-		warning = fmt.Sprintf(" First give more replicas to %s with one, or their writes stop at once.", count(with[1], "topic"))
+		warning = fmt.Sprintf(" First give more replicas to %s with one, or their writes stop at once.", english.Count(with[1], "topic"))
 	}
 	if with[2] > 0 {
-		warning += fmt.Sprintf(" First give a third replica to %s with two, or one broker away will stop their writes.", count(with[2], "topic"))
+		warning += fmt.Sprintf(" First give a third replica to %s with two, or one broker away will stop their writes.", english.Count(with[2], "topic"))
 	}
 	return warning
 }
@@ -240,7 +242,7 @@ func (c *cluster) differ(names []string, why string) *Finding {
 	if len(f.Details) == 0 {
 		return nil
 	}
-	f.Title, f.Brokers = "brokers differ in "+count(len(f.Details), "setting"), sorted(f.Brokers)
+	f.Title, f.Brokers = "brokers differ in "+english.Count(len(f.Details), "setting"), sorted(f.Brokers)
 	f.Fix = fmt.Sprintf("Give all brokers the same values. This shows where those of broker %d come from: STATIC is its server.properties, DYNAMIC was set later.", f.Brokers[0])
 	f.Commands = []string{fmt.Sprintf("kafka-configs.sh %s --describe --all --entity-type brokers --entity-name %d | grep -E '%s'", Server, f.Brokers[0], strings.Join(differing, "|"))}
 	return f

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"soak/internal/english"
 )
 
 // These checks are about what is broken at this moment.
@@ -82,7 +84,7 @@ func noAnswer(c *cluster) *Finding {
 	}
 	f.Partitions, _ = c.partitionsWhere(func(_ *topic, p *partition) bool { return slices.Contains(f.Brokers, p.leader) })
 	if led := len(f.Partitions); led > 0 {
-		f.Why = "Clients are sent there for " + count(led, "partition") + ", and can neither write nor read."
+		f.Why = "Clients are sent there for " + english.Count(led, "partition") + ", and can neither write nor read."
 	}
 	return f
 }
@@ -129,7 +131,7 @@ func underReplicated(c *cluster) *Finding {
 	}
 	title := have(len(places), "partition", "is under-replicated", "are under-replicated")
 	if last > 0 {
-		title += fmt.Sprintf(", %s with one copy left", number(last))
+		title += fmt.Sprintf(", %s with one copy left", english.Number(last))
 	}
 	fix := c.bringBack(missing)
 	if c.moving == nil && len(c.away()) == 0 {
@@ -191,5 +193,5 @@ func have(n int, one, singular, plural string) string {
 	if n == 1 {
 		return "1 " + one + " " + singular
 	}
-	return count(n, one) + " " + plural
+	return english.Count(n, one) + " " + plural
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+
+	"soak/internal/english"
 )
 
 // These checks are about writes that stop without one rack. They go by where replicas are
@@ -45,7 +47,7 @@ func rackStops(c *cluster) *Finding {
 		Partitions: places,
 	}
 	for _, rack := range slices.Sorted(maps.Keys(byRack)) {
-		f.Details = append(f.Details, fmt.Sprintf("without rack %s: %s", rack, count(byRack[rack], "partition")))
+		f.Details = append(f.Details, fmt.Sprintf("without rack %s: %s", rack, english.Count(byRack[rack], "partition")))
 	}
 	if racks.count() >= enoughReplicas {
 		f.Fix, f.Commands = c.reassign("Spread the replicas of each over three racks.")
@@ -77,7 +79,7 @@ func rackQuorum(c *cluster) *Finding {
 		Fix:   "Spread the controllers over three racks.",
 	}
 	for _, rack := range slices.Sorted(maps.Keys(held)) {
-		f.Details = append(f.Details, fmt.Sprintf("rack %s has %s (%s) of %d", rack, count(len(held[rack]), "controller"), ids(held[rack]), len(c.quorum.Voters)))
+		f.Details = append(f.Details, fmt.Sprintf("rack %s has %s (%s) of %d", rack, english.Count(len(held[rack]), "controller"), ids(held[rack]), len(c.quorum.Voters)))
 		f.Brokers = append(f.Brokers, held[rack]...)
 	}
 	return f

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"soak/internal/english"
 )
 
 // Report is what was found.
@@ -114,11 +116,11 @@ func (r *Report) Size() string {
 	} else if r.Release != "" {
 		kafka = "Kafka " + r.Release
 	}
-	size := fmt.Sprintf("%s, %s", kafka, count(len(r.Brokers), "broker"))
+	size := fmt.Sprintf("%s, %s", kafka, english.Count(len(r.Brokers), "broker"))
 	if len(r.Away) > 0 {
 		size += fmt.Sprintf(" up and %d away", len(r.Away))
 	}
-	return fmt.Sprintf("%s, %s with %s", size, count(r.Topics, "topic"), count(r.Partitions, "partition"))
+	return fmt.Sprintf("%s, %s with %s", size, english.Count(r.Topics, "topic"), english.Count(r.Partitions, "partition"))
 }
 
 // ControllerWords says which node is the controller.
@@ -147,27 +149,11 @@ func (r *Report) Verdict() string {
 	}
 	switch {
 	case len(parts) > 0:
-		return fmt.Sprintf("%s to fix: %s", count(len(r.Findings), "thing"), strings.Join(parts, ", "))
+		return fmt.Sprintf("%s to fix: %s", english.Count(len(r.Findings), "thing"), strings.Join(parts, ", "))
 	case len(r.Gaps) > 0:
 		return "nothing to fix in what could be judged"
 	}
 	return "nothing to fix"
-}
-
-// count writes a number with its noun: 1 topic, 5,012 topics.
-func count(n int, one string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return number(n) + " " + one + "s"
-}
-
-func number(n int) string {
-	s := strconv.Itoa(n)
-	for i := len(s) - 3; i > 0; i -= 3 {
-		s = s[:i] + "," + s[i:]
-	}
-	return s
 }
 
 // ids lists numbers: 1, 2, 3.

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"soak/internal/english"
 )
 
 // These checks are about writes that can stop.
@@ -93,7 +95,7 @@ func fewBrokers(c *cluster) *Finding {
 		values := c.brokerValues(s.name)
 		for _, value := range slices.Sorted(maps.Keys(values)) {
 			if n, _ := strconv.Atoi(value); n > size && !c.exists(s.topic) {
-				f.Details = append(f.Details, fmt.Sprintf("%s=%d with %s %s", s.name, n, count(size, "broker"), s.unmet))
+				f.Details = append(f.Details, fmt.Sprintf("%s=%d with %s %s", s.name, n, english.Count(size, "broker"), s.unmet))
 				f.Brokers = sorted(append(f.Brokers, values[value]...))
 			}
 		}

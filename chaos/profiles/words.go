@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"soak/history"
+	"soak/internal/english"
 )
 
 // Most of a list that a line names.
@@ -24,12 +25,12 @@ func (l *Laid) Words() []string {
 	for _, key := range keys {
 		taken = append(taken, key+"="+l.Taken[key])
 	}
-	out := []string{fmt.Sprintf("settings: %d taken from %s: %s", len(taken), l.File, some(taken, takenShown))}
+	out := []string{fmt.Sprintf("settings: %d taken from %s: %s", len(taken), l.File, english.Some(taken, takenShown))}
 	if l.shaped != nil {
-		out = append(out, fmt.Sprintf("settings: %d more taken for each role: %s", len(l.shaped), some(l.shaped, leftShown)))
+		out = append(out, fmt.Sprintf("settings: %d more taken for each role: %s", len(l.shaped), english.Some(l.shaped, leftShown)))
 	}
 	for _, of := range l.Left {
-		left = append(left, fmt.Sprintf("%s (%s)", of.Why, some(of.Keys, leftShown)))
+		left = append(left, fmt.Sprintf("%s (%s)", of.Why, english.Some(of.Keys, leftShown)))
 	}
 	if left != nil {
 		out = append(out, "settings: not taken, as the run has its own or none: "+strings.Join(left, "; "))
@@ -66,11 +67,4 @@ func (l *Laid) rank(key string) int {
 		return i
 	}
 	return len(judged(l.spec))
-}
-
-func some(list []string, most int) string {
-	if more := len(list) - most; more > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(list[:most], ", "), more)
-	}
-	return strings.Join(list, ", ")
 }

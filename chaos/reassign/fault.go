@@ -13,6 +13,7 @@ import (
 	"soak/chaos"
 	"soak/history"
 	"soak/internal/ctxtime"
+	"soak/internal/english"
 	"soak/workloads/gen"
 )
 
@@ -147,9 +148,9 @@ func (f *fault) saw(c *course, at placement, s step) {
 		return
 	}
 	if f.tally.began++; f.tally.began == 1 {
-		f.first = fmt.Sprintf("%s has moved from %s to %s", c.TopicPartition, names(c.from), names(c.goal))
+		f.first = fmt.Sprintf("%s has moved from %s to %s", c.TopicPartition, english.Nodes(c.from, "+"), english.Nodes(c.goal, "+"))
 		if at.moving() {
-			f.first = fmt.Sprintf("%s is moving from %s to %s", c.TopicPartition, names(c.from), names(c.goal))
+			f.first = fmt.Sprintf("%s is moving from %s to %s", c.TopicPartition, english.Nodes(c.from, "+"), english.Nodes(c.goal, "+"))
 		}
 		close(f.began)
 	}
@@ -232,12 +233,4 @@ func (f *fault) news() []history.Evidence {
 
 func seen(phase string, count int, what string) history.Evidence {
 	return history.Evidence{Time: time.Now().UnixNano(), Phase: phase, What: what, Count: int64(count)}
-}
-
-func names(brokers []int32) string {
-	var out []string
-	for _, id := range brokers {
-		out = append(out, fmt.Sprintf("n%d", id))
-	}
-	return strings.Join(out, "+")
 }

@@ -16,6 +16,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/english"
 	"soak/internal/kafka/request"
 	"soak/workloads/connect"
 )
@@ -200,7 +201,7 @@ func (w *wire) alter(ctx context.Context, goals map[history.TopicPartition][]int
 				case why == nil:
 					accepted = append(accepted, key)
 				case goals[key] != nil: // a move may be over before it is cancelled, or too far
-					refused = fmt.Errorf("%s to %s: %w", key, names(goals[key]), why)
+					refused = fmt.Errorf("%s to %s: %w", key, english.Nodes(goals[key], "+"), why)
 				}
 			}
 		}

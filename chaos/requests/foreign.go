@@ -8,23 +8,22 @@ import (
 	"soak/chaos"
 	"soak/chaos/internal/hits"
 	"soak/history"
+	"soak/internal/english"
 	"soak/internal/tap"
 )
 
 // Relay subjects a connection of anybody's client to the foreign faults. It is a
 // chaos.Config.Relay.
 func (f *Faults) Relay(node int32, to chaos.Socket) chaos.Socket {
-	return f.foreign.Relay(to, nodeName(node))
+	return f.foreign.Relay(to, english.Node(node))
 }
-
-func nodeName(id int32) string { return fmt.Sprintf("n%d", id) }
 
 // arm puts a foreign fault into effect. It does not wait for a hit: the user's client may not even
 // have started.
 func (f *Faults) arm(s chaos.Spec, rule tap.Rule) []history.Evidence {
 	rule.Addrs, rule.Count = nil, s.Count
 	for _, id := range s.Nodes {
-		rule.Addrs = append(rule.Addrs, nodeName(id))
+		rule.Addrs = append(rule.Addrs, english.Node(id))
 	}
 	rule.Clients = func(id string) bool { return !chaos.OwnClient(id) && (s.ClientID == "" || id == s.ClientID) }
 	armed := history.Evidence{Time: time.Now().UnixNano(), Phase: "before", What: fmt.Sprintf("waits for each %s request", s.Request)}

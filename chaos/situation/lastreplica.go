@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/english"
 	"soak/internal/kafka/state"
 )
 
@@ -139,7 +140,7 @@ func (t *Timeline) staleReplicaFirst(f *history.Fault) (string, bool) {
 				continue
 			}
 			if outcome, decided := t.elected(s, state.Window{From: other.Healed, To: down.To}); decided {
-				return fmt.Sprintf("%s, then went down; %s came back first, and %s", s, names(other.Nodes), outcome), true
+				return fmt.Sprintf("%s, then went down; %s came back first, and %s", s, english.Nodes(other.Nodes, ", "), outcome), true
 			}
 		}
 		return "", false

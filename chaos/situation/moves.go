@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"soak/history"
+	"soak/internal/english"
 )
 
 // adding are the replicas that a partition has gained, until they are in sync for the first time.
@@ -28,7 +29,7 @@ func (t *Timeline) moveDisturbed(f *history.Fault) (string, bool) {
 				over := i+1 < len(t.states[p]) && t.states[p][i+1].since <= w.From
 				hit := slices.ContainsFunc(f.Nodes, func(id int32) bool { return slices.Contains(s.replicas, id) })
 				if len(s.added) > 0 && !over && s.since <= w.To && hit {
-					return fmt.Sprintf("%s was moving to %s while %s was away", p, names(s.added), names(f.Nodes)), true
+					return fmt.Sprintf("%s was moving to %s while %s was away", p, english.Nodes(s.added, ", "), english.Nodes(f.Nodes, ", ")), true
 				}
 			}
 		}

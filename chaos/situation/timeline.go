@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"iter"
 	"slices"
-	"strings"
 
 	"soak/chaos"
 	"soak/history"
@@ -124,12 +123,4 @@ func (t *Timeline) keptAway(node int32, at int64) *history.Fault {
 		}
 	}
 	return nil
-}
-
-func names(nodes []int32) string {
-	var out []string
-	for _, id := range nodes {
-		out = append(out, fmt.Sprintf("n%d", id))
-	}
-	return strings.Join(out, ", ")
 }

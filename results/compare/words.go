@@ -5,6 +5,7 @@ import (
 	"math"
 	"strings"
 
+	"soak/internal/english"
 	"soak/results/measure"
 	"soak/results/words"
 )
@@ -105,10 +106,7 @@ func (r *Result) Sentence() string {
 	switch r.Outcome() {
 	case Worse:
 		const shown = 4
-		if n := len(parts); n > shown {
-			parts = append(parts[:shown:shown], fmt.Sprintf("and %d more", n-shown))
-		}
-		return "worse: " + strings.Join(parts, "; ")
+		return "worse: " + strings.Join(english.Abridge(parts, shown), "; ")
 	case Inconclusive:
 		var why []string
 		if n := r.Count(Missing); n > 0 {

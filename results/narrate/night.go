@@ -3,9 +3,9 @@ package narrate
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"soak/checkers"
+	"soak/internal/english"
 	"soak/results/words"
 )
 
@@ -30,14 +30,10 @@ func inRounds(numbers []int) string {
 		return "over the night"
 	}
 	var named []string
-	for _, n := range numbers[:min(len(numbers), roundsNamed)] {
+	for _, n := range numbers {
 		named = append(named, fmt.Sprint(n))
 	}
-	text := "in " + byCount(int64(len(numbers)), "round ", "rounds ") + strings.Join(named, ", ")
-	if more := len(numbers) - len(named); more > 0 {
-		text += fmt.Sprintf(" and %d more", more)
-	}
-	return text
+	return "in " + byCount(int64(len(numbers)), "round ", "rounds ") + english.Some(named, roundsNamed)
 }
 
 // night sums up a run in rounds.

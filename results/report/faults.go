@@ -8,6 +8,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/english"
 	"soak/internal/manual"
 	"soak/results/narrate"
 	"soak/results/words"
@@ -63,11 +64,7 @@ func (c *collected) says(f *history.Fault, about concern) string {
 		return words
 	}
 	slices.Sort(leads)
-	words += ", which led " + strings.Join(leads[:min(len(leads), 3)], ", ")
-	if more := len(leads) - 3; more > 0 {
-		words += fmt.Sprintf(" and %d more", more)
-	}
-	return words
+	return words + ", which led " + english.Some(leads, 3)
 }
 
 // faultWords are the faults of a violation.

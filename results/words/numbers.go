@@ -5,6 +5,8 @@ import (
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"soak/internal/english"
 )
 
 // NodeOr is a node by its name, or another word where it is not known.
@@ -12,33 +14,17 @@ func NodeOr(node int32, or string) string {
 	if node == 0 {
 		return or
 	}
-	return fmt.Sprintf("n%d", node)
+	return english.Node(node)
 }
 
 // Nodes are nodes by their names: "n1, n3".
-func Nodes(nodes []int32) string {
-	var out []string
-	for _, n := range nodes {
-		out = append(out, fmt.Sprintf("n%d", n))
-	}
-	return strings.Join(out, ", ")
-}
+func Nodes(nodes []int32) string { return english.Nodes(nodes, ", ") }
 
 // Plural is a count with its noun: "1 run", "2 runs".
-func Plural(n int64, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%s %ss", Count(n), what)
-}
+func Plural(n int64, what string) string { return english.Count(n, what) }
 
 // Count is a number with its thousands apart.
-func Count(n int64) string {
-	if n > -1000 && n < 1000 {
-		return fmt.Sprint(n)
-	}
-	return fmt.Sprintf("%s,%03d", Count(n/1000), max(n%1000, -(n%1000)))
-}
+func Count(n int64) string { return english.Number(n) }
 
 // Length is a length of time as people say it: "12 ms", "3.2 s".
 func Length(ns int64) string {

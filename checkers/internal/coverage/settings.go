@@ -7,6 +7,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/english"
 )
 
 // untestedSettings lists the safety settings that the run did not test, each with what to do.
@@ -49,10 +50,7 @@ func differencesCaveat(run *history.Run) string {
 	if len(all) == 0 {
 		return ""
 	}
-	if more := len(all) - caveatsShown; more > 0 {
-		all = append(all[:caveatsShown], fmt.Sprintf("and %d more", more))
-	}
-	return "; but " + strings.Join(all, ", ")
+	return "; but " + strings.Join(english.Abridge(all, caveatsShown), ", ")
 }
 
 func caveat(d history.SettingDifference) string {

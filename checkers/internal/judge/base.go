@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"soak/history"
+	"soak/internal/english"
 )
 
 // MaxViolations bounds the violations that a checker keeps with their evidence. It is far above
@@ -136,7 +137,7 @@ func (l *Base) Verdict(checked int64, what, holds string, missing []string) Verd
 	case len(missing) > 0:
 		v.Outcome, v.Reason = Inconclusive, Listed(missing)
 		if len(missing) > 1 {
-			v.Missing = abridged(missing, maxMissing)
+			v.Missing = english.Abridge(missing, maxMissing)
 		}
 	default:
 		v.Outcome, v.Reason = Holds, holds+toleratedWords(v.Excused)

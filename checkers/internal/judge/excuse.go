@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"soak/internal/english"
 )
 
 // Detect first, excuse afterwards. A checker reports every anomaly that it finds:
@@ -274,7 +276,7 @@ func toleratedWords(all []Excused) string {
 	if parts == nil {
 		return ""
 	}
-	return "; excused: " + strings.Join(abridged(parts, 3), ", ")
+	return "; excused: " + strings.Join(english.Abridge(parts, 3), ", ")
 }
 
 // ExcusedWords ends the sentence of a run, which is all that some readers see: "; excused: 19 by

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"soak/history"
+	"soak/internal/english"
 	"soak/internal/kafka/state"
 )
 
@@ -137,10 +137,7 @@ func (s *Shared) Unclaimed(among []Partition) string {
 	for i, p := range parts {
 		names[i] = p.String()
 	}
-	text := strings.Join(names, ", ")
-	if len(names) > MaxListed {
-		text = fmt.Sprintf("%s and %d more", strings.Join(names[:MaxListed], ", "), len(names)-MaxListed)
-	}
+	text := english.Some(names, MaxListed)
 	first, because := exempt[parts[0]], "they were not synced"
 	if first.AckedStay {
 		return fmt.Sprintf("unreplicated changes of %s are exempt, because their only copy was destroyed: %s", text, first.Why)

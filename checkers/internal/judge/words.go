@@ -6,6 +6,7 @@ import (
 
 	"soak/checkers/internal/index"
 	"soak/history"
+	"soak/internal/english"
 )
 
 // CoordinatorName is a node as the subject of a sentence.
@@ -42,15 +43,7 @@ func (s *Shared) Clock(at int64) string {
 const MaxListed = 5
 
 // Listed joins reasons to one sentence.
-func Listed(parts []string) string { return strings.Join(abridged(parts, MaxListed), "; ") }
-
-// abridged keeps the first parts, and counts the others.
-func abridged(parts []string, most int) []string {
-	if len(parts) <= most {
-		return parts
-	}
-	return append(parts[:most:most], fmt.Sprintf("and %d more", len(parts)-most))
-}
+func Listed(parts []string) string { return strings.Join(english.Abridge(parts, MaxListed), "; ") }
 
 func EventLine(e *history.Event) string { return string(history.AppendEvent(nil, e)) }
 
@@ -61,7 +54,7 @@ func NodeName(id int32) string {
 	if id < 0 {
 		return "no node"
 	}
-	return fmt.Sprintf("n%d", id)
+	return english.Node(id)
 }
 
 func NodeNames(ids []int32) string {
@@ -76,9 +69,4 @@ func NodeNames(ids []int32) string {
 }
 
 // Plural is "1 record", "2 records".
-func Plural(n int64, what string) string {
-	if n == 1 {
-		return "1 " + what
-	}
-	return fmt.Sprintf("%d %ss", n, what)
-}
+func Plural(n int64, what string) string { return english.Plural(n, what) }

@@ -11,6 +11,7 @@ import (
 
 	"soak/history"
 	"soak/history/traffic"
+	"soak/internal/english"
 	"soak/results/words"
 )
 
@@ -126,7 +127,7 @@ func exchangeWords(x *traffic.Exchange) string {
 	}
 	to := ""
 	if x.Node >= 0 {
-		to = " to " + nodeName(x.Node)
+		to = " to " + english.Node(x.Node)
 	}
 	return fmt.Sprintf("%s v%d%s (%s) → %s, after %s", x.Request, x.Version, to, strings.Join(asked, ", "), answer, words.Length(x.Ended-x.Sent))
 }

@@ -342,7 +342,5 @@ func (l *Lineage) distance(link Link) int64 {
 	return min(max(l.since-link.At, link.At-l.since), max(l.until-link.At, link.At-l.until))
 }
 
-func nodeName(id int32) string { return fmt.Sprintf("n%d", id) }
-
 // spaced turns a name of the events, such as a command's, into words.
 func spaced(name string) string { return strings.ReplaceAll(name, "_", " ") }

@@ -7,6 +7,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/english"
 	"soak/internal/kafka/state"
 	"soak/results/words"
 )
@@ -131,7 +132,7 @@ func (l *Lineage) electionWords(p history.TopicPartition, was *history.Partition
 	case now.Leader < 0:
 		text = fmt.Sprintf("%s loses its leader n%d", p, was.Leader)
 	case was.Leader >= 0:
-		text += " in place of " + nodeName(was.Leader)
+		text += " in place of " + english.Node(was.Leader)
 	}
 	switch {
 	case cause == "rebalance":
@@ -319,5 +320,5 @@ func leaderName(id int32) string {
 	if id < 0 {
 		return "none"
 	}
-	return nodeName(id)
+	return english.Node(id)
 }

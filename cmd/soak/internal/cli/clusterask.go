@@ -14,6 +14,7 @@ import (
 
 	"soak/cmd/soak/internal/show"
 	"soak/history"
+	"soak/internal/english"
 	"soak/internal/exitcode"
 	"soak/run/control"
 )
@@ -158,21 +159,13 @@ func (e *env) printPartitions(s control.Status) {
 		if p.Leader > 0 {
 			leader = fmt.Sprintf("n%d", p.Leader)
 		}
-		rows = append(rows, []string{fmt.Sprintf("%s-%d", p.Topic, p.Partition), leader, fmt.Sprint(p.Epoch), nodeNames(p.ISR), nodeNames(p.Replicas)})
+		rows = append(rows, []string{fmt.Sprintf("%s-%d", p.Topic, p.Partition), leader, fmt.Sprint(p.Epoch), english.Nodes(p.ISR, " "), english.Nodes(p.Replicas, " ")})
 	}
 	e.print("\n")
 	e.table(rows)
 	if s.Omitted > 0 {
 		e.print("and %s\n", show.Plural(int64(s.Omitted), "partition"))
 	}
-}
-
-func nodeNames(ids []int32) string {
-	var names []string
-	for _, id := range ids {
-		names = append(names, fmt.Sprintf("n%d", id))
-	}
-	return strings.Join(names, " ")
 }
 
 // printFault tells a fault and these pieces of its evidence.

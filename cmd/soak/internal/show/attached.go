@@ -3,11 +3,11 @@ package show
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/english"
 	"soak/results/narrate"
 	"soak/results/report"
 )
@@ -110,13 +110,7 @@ func times(n int) string {
 }
 
 // listed joins the first few.
-func listed(words []string) string {
-	const most = 6
-	if len(words) > most {
-		return strings.Join(words[:most], ", ") + fmt.Sprintf(" and %d more", len(words)-most)
-	}
-	return strings.Join(words, ", ")
-}
+func listed(words []string) string { return english.Some(words, 6) }
 
 func outages(f *report.Facts) string {
 	text, between := "", "; longest time "

@@ -1,0 +1,66 @@
+// Package english words counts, nodes and lists. Drivers, checkers, reports and commands all call
+// it, so that one thing has one wording.
+//
+//	english.Plural(2, "record")                // "2 records"
+//	english.Some([]string{"a", "b", "c"}, 2)   // "a, b and 1 more"
+//
+// It must import nothing of Soak. Package results/words has the wording of events and operations.
+package english
+
+import (
+	"fmt"
+	"strings"
+)
+
+// Plural is a count with its noun: "1 record", "2000 records".
+func Plural[N int | int64](n N, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}
+
+// Count is Plural with the thousands apart: "1 record", "2,000 records".
+func Count[N int | int64](n N, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%s %ss", Number(n), noun)
+}
+
+// Number writes a number with its thousands apart: "12,345".
+func Number[N int | int64](n N) string {
+	if -1000 < n && n < 1000 {
+		return fmt.Sprint(n)
+	}
+	lastThree := max(n%1000, -(n % 1000))
+	return fmt.Sprintf("%s,%03d", Number(n/1000), lastThree)
+}
+
+// Node is a node's name: "n1".
+func Node(id int32) string { return fmt.Sprintf("n%d", id) }
+
+// Nodes joins the names of nodes with a separator: "n1, n3".
+func Nodes(ids []int32, separator string) string {
+	var names []string
+	for _, id := range ids {
+		names = append(names, Node(id))
+	}
+	return strings.Join(names, separator)
+}
+
+// Some joins the first items with commas, and counts the others: "a, b and 1 more".
+func Some(items []string, most int) string {
+	if len(items) <= most {
+		return strings.Join(items, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(items[:most], ", "), len(items)-most)
+}
+
+// Abridge keeps the first items, and replaces the others with one item: "and 3 more".
+func Abridge(items []string, most int) []string {
+	if len(items) <= most {
+		return items
+	}
+	return append(items[:most:most], fmt.Sprintf("and %d more", len(items)-most))
+}
