@@ -16,6 +16,7 @@ import (
 	"soak/internal/operror"
 	"soak/results/internal/groupstats"
 	"soak/results/internal/histogram"
+	"soak/results/internal/lineage"
 	"soak/results/internal/serverlog"
 	"soak/results/words"
 )
@@ -73,7 +74,7 @@ func collect(in Input) *collected {
 	c.findSends()
 	c.read(history.HistoryFile, c.operationLine)
 	for _, s := range c.stories {
-		s.findWindow()
+		s.readMetadata()
 		if _, to := s.reach(); c.Run.Outside() {
 			s.lineage.FollowLeaders(to)
 		}
@@ -322,43 +323,27 @@ func headOf(op *history.Operation) opHead {
 	return h
 }
 
-// stateful are the kinds of event that the lanes are drawn from.
-var stateful = map[string]bool{"started": true, "role": true, "leader_check": true, "exit": true, "partition_seen": true}
-
-func (c *collected) eventLine(line []byte) error {
-	kind, at, ok := eventHead(line)
-	if !ok {
-		e, known, err := history.ParseEvent(line)
-		if err != nil || !known {
-			return err
+func (c *collected) eventLine(text []byte) error {
+	line := lineage.EventLine{Text: text}
+	var ok bool
+	if line.Kind, line.Time, ok = eventHead(text); !ok {
+		e := line.Event()
+		if e == nil {
+			return line.Err
 		}
-		kind, at = []byte(e.Body.Kind()), e.Time
+		line.Kind, line.Time = []byte(e.Body.Kind()), e.Time
 	}
-	c.seenLast = max(c.seenLast, at)
-	c.follow(kind, at, line)
-	told := slices.ContainsFunc(c.stories, func(s *story) bool { return s.wants(kind, at, line) })
-	if string(kind) == "apply" {
-		index := uint64(field(line, `,"index":`))
-		if index > c.states.reader.Newest && !bytes.Contains(line, []byte(`"changes":[`)) {
-			c.states.reader.Newest = index
-		}
-		if !told && index <= c.states.reader.Newest {
-			return nil
-		}
-	} else if !told && !stateful[string(kind)] {
-		return nil
-	}
-	e, known, err := history.ParseEvent(line)
-	if err != nil || !known {
-		return err
-	}
-	c.states.event(&e)
-	if told {
-		for _, s := range c.stories {
-			s.event(&e)
+	c.seenLast = max(c.seenLast, line.Time)
+	for _, s := range c.stories {
+		s.lineage.Read(&line)
+		if s.wants(&line) && line.Event() != nil {
+			s.event(line.Event())
 		}
 	}
-	return nil
+	if c.states.wants(&line) && line.Event() != nil {
+		c.states.event(line.Event())
+	}
+	return line.Err
 }
 
 func (c *collected) metricLine(line []byte) error {

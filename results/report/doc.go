@@ -35,11 +35,10 @@
 //	used.go      memory, descriptors, sockets and threads of the nodes
 //	logged.go    errors and warnings in the nodes' logs
 //	causes.go    violations that belong together
-//	story.go     violations, with all that happened around them; metadata.go and lost.go are of two kinds
+//	story.go     violations, with all that happened around them; package lineage chooses what led to them
 //	account.go   what was observed, what was expected, and what is inferred
 //	steps.go     the one list of a story's steps; lineage.go adds how it came about
 //	sequence.go  that list on the page; explain.go gives it to the terminal and to Markdown
-//	knowledge.go what a node knew when it gave an answer that cannot be true
 //	search.go    the findings of the search; requests.go has what was sent; search.html shows both
 //	words.go     events and operations in words; faults.go and verdict.go say more
 //	svg.go       drawings; timeline.go, charts.go and the others draw with it

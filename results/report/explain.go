@@ -62,9 +62,9 @@ func Explain(in Input) *Explanation {
 		_, bug := e.Body.(*history.Bug)
 		return bug
 	})
-	if l := s.lost; l != nil { // the first lost write stands for all
+	if l := s.lineage.Loss; l != nil { // the first lost write stands for all
 		s.operations = slices.DeleteFunc(s.operations, func(op *history.Operation) bool {
-			return op.Drain == nil && op.ID != l.op.ID && (l.took == nil || op.ID != l.took.ID)
+			return op.Drain == nil && !l.IsWrite(op) && !l.IsOverwrite(op)
 		})
 	}
 	out := &Explanation{
@@ -72,7 +72,7 @@ func Explain(in Input) *Explanation {
 		Observed: slices.Concat(stated(labelled("first", narrate.Deed(s.V)), labelled("when", c.Narrator().When(s.V))), s.Observed(), origin),
 		Origin:   append(stated(s.wentWrong()), origin...), Background: s.background(),
 	}
-	if s.Knew != nil { // the page has a section for it
+	if s.lineage.Knew != nil { // the page has a section for it
 		label := "background"
 		for _, text := range out.Background {
 			out.Observed, label = append(out.Observed, labelled(label, text)), ""
@@ -97,8 +97,8 @@ func Explain(in Input) *Explanation {
 }
 
 func (s *story) background() []string {
-	if s.Knew != nil {
-		return s.Knew.Lines()
+	if s.lineage.Knew != nil {
+		return s.lineage.Knew.Lines()
 	}
 	if text := s.inSync(); text != "" {
 		return []string{text}

@@ -70,12 +70,3 @@ func TestAViolationOfAnotherFailureIsNoEvidence(t *testing.T) {
 		t.Errorf("the steps are %s", steps)
 	}
 }
-
-func TestAServerWithoutRaftEventsIsNotAskedForItsRaftLeader(t *testing.T) {
-	k := knowledge{c: &collected{}, node: 1, answer: &history.Operation{Meta: &history.MetaOp{}}, boots: []*knownBoot{{}}}
-	k.c.Run = &history.Run{Server: &history.Server{}}
-	k.c.states = collect(lose(t)).states
-	if lines := fmt.Sprint(k.Lines()); strings.Contains(lines, "raft") {
-		t.Error(lines)
-	}
-}

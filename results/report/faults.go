@@ -132,7 +132,7 @@ const maxEnded = 5
 func (s *story) Faults() []shownFault {
 	begins := s.V.Time
 	for _, op := range s.operations {
-		if s.cited[op.ID] && !s.aside(op) && op.Drain == nil {
+		if s.cited[op.ID] && !s.lineage.IsAside(op) && op.Drain == nil {
 			begins = min(begins, op.Invoke)
 		}
 	}

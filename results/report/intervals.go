@@ -43,10 +43,10 @@ const maxStretched = 40
 
 // Intervals draws the smallest window of a violation of linearizable-metadata; nil if it has none.
 func (s *story) Intervals() *intervals {
-	if s.metadata == nil || !s.metadata.ok {
+	if !s.lineage.HasWindow() {
 		return nil
 	}
-	out := &intervals{Window: s.metadata.window, Digits: 3}
+	out := &intervals{Window: s.lineage.Metadata.Window, Digits: 3}
 	list := out.Operations[max(0, len(out.Operations)-maxIntervals):]
 	// All of it on one axis, if the window can still be seen then.
 	from, to := earliest(list, s.V.Time), s.V.Time
@@ -63,7 +63,7 @@ func (s *story) Intervals() *intervals {
 	out.Scale = s.c.intervalScale(from, to)
 	out.Name = list[0].Operation.Meta.Name
 	for _, o := range slices.Concat(out.Contradicts, list) {
-		r := interval{o, o.Operation == s.metadata.broken, s.aside(o.Operation), place(o.Operation.Invoke, from, to), 0}
+		r := interval{o, o.Operation == s.lineage.Metadata.Contradicted, s.lineage.IsAside(o.Operation), place(o.Operation.Invoke, from, to), 0}
 		end := place(o.Operation.Complete, from, to)
 		if o.Open {
 			end = 100

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"maps"
@@ -12,6 +13,7 @@ import (
 	"soak/chaos"
 	"soak/history"
 	"soak/internal/kafka/state"
+	"soak/results/internal/lineage"
 	"soak/results/words"
 )
 
@@ -100,7 +102,23 @@ func keep[L ~[]T, T any](s *states, list L, x T) L {
 	return append(list, x)
 }
 
-// event takes an event of the kinds that stateful names, or a committed entry.
+// stateful are the kinds of event that the lanes are drawn from.
+var stateful = map[string]bool{"started": true, "role": true, "leader_check": true, "exit": true, "partition_seen": true}
+
+// wants reports whether an event is worth decoding. An entry of the metadata log is, if it is new
+// and changes a partition.
+func (s *states) wants(line *lineage.EventLine) bool {
+	if string(line.Kind) != "apply" {
+		return stateful[string(line.Kind)]
+	}
+	index := line.Index()
+	if index > s.reader.Newest && !bytes.Contains(line.Text, []byte(`"changes":[`)) {
+		s.reader.Newest = index
+	}
+	return index > s.reader.Newest
+}
+
+// event takes an event that wants has asked for.
 func (s *states) event(e *history.Event) {
 	switch b := e.Body.(type) {
 	case *history.Started:

@@ -80,26 +80,6 @@ func (c *collected) followTraffic() {
 	}
 }
 
-// follow gives an event to the lineages that want it.
-func (c *collected) follow(kind []byte, at int64, line []byte) {
-	var e history.Event
-	for _, s := range c.stories {
-		if string(kind) == "apply" {
-			s.lineage.Applied(int32(field(line, `"node":`)), uint64(field(line, `,"index":`)), at)
-		}
-		if !s.lineage.Wants(kind, at, line) {
-			continue
-		}
-		if e.Body == nil {
-			var known bool
-			if e, known, _ = history.ParseEvent(line); !known || e.Body == nil { // an error is counted where the lanes are read
-				return
-			}
-		}
-		s.lineage.Event(&e)
-	}
-}
-
 func linkStep(l lineage.Link) step {
 	at := placeOf(l.Event)
 	return step{at: l.At, event: l.Event, from: at, to: at, rank: traced, failed: l.Doubted, Text: l.Text, Evidence: l.Evidence, Doubted: l.Doubted}
@@ -158,4 +138,26 @@ func (s *story) forerunners() []finding {
 	}
 	slices.SortStableFunc(out, func(a, b finding) int { return narrate.ByTime(a.V, b.V) })
 	return out[:min(len(out), maxForerun)]
+}
+
+// The methods below make collected a lineage.Timeline.
+
+func (c *collected) HasAuditEvents() bool { return !c.Run.Outside() }
+
+// shutOff are the states in which a node may know less than the others, by class.
+var shutOff = map[string]string{"down": "down", "paused": "paused", "cut": "cut off"}
+
+func (c *collected) ShutOff(node int32, at int64) string { return shutOff[c.stateAt(node, at)] }
+
+func (c *collected) NewestRaftLeader(except int32, by int64) (int32, uint64, int64) {
+	var leader int32
+	var newest since[uint64]
+	for _, node := range c.Nodes {
+		for _, term := range c.states.leads[node] {
+			if node != except && term.began <= by && term.state > newest.state {
+				leader, newest = node, term
+			}
+		}
+	}
+	return leader, newest.state, newest.began
 }

@@ -147,7 +147,7 @@ type excerpt struct {
 // when what became of lost records.
 func (s *story) logs(at int64) bool {
 	near := func(t int64) bool { return at >= t-logAround && at <= t+logAround }
-	return at >= s.at()-logBefore && at <= s.at()+logAfter || s.lost != nil && slices.ContainsFunc(s.lost.fate, near)
+	return at >= s.at()-logBefore && at <= s.at()+logAfter || s.lineage.Loss != nil && slices.ContainsFunc(s.lineage.Loss.Changes, near)
 }
 
 var nodeName = regexp.MustCompile(`\bn\d+\b`)
@@ -156,7 +156,7 @@ var nodeName = regexp.MustCompile(`\bn\d+\b`)
 // and what the nodes concerned say that is about no partition at all.
 func (s *story) wantsLog(l logLine) bool {
 	switch {
-	case s.coordinated != nil:
+	case s.coordinated():
 		return s.coordinatedLog(l)
 	case l.event == "role" || l.event == "bug" || l.event == "started":
 		return true

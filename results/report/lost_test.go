@@ -13,6 +13,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/results/internal/lineage"
 )
 
 // lose writes a folder with a run in which n3, cut off, acknowledged two sends that nobody holds in the end.
@@ -151,29 +152,6 @@ func TestEachInstantOfTheSentenceHasARow(t *testing.T) {
 	}
 }
 
-// An acknowledgement is held against a leader only where a state that it told later, in the same epoch, proves it.
-func TestAnAcknowledgementIsAboveTheHighWatermarkOnlyIfALaterStateProvesIt(t *testing.T) {
-	state := func(at, high int64, epoch int32) *history.Event {
-		return &history.Event{Node: 3, Boot: 1, Time: at, Body: &history.Partition{Topic: "orders", Role: "leader", LeaderEpoch: epoch, HighWatermark: high}}
-	}
-	op := &history.Operation{Node: 3, Complete: 10, Outcome: history.OK, Produce: &history.ProduceOp{Offsets: []int64{100, 101}}}
-	for name, tc := range map[string]struct {
-		said []*history.Event
-		want string
-	}{
-		"still below": {[]*history.Event{state(5, 100, 1), state(15, 100, 1)}, "although its high watermark is 100"},
-		"grew to it":  {[]*history.Event{state(5, 90, 1), state(15, 100, 1)}, "although its high watermark is at most 100"},
-		"grew past":   {[]*history.Event{state(5, 100, 1), state(15, 102, 1)}, ""},
-		"never again": {[]*history.Event{state(5, 100, 1)}, ""},
-		"new epoch":   {[]*history.Event{state(5, 100, 1), state(15, 100, 2)}, ""},
-	} {
-		l := &lostStory{op: op, said: tc.said}
-		if got := l.above(op); got != tc.want {
-			t.Errorf("%s: got %q, want %q", name, got, tc.want)
-		}
-	}
-}
-
 // How much was lost in all stands near the top and in the story, and no violation is listed twice.
 func TestAllThatWasLostIsTold(t *testing.T) {
 	page := draw(t, lose(t))
@@ -225,7 +203,7 @@ func TestRowsOfOneInstantKeepTheNodesOrder(t *testing.T) {
 
 // A log's lines about other partitions, and other nodes' small talk, are counted and not shown.
 func TestTheLogShowsWhatTheStoryIsAbout(t *testing.T) {
-	s := &story{keys: map[string]bool{"orders-0": true}, finding: finding{V: &checkers.Violation{Nodes: []int32{3}}}}
+	s := &story{lineage: &lineage.Lineage{}, keys: map[string]bool{"orders-0": true}, finding: finding{V: &checkers.Violation{Nodes: []int32{3}}}}
 	for line, want := range map[string]bool{
 		`{"msg":"follower of orders-0","event":"partition","topic":"orders","partition":0}`: true,
 		`{"msg":"follower of orders-1","event":"partition","topic":"orders","partition":1}`: false,

@@ -157,16 +157,6 @@ func TestWhatANodeHadInAnEarlierBootIsTold(t *testing.T) {
 		}
 	})))
 	wantLines(t, lines, "raft entry 11. n2 had applied it in this boot, but the answer does not reflect it.")
-	answer := &history.Operation{ID: "m1", Node: 2, Complete: 20, Meta: &history.MetaOp{Index: 4}}
-	k := &knowledge{c: &collected{}, node: 2, answer: answer, index: 9}
-	k.boots = []*knownBoot{{Boot: 1, From: 1, first: 1, last: 9}, {Boot: 2, From: 10, first: 1, last: 4}}
-	if got := k.fate(1); got != "n2 had applied it in boot 1, but not yet again in boot 2, in which it answered." {
-		t.Error(got)
-	}
-	k.boots = k.boots[1:]
-	if got := k.fate(0); got != "n2 never applied it during the run." {
-		t.Error(got)
-	}
 }
 
 // Where there are no events of the node, the story says that, and makes nothing up.

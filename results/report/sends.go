@@ -76,8 +76,8 @@ func (c *collected) findSends() {
 		}
 	}
 	for _, s := range c.stories {
-		if s.lost != nil && c.sendsTo(s.lost.partition) == nil && len(c.sends) < maxSends {
-			c.sends = append(c.sends, &sends{c: c, Partition: s.lost.partition, grid: map[[2]int64]bool{}})
+		if s.lineage.Loss != nil && c.sendsTo(s.lineage.Loss.Partition) == nil && len(c.sends) < maxSends {
+			c.sends = append(c.sends, &sends{c: c, Partition: s.lineage.Loss.Partition, grid: map[[2]int64]bool{}})
 		}
 	}
 }
@@ -116,10 +116,10 @@ func (s *sends) take(h opHead, whole func() (*history.Operation, error)) {
 
 // Sends are those to the partition of a story that tells of lost records.
 func (s *story) Sends() *sends {
-	if s.lost == nil {
+	if s.lineage.Loss == nil {
 		return nil
 	}
-	return s.c.sendsTo(s.lost.partition)
+	return s.c.sendsTo(s.lineage.Loss.Partition)
 }
 
 // Top is the highest offset.

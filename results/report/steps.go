@@ -62,7 +62,7 @@ func (s *story) steps(room int) (out []step, leftOut int) {
 	events, dropped := s.eventSteps(links)
 	out, leftOut, room = append(out, events...), s.cut+dropped, room+len(links)
 	for _, op := range s.operations {
-		if s.drops(op) {
+		if s.lineage.Omits(op) {
 			leftOut++
 			continue
 		}
@@ -91,7 +91,7 @@ func (s *story) steps(room int) (out []step, leftOut int) {
 func (s *story) eventSteps(links []lineage.Link) (out []step, leftOut int) {
 	for _, e := range s.events {
 		st := s.eventStep(e)
-		i := slices.IndexFunc(links, func(l lineage.Link) bool { return l.At == e.Time && sameEvent(l.Event, e) })
+		i := slices.IndexFunc(links, func(l lineage.Link) bool { return l.At == e.Time && lineage.SameEvent(l.Event, e) })
 		if i >= 0 { // the link takes the event's place, unless both say something of their own
 			link := linkStep(links[i])
 			links = slices.Delete(links, i, i+1)
@@ -104,7 +104,7 @@ func (s *story) eventSteps(links []lineage.Link) (out []step, leftOut int) {
 				link.Evidence = st.Evidence
 			}
 			out = append(out, link)
-		} else if s.dropsEvent(e) {
+		} else if s.lineage.OmitsEvent(e) {
 			leftOut++
 		} else {
 			out = append(out, st)
@@ -145,7 +145,7 @@ func (s *story) eventStep(e *history.Event) step {
 		}
 	case *history.Apply:
 		st.failed = b.Outcome == history.Refused
-		if ch := words.Changes(b.Changes); ch != "" && s.metadata == nil {
+		if ch := words.Changes(b.Changes); ch != "" && s.lineage.Metadata == nil {
 			st.Text += "; " + ch
 		}
 		if st.Evidence && s.Checker == checkers.MetadataAgreement {
@@ -168,10 +168,7 @@ func (s *story) eventStep(e *history.Event) step {
 			st.from, st.to = nowhere, nowhere
 		}
 	}
-	more, matters := "", false
-	if s.Knew != nil {
-		more, matters = s.Knew.means(e)
-	}
+	more, matters := s.lineage.Meaning(e)
 	if matters || st.Evidence {
 		st.rank = essential
 	}
@@ -193,9 +190,9 @@ func (s *story) operationSteps(op *history.Operation) []step {
 	if s.ofTransaction() {
 		return s.briefSteps(op, essential, true)
 	}
-	if k := s.coordinated; k != nil && op.Tagged != nil {
-		if op = k.narrowed(op); !s.ids[op.ID] {
-			return s.briefSteps(op, k.rankOf(op), false)
+	if k := s.lineage.Requests; k != nil && op.Tagged != nil {
+		if op = k.Narrowed(op); !s.ids[op.ID] {
+			return s.briefSteps(op, s.requestRank(op), false)
 		}
 	}
 	asked, answered := words.Operation(op)
@@ -208,34 +205,30 @@ func (s *story) operationSteps(op *history.Operation) []step {
 		asks = who + ": "
 	}
 	// Where the client library chose the node, it is not recorded: then from and to are the clients.
-	ask := step{at: op.Invoke, from: clientLane, to: op.Node, Text: asks + asked, rank: frequent, Aside: s.aside(op), id: op.ID}
+	ask := step{at: op.Invoke, from: clientLane, to: op.Node, Text: asks + asked, rank: frequent, Aside: s.lineage.IsAside(op), id: op.ID}
 	ask.Evidence = s.cited[op.ID] && !ask.Aside
-	if s.coordinated != nil { // plain reads and writes matter less than the coordinator's requests
+	if s.coordinated() { // plain reads and writes matter less than the coordinator's requests
 		ask.rank = incidental
 	}
-	if s.ids[op.ID] && (s.metadata == nil || !s.metadata.ok || s.metadata.inside[op.ID]) {
+	if s.ids[op.ID] && !s.lineage.OutsideWindow(op) {
 		ask.rank = important
 	}
 	if ask.Evidence {
 		ask.rank = essential
 	}
 	failed := op.Outcome != history.OK
-	if l := s.lost; l != nil {
+	if l := s.lineage.Loss; l != nil {
 		switch {
 		case op.Produce != nil && s.ids[op.ID]:
 			ask.Evidence = true
-			if above := l.above(op); above != "" {
+			if above := l.AboveWatermark(op); above != "" {
 				answered, failed = answered+" "+above, true
 			}
-		case l.took != nil && op.ID == l.took.ID:
+		case l.IsOverwrite(op):
 			ask.rank = essential
-			when := "was acknowledged before"
-			if op.Complete < l.op.Complete {
-				when = "will be acknowledged again"
-			}
-			answered += fmt.Sprintf(". Offset %d %s, for %s", l.offset, when, l.record())
+			answered += ". " + l.Reuse()
 		case op.Drain != nil:
-			answered = cmp.Or(l.holds(op), answered)
+			answered = cmp.Or(l.Holds(op), answered)
 		}
 	}
 	if op.Complete == 0 {
@@ -244,7 +237,7 @@ func (s *story) operationSteps(op *history.Operation) []step {
 	answer := ask
 	answer.at, answer.from, answer.to, answer.Text = op.Complete, ask.to, ask.from, says+answered
 	answer.answer, answer.failed = true, failed
-	if op.Drain != nil && s.lost != nil { // only what the replica holds matters
+	if op.Drain != nil && s.lineage.Loss != nil { // only what the replica holds matters
 		return []step{answer}
 	}
 	return []step{ask, answer}
@@ -297,10 +290,10 @@ func (s *story) faultSteps(f *history.Fault) []step {
 		begin.from, begin.to = f.Nodes[0], f.Nodes[0]
 	}
 	until := s.to
-	if s.lost != nil {
-		until = max(until, s.lost.until())
+	if s.lineage.Loss != nil {
+		until = max(until, s.lineage.Loss.Until())
 	}
-	toItsEnd := named && (s.lost != nil || s.metadata != nil) // what the nodes did then is told too
+	toItsEnd := named && (s.lineage.Loss != nil || s.lineage.Metadata != nil) // what the nodes did then is told too
 	if f.Healed == 0 || f.Healed > until && !toItsEnd {
 		return []step{begin}
 	}

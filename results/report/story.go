@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"soak/checkers"
@@ -26,11 +27,6 @@ type story struct {
 	indexes  map[uint64]bool // of raft entries in evidence
 	told     map[string]bool // evidence, as it stands in the verdict
 	cited    map[string]bool // operations in it
-	lost     *lostStory      // of lost records, nil of others
-	metadata *metadataStory  // of a metadata answer that cannot be true, nil of others
-	Knew     *knowledge      // of the node that gave it, nil where it is not known who did
-
-	coordinated *coordinatedStory // of a group or of transactions, nil of others
 
 	lineage *lineage.Lineage
 
@@ -39,6 +35,8 @@ type story struct {
 	cut        int // records of its time that were too many
 	Log        excerpt
 }
+
+const second = int64(1e9)
 
 // Bounds of the stories.
 const (
@@ -67,7 +65,7 @@ func (c *collected) chooseStories() {
 func (c *collected) newStory(first finding) *story {
 	v := first.V
 	s := &story{
-		finding: first, c: c, lost: newLostStory(v), lineage: c.lineageOf(v), indexes: map[uint64]bool{},
+		finding: first, c: c, lineage: c.lineageOf(v), indexes: map[uint64]bool{},
 		ids: map[string]bool{}, keys: map[string]bool{}, told: map[string]bool{}, cited: map[string]bool{},
 	}
 	for _, id := range v.Operations[:min(len(v.Operations), maxKeptByIDs)] {
@@ -93,7 +91,6 @@ func (c *collected) newStory(first finding) *story {
 		s.keys[v.Facts.Subject()] = true
 	}
 	delete(s.keys, "")
-	s.coordinated = newCoordinatedStory(v, s.operations)
 	s.from, s.to = at-before, at+after
 	return s
 }
@@ -150,21 +147,14 @@ func (s *story) about(e *history.Event) {
 	delete(s.ids, "")
 }
 
-// wants reports whether an event may belong to the story, before all of it is read.
-func (s *story) wants(kind []byte, at int64, line []byte) bool {
-	return at >= s.from && at <= s.to && string(kind) != "state_hash" || s.lost != nil && s.lost.wants(kind, at, line) ||
-		s.Knew != nil && s.Knew.wants(kind, line)
+// wants reports whether an event is of the story's time, before it is decoded.
+func (s *story) wants(line *lineage.EventLine) bool {
+	return s.from <= line.Time && line.Time <= s.to && string(line.Kind) != "state_hash"
 }
 
-// event takes an event of the story's time if it has to do with it.
+// event keeps such an event if it has to do with the story.
 func (s *story) event(e *history.Event) {
-	if s.lost != nil {
-		s.lost.event(e)
-	}
-	if s.Knew != nil {
-		s.Knew.event(e)
-	}
-	if e.Time < s.from || e.Time > s.to || !s.concerns(e) || s.told[string(history.AppendEvent(nil, e))] {
+	if !s.concerns(e) || s.told[string(history.AppendEvent(nil, e))] {
 		return
 	}
 	if len(s.events) >= maxGathered {
@@ -176,16 +166,16 @@ func (s *story) event(e *history.Event) {
 
 func (s *story) concerns(e *history.Event) bool {
 	// To a partition or a coordinator, the first start and the course of elections are noise.
-	ofData := s.coordinated != nil || s.V.Facts.Partition != nil && !s.concern().without
+	ofData := s.coordinated() || s.V.Facts.Partition != nil && !s.concern().without
 	starting := s.c.starting(e.Time) && !s.c.starting(s.at())
-	if starting && s.coordinated != nil {
+	if starting && s.coordinated() {
 		return false
 	}
 	leadership := s.Checker == checkers.SingleLeaderProposing || s.Checker == checkers.ZeroProposalErrors
 	about := s.keys[keyOfEvent(e)]
 	switch b := e.Body.(type) {
 	case *history.RoleChange:
-		return !ofData || !starting && (b.Role == history.RoleLeader || s.coordinated == nil && slices.Contains(s.V.Nodes, e.Node))
+		return !ofData || !starting && (b.Role == history.RoleLeader || !s.coordinated() && slices.Contains(s.V.Nodes, e.Node))
 	case *history.Started:
 		return !ofData || !starting
 	case *history.Exit, *history.LogLine, *history.Stall:
@@ -199,7 +189,7 @@ func (s *story) concerns(e *history.Event) bool {
 	case *history.Propose:
 		return about || leadership && b.Outcome != history.ProposeAccepted
 	case *history.Apply:
-		if s.coordinated != nil && ofCoordinators(b.Key) { // a coordinator moves with its log's leader
+		if s.coordinated() && ofCoordinators(b.Key) { // a coordinator moves with its log's leader
 			return e.Node == b.Proposer
 		}
 		return about || s.indexes[b.Index]
@@ -210,7 +200,7 @@ func (s *story) concerns(e *history.Event) bool {
 	case *history.Snapshot:
 		return s.Checker == checkers.MetadataAgreement || s.Checker == checkers.EpochMonotonic
 	case *history.Read:
-		return s.ids[b.Op] && s.metadata == nil // an answer's row tells its raft entry
+		return s.ids[b.Op] && s.lineage.Metadata == nil // an answer's row tells its raft entry
 	}
 	return false
 }
@@ -228,9 +218,7 @@ func (s *story) operation(h opHead, whole func() (*history.Operation, error)) {
 		return
 	}
 	if !s.ids[string(h.id)] {
-		if s.lost != nil {
-			s.lost.operation(h, whole)
-		}
+		s.seekOverwrite(h, whole)
 		if !s.takes(h) {
 			return
 		}
@@ -246,26 +234,18 @@ func (s *story) operation(h opHead, whole func() (*history.Operation, error)) {
 
 // takes reports whether an operation that the violation does not name belongs to the story.
 func (s *story) takes(h opHead) bool {
-	if s.coordinated != nil && h.tagged != nil {
-		return s.takesCoordinated(h.tagged)
+	if s.coordinated() && h.tagged != nil {
+		return s.lineage.Requests.Take(h.tagged, state.Window{From: s.from, To: s.to}, s.at())
 	}
 	return cmp.Or(h.complete, h.invoke) >= s.from && h.invoke <= s.to && h.kind != "drain" && s.keys[keyOf(h)]
 }
 
 // settle brings what was gathered into order, each record once.
 func (s *story) settle() {
-	var more []*history.Event
-	if s.lost != nil && s.lost.took != nil {
-		s.operations = append(s.operations, s.lost.took)
-	}
-	if k := s.coordinated; k != nil && k.commit != nil {
-		s.operations = append(s.operations, k.commit)
-	}
-	if s.Knew != nil {
-		more = s.Knew.rows()
-	}
-	for _, e := range more {
-		if e != nil && !slices.ContainsFunc(s.events, func(o *history.Event) bool { return sameEvent(o, e) }) {
+	events, ops := s.lineage.Needed()
+	s.operations = append(s.operations, ops...)
+	for _, e := range events {
+		if !slices.ContainsFunc(s.events, func(o *history.Event) bool { return lineage.SameEvent(o, e) }) {
 			s.events = append(s.events, e)
 		}
 	}
@@ -276,11 +256,6 @@ func (s *story) settle() {
 	})
 }
 
-// sameEvent reports whether two are one event, read twice.
-func sameEvent(a, b *history.Event) bool {
-	return a != nil && b != nil && a.Node == b.Node && a.Boot == b.Boot && a.Seq == b.Seq
-}
-
 // at is when the violation was, or near enough where that is not known.
 func (s *story) at() int64 { return cmp.Or(s.V.Time, s.to-after) }
 
@@ -288,7 +263,7 @@ func (s *story) at() int64 { return cmp.Or(s.V.Time, s.to-after) }
 // truncated only when their node is back, which may be minutes later.
 func (s *story) reach() (from, to int64) {
 	from, to = s.from-int64(s.V.Facts.Took), s.to
-	if s.lost == nil {
+	if s.lineage.Loss == nil {
 		return from, to
 	}
 	for i := range s.c.faults {
@@ -296,7 +271,7 @@ func (s *story) reach() (from, to int64) {
 			to = max(to, f.Healed+narrate.Aftermath)
 		}
 	}
-	return from, max(to, s.lost.until())
+	return from, max(to, s.lineage.Loss.Until())
 }
 
 func (s *story) concern() concern { return concernOf(s.Checker, s.keys) }
@@ -326,3 +301,33 @@ func (s *story) Partitions() []history.TopicPartition {
 	slices.SortFunc(out, state.ComparePartitions)
 	return out[:min(len(out), 2)]
 }
+
+// inOrder are the story's operations, each once, in the order in which they were asked for.
+func (s *story) inOrder() []*history.Operation {
+	byID := map[string]*history.Operation{}
+	for _, op := range s.operations {
+		byID[op.ID] = op
+	}
+	return slices.SortedFunc(maps.Values(byID), func(a, b *history.Operation) int {
+		return cmp.Or(cmp.Compare(a.Invoke, b.Invoke), cmp.Compare(a.ID, b.ID))
+	})
+}
+
+// maxBack is how far before a metadata answer its story may begin.
+const maxBack = 20 * second
+
+// readMetadata gives the lineage the operations of a metadata answer that cannot be true. The story
+// then begins before the write that the answer contradicts.
+func (s *story) readMetadata() {
+	if s.Checker != checkers.LinearizableMetadata {
+		return
+	}
+	named := slices.DeleteFunc(s.inOrder(), func(op *history.Operation) bool { return op.Meta == nil || !s.ids[op.ID] })
+	s.lineage.FindContradiction(named, s.from, s.c)
+	if write := s.lineage.Metadata.Contradicted; write != nil {
+		s.from = max(min(s.from, write.Invoke-second), s.V.Time-maxBack)
+	}
+}
+
+// Knew is what the node knew that gave such an answer; nil if no node is known.
+func (s *story) Knew() *lineage.NodeKnowledge { return s.lineage.Knew }

@@ -22,8 +22,8 @@ func (q sequence) Named() string {
 	for _, r := range q.Rows {
 		shown[r.id] = true
 	}
-	if s.metadata != nil && s.metadata.ok {
-		for _, o := range slices.Concat(s.metadata.window.Contradicts, s.metadata.window.Operations) {
+	if s.lineage.HasWindow() {
+		for _, o := range slices.Concat(s.lineage.Metadata.Window.Contradicts, s.lineage.Metadata.Window.Operations) {
 			shown[o.Operation.ID] = true
 		}
 	}
@@ -41,7 +41,7 @@ func (q sequence) Named() string {
 		text += fmt.Sprintf(" %s rows above.", hasOrHave(with))
 	}
 	text += fmt.Sprintf(" %s none", hasOrHave(len(rowless)))
-	if s.metadata != nil && s.metadata.ok {
+	if s.lineage.HasWindow() {
 		text += ": they are earlier and agree with each other, or cannot have taken effect"
 	}
 	list := strings.Join(rowless[max(0, len(rowless)-maxNamed):], ", ")

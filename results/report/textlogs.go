@@ -30,7 +30,7 @@ func (s *story) textLine(raw []byte, at int64, node int32) {
 	case !about:
 		l.rank = 3
 	case telling.MatchString(text):
-	case s.lost != nil && hasWord(text, strconv.FormatInt(s.lost.offset, 10)):
+	case s.lineage.Loss != nil && hasWord(text, strconv.FormatInt(s.lineage.Loss.Offset, 10)):
 		l.rank = 1
 	default:
 		l.rank = 2

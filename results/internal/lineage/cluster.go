@@ -29,7 +29,7 @@ func (l *Lineage) clusterEvent(e *history.Event) {
 			l.note(thread{sort: restarted, node: e.Node}, e.Time, l.ifInvolved(e.Node), fmt.Sprintf("n%d restarts%s", e.Node, l.struck(e.Node, at, restarting)))
 		}
 	case *history.Snapshot:
-		l.Applied(e.Node, b.Index, e.Time)
+		l.applied(e.Node, b.Index, e.Time)
 		if (alone || slices.Contains(l.nodes, e.Node) && b.What == history.SnapshotInstalled) && b.What != history.SnapshotTaken {
 			w := background
 			if alone {

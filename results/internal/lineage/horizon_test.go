@@ -14,8 +14,8 @@ func TestALeaderThatIsSeenLateIsStillTold(t *testing.T) {
 	l.FollowLeaders(25)
 	for leader := int32(1); leader <= 3; leader++ {
 		e := &history.Event{Time: 10 * int64(leader), Body: &history.PartitionSeen{Topic: "orders", Leader: leader}}
-		if l.Wants([]byte(e.Body.Kind()), e.Time, history.AppendEvent(nil, e)) {
-			l.Event(e)
+		if l.wants([]byte(e.Body.Kind()), e.Time, history.AppendEvent(nil, e)) {
+			l.event(e)
 		}
 	}
 	if got := fmt.Sprint(l.Links(10)); !strings.Contains(got, "n2 becomes") || strings.Contains(got, "n3 becomes") {

@@ -93,10 +93,17 @@ type kept struct {
 
 // Lineage gathers the links of one violation.
 type Lineage struct {
+	// Some violations need more than links. Each of these is nil for the others.
+	Loss     *LostWrite
+	Requests *ClientRequests
+	Metadata *WrongMetadata
+	Knew     *NodeKnowledge // of the node that gave the wrong metadata, if that node is known
+
 	subject
-	faults  []history.Fault
-	threads map[thread]*kept
-	noted   int
+	violation *checkers.Violation
+	faults    []history.Fault
+	threads   map[thread]*kept
+	noted     int
 
 	horizon int64          // changes of leader and ISR are followed until then, even past the violation
 	reading *history.Event // the event that is being taken
@@ -121,6 +128,9 @@ func Of(v *checkers.Violation, events []*history.Event, ops []*history.Operation
 		places: map[history.TopicPartition]*place{}, coordinators: map[history.Coordinator]*coordinator{}, silent: map[int32]int64{},
 		progress: map[int32]progress{}, open: map[string]*history.Event{},
 	}
+	l.violation = v
+	l.Loss = lostWriteOf(v)
+	l.Requests = clientRequestsOf(v, ops)
 	l.findCoordinators()
 	l.reachCause(v)
 	if l.answer != nil {
@@ -168,8 +178,8 @@ func (l *Lineage) Shares(other *Lineage) bool {
 	return slices.ContainsFunc(other.partitions, l.has) || l.group != "" && l.group == other.group || l.txnID != "" && l.txnID == other.txnID
 }
 
-// Wants tells by an event's kind, time and line whether it is worth decoding.
-func (l *Lineage) Wants(kind []byte, at int64, line []byte) bool {
+// wants tells by an event's kind, time and line whether it is worth decoding.
+func (l *Lineage) wants(kind []byte, at int64, line []byte) bool {
 	names := func(name string) bool { return name != "" && bytes.Contains(line, []byte(name)) }
 	if at > l.until && at <= l.horizon && (string(kind) == "apply" || string(kind) == "partition_seen") {
 		return l.namesPlace(line)
@@ -201,8 +211,8 @@ func (l *Lineage) namesPlace(line []byte) bool {
 		})
 }
 
-// Event takes the next event.
-func (l *Lineage) Event(e *history.Event) {
+// event takes the next event that wants has asked for.
+func (l *Lineage) event(e *history.Event) {
 	l.reading = e
 	defer func() { l.reading = nil }()
 	if cut, ok := e.Body.(*history.Truncation); ok && l.has(cut.TopicPartition) && cut.To <= l.offset && l.offset < cut.LogEnd {

@@ -17,8 +17,8 @@ var orders = history.TopicPartition{Topic: "orders"}
 // play gives events to a lineage as a report does: only those that it wants by their lines.
 func play(l *Lineage, events ...*history.Event) string {
 	for _, e := range events {
-		if l.Wants([]byte(e.Body.Kind()), e.Time, history.AppendEvent(nil, e)) {
-			l.Event(e)
+		if l.wants([]byte(e.Body.Kind()), e.Time, history.AppendEvent(nil, e)) {
+			l.event(e)
 		}
 	}
 	var lines []string
@@ -107,7 +107,7 @@ func TestANightKeepsWhatSurroundsTheEvidence(t *testing.T) {
 	write := &history.Operation{Invoke: 5000*second + 1, Produce: &history.ProduceOp{Topic: "orders"}}
 	l := Of(inOrders(10000), nil, []*history.Operation{write}, nil)
 	for at := range int64(20000) {
-		l.Event(entry(at+1, "rebalance", 0, int32(at%2+1), 1, 2))
+		l.event(entry(at+1, "rebalance", 0, int32(at%2+1), 1, 2))
 	}
 	var times []int64
 	for _, link := range l.Links(100) {
@@ -122,8 +122,8 @@ func TestItSaysWhatCameToAHalt(t *testing.T) {
 	v := inOrders(30)
 	v.Facts.Bound = 9e9
 	l := Of(v, nil, nil, nil)
-	l.Applied(3, 1, second)
-	l.Applied(1, 8, 29*second)
+	l.applied(3, 1, second)
+	l.applied(1, 8, 29*second)
 	begin := entry(1, "", 0, 1, 1)
 	begin.Body.(*history.Apply).Changes[0].Replicas = []int32{1, 2, 3}
 	join := &history.ISRRequest{TopicPartition: orders, Replica: 2, Joins: true}

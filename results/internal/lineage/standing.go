@@ -20,8 +20,8 @@ type progress struct {
 	at    int64
 }
 
-// Applied takes the news that a node has applied an entry. Entries are too many to be decoded.
-func (l *Lineage) Applied(node int32, index uint64, at int64) {
+// applied takes the news that a node has applied an entry. Entries are too many to be decoded.
+func (l *Lineage) applied(node int32, index uint64, at int64) {
 	if at <= l.until && index > l.progress[node].index {
 		l.progress[node] = progress{index, at}
 	}

@@ -1,4 +1,4 @@
-package report
+package lineage
 
 import (
 	"cmp"
@@ -10,11 +10,23 @@ import (
 	"soak/results/words"
 )
 
-// knowledge is what a node knew of the cluster's metadata when it gave an answer, boot by boot, by
+// Timeline is what the report knows of all nodes, once it has read the events.
+type Timeline interface {
+	// Clock words an instant.
+	Clock(at int64) string
+	// HasAuditEvents is false for a third-party server.
+	HasAuditEvents() bool
+	// ShutOff is "down", "paused" or "cut off" if a node was so at an instant, else "".
+	ShutOff(node int32, at int64) string
+	// NewestRaftLeader finds the highest term that any other node had led by an instant.
+	NewestRaftLeader(except int32, by int64) (node int32, term uint64, since int64)
+}
+
+// NodeKnowledge is what a node knew of the cluster's metadata when it gave an answer, boot by boot, by
 // its own audit events: raft's leader and term, and how many of the log's entries it had applied.
 // What its log holds beyond those leaves no event.
-type knowledge struct {
-	c      *collected
+type NodeKnowledge struct {
+	run    Timeline
 	node   int32
 	answer *history.Operation
 	index  uint64 // of the write that the answer contradicts; 0: there is none, or its index is not known
@@ -41,15 +53,15 @@ type knownBoot struct {
 const maxBoots = 6
 
 // wants tells by the line whether an event is the node's: each node tells of every entry.
-func (k *knowledge) wants(kind, line []byte) bool {
-	switch string(kind) {
+func (k *NodeKnowledge) wants(line *EventLine) bool {
+	switch string(line.Kind) {
 	case "started", "role", "apply", "snapshot", "read":
-		return int32(field(line, `"node":`)) == k.node
+		return line.Node() == k.node
 	}
-	return string(kind) == "exit"
+	return string(line.Kind) == "exit"
 }
 
-func (k *knowledge) event(e *history.Event) {
+func (k *NodeKnowledge) event(e *history.Event) {
 	if x, ok := e.Body.(*history.Exit); ok && x.Of == k.node && len(k.boots) > 0 {
 		if b := k.boots[len(k.boots)-1]; b.Ended == 0 {
 			b.Ended, b.How = e.Time, words.Exit(x)
@@ -92,7 +104,7 @@ func (k *knowledge) event(e *history.Event) {
 }
 
 // answered is the boot that gave the answer, by its place in the list; −1 where no boot is known.
-func (k *knowledge) answered() int {
+func (k *NodeKnowledge) answered() int {
 	if k.read != nil {
 		return slices.IndexFunc(k.boots, func(b *knownBoot) bool { return b.Boot == k.read.Boot })
 	}
@@ -104,7 +116,7 @@ func (k *knowledge) answered() int {
 }
 
 // at is when the node answered.
-func (k *knowledge) at() int64 {
+func (k *NodeKnowledge) at() int64 {
 	if k.read != nil {
 		return k.read.Time
 	}
@@ -112,7 +124,7 @@ func (k *knowledge) at() int64 {
 }
 
 // leader is what the node knew of raft's leader, in words that follow the node's name.
-func (k *knowledge) leader() string {
+func (k *NodeKnowledge) leader() string {
 	if k.role == nil {
 		return ""
 	}
@@ -126,20 +138,17 @@ func (k *knowledge) leader() string {
 	return fmt.Sprintf("followed n%d as raft leader, in term %d", b.Leader, b.Term)
 }
 
-// shutOff are the states in which a node may know less than the others, by class.
-var shutOff = map[string]string{"down": "down", "paused": "paused", "cut": "cut off"}
-
 // Who is the node.
-func (k *knowledge) Who() string { return fmt.Sprintf("n%d", k.node) }
+func (k *NodeKnowledge) Who() string { return fmt.Sprintf("n%d", k.node) }
 
 // Lines tell what the node knew, in sentences that each hold one fact.
-func (k *knowledge) Lines() []string {
+func (k *NodeKnowledge) Lines() []string {
 	var out []string
 	say := func(format string, args ...any) { out = append(out, fmt.Sprintf(format, args...)) }
 	in := k.answered()
-	if k.c.Run.Outside() && k.role == nil { // such a server may have no raft at all
-		if state := shutOff[k.c.stateAt(k.node, k.at())]; state != "" {
-			say("At that time %s was %s.", k.Who(), state)
+	if !k.run.HasAuditEvents() && k.role == nil { // such a server may have no raft at all
+		if how := k.run.ShutOff(k.node, k.at()); how != "" {
+			say("At that time %s was %s.", k.Who(), how)
 		}
 		return out
 	}
@@ -147,22 +156,23 @@ func (k *knowledge) Lines() []string {
 		say("The run has no audit events of %s, so what it knew is not recorded.", k.Who())
 		return out
 	}
-	if words := k.leader(); words != "" {
-		say("%s %s, since %s.", k.Who(), words, k.c.Clock(k.role.Time))
+	if leader := k.leader(); leader != "" {
+		say("%s %s, since %s.", k.Who(), leader, k.run.Clock(k.role.Time))
 	} else {
 		say("No event says which raft leader %s knew.", k.Who())
 	}
-	if state := shutOff[k.c.stateAt(k.node, k.at())]; state != "" {
-		say("At that time %s itself was %s.", k.Who(), state)
+	if how := k.run.ShutOff(k.node, k.at()); how != "" {
+		say("At that time %s itself was %s.", k.Who(), how)
 	}
 	if k.role != nil {
 		leader := k.role.Body.(*history.RoleChange).Leader
-		if state := shutOff[k.c.stateAt(leader, k.at())]; state != "" && leader != k.node {
-			say("At that time n%d was %s.", leader, state)
+		if how := k.run.ShutOff(leader, k.at()); how != "" && leader != k.node {
+			say("At that time n%d was %s.", leader, how)
 		}
 	}
-	if node, lead := k.newest(); node != 0 {
-		say("The newest raft leader was n%d: term %d, since %s.", node, lead.state, k.c.Clock(lead.began))
+	newest, term, since := k.run.NewestRaftLeader(k.node, k.answer.Complete)
+	if newest != 0 && !k.knows(newest, term) {
+		say("The newest raft leader was n%d: term %d, since %s.", newest, term, k.run.Clock(since))
 	}
 	b, entry := k.boots[in], k.answer.Meta.Index
 	if k.read != nil {
@@ -172,7 +182,7 @@ func (k *knowledge) Lines() []string {
 	case entry == 0:
 		say("The answer names no raft entry, so the age of its state is unknown.")
 	case b.last == entry:
-		say("The last raft entry that it had applied was %d, at %s.", entry, k.c.Clock(b.lastAt))
+		say("The last raft entry that it had applied was %d, at %s.", entry, k.run.Clock(b.lastAt))
 	default:
 		say("The last raft entry that it had applied was %d.", entry)
 	}
@@ -184,7 +194,7 @@ func (k *knowledge) Lines() []string {
 }
 
 // Boots are those around the answer.
-func (k *knowledge) Boots() []*knownBoot {
+func (k *NodeKnowledge) Boots() []*knownBoot {
 	in := k.answered()
 	for i, b := range k.boots {
 		b.Answered, b.Applied = i == in, "none"
@@ -201,26 +211,19 @@ func (k *knowledge) Boots() []*knownBoot {
 	return k.boots[max(0, in-maxBoots+2):min(len(k.boots), in+2)]
 }
 
-// newest is the newest leadership of another node before the answer, if the node did not know it.
-func (k *knowledge) newest() (node int32, lead since[uint64]) {
-	for _, n := range k.c.Nodes {
-		for _, l := range k.c.states.leads[n] {
-			if n != k.node && l.began <= k.answer.Complete && l.state > lead.state {
-				node, lead = n, l
-			}
-		}
+// knows reports whether the node knew of a raft leader's term, or led a later one itself.
+func (k *NodeKnowledge) knows(leader int32, term uint64) bool {
+	if k.role == nil {
+		return false
 	}
-	if k.role != nil {
-		if b := k.role.Body.(*history.RoleChange); b.Leader == node && b.Term == lead.state || b.Role == history.RoleLeader && b.Term > lead.state {
-			return 0, lead
-		}
-	}
-	return node, lead
+	own := k.role.Body.(*history.RoleChange)
+	ledLater := own.Role == history.RoleLeader && own.Term > term
+	return own.Leader == leader && own.Term == term || ledLater
 }
 
 // fate tells whether the node ever had the write that its answer lacks: what it never had, or had
 // not applied yet, is stale; what it had applied before is gone.
-func (k *knowledge) fate(in int) string {
+func (k *NodeKnowledge) fate(in int) string {
 	later := ""
 	if k.caught != nil {
 		later = words.Length(k.caught.Time-k.at()) + " after the answer."
@@ -240,21 +243,21 @@ func (k *knowledge) fate(in int) string {
 		return text
 	}
 	if later != "" {
-		return fmt.Sprintf("%s applied it only at %s, %s So the answer was stale, but nothing was lost.", k.Who(), k.c.Clock(k.caught.Time), later)
+		return fmt.Sprintf("%s applied it only at %s, %s So the answer was stale, but nothing was lost.", k.Who(), k.run.Clock(k.caught.Time), later)
 	}
 	return fmt.Sprintf("%s never applied it during the run.", k.Who())
 }
 
-// rows are the events that must have a row in the story, however far from the answer.
-func (k *knowledge) rows() []*history.Event { return []*history.Event{k.role, k.read, k.caught} }
-
-// means says what an event meant to the answer, and whether it meant anything.
-func (k *knowledge) means(e *history.Event) (words string, matters bool) {
-	switch {
-	case sameEvent(e, k.read) && k.role != nil:
+// Meaning says what an event meant to a metadata answer, and whether it meant anything.
+func (l *Lineage) Meaning(e *history.Event) (text string, matters bool) {
+	switch k := l.Knew; {
+	case k == nil:
+		return "", false
+	case SameEvent(e, k.read) && k.role != nil:
 		return ", and it " + k.leader(), true
-	case sameEvent(e, k.caught):
+	case SameEvent(e, k.caught):
 		return fmt.Sprintf("; until then it lacked entry %d", k.index), true
+	default:
+		return "", SameEvent(e, k.role) || SameEvent(e, k.read)
 	}
-	return "", sameEvent(e, k.role) || sameEvent(e, k.read)
 }
