@@ -1,7 +1,6 @@
 package keyed
 
 import (
-	"math"
 	"strconv"
 	"time"
 
@@ -61,7 +60,7 @@ func (s *settings) Lanes(site lane.Site) (lanes []lane.Lane) {
 	}
 	add := func(job string, run func(*keyedClient)) {
 		lanes = append(lanes, team.Lane("keyed-"+job, func(v *client.Client) {
-			v.StaleLimit = math.MaxInt // it never goes back to an older leader epoch
+			v.StaleLimit = client.Unlimited
 			run(&keyedClient{Client: v, topic: t, leaders: client.Leaders(t.name, s.Partitions)})
 		}))
 	}

@@ -61,7 +61,7 @@ func (c shareClient) wakeIdle() {
 func (c shareClient) grow() {
 	op, p := lane.Begin(c, c.Name, -1), c.addPart()
 	p.held, p.hidden = true, true
-	for asked := false; p.epoch < 0; c.view() {
+	for asked := false; p.LeaderEpoch < 0; c.view() {
 		if !c.Rest(poll) {
 			return
 		}

@@ -64,9 +64,7 @@ type group struct {
 
 // part is what the lanes know of a partition. It only guides their choices.
 type part struct {
-	history.TopicPartition
-	leader int32           // -1: unknown
-	epoch  int32           // of that leader
+	*client.Leader
 	epochs map[int32]int32 // the last in which each node has led
 
 	held    bool // its first records are still to come, from the keeper
@@ -84,8 +82,9 @@ type part struct {
 
 func (g *group) addPart() *part {
 	p := &part{
-		TopicPartition: history.TopicPartition{Topic: g.name, Partition: int32(len(g.parts))},
-		leader:         -1, epoch: -1, epochs: map[int32]int32{}, open: map[uint32]bool{},
+		Leader: client.NewLeader(g.name, int32(len(g.parts))),
+		epochs: map[int32]int32{},
+		open:   map[uint32]bool{},
 	}
 	g.parts = append(g.parts, p)
 	return p
@@ -104,7 +103,10 @@ func newLanes(site lane.Site, config settings, started func()) (lanes []lane.Lan
 		g.addPart().held = config.Idle && n > 0
 	}
 	add := func(job string, run func(shareClient)) {
-		lanes = append(lanes, team.Lane("share-"+job, func(v *client.Client) { run(shareClient{v, g}) }))
+		lanes = append(lanes, team.Lane("share-"+job, func(v *client.Client) {
+			v.StaleLimit = client.Unlimited
+			run(shareClient{v, g})
+		}))
 	}
 	write := func(job string, run func(shareClient)) {
 		add(job, func(c shareClient) {
@@ -157,14 +159,15 @@ func (c shareClient) scout() {
 
 // view asks any node for the leaders.
 func (c shareClient) view() {
-	for _, t := range lane.Describe(c, c.AnyNode(), c.ShortTimeout(), c.name) {
-		c.topicID = t.TopicID
-		for _, told := range t.Partitions {
-			if p := c.part(told.Partition); p != nil && told.LeaderEpoch >= p.epoch {
-				if p.leader, p.epoch = -1, told.LeaderEpoch; slices.Contains(c.Nodes, told.Leader) {
-					p.leader, p.epochs[told.Leader] = told.Leader, told.LeaderEpoch
-				}
-			}
+	described := c.DescribeTopic(c.name)
+	if described == nil {
+		return
+	}
+	c.topicID = described.TopicID
+	for _, metadata := range described.Partitions {
+		p := c.part(metadata.Partition)
+		if p != nil && c.UpdateLeader(p.Leader, metadata) && p.Known {
+			p.epochs[p.Node] = p.LeaderEpoch
 		}
 	}
 }

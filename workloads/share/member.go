@@ -49,7 +49,7 @@ func (m *member) round() (busy bool) {
 	if m.Now()-m.viewed > int64(loyalty) || len(m.leaders) < len(m.parts) || slices.Contains(m.leaders, -1) {
 		m.leaders, m.viewed = nil, m.Now()
 		for _, p := range m.parts {
-			m.leaders = append(m.leaders, p.leader)
+			m.leaders = append(m.leaders, p.Node)
 		}
 	}
 	for _, i := range m.Rand.Perm(len(m.Nodes)) {

@@ -43,10 +43,10 @@ func encode(w *history.ShareWriteOp, s protocol.Sequence, millis int64) []byte {
 // outside a transaction.
 func (c shareClient) write(w *history.ShareWriteOp, id *string, s protocol.Sequence) bool {
 	p := c.parts[w.Partition]
-	if p.leader < 0 {
+	if !p.Known {
 		return false
 	}
-	op, wait := lane.Begin(c, c.Name, p.leader), c.RandomTimeout()
+	op, wait := lane.Begin(c, c.Name, p.Node), c.RandomTimeout()
 	op.Tagged = history.Tag(w)
 	defer lane.End(c, op)
 	req := request.Produce(w.TopicPartition, encode(w, s, op.Invoke/1e6))

@@ -55,12 +55,13 @@ func start(f *fakeLane) (c *Client) {
 }
 
 func TestOnlyABrokerOfTheClusterIsALeader(t *testing.T) {
-	for node, want := range map[int32]bool{2: true, 9: false, NoNode: false} {
+	for node, wantNode := range map[int32]int32{2: 2, 9: NoNode, NoNode: NoNode} {
+		want := wantNode != NoNode
 		partitions := []kmsg.MetadataResponseTopicPartition{{Partition: 0, Leader: 1}, {Partition: 1, Leader: node}}
 		topics := []kmsg.MetadataResponseTopic{{Topic: new("orders"), Partitions: partitions}}
 		c := start(&fakeLane{responses: []kmsg.Response{&kmsg.MetadataResponse{Topics: topics}}})
 		leader := NewLeader("orders", 1)
-		if got := c.FindLeader(leader); got != want || leader.Node != node {
+		if got := c.FindLeader(leader); got != want || leader.Node != wantNode {
 			t.Errorf("leader %d: found %v, %+v", node, got, leader)
 		}
 		if got := c.FindLeader(leader); got != want { // the server is silent by now

@@ -86,5 +86,8 @@ func (r *Router) UpdateLeader(l *Leader, p kmsg.MetadataResponseTopicPartition) 
 	l.Node, l.LeaderEpoch = p.Leader, p.LeaderEpoch
 	l.ReplicaNodes, l.ISR = p.Replicas, p.ISR
 	l.Known = slices.Contains(r.brokers, p.Leader)
+	if !l.Known {
+		l.Node = NoNode
+	}
 	return true
 }

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"math"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -13,6 +14,9 @@ type Transport interface {
 	// Now is the time in nanoseconds.
 	Now() int64
 }
+
+// Unlimited is the StaleLimit of a client that never goes back to an older leader epoch.
+const Unlimited = math.MaxInt
 
 // Policy holds the choices in which clients differ.
 type Policy struct {
