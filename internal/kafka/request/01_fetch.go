@@ -28,7 +28,9 @@ const AnyReplica int32 = -2
 
 // AddToFetch asks for up to maxBytes of a partition, from an offset on. It returns the new entry,
 // in which the caller may set CurrentLeaderEpoch.
-func AddToFetch(req *kmsg.FetchRequest, p history.TopicPartition, offset int64, maxBytes int32) *kmsg.FetchRequestTopicPartition {
+func AddToFetch(
+	req *kmsg.FetchRequest, p history.TopicPartition, offset int64, maxBytes int32,
+) *kmsg.FetchRequestTopicPartition {
 	if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != p.Topic {
 		// A consumer truncates Topics and fills the request again, so reuse the memory behind it.
 		req.Topics = slices.Grow(req.Topics, 1)[:n+1]

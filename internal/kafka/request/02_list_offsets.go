@@ -28,7 +28,9 @@ const (
 
 // AddToListOffsets adds a partition with a timestamp of its own. It returns the new entry, in which
 // the caller may set CurrentLeaderEpoch.
-func AddToListOffsets(req *kmsg.ListOffsetsRequest, p history.TopicPartition, timestamp int64) *kmsg.ListOffsetsRequestTopicPartition {
+func AddToListOffsets(
+	req *kmsg.ListOffsetsRequest, p history.TopicPartition, timestamp int64,
+) *kmsg.ListOffsetsRequestTopicPartition {
 	if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != p.Topic {
 		req.Topics = append(req.Topics, kmsg.ListOffsetsRequestTopic{Topic: p.Topic})
 	}

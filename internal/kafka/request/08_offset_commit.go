@@ -10,7 +10,9 @@ import (
 //
 // Versions 2 to 4 have a retention time, 6 the leader epoch (KIP-320), and 7 the instance ID
 // (KIP-345). Version 9 takes the member epoch of KIP-848, and 10 names topics by ID.
-func OffsetCommit(by history.Membership, metadata *string, offsets ...history.PartitionOffset) *kmsg.OffsetCommitRequest {
+func OffsetCommit(
+	by history.Membership, metadata *string, offsets ...history.PartitionOffset,
+) *kmsg.OffsetCommitRequest {
 	req := kmsg.NewPtrOffsetCommitRequest()
 	req.Group, req.Generation = by.Group, by.Generation
 	req.MemberID, req.InstanceID = by.Member, nullIfEmpty(by.Instance)
@@ -27,7 +29,9 @@ func NonMember(group string) history.Membership {
 
 // AddToOffsetCommit adds a partition's offset. It returns the new entry, in which the caller may
 // set Metadata and LeaderEpoch.
-func AddToOffsetCommit(req *kmsg.OffsetCommitRequest, p history.TopicPartition, offset int64) *kmsg.OffsetCommitRequestTopicPartition {
+func AddToOffsetCommit(
+	req *kmsg.OffsetCommitRequest, p history.TopicPartition, offset int64,
+) *kmsg.OffsetCommitRequestTopicPartition {
 	if n := len(req.Topics); n == 0 || req.Topics[n-1].Topic != p.Topic {
 		req.Topics = append(req.Topics, kmsg.OffsetCommitRequestTopic{Topic: p.Topic})
 	}

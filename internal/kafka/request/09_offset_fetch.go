@@ -11,7 +11,9 @@ import (
 //
 // Version 2 can ask for all, 5 returns leader epochs, and 7 has stable (KIP-447). Version 8 takes
 // several groups, in other fields (KIP-709). Version 10 names topics by ID.
-func OffsetFetch(group string, stable bool, partitions ...history.TopicPartition) *kmsg.OffsetFetchRequest {
+func OffsetFetch(
+	group string, stable bool, partitions ...history.TopicPartition,
+) *kmsg.OffsetFetchRequest {
 	req := &kmsg.OffsetFetchRequest{Group: group, RequireStable: stable}
 	for _, t := range numbersByTopic(partitions) {
 		req.Topics = append(req.Topics, kmsg.OffsetFetchRequestTopic(t))
@@ -25,7 +27,8 @@ func OffsetFetch(group string, stable bool, partitions ...history.TopicPartition
 func SetOffsetFetchGroups(req *kmsg.OffsetFetchRequest, groups ...string) {
 	entry := kmsg.NewOffsetFetchRequestGroup()
 	for _, t := range req.Topics {
-		entry.Topics = append(entry.Topics, kmsg.OffsetFetchRequestGroupTopic{Topic: t.Topic, Partitions: t.Partitions})
+		topic := kmsg.OffsetFetchRequestGroupTopic{Topic: t.Topic, Partitions: t.Partitions}
+		entry.Topics = append(entry.Topics, topic)
 	}
 	req.Groups = nil
 	for _, name := range groups {

@@ -6,7 +6,11 @@ import "github.com/twmb/franz-go/pkg/kmsg"
 //
 // Version 1 has the key's type (KIP-98). Version 4 takes several keys, in other fields (KIP-699).
 func FindCoordinator(keyType int8, key string) *kmsg.FindCoordinatorRequest {
-	return &kmsg.FindCoordinatorRequest{CoordinatorType: keyType, CoordinatorKey: key, CoordinatorKeys: []string{key}}
+	return &kmsg.FindCoordinatorRequest{
+		CoordinatorType: keyType,
+		CoordinatorKey:  key,
+		CoordinatorKeys: []string{key},
+	}
 }
 
 // The types of key that have a coordinator.

@@ -13,7 +13,10 @@ import (
 //
 // Version 1 has the rebalance timeout (KIP-62). From version 4 on, a new member first gets
 // MEMBER_ID_REQUIRED with an ID, and joins again (KIP-394). Version 5 has the instance ID (KIP-345).
-func JoinGroup(member history.Membership, session, rebalance time.Duration, protocols ...kmsg.JoinGroupRequestProtocol) *kmsg.JoinGroupRequest {
+func JoinGroup(
+	member history.Membership, session, rebalance time.Duration,
+	protocols ...kmsg.JoinGroupRequestProtocol,
+) *kmsg.JoinGroupRequest {
 	return &kmsg.JoinGroupRequest{
 		Group:                  member.Group,
 		MemberID:               member.Member,
@@ -33,7 +36,9 @@ func Subscribe(assignor string, topics ...string) kmsg.JoinGroupRequestProtocol 
 }
 
 // JoinProtocol is Subscribe for a subscription that has more than topics.
-func JoinProtocol(assignor string, subscription kmsg.ConsumerMemberMetadata) kmsg.JoinGroupRequestProtocol {
+func JoinProtocol(
+	assignor string, subscription kmsg.ConsumerMemberMetadata,
+) kmsg.JoinGroupRequestProtocol {
 	return kmsg.JoinGroupRequestProtocol{Name: assignor, Metadata: subscription.AppendTo(nil)}
 }
 

@@ -10,7 +10,9 @@ import (
 // assignments of all members, and the others send none.
 //
 // Version 3 has the instance ID (KIP-345). Version 5 repeats the assignor's name (KIP-559).
-func SyncGroup(member history.Membership, assignor *string, assignments ...kmsg.SyncGroupRequestGroupAssignment) *kmsg.SyncGroupRequest {
+func SyncGroup(
+	member history.Membership, assignor *string, assignments ...kmsg.SyncGroupRequestGroupAssignment,
+) *kmsg.SyncGroupRequest {
 	return &kmsg.SyncGroupRequest{
 		Group:           member.Group,
 		Generation:      member.Generation,
@@ -23,8 +25,13 @@ func SyncGroup(member history.Membership, assignor *string, assignments ...kmsg.
 }
 
 // Assign encodes the assignment of one member.
-func Assign(memberID string, assignment kmsg.ConsumerMemberAssignment) kmsg.SyncGroupRequestGroupAssignment {
-	return kmsg.SyncGroupRequestGroupAssignment{MemberID: memberID, MemberAssignment: assignment.AppendTo(nil)}
+func Assign(
+	memberID string, assignment kmsg.ConsumerMemberAssignment,
+) kmsg.SyncGroupRequestGroupAssignment {
+	return kmsg.SyncGroupRequestGroupAssignment{
+		MemberID:         memberID,
+		MemberAssignment: assignment.AppendTo(nil),
+	}
 }
 
 // AssignNothing gives no partition to each member that the response lists. Only the response to

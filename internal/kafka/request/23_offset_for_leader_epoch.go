@@ -17,7 +17,9 @@ func OffsetForLeaderEpoch(topic string, queries ...EpochQuery) *kmsg.OffsetForLe
 type EpochQuery = kmsg.OffsetForLeaderEpochRequestTopicPartition
 
 // ReadOffsetForLeaderEpoch lists each partition's error code, epoch and end offset.
-func ReadOffsetForLeaderEpoch(resp kmsg.Response) PartitionResults[kmsg.OffsetForLeaderEpochResponseTopicPartition] {
+func ReadOffsetForLeaderEpoch(
+	resp kmsg.Response,
+) PartitionResults[kmsg.OffsetForLeaderEpochResponseTopicPartition] {
 	var all PartitionResults[kmsg.OffsetForLeaderEpochResponseTopicPartition]
 	for _, t := range orEmpty[kmsg.OffsetForLeaderEpochResponse](resp).Topics {
 		for _, p := range t.Partitions {

@@ -8,7 +8,9 @@ import (
 
 // AddPartitionsToTxn tells the transaction's coordinator of partitions before the producer writes
 // to them (KIP-98). Clients send versions up to 3; later ones are for brokers (KIP-890).
-func AddPartitionsToTxn(transactionalID string, by history.ProducerEpoch, topic string, partitions ...int32) *kmsg.AddPartitionsToTxnRequest {
+func AddPartitionsToTxn(
+	transactionalID string, by history.ProducerEpoch, topic string, partitions ...int32,
+) *kmsg.AddPartitionsToTxnRequest {
 	return &kmsg.AddPartitionsToTxnRequest{
 		TransactionalID: transactionalID,
 		ProducerID:      by.ID,

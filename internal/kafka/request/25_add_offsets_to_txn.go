@@ -8,7 +8,9 @@ import (
 
 // AddOffsetsToTxn tells the transaction's coordinator of a group before TxnOffsetCommit (KIP-98).
 // The newer protocol of transactions does without it (KIP-890).
-func AddOffsetsToTxn(transactionalID string, by history.ProducerEpoch, group string) *kmsg.AddOffsetsToTxnRequest {
+func AddOffsetsToTxn(
+	transactionalID string, by history.ProducerEpoch, group string,
+) *kmsg.AddOffsetsToTxnRequest {
 	return &kmsg.AddOffsetsToTxnRequest{
 		TransactionalID: transactionalID,
 		ProducerID:      by.ID,

@@ -10,7 +10,10 @@ import (
 //
 // Version 3 names the member, so that an old one is fenced (KIP-447). Version 5 adds the group to
 // the transaction, without AddOffsetsToTxn (KIP-890).
-func TxnOffsetCommit(transactionalID string, by history.ProducerEpoch, member history.Membership, metadata *string, offsets ...history.PartitionOffset) *kmsg.TxnOffsetCommitRequest {
+func TxnOffsetCommit(
+	transactionalID string, by history.ProducerEpoch, member history.Membership,
+	metadata *string, offsets ...history.PartitionOffset,
+) *kmsg.TxnOffsetCommitRequest {
 	req := &kmsg.TxnOffsetCommitRequest{
 		TransactionalID: transactionalID,
 		ProducerID:      by.ID,

@@ -17,7 +17,9 @@ func DescribeProducers(partitions ...history.TopicPartition) *kmsg.DescribeProdu
 }
 
 // ReadDescribeProducers lists each partition's error code and producers.
-func ReadDescribeProducers(resp kmsg.Response) PartitionResults[kmsg.DescribeProducersResponseTopicPartition] {
+func ReadDescribeProducers(
+	resp kmsg.Response,
+) PartitionResults[kmsg.DescribeProducersResponseTopicPartition] {
 	var all PartitionResults[kmsg.DescribeProducersResponseTopicPartition]
 	for _, t := range orEmpty[kmsg.DescribeProducersResponse](resp).Topics {
 		for _, p := range t.Partitions {

@@ -6,7 +6,9 @@ import "github.com/twmb/franz-go/pkg/kmsg"
 // its acknowledgements (KIP-932). It goes to the leader. The caller sets the limits and the wait.
 //
 // Version 1 came with Kafka 4.1. Version 2 has the acquire mode (KIP-1206).
-func ShareFetch(session ShareSession, topicID [16]byte, partitions ...SharePartition) *kmsg.ShareFetchRequest {
+func ShareFetch(
+	session ShareSession, topicID [16]byte, partitions ...SharePartition,
+) *kmsg.ShareFetchRequest {
 	topic := kmsg.ShareFetchRequestTopic{TopicID: topicID}
 	for _, p := range partitions {
 		entry := kmsg.ShareFetchRequestTopicPartition{Partition: p.Partition}

@@ -32,26 +32,27 @@ const (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// Encode gives the batch's bytes.
+// Encode returns the batch's bytes, as a Produce request carries them.
 func (b Batch) Encode() []byte {
 	out := kmsg.RecordBatch{
-		PartitionLeaderEpoch: -1, Magic: 2, Attributes: int16(b.Codec), LastOffsetDelta: int32(len(b.Records) - 1), NumRecords: int32(len(b.Records)),
-		FirstTimestamp: b.Millis, MaxTimestamp: b.Millis, ProducerID: -1, ProducerEpoch: -1, FirstSequence: -1,
+		Magic:                2,
+		Attributes:           b.attributes(),
+		PartitionLeaderEpoch: -1,
+		LastOffsetDelta:      int32(len(b.Records) - 1),
+		FirstTimestamp:       b.Millis,
+		MaxTimestamp:         b.Millis,
+		ProducerID:           -1,
+		ProducerEpoch:        -1,
+		FirstSequence:        -1,
+		NumRecords:           int32(len(b.Records)),
+		Records:              encodeRecords(b.Records),
+	}
+	for _, r := range b.Records {
+		out.MaxTimestamp = max(out.MaxTimestamp, b.Millis+r.TimestampDelta64)
 	}
 	if b.By.ID >= 0 {
-		out.ProducerID, out.ProducerEpoch, out.FirstSequence = b.By.ID, b.By.Epoch, b.Sequence
-	}
-	if b.Transactional {
-		out.Attributes |= transactionalBit
-	}
-	if b.Control {
-		out.Attributes |= controlBit
-	}
-	var one []byte
-	for i, r := range b.Records {
-		r.OffsetDelta, out.MaxTimestamp = int32(i), max(out.MaxTimestamp, b.Millis+r.TimestampDelta64)
-		one = r.AppendTo(one[:0]) // its first byte is the length 0
-		out.Records = append(binary.AppendVarint(out.Records, int64(len(one)-1)), one[1:]...)
+		out.ProducerID, out.ProducerEpoch = b.By.ID, b.By.Epoch
+		out.FirstSequence = b.Sequence
 	}
 	if b.Codec != 0 {
 		out.Records = b.Compress(b.Codec, out.Records)
@@ -61,6 +62,31 @@ func (b Batch) Encode() []byte {
 		binary.BigEndian.PutUint32(raw[checksumAt:], binary.BigEndian.Uint32(raw[checksumAt:])+1)
 	}
 	return raw
+}
+
+// attributes returns the bits of the batch's header: its codec, and its flags.
+func (b Batch) attributes() int16 {
+	bits := int16(b.Codec)
+	if b.Transactional {
+		bits |= transactionalBit
+	}
+	if b.Control {
+		bits |= controlBit
+	}
+	return bits
+}
+
+// encodeRecords numbers the records of a batch, and encodes each behind its length.
+func encodeRecords(records []kmsg.Record) []byte {
+	var all, one []byte
+	for i, r := range records {
+		r.OffsetDelta = int32(i)
+		one = r.AppendTo(one[:0])
+		body := one[1:] // kmsg has written r.Length first, which is 0 and takes one byte
+		all = binary.AppendVarint(all, int64(len(body)))
+		all = append(all, body...)
+	}
+	return all
 }
 
 // Seal encodes a batch with its length and its checksum.

@@ -162,3 +162,46 @@ func TestCommittedOffsetsAreReadFromEachVersion(t *testing.T) {
 		}
 	}
 }
+
+func TestEachReaderNamesThePartition(t *testing.T) {
+	fetched := &kmsg.FetchResponse{Topics: []kmsg.FetchResponseTopic{
+		{Topic: "a", Partitions: []kmsg.FetchResponseTopicPartition{{Partition: 1, ErrorCode: 6}}},
+	}}
+	listed := &kmsg.ListOffsetsResponse{Topics: []kmsg.ListOffsetsResponseTopic{
+		{Topic: "a", Partitions: []kmsg.ListOffsetsResponseTopicPartition{{Partition: 1, ErrorCode: 6}}},
+	}}
+	deleted := &kmsg.DeleteRecordsResponse{Topics: []kmsg.DeleteRecordsResponseTopic{
+		{Topic: "a", Partitions: []kmsg.DeleteRecordsResponseTopicPartition{{Partition: 1, ErrorCode: 6}}},
+	}}
+	epochs := &kmsg.OffsetForLeaderEpochResponse{Topics: []kmsg.OffsetForLeaderEpochResponseTopic{
+		{Topic: "a", Partitions: []kmsg.OffsetForLeaderEpochResponseTopicPartition{{Partition: 1, ErrorCode: 6}}},
+	}}
+	producers := &kmsg.DescribeProducersResponse{Topics: []kmsg.DescribeProducersResponseTopic{
+		{Topic: "a", Partitions: []kmsg.DescribeProducersResponseTopicPartition{{Partition: 1, ErrorCode: 6}}},
+	}}
+	for _, results := range []any{
+		ReadFetch(fetched), ReadListOffsets(listed), ReadDeleteRecords(deleted),
+		ReadOffsetForLeaderEpoch(epochs), ReadDescribeProducers(producers),
+	} {
+		got := nonZeroFields(reflect.ValueOf(results))
+		if !strings.HasPrefix(got, "[{TopicPartition:{Topic:a Partition:1} Result:{") || !strings.Contains(got, "ErrorCode:6") {
+			t.Errorf("%T is %s", results, got)
+		}
+	}
+}
+
+func TestMembersAndProducersAreRead(t *testing.T) {
+	joined := &kmsg.JoinGroupResponse{MemberID: "m", LeaderID: "other", Generation: 4}
+	for _, c := range []struct{ got, want any }{
+		{ReadJoinGroup(joined, "g"), history.Membership{Group: "g", Member: "m", Generation: 4}},
+		{Member("g", "m", nil), history.Membership{Group: "g", Member: "m"}},
+		{Member("g", "m", new("i")), history.Membership{Group: "g", Member: "m", Instance: "i"}},
+		{ReadInitProducerID(&kmsg.InitProducerIDResponse{ProducerID: 7, ProducerEpoch: 2}), history.ProducerEpoch{ID: 7, Epoch: 2}},
+		{Heartbeat(Member("g", "m", nil)).InstanceID, (*string)(nil)},
+		{InitProducerID("", 0).TransactionalID, (*string)(nil)},
+	} {
+		if c.got != c.want {
+			t.Errorf("got %+v, want %+v", c.got, c.want)
+		}
+	}
+}

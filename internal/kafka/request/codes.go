@@ -13,11 +13,14 @@ func Codes(resp kmsg.Response) []int16 {
 	return appendCodes(nil, reflect.Indirect(reflect.ValueOf(resp)))
 }
 
+// appendCodes walks a response or a part of it, and appends each field ErrorCode that is not 0.
 func appendCodes(codes []int16, v reflect.Value) []int16 {
 	switch {
 	case v.Kind() == reflect.Struct:
-		for i := range v.NumField() { // the name is compared last, as it is slow to get
-			if f := v.Field(i); f.Kind() == reflect.Int16 && f.Int() != 0 && v.Type().Field(i).Name == "ErrorCode" {
+		for i := range v.NumField() {
+			f := v.Field(i)
+			isSet := f.Kind() == reflect.Int16 && f.Int() != 0
+			if isSet && v.Type().Field(i).Name == "ErrorCode" { // the name is slow to get
 				codes = append(codes, int16(f.Int()))
 			}
 		}

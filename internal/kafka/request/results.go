@@ -37,7 +37,8 @@ func (all PartitionResults[R]) Of(partition history.TopicPartition) (R, bool) {
 }
 
 func (all *PartitionResults[R]) add(topic string, partition int32, result R) {
-	*all = append(*all, PartitionResult[R]{history.TopicPartition{Topic: topic, Partition: partition}, result})
+	p := history.TopicPartition{Topic: topic, Partition: partition}
+	*all = append(*all, PartitionResult[R]{p, result})
 }
 
 // orEmpty returns resp as a *R, or an empty R if the request got no response.
