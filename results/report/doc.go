@@ -35,7 +35,7 @@
 //	used.go      memory, descriptors, sockets and threads of the nodes
 //	logged.go    errors and warnings in the nodes' logs
 //	causes.go    violations that belong together
-//	story.go     violations, with all that happened around them; package lineage chooses what led to them
+//	story.go     violations, with all that happened around them; see also package lineage
 //	account.go   what was observed, what was expected, and what is inferred
 //	steps.go     the one list of a story's steps; lineage.go adds how it came about
 //	sequence.go  that list on the page; explain.go gives it to the terminal and to Markdown

@@ -22,9 +22,9 @@ type Timeline interface {
 	NewestRaftLeader(except int32, by int64) (node int32, term uint64, since int64)
 }
 
-// NodeKnowledge is what a node knew of the cluster's metadata when it gave an answer, boot by boot, by
-// its own audit events: raft's leader and term, and how many of the log's entries it had applied.
-// What its log holds beyond those leaves no event.
+// NodeKnowledge is what a node knew of the cluster's metadata when it gave an answer: raft's leader
+// and term, and the entries that it had applied in each boot. It comes from the node's own audit
+// events. Entries that the node had stored but not applied leave no event.
 type NodeKnowledge struct {
 	run    Timeline
 	node   int32
