@@ -12,7 +12,7 @@ import (
 // joined, or after the rebalance timeout. A new member's ID is empty.
 //
 // Version 1 has the rebalance timeout (KIP-62). From version 4 on, a new member first gets
-// MEMBER_ID_REQUIRED with an ID, and joins again (KIP-394). Version 5 has the instance ID (KIP-345).
+// MEMBER_ID_REQUIRED with an ID, and joins again (KIP-394). Version 5 has static members (KIP-345).
 func JoinGroup(
 	member history.Membership, session, rebalance time.Duration,
 	protocols ...kmsg.JoinGroupRequestProtocol,
@@ -30,7 +30,7 @@ func JoinGroup(
 
 const consumerProtocol = "consumer"
 
-// Subscribe is the protocol of a consumer that offers an assignor, such as "range", for some topics.
+// Subscribe is the protocol of a consumer that offers an assignor, such as "range", for topics.
 func Subscribe(assignor string, topics ...string) kmsg.JoinGroupRequestProtocol {
 	return JoinProtocol(assignor, kmsg.ConsumerMemberMetadata{Topics: topics})
 }

@@ -6,7 +6,7 @@ import (
 	"soak/history"
 )
 
-// TxnOffsetCommit is OffsetCommit inside a transaction (KIP-98). It goes to the group's coordinator.
+// TxnOffsetCommit is OffsetCommit inside a transaction (KIP-98). It is for the group coordinator.
 //
 // Version 3 names the member, so that an old one is fenced (KIP-447). Version 5 adds the group to
 // the transaction, without AddOffsetsToTxn (KIP-890).
