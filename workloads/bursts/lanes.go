@@ -30,7 +30,7 @@ const (
 	newGroups = 256
 )
 
-// requestSender sends one request to the client's node. An error ends its part in the burst.
+// requestSender sends one request to the client's node. An error ends the client's part in
 // the burst.
 type requestSender func(*burstsClient) error
 
