@@ -42,7 +42,7 @@ func headers(t *testing.T) map[string][]*ast.File {
 	return found
 }
 
-// The manual has no table of packages: `go doc` is where one learns what each is for.
+// The manual only lists the packages: `go doc` is where one learns what each is for.
 func TestEveryPackageHasADocComment(t *testing.T) {
 	for folder, files := range headers(t) {
 		begins := "Package " + files[0].Name.Name + " "
