@@ -16,6 +16,7 @@ import (
 	"soak/history/kafkabugs"
 	"soak/internal/yamlfile"
 	"soak/workloads/gen"
+	"soak/workloads/lane"
 	"soak/workloads/workload"
 )
 
@@ -70,6 +71,9 @@ type settings struct {
 	// Real servers always get what real compressors make.
 	Portable bool
 }
+
+// portableAt reports whether a run's batches are made without a compression library.
+func (s *settings) portableAt(site lane.Site) bool { return s.Portable && !site.Real }
 
 // Fields implements workload.Settings.
 func (s *settings) Fields(o *workload.Fields) {

@@ -7,6 +7,7 @@ import (
 
 	"soak/history"
 	"soak/internal/decompress"
+	"soak/workloads/lane"
 )
 
 func TestOnlyPortableBatchesAvoidTheLibraries(t *testing.T) {
@@ -18,5 +19,12 @@ func TestOnlyPortableBatchesAvoidTheLibraries(t *testing.T) {
 				t.Errorf("batch %d, portable %t: %+v, %v", number, portable, b, err)
 			}
 		}
+	}
+}
+
+func TestRealServersNeverGetPortableBatches(t *testing.T) {
+	s := &settings{Portable: true}
+	if s.portableAt(lane.Site{Real: true}) || !s.portableAt(lane.Site{}) {
+		t.Error("only the simulator must get portable batches")
 	}
 }
