@@ -42,8 +42,18 @@ type Request struct {
 	OnlyAtTerminal bool
 }
 
-// Asker shows a request to the user, and reports whether the user agrees.
-type Asker func(Request) bool
+// Asker shows a request to the user, and returns the user's answer.
+type Asker func(Request) UserAnswer
+
+// UserAnswer is what an Asker has heard.
+type UserAnswer int
+
+// The answers.
+const (
+	Declined UserAnswer = iota
+	Agreed
+	NobodyToAsk // there is no terminal
+)
 
 type askerKey struct{}
 
@@ -62,11 +72,15 @@ func Require(ctx context.Context, r Request) error {
 	}
 	r.Lines = strings.Split(strings.Join(r.Lines, "\n"), "\n") // a command may have several
 	ask, canAsk := ctx.Value(askerKey{}).(Asker)
-	if canAsk && ask(r) {
+	answer := NobodyToAsk
+	if canAsk {
+		answer = ask(r)
+	}
+	if answer == Agreed {
 		return Remember(r.Key)
 	}
-	if !canAsk && r.OnlyAtTerminal {
-		return nil
+	if answer == NobodyToAsk && r.OnlyAtTerminal {
+		return nil // not remembered, as nobody has agreed
 	}
 	hint := fmt.Sprintf("read them, and set %s=%s to agree", variable, r.Key)
 	if r.Hint != "" {

@@ -56,7 +56,7 @@ func TestWhichFilesNeedConsent(t *testing.T) {
 
 func TestAFindingMayNameOnlyAProfileThatTheUserHasSearchedAgainst(t *testing.T) {
 	ownRun(t)
-	ctx := WithAsker(t.Context(), func(Request) bool { return false })
+	ctx := WithAsker(t.Context(), func(Request) UserAnswer { return Declined })
 	must(t, ForSecondServer(ctx, "old.yaml", "mine/finding-1.yaml", true), write("other.yaml", "command: [other]\n"))
 	for _, scenario := range []string{"mine/finding-1.yaml", "copied.yaml", ""} {
 		if ForSecondServer(ctx, "other.yaml", scenario, true) == nil {
@@ -68,7 +68,7 @@ func TestAFindingMayNameOnlyAProfileThatTheUserHasSearchedAgainst(t *testing.T) 
 
 func TestAScriptRunsAFindingThatLiesOutsideResults(t *testing.T) {
 	ownRun(t)
-	ctx := t.Context() // without an asker
+	ctx := WithAsker(t.Context(), func(Request) UserAnswer { return NobodyToAsk })
 	must(t, write("kept.yaml", "command: [kept]\n"), write("mine/more.yaml", "command: [theirs]\n"))
 	must(t, ForSecondServer(ctx, "kept.yaml", "finding-1.yaml", true))
 	if ForSecondServer(ctx, "kept.yaml", "mine/finding-1.yaml", true) == nil {
@@ -84,7 +84,7 @@ func TestConsentLastsUntilTheCommandsChange(t *testing.T) {
 	const path = "mine/more.yaml"
 	must(t, write(path, "command: [first]\n"))
 	var shown Request
-	refusal := ForFile(WithAsker(t.Context(), func(r Request) bool { shown = r; return false }), "profile", path)
+	refusal := ForFile(WithAsker(t.Context(), func(r Request) UserAnswer { shown = r; return Declined }), "profile", path)
 	if !strings.Contains(hinted.Hint(refusal), variable+"="+shown.Key) || shown.Lines[0] != "command: [first]" {
 		t.Fatalf("it shows %v, and says %v", shown, refusal)
 	}
@@ -93,5 +93,5 @@ func TestConsentLastsUntilTheCommandsChange(t *testing.T) {
 	if err := ForFile(t.Context(), "profile", path); err == nil || !strings.Contains(err.Error(), "[second]") {
 		t.Errorf("after a change: %v", err)
 	}
-	must(t, ForFile(WithAsker(t.Context(), func(Request) bool { return true }), "profile", path), ForFile(t.Context(), "profile", path))
+	must(t, ForFile(WithAsker(t.Context(), func(Request) UserAnswer { return Agreed }), "profile", path), ForFile(t.Context(), "profile", path))
 }

@@ -86,19 +86,21 @@ func (e *env) askConsent(missing *run.ConsentError) error {
 }
 
 // mayStart is the consent.Asker of all commands.
-func (e *env) mayStart(r consent.Request) bool {
+func (e *env) mayStart(r consent.Request) consent.UserAnswer {
 	style := show.StyleOf(e.stderr, e.getenv)
 	fmt.Fprintln(e.stderr, style.Text("Soak is about to start commands with your rights, and "+r.Source+" may come from somebody else:"))
 	for _, line := range r.Lines {
 		fmt.Fprintln(e.stderr, "  | "+style.Text(line))
 	}
-	if e.yes {
-		return true
+	switch {
+	case e.yes:
+		return consent.Agreed
+	case !term.IsTerminal(int(os.Stdin.Fd())):
+		return consent.NobodyToAsk
+	case e.typesYes("Start them?"):
+		return consent.Agreed
 	}
-	if !term.IsTerminal(int(os.Stdin.Fd())) {
-		return r.OnlyAtTerminal
-	}
-	return e.typesYes("Start them?")
+	return consent.Declined
 }
 
 // typesYes asks the person at the terminal.
