@@ -110,14 +110,16 @@ func (g *localPlan) nextAttempt(position int) Job {
 }
 
 // Record adds a run to its repetition, and makes a retry the next due run. If other runs starved
-// it and it has found nothing, it is no attempt: it is made again, alone. So is one that held only
+// it and it has found nothing, it is no attempt: it is made again, alone. So is one that passed only
 // because checkers excused a slow machine.
 func (g *localPlan) Record(run localRun, done Done, crowd series.Crowd) error {
 	g.underWay--
 	a := g.assess(run.Entry, done, g.o.Now())
 	blamesMachine := series.BlamesMachine(a.Excused)
-	unharmed := run.Driver == simulated || a.Outcome == Holds && !blamesMachine
-	foundNothing := a.Outcome == Holds || a.again()
+	passes := a.Outcome == Holds || a.Outcome == KnownFailure
+	unharmed := run.Driver == simulated || passes && !blamesMachine
+	worstThreshold, _ := a.worst()
+	foundNothing := passes && worstThreshold != Crossed || a.again()
 	if g.room.Suffered(crowd, unharmed, blamesMachine) && foundNothing {
 		g.starved[run.position] = run.Seed
 		g.due = slices.Insert(g.due, 0, run.position)

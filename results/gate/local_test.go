@@ -179,6 +179,25 @@ func TestAStarvedRunComesAgainAloneUnlessItIsViolated(t *testing.T) {
 	}
 }
 
+func TestAKnownFailureDoesNotHideWhatStarvationExcused(t *testing.T) {
+	h := &busyHost{outcome: func(j Job, crowd int) *checkers.Report {
+		if j.Number != 2 {
+			return reportOf(checkers.Holds)
+		}
+		if crowd == 1 {
+			return reportOf(checkers.Violated)
+		}
+		report := known.done(t, j).Report
+		excused := checkers.Verdict{Outcome: checkers.Holds, Excused: []checkers.Excused{{Excuse: "cpu-starvation"}}}
+		report.Verdicts = append(report.Verdicts, excused)
+		return report
+	}}
+	const file = "drivers: [process]\nknown_failures: [{signature: no-crash/panic, owner: anna, expires: 2026-11-26}]"
+	if got := attemptsOf(h.gate(t, file, 3)); got != "holds 11, violated 12, holds 13, holds 14" {
+		t.Errorf("after %d runs: %s", len(h.begun), got)
+	}
+}
+
 func TestRunsAtATimeKeepTheBudgetAndObeyASignal(t *testing.T) {
 	const half = "holds 11, holds 12, not-run, not-run"
 	for name, c := range map[string]struct {

@@ -220,10 +220,19 @@ func (g *gateTask) starts(entry *gate.Entry) (s *scenario.Scenario, err error) {
 
 // admitJobs refuses --jobs above 1 if the profile of a real server allows one cluster at a time.
 func (g *gateTask) admitJobs(placed *launch.Setup) error {
-	if g.jobs <= 1 || placed.Profile == "" || placed.Driver == run.Simulated {
+	if g.jobs <= 1 || placed.Driver == run.Simulated {
 		return nil
 	}
-	return child.Admit(*placed.Options(0).Server, g.jobs)
+	// A search against another server starts that one too.
+	for o := new(placed.Options(0)); o != nil; o = o.Second {
+		if o.Server == nil {
+			continue
+		}
+		if err := child.Admit(*o.Server, g.jobs); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // budgeted is how much of a gate's budget a scenario needs.
