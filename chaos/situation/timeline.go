@@ -70,7 +70,7 @@ func (t *Timeline) Event(e *history.Event) {
 	}
 	states, _ := t.reader.Read(e)
 	for _, next := range states {
-		t.change(next)
+		t.change(next.AsListed())
 		if next.Poll == nil {
 			t.topics.change(e.Time, next.PartitionChange)
 		}

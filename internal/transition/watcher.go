@@ -105,7 +105,7 @@ func (w *Watcher) See(now int64, e *history.Event) []Sighting {
 			w.infer(Sighting{Name: name, Node: e.Node, Topic: b.Topic, Partition: b.Partition})
 		}
 	case *history.PartitionSeen:
-		w.change(state.Polled(b, e.Time))
+		w.change(state.Polled(b, e.Time).AsListed())
 	case *history.Apply:
 		w.apply(e, b)
 	}

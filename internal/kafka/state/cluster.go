@@ -10,7 +10,7 @@ import (
 const maxPartitions = 100_000
 
 // Cluster keeps the newest state of the nodes and of some partitions. Its memory does not grow with
-// the run.
+// the run. Run loops wait by it, so its ISRs are [Partition.AsListed].
 type Cluster struct {
 	Nodes
 
@@ -53,6 +53,7 @@ func (c *Cluster) Read(e *history.Event) []Change {
 	c.Nodes.Read(e)
 	var changes []Change
 	for _, next := range c.newStates(e) {
+		next = next.AsListed()
 		id := next.ID()
 		if c.AllTopics && next.Poll == nil {
 			c.followWhileItExists(next)

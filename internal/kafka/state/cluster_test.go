@@ -16,21 +16,29 @@ func entry(index uint64, change history.PartitionChange) *history.Event {
 }
 
 func TestAnOfflineReplicaIsNotInSync(t *testing.T) {
-	c := NewCluster([]history.TopicPartition{orders})
 	both := []int32{1, 2}
-	poll := func(offline ...int32) Change {
-		seen := &history.PartitionSeen{Topic: "orders", Leader: 1, ISR: both, Replicas: both, Offline: offline}
+	seen := &history.PartitionSeen{Topic: "orders", Leader: 1, ISR: both, Replicas: both, Offline: []int32{2}}
+	failed := Polled(seen, 0)
+	if listed := failed.AsListed(); !slices.Equal(listed.ISR, []int32{1, 2}) {
+		t.Errorf("the listed ISR is %v", listed.ISR)
+	}
+	if !failed.UnderReplicated() || !slices.Equal(failed.ISR, []int32{1}) {
+		t.Errorf("with n2 offline, the ISR is %v", failed.ISR)
+	}
+}
+
+func TestARunLoopWaitsByTheListedISR(t *testing.T) {
+	c := NewCluster([]history.TopicPartition{orders})
+	poll := func(isr []int32, offline ...int32) Change {
+		seen := &history.PartitionSeen{Topic: "orders", Leader: 1, ISR: isr, Replicas: []int32{1, 2}, Offline: offline}
 		return c.Read(&history.Event{Body: seen})[0]
 	}
-	if first := poll(); first.ShrinksISR() || first.New.UnderReplicated() {
-		t.Errorf("with both replicas online, the ISR is %v", first.New.ISR)
+	poll([]int32{1, 2})
+	if failed := poll([]int32{1, 2}, 2); failed.ShrinksISR() || failed.New.UnderReplicated() {
+		t.Errorf("with n2 offline but listed, the ISR is %v", failed.New.ISR)
 	}
-	failed := poll(2)
-	if !failed.ShrinksISR() || !failed.New.UnderReplicated() || !slices.Equal(failed.New.ISR, []int32{1}) {
-		t.Errorf("with n2 offline, the ISR is %v", failed.New.ISR)
-	}
-	if listed := failed.New.Poll.ISR; !slices.Equal(listed, []int32{1, 2}) {
-		t.Errorf("the response has been changed: its ISR is %v", listed)
+	if shrunk := poll([]int32{1}, 2); !shrunk.ShrinksISR() {
+		t.Errorf("the ISR went from %v to %v", shrunk.Old.ISR, shrunk.New.ISR)
 	}
 }
 

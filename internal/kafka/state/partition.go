@@ -57,6 +57,19 @@ func Polled(poll *history.PartitionSeen, at int64) Partition {
 	return Partition{PartitionChange: change, Poll: poll, Time: at, At: at}
 }
 
+// AsListed returns the state with the ISR that the brokers list, offline replicas included. Code
+// that waits for a healthy cluster needs it: a listing that never changes would keep it waiting,
+// and the checkers would take all that time for a disturbance.
+func (p Partition) AsListed() Partition {
+	if p.Poll == nil {
+		return p
+	}
+	listed := *p.PartitionChange
+	listed.ISR = p.Poll.ISR
+	p.PartitionChange = &listed
+	return p
+}
+
 // ID is the topic and the number of the partition.
 func (p Partition) ID() history.TopicPartition {
 	return history.TopicPartition{Topic: p.Topic, Partition: p.Partition}
