@@ -7,8 +7,8 @@ import (
 	"soak/internal/clientharm"
 )
 
-// harmRank orders failures, from the least. It is finer than Harm, whose values are released, and it
-// puts a hang above a failing request.
+// harmRank orders failures, from the least. It is finer than Harm, whose values are released,
+// and it puts a hang above a failing request.
 type harmRank int
 
 const (

@@ -16,6 +16,7 @@ import (
 	"soak/history"
 	"soak/internal/english"
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/state"
 )
 
 // No transaction may last longer than this setting of the brokers.
@@ -55,7 +56,7 @@ func (l *looker) askHanging(ctx context.Context) {
 }
 
 func compareTxns(a, b openTxn) int {
-	return cmp.Or(request.ComparePartitions(a.TopicPartition, b.TopicPartition), cmp.Compare(a.start, b.start))
+	return cmp.Or(state.ComparePartitions(a.TopicPartition, b.TopicPartition), cmp.Compare(a.start, b.start))
 }
 
 // longestTxn is the longest that any broker allows.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"soak/history"
-	"soak/internal/kafka/request"
+	"soak/internal/kafka/state"
 	"soak/workloads/gen"
 )
 
@@ -26,7 +26,7 @@ var internalTopics = []string{"__consumer_offsets", "__transaction_state"}
 // choose draws the partitions of a fault from those at rest: those with a replica on a target, or
 // any if the targets have none.
 func choose(s *sight, topics []string, targets []int32, sizes map[history.TopicPartition]int64, rand *gen.Rand) []history.TopicPartition {
-	all := slices.DeleteFunc(slices.SortedFunc(maps.Keys(s.partitions), request.ComparePartitions), func(p history.TopicPartition) bool {
+	all := slices.DeleteFunc(slices.SortedFunc(maps.Keys(s.partitions), state.ComparePartitions), func(p history.TopicPartition) bool {
 		ours := topics == nil || slices.Contains(topics, p.Topic) || slices.Contains(internalTopics, p.Topic)
 		return !ours || s.partitions[p].moving() || len(s.partitions[p].replicas) == 0
 	})
@@ -48,7 +48,7 @@ func choose(s *sight, topics []string, targets []int32, sizes map[history.TopicP
 			ofTopic[p.Topic]++
 		}
 	}
-	slices.SortFunc(chosen, request.ComparePartitions)
+	slices.SortFunc(chosen, state.ComparePartitions)
 	return chosen
 }
 

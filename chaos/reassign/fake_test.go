@@ -11,7 +11,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/kafka/request"
+	"soak/internal/kafka/state"
 	"soak/workloads/connect"
 )
 
@@ -77,7 +77,7 @@ func (f *fake) look(context.Context) (*sight, error) {
 func (f *fake) alter(_ context.Context, goals map[history.TopicPartition][]int32) (accepted []history.TopicPartition, _ error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	for _, p := range slices.SortedFunc(maps.Keys(goals), request.ComparePartitions) {
+	for _, p := range slices.SortedFunc(maps.Keys(goals), state.ComparePartitions) {
 		at, goal := f.partitions[p], goals[p]
 		f.goals, accepted = append(f.goals, fmt.Sprint(p, goal)), append(accepted, p)
 		old := without(at.replicas, at.adding)

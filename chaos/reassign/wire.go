@@ -18,6 +18,7 @@ import (
 	"soak/history"
 	"soak/internal/english"
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/state"
 	"soak/workloads/connect"
 )
 
@@ -190,7 +191,7 @@ func (w *wire) sizes(ctx context.Context, brokers []int32) map[history.TopicPart
 }
 
 func (w *wire) alter(ctx context.Context, goals map[history.TopicPartition][]int32) (accepted []history.TopicPartition, err error) {
-	partitions := slices.SortedFunc(maps.Keys(goals), request.ComparePartitions)
+	partitions := slices.SortedFunc(maps.Keys(goals), state.ComparePartitions)
 	req := request.AlterPartitionReassignments(askMillis, partitions, goals)
 	err = ask(ctx, w, req, func(resp *kmsg.AlterPartitionAssignmentsResponse) error {
 		refused := kerr.ErrorForCode(resp.ErrorCode)

@@ -33,7 +33,8 @@ type Cluster interface {
 	HealAll() ([]history.Fault, error)
 }
 
-// fencedCluster is a Cluster that knows which advertised addresses are its own. Groups are asked there.
+// fencedCluster is a Cluster that knows which advertised addresses are its own.
+// Groups are asked there.
 type fencedCluster interface{ Dialer() tap.Dial }
 
 var _ fencedCluster = (*run.Session)(nil)

@@ -17,6 +17,7 @@ import (
 	"soak/history"
 	"soak/internal/ctxtime"
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/state"
 	"soak/internal/tap"
 	"soak/workloads/app/internal/traffic"
 )
@@ -156,7 +157,7 @@ func (a *admin) fetchCommits(ctx context.Context, groups, topics []string) (all 
 		})
 	}
 	slices.SortFunc(all, func(a, b history.PartitionOffset) int {
-		return cmp.Or(request.ComparePartitions(a.TopicPartition, b.TopicPartition), cmp.Compare(a.Offset, b.Offset))
+		return cmp.Or(state.ComparePartitions(a.TopicPartition, b.TopicPartition), cmp.Compare(a.Offset, b.Offset))
 	})
 	return slices.CompactFunc(all, func(a, b history.PartitionOffset) bool { return a.TopicPartition == b.TopicPartition }), nil
 }

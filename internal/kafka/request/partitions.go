@@ -1,17 +1,10 @@
 package request
 
 import (
-	"cmp"
-
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
 )
-
-// ComparePartitions orders partitions by topic, and then by number.
-func ComparePartitions(a, b history.TopicPartition) int {
-	return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
-}
 
 // topicPartitions is a topic with some of its partitions. It converts to each kmsg type that has
 // these fields.

@@ -8,7 +8,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/kafka/request"
+	"soak/internal/kafka/state"
 )
 
 // mostHeld bounds the exits and alarming lines that wait for the next run.
@@ -199,7 +199,7 @@ func (r *relay) attach(sink chaos.Sink) {
 		r.carried = &history.Apply{
 			Index: r.newest.Index, Term: r.newest.Term, Hash: r.newest.Hash, Command: history.CarriedOver, ExpectedEpoch: -1, Outcome: history.Applied,
 		}
-		for _, p := range slices.SortedFunc(maps.Keys(r.partitions), request.ComparePartitions) {
+		for _, p := range slices.SortedFunc(maps.Keys(r.partitions), state.ComparePartitions) {
 			r.carried.Changes = append(r.carried.Changes, r.partitions[p])
 		}
 	}
@@ -238,7 +238,7 @@ func (r *relay) accountOf(b *boot) (account []history.Body) {
 	for _, name := range slices.Sorted(maps.Keys(b.bugs)) {
 		account = append(account, b.bugs[name])
 	}
-	for _, p := range slices.SortedFunc(maps.Keys(b.replicas), request.ComparePartitions) {
+	for _, p := range slices.SortedFunc(maps.Keys(b.replicas), state.ComparePartitions) {
 		if _, exists := r.partitions[p]; !exists {
 			delete(b.replicas, p)
 			continue
