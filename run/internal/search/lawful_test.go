@@ -270,6 +270,16 @@ func TestASlowOrStrictSecondServerAccusesNobody(t *testing.T) {
 		}
 		return nil
 	}
+	learnsEpochLate := func(c *tampered, _ kmsg.Request, resp kmsg.Response) error {
+		if r, is := resp.(*kmsg.FetchResponse); is && !c.notes[r.Topics[0].Topic] {
+			c.notes[r.Topics[0].Topic] = true
+			r.Topics[0].Partitions[0].ErrorCode = kerr.UnknownLeaderEpoch.Code
+		}
+		return nil
+	}
+	takesAnyEpoch := instead(kmsg.Fetch, kerr.UnknownLeaderEpoch, success)
+	readInEpoch := strings.Replace(read, "FetchOffset", "CurrentLeaderEpoch: $epoch, FetchOffset", 1)
+	readInLaterEpoch := strings.Replace(readInEpoch, "$epoch", "$epoch+1000", 1)
 	for name, c := range map[string]struct {
 		server, second defect
 		steps          []string
@@ -279,6 +289,8 @@ func TestASlowOrStrictSecondServerAccusesNobody(t *testing.T) {
 		"but the server must end": {prepares, nil, of(create, begin, transact, abort, inspect), 1},
 		"it fences a late retry":  {nil, fencesRetries, of(begin, resume, resumeAgain), 0},
 		"but gives no new epoch":  {bumpsAgain, fencesRetries, of(begin, resume, resumeAgain), 1},
+		"it learns an epoch late": {nil, learnsEpochLate, of(create, readInEpoch), 0},
+		"but a later one is bad":  {takesAnyEpoch, nil, of(create, readInLaterEpoch), 1},
 	} {
 		o := options(t, c.server)
 		o.Second, o.Steps = &tampered{Cluster: o.Second, defect: c.second, notes: map[string]bool{}}, c.steps

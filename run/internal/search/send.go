@@ -189,6 +189,9 @@ func (p *play) notReady(f *flight, got outcome, want *result) bool {
 	}
 	return slices.ContainsFunc(got.view.codes(), func(c code) bool {
 		if want == nil || want.alone {
+			if c == code(kerr.UnknownLeaderEpoch.Code) {
+				return !f.step.namesLaterEpoch() // a slow leader learns its epoch after the metadata shows it
+			}
 			return passing.has(c) && !f.step.elsewhere && !p.world.lastsTheOutage(c)
 		}
 		if c == code(kerr.NotEnoughReplicas.Code) && p.world.down && want.view.refusal() != 0 { // it has two reasons
@@ -198,6 +201,14 @@ func (p *play) notReady(f *flight, got outcome, want *result) bool {
 		waits := passing.has(c) || lagging.has(c) && f.step.changes() // a read is repeated as a whole
 		_, lasts := p.known[f.step.kind.name()+":"+c.String()]
 		return waits && !lasts && !slices.ContainsFunc(want.view.codes(), isAlike)
+	})
+}
+
+// namesLaterEpoch is true if a step names a leader epoch on purpose that the server may not have.
+func (s *step) namesLaterEpoch() bool {
+	return s.has("CurrentLeaderEpoch", func(v any) bool {
+		epoch, isSymbol := v.(symbol)
+		return !isSymbol || epoch.plus > 0
 	})
 }
 
