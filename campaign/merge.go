@@ -25,7 +25,8 @@ func Merge(o Options) (*Merger, error) {
 
 // news reports whether an answer counts. A failure does even if another run of its seed held.
 func (m *Merger) news(a *Answer) bool {
-	return m.o.seedRange().Contains(a.Seed) && (!m.done.has(a.Seed) || len(a.Failures) > 0 && !m.failed[a.Seed])
+	newFailure := len(a.Failures) > 0 && !m.failed[a.Seed]
+	return m.o.seedRange().Contains(a.Seed) && (!m.done.has(a.Seed) || newFailure)
 }
 
 func (m *Merger) count(a *Answer) {

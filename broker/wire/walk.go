@@ -146,7 +146,8 @@ func (w *walker) field(f *schema.Field) {
 // count reads an array's length and charges it to the body's budget.
 func (w *walker) count() int {
 	n := w.length(4)
-	if w.elements += n; w.elements > maxElements {
+	w.elements += n
+	if w.elements > maxElements {
 		w.fail(errElements)
 		return 0
 	}

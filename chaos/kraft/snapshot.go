@@ -66,7 +66,8 @@ func (r *reader) download(ctx context.Context, from *kgo.Client, id snapshotID) 
 			return nil, false
 		}
 		piece := &resp.Topics[0].Partitions[0]
-		if piece.ErrorCode != 0 || piece.Position != position || len(piece.Bytes) == 0 || piece.Size > maxSnapshot {
+		continues := piece.Position == position && len(piece.Bytes) > 0
+		if piece.ErrorCode != 0 || !continues || piece.Size > maxSnapshot {
 			return nil, false
 		}
 		if data = append(data, piece.Bytes...); int64(len(data)) >= piece.Size {

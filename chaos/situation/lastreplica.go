@@ -61,7 +61,10 @@ func (t *Timeline) survivorAt(p Partition, at int64) (survivor, bool) {
 // writesIntercepted reports whether Soak itself kept writes from being acknowledged in a window.
 func (t *Timeline) writesIntercepted(w state.Window) bool {
 	return slices.ContainsFunc(t.Faults, func(f *history.Fault) bool {
-		return f.Request != "" && f.Hinders(history.PlainWrite()...) && f.Asked != 0 && f.Asked < w.To && (f.Healed == 0 || f.Healed > w.From)
+		hindersWrites := f.Request != "" && f.Hinders(history.PlainWrite()...)
+		began := f.Asked != 0 && f.Asked < w.To
+		lasted := f.Healed == 0 || f.Healed > w.From
+		return hindersWrites && began && lasted
 	})
 }
 

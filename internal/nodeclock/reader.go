@@ -95,7 +95,8 @@ func (r *Reader) create(ctx context.Context) error {
 		if err != nil {
 			return fmt.Errorf("creating %s: %w", r.topic(), err)
 		}
-		switch refusal = request.Err(resp, nil); {
+		refusal = request.Err(resp, nil)
+		switch {
 		case refusal == nil, errors.Is(refusal, kerr.TopicAlreadyExists):
 			return nil
 		case kerr.IsRetriable(refusal), errors.Is(refusal, kerr.InvalidReplicaAssignment): // the node may be fenced

@@ -110,8 +110,8 @@ func (g *localPlan) nextAttempt(position int) Job {
 }
 
 // Record adds a run to its repetition, and makes a retry the next due run. If other runs starved
-// it and it has found nothing, it is no attempt: it is made again, alone. So is one that passed only
-// because checkers excused a slow machine.
+// it and it has found nothing, it is no attempt: it is made again, alone. So is one that passed
+// only because checkers excused a slow machine.
 func (g *localPlan) Record(run localRun, done Done, crowd series.Crowd) error {
 	g.underWay--
 	a := g.assess(run.Entry, done, g.o.Now())

@@ -191,7 +191,8 @@ func (s *story) operationSteps(op *history.Operation) []step {
 		return s.briefSteps(op, essential, true)
 	}
 	if k := s.lineage.Requests; k != nil && op.Tagged != nil {
-		if op = k.Narrowed(op); !s.ids[op.ID] {
+		op = k.Narrowed(op)
+		if !s.ids[op.ID] {
 			return s.briefSteps(op, s.requestRank(op), false)
 		}
 	}

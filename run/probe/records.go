@@ -168,7 +168,8 @@ func (t *trial) fetch(tp *topic, offset int64, isolation int8) (fetched, error) 
 func (t *trial) fetchOnce(tp *topic, offset int64, isolation int8) (fetched, error) {
 	const maxBytes = 1 << 20
 	req := request.Fetch(maxBytes)
-	req.MaxWaitMillis, req.MinBytes, req.IsolationLevel = 50, 1, isolation
+	req.MaxWaitMillis, req.MinBytes = 50, 1
+	req.IsolationLevel = isolation
 	request.AddToFetch(req, tp.first(), offset, maxBytes)
 	req.Topics[0].TopicID = tp.id
 	resp, err := ask[*kmsg.FetchResponse](t, tp.toLeader, req)

@@ -39,7 +39,8 @@ func (c *adminClient) keepQuietGroup(h habit, node int32) {
 	for n := 1; !c.LoadOver(); n++ {
 		c.name, c.doubts = fmt.Sprintf("%sadmin.%s.n%d.%d.Aa", c.Prefix, h.name, node, n), 0
 		g := &group{adminClient: c, Coordinator: client.Coordinator{Key: c.name}}
-		if elsewhere := h.visits == 0 && g.FindCoordinator(&g.Coordinator) && g.Node != node; elsewhere && n < mostNames {
+		elsewhere := h.visits == 0 && g.FindCoordinator(&g.Coordinator) && g.Node != node
+		if elsewhere && n < mostNames {
 			continue
 		} else if elsewhere && node != c.Nodes[0] {
 			return
@@ -60,7 +61,8 @@ func (c *adminClient) keepQuietGroup(h habit, node int32) {
 // the commit, so what it shows then counts.
 func (g *group) visit(partition int, pause time.Duration) {
 	for afterLoad := 0; afterLoad < mostDoubts; {
-		if g.only = []int{partition}; g.FindCoordinator(&g.Coordinator) {
+		g.only = []int{partition}
+		if g.FindCoordinator(&g.Coordinator) {
 			g.commit(g.member != "")
 		}
 		if g.Known {
@@ -76,7 +78,8 @@ func (g *group) visit(partition int, pause time.Duration) {
 // furnish reports whether the group has its offsets. A server may refuse the member's long session.
 func (g *group) furnish() bool {
 	commit := func(partitions ...int) bool {
-		if g.only = partitions; g.FindCoordinator(&g.Coordinator) {
+		g.only = partitions
+		if g.FindCoordinator(&g.Coordinator) {
 			g.commit(false)
 		}
 		return g.committed

@@ -65,7 +65,8 @@ func (c *censusClient) create(try int, partitions ...int32) {
 // trim has a log start inside a batch. A replica that loses its disk must begin there.
 func (c *censusClient) trim(l *client.Leader) {
 	for try := 0; try < 4*tries && c.Rest(pause); try++ {
-		if l.Known = false; !c.FindLeader(l) {
+		l.Known = false
+		if !c.FindLeader(l) {
 			continue
 		}
 		a, err := c.Produce(l.Node, l.TopicPartition, client.Batch(client.Plain, c.Now()/1e6, "deleted", "kept"))

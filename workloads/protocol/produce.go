@@ -62,7 +62,8 @@ func produceRequest(ops []*history.Operation, v *Values, now int64, timeout time
 
 func produceTo(topic string, partition int32, acks int16, timeout time.Duration, records []byte) *kmsg.ProduceRequest {
 	req := request.Produce(history.TopicPartition{Topic: topic, Partition: partition}, records)
-	req.Version, req.Acks, req.TimeoutMillis = 9, acks, TimeoutMillis(timeout)
+	req.Version = 9
+	req.Acks, req.TimeoutMillis = acks, TimeoutMillis(timeout)
 	return req
 }
 

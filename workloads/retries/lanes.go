@@ -198,7 +198,8 @@ func attempt(c *client.Client, node int32, b *batch) error {
 		protocol.Settle(op, lane.Lost(err), err)
 		return err
 	}
-	sent.Code, sent.Offset, err = a.ErrorCode, a.BaseOffset, client.CodeError(a.ErrorCode)
+	sent.Code, sent.Offset = a.ErrorCode, a.BaseOffset
+	err = client.CodeError(a.ErrorCode)
 	protocol.Settle(op, protocol.ProduceOutcome(a.ErrorCode), err)
 	return err
 }

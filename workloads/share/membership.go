@@ -61,7 +61,8 @@ func (c shareClient) keepMembership(m *membership) {
 }
 
 func (m *membership) take(resp *kmsg.ShareGroupHeartbeatResponse, err error) {
-	if m.refusal = err; client.Is(err, kerr.UnknownMemberID, kerr.FencedMemberEpoch, kerr.GroupIDNotFound) {
+	m.refusal = err
+	if client.Is(err, kerr.UnknownMemberID, kerr.FencedMemberEpoch, kerr.GroupIDNotFound) {
 		m.epoch, m.assigned = 0, nil
 	}
 	if err != nil {

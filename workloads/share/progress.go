@@ -54,7 +54,8 @@ func (x *exchange) noteFetch(p *part, op *history.Operation, f *history.ShareFet
 		p.stirred = x.Now()
 	}
 	for _, r := range f.Acquired {
-		if !p.reached && !p.idled && x.config.Reset == resetLatest && p.Partition < x.config.Partitions { // the group begins here
+		untouched := !p.reached && !p.idled
+		if untouched && x.config.Reset == resetLatest && p.Partition < x.config.Partitions { // the group begins here
 			maps.DeleteFunc(p.open, func(record uint32, _ bool) bool { return record < r.Record })
 		}
 		if p.reached = true; x.probe(r.Record) {

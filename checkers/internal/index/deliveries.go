@@ -29,7 +29,8 @@ func (at groupPartition) delivery(c *coder, op *history.Operation) *history.Oper
 	if c.reads {
 		op = &c.operation
 		*op = history.Operation{}
-		c.delivery.Group, c.delivery.Topic, c.delivery.Partition = at.group, at.Topic, at.Partition.Partition
+		c.delivery.Group = at.group
+		c.delivery.Topic, c.delivery.Partition = at.Topic, at.Partition.Partition
 	}
 	c.head(op)
 	d := payloadOf(c, op, &c.delivery)

@@ -44,7 +44,8 @@ func (c *recovery) behindOnDeletions(from int64, facts judge.Facts) []judge.Grou
 func (c *recovery) deletionsBetween(from, to int64) (times []int64) {
 	for p, states := range c.Timeline().Logs() {
 		for _, s := range states {
-			if s.Gone && p.Partition == 0 && from <= s.Time && s.Time <= to {
+			inWindow := from <= s.Time && s.Time <= to
+			if s.Gone && p.Partition == 0 && inWindow {
 				times = append(times, s.Time)
 			}
 		}

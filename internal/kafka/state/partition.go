@@ -57,9 +57,8 @@ func Polled(poll *history.PartitionSeen, at int64) Partition {
 	return Partition{PartitionChange: change, Poll: poll, Time: at, At: at}
 }
 
-// AsListed returns the state with the ISR that the brokers list, offline replicas included. Code
-// that waits for a healthy cluster needs it: a listing that never changes would keep it waiting,
-// and the checkers would take all that time for a disturbance.
+// AsListed puts back the offline replicas that Polled has removed from the ISR. Code that waits for
+// a full ISR needs this, as a broker may list a replica as both offline and in sync for good.
 func (p Partition) AsListed() Partition {
 	if p.Poll == nil {
 		return p

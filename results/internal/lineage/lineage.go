@@ -199,7 +199,10 @@ func (l *Lineage) wants(kind []byte, at int64, line []byte) bool {
 	case "txn_state":
 		return names(l.txnID) || l.seeksTransaction()
 	case "apply", "partition", "partition_seen", "isr_request", "isr_refusal", "truncation", "compaction":
-		return l.namesPlace(line) || l.group != "" && names(state.OffsetsTopic) || l.txnID != "" && names(state.TransactionsTopic)
+		if l.namesPlace(line) || l.group != "" && names(state.OffsetsTopic) {
+			return true
+		}
+		return l.txnID != "" && names(state.TransactionsTopic)
 	}
 	return false
 }

@@ -24,7 +24,7 @@ type place struct {
 
 // place is nil for a partition that has no part in the violation.
 func (l *Lineage) place(p history.TopicPartition) *place {
-	if !l.has(p) && (l.group == "" || p.Topic != state.OffsetsTopic) && (l.txnID == "" || p.Topic != state.TransactionsTopic) {
+	if !l.has(p) && !l.isCoordinatorTopic(p.Topic) {
 		return nil
 	}
 	if l.places[p] == nil {
@@ -242,7 +242,8 @@ func (l *Lineage) replica(e *history.Event, now *history.Partition) {
 			w = decisive
 		}
 		why := startCauses[now.Cause]
-		if leads && now.LogStart > was.LogStart && (p.Topic == state.OffsetsTopic || p.Topic == state.TransactionsTopic) {
+		internal := p.Topic == state.OffsetsTopic || p.Topic == state.TransactionsTopic
+		if leads && now.LogStart > was.LogStart && internal {
 			w, why = decisive, ": a checkpoint of its coordinator's state replaces those entries"
 		}
 		l.note(t, e.Time, w, fmt.Sprintf("n%d moves the start of %s from offset %d to %d%s", e.Node, p, was.LogStart, now.LogStart, why))
@@ -321,4 +322,11 @@ func leaderName(id int32) string {
 		return "none"
 	}
 	return english.Node(id)
+}
+
+// isCoordinatorTopic reports whether a topic stores the group or the transaction that l follows.
+func (l *Lineage) isCoordinatorTopic(topic string) bool {
+	storesGroup := l.group != "" && topic == state.OffsetsTopic
+	storesTransaction := l.txnID != "" && topic == state.TransactionsTopic
+	return storesGroup || storesTransaction
 }

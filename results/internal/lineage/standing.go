@@ -66,7 +66,9 @@ func (l *Lineage) standing() (links []Link) {
 		}
 	}
 	for _, node := range slices.Sorted(maps.Keys(l.progress)) {
-		if p := l.progress[node]; l.overdue && !l.cluster.IsDown(node) && p.index < front.index && front.at-p.at >= halt {
+		p := l.progress[node]
+		standsStill := p.index < front.index && front.at-p.at >= halt
+		if l.overdue && !l.cluster.IsDown(node) && standsStill {
 			add(p.at, fmt.Sprintf("n%d applies raft entry %d%s, and none after it. The others reach entry %d", node, p.index, l.struck(node, p.at, hindering), front.index))
 		}
 	}

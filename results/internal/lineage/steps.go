@@ -34,7 +34,7 @@ func (l *Lineage) bearingOf(s *history.StepSeen) bearing {
 		return samePlace
 	case here, named, s.Topic != "" && s.Topic == l.topic && (s.Partition < 0 || len(l.partitions) == 0):
 		return sameSubject
-	case s.Topic == "" && s.Group == "" && s.TransactionalID == "", s.Topic == state.OffsetsTopic && l.group != "", s.Topic == state.TransactionsTopic && l.txnID != "":
+	case s.Topic == "" && s.Group == "" && s.TransactionalID == "", l.isCoordinatorTopic(s.Topic):
 		return underlies
 	case l.alone() && l.topic == "", s.Partition < 0 && s.Group == "" && slices.Contains(l.nodes, s.Of):
 		return underlies

@@ -96,7 +96,8 @@ func (st *stage) obeysAssignment(ctx context.Context, topic string, replicas []i
 			ReplicaAssignment: []kmsg.CreateTopicsRequestTopicReplicaAssignment{{Replicas: replicas}},
 		}},
 	}, meeting)
-	if st.unwell = created == nil; st.unwell || request.Code(created) != 0 {
+	st.unwell = created == nil
+	if st.unwell || request.Code(created) != 0 {
 		return false
 	}
 	resp, _ := st.until(ctx, request.Metadata(topic)).(*kmsg.MetadataResponse)

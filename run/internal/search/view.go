@@ -120,7 +120,8 @@ func (v *viewer) enter(l *schema.StructLayout, at *scope) (own bool) {
 				at.topic = name
 			}
 		case "TopicID":
-			if at.topicID = value.Interface().([16]byte); !l.Has("Topic") {
+			at.topicID = value.Interface().([16]byte)
+			if !l.Has("Topic") {
 				at.topic = v.world.topicWith("", at.topicID)
 			}
 		case "Partition":

@@ -44,7 +44,8 @@ func (s *seat) runProcess() {
 	for pause := PollPause; err == nil && !s.env.WaitFor(s.over, pause); {
 		var polled []actor.Fetched
 		s.env.Until(s.over, func() { polled = m.Poll() })
-		if pause = PollPause; polled != nil && s.env.LoadOver.IsSet() {
+		pause = PollPause
+		if polled != nil && s.env.LoadOver.IsSet() {
 			pause = 0 // a fetch brings one segment at most, and those may be tiny
 		}
 		// A member without input has its trouble too, or its group might never rebalance.
