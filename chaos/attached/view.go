@@ -40,7 +40,7 @@ type disturbance struct {
 
 func newView(c Config) *view {
 	var partitions []history.TopicPartition
-	for p := range int32(c.Partitions) {
+	for p := range c.Partitions {
 		partitions = append(partitions, history.TopicPartition{Topic: c.Topic, Partition: p})
 	}
 	return &view{Cluster: state.NewCluster(partitions), brokers: c.Brokers, offline: map[replica]int64{}}

@@ -1,5 +1,7 @@
 package process
 
+//lint:file-ignore SA1019 procfs advises netlink for speed, which would be one more dependency.
+
 import (
 	"fmt"
 	"net"

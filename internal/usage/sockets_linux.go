@@ -1,5 +1,7 @@
 package usage
 
+//lint:file-ignore SA1019 procfs advises netlink, which cannot read another network namespace.
+
 import (
 	"encoding/binary"
 	"errors"

@@ -46,7 +46,7 @@ type standingStart struct {
 func aged(op *history.Operation) *history.AgedWriteOp { return op.Payload().(*history.AgedWriteOp) }
 
 func (c *logRetention) log(of history.TopicPartition) (judge.Partition, *agedLog) {
-	at := judge.Partition{Topic: of.Topic, Partition: of.Partition}
+	at := judge.Partition(of)
 	if c.logs[at] == nil {
 		c.logs[at] = new(agedLog)
 	}
