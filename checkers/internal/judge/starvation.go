@@ -81,7 +81,7 @@ func (s *Shared) slowStart(from, to int64) string {
 		return ""
 	}
 	first := s.Run.Phase("start")
-	starts := []Window{{first.Start, first.End}}
+	starts := []Window{{From: first.Start, To: first.End}}
 	for _, f := range s.Faults() {
 		if chaos.Does(f.Kind, chaos.Ending) && f.HealAsked != 0 {
 			starts = append(starts, Window{From: f.HealAsked, To: f.Healed})

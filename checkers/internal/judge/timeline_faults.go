@@ -78,6 +78,6 @@ func (t *Timeline) Outages() []Window {
 	for _, o := range t.outages() {
 		all = append(all, o.Window)
 	}
-	always := []Window{{1, Never}}
+	always := []Window{{From: 1, To: Never}}
 	return Without(always, Without(always, all))
 }
