@@ -133,7 +133,7 @@ func (g *groupCourse) assigned(op *history.Operation, a *history.AssignmentOp) {
 	who.generation = a.Generation
 	for at, p := range g.partitions {
 		if p.owner != nil && p.owner.Client == op.Client && moved &&
-			!slices.Contains(a.Partitions, history.TopicPartition(at)) {
+			!slices.Contains(a.Partitions, at) {
 			g.handOver(p, nil, op.Complete)
 		}
 	}

@@ -45,8 +45,7 @@ type standingStart struct {
 
 func aged(op *history.Operation) *history.AgedWriteOp { return op.Payload().(*history.AgedWriteOp) }
 
-func (c *logRetention) log(of history.TopicPartition) (judge.Partition, *agedLog) {
-	at := judge.Partition(of)
+func (c *logRetention) log(at history.TopicPartition) (judge.Partition, *agedLog) {
 	if c.logs[at] == nil {
 		c.logs[at] = new(agedLog)
 	}

@@ -44,7 +44,7 @@ func offsetWords(from, to int64) string {
 }
 
 func aboutPartition(p history.TopicPartition) judge.Facts {
-	return judge.About(judge.Partition(p))
+	return judge.About(p)
 }
 
 // transactionsOf yields every transaction that was recorded or read. One book is in memory at a
