@@ -12,8 +12,8 @@ import (
 	"soak/internal/kafka/schema"
 )
 
-// Limits on what one body may hold. They bound what decoding allocates, whatever the bytes claim: kmsg's largest
-// element is some 200 bytes.
+// Limits on what one body may hold. They bound what decoding allocates, whatever the bytes claim.
+// kmsg's largest element is some 200 bytes.
 const (
 	maxElements = 100_000 // array elements in all arrays of one body together
 	maxTags     = 1_000   // tagged fields that nobody knows, in one body together: kmsg keeps those. Known ones are bounded by the elements that have them

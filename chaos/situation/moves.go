@@ -28,7 +28,8 @@ func (t *Timeline) moveDisturbed(f *history.Fault) (string, bool) {
 			for i, s := range t.states[p] {
 				over := i+1 < len(t.states[p]) && t.states[p][i+1].since <= w.From
 				hit := slices.ContainsFunc(f.Nodes, func(id int32) bool { return slices.Contains(s.replicas, id) })
-				if len(s.added) > 0 && !over && s.since <= w.To && hit {
+				moving := len(s.added) > 0 && !over && s.since <= w.To
+				if moving && hit {
 					return fmt.Sprintf("%s was moving to %s while %s was away", p, english.Nodes(s.added, ", "), english.Nodes(f.Nodes, ", ")), true
 				}
 			}

@@ -147,7 +147,8 @@ type excerpt struct {
 // when what became of lost records.
 func (s *story) logs(at int64) bool {
 	near := func(t int64) bool { return at >= t-logAround && at <= t+logAround }
-	return at >= s.at()-logBefore && at <= s.at()+logAfter || s.lineage.Loss != nil && slices.ContainsFunc(s.lineage.Loss.Changes, near)
+	nearViolation := at >= s.at()-logBefore && at <= s.at()+logAfter
+	return nearViolation || s.lineage.Loss != nil && slices.ContainsFunc(s.lineage.Loss.Changes, near)
 }
 
 var nodeName = regexp.MustCompile(`\bn\d+\b`)

@@ -274,7 +274,10 @@ func (c *keyedClient) readReplica(p *part, node int32, end int64) {
 			return c.Foreign && tries >= 12
 		}
 		pass++
-		return c.config.Policy == policyDelete || pass > 2 && (mayBeLate || !repeatsKey(ops, old))
+		if c.config.Policy == policyDelete {
+			return true
+		}
+		return pass > 2 && (mayBeLate || !repeatsKey(ops, old))
 	})
 }
 

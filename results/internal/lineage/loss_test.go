@@ -6,7 +6,7 @@ import (
 	"soak/history"
 )
 
-// An acknowledgement is held against a leader only where a state that it told later, in the same epoch, proves it.
+// A leader is blamed for an acknowledgement only if its later state in the same epoch proves it.
 func TestAnAcknowledgementIsAboveTheHighWatermarkOnlyIfALaterStateProvesIt(t *testing.T) {
 	state := func(at, high int64, epoch int32) *history.Event {
 		return &history.Event{Node: 3, Boot: 1, Time: at, Body: &history.Partition{Topic: "orders", Role: "leader", LeaderEpoch: epoch, HighWatermark: high}}
