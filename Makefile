@@ -172,6 +172,9 @@ apps: ## soak app on faulty services and their correct twins, and on FastStream,
 
 ##@ Long series on Apache Kafka
 
+real-bugs: $(if $(PROGRAM)$(JUDGE),,build) ## which real bugs of Kafka the commands of a user find, and how soon; goes on where it was (a day; ONLY=ids or classes, TIME=1h for each campaign, PROGRAM=another soak, OUT=DIR, FLAGS=-h; JUDGE=DIRS only judges these results)
+	go run ./e2e/realbugs -soak $(or $(PROGRAM),$(SOAK)) -only '$(ONLY)' -time $(or $(TIME),1h) -out $(or $(OUT),results/real-bugs) $(FLAGS) $(JUDGE)
+
 known: ## find fixed bugs of Kafka again in the releases that had them, with the fixed ones as a control; and a cluster with ZooKeeper (40 minutes)
 	cd e2e/kafka && go test -count=1 -v -timeout 1h -run 'FixedBugs|NamedBugs|TheLastReplicaLoses|AStaleReplica|AFlippedBit|ControllerFreezes|ZooKeeper' . -known
 
