@@ -54,6 +54,7 @@ type Collector struct {
 
 	began    time.Time // its process
 	lastLine []byte    // of that process, if it is no event
+	hook     shutdownHook
 
 	objection   objection
 	transitions transitionLines
@@ -218,6 +219,7 @@ func (c *Collector) line(line []byte, cut, again bool) {
 		return
 	}
 	c.findLimit(line)
+	c.hook.take(line)
 	for _, p := range c.patterns {
 		// An event that says so counts as the proposal that it is, even where its line is damaged.
 		switch {
@@ -251,7 +253,7 @@ func (c *Collector) Begin() {
 	c.begun, c.early, c.leads = true, nil, false
 	c.began, c.lastLine = time.Now(), nil
 	clear(c.limits)
-	c.heap = loggedHeap{}
+	c.heap, c.hook = loggedHeap{}, shutdownHook{}
 }
 
 // inferred are the patterns that stand for an event.

@@ -181,6 +181,7 @@ const (
 	KindPanic    = judge.KindPanic
 	KindFatal    = judge.KindFatal
 	KindDataRace = resources.KindDataRace
+	KindStopHung = judge.KindStopHung
 )
 
 // Kinds of violation of committed-offsets.

@@ -76,9 +76,15 @@ func (l *life) Expected() bool            { return l.asked.Load() }
 func (l *life) Signal(ctx context.Context, s syscall.Signal) error {
 	call, cancel := bounded(ctx)
 	defer cancel()
-	name := map[syscall.Signal]string{syscall.SIGTERM: "SIGTERM", syscall.SIGKILL: "SIGKILL"}[s]
+	name := map[syscall.Signal]string{syscall.SIGTERM: "SIGTERM", syscall.SIGKILL: "SIGKILL", syscall.SIGQUIT: "SIGQUIT"}[s]
 	_, err := l.of.of.engine.ContainerKill(call, l.of.container().ID, client.ContainerKillOptions{Signal: name})
 	return explain(call, err)
+}
+
+// HungStop says where the container's process is, which does not stop.
+func (l *life) HungStop(ctx context.Context) string {
+	sendQuit := func() error { return l.Signal(ctx, syscall.SIGQUIT) }
+	return l.of.of.profile.For(l.of.companion).HungStop(ctx, l.of.collector, sendQuit)
 }
 
 func (l *life) Guard(ctx context.Context) error {

@@ -123,9 +123,8 @@ func (f *calling) Inject(ctx context.Context) ([]history.Evidence, error) {
 // arm gives the order, and brings about the part of a boot that it is for.
 func (f *calling) arm(ctx context.Context, p *callPart) (calls <-chan nodedisk.Point, err error) {
 	during := f.spec.Point.During
-	stopping := func() { f.c.Observe(&history.TransitionSeen{Of: p.ID(), What: history.ShuttingDown}) }
 	if first, restarts := map[string]string{chaos.DuringStart: chaos.Stop, chaos.DuringRecovery: chaos.Kill}[during]; restarts {
-		if _, err := end(ctx, p.node, p.life, first, stopping); err != nil {
+		if _, err := end(ctx, p.node, p.life, first, stopReports{observe: f.c.Observe, transition: true}); err != nil {
 			return nil, err
 		}
 	}
@@ -139,7 +138,7 @@ func (f *calling) arm(ctx context.Context, p *callPart) (calls <-chan nodedisk.P
 	case during == chaos.DuringShutdown:
 		p.life.Expect()
 		if err = p.life.Signal(ctx, syscall.SIGTERM); err == nil {
-			stopping()
+			f.c.Observe(&history.TransitionSeen{Of: p.ID(), What: history.ShuttingDown})
 		}
 	default:
 		p.started = make(chan struct{})
@@ -196,7 +195,7 @@ func (f *calling) strike(ctx context.Context, p *callPart, call string) ([]histo
 		return []history.Evidence{Seen("during", 1, "%s: its %s was refused", name, call)}, nil
 	}
 	life, _ := p.Life()
-	how, err := end(ctx, p.node, life, chaos.Kill, nil)
+	how, err := end(ctx, p.node, life, chaos.Kill, stopReports{})
 	if err != nil {
 		return nil, err
 	}
@@ -306,7 +305,7 @@ func (f *calling) settle(ctx context.Context, p *callPart) error {
 	case <-ctx.Done():
 	}
 	if f.c.LogDir != "" && !over(life) { // it may have given one of two directories up until its restart
-		if _, err := end(ctx, p.node, life, chaos.Kill, nil); err != nil && !over(life) {
+		if _, err := end(ctx, p.node, life, chaos.Kill, stopReports{}); err != nil && !over(life) {
 			return err
 		}
 	}

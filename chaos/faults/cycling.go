@@ -31,6 +31,8 @@ type cycling struct {
 	ctx    context.Context // of the goroutine
 	cancel context.CancelFunc
 
+	observe func(history.Body)
+
 	began chan struct{} // closed when the first node has ended
 	once  sync.Once
 	hurry chan struct{} // closed: wait no more between nodes
@@ -44,9 +46,10 @@ type cycling struct {
 	over     bool // its end has been told of
 }
 
-func newCycling(s chaos.Spec, targets []Node, limit time.Duration) (Effect, error) {
+func newCycling(s chaos.Spec, targets []Node, limit time.Duration, observe func(history.Body)) (Effect, error) {
 	hits, err := hits(targets)
 	f := &cycling{spec: s, hits: hits, limit: limit, began: make(chan struct{}), hurry: make(chan struct{})}
+	f.observe = observe
 	f.ctx, f.cancel = context.WithCancel(context.Background())
 	return f, err
 }
@@ -136,14 +139,16 @@ func (f *cycling) restart(ctx context.Context, n Node, kind string) error {
 		return fmt.Errorf("n%d is not running", n.ID())
 	}
 	was := l.Boot()
-	how, err := end(step, n, l, kind, nil)
+	how, err := end(step, n, l, kind, stopReports{observe: f.observe})
 	if err != nil {
 		return err
 	}
 	f.count(&f.ends)
 	f.see(0, "n%d ended: %s", n.ID(), how)
 	f.once.Do(func() { close(f.began) })
-	if err := n.Start(step); err != nil {
+	start, cancelStart := context.WithTimeout(ctx, f.limit)
+	defer cancelStart()
+	if err := n.Start(start); err != nil {
 		return err
 	}
 	f.count(&f.starts)

@@ -106,7 +106,7 @@ func three() (nodes []Node, diary func() string) {
 
 func cycle(t *testing.T, kind string, every time.Duration, nodes []Node) Effect {
 	t.Helper()
-	f, err := newCycling(chaos.Spec{Kind: kind, Parameters: chaos.Parameters{Every: every}}, nodes, stepLimit)
+	f, err := newCycling(chaos.Spec{Kind: kind, Parameters: chaos.Parameters{Every: every}}, nodes, stepLimit, func(history.Body) {})
 	if err != nil {
 		t.Fatal(err)
 	}

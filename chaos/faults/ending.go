@@ -33,9 +33,7 @@ func (f *ending) Inject(ctx context.Context) ([]history.Evidence, error) {
 	}
 	during, err := Each(f.hits, func(h hit) ([]history.Evidence, error) {
 		asked := chaos.KindOf(f.kind).Asked
-		how, err := end(ctx, h.Node, h.life, f.kind, func() {
-			f.observe(&history.TransitionSeen{Of: h.ID(), What: history.ShuttingDown})
-		})
+		how, err := end(ctx, h.Node, h.life, f.kind, stopReports{observe: f.observe, transition: true})
 		if err != nil && asked && f.taken.has(h.life) && over(h.life) && h.life.Killed() {
 			return []history.Evidence{Seen("during", 0, "%s ended: another fault killed it while it shut down", nameOf(h))}, nil
 		}
@@ -72,9 +70,9 @@ func beforeEnd(ctx context.Context, hits []hit) (evidence []history.Evidence, er
 	return evidence, nil
 }
 
-// end ends a life in the way of a kind of fault, and checks that it ended as it was told to. It
-// calls stopping, unless that is nil, once an orderly stop has begun.
-func end(ctx context.Context, n Node, l Life, kind string, stopping func()) (how string, err error) {
+// end ends a life in the way of a kind of fault, and checks that it ended as it was told to. A kill
+// needs no reports.
+func end(ctx context.Context, n Node, l Life, kind string, reports stopReports) (how string, err error) {
 	signal, name := syscall.SIGKILL, "SIGKILL"
 	asked := chaos.KindOf(kind).Asked
 	if asked {
@@ -84,8 +82,9 @@ func end(ctx context.Context, n Node, l Life, kind string, stopping func()) (how
 	if err := l.Signal(ctx, signal); err != nil {
 		return "", fmt.Errorf("sending %s to %s: %w", name, nameOf(n), err)
 	}
-	if asked && stopping != nil {
-		stopping()
+	began := time.Now()
+	if asked && reports.transition {
+		reports.observe(&history.TransitionSeen{Of: n.ID(), What: history.ShuttingDown})
 	}
 	var late <-chan time.Time
 	if p, is := l.(Impatient); is && asked && p.StopWithin() > 0 {
@@ -94,14 +93,43 @@ func end(ctx context.Context, n Node, l Life, kind string, stopping func()) (how
 	select {
 	case <-l.Ended():
 	case <-late:
+		reports.hung(ctx, n, l, began)
 		return force(ctx, n, l)
 	case <-ctx.Done():
+		if asked && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+			reports.hung(context.WithoutCancel(ctx), n, l, began)
+		}
 		return "", fmt.Errorf("no evidence that %s ended: %w", nameOf(n), ctx.Err())
 	}
 	if asked && !l.InOrder() || !asked && !l.Killed() {
 		return "", fmt.Errorf("%s was to end by %s and ended of something else: %s", nameOf(n), name, l.Status())
 	}
 	return l.Status(), nil
+}
+
+// stopReports record the course of an orderly stop.
+type stopReports struct {
+	observe    func(history.Body)
+	transition bool // its beginning is recorded too, so that faults can be aimed at it
+}
+
+// inspectable is a life that can say where its stop hangs.
+type inspectable interface {
+	HungStop(ctx context.Context) string
+}
+
+// hung records what is seen of a node that has not stopped in time. The checker no-crash decides
+// whether the node is to blame.
+func (r stopReports) hung(ctx context.Context, n Node, l Life, began time.Time) {
+	seen := "its process lives, and does not respond to clients"
+	if n.Answers(ctx) {
+		seen = "it still responds to clients"
+	}
+	if life, is := l.(inspectable); is {
+		seen += "; " + life.HungStop(ctx)
+	}
+	line := fmt.Sprintf("after %v; %s", time.Since(began).Truncate(time.Second), seen)
+	r.observe(&history.LogLine{Of: n.ID(), What: "no_stop", Line: chaos.Quote([]byte(line))})
 }
 
 // stopSignal names the signal of an orderly stop. A user's container may have its own.

@@ -193,9 +193,9 @@ func (e *Engine) effect(s chaos.Spec, targets []Node) (Effect, error) {
 	case k.Class == chaos.Ending:
 		return e.newEnding(s, targets)
 	case k.Class == chaos.Cycling && e.c.Slow:
-		return newCycling(s, targets, chaos.Slower*stepLimit)
+		return newCycling(s, targets, chaos.Slower*stepLimit, e.c.Observe)
 	case k.Class == chaos.Cycling:
-		return newCycling(s, targets, stepLimit)
+		return newCycling(s, targets, stepLimit, e.c.Observe)
 	case k.Class == chaos.Freezing:
 		return newFreezing(targets)
 	case k.Class == chaos.Slowing:

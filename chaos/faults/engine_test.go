@@ -44,8 +44,13 @@ func (f *fake) Capabilities() chaos.Capabilities {
 }
 func (f *fake) Members() []Node                               { return f.nodes }
 func (f *fake) Controllers() []Node                           { return nil }
-func (f *fake) Observe(history.Body)                          {}
 func (f *fake) Links(s chaos.Spec, of []Node) (Effect, error) { return fakeLinks{f}, nil }
+
+func (f *fake) Observe(b history.Body) {
+	if line, is := b.(*history.LogLine); is && line.What == "no_stop" {
+		f.say("n%d hangs %s", line.Of, line.Line)
+	}
+}
 
 type fakeLinks struct{ of *fake }
 
@@ -180,5 +185,8 @@ func TestANodeThatDoesNotStopIsKilled(t *testing.T) {
 	}
 	if what := evidence[len(evidence)-1].What; what != "n1 ended: as it ended, as it had not stopped in time" {
 		t.Errorf("the evidence is %q", what)
+	}
+	if len(f.told) != 1 || !strings.HasSuffix(f.told[0], "s; it still responds to clients") {
+		t.Errorf("it recorded %q", f.told)
 	}
 }

@@ -72,7 +72,7 @@ func (f *failingDir) Heal(ctx context.Context) ([]history.Evidence, error) {
 	}
 	return Each(f.hits, func(h hit) (evidence []history.Evidence, err error) {
 		if h.present() {
-			if _, err := end(ctx, h.Node, h.life, f.kind, nil); err != nil && !over(h.life) {
+			if _, err := end(ctx, h.Node, h.life, f.kind, stopReports{}); err != nil && !over(h.life) {
 				return nil, err
 			}
 		}

@@ -163,7 +163,7 @@ func (f *rotting) Heal(ctx context.Context) ([]history.Evidence, error) {
 			h.Node.(damageable).MayRefuse(false)
 			return []history.Evidence{Seen("after", int64(l.Boot()), "%s goes on, and its files are left as they are", nameOf(h))}, nil
 		case up: // its start has not ended
-			if _, err := end(ctx, h.Node, l, f.kind, nil); err != nil && !over(l) {
+			if _, err := end(ctx, h.Node, l, f.kind, stopReports{}); err != nil && !over(l) {
 				return nil, err
 			}
 		}

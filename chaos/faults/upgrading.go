@@ -93,7 +93,7 @@ func (f *upgrading) lead(ctx context.Context) (evidence []history.Evidence, err 
 			continue
 		}
 		if up {
-			if _, err := end(ctx, n, l, f.kind, nil); err != nil {
+			if _, err := end(ctx, n, l, f.kind, stopReports{observe: f.observe}); err != nil {
 				return evidence, err
 			}
 		}

@@ -127,6 +127,12 @@ func (p *process) InOrder() bool {
 func (p *process) Boot() uint64              { return p.of.collector.Boot() }
 func (p *process) StopWithin() time.Duration { return p.of.of.profile.StopWithin }
 
+// HungStop says where the process is, which does not stop.
+func (p *process) HungStop(ctx context.Context) string {
+	sendQuit := func() error { return p.cmd.Process.Signal(syscall.SIGQUIT) }
+	return p.of.of.profile.For(p.of.companion).HungStop(ctx, p.of.collector, sendQuit)
+}
+
 func (p *process) Expect()        { p.asked.Store(true) }
 func (p *process) Expected() bool { return p.asked.Load() }
 

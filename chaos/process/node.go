@@ -329,7 +329,8 @@ func (c *cluster) await(n *node, p *process) {
 	tail := tailOf(n.log, p.from)
 	p.byFault = p.code == 1 && c.stoppedByFault(n.log, p.from) || n.collector.Refused(p.code, tail)
 	// Asked for is what a signal or an orderly end brought about, or a disk that a fault broke: a panic that came first is still a panic.
-	asked := p.byFault || p.asked.Load() && (p.signal == "killed" || p.signal == "terminated" || p.InOrder())
+	signalled := slices.Contains([]string{"killed", "terminated", "quit"}, p.signal)
+	asked := p.byFault || p.asked.Load() && (signalled || p.InOrder())
 	// A taken port, a missing program or unknown flags are the harness's fault: launch says so, and
 	// it is no crash.
 	misused := p.signal == "" && p.code == c.profile.Misused && !panicked(tail)

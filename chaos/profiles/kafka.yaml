@@ -100,7 +100,7 @@ command:
   - "{{classpath .Set.home .Set.classpath}}"
   - kafka.Kafka
   - "{{.Files}}/server.properties"
-stop: {exit: [0, 143], within: 30s}   # a broker waits for a controller, if need be for minutes
+stop: {exit: [0, 143], within: 40s}   # a broker waits for a controller, if need be for minutes
 # What --config FILE may change.
 config:
   file: server.properties

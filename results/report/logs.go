@@ -85,7 +85,7 @@ func (s *story) logEvents() {
 func (s *story) logCrashes() {
 	for _, e := range s.events {
 		quoted, is := e.Body.(*history.LogLine)
-		if !is || !slices.Contains([]string{"tail", "panic", "fatal", "data_race", "no_start"}, quoted.What) {
+		if !is || !slices.Contains([]string{"tail", "panic", "fatal", "data_race", "no_start", "no_stop"}, quoted.What) {
 			continue
 		}
 		for text := range strings.Lines(quoted.Line) {

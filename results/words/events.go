@@ -58,6 +58,8 @@ func Event(e *history.Event) string {
 		switch b.What {
 		case "tail":
 			return fmt.Sprintf("the log of n%d ends: %s", b.Of, strings.ReplaceAll(b.Line, "\n", " | "))
+		case "no_stop":
+			return fmt.Sprintf("n%d has not stopped on SIGTERM %s", b.Of, b.Line)
 		case "no_start":
 			return fmt.Sprintf("n%d has not started again %s", b.Of, b.Line)
 		}

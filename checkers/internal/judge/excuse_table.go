@@ -63,6 +63,7 @@ const (
 	ExcuseHarness        Excuse = "harness-failure"
 	ExcuseLimit          Excuse = "machine-limit"
 	ExcuseShutdown       Excuse = "shutdown"
+	ExcuseHinderedStop   Excuse = "hindered-stop"
 	ExcuseUnhealed       Excuse = "not-healed"
 	ExcuseLockout        Excuse = "lockout"
 	ExcuseStall          Excuse = "stall"
@@ -100,7 +101,7 @@ func ExcuseTable() []excuseEntry {
 	late := kinds{
 		KindFailoverLate, KindWriteLate, KindISRLate, KindAnswerLate, KindCoreNotServing, KindUnrecovered,
 		KindLeftOut, KindMoveStuck, KindNoWrites, KindStandstill, KindNoProgress, KindSlowInQuiet, KindShareStuck, KindChangeMissing,
-		KindLeftEarly, KindLeaderless,
+		KindLeftEarly, KindLeaderless, KindStopHung,
 	}
 	late = append(late, unsettled...)
 	idle := kinds{KindNeverLed, KindNeverFollowed}
@@ -426,6 +427,12 @@ func ExcuseTable() []excuseEntry {
 			Place: "the cluster", Until: "the run ends",
 			Refuted:   "it came earlier",
 			Tolerated: kinds{KindExit, KindFatal, KindUnexpected},
+		},
+		{
+			Excuse: ExcuseHinderedStop, Means: "a stop may wait while another fault is in force, or most controllers are down (on other servers: any node). Or Soak killed the node early",
+			Place: "that node", Until: "it is killed",
+			Refuted:   "it had 30 s without these, and three session timeouts",
+			Tolerated: kinds{KindStopHung},
 		},
 		{
 			Excuse: ExcuseUnhealed, Means: "a fault was not healed, or something else that is named kept the cluster from recovering",

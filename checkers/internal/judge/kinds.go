@@ -13,6 +13,8 @@ const (
 	KindExit  = "unasked-exit" // a node exited, and neither a fault nor the end of the run had asked for that
 	KindFatal = "fatal"        // a node's log contains a fatal error
 	KindPanic = "panic"        // a node's log contains a panic
+
+	KindStopHung = "stop-hung" // a node of a healthy cluster got SIGTERM, and did not stop
 )
 
 // Of acked-records.

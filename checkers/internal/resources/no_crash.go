@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 	"unicode"
 
 	"soak/checkers/internal/judge"
@@ -22,7 +21,7 @@ var NoCrash = &judge.Entry{
 	Info: judge.Info{
 		ID: NoCrashID, Family: NoCrashID, Live: true,
 		Short: "no node crashes",
-		What:  "no node panics, exits unexpectedly, or logs a fatal error or a data race",
+		What:  "no node panics, exits unexpectedly, hangs in an orderly stop, or logs a fatal error or a data race",
 	},
 	Needs: judge.ProcessExits,
 	Kinds: judge.Kinds{
@@ -32,6 +31,7 @@ var NoCrash = &judge.Entry{
 		KindDataRace:    "at_fault",
 
 		judge.KindUnrecovered: "bound took",
+		judge.KindStopHung:    "at_fault bound took",
 	},
 	New: newNoCrash,
 }
@@ -42,6 +42,8 @@ type noCrash struct {
 	judge.Base
 	crashes []crash          // that wait for the end of the history
 	tails   []*history.Event // the ends of the logs of nodes that have exited
+
+	hungStops []*history.Event // they wait for the faults, which are recorded when they end
 }
 
 type crash struct {
@@ -74,14 +76,15 @@ func (c *noCrash) Event(e *history.Event) {
 			c.tails = append(c.tails, e)
 		case "no_start":
 			c.notStarted(e, b)
+		case "no_stop":
+			c.hungStops = append(c.hungStops, e)
 		}
 	}
 }
 
-// notStarted reports a node that hangs in its restart. The runner's line begins with "after 2m5s;".
+// notStarted reports a node that hangs in its restart.
 func (c *noCrash) notStarted(e *history.Event, line *history.LogLine) {
-	after, _, _ := strings.Cut(strings.TrimPrefix(line.Line, "after "), ";")
-	waited, _ := time.ParseDuration(after) // without it, the violation only lacks its length
+	waited := waitedFor(line)
 	facts := judge.Facts{}.By(line.Of).Overdue(waited, int64(waited)+1)
 	sentence := fmt.Sprintf("n%d has not started again %s", line.Of, line.Line)
 	v := judge.ShownBy(judge.KindUnrecovered, []int32{line.Of}, facts, sentence, e)
@@ -131,7 +134,10 @@ func (c *noCrash) Finish() judge.Verdict {
 	for _, x := range c.crashes {
 		c.report(x)
 	}
-	c.crashes = nil
+	for _, e := range c.hungStops {
+		c.notStopped(e)
+	}
+	c.crashes, c.hungStops = nil, nil
 	c.Settle()
 	for i := range c.Found {
 		addReason(&c.Found[i], c.tails)

@@ -133,6 +133,7 @@ var table = []row{
 	{"wrong-offset", "latest-offset-wrong", Protocol, lookups, none, Ignored},
 
 	{"", "panic fatal", Crash, crash, exit | outage, Each},
+	{"", "stop-hung", Crash, none, outage, Each},
 	{"", "data-race", Crash, none, exit | outage, Ignored},
 	{"", "unasked-exit", Crash, crash | exit, outage, Ignored},
 
