@@ -8,6 +8,9 @@ const (
 	ExtraTiered    ExtraName = "tiered"     // a remote store, for runs with a tiered topic
 	ExtraLogDir    ExtraName = "log_dir"    // a second log directory, for the fault LogDirFailure
 	ExtraOldLevels ExtraName = "old_levels" // for the fault RaiseFeatures in a run without an upgrade
+
+	// ExtraDynamicQuorum is for a user's cluster that keeps its voters in the metadata log.
+	ExtraDynamicQuorum ExtraName = "dynamic_quorum"
 )
 
 // Extra is a part of a profile that would change the runs that have no use for it.

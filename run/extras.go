@@ -11,6 +11,8 @@ var extraWords = map[chaos.ExtraName]string{
 	chaos.ExtraTiered:    "tiered storage",
 	chaos.ExtraLogDir:    "the fault " + chaos.LogDirFailure,
 	chaos.ExtraOldLevels: "the fault " + chaos.RaiseFeatures + " without an upgrade",
+
+	chaos.ExtraDynamicQuorum: "a dynamic quorum",
 }
 
 // RefuseOlder returns a *scenario.Error if a release is too old for one of these extras of its

@@ -8,6 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"soak/chaos"
 	"soak/chaos/outside"
 	"soak/chaos/profiles"
 	"soak/history"
@@ -47,6 +48,7 @@ func newSettingsReader(o Options, secrets *secret.Set, logf func(string, ...any)
 	if e.KRaft = e.Given["process.roles"] != ""; !e.KRaft && e.Written == nil {
 		return nil
 	}
+	_, e.DynamicQuorum = p.Extras[chaos.ExtraDynamicQuorum]
 	for _, t := range o.Plan.Topics {
 		e.Topics = append(e.Topics, readback.Topic{Name: t.Name, Replication: int(t.Replication), Configs: t.Configs()})
 	}
@@ -114,7 +116,7 @@ func (s *settingsReader) ask(ctx context.Context, open outside.Open, b connect.B
 	var a readback.Answer
 	for range readBackTries {
 		try, cancel := context.WithTimeout(ctx, readBackTime)
-		a.Settings, a.Err = readback.Ask(try, client.SeedBrokers()[0], b.ID)
+		a.Settings, a.Err = s.expected.Ask(try, client.SeedBrokers()[0], b.ID)
 		cancel()
 		if a.Err == nil {
 			break

@@ -31,6 +31,12 @@ func extras(o *yamlfile.Object, p *chaos.Profile) {
 			o.Fail("", "config: {file: server.properties}", "its settings need a file, and config names none of the profile's files")
 		}
 	}
+	prepare := func(o *yamlfile.Object, x *chaos.Extra) {
+		yamlfile.Values(o, "prepare", &x.Prepare, word)
+		if len(p.Prepare) == 0 {
+			o.Fail("prepare", "", "prepare: the profile has no such command to add these words to")
+		}
+	}
 	read(chaos.ExtraTiered, settings)
 	read(chaos.ExtraLogDir, func(o *yamlfile.Object, x *chaos.Extra) {
 		settings(o, x)
@@ -44,10 +50,10 @@ func extras(o *yamlfile.Object, p *chaos.Profile) {
 			o.Fail("", "disk: {logs: [\"log/*/*.log\"]}", "a second log directory needs the section disk")
 		}
 	})
-	read(chaos.ExtraOldLevels, func(o *yamlfile.Object, x *chaos.Extra) {
-		if yamlfile.Values(o, "prepare", &x.Prepare, word); len(p.Prepare) == 0 {
-			o.Fail("prepare", "", "prepare: the profile has no such command to add these words to")
-		}
+	read(chaos.ExtraOldLevels, prepare)
+	read(chaos.ExtraDynamicQuorum, func(o *yamlfile.Object, x *chaos.Extra) {
+		settings(o, x)
+		prepare(o, x)
 	})
 }
 

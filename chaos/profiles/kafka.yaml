@@ -217,6 +217,20 @@ extras:
   old_levels:
     since: "4.0"
     prepare: [--release-version, "3.9"]
+  dynamic_quorum:
+    since: "3.9"
+    settings:
+      controller.quorum.voters: ""
+      controller.quorum.bootstrap.servers: "{{range $i, $n := .Controllers}}{{if $i}},{{end}}{{$n.Peer.controller}}{{end}}"
+    # A voter is known by its node id and its directory id: 22 characters of base64url, on which all
+    # controllers must agree. disk.votes keeps that id. A broker finds the voters by asking.
+    prepare:
+      - >-
+        {{if .Controller}}--initial-controllers=
+        {{- range $i, $n := .Controllers}}{{if $i}},{{end}}
+        {{- $n.ID}}@{{$n.Peer.controller}}:{{printf "soakVoter%012dA" $n.ID}}
+        {{- end}}
+        {{- else}}--no-initial-controllers{{end}}
 log:
   - {is: started, match: 'Kafka Server started'}
   - {is: version, match: 'Kafka version: (?P<version>\S+)'}
@@ -246,5 +260,6 @@ hints:
   - {match: 'UnsupportedClassVersionError', hint: "this Java is too old: install Java 17 or newer, or name it with --set java=FILE"}
   - {match: 'Could not find or load main class', hint: "--set classpath=FOLDER names the folder with Kafka's jars"}
   - {match: 'executable file not found|exec: .*no such file', hint: "Kafka needs Java 17 or newer, and --set java=FILE names the Java program; apache/kafka-native has none, so take apache/kafka of the same release"}
+  - {match: 'unrecognized arguments: .--(no-)?initial-controllers', hint: "your files have a dynamic quorum, which needs Kafka 3.9 or newer"}
   - {match: 'AccessDeniedException|Permission denied', hint: "in containers, --set data=/soak-data names a folder that the image's user can reach"}
 times: {session: 3s, failover: 10s, in_sync: 15s}

@@ -36,6 +36,7 @@ func (l *Laid) readShape() (err error) {
 		l.differ(d)
 	}
 	l.plan.Brokers, l.plan.Controllers = l.Brokers, l.Controllers
+	l.plan.DynamicQuorum = hasDynamicQuorum(l.nodes)
 	l.plan.BrokerRacks, l.plan.ControllerRacks = l.Racks()
 	return nil
 }

@@ -43,6 +43,13 @@ func (s *Setup) useExtras(ctx context.Context, p *chaos.Profile) error {
 	if slices.Contains(kinds, chaos.RaiseFeatures) && !s.Scenario.Upgrades() {
 		used = append(used, chaos.ExtraOldLevels)
 	}
+	dynamic, err := s.useDynamicQuorum(p)
+	if err != nil {
+		return err
+	}
+	if dynamic {
+		used = append(used, chaos.ExtraDynamicQuorum)
+	}
 	tiered, err := s.useTiers(ctx, p)
 	if err != nil {
 		return err

@@ -17,6 +17,8 @@ type Expected struct {
 	// KRaft says that the server is Apache Kafka without ZooKeeper. It lists each setting that it
 	// knows, which other servers need not.
 	KRaft bool
+	// DynamicQuorum says that the controllers were formatted with their voters.
+	DynamicQuorum bool
 	// Given are the settings of a broker's file: the profile's, and the user's over them.
 	Given map[string]string
 	// Written are the user's, with references such as ${env:X} unresolved. nil: there is no such file.
@@ -67,7 +69,7 @@ func (e Expected) safety() []string {
 // public reports whether a value is surely no secret. One behind a reference may be.
 func (e Expected) public(key string) bool {
 	_, literal := e.literal(key)
-	return literal || slices.Contains(append(e.safety(), e.Names.Session, e.Names.ReplicaLag), key)
+	return literal || slices.Contains(append(e.safety(), e.Names.Session, e.Names.ReplicaLag, quorumFeature), key)
 }
 
 func (e Expected) literal(key string) (string, bool) {
@@ -87,7 +89,7 @@ func (e Expected) ofBroker(a Answer) []history.SettingDifference {
 	if a.Err != nil {
 		return []history.SettingDifference{{Kind: history.SettingsUnread, Detail: a.Err.Error(), Decisive: e.KRaft && e.Written != nil}}
 	}
-	var out []history.SettingDifference
+	out := e.ofQuorum(a)
 	for _, key := range slices.Sorted(maps.Keys(e.Given)) {
 		s, known := a.Settings[key]
 		_, written := e.Written[key]

@@ -45,6 +45,8 @@ type Plan struct {
 	Brokers     int    `json:"brokers,omitempty"` // 0: unknown
 	Controllers int    `json:"controllers,omitempty"`
 
+	DynamicQuorum bool `json:"dynamic_quorum,omitempty"` // the voters are in the metadata log
+
 	// Racked clusters have racks. The lists have each node's, or are nil.
 	Racked          bool     `json:"racked,omitempty"`
 	BrokerRacks     []string `json:"broker_racks,omitempty"`
