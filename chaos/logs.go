@@ -323,7 +323,7 @@ func (c *Collector) tell(what string, line []byte) {
 }
 
 // endlessText is how many bytes of text a node may log. Events are not counted here: the run bounds them itself. An unmodified broker
-// writes 250 bytes a second. The log of a container stays on the engine's disk until the run ends, so beyond this it has to end.
+// writes 250 bytes a second. A short run keeps all of it on disk, so beyond this it has to end.
 const endlessText = 4 << 30
 
 // keepText takes a line that is no event.

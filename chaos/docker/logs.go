@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/moby/moby/client"
@@ -15,6 +16,7 @@ import (
 
 const (
 	// reopenAfter is how long a follower waits before it opens a log again whose stream has ended.
+	// A rotated log is polled that often.
 	reopenAfter = 50 * time.Millisecond
 
 	// retryAfter is how long it waits when the engine has failed: it may be restarting, or gone for good.
@@ -41,12 +43,16 @@ func (c *cluster) follow(n *node) {
 		_, up := n.running()
 		logs := n.logs()
 		var err error
-		last, err = c.readLog(c.ended, logs[at], last, last, true, func(line []byte, again bool) {
-			n.collector.Line(line, again)
-			if file != nil && !again && !c.cfg.ShortLogs {
-				_, _ = file.Write(append(c.cfg.Hidden(line), '\n')) // a full disk shows at Close, which writes it all
-			}
-		})
+		if c.cfg.ShortLogs {
+			err = c.readRotated(n, logs[at], !up || at+1 < len(logs))
+		} else {
+			last, err = c.readLog(c.ended, logs[at], last, last, true, func(line []byte, again bool) {
+				n.collector.Line(line, again)
+				if file != nil && !again {
+					_, _ = file.Write(append(c.cfg.Hidden(line), '\n')) // a full disk shows at Close, which writes it all
+				}
+			})
+		}
 		if err == nil && at+1 < len(logs) { // its last life had ended before
 			at++
 			continue
@@ -69,6 +75,7 @@ func (c *cluster) follow(n *node) {
 		}
 		select {
 		case <-time.After(wait):
+		case <-n.wake:
 		case <-c.ended.Done():
 		}
 	}
@@ -85,9 +92,9 @@ func (n *node) logs() (ids []string) {
 }
 
 // readLogs reads what the engine has of a node's log, and gives each line to take as readLog does.
-func (c *cluster) readLogs(ctx context.Context, n *node, since time.Time, take func(line []byte, again bool)) error {
+func (c *cluster) readLogs(ctx context.Context, n *node, take func(line []byte, again bool)) error {
 	for _, id := range n.logs() {
-		if _, err := c.readLog(ctx, id, since, n.newest, false, take); err != nil {
+		if _, err := c.readLog(ctx, id, time.Time{}, n.newest, false, take); err != nil {
 			return err
 		}
 	}
@@ -102,29 +109,12 @@ func (c *cluster) readLog(ctx context.Context, id string, since, taken time.Time
 	if !since.IsZero() {
 		o.Since = since.Format(time.RFC3339Nano)
 	}
-	// To find a time, the engine decodes the log from its start. After hours that takes minutes.
-	if end := o; c.cfg.ShortLogs && !since.IsZero() {
-		end.Tail = recentLines
-		if newest, err := c.readPart(ctx, id, end, since, taken, take); !errors.Is(err, errTooRecent) {
-			return newest, err
-		}
-	}
-	return c.readPart(ctx, id, o, since, taken, take)
-}
-
-// recentLines are more than a node logs between its start and the return of its follower.
-const recentLines = "5000"
-
-var errTooRecent = errors.New("the end of the log does not reach back to the last line taken")
-
-// readPart is one request of readLog. It returns errTooRecent before it has given any line.
-func (c *cluster) readPart(ctx context.Context, id string, o client.ContainerLogsOptions, since, taken time.Time, take func([]byte, bool)) (time.Time, error) {
 	r, err := c.engine.ContainerLogs(ctx, id, o)
 	if err != nil {
 		return since, explain(ctx, err)
 	}
 	defer r.Close()
-	newest, joined := since, o.Tail == ""
+	newest := since
 	f := frames{bufio.NewReaderSize(r, 64<<10)}
 	var lines logLines
 	var buf []byte
@@ -145,9 +135,6 @@ func (c *cluster) readPart(ctx context.Context, id string, o client.ContainerLog
 			return newest, err
 		}
 		if whole {
-			if joined = joined || !at.After(since); !joined {
-				return since, errTooRecent
-			}
 			take(line, !at.After(taken))
 			if at.After(newest) {
 				newest = at
@@ -156,15 +143,18 @@ func (c *cluster) readPart(ctx context.Context, id string, o client.ContainerLog
 	}
 }
 
-// restOfLog has what came after the follower's newest line looked at, and kept as the follower does. The whole log of a long run would take the engine
-// minutes to give, and the follower has it: where its stream broke, it has begun again from its newest line.
+// restOfLog reads what came after the follower's last line, and keeps it as the follower does.
 func (c *cluster) restOfLog(ctx context.Context, n *node) error {
 	file, err := os.OpenFile(n.log, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
 	if err != nil {
 		return fmt.Errorf("writing it: %w", err)
 	}
 	n.collector.KeepRest(file)
-	err = c.readLogs(ctx, n, n.newest, n.collector.Line)
+	ids := n.logs()
+	followed := max(0, slices.Index(ids, n.rotated.container))
+	for _, id := range ids[followed:] {
+		err = errors.Join(err, c.rotatedLogOf(n, id).read(ctx, true, n.takeLine))
+	}
 	n.collector.KeepRest(nil)
 	return errors.Join(err, file.Close())
 }
@@ -181,7 +171,7 @@ func (c *cluster) wholeLog(ctx context.Context, n *node) error {
 	w := bufio.NewWriterSize(file, 1<<20)
 	call, cancel := bounded(ctx)
 	defer cancel()
-	err = c.readLogs(call, n, time.Time{}, func(line []byte, again bool) {
+	err = c.readLogs(call, n, func(line []byte, again bool) {
 		n.collector.Line(line, again)
 		_, _ = w.Write(c.cfg.Hidden(line)) // Flush reports the error
 		w.WriteByte('\n')

@@ -42,10 +42,11 @@ type node struct {
 	log        string
 	collector  *chaos.Collector
 	watch      *faults.Watch // nil unless all its calls are watched
-	wake       chan struct{} // tells the follower that the container has been started
+	wake       chan struct{} // tells the follower that the container has been started, or has stopped
 	background sync.WaitGroup
 	newest     time.Time // of the lines that the follower has taken; set when it ends, for those who have waited for background
 
+	rotated rotatedLog // instead of newest, if logs are short
 	stepped steppedClock
 
 	periods atomic.Uint64 // in which the kernel had enforced a processor quota on it, at the last look
@@ -172,7 +173,7 @@ func (c *cluster) create(ctx context.Context, n *node) error {
 			HostConfigModifier: func(host *container.HostConfig) {
 				host.CapDrop = []string{"ALL"}
 				host.SecurityOpt = []string{"no-new-privileges"}
-				host.LogConfig = wholeLogs()
+				host.LogConfig = c.logConfig()
 				host.PortBindings = bindings
 				if before != nil {
 					host.VolumesFrom = []string{before.ID}
@@ -369,15 +370,20 @@ func (c *cluster) startContainer(ctx context.Context, n *node) (*life, error) {
 	} else if n.companion == nil {
 		c.Observe(&history.TransitionSeen{Of: n.id, What: history.NodeStarting})
 	}
-	select {
-	case n.wake <- struct{}{}:
-	default:
-	}
+	n.wakeFollower()
 	n.background.Go(func() { c.await(n, l) })
 	if c.profile.Silent && n.companion == nil {
 		n.background.Go(func() { c.measure(n, l) })
 	}
 	return l, c.attachWatch(ctx, n, l)
+}
+
+// wakeFollower has the node's log read at once. It does not block.
+func (n *node) wakeFollower() {
+	select {
+	case n.wake <- struct{}{}:
+	default:
+	}
 }
 
 // await waits for the container's end and says so. Where the engine does not answer it asks again.
@@ -425,6 +431,9 @@ func (c *cluster) waitExit(ctx context.Context, id string) (int, error) {
 // gone notes how a life ended.
 func (c *cluster) gone(n *node, l *life, code int) {
 	n.front.refuse()
+	if c.cfg.ShortLogs { // its last lines must not wait for the next poll
+		n.wakeFollower()
+	}
 	l.read(code, c.profile.Ended)
 	tail, err := c.tail(c.ended, n.container().ID)
 	if err != nil {
