@@ -198,7 +198,7 @@ nightly: ## the scenario nightly on Apache Kafka, and the runs that reach the ot
 	cd e2e/kafka && go test -count=1 -v -timeout 0 -run TestNightly . -nightly '$(or $(VERSIONS),4.4.0 3.9.2)' -night $(or $(TIME),30m) \
 	  -night-seed $(or $(SEED),3) -boots $(or $(BOOTS),35m) -clusters $(or $(JOBS),2) $(if $(AGAIN),-again) -soak '$(abspath $(PROGRAM))' -keep $(abspath $(or $(OUT),results/nightly))
 
-production: ## the gate on a secured cluster N times and in containers, three bugs of operations with controls, and ten production files (30 minutes, and 5 for each N; N=3, OUT=DIR)
+production: ## the gate on a secured cluster N times and in containers, three bugs of operations with controls, dynamic quorums, and ten production files (35 minutes, and 5 for each N; N=3, OUT=DIR)
 	cd e2e/kafka && go test -count=1 -v -timeout 0 -run TestProduction . -production -runs $(or $(N),3) -kafka 4.4.0 -keep $(abspath $(or $(OUT),results/production))
 
 attached: ## watch a real Apache Kafka: N rolling restarts must hold, N losses of records be found (about an hour; N=10, VERSION=3.9.2, OUT=DIR)

@@ -48,7 +48,7 @@ type rotatedLog struct {
 }
 
 // read gives each new line to take, once. An unfinished line waits for its end, unless the
-// container has stopped. After errLinesLost, the next call begins with the oldest line that is left.
+// container has stopped. After errLinesLost, the next call begins with the oldest remaining line.
 func (l *rotatedLog) read(ctx context.Context, stopped bool, take func(line []byte)) error {
 	if l.last == nil {
 		return l.readTail(ctx, "all", stopped, take)
