@@ -27,7 +27,7 @@ func readPEM(data []byte, password string, wantKey bool) (certs []*x509.Certific
 			continue
 		}
 		if strings.Contains(body, ":") { // Proc-Type: 4,ENCRYPTED
-			return nil, nil, errors.New("its key is encrypted in an old way; openssl pkcs8 -topk8 -in OLD.pem -out NEW.pem converts it")
+			return nil, nil, errors.New("its key is encrypted in an old way; openssl pkcs8 -topk8 -v1 PBE-SHA1-3DES -in OLD.pem -out NEW.pem converts it")
 		}
 		der, err := base64.StdEncoding.DecodeString(strings.Join(strings.Fields(body), ""))
 		if err != nil {

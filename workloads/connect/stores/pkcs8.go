@@ -62,7 +62,7 @@ type derivation struct {
 var (
 	errDamaged    = errors.New("its encrypted key is damaged")
 	errEncryption = errors.New("its key is encrypted in a way that is not supported; " +
-		"openssl pkcs8 -topk8 -v2 aes-256-cbc -in OLD.pem -out NEW.pem converts it")
+		"openssl pkcs8 -topk8 -v1 PBE-SHA1-3DES -in OLD.pem -out NEW.pem converts it, also for Kafka's tools")
 )
 
 // protectedKey is a private key that PKCS #5 (RFC 8018) protects. The standard library reads none.
@@ -73,6 +73,7 @@ type protectedKey struct {
 	newHash    func() hash.Hash
 	salt       []byte
 	iterations int
+	older      olderScheme // nil for PBES2
 }
 
 func readPKCS8(der []byte) (*protectedKey, error) {
@@ -83,6 +84,17 @@ func readPKCS8(der []byte) (*protectedKey, error) {
 	if _, err := asn1.Unmarshal(der, &key); err != nil {
 		return nil, errDamaged
 	}
+	if older := olderSchemes[key.Algorithm.Algorithm.String()]; older != nil {
+		if parameters(key.Algorithm, &kdf) != nil || kdf.Iterations < 1 || kdf.Iterations > maxIterations {
+			return nil, errEncryption
+		}
+		return &protectedKey{
+			data:       key.Data,
+			salt:       kdf.Salt,
+			iterations: kdf.Iterations,
+			older:      older,
+		}, nil
+	}
 	if !key.Algorithm.Algorithm.Equal(oidPBES2) || parameters(key.Algorithm, &scheme) != nil ||
 		!scheme.Derivation.Algorithm.Equal(oidPBKDF2) || parameters(scheme.Derivation, &kdf) != nil {
 		return nil, errEncryption
@@ -92,13 +104,16 @@ func readPKCS8(der []byte) (*protectedKey, error) {
 	if !known || !hashed || parameters(scheme.Encryption, &iv) != nil || kdf.Iterations < 1 || kdf.Iterations > maxIterations {
 		return nil, errEncryption
 	}
-	if len(iv) != method.blockSize || len(key.Data) == 0 || len(key.Data)%method.blockSize != 0 {
+	if len(iv) != method.blockSize {
 		return nil, errDamaged
 	}
-	return &protectedKey{key.Data, iv, method.block, method.keySize, newHash, kdf.Salt, kdf.Iterations}, nil
+	return &protectedKey{key.Data, iv, method.block, method.keySize, newHash, kdf.Salt, kdf.Iterations, nil}, nil
 }
 
 func (k *protectedKey) decrypt(password string) ([]byte, error) {
+	if k.older != nil {
+		return k.older(k, password)
+	}
 	secret, err := pbkdf2.Key(k.newHash, password, k.salt, k.iterations, k.keySize)
 	if err != nil {
 		return nil, err
@@ -107,13 +122,7 @@ func (k *protectedKey) decrypt(password string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	plain := make([]byte, len(k.data))
-	cipher.NewCBCDecrypter(block, k.iv).CryptBlocks(plain, k.data)
-	padding := int(plain[len(plain)-1])
-	if padding == 0 || padding > block.BlockSize() {
-		return nil, ErrPassword
-	}
-	return plain[:len(plain)-padding], nil
+	return decryptCBC(block, k.iv, k.data)
 }
 
 func parameters(of pkix.AlgorithmIdentifier, into any) error {

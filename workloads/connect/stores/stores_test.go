@@ -70,7 +70,12 @@ func TestIdentities(t *testing.T) {
 		{"openssl.p12", "other-secret", "", "password is missing or wrong"},
 		{"encrypted.pem client.pem", "", "other-secret", "password is missing or wrong"},
 		{"encrypted.pem client.pem", "", "", "password is missing or wrong"},
-		{"old-encryption.pem client.pem", "", "store-secret", "openssl pkcs8 -topk8 -v2"},
+		{"old-encryption.pem client.pem", "", "store-secret", ""},
+		{"old-encryption.pem client.pem", "", "other-secret", "password is missing or wrong"},
+		{"PBE-SHA1-RC4-128.pem client.pem", "", "store-secret", ""},
+		{"PBE-SHA1-RC4-40.pem client.pem", "", "store-secret", ""},
+		{"PBE-MD5-DES.pem client.pem", "", "store-secret", ""},
+		{"PBE-SHA1-RC2-40.pem client.pem", "", "store-secret", "-v1 PBE-SHA1-3DES"},
 		{"older-encryption.pem client.pem", "", "store-secret", "openssl pkcs8 -topk8"},
 		{"client.pem", "", "", "no private key"},
 		{"trust.jks", "store-secret", "", "no private key"},
@@ -139,7 +144,7 @@ func FuzzPKCS8(f *testing.F) {
 			return
 		}
 		key.iterations = 1
-		if _, err := key.decrypt("store-secret"); err != nil && err != ErrPassword {
+		if _, err := key.decrypt("store-secret"); err != nil && err != ErrPassword && err != errDamaged {
 			t.Error(err)
 		}
 	})

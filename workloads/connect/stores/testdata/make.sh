@@ -11,6 +11,9 @@ openssl req -new -key ec.pem -subj "/CN=client" | openssl x509 -req -CA ca.pem -
 openssl pkcs8 -topk8 -nocrypt -in ec.pem -out key.pem
 openssl pkcs8 -topk8 -in ec.pem -passout pass:store-secret -out encrypted.pem
 openssl pkcs8 -topk8 -v1 PBE-SHA1-3DES -in ec.pem -passout pass:store-secret -out old-encryption.pem
+for scheme in PBE-SHA1-RC4-128 PBE-SHA1-RC4-40 PBE-MD5-DES PBE-SHA1-RC2-40; do
+	openssl pkcs8 -topk8 -provider legacy -provider default -v1 $scheme -in ec.pem -passout pass:store-secret -out $scheme.pem
+done
 openssl ec -in ec.pem -aes128 -passout pass:store-secret -out older-encryption.pem
 openssl x509 -in ca.pem -outform DER -out ca.der
 openssl pkcs12 -export -inkey ec.pem -in client.pem -certfile ca.pem -name client -passout pass:store-secret -out openssl.p12
