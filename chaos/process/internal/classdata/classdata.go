@@ -8,6 +8,7 @@
 package classdata
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -125,8 +126,7 @@ func (a Archive) Build(ctx context.Context, run string, wait func(*exec.Cmd) err
 	limited, cancel := context.WithTimeout(ctx, buildWithin)
 	defer cancel()
 	partial := a.path() + "." + run
-	err := wait(exec.CommandContext(limited, a.java, "-Xmx512m", "-XX:+UseSerialGC", "-Xshare:dump",
-		"-XX:SharedClassListFile="+a.list(), "-XX:SharedArchiveFile="+partial, "-cp", a.classPath))
+	err := a.dump(limited, partial, wait)
 	if err == nil {
 		err = os.Rename(partial, a.path())
 	}
@@ -134,10 +134,43 @@ func (a Archive) Build(ctx context.Context, run string, wait func(*exec.Cmd) err
 		return nil
 	}
 	os.Remove(partial) // it may not be there
-	if ctx.Err() == nil && a.Use() == "" {
+	switch {
+	case strings.Contains(err.Error(), damagedList):
+		// Without these files, the next node that starts lists its classes again.
+		os.Remove(a.path()) // it may not be there
+		err = errors.Join(err, os.Remove(a.list()))
+	case ctx.Err() == nil && a.Use() == "":
 		err = errors.Join(err, os.WriteFile(a.path(), nil, 0o600))
 	}
 	return err
+}
+
+// damagedList is how Java refuses a list of classes.
+const damagedList = "class list format error"
+
+// dump has Java write an archive. Java gets only the whole lines of the list: the node that wrote
+// it may have been killed within a line, or may still be writing.
+func (a Archive) dump(ctx context.Context, to string, wait func(*exec.Cmd) error) error {
+	list, err := os.ReadFile(a.list())
+	if err != nil {
+		return err
+	}
+	whole := to + ".classes"
+	defer os.Remove(whole)
+	if err := os.WriteFile(whole, list[:bytes.LastIndexByte(list, '\n')+1], 0o600); err != nil {
+		return err
+	}
+	cmd := exec.CommandContext(ctx, a.java, "-Xmx512m", "-XX:+UseSerialGC", "-Xshare:dump",
+		"-XX:SharedClassListFile="+whole, "-XX:SharedArchiveFile="+to, "-cp", a.classPath)
+	var output bytes.Buffer
+	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = &output, &output, time.Second
+	err = wait(cmd)
+	if err == nil || output.Len() == 0 {
+		return err
+	}
+	const quoted = 300 // Java ends with the reason, after many warnings
+	said := strings.Join(strings.Fields(output.String()), " ")
+	return fmt.Errorf("%w; Java said: %q", err, said[max(0, len(said)-quoted):])
 }
 
 // prune removes the oldest files of the cache. A Java that runs keeps its archive open.

@@ -92,6 +92,28 @@ func TestABuildThatFailsIsNotRepeatedUnlessItWasInterrupted(t *testing.T) {
 	}
 }
 
+func TestADamagedListIsCutOrMadeAgain(t *testing.T) {
+	java, jars := release(t)
+	write(t, java, `#!/bin/sh
+list=${4#*=}
+if [ "$(cat "$list")" != kafka/Kafka ]; then echo "class list format error"; exit 1; fi
+echo classes > "${5#*=}"`)
+	a := archive(t, java, jars)
+	start(t, a, "first")()
+	write(t, a.list(), "\x00\nkafka/Kafka\n")
+	err := a.Build(t.Context(), "second", (*exec.Cmd).Run)
+	if err == nil || !strings.Contains(err.Error(), "class list format error") {
+		t.Errorf("Java is not quoted: %v", err)
+	}
+	if flag, _ := a.Record("second"); flag == "" {
+		t.Fatal("the damaged list is kept")
+	}
+	write(t, a.list(), "kafka/Kafka\n@lambda-pro")
+	if err := a.Build(t.Context(), "third", (*exec.Cmd).Run); err != nil || a.Use() == "" {
+		t.Errorf("a list whose last line is cut: %v", err)
+	}
+}
+
 func TestOtherCommandsAreLeftAlone(t *testing.T) {
 	java, jars := release(t)
 	for _, args := range [][]string{
