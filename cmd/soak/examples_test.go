@@ -31,6 +31,7 @@ var unstable = []struct {
 }{
 	{regexp.MustCompile(`\d{8}T\d{6}Z`), "20260314T150926Z"},
 	{regexp.MustCompile(`(Z-[\w-]+-)[0-9a-f]{8}\b`), "${1}5eed0123"},
+	{regexp.MustCompile(`(gates/\w+Z-)[0-9a-f]{8}\b`), "${1}5eed0123"},
 	{regexp.MustCompile(`(owner: YOU, expires: )[\d-]+`), "${1}2026-04-13"},
 	{regexp.MustCompile(`(simulated in|runs,) [\d.hmµ]+s\b`), "$1 …"},
 }

@@ -34,7 +34,7 @@ type Set struct {
 	Empty  []string // the folders without any shard
 }
 
-// deepest is how far below a named folder a manifest may lie: PARTS/part-2/gates/TIME-NAME.
+// deepest is how far below a named folder a manifest may lie: PARTS/part-2/gates/TIME-ID-NAME.
 const deepest = 3
 
 // Find reads the shards in or below some folders. Their order does not matter.

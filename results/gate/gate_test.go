@@ -457,6 +457,14 @@ func TestFoldersOfGatesDoNotMeet(t *testing.T) {
 	}
 }
 
+func TestGatesOfTwoMachinesHaveTwoNames(t *testing.T) {
+	first, err1 := MakeFolder(t.TempDir(), "nightly", today)
+	second, err2 := MakeFolder(t.TempDir(), "nightly", today)
+	if err1 != nil || err2 != nil || filepath.Base(first) == filepath.Base(second) {
+		t.Errorf("%s, %v; %s, %v", first, err1, second, err2)
+	}
+}
+
 // A gate may compare releases: what holds for all is said once.
 func TestServersOfAGate(t *testing.T) {
 	p, err := Parse("g.yaml", []byte(`

@@ -20,23 +20,19 @@ const (
 	foldersDir = "gates" // under the parent of run folders
 )
 
-// MakeFolder makes a gate's own folder, parent/gates/TIME-NAME, and points parent/gates/latest at it.
+// MakeFolder makes a gate's own folder, parent/gates/TIME-ID-NAME, and points parent/gates/latest
+// at it. The id keeps apart the gates of several machines, whose results CI unpacks into one
+// folder. It begins with the millisecond, so that names sort by time.
 func MakeFolder(parent, name string, now time.Time) (string, error) {
 	all := filepath.Join(parent, foldersDir)
 	if err := os.MkdirAll(all, 0o755); err != nil {
 		return "", &results.Problem{Msg: "making the folder of gates", Err: err, Hint: "choose another with --out DIR"}
 	}
-	base := now.UTC().Format("20060102T150405Z") + "-" + plain(name)
+	id := fmt.Sprintf("%03d%.5s", now.Nanosecond()/int(time.Millisecond), results.NewID())
+	base := now.UTC().Format("20060102T150405Z") + "-" + id + "-" + plain(name)
 	dir := filepath.Join(all, base)
-	for n := 2; ; n++ { // two gates in one second
-		err := os.Mkdir(dir, 0o755)
-		if err == nil {
-			break
-		}
-		if !os.IsExist(err) || n > 100 {
-			return "", &results.Problem{Msg: "making the gate's folder", Err: err, Hint: "choose another place with --out DIR"}
-		}
-		dir = filepath.Join(all, fmt.Sprintf("%s-%d", base, n))
+	if err := os.Mkdir(dir, 0o755); err != nil {
+		return "", &results.Problem{Msg: "making the gate's folder", Err: err, Hint: "choose another place with --out DIR"}
 	}
 	tmp := filepath.Join(all, ".latest-"+filepath.Base(dir))
 	if err := os.Symlink(filepath.Base(dir), tmp); err != nil {
