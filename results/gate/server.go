@@ -34,7 +34,13 @@ func (s *Server) read(o *yamlfile.Object) {
 	}
 	o.Text("image", &s.Image, "")
 	o.Texts("set", &s.Set)
-	o.Text("config", &s.Config, "")
+	if o.Single("config") {
+		o.Text("config", &s.Config, "")
+		return
+	}
+	var files []string
+	o.Lines("config", &files)
+	s.Config = strings.Join(files, ",")
 }
 
 // readUpgrade takes `to: 4.4.0`, or variables as `set` has them.

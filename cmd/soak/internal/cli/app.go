@@ -129,7 +129,7 @@ func (e *env) app(f *runFlags) (int, error) {
 	}
 	e.endWithParent()
 	e.stoppable("")
-	setup.Getenv, setup.Logf = e.getenv, e.say
+	setup.Getenv, setup.Logf = e.getenv, e.sayOfSetup
 	if err := setup.Place(e.stop.ctx); err != nil {
 		return 0, err
 	}

@@ -22,6 +22,7 @@ func childRunCommand(e *env) *cobra.Command {
 		if err != nil {
 			return 0, err
 		}
+		e.isChild = true
 		return e.runSpec(s, "--json")
 	})
 	c.Hidden = true

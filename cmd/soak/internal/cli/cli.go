@@ -54,6 +54,9 @@ type env struct {
 	yes    bool     // --yes agrees to the commands of somebody else's files
 	exit   int      // of the command, where it gives no error
 	broken error    // the first error of writing to stdout
+
+	isChild        bool     // a gate or a campaign has started this process for one run
+	saidOfSettings []string // the lines that sayOfSetup has printed
 }
 
 // commands makes the whole command line. helpSections has the order of the help.

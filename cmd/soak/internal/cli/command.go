@@ -24,6 +24,8 @@ func (e *env) command(use, short, long string, least, most int, run func(fs *pfl
 			return usage(fmt.Sprintf("%s needs %d arguments and has %d", c.CommandPath(), least, n), hint)
 		case n < least:
 			return usage(c.CommandPath()+" needs an argument", hint)
+		case most >= 0 && lacksConfigFlag(c.Flags(), args, most):
+			return usage(fmt.Sprintf("%s does not take %q: --config takes one file", c.CommandPath(), args[n-1]), oneConfigEach)
 		case most >= 0 && n > most:
 			return usage(fmt.Sprintf("%s does not take %q", c.CommandPath(), args[most]), hint)
 		}

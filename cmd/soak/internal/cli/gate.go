@@ -55,7 +55,7 @@ func gateCommand(e *env) *cobra.Command {
 	var jobs int
 	c := e.command("gate [FILE] [FLAGS]", "run the scenarios of a gate file, and decide: passed or failed",
 		"Run the scenarios that a gate file lists, on this machine or in pods on Kubernetes, and decide. Exit code: 0 passed, 1 violated or a threshold crossed, 3 inconclusive, "+
-			"4 the harness failed. Runs go into DIR; gate.json, index.html, junit.xml and summary.md into DIR/gates/TIME-NAME, and DIR/gates/latest points there.\n"+
+			"4 the harness failed. Runs go into DIR; gate.json, index.html, junit.xml and summary.md into DIR/gates/TIME-ID-NAME, and DIR/gates/latest points there.\n"+
 			"With --config instead of a file, a built-in gate decides whether your broker settings are safe.",
 		0, 1, func(fs *pflag.FlagSet) (int, error) {
 			part, err := shardOf(fs, on)
@@ -191,7 +191,7 @@ func (g *gateTask) starts(entry *gate.Entry) (s *scenario.Scenario, err error) {
 		if err = cmp.Or(err, checkBugs(entry.Bugs)); err != nil {
 			return nil, g.neither(entry, err)
 		}
-		s, setup.Getenv, setup.Logf = setup.Scenario, g.getenv, g.say
+		s, setup.Getenv, setup.Logf = setup.Scenario, g.getenv, g.sayOfSetup
 		s.Minimums = gate.Raise(s.Minimums, entry.Minimums)
 		if entry.Round > 0 {
 			night, err := setup.PlaceRounds(g.stop.ctx, entry.Round, builtIn(entry))

@@ -45,7 +45,7 @@ func (g *gateTask) testsApp(entry *gate.Entry) error {
 		if err != nil {
 			return err
 		}
-		setup.Getenv, setup.Logf = g.getenv, g.say
+		setup.Getenv, setup.Logf = g.getenv, g.sayOfSetup
 		if err := setup.Place(g.stop.ctx); err != nil {
 			return err
 		}

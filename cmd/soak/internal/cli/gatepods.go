@@ -25,7 +25,7 @@ func (g *gateTask) pack(entry *gate.Entry, r launch.Request, source launch.Sourc
 		g.here[entry] = errors.New("it names neither a release nor an image")
 		return nil
 	}
-	packed, err := pods.Pack(g.stop.ctx, r, source, g.podOptions(g.on), g.say)
+	packed, err := pods.Pack(g.stop.ctx, r, source, g.podOptions(g.on), g.sayOfSetup)
 	if err = cmp.Or(err, checkBugs(entry.Bugs)); err != nil {
 		g.here[entry] = err
 		return nil

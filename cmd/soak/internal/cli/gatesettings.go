@@ -38,7 +38,7 @@ func (s *settingsGate) load(e *env, fs *pflag.FlagSet, on *onFlags) (*gate.Plan,
 	builtIn := fs.Changed("config") || fs.Changed("profile") || fs.Changed("release") || fs.Changed("set") || fs.Changed("image")
 	switch {
 	case fs.NArg() == 1 && builtIn:
-		return nil, usage("--config, --release, --profile, --set and --image are for the built-in gate, and a gate file is given", "write them into the file, or leave the file out")
+		return nil, usage("--config, --release, --profile, --set and --image are for the built-in gate, and a gate file is given", "write them into the file, or leave the file out; if it has settings too, give one --config for each file")
 	case fs.NArg() == 1:
 		if err := consent.ForFile(e.stop.ctx, "gate file", fs.Arg(0)); err != nil {
 			return nil, err
@@ -81,7 +81,7 @@ func (s *settingsGate) load(e *env, fs *pflag.FlagSet, on *onFlags) (*gate.Plan,
 func (s *settingsGate) place(e *env, on *onFlags) (*launch.Setup, error) {
 	source := launch.Named(recordsAlone)
 	if on.pods() {
-		packed, err := pods.Pack(e.stop.ctx, s.Request, source, e.podOptions(on), e.say)
+		packed, err := pods.Pack(e.stop.ctx, s.Request, source, e.podOptions(on), e.sayOfSetup)
 		if err != nil {
 			return nil, err
 		}
@@ -94,6 +94,6 @@ func (s *settingsGate) place(e *env, on *onFlags) (*launch.Setup, error) {
 	if err != nil {
 		return nil, err
 	}
-	setup.Getenv, setup.Logf = e.getenv, e.say
+	setup.Getenv, setup.Logf = e.getenv, e.sayOfSetup
 	return setup, setup.Place(e.stop.ctx)
 }

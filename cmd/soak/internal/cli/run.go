@@ -233,7 +233,7 @@ func (e *env) run(f *runFlags) (int, error) {
 	} else {
 		e.stoppable("")
 	}
-	setup.Getenv, setup.Logf = e.getenv, e.say
+	setup.Getenv, setup.Logf = e.getenv, e.sayOfSetup
 	rounds, err := f.place(e, setup)
 	if err != nil {
 		return 0, err
