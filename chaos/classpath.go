@@ -49,6 +49,11 @@ func hasClass(home, list, prefix, class string) bool {
 	return false
 }
 
+// HasClass reports whether the jars of a profile of Kafka are on this machine, and have a class.
+func (p *Profile) HasClass(class string) bool {
+	return hasClass(p.Set["home"], p.Set["classpath"], "", class)
+}
+
 func jarHas(jar, class string) bool {
 	r, err := zip.OpenReader(jar)
 	if err != nil {

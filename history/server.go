@@ -50,6 +50,12 @@ type Server struct {
 	// Unsafe is what is wrong with the file, whatever the run has shown.
 	Unsafe      []UnsafeSetting `json:"unsafe,omitempty"`
 	Unexercised []Unexercised   `json:"unexercised,omitempty"`
+	// Rules says what each rule has made of the files, also one that could not be judged.
+	Rules RuleOutcomes `json:"rules,omitempty"`
+	// Assumed is how Soak has read the files where they leave room for doubt.
+	Assumed []string `json:"assumed,omitempty"`
+	// Origins names the file or the image that each of Settings came from.
+	Origins map[string]string `json:"origins,omitempty"`
 
 	// Unclean are the topics for which the user has switched unclean elections on, or AllTopics. Such an
 	// election is no violation then. Unlike with Contract.Unclean, the loss of a record still is.

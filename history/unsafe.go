@@ -10,6 +10,7 @@ type UnsafeSetting struct {
 	Harm     string `json:"harm"`               // "can lose acknowledged records"
 	Fix      string `json:"fix"`                // the value to set
 	Scenario string `json:"scenario,omitempty"` // that shows the harm; "": no built-in one does
+	From     string `json:"from,omitempty"`     // the file or the image that has the value
 }
 
 // Brief names the setting and its harm.
@@ -29,7 +30,15 @@ func (u UnsafeSetting) String() string {
 	if u.Default && u.Kind == "one-replica" { // such a run has a replica on every broker
 		shown += " once the file names the setting"
 	}
-	return u.Brief() + "; " + shown + "; " + u.Fix
+	return u.Brief() + "; " + shown + "; " + u.Remedy()
+}
+
+// Remedy is the fix, and where the value came from.
+func (u UnsafeSetting) Remedy() string {
+	if u.From == "" {
+		return u.Fix
+	}
+	return u.Fix + " (it is from " + u.From + ")"
 }
 
 // Unexercised are settings of a user's file that could have no effect on a run.

@@ -90,12 +90,31 @@ func suiteOf(run *history.Run, rep *checkers.Report, faults []history.Fault, out
 	if rep.LeftOut != "" {
 		s.Cases = append(s.Cases, Case{Name: "all faults of the scenario", Class: class, Skipped: &CaseProblem{Message: rep.LeftOut}})
 	}
+	s.Cases = append(s.Cases, unjudgedCases(run.Server, class)...)
 	if run.HarnessError != "" {
 		s.Cases = append(s.Cases, Case{Name: "harness", Class: class,
 			Error: &CaseProblem{Type: "harness", Message: run.HarnessError}})
 	}
 	s.Count()
 	return s
+}
+
+// unjudgedCases are skipped: the rules that the user's files cannot answer, and what was assumed.
+func unjudgedCases(server *history.Server, class string) (cases []Case) {
+	if server == nil {
+		return nil
+	}
+	for _, r := range server.Rules {
+		if r.Outcome == history.RuleNotJudged {
+			why := &CaseProblem{Message: "not judged: " + r.Missing + ": " + r.Reason}
+			cases = append(cases, Case{Name: "rule " + r.Kind, Class: class, Skipped: why})
+		}
+	}
+	if server.Assumed != nil {
+		why := &CaseProblem{Message: "assumed: " + strings.Join(server.Assumed, "; ")}
+		cases = append(cases, Case{Name: "assumptions about the files", Class: class, Skipped: why})
+	}
+	return cases
 }
 
 // Count sums the cases up.

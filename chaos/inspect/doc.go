@@ -12,6 +12,7 @@
 // Files: look.go asks the brokers, and cluster.go holds what they answered. checks.go lists the
 // checks, which are pure functions of a cluster: now.go, hanging.go, loss.go, stop.go and racks.go.
 // domains.go says what each single failure would do, and file.go judges a file of settings.
+// rules.go and filerules.go give each check an outcome, also one that lacks its input.
 //
 // Redpanda is recognised by its cluster id, and is tested only against responses that are modelled
 // on its source. The racks of dedicated controllers are unknown.

@@ -77,6 +77,10 @@ type Deployment struct {
 
 	Folders                      []string // for data, as KEY=FOLDER, unless they are on a volume
 	BrokerRacks, ControllerRacks []string // of each such node; nil: unknown
+
+	BrokerSettings []map[string]string // each broker's own, to compare them
+	Unknown        Unknown
+	UnknownClasses string // why it is not known whether the release has the classes that are named
 }
 
 // Judge applies [JudgeFile] to each node, and adds what follows from their number, racks and
@@ -89,7 +93,7 @@ func (d Deployment) Judge() (found []history.UnsafeSetting) {
 	}
 	if len(d.Ephemeral) > 0 {
 		add(history.UnsafeSetting{
-			Kind: "ephemeral-storage", Setting: "the ephemeral storage of " + strings.Join(d.Ephemeral, ", "),
+			Kind: ephemeralStorage, Setting: "the ephemeral storage of " + strings.Join(d.Ephemeral, ", "),
 			Harm: "loses a node's data with its pod", Fix: "use persistent volumes",
 		})
 	}
@@ -109,7 +113,7 @@ func (d Deployment) Judge() (found []history.UnsafeSetting) {
 			}
 		}
 	}
-	return found
+	return append(found, d.judgeDifferences(found)...)
 }
 
 // mostCopies bounds the cluster that is imagined for a file.

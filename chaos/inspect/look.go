@@ -144,6 +144,7 @@ func (l *looker) report() *Report {
 	r.Findings, r.Moves, r.Domains = c.judge(), c.moves(), c.domains()
 	slices.SortFunc(l.gaps, func(a, b Gap) int { return cmp.Compare(a.What, b.What) })
 	r.Gaps = append([]Gap{}, l.gaps...)
+	r.Rules = l.rules(r.Findings)
 	r.ACLWarning = c.aclWarning(r.Gaps)
 	return r
 }

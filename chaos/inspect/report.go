@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"soak/history"
 	"soak/internal/english"
 )
 
@@ -21,6 +22,9 @@ type Report struct {
 	Partitions int       `json:"partitions"`
 	Findings   []Finding `json:"findings"` // the most dangerous first
 	Gaps       []Gap     `json:"gaps"`
+
+	// Rules says of each rule whether it is safe, unsafe or not judged, and why.
+	Rules history.RuleOutcomes `json:"rules"`
 
 	// Domains are the racks, brokers and disks whose failure would do harm now.
 	Domains []Domain `json:"domains,omitempty"`
@@ -150,7 +154,7 @@ func (r *Report) Verdict() string {
 	switch {
 	case len(parts) > 0:
 		return fmt.Sprintf("%s to fix: %s", english.Count(len(r.Findings), "thing"), strings.Join(parts, ", "))
-	case len(r.Gaps) > 0:
+	case len(r.Gaps) > 0, r.Rules.Missing() != nil:
 		return "nothing to fix in what could be judged"
 	}
 	return "nothing to fix"

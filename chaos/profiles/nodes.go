@@ -2,6 +2,7 @@ package profiles
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -10,23 +11,25 @@ import (
 	"soak/chaos/profiles/internal/configfile"
 )
 
+// usualNodes is how many brokers and how many controllers most clusters have.
+const usualNodes = 3
+
 const (
 	kafkaVoters    = "controller.quorum.voters"
 	kafkaBootstrap = "controller.quorum.bootstrap.servers"
+	kafkaCleaner   = "log.cleaner.enable"
 )
 
-// countNodes finds the size of the user's cluster. Files that name more controllers than they
-// describe are those of one host, and show no size.
+// countNodes finds the size of the user's cluster, or notes why the files do not show it.
 func (l *Laid) countNodes() {
-	brokers, controllers, named, whole := 0, 0, 0, true
+	var brokers, controllers, combined, named int
+	sampled := false
 	for _, n := range l.nodes {
-		list := cmp.Or(n.Settings[kafkaVoters], n.Settings[kafkaBootstrap])
-		// A variable may stand for several.
-		hidden := strings.Contains(list, "$") || cmp.Or(n.Unresolved[kafkaVoters], n.Unresolved[kafkaBootstrap]) != nil
-		if voters := strings.Count(list, "@"); voters > 0 && !hidden {
+		q := n.Quorum()
+		if voters := len(q.Voters); voters > 0 {
 			l.Controllers = min(cmp.Or(l.Controllers, voters), voters)
 		}
-		named, whole = max(named, len(strings.Fields(strings.ReplaceAll(list, ",", " ")))), whole && n.Pools != nil && !hidden
+		named, sampled = max(named, q.Named), sampled || n.Sample
 		for _, p := range n.Pools {
 			if p.Broker {
 				brokers += p.Size
@@ -34,30 +37,74 @@ func (l *Laid) countNodes() {
 			if p.Controller {
 				controllers += p.Size
 			}
+			if p.Broker && p.Controller {
+				combined += p.Size
+			}
 			if p.Storage == configfile.Ephemeral && p.Size > 0 {
 				l.Ephemeral = append(l.Ephemeral, p.Name)
 			}
 		}
 	}
-	if whole && named <= controllers {
-		l.Brokers, l.Controllers = brokers, cmp.Or(l.Controllers, controllers)
+	why := l.whyUncountable()
+	whyBrokers, whyControllers := why, why
+	if why == "" && named > controllers { // they are the files of some hosts
+		whyControllers = fmt.Sprintf("the files name %d controllers, and describe %d", named, controllers)
+		if combined > 0 || brokers < usualNodes {
+			whyBrokers = whyControllers
+		}
 	}
+	if brokers == 0 || sampled && brokers == 1 {
+		whyBrokers = cmp.Or(whyBrokers, "give a file for each broker")
+	}
+	if controllers == 0 || sampled && controllers == 1 {
+		whyControllers = cmp.Or(whyControllers, "the files do not list all of them")
+	}
+	if whyBrokers == "" {
+		l.Brokers = brokers
+	}
+	if l.Controllers > 0 {
+		whyControllers = ""
+	} else if whyControllers == "" {
+		l.Controllers = controllers
+	}
+	l.uncounted = Unknown{Brokers: whyBrokers, Controllers: whyControllers}
 }
 
-// Unshown lists what the files do not say about the user's cluster.
+// whyUncountable is "" if each node says how many machines it is, and all fit into one cluster.
+func (l *Laid) whyUncountable() string {
+	byID := map[string]string{}
+	var voters []string
+	for _, n := range l.nodes {
+		q := n.Quorum()
+		switch other, twice := byID[n.ID()]; {
+		case n.Pools == nil:
+			return n.Name + " has no node.id, and may stand for any number"
+		case q.Hidden:
+			return "a variable hides the controllers of " + n.Name
+		case twice && !n.Scripted && n.ID() != "":
+			return fmt.Sprintf("%s and %s have the same node.id", other, n.Name)
+		case voters != nil && q.Voters != nil && !slices.Equal(voters, q.Voters):
+			return n.Name + " has other voters than the nodes before it, as if of another cluster"
+		case q.Voters != nil:
+			voters = q.Voters
+		}
+		byID[n.ID()] = n.Name
+	}
+	return ""
+}
+
+// Unshown lists what the files do not say about the size and the places of the user's cluster.
+//
+// Deprecated: use [Laid.Unknown], which has more, and the reasons.
 func (l *Laid) Unshown() (all []string) {
-	if l.Brokers == 0 {
-		all = append(all, "the number of brokers")
-	}
-	if l.Controllers == 0 {
-		all = append(all, "the number of controllers")
-	}
-	unknown := func(p configfile.Pool) bool { return p.Storage == 0 }
-	if slices.ContainsFunc(l.nodes, func(n configfile.Node) bool { return n.Pools == nil || slices.ContainsFunc(n.Pools, unknown) }) {
-		all = append(all, "whether disks persist")
-	}
-	if l.hidesRacks() {
-		all = append(all, "the rack of each node")
+	u := l.Unknown()
+	for _, gap := range [][2]string{
+		{"the number of brokers", u.Brokers}, {"the number of controllers", u.Controllers},
+		{"whether disks persist", u.Storage}, {"the rack of each node", u.BrokerRacks + u.ControllerRacks},
+	} {
+		if gap[1] != "" {
+			all = append(all, gap[0])
+		}
 	}
 	return all
 }
@@ -78,6 +125,9 @@ func (l *Laid) OfEachNode() []map[string]string {
 			case err == nil:
 				own[key] = text
 			}
+		}
+		if n.Broker() && strings.EqualFold(n.Settings[kafkaCleaner], "false") {
+			own[kafkaCleaner] = "false"
 		}
 		if !slices.ContainsFunc(all, func(other map[string]string) bool { return maps.Equal(own, other) }) {
 			all = append(all, own)

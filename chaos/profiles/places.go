@@ -9,11 +9,16 @@ import (
 
 const kafkaRack = "broker.rack"
 
-// Folders are those for data that the user's files name, as KEY=FOLDER, unless a container has a
+// KafkaDefault is where a value came from that nobody has set.
+const KafkaDefault = configfile.KafkaDefault
+
+// Folders are those for the data of the user's nodes, as KEY=FOLDER, unless a container has a
 // volume there.
 func (l *Laid) Folders() (settings []string) {
 	for _, n := range l.nodes {
-		settings = append(settings, n.Unmounted()...)
+		for _, f := range n.Unmounted() {
+			settings = append(settings, f.Key+"="+f.Path)
+		}
 	}
 	return settings
 }
@@ -22,12 +27,12 @@ func (l *Laid) Folders() (settings []string) {
 // unless the files show it whole.
 func (l *Laid) Racks() (brokers, controllers []string) {
 	const most = 1000 // nodes
-	if l.Brokers == 0 || l.Brokers > most {
+	if l.Brokers > most || l.whyUncountable() != "" {
 		return nil, nil
 	}
 	for _, n := range l.nodes {
 		rack := n.Settings[kafkaRack]
-		if rack == "" || strings.Contains(rack, "$") || n.Unresolved[kafkaRack] != nil {
+		if rack == "" || strings.ContainsAny(rack, "${") || n.Unresolved[kafkaRack] != nil {
 			continue
 		}
 		for _, p := range n.Pools {
@@ -49,10 +54,9 @@ func (l *Laid) Racks() (brokers, controllers []string) {
 	return brokers, controllers
 }
 
-// hidesRacks reports whether the cluster has racks, and the files do not say who is in which.
-func (l *Laid) hidesRacks() bool {
-	brokers, controllers := l.Racks()
-	return (brokers == nil || controllers == nil) && slices.ContainsFunc(l.nodes, func(n configfile.Node) bool {
+// hasRacks reports whether any node of the cluster has a rack.
+func (l *Laid) hasRacks() bool {
+	return slices.ContainsFunc(l.nodes, func(n configfile.Node) bool {
 		_, named := n.Settings[kafkaRack]
 		return named || slices.Contains(n.Parts, configfile.Racks)
 	})

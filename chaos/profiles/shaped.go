@@ -27,8 +27,11 @@ func (l *Laid) readShape() (err error) {
 		return nil
 	}
 	for _, n := range l.nodes {
-		if why := shape.Mistake(n); why != "" {
+		if why := cmp.Or(shape.Mistake(n), n.QuorumMistake()); why != "" {
 			return &yamlfile.Error{File: n.Name, Msg: "Kafka does not start with this file: " + why, Hint: "correct that setting"}
+		}
+		for _, d := range shape.Unset(n) {
+			l.differ(d)
 		}
 	}
 	l.plan, l.lacks = shape.Read(l.nodes)
@@ -52,11 +55,10 @@ func (l *Laid) ShapeText() string {
 // Layout is the user's number of brokers and of dedicated controllers. Unless the files show the
 // roles, known is false. A number that they do not show is three.
 func (l *Laid) Layout() (brokers, controllers int, known bool) {
-	const usual = 3
 	if l.plan.Layout == shape.Combined {
-		return cmp.Or(l.plan.Controllers, usual), 0, true
+		return cmp.Or(l.plan.Controllers, usualNodes), 0, true
 	}
-	return cmp.Or(l.plan.Brokers, usual), cmp.Or(l.plan.Controllers, usual), l.plan.Layout == shape.Dedicated
+	return cmp.Or(l.plan.Brokers, usualNodes), cmp.Or(l.plan.Controllers, usualNodes), l.plan.Layout == shape.Dedicated
 }
 
 // Site is where a user's cluster is rebuilt.

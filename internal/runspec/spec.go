@@ -63,6 +63,8 @@ type Within struct {
 
 	// What the user's files of settings show. The pod has only the settings that a run takes.
 	Unsafe   []history.UnsafeSetting
+	Rules    history.RuleOutcomes
+	Assumed  []string
 	NotTaken map[string][]string // keys, by the reason
 }
 

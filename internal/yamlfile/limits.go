@@ -125,6 +125,8 @@ func (f *file) charge(n ast.Node) bool {
 		return false
 	}
 	switch n := n.(type) {
+	case *ast.TagNode:
+		f.charge(n.Value)
 	case *ast.SequenceNode:
 		for _, item := range n.Values {
 			f.charge(item)

@@ -76,8 +76,26 @@ func (n Node) Fields() map[string]Node {
 	out := map[string]Node{}
 	if m, ok := n.n.(*ast.MappingNode); ok {
 		for _, field := range m.Values {
-			out[field.Key.GetToken().Value] = Node{field.Value}
+			name := field.Key.GetToken().Value
+			switch tag := mergeTag(field.Value); {
+			case tag == nil:
+				out[name] = Node{field.Value}
+			case tag.GetToken().Value != "!reset": // Compose removes such a field
+				out[name] = Node{tag.Value}
+			}
 		}
 	}
 	return out
+}
+
+// Replaced names the fields of a mapping that have Compose's tag !reset or !override.
+func (n Node) Replaced() (names []string) {
+	if m, ok := n.n.(*ast.MappingNode); ok {
+		for _, field := range m.Values {
+			if mergeTag(field.Value) != nil {
+				names = append(names, field.Key.GetToken().Value)
+			}
+		}
+	}
+	return names
 }

@@ -64,6 +64,15 @@ func (r *resolver) tagged(n *ast.TagNode) ast.Node {
 	return n
 }
 
+// mergeTag returns a value if it has one of the tags by which Compose drops an earlier file's.
+func mergeTag(n ast.Node) *ast.TagNode {
+	tag, is := n.(*ast.TagNode)
+	if is && slices.Contains([]string{"!reset", "!override"}, tag.GetToken().Value) {
+		return tag
+	}
+	return nil
+}
+
 // mapping resolves the values, and puts the fields of merge keys (<<) behind the mapping's own.
 func (r *resolver) mapping(m *ast.MappingNode) {
 	var own []*ast.MappingValueNode
@@ -72,14 +81,15 @@ func (r *resolver) mapping(m *ast.MappingNode) {
 		if key, ok := r.node(field.Key).(ast.MapKeyNode); ok {
 			field.Key = key
 		}
-		if tag, is := field.Value.(*ast.TagNode); is && r.untag && tag.GetToken().Value == "!reset" {
-			continue // Compose removes such a field
-		}
 		if key := field.Key.GetToken().Value; oddKey.MatchString(key) {
 			// Else a line that is indented with them would silently leave its mapping.
 			r.failAt(field.Key, "", "a key has an invisible character")
 		}
-		field.Value = r.node(field.Value)
+		if tag := mergeTag(field.Value); r.untag && tag != nil {
+			tag.Value = r.tagged(tag) // the tag stays, for Node.Replaced
+		} else {
+			field.Value = r.node(field.Value)
+		}
 		if _, merge := field.Key.(*ast.MergeKeyNode); !merge {
 			own = append(own, field)
 			continue

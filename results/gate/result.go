@@ -161,6 +161,10 @@ type Attempt struct {
 	Excused    []checkers.Excuse  `json:"excused,omitempty"`  // those that its verdict has used
 	Untested   []string           `json:"untested,omitempty"` // parts of the user's cluster that the run lacked
 
+	// Rules and Assumed are about the user's files of settings, as in the run's description.
+	Rules   history.RuleOutcomes `json:"rules,omitempty"`
+	Assumed []string             `json:"assumed,omitempty"`
+
 	run    *history.Run
 	report *checkers.Report
 	unsure []string // checkers with too many violations to accept them
@@ -202,6 +206,9 @@ func (p *Plan) assess(e *Entry, d Done, now time.Time) Attempt {
 	a := Attempt{Folder: d.Folder, Seed: d.Seed, Seconds: d.Took.Seconds(), run: d.Run, report: d.Report}
 	if d.Run != nil {
 		a.Run, a.Untested = d.Run.ID, untestedParts(d.Run)
+	}
+	if d.Run != nil && d.Run.Server != nil {
+		a.Rules, a.Assumed = d.Run.Server.Rules, d.Run.Server.Assumed
 	}
 	if d.Report == nil {
 		a.Outcome, a.Why = Harness, d.Trouble
@@ -420,6 +427,7 @@ func (r *Result) sum() {
 	if first := r.firstFailure(); first != "" {
 		r.Sentence += "; first: " + first
 	}
+	r.Sentence += r.Limits()
 }
 
 // counts says how many repetitions had each outcome, and how many of them prove less than it says.
@@ -499,5 +507,12 @@ func (r *Result) Short() (headline string, lines []narrate.Line) {
 	for _, c := range r.Comparisons {
 		lines = append(lines, narrate.Line{Label: "baseline", Text: c.Name + ": " + c.Why})
 	}
-	return r.counts(), lines
+	rules, assumed := r.judgedFiles()
+	for _, text := range rules.Gaps() {
+		lines = append(lines, narrate.Line{Label: "not judged", Text: text})
+	}
+	for _, text := range assumed {
+		lines = append(lines, narrate.Line{Label: "assumed", Text: text})
+	}
+	return r.counts() + notJudged(rules), lines
 }

@@ -17,7 +17,7 @@ const betweenSettings = "; "
 func unsafeWords(all []history.UnsafeSetting) string {
 	var each []string
 	for _, u := range all {
-		each = append(each, u.Brief()+": "+u.Fix)
+		each = append(each, u.Brief()+": "+u.Remedy())
 	}
 	return strings.Join(each, betweenSettings)
 }
@@ -59,7 +59,7 @@ func untestedParts(run *history.Run) (all []string) {
 		return nil
 	}
 	for _, d := range run.Server.Differences {
-		if d.Kind == history.SettingsLeftOut {
+		if d.Kind == history.SettingsLeftOut || d.Kind == history.SettingUnset {
 			all = append(all, d.Key)
 		}
 	}
@@ -75,4 +75,33 @@ func (r *Result) untestedParts() (all []string) {
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
+}
+
+// judgedFiles collects what the rules have made of the user's files in all runs, and what was
+// assumed about them.
+func (r *Result) judgedFiles() (rules history.RuleOutcomes, assumed []string) {
+	for _, x := range r.rows() {
+		if x.Attempt != nil {
+			rules, assumed = append(rules, x.Attempt.Rules...), append(assumed, x.Attempt.Assumed...)
+		}
+	}
+	slices.Sort(assumed)
+	return rules, slices.Compact(assumed)
+}
+
+// Limits is the end of Sentence: what was not judged in the user's files, and what was assumed.
+func (r *Result) Limits() string {
+	rules, assumed := r.judgedFiles()
+	text := notJudged(rules)
+	for _, one := range assumed {
+		text += "; assumed: " + one
+	}
+	return text
+}
+
+func notJudged(rules history.RuleOutcomes) string {
+	if rules.Missing() == nil {
+		return ""
+	}
+	return "; not judged: " + strings.Join(rules.Missing(), ", ")
 }

@@ -43,6 +43,10 @@ func (n Narrator) holds(s *Summary, r *checkers.Report, outage time.Duration) {
 	s.add(Caveat, "unlike Kafka", differences(r))
 	s.add(Caveat, "left out", leftOut(r))
 	s.add(Caveat, "settings", n.untestedSettings(r))
+	if server := n.Run.Server; server != nil {
+		s.add(Caveat, "not judged", strings.Join(server.Rules.Missing(), ", "))
+		s.add(Caveat, "assumed", strings.Join(server.Assumed, "; "))
+	}
 	if a := n.Run.Attached; a != nil {
 		s.add(Caveat, "cluster", prefixed("not as before: ", a.Differs))
 	}

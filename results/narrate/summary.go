@@ -163,7 +163,7 @@ func losesRecords(u history.UnsafeSetting) bool {
 	}
 	return !slices.Contains([]string{
 		"min-isr-topics", "none-to-spare", "two-replicas", "few-controllers", "few-brokers", "ephemeral-storage",
-		"temporary-folder", "cleaner-off", "rack-stops", "rack-quorum",
+		"temporary-folder", "cleaner-off", "rack-stops", "rack-quorum", "brokers-differ", "limits-differ", "unusable-class",
 	}, u.Kind)
 }
 

@@ -87,7 +87,7 @@ func TestAllNodesOfTheFilesAreJudged(t *testing.T) {
 		"two controllers":           {[]string{brokers + pool("ours", "controller", 2, "persistent-claim")}, "few-controllers", 0},
 		"one service":               {[]string{fmt.Sprintf(compose, "1@k:1")}, alone, 1},
 		"one host of three":         {[]string{fmt.Sprintf(compose, "1@a:1,2@b:1,3@c:1")}, "", 2},
-		"pods with volumes":         {[]string{fmt.Sprintf(set, "{spec: {}}")}, "", 1},
+		"pods with volumes":         {[]string{fmt.Sprintf(set, "{spec: {}}")}, "", 2},
 		"pods without":              {[]string{fmt.Sprintf(set, "")}, "ephemeral-storage", 1},
 	} {
 		s, said := withFiles(t, 0, c.files...)
@@ -95,7 +95,7 @@ func TestAllNodesOfTheFilesAreJudged(t *testing.T) {
 		for _, u := range s.called.Unsafe {
 			kinds = append(kinds, u.Kind)
 		}
-		if strings.Join(kinds, " ") != c.kinds || len(s.settings.Unshown()) != c.unshown || strings.Contains(said, "not judged") != (c.unshown > 0) {
+		if strings.Join(kinds, " ") != c.kinds || len(s.settings.Unshown()) != c.unshown || !strings.Contains(said, "not judged") {
 			t.Errorf("%s: %v\n%s", name, kinds, said)
 		}
 	}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"soak/chaos"
-	"soak/chaos/inspect"
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/kafkarelease"
@@ -116,12 +115,17 @@ func (s *Setup) judgeSettings(p *chaos.Profile) {
 	if !hasRules(p) {
 		return
 	}
-	l := s.settings
-	d := inspect.Deployment{Nodes: l.OfEachNode(), Brokers: l.Brokers, Controllers: l.Controllers, Ephemeral: l.Ephemeral, Folders: l.Folders()}
-	d.BrokerRacks, d.ControllerRacks = l.Racks()
-	s.called.Unsafe = d.Judge()
+	r := judgeFiles(s.settings, s.buildsOf(p))
+	s.called.Unsafe, s.called.Rules = r.Unsafe, r.Rules
 	if s.Within.Image != "" && !s.remote {
-		s.called.Unsafe = s.Within.Unsafe
+		s.called.Unsafe, s.called.Rules = s.Within.Unsafe, s.Within.Rules
+	}
+	for _, u := range s.called.Unsafe {
+		// The run goes without the class, and must not hold for a file that starts no node.
+		d := history.SettingDifference{Kind: history.SettingsLeftOut, Key: u.Setting, Detail: "it " + u.Harm, Decisive: true}
+		if u.Kind == unusableClass && !slices.Contains(s.settings.Differences, d) {
+			s.settings.Differences = append(s.settings.Differences, d)
+		}
 	}
 	s.called.Unexercised = s.unexercised()
 }

@@ -98,6 +98,10 @@ func (s *Setup) lay(p *chaos.Profile) error {
 		return err
 	}
 	s.judgeSettings(p)
+	s.called.Assumed, s.called.Origins = s.settings.Assumed(), s.settings.Origins()
+	if s.Within.Image != "" && !s.remote {
+		s.called.Assumed, s.called.Origins = s.Within.Assumed, nil
+	}
 	if err := s.fitLoad(); err != nil {
 		return err
 	}
@@ -118,8 +122,11 @@ func (s *Setup) lay(p *chaos.Profile) error {
 	for _, u := range s.called.Unsafe {
 		s.Logf("settings: unsafe: %s", u)
 	}
-	if unshown := s.settings.Unshown(); unshown != nil && hasRules(p) {
-		s.Logf("settings: not judged, as the files do not show it: %s", strings.Join(unshown, ", "))
+	if missing := s.called.Rules.Missing(); missing != nil {
+		s.Logf("settings: not judged, as the files do not show it: %s", strings.Join(missing, ", "))
+	}
+	for _, text := range s.called.Assumed {
+		s.Logf("settings: assumed: %s", text)
 	}
 	if risk := s.settings.Risk(); risk != "" {
 		s.Notes, s.called.Unclean = append(s.Notes, risk), []string{history.AllTopics}

@@ -29,7 +29,7 @@ func (s *Setup) PlaceRemote(ctx context.Context) (settings []byte, err error) {
 	if err := s.Place(ctx); err != nil {
 		return nil, err
 	}
-	s.Within.Unsafe = s.called.Unsafe
+	s.Within.Unsafe, s.Within.Rules, s.Within.Assumed = s.called.Unsafe, s.called.Rules, s.called.Assumed
 	return settings, nil
 }
 

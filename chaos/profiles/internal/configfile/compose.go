@@ -18,140 +18,135 @@ import (
 const flattenHint = "docker compose config > whole.yaml writes one file with everything"
 
 var (
-	brokerImage     = regexp.MustCompile(`(^|/)(kafka|kafka-native|cp-kafka|cp-server|cp-enterprise-kafka|confluent-local)([:@]|$)`)
-	mountedSettings = regexp.MustCompile(`(server|broker|controller|kafka)\.properties(:|$)|/mnt/shared/config|/kafka/config(/kraft)?/?(:|$)`)
-	override        = regexp.MustCompile(`--override[\s=]+["']?([\w.-]+)=["']?([^\s"';]*)`)
-	startsWith      = regexp.MustCompile(`kafka-server-start(?:\.sh)?\s+(?:-daemon\s+)?["']?(/[^\s"';]+)`)
-	defaultName     = regexp.MustCompile(`^((?:docker-)?compose)\.ya?ml$`)
-	changesSettings = regexp.MustCompile(`(?m)^[^#\n]*(KAFKA_|env_file|--override|extends:|include:)`)
+	brokerImage = regexp.MustCompile(`(^|/)(kafka|kafka-native|cp-kafka|cp-server|cp-enterprise-kafka|confluent-local)([:@]|$)`)
+	override    = regexp.MustCompile(`--override[\s=]+["']?([\w.-]+)=["']?([^\s"';]*)`)
 )
 
-// compose is a Compose file that is being read.
+// compose is a Compose project that is being read.
 type compose struct {
-	path   string
+	paths  []string // its files, of which a later one overrides an earlier one
+	path   string   // the file that is being read
+	folder string   // at which relative paths start
 	lookup lookupFunc
-	files  map[string]composeFile // by path: this one, and all that were opened with it
+	files  map[string]yamlfile.Node // by path: all Compose files so far
+	opened map[string]bool          // the absolute paths of the env files and mounted files
+	// ownVariables are given as with --env-file, so .env is not read.
+	ownVariables bool
 }
 
-// compose returns the services that are brokers or controllers.
-func (r Reader) compose(path string, file composeFile) ([]Node, error) {
-	c := compose{path, r.Lookup, map[string]composeFile{path: file}}
-	if other := c.overrideFile(); other != "" {
-		return nil, problem(path, flattenHint, "Compose lays %s over it, which has settings too", other)
-	}
-	nodes, err := c.project(map[string]bool{})
-	if nodes == nil && err == nil {
-		return nil, problem(path, "give the brokers' file of properties; or "+describeHint, "no service of this Compose file is a broker with KAFKA_* variables")
-	}
-	return nodes, err
-}
-
-// project returns the nodes of a file and of those that it includes, unless it was seen before.
-func (c compose) project(seen map[string]bool) ([]Node, error) {
-	if seen[filepath.Clean(c.path)] {
+// project returns the nodes of some files and of those that they include, unless they were seen.
+func (c compose) project(paths []string, seen map[string]bool) ([]Node, error) {
+	if seen[filepath.Clean(paths[0])] {
 		return nil, nil
 	}
-	seen[filepath.Clean(c.path)] = true
-	services := c.files[c.path].doc.At("services").Fields()
-	if len(services) > mostNodes {
+	seen[filepath.Clean(paths[0])] = true
+	c.paths, c.path, c.folder = paths, paths[0], filepath.Dir(paths[0])
+	if len(c.serviceNames(paths...)) > mostNodes {
 		return nil, problem(c.path, "", "it has more than %d services", mostNodes)
 	}
-	if info, err := os.Stat(c.beside(".env")); err == nil && !info.IsDir() {
+	if info, err := os.Stat(c.beside(".env")); err == nil && !info.IsDir() && !c.ownVariables {
 		defaults, err := c.envFile(".env", true, "")
 		if err != nil {
 			return nil, err
 		}
 		c.lookup = either(c.lookup, defaults.lookup)
 	}
-	nodes, err := c.included(seen)
+	included, err := c.included(seen)
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range slices.Sorted(maps.Keys(services)) {
-		n, is, err := c.service(name)
+	own, err := c.services()
+	if len(included)+len(own) > mostNodes {
+		return nil, problem(c.path, "", "it has more than %d services", mostNodes)
+	}
+	for _, n := range included {
+		d, _ := c.merged(n.Name) // services has met the same error
+		if len(d.vars())+len(d.command)+len(d.mounts) > 0 {
+			return nil, problem(c.path, flattenHint, "it changes the included service %s", n.Name)
+		}
+	}
+	return append(included, own...), err
+}
+
+func (c compose) serviceNames(paths ...string) []string {
+	all := map[string]yamlfile.Node{}
+	for _, path := range paths {
+		maps.Copy(all, c.files[path].At("services").Fields())
+	}
+	return slices.Sorted(maps.Keys(all))
+}
+
+// services returns those of the project that are brokers or controllers.
+func (c compose) services() (nodes []Node, err error) {
+	var definitions []definition
+	written := map[string]bool{} // the volumes of the other services
+	for _, name := range c.serviceNames(c.paths...) {
+		d, err := c.merged(name)
 		if err != nil {
 			return nil, err
 		}
-		if is {
-			nodes = append(nodes, n)
+		n := d.vars().node(name, d.image)
+		c.applyOverrides(n, d)
+		// The missing env file of an application is no obstacle, but that of a possible broker is.
+		if isNode(n, d.image, d.commandLine()) || d.unread != nil && strings.Contains(name+d.image, "kafka") {
+			nodes, definitions = append(nodes, n), append(definitions, d)
+			continue
+		}
+		for _, m := range d.mounts {
+			written[m.source] = m.source != ""
 		}
 	}
-	if len(nodes) > mostNodes {
-		return nil, problem(c.path, "", "it has more than %d services", mostNodes)
+	for i, d := range definitions {
+		if nodes[i], err = c.service(nodes[i].Name, d, written); err != nil {
+			return nil, err
+		}
 	}
 	return nodes, nil
 }
 
-// overrideFile names the file that Compose merges without being asked, if that may change settings.
-func (c compose) overrideFile() string {
-	m := defaultName.FindStringSubmatch(filepath.Base(c.path))
-	if m == nil {
-		return ""
+// service reads one that is a node of Kafka.
+func (c compose) service(name string, d definition, written map[string]bool) (Node, error) {
+	command := d.commandLine()
+	n, hasFile, err := c.withMounted(d.vars().node(name, d.image), d, written)
+	if err != nil {
+		return n, err
 	}
-	for _, name := range []string{m[1] + ".override.yml", m[1] + ".override.yaml"} {
-		if raw, err := properties.ReadFile(c.beside(name)); err == nil && changesSettings.MatchString(decode(raw)) {
-			return name
-		}
+	if key := safetySettingIn(override.ReplaceAllString(command, "")); key != "" {
+		return n, problem(c.path, "move it to environment; or "+describeHint, "the command of the service %s sets %s in a way that cannot be read", name, key)
 	}
-	return ""
+	c.applyOverrides(n, d)
+	n.useImageDefaults(d.image, command, hasFile)
+	if folderName.MatchString(command) { // it may move the data
+		n.defaultFolder = value{}
+	}
+	n.Pools = n.pool(interpolate(cmp.Or(d.replicas, "1"), c.lookup).text, n.placeData(d.mounts))
+	n.Sample = n.Settings[roles] == "" // only a quorum shows whether other hosts have more nodes
+	n.Scripted, n.runnable = command != "", d.runnable
+	if d.optional {
+		n.assume("the services that have profiles of Compose are started too")
+	}
+	return n, d.unread
 }
 
-// service reads one service, and reports whether it is a node of Kafka.
-func (c compose) service(name string) (Node, bool, error) {
-	d, err := c.definition(name, 0)
-	if err != nil {
-		return Node{}, false, err
-	}
-	image, vars, unread := d.image, d.ofFiles, d.unread
-	maps.Copy(vars, d.own)
-	n := vars.node(name, image)
-	command := strings.Join(slices.Concat(d.entrypoint, d.command), " ")
-	for _, m := range override.FindAllStringSubmatch(command, -1) {
+// applyOverrides gives a node the values of --override in its service's command.
+func (c compose) applyOverrides(n Node, d definition) {
+	for _, m := range override.FindAllStringSubmatch(d.commandLine(), -1) {
 		// The container's shell resolves what Compose leaves.
 		v := interpolate(m[2], c.lookup)
 		if v.err == nil {
-			v = interpolate(v.text, vars.lookup)
+			v = interpolate(v.text, d.vars().lookup)
 		}
-		n.Settings[m[1]], n.Unresolved[m[1]] = v.text, v.err
+		v.file = d.commandFile
+		n.set(m[1], v)
 	}
-	// The missing env file of an application is no obstacle, but that of a possible broker is.
-	if !isNode(n, image, command) && (unread == nil || !strings.Contains(name+image, "kafka")) {
-		return n, false, nil
-	}
-	if mountsSettings(d.mounts, command) {
-		return n, false, problem(c.path, "give that file; or "+describeHint, "the service %s takes settings from a mounted file", name)
-	}
-	if key := safetySettingIn(override.ReplaceAllString(command, "")); key != "" {
-		return n, false, problem(c.path, "move it to environment; or "+describeHint, "the command of the service %s sets %s in a way that cannot be read", name, key)
-	}
-	for _, mount := range d.mounts {
-		n.volumes = append(n.volumes, targetOf(mount))
-	}
-	if n.Settings[roles] != "" { // only a quorum shows whether other hosts have more nodes
-		n.Pools = n.pool(interpolate(cmp.Or(d.replicas, "1"), c.lookup).text, 0)
-	}
-	return n, true, unread
-}
-
-// mountsSettings reports whether a service has a mount where images look for settings, or over the
-// file that its command starts Kafka with.
-func mountsSettings(mounts []string, command string) bool {
-	started := startsWith.FindStringSubmatch(command)
-	return slices.ContainsFunc(mounts, func(mount string) bool {
-		target := targetOf(mount)
-		return mountedSettings.MatchString(mount) || started != nil && strings.HasPrefix(started[1]+"/", strings.TrimSuffix(target, "/")+"/")
-	})
 }
 
 // isNode tells brokers and controllers from user interfaces, clients and setup jobs, which also
 // have KAFKA_* variables or a broker's image.
 func isNode(n Node, image, command string) bool {
-	has := func(keys ...string) bool {
-		return slices.ContainsFunc(keys, func(key string) bool { _, is := n.Settings[key]; return is })
-	}
-	return has(roles, "listeners", "advertised.listeners", "advertised.host.name", "min.insync.replicas", "unclean.leader.election.enable") ||
+	return n.has(roles, "listeners", "advertised.listeners", "advertised.host.name", "min.insync.replicas", "unclean.leader.election.enable") ||
 		strings.Contains(command, "kafka-server-start") ||
-		command == "" && (brokerImage.MatchString(image) || has("node.id", "broker.id"))
+		command == "" && (brokerImage.MatchString(image) || n.has("node.id", "broker.id"))
 }
 
 // environment reads the map form and the list form. A name alone passes on this machine's variable.
@@ -180,7 +175,7 @@ func (c compose) environment(env yamlfile.Node) variables {
 			vars[name] = value{err: errors.New("in a list, Compose wants NAME=value")}
 		}
 	}
-	return vars
+	return vars.inFile(c.path)
 }
 
 // envFiles reads a service's env files. Later ones override earlier ones.
@@ -209,6 +204,7 @@ func (c compose) envFile(name string, required bool, format string) (variables, 
 	if err != nil && (required || !errors.Is(err, fs.ErrNotExist)) {
 		return nil, problem(c.path, flattenHint, "env_file: %v", err)
 	}
+	c.opened[absolute(c.beside(name))] = true
 	if format == "raw" { // neither quotes nor $ mean anything
 		vars := variables{}
 		for line := range strings.Lines(decode(raw)) {
@@ -216,7 +212,7 @@ func (c compose) envFile(name string, required bool, format string) (variables, 
 				vars[key] = value{text: text}
 			}
 		}
-		return vars, nil
+		return vars.inFile(c.beside(name)), nil
 	}
 	return parseEnv(c.beside(name), decode(raw), c.lookup)
 }
@@ -225,7 +221,7 @@ func (c compose) beside(name string) string {
 	if filepath.IsAbs(name) {
 		return name
 	}
-	return filepath.Join(filepath.Dir(c.path), name)
+	return filepath.Join(c.folder, name)
 }
 
 // texts returns a single value or the items of a list. Of items in the long syntax it returns a

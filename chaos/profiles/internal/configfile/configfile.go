@@ -1,6 +1,7 @@
 // Package configfile reads a broker's settings in the forms in which people keep them: properties,
-// KAFKA_* variables, Compose files, the output of kafka-configs, and Kubernetes resources. It only
-// translates. Package profiles decides which settings a run takes.
+// KAFKA_* variables, Compose files, the output of kafka-configs, and Kubernetes resources. It reads
+// all files together, into the nodes of one cluster.
+// Package profiles decides which settings a run takes.
 //
 //	nodes, err := configfile.Reader{Lookup: os.LookupEnv}.Read("compose.yaml")
 //
@@ -12,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -29,6 +31,10 @@ type Node struct {
 	Unresolved map[string]error
 	// From are the variables that were put into values. Their names can give away a secret.
 	From map[string][]string
+	// Origin names the file or the image that each of Settings came from.
+	Origin map[string]string
+	// Assumed says how the files were read where they leave room for doubt.
+	Assumed []string
 	// Others are KAFKA_* variables that are no settings, such as KAFKA_HEAP_OPTS.
 	Others []string
 	// Topics are the topic resources beside it that have safety settings of their own.
@@ -52,8 +58,16 @@ type Node struct {
 	Literal bool
 	// Shape is the comment that follows ShapePrefix in such a file.
 	Shape string
+	// A Sample may stand for more machines: nothing in its form says that all nodes are there.
+	Sample bool
+	// A Scripted node starts by a script or an operator, which may give it another id.
+	Scripted bool
 
-	volumes []string // where its container has lasting ones
+	volumes       []string          // where its container has lasting ones
+	defaultFolder value             // for data; empty if it is not known
+	outlines      map[string]string // of the Unresolved settings
+	emptied       []string          // settings whose variables are empty, which undoes an earlier file
+	runnable      bool              // its service has an image
 }
 
 // Parts of a cluster, as a verdict names them.
@@ -154,26 +168,17 @@ func Paths(list string) []string {
 
 // Read returns the nodes that a file describes, or several files with commas between them.
 func (r Reader) Read(list string) ([]Node, error) {
-	var all []Node
-	paths := Paths(list)
-	for _, path := range paths {
+	var files []inputFile
+	for _, path := range Paths(list) {
 		raw, err := properties.ReadFile(path)
 		if err != nil {
 			return nil, problem("", "--config FILE takes properties, KAFKA_* variables, a Compose file, or the output of kafka-configs", "reading the settings: %v", err)
 		}
-		nodes, err := r.parse(path, raw)
-		if err != nil {
-			return nil, err
+		if !slices.ContainsFunc(files, func(f inputFile) bool { return absolute(f.path) == absolute(path) }) {
+			files = append(files, inputFile{path: path, raw: raw})
 		}
-		if err := plausible(path, nodes); err != nil {
-			return nil, err
-		}
-		if nodes[0].DynamicOnly && len(paths) > 1 {
-			return nil, problem(path, describeHint, "it lists only dynamic settings, which cannot be combined with other files")
-		}
-		all = append(all, nodes...)
 	}
-	return all, nil
+	return r.combine(files)
 }
 
 var (
@@ -204,17 +209,17 @@ func safetySettingIn(text string) string {
 
 const onePerLine = "write one on each line, as min.insync.replicas=2; or " + describeHint
 
-// parse tells the forms apart by their content, as files are named in all ways.
-func (r Reader) parse(path string, raw []byte) ([]Node, error) {
-	text := decode(raw)
-	if ofRun(path) {
+// parse reads a file that is neither Compose's nor Kubernetes'. It tells the forms apart by their
+// content, as files are named in all ways.
+func (r Reader) parse(f inputFile) ([]Node, error) {
+	path, raw, text := f.path, f.raw, decode(f.raw)
+	switch {
+	case ofRun(path):
 		return parseProperties(path, raw, text)
-	}
-	switch ext := strings.ToLower(filepath.Ext(path)); {
 	case isDescribed(text):
 		return r.described(path, text)
-	case ext == ".yaml", ext == ".yml", ext == ".json", looksLikeYAML.MatchString(text):
-		return r.yaml(path, raw)
+	case f.isYAML():
+		return flatYAML(f)
 	}
 	named := settingLine.MatchString(text)
 	switch {
@@ -239,7 +244,10 @@ func parseProperties(path string, raw []byte, text string) ([]Node, error) {
 	if err != nil {
 		return nil, problem(path, "", "%v", err)
 	}
-	return []Node{{Name: path, Settings: all, Remarks: remarks(text, RemarkPrefix), Literal: true, Shape: strings.Join(remarks(text, ShapePrefix), "")}}, nil
+	n := nodeWith(path, path, all)
+	n.Remarks, n.Shape = remarks(text, RemarkPrefix), strings.Join(remarks(text, ShapePrefix), "")
+	n.Literal = true
+	return []Node{n}, nil
 }
 
 // decode returns the text of a file in any of the usual encodings, with Unix line ends.

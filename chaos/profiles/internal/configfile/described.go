@@ -56,6 +56,10 @@ func (r Reader) described(path, text string) ([]Node, error) {
 	if !slices.ContainsFunc(nodes, func(n Node) bool { return len(n.Settings) > 0 }) {
 		return nil, problem(path, describeHint, "this output of kafka-configs lists no settings")
 	}
+	for i, n := range nodes {
+		nodes[i] = nodeWith(n.Name, path, n.Settings)
+		nodes[i].Live, nodes[i].DynamicOnly = true, n.DynamicOnly
+	}
 	return nodes, nil
 }
 

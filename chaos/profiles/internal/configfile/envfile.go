@@ -52,7 +52,7 @@ func parseEnv(path, text string, lookup lookupFunc) (variables, error) {
 		}
 		text = rest
 	}
-	return vars, nil
+	return vars.inFile(path), nil
 }
 
 func unquote(written string, lookup lookupFunc) value {

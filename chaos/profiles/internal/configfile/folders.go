@@ -6,34 +6,64 @@ import (
 	"strings"
 )
 
-// Unmounted are the folders for data that the node's settings name, as KEY=FOLDER. It leaves out
-// those on a lasting volume of its container, and those whose place is not known.
-func (n Node) Unmounted() (settings []string) {
-	keys := []string{"log.dirs", "metadata.log.dir"}
-	if n.Settings[keys[0]] == "" {
+// Folder is one in which a node keeps data.
+type Folder struct {
+	Key, Path string
+	Origin    string // as Node.Origin
+}
+
+// Folders lists the node's folders for data, also a default one. If the files do not show where all
+// of them are, known is false.
+func (n Node) Folders() (folders []Folder, known bool) {
+	const metadata = "metadata.log.dir"
+	keys := []string{"log.dirs", metadata}
+	if n.Outline(keys[0]) == "" {
 		keys[0] = "log.dir"
 	}
+	known = true
+	// A dedicated controller has no data but the metadata log.
+	needsDefault := n.Outline(keys[0]) == "" && (n.Broker() || n.Outline(metadata) == "")
+	if needsDefault && n.defaultFolder.text == "" {
+		known = false
+	} else if needsDefault {
+		folders = append(folders, Folder{Key: "log.dirs", Path: n.defaultFolder.text, Origin: n.defaultFolder.file})
+	}
 	for _, key := range keys {
-		for dir := range strings.SplitSeq(n.Settings[key], ",") {
-			dir = strings.TrimSpace(dir)
-			known := path.IsAbs(dir) && !strings.Contains(dir, "$") && n.Unresolved[key] == nil
-			if known && !slices.ContainsFunc(n.volumes, func(target string) bool { return mayHold(target, dir) }) {
-				settings = append(settings, key+"="+dir)
+		for dir := range strings.SplitSeq(n.Outline(key), ",") {
+			switch dir = strings.TrimSpace(dir); {
+			case isReference(dir):
+				known = false
+			case dir != "":
+				folders = append(folders, Folder{Key: key, Path: dir, Origin: n.Origin[key]})
 			}
 		}
 	}
-	return settings
+	return folders, known
 }
 
-// mayHold reports whether a folder may be on the volume that is mounted at target.
-func mayHold(target, dir string) bool {
-	return strings.Contains(target, "$") || strings.HasPrefix(path.Clean(dir)+"/", strings.TrimSuffix(target, "/")+"/")
+// isReference reports whether a variable or a template has yet to fill in a part of a text.
+func isReference(text string) bool { return strings.ContainsAny(text, "${") }
+
+// Unmounted are the Folders that are known to be on no lasting volume of the node's container.
+func (n Node) Unmounted() []Folder {
+	folders, _ := n.Folders()
+	return slices.DeleteFunc(folders, func(f Folder) bool { return !path.IsAbs(f.Path) || f.isOn(n.volumes) })
 }
 
-// targetOf a mount of Compose, which may be SOURCE:TARGET:MODE.
-func targetOf(mount string) string {
-	if i := strings.LastIndex(mount, ":/"); i >= 0 {
-		mount, _, _ = strings.Cut(mount[i+1:], ":")
-	}
-	return mount
+// persists reports whether all of the node's data is known to be on lasting volumes.
+func (n Node) persists() bool {
+	folders, known := n.Folders()
+	return known && !slices.ContainsFunc(folders, func(f Folder) bool { return !f.isOn(n.volumes) })
+}
+
+// isOn reports whether the folder may be on one of the volumes that are mounted at these targets.
+func (f Folder) isOn(targets []string) bool {
+	return slices.ContainsFunc(targets, func(target string) bool {
+		return strings.Contains(target, "$") || isBelow(f.Path, target)
+	})
+}
+
+// isBelow reports whether a path is a folder itself, or lies in it.
+func isBelow(name, folder string) bool {
+	return strings.HasPrefix(path.Clean(name)+"/", strings.TrimSuffix(folder, "/")+"/")
 }

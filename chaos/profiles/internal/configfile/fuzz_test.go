@@ -23,10 +23,10 @@ func FuzzParse(f *testing.F) {
 	}
 	path := filepath.Join(f.TempDir(), "settings")
 	f.Fuzz(func(t *testing.T, text string) {
-		if strings.Contains(text, "file") || strings.Contains(text, "include") {
+		if strings.Contains(text, "file") || strings.Contains(text, "include") || strings.Contains(text, "volumes") {
 			return // it would open any file of this machine
 		}
-		_, err := Reader{Kind: "Kafka", At: "spec", Lookup: nothingSet}.parse(path, []byte(text))
+		_, err := Reader{Kind: "Kafka", At: "spec", Lookup: nothingSet}.combine([]inputFile{{path: path, raw: []byte(text)}})
 		if _, is := errors.AsType[*yamlfile.Error](err); err != nil && !is {
 			t.Errorf("%T: %v", err, err)
 		}

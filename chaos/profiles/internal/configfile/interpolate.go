@@ -1,6 +1,7 @@
 package configfile
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
@@ -9,6 +10,9 @@ import (
 
 // longestValue bounds variables that are made of each other, and so double with each line.
 const longestValue = 16 << 10
+
+// unknownPart stands for a variable that has no value here.
+const unknownPart = "${}"
 
 var (
 	bareReference   = regexp.MustCompile(`^\$[A-Za-z_]\w*`)
@@ -21,14 +25,18 @@ var (
 func interpolate(text string, lookup lookupFunc) value {
 	var out strings.Builder
 	var from []string
+	var missing error
 	for out.Len()+len(text) <= longestValue {
 		at := strings.IndexByte(text, '$')
+		if at < 0 && missing != nil {
+			return value{err: missing, outline: out.String() + text}
+		}
 		if at < 0 {
 			return value{text: out.String() + text, from: from}
 		}
 		v, length := reference(text[at:], lookup)
 		if v.err != nil {
-			return v
+			missing, v.text = cmp.Or(missing, v.err), unknownPart
 		}
 		out.WriteString(text[:at] + v.text)
 		text, from = text[at+length:], append(from, v.from...)

@@ -12,16 +12,17 @@ import (
 )
 
 // kubernetes reads the operator's resource, or else the brokers' pods, or else ConfigMaps.
-func (r Reader) kubernetes(path string, byKind map[string][]yamlfile.Node) ([]Node, error) {
+func (r Reader) kubernetes(m manifest) ([]Node, error) {
+	path, byKind := m.path, m.byKind
 	if found := byKind[r.Kind]; found != nil {
-		return r.resource(path, found, byKind["KafkaTopic"], byKind["KafkaNodePool"])
+		return r.resource(m.fileOf[found[0]], found, byKind["KafkaTopic"], byKind["KafkaNodePool"])
 	}
-	if nodes, err := brokerPods(path, byKind); nodes != nil || err != nil {
+	if nodes, err := m.brokerPods(); nodes != nil || err != nil {
 		return nodes, err
 	}
 	// A pod's variables and start scripts may override any ConfigMap.
 	if byKind["StatefulSet"] == nil && byKind["Deployment"] == nil && byKind["Pod"] == nil {
-		if nodes, err := configMaps(path, byKind["ConfigMap"]); nodes != nil || err != nil {
+		if nodes, err := m.configMaps(); nodes != nil || err != nil {
 			return nodes, err
 		}
 	}
@@ -54,7 +55,10 @@ func (r Reader) resource(path string, found, topics, pools []yamlfile.Node) ([]N
 	case len(all) == 0:
 		return nil, problem(path, hint, "%s has no settings at %s", names[0], r.At)
 	}
-	return []Node{{Name: names[0], Settings: all, Topics: withOwnSafety(topics), Pools: strimziPools(found[0], pools), Parts: strimziParts(found[0]), Operated: strimziSettings(found[0], pools)}}, nil
+	n := nodeWith(names[0], path, all)
+	n.Topics, n.Pools = withOwnSafety(topics), strimziPools(found[0], pools)
+	n.Parts, n.Operated = strimziParts(found[0]), strimziSettings(found[0], pools)
+	return []Node{n}, nil
 }
 
 // strimziParts always has encryption and logins: Strimzi's nodes use mutual TLS among themselves.
@@ -116,16 +120,17 @@ func withOwnSafety(topics []yamlfile.Node) (names []string) {
 }
 
 // configMaps reads the files of properties that ConfigMaps hold, or the entries of the only one.
-func configMaps(path string, all []yamlfile.Node) ([]Node, error) {
+func (m manifest) configMaps() ([]Node, error) {
+	path, all, fileOf := m.path, m.byKind["ConfigMap"], m.fileOf
 	if len(all) > mostNodes {
 		return nil, problem(path, "leave those of the brokers", "it has more than %d ConfigMaps", mostNodes)
 	}
 	var files, entries []Node
-	for _, m := range all {
-		data, before := m.At("data").Fields(), len(files)
+	for _, configMap := range all {
+		data, before := configMap.At("data").Fields(), len(files)
 		for _, file := range slices.Sorted(maps.Keys(data)) {
-			name := resourceName(m) + "/" + file
-			if !settingsFile.MatchString(file) {
+			name := resourceName(configMap) + "/" + file
+			if !isSettingsFile(file, data[file].Text()) {
 				if key := safetySettingIn(data[file].Text()); key != "" {
 					return nil, problem(path, "give the brokers' file of properties; or "+describeHint, "%s sets %s, and only a pod says whether brokers read it", name, key)
 				}
@@ -135,15 +140,23 @@ func configMaps(path string, all []yamlfile.Node) ([]Node, error) {
 			if err != nil {
 				return nil, problem(path, "", "%s: %v", name, err)
 			}
-			files = append(files, Node{Name: name, Settings: settings})
+			files = append(files, nodeWith(name, fileOf[configMap], settings))
 		}
-		if n, is := flat(resourceName(m), m.At("data")); is && len(files) == before {
+		if n, is := flat(resourceName(configMap), fileOf[configMap], configMap.At("data")); is && len(files) == before {
 			entries = append(entries, n)
 		}
 	}
 	nodes := append(entries, files...)
-	if len(entries) > 0 && len(nodes) > 1 {
-		return nil, problem(path, "leave one of them; or "+describeHint, "the ConfigMaps %s and %s both hold settings, and only a pod says how they combine", nodes[0].Name, nodes[1].Name)
+	for i, entry := range entries {
+		for _, other := range nodes[i+1:] {
+			if !entry.isOtherThan(other) {
+				return nil, problem(path, "leave one of them; or "+describeHint, "the ConfigMaps %s and %s both hold settings, and only a pod says how they combine", entry.Name, other.Name)
+			}
+		}
 	}
-	return nodes, nil
+	nodes, err := layer(nodes, nil)
+	for i := range nodes {
+		nodes[i].assume("no pod adds to the settings of the ConfigMaps")
+	}
+	return standAlone(nodes), err
 }

@@ -1,6 +1,7 @@
 package configfile
 
 import (
+	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -24,6 +25,9 @@ type value struct {
 	text string
 	err  error
 	from []string // the variables that were put into it
+	file string   // in which it stands
+
+	outline string // with err: the text, with unknownPart for each variable that is missing
 }
 
 // variables are a container's environment.
@@ -60,7 +64,7 @@ func (v variables) prefix(image string) string {
 
 // node translates the variables as an image does. image is "" if it is not known.
 func (v variables) node(name, image string) Node {
-	n := Node{Name: name, Settings: map[string]string{}, Unresolved: map[string]error{}, From: map[string][]string{}}
+	n := newNode(name)
 	prefix := v.prefix(image)
 	for _, variable := range slices.Sorted(maps.Keys(v)) {
 		rest, ours := strings.CutPrefix(variable, plainPrefix)
@@ -69,18 +73,29 @@ func (v variables) node(name, image string) Node {
 		_, plain := v[plainPrefix+rest]
 		aliased := plain && prefix == bitnamiPrefix && bitnamiAlias.MatchString(rest)
 		switch err := v[variable].err; {
-		case !ours, key == "", text == "" && err == nil, aliased && variable == prefix+rest:
+		case !ours, key == "", aliased && variable == prefix+rest:
+		case text == "" && err == nil:
+			n.emptied = append(n.emptied, key)
 		case noSetting.MatchString(variable):
 			n.Others = append(n.Others, variable)
 		case variable != prefix+rest && !aliased:
 			n.Strays = append(n.Strays, Stray{Variable: variable, Right: prefix + rest, Key: key, Value: text})
-		case err != nil:
-			n.Settings[key], n.Unresolved[key] = "", err
 		default:
-			n.Settings[key], n.From[key] = text, v[variable].from
+			trimmed := v[variable]
+			trimmed.text = text
+			n.set(key, trimmed)
 		}
 	}
 	return n
+}
+
+// inFile notes the file of those variables that have none yet.
+func (v variables) inFile(path string) variables {
+	for name, found := range v {
+		found.file = cmp.Or(found.file, path)
+		v[name] = found
+	}
+	return v
 }
 
 // lookup finds a variable that has a value.

@@ -1,49 +1,67 @@
 package configfile
 
 import (
+	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"soak/internal/yamlfile"
 )
 
-// yaml reads the forms that are YAML or JSON.
-func (r Reader) yaml(path string, raw []byte) ([]Node, error) {
-	docs, err := yamlfile.Documents(path, raw)
-	if err != nil {
-		if template.Match(raw) {
-			return nil, problem(path, "give the output of helm template; or "+describeHint, "this is a template, not yet YAML")
-		}
-		return nil, err
+// isYAML reports whether a file is YAML or JSON.
+func (f inputFile) isYAML() bool {
+	text := decode(f.raw)
+	named := slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(f.path)))
+	return (named || looksLikeYAML.MatchString(text)) && !ofRun(f.path) && !isDescribed(text)
+}
+
+// parseYAML fills in the documents of a file, if it is YAML.
+func (f *inputFile) parseYAML() (err error) {
+	if !f.isYAML() {
+		return nil
 	}
-	byKind := map[string][]yamlfile.Node{}
-	for _, d := range docs {
-		for _, resource := range append(d.At("items").Items(), d) { // kubectl prints several as a list
-			if kind := resource.At("kind").Text(); kind != "" && kind != "List" {
-				byKind[kind] = append(byKind[kind], resource)
-			}
-		}
+	f.docs, err = yamlfile.Documents(f.path, f.raw)
+	if err != nil && template.Match(f.raw) {
+		return problem(f.path, "give the output of helm template; or "+describeHint, "this is a template, not yet YAML")
 	}
+	return err
+}
+
+func (f inputFile) isCompose() bool {
+	return len(f.docs) == 1 && (f.docs[0].Has("services") || f.docs[0].Has("include"))
+}
+
+// flatYAML reads a file that is one mapping of settings.
+func flatYAML(f inputFile) ([]Node, error) {
 	switch {
-	case len(docs) == 0:
+	case len(f.docs) == 0:
 		return nil, nil
-	case len(byKind) > 0:
-		return r.kubernetes(path, byKind)
-	case len(docs) > 1:
-		return nil, problem(path, "leave one of them; of a Compose file, "+flattenHint, "it holds %d documents, and none is a Kubernetes resource", len(docs))
-	case docs[0].Has("services"), docs[0].Has("include"):
-		return r.compose(path, composeFile{docs[0], mergeTag.MatchString(decode(raw))})
+	case len(f.docs) > 1:
+		return nil, problem(f.path, "leave one of them; of a Compose file, "+flattenHint, "it holds %d documents, and none is a Kubernetes resource", len(f.docs))
 	}
-	if n, is := flat(path, docs[0]); is {
+	if n, is := flat(f.path, f.path, f.docs[0]); is {
 		return []Node{n}, nil
 	}
-	return nil, problem(path, "copy the brokers' settings into a file of properties, as min.insync.replicas=2; or "+describeHint, "this looks like %s, which --config does not read", formOf(docs[0]))
+	return nil, problem(f.path, "copy the brokers' settings into a file of properties, as min.insync.replicas=2; or "+describeHint, "this looks like %s, which --config does not read", formOf(f.docs[0]))
 }
 
 var (
 	template     = regexp.MustCompile(`\{\{-?\s*(\.Values|if |include )`)
 	settingsFile = regexp.MustCompile(`^(server|broker|controller|kafka)[\w-]*\.(properties|config)$`)
+	plainFile    = regexp.MustCompile(`^[\w.-]+\.(properties|config|conf|cfg)$`)
+	nodeSetting  = regexp.MustCompile(`(?m)^[ \t]*(process\.roles|controller\.quorum\.voters|log\.dirs|broker\.id)[ \t]*[=:]`)
 )
+
+// isNodeFile reports whether a file's content is the settings of a node.
+func isNodeFile(name, text string) bool {
+	return plainFile.MatchString(name) && nodeSetting.MatchString(text)
+}
+
+// isSettingsFile also goes by the name alone.
+func isSettingsFile(name, text string) bool {
+	return settingsFile.MatchString(name) || isNodeFile(name, text)
+}
 
 // formOf names a form that is not read, because what it makes of its fields depends on a chart or a
 // tool.
@@ -60,18 +78,18 @@ func formOf(doc yamlfile.Node) string {
 }
 
 // flat reads a mapping of settings, or of KAFKA_* variables.
-func flat(name string, mapping yamlfile.Node) (Node, bool) {
+func flat(name, file string, mapping yamlfile.Node) (Node, bool) {
 	all, odd := mapping.Texts()
 	vars, named := variables{}, false
 	for key, text := range all {
 		if strings.Contains(text, "\n") && buried.MatchString(text) {
 			return Node{}, false // a file within the file
 		}
-		vars[key], named = value{text: text}, named || settingName.MatchString(key) && !strings.Contains(text, "\n")
+		vars[key], named = value{text: text, file: file}, named || settingName.MatchString(key) && !strings.Contains(text, "\n")
 	}
 	n := vars.node(name, "")
 	if named {
-		n = Node{Name: name, Settings: all}
+		n = nodeWith(name, file, all)
 	}
 	return n, odd == "" && len(n.Settings) > 0
 }

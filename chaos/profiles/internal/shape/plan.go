@@ -18,6 +18,7 @@ import (
 	"strings"
 
 	"soak/chaos/profiles/internal/configfile"
+	"soak/history"
 )
 
 // Layout says where the controllers run. The zero value is unknown.
@@ -111,13 +112,42 @@ func layoutOf(broker configfile.Node) Layout {
 	return ""
 }
 
-// settingsOf has a reference instead of each value that is not known.
+// settingsOf has a reference instead of each value that is not known. It leaves such a setting out
+// if the listeners can be rebuilt without it.
 func settingsOf(n configfile.Node) settings {
 	all := maps.Clone(n.Settings)
-	for key := range n.Unresolved {
-		all[key] = "${}"
+	for key := range n.Settings {
+		if n.Unresolved[key] != nil {
+			all[key] = n.Outline(key)
+		}
+	}
+	for key := range n.Settings {
+		_, rest := split(key)
+		if !asWritten(key) || !unknown(all[key]) || slices.Contains(essential, key) {
+			continue
+		}
+		delete(all, key)
+		if rest == keyRules || rest == keyClientAuth { // without them, nodes have other principals
+			all[keySuperUsers] = "${}"
+		}
 	}
 	maps.Copy(all, n.Operated)
+	return all
+}
+
+// Unset names the settings of a node's shape whose values are not in the files.
+func Unset(n configfile.Node) (all []history.SettingDifference) {
+	for _, key := range slices.Sorted(maps.Keys(n.Settings)) {
+		hidesNames := key == keyListeners && settingsOf(n).listeners() == nil
+		if !unknown(n.Outline(key)) || !asWritten(key) && !hidesNames {
+			continue
+		}
+		why := "it has a reference"
+		if err := n.Unresolved[key]; err != nil {
+			why = err.Error()
+		}
+		all = append(all, history.SettingDifference{Kind: history.SettingUnset, Key: key, Detail: why})
+	}
 	return all
 }
 

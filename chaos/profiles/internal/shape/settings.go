@@ -63,6 +63,9 @@ var harmless = []string{
 	"ssl.secure.random.implementation", "ssl.allow.dn.changes", "ssl.allow.san.changes", "sasl.server.max.receive.size", "connections.max.reauth.ms",
 }
 
+// essential are those of them without which a run would have other listeners or principals.
+var essential = []string{keyProtocols, keyControllerNames, keyPeerName, keyPeerProtocol, keySuperUsers}
+
 var (
 	prefixed     = regexp.MustCompile(`^(listener\.name\.[\w-]+\.(?:(?:plain|scram-sha-256|scram-sha-512)\.)?)?(.*)`)
 	listenerName = regexp.MustCompile(`^([\w-]+)://`)

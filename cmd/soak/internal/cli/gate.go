@@ -436,7 +436,9 @@ func attemptWords(j gate.Job) string {
 // printResult tells a person what came of the gate.
 func (g *gateTask) printResult(r *gate.Result) error {
 	if g.quiet {
-		return g.printText("%s  %s", strings.ToUpper(r.Outcome), show.Cut(r.Sentence, 400))
+		// What the verdict leaves out stands last, and must not be cut off.
+		limits := r.Limits()
+		return g.printText("%s  %s%s", strings.ToUpper(r.Outcome), show.Cut(strings.TrimSuffix(r.Sentence, limits), 400), limits)
 	}
 	rows := [][]string{{"SCENARIO", "DRIVER", "REPETITION", "OUTCOME", "WHY"}}
 	labelOf := r.Labels()

@@ -28,10 +28,16 @@ const inspectWithin = time.Minute
 
 func inspectCommand(e *env) *cobra.Command {
 	b := bootstrapFlags{partial: true} // what is broken has to be found, too
-	moves := ""
+	var moves, config string
 	c := e.command("inspect --bootstrap HOST:PORT [FLAGS]", "find out where a Kafka cluster can lose records or stop taking writes",
 		"Find out where a Kafka cluster can lose acknowledged records, or stop taking writes. Nothing in the cluster is changed.\n"+
 			"Exit codes: 0 nothing to fix, 1 something to fix, 2 wrong usage, or the cluster cannot be reached.", 0, 0, func(fs *pflag.FlagSet) (int, error) {
+			if config != "" {
+				if fs.NFlag() > 2 || fs.NFlag() == 2 && !fs.Changed("json") {
+					return 0, usage("--config inspects files, and the other flags are for a running cluster", "leave out --config, or all others but --json")
+				}
+				return e.inspectFiles(config)
+			}
 			if err := cmp.Or(checkProtocol(b.release), b.check(fs)); err != nil {
 				return 0, err
 			}
@@ -43,8 +49,10 @@ func inspectCommand(e *env) *cobra.Command {
 	c.Example = "examples:\n" +
 		"  soak inspect --bootstrap kafka-1:9092            one broker's address is enough\n" +
 		"  soak inspect --command-config client.properties  with TLS or SASL; the file has the address\n" +
-		"  soak inspect --kubernetes staging/shop           a StatefulSet or Strimzi cluster"
+		"  soak inspect --kubernetes staging/shop           a StatefulSet or Strimzi cluster\n" +
+		"  soak inspect --config compose.yaml               a cluster's files, before it runs"
 	b.add(c.Flags(), "inspect", "inspect")
+	configFlag(c.Flags(), &config, "inspect the cluster that these files of settings describe; may be repeated")
 	protocolFlag(c.Flags(), &b.release)
 	e.jsonFlag(c, "print one JSON object; its lists of names are not shortened")
 	c.Flags().StringVar(&moves, "reassignment", "", "write a plan for kafka-reassign-partitions.sh that gives each partition three replicas")
@@ -153,16 +161,17 @@ func (e *env) printInspection(r *inspect.Report) error {
 		}
 	}
 	e.printDomains(r.Domains)
-	if len(r.Gaps) > 0 {
-		e.print("\n%s\n", st.Bold("not judged"))
-	}
+	var gaps []string
+	ofRules := r.Rules.Gaps()
 	for _, g := range r.Gaps {
 		text := g.What + ": " + g.Why
+		ofRules = slices.DeleteFunc(ofRules, func(same string) bool { return same == text })
 		if g.Needs != "" {
 			text += ". It needs " + g.Needs
 		}
-		e.printText("  %s", text)
+		gaps = append(gaps, text)
 	}
+	e.printSection("not judged", append(gaps, ofRules...))
 	if r.ACLWarning != "" {
 		e.print("\n")
 		e.printText("%s", r.ACLWarning)

@@ -2,6 +2,7 @@ package show
 
 import (
 	"fmt"
+	"slices"
 
 	"soak/history"
 	"soak/results"
@@ -21,7 +22,7 @@ func safetyLines(s Style, server *history.Server) []string {
 		u.Keys = []string{listed(u.Keys)}
 		idle = append(idle, u.String())
 	}
-	return append(s.labelled("unsafe", unsafe...), s.labelled("unexercised", idle...)...)
+	return slices.Concat(s.labelled("unsafe", unsafe...), s.labelled("unexercised", idle...), s.labelled("not judged", server.Rules.Gaps()...))
 }
 
 // settingsLines say where the run did not test the user's settings.

@@ -1,0 +1,49 @@
+package inspect
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+)
+
+func TestARuleWithoutItsInputIsNotSafe(t *testing.T) {
+	for want, change := range map[string]func(*fake){
+		"":                                       func(*fake) {},
+		"disk-failed temporary-folder disk-full": func(f *fake) { f.unknown[kmsg.DescribeLogDirs] = true },
+		"disk-full":                              func(f *fake) { f.dirs = []kmsg.DescribeLogDirsResponseDir{{Dir: "/data", TotalBytes: -1}} },
+		"throttled":                              func(f *fake) { f.unknown[kmsg.ListPartitionReassignments] = true },
+		"no-controller controller-away rack-quorum few-controllers": func(f *fake) {
+			f.refused[kmsg.DescribeQuorum] = kerr.ClusterAuthorizationFailed
+		},
+	} {
+		f := healthy()
+		change(f)
+		r := f.look(t)
+		var open []string
+		for _, rule := range r.Rules {
+			if rule.Outcome == history.RuleNotJudged && rule.Reason != "" {
+				open = append(open, rule.Kind)
+			}
+		}
+		admitted := strings.Contains(r.Verdict(), "what could be judged")
+		if strings.Join(open, " ") != want || len(r.Rules) != len(checks()) || admitted != (want != "") {
+			t.Errorf("%q are not judged, want %q; %s", open, want, r.Verdict())
+		}
+	}
+}
+
+func TestInputsNameOnlyRulesThatExist(t *testing.T) {
+	rules := Deployment{}.Rules(nil)
+	for _, in := range append(Deployment{}.inputs(), (&looker{asker: healthy()}).inputs()...) {
+		for kind := range strings.FieldsSeq(in.kinds) {
+			if !slices.ContainsFunc(rules, func(r history.RuleOutcome) bool { return r.Kind == kind }) {
+				t.Errorf("%s: there is no rule %s", in.name, kind)
+			}
+		}
+	}
+}

@@ -1,0 +1,140 @@
+package profiles
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"soak/chaos/profiles/internal/configfile"
+	"soak/history"
+)
+
+// This file shows other packages the cluster that the user's files describe. It has no secrets.
+
+// FileNode is a node of the user's cluster, or several that are alike.
+type FileNode struct {
+	Name    string `json:"name"`
+	ID      string `json:"id,omitempty"`
+	Roles   string `json:"roles,omitempty"`
+	Broker  bool   `json:"broker"`
+	Count   int    `json:"count,omitempty"` // 0: the files do not show it
+	Rack    string `json:"rack,omitempty"`
+	Storage string `json:"storage,omitempty"` // "persistent" or "ephemeral"; "": not shown
+	// Settings are those that rules go by or a run takes, and the folders for data.
+	Settings map[string]FileValue `json:"settings"`
+}
+
+// FileValue is a setting's value, and the file or the image that it came from.
+type FileValue struct {
+	Value string `json:"value"`
+	From  string `json:"from"`
+}
+
+// Nodes describes the user's cluster as it is written.
+func (l *Laid) Nodes() (all []FileNode) {
+	for _, n := range l.nodes {
+		node := FileNode{
+			Name:     n.Name,
+			ID:       n.ID(),
+			Roles:    n.Settings[kafkaRoles],
+			Broker:   n.Broker(),
+			Rack:     n.Outline(kafkaRack),
+			Settings: map[string]FileValue{},
+		}
+		var storage []configfile.Storage
+		for _, p := range n.Pools {
+			node.Count, storage = node.Count+p.Size, append(storage, p.Storage)
+		}
+		if slices.Contains(storage, configfile.Ephemeral) {
+			node.Storage = "ephemeral"
+		} else if storage != nil && !slices.Contains(storage, 0) {
+			node.Storage = "persistent"
+		}
+		for key, text := range n.Settings {
+			_, taken := l.Taken[key]
+			ofRetention := strings.HasPrefix(key, "log.retention.") || key == "log.cleanup.policy"
+			if taken || ofRetention && n.Unresolved[key] == nil {
+				node.Settings[key] = FileValue{Value: l.hidden(key, text), From: n.Origin[key]}
+			}
+		}
+		folders, _ := n.Folders()
+		for _, f := range folders {
+			paths := strings.TrimPrefix(node.Settings[f.Key].Value+","+f.Path, ",")
+			node.Settings[f.Key] = FileValue{Value: paths, From: f.Origin}
+		}
+		all = append(all, node)
+	}
+	return all
+}
+
+// Origins names the file or the image that each of Taken came from. It is for before On.
+func (l *Laid) Origins() map[string]string {
+	all := map[string]string{}
+	for _, n := range l.Nodes() {
+		for key, v := range n.Settings {
+			if text, taken := l.Taken[key]; taken && text == v.Value {
+				all[key] = cmp.Or(all[key], v.From)
+			}
+		}
+	}
+	return all
+}
+
+// Assumed says how the files were read where they leave room for doubt.
+func (l *Laid) Assumed() (all []string) {
+	for _, n := range l.nodes {
+		all = append(all, n.Assumed...)
+		if n.Sample && l.Brokers > 0 {
+			all = append(all, "the files show all brokers of the cluster")
+		}
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// Unknown says why the files do not show something about the user's cluster; "" if they do.
+type Unknown struct {
+	Brokers, Controllers         string // how many
+	BrokerRacks, ControllerRacks string
+	Folders, Storage             string
+	Settings, ControllerSettings string
+	Values                       []string // the settings that were left out, for a missing variable
+}
+
+// Unknown lists what rules cannot go by.
+func (l *Laid) Unknown() Unknown {
+	u := l.uncounted
+	brokers, controllers := l.Racks()
+	if l.hasRacks() && brokers == nil {
+		u.BrokerRacks = "the files do not show each broker's, so a run has racks of its own"
+	}
+	if l.hasRacks() && controllers == nil {
+		u.ControllerRacks = "the files do not show each controller's"
+	}
+	for _, n := range l.nodes {
+		if _, known := n.Folders(); !known && n.Operated == nil {
+			u.Folders = cmp.Or(u.Folders, n.Name+" does not show log.dirs")
+		}
+		unknown := func(p configfile.Pool) bool { return p.Storage == 0 }
+		if n.Pools == nil || slices.ContainsFunc(n.Pools, unknown) {
+			u.Storage = cmp.Or(u.Storage, "the files show no volume for the data of "+n.Name)
+		}
+		if n.Secrets != nil {
+			u.Settings = "the Secret " + n.Secrets[0] + " may hold more"
+		}
+	}
+	unset := map[string]bool{}
+	for _, d := range l.Differences {
+		switch d.Kind {
+		case history.SettingsDynamicOnly:
+			u.Settings = "the file lists only the dynamic ones"
+		case history.SettingOfController:
+			u.ControllerSettings = "their file was not given"
+		case history.SettingUnset:
+			unset[d.Key] = true
+		}
+	}
+	u.Values = slices.Sorted(maps.Keys(unset))
+	return u
+}

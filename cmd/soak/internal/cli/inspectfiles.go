@@ -1,0 +1,56 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"soak/cmd/soak/internal/show"
+	"soak/run/launch"
+)
+
+// inspectFiles prints the cluster that files of settings describe, and what the rules make of it.
+func (e *env) inspectFiles(config string) (int, error) {
+	r, err := launch.InspectFiles(config)
+	if err != nil {
+		return 0, err
+	}
+	code, verdict := exitHolds, "nothing to fix in what could be judged"
+	if len(r.Unsafe) > 0 {
+		code, verdict = exitViolated, show.Plural(int64(len(r.Unsafe)), "thing")+" to fix"
+	}
+	if e.json {
+		return code, e.printJSON(r)
+	}
+	rows := [][]string{{"NODE", "COUNT", "ID", "ROLES", "RACK", "DATA"}}
+	for _, n := range r.Nodes {
+		count := "-"
+		if n.Count > 0 {
+			count = fmt.Sprint(n.Count)
+		}
+		folders := cmp.Or(n.Settings["log.dirs"].Value, n.Settings["log.dir"].Value, n.Settings["metadata.log.dir"].Value)
+		data := strings.TrimSpace(folders + " " + n.Storage)
+		rows = append(rows, []string{n.Name, count, cmp.Or(n.ID, "-"), cmp.Or(n.Roles, "-"), cmp.Or(n.Rack, "-"), cmp.Or(data, "-")})
+	}
+	e.table(rows)
+	var unsafe []string
+	for _, u := range r.Unsafe {
+		unsafe = append(unsafe, u.Brief()+": "+u.Remedy())
+	}
+	e.printSection("unsafe", unsafe)
+	e.printSection("not judged", r.Rules.Gaps())
+	e.printSection("assumed", r.Assumed)
+	e.printSection("in a run", r.Differences.Lines())
+	e.print("\n")
+	return code, e.printText("%s", verdict)
+}
+
+// printSection prints lines under a title, if there are any.
+func (e *env) printSection(title string, lines []string) {
+	if len(lines) > 0 {
+		e.print("\n%s\n", e.style().Bold(title))
+	}
+	for _, line := range lines {
+		e.printText("  %s", line)
+	}
+}

@@ -1,0 +1,162 @@
+package launch
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+
+	"soak/chaos"
+	"soak/chaos/inspect"
+	"soak/chaos/profiles"
+	"soak/history"
+	"soak/internal/kafkarelease"
+)
+
+// This file applies the rules of `soak inspect` to the cluster that the user's files describe.
+
+// FileReport is what the rules make of the user's files.
+type FileReport struct {
+	Nodes   []profiles.FileNode     `json:"nodes"`
+	Unsafe  []history.UnsafeSetting `json:"unsafe,omitempty"`
+	Rules   history.RuleOutcomes    `json:"rules"`
+	Assumed []string                `json:"assumed,omitempty"`
+	// Differences are what a run would not test as it is written.
+	Differences history.SettingDifferences `json:"differences,omitempty"`
+}
+
+// InspectFiles judges the files of --config without starting anything.
+func InspectFiles(config string) (*FileReport, error) {
+	p, err := profiles.Read(kafkarelease.Profile, nil)
+	if err != nil {
+		return nil, err
+	}
+	l, err := profiles.Lay(p, config, os.LookupEnv)
+	if err != nil {
+		return nil, err
+	}
+	return judgeFiles(l, []kafkaBuild{{}}), nil
+}
+
+// judgeFiles takes the builds of Kafka that will start with the files.
+func judgeFiles(l *profiles.Laid, builds []kafkaBuild) *FileReport {
+	r := &FileReport{Nodes: l.Nodes(), Assumed: l.Assumed(), Differences: l.Differences}
+	d := inspect.Deployment{
+		Nodes:       l.OfEachNode(),
+		Brokers:     l.Brokers,
+		Controllers: l.Controllers,
+		Ephemeral:   l.Ephemeral,
+		Folders:     l.Folders(),
+		Unknown:     inspect.Unknown(l.Unknown()),
+	}
+	d.BrokerRacks, d.ControllerRacks = l.Racks()
+	for _, n := range r.Nodes {
+		own := map[string]string{}
+		for key, v := range n.Settings {
+			own[key] = v.Value
+		}
+		if n.Broker {
+			d.BrokerSettings = append(d.BrokerSettings, own)
+		}
+	}
+	r.Unsafe = d.Judge()
+	for i := range r.Unsafe {
+		r.addOrigin(&r.Unsafe[i])
+	}
+	for _, named := range l.KafkaClasses() {
+		for _, build := range builds {
+			u, whyUnknown := build.judge(named)
+			if whyUnknown != "" {
+				d.UnknownClasses = whyUnknown
+			}
+			if u.Kind != "" && !slices.ContainsFunc(r.Unsafe, func(old history.UnsafeSetting) bool { return old.Setting == u.Setting }) {
+				r.Unsafe = append(r.Unsafe, u)
+			}
+		}
+	}
+	r.Rules = d.Rules(r.Unsafe)
+	return r
+}
+
+// addOrigin names the first file or image that has an unsafe value.
+func (r *FileReport) addOrigin(u *history.UnsafeSetting) {
+	key, value, _ := strings.Cut(u.Setting, "=")
+	for _, n := range r.Nodes {
+		own, has := n.Settings[key]
+		if !has || !slices.Contains(strings.Split(strings.ToLower(own.Value), ","), strings.ToLower(value)) {
+			continue
+		}
+		if own.From == profiles.KafkaDefault {
+			u.Default = true
+		} else if !u.Default {
+			u.From = own.From
+		}
+		return
+	}
+}
+
+// kafkaBuild is a Kafka that will start with the user's files.
+type kafkaBuild struct {
+	release  string                  // "" if it is not known
+	hasClass func(class string) bool // nil unless its jars are on this machine
+}
+
+// buildsOf lists the Kafka of a run, and that of its upgrade.
+func (s *Setup) buildsOf(p *chaos.Profile) (builds []kafkaBuild) {
+	for image := s.Image; p != nil; p = p.Next {
+		if builds != nil {
+			image = p.Image
+		}
+		build := kafkaBuild{release: s.releaseOf(*p, image)}
+		if s.Driver == "process" && !s.remote && p.HasClass("kafka.Kafka") {
+			build.hasClass = p.HasClass
+		}
+		builds = append(builds, build)
+	}
+	return builds
+}
+
+const unusableClass = "unusable-class"
+
+var (
+	// needsZooKeeper are Kafka's classes that keep their state there.
+	needsZooKeeper = regexp.MustCompile(`^kafka\.security\.(authorizer\.AclAuthorizer|auth\.SimpleAclAuthorizer)$`)
+	// goneIn4 are known without the jars: Kafka 4 has none of them.
+	goneIn4 = regexp.MustCompile(`^kafka\.security\.auth|\.oauthbearer\.secured\.|\.auth\.DefaultPrincipalBuilder$`)
+	// inEveryRelease need no jars either. LocalTieredStorage is of Kafka's tests, and Soak fetches it.
+	inEveryRelease = regexp.MustCompile(`^org\.apache\.kafka\.(metadata\.authorizer\.StandardAuthorizer|server\.log\.remote\.storage\.LocalTieredStorage|` +
+		`common\.(replica\.RackAwareReplicaSelector|metrics\.JmxReporter|security\.(authenticator\.DefaultKafkaPrincipalBuilder|` +
+		`plain\.PlainLoginModule|scram\.ScramLoginModule|oauthbearer\.OAuthBearerLoginModule)))$`)
+)
+
+// judge returns a finding if the build cannot start with a class, or says why that is not known.
+func (b kafkaBuild) judge(named profiles.NamedClass) (u history.UnsafeSetting, whyUnknown string) {
+	u = history.UnsafeSetting{
+		Kind:    unusableClass,
+		Setting: named.Key + "=" + named.Class,
+		Harm:    "keeps " + strings.TrimSpace("Kafka "+b.release) + " from starting, which has no such class",
+		Fix:     "name a class of this release",
+		From:    named.Origin,
+	}
+	if needsZooKeeper.MatchString(named.Class) {
+		u.Fix = "use org.apache.kafka.metadata.authorizer.StandardAuthorizer"
+	}
+	isKafka4 := b.release != "" && !kafkarelease.Before(b.release, 4, 0)
+	switch {
+	case inEveryRelease.MatchString(named.Class):
+	case named.ZooKeeper:
+		whyUnknown = "the files are for ZooKeeper mode, and a run has KRaft"
+	case named.KRaft && needsZooKeeper.MatchString(named.Class):
+		u.Harm = "keeps a KRaft node from starting"
+		return u, ""
+	case b.hasClass != nil:
+		if !b.hasClass(named.Class) {
+			return u, ""
+		}
+	case isKafka4 && goneIn4.MatchString(named.Class):
+		return u, ""
+	default:
+		whyUnknown = "no jars are here to look for " + named.Class + "; soak gate finds it in those of --set home=DIR"
+	}
+	return history.UnsafeSetting{}, whyUnknown
+}

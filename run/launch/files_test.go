@@ -1,0 +1,113 @@
+package launch
+
+import (
+	"archive/zip"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/tools/txtar"
+
+	"soak/chaos/profiles"
+	"soak/history"
+)
+
+// describeFiles prints all that Soak makes of some files.
+func describeFiles(config string) string {
+	r, err := InspectFiles(config)
+	if err != nil {
+		return "error: " + err.Error()
+	}
+	lines := append(r.Differences.Lines(), fmt.Sprint("nodes: ", len(r.Nodes)))
+	for _, rule := range r.Rules {
+		lines = append(lines, fmt.Sprintf("%s %s: %s", rule.Outcome, rule.Kind, rule.Reason))
+	}
+	for _, text := range r.Assumed {
+		lines = append(lines, "assumed: "+text)
+	}
+	for _, n := range r.Nodes {
+		for key, v := range n.Settings {
+			lines = append(lines, key+"="+v.Value+" from "+v.From)
+		}
+	}
+	p, _ := profiles.Read("kafka", nil) // both have just worked
+	l, _ := profiles.Lay(p, config, os.LookupEnv)
+	_, listeners, _ := strings.Cut(l.ShapeText(), `"listeners":"`)
+	return " " + strings.Join(append(lines, "shape: "+listeners), "\n ")
+}
+
+func TestFilesAreReadTogether(t *testing.T) {
+	archive, err := txtar.ParseFile("testdata/files.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(t.TempDir())
+	for _, f := range archive.Files {
+		configs, isTest := strings.CutPrefix(f.Name, "want ")
+		if !isTest {
+			if err := os.WriteFile(f.Name, f.Data, 0o600); err != nil {
+				t.Fatal(err)
+			}
+			continue
+		}
+		for config := range strings.FieldsSeq(configs) {
+			got := " " + describeFiles(config)
+			for line := range strings.Lines(string(f.Data)) {
+				part, forbidden := strings.CutPrefix(strings.TrimSpace(line), "! ")
+				if strings.Contains(got, " "+part) == forbidden {
+					t.Errorf("%s: want %s in:\n%s", config, line, got)
+				}
+			}
+		}
+	}
+}
+
+// homeWith is a Kafka whose only jar has these classes.
+func homeWith(t *testing.T, classes ...string) string {
+	t.Helper()
+	var jar strings.Builder
+	w := zip.NewWriter(&jar)
+	for _, class := range classes {
+		if _, err := w.Create(strings.ReplaceAll(class, ".", "/") + ".class"); err != nil {
+			t.Fatal(err)
+		}
+	}
+	libs := filepath.Join(t.TempDir(), "libs")
+	for _, err := range []error{w.Close(), os.Mkdir(libs, 0o700), os.WriteFile(filepath.Join(libs, "kafka.jar"), []byte(jar.String()), 0o600)} {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	return filepath.Dir(libs)
+}
+
+func TestAClassThatTheReleaseLacksIsUnsafeInAnySetting(t *testing.T) {
+	home := homeWith(t, "kafka.Kafka", "kafka.metrics.KafkaCSVMetricsReporter")
+	for line, want := range map[string]string{
+		"kafka.metrics.reporters=kafka.metrics.KafkaCSVMetricsReporter":                          history.RuleSafe,
+		"kafka.metrics.reporters=com.example.Own, kafka.metrics.Gone":                            history.RuleUnsafe,
+		"authorizer.class.name=kafka.security.authorizer.AclAuthorizer":                          history.RuleUnsafe,
+		"authorizer.class.name=com.example.Authorizer":                                           history.RuleSafe,
+		"listener.name.a.plain.sasl.jaas.config=org.apache.kafka.common.GoneModule required;":    history.RuleUnsafe,
+		"listener.name.a.plain.sasl.server.callback.handler.class=org.apache.kafka.gone.Handler": history.RuleUnsafe,
+		"ssl.key.password=kafka.my.Secret":                                                       history.RuleSafe,
+		"zookeeper.connect=z:1\nauthorizer.class.name=kafka.security.authorizer.AclAuthorizer":   history.RuleNotJudged,
+	} {
+		file := filepath.Join(t.TempDir(), "server.properties")
+		if err := os.WriteFile(file, []byte(line), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		s, err := placeOnProcesses(t, Request{Profile: "kafka", Set: map[string]string{"home": home}, Config: file}, Named("takeover"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		rule := s.called.Rules[slices.IndexFunc(s.called.Rules, func(r history.RuleOutcome) bool { return r.Kind == unusableClass })]
+		cannotHold := slices.ContainsFunc(s.called.Differences, func(d history.SettingDifference) bool { return d.Decisive })
+		if rule.Outcome != want || cannotHold != (want == history.RuleUnsafe) {
+			t.Errorf("%s: %+v, decisive %v; want %s", line, rule, cannotHold, want)
+		}
+	}
+}
