@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"soak/broker/core"
+	"soak/internal/concurrent"
 )
 
 // maxPeerBytes is how much from peers may wait for the core, in bytes; beyond it their connections are not read. (Clients are
@@ -39,7 +40,7 @@ func (b *inbox) put(e entry) {
 	b.mu.Lock()
 	b.entries = append(b.entries, e)
 	b.mu.Unlock()
-	b.signal()
+	concurrent.Wake(b.wake)
 }
 
 // putPeer waits for room. It reports false once the inbox is closed.
@@ -55,15 +56,8 @@ func (b *inbox) putPeer(m *core.PeerMessage, size int) bool {
 	b.peerBytes += size
 	b.entries = append(b.entries, entry{in: core.PeerInput{Msg: m}})
 	b.mu.Unlock()
-	b.signal()
+	concurrent.Wake(b.wake)
 	return true
-}
-
-func (b *inbox) signal() {
-	select {
-	case b.wake <- struct{}{}:
-	default:
-	}
 }
 
 // take returns everything that waits. The slice given is reused for what comes next.

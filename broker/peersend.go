@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"soak/broker/wire"
+	"soak/internal/concurrent"
+	"soak/internal/ctxtime"
 )
 
 const (
@@ -138,10 +140,7 @@ func (s *sender) put(frame []byte) {
 		s.dropped.Add(1)
 		return
 	}
-	select {
-	case s.wake <- struct{}{}:
-	default:
-	}
+	concurrent.Wake(s.wake)
 }
 
 func (s *sender) take() net.Buffers {
@@ -172,10 +171,7 @@ func (s *sender) run(ctx context.Context) {
 			s.log.Info("peer not connected", "address", s.addr, "error", msg)
 			said = msg
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(backoff):
-		}
+		_ = ctxtime.Sleep(ctx, backoff) // the loop looks at ctx
 		backoff = min(2*backoff, maxBackoff)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"soak/chaos/scenario"
+	"soak/internal/concurrent"
 	"soak/internal/series"
 	"soak/internal/shard"
 )
@@ -49,7 +50,7 @@ func Run(o Options) (*Tally, error) {
 		resumed: uint64(m.tally.Seeds),
 	}
 	err = errors.Join(series.Local(plan, series.Limits{Jobs: o.Workers}, o.simulate), m.Close())
-	return m.tally, manifest.End(err, closed(o.Stop))
+	return m.tally, manifest.End(err, concurrent.IsClosed(o.Stop))
 }
 
 func (o *Options) seedRange() series.SeedRange {
@@ -82,7 +83,7 @@ type seedPlan struct {
 // Next takes a seed that is not done, if there is one and time for it.
 func (p *seedPlan) Next() (seed uint64, due bool, err error) {
 	timeOver := p.o.Time > 0 && p.o.Now().Sub(p.began) >= p.o.Time
-	if timeOver || closed(p.o.Stop) {
+	if timeOver || concurrent.IsClosed(p.o.Stop) {
 		return 0, false, nil
 	}
 	seed, due = p.o.seedRange().Next(p.lowest, p.merger.Has)
@@ -102,16 +103,6 @@ func (p *seedPlan) Record(_ uint64, a *Answer, _ series.Crowd) error {
 		p.o.Progress(p.merger.tally, p.done, p.resumed, p.o.Now().Sub(p.began))
 	}
 	return nil
-}
-
-// closed reports whether somebody asked to stop.
-func closed(stop <-chan struct{}) bool {
-	select {
-	case <-stop:
-		return true
-	default:
-		return false
-	}
 }
 
 // doneSet is the seeds that a journal holds. They are dense but for the last few, so that it stays small.

@@ -7,6 +7,7 @@ import (
 
 	"soak/broker/bugs"
 	"soak/chaos/scenario"
+	"soak/internal/concurrent"
 	"soak/internal/series"
 	"soak/run"
 )
@@ -222,7 +223,7 @@ func (d *detector) Next() (next detectionRun, due bool, err error) {
 	if seedsBegun == d.o.Seeds {
 		return next, false, nil
 	}
-	d.stopped = closed(d.o.Stop)
+	d.stopped = concurrent.IsClosed(d.o.Stop)
 	if d.stopped {
 		return next, false, nil
 	}
@@ -245,7 +246,7 @@ func (d *detector) run(r detectionRun) (*BugRun, error) {
 		}
 	}
 	a, err := d.o.Doer.Do(j)
-	if err != nil && closed(d.o.Stop) {
+	if err != nil && concurrent.IsClosed(d.o.Stop) {
 		return nil, nil
 	}
 	if err != nil {

@@ -12,6 +12,7 @@ import (
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/concurrent"
 	"soak/internal/series"
 )
 
@@ -138,7 +139,7 @@ func RunSelftest(o SelftestOptions) (*Selftest, error) {
 		t.out.Found[i].Bug = b
 	}
 	err := series.Local(t, series.Limits{Jobs: o.Width}, t.run)
-	t.out.Stopped = closed(o.Stop)
+	t.out.Stopped = concurrent.IsClosed(o.Stop)
 	slices.SortFunc(t.out.Clean, func(a, b Answer) int { return cmp.Compare(a.Seed, b.Seed) })
 	return &t.out, err
 }
@@ -159,7 +160,7 @@ type selftestResult struct {
 
 // Next takes the next number, until all have begun or a stop is asked for.
 func (t *selftest) Next() (number int, due bool, err error) {
-	if t.begun >= len(t.o.Bugs)+t.o.Clean || closed(t.o.Stop) {
+	if t.begun >= len(t.o.Bugs)+t.o.Clean || concurrent.IsClosed(t.o.Stop) {
 		return 0, false, nil
 	}
 	t.begun++
@@ -195,7 +196,7 @@ func (t *selftest) Record(number int, r selftestResult, _ series.Crowd) error {
 func (t *selftest) searchFor(bug bugs.Entry) (*Found, error) {
 	f := &Found{Bug: bug}
 	began := t.o.Now()
-	for !f.Right && f.Tries < t.o.Tries && !closed(t.o.Stop) {
+	for !f.Right && f.Tries < t.o.Tries && !concurrent.IsClosed(t.o.Stop) {
 		j, what := selftestJob(f.Tries, []string{f.Bug.Name})
 		a, err := t.o.Doer.Do(j)
 		if err != nil {

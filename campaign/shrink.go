@@ -11,6 +11,7 @@ import (
 	"soak/campaign/internal/excerpt"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/concurrent"
 	"soak/results/words"
 )
 
@@ -95,7 +96,7 @@ type shrinker struct {
 }
 
 // over reports whether the search is to end.
-func (s *shrinker) over() bool { return closed(s.o.Stop) || !s.o.Now().Before(s.until) }
+func (s *shrinker) over() bool { return concurrent.IsClosed(s.o.Stop) || !s.o.Now().Before(s.until) }
 
 // first takes the first change after which the plan still fails with the class. The result does not
 // depend on how many are tried at a time.

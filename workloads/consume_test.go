@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/concurrent"
 	"soak/workloads/gen"
 	"soak/workloads/protocol"
 )
@@ -187,7 +188,7 @@ func (f *fakeCluster) readAlong(t *testing.T, readers int) *along {
 			a.mu.Lock()
 			a.ops = append(a.ops, op)
 			a.mu.Unlock()
-			poke(a.given)
+			concurrent.Wake(a.given)
 		})
 	}()
 	return a

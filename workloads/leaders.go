@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/concurrent"
 	"soak/internal/ctxtime"
 	"soak/internal/kafka/request"
 	"soak/internal/operror"
@@ -75,7 +76,7 @@ func (l *leaders) want(topic string) {
 	defer l.mu.Unlock()
 	if !slices.Contains(l.topics, topic) {
 		l.topics = append(l.topics, topic)
-		poke(l.wanted)
+		concurrent.Wake(l.wanted)
 	}
 }
 
@@ -112,7 +113,7 @@ func (l *leaders) distrust(at history.TopicPartition, node int32) {
 	if l.known[at].node == node {
 		delete(l.known, at)
 	}
-	poke(l.wanted)
+	concurrent.Wake(l.wanted)
 }
 
 // follow asks for the metadata of all topics: when it is too old, and sooner where a leader is
@@ -173,12 +174,4 @@ func (l *leaders) refresh(ctx context.Context, node int32) (lacking bool, err er
 	close(l.changed)
 	l.changed = make(chan struct{})
 	return lacking, nil
-}
-
-// poke leaves a token, if there is none.
-func poke(ch chan struct{}) {
-	select {
-	case ch <- struct{}{}:
-	default:
-	}
 }

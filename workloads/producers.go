@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
-	"soak/internal/spare"
+	"soak/internal/concurrent"
 	"soak/workloads/gen"
 	"soak/workloads/protocol"
 )
@@ -31,8 +31,8 @@ type producers struct {
 	turns      map[turnKey]*sequencer
 	leaving    sync.WaitGroup // clients that finish what they have under way
 
-	attempts attempts         // of franz-go's
-	senders  spare.Goroutines // of the lanes
+	attempts attempts              // of franz-go's
+	senders  concurrent.Goroutines // of the lanes
 
 	// The kinds of producer share no connections, so the waits of one excuse nothing of another.
 	plainWaits, pipelinedWaits throttles

@@ -12,11 +12,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/concurrent"
 	"soak/internal/ctxtime"
 	"soak/workloads/connect"
 )
 
-// sweep removes what one run has made. It touches only names with that run's prefix.
+// sweep removes what one run has made. It touches only names with that run's prefix. It works on
+// all groups and transactions at once: an interrupted run has two seconds.
 type sweep struct {
 	client               *kgo.Client
 	names                naming
@@ -84,7 +86,7 @@ func untilGone(ctx context.Context, round func(context.Context) error) error {
 // abortOpen returns nil once no transaction is listed as open.
 func (s sweep) abortOpen(ctx context.Context) error {
 	all, unlisted := s.names.listOpen(ctx, s.client)
-	return errors.Join(unlisted, each(all[s.run], func(t kmsg.ListTransactionsResponseTransactionState) error {
+	return errors.Join(unlisted, concurrent.Each(all[s.run], func(t kmsg.ListTransactionsResponseTransactionState) error {
 		if t.TransactionState == ongoing {
 			if err := fence(ctx, s.client, t.TransactionalID); err != nil {
 				return err
@@ -96,21 +98,10 @@ func (s sweep) abortOpen(ctx context.Context) error {
 
 func (s sweep) removeGroups(ctx context.Context) error {
 	all, unlisted := s.names.listGroups(ctx, s.client)
-	return errors.Join(unlisted, each(all[s.run], func(g kmsg.ListGroupsResponseGroup) error {
+	return errors.Join(unlisted, concurrent.Each(all[s.run], func(g kmsg.ListGroupsResponseGroup) error {
 		if strings.EqualFold(g.GroupType, "share") {
 			return removeShareGroup(ctx, s.client, g.Group)
 		}
 		return removeGroup(ctx, s.client, g.Group)
 	}))
-}
-
-// each works on all items at once: an interrupted run has two seconds.
-func each[T any](items []T, do func(T) error) error {
-	errs := make([]error, len(items))
-	var all sync.WaitGroup
-	for i, item := range items {
-		all.Go(func() { errs[i] = do(item) })
-	}
-	all.Wait()
-	return errors.Join(errs...)
 }

@@ -9,7 +9,6 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -22,6 +21,7 @@ import (
 	"soak/chaos/faults"
 	"soak/chaos/owner"
 	"soak/chaos/ports"
+	"soak/internal/concurrent"
 )
 
 // Labels of all that the driver makes.
@@ -445,20 +445,14 @@ func (c *cluster) stopAll(ctx context.Context, nodes []*node) error {
 	if deadline, ok := ctx.Deadline(); ok {
 		patience = min(patience, time.Until(deadline)/3) // logs and removal need the rest
 	}
-	errs := make([]error, len(nodes))
-	var all sync.WaitGroup
-	for i, n := range nodes {
-		all.Go(func() {
-			l, up := n.running()
-			if !up {
-				return
-			}
-			l.asked.Store(true)
-			errs[i] = c.stop(ctx, n, l, patience)
-		})
-	}
-	all.Wait()
-	return errors.Join(slices.DeleteFunc(errs, func(err error) bool { return err == nil })...)
+	return concurrent.Each(nodes, func(n *node) error {
+		l, up := n.running()
+		if !up {
+			return nil
+		}
+		l.asked.Store(true)
+		return c.stop(ctx, n, l, patience)
+	})
 }
 
 func (c *cluster) stop(ctx context.Context, n *node, l *life, patience time.Duration) error {

@@ -25,6 +25,7 @@ import (
 	"soak/chaos/guard"
 	"soak/chaos/ports"
 	"soak/history"
+	"soak/internal/concurrent"
 	"soak/internal/ctxtime"
 )
 
@@ -380,10 +381,7 @@ func (c *cluster) startContainer(ctx context.Context, n *node) (*life, error) {
 
 // wakeFollower has the node's log read at once. It does not block.
 func (n *node) wakeFollower() {
-	select {
-	case n.wake <- struct{}{}:
-	default:
-	}
+	concurrent.Wake(n.wake)
 }
 
 // await waits for the container's end and says so. Where the engine does not answer it asks again.

@@ -18,6 +18,7 @@ import (
 	"soak/chaos/faults"
 	"soak/chaos/ping"
 	"soak/history"
+	"soak/internal/concurrent"
 	"soak/internal/ctxtime"
 )
 
@@ -58,7 +59,7 @@ func (c *cluster) partition(ctx context.Context, f *linkFault, targets []*node) 
 	f.cuts = cuts // before anything is set: what has been started is found from here
 	f.state.Unlock()
 
-	err = each(cuts, func(k *cut) error { return c.begin(ctx, k) })
+	err = concurrent.Each(cuts, func(k *cut) error { return c.begin(ctx, k) })
 	if err != nil {
 		return nil, err
 	}
@@ -70,9 +71,9 @@ func (c *cluster) partition(ctx context.Context, f *linkFault, targets []*node) 
 		{"before", sidecar.Pass, sidecar.Passing},
 		{"during", sidecar.Drop, sidecar.Dropping},
 	} {
-		err := each(cuts, func(k *cut) error { return k.order(step.order) })
+		err := concurrent.Each(cuts, func(k *cut) error { return k.order(step.order) })
 		if err == nil {
-			err = each(cuts, func(k *cut) error { return c.counted(ctx, k, step.state) })
+			err = concurrent.Each(cuts, func(k *cut) error { return c.counted(ctx, k, step.state) })
 		}
 		for _, k := range cuts {
 			evidence = append(evidence, k.evidence(step.phase)...)
@@ -91,7 +92,7 @@ func (c *cluster) open(ctx context.Context, f *linkFault) (evidence []history.Ev
 	f.ending = true
 	f.state.Unlock()
 	var mu sync.Mutex
-	err = each(cuts, func(k *cut) error {
+	err = concurrent.Each(cuts, func(k *cut) error {
 		k.work.Lock()
 		defer k.work.Unlock()
 		k.over = true
@@ -125,7 +126,7 @@ func (c *cluster) open(ctx context.Context, f *linkFault) (evidence []history.Ev
 func (f *linkFault) pass() error {
 	f.state.Lock()
 	defer f.state.Unlock()
-	return each(f.cuts, func(k *cut) error {
+	return concurrent.Each(f.cuts, func(k *cut) error {
 		if !k.begun() {
 			return nil
 		}
@@ -140,17 +141,6 @@ func (f *linkFault) abandon() {
 	for _, k := range f.cuts {
 		k.letGo()
 	}
-}
-
-// each does something to all cuts side by side.
-func each(cuts []*cut, do func(*cut) error) error {
-	errs := make([]error, len(cuts))
-	var all sync.WaitGroup
-	for i, k := range cuts {
-		all.Go(func() { errs[i] = do(k) })
-	}
-	all.Wait()
-	return errors.Join(errs...)
 }
 
 // counted waits until the sidecar is in a state and has counted packets in it on every link that can be expected to

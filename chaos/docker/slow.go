@@ -14,6 +14,7 @@ import (
 	"soak/chaos/faults"
 	"soak/chaos/ping"
 	"soak/history"
+	"soak/internal/concurrent"
 	"soak/internal/ctxtime"
 )
 
@@ -56,7 +57,7 @@ func (c *cluster) disturb(ctx context.Context, f *linkFault, targets []*node) (e
 	f.state.Lock()
 	f.cuts = cuts // before anything is set: what has been started is found from here
 	f.state.Unlock()
-	err = each(cuts, func(k *cut) error {
+	err = concurrent.Each(cuts, func(k *cut) error {
 		if _, up := k.node.running(); !up {
 			return nil // it is slowed down when it is back
 		}
@@ -76,7 +77,7 @@ func (c *cluster) disturb(ctx context.Context, f *linkFault, targets []*node) (e
 	if len(evidence) == 0 {
 		return nil, errors.New("no link that it concerns has a running node at both ends")
 	}
-	err = each(cuts, func(k *cut) error {
+	err = concurrent.Each(cuts, func(k *cut) error {
 		if !k.begun() {
 			return nil
 		}

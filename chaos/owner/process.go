@@ -7,6 +7,8 @@ import (
 	"os"
 	"syscall"
 	"time"
+
+	"soak/internal/ctxtime"
 )
 
 // Process names one process for good: a pid alone is used again, a pid with its start time is not.
@@ -74,10 +76,8 @@ func (p Process) Kill(ctx context.Context) (bool, error) {
 		return false, fmt.Errorf("killing process %d: %w", p.PID, err)
 	}
 	for p.Running() {
-		select {
-		case <-ctx.Done():
+		if ctxtime.Sleep(ctx, 10*time.Millisecond) != nil {
 			return true, fmt.Errorf("waiting for process %d to end: %w", p.PID, ctx.Err())
-		case <-time.After(10 * time.Millisecond):
 		}
 	}
 	return true, nil

@@ -22,6 +22,7 @@ import (
 	"soak/chaos/ports"
 	"soak/chaos/process/proxy"
 	"soak/history"
+	"soak/internal/ctxtime"
 	"soak/internal/nodeclock"
 )
 
@@ -125,10 +126,7 @@ func (c *cluster) launch(ctx context.Context, n *node) error {
 			select {
 			case <-p.ended:
 				// The follower may be a little behind the process's last words.
-				select {
-				case <-time.After(5 * pollEvery):
-				case <-boot.Done():
-				}
+				_ = ctxtime.Sleep(boot, 5*pollEvery) // stop does nothing once boot has ended
 				stop(errEnded)
 			case <-boot.Done():
 			}

@@ -1,6 +1,10 @@
 package runner
 
-import "sync"
+import (
+	"sync"
+
+	"soak/internal/concurrent"
+)
 
 // inbox is an unbounded queue from many goroutines to one. Unbounded, because a sink must return fast and nothing may be lost; what
 // feeds it is bounded in turn (operations in flight, what three nodes can log).
@@ -16,10 +20,7 @@ func (q *inbox) put(x any) {
 	q.mu.Lock()
 	q.items = append(q.items, x)
 	q.mu.Unlock()
-	select {
-	case q.ready <- struct{}{}:
-	default:
-	}
+	concurrent.Wake(q.ready)
 }
 
 // takeAll takes what is waiting, in order.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/spare"
+	"soak/internal/concurrent"
 )
 
 // Operations in flight at once. Generators bound themselves far below; these bound what a mistake in a scenario can cost.
@@ -31,7 +31,7 @@ type pool struct {
 	do     func(context.Context, *history.Operation)
 	lanes  [2]lane
 	flying sync.WaitGroup
-	spare  spare.Goroutines
+	spare  concurrent.Goroutines
 }
 
 type lane struct {

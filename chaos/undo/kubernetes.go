@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"soak/chaos/kubernetes"
+	"soak/internal/concurrent"
 	"soak/internal/kubectl"
 )
 
@@ -57,5 +58,5 @@ func (byKubectl) heal(ctx context.Context, l List) error {
 	for _, b := range l.broken() {
 		heals = append(heals, func() error { return kubernetes.HealPod(ctx, l.Kubernetes.kubectl(), l.Run, b.Pod, b.Name) })
 	}
-	return together(heals)
+	return concurrent.All(heals)
 }

@@ -3,15 +3,14 @@ package undo
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"iter"
 	"maps"
 	"slices"
-	"sync"
 
 	"soak/chaos/commands"
 	"soak/chaos/docker"
+	"soak/internal/concurrent"
 	"soak/internal/shell"
 )
 
@@ -70,17 +69,6 @@ func (l List) broken() []Broker {
 	return slices.DeleteFunc(slices.Clone(l.Brokers), func(b Broker) bool { return !slices.Contains(l.Broken, b.ID) })
 }
 
-// together heals concurrently: a broker may need another one to start.
-func together(heals []func() error) error {
-	errs := make([]error, len(heals))
-	var all sync.WaitGroup
-	for i, heal := range heals {
-		all.Go(func() { errs[i] = heal() })
-	}
-	all.Wait()
-	return errors.Join(errs...)
-}
-
 type byCommands struct{}
 
 func (byCommands) commands(l List) []string {
@@ -99,7 +87,7 @@ func (byCommands) heal(ctx context.Context, l List) error {
 	for _, b := range l.broken() {
 		heals = append(heals, func() error { return b.in(l.Dir).commands().Undo(ctx, l.Ending, l.late(), b.Address) })
 	}
-	return together(heals)
+	return concurrent.All(heals)
 }
 
 func (b Broker) commands() commands.Broker {

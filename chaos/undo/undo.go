@@ -20,6 +20,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/guard"
 	"soak/chaos/owner"
+	"soak/internal/concurrent"
 	"soak/internal/consent"
 	"soak/internal/runfiles"
 )
@@ -196,7 +197,8 @@ func (b *Book) Heal(ctx context.Context) ([]int32, error) {
 	for target, part := range l.byTarget() {
 		heals = append(heals, func() error { return undoerOf(target).heal(ctx, part) })
 	}
-	if err := together(heals); err != nil {
+	// All heal at once, here and within each target: a broker may need another one to start.
+	if err := concurrent.All(heals); err != nil {
 		return nil, err
 	}
 	return l.Broken, b.Mended(l.Broken)

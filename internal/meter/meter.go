@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/ctxtime"
 	"soak/internal/usage"
 )
 
@@ -49,10 +50,8 @@ func Watch(ctx context.Context, pid, clientPort int, data string, take func(hist
 			Sockets: h.Sockets, ClientSockets: h.ClientSockets, ClosedSockets: h.ClosedSockets,
 			Mappings: h.Mappings, FileLimit: h.FileLimit, Stored: entries, StoredBytes: bytes,
 		})
-		select {
-		case <-ctx.Done():
+		if ctxtime.Sleep(ctx, time.Until(time.Now().Truncate(every).Add(every))) != nil {
 			return nil
-		case <-time.After(time.Until(time.Now().Truncate(every).Add(every))):
 		}
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"soak/internal/ctxtime"
 )
 
 // A timeout alone cannot tell a wrong server from a slow one, or from a busy machine. So the probe
@@ -72,10 +74,7 @@ func (p *patience) bound(ctx context.Context) (context.Context, context.CancelFu
 	go func() {
 		defer cancel()
 		for began := time.Now(); time.Since(began) < p.now() && ctx.Err() == nil; {
-			select {
-			case <-time.After(p.now() - time.Since(began)):
-			case <-ctx.Done():
-			}
+			_ = ctxtime.Sleep(ctx, p.now()-time.Since(began)) // the loop looks at ctx
 		}
 	}()
 	return ctx, cancel

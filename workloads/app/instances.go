@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"soak/history"
+	"soak/internal/concurrent"
 	"soak/workloads/app/internal/dependency"
 	"soak/workloads/app/internal/traffic"
 )
@@ -188,7 +189,7 @@ func (r *trial) zombie(a *attempt) error {
 		locked := len(r.links) > 0 && f.Joins > joins && time.Since(f.Rejoined) > lockedFor
 		return f.Writer == second.number || len(behind) < len(r.ledger.Lanes) && !produces || locked
 	}
-	switch r.until(r.c.Patience, func() bool { return works() || closed(second.process.Exited) }); {
+	switch r.until(r.c.Patience, func() bool { return works() || concurrent.IsClosed(second.process.Exited) }); {
 	case works():
 		r.until(time.Second, func() bool { return false }) // for its other partitions
 		a.saw(1, "a second copy has taken over, and the first goes on with SIGCONT")
@@ -198,7 +199,7 @@ func (r *trial) zombie(a *attempt) error {
 		end()
 		r.signal(syscall.SIGCONT)
 		r.until(zombieLives, func() bool { return false })
-	case closed(second.process.Exited):
+	case concurrent.IsClosed(second.process.Exited):
 		a.missed = fmt.Sprintf("a second copy ended with %s; if it needs a port or a folder of its own, use {port} or {instance}", second.process.Status())
 	default:
 		a.missed = "no second copy took over"

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/concurrent"
 	"soak/internal/ctxtime"
 	"soak/workloads/app/internal/child"
 )
@@ -65,15 +66,6 @@ func (s *exitStreak) add(progress int, expected bool) (pause time.Duration, hope
 		s.counted++
 	}
 	return min(time.Duration(s.exits)*time.Second/4, longestPause), s.counted > maxExits
-}
-
-func closed(c <-chan struct{}) bool {
-	select {
-	case <-c:
-		return true
-	default:
-		return false
-	}
 }
 
 func (r *trial) running() []*boot {
@@ -160,7 +152,7 @@ func (r *trial) supervise() error {
 		return err
 	}
 	all := r.running()
-	i := slices.IndexFunc(all, func(b *boot) bool { return closed(b.process.Exited) })
+	i := slices.IndexFunc(all, func(b *boot) bool { return concurrent.IsClosed(b.process.Exited) })
 	if i < 0 {
 		return nil
 	}
@@ -169,7 +161,7 @@ func (r *trial) supervise() error {
 	if _, err := r.end([]*boot{b}, history.AppExited, status); err != nil {
 		return err
 	}
-	r.until(time.Second, func() bool { return closed(b.process.Silent) })
+	r.until(time.Second, func() bool { return concurrent.IsClosed(b.process.Silent) })
 	exit := status
 	if last := r.log.Last(1); last != nil {
 		exit += fmt.Sprintf(", after %.200q", last[0])
@@ -178,7 +170,7 @@ func (r *trial) supervise() error {
 	pause, hopeless := r.streak.add(r.ledger.Progress(), r.cutOff || r.nodeDown)
 	f := r.watch.Facts()
 	switch early := !r.wasReady && (len(f.Requests) == 0 && r.c.Instances == 1 || len(r.exits) > maxEarlyExits*r.c.Instances); {
-	case early && slices.ContainsFunc(r.running(), func(o *boot) bool { return o.number <= r.c.Instances && !closed(o.process.Exited) }):
+	case early && slices.ContainsFunc(r.running(), func(o *boot) bool { return o.number <= r.c.Instances && !concurrent.IsClosed(o.process.Exited) }):
 		return r.cannotStart(fmt.Sprintf("instance %d ended with %s", b.instance, status), "if instances need ports or folders of their own, use {port} and {instance}")
 	case early && len(f.Reads) > 0 && r.ledger.Progress() == 0:
 		return r.rejectsInput()
@@ -229,7 +221,7 @@ func (r *trial) end(ended []*boot, how history.AppChange, detail string) (connec
 	}
 	defer r.watch.Orphan()
 	exited := func() bool {
-		return !slices.ContainsFunc(ended, func(b *boot) bool { return !closed(b.process.Exited) })
+		return !slices.ContainsFunc(ended, func(b *boot) bool { return !concurrent.IsClosed(b.process.Exited) })
 	}
 	if len(r.running()) > 0 {
 		r.until(closeWithin, exited)
@@ -303,7 +295,9 @@ func (r *trial) terminate(all []*boot, within time.Duration) (how string, err er
 	r.askToEnd(all)
 	how = fmt.Sprintf("SIGKILL after %s", within)
 	if r.until(within, func() bool {
-		return !slices.ContainsFunc(all, func(b *boot) bool { return !closed(b.process.Exited) || !closed(b.process.Silent) })
+		return !slices.ContainsFunc(all, func(b *boot) bool {
+			return !concurrent.IsClosed(b.process.Exited) || !concurrent.IsClosed(b.process.Silent)
+		})
 	}) {
 		how = all[0].process.Status()
 	}

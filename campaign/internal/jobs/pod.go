@@ -15,6 +15,8 @@ import (
 	"strconv"
 	"sync"
 	"time"
+
+	"soak/internal/ctxtime"
 )
 
 // Command is the hidden command of soak that a pod runs. It calls Serve, or with an argument Hand.
@@ -218,10 +220,8 @@ func (p *Pod) awaitRelease(ctx context.Context) bool {
 		return err == nil
 	}
 	for until := time.Now().Add(holdFor); exists(heldFile) && !exists(releasedFile) && time.Now().Before(until); {
-		select {
-		case <-ctx.Done():
+		if ctxtime.Sleep(ctx, time.Second/4) != nil {
 			return exists(releasedFile)
-		case <-time.After(time.Second / 4):
 		}
 	}
 	return true

@@ -14,6 +14,8 @@ import (
 	"net/http"
 	"strings"
 	"time"
+
+	"soak/internal/ctxtime"
 )
 
 // Port is where it listens in its container.
@@ -88,10 +90,8 @@ func Await(ctx context.Context, at string) error {
 		if err == nil {
 			return resp.Body.Close()
 		}
-		select {
-		case <-ctx.Done():
+		if ctxtime.Sleep(ctx, readyEvery) != nil {
 			return err
-		case <-time.After(readyEvery):
 		}
 	}
 }

@@ -11,6 +11,9 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"soak/internal/concurrent"
+	"soak/internal/ctxtime"
 )
 
 // packetQueue is where the kernel hands packets over that wait for a program's word; on Linux nfnetlink_queue.
@@ -100,10 +103,7 @@ func (s *shaped) enter(shape bool) {
 
 // hurry has give look again.
 func (s *shaped) hurry() {
-	select {
-	case s.wake <- struct{}{}:
-	default:
-	}
+	concurrent.Wake(s.wake)
 }
 
 // take takes packets from the kernel until the queue is closed.
@@ -232,10 +232,8 @@ func (s *shaped) goRound(ctx context.Context, name string, to netip.AddrPort) {
 		state, in, early := s.state, s.ctx, tripAfter-time.Since(s.began)
 		s.mu.Unlock()
 		if early > 0 {
-			select {
-			case <-ctx.Done():
+			if ctxtime.Sleep(ctx, early) != nil {
 				return
-			case <-time.After(early):
 			}
 			continue
 		}
@@ -255,10 +253,8 @@ func (s *shaped) goRound(ctx context.Context, name string, to netip.AddrPort) {
 			}
 			s.mu.Unlock()
 		}
-		select {
-		case <-ctx.Done():
+		if ctxtime.Sleep(ctx, tripEvery) != nil {
 			return
-		case <-time.After(tripEvery):
 		}
 	}
 }

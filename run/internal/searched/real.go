@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"soak/chaos"
+	"soak/internal/concurrent"
 	"soak/internal/ctxtime"
 	"soak/internal/roster"
 	"soak/internal/tap"
@@ -203,7 +203,7 @@ func (r *Real) Stop(ctx context.Context, kill bool, brokers ...int32) error {
 			return nil
 		})
 	}
-	return together(ends)
+	return concurrent.All(ends)
 }
 
 func (r *Real) fault(kind string, node int32) chaos.Spec {
@@ -234,20 +234,10 @@ func (r *Real) Start(ctx context.Context) error {
 		})
 	}
 	clear(r.down)
-	if err := together(starts); r.Crashed() == nil {
+	if err := concurrent.All(starts); r.Crashed() == nil {
 		return err
 	}
 	return nil // a node that refuses its data has crashed, which is a finding and no error
-}
-
-func together(jobs []func() error) error {
-	errs := make([]error, len(jobs))
-	var all sync.WaitGroup
-	for i, job := range jobs {
-		all.Go(func() { errs[i] = job() })
-	}
-	all.Wait()
-	return errors.Join(errs...)
 }
 
 // Crashed implements search.Cluster.

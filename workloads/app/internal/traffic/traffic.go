@@ -18,6 +18,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/concurrent"
 	"soak/internal/tap"
 	"soak/workloads/app/internal/token"
 )
@@ -243,12 +244,7 @@ func (c *conn) wait(ended <-chan struct{}, over <-chan time.Time) bool {
 	case <-over:
 	case <-c.gone:
 	}
-	select {
-	case <-c.gone:
-		return false
-	default:
-		return true
-	}
+	return !concurrent.IsClosed(c.gone)
 }
 
 func (c *conn) answered(r *Request, rest []byte, act Action, ended <-chan struct{}) (passes bool) {

@@ -1,4 +1,4 @@
-package spare
+package concurrent
 
 import (
 	"sync/atomic"

@@ -1,18 +1,14 @@
-// Package spare runs functions on goroutines that are used again. The runner starts thousands of
-// short operations a second, and a new goroutine for each would grow its stack anew each time.
-//
-//	var g spare.Goroutines
-//	defer g.Close()
-//	g.Go(func() { … })
-package spare
+package concurrent
 
 import "sync"
 
 // maxIdle bounds what stays after a burst, such as the operations that waited for a fault's end.
 const maxIdle = 32
 
-// Goroutines never makes a function wait for another. The zero value is ready, and safe for
-// concurrent use.
+// Goroutines runs functions on goroutines that are used again. The runner starts thousands of short
+// operations a second, and a new goroutine for each would grow its stack anew each time.
+//
+// It never makes a function wait for another. The zero value is ready, and safe for concurrent use.
 type Goroutines struct {
 	mu     sync.Mutex
 	idle   []chan func() // the last used comes last
