@@ -4,10 +4,10 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"soak/chaos"
+	"soak/internal/english"
 	"soak/internal/yamlfile"
 )
 
@@ -24,11 +24,7 @@ func (l Liveness) On() bool { return len(l.Core) > 0 }
 
 // NodesTarget is the target that names these nodes: "n1+n3".
 func NodesTarget(ids []int32) string {
-	names := make([]string, len(ids))
-	for i, id := range ids {
-		names[i] = fmt.Sprintf("n%d", id)
-	}
-	return strings.Join(names, "+")
+	return english.Nodes(ids, "+")
 }
 
 // Rest is the nodes outside the core, ascending.

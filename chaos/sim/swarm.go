@@ -512,17 +512,13 @@ func (d *draw) client() string {
 
 // group draws so many nodes.
 func (d *draw) group(size int) string {
-	ids := make([]int, d.s.Nodes)
+	ids := make([]int32, d.s.Nodes)
 	for i := range ids {
-		ids[i] = i + 1
+		ids[i] = int32(i + 1)
 	}
 	for len(ids) > size {
 		i := d.Intn(len(ids))
 		ids = slices.Delete(ids, i, i+1)
 	}
-	var names []string
-	for _, id := range ids {
-		names = append(names, fmt.Sprintf("n%d", id))
-	}
-	return strings.Join(names, "+")
+	return scenario.NodesTarget(ids)
 }

@@ -64,3 +64,21 @@ func Abridge(items []string, most int) []string {
 	}
 	return append(items[:most:most], fmt.Sprintf("and %d more", len(items)-most))
 }
+
+// Ranges writes consecutive numbers as one item: 1, 3, 4, 5 become "1" and "3-5".
+func Ranges[N int | int16](ascending []N) []string {
+	var items []string
+	for rest := ascending; len(rest) > 0; {
+		n := 1
+		for n < len(rest) && rest[n] == rest[n-1]+1 {
+			n++
+		}
+		item := fmt.Sprint(rest[0])
+		if n > 1 {
+			item += fmt.Sprint("-", rest[n-1])
+		}
+		items = append(items, item)
+		rest = rest[n:]
+	}
+	return items
+}

@@ -7,6 +7,7 @@ import (
 
 	"soak/history"
 	"soak/history/traffic"
+	"soak/internal/kafka/request"
 )
 
 // answer notes a response's codes, and compares it with the request.
@@ -51,7 +52,7 @@ func (k *call) answerMetadata(resp *kmsg.MetadataResponse) {
 	k.Code = resp.ErrorCode
 	for i := range resp.Topics {
 		t := &resp.Topics[i]
-		topic := text(t.Topic)
+		topic := request.Text(t.Topic)
 		if t.ErrorCode == 0 {
 			k.log.learn(t.TopicID, topic)
 		}
@@ -157,7 +158,7 @@ func (k *call) answerJoin(resp *kmsg.JoinGroupResponse) {
 	for _, m := range resp.Members {
 		k.Joined.Members = append(k.Joined.Members, m.MemberID)
 	}
-	chosen, own := text(resp.Protocol), slices.Index(k.Joined.Members, resp.MemberID)
+	chosen, own := request.Text(resp.Protocol), slices.Index(k.Joined.Members, resp.MemberID)
 	switch assigns := resp.LeaderID == resp.MemberID && !resp.SkipAssignment; {
 	case k.Code != 0:
 	case resp.MemberID == "" || k.Member != "" && resp.MemberID != k.Member:
@@ -251,7 +252,7 @@ func (k *call) answerOfController(resp kmsg.Response) {
 		}
 	case *kmsg.DeleteTopicsResponse:
 		for _, t := range resp.Topics {
-			k.got(name{topic: text(t.Topic), id: t.TopicID, partition: -1}, t.ErrorCode)
+			k.got(name{topic: request.Text(t.Topic), id: t.TopicID, partition: -1}, t.ErrorCode)
 		}
 	case *kmsg.CreatePartitionsResponse:
 		for _, t := range resp.Topics {

@@ -1,14 +1,14 @@
 package exchange
 
 import (
-	"slices"
-
 	"hash/crc32"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
 	"soak/history/traffic"
+	"soak/internal/kafka/request"
 )
 
 // ask notes what a request asks.
@@ -31,7 +31,7 @@ func (k *call) ask(req kmsg.Request) {
 	case *kmsg.MetadataRequest:
 		k.open = len(req.Topics) == 0
 		for _, t := range req.Topics {
-			k.add(ofTopic(text(t.Topic)).by(t.TopicID, t.Topic == nil))
+			k.add(ofTopic(request.Text(t.Topic)).by(t.TopicID, t.Topic == nil))
 		}
 	case *kmsg.FindCoordinatorRequest:
 		if req.Version >= 4 {
@@ -57,7 +57,7 @@ func (k *call) addKeys(keys []string) {
 }
 
 func (k *call) from(group, member string, instance *string, generation int32) {
-	k.Group, k.Member, k.Instance, k.Generation = group, member, text(instance), generation
+	k.Group, k.Member, k.Instance, k.Generation = group, member, request.Text(instance), generation
 }
 
 func protocolOf(name string, metadata []byte) traffic.Protocol {
@@ -86,7 +86,7 @@ func (k *call) askOfGroups(req kmsg.Request) {
 			break
 		}
 		for _, m := range req.Members {
-			k.add(ofKey(m.MemberID)).Instance = text(m.InstanceID)
+			k.add(ofKey(m.MemberID)).Instance = request.Text(m.InstanceID)
 		}
 	case *kmsg.OffsetCommitRequest:
 		k.from(req.Group, req.MemberID, req.InstanceID, req.Generation)
@@ -136,7 +136,7 @@ func (k *call) by(transactionalID string, producer int64, epoch int16) {
 func (k *call) askOfTransactions(req kmsg.Request) {
 	switch req := req.(type) {
 	case *kmsg.InitProducerIDRequest:
-		if k.by(text(req.TransactionalID), req.ProducerID, req.ProducerEpoch); req.Version < 3 {
+		if k.by(request.Text(req.TransactionalID), req.ProducerID, req.ProducerEpoch); req.Version < 3 {
 			k.Producer = history.ProducerEpoch{ID: -1, Epoch: -1}
 		}
 		k.Timeout = req.TransactionTimeoutMillis
@@ -187,7 +187,7 @@ func (k *call) askOfController(req kmsg.Request) {
 			k.add(ofTopic(topic))
 		}
 		for _, t := range req.Topics {
-			k.add(ofTopic(text(t.Topic)).by(t.TopicID, t.Topic == nil))
+			k.add(ofTopic(request.Text(t.Topic)).by(t.TopicID, t.Topic == nil))
 		}
 	case *kmsg.CreatePartitionsRequest:
 		k.Timeout = req.TimeoutMillis

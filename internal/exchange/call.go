@@ -169,10 +169,3 @@ func (k *call) item(p *part) traffic.Item {
 	}
 	return it
 }
-
-func text(s *string) string {
-	if s == nil {
-		return ""
-	}
-	return *s
-}

@@ -9,6 +9,7 @@ import (
 
 	"soak/history"
 	"soak/history/traffic"
+	"soak/internal/kafka/request"
 )
 
 // Requests to the leaders of partitions.
@@ -38,7 +39,7 @@ var be = binary.BigEndian
 func isBatch(b []byte) bool { return len(b) >= batchHead && b[batchMagic] == 2 }
 
 func (k *call) askProduce(req *kmsg.ProduceRequest) {
-	k.Timeout, k.Acks, k.TransactionalID = req.TimeoutMillis, req.Acks, text(req.TransactionID)
+	k.Timeout, k.Acks, k.TransactionalID = req.TimeoutMillis, req.Acks, request.Text(req.TransactionID)
 	for i := range req.Topics {
 		t := &req.Topics[i]
 		for j := range t.Partitions {

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -9,6 +8,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/english"
 )
 
 // requestRow is a kind of request, with its versions by what came of them.
@@ -88,18 +88,9 @@ func (c *collected) versionUses() (uses []versionUse) {
 
 // ranges is as in "v0-4, v7".
 func ranges(versions []int16) string {
-	slices.Sort(versions)
-	var parts []string
-	for len(versions) > 0 {
-		n := 1
-		for n < len(versions) && versions[n] == versions[n-1]+1 {
-			n++
-		}
-		text := fmt.Sprint("v", versions[0])
-		if n > 1 {
-			text += fmt.Sprint("-", versions[n-1])
-		}
-		parts, versions = append(parts, text), versions[n:]
+	if len(versions) == 0 {
+		return ""
 	}
-	return strings.Join(parts, ", ")
+	slices.Sort(versions)
+	return "v" + strings.Join(english.Ranges(versions), ", v")
 }

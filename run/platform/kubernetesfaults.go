@@ -18,6 +18,7 @@ import (
 	"soak/chaos/kubernetes"
 	"soak/chaos/undo"
 	"soak/history"
+	"soak/internal/english"
 	"soak/workloads/connect"
 )
 
@@ -41,10 +42,8 @@ func (k *onKubernetes) Faults(ctx context.Context, brokers []connect.Broker, atO
 		k.logf("broker %d runs in the pod %s: %s", id, k.brokers[id].Pod.Name(), orNone(f.Kinds[id]))
 	}
 	f.Warnings = append(k.leftOut(refusals), k.lasting(f.Kinds)...)
-	if alone := k.alone(); len(alone) > mostNamed {
-		k.logf("left alone: %s and %d more", strings.Join(alone[:mostNamed], ", "), len(alone)-mostNamed)
-	} else if len(alone) > 0 {
-		k.logf("left alone: %s", strings.Join(alone, ", "))
+	if alone := k.alone(); len(alone) > 0 {
+		k.logf("left alone: %s", english.Some(alone, mostNamed))
 	}
 	if len(f.Kinds) == 0 {
 		return f, problem("no pod of "+k.name+" allows a fault: "+strings.Join(f.Warnings, "; "), "docs/kubernetes.md says what each fault needs")

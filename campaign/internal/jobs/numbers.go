@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"soak/internal/english"
 )
 
 // MostUnits is how many indexes Kubernetes allows a Job that counts failures by index.
@@ -11,19 +13,7 @@ const MostUnits = 100_000
 
 // formatNumbers writes ascending numbers as a Job's status does: "1,3-5".
 func formatNumbers(numbers []int) string {
-	var parts []string
-	for i := 0; i < len(numbers); i++ {
-		first := i
-		for i+1 < len(numbers) && numbers[i+1] == numbers[i]+1 {
-			i++
-		}
-		part := strconv.Itoa(numbers[first])
-		if i > first {
-			part += "-" + strconv.Itoa(numbers[i])
-		}
-		parts = append(parts, part)
-	}
-	return strings.Join(parts, ",")
+	return strings.Join(english.Ranges(numbers), ",")
 }
 
 func parseNumbers(text string) ([]int, error) {

@@ -50,17 +50,5 @@ func ReadJoinGroup(resp kmsg.Response, group string) history.Membership {
 
 // Member names a member as requests and responses do: the instance ID of a dynamic member is nil.
 func Member(group, memberID string, instanceID *string) history.Membership {
-	member := history.Membership{Group: group, Member: memberID}
-	if instanceID != nil {
-		member.Instance = *instanceID
-	}
-	return member
-}
-
-// nullIfEmpty is the value of a nullable string field, such as an instance ID.
-func nullIfEmpty(s string) *string {
-	if s == "" {
-		return nil
-	}
-	return &s
+	return history.Membership{Group: group, Member: memberID, Instance: Text(instanceID)}
 }

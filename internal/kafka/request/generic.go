@@ -18,3 +18,19 @@ func As[R kmsg.Response](resp kmsg.Response, err error) (R, error) {
 	}
 	return resp.(R), nil
 }
+
+// Text reads a nullable string field, such as an instance ID. Null is "".
+func Text(s *string) string {
+	if s == nil {
+		return ""
+	}
+	return *s
+}
+
+// nullIfEmpty is the value of a nullable string field: the reverse of Text.
+func nullIfEmpty(s string) *string {
+	if s == "" {
+		return nil
+	}
+	return &s
+}

@@ -92,7 +92,7 @@ func (w *world) learnTopics(sent kmsg.Request, response kmsg.Response) {
 	case *kmsg.DeleteTopicsRequest:
 		for _, t := range response.(*kmsg.DeleteTopicsResponse).Topics {
 			if t.ErrorCode == 0 {
-				w.remove(w.topicWith(text(t.Topic), t.TopicID))
+				w.remove(w.topicWith(request.Text(t.Topic), t.TopicID))
 			}
 		}
 	case *kmsg.ElectLeadersRequest:
@@ -110,13 +110,6 @@ func (w *world) learnElections(req *kmsg.ElectLeadersRequest, resp *kmsg.ElectLe
 			}
 		}
 	}
-}
-
-func text(s *string) string {
-	if s == nil {
-		return ""
-	}
-	return *s
 }
 
 func (w *world) grow(full string, partitions int) {
@@ -170,7 +163,7 @@ func (w *world) learnMembers(m *member, sent kmsg.Request, response kmsg.Respons
 	case *kmsg.LeaveGroupResponse:
 		for _, other := range w.members {
 			left := func(r kmsg.LeaveGroupResponseMember) bool {
-				byInstance := r.MemberID == "" && other.instance != "" && text(r.InstanceID) == other.instance
+				byInstance := r.MemberID == "" && other.instance != "" && request.Text(r.InstanceID) == other.instance
 				return r.ErrorCode == 0 && (r.MemberID == other.id || byInstance)
 			}
 			req := sent.(*kmsg.LeaveGroupRequest)
@@ -190,7 +183,7 @@ func (w *world) learnJoin(m *member, req *kmsg.JoinGroupRequest, resp *kmsg.Join
 		m.foundBare = w.bare(m.group)
 	case 0:
 		m.rename(resp.MemberID)
-		m.phase, m.leads, m.protocol = joined, resp.LeaderID == resp.MemberID, text(resp.Protocol)
+		m.phase, m.leads, m.protocol = joined, resp.LeaderID == resp.MemberID, request.Text(resp.Protocol)
 		for _, other := range w.members {
 			if other != m && other.group == m.group && other.instance != "" && other.instance == m.instance {
 				other.phase = outside
@@ -261,7 +254,7 @@ func (w *world) learnProducers(p *producer, sent kmsg.Request, response kmsg.Res
 	switch req := sent.(type) {
 	case *kmsg.InitProducerIDRequest:
 		resp := response.(*kmsg.InitProducerIDResponse)
-		p.transactional, p.resumed = w.short(text(req.TransactionalID)), req.ProducerID >= 0
+		p.transactional, p.resumed = w.short(request.Text(req.TransactionalID)), req.ProducerID >= 0
 		w.grant(p, resp.ProducerID, resp.ProducerEpoch)
 		for _, other := range w.producers {
 			if other.transactional == p.transactional {

@@ -131,7 +131,7 @@ func (st *stage) greet(ctx context.Context) error {
 	if cluster == nil {
 		return errors.Join(errors.New("it does not respond to Metadata"), ctx.Err(), st.cluster.Crashed())
 	}
-	st.traits.clusterID, st.traits.addresses = text(cluster.ClusterID), map[int32]address{}
+	st.traits.clusterID, st.traits.addresses = request.Text(cluster.ClusterID), map[int32]address{}
 	for _, b := range cluster.Brokers {
 		st.traits.addresses[b.NodeID] = address{b.Host, b.Port}
 	}
@@ -151,7 +151,7 @@ func (st *stage) learnDefaults(ctx context.Context) {
 	})
 	st.traits.defaults = map[string]string{}
 	for _, c := range request.ConfigsOf(st.until(ctx, request.DescribeConfigs(kmsg.ConfigResourceTypeTopic, nil, first))) {
-		st.traits.defaults[c.Name] = text(c.Value)
+		st.traits.defaults[c.Name] = request.Text(c.Value)
 		if c.ReadOnly {
 			st.traits.readOnly = append(st.traits.readOnly, c.Name)
 		}
@@ -169,7 +169,7 @@ func (st *stage) learnSweep(ctx context.Context) {
 	st.traits.sweep = usualSweep
 	req := request.DescribeConfigs(kmsg.ConfigResourceTypeBroker, []string{name}, fmt.Sprint(broker))
 	for _, c := range request.ConfigsOf(st.ask(ctx, broker, req, searching.lag)) {
-		if millis, err := strconv.ParseInt(text(c.Value), 10, 32); c.Name == name && err == nil {
+		if millis, err := strconv.ParseInt(request.Text(c.Value), 10, 32); c.Name == name && err == nil {
 			st.traits.sweep = min(max(usualSweep, time.Duration(millis)*time.Millisecond), longest)
 		}
 	}

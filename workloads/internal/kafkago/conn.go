@@ -15,6 +15,7 @@ import (
 
 	"soak/internal/operror"
 	"soak/workloads/connect"
+	"soak/workloads/internal/client"
 	"soak/workloads/protocol"
 )
 
@@ -75,7 +76,7 @@ func (cn *conn) negotiate(ctx context.Context) error {
 		versions[key] = key.SelectVersion(api.MinVersion, api.MaxVersion)
 	}
 	cn.SetVersions(versions)
-	return codeError(resp.ErrorCode)
+	return client.CodeError(resp.ErrorCode)
 }
 
 func (cn *conn) logIn(ctx context.Context, login *connect.Login, addr string) error {
@@ -83,7 +84,7 @@ func (cn *conn) logIn(ctx context.Context, login *connect.Login, addr string) er
 	if err != nil {
 		return err
 	}
-	if err := codeError(answer.(*saslhandshake.Response).ErrorCode); err != nil {
+	if err := client.CodeError(answer.(*saslhandshake.Response).ErrorCode); err != nil {
 		return err
 	}
 	exchange, message, err := login.Begin(ctx, addr)
@@ -108,14 +109,7 @@ func (cn *conn) authenticate(ctx context.Context, message []byte) ([]byte, error
 		// A broker drops a request that it reads after the session's end (KIP-368).
 		cn.renewAt = begun.Add(time.Duration(resp.SessionLifetimeMs) * time.Millisecond / 2)
 	}
-	return resp.AuthBytes, codeError(resp.ErrorCode)
-}
-
-func codeError(code int16) error {
-	if code == protocol.CodeNone {
-		return nil
-	}
-	return &protocol.BrokerError{Code: code}
+	return resp.AuthBytes, client.CodeError(resp.ErrorCode)
 }
 
 // describe gives equal errors equal texts, because reports count errors by their text.

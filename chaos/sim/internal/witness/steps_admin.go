@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/broker/core"
+	"soak/internal/kafka/request"
 )
 
 // Admin requests, and their responses.
@@ -31,7 +32,7 @@ func (n *Node) askedChanges(of kmsg.Request) (all []change) {
 		for _, t := range req.Topics {
 			details := []string{fmt.Sprintf("%d partitions of %d replicas", t.NumPartitions, t.ReplicationFactor)}
 			for _, c := range t.Configs {
-				details = append(details, c.Name+"="+text(c.Value))
+				details = append(details, c.Name+"="+request.Text(c.Value))
 			}
 			add(t.Topic, req.ValidateOnly, details...)
 		}
@@ -47,14 +48,14 @@ func (n *Node) askedChanges(of kmsg.Request) (all []change) {
 			if known := n.w.topics[t.TopicID]; t.Topic == nil && known != nil {
 				add(known.name, false, fmt.Sprintf("by the id %x", t.TopicID[:4]))
 			} else if len(req.TopicNames) == 0 {
-				add(text(t.Topic), false)
+				add(request.Text(t.Topic), false)
 			}
 		}
 	case *kmsg.AlterConfigsRequest:
 		for _, r := range req.Resources {
 			details := []string{"replace all configs"}
 			for _, c := range r.Configs {
-				details = append(details, c.Name+"="+text(c.Value))
+				details = append(details, c.Name+"="+request.Text(c.Value))
 			}
 			add(r.ResourceName, req.ValidateOnly, details...)
 		}
@@ -62,19 +63,12 @@ func (n *Node) askedChanges(of kmsg.Request) (all []change) {
 		for _, r := range req.Resources {
 			var details []string
 			for _, c := range r.Configs {
-				details = append(details, strings.TrimSuffix(fmt.Sprintf("%s %s=%s", strings.ToLower(c.Op.String()), c.Name, text(c.Value)), "="))
+				details = append(details, strings.TrimSuffix(fmt.Sprintf("%s %s=%s", strings.ToLower(c.Op.String()), c.Name, request.Text(c.Value)), "="))
 			}
 			add(r.ResourceName, req.ValidateOnly, details...)
 		}
 	}
 	return all
-}
-
-func text(s *string) string {
-	if s == nil {
-		return ""
-	}
-	return *s
 }
 
 func (n *Node) answeredAdmin(a *asked, r *core.Response) {
@@ -118,7 +112,7 @@ func topicRead(req kmsg.Request) (topic string) {
 	switch req := req.(type) {
 	case *kmsg.MetadataRequest:
 		for _, t := range req.Topics {
-			topic = cmp.Or(topic, text(t.Topic))
+			topic = cmp.Or(topic, request.Text(t.Topic))
 		}
 	case *kmsg.DescribeConfigsRequest:
 		for _, r := range req.Resources {

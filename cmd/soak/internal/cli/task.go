@@ -101,7 +101,7 @@ func (t *task) ready(o run.Options, notes []string) error {
 		t.note("this run has time for some %d election intervals, and needs %d: it is likely to end inconclusive", some, least)
 	}
 	if t.driver == "process" {
-		if err := checkFiles(partitions(t.plan), openFiles()); err != nil {
+		if err := checkFiles(t.plan.Partitions(), openFiles()); err != nil {
 			return err
 		}
 		if why := inMemory(os.TempDir(), t.plan.Expected()); why != "" && !t.quiet {
@@ -113,15 +113,6 @@ func (t *task) ready(o run.Options, notes []string) error {
 	}
 	t.cleanBefore(t.stop.ctx, t.driver, t.say)
 	return nil
-}
-
-// partitions is how many a node may hold: every node has a replica of most.
-func partitions(s *scenario.Scenario) int {
-	n := 0
-	for _, t := range s.Topics {
-		n += int(t.Partitions)
-	}
-	return n
 }
 
 // carry has a run carried out while a person watches, and judges it. A refused one leaves no folder.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"soak/internal/english"
 	"soak/internal/shell"
 	"soak/internal/version"
 	"soak/run/probe"
@@ -52,18 +53,7 @@ func ProbeHarm(x probe.Result) string {
 
 // CheckWords is as in "all records (Fetch v4-11, 13)".
 func CheckWords(x probe.Result) string {
-	var ranges []string
-	for rest := x.Versions; len(rest) > 0; {
-		n := 1
-		for n < len(rest) && rest[n] == rest[n-1]+1 {
-			n++
-		}
-		text := fmt.Sprint(rest[0])
-		if n > 1 {
-			text += fmt.Sprint("-", rest[n-1])
-		}
-		ranges, rest = append(ranges, text), rest[n:]
-	}
+	ranges := english.Ranges(x.Versions)
 	if ranges == nil {
 		return x.Check
 	}
