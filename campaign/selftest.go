@@ -128,12 +128,8 @@ func swarmFor(b bugs.Entry) sim.SwarmOptions {
 
 // RunSelftest injects each bug, run after run, until a checker that must find it has.
 func RunSelftest(o SelftestOptions) (*Selftest, error) {
-	if o.Tries == 0 {
-		o.Tries = 60
-	}
-	if o.Clean == 0 {
-		o.Clean = 20
-	}
+	o.Tries = cmp.Or(o.Tries, 60)
+	o.Clean = cmp.Or(o.Clean, 20)
 	t := &selftest{o: o, out: Selftest{Found: make([]Found, len(o.Bugs)), CleanRuns: o.Clean}}
 	for i, b := range o.Bugs {
 		t.out.Found[i].Bug = b

@@ -1,5 +1,7 @@
 package checkers
 
+import "cmp"
+
 // unplaced is the place of a violation that was written by a version without places.
 const unplaced = "an unknown place"
 
@@ -29,10 +31,7 @@ func (r *Report) Findings() []Finding {
 		v := &r.Verdicts[i]
 		for k := range v.Violations {
 			x := &v.Violations[k]
-			s := Signature{v.Checker, x.Kind, x.Place}
-			if s.Place == "" {
-				s.Place = unplaced
-			}
+			s := Signature{v.Checker, x.Kind, cmp.Or(x.Place, unplaced)}
 			n, known := at[s]
 			if !known {
 				n = len(out)

@@ -139,9 +139,7 @@ func (n *Node) Ready() Output {
 
 // advance moves the clock, notes a stall of the node itself, and fires due timers in order of time.
 func (n *Node) advance(now int64) {
-	if now < n.now {
-		now = n.now // a wall clock that was set back does not move the node back
-	}
+	now = max(now, n.now) // a wall clock that was set back does not move the node back
 	if stalled := now - n.now; stalled > int64(n.cfg.SessionTimeout)/2 {
 		n.sessions.graceUntil = now + int64(n.cfg.SessionTimeout)
 	}

@@ -2,6 +2,7 @@ package core
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -132,10 +133,7 @@ func (n *Node) addReplica(id PartitionID) *replica {
 }
 
 func comparePartition(a, b PartitionID) int {
-	if c := bytes.Compare(a.Topic[:], b.Topic[:]); c != 0 {
-		return c
-	}
-	return int(a.Partition) - int(b.Partition)
+	return cmp.Or(bytes.Compare(a.Topic[:], b.Topic[:]), cmp.Compare(a.Partition, b.Partition))
 }
 
 // partitionChanged is called after each applied command that created or changed the partition, and where a restored snapshot shows that such

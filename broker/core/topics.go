@@ -204,8 +204,7 @@ func (n *Node) parseNewTopic(q *kmsg.CreateTopicsRequestTopic) (newTopic, int16,
 
 // badReplicas says what is wrong with replicas that a client has chosen for a partition, "" if nothing is.
 func (n *Node) badReplicas(replicas []int32) string {
-	sorted := slices.Clone(replicas)
-	slices.Sort(sorted)
+	sorted := slices.Sorted(slices.Values(replicas))
 	if len(slices.Compact(sorted)) != len(replicas) {
 		return "a partition names a broker twice"
 	}

@@ -66,9 +66,7 @@ func (r Rules) Plan(ctx context.Context, to *connect.Cluster, run, like string) 
 			return Topic{}, fmt.Errorf("reading how the topic %s is made: %w", like, err)
 		}
 	}
-	for name, value := range ownConfigs {
-		t.Configs[name] = value
-	}
+	maps.Copy(t.Configs, ownConfigs)
 	maps.Copy(t.Configs, r.Configs)
 	maps.DeleteFunc(t.Configs, func(name, value string) bool { _, ruled := r.Configs[name]; return ruled && value == "" })
 	t.Replicas = cmp.Or(r.Replicas, t.Replicas)

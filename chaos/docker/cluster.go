@@ -240,9 +240,7 @@ func (c *cluster) chooseImages(ctx context.Context) (err error) {
 	if c.sidecar, err = c.engine.ownImage(ctx, c.domain, c.cfg.Logf); err != nil {
 		return err
 	}
-	if c.image == "" {
-		c.image = c.sidecar
-	}
+	c.image = cmp.Or(c.image, c.sidecar)
 	return nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -291,12 +292,8 @@ func Order(kind string) int {
 func (e *Engine) all() []*fault {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	var out []*fault
-	for _, f := range e.faults {
-		out = append(out, f)
-	}
-	slices.SortFunc(out, func(a, b *fault) int { return a.spec.ID - b.spec.ID })
-	return out
+	byID := func(a, b *fault) int { return a.spec.ID - b.spec.ID }
+	return slices.SortedFunc(maps.Values(e.faults), byID)
 }
 
 // Abandon ends what faults do by themselves, and takes no more of them: the cluster closes.

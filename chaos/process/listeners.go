@@ -1,6 +1,7 @@
 package process
 
 import (
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -15,9 +16,7 @@ func (c *cluster) OwnAddrs() (addrs []string) {
 		if n.client != nil {
 			addrs = append(addrs, n.client.Addr())
 		}
-		for _, addr := range n.addresses() {
-			addrs = append(addrs, addr)
-		}
+		addrs = slices.AppendSeq(addrs, maps.Values(n.addresses()))
 		for _, d := range n.doors {
 			addrs = append(addrs, d.listener.Addr().String())
 		}

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -26,10 +27,7 @@ func (s *sim) partition(f *fault) {
 
 // end is what a fault calls an end of a link. The first one is the clients'.
 func end(of int32) int32 {
-	if of == 0 {
-		return chaos.AnyClient
-	}
-	return of
+	return cmp.Or(of, chaos.AnyClient)
 }
 
 // move adds what the fault does to its links, or takes it away.

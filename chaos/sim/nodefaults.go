@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -227,10 +228,7 @@ func (s *sim) losePower(f *fault) {
 // powerChoice decides which unsynced data survives a power loss: none, nearly all, or any part.
 // Each loss differs.
 func (s *sim) powerChoice(n *node) vfs.Choose {
-	seed := s.mix.PowerSeed
-	if seed == 0 {
-		seed = s.seed
-	}
+	seed := cmp.Or(s.mix.PowerSeed, s.seed)
 	seed = mix(seed, saltPower, uint64(n.id), uint64(s.now))
 	lean := seed >> 8 % 4
 	return func(c vfs.SimChoice) int {

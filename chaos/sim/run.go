@@ -114,9 +114,7 @@ type sim struct {
 // Run carries out one simulation to its end. Only one may run in a process at a time.
 func Run(o Options) (*Result, error) {
 	m := o.Scenario.Machine()
-	if o.Limit == 0 {
-		o.Limit = o.Scenario.Duration + time.Hour
-	}
+	o.Limit = cmp.Or(o.Limit, o.Scenario.Duration+time.Hour)
 	config := runloop.Config{Scenario: o.Scenario, Seed: o.Seed, RunHash: o.RunHash, Start: Epoch, Exact: o.Exact, Simulated: true}
 	if o.BlackBox != nil {
 		config.Outside, config.Server, o.Steps = true, o.BlackBox.Server, false

@@ -1,6 +1,7 @@
 package night
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -139,9 +140,7 @@ func (r *reading) metric(m *history.Metric) error {
 }
 
 func (r *reading) oldNode(n *history.NodeMetric) {
-	if r.Boot == 0 {
-		r.Boot = n.Boot
-	}
+	r.Boot = cmp.Or(r.Boot, n.Boot)
 	if n.Boot != r.Boot {
 		r.Restarted = true
 		return

@@ -78,8 +78,7 @@ func (f *file) parse(src []byte) ast.Node {
 // syntax takes the place out of the YAML library's error. The library's own text has several lines.
 func (f *file) syntax(src []byte, err error) {
 	line, col, msg, hint := 1, 1, strings.SplitN(err.Error(), "\n", 2)[0], ""
-	var y yaml.Error
-	if errors.As(err, &y) {
+	if y, ok := errors.AsType[yaml.Error](err); ok {
 		msg = y.GetMessage()
 		if t := y.GetToken(); t != nil && t.Position != nil {
 			line, col = t.Position.Line, t.Position.Column

@@ -102,12 +102,8 @@ func (r *reading) inLoad(at int64) bool {
 // never began has no length, and so no windows.
 func (r *reading) closeLoad() {
 	r.freeze()
-	if r.to == 0 {
-		r.to = r.seen
-	}
-	if r.from == 0 {
-		r.from = r.to
-	}
+	r.to = cmp.Or(r.to, r.seen)
+	r.from = cmp.Or(r.from, r.to)
 	r.total.length = time.Duration(r.to - r.from)
 }
 
@@ -115,10 +111,7 @@ func (r *reading) fault(f *history.Fault) error {
 	if !f.Proven() {
 		return nil
 	}
-	until := f.Healed
-	if until == 0 {
-		until = 1<<63 - 1 // never seen healed
-	}
+	until := cmp.Or(f.Healed, 1<<63-1) // never seen healed
 	r.busy = append(r.busy, state.Window{From: f.Asked, To: until})
 	if f.Healed != 0 && r.inLoad(f.Healed) {
 		r.ended = append(r.ended, &ending{id: f.ID, healed: f.Healed})
@@ -151,10 +144,7 @@ func (r *reading) at(t int64) *tally {
 
 func (r *reading) operation(op *history.Operation) error {
 	r.freeze()
-	at := op.Complete
-	if at == 0 {
-		at = op.Invoke
-	}
+	at := cmp.Or(op.Complete, op.Invoke)
 	r.seen, r.lastOp = max(r.seen, at), max(r.lastOp, at)
 	r.stats.Take(op)
 	txn, _ := op.Payload().(*history.TransactionOp)

@@ -1,6 +1,7 @@
 package platform
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -131,9 +132,7 @@ func (k *onKubernetes) logDirs(ctx context.Context, id int32) []string {
 			values[c.Key] = c.MaybeValue()
 		}
 	}
-	if values["log.dirs"] == "" {
-		values["log.dirs"] = values["log.dir"]
-	}
+	values["log.dirs"] = cmp.Or(values["log.dirs"], values["log.dir"])
 	if values["log.dirs"] == "" {
 		return nil
 	}

@@ -3,6 +3,7 @@ package probe
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -158,12 +159,7 @@ func codeName(code int16) string {
 
 // has reports whether an error stands for one of these codes of a response.
 func has(err error, codes ...*kerr.Error) bool {
-	for _, c := range codes {
-		if found(err).code == c.Code {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(codes, func(c *kerr.Error) bool { return c.Code == found(err).code })
 }
 
 // refusedWith turns the end of a request that Kafka refuses into that of its check.

@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -165,8 +166,6 @@ func oneTrialEach(steps []*sentRequest, required ...*trial) []*sentRequest {
 			chosen[k] = s.trial
 		}
 	}
-	for _, t := range chosen {
-		required = append(required, t)
-	}
+	required = slices.AppendSeq(required, maps.Values(chosen))
 	return slices.DeleteFunc(steps, func(s *sentRequest) bool { return !slices.Contains(required, s.trial) })
 }

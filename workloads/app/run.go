@@ -171,9 +171,7 @@ func (r *trial) lanes() (all []history.TopicPartition) {
 // record completes an operation now.
 func (r *trial) record(op *history.Operation) {
 	op.ID, op.Complete = fmt.Sprint("app.", r.ops.Add(1)), time.Now().UnixNano()
-	if op.Invoke == 0 {
-		op.Invoke = op.Complete
-	}
+	op.Invoke = cmp.Or(op.Invoke, op.Complete)
 	r.env.Record(op)
 }
 

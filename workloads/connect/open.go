@@ -43,8 +43,7 @@ func (o *Options) check() error {
 func badAddress(addr string) string {
 	host, port, err := net.SplitHostPort(addr)
 	if err != nil {
-		var bad *net.AddrError
-		if errors.As(err, &bad) {
+		if bad, ok := errors.AsType[*net.AddrError](err); ok {
 			return bad.Err
 		}
 		return err.Error()
@@ -142,8 +141,7 @@ func (c *Cluster) reachAll(ctx context.Context) error {
 
 // unreachable explains the most common mistake of clusters behind containers, tunnels and clouds.
 func unreachable(b Broker, err error) error {
-	var known *Problem
-	if errors.As(err, &known) {
+	if known, ok := errors.AsType[*Problem](err); ok {
 		return &Problem{Msg: fmt.Sprintf("broker %d at %s", b.ID, known.Msg), Err: known.Err, Hint: known.Hint}
 	}
 	if b.Address != b.Advertised {

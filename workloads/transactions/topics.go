@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 	"time"
 
@@ -87,10 +89,7 @@ func (a *actor) abortInterval(ctx context.Context) (longest time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	addrs, _ := a.env.Access()
-	var ids []int32
-	for id := range addrs {
-		ids = append(ids, id)
-	}
+	ids := slices.Collect(maps.Keys(addrs))
 	described, _ := a.admin.DescribeBrokerConfigs(ctx, ids...)
 	told := 0
 	for _, broker := range described {

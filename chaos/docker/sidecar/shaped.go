@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"net/netip"
 	"os"
@@ -184,9 +185,7 @@ func (s *shaped) seen(r *Report) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r.RoundTrips = map[string]RoundTrip{}
-	for name, t := range s.trips {
-		r.RoundTrips[name] = t
-	}
+	maps.Copy(r.RoundTrips, s.trips)
 }
 
 // emptyTime is how long what is kept at the end has to go on before the rules go, which takes the rest along.

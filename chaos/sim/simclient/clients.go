@@ -1,6 +1,7 @@
 package simclient
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -86,12 +87,8 @@ func New(c Config) *Clients {
 	if len(c.Nodes) == 0 {
 		panic("simclient: no nodes given")
 	}
-	if c.InFlight == 0 {
-		c.InFlight = defaultInFlight
-	}
-	if c.ValueBytes == 0 {
-		c.ValueBytes = defaultValueBytes
-	}
+	c.InFlight = cmp.Or(c.InFlight, defaultInFlight)
+	c.ValueBytes = cmp.Or(c.ValueBytes, defaultValueBytes)
 	c.Nodes = slices.Clone(c.Nodes)
 	slices.Sort(c.Nodes)
 	return &Clients{

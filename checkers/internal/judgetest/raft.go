@@ -1,6 +1,10 @@
 package judgetest
 
-import "soak/history"
+import (
+	"cmp"
+
+	"soak/history"
+)
 
 func (s *Story) Leads(node int32, term uint64) {
 	s.Event(node, &history.RoleChange{Term: term, Role: history.RoleLeader, Leader: node})
@@ -25,9 +29,7 @@ func (s *Story) Commit(leader int32, term uint64, a history.Apply, on ...int32) 
 func (s *Story) Enter(proposer int32, term uint64, a history.Apply, on ...int32) *history.Apply {
 	s.Index++
 	a.Index, a.Term, a.Proposer, a.ProposerTerm, a.ProposerBoot, a.Attempt = s.Index, term, proposer, term, 1, s.tries[proposer]
-	if a.Outcome == "" {
-		a.Outcome = history.Applied
-	}
+	a.Outcome = cmp.Or(a.Outcome, history.Applied)
 	for _, n := range on {
 		b := a
 		s.Event(n, &b)

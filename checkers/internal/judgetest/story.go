@@ -1,6 +1,7 @@
 package judgetest
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -35,9 +36,7 @@ func (s *Story) Tick() int64 { s.Now += 1_000_000; return s.Now }
 
 // Event adds an event of a node; node 0 is the runner.
 func (s *Story) Event(node int32, b history.Body) *history.Event {
-	if s.boots[node] == 0 {
-		s.boots[node] = 1
-	}
+	s.boots[node] = cmp.Or(s.boots[node], 1)
 	life := judge.Boot{Node: node, Number: s.boots[node]}
 	s.Seqs[life]++
 	e := &history.Event{Node: node, Boot: life.Number, Seq: s.Seqs[life], Time: s.Tick(), Body: b}
@@ -55,9 +54,7 @@ func (s *Story) Op(op history.Operation) *history.Operation {
 	if op.Complete == 0 {
 		op.Complete = s.Tick()
 	}
-	if op.Outcome == "" {
-		op.Outcome = history.OK
-	}
+	op.Outcome = cmp.Or(op.Outcome, history.OK)
 	op.ID = fmt.Sprintf("op%d", len(s.Ops)+1)
 	s.Ops = append(s.Ops, &op)
 	return &op

@@ -1,6 +1,7 @@
 package judgetest
 
 import (
+	"cmp"
 	"fmt"
 
 	"soak/history"
@@ -12,9 +13,7 @@ const UnknownTopicCode = 3
 // Meta is an operation on the topic "t" from call to ret (milliseconds).
 func Meta(kind string, call, ret int64, m history.MetaOp) history.Operation {
 	m.Kind, m.Owner = kind, "metadata"
-	if m.Name == "" {
-		m.Name = "t"
-	}
+	m.Name = cmp.Or(m.Name, "t")
 	return history.Operation{Client: fmt.Sprint(kind, call), Node: 1, Invoke: call * 1e6, Complete: ret * 1e6, Outcome: history.OK, Meta: &m}
 }
 

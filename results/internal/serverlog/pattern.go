@@ -1,6 +1,7 @@
 package serverlog
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -79,9 +80,7 @@ func foldFields(message string) string {
 			names := errorName.FindAllString(inner, -1)
 			slices.Sort(names)
 			inner = strings.TrimSpace(component.FindString(inner) + strings.Join(slices.Compact(names), " "))
-			if inner == "" {
-				inner = "*"
-			}
+			inner = cmp.Or(inner, "*")
 		}
 		b.WriteString(message[:open+1] + inner)
 		message = message[end:]

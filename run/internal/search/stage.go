@@ -231,9 +231,7 @@ func (st *stage) perform(ctx context.Context, plays []*play, doing func(string))
 		if ctx.Err() != nil || st.cluster.Crashed() != nil || d == "" && !down {
 			return ctx.Err()
 		}
-		if d == "" {
-			d = startOne
-		}
+		d = cmp.Or(d, startOne)
 		doing(string(d))
 		if err := st.disrupt(ctx, d); err != nil && st.cluster.Crashed() == nil {
 			return fmt.Errorf("%s: %w", d, err)

@@ -9,6 +9,7 @@ package stores
 
 import (
 	"bytes"
+	"cmp"
 	"crypto"
 	"crypto/tls"
 	"crypto/x509"
@@ -46,9 +47,7 @@ func Trusted(data []byte, password string) ([]*x509.Certificate, error) {
 // Identity returns the certificate chain and the private key of a keystore. keyPassword is that of the
 // key, "" if it is the store's.
 func Identity(data []byte, password, keyPassword string) (tls.Certificate, error) {
-	if keyPassword == "" {
-		keyPassword = password
-	}
+	keyPassword = cmp.Or(keyPassword, password)
 	var certs []*x509.Certificate
 	var key crypto.PrivateKey
 	var err error

@@ -1,6 +1,7 @@
 package show
 
 import (
+	"cmp"
 	"strings"
 
 	"soak/results/gate"
@@ -13,10 +14,7 @@ const gateLines = 8
 // Gate is the summary of a gate.
 func Gate(s Style, r *gate.Result) []string {
 	headline, all := r.Short()
-	colour := map[int]string{0: green, 1: red}[r.Exit]
-	if colour == "" {
-		colour = yellow
-	}
+	colour := cmp.Or(map[int]string{0: green, 1: red}[r.Exit], yellow)
 	lines := s.hanging(s.paint(colour+";"+bold, strings.ToUpper(r.Outcome))+"  ", words.Shorten(headline, sentenceLength))
 	for _, l := range all[:min(len(all), gateLines)] {
 		lines = append(lines, s.labelled(l.Label, words.Shorten(l.Text, sentenceLength))...)
