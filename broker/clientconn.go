@@ -169,7 +169,7 @@ func (c *clientConn) expect(n int) error {
 }
 
 // write writes answers until the connection ends.
-func (c *clientConn) write(cs *clients) {
+func (c *clientConn) write() {
 	defer c.end()
 	for {
 		var frame []byte

@@ -118,7 +118,7 @@ func (c *clients) start(nc net.Conn) bool {
 	conn.ctx, conn.cancel = context.WithCancel(context.Background())
 	c.conns[conn.id] = conn
 	c.alive.Go(func() { conn.read(c) })
-	c.alive.Go(func() { conn.write(c) })
+	c.alive.Go(conn.write)
 	return true
 }
 

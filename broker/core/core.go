@@ -262,7 +262,7 @@ func (n *Node) onPeer(m *PeerMessage) {
 	case m.Fetch != nil:
 		n.onPeerFetch(m.From, m.FromBoot, m.Fetch)
 	case m.FetchResp != nil:
-		n.onPeerFetchResp(m.From, m.FromBoot, m.FetchResp)
+		n.onPeerFetchResp(m.From, m.FetchResp)
 	case m.Move != nil:
 		n.onLeaderMove(m.From, m.Move)
 	case m.TxnCall != nil:

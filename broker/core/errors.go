@@ -18,7 +18,6 @@ const (
 	errNotEnoughReplicas       int16 = 19
 	errNotEnoughAfterAppend    int16 = 20
 	errInvalidRequiredAcks     int16 = 21
-	errUnsupportedVersion      int16 = 35
 	errTopicExists             int16 = 36
 	errInvalidPartitions       int16 = 37
 	errInvalidReplication      int16 = 38

@@ -125,7 +125,7 @@ func (n *Node) addFetch(req *kmsg.FetchRequest, r *replica, room []kmsg.FetchReq
 }
 
 // onPeerFetchResp takes a leader's answer to the fetch under way; any other answer is late and void.
-func (n *Node) onPeerFetchResp(from int32, fromBoot uint64, m *PeerFetchResp) {
+func (n *Node) onPeerFetchResp(from int32, m *PeerFetchResp) {
 	i := slices.IndexFunc(n.repl.fetchers, func(f *fetcher) bool { return f.leader == from })
 	if i < 0 || m.Resp == nil || n.repl.fetchers[i].under == 0 || n.repl.fetchers[i].under != m.Num {
 		return

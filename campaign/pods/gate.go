@@ -62,7 +62,6 @@ type gateRuns struct {
 	work     jobs.Work
 	returned func(gate.Job, gate.Returned) // may be nil
 
-	plan  *gate.Plan
 	all   []gate.Job
 	spec  gateSpec
 	salt  uint64
@@ -76,7 +75,6 @@ type gateRuns struct {
 
 func splitGate(plan *gate.Plan, scenarios []Scenario, out string) (*gateRuns, error) {
 	g := &gateRuns{
-		plan:      plan,
 		all:       plan.Jobs(),
 		spec:      gateSpec{Name: plan.Name, Label: plan.Label, Budget: plan.Budget},
 		entries:   map[*gate.Entry]int{},

@@ -39,7 +39,6 @@ type Loan struct {
 // touches those of the brokers alone. Its methods are those of chaos.Cluster.
 type Borrowed struct {
 	*cluster
-	loan Loan
 	lent []*lentNode
 }
 
@@ -49,7 +48,7 @@ func Borrow(ctx context.Context, loan Loan) (*Borrowed, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := &Borrowed{loan: loan, cluster: &cluster{
+	b := &Borrowed{cluster: &cluster{
 		cfg:    chaos.Config{RunID: loan.Run, Nodes: len(loan.Brokers), Seed: loan.Seed, Sink: unheard{}, Logf: loan.Logf},
 		domain: domain, profile: chaos.Profile{Silent: true, Ended: []int{0, 143}, StopWithin: stopWithin},
 	}}

@@ -36,7 +36,6 @@ const (
 	// A leader commits within some milliseconds. One that does not for so long may have been replaced.
 	commitEvery, commitTime = 20 * time.Millisecond, time.Second
 	fetchSize               = 4 << 20
-	fetchID                 = 13 // the first version of Fetch that names a topic by its id, in Kafka since 3.1
 )
 
 // metadataTopic is the id of request.MetadataTopic.

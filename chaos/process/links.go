@@ -19,9 +19,8 @@ const lookEvery = 10 * time.Millisecond
 // linkFault is a fault of links. What it has done is noted as it is done, so that it can be undone from
 // any point.
 type linkFault struct {
-	c       *cluster
-	spec    chaos.Spec
-	targets []*node
+	c    *cluster
+	spec chaos.Spec
 
 	state  sync.Mutex // guards below
 	held   []*cutLink
@@ -33,8 +32,8 @@ type linkFault struct {
 }
 
 // Links implements faults.Driver.
-func (c *cluster) Links(s chaos.Spec, targets []faults.Node) (faults.Effect, error) {
-	f := &linkFault{c: c, spec: s, targets: faults.Own[*node](targets)}
+func (c *cluster) Links(s chaos.Spec, _ []faults.Node) (faults.Effect, error) {
+	f := &linkFault{c: c, spec: s}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.linkFaults = append(c.linkFaults, f)

@@ -76,7 +76,6 @@ func (s *sim) taken(l *link) bool {
 
 // noteDrop is called for each message that a fault drops. It confirms the fault.
 func (s *sim) noteDrop(l *link, byChance bool) {
-	l.dropped++
 	for _, f := range s.active {
 		if !f.proven && !f.away && f.spec.Kind != chaos.Delay && (f.spec.Kind == chaos.Loss) == byChance && slices.Contains(f.cut, l) {
 			s.prove(f, fmt.Sprintf("a message n%d→n%d dropped", l.from, l.to), 1)

@@ -19,7 +19,6 @@ type link struct {
 	jitter   int64
 	loss     int64 // share of the messages that faults take now, in millionths
 	last     int64 // arrival of the latest message: a connection keeps the order of what is sent on it
-	dropped  int64 // messages that faults dropped
 	passed   int64
 }
 

@@ -250,11 +250,11 @@ func (g *group) delete() {
 var unsure = facts{is(exists, history.AdminAny), is(state, history.AdminAny), is(members, history.AdminAny), is(assignment, history.AdminAny)}
 
 // changedMembers ends a request that changes who is in the group.
-func (g *group) changedMembers(k *call, err error, saw facts, sets ...history.AdminFact) bool {
+func (g *group) changedMembers(k *call, err error, sets ...history.AdminFact) bool {
 	if k.Sets = sets; err != nil {
 		k.Sets, g.doubts = unsure, mostDoubts
 	}
-	return k.end(g.failed(err), saw)
+	return k.end(g.failed(err), nil)
 }
 
 // oldest is the first version that has the field for a static member, if the member is one.
@@ -306,7 +306,7 @@ func (g *group) join() {
 	if anew {
 		sets = append(sets, is(state, history.AdminAny), is(assignment, history.AdminAny))
 	}
-	if g.changedMembers(k, err, nil, sets...) {
+	if g.changedMembers(k, err, sets...) {
 		g.member, g.generation = resp.MemberID, resp.Generation
 		g.sync(anew)
 	}
@@ -333,7 +333,7 @@ func (g *group) sync(assign bool) {
 	}
 	k := g.begin(g.Node, req)
 	resp, err := client.Send[kmsg.SyncGroupResponse](g.Client, g.Node, req, g.RandomTimeout())
-	if g.changedMembers(k, cmp.Or(err, client.CodeError(resp.ErrorCode)), nil, sets...) {
+	if g.changedMembers(k, cmp.Or(err, client.CodeError(resp.ErrorCode)), sets...) {
 		g.begin(g.Node, req).end(nil, facts{assignmentOf(resp.MemberAssignment)}) // it shows the state after its own change
 	}
 }
@@ -358,7 +358,7 @@ func (g *group) leave() {
 	k := g.begin(g.Node, req)
 	resp, err := client.Send[kmsg.LeaveGroupResponse](g.Client, g.Node, req, g.RandomTimeout())
 	err = cmp.Or(err, client.CodeError(request.Code(resp)))
-	g.changedMembers(k, err, nil, is(exists, history.AdminAny), is(state, ""), is(members, ""), is(assignment, ""))
+	g.changedMembers(k, err, is(exists, history.AdminAny), is(state, ""), is(members, ""), is(assignment, ""))
 	g.member, g.committed = "", false
 }
 
