@@ -90,7 +90,8 @@ func (r *runRecords[Record]) Found(unit int) bool {
 // weigh orders the records of one unit's pods. Each fact counts more than all later ones.
 func weigh(facts ...bool) (weight int) {
 	for _, counts := range facts {
-		if weight *= 2; counts {
+		weight *= 2
+		if counts {
 			weight++
 		}
 	}

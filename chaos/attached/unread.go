@@ -88,7 +88,8 @@ func (l *Loop) Obstacles(ctx context.Context, to *connect.Cluster) []history.Obs
 func (l *Loop) suspects() (ids []int32) {
 	othersLag := l.breaking != nil && l.breaking.topics != nil && l.breaking.topics.Lagging > 0
 	for _, id := range l.view.brokers {
-		if l.finalRead && !l.view.IsSilent(id) && (othersLag || !l.view.inSync(id)) {
+		mayLag := othersLag || !l.view.inSync(id)
+		if l.finalRead && !l.view.IsSilent(id) && mayLag {
 			ids = append(ids, id)
 		}
 	}

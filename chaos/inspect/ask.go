@@ -80,7 +80,8 @@ func (l *looker) askQuorum(ctx context.Context) {
 		return // ZooKeeper, or another server: then Metadata names the controller
 	}
 	var err error
-	switch l.c.quorum, err = admin.DescribeQuorum(ctx, l.anyBroker()); {
+	l.c.quorum, err = admin.DescribeQuorum(ctx, l.anyBroker())
+	switch {
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, kerr.RequestTimedOut):
 		l.c.headless = true
 	case err != nil:

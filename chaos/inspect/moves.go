@@ -50,8 +50,10 @@ func (c *cluster) moves() Reassignment {
 	}
 	for _, t := range c.topics {
 		for _, p := range t.partitions {
+			_, moving := c.moving[t.at(p.id)]
 			// If reassignments could not be listed, any replica out of sync may belong to one.
-			if _, moving := c.moving[t.at(p.id)]; moving || len(p.replicas) == 0 || c.moving == nil && len(p.isr) < len(p.replicas) {
+			mayBeMoving := c.moving == nil && len(p.isr) < len(p.replicas)
+			if moving || mayBeMoving || len(p.replicas) == 0 {
 				continue
 			}
 			replicas := slices.Clone(p.replicas)

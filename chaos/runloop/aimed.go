@@ -241,7 +241,8 @@ func (l *Loop) strikable(node int32, kind string) bool {
 	// A real node of the reference broker must run to bring such a fault about, and to confirm its
 	// end.
 	needsNode := func(kind string) bool { return chaos.KindOf(kind).Shimmed && !l.c.Simulated && !l.c.Outside }
-	if l.view.IsDown(node) && (!l.aims.starting[node] || !chaos.StrikesStarting(kind) || needsNode(kind)) {
+	strikesStart := l.aims.starting[node] && chaos.StrikesStarting(kind) && !needsNode(kind)
+	if l.view.IsDown(node) && !strikesStart {
 		return false
 	}
 	return !slices.ContainsFunc(l.faults.open(), func(o step) bool {

@@ -197,7 +197,9 @@ func (v *view) led() bool {
 // whole reports whether the cluster is healthy: all nodes up, a raft leader, and every record
 // partition led, with all its replicas in the ISR.
 func (v *view) whole() bool {
-	if v.leader == 0 && !v.raftUnseen || v.firstDown() != 0 || len(v.Silent) > 0 || !v.led() {
+	noRaftLeader := v.leader == 0 && !v.raftUnseen
+	nodeAway := v.firstDown() != 0 || len(v.Silent) > 0
+	if noRaftLeader || nodeAway || !v.led() {
 		return false
 	}
 	for _, p := range v.Partitions {

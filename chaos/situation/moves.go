@@ -10,7 +10,7 @@ import (
 
 // adding are the replicas that a partition has gained, until they are in sync for the first time.
 // Brokers' answers show that as well as a metadata log does.
-func (s leadership) adding(replicas, isr []int32) []int32 {
+func (s leaderState) adding(replicas, isr []int32) []int32 {
 	return slices.DeleteFunc(slices.Clone(replicas), func(id int32) bool {
 		return slices.Contains(isr, id) || slices.Contains(s.replicas, id) && !slices.Contains(s.added, id)
 	})

@@ -28,7 +28,7 @@ type Timeline struct {
 	// Writes are the completed writes to a partition, in any order.
 	Writes func(Partition) iter.Seq[*history.Operation]
 
-	states    map[Partition][]leadership
+	states    map[Partition][]leaderState
 	elections []election
 	topics    topics
 	reader    state.Reader
@@ -42,8 +42,8 @@ type Partition struct {
 
 func (p Partition) String() string { return fmt.Sprintf("%s-%d", p.Topic, p.Number) }
 
-// leadership is a partition's leader from a time on.
-type leadership struct {
+// leaderState is a partition's leader from a time on.
+type leaderState struct {
 	since    int64
 	leader   int32 // negative: none
 	replicas []int32
@@ -84,9 +84,9 @@ func (t *Timeline) change(next state.Partition) {
 		return
 	}
 	if t.states == nil {
-		t.states = map[Partition][]leadership{}
+		t.states = map[Partition][]leaderState{}
 	}
-	s := leadership{since: next.Time, leader: next.Leader, replicas: next.Replicas}
+	s := leaderState{since: next.Time, leader: next.Leader, replicas: next.Replicas}
 	if next.Poll != nil && (s.leader < 1 || int(s.leader) > t.Nodes) {
 		s.leader = -1 // some servers name a broker that does not exist
 	}
@@ -101,13 +101,13 @@ func (t *Timeline) change(next state.Partition) {
 }
 
 // stateAt has no leader and no replicas before the partition was created.
-func (t *Timeline) stateAt(p Partition, at int64) leadership {
+func (t *Timeline) stateAt(p Partition, at int64) leaderState {
 	for _, s := range slices.Backward(t.states[p]) {
 		if s.since <= at {
 			return s
 		}
 	}
-	return leadership{leader: -1}
+	return leaderState{leader: -1}
 }
 
 // away is the time in which a fault surely kept its nodes from all others.

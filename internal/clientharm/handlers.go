@@ -52,22 +52,22 @@ var (
 var handlers = map[kmsg.Key][]errorHandler{
 	kmsg.Produce: {
 		// Sender.completeBatch; TransactionManager.canRetry and maybeTransitionToErrorState
-		{clientCall: javaSend, retriable: retries, otherwise: fails, on: on{
+		{clientCall: javaSend, retriable: retries, otherwise: fails, on: codesByReaction{
 			goesOn: {kerr.DuplicateSequenceNumber}, looksUp: invalidMetadata, splitsBatch: {kerr.MessageTooLarge},
 			bumpsEpoch: {kerr.OutOfOrderSequenceNumber, kerr.UnknownProducerID}, ends: fatalToSend,
 		}, never: append(errorCodes{kerr.InvalidTxnState, kerr.TransactionAbortable, kerr.InvalidProducerIDMapping}, fenced...)},
-		{clientCall: javaTxnSend, retriable: retries, otherwise: aborts, on: on{
+		{clientCall: javaTxnSend, retriable: retries, otherwise: aborts, on: codesByReaction{
 			goesOn: {kerr.DuplicateSequenceNumber}, looksUp: invalidMetadata, splitsBatch: {kerr.MessageTooLarge}, ends: fatalToSend,
 		}},
 		// rd_kafka_handle_Produce_error. After PRODUCER_FENCED it is the abort that fails for good.
-		{clientCall: rdTransaction, otherwise: aborts, on: on{
+		{clientCall: rdTransaction, otherwise: aborts, on: codesByReaction{
 			goesOn: {kerr.DuplicateSequenceNumber}, looksUp: append(errorCodes{kerr.UnknownTopicOrPartition}, rdRefresh...),
 			retries: rdRetry, ends: append(errorCodes{kerr.OutOfOrderSequenceNumber}, fenced...),
 		}, never: errorCodes{kerr.UnknownTopicID, kerr.TransactionAbortable, kerr.ConcurrentTransactions, kerr.InvalidProducerIDMapping}},
 	},
 	kmsg.Fetch: {
 		// FetchCollector.handleInitializeErrors; FetchSessionHandler.handleResponse
-		{clientCall: javaPoll, otherwise: fails, on: on{
+		{clientCall: javaPoll, otherwise: fails, on: codesByReaction{
 			looksUp: slices.Concat(notLeader, missing, errorCodes{kerr.InconsistentTopicID}), resetsOffset: {kerr.OffsetOutOfRange},
 			retries: {
 				kerr.UnknownLeaderEpoch, kerr.UnknownServerError,
@@ -75,40 +75,40 @@ var handlers = map[kmsg.Key][]errorHandler{
 			},
 		}},
 		// rd_kafka_fetch_reply_handle_partition_error. It opens no fetch sessions.
-		{clientCall: rdPoll, otherwise: reports, on: on{
+		{clientCall: rdPoll, otherwise: reports, on: codesByReaction{
 			looksUp:      slices.Concat(notLeader, missing, errorCodes{kerr.LeaderNotAvailable, kerr.BrokerNotAvailable, kerr.UnknownLeaderEpoch}),
 			resetsOffset: {kerr.OffsetOutOfRange},
 		}, never: errorCodes{kerr.FetchSessionIDNotFound, kerr.InvalidFetchSessionEpoch, kerr.FetchSessionTopicIDError}},
 	},
 	kmsg.ListOffsets: {
 		// OffsetFetcherUtils.handleListOffsetResponse
-		{clientCall: timedCall("a Java consumer's endOffsets or offsetsForTimes"), otherwise: looksUp, on: on{
+		{clientCall: timedCall("a Java consumer's endOffsets or offsetsForTimes"), otherwise: looksUp, on: codesByReaction{
 			goesOn: {kerr.UnsupportedForMessageFormat}, fails: {kerr.TopicAuthorizationFailed},
 		}},
 		// rd_kafka_handle_ListOffsets
-		{clientCall: rdPoll, otherwise: reports, on: on{
+		{clientCall: rdPoll, otherwise: reports, on: codesByReaction{
 			looksUp: slices.Concat(rdRefresh, errorCodes{kerr.OffsetNotAvailable, kerr.FencedLeaderEpoch, kerr.UnknownLeaderEpoch}), retries: rdRetry,
 		}},
 	},
 	kmsg.OffsetForLeaderEpoch: {
 		// OffsetsForLeaderEpochUtils.handleResponse. rd_kafka_toppar_handle_OffsetForLeaderEpoch
 		// also retries.
-		{clientCall: javaPoll, otherwise: looksUp, on: on{fails: {kerr.TopicAuthorizationFailed}}},
+		{clientCall: javaPoll, otherwise: looksUp, on: codesByReaction{fails: {kerr.TopicAuthorizationFailed}}},
 	},
 	kmsg.Metadata: {
 		// Metadata.handleMetadataResponse; KafkaProducer.waitOnMetadata
-		{clientCall: clientCall{name: javaSend.name, fails: "fails", stalls: "waits until its timeout"}, otherwise: looksUp, on: on{
+		{clientCall: clientCall{name: javaSend.name, fails: "fails", stalls: "waits until its timeout"}, otherwise: looksUp, on: codesByReaction{
 			goesOn: ofFollowers, fails: {kerr.InvalidTopicException, kerr.TopicAuthorizationFailed},
 		}, never: errorCodes{kerr.UnknownTopicID}},
-		admin("describeTopics", on{goesOn: ofFollowers}),
+		admin("describeTopics", codesByReaction{goesOn: ofFollowers}),
 		// rd_kafka_propagate_consumer_topic_errors passes on a topic's code, but not a partition's.
-		{clientCall: rdPoll, otherwise: reports, on: on{
+		{clientCall: rdPoll, otherwise: reports, on: codesByReaction{
 			goesOn: ofFollowers, looksUp: {kerr.LeaderNotAvailable, kerr.NotLeaderForPartition, kerr.ListenerNotFound, kerr.KafkaStorageError},
 		}},
 	},
 	kmsg.ApiVersions: {
 		// NetworkClient.handleApiVersionsResponse; rd_kafka_broker_handle_ApiVersion
-		{clientCall: clientCall{name: "a Java client", stalls: "keeps connecting anew"}, otherwise: looksUp, on: on{downgrades: {kerr.UnsupportedVersion}}},
+		{clientCall: clientCall{name: "a Java client", stalls: "keeps connecting anew"}, otherwise: looksUp, on: codesByReaction{downgrades: {kerr.UnsupportedVersion}}},
 	},
 
 	kmsg.FindCoordinator: {
@@ -118,12 +118,12 @@ var handlers = map[kmsg.Key][]errorHandler{
 	},
 	kmsg.JoinGroup: {
 		// AbstractCoordinator.JoinGroupResponseHandler
-		{clientCall: javaPoll, otherwise: fails, on: on{
+		{clientCall: javaPoll, otherwise: fails, on: codesByReaction{
 			looksUp: moved, retries: slices.Concat(loading, rebalancing), ends: replaced,
 			losesPartitions: {kerr.UnknownMemberID}, takesMemberID: {kerr.MemberIDRequired},
 		}},
 		// rd_kafka_cgrp_handle_JoinGroup
-		{clientCall: rdPoll, otherwise: reports, on: on{
+		{clientCall: rdPoll, otherwise: reports, on: codesByReaction{
 			looksUp: rdRefresh, retries: append(errorCodes{kerr.IllegalGeneration}, rdRetry...), ends: replaced,
 			losesPartitions: {kerr.UnknownMemberID}, takesMemberID: {kerr.MemberIDRequired},
 		}},
@@ -131,14 +131,14 @@ var handlers = map[kmsg.Key][]errorHandler{
 	kmsg.SyncGroup: {
 		// AbstractCoordinator.SyncGroupResponseHandler. rd_kafka_cgrp_handle_SyncGroup joins again
 		// after any code but FENCED_INSTANCE_ID.
-		{clientCall: javaPoll, otherwise: fails, disconnected: rejoins, on: on{
+		{clientCall: javaPoll, otherwise: fails, disconnected: rejoins, on: codesByReaction{
 			rejoins: slices.Concat(moved, rebalancing), losesPartitions: staleMember, ends: replaced,
 		}},
 	},
 	kmsg.Heartbeat: {
 		// AbstractCoordinator.HeartbeatResponseHandler, whose exceptions the heartbeat thread drops.
 		// rd_kafka_cgrp_handle_Heartbeat does the same.
-		{clientCall: javaHeartbeat, otherwise: retries, on: on{looksUp: moved, rejoins: rebalancing, losesPartitions: staleMember, ends: replaced}},
+		{clientCall: javaHeartbeat, otherwise: retries, on: codesByReaction{looksUp: moved, rejoins: rebalancing, losesPartitions: staleMember, ends: replaced}},
 	},
 	kmsg.LeaveGroup: {
 		// AbstractCoordinator.close only logs the error, as does rd_kafka_cgrp_handle_LeaveGroup.
@@ -147,7 +147,7 @@ var handlers = map[kmsg.Key][]errorHandler{
 	},
 	kmsg.ConsumerGroupHeartbeat: {
 		// AbstractHeartbeatRequestManager.onErrorResponse; rd_kafka_cgrp_handle_ConsumerGroupHeartbeat
-		{clientCall: javaNewPoll, otherwise: ends, on: on{
+		{clientCall: javaNewPoll, otherwise: ends, on: codesByReaction{
 			looksUp: moved, retries: loading, losesPartitions: {kerr.UnknownMemberID, kerr.FencedMemberEpoch},
 			reports: {kerr.TopicAuthorizationFailed},
 		}},
@@ -155,7 +155,7 @@ var handlers = map[kmsg.Key][]errorHandler{
 	kmsg.OffsetCommit: {
 		// ConsumerCoordinator.OffsetCommitResponseHandler. rd_kafka_handle_OffsetCommit_error
 		// retries all that Java retries.
-		{clientCall: javaCommit, otherwise: fails, on: on{
+		{clientCall: javaCommit, otherwise: fails, on: codesByReaction{
 			looksUp: movedOrSlow, retries: slices.Concat(loading, missing),
 			failsCommit: slices.Concat(staleMember, rebalancing),
 		}},
@@ -163,39 +163,39 @@ var handlers = map[kmsg.Key][]errorHandler{
 	kmsg.OffsetFetch: {
 		// ConsumerCoordinator.OffsetFetchResponseHandler. It retries the group's retriable codes, and
 		// of a partition's only UNSTABLE_OFFSET_COMMIT.
-		{clientCall: javaCommitted, retriable: retries, otherwise: fails, on: on{looksUp: moved, fails: missing}},
+		{clientCall: javaCommitted, retriable: retries, otherwise: fails, on: codesByReaction{looksUp: moved, fails: missing}},
 		// rd_kafka_handle_OffsetFetch reports even NOT_COORDINATOR.
-		{clientCall: rdPoll, otherwise: reports, on: on{retries: append(errorCodes{kerr.UnstableOffsetCommit}, rdRetry...)}},
+		{clientCall: rdPoll, otherwise: reports, on: codesByReaction{retries: append(errorCodes{kerr.UnstableOffsetCommit}, rdRetry...)}},
 	},
 
 	// Java's are the handlers in TransactionManager, and librdkafka's are in rdkafka_txnmgr.c.
 	kmsg.InitProducerID: {
 		// rd_kafka_idemp_check_error ends for fewer codes, and retries the others.
-		{clientCall: javaInit, retriable: retries, otherwise: ends, on: on{
+		{clientCall: javaInit, retriable: retries, otherwise: ends, on: codesByReaction{
 			looksUp: moved, fails: {kerr.TransactionalIDAuthorizationFailed, kerr.ClusterAuthorizationFailed, kerr.TransactionAbortable},
 		}},
 	},
 	kmsg.AddPartitionsToTxn: {
-		{clientCall: javaTxnSend, retriable: retries, otherwise: aborts, on: on{
+		{clientCall: javaTxnSend, retriable: retries, otherwise: aborts, on: codesByReaction{
 			looksUp: moved,
 			ends:    append(errorCodes{kerr.InvalidTxnState, kerr.InvalidProducerIDMapping, kerr.TransactionalIDAuthorizationFailed}, fenced...),
 		}},
 		rdTransactionHandler(moved),
 	},
 	kmsg.AddOffsetsToTxn: {
-		{clientCall: javaTxnOffsets, retriable: retries, otherwise: ends, on: on{
+		{clientCall: javaTxnOffsets, retriable: retries, otherwise: ends, on: codesByReaction{
 			looksUp: moved, aborts: {kerr.UnknownProducerID, kerr.TransactionAbortable, kerr.GroupAuthorizationFailed},
 		}},
 		rdTransactionHandler(movedOrSlow),
 	},
 	kmsg.TxnOffsetCommit: {
-		{clientCall: javaTxnOffsets, retriable: retries, otherwise: ends, on: on{
+		{clientCall: javaTxnOffsets, retriable: retries, otherwise: ends, on: codesByReaction{
 			looksUp: movedOrSlow, aborts: slices.Concat(staleMember, replaced, errorCodes{kerr.TransactionAbortable, kerr.GroupAuthorizationFailed}),
 		}},
 		rdTransactionHandler(movedOrSlow),
 	},
 	kmsg.EndTxn: {
-		{clientCall: timedCall("a Java producer's commitTransaction"), retriable: retries, otherwise: ends, on: on{
+		{clientCall: timedCall("a Java producer's commitTransaction"), retriable: retries, otherwise: ends, on: codesByReaction{
 			looksUp: moved, aborts: {kerr.UnknownProducerID, kerr.TransactionAbortable},
 		}},
 		rdTransactionHandler(moved),
@@ -203,8 +203,8 @@ var handlers = map[kmsg.Key][]errorHandler{
 
 	// Each has a handler in admin/internals, or a Call in KafkaAdminClient. librdkafka's admin calls
 	// pass nearly every code on, so two codes differ for them only where they do for Java.
-	kmsg.DeleteRecords:                {adminAtLeader("deleteRecords", on{looksUp: invalidMetadata, retries: otherRetriable})},
-	kmsg.DescribeProducers:            {adminAtLeader("describeProducers", on{looksUp: {kerr.NotLeaderForPartition}})},
+	kmsg.DeleteRecords:                {adminAtLeader("deleteRecords", codesByReaction{looksUp: invalidMetadata, retries: otherRetriable})},
+	kmsg.DescribeProducers:            {adminAtLeader("describeProducers", codesByReaction{looksUp: {kerr.NotLeaderForPartition}})},
 	kmsg.CreateTopics:                 {admin("createTopics", throttledAtController)},
 	kmsg.DeleteTopics:                 {admin("deleteTopics", throttledAtController)},
 	kmsg.CreatePartitions:             {admin("createPartitions", throttledAtController)},
@@ -215,8 +215,8 @@ var handlers = map[kmsg.Key][]errorHandler{
 	kmsg.DeleteGroups:                 {admin("deleteConsumerGroups", atCoordinator)},
 	kmsg.OffsetDelete:                 {admin("deleteConsumerGroupOffsets", atCoordinator)},
 	kmsg.DescribeTransactions:         {admin("describeTransactions", atCoordinator)},
-	kmsg.ListGroups:                   {admin("listGroups", on{retries: {kerr.CoordinatorLoadInProgress, kerr.CoordinatorNotAvailable}})},
-	kmsg.ListTransactions:             {admin("listTransactions", on{retries: loading})},
+	kmsg.ListGroups:                   {admin("listGroups", codesByReaction{retries: {kerr.CoordinatorLoadInProgress, kerr.CoordinatorNotAvailable}})},
+	kmsg.ListTransactions:             {admin("listTransactions", codesByReaction{retries: loading})},
 	kmsg.DescribeCluster:              {admin("describeCluster", nil)},
 	kmsg.DescribeConfigs:              {admin("describeConfigs", nil)},
 	kmsg.DescribeTopicPartitions:      {admin("describeTopics", nil)},
@@ -226,7 +226,7 @@ var handlers = map[kmsg.Key][]errorHandler{
 	kmsg.DescribeClientQuotas:         {admin("describeClientQuotas", nil)},
 	kmsg.DescribeUserSCRAMCredentials: {admin("describeUserScramCredentials", nil)},
 	kmsg.ListConfigResources:          {admin("listConfigResources", nil)},
-	kmsg.ConsumerGroupDescribe: {admin("describeConsumerGroups", on{
+	kmsg.ConsumerGroupDescribe: {admin("describeConsumerGroups", codesByReaction{
 		looksUp: moved, retries: loading, downgrades: {kerr.UnsupportedVersion, kerr.GroupIDNotFound},
 	})},
 	// Java 4 no longer sends it.
@@ -234,20 +234,20 @@ var handlers = map[kmsg.Key][]errorHandler{
 }
 
 var (
-	atCoordinator         = on{looksUp: moved, retries: loading}
-	atController          = on{looksUp: {kerr.NotController}}
-	throttledAtController = on{looksUp: {kerr.NotController}, retries: {kerr.ThrottlingQuotaExceeded}}
+	atCoordinator         = codesByReaction{looksUp: moved, retries: loading}
+	atController          = codesByReaction{looksUp: {kerr.NotController}}
+	throttledAtController = codesByReaction{looksUp: {kerr.NotController}, retries: {kerr.ThrottlingQuotaExceeded}}
 )
 
 // admin is a method of Java's Admin, which fails with any code that it has no reaction to.
-func admin(method string, reactions on) errorHandler {
+func admin(method string, reactions codesByReaction) errorHandler {
 	h := errorHandler{clientCall: timedCall("Java's Admin." + method), on: reactions, otherwise: fails}
 	h.admin = true
 	return h
 }
 
 // adminAtLeader first finds the partition in Metadata, so it asks no leader about a missing one.
-func adminAtLeader(method string, reactions on) errorHandler {
+func adminAtLeader(method string, reactions codesByReaction) errorHandler {
 	h := admin(method, reactions)
 	h.never = missing
 	return h
@@ -257,7 +257,7 @@ func adminAtLeader(method string, reactions on) errorHandler {
 func rdTransactionHandler(coordinatorLost errorCodes) errorHandler {
 	return errorHandler{
 		clientCall: rdTransaction, otherwise: aborts,
-		on: on{
+		on: codesByReaction{
 			looksUp: coordinatorLost,
 			retries: {kerr.CoordinatorLoadInProgress, kerr.ConcurrentTransactions, kerr.UnknownTopicOrPartition},
 			ends:    append(errorCodes{kerr.InvalidTxnState, kerr.TransactionalIDAuthorizationFailed, kerr.ClusterAuthorizationFailed}, fenced...),

@@ -101,13 +101,13 @@ func timedCall(name string) clientCall {
 	return clientCall{name: name, fails: "fails", stalls: "retries until its timeout"}
 }
 
-// on lists the codes for each reaction. No code may be in two lists.
-type on map[clientReaction]errorCodes
+// codesByReaction lists the codes for each reaction. No code may be in two lists.
+type codesByReaction map[clientReaction]errorCodes
 
 // errorHandler is how one client treats the errors of one request.
 type errorHandler struct {
 	clientCall
-	on           on
+	on           codesByReaction
 	retriable    clientReaction // to the other codes of Java's RetriableException, if they are special
 	otherwise    clientReaction
 	disconnected clientReaction // to a closed connection, if it is not looksUp

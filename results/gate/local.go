@@ -14,7 +14,7 @@ const simulated = "sim" // the driver
 
 // localPlan is the series.Plan of the runs that a gate makes on this machine.
 type localPlan struct {
-	*progress
+	*gateProgress
 	room      *series.Room // nil: the number of jobs alone decides
 	underWay  int
 	exclusive bool           // the run that began last must have the machine to itself
@@ -28,8 +28,8 @@ type localRun struct {
 }
 
 // runHere makes the due runs on this machine, at most so many at a time.
-func (g *progress) runHere(jobs int, room *series.Room) error {
-	plan := &localPlan{progress: g, room: room, starved: map[int]uint64{}}
+func (g *gateProgress) runHere(jobs int, room *series.Room) error {
+	plan := &localPlan{gateProgress: g, room: room, starved: map[int]uint64{}}
 	return series.Local(plan, series.Limits{Jobs: jobs, Room: room}, func(run localRun) (Done, error) {
 		return g.o.Do(run.Job), nil
 	})

@@ -55,9 +55,9 @@ func (p *Plan) RunSpread(o Options, s Spread) (*Result, error) {
 	return r, g.save()
 }
 
-// progress is a gate under way, here or in pods. A position is an index of both jobs and the
+// gateProgress is a gate under way, here or in pods. A position is an index of both jobs and the
 // result's repetitions.
-type progress struct {
+type gateProgress struct {
 	*Plan
 	o      Options
 	jobs   []Job
@@ -69,7 +69,7 @@ type progress struct {
 }
 
 // begin makes the result of a gate in which no repetition has run yet.
-func (p *Plan) begin(o Options, started time.Time) *progress {
+func (p *Plan) begin(o Options, started time.Time) *gateProgress {
 	r := &Result{
 		Format:   Format,
 		Name:     p.Name,
@@ -87,11 +87,11 @@ func (p *Plan) begin(o Options, started time.Time) *progress {
 	for _, j := range jobs {
 		r.Repetitions = append(r.Repetitions, j.repetition())
 	}
-	return &progress{Plan: p, o: o, jobs: jobs, result: r}
+	return &gateProgress{Plan: p, o: o, jobs: jobs, result: r}
 }
 
 // makeDue queues the first attempts at the chosen jobs.
-func (g *progress) makeDue(chosen func(Job) bool) {
+func (g *gateProgress) makeDue(chosen func(Job) bool) {
 	for position, j := range g.jobs {
 		if chosen(j) {
 			g.due = append(g.due, position)
@@ -100,7 +100,7 @@ func (g *progress) makeDue(chosen func(Job) bool) {
 }
 
 // add gives the repetition in a position one more attempt, and reports whether a retry is allowed.
-func (g *progress) add(position int, a Attempt, crowd series.Crowd) (retry bool) {
+func (g *gateProgress) add(position int, a Attempt, crowd series.Crowd) (retry bool) {
 	rep := &g.result.Repetitions[position]
 	if n := len(rep.Attempts); n > 0 {
 		rep.Attempts[n-1].Retried = true
@@ -124,14 +124,14 @@ func searchAfterLoad(run *history.Run) time.Duration {
 }
 
 // leaveOut says why the repetition in a position has no run. After an attempt, that has the reason.
-func (g *progress) leaveOut(position int, why string) {
+func (g *gateProgress) leaveOut(position int, why string) {
 	if rep := &g.result.Repetitions[position]; len(rep.Attempts) == 0 {
 		rep.Why = why
 	}
 }
 
 // save sums the result up, and has it written down.
-func (g *progress) save() error {
+func (g *gateProgress) save() error {
 	g.result.Ended = g.o.Now().UTC()
 	g.result.countKnown()
 	g.result.sum()

@@ -109,10 +109,10 @@ func (p *Plan) CheckSpreadBudget(s Spread) error {
 }
 
 // remotePlan is the series.Plan of the runs that other machines make. A run is its position.
-type remotePlan struct{ *progress }
+type remotePlan struct{ *gateProgress }
 
 // runElsewhere has s make the due runs. Each wave is one attempt at all of them.
-func (g *progress) runElsewhere(s Spread) error {
+func (g *gateProgress) runElsewhere(s Spread) error {
 	attempt := 0
 	return series.InPods(remotePlan{g}, func(wave []int, ended func(int, Returned) error) error {
 		if err := g.save(); err != nil {

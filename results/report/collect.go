@@ -326,7 +326,8 @@ func headOf(op *history.Operation) opHead {
 func (c *collected) eventLine(text []byte) error {
 	line := lineage.EventLine{Text: text}
 	var ok bool
-	if line.Kind, line.Time, ok = eventHead(text); !ok {
+	line.Kind, line.Time, ok = eventHead(text)
+	if !ok {
 		e := line.Event()
 		if e == nil {
 			return line.Err

@@ -175,7 +175,9 @@ func (s *story) concerns(e *history.Event) bool {
 	about := s.keys[keyOfEvent(e)]
 	switch b := e.Body.(type) {
 	case *history.RoleChange:
-		return !ofData || !starting && (b.Role == history.RoleLeader || !s.coordinated() && slices.Contains(s.V.Nodes, e.Node))
+		ofInvolvedNode := !s.coordinated() && slices.Contains(s.V.Nodes, e.Node)
+		matters := b.Role == history.RoleLeader || ofInvolvedNode
+		return !ofData || !starting && matters
 	case *history.Started:
 		return !ofData || !starting
 	case *history.Exit, *history.LogLine, *history.Stall:

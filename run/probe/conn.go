@@ -176,7 +176,9 @@ func (c *conn) login(ctx context.Context, addr string, l *connect.Login) error {
 		if resp, _, err = c.exchange(ctx, request.SASLAuthenticate(message)); err != nil {
 			return err
 		}
-		if err, message = refusal(request.Code(resp)), nil; err == nil && !done {
+		message = nil
+		err = refusal(request.Code(resp))
+		if err == nil && !done {
 			done, message, err = session.Challenge(resp.(*kmsg.SASLAuthenticateResponse).SASLAuthBytes)
 		}
 	}

@@ -165,7 +165,8 @@ func (c *keyedClient) some() (node int32, parts []*part) {
 	order := c.Rand.Perm(len(c.parts))
 	node, known := c.leaderOf(c.parts[order[0]])
 	for i, n := range order {
-		if known && c.leaders[n].Node == node && (i == 0 || !c.Rand.OneIn(4)) {
+		sameLeader := known && c.leaders[n].Node == node
+		if sameLeader && (i == 0 || !c.Rand.OneIn(4)) {
 			parts = append(parts, c.parts[n])
 		}
 	}

@@ -17,8 +17,8 @@ import (
 	"soak/workloads/workload"
 )
 
-// event is a sort of ordinary event.
-type event struct {
+// eventKind is a sort of ordinary event.
+type eventKind struct {
 	name  string           // in scenarios
 	needs workload.Feature // "": nothing
 
@@ -44,7 +44,7 @@ const (
 )
 
 // allEvents happen in this order: those of each node, and meanwhile those of the cluster.
-var allEvents = []event{
+var allEvents = []eventKind{
 	{name: "abandon", plural: "connections that close while a fetch waits", count: connectionsPerRound, linger: afterRequest, round: (*roundsClient).abandonFetches},
 	{name: "close", plural: "connections that close cleanly", count: connectionsPerRound, linger: afterRequest, round: each(connection(false))},
 	{name: "reset", plural: "connections that are reset", count: connectionsPerRound, linger: afterRequest, round: each(connection(true))},

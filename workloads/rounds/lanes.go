@@ -65,7 +65,7 @@ func (s *settings) Lanes(site lane.Site) (lanes []lane.Lane) {
 }
 
 // repeat stops at the first round that fails, because the next one would not be equal.
-func (c *roundsClient) repeat(e event, rounds int) {
+func (c *roundsClient) repeat(e eventKind, rounds int) {
 	defer c.EndByReset(false)
 	for i := 0; i < rounds && !c.LoadOver(); i++ {
 		op := lane.Begin(c, c.Name, c.node)

@@ -36,8 +36,8 @@ func (s *settings) Fields(o *workload.Fields) {
 	})
 }
 
-func (s *settings) events() []event {
-	return slices.DeleteFunc(slices.Clone(allEvents), func(e event) bool { return slices.Contains(s.Without, e.name) })
+func (s *settings) events() []eventKind {
+	return slices.DeleteFunc(slices.Clone(allEvents), func(e eventKind) bool { return slices.Contains(s.Without, e.name) })
 }
 
 // Lacking implements workload.Adapting.

@@ -10,22 +10,22 @@ import (
 
 // Actor implements workload.Acting.
 func (s *settings) Actor(env *workload.Env) (_ workload.Actor, err error) {
-	a := &actor{config: *s, started: make(chan struct{})}
+	a := &shareActor{config: *s, started: make(chan struct{})}
 	a.Actor, err = live.Actor(env, a)
 	return a, err
 }
 
-// actor keeps faults back until the group consumes.
-type actor struct {
+// shareActor keeps faults back until the group consumes.
+type shareActor struct {
 	workload.Actor
 	config  settings
 	started chan struct{}
 }
 
 // Lanes implements lane.Scripted.
-func (a *actor) Lanes(site lane.Site) []lane.Lane {
+func (a *shareActor) Lanes(site lane.Site) []lane.Lane {
 	return newLanes(site, a.config, sync.OnceFunc(func() { close(a.started) }))
 }
 
 // Started implements workload.Starting.
-func (a *actor) Started() <-chan struct{} { return a.started }
+func (a *shareActor) Started() <-chan struct{} { return a.started }

@@ -59,7 +59,8 @@ func (c shareClient) write(w *history.ShareWriteOp, id *string, s protocol.Seque
 	case !ok:
 		protocol.Settle(op, history.Unknown, protocol.ErrNotAnswered)
 	default:
-		if protocol.Settle(op, protocol.ProduceOutcome(a.ErrorCode), client.CodeError(a.ErrorCode)); op.Outcome == history.OK {
+		protocol.Settle(op, protocol.ProduceOutcome(a.ErrorCode), client.CodeError(a.ErrorCode))
+		if op.Outcome == history.OK {
 			w.Offset = a.BaseOffset
 			if !w.Probe {
 				p.stirred = c.Now()

@@ -89,7 +89,9 @@ func bears(a *history.Apply, claim *history.Claim) bool {
 	}
 	// "elected" and "isr_changed" name a partition, its leader and its leader epoch.
 	return slices.ContainsFunc(a.Changes, func(ch history.PartitionChange) bool {
-		return !ch.Gone && judge.Partition{Topic: ch.Topic, Partition: ch.Partition}.String() == claim.Key && ch.Leader == claim.Leader && ch.LeaderEpoch == claim.LeaderEpoch
+		partition := judge.Partition{Topic: ch.Topic, Partition: ch.Partition}
+		sameLeadership := ch.Leader == claim.Leader && ch.LeaderEpoch == claim.LeaderEpoch
+		return !ch.Gone && partition.String() == claim.Key && sameLeadership
 	})
 }
 

@@ -150,7 +150,8 @@ func (l *LostWrite) Holds(op *history.Operation) string {
 // states prove that. The proof is its next state in the same epoch: a high watermark only grows,
 // and that one is still not past the write's last offset.
 func (l *LostWrite) AboveWatermark(op *history.Operation) string {
-	if op.Produce == nil || op.Outcome != history.OK || op.Node != l.write.Node || len(op.Produce.Offsets) == 0 {
+	acknowledged := op.Produce != nil && op.Outcome == history.OK && len(op.Produce.Offsets) > 0
+	if !acknowledged || op.Node != l.write.Node {
 		return ""
 	}
 	last := slices.Max(op.Produce.Offsets)

@@ -122,6 +122,7 @@ func (l *Lineage) WentWrong() (step *Link, concerns bool) {
 // step takes one that nothing speaks against.
 func (l *Lineage) step(e *history.Event, s *history.StepSeen) {
 	t, w := thread{sort: stepped, name: s.Step}, useful
+	aboutDataTopic := len(l.partitions) > 0 && l.topic != state.OffsetsTopic
 	switch bearing := l.bearingOf(s); {
 	case s.But != "", bearing < underlies:
 		return
@@ -131,7 +132,7 @@ func (l *Lineage) step(e *history.Event, s *history.StepSeen) {
 		return
 	case s.Partition < 0 && bearing == sameSubject && len(l.partitions) == 0:
 		t.sort, w = steppedHere, decisive
-	case s.Group != "" && s.Group != l.group, s.Group != "" && s.Partition >= 0 && len(l.partitions) > 0 && l.topic != state.OffsetsTopic:
+	case s.Group != "" && s.Group != l.group, s.Group != "" && s.Partition >= 0 && aboutDataTopic:
 		return // the offset of another group or partition
 	case s.First >= 0 && (l.txnID == "" || s.TransactionalID != l.txnID):
 		w = background

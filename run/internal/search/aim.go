@@ -142,7 +142,8 @@ func (a aim) items(s *schema.Field, r role) any {
 func (a *aim) mayVary(of *schema.Field) bool {
 	names := []string{"Topics", "Partitions", "Groups", "Resources", "TopicNames", "TransactionalIDs", "CoordinatorKeys"}
 	writes := a.step.is(kmsg.Produce, kmsg.AddPartitionsToTxn, kmsg.TxnOffsetCommit)
-	return slices.Contains(names, of.Name) && !writes && a.fixed["MaxWaitMillis"] == nil && a.rand.OneIn(6)
+	variable := slices.Contains(names, of.Name) && !writes && a.fixed["MaxWaitMillis"] == nil
+	return variable && a.rand.OneIn(6)
 }
 
 // makeOdd gives one field an odd value, or sends the step to the wrong broker.
