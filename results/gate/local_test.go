@@ -13,15 +13,17 @@ import (
 	"soak/history"
 	"soak/internal/machine"
 	"soak/internal/series"
+	"soak/results/measure"
 )
 
 // busyHost makes a gate's runs in a bubble's time. Repetition n takes 10-n minutes, so runs at the
 // same time end in the reverse order.
 type busyHost struct {
-	outcome   func(j Job, crowd int) *checkers.Report // nil: each run holds
-	search    time.Duration                           // of each run
-	stopAfter time.Duration                           // 0: no signal comes
-	cores     float64                                 // 0: enough
+	outcome   func(j Job, crowd int) *checkers.Report  // nil: each run holds
+	measures  func(j Job, crowd int) *measure.Measures // nil: no run has any
+	search    time.Duration                            // of each run
+	stopAfter time.Duration                            // 0: no signal comes
+	cores     float64                                  // 0: enough
 
 	mu     sync.Mutex
 	crowds map[*Job]int // the most runs at once, of each that is under way
@@ -44,6 +46,9 @@ func (h *busyHost) run(j Job) Done {
 	done := Done{Seed: j.Seed, Report: &checkers.Report{Outcome: checkers.Holds}}
 	if h.outcome != nil {
 		done.Report = h.outcome(j, h.crowds[&j])
+	}
+	if h.measures != nil {
+		done.Measures = h.measures(j, h.crowds[&j])
 	}
 	if h.search > 0 {
 		done.Run = &history.Run{Search: &history.Search{End: int64(h.search)}}
@@ -195,6 +200,66 @@ func TestAKnownFailureDoesNotHideWhatStarvationExcused(t *testing.T) {
 	const file = "drivers: [process]\nknown_failures: [{signature: no-crash/panic, owner: anna, expires: 2026-11-26}]"
 	if got := attemptsOf(h.gate(t, file, 3)); got != "holds 11, violated 12, holds 13, holds 14" {
 		t.Errorf("after %d runs: %s", len(h.begun), got)
+	}
+}
+
+// unsafeMeasures are those of a run whose file of settings has so many unsafe ones.
+func unsafeMeasures(t *testing.T, count int) *measure.Measures {
+	t.Helper()
+	dir := t.TempDir()
+	rec, err := history.NewRecorder(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := rec.Close(); err != nil {
+		t.Fatal(err)
+	}
+	server := &history.Server{Config: "my.properties", Unsafe: make([]history.UnsafeSetting, count)}
+	m, err := measure.Of(dir, &history.Run{Driver: "process", Server: server}, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return m
+}
+
+// Of the runs with a threshold, only those with unsafe_settings share the machine. Alone, each run
+// here would meet it, so a second run would hide what the starved one has found.
+func TestAStarvedRunKeepsItsCrossedThreshold(t *testing.T) {
+	const file = "drivers: [process]\nprofile: kafka\nconfig: my.properties\nthresholds: {unsafe_settings: '<1'}"
+	safe, unsafe := unsafeMeasures(t, 0), unsafeMeasures(t, 1)
+	for name, c := range map[string]struct {
+		outcome  checkers.Outcome
+		measures *measure.Measures
+		want     string
+		runs     int
+	}{
+		"held by the excuse": {checkers.Holds, unsafe, Crossed, 4},
+		"without a verdict":  {checkers.Inconclusive, unsafe, Crossed, 4},
+		"not crossed":        {checkers.Holds, safe, Holds, 5},
+	} {
+		isStarved := func(j Job, crowd int) bool { return j.Number == 2 && crowd > 1 }
+		h := &busyHost{}
+		h.outcome = func(j Job, crowd int) *checkers.Report {
+			if !isStarved(j, crowd) {
+				return reportOf(checkers.Holds)
+			}
+			report := reportOf(c.outcome)
+			report.Verdicts = []checkers.Verdict{{Excused: []checkers.Excused{{Excuse: "cpu-starvation"}}}}
+			return report
+		}
+		h.measures = func(j Job, crowd int) *measure.Measures {
+			if isStarved(j, crowd) {
+				return c.measures
+			}
+			return safe
+		}
+		r := h.gate(t, file, 3)
+		if got := attemptsOf(r); got != "holds 11, "+c.want+" 12, holds 13, holds 14" || len(h.begun) != c.runs {
+			t.Errorf("%s: %s after %d runs", name, got, len(h.begun))
+		}
+		if failed := r.Exit == exitViolated; failed != (c.want == Crossed) {
+			t.Errorf("%s: exit %d", name, r.Exit)
+		}
 	}
 }
 
