@@ -67,7 +67,7 @@ func (r Reader) combine(files []inputFile) ([]Node, error) {
 	return append(standAlone(layered), nodes...), err
 }
 
-// standAlone completes nodes that no container or pod stands around: each with an id is one machine.
+// standAlone completes nodes that are in no container or pod. Each with an id is one machine.
 func standAlone(nodes []Node) []Node {
 	for i := range nodes {
 		n := &nodes[i]

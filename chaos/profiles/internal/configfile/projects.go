@@ -106,7 +106,7 @@ func (c compose) shareService(project []string, path string) bool {
 	return slices.ContainsFunc(c.serviceNames(project...), func(name string) bool { return slices.Contains(own, name) })
 }
 
-// withOverride adds the file that Compose merges unasked, if it is given no more than the usual one.
+// withOverride adds the file that Compose merges unasked into a single file of the usual name.
 func (c compose) withOverride(paths []string) ([]string, error) {
 	m := defaultName.FindStringSubmatch(filepath.Base(paths[0]))
 	if m == nil || len(paths) > 1 {
