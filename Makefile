@@ -160,6 +160,9 @@ leaks: ## the default run must find a black-box broker that keeps sockets, memor
 crash-points: ## sweeps must find a black-box broker that acknowledges a failed write and one that renames before it syncs, and pass an unchanged one (30 minutes; ONLY=write,rename, JOBS=2, OUT=DIR)
 	go run ./e2e/stalls -disks -only "$(ONLY)" -jobs $(or $(JOBS),2) -out $(or $(OUT),results/crash-points)
 
+old-age: ## the scenario old-age must find a black-box broker that errs in the last producer epoch, and pass an unchanged one (10 minutes; OUT=DIR)
+	go run ./e2e/stalls -age -out $(or $(OUT),results/old-age)
+
 nights: ## runs in rounds must find losses, leaks and dropped old records, survive SIGKILL, and hold at level cost on Kafka and in containers (5 hours; ONLY=loss,kill,memory,file,young,level,old,containers,kafka, OUT=DIR)
 	go run ./e2e/stalls -nights -only "$(ONLY)" -out $(or $(OUT),results/nights)
 

@@ -67,6 +67,7 @@ var payloads = kindsOf(
 	func() Payload { return new(OldDataOp) },
 	func() Payload { return new(ChangeOp) },
 	func() Payload { return new(LookOp) },
+	func() Payload { return new(LastEpochOp) },
 )
 
 // knownPayload is a line of the table.

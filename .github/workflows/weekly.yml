@@ -25,6 +25,7 @@ jobs:
           - stalls N=1
           - leaks
           - crash-points
+          - old-age
           - variants
           - known
           - kafka4 N=1

@@ -67,6 +67,7 @@ type EndNow struct{ Reason string }
 // ActorsStarted says that workloads run clients of their own. The final read then waits for them.
 type ActorsStarted struct {
 	Preparing bool // no fault may begin before ActorsReady
+	Lengthy   bool // that may take minutes, so the scenario's clock waits for it
 }
 
 // ActorsReady says that the load of all workloads has begun.

@@ -113,6 +113,7 @@ type Loop struct {
 	scheduled time.Duration // the scenario's ScheduleLength
 
 	preparing bool // a workload has not started yet
+	lengthy   bool // the scenario's clock waits for that
 
 	launched int64 // when ClusterStarted came, 0 before
 	view     view
@@ -177,6 +178,7 @@ func (l *Loop) Step(now int64, in Input) {
 	if l.run.Phase.Name == PhaseDone {
 		return
 	}
+	l.holdClock()
 	switch in := in.(type) {
 	case ClusterStarted:
 		l.clusterStarted(in)
@@ -184,6 +186,7 @@ func (l *Loop) Step(now int64, in Input) {
 		l.eventSeen(&in.Event)
 	case ActorsStarted:
 		l.run.Final.Acting, l.preparing = true, in.Preparing
+		l.lengthy = in.Lengthy
 	case ActorsReady:
 		l.preparing = false
 	case ActorsFinished:

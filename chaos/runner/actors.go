@@ -88,11 +88,16 @@ func (s *shell) startWorkloads() (acting bool) {
 
 // awaitActors tells the loop when faults may begin.
 func (s *shell) awaitActors() {
-	if !waitFor(&s.actors.preparing, actorStart) {
-		s.in.put(noted(fmt.Sprintf("a workload had not started after %v, and faults waited no longer for it", actorStart)))
+	const slowMachine = 4
+	limit := actorStart + slowMachine*s.preparation()
+	if !waitFor(&s.actors.preparing, limit) {
+		s.in.put(noted(fmt.Sprintf("a workload had not started after %v, and faults waited no longer for it", limit)))
 	}
 	s.in.put(runloop.ActorsReady{})
 }
+
+// preparation is about how long the workloads need before the first fault, if that is long.
+func (s *shell) preparation() time.Duration { return workload.PreparationOf(s.o.Workloads.Active()) }
 
 // awaitStart returns once an actor's load has begun, or will not.
 func (a *actors) awaitStart(actor workload.Actor) {

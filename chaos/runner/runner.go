@@ -379,7 +379,7 @@ func (s *shell) actAll() {
 	}
 	if s.announce {
 		s.announce = false
-		s.step(runloop.ActorsStarted{Preparing: true})
+		s.step(runloop.ActorsStarted{Preparing: true, Lengthy: s.preparation() > 0})
 	}
 }
 

@@ -163,6 +163,7 @@ func (n *Night) Next() (_ *Scenario, seed uint64) {
 	}
 	if n.Varied {
 		n.chooseWorkloads(r, s)
+		n.chooseAge(s)
 	}
 	periods := s.fitPeriods()
 	n.chooseFaults(r, s, periods, !last && n.Spared() != 0)

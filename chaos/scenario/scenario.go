@@ -17,6 +17,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/workloads/workload"
 )
 
 // Scenario is one run's plan. Parse and Load return one that is valid; Resolve applies flags.
@@ -178,7 +179,8 @@ func (s *Scenario) FaultKinds() []string {
 // Expected estimates the whole run from start to the end of the drain, without judging. It
 // leaves out a search that follows: see ExpectedInAll.
 func (s *Scenario) Expected() time.Duration {
-	const start, recoverAndDrain = 4 * time.Second, 6 * time.Second
+	const boot, recoverAndDrain = 4 * time.Second, 6 * time.Second
+	start := boot + workload.PreparationOf(s.Workloads.Active())
 	if s.OnlySearches() {
 		return s.Search.Expected()
 	}

@@ -3,7 +3,7 @@
 // work, once unchanged, and once for eight simulated hours. With -leaks it runs the default
 // scenario on brokers that have the defects of testdata/leak. With -disks it sweeps the crash
 // points of brokers that have those of testdata/careless, and of an unchanged one. With -nights it
-// makes the long checks of runs in rounds.
+// makes the long checks of runs in rounds. With -age it runs old-age on a broker with ageEdits.
 //
 //	go run ./e2e/stalls -n 3
 //	go run ./e2e/stalls -driver sim -manner silent -node 2 -only writes,reads
@@ -103,7 +103,7 @@ var trials = []trial{
 type options struct {
 	n, jobs, node             int
 	driver, manner, only, out string
-	leaks, disks, nights      bool
+	leaks, disks, nights, age bool
 }
 
 func main() {
@@ -118,6 +118,7 @@ func main() {
 	flag.BoolVar(&o.leaks, "leaks", false, "try leaks instead of stalls")
 	flag.BoolVar(&o.disks, "disks", false, "sweep crash points instead")
 	flag.BoolVar(&o.nights, "nights", false, "try runs in rounds instead")
+	flag.BoolVar(&o.age, "age", false, "try defects in the last producer epoch instead")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := measure(ctx, o)
@@ -131,6 +132,9 @@ func main() {
 func measure(ctx context.Context, o options) error {
 	if o.disks {
 		return sweepAll(ctx, o)
+	}
+	if o.age {
+		return measureAge(ctx, o)
 	}
 	if o.nights {
 		return measureNights(ctx, o)

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -55,7 +56,7 @@ func build(ctx context.Context, dir string) (soak string, err error) {
 	}
 	replace := map[string]string{"broker/core/stall.go": "e2e/stalls/testdata/stall.go", "broker/internal/leak/leak.go": "e2e/stalls/testdata/leak/leak.go"}
 	replace["broker/internal/careless/careless.go"] = "e2e/stalls/testdata/careless/careless.go"
-	for _, e := range edits {
+	for _, e := range slices.Concat(edits, ageEdits) {
 		from, edited := replace[e.file]
 		if !edited {
 			from, replace[e.file] = e.file, filepath.Join(dir, strings.ReplaceAll(e.file, "/", "-")+".txt")

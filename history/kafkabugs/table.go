@@ -42,6 +42,9 @@ const (
 	OldConfigStays Sign = "`Unknown topic config name` for a change after an upgrade"
 	OldKeyStays    Sign = "no change reaches a broker once the controller distrusts its first certificate"
 
+	LastEpochUnfenced Sign = "UNKNOWN_SERVER_ERROR for InitProducerId, in a run with aged ids"
+	BeyondLastEpoch   Sign = "UNKNOWN_SERVER_ERROR for EndTxn in the epoch 32,767"
+
 	AddedSkipped    Sign = "a share group skips the first records of an added partition"
 	UnstoredSkipped Sign = "a share group under `latest` skips records before its first confirmed acknowledgement there"
 )
@@ -178,6 +181,16 @@ var table = []Bug{
 		ID: "KAFKA-20742", from: release{4, 2, 0}, fixed: release{4, 4, 0}, scenario: "share-added",
 		What: "a share group skips the first records of a partition that is added to its topic",
 		Sign: AddedSkipped, Triggers: []Trigger{AddedUnderLatest},
+	},
+	{
+		ID: "KAFKA-19367", from: release{4, 0, 0}, fixed: release{4, 0, 1}, scenario: "old-age",
+		What: "a coordinator cannot abort a transaction in its producer's last epoch, so the transaction hangs and the id is lost",
+		Sign: LastEpochUnfenced,
+	},
+	{
+		ID: "KAFKA-20090", from: release{4, 0, 1}, fixed: release{4, 3, 0}, scenario: "old-age",
+		What: "a late abort after a timeout in the last epoch gives the producer an epoch in which it cannot commit",
+		Sign: BeyondLastEpoch,
 	},
 	{
 		ID: "KIP-966", scenario: "last-replica",

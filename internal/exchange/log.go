@@ -13,6 +13,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history"
 	"soak/history/traffic"
 )
 
@@ -221,7 +222,7 @@ func (l *Log) isNew(now int64, r repeat) bool {
 
 // finish records a call, or counts it.
 func (l *Log) finish(k *call) {
-	frequent := k.Is(kmsg.Produce, kmsg.Fetch, kmsg.Metadata, kmsg.ApiVersions, kmsg.FindCoordinator)
+	frequent := k.Is(kmsg.Produce, kmsg.Fetch, kmsg.Metadata, kmsg.ApiVersions, kmsg.FindCoordinator) || k.onlyAges()
 	terse := frequent || k.Is(kmsg.OffsetCommit, kmsg.TxnOffsetCommit, kmsg.OffsetFetch)
 	long := k.Waited >= longWait
 	if k.Is(kmsg.Fetch) {
@@ -271,6 +272,9 @@ func (l *Log) finish(k *call) {
 	}
 	l.spare = append(l.spare, k)
 }
+
+// onlyAges is true for a success of the client that raises an epoch 32,000 times.
+func (k *call) onlyAges() bool { return k.Client == history.AgeingClient && k.OK() }
 
 func (k *call) repeatOf(p *part) repeat {
 	r := repeat{request: k.Request, node: k.Node, key: p.Key, topic: p.Topic, partition: p.Partition, code: p.Code, producer: p.Batch.Producer.ID}

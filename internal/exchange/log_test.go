@@ -3,6 +3,7 @@ package exchange
 import (
 	"context"
 	"io"
+	"math"
 	"net"
 	"reflect"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/broker/api"
+	"soak/history"
 	"soak/history/traffic"
 )
 
@@ -129,6 +131,28 @@ func TestPlainSuccessesAreCountedAndErrorsCarryWhatTheyProved(t *testing.T) {
 	}
 	if it := first.Items[0]; it.Known.Sequence != 200 || it.Known.Offset != 198 || it.Known.Node != 2 || it.Batch.Later != 1 {
 		t.Errorf("the error has %+v", it)
+	}
+}
+
+func TestAnErrorKnowsWhatWasAcknowledgedAcrossTheWrapAround(t *testing.T) {
+	b := newBench()
+	for i, sequence := range []int32{math.MaxInt32 - 2, math.MaxInt32, 1} {
+		b.ask(write(sequence), written(kmsg.ProduceResponseTopicPartition{BaseOffset: int64(2 * i)}))
+	}
+	refused := b.ask(write(3), written(kmsg.ProduceResponseTopicPartition{ErrorCode: 45}))
+	if it := refused.Items[0]; it.Known.Sequence != 3 || it.Batch.Later != 0 {
+		t.Errorf("the error has %+v", it)
+	}
+}
+
+func TestOnlyErrorsOfTheAgeingClientAreKept(t *testing.T) {
+	b := newBench()
+	for _, code := range []int16{0, 0, -1} {
+		b.conn.Request(b.now, 1, history.AgeingClient, &kmsg.InitProducerIDRequest{TransactionalID: new("old")})
+		b.conn.Response(b.now, 1, &kmsg.InitProducerIDResponse{ErrorCode: code})
+	}
+	if len(b.exchanges) != 1 || b.exchanges[0].Code != -1 {
+		t.Errorf("kept %+v", b.exchanges)
 	}
 }
 

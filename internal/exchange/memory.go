@@ -1,7 +1,6 @@
 package exchange
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -150,7 +149,7 @@ func (p *producer) send(b *traffic.Batch) traffic.Known {
 	case b.Producer.Epoch > p.epoch:
 		*p = producer{epoch: b.Producer.Epoch, sent: p.sent[:0]}
 	}
-	if i, again := slices.BinarySearchFunc(p.sent, b.Sequence, func(s sentBatch, n int32) int { return cmp.Compare(s.sequence, n) }); again {
+	if i, again := slices.BinarySearchFunc(p.sent, b.Sequence, func(s sentBatch, n int32) int { return traffic.CompareSequences(s.sequence, n) }); again {
 		p.sent[i].again = true
 	} else if p.sent = slices.Insert(p.sent, i, sentBatch{sequence: b.Sequence}); len(p.sent) > inFlight {
 		p.sent = slices.Delete(p.sent, 0, 1)
@@ -159,7 +158,11 @@ func (p *producer) send(b *traffic.Batch) traffic.Known {
 }
 
 func (p *producer) acknowledge(k *call, b *traffic.Batch, offset int64) {
-	if next := b.Sequence + b.Records; p != nil && b.Producer.Epoch == p.epoch && next > p.acked.Sequence {
+	if p == nil || b.Producer.Epoch != p.epoch {
+		return
+	}
+	next := traffic.NextSequence(b.Sequence, b.Records)
+	if p.acked.Ended == 0 || traffic.CompareSequences(next, p.acked.Sequence) > 0 {
 		p.conn, p.acked = k.Conn, traffic.Known{Node: k.Node, Sent: k.Sent, Ended: k.Ended, Offset: offset, Sequence: next}
 	}
 }
@@ -176,7 +179,7 @@ func (p *producer) describe(b *traffic.Batch) {
 	b.Superseded = p.epoch > b.Producer.Epoch
 	for _, s := range p.sent {
 		b.Once = b.Once || s == sentBatch{sequence: b.Sequence} && !b.Superseded
-		if s.sequence > b.Sequence {
+		if traffic.CompareSequences(s.sequence, b.Sequence) > 0 {
 			b.Later++
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"soak/workloads/groups"
 	"soak/workloads/offsets"
 	"soak/workloads/recreate"
+	"soak/workloads/retries"
 	"soak/workloads/sticky"
 	"soak/workloads/transactions"
 	"soak/workloads/workload"
@@ -67,6 +68,12 @@ func (d *Drawing) Others() (drawn []workload.Configured) {
 		drawn = append(drawn, d.configure(r, d.choose(r, k))...)
 	}
 	return drawn
+}
+
+// AgedProducers are idempotent producers near their last epoch and sequence. Those of the workload
+// produce cannot get there, because their library counts for them.
+func AgedProducers() workload.Configured {
+	return workload.Configured{Kind: retries.Kind, Settings: retries.Kind.New().(workload.Ageing).AtLimits()}
 }
 
 func (d *Drawing) part(k workload.Kind) workload.Draw {

@@ -64,6 +64,7 @@ type settings struct {
 
 	AllEpochs      bool // the final read asks where each leader epoch ends
 	NoMaxTimestamp bool // nobody looks it up
+	Aged           bool // some timestamps are near their limits
 	// PromptCompaction holds another server to the reference broker's time for compaction.
 	PromptCompaction bool
 	// Portable batches are made without a compression library. Their sizes decide what a small
@@ -89,6 +90,10 @@ func (s *settings) Fields(o *workload.Fields) {
 	o.Flag("prompt_compaction", &s.PromptCompaction)
 	o.Flag("no_max_timestamp", &s.NoMaxTimestamp)
 	o.Flag("portable", &s.Portable)
+	o.Flag("aged", &s.Aged)
+	if s.Aged && s.Policy != policyDelete {
+		o.Fail("aged", "add policy: delete", "aged: timestamps far from now would confuse the rules of compaction")
+	}
 }
 
 func parsePolicy(word string) (cleanupPolicy, error) {
@@ -109,6 +114,9 @@ func (s *settings) Explain() string {
 	}
 	if s.Policy != policyCompact {
 		line += "; a client deletes the oldest"
+	}
+	if s.Aged {
+		line += "; some timestamps are near their limits"
 	}
 	return line
 }

@@ -31,6 +31,7 @@ type topic struct {
 	name   string
 	parts  []*part
 	ready  bool // it exists
+	future bool // it surely takes timestamps of the far future
 
 	writers       int // that have not returned
 	batches, txns uint32
@@ -94,7 +95,12 @@ func (c *keyedClient) await() bool {
 // keep creates the topic, probes it under load, and reads it in the end.
 func (c *keyedClient) keep() {
 	op := lane.Begin(c, c.Name, -1)
-	if !c.EnsureTopic(c.name, c.config.Partitions, c.configs()...) {
+	var unbounded []string
+	if c.config.Aged {
+		unbounded = c.unboundedTimes()
+	}
+	c.future = unbounded != nil
+	if !c.EnsureTopic(c.name, c.config.Partitions, append(c.configs(), unbounded...)...) {
 		return
 	}
 	c.Succeed(op, &history.KeyedTopicOp{

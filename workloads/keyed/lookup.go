@@ -130,6 +130,9 @@ func (c *keyedClient) timestamp(what history.Lookup) int64 {
 	case history.LookupMaxTime:
 		return request.MaxTimestamp
 	}
+	if c.config.Aged && c.Rand.OneIn(2) {
+		return c.agedTime()
+	}
 	return c.Now()/1e6 - int64(c.Rand.Intn(gen.Pick(c.Rand, 2*disorder, 10*disorder, 40*disorder)))
 }
 

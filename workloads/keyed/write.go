@@ -105,6 +105,9 @@ func (c *keyedClient) writePlain() {
 			if c.Rand.OneIn(20) {
 				w.Invalid = gen.Pick(c.Rand, flaws...)
 			}
+			if c.config.Aged && c.Rand.OneIn(8) {
+				c.age(w)
+			}
 			batches = append(batches, w)
 		}
 		if batches != nil {

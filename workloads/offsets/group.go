@@ -3,6 +3,7 @@ package offsets
 import (
 	"context"
 	"fmt"
+	"math"
 	"sync/atomic"
 	"time"
 
@@ -41,13 +42,28 @@ func (g *group) run(ctx context.Context, b *brokers) {
 	}
 }
 
+// offsetLimits are the highest exact numbers of an int64, an int32, a uint32 and a float64.
+var offsetLimits = []int64{math.MaxInt64, math.MaxInt32, math.MaxUint32, 1 << 53}
+
+// offset is that of the group's nth commit. An aged group counts through one of the limits again
+// and again, so that faults meet it there. A group may go back: the metadata tells commits apart.
+func (g *group) offset(n int64) int64 {
+	if !g.Aged {
+		return n
+	}
+	const span = 5
+	limit := offsetLimits[(g.number-1)%len(offsetLimits)]
+	highest := min(limit, math.MaxInt64-span/2) + span/2
+	return highest - (span - 1) + n%span
+}
+
 // commit sends the group's nth commit once, and reports whether a partition's was acknowledged.
 func (g *group) commit(ctx context.Context, b *brokers, n int64) bool {
 	node := g.coordinator.Load()
 	if node == nobody {
 		return false
 	}
-	req := commitRequest(g.name, g.topic, n, fmt.Sprintf("%d.%d", g.number, n))
+	req := commitRequest(g.name, g.topic, g.offset(n), fmt.Sprintf("%d.%d", g.number, n))
 	resp, successor := g.send(ctx, b, node, req, g.roaming)
 	some, all := acknowledged(resp)
 	if !all {

@@ -40,6 +40,7 @@ type settings struct {
 	Wait    time.Duration // for an answer
 	Readers int           // busy ones
 	Queue   time.Duration // how long they mean each request to wait at the coordinator
+	Aged    bool          // offsets are near the limits of integers
 }
 
 // Fields implements workload.Settings.
@@ -50,6 +51,14 @@ func (s *settings) Fields(o *workload.Fields) {
 	o.Duration("wait", &s.Wait, time.Minute, time.Second, 10*time.Minute)
 	workload.Number(o, "readers", &s.Readers, 0, 0, workload.MaxReaders)
 	o.Duration("queue", &s.Queue, time.Second, time.Millisecond, 10*time.Second)
+	o.Flag("aged", &s.Aged)
+}
+
+// AtLimits implements workload.Ageing.
+func (s *settings) AtLimits() workload.Settings {
+	c := *s
+	c.Aged = true
+	return &c
 }
 
 // On implements workload.Settings.
@@ -60,6 +69,9 @@ func (s *settings) Explain() string {
 	line := fmt.Sprintf("%d groups without members commit every %s and read it back; %d of them look for a new coordinator while they wait", s.Groups, s.Every, s.Roaming)
 	if s.Readers > 0 {
 		line += fmt.Sprintf("; %d busy readers give the coordinator a queue of about %s", s.Readers, s.Queue)
+	}
+	if s.Aged {
+		line += "; the offsets are near the limits of integers"
 	}
 	return line
 }

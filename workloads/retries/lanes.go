@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/history/traffic"
 	"soak/internal/kafka/request"
 	"soak/workloads/internal/client"
 	"soak/workloads/lane"
@@ -30,6 +31,7 @@ type producer struct {
 	*client.Client
 	*client.Leader
 	history.ProducerEpoch
+	aged          bool // each id begins near the highest epoch and the highest sequence
 	next          int32
 	pending, last *batch // not acknowledged yet; acknowledged last
 	fenced        *batch // the next one of the epoch before
@@ -58,11 +60,12 @@ func (s *settings) Lanes(site lane.Site) []lane.Lane {
 			return
 		}
 		for ready = c.EnsureTopic(topic, partitions, c.SafeConfigs()...); ready && c.Rest(2*s.Every); {
-			stray(c, history.TopicPartition{Topic: topic, Partition: int32(c.Rand.Intn(int(partitions)))})
+			// Aged producers also join drawn loads without groups, where no node is a coordinator.
+			stray(c, history.TopicPartition{Topic: topic, Partition: int32(c.Rand.Intn(int(partitions)))}, !s.Aged)
 		}
 	})}
 	for _, leader := range client.Leaders(topic, partitions) {
-		p := &producer{Leader: leader, ProducerEpoch: history.ProducerEpoch{ID: -1}}
+		p := &producer{Leader: leader, ProducerEpoch: history.ProducerEpoch{ID: -1}, aged: s.Aged}
 		name := fmt.Sprint("retries-", leader.Partition)
 		lanes = append(lanes, team.Lane(name+"-twin", p.echo), team.Lane(name, func(c *client.Client) {
 			for p.Client = c; c.Rest(s.Every); {
@@ -91,6 +94,9 @@ func newID(c *client.Client) history.ProducerEpoch {
 func (p *producer) step() {
 	if p.ID < 0 {
 		p.ProducerEpoch = newID(p.Client)
+		if p.aged {
+			p.age()
+		}
 	}
 	if p.ID < 0 || !p.FindLeader(p.Leader) {
 		return
@@ -107,7 +113,7 @@ func (p *producer) step() {
 	case n < 1:
 		p.write(p.follower(), p.begin())
 	case n < 2:
-		p.write(p.Node, p.batchAt(p.next+gap))
+		p.write(p.Node, p.batchAt(traffic.NextSequence(p.next, gap)))
 	case n < 3 && p.fenced != nil:
 		p.write(p.Node, p.fenced)
 		p.fenced = nil
@@ -137,16 +143,27 @@ func (p *producer) batchAt(sequence int32) *batch {
 // begin makes the next batch.
 func (p *producer) begin() *batch {
 	p.pending = p.batchAt(p.next)
-	p.next += p.pending.Count
+	p.next = traffic.NextSequence(p.next, p.pending.Count)
 	return p.pending
 }
 
 // raiseEpoch begins anew at sequence 0, as Java's producer does after an error (KIP-360).
 func (p *producer) raiseEpoch() {
 	p.fenced, p.pending, p.last, p.next = p.batchAt(p.next), nil, nil, 0
-	if p.Epoch++; p.Epoch == math.MaxInt16-1 {
+	exhausted := p.Epoch == math.MaxInt16 || !p.aged && p.Epoch == math.MaxInt16-2
+	p.Epoch++
+	if exhausted {
 		p.ID, p.fenced = -1, nil
 	}
+}
+
+// age skips to the producer's last two epochs, and to a few records before its sequences wrap
+// around. A producer without transactions counts both itself. A leader that does not know the
+// producer may refuse the sequence, and then the last epoch begins at 0.
+func (p *producer) age() {
+	const within = 8 // so batches end at the limit, before it, and beyond it
+	p.Epoch = math.MaxInt16 - 1
+	p.next = math.MaxInt32 - int32(p.Rand.Intn(within))
 }
 
 func (p *producer) write(node int32, b *batch) (acked bool) {

@@ -7,6 +7,7 @@
 package retries
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -17,14 +18,23 @@ import (
 // Kind is the workload's entry in the catalogue.
 var Kind = workload.Kind{Name: "retries", New: func() workload.Settings { return new(settings) }, Simulated: true, Extra: true}
 
+const usualPause = 400 * time.Millisecond
+
 // settings are the entry retries of a scenario's workloads.
 type settings struct {
 	Every time.Duration // between the writes of one producer
+	Aged  bool          // epochs and sequences are near their limits
 }
 
 // Fields implements workload.Settings.
 func (s *settings) Fields(o *workload.Fields) {
-	o.Duration("every", &s.Every, 400*time.Millisecond, 10*time.Millisecond, time.Minute)
+	o.Duration("every", &s.Every, usualPause, 10*time.Millisecond, time.Minute)
+	o.Flag("aged", &s.Aged)
+}
+
+// AtLimits implements workload.Ageing.
+func (s *settings) AtLimits() workload.Settings {
+	return &settings{Every: cmp.Or(s.Every, usualPause), Aged: true}
 }
 
 // On implements workload.Settings.
@@ -32,7 +42,11 @@ func (*settings) On() bool { return true }
 
 // Explain implements workload.Settings.
 func (s *settings) Explain() string {
-	return fmt.Sprintf("idempotent producers resend batches, raise their epochs and ask the wrong node, every %s", s.Every)
+	line := fmt.Sprintf("idempotent producers resend batches, raise their epochs and ask the wrong node, every %s", s.Every)
+	if s.Aged {
+		line += "; their epochs run out, and their sequences wrap around"
+	}
+	return line
 }
 
 // Payloads implements workload.Recording. They have no minimum: a server may refuse the topics.

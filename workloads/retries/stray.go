@@ -11,7 +11,7 @@ import (
 
 // stray sends one request to any node, as a client with old metadata does. The checker responses
 // judges the refusals from the traffic, so they are dropped here.
-func stray(c *client.Client, about history.TopicPartition) {
+func stray(c *client.Client, about history.TopicPartition, ofGroups bool) {
 	switch node := c.AnyNode(); c.Rand.Intn(5) {
 	case 0:
 		_, _ = c.ListOffset(node, about, request.Latest)
@@ -21,6 +21,9 @@ func stray(c *client.Client, about history.TopicPartition) {
 		req.Version, req.Topics[0].Partitions[0].PartitionMaxBytes = c.Version(kmsg.Fetch, 10, 12), 1024
 		_, _ = c.Ask(node, req, c.ShortTimeout())
 	case 2:
+		if !ofGroups {
+			return
+		}
 		req := request.OffsetFetch(about.Topic, false, about)
 		req.Version = c.Version(kmsg.OffsetFetch, 2, 7)
 		_, _ = c.Ask(node, req, c.ShortTimeout())

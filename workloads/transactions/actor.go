@@ -43,6 +43,9 @@ func (s *settings) Actor(env *workload.Env) (workload.Actor, error) {
 	if len(env.Topics) == 0 {
 		return nil, errors.New("it needs a record topic, whose replicas and settings its own topics take")
 	}
+	if _, can := env.Connector.(asker); s.Aged > 0 && !can {
+		return nil, errors.New("aged: the run's clients cannot send single requests")
+	}
 	a := &actor{Config: &s.Config, env: env, site: wire.NewSite(env), started: make(chan struct{})}
 	client, err := a.site.Line(script.Admin).Client()
 	if err != nil {
@@ -87,6 +90,13 @@ func (a *actor) Run(ctx context.Context) error {
 	if a.pipeline != nil {
 		a.pipeline.start(ctx)
 	}
+	var ageing sync.WaitGroup
+	for n := range a.Aged {
+		p := &agedProducer{identity: a.newIdentity(agedRole), agedPlan: planOf(n, a.Aged, a.env.Seed)}
+		ageing.Add(1)
+		producers.Go(func() { p.run(ctx, ageing.Done) })
+	}
+	ageing.Wait()
 	close(a.started)
 	<-ctx.Done()
 	defer time.AfterFunc(script.EndGrace, stop).Stop()

@@ -7,7 +7,7 @@ import "soak/workloads/workload"
 func (s *settings) Demands() workload.Demands {
 	const admin, memberID = 2, 128
 	return workload.Demands{
-		Connections: admin + 3*s.Producers + 2*s.Readers + 5*s.Pipeline,
+		Connections: admin + 3*(s.Producers+s.Aged) + 2*s.Readers + 5*s.Pipeline,
 		BatchBytes:  workload.BatchBytes(s.Batch, s.ValueBytes), GroupSize: s.Pipeline, TxnTimeout: s.Timeout,
 		CommitBytes: min(s.Pipeline, 1) * memberID, Idempotent: true, Logs: int(s.Partitions) * (1 + min(s.Pipeline, 1)),
 	}

@@ -65,6 +65,10 @@ func (s *settings) Fields(o *workload.Fields) {
 	o.Duration("abandon_first", &s.AbandonFirst, 0, time.Second, 24*time.Hour)
 	workload.Number(o, "readers", &s.Readers, 1, 1, 16)
 	workload.Number(o, "pipeline", &s.Pipeline, 0, 0, 16)
+	workload.Number(o, "aged", &s.Aged, 0, 0, 2*len(agedPlans))
+	if s.Aged > 0 && s.Producers == 0 {
+		o.Fail("aged", "producers: 1", "aged: these ids write to the topic of the producers, and there are none")
+	}
 	if s.Writes > int(s.Partitions) {
 		o.Fail("writes", fmt.Sprintf("partitions: %d", s.Writes), "writes: %d, but each goes to another of %d partitions", s.Writes, s.Partitions)
 	}
@@ -94,6 +98,9 @@ func (s *settings) Explain() string {
 			parts[len(parts)-1] += fmt.Sprintf(", the first after %s", s.AbandonFirst)
 		}
 	}
+	if s.Aged > 0 {
+		parts = append(parts, fmt.Sprintf("%d more ids are driven to their last epoch before the first fault", s.Aged))
+	}
 	if s.Pipeline > 0 {
 		parts = append(parts, fmt.Sprintf("a pipeline of %d members copies the first topic exactly once", s.Pipeline))
 	}
@@ -116,6 +123,10 @@ func (s *settings) Payloads() []history.PayloadUse {
 	uses := []history.PayloadUse{
 		{Kind: history.KindTransaction, Minimum: leastTransactions},
 		{Kind: history.KindTxnRequest}, {Kind: history.KindTxnRead}, {Kind: history.KindStableOffsets},
+	}
+	if s.Aged > 0 {
+		half := int64(s.Aged+1) / 2 // a fault may spoil the one chance that an id has
+		uses = append(uses, history.PayloadUse{Kind: history.KindLastEpoch, Minimum: half})
 	}
 	if s.Pipeline > 0 {
 		for _, kind := range []history.PayloadKind{
@@ -158,7 +169,27 @@ func (s *settings) Avoid(t kafkabugs.Trigger) workload.Settings {
 	if t == kafkabugs.CompressedTransactions {
 		c.Compression = []script.Codec{"none"}
 	}
+	if t == kafkabugs.LateWrites { // some of these ids speak the older protocol to every server
+		c.Aged = 0
+	}
 	return &c
+}
+
+// AtLimits implements workload.Ageing. Ids age side by side, so three take little longer than one.
+func (s *settings) AtLimits() workload.Settings {
+	c := *s
+	if c.Producers > 0 {
+		c.Aged = max(c.Aged, 3)
+	}
+	return &c
+}
+
+// Preparation implements workload.Preparing. Each epoch is a write to the coordinator's log.
+func (s *settings) Preparation() time.Duration {
+	if s.Aged == 0 {
+		return 0
+	}
+	return time.Minute + time.Duration(s.Aged)*15*time.Second
 }
 
 // Simulate implements actor.Simulating.

@@ -36,6 +36,7 @@ func TestSettingsThatCannotWorkAreRefused(t *testing.T) {
 		"compression: [brotli]":      "unknown compression",
 		"{writes: 4, partitions: 3}": "each goes to another",
 		"{pause: 3s, timeout: 10s}":  "time out",
+		"{producers: 0, aged: 1}":    "there are none",
 		"aborts: 0":                  "between 1 and 99",
 	} {
 		if _, err := parse(text); err == nil || !strings.Contains(err.Error(), want) {

@@ -6,7 +6,8 @@ import "soak/workloads/workload"
 func (s *settings) Smaller() []workload.Settings {
 	return workload.Changed(s,
 		func(c *settings) { c.Pipeline = 0 },
-		func(c *settings) { c.Producers = 0 },
+		func(c *settings) { c.Producers, c.Aged = 0, 0 },
+		func(c *settings) { c.Aged = 0 },
 		func(c *settings) { c.Producers = min(c.Producers, 1) },
 		func(c *settings) { c.Pipeline = min(c.Pipeline, 1) },
 		func(c *settings) { c.FenceEvery = 0 },

@@ -71,6 +71,7 @@ func Draw(seed uint64, server Server) *scenario.Scenario {
 			d.s.Minimums.Faults++
 		}
 	}
+	d.age(d.stream("age"))
 	d.s.Minimums.AckedRecords = d.s.Workloads.Produce.Rate * int(steady/time.Second) / 2
 	return d.s
 }

@@ -14,6 +14,7 @@ import (
 	"soak/history"
 	"soak/internal/longtest"
 	"soak/workloads/coordinator"
+	"soak/workloads/workload"
 )
 
 const seeds = 300
@@ -112,6 +113,7 @@ func abilities(s *scenario.Scenario) []string {
 	add("thresholds", s.Draw.Thresholds)
 	add("the server's thresholds", !s.Draw.Thresholds)
 	add("idempotence", s.Workloads.Produce.Idempotent)
+	add("last epochs", workload.PreparationOf(s.Workloads.Active()) > 0)
 	add("older transactions", s.OlderTransactions())
 	for _, w := range s.Workloads.Active() {
 		has = append(has, w.Name)
@@ -144,14 +146,14 @@ func TestEveryAbilityOccursAndNoneAlways(t *testing.T) {
 		for _, name := range abilities(s) {
 			seen[name]++
 		}
-		if length := s.Expected(); length < time.Minute || length > 2*time.Minute {
-			t.Errorf("seed %d takes %s, without the server's start", seed, length)
+		if length := s.Expected() - workload.PreparationOf(s.Workloads.Active()); length < time.Minute || length > 2*time.Minute {
+			t.Errorf("seed %d takes %s, without the server's start and the ageing", seed, length)
 		}
 	}
 	for _, name := range append(allKinds(),
 		"3 nodes", "4 nodes", "0 controllers", "1 controllers", "thresholds", "the server's thresholds", "client kafka-go", "client franz-go",
 		"idempotence", "metadata", "groups", "offsets", "transactions", "older transactions", "recreate", "sticky", "keyed", "admin",
-		"fewer replicas", "many partitions", "a dot", "retention",
+		"last epochs", "retries", "fewer replicas", "many partitions", "a dot", "retention",
 		"a long fault", "a brief fault", "an aimed fault", "an overlap", "a fault in a recovery",
 		string(history.NodeStarting), string(history.ISRJoined), string(history.LeaderReturned), string(history.BecameLeader),
 		scenario.TargetRaftLeader, scenario.TargetGroupCoordinator, scenario.TargetTransactionCoordinator,

@@ -59,6 +59,9 @@ var signs = map[kafkabugs.Sign]func(exhibit) bool{
 	},
 	kafkabugs.OldKeyStays: exhibit.oldKeyStays,
 
+	kafkabugs.LastEpochUnfenced: exhibit.lastEpochUnfenced,
+	kafkabugs.BeyondLastEpoch:   exhibit.beyondLastEpoch,
+
 	kafkabugs.AddedSkipped:    func(x exhibit) bool { return x.skipsFirst() && x.cites(history.ShareAdded) },
 	kafkabugs.UnstoredSkipped: func(x exhibit) bool { return x.skipsFirst() && !x.cites(history.ShareAdded) },
 }

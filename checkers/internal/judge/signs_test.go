@@ -121,6 +121,17 @@ var signCases = []struct {
 		s.does(&history.TransactionOp{Txn: id, TransactionalID: "t", Compression: either(s, "lz4", "")})
 		return s.violation(judge.KindUnexpected, write)
 	}},
+	{"KAFKA-19367", "4.0.0", "4.0.1", func(s *signStory) judge.Violation {
+		s.Run.Payloads = []history.PayloadUse{{Kind: either(s, history.KindLastEpoch, history.KindTxnRequest)}}
+		start := s.does(&history.TxnRequestOp{Attempt: history.Attempt{Request: history.RequestInitProducerID, Code: -1}, TransactionalID: "t"})
+		return s.violation(judge.KindUnexpected, start)
+	}},
+	{"KAFKA-20090", "4.2.1", "4.3.0", func(s *signStory) judge.Violation {
+		s.Run.Payloads = []history.PayloadUse{{Kind: history.KindLastEpoch}}
+		sent := history.ProducerEpoch{Epoch: either[int16](s, history.LastEpoch+1, history.LastEpoch)}
+		commit := s.does(&history.TxnRequestOp{Attempt: history.Attempt{Request: history.RequestEndTxn, Code: -1}, TransactionalID: "t", Sent: sent})
+		return s.violation(judge.KindUnexpected, commit)
+	}},
 	{"KAFKA-15665", "3.7.2", "3.8.0", func(s *signStory) judge.Violation {
 		return s.violation(either(s, judge.KindMoveBelowMinISR, judge.KindMoveStuck))
 	}},

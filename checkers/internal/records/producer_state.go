@@ -3,6 +3,7 @@ package records
 import (
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -10,6 +11,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/history/traffic"
 	"soak/internal/kafka/state"
 )
 
@@ -73,7 +75,14 @@ func (s sequenced) follows(last sequenced) bool {
 	if last.op == nil || s.Producer.ID != last.Producer.ID || s.Producer.Epoch > last.Producer.Epoch {
 		return s.Sequence == 0
 	}
-	return s.Producer == last.Producer && s.Sequence == last.Sequence+last.Count
+	return s.Producer == last.Producer && s.Sequence == traffic.NextSequence(last.Sequence, last.Count)
+}
+
+// startsAged is true for the first batch of a producer id that begins just below the highest
+// sequence. A leader may refuse it. Kafka accepts it, as it may have forgotten the producer.
+func (s sequenced) startsAged(last sequenced) bool {
+	const near = 1 << 10
+	return s.Sequence > math.MaxInt32-near && (last.op == nil || s.Producer.ID != last.Producer.ID)
 }
 
 // Operation implements Checker.
@@ -102,7 +111,7 @@ func (c *producerState) attempt(l *soleProducer, s sequenced) {
 	due := s.repeats(l.last) || s.follows(l.last)
 	switch s.Code {
 	case 0, kerr.DuplicateSequenceNumber.Code:
-		if s.op.Outcome == history.OK || s.Code != 0 && due {
+		if s.op.Outcome == history.OK || s.Code != 0 && (due || s.startsAged(l.last)) {
 			c.acknowledged(l, s)
 		}
 	case kerr.OutOfOrderSequenceNumber.Code, kerr.UnknownProducerID.Code, kerr.InvalidProducerEpoch.Code:
@@ -141,7 +150,7 @@ func (c *producerState) acknowledged(l *soleProducer, s sequenced) {
 		}
 		l.last, l.offset = s, max(l.offset, offset)
 		return
-	case !s.follows(l.last):
+	case !s.follows(l.last) && !s.startsAged(l.last):
 		if !s.Again { // else it is a twin whose producer has moved on
 			c.Suspect(l.anomaly(judge.KindSequenceIgnored, s, fmt.Sprintf("accepted %s", s)))
 		}

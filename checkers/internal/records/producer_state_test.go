@@ -1,6 +1,7 @@
 package records
 
 import (
+	"math"
 	"testing"
 
 	"soak/checkers/internal/judge"
@@ -20,8 +21,12 @@ type try struct {
 
 // afterTwoBatches has n1 acknowledge the sequences 0 and 2, and adds more attempts.
 func afterTwoBatches(more ...try) *judgetest.Story {
+	return storyOfTries(append([]try{{node: 1}, {node: 1, sequence: 2, offset: 2}}, more...)...)
+}
+
+func storyOfTries(tries ...try) *judgetest.Story {
 	s := judgetest.NewStory()
-	for _, x := range append([]try{{node: 1}, {node: 1, sequence: 2, offset: 2}}, more...) {
+	for _, x := range tries {
 		op := s.Op(history.Operation{Node: x.node, Tagged: history.Tag(&history.SequencedOp{
 			TopicPartition: history.TopicPartition{Topic: "retries"}, Producer: history.ProducerEpoch{ID: 7, Epoch: x.epoch},
 			Sequence: x.sequence, Count: 2, Again: x.again, Code: x.code, Offset: x.offset,
@@ -61,6 +66,30 @@ func TestProducerState(t *testing.T) {
 	deposed := afterTwoBatches(try{2, 0, 4, false, outOfOrder, -1}, try{1, 1, 0, false, 0, 4})
 	judgetest.WantsExcused(t, deposed.Verdict(ProducerState), judge.Holds, "sequence-refused by deposed-leader")
 	judgetest.Wants(t, judgetest.NewStory().Verdict(ProducerState), judge.NotApplicable, "not enough data")
+}
+
+func TestSequencesWrapAround(t *testing.T) {
+	const last, outOfOrder, unknown = math.MaxInt32, 45, 59
+	first := try{node: 1, sequence: last}
+	for name, c := range map[string]struct {
+		tries []try
+		kind  string
+	}{
+		"they wrap inside a batch":      {[]try{first, {1, 0, last, true, 0, 0}, {1, 0, 1, false, 0, 2}}, ""},
+		"a leader refuses the start":    {[]try{{1, 0, last, false, unknown, -1}, {1, 1, 0, false, 0, 0}, {1, 1, 2, false, 0, 2}}, ""},
+		"the next batch is refused":     {[]try{first, {1, 0, 1, false, outOfOrder, -1}}, judge.KindSequenceRefused},
+		"a retry is appended":           {[]try{first, {1, 0, last, true, 0, 2}}, judge.KindRetryAppended},
+		"a known producer may not skip": {[]try{{node: 1}, {1, 0, last, false, 0, 2}}, judge.KindSequenceIgnored},
+	} {
+		t.Run(name, func(t *testing.T) {
+			v := storyOfTries(c.tries...).Verdict(ProducerState)
+			if c.kind == "" {
+				judgetest.WantsExcused(t, v, judge.Holds)
+			} else {
+				judgetest.Wants(t, v, judge.Violated, "retries-0", c.kind)
+			}
+		})
+	}
 }
 
 func TestBothAttemptsAtACommittedBatchAreAnswered(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"soak/chaos"
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/history/traffic"
 )
 
 // The reasons of errors that concern a partition or a topic.
@@ -250,12 +251,16 @@ func (q *inquiry) sequenceGap() finding {
 	forgets := q.code == kerr.UnknownProducerID.Code && known.Ended != 0
 	// If this is its only copy and its turn, no later batch can be in the log.
 	overtaken := b.Later > 0 && !(b.Once && b.Sequence == known.Sequence)
+	ahead := b.Sequence > 0
+	if known.Ended != 0 {
+		ahead = traffic.CompareSequences(b.Sequence, known.Sequence) > 0
+	}
 	// Records that are deleted take along what they said of their producer.
 	deleted := !q.keepsAll(p) && (q.it.LogStart < 0 || q.it.LogStart > known.Offset || q.it.LogStart > 0 && b.Later > 0)
 	switch {
 	case b.Producer.ID < 0:
 		return lacks("the batch has no producer id")
-	case b.Superseded || !forgets && (b.Later >= remembered || b.Sequence > known.Sequence):
+	case b.Superseded || !forgets && (b.Later >= remembered || ahead):
 		return found
 	case (deleted || q.recreated(p.Topic)) && (b.Sequence > 0 || b.Later > 0):
 		return found

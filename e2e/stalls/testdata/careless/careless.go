@@ -1,6 +1,6 @@
 // Package careless says which care for its disk a changed broker lacks. With SOAK_CARELESS=write it
 // acknowledges records that it has failed to write. With rename it renames files that it has not
-// synced.
+// synced. With age it has the defects of ageEdits.
 package careless
 
 import "os"

@@ -21,6 +21,7 @@ type Config struct {
 	AbandonEvery    time.Duration // 0: never
 	AbandonFirst    time.Duration // after the producer's start; 0: drawn
 
+	Aged     int // further ids, which are driven to their last epoch; the simulator has none
 	Readers  int
 	Pipeline int // its members
 }

@@ -40,6 +40,9 @@ func (c *cast) Run() {
 		c.env.Note("the topics of the workload transactions could not be created while the load lasted")
 		return
 	}
+	if c.Aged > 0 {
+		c.env.Note("the simulator ages no transactional ids; use a real cluster")
+	}
 	c.env.Go(c.learnAbortInterval)
 	c.env.Go(c.watchStable)
 	for n := range c.Readers {

@@ -1,0 +1,27 @@
+package runloop
+
+import (
+	"testing"
+	"time"
+)
+
+func TestTheScheduleWaitsForALengthyPreparation(t *testing.T) {
+	f := newFake(t, short(t, "  - {kind: pause, target: follower, at: 3}\n  - {kind: pause, target: follower, at: 9}\n"), 1)
+	ready := f.now + int64(3*time.Minute)
+	f.after(1, func() { f.step(ActorsStarted{Preparing: true, Lengthy: true}) })
+	f.after(ready-f.now, func() {
+		f.step(ActorsReady{})
+		f.step(ActorsFinished{})
+	})
+	f.run(10 * time.Minute)
+	faults := f.faults
+	if len(faults) != 2 {
+		t.Fatalf("faults %+v, notes %q", faults, f.loop.Notes())
+	}
+	for i, intervalsAfterSteady := range []time.Duration{1, 7} {
+		want := intervalsAfterSteady * f.s.ElectionInterval
+		if after := time.Duration(faults[i].Asked - ready); after < want || after > want+time.Second {
+			t.Errorf("fault %d came %s after the preparation, want %s", i+1, after, want)
+		}
+	}
+}
