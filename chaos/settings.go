@@ -6,6 +6,7 @@ import (
 	"path"
 	"regexp"
 	"slices"
+	"time"
 )
 
 // Settings say how a user's own settings of a server are laid over those of its profile.
@@ -33,6 +34,13 @@ type Settings struct {
 	// Thresholds are the settings that a seed draws, if the scenario asks for it.
 	Thresholds []Choice
 	Holds      Holds
+	FirstDelay FirstDelay
+}
+
+// FirstDelay is how long a node waits after its start before its periodic work begins.
+type FirstDelay struct {
+	Key       string        // of the threshold that shortens it
+	Otherwise time.Duration // in releases that lack this setting
 }
 
 // Holds names the settings that decide how many files a node holds open.
@@ -61,6 +69,8 @@ type Kept struct {
 	Keys []string // patterns, in which * stands for any text
 	// Unless is a pattern of values that are taken all the same.
 	Unless string
+	// Swept says that a sweep of extremes tries them all the same.
+	Swept bool
 }
 
 // Keeps reports whether a setting is among them.

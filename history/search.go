@@ -28,6 +28,10 @@ type Search struct {
 
 	Findings []SearchFinding `json:"findings,omitempty"` // the worst first
 	Tallies  []SearchTally   `json:"tallies,omitempty"`
+
+	// Extremes is nil unless the search has tried extreme settings instead of sequences. It then had
+	// no second server, and the steps of its findings are settings.
+	Extremes *ExtremesTrial `json:"extremes,omitempty"`
 }
 
 // Leniency is a reason why a difference from the second server need not be a defect.

@@ -35,6 +35,9 @@ func (o *Options) planSearch() error {
 		}
 	}
 	x := o.Plan.Search
+	if x.Extremes {
+		return o.planTrial()
+	}
 	if x.Against != "" && o.Second == nil {
 		return &scenario.Error{Msg: "search: against: " + x.Against + ", and the run has no second server", Hint: "package launch makes Options with one"}
 	}
@@ -51,6 +54,9 @@ func (o *Options) planSearch() error {
 func (o Options) describeSearch() *history.Search {
 	if !o.Plan.Search.On() {
 		return nil
+	}
+	if o.Plan.Search.Extremes {
+		return &history.Search{Alone: true, Given: true, Extremes: &history.ExtremesTrial{}}
 	}
 	s := &history.Search{Alone: o.Plan.OnlySearches(), Given: len(o.Plan.Search.Steps) > 0, Against: "the reference broker"}
 	second := o.Second
@@ -151,8 +157,11 @@ func (r *Run) search(ctx context.Context, h Hooks, status *searchStatus, loadErr
 	}
 	o.Progress(search.Progress{Doing: "starting the nodes"})
 	var tests map[string]string
-	remove, err := r.startServers(ctx, &o, h.Logf)
-	if err == nil {
+	var err error
+	remove := func() error { return nil }
+	if d.Extremes != nil {
+		err = r.tryExtremes(ctx, o, h.Logf)
+	} else if remove, err = r.startServers(ctx, &o, h.Logf); err == nil {
 		r.began.Store(true)
 		searching = time.Now()
 		var report *search.Report

@@ -37,11 +37,17 @@ func (s versionSink) Event(e history.Event) {
 	s.Sink.Event(e)
 }
 
-// startNodes puts their logs into a folder within the run's logs, or with "" into those.
-func (r *Run) startNodes(ctx context.Context, o Options, logs string, logf func(string, ...any)) (*searchedNodes, error) {
+// startNodes puts their logs into a folder within the run's logs, or with "" into those. Each of
+// watches sees what the nodes report.
+func (r *Run) startNodes(
+	ctx context.Context, o Options, logs string, logf func(string, ...any), watches ...func(chaos.Sink) chaos.Sink,
+) (*searchedNodes, error) {
 	n, dir := &searchedNodes{}, filepath.Join(r.dir(), logs)
 	newCluster := func(cfg chaos.Config) (chaos.Cluster, error) {
 		cfg.Sink = versionSink{cfg.Sink, &n.version}
+		for _, watch := range watches {
+			cfg.Sink = watch(cfg.Sink)
+		}
 		return o.newCluster(cfg)
 	}
 	// Drivers write to a folder that is called logs, so it gets its name afterwards.

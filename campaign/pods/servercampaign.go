@@ -25,7 +25,8 @@ type serversSpec struct {
 	Server      serverSpec
 	Scenario    string
 	CrashPoints *servers.CrashPoints
-	From, Seeds uint64 // a sweep numbers its runs within them
+	Extremes    *servers.Extremes `json:",omitempty"`
+	From, Seeds uint64            // a sweep numbers its runs within them
 	Time, Needs time.Duration
 }
 
@@ -68,9 +69,10 @@ const (
 
 // NewServerCampaign checks all that can be checked without a cluster.
 func NewServerCampaign(ctx context.Context, r servers.Request, o servers.Options, on Options) (*ServerCampaign, error) {
+	onePass := r.Extremes != nil && o.Seeds == 0 // only the survey shows how many seeds that takes
 	if r.CrashPoints != nil {
 		o.From, o.Seeds = 1, jobs.MostUnits
-	} else if err := checkSeeds(o); err != nil {
+	} else if err := checkSeeds(o); err != nil && !onePass {
 		return nil, err
 	}
 	source, planned := launch.Named(r.Scenario), r.Request
@@ -85,10 +87,17 @@ func NewServerCampaign(ctx context.Context, r servers.Request, o servers.Options
 	c := &ServerCampaign{Software: cmp.Or(profile.Software, profile.Name), Profile: profile.Name, on: on, o: o}
 	c.spec = serversSpec{Server: packed.spec, Scenario: r.Scenario, CrashPoints: r.CrashPoints, From: o.From, Seeds: o.Seeds, Time: o.Time}
 	c.spec.Server.Run.Shape.Duration = r.Shape.Duration
+	c.spec.Extremes = r.Extremes
+	if onePass {
+		c.spec.Seeds = jobs.MostUnits
+	}
 	if _, builtIn := scenario.Source(r.Scenario); r.Scenario == "" {
 		host.Nodes, host.Length = max(drawnNodes, r.Shape.Nodes+1), drawnFor+r.Shape.Duration
 	} else if !builtIn {
 		c.spec.Scenario, c.spec.Server.Files[scenarioFile] = scenarioFile, string(packed.Loaded.YAML())
+	}
+	if r.Extremes != nil {
+		host.Length = scenario.Search{}.TrialLimit()
 	}
 	c.spec.Needs = host.Length
 	spec, err := json.Marshal(struct {
@@ -123,7 +132,7 @@ func checkSeeds(o servers.Options) error {
 // survey. It needs no cluster.
 func (c *ServerCampaign) Manifest() ([]byte, error) {
 	units := []int{0}
-	for c.spec.CrashPoints == nil && len(units) <= int(c.spec.Seeds) {
+	for c.spec.CrashPoints == nil && len(units) <= int(c.o.Seeds) {
 		units = append(units, len(units))
 	}
 	return c.on.manifest(c.work, units)
@@ -232,7 +241,14 @@ func makeTask(ctx context.Context, p *jobs.Pod, s *serversSpec, runs child.Runne
 	if err != nil {
 		return &servers.Made{Trouble: servers.TroubleOf(err)}
 	}
-	c, err := servers.Prepare(ctx, servers.Request{Request: launch.RequestOf(run), Scenario: s.Scenario, CrashPoints: s.CrashPoints, Say: say, Note: say})
+	c, err := servers.Prepare(ctx, servers.Request{
+		Request:     launch.RequestOf(run),
+		Scenario:    s.Scenario,
+		CrashPoints: s.CrashPoints,
+		Extremes:    s.Extremes,
+		Say:         say,
+		Note:        say,
+	})
 	if err != nil {
 		return &servers.Made{Trouble: servers.TroubleOf(err)}
 	}

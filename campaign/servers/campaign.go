@@ -7,6 +7,7 @@ import (
 	"soak/campaign/internal/journal"
 	"soak/campaign/internal/swarm"
 	"soak/chaos/scenario"
+	"soak/internal/extreme"
 	"soak/internal/series"
 	"soak/internal/shard"
 )
@@ -25,11 +26,12 @@ type runner interface {
 
 // job is one run.
 type job struct {
-	Seed     uint64
-	Repeat   int // 0 for a seed's first run
-	Scenario *scenario.Scenario
-	Trials   []trial       // of a sweep
-	Needs    time.Duration // an estimate
+	Seed      uint64
+	Repeat    int // 0 for a seed's first run
+	Scenario  *scenario.Scenario
+	Trials    []trial            // of a sweep
+	Catalogue *extreme.Catalogue // of a sweep of extremes, once that has its survey
+	Needs     time.Duration      // an estimate
 	// Within is when the run is to be interrupted, because it would overrun the campaign's time by
 	// half of Needs. 0: there is no such time.
 	Within time.Duration
@@ -67,6 +69,8 @@ type schedule struct {
 	dir    string // of the journal
 	header journal.Header
 	sweep  campaignKind // nil: the campaign runs its range of seeds
+	// ofExtremes says that the seeds are trials of extreme settings.
+	ofExtremes bool
 
 	// Only on this machine.
 	runner   runner
@@ -112,7 +116,8 @@ type running struct {
 func newRunning(s schedule) *running {
 	c := &running{schedule: s, Ending: Ending{Tally: newTally()}, kind: s.sweep}
 	if c.kind == nil {
-		c.kind = &seedCampaign{seeds: s.seedRange(), done: map[uint64]bool{}}
+		onePass := s.Seeds == 0 && (s.Time == 0 || s.runner == nil) // pods get all their runs at once
+		c.kind = &seedCampaign{seeds: s.seedRange(), done: map[uint64]bool{}, onePass: onePass}
 	}
 	return c
 }
@@ -137,6 +142,9 @@ func (c *running) take(e entry) {
 		c.survey = e.Survey
 		c.Release = cmp.Or(c.Release, e.Survey.Release)
 		c.ViolatedSurvey = e.Survey.Violated
+		if c.Extremes == nil {
+			c.Extremes = newSweptExtremes(e.Survey.Catalogue)
+		}
 	}
 	if r := e.Result; r != nil {
 		c.estimate.learn(r)

@@ -9,7 +9,8 @@
 //	for _, g := range end.Groups { … }
 //
 // With Request.CrashPoints it is a sweep: one run shows the server's calls on its files, and each
-// seed tries faults at some of them.
+// seed tries faults at some of them. With Request.Extremes, one run lists the server's settings,
+// and each seed tries extreme values of some of them.
 //
 // Package series decides when and where runs are made. Another kind of campaign is a campaignKind,
 // with its scenarios in profileRuns.Plan. If it has sums of its own, merging.tally joins them.
@@ -18,5 +19,5 @@
 // sweep.go (which points come next), sweepplan.go (their scenarios), local.go (its plan on this
 // machine), budget.go (how long a run takes), runs.go (one run and its folder), remote.go (its plan
 // on other machines), shards.go (MergeShards), journal.go, result.go, tally.go,
-// detection.go (Detect).
+// extremes.go (the trials of extreme settings), detection.go (Detect).
 package servers

@@ -8,6 +8,7 @@ import (
 	"soak/campaign/internal/journal"
 	"soak/campaign/internal/swarm"
 	"soak/history"
+	"soak/internal/extreme"
 	"soak/internal/hinted"
 )
 
@@ -24,6 +25,8 @@ type survey struct {
 	Offers  swarm.Offers `json:"offers"`
 	// Calls are those on its files, if the campaign is a sweep.
 	Calls []history.DiskCallSeen `json:"calls,omitempty"`
+	// Catalogue has the values to try, if the campaign is a sweep of extremes.
+	Catalogue *extreme.Catalogue `json:"extremes,omitempty"`
 	// Violated is the run's folder, if even this start without faults broke a guarantee.
 	Violated string `json:"violated,omitempty"`
 	// Failures are those of that run. A sweep blames no point for them.
@@ -36,6 +39,14 @@ func (s *survey) offers() swarm.Offers {
 		return swarm.Offers{}
 	}
 	return s.Offers
+}
+
+// catalogue is nil without a survey.
+func (s *survey) catalogue() *extreme.Catalogue {
+	if s == nil {
+		return nil
+	}
+	return s.Catalogue
 }
 
 // openJournal passes each stored entry to each.

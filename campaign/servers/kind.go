@@ -1,6 +1,12 @@
 package servers
 
-import "soak/internal/series"
+import (
+	"path/filepath"
+
+	"soak/campaign"
+	"soak/internal/hinted"
+	"soak/internal/series"
+)
 
 // campaignKind decides what the runs of a campaign try: a range of seeds, or a sweep. All that it
 // knows must follow from the journal. Then it resumes, and runs in shards and in pods.
@@ -17,9 +23,14 @@ type campaignKind interface {
 type seedCampaign struct {
 	seeds series.SeedRange
 	done  map[uint64]bool
+
+	// A sweep of extremes has a trial for each seed. With onePass, it ends when each value has had one.
+	extremes *SweptExtremes
+	onePass  bool
 }
 
-func (s *seedCampaign) takeEntry(e entry, _ *Tally) {
+func (s *seedCampaign) takeEntry(e entry, t *Tally) {
+	s.extremes = t.Extremes
 	if e.Result != nil {
 		s.done[e.Result.Seed] = true
 	}
@@ -27,7 +38,19 @@ func (s *seedCampaign) takeEntry(e entry, _ *Tally) {
 
 func (s *seedCampaign) nextRun(lowest uint64, underWay func(seed uint64) bool) (job, bool) {
 	seed, found := s.seeds.Next(lowest, func(seed uint64) bool { return s.done[seed] || underWay(seed) })
+	if x := s.extremes; x != nil && (x.Trials == 0 || s.onePass && seed > uint64(x.Trials)) {
+		return job{}, false
+	}
 	return job{Seed: seed}, found
 }
 
-func (s *seedCampaign) refuseEmpty(string) error { return nil }
+func (s *seedCampaign) refuseEmpty(dir string) error {
+	if s.extremes == nil || s.extremes.Trials > 0 {
+		return nil
+	}
+	return &hinted.Problem{
+		Msg: "no value to try: the server describes no setting that fits, and the profile's file has none",
+		Hint: "the line survey of " + filepath.Join(dir, campaign.JournalFile) +
+			" lists those that were left out; change --extreme-keys, or the profile's section config",
+	}
+}

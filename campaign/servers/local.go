@@ -107,6 +107,7 @@ func (c *localPlan) timeLeft() time.Duration { return c.Time - c.now().Sub(c.beg
 // describe gives a job its scenario and its times. A new batch loses its last trials if it would
 // not end within --time.
 func (c *localPlan) describe(j *job) (err error) {
+	j.Catalogue = c.survey.catalogue()
 	for {
 		j.Scenario, j.expected, err = c.runner.Plan(*j, c.survey.offers())
 		if err != nil {
@@ -129,7 +130,7 @@ func (c *localPlan) describe(j *job) (err error) {
 
 // needsSurvey reports whether the runs depend on a survey of the server that is not yet made.
 func (c *localPlan) needsSurvey() bool {
-	return c.survey == nil && (c.sweep != nil || c.header.Scenario == journal.Drawn)
+	return c.survey == nil && (c.sweep != nil || c.ofExtremes || c.header.Scenario == journal.Drawn)
 }
 
 // makeSurvey starts the server once, and writes to the journal what that has shown.
@@ -141,7 +142,7 @@ func (c *localPlan) makeSurvey() error {
 	if err := c.record(entry{Survey: &shown}); err != nil {
 		return err
 	}
-	if c.sweep != nil { // now it knows how much there is to do
+	if c.sweep != nil || c.ofExtremes { // now it knows how much there is to do
 		c.Progress(c.Tally, nil)
 	}
 	return nil

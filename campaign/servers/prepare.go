@@ -32,6 +32,8 @@ type Request struct {
 	Scenario string // its name or file; "": each seed draws its own
 	// CrashPoints makes the campaign a sweep, under the load of Scenario if that is named.
 	CrashPoints *CrashPoints
+	// Extremes makes it a sweep of extreme settings. It then has neither Scenario nor CrashPoints.
+	Extremes *Extremes
 
 	// Each of these may be nil.
 	Getenv func(string) string
@@ -62,6 +64,9 @@ func Prepare(ctx context.Context, r Request) (*Campaign, error) {
 	if r.CrashPoints != nil {
 		c.source = sweptSource(r.Scenario)
 		first = c.source
+	} else if r.Extremes != nil {
+		c.source = extremesSource
+		first = c.source
 	} else if r.Scenario == "" {
 		c.source, c.server.Asked, c.request.Shape.Duration = swarm.Survey, r.Shape, 0
 		first = func(d scenario.Defaults) (*scenario.Scenario, error) {
@@ -82,7 +87,7 @@ func Prepare(ctx context.Context, r Request) (*Campaign, error) {
 		})
 	}
 	c.server.Asked.SessionTimeout, c.server.ReplicaLag = loaded.SessionTimeout, time.Duration(o.Called.ReplicaLag)
-	if r.Scenario != "" || r.CrashPoints != nil {
+	if r.Scenario != "" || r.CrashPoints != nil || r.Extremes != nil {
 		c.named, c.expected = loaded, o.Plan.ExpectedInAll()
 	}
 	if r.CrashPoints != nil {
@@ -161,6 +166,7 @@ func (c *Campaign) Run(ctx context.Context, runs child.Runner, o Options) (*Endi
 	p := &profileRuns{Campaign: &own, ctx: ctx, child: runs}
 	s := schedule{Options: o, dir: runs.Out, header: c.header, runner: p, now: time.Now, stopped: p.stopped, room: room, note: own.request.Note}
 	s.sweepPoints(c.request.CrashPoints)
+	s.ofExtremes = c.request.Extremes != nil
 	s.manifest = c.manifest(s)
 	return runSeeds(s)
 }
@@ -236,6 +242,9 @@ func (c *Campaign) identify(ctx context.Context) (h journal.Header, err error) {
 		h.Scenario = string(loaded.YAML())
 	} else if d := c.server.Asked.Duration; d > 0 {
 		h.Flags["duration"] = d.String()
+	}
+	if asked := c.request.Extremes; asked != nil && asked.Keys != "" { // it changes what a seed tries
+		h.Flags["extreme-keys"] = asked.Keys
 	}
 	return h, err
 }

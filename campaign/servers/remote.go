@@ -96,7 +96,7 @@ func (p *profileRuns) make(t Task, given json.RawMessage, within time.Duration) 
 	if err = cmp.Or(err, os.MkdirAll(p.child.Out, 0o755)); err != nil {
 		return none, err
 	}
-	if b.Survey == nil && (p.named == nil || p.request.CrashPoints != nil) {
+	if b.Survey == nil && (p.named == nil || p.request.CrashPoints != nil || p.request.Extremes != nil) {
 		found, err := p.Survey()
 		if b.Survey = &found; err != nil {
 			return none, err
@@ -108,7 +108,7 @@ func (p *profileRuns) make(t Task, given json.RawMessage, within time.Duration) 
 	}
 	j := job{Seed: t.Seed, Repeat: t.Repeat, Trials: b.Trials[t.Seed], Within: within}
 	if b.Survey != nil {
-		j.Release = b.Survey.Release
+		j.Release, j.Catalogue = b.Survey.Release, b.Survey.Catalogue
 	}
 	j.Scenario, j.Needs, err = p.Plan(j, b.Survey.offers())
 	if err != nil {
@@ -211,7 +211,7 @@ func (w *remotePlan) Next() (t Task, due bool, err error) {
 		return Task{}, false, nil
 	}
 	j, found := w.kind.nextRun(w.lowest, func(seed uint64) bool { return w.sent[Task{Seed: seed}] })
-	endless := w.sweep == nil && w.Options.Seeds == 0 // no Job can have all these seeds
+	endless := w.sweep == nil && w.Extremes == nil && w.Options.Seeds == 0 // no Job can have all these seeds
 	if !found || endless {
 		t, due = w.nextRepeat()
 		return t, due, nil
@@ -246,7 +246,7 @@ func (w *remotePlan) nextRepeat() (t Task, due bool) {
 func (w *remotePlan) send(wave []Task, ended func(Task, Returned) error) error {
 	b := brief{Trials: w.trials}
 	if w.survey != nil { // the calls are many, and only this machine needs them
-		b.Survey = &survey{Release: w.survey.Release, Offers: w.survey.Offers}
+		b.Survey = &survey{Release: w.survey.Release, Offers: w.survey.Offers, Catalogue: w.survey.Catalogue}
 	}
 	given, err := json.Marshal(b)
 	if err != nil {

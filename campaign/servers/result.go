@@ -24,16 +24,17 @@ const (
 
 // Result is what the journal keeps of one run.
 type Result struct {
-	Seed     uint64             `json:"seed"`
-	Outcome  Outcome            `json:"outcome"`
-	Failures []campaign.Failure `json:"failures,omitempty"` // the first of each class, by time
-	Gap      campaign.Gap       `json:"gap,omitzero"`       // of a run without a verdict
-	Faults   map[string]int     `json:"faults,omitempty"`   // confirmed ones, by kind
-	Release  string             `json:"release,omitempty"`  // as the server's log says
-	Folder   string             `json:"folder,omitempty"`   // its name; "": it was not kept
-	Expected time.Duration      `json:"expected"`           // by the scenario alone
-	Took     time.Duration      `json:"took"`
-	Aimed    []Aimed            `json:"aimed,omitempty"`
+	Seed     uint64               `json:"seed"`
+	Outcome  Outcome              `json:"outcome"`
+	Failures []campaign.Failure   `json:"failures,omitempty"` // the first of each class, by time
+	Gap      campaign.Gap         `json:"gap,omitzero"`       // of a run without a verdict
+	Faults   map[string]int       `json:"faults,omitempty"`   // confirmed ones, by kind
+	Release  string               `json:"release,omitempty"`  // as the server's log says
+	Folder   string               `json:"folder,omitempty"`   // its name; "": it was not kept
+	Expected time.Duration        `json:"expected"`           // by the scenario alone
+	Took     time.Duration        `json:"took"`
+	Aimed    []Aimed              `json:"aimed,omitempty"`
+	Values   []history.TriedValue `json:"values,omitempty"` // of a trial of extremes
 	campaign.Caveats
 }
 
@@ -43,6 +44,9 @@ func judgedResult(run *history.Run, report *checkers.Report, faults []history.Fa
 	r.Aimed = aimedFaults(run, faults)
 	if run.Server != nil {
 		r.Release = run.Server.Version
+	}
+	if run.Search != nil && run.Search.Extremes != nil {
+		r.Values = run.Search.Extremes.Values
 	}
 	for _, f := range faults {
 		if f.Proven() {

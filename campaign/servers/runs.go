@@ -25,6 +25,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/exitcode"
+	"soak/internal/extreme"
 	"soak/internal/hinted"
 	"soak/internal/runfiles"
 	"soak/internal/series"
@@ -49,6 +50,10 @@ func (p *profileRuns) Plan(j job, offers swarm.Offers) (*scenario.Scenario, time
 		s, expected := p.trying(j.Trials)
 		return s, expected, nil
 	}
+	if j.Catalogue != nil {
+		s, expected := p.trialOf(j.Catalogue.Trial(j.Seed), j.Catalogue.Without)
+		return s, expected, nil
+	}
 	if p.named != nil {
 		return p.named, p.expected, nil
 	}
@@ -70,6 +75,9 @@ func (p *profileRuns) Survey() (none survey, err error) {
 	if sweeps {
 		s, needs = p.learning()
 		p.request.Say("watching the server's calls on its files, about %s", needs.Round(time.Second))
+	} else if p.request.Extremes != nil {
+		s, needs = p.trialOf(extreme.Trial{}, nil)
+		p.request.Say("trying the server with its ordinary settings, and asking for their ranges")
 	} else {
 		p.request.Say("starting the server once, to see what it offers")
 	}
@@ -88,18 +96,22 @@ func (p *profileRuns) Survey() (none survey, err error) {
 	case p.stopped() && wouldVanish: // the next pod's survey might hold
 	case p.stopped():
 		err = series.ErrStopped
-	case err == nil && !again.Whole(run):
+	case err == nil && !hasSurveyed(run):
 		return none, exitcode.Wrap(exitcode.Harness, "starting the server", errors.New(cmp.Or(report.HarnessError, report.Sentence)), "the nodes' logs are in "+folder.Logs())
 	}
 	var calls []history.DiskCallSeen
 	if err == nil && sweeps {
 		calls, err = callsIn(folder)
 	}
+	var catalogue *extreme.Catalogue
+	if err == nil && p.request.Extremes != nil {
+		catalogue, err = p.request.Extremes.catalogueIn(folder)
+	}
 	p.remove(file, nil)
 	if err != nil {
 		return none, err
 	}
-	found := survey{Release: run.Server.Version, Offers: swarm.OffersOf(run), Calls: calls}
+	found := survey{Release: run.Server.Version, Offers: swarm.OffersOf(run), Calls: calls, Catalogue: catalogue}
 	if report.Outcome == checkers.Violated {
 		found.Violated = folder.Name()
 	}
@@ -114,6 +126,12 @@ func (p *profileRuns) Survey() (none survey, err error) {
 		}
 		return has
 	}
+	if catalogue != nil {
+		if !offers(chaos.ExtraTiered) {
+			catalogue.LeaveOut("no tiered storage", extreme.Value.IsTiered)
+		}
+		return found, nil
+	}
 	found.Offers.Administered = scenario.Administered(*setup.Options(0).Server)
 	found.Offers.Tiered, found.Offers.LogDirs, found.Offers.OldLevels = offers(chaos.ExtraTiered), offers(chaos.ExtraLogDir), offers(chaos.ExtraOldLevels)
 	if p.stopped() && !wouldVanish {
@@ -121,6 +139,14 @@ func (p *profileRuns) Survey() (none survey, err error) {
 	}
 	p.request.Say("%s has %s", run.Server.Name(), found.Offers)
 	return found, nil
+}
+
+// hasSurveyed reports whether a survey's run has come to its end.
+func hasSurveyed(run *history.Run) bool {
+	if run.OnlySearches() {
+		return run.Search.Cut == ""
+	}
+	return again.Whole(run)
 }
 
 // callsIn lists the calls that any node of a run has made.
@@ -192,6 +218,9 @@ func jobWords(j job) string {
 	nodes := words.Plural(int64(s.Nodes), "node")
 	if s.Controllers > 0 {
 		nodes = words.Plural(int64(s.Nodes), "broker") + " and " + words.Plural(int64(s.Controllers), "controller")
+	}
+	if s.Search.Extremes {
+		return fmt.Sprintf("seed %d, %s: %s; %s, from %s on", j.Seed, about, nodes, s.Search.Words(), s.Search.Steps[0])
 	}
 	var load []string
 	for _, w := range s.Workloads.Active() {

@@ -120,10 +120,13 @@ func (m *merging) bring(s shard.Stored, folder string) (err error) {
 // takeSurvey keeps the calls that any shard has seen. Some are rare.
 func (m *merging) takeSurvey(s shard.Stored, found survey) error {
 	if m.survey == nil {
-		m.survey, m.surveyor = &survey{Release: found.Release, Offers: found.Offers}, s
+		m.survey, m.surveyor = &survey{Release: found.Release, Offers: found.Offers, Catalogue: found.Catalogue}, s
 	}
 	if found.Release != m.survey.Release || found.Offers != m.survey.Offers {
 		return shard.Differ(m.surveyor, s, "the release of the server, or in what it offers")
+	}
+	if !found.Catalogue.HasValuesOf(m.survey.Catalogue) {
+		return shard.Differ(m.surveyor, s, "the settings that the server describes")
 	}
 	m.survey.Violated = cmp.Or(m.survey.Violated, found.Violated)
 	for _, call := range found.Calls {
@@ -171,6 +174,7 @@ func (m *merging) tally() *Tally {
 	t := newTally()
 	if m.survey != nil {
 		t.Release, t.ViolatedSurvey = m.survey.Release, m.survey.Violated
+		t.Extremes = newSweptExtremes(m.survey.Catalogue)
 	}
 	for _, e := range m.runs {
 		t.addInRange(e.Result, series.SeedRange{From: m.From, Count: m.Seeds})

@@ -47,6 +47,8 @@ type Tally struct {
 
 	Swept *Swept // nil unless the campaign is a sweep that knows its points
 
+	Extremes *SweptExtremes // nil unless the campaign is a sweep of extremes that knows its values
+
 	bySeed map[uint64][]*Result
 }
 
@@ -110,6 +112,9 @@ func (t *Tally) add(r *Result) {
 	t.bySeed[r.Seed] = append(before, r)
 	t.Runs[r.Outcome]++
 	t.Took += r.Took
+	if t.Extremes != nil {
+		t.Extremes.add(r.Values)
+	}
 	for kind, n := range r.Faults {
 		t.Faults[kind] += n
 	}

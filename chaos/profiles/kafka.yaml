@@ -166,6 +166,7 @@ config:
     - {key: num.recovery.threads.per.data.dir, values: [1, 4, ""]}
     - {key: max.incremental.fetch.session.cache.slots, values: [0, 16, ""]}
     - {key: leader.imbalance.check.interval.seconds, values: [5, 20, ""]}
+  first_delay: {key: log.initial.task.delay.ms, otherwise: 33s}
   # These four hold files open. Soak scales their drawn values to the run's length and the machine.
   segment_ms: log.roll.ms
   segment_bytes: log.segment.bytes
@@ -176,14 +177,14 @@ config:
     - {why: encryption and login, keys: ["listener.name.*.ssl.*", "listener.name.*.sasl.*"]}
     - {why: addresses, keys: [listeners, "advertised.*", "listener.*", host.name, port, controller.listener.names, inter.broker.listener.name, control.plane.listener.name, early.start.listeners]}
     - {why: ids and roles, keys: [node.id, "broker.id*", broker.rack, reserved.broker.max.id, process.roles, controller.quorum.voters, "controller.quorum.bootstrap*", controller.quorum.auto.join.enable]}
-    - {why: "limits on connections, as all clients have one address", keys: ["max.connections*", max.connection.creation.rate]}
+    - {why: "limits on connections, as all clients have one address", keys: ["max.connections*", max.connection.creation.rate], swept: true}
     - {why: folders, keys: [log.dir, log.dirs, metadata.log.dir]}
     - {why: encryption and login, keys: ["ssl.*", "sasl.*", "security.*", "authorizer.*", super.users, allow.everyone.if.no.acl.found, principal.builder.class, "password.*", "delegation.token.*", connections.max.reauth.ms]}
-    - {why: "retention, as all records are read back", keys: ["log.retention.*", log.cleanup.policy]}
-    - {why: memory, keys: [log.cleaner.dedupe.buffer.size, log.cleaner.threads]}   # the small buffer suffices for one thread
+    - {why: "retention, as all records are read back", keys: ["log.retention.*", log.cleanup.policy], swept: true}
+    - {why: memory, keys: [log.cleaner.dedupe.buffer.size, log.cleaner.threads], swept: true}   # the small buffer suffices for one thread
     - {why: versions, keys: [inter.broker.protocol.version, log.message.format.version]}
     - {why: ZooKeeper, keys: ["zookeeper.*"]}
-    - {why: the remote store, keys: ["remote.log.storage.manager.*", "remote.log.metadata.manager.*", "rsm.*", "rlmm.*", "log.local.*"]}
+    - {why: the remote store, keys: ["remote.log.storage.manager.*", "remote.log.metadata.manager.*", "rsm.*", "rlmm.*", "log.local.*"], swept: true}
     - {why: classes that Kafka does not bring, keys: ["*.class", "*.class.name", "*.reporters"], unless: "org.apache.kafka.*"}
     - {why: "plugins' settings", keys: ["confluent.*", "cruise.control.*", "client.quota.callback.*", "prometheus.*", "strimzi.*"]}
 observe: metadata-log

@@ -2,6 +2,7 @@ package profiles
 
 import (
 	"slices"
+	"time"
 
 	"soak/chaos"
 	"soak/internal/yamlfile"
@@ -25,11 +26,16 @@ func settings(o *yamlfile.Object, s *chaos.Settings) {
 		o.Text("why", &k.Why, "")
 		yamlfile.Values(o, "keys", &k.Keys, word)
 		o.Text("unless", &k.Unless, "")
+		o.Flag("swept", &k.Swept)
 		if k.Why == "" || len(k.Keys) == 0 {
 			o.Fail("", "{why: folders, keys: [log.dirs]}", "why and keys are needed")
 		}
 	})
 	thresholds(o, s)
+	o.Object("first_delay", s.FirstDelay != chaos.FirstDelay{}, func(o *yamlfile.Object) {
+		o.Text("key", &s.FirstDelay.Key, "")
+		o.Duration("otherwise", &s.FirstDelay.Otherwise, 0, 0, time.Hour)
+	})
 	o.Text("segment_ms", &s.Holds.SegmentAge, "log.roll.ms")
 	o.Text("segment_bytes", &s.Holds.SegmentSize, "log.segment.bytes")
 	o.Text("metadata_segment_ms", &s.Holds.MetadataAge, "metadata.log.segment.ms")

@@ -91,6 +91,8 @@ func (s *Scenario) fieldsBy(o *yamlfile.Object, d Defaults) {
 	o.Object("search", s.Search.On(), s.Search.fields)
 	if o.Reading() && s.OnlySearches() {
 		s.checkOnlySearch(o)
+	} else if o.Reading() && s.Search.Extremes {
+		o.Fail("topics", "leave it out", "topics: a trial of extremes has its own load")
 	} else if o.Reading() {
 		s.checkLoad(o)
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"soak/internal/english"
 	"soak/internal/yamlfile"
 )
 
@@ -20,6 +21,12 @@ type Search struct {
 	Finding   string        // the signature that Steps test; "": each difference counts
 	Shrink    time.Duration // for shrinking what Steps show; 0: none
 
+	// Extremes makes the search a trial of extreme settings, which Steps then lists. Without any, it
+	// lists those that are worth trying. For limits the search for the ones that cause a failure.
+	Extremes bool
+	Tiered   bool     // the trial's nodes have a remote store
+	Without  []string // parts of the trial's load that are left out
+
 	// NamedIn is the scenario's file, if that names a second server. It is no field of the file.
 	NamedIn string
 }
@@ -29,15 +36,25 @@ const (
 	maxSequences           = 100_000_000
 	// searchAround is the time to start and end the nodes. sequenceLasts is a guess.
 	searchAround, sequenceLasts = 10 * time.Second, 200 * time.Millisecond
+	// trialLasts is a guess for a trial without failures. usualTrialLimit allows for several.
+	trialLasts, usualTrialLimit = time.Minute, 25 * time.Minute
 )
 
 // On reports whether there is a search.
-func (x Search) On() bool { return x.For > 0 || x.Sequences > 0 || len(x.Steps) > 0 }
+func (x Search) On() bool { return x.generates() || len(x.Steps) > 0 || x.Extremes }
+
+func (x Search) generates() bool { return x.For > 0 || x.Sequences > 0 }
+
+// TrialLimit is the time after which a trial of extremes starts no more nodes.
+func (x Search) TrialLimit() time.Duration { return cmp.Or(x.Shrink, x.For, usualTrialLimit) }
 
 // Expected estimates the search on real nodes. Shrinking its findings comes on top.
 func (x Search) Expected() time.Duration {
 	if !x.On() {
 		return 0
+	}
+	if x.Extremes {
+		return trialLasts
 	}
 	return searchAround + x.Shrink + cmp.Or(x.For, time.Duration(x.Sequences)*sequenceLasts)
 }
@@ -45,6 +62,8 @@ func (x Search) Expected() time.Duration {
 // Words are as in "generated sequences for 45s, at most 300".
 func (x Search) Words() string {
 	switch {
+	case x.Extremes:
+		return english.Plural(len(x.Steps), "extreme value")
 	case len(x.Steps) > 0:
 		return "one given sequence"
 	case x.For == 0:
@@ -62,8 +81,16 @@ func (x *Search) fields(o *yamlfile.Object) {
 	o.Lines("steps", &x.Steps)
 	o.Text("finding", &x.Finding, "")
 	o.Duration("shrink", &x.Shrink, 0, minSearch, maxDuration)
+	o.Flag("extremes", &x.Extremes)
+	o.Flag("tiered", &x.Tiered)
+	o.Lines("without", &x.Without)
 	switch {
 	case !o.Reading():
+	case x.Extremes && (o.Has("against") || o.Has("sequences")):
+		o.Fail("extremes", "leave out against and sequences", "extremes: a trial has no second server")
+	case x.Extremes:
+	case o.Has("tiered") || o.Has("without"):
+		o.Fail("", "add extremes: true, or leave them out", "tiered and without belong to extremes")
 	case o.Has("steps") && len(x.Steps) == 0:
 		o.Fail("steps", "leave it out for generated sequences", "steps: the list is empty")
 	case o.Has("steps") && (o.Has("for") || o.Has("sequences")):
@@ -95,7 +122,7 @@ func (s *Scenario) resolveSearch(f Flags) (*Scenario, error) {
 	case f.Intervals > 0:
 		return nil, &Error{Msg: "--intervals: the scenario " + s.Name + " only searches, and counts none", Hint: "--duration 10m"}
 	case f.Duration == 0:
-	case len(s.Search.Steps) > 0:
+	case len(s.Search.Steps) > 0 && !s.Search.Extremes:
 		return nil, &Error{Msg: "--duration: the scenario " + s.Name + " only sends its steps", Hint: "leave it out"}
 	case f.Duration < minSearch:
 		return nil, &Error{Msg: fmt.Sprintf("a search of %s is too short", f.Duration), Hint: fmt.Sprint("give it ", minSearch, " or more")}
@@ -135,7 +162,13 @@ func (s *Scenario) OnlySteps(name string, steps []string) *Scenario {
 		Name: name, Server: s.Server, OwnSettings: s.OwnSettings, Nodes: s.Nodes, Controllers: s.Controllers,
 		ElectionInterval: s.ElectionInterval, SessionTimeout: s.SessionTimeout, Flush: s.Flush,
 		Settings: s.Settings, Thresholds: s.Thresholds, ProfileThresholds: s.ProfileThresholds,
-		Search: Search{Against: s.Search.Against, Steps: slices.Clone(steps)},
+		Search: Search{
+			Against:  s.Search.Against,
+			Steps:    slices.Clone(steps),
+			Extremes: s.Search.Extremes,
+			Tiered:   s.Search.Tiered,
+			Without:  s.Search.Without,
+		},
 	}
 }
 
@@ -145,6 +178,9 @@ func (s *Scenario) searchWords() []string {
 	}
 	against := cmp.Or(s.Search.Against, "the reference broker")
 	lines := []string{fmt.Sprintf("  search: %s, on fresh nodes, compared with %s", s.Search.Words(), against)}
+	if s.Search.Extremes {
+		lines = []string{"  search: " + s.Search.Words() + ", on fresh nodes, under a load that follows them"}
+	}
 	for _, step := range s.Search.Steps {
 		lines = append(lines, "    "+strings.TrimSpace(step))
 	}

@@ -27,6 +27,10 @@ func (n Narrator) Sequence(f *history.SearchFinding) (lines []Line) {
 		lines, label = append(lines, Line{label, symptom}), ""
 	}
 	label = "requests"
+	response := "response"
+	if n.triedExtremes() {
+		label, response = "settings", "see"
+	}
 	for _, step := range SentSteps(f) {
 		lines, label = append(lines, Line{label, step}), ""
 	}
@@ -34,8 +38,12 @@ func (n Narrator) Sequence(f *history.SearchFinding) (lines []Line) {
 	if f.Change {
 		wanted = "the other"
 	}
-	lines = append(lines, Line{"response", f.Got}, Line{wanted, f.Wanted})
+	lines = append(lines, Line{response, f.Got}, Line{wanted, f.Wanted})
 	return slices.DeleteFunc(lines, func(l Line) bool { return l.Text == "" })
+}
+
+func (n Narrator) triedExtremes() bool {
+	return n.Run != nil && n.Run.Search != nil && n.Run.Search.Extremes != nil
 }
 
 // SentSteps have literal values, except in older runs.
@@ -50,7 +58,7 @@ func SentSteps(f *history.SearchFinding) []string {
 func (n Narrator) tellFinding(s *Summary, f history.SearchFinding) {
 	s.add(Main, "first", join("; ", f.Sentence, f.Consequence))
 	f.Also, f.Consequence = nil, ""
-	if steps := SentSteps(&f); len(steps) > 1 {
+	if steps := SentSteps(&f); len(steps) > 1 && !n.triedExtremes() {
 		f.Sent = []string{fmt.Sprintf("%d steps, the last: %s", len(steps), steps[len(steps)-1])}
 	}
 	for _, l := range n.Sequence(&f) {
@@ -90,6 +98,9 @@ func (n Narrator) countFindings(such func(*history.SearchFinding) bool) (count i
 // searchedWhat names the server of a run that only searches, and what it got.
 func (n Narrator) searchedWhat() string {
 	s := n.Run.Search
+	if s.Extremes != nil {
+		return Subject(n.Run) + ": " + s.Extremes.Words()
+	}
 	text := fmt.Sprintf("%s: %s with %s", Subject(n.Run), words.Plural(int64(s.Sequences), "sequence"), words.Plural(int64(s.Requests), "request"))
 	if s.Restarts > 0 {
 		text += " and " + words.Plural(int64(s.Restarts), "restart")

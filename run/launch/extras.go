@@ -71,7 +71,7 @@ func (s *Setup) useTiers(ctx context.Context, p *chaos.Profile) (bool, error) {
 	_, offered := p.Extras[chaos.ExtraTiered]
 	wanted := s.settings != nil && strings.EqualFold(s.settings.Written()[tieredSwitch], "true")
 	asked := s.Scenario.ReadsTiers() && s.Scenario.Server != p.Name // a schedule has the readers that its run got
-	needed := asked || offered && s.Scenario.Tiered()
+	needed := asked || s.Scenario.Search.Tiered || offered && s.Scenario.Tiered()
 	if !needed && !(wanted && offered) {
 		s.Scenario = s.Scenario.WithTieredReaders() // the profile's own settings may tier, and they must prove it
 		return false, nil

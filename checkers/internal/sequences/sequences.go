@@ -61,6 +61,9 @@ func (c *sequences) Finish() judge.Verdict {
 			missing = append(missing, "the machine lacked processors, which may explain this: "+f.Sentence)
 		}
 	}
+	if s.Extremes != nil {
+		return c.Verdict(int64(s.Requests), "requests", trialHolds(s), trialGaps(s))
+	}
 	compared := judge.Measure{Name: MeasureCompared, Needed: leastCompared}
 	for _, t := range s.Tallies {
 		compared.Seen += int64(t.Compared)

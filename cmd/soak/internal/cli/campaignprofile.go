@@ -22,9 +22,10 @@ import (
 // profileFlags are the flags that make a campaign one of real clusters.
 type profileFlags struct {
 	launch.Request
-	repeat int
-	sweep  sweepFlags
-	names  []string // of all these flags
+	repeat   int
+	sweep    sweepFlags
+	extremes extremesFlags
+	names    []string // of all these flags
 }
 
 // defaultRealSeeds take about an hour on Kafka, one at a time.
@@ -49,6 +50,7 @@ func (f *profileFlags) add(c *cobra.Command) {
 	fs.BoolVar(&f.Back, "back", false, "with --to: downgrade to the first release afterwards")
 	fs.BoolVar(&f.Finalize, "finalize", false, finalizeHelp)
 	f.sweep.add(fs)
+	f.extremes.add(fs)
 	fs.VisitAll(func(flag *pflag.Flag) { f.names = append(f.names, flag.Name) })
 	c.Flags().AddFlagSet(fs)
 	positive(c.Flags(), "nodes", "duration", "session-timeout")
@@ -66,6 +68,9 @@ func (f *profileFlags) check(fs *pflag.FlagSet, named string, pods bool) error {
 			}
 		}
 		return nil
+	}
+	if err := f.extremes.check(fs, named, f.Driver); err != nil {
+		return err
 	}
 	if err := f.sweep.check(fs, f.Driver); err != nil {
 		return err
@@ -116,11 +121,16 @@ func (e *env) campaignHere(r servers.Request, o servers.Options) (*realCampaign,
 // profileCampaign is `soak campaign --profile`.
 func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 	e.stoppable("stopping: the current clusters are removed; the same command continues (a second signal stops at once)")
-	if f.Seeds == 0 && f.Time == 0 && !f.real.sweep.on {
+	isSweep := f.real.sweep.on || f.real.extremes.on
+	if f.Seeds == 0 && f.Time == 0 && !isSweep {
 		f.Seeds = defaultRealSeeds
 	}
 	r := servers.Request{Request: f.real.Request, Scenario: f.named, CrashPoints: f.real.sweep.asked(), Getenv: e.getenv, Say: e.say, Note: e.note}
 	o := servers.Options{From: f.From, Seeds: f.Seeds, Time: f.Time, Repeat: f.real.repeat, Jobs: f.Workers, Shard: f.Shard}
+	r.Extremes = f.real.extremes.asked()
+	if r.Extremes != nil { // a trial repeats its findings itself
+		o.Repeat = 0
+	}
 	var c *realCampaign
 	var err error
 	switch {
@@ -141,6 +151,9 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 		e.out += "-" + filepath.Base(c.profile)
 		if f.real.sweep.on {
 			e.out += "-crash-points"
+		}
+		if f.real.extremes.on {
+			e.out += "-extremes"
 		}
 	}
 	told := &metrics.Campaign{Profile: c.profile, Scenario: c.scenario, From: f.From, Wanted: f.Shard.Count(f.Seeds), Version: version.Get().Version}

@@ -22,6 +22,9 @@ func (e *env) profileProgress(t *servers.Tally, last *servers.Result, wanted uin
 		if t.Swept != nil {
 			e.say("%s", sweptWords(t.Swept))
 		}
+		if t.Extremes != nil {
+			e.say("%s; one pass has %s", triedWords(t.Extremes), count(t.Extremes.Trials, "seed"))
+		}
 		return
 	}
 	why := last.Gap.What
@@ -38,6 +41,9 @@ func (e *env) profileProgress(t *servers.Tally, last *servers.Result, wanted uin
 	}
 	if t.Swept != nil {
 		seeds = sweptWords(t.Swept)
+	}
+	if t.Extremes != nil {
+		seeds = triedWords(t.Extremes)
 	}
 	e.say("%s  seed %d: %s%s; %s, %s",
 		took.Round(time.Second), last.Seed, last.Outcome, why, seeds, findings(t.AllFaults(), t.Failed, len(t.Groups)))
@@ -61,7 +67,8 @@ func (s profileSummary) server() string {
 
 func (s profileSummary) head() string {
 	pointsLeft := s.Swept != nil && s.Swept.Left > 0
-	return campaignHead(s.exit(), s.early || pointsLeft, s.shard)
+	valuesLeft := s.Extremes != nil && s.Extremes.Tried() < s.Extremes.Values
+	return campaignHead(s.exit(), s.early || pointsLeft || valuesLeft, s.shard)
 }
 
 func (s profileSummary) folder(name string) string {
@@ -82,6 +89,9 @@ func (s profileSummary) print() {
 	e.printShard(s.shard, s.lacking)
 	if s.Swept != nil {
 		e.printLine("crash points: %s", sweptWords(s.Swept))
+	}
+	if s.Extremes != nil {
+		s.printExtremes()
 	}
 	if s.AllRuns() > 0 {
 		e.printLine("runs: %s", byChecker(s.outcomes()))
@@ -179,11 +189,12 @@ type profileCampaignJSON struct {
 	Reasons      []reasonJSON   `json:"reasons"`
 	Failures     []groupJSON    `json:"failures"`
 
-	Outcomes       campaign.Outcomes `json:"outcomes"`                  // of the seeds
-	ViolatedSurvey string            `json:"violated_survey,omitempty"` // its folder
-	CrashPoints    *sweptJSON        `json:"crash_points,omitempty"`
-	Shard          string            `json:"shard,omitempty"`
-	MissingWhy     string            `json:"missing_why,omitempty"` // of merged shards
+	Outcomes       campaign.Outcomes      `json:"outcomes"`                  // of the seeds
+	ViolatedSurvey string                 `json:"violated_survey,omitempty"` // its folder
+	CrashPoints    *sweptJSON             `json:"crash_points,omitempty"`
+	Extremes       *servers.SweptExtremes `json:"extremes,omitempty"`
+	Shard          string                 `json:"shard,omitempty"`
+	MissingWhy     string                 `json:"missing_why,omitempty"` // of merged shards
 }
 
 type reasonJSON struct {
@@ -216,7 +227,7 @@ func (s profileSummary) object() profileCampaignJSON {
 		Type: "campaign", Server: s.server(), Seeds: s.Seeds, Failed: s.Failed, Runs: s.outcomes(), RunSeconds: s.Took.Seconds(), TookSeconds: s.took.Seconds(),
 		Faults: s.AllFaults(), FaultsByKind: s.Faults, Inconclusive: map[string]int{}, Reasons: []reasonJSON{}, Failures: []groupJSON{},
 		Outcomes: s.Outcomes(), ViolatedSurvey: s.folder(s.ViolatedSurvey), CrashPoints: s.sweptObject(),
-		Shard: s.shard.String(), MissingWhy: s.lacking,
+		Shard: s.shard.String(), MissingWhy: s.lacking, Extremes: s.Extremes,
 	}
 	for _, r := range s.Reasons {
 		o.Inconclusive[r.Checker] += r.Runs

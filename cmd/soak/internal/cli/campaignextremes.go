@@ -1,0 +1,89 @@
+package cli
+
+import (
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/spf13/pflag"
+
+	"soak/campaign/servers"
+	"soak/history"
+	"soak/internal/english"
+)
+
+// extremesFlags ask for a sweep of extreme settings.
+type extremesFlags struct {
+	on bool
+	servers.Extremes
+}
+
+func (f *extremesFlags) add(fs *pflag.FlagSet) {
+	fs.BoolVar(&f.on, "extremes", false, "instead of faults, try extreme values of each setting that the server has")
+	fs.StringVar(&f.Keys, "extreme-keys", "", "with --extremes: only settings that fit this pattern, such as 'log.*'")
+}
+
+// check refuses flags that do not go together. named is the scenario, if there is one.
+func (f *extremesFlags) check(fs *pflag.FlagSet, named, driver string) error {
+	if !f.on {
+		if fs.Changed("extreme-keys") {
+			return usage("--extreme-keys belongs to --extremes", "add --extremes, or leave it out")
+		}
+		return nil
+	}
+	others := []string{"crash-points", "repeat", "duration", "to", "finalize", "client", "client-protocol"}
+	for _, name := range others {
+		if fs.Changed(name) {
+			return usage("--"+name+" does not go with --extremes, which plans its own runs", "--time and --extreme-keys limit a sweep")
+		}
+	}
+	if _, err := path.Match(f.Keys, ""); err != nil {
+		return usage(fmt.Sprintf("--extreme-keys: %q is no pattern", f.Keys), "--extreme-keys 'log.*'")
+	}
+	if named != "" {
+		return usage("--extremes has its own load, and takes no scenario", "leave out "+named)
+	}
+	if driver == "sim" {
+		return usage("--extremes needs real nodes", "leave out --driver sim")
+	}
+	return nil
+}
+
+// asked is nil for any other campaign.
+func (f *extremesFlags) asked() *servers.Extremes {
+	if !f.on {
+		return nil
+	}
+	return &f.Extremes
+}
+
+// triedWords are as in "tried 120 of 1,400 values of 290 settings".
+func triedWords(s *servers.SweptExtremes) string {
+	return fmt.Sprintf("tried %d of %s of %s", s.Tried(), count(s.Values, "value"), count(s.Settings, "setting"))
+}
+
+// printExtremes says what came of the values, and what the sweep says nothing about.
+func (s profileSummary) printExtremes() {
+	const mostNamed = 3
+	e, x := s.env, s.Extremes
+	outcomes := map[string]int{}
+	for outcome, n := range x.Outcomes {
+		outcomes[string(outcome)] = n
+	}
+	e.printLine("extremes: %s", strings.TrimSuffix(triedWords(x)+": "+byChecker(outcomes), ": "))
+	if len(x.WithoutService) > 0 {
+		e.printLine("%s, which is lawful: %s", history.ValueStopsService, english.Some(x.WithoutService, mostNamed))
+	}
+	var reasons []string
+	for _, why := range slices.Sorted(maps.Keys(x.LeftOut)) {
+		reasons = append(reasons, fmt.Sprintf("%s %d", why, len(x.LeftOut[why])))
+	}
+	if reasons != nil {
+		e.printLine("settings left out: %s", strings.Join(reasons, "; "))
+	}
+	if len(x.Unused) > 0 {
+		e.printLine("not judged, as they fail with ordinary settings too: %s", strings.Join(x.Unused, ", "))
+	}
+}

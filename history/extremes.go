@@ -1,0 +1,67 @@
+package history
+
+import (
+	"fmt"
+	"strings"
+
+	"soak/internal/english"
+)
+
+// ExtremesTrial is what came of trying extreme values of a server's settings. Its findings are
+// those of the run's Search.
+type ExtremesTrial struct {
+	Values []TriedValue `json:"values,omitempty"`
+	// Starts counts how often fresh nodes were started.
+	Starts int `json:"starts"`
+	// Unrepeated counts missed deadlines that did not come again.
+	Unrepeated int `json:"unrepeated,omitempty"`
+	// Unjudged are the parts of the load that fail with ordinary settings too.
+	Unjudged []string `json:"unjudged,omitempty"`
+}
+
+// TriedValue is one value of a setting, and what came of it.
+type TriedValue struct {
+	Step    string       `json:"step"` // as in the scenario: "topic segment.bytes=1048576"
+	Outcome ValueOutcome `json:"outcome"`
+	Why     string       `json:"why,omitempty"`
+	// Became are the steps that were tried instead, as the server's refusals asked for them.
+	Became []string `json:"became,omitempty"`
+}
+
+// ValueOutcome is what came of an extreme value.
+type ValueOutcome string
+
+// The outcomes. To refuse a value, or to stop serving because of it, is lawful.
+const (
+	ValueHeld         ValueOutcome = "held"
+	ValueRefused      ValueOutcome = "refused"
+	ValueStopsService ValueOutcome = "without service"
+	ValueViolated     ValueOutcome = "violated"
+	ValueUntried      ValueOutcome = "untried"
+)
+
+// Count counts the values with an outcome.
+func (t *ExtremesTrial) Count(outcome ValueOutcome) int {
+	count := 0
+	for _, v := range t.Values {
+		if v.Outcome == outcome {
+			count++
+		}
+	}
+	return count
+}
+
+// Words are as in "12 extreme values in 3 starts: 9 held, 3 refused".
+func (t *ExtremesTrial) Words() string {
+	var counts []string
+	for _, outcome := range []ValueOutcome{ValueViolated, ValueHeld, ValueRefused, ValueStopsService, ValueUntried} {
+		if n := t.Count(outcome); n > 0 {
+			counts = append(counts, fmt.Sprint(n, " ", outcome))
+		}
+	}
+	if counts == nil {
+		return "ordinary settings"
+	}
+	values := english.Plural(len(t.Values), "extreme value")
+	return fmt.Sprintf("%s in %s: %s", values, english.Plural(t.Starts, "start"), strings.Join(counts, ", "))
+}

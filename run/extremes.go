@@ -1,0 +1,120 @@
+package run
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"path/filepath"
+	"time"
+
+	"soak/chaos/profiles"
+	"soak/chaos/scenario"
+	"soak/history"
+	"soak/internal/extreme"
+	"soak/run/internal/extremes"
+	"soak/run/internal/search"
+)
+
+// trialPatience is the least time that a server gets for a step, unless its profile asks for more.
+const trialPatience = 30 * time.Second
+
+// planTrial refuses extreme values that the run's server cannot be given.
+func (o *Options) planTrial() error {
+	if o.Server == nil || o.Driver == Simulated {
+		return &scenario.Error{
+			Msg:  "search: extremes need the real nodes of a profile",
+			Hint: "add --release or --profile; --profile black-box is the reference broker",
+		}
+	}
+	values, err := extreme.ParseAll(o.Plan.Search.Steps)
+	if err != nil {
+		return &scenario.Error{Msg: "search: steps: " + err.Error(), Hint: "topic segment.bytes=1048576"}
+	}
+	for _, v := range values {
+		why := ""
+		if v.Scope == extreme.Broker || v.Scope == extreme.Cluster {
+			why = o.whySpared(v.Key, v.Text)
+		}
+		if v.Scope == extreme.Broker && o.Server.Settings.File == "" {
+			why = "the profile has no file of settings"
+		}
+		if why != "" {
+			return &scenario.Error{Msg: "search: steps: " + v.Key + " cannot be set: " + why, Hint: "leave the step out"}
+		}
+	}
+	return nil
+}
+
+// whySpared says why a trial leaves a broker's setting alone; "" if it does not.
+func (o *Options) whySpared(key, value string) string {
+	for own := range o.Called.Settings {
+		if own == key || o.Server.Settings.Links(own, key) {
+			return "--config sets it"
+		}
+	}
+	for _, kept := range o.Server.Settings.Kept {
+		if kept.Keeps(key, value) && !kept.Swept {
+			return kept.Why
+		}
+	}
+	return ""
+}
+
+// tryExtremes is the search of a scenario with extreme values. It reports through the search's
+// callbacks.
+func (r *Run) tryExtremes(ctx context.Context, callbacks search.Options, logf func(string, ...any)) error {
+	plan, server := r.o.Plan, r.o.Server
+	values, err := extreme.ParseAll(plan.Search.Steps)
+	if err != nil {
+		return err
+	}
+	starts := 0
+	o := extremes.Options{
+		Values: values,
+		Start: func(ctx context.Context, settings map[string]string) (extremes.Nodes, error) {
+			starts++
+			return r.startTrialNodes(ctx, starts, settings, logf)
+		},
+		Restarts:   !server.InMemory,
+		Tiered:     plan.Search.Tiered,
+		Without:    plan.Search.Without,
+		Finding:    plan.Search.Finding,
+		For:        plan.Search.TrialLimit(),
+		Patience:   max(trialPatience, server.StopWithin, server.Failover+server.InSync),
+		FirstDelay: server.Settings.FirstDelay.Key,
+		WarmUp:     server.Settings.FirstDelay.Otherwise,
+		Survey:     extremes.SurveyOptions{Spared: r.o.whySpared},
+		Progress:   callbacks.Progress,
+		Found:      callbacks.Found,
+	}
+	if plan.Search.Shrink > 0 {
+		o.Finding = ""
+	}
+	if server.Settings.File != "" {
+		o.Survey.Given = profiles.Given(*server, cmp.Or(plan.SessionTimeout, server.Session))
+	}
+	report, err := extremes.Run(ctx, o)
+	r.keepSearch(&search.Report{Requests: report.Requests, Findings: report.Findings, Notes: report.Notes})
+	r.Desc.Search.Extremes = r.withoutSecrets(report.ExtremesTrial)
+	return errors.Join(err, r.storeCatalogue(report.Catalogue))
+}
+
+// withoutSecrets hides them in what the server has said of each value.
+func (r *Run) withoutSecrets(trial history.ExtremesTrial) *history.ExtremesTrial {
+	for i := range trial.Values {
+		trial.Values[i].Why = r.hideKnown(trial.Values[i].Why)
+	}
+	return &trial
+}
+
+func (r *Run) storeCatalogue(c *extreme.Catalogue) error {
+	if c == nil {
+		return nil
+	}
+	text, err := json.MarshalIndent(c, "", " ")
+	if err != nil {
+		return err
+	}
+	return history.WriteFileAtomic(filepath.Join(r.Folder.Path(), extreme.CatalogueFile), text)
+}

@@ -1,0 +1,323 @@
+package extremes
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/ctxtime"
+	"soak/internal/extreme"
+	"soak/internal/kafka/request"
+)
+
+// attempt is the life of one set of nodes with some values.
+type attempt struct {
+	*Options
+	nodes     Nodes
+	values    []extreme.Value
+	started   time.Time
+	startTook time.Duration // it shows how fast the machine is now
+	requests  *atomic.Int64
+	names     atomic.Int64
+
+	versions map[kmsg.Key]int16 // the newest that the server offers
+	levels   map[string]int16   // of its features
+
+	// These say which values apply to all clients now. They change only between rounds of the load.
+	inFiles, inCluster bool
+
+	mu       sync.Mutex
+	symptoms []*symptom
+	promises []loadPart // each checks something that was acknowledged
+	changes  []*change  // that the server has accepted
+	refused  map[extreme.Value]error
+
+	// unserved is why clients had no service, and failures is what else has not worked. Both are
+	// lawful while the values apply.
+	unserved error
+	failures []partFailure
+}
+
+func (a *attempt) newName(prefix string) string { return fmt.Sprint("soak-", prefix, a.names.Add(1)) }
+
+func (a *attempt) isOrdinary() bool { return !a.inFiles && !a.inCluster }
+
+// strictPatience is how long a server with ordinary settings may take for a step.
+func (a *attempt) strictPatience() time.Duration {
+	const startsWorth = 3
+	return max(a.Patience, startsWorth*a.startTook)
+}
+
+// note records a symptom, unless the attempt is over: its end makes any request fail.
+func (a *attempt) note(ctx context.Context, s *symptom) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if ctx.Err() == nil {
+		a.symptoms = append(a.symptoms, s)
+	}
+}
+
+// run ends early if the nodes serve no client, unless it is to judge what outlasts that.
+func (a *attempt) run(parent context.Context, toTheEnd bool) {
+	ctx, stop := a.whileNodesRun(parent)
+	defer stop()
+	a.inFiles = len(withScope(a.values, extreme.Broker)) > 0
+	a.unserved = a.meet(ctx)
+	if a.unserved == nil {
+		a.loadUnderValues(ctx)
+	}
+	if a.unserved == nil {
+		a.checkStillServing(ctx)
+	}
+	if a.unserved == nil || toTheEnd {
+		a.finish(ctx)
+	}
+	a.noteEndOfNodes(parent)
+}
+
+// whileNodesRun ends when a node crashes, or uses more of the machine than it may.
+func (a *attempt) whileNodesRun(parent context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(parent)
+	go func() {
+		defer cancel()
+		for a.nodes.Crashed() == nil && a.nodes.Excess() == nil {
+			if ctxtime.Sleep(ctx, retryPause) != nil {
+				return
+			}
+		}
+	}()
+	return ctx, cancel
+}
+
+func (a *attempt) noteEndOfNodes(ctx context.Context) {
+	ended, fatal := a.nodes.Crashed(), a.nodes.FatalLine()
+	hasNotRestarted := slices.ContainsFunc(a.symptoms, func(s *symptom) bool { return s.rule == noRestart })
+	switch {
+	case hasNotRestarted:
+	case ended != nil:
+		a.note(ctx, crash.seen("end", "a node ends by itself (%v)", ended))
+	case fatal != "":
+		a.note(ctx, crash.seen("log", "a node logs a fatal error (%s)", fatal))
+	}
+	if excess := a.nodes.Excess(); excess != nil {
+		a.unserved = excess
+	}
+}
+
+// meet learns which requests and features the server has.
+func (a *attempt) meet(ctx context.Context) error {
+	c := a.newClient()
+	defer c.close()
+	a.versions = map[kmsg.Key]int16{kmsg.ApiVersions: newestVersions[kmsg.ApiVersions]}
+	resp, err := request.As[*kmsg.ApiVersionsResponse](c.ask(ctx, c.anyBroker, request.APIVersions(0)))
+	if err != nil {
+		a.versions[kmsg.ApiVersions] = 0
+		resp, err = request.As[*kmsg.ApiVersionsResponse](c.ask(ctx, c.anyBroker, request.APIVersions(0)))
+	}
+	if err != nil {
+		return err
+	}
+	for _, api := range resp.ApiKeys {
+		a.versions[kmsg.Key(api.ApiKey)] = api.MaxVersion
+	}
+	a.levels = request.FinalizedFeatures(resp)
+	return nil
+}
+
+// loadUnderValues runs the load, and changes the values of the cluster in its middle.
+func (a *attempt) loadUnderValues(ctx context.Context) {
+	parts := a.offeredParts()
+	if ofCluster := withScope(a.values, extreme.Cluster); len(ofCluster) > 0 {
+		a.inCluster = true
+		var changing sync.WaitGroup
+		changing.Go(func() { a.changeCluster(ctx, ofCluster) })
+		a.runParts(ctx, parts) // the next round shows what fails
+		changing.Wait()
+	}
+	for _, v := range withScope(a.values, extreme.Topic, extreme.Group) {
+		parts = append(parts, partFor(v))
+	}
+	a.expectService(ctx, parts, spreadHarm)
+	for _, f := range a.failures {
+		if f.basic {
+			a.unserved = errors.New(f.String())
+			return
+		}
+	}
+}
+
+// expectService runs parts of the load. A failure breaks the rule if no value of the nodes applies.
+func (a *attempt) expectService(ctx context.Context, parts []loadPart, rule *brokenRule) {
+	for _, f := range a.runParts(ctx, parts) {
+		if !a.isOrdinary() {
+			a.failures = append(a.failures, f)
+			continue
+		}
+		s := rule.seen(f.name, "%s fail: %v", f.name, f.err)
+		if rule == lastingHarm || f.own != nil {
+			s = lastingHarm.seen(f.name, "%s still fail after the value is restored: %v", f.name, f.err)
+		}
+		s.suspect = f.own
+		a.note(ctx, s)
+	}
+}
+
+// checkStillServing sends garbled requests. A broker that has served until then must go on.
+func (a *attempt) checkStillServing(ctx context.Context) {
+	c := a.newClient()
+	defer c.close()
+	broker := a.nodes.Brokers()[0]
+	c.sendGarbled(ctx, broker)
+	c.setStrict(true)
+	err := c.noteSymptom(ctx, c.tell(ctx, onlyBroker(broker), request.MetadataOfAll()))
+	if err != nil {
+		a.note(ctx, stopsServing.seen("Metadata", "a broker serves nobody after malformed requests (%v)", err))
+		a.unserved = err
+	}
+}
+
+// finish restores what was changed, restarts the nodes, and checks what they have kept.
+func (a *attempt) finish(ctx context.Context) {
+	if a.inCluster {
+		if !a.restoreChanges(ctx) {
+			return
+		}
+		a.unserved = nil
+		a.expectService(ctx, a.offeredParts(), lastingHarm)
+	}
+	running := true
+	if a.unserved == nil && a.Restarts {
+		a.repeatChanges(ctx)
+		running = a.failOver(ctx) && a.restartInOrder(ctx)
+	}
+	if running && !a.restoreChanges(ctx) {
+		return
+	}
+	if running && a.unserved == nil {
+		a.expectService(ctx, slices.Clone(a.promises), lastingHarm)
+	}
+	unsettled := !running || a.unserved != nil || len(a.failures) > 0
+	if a.inFiles && unsettled && a.Restarts {
+		a.restoreFiles(ctx)
+	}
+}
+
+// failOver kills the leader of a topic that has no value of its own. Another broker must take over.
+// It reports whether all nodes run again.
+func (a *attempt) failOver(ctx context.Context) bool {
+	const majorityLeft = 3
+	brokers := a.nodes.Brokers()
+	if len(brokers) < majorityLeft {
+		return true
+	}
+	var l *ledger
+	a.expectService(ctx, scripted("failovers", func(c *client, ctx context.Context) (err error) {
+		l, err = c.createTopic(ctx, brokers)
+		if err == nil {
+			err = c.write(ctx, l, smallBatch)
+		}
+		if err == nil {
+			err = a.nodes.Stop(ctx, true, brokers[0])
+		}
+		if err == nil {
+			err = c.write(ctx, l, smallBatch)
+		}
+		if err != nil {
+			return fmt.Errorf("no broker takes over from a killed one: %w", err)
+		}
+		return c.keepRecords(ctx, l)
+	}), spreadHarm)
+	failedOver := l != nil && len(l.records) > 1 && l.records[1].mustStay
+	if !failedOver || !a.startAgain(ctx) {
+		return false
+	}
+	inSync := false
+	a.expectService(ctx, scripted("returning replicas", func(c *client, ctx context.Context) error {
+		c.patience = c.strictPatience()
+		err := c.awaitInSync(ctx, l, len(brokers))
+		inSync = err == nil
+		return err
+	}), spreadHarm)
+	return inSync
+}
+
+func scripted(name string, run loadScript) []loadPart { return []loadPart{{name: name, run: run}} }
+
+// restartInOrder stops one broker by its stop signal, and starts it again. The others run on, so it
+// has a controller to ask. It reports whether all nodes run again.
+func (a *attempt) restartInOrder(ctx context.Context) bool {
+	if ctxtime.Sleep(ctx, a.leastUptime(ctx)-time.Since(a.started)) != nil {
+		return false
+	}
+	brokers := a.nodes.Brokers()
+	limit := a.strictPatience()
+	ended, err := a.nodes.Shutdown(ctx, brokers[len(brokers)/2], limit)
+	if err != nil {
+		a.unserved = err
+		return false
+	}
+	if !ended {
+		a.note(ctx, hangingStop.seen("stop", "a node does not end after its stop signal"))
+	}
+	return a.startAgain(ctx)
+}
+
+// leastUptime outlasts the server's first delay, and periods that count in minutes.
+func (a *attempt) leastUptime(ctx context.Context) time.Duration {
+	const afterAMinute = 65 * time.Second
+	for _, v := range a.values {
+		if v.Matches("*.minutes") && v.Text == "1" {
+			return afterAMinute
+		}
+	}
+	if a.WarmUp == 0 {
+		return 0
+	}
+	c := a.newClient()
+	defer c.close()
+	if slices.ContainsFunc(c.describeBroker(ctx), func(d describedSetting) bool { return d.key == a.FirstDelay }) {
+		return 0
+	}
+	return a.WarmUp
+}
+
+// startAgain starts the nodes that have ended. One that ends on its own data breaks a rule. One
+// that only waits may do so because of a value.
+func (a *attempt) startAgain(ctx context.Context) bool {
+	within, cancel := context.WithTimeout(ctx, a.strictPatience())
+	defer cancel()
+	err := a.nodes.Start(within)
+	if ended := a.nodes.Crashed(); ended != nil {
+		a.note(context.WithoutCancel(ctx), noRestart.seen("start", "a node does not start again (%v)", ended))
+		return false
+	}
+	if err != nil && a.isOrdinary() {
+		a.note(ctx, noRestart.seen("start", "a node does not start again (%v)", err))
+	}
+	return err == nil
+}
+
+// restoreFiles restarts all nodes with their ordinary settings. Then nothing may fail any more.
+func (a *attempt) restoreFiles(ctx context.Context) {
+	a.nodes.RestoreSettings()
+	if a.nodes.Stop(ctx, true) != nil {
+		return
+	}
+	a.inFiles = false
+	if !a.startAgain(ctx) || extreme.GivesUp(extreme.Restorable, a.values...) {
+		return
+	}
+	if err := a.meet(ctx); err != nil {
+		a.note(ctx, lastingHarm.seen("clients", "clients still fail after the value is restored: %v", err))
+		return
+	}
+	if a.restoreChanges(ctx) {
+		a.expectService(ctx, slices.Concat(a.promises, a.offeredParts()), lastingHarm)
+	}
+}

@@ -1,0 +1,271 @@
+package extremes
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"math"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/internal/extreme"
+	"soak/internal/kafka/request"
+)
+
+// oddEndings give groups and transactional ids lawful names that a server may not expect.
+var oddEndings = []string{" ä:/../%s\t", strings.Repeat("x", 1000)}
+
+// groupOffset is an offset that a group has committed.
+type groupOffset struct {
+	group string
+	history.PartitionOffset
+	metadata string
+}
+
+func newGroupOffset(group string, l *ledger) groupOffset {
+	const offset = 1
+	position := history.PartitionOffset{TopicPartition: l.TopicPartition, Offset: offset}
+	return groupOffset{group: group, PartitionOffset: position}
+}
+
+// useOffsets commits for new groups: a plain one, oddly named ones, and with metadata around each
+// limit.
+func (c *client) useOffsets(ctx context.Context) error {
+	l, err := c.createTopic(ctx, c.nodes.Brokers())
+	if err != nil {
+		return err
+	}
+	plain := newGroupOffset(c.newName("g"), l)
+	if err := c.commit(ctx, request.NonMember(plain.group), plain); err != nil {
+		return err
+	}
+	var odd []groupOffset
+	for _, ending := range oddEndings {
+		odd = append(odd, newGroupOffset(c.newName("g")+ending, l))
+	}
+	for _, size := range c.sizesAroundLimits() {
+		o := newGroupOffset(c.newName("g"), l)
+		o.metadata = strings.Repeat("m", min(size, math.MaxInt16))
+		odd = append(odd, o)
+	}
+	for _, o := range odd {
+		if err := mayFail(c.commit(ctx, request.NonMember(o.group), o)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// commit stores an offset, which must then stay.
+func (c *client) commit(ctx context.Context, by history.Membership, o groupOffset) error {
+	req := request.OffsetCommit(by, &o.metadata, o.PartitionOffset)
+	if err := c.tell(ctx, c.coordinatorOf(request.OfGroup, o.group), req); err != nil {
+		return err
+	}
+	return c.keepOffset(ctx, o)
+}
+
+func (c *client) keepOffset(ctx context.Context, o groupOffset) error {
+	return c.keep(ctx, "old offsets", func(c *client, ctx context.Context) error {
+		req := request.OffsetFetch(o.group, true, o.TopicPartition)
+		resp, err := c.ask(ctx, c.coordinatorOf(request.OfGroup, o.group), req)
+		if err != nil {
+			return err
+		}
+		got := kmsg.OffsetFetchResponseGroupTopicPartition{Offset: -1}
+		if topics := request.ReadOffsetFetch(resp).Topics; len(topics) > 0 && len(topics[0].Partitions) > 0 {
+			got = topics[0].Partitions[0]
+		}
+		switch {
+		case got.Offset < 0 && c.givesUp(extreme.KeepsOffsets):
+			return nil
+		case got.Offset != o.Offset:
+			return lostData.seen("offsets", "a committed offset is read as %d", got.Offset)
+		case o.metadata != "" && (got.Metadata == nil || *got.Metadata != o.metadata):
+			return wrongData.seen("offsets", "a committed offset has other metadata")
+		}
+		return nil
+	})
+}
+
+// useClassicGroup takes one member through a classic group's life.
+func (c *client) useClassicGroup(ctx context.Context) error {
+	const session = 45 * time.Second // the default of Kafka's clients
+	l, err := c.createTopic(ctx, c.nodes.Brokers())
+	if err != nil {
+		return err
+	}
+	member := history.Membership{Group: c.newName("g")}
+	coordinator := c.coordinatorOf(request.OfGroup, member.Group)
+	assignor := "range"
+	join := func() (kmsg.Response, error) {
+		req := request.JoinGroup(member, session, time.Second, request.Subscribe(assignor, l.Topic))
+		return c.ask(ctx, coordinator, req)
+	}
+	resp, err := join()
+	if errors.Is(err, kerr.MemberIDRequired) {
+		member.Member = request.ReadJoinGroup(resp, member.Group).Member
+		resp, err = join()
+	}
+	joined, err := request.As[*kmsg.JoinGroupResponse](resp, err)
+	if err != nil {
+		return err
+	}
+	member = request.ReadJoinGroup(joined, member.Group)
+	sync := request.SyncGroup(member, &assignor, request.AssignNothing(joined)...)
+	if err := c.tell(ctx, coordinator, sync); err != nil {
+		return err
+	}
+	if err := c.commit(ctx, member, newGroupOffset(member.Group, l)); err != nil {
+		return err
+	}
+	pause(ctx)
+	if err := c.tell(ctx, coordinator, request.Heartbeat(member)); err != nil {
+		return err
+	}
+	if err := c.tell(ctx, coordinator, request.DescribeGroups(member.Group)); err != nil {
+		return err
+	}
+	return c.tell(ctx, coordinator, request.LeaveGroup(member))
+}
+
+// errUnassigned is a member that has no partition yet.
+var errUnassigned = fmt.Errorf("%w: the member gets no partition", errNotYet)
+
+// newMemberID has the form that Kafka's clients give theirs.
+func newMemberID() string {
+	const length = 22
+	return rand.Text()[:length]
+}
+
+// untilAssigned repeats a heartbeat until it brings a partition. A member whose session has ended
+// joins again, by the epoch 0.
+func (c *client) untilAssigned(ctx context.Context, epoch *int32, heartbeat func() error) error {
+	return c.retry(ctx, func() error {
+		err := heartbeat()
+		if errors.Is(err, kerr.UnknownMemberID) || errors.Is(err, kerr.FencedMemberEpoch) {
+			*epoch = 0
+			return fmt.Errorf("%w: %w", errNotYet, err)
+		}
+		return err
+	})
+}
+
+// useConsumerGroup takes one member through the life of a group of KIP-848.
+func (c *client) useConsumerGroup(ctx context.Context, group string) error {
+	l, err := c.createTopic(ctx, c.nodes.Brokers())
+	if err != nil {
+		return err
+	}
+	member := history.Membership{Group: group, Member: newMemberID()}
+	coordinator := c.coordinatorOf(request.OfGroup, group)
+	err = c.untilAssigned(ctx, &member.Generation, func() error {
+		req := request.ConsumerGroupHeartbeat(member)
+		if member.Generation == 0 {
+			req.RebalanceTimeoutMillis = serverWaitMillis
+			req.SubscribedTopicNames = []string{l.Topic}
+			req.Topics = []kmsg.ConsumerGroupHeartbeatRequestTopic{}
+		}
+		resp, err := request.As[*kmsg.ConsumerGroupHeartbeatResponse](c.ask(ctx, coordinator, req))
+		if err != nil {
+			return err
+		}
+		member.Generation = resp.MemberEpoch
+		if resp.Assignment == nil || len(resp.Assignment.Topics) == 0 {
+			return errUnassigned
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if err := c.commit(ctx, member, newGroupOffset(group, l)); err != nil {
+		return err
+	}
+	if err := c.tell(ctx, coordinator, request.ConsumerGroupDescribe(group)); err != nil {
+		return err
+	}
+	member.Generation = request.LeaveEpoch
+	return mayFail(c.tell(ctx, coordinator, request.ConsumerGroupHeartbeat(member)))
+}
+
+// useShareGroup has one member of a share group acquire a record, and accept it.
+func (c *client) useShareGroup(ctx context.Context, group string) error {
+	l, err := c.createTopic(ctx, c.nodes.Brokers())
+	if err != nil {
+		return err
+	}
+	session := request.ShareSession{Group: group, MemberID: newMemberID()}
+	coordinator := c.coordinatorOf(request.OfGroup, group)
+	var epoch int32
+	var topicID [16]byte
+	err = c.untilAssigned(ctx, &epoch, func() error {
+		req := request.ShareGroupHeartbeat(group, session.MemberID, epoch, l.Topic)
+		resp, err := request.As[*kmsg.ShareGroupHeartbeatResponse](c.ask(ctx, coordinator, req))
+		if err != nil {
+			return err
+		}
+		epoch = resp.MemberEpoch
+		if resp.Assignment == nil || len(resp.Assignment.TopicPartitions) == 0 {
+			return errUnassigned
+		}
+		topicID = resp.Assignment.TopicPartitions[0].TopicID
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if err := c.retry(ctx, func() error { return c.acceptOne(ctx, l, session, topicID) }); err != nil {
+		return err
+	}
+	leave := request.ShareGroupHeartbeat(group, session.MemberID, request.LeaveEpoch)
+	return mayFail(c.tell(ctx, coordinator, leave))
+}
+
+// acceptOne writes a record, opens a share session, and accepts what that acquires. A new group may
+// begin at the log's end, so the first try may acquire nothing.
+func (c *client) acceptOne(
+	ctx context.Context, l *ledger, session request.ShareSession, topicID [16]byte,
+) error {
+	const accept, closing, mostRecords, waitMillis = 1, -1, 10, 500
+	if err := c.write(ctx, l, smallBatch); err != nil {
+		return err
+	}
+	leader, err := c.leaderOf(l.TopicPartition)(ctx)
+	if err != nil {
+		return err
+	}
+	req := request.ShareFetch(session, topicID, request.SharePartition{})
+	req.MaxWaitMillis, req.MinBytes, req.MaxBytes = waitMillis, 1, mostBatch
+	req.MaxRecords, req.BatchSize = mostRecords, mostRecords
+	resp, err := request.As[*kmsg.ShareFetchResponse](c.send(ctx, leader, req))
+	if err != nil {
+		return err
+	}
+	var accepted request.SharePartition
+	for _, topic := range resp.Topics {
+		for _, partition := range topic.Partitions {
+			for _, acquired := range partition.AcquiredRecords {
+				accepted.AcknowledgementBatches = append(accepted.AcknowledgementBatches, request.AcknowledgementBatch{
+					FirstOffset:      acquired.FirstOffset,
+					LastOffset:       acquired.LastOffset,
+					AcknowledgeTypes: []int8{accept},
+				})
+			}
+		}
+	}
+	if accepted.AcknowledgementBatches == nil {
+		return fmt.Errorf("%w: ShareFetch acquires no record", errNotYet)
+	}
+	session.Epoch = closing
+	_, err = c.send(ctx, leader, request.ShareAcknowledge(session, topicID, accepted))
+	if errors.Is(err, kerr.InvalidRecordState) { // the lock has expired
+		return fmt.Errorf("%w: %w", errNotYet, err)
+	}
+	return err
+}

@@ -1,0 +1,358 @@
+package extremes
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"soak/history"
+	"soak/internal/english"
+	"soak/internal/extreme"
+	"soak/run/internal/search"
+)
+
+// Nodes are a server's nodes that one attempt has to itself.
+type Nodes interface {
+	Brokers() []int32
+	Dial(ctx context.Context, broker int32) (search.Conn, error)
+	// Stop, Start and Crashed are those of search.Cluster.
+	Stop(ctx context.Context, kill bool, brokers ...int32) error
+	Start(ctx context.Context) error
+	Crashed() error
+	// Shutdown sends a broker its stop signal. If it has not ended within the limit, it is killed.
+	Shutdown(ctx context.Context, broker int32, limit time.Duration) (ended bool, err error)
+	// RestoreSettings gives each node its ordinary settings from its next start on.
+	RestoreSettings()
+	// FatalLine is the first line of a node's log that the profile calls fatal; "" if there is none.
+	FatalLine() string
+	// Excess is nil unless a node uses more memory or disk than it may.
+	Excess() error
+	// Close removes the nodes. It returns the folder with their logs if it is to keep them.
+	Close(keepLogs bool) (logs string, err error)
+}
+
+// Options say what to try.
+type Options struct {
+	Values []extreme.Value
+	// Start starts fresh nodes with these settings in their files, and returns when they serve.
+	Start    func(ctx context.Context, settings map[string]string) (Nodes, error)
+	Restarts bool     // the nodes can be stopped, and keep their data
+	Tiered   bool     // they have a remote store
+	Without  []string // parts of the load that are left out
+
+	// Finding is the signature of a finding whose values are tried again, without a search for fewer.
+	Finding string
+	// For is the time after which no further attempt begins.
+	For time.Duration
+	// Patience is the least time that a server with ordinary settings gets for a step.
+	Patience time.Duration
+	// FirstDelay names a setting that makes the server's periodic work begin at once. A server that
+	// lacks it runs for WarmUp before it is stopped.
+	FirstDelay string
+	WarmUp     time.Duration
+
+	// Survey is for a trial without values, which lists those that are worth trying.
+	Survey SurveyOptions
+
+	Progress func(search.Progress)
+	Found    func(search.Finding)
+}
+
+// Report is what a trial has shown.
+type Report struct {
+	history.ExtremesTrial
+	Requests  int
+	Findings  []search.Finding
+	Notes     []string
+	Catalogue *extreme.Catalogue // of a trial without values
+}
+
+// attemptResult is what one attempt has shown.
+type attemptResult struct {
+	candidates []*candidate // that the server has accepted
+	symptoms   []*symptom   // that it does not show without any value
+	unserved   error
+	failures   []partFailure
+	logs       string
+}
+
+func (r *attemptResult) isClean() bool { return len(r.symptoms) == 0 && r.unserved == nil }
+
+// trial decides which values go into the next attempt.
+type trial struct {
+	Options
+	// attempt is replaced by tests.
+	attempt func(context.Context, []*candidate) attemptResult
+
+	report       Report
+	requests     atomic.Int64
+	deadline     time.Time
+	slowestStart time.Duration
+	trouble      error // of the harness; it ends the trial
+
+	pending  []*candidate
+	outcomes map[extreme.Value]history.TriedValue
+	// sightings are all results with a symptom, in their order.
+	sightings []attemptResult
+	explained map[symptomKind]bool
+	// ordinary is the result of an attempt without values; nil until one was needed.
+	ordinary *attemptResult
+}
+
+// Run tries the values, and finds those that cause a symptom. The report is valid with an error too.
+func Run(ctx context.Context, o Options) (*Report, error) {
+	t := newTrial(o)
+	t.attempt = t.attemptOnNodes
+	t.run(ctx)
+	return t.finishedReport(), t.trouble
+}
+
+func newTrial(o Options) *trial {
+	t := &trial{
+		Options:   o,
+		deadline:  time.Now().Add(o.For),
+		outcomes:  map[extreme.Value]history.TriedValue{},
+		explained: map[symptomKind]bool{},
+	}
+	for _, v := range o.Values {
+		t.pending = append(t.pending, &candidate{asked: v, values: []extreme.Value{v}})
+	}
+	return t
+}
+
+func (t *trial) run(ctx context.Context) {
+	switch {
+	case len(t.pending) == 0:
+		t.tryOrdinary(ctx)
+		return
+	case t.Finding != "":
+		t.repeatFinding(ctx)
+		return
+	}
+	for len(t.pending) > 0 && t.mayGoOn(ctx) {
+		candidates := t.pending
+		t.pending = nil
+		if result := t.try(ctx, candidates); !result.isClean() {
+			t.isolate(ctx, result)
+		}
+	}
+	t.explainTheRest(ctx)
+}
+
+func (t *trial) mayGoOn(ctx context.Context) bool {
+	return ctx.Err() == nil && t.trouble == nil && time.Now().Before(t.deadline)
+}
+
+// try makes one attempt. If that is clean, its values are settled.
+func (t *trial) try(ctx context.Context, candidates []*candidate) attemptResult {
+	result := t.attempt(ctx, candidates)
+	neverStarted := t.slowestStart == 0 && result.unserved != nil
+	if len(result.symptoms) > 0 || neverStarted {
+		t.tryOrdinary(ctx)
+	}
+	if ctx.Err() != nil || t.trouble != nil {
+		return attemptResult{}
+	}
+	result.symptoms = slices.DeleteFunc(result.symptoms, func(s *symptom) bool { return t.ordinary.shows(s.symptomKind) })
+	if len(result.symptoms) > 0 {
+		t.sightings = append(t.sightings, result)
+	}
+	if result.isClean() {
+		t.settleAsHeld(result.candidates, result.failures)
+	}
+	return result
+}
+
+func (r *attemptResult) ofKind(kind symptomKind) []*symptom {
+	return slices.DeleteFunc(slices.Clone(r.symptoms), func(s *symptom) bool { return s.symptomKind != kind })
+}
+
+func (r *attemptResult) shows(kind symptomKind) bool { return len(r.ofKind(kind)) > 0 }
+
+// tryOrdinary makes one attempt without values, so that none is blamed for what the server does
+// anyway.
+func (t *trial) tryOrdinary(ctx context.Context) {
+	if t.ordinary != nil {
+		return
+	}
+	result := t.attempt(ctx, nil)
+	t.ordinary = &result
+	if ctx.Err() != nil {
+		return
+	}
+	if result.unserved != nil && len(result.symptoms) == 0 {
+		t.trouble = fmt.Errorf("with their ordinary settings: %w", result.unserved)
+		return
+	}
+	t.reportOrdinary(result)
+}
+
+// isolate finds one value of an attempt that fails alone, by halving. The values that it has not
+// cleared on its way come again later, so one failure does not hide another.
+func (t *trial) isolate(ctx context.Context, failed attemptResult) {
+	if suspects := failed.namedSuspects(); len(suspects) > 0 && len(failed.candidates) > 1 {
+		t.isolateNamed(ctx, failed, suspects)
+		return
+	}
+	suspects := failed.candidates
+	for len(suspects) > 1 && t.mayGoOn(ctx) {
+		half, rest := suspects[:len(suspects)/2], suspects[len(suspects)/2:]
+		result := t.try(ctx, half)
+		if result.isClean() {
+			suspects = rest
+			continue
+		}
+		t.pending = append(t.pending, rest...)
+		suspects, failed = result.candidates, result
+	}
+	if !t.mayGoOn(ctx) {
+		return
+	}
+	if len(failed.candidates) > 1 { // the last one is suspected only because the others are clean
+		failed = t.try(ctx, suspects)
+	}
+	t.judgeAlone(ctx, failed)
+}
+
+// namedSuspects are the values whose own topics or groups have shown the symptoms. It is nil if a
+// symptom may come from any value.
+func (r *attemptResult) namedSuspects() []*candidate {
+	var suspects []*candidate
+	for _, s := range r.symptoms {
+		at := slices.IndexFunc(r.candidates, func(c *candidate) bool { return s.suspect != nil && c.values[0] == *s.suspect })
+		if at < 0 || r.unserved != nil {
+			return nil
+		}
+		if !slices.Contains(suspects, r.candidates[at]) {
+			suspects = append(suspects, r.candidates[at])
+		}
+	}
+	return suspects
+}
+
+func (t *trial) isolateNamed(ctx context.Context, failed attemptResult, suspects []*candidate) {
+	t.settleAsHeld(without(failed.candidates, suspects), failed.failures)
+	for _, suspect := range suspects {
+		if t.mayGoOn(ctx) {
+			t.judgeAlone(ctx, t.try(ctx, []*candidate{suspect}))
+		}
+	}
+}
+
+// judgeAlone settles the one value of an attempt. A symptom that depends on a deadline must have
+// shown twice with that value.
+func (t *trial) judgeAlone(ctx context.Context, result attemptResult) {
+	if result.isClean() {
+		return
+	}
+	if len(result.symptoms) > 0 && len(t.confirmed(result)) == 0 {
+		result = t.try(ctx, result.candidates)
+	}
+	switch confirmed := t.confirmed(result); {
+	case len(confirmed) > 0:
+		t.accuse(result, confirmed, true)
+	case result.unserved != nil:
+		t.settle(result.candidates, history.ValueStopsService, result.unserved.Error())
+	default:
+		t.settleAsHeld(result.candidates, result.failures)
+	}
+}
+
+// confirmed are the symptoms of a result that need no further proof.
+func (t *trial) confirmed(result attemptResult) []*symptom {
+	return slices.DeleteFunc(slices.Clone(result.symptoms), func(s *symptom) bool {
+		return s.rule.timed && t.timesSeen(s.symptomKind, result.candidates) < 2
+	})
+}
+
+// timesSeen counts the attempts that had all these candidates, and showed a symptom.
+func (t *trial) timesSeen(kind symptomKind, candidates []*candidate) int {
+	times := 0
+	for _, earlier := range t.sightings {
+		if earlier.shows(kind) && len(without(candidates, earlier.candidates)) == 0 {
+			times++
+		}
+	}
+	return times
+}
+
+func (t *trial) settleAsHeld(candidates []*candidate, failures []partFailure) {
+	if len(failures) == 0 {
+		t.settle(candidates, history.ValueHeld, "")
+		return
+	}
+	var names []string
+	for _, f := range failures {
+		names = append(names, f.name)
+	}
+	slices.Sort(names)
+	t.settle(candidates, history.ValueHeld, "tried without "+strings.Join(slices.Compact(names), ", "))
+}
+
+// settle notes what came of values. A violation or a refusal stands.
+func (t *trial) settle(candidates []*candidate, outcome history.ValueOutcome, why string) {
+	for _, c := range candidates {
+		earlier := t.outcomes[c.asked].Outcome
+		if earlier == history.ValueViolated || earlier == history.ValueRefused {
+			continue
+		}
+		tried := history.TriedValue{Step: c.asked.String(), Outcome: outcome, Why: why}
+		if outcome != history.ValueRefused && !slices.Equal(c.values, []extreme.Value{c.asked}) {
+			tried.Became = extreme.Steps(c.values)
+		}
+		t.outcomes[c.asked] = tried
+	}
+}
+
+// attemptOnNodes is attempt on real nodes.
+func (t *trial) attemptOnNodes(ctx context.Context, candidates []*candidate) attemptResult {
+	t.showProgress("starting the nodes with " + english.Plural(len(candidates), "value"))
+	a, accepted, err := t.start(ctx, candidates)
+	if len(accepted) == 0 && len(candidates) > 0 {
+		return attemptResult{}
+	}
+	if err != nil {
+		return attemptResult{candidates: accepted, unserved: fmt.Errorf("the nodes do not start: %w", err)}
+	}
+	t.showProgress("trying " + english.Plural(len(accepted), "value"))
+	a.run(ctx, len(accepted) <= 1)
+	if len(t.Values) == 0 && a.unserved == nil {
+		t.report.Catalogue = a.survey(ctx)
+	}
+	for _, c := range accepted {
+		if refusal := a.refused[c.asked]; refusal != nil {
+			t.settle([]*candidate{c}, history.ValueRefused, refusal.Error())
+		}
+	}
+	logs, err := a.nodes.Close(len(a.symptoms) > 0)
+	if err != nil {
+		t.trouble = err
+	}
+	return attemptResult{
+		candidates: accepted,
+		symptoms:   a.symptoms,
+		unserved:   a.unserved,
+		failures:   a.failures,
+		logs:       logs,
+	}
+}
+
+func (t *trial) showProgress(doing string) {
+	settled := fmt.Sprintf("%d of %d values done; ", len(t.outcomes), len(t.Values))
+	t.Progress(search.Progress{Harmful: len(t.report.Findings), Doing: settled + doing})
+}
+
+func (t *trial) finishedReport() *Report {
+	t.report.Requests = int(t.requests.Load())
+	for _, v := range t.Values {
+		tried, isSettled := t.outcomes[v]
+		if !isSettled {
+			tried = history.TriedValue{Step: v.String(), Outcome: history.ValueUntried}
+		}
+		t.report.Values = append(t.report.Values, tried)
+	}
+	return &t.report
+}
