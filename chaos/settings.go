@@ -33,6 +33,9 @@ type Settings struct {
 	ReplicaLag string
 	// Thresholds are the settings that a seed draws, if the scenario asks for it.
 	Thresholds []Choice
+	// Extremes are values at the ends of their ranges with which the server still serves in full. A
+	// seed draws a few, if the scenario asks for it. They are stored as thresholds.
+	Extremes   []Choice
 	Holds      Holds
 	FirstDelay FirstDelay
 }
@@ -50,9 +53,10 @@ type Holds struct {
 	DeleteDelay             string // for which a deleted log stays open, in ms
 }
 
-// Draws reports whether a setting is among the thresholds.
+// Draws reports whether a setting is among the thresholds or the extremes.
 func (s Settings) Draws(key string) bool {
-	return slices.ContainsFunc(s.Thresholds, func(c Choice) bool { return c.Key == key })
+	hasKey := func(c Choice) bool { return c.Key == key }
+	return slices.ContainsFunc(s.Thresholds, hasKey) || slices.ContainsFunc(s.Extremes, hasKey)
 }
 
 // Links reports whether two settings are in one list of Linked.

@@ -36,6 +36,9 @@ func extremesSource(scenario.Defaults) (*scenario.Scenario, error) {
 	return scenario.Parse("extremes.yaml", []byte(extremesScenario))
 }
 
+// shortestPeriodMillis keeps a server's periodic work from taking most of a trial's CPU time.
+const shortestPeriodMillis = 3000
+
 // trialOf is the scenario of a trial.
 func (c *Campaign) trialOf(t extreme.Trial, without []string) (*scenario.Scenario, time.Duration) {
 	s := c.named.WithFaults(nil)
@@ -51,9 +54,10 @@ func (c *Campaign) trialOf(t extreme.Trial, without []string) (*scenario.Scenari
 	// would keep the load from the limits that are tried.
 	s.ProfileThresholds = map[string]string{}
 	for _, choice := range settings.Thresholds {
-		isPeriod := extreme.Value{Key: choice.Key}.Matches("*.ms", "*_ms")
-		if isPeriod && choice.Values[0] != "" {
-			s.ProfileThresholds[choice.Key] = choice.Values[0]
+		smallest := extreme.Value{Key: choice.Key, Text: choice.Values[0]}
+		millis, isNumber := smallest.Number()
+		if isNumber && smallest.Matches("*.ms", "*_ms") {
+			s.ProfileThresholds[choice.Key] = fmt.Sprint(max(millis, shortestPeriodMillis))
 		}
 	}
 	return s, s.Expected()

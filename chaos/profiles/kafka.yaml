@@ -166,6 +166,36 @@ config:
     - {key: num.recovery.threads.per.data.dir, values: [1, 4, ""]}
     - {key: max.incremental.fetch.session.cache.slots, values: [0, 16, ""]}
     - {key: leader.imbalance.check.interval.seconds, values: [5, 20, ""]}
+  # Nights and campaigns draw three of these. Unlike a sweep's, none may keep a client waiting.
+  extremes:
+    - {key: num.network.threads, values: [1, 16]}
+    - {key: num.io.threads, values: [2, 32]}
+    - {key: background.threads, values: [1, 32]}
+    - {key: group.coordinator.threads, values: [1, 16]}
+    - {key: num.recovery.threads.per.data.dir, values: [32]}
+    - {key: queued.max.requests, values: [1, 65536]}
+    - {key: socket.request.max.bytes, values: [2147483647]}
+    - {key: socket.send.buffer.bytes, values: [-1, 2147483647]}
+    - {key: socket.receive.buffer.bytes, values: [-1, 2147483647]}
+    - {key: fetch.max.bytes, values: [2147483647]}
+    - {key: replica.fetch.max.bytes, values: [2147483647]}
+    - {key: replica.fetch.response.max.bytes, values: [2147483647]}
+    - {key: max.incremental.fetch.session.cache.slots, values: [1, 2147483647]}
+    - {key: fetch.purgatory.purge.interval.requests, values: [0, 2147483647]}
+    - {key: producer.purgatory.purge.interval.requests, values: [0]}
+    - {key: log.index.interval.bytes, values: [0, 2147483647]}
+    - {key: log.flush.offset.checkpoint.interval.ms, values: [2147483647]}
+    - {key: replica.high.watermark.checkpoint.interval.ms, values: [2147483647]}
+    - {key: offsets.topic.compression.codec, values: [1, 2, 3, 4]}
+    - {key: offsets.load.buffer.size, values: [1]}
+    - {key: transaction.state.log.load.buffer.size, values: [1]}
+    - {key: offsets.retention.minutes, values: [2147483647]}
+    - {key: transactional.id.expiration.ms, values: [2147483647]}
+    - {key: producer.id.expiration.ms, values: [2147483647]}
+    - {key: producer.id.expiration.check.interval.ms, values: [100]}
+    - {key: transaction.remove.expired.transaction.cleanup.interval.ms, values: [100]}
+    - {key: group.coordinator.append.linger.ms, values: [0]}
+    - {key: controller.quorum.append.linger.ms, values: [0]}
   first_delay: {key: log.initial.task.delay.ms, otherwise: 33s}
   # These four hold files open. Soak scales their drawn values to the run's length and the machine.
   segment_ms: log.roll.ms

@@ -9,14 +9,20 @@ import (
 
 // thresholds reads the settings that a seed may draw.
 func thresholds(o *yamlfile.Object, s *chaos.Settings) {
-	yamlfile.List(o, "thresholds", "threshold", &s.Thresholds, func(o *yamlfile.Object, c *chaos.Choice) {
+	choices(o, "threshold", s, &s.Thresholds)
+	choices(o, "extreme", s, &s.Extremes)
+}
+
+// choices reads one list of them. A setting may be in both lists.
+func choices(o *yamlfile.Object, noun string, s *chaos.Settings, list *[]chaos.Choice) {
+	yamlfile.List(o, noun+"s", noun, list, func(o *yamlfile.Object, c *chaos.Choice) {
 		o.Text("key", &c.Key, "")
 		yamlfile.Values(o, "values", &c.Values, word)
 		switch {
 		case c.Key == "" || len(c.Values) == 0:
 			o.Fail("", `{key: log.roll.ms, values: [2000, 10000, ""]}`, "key and values are needed")
-		case s.Draws(c.Key):
-			o.Fail("key", "", "key: there are two thresholds %q", c.Key)
+		case slices.ContainsFunc(*list, func(earlier chaos.Choice) bool { return earlier.Key == c.Key }):
+			o.Fail("key", "", "key: there are two %ss %q", noun, c.Key)
 		case slices.Contains(append(judged(*s), s.ReplicaLag), c.Key):
 			o.Fail("key", "set it in the profile's file", "key: %s cannot be drawn: runs are planned and judged by it", c.Key)
 		}

@@ -21,12 +21,15 @@ type Draw struct {
 	Thresholds bool
 	// Flush has one seed in four run the reference broker with FlushNone.
 	Flush bool
+	// Extremes gives a profile's server a few of the extreme values that its profile lists.
+	Extremes bool
 }
 
 // The words of `draw`.
 const (
 	drawThresholds = "thresholds"
 	drawFlush      = "flush"
+	drawExtremes   = "extremes"
 )
 
 // Bounds of a retention that the seed draws. Until it is drawn, a topic has the longest.
@@ -44,6 +47,9 @@ func (d Draw) words() []string {
 	if d.Flush {
 		words = append(words, drawFlush)
 	}
+	if d.Extremes {
+		words = append(words, drawExtremes)
+	}
 	return words
 }
 
@@ -51,13 +57,14 @@ func (d Draw) words() []string {
 func (s *Scenario) drawFields(o *yamlfile.Object) {
 	words := s.Draw.words()
 	yamlfile.Values(o, "draw", &words, func(word string) (string, error) {
-		if word != drawThresholds && word != drawFlush {
-			return "", &Error{Msg: fmt.Sprintf("%q cannot be drawn", word), Hint: "draw: [thresholds, flush]"}
+		if !slices.Contains([]string{drawThresholds, drawFlush, drawExtremes}, word) {
+			return "", &Error{Msg: fmt.Sprintf("%q cannot be drawn", word), Hint: "draw: [thresholds, flush, extremes]"}
 		}
 		return word, nil
 	})
 	if o.Reading() {
 		s.Draw = Draw{Thresholds: slices.Contains(words, drawThresholds), Flush: slices.Contains(words, drawFlush) && !o.Has("flush")}
+		s.Draw.Extremes = slices.Contains(words, drawExtremes)
 	}
 	o.Object("thresholds", s.Thresholds != chaos.Thresholds{}, func(o *yamlfile.Object) {
 		o.Flow = true
@@ -206,6 +213,9 @@ func (s *Scenario) drawWords() []string {
 	}
 	if s.Draw.Flush {
 		out = append(out, "  with one seed in four, the reference broker leaves records to the kernel")
+	}
+	if s.Draw.Extremes {
+		out = append(out, "  the seed gives a profile's server a few extreme settings")
 	}
 	return out
 }

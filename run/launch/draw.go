@@ -9,6 +9,7 @@ import (
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/run"
+	"soak/workloads/gen"
 )
 
 // draw gives a run its plan and its server, as the seed draws them, and notes what was drawn.
@@ -23,6 +24,7 @@ func (s *Setup) draw(o *run.Options) {
 		maps.DeleteFunc(o.Plan.ProfileThresholds, func(key, _ string) bool { return !s.mayDraw(key) })
 		s.fitThresholds(o, limitsOf(s.Driver))
 		s.fitFetches(o)
+		s.drawExtremes(o)
 		o.Server = new(profiles.WithThresholds(profiles.WithOwnKeys(*s.server), o.Plan.ProfileThresholds))
 		thresholds = scenario.SettingWords(o.Plan.ProfileThresholds)
 	}
@@ -31,6 +33,28 @@ func (s *Setup) draw(o *run.Options) {
 	}
 	if words := o.Plan.DrawnWords(s.Scenario); words != nil {
 		o.Notes = append(o.Notes, "drawn from the seed: "+strings.Join(words, "; "))
+	}
+}
+
+// drawnExtremes is how many a run gets. With few, its failure is easy to attribute.
+const drawnExtremes = 3
+
+// drawExtremes replaces or adds some thresholds, if the scenario asks for it.
+func (s *Setup) drawExtremes(o *run.Options) {
+	free := slices.DeleteFunc(slices.Clone(s.server.Settings.Extremes), func(c chaos.Choice) bool {
+		return !s.mayDraw(c.Key) || s.Scenario.ProfileThresholds[c.Key] != ""
+	})
+	if !s.Scenario.Draw.Extremes || len(free) == 0 {
+		return
+	}
+	if o.Plan.ProfileThresholds == nil {
+		o.Plan.ProfileThresholds = map[string]string{}
+	}
+	random := gen.NewRand(o.Seed)
+	for _, i := range random.Perm(len(free))[:min(len(free), drawnExtremes)] {
+		if value := gen.Pick(random, free[i].Values...); value != "" {
+			o.Plan.ProfileThresholds[free[i].Key] = value
+		}
 	}
 }
 

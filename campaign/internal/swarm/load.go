@@ -22,6 +22,7 @@ func (d *drawer) cluster(r dice) {
 		d.s.Controllers = 1
 	}
 	d.s.Draw.Thresholds = !r.one(4) // the server's own have paths of their own
+	d.s.Draw.Extremes = len(d.Profile.Settings.Extremes) > 0 && d.stream("extremes").one(2)
 }
 
 // topics draws one that keeps all its records, and up to two of another sort.

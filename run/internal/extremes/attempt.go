@@ -50,7 +50,7 @@ func (a *attempt) isOrdinary() bool { return !a.inFiles && !a.inCluster }
 
 // strictPatience is how long a server with ordinary settings may take for a step.
 func (a *attempt) strictPatience() time.Duration {
-	const startsWorth = 3
+	const startsWorth = 2
 	return max(a.Patience, startsWorth*a.startTook)
 }
 

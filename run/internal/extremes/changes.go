@@ -131,6 +131,7 @@ func (c *client) whileChanged(ctx context.Context, ch *change, script func() err
 	}
 	strict := c.strict
 	c.setStrict(false)
+	c.patience /= 3 // nothing depends on whether the script gets through
 	pause(ctx)
 	err = mayFail(script())
 	c.setStrict(strict)

@@ -21,6 +21,9 @@ import (
 // smallBatch is the size of most batches of the load.
 const smallBatch = 100
 
+// codecs is shortened by tests: zstd's decoder cannot live in virtual time.
+var codecs = []int8{decompress.Gzip, decompress.Snappy, decompress.LZ4, decompress.Zstd}
+
 // useRecords writes in each codec, and reads by offset and by time.
 func (c *client) useRecords(ctx context.Context) error {
 	l, err := c.createTopic(ctx, c.nodes.Brokers())
@@ -31,7 +34,7 @@ func (c *client) useRecords(ctx context.Context) error {
 	if err := c.write(ctx, l, smallBatch); err != nil {
 		return err
 	}
-	for codec := decompress.Gzip; codec <= decompress.Zstd; codec++ {
+	for _, codec := range codecs {
 		batch, sent := l.newBatch(smallBatch, noProducer)
 		batch.Codec = codec
 		if err := mayFail(c.produce(ctx, l, produceRequest(l, batch), sent)); err != nil {

@@ -1,0 +1,137 @@
+package extremes
+
+import (
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/chaos"
+	"soak/history"
+	"soak/internal/extreme"
+	"soak/run/internal/search"
+)
+
+// onResponse makes a defect that changes one kind of response while a condition holds.
+func onResponse[R kmsg.Response](when func(*fakeNodes) bool, change func(R)) defects {
+	return defects{responds: func(n *fakeNodes, _ kmsg.Request, resp kmsg.Response) error {
+		if typed, fits := resp.(R); fits && when(n) {
+			change(typed)
+		}
+		return nil
+	}}
+}
+
+func has(key string) func(*fakeNodes) bool {
+	return func(n *fakeNodes) bool { return n.settings[key] != "" }
+}
+
+func hadOnce(key string) func(*fakeNodes) bool {
+	return func(n *fakeNodes) bool { return n.first[key] != "" }
+}
+
+func refuseWrites(code *kerr.Error) func(*kmsg.ProduceResponse) {
+	return func(r *kmsg.ProduceResponse) { r.Topics[0].Partitions[0].ErrorCode = code.Code }
+}
+
+func forgetOffsets(r *kmsg.OffsetFetchResponse) {
+	r.Topics = nil
+	for i := range r.Groups {
+		r.Groups[i].Topics = nil
+	}
+}
+
+func TestWhatNoValueExcusesIsFoundAndNamed(t *testing.T) {
+	const key = "a.ms"
+	afterRestart := func(n *fakeNodes) bool { return hadOnce(key)(n) && n.boots > 0 }
+	for want, d := range map[string]defects{
+		"Produce gets UNKNOWN_SERVER_ERROR": onResponse(has(key), refuseWrites(kerr.UnknownServerError)),
+		"still fail after the value":        onResponse(hadOnce(key), refuseWrites(kerr.MessageTooLarge)),
+		"a committed offset is read as -1":  onResponse(afterRestart, forgetOffsets),
+		"does not end after its stop":       {hangsAtEnd: has(key)},
+		"an acknowledged record is gone": onResponse(afterRestart, func(r *kmsg.ListOffsetsResponse) {
+			r.Topics[0].Partitions[0].Offset++
+		}),
+		"returns an aborted record": onResponse(has(key), func(r *kmsg.FetchResponse) {
+			r.Topics[0].Partitions[0].AbortedTransactions = nil
+		}),
+		"a node ends by itself": {responds: func(n *fakeNodes, req kmsg.Request, _ kmsg.Response) error {
+			if has(key)(n) && kmsg.Key(req.Key()) == kmsg.DeleteRecords {
+				n.crashed = errors.New("panic")
+			}
+			return nil
+		}},
+		"serves nobody after malformed": {responds: func(n *fakeNodes, _ kmsg.Request, _ kmsg.Response) error {
+			if has(key)(n) && n.garbled > 8 {
+				return search.ErrClosed
+			}
+			return nil
+		}},
+	} {
+		t.Run(want, func(t *testing.T) {
+			t.Parallel()
+			report := tryOn(t, d, "broker a.ms=0")
+			if len(report.Findings) != 1 {
+				t.Fatalf("findings: %+v; values: %+v", report.Findings, report.Values)
+			}
+			f := report.Findings[0]
+			if !strings.HasPrefix(f.Sentence, "with a.ms=0, ") || !strings.Contains(f.Sentence, want) || f.Signature != key {
+				t.Errorf("%s: %s", f.Signature, f.Sentence)
+			}
+		})
+	}
+}
+
+func TestWhatAValueMayRightlyDoIsNoFinding(t *testing.T) {
+	const expiry = "offsets.retention.minutes"
+	refusal := defects{refuses: func(settings map[string]string) error {
+		if settings["a.ms"] != "" {
+			return &chaos.SettingsError{Why: "a.ms is no good"}
+		}
+		return nil
+	}}
+	for _, c := range []struct {
+		step    string
+		defects defects
+		want    history.ValueOutcome
+	}{
+		{"broker a.ms=0", refusal, history.ValueRefused},
+		{"broker a.ms=0", onResponse(has("a.ms"), refuseWrites(kerr.MessageTooLarge)), history.ValueStopsService},
+		{"broker " + expiry + "=2", onResponse(has(expiry), forgetOffsets), history.ValueHeld},
+		{"broker " + expiry + "=2147483647", onResponse(has(expiry), forgetOffsets), history.ValueViolated},
+		{"topic retention.ms=1", defects{}, history.ValueHeld},
+		{"topic no.such.setting=1", defects{}, history.ValueRefused},
+	} {
+		t.Run(c.step+" "+string(c.want), func(t *testing.T) {
+			t.Parallel()
+			report := tryOn(t, c.defects, c.step)
+			if got := report.Values[0]; got.Outcome != c.want || len(report.Findings) != report.Count(history.ValueViolated) {
+				t.Errorf("%+v; findings: %+v", got, report.Findings)
+			}
+		})
+	}
+}
+
+func TestNoValueIsBlamedForWhatTheServerDoesAnyway(t *testing.T) {
+	always := func(*fakeNodes) bool { return true }
+	report := tryOn(t, onResponse(always, forgetOffsets), "broker a.ms=0")
+	if len(report.Findings) != 1 || !strings.HasPrefix(report.Findings[0].Sentence, "with ordinary settings") {
+		t.Errorf("findings: %+v", report.Findings)
+	}
+}
+
+func TestTheSurveyLearnsRangesFromRefusals(t *testing.T) {
+	report := tryOn(t, defects{})
+	if len(report.Findings)+len(report.Notes) > 0 || report.Catalogue == nil {
+		t.Fatalf("findings: %+v; notes: %q", report.Findings, report.Notes)
+	}
+	ends := extreme.Steps(report.Catalogue.Ends)
+	for _, want := range []string{"topic retention.ms=9223372036854775807", "topic cleanup.policy=compact"} {
+		if !slices.Contains(ends, want) {
+			t.Errorf("%s is not among %q", want, ends)
+		}
+	}
+}
