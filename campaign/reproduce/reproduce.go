@@ -94,7 +94,7 @@ func (c *Case) choose(o Options) (choice, error) {
 }
 
 func size(p *scenario.Scenario) string {
-	if n := len(p.Search.Steps); n > 0 {
+	if n := len(p.Search.Steps); n > 0 && !p.Search.Extremes {
 		return words.Plural(int64(n), "step")
 	}
 	if p.OnlySearches() {

@@ -63,7 +63,8 @@ func (a *attempt) note(ctx context.Context, s *symptom) {
 	}
 }
 
-// run ends early if the nodes serve no client, unless it is to judge what outlasts that.
+// run ends early if the nodes serve no client or have broken a rule, unless it is to judge what
+// outlasts that.
 func (a *attempt) run(parent context.Context, toTheEnd bool) {
 	ctx, stop := a.whileNodesRun(parent)
 	defer stop()
@@ -75,7 +76,9 @@ func (a *attempt) run(parent context.Context, toTheEnd bool) {
 	if a.unserved == nil {
 		a.checkStillServing(ctx)
 	}
-	if a.unserved == nil || toTheEnd {
+	// Further attempts will have to find the value that is to blame, and they go on to the end.
+	needsSuspect := slices.ContainsFunc(a.symptoms, func(s *symptom) bool { return s.suspect == nil })
+	if toTheEnd || a.unserved == nil && !needsSuspect {
 		a.finish(ctx)
 	}
 	a.noteEndOfNodes(parent)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -38,11 +39,11 @@ func valuesOf(candidates []*candidate) []extreme.Value {
 func (t *trial) start(ctx context.Context, candidates []*candidate) (*attempt, []*candidate, error) {
 	for {
 		a, err := t.startWith(ctx, valuesOf(candidates))
-		refusal, isRefusal := errors.AsType[*chaos.SettingsError](err)
-		if !isRefusal {
-			return a, candidates, err
+		if err == nil {
+			return a, candidates, nil
 		}
-		named := slices.DeleteFunc(slices.Clone(candidates), func(c *candidate) bool { return !c.isNamedIn(refusal.Why) })
+		reason := reasonForEnd(err)
+		named := slices.DeleteFunc(slices.Clone(candidates), func(c *candidate) bool { return !c.isNamedIn(reason) })
 		var leaving []*candidate
 		switch {
 		case len(named) == 0:
@@ -50,15 +51,29 @@ func (t *trial) start(ctx context.Context, candidates []*candidate) (*attempt, [
 		case len(named) > 1: // they may each be fine alone
 			leaving = named[1:]
 			t.pending = append(t.pending, leaving...)
-		case t.Finding != "" || !named[0].adjustTo(refusal.Why, valuesOf(candidates)):
+		case t.Finding != "" || !named[0].adjustTo(reason, valuesOf(candidates)):
 			leaving = named
-			t.settle(named, history.ValueRefused, refusal.Why)
+			t.settle(named, history.ValueRefused, reason)
 		}
 		candidates = without(candidates, leaving)
 		if len(candidates) == 0 {
 			return nil, nil, err
 		}
 	}
+}
+
+// reasonForEnd is the server's own reason for a failed start, without a stack frame; "" if it gave
+// none.
+func reasonForEnd(err error) string {
+	if refusal, isRefusal := errors.AsType[*chaos.SettingsError](err); isRefusal {
+		return refusal.Why
+	}
+	if errors.Is(err, context.DeadlineExceeded) { // its last lines say nothing of the cause
+		return ""
+	}
+	_, lastWords, _ := strings.Cut(err.Error(), "its log ends: ")
+	reason, _, _ := strings.Cut(lastWords, ", in ")
+	return reason
 }
 
 func without(all, some []*candidate) []*candidate {
@@ -104,8 +119,8 @@ func (t *trial) startWith(ctx context.Context, values []extreme.Value) (*attempt
 var (
 	// settingName finds the names of settings in a server's message.
 	settingName = regexp.MustCompile(`[a-z][a-z0-9]*(?:[._][a-z0-9]+)+`)
-	// statedBound finds the nearest value that the server allows.
-	statedBound = regexp.MustCompile(`(?i)(?:at least|at most|no more than|(?:than|or) equal to) (-?\d+)\b`)
+	// statedNumber finds the bounds in it.
+	statedNumber = regexp.MustCompile(`(?:^|[ \[(,])(-?\d+)\b`)
 )
 
 func (c *candidate) isNamedIn(message string) bool {
@@ -123,7 +138,10 @@ func (c *candidate) adjustTo(message string, taken []extreme.Value) bool {
 	if c.adjustments > mostAdjustments {
 		return false
 	}
-	own := &c.values[0]
+	own := c.values[0]
+	if c.asked.Text == "1" { // it would only repeat what becomes of the lower end
+		return false
+	}
 	unit := own.Key[strings.LastIndexAny(own.Key, "._")+1:]
 	for _, name := range settingName.FindAllString(message, -1) {
 		isTaken := slices.ContainsFunc(taken, func(v extreme.Value) bool { return v.Key == name })
@@ -132,14 +150,28 @@ func (c *candidate) adjustTo(message string, taken []extreme.Value) bool {
 			return true
 		}
 	}
-	bound := statedBound.FindStringSubmatch(message)
-	n, _ := c.asked.Number()
-	isEnd := n == 0 || n >= 1<<15-1 // a small value would only repeat the lower end
-	if bound == nil || bound[1] == own.Text || !isEnd {
+	refused, isNumber := own.Number()
+	bound, isStated := nearestBound(message, refused)
+	if !isNumber || !isStated {
 		return false
 	}
 	for i := range c.values {
-		c.values[i].Text = bound[1]
+		c.values[i].Text = strconv.FormatInt(bound, 10)
 	}
 	return true
+}
+
+// nearestBound is the number in a message that is nearest to the refused one.
+func nearestBound(message string, refused int64) (bound int64, isStated bool) {
+	distance := func(n int64) uint64 { return uint64(max(n, refused) - min(n, refused)) }
+	for _, match := range statedNumber.FindAllStringSubmatch(message, -1) {
+		n, err := strconv.ParseInt(match[1], 10, 64)
+		if err != nil || n == refused {
+			continue
+		}
+		if !isStated || distance(n) < distance(bound) {
+			bound, isStated = n, true
+		}
+	}
+	return bound, isStated
 }

@@ -127,6 +127,7 @@ func TestRefusalsLeadToValuesThatTheServerAccepts(t *testing.T) {
 	for _, c := range []struct{ step, message, want string }{
 		{"broker a.b=0", "Invalid value 0 for configuration a.b: Value must be at least 14", "broker a.b=14"},
 		{"broker a.b=2147483647", "a.b: Value must be no more than 10", "broker a.b=10"},
+		{"broker a.b=2147483647", "a.b must be between [0, 500]", "broker a.b=500"},
 		{"broker a.b=1", "a.b: Value must be at least 14", ""},
 		{"broker a.b=0", "org.example.Failure: a.b is no good", ""},
 		{"broker a.bytes=9", "a.bytes must be larger or equal to b.bytes", "broker a.bytes=9; broker b.bytes=9"},

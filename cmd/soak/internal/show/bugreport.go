@@ -74,13 +74,19 @@ func item(label, text string) narrate.Line { return narrate.Line{Label: label, T
 func (b *bugReport) finding(failure *checkers.Failure, f *history.SearchFinding, test string) {
 	b.heading(1, words.Shorten(f.Sentence, asideLength))
 	b.list(item("consequence", f.Consequence))
-	b.paragraph("Found by Soak, which sends generated requests to a Kafka-protocol cluster, and compares the responses with a second server's.")
+	how := "sends generated requests to a Kafka-protocol cluster, and compares the responses with a second server's."
+	steps := "Send these requests. Fields have franz-go's names, and the others keep their usual values."
+	if b.run.Search != nil && b.run.Search.Extremes != nil {
+		how = "tries extreme settings on a Kafka-protocol cluster, under a load that follows them."
+		steps = "Give the server these settings. A broker has its own from the start, and the others are set under load."
+	}
+	b.paragraph("Found by Soak, which " + how)
 	b.versions()
 	b.settings()
 	b.heading(2, "Steps to reproduce")
 	repeated := "the search"
 	if len(f.Steps) > 0 {
-		b.paragraph("Send these requests. Fields have franz-go's names, and the others keep their usual values.")
+		b.paragraph(steps)
 		b.code(narrate.SentSteps(f)...)
 		repeated = "these steps"
 	}

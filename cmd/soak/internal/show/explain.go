@@ -42,7 +42,10 @@ func Explanation(s Style, run *history.Run, r *checkers.Report, x *report.Explan
 		for _, l := range x.Observed { // whole, unlike in a summary
 			lines = append(lines, s.labelled(l.Label, l.Text)...)
 		}
-		return slices.Concat(lines, s.labelled("compared to", run.Search.Against), s.labelled("note:", r.Notes...))
+		if run.Search.Extremes == nil {
+			lines = append(lines, s.labelled("compared to", run.Search.Against)...)
+		}
+		return append(lines, s.labelled("note:", r.Notes...)...)
 	}
 	return slices.Concat(s.hanging(s.outcome(r.Outcome), narrate.Headline(worst)), // whichever violation is told
 		s.labelled("failure", f.ID+": "+narrate.Damage(f.Lost, f.Violations)), s.account(x.Observed), s.account(x.Expected),
