@@ -50,3 +50,27 @@ func TestOnlyAScenarioThatAsksGetsThresholds(t *testing.T) {
 		t.Errorf("notes %q, and the nodes get\n%s", o.Notes, o.Server.Files[o.Server.Settings.File])
 	}
 }
+
+func TestAFewExtremesAreDrawnAndNeverReplaceTheUsers(t *testing.T) {
+	const users = "num.io.threads"
+	s, err := placed(t, Request{Profile: "kafka"}, "{}\ndraw: [extremes]", users+"=5")
+	if err != nil {
+		t.Fatal(err)
+	}
+	seen := map[string]bool{}
+	for seed := range uint64(100) {
+		o := s.Options(seed)
+		given, drawn := profiles.Given(*o.Server, o.Server.Session), o.Plan.ProfileThresholds
+		if len(drawn) != drawnExtremes || given[users] != "5" {
+			t.Fatalf("seed %d drew %v, and the nodes get %s=%s", seed, drawn, users, given[users])
+		}
+		for key, value := range drawn {
+			seen[key] = given[key] == value
+		}
+	}
+	for _, c := range s.server.Settings.Extremes {
+		if seen[c.Key] == (c.Key == users) {
+			t.Errorf("the nodes have got %s: %v", c.Key, seen[c.Key])
+		}
+	}
+}

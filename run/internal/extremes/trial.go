@@ -2,6 +2,7 @@ package extremes
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -315,6 +316,9 @@ func (t *trial) attemptOnNodes(ctx context.Context, candidates []*candidate) att
 		return attemptResult{}
 	}
 	if err != nil {
+		if reason := reasonForEnd(err); reason != "" && len(candidates) > 0 {
+			err = errors.New(reason)
+		}
 		return attemptResult{candidates: accepted, unserved: fmt.Errorf("the nodes do not start: %w", err)}
 	}
 	t.showProgress("trying " + english.Plural(len(accepted), "value"))
