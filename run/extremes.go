@@ -80,6 +80,7 @@ func (r *Run) tryExtremes(ctx context.Context, callbacks search.Options, logf fu
 		Tiered:     plan.Search.Tiered,
 		Without:    plan.Search.Without,
 		Finding:    plan.Search.Finding,
+		Shrink:     plan.Search.Shrink > 0,
 		For:        plan.Search.TrialLimit(),
 		Patience:   max(trialPatience, server.StopWithin, server.Failover+server.InSync),
 		FirstDelay: server.Settings.FirstDelay.Key,
@@ -87,9 +88,6 @@ func (r *Run) tryExtremes(ctx context.Context, callbacks search.Options, logf fu
 		Survey:     extremes.SurveyOptions{Spared: r.o.whySpared},
 		Progress:   callbacks.Progress,
 		Found:      callbacks.Found,
-	}
-	if plan.Search.Shrink > 0 {
-		o.Finding = ""
 	}
 	if server.Settings.File != "" {
 		o.Survey.Given = profiles.Given(*server, cmp.Or(plan.SessionTimeout, server.Session))

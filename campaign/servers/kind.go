@@ -2,8 +2,10 @@ package servers
 
 import (
 	"path/filepath"
+	"slices"
 
 	"soak/campaign"
+	"soak/history"
 	"soak/internal/hinted"
 	"soak/internal/series"
 )
@@ -31,8 +33,10 @@ type seedCampaign struct {
 
 func (s *seedCampaign) takeEntry(e entry, t *Tally) {
 	s.extremes = t.Extremes
-	if e.Result != nil {
-		s.done[e.Result.Seed] = true
+	if r := e.Result; r != nil {
+		// A trial that had no time for some of its values gets one more run.
+		isUntried := func(v history.TriedValue) bool { return v.Outcome == history.ValueUntried }
+		s.done[r.Seed] = !slices.ContainsFunc(r.Values, isUntried) || len(t.bySeed[r.Seed]) > 1
 	}
 }
 

@@ -51,6 +51,9 @@ func (p *profileRuns) Plan(j job, offers swarm.Offers) (*scenario.Scenario, time
 		return s, expected, nil
 	}
 	if j.Catalogue != nil {
+		if len(j.Catalogue.Ends)+len(j.Catalogue.Between) == 0 {
+			return nil, 0, errors.New("the server has no value to try")
+		}
 		s, expected := p.trialOf(j.Catalogue.Trial(j.Seed), j.Catalogue.Without)
 		return s, expected, nil
 	}

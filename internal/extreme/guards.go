@@ -63,7 +63,10 @@ var Guards = []Guard{
 		Why:     "the broker forgets a producer between two batches",
 	},
 	{
-		Keys:    []string{"*.topic.segment.bytes", "transaction.state.log.segment.bytes", "*.min.isr"},
+		Keys: []string{
+			"*.topic.segment.bytes", "*.topic.replication.factor", "*.min.isr",
+			"transaction.state.log.segment.bytes", "transaction.state.log.replication.factor",
+		},
 		GivesUp: Restorable,
 		Why:     "an internal topic keeps the value that it was created with",
 	},

@@ -1,6 +1,7 @@
 package extremes
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -42,6 +43,7 @@ type attempt struct {
 	// lawful while the values apply.
 	unserved error
 	failures []partFailure
+	cut      bool // it has ended before the restart
 }
 
 func (a *attempt) newName(prefix string) string { return fmt.Sprint("soak-", prefix, a.names.Add(1)) }
@@ -63,9 +65,9 @@ func (a *attempt) note(ctx context.Context, s *symptom) {
 	}
 }
 
-// run ends early if the nodes serve no client or have broken a rule, unless it is to judge what
-// outlasts that.
-func (a *attempt) run(parent context.Context, toTheEnd bool) {
+// run ends early if the nodes serve no client, or show a symptom that isNew, and that any value may
+// have caused. Further attempts must then find that value. One with a single value goes on.
+func (a *attempt) run(parent context.Context, alone bool, isNew func(*symptom) bool) {
 	ctx, stop := a.whileNodesRun(parent)
 	defer stop()
 	a.inFiles = len(withScope(a.values, extreme.Broker)) > 0
@@ -76,9 +78,9 @@ func (a *attempt) run(parent context.Context, toTheEnd bool) {
 	if a.unserved == nil {
 		a.checkStillServing(ctx)
 	}
-	// Further attempts will have to find the value that is to blame, and they go on to the end.
-	needsSuspect := slices.ContainsFunc(a.symptoms, func(s *symptom) bool { return s.suspect == nil })
-	if toTheEnd || a.unserved == nil && !needsSuspect {
+	needsSuspect := slices.ContainsFunc(a.symptoms, func(s *symptom) bool { return s.suspect == nil && isNew(s) })
+	a.cut = !alone && (a.unserved != nil || needsSuspect)
+	if !a.cut {
 		a.finish(ctx)
 	}
 	a.noteEndOfNodes(parent)
@@ -139,14 +141,17 @@ func (a *attempt) loadUnderValues(ctx context.Context) {
 	if ofCluster := withScope(a.values, extreme.Cluster); len(ofCluster) > 0 {
 		a.inCluster = true
 		var changing sync.WaitGroup
-		changing.Go(func() { a.changeCluster(ctx, ofCluster) })
+		changing.Go(func() { a.unserved = a.changeCluster(ctx, ofCluster) })
 		a.runParts(ctx, parts) // the next round shows what fails
 		changing.Wait()
 	}
 	for _, v := range withScope(a.values, extreme.Topic, extreme.Group) {
 		parts = append(parts, partFor(v))
 	}
-	a.expectService(ctx, parts, spreadHarm)
+	if len(a.values) == 0 {
+		parts = append(parts, partFor(ordinaryValue))
+	}
+	a.expectService(ctx, parts, meanwhile)
 	for _, f := range a.failures {
 		if f.basic {
 			a.unserved = errors.New(f.String())
@@ -155,16 +160,19 @@ func (a *attempt) loadUnderValues(ctx context.Context) {
 	}
 }
 
-// expectService runs parts of the load. A failure breaks the rule if no value of the nodes applies.
-func (a *attempt) expectService(ctx context.Context, parts []loadPart, rule *brokenRule) {
+// The times at which a part of the load may not fail, as sentences have them.
+const meanwhile, afterRestore = "fail", "still fail after the value is restored"
+
+// expectService runs parts of the load. A failure breaks a rule if no value of the nodes applies.
+func (a *attempt) expectService(ctx context.Context, parts []loadPart, when string) {
 	for _, f := range a.runParts(ctx, parts) {
 		if !a.isOrdinary() {
 			a.failures = append(a.failures, f)
 			continue
 		}
-		s := rule.seen(f.name, "%s fail: %v", f.name, f.err)
-		if rule == lastingHarm || f.own != nil {
-			s = lastingHarm.seen(f.name, "%s still fail after the value is restored: %v", f.name, f.err)
+		s := noService.seen(f.name, "%s %s: %v", f.name, when, f.err)
+		if f.own != nil {
+			s = noService.seen(f.name, "%s %s: %v", f.name, afterRestore, f.err)
 		}
 		s.suspect = f.own
 		a.note(ctx, s)
@@ -192,62 +200,80 @@ func (a *attempt) finish(ctx context.Context) {
 			return
 		}
 		a.unserved = nil
-		a.expectService(ctx, a.offeredParts(), lastingHarm)
+		a.expectService(ctx, a.offeredParts(), afterRestore)
 	}
-	running := true
 	if a.unserved == nil && a.Restarts {
 		a.repeatChanges(ctx)
-		running = a.failOver(ctx) && a.restartInOrder(ctx)
+		if !a.failOver(ctx) || !a.restartInOrder(ctx) {
+			a.unserved = cmp.Or(a.unserved, errors.New("the cluster does not recover from a node's end"))
+		}
 	}
-	if running && !a.restoreChanges(ctx) {
-		return
+	if a.unserved == nil && a.restoreChanges(ctx) {
+		a.expectService(ctx, slices.Clone(a.promises), afterRestore)
 	}
-	if running && a.unserved == nil {
-		a.expectService(ctx, slices.Clone(a.promises), lastingHarm)
-	}
-	unsettled := !running || a.unserved != nil || len(a.failures) > 0
-	if a.inFiles && unsettled && a.Restarts {
+	unsettled := a.unserved != nil || len(a.failures) > 0
+	if unsettled && !a.isOrdinary() && a.Restarts {
 		a.restoreFiles(ctx)
 	}
 }
 
+// ofStoredData are the settings that a node's recovery may depend on.
+var ofStoredData = []string{"log.*", "*segment*", "*snapshot*", "*recovery*", "*.load.*", "metadata.*"}
+
 // failOver kills the leader of a topic that has no value of its own. Another broker must take over.
-// It reports whether all nodes run again.
+// A single node must only recover. It reports whether all nodes run again.
 func (a *attempt) failOver(ctx context.Context) bool {
 	const majorityLeft = 3
 	brokers := a.nodes.Brokers()
 	if len(brokers) < majorityLeft {
-		return true
+		if !slices.ContainsFunc(a.values, func(v extreme.Value) bool { return v.Matches(ofStoredData...) }) {
+			return true // a start is most of an attempt's cost
+		}
+		return a.nodes.Stop(ctx, true) == nil && a.startAgain(ctx)
 	}
 	var l *ledger
+	failedOver := false
 	a.expectService(ctx, scripted("failovers", func(c *client, ctx context.Context) (err error) {
-		l, err = c.createTopic(ctx, brokers)
-		if err == nil {
-			err = c.write(ctx, l, smallBatch)
-		}
-		if err == nil {
-			err = a.nodes.Stop(ctx, true, brokers[0])
-		}
-		if err == nil {
-			err = c.write(ctx, l, smallBatch)
-		}
+		l, err = c.writeAcrossKill(ctx)
 		if err != nil {
 			return fmt.Errorf("no broker takes over from a killed one: %w", err)
 		}
+		failedOver = true
 		return c.keepRecords(ctx, l)
-	}), spreadHarm)
-	failedOver := l != nil && len(l.records) > 1 && l.records[1].mustStay
+	}), meanwhile)
 	if !failedOver || !a.startAgain(ctx) {
 		return false
 	}
 	inSync := false
 	a.expectService(ctx, scripted("returning replicas", func(c *client, ctx context.Context) error {
 		c.patience = c.strictPatience()
-		err := c.awaitInSync(ctx, l, len(brokers))
+		err := c.awaitInSync(ctx, l, 1)
 		inSync = err == nil
 		return err
-	}), spreadHarm)
+	}), meanwhile)
 	return inSync
+}
+
+// writeAcrossKill writes to a new topic before and after the kill of its leader.
+func (c *client) writeAcrossKill(ctx context.Context) (*ledger, error) {
+	l, err := c.createTopic(ctx, c.nodes.Brokers())
+	if err != nil {
+		return nil, err
+	}
+	if err := c.write(ctx, l, smallBatch); err != nil {
+		return nil, err
+	}
+	err = c.retry(ctx, func() error {
+		leader, err := c.leaderOf(l.TopicPartition)(ctx)
+		if err != nil {
+			return err
+		}
+		return c.nodes.Stop(ctx, true, leader)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return l, c.write(ctx, l, smallBatch)
 }
 
 func scripted(name string, run loadScript) []loadPart { return []loadPart{{name: name, run: run}} }
@@ -261,7 +287,7 @@ func (a *attempt) restartInOrder(ctx context.Context) bool {
 	brokers := a.nodes.Brokers()
 	limit := a.strictPatience()
 	ended, err := a.nodes.Shutdown(ctx, brokers[len(brokers)/2], limit)
-	if err != nil {
+	if err != nil || a.nodes.Crashed() != nil {
 		a.unserved = err
 		return false
 	}
@@ -317,10 +343,12 @@ func (a *attempt) restoreFiles(ctx context.Context) {
 		return
 	}
 	if err := a.meet(ctx); err != nil {
-		a.note(ctx, lastingHarm.seen("clients", "clients still fail after the value is restored: %v", err))
+		if a.isOrdinary() {
+			a.note(ctx, noService.seen("clients", "clients %s: %v", afterRestore, err))
+		}
 		return
 	}
 	if a.restoreChanges(ctx) {
-		a.expectService(ctx, slices.Concat(a.promises, a.offeredParts()), lastingHarm)
+		a.expectService(ctx, slices.Concat(a.promises, a.offeredParts()), afterRestore)
 	}
 }

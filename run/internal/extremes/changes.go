@@ -36,10 +36,9 @@ func (ch *change) request(text string) *kmsg.IncrementalAlterConfigsRequest {
 // apply sets a value for the first time. If the server refuses it, the error is nil.
 func (c *client) apply(ctx context.Context, ch *change) (accepted bool, err error) {
 	err = c.tell(ctx, c.anyBroker, ch.request(ch.Text))
-	_, isRefusal := errors.AsType[*refusedRequest](err)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if isRefusal && !isRetriable(err) {
+	if isRefusal(err) {
 		c.refused[ch.Value] = err
 		return false, nil
 	}
@@ -64,16 +63,15 @@ func (a *attempt) forEach(ctx context.Context, changes []*change, do func(*clien
 }
 
 // changeCluster sets all values at the same time, while the load is under way.
-func (a *attempt) changeCluster(ctx context.Context, values []extreme.Value) {
-	if ctxtime.Sleep(ctx, shortPeriod) != nil {
-		return
+func (a *attempt) changeCluster(ctx context.Context, values []extreme.Value) error {
+	if err := ctxtime.Sleep(ctx, shortPeriod); err != nil {
+		return err
 	}
 	var changes []*change
 	for _, v := range values {
 		changes = append(changes, &change{Value: v})
 	}
-	// One value may keep the others from being set. The load then fails too.
-	_ = a.forEach(ctx, changes, func(c *client, ch *change) error {
+	return a.forEach(ctx, changes, func(c *client, ch *change) error {
 		_, err := c.apply(ctx, ch)
 		return err
 	})
@@ -82,7 +80,7 @@ func (a *attempt) changeCluster(ctx context.Context, values []extreme.Value) {
 // repeatChanges sets the values again, so that a failover and a start meet them.
 func (a *attempt) repeatChanges(ctx context.Context) {
 	a.inCluster = len(withScope(a.values, extreme.Cluster)) > 0
-	// As at the first time, one value may keep the others from being set.
+	// One value may keep the others from being set.
 	_ = a.forEach(ctx, a.changes, func(c *client, ch *change) error {
 		return c.tell(ctx, c.anyBroker, ch.request(ch.Text))
 	})
@@ -113,6 +111,10 @@ func (c *client) restore(ctx context.Context, ch *change) error {
 	}
 	return err
 }
+
+// ordinaryValue changes nothing. With it, an attempt without values shows whether the server can
+// do what the value of a topic is tried with.
+var ordinaryValue = extreme.Value{Scope: extreme.Topic, Key: "retention.ms", Text: "604800000"}
 
 // partFor is the part of the load that tries the value of a topic or a group. It fails only after
 // it has restored the value.
@@ -182,18 +184,23 @@ func (c *client) tryOnOldTopic(ctx context.Context) error {
 	if err := c.writeAroundLimits(ctx, l); err != nil {
 		return err
 	}
+	replicas := 1
 	addReplica := func() error {
 		if len(first) == len(all) {
 			return nil
 		}
 		targets := map[history.TopicPartition][]int32{l.TopicPartition: all}
 		partitions := []history.TopicPartition{l.TopicPartition}
-		return c.tell(ctx, c.anyBroker, request.AlterPartitionReassignments(serverWaitMillis, partitions, targets))
+		err := c.tell(ctx, c.anyBroker, request.AlterPartitionReassignments(serverWaitMillis, partitions, targets))
+		if err == nil {
+			replicas = len(all)
+		}
+		return mayFail(err) // a server need not move replicas
 	}
 	err = c.whileChanged(ctx, &change{Value: *c.own, resource: l.Topic}, func() error {
 		written := c.writeAroundLimits(ctx, l)
 		added := addReplica()
-		return errors.Join(written, added, c.awaitInSync(ctx, l, len(all)), c.verify(ctx, l))
+		return errors.Join(written, added, c.awaitInSync(ctx, l, replicas), c.verify(ctx, l))
 	})
 	if err == nil {
 		err = addReplica() // in case that the server has refused the value
@@ -202,7 +209,7 @@ func (c *client) tryOnOldTopic(ctx context.Context) error {
 		err = c.write(ctx, l, smallBatch)
 	}
 	if err == nil {
-		err = c.awaitInSync(ctx, l, len(all))
+		err = c.awaitInSync(ctx, l, replicas)
 	}
 	if err != nil {
 		return err
@@ -228,13 +235,17 @@ func (c *client) tryOnNewTopic(ctx context.Context, busy map[string]string) erro
 	return c.keepRecords(ctx, l)
 }
 
-// awaitInSync waits until a partition has so many replicas in its ISR.
+// awaitInSync waits until a partition has at least so many replicas, and all are in its ISR.
 func (c *client) awaitInSync(ctx context.Context, l *ledger, replicas int) error {
 	return c.retry(ctx, func() error {
 		topic, err := c.describe(ctx, l.Topic)
-		if err == nil && len(topic.Partitions[0].ISR) < replicas {
+		if err != nil {
+			return err
+		}
+		partition := topic.Partitions[0]
+		if len(partition.ISR) < max(replicas, len(partition.Replicas)) {
 			return fmt.Errorf("%w: a replica stays out of the ISR", errNotYet)
 		}
-		return err
+		return nil
 	})
 }

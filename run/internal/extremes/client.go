@@ -138,6 +138,12 @@ type refusedRequest struct {
 func (e *refusedRequest) Error() string { return e.key.Name() + " gets " + e.code.Message }
 func (e *refusedRequest) Unwrap() error { return e.code }
 
+// isRefusal reports whether the server has responded with an error that a retry would not change.
+func isRefusal(err error) bool {
+	_, hasCode := errors.AsType[*refusedRequest](err)
+	return hasCode && !isRetriable(err)
+}
+
 // isRetriable reports whether a real client would try again after an error.
 func isRetriable(err error) bool {
 	transient := []error{errNotYet, search.ErrClosed, search.ErrWaiting, kerr.ConcurrentTransactions}

@@ -32,6 +32,10 @@ func (t *trial) accuse(result attemptResult, symptoms []*symptom, minimal bool) 
 		words = append(words, v.Words())
 		f.Steps = append(f.Steps, v.String())
 	}
+	if t.repeatsFinding() { // which has tried no fewer
+		minimal = t.Finding == strings.Join(keys, "+")
+		f.Minimal = minimal
+	}
 	const mostNamed = 4
 	switch {
 	case len(keys) == 0:
@@ -44,7 +48,9 @@ func (t *trial) accuse(result attemptResult, symptoms []*symptom, minimal bool) 
 		f.Signature = worst.name()
 		f.Sentence = fmt.Sprintf("with some of %s, %s", english.Plural(len(keys), "extreme value"), worst.sentence)
 	}
-	f.Signature = cmp.Or(t.Finding, f.Signature)
+	if len(keys) > 0 {
+		f.Signature = cmp.Or(t.Finding, f.Signature)
+	}
 	for _, s := range symptoms {
 		t.explained[s.symptomKind] = true
 		if s.sentence != worst.sentence && !slices.Contains(f.Also, s.sentence) {
@@ -74,28 +80,13 @@ func (t *trial) reportOrdinary(result attemptResult) {
 		t.report.Notes = append(t.report.Notes, "not judged, as it happens with ordinary settings too: "+s.sentence)
 		t.report.Unjudged = append(t.report.Unjudged, s.subject)
 	}
-	if len(certain) > 0 && t.Finding == "" {
+	if len(certain) > 0 {
 		t.accuse(result, certain, true)
 	}
 	if catalogue := t.report.Catalogue; catalogue != nil {
 		for _, s := range result.symptoms {
 			catalogue.Without = append(catalogue.Without, s.subject)
 		}
-	}
-}
-
-// repeatFinding tries a finding's values once. The finding itself has confirmed their symptom.
-func (t *trial) repeatFinding(ctx context.Context) {
-	result := t.attempt(ctx, t.pending)
-	switch {
-	case ctx.Err() != nil:
-	case len(result.symptoms) > 0:
-		t.accuse(result, result.symptoms, true)
-	case result.unserved != nil && t.slowestStart == 0:
-		t.tryOrdinary(ctx)
-		t.settle(result.candidates, history.ValueStopsService, result.unserved.Error())
-	default:
-		t.settleAsHeld(result.candidates, result.failures)
 	}
 }
 
@@ -123,12 +114,15 @@ func (t *trial) explain(ctx context.Context, first attemptResult, s *symptom) {
 	if t.mayGoOn(ctx) {
 		again = t.try(ctx, innocent)
 	}
+	isOpen := !t.mayGoOn(ctx) && !again.shows(s.symptomKind)
 	switch {
 	case again.shows(s.symptomKind):
 		smallest, minimal := t.shrink(ctx, again, s.symptomKind)
 		t.accuse(smallest, smallest.ofKind(s.symptomKind), minimal)
 	case len(innocent) < len(first.candidates): // likewise
-	case s.rule.timed:
+	case isOpen && s.rule.timed && t.timesSeen(s.symptomKind, first.candidates) < 2:
+		t.settle(first.candidates, history.ValueUntried, "there was no time to look into this: "+s.sentence)
+	case !isOpen && s.rule.timed:
 		t.report.Notes = append(t.report.Notes, "seen once, and not again: "+s.sentence)
 		t.report.Unrepeated++
 	default:

@@ -40,11 +40,19 @@ var noProducer = history.ProducerEpoch{ID: -1, Epoch: -1}
 // errLogEndsEarly is lawful for a moment: a new leader's high watermark may lag.
 var errLogEndsEarly = fmt.Errorf("%w: the log ends before an acknowledged record", errNotYet)
 
-// createTopic makes a topic with one partition on these brokers.
+// createTopic makes a topic with one partition on these brokers. A server that places replicas
+// itself gets only their number.
 func (c *client) createTopic(
 	ctx context.Context, replicas []int32, configs ...request.TopicConfig,
 ) (*ledger, error) {
-	return c.create(ctx, request.NewPlacedTopic(c.newName("t"), [][]int32{replicas}, configs...))
+	l, err := c.create(ctx, request.NewPlacedTopic(c.newName("t"), [][]int32{replicas}, configs...))
+	for _, count := range []int{len(replicas), 1} {
+		if !isRefusal(err) || errors.Is(err, kerr.InvalidConfig) {
+			break
+		}
+		l, err = c.create(ctx, request.NewTopic(c.newName("t"), 1, int16(count), configs...))
+	}
+	return l, err
 }
 
 func (c *client) create(ctx context.Context, spec request.TopicSpec) (*ledger, error) {
@@ -67,6 +75,7 @@ func (l *ledger) newBatch(size int, by history.ProducerEpoch) (request.Batch, *s
 	noise := make([]byte, size+leastValue)
 	_, _ = random.Read(noise) // it never fails
 	record := kmsg.Record{Key: fmt.Append(nil, "k", serial), Value: noise[:size]}
+	record.Headers = []kmsg.Header{{Key: "h"}}
 	batch := request.Batch{
 		By:       by,
 		Millis:   time.Now().UnixMilli(),
@@ -109,7 +118,7 @@ func (c *client) produce(ctx context.Context, l *ledger, req *kmsg.ProduceReques
 func (c *client) verify(ctx context.Context, l *ledger) error {
 	err := c.retry(ctx, func() error { return c.readOnce(ctx, l) })
 	if errors.Is(err, errLogEndsEarly) && c.strict {
-		return lostData.seen("records", "the log ends before an acknowledged record")
+		return shortLog.seen("records", "the log ends before an acknowledged record")
 	}
 	return err
 }

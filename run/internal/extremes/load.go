@@ -37,6 +37,7 @@ var loadParts = []loadPart{
 	part("idempotence", serves(kmsg.InitProducerID), (*client).useIdempotence),
 	part("batch sizes", serves(kmsg.Produce), (*client).useBatchSizes),
 	part("compaction", serves(kmsg.Produce), (*client).useCompaction),
+	part("cleanups", serves(kmsg.Produce), (*client).useCleaner),
 	part("topic changes", serves(kmsg.DeleteRecords), (*client).useTopicChanges),
 	part("classic groups", serves(kmsg.JoinGroup), (*client).useClassicGroup),
 	part("consumer groups", hasConsumerGroups, inNewGroup((*client).useConsumerGroup)),

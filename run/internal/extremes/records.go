@@ -133,6 +133,33 @@ func (c *client) useCompaction(ctx context.Context) error {
 	return c.keepRecords(ctx, l)
 }
 
+// useCleaner waits until compaction has removed an overwritten record. Many values rightly keep it
+// from that, so it runs only where none applies.
+func (c *client) useCleaner(ctx context.Context) error {
+	if !c.strict {
+		return nil
+	}
+	l, err := c.createTopic(ctx, c.nodes.Brokers(), request.SortedConfigs(compactedSoon())...)
+	if err != nil {
+		return err
+	}
+	if err := c.overwrite(ctx, l); err != nil {
+		return err
+	}
+	overwritten := l.records[1]
+	return c.retry(ctx, func() error {
+		leader, err := c.leaderOf(l.TopicPartition)(ctx)
+		if err != nil {
+			return err
+		}
+		read, _, err := c.fetch(ctx, leader, l, overwritten.offset)
+		if err == nil && slices.ContainsFunc(read, overwritten.is) {
+			return fmt.Errorf("%w: an overwritten record stays", errNotYet)
+		}
+		return err
+	})
+}
+
 // overwrite writes some new keys, and one key again and again, over several segments.
 func (c *client) overwrite(ctx context.Context, l *ledger) error {
 	const rounds = 3

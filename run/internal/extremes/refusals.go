@@ -51,7 +51,7 @@ func (t *trial) start(ctx context.Context, candidates []*candidate) (*attempt, [
 		case len(named) > 1: // they may each be fine alone
 			leaving = named[1:]
 			t.pending = append(t.pending, leaving...)
-		case t.Finding != "" || !named[0].adjustTo(reason, valuesOf(candidates)):
+		case t.repeatsFinding() || !named[0].adjustTo(reason, valuesOf(candidates)):
 			leaving = named
 			t.settle(named, history.ValueRefused, reason)
 		}
@@ -74,6 +74,23 @@ func reasonForEnd(err error) string {
 	_, lastWords, _ := strings.Cut(err.Error(), "its log ends: ")
 	reason, _, _ := strings.Cut(lastWords, ", in ")
 	return reason
+}
+
+// explainFailedStart shortens the error of a start that no refusal explains. If the server has
+// neither ended nor kept Soak waiting, the machine may be at fault: an ordinary start shows that.
+func (t *trial) explainFailedStart(ctx context.Context, failed error) error {
+	if reason := reasonForEnd(failed); reason != "" {
+		return errors.New(reason)
+	}
+	if errors.Is(failed, context.DeadlineExceeded) || ctx.Err() != nil {
+		return errors.New("they are not ready in time")
+	}
+	a, err := t.startWith(ctx, nil)
+	if err == nil {
+		_, err = a.nodes.Close(false)
+	}
+	t.trouble = err
+	return failed
 }
 
 func without(all, some []*candidate) []*candidate {

@@ -99,6 +99,9 @@ func (s *surveyor) checkOn(ctx context.Context, scope extreme.Scope, resource, k
 		req := ch.request(text)
 		req.ValidateOnly = true
 		resp, err := s.ask(ctx, s.anyBroker, req)
+		if mayFail(err) != nil && text != nonsense { // so that a trial reports it, and names the value
+			return true, ""
+		}
 		altered, _ := resp.(*kmsg.IncrementalAlterConfigsResponse)
 		if altered == nil || len(altered.Resources) == 0 || altered.Resources[0].ErrorMessage == nil {
 			return err == nil, ""
@@ -236,11 +239,13 @@ func lastAccepted(inside, outside int64, accepts func(int64) bool) int64 {
 	}
 }
 
+const nonsense = "nonsense"
+
 var choiceWord = regexp.MustCompile(`[A-Za-z][\w-]*`)
 
 // choices are the words that the server offers when it refuses nonsense, or the parts of a list.
 func (d describedSetting) choices(check valueCheck) []string {
-	isFree, message := check("nonsense")
+	isFree, message := check(nonsense)
 	if isFree {
 		if parts := strings.Split(d.current, ","); len(parts) > 1 && d.kind == kmsg.ConfigTypeList {
 			return parts

@@ -19,29 +19,30 @@ type brokenRule struct {
 
 // The rules, the worst first.
 var (
-	lostData     = &brokenRule{name: "lost-data", harm: search.Forgotten, impact: clientharm.Data}
-	wrongData    = &brokenRule{name: "wrong-data", harm: search.WrongValue, impact: clientharm.Data}
-	crash        = &brokenRule{name: "crash", harm: search.Crash, impact: clientharm.Crash}
-	noRestart    = timedRule("no-restart", search.Crash)
-	hangingStop  = timedRule("hanging-stop", search.Unanswered)
-	stopsServing = timedRule("stops-serving", search.Unanswered)
-	unknownError = &brokenRule{name: "unknown-error", harm: search.WrongError, impact: clientharm.Failure}
-	lastingHarm  = timedRule("lasting-harm", search.Refused)
-	spreadHarm   = timedRule("spread-harm", search.Refused)
+	lostData     = certainRule("lost-data", search.Forgotten, clientharm.Data)
+	shortLog     = timedRule("short-log", search.Forgotten, clientharm.Data)
+	wrongData    = certainRule("wrong-data", search.WrongValue, clientharm.Data)
+	crash        = certainRule("crash", search.Crash, clientharm.Crash)
+	noRestart    = timedRule("no-restart", search.Crash, clientharm.Crash)
+	hangingStop  = timedRule("hanging-stop", search.Unanswered, clientharm.Hang)
+	stopsServing = timedRule("stops-serving", search.Unanswered, clientharm.Hang)
+	unknownError = certainRule("unknown-error", search.WrongError, clientharm.Failure)
+	// noService is a failure where no value applies: on another topic, or after it is restored.
+	noService = timedRule("no-service", search.Refused, clientharm.Failure)
 
 	rulesByHarm = []*brokenRule{
-		lostData, wrongData, crash, noRestart, hangingStop,
-		stopsServing, unknownError, lastingHarm, spreadHarm,
+		lostData, shortLog, wrongData, crash, noRestart, hangingStop, stopsServing, unknownError, noService,
 	}
 )
 
-func timedRule(name string, harm search.Harm) *brokenRule {
-	return &brokenRule{
-		name:   name,
-		harm:   harm,
-		impact: clientharm.Hang,
-		timed:  true,
-	}
+func certainRule(name string, harm search.Harm, impact clientharm.Harm) *brokenRule {
+	return &brokenRule{name: name, harm: harm, impact: impact}
+}
+
+func timedRule(name string, harm search.Harm, impact clientharm.Harm) *brokenRule {
+	rule := certainRule(name, harm, impact)
+	rule.timed = true
+	return rule
 }
 
 // symptom is one breach of a rule. It is an error, so that it ends the part of the load that saw it.

@@ -2,7 +2,6 @@ package extremes
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -44,8 +43,10 @@ type Options struct {
 	Tiered   bool     // they have a remote store
 	Without  []string // parts of the load that are left out
 
-	// Finding is the signature of a finding whose values are tried again, without a search for fewer.
+	// Finding is the signature of a finding whose values are tried again. Only with Shrink does a
+	// search for fewer follow.
 	Finding string
+	Shrink  bool
 	// For is the time after which no further attempt begins.
 	For time.Duration
 	// Patience is the least time that a server with ordinary settings gets for a step.
@@ -78,6 +79,7 @@ type attemptResult struct {
 	unserved   error
 	failures   []partFailure
 	logs       string
+	cut        bool // it has ended before the restart
 }
 
 func (r *attemptResult) isClean() bool { return len(r.symptoms) == 0 && r.unserved == nil }
@@ -129,8 +131,8 @@ func (t *trial) run(ctx context.Context) {
 	case len(t.pending) == 0:
 		t.tryOrdinary(ctx)
 		return
-	case t.Finding != "":
-		t.repeatFinding(ctx)
+	case t.repeatsFinding():
+		t.judgeAlone(ctx, t.try(ctx, t.pending))
 		return
 	}
 	for len(t.pending) > 0 && t.mayGoOn(ctx) {
@@ -143,6 +145,8 @@ func (t *trial) run(ctx context.Context) {
 	t.explainTheRest(ctx)
 }
 
+func (t *trial) repeatsFinding() bool { return t.Finding != "" && !t.Shrink }
+
 func (t *trial) mayGoOn(ctx context.Context) bool {
 	return ctx.Err() == nil && t.trouble == nil && time.Now().Before(t.deadline)
 }
@@ -154,18 +158,23 @@ func (t *trial) try(ctx context.Context, candidates []*candidate) attemptResult 
 	if len(result.symptoms) > 0 || neverStarted {
 		t.tryOrdinary(ctx)
 	}
-	if ctx.Err() != nil || t.trouble != nil {
-		return attemptResult{}
-	}
-	result.symptoms = slices.DeleteFunc(result.symptoms, func(s *symptom) bool { return t.ordinary.shows(s.symptomKind) })
+	result.symptoms = slices.DeleteFunc(result.symptoms, func(s *symptom) bool { return !t.isNew(s) })
 	if len(result.symptoms) > 0 {
 		t.sightings = append(t.sightings, result)
 	}
-	if result.isClean() {
+	switch {
+	case ctx.Err() != nil || t.trouble != nil:
+		return attemptResult{}
+	case result.isClean() && result.cut: // by a symptom that is now known to be ordinary
+		return t.try(ctx, result.candidates)
+	case result.isClean():
 		t.settleAsHeld(result.candidates, result.failures)
 	}
 	return result
 }
+
+// isNew reports whether a symptom is not known to come without any value too.
+func (t *trial) isNew(s *symptom) bool { return t.ordinary == nil || !t.ordinary.shows(s.symptomKind) }
 
 func (r *attemptResult) ofKind(kind symptomKind) []*symptom {
 	return slices.DeleteFunc(slices.Clone(r.symptoms), func(s *symptom) bool { return s.symptomKind != kind })
@@ -180,15 +189,25 @@ func (t *trial) tryOrdinary(ctx context.Context) {
 		return
 	}
 	result := t.attempt(ctx, nil)
+	if slices.ContainsFunc(result.symptoms, func(s *symptom) bool { return s.rule.timed }) {
+		again := t.attempt(ctx, nil) // one missed deadline must not leave a part of the load unjudged
+		result.symptoms = slices.DeleteFunc(result.symptoms, func(s *symptom) bool {
+			return s.rule.timed && !again.shows(s.symptomKind)
+		})
+		result.unserved = again.unserved
+	}
 	t.ordinary = &result
 	if ctx.Err() != nil {
 		return
 	}
-	if result.unserved != nil && len(result.symptoms) == 0 {
-		t.trouble = fmt.Errorf("with their ordinary settings: %w", result.unserved)
-		return
-	}
 	t.reportOrdinary(result)
+	servesNobody := result.unserved != nil && len(result.symptoms) == 0
+	if servesNobody {
+		t.trouble = fmt.Errorf("with their ordinary settings: %w", result.unserved)
+	}
+	if failing := result.ofKind(symptomKind{noService, partRecords}); len(failing) > 0 {
+		t.trouble = fmt.Errorf("with their ordinary settings: %w", failing[0])
+	}
 }
 
 // isolate finds one value of an attempt that fails alone, by halving. The values that it has not
@@ -199,8 +218,13 @@ func (t *trial) isolate(ctx context.Context, failed attemptResult) {
 		return
 	}
 	suspects := failed.candidates
+	guess := failed.likeliest()
 	for len(suspects) > 1 && t.mayGoOn(ctx) {
-		half, rest := suspects[:len(suspects)/2], suspects[len(suspects)/2:]
+		half := suspects[:len(suspects)/2]
+		if guess != nil {
+			half, guess = guess, nil
+		}
+		rest := without(suspects, half)
 		result := t.try(ctx, half)
 		if result.isClean() {
 			suspects = rest
@@ -216,6 +240,37 @@ func (t *trial) isolate(ctx context.Context, failed attemptResult) {
 		failed = t.try(ctx, suspects)
 	}
 	t.judgeAlone(ctx, failed)
+}
+
+// likeliest are the few values whose names share the most words with what went wrong, such as
+// "timestamp" with INVALID_TIMESTAMP. It is nil if none stand out.
+func (r *attemptResult) likeliest() []*candidate {
+	const shortestWord, few = 5, 4
+	evidence := fmt.Sprint(r.unserved)
+	for _, s := range r.symptoms {
+		evidence += " " + s.sentence
+	}
+	evidence = strings.ToLower(evidence)
+	var best []*candidate
+	bestScore := 1
+	for _, c := range r.candidates {
+		score := 0
+		for word := range strings.SplitSeq(c.asked.Key, ".") {
+			if len(word) >= shortestWord && strings.Contains(evidence, strings.TrimSuffix(word, "s")) {
+				score++
+			}
+		}
+		if score > bestScore {
+			best, bestScore = nil, score
+		}
+		if score == bestScore {
+			best = append(best, c)
+		}
+	}
+	if len(best) > min(few, len(r.candidates)/2) {
+		return nil
+	}
+	return best
 }
 
 // namedSuspects are the values whose own topics or groups have shown the symptoms. It is nil if a
@@ -316,14 +371,15 @@ func (t *trial) attemptOnNodes(ctx context.Context, candidates []*candidate) att
 		return attemptResult{}
 	}
 	if err != nil {
-		if reason := reasonForEnd(err); reason != "" && len(candidates) > 0 {
-			err = errors.New(reason)
+		if len(candidates) > 0 {
+			err = t.explainFailedStart(ctx, err)
 		}
 		return attemptResult{candidates: accepted, unserved: fmt.Errorf("the nodes do not start: %w", err)}
 	}
 	t.showProgress("trying " + english.Plural(len(accepted), "value"))
-	a.run(ctx, len(accepted) <= 1)
-	if len(t.Values) == 0 && a.unserved == nil {
+	a.run(ctx, len(accepted) <= 1 || t.repeatsFinding(), t.isNew)
+	if len(t.Values) == 0 && a.nodes.Crashed() == nil {
+		a.startAgain(ctx) // a server that has failed a failover still has settings
 		t.report.Catalogue = a.survey(ctx)
 	}
 	for _, c := range accepted {
@@ -341,6 +397,7 @@ func (t *trial) attemptOnNodes(ctx context.Context, candidates []*candidate) att
 		unserved:   a.unserved,
 		failures:   a.failures,
 		logs:       logs,
+		cut:        a.cut,
 	}
 }
 

@@ -160,3 +160,13 @@ func TestBatchesHaveTheAskedSize(t *testing.T) {
 		}
 	}
 }
+
+func TestTheValueThatAnErrorPointsToIsTriedFirst(t *testing.T) {
+	r := attemptResult{unserved: errors.New("records (Produce gets INVALID_TIMESTAMP)")}
+	for _, key := range []string{"num.io.threads", "log.message.timestamp.before.max.ms", "log.roll.ms"} {
+		r.candidates = append(r.candidates, &candidate{asked: extreme.Value{Key: key}})
+	}
+	if got := r.likeliest(); !slices.Equal(got, r.candidates[1:2]) {
+		t.Errorf("got %v", got)
+	}
+}

@@ -67,7 +67,7 @@ func (s profileSummary) server() string {
 
 func (s profileSummary) head() string {
 	pointsLeft := s.Swept != nil && s.Swept.Left > 0
-	valuesLeft := s.Extremes != nil && s.Extremes.Tried() < s.Extremes.Values
+	valuesLeft := s.Extremes != nil && s.Extremes.Tried() < s.Extremes.Values && s.shard.Whole()
 	return campaignHead(s.exit(), s.early || pointsLeft || valuesLeft, s.shard)
 }
 
