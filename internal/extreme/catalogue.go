@@ -5,6 +5,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 )
 
 // CatalogueFile is where a trial without values writes its Catalogue, in its run's folder.
@@ -78,10 +79,10 @@ type trialClass struct {
 
 func classOf(v Value, between bool) trialClass {
 	class := trialClass{between: between, tiered: v.IsTiered(), scope: v.Scope}
-	if v.Scope == Topic {
-		class.between = false // each has a topic of its own, so they cost little
+	if v.Scope != Broker { // there are too few to fill trials of their own
+		class.between = false
 	}
-	if v.Scope == Broker || v.Scope == Cluster {
+	if ofNodes := v.Scope == Broker || v.Scope == Cluster; ofNodes && !class.tiered {
 		class.stoppers = mayStopService(v)
 	}
 	countsCopies := between && v.Matches("*.factor", "*.min.isr") // its spellings are of three copies
@@ -98,9 +99,9 @@ var ofReplication = []string{
 // lawful, but hides the other values of its trial. A wrong guess only costs time.
 func mayStopService(v Value) bool {
 	const tiny, huge = 1 << 10, 1<<15 - 1
-	n, isNumber := v.Number()
+	n, err := strconv.ParseInt(v.Text, 10, 64)
 	switch {
-	case !isNumber:
+	case err != nil: // also an odd spelling, which has a space
 		return false
 	case n < tiny:
 		return v.Matches("*timeout*", "*max.connection*", "connections.*", "*.max.bytes", "*segment.bytes")
