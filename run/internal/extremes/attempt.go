@@ -319,7 +319,11 @@ func (a *attempt) leastUptime(ctx context.Context) time.Duration {
 // startAgain starts the nodes that have ended. One that ends on its own data breaks a rule. One
 // that only waits may do so because of a value.
 func (a *attempt) startAgain(ctx context.Context) bool {
-	within, cancel := context.WithTimeout(ctx, a.strictPatience())
+	limit := a.strictPatience()
+	if a.isOrdinary() { // a recovery and an election take longer than a first start
+		limit *= 3
+	}
+	within, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	err := a.nodes.Start(within)
 	if ended := a.nodes.Crashed(); ended != nil {

@@ -115,6 +115,22 @@ func TestWhatAValueMayRightlyDoIsNoFinding(t *testing.T) {
 	}
 }
 
+func TestAMemberWhoseSessionEndsJoinsAgainButNotForEver(t *testing.T) {
+	for lapses, findings := range map[int]int{1: 0, 1_000_000: 1} {
+		seen := map[*fakeNodes]int{}
+		lapsing := func(n *fakeNodes) bool {
+			if n.restored {
+				seen[n]++
+			}
+			return hadOnce("a.ms")(n) && seen[n] <= lapses
+		}
+		d := onResponse(lapsing, func(r *kmsg.HeartbeatResponse) { r.ErrorCode = kerr.UnknownMemberID.Code })
+		if report := tryOn(t, d, "broker a.ms=0"); len(report.Findings) != findings {
+			t.Errorf("after %d lapses: %+v", lapses, report.Findings)
+		}
+	}
+}
+
 func TestNoValueIsBlamedForWhatTheServerDoesAnyway(t *testing.T) {
 	always := func(*fakeNodes) bool { return true }
 	report := tryOn(t, onResponse(always, forgetOffsets), "broker a.ms=0")
@@ -133,5 +149,15 @@ func TestTheSurveyLearnsRangesFromRefusals(t *testing.T) {
 		if !slices.Contains(ends, want) {
 			t.Errorf("%s is not among %q", want, ends)
 		}
+	}
+}
+
+func TestAMachineThatStartsNothingIsNoLawfulRefusal(t *testing.T) {
+	broken := errors.New("no space left on device")
+	o := optionsFor(t, "broker a.ms=0")
+	o.Start = defects{refuses: func(map[string]string) error { return broken }}.start
+	report, err := Run(t.Context(), o)
+	if !errors.Is(err, broken) || report.Count(history.ValueUntried) != 1 {
+		t.Errorf("%s: %v", report.Words(), err)
 	}
 }

@@ -154,7 +154,7 @@ func (c *client) tryOnGroup(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return use(c, ctx, group)
+	return c.asNewMembers(ctx, func() error { return use(c, ctx, group) })
 }
 
 // tryOnTopics gives the value to two topics: to a plain one that has records already, and to one

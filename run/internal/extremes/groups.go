@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -94,13 +95,13 @@ func (c *client) keepOffset(ctx context.Context, o groupOffset) error {
 }
 
 // useClassicGroup takes one member through a classic group's life.
-func (c *client) useClassicGroup(ctx context.Context) error {
+func (c *client) useClassicGroup(ctx context.Context, group string) error {
 	const session = 45 * time.Second // the default of Kafka's clients
 	l, err := c.createTopic(ctx, c.nodes.Brokers())
 	if err != nil {
 		return err
 	}
-	member := history.Membership{Group: c.newName("g")}
+	member := history.Membership{Group: group}
 	coordinator := c.coordinatorOf(request.OfGroup, member.Group)
 	assignor := "range"
 	join := func() (kmsg.Response, error) {
@@ -143,17 +144,23 @@ func newMemberID() string {
 	return rand.Text()[:length]
 }
 
-// untilAssigned repeats a heartbeat until it brings a partition. A member whose session has ended
-// joins again, by the epoch 0.
-func (c *client) untilAssigned(ctx context.Context, epoch *int32, heartbeat func() error) error {
-	return c.retry(ctx, func() error {
-		err := heartbeat()
-		if errors.Is(err, kerr.UnknownMemberID) || errors.Is(err, kerr.FencedMemberEpoch) {
-			*epoch = 0
-			return fmt.Errorf("%w: %w", errNotYet, err)
+// lapsedMembership are the errors of a member whose session has ended, as it may on a busy machine.
+var lapsedMembership = []error{
+	kerr.UnknownMemberID, kerr.FencedMemberEpoch, kerr.StaleMemberEpoch, kerr.IllegalGeneration,
+	kerr.RebalanceInProgress,
+}
+
+// asNewMembers runs a member's script again, like a real client, if its session has ended.
+func (c *client) asNewMembers(ctx context.Context, script func() error) error {
+	var err error
+	_ = c.retry(ctx, func() error { // err has the reason
+		err = script()
+		if slices.ContainsFunc(lapsedMembership, func(lapsed error) bool { return errors.Is(err, lapsed) }) {
+			return errNotYet
 		}
-		return err
+		return nil
 	})
+	return err
 }
 
 // useConsumerGroup takes one member through the life of a group of KIP-848.
@@ -164,7 +171,7 @@ func (c *client) useConsumerGroup(ctx context.Context, group string) error {
 	}
 	member := history.Membership{Group: group, Member: newMemberID()}
 	coordinator := c.coordinatorOf(request.OfGroup, group)
-	err = c.untilAssigned(ctx, &member.Generation, func() error {
+	err = c.retry(ctx, func() error {
 		req := request.ConsumerGroupHeartbeat(member)
 		if member.Generation == 0 {
 			req.RebalanceTimeoutMillis = serverWaitMillis
@@ -204,7 +211,7 @@ func (c *client) useShareGroup(ctx context.Context, group string) error {
 	coordinator := c.coordinatorOf(request.OfGroup, group)
 	var epoch int32
 	var topicID [16]byte
-	err = c.untilAssigned(ctx, &epoch, func() error {
+	err = c.retry(ctx, func() error {
 		req := request.ShareGroupHeartbeat(group, session.MemberID, epoch, l.Topic)
 		resp, err := request.As[*kmsg.ShareGroupHeartbeatResponse](c.ask(ctx, coordinator, req))
 		if err != nil {

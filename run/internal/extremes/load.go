@@ -39,7 +39,7 @@ var loadParts = []loadPart{
 	part("compaction", serves(kmsg.Produce), (*client).useCompaction),
 	part("cleanups", serves(kmsg.Produce), (*client).useCleaner),
 	part("topic changes", serves(kmsg.DeleteRecords), (*client).useTopicChanges),
-	part("classic groups", serves(kmsg.JoinGroup), (*client).useClassicGroup),
+	part("classic groups", serves(kmsg.JoinGroup), inNewGroup((*client).useClassicGroup)),
 	part("consumer groups", hasConsumerGroups, inNewGroup((*client).useConsumerGroup)),
 	part("share groups", hasShareGroups, inNewGroup((*client).useShareGroup)),
 	part("tiered storage", func(a *attempt) bool { return a.Tiered }, (*client).useTieredStorage),
@@ -69,7 +69,9 @@ func hasLevel(feature string, level int16) func(*attempt) bool {
 }
 
 func inNewGroup(use func(*client, context.Context, string) error) loadScript {
-	return func(c *client, ctx context.Context) error { return use(c, ctx, c.newName("g")) }
+	return func(c *client, ctx context.Context) error {
+		return c.asNewMembers(ctx, func() error { return use(c, ctx, c.newName("g")) })
+	}
 }
 
 // partFailure is a part of the load that did not work.

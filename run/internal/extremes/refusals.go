@@ -46,6 +46,8 @@ func (t *trial) start(ctx context.Context, candidates []*candidate) (*attempt, [
 		named := slices.DeleteFunc(slices.Clone(candidates), func(c *candidate) bool { return !c.isNamedIn(reason) })
 		var leaving []*candidate
 		switch {
+		case len(named) == 0 && len(candidates) > 0 && t.wasTooImpatient(ctx, err):
+			continue
 		case len(named) == 0:
 			return nil, candidates, err
 		case len(named) > 1: // they may each be fine alone
@@ -76,42 +78,58 @@ func reasonForEnd(err error) string {
 	return reason
 }
 
-// explainFailedStart shortens the error of a start that no refusal explains. If the server has
-// neither ended nor kept Soak waiting, the machine may be at fault: an ordinary start shows that.
-func (t *trial) explainFailedStart(ctx context.Context, failed error) error {
+// explainFailedStart shortens the error of a start that no refusal explains.
+func explainFailedStart(failed error) error {
 	if reason := reasonForEnd(failed); reason != "" {
 		return errors.New(reason)
 	}
-	if errors.Is(failed, context.DeadlineExceeded) || ctx.Err() != nil {
+	if errors.Is(failed, context.DeadlineExceeded) {
 		return errors.New("they are not ready in time")
 	}
+	return failed
+}
+
+// wasTooImpatient looks into a failed start that the machine may have caused, by an ordinary start.
+// It reports whether that was so slow that the failed one deserves another try.
+func (t *trial) wasTooImpatient(ctx context.Context, failed error) bool {
+	isServersDoing := reasonForEnd(failed) != "" || errors.Is(failed, context.DeadlineExceeded)
+	if isServersDoing && t.slowestStart > 0 || ctx.Err() != nil {
+		return false
+	}
+	limit := t.startLimit()
 	a, err := t.startWith(ctx, nil)
 	if err == nil {
 		_, err = a.nodes.Close(false)
 	}
-	t.trouble = err
-	return failed
+	if ctx.Err() == nil {
+		t.trouble = err
+	}
+	return err == nil && t.startLimit() > limit
 }
 
 func without(all, some []*candidate) []*candidate {
 	return slices.DeleteFunc(slices.Clone(all), func(c *candidate) bool { return slices.Contains(some, c) })
 }
 
-// firstStartWithin is the limit of a start until one has shown how fast the machine is.
-const firstStartWithin = 90 * time.Second
+// A value may make a node wait for ever. So a start with values gets twice the time of the slowest
+// start so far, and at least leastStartLimit. The first one gets firstStartLimit.
+const leastStartLimit, firstStartLimit = 15 * time.Second, 30 * time.Second
+
+func (t *trial) startLimit() time.Duration {
+	if t.slowestStart == 0 {
+		return firstStartLimit
+	}
+	return max(leastStartLimit, 2*t.slowestStart)
+}
 
 func (t *trial) startWith(ctx context.Context, values []extreme.Value) (*attempt, error) {
 	settings := map[string]string{}
 	for _, v := range withScope(values, extreme.Broker) {
 		settings[v.Key] = v.Text
 	}
-	limit := firstStartWithin
-	if t.slowestStart > 0 {
-		limit = max(t.Patience, 2*t.slowestStart)
-	}
-	if len(settings) > 0 { // a value may make a node wait for ever
+	if len(settings) > 0 {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, limit)
+		ctx, cancel = context.WithTimeout(ctx, t.startLimit())
 		defer cancel()
 	}
 	began := time.Now()

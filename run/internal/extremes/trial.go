@@ -154,8 +154,7 @@ func (t *trial) mayGoOn(ctx context.Context) bool {
 // try makes one attempt. If that is clean, its values are settled.
 func (t *trial) try(ctx context.Context, candidates []*candidate) attemptResult {
 	result := t.attempt(ctx, candidates)
-	neverStarted := t.slowestStart == 0 && result.unserved != nil
-	if len(result.symptoms) > 0 || neverStarted {
+	if len(result.symptoms) > 0 {
 		t.tryOrdinary(ctx)
 	}
 	result.symptoms = slices.DeleteFunc(result.symptoms, func(s *symptom) bool { return !t.isNew(s) })
@@ -372,7 +371,7 @@ func (t *trial) attemptOnNodes(ctx context.Context, candidates []*candidate) att
 	}
 	if err != nil {
 		if len(candidates) > 0 {
-			err = t.explainFailedStart(ctx, err)
+			err = explainFailedStart(err)
 		}
 		return attemptResult{candidates: accepted, unserved: fmt.Errorf("the nodes do not start: %w", err)}
 	}

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"soak/history"
 	"soak/internal/extreme"
@@ -23,7 +22,6 @@ func scriptedTrial(t *testing.T, values int, shows func(has func(...int) bool) a
 		steps = append(steps, fmt.Sprintf("broker k%d=0", i))
 	}
 	tr := newTrial(optionsFor(t, steps...))
-	tr.slowestStart = time.Second
 	attempts := 0
 	tr.attempt = func(_ context.Context, candidates []*candidate) attemptResult {
 		attempts++
