@@ -1,12 +1,5 @@
 package history
 
-import (
-	"fmt"
-	"strings"
-
-	"soak/internal/english"
-)
-
 // ExtremesTrial is what came of trying extreme values of a server's settings. Its findings are
 // those of the run's Search.
 type ExtremesTrial struct {
@@ -49,19 +42,4 @@ func (t *ExtremesTrial) Count(outcome ValueOutcome) int {
 		}
 	}
 	return count
-}
-
-// Words are as in "12 extreme values in 3 starts: 9 held, 3 refused".
-func (t *ExtremesTrial) Words() string {
-	var counts []string
-	for _, outcome := range []ValueOutcome{ValueViolated, ValueHeld, ValueRefused, ValueStopsService, ValueUntried} {
-		if n := t.Count(outcome); n > 0 {
-			counts = append(counts, fmt.Sprint(n, " ", outcome))
-		}
-	}
-	if counts == nil {
-		return "ordinary settings"
-	}
-	values := english.Plural(len(t.Values), "extreme value")
-	return fmt.Sprintf("%s in %s: %s", values, english.Plural(t.Starts, "start"), strings.Join(counts, ", "))
 }

@@ -143,7 +143,7 @@ func (c *running) take(e entry) {
 		c.Release = cmp.Or(c.Release, e.Survey.Release)
 		c.ViolatedSurvey = e.Survey.Violated
 		if c.Extremes == nil {
-			c.Extremes = newSweptExtremes(e.Survey.Catalogue)
+			c.Extremes = newSweptExtremes(e.Survey.catalogue())
 		}
 	}
 	if r := e.Result; r != nil {

@@ -24,7 +24,7 @@ func (s settingsServer) Survey() (survey, error) {
 	for i := range s.switches {
 		catalogue.Ends = append(catalogue.Ends, extreme.Value{Scope: extreme.Broker, Key: fmt.Sprint("s", i), Text: "true"})
 	}
-	return survey{Catalogue: catalogue}, nil
+	return survey{Extremes: storedCatalogue{catalogue}}, nil
 }
 
 func (s settingsServer) Run(j job) (Result, error) {
@@ -92,7 +92,7 @@ func TestPodsGetOnePassOfExtremes(t *testing.T) {
 		for _, task := range tasks {
 			made := &Made{Header: header, Entry: entry{Survey: &shown}}
 			if !task.Survey {
-				r, _ := server.Run(job{Seed: task.Seed, Catalogue: shown.Catalogue})
+				r, _ := server.Run(job{Seed: task.Seed, Catalogue: shown.catalogue()})
 				made.Entry = entry{Result: &r}
 			}
 			if err := back(task, Returned{Made: made}); err != nil {

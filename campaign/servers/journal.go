@@ -1,6 +1,7 @@
 package servers
 
 import (
+	"encoding/json"
 	"errors"
 	"os"
 
@@ -25,8 +26,8 @@ type survey struct {
 	Offers  swarm.Offers `json:"offers"`
 	// Calls are those on its files, if the campaign is a sweep.
 	Calls []history.DiskCallSeen `json:"calls,omitempty"`
-	// Catalogue has the values to try, if the campaign is a sweep of extremes.
-	Catalogue *extreme.Catalogue `json:"extremes,omitempty"`
+	// Extremes has the values to try, if the campaign is a sweep of extremes.
+	Extremes storedCatalogue `json:"extremes,omitzero"`
 	// Violated is the run's folder, if even this start without faults broke a guarantee.
 	Violated string `json:"violated,omitempty"`
 	// Failures are those of that run. A sweep blames no point for them.
@@ -46,8 +47,14 @@ func (s *survey) catalogue() *extreme.Catalogue {
 	if s == nil {
 		return nil
 	}
-	return s.Catalogue
+	return s.Extremes.values
 }
+
+// storedCatalogue keeps a catalogue's type out of this package's exported names.
+type storedCatalogue struct{ values *extreme.Catalogue }
+
+func (s storedCatalogue) MarshalJSON() ([]byte, error)     { return json.Marshal(s.values) }
+func (s *storedCatalogue) UnmarshalJSON(text []byte) error { return json.Unmarshal(text, &s.values) }
 
 // openJournal passes each stored entry to each.
 func openJournal(dir string, h journal.Header, each func(entry)) (*journal.Journal[entry], error) {

@@ -26,7 +26,7 @@ type seedCampaign struct {
 	seeds series.SeedRange
 	done  map[uint64]bool
 
-	// A sweep of extremes has a trial for each seed. With onePass, it ends when each value has had one.
+	// A sweep of extremes has a trial for each seed. With onePass, each value gets only one.
 	extremes *SweptExtremes
 	onePass  bool
 }

@@ -108,7 +108,7 @@ func (p *profileRuns) make(t Task, given json.RawMessage, within time.Duration) 
 	}
 	j := job{Seed: t.Seed, Repeat: t.Repeat, Trials: b.Trials[t.Seed], Within: within}
 	if b.Survey != nil {
-		j.Release, j.Catalogue = b.Survey.Release, b.Survey.Catalogue
+		j.Release, j.Catalogue = b.Survey.Release, b.Survey.catalogue()
 	}
 	j.Scenario, j.Needs, err = p.Plan(j, b.Survey.offers())
 	if err != nil {
@@ -246,7 +246,7 @@ func (w *remotePlan) nextRepeat() (t Task, due bool) {
 func (w *remotePlan) send(wave []Task, ended func(Task, Returned) error) error {
 	b := brief{Trials: w.trials}
 	if w.survey != nil { // the calls are many, and only this machine needs them
-		b.Survey = &survey{Release: w.survey.Release, Offers: w.survey.Offers, Catalogue: w.survey.Catalogue}
+		b.Survey = &survey{Release: w.survey.Release, Offers: w.survey.Offers, Extremes: w.survey.Extremes}
 	}
 	given, err := json.Marshal(b)
 	if err != nil {

@@ -114,7 +114,7 @@ func (p *profileRuns) Survey() (none survey, err error) {
 	if err != nil {
 		return none, err
 	}
-	found := survey{Release: run.Server.Version, Offers: swarm.OffersOf(run), Calls: calls, Catalogue: catalogue}
+	found := survey{Release: run.Server.Version, Offers: swarm.OffersOf(run), Calls: calls, Extremes: storedCatalogue{catalogue}}
 	if report.Outcome == checkers.Violated {
 		found.Violated = folder.Name()
 	}

@@ -120,12 +120,12 @@ func (m *merging) bring(s shard.Stored, folder string) (err error) {
 // takeSurvey keeps the calls that any shard has seen. Some are rare.
 func (m *merging) takeSurvey(s shard.Stored, found survey) error {
 	if m.survey == nil {
-		m.survey, m.surveyor = &survey{Release: found.Release, Offers: found.Offers, Catalogue: found.Catalogue}, s
+		m.survey, m.surveyor = &survey{Release: found.Release, Offers: found.Offers, Extremes: found.Extremes}, s
 	}
 	if found.Release != m.survey.Release || found.Offers != m.survey.Offers {
 		return shard.Differ(m.surveyor, s, "the release of the server, or in what it offers")
 	}
-	if !found.Catalogue.HasValuesOf(m.survey.Catalogue) {
+	if !found.catalogue().HasValuesOf(m.survey.catalogue()) {
 		return shard.Differ(m.surveyor, s, "the settings that the server describes")
 	}
 	m.survey.Violated = cmp.Or(m.survey.Violated, found.Violated)
@@ -174,7 +174,7 @@ func (m *merging) tally() *Tally {
 	t := newTally()
 	if m.survey != nil {
 		t.Release, t.ViolatedSurvey = m.survey.Release, m.survey.Violated
-		t.Extremes = newSweptExtremes(m.survey.Catalogue)
+		t.Extremes = newSweptExtremes(m.survey.catalogue())
 	}
 	for _, e := range m.runs {
 		t.addInRange(e.Result, series.SeedRange{From: m.From, Count: m.Seeds})

@@ -7,5 +7,5 @@
 // It must start nothing and send nothing: the same catalogue and seed give the same trial.
 //
 // Files: value.go (Value), guards.go (the table of dangerous settings), catalogue.go (what a
-// server's survey has learned, and its trials).
+// server's survey has learned, and its trials), summary.go.
 package extreme

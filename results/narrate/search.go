@@ -9,6 +9,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/clientharm"
+	"soak/internal/extreme"
 	"soak/results/words"
 )
 
@@ -99,7 +100,7 @@ func (n Narrator) countFindings(such func(*history.SearchFinding) bool) (count i
 func (n Narrator) searchedWhat() string {
 	s := n.Run.Search
 	if s.Extremes != nil {
-		return Subject(n.Run) + ": " + s.Extremes.Words()
+		return Subject(n.Run) + ": " + extreme.Summary(s.Extremes)
 	}
 	text := fmt.Sprintf("%s: %s with %s", Subject(n.Run), words.Plural(int64(s.Sequences), "sequence"), words.Plural(int64(s.Requests), "request"))
 	if s.Restarts > 0 {

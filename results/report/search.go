@@ -6,6 +6,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/extreme"
 	"soak/internal/runfiles"
 	"soak/internal/shell"
 	"soak/results/narrate"
@@ -27,6 +28,9 @@ type searchSection struct {
 	*history.Search
 	Told, Listed, Harmless []searchFinding
 }
+
+// Tried sums up a trial of extreme settings.
+func (s *searchSection) Tried() string { return extreme.Summary(s.Extremes) }
 
 // Search is nil if the run had none.
 func (c *collected) Search() *searchSection {

@@ -5,11 +5,12 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/extreme"
 )
 
 // trialHolds says what a trial of extreme settings has covered, and what it has excused.
 func trialHolds(s *history.Search) string {
-	parts := []string{s.Extremes.Words()}
+	parts := []string{extreme.Summary(s.Extremes)}
 	if n := s.Extremes.Unrepeated; n > 0 {
 		parts = append(parts, judge.Plural(int64(n), "missed deadline")+" did not come again")
 	}

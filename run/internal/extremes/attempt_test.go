@@ -158,6 +158,6 @@ func TestAMachineThatStartsNothingIsNoLawfulRefusal(t *testing.T) {
 	o.Start = defects{refuses: func(map[string]string) error { return broken }}.start
 	report, err := Run(t.Context(), o)
 	if !errors.Is(err, broken) || report.Count(history.ValueUntried) != 1 {
-		t.Errorf("%s: %v", report.Words(), err)
+		t.Errorf("%s: %v", extreme.Summary(&report.ExtremesTrial), err)
 	}
 }

@@ -45,7 +45,7 @@ func timedRule(name string, harm search.Harm, impact clientharm.Harm) *brokenRul
 	return rule
 }
 
-// symptom is one breach of a rule. It is an error, so that it ends the part of the load that saw it.
+// symptom is one breach of a rule. As an error, it ends the part of the load that saw it.
 type symptom struct {
 	symptomKind
 	sentence string

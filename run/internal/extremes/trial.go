@@ -105,7 +105,7 @@ type trial struct {
 	ordinary *attemptResult
 }
 
-// Run tries the values, and finds those that cause a symptom. The report is valid with an error too.
+// Run tries the values, and finds those that cause a symptom. An error comes with a report.
 func Run(ctx context.Context, o Options) (*Report, error) {
 	t := newTrial(o)
 	t.attempt = t.attemptOnNodes

@@ -68,7 +68,7 @@ func TestOneFailureHidesNoOther(t *testing.T) {
 		want := []string{fmt.Sprint("k", at[1]), fmt.Sprint("k", at[2]), fmt.Sprint("k", at[3])}
 		slices.Sort(want)
 		if !slices.Equal(signatures(report), want) || report.Count(history.ValueHeld) != values-4 {
-			t.Fatalf("seed %d: found %q, want %q; %s", seed, signatures(report), want, report.Words())
+			t.Fatalf("seed %d: found %q, want %q; %s", seed, signatures(report), want, extreme.Summary(&report.ExtremesTrial))
 		}
 		if report.Values[at[0]].Outcome != history.ValueStopsService || attempts > values {
 			t.Fatalf("seed %d: %+v after %d attempts", seed, report.Values[at[0]], attempts)
@@ -117,7 +117,7 @@ func TestValuesAreUntriedWhenTheTimeIsOver(t *testing.T) {
 	o.For = 0
 	report, err := Run(t.Context(), o)
 	if err != nil || report.Count(history.ValueUntried) != 1 {
-		t.Errorf("%s: %v", report.Words(), err)
+		t.Errorf("%s: %v", extreme.Summary(&report.ExtremesTrial), err)
 	}
 }
 

@@ -1,0 +1,28 @@
+package extreme
+
+import (
+	"fmt"
+	"strings"
+
+	"soak/history"
+	"soak/internal/english"
+)
+
+// Summary is as in "12 extreme values in 3 starts: 9 held, 3 refused".
+func Summary(t *history.ExtremesTrial) string {
+	worstFirst := []history.ValueOutcome{
+		history.ValueViolated, history.ValueHeld, history.ValueRefused, history.ValueStopsService,
+		history.ValueUntried,
+	}
+	var counts []string
+	for _, outcome := range worstFirst {
+		if n := t.Count(outcome); n > 0 {
+			counts = append(counts, fmt.Sprint(n, " ", outcome))
+		}
+	}
+	if counts == nil {
+		return "ordinary settings"
+	}
+	values := english.Plural(len(t.Values), "extreme value")
+	return fmt.Sprintf("%s in %s: %s", values, english.Plural(t.Starts, "start"), strings.Join(counts, ", "))
+}
