@@ -138,8 +138,11 @@ const (
 	// another node became the leader, and the write still got no answer.
 	KindAnswerLate = judge.KindAnswerLate
 	KindMoveStuck  = judge.KindMoveStuck // it did not complete, though all nodes were healthy and no throttle was on
+	KindMoveHeld   = judge.KindMoveHeld  // it could have ended, and waited for a replica that it does not move
 	// KindMoveBelowMinISR: it removed a replica in sync, and too few were left to take writes.
 	KindMoveBelowMinISR = liveness.KindMoveBelowMinISR
+	// KindNotResigned is a controller that led on without a majority.
+	KindNotResigned = judge.KindNotResigned
 )
 
 // Kinds of violation of progress.

@@ -18,7 +18,7 @@ func details() []Body {
 	return []Body{
 		&ISRRequest{}, &ISRRefusal{}, &Compaction{}, &Truncation{}, &Work{}, &CoordinatorChange{}, &GroupChange{}, &MemberRemoval{}, &GroupState{}, &TxnState{},
 		&CopiesSeen{}, &ReplicaSeen{}, &RaftSeen{}, &SegmentSeen{}, &FetchSeen{}, &EpochEndSeen{}, &StepSeen{},
-		&DiskFaultSeen{}, &DiskCallSeen{},
+		&DiskFaultSeen{}, &DiskCallSeen{}, &MajorityLostSeen{},
 	}
 }
 

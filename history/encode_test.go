@@ -57,6 +57,8 @@ var bodies = map[string]*rapid.Generator[Body]{
 
 	"disk_fault_seen": body[DiskFaultSeen](),
 	"disk_call_seen":  body[DiskCallSeen](),
+
+	"majority_lost_seen": body[MajorityLostSeen](),
 }
 
 func body[T any, P interface {

@@ -78,6 +78,10 @@ type Server struct {
 	// that judged no failover from what clients saw.
 	RequestTimeout int64 `json:"request_timeout,omitempty"`
 
+	// HeldMoves: reassignments that wait for a replica which they do not move are judged. Older runs
+	// lack it, and so keep their verdicts.
+	HeldMoves bool `json:"held_moves,omitempty"`
+
 	// Replicas is the most that a partition gets; 0: one on each node.
 	Replicas int `json:"replicas,omitempty"`
 	// Companions are the programs that ran beside the nodes, by name.

@@ -130,11 +130,18 @@ func (c *watched) Start(ctx context.Context) error {
 			dial = shape.DialController
 		}
 		c.followLog(ctx, func(ctx context.Context, sink chaos.Sink, logf func(string, ...any)) {
-			kraft.Follow(ctx, kraft.Config{Controllers: controllers, Dial: c.run.fenced(dial), Logf: logf, Committed: func(a *history.Apply) {
-				if !nodeclock.IsTopic(a.Key) {
-					sink.Event(history.Event{Time: time.Now().UnixNano(), Body: a})
-				}
-			}})
+			record := func(b history.Body) { sink.Event(history.Event{Time: time.Now().UnixNano(), Body: b}) }
+			kraft.Follow(ctx, kraft.Config{
+				Controllers: controllers,
+				Dial:        c.run.fenced(dial),
+				Logf:        logf,
+				Committed: func(a *history.Apply) {
+					if !nodeclock.IsTopic(a.Key) {
+						record(a)
+					}
+				},
+				MajorityLost: func(m *history.MajorityLostSeen) { record(m) },
+			})
 		})
 		return nil
 	}

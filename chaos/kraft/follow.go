@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -25,6 +26,9 @@ type Config struct {
 
 	// Committed takes each change that the controllers have committed, in their order.
 	Committed func(*history.Apply)
+	// MajorityLost, unless it is nil, takes each time in which a controller led without a majority.
+	// It may be called from several goroutines.
+	MajorityLost func(*history.MajorityLostSeen)
 	// Logf takes what keeps the log from being read further.
 	Logf func(format string, args ...any)
 }
@@ -50,15 +54,17 @@ type reader struct {
 	epoch   int32 // of the leader, which accepts no other
 }
 
-// Follow reads the log until ctx ends.
+// Follow reads the log, and watches the leaders' majority, until ctx ends.
 func Follow(ctx context.Context, c Config) {
 	r := &reader{Config: c, state: newState()}
-	// After a failure franz-go asks for Metadata, which a controller logs as an error.
-	versions := kversion.Stable()
-	versions.SetMaxKeyVersion(int16(kmsg.Metadata), -1)
+	if c.MajorityLost != nil && len(c.Controllers) > 1 {
+		var watch sync.WaitGroup
+		watch.Go(func() { watchMajority(ctx, c) })
+		defer watch.Wait()
+	}
 	var clients []*kgo.Client
 	for _, addr := range c.Controllers {
-		client, err := kgo.NewClient(tap.FranzDialer(c.Dial), kgo.SeedBrokers(addr), kgo.WithContext(ctx), kgo.DisableClientMetrics(), kgo.RequestRetries(0), kgo.MaxVersions(versions))
+		client, err := c.newClient(ctx, addr)
 		if err != nil {
 			c.Logf("the metadata log cannot be read from %s: %v", addr, err)
 			continue
@@ -83,6 +89,14 @@ func Follow(ctx context.Context, c Config) {
 		}
 		_ = ctxtime.Sleep(ctx, pause) // the loop checks ctx
 	}
+}
+
+// newClient makes a client for one controller.
+func (c Config) newClient(ctx context.Context, addr string) (*kgo.Client, error) {
+	// After a failure franz-go asks for Metadata, which a controller logs as an error.
+	versions := kversion.Stable()
+	versions.SetMaxKeyVersion(int16(kmsg.Metadata), -1)
+	return kgo.NewClient(tap.FranzDialer(c.Dial), kgo.SeedBrokers(addr), kgo.WithContext(ctx), kgo.DisableClientMetrics(), kgo.RequestRetries(0), kgo.MaxVersions(versions))
 }
 
 // answer is what a controller's answer means for the next question.

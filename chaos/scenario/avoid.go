@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"soak/chaos"
 	"soak/history"
@@ -62,6 +63,8 @@ func (s *Scenario) avoid(t kafkabugs.Trigger, older bool) {
 	case kafkabugs.Moves:
 		s.dropFaults(func(f Fault) bool { return chaos.Does(f.Kind, chaos.Moving) })
 		s.dropSituations(history.MoveDisturbed)
+	case kafkabugs.MovesBesideFaults:
+		s.separateMoves()
 	case kafkabugs.OverriddenMoves:
 		for i := range s.Faults {
 			s.Faults[i].Override = false
@@ -96,6 +99,24 @@ func (s *Scenario) avoid(t kafkabugs.Trigger, older bool) {
 	for _, c := range s.Workloads.Active() {
 		if settings, can := c.Settings.(workload.Avoiding); can {
 			s.Workloads = s.Workloads.With(c.Name, settings.Avoid(t))
+		}
+	}
+}
+
+// separateMoves keeps reassignments apart from other faults. One that a fault would meet ends
+// before that fault. One that would begin during a fault is dropped.
+func (s *Scenario) separateMoves() {
+	if !slices.Contains(s.FaultKinds(), chaos.Reassign) {
+		return
+	}
+	s.dropSituations(history.MoveDisturbed)
+	s.Faults = s.byTime()
+	s.dropFaults(func(f Fault) bool { return moves(f.Kind) && f.Overlap })
+	for i := 1; i < len(s.Faults); i++ {
+		move, next := &s.Faults[i-1], &s.Faults[i]
+		if moves(move.Kind) && next.Overlap {
+			lead := next.At.In(s.ElectionInterval) - move.At.In(s.ElectionInterval)
+			move.For, next.Overlap = Fixed(max(lead, time.Second)), false
 		}
 	}
 }

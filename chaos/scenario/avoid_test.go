@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -32,7 +33,8 @@ func TestARunAvoidsOnlyTheBugsOfItsRelease(t *testing.T) {
 	for _, c := range []struct{ version, faults, has, lacks, says string }{
 		{"4.4.0", "pause partition request-late reassign stop kill", "clients: true", "transactions: true", "(late-copy)"},
 		{"3.9.2", "partition partition reassign stop kill", "transactions: true", "clients: true", "(KAFKA-17754)"},
-		{"3.8.0", "partition partition reassign stop kill", "overlap:", "no_max_timestamp", "(overridden-move)"},
+		{"4.3.0", "pause partition request-late reassign stop kill", "overlap:", "no_max_timestamp", "(overridden-move)"},
+		{"3.8.0", "partition partition reassign stop kill", "for: 2s", "overlap:", "(KAFKA-19975)"},
 		{"3.7.2", "partition partition stop kill", "no_max_timestamp: true", "overlap:", "maximum timestamp (KAFKA-16310)"},
 		{"3.7.0", "partition partition stop", "metadata:", "topics: 0", "(KAFKA-16814)"},
 		{"3.6.0", "partition partition stop", "[none]", "transactions: true", "(KAFKA-15653)"},
@@ -60,7 +62,7 @@ func TestARunAvoidsOnlyTheBugsOfItsRelease(t *testing.T) {
 func TestOfTheBuiltInScenariosOnlyThoseForAnyReleaseAvoidBugs(t *testing.T) {
 	for _, name := range All() {
 		s, avoided := builtIn(t, name).Avoid(&history.Server{MetadataLog: true, Version: "3.3.1"}, true)
-		if (avoided != nil) != (name == "full" || name == "controllers") {
+		if (avoided != nil) != slices.Contains([]string{"full", "controllers", "upgrade"}, name) {
 			t.Errorf("%s avoids %q", name, avoided)
 		}
 		if _, err := Parse("avoiding.yaml", s.YAML()); err != nil {

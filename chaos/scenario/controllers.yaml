@@ -19,7 +19,8 @@ workloads:
 faults:
   - {kind: kill, target: raft-leader, at: 12, until: raft_failover}
   - {kind: pause, target: raft-leader, at: 20, until: long_outage}
-  - {kind: partition, target: raft-leader, at: 32, until: raft_failover}
+  # It lasts long enough to show whether the leader resigns without its majority.
+  - {kind: partition, target: raft-leader, at: 32, for: 14s, until: raft_failover}
   - {kind: kill, target: rack, at: 40, until: long_outage}
 situations: [raft_failover]
 minimums: {faults: 4, leader_faults: 3, acked_records: 2000}

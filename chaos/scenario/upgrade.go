@@ -16,9 +16,11 @@ func (s *Scenario) Upgrades() bool { return slices.ContainsFunc(s.Faults, upgrad
 
 // OneByOne is the scenario with an upgrade of several nodes as one fault a node, in the order of their ids.
 // The run loop lets the cluster become healthy between them. With back, the nodes get their first release
-// again after the schedule, in the same way.
+// again after the schedule, in the same way. The target all leaves out the nodes that an earlier
+// target such as n1+n2 has brought to the same release.
 func (s *Scenario) OneByOne(back bool) *Scenario {
 	var faults []Fault
+	named := map[int32]string{} // the kind of each node's last such fault, if that named the node
 	for _, f := range s.Faults {
 		t, err := ParseTarget(f.Target)
 		if !upgrades(f) || err != nil || t.Role != TargetAll && len(t.Nodes) == 0 {
@@ -26,7 +28,14 @@ func (s *Scenario) OneByOne(back bool) *Scenario {
 			continue
 		}
 		for id := int32(1); id <= int32(s.Nodes); id++ {
-			if t.Role == TargetAll || slices.Contains(t.Nodes, id) {
+			isNamed := slices.Contains(t.Nodes, id)
+			isLeft := t.Role == TargetAll && named[id] != f.Kind
+			if isLeft {
+				delete(named, id)
+			} else if isNamed {
+				named[id] = f.Kind
+			}
+			if isNamed || isLeft {
 				one := f
 				one.Target, one.Nodes = fmt.Sprintf("n%d", id), nil
 				one.At = Fixed(f.At.In(s.ElectionInterval) + time.Duration(len(faults))*time.Millisecond) // their order

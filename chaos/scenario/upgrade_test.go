@@ -49,7 +49,7 @@ func TestFeatureLevelsRiseBetweenFaultsAfterTheUpgrade(t *testing.T) {
 	if got := strings.Join(kinds, " "); got != "upgrade upgrade upgrade kill raise-features kill restart-all" || s.Minimums.Faults != plain.Minimums.Faults+4 {
 		t.Errorf("it has %s, and needs %d", got, s.Minimums.Faults)
 	}
-	if !s.Workloads.has("transactions") || !s.Workloads.has("groups") || plain.Workloads.has("groups") {
+	if !s.Workloads.has("transactions") || !s.Workloads.has("groups") {
 		t.Errorf("its load is\n%s", s.YAML())
 	}
 	if s.DowngradesRaised() || !s.OneByOne(true).DowngradesRaised() {

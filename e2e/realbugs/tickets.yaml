@@ -23,10 +23,10 @@ tickets:
   - {id: KAFKA-19367, class: age, affected: 4.0.0, fixed: 4.0.1, command: 'run old-age --release {release}'}
   - {id: KAFKA-20090, class: age, affected: 4.2.1, fixed: 4.3.0, command: 'run old-age --release {release}'}
   - {id: KAFKA-15489, class: rules, affected: 3.6.2, fixed: 3.7.0, command: 'run controllers --release {release}',
-     finding: ['(?i)majority|resign']}
+     finding: ['/not-resigned ']}
   - {id: KAFKA-19975, class: rules, affected: 4.2.1, fixed: 4.3.0, command: 'run reassign --release {release}',
-     finding: ['/move-stuck ']}
-  - {id: KAFKA-16992, class: upgrade, affected: 3.7.0, fixed: 3.7.1, command: 'run upgrade --release 3.6.2 --to {release}',
+     finding: ['/move-held ']}
+  - {id: KAFKA-16992, class: upgrade, affected: 3.7.0, fixed: 3.7.1, command: 'run upgrade --release 3.5.2 --to {release}',
      finding: ['(?i)transaction|AddPartitionsToTxn']}
   - {id: KAFKA-19195, class: groups, affected: 4.0.0, fixed: 4.0.1, command: 'run search --duration 10m --release {release}',
      finding: ['ConsumerGroupDescribe']}

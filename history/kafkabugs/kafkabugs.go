@@ -29,6 +29,7 @@ type Bug struct {
 	kraft       bool      // clusters with ZooKeeper do not have it
 	protocol    bool      // it is a flaw of the protocol, so every correct server has it
 	arriving    bool      // an upgrade meets it, so only the last release counts
+	leaving     release   // and only an upgrade from a release before this one; zero: any
 	scenario    string    // the arguments of soak run that provoke it
 	words       string    // replace those of Explain
 }
@@ -48,6 +49,12 @@ func (b Bug) in(s *history.Server) bool {
 		return true
 	}
 	versions := strings.Split(s.Version, " to ")
+	if b.leaving != (release{}) {
+		first, known := parseRelease(versions[0])
+		if !known || !first.before(b.leaving) {
+			return false
+		}
+	}
 	if b.arriving {
 		versions = versions[len(versions)-1:]
 	}

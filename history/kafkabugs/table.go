@@ -45,6 +45,10 @@ const (
 	LastEpochUnfenced Sign = "UNKNOWN_SERVER_ERROR for InitProducerId, in a run with aged ids"
 	BeyondLastEpoch   Sign = "UNKNOWN_SERVER_ERROR for EndTxn in the epoch 32,767"
 
+	LeadsWithoutMajority Sign = "it responds to DescribeQuorum as the leader, while no majority fetches"
+	MoveWaitsForKept     Sign = "all new replicas are in the ISR, and the reassignment stays open"
+	MixedWritesFail      Sign = "transactions fail during an upgrade from a release before 3.6"
+
 	AddedSkipped    Sign = "a share group skips the first records of an added partition"
 	UnstoredSkipped Sign = "a share group under `latest` skips records before its first confirmed acknowledgement there"
 )
@@ -61,6 +65,7 @@ const (
 	LateWrites             Trigger = "late writes in transactions of the older protocol"
 	CompressedTransactions Trigger = "compressed transactions"
 	Moves                  Trigger = "reassignments"
+	MovesBesideFaults      Trigger = "reassignments during other faults"
 	OverriddenMoves        Trigger = "new targets for reassignments"
 	MaxTimestamp           Trigger = "look-ups of the maximum timestamp"
 	KillsAtCreation        Trigger = "kills aimed at new replicas"
@@ -115,6 +120,11 @@ var table = []Bug{
 		Sign: RenouncingFails,
 	},
 	{
+		ID: "KAFKA-15489", fixed: release{3, 7, 0}, kraft: true, scenario: "controllers",
+		What: "an active controller that has lost its majority does not resign",
+		Sign: LeadsWithoutMajority,
+	},
+	{
 		ID: "KAFKA-15653", from: release{3, 6, 0}, fixed: release{3, 6, 1}, scenario: "compressed",
 		What: "compressed transactional writes fail without any fault",
 		Sign: CompressedFails, Triggers: []Trigger{CompressedTransactions},
@@ -140,6 +150,12 @@ var table = []Bug{
 		Sign: LogManagerFails, Triggers: []Trigger{KillsAtCreation},
 	},
 	{
+		ID: "KAFKA-16992", from: release{3, 6, 0}, fixed: release{3, 7, 1}, arriving: true, scenario: "upgrade",
+		leaving: release{3, 6, 0},
+		What:    "a new broker verifies a transactional write with an old coordinator, in a request version that the coordinator lacks",
+		Sign:    MixedWritesFail,
+	},
+	{
 		ID: "KAFKA-17801", from: release{3, 9, 0}, fixed: release{3, 9, 1}, scenario: "tiered-aborts",
 		What: "a small fetch from tiered storage does not list all aborted transactions, so consumers get their records",
 		Sign: AbortedFromTier, Triggers: []Trigger{TieredTransactions},
@@ -155,6 +171,12 @@ var table = []Bug{
 		spared: []patches{since(release{4, 1, 3}), since(release{4, 2, 1})},
 		What:   "a topic with a config that 4.0 has removed cannot be changed",
 		Sign:   OldConfigStays,
+	},
+	{
+		// It came with the fix of KAFKA-15665.
+		ID: "KAFKA-19975", from: release{3, 8, 0}, fixed: release{4, 3, 0}, kraft: true, scenario: "reassign",
+		What: "a reassignment waits for a replica that is down, although it neither adds nor removes that replica",
+		Sign: MoveWaitsForKept, Triggers: []Trigger{MovesBesideFaults},
 	},
 	{
 		ID: "KAFKA-20025", kraft: true, scenario: "operations",

@@ -138,7 +138,8 @@ func (s *Setup) refuseUnfit(p chaos.Profile, called *history.Server, faults int)
 // describe is the server as the run's description has it.
 func (s *Setup) describe(p chaos.Profile) *history.Server {
 	called := &history.Server{
-		Profile: s.Profile, Release: s.Release, Set: map[string]string{}, Logged: p.Logged(), Levels: p.Levels, Software: p.Software, MetadataLog: p.MetadataLog, Failover: int64(p.Failover), InSync: int64(p.InSync),
+		HeldMoves: p.MetadataLog,
+		Profile:   s.Profile, Release: s.Release, Set: map[string]string{}, Logged: p.Logged(), Levels: p.Levels, Software: p.Software, MetadataLog: p.MetadataLog, Failover: int64(p.Failover), InSync: int64(p.InSync),
 		Retention: int64(p.Retention), BadDisk: int64(p.BadDisk), Exact: p.Exact, Synced: p.Syncs(), MemoryGrowth: p.MemoryGrowthMiB << 20,
 	}
 	called.RequestTimeout, called.Replicas = int64(cmp.Or(p.RequestTimeout, workloads.DefaultTimeout)), p.Replication

@@ -28,3 +28,30 @@ func TestDrawnScenariosStayValidWithoutWhatProvokesKnownBugs(t *testing.T) {
 		}
 	}
 }
+
+func TestDrawnMovesStayValidApartFromOtherFaults(t *testing.T) {
+	longtest.Medium(t)
+	moves := 0
+	for seed := range uint64(40) {
+		drawn, err := scenario.Parse("drawn.yaml", Draw(seed, servers(t)["older"]).YAML())
+		if err != nil {
+			t.Fatal(err)
+		}
+		s, _ := drawn.Avoid(&history.Server{MetadataLog: true, Version: "4.2.1"}, false)
+		if _, err := scenario.Parse("left.yaml", s.YAML()); err != nil {
+			t.Fatalf("seed %d: %v\n%s", seed, err, s.YAML())
+		}
+		for i, f := range s.Faults {
+			if f.Kind != "reassign" {
+				continue
+			}
+			moves++
+			if f.Overlap || i+1 < len(s.Faults) && s.Faults[i+1].Overlap {
+				t.Fatalf("seed %d moves replicas during another fault:\n%s", seed, s.YAML())
+			}
+		}
+	}
+	if moves == 0 {
+		t.Error("no reassignment is left")
+	}
+}

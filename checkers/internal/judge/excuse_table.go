@@ -64,6 +64,7 @@ const (
 	ExcuseLimit          Excuse = "machine-limit"
 	ExcuseShutdown       Excuse = "shutdown"
 	ExcuseHinderedStop   Excuse = "hindered-stop"
+	ExcuseSlowSnapshot   Excuse = "slow-snapshot"
 	ExcuseUnhealed       Excuse = "not-healed"
 	ExcuseLockout        Excuse = "lockout"
 	ExcuseStall          Excuse = "stall"
@@ -433,6 +434,12 @@ func ExcuseTable() []excuseEntry {
 			Place: "that node", Until: "it is killed",
 			Refuted:   "it had 30 s without these, and three session timeouts",
 			Tolerated: kinds{KindStopHung},
+		},
+		{
+			Excuse: ExcuseSlowSnapshot, Means: "a fault slowed links, so a controller's majority may have been busy with a snapshot. DescribeQuorum does not show such fetches",
+			Place: "that controller", Until: "the fault ends",
+			Refuted:   "no link was slow or lost packets",
+			Tolerated: kinds{KindNotResigned},
 		},
 		{
 			Excuse: ExcuseUnhealed, Means: "a fault was not healed, or something else that is named kept the cluster from recovering",

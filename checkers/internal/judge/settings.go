@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -85,6 +86,19 @@ func (t *Traits) Sets(name string) bool {
 func (t *Traits) JoinDelay() (longest time.Duration) {
 	for _, settings := range t.settings {
 		if millis, err := strconv.ParseInt(settings["group.initial.rebalance.delay.ms"], 10, 32); err == nil {
+			longest = max(longest, time.Duration(millis)*time.Millisecond)
+		}
+	}
+	return longest
+}
+
+// QuorumFetchTimeout is how long a KRaft controller waits for its peers: the longest value in the
+// settings, and at least Kafka's default.
+func (t Traits) QuorumFetchTimeout() time.Duration {
+	longest := 2 * time.Second
+	for _, settings := range t.settings {
+		value := strings.TrimSpace(settings["controller.quorum.fetch.timeout.ms"])
+		if millis, err := strconv.ParseInt(value, 10, 32); err == nil {
 			longest = max(longest, time.Duration(millis)*time.Millisecond)
 		}
 	}

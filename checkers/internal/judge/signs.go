@@ -62,6 +62,10 @@ var signs = map[kafkabugs.Sign]func(exhibit) bool{
 	kafkabugs.LastEpochUnfenced: exhibit.lastEpochUnfenced,
 	kafkabugs.BeyondLastEpoch:   exhibit.beyondLastEpoch,
 
+	kafkabugs.LeadsWithoutMajority: func(x exhibit) bool { return x.is(KindNotResigned) },
+	kafkabugs.MoveWaitsForKept:     func(x exhibit) bool { return x.is(KindMoveHeld) },
+	kafkabugs.MixedWritesFail:      exhibit.mixedWritesFail,
+
 	kafkabugs.AddedSkipped:    func(x exhibit) bool { return x.skipsFirst() && x.cites(history.ShareAdded) },
 	kafkabugs.UnstoredSkipped: func(x exhibit) bool { return x.skipsFirst() && !x.cites(history.ShareAdded) },
 }
@@ -114,6 +118,27 @@ func (x exhibit) stepFailsCoordinator() bool {
 func (x exhibit) stepStallsTopics() bool {
 	step := x.in.LargestStep(Window{From: x.Time - int64(x.Facts.Bound), To: x.Time})
 	return x.is(KindNoProgress) && x.Facts.Symptom == "topic changes" && step.By.Abs() >= x.Facts.Bound
+}
+
+// mixedWritesFail needs a node that is upgraded, and one that is not yet. The new broker gives the
+// producer NOT_ENOUGH_REPLICAS or NETWORK_EXCEPTION for a write that it could not verify.
+func (x exhibit) mixedWritesFail() bool {
+	var upgraded []int32
+	for _, f := range x.in.Faults() {
+		if f.Kind == chaos.Upgrade && f.Healed != 0 && f.Healed <= x.Time {
+			upgraded = append(upgraded, f.Nodes...)
+		}
+	}
+	if len(upgraded) == 0 || len(Except(x.in.Run.NodeIDs(), upgraded)) == 0 {
+		return false
+	}
+	unverified := func(code int16) bool {
+		return code == kerr.NotEnoughReplicas.Code || code == kerr.NetworkException.Code
+	}
+	stalled := x.is(KindNoProgress) && x.Facts.Symptom == "transactions"
+	return stalled || x.item(func(e *traffic.Exchange, it traffic.Item) bool {
+		return e.Is(kmsg.Produce) && e.TransactionalID != "" && unverified(it.Code)
+	})
 }
 
 func (x exhibit) oldKeyStays() bool {

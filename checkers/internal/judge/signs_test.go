@@ -237,6 +237,17 @@ var signCases = []struct {
 		v.Facts.Topic = "census.1a"
 		return v
 	}},
+	{"KAFKA-15489", "3.6.2", "3.7.0", func(s *signStory) judge.Violation {
+		return s.violation(either(s, judge.KindNotResigned, judge.KindFailoverLate))
+	}},
+	{"KAFKA-19975", "4.2.1", "4.3.0", func(s *signStory) judge.Violation {
+		return s.violation(either(s, judge.KindMoveHeld, judge.KindMoveStuck))
+	}},
+	{"KAFKA-16992", "3.5.2 to 3.7.0", "3.6.2 to 3.7.0", func(s *signStory) judge.Violation {
+		f := s.fault(chaos.Upgrade)
+		f.Nodes, f.Healed = either(s, []int32{1, 2}, []int32{1, 2, 3}), s.Tick()
+		return s.responds(judge.KindGroundless, kmsg.Produce, traffic.Item{Code: kerr.NotEnoughReplicas.Code})
+	}},
 	{"half-loaded-group", "3.9.2", "4.0.0", func(s *signStory) judge.Violation {
 		s.changes(judge.OffsetsLog, history.PartitionChange{Leader: 1})
 		s.Now += either(s, 0, 10*judgetest.Second)

@@ -61,6 +61,7 @@ type Traits struct {
 
 	// How it was tested.
 	FaultsAwaitSync bool // a fault begins, and counts as healed, only when all replicas are in sync
+	JudgesHeldMoves bool // its release of Soak had that rule
 	OnlyWatched     bool // Soak was not allowed to inject faults
 	loadByFlags     bool // the user sets the load with --rate and --metadata
 	Settings        history.SettingDifferences
@@ -116,6 +117,7 @@ func TraitsOf(run *history.Run) Traits {
 	}
 	if run.Server != nil {
 		t.ofProfile(run.Server, session)
+		t.JudgesHeldMoves = run.Server.HeldMoves
 	}
 	t.OtherClients, t.OwnCluster, t.KnownServer = run.Steered, !run.Steered && run.Attached == nil, t.NodeEvents || t.MetadataLog
 	withoutTheKey := slices.Contains([]string{"0.2.0", "0.3.0", "0.4.0"}, run.Version)

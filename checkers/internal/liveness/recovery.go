@@ -39,6 +39,8 @@ var Recovery = &judge.Entry{
 		judge.KindUnrecovered:    "bound took",
 		judge.KindAnswerLate:     "partition bound took cause",
 		judge.KindMoveStuck:      "partition bound took",
+		judge.KindMoveHeld:       "partition bound took",
+		judge.KindNotResigned:    "at_fault term bound took",
 		KindMoveBelowMinISR:      "partition leader_epoch",
 	},
 	New: func(b judge.Base) judge.Checker { return newRecovery(b) },
@@ -80,6 +82,8 @@ type recovery struct {
 
 	named map[judge.Partition][]*history.Event // what brokers answered of each (recovery_seen.go)
 
+	majorityLosses []*history.Event // of controllers that led on (recovery_quorum.go)
+
 	stuckAtEnd bool // a reassignment was overdue, and never completed (recovery_moves.go)
 	growth     growth
 
@@ -118,6 +122,8 @@ func (c *recovery) Event(e *history.Event) {
 	switch b := e.Body.(type) {
 	case *history.Exit, *history.Started:
 		c.lives = append(c.lives, e)
+	case *history.MajorityLostSeen:
+		c.majorityLosses = append(c.majorityLosses, e)
 	case *history.PartitionSeen:
 		c.seeNamed(e, b)
 	case *history.TopicsSeen:
@@ -459,6 +465,7 @@ func (c *recovery) Finish() judge.Verdict {
 		c.sortLives()
 		c.leftOut()
 		c.reassignments()
+		c.resignations()
 	}
 	c.liveness()
 	c.atTheEnd()

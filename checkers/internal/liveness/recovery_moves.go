@@ -42,6 +42,7 @@ type reassignment struct {
 // reassignments judges the moves of every topic in the metadata log.
 func (c *recovery) reassignments() {
 	now, open := map[judge.Partition]judge.Change{}, map[judge.Partition]reassignment{}
+	held := c.newHeldMoves()
 	c.Entries().InOrder(func(e *history.Event, a *history.Apply) {
 		if a.Outcome != history.Applied {
 			return
@@ -50,6 +51,7 @@ func (c *recovery) reassignments() {
 		for i := range a.Changes {
 			next := judge.Change{By: e, PartitionChange: &a.Changes[i]}
 			p := judge.Partition{Topic: next.Topic, Partition: next.Partition}
+			held.take(p, next, at)
 			moving := next.Moving() && !next.Gone && next.Leader != judge.NoPartitionLeader
 			m, was := open[p]
 			if was && (!moving || !slices.Equal(judge.GoalOf(next.PartitionChange), judge.GoalOf(m.last.PartitionChange))) {
@@ -69,6 +71,9 @@ func (c *recovery) reassignments() {
 	})
 	for _, p := range slices.SortedFunc(maps.Keys(open), state.ComparePartitions) {
 		c.stuckAtEnd = c.completes(p, open[p], c.LoadEnd()) || c.stuckAtEnd
+	}
+	for _, p := range slices.SortedFunc(maps.Keys(held.open), state.ComparePartitions) {
+		held.end(p, c.LoadEnd())
 	}
 }
 

@@ -146,7 +146,7 @@ var table = []row{
 	{"reader-stuck", "reader-stuck fetch-stuck", Outage, outage, lookups | outage, Ignored},
 	{"group-stuck", "group-stuck group-refused partition-unassigned", Outage, outage, groups | outage, Ignored},
 	{"", "no-progress", Outage, outage, outage, Ignored},
-	{"", "move-stuck share-stuck app-hung", Outage, outage, none, Ignored},
+	{"", "move-stuck move-held not-resigned share-stuck app-hung", Outage, outage, none, Ignored},
 
 	{"", "fatal-error unlisted-error groundless-error wrong-response", Protocol, byRequest, outage, Each},
 	{"wrong-response:Fetch", "read-beyond-limit", Protocol, lookups, none, Ignored},
