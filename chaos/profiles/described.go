@@ -23,6 +23,8 @@ type FileNode struct {
 	Storage string `json:"storage,omitempty"` // "persistent" or "ephemeral"; "": not shown
 	// Settings are those that rules go by or a run takes, and the folders for data.
 	Settings map[string]FileValue `json:"settings"`
+	// A Guessed node is one way to combine files that name no node.
+	Guessed bool `json:"guessed,omitempty"`
 }
 
 // FileValue is a setting's value, and the file or the image that it came from.
@@ -41,6 +43,7 @@ func (l *Laid) Nodes() (all []FileNode) {
 			Broker:   n.Broker(),
 			Rack:     n.Outline(kafkaRack),
 			Settings: map[string]FileValue{},
+			Guessed:  n.Guessed,
 		}
 		var storage []configfile.Storage
 		for _, p := range n.Pools {

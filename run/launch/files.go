@@ -55,7 +55,7 @@ func judgeFiles(l *profiles.Laid, builds []kafkaBuild) *FileReport {
 		for key, v := range n.Settings {
 			own[key] = v.Value
 		}
-		if n.Broker {
+		if n.Broker && !n.Guessed { // layers of one node may differ
 			d.BrokerSettings = append(d.BrokerSettings, own)
 		}
 	}

@@ -62,6 +62,8 @@ type Node struct {
 	Sample bool
 	// A Scripted node starts by a script or an operator, which may give it another id.
 	Scripted bool
+	// A Guessed node is one way to combine files that name no node. The others may be the same node.
+	Guessed bool
 
 	volumes       []string          // where its container has lasting ones
 	defaultFolder value             // for data; empty if it is not known

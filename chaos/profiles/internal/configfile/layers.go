@@ -20,7 +20,7 @@ func layer(files, beside []Node) ([]Node, error) {
 			fragments = append(fragments, f)
 		}
 	}
-	if heads == nil && fragments != nil && beside != nil {
+	if heads == nil && fragments != nil && slices.ContainsFunc(beside, Node.Broker) {
 		return nil, problem(fragments[0].Name, "mount it or name it as env_file; if it is a node of its own, write its node.id into it",
 			"it has no node.id and no process.roles, and nothing says how it combines with %s", beside[0].Name)
 	}
@@ -77,7 +77,8 @@ func (n Node) fragment() bool { return n.ID() == "" && n.Settings[roles] == "" &
 
 // fits reports whether a file can be a part of the node that another one stands for.
 func (n Node) fits(head Node) bool {
-	peers := n.whole() && head.whole() && n.ID() == head.ID()
+	sameMode := n.has(roles) == head.has(roles) // during a migration, brokers have no roles yet
+	peers := n.whole() && head.whole() && (n.ID() == head.ID() || !sameMode)
 	return !peers && !n.isOtherThan(head)
 }
 
@@ -115,7 +116,7 @@ func joinLayers(name string, layers []Node) (Node, error) {
 func joinFragments(files []Node) (nodes []Node) {
 	for _, last := range files {
 		n, _ := joinLayers(last.Name, append(slices.Clone(files), last)) // they have no roles
-		n.Assumed = nil
+		n.Assumed, n.Guessed = nil, len(files) > 1
 		if !slices.ContainsFunc(nodes, func(other Node) bool { return maps.Equal(n.Settings, other.Settings) }) {
 			nodes = append(nodes, n)
 		}

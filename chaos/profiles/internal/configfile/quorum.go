@@ -15,7 +15,11 @@ const (
 	bootstrapKey = "controller.quorum.bootstrap.servers"
 )
 
-var voterEntry = regexp.MustCompile(`^0*(\d+)@.`)
+var (
+	voterEntry = regexp.MustCompile(`^0*(\d+)@.`)
+	// placeholder finds the marks of templates, as in ${X}, {{x}}, <%= x %>, %X%, @X@ and __X__.
+	placeholder = regexp.MustCompile(`[${<%]|^@\w+@|__\w+__`)
+)
 
 // Quorum is what a node knows of the controllers.
 type Quorum struct {
@@ -34,7 +38,7 @@ func (n Node) Quorum() (q Quorum) {
 	for _, entry := range entries {
 		if m := voterEntry.FindStringSubmatch(entry); m != nil {
 			q.Voters = append(q.Voters, m[1])
-		} else if isReference(entry) {
+		} else if placeholder.MatchString(entry) {
 			return Quorum{Hidden: true}
 		}
 	}
@@ -47,7 +51,7 @@ func (n Node) Quorum() (q Quorum) {
 // fix these, as it has its own.
 func (n Node) QuorumMistake() string {
 	names := strings.Split(n.roleNames(), ",")
-	if n.Scripted || n.Settings[roles] == "" || isReference(n.Settings[roles]) {
+	if n.Scripted || n.Settings[roles] == "" || placeholder.MatchString(n.Settings[roles]) {
 		return ""
 	}
 	q, id := n.Quorum(), n.ID()
