@@ -27,7 +27,7 @@ func hangingIsFound(t *testing.T, c *cluster.Cluster) {
 	inspect := func(user string) string {
 		run := soakIn(t, t.TempDir(), "inspect", "--bootstrap", c.Addrs()[0], "--command-config", c.ClientConfig(user, "SCRAM-SHA-512", "JKS"), "--json")
 		run.end(t)
-		return run.out.String()
+		return withoutRules(t, run.out.Bytes())
 	}
 	if _, err := admin.AlterBrokerConfigs(t.Context(), []kadm.AlterConfig{{Name: "transaction.partition.verification.enable", Value: new("false")}}); err != nil {
 		t.Fatal(err)

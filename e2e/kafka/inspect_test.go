@@ -106,6 +106,21 @@ func inspection(t *testing.T, c *cluster.Cluster) (code int, found []finding) {
 	return code, report.Findings
 }
 
+// withoutRules is a report of --json without its list of rules, which also names the safe ones.
+func withoutRules(t *testing.T, report []byte) string {
+	t.Helper()
+	var fields map[string]json.RawMessage
+	if err := json.Unmarshal(report, &fields); err != nil {
+		t.Fatal(err)
+	}
+	delete(fields, "rules")
+	var text strings.Builder
+	for _, value := range fields {
+		text.Write(value)
+	}
+	return text.String()
+}
+
 // configure is kafka-configs.sh.
 func configure(t *testing.T, args []string) {
 	t.Helper()

@@ -44,7 +44,7 @@ func replicaInTransit(t *testing.T, c *cluster.Cluster, client *kgo.Client) {
 	for _, addr := range c.Addrs() {
 		run := soakIn(t, t.TempDir(), "inspect", "--bootstrap", addr, "--json")
 		run.end(t)
-		if out := run.out.String(); strings.Contains(out, "under-replicated") || strings.Contains(out, "NOT_CONTROLLER") || !strings.Contains(out, "moving") {
+		if out := withoutRules(t, run.out.Bytes()); strings.Contains(out, "under-replicated") || strings.Contains(out, "NOT_CONTROLLER") || !strings.Contains(out, "moving") {
 			t.Errorf("by %s, the move is not understood", addr)
 		}
 	}
