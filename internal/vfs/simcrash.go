@@ -1,6 +1,7 @@
 package vfs
 
 import (
+	"bytes"
 	"maps"
 	"path"
 	"slices"
@@ -163,39 +164,23 @@ func (n *simNode) powerLoss(at string, t int64, choose Choose) {
 
 // loseNames decides what stands at each name that changed since the last sync.
 func (n *simNode) loseNames(at string, choose Choose) {
-	changes := n.names
+	var changes []NameChange
+	changeOf := make([]int, len(n.names))
+	for i, e := range n.names {
+		if e.to == "" { // else it is the second half of a rename
+			changes = append(changes, NameChange{})
+		}
+		last := len(changes) - 1
+		changes[last].Names = append(changes[last].Names, path.Join(at, e.name))
+		changeOf[i] = last
+	}
+	found := choose.FoundNames(changes)
+	for i, e := range slices.Backward(n.names) {
+		if !found[changeOf[i]] {
+			n.put(e.name, e.before)
+		}
+	}
 	n.names = nil
-	versions := map[string][]int{} // of a name: the changes of it
-	for i, e := range changes {
-		versions[e.name] = append(versions[e.name], i)
-	}
-	found := map[string]int{} // of a name: how many of its changes are found
-	for _, name := range slices.Sorted(maps.Keys(versions)) {
-		found[name] = choose.pick(SimChoice{What: LossName, Path: path.Join(at, name), N: len(versions[name]) + 1})
-	}
-	// A rename is found whole or not at all, and with a change of a name all earlier ones of that name: so one rename may
-	// bring others with it. What is found only grows, so this ends.
-	for again := true; again; {
-		again = false
-		for i, e := range changes {
-			if e.to == "" {
-				continue
-			}
-			removed, _ := slices.BinarySearch(versions[e.name], i)
-			added, _ := slices.BinarySearch(versions[e.to], i-1) // the change just before
-			if (found[e.name] > removed) != (found[e.to] > added) {
-				found[e.name], found[e.to] = max(found[e.name], removed+1), max(found[e.to], added+1)
-				again = true
-			}
-		}
-	}
-	for name, vs := range versions {
-		if k := found[name]; k > 0 {
-			n.put(name, changes[vs[k-1]].after)
-		} else {
-			n.put(name, changes[vs[0]].before)
-		}
-	}
 }
 
 // lose decides what a file holds of what was not synced, and makes that durable.
@@ -203,106 +188,45 @@ func (n *simNode) lose(at string, choose Choose) {
 	if len(n.changes) == 0 {
 		return
 	}
-	l := newLoss(n)
+	var changes []FileChange
+	for _, c := range n.changes {
+		off := int64(c.off)
+		change := FileChange{Off: off, End: off + int64(c.n), Size: off}
+		if c.kind == simCut {
+			change.Cut, change.Old = true, c.cut
+			change.End = off + int64(len(c.cut))
+			change.Size = change.End
+		}
+		changes = append(changes, change)
+	}
 	n.changes = nil
-	size, since := l.pickSize(at, choose)
-	found := make([]byte, size)
-	copy(found, l.base)
-	for sector := l.from; sector*SectorBytes < min(l.to, size); sector++ {
-		l.pickSector(at, sector, since, found, choose)
-	}
-	n.data = found
+	inWholeFile := Choose(func(c SimChoice) int {
+		if c.What == LossSector {
+			c.Offset += int64(n.shim.from) // a Shim holds only the end of a file
+		}
+		return choose.pick(c)
+	})
+	_, _ = inWholeFile.LoseData(at, (*simBytes)(&n.data), int64(len(n.data)), changes) // memory does not fail
 }
 
-// loss is a file whose changes since the last sync are open.
-type loss struct {
-	from0    int    // where in the file data begins: 0, but for a Shim, which has the end of a file alone
-	base     []byte // what was synced
-	changes  []simChange
-	written  [][]byte // by each write
-	sizes    []int    // after each change
-	from     int      // first sector that a change touches
-	to       int      // byte behind the last one
-	touching [][]int  // for each sector from from on: the changes that touch it
+// simBytes is the Content of a simulated file.
+type simBytes []byte
+
+func (b *simBytes) ReadAt(p []byte, off int64) (int, error) {
+	return bytes.NewReader(*b).ReadAt(p, off)
 }
 
-func newLoss(n *simNode) *loss {
-	l := &loss{from0: n.shim.from, changes: n.changes, written: make([][]byte, len(n.changes)), sizes: make([]int, len(n.changes))}
-	data := n.data
-	lowest := len(data)
-	for i, c := range slices.Backward(l.changes) {
-		l.sizes[i] = len(data)
-		l.to = max(l.to, len(data))
-		lowest = min(lowest, c.off)
-		if c.kind == simWrite {
-			l.written[i] = slices.Clone(data[c.off:])
-			data = data[:c.off]
-		} else {
-			data = append(data, c.cut...)
-			l.to = max(l.to, len(data))
-		}
-	}
-	l.base = data
-	l.from = lowest / SectorBytes
-	l.touching = make([][]int, (l.to+SectorBytes-1)/SectorBytes-l.from)
-	for i, c := range l.changes {
-		end := c.off + len(l.written[i])
-		if c.kind == simCut {
-			end = c.off + len(c.cut)
-		}
-		for sector := c.off / SectorBytes; sector*SectorBytes < end; sector++ {
-			l.touching[sector-l.from] = append(l.touching[sector-l.from], i)
-		}
-	}
-	return l
+func (b *simBytes) WriteAt(p []byte, off int64) (int, error) {
+	b.growTo(off + int64(len(p)))
+	return copy((*b)[off:], p), nil
 }
 
-// pickSize chooses a length, and answers it with the number of changes that it is later than or in the middle of.
-func (l *loss) pickSize(at string, choose Choose) (size, since int) {
-	type length struct{ size, since int }
-	all := []length{{len(l.base), 0}}
-	for i, c := range l.changes {
-		if c.kind == simWrite {
-			for edge := (c.off/SectorBytes + 1) * SectorBytes; edge < l.sizes[i]; edge += SectorBytes {
-				all = append(all, length{edge, i + 1})
-			}
-		}
-		all = append(all, length{l.sizes[i], i + 1})
-	}
-	is := all[choose.pick(SimChoice{What: LossSize, Path: at, N: len(all)})]
-	return is.size, is.since
+func (b *simBytes) Truncate(size int64) error {
+	b.growTo(size)
+	*b = (*b)[:size]
+	return nil
 }
 
-// pickSector chooses a version of a sector and puts it into found. The length is from after the first since changes: so are their cuts.
-func (l *loss) pickSector(at string, sector, since int, found []byte, choose Choose) {
-	start := sector * SectorBytes
-	touching := l.touching[sector-l.from]
-	versions := []int{0} // how many of the touching changes are in it
-	for k, i := range touching {
-		c := l.changes[i]
-		switch {
-		case c.kind == simCut && i < since:
-			versions = []int{k + 1}
-		case c.kind == simWrite || c.off > start: // a cut in front of a sector leaves its bytes to the length
-			versions = append(versions, k+1)
-		}
-	}
-	version := versions[choose.pick(SimChoice{What: LossSector, Path: at, Offset: int64(l.from0 + start), N: len(versions)})]
-	var bytes [SectorBytes]byte
-	if start < len(l.base) {
-		copy(bytes[:], l.base[start:])
-	}
-	for _, i := range touching[:version] {
-		c := l.changes[i]
-		if c.kind == simCut {
-			clear(bytes[max(c.off-start, 0):])
-			continue
-		}
-		if c.off >= start {
-			copy(bytes[c.off-start:], l.written[i])
-		} else {
-			copy(bytes[:], l.written[i][start-c.off:])
-		}
-	}
-	copy(found[start:], bytes[:])
+func (b *simBytes) growTo(size int64) {
+	*b = append(*b, make([]byte, max(0, size-int64(len(*b))))...)
 }
