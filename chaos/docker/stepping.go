@@ -75,11 +75,37 @@ func ClocksFixed(ctx context.Context, image string) string {
 		return ""
 	}
 	defer func() { _ = lock.Release() }() // the end of the process releases it, too
-	_, err = e.clockEnv(ctx, image, "", map[string]string{labelRun: lock.ID(), labelOwner: domain, labelPart: partPrepare})
-	if errors.Is(err, errNoClockLibrary) {
+	labels := map[string]string{labelRun: lock.ID(), labelOwner: domain, labelPart: partPrepare}
+	env, err := e.clockEnv(ctx, image, "", labels)
+	if err != nil && !errors.Is(err, errNoClockLibrary) {
+		return ""
+	}
+	if err == nil {
+		err = nodeclock.JudgeWait(e.timeWait(ctx, image, env, labels), e.arch)
+	}
+	if err != nil {
 		return err.Error()
 	}
 	return ""
+}
+
+// timeWait returns what the image's Python prints of a timed wait under the library; nil without one.
+func (e *engine) timeWait(ctx context.Context, image string, env, labels map[string]string) []byte {
+	call, cancel := bounded(context.WithoutCancel(ctx)) // or nobody would learn the container's id
+	defer cancel()
+	config := &container.Config{Image: image, Entrypoint: nodeclock.WaitCommand(), Labels: labels}
+	config.AttachStdout = true
+	for name, value := range env {
+		config.Env = append(config.Env, name+"="+value)
+	}
+	host := &container.HostConfig{NetworkMode: "none", CapDrop: []string{"ALL"}, SecurityOpt: []string{"no-new-privileges"}}
+	made, err := e.ContainerCreate(call, client.ContainerCreateOptions{Config: config, HostConfig: host})
+	if err != nil {
+		return nil
+	}
+	defer e.ContainerRemove(call, made.ID, client.ContainerRemoveOptions{Force: true, RemoveVolumes: true}) //nolint:errcheck // soak clean finds its labels
+	printed, _ := e.output(call, made.ID)                                                                   // the image may lack Python
+	return printed
 }
 
 // steppedClock is the clock of a node over all its containers.

@@ -27,12 +27,29 @@ func clocksFixed(p chaos.Profile) string {
 	return ""
 }
 
+// ClocksBroken says why this machine's library would harm the nodes, "" if it would not or is
+// missing. The check starts a program, so it is only for runs that step clocks.
+func ClocksBroken() string {
+	library, err := nodeclock.Find()
+	if err != nil {
+		return ""
+	}
+	if err := nodeclock.CheckWaits(library); err != nil {
+		return err.Error()
+	}
+	return ""
+}
+
 // clockFile has the node's offset. It lies beside the data, which faults may erase or refuse.
 func (n *node) clockFile() string { return filepath.Join(n.of.clocks, n.name()) }
 
 // makeClocks gives each node the real time, if clocks are to be stepped.
 func (c *cluster) makeClocks() error {
 	if !c.cfg.ClockFaults || !c.profile.Silent || clocksFixed(c.profile) != "" { // then Capabilities refuses the fault
+		return nil
+	}
+	if why := ClocksBroken(); why != "" {
+		c.logf("clocks cannot be stepped: %s", why)
 		return nil
 	}
 	c.clocks = filepath.Join(c.work, "soak.clocks")

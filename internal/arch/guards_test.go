@@ -61,6 +61,7 @@ func TestCommandsFromFilesNeedConsent(t *testing.T) {
 		"workloads/app/internal/child":     "asked by cmd/soak/internal/cli campaign/reproduce",
 		"workloads/connect/internal/token": "asked by workloads/connect",
 		"internal/kubectl":                 "asked by chaos/undo",
+		"internal/nodeclock":               "python3 or java, with a program of Soak's",
 		"internal/nodedisk":                "the command of a node that is being started",
 		"campaign/child":                   "soak itself",
 		"campaign":                         "soak itself",

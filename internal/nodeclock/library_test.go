@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"strings"
 	"testing"
@@ -45,5 +46,34 @@ func TestGoIgnoresTheLibrary(t *testing.T) {
 	}
 	if err := Ignores("no-such-server"); err != nil {
 		t.Errorf("a program that is missing: %v", err)
+	}
+}
+
+// With this variable, the library does on amd64 what its builds for arm64 always do.
+func TestALibraryThatBreaksTimedWaitsIsRefused(t *testing.T) {
+	library, err := Find()
+	if _, missing := exec.LookPath("python3"); err != nil || missing != nil || runtime.GOARCH != "amd64" {
+		t.Skip("it needs the library and python3 on amd64")
+	}
+	if err := CheckWaits(library); err != nil {
+		t.Error(err)
+	}
+	forced := map[string]string{"FAKETIME_FORCE_MONOTONIC_FIX": "1"}
+	for range 5 { // on a busy machine, even a broken wait may take long
+		if checkWaits(library, forced) != nil {
+			return
+		}
+	}
+	t.Error("the broken waits were not noticed")
+}
+
+func TestOnlyAmd64PassesWithoutATimedWait(t *testing.T) {
+	for _, c := range []struct {
+		printed, arch string
+		passes        bool
+	}{{"", "amd64", true}, {"", "arm64", false}, {"200100000\n", "arm64", true}, {"20000000\n", "amd64", false}} {
+		if err := JudgeWait([]byte(c.printed), c.arch); (err == nil) != c.passes {
+			t.Errorf("%+v: %v", c, err)
+		}
 	}
 }

@@ -40,6 +40,9 @@ func (s *Setup) useProfile(ctx context.Context) error {
 		can.Without(chaos.DiskCalls, "a simulated black box has no watch of its calls")
 	}
 	stepsClocks := slices.Contains(s.Scenario.FaultKinds(), chaos.ClockJump)
+	if s.Driver == "process" && stepsClocks && can[chaos.ClockJump] == "" {
+		can.Without(chaos.WallClock, process.ClocksBroken())
+	}
 	if s.Driver == "docker" && stepsClocks {
 		can.Without(chaos.WallClock, docker.ClocksFixed(ctx, s.Image))
 	}
