@@ -157,6 +157,10 @@ stalls: ## a broker that stands still for 25 s without a fault, in each of six k
 leaks: ## the default run must find a black-box broker that keeps sockets, memory, files or threads, and pass an unchanged one (8 minutes; N=1, JOBS=2, OUT=DIR)
 	go run ./e2e/stalls -leaks -n $(or $(N),1) -jobs $(or $(JOBS),2) -out $(or $(OUT),results/leaks)
 
+power-losses: ## a small server that lacks one sync must be VIOLATED, and hold with it, in each of 12 styles; SQLite must survive each outcome (N=1, DRIVERS=process,docker)
+	go test ./internal/nodedisk -run LongSQLite -every-outcome
+	go test ./e2e -timeout 0 -run LongAMissingSync -count $(or $(N),1) -every-style -drivers $(or $(DRIVERS),process,docker)
+
 crash-points: ## sweeps must find a black-box broker that acknowledges a failed write and one that renames before it syncs, and pass an unchanged one (30 minutes; ONLY=write,rename, JOBS=2, OUT=DIR)
 	go run ./e2e/stalls -disks -only "$(ONLY)" -jobs $(or $(JOBS),2) -out $(or $(OUT),results/crash-points)
 

@@ -32,6 +32,7 @@ type Config struct {
 	ShortLogs        bool // the logs in the run folder leave out what the Sink was told as events: for long runs, which record it compressed
 	DiskFaults       bool // nodes are started so that disk faults can be brought about (see DiskKind); without, they have nothing of it
 	WatchCalls       bool // a profile's nodes are started with a watch of all calls on their files, which slows their writes
+	UndoAsked        bool // a power loss of the scenario says what is lost: see KeepsUndo
 	ClockFaults      bool // a profile's nodes are started so that their clocks can be stepped, which slows them
 	Untimed          bool // nobody judges by the nodes' times, so clocks may move
 	Sink             Sink

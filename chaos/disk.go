@@ -40,5 +40,12 @@ func (p Profile) Syncs() bool { return p.Disk != nil && p.Disk.Synced }
 // WatchesSyncs reports whether the driver must see what nodes sync, so that they can lose power.
 func (c Config) WatchesSyncs() bool { return c.DiskFaults && c.Profile().losesTails() }
 
+// KeepsUndo reports whether the driver must record each unsynced change, so that a power loss can
+// undo it. That slows writes, so other servers only lose the ends of their files.
+func (c Config) KeepsUndo() bool { return c.WatchesSyncs() && (c.Profile().Syncs() || c.UndoAsked) }
+
+// TakesOrders reports whether the nodes' watch sees all calls on files, and can hold or fail them.
+func (c Config) TakesOrders() bool { return c.WatchCalls || c.KeepsUndo() }
+
 // losesTails reports whether a power loss is brought about from outside, by cutting logs.
 func (p Profile) losesTails() bool { return p.Silent && p.Disk != nil && len(p.Disk.Logs) > 0 }

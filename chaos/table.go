@@ -82,7 +82,8 @@ type Parameters struct {
 
 	Override bool // of a reassign: some moves are overridden while they are under way
 
-	Point Point // of a fault of a profile's disk
+	Point Point  // of a fault of a profile's disk
+	Lose  string // what a profile's node loses with its power; "": the run's seed decides
 
 	Request history.Request // the type that a fault of requests hits
 
@@ -252,7 +253,7 @@ var kinds = completed([]Kind{
 		Name: PowerLoss, Class: Ending, Needs: KillSignal | PowerSwitch, State: "power lost", LosesUnsynced: true, HarderOnAll: true, Turn: 9,
 		What:   "power failure: data that was not synced is lost; the nodes are started again",
 		Why:    "data that was not synced is lost: what was acknowledged must survive",
-		Fields: optional("files", "call", "file", "nth", "side", "during"),
+		Fields: optional("files", "lose", "call", "file", "nth", "side", "during"),
 	}, {
 		Name: DiskLoss, Class: Ending, Needs: KillSignal | DataFolder, State: "disk lost",
 		What: "SIGKILL; the node is started again with an empty disk, but for what it needs as a raft voter",

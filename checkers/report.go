@@ -34,6 +34,8 @@ type Report struct {
 	NotOffered []string `json:"not_offered,omitempty"`
 	// Avoided is what the run left out because it provokes known bugs, with their ids.
 	Avoided []string `json:"avoided,omitempty"`
+	// Untested is what the run's disk faults could not reach: "writes through io_uring".
+	Untested []string `json:"untested,omitempty"`
 	// NeverSent names in a few words what the server advertises, and neither load nor search has sent.
 	NeverSent string `json:"never_sent,omitempty"`
 
@@ -76,6 +78,7 @@ func newReport(s *judge.Shared, verdicts []Verdict, notes history.Notes) *Report
 	r.nameSearch(run)
 	r.Unsafe, r.Unexercised = s.Traits().Unsafe, s.Traits().Unexercised
 	r.nameCauses(s)
+	r.nameDisks(s)
 	r.nameLeftOut(run, s.Faults())
 	if r.NotOffered = run.NotOffered; len(r.NotOffered) > 0 && r.Outcome == Holds {
 		r.Sentence += "; not offered: " + strings.Join(r.NotOffered, ", ")

@@ -12,6 +12,6 @@
 // fail.
 //
 // The commands below this folder are for developers: bench and kills are run by `make`, slowengine
-// delays a Docker engine's responses, and flush is the fault that a test needs. Package browser
-// tests reports in chromium.
+// delays a Docker engine's responses, flush is the fault that a test needs, and forgetful is a
+// server that lacks a sync. Package browser tests reports in chromium.
 package e2e

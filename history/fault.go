@@ -164,4 +164,12 @@ type Evidence struct {
 	Phase string `json:"phase,omitempty"` // "before", "during", "after"
 	What  string `json:"what"`            // in words: "exit status: killed", "12 packets dropped n1→n2"
 	Count int64  `json:"count"`           // where it is a number
+
+	// Undone says that What names a change which a power loss undid, and the sync that it lacked.
+	Undone bool `json:"undone,omitempty"`
+	// Untested says that What names something which the fault could not reach.
+	Untested bool `json:"untested,omitempty"`
+	// Outcomes are the values of a power loss's field lose that would have left other files than
+	// "all", with spaces between them.
+	Outcomes string `json:"outcomes,omitempty"`
 }

@@ -39,6 +39,7 @@ func (r *Run) config(logf func(format string, args ...any)) chaos.Config {
 		ClockFaults: r.stepsClocks(), Server: r.o.Server, Thresholds: p.Thresholds, Waits: &r.waits, Hide: hiding(r.secrets),
 	}
 	cfg.WatchCalls = r.o.Server != nil && p.WatchesCalls()
+	cfg.UndoAsked = p.AsksForUndo()
 	if r.o.Configure != nil {
 		r.o.Configure(&cfg)
 	}

@@ -25,6 +25,7 @@ jobs:
           - stalls N=1
           - leaks
           - crash-points
+          - power-losses
           - old-age
           - variants
           - known

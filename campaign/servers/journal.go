@@ -28,6 +28,11 @@ type survey struct {
 	Calls []history.DiskCallSeen `json:"calls,omitempty"`
 	// Extremes has the values to try, if the campaign is a sweep of extremes.
 	Extremes storedCatalogue `json:"extremes,omitzero"`
+	// SyncedLogs are the profile's disk.logs, if it promises to sync. Untested is what disk faults
+	// cannot reach, and Unreached says that no write of a record was seen besides.
+	SyncedLogs []string `json:"synced_logs,omitempty"`
+	Untested   []string `json:"untested,omitempty"`
+	Unreached  bool     `json:"unreached,omitempty"`
 	// Violated is the run's folder, if even this start without faults broke a guarantee.
 	Violated string `json:"violated,omitempty"`
 	// Failures are those of that run. A sweep blames no point for them.

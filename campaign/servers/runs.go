@@ -120,6 +120,7 @@ func (p *profileRuns) Survey() (none survey, err error) {
 	}
 	if sweeps {
 		found.Failures = judgedResult(run, report, nil).Failures
+		found.noteDisk(p.server.Profile, report.Untested)
 		return found, nil
 	}
 	offers := func(name chaos.ExtraName) bool {

@@ -121,6 +121,7 @@ func (m *merging) bring(s shard.Stored, folder string) (err error) {
 func (m *merging) takeSurvey(s shard.Stored, found survey) error {
 	if m.survey == nil {
 		m.survey, m.surveyor = &survey{Release: found.Release, Offers: found.Offers, Extremes: found.Extremes}, s
+		m.survey.SyncedLogs = found.SyncedLogs
 	}
 	if found.Release != m.survey.Release || found.Offers != m.survey.Offers {
 		return shard.Differ(m.surveyor, s, "the release of the server, or in what it offers")
@@ -129,6 +130,8 @@ func (m *merging) takeSurvey(s shard.Stored, found survey) error {
 		return shard.Differ(m.surveyor, s, "the settings that the server describes")
 	}
 	m.survey.Violated = cmp.Or(m.survey.Violated, found.Violated)
+	m.survey.Untested = union(m.survey.Untested, found.Untested)
+	m.survey.Unreached = m.survey.Unreached || found.Unreached
 	for _, call := range found.Calls {
 		if !slices.Contains(m.survey.Calls, call) {
 			m.survey.Calls = append(m.survey.Calls, call)
@@ -217,6 +220,7 @@ func sweptTogether(sweeps []*sweep) *Swept {
 	sum, best, surveyed := newSwept(), map[trial]standing{}, map[int]bool{}
 	for _, s := range sweeps {
 		surveyed[s.part.Number] = surveyed[s.part.Number] || len(s.parts) > 0
+		sum.Untested, sum.Unreached = union(sum.Untested, s.untested), sum.Unreached || s.unreached
 		for _, t := range s.trials {
 			if now := s.standing(t); now.stage >= best[t].stage {
 				best[t] = standing{now.stage, now.hit || best[t].hit}

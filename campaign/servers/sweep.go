@@ -32,9 +32,15 @@ type CrashPoints struct {
 type trial struct {
 	Kind string `json:"kind"`
 	chaos.Point
+	Lose string `json:"lose,omitempty"` // the outcome of a power loss
 }
 
-func (t trial) words() string { return t.Kind + " " + t.Point.Words() }
+func (t trial) words() string {
+	if t.Lose == "" {
+		return t.Kind + " " + t.Point.Words()
+	}
+	return fmt.Sprintf("%s %s (lose: %s)", t.Kind, t.Point.Words(), t.Lose)
+}
 
 // position places the trial among shards. They may have seen different calls, so it goes by name.
 func (t trial) position() uint64 {
@@ -61,13 +67,15 @@ type Aimed struct {
 	Asked  int64 `json:"asked"` // ns from the beginning of the run
 	Hit    bool  `json:"hit,omitempty"`
 	Missed bool  `json:"missed,omitempty"` // the call did not come
+	// Outcomes are those of a power loss that differ from losing all, with spaces between them.
+	Outcomes string `json:"outcomes,omitempty"`
 }
 
 func aimedFaults(run *history.Run, faults []history.Fault) (aimed []Aimed) {
 	for _, f := range faults {
 		if f.Point != "" && f.Asked != 0 && len(run.Phases) > 0 {
 			missed := !f.Proven() && strings.Contains(f.Error, "no evidence: ")
-			aimed = append(aimed, Aimed{Fault: f.ID, Asked: f.Asked - run.Phases[0].Start, Hit: f.Proven(), Missed: missed})
+			aimed = append(aimed, Aimed{Fault: f.ID, Asked: f.Asked - run.Phases[0].Start, Hit: f.Proven(), Missed: missed, Outcomes: outcomesOf(f)})
 		}
 	}
 	return aimed
@@ -129,6 +137,10 @@ type sweep struct {
 
 	surveyed bool
 	ofSurvey []campaign.Failure // that the server has without any trial
+
+	syncedLogs []string // see survey
+	untested   []string
+	unreached  bool
 }
 
 func newSweep(asked CrashPoints, part shard.Part) *sweep {
@@ -166,6 +178,7 @@ func (s *sweep) refuseEmpty(dir string) error {
 func (s *sweep) take(e entry) {
 	switch {
 	case e.Survey != nil:
+		s.syncedLogs, s.untested, s.unreached = e.Survey.SyncedLogs, e.Survey.Untested, e.Survey.Unreached
 		s.learn(e.Survey.Calls)
 		s.surveyed = true
 		s.ofSurvey = e.Survey.Failures
@@ -193,8 +206,11 @@ func (s *sweep) learn(seen []history.DiskCallSeen) {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Call, b.Call))
 	})
 	sorts := slices.DeleteFunc([]trial{
-		{chaos.DiskCrash, chaos.Point{Side: chaos.SideBefore}}, {chaos.DiskCrash, chaos.Point{Side: chaos.SideAfter}},
-		{chaos.WriteError, chaos.Point{Nth: 1}}, {chaos.SyncError, chaos.Point{Nth: 1}}, {chaos.PowerLoss, chaos.Point{Side: chaos.SideAfter}},
+		{Kind: chaos.DiskCrash, Point: chaos.Point{Side: chaos.SideBefore}},
+		{Kind: chaos.DiskCrash, Point: chaos.Point{Side: chaos.SideAfter}},
+		{Kind: chaos.WriteError, Point: chaos.Point{Nth: 1}},
+		{Kind: chaos.SyncError, Point: chaos.Point{Nth: 1}},
+		{Kind: chaos.PowerLoss, Point: chaos.Point{Side: chaos.SideAfter}},
 	}, func(t trial) bool { return !slices.Contains(s.Kinds, t.Kind) })
 	// The sorts take turns, so that a sweep which --time cuts short has tried some of each.
 	for pass := range sorts {
@@ -204,12 +220,15 @@ func (s *sweep) learn(seen []history.DiskCallSeen) {
 				t.Nth = 0 // a single write may be to a file that nobody reads again
 			}
 			asked := s.Files == c.File || nodedisk.Matches(s.Files, c.File)
-			switch {
-			case !asked || !s.worthTrying(t):
-			case s.part.Takes(t.position()):
-				s.trials = append(s.trials, t)
-			default:
-				s.others = append(s.others, t)
+			if !asked || !s.worthTrying(t) {
+				continue
+			}
+			for _, variant := range s.variantsOf(t) {
+				if s.part.Takes(variant.position()) {
+					s.trials = append(s.trials, variant)
+				} else {
+					s.others = append(s.others, variant)
+				}
 			}
 		}
 	}
@@ -299,11 +318,12 @@ func (s *sweep) count(r *Result) {
 			came = r.Aimed[at]
 		}
 		if len(trials) == 1 && suspect != 0 { // it may have come several times
-			came = Aimed{Fault: suspect, Hit: true}
+			came = Aimed{Fault: suspect, Hit: true, Outcomes: came.Outcomes}
 		}
 		p := s.progress(t)
 		if came.Hit {
 			p.hit, s.met[t.call()] = true, t.During
+			s.addOutcomes(t, came.Outcomes)
 		}
 		metIn, met := s.met[t.call()]
 		switch {
@@ -350,6 +370,9 @@ type Swept struct {
 	Missed   []string      `json:"missed"`   // their calls did not come again
 	Unjudged []string      `json:"unjudged"` // their runs had no verdict
 	Failed   []FailedPoint `json:"-"`
+	// Untested is what no fault could reach. Unreached says that the records are among that.
+	Untested  []string `json:"untested,omitempty"`
+	Unreached bool     `json:"unreached,omitempty"`
 }
 
 // FailedPoint is a point whose fault alone has brought a failure about.
@@ -406,7 +429,7 @@ func (sum *Swept) add(t trial, is standing) {
 
 func (s *sweep) summary() *Swept {
 	sum := newSwept()
-	sum.Failed = s.failed
+	sum.Failed, sum.Untested, sum.Unreached = s.failed, s.untested, s.unreached
 	for _, t := range s.trials {
 		sum.add(t, s.standing(t))
 	}

@@ -181,3 +181,45 @@ func TestAPowerLossAloneIsNamedByAnyOfItsRepeats(t *testing.T) {
 		t.Errorf("%+v", sum)
 	}
 }
+
+func TestAPointOfAServerThatSyncsGetsTheOutcomesThatDiffer(t *testing.T) {
+	s := newSweep(CrashPoints{Kinds: []string{chaos.PowerLoss}}, shard.Part{})
+	s.take(entry{Survey: &survey{Calls: []history.DiskCallSeen{{Call: "rename", File: "x"}}, SyncedLogs: []string{"*.log"}}})
+	var tried []string
+	for range 5 {
+		b := s.next(func(uint64) bool { return false })
+		r := &Result{Seed: b.Seed, Outcome: Held}
+		for i, t := range b.Trials {
+			tried = append(tried, t.Lose)
+			r.Aimed = append(r.Aimed, Aimed{Fault: i + 1, Hit: true, Outcomes: "data zeros"})
+		}
+		s.begin(&b)
+		s.count(r)
+	}
+	if sum := s.summary(); !slices.Equal(tried, []string{"all", "data", "zeros"}) || sum.Hit != 3 || sum.Left != 0 {
+		t.Errorf("tried %q: %+v", tried, sum)
+	}
+}
+
+func TestASweepThatMeetsOnlySideFilesSaysSo(t *testing.T) {
+	server := chaos.Profile{Disk: &chaos.Disk{Logs: []string{"*/*.log"}}}
+	for written, unreached := range map[string]bool{"pid": true, "<topic>-<n>/<n>.log": false} {
+		found := survey{Calls: []history.DiskCallSeen{{Call: "write", File: written}}}
+		found.noteDisk(server, []string{"writes through io_uring"})
+		s := newSweep(CrashPoints{Kinds: SweptKinds()}, shard.Part{})
+		s.take(entry{Survey: &found})
+		if sum := s.summary(); sum.Unreached != unreached || len(sum.Untested) != 1 {
+			t.Errorf("with writes to %s: %+v", written, sum)
+		}
+	}
+}
+
+func TestAScenarioKnowsEachOutcome(t *testing.T) {
+	for _, outcome := range nodedisk.Outcomes() {
+		text := fmt.Sprintf("%sfaults: [{kind: power-loss, target: n1, at: 3, lose: %s}]", sweptLoad, outcome)
+		s, err := scenario.Parse("lose.yaml", []byte(text))
+		if err != nil || !s.AsksForUndo() || s.Simulable() == nil {
+			t.Errorf("%s: %v", outcome, err)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package servers
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/nodedisk"
 	"soak/run/launch"
 )
 
@@ -77,7 +79,7 @@ func sweptScenario(load *scenario.Scenario, server chaos.Profile, faults []scena
 	at := time.Duration(s.Steady) * s.ElectionInterval
 	for i := range s.Faults {
 		f := &s.Faults[i]
-		f.Target, f.At, f.Brief, f.For = fmt.Sprintf("n%d", i%s.Nodes+1), scenario.Fixed(at), true, scenario.Fixed(downFor)
+		f.Target, f.At, f.Brief, f.For = cmp.Or(f.Target, fmt.Sprintf("n%d", i%s.Nodes+1)), scenario.Fixed(at), true, scenario.Fixed(downFor)
 		if chaos.Does(f.Kind, chaos.Failing) {
 			f.For = scenario.Fixed(errorFor)
 		}
@@ -103,26 +105,47 @@ const leastIntervals = 10
 
 // learning is the run that shows a server's calls: in a shutdown, a start, a recovery, and at work.
 func (c *Campaign) learning() (*scenario.Scenario, time.Duration) {
-	return sweptScenario(c.named, c.server.Profile, []scenario.Fault{{Kind: chaos.Stop}, {Kind: chaos.DiskCrash}}, learnFor)
+	faults := []scenario.Fault{{Kind: chaos.Stop}, {Kind: chaos.DiskCrash}}
+	return sweptScenario(c.named, c.server.Profile, append(faults, c.lastPowerLoss()...), learnFor)
 }
 
-// lossesAlone is how often a power loss comes in a run of its own, as it damages files at random.
+// lastPowerLoss takes from all nodes at once what a server has not synced, if it promises to.
+// That shows an ignored failure of a sync, and a loss which another replica would have hidden.
+func (c *Campaign) lastPowerLoss() []scenario.Fault {
+	if !c.server.Profile.Syncs() || !slices.Contains(c.named.FaultKinds(), chaos.PowerLoss) {
+		return nil
+	}
+	if asked := c.request.CrashPoints.Kinds; !slices.Contains(asked, chaos.PowerLoss) && !slices.Contains(asked, chaos.SyncError) {
+		return nil
+	}
+	f := scenario.Fault{Kind: chaos.PowerLoss, Target: scenario.TargetAll}
+	f.Lose = string(nodedisk.LoseAll)
+	return []scenario.Fault{f}
+}
+
+// lossesAlone is how often a power loss or a failed sync comes in a run of its own. What is
+// unsynced then differs from one time to the next.
 const lossesAlone = 6
 
 // trying is the run of some trials. At its end the nodes stop in turn. So the node of the last
 // trial must lead, and each must read its files again, which its memory may have stood in for.
 func (c *Campaign) trying(trials []trial) (*scenario.Scenario, time.Duration) {
-	if len(trials) == 1 && trials[0].Kind == chaos.PowerLoss {
+	loses := func(t trial) bool {
+		return t.Kind == chaos.PowerLoss || t.Kind == chaos.SyncError && c.server.Profile.Syncs()
+	}
+	if len(trials) == 1 && loses(trials[0]) {
 		trials = slices.Repeat(trials, lossesAlone)
 	}
 	var faults []scenario.Fault
 	for _, t := range trials {
 		f := scenario.Fault{Kind: t.Kind, Optional: true}
+		f.Lose = t.Lose
 		if f.Point = t.Point; t.Kind == chaos.SyncError { // it has no other call
 			f.Point.Call = ""
 		}
 		faults = append(faults, f)
 	}
+	faults = append(faults, c.lastPowerLoss()...)
 	for range c.named.Nodes {
 		faults = append(faults, scenario.Fault{Kind: chaos.Stop})
 	}

@@ -111,7 +111,7 @@ func New(cfg chaos.Config) (chaos.Cluster, error) {
 		return nil, err
 	}
 	c := &cluster{cfg: cfg, profile: cfg.Profile(), domain: domain}
-	c.Engine = faults.New(faults.Config{Driver: c, Seed: cfg.Seed, Disks: cfg.DiskFaults, Slow: c.profile.Silent, Disk: c.profile.Disk, LogDir: c.profile.Extras[chaos.ExtraLogDir].Dir})
+	c.Engine = faults.New(faults.Config{Driver: c, Seed: cfg.Seed, Disks: cfg.DiskFaults, Slow: c.profile.Silent, Disk: c.profile.Disk, Undo: c.cfg.KeepsUndo(), LogDir: c.profile.Extras[chaos.ExtraLogDir].Dir})
 	if !owner.Alive(cfg.RunID) {
 		if c.lock, err = owner.Acquire(cfg.RunID); err != nil {
 			return nil, err
@@ -349,7 +349,7 @@ func (c *cluster) makeNodes(ctx context.Context) error {
 			of: c, id: id, companion: c.cfg.Companion(id), port: p, log: filepath.Join(c.cfg.Dir, "logs", c.cfg.Name(id)+".log"),
 			collector: c.cfg.Collector(id), wake: make(chan struct{}, 1),
 		})
-		if n := c.node(id); c.cfg.WatchCalls && n.companion == nil {
+		if n := c.node(id); c.cfg.TakesOrders() && n.companion == nil {
 			n.watch = faults.NewWatch(id, c.profile.Disk, c.Observe)
 		}
 	}

@@ -50,10 +50,21 @@ func (c *cluster) watched(server []string) []string {
 	if c.watch == nil {
 		return server
 	}
+	if c.cfg.KeepsUndo() {
+		return slices.Concat(c.watch.start, nodedisk.UndoArgs(c.profile.Data, server))
+	}
 	if c.cfg.WatchCalls {
 		return slices.Concat(c.watch.start, nodedisk.ObeyArgs(c.profile.Data, server))
 	}
 	return slices.Concat(c.watch.start, nodedisk.WatchArgs(c.profile.Data, server))
+}
+
+// undoOf is where a container has the volume for its unsynced changes, "" if it has none.
+func (c *cluster) undoOf(n *node) string {
+	if !c.cfg.KeepsUndo() || n.companion != nil {
+		return ""
+	}
+	return nodedisk.UndoFolder
 }
 
 // Watch is for the faults that are aimed at the node's calls.
@@ -109,6 +120,7 @@ func (n *node) Lose(ctx context.Context, job nodedisk.Job) (loss nodedisk.Loss, 
 	}
 	c := n.of
 	job.Dir, job.Logs, job.Keep = c.view(n).Data, c.profile.Disk.Logs, c.cfg.Spared(n.id, job.Erase)
+	job.Undo = c.undoOf(n)
 	if job.WithVotes {
 		job.Keep = nil
 	}
@@ -123,7 +135,7 @@ func (n *node) Lose(ctx context.Context, job nodedisk.Job) (loss nodedisk.Loss, 
 		Config: &container.Config{Image: c.sidecar, Cmd: job.Args(), User: "0:0", AttachStdout: true, AttachStderr: true, Labels: labels},
 		HostConfig: &container.HostConfig{
 			NetworkMode: "none", VolumesFrom: []string{n.container().ID}, ReadonlyRootfs: true, LogConfig: container.LogConfig{Type: "none"},
-			CapDrop: []string{"ALL"}, CapAdd: []string{"DAC_OVERRIDE"}, SecurityOpt: []string{"no-new-privileges"}, // the files are the server's
+			CapDrop: []string{"ALL"}, CapAdd: []string{"DAC_OVERRIDE", "CHOWN", "FOWNER"}, SecurityOpt: []string{"no-new-privileges"}, // the files are the server's
 		},
 	})
 	if err != nil {

@@ -184,6 +184,9 @@ func (c *cluster) create(ctx context.Context, n *node) error {
 				// engine lays containers' own files on may be many times as slow to sync:
 				// fuse-overlayfs took seconds on a busy machine.
 				host.Mounts = append(host.Mounts, mount.Mount{Type: mount.TypeVolume, Target: c.dataOf(n)})
+				if c.undoOf(n) != "" {
+					host.Mounts = append(host.Mounts, mount.Mount{Type: mount.TypeVolume, Target: c.undoOf(n)})
+				}
 				if c.shared != "" {
 					host.Mounts = append(host.Mounts, mount.Mount{Type: mount.TypeVolume, Source: c.shared, Target: c.profile.Shared, VolumeOptions: &mount.VolumeOptions{NoCopy: true}})
 				}

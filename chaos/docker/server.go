@@ -81,8 +81,11 @@ func (c *cluster) equip(ctx context.Context, n *node) error {
 	if err != nil {
 		return err
 	}
-	if !n.prepared && c.profile.Silent && c.dataOf(n) != "" {
-		if err := c.openVolume(ctx, n.container().ID, c.dataOf(n)); err != nil {
+	for _, volume := range []string{c.dataOf(n), c.undoOf(n)} {
+		if n.prepared || !c.profile.Silent || volume == "" {
+			continue
+		}
+		if err := c.openVolume(ctx, n.container().ID, volume); err != nil {
 			return err
 		}
 	}

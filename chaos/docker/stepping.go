@@ -89,7 +89,7 @@ func ClocksFixed(ctx context.Context, image string) string {
 	return ""
 }
 
-// timeWait returns what the image's Python prints of a timed wait under the library; nil without one.
+// timeWait returns what the image's Python prints of a timed wait under the library.
 func (e *engine) timeWait(ctx context.Context, image string, env, labels map[string]string) []byte {
 	call, cancel := bounded(context.WithoutCancel(ctx)) // or nobody would learn the container's id
 	defer cancel()

@@ -1,6 +1,7 @@
 package faults
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,6 +33,7 @@ const (
 type calling struct {
 	spec  chaos.Spec
 	order nodedisk.Order
+	loss  nodedisk.Job // of a power loss
 	c     Config
 	parts []*callPart
 
@@ -58,7 +60,7 @@ type callPart struct {
 
 func (e *Engine) newCalling(s chaos.Spec, targets []Node) (Effect, error) {
 	hits, err := hits(targets)
-	f := &calling{spec: s, order: orderOf(s), c: e.c}
+	f := &calling{spec: s, order: orderOf(s), loss: e.lossOf(s), c: e.c}
 	for _, h := range hits {
 		n, is := h.Node.(watched)
 		if !is || n.Watch() == nil {
@@ -101,16 +103,22 @@ func (f *calling) Inject(ctx context.Context) ([]history.Evidence, error) {
 	f.busy.Lock()
 	defer f.busy.Unlock()
 	return Each(f.parts, func(p *callPart) (evidence []history.Evidence, err error) {
+		if limits, blind := p.limits(ctx); blind != nil {
+			return limits, fmt.Errorf("%w: %w", chaos.ErrNotOffered, blind)
+		}
 		if chaos.Lone(f.spec.Kind) {
 			if evidence, err = beforeEnd(ctx, []hit{p.hit}); err != nil {
 				return evidence, err
 			}
 		}
+		var call nodedisk.Point
 		calls, err := f.arm(ctx, p)
-		if err != nil {
-			return evidence, err
+		if err == nil {
+			call, err = f.await(ctx, p, calls)
 		}
-		call, err := f.await(ctx, p, calls)
+		limits, blind := p.limits(ctx)
+		evidence = append(evidence, limits...)
+		err = cmp.Or(blind, err)
 		if err != nil {
 			return evidence, err
 		}
@@ -118,6 +126,18 @@ func (f *calling) Inject(ctx context.Context) ([]history.Evidence, error) {
 		seen, err := f.strike(ctx, p, fmt.Sprintf("%s of %s", call.Call, call.File))
 		return append(evidence, seen...), err
 	})
+}
+
+// limits is the evidence of what the node's watch cannot see. It comes with an error if that is
+// all calls with a path.
+func (p *callPart) limits(ctx context.Context) ([]history.Evidence, error) {
+	ctx, cancel := context.WithTimeout(ctx, replyWithin)
+	defer cancel()
+	reach, err := p.node.Watch().Reach(ctx)
+	if errors.Is(err, nodedisk.ErrNoWatch) {
+		return untested([]string{"faults at calls, as " + err.Error()}), err
+	}
+	return untested(reach.Unseen), nil // a watch that does not answer fails the next step
 }
 
 // arm gives the order, and brings about the part of a boot that it is for.
@@ -132,8 +152,6 @@ func (f *calling) arm(ctx context.Context, p *callPart) (calls <-chan nodedisk.P
 	f.tell(p, history.DiskFaultSeen{Step: history.DiskArmed})
 	calls, err = p.node.Watch().Arm(ctx, f.order)
 	switch {
-	case errors.Is(err, nodedisk.ErrNoWatch):
-		return nil, fmt.Errorf("%w: %w", chaos.ErrNotOffered, err)
 	case err != nil || during == "":
 	case during == chaos.DuringShutdown:
 		p.life.Expect()
@@ -207,15 +225,8 @@ func (f *calling) strike(ctx context.Context, p *callPart, call string) ([]histo
 	if f.spec.Kind != chaos.PowerLoss {
 		return evidence, nil
 	}
-	loss, err := p.node.Lose(ctx, lossOf(f.spec, f.c.Seed+uint64(f.spec.ID)<<8+uint64(p.ID())))
-	if err != nil {
-		return evidence, fmt.Errorf("taking data from %s: %w", name, err)
-	}
-	if len(loss.Tails) == 0 {
-		return append(evidence, Seen("during", 0, "%s lost its power, and had synced all its files", name)), nil
-	}
-	taken, err := tailsTaken(p.ID(), loss.Tails)
-	return append(evidence, taken...), err
+	lost, err := losePower(ctx, p.node, f.loss, true)
+	return append(evidence, lost...), err
 }
 
 // count notes how many calls have met the fault so far.

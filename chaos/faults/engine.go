@@ -55,6 +55,7 @@ type Config struct {
 	Slow  bool   // they run another server than the reference broker: see chaos.Slower
 
 	Disk *chaos.Disk // of that server; may be nil
+	Undo bool        // the drivers record its unsynced changes: see chaos.Config.KeepsUndo
 	// LogDir is its second log directory, in the data folder; "": it has none.
 	LogDir string
 }
@@ -63,6 +64,8 @@ type Config struct {
 type Engine struct {
 	c     Config
 	taken takeovers
+	// lostPower: a profile's node has had a power loss whose outcome the scenario left open.
+	lostPower atomic.Bool
 
 	mu     sync.Mutex
 	faults map[int]*fault

@@ -52,6 +52,26 @@ func TestALossIsConfirmedOnlyByBytesThatAreGone(t *testing.T) {
 	}
 }
 
+func TestOnlyAServerThatSyncsLosesNamesUnasked(t *testing.T) {
+	for _, c := range []struct {
+		synced, undo bool
+		asked        string
+		want         nodedisk.Outcome
+	}{
+		{synced: true, undo: true, want: nodedisk.LoseMost},
+		{want: ""},
+		{undo: true, want: nodedisk.LoseTorn},
+		{undo: true, asked: "names", want: nodedisk.LoseNames},
+	} {
+		_, f := newFake(1)
+		e := New(Config{Driver: storing{f}, Disk: &chaos.Disk{Synced: c.synced}, Undo: c.undo})
+		s := chaos.Spec{Kind: chaos.PowerLoss, Parameters: chaos.Parameters{Lose: c.asked}}
+		if got := e.lossOf(s).Outcome; got != c.want {
+			t.Errorf("%+v: %q", c, got)
+		}
+	}
+}
+
 func TestANodeOfSomebodyElseIsNotEvenKilledForALoss(t *testing.T) {
 	for _, kind := range []string{chaos.DiskLoss, chaos.PowerLoss} {
 		_, f := newFake(1)

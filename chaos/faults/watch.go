@@ -34,7 +34,7 @@ type watched interface {
 func NewWatch(node int32, disk *chaos.Disk, observe func(history.Body)) *Watch {
 	w := &Watch{node: node, observe: observe, recorded: map[history.DiskCallSeen]bool{}}
 	if w.Seen = w.record; disk != nil {
-		w.Literal = disk.Votes
+		w.Literal, w.Logs = disk.Votes, disk.Logs
 	}
 	return w
 }
@@ -62,6 +62,28 @@ func (w *Watch) Detach() {
 		w.Close()
 	}
 }
+
+// watchOf is the watch of a node, nil if it has none.
+func watchOf(n Node) *Watch {
+	if w, is := n.(watched); is {
+		return w.Watch()
+	}
+	return nil
+}
+
+// untested is the evidence of what a fault could not reach.
+func untested(limits []string) []history.Evidence {
+	var evidence []history.Evidence
+	for _, limit := range limits {
+		e := Seen("before", 0, "not tested: %s", limit)
+		e.Untested = true
+		evidence = append(evidence, e)
+	}
+	return evidence
+}
+
+// replyWithin bounds a question to a watch, which is frozen with its container.
+const replyWithin = 3 * time.Second
 
 // catchingUp is how long after its start a node's calls still belong to that.
 const catchingUp = 3 * time.Second

@@ -106,7 +106,7 @@ func New(cfg chaos.Config) (chaos.Cluster, error) {
 		links: map[pair]*proxy.Proxy{},
 	}
 	c.open, c.shut = context.WithCancel(context.Background())
-	c.Engine = faults.New(faults.Config{Driver: c, Seed: cfg.Seed, Disks: cfg.DiskFaults, Slow: c.profile.Silent, Disk: c.profile.Disk, LogDir: c.profile.Extras[chaos.ExtraLogDir].Dir})
+	c.Engine = faults.New(faults.Config{Driver: c, Seed: cfg.Seed, Disks: cfg.DiskFaults, Slow: c.profile.Silent, Disk: c.profile.Disk, Undo: cfg.KeepsUndo(), LogDir: c.profile.Extras[chaos.ExtraLogDir].Dir})
 	if !owner.Alive(cfg.RunID) {
 		if c.lock, err = owner.Acquire(cfg.RunID); err != nil {
 			return nil, err
@@ -132,6 +132,11 @@ func CapabilitiesOf(p chaos.Profile) chaos.Capabilities {
 	can.Without(chaos.WallClock, clocksFixed(p))
 	if err := watchable(); err != nil {
 		can.Without(chaos.PowerSwitch, "what the nodes sync cannot be seen: "+err.Error())
+	}
+	if err := callsWatchable(); err != nil {
+		if p.Syncs() {
+			can.Without(chaos.PowerSwitch, "what the nodes change cannot be seen: "+err.Error())
+		}
 		can.Without(chaos.DiskCalls|chaos.CrashPoints, "the nodes' calls on their files cannot be seen: "+err.Error())
 	}
 	return can

@@ -41,7 +41,7 @@ func (c *cluster) command(n *node, log *os.File) (*exec.Cmd, error) {
 			return nil, fmt.Errorf("preparing it with %s: %w; %w", words, err, c.profile.LastWords(c.cfg.Hidden(tailOf(n.log, 0))))
 		}
 	}
-	if !n.prepared && n.starter != nil { // no fault is aimed at what has prepared it
+	if !n.prepared && n.starter != nil && n.undo == "" { // no fault is aimed at what has prepared it
 		if err := nodedisk.MarkAllSynced(n.data); err != nil {
 			return nil, err
 		}

@@ -24,6 +24,7 @@ import (
 	"soak/history"
 	"soak/internal/ctxtime"
 	"soak/internal/nodeclock"
+	"soak/internal/nodedisk"
 )
 
 // portTries is how often a node's ports are chosen anew when somebody else has taken one between choosing and listening.
@@ -41,8 +42,10 @@ type node struct {
 	client    *proxy.Proxy     // clients → node
 	doors     map[string]*door // by port: where other nodes reach one that tells them all the same; nil for the reference broker
 	collector *chaos.Collector
-	starter   starter       // whose thread has the watch of its disk; nil: it has none
-	watch     *faults.Watch // nil unless all its calls are watched
+	starter   starter          // whose thread has the watch of its disk; nil: it has none
+	watch     *faults.Watch    // nil unless all its calls are watched
+	orders    *nodedisk.Orders // of that watch
+	undo      string           // its folder of unsynced changes; "": they are not recorded
 	follower  *follower
 	rest      io.WriteCloser // the log in the run folder, if the node writes another file
 

@@ -12,8 +12,12 @@ import (
 // calls are those of package nodedisk, which the simulator must not import.
 var calls = []string{"mkdir", "create", "write", "truncate", "sync", "rename", "unlink", "rmdir"}
 
+// outcomes are those of package nodedisk, too.
+var outcomes = []string{"most", "all", "names", "data", "zeros", "torn", "earlier", "random"}
+
 func (f *Fault) pointFields(o *yamlfile.Object) {
 	p := &f.Point
+	o.Word("lose", &f.Lose, outcomes...)
 	o.Word("call", &p.Call, calls...)
 	o.Text("file", &p.File, "")
 	yamlfile.Number(o, "nth", &p.Nth, 0, 1, 1_000_000_000)
@@ -49,10 +53,19 @@ func (s *Scenario) WatchesCalls() bool {
 		slices.ContainsFunc(s.Mix.Kinds, func(kind string) bool { return Fault{Kind: kind}.waitsForCall() })
 }
 
+// AsksForUndo reports whether a power loss says what its nodes lose.
+func (s *Scenario) AsksForUndo() bool {
+	return slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Lose != "" })
+}
+
 // refusePoints returns an *Error if a fault is aimed at a call, for a cluster that has no watch.
 func (s *Scenario) refusePoints() error {
 	for _, f := range s.Faults {
-		if words := f.Point.Words(); words != "" {
+		words := f.Point.Words()
+		if words == "" && f.Lose != "" {
+			words = "with lose: " + f.Lose
+		}
+		if words != "" {
 			return &Error{
 				Msg:  "the scenario has a " + f.Kind + " " + words + ", and Soak sees such calls only on real nodes of a profile",
 				Hint: "--profile black-box --driver process runs the reference broker so",

@@ -154,6 +154,7 @@ func namedNodes(name string) fold {
 // Those runs keep their hashes only without them.
 var unhashed = map[string]bool{
 	"ProduceOp.Retried": true, "ProduceOp.Sent": true, "ProduceOp.Wire": true, "StateHash.Fields": true, "Session.Silent": true,
+	"Evidence.Undone": true, "Evidence.Untested": true, "Evidence.Outcomes": true, // only real servers have them
 }
 
 // unhashedOperation is likewise the error of a read_committed consumer's fetch.

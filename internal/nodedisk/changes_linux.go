@@ -3,13 +3,11 @@
 package nodedisk
 
 import (
-	"bytes"
 	"fmt"
 	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strconv"
 	"strings"
 
 	"golang.org/x/sys/unix"
@@ -28,27 +26,32 @@ type change struct {
 	number        uint32
 	call          Call
 	file, from    name
+	source        name // of a link
 	flags, offset place
+	count         place // of a write's bytes; none: it has a vector
+	indirect      bool  // offset is the address of the number, or NULL
 }
 
 func changes() []change {
 	open, inFirst := name{descriptor: 1}, name{1, 2}
 	all := []change{
-		{number: unix.SYS_WRITE, call: Write, file: open},
+		{number: unix.SYS_WRITE, call: Write, file: open, count: 3},
 		{number: unix.SYS_WRITEV, call: Write, file: open},
-		{number: unix.SYS_PWRITE64, call: Write, file: open, offset: 4},
+		{number: unix.SYS_PWRITE64, call: Write, file: open, offset: 4, count: 3},
 		{number: unix.SYS_PWRITEV, call: Write, file: open, offset: 4},
 		{number: unix.SYS_PWRITEV2, call: Write, file: open, offset: 4},
-		{number: unix.SYS_FALLOCATE, call: Write, file: open, offset: 3},
-		{number: unix.SYS_SENDFILE, call: Write, file: open},
-		{number: unix.SYS_SPLICE, call: Write, file: name{descriptor: 3}},
-		{number: unix.SYS_COPY_FILE_RANGE, call: Write, file: name{descriptor: 3}},
+		{number: unix.SYS_FALLOCATE, call: Write, file: open, offset: 3, count: 4},
+		{number: unix.SYS_SENDFILE, call: Write, file: open, count: 4},
+		{number: unix.SYS_SPLICE, call: Write, file: name{descriptor: 3}, offset: 4, indirect: true, count: 5},
+		{number: unix.SYS_COPY_FILE_RANGE, call: Write, file: name{descriptor: 3}, offset: 4, indirect: true, count: 5},
+		{number: unix.SYS_SYNCFS, call: Sync, file: open},
 		{number: unix.SYS_FSYNC, call: Sync, file: open},
 		{number: unix.SYS_FDATASYNC, call: Sync, file: open},
 		{number: unix.SYS_FTRUNCATE, call: Truncate, file: open},
 		{number: unix.SYS_TRUNCATE, call: Truncate, file: name{path: 1}},
 		{number: unix.SYS_OPENAT, call: Create, file: inFirst, flags: 3},
-		{number: unix.SYS_LINKAT, call: Create, file: name{3, 4}},
+		{number: unix.SYS_OPENAT2, call: Create, file: inFirst, flags: 3},
+		{number: unix.SYS_LINKAT, call: Create, file: name{3, 4}, source: inFirst},
 		{number: unix.SYS_SYMLINKAT, call: Create, file: name{2, 3}},
 		{number: unix.SYS_MKDIRAT, call: Mkdir, file: inFirst},
 		{number: unix.SYS_RENAMEAT, call: Rename, file: name{3, 4}, from: inFirst},
@@ -64,7 +67,7 @@ func changes() []change {
 	return append(all,
 		change{number: sysOpen, call: Create, file: first, flags: 2},
 		change{number: sysCreat, call: Create, file: first},
-		change{number: sysLink, call: Create, file: second},
+		change{number: sysLink, call: Create, file: second, source: first},
 		change{number: sysSymlink, call: Create, file: second},
 		change{number: sysMkdir, call: Mkdir, file: first},
 		change{number: sysRename, call: Rename, file: second, from: first},
@@ -83,12 +86,18 @@ func (w *watcher) fileCall(n *notification) (c fileCall, changes bool) {
 	if n.number == unix.SYS_MSYNC {
 		return w.mappingCall(n)
 	}
-	i := slices.IndexFunc(w.changes, func(c change) bool { return c.number == n.number })
-	if i < 0 {
+	if n.mapsForWriting() && w.inside(n.path(mappedFile)) {
+		w.orders.noteMapped(w.relative(n.path(mappedFile)))
+	}
+	x, known := w.changeOf(n)
+	if !known {
 		return c, false
 	}
-	x := w.changes[i]
-	c = fileCall{Point: Point{x.call, w.relative(n.path(x.file))}, thread: n.thread}
+	path := n.path(x.file)
+	if path == "" {
+		w.checkAccess(n)
+	}
+	c = fileCall{Point: Point{x.call, w.relative(path)}, thread: n.thread}
 	if c.File == "" {
 		return c, false
 	}
@@ -102,6 +111,26 @@ func (w *watcher) fileCall(n *notification) (c fileCall, changes bool) {
 	return c, changes || x.file.path == none
 }
 
+func (w *watcher) changeOf(n *notification) (x change, known bool) {
+	i := slices.IndexFunc(w.changes, func(c change) bool { return c.number == n.number })
+	if i < 0 {
+		return x, false
+	}
+	return w.changes[i], true
+}
+
+// checkAccess breaks the watch if it cannot see where a call goes. A dying thread denies that too.
+func (w *watcher) checkAccess(n *notification) {
+	why := n.denied()
+	if why == nil || !w.waits(n) {
+		return
+	}
+	w.orders.breakDown(why)
+	if w.recorder != nil {
+		w.missed(why)
+	}
+}
+
 // byName looks at what is there. A call that fails anyway, as a mkdir of a folder that exists, is
 // no point, and must keep its own error.
 func (w *watcher) byName(n *notification, x change, c fileCall) (call Call, changes bool) {
@@ -109,9 +138,9 @@ func (w *watcher) byName(n *notification, x change, c fileCall) (call Call, chan
 	exists := err == nil
 	switch {
 	case x.call == Create && x.flags != none && exists:
-		return Truncate, n.argument(x.flags)&(unix.O_TRUNC|unix.O_EXCL) == unix.O_TRUNC && info.Size() > 0
+		return Truncate, n.flags(x)&(unix.O_TRUNC|unix.O_EXCL) == unix.O_TRUNC && info.Size() > 0
 	case x.call == Create && x.flags != none:
-		return Create, n.argument(x.flags)&unix.O_CREAT != 0
+		return Create, n.flags(x)&unix.O_CREAT != 0
 	case x.call == Create || x.call == Mkdir:
 		return x.call, !exists
 	case x.call == Rename:
@@ -151,10 +180,7 @@ func (w *watcher) relative(path string) string {
 
 // path is the absolute path of a file, without links among its folders; "" if it cannot be told.
 func (n *notification) path(of name) string {
-	link := fmt.Sprintf("/proc/%d/cwd", n.thread)
-	if of.descriptor != none && int32(n.argument(of.descriptor)) != unix.AT_FDCWD {
-		link = fmt.Sprintf("/proc/%d/fd/%d", n.thread, int32(n.argument(of.descriptor)))
-	}
+	link := n.link(of)
 	if of.path == none {
 		path, _ := os.Readlink(link)
 		return path
@@ -166,6 +192,9 @@ func (n *notification) path(of name) string {
 	if !filepath.IsAbs(path) {
 		path = link + "/" + path
 	}
+	if own, inProc := strings.CutPrefix(path, "/proc/self/"); inProc {
+		path = fmt.Sprintf("/proc/%d/%s", n.thread, own)
+	}
 	dir, last := filepath.Split(path)
 	dir, err := filepath.EvalSymlinks(dir)
 	if err != nil {
@@ -174,32 +203,12 @@ func (n *notification) path(of name) string {
 	return filepath.Join(dir, last)
 }
 
-// text reads a string from the caller's memory.
-func (n *notification) text(address uint64) string {
-	memory, err := os.Open(fmt.Sprintf("/proc/%d/mem", n.thread))
-	if err != nil {
-		return ""
+// resolved is where a path leads, "" if nowhere.
+func resolved(path string) string {
+	if strings.HasPrefix(path, "/proc/") { // the kernel has resolved it
+		real, _ := os.Readlink(path)
+		return real
 	}
-	defer memory.Close()
-	buffer := make([]byte, unix.PathMax)
-	read, _ := memory.ReadAt(buffer, int64(address)) // the mapping may end before the buffer does
-	text, _, _ := bytes.Cut(buffer[:read], []byte{0})
-	return string(text)
-}
-
-// extends reports whether a write begins at or behind the end of its file.
-func (n *notification) extends(x change) bool {
-	fd := int32(n.argument(x.file.descriptor))
-	info, err := os.Stat(fmt.Sprintf("/proc/%d/fd/%d", n.thread, fd))
-	state, unread := os.ReadFile(fmt.Sprintf("/proc/%d/fdinfo/%d", n.thread, fd))
-	words := strings.Fields(string(state)) // "pos: 12 flags: 0102001 …"
-	if err != nil || unread != nil || len(words) < 4 {
-		return false
-	}
-	at, _ := strconv.ParseInt(words[1], 10, 64)
-	flags, _ := strconv.ParseInt(words[3], 8, 64)
-	if x.offset != none && int64(n.argument(x.offset)) >= 0 {
-		at = int64(n.argument(x.offset))
-	}
-	return flags&unix.O_APPEND != 0 || at >= info.Size()
+	real, _ := filepath.EvalSymlinks(path)
+	return real
 }

@@ -9,7 +9,9 @@ import (
 	"os"
 	"os/exec"
 	"os/signal"
+	"path/filepath"
 	"runtime"
+	"slices"
 	"strconv"
 	"syscall"
 	"time"
@@ -28,6 +30,9 @@ type Job struct {
 	Seed  uint64   `json:"seed"`
 	// EveryFile has all files lose their tails, and not only the newest of each log.
 	EveryFile bool `json:"every_file,omitempty"`
+	// With an Outcome, the changes in the journal of the folder Undo are undone instead.
+	Outcome Outcome `json:"outcome,omitempty"`
+	Undo    string  `json:"undo,omitempty"`
 	// WithVotes tells the driver to spare no raft log either: a voter must sync what it relies on.
 	WithVotes bool `json:"-"`
 	// With Rot, the job only flips a bit. With Restore, it only flips that one back.
@@ -42,6 +47,13 @@ type Job struct {
 type Loss struct {
 	Erased Erased `json:"erased"`
 	Tails  []Tail `json:"tails"`
+
+	// Of a Job with an Outcome. Undone names changes and the sync that each lacked, the likeliest
+	// mistake first. Others are the outcomes that would differ from LoseAll.
+	Undone   []string  `json:"undone,omitempty"`
+	Untested []string  `json:"untested,omitempty"`
+	Others   []Outcome `json:"others,omitempty"`
+	OfLogs   bool      `json:"of_logs,omitempty"` // a log had unsynced bytes
 
 	Flipped  Flip `json:"flipped,omitzero"`
 	Restored bool `json:"restored,omitempty"` // false: the damage was gone
@@ -60,6 +72,11 @@ func (j Job) Do() (loss Loss, err error) {
 		loss.Restored, err = repairFolder(j.Dir, j.Repair)
 	case j.Erase:
 		loss.Erased, err = Erase(j.Dir, j.Keep)
+		err = errors.Join(err, clearJournal(j.Undo))
+	case j.Outcome != "" && j.Undo == "":
+		err = errors.New("the node was started without a record of its unsynced changes, which the field lose needs")
+	case j.Outcome != "":
+		return j.undo()
 	case j.EveryFile:
 		loss.Tails, err = CutAll(j.Dir, j.Keep, j.Seed)
 	default:
@@ -85,22 +102,30 @@ func ObeyArgs(dir string, server []string) []string {
 	return append([]string{Command, "obey", dir}, server...)
 }
 
+// UndoArgs is ObeyArgs for WatchWithUndo, with its journal in UndoFolder.
+func UndoArgs(dir string, server []string) []string {
+	return append([]string{Command, "undo", dir}, server...)
+}
+
+// UndoFolder is where a container has the volume for its journal.
+const UndoFolder = "/.soak-undo"
+
 // OrderPort is on a container's own loopback address, above the ports that Linux hands out.
 const OrderPort = 64646
 
 // firstOrdersWithin is how long a server's start waits for orders.
 const firstOrdersWithin = time.Minute
 
-// Main runs what Args, WatchArgs or ObeyArgs ask for, and returns the exit code.
+// Main runs what Args, WatchArgs, ObeyArgs or UndoArgs ask for, and returns the exit code.
 func Main(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	var job Job
 	var err error
 	code := 0
 	switch {
-	case len(args) > 2 && (args[0] == "watch" || args[0] == "obey"):
+	case len(args) > 2 && slices.Contains([]string{"watch", "obey", "undo"}, args[0]):
 		server := exec.Command(args[2], args[3:]...)
 		server.Stdin, server.Stdout, server.Stderr = stdin, stdout, stderr
-		code, err = runWatched(args[1], server, args[0] == "obey")
+		code, err = runWatched(args[1], server, args[0])
 	case len(args) == 2 && args[0] == "take" && json.Unmarshal([]byte(args[1]), &job) == nil:
 		var loss Loss
 		if loss, err = job.Do(); err == nil {
@@ -119,10 +144,14 @@ func Main(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 
 // runWatched stands in for a server as the first process of its container: it passes SIGTERM on,
 // and ends with the server's exit code.
-func runWatched(dir string, server *exec.Cmd, obeys bool) (code int, err error) {
+func runWatched(dir string, server *exec.Cmd, mode string) (code int, err error) {
 	runtime.LockOSThread()
+	obeys, undo := mode != "watch", ""
+	if mode == "undo" {
+		undo = UndoFolder
+	}
 	// After an error the server runs all the same; CutTails and the orders refuse with the reason.
-	if orders, _ := watchContainer(dir, obeys); obeys {
+	if orders, _ := watchContainer(dir, obeys, undo); obeys {
 		if err := awaitOrders(orders); err != nil {
 			return 0, err
 		}
@@ -169,26 +198,52 @@ func awaitOrders(orders *Orders) error {
 }
 
 // Watchable says why Watch fails in the folder for temporary files, nil if it works.
-func Watchable() error {
+func Watchable() error { return inTrialFolder(Watch) }
+
+// CallsWatchable says why WatchCalls would miss the calls of a child process that take a path, nil
+// if it sees them. Where it cannot try, the watch finds that out at the server's first such call.
+func CallsWatchable() error {
+	mv, missing := exec.LookPath("mv")
+	if missing != nil {
+		return nil
+	}
+	return inTrialFolder(func(dir string) error {
+		orders, err := WatchCalls(dir)
+		if err != nil {
+			return err
+		}
+		file := filepath.Join(dir, "trial")
+		if err := os.WriteFile(file, nil, 0o600); err != nil {
+			return err
+		}
+		_ = exec.Command(mv, file, file+".moved").Run() // only the watch is on trial
+		if broken := orders.take(request{}, nil).Broken; broken != "" {
+			return errors.New(broken)
+		}
+		return nil
+	})
+}
+
+func inTrialFolder(try func(dir string) error) error {
 	dir, err := os.MkdirTemp("", "soak-watch-")
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	return watchBriefly(dir)
+	return onOwnThread(func() error { return try(dir) })
 }
 
-// watchBriefly watches from a thread that then ends, and the watch with it.
-func watchBriefly(dir string) error {
+// onOwnThread runs a function on a thread that then ends, and its watch with it.
+func onOwnThread(f func() error) error {
 	tried := make(chan error)
 	go func() {
 		runtime.LockOSThread()
 		if onMainThread() { // Go never ends that one. While it is locked, the next try gets another.
 			defer runtime.UnlockOSThread()
-			tried <- watchBriefly(dir)
+			tried <- onOwnThread(f)
 			return
 		}
-		tried <- Watch(dir)
+		tried <- f()
 	}()
 	return <-tried
 }

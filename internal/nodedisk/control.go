@@ -15,6 +15,7 @@ var ErrNoWatch = errors.New("the server's calls cannot be watched")
 // Control gives orders to the watch of one node, over all its lives. It is safe for concurrent use.
 type Control struct {
 	Literal []string    // folders that keep their names in classes
+	Logs    []string    // patterns of the files that hold records
 	Seen    func(Point) // is told the class of calls, each at most once a second
 
 	asking sync.Mutex // held from a request to its reply
@@ -22,6 +23,7 @@ type Control struct {
 	mu     sync.Mutex
 	line   *line
 	orders map[int]*given
+	reach  Reach // as of the last reply
 }
 
 // given is an order, and what came of it.
@@ -98,7 +100,7 @@ func (c *Control) ask(ctx context.Context) error {
 	c.asking.Lock()
 	defer c.asking.Unlock()
 	c.mu.Lock()
-	l, r := c.line, request{Literal: c.Literal}
+	l, r := c.line, request{Literal: c.Literal, Logs: c.Logs}
 	for _, g := range c.orders {
 		if !g.ended {
 			r.Orders = append(r.Orders, g.Order)
@@ -123,10 +125,21 @@ func (c *Control) ask(ctx context.Context) error {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	if len(last.Reach.Unseen) > 0 { // a new boot has shown nothing yet
+		c.reach = last.Reach
+	}
 	for id, g := range c.orders {
 		g.met = max(g.met, last.Met[id])
 	}
 	return nil
+}
+
+// Reach asks which writes the server has hidden from its watch so far.
+func (c *Control) Reach(ctx context.Context) (Reach, error) {
+	err := c.ask(ctx)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.reach, err
 }
 
 // Arm gives an order. The channel gets the first call that meets it.

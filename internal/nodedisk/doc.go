@@ -14,19 +14,24 @@
 // WatchCalls also sees the calls that change files (points.go), and follows the orders of a Control
 // over a connection (orders.go). All orders end with that connection, so no fault outlives Soak.
 //
-// Nothing outside the given folder is ever changed, wherever links in it lead.
+// WatchWithUndo is for a server that promises to sync, and notes no lengths. Before each call, it
+// writes to a journal what the call will replace (record_linux.go). A sync drops what it covers
+// (unsynced.go). A Job with an Outcome asks the model of package vfs which of the rest survives,
+// and undoes the others (undo_linux.go).
+//
+// No content or name outside the given folders is ever changed, wherever links in them lead.
 //
 // # Limits
 //
-// A seccomp filter reports fsync, fdatasync and msync. Nothing is taken from a server that uses
-// O_SYNC, O_DSYNC, RWF_SYNC, sync, syncfs, openat2, io_uring or asynchronous I/O. Syncs by other
-// programs, and a mount with the option sync, are not seen. In a container, what a node finds at
-// its start counts as synced.
+// Nothing is taken from a server that uses io_uring or asynchronous I/O. Without a journal, that
+// also goes for O_SYNC, O_DSYNC, RWF_SYNC, sync, syncfs and openat2; and in a container, what a
+// node finds at its start counts as synced. Syncs by other programs, and a mount with the option
+// sync, are not seen.
 //
-// After a power loss, a file has its synced length and a part of the rest, or zeros for that part.
-// Names, and bytes that were overwritten in place, stay as they were written.
+// Of writes through mmap, only appends to the zeros at a file's end can be lost. A move out of the
+// data folder is never undone.
 //
-// No order meets a write through mmap, io_uring or asynchronous I/O, a file that openat2 creates,
-// or a plain write of exactly eight bytes. A signal without SA_RESTART can make a watched call
-// fail with EINTR, until the watch has received it.
+// No order meets a write through mmap, io_uring or asynchronous I/O (reach.go). Without a journal,
+// none meets a plain write of exactly eight bytes either. A signal without SA_RESTART can make a
+// watched call fail with EINTR, until the watch has received it.
 package nodedisk

@@ -4,7 +4,10 @@ package nodedisk
 
 import (
 	"fmt"
+	"os"
+	"reflect"
 	"runtime"
+	"sync"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -14,7 +17,8 @@ import (
 type effect int
 
 const (
-	unknownFiles effect = iota // Soak cannot tell what
+	unknownFiles effect = iota // only a recorder can tell what
+	unseenWrites               // nobody can: it opens a way to write and sync without calls
 	ofDescriptor               // the file of its first argument
 	ofMapping                  // the files that are mapped at its first two arguments
 )
@@ -37,8 +41,8 @@ func calls() []call {
 		{number: unix.SYS_MSYNC, name: "msync", effect: ofMapping, argument: 2, flags: unix.MS_SYNC},
 		{number: unix.SYS_SYNC, name: "sync"},
 		{number: unix.SYS_SYNCFS, name: "syncfs"},
-		{number: unix.SYS_IO_SETUP, name: "asynchronous I/O"},
-		{number: unix.SYS_IO_URING_SETUP, name: "io_uring"},
+		{number: unix.SYS_IO_SETUP, name: "asynchronous I/O", effect: unseenWrites},
+		{number: unix.SYS_IO_URING_SETUP, name: "io_uring", effect: unseenWrites},
 		{number: unix.SYS_OPENAT2, name: "openat2"},
 		{number: unix.SYS_OPENAT, name: "O_SYNC or O_DSYNC", argument: 2, flags: unix.O_DSYNC},
 		{number: unix.SYS_PWRITEV2, name: "RWF_SYNC or RWF_DSYNC", argument: 5, flags: unix.RWF_SYNC | unix.RWF_DSYNC},
@@ -76,8 +80,8 @@ type response struct {
 
 // filter has the kernel report the calls, the changes, and every call of another architecture. It
 // refuses none.
-func filter(changes []change) []unix.SockFilter {
-	const number, arch, arguments = 0, 4, 16 // offsets in struct seccomp_data
+func filter(changes []change, records bool) []unix.SockFilter {
+	const number, arch, callerHigh, arguments = 0, 4, 12, 16 // offsets in struct seccomp_data
 	load := func(offset uint32) unix.SockFilter {
 		return unix.SockFilter{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: offset}
 	}
@@ -95,15 +99,25 @@ func filter(changes []change) []unix.SockFilter {
 	}
 	for _, c := range changes {
 		switch {
+		case c.number == unix.SYS_WRITE && records:
+			// A power loss must undo eight bytes too. So only the wake-ups of this program pass.
+			ownCode := uint32(reflect.ValueOf(filter).Pointer() >> 32)
+			on(c.number, load(arguments), jump(unix.BPF_JGT, 2, 0, 6),
+				jump(unix.BPF_JEQ, ownEventFD(), 0, 4),
+				load(arguments+8*2), jump(unix.BPF_JEQ, 8, 0, 2),
+				load(callerHigh), jump(unix.BPF_JEQ, ownCode, 1, 0), report, pass)
 		case c.number == unix.SYS_WRITE:
 			// Standard streams are no data. Eight bytes wake an event loop: also that of Go's runtime,
 			// on the filtered thread, which the watch could not answer while the runtime waits for it.
 			on(c.number, load(arguments), jump(unix.BPF_JGT, 2, 0, 3), load(arguments+8*2), jump(unix.BPF_JEQ, 8, 1, 0), report, pass)
-		case c.call == Create && c.flags != none:
+		case c.call == Create && c.flags != none && c.number != unix.SYS_OPENAT2:
 			on(c.number, ifSet(uint32(c.flags-1), unix.O_CREAT|unix.O_TRUNC|unix.O_DSYNC)...)
 		default:
 			on(c.number, report)
 		}
+	}
+	if changes != nil {
+		on(unix.SYS_MMAP, ifSet(3, unix.MAP_SHARED)...)
 	}
 	for _, c := range calls() {
 		if c.flags != 0 {
@@ -115,12 +129,23 @@ func filter(changes []change) []unix.SockFilter {
 	return append(program, pass)
 }
 
+// ownEventFD is the descriptor by which Go's runtime wakes its poller. It is this program's first.
+var ownEventFD = sync.OnceValue(func() uint32 {
+	const descriptors = 1024
+	for fd := range uint32(descriptors) {
+		if is, _ := os.Readlink(fmt.Sprintf("/proc/self/fd/%d", fd)); is == "anon_inode:[eventfd]" {
+			return fd
+		}
+	}
+	return 0
+})
+
 // install puts the filter on the calling thread, for good, and returns where its reports come.
-func install(changes []change) (listener int, err error) {
+func install(changes []change, records bool) (listener int, err error) {
 	if err := unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0); err != nil { // else it takes root
 		return 0, fmt.Errorf("prctl: %w", err)
 	}
-	program := filter(changes)
+	program := filter(changes, records)
 	set := func(flags uintptr) (fd uintptr, errno unix.Errno) {
 		fd, _, errno = unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, unix.SECCOMP_FILTER_FLAG_NEW_LISTENER|flags,
 			uintptr(unsafe.Pointer(&unix.SockFprog{Len: uint16(len(program)), Filter: &program[0]})))

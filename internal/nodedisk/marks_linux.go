@@ -34,27 +34,33 @@ func markSynced(path string) error {
 		length = writtenLength(f, length)
 		f.Close()
 	}
-	mark := func() error {
-		return os.NewSyscallError("setxattr", unix.Setxattr(path, syncedMark, strconv.AppendInt(nil, length, 10), 0))
-	}
-	// Only root can mark a read-only file, and Kafka's snapshots are such.
-	if err = mark(); errors.Is(err, unix.EACCES) && info.Mode()&writable == 0 {
-		return markReadOnly(path, info.Mode(), mark)
-	}
-	return err
+	return setMark(path, syncedMark, strconv.AppendInt(nil, length, 10))
 }
 
-// markReadOnly changes the mode through a descriptor, as the server may rename the file meanwhile.
-func markReadOnly(path string, mode fs.FileMode, mark func() error) error {
+func setMark(path, mark string, value []byte) error {
+	return whileWritable(path, func() error { return os.NewSyscallError("setxattr", unix.Setxattr(path, mark, value, 0)) })
+}
+
+// whileWritable changes a file even if it is read-only, as Kafka's snapshots are. It sets the mode
+// through a descriptor, as the server may rename the file meanwhile.
+func whileWritable(path string, change func() error) error {
+	refused := change()
+	if !errors.Is(refused, unix.EACCES) {
+		return refused
+	}
 	f, err := os.Open(path)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	if err := f.Chmod(mode | writable); err != nil {
+	info, err := f.Stat()
+	if err != nil || info.Mode()&writable != 0 {
+		return refused
+	}
+	if err := f.Chmod(info.Mode() | writable); err != nil {
 		return err
 	}
-	return errors.Join(mark(), f.Chmod(mode))
+	return errors.Join(change(), f.Chmod(info.Mode()))
 }
 
 // writtenLength is a file's size without a hole at its end, as preallocation leaves one. It is

@@ -9,7 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// obey returns what answers a call that meets an order, nil if it meets none.
+// obey returns what answers a call that meets an order, nil if it meets none. Errors of the
+// listener are left to the loop, which meets them too.
 func (w *watcher) obey(n *notification) (answer func()) {
 	if w.orders == nil {
 		return nil
@@ -30,11 +31,18 @@ func (w *watcher) obey(n *notification) (answer func()) {
 			w.orders.tell(hit)
 		}
 	}
+	recordsSync := c.Call == Sync && w.recorder != nil
+	if recordsSync {
+		w.recorder.noteSync(n, func(id fileID) journalEntry { return journalEntry{Waits: id} })
+	}
 	return func() {
 		if first {
 			w.orders.tell(hit)
 		}
 		if errno := s.await(); errno != 0 { // it is not noted: a sync that fails has synced nothing
+			if recordsSync {
+				w.recorder.noteSync(n, func(id fileID) journalEntry { return journalEntry{Failed: id} })
+			}
 			_ = ioctl(w.listener, unix.SECCOMP_IOCTL_NOTIF_SEND, &response{id: n.id, errno: -int32(errno)})
 		} else if ioctl(w.listener, unix.SECCOMP_IOCTL_NOTIF_ID_VALID, &n.id) == nil { // or it was killed
 			_ = w.pass(n)

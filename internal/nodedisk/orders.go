@@ -39,6 +39,7 @@ type Order struct {
 type request struct {
 	Orders  []Order  `json:"orders"`
 	Literal []string `json:"literal,omitempty"` // see classOf
+	Logs    []string `json:"logs,omitempty"`    // see Reach
 }
 
 // report is a line to a Control. It has one of Reply, Hit and Seen.
@@ -53,19 +54,24 @@ type report struct {
 type reply struct {
 	Met    map[int]int64 `json:"met,omitempty"` // calls, by the id of each order that stood before
 	Broken string        `json:"broken,omitempty"`
+	Reach  Reach         `json:"reach,omitzero"`
 }
 
 // Orders are those that a watch follows.
 type Orders struct {
-	broken string        // why there is no watch
-	given  chan struct{} // closed after the first request
-	first  sync.Once
+	boot  func() error  // of the watch's recorder, if it has one
+	given chan struct{} // closed after the first request
+	first sync.Once
 
 	writing sync.Mutex
 
 	mu       sync.Mutex
 	to       *json.Encoder // nil: nobody listens
+	broken   string        // why there is no watch
+	reach    Reach
 	literal  []string
+	logs     []string
+	classes  map[string]string // of recent files: to find one takes longer than the rest of a call
 	standing map[int]*standing
 	told     map[Point]time.Time
 }
@@ -85,6 +91,17 @@ func newOrders() *Orders {
 	return &Orders{given: make(chan struct{}), standing: map[int]*standing{}, told: map[Point]time.Time{}}
 }
 
+// Boot is called before each start of a server under a watch that outlives it.
+func (o *Orders) Boot() error {
+	o.mu.Lock()
+	o.reach = Reach{}
+	o.mu.Unlock()
+	if o.boot == nil {
+		return nil
+	}
+	return o.boot()
+}
+
 // Obey follows a Control until its connection ends. Then its orders end, too.
 func (o *Orders) Obey(conn io.ReadWriteCloser) {
 	defer conn.Close()
@@ -95,16 +112,17 @@ func (o *Orders) Obey(conn io.ReadWriteCloser) {
 		if from.Decode(&r) != nil {
 			return
 		}
-		o.tell(report{Reply: &reply{Met: o.take(r, to), Broken: o.broken}})
+		o.tell(report{Reply: o.take(r, to)})
 		o.first.Do(func() { close(o.given) })
 	}
 }
 
 // take replaces the orders, and returns what the earlier ones have met.
-func (o *Orders) take(r request, to *json.Encoder) (met map[int]int64) {
+func (o *Orders) take(r request, to *json.Encoder) *reply {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	o.to, o.literal, met = to, r.Literal, map[int]int64{}
+	o.to, o.literal, o.logs, o.classes = to, r.Literal, r.Logs, map[string]string{}
+	met := map[int]int64{}
 	for id, s := range o.standing {
 		met[id] = s.met
 		if !slices.ContainsFunc(r.Orders, func(x Order) bool { return x.ID == id }) {
@@ -122,7 +140,7 @@ func (o *Orders) take(r request, to *json.Encoder) (met map[int]int64) {
 			close(s.proceed)
 		}
 	}
-	return met
+	return &reply{Met: met, Broken: o.broken, Reach: o.reach}
 }
 
 func closed(c <-chan struct{}) bool {
@@ -169,7 +187,7 @@ func (o *Orders) meet(c fileCall) (s *standing, first bool) {
 	if o.to == nil {
 		return nil, false
 	}
-	point := Point{c.Call, classOf(c.File, o.literal)}
+	point := Point{c.Call, o.classOf(c.File)}
 	if last, known := o.told[point]; time.Since(last) >= tellAgain && (known || len(o.told) < mostPoints) {
 		o.told[point] = time.Now()
 		go o.tell(report{Seen: &point})
@@ -178,6 +196,7 @@ func (o *Orders) meet(c fileCall) (s *standing, first bool) {
 	var delay *standing
 	for _, id := range slices.Sorted(maps.Keys(o.standing)) {
 		switch s := o.standing[id]; {
+		case s.File == "" && o.reach.LogsOnly && !isLog(o.logs, c.File) && !s.holdsAll():
 		case !s.takes(c, point.File):
 		case s.Effect == Delay:
 			delay = s
@@ -188,6 +207,21 @@ func (o *Orders) meet(c fileCall) (s *standing, first bool) {
 	return delay, delay != nil && delay.count(c)
 }
 
+func (o *Orders) classOf(file string) string {
+	if len(o.classes) == mostPoints {
+		clear(o.classes)
+	}
+	if o.classes[file] == "" {
+		o.classes[file] = classOf(file, o.literal)
+	}
+	return o.classes[file]
+}
+
+// holdsAll reports whether the order has met its call, and keeps the files as they are.
+func (s *standing) holdsAll() bool {
+	return s.met > 0 && (s.Effect == HoldBefore || s.Effect == HoldAfter)
+}
+
 func (s *standing) count(c fileCall) (first bool) {
 	if s.met++; s.met == 1 {
 		s.thread = c.thread
@@ -196,7 +230,7 @@ func (s *standing) count(c fileCall) (first bool) {
 }
 
 func (s *standing) takes(c fileCall, class string) bool {
-	if s.met > 0 && (s.Effect == HoldBefore || s.Effect == HoldAfter) {
+	if s.holdsAll() {
 		return true
 	}
 	named := s.File == class || Matches(s.File, c.File) || c.from != "" && Matches(s.File, c.from)

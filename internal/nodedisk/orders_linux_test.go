@@ -21,12 +21,16 @@ import (
 // server is a thread whose calls are watched, and the Control of that watch.
 type server struct {
 	Control
-	dir  string
-	work chan func()
-	seen sync.Map
+	dir    string
+	undo   string // "": it keeps no journal
+	orders *Orders
+	work   chan func()
+	seen   sync.Map
 }
 
-func newServer(t *testing.T) *server {
+func newServer(t *testing.T) *server { return newServerWith(t, "") }
+
+func newServerWith(t testing.TB, undo string) *server {
 	t.Helper()
 	if err := Watchable(); err != nil {
 		if os.Getenv("CI") == "true" {
@@ -34,7 +38,7 @@ func newServer(t *testing.T) *server {
 		}
 		t.Skip(err)
 	}
-	s := &server{dir: t.TempDir(), work: make(chan func())}
+	s := &server{dir: t.TempDir(), undo: undo, work: make(chan func())}
 	s.Seen = func(p Point) { s.seen.Store(p, true) }
 	go func() {
 		runtime.LockOSThread()
@@ -43,13 +47,12 @@ func newServer(t *testing.T) *server {
 		}
 	}()
 	t.Cleanup(func() { s.Close(); close(s.work) })
-	var orders *Orders
 	must(t, <-s.begin(func() (err error) {
-		orders, err = WatchCalls(s.dir)
+		s.orders, err = WatchWithUndo(s.dir, undo)
 		return err
 	}))
 	near, far := net.Pipe()
-	go orders.Obey(far)
+	go s.orders.Obey(far)
 	must(t, s.Attach(t.Context(), near))
 	return s
 }

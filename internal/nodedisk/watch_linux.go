@@ -25,10 +25,16 @@ func Watch(dir string) error { return (&watcher{}).start(dir) }
 // answer with that.
 func WatchCalls(dir string) (*Orders, error) { return (&watcher{}).startForOrders(dir) }
 
-// watchContainer is Watch or WatchCalls for a container's first process. A kill ends that before
-// the server. So the server inherits the listener, or its last calls would fail with ENOSYS.
-func watchContainer(dir string, allCalls bool) (*Orders, error) {
-	w := &watcher{inherited: true}
+// WatchWithUndo is WatchCalls, and records in the folder undo what it takes to undo each unsynced
+// change. It marks no lengths, so only a Job with an Outcome can take the power.
+func WatchWithUndo(dir, undo string) (*Orders, error) {
+	return (&watcher{undo: undo}).startForOrders(dir)
+}
+
+// watchContainer is one of these for a container's first process. A kill ends that before the
+// server. So the server inherits the listener, or its last calls would fail with ENOSYS.
+func watchContainer(dir string, allCalls bool, undo string) (*Orders, error) {
+	w := &watcher{inherited: true, undo: undo}
 	if allCalls {
 		return w.startForOrders(dir)
 	}
@@ -37,9 +43,13 @@ func watchContainer(dir string, allCalls bool) (*Orders, error) {
 
 func (w *watcher) startForOrders(dir string) (*Orders, error) {
 	w.changes, w.orders = changes(), newOrders()
+	if w.undo != "" {
+		w.recorder = &recorder{watcher: w}
+		w.orders.boot = w.recorder.boot
+	}
 	err := w.start(dir)
 	if err != nil {
-		w.orders.broken = err.Error()
+		w.orders.breakDown(err)
 	}
 	return w.orders, err
 }
@@ -48,12 +58,16 @@ func onMainThread() bool { return unix.Gettid() == os.Getpid() }
 
 type watcher struct {
 	dir       string
+	device    uint64 // of its file system
 	calls     []call
 	listener  int
 	inherited bool // the listener, by the processes that are started
 
 	changes []change // nil: only syncs are watched
 	orders  *Orders  // the same
+
+	undo     string    // the folder of the journal
+	recorder *recorder // nil without that: then files are marked with their synced lengths
 }
 
 func (w *watcher) start(dir string) (err error) {
@@ -65,11 +79,11 @@ func (w *watcher) start(dir string) (err error) {
 			w.missed(err)
 		}
 	}()
-	if err := errors.Join(markWatched(w.dir, allSeen), MarkAllSynced(w.dir)); err != nil {
+	if err := w.begin(); err != nil {
 		return err
 	}
 	w.calls = calls()
-	if w.listener, err = install(w.changes); err != nil {
+	if w.listener, err = install(w.changes, w.recorder != nil); err != nil {
 		return err
 	}
 	go w.serve()
@@ -81,9 +95,30 @@ func (w *watcher) start(dir string) (err error) {
 	return w.try()
 }
 
+// begin decides what counts as synced of all that the folder holds.
+func (w *watcher) begin() error {
+	var stat unix.Stat_t
+	if err := unix.Stat(w.dir, &stat); err != nil {
+		return err
+	}
+	w.device = stat.Dev
+	if w.recorder == nil {
+		return errors.Join(markWatched(w.dir, allSeen), MarkAllSynced(w.dir))
+	}
+	if watched(w.dir) != nil { // an earlier watch has missed calls, so its journal is wrong
+		if err := clearJournal(w.undo); err != nil {
+			return err
+		}
+	}
+	return errors.Join(markWatched(w.dir, allSeen), w.recorder.boot())
+}
+
 // try syncs a file, which the watch must see. Without a fitting /proc it would see nothing, and
 // every byte would count as unsynced.
 func (w *watcher) try() error {
+	if w.recorder != nil { // a trial in the data folder would count as the server's change
+		return w.tryUndo()
+	}
 	f, err := os.CreateTemp(w.dir, ".soak-sync-")
 	if err != nil {
 		return err
@@ -102,6 +137,22 @@ func (w *watcher) try() error {
 	return nil
 }
 
+// tryUndo syncs the journal's folder, which fails if the kernel cannot let a call go on.
+func (w *watcher) tryUndo() error {
+	f, err := os.Open(w.undo)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	if err := f.Sync(); err != nil {
+		return fmt.Errorf("trying the watch, which needs Linux 5.8: %w", err)
+	}
+	if resolved(fmt.Sprintf("/proc/%d/fd/%d", unix.Gettid(), f.Fd())) != resolved(w.undo) {
+		return errors.New("/proc does not show this process")
+	}
+	return nil
+}
+
 // missed notes that a sync may have gone unseen. Then nothing is taken from the folder.
 func (w *watcher) missed(why error) {
 	_ = markWatched(w.dir, why.Error()) // a folder without the mark is refused as well
@@ -112,6 +163,7 @@ func (w *watcher) missed(why error) {
 func (w *watcher) serve() {
 	_ = unix.SetNonblock(w.listener, true) // else the wait takes a thread
 	listener := os.NewFile(uintptr(w.listener), "seccomp listener")
+	defer w.recorder.close()
 	defer listener.Close() // from then on the calls fail, and none waits for ever
 	var held sync.WaitGroup
 	defer held.Wait()
@@ -119,7 +171,7 @@ func (w *watcher) serve() {
 		var n notification
 		err := ioctl(w.listener, unix.SECCOMP_IOCTL_NOTIF_RECV, &n)
 		if err == nil {
-			if later := w.hold(&n); later != nil {
+			if later := w.obey(&n); later != nil {
 				held.Go(later)
 			} else {
 				err = w.pass(&n)
@@ -151,41 +203,17 @@ func (w *watcher) awaitCall(listener *os.File) bool {
 	return ready[0].Revents&unix.POLLIN != 0
 }
 
-// hold returns what answers a call that must wait, nil if it need not. Errors of the listener are
-// left to the loop, which meets them too.
-func (w *watcher) hold(n *notification) (answer func()) {
-	if answer := w.obey(n); answer != nil {
-		return answer
-	}
-	released := w.holdOn(n)
-	if released == nil {
-		return nil
-	}
-	return func() {
-		<-released
-		_ = w.pass(n)
-	}
-}
-
 // pass notes a call, and lets it go on. A caller that was killed meanwhile has synced nothing.
 func (w *watcher) pass(n *notification) error {
-	if why := w.note(n); why != nil && !errors.Is(ioctl(w.listener, unix.SECCOMP_IOCTL_NOTIF_ID_VALID, &n.id), unix.ENOENT) {
+	if why := w.note(n); why != nil && w.waits(n) {
 		w.missed(why)
 	}
 	return ioctl(w.listener, unix.SECCOMP_IOCTL_NOTIF_SEND, &response{id: n.id, flags: unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE})
 }
 
-// holdOn is what a call must wait for, nil if it need not.
-func (w *watcher) holdOn(n *notification) (released <-chan struct{}) {
-	if !slices.ContainsFunc(w.calls, func(c call) bool { return c.number == n.number && c.effect == ofDescriptor }) {
-		return nil
-	}
-	for dir, hold := range holds.Range {
-		if path, _ := os.Readlink(fmt.Sprintf("/proc/%d/fd/%d", n.thread, int32(n.arguments[0]))); strings.HasPrefix(path, dir.(string)+"/") {
-			return hold.(chan struct{})
-		}
-	}
-	return nil
+// waits reports whether a call still waits for its answer.
+func (w *watcher) waits(n *notification) bool {
+	return !errors.Is(ioctl(w.listener, unix.SECCOMP_IOCTL_NOTIF_ID_VALID, &n.id), unix.ENOENT)
 }
 
 func (w *watcher) note(n *notification) error {
@@ -193,14 +221,21 @@ func (w *watcher) note(n *notification) error {
 	if n.arch != ownArch() {
 		return errors.New("the server is a program of another architecture")
 	}
+	if i >= 0 && w.calls[i].effect == unseenWrites {
+		if w.orders != nil {
+			w.orders.noteUnseen(w.calls[i].name)
+		}
+	} else if w.recorder != nil {
+		return w.recorder.record(n)
+	}
 	if i < 0 || w.calls[i].flags != 0 && uint32(n.arguments[w.calls[i].argument])&w.calls[i].flags == 0 {
 		return nil // it is reported as a change
 	}
 	switch c := w.calls[i]; c.effect {
 	case ofDescriptor:
-		return w.noteDescriptor(n.thread, int32(n.arguments[0]))
+		return w.markFile(n.link(name{descriptor: 1}))
 	case ofMapping:
-		return w.noteMapping(n.thread, n.arguments[0], n.arguments[1])
+		return eachMapped(n.thread, n.arguments[0], n.arguments[1], w.markPath)
 	default:
 		return fmt.Errorf("the server uses %s, and Soak cannot tell which bytes that syncs", c.name)
 	}
@@ -208,16 +243,28 @@ func (w *watcher) note(n *notification) error {
 
 func (w *watcher) inside(path string) bool { return strings.HasPrefix(path, w.dir+"/") }
 
-func (w *watcher) noteDescriptor(thread uint32, fd int32) error {
-	link := fmt.Sprintf("/proc/%d/fd/%d", thread, fd)
-	path, err := os.Readlink(link)
-	if err == nil && w.inside(path) {
-		err = markSynced(link)
-	}
+// markFile marks the file of a descriptor that is synced.
+func (w *watcher) markFile(link string) error {
+	err := w.markPath(link)
 	if errors.Is(err, fs.ErrNotExist) { // it is closed, so the call fails
 		return nil
 	}
 	return err
+}
+
+// markPath marks any file of the data folder's file system, as the server may still move it in.
+func (w *watcher) markPath(path string) error {
+	var stat unix.Stat_t
+	if err := unix.Stat(path, &stat); err != nil {
+		return err
+	}
+	if w.inside(resolved(path)) {
+		return markSynced(path)
+	}
+	if stat.Dev == w.device {
+		_ = markSynced(path) // it may be another user's
+	}
+	return nil
 }
 
 // mappedAt are the named files in a range of a thread's memory. Mostly that is one whole mapping,
@@ -233,18 +280,16 @@ func mappedAt(thread uint32, address, length uint64) ([]string, error) {
 	return mappedFiles(string(maps), address, address+length), err
 }
 
-// noteMapping counts mapped files as synced in whole. It finds them by name, so it looks again if
-// one has just been renamed.
-func (w *watcher) noteMapping(thread uint32, address, length uint64) (err error) {
+// eachMapped visits the files of an msync, which count as synced in whole. It finds them by name,
+// so it looks again if one has just been renamed.
+func eachMapped(thread uint32, address, length uint64, visit func(path string) error) (err error) {
 	for range 3 {
 		var paths []string
 		if paths, err = mappedAt(thread, address, length); err != nil {
 			return err
 		}
 		for _, path := range paths {
-			if w.inside(path) {
-				err = errors.Join(err, markSynced(path))
-			}
+			err = errors.Join(err, visit(path))
 		}
 		if !errors.Is(err, fs.ErrNotExist) {
 			break

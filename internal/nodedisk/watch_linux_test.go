@@ -147,6 +147,17 @@ func TestAPreallocatedLogLosesRecordsAndNotItsZeros(t *testing.T) {
 	}
 }
 
+func TestAFileThatWasSyncedBeforeItMovedInIsNotCut(t *testing.T) {
+	dir, staged := t.TempDir(), filepath.Join(t.TempDir(), "staged")
+	asServer(t, dir, func() error {
+		return errors.Join(appendAround(staged, (*os.File).Sync), os.Rename(staged, filepath.Join(dir, "0.log")))
+	})
+	tails, err := CutTails(dir, []string{"*.log"}, nil, 1)
+	if err != nil || len(tails) != 1 || tails[0].Unsynced != 600 {
+		t.Errorf("%+v, %v", tails, err)
+	}
+}
+
 func TestNothingIsTakenFromAServerThatSyncsInAWayThatIsNotFollowed(t *testing.T) {
 	dir := t.TempDir()
 	asServer(t, dir, func() error {

@@ -19,7 +19,12 @@ func WatchCalls(string) (*Orders, error) {
 	return o, errNoWatch
 }
 
-func watchContainer(dir string, _ bool) (*Orders, error) { return WatchCalls(dir) }
+// WatchWithUndo fails on this system.
+func WatchWithUndo(dir, _ string) (*Orders, error) { return WatchCalls(dir) }
+
+func watchContainer(dir string, _ bool, _ string) (*Orders, error) { return WatchCalls(dir) }
+
+func (Job) undo() (Loss, error) { return Loss{}, errNoWatch }
 
 // MarkAllSynced fails on this system.
 func MarkAllSynced(string) error { return errNoWatch }

@@ -61,8 +61,11 @@ func leftAlone(states []judge.ISRAt, f *history.Fault) int {
 	return -1
 }
 
-// blameLossyLeader names that cause in the violation of a lost record.
+// blameLossyLeader names that cause in the violation of a lost record, and the missing sync.
 func (a *audit) blameLossyLeader(v *judge.Violation, op *history.Operation, offset int64) {
+	if undone := a.checker.UndoneAfter(op, a.replacedAt(offset), a.partition.String()); undone != "" {
+		v.Sentence += ". " + undone
+	}
 	if f := a.lossyLeader(op, offset); f != nil {
 		judge.Blame(&v.Facts, f.ID)
 		a.checker.Observe(judge.LedAfterPowerLoss, *v)

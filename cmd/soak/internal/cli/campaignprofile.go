@@ -196,6 +196,8 @@ func (s profileSummary) exit() int {
 		return exitViolated
 	case t.Runs[servers.Broken] > 0:
 		return exitHarness
+	case t.Swept != nil && t.Swept.Unreached:
+		return exitInconclusive
 	case !t.Judged(), s.lacking != "", t.Swept != nil && (t.Swept.Hit <= len(t.Swept.Missed) || len(t.Swept.Unjudged) > 0):
 		return exitInconclusive
 	}

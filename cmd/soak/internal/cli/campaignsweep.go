@@ -66,6 +66,9 @@ func sweptWords(s *servers.Swept) string {
 	if s.Left > 0 {
 		words += fmt.Sprintf(", %d still to run", s.Left)
 	}
+	if s.Unreached {
+		words += ", but no write of a record"
+	}
 	return words
 }
 
@@ -84,6 +87,7 @@ func (s profileSummary) printUntested() {
 		}
 	}
 	e.printLine("not seen, and so not tried: writes through mmap or io_uring, and the first start")
+	list("what no fault could reach on this server", s.Swept.Untested)
 	list("points whose call did not come again", s.Swept.Missed)
 	list("points whose runs had no verdict", s.Swept.Unjudged)
 }
