@@ -204,7 +204,8 @@ func (a *attempt) finish(ctx context.Context) {
 	}
 	if a.unserved == nil && a.Restarts {
 		a.repeatChanges(ctx)
-		if !a.failOver(ctx) || !a.restartInOrder(ctx) {
+		// The orderly stop comes first, while the node has all that the load has left in its memory.
+		if !a.restartInOrder(ctx) || !a.failOver(ctx) {
 			a.unserved = cmp.Or(a.unserved, errors.New("the cluster does not recover from a node's end"))
 		}
 	}
@@ -261,6 +262,9 @@ func (c *client) writeAcrossKill(ctx context.Context) (*ledger, error) {
 		return nil, err
 	}
 	if err := c.write(ctx, l, smallBatch); err != nil {
+		return nil, err
+	}
+	if err := c.awaitInSync(ctx, l, 1); err != nil { // a broker has only just restarted
 		return nil, err
 	}
 	err = c.retry(ctx, func() error {

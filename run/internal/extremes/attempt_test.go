@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -51,7 +52,9 @@ func TestWhatNoValueExcusesIsFoundAndNamed(t *testing.T) {
 		"Produce gets UNKNOWN_SERVER_ERROR": onResponse(has(key), refuseWrites(kerr.UnknownServerError)),
 		"still fail after the value":        onResponse(hadOnce(key), refuseWrites(kerr.MessageTooLarge)),
 		"a committed offset is read as -1":  onResponse(afterRestart, forgetOffsets),
-		"does not end after its stop":       {hangsAtEnd: has(key)},
+		"does not end after its stop": {hangsAtEnd: func(n *fakeNodes) bool {
+			return has(key)(n) && n.boots == 0 && time.Since(n.started) >= warmUp
+		}},
 		"an acknowledged record is gone": onResponse(afterRestart, func(r *kmsg.ListOffsetsResponse) {
 			r.Topics[0].Partitions[0].Offset++
 		}),

@@ -35,7 +35,8 @@ type fakeNodes struct {
 	settings map[string]string
 	restored bool
 	boots    int
-	garbled  int // requests that it has got
+	started  time.Time // the last boot
+	garbled  int       // requests that it has got
 	crashed  error
 	stop     func()
 }
@@ -45,7 +46,7 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-const tick = 20 * time.Millisecond
+const tick, warmUp = 20 * time.Millisecond, 30 * time.Second
 
 func (d defects) start(_ context.Context, settings map[string]string) (Nodes, error) {
 	if d.refuses != nil {
@@ -59,6 +60,7 @@ func (d defects) start(_ context.Context, settings map[string]string) (Nodes, er
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	n := &fakeNodes{defects: d, broker: broker, first: settings, settings: settings}
+	n.started = time.Now()
 	var clock sync.WaitGroup
 	clock.Go(func() {
 		for ctxtime.Sleep(ctx, tick) == nil {
@@ -107,6 +109,7 @@ func (n *fakeNodes) Shutdown(ctx context.Context, broker int32, _ time.Duration)
 func (n *fakeNodes) Start(ctx context.Context) (err error) {
 	n.locked(func() {
 		n.boots++
+		n.started = time.Now()
 		if n.restored {
 			n.settings = nil
 		}
@@ -182,6 +185,7 @@ func optionsFor(t *testing.T, steps ...string) Options {
 		Restarts: true,
 		For:      time.Hour,
 		Patience: 20 * time.Second,
+		WarmUp:   warmUp,
 		Survey:   SurveyOptions{Spared: func(string, string) string { return "" }},
 		Progress: func(search.Progress) {},
 		Found:    func(search.Finding) {},
