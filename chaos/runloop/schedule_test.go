@@ -299,3 +299,15 @@ func TestAnOverlappingFaultWaitsForItsOwn(t *testing.T) {
 		t.Errorf("the third fault came %s after the one that it overlaps: %+v", time.Duration(after), faults)
 	}
 }
+
+func TestASlowUpgradeLeavesTimeWithMixedReleases(t *testing.T) {
+	const slow = "  - {kind: upgrade, target: n1, at: 3, for: 40s}\n  - {kind: upgrade, target: n2, at: 18, for: 1s}\n"
+	f := newFake(t, short(t, slow), 1)
+	f.run(10 * time.Minute)
+	if len(f.faults) != 2 {
+		t.Fatalf("faults %+v, notes %q", f.faults, f.loop.Notes())
+	}
+	if mixed := time.Duration(f.faults[1].Asked - f.faults[0].Healed); mixed < 20*time.Second {
+		t.Errorf("the releases served side by side for %s", mixed)
+	}
+}

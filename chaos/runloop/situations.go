@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/chaos/situation"
 	"soak/history"
@@ -108,7 +109,7 @@ const clientsSettle = 4 * time.Second
 
 // rest is the time without faults that a fault needs before it.
 func (l *Loop) rest(st *step) time.Duration {
-	least := l.s.ElectionInterval / 2
+	least := max(l.s.ElectionInterval/2, l.mixedTime(st))
 	if l.situations == nil {
 		return least
 	}
@@ -119,6 +120,21 @@ func (l *Loop) rest(st *step) time.Duration {
 		return max(least, clientsSettle)
 	}
 	return least
+}
+
+// mixedTime is how long two releases serve side by side before the next node changes its own: two
+// thirds of the planned distance. Slow restarts would otherwise use up all of it. An executed
+// schedule has its real times.
+func (l *Loop) mixedTime(st *step) time.Duration {
+	before := l.step(st.fault.ID - 1)
+	if before == nil || before.plan.Kind != st.plan.Kind {
+		return 0
+	}
+	if chaos.KindOf(st.plan.Kind).Release == chaos.SameRelease || len(st.plan.Nodes) > 0 {
+		return 0
+	}
+	planned := st.plan.At.In(l.s.ElectionInterval) - before.plan.At.In(l.s.ElectionInterval)
+	return planned * 2 / 3
 }
 
 // waitingTime is how much longer situations may make the schedule.

@@ -28,7 +28,7 @@ func TestEveryScenarioFitsOrSaysWhy(t *testing.T) {
 			}
 			f, err := s.Drawn(1).Fit(Offer{Server: server, NoIdempotence: true})
 			if err != nil {
-				if refused = append(refused, name); !strings.Contains(err.Error(), "does not offer several replicas") {
+				if refused = append(refused, name); !strings.Contains(err.Error(), "several replicas") {
 					t.Errorf("%s on %s: %v", name, kind, err)
 				}
 				continue

@@ -36,6 +36,7 @@ const (
 //   - With fewer than 30 intervals, and fewer than the scenario's own, the schedule keeps one kill, one
 //     pause and one network partition, if possible one of them on the raft leader.
 //     It also keeps one failover of each coordinator, and one fault of each kind on each request.
+//   - An upgrade in two stages keeps both, and has less time between them.
 //   - Beside a mix, written faults that a shorter run does not reach are left out.
 //   - Intervals are as asked, but at least 10. With a duration alone they are two thirds of those that
 //     fit, since each election costs some, and at most the scenario's own.
@@ -89,6 +90,8 @@ func (s *Scenario) Resolve(f Flags) (*Scenario, error) {
 	c.scaleMix(s.load())
 	if len(c.Mix.Kinds) > 0 {
 		c.reachFaults(max(load, c.Duration))
+	} else if c.upgradesInTwoStages() {
+		c.hastenSecondStage(time.Duration(s.Intervals-asked) * c.ElectionInterval)
 	} else if asked < fullSchedule && asked < s.Intervals {
 		c.cutFaults(asked)
 	}

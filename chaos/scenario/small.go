@@ -21,6 +21,7 @@ func (s *Scenario) Small() bool { return s.Nodes > 0 && s.Nodes < fullNodes }
 // are gone.
 func (s *Scenario) shrink() {
 	s.Liveness = Liveness{}
+	s.shrinkStages()
 	for i := range s.Faults {
 		f := &s.Faults[i]
 		t, _ := ParseTarget(f.Target) // Parse has checked it

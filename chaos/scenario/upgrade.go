@@ -57,6 +57,35 @@ func (s *Scenario) OneByOne(back bool) *Scenario {
 	return c
 }
 
+// upgradesInTwoStages reports whether the schedule has two upgrades, and nothing else.
+func (s *Scenario) upgradesInTwoStages() bool {
+	return len(s.Faults) == 2 && s.Faults[0].Kind == chaos.Upgrade && s.Faults[1].Kind == chaos.Upgrade
+}
+
+// shrinkStages fits an upgrade of several nodes, and then of the others, to a small cluster. Two
+// nodes get a stage each, so that both releases serve side by side.
+func (s *Scenario) shrinkStages() {
+	if !s.upgradesInTwoStages() || s.Faults[1].Target != TargetAll {
+		return
+	}
+	first, _ := ParseTarget(s.Faults[0].Target) // Parse has checked it
+	if len(first.Nodes) == 0 {
+		return
+	}
+	s.Faults[0].Target, s.Faults[1].Target = "n1", "n2"
+	s.Faults = s.Faults[:s.Nodes]
+}
+
+// hastenSecondStage takes the time that a shorter run lacks from between the two stages of an
+// upgrade. So that run still upgrades all nodes.
+func (s *Scenario) hastenSecondStage(lacking time.Duration) {
+	if lacking <= 0 {
+		return
+	}
+	first, second := s.Faults[0].At.In(s.ElectionInterval), s.Faults[1].At.In(s.ElectionInterval)
+	s.Faults[1].At = Fixed(max(first, second-lacking))
+}
+
 // finalLoad is what changes its protocol with the features.
 const finalLoad = `transactions: {producers: 2, partitions: 3, writes: 2, pause: 200ms},
   groups: {flavours: [cooperative], members: 2}`

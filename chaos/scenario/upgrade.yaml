@@ -39,5 +39,5 @@ faults:
 situations: [failover]
 minimums:
   intervals: 25
-  faults: 2
+  faults: 1
   acked_records: 10000

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
+
+	"soak/chaos"
 )
 
 // An upgrade is one fault a node, in the order of their ids, and so is the way back.
@@ -33,6 +36,29 @@ faults: [{kind: kill, target: n1, at: 1}, {kind: upgrade, at: 3}, {kind: upgrade
 	again, err := Parse("again.yaml", back.YAML())
 	if err != nil || told(again.OneByOne(false)) != told(back) {
 		t.Errorf("its file reads as %s, error %v", told(again), err)
+	}
+}
+
+func TestAShorterOrSmallerUpgradeStillHasEveryNode(t *testing.T) {
+	for flags, want := range map[Flags]string{
+		{}:                      "n1 13s, n2 13s, n3 1m28s",
+		{Duration: time.Minute}: "n1 13s, n2 13s, n3 24s",
+		{Intervals: 20}:         "n1 13s, n2 13s, n3 13s",
+		{Nodes: 2}:              "n1 13s, n2 1m28s",
+		{Nodes: 1}:              "n1 13s",
+	} {
+		s, err := builtIn(t, "upgrade").Resolve(flags)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s, _ = s.OneByOne(false).Outside(3*time.Second, chaos.Capabilities{chaos.Upgrade: ""})
+		var got []string
+		for _, f := range s.byTime() {
+			got = append(got, fmt.Sprint(f.Target, " ", f.At.In(s.ElectionInterval).Round(time.Second)))
+		}
+		if strings.Join(got, ", ") != want || s.Minimums.Faults != s.Nodes {
+			t.Errorf("%+v: %q, of which %d are needed; want %s", flags, got, s.Minimums.Faults, want)
+		}
 	}
 }
 
