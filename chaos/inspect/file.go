@@ -49,20 +49,42 @@ const voters = "controller.quorum.voters"
 // JudgeFile applies the checks to a healthy cluster of Apache Kafka with these settings, whose
 // topics have none of their own. controllers is how many vote; 0 if that is unknown.
 func JudgeFile(file map[string]string, controllers int) (found []history.UnsafeSetting) {
+	return Deployment{Controllers: controllers}.judgeFile(file)
+}
+
+// topicSettingsOf are the settings that give a topic its replicas and its minimum.
+var topicSettingsOf = map[string][]string{
+	yourTopic:    {newReplicas, minISR},
+	offsetsTopic: {offsetCopies, minISR},
+	transTopic:   {transCopies, transMinISR},
+}
+
+// hides reports whether a node lacks any of these settings, but may not have its default.
+func (d Deployment) hides(file map[string]string, names ...string) bool {
+	return slices.ContainsFunc(names, func(name string) bool {
+		return file[name] == "" && slices.Contains(d.Unknown.Values, name)
+	})
+}
+
+func (d Deployment) judgeFile(file map[string]string) (found []history.UnsafeSetting) {
 	values := withDefaults(file)
-	findings := clusterWith(values, controllers).judge()
+	findings := clusterWith(values, d.Controllers).judge()
 	for _, h := range harms {
 		i := slices.IndexFunc(findings, func(f Finding) bool {
 			return slices.Contains(strings.Fields(h.kinds), f.Kind) && (h.topic == "" || slices.Contains(f.Topics, h.topic))
 		})
-		if i < 0 {
+		needsBoth := strings.Contains(h.kinds, "none-to-spare")
+		if i < 0 || d.hides(file, h.setting) {
+			continue
+		}
+		if needsBoth && d.hides(file, topicSettingsOf[h.topic]...) {
 			continue
 		}
 		u := history.UnsafeSetting{
 			Kind: findings[i].Kind, Setting: h.setting + "=" + values[h.setting], Default: file[h.setting] == "", Harm: h.harm, Fix: h.fix, Scenario: h.scenario,
 		}
 		if h.setting == voters {
-			u.Setting, u.Default = "a quorum of "+english.Count(controllers, "controller"), false
+			u.Setting, u.Default = "a quorum of "+english.Count(d.Controllers, "controller"), false
 		}
 		found = append(found, u)
 	}
@@ -101,10 +123,13 @@ func (d Deployment) Judge() (found []history.UnsafeSetting) {
 		add(u)
 	}
 	for _, file := range d.Nodes {
-		for _, u := range slices.Concat(JudgeFile(file, d.Controllers), d.judgeRacks(file)) {
+		for _, u := range slices.Concat(d.judgeFile(file), d.judgeRacks(file)) {
 			add(u)
 		}
 		for _, s := range replicaCounts {
+			if d.Unknown.Brokers != "" || d.hides(file, s.name) {
+				continue
+			}
 			if n, _ := strconv.Atoi(cmp.Or(file[s.name], kafkaDefaults[s.name])); d.Brokers > 0 && n > d.Brokers {
 				add(history.UnsafeSetting{
 					Kind: "few-brokers", Setting: s.name + "=" + strconv.Itoa(n), Default: file[s.name] == "",

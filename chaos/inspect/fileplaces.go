@@ -26,6 +26,7 @@ func (d Deployment) judgeFolders() (found []history.UnsafeSetting) {
 func (d Deployment) judgeRacks(file map[string]string) (found []history.UnsafeSetting) {
 	c := clusterWith(withDefaults(file), 0)
 	c.brokers = nodesIn(d.BrokerRacks)
+	c.topics = slices.DeleteFunc(c.topics, func(t topic) bool { return d.hides(file, topicSettingsOf[t.name]...) })
 	order := rackByRack(c.brokers)
 	for _, t := range c.topics {
 		p := &t.partitions[0]

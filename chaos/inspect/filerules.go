@@ -22,7 +22,7 @@ type Unknown struct {
 	BrokerRacks, ControllerRacks string
 	Folders, Storage             string
 	Settings, ControllerSettings string
-	Values                       []string // the settings that were left out, for a missing variable
+	Values                       []string // settings that a missing variable or a hidden source sets
 }
 
 // Rules gives every rule an outcome. found is what [Deployment.Judge] has returned.
@@ -94,7 +94,7 @@ func (d Deployment) valuesOf(name string) (values []string, unset bool) {
 		if !known {
 			value = strings.ToLower(own[name])
 		}
-		if value == "" || strings.Contains(value, "${") {
+		if value == "" || strings.Contains(value, "${") || d.hides(own, name) {
 			unset = true
 		} else {
 			all[value] = true

@@ -102,7 +102,7 @@ type Unknown struct {
 	BrokerRacks, ControllerRacks string
 	Folders, Storage             string
 	Settings, ControllerSettings string
-	Values                       []string // the settings that were left out, for a missing variable
+	Values                       []string // settings that a missing variable or a hidden source sets
 }
 
 // Unknown lists what rules cannot go by.
@@ -116,15 +116,23 @@ func (l *Laid) Unknown() Unknown {
 		u.ControllerRacks = "the files do not show each controller's"
 	}
 	for _, n := range l.nodes {
+		if source := n.HiddenSource(); source != "" {
+			u.Settings = source + " may hold more"
+			if _, known := n.Folders(); !known {
+				u.Folders = source + " may set log.dirs"
+				u.Storage = u.Folders
+			}
+			if !l.hasRacks() {
+				u.BrokerRacks = source + " may set " + kafkaRack
+				u.ControllerRacks = u.BrokerRacks
+			}
+		}
 		if _, known := n.Folders(); !known && n.Operated == nil {
 			u.Folders = cmp.Or(u.Folders, n.Name+" does not show log.dirs")
 		}
 		unknown := func(p configfile.Pool) bool { return p.Storage == 0 }
 		if n.Pools == nil || slices.ContainsFunc(n.Pools, unknown) {
 			u.Storage = cmp.Or(u.Storage, "the files show no volume for the data of "+n.Name)
-		}
-		if n.Secrets != nil {
-			u.Settings = "the Secret " + n.Secrets[0] + " may hold more"
 		}
 	}
 	unset := map[string]bool{}
@@ -138,6 +146,26 @@ func (l *Laid) Unknown() Unknown {
 			unset[d.Key] = true
 		}
 	}
+	for _, key := range append([]string{l.spec.MinISR, l.spec.Replication, l.spec.Unclean}, l.spec.Copies...) {
+		if l.hidesDefault(key) {
+			unset[key] = true
+		}
+	}
 	u.Values = slices.Sorted(maps.Keys(unset))
 	return u
+}
+
+// hidesDefault reports whether some nodes do not show a setting, and each of these may have it
+// from a hidden source.
+func (l *Laid) hidesDefault(key string) (hides bool) {
+	for _, n := range l.deciders(key, l.nodes) {
+		if n.Settings[key] != "" {
+			continue
+		}
+		if n.HiddenSource() == "" {
+			return false
+		}
+		hides = true
+	}
+	return hides
 }

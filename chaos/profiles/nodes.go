@@ -62,6 +62,14 @@ func (l *Laid) countNodes() {
 	if whyBrokers == "" {
 		l.Brokers = brokers
 	}
+	// With ZooKeeper, a broker's file names no other node. The usual number still serves for racks.
+	alone := func(n configfile.Node) bool { return n.Sample && !n.Listed && n.Settings[kafkaRoles] == "" }
+	if whyBrokers == "" && slices.ContainsFunc(l.nodes, alone) {
+		whyBrokers = "without process.roles, nothing shows that the files are those of all brokers"
+		if brokers < usualNodes {
+			l.Brokers = 0
+		}
+	}
 	if l.Controllers > 0 {
 		whyControllers = ""
 	} else if whyControllers == "" {

@@ -100,6 +100,7 @@ func (c compose) services() (nodes []Node, err error) {
 		if nodes[i], err = c.service(nodes[i].Name, d, written); err != nil {
 			return nil, err
 		}
+		nodes[i].Listed = len(nodes) > 1
 	}
 	return nodes, nil
 }
@@ -115,6 +116,7 @@ func (c compose) service(name string, d definition, written map[string]bool) (No
 		return n, problem(c.path, "move it to environment; or "+describeHint, "the command of the service %s sets %s in a way that cannot be read", name, key)
 	}
 	c.applyOverrides(n, d)
+	n.sourced = sourcedFile(command, nil)
 	n.useImageDefaults(d.image, command, hasFile)
 	if folderName.MatchString(command) { // it may move the data
 		n.defaultFolder = value{}

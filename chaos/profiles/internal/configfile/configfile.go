@@ -60,12 +60,15 @@ type Node struct {
 	Shape string
 	// A Sample may stand for more machines: nothing in its form says that all nodes are there.
 	Sample bool
+	// A Listed node is one of several in a Compose project, or in an output of kafka-configs.
+	Listed bool
 	// A Scripted node starts by a script or an operator, which may give it another id.
 	Scripted bool
 	// A Guessed node is one way to combine files that name no node. The others may be the same node.
 	Guessed bool
 
 	volumes       []string          // where its container has lasting ones
+	sourced       string            // a file of variables that only its command reads
 	defaultFolder value             // for data; empty if it is not known
 	outlines      map[string]string // of the Unresolved settings
 	emptied       []string          // settings whose variables are empty, which undoes an earlier file

@@ -2,6 +2,8 @@ package configfile
 
 import (
 	"cmp"
+	"path"
+	"regexp"
 	"strings"
 )
 
@@ -17,6 +19,36 @@ var sampleSettings = []string{
 	"offsets.topic.replication.factor", "transaction.state.log.replication.factor", "transaction.state.log.min.isr",
 }
 
+var (
+	sourceCommand = regexp.MustCompile(`(?m)(?:^|[;&|]|-\w*c|then|do)[\s"']*(?:source|\.)[ \t]+["']?([\w/.${}-]+)`)
+	imageScript   = regexp.MustCompile(`^/(etc/(confluent|kafka)/docker|opt/bitnami/scripts)/`)
+)
+
+// sourcedFile names a file that a command reads variables from; "" if it is the image's own, or
+// among those that are shown.
+func sourcedFile(command string, shown map[string]mountedFile) string {
+	for _, m := range sourceCommand.FindAllStringSubmatch(command, -1) {
+		if _, is := shown[path.Base(m[1])]; !is && !imageScript.MatchString(m[1]) {
+			return m[1]
+		}
+	}
+	return ""
+}
+
+// HiddenSource names something that may override the node's defaults, and that the files do not
+// show; "" if there is none.
+func (n Node) HiddenSource() string {
+	switch {
+	case len(n.Secrets) > 0:
+		return "the Secret " + n.Secrets[0]
+	case n.sourced != "":
+		return "the file " + n.sourced
+	case n.DynamicOnly:
+		return "the broker's own file"
+	}
+	return ""
+}
+
 // useKafkaDefaults is for a node to whose settings no image adds.
 func (n *Node) useKafkaDefaults() {
 	n.defaultFolder = value{text: "/tmp/kafka-logs", file: KafkaDefault}
@@ -27,6 +59,7 @@ func (n *Node) useKafkaDefaults() {
 func (n *Node) useImageDefaults(image, command string, hasFile bool) {
 	origin := "the image " + image
 	switch direct := strings.Contains(command, "kafka-server-start"); {
+	case n.HiddenSource() != "": // it may override any of them
 	case direct && hasFile, !direct && strings.Contains(image, "apache/kafka"):
 		n.useKafkaDefaults()
 	case direct:

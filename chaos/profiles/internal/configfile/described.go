@@ -59,6 +59,7 @@ func (r Reader) described(path, text string) ([]Node, error) {
 	for i, n := range nodes {
 		nodes[i] = nodeWith(n.Name, path, n.Settings)
 		nodes[i].Live, nodes[i].DynamicOnly = true, n.DynamicOnly
+		nodes[i].Listed = len(nodes) > 1
 	}
 	return nodes, nil
 }

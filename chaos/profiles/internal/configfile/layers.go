@@ -21,8 +21,7 @@ func layer(files, beside []Node) ([]Node, error) {
 		}
 	}
 	if heads == nil && fragments != nil && slices.ContainsFunc(beside, Node.Broker) {
-		return nil, problem(fragments[0].Name, "mount it or name it as env_file; if it is a node of its own, write its node.id into it",
-			"it has no node.id and no process.roles, and nothing says how it combines with %s", beside[0].Name)
+		return overBroker(beside[slices.IndexFunc(beside, Node.Broker)], fragments), nil
 	}
 	// Beside controllers alone, a file without roles is that of the brokers.
 	isBroker := func(head int) bool { return files[head].Broker() }
@@ -45,6 +44,24 @@ func layer(files, beside []Node) ([]Node, error) {
 		nodes = append(joinFragments(fragments), nodes...)
 	}
 	return nodes, nil
+}
+
+// overBroker lays files that name no node over a copy of a broker of another form. Nothing says
+// that the broker reads them, so it stays as it is too.
+func overBroker(broker Node, fragments []Node) (nodes []Node) {
+	for _, f := range joinFragments(fragments) {
+		n := newNode(f.Name)
+		n.overlay(broker)
+		n.overlay(f)
+		delete(n.Settings, "node.id")
+		delete(n.Settings, "broker.id")
+		n.Secrets, n.sourced = broker.Secrets, broker.sourced
+		n.volumes, n.defaultFolder = broker.volumes, broker.defaultFolder
+		n.Guessed, n.Scripted, n.Assumed = true, broker.Scripted, f.Assumed
+		n.assume("%s names no node, so %s counts both with it and without it", f.Name, broker.Name)
+		nodes = append(nodes, n)
+	}
+	return nodes
 }
 
 // headsOf returns the indexes of the files that each stand for a node. Those that say most about

@@ -131,6 +131,7 @@ func (p pod) nodes(container yamlfile.Node) (nodes []Node, err error) {
 			v.file = p.path
 			n.set(m[1], v)
 		}
+		nodes[i].sourced = sourcedFile(command, files)
 		nodes[i].useImageDefaults(image, command, len(names) > 0)
 		if p.mayMoveData(command, files) {
 			nodes[i].defaultFolder = value{}
@@ -267,8 +268,10 @@ func (p pod) checkMounts(container yamlfile.Node, found []string) error {
 // secretVolumes are the Secrets that are mounted as settings, by their names. Most hold keys.
 func (p pod) secretVolumes() (names []string) {
 	for _, v := range p.spec.At("volumes").Items() {
-		if name := v.At("secret.secretName").Text(); name != "" && strings.Contains(name+v.At("name").Text(), "config") {
-			names = append(names, name)
+		for _, name := range append(texts(v.At("projected.sources"), "secret.name"), v.At("secret.secretName").Text()) {
+			if name != "" && strings.Contains(name+v.At("name").Text(), "config") {
+				names = append(names, name)
+			}
 		}
 	}
 	return names
