@@ -22,7 +22,7 @@ type Unknown struct {
 	BrokerRacks, ControllerRacks string
 	Folders, Storage             string
 	Settings, ControllerSettings string
-	Values                       []string // settings that a missing variable or a hidden source sets
+	Values                       []string // settings from a missing variable or a hidden source
 }
 
 // Rules gives every rule an outcome. found is what [Deployment.Judge] has returned.

@@ -102,7 +102,7 @@ type Unknown struct {
 	BrokerRacks, ControllerRacks string
 	Folders, Storage             string
 	Settings, ControllerSettings string
-	Values                       []string // settings that a missing variable or a hidden source sets
+	Values                       []string // settings from a missing variable or a hidden source
 }
 
 // Unknown lists what rules cannot go by.
