@@ -28,7 +28,9 @@ func TestEveryScenarioFitsOrSaysWhy(t *testing.T) {
 			}
 			f, err := s.Drawn(1).Fit(Offer{Server: server, NoIdempotence: true})
 			if err != nil {
-				if refused = append(refused, name); !strings.Contains(err.Error(), "several replicas") {
+				refused = append(refused, name)
+				_, lacking, _ := strings.Cut(err.Error(), "does not offer ")
+				if !slices.Contains(strings.Split(lacking, ", "), "several replicas") {
 					t.Errorf("%s on %s: %v", name, kind, err)
 				}
 				continue

@@ -34,18 +34,16 @@ func unsafeCaveat(run *history.Run) string {
 // SettingsCaveat ends the sentence of a run that holds with the settings that it may not hold for.
 // That sentence is all that -q and a gate's table show.
 func SettingsCaveat(run *history.Run) string {
-	return unsafeCaveat(run) + differencesCaveat(run) + rulesCaveat(run.Server)
+	return unsafeCaveat(run) + differencesCaveat(run) + rulesCaveat(run)
 }
 
 // rulesCaveat says what the rules could not judge in the user's files, and what was assumed.
-func rulesCaveat(server *history.Server) (text string) {
-	if server == nil {
-		return ""
-	}
-	if missing := server.Rules.Missing(); missing != nil {
+func rulesCaveat(run *history.Run) (text string) {
+	traits := judge.TraitsOf(run)
+	if missing := traits.Rules.Missing(); missing != nil {
 		text = "; not judged: " + strings.Join(missing, ", ")
 	}
-	for _, assumed := range server.Assumed {
+	for _, assumed := range traits.Assumed {
 		text += "; assumed: " + assumed
 	}
 	return text

@@ -67,6 +67,9 @@ type Traits struct {
 	Settings        history.SettingDifferences
 	Unsafe          []history.UnsafeSetting
 	Unexercised     []history.Unexercised
+	// Rules say what each rule has made of the user's files, and Assumed how those were read.
+	Rules   history.RuleOutcomes
+	Assumed []string
 
 	Bounds bounds
 	// MemoryGrowth is how many bytes a node may grow by in the workload rounds. 0: any number.
@@ -169,6 +172,7 @@ func (t *Traits) ofAttached(a *history.Attached, session time.Duration) {
 func (t *Traits) ofProfile(s *history.Server, session time.Duration) {
 	t.startsTimed, t.DedicatedControllers, t.NamedLeaders = true, true, true
 	t.UncleanTopics, t.Settings, t.Unsafe, t.Unexercised = s.Unclean, s.Differences, s.Unsafe, s.Unexercised
+	t.Rules, t.Assumed = s.Rules, s.Assumed
 	t.settings, t.SharedStorage = [2]map[string]string{s.Settings, s.Tuned}, s.SharesStorage()
 	t.reported, t.MayLag, t.MemoryGrowth = s.Effective, s.InSync == 0, s.MemoryGrowth
 	t.MayBufferRecords = !s.MetadataLog && !s.Synced
