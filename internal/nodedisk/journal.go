@@ -47,16 +47,21 @@ func readJournal(folder string) (*journal, error) {
 	}
 }
 
-// add takes an entry. It must return before the entry's call goes on.
+// add takes an entry. It must return before the entry's call goes on. The line comes first, as
+// applying it may remove kept files that a journal without the line needs.
 func (j *journal) add(e journalEntry) error {
-	j.apply(e)
 	if j.file == nil || j.written > rewriteAfter+2*j.Bytes {
-		return j.rewrite()
+		if err := j.rewrite(); err != nil {
+			return err
+		}
 	}
 	line, _ := json.Marshal(e) // it has only texts and numbers
 	j.written += int64(len(line)) + 1
-	_, err := j.file.Write(append(line, '\n'))
-	return err
+	if _, err := j.file.Write(append(line, '\n')); err != nil {
+		return err
+	}
+	j.apply(e)
+	return nil
 }
 
 // rewrite replaces the file by a snapshot, in one step.

@@ -25,9 +25,11 @@ type recorder struct {
 	// staged has the synced length of each file that is written elsewhere on the file system, by its
 	// inode. The server may still move it in.
 	staged map[uint64]int64
+	// syncedOutside has the folders elsewhere on the file system that the server has ever synced.
+	syncedOutside map[fileID]bool
 }
 
-// maxStaged bounds that map, which learns of no removal.
+// maxStaged bounds those maps, which learn of no removal.
 const maxStaged = 4096
 
 // boot reads the journal before a start of the server. A power loss may have cleared it.
@@ -220,6 +222,9 @@ func (r *recorder) sync(path string) error {
 		return err
 	}
 	delete(r.staged, stat.Ino)
+	if err := r.syncOutside(path, &stat); err != nil {
+		return err
+	}
 	id, err := idOf(path, stat.Ino)
 	if err != nil && r.inside(resolved(path)) {
 		return err

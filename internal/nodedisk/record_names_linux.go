@@ -5,6 +5,7 @@ package nodedisk
 import (
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -69,12 +70,48 @@ func (r *recorder) recordRename(n *notification, from, to string) error {
 		return err
 	}
 	c.Durable = c.Target == "" || c.Exchange && !r.inside(from)
+	if !r.inside(from) && !c.Durable {
+		if err := r.noteSource(&c, filepath.Dir(from)); err != nil {
+			return err
+		}
+	}
 	if absent == nil && !c.Exchange {
 		if err := r.keepVictim(&c, to); err != nil {
 			return err
 		}
 	}
 	return r.addName(c, to, from)
+}
+
+// outsideID names a folder outside the data folder, which gets no mark.
+func outsideID(inode uint64) fileID { return fileID(fmt.Sprint("outside ", inode)) }
+
+// noteSource notes the folder outside that a file moves in from. Undoing that deletes the file, so
+// the rename stays if the server may rely on the old name.
+func (r *recorder) noteSource(c *nameChange, folder string) error {
+	var stat unix.Stat_t
+	if err := unix.Stat(folder, &stat); err != nil {
+		return err
+	}
+	c.Left = outsideID(stat.Ino)
+	if !r.syncedOutside[c.Left] {
+		return nil
+	}
+	c.Durable = true
+	return r.journal.add(journalEntry{Untested: "renames from a synced folder outside the data folder"})
+}
+
+// syncOutside notes a sync if it is of a folder from which files can move in.
+func (r *recorder) syncOutside(path string, stat *unix.Stat_t) error {
+	isFolder := stat.Mode&unix.S_IFMT == unix.S_IFDIR
+	if !isFolder || stat.Dev != r.device || r.inside(resolved(path)+"/") {
+		return nil
+	}
+	if len(r.syncedOutside) == maxStaged {
+		clear(r.syncedOutside)
+	}
+	r.syncedOutside[outsideID(stat.Ino)] = true
+	return r.journal.add(journalEntry{Synced: outsideID(stat.Ino)})
 }
 
 func (r *recorder) addName(c nameChange, at, from string) (err error) {

@@ -91,7 +91,11 @@ func (j Job) sparesName(c nameChange) bool {
 		names := strings.Split(pattern, "/")
 		return isLog([]string{path.Join(names[:min(depth, len(names))]...)}, c.At.Path)
 	})
-	return kept(c.At.Path, j.Keep) || !j.EveryFile && !leadsToLog
+	leadsToKept := slices.ContainsFunc(j.Keep, func(k string) bool { return strings.HasPrefix(k, c.At.Path+"/") })
+	if leadsToKept || kept(c.At.Path, j.Keep) {
+		return true
+	}
+	return !j.EveryFile && !leadsToLog
 }
 
 // loseData changes the files that have a name, and the kept ones that may get theirs back.

@@ -354,6 +354,55 @@ func TestASyncedFileThatMovesAroundIsNeverLost(t *testing.T) {
 	}
 }
 
+func TestAFileThatLeavesASyncedFolderOutsideIsNeverLost(t *testing.T) {
+	for _, syncs := range []string{"before", "after", "never"} {
+		s, staging := newRecordedServer(t), t.TempDir()
+		staged := filepath.Join(staging, "staged")
+		syncStaging := func(when string) error {
+			if when != syncs {
+				return nil
+			}
+			return syncPath(staging)
+		}
+		s.do(t, func() error {
+			return errors.Join(writeAt(staged, 0, "synced", 0), syncPath(staged), syncStaging("before"),
+				os.Rename(staged, s.path("0.log")), syncStaging("after"))
+		})
+		loss := s.losePower(t, LoseAll)
+		if s.has("0.log") == (syncs == "never") || (len(loss.Untested) > 0) != (syncs == "before") {
+			t.Errorf("synced %s the rename: found %q; %+v", syncs, files(t, s.dir), loss)
+		}
+	}
+}
+
+func TestASparedFileKeepsItsFolders(t *testing.T) {
+	s := newRecordedServer(t)
+	s.do(t, func() error {
+		return errors.Join(os.Mkdir(s.path("raft"), 0o755),
+			writeAt(s.path("raft/vote"), 0, "1", 0), writeAt(s.path("raft/other"), 0, "2", 0))
+	})
+	_, err := Job{Dir: s.dir, Undo: s.undo, Keep: []string{"raft/vote"}, EveryFile: true, Outcome: LoseAll}.Do()
+	if found := files(t, s.dir); err != nil || found["raft/vote"] != "1" || s.has("raft/other") {
+		t.Errorf("%q, %v", found, err)
+	}
+}
+
+// A container's watch may be killed at any time. Here its last line is refused instead.
+func TestAKeptFileStaysUntilTheJournalHasItsSync(t *testing.T) {
+	j, err := readJournal(t.TempDir())
+	must(t, err)
+	victim := &lostName{Kept: "kept"}
+	must(t, os.WriteFile(j.keptPath(victim), nil, 0o600))
+	must(t, j.add(journalEntry{Name: &nameChange{Call: Unlink, At: fileName{Folder: "d", Path: "a"}, Victim: victim}}))
+	j.close()
+	if j.add(journalEntry{Synced: "d"}) == nil {
+		t.Fatal("a closed journal takes entries")
+	}
+	if _, err := os.Stat(j.keptPath(victim)); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestTheOutcomesThatAreListedDiffer(t *testing.T) {
 	after := func(o Outcome) (string, Loss) {
 		s := newRecordedServer(t)

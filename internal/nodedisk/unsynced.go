@@ -48,6 +48,7 @@ type nameChange struct {
 	Call     Call      `json:"call"`
 	At       fileName  `json:"at"`
 	From     fileName  `json:"from,omitzero"`      // of a rename inside the data folder
+	Left     fileID    `json:"left,omitempty"`     // the folder outside that a rename comes from
 	Target   fileID    `json:"target,omitempty"`   // gets the name, by a rename or a link
 	Victim   *lostName `json:"victim,omitempty"`   // loses it
 	Exchange bool      `json:"exchange,omitempty"` // the two names swap their files
@@ -116,7 +117,9 @@ func (u *unsynced) apply(e journalEntry) {
 		u.fail(e.Failed)
 	case e.Synced != "":
 		u.syncData(e.Synced)
-		u.syncNames(func(c nameChange) bool { return c.At.Folder == e.Synced || c.From.Folder == e.Synced })
+		u.syncNames(func(c nameChange) bool {
+			return c.At.Folder == e.Synced || c.From.Folder == e.Synced || c.Left == e.Synced
+		})
 	case e.AllSync:
 		for id := range u.Files {
 			u.syncData(id)

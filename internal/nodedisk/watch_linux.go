@@ -44,7 +44,7 @@ func watchContainer(dir string, allCalls bool, undo string) (*Orders, error) {
 func (w *watcher) startForOrders(dir string) (*Orders, error) {
 	w.changes, w.orders = changes(), newOrders()
 	if w.undo != "" {
-		w.recorder = &recorder{watcher: w}
+		w.recorder = &recorder{watcher: w, syncedOutside: map[fileID]bool{}}
 		w.orders.boot = w.recorder.boot
 	}
 	err := w.start(dir)
