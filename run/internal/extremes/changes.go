@@ -244,7 +244,7 @@ func (c *client) awaitInSync(ctx context.Context, l *ledger, replicas int) error
 		}
 		partition := topic.Partitions[0]
 		if len(partition.ISR) < max(replicas, len(partition.Replicas)) {
-			return fmt.Errorf("%w: a replica stays out of the ISR", errNotYet)
+			return notYet("a replica stays out of the ISR")
 		}
 		return nil
 	})

@@ -36,8 +36,10 @@ var newestVersions = map[kmsg.Key]int16{
 	kmsg.ApiVersions:        3,
 }
 
-// errNotYet marks a state that the server may still reach, so that the step is retried.
-var errNotYet = errors.New("not yet")
+// notYetError is a state that the server may still leave, so its step is retried.
+type notYetError struct{ error }
+
+func notYet(state string) error { return notYetError{errors.New(state)} }
 
 // client sends the requests of one part of the load, from one goroutine.
 type client struct {
@@ -146,7 +148,10 @@ func isRefusal(err error) bool {
 
 // isRetriable reports whether a real client would try again after an error.
 func isRetriable(err error) bool {
-	transient := []error{errNotYet, search.ErrClosed, search.ErrWaiting, kerr.ConcurrentTransactions}
+	if _, mayPass := errors.AsType[notYetError](err); mayPass {
+		return true
+	}
+	transient := []error{search.ErrClosed, search.ErrWaiting, kerr.ConcurrentTransactions}
 	if slices.ContainsFunc(transient, func(e error) bool { return errors.Is(err, e) }) {
 		return true
 	}
@@ -210,7 +215,7 @@ func (c *client) describe(ctx context.Context, topic string) (*kmsg.MetadataResp
 	}
 	found := request.TopicMetadata(resp, topic)
 	if found == nil || len(found.Partitions) == 0 {
-		return nil, fmt.Errorf("%w: Metadata lacks the topic", errNotYet)
+		return nil, notYet("Metadata lacks the topic")
 	}
 	slices.SortFunc(found.Partitions, func(a, b kmsg.MetadataResponseTopicPartition) int {
 		return int(a.Partition - b.Partition)
@@ -242,7 +247,7 @@ func (c *client) coordinatorOf(keyType int8, key string) brokerFinder {
 
 func (c *client) knownBroker(id int32) (int32, error) {
 	if !slices.Contains(c.nodes.Brokers(), id) {
-		return 0, fmt.Errorf("%w: no broker is in charge", errNotYet)
+		return 0, notYet("no broker is in charge")
 	}
 	return id, nil
 }

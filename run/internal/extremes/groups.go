@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
-	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -136,7 +135,7 @@ func (c *client) useClassicGroup(ctx context.Context, group string) error {
 }
 
 // errUnassigned is a member that has no partition yet.
-var errUnassigned = fmt.Errorf("%w: the member gets no partition", errNotYet)
+var errUnassigned = notYet("the member gets no partition")
 
 // newMemberID has the form that Kafka's clients give theirs.
 func newMemberID() string {
@@ -156,7 +155,7 @@ func (c *client) asNewMembers(ctx context.Context, script func() error) error {
 	_ = c.retry(ctx, func() error { // err has the reason
 		err = script()
 		if slices.ContainsFunc(lapsedMembership, func(lapsed error) bool { return errors.Is(err, lapsed) }) {
-			return errNotYet
+			return notYetError{err}
 		}
 		return nil
 	})
@@ -267,12 +266,12 @@ func (c *client) acceptOne(
 		}
 	}
 	if accepted.AcknowledgementBatches == nil {
-		return fmt.Errorf("%w: ShareFetch acquires no record", errNotYet)
+		return notYet("ShareFetch acquires no record")
 	}
 	session.Epoch = closing
 	_, err = c.send(ctx, leader, request.ShareAcknowledge(session, topicID, accepted))
 	if errors.Is(err, kerr.InvalidRecordState) { // the lock has expired
-		return fmt.Errorf("%w: %w", errNotYet, err)
+		return notYetError{err}
 	}
 	return err
 }

@@ -38,7 +38,7 @@ type sentRecord struct {
 var noProducer = history.ProducerEpoch{ID: -1, Epoch: -1}
 
 // errLogEndsEarly is lawful for a moment: a new leader's high watermark may lag.
-var errLogEndsEarly = fmt.Errorf("%w: the log ends before an acknowledged record", errNotYet)
+var errLogEndsEarly = notYet("the log ends before an acknowledged record")
 
 // createTopic makes a topic with one partition on these brokers. A server that places replicas
 // itself gets only their number.
@@ -189,7 +189,7 @@ func (c *client) fetch(
 	request.AddToFetch(req, l.TopicPartition, from, mostBytes)
 	resp, err := c.send(ctx, leader, req)
 	if errors.Is(err, kerr.OffsetOutOfRange) { // the log's start may just have moved
-		return nil, from, fmt.Errorf("%w: %w", errNotYet, err)
+		return nil, from, notYetError{err}
 	}
 	if err != nil {
 		return nil, from, err
@@ -205,5 +205,5 @@ func (c *client) fetch(
 	case result.HighWatermark <= from:
 		return nil, from, errLogEndsEarly
 	}
-	return nil, from, fmt.Errorf("%w: Fetch returns nothing below the high watermark", errNotYet)
+	return nil, from, notYet("Fetch returns nothing below the high watermark")
 }

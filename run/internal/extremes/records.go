@@ -154,7 +154,7 @@ func (c *client) useCleaner(ctx context.Context) error {
 		}
 		read, _, err := c.fetch(ctx, leader, l, overwritten.offset)
 		if err == nil && slices.ContainsFunc(read, overwritten.is) {
-			return fmt.Errorf("%w: an overwritten record stays", errNotYet)
+			return notYet("an overwritten record stays")
 		}
 		return err
 	})
@@ -243,7 +243,7 @@ func (c *client) useTieredStorage(ctx context.Context) error {
 		}
 		local, err := c.listOffset(ctx, leader, l, request.EarliestLocal)
 		if err == nil && local <= 0 {
-			return fmt.Errorf("%w: no segment has left the local disk", errNotYet)
+			return notYet("no segment has left the local disk")
 		}
 		return err
 	})

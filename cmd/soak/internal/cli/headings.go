@@ -55,7 +55,7 @@ var helpSections = map[string][]section{
 	"soak campaign": {
 		under("seeds", "seeds from time shard"),
 		under("in the simulator (the default)", "jobs bug"),
-		under("on Kafka, or another server", "profile release set image config driver nodes duration session-timeout client client-protocol to back finalize repeat crash-points crash-files crash-faults crash-during"),
+		under("on Kafka, or another server", "profile release set image config driver nodes duration session-timeout client client-protocol to back finalize repeat crash-points crash-files crash-faults crash-during extremes extreme-keys"),
 		under("in pods on Kubernetes", "on runner-image parallelism seeds-per-pod pod-cpu pod-memory pod-user pod-secret pull-secret context namespace dry-run"),
 		under("output", "out metrics-addr json quiet"),
 	},
