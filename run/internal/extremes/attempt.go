@@ -298,7 +298,7 @@ func (a *attempt) restartInOrder(ctx context.Context) bool {
 	if !ended {
 		a.note(ctx, hangingStop.seen("stop", "a node does not end after its stop signal"))
 	}
-	return a.startAgain(ctx)
+	return ended && a.startAgain(ctx)
 }
 
 // leastUptime outlasts the server's first delay, and periods that count in minutes.
