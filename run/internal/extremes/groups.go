@@ -25,6 +25,7 @@ type groupOffset struct {
 	group string
 	history.PartitionOffset
 	metadata string
+	remark   string // for a finding: how it was committed
 }
 
 func newGroupOffset(group string, l *ledger) groupOffset {
@@ -85,7 +86,7 @@ func (c *client) keepOffset(ctx context.Context, o groupOffset) error {
 		case got.Offset < 0 && c.givesUp(extreme.KeepsOffsets):
 			return nil
 		case got.Offset != o.Offset:
-			return lostData.seen("offsets", "a committed offset is read as %d", got.Offset)
+			return lostData.seen("offsets", "a committed offset is read as %d%s", got.Offset, o.remark)
 		case o.metadata != "" && (got.Metadata == nil || *got.Metadata != o.metadata):
 			return wrongData.seen("offsets", "a committed offset has other metadata")
 		}

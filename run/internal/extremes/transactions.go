@@ -62,6 +62,7 @@ func (c *client) useTransactions(ctx context.Context, newer bool) error {
 		return err
 	}
 	offset := newGroupOffset(c.newName("g"), l)
+	offset.remark = "; a slow transaction has committed it for a new group"
 	if err := p.addOffset(ctx, offset); err != nil {
 		return err
 	}
