@@ -335,7 +335,7 @@ func (a *attempt) startAgain(ctx context.Context) bool {
 		return false
 	}
 	if err != nil && a.isOrdinary() {
-		a.note(ctx, noRestart.seen("start", "a node does not start again (%v)", err))
+		a.note(ctx, noRestart.seen("start", "a node does not start again (%v)", explainFailedStart(err)))
 	}
 	return err == nil
 }

@@ -84,7 +84,7 @@ func explainFailedStart(failed error) error {
 		return errors.New(reason)
 	}
 	if errors.Is(failed, context.DeadlineExceeded) {
-		return errors.New("they are not ready in time")
+		return errors.New("not ready in time")
 	}
 	return failed
 }
