@@ -105,7 +105,7 @@ func readRun(folder string) (judgedRun, error) {
 	if err != nil {
 		return judgedRun{}, err
 	}
-	run := judgedRun{folder: folder, conclusive: isConclusive(string(report.Outcome))}
+	run := judgedRun{folder: folder, conclusive: isConclusive(report.Outcome.String())}
 	if described.Server != nil {
 		run.release = lastRelease(described.Server.Version)
 	}
@@ -157,7 +157,7 @@ func violationLine(checker, kind, knownBug, sentence string) string {
 }
 
 func isConclusive(outcome string) bool {
-	return outcome == string(checkers.Holds) || outcome == string(checkers.Violated)
+	return outcome == checkers.Holds.String() || outcome == checkers.Violated.String()
 }
 
 // lastRelease is 3.7.0 for "3.6.2 to 3.7.0".

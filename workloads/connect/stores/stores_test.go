@@ -3,6 +3,7 @@ package stores
 import (
 	"bytes"
 	"encoding/pem"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -144,7 +145,8 @@ func FuzzPKCS8(f *testing.F) {
 			return
 		}
 		key.iterations = 1
-		if _, err := key.decrypt("store-secret"); err != nil && err != ErrPassword && err != errDamaged {
+		_, err = key.decrypt("store-secret")
+		if err != nil && !errors.Is(err, ErrPassword) && !errors.Is(err, errDamaged) {
 			t.Error(err)
 		}
 	})
