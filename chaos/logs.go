@@ -31,6 +31,7 @@ type Collector struct {
 	hidden   func(line []byte) []byte // for what is kept or quoted; patterns see the line as it is
 
 	mayRefuse atomic.Bool
+	refusing  atomic.Bool // its present process has logged a fatal error while it may refuse
 	watched   bool // its calls pass a watch
 
 	mu      sync.Mutex
@@ -239,6 +240,7 @@ func (c *Collector) line(line []byte, cut, again bool) {
 		case slices.Contains(inferred, p.Is):
 			c.infer(p, line)
 		case p.Is == "fatal" && (c.mayRefuse.Load() || c.watched && interrupted(line)):
+			c.refusing.Store(true)
 			c.tell(diskFault, line)
 		default:
 			c.tell(p.Is, line)
@@ -251,6 +253,7 @@ func (c *Collector) Begin() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.begun, c.early, c.leads = true, nil, false
+	c.refusing.Store(false)
 	c.began, c.lastLine = time.Now(), nil
 	clear(c.limits)
 	c.heap, c.hook = loggedHeap{}, shutdownHook{}

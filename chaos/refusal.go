@@ -11,3 +11,7 @@ func (c *Collector) MayRefuse(may bool) { c.mayRefuse.Store(may) }
 func (c *Collector) Refused(code int, log []byte) bool {
 	return c.mayRefuse.Load() && code > 0 && !bytes.Contains(log, []byte("\ngoroutine "))
 }
+
+// Refusing reports whether the node's present process has logged that it stops because of a fault.
+// On a busy machine its end may come much later.
+func (c *Collector) Refusing() bool { return c.refusing.Load() }

@@ -19,6 +19,10 @@ func TestOnlyANodeWithDamagedDataMayStopWithAnError(t *testing.T) {
 		c.MayRefuse(may)
 		c.Line([]byte(`{"time":"","level":"ERROR","msg":"fatal","error":"damaged"}`), false)
 		c.Line([]byte("panic: index out of range"), false)
+		if c.Refusing() != may {
+			t.Errorf("damaged %v: its fatal line announces a refusal: %v", may, c.Refusing())
+		}
+		c.Begin()
 		if c.Refused(1, nil) != may || c.Refused(0, nil) || c.Refused(-1, nil) || c.Refused(2, []byte("panic\n\ngoroutine 1")) {
 			t.Errorf("damaged %v: a crash and a refusal are mixed up", may)
 		}

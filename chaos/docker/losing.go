@@ -108,6 +108,9 @@ func (c *cluster) copyWatch(ctx context.Context, id string) error {
 // MayRefuse is for faults that start the node on damaged data.
 func (n *node) MayRefuse(may bool) { n.collector.MayRefuse(may) }
 
+// Refusing reports whether the node has logged that it stops because of such a fault.
+func (n *node) Refusing() bool { return n.collector.Refusing() }
+
 // Lose implements faults.Stored. The work is done in a container that has only the node's volumes.
 func (n *node) Lose(ctx context.Context, job nodedisk.Job) (loss nodedisk.Loss, err error) {
 	if n.lent != nil {

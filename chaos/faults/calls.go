@@ -24,6 +24,8 @@ const (
 
 	// exitWithin is how long after a refused call a server may end of it.
 	exitWithin = 5 * time.Second
+	// announcedExitWithin is how much longer it may take if it has logged that it stops.
+	announcedExitWithin = 30 * time.Second
 	// lastWords is how long a log may be behind the end of its node.
 	lastWords = 500 * time.Millisecond
 )
@@ -310,11 +312,7 @@ func (f *calling) settle(ctx context.Context, p *callPart) error {
 	p.mu.Lock()
 	left := exitWithin - time.Since(p.lastMet)
 	p.mu.Unlock()
-	select {
-	case <-life.Ended():
-	case <-time.After(left):
-	case <-ctx.Done():
-	}
+	awaitExit(ctx, p.node, life, left)
 	if f.c.LogDir != "" && !over(life) { // it may have given one of two directories up until its restart
 		if _, err := end(ctx, p.node, life, chaos.Kill, stopReports{}); err != nil && !over(life) {
 			return err
@@ -326,6 +324,22 @@ func (f *calling) settle(ctx context.Context, p *callPart) error {
 	p.refused = false
 	p.node.MayRefuse(false)
 	return nil
+}
+
+// awaitExit waits for a process that may end of a refused call, and for longer if it has said that
+// it will.
+func awaitExit(ctx context.Context, n Node, life Life, within time.Duration) {
+	wait := func(limit time.Duration) {
+		select {
+		case <-life.Ended():
+		case <-time.After(limit):
+		case <-ctx.Done():
+		}
+	}
+	wait(within)
+	if logged, hasLog := n.(interface{ Refusing() bool }); hasLog && logged.Refusing() {
+		wait(announcedExitWithin)
+	}
 }
 
 func (f *calling) Abandon() { f.abandon() }

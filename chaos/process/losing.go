@@ -92,6 +92,9 @@ func (n *node) Watch() *faults.Watch { return n.watch }
 // MayRefuse is for faults that start the node on damaged data.
 func (n *node) MayRefuse(may bool) { n.collector.MayRefuse(may) }
 
+// Refusing reports whether the node has logged that it stops because of such a fault.
+func (n *node) Refusing() bool { return n.collector.Refusing() }
+
 // Lose implements faults.Stored.
 func (n *node) Lose(_ context.Context, job nodedisk.Job) (nodedisk.Loss, error) {
 	n.life.Lock()
