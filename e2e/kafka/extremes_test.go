@@ -7,14 +7,14 @@ import (
 	"testing"
 )
 
-// Kafka refuses the first value and names a bound. The second one rightly stops all writes.
+// Kafka refuses the first value and names a bound. The second one rightly stops all transactions.
 func TestLawfulEffectsOfExtremeSettingsAreNoViolations(t *testing.T) {
 	needJava(t)
 	besideAnother(t)
 	const trial = `name: trial
 nodes: 1
 profile_thresholds: {log.initial.task.delay.ms: 1000, log.cleaner.backoff.ms: 1000}
-search: {extremes: true, steps: [broker background.threads=0, broker message.max.bytes=0]}
+search: {extremes: true, steps: [broker background.threads=0, broker transaction.state.log.replication.factor=9]}
 `
 	file := filepath.Join(t.TempDir(), "trial.yaml")
 	if err := os.WriteFile(file, []byte(trial), 0o644); err != nil {
@@ -24,7 +24,7 @@ search: {extremes: true, steps: [broker background.threads=0, broker message.max
 	if code := run.end(t); code != 0 {
 		t.Errorf("exit code %d", code)
 	}
-	for _, want := range []string{"broker background.threads=1", "MESSAGE_TOO_LARGE"} {
+	for _, want := range []string{"broker background.threads=1", `"outcome": "without service"`} {
 		if !strings.Contains(run.read("run.json"), want) {
 			t.Errorf("run.json lacks %s", want)
 		}

@@ -1,6 +1,7 @@
 package extremes
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"strings"
@@ -162,5 +163,21 @@ func TestAMachineThatStartsNothingIsNoLawfulRefusal(t *testing.T) {
 	report, err := Run(t.Context(), o)
 	if !errors.Is(err, broken) || report.Count(history.ValueUntried) != 1 {
 		t.Errorf("%s: %v", extreme.Summary(&report.ExtremesTrial), err)
+	}
+}
+
+func TestOneSlowStartDoesNotWriteAValueOff(t *testing.T) {
+	for slowStarts, want := range map[int]history.ValueOutcome{1: history.ValueHeld, 9: history.ValueStopsService} {
+		starts := 0
+		report := tryOn(t, defects{refuses: func(settings map[string]string) error {
+			starts++
+			if starts <= slowStarts && len(settings) > 0 {
+				return context.DeadlineExceeded
+			}
+			return nil
+		}}, "broker a.ms=0")
+		if got := report.Values[0]; got.Outcome != want {
+			t.Errorf("after %d slow starts: %+v", slowStarts, got)
+		}
 	}
 }

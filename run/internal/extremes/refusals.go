@@ -21,6 +21,7 @@ type candidate struct {
 	// settings that the server checks against it.
 	values      []extreme.Value
 	adjustments int
+	wasLate     bool // a start with it alone has missed its limit
 }
 
 // mostAdjustments bounds the starts that one value may cost.
@@ -45,7 +46,11 @@ func (t *trial) start(ctx context.Context, candidates []*candidate) (*attempt, [
 		reason := reasonForEnd(err)
 		named := slices.DeleteFunc(slices.Clone(candidates), func(c *candidate) bool { return !c.isNamedIn(reason) })
 		var leaving []*candidate
+		isLateAlone := len(candidates) == 1 && errors.Is(err, context.DeadlineExceeded)
 		switch {
+		case isLateAlone && !candidates[0].wasLate: // one slow start must not write a value off
+			candidates[0].wasLate = true
+			continue
 		case len(named) == 0 && len(candidates) > 0 && t.wasTooImpatient(ctx, err):
 			continue
 		case len(named) == 0:
