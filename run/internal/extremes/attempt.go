@@ -23,6 +23,7 @@ type attempt struct {
 	nodes     Nodes
 	values    []extreme.Value
 	started   time.Time
+	restarted time.Time     // zero before the first restart
 	startTook time.Duration // it shows how fast the machine is now
 	requests  *atomic.Int64
 	names     atomic.Int64
@@ -49,6 +50,12 @@ type attempt struct {
 func (a *attempt) newName(prefix string) string { return fmt.Sprint("soak-", prefix, a.names.Add(1)) }
 
 func (a *attempt) isOrdinary() bool { return !a.inFiles && !a.inCluster }
+
+// isLoadingTiers reports whether a broker may still be loading the metadata of its remote segments.
+// Kafka then fails their reads with UNKNOWN_SERVER_ERROR, whatever its settings.
+func (a *attempt) isLoadingTiers() bool {
+	return a.Tiered && time.Since(a.restarted) < a.strictPatience()/2
+}
 
 // strictPatience is how long a server with ordinary settings may take for a step.
 func (a *attempt) strictPatience() time.Duration {
@@ -330,6 +337,7 @@ func (a *attempt) startAgain(ctx context.Context) bool {
 	within, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	err := a.nodes.Start(within)
+	a.restarted = time.Now()
 	if ended := a.nodes.Crashed(); ended != nil {
 		a.note(context.WithoutCancel(ctx), noRestart.seen("start", "a node does not start again (%v)", ended))
 		return false

@@ -181,3 +181,16 @@ func TestOneSlowStartDoesNotWriteAValueOff(t *testing.T) {
 		}
 	}
 }
+
+func TestRemoteReadsMayFailOnlyJustAfterARestart(t *testing.T) {
+	for failsFor, findings := range map[time.Duration]int{3 * time.Second: 0, time.Hour: 1} {
+		loading := func(n *fakeNodes) bool {
+			return hadOnce("a.ms")(n) && n.boots > 0 && time.Since(n.started) < failsFor
+		}
+		d := onResponse(loading, func(r *kmsg.FetchResponse) { r.ErrorCode = kerr.UnknownServerError.Code })
+		d.tiered = true
+		if report := tryOn(t, d, "broker a.ms=0"); len(report.Findings) != findings {
+			t.Errorf("reads fail for %s: %+v", failsFor, report.Findings)
+		}
+	}
+}

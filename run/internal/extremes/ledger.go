@@ -188,6 +188,9 @@ func (c *client) fetch(
 	req.MinBytes, req.MaxWaitMillis = 1, waitMillis
 	request.AddToFetch(req, l.TopicPartition, from, mostBytes)
 	resp, err := c.send(ctx, leader, req)
+	if mayFail(err) != nil && c.isLoadingTiers() {
+		return nil, from, notYet("the remote store's metadata is not loaded")
+	}
 	if errors.Is(err, kerr.OffsetOutOfRange) { // the log's start may just have moved
 		return nil, from, notYetError{err}
 	}

@@ -24,6 +24,7 @@ type defects struct {
 	// responds may change a response. An error closes the connection.
 	responds   func(n *fakeNodes, req kmsg.Request, resp kmsg.Response) error
 	hangsAtEnd func(n *fakeNodes) bool
+	tiered     bool // the trial is told of a remote store
 }
 
 // fakeNodes run the reference broker in the time of a synctest bubble.
@@ -165,7 +166,8 @@ func tryOn(t *testing.T, d defects, steps ...string) *Report {
 	var report *Report
 	synctest.Test(t, func(t *testing.T) {
 		o := optionsFor(t, steps...)
-		o.Start = d.start
+		o.Start, o.Tiered = d.start, d.tiered
+		o.Without = []string{"tiered storage"} // the reference broker has none
 		var err error
 		if report, err = Run(t.Context(), o); err != nil {
 			t.Fatal(err)
