@@ -36,8 +36,8 @@ type attempt struct {
 
 	mu       sync.Mutex
 	symptoms []*symptom
-	promises []loadPart // each checks something that was acknowledged
-	changes  []*change  // that the server has accepted
+	promises []loadPart      // each checks something that was acknowledged
+	changes  []*configChange // that the server has accepted
 	refused  map[extreme.Value]error
 
 	// unserved is why clients had no service, and failures is what else has not worked. Both are
@@ -239,7 +239,7 @@ func (a *attempt) failOver(ctx context.Context) bool {
 		}
 		return a.nodes.Stop(ctx, true) == nil && a.startAgain(ctx)
 	}
-	var l *ledger
+	var l *writtenTopic
 	failedOver := false
 	a.expectService(ctx, scripted("failovers", func(c *client, ctx context.Context) (err error) {
 		l, err = c.writeAcrossKill(ctx)
@@ -263,7 +263,7 @@ func (a *attempt) failOver(ctx context.Context) bool {
 }
 
 // writeAcrossKill writes to a new topic before and after the kill of its leader.
-func (c *client) writeAcrossKill(ctx context.Context) (*ledger, error) {
+func (c *client) writeAcrossKill(ctx context.Context) (*writtenTopic, error) {
 	l, err := c.createTopic(ctx, c.nodes.Brokers())
 	if err != nil {
 		return nil, err

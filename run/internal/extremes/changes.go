@@ -16,8 +16,8 @@ import (
 	"soak/internal/kafka/request"
 )
 
-// change is a value on the cluster, on one topic or on one group.
-type change struct {
+// configChange is a value on the cluster, on one topic or on one group.
+type configChange struct {
 	extreme.Value
 	resource string // "" for the cluster
 	before   string // that restores it; "": its default
@@ -29,12 +29,12 @@ var resourceTypes = map[extreme.Scope]kmsg.ConfigResourceType{
 	extreme.Group:   kmsg.ConfigResourceTypeGroupConfig,
 }
 
-func (ch *change) request(text string) *kmsg.IncrementalAlterConfigsRequest {
+func (ch *configChange) request(text string) *kmsg.IncrementalAlterConfigsRequest {
 	return request.IncrementalAlterConfigs(resourceTypes[ch.Scope], ch.resource, request.SetConfig(ch.Key, text))
 }
 
 // apply sets a value for the first time. If the server refuses it, the error is nil.
-func (c *client) apply(ctx context.Context, ch *change) (accepted bool, err error) {
+func (c *client) apply(ctx context.Context, ch *configChange) (accepted bool, err error) {
 	err = c.tell(ctx, c.anyBroker, ch.request(ch.Text))
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -47,7 +47,7 @@ func (c *client) apply(ctx context.Context, ch *change) (accepted bool, err erro
 }
 
 // forEach calls do for each change at once, each with a client of its own.
-func (a *attempt) forEach(ctx context.Context, changes []*change, do func(*client, *change) error) error {
+func (a *attempt) forEach(ctx context.Context, changes []*configChange, do func(*client, *configChange) error) error {
 	errs := make([]error, len(changes))
 	var all sync.WaitGroup
 	for i, ch := range changes {
@@ -67,11 +67,11 @@ func (a *attempt) changeCluster(ctx context.Context, values []extreme.Value) err
 	if err := ctxtime.Sleep(ctx, shortPeriod); err != nil {
 		return err
 	}
-	var changes []*change
+	var changes []*configChange
 	for _, v := range values {
-		changes = append(changes, &change{Value: v})
+		changes = append(changes, &configChange{Value: v})
 	}
-	return a.forEach(ctx, changes, func(c *client, ch *change) error {
+	return a.forEach(ctx, changes, func(c *client, ch *configChange) error {
 		_, err := c.apply(ctx, ch)
 		return err
 	})
@@ -81,7 +81,7 @@ func (a *attempt) changeCluster(ctx context.Context, values []extreme.Value) err
 func (a *attempt) repeatChanges(ctx context.Context) {
 	a.inCluster = len(withScope(a.values, extreme.Cluster)) > 0
 	// One value may keep the others from being set.
-	_ = a.forEach(ctx, a.changes, func(c *client, ch *change) error {
+	_ = a.forEach(ctx, a.changes, func(c *client, ch *configChange) error {
 		return c.tell(ctx, c.anyBroker, ch.request(ch.Text))
 	})
 }
@@ -93,7 +93,7 @@ func (a *attempt) restoreChanges(ctx context.Context) bool {
 		a.inCluster = false
 		return true
 	}
-	err := a.forEach(ctx, a.changes, func(c *client, ch *change) error { return c.restore(ctx, ch) })
+	err := a.forEach(ctx, a.changes, func(c *client, ch *configChange) error { return c.restore(ctx, ch) })
 	if err != nil {
 		a.unserved = fmt.Errorf("the value cannot be restored: %w", err)
 		return false
@@ -103,7 +103,7 @@ func (a *attempt) restoreChanges(ctx context.Context) bool {
 	return true
 }
 
-func (c *client) restore(ctx context.Context, ch *change) error {
+func (c *client) restore(ctx context.Context, ch *configChange) error {
 	err := c.tell(ctx, c.anyBroker, ch.request(ch.before))
 	isFinal := errors.Is(err, kerr.InvalidConfig) && ch.Scope != extreme.Cluster
 	if isFinal { // such as tiered storage, which a topic cannot simply leave
@@ -126,7 +126,7 @@ func partFor(v extreme.Value) loadPart {
 }
 
 // whileChanged sets a value, runs a script that may fail, and restores the value.
-func (c *client) whileChanged(ctx context.Context, ch *change, script func() error) error {
+func (c *client) whileChanged(ctx context.Context, ch *configChange, script func() error) error {
 	accepted, err := c.apply(ctx, ch)
 	if !accepted {
 		return err
@@ -150,7 +150,7 @@ func (c *client) tryOnGroup(ctx context.Context) error {
 	if c.own.Matches("share.*") && hasShareGroups(c.attempt) {
 		use = (*client).useShareGroup
 	}
-	err := c.whileChanged(ctx, &change{Value: *c.own, resource: group}, func() error { return use(c, ctx, group) })
+	err := c.whileChanged(ctx, &configChange{Value: *c.own, resource: group}, func() error { return use(c, ctx, group) })
 	if err != nil {
 		return err
 	}
@@ -197,7 +197,7 @@ func (c *client) tryOnOldTopic(ctx context.Context) error {
 		}
 		return mayFail(err) // a server need not move replicas
 	}
-	err = c.whileChanged(ctx, &change{Value: *c.own, resource: l.Topic}, func() error {
+	err = c.whileChanged(ctx, &configChange{Value: *c.own, resource: l.Topic}, func() error {
 		written := c.writeAroundLimits(ctx, l)
 		added := addReplica()
 		return errors.Join(written, added, c.awaitInSync(ctx, l, replicas), c.verify(ctx, l))
@@ -224,7 +224,7 @@ func (c *client) tryOnNewTopic(ctx context.Context, busy map[string]string) erro
 	if err != nil {
 		return mayFail(err) // the value may not go with the others
 	}
-	ch := &change{Value: *c.own, resource: l.Topic, before: busy[c.own.Key]}
+	ch := &configChange{Value: *c.own, resource: l.Topic, before: busy[c.own.Key]}
 	err = c.whileChanged(ctx, ch, func() error { return errors.Join(c.overwrite(ctx, l), c.verify(ctx, l)) })
 	if err == nil {
 		err = c.write(ctx, l, smallBatch)
@@ -236,7 +236,7 @@ func (c *client) tryOnNewTopic(ctx context.Context, busy map[string]string) erro
 }
 
 // awaitInSync waits until a partition has at least so many replicas, and all are in its ISR.
-func (c *client) awaitInSync(ctx context.Context, l *ledger, replicas int) error {
+func (c *client) awaitInSync(ctx context.Context, l *writtenTopic, replicas int) error {
 	return c.retry(ctx, func() error {
 		topic, err := c.describe(ctx, l.Topic)
 		if err != nil {

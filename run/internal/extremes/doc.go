@@ -13,5 +13,5 @@
 // Files: trial.go (which values go into the next attempt), findings.go, attempt.go (the life of one
 // set of nodes), refusals.go (a start that fails), symptom.go (what is never lawful), changes.go
 // (values that are set under load), survey.go (the values worth trying), client.go, and the load:
-// load.go, ledger.go, records.go, groups.go, transactions.go.
+// load.go, written.go, records.go, groups.go, transactions.go.
 package extremes

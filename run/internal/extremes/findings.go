@@ -104,7 +104,7 @@ func (t *trial) explainTheRest(ctx context.Context) {
 }
 
 func (t *trial) explain(ctx context.Context, first attemptResult, s *symptom) {
-	innocent := slices.DeleteFunc(slices.Clone(first.candidates), func(c *candidate) bool {
+	innocent := slices.DeleteFunc(slices.Clone(first.candidates), func(c *candidateValue) bool {
 		return t.outcomes[c.asked].Outcome == history.ValueViolated
 	})
 	if len(innocent) == 0 { // a further symptom of a value that has its finding

@@ -28,7 +28,7 @@ type groupOffset struct {
 	remark   string // for a finding: how it was committed
 }
 
-func newGroupOffset(group string, l *ledger) groupOffset {
+func newGroupOffset(group string, l *writtenTopic) groupOffset {
 	const offset = 1
 	position := history.PartitionOffset{TopicPartition: l.TopicPartition, Offset: offset}
 	return groupOffset{group: group, PartitionOffset: position}
@@ -237,7 +237,7 @@ func (c *client) useShareGroup(ctx context.Context, group string) error {
 // acceptOne writes a record, opens a share session, and accepts what that acquires. A new group may
 // begin at the log's end, so the first try may acquire nothing.
 func (c *client) acceptOne(
-	ctx context.Context, l *ledger, session request.ShareSession, topicID [16]byte,
+	ctx context.Context, l *writtenTopic, session request.ShareSession, topicID [16]byte,
 ) error {
 	const accept, closing, mostRecords, waitMillis = 1, -1, 10, 500
 	if err := c.write(ctx, l, smallBatch); err != nil {

@@ -139,7 +139,7 @@ func (c *client) keep(ctx context.Context, name string, check loadScript) error 
 	return check(c, ctx)
 }
 
-func (c *client) keepRecords(ctx context.Context, l *ledger) error {
+func (c *client) keepRecords(ctx context.Context, l *writtenTopic) error {
 	return c.keep(ctx, "old records", func(c *client, ctx context.Context) error { return c.verify(ctx, l) })
 }
 

@@ -93,7 +93,7 @@ func (c *client) useBatchSizes(ctx context.Context) error {
 }
 
 // writeAroundLimits ends with a small batch, which a refused one must not keep out.
-func (c *client) writeAroundLimits(ctx context.Context, l *ledger) error {
+func (c *client) writeAroundLimits(ctx context.Context, l *writtenTopic) error {
 	if err := c.write(ctx, l, smallBatch); err != nil {
 		return err
 	}
@@ -161,7 +161,7 @@ func (c *client) useCleaner(ctx context.Context) error {
 }
 
 // overwrite writes some new keys, and one key again and again, over several segments.
-func (c *client) overwrite(ctx context.Context, l *ledger) error {
+func (c *client) overwrite(ctx context.Context, l *writtenTopic) error {
 	const rounds = 3
 	previous := &sentRecord{}
 	for range rounds {

@@ -14,8 +14,8 @@ import (
 	"soak/internal/extreme"
 )
 
-// candidate is a value of the trial, as far as the server's refusals have changed it.
-type candidate struct {
+// candidateValue is a value of the trial, as far as the server's refusals have changed it.
+type candidateValue struct {
 	asked extreme.Value
 	// values begin with the asked one, or with the nearest that the server allows. Further ones are of
 	// settings that the server checks against it.
@@ -27,7 +27,7 @@ type candidate struct {
 // mostAdjustments bounds the starts that one value may cost.
 const mostAdjustments = 2
 
-func valuesOf(candidates []*candidate) []extreme.Value {
+func valuesOf(candidates []*candidateValue) []extreme.Value {
 	var values []extreme.Value
 	for _, c := range candidates {
 		values = append(values, c.values...)
@@ -37,15 +37,15 @@ func valuesOf(candidates []*candidate) []extreme.Value {
 
 // start starts nodes with as many of the candidates as the server accepts, and returns those. After
 // an error, the server has not said which of them keep it from starting.
-func (t *trial) start(ctx context.Context, candidates []*candidate) (*attempt, []*candidate, error) {
+func (t *trial) start(ctx context.Context, candidates []*candidateValue) (*attempt, []*candidateValue, error) {
 	for {
 		a, err := t.startWith(ctx, valuesOf(candidates))
 		if err == nil {
 			return a, candidates, nil
 		}
 		reason := reasonForEnd(err)
-		named := slices.DeleteFunc(slices.Clone(candidates), func(c *candidate) bool { return !c.isNamedIn(reason) })
-		var leaving []*candidate
+		named := slices.DeleteFunc(slices.Clone(candidates), func(c *candidateValue) bool { return !c.isNamedIn(reason) })
+		var leaving []*candidateValue
 		isLateAlone := len(candidates) == 1 && errors.Is(err, context.DeadlineExceeded)
 		switch {
 		case isLateAlone && !candidates[0].wasLate: // one slow start must not write a value off
@@ -112,8 +112,8 @@ func (t *trial) wasTooImpatient(ctx context.Context, failed error) bool {
 	return err == nil && t.startLimit() > limit
 }
 
-func without(all, some []*candidate) []*candidate {
-	return slices.DeleteFunc(slices.Clone(all), func(c *candidate) bool { return slices.Contains(some, c) })
+func without(all, some []*candidateValue) []*candidateValue {
+	return slices.DeleteFunc(slices.Clone(all), func(c *candidateValue) bool { return slices.Contains(some, c) })
 }
 
 // A value may make a node wait for ever. So a start with values gets twice the time of the slowest
@@ -163,7 +163,7 @@ var (
 	statedNumber = regexp.MustCompile(`(?:^|[ \[(,])(-?\d+)\b`)
 )
 
-func (c *candidate) isNamedIn(message string) bool {
+func (c *candidateValue) isNamedIn(message string) bool {
 	names := settingName.FindAllString(message, -1)
 	return slices.ContainsFunc(withScope(c.values, extreme.Broker), func(v extreme.Value) bool {
 		return slices.Contains(names, v.Key)
@@ -173,7 +173,7 @@ func (c *candidate) isNamedIn(message string) bool {
 // adjustTo changes the candidate so that the server may accept it, and reports whether it could. A
 // value that is out of range moves to the stated bound. If the server compares it with another
 // setting in the same unit, that one gets the same value.
-func (c *candidate) adjustTo(message string, taken []extreme.Value) bool {
+func (c *candidateValue) adjustTo(message string, taken []extreme.Value) bool {
 	c.adjustments++
 	if c.adjustments > mostAdjustments {
 		return false

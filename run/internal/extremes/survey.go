@@ -30,15 +30,15 @@ type describedSetting struct {
 	readOnly     bool
 }
 
-// surveyor learns which values a server accepts, by requests that only validate.
-type surveyor struct {
+// settingsSurvey learns which values a server accepts, by requests that only validate.
+type settingsSurvey struct {
 	*client
 	catalogue extreme.Catalogue
 }
 
 // survey lists the values that are worth trying on the attempt's server.
 func (a *attempt) survey(ctx context.Context) *extreme.Catalogue {
-	s := &surveyor{client: a.newClient(), catalogue: extreme.Catalogue{LeftOut: map[string][]string{}}}
+	s := &settingsSurvey{client: a.newClient(), catalogue: extreme.Catalogue{LeftOut: map[string][]string{}}}
 	defer s.close()
 	if l, err := s.createTopic(ctx, a.nodes.Brokers()); err == nil {
 		s.addChangeable(ctx, extreme.Topic, l.Topic)
@@ -93,9 +93,9 @@ func (d describedSetting) withKind() describedSetting {
 // valueCheck asks the server whether it would accept a value. A refusal comes with its message.
 type valueCheck func(text string) (accepted bool, message string)
 
-func (s *surveyor) checkOn(ctx context.Context, scope extreme.Scope, resource, key string) valueCheck {
+func (s *settingsSurvey) checkOn(ctx context.Context, scope extreme.Scope, resource, key string) valueCheck {
 	return func(text string) (bool, string) {
-		ch := change{Value: extreme.Value{Scope: scope, Key: key}, resource: resource}
+		ch := configChange{Value: extreme.Value{Scope: scope, Key: key}, resource: resource}
 		req := ch.request(text)
 		req.ValidateOnly = true
 		resp, err := s.ask(ctx, s.anyBroker, req)
@@ -110,7 +110,7 @@ func (s *surveyor) checkOn(ctx context.Context, scope extreme.Scope, resource, k
 	}
 }
 
-func (s *surveyor) addChangeable(ctx context.Context, scope extreme.Scope, resource string) {
+func (s *settingsSurvey) addChangeable(ctx context.Context, scope extreme.Scope, resource string) {
 	req := request.DescribeConfigs(resourceTypes[scope], nil, resource)
 	for _, d := range s.describeSettings(ctx, s.anyBroker, req) {
 		check := s.checkOn(ctx, scope, resource, d.key)
@@ -124,8 +124,8 @@ func (s *surveyor) addChangeable(ctx context.Context, scope extreme.Scope, resou
 func acceptAll(string) (bool, string) { return true, "" }
 
 // addOfBrokers takes the server's list of settings, or else those of the profile's file. Only a
-// start shows the range of a number in the file: see candidate.adjustTo.
-func (s *surveyor) addOfBrokers(ctx context.Context) {
+// start shows the range of a number in the file: see adjustTo.
+func (s *settingsSurvey) addOfBrokers(ctx context.Context) {
 	all := s.describeBroker(ctx)
 	if len(all) == 0 {
 		for _, key := range slices.Sorted(maps.Keys(s.Survey.Given)) {
@@ -151,7 +151,7 @@ func (s *surveyor) addOfBrokers(ctx context.Context) {
 	}
 }
 
-func (s *surveyor) add(scope extreme.Scope, d describedSetting, ends, between []string) {
+func (s *settingsSurvey) add(scope extreme.Scope, d describedSetting, ends, between []string) {
 	if len(ends) == 0 {
 		if scope != extreme.Cluster {
 			s.leaveOut(d.key, "no other value is known")
@@ -171,7 +171,7 @@ func (s *surveyor) add(scope extreme.Scope, d describedSetting, ends, between []
 	addTo(&s.catalogue.Between, between)
 }
 
-func (s *surveyor) leaveOut(key, why string) {
+func (s *settingsSurvey) leaveOut(key, why string) {
 	s.catalogue.LeftOut[why] = append(s.catalogue.LeftOut[why], key)
 }
 

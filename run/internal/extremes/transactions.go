@@ -19,7 +19,7 @@ var olderVersions = map[kmsg.Key]int16{kmsg.Produce: 11, kmsg.TxnOffsetCommit: 4
 // transactionalProducer writes to one partition.
 type transactionalProducer struct {
 	*client
-	*ledger
+	*writtenTopic
 	id       string
 	by       history.ProducerEpoch
 	sequence int32
@@ -38,10 +38,10 @@ func (c *client) useTransactions(ctx context.Context, newer bool) error {
 		return err
 	}
 	p := &transactionalProducer{
-		client: c,
-		ledger: l,
-		id:     c.newName("txn") + oddEndings[0],
-		newer:  newer,
+		client:       c,
+		writtenTopic: l,
+		id:           c.newName("txn") + oddEndings[0],
+		newer:        newer,
 	}
 	resp, err := c.ask(ctx, p.coordinator(), request.InitProducerID(p.id, transactionTimeout))
 	if err != nil {
@@ -98,10 +98,10 @@ func (p *transactionalProducer) writeOne(ctx context.Context) (*sentRecord, erro
 	batch, sent := p.newBatch(smallBatch, p.by)
 	batch.Transactional, batch.Sequence = true, p.sequence
 	p.sequence++
-	req := produceRequest(p.ledger, batch)
+	req := produceRequest(p.writtenTopic, batch)
 	req.TransactionID = &p.id
 	p.inProtocol(req)
-	return sent, p.produce(ctx, p.ledger, req, sent)
+	return sent, p.produce(ctx, p.writtenTopic, req, sent)
 }
 
 func (p *transactionalProducer) addOffset(ctx context.Context, o groupOffset) error {

@@ -74,8 +74,8 @@ type Report struct {
 
 // attemptResult is what one attempt has shown.
 type attemptResult struct {
-	candidates []*candidate // that the server has accepted
-	symptoms   []*symptom   // that it does not show without any value
+	candidates []*candidateValue // that the server has accepted
+	symptoms   []*symptom        // that it does not show without any value
 	unserved   error
 	failures   []partFailure
 	logs       string
@@ -88,7 +88,7 @@ func (r *attemptResult) isClean() bool { return len(r.symptoms) == 0 && r.unserv
 type trial struct {
 	Options
 	// attempt is replaced by tests.
-	attempt func(context.Context, []*candidate) attemptResult
+	attempt func(context.Context, []*candidateValue) attemptResult
 
 	report       Report
 	requests     atomic.Int64
@@ -96,7 +96,7 @@ type trial struct {
 	slowestStart time.Duration
 	trouble      error // of the harness; it ends the trial
 
-	pending  []*candidate
+	pending  []*candidateValue
 	outcomes map[extreme.Value]history.TriedValue
 	// sightings are all results with a symptom, in their order.
 	sightings []attemptResult
@@ -121,7 +121,7 @@ func newTrial(o Options) *trial {
 		explained: map[symptomKind]bool{},
 	}
 	for _, v := range o.Values {
-		t.pending = append(t.pending, &candidate{asked: v, values: []extreme.Value{v}})
+		t.pending = append(t.pending, &candidateValue{asked: v, values: []extreme.Value{v}})
 	}
 	return t
 }
@@ -152,7 +152,7 @@ func (t *trial) mayGoOn(ctx context.Context) bool {
 }
 
 // try makes one attempt. If that is clean, its values are settled.
-func (t *trial) try(ctx context.Context, candidates []*candidate) attemptResult {
+func (t *trial) try(ctx context.Context, candidates []*candidateValue) attemptResult {
 	result := t.attempt(ctx, candidates)
 	if len(result.symptoms) > 0 {
 		t.tryOrdinary(ctx)
@@ -243,14 +243,14 @@ func (t *trial) isolate(ctx context.Context, failed attemptResult) {
 
 // likeliest are the few values whose names share the most words with what went wrong, such as
 // "timestamp" with INVALID_TIMESTAMP. It is nil if none stand out.
-func (r *attemptResult) likeliest() []*candidate {
+func (r *attemptResult) likeliest() []*candidateValue {
 	const shortestWord, few = 5, 4
 	evidence := fmt.Sprint(r.unserved)
 	for _, s := range r.symptoms {
 		evidence += " " + s.sentence
 	}
 	evidence = strings.ToLower(evidence)
-	var best []*candidate
+	var best []*candidateValue
 	bestScore := 1
 	for _, c := range r.candidates {
 		score := 0
@@ -274,10 +274,10 @@ func (r *attemptResult) likeliest() []*candidate {
 
 // namedSuspects are the values whose own topics or groups have shown the symptoms. It is nil if a
 // symptom may come from any value.
-func (r *attemptResult) namedSuspects() []*candidate {
-	var suspects []*candidate
+func (r *attemptResult) namedSuspects() []*candidateValue {
+	var suspects []*candidateValue
 	for _, s := range r.symptoms {
-		at := slices.IndexFunc(r.candidates, func(c *candidate) bool { return s.suspect != nil && c.values[0] == *s.suspect })
+		at := slices.IndexFunc(r.candidates, func(c *candidateValue) bool { return s.suspect != nil && c.values[0] == *s.suspect })
 		if at < 0 || r.unserved != nil {
 			return nil
 		}
@@ -288,11 +288,11 @@ func (r *attemptResult) namedSuspects() []*candidate {
 	return suspects
 }
 
-func (t *trial) isolateNamed(ctx context.Context, failed attemptResult, suspects []*candidate) {
+func (t *trial) isolateNamed(ctx context.Context, failed attemptResult, suspects []*candidateValue) {
 	t.settleAsHeld(without(failed.candidates, suspects), failed.failures)
 	for _, suspect := range suspects {
 		if t.mayGoOn(ctx) {
-			t.judgeAlone(ctx, t.try(ctx, []*candidate{suspect}))
+			t.judgeAlone(ctx, t.try(ctx, []*candidateValue{suspect}))
 		}
 	}
 }
@@ -324,7 +324,7 @@ func (t *trial) confirmed(result attemptResult) []*symptom {
 }
 
 // timesSeen counts the attempts that had all these candidates, and showed a symptom.
-func (t *trial) timesSeen(kind symptomKind, candidates []*candidate) int {
+func (t *trial) timesSeen(kind symptomKind, candidates []*candidateValue) int {
 	times := 0
 	for _, earlier := range t.sightings {
 		if earlier.shows(kind) && len(without(candidates, earlier.candidates)) == 0 {
@@ -334,7 +334,7 @@ func (t *trial) timesSeen(kind symptomKind, candidates []*candidate) int {
 	return times
 }
 
-func (t *trial) settleAsHeld(candidates []*candidate, failures []partFailure) {
+func (t *trial) settleAsHeld(candidates []*candidateValue, failures []partFailure) {
 	if len(failures) == 0 {
 		t.settle(candidates, history.ValueHeld, "")
 		return
@@ -348,7 +348,7 @@ func (t *trial) settleAsHeld(candidates []*candidate, failures []partFailure) {
 }
 
 // settle notes what came of values. A violation or a refusal stands.
-func (t *trial) settle(candidates []*candidate, outcome history.ValueOutcome, why string) {
+func (t *trial) settle(candidates []*candidateValue, outcome history.ValueOutcome, why string) {
 	for _, c := range candidates {
 		earlier := t.outcomes[c.asked].Outcome
 		if earlier == history.ValueViolated || earlier == history.ValueRefused {
@@ -363,7 +363,7 @@ func (t *trial) settle(candidates []*candidate, outcome history.ValueOutcome, wh
 }
 
 // attemptOnNodes is attempt on real nodes.
-func (t *trial) attemptOnNodes(ctx context.Context, candidates []*candidate) attemptResult {
+func (t *trial) attemptOnNodes(ctx context.Context, candidates []*candidateValue) attemptResult {
 	t.showProgress("starting the nodes with " + english.Plural(len(candidates), "value"))
 	a, accepted, err := t.start(ctx, candidates)
 	if len(accepted) == 0 && len(candidates) > 0 {
@@ -383,7 +383,7 @@ func (t *trial) attemptOnNodes(ctx context.Context, candidates []*candidate) att
 	}
 	for _, c := range accepted {
 		if refusal := a.refused[c.asked]; refusal != nil {
-			t.settle([]*candidate{c}, history.ValueRefused, refusal.Error())
+			t.settle([]*candidateValue{c}, history.ValueRefused, refusal.Error())
 		}
 	}
 	logs, err := a.nodes.Close(len(a.symptoms) > 0)

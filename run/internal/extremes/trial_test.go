@@ -23,7 +23,7 @@ func scriptedTrial(t *testing.T, values int, shows func(has func(...int) bool) a
 	}
 	tr := newTrial(optionsFor(t, steps...))
 	attempts := 0
-	tr.attempt = func(_ context.Context, candidates []*candidate) attemptResult {
+	tr.attempt = func(_ context.Context, candidates []*candidateValue) attemptResult {
 		attempts++
 		tried := extreme.Steps(valuesOf(candidates))
 		result := shows(func(all ...int) bool {
@@ -131,7 +131,7 @@ func TestRefusalsLeadToValuesThatTheServerAccepts(t *testing.T) {
 		{"broker a.bytes=9", "a.bytes must be larger or equal to b.bytes", "broker a.bytes=9; broker b.bytes=9"},
 	} {
 		v, _ := extreme.Parse(c.step)
-		tried := &candidate{asked: v, values: []extreme.Value{v}}
+		tried := &candidateValue{asked: v, values: []extreme.Value{v}}
 		got := ""
 		if tried.isNamedIn(c.message) && tried.adjustTo(c.message, tried.values) {
 			got = strings.Join(extreme.Steps(tried.values), "; ")
@@ -152,7 +152,7 @@ func TestBisectionFindsBothEndsOfARange(t *testing.T) {
 
 func TestBatchesHaveTheAskedSize(t *testing.T) {
 	for _, size := range []int{100, 127, 135, 8260, 1<<20 + 1} {
-		batch, _ := new(ledger).newBatch(size, noProducer)
+		batch, _ := new(writtenTopic).newBatch(size, noProducer)
 		if got := len(batch.Encode()); got < size-1 || got > size+1 || size > 1<<16 && got != size {
 			t.Errorf("%d bytes instead of %d", got, size)
 		}
@@ -162,7 +162,7 @@ func TestBatchesHaveTheAskedSize(t *testing.T) {
 func TestTheValueThatAnErrorPointsToIsTriedFirst(t *testing.T) {
 	r := attemptResult{unserved: errors.New("records (Produce gets INVALID_TIMESTAMP)")}
 	for _, key := range []string{"num.io.threads", "log.message.timestamp.before.max.ms", "log.roll.ms"} {
-		r.candidates = append(r.candidates, &candidate{asked: extreme.Value{Key: key}})
+		r.candidates = append(r.candidates, &candidateValue{asked: extreme.Value{Key: key}})
 	}
 	if got := r.likeliest(); !slices.Equal(got, r.candidates[1:2]) {
 		t.Errorf("got %v", got)

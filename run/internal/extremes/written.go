@@ -19,8 +19,8 @@ import (
 	"soak/internal/kafka/request"
 )
 
-// ledger is what was written to the first partition of a topic.
-type ledger struct {
+// writtenTopic is what was written to the first partition of a topic.
+type writtenTopic struct {
 	history.TopicPartition
 	records []*sentRecord
 	// mayExpire says that retention may delete the oldest records.
@@ -44,7 +44,7 @@ var errLogEndsEarly = notYet("the log ends before an acknowledged record")
 // itself gets only their number.
 func (c *client) createTopic(
 	ctx context.Context, replicas []int32, configs ...request.TopicConfig,
-) (*ledger, error) {
+) (*writtenTopic, error) {
 	l, err := c.create(ctx, request.NewPlacedTopic(c.newName("t"), [][]int32{replicas}, configs...))
 	for _, count := range []int{len(replicas), 1} {
 		if !isRefusal(err) || errors.Is(err, kerr.InvalidConfig) {
@@ -55,12 +55,12 @@ func (c *client) createTopic(
 	return l, err
 }
 
-func (c *client) create(ctx context.Context, spec request.TopicSpec) (*ledger, error) {
+func (c *client) create(ctx context.Context, spec request.TopicSpec) (*writtenTopic, error) {
 	err := c.tell(ctx, c.anyBroker, request.CreateTopics(serverWaitMillis, spec))
 	if err != nil && !errors.Is(err, kerr.TopicAlreadyExists) { // an earlier try has made it
 		return nil, err
 	}
-	return &ledger{
+	return &writtenTopic{
 		TopicPartition: history.TopicPartition{Topic: spec.Topic},
 		mayExpire:      c.givesUp(extreme.KeepsRecords),
 	}, nil
@@ -68,7 +68,7 @@ func (c *client) create(ctx context.Context, spec request.TopicSpec) (*ledger, e
 
 // newBatch makes a batch of about this size with one new record. Without compression the size is
 // exact, unless it is below that of the smallest batch. The value cannot be compressed.
-func (l *ledger) newBatch(size int, by history.ProducerEpoch) (request.Batch, *sentRecord) {
+func (l *writtenTopic) newBatch(size int, by history.ProducerEpoch) (request.Batch, *sentRecord) {
 	const leastValue = 8 // so that no two values are the same
 	serial := len(l.records)
 	random := rand.NewChaCha8([32]byte{byte(serial), byte(serial >> 8)})
@@ -92,19 +92,19 @@ func (l *ledger) newBatch(size int, by history.ProducerEpoch) (request.Batch, *s
 }
 
 // write appends a batch of a size, with retries.
-func (c *client) write(ctx context.Context, l *ledger, size int) error {
+func (c *client) write(ctx context.Context, l *writtenTopic, size int) error {
 	batch, sent := l.newBatch(size, noProducer)
 	return c.produce(ctx, l, produceRequest(l, batch), sent)
 }
 
-func produceRequest(l *ledger, batch request.Batch) *kmsg.ProduceRequest {
+func produceRequest(l *writtenTopic, batch request.Batch) *kmsg.ProduceRequest {
 	req := request.Produce(l.TopicPartition, batch.Encode())
 	req.TimeoutMillis = serverWaitMillis
 	return req
 }
 
 // produce sends a request with retries, and notes the record's offset.
-func (c *client) produce(ctx context.Context, l *ledger, req *kmsg.ProduceRequest, r *sentRecord) error {
+func (c *client) produce(ctx context.Context, l *writtenTopic, req *kmsg.ProduceRequest, r *sentRecord) error {
 	resp, err := c.ask(ctx, c.leaderOf(l.TopicPartition), req)
 	if err != nil {
 		return err
@@ -114,8 +114,8 @@ func (c *client) produce(ctx context.Context, l *ledger, req *kmsg.ProduceReques
 	return nil
 }
 
-// verify reads the partition as a read_committed consumer, and compares it with the ledger.
-func (c *client) verify(ctx context.Context, l *ledger) error {
+// verify reads the partition as a read_committed consumer, and compares it with what was written.
+func (c *client) verify(ctx context.Context, l *writtenTopic) error {
 	err := c.retry(ctx, func() error { return c.readOnce(ctx, l) })
 	if errors.Is(err, errLogEndsEarly) && c.strict {
 		return shortLog.seen("records", "the log ends before an acknowledged record")
@@ -123,7 +123,7 @@ func (c *client) verify(ctx context.Context, l *ledger) error {
 	return err
 }
 
-func (c *client) readOnce(ctx context.Context, l *ledger) error {
+func (c *client) readOnce(ctx context.Context, l *writtenTopic) error {
 	leader, err := c.leaderOf(l.TopicPartition)(ctx)
 	if err != nil {
 		return err
@@ -161,7 +161,7 @@ func (r *sentRecord) is(got *kgo.Record) bool {
 }
 
 // check refuses a record that no consumer may see.
-func (l *ledger) check(got *kgo.Record) error {
+func (l *writtenTopic) check(got *kgo.Record) error {
 	at := slices.IndexFunc(l.records, func(r *sentRecord) bool { return r.is(got) })
 	if at < 0 {
 		return wrongData.seen("records", "Fetch returns a record that nobody wrote")
@@ -172,7 +172,7 @@ func (l *ledger) check(got *kgo.Record) error {
 	return nil
 }
 
-func (c *client) listOffset(ctx context.Context, leader int32, l *ledger, at int64) (int64, error) {
+func (c *client) listOffset(ctx context.Context, leader int32, l *writtenTopic, at int64) (int64, error) {
 	resp, err := c.send(ctx, leader, request.ListOffsets(at, l.TopicPartition))
 	result, _ := request.ReadListOffsets(resp).Sole()
 	return result.Offset, err
@@ -180,7 +180,7 @@ func (c *client) listOffset(ctx context.Context, leader int32, l *ledger, at int
 
 // fetch returns some records from an offset on, and a higher offset to go on from.
 func (c *client) fetch(
-	ctx context.Context, leader int32, l *ledger, from int64,
+	ctx context.Context, leader int32, l *writtenTopic, from int64,
 ) (read []*kgo.Record, next int64, err error) {
 	const mostBytes, waitMillis = 4 << 20, 200
 	req := request.Fetch(mostBytes)
