@@ -32,7 +32,7 @@ type Collector struct {
 
 	mayRefuse atomic.Bool
 	refusing  atomic.Bool // its present process has logged a fatal error while it may refuse
-	watched   bool // its calls pass a watch
+	watched   bool        // its calls pass a watch
 
 	mu      sync.Mutex
 	partial []byte
