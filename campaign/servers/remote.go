@@ -96,7 +96,9 @@ func (p *profileRuns) make(t Task, given json.RawMessage, within time.Duration) 
 	if err = cmp.Or(err, os.MkdirAll(p.child.Out, 0o755)); err != nil {
 		return none, err
 	}
-	if b.Survey == nil && (p.named == nil || p.request.CrashPoints != nil || p.request.Extremes != nil) {
+	isSweep := p.request.CrashPoints != nil || p.request.Extremes != nil
+	needsSurvey := p.named == nil || isSweep
+	if b.Survey == nil && needsSurvey {
 		found, err := p.Survey()
 		if b.Survey = &found; err != nil {
 			return none, err

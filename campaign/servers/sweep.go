@@ -429,7 +429,9 @@ func (sum *Swept) add(t trial, is standing) {
 
 func (s *sweep) summary() *Swept {
 	sum := newSwept()
-	sum.Failed, sum.Untested, sum.Unreached = s.failed, s.untested, s.unreached
+	sum.Failed = s.failed
+	sum.Untested = s.untested
+	sum.Unreached = s.unreached
 	for _, t := range s.trials {
 		sum.add(t, s.standing(t))
 	}
