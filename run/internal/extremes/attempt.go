@@ -241,7 +241,7 @@ func (a *attempt) failOver(ctx context.Context) bool {
 	}
 	var l *writtenTopic
 	failedOver := false
-	a.expectService(ctx, scripted("failovers", func(c *client, ctx context.Context) (err error) {
+	a.expectService(ctx, scripted("failovers", func(c *loadClient, ctx context.Context) (err error) {
 		l, err = c.writeAcrossKill(ctx)
 		if err != nil {
 			return fmt.Errorf("no broker takes over from a killed one: %w", err)
@@ -253,7 +253,7 @@ func (a *attempt) failOver(ctx context.Context) bool {
 		return false
 	}
 	inSync := false
-	a.expectService(ctx, scripted("returning replicas", func(c *client, ctx context.Context) error {
+	a.expectService(ctx, scripted("returning replicas", func(c *loadClient, ctx context.Context) error {
 		c.patience = c.strictPatience()
 		err := c.awaitInSync(ctx, l, 1)
 		inSync = err == nil
@@ -263,7 +263,7 @@ func (a *attempt) failOver(ctx context.Context) bool {
 }
 
 // writeAcrossKill writes to a new topic before and after the kill of its leader.
-func (c *client) writeAcrossKill(ctx context.Context) (*writtenTopic, error) {
+func (c *loadClient) writeAcrossKill(ctx context.Context) (*writtenTopic, error) {
 	l, err := c.createTopic(ctx, c.nodes.Brokers())
 	if err != nil {
 		return nil, err

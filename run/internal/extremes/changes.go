@@ -34,7 +34,7 @@ func (ch *configChange) request(text string) *kmsg.IncrementalAlterConfigsReques
 }
 
 // apply sets a value for the first time. If the server refuses it, the error is nil.
-func (c *client) apply(ctx context.Context, ch *configChange) (accepted bool, err error) {
+func (c *loadClient) apply(ctx context.Context, ch *configChange) (accepted bool, err error) {
 	err = c.tell(ctx, c.anyBroker, ch.request(ch.Text))
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -47,7 +47,7 @@ func (c *client) apply(ctx context.Context, ch *configChange) (accepted bool, er
 }
 
 // forEach calls do for each change at once, each with a client of its own.
-func (a *attempt) forEach(ctx context.Context, changes []*configChange, do func(*client, *configChange) error) error {
+func (a *attempt) forEach(ctx context.Context, changes []*configChange, do func(*loadClient, *configChange) error) error {
 	errs := make([]error, len(changes))
 	var all sync.WaitGroup
 	for i, ch := range changes {
@@ -71,7 +71,7 @@ func (a *attempt) changeCluster(ctx context.Context, values []extreme.Value) err
 	for _, v := range values {
 		changes = append(changes, &configChange{Value: v})
 	}
-	return a.forEach(ctx, changes, func(c *client, ch *configChange) error {
+	return a.forEach(ctx, changes, func(c *loadClient, ch *configChange) error {
 		_, err := c.apply(ctx, ch)
 		return err
 	})
@@ -81,7 +81,7 @@ func (a *attempt) changeCluster(ctx context.Context, values []extreme.Value) err
 func (a *attempt) repeatChanges(ctx context.Context) {
 	a.inCluster = len(withScope(a.values, extreme.Cluster)) > 0
 	// One value may keep the others from being set.
-	_ = a.forEach(ctx, a.changes, func(c *client, ch *configChange) error {
+	_ = a.forEach(ctx, a.changes, func(c *loadClient, ch *configChange) error {
 		return c.tell(ctx, c.anyBroker, ch.request(ch.Text))
 	})
 }
@@ -93,7 +93,7 @@ func (a *attempt) restoreChanges(ctx context.Context) bool {
 		a.inCluster = false
 		return true
 	}
-	err := a.forEach(ctx, a.changes, func(c *client, ch *configChange) error { return c.restore(ctx, ch) })
+	err := a.forEach(ctx, a.changes, func(c *loadClient, ch *configChange) error { return c.restore(ctx, ch) })
 	if err != nil {
 		a.unserved = fmt.Errorf("the value cannot be restored: %w", err)
 		return false
@@ -103,7 +103,7 @@ func (a *attempt) restoreChanges(ctx context.Context) bool {
 	return true
 }
 
-func (c *client) restore(ctx context.Context, ch *configChange) error {
+func (c *loadClient) restore(ctx context.Context, ch *configChange) error {
 	err := c.tell(ctx, c.anyBroker, ch.request(ch.before))
 	isFinal := errors.Is(err, kerr.InvalidConfig) && ch.Scope != extreme.Cluster
 	if isFinal { // such as tiered storage, which a topic cannot simply leave
@@ -120,13 +120,13 @@ var ordinaryValue = extreme.Value{Scope: extreme.Topic, Key: "retention.ms", Tex
 // it has restored the value.
 func partFor(v extreme.Value) loadPart {
 	if v.Scope == extreme.Topic {
-		return loadPart{name: "the topic's clients or replicas", run: (*client).tryOnTopics, own: &v}
+		return loadPart{name: "the topic's clients or replicas", run: (*loadClient).tryOnTopics, own: &v}
 	}
-	return loadPart{name: "the group's members", run: (*client).tryOnGroup, own: &v}
+	return loadPart{name: "the group's members", run: (*loadClient).tryOnGroup, own: &v}
 }
 
 // whileChanged sets a value, runs a script that may fail, and restores the value.
-func (c *client) whileChanged(ctx context.Context, ch *configChange, script func() error) error {
+func (c *loadClient) whileChanged(ctx context.Context, ch *configChange, script func() error) error {
 	accepted, err := c.apply(ctx, ch)
 	if !accepted {
 		return err
@@ -144,11 +144,11 @@ func (c *client) whileChanged(ctx context.Context, ch *configChange, script func
 	return err
 }
 
-func (c *client) tryOnGroup(ctx context.Context) error {
+func (c *loadClient) tryOnGroup(ctx context.Context) error {
 	group := c.newName("g")
-	use := (*client).useConsumerGroup
+	use := (*loadClient).useConsumerGroup
 	if c.own.Matches("share.*") && hasShareGroups(c.attempt) {
-		use = (*client).useShareGroup
+		use = (*loadClient).useShareGroup
 	}
 	err := c.whileChanged(ctx, &configChange{Value: *c.own, resource: group}, func() error { return use(c, ctx, group) })
 	if err != nil {
@@ -159,7 +159,7 @@ func (c *client) tryOnGroup(ctx context.Context) error {
 
 // tryOnTopics gives the value to two topics: to a plain one that has records already, and to one
 // that is compacted or tiered from its start.
-func (c *client) tryOnTopics(ctx context.Context) error {
+func (c *loadClient) tryOnTopics(ctx context.Context) error {
 	busy := compactedSoon()
 	if c.Tiered {
 		busy = tieredSoon()
@@ -171,7 +171,7 @@ func (c *client) tryOnTopics(ctx context.Context) error {
 }
 
 // tryOnOldTopic adds a replica under the value. That replica must copy what was written before.
-func (c *client) tryOnOldTopic(ctx context.Context) error {
+func (c *loadClient) tryOnOldTopic(ctx context.Context) error {
 	all := c.nodes.Brokers()
 	first := all
 	if len(all) > 2 && serves(kmsg.AlterPartitionAssignments)(c.attempt) {
@@ -217,7 +217,7 @@ func (c *client) tryOnOldTopic(ctx context.Context) error {
 	return c.keepRecords(ctx, l)
 }
 
-func (c *client) tryOnNewTopic(ctx context.Context, busy map[string]string) error {
+func (c *loadClient) tryOnNewTopic(ctx context.Context, busy map[string]string) error {
 	configs := maps.Clone(busy)
 	configs[c.own.Key] = c.own.Text
 	l, err := c.createTopic(ctx, c.nodes.Brokers(), request.SortedConfigs(configs)...)
@@ -236,7 +236,7 @@ func (c *client) tryOnNewTopic(ctx context.Context, busy map[string]string) erro
 }
 
 // awaitInSync waits until a partition has at least so many replicas, and all are in its ISR.
-func (c *client) awaitInSync(ctx context.Context, l *writtenTopic, replicas int) error {
+func (c *loadClient) awaitInSync(ctx context.Context, l *writtenTopic, replicas int) error {
 	return c.retry(ctx, func() error {
 		topic, err := c.describe(ctx, l.Topic)
 		if err != nil {

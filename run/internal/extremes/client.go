@@ -41,8 +41,8 @@ type notYetError struct{ error }
 
 func notYet(state string) error { return notYetError{errors.New(state)} }
 
-// client sends the requests of one part of the load, from one goroutine.
-type client struct {
+// loadClient sends the requests of one part of the load, from one goroutine.
+type loadClient struct {
 	*attempt
 	strict   bool          // no value applies to it, so each step must succeed
 	patience time.Duration // for each step, with its retries
@@ -52,14 +52,14 @@ type client struct {
 	turn  int
 }
 
-func (a *attempt) newClient() *client {
-	c := &client{attempt: a, conns: map[int32]search.Conn{}}
+func (a *attempt) newClient() *loadClient {
+	c := &loadClient{attempt: a, conns: map[int32]search.Conn{}}
 	c.setStrict(a.isOrdinary())
 	return c
 }
 
 // setStrict also sets the patience. A step that may lawfully fail is given up sooner.
-func (c *client) setStrict(strict bool) {
+func (c *loadClient) setStrict(strict bool) {
 	const leastPatience = 10 * time.Second
 	c.strict = strict
 	c.patience = max(leastPatience, c.startTook)
@@ -68,13 +68,13 @@ func (c *client) setStrict(strict bool) {
 	}
 }
 
-func (c *client) close() {
+func (c *loadClient) close() {
 	for broker := range c.conns {
 		c.disconnect(broker)
 	}
 }
 
-func (c *client) disconnect(broker int32) {
+func (c *loadClient) disconnect(broker int32) {
 	if conn := c.conns[broker]; conn != nil {
 		conn.Close()
 		delete(c.conns, broker)
@@ -82,7 +82,7 @@ func (c *client) disconnect(broker int32) {
 }
 
 // exchange sends a request as it is. After an error the connection is closed.
-func (c *client) exchange(ctx context.Context, broker int32, req kmsg.Request) (kmsg.Response, error) {
+func (c *loadClient) exchange(ctx context.Context, broker int32, req kmsg.Request) (kmsg.Response, error) {
 	if c.conns[broker] == nil {
 		conn, err := c.nodes.Dial(ctx, broker)
 		if err != nil {
@@ -104,7 +104,7 @@ func (c *client) exchange(ctx context.Context, broker int32, req kmsg.Request) (
 
 // send sends a request once, in the newest version that both sides know. A version that the
 // request has is an upper limit. The error is the response's first error code, if it has one.
-func (c *client) send(ctx context.Context, broker int32, req kmsg.Request) (kmsg.Response, error) {
+func (c *loadClient) send(ctx context.Context, broker int32, req kmsg.Request) (kmsg.Response, error) {
 	key := kmsg.Key(req.Key())
 	version, served := c.versions[key]
 	if !served {
@@ -159,7 +159,7 @@ func isRetriable(err error) bool {
 }
 
 // retry repeats a step until it succeeds, fails for good, or the client's patience ends.
-func (c *client) retry(ctx context.Context, step func() error) error {
+func (c *loadClient) retry(ctx context.Context, step func() error) error {
 	deadline := time.Now().Add(c.patience)
 	for pause := retryPause; ; pause += retryPause / 4 {
 		err := step()
@@ -176,7 +176,7 @@ func (c *client) retry(ctx context.Context, step func() error) error {
 type brokerFinder func(context.Context) (int32, error)
 
 // ask sends a request with retries. Each try looks for the broker again.
-func (c *client) ask(ctx context.Context, to brokerFinder, req kmsg.Request) (kmsg.Response, error) {
+func (c *loadClient) ask(ctx context.Context, to brokerFinder, req kmsg.Request) (kmsg.Response, error) {
 	var resp kmsg.Response
 	err := c.retry(ctx, func() error {
 		broker, err := to(ctx)
@@ -190,13 +190,13 @@ func (c *client) ask(ctx context.Context, to brokerFinder, req kmsg.Request) (km
 }
 
 // tell is ask for a request whose response has only an error code.
-func (c *client) tell(ctx context.Context, to brokerFinder, req kmsg.Request) error {
+func (c *loadClient) tell(ctx context.Context, to brokerFinder, req kmsg.Request) error {
 	_, err := c.ask(ctx, to, req)
 	return err
 }
 
 // anyBroker takes the brokers in turn.
-func (c *client) anyBroker(context.Context) (int32, error) {
+func (c *loadClient) anyBroker(context.Context) (int32, error) {
 	brokers := c.nodes.Brokers()
 	c.turn++
 	return brokers[c.turn%len(brokers)], nil
@@ -207,7 +207,7 @@ func onlyBroker(id int32) brokerFinder {
 }
 
 // describe returns a topic's metadata. It has at least one partition.
-func (c *client) describe(ctx context.Context, topic string) (*kmsg.MetadataResponseTopic, error) {
+func (c *loadClient) describe(ctx context.Context, topic string) (*kmsg.MetadataResponseTopic, error) {
 	broker, _ := c.anyBroker(ctx)
 	resp, err := request.As[*kmsg.MetadataResponse](c.send(ctx, broker, request.Metadata(topic)))
 	if err != nil {
@@ -224,7 +224,7 @@ func (c *client) describe(ctx context.Context, topic string) (*kmsg.MetadataResp
 }
 
 // leaderOf finds the leader of a topic's first partition.
-func (c *client) leaderOf(p history.TopicPartition) brokerFinder {
+func (c *loadClient) leaderOf(p history.TopicPartition) brokerFinder {
 	return func(ctx context.Context) (int32, error) {
 		topic, err := c.describe(ctx, p.Topic)
 		if err != nil {
@@ -234,7 +234,7 @@ func (c *client) leaderOf(p history.TopicPartition) brokerFinder {
 	}
 }
 
-func (c *client) coordinatorOf(keyType int8, key string) brokerFinder {
+func (c *loadClient) coordinatorOf(keyType int8, key string) brokerFinder {
 	return func(ctx context.Context) (int32, error) {
 		broker, _ := c.anyBroker(ctx)
 		resp, err := c.send(ctx, broker, request.FindCoordinator(keyType, key))
@@ -245,7 +245,7 @@ func (c *client) coordinatorOf(keyType int8, key string) brokerFinder {
 	}
 }
 
-func (c *client) knownBroker(id int32) (int32, error) {
+func (c *loadClient) knownBroker(id int32) (int32, error) {
 	if !slices.Contains(c.nodes.Brokers(), id) {
 		return 0, notYet("no broker is in charge")
 	}

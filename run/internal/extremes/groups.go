@@ -36,7 +36,7 @@ func newGroupOffset(group string, l *writtenTopic) groupOffset {
 
 // useOffsets commits for new groups: a plain one, oddly named ones, and with metadata around each
 // limit.
-func (c *client) useOffsets(ctx context.Context) error {
+func (c *loadClient) useOffsets(ctx context.Context) error {
 	l, err := c.createTopic(ctx, c.nodes.Brokers())
 	if err != nil {
 		return err
@@ -63,7 +63,7 @@ func (c *client) useOffsets(ctx context.Context) error {
 }
 
 // commit stores an offset, which must then stay.
-func (c *client) commit(ctx context.Context, by history.Membership, o groupOffset) error {
+func (c *loadClient) commit(ctx context.Context, by history.Membership, o groupOffset) error {
 	req := request.OffsetCommit(by, &o.metadata, o.PartitionOffset)
 	if err := c.tell(ctx, c.coordinatorOf(request.OfGroup, o.group), req); err != nil {
 		return err
@@ -71,8 +71,8 @@ func (c *client) commit(ctx context.Context, by history.Membership, o groupOffse
 	return c.keepOffset(ctx, o)
 }
 
-func (c *client) keepOffset(ctx context.Context, o groupOffset) error {
-	return c.keep(ctx, "old offsets", func(c *client, ctx context.Context) error {
+func (c *loadClient) keepOffset(ctx context.Context, o groupOffset) error {
+	return c.keep(ctx, "old offsets", func(c *loadClient, ctx context.Context) error {
 		req := request.OffsetFetch(o.group, true, o.TopicPartition)
 		resp, err := c.ask(ctx, c.coordinatorOf(request.OfGroup, o.group), req)
 		if err != nil {
@@ -95,7 +95,7 @@ func (c *client) keepOffset(ctx context.Context, o groupOffset) error {
 }
 
 // useClassicGroup takes one member through a classic group's life.
-func (c *client) useClassicGroup(ctx context.Context, group string) error {
+func (c *loadClient) useClassicGroup(ctx context.Context, group string) error {
 	const session = 45 * time.Second // the default of Kafka's clients
 	l, err := c.createTopic(ctx, c.nodes.Brokers())
 	if err != nil {
@@ -151,7 +151,7 @@ var lapsedMembership = []error{
 }
 
 // asNewMembers runs a member's script again, like a real client, if its session has ended.
-func (c *client) asNewMembers(ctx context.Context, script func() error) error {
+func (c *loadClient) asNewMembers(ctx context.Context, script func() error) error {
 	var err error
 	_ = c.retry(ctx, func() error { // err has the reason
 		err = script()
@@ -164,7 +164,7 @@ func (c *client) asNewMembers(ctx context.Context, script func() error) error {
 }
 
 // useConsumerGroup takes one member through the life of a group of KIP-848.
-func (c *client) useConsumerGroup(ctx context.Context, group string) error {
+func (c *loadClient) useConsumerGroup(ctx context.Context, group string) error {
 	l, err := c.createTopic(ctx, c.nodes.Brokers())
 	if err != nil {
 		return err
@@ -202,7 +202,7 @@ func (c *client) useConsumerGroup(ctx context.Context, group string) error {
 }
 
 // useShareGroup has one member of a share group acquire a record, and accept it.
-func (c *client) useShareGroup(ctx context.Context, group string) error {
+func (c *loadClient) useShareGroup(ctx context.Context, group string) error {
 	l, err := c.createTopic(ctx, c.nodes.Brokers())
 	if err != nil {
 		return err
@@ -236,7 +236,7 @@ func (c *client) useShareGroup(ctx context.Context, group string) error {
 
 // acceptOne writes a record, opens a share session, and accepts what that acquires. A new group may
 // begin at the log's end, so the first try may acquire nothing.
-func (c *client) acceptOne(
+func (c *loadClient) acceptOne(
 	ctx context.Context, l *writtenTopic, session request.ShareSession, topicID [16]byte,
 ) error {
 	const accept, closing, mostRecords, waitMillis = 1, -1, 10, 500

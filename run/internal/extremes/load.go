@@ -15,7 +15,7 @@ import (
 )
 
 // loadScript sends requests until it is done, or one has failed.
-type loadScript func(*client, context.Context) error
+type loadScript func(*loadClient, context.Context) error
 
 // loadPart uses one feature of the server. It makes its own topics, groups and ids.
 type loadPart struct {
@@ -30,19 +30,19 @@ type loadPart struct {
 const partRecords = "records"
 
 var loadParts = []loadPart{
-	basicPart(partRecords, serves(kmsg.Produce), (*client).useRecords),
-	basicPart("offsets", serves(kmsg.OffsetCommit), (*client).useOffsets),
-	basicPart("transactions", serves(kmsg.EndTxn), (*client).useOlderTransactions),
-	part("newer transactions", hasLevel("transaction.version", 2), (*client).useNewerTransactions),
-	part("idempotence", serves(kmsg.InitProducerID), (*client).useIdempotence),
-	part("batch sizes", serves(kmsg.Produce), (*client).useBatchSizes),
-	part("compaction", serves(kmsg.Produce), (*client).useCompaction),
-	part("cleanups", serves(kmsg.Produce), (*client).useCleaner),
-	part("topic changes", serves(kmsg.DeleteRecords), (*client).useTopicChanges),
-	part("classic groups", serves(kmsg.JoinGroup), inNewGroup((*client).useClassicGroup)),
-	part("consumer groups", hasConsumerGroups, inNewGroup((*client).useConsumerGroup)),
-	part("share groups", hasShareGroups, inNewGroup((*client).useShareGroup)),
-	part("tiered storage", func(a *attempt) bool { return a.Tiered }, (*client).useTieredStorage),
+	basicPart(partRecords, serves(kmsg.Produce), (*loadClient).useRecords),
+	basicPart("offsets", serves(kmsg.OffsetCommit), (*loadClient).useOffsets),
+	basicPart("transactions", serves(kmsg.EndTxn), (*loadClient).useOlderTransactions),
+	part("newer transactions", hasLevel("transaction.version", 2), (*loadClient).useNewerTransactions),
+	part("idempotence", serves(kmsg.InitProducerID), (*loadClient).useIdempotence),
+	part("batch sizes", serves(kmsg.Produce), (*loadClient).useBatchSizes),
+	part("compaction", serves(kmsg.Produce), (*loadClient).useCompaction),
+	part("cleanups", serves(kmsg.Produce), (*loadClient).useCleaner),
+	part("topic changes", serves(kmsg.DeleteRecords), (*loadClient).useTopicChanges),
+	part("classic groups", serves(kmsg.JoinGroup), inNewGroup((*loadClient).useClassicGroup)),
+	part("consumer groups", hasConsumerGroups, inNewGroup((*loadClient).useConsumerGroup)),
+	part("share groups", hasShareGroups, inNewGroup((*loadClient).useShareGroup)),
+	part("tiered storage", func(a *attempt) bool { return a.Tiered }, (*loadClient).useTieredStorage),
 }
 
 var hasConsumerGroups, hasShareGroups = hasLevel("group.version", 1), hasLevel("share.version", 1)
@@ -68,8 +68,8 @@ func hasLevel(feature string, level int16) func(*attempt) bool {
 	return func(a *attempt) bool { return a.levels[feature] >= level }
 }
 
-func inNewGroup(use func(*client, context.Context, string) error) loadScript {
-	return func(c *client, ctx context.Context) error {
+func inNewGroup(use func(*loadClient, context.Context, string) error) loadScript {
+	return func(c *loadClient, ctx context.Context) error {
 		return c.asNewMembers(ctx, func() error { return use(c, ctx, c.newName("g")) })
 	}
 }
@@ -113,7 +113,7 @@ func (a *attempt) runParts(ctx context.Context, parts []loadPart) []partFailure 
 }
 
 // noteSymptom records an error that is a symptom. It returns any other.
-func (c *client) noteSymptom(ctx context.Context, err error) error {
+func (c *loadClient) noteSymptom(ctx context.Context, err error) error {
 	s, isSymptom := errors.AsType[*symptom](err)
 	if !isSymptom {
 		return err
@@ -132,24 +132,24 @@ func mayFail(err error) error {
 }
 
 // keep checks something that the server has acknowledged: now, and again after each restart.
-func (c *client) keep(ctx context.Context, name string, check loadScript) error {
+func (c *loadClient) keep(ctx context.Context, name string, check loadScript) error {
 	c.mu.Lock()
 	c.promises = append(c.promises, loadPart{name: name, run: check, own: c.own})
 	c.mu.Unlock()
 	return check(c, ctx)
 }
 
-func (c *client) keepRecords(ctx context.Context, l *writtenTopic) error {
-	return c.keep(ctx, "old records", func(c *client, ctx context.Context) error { return c.verify(ctx, l) })
+func (c *loadClient) keepRecords(ctx context.Context, l *writtenTopic) error {
+	return c.keep(ctx, "old records", func(c *loadClient, ctx context.Context) error { return c.verify(ctx, l) })
 }
 
 // givesUp reports whether a value that applies to this client gives up a guarantee.
-func (c *client) givesUp(guarantee extreme.Guarantee) bool {
+func (c *loadClient) givesUp(guarantee extreme.Guarantee) bool {
 	return extreme.GivesUp(guarantee, c.applying()...)
 }
 
 // applying are the values of the nodes, and that of the client's own topic or group.
-func (c *client) applying() []extreme.Value {
+func (c *loadClient) applying() []extreme.Value {
 	values := withScope(c.values, extreme.Broker, extreme.Cluster)
 	if c.own != nil {
 		values = append(values, *c.own)
@@ -177,7 +177,7 @@ func pause(ctx context.Context) {
 
 // sizesAroundLimits are just below, at and just above each value that counts bytes. For a huge
 // limit it is the largest size of the load.
-func (c *client) sizesAroundLimits() []int {
+func (c *loadClient) sizesAroundLimits() []int {
 	var sizes []int
 	for _, v := range c.applying() {
 		n, _ := v.Number()

@@ -25,7 +25,7 @@ const smallBatch = 100
 var codecs = []int8{decompress.Gzip, decompress.Snappy, decompress.LZ4, decompress.Zstd}
 
 // useRecords writes in each codec, and reads by offset and by time.
-func (c *client) useRecords(ctx context.Context) error {
+func (c *loadClient) useRecords(ctx context.Context) error {
 	l, err := c.createTopic(ctx, c.nodes.Brokers())
 	if err != nil {
 		return err
@@ -54,7 +54,7 @@ func (c *client) useRecords(ctx context.Context) error {
 }
 
 // useIdempotence sends a batch twice, with a pause between.
-func (c *client) useIdempotence(ctx context.Context) error {
+func (c *loadClient) useIdempotence(ctx context.Context) error {
 	l, err := c.createTopic(ctx, c.nodes.Brokers())
 	if err != nil {
 		return err
@@ -81,7 +81,7 @@ func (c *client) useIdempotence(ctx context.Context) error {
 }
 
 // useBatchSizes writes batches around each limit. Those that are acknowledged must stay.
-func (c *client) useBatchSizes(ctx context.Context) error {
+func (c *loadClient) useBatchSizes(ctx context.Context) error {
 	l, err := c.createTopic(ctx, c.nodes.Brokers())
 	if err != nil {
 		return err
@@ -93,7 +93,7 @@ func (c *client) useBatchSizes(ctx context.Context) error {
 }
 
 // writeAroundLimits ends with a small batch, which a refused one must not keep out.
-func (c *client) writeAroundLimits(ctx context.Context, l *writtenTopic) error {
+func (c *loadClient) writeAroundLimits(ctx context.Context, l *writtenTopic) error {
 	if err := c.write(ctx, l, smallBatch); err != nil {
 		return err
 	}
@@ -122,7 +122,7 @@ func compactedSoon() map[string]string {
 	}
 }
 
-func (c *client) useCompaction(ctx context.Context) error {
+func (c *loadClient) useCompaction(ctx context.Context) error {
 	l, err := c.createTopic(ctx, c.nodes.Brokers(), request.SortedConfigs(compactedSoon())...)
 	if err != nil {
 		return err
@@ -135,7 +135,7 @@ func (c *client) useCompaction(ctx context.Context) error {
 
 // useCleaner waits until compaction has removed an overwritten record. Many values rightly keep it
 // from that, so it runs only where none applies.
-func (c *client) useCleaner(ctx context.Context) error {
+func (c *loadClient) useCleaner(ctx context.Context) error {
 	if !c.strict {
 		return nil
 	}
@@ -161,7 +161,7 @@ func (c *client) useCleaner(ctx context.Context) error {
 }
 
 // overwrite writes some new keys, and one key again and again, over several segments.
-func (c *client) overwrite(ctx context.Context, l *writtenTopic) error {
+func (c *loadClient) overwrite(ctx context.Context, l *writtenTopic) error {
 	const rounds = 3
 	previous := &sentRecord{}
 	for range rounds {
@@ -182,7 +182,7 @@ func (c *client) overwrite(ctx context.Context, l *writtenTopic) error {
 }
 
 // useTopicChanges takes a topic with the server's defaults through its whole life.
-func (c *client) useTopicChanges(ctx context.Context) error {
+func (c *loadClient) useTopicChanges(ctx context.Context) error {
 	const serversDefault = -1
 	l, err := c.create(ctx, request.NewTopic(c.newName("t"), serversDefault, serversDefault))
 	if err != nil {
@@ -227,7 +227,7 @@ func tieredSoon() map[string]string {
 }
 
 // useTieredStorage reads records that only the remote store has.
-func (c *client) useTieredStorage(ctx context.Context) error {
+func (c *loadClient) useTieredStorage(ctx context.Context) error {
 	l, err := c.createTopic(ctx, c.nodes.Brokers(), request.SortedConfigs(tieredSoon())...)
 	if err != nil {
 		return err
@@ -252,7 +252,7 @@ func (c *client) useTieredStorage(ctx context.Context) error {
 
 // sendGarbled sends requests that the server must refuse. Together they are larger than each limit,
 // so that a server which does not release their memory runs out of it.
-func (c *client) sendGarbled(ctx context.Context, broker int32) {
+func (c *loadClient) sendGarbled(ctx context.Context, broker int32) {
 	const usualSize, leastSize, partsOfLimit = 10_000, 256, 4
 	sizes := []int{usualSize}
 	for _, size := range c.sizesAroundLimits() {

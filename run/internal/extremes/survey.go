@@ -32,13 +32,13 @@ type describedSetting struct {
 
 // settingsSurvey learns which values a server accepts, by requests that only validate.
 type settingsSurvey struct {
-	*client
+	*loadClient
 	catalogue extreme.Catalogue
 }
 
 // survey lists the values that are worth trying on the attempt's server.
 func (a *attempt) survey(ctx context.Context) *extreme.Catalogue {
-	s := &settingsSurvey{client: a.newClient(), catalogue: extreme.Catalogue{LeftOut: map[string][]string{}}}
+	s := &settingsSurvey{loadClient: a.newClient(), catalogue: extreme.Catalogue{LeftOut: map[string][]string{}}}
 	defer s.close()
 	if l, err := s.createTopic(ctx, a.nodes.Brokers()); err == nil {
 		s.addChangeable(ctx, extreme.Topic, l.Topic)
@@ -51,7 +51,7 @@ func (a *attempt) survey(ctx context.Context) *extreme.Catalogue {
 }
 
 // describeSettings returns none if the server does not describe such a resource.
-func (c *client) describeSettings(
+func (c *loadClient) describeSettings(
 	ctx context.Context, to brokerFinder, req *kmsg.DescribeConfigsRequest,
 ) []describedSetting {
 	resp, _ := c.ask(ctx, to, req) // a refusal lists none
@@ -70,7 +70,7 @@ func (c *client) describeSettings(
 	return all
 }
 
-func (c *client) describeBroker(ctx context.Context) []describedSetting {
+func (c *loadClient) describeBroker(ctx context.Context) []describedSetting {
 	broker := c.nodes.Brokers()[0]
 	return c.describeSettings(ctx, onlyBroker(broker), request.DescribeBrokerConfigs(nil, broker))
 }

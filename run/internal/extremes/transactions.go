@@ -18,7 +18,7 @@ var olderVersions = map[kmsg.Key]int16{kmsg.Produce: 11, kmsg.TxnOffsetCommit: 4
 
 // transactionalProducer writes to one partition.
 type transactionalProducer struct {
-	*client
+	*loadClient
 	*writtenTopic
 	id       string
 	by       history.ProducerEpoch
@@ -26,19 +26,21 @@ type transactionalProducer struct {
 	newer    bool // it speaks the protocol of KIP-890
 }
 
-func (c *client) useOlderTransactions(ctx context.Context) error {
+func (c *loadClient) useOlderTransactions(ctx context.Context) error {
 	return c.useTransactions(ctx, false)
 }
-func (c *client) useNewerTransactions(ctx context.Context) error { return c.useTransactions(ctx, true) }
+func (c *loadClient) useNewerTransactions(ctx context.Context) error {
+	return c.useTransactions(ctx, true)
+}
 
 // useTransactions aborts one transaction and commits a slow one, with an offset of a new group.
-func (c *client) useTransactions(ctx context.Context, newer bool) error {
+func (c *loadClient) useTransactions(ctx context.Context, newer bool) error {
 	l, err := c.createTopic(ctx, c.nodes.Brokers())
 	if err != nil {
 		return err
 	}
 	p := &transactionalProducer{
-		client:       c,
+		loadClient:   c,
 		writtenTopic: l,
 		id:           c.newName("txn") + oddEndings[0],
 		newer:        newer,

@@ -42,7 +42,7 @@ var errLogEndsEarly = notYet("the log ends before an acknowledged record")
 
 // createTopic makes a topic with one partition on these brokers. A server that places replicas
 // itself gets only their number.
-func (c *client) createTopic(
+func (c *loadClient) createTopic(
 	ctx context.Context, replicas []int32, configs ...request.TopicConfig,
 ) (*writtenTopic, error) {
 	l, err := c.create(ctx, request.NewPlacedTopic(c.newName("t"), [][]int32{replicas}, configs...))
@@ -55,7 +55,7 @@ func (c *client) createTopic(
 	return l, err
 }
 
-func (c *client) create(ctx context.Context, spec request.TopicSpec) (*writtenTopic, error) {
+func (c *loadClient) create(ctx context.Context, spec request.TopicSpec) (*writtenTopic, error) {
 	err := c.tell(ctx, c.anyBroker, request.CreateTopics(serverWaitMillis, spec))
 	if err != nil && !errors.Is(err, kerr.TopicAlreadyExists) { // an earlier try has made it
 		return nil, err
@@ -92,7 +92,7 @@ func (l *writtenTopic) newBatch(size int, by history.ProducerEpoch) (request.Bat
 }
 
 // write appends a batch of a size, with retries.
-func (c *client) write(ctx context.Context, l *writtenTopic, size int) error {
+func (c *loadClient) write(ctx context.Context, l *writtenTopic, size int) error {
 	batch, sent := l.newBatch(size, noProducer)
 	return c.produce(ctx, l, produceRequest(l, batch), sent)
 }
@@ -104,7 +104,7 @@ func produceRequest(l *writtenTopic, batch request.Batch) *kmsg.ProduceRequest {
 }
 
 // produce sends a request with retries, and notes the record's offset.
-func (c *client) produce(ctx context.Context, l *writtenTopic, req *kmsg.ProduceRequest, r *sentRecord) error {
+func (c *loadClient) produce(ctx context.Context, l *writtenTopic, req *kmsg.ProduceRequest, r *sentRecord) error {
 	resp, err := c.ask(ctx, c.leaderOf(l.TopicPartition), req)
 	if err != nil {
 		return err
@@ -115,7 +115,7 @@ func (c *client) produce(ctx context.Context, l *writtenTopic, req *kmsg.Produce
 }
 
 // verify reads the partition as a read_committed consumer, and compares it with what was written.
-func (c *client) verify(ctx context.Context, l *writtenTopic) error {
+func (c *loadClient) verify(ctx context.Context, l *writtenTopic) error {
 	err := c.retry(ctx, func() error { return c.readOnce(ctx, l) })
 	if errors.Is(err, errLogEndsEarly) && c.strict {
 		return shortLog.seen("records", "the log ends before an acknowledged record")
@@ -123,7 +123,7 @@ func (c *client) verify(ctx context.Context, l *writtenTopic) error {
 	return err
 }
 
-func (c *client) readOnce(ctx context.Context, l *writtenTopic) error {
+func (c *loadClient) readOnce(ctx context.Context, l *writtenTopic) error {
 	leader, err := c.leaderOf(l.TopicPartition)(ctx)
 	if err != nil {
 		return err
@@ -172,14 +172,14 @@ func (l *writtenTopic) check(got *kgo.Record) error {
 	return nil
 }
 
-func (c *client) listOffset(ctx context.Context, leader int32, l *writtenTopic, at int64) (int64, error) {
+func (c *loadClient) listOffset(ctx context.Context, leader int32, l *writtenTopic, at int64) (int64, error) {
 	resp, err := c.send(ctx, leader, request.ListOffsets(at, l.TopicPartition))
 	result, _ := request.ReadListOffsets(resp).Sole()
 	return result.Offset, err
 }
 
 // fetch returns some records from an offset on, and a higher offset to go on from.
-func (c *client) fetch(
+func (c *loadClient) fetch(
 	ctx context.Context, leader int32, l *writtenTopic, from int64,
 ) (read []*kgo.Record, next int64, err error) {
 	const mostBytes, waitMillis = 4 << 20, 200
