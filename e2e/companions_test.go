@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -153,6 +154,8 @@ func TestLongCompanionsAndAGatewayOnEachDriver(t *testing.T) {
 	})
 }
 
+var imagesMade atomic.Int64
+
 // imageOf makes an image of programs of this machine, by their paths in it, and of their libraries.
 func imageOf(t *testing.T, programs map[string]string) string {
 	t.Helper()
@@ -181,7 +184,8 @@ func imageOf(t *testing.T, programs map[string]string) string {
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
-	image := fmt.Sprintf("companions-for-tests:%d", os.Getpid())
+	// Tests that run at once have different programs, so each image needs a name of its own.
+	image := fmt.Sprintf("companions-for-tests:%d-%d", os.Getpid(), imagesMade.Add(1))
 	load := exec.Command("docker", "import", "-", image)
 	load.Stdin = &packed
 	if out, err := load.CombinedOutput(); err != nil {
