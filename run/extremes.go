@@ -86,6 +86,7 @@ func (r *Run) tryExtremes(ctx context.Context, callbacks search.Options, logf fu
 		FirstDelay: server.Settings.FirstDelay.Key,
 		WarmUp:     server.Settings.FirstDelay.Otherwise,
 		Survey:     extremes.SurveyOptions{Spared: r.o.whySpared},
+		Logf:       logf,
 		Progress:   callbacks.Progress,
 		Found:      callbacks.Found,
 	}

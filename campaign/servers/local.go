@@ -3,6 +3,7 @@ package servers
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"time"
 
 	"soak/campaign/internal/journal"
@@ -27,7 +28,11 @@ func runSeeds(s schedule) (*Ending, error) {
 		return nil, errors.Join(err, c.journal.Close())
 	}
 	s.Progress(c.Tally, nil)
-	err := series.Local(c, series.Limits{Jobs: s.Jobs, Room: s.room}, s.runner.Run)
+	limits := series.Limits{Jobs: s.Jobs, Room: s.room}
+	if s.ofExtremes && s.room != nil { // trials mostly wait, and their deadlines grow with the load
+		limits.Least = min(2, runtime.GOMAXPROCS(0))
+	}
+	err := series.Local(c, limits, s.runner.Run)
 	if err == nil {
 		err = c.kind.refuseEmpty(s.dir)
 	}

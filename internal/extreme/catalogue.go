@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // CatalogueFile is where a trial without values writes its Catalogue, in its run's folder.
@@ -79,11 +80,11 @@ type trialClass struct {
 
 func classOf(v Value, between bool) trialClass {
 	class := trialClass{between: between, tiered: v.IsTiered(), scope: v.Scope}
-	if v.Scope != Broker { // there are too few to fill trials of their own
-		class.between = false
-	}
 	if ofNodes := v.Scope == Broker || v.Scope == Cluster; ofNodes && !class.tiered {
 		class.stoppers = mayStopService(v)
+	}
+	if v.Scope != Broker && !class.stoppers { // there are too few to fill trials of their own
+		class.between = false
 	}
 	countsCopies := between && v.Matches("*.factor", "*.min.isr") // its spellings are of three copies
 	class.replicated = v.Scope == Topic || countsCopies || v.Matches(ofReplication...)
@@ -95,34 +96,36 @@ var ofReplication = []string{
 	"replica.*", "*.replica.*", "controller.quorum.*", "*leader*", "*insync*", "*.throttled.*",
 }
 
-// mayStopService guesses by its name whether a value leaves clients without service. That is
-// lawful, but hides the other values of its trial. A wrong guess only costs time.
+// mayStopService guesses by its name whether a value leaves clients without records, offsets or
+// transactions. That is lawful, but hides the other values of its trial. A wrong guess costs time.
 func mayStopService(v Value) bool {
-	const tiny, huge = 1 << 10, 1<<15 - 1
+	const shortMillis, fewBytes, huge = 100, 1 << 10, 1<<15 - 1
 	n, err := strconv.ParseInt(v.Text, 10, 64)
+	ofOneFeature := v.Matches("group.*", "share.*") && !v.Matches("group.coordinator.*")
 	switch {
-	case err != nil: // also an odd spelling, which has a space
+	case err != nil || ofOneFeature: // an odd spelling has a space
 		return false
-	case n < tiny:
-		return v.Matches("*timeout*", "*max.connection*", "connections.*", "*.max.bytes", "*segment.bytes")
 	case n >= huge:
-		return v.Matches("*.factor", "*.min.isr", "*insync*", "*linger*", "*heartbeat*", "*.min.*timeout*")
+		return v.Matches("*.factor", "*.min.isr", "*insync*", "*linger*", "*heartbeat*")
+	case v.IsSize():
+		return n < fewBytes && v.Matches("*message*", "*request.max.bytes", "*.topic.segment.bytes", "*.log.segment.bytes")
 	}
-	return false
+	return n < shortMillis && v.Matches("*timeout.ms", "*timestamp*", "max.connection*", "connections.*", "transactional.*")
 }
 
 // size is the most values of a trial. A failure costs about log2(size) further starts.
 func (c trialClass) size() int {
 	switch {
-	case c.scope == Topic || c.scope == Group:
-		return 48
 	case c.stoppers:
-		return 8
+		return 1
+	case c.between || c.scope == Topic || c.scope == Group: // few of these fail
+		return 48
 	}
 	return 32
 }
 
-// cost orders the classes: a sweep that is cut short has then tried the most for its time.
+// cost orders the classes: a sweep that is cut short has then tried the most for its time. All ends
+// come before the other values of the costly classes.
 func (c trialClass) cost() int {
 	cost := 0
 	if c.stoppers {
@@ -131,7 +134,10 @@ func (c trialClass) cost() int {
 	if c.replicated && c.scope != Topic {
 		cost += 2
 	}
-	if c.between || c.scope == Cluster {
+	if c.between && cost > 0 {
+		cost += 4
+	}
+	if c.scope == Cluster || c.tiered {
 		cost++
 	}
 	return cost
@@ -160,7 +166,8 @@ func (c *Catalogue) Pass(number uint64) []Trial {
 }
 
 // deal makes hands of about the same size. The values of one setting go to different hands, as a
-// broker can have only one of them.
+// broker can have only one of them. Those of one family are spread too, as a server often checks
+// them against each other.
 func deal(values []Value, size int, random *rand.Rand) [][]Value {
 	byKey := map[string][]Value{}
 	count := (len(values) + size - 1) / size
@@ -170,16 +177,30 @@ func deal(values []Value, size int, random *rand.Rand) [][]Value {
 			count = max(count, len(byKey[v.Key]))
 		}
 	}
-	keys := slices.Sorted(maps.Keys(byKey))
 	hands := make([][]Value, count)
 	next := 0
-	for _, k := range random.Perm(len(keys)) {
-		for _, v := range byKey[keys[k]] {
+	for _, key := range shuffledByFamily(slices.Sorted(maps.Keys(byKey)), random) {
+		for _, v := range byKey[key] {
 			hands[next] = append(hands[next], v)
 			next = (next + 1) % count
 		}
 	}
 	return hands
+}
+
+// shuffledByFamily keeps the keys together that begin with the same two words.
+func shuffledByFamily(keys []string, random *rand.Rand) []string {
+	family := func(key string) string {
+		words := strings.Split(key, ".")
+		return strings.Join(words[:min(2, len(words))], ".")
+	}
+	random.Shuffle(len(keys), func(i, j int) { keys[i], keys[j] = keys[j], keys[i] })
+	rank := map[string]int{}
+	for i, key := range keys {
+		rank[family(key)] = i
+	}
+	slices.SortStableFunc(keys, func(a, b string) int { return cmp.Compare(rank[family(a)], rank[family(b)]) })
+	return keys
 }
 
 // Trial is that of a seed. Seeds count from 1, through one pass after the other. The catalogue must

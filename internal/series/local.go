@@ -9,11 +9,13 @@ import (
 type Limits struct {
 	Jobs int   // the most at a time; with a Room, 0 means no limit
 	Room *Room // must admit each further run; may be nil
+	// Least is how many runs need not ask the Room. It is for runs that tolerate a busy machine.
+	Least int
 }
 
 // admit reports whether a run may begin beside so many others.
 func (l Limits) admit(others int) bool {
-	if others == 0 {
+	if others < max(1, l.Least) {
 		return true
 	}
 	if l.Room == nil {

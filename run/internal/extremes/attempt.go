@@ -20,6 +20,8 @@ import (
 // attempt is the life of one set of nodes with some values.
 type attempt struct {
 	*Options
+	attemptPlan
+	alone     bool // no further attempt could name fewer values, so it goes on after a failure
 	nodes     Nodes
 	values    []extreme.Value
 	started   time.Time
@@ -44,7 +46,8 @@ type attempt struct {
 	// lawful while the values apply.
 	unserved error
 	failures []partFailure
-	cut      bool // it has ended before the restart
+	cut      bool         // it has ended before the restart, because of a failure
+	stage    attemptStage // the last one that it has needed
 }
 
 func (a *attempt) newName(prefix string) string { return fmt.Sprint("soak-", prefix, a.names.Add(1)) }
@@ -54,12 +57,15 @@ func (a *attempt) isOrdinary() bool { return !a.inFiles && !a.inCluster }
 // isLoadingTiers reports whether a broker may still be loading the metadata of its remote segments.
 // Kafka then fails their reads with UNKNOWN_SERVER_ERROR, whatever its settings.
 func (a *attempt) isLoadingTiers() bool {
-	return a.Tiered && time.Since(a.restarted) < a.strictPatience()/2
+	return a.Tiered && time.Since(a.restarted) < max(a.Patience/2, a.startTook)
 }
 
 // strictPatience is how long a server with ordinary settings may take for a step.
 func (a *attempt) strictPatience() time.Duration {
-	const startsWorth = 2
+	const startsWorth, haste = 2, 4
+	if a.hasty {
+		return max(a.Patience/haste, startsWorth*a.startTook)
+	}
 	return max(a.Patience, startsWorth*a.startTook)
 }
 
@@ -74,23 +80,32 @@ func (a *attempt) note(ctx context.Context, s *symptom) {
 
 // run ends early if the nodes serve no client, or show a symptom that isNew, and that any value may
 // have caused. Further attempts must then find that value. One with a single value goes on.
-func (a *attempt) run(parent context.Context, alone bool, isNew func(*symptom) bool) {
+func (a *attempt) run(parent context.Context, isNew func(*symptom) bool) {
 	ctx, stop := a.whileNodesRun(parent)
 	defer stop()
+	defer a.noteEndOfNodes(parent)
 	a.inFiles = len(withScope(a.values, extreme.Broker)) > 0
+	if a.last == stageStart {
+		return
+	}
 	a.unserved = a.meet(ctx)
 	if a.unserved == nil {
 		a.loadUnderValues(ctx)
 	}
-	if a.unserved == nil {
+	a.stage = stageLoad
+	nodesRun := ctx.Err() == nil
+	if a.unserved != nil && len(a.symptoms) == 0 && nodesRun {
+		a.stage = stageBasics
+	}
+	if a.unserved == nil && a.last != stageBasics {
 		a.checkStillServing(ctx)
 	}
 	needsSuspect := slices.ContainsFunc(a.symptoms, func(s *symptom) bool { return s.suspect == nil && isNew(s) })
-	a.cut = !alone && (a.unserved != nil || needsSuspect)
-	if !a.cut {
+	a.cut = !a.alone && (a.unserved != nil || needsSuspect)
+	if !a.cut && a.last == stageRestarts {
+		a.stage = stageRestarts
 		a.finish(ctx)
 	}
-	a.noteEndOfNodes(parent)
 }
 
 // whileNodesRun ends when a node crashes, or uses more of the machine than it may.
@@ -145,6 +160,9 @@ func (a *attempt) meet(ctx context.Context) error {
 // loadUnderValues runs the load, and changes the values of the cluster in its middle.
 func (a *attempt) loadUnderValues(ctx context.Context) {
 	parts := a.offeredParts()
+	if a.last == stageBasics {
+		parts = slices.DeleteFunc(parts, func(p loadPart) bool { return !p.basic })
+	}
 	if ofCluster := withScope(a.values, extreme.Cluster); len(ofCluster) > 0 {
 		a.inCluster = true
 		var changing sync.WaitGroup

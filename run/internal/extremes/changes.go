@@ -133,7 +133,7 @@ func (c *loadClient) whileChanged(ctx context.Context, ch *configChange, script 
 	}
 	strict := c.strict
 	c.setStrict(false)
-	c.patience /= 3 // nothing depends on whether the script gets through
+	c.patience /= 2 // nothing depends on whether the script gets through
 	pause(ctx)
 	err = mayFail(script())
 	c.setStrict(strict)

@@ -60,9 +60,12 @@ func (a *attempt) newClient() *loadClient {
 
 // setStrict also sets the patience. A step that may lawfully fail is given up sooner.
 func (c *loadClient) setStrict(strict bool) {
-	const leastPatience = 10 * time.Second
+	const leastPatience = 5 * time.Second
 	c.strict = strict
 	c.patience = max(leastPatience, c.startTook)
+	if c.alone { // its value is written off if the step fails
+		c.patience = max(leastPatience, 2*c.startTook)
+	}
 	if strict {
 		c.patience = c.strictPatience()
 	}

@@ -10,8 +10,8 @@
 // It must not accuse a server that refuses a value, or refuses requests because of it. It knows no
 // setting by its meaning, except for those in extreme.Guards.
 //
-// Files: trial.go (which values go into the next attempt), findings.go, attempt.go (the life of one
-// set of nodes), refusals.go (a start that fails), symptom.go (what is never lawful), changes.go
-// (values that are set under load), survey.go (the values worth trying), client.go, and the load:
-// load.go, written.go, records.go, groups.go, transactions.go.
+// Files: trial.go and isolate.go (which values go into the next attempt), findings.go, attempt.go
+// and plan.go (the life of one set of nodes), refusals.go (a start that fails), symptom.go (what is
+// never lawful), changes.go (values that are set under load), survey.go (the values worth trying),
+// client.go, and the load: load.go, written.go, records.go, groups.go, transactions.go.
 package extremes

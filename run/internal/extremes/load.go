@@ -90,8 +90,12 @@ func (a *attempt) offeredParts() []loadPart {
 }
 
 // runParts runs parts of the load side by side. It notes their symptoms, and returns their other
-// failures.
-func (a *attempt) runParts(ctx context.Context, parts []loadPart) []partFailure {
+// failures. It does not wait for the others once a value has failed a basic part, unless the attempt
+// goes on after that.
+func (a *attempt) runParts(parent context.Context, parts []loadPart) []partFailure {
+	ctx, giveUp := context.WithCancel(parent)
+	defer giveUp()
+	mayGiveUp := !a.alone && !a.isOrdinary()
 	errs := make([]error, len(parts))
 	var all sync.WaitGroup
 	for i, p := range parts {
@@ -99,7 +103,13 @@ func (a *attempt) runParts(ctx context.Context, parts []loadPart) []partFailure 
 			c := a.newClient()
 			defer c.close()
 			c.own = p.own
-			errs[i] = c.noteSymptom(ctx, p.run(c, ctx))
+			err := c.noteSymptom(ctx, p.run(c, ctx))
+			if wasGivenUp := ctx.Err() != nil && parent.Err() == nil; !wasGivenUp {
+				errs[i] = err
+			}
+			if err != nil && p.basic && mayGiveUp {
+				giveUp()
+			}
 		})
 	}
 	all.Wait()

@@ -118,7 +118,7 @@ func without(all, some []*candidateValue) []*candidateValue {
 
 // A value may make a node wait for ever. So a start with values gets twice the time of the slowest
 // start so far, and at least leastStartLimit. The first one gets firstStartLimit.
-const leastStartLimit, firstStartLimit = 15 * time.Second, 30 * time.Second
+const leastStartLimit, firstStartLimit = 10 * time.Second, 20 * time.Second
 
 func (t *trial) startLimit() time.Duration {
 	if t.slowestStart == 0 {

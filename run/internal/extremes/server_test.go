@@ -189,6 +189,7 @@ func optionsFor(t *testing.T, steps ...string) Options {
 		Patience: 20 * time.Second,
 		WarmUp:   warmUp,
 		Survey:   SurveyOptions{Spared: func(string, string) string { return "" }},
+		Logf:     t.Logf,
 		Progress: func(search.Progress) {},
 		Found:    func(search.Finding) {},
 	}

@@ -59,6 +59,7 @@ type Options struct {
 	// Survey is for a trial without values, which lists those that are worth trying.
 	Survey SurveyOptions
 
+	Logf     func(format string, args ...any) // gets a line for each attempt
 	Progress func(search.Progress)
 	Found    func(search.Finding)
 }
@@ -79,7 +80,20 @@ type attemptResult struct {
 	unserved   error
 	failures   []partFailure
 	logs       string
-	cut        bool // it has ended before the restart
+	cut        bool         // it has ended before the restart
+	failedAt   attemptStage // unless it is clean
+}
+
+func (r *attemptResult) String() string {
+	switch {
+	case len(r.symptoms) > 0:
+		return r.symptoms[0].sentence
+	case r.unserved != nil:
+		return "no service: " + r.unserved.Error()
+	case len(r.failures) > 0:
+		return "lawful, with failed " + r.failures[0].String()
+	}
+	return "no failure"
 }
 
 func (r *attemptResult) isClean() bool { return len(r.symptoms) == 0 && r.unserved == nil }
@@ -88,7 +102,7 @@ func (r *attemptResult) isClean() bool { return len(r.symptoms) == 0 && r.unserv
 type trial struct {
 	Options
 	// attempt is replaced by tests.
-	attempt func(context.Context, []*candidateValue) attemptResult
+	attempt func(context.Context, []*candidateValue, attemptPlan) attemptResult
 
 	report       Report
 	requests     atomic.Int64
@@ -101,6 +115,8 @@ type trial struct {
 	// sightings are all results with a symptom, in their order.
 	sightings []attemptResult
 	explained map[symptomKind]bool
+	// needsWholeAttempts says that shortened attempts have once failed to repeat a failure.
+	needsWholeAttempts bool
 	// ordinary is the result of an attempt without values; nil until one was needed.
 	ordinary *attemptResult
 }
@@ -108,7 +124,7 @@ type trial struct {
 // Run tries the values, and finds those that cause a symptom. An error comes with a report.
 func Run(ctx context.Context, o Options) (*Report, error) {
 	t := newTrial(o)
-	t.attempt = t.attemptOnNodes
+	t.attempt = t.loggedAttempt
 	t.run(ctx)
 	return t.finishedReport(), t.trouble
 }
@@ -151,25 +167,37 @@ func (t *trial) mayGoOn(ctx context.Context) bool {
 	return ctx.Err() == nil && t.trouble == nil && time.Now().Before(t.deadline)
 }
 
-// try makes one attempt. If that is clean, its values are settled.
+// try makes one whole attempt. If that is clean, its values are settled.
 func (t *trial) try(ctx context.Context, candidates []*candidateValue) attemptResult {
-	result := t.attempt(ctx, candidates)
+	return t.tryAs(ctx, candidates, wholeAttempt)
+}
+
+func (t *trial) tryAs(ctx context.Context, candidates []*candidateValue, plan attemptPlan) attemptResult {
+	result := t.attempt(ctx, candidates, plan)
 	if len(result.symptoms) > 0 {
 		t.tryOrdinary(ctx)
 	}
 	result.symptoms = slices.DeleteFunc(result.symptoms, func(s *symptom) bool { return !t.isNew(s) })
-	if len(result.symptoms) > 0 {
-		t.sightings = append(t.sightings, result)
-	}
+	t.recordSighting(result, plan)
 	switch {
 	case ctx.Err() != nil || t.trouble != nil:
 		return attemptResult{}
 	case result.isClean() && result.cut: // by a symptom that is now known to be ordinary
-		return t.try(ctx, result.candidates)
-	case result.isClean():
+		return t.tryAs(ctx, result.candidates, plan)
+	case result.isClean() && plan.last == stageRestarts:
 		t.settleAsHeld(result.candidates, result.failures)
 	}
 	return result
+}
+
+// recordSighting keeps the symptoms that are evidence. A deadline that was missed in haste is none.
+func (t *trial) recordSighting(result attemptResult, plan attemptPlan) {
+	result.symptoms = slices.DeleteFunc(slices.Clone(result.symptoms), func(s *symptom) bool {
+		return plan.hasty && s.rule.timed
+	})
+	if len(result.symptoms) > 0 {
+		t.sightings = append(t.sightings, result)
+	}
 }
 
 // isNew reports whether a symptom is not known to come without any value too.
@@ -187,9 +215,10 @@ func (t *trial) tryOrdinary(ctx context.Context) {
 	if t.ordinary != nil {
 		return
 	}
-	result := t.attempt(ctx, nil)
+	result := t.attempt(ctx, nil, wholeAttempt)
 	if slices.ContainsFunc(result.symptoms, func(s *symptom) bool { return s.rule.timed }) {
-		again := t.attempt(ctx, nil) // one missed deadline must not leave a part of the load unjudged
+		// One missed deadline must not leave a part of the load unjudged.
+		again := t.attempt(ctx, nil, wholeAttempt)
 		result.symptoms = slices.DeleteFunc(result.symptoms, func(s *symptom) bool {
 			return s.rule.timed && !again.shows(s.symptomKind)
 		})
@@ -206,94 +235,6 @@ func (t *trial) tryOrdinary(ctx context.Context) {
 	}
 	if failing := result.ofKind(symptomKind{noService, partRecords}); len(failing) > 0 {
 		t.trouble = fmt.Errorf("with their ordinary settings: %w", failing[0])
-	}
-}
-
-// isolate finds one value of an attempt that fails alone, by halving. The values that it has not
-// cleared on its way come again later, so one failure does not hide another.
-func (t *trial) isolate(ctx context.Context, failed attemptResult) {
-	if suspects := failed.namedSuspects(); len(suspects) > 0 && len(failed.candidates) > 1 {
-		t.isolateNamed(ctx, failed, suspects)
-		return
-	}
-	suspects := failed.candidates
-	guess := failed.likeliest()
-	for len(suspects) > 1 && t.mayGoOn(ctx) {
-		half := suspects[:len(suspects)/2]
-		if guess != nil {
-			half, guess = guess, nil
-		}
-		rest := without(suspects, half)
-		result := t.try(ctx, half)
-		if result.isClean() {
-			suspects = rest
-			continue
-		}
-		t.pending = append(t.pending, rest...)
-		suspects, failed = result.candidates, result
-	}
-	if !t.mayGoOn(ctx) {
-		return
-	}
-	if len(failed.candidates) > 1 { // the last one is suspected only because the others are clean
-		failed = t.try(ctx, suspects)
-	}
-	t.judgeAlone(ctx, failed)
-}
-
-// likeliest are the few values whose names share the most words with what went wrong, such as
-// "timestamp" with INVALID_TIMESTAMP. It is nil if none stand out.
-func (r *attemptResult) likeliest() []*candidateValue {
-	const shortestWord, few = 5, 4
-	evidence := fmt.Sprint(r.unserved)
-	for _, s := range r.symptoms {
-		evidence += " " + s.sentence
-	}
-	evidence = strings.ToLower(evidence)
-	var best []*candidateValue
-	bestScore := 1
-	for _, c := range r.candidates {
-		score := 0
-		for word := range strings.SplitSeq(c.asked.Key, ".") {
-			if len(word) >= shortestWord && strings.Contains(evidence, strings.TrimSuffix(word, "s")) {
-				score++
-			}
-		}
-		if score > bestScore {
-			best, bestScore = nil, score
-		}
-		if score == bestScore {
-			best = append(best, c)
-		}
-	}
-	if len(best) > min(few, len(r.candidates)/2) {
-		return nil
-	}
-	return best
-}
-
-// namedSuspects are the values whose own topics or groups have shown the symptoms. It is nil if a
-// symptom may come from any value.
-func (r *attemptResult) namedSuspects() []*candidateValue {
-	var suspects []*candidateValue
-	for _, s := range r.symptoms {
-		at := slices.IndexFunc(r.candidates, func(c *candidateValue) bool { return s.suspect != nil && c.values[0] == *s.suspect })
-		if at < 0 || r.unserved != nil {
-			return nil
-		}
-		if !slices.Contains(suspects, r.candidates[at]) {
-			suspects = append(suspects, r.candidates[at])
-		}
-	}
-	return suspects
-}
-
-func (t *trial) isolateNamed(ctx context.Context, failed attemptResult, suspects []*candidateValue) {
-	t.settleAsHeld(without(failed.candidates, suspects), failed.failures)
-	for _, suspect := range suspects {
-		if t.mayGoOn(ctx) {
-			t.judgeAlone(ctx, t.try(ctx, []*candidateValue{suspect}))
-		}
 	}
 }
 
@@ -362,8 +303,19 @@ func (t *trial) settle(candidates []*candidateValue, outcome history.ValueOutcom
 	}
 }
 
-// attemptOnNodes is attempt on real nodes.
-func (t *trial) attemptOnNodes(ctx context.Context, candidates []*candidateValue) attemptResult {
+// loggedAttempt is attempt on real nodes.
+func (t *trial) loggedAttempt(ctx context.Context, candidates []*candidateValue, plan attemptPlan) attemptResult {
+	began := time.Now()
+	result := t.attemptOnNodes(ctx, candidates, plan)
+	tried := english.Plural(len(result.candidates), "value")
+	if len(result.candidates) == 1 {
+		tried = result.candidates[0].values[0].Words()
+	}
+	t.Logf("%s%s, %v: %s", tried, plan, time.Since(began).Round(time.Second), &result)
+	return result
+}
+
+func (t *trial) attemptOnNodes(ctx context.Context, candidates []*candidateValue, plan attemptPlan) attemptResult {
 	t.showProgress("starting the nodes with " + english.Plural(len(candidates), "value"))
 	a, accepted, err := t.start(ctx, candidates)
 	if len(accepted) == 0 && len(candidates) > 0 {
@@ -373,10 +325,13 @@ func (t *trial) attemptOnNodes(ctx context.Context, candidates []*candidateValue
 		if len(candidates) > 0 {
 			err = explainFailedStart(err)
 		}
-		return attemptResult{candidates: accepted, unserved: fmt.Errorf("the nodes do not start: %w", err)}
+		err = fmt.Errorf("the nodes do not start: %w", err)
+		return attemptResult{candidates: accepted, unserved: err, failedAt: stageStart}
 	}
 	t.showProgress("trying " + english.Plural(len(accepted), "value"))
-	a.run(ctx, len(accepted) <= 1 || t.repeatsFinding(), t.isNew)
+	a.attemptPlan = plan
+	a.alone = !plan.hasty && (len(accepted) <= 1 || t.repeatsFinding())
+	a.run(ctx, t.isNew)
 	if len(t.Values) == 0 && a.nodes.Crashed() == nil {
 		a.startAgain(ctx) // a server that has failed a failover still has settings
 		t.report.Catalogue = a.survey(ctx)
@@ -397,6 +352,7 @@ func (t *trial) attemptOnNodes(ctx context.Context, candidates []*candidateValue
 		failures:   a.failures,
 		logs:       logs,
 		cut:        a.cut,
+		failedAt:   a.stage,
 	}
 }
 

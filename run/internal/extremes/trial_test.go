@@ -23,12 +23,15 @@ func scriptedTrial(t *testing.T, values int, shows func(has func(...int) bool) a
 	}
 	tr := newTrial(optionsFor(t, steps...))
 	attempts := 0
-	tr.attempt = func(_ context.Context, candidates []*candidateValue) attemptResult {
+	tr.attempt = func(_ context.Context, candidates []*candidateValue, plan attemptPlan) attemptResult {
 		attempts++
 		tried := extreme.Steps(valuesOf(candidates))
 		result := shows(func(all ...int) bool {
 			return !slices.ContainsFunc(all, func(i int) bool { return !slices.Contains(tried, steps[i]) })
 		})
+		if result.failedAt < plan.last { // the attempt has ended before that stage
+			result = attemptResult{}
+		}
 		result.candidates = candidates
 		return result
 	}
@@ -57,7 +60,7 @@ func TestOneFailureHidesNoOther(t *testing.T) {
 		report, attempts := scriptedTrial(t, values, func(has func(...int) bool) attemptResult {
 			switch {
 			case has(at[0]):
-				return attemptResult{unserved: errors.New("no service")}
+				return attemptResult{unserved: errors.New("no service"), failedAt: stageBasics}
 			case has(at[1]), has(at[2]):
 				return showing(crash)
 			case has(at[3]):
@@ -89,6 +92,23 @@ func TestAFailureOfTwoValuesIsShrunkToBoth(t *testing.T) {
 		})
 		if want := fmt.Sprintf("k%d+k%d", at[0], at[1]); !slices.Equal(signatures(report), []string{want}) {
 			t.Fatalf("seed %d: found %q, want %s", seed, signatures(report), want)
+		}
+	}
+}
+
+// Two values that the server cannot start with together are each tried without the other.
+func TestAPairThatStopsTheStartCostsOneBisection(t *testing.T) {
+	const values, bisection, others = 32, 5, 3
+	for seed := range uint64(100) {
+		at := rand.New(rand.NewPCG(seed, 0)).Perm(values)[:2]
+		report, attempts := scriptedTrial(t, values, func(has func(...int) bool) attemptResult {
+			if has(at...) {
+				return attemptResult{unserved: errors.New("no start"), failedAt: stageStart}
+			}
+			return attemptResult{}
+		})
+		if report.Count(history.ValueHeld) != values || attempts > bisection+others {
+			t.Fatalf("seed %d: %s after %d attempts", seed, extreme.Summary(&report.ExtremesTrial), attempts)
 		}
 	}
 }

@@ -1,0 +1,118 @@
+package extremes
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// isolate finds one value of a failed attempt, by bisection. The values that it has not settled on
+// its way come again later, so one failure does not hide another.
+func (t *trial) isolate(ctx context.Context, failed attemptResult) {
+	if len(failed.candidates) == 1 {
+		t.judgeAlone(ctx, failed)
+		return
+	}
+	if suspects := failed.namedSuspects(); len(suspects) > 0 {
+		t.isolateNamed(ctx, failed, suspects)
+		return
+	}
+	// Each probe also has the values that have passed so far, so it finds one of a harmful pair too.
+	var passed []*candidateValue
+	failedAgain := false
+	suspects, guess := failed.candidates, failed.likeliest()
+	for len(suspects) > 1 && t.mayGoOn(ctx) {
+		half := suspects[:len(suspects)/2]
+		if guess != nil {
+			half, guess = guess, nil
+		}
+		rest := without(suspects, half)
+		probed := slices.Concat(passed, half)
+		plan := attemptPlan{last: failed.failedAt, hasty: true}
+		if len(probed) == 1 || t.needsWholeAttempts {
+			plan = wholeAttempt
+		}
+		result := t.tryAs(ctx, probed, plan)
+		switch {
+		case result.isClean() && plan.last == stageRestarts: // which has settled them
+			suspects, passed = rest, nil
+		case result.isClean():
+			suspects, passed = rest, result.candidates
+		case len(probed) == 1:
+			t.pending = append(t.pending, rest...)
+			t.judgeAlone(ctx, result)
+			return
+		default:
+			t.pending = append(t.pending, rest...)
+			suspects = without(result.candidates, passed)
+			passed = without(result.candidates, suspects)
+			failedAgain = true
+		}
+	}
+	t.pending = append(t.pending, passed...)
+	if len(suspects) == 0 || !t.mayGoOn(ctx) {
+		return
+	}
+	alone := t.try(ctx, suspects)
+	if alone.isClean() && !failedAgain {
+		t.needsWholeAttempts = true
+	}
+	t.judgeAlone(ctx, alone)
+}
+
+// likeliest are the few values whose names share the most words with what went wrong, such as
+// "timestamp" with INVALID_TIMESTAMP. It is nil if none stand out.
+func (r *attemptResult) likeliest() []*candidateValue {
+	const shortestWord, few = 5, 4
+	evidence := fmt.Sprint(r.unserved)
+	for _, s := range r.symptoms {
+		evidence += " " + s.sentence
+	}
+	evidence = strings.ToLower(evidence)
+	var best []*candidateValue
+	bestScore := 1
+	for _, c := range r.candidates {
+		score := 0
+		for word := range strings.SplitSeq(c.asked.Key, ".") {
+			if len(word) >= shortestWord && strings.Contains(evidence, strings.TrimSuffix(word, "s")) {
+				score++
+			}
+		}
+		if score > bestScore {
+			best, bestScore = nil, score
+		}
+		if score == bestScore {
+			best = append(best, c)
+		}
+	}
+	if len(best) > min(few, len(r.candidates)/2) {
+		return nil
+	}
+	return best
+}
+
+// namedSuspects are the values whose own topics or groups have shown the symptoms. It is nil if a
+// symptom may come from any value.
+func (r *attemptResult) namedSuspects() []*candidateValue {
+	var suspects []*candidateValue
+	for _, s := range r.symptoms {
+		at := slices.IndexFunc(r.candidates, func(c *candidateValue) bool { return s.suspect != nil && c.values[0] == *s.suspect })
+		if at < 0 || r.unserved != nil {
+			return nil
+		}
+		if !slices.Contains(suspects, r.candidates[at]) {
+			suspects = append(suspects, r.candidates[at])
+		}
+	}
+	return suspects
+}
+
+func (t *trial) isolateNamed(ctx context.Context, failed attemptResult, suspects []*candidateValue) {
+	t.settleAsHeld(without(failed.candidates, suspects), failed.failures)
+	for _, suspect := range suspects {
+		if t.mayGoOn(ctx) {
+			t.judgeAlone(ctx, t.try(ctx, []*candidateValue{suspect}))
+		}
+	}
+}
