@@ -47,7 +47,7 @@ type attempt struct {
 	unserved error
 	failures []partFailure
 	cut      bool         // it has ended before the restart, because of a failure
-	stage    attemptStage // the last one that it has needed
+	stage    attemptStage // the first one that has shown a failure
 }
 
 func (a *attempt) newName(prefix string) string { return fmt.Sprint("soak-", prefix, a.names.Add(1)) }
@@ -103,7 +103,9 @@ func (a *attempt) run(parent context.Context, isNew func(*symptom) bool) {
 	needsSuspect := slices.ContainsFunc(a.symptoms, func(s *symptom) bool { return s.suspect == nil && isNew(s) })
 	a.cut = !a.alone && (a.unserved != nil || needsSuspect)
 	if !a.cut && a.last == stageRestarts {
-		a.stage = stageRestarts
+		if !slices.ContainsFunc(a.symptoms, isNew) {
+			a.stage = stageRestarts
+		}
 		a.finish(ctx)
 	}
 }

@@ -14,14 +14,18 @@ func (t *trial) isolate(ctx context.Context, failed attemptResult) {
 		t.judgeAlone(ctx, failed)
 		return
 	}
-	if suspects := failed.namedSuspects(); len(suspects) > 0 {
-		t.isolateNamed(ctx, failed, suspects)
+	named, explainAll := failed.namedSuspects()
+	if explainAll {
+		t.isolateNamed(ctx, failed, named)
 		return
 	}
 	// Each probe also has the values that have passed so far, so it finds one of a harmful pair too.
 	var passed []*candidateValue
 	failedAgain := false
 	suspects, guess := failed.candidates, failed.likeliest()
+	if len(named) > 0 && len(named) < len(suspects) {
+		guess = named
+	}
 	for len(suspects) > 1 && t.mayGoOn(ctx) {
 		half := suspects[:len(suspects)/2]
 		if guess != nil {
@@ -92,20 +96,20 @@ func (r *attemptResult) likeliest() []*candidateValue {
 	return best
 }
 
-// namedSuspects are the values whose own topics or groups have shown the symptoms. It is nil if a
-// symptom may come from any value.
-func (r *attemptResult) namedSuspects() []*candidateValue {
-	var suspects []*candidateValue
+// namedSuspects are the values whose own topics or groups have shown symptoms. explainAll is false if
+// there is also a failure that may come from any value.
+func (r *attemptResult) namedSuspects() (suspects []*candidateValue, explainAll bool) {
+	explainAll = r.unserved == nil
 	for _, s := range r.symptoms {
-		at := slices.IndexFunc(r.candidates, func(c *candidateValue) bool { return s.suspect != nil && c.values[0] == *s.suspect })
-		if at < 0 || r.unserved != nil {
-			return nil
-		}
-		if !slices.Contains(suspects, r.candidates[at]) {
+		isSuspect := func(c *candidateValue) bool { return s.suspect != nil && c.values[0] == *s.suspect }
+		at := slices.IndexFunc(r.candidates, isSuspect)
+		if at < 0 {
+			explainAll = false
+		} else if !slices.Contains(suspects, r.candidates[at]) {
 			suspects = append(suspects, r.candidates[at])
 		}
 	}
-	return suspects
+	return suspects, explainAll
 }
 
 func (t *trial) isolateNamed(ctx context.Context, failed attemptResult, suspects []*candidateValue) {
