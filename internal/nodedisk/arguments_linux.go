@@ -63,6 +63,9 @@ func (n *notification) denied() error {
 }
 
 func (n *notification) flags(x change) uint64 {
+	if x.flags == none {
+		return uint64(x.impliedFlags)
+	}
 	if n.number == unix.SYS_OPENAT2 { // they begin its struct open_how
 		return n.word(n.argument(x.flags))
 	}

@@ -30,7 +30,11 @@ type change struct {
 	flags, offset place
 	count         place // of a write's bytes; none: it has a vector
 	indirect      bool  // offset is the address of the number, or NULL
+	impliedFlags  int   // of a call that opens a file, and takes none
 }
+
+// opens reports whether the call takes the flags of open(2), or implies them.
+func (x change) opens() bool { return x.call == Create && (x.flags != none || x.impliedFlags != 0) }
 
 func changes() []change {
 	open, inFirst := name{descriptor: 1}, name{1, 2}
@@ -66,7 +70,7 @@ func changes() []change {
 	first, second := name{path: 1}, name{path: 2}
 	return append(all,
 		change{number: sysOpen, call: Create, file: first, flags: 2},
-		change{number: sysCreat, call: Create, file: first},
+		change{number: sysCreat, call: Create, file: first, impliedFlags: unix.O_CREAT | unix.O_TRUNC},
 		change{number: sysLink, call: Create, file: second, source: first},
 		change{number: sysSymlink, call: Create, file: second},
 		change{number: sysMkdir, call: Mkdir, file: first},
@@ -85,6 +89,9 @@ func (w *watcher) fileCall(n *notification) (c fileCall, changes bool) {
 	}
 	if n.number == unix.SYS_MSYNC {
 		return w.mappingCall(n)
+	}
+	if n.number == unix.SYS_SYNC {
+		return fileCall{Point: Point{Sync, "."}, thread: n.thread, grows: never, syncsAll: true}, true
 	}
 	if n.mapsForWriting() && w.inside(n.path(mappedFile)) {
 		w.orders.noteMapped(w.relative(n.path(mappedFile)))
@@ -137,9 +144,9 @@ func (w *watcher) byName(n *notification, x change, c fileCall) (call Call, chan
 	info, err := os.Lstat(filepath.Join(w.dir, c.File))
 	exists := err == nil
 	switch {
-	case x.call == Create && x.flags != none && exists:
+	case x.opens() && exists:
 		return Truncate, n.flags(x)&(unix.O_TRUNC|unix.O_EXCL) == unix.O_TRUNC && info.Size() > 0
-	case x.call == Create && x.flags != none:
+	case x.opens():
 		return Create, n.flags(x)&unix.O_CREAT != 0
 	case x.call == Create || x.call == Mkdir:
 		return x.call, !exists

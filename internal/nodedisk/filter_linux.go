@@ -100,12 +100,16 @@ func filter(changes []change, records bool) []unix.SockFilter {
 	for _, c := range changes {
 		switch {
 		case c.number == unix.SYS_WRITE && records:
-			// A power loss must undo eight bytes too. So only the wake-ups of this program pass.
+			// A power loss must undo eight bytes too, and a daemon may have a data file as descriptor 0, 1
+			// or 2. So only the wake-ups and the output of this program pass, and of others at its
+			// addresses. Those are written in Go, which never leaves these descriptors free.
 			ownCode := uint32(reflect.ValueOf(filter).Pointer() >> 32)
-			on(c.number, load(arguments), jump(unix.BPF_JGT, 2, 0, 6),
-				jump(unix.BPF_JEQ, ownEventFD(), 0, 4),
-				load(arguments+8*2), jump(unix.BPF_JEQ, 8, 0, 2),
-				load(callerHigh), jump(unix.BPF_JEQ, ownCode, 1, 0), report, pass)
+			on(c.number,
+				load(callerHigh), jump(unix.BPF_JEQ, ownCode, 0, 6),
+				load(arguments), jump(unix.BPF_JEQ, 0, 4, 0), jump(unix.BPF_JGT, 2, 0, 4),
+				jump(unix.BPF_JEQ, ownEventFD(), 0, 2),
+				load(arguments+8*2), jump(unix.BPF_JEQ, 8, 1, 0),
+				report, pass)
 		case c.number == unix.SYS_WRITE:
 			// Standard streams are no data. Eight bytes wake an event loop: also that of Go's runtime,
 			// on the filtered thread, which the watch could not answer while the runtime waits for it.

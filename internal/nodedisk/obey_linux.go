@@ -31,7 +31,7 @@ func (w *watcher) obey(n *notification) (answer func()) {
 			w.orders.tell(hit)
 		}
 	}
-	recordsSync := c.Call == Sync && w.recorder != nil
+	recordsSync := c.Call == Sync && !c.syncsAll && w.recorder != nil
 	if recordsSync {
 		w.recorder.noteSync(n, func(id fileID) journalEntry { return journalEntry{Waits: id} })
 	}

@@ -170,6 +170,8 @@ type fileCall struct {
 	from   string // the old name of what is renamed
 	thread uint32
 	grows  func() bool // reports whether it needs space
+	// syncsAll is true for sync(2), which can only be delayed: it never fails, and names no file.
+	syncsAll bool
 }
 
 const (
@@ -188,7 +190,9 @@ func (o *Orders) meet(c fileCall) (s *standing, first bool) {
 		return nil, false
 	}
 	point := Point{c.Call, o.classOf(c.File)}
-	if last, known := o.told[point]; time.Since(last) >= tellAgain && (known || len(o.told) < mostPoints) {
+	last, known := o.told[point]
+	hasRoom := known || len(o.told) < mostPoints
+	if time.Since(last) >= tellAgain && hasRoom && !c.syncsAll {
 		o.told[point] = time.Now()
 		go o.tell(report{Seen: &point})
 	}
@@ -232,6 +236,9 @@ func (s *standing) count(c fileCall) (first bool) {
 func (s *standing) takes(c fileCall, class string) bool {
 	if s.holdsAll() {
 		return true
+	}
+	if c.syncsAll && s.Effect != Delay {
+		return false
 	}
 	named := s.File == class || Matches(s.File, c.File) || c.from != "" && Matches(s.File, c.from)
 	if !named || s.Calls != nil && !slices.Contains(s.Calls, c.Call) || s.Effect == Fill && !c.grows() {

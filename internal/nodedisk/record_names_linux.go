@@ -22,7 +22,7 @@ func (r *recorder) recordName(n *notification, x change) error {
 	if x.call == Rename {
 		return r.recordRename(n, n.path(x.from), path)
 	}
-	if x.call == Create && x.flags != none && n.flags(x)&(unix.O_TRUNC|unix.O_EXCL) == unix.O_TRUNC {
+	if x.opens() && n.flags(x)&(unix.O_TRUNC|unix.O_EXCL) == unix.O_TRUNC {
 		if err := r.recordResize(path, 0); !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
