@@ -17,7 +17,7 @@ import (
 )
 
 // trialPatience is the least time that a server gets for a step, unless its profile asks for more.
-const trialPatience = 30 * time.Second
+const trialPatience = 20 * time.Second
 
 // planTrial refuses extreme values that the run's server cannot be given.
 func (o *Options) planTrial() error {
@@ -48,10 +48,8 @@ func (o *Options) planTrial() error {
 
 // whySpared says why a trial leaves a broker's setting alone; "" if it does not.
 func (o *Options) whySpared(key, value string) string {
-	for own := range o.Called.Settings {
-		if own == key || o.Server.Settings.Links(own, key) {
-			return "--config sets it"
-		}
+	if o.setsOrLinks(o.Called.Settings, key) {
+		return "--config sets it"
 	}
 	for _, kept := range o.Server.Settings.Kept {
 		if kept.Keeps(key, value) && !kept.Swept {
@@ -59,6 +57,16 @@ func (o *Options) whySpared(key, value string) string {
 		}
 	}
 	return ""
+}
+
+// setsOrLinks reports whether some settings have a key, or one that the server checks against it.
+func (o *Options) setsOrLinks(settings map[string]string, key string) bool {
+	for own := range settings {
+		if own == key || o.Server.Settings.Links(own, key) {
+			return true
+		}
+	}
+	return false
 }
 
 // tryExtremes is the search of a scenario with extreme values. It reports through the search's
@@ -82,7 +90,8 @@ func (r *Run) tryExtremes(ctx context.Context, callbacks search.Options, logf fu
 		Finding:    plan.Search.Finding,
 		Shrink:     plan.Search.Shrink > 0,
 		For:        plan.Search.TrialLimit(),
-		Patience:   max(trialPatience, server.StopWithin, server.Failover+server.InSync),
+		Patience:   max(trialPatience, server.Failover+server.InSync),
+		StopWithin: server.StopWithin,
 		FirstDelay: server.Settings.FirstDelay.Key,
 		WarmUp:     server.Settings.FirstDelay.Otherwise,
 		Survey:     extremes.SurveyOptions{Spared: r.o.whySpared},

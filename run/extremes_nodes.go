@@ -19,7 +19,7 @@ import (
 const (
 	trialMemory = 4 << 30
 	trialDisk   = 2 << 30
-	trialLog    = 256 << 20
+	trialLog    = 32 << 20 // of all nodes; Soak must read it all before the next attempt
 )
 
 // trialNodes implements extremes.Nodes.

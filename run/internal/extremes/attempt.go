@@ -57,7 +57,7 @@ func (a *attempt) isOrdinary() bool { return !a.inFiles && !a.inCluster }
 // isLoadingTiers reports whether a broker may still be loading the metadata of its remote segments.
 // Kafka then fails their reads with UNKNOWN_SERVER_ERROR, whatever its settings.
 func (a *attempt) isLoadingTiers() bool {
-	return a.Tiered && time.Since(a.restarted) < max(a.Patience/2, a.startTook)
+	return a.Tiered && time.Since(a.restarted) < max(a.Patience*3/4, a.startTook)
 }
 
 // strictPatience is how long a server with ordinary settings may take for a step.
@@ -317,6 +317,9 @@ func (a *attempt) restartInOrder(ctx context.Context) bool {
 	}
 	brokers := a.nodes.Brokers()
 	limit := a.strictPatience()
+	if !a.hasty {
+		limit = max(limit, a.StopWithin)
+	}
 	ended, err := a.nodes.Shutdown(ctx, brokers[len(brokers)/2], limit)
 	if err != nil || a.nodes.Crashed() != nil {
 		a.unserved = err

@@ -49,8 +49,9 @@ type Options struct {
 	Shrink  bool
 	// For is the time after which no further attempt begins.
 	For time.Duration
-	// Patience is the least time that a server with ordinary settings gets for a step.
-	Patience time.Duration
+	// Patience is the least time that a server with ordinary settings gets for a step. An orderly stop
+	// gets at least StopWithin.
+	Patience, StopWithin time.Duration
 	// FirstDelay names a setting that makes the server's periodic work begin at once. A server that
 	// lacks it runs for WarmUp before it is stopped.
 	FirstDelay string
