@@ -35,7 +35,9 @@ type Settings struct {
 	Thresholds []Choice
 	// Extremes are values at the ends of their ranges with which the server still serves in full. A
 	// seed draws a few, if the scenario asks for it. They are stored as thresholds.
-	Extremes   []Choice
+	Extremes []Choice
+	// Searched are settings for the nodes of a search, unless the user or the scenario has set them.
+	Searched   map[string]string
 	Holds      Holds
 	FirstDelay FirstDelay
 }

@@ -1,5 +1,10 @@
 package history
 
+import (
+	"fmt"
+	"time"
+)
+
 // Search is what came of a run's search: generated sequences of requests, which went to fresh nodes
 // and to a second server.
 type Search struct {
@@ -26,12 +31,26 @@ type Search struct {
 	Open       int `json:"open,omitempty"`       // sequences that were left undecided
 	Unkept     int `json:"unkept,omitempty"`     // findings beyond those that are kept
 
+	// Situations counts the pairs of a generator's choice and its response that the server has shown.
+	// NewSituations are those that it first showed in the search's last minute.
+	Situations    int `json:"situations,omitempty"`
+	NewSituations int `json:"new_situations,omitempty"`
+
 	Findings []SearchFinding `json:"findings,omitempty"` // the worst first
 	Tallies  []SearchTally   `json:"tallies,omitempty"`
 
 	// Extremes is nil unless the search has tried extreme settings instead of sequences. It then had
 	// no second server, and the steps of its findings are settings.
 	Extremes *ExtremesTrial `json:"extremes,omitempty"`
+}
+
+// Novelty says how much was new in the last minute. It is "" for a search of under two minutes,
+// in which nearly all is.
+func (s *Search) Novelty() string {
+	if s.Situations == 0 || s.Given || time.Duration(s.End-s.Start) < 2*time.Minute {
+		return ""
+	}
+	return fmt.Sprintf("%d of its %d situations were new in the last minute", s.NewSituations, s.Situations)
 }
 
 // Leniency is a reason why a difference from the second server need not be a defect.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"sync/atomic"
@@ -12,6 +13,7 @@ import (
 
 	"soak/broker/bugs"
 	"soak/chaos"
+	"soak/chaos/profiles"
 	"soak/history"
 	"soak/run/internal/search"
 	"soak/run/internal/searched"
@@ -65,6 +67,22 @@ func (r *Run) startNodes(
 	return n, nil
 }
 
+// withSearchedSettings gives the server those of its profile's settings for a search that nobody has
+// set otherwise.
+func (o Options) withSearchedSettings() Options {
+	if o.Server == nil || o.Server.Settings.File == "" {
+		return o
+	}
+	server := *o.Server
+	settings := maps.Clone(server.Settings.Searched)
+	maps.DeleteFunc(settings, func(key, _ string) bool {
+		return o.setsOrLinks(o.Called.Settings, key) || o.setsOrLinks(o.Plan.Settings, key)
+	})
+	server.Settings.Linked = nil // these values go with the profile's others
+	o.Server = new(profiles.WithThresholds(server, settings))
+	return o
+}
+
 // describe adds the version to a server whose nodes have not told it before.
 func (n *searchedNodes) describe(s *history.Server) {
 	if v := n.version.Load(); v != nil && s != nil && s.Version == "" {
@@ -101,7 +119,7 @@ func (r *Run) startServers(ctx context.Context, o *search.Options, logf func(str
 		if r.Desc.OnlySearches() {
 			logs = ""
 		}
-		nodes, err := r.startNodes(ctx, r.o, logs, logf)
+		nodes, err := r.startNodes(ctx, r.o.withSearchedSettings(), logs, logf)
 		if err != nil {
 			return remove, fmt.Errorf("starting its nodes: %w", err)
 		}
@@ -115,7 +133,7 @@ func (r *Run) startServers(ctx context.Context, o *search.Options, logf func(str
 		o.Second, err = searched.Embedded(shape)
 		return remove, err
 	}
-	nodes, err := r.startNodes(ctx, *r.o.Second, "second", logf)
+	nodes, err := r.startNodes(ctx, r.o.Second.withSearchedSettings(), "second", logf)
 	if err != nil {
 		return remove, fmt.Errorf("starting the nodes of %s: %w", r.Desc.Search.Against, err)
 	}

@@ -39,7 +39,7 @@ func (r *Run) recorded(f search.Finding) history.SearchFinding {
 	found.Sentence = words.Shorten(found.Sentence, sentenceChars)
 	found.Got, found.Wanted = words.Cut(found.Got, responseChars), words.Cut(found.Wanted, responseChars)
 	// No setting and no other build explains these.
-	ofItself := f.Harm == search.Crash || f.Harm == search.Forgotten || f.Harm == search.Unanswered
+	ofItself := f.Harm == search.Crash || f.Harm == search.Forgotten || f.Harm == search.Unanswered || f.ByRule
 	found.Change = r.Desc.Search.Lenient != "" && !ofItself && !found.Harmless()
 	return found
 }
@@ -57,6 +57,7 @@ func (r *Run) keepFinding(f search.Finding) history.SearchFinding {
 func (r *Run) keepSearch(report *search.Report) (tests map[string]string) {
 	d := r.Desc.Search
 	d.Sequences, d.Requests, d.Restarts, d.Unrepeated, d.Open = report.Sequences, report.Requests, report.Restarts, report.Unrepeated, report.Open
+	d.Situations, d.NewSituations = report.Situations, report.NewInLastMinute
 	d.Findings, tests = nil, map[string]string{}
 	for _, f := range report.Findings {
 		d.Findings = append(d.Findings, r.recorded(f))

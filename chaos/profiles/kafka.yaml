@@ -196,6 +196,15 @@ config:
     - {key: transaction.remove.expired.transaction.cleanup.interval.ms, values: [100]}
     - {key: group.coordinator.append.linger.ms, values: [0]}
     - {key: controller.quorum.append.linger.ms, values: [0]}
+  # The nodes of a search get these.
+  searched:
+    # Each broker has several coordinators, as in production.
+    offsets.topic.num.partitions: "6"
+    # A member stays while it waits for other sequences, and for a restart.
+    group.consumer.max.session.timeout.ms: "600000"
+    group.consumer.session.timeout.ms: "290000"
+    group.share.max.session.timeout.ms: "600000"
+    group.share.session.timeout.ms: "290000"
   first_delay: {key: log.initial.task.delay.ms, otherwise: 33s}
   # These four hold files open. Soak scales their drawn values to the run's length and the machine.
   segment_ms: log.roll.ms

@@ -7,10 +7,11 @@ import (
 	"soak/internal/yamlfile"
 )
 
-// thresholds reads the settings that a seed may draw.
+// thresholds reads the settings that a seed may draw, and those of a search.
 func thresholds(o *yamlfile.Object, s *chaos.Settings) {
 	choices(o, "threshold", s, &s.Thresholds)
 	choices(o, "extreme", s, &s.Extremes)
+	o.Texts("searched", &s.Searched)
 }
 
 // choices reads one list of them. A setting may be in both lists.

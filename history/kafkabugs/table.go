@@ -30,6 +30,9 @@ const (
 
 	ConfigsRevived Sign = "the search finds other configs after a deletion, a creation and a restart"
 	OffsetsDropped Sign = "the search finds a wrong OffsetFetch after two TxnOffsetCommits in different epochs"
+	FirstBatchGap  Sign = "the search finds that a transaction's first batch is stored with a sequence above 0"
+	GroupsRepeated Sign = "the search finds more entries in ConsumerGroupDescribe than groups were asked for"
+	RejoinFenced   Sign = "the search finds FENCED_MEMBER_EPOCH for a member that joins again with epoch 0"
 
 	SizeCountedTwice     Sign = "a tiered log keeps less than its `retention.bytes` after a fault changed its leader"
 	AbortedFromTier      Sign = "an aborted record is first read from tiered storage"
@@ -79,6 +82,9 @@ const (
 
 	RecreationAtRestart Trigger = "topics that are created again, in the search's sequences with restarts"
 	FencedCommits       Trigger = "offset commits of fenced producers, in the search's sequences"
+	SkippedFirstBatches Trigger = "gaps before a transaction's first batch, in the search's sequences"
+	SeveralGroups       Trigger = "descriptions of several KIP-848 groups at once, in the search's sequences"
+	FencedMembers       Trigger = "KIP-848 members that are fenced, in the search's sequences"
 
 	AddedUnderLatest Trigger = "`latest` in share groups whose topic grows"
 	IdleUnderLatest  Trigger = "`latest` in share groups with idle partitions"
@@ -257,6 +263,21 @@ var table = []Bug{
 		ID: "zombie-commit", fixed: release{4, 0, 0}, scenario: "zombie-commit",
 		What: "a fenced producer's refused TxnOffsetCommit drops the offset that its successor's transaction then commits",
 		Sign: OffsetsDropped, Triggers: []Trigger{FencedCommits},
+	},
+	{
+		ID: "KAFKA-18202", from: release{4, 0, 0}, fixed: release{4, 1, 0}, scenario: "search",
+		What: "a transaction of KIP-890 whose first batch was lost stores the later ones",
+		Sign: FirstBatchGap, Triggers: []Trigger{SkippedFirstBatches},
+	},
+	{
+		ID: "KAFKA-19195", from: release{4, 0, 0}, fixed: release{4, 0, 1}, kraft: true, scenario: "search",
+		What: "ConsumerGroupDescribe lists each group once for each coordinator that it asks",
+		Sign: GroupsRepeated, Triggers: []Trigger{SeveralGroups},
+	},
+	{
+		ID: "KAFKA-19233", from: release{4, 0, 0}, fixed: release{4, 2, 0}, kraft: true, scenario: "search",
+		What: "a fenced KIP-848 member cannot join again until its session has ended",
+		Sign: RejoinFenced, Triggers: []Trigger{FencedMembers},
 	},
 	{
 		// BatchAccumulator sets the end of its linger by the wall clock. Older releases are presumed

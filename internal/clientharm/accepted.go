@@ -22,7 +22,7 @@ var expelled = slices.Concat(staleMember, replaced, errorCodes{kerr.StaleMemberE
 // acceptances is searched in order.
 var acceptances = []acceptanceHarm{
 	{requestKeys{kmsg.Produce}, fenced, Data, "a Java producer's send succeeds although the producer is fenced"},
-	{requestKeys{kmsg.Produce}, errorCodes{kerr.OutOfOrderSequenceNumber}, Data,
+	{requestKeys{kmsg.Produce}, errorCodes{kerr.OutOfOrderSequenceNumber, kerr.UnknownProducerID}, Data,
 		"a Java producer's batch is written although the one before it failed, so records are out of order or missing"},
 	{requestKeys{kmsg.Produce}, errorCodes{kerr.InvalidTxnState, kerr.TransactionAbortable}, Data,
 		"a Java producer's delayed batch is written after its transaction has ended"},

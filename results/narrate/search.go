@@ -107,6 +107,9 @@ func (n Narrator) searchedWhat() string {
 		text += " and " + words.Plural(int64(s.Restarts), "restart")
 	}
 	text += ", compared with " + s.Against
+	if novelty := s.Novelty(); novelty != "" {
+		text += "; " + novelty
+	}
 	if len(n.Run.Bugs) > 0 {
 		text += "; injected: " + strings.Join(n.Run.Bugs, ", ")
 	}

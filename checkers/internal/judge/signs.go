@@ -45,6 +45,9 @@ var signs = map[kafkabugs.Sign]func(exhibit) bool{
 
 	kafkabugs.ConfigsRevived: func(exhibit) bool { return false }, // only the search shows it
 	kafkabugs.OffsetsDropped: func(exhibit) bool { return false }, // the same
+	kafkabugs.FirstBatchGap:  func(exhibit) bool { return false },
+	kafkabugs.GroupsRepeated: func(exhibit) bool { return false },
+	kafkabugs.RejoinFenced:   func(exhibit) bool { return false },
 
 	kafkabugs.SizeCountedTwice:     exhibit.sizeCountedTwice,
 	kafkabugs.AbortedFromTier:      exhibit.abortedFromTier,
@@ -79,6 +82,9 @@ var searchSigns = map[kafkabugs.Sign]struct {
 	kafkabugs.MaxTimestampWrong: {"ListOffsets.Offset", containingAll("Timestamp: -3")},
 	kafkabugs.ConfigsRevived:    {"DescribeConfigs.Value", containingAll("DeleteTopics ", "CreateTopics ")},
 	kafkabugs.OffsetsDropped:    {"OffsetFetch", commitsInTwoEpochs},
+	kafkabugs.FirstBatchGap:     {"Produce:NONE-for-UNKNOWN_PRODUCER_ID", containingAll("Transactional: true")},
+	kafkabugs.GroupsRepeated:    {"ConsumerGroupDescribe.Groups:count", containingAll()},
+	kafkabugs.RejoinFenced:      {"ConsumerGroupHeartbeat:FENCED_MEMBER_EPOCH-for-rejoin", containingAll()},
 }
 
 func containingAll(texts ...string) func(string) bool {

@@ -97,6 +97,15 @@ var signCases = []struct {
 	{"revived-configs", "4.4.0", "3.6.2", func(s *signStory) judge.Violation {
 		return s.searches("DescribeConfigs.Value", "CreateTopics v7 {}", either(s, "DeleteTopics v6 {}", "restart all nodes"))
 	}},
+	{"KAFKA-18202", "4.0.1", "4.1.0", func(s *signStory) judge.Violation {
+		return s.searches("Produce:NONE-for-UNKNOWN_PRODUCER_ID", either(s, "Transactional: true", "Sequence: 1"))
+	}},
+	{"KAFKA-19195", "4.0.0", "4.0.1", func(s *signStory) judge.Violation {
+		return s.searches(either(s, "ConsumerGroupDescribe.Groups:count", "ConsumerGroupDescribe.Members:missing"))
+	}},
+	{"KAFKA-19233", "4.1.2", "4.2.0", func(s *signStory) judge.Violation {
+		return s.searches("ConsumerGroupHeartbeat:FENCED_MEMBER_EPOCH-for-" + either(s, "rejoin", "member"))
+	}},
 	{"zombie-commit", "3.9.2", "4.0.0", func(s *signStory) judge.Violation {
 		const commit = "TxnOffsetCommit v3 as p3 {TransactionalID: $t1, ProducerEpoch: "
 		return s.searches("OffsetFetch.Offset", commit+"$producerEpoch(p3)}", commit+either(s, "$oldEpoch(p3)}", "$producerEpoch(p3)}"))

@@ -11,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientharm"
+	"soak/run/internal/protocolrules"
 )
 
 // outcome is how a request ended.
@@ -51,6 +52,9 @@ type difference struct {
 	withItself    bool // the server is compared with its own response before a restart
 	oldVersion    bool // no supported client sends the step's version to this server
 	strict        bool // it is a violation even without a consequence
+
+	// breach is nil unless a rule has found it. It then has no path, and no second response.
+	breach *protocolrules.Breach
 
 	harm        Harm
 	consequence clientharm.Consequence // of a harmless one, it says why
@@ -95,6 +99,8 @@ func (d *difference) place() place {
 func (d *difference) signature() string {
 	text := d.step.kind.name()
 	switch got, want, isCode := d.codes(); {
+	case d.breach != nil:
+		return d.breach.Signature
 	case len(d.path) == 0:
 		text += ":" + strings.ReplaceAll(show(d.got), " ", "-")
 	case isCode:

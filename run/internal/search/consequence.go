@@ -42,6 +42,8 @@ func judge(d *difference) bool {
 func (d *difference) kind() Harm {
 	got, want, isCode := d.codes()
 	switch {
+	case d.breach != nil:
+		return Harm(d.breach.Kind)
 	case len(d.path) == 0:
 		return Unanswered
 	case !isCode:

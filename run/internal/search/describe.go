@@ -55,11 +55,15 @@ func (f *Finding) count(version int16, firstInSequence bool) {
 
 func describe(seen sighting, steps sequence) *Finding {
 	d := seen.difference
-	return &Finding{
+	f := &Finding{
 		Harm: d.harm, Request: d.step.kind.name(), Field: strings.Join(d.path, "."), Signature: d.signature(),
 		Sentence: d.sentence(), Impact: d.consequence.Harm, Consequence: d.consequence.Sentence,
 		Steps: steps.lines(), Got: seen.got.literal(d), Wanted: seen.want.literal(d),
 	}
+	if d.breach != nil {
+		f.ByRule, f.Got, f.Wanted = true, f.Sentence, "a response that keeps the protocol's rules"
+	}
+	return f
 }
 
 // sentLines are the steps as the server got them.
@@ -80,6 +84,8 @@ func (d *difference) sentence() string {
 	gotCode, wantCode, isCode := d.codes()
 	got, want := d.valueInWords(d.got), d.valueInWords(d.want)
 	switch {
+	case d.breach != nil:
+		return strings.ReplaceAll(d.breach.Sentence, d.world.prefix, "$")
 	case len(d.path) == 0 && d.sent.extraBytes:
 		return request + " gets a response with bytes after its last field"
 	case len(d.path) == 0 && d.want != code(0) && d.got != unreadable:

@@ -61,3 +61,22 @@ func (b Bench) Examine(ctx context.Context, lines []string) (*Report, error) {
 	}
 	return b.s.finish(), err
 }
+
+// SearchConsumerGroups ends when it has the finding with a signature. Each fourth sequence has a restart.
+func (b Bench) SearchConsumerGroups(ctx context.Context, signature string, sequences int) (*Report, error) {
+	for i := 0; i < sequences && b.s.findings[signature] == nil; i++ {
+		var plot []disruption
+		if i%4 == 3 {
+			plot = []disruption{killAll}
+		}
+		drawn := b.s.drawnRuledPlay(b.s.seeds.Uint64(), ofConsumerGroups, plot, true)
+		plays, err := b.s.play(ctx, []*play{drawn}, searching, b.s.known)
+		if err == nil {
+			err = b.s.examine(ctx, plays)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return b.s.finish(), nil
+}

@@ -27,7 +27,7 @@ func (o *offer) versions(k *kind) (all []int16) {
 		if o.server.noTopicIDs && hasOnlyTopicIDs(k.key, v) {
 			continue
 		}
-		if _, shared := o.second.nearest(k, v); unsent(k.key, v) == "" && (shared || !k.changes) {
+		if _, shared := o.second.nearest(k, v); unsent(k.key, v) == "" && (shared || !k.changes || k.ruled) {
 			all = append(all, v)
 		}
 	}
@@ -36,6 +36,22 @@ func (o *offer) versions(k *kind) (all []int16) {
 
 func (o *offer) has(keys ...kmsg.Key) bool {
 	return !slices.ContainsFunc(keys, func(key kmsg.Key) bool { return len(o.versions(kindOf(key))) == 0 })
+}
+
+// ruledAreas are those of the features that the server has, and that its requests can describe.
+func (o *offer) ruledAreas() (all []area) {
+	describing := map[feature]kmsg.Key{
+		consumerGroups: kmsg.ConsumerGroupDescribe,
+		shareGroups:    kmsg.ShareGroupDescribe,
+		acls:           kmsg.DescribeACLs,
+	}
+	for _, f := range o.server.ruled {
+		isTooOld := f == acls && o.newest(kmsg.DescribeACLs) < aclsWithPatterns
+		if o.has(describing[f]) && !isTooOld {
+			all = append(all, ruledAreas[f]...)
+		}
+	}
+	return all
 }
 
 // experience is what a search has tried, by the tags of steps.
@@ -49,6 +65,18 @@ func (e *experience) note(s *step) {
 	for _, tag := range s.tags {
 		e.drawn[tag]++
 	}
+}
+
+// wear is how often the search has made the rarest of a step's choices, roughly.
+func (e *experience) wear(s *step) int {
+	const enough = 3 // beyond this the weights decide
+	least := enough
+	for _, tag := range s.tags {
+		if tag != s.oddity { // those are many, and variants see to them
+			least = min(least, e.drawn[tag])
+		}
+	}
+	return least
 }
 
 // fruitless is true for a choice after which a sequence mostly ends. So one defect, or one lawful
@@ -73,6 +101,7 @@ type generator struct {
 	disrupts  bool     // it has a plot
 	static    bool     // two of its members share an instance id
 	lateJoins bool     // a member that has got its id lets others go first
+	bulky     bool     // its members' subscriptions and assignments are large
 	mortal    []string // members and producers whose time-outs are brief
 	grace     int      // changes from the start of a brief timer to the wait; 0: no wait is to come
 
@@ -85,7 +114,7 @@ type generator struct {
 	over    bool
 }
 
-func newGenerator(o *offer, tried *experience, seed uint64, plot []disruption) *generator {
+func newGenerator(o *offer, tried *experience, seed uint64, stressed []area, plot []disruption) *generator {
 	r := gen.NewRand(seed)
 	g := &generator{offer: o, rand: r, tried: tried, plot: plot, disrupts: len(plot) > 0, last: map[string]string{}, weights: map[area]int{}}
 	// Each sequence leaves some features out, and so goes deeper into the others (swarm testing).
@@ -93,8 +122,8 @@ func newGenerator(o *offer, tried *experience, seed uint64, plot []disruption) *
 		g.weights[a] = oneOf(r, 0, 1, 2)
 	}
 	g.weights[ofTopics] = max(g.weights[ofTopics], 1)
-	for range r.Between(1, 2) {
-		g.weights[oneOf(r, ofTopics, ofConfigs, ofRecords, ofRecords, ofProducers, ofMembers, ofMembers, ofOffsets, ofTransactions, ofTransactions, ofTransactions)] = 10
+	for _, a := range stressed {
+		g.weights[a] = 10
 	}
 	g.topics = oneOf(r, []string{"c"}, []string{"a.b"}, []string{"a.b", "c"}, []string{"a_b", "c"}, []string{"c", "AZaz09"}, []string{"a.b", "c", "d"})
 	if slices.Contains(o.avoid, "KAFKA-14337") {
@@ -106,6 +135,10 @@ func newGenerator(o *offer, tried *experience, seed uint64, plot []disruption) *
 	g.changes = r.Between(15, 45)
 	g.lateJoins = g.weights[ofMembers] == 10 && r.OneIn(3)
 	g.chooseFrailty()
+	g.bulky = g.weights[ofMembers] == 10 && r.OneIn(4)
+	for _, s := range drawNames(r) {
+		g.queue = append(g.queue, func() *step { return s })
+	}
 	return g
 }
 
@@ -172,7 +205,7 @@ func (g *generator) move(from []move, mayBeOdd bool) {
 			continue
 		}
 		s.tags = append(s.tags, m.name, g.last[a.subject()]+" then "+m.name)
-		if found++; best == nil || g.wear(s) < g.wear(best) {
+		if found++; best == nil || g.tried.wear(s) < g.tried.wear(best) {
 			best, bestAim = s, a
 		}
 		if m.urgent != nil && m.urgent(g) {
@@ -209,18 +242,6 @@ func (g *generator) commitsAsZombie(s *step) bool {
 func (a *aim) passesInvited(key kmsg.Key) bool {
 	other := func(name string) bool { return name != a.member }
 	return key == kmsg.JoinGroup && a.world.bare(a.group) && slices.ContainsFunc(a.world.membersOf(a.group), other)
-}
-
-// wear is how often the search has made the rarest of a step's choices, roughly.
-func (g *generator) wear(s *step) int {
-	const enough = 3 // beyond this the weights decide
-	least := enough
-	for _, tag := range s.tags {
-		if tag != s.oddity { // those are many, and variants see to them
-			least = min(least, g.tried.drawn[tag])
-		}
-	}
-	return least
 }
 
 func (g *generator) pick(from []move) (move, aim, bool) {

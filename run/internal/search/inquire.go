@@ -315,7 +315,7 @@ func (q sequence) aroundRestart(read *step) sequence {
 // need no others, and an embedded second server says so in no time.
 func (s *searcher) essence(ctx context.Context, q *inquiry, steps sequence) sequence {
 	want := q.first.want.show(q.first.difference)
-	for i := len(steps) - 2; i >= 0 && s.Second.Virtual(); i-- {
+	for i := len(steps) - 2; i >= 0 && s.Second.Virtual() && !steps.isRuled(); i-- {
 		if steps[i].disruption != "" || steps[i] == q.first.step {
 			continue
 		}
@@ -466,6 +466,9 @@ func (s *searcher) addSymptom(f *Finding, other sighting) {
 // addEvidence adds what a bug report needs.
 func (s *searcher) addEvidence(f *Finding, seen *sighting, q *inquiry) {
 	f.Sent, f.Minimal = seen.sentLines(), q.shrinker.noStepCanGo || len(f.Steps) == 1
+	if seen.play.isRuled() { // its members act on their responses, which a list of requests cannot
+		return
+	}
 	var err error
 	if f.GoTest, err = seen.goTest(f); err != nil {
 		s.note(fmt.Sprintf("%s has no Go test: %v", f.Signature, err))

@@ -23,6 +23,11 @@ const (
 	idempotence  feature = "idempotence"
 	groups       feature = "groups"
 	transactions feature = "transactions"
+
+	// The search finds out whether a server has these.
+	consumerGroups feature = "groups of KIP-848"
+	shareGroups    feature = "share groups"
+	acls           feature = "authorizer"
 )
 
 // kind is a request that the search sends. Its fields come from kmsg's schema, and from roles.
@@ -31,6 +36,7 @@ type kind struct {
 	route   route
 	changes bool
 	needs   feature
+	ruled   bool // the reference broker lacks it, so a sequence with it is judged by rules
 
 	eitherName bool // a topic goes by its name or by its id, as the client likes
 	// Versions outside of oldest and newest are never sent, for this reason. A newest of 0 is none.
@@ -73,6 +79,12 @@ var kinds = []*kind{
 	{key: kmsg.OffsetCommit, route: toGroup, changes: true, needs: groups, oldest: 1, why: "it keeps offsets in ZooKeeper"},
 	{key: kmsg.OffsetFetch, route: toGroup, needs: groups, oldest: 1, why: "it reads offsets from ZooKeeper"},
 	{key: kmsg.OffsetDelete, route: toGroup, changes: true, needs: groups},
+
+	{key: kmsg.ConsumerGroupHeartbeat, route: toGroup, changes: true, needs: consumerGroups, ruled: true},
+	{key: kmsg.ShareGroupHeartbeat, route: toGroup, changes: true, needs: shareGroups, ruled: true, oldest: 1, why: "it was early access"},
+	{key: kmsg.ShareGroupDescribe, route: toGroup, needs: shareGroups, ruled: true, oldest: 1, why: "it was early access"},
+	{key: kmsg.CreateACLs, route: toController, changes: true, needs: acls, ruled: true, oldest: 1, why: "it has no prefixed ACLs"},
+	{key: kmsg.DeleteACLs, route: toController, changes: true, needs: acls, ruled: true, oldest: 1, why: "it has no prefixed ACLs"},
 
 	{key: kmsg.InitProducerID, route: toTransaction, changes: true, needs: idempotence},
 	{key: kmsg.AddPartitionsToTxn, route: toTransaction, changes: true, needs: transactions, newest: 3, why: "only brokers send it"},

@@ -56,6 +56,9 @@ func (w *world) literalOfSymbol(s symbol, at place) any {
 	if id, is := value.([16]byte); is {
 		return word("0x" + hex.EncodeToString(id[:]))
 	}
+	if s.name == "owned" {
+		return word("its last assignment")
+	}
 	return value
 }
 

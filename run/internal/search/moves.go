@@ -18,7 +18,25 @@ const (
 	ofOffsets
 	ofTransactions
 	areas
+
+	// A ruled sequence has only one of these.
+	ofConsumerGroups
+	ofShareGroups
+	ofACLs
 )
+
+// stressedAreas has each as often as a sequence should stress it.
+var stressedAreas = []area{
+	ofTopics, ofConfigs, ofRecords, ofRecords, ofProducers, ofMembers, ofMembers, ofOffsets,
+	ofTransactions, ofTransactions, ofTransactions,
+}
+
+// ruledAreas are the same for the features that a server may have.
+var ruledAreas = map[feature][]area{
+	consumerGroups: {ofConsumerGroups, ofConsumerGroups, ofConsumerGroups},
+	shareGroups:    {ofShareGroups},
+	acls:           {ofACLs},
+}
 
 // move is a request with a way to choose objects on which it makes sense now.
 type move struct {
@@ -68,6 +86,7 @@ var moves = slices.Concat(settling, []move{
 	{"describe producers", kmsg.DescribeProducers, ofProducers, 1, (*aim).somePlaces, nil},
 
 	{"join", kmsg.JoinGroup, ofMembers, 4, func(a *aim) bool { return a.memberIn(outside, joined, assigned) }, nil},
+	{"restart before sync", kmsg.JoinGroup, ofMembers, 0, (*aim).hastyStaticMember, anyMember(isStaticAndUnsynced)},
 	{"join meanwhile", kmsg.JoinGroup, ofMembers, 0, (*aim).bystander, (*generator).awaitsDawdler},
 	{"join briefly", kmsg.JoinGroup, ofMembers, 0, (*aim).mortalMember, (*generator).lacksMortal},
 	{"sync", kmsg.SyncGroup, ofMembers, 1, func(a *aim) bool { return a.memberIn(joined, assigned) }, nil},
@@ -115,6 +134,14 @@ func mustRejoin(w *world, m *member) bool {
 
 func mustSync(w *world, m *member) bool {
 	return m.phase == joined && w.group(m.group).state != preparing
+}
+
+func isStaticAndUnsynced(w *world, m *member) bool { return m.instance != "" && mustSync(w, m) }
+
+// hastyStaticMember restarts within a rebalance, so the leader may assign to its old id.
+func (a *aim) hastyStaticMember() bool {
+	a.fixed = map[string]any{"MemberID": skip{}}
+	return a.rand.OneIn(4) && a.memberThat(isStaticAndUnsynced)
 }
 
 func anyMember(is func(*world, *member) bool) func(*generator) bool {

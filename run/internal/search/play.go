@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientharm"
+	"soak/run/internal/protocolrules"
 )
 
 // pace says how long a play waits.
@@ -47,11 +48,17 @@ type play struct {
 	endBy    time.Time // it takes no step later; zero: any time
 
 	steps    sequence
-	more     func() *step // draws further steps; may be nil
-	expected []result     // nil on the second server
-	known    knownRanks   // it need not wait for these to pass
-	sought   *inquiry     // whose difference it is to show again; it passes over all others
-	goesOn   bool         // past a new difference
+	more     func(*play) *step // draws further steps; may be nil
+	expected []result          // nil on the second server
+	known    knownRanks        // it need not wait for these to pass
+	sought   *inquiry          // whose difference it is to show again; it passes over all others
+	goesOn   bool              // past a new difference
+	stressed []area            // by its generator
+
+	// Only of a ruled play. reference is what the second server has got; nil if it has not played.
+	acls         *protocolrules.ACLs
+	coordinators *playCoordinators
+	reference    []result
 
 	aside  func(wait func()) // gives its place to another play meanwhile
 	ticks  time.Time         // since when a brief timer runs; zero: none does
@@ -96,15 +103,22 @@ func (p *play) advance(ctx context.Context) disruption {
 	for !p.ended && ctx.Err() == nil && p.stage.cluster.Crashed() == nil {
 		i := len(p.results)
 		if i == len(p.steps) && p.more != nil {
-			if next := p.more(); next != nil {
+			if next := p.more(p); next != nil {
 				p.steps = append(p.steps, next)
 			}
 		}
 		switch {
 		case i == len(p.steps) || p.expected != nil && i == len(p.expected) || p.overdue():
 			p.ended = true
-		case !p.endBy.IsZero() && time.Now().After(p.endBy):
-			p.ended, p.outOfTime = true, true
+		case p.isOutOfTime():
+			p.ended = true
+		case nameEndings[p.steps[i].disruption] != "":
+			p.results = append(p.results, result{void: true})
+			if i == 0 { // later, it would rename what exists
+				p.world.nameEnding = nameEndings[p.steps[i].disruption]
+			}
+		case p.steps[i].disruption == "" && p.isRuled():
+			p.doByRules(ctx, i)
 		case p.steps[i].disruption == "":
 			began := p.stage.cluster.Now()
 			p.do(ctx, i)
@@ -120,6 +134,11 @@ func (p *play) advance(ctx context.Context) disruption {
 	}
 	p.ended, p.cut = true, len(p.results) > 0 && p.stage.cluster.Crashed() != nil
 	return ""
+}
+
+func (p *play) isOutOfTime() bool {
+	p.outOfTime = !p.endBy.IsZero() && time.Now().After(p.endBy)
+	return p.outOfTime
 }
 
 // disrupted goes past a disruption.

@@ -84,10 +84,20 @@ func someProtocols(a aim) []aim {
 // subscription keeps its topic: servers notice another one at different steps of a rebalance.
 func subscription(a *aim) any {
 	own := a.member + " " + a.item + oneOf(a.rand, "", "", "", "", "", "", "", " anew")
+	data := a.orBulk(own)
 	if a.protocol != "consumer" {
-		return own
+		return data
 	}
-	return object{{"Topics", list{named(a.topics[0])}}, {"UserData", own}}
+	return object{{"Topics", list{named(a.topics[0])}}, {"UserData", data}}
+}
+
+// orBulk makes the first member's data as large as that of thousands of partitions.
+func (a *aim) orBulk(usual string) any {
+	const aboveUint16 = 70_000
+	if a.bulky && a.member == "m1" {
+		return longText(aboveUint16)
+	}
+	return usual
 }
 
 // assignments are the leader's to make. It may forget a member.
@@ -146,7 +156,7 @@ var groupRoles = map[string]role{
 	"JoinGroup.Metadata":     {usual: subscription},
 	"Reason":                 {usual: among(skip{}, "why")},
 	"GroupAssignment":        {each: assignments},
-	"MemberAssignment":       {usual: func(a *aim) any { return fmt.Sprint(a.member, " gets ", a.rand.Intn(100)) }},
+	"MemberAssignment":       {usual: func(a *aim) any { return a.orBulk(fmt.Sprint(a.member, " gets ", a.rand.Intn(100))) }},
 	"LeaveGroup.Members":     {each: leavingMembers},
 	"StatesFilter":           {usual: among(skip{}, skip{}, list{stable}, list{"Empty", preparing}, list{"CompletingRebalance"}), odd: odd(list{"Nonsense"})},
 	"TypesFilter":            {usual: among(skip{}, skip{}, list{"classic"}, list{"consumer"})},

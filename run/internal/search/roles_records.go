@@ -77,6 +77,9 @@ func oddBatches(a *aim) []any {
 		b = b.with("Transactional", true)
 	}
 	all := []any{b.with("Sequence", sequence.add(1)), b.with("Sequence", sequence.add(1))}
+	if a.beginsNewerTransaction() && slices.Contains(a.avoid, "KAFKA-18202") {
+		return nil
+	}
 	if a.several && transactionalIDs[a.producer] != "" { // Kafka refuses a whole request whose batches disagree
 		return all
 	}
@@ -87,6 +90,11 @@ func oddBatches(a *aim) []any {
 		all = append(all, b.with("ProducerEpoch", epoch), b.with("ProducerEpoch", epoch).with("Sequence", 0))
 	}
 	return all
+}
+
+// beginsNewerTransaction is true for the first batch of an epoch on a partition, under KIP-890.
+func (a *aim) beginsNewerTransaction() bool {
+	return a.newTxns && transactionalIDs[a.producer] != "" && a.world.producer(a.producer).next(a.at) == 0
 }
 
 func someOffset(a *aim) any {

@@ -28,7 +28,11 @@ func (p *play) split(ctx context.Context, s *step, fields object) (parts []part)
 	case toLeader:
 		parts = p.byLeader(ctx, fields)
 	case toGroup:
-		parts = p.byCoordinator(ctx, fields, request.OfGroup, "Group", "Groups")
+		one, many := "Group", "Groups"
+		if s.kind.needs == shareGroups {
+			one, many = "GroupID", "GroupIDs"
+		}
+		parts = p.byCoordinator(ctx, fields, request.OfGroup, one, many)
 	case toTransaction:
 		parts = p.byCoordinator(ctx, fields, request.OfTransaction, "TransactionalID", "TransactionalIDs")
 	}

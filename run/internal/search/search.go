@@ -18,7 +18,10 @@
 //  5. A difference that harms them is repeated on fresh objects, shrunk, and confirmed twice with
 //     patience (inquire.go). Findings of one defect are joined (symptoms.go).
 //
-// It must not predict a response: the second server is its only model.
+// Sequences with groups of KIP-848, share groups or ACLs are ruled: package protocolrules judges them,
+// so they need no second server (ruled.go).
+//
+// It must not predict any other response: the second server is its only model.
 package search
 
 import (
@@ -100,6 +103,7 @@ type Finding struct {
 	Signature string
 	Sentence  string // one line for people
 	Seen      int    // in how many sequences
+	ByRule    bool   // it breaks a rule of the protocol, whatever a second server does
 	Starved   bool   // it depends on a wait, and the machine lacked processors when it was repeated
 
 	Impact      clientharm.Harm
@@ -132,6 +136,7 @@ type Report struct {
 	Sequences, Requests, Restarts int
 	Unrepeated                    int       // differences that did not come again on fresh objects
 	Open                          int       // differences or given steps that were left undecided
+	Situations, NewInLastMinute   int       // pairs of a choice and its response that the server has shown
 	Findings                      []Finding // the worst first
 	Tallies                       []Tally
 	Notes                         []string

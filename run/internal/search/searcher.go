@@ -35,6 +35,7 @@ type searcher struct {
 	server, second *stage
 	offer          offer
 	tried          experience
+	novelty        novelty
 	seeds          *gen.Rand
 	began          time.Time
 	numbers        int // of plays
@@ -50,6 +51,7 @@ type searcher struct {
 
 	confirmed   []*inquiry
 	unconfirmed []string      // signatures for which the time ran out
+	lastBatch   time.Time     // when it ended
 	inquiring   time.Duration // what the last batch's differences took
 
 	mu     sync.Mutex // guards status and tried.drawn
@@ -61,7 +63,7 @@ func newSearcher(o Options) *searcher {
 		Options: o, server: newStage(o.Server, o), second: newStage(o.Second, o), seeds: gen.NewRand(o.Seed), began: time.Now(),
 		tried: experience{map[string]int{}, map[string]int{}, map[string]int{}},
 		known: knownRanks{}, findings: map[string]*Finding{}, covered: map[string]*Finding{}, harmless: map[string]*Finding{}, fickle: map[string]int{},
-		onlyInOld: map[string]int{},
+		onlyInOld: map[string]int{}, novelty: newNovelty(),
 	}
 	s.numbers = s.seeds.Intn(500_000) // other names have other coordinators
 	s.offer = offer{&s.server.traits, &s.second.traits, len(o.Server.Brokers()), o.Replicas, o.Without, o.Avoid}
@@ -208,13 +210,25 @@ func (s *searcher) batch(ctx context.Context, plot []disruption, timed bool) err
 	return s.examine(ctx, plays)
 }
 
-// drawnPlay is a play on the second server that draws its steps as it goes.
+// drawnPlay is a play on the second server that draws its steps as it goes. A timed one may wait for
+// a timer of the server.
 func (s *searcher) drawnPlay(seed uint64, plot []disruption, timed bool) *play {
-	p, g := s.newPlay(s.second, nil, searching), newGenerator(&s.offer, &s.tried, seed, plot)
-	if g.world = p.world; timed && g.frail == sturdy {
+	r := gen.NewRand(seed)
+	first := s.novelty.choose(r, slices.Concat(stressedAreas, s.offer.ruledAreas()))
+	if first > areas {
+		return s.drawnRuledPlay(r.Uint64(), first, plot, timed)
+	}
+	p := s.newPlay(s.second, nil, searching)
+	p.stressed = []area{first}
+	if r.OneIn(2) {
+		p.stressed = append(p.stressed, s.novelty.choose(r, stressedAreas))
+	}
+	g := newGenerator(&s.offer, &s.tried, r.Uint64(), p.stressed, plot)
+	g.world = p.world
+	if timed && g.frail == sturdy {
 		g.mortals()
 	}
-	p.more = func() *step {
+	p.more = func(*play) *step {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		if n := len(p.results); n > 0 {
@@ -225,29 +239,69 @@ func (s *searcher) drawnPlay(seed uint64, plot []disruption, timed bool) *play {
 	return p
 }
 
+// drawnRuledPlay draws its steps on whichever server plays them first.
+func (s *searcher) drawnRuledPlay(seed uint64, of area, plot []disruption, timed bool) *play {
+	p := s.newPlay(s.second, nil, searching)
+	p.stressed = []area{of}
+	p.useRules()
+	g := newRuledGenerator(&s.offer, &s.tried, seed, of, plot, timed)
+	p.more = func(on *play) *step {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		g.world = on.world
+		return g.next()
+	}
+	return p
+}
+
 func (s *searcher) newPlay(on *stage, steps sequence, at pace) *play {
 	if s.numbers++; on == s.second {
 		at = at.ofSecond(on.cluster)
 	}
-	return on.newPlay(s.numbers, steps, at)
+	p := on.newPlay(s.numbers, steps, at)
+	if steps.isRuled() {
+		p.useRules()
+	}
+	return p
 }
 
 // play has the second server play sequences of one plot, and then the server under test.
 func (s *searcher) play(ctx context.Context, seconds []*play, at pace, known knownRanks) (plays []*play, err error) {
-	if err := s.second.perform(ctx, seconds, func(string) {}); err != nil {
-		return nil, fmt.Errorf("on the second server: %w", err)
+	playable := slices.DeleteFunc(slices.Clone(seconds), s.needsNoSecond)
+	if len(playable) > 0 {
+		if err := s.second.perform(ctx, playable, func(string) {}); err != nil {
+			return nil, fmt.Errorf("on the second server: %w", err)
+		}
 	}
 	if crash := s.Second.Crashed(); crash != nil {
 		s.note(fmt.Sprintf("the second server crashed: %.300s", crash))
 	}
 	for _, second := range seconds {
-		p := s.newPlay(s.server, second.steps, at)
-		p.expected, p.known = append([]result{}, second.results...), known
-		p.sought, p.goesOn = second.sought, second.goesOn
-		p.notAfter, p.endBy = second.notAfter, second.endBy
-		plays = append(plays, p)
+		plays = append(plays, s.playAfter(second, at, known))
 	}
 	return plays, s.server.perform(ctx, plays, s.doing)
+}
+
+// needsNoSecond is true for a ruled play, unless the second server has all that the first one has.
+func (s *searcher) needsNoSecond(p *play) bool {
+	lacks := func(f feature) bool { return !slices.Contains(s.second.traits.ruled, f) }
+	return p.isRuled() && (len(s.second.traits.ruled) == 0 || slices.ContainsFunc(s.server.traits.ruled, lacks))
+}
+
+// playAfter makes the play of the server under test. It draws a ruled one to its end, as the second
+// server may have stopped early.
+func (s *searcher) playAfter(second *play, at pace, known knownRanks) *play {
+	p := s.newPlay(s.server, second.steps, at)
+	p.known, p.stressed = known, second.stressed
+	p.sought, p.goesOn = second.sought, second.goesOn
+	p.notAfter, p.endBy = second.notAfter, second.endBy
+	if !second.isRuled() {
+		p.expected = append([]result{}, second.results...)
+		return p
+	}
+	p.useRules()
+	p.reference, p.more = second.results, second.more
+	return p
 }
 
 func (s *searcher) note(text string) {
@@ -260,8 +314,10 @@ func (s *searcher) note(text string) {
 // examine counts what the plays have seen, and looks into what is new.
 func (s *searcher) examine(ctx context.Context, plays []*play) error {
 	suspects := map[string]*inquiry{}
+	s.lastBatch = time.Now()
 	for _, p := range plays {
 		s.gainExperience(p)
+		s.novelty.learn(p, s.lastBatch)
 		s.sortOut(p, suspects)
 	}
 	if crash := s.Server.Crashed(); crash != nil { // what the others saw may be its consequence
@@ -416,6 +472,10 @@ func (s *searcher) repeatedHarmless() (all []*Finding) {
 func (s *searcher) finish() *Report {
 	r := &s.report
 	r.Requests, r.Restarts, r.Tallies = s.server.requests(), s.server.restarts, s.server.tallied(&s.second.traits)
+	r.Situations = len(s.novelty.seen)
+	if s.For > 0 { // otherwise a seed must give the same report
+		r.NewInLastMinute = s.novelty.inLastMinute(s.lastBatch)
+	}
 	for _, f := range joinSymptoms(slices.SortedFunc(maps.Values(s.findings), byImpact)) {
 		r.Findings = append(r.Findings, *f)
 	}

@@ -44,7 +44,7 @@ func (p *play) retries(patience time.Duration) func(context.Context) bool {
 func (p *play) sleep(ctx context.Context, d time.Duration) {
 	const long = 100 * time.Millisecond
 	wait := func() { p.stage.cluster.Sleep(ctx, d) }
-	if p.sought == nil || d < long || !p.ticks.IsZero() {
+	if p.sought == nil && !p.isRuled() || d < long || !p.ticks.IsZero() {
 		wait()
 		return
 	}
@@ -231,6 +231,10 @@ func (p *play) cleanUp(ctx context.Context) {
 			abort.TransactionalID, abort.TransactionTimeoutMillis = new(w.fullName(by.transactional)), 1000
 			st.ask(ctx, broker, abort, brief)
 		}
+	}
+	if p.isRuled() {
+		p.coordinators.ctx = ctx
+		w.ruledGroups.Close()
 	}
 	for _, m := range w.members {
 		if broker, known := w.coordinators[m.group]; known && m.phase != outside {

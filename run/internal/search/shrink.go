@@ -168,7 +168,7 @@ func (q sequence) size() int { return 1000*len(q) + q.countDetails() }
 
 // essential are fields without which a request would be about something else.
 var essential = []string{"Partition", "Name", "Value", "Op", "NumPartitions", "ReplicationFactor", "ResourceType", "Count", "ProtocolType",
-	"Transactional", "Offset", "Timestamp", "Key", "Metadata", "MaxWaitMillis", "MinBytes", "ClientSoftwareName", "ClientSoftwareVersion"}
+	"MemberEpoch", "Transactional", "Offset", "Timestamp", "Key", "Metadata", "MaxWaitMillis", "MinBytes", "ClientSoftwareName", "ClientSoftwareVersion"}
 
 // detailCutter numbers the items and fields that a request can do without.
 type detailCutter struct {

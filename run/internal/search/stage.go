@@ -177,6 +177,13 @@ func (st *stage) count(s *step, got outcome) {
 	}
 }
 
+// countCode is count and compared for a request that is no step.
+func (st *stage) countCode(key kmsg.Key, version int16, refusal code) {
+	s := &step{kind: kindOf(key), version: version}
+	st.count(s, outcome{view: object{{"ErrorCode", refusal}}})
+	st.compared(s, true)
+}
+
 func (st *stage) compared(s *step, withSecond bool) {
 	st.mu.Lock()
 	defer st.mu.Unlock()

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// disruption is a step that stops or starts nodes, or waits.
+// disruption is a step that is no request: it stops or starts nodes, waits, or chooses names.
 type disruption string
 
 const (
@@ -24,7 +24,7 @@ const (
 	startOne   disruption = "start the last broker"
 )
 
-var disruptions = []disruption{restartAll, killAll, stopOne, killOne, startOne, outwait}
+var disruptions = []disruption{restartAll, killAll, stopOne, killOne, startOne, outwait, useOddNames, useLongNames}
 
 // step is a disruption or a request. Its text is one line:
 //
@@ -37,6 +37,7 @@ type step struct {
 	actor     string // the member or producer that gets its id from the response
 	at        int    // which broker gets a request that any may serve, from 1; 0: the first
 	elsewhere bool   // it goes to a broker that is not in charge
+	settles   bool   // first the members of its groups act until these are settled
 	fields    object
 
 	tags   []string // what the generator chose for it
@@ -59,15 +60,20 @@ func (s *step) String() string {
 	if s.elsewhere {
 		text += " elsewhere"
 	}
+	if s.settles {
+		text += " once settled"
+	}
 	return text + " " + show(s.fields)
 }
 
 func (s *step) is(keys ...kmsg.Key) bool { return s.kind != nil && slices.Contains(keys, s.kind.key) }
 
-func (s *step) stopsOrStarts() bool { return s.disruption != "" && s.disruption != outwait }
+func (s *step) stopsOrStarts() bool {
+	return s.disruption != "" && s.disruption != outwait && nameEndings[s.disruption] == ""
+}
 
 // changes is false for a request that only reads.
-func (s *step) changes() bool { return s.disruption != "" || s.kind.changes }
+func (s *step) changes() bool { return s.disruption != "" || s.kind.changes || s.settles }
 
 // has reports whether a field with this name, at any depth, has a value that matches.
 func (s *step) has(name string, matches func(any) bool) (found bool) {
@@ -94,7 +100,8 @@ func (s *step) hasKeyless() bool {
 
 // namesNothing is true for a request whose list of objects is empty.
 func (s *step) namesNothing() bool {
-	return !s.is(kmsg.Metadata, kmsg.JoinGroup, kmsg.SyncGroup) && slices.ContainsFunc(s.fields, func(f *field) bool {
+	mayBeEmpty := s.is(kmsg.Metadata, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.ConsumerGroupHeartbeat)
+	return !mayBeEmpty && slices.ContainsFunc(s.fields, func(f *field) bool {
 		items, is := f.value.(list)
 		return is && len(items) == 0
 	})
@@ -131,7 +138,7 @@ const (
 	maxStepBytes = 16 << 10
 )
 
-var stepText = regexp.MustCompile(`^(\w+) v(\d{1,2})(?: as (\w+))?(?: at ([1-9]))?( elsewhere)? (\{.*\})$`)
+var stepText = regexp.MustCompile(`^(\w+) v(\d{1,2})(?: as (\w+))?(?: at ([1-9]))?( elsewhere)?( once settled)? (\{.*\})$`)
 
 // CheckSteps returns an error that names the first line which is no step.
 func CheckSteps(lines []string) error {
@@ -171,10 +178,14 @@ func parseStep(line string) (*step, error) {
 	version, _ := strconv.Atoi(m[2]) // the pattern has checked both
 	at, _ := strconv.Atoi(m[4])
 	s := &step{kind: kinds[i], version: int16(version), actor: m[3], at: at, elsewhere: m[5] != ""}
+	s.settles = m[6] != ""
+	if s.settles && !s.is(kmsg.ConsumerGroupDescribe, kmsg.ShareGroupDescribe) {
+		return nil, errors.New("only ConsumerGroupDescribe and ShareGroupDescribe can wait until groups are settled")
+	}
 	if newest := s.kind.key.Request().MaxVersion(); s.version > newest {
 		return nil, fmt.Errorf("the newest version of %s is %d", m[1], newest)
 	}
-	fields, err := parseFields(m[6])
+	fields, err := parseFields(m[7])
 	if err != nil {
 		return nil, err
 	}

@@ -1,9 +1,14 @@
 package search
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/run/internal/protocolrules"
 )
 
 // function gives a symbol its value in one play. The zero value has the type of its results.
@@ -66,10 +71,32 @@ var functions = map[string]function{
 		next := int64(w.producer(s.of).next(at))
 		return next, next+s.plus >= 0
 	}},
+	"memberId": {"", func(w *world, s symbol, _ place) (any, bool) {
+		return cmp.Or(w.ruledMember(s.of).ID, w.memberID(s.of)), true
+	}},
+	"memberEpoch": {int64(0), func(w *world, s symbol, _ place) (any, bool) {
+		epoch := int64(w.ruledMember(s.of).Epoch)
+		return epoch, epoch > 0 && epoch+s.plus > 0
+	}},
+	"owned": {[]kmsg.ConsumerGroupHeartbeatRequestTopic{}, func(w *world, s symbol, _ place) (any, bool) {
+		return w.ruledMember(s.of).Owned, true
+	}},
+	"regex": {"", func(w *world, s symbol, _ place) (any, bool) {
+		return w.prefix + regexes[s.of], regexes[s.of] != ""
+	}},
+	"principal": {"", func(w *world, s symbol, _ place) (any, bool) { return "User:" + w.prefix + s.of, true }},
 	"text": {"", func(_ *world, s symbol, _ place) (any, bool) {
 		n, err := strconv.ParseUint(s.of, 10, 21) // 2 MiB at most
 		return strings.Repeat("x", int(n)), err == nil
 	}},
+}
+
+// ruledMember is empty in a play that is not ruled.
+func (w *world) ruledMember(name string) protocolrules.Member {
+	if w.ruledGroups == nil {
+		return protocolrules.Member{}
+	}
+	return w.ruledGroups.Member(name)
 }
 
 func last[T any](all []T) (any, bool) {
@@ -97,6 +124,9 @@ func (w *world) resolve(s symbol, at place) (any, error) {
 // fullName is the name that a topic, group or transactional id has on the server.
 func (w *world) fullName(name string) string {
 	full := w.prefix + name
+	if w.nameEnding != "" && ofGroupOrID.MatchString(name) {
+		return full + w.nameEnding
+	}
 	switch name {
 	case "longest":
 		return full + strings.Repeat("x", longestName-len(full))
@@ -109,6 +139,9 @@ func (w *world) fullName(name string) string {
 // shortName reverses fullName. It is false for the objects of other plays.
 func (w *world) shortName(full string) (string, bool) {
 	name, own := strings.CutPrefix(full, w.prefix)
+	if bare := strings.TrimSuffix(name, w.nameEnding); own && bare != name {
+		return bare, true
+	}
 	if len(full) >= longestName {
 		name = strings.TrimRight(name, "x")
 	}

@@ -37,8 +37,10 @@ func (s *step) cause() string {
 	switch {
 	case s.stopsOrStarts():
 		return "restart"
-	case s.disruption != "":
+	case s.disruption == outwait:
 		return "timeout"
+	case s.disruption != "":
+		return ""
 	case !s.changes() || s.is(kmsg.JoinGroup, kmsg.SyncGroup, kmsg.InitProducerID, kmsg.OffsetCommit):
 		return ""
 	}

@@ -28,6 +28,8 @@ type traits struct {
 	sweep            time.Duration     // how often it looks for transactions that have timed out
 	defaults         map[string]string // of topics' configs
 	readOnly         []string          // of those
+	ruled            []feature         // that it has, of those that only ruled sequences use
+	memberSession    time.Duration     // in groups of KIP-848 and share groups
 }
 
 type address struct {
@@ -90,6 +92,7 @@ func (st *stage) meet(ctx context.Context) error {
 	}
 	st.learnDefaults(ctx)
 	st.learnSweep(ctx)
+	st.learnRuledFeatures(ctx)
 	return st.learnPlacement(ctx)
 }
 
@@ -165,14 +168,19 @@ func (st *stage) learnDefaults(ctx context.Context) {
 
 func (st *stage) learnSweep(ctx context.Context) {
 	const name, longest = "transaction.abort.timed.out.transaction.cleanup.interval.ms", 5 * time.Minute
+	st.traits.sweep = min(max(usualSweep, st.brokerMillis(ctx, name, usualSweep)), longest)
+}
+
+// brokerMillis asks for a setting that is a time.
+func (st *stage) brokerMillis(ctx context.Context, name string, otherwise time.Duration) time.Duration {
 	broker := st.cluster.Brokers()[0]
-	st.traits.sweep = usualSweep
 	req := request.DescribeConfigs(kmsg.ConfigResourceTypeBroker, []string{name}, fmt.Sprint(broker))
 	for _, c := range request.ConfigsOf(st.ask(ctx, broker, req, searching.lag)) {
 		if millis, err := strconv.ParseInt(request.Text(c.Value), 10, 32); c.Name == name && err == nil {
-			st.traits.sweep = min(max(usualSweep, time.Duration(millis)*time.Millisecond), longest)
+			return time.Duration(millis) * time.Millisecond
 		}
 	}
+	return otherwise
 }
 
 type setting struct{ name, value string }
@@ -215,7 +223,9 @@ func (st *stage) tallied(second *traits) (all []Tally) {
 					t.Why = "clients are limited to an older release"
 				} else if st.traits.noTopicIDs && hasOnlyTopicIDs(key, v) {
 					t.Why = "the server gives no topic ids"
-				} else if _, shared := second.nearest(k, v); !shared && k.changes {
+				} else if k.ruled && !slices.Contains(st.traits.ruled, k.needs) {
+					t.Why = "the server has no " + string(k.needs)
+				} else if _, shared := second.nearest(k, v); !shared && k.changes && !k.ruled {
 					t.Why = "the second server lacks it"
 				} else if slices.Contains(st.without, string(k.needs)) {
 					t.Why = "the server has no " + string(k.needs)

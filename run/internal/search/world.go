@@ -3,6 +3,8 @@ package search
 import (
 	"slices"
 	"time"
+
+	"soak/run/internal/protocolrules"
 )
 
 // world is what one play knows of its objects on one server, as a client would. It gives symbols
@@ -11,6 +13,9 @@ type world struct {
 	prefix  string
 	base    int64 // the time that records count from, in milliseconds
 	brokers []int32
+
+	nameEnding  string                // of groups and transactional ids
+	ruledGroups *protocolrules.Groups // nil unless the play is ruled
 
 	topics       map[string]*topic
 	groups       map[string]*group

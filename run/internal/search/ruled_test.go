@@ -1,0 +1,117 @@
+package search_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/longtest"
+	"soak/run/internal/search"
+)
+
+func withCoordinator(t *testing.T, flaw string) search.Options {
+	o := options(t, nil)
+	o.Server = newWithNewGroups(o.Server, flaw)
+	return o
+}
+
+// searchGroups draws only sequences of KIP-848, until so many have been played or it has the finding.
+func searchGroups(t *testing.T, flaw, signature string, sequences int) *search.Report {
+	t.Helper()
+	report, err := search.NewBench(t, withCoordinator(t, flaw)).SearchConsumerGroups(t.Context(), signature, sequences)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return report
+}
+
+func TestACoordinatorThatKeepsTheRulesHasNoFinding(t *testing.T) {
+	r := searchGroups(t, "", "", 60)
+	if len(r.Findings) > 0 || r.Unrepeated > 0 || r.Restarts == 0 {
+		t.Errorf("%d restarts, %d unrepeated: %+v", r.Restarts, r.Unrepeated, r.Findings)
+	}
+}
+
+func TestASearchHasGroupsOfKIP848WhereTheServerHas(t *testing.T) {
+	o := withCoordinator(t, "")
+	o.Sequences = 30
+	r := run(t, o)
+	isJudged := func(v search.Tally) bool { return v.Request == "ConsumerGroupHeartbeat" && v.Compared > 0 }
+	if len(harmful(r)) > 0 || !slices.ContainsFunc(r.Tallies, isJudged) {
+		t.Errorf("no heartbeat was judged, or these were found: %+v", r.Findings)
+	}
+}
+
+func TestEachFlawOfACoordinatorIsFoundShrunkAndRepeated(t *testing.T) {
+	longtest.Medium(t)
+	for flaw, signature := range map[string]string{
+		"fences for good":                "ConsumerGroupHeartbeat:FENCED_MEMBER_EPOCH-for-rejoin",
+		"takes any epoch":                "ConsumerGroupHeartbeat:NONE-for-later-epoch",
+		"forgets members":                "ConsumerGroupHeartbeat:UNKNOWN_MEMBER_ID-for-member",
+		"does not wait for a revocation": "Assignment:two-owners",
+		"misses new partitions":          "Assignment:unassigned",
+		"keeps a regex":                  "Assignment:not-subscribed",
+		"moves on a return":              "Assignment:moved",
+		"describes groups twice":         "ConsumerGroupDescribe.Groups:count",
+		"describes no instance id":       "ConsumerGroupDescribe.InstanceID",
+		"lets anybody commit":            "OffsetCommit:NONE-for-later-epoch",
+	} {
+		t.Run(flaw, func(t *testing.T) {
+			t.Parallel()
+			const mostSteps = 8
+			found := harmful(searchGroups(t, flaw, signature, 400))
+			related := func(f search.Finding) bool { return f.Signature == signature }
+			i := slices.IndexFunc(found, related)
+			if i < 0 || len(found[i].Steps) > mostSteps || !found[i].ByRule {
+				t.Fatalf("want %s in %d steps at most; got %+v", signature, mostSteps, found)
+			}
+			again, sound := withCoordinator(t, flaw), withCoordinator(t, "")
+			again.Steps, sound.Steps = found[i].Steps, found[i].Steps
+			if got := harmful(run(t, again)); len(got) != 1 || got[0].Signature != signature {
+				t.Errorf("its steps %q give %+v", again.Steps, got)
+			}
+			if r := run(t, sound); len(r.Findings) > 0 || r.Open > 0 {
+				t.Errorf("without the flaw, its steps give %+v %q", r.Findings, r.Notes)
+			}
+		})
+	}
+}
+
+func TestOnlyATransactionOfKIP890MustBeginWithSequence0(t *testing.T) {
+	const gap = `Produce v12 as p3 {TransactionID: $t1, Topics: [{Topic: $c, Partitions: [{Partition: 0, Records: ` +
+		`{ProducerID: $producer(p3), ProducerEpoch: $producerEpoch(p3), Sequence: $sequence(p3)+1, Transactional: true, ` +
+		`Records: [{Time: $time, Key: "k", Value: "v"}]}}]}]}`
+	const enlist = `AddPartitionsToTxn v3 as p3 {TransactionalID: $t1, ProducerID: $producer(p3), ` +
+		`ProducerEpoch: $producerEpoch(p3), Topics: [{Topic: $c, Partitions: [0]}]}`
+	for findings, steps := range [][]string{
+		{create, begin, enlist, strings.Replace(gap, "v12", "v11", 1)},
+		{create, begin, gap},
+	} {
+		o := options(t, instead(kmsg.Produce, kerr.UnknownProducerID, success))
+		o.Steps, o.Exact = steps, false
+		if found := harmful(run(t, o)); len(found) != findings {
+			t.Errorf("%q: %+v", steps, found)
+		}
+	}
+}
+
+func TestGroupsHaveTheNamesThatTheFirstStepChooses(t *testing.T) {
+	for first, part := range map[string]string{
+		"give groups and transactional ids odd names":  "ä:/../%s",
+		"give groups and transactional ids long names": strings.Repeat("y", 300),
+	} {
+		o := options(t, func(_ *tampered, req kmsg.Request, _ kmsg.Response) error {
+			if fetch, isFetch := req.(*kmsg.DescribeGroupsRequest); isFetch && strings.Contains(fetch.Groups[0], part) {
+				return search.ErrClosed
+			}
+			return nil
+		})
+		o.Steps = []string{first, "DescribeGroups v5 {Groups: [$g1]}"}
+		if found := harmful(run(t, o)); len(found) != 1 {
+			t.Errorf("%s: %+v", first, found)
+		}
+	}
+}
