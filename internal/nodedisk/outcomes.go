@@ -44,6 +44,7 @@ func (o Outcome) ofNames(random *rand.Rand) vfs.Choose {
 type sectorSpan struct {
 	first, last int64
 	cut         bool // the file was truncated, too
+	dropped     bool // a sync of it has failed
 }
 
 // ofData chooses the length and the sectors of one file.
@@ -64,6 +65,9 @@ func (o Outcome) ofData(span sectorSpan, random *rand.Rand) vfs.Choose {
 			}
 		case LoseMost, LoseTorn:
 			if o == LoseMost && span.cut { // a server may notice an empty file, but not an old one
+				return 0
+			}
+			if span.dropped { // nothing writes those sectors later, however long ago that was
 				return 0
 			}
 			if isSize && random.IntN(4) > 0 { // mostly the file ends in a broken batch

@@ -145,6 +145,7 @@ func (p *powerLoss) loseFile(id fileID, name, file string, choose func(sectorSpa
 		}
 		changes = append(changes, c.FileChange)
 		span.cut = span.cut || c.Cut
+		span.dropped = span.dropped || c.Dropped
 		end := min(c.End, size)
 		if !c.Durable && !c.Cut && c.Off < end {
 			written += end - c.Off

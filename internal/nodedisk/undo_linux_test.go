@@ -338,6 +338,22 @@ func TestWhatAFailedSyncDroppedStaysLostUnlessTheServerStops(t *testing.T) {
 	}
 }
 
+func TestTheFirstPowerLossTakesWhatAFailedSyncDroppedLongAgo(t *testing.T) {
+	s, first := newRecordedServer(t), strings.Repeat("a", vfs.SectorBytes)
+	log := s.path("0.log")
+	s.arm(t, Order{ID: 1, Effect: Fail, Calls: []Call{Sync}, File: "0.log", Nth: 1, Proceed: true})
+	s.do(t, func() error { return errors.Join(writeAt(log, 0, first, 0), syncPath(s.dir)) })
+	if err := <-s.begin(func() error { return syncPath(log) }); !errors.Is(err, unix.EIO) {
+		t.Fatal(err)
+	}
+	const later = 1 << 20
+	s.do(t, func() error { return errors.Join(writeAt(log, 0, "b", later), syncPath(log), writeAt(log, 0, "c", later+1)) })
+	s.losePower(t, LoseMost)
+	if found := files(t, s.dir)["0.log"]; strings.HasPrefix(found, first) || !strings.HasSuffix(found, "b") {
+		t.Errorf("found %d bytes, which begin with %.1q", len(found), found)
+	}
+}
+
 func TestASyncedFileThatMovesAroundIsNeverLost(t *testing.T) {
 	for seed := range uint64(*seeds) {
 		s := newRecordedServer(t)
