@@ -8,6 +8,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -59,12 +60,25 @@ func (r *Run) startNodes(
 		}
 		return errors.Join(os.MkdirAll(r.Folder.Logs(), 0o755), os.Rename(filepath.Join(dir, "logs"), filepath.Join(r.Folder.Logs(), logs)), os.Remove(dir))
 	}
-	nodes, remove, err := startSearched(ctx, o, newCluster, dir, logf)
+	nodes, remove, err := startSearched(ctx, o.withoutTransitions(), newCluster, dir, logf)
 	if err != nil {
 		return nil, errors.Join(err, moveLogs())
 	}
 	n.Real, n.remove = nodes, func() error { return errors.Join(remove(), moveLogs()) }
 	return n, nil
+}
+
+// withoutTransitions spares the search of each log line for transitions, at which only faults aim.
+func (o Options) withoutTransitions() Options {
+	if o.Server == nil {
+		return o
+	}
+	server := *o.Server
+	server.Log = slices.DeleteFunc(slices.Clone(server.Log), func(p chaos.LogPattern) bool {
+		return slices.Contains(history.LoggedTransitions(), history.Transition(p.Is))
+	})
+	o.Server = &server
+	return o
 }
 
 // withSearchedSettings gives the server those of its profile's settings for a search that nobody has

@@ -44,14 +44,17 @@ var (
 	realRow  = ratio{"real", "soak campaign --profile black-box", "judged runs/h", true}
 	testsRow = ratio{"tests", "go test -count=1 ./..., compiled already", "s", false}
 
-	ratios = []ratio{cpuRow, seedsRow, realRow, testsRow}
+	searchRow      = ratio{"search", "soak run search --profile black-box", "sequences", true}
+	kafkaSearchRow = ratio{"kafka-search", "soak run search --release 4.4.0", "sequences", true}
+
+	ratios = []ratio{cpuRow, seedsRow, realRow, searchRow, kafkaSearchRow, testsRow}
 )
 
 func pickRatios(list string) (picked []ratio, err error) {
 	for name := range strings.SplitSeq(list, ",") {
 		at := slices.IndexFunc(ratios, func(r ratio) bool { return r.name == name })
 		if at < 0 {
-			return nil, fmt.Errorf("there is no row %q: want cpu, seeds, real or tests", name)
+			return nil, fmt.Errorf("there is no row %q: want cpu, seeds, real, search, kafka-search or tests", name)
 		}
 		picked = append(picked, ratios[at])
 	}

@@ -23,12 +23,13 @@ type releaseOptions struct {
 	soak, source   string
 	scenario       string
 	time, duration time.Duration
+	searchTime     time.Duration
 	compiled       bool
 }
 
 func (o *releaseOptions) addFlags() {
 	o.rows = ratios
-	flag.Func("rows", "release: some of cpu,seeds,real,tests (default all)", func(list string) (err error) {
+	flag.Func("rows", "release: some of cpu,seeds,real,search,kafka-search,tests (default all)", func(list string) (err error) {
 		o.rows, err = pickRatios(list)
 		return err
 	})
@@ -37,6 +38,7 @@ func (o *releaseOptions) addFlags() {
 	flag.StringVar(&o.scenario, "real-scenario", "takeover", "release: its scenario for the row real; empty: each build draws its own")
 	flag.DurationVar(&o.time, "real-time", 8*time.Minute, "release: --time of each campaign of the row real")
 	flag.DurationVar(&o.duration, "real-duration", 0, "release: their --duration (default: the scenario's)")
+	flag.DurationVar(&o.searchTime, "search-time", 5*time.Minute, "release: --duration of each search")
 	flag.BoolVar(&o.compiled, "compiled", false, "release: both trees' tests are in Go's cache, so do not compile them first")
 }
 
@@ -72,6 +74,8 @@ func againstRelease(ctx context.Context, o options) error {
 	}{
 		{o.release.wants(cpuRow), p.quick}, {o.release.wants(seedsRow), p.simulated},
 		{o.release.wants(realRow), p.real}, {o.release.wants(testsRow), p.tests},
+		{o.release.wants(searchRow), p.searching(searchRow, "--profile", "black-box")},
+		{o.release.wants(kafkaSearchRow), p.searching(kafkaSearchRow, "--release", "4.4.0")},
 	} {
 		if m.wanted && ctx.Err() == nil {
 			errs = append(errs, m.measure(ctx))
@@ -89,7 +93,7 @@ func newPair(ctx context.Context, o options, release, dir string) (*pair, error)
 	ours := simulator{soak: o.soak, source: strings.TrimSpace(root), dir: dir, table: &table{of: "this build"}}
 	theirs := simulator{soak: o.release.soak, source: o.release.source, dir: dir, table: &table{of: release}}
 	var steps []*exec.Cmd
-	builds := theirs.soak == "" && o.release.wants(cpuRow, seedsRow, realRow)
+	builds := theirs.soak == "" && o.release.wants(cpuRow, seedsRow, realRow, searchRow, kafkaSearchRow)
 	if theirs.source == "" && (builds || o.release.wants(testsRow)) {
 		theirs.source = filepath.Join(dir, "src") // a clone, because some tests ask git
 		steps = append(steps, exec.CommandContext(ctx, "git", "clone", "--quiet", "--shared", "--no-checkout", ours.source, theirs.source),

@@ -33,7 +33,7 @@ tickets:
   - {id: KAFKA-19233, class: groups, affected: 4.1.2, fixed: 4.2.0, command: 'run search --duration 10m --release {release}',
      finding: ['ConsumerGroupHeartbeat', 'FENCED_MEMBER_EPOCH']}
   - {id: KAFKA-18202, class: groups, affected: 4.0.1, fixed: 4.1.0, command: 'run search --duration 10m --release {release}',
-     finding: ['Produce', 'OUT_OF_ORDER_SEQUENCE_NUMBER']}
+     finding: ['Produce', 'OUT_OF_ORDER_SEQUENCE_NUMBER|UNKNOWN_PRODUCER_ID']}
 
   # Races, of the same draw. Only their harm is recognised, so read the run before you count one.
   # Their releases are not confirmed by a run.

@@ -28,11 +28,13 @@ const (
 	BlankOnce           Sign = "the broker that acknowledged the commit gives no offset, once"
 	BriefCoordinator    Sign = "one wrong response, from a broker that has just led the group's log for under 5 s"
 
-	ConfigsRevived Sign = "the search finds other configs after a deletion, a creation and a restart"
-	OffsetsDropped Sign = "the search finds a wrong OffsetFetch after two TxnOffsetCommits in different epochs"
-	FirstBatchGap  Sign = "the search finds that a transaction's first batch is stored with a sequence above 0"
-	GroupsRepeated Sign = "the search finds more entries in ConsumerGroupDescribe than groups were asked for"
-	RejoinFenced   Sign = "the search finds FENCED_MEMBER_EPOCH for a member that joins again with epoch 0"
+	ConfigsRevived   Sign = "the search finds other configs after a deletion, a creation and a restart"
+	OffsetsDropped   Sign = "the search finds a wrong OffsetFetch after two TxnOffsetCommits in different epochs"
+	FirstBatchGap    Sign = "the search finds that a transaction's first batch is stored with a sequence above 0"
+	GroupsRepeated   Sign = "the search finds more entries in ConsumerGroupDescribe than groups were asked for"
+	RejoinFenced     Sign = "the search finds FENCED_MEMBER_EPOCH for a member that joins again with epoch 0"
+	OwnInstanceTaken Sign = "the search finds UNRELEASED_INSTANCE_ID for a static member that joins again with epoch 0"
+	EndlessAssigning Sign = "the search finds a group that does not settle, whose members ask for two assignors"
 
 	SizeCountedTwice     Sign = "a tiered log keeps less than its `retention.bytes` after a fault changed its leader"
 	AbortedFromTier      Sign = "an aborted record is first read from tiered storage"
@@ -85,6 +87,8 @@ const (
 	SkippedFirstBatches Trigger = "gaps before a transaction's first batch, in the search's sequences"
 	SeveralGroups       Trigger = "descriptions of several KIP-848 groups at once, in the search's sequences"
 	FencedMembers       Trigger = "KIP-848 members that are fenced, in the search's sequences"
+	FencedStaticMembers Trigger = "static KIP-848 members that are fenced, in the search's sequences"
+	TwoAssignors        Trigger = "two assignors in one KIP-848 group, in the search's sequences"
 
 	AddedUnderLatest Trigger = "`latest` in share groups whose topic grows"
 	IdleUnderLatest  Trigger = "`latest` in share groups with idle partitions"
@@ -278,6 +282,18 @@ var table = []Bug{
 		ID: "KAFKA-19233", from: release{4, 0, 0}, fixed: release{4, 2, 0}, kraft: true, scenario: "search",
 		What: "a fenced KIP-848 member cannot join again until its session has ended",
 		Sign: RejoinFenced, Triggers: []Trigger{FencedMembers},
+	},
+	{
+		// A join with an instance id counts as the replacement of its owner, even if that is the sender.
+		ID: "static-rejoin", from: release{4, 0, 0}, kraft: true, scenario: "search",
+		What: "a fenced static KIP-848 member gets a fatal error, as its own instance id counts as taken",
+		Sign: OwnInstanceTaken, Triggers: []Trigger{FencedStaticMembers},
+	},
+	{
+		// Two maps break the tie differently. KAFKA-20434 compares them; 4.3 is presumed to have it.
+		ID: "KAFKA-21566", from: release{4, 3, 0}, kraft: true, scenario: "search",
+		What: "a group rebalances at each heartbeat if as many members ask for one assignor as for another",
+		Sign: EndlessAssigning, Triggers: []Trigger{TwoAssignors},
 	},
 	{
 		// BatchAccumulator sets the end of its linger by the wall clock. Older releases are presumed

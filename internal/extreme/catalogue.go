@@ -108,7 +108,8 @@ func mayStopService(v Value) bool {
 	case n >= huge:
 		return v.Matches("*.factor", "*.min.isr", "*insync*", "*linger*", "*heartbeat*")
 	case v.IsSize():
-		return n < fewBytes && v.Matches("*message*", "*request.max.bytes", "*.topic.segment.bytes", "*.log.segment.bytes")
+		ofLimits := v.Matches("*message*", "*request.max.bytes", "*.topic.segment.bytes", "*.log.segment.bytes")
+		return n < fewBytes && (ofLimits || v.Matches("*socket.*", "*.io.*"))
 	}
 	return n < shortMillis && v.Matches("*timeout.ms", "*timestamp*", "max.connection*", "connections.*", "transactional.*")
 }

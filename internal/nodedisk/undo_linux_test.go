@@ -347,7 +347,9 @@ func TestTheFirstPowerLossTakesWhatAFailedSyncDroppedLongAgo(t *testing.T) {
 		t.Fatal(err)
 	}
 	const later = 1 << 20
-	s.do(t, func() error { return errors.Join(writeAt(log, 0, "b", later), syncPath(log), writeAt(log, 0, "c", later+1)) })
+	s.do(t, func() error {
+		return errors.Join(writeAt(log, 0, "b", later), syncPath(log), writeAt(log, 0, "c", later+1))
+	})
 	s.losePower(t, LoseMost)
 	if found := files(t, s.dir)["0.log"]; strings.HasPrefix(found, first) || !strings.HasSuffix(found, "b") {
 		t.Errorf("found %d bytes, which begin with %.1q", len(found), found)

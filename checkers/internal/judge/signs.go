@@ -43,11 +43,13 @@ var signs = map[kafkabugs.Sign]func(exhibit) bool{
 	kafkabugs.BlankOnce:           func(x exhibit) bool { return x.wrongOnce() && !x.after(x.suspects) && x.has(BlankAtCommitter) },
 	kafkabugs.BriefCoordinator:    exhibit.briefCoordinator,
 
-	kafkabugs.ConfigsRevived: func(exhibit) bool { return false }, // only the search shows it
-	kafkabugs.OffsetsDropped: func(exhibit) bool { return false }, // the same
-	kafkabugs.FirstBatchGap:  func(exhibit) bool { return false },
-	kafkabugs.GroupsRepeated: func(exhibit) bool { return false },
-	kafkabugs.RejoinFenced:   func(exhibit) bool { return false },
+	kafkabugs.ConfigsRevived:   func(exhibit) bool { return false }, // only the search shows it
+	kafkabugs.OffsetsDropped:   func(exhibit) bool { return false }, // the same
+	kafkabugs.FirstBatchGap:    func(exhibit) bool { return false },
+	kafkabugs.GroupsRepeated:   func(exhibit) bool { return false },
+	kafkabugs.RejoinFenced:     func(exhibit) bool { return false },
+	kafkabugs.OwnInstanceTaken: func(exhibit) bool { return false },
+	kafkabugs.EndlessAssigning: func(exhibit) bool { return false },
 
 	kafkabugs.SizeCountedTwice:     exhibit.sizeCountedTwice,
 	kafkabugs.AbortedFromTier:      exhibit.abortedFromTier,
@@ -85,6 +87,8 @@ var searchSigns = map[kafkabugs.Sign]struct {
 	kafkabugs.FirstBatchGap:     {"Produce:NONE-for-UNKNOWN_PRODUCER_ID", containingAll("Transactional: true")},
 	kafkabugs.GroupsRepeated:    {"ConsumerGroupDescribe.Groups:count", containingAll()},
 	kafkabugs.RejoinFenced:      {"ConsumerGroupHeartbeat:FENCED_MEMBER_EPOCH-for-rejoin", containingAll()},
+	kafkabugs.OwnInstanceTaken:  {"ConsumerGroupHeartbeat:UNRELEASED_INSTANCE_ID-for-static-rejoin", containingAll()},
+	kafkabugs.EndlessAssigning:  {"Assignment:endless-rebalance", containingAll(`"range"`, `"uniform"`)},
 }
 
 func containingAll(texts ...string) func(string) bool {

@@ -106,6 +106,12 @@ var signCases = []struct {
 	{"KAFKA-19233", "4.1.2", "4.2.0", func(s *signStory) judge.Violation {
 		return s.searches("ConsumerGroupHeartbeat:FENCED_MEMBER_EPOCH-for-" + either(s, "rejoin", "member"))
 	}},
+	{"static-rejoin", "4.4.0", "3.9.2", func(s *signStory) judge.Violation {
+		return s.searches("ConsumerGroupHeartbeat:UNRELEASED_INSTANCE_ID-for-" + either(s, "static-rejoin", "return"))
+	}},
+	{"KAFKA-21566", "4.4.0", "4.2.1", func(s *signStory) judge.Violation {
+		return s.searches("Assignment:endless-rebalance", `ServerAssignor: "range"`, either(s, `ServerAssignor: "uniform"`, ""))
+	}},
 	{"zombie-commit", "3.9.2", "4.0.0", func(s *signStory) judge.Violation {
 		const commit = "TxnOffsetCommit v3 as p3 {TransactionalID: $t1, ProducerEpoch: "
 		return s.searches("OffsetFetch.Offset", commit+"$producerEpoch(p3)}", commit+either(s, "$oldEpoch(p3)}", "$producerEpoch(p3)}"))

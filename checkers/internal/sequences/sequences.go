@@ -38,7 +38,7 @@ var Sequences = &judge.Entry{
 	Info: judge.Info{
 		ID: ID, Family: ID,
 		Short: "responses are those of a second server",
-		What:  "the tested server and a second server give the same responses to generated sequences of requests, except for harmless differences",
+		What:  "the tested server and a second server give the same responses to generated sequences of requests, except for harmless differences; responses about newer groups and ACLs keep the protocol's rules",
 	},
 	Needs: judge.OfSearch,
 	Kinds: judge.Kinds{

@@ -118,12 +118,16 @@ func (g *Groups) judgeSettledDescription(group string) *Breach {
 	if breach := g.judgeDescriptions(key, []string{group}, described); breach != nil {
 		return breach
 	}
+	if state := described[0].state; state != "Stable" {
+		return ifItLasts(wrongValue(endlessRebalance, notRead,
+			"a group stays in the state %s, although its members heartbeat and revoke", state))
+	}
 	field := disagreement(described[0], members)
 	if field == "" {
 		return nil
 	}
 	return ifItLasts(wrongValue(key.Name()+"."+field, misleadsTool,
-		"%s of a settled group in the state %s: %s is not what the heartbeats say", key.Name(), described[0].state, field))
+		"%s of a settled group: %s is not what the heartbeats say", key.Name(), field))
 }
 
 // disagreement names the first field in which a description is not that of these members.
@@ -145,9 +149,6 @@ func disagreement(d describedGroup, members []*groupMember) string {
 		case !maps.Equal(described.assigned, m.assigned):
 			return "Assignment"
 		}
-	}
-	if d.state != "Stable" {
-		return "State"
 	}
 	return ""
 }

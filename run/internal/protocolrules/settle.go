@@ -7,6 +7,8 @@ import (
 	"slices"
 )
 
+const endlessRebalance = "Assignment:endless-rebalance"
+
 // Settle has each member of a group do what a client would: it returns, joins again, heartbeats and
 // gives up partitions. It then says why the group is not settled; nil if it is.
 func (g *Groups) Settle(group string) *Breach {
@@ -78,7 +80,7 @@ func (g *Groups) judgeAssignments(group string) *Breach {
 	for _, m := range members {
 		isRebalancing := m.protocol == classicProtocol && (m.classic.pending != nil || m.classic.mustRejoin)
 		if isRebalancing || len(m.held) > len(m.assigned) {
-			return wrongValue("Assignment:endless-rebalance", notRead, "the rebalance of %s does not end", m.name)
+			return wrongValue(endlessRebalance, notRead, "the rebalance of %s does not end", m.name)
 		}
 		for _, p := range m.assigned.sorted() {
 			topic := g.topicName(p.topic)

@@ -67,6 +67,8 @@ func (s *searcher) crashWith(crash error) *Finding {
 
 // avoidLastRequest makes the generator draw its choices less often.
 func (s *searcher) avoidLastRequest(steps sequence, weight int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	if blamed := steps.blamed(); blamed != nil {
 		for _, tag := range blamed.tags {
 			s.tried.ended[tag] += weight

@@ -23,7 +23,7 @@ func (o *offer) versions(k *kind) (all []int16) {
 	if !has || slices.Contains(o.without, string(k.needs)) {
 		return nil
 	}
-	for v := max(offered[0], 0); v <= min(offered[1], k.key.Request().MaxVersion()); v++ {
+	for v := max(offered[0], 0); v <= min(offered[1], newestKnown(k.key)); v++ {
 		if o.server.noTopicIDs && hasOnlyTopicIDs(k.key, v) {
 			continue
 		}

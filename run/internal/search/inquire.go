@@ -97,7 +97,7 @@ func (s *searcher) tryOnce(ctx context.Context, trials []*trial, at pace, until 
 		if err != nil {
 			return err
 		}
-		if crash := s.Server.Crashed(); crash != nil && plots[plot][0].of.signature != crashSignature {
+		if crash := s.Server.Crashed(); crash != nil && plots[plot][0].of.signature != crashSignature && !s.stream.hasMetCrash() {
 			s.recordCrash(crash, nil)
 		}
 		for i, t := range plots[plot] {
@@ -421,7 +421,7 @@ func (s *searcher) recordConfirmed(a, b *trial, starved bool) {
 		f.onlyOlder = true
 		f.outdated = !clientharm.Sent(seen.step.kind.key, seen.step.version, s.server.advertised[seen.step.kind.key][1])
 	}
-	f.Starved = starved && (seen.difference.got == silent || waited.has(got))
+	f.Starved = starved && seen.dependsOnWait()
 	f.defectKey = seen.defectKey()
 	s.addEvidence(f, seen, q)
 	if old := s.findings[q.signature]; old != nil {
@@ -443,6 +443,12 @@ func (s *searcher) recordConfirmed(a, b *trial, starved bool) {
 		}
 	}
 	s.record(f)
+}
+
+// dependsOnWait is true for a difference that a starved machine can cause.
+func (d *difference) dependsOnWait() bool {
+	got, _, _ := d.codes()
+	return d.got == silent || waited.has(got)
 }
 
 // addSymptom joins another difference of the same response to a finding.

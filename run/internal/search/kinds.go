@@ -1,6 +1,8 @@
 package search
 
 import (
+	"sync"
+
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -112,11 +114,30 @@ func kindOf(key kmsg.Key) *kind {
 	return nil
 }
 
+// newestKnown is the newest version that kmsg has of a request; -1 if it lacks the request.
+func newestKnown(key kmsg.Key) int16 {
+	if newest, isKnown := newestVersions()[key]; isKnown {
+		return newest
+	}
+	return -1
+}
+
+// newestVersions spares each step the making of many empty requests.
+var newestVersions = sync.OnceValue(func() map[kmsg.Key]int16 {
+	newest := map[kmsg.Key]int16{}
+	for key := range kmsg.Key(kmsg.MaxKey + 1) {
+		if req := key.Request(); req != nil {
+			newest[key] = req.MaxVersion()
+		}
+	}
+	return newest
+})
+
 // unsent says why the search never sends a version; "" if it does.
 func unsent(key kmsg.Key, version int16) string {
 	k := kindOf(key)
 	switch {
-	case key.Request() == nil || version > key.Request().MaxVersion():
+	case version > newestKnown(key):
 		return "it is newer than Soak's schemas"
 	case k == nil:
 		return "the search has no objects for it"

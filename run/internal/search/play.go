@@ -67,11 +67,14 @@ type play struct {
 	results   []result
 	held      map[int]*flight
 	kept      []Conn
+	unsent    kmsg.Request // of the current step as a whole
 	lookups   int
 	ended     bool
 	cut       bool // by a crash
 	outOfTime bool
-	closings  int // connections that the server has closed instead of responding
+	// interrupted says that a pause of the stream has ended it.
+	interrupted bool
+	closings    int // connections that the server has closed instead of responding
 
 	seen   map[string]outcome // reads since the last change, by their text
 	before map[string]outcome // those from before a restart
@@ -119,11 +122,13 @@ func (p *play) advance(ctx context.Context) disruption {
 			}
 		case p.steps[i].disruption == "" && p.isRuled():
 			p.doByRules(ctx, i)
+			p.lighten(i)
 		case p.steps[i].disruption == "":
 			began := p.stage.cluster.Now()
 			p.do(ctx, i)
 			p.collect(ctx, i)
 			p.noteTicking(p.steps[i], began)
+			p.lighten(i)
 		case p.steps[i].disruption == outwait:
 			p.outwait(ctx, i)
 		case len(p.held) > 0 || p.world.ticking() || p.world.rebalancing() && p.expected == nil:
@@ -134,6 +139,23 @@ func (p *play) advance(ctx context.Context) disruption {
 	}
 	p.ended, p.cut = true, len(p.results) > 0 && p.stage.cluster.Crashed() != nil
 	return ""
+}
+
+// isDrawn is false for a trial and for given steps, which may become the evidence of a finding.
+func (p *play) isDrawn() bool { return p.stressed != nil }
+
+// lighten drops what a drawn play no longer needs of a step, as hundreds of them wait to be counted. A
+// sighting has its own copy of the responses.
+func (p *play) lighten(i int) {
+	if !p.isDrawn() {
+		return
+	}
+	r := &p.results[i]
+	r.exchanges, r.lookups = nil, nil
+	if p.expected != nil && p.held[i] == nil {
+		r.view = object{{"ErrorCode", r.view.refusal()}}
+		p.expected[i] = result{after: i}
+	}
 }
 
 func (p *play) isOutOfTime() bool {
@@ -188,9 +210,13 @@ func (p *play) do(ctx context.Context, i int) {
 	if s.changes() {
 		p.seen, p.before = nil, nil
 	}
+	p.unsent = req
 	unusual := ""
 	if want != nil {
-		unusual, r.text = p.unusual(s, req), p.world.literalText(s)
+		unusual = p.unusual(s, req)
+	}
+	if want != nil && !p.isDrawn() {
+		r.text = p.world.literalText(s)
 	}
 	began := p.stage.cluster.Now()
 	for again := p.retries(p.pace.lag); again(ctx); {

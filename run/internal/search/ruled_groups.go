@@ -121,6 +121,9 @@ func (g *ruledGenerator) joinAs(member string) *step {
 		return nil
 	}
 	assignor := oneOf[any](g.rand, skip{}, skip{}, skip{}, "range", "uniform")
+	if assignor == "uniform" && slices.Contains(g.avoid, "KAFKA-21566") {
+		assignor = skip{}
+	}
 	return g.heartbeat(member, 0, append(g.someSubscription(), &field{"ServerAssignor", assignor}, &field{"Topics", list{}})...)
 }
 

@@ -34,11 +34,9 @@ type searcher struct {
 	Options
 	server, second *stage
 	offer          offer
-	tried          experience
-	novelty        novelty
-	seeds          *gen.Rand
 	began          time.Time
-	numbers        int // of plays
+	plots          [][]disruption  // the next one first
+	stream         *sequenceStream // nil for a virtual server
 
 	known    knownRanks
 	findings map[string]*Finding
@@ -49,13 +47,19 @@ type searcher struct {
 
 	onlyInOld map[string]int // differences that did not repeat in a version that clients send
 
+	suspects    map[string]*inquiry // that wait to be looked into, by signature
+	hasCrashed  bool
 	confirmed   []*inquiry
-	unconfirmed []string      // signatures for which the time ran out
-	lastBatch   time.Time     // when it ended
-	inquiring   time.Duration // what the last batch's differences took
+	unconfirmed []string  // signatures for which the time ran out
+	lastEnd     time.Time // of a sequence
 
-	mu     sync.Mutex // guards status and tried.drawn
-	status Progress
+	mu       sync.Mutex // guards what the stream's plays and the reports of progress use
+	status   Progress
+	tried    experience
+	novelty  novelty
+	seeds    *gen.Rand
+	numbers  int // of plays
+	reserved int // sequences
 }
 
 func newSearcher(o Options) *searcher {
@@ -63,7 +67,7 @@ func newSearcher(o Options) *searcher {
 		Options: o, server: newStage(o.Server, o), second: newStage(o.Second, o), seeds: gen.NewRand(o.Seed), began: time.Now(),
 		tried: experience{map[string]int{}, map[string]int{}, map[string]int{}},
 		known: knownRanks{}, findings: map[string]*Finding{}, covered: map[string]*Finding{}, harmless: map[string]*Finding{}, fickle: map[string]int{},
-		onlyInOld: map[string]int{}, novelty: newNovelty(),
+		onlyInOld: map[string]int{}, novelty: newNovelty(), suspects: map[string]*inquiry{},
 	}
 	s.numbers = s.seeds.Intn(500_000) // other names have other coordinators
 	s.offer = offer{&s.server.traits, &s.second.traits, len(o.Server.Brokers()), o.Replicas, o.Without, o.Avoid}
@@ -112,153 +116,27 @@ func (s *searcher) run(ctx context.Context) error {
 	if s.Restarts && s.Outages && !s.offer.bearsFrailty() {
 		s.note("no partition loses its last replica: that needs three brokers, replica assignments and min.insync.replicas")
 	}
-	plots := s.plots()
-	var disrupted, last time.Duration
-	for batch := 0; !s.over() && ctx.Err() == nil; batch++ {
-		// Restarts get half of a real server's time at most, and each third batch in virtual time.
-		var plot []disruption
-		due, timed := batch%3 == 1, batch%3 == 0
-		if !s.Server.Virtual() {
-			spent := time.Since(s.began)
-			due = batch%2 == 1 && 2*disrupted < spent && (s.For == 0 || spent+last < s.For)
-			timed = timed && (batch == 0 || s.For == 0 || spent+last+2*brief < s.For)
-		}
-		if due && len(plots) > 0 {
-			plot, plots = plots[0], append(plots[1:], plots[0])
-		}
-		began := time.Now()
-		if err := s.batch(ctx, plot, timed); err != nil {
-			return err
-		}
-		if plot != nil {
-			last = time.Since(began)
-			disrupted += last
-		}
-	}
-	if ctx.Err() != nil {
-		return ctx.Err()
-	}
-	return s.shrinkFurther(ctx)
-}
-
-func (s *searcher) plots() (plots [][]disruption) {
-	if s.Restarts {
-		plots = [][]disruption{{killAll}, {restartAll}}
-	}
-	if s.Restarts && s.Outages {
-		plots = [][]disruption{{killAll}, {killOne, startOne}, {restartAll}, {stopOne, startOne}, {killOne, killAll}}
-		if s.For > 0 && s.For <= time.Minute { // there is time for only one
-			plots[0] = []disruption{killOne, startOne, killAll}
-		}
-	}
-	return plots
-}
-
-func (s *searcher) over() bool {
-	outOfTime := s.For > 0 && !time.Now().Before(s.lastStart())
-	enough := s.Sequences > 0 && s.report.Sequences >= s.Sequences
-	enoughFindings := s.FailFast && len(s.findings) > 0 || len(s.findings) >= mostFindings
-	return outOfTime || enough || enoughFindings
-}
-
-// lastStart is when the last sequence may begin. Where each batch brings new differences, it keeps
-// time for those of the last one.
-func (s *searcher) lastStart() time.Time {
-	return s.began.Add(s.For - min(max(0, s.inquiring-shrinkingGrace), s.For/8))
-}
-
-// mostFindings ends the search of a server whose author has enough to do.
-const mostFindings = 100
-
-// batch draws sequences on the second server, and plays them on the server under test. If it is
-// timed, half of them let a timer run out. They begin first, so the others use their wait.
-func (s *searcher) batch(ctx context.Context, plot []disruption, timed bool) error {
-	// All wait for the slowest, so later batches are larger. The first shows what is badly broken.
-	size := 6 * atOnce
+	s.plots = s.possiblePlots()
 	if s.Server.Virtual() {
-		size = 5
-	} else if s.report.Sequences == 0 {
-		size = 2 * atOnce
-	} else if plot != nil && s.For > 0 { // it cannot be cut short, so it must fit into the time that is left
-		spent := time.Since(s.began)
-		fit := int((s.For - spent) * time.Duration(s.report.Sequences) / spent)
-		size = min(size, max(fit/2, 2*atOnce))
-	}
-	if s.Sequences > 0 {
-		size = min(size, s.Sequences-s.report.Sequences)
-	}
-	var drawn []*play
-	for i := range size {
-		p := s.drawnPlay(s.seeds.Uint64(), plot, timed && 2*i < size)
-		if s.For > 0 && s.report.Sequences > 0 {
-			p.notAfter = s.lastStart()
-		}
-		if !p.notAfter.IsZero() && plot == nil && !s.Server.Virtual() {
-			p.endBy = s.began.Add(s.For)
-		}
-		drawn = append(drawn, p)
-	}
-	plays, err := s.play(ctx, drawn, searching, s.known)
-	for _, p := range plays {
-		if len(p.results) > 0 || s.For == 0 {
-			s.report.Sequences++
-		}
+		err = s.playInTurn(ctx)
+	} else {
+		err = s.playStreaming(ctx)
 	}
 	if err != nil {
 		return err
 	}
-	return s.examine(ctx, plays)
-}
-
-// drawnPlay is a play on the second server that draws its steps as it goes. A timed one may wait for
-// a timer of the server.
-func (s *searcher) drawnPlay(seed uint64, plot []disruption, timed bool) *play {
-	r := gen.NewRand(seed)
-	first := s.novelty.choose(r, slices.Concat(stressedAreas, s.offer.ruledAreas()))
-	if first > areas {
-		return s.drawnRuledPlay(r.Uint64(), first, plot, timed)
-	}
-	p := s.newPlay(s.second, nil, searching)
-	p.stressed = []area{first}
-	if r.OneIn(2) {
-		p.stressed = append(p.stressed, s.novelty.choose(r, stressedAreas))
-	}
-	g := newGenerator(&s.offer, &s.tried, r.Uint64(), p.stressed, plot)
-	g.world = p.world
-	if timed && g.frail == sturdy {
-		g.mortals()
-	}
-	p.more = func(*play) *step {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		if n := len(p.results); n > 0 {
-			g.latest = p.results[n-1].outcome
-		}
-		return g.next()
-	}
-	return p
-}
-
-// drawnRuledPlay draws its steps on whichever server plays them first.
-func (s *searcher) drawnRuledPlay(seed uint64, of area, plot []disruption, timed bool) *play {
-	p := s.newPlay(s.second, nil, searching)
-	p.stressed = []area{of}
-	p.useRules()
-	g := newRuledGenerator(&s.offer, &s.tried, seed, of, plot, timed)
-	p.more = func(on *play) *step {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		g.world = on.world
-		return g.next()
-	}
-	return p
+	return s.shrinkFurther(ctx)
 }
 
 func (s *searcher) newPlay(on *stage, steps sequence, at pace) *play {
-	if s.numbers++; on == s.second {
+	s.mu.Lock()
+	s.numbers++
+	number := s.numbers
+	s.mu.Unlock()
+	if on == s.second {
 		at = at.ofSecond(on.cluster)
 	}
-	p := on.newPlay(s.numbers, steps, at)
+	p := on.newPlay(number, steps, at)
 	if steps.isRuled() {
 		p.useRules()
 	}
@@ -266,20 +144,29 @@ func (s *searcher) newPlay(on *stage, steps sequence, at pace) *play {
 }
 
 // play has the second server play sequences of one plot, and then the server under test.
-func (s *searcher) play(ctx context.Context, seconds []*play, at pace, known knownRanks) (plays []*play, err error) {
-	playable := slices.DeleteFunc(slices.Clone(seconds), s.needsNoSecond)
-	if len(playable) > 0 {
-		if err := s.second.perform(ctx, playable, func(string) {}); err != nil {
-			return nil, fmt.Errorf("on the second server: %w", err)
-		}
+func (s *searcher) play(ctx context.Context, seconds []*play, at pace, known knownRanks) ([]*play, error) {
+	if err := s.playOnSecond(ctx, seconds); err != nil {
+		return nil, err
 	}
-	if crash := s.Second.Crashed(); crash != nil {
+	if crash := s.second.crashed(); crash != nil {
 		s.note(fmt.Sprintf("the second server crashed: %.300s", crash))
 	}
+	var plays []*play
 	for _, second := range seconds {
 		plays = append(plays, s.playAfter(second, at, known))
 	}
 	return plays, s.server.perform(ctx, plays, s.doing)
+}
+
+func (s *searcher) playOnSecond(ctx context.Context, seconds []*play) error {
+	playable := slices.DeleteFunc(slices.Clone(seconds), s.needsNoSecond)
+	if len(playable) == 0 {
+		return nil
+	}
+	if err := s.second.perform(ctx, playable, func(string) {}); err != nil {
+		return fmt.Errorf("on the second server: %w", err)
+	}
+	return nil
 }
 
 // needsNoSecond is true for a ruled play, unless the second server has all that the first one has.
@@ -311,25 +198,58 @@ func (s *searcher) note(text string) {
 	}
 }
 
-// examine counts what the plays have seen, and looks into what is new.
+// examine counts what the plays have seen, and looks into all that is new.
 func (s *searcher) examine(ctx context.Context, plays []*play) error {
-	suspects := map[string]*inquiry{}
-	s.lastBatch = time.Now()
+	if crash := s.Server.Crashed(); crash != nil && len(plays) > 0 {
+		return s.examineCrash(ctx, crash, plays)
+	}
+	s.learnFrom(plays, s.suspects)
+	if len(s.suspects) == 0 {
+		return nil
+	}
+	open := slices.SortedFunc(maps.Values(s.suspects), func(a, b *inquiry) int {
+		return cmp.Or(worstFirst(a.best.difference, b.best.difference), cmp.Compare(a.signature, b.signature))
+	})
+	clear(s.suspects)
+	defer s.doing("")
+	defer s.stream.limitTo(s.streamBeside(open))()
+	return s.inquire(ctx, open)
+}
+
+// streamBeside is how many plays the stream may have during some inquiries. A difference that depends
+// on a wait needs spare CPU time, and a server that has crashed may do so again.
+func (s *searcher) streamBeside(open []*inquiry) int {
+	dependsOnWait := func(q *inquiry) bool {
+		isTimed := slices.ContainsFunc(q.first.steps, func(s *step) bool { return s.disruption == outwait })
+		return isTimed || q.first.dependsOnWait()
+	}
+	switch {
+	case s.hasCrashed:
+		return 0
+	case slices.ContainsFunc(open, dependsOnWait):
+		return atOnce / 4
+	}
+	return atOnce
+}
+
+// examineCrash drops the plays' differences, which may be consequences of the crash.
+func (s *searcher) examineCrash(ctx context.Context, crash error, plays []*play) error {
+	defer s.stream.pause()()
+	s.hasCrashed = true
+	if s.stream != nil { // it has met the same crash
+		streamed, _, _ := s.stream.take() // an error stays for the next call
+		plays = append(plays, streamed...)
+	}
+	s.learnFrom(plays, map[string]*inquiry{})
+	return s.lookIntoCrash(ctx, crash, plays)
+}
+
+// learnFrom counts what the plays have seen, and adds their new differences to some suspects.
+func (s *searcher) learnFrom(plays []*play, suspects map[string]*inquiry) {
 	for _, p := range plays {
 		s.gainExperience(p)
-		s.novelty.learn(p, s.lastBatch)
 		s.sortOut(p, suspects)
 	}
-	if crash := s.Server.Crashed(); crash != nil { // what the others saw may be its consequence
-		return s.lookIntoCrash(ctx, crash, plays)
-	}
-	began := time.Now()
-	err := s.inquire(ctx, slices.SortedFunc(maps.Values(suspects), func(a, b *inquiry) int {
-		return cmp.Or(worstFirst(a.best.difference, b.best.difference), cmp.Compare(a.signature, b.signature))
-	}))
-	s.inquiring = time.Since(began)
-	s.doing("")
-	return err
 }
 
 // sortOut counts a play's differences, and adds the new ones to the suspects.
@@ -400,6 +320,10 @@ func (s *searcher) leadersFirst(found []sighting) []sighting {
 }
 
 func (s *searcher) gainExperience(p *play) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.lastEnd = time.Now()
+	s.novelty.learn(p, s.lastEnd)
 	costly := map[*step]bool{}
 	for _, seen := range p.found {
 		costly[seen.step] = costly[seen.step] || seen.parts || seen.harm == Unanswered
@@ -474,7 +398,7 @@ func (s *searcher) finish() *Report {
 	r.Requests, r.Restarts, r.Tallies = s.server.requests(), s.server.restarts, s.server.tallied(&s.second.traits)
 	r.Situations = len(s.novelty.seen)
 	if s.For > 0 { // otherwise a seed must give the same report
-		r.NewInLastMinute = s.novelty.inLastMinute(s.lastBatch)
+		r.NewInLastMinute = s.novelty.inLastMinute(s.lastEnd)
 	}
 	for _, f := range joinSymptoms(slices.SortedFunc(maps.Values(s.findings), byImpact)) {
 		r.Findings = append(r.Findings, *f)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"reflect"
 	"slices"
 	"time"
 
@@ -40,11 +41,11 @@ func (p *play) retries(patience time.Duration) func(context.Context) bool {
 	}
 }
 
-// sleep lets another trial have the machine meanwhile: most trials wait for a lag that never ends.
+// sleep lets another play have the machine meanwhile, unless a brief timer runs.
 func (p *play) sleep(ctx context.Context, d time.Duration) {
 	const long = 100 * time.Millisecond
 	wait := func() { p.stage.cluster.Sleep(ctx, d) }
-	if p.sought == nil && !p.isRuled() || d < long || !p.ticks.IsZero() {
+	if d < long || !p.ticks.IsZero() {
 		wait()
 		return
 	}
@@ -73,9 +74,20 @@ func (p *play) request(ctx context.Context, s *step, fields object) (kmsg.Reques
 	return build(s.kind, version, fields, p.world)
 }
 
+// requestFor is request for a part of a step. The first part of a Produce mostly is the whole step,
+// whose request has just been made, and batches take long to make.
+func (p *play) requestFor(ctx context.Context, s *step, part object) (kmsg.Request, error) {
+	whole := p.unsent
+	p.unsent = nil
+	if whole != nil && s.is(kmsg.Produce) && reflect.DeepEqual(part, s.fields) {
+		return whole, nil
+	}
+	return p.request(ctx, s, part)
+}
+
 // launch sends a part. It is false if a symbol has lost its value.
 func (p *play) launch(ctx context.Context, s *step, to part) (*flight, bool) {
-	req, err := p.request(ctx, s, to.fields)
+	req, err := p.requestFor(ctx, s, to.fields)
 	if err != nil {
 		return nil, false
 	}
@@ -156,7 +168,9 @@ func (p *play) exchange(ctx context.Context, s *step, want *result, wait time.Du
 		if got.lost == silent {
 			f.conn.Close()
 		}
-		p.stage.count(s, got)
+		if ctx.Err() == nil {
+			p.stage.count(s, got)
+		}
 		switch {
 		case p.notReady(f, got, want) && again(ctx):
 			p.world.forgetRoutes()

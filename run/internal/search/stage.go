@@ -33,7 +33,11 @@ type stage struct {
 	firstPatience time.Duration // for a response while the search meets new nodes
 	ignored       kmsg.Request  // the first that got none then, although its retry did
 
-	plays     int          // since the nodes were new
+	places chan struct{}   // one for each play that uses the machine now
+	stream *sequenceStream // that plays on its nodes; may be nil
+	turn   sync.Mutex      // a virtual cluster has one play at a time
+
+	plays     atomic.Int64 // since the nodes were new
 	littered  atomic.Int64 // topics that could not be deleted
 	restarts  int
 	restarted bool // since the nodes were new
@@ -57,7 +61,7 @@ func newStage(c Cluster, o Options) *stage {
 		cluster: c, replicas: o.Replicas, sharesStorage: o.SharedStorage, exact: o.Exact, tested: o.Finding,
 		without: o.Without, releases: o.Releases,
 		fallbacks: map[kmsg.Key]int16{}, idle: map[int32][]Conn{}, tallies: map[tallyKey]*Tally{},
-		firstPatience: searching.response,
+		firstPatience: searching.response, places: make(chan struct{}, atOnce),
 	}
 }
 
@@ -203,23 +207,41 @@ func (st *stage) requests() (n int) {
 
 // newPlay gives a sequence objects that no other has had.
 func (st *stage) newPlay(number int, steps sequence, at pace) *play {
+	defer st.takeTurn()()
 	w := newWorld(fmt.Sprintf("soak-%06d-", number), st.cluster.Now(), st.cluster.Brokers())
 	return &play{stage: st, world: w, pace: at, steps: steps, held: map[int]*flight{}, aside: func(wait func()) { wait() }}
+}
+
+// takeTurn gives the caller a virtual cluster to itself, until it calls release.
+func (st *stage) takeTurn() (release func()) {
+	if !st.cluster.Virtual() {
+		return func() {}
+	}
+	st.turn.Lock()
+	return st.turn.Unlock
+}
+
+func (st *stage) crashed() error {
+	defer st.takeTurn()()
+	return st.cluster.Crashed()
 }
 
 // perform plays sequences of one plot to their ends.
 func (st *stage) perform(ctx context.Context, plays []*play, doing func(string)) error {
 	if st.cluster.Virtual() && len(plays) > 1 { // a restart is cheap there, and one play's waits would age the others
 		for _, p := range plays {
-			if err := st.perform(ctx, []*play{p}, func(string) {}); err != nil || st.cluster.Crashed() != nil {
+			if err := st.perform(ctx, []*play{p}, func(string) {}); err != nil || st.crashed() != nil {
 				return err
 			}
 		}
 		return nil
 	}
+	defer st.takeTurn()()
 	if err := st.freshen(ctx, len(plays)); err != nil {
 		return err
 	}
+	resumeStream := func() {}
+	defer func() { resumeStream() }()
 	for _, p := range plays {
 		p.world.base = st.cluster.Now().Add(-recordAge).UnixMilli()
 	}
@@ -240,11 +262,17 @@ func (st *stage) perform(ctx context.Context, plays []*play, doing func(string))
 		}
 		d = cmp.Or(d, startOne)
 		doing(string(d))
+		earlier := resumeStream
+		resumeStream = st.stream.pause()
+		earlier()
 		if err := st.disrupt(ctx, d); err != nil && st.cluster.Crashed() == nil {
 			return fmt.Errorf("%s: %w", d, err)
 		}
 		doing("")
 		down = d == stopOne || d == killOne
+		if !down && !st.unwell && st.cluster.Crashed() == nil {
+			resumeStream()
+		}
 		for _, p := range plays {
 			if !p.ended {
 				p.disrupted(d)
@@ -275,20 +303,22 @@ func (st *stage) each(plays []*play, do func(int, *play)) {
 		return
 	}
 	var running sync.WaitGroup
-	places := make(chan struct{}, atOnce)
 	for i, p := range plays {
-		p.aside = func(wait func()) {
-			<-places
-			wait()
-			places <- struct{}{}
-		}
-		places <- struct{}{}
+		p.aside = st.aside
+		st.places <- struct{}{}
 		running.Go(func() {
-			defer func() { <-places }()
+			defer func() { <-st.places }()
 			do(i, p)
 		})
 	}
 	running.Wait()
+}
+
+// aside gives a play's place to another while it waits.
+func (st *stage) aside(wait func()) {
+	<-st.places
+	wait()
+	st.places <- struct{}{}
 }
 
 // atOnce is how many sequences play at one time. More would only wait for a small machine.
@@ -297,11 +327,12 @@ const atOnce = 16
 // freshen replaces nodes that have crashed, or that hold so much that they are slow or at a limit.
 func (st *stage) freshen(ctx context.Context, coming int) error {
 	const mostVirtual, mostReal, mostLitter = 4, 3000, 300
-	worn := st.plays >= mostReal || st.littered.Load() >= mostLitter
+	worn := st.plays.Load() >= mostReal || st.littered.Load() >= mostLitter
 	if st.cluster.Virtual() { // new nodes cost nothing there, so no sequence inherits a restart
-		worn = st.plays >= mostVirtual || st.restarted
+		worn = st.plays.Load() >= mostVirtual || st.restarted
 	}
 	if worn || st.unwell || st.cluster.Crashed() != nil {
+		defer st.stream.pause()()
 		st.hangUp()
 		err := st.cluster.Renew(ctx)
 		if err != nil && ctx.Err() == nil { // these nodes have started before, so it may be chance
@@ -310,14 +341,23 @@ func (st *stage) freshen(ctx context.Context, coming int) error {
 		if err != nil {
 			return fmt.Errorf("starting new nodes: %w", err)
 		}
-		st.plays, st.unwell, st.restarted = 0, false, false
+		st.unwell, st.restarted = false, false
+		st.plays.Store(0)
 		st.littered.Store(0)
 		if err := st.greet(ctx); err != nil {
 			return err
 		}
 	}
-	st.plays += coming
+	st.plays.Add(int64(coming))
 	return nil
+}
+
+// freshenForStream is freshen for real nodes. A crash that the stream has met must be looked into first.
+func (st *stage) freshenForStream(ctx context.Context) error {
+	if st.stream == nil || st.cluster.Crashed() != nil && st.stream.hasMetCrash() {
+		return nil
+	}
+	return st.freshen(ctx, 0)
 }
 
 func (st *stage) disrupt(ctx context.Context, d disruption) error {

@@ -14,6 +14,7 @@ import (
 	"soak/chaos"
 	"soak/history"
 	"soak/internal/roster"
+	"soak/internal/tap"
 )
 
 // closeWithin is how long nodes have to end. Their data is of no use, so they may be killed.
@@ -57,6 +58,17 @@ func (n *Nodes) Start(ctx context.Context) (addrs []string, err error) {
 // Dial connects a client to the present nodes, and to nothing else.
 func (n *Nodes) Dial(ctx context.Context, network, addr string) (net.Conn, error) {
 	return n.fence.Load().Dial(nil)(ctx, network, addr)
+}
+
+// quickDial is Dial for the present nodes. It saves a socket if the driver can.
+func (n *Nodes) quickDial() tap.Dial {
+	driver, hasOwn := n.cluster.(interface {
+		DialContext(ctx context.Context, network, addr string) (net.Conn, error)
+	})
+	if !hasOwn {
+		return n.Dial
+	}
+	return n.fence.Load().Dial(driver.DialContext)
 }
 
 // Close removes the nodes, even if ctx has ended.

@@ -89,7 +89,7 @@ func (r *Real) untilCrash(ctx context.Context) (context.Context, context.CancelF
 func (r *Real) meet(ctx context.Context) error {
 	ctx, cancel := r.untilCrash(ctx)
 	defer cancel()
-	l := &layout{brokers: map[int32]broker{}, dial: r.nodes.Dial, running: r.nodes.running, can: r.nodes.cluster.Capabilities()}
+	l := &layout{brokers: map[int32]broker{}, dial: r.nodes.quickDial(), running: r.nodes.running, can: r.nodes.cluster.Capabilities()}
 	if err := l.find(ctx, r.nodes.cluster, r.nodes.Config); err != nil {
 		return cmp.Or(context.Cause(l.running), err)
 	}
