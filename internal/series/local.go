@@ -9,19 +9,22 @@ import (
 type Limits struct {
 	Jobs int   // the most at a time; with a Room, 0 means no limit
 	Room *Room // must admit each further run; may be nil
-	// Least is how many runs need not ask the Room. It is for runs that tolerate a busy machine.
+	// Least is how many runs the Room admits without spare CPU time. It is for runs that tolerate a busy machine.
 	Least int
 }
 
 // admit reports whether a run may begin beside so many others.
 func (l Limits) admit(others int) bool {
-	if others < max(1, l.Least) {
+	if others == 0 {
 		return true
 	}
 	if l.Room == nil {
 		return others < l.Jobs
 	}
 	belowLimit := l.Jobs == 0 || others < l.Jobs
+	if others < l.Least {
+		return belowLimit && l.Room.hasMemory(others)
+	}
 	return belowLimit && l.Room.admits(others)
 }
 

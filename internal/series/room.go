@@ -89,18 +89,21 @@ func (r *Room) cost() float64 {
 // admits reports whether a run may begin beside so many others. The load must be known, have
 // settled since the last run began, and leave enough CPU and memory.
 func (r *Room) admits(others int) bool {
-	settled := min(r.sinceLast, len(r.seconds)) >= settling
-	atCeiling := r.ceiling > 0 && others >= r.ceiling
-	if !r.known || !settled || atCeiling {
+	if !r.known || !r.hasMemory(others) {
 		return false
 	}
 	now, share := r.seconds[len(r.seconds)-1], usableShare
 	if now.Guessed {
 		share = blindShare
 	}
-	return r.pressure(settling) < highPressure &&
-		r.cost()*float64(others+1) <= share*now.Cores &&
-		now.Free >= 2*r.memory+spareMemory
+	return r.pressure(settling) < highPressure && r.cost()*float64(others+1) <= share*now.Cores
+}
+
+// hasMemory is admits without regard to the CPU, unless a run has been starved.
+func (r *Room) hasMemory(others int) bool {
+	settled := min(r.sinceLast, len(r.seconds)) >= settling
+	atCeiling := r.ceiling > 0 && others >= r.ceiling
+	return settled && !atCeiling && r.seconds[len(r.seconds)-1].Free >= 2*r.memory+spareMemory
 }
 
 func (r *Room) began() { r.sinceLast = 0 }

@@ -57,6 +57,8 @@ func TestLocalKeepsItsLimits(t *testing.T) {
 		"a large machine":     {Limits{Room: roomOf(64)}, 5},
 		"two jobs, much room": {Limits{Jobs: 2, Room: roomOf(64)}, 2},
 		"three jobs, no room": {Limits{Jobs: 3, Room: roomOf(1)}, 1},
+		"two at least":        {Limits{Least: 2, Room: roomOf(1)}, 2},
+		"two, but no memory":  {Limits{Least: 2, Room: &Room{Read: func() (machine.Load, error) { return machine.Load{Cores: 64}, nil }}}, 1},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			plan := &queuePlan{queue: []int{5, 4, 3, 2, 1}}

@@ -57,13 +57,14 @@ func (a *attempt) isOrdinary() bool { return !a.inFiles && !a.inCluster }
 // isLoadingTiers reports whether a broker may still be loading the metadata of its remote segments.
 // Kafka then fails their reads with UNKNOWN_SERVER_ERROR, whatever its settings.
 func (a *attempt) isLoadingTiers() bool {
-	return a.Tiered && time.Since(a.restarted) < max(a.Patience*3/4, a.startTook)
+	return a.Tiered && time.Since(a.restarted) < a.strictPatience()
 }
 
 // strictPatience is how long a server with ordinary settings may take for a step.
 func (a *attempt) strictPatience() time.Duration {
 	const startsWorth, haste = 2, 4
-	if a.hasty {
+	awaitsFailover := !a.restarted.IsZero() && len(a.nodes.Brokers()) > 1
+	if a.hasty && !a.Tiered && !awaitsFailover {
 		return max(a.Patience/haste, startsWorth*a.startTook)
 	}
 	return max(a.Patience, startsWorth*a.startTook)
@@ -169,7 +170,7 @@ func (a *attempt) loadUnderValues(ctx context.Context) {
 		a.inCluster = true
 		var changing sync.WaitGroup
 		changing.Go(func() { a.unserved = a.changeCluster(ctx, ofCluster) })
-		a.runParts(ctx, parts) // the next round shows what fails
+		a.runParts(ctx, parts, false) // the next round shows what fails
 		changing.Wait()
 	}
 	for _, v := range withScope(a.values, extreme.Topic, extreme.Group) {
@@ -192,7 +193,8 @@ const meanwhile, afterRestore = "fail", "still fail after the value is restored"
 
 // expectService runs parts of the load. A failure breaks a rule if no value of the nodes applies.
 func (a *attempt) expectService(ctx context.Context, parts []loadPart, when string) {
-	for _, f := range a.runParts(ctx, parts) {
+	mayGiveUp := !a.alone && !a.isOrdinary()
+	for _, f := range a.runParts(ctx, parts, mayGiveUp) {
 		if !a.isOrdinary() {
 			a.failures = append(a.failures, f)
 			continue
@@ -362,7 +364,9 @@ func (a *attempt) startAgain(ctx context.Context) bool {
 	err := a.nodes.Start(within)
 	a.restarted = time.Now()
 	if ended := a.nodes.Crashed(); ended != nil {
-		a.note(context.WithoutCancel(ctx), noRestart.seen("start", "a node does not start again (%v)", ended))
+		s := noRestart.seen("start", "a node does not start again (%v)", ended)
+		s.atOnce = true
+		a.note(context.WithoutCancel(ctx), s)
 		return false
 	}
 	if err != nil && a.isOrdinary() {

@@ -39,7 +39,7 @@ func (t *trial) isolate(ctx context.Context, failed attemptResult) {
 		}
 		result := t.tryAs(ctx, probed, plan)
 		switch {
-		case result.isClean() && plan.last == stageRestarts: // which has settled them
+		case result.settles(plan):
 			suspects, passed = rest, nil
 		case result.isClean():
 			suspects, passed = rest, result.candidates
@@ -51,7 +51,7 @@ func (t *trial) isolate(ctx context.Context, failed attemptResult) {
 			t.pending = append(t.pending, rest...)
 			suspects = without(result.candidates, passed)
 			passed = without(result.candidates, suspects)
-			failedAgain = true
+			failedAgain = failedAgain || result.failsLike(failed)
 		}
 	}
 	t.pending = append(t.pending, passed...)
@@ -99,7 +99,7 @@ func (r *attemptResult) likeliest() []*candidateValue {
 // namedSuspects are the values whose own topics or groups have shown symptoms. explainAll is false if
 // there is also a failure that may come from any value.
 func (r *attemptResult) namedSuspects() (suspects []*candidateValue, explainAll bool) {
-	explainAll = r.unserved == nil
+	explainAll = r.unserved == nil && !r.cut
 	for _, s := range r.symptoms {
 		isSuspect := func(c *candidateValue) bool { return s.suspect != nil && c.values[0] == *s.suspect }
 		at := slices.IndexFunc(r.candidates, isSuspect)

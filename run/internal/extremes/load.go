@@ -90,12 +90,10 @@ func (a *attempt) offeredParts() []loadPart {
 }
 
 // runParts runs parts of the load side by side. It notes their symptoms, and returns their other
-// failures. It does not wait for the others once a value has failed a basic part, unless the attempt
-// goes on after that.
-func (a *attempt) runParts(parent context.Context, parts []loadPart) []partFailure {
+// failures. With mayGiveUp, it does not wait for the others once a basic part has failed.
+func (a *attempt) runParts(parent context.Context, parts []loadPart, mayGiveUp bool) []partFailure {
 	ctx, giveUp := context.WithCancel(parent)
 	defer giveUp()
-	mayGiveUp := !a.alone && !a.isOrdinary()
 	errs := make([]error, len(parts))
 	var all sync.WaitGroup
 	for i, p := range parts {

@@ -50,6 +50,7 @@ func (t *trial) start(ctx context.Context, candidates []*candidateValue) (*attem
 		switch {
 		case isLateAlone && !candidates[0].wasLate: // one slow start must not write a value off
 			candidates[0].wasLate = true
+			t.slowestStart = max(t.slowestStart, t.startLimit()) // the machine may be busier now
 			continue
 		case len(named) == 0 && len(candidates) > 0 && t.wasTooImpatient(ctx, err):
 			continue
@@ -118,7 +119,7 @@ func without(all, some []*candidateValue) []*candidateValue {
 
 // A value may make a node wait for ever. So a start with values gets twice the time of the slowest
 // start so far, and at least leastStartLimit. The first one gets firstStartLimit.
-const leastStartLimit, firstStartLimit = 10 * time.Second, 20 * time.Second
+const leastStartLimit, firstStartLimit = 10 * time.Second, 30 * time.Second
 
 func (t *trial) startLimit() time.Duration {
 	if t.slowestStart == 0 {

@@ -50,6 +50,8 @@ type symptom struct {
 	symptomKind
 	sentence string
 	suspect  *extreme.Value // of the topic or group that showed it; nil: any
+	// atOnce says that it came before any deadline, although its rule is timed.
+	atOnce bool
 }
 
 // symptomKind is what two attempts have in common if they show the same symptom.

@@ -99,6 +99,17 @@ func (r *attemptResult) String() string {
 
 func (r *attemptResult) isClean() bool { return len(r.symptoms) == 0 && r.unserved == nil }
 
+// settles reports whether the values need no further attempt. Haste may have failed a part of the load.
+func (r *attemptResult) settles(plan attemptPlan) bool {
+	return r.isClean() && plan.last == stageRestarts && (!plan.hasty || len(r.failures) == 0)
+}
+
+// failsLike reports whether two attempts have a failure in common.
+func (r *attemptResult) failsLike(other attemptResult) bool {
+	isShared := func(s *symptom) bool { return other.shows(s.symptomKind) }
+	return r.unserved != nil && other.unserved != nil || slices.ContainsFunc(r.symptoms, isShared)
+}
+
 // trial decides which values go into the next attempt.
 type trial struct {
 	Options
@@ -185,7 +196,7 @@ func (t *trial) tryAs(ctx context.Context, candidates []*candidateValue, plan at
 		return attemptResult{}
 	case result.isClean() && result.cut: // by a symptom that is now known to be ordinary
 		return t.tryAs(ctx, result.candidates, plan)
-	case result.isClean() && plan.last == stageRestarts:
+	case result.settles(plan):
 		t.settleAsHeld(result.candidates, result.failures)
 	}
 	return result
@@ -194,7 +205,7 @@ func (t *trial) tryAs(ctx context.Context, candidates []*candidateValue, plan at
 // recordSighting keeps the symptoms that are evidence. A deadline that was missed in haste is none.
 func (t *trial) recordSighting(result attemptResult, plan attemptPlan) {
 	result.symptoms = slices.DeleteFunc(slices.Clone(result.symptoms), func(s *symptom) bool {
-		return plan.hasty && s.rule.timed
+		return plan.hasty && s.rule.timed && !s.atOnce
 	})
 	if len(result.symptoms) > 0 {
 		t.sightings = append(t.sightings, result)

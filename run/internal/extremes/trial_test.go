@@ -188,3 +188,34 @@ func TestTheValueThatAnErrorPointsToIsTriedFirst(t *testing.T) {
 		t.Errorf("got %v", got)
 	}
 }
+
+func TestAFailedRestartThatOnlyAProbeShowsIsNoted(t *testing.T) {
+	attempts := 0
+	report, _ := scriptedTrial(t, 8, func(has func(...int) bool) attemptResult {
+		attempts++
+		if attempts == 2 {
+			result := showing(noRestart)
+			result.symptoms[0].atOnce = true
+			return result
+		}
+		if has(7) {
+			return attemptResult{unserved: errors.New("no service")}
+		}
+		return attemptResult{}
+	})
+	if report.Unrepeated != 1 {
+		t.Errorf("unrepeated %d, notes %q", report.Unrepeated, report.Notes)
+	}
+}
+
+func TestAnAttemptThatWasCutClearsNoValue(t *testing.T) {
+	own := &candidateValue{values: []extreme.Value{{Scope: extreme.Topic, Key: "k", Text: "0"}}}
+	result := showing(lostData)
+	result.candidates, result.symptoms[0].suspect = []*candidateValue{own}, &own.values[0]
+	for _, cut := range []bool{false, true} {
+		result.cut = cut
+		if _, explainAll := result.namedSuspects(); explainAll == cut {
+			t.Errorf("cut is %t, and the topic's value explains all: %t", cut, explainAll)
+		}
+	}
+}

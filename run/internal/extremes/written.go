@@ -116,6 +116,10 @@ func (c *loadClient) produce(ctx context.Context, l *writtenTopic, req *kmsg.Pro
 
 // verify reads the partition as a read_committed consumer, and compares it with what was written.
 func (c *loadClient) verify(ctx context.Context, l *writtenTopic) error {
+	if c.isLoadingTiers() { // one read must come after that
+		defer func(before time.Duration) { c.patience = before }(c.patience)
+		c.patience += c.strictPatience()
+	}
 	err := c.retry(ctx, func() error { return c.readOnce(ctx, l) })
 	if errors.Is(err, errLogEndsEarly) && c.strict {
 		return shortLog.seen("records", "the log ends before an acknowledged record")

@@ -17,6 +17,7 @@ const (
 	Refused    BreachKind = "refused"
 	Unguarded  BreachKind = "unguarded"
 	WrongValue BreachKind = "wrong-value"
+	Unanswered BreachKind = "unanswered"
 )
 
 // Breach is a response that breaks a rule.
@@ -32,6 +33,16 @@ type Breach struct {
 
 // Undecided is no breach. It ends a sequence, as the clients no longer know the server's state.
 var Undecided = &Breach{}
+
+// Unserved is the breach of a request that no coordinator has served, for as long as a client waits.
+func Unserved(key kmsg.Key) *Breach {
+	return &Breach{
+		Kind:        Unanswered,
+		Signature:   key.Name() + ":unserved",
+		Sentence:    key.Name() + " gets no response, or only errors of a coordinator that is not ready",
+		Consequence: clientharm.Consequence{Harm: clientharm.Hang, Sentence: "the group's clients retry without progress"},
+	}
+}
 
 // expectation is what a request must get.
 type expectation struct {

@@ -112,7 +112,7 @@ func (g *Groups) judgeSettledDescription(group string) *Breach {
 	}
 	resp, key := g.coordinator.Ask(group, req), kmsg.Key(req.Key())
 	if resp == nil {
-		return Undecided
+		return Unserved(key)
 	}
 	described := readDescriptions(resp)
 	if breach := g.judgeDescriptions(key, []string{group}, described); breach != nil {

@@ -189,7 +189,7 @@ func (g *Groups) Observe(member string, req kmsg.Request, resp kmsg.Response, se
 	case *kmsg.OffsetCommitRequest:
 		breach = g.observeCommit(g.member(member), req, resp.(*kmsg.OffsetCommitResponse))
 	case *kmsg.OffsetFetchRequest:
-		breach = g.judgeOffsets(resp.(*kmsg.OffsetFetchResponse))
+		breach = g.judgeOffsets(req, resp.(*kmsg.OffsetFetchResponse))
 	case *kmsg.DeleteGroupsRequest:
 		breach = g.observeDeletions(resp.(*kmsg.DeleteGroupsResponse))
 	}
@@ -198,8 +198,8 @@ func (g *Groups) Observe(member string, req kmsg.Request, resp kmsg.Response, se
 
 // unlessLapsed makes a breach undecided if a member's session may have ended meanwhile.
 func (g *Groups) unlessLapsed(breach *Breach) *Breach {
-	if breach == nil {
-		return nil
+	if breach == nil || breach.Kind == Unanswered {
+		return breach
 	}
 	for _, m := range g.members {
 		expires := m.state != Outside && m.protocol != classicProtocol

@@ -1,6 +1,7 @@
 package protocolrules
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -75,6 +76,15 @@ func readHeartbeatResponse(resp kmsg.Response) (epoch int32, assignment partitio
 		assignment.add(topic.TopicID, topic.Partitions)
 	}
 	return consumer.MemberEpoch, assignment
+}
+
+// givenMemberID is empty unless the coordinator names the member, as it may before KIP-1082.
+func givenMemberID(resp kmsg.Response) string {
+	consumer, isConsumer := resp.(*kmsg.ConsumerGroupHeartbeatResponse)
+	if !isConsumer || consumer.Version > 0 {
+		return ""
+	}
+	return request.Text(consumer.MemberID)
 }
 
 // after is the subscription once the server has taken a heartbeat.
@@ -169,6 +179,7 @@ func (g *Groups) expectationOfJoin(m *groupMember, h sentHeartbeat) expectation 
 func (g *Groups) learnHeartbeat(m *groupMember, h sentHeartbeat, resp kmsg.Response) *Breach {
 	epoch, assignment := readHeartbeatResponse(resp)
 	if h.epoch == joinEpoch {
+		h.id = cmp.Or(givenMemberID(resp), h.id)
 		g.learnJoin(m, h)
 	} else if epoch < m.epoch {
 		return wrongValue(h.key.Name()+".MemberEpoch:lower", interrupted,

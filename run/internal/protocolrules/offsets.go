@@ -1,6 +1,8 @@
 package protocolrules
 
 import (
+	"slices"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -59,25 +61,41 @@ func (g *Groups) expectationOfCommit(m *groupMember, req *kmsg.OffsetCommitReque
 }
 
 // judgeOffsets passes over topics that were deleted, as their offsets go some time later.
-func (g *Groups) judgeOffsets(resp *kmsg.OffsetFetchResponse) *Breach {
-	for _, group := range resp.Groups {
-		fetched := map[namedPartition]int64{}
-		for _, topic := range group.Topics {
-			for _, p := range topic.Partitions {
-				fetched[namedPartition{topic.Topic, p.Partition}] = p.Offset
-			}
-		}
-		for at, committed := range g.group(group.Group).offsets {
+func (g *Groups) judgeOffsets(req *kmsg.OffsetFetchRequest, resp *kmsg.OffsetFetchResponse) *Breach {
+	for _, asked := range req.Groups {
+		fetched := offsetsOf(asked.Group, resp)
+		for at, committed := range g.group(asked.Group).offsets {
 			topic, exists := g.topics[at.topic]
-			offset, asked := fetched[at]
+			offset, isFetched := fetched[at]
 			isLasting := exists && !topic.Recreated
-			if asked && isLasting && offset != committed {
+			if isLasting && asksFor(asked, at) && (!isFetched || offset != committed) {
 				return wrongValue("OffsetFetch.Offset:of-member", wrongOffset,
-					"OffsetFetch returns another offset than a member has committed")
+					"OffsetFetch does not return the offset that a member has committed")
 			}
 		}
 	}
 	return nil
+}
+
+func offsetsOf(group string, resp *kmsg.OffsetFetchResponse) map[namedPartition]int64 {
+	offsets := map[namedPartition]int64{}
+	for _, fetched := range resp.Groups {
+		if fetched.Group != group {
+			continue
+		}
+		for _, topic := range fetched.Topics {
+			for _, p := range topic.Partitions {
+				offsets[namedPartition{topic.Topic, p.Partition}] = p.Offset
+			}
+		}
+	}
+	return offsets
+}
+
+func asksFor(asked kmsg.OffsetFetchRequestGroup, at namedPartition) bool {
+	return asked.Topics == nil || slices.ContainsFunc(asked.Topics, func(topic kmsg.OffsetFetchRequestGroupTopic) bool {
+		return topic.Topic == at.topic && slices.Contains(topic.Partitions, at.index)
+	})
 }
 
 func (g *Groups) observeDeletions(resp *kmsg.DeleteGroupsResponse) *Breach {

@@ -179,3 +179,28 @@ func TestAFilterOfACLsSelectsByItsPatternType(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOffsetThatAResponseLeavesOutIsLost(t *testing.T) {
+	for topic, want := range map[string]string{"t": "OffsetFetch.Offset:of-member", "other": ""} {
+		g, c := newScripted()
+		g.group("g").offsets[namedPartition{"t", 0}] = 7
+		asked := kmsg.OffsetFetchRequestGroup{Group: "g", Topics: []kmsg.OffsetFetchRequestGroupTopic{{Topic: topic, Partitions: []int32{0}}}}
+		req := &kmsg.OffsetFetchRequest{Groups: []kmsg.OffsetFetchRequestGroup{asked}}
+		resp := &kmsg.OffsetFetchResponse{Groups: []kmsg.OffsetFetchResponseGroup{{Group: "g", ErrorCode: kerr.GroupIDNotFound.Code}}}
+		if got := signatureOf(g.Observe("", req, resp, c.now)); got != want {
+			t.Errorf("asked for %s: %q", topic, got)
+		}
+	}
+}
+
+func TestAMemberTakesTheIDThatVersion0GivesIt(t *testing.T) {
+	for version, want := range []string{"given", "own"} {
+		g, c := newScripted()
+		resp := assigning(0)
+		resp.Version, resp.MemberID = int16(version), new("given")
+		g.Observe("c1", heartbeat("own", 0), resp, c.now)
+		if got := g.member("c1").id; got != want {
+			t.Errorf("version %d: %q", version, got)
+		}
+	}
+}

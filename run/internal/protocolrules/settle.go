@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 const endlessRebalance = "Assignment:endless-rebalance"
@@ -57,7 +59,7 @@ func (g *Groups) act(m *groupMember) *Breach {
 	req, sentAt := m.heartbeatRequest(), g.coordinator.Now()
 	resp := g.coordinator.Ask(m.group, req)
 	if resp == nil {
-		return Undecided
+		return Unserved(kmsg.Key(req.Key()))
 	}
 	return g.observeHeartbeat(m, readHeartbeat(req, sentAt), resp)
 }

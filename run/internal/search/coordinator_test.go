@@ -19,9 +19,10 @@ import (
 // or none. It does not mix protocols.
 type withNewGroups struct {
 	search.Cluster
-	flaw   string
-	topics map[string]kmsg.CreateTopicsResponseTopic
-	groups map[string]map[string]*fakeMember // by member id
+	flaw    string
+	topics  map[string]kmsg.CreateTopicsResponseTopic
+	groups  map[string]map[string]*fakeMember // by member id
+	loading map[string]bool                   // groups
 }
 
 type fakePartition struct {
@@ -37,12 +38,15 @@ type fakeMember struct {
 }
 
 func newWithNewGroups(reference search.Cluster, flaw string) *withNewGroups {
-	return &withNewGroups{reference, flaw, map[string]kmsg.CreateTopicsResponseTopic{}, map[string]map[string]*fakeMember{}}
+	return &withNewGroups{reference, flaw, map[string]kmsg.CreateTopicsResponseTopic{}, map[string]map[string]*fakeMember{}, map[string]bool{}}
 }
 
 func (c *withNewGroups) Start(ctx context.Context) error {
 	if c.flaw == "forgets members" {
 		clear(c.groups)
+	}
+	for name, members := range c.groups {
+		c.loading[name] = len(members) > 0 && c.flaw == "never loads a group"
 	}
 	return c.Cluster.Start(ctx)
 }
@@ -150,6 +154,8 @@ func (c *withNewGroups) heartbeat(req *kmsg.ConsumerGroupHeartbeatRequest, resp 
 	group := c.groups[req.Group]
 	m := group[req.MemberID]
 	switch {
+	case c.loading[req.Group]:
+		return kerr.CoordinatorLoadInProgress
 	case req.MemberEpoch == 0 && m != nil && m.epoch > 1 && c.flaw == "fences for good":
 		return kerr.FencedMemberEpoch
 	case req.MemberEpoch == 0:

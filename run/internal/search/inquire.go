@@ -40,6 +40,9 @@ func (q *inquiry) with(seen sighting, firstInSequence bool) *inquiry {
 	if seen.moved != q.first.moved { // one that was really seen goes before a guess
 		better = q.first.moved
 	}
+	if seen.breach != nil && seen.steps.isRuled() != q.first.steps.isRuled() { // only rules can show it again
+		better = seen.steps.isRuled()
+	}
 	if better {
 		q.first = seen
 	}

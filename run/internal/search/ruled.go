@@ -111,7 +111,9 @@ func (p *play) awaitRules(ctx context.Context, patience time.Duration, check fun
 			return protocolrules.Undecided
 		}
 	}
-	if ctx.Err() != nil || p.stage.cluster.Crashed() != nil {
+	isUnserved := breach != nil && breach.Kind == protocolrules.Unanswered
+	lacksCoordinator := isUnserved && p.world.down // its only replica may be down
+	if ctx.Err() != nil || p.stage.cluster.Crashed() != nil || lacksCoordinator {
 		return protocolrules.Undecided
 	}
 	return breach
@@ -123,6 +125,9 @@ func (p *play) sendByRules(ctx context.Context, s *step, r *result) *protocolrul
 	r.outcome, _ = p.exchange(ctx, s, nil, 0)
 	if r.lost != "" {
 		return nil // differencesByRules reports that
+	}
+	if s.kind.route == toGroup && slices.ContainsFunc(r.view.codes(), passing.has) {
+		return protocolrules.Unserved(s.kind.key)
 	}
 	if slices.ContainsFunc(r.view.codes(), waited.has) { // it may have had its effect, or not
 		return protocolrules.Undecided
@@ -170,7 +175,7 @@ func (s *step) namesEarlierEpoch() bool {
 func (p *play) differenceOf(s *step, breach *protocolrules.Breach) *difference {
 	d := &difference{step: s, world: p.world, traits: &p.stage.traits, breach: breach}
 	d.harm, d.consequence, d.parts = Harm(breach.Kind), breach.Consequence, true
-	if breach.MayPass { // so a starved machine may explain it
+	if breach.MayPass || breach.Kind == protocolrules.Unanswered { // so a starved machine may explain it
 		d.got = silent
 	}
 	return d
@@ -202,7 +207,11 @@ func (c *playCoordinators) isMoving(req kmsg.Request, resp kmsg.Response) bool {
 func (c *playCoordinators) Ask(group string, req kmsg.Request) kmsg.Response {
 	for again := c.retries(c.pace.response); again(c.ctx); {
 		resp := c.stage.ask(c.ctx, c.brokerOf(group), req, c.pace.response)
-		if resp == nil || !c.isMoving(req, resp) {
+		if resp == nil {
+			c.closings++ // the node may have crashed
+			return nil
+		}
+		if !c.isMoving(req, resp) {
 			return resp
 		}
 	}

@@ -51,6 +51,7 @@ func TestEachFlawOfACoordinatorIsFoundShrunkAndRepeated(t *testing.T) {
 		"fences for good":                "ConsumerGroupHeartbeat:FENCED_MEMBER_EPOCH-for-rejoin",
 		"takes any epoch":                "ConsumerGroupHeartbeat:NONE-for-later-epoch",
 		"forgets members":                "ConsumerGroupHeartbeat:UNKNOWN_MEMBER_ID-for-member",
+		"never loads a group":            "ConsumerGroupHeartbeat:unserved",
 		"does not wait for a revocation": "Assignment:two-owners",
 		"misses new partitions":          "Assignment:unassigned",
 		"keeps a regex":                  "Assignment:not-subscribed",

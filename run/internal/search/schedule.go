@@ -39,10 +39,14 @@ func (s *searcher) playInTurn(ctx context.Context) error {
 // search waits for lags or looks into differences. Now and then a batch shares some disruptions.
 func (s *searcher) playStreaming(ctx context.Context) error {
 	const lookEvery = 500 * time.Millisecond
-	s.startStream(ctx)
-	defer s.stream.stop()
 	var disruptions disruptionBudget
-	for !s.over() && !s.stream.isDry() && ctxtime.Sleep(ctx, lookEvery) == nil {
+	if s.Sequences > atOnce && len(s.plots) > 0 { // the stream would take them all
+		disruptions.reserved = s.reserve(min(s.Sequences/3, s.Sequences-atOnce, 2*atOnce))
+	}
+	s.startStream(ctx)
+	defer s.endStream()
+	for isDry := false; !s.over() && !isDry && ctxtime.Sleep(ctx, lookEvery) == nil; {
+		isDry = s.stream.isDry()
 		if err := s.learnFromStream(ctx); err != nil {
 			return err
 		}
@@ -64,10 +68,18 @@ func (s *searcher) playStreaming(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
-	if err := s.learnFromStream(ctx); err != nil {
+	if err := s.learnFromStream(ctx); err != nil || s.hasEnoughFindings() {
 		return err
 	}
 	return s.examine(ctx, nil)
+}
+
+// endStream keeps a crash that an error or an interruption has left no time to look into.
+func (s *searcher) endStream() {
+	s.stream.stop()
+	if _, crash, _ := s.stream.take(); crash != nil {
+		s.recordCrash(crash, nil)
+	}
 }
 
 // learnFromStream takes the sequences that have ended, and replaces nodes that cannot go on.
@@ -98,6 +110,7 @@ func (s *searcher) learnFromStream(ctx context.Context) error {
 // disruptionBudget is what the batches with disruptions have taken so far.
 type disruptionBudget struct {
 	batches    int
+	reserved   int           // sequences for the next one
 	last, down time.Duration // the last batch's time, and how long all have had nodes down
 }
 
@@ -120,10 +133,10 @@ func (s *searcher) playDisrupted(ctx context.Context, spent *disruptionBudget) e
 	}
 	plot := s.nextPlot()
 	var drawn []*play
-	for range s.reserve(size) {
+	for range spent.reserved + s.reserve(size-spent.reserved) {
 		drawn = append(drawn, s.drawnPlay(s.nextSeed(), plot, false))
 	}
-	spent.batches++
+	spent.batches, spent.reserved = spent.batches+1, 0
 	if len(drawn) == 0 {
 		return nil
 	}
@@ -171,6 +184,13 @@ func (s *searcher) reserve(wanted int) int {
 	return wanted
 }
 
+// release gives back the reservation of a sequence that does not count.
+func (s *searcher) release() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.reserved--
+}
+
 func (s *searcher) nextSeed() uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -202,8 +222,11 @@ func (s *searcher) possiblePlots() (plots [][]disruption) {
 
 func (s *searcher) over() bool {
 	enough := s.Sequences > 0 && s.report.Sequences >= s.Sequences
-	enoughFindings := s.FailFast && len(s.findings) > 0 || len(s.findings) >= mostFindings
-	return s.isOutOfTime() || enough || enoughFindings
+	return s.isOutOfTime() || enough || s.hasEnoughFindings()
+}
+
+func (s *searcher) hasEnoughFindings() bool {
+	return s.FailFast && len(s.findings) > 0 || len(s.findings) >= mostFindings
 }
 
 func (s *searcher) isOutOfTime() bool { return s.For > 0 && time.Since(s.began) >= s.For }

@@ -267,7 +267,8 @@ func (s *searcher) sortOut(p *play, suspects map[string]*inquiry) {
 			s.countHarmless(seen, first)
 			seen = s.inSupportedVersion(seen)
 		}
-		isNew := seen.harm != Harmless && !s.known.has(seen.difference)
+		// A play does not wait for a lag behind a difference that is already suspected.
+		isNew := seen.harm != Harmless && !s.known.has(seen.difference) && !p.known.has(seen.difference)
 		if isNew && !suspected[played] && s.deservesTry(seen) { // the others of that response go with it
 			suspected[played] = true
 			suspects[signature] = suspects[signature].with(seen, first)

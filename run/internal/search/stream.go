@@ -128,6 +128,9 @@ func (m *sequenceStream) record(p *play, err error) {
 		return
 	}
 	m.ended = append(m.ended, p)
+	if p.interrupted {
+		m.search.release()
+	}
 	if crash != nil && m.crash == nil {
 		m.crash = crash
 	}
