@@ -54,16 +54,20 @@ func TestLongAMissingSyncIsNamedOnEachDriver(t *testing.T) {
 			if style == "error" {
 				scenario = "forgetful/testdata/error.yaml"
 			}
-			run := func(careless bool) result {
+			run := func(t *testing.T, careless bool) result {
 				args := []string{"run", scenario, "--profile", "forgetful/testdata/profile.yaml", "--driver", driver}
 				return soakUnlessStalled(t, slices.Concat(args, where, []string{"--set", "style=" + style, "--set", fmt.Sprint("careless=", careless)})...)
 			}
-			if r := run(true); r.exit != 1 || !strings.Contains(r.stdout, words) {
-				r.fail(t, fmt.Sprintf("style %s: no violation says %q", style, words))
-			}
-			if r := run(false); r.exit != 0 {
-				r.fail(t, "style "+style+": the careful server does not hold")
-			}
+			t.Run(style+"/careless", func(t *testing.T) {
+				if r := run(t, true); r.exit != 1 || !strings.Contains(r.stdout, words) {
+					r.fail(t, fmt.Sprintf("no violation says %q", words))
+				}
+			})
+			t.Run(style+"/careful", func(t *testing.T) {
+				if r := run(t, false); r.exit != 0 {
+					r.fail(t, "the server does not hold")
+				}
+			})
 		}
 	})
 }
