@@ -75,7 +75,7 @@ func (a *ACLs) Observe(req kmsg.Request, resp kmsg.Response) *Breach {
 
 func (a *ACLs) observeCreations(req *kmsg.CreateACLsRequest, resp *kmsg.CreateACLsResponse) *Breach {
 	if len(resp.Results) != len(req.Creations) {
-		return wrongValue("CreateACLs.Results:count", misleadsTool, "CreateACLs does not have one result for each ACL")
+		return wrongValue("CreateACLs.Results:count", wrongAccess, "CreateACLs does not have one result for each ACL")
 	}
 	for i, c := range req.Creations {
 		acl := aclBinding{c.ResourceType, c.ResourceName, c.ResourcePatternType, c.Principal, c.Host, c.Operation, c.PermissionType}

@@ -31,6 +31,10 @@ type Breach struct {
 	MayPass bool
 }
 
+// IsOfDescription reports whether only a description is wrong. The clients then still know their
+// state, so their sequence can go on. It takes nil too.
+func (b *Breach) IsOfDescription() bool { return b != nil && b.Consequence == misleadsTool }
+
 // Undecided is no breach. It ends a sequence, as the clients no longer know the server's state.
 var Undecided = &Breach{}
 

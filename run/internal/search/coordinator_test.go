@@ -23,6 +23,8 @@ type withNewGroups struct {
 	topics  map[string]kmsg.CreateTopicsResponseTopic
 	groups  map[string]map[string]*fakeMember // by member id
 	loading map[string]bool                   // groups
+
+	describesTwice bool // it may come with another flaw
 }
 
 type fakePartition struct {
@@ -38,7 +40,14 @@ type fakeMember struct {
 }
 
 func newWithNewGroups(reference search.Cluster, flaw string) *withNewGroups {
-	return &withNewGroups{reference, flaw, map[string]kmsg.CreateTopicsResponseTopic{}, map[string]map[string]*fakeMember{}, map[string]bool{}}
+	return &withNewGroups{
+		Cluster:        reference,
+		flaw:           flaw,
+		topics:         map[string]kmsg.CreateTopicsResponseTopic{},
+		groups:         map[string]map[string]*fakeMember{},
+		loading:        map[string]bool{},
+		describesTwice: flaw == "describes groups twice",
+	}
 }
 
 func (c *withNewGroups) Start(ctx context.Context) error {
@@ -274,7 +283,7 @@ func (c *withNewGroups) describe(req *kmsg.ConsumerGroupDescribeRequest, resp *k
 		}
 		resp.Groups = append(resp.Groups, described)
 	}
-	if c.flaw == "describes groups twice" && len(req.Groups) > 1 {
+	if c.describesTwice && len(req.Groups) > 1 {
 		resp.Groups = slices.Repeat(resp.Groups, 2)
 	}
 }

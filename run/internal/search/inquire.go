@@ -183,15 +183,31 @@ func (s *searcher) lastConfirmation() time.Time {
 	return s.began.Add(s.For + confirmingGrace)
 }
 
-// inquire takes all inquiries through each stage together, so that they share waits and restarts.
-func (s *searcher) inquire(ctx context.Context, open []*inquiry) (err error) {
-	if len(open) == 0 {
-		return nil
+// inquire begins with the differences that repeat without a disruption, so that they wait for no restart.
+func (s *searcher) inquire(ctx context.Context, open []*inquiry) error {
+	until := s.confirmUntil()
+	for _, calm := range []bool{true, false} {
+		repeated, err := s.repeat(ctx, open, calm, until)
+		if err != nil {
+			return err
+		}
+		if err := s.establish(ctx, repeated); err != nil {
+			return err
+		}
+		open = slices.DeleteFunc(slices.Clone(open), func(q *inquiry) bool { return slices.Contains(repeated, q) })
 	}
-	s.doingFor("repeating", open)
-	if open, err = s.repeat(ctx, open); err != nil || len(open) == 0 {
-		return err
+	for _, q := range open {
+		if s.late(until) {
+			s.giveUp(q)
+		} else {
+			s.missesOf(q.first)[q.signature]++
+		}
 	}
+	return nil
+}
+
+// establish shrinks and confirms inquiries together, so that they share waits and restarts.
+func (s *searcher) establish(ctx context.Context, open []*inquiry) (err error) {
 	if err := s.shrink(ctx, open); err != nil {
 		return err
 	}
@@ -256,49 +272,43 @@ func (s *searcher) giveUp(q *inquiry) {
 	}
 }
 
-// repeat returns the inquiries whose difference comes again. It tries the cheaper forms first.
-func (s *searcher) repeat(ctx context.Context, open []*inquiry) (repeated []*inquiry, err error) {
-	until := s.confirmUntil()
-	for _, calm := range []bool{true, false} {
-		var trials []*trial
-		for _, q := range open {
-			if s.late(until) {
-				break
-			}
-			steps := q.first.steps
-			if calm {
-				steps = steps.without(func(i int) bool { return steps[i].stopsOrStarts() })
-			} else if steps.plot() == "" {
-				continue
-			}
-			needless := func(i int) bool { return !steps[i].changes() && steps[i] != q.first.step }
-			changes := steps.without(needless)
-			if around := steps.aroundRestart(q.first.step); around != nil && q.first.harm != Forgotten {
-				trials = append(trials, &trial{of: q, steps: around})
-			}
-			if s.mayShrink() {
-				trials = append(trials, &trial{of: q, steps: s.essence(ctx, q, changes)})
-			}
-			trials = append(trials, &trial{of: q, steps: changes}, &trial{of: q, steps: steps})
-		}
-		if err := s.try(ctx, trials, repeating, until); err != nil {
-			return nil, err
-		}
-		for _, t := range trials {
-			if t.shown != nil && slices.Contains(open, t.of) {
-				if t.shown.harm != t.of.first.harm {
-					t.of.first = *t.shown
-				}
-				t.of.best, repeated = *t.shown, append(repeated, t.of)
-				open = slices.DeleteFunc(slices.Clone(open), func(q *inquiry) bool { return q == t.of })
-			}
-		}
-	}
+// repeat returns the inquiries whose difference comes again; if calm, without their disruptions. It
+// tries the cheaper forms first.
+func (s *searcher) repeat(ctx context.Context, open []*inquiry, calm bool, until time.Time) (repeated []*inquiry, err error) {
+	var trials []*trial
 	for _, q := range open {
 		if s.late(until) {
-			s.giveUp(q)
-		} else {
-			s.missesOf(q.first)[q.signature]++
+			break
+		}
+		steps := q.first.steps
+		if calm {
+			steps = steps.without(func(i int) bool { return steps[i].stopsOrStarts() })
+		} else if steps.plot() == "" {
+			continue
+		}
+		needless := func(i int) bool { return !steps[i].changes() && steps[i] != q.first.step }
+		changes := steps.without(needless)
+		if around := steps.aroundRestart(q.first.step); around != nil && q.first.harm != Forgotten {
+			trials = append(trials, &trial{of: q, steps: around})
+		}
+		if s.mayShrink() {
+			trials = append(trials, &trial{of: q, steps: s.essence(ctx, q, changes)})
+		}
+		trials = append(trials, &trial{of: q, steps: changes}, &trial{of: q, steps: steps})
+	}
+	if len(trials) == 0 {
+		return nil, nil
+	}
+	s.doingFor("repeating", open)
+	if err := s.try(ctx, trials, repeating, until); err != nil {
+		return nil, err
+	}
+	for _, t := range trials {
+		if t.shown != nil && !slices.Contains(repeated, t.of) {
+			if t.shown.harm != t.of.first.harm {
+				t.of.first = *t.shown
+			}
+			t.of.best, repeated = *t.shown, append(repeated, t.of)
 		}
 	}
 	return repeated, nil

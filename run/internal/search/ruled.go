@@ -51,7 +51,7 @@ func (p *play) doByRules(ctx context.Context, i int) {
 	for _, d := range found {
 		p.found = append(p.found, sighting{difference: d, play: p, steps: p.steps[:i+1], results: p.results, got: r.outcome})
 	}
-	p.ended = breach != nil || len(found) > 0 || r.lost != ""
+	p.ended = (breach != nil || len(found) > 0) && !breach.IsOfDescription() || r.lost != ""
 	r.void = breach == protocolrules.Undecided
 }
 
@@ -105,6 +105,9 @@ func (p *play) awaitRules(ctx context.Context, patience time.Duration, check fun
 	for again := p.retries(patience); again(ctx); {
 		breach = check()
 		if breach == nil || !breach.MayPass {
+			break
+		}
+		if _, isKnown := p.known[breach.Signature]; isKnown && breach.IsOfDescription() && p.sought == nil {
 			break
 		}
 		if p.isOutOfTime() {
@@ -174,7 +177,8 @@ func (s *step) namesEarlierEpoch() bool {
 
 func (p *play) differenceOf(s *step, breach *protocolrules.Breach) *difference {
 	d := &difference{step: s, world: p.world, traits: &p.stage.traits, breach: breach}
-	d.harm, d.consequence, d.parts = Harm(breach.Kind), breach.Consequence, true
+	d.harm, d.consequence = Harm(breach.Kind), breach.Consequence
+	d.parts = !breach.IsOfDescription()
 	if breach.MayPass || breach.Kind == protocolrules.Unanswered { // so a starved machine may explain it
 		d.got = silent
 	}

@@ -81,6 +81,19 @@ func TestEachFlawOfACoordinatorIsFoundShrunkAndRepeated(t *testing.T) {
 	}
 }
 
+func TestAWrongDescriptionHidesNoOtherFlaw(t *testing.T) {
+	const describe = "ConsumerGroupDescribe v0 {Groups: [$g1, $g2]}"
+	const join = "ConsumerGroupHeartbeat v1 as c1 {Group: $g1, MemberID: $memberId(c1), MemberEpoch: 0, SubscribedTopicNames: [$c], Topics: []}"
+	const tooEarly = "ConsumerGroupHeartbeat v1 as c1 {Group: $g1, MemberID: $memberId(c1), MemberEpoch: $memberEpoch(c1)+1}"
+	o := withCoordinator(t, "takes any epoch")
+	o.Server.(*withNewGroups).describesTwice = true
+	o.Steps = []string{join, describe, tooEarly}
+	isBehind := func(f search.Finding) bool { return f.Signature == "ConsumerGroupHeartbeat:NONE-for-later-epoch" }
+	if found := harmful(run(t, o)); !slices.ContainsFunc(found, isBehind) {
+		t.Errorf("%+v", found)
+	}
+}
+
 func TestOnlyATransactionOfKIP890MustBeginWithSequence0(t *testing.T) {
 	const gap = `Produce v12 as p3 {TransactionID: $t1, Topics: [{Topic: $c, Partitions: [{Partition: 0, Records: ` +
 		`{ProducerID: $producer(p3), ProducerEpoch: $producerEpoch(p3), Sequence: $sequence(p3)+1, Transactional: true, ` +

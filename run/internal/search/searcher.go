@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -52,6 +53,8 @@ type searcher struct {
 	confirmed   []*inquiry
 	unconfirmed []string  // signatures for which the time ran out
 	lastEnd     time.Time // of a sequence
+
+	uncounted atomic.Int64 // sequences of the stream that have ended, for the reports of progress
 
 	mu       sync.Mutex // guards what the stream's plays and the reports of progress use
 	status   Progress
@@ -369,6 +372,7 @@ func (s *searcher) reportProgress() (stop func()) {
 				now := s.status
 				s.mu.Unlock()
 				now.Requests = s.server.requests()
+				now.Sequences += int(s.uncounted.Load())
 				if s.For > 0 && time.Since(s.began) > s.For {
 					now.Doing = "time is up; finishing: " + cmp.Or(now.Doing, "the last sequences")
 				}

@@ -130,6 +130,8 @@ func (m *sequenceStream) record(p *play, err error) {
 	m.ended = append(m.ended, p)
 	if p.interrupted {
 		m.search.release()
+	} else {
+		m.search.uncounted.Add(1)
 	}
 	if crash != nil && m.crash == nil {
 		m.crash = crash
@@ -146,6 +148,7 @@ func (m *sequenceStream) take() (plays []*play, crash, err error) {
 	}
 	plays, crash, err = m.ended, m.crash, m.err
 	m.ended, m.crash = nil, nil
+	m.search.uncounted.Store(0)
 	return plays, crash, err
 }
 
