@@ -136,6 +136,7 @@ func newGenerator(o *offer, tried *experience, seed uint64, stressed []area, plo
 	g.lateJoins = g.weights[ofMembers] == 10 && r.OneIn(3)
 	g.chooseFrailty()
 	g.bulky = g.weights[ofMembers] == 10 && r.OneIn(4)
+	g.bulky = g.bulky || g.disrupts && r.OneIn(2) // a size matters most when a record is loaded
 	for _, s := range drawNames(r) {
 		g.queue = append(g.queue, func() *step { return s })
 	}

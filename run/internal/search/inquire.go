@@ -221,14 +221,22 @@ func (s *searcher) establish(ctx context.Context, open []*inquiry) (err error) {
 			q.best, q.shrinker = q.first, shrinker{gaveUp: true}
 			again = append(again, q)
 		} else {
-			s.missesOf(q.first)[q.signature]++
+			s.countUnconfirmed(q)
 		}
 	}
 	again, err = s.confirm(ctx, again)
 	for _, q := range again {
-		s.missesOf(q.first)[q.signature]++
+		s.countUnconfirmed(q)
 	}
 	return err
+}
+
+// countUnconfirmed is for a difference that has come twice, and then not in both confirmations.
+func (s *searcher) countUnconfirmed(q *inquiry) {
+	s.missesOf(q.first)[q.signature]++
+	if !q.first.moved {
+		s.note(q.signature + " came again when its sequence was repeated, but not each time")
+	}
 }
 
 // shrinkFurther gives the time that is left to the findings whose shrinking was cut short.
@@ -291,6 +299,9 @@ func (s *searcher) repeat(ctx context.Context, open []*inquiry, calm bool, until
 		if around := steps.aroundRestart(q.first.step); around != nil && q.first.harm != Forgotten {
 			trials = append(trials, &trial{of: q, steps: around})
 		}
+		if ofAll := changes.withOutagesOfAll(); ofAll != nil {
+			trials = append(trials, &trial{of: q, steps: ofAll})
+		}
 		if s.mayShrink() {
 			trials = append(trials, &trial{of: q, steps: s.essence(ctx, q, changes)})
 		}
@@ -322,6 +333,22 @@ func (q sequence) aroundRestart(read *step) sequence {
 		return nil
 	}
 	return slices.Concat(q[:i], sequence{read, q[i], read})
+}
+
+// withOutagesOfAll kills all nodes instead of one, so it does not matter which of them has the new
+// group or partition of a trial. It is nil for a sequence without an outage.
+func (q sequence) withOutagesOfAll() sequence {
+	isOutage := func(s *step) bool { return s.disruption == killOne || s.disruption == stopOne }
+	if !slices.ContainsFunc(q, isOutage) {
+		return nil
+	}
+	ofAll := q.without(func(i int) bool { return q[i].disruption == startOne })
+	for i, s := range ofAll {
+		if isOutage(s) {
+			ofAll[i] = &step{disruption: killAll}
+		}
+	}
+	return ofAll
 }
 
 // essence keeps only the steps that the second server needs for its response. Most differences

@@ -123,3 +123,24 @@ func TestARestartDuringAnOutageBringsTheLastBrokerBack(t *testing.T) {
 		t.Error("a partition that stays offline is not found")
 	}
 }
+
+func TestAGroupAbove64KiBThatARestartLosesIsFound(t *testing.T) {
+	longtest.Medium(t)
+	isLarge := func(m kmsg.DescribeGroupsResponseGroupMember) bool {
+		return len(m.ProtocolMetadata)+len(m.MemberAssignment) > 64<<10
+	}
+	o := options(t, func(c *tampered, _ kmsg.Request, resp kmsg.Response) error {
+		described, isDescription := resp.(*kmsg.DescribeGroupsResponse)
+		if !isDescription || !c.restarted {
+			return nil
+		}
+		for i, g := range described.Groups {
+			described.Groups[i].Members = slices.DeleteFunc(g.Members, isLarge)
+		}
+		return nil
+	})
+	o.Sequences, o.FailFast = 300, true // as in the scenario full
+	if found := harmful(run(t, o)); len(found) == 0 {
+		t.Error("nothing was found")
+	}
+}

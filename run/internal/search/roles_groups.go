@@ -91,10 +91,10 @@ func subscription(a *aim) any {
 	return object{{"Topics", list{named(a.topics[0])}}, {"UserData", data}}
 }
 
-// orBulk makes the first member's data as large as that of thousands of partitions.
+// orBulk makes most members' data as large as that of thousands of partitions.
 func (a *aim) orBulk(usual string) any {
 	const aboveUint16 = 70_000
-	if a.bulky && a.member == "m1" {
+	if a.bulky && a.member != "m3" {
 		return longText(aboveUint16)
 	}
 	return usual
