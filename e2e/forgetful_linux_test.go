@@ -46,7 +46,9 @@ func TestLongAMissingSyncIsNamedOnEachDriver(t *testing.T) {
 			where = []string{"--set", "program=/forgetful", "--image", imageOf(t, map[string]string{"/forgetful": program})}
 		}
 		for style, words := range missingSyncs {
-			asked := *everyStyle || slices.Contains([]string{"append", "remove"}, style)
+			// These two lose records wherever the power loss falls. With "remove", one within an append does
+			// not.
+			asked := *everyStyle || slices.Contains([]string{"append", "create"}, style)
 			if !asked || style == "staged" && driver == "docker" { // nothing moves into a volume
 				continue
 			}

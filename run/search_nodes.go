@@ -81,8 +81,8 @@ func (o Options) withoutTransitions() Options {
 	return o
 }
 
-// withSearchedSettings gives the server those of its profile's settings for a search that nobody has
-// set otherwise.
+// withSearchedSettings gives the server those of its profile's settings for a search that nobody
+// has set otherwise.
 func (o Options) withSearchedSettings() Options {
 	if o.Server == nil || o.Server.Settings.File == "" {
 		return o

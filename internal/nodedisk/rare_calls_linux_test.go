@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"runtime"
 	"testing"
+	"time"
 	"unsafe"
 
 	"golang.org/x/sys/unix"
@@ -58,7 +59,7 @@ func TestATruncationByCreatCanBeLost(t *testing.T) {
 func TestASyncOfAllFilesWaitsForAPowerLossLikeAnyOther(t *testing.T) {
 	s := withSyncedFile(t)
 	s.do(t, func() error { return writeAt(s.path("old"), 0, "latest", 0) })
-	held := s.arm(t, Order{ID: 1, Effect: Delay, Calls: []Call{Sync}})
+	held := s.arm(t, Order{ID: 1, Effect: Delay, By: time.Hour, Calls: []Call{Sync}})
 	returned := s.begin(func() error {
 		unix.Sync()
 		return nil

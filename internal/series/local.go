@@ -9,7 +9,8 @@ import (
 type Limits struct {
 	Jobs int   // the most at a time; with a Room, 0 means no limit
 	Room *Room // must admit each further run; may be nil
-	// Least is how many runs the Room admits without spare CPU time. It is for runs that tolerate a busy machine.
+	// Least is how many runs the Room admits without spare CPU time. It is for runs that tolerate a
+	// busy machine.
 	Least int
 }
 

@@ -96,8 +96,8 @@ func (r *attemptResult) likeliest() []*candidateValue {
 	return best
 }
 
-// namedSuspects are the values whose own topics or groups have shown symptoms. explainAll is false if
-// there is also a failure that may come from any value.
+// namedSuspects are the values whose own topics or groups have shown symptoms. explainAll is false
+// if there is also a failure that may come from any value.
 func (r *attemptResult) namedSuspects() (suspects []*candidateValue, explainAll bool) {
 	explainAll = r.unserved == nil && !r.cut
 	for _, s := range r.symptoms {

@@ -99,7 +99,8 @@ func (r *attemptResult) String() string {
 
 func (r *attemptResult) isClean() bool { return len(r.symptoms) == 0 && r.unserved == nil }
 
-// settles reports whether the values need no further attempt. Haste may have failed a part of the load.
+// settles reports whether the values need no further attempt. Haste may have failed a part of the
+// load.
 func (r *attemptResult) settles(plan attemptPlan) bool {
 	return r.isClean() && plan.last == stageRestarts && (!plan.hasty || len(r.failures) == 0)
 }

@@ -9,7 +9,8 @@ import (
 	"soak/internal/kafka/request"
 )
 
-// ACLs are those that one sequence has created. Each of its filters must name a principal of its own.
+// ACLs are those that one sequence has created. Each of its filters must name a principal of its
+// own.
 type ACLs struct{ created map[aclBinding]bool }
 
 // NewACLs has none.

@@ -38,7 +38,8 @@ func (b *Breach) IsOfDescription() bool { return b != nil && b.Consequence == mi
 // Undecided is no breach. It ends a sequence, as the clients no longer know the server's state.
 var Undecided = &Breach{}
 
-// Unserved is the breach of a request that no coordinator has served, for as long as a client waits.
+// Unserved is the breach of a request that no coordinator has served, for as long as a client
+// waits.
 func Unserved(key kmsg.Key) *Breach {
 	return &Breach{
 		Kind:        Unanswered,

@@ -11,10 +11,10 @@ import (
 	"soak/internal/kafka/request"
 )
 
-// classicState is that of an eager consumer of the classic protocol. Its JoinGroup and SyncGroup may
-// wait for other members, so it takes one step at a time.
+// classicState is that of an eager consumer of the classic protocol. Its JoinGroup and SyncGroup
+// may wait for other members, so it takes one step at a time.
 type classicState struct {
-	join       kmsg.JoinGroupRequest
+	join       *kmsg.JoinGroupRequest
 	pending    PendingRequest // nil: it waits for no response
 	mustRejoin bool
 	hasSynced  bool // with its present id
@@ -27,8 +27,8 @@ func (c *classicState) abandon() {
 	}
 }
 
-// JoinClassic starts a classic member, or changes its subscription. It goes as far as it can without
-// the other members.
+// JoinClassic starts a classic member, or changes its subscription. It goes as far as it can
+// without the other members.
 func (g *Groups) JoinClassic(member string, join *kmsg.JoinGroupRequest) *Breach {
 	m, instance := g.member(member), request.Text(join.InstanceID)
 	var subscribed kmsg.ConsumerMemberMetadata
@@ -45,7 +45,7 @@ func (g *Groups) JoinClassic(member string, join *kmsg.JoinGroupRequest) *Breach
 	}
 	m.state = Inside
 	m.topics = slices.Sorted(slices.Values(subscribed.Topics))
-	m.classic.join, m.classic.mustRejoin = *join, true
+	m.classic.join, m.classic.mustRejoin = join, true
 	state := g.group(m.group)
 	state.hadClassic, state.settled = true, nil
 	return g.unlessLapsed(g.advanceClassic(m))
@@ -86,7 +86,7 @@ func (m *groupMember) membership() history.Membership {
 // sendJoin first gives up all partitions, as an eager consumer does.
 func (g *Groups) sendJoin(m *groupMember) {
 	m.assigned, m.held = nil, nil
-	join := m.classic.join
+	join := *m.classic.join
 	join.MemberID = m.id
 	m.classic.mustRejoin = false
 	m.classic.pending = g.coordinator.Begin(m.group, &join)
@@ -129,8 +129,8 @@ func (g *Groups) learnClassic(m *groupMember, resp kmsg.Response) *Breach {
 	return nil
 }
 
-// assignAsLeader deals each topic's partitions among its subscribers. Only the response to the leader
-// of a classic group lists members.
+// assignAsLeader deals each topic's partitions among its subscribers. Only the response to the
+// leader of a classic group lists members.
 func (g *Groups) assignAsLeader(joined *kmsg.JoinGroupResponse) []kmsg.SyncGroupRequestGroupAssignment {
 	dealt := make([]kmsg.ConsumerMemberAssignment, len(joined.Members))
 	for _, topic := range slices.Sorted(maps.Keys(g.topics)) {

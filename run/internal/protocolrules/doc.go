@@ -1,5 +1,5 @@
-// Package protocolrules judges responses by the protocol's own rules, where no second server can say
-// what is right: consumer groups of KIP-848, share groups, and ACLs. The search calls it.
+// Package protocolrules judges responses by the protocol's own rules, where no second server can
+// say what is right: consumer groups of KIP-848, share groups, and ACLs. The search calls it.
 //
 //	groups := protocolrules.NewGroups(coordinator, session)
 //	groups.SetTopics(topics)

@@ -74,8 +74,8 @@ func successorOf(id string) string {
 	return id[:last] + string(rune('A'+(id[last]+1-'A')%letters))
 }
 
-// judgeAssignments wants each subscribed partition at a member that subscribes to it, and nothing else
-// anywhere. That none has two owners is judged whenever one is assigned.
+// judgeAssignments wants each subscribed partition at a member that subscribes to it, and nothing
+// else anywhere. That none has two owners is judged whenever one is assigned.
 func (g *Groups) judgeAssignments(group string) *Breach {
 	members := g.membersOf(group)
 	assigned := partitionSet{}
@@ -108,9 +108,9 @@ func (g *Groups) judgeAssignments(group string) *Breach {
 	return nil
 }
 
-// judgeStability wants the partitions where they were when the group was last settled, if only static
-// members have returned or nodes have restarted since. A group with a regex may look settled before
-// the server has resolved that, and classic members rebalance when they like.
+// judgeStability wants the partitions where they were when the group was last settled, if only
+// static members have returned or nodes have restarted since. A group with a regex may look settled
+// before the server has resolved that, and classic members rebalance when they like.
 func (g *Groups) judgeStability(group string) *Breach {
 	state := g.group(group)
 	if state.isShare || state.hadRegex || state.hadClassic {

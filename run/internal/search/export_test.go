@@ -62,7 +62,8 @@ func (b Bench) Examine(ctx context.Context, lines []string) (*Report, error) {
 	return b.s.finish(), err
 }
 
-// SearchConsumerGroups ends when it has the finding with a signature. Each fourth sequence has a restart.
+// SearchConsumerGroups ends when it has the finding with a signature. Each fourth sequence has a
+// restart.
 func (b Bench) SearchConsumerGroups(ctx context.Context, signature string, sequences int) (*Report, error) {
 	for i := 0; i < sequences && b.s.findings[signature] == nil; i++ {
 		var plot []disruption

@@ -183,7 +183,8 @@ func (s *searcher) lastConfirmation() time.Time {
 	return s.began.Add(s.For + confirmingGrace)
 }
 
-// inquire begins with the differences that repeat without a disruption, so that they wait for no restart.
+// inquire begins with the differences that repeat without a disruption, so that they wait for no
+// restart.
 func (s *searcher) inquire(ctx context.Context, open []*inquiry) error {
 	until := s.confirmUntil()
 	for _, calm := range []bool{true, false} {
@@ -294,7 +295,10 @@ func (s *searcher) repeat(ctx context.Context, open []*inquiry, calm bool, until
 		} else if steps.plot() == "" {
 			continue
 		}
-		needless := func(i int) bool { return !steps[i].changes() && steps[i] != q.first.step }
+		needless := func(i int) bool {
+			isNaming := nameEndings[steps[i].disruption] != ""
+			return isNaming || !steps[i].changes() && steps[i] != q.first.step
+		}
 		changes := steps.without(needless)
 		if around := steps.aroundRestart(q.first.step); around != nil && q.first.harm != Forgotten {
 			trials = append(trials, &trial{of: q, steps: around})

@@ -211,8 +211,8 @@ func skipsSequence(d *difference) bool {
 	return d.step.has("Sequence", func(v any) bool { return v == symbol{name: "sequence", of: d.step.actor}.add(1) })
 }
 
-// mayBeginAnywhere is false if a server has stored a gap at the start of a transaction of KIP-890. Each
-// such transaction has a new epoch, so its first batch was lost.
+// mayBeginAnywhere is false if a server has stored a gap at the start of a transaction of KIP-890.
+// Each such transaction has a new epoch, so its first batch was lost.
 func mayBeginAnywhere(d *difference) bool {
 	got, _, _ := d.codes()
 	isNewer := d.step.version >= newProtocol[kmsg.Produce] && d.step.has("Transactional", isOneOf(true))

@@ -7,14 +7,15 @@ import (
 	"soak/workloads/gen"
 )
 
-// These steps come first in some sequences. The groups and transactional ids of such a sequence then
-// have lawful names that a server may not expect.
+// These steps come first in some sequences. The groups and transactional ids of such a sequence
+// then have lawful names that a server may not expect.
 const (
 	useOddNames  disruption = "give groups and transactional ids odd names"
 	useLongNames disruption = "give groups and transactional ids long names"
 )
 
-// nameEndings are longer than a topic's name and a file's may be, or have what paths and formats mind.
+// nameEndings are longer than a topic's name and a file's may be, or have what paths and formats
+// mind.
 var nameEndings = map[disruption]string{
 	useOddNames:  " ä:/../%s,\t",
 	useLongNames: strings.Repeat("y", 300),

@@ -7,8 +7,8 @@ import (
 	"soak/workloads/gen"
 )
 
-// novelty is what the server under test has shown so far. It steers the search to the areas that still
-// show something new.
+// novelty is what the server under test has shown so far. It steers the search to the areas that
+// still show something new.
 type novelty struct {
 	seen   map[string]bool
 	recent []time.Time // when those of the last minute were first seen
@@ -18,8 +18,8 @@ type novelty struct {
 
 func newNovelty() novelty { return novelty{seen: map[string]bool{}, yields: map[area]float64{}} }
 
-// learn counts each choice of a play's steps with its response. A choice is a version, an odd value,
-// or a move after another one.
+// learn counts each choice of a play's steps with its response. A choice is a version, an odd
+// value, or a move after another one.
 func (n *novelty) learn(p *play, now time.Time) {
 	const memory = 8 // sequences
 	added, restarted := 0, false
@@ -55,8 +55,8 @@ func (n *novelty) inLastMinute(now time.Time) int {
 	return len(n.recent)
 }
 
-// choose draws an area. One that yields much is up to three times as likely as one that yields nothing,
-// and one that no sequence has stressed yet counts as the best.
+// choose draws an area. One that yields much is up to three times as likely as one that yields
+// nothing, and one that no sequence has stressed yet counts as the best.
 func (n *novelty) choose(r *gen.Rand, from []area) area {
 	const base, bonus = 10, 20
 	best := 0.0

@@ -144,8 +144,8 @@ func (p *play) advance(ctx context.Context) disruption {
 // isDrawn is false for a trial and for given steps, which may become the evidence of a finding.
 func (p *play) isDrawn() bool { return p.stressed != nil }
 
-// lighten drops what a drawn play no longer needs of a step, as hundreds of them wait to be counted. A
-// sighting has its own copy of the responses.
+// lighten drops what a drawn play no longer needs of a step, as hundreds of them wait to be
+// counted. A sighting has its own copy of the responses.
 func (p *play) lighten(i int) {
 	if !p.isDrawn() {
 		return

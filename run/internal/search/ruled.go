@@ -12,8 +12,8 @@ import (
 	"soak/run/internal/protocolrules"
 )
 
-// A ruled sequence has requests that the reference broker lacks. Package protocolrules judges it. If
-// the second server has these requests, the error codes of the two are also compared.
+// A ruled sequence has requests that the reference broker lacks. Package protocolrules judges it.
+// If the second server has these requests, the error codes of the two are also compared.
 
 func (q sequence) isRuled() bool {
 	return slices.ContainsFunc(q, func(s *step) bool { return s.settles || s.kind != nil && s.kind.ruled })
@@ -89,8 +89,8 @@ func (p *play) prepareByRules(ctx context.Context, s *step) *protocolrules.Breac
 	return nil
 }
 
-// settlingTime allows for a new assignment once a second, and for a regex that is resolved every 10 s,
-// as in Kafka.
+// settlingTime allows for a new assignment once a second, and for a regex that is resolved every 10
+// s, as in Kafka.
 func (p *play) settlingTime(group string) time.Duration {
 	const assigning, resolving = 2 * time.Second, 12 * time.Second
 	if p.world.ruledGroups.HasHadRegex(group) {
@@ -262,7 +262,8 @@ func (r *pendingRequest) Close() {
 	}
 }
 
-// learnRuledFeatures sends a harmless request of each. A server may advertise one that is turned off.
+// learnRuledFeatures sends a harmless request of each. A server may advertise one that is turned
+// off.
 func (st *stage) learnRuledFeatures(ctx context.Context) {
 	const stranger = "soak-first"
 	anyACL := kmsg.NewPtrDescribeACLsRequest()

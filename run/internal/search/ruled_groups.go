@@ -8,8 +8,9 @@ import (
 	"soak/run/internal/protocolrules"
 )
 
-// The members of ruled sequences. Those named c speak KIP-848, or are in a share group, and those named
-// k speak the classic protocol. Members with one instance id are processes that replace each other.
+// The members of ruled sequences. Those named c speak KIP-848, or are in a share group, and those
+// named k speak the classic protocol. Members with one instance id are processes that replace each
+// other.
 var (
 	newerMembers   = []string{"c1", "c2", "c3", "c4", "c5"}
 	classicMembers = []string{"k1", "k2"}
@@ -145,7 +146,8 @@ func (g *ruledGenerator) rejoinGroup() *step {
 	return g.joinAs(member)
 }
 
-// beat has the member's epoch plus some. If it revokes, it reports its assignment as all that it owns.
+// beat has the member's epoch plus some. If it revokes, it reports its assignment as all that it
+// owns.
 func (g *ruledGenerator) beat(plus int64, revokes bool) *step {
 	member := g.anyIn(newerMembers, protocolrules.Inside)
 	if plus != 0 && !g.mayFence(member) {
@@ -208,13 +210,15 @@ func (g *ruledGenerator) leaveAsClassic() *step {
 	return g.step(kmsg.LeaveGroup, withMembers, object{{"Group", ruledGroupOf(member)}, {"Members", list{leaving}}}).as(member)
 }
 
-// anyTopic draws one of the sequence's topics. It is false unless that exists, or is absent, as wanted.
+// anyTopic draws one of the sequence's topics. It is false unless that exists, or is absent, as
+// wanted.
 func (g *ruledGenerator) anyTopic(exists bool) (string, bool) {
 	name := oneOf(g.rand, g.topics...)
 	return name, g.world.topic(name).exists == exists
 }
 
-// createTopic gives one replica where it can: no records are written, and replicas cost a server most.
+// createTopic gives one replica where it can: no records are written, and replicas cost a server
+// most.
 func (g *ruledGenerator) createTopic() *step {
 	name, isAbsent := g.anyTopic(false)
 	mayBeRefused := slices.Contains(g.avoid, "KAFKA-14337") && g.world.topic(name).deleted
@@ -278,8 +282,8 @@ func (g *ruledGenerator) fetchOffsets() *step {
 	return g.stepIn(kmsg.OffsetFetch, fetchOfGroups, object{{"Groups", groups}})
 }
 
-// describeGroups also names groups that do not exist, so that one request meets several of a broker's
-// coordinators.
+// describeGroups also names groups that do not exist, so that one request meets several of a
+// broker's coordinators.
 func (g *ruledGenerator) describeGroups() *step {
 	names := list{named("g1"), named("g2")}
 	if g.rand.OneIn(4) && !slices.Contains(g.avoid, "KAFKA-19195") {

@@ -18,7 +18,8 @@ func withCoordinator(t *testing.T, flaw string) search.Options {
 	return o
 }
 
-// searchGroups draws only sequences of KIP-848, until so many have been played or it has the finding.
+// searchGroups draws only sequences of KIP-848, until so many have been played or it has the
+// finding.
 func searchGroups(t *testing.T, flaw, signature string, sequences int) *search.Report {
 	t.Helper()
 	report, err := search.NewBench(t, withCoordinator(t, flaw)).SearchConsumerGroups(t.Context(), signature, sequences)

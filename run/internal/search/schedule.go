@@ -10,8 +10,8 @@ import (
 	"soak/workloads/gen"
 )
 
-// playInTurn is the search of a virtual server, which plays one sequence at a time. Each third batch
-// has disruptions, and in another third some sequences let a timer run out.
+// playInTurn is the search of a virtual server, which plays one sequence at a time. Each third
+// batch has disruptions, and in another third some sequences let a timer run out.
 func (s *searcher) playInTurn(ctx context.Context) error {
 	const size, timed = 5, 3
 	for batch := 0; !s.over() && ctx.Err() == nil; batch++ {
@@ -164,7 +164,8 @@ func (s *searcher) knownOrSuspected() knownRanks {
 	return known
 }
 
-// countSequences leaves out those that had no time to begin, and those that a disruption has cut off.
+// countSequences leaves out those that had no time to begin, and those that a disruption has cut
+// off.
 func (s *searcher) countSequences(plays []*play) {
 	for _, p := range plays {
 		if (len(p.results) > 0 || s.For == 0) && !p.interrupted {
@@ -234,8 +235,8 @@ func (s *searcher) isOutOfTime() bool { return s.For > 0 && time.Since(s.began) 
 // mostFindings ends the search of a server whose author has enough to do.
 const mostFindings = 100
 
-// drawnPlay is a play on the second server that draws its steps as it goes. A timed one may wait for
-// a timer of the server.
+// drawnPlay is a play on the second server that draws its steps as it goes. A timed one may wait
+// for a timer of the server.
 func (s *searcher) drawnPlay(seed uint64, plot []disruption, timed bool) *play {
 	r := gen.NewRand(seed)
 	first := s.chooseArea(r, slices.Concat(stressedAreas, s.offer.ruledAreas()))

@@ -18,8 +18,8 @@
 //  5. A difference that harms them is repeated on fresh objects, shrunk, and confirmed twice with
 //     patience (inquire.go). Findings of one defect are joined (symptoms.go).
 //
-// Sequences with groups of KIP-848, share groups or ACLs are ruled: package protocolrules judges them,
-// so they need no second server (ruled.go).
+// Sequences with groups of KIP-848, share groups or ACLs are ruled: package protocolrules judges
+// them, so they need no second server (ruled.go).
 //
 // It must not predict any other response: the second server is its only model.
 package search

@@ -219,8 +219,8 @@ func (s *searcher) examine(ctx context.Context, plays []*play) error {
 	return s.inquire(ctx, open)
 }
 
-// streamBeside is how many plays the stream may have during some inquiries. A difference that depends
-// on a wait needs spare CPU time, and a server that has crashed may do so again.
+// streamBeside is how many plays the stream may have during some inquiries. A difference that
+// depends on a wait needs spare CPU time, and a server that has crashed may do so again.
 func (s *searcher) streamBeside(open []*inquiry) int {
 	dependsOnWait := func(q *inquiry) bool {
 		isTimed := slices.ContainsFunc(q.first.steps, func(s *step) bool { return s.disruption == outwait })

@@ -352,7 +352,8 @@ func (st *stage) freshen(ctx context.Context, coming int) error {
 	return nil
 }
 
-// freshenForStream is freshen for real nodes. A crash that the stream has met must be looked into first.
+// freshenForStream is freshen for real nodes. A crash that the stream has met must be looked into
+// first.
 func (st *stage) freshenForStream(ctx context.Context) error {
 	if st.stream == nil || st.cluster.Crashed() != nil && st.stream.hasMetCrash() {
 		return nil

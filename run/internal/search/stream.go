@@ -171,7 +171,8 @@ func (m *sequenceStream) hasMetCrash() bool {
 	return m.crash != nil
 }
 
-// pause ends the plays that are under way. None begins until resume is called, which may be done twice.
+// pause ends the plays that are under way. None begins until resume is called, which may be done
+// twice.
 func (m *sequenceStream) pause() (resume func()) {
 	if m == nil {
 		return func() {}
