@@ -94,6 +94,7 @@ step_examples() {
 step_race() {
   local searches='EachFalseField|TheUnchangedBrokerHasNo|DefectsAreFoundShrunk|AFindingDoesNotHide|ASliceMeets'
   searches+='|TenDefects|OneCrashIsOne|MissingTopicIDsHarm|HarmIsWhatClientsDo'
+  searches+='|EachFlawOfACoordinator|AGroupAbove64KiB|ACoordinatorThatKeeps'
   local simulated='TheScriptedWorkloadsFind|NoLossOfTheBlackBox'
   # By default, each of the many test programs sleeps for a second when it exits.
   GORACE=atexit_sleep_ms=0 tests . -race -run . -skip "$long|ALogWithoutEndIsCut|ADecompressionBomb|$searches|$simulated" $(race_packages) &&
