@@ -39,7 +39,8 @@ func (r *Run) recorded(f search.Finding) history.SearchFinding {
 	found.Sentence = words.Shorten(found.Sentence, sentenceChars)
 	found.Got, found.Wanted = words.Cut(found.Got, responseChars), words.Cut(found.Wanted, responseChars)
 	// No setting and no other build explains these.
-	ofItself := f.Harm == search.Crash || f.Harm == search.Forgotten || f.Harm == search.Unanswered || f.ByRule
+	isFailure := f.Harm == search.Crash || f.Harm == search.Forgotten || f.Harm == search.Unanswered
+	ofItself := isFailure || f.ByRule
 	found.Change = r.Desc.Search.Lenient != "" && !ofItself && !found.Harmless()
 	return found
 }

@@ -2,6 +2,7 @@ package protocolrules
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -97,12 +98,7 @@ var ofSettings = []*kerr.Error{
 }
 
 func isAmong(code int16, errs ...*kerr.Error) bool {
-	for _, err := range errs {
-		if err.Code == code {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(errs, func(err *kerr.Error) bool { return err.Code == code })
 }
 
 // What wrong values do to clients.

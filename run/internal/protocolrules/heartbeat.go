@@ -39,12 +39,14 @@ func readHeartbeat(sent kmsg.Request, at time.Time) sentHeartbeat {
 	h := sentHeartbeat{key: kmsg.Key(sent.Key()), at: at}
 	if req, isShare := sent.(*kmsg.ShareGroupHeartbeatRequest); isShare {
 		h.protocol = shareProtocol
-		h.group, h.id, h.epoch = req.GroupID, req.MemberID, req.MemberEpoch
+		h.group = req.GroupID
+		h.id, h.epoch = req.MemberID, req.MemberEpoch
 		h.topics = req.SubscribedTopicNames
 		return h
 	}
 	req := sent.(*kmsg.ConsumerGroupHeartbeatRequest)
-	h.group, h.id, h.epoch = req.Group, req.MemberID, req.MemberEpoch
+	h.group = req.Group
+	h.id, h.epoch = req.MemberID, req.MemberEpoch
 	h.instance = request.Text(req.InstanceID)
 	h.topics, h.regex, h.assignor = req.SubscribedTopicNames, req.SubscribedTopicRegex, req.ServerAssignor
 	if req.Topics != nil {
@@ -116,10 +118,12 @@ func (g *Groups) observeHeartbeat(m *groupMember, h sentHeartbeat, resp kmsg.Res
 	}
 	switch {
 	case code != 0 && m.state == Inside:
-		m.state, m.assigned, m.held = Fenced, nil, nil
+		m.state = Fenced
+		m.assigned, m.held = nil, nil
 	case code != 0:
 	case h.epoch == staticLeaveEpoch && m.state != Outside:
-		m.state, m.assigned, m.held = Away, nil, nil
+		m.state = Away
+		m.assigned, m.held = nil, nil
 		m.heard = h.at
 	case h.epoch < joinEpoch:
 		m.leave()
@@ -191,7 +195,8 @@ func (g *Groups) learnHeartbeat(m *groupMember, h sentHeartbeat, resp kmsg.Respo
 		state.settled = nil
 	}
 	state.hadRegex = state.hadRegex || m.regex != ""
-	m.state, m.epoch, m.heard = Inside, epoch, h.at
+	m.state, m.epoch = Inside, epoch
+	m.heard = h.at
 	if h.owned != nil {
 		maps.DeleteFunc(m.held, func(p topicPartition, _ bool) bool { return !h.owned[p] && !m.assigned[p] })
 	}

@@ -51,7 +51,9 @@ func (p *play) doByRules(ctx context.Context, i int) {
 	for _, d := range found {
 		p.found = append(p.found, sighting{difference: d, play: p, steps: p.steps[:i+1], results: p.results, got: r.outcome})
 	}
-	p.ended = (breach != nil || len(found) > 0) && !breach.IsOfDescription() || r.lost != ""
+	hasDiffered := breach != nil || len(found) > 0
+	losesState := hasDiffered && !breach.IsOfDescription()
+	p.ended = losesState || r.lost != ""
 	r.void = breach == protocolrules.Undecided
 }
 
@@ -107,7 +109,8 @@ func (p *play) awaitRules(ctx context.Context, patience time.Duration, check fun
 		if breach == nil || !breach.MayPass {
 			break
 		}
-		if _, isKnown := p.known[breach.Signature]; isKnown && breach.IsOfDescription() && p.sought == nil {
+		_, isKnown := p.known[breach.Signature]
+		if isKnown && breach.IsOfDescription() && p.sought == nil {
 			break
 		}
 		if p.isOutOfTime() {

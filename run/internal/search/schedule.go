@@ -119,7 +119,9 @@ func (s *searcher) isDisruptionDue(spent disruptionBudget) bool {
 	const share = 10
 	elapsed := time.Since(s.began)
 	fits := s.For == 0 || elapsed+spent.last < s.For
-	return len(s.plots) > 0 && fits && share*spent.down <= elapsed && s.report.Sequences >= atOnce
+	isPossible := len(s.plots) > 0 && s.report.Sequences >= atOnce
+	isWithinShare := share*spent.down <= elapsed
+	return isPossible && fits && isWithinShare
 }
 
 // playDisrupted makes its batch as large as the time allows: it cannot be cut short.

@@ -72,7 +72,8 @@ func (m *sequenceStream) awaitTurn() (period context.Context, number int, known 
 	for !m.closed && (m.pauses > 0 || m.stalled || m.underWay >= m.limit) {
 		m.changed.Wait()
 	}
-	if m.closed || m.ctx.Err() != nil || m.search.isOutOfTime() || m.search.reserve(1) == 0 {
+	isOver := m.closed || m.ctx.Err() != nil || m.search.isOutOfTime()
+	if isOver || m.search.reserve(1) == 0 {
 		m.closed = true
 		return nil, 0, nil
 	}
