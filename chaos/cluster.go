@@ -114,6 +114,9 @@ type Spec struct {
 	// Aimed faults follow on a transition. Their node may be starting or shutting down because of
 	// another fault, which then leaves it to them. See also ErrMissed.
 	Aimed bool
+
+	// Pairing helps a MessageDelay to draw its type of message.
+	Pairing Pairing
 }
 
 // Capabilities says which fault kinds a driver can do on this machine; the value is "" or why not.

@@ -29,6 +29,7 @@ const (
 	Intercepting                  // single requests of clients are late or lost; nodes are unharmed
 	Moving                        // replicas move between nodes, which are unharmed
 	Raising                       // the cluster switches to newer formats and protocols for good; nodes are unharmed
+	Holding                       // single messages or connections between nodes are late, and all others pass
 )
 
 // Links are those that a fault of links disturbs, seen from its targets.
@@ -232,7 +233,7 @@ func (k Kind) Away() bool { return k.Class == Ending || k.Class == Freezing || k
 
 // TakesClients reports whether a fault of this kind may extend to the links between clients and its
 // targets.
-func (k Kind) TakesClients() bool { return k.Links&ToOthers != 0 }
+func (k Kind) TakesClients() bool { return k.Links&ToOthers != 0 && k.Class != Holding }
 
 // Lone reports whether faults of this kind are: see Kind.Lone.
 func Lone(kind string) bool { return KindOf(kind).Lone() }
@@ -240,7 +241,7 @@ func Lone(kind string) bool { return KindOf(kind).Lone() }
 // HealEachOther reports whether faults of these two kinds on one node would end each other, be it
 // simulated or not.
 func HealEachOther(a, b string) bool {
-	return a == b && !Does(a, Intercepting) || Lone(a) && Lone(b)
+	return a == b && !Does(a, Intercepting, Holding) || Lone(a) && Lone(b)
 }
 
 // Clash reports whether faults of these two kinds cannot be on one node of a real cluster at once: they

@@ -16,5 +16,5 @@ func (p Profile) HasRoles() bool {
 // HitsControllers reports whether a kind of fault can hit a dedicated controller. The others need
 // a node with clients or replicas.
 func HitsControllers(kind string) bool {
-	return slices.Contains([]string{Kill, Stop, Pause, Partition, OneWay, Bridge, Flapping, Delay}, kind)
+	return slices.Contains([]string{Kill, Stop, Pause, Partition, OneWay, Bridge, Flapping, Delay, MessageDelay, ConnectionDelay}, kind)
 }

@@ -31,6 +31,9 @@ const (
 	Bandwidth  = "bandwidth"
 	Loss       = "packet-loss"
 
+	MessageDelay    = "message-delay"
+	ConnectionDelay = "connection-delay"
+
 	PowerLoss     = "power-loss"
 	DiskLoss      = "disk-loss"
 	DiskCrash     = "disk-crash"
@@ -90,7 +93,12 @@ type Parameters struct {
 	// Foreign faults of requests are asked for by hand. They hit the user's clients and spare Soak's.
 	Foreign  bool
 	ClientID string // of those: the only client that is hit; "": any
-	Count    int64  // of those: they end after so many hits; 0: no limit
+	Count    int64  // of those, and of a MessageDelay: it ends after so many hits; 0: no limit
+
+	// Of the class Holding.
+	From    int32        // the node that sends the request, or has opened the connection; 0: any
+	Message string       // the type of request, as MessageName has it; "": Soak draws one
+	Fate    history.Fate // of the message; "": Soak draws whether request or response waits
 }
 
 // maxDelay bounds a delay: clients and peers give a request up after three seconds.
@@ -122,6 +130,10 @@ func ofRequests(more ...Field) []Field {
 
 func ofDelays() []Field {
 	return ofRequests(Field{Name: "by", Optional: true}, Field{Name: "jitter", Optional: true})
+}
+
+func ofHolds(more ...string) []Field {
+	return append([]Field{{Name: "from", Optional: true}, {Name: "by", Example: "300ms", Optional: true}}, optional(more...)...)
 }
 
 func delayProblem(p Parameters) (field, why, hint string) {
@@ -247,6 +259,16 @@ var kinds = completed([]Kind{
 			}
 			return "", "", ""
 		},
+	}, {
+		Name: MessageDelay, Class: Holding, Needs: OwnNodes | PeerLinks, State: "late message", Links: ToOthers | ToTargets, Targets: UsuallyAll,
+		What:   "one type of message between nodes is late, and all others pass (request: AlterPartition, by: 3s)",
+		Why:    "a message from the past arrives: its receiver must notice that it is outdated",
+		Fields: append(optional("request"), ofHolds("jitter", "count")...), Problem: delayProblem,
+	}, {
+		Name: ConnectionDelay, Class: Holding, Needs: OwnNodes | PeerLinks, State: "late connection", Links: ToOthers | ToTargets, Targets: UsuallyAll,
+		What:   "one connection between two nodes is late, and all others pass (by: 3s)",
+		Why:    "other messages overtake it: no node may count on their order",
+		Fields: ofHolds("jitter"), Problem: delayProblem,
 	},
 
 	{

@@ -47,8 +47,8 @@ const (
 	FateAnswerDropped Fate = "answer-dropped" // the broker answered, and the client never knew
 )
 
-// The fates that keep the connection open. Only a user's own clients meet them, so no attempt has
-// one.
+// The fates that keep the connection open. Only nodes and a user's own clients meet them, so no
+// attempt has one.
 const (
 	FateDelayed       Fate = "delayed"        // it waited on its way to the broker
 	FateAnswerDelayed Fate = "answer-delayed" // the broker answered, and the answer waited

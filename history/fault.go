@@ -141,7 +141,9 @@ func (f *Fault) words(target string) string {
 		who += " (" + target + ")"
 	}
 	words := f.Kind
-	switch {
+	switch late := f.LateMessages(); {
+	case len(late) > 0:
+		words += " of " + late[0].Words()
 	case f.ClientID != "":
 		words += fmt.Sprintf(" of %s from %s to %s", f.Request, f.ClientID, who)
 	case f.Request != "" && who != "":
@@ -172,4 +174,6 @@ type Evidence struct {
 	// Outcomes are the values of a power loss's field lose that would have left other files than
 	// "all", with spaces between them.
 	Outcomes string `json:"outcomes,omitempty"`
+	// Message is the one between two nodes that What is about.
+	Message *LateMessage `json:"message,omitempty"`
 }

@@ -39,6 +39,8 @@ type job struct {
 	Kept []string
 	// Release is the one that earlier runs had; "": unknown.
 	Release string
+	// TriedPairs are the pairs of late message and transition that earlier runs had.
+	TriedPairs []string
 
 	newBatch bool          // the journal does not have its Trials yet
 	expected time.Duration // by the scenario alone

@@ -3,7 +3,9 @@ package servers
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"runtime"
+	"slices"
 	"time"
 
 	"soak/campaign/internal/journal"
@@ -113,6 +115,7 @@ func (c *localPlan) timeLeft() time.Duration { return c.Time - c.now().Sub(c.beg
 // not end within --time.
 func (c *localPlan) describe(j *job) (err error) {
 	j.Catalogue = c.survey.catalogue()
+	j.TriedPairs = slices.Sorted(maps.Keys(c.LatePairs))
 	for {
 		j.Scenario, j.expected, err = c.runner.Plan(*j, c.survey.offers())
 		if err != nil {

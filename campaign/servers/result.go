@@ -35,6 +35,8 @@ type Result struct {
 	Took     time.Duration        `json:"took"`
 	Aimed    []Aimed              `json:"aimed,omitempty"`
 	Values   []history.TriedValue `json:"values,omitempty"` // of a trial of extremes
+	// LatePairs are the pairs of late message and transition that the run has had.
+	LatePairs []string `json:"late_pairs,omitempty"`
 	campaign.Caveats
 }
 
@@ -51,6 +53,9 @@ func judgedResult(run *history.Run, report *checkers.Report, faults []history.Fa
 	for _, f := range faults {
 		if f.Proven() {
 			r.Faults[f.Kind]++
+		}
+		for _, pair := range f.LatePairs() {
+			r.LatePairs = append(r.LatePairs, pair.String())
 		}
 	}
 	switch {

@@ -62,6 +62,12 @@ func (p *profileRuns) Plan(j job, offers swarm.Offers) (*scenario.Scenario, time
 	}
 	p.server.Offers = offers
 	s := swarm.Draw(j.Seed, p.server)
+	if slices.Contains(s.FaultKinds(), chaos.MessageDelay) {
+		s.TriedPairs = j.TriedPairs
+	}
+	if earlier, err := scenario.Load(p.seedFile(j.Seed)); err == nil { // a repeat has the same scenario
+		s.TriedPairs = earlier.TriedPairs
+	}
 	return s, s.Expected(), nil
 }
 

@@ -40,6 +40,7 @@ type Tally struct {
 	Runs          map[Outcome]int // with repeats
 	Took          time.Duration   // of all runs
 	Faults        map[string]int  // confirmed, by kind
+	LatePairs     map[string]int  // late messages, by their type and transition
 	Groups        []*Group        // in the order in which they were found
 	Reasons       []*Reason       // likewise
 
@@ -53,7 +54,7 @@ type Tally struct {
 }
 
 func newTally() *Tally {
-	return &Tally{Runs: map[Outcome]int{}, Faults: map[string]int{}, bySeed: map[uint64][]*Result{}}
+	return &Tally{Runs: map[Outcome]int{}, Faults: map[string]int{}, LatePairs: map[string]int{}, bySeed: map[uint64][]*Result{}}
 }
 
 // Judged reports whether any run has a verdict. Without one, the campaign proves nothing.
@@ -117,6 +118,9 @@ func (t *Tally) add(r *Result) {
 	}
 	for kind, n := range r.Faults {
 		t.Faults[kind] += n
+	}
+	for _, pair := range r.LatePairs {
+		t.LatePairs[pair]++
 	}
 	if r.Outcome == Violated && !slices.ContainsFunc(before, func(b *Result) bool { return b.Outcome == Violated }) {
 		t.Failed++

@@ -25,6 +25,9 @@ type linkFault struct {
 
 // Links implements faults.Driver.
 func (c *cluster) Links(s chaos.Spec, targets []faults.Node) (faults.Effect, error) {
+	if chaos.Does(s.Kind, chaos.Holding) {
+		return c.newHoldFault(s)
+	}
 	f := &linkFault{c: c, spec: s}
 	for _, t := range targets {
 		f.targets = append(f.targets, t.(interface{ own() *node }).own())

@@ -375,6 +375,8 @@ func (c *cluster) rules(k *cut) sidecar.Cut {
 		cut.Shape = sidecar.Shape{Delay: k.spec.By, Jitter: k.spec.Jitter}
 	case chaos.Bandwidth:
 		cut.Shape = sidecar.Shape{BytesPerSecond: k.spec.BytesPerSecond}
+	case chaos.MessageDelay, chaos.ConnectionDelay:
+		cut.Shape, cut.Queue = sidecar.Shape{OneConnection: true}, uint16(k.spec.ID)
 	}
 	if slows(k.spec.Kind) {
 		cut.Queue, cut.Port = uint16(k.spec.ID), uint16(c.profile.Ports[chaos.PortClient])
@@ -386,7 +388,7 @@ func (c *cluster) rules(k *cut) sidecar.Cut {
 // sends it again at once. So is what slows down: a sender's stack has little under way that has not left its node.
 func (k *cut) way() string {
 	switch k.spec.Kind {
-	case chaos.Loss, chaos.Delay, chaos.Bandwidth:
+	case chaos.Loss, chaos.Delay, chaos.Bandwidth, chaos.MessageDelay, chaos.ConnectionDelay:
 		return sidecar.In
 	case chaos.OneWay:
 		return k.spec.Way

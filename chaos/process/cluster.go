@@ -50,6 +50,7 @@ type cluster struct {
 	nodes   []*node      // and companions, after them
 	entries []ports.Port // where clients enter, by node
 	links   map[pair]*proxy.Proxy
+	gates   *gates
 	callers callers
 
 	ownListeners sync.Map // by port: a heldSocket; the kernel's tables are slow to read
@@ -103,7 +104,7 @@ func New(cfg chaos.Config) (chaos.Cluster, error) {
 	environment := slices.DeleteFunc(os.Environ(), func(v string) bool { return profile.Private != "" && strings.HasPrefix(v, profile.Private) })
 	c := &cluster{
 		cfg: cfg, profile: profile, executable: executable, environment: environment, work: work,
-		links: map[pair]*proxy.Proxy{},
+		links: map[pair]*proxy.Proxy{}, gates: newGates(cfg.SessionTimeout),
 	}
 	c.open, c.shut = context.WithCancel(context.Background())
 	c.Engine = faults.New(faults.Config{Driver: c, Seed: cfg.Seed, Disks: cfg.DiskFaults, Slow: c.profile.Silent, Disk: c.profile.Disk, Undo: cfg.KeepsUndo(), LogDir: c.profile.Extras[chaos.ExtraLogDir].Dir})
@@ -271,6 +272,9 @@ func (c *cluster) openLinks() error {
 				return err
 			}
 			c.links[pair{from, to.id}] = link
+			if from != stranger && from != to.id && to.companion == nil && c.node(from).companion == nil {
+				link.Gates(c.gateOf(pair{from, to.id}))
+			}
 		}
 	}
 	if c.profile.Silent {

@@ -33,6 +33,9 @@ type linkFault struct {
 
 // Links implements faults.Driver.
 func (c *cluster) Links(s chaos.Spec, _ []faults.Node) (faults.Effect, error) {
+	if chaos.Does(s.Kind, chaos.Holding) {
+		return c.newHoldFault(s)
+	}
 	f := &linkFault{c: c, spec: s}
 	c.mu.Lock()
 	defer c.mu.Unlock()

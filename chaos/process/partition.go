@@ -169,7 +169,7 @@ func (c *cluster) before(ctx context.Context, links []*link) ([]history.Evidence
 func (c *cluster) silent(l link) bool {
 	switch {
 	case l.from != nil:
-		return !l.from.responsive() || c.unused(&l)
+		return !l.from.responsive() || c.unused(&l) || c.gates.holding(pair{l.from.id, l.to.id})
 	case l.way == proxy.Down:
 		return !l.to.responsive() // its answers are what is held
 	}
@@ -283,6 +283,9 @@ func (c *cluster) flowing(ctx context.Context, links []*link) (evidence []histor
 // idle reports whether nothing can be expected on a link.
 func (c *cluster) idle(l *link) bool {
 	if !l.to.responsive() || l.from != nil && !l.from.responsive() || c.unused(l) {
+		return true
+	}
+	if l.from != nil && !c.profile.Silent && c.gates.holding(pair{l.from.id, l.to.id}) { // its only connection
 		return true
 	}
 	c.mu.Lock()

@@ -43,7 +43,7 @@ type aim struct {
 }
 
 func (l *Loop) planAims() {
-	if !slices.ContainsFunc(l.s.Faults, func(f scenario.Fault) bool { return f.AimedAt() != "" || f.KeptFor() != "" }) {
+	if !slices.ContainsFunc(l.s.Faults, func(f scenario.Fault) bool { return f.AimedAt() != "" || f.KeptFor() != "" || f.Follows }) {
 		return
 	}
 	var topics []string
@@ -104,14 +104,18 @@ func (l *Loop) spares(st *step) bool { return st.plan.Kind == chaos.ClientCrash 
 
 // awaitTransition gives a fault up if its transition is overdue.
 func (l *Loop) awaitTransition(st *step) {
-	if l.faults.busy() {
+	if l.faults.busy() && (!st.holds() || l.faults.disturbed()) {
 		return // it may provoke the transition yet
 	}
+	since := l.faults.lastOver
 	wait := max(l.within(targetLimit), 10*int64(l.s.ElectionInterval))
 	if st.plan.Optional {
 		wait = l.patience()
 	}
-	if limit := max(st.aim.armed, l.faults.lastOver) + wait; l.now < limit {
+	if st.plan.Optional && st.holds() {
+		since, wait = l.faults.lastDisturbed, l.holdPatience()
+	}
+	if limit := max(st.aim.armed, since) + wait; l.now < limit {
 		l.run.WakeAt(limit)
 		return
 	}
@@ -130,6 +134,9 @@ func (l *Loop) miss(st *step, why string) {
 		return
 	}
 	st.state, st.aim.missed = over, true
+	if st.holds() || st.plan.Follows { // they are drawn by the dozen, and most miss
+		return
+	}
 	if st.aim.at == "" && st.fault.Request == "" {
 		l.run.Note("the optional fault %d was left out: %s", st.fault.ID, why)
 		return
@@ -173,7 +180,10 @@ func (l *Loop) seeTransitions(e *history.Event) {
 			case st.state == pending && st.aim.at == s.Name && st.aim.armed != 0 && st.aim.seen == nil && l.fits(st, s):
 				st.aim.seen, st.aim.came = &s, l.now
 			case st.fault.Until == nil && st.underWay() && st.state != healing && st.plan.KeptFor() == s.Name && s.Since >= st.fault.Asked:
-				st.fault.Until = s.Aim(l.now)
+				if !st.holds() || l.releases(st, s) {
+					st.fault.Until = s.Aim(l.now)
+					l.releaseAfter(st)
+				}
 			}
 		}
 	}
@@ -238,6 +248,9 @@ func (l *Loop) strikable(node int32, kind string) bool {
 	if node < 1 || int(node) > l.s.Nodes || node == l.lastCopy(kind) {
 		return false
 	}
+	if chaos.Does(kind, chaos.Holding) {
+		return true
+	}
 	// A real node of the reference broker must run to bring such a fault about, and to confirm its
 	// end.
 	needsNode := func(kind string) bool { return chaos.KindOf(kind).Shimmed && !l.c.Simulated && !l.c.Outside }
@@ -289,7 +302,7 @@ func (l *Loop) keepFor(st *step) {
 	if st.state != active || st.released || st.fault.Until != nil || l.now < st.deadline {
 		return
 	}
-	if l.run.Phase.Name != PhaseFaults || l.c.Exact || st.plan.KeptFor() == "" {
+	if l.run.Phase.Name != PhaseFaults || l.c.Exact || st.plan.KeptFor() == "" || l.heldItsLongest(st) {
 		return
 	}
 	since := l.faults.lastOver
@@ -298,8 +311,11 @@ func (l *Loop) keepFor(st *step) {
 			st.released = true // replicas may be on their way back to the node that it holds
 			return
 		}
+		if other.holds() && !st.holds() {
+			continue
+		}
 		since = max(since, other.fault.Effective, other.aim.came)
-		if other.state == injecting || other.state == healing {
+		if other.state == injecting && !other.holds() || other.state == healing {
 			since = l.now
 		}
 	}

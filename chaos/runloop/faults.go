@@ -61,7 +61,9 @@ func (st *step) underWay() bool {
 type schedule struct {
 	steps    []step
 	lastOver int64 // when the last fault was over
-	catching bool  // one of them waits for a node that catches up
+	// lastDisturbed is the same of those that hold no messages.
+	lastDisturbed int64
+	catching      bool // one of them waits for a node that catches up
 
 	// Steps before closed are over, and steps from reached on were never due. Only those in between
 	// are looked at with every input, since a schedule may be long.
@@ -125,7 +127,7 @@ func (s *schedule) busy() bool {
 // beginning reports whether a fault is being injected. One that overlaps it waits: it is meant for a cluster on which the other has its effect.
 // On a real cluster that can take a second; in the simulator it takes no time that matters.
 func (s *schedule) beginning() bool {
-	return slices.ContainsFunc(s.open(), func(st step) bool { return st.state == injecting })
+	return slices.ContainsFunc(s.open(), func(st step) bool { return st.state == injecting && !st.holds() })
 }
 
 func (s *schedule) finished() bool {
@@ -166,7 +168,7 @@ func (l *Loop) advanceFaults() {
 		if st.state != pending {
 			continue
 		}
-		if !blocked || st.plan.Overlap && (l.c.Simulated || st.aim.at != "" || !l.faults.beginning()) || st.aim.seen != nil {
+		if !blocked || st.plan.Overlap && (l.c.Simulated || st.aim.at != "" || st.holds() || !l.faults.beginning()) || st.aim.seen != nil {
 			l.advancePending(st)
 		}
 		// Until it is over, all faults behind it wait, except those with Overlap.
@@ -195,6 +197,9 @@ func (l *Loop) advancePending(st *step) {
 	}
 	if l.now < due {
 		l.run.WakeAt(due)
+		return
+	}
+	if l.awaitsPrevious(st) {
 		return
 	}
 	if !st.fired && st.aim.armed == 0 && !st.plan.Overlap && !l.quiet(st, due) {
@@ -255,7 +260,7 @@ func (l *Loop) lateness(st *step) (late int64, begun bool) {
 	for i := st.fault.ID - 2; i >= 0; i-- {
 		before := &l.faults.steps[i]
 		switch {
-		case before.plan.Overlap:
+		case before.plan.Overlap && !before.plan.Follows:
 		case before.state == pending:
 			return 0, false
 		case before.fault.Asked == 0: // it was given up
@@ -299,6 +304,9 @@ func (l *Loop) resolve(st *step) []int32 {
 	}
 	if moves(kind) {
 		return l.movesOff(st)
+	}
+	if st.holds() && st.target.Role == "node" { // it may wait for a node that is down
+		return []int32{st.target.Node}
 	}
 	if last := l.lastCopy(kind); last != 0 {
 		hit = append(hit, last)
@@ -355,7 +363,7 @@ func (l *Loop) inject(st *step, wanted []int32) {
 	f.Nodes = slices.Clone(nodes)
 	f.Clients = f.Clients && (len(nodes) == 0 || int(slices.Max(nodes)) <= l.s.Nodes) // a controller has none
 	f.Asked = l.now
-	f.OnRaftLeader = slices.Contains(nodes, l.view.leader) && !st.plan.OfRequests() && !chaos.Does(f.Kind, chaos.Moving, chaos.Raising)
+	f.OnRaftLeader = slices.Contains(nodes, l.view.leader) && !st.plan.OfRequests() && !chaos.Does(f.Kind, chaos.Moving, chaos.Raising, chaos.Holding)
 	switch role := st.target.Role; {
 	case role == scenario.TargetAll || role == scenario.TargetGroupCoordinator || role == scenario.TargetTransactionCoordinator || role == scenario.TargetShareCoordinator:
 		f.Role = role
@@ -363,7 +371,7 @@ func (l *Loop) inject(st *step, wanted []int32) {
 		f.Role = l.view.roleOf(nodes[0])
 	}
 	l.status.FaultsAsked++
-	l.run.Emit(Inject{Spec: chaos.Spec{ID: f.ID, Kind: f.Kind, Nodes: slices.Clone(nodes), Clients: f.Clients, Client: st.target.Client, Companion: st.target.Companion, Parameters: st.plan.Parameters, Aimed: st.aim.at != ""}})
+	l.run.Emit(Inject{Spec: chaos.Spec{ID: f.ID, Kind: f.Kind, Nodes: slices.Clone(nodes), Clients: f.Clients, Client: st.target.Client, Companion: st.target.Companion, Parameters: st.plan.Parameters, Aimed: st.aim.at != "" && !st.holds(), Pairing: l.pairing(st)}})
 }
 
 // advanceActive heals active faults whose time is over, and gives up on answers that never come.
@@ -371,6 +379,7 @@ func (l *Loop) advanceActive() {
 	open := l.faults.open()
 	for i := range open {
 		st := &open[i]
+		l.awaitMessage(st)
 		l.awaitEnd(st)
 		l.keepFor(st)
 		switch {
@@ -416,6 +425,9 @@ func (l *Loop) heal(st *step) {
 func (l *Loop) over(st *step, why string) {
 	st.state = over
 	l.faults.lastOver = l.now
+	if !st.holds() {
+		l.faults.lastDisturbed = l.now
+	}
 	if st.fault.Kind == chaos.ClientCrash {
 		l.run.Load.Restart(st.target.Client)
 	}
@@ -471,7 +483,7 @@ func (l *Loop) faultInjected(in FaultInjected) {
 	st.fault.Evidence = append(st.fault.Evidence, in.Evidence...)
 	proven := slices.ContainsFunc(in.Evidence, func(e history.Evidence) bool { return e.Phase == "during" })
 	switch {
-	case errors.Is(in.Err, chaos.ErrNotOffered) && !st.plan.Optional:
+	case errors.Is(in.Err, chaos.ErrNotOffered) && !st.plan.Optional && !st.holds():
 		l.leaveOut(st, in.Err)
 	case errors.Is(in.Err, chaos.ErrMissed), errors.Is(in.Err, chaos.ErrNotOffered):
 		l.cameTooLate(st, in.Err)
@@ -504,6 +516,9 @@ func (l *Loop) faultHealed(in FaultHealed) {
 	switch {
 	case in.Err == nil:
 		st.fault.Healed = l.now
+		if l.missedMessage(st) {
+			return
+		}
 		if st.plan.Foreign {
 			confirmByHit(&st.fault)
 			if st.fault.Proven() {
@@ -563,6 +578,8 @@ func (l *Loop) Executed() *scenario.Scenario {
 			f.For = scenario.Fixed(time.Duration(st.fault.HealAsked - st.fault.Effective))
 		}
 		st.aim.executed(&f, l.loadFrom)
+		l.executedHold(st, &f)
+		l.executedChain(&f, l.step(i), done)
 		f.Nodes, f.Role = slices.Clone(st.fault.Nodes), st.fault.Role
 		done = append(done, f)
 	}

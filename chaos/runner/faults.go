@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -103,8 +104,11 @@ func (s *shell) inject(spec chaos.Spec) {
 		if chaos.Does(spec.Kind, chaos.Rotting) { // a kill, work on the disk, and a start
 			within = s.patience(rollTimeout)
 		}
+		if chaos.Does(spec.Kind, chaos.Holding) { // it waits for a message until the loop has it healed
+			within = math.MaxInt64
+		}
 		stopper, stops := s.cluster.(chaos.Stopper)
-		if stops {
+		if stops && within < math.MaxInt64 {
 			within += stopper.GracePeriod(spec)
 		}
 		ctx, cancel := context.WithTimeout(s.work, within)

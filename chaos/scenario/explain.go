@@ -145,13 +145,21 @@ func (s *Scenario) faultLine(f Fault) string {
 	if f.When != "" {
 		when = fmt.Sprintf("%s %s is seen (%s), from %s on", f.aimWords(), f.When, means(f.When), f.At.In(s.ElectionInterval).Round(time.Millisecond))
 	}
-	named := history.Fault{Kind: f.Kind, Target: f.Target, Nodes: f.Nodes, Clients: f.Clients, Request: f.Request}
+	if f.Follows {
+		when += ", once the fault before it is confirmed"
+	}
+	named := history.Fault{Kind: f.writtenKind(), Target: f.Target, Nodes: f.Nodes, Clients: f.Clients, Request: f.Request}
 	line := when + ": " + named.Words()
 	rest := f
 	rest.Request = "" // the words have it
 	if fields := strings.TrimSpace(string(yamlfile.Write(rest.parameters))); fields != "" {
 		fields = strings.TrimSuffix(fields, "\njitter: 0s") // a schedule says so, a person does not
 		line += ", " + strings.ReplaceAll(fields, "\n", ", ")
+	}
+	if f.From != 0 {
+		line += ", from: " + NodesTarget([]int32{f.From})
+	} else if f.Fate != "" {
+		line += ", from: " + fromNodes
 	}
 	line += ", for " + s.Window(f, f.Target == TargetRaftLeader || f.Role == TargetRaftLeader).Round(time.Millisecond).String()
 	if f.Until != "" {
@@ -170,7 +178,7 @@ func (s *Scenario) faultLine(f Fault) string {
 func purpose(f Fault) string {
 	why := chaos.KindOf(f.Kind).Why
 	switch {
-	case f.OfRequests():
+	case f.OfRequests() || f.holds():
 		return why
 	case ofGroups.deposedBy(f):
 		return why + "; another node must coordinate the groups, with all their committed offsets"

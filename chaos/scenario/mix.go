@@ -83,6 +83,8 @@ func (m *Mix) fields(o *yamlfile.Object) {
 		o.Fail("period", "period: 10 intervals", "period is missing")
 	case len(m.Kinds) == 0:
 		o.Fail("kinds", "kinds: [kill, pause, partition]", "kinds is missing: there would be nothing to draw")
+	case len(m.ownKinds()) == 0:
+		o.Fail("kinds", "add kill to kinds", "kinds: late messages come only beside other faults")
 	case m.Quiet == 1:
 		o.Fail("quiet", "quiet: 4 leaves one period in four quiet; without faults at all, leave mix out", "quiet: 1 would leave every period quiet")
 	case m.Aimed > 0 && !slices.Contains(m.Kinds, chaos.Kill):
@@ -146,7 +148,11 @@ func (s *Scenario) Drawn(seed uint64) *Scenario {
 		return c
 	}
 	moving := m.Moves && m.MovesBeside()
+	whole := m
 	m.Kinds = m.ownKinds()
+	if len(m.Kinds) == 0 { // the server has only faults that come beside others
+		return c
+	}
 	least := s.longFault() * 3 / 2
 	if m.Aimed > 0 {
 		least = s.longFault() * 7 / 2 // the death of a leader follows on another fault
@@ -167,6 +173,9 @@ func (s *Scenario) Drawn(seed uint64) *Scenario {
 	}
 	if written := len(s.Faults); moving {
 		c.Faults = slices.Concat(c.Faults[:written], c.withMoves(c.Faults[written:], seed))
+	}
+	if written := len(s.Faults); slices.ContainsFunc(whole.Kinds, holds) {
+		c.Faults = slices.Concat(c.Faults[:written], c.withLateMessages(c.Faults[written:], whole, seed))
 	}
 	c.addLeakRounds(m)
 	c.LeftOut = s.lacking(seed, c)

@@ -21,34 +21,30 @@ func moves(kind string) bool { return chaos.Does(kind, chaos.Moving) }
 
 // harmsNodes reports whether a fault does anything to its targets themselves.
 func (f Fault) harmsNodes() bool {
-	return !f.OfRequests() && !chaos.Does(f.Kind, chaos.Moving, chaos.Raising)
+	return !f.OfRequests() && !chaos.Does(f.Kind, chaos.Moving, chaos.Raising, chaos.Holding)
 }
 
 // MovesBeside reports whether the mix has reassignments beside other faults. Only a server with a
 // profile gets them: see Outside.
 func (m Mix) MovesBeside() bool {
-	return slices.ContainsFunc(m.Kinds, moves) && slices.ContainsFunc(m.Kinds, func(kind string) bool { return !moves(kind) })
+	return slices.ContainsFunc(m.Kinds, moves) && slices.ContainsFunc(m.Kinds, func(kind string) bool { return !moves(kind) && !holds(kind) })
 }
 
 // ownKinds are those that get periods of their own.
 func (m Mix) ownKinds() []string {
+	own := slices.DeleteFunc(slices.Clone(m.Kinds), holds)
 	if !m.MovesBeside() {
-		return m.Kinds
+		return own
 	}
-	return slices.DeleteFunc(slices.Clone(m.Kinds), moves)
+	return slices.DeleteFunc(own, moves)
 }
 
 // withMoves adds reassignments to drawn faults, which are in the order of their drawing. The first
 // fault gets one, so that a short run has it too.
 func (s *Scenario) withMoves(drawn []Fault, seed uint64) (out []Fault) {
 	rand := gen.NewRand(seed ^ movesSalt)
-	for len(drawn) > 0 {
-		n := 1 // a fault, and those that overlap it
-		for n < len(drawn) && drawn[n].Overlap {
-			n++
-		}
-		group := slices.Clone(drawn[:n])
-		if drawn = drawn[n:]; out == nil || rand.Intn(movesIn) == 0 {
+	for _, group := range groupsOf(drawn) {
+		if out == nil || rand.Intn(movesIn) == 0 {
 			group = s.moveBeside(group, rand)
 		}
 		out = append(out, group...)

@@ -221,7 +221,7 @@ func (s *Scenario) fitPeriods() int {
 func (n *Night) chooseFaults(r *gen.Rand, s *Scenario, periods int, sparing bool) {
 	kinds := slices.DeleteFunc(slices.Clone(s.Mix.Kinds), func(kind string) bool {
 		k := chaos.KindOf(kind)
-		return sparing && k.Restarts() && k.Targets == chaos.OnlyAll
+		return holds(kind) || sparing && k.Restarts() && k.Targets == chaos.OnlyAll
 	})
 	if len(kinds) == 0 { // the run loop spares the node all the same, or gives the fault up
 		return
@@ -236,7 +236,8 @@ func (n *Night) chooseFaults(r *gen.Rand, s *Scenario, periods int, sparing bool
 	if slices.ContainsFunc(chosen, func(kind string) bool { return chaos.Needs(kind, chaos.DataFolder) }) {
 		chosen, s.Mix.Most = slices.DeleteFunc(chosen, moves), 1
 	}
-	s.Mix.Kinds = chosen
+	beside := slices.DeleteFunc(slices.Clone(s.Mix.Kinds), func(kind string) bool { return !holds(kind) })
+	s.Mix.Kinds = append(chosen, beside...)
 }
 
 // drawnAsRound draws the mix. The round then ends with its last fault and not by the clock, so that

@@ -22,7 +22,7 @@ workloads:
   sticky: {every: 1s}
   groups: {flavours: [cooperative], topics: 1, members: 2, change_every: 1m, session: 10s, optional: true}
   transactions: {producers: 2, partitions: 3, writes: 2, pause: 500ms, timeout: 30s, fence_every: 5m, abandon_every: 10m, optional: true}
-mix: {period: 6 intervals, quiet: 4, most: 2, transitions: 3, kinds: [kill, stop, restart-all, rolling-restart, crash-loop, pause, partition, partition-one-way, bridge, all-apart, partition-clients, flapping-partition, connection-reset, disk-full, slow-disk, fsync-error, power-loss, reassign]}
+mix: {period: 6 intervals, quiet: 4, most: 2, transitions: 3, kinds: [kill, stop, restart-all, rolling-restart, crash-loop, pause, partition, partition-one-way, bridge, all-apart, partition-clients, flapping-partition, connection-reset, disk-full, slow-disk, fsync-error, power-loss, reassign, message-delay, connection-delay]}
 minimums:
   intervals: 1600
   faults: 250

@@ -25,7 +25,11 @@ func usualEvery(kind string) time.Duration {
 
 // parameters names the fields that belong to some kinds alone.
 func (f *Fault) parameters(o *yamlfile.Object) {
-	o.Word("request", (*string)(&f.Request), requestNames(f.Foreign)...)
+	if f.holds() {
+		yamlfile.Value(o, "request", &f.Message, "", parseMessage)
+	} else {
+		o.Word("request", (*string)(&f.Request), requestNames(f.Foreign)...)
+	}
 	o.Word("way", &f.Way, ways...)
 	o.Duration("every", &f.Every, usualEvery(f.Kind), 10*time.Millisecond, maxInterval)
 	yamlfile.Number(o, "factor", &f.Factor, 0, 1, 1_000_000)
@@ -46,7 +50,7 @@ func (f *Fault) checkParameters(o *yamlfile.Object) {
 	for _, name := range chaos.FieldNames() {
 		i := slices.IndexFunc(k.Fields, func(p chaos.Field) bool { return p.Name == name })
 		switch there := o.Has(name); {
-		case there && i < 0:
+		case there && i < 0 && (name != "count" || !f.Foreign):
 			o.Fail(name, "", "%s does not belong to %s", name, f.Kind)
 		case !there && i >= 0 && !k.Fields[i].Optional:
 			o.Fail("kind", "as in "+name+": "+k.Fields[i].Example, "%s needs %s", f.Kind, name)

@@ -97,6 +97,7 @@ func (s *Scenario) fieldsBy(o *yamlfile.Object, d Defaults) {
 		s.checkLoad(o)
 	}
 	yamlfile.List(o, "faults", "fault", &s.Faults, func(o *yamlfile.Object, f *Fault) { s.fault(o, f, false) })
+	yamlfile.Values(o, "tried_pairs", &s.TriedPairs, parsePair)
 	o.Object("mix", len(s.Mix.Kinds) > 0, s.Mix.fields)
 	o.Object("liveness", s.Liveness.On(), s.liveness)
 	if o.Reading() {
@@ -169,7 +170,7 @@ func plainName(name string) bool {
 // nothing of files or of the simulator.
 func (s *Scenario) fault(o *yamlfile.Object, f *Fault, byHand bool) {
 	o.Whole = true
-	o.Word("kind", &f.Kind, chaos.KindNames()...)
+	f.kindField(o)
 	o.Word("target", &f.Target)
 	yamlfile.Value(o, "at", &f.At, Span{}, parseSpan)
 	o.Whole = false
@@ -178,13 +179,19 @@ func (s *Scenario) fault(o *yamlfile.Object, f *Fault, byHand bool) {
 	if !byHand {
 		o.Word("until", (*string)(&f.Until), slices.Concat(situationNames(false), transitionNames())...)
 		f.aimFields(o)
-	} else {
+	}
+	if f.holds() {
+		s.holdFields(o, f)
+	} else if byHand {
 		f.foreignFields(o)
 	}
 	o.Flag("brief", &f.Brief)
 	o.Flag("clients", &f.Clients)
 	f.parameters(o)
 	o.Flag("overlap", &f.Overlap)
+	if !byHand {
+		o.Flag("follows", &f.Follows)
+	}
 	yamlfile.Values(o, "nodes", &f.Nodes, func(text string) (int32, error) {
 		id, err := strconv.ParseInt(text, 0, 32)
 		if err != nil || id < 1 || id > int64(s.Nodes+s.Controllers) {
@@ -209,7 +216,7 @@ func (s *Scenario) checkFault(o *yamlfile.Object, f *Fault, byHand bool) {
 		o.Fail("kind", kindsHint(byHand), "only the simulator can do %s", f.Kind)
 	}
 	if !byHand && chaos.KindOf(f.Kind).ByHand {
-		o.Fail("kind", "a scenario has request-late, request-drop and answer-drop", "%s is for your own clients, with soak cluster fault or in a Go test", f.Kind)
+		o.Fail("kind", "add from: nodes for the requests between nodes; for clients, a scenario has request-late, request-drop and answer-drop", "%s is for your own clients, with soak cluster fault or in a Go test", f.Kind)
 	}
 	if !o.Has("at") && f.When == "" {
 		o.Fail("", "at: 3.3 (intervals), or when: leader_check", "says neither at nor when")

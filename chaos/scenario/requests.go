@@ -44,7 +44,8 @@ func (s *Scenario) OlderTransactions() bool {
 
 // Delays reports whether a client's request may reach a node after the client has given it up.
 func (f Fault) Delays() bool {
-	return chaos.KindOf(f.Kind).Fate == history.FateLate || chaos.Does(f.Kind, chaos.Freezing, chaos.Slowing, chaos.Shaping)
+	late := chaos.KindOf(f.Kind).Fate == history.FateLate || f.Fate == history.FateLate
+	return late || chaos.Does(f.Kind, chaos.Freezing, chaos.Slowing, chaos.Shaping)
 }
 
 // MayTear reports whether the scenario's faults may tear a transaction on a correct broker.

@@ -75,6 +75,10 @@ type Scenario struct {
 	Server      string
 	OwnSettings bool
 
+	// TriedPairs are the pairs of message and transition that a campaign's earlier runs have had. A
+	// fault that draws its message prefers others. Copies of a scenario share the list.
+	TriedPairs []string
+
 	LeftOut LeftOut
 }
 
@@ -96,6 +100,7 @@ type Fault struct {
 	Clients bool   // faults of links: those of clients as well
 	chaos.Parameters
 	Overlap bool // may begin while another fault is active or the cluster is not healthy
+	Follows bool // it is due only once the fault before it is confirmed, and After that
 
 	// Until keeps the fault beyond For, until it or a later fault has brought this situation about.
 	// It may name a transition instead: see KeptFor.
@@ -138,8 +143,11 @@ const windowSlack = 200 * time.Millisecond
 // least session + interval + 200 ms, and at least 3 s on the raft leader. A Brief fault lasts
 // exactly For.
 func (s *Scenario) Window(f Fault, onRaftLeader bool) time.Duration {
-	if f.Brief {
+	if f.Brief || f.holds() && (f.For != Span{} || f.Until != "") {
 		return f.For.In(s.ElectionInterval)
+	}
+	if f.holds() && f.By > 0 {
+		return f.By + f.Jitter
 	}
 	w := max(f.For.In(s.ElectionInterval), s.SessionTimeout+s.ElectionInterval+windowSlack)
 	if onRaftLeader && f.harmsNodes() {

@@ -97,7 +97,7 @@ func (f Fault) Unaimed(interval time.Duration) Fault {
 	case !ofEvent(f.Target):
 	case len(f.Nodes) > 0:
 		f.Target = NodesTarget(f.Nodes)
-	case f.OfRequests():
+	case f.OfRequests() || f.holds():
 		f.Target = TargetAll
 	default:
 		f.Target = TargetFollower
@@ -134,15 +134,15 @@ func (f *Fault) checkAim(o *yamlfile.Object, byHand bool) {
 		o.Fail("target", "", "target: %s is for scenarios", f.Target)
 	case ofEvent(f.Target) && !aimed:
 		o.Fail("target", hint, "target: %s needs a transition", f.Target)
-	case f.After != (Delay{}) && !aimed:
+	case f.After != (Delay{}) && !aimed && !f.Follows:
 		o.Fail("after", hint, "after needs a transition")
-	case f.Optional && !aimed && !f.waitsForCall() && !f.OfRequests() && f.Kind != chaos.ClockJump:
+	case f.Optional && !aimed && !f.Follows && !f.holds() && !f.waitsForCall() && !f.OfRequests() && f.Kind != chaos.ClockJump:
 		o.Fail("optional", hint, "optional is for a fault that waits for a transition, a request or a call")
 	case f.Waited > 0 && !aimed:
 		o.Fail("waited", hint, "waited is for a fault that waits for a transition")
 	case d.Provoked && !f.Overlap:
 		o.Fail("when", "overlap: true", "when: %s never comes: it takes another fault, and this one waits for its end", f.When)
-	case f.Target != TargetEventNode:
+	case f.Target != TargetEventNode || f.holds():
 	case (d.Name == history.ShuttingDown || d.Name == history.ClosingLogs) && !chaos.StrikesStopping(f.Kind):
 		o.Fail("kind", "kind: kill, or another target", "%s cannot strike a node that shuts down", f.Kind)
 	case (d.Name == history.NodeStarting || d.Name == history.NodeRecovering) && !chaos.StrikesStarting(f.Kind):

@@ -29,6 +29,7 @@ type fault struct {
 	rolled    bool // a rolling restart has come to its end
 	kills     int  // of a crash loop
 	requests  *intercepting
+	holding   *holding
 }
 
 // offer is what a simulated cluster has.
@@ -79,6 +80,8 @@ func (s *sim) effectOf(k chaos.Kind) (e effect, known bool) {
 		return effect{s.slowDown, s.speedUp}, true
 	case chaos.Crashing:
 		return effect{s.crashClients, s.restartClients}, true
+	case chaos.Holding:
+		return effect{s.armHold, s.releaseHold}, true
 	case chaos.Intercepting:
 		return effect{armTap, s.passRequests}, true
 	}
@@ -107,7 +110,7 @@ func (s *sim) inject(spec chaos.Spec, optional bool) {
 	}
 	s.expose(f)
 	e.inject(f)
-	if f.proven {
+	if f.proven || f.holding != nil { // the run loop knows how long a hold may wait
 		return
 	}
 	if optional && f.requests != nil {

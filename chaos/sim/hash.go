@@ -47,7 +47,14 @@ func (h *hasher) event(e *history.Event) (hashed bool) {
 }
 
 func (h *hasher) operation(op *history.Operation) { hashOperation(h, unsafe.Pointer(op)) }
-func (h *hasher) fault(f *history.Fault)          { hashFault(h, unsafe.Pointer(f)) }
+
+func (h *hasher) fault(f *history.Fault) {
+	hashed := *f
+	if len(f.LateMessages()) > 0 { // a replay releases them by the clock, and may see another transition
+		hashed.Until = nil
+	}
+	hashFault(h, unsafe.Pointer(&hashed))
+}
 
 func (h *hasher) word(w uint64) {
 	s := (h.sum ^ w) * 0xff51afd7ed558ccd
@@ -155,6 +162,7 @@ func namedNodes(name string) fold {
 var unhashed = map[string]bool{
 	"ProduceOp.Retried": true, "ProduceOp.Sent": true, "ProduceOp.Wire": true, "StateHash.Fields": true, "Session.Silent": true,
 	"Evidence.Undone": true, "Evidence.Untested": true, "Evidence.Outcomes": true, // only real servers have them
+	"Evidence.Message": true, // its What says the same
 }
 
 // unhashedOperation is likewise the error of a read_committed consumer's fetch.

@@ -72,6 +72,13 @@ const spikeStep = int64(20_000_000)
 
 // sendPeer carries a message between nodes.
 func (s *sim) sendPeer(m *core.PeerMessage) {
+	if !s.holdBack(m) {
+		s.carryPeer(m)
+	}
+}
+
+// carryPeer does so with a message that no fault holds.
+func (s *sim) carryPeer(m *core.PeerMessage) {
 	l := s.link(m.From, m.To)
 	to := s.nodes[m.To]
 	if s.taken(l) {

@@ -38,9 +38,9 @@ type hitRequest struct {
 	actors bool // an actor records what comes of it
 }
 
-func (h *hitRequest) late() bool { return late(h.by.spec.Kind) }
+func (h *hitRequest) late() bool { return arrivesLate(h.by.spec.Kind) }
 
-func late(kind string) bool { return chaos.KindOf(kind).Fate == history.FateLate }
+func arrivesLate(kind string) bool { return chaos.KindOf(kind).Fate == history.FateLate }
 
 // intercept reports whether a fault keeps a request from its node, for now or for good.
 func (s *sim) intercept(o *simclient.Out, c clientConn, req *core.ClientRequest) bool {
@@ -89,7 +89,7 @@ func (s *sim) countHit(f *fault) {
 // answered, too: one that no node got was only dropped.
 func (s *sim) proveByHits(f *fault) {
 	r := f.requests
-	if !f.proven && !f.healed && (!s.mix.Patient || !late(f.spec.Kind) || r.answered > 0) {
+	if !f.proven && !f.healed && (!s.mix.Patient || !arrivesLate(f.spec.Kind) || r.answered > 0) {
 		s.prove(f, hits.SoFar(f.spec, r.hit), r.hit)
 	}
 }

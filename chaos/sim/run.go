@@ -97,6 +97,7 @@ type sim struct {
 	faults     map[int]*fault // for look-ups only
 	active     []*fault
 	diskFaults int // active ones
+	holds      holds
 	crashes    int // of clients, that wait for something to cut off
 
 	frame      []byte       // encoded by throughWire, void after it
@@ -151,6 +152,7 @@ func Run(o Options) (*Result, error) {
 	if plantedNondeterminism != nil {
 		plantedNondeterminism(s)
 	}
+	s.planHolds()
 	s.clients = simclient.New(s.clientConfig())
 	defer func() { s.clients.EndActors(s.now) }() // after an error their coroutines would be left
 	s.pumpLoop()

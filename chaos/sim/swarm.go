@@ -77,7 +77,7 @@ func Draw(seed uint64, o SwarmOptions) *scenario.Scenario {
 	if d.o.Kinds == nil {
 		d.o.Kinds = swarmKinds()
 	} else {
-		intercepts := func(kind string) bool { return chaos.Does(kind, chaos.Intercepting) }
+		intercepts := func(kind string) bool { return chaos.Does(kind, chaos.Intercepting, chaos.Holding) }
 		ofRequests = slices.DeleteFunc(requestKinds(), func(kind string) bool { return !slices.Contains(o.Kinds, kind) })
 		d.o.Kinds = slices.DeleteFunc(slices.Clone(o.Kinds), intercepts)
 	}
@@ -122,6 +122,7 @@ func Draw(seed uint64, o SwarmOptions) *scenario.Scenario {
 		d.requestFaults(&draw{Rand: gen.NewRand(mix(seed, saltRequests))}, ofRequests)
 	}
 	d.transitions(seed)
+	d.lateMessages(seed, o.Kinds)
 	if d.solo {
 		d.oneByOne(&draw{Rand: gen.NewRand(mix(seed, saltSolo)), o: d.o, s: d.s})
 	}

@@ -68,7 +68,7 @@ func (d *draw) requestFaults(r *draw, asked []string) {
 		}
 		kinds = requestKinds()
 		if d.s.OlderTransactions() {
-			kinds = slices.DeleteFunc(kinds, late)
+			kinds = slices.DeleteFunc(kinds, arrivesLate)
 		}
 	}
 	if len(kinds) == 0 {
@@ -80,7 +80,7 @@ func (d *draw) requestFaults(r *draw, asked []string) {
 		f := scenario.Fault{Kind: pick(r, kinds...), Target: scenario.TargetAll, Overlap: true, Brief: true}
 		f.At, f.For = scenario.Fixed(begin+r.part(end-begin)), scenario.Fixed(r.scaled(500*time.Millisecond, d.o.Length/6+2*time.Second))
 		f.Request, f.Every = pick(r, requests...), pick(r, 0, 300*time.Millisecond, time.Second, time.Second)
-		if late(f.Kind) {
+		if arrivesLate(f.Kind) {
 			f.By = r.scaled(10*time.Millisecond, f.For.Fixed)
 			f.Jitter = pick(r, 0, f.By, 500*time.Millisecond)
 		}

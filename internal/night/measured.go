@@ -83,6 +83,11 @@ func (r *reading) fault(f *history.Fault) error {
 	if r.faults = append(r.faults, f); f.Proven() {
 		r.Faults[f.Kind]++
 	}
+	for _, pair := range f.LatePairs() {
+		if !slices.Contains(r.LatePairs, pair.String()) {
+			r.LatePairs = append(r.LatePairs, pair.String())
+		}
+	}
 	return nil
 }
 

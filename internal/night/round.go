@@ -45,8 +45,10 @@ type Round struct {
 	NotOffered []string `json:"not_offered,omitempty"`
 	Avoided    []string `json:"avoided,omitempty"`
 
-	Faults    map[string]int `json:"faults,omitempty"` // confirmed ones, by kind
-	Workloads []string       `json:"workloads,omitempty"`
+	Faults map[string]int `json:"faults,omitempty"` // confirmed ones, by kind
+	// LatePairs are the pairs of late message and transition that it had, each once.
+	LatePairs []string `json:"late_pairs,omitempty"`
+	Workloads []string `json:"workloads,omitempty"`
 
 	Measured
 }

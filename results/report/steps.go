@@ -278,6 +278,9 @@ func (s *story) briefSteps(op *history.Operation, r rank, evidence bool) []step 
 // faultSteps are the beginning and the end of a fault that is active in the story's time, however
 // long before that it began, or that the violation names.
 func (s *story) faultSteps(f *history.Fault) []step {
+	if len(f.LateMessages()) > 0 {
+		return s.lateSteps(f)
+	}
 	named := s.names(f)
 	if !f.Proven() || !named && (f.Effective > s.to || f.Healed != 0 && f.Healed < s.from) {
 		return nil

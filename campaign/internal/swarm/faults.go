@@ -25,6 +25,7 @@ const (
 	hitsRequests
 	movesReplicas
 	stepsClocks
+	holdsMessages
 )
 
 func roleOf(k chaos.Kind) role {
@@ -43,6 +44,8 @@ func roleOf(k chaos.Kind) role {
 		return hitsRequests
 	case k.Class == chaos.Shifting:
 		return stepsClocks
+	case k.Class == chaos.Holding:
+		return holdsMessages
 	case k.Class == chaos.Moving:
 		return movesReplicas
 	case k.Away() && k.Targets != chaos.OnlyAll:
@@ -73,7 +76,7 @@ var (
 )
 
 func allKinds() []string {
-	return slices.Concat(awayKinds, otherKinds, lossKinds, requestKinds, playing(hitsDisks, movesReplicas, stepsClocks))
+	return slices.Concat(awayKinds, otherKinds, lossKinds, requestKinds, playing(hitsDisks, movesReplicas, stepsClocks, holdsMessages))
 }
 
 // Times of a server that is not made for tests.

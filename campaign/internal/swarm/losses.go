@@ -12,7 +12,7 @@ import (
 // it catches up, but keeps its data. A single node has such kinds only if it promises to sync.
 func (d *drawer) losing(r dice) shape {
 	losses := some(r, r.in(1, 2), d.usable(lossKinds))
-	if len(losses) == 0 || d.s.Nodes > 1 && slices.ContainsFunc(d.s.Topics, func(t scenario.Topic) bool { return t.MinInsyncReplicas < 2 }) {
+	if len(losses) == 0 || !d.bearsLosses() {
 		return nil
 	}
 	return func(d *drawer, r dice, kinds []string) episode {
@@ -29,4 +29,9 @@ func (d *drawer) losing(r dice) shape {
 		e[1].At = scenario.Fixed(loss.For.Fixed + r.whileStarting())
 		return e
 	}
+}
+
+// bearsLosses reports whether each acknowledged record has two copies, or the only node syncs it.
+func (d *drawer) bearsLosses() bool {
+	return d.s.Nodes == 1 || !slices.ContainsFunc(d.s.Topics, func(t scenario.Topic) bool { return t.MinInsyncReplicas < 2 })
 }

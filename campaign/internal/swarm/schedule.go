@@ -35,6 +35,7 @@ func (d *drawer) schedule(r dice) (end time.Duration) {
 	if losing := d.losing(d.stream("losses")); r.one(2) && losing != nil && !moves {
 		own = append(own, losing, losing, losing)
 	}
+	late := d.late(d.stream("late messages"), kinds, moves)
 	// An episode that does not fit is dropped, so a few more tries fill the end with short ones.
 	for misses := 0; misses < 8; {
 		var e episode
@@ -43,8 +44,9 @@ func (d *drawer) schedule(r dice) (end time.Duration) {
 		} else {
 			e = pick(r, own...)(d, r, kinds)
 		}
+		e = late(e)
 		switch {
-		case e == nil || e[0].When != "": // it has its own time
+		case e == nil || slices.ContainsFunc(e, follows) || e[0].When != "": // it has its own time
 		case moves && !r.one(3):
 			e = d.whileMoving(r, e)
 		case len(requests) > 0 && r.one(2):
@@ -68,6 +70,9 @@ func (d *drawer) schedule(r dice) (end time.Duration) {
 // that, so a guess that is too short only makes the run longer than its scenario says.
 func (e episode) length() (length time.Duration) {
 	for _, f := range e {
+		if chaos.Does(f.Kind, chaos.Holding) {
+			continue
+		}
 		recovery := 2 * time.Second
 		if chaos.Does(f.Kind, chaos.Ending, chaos.Cycling) {
 			recovery = startTime
@@ -75,6 +80,8 @@ func (e episode) length() (length time.Duration) {
 		begins := f.At.Fixed
 		if f.When != "" { // mostly in the recovery from the faults before it
 			begins = max(begins, length-startTime/2) + f.After.High
+		} else if f.Follows { // it waits for a message
+			begins = max(begins+2*interval, length-startTime/2)
 		}
 		length = max(length, begins+f.For.Fixed+recovery)
 	}

@@ -31,6 +31,9 @@ const (
 // headerBytes of each packet are looked at: those of IPv4.
 const headerBytes = 20
 
+// portBytes follow them in a TCP packet. A node's packets have no IP options.
+const portBytes = 4
+
 // receiveBuffer keeps what the kernel says while this process waits for its turn, a packet's header each.
 const receiveBuffer = 8 << 20
 
@@ -61,7 +64,7 @@ func openQueue(number uint16) (packetQueue, error) {
 		value []byte
 	}{
 		{configCommand, []byte{commandBind, 0, 0, unix.AF_INET}},
-		{configParameters, []byte{0, 0, 0, headerBytes, copyPacket}},
+		{configParameters, []byte{0, 0, 0, headerBytes + portBytes, copyPacket}},
 		{configMaxLen, binary.BigEndian.AppendUint32(nil, MaxPackets+1024)}, // beyond our own bound: we say what is lost
 	} {
 		if err == nil {
@@ -180,6 +183,9 @@ func readPacket(b []byte) (p queued, err error) {
 	switch hook {
 	case hookIn:
 		p.way, p.peer = In, [4]byte(header[12:])
+		if ports := header[headerBytes:]; len(ports) >= portBytes {
+			p.peerPort, p.ownPort = binary.BigEndian.Uint16(ports), binary.BigEndian.Uint16(ports[2:])
+		}
 	case hookOut:
 		p.way, p.peer = Out, [4]byte(header[16:])
 	default:

@@ -12,6 +12,8 @@ import (
 type Shape struct {
 	Delay, Jitter  time.Duration
 	BytesPerSecond int64
+	// OneConnection keeps all packets of one TCP connection, and lets all others pass.
+	OneConnection bool
 }
 
 // Bounds of what is kept. What comes beyond them is lost, as a router loses it, and TCP sends it again.
@@ -37,6 +39,7 @@ type packet struct {
 	id   uint32
 	rule string
 	size int
+	connectionPorts
 }
 
 // kept is a packet that waits.
@@ -56,13 +59,14 @@ type lane struct {
 
 // traffic decides when packets go on. It has no clock and no goroutine of its own: see shaped.
 type traffic struct {
-	mu    sync.Mutex
-	shape Shape
-	on    bool
-	since time.Time // when that began
-	lanes map[string]*lane
-	queue byDue
-	turns uint64
+	mu     sync.Mutex
+	shape  Shape
+	on     bool
+	since  time.Time // when that began
+	lanes  map[string]*lane
+	queue  byDue
+	turns  uint64
+	choice connectionChoice // of Shape.OneConnection
 }
 
 func newTraffic(s Shape) *traffic { return &traffic{shape: s, lanes: map[string]*lane{}} }
@@ -88,13 +92,22 @@ func (t *traffic) enter(on bool, now time.Time) {
 func (t *traffic) arrive(p packet, now time.Time) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	held := t.shape.OneConnection && t.choice.holds(p, t.on, now)
+	if held { // its own lane, or the other connections would wait behind it
+		p.rule += " held"
+	}
 	l := t.lanes[p.rule]
 	if l == nil {
 		l = &lane{}
 		t.lanes[p.rule] = l
 	}
 	due := now
-	if t.on {
+	if held {
+		if len(t.queue) >= MaxPackets {
+			return false
+		}
+		due = now.Add(untilReleased)
+	} else if t.on {
 		if len(t.queue) >= MaxPackets || t.shape.BytesPerSecond > 0 && l.backlog > max(minBacklog, t.shape.BytesPerSecond*int64(maxWait/time.Second)) {
 			l.Lost++
 			return false

@@ -34,7 +34,7 @@ func drive(tr *traffic, arrivals map[time.Duration][]packet, until time.Duration
 func TestEachPacketIsKeptForItsDelay(t *testing.T) {
 	const ms = time.Millisecond
 	tr := newTraffic(Shape{Delay: 20 * ms})
-	_, at := drive(tr, map[time.Duration][]packet{0: {{1, "in n2", 100}}, 5 * ms: {{2, "in n2", 100}, {3, "in n3", 100}}}, 100*ms)
+	_, at := drive(tr, map[time.Duration][]packet{0: {{id: 1, rule: "in n2", size: 100}}, 5 * ms: {{id: 2, rule: "in n2", size: 100}, {id: 3, rule: "in n3", size: 100}}}, 100*ms)
 	for id, want := range map[uint32]time.Duration{1: 20 * ms, 2: 25 * ms, 3: 25 * ms} {
 		if at[id] != want {
 			t.Errorf("packet %d went on after %s, want %s", id, at[id], want)
@@ -51,7 +51,7 @@ func TestJitterKeepsTheOrder(t *testing.T) {
 	tr := newTraffic(Shape{Delay: 10 * ms, Jitter: 30 * ms})
 	arrivals := map[time.Duration][]packet{}
 	for id := uint32(1); id <= 50; id++ {
-		arrivals[time.Duration(id)*ms] = []packet{{id, "in n2", 100}}
+		arrivals[time.Duration(id)*ms] = []packet{{id: id, rule: "in n2", size: 100}}
 	}
 	order, at := drive(tr, arrivals, time.Second)
 	if len(order) != 50 || !slices.IsSorted(order) {
@@ -74,7 +74,7 @@ func TestJitterKeepsTheOrder(t *testing.T) {
 func TestARateIsOfOneLinkAndWay(t *testing.T) {
 	const ms = time.Millisecond
 	tr := newTraffic(Shape{BytesPerSecond: 10_000})
-	_, at := drive(tr, map[time.Duration][]packet{0: {{1, "in n2", 1000}, {2, "in n2", 500}, {3, "out n2", 1000}, {4, "in n3", 100}}, 500 * ms: {{5, "in n2", 100}}}, time.Second)
+	_, at := drive(tr, map[time.Duration][]packet{0: {{id: 1, rule: "in n2", size: 1000}, {id: 2, rule: "in n2", size: 500}, {id: 3, rule: "out n2", size: 1000}, {id: 4, rule: "in n3", size: 100}}, 500 * ms: {{id: 5, rule: "in n2", size: 100}}}, time.Second)
 	for id, want := range map[uint32]time.Duration{1: 100 * ms, 2: 150 * ms, 3: 100 * ms, 4: 10 * ms, 5: 510 * ms} {
 		if at[id] != want {
 			t.Errorf("packet %d went on after %s, want %s", id, at[id], want)
@@ -91,24 +91,24 @@ func TestWhatThereIsNoRoomForIsLost(t *testing.T) {
 	slow.enter(true, begin)
 	kept := 0
 	for id := range uint32(100) {
-		if slow.arrive(packet{id, "in n2", 1500}, begin) {
+		if slow.arrive(packet{id: id, rule: "in n2", size: 1500}, begin) {
 			kept++
 		}
 	}
 	if kept*1500 > minBacklog+2*1500 || kept < 10 || slow.links()["in n2"].Lost != int64(100-kept) {
 		t.Errorf("%d packets are kept, %+v", kept, slow.links()["in n2"])
 	}
-	if !slow.arrive(packet{1000, "in n3", 1500}, begin) {
+	if !slow.arrive(packet{id: 1000, rule: "in n3", size: 1500}, begin) {
 		t.Error("another link has no room either")
 	}
 	long := newTraffic(Shape{Delay: time.Hour})
 	long.enter(true, begin)
 	for id := range uint32(MaxPackets) {
-		if !long.arrive(packet{id, "in n2", 1500}, begin) {
+		if !long.arrive(packet{id: id, rule: "in n2", size: 1500}, begin) {
 			t.Fatalf("no room for packet %d", id)
 		}
 	}
-	if long.arrive(packet{MaxPackets, "in n2", 1500}, begin) {
+	if long.arrive(packet{id: MaxPackets, rule: "in n2", size: 1500}, begin) {
 		t.Error("there is room without end")
 	}
 }
@@ -119,7 +119,7 @@ func TestWhatIsKeptGoesOnAtTheEnd(t *testing.T) {
 	tr := newTraffic(Shape{Delay: time.Hour})
 	tr.enter(true, begin)
 	for id := range uint32(3) {
-		tr.arrive(packet{id, "in n2", 100}, begin)
+		tr.arrive(packet{id: id, rule: "in n2", size: 100}, begin)
 	}
 	now := begin.Add(time.Second)
 	if ids, next := tr.depart(now); len(ids) > 0 || !next.Equal(begin.Add(time.Hour)) {
@@ -132,7 +132,7 @@ func TestWhatIsKeptGoesOnAtTheEnd(t *testing.T) {
 	if l := tr.links()["in n2"]; l != (Link{}) {
 		t.Errorf("of the new state it tells %+v", l)
 	}
-	tr.arrive(packet{7, "in n2", 100}, now)
+	tr.arrive(packet{id: 7, rule: "in n2", size: 100}, now)
 	if ids, _ := tr.depart(now); !slices.Equal(ids, []uint32{7}) || tr.links()["in n2"].Bytes != 100 {
 		t.Errorf("%v went on, %+v", ids, tr.links()["in n2"])
 	}

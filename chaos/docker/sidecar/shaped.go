@@ -30,6 +30,7 @@ type queued struct {
 	way  string  // In or Out
 	peer [4]byte // the other end's IPv4 address
 	size int     // in bytes, with its IP header
+	connectionPorts
 }
 
 // shaped are the rules of a Cut with a Shape: they hand packets over from the beginning, and what this process does with them is what changes.
@@ -118,7 +119,7 @@ func (s *shaped) take() {
 		now := time.Now()
 		var lost []uint32
 		for _, p := range packets {
-			if !s.traffic.arrive(packet{id: p.id, rule: s.ruleOf(p), size: p.size}, now) {
+			if !s.traffic.arrive(packet{id: p.id, rule: s.ruleOf(p), size: p.size, connectionPorts: p.connectionPorts}, now) {
 				lost = append(lost, p.id)
 			}
 		}
@@ -181,7 +182,7 @@ func (s *shaped) packets() (map[string]int64, error) {
 
 // seen adds to a report what became of packets.
 func (s *shaped) seen(r *Report) {
-	r.Links = s.traffic.links()
+	r.Links, r.Held = s.traffic.links(), s.traffic.heldConnection()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	r.RoundTrips = map[string]RoundTrip{}

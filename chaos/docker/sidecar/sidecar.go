@@ -69,6 +69,7 @@ type Report struct {
 	At         time.Duration        `json:"at,omitempty"`          // of the report, since the rules were set
 	Links      map[string]Link      `json:"links,omitempty"`       // by rule
 	RoundTrips map[string]RoundTrip `json:"round_trips,omitempty"` // by peer
+	Held       *HeldConnection      `json:"held,omitempty"`
 }
 
 // Cut is what is counted and dropped: all packets from and to each of the peers, and with Others every other packet but
@@ -167,6 +168,7 @@ func (c *Cut) flags() (f *flag.FlagSet, queue, port *uint) {
 	f.DurationVar(&c.Shape.Delay, "delay", c.Shape.Delay, "keep packets so long, in place of dropping them")
 	f.DurationVar(&c.Shape.Jitter, "jitter", c.Shape.Jitter, "keep them at most so much longer")
 	f.Int64Var(&c.Shape.BytesPerSecond, "rate", c.Shape.BytesPerSecond, "let no more bytes a second go on")
+	f.BoolVar(&c.Shape.OneConnection, "one-connection", c.Shape.OneConnection, "keep the packets of one connection alone")
 	queue = f.Uint("queue", uint(c.Queue), "number of the queue that packets are handed over in")
 	port = f.Uint("port", uint(c.Port), "port of the peers that round trips go to")
 	return f, queue, port

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"sync"
+	"sync/atomic"
 
 	"soak/chaos"
 )
@@ -15,6 +16,11 @@ type conn struct {
 	target string   // "": the proxy's
 	flows  [2]*flow // up (near to far), down (far to near)
 
+	gate       Gate // may be nil
+	connected  chan struct{}
+	ended      chan struct{}
+	closeAfter atomic.Int64 // Unix ns; see Connection.Released
+
 	mu       sync.Mutex
 	far      chaos.Socket
 	finished bool
@@ -22,7 +28,10 @@ type conn struct {
 
 // newConn is called with the proxy locked.
 func newConn(p *Proxy, near chaos.Socket, target string) *conn {
-	c := &conn{proxy: p, near: near, target: target}
+	c := &conn{proxy: p, near: near, target: target, connected: make(chan struct{}), ended: make(chan struct{})}
+	if p.openGate != nil {
+		c.gate = p.openGate(Connection{c})
+	}
 	for i := range c.flows {
 		c.flows[i] = newFlow(p, i)
 	}
@@ -35,7 +44,7 @@ func (c *conn) run() {
 	var pumps sync.WaitGroup
 	defer pumps.Wait()
 	up, down := c.flows[0], c.flows[1]
-	pumps.Go(func() { c.read(c.near, up) })
+	pumps.Go(func() { c.read(c.near, up, Up) })
 
 	far, err := c.proxy.dial(c)
 	if err != nil {
@@ -45,7 +54,7 @@ func (c *conn) run() {
 	if !c.setFar(far) {
 		return
 	}
-	pumps.Go(func() { c.read(far, down) })
+	pumps.Go(func() { c.read(far, down, Down) })
 	var writers sync.WaitGroup
 	writers.Go(func() { c.write(far, up) })
 	writers.Go(func() { c.write(c.near, down) })
@@ -61,6 +70,7 @@ func (c *conn) setFar(far chaos.Socket) bool {
 		return false
 	}
 	c.far = far
+	close(c.connected)
 	return true
 }
 
@@ -83,6 +93,7 @@ func (c *conn) finish(end func(chaos.Socket)) {
 		return
 	}
 	c.finished = true
+	close(c.ended)
 	end(c.near)
 	if c.far != nil {
 		end(c.far)
@@ -93,10 +104,13 @@ func (c *conn) finish(end func(chaos.Socket)) {
 }
 
 // read moves bytes from a socket into a flow until the socket ends.
-func (c *conn) read(from chaos.Socket, f *flow) {
+func (c *conn) read(from chaos.Socket, f *flow, way Way) {
 	buf := make([]byte, firstChunk)
 	for {
 		n, err := from.Read(buf)
+		if n > 0 && c.gate != nil {
+			c.gate(way, buf[:n])
+		}
 		if n > 0 && !f.put(buf[:n]) {
 			return
 		}
@@ -104,6 +118,9 @@ func (c *conn) read(from chaos.Socket, f *flow) {
 			c.proxy.carried.Add(int64(n))
 		}
 		if err != nil {
+			if way == Up {
+				c.delayClose()
+			}
 			f.end(err)
 			return
 		}

@@ -8,6 +8,7 @@
 // reset instead, which is what TCP's own time-outs would have come to. The end of a stream waits its turn like bytes do.
 //
 // A Shape delays bytes and bounds their rate, in both directions; see shape.go.
+// A Gate can hold back single connections.
 //
 // A proxy knows nothing of faults or nodes. When its process dies every hold dies with it.
 package proxy
@@ -94,6 +95,7 @@ type Proxy struct {
 	diverts  func(*net.TCPConn) bool
 	wrap     func(chaos.Socket) chaos.Socket
 	escort   func(client, target chaos.Socket)
+	openGate func(Connection) Gate
 	change   sync.Cond // hold or closed changed
 	holds    [2]int    // up, down
 	closed   bool

@@ -158,7 +158,7 @@ func (c *coverage) measures(started int64, ready bool) []judge.Measure {
 			continue
 		}
 		proven++
-		long += int64(judge.Btoi(f.Request == "" && !chaos.Does(f.Kind, chaos.Moving, chaos.Raising) && f.Lasted() > c.Run.SessionTimeout+c.Run.ElectionInterval))
+		long += int64(judge.Btoi(f.Request == "" && !chaos.Does(f.Kind, chaos.Moving, chaos.Raising, chaos.Holding) && f.Lasted() > c.Run.SessionTimeout+c.Run.ElectionInterval))
 		onLeader += int64(judge.Btoi(f.OnRaftLeader))
 	}
 	drained, replicas := c.Drains().Counts()

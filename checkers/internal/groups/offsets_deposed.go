@@ -194,7 +194,7 @@ func (g *groupOffsets) strikes(f *history.Fault, node int32) bool {
 // keepsNewsAway reports whether a fault can leave a node running with outdated state.
 func keepsNewsAway(f *history.Fault) bool {
 	switch kind := chaos.KindOf(f.Kind); kind.Class {
-	case chaos.Freezing, chaos.Slowing, chaos.Losing, chaos.Shaping, chaos.Straining, chaos.Failing:
+	case chaos.Freezing, chaos.Slowing, chaos.Losing, chaos.Shaping, chaos.Straining, chaos.Failing, chaos.Holding:
 		return true
 	case chaos.Cutting:
 		return kind.Links != chaos.ToClients

@@ -86,7 +86,7 @@ func (c *recovery) answerDue(w *slowWrite) (from int64, bound time.Duration) {
 	const lookBack, times, slack = 5 * time.Second, 4, 100 * time.Millisecond
 	loose, active := c.Traits().Bounds.Answer, c.activeIn(judge.Window{From: w.sent, To: w.freed})
 	// While a peer is silent, a broker of Kafka can apply the metadata log seconds late.
-	silent := func(f *history.Fault) bool { return chaos.Does(f.Kind, chaos.Freezing, chaos.Cutting) }
+	silent := func(f *history.Fault) bool { return chaos.Does(f.Kind, chaos.Freezing, chaos.Cutting, chaos.Holding) }
 	if c.Traits().MetadataLog && slices.ContainsFunc(active, silent) {
 		loose = max(loose, c.Traits().Bounds.Failover)
 	}

@@ -272,7 +272,7 @@ var (
 	restarting = [][]chaos.Class{{chaos.Ending, chaos.Cycling, chaos.Failing, chaos.Rotting}}
 	hindering  = [][]chaos.Class{
 		append([]chaos.Class{chaos.Freezing, chaos.Cutting}, restarting[0]...),
-		{chaos.Slowing, chaos.Resetting, chaos.Losing, chaos.Shaping, chaos.Straining, chaos.Shifting},
+		{chaos.Slowing, chaos.Resetting, chaos.Losing, chaos.Shaping, chaos.Straining, chaos.Shifting, chaos.Holding},
 	}
 )
 

@@ -50,11 +50,11 @@ type view struct {
 	Report  *checkers.Report
 	Summary narrate.Summary
 
-	Cells, Open       []cell
-	MoreOpen          int
-	Failures          []failure
-	Charts            []chart
-	Faults, Workloads []tried
+	Cells, Open                  []cell
+	MoreOpen                     int
+	Failures                     []failure
+	Charts                       []chart
+	Faults, Workloads, LatePairs []tried
 }
 
 // cell is a round in the strip.
@@ -93,12 +93,16 @@ func Night(dir string, run *history.Run, r *checkers.Report) ([]byte, error) {
 }
 
 func (v *view) addRounds(dir string) {
+	latePairs := map[string]int{}
 	byNumber, faults, workloads := map[int]cell{}, map[string]int{}, map[string]int{}
 	for i := range v.Done {
 		r := &v.Done[i]
 		c := cellOf(dir, r)
 		if v.Cells, byNumber[r.Number] = append(v.Cells, c), c; r.Outcome != night.Holds && r.Outcome != night.Violated {
 			v.Open = append(v.Open, c)
+		}
+		for _, pair := range r.LatePairs {
+			latePairs[strings.TrimSuffix(pair, "/")]++
 		}
 		for kind := range r.Faults {
 			faults[kind]++
@@ -112,6 +116,7 @@ func (v *view) addRounds(dir string) {
 	}
 	v.MoreOpen = max(0, len(v.Open)-mostListed)
 	v.Open, v.Faults, v.Workloads = v.Open[v.MoreOpen:], triedOf(faults), triedOf(workloads)
+	v.LatePairs = triedOf(latePairs)
 	for _, f := range v.Report.Failures() {
 		numbers := narrate.Rounds(v.Report, &f)
 		row := failure{Failure: f, Sentences: sentencesOf(v.Report, &f), More: max(0, len(numbers)-mostListed)}

@@ -107,6 +107,9 @@ func (s profileSummary) print() {
 	if len(s.Faults) > 0 {
 		e.printLine("confirmed faults: %s", byChecker(s.Faults))
 	}
+	if len(s.LatePairs) > 0 {
+		e.printLine("late messages: %s of message and transition; --json lists them", count(len(s.LatePairs), "pair"))
+	}
 	if s.Unfit > 0 {
 		e.printLine("the next run needs about %s, more than was left of --time; the same command continues", s.Unfit.Round(time.Second))
 	}
@@ -193,6 +196,7 @@ type profileCampaignJSON struct {
 	ViolatedSurvey string                 `json:"violated_survey,omitempty"` // its folder
 	CrashPoints    *sweptJSON             `json:"crash_points,omitempty"`
 	Extremes       *servers.SweptExtremes `json:"extremes,omitempty"`
+	LatePairs      map[string]int         `json:"late_pairs,omitempty"`
 	Shard          string                 `json:"shard,omitempty"`
 	MissingWhy     string                 `json:"missing_why,omitempty"` // of merged shards
 }
@@ -227,7 +231,7 @@ func (s profileSummary) object() profileCampaignJSON {
 		Type: "campaign", Server: s.server(), Seeds: s.Seeds, Failed: s.Failed, Runs: s.outcomes(), RunSeconds: s.Took.Seconds(), TookSeconds: s.took.Seconds(),
 		Faults: s.AllFaults(), FaultsByKind: s.Faults, Inconclusive: map[string]int{}, Reasons: []reasonJSON{}, Failures: []groupJSON{},
 		Outcomes: s.Outcomes(), ViolatedSurvey: s.folder(s.ViolatedSurvey), CrashPoints: s.sweptObject(),
-		Shard: s.shard.String(), MissingWhy: s.lacking, Extremes: s.Extremes,
+		Shard: s.shard.String(), MissingWhy: s.lacking, Extremes: s.Extremes, LatePairs: s.LatePairs,
 	}
 	for _, r := range s.Reasons {
 		o.Inconclusive[r.Checker] += r.Runs

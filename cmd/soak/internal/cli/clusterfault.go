@@ -24,6 +24,7 @@ var faultFields = []struct{ name, what string }{
 	{"by", "link-delay, request-late, request-delay, answer-delay: added delay; without it, the last two delay until they are healed"},
 	{"jitter", "with --by: random extra delay, at most this"},
 	{"request", "faults of requests: the type to hit, such as Produce, OffsetCommit or EndTxn"},
+	{"from", "request-delay, answer-delay, request-late: hit requests between nodes instead; nodes, or a sender such as n2"},
 	{"client-id", "faults of requests: hit only the client with this id (default: any client)"},
 	{"count", "faults of requests: end the fault after this many hits (default: all)"},
 	{"factor", "slow-disk, slow-node: how many times slower"},

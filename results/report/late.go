@@ -1,0 +1,80 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"soak/history"
+	"soak/results/words"
+)
+
+// noTransition heads the column of the messages that were late by the clock alone.
+const noTransition = "no transition"
+
+// LatePairs counts the late messages by their type, and by the transition that they have met. Its
+// Roles are the transitions.
+func (c *collected) LatePairs() matrix {
+	counts := map[string]map[string]int{}
+	var m matrix
+	for i := range c.faults {
+		for _, pair := range c.faults[i].LatePairs() {
+			column := cmp.Or(string(pair.Transition), noTransition)
+			if counts[pair.Message] == nil {
+				counts[pair.Message] = map[string]int{}
+			}
+			counts[pair.Message][column]++
+			m.Roles = append(m.Roles, column)
+		}
+	}
+	slices.Sort(m.Roles)
+	m.Roles = slices.Compact(m.Roles)
+	for _, message := range slices.Sorted(maps.Keys(counts)) {
+		row := []string{message}
+		for _, column := range m.Roles {
+			cell := "–"
+			if n := counts[message][column]; n > 0 {
+				cell = fmt.Sprint(n)
+			}
+			row = append(row, cell)
+		}
+		m.Rows = append(m.Rows, row)
+	}
+	return m
+}
+
+const (
+	// lateHarm is how long after its arrival a late message may be part of a story.
+	lateHarm = 10 * second
+	// lateShown bounds the messages of one fault among the steps.
+	lateShown = 2
+)
+
+// lateSteps say when a fault's messages were sent, and when they went on.
+func (s *story) lateSteps(f *history.Fault) (out []step) {
+	until := s.to
+	if s.lineage.Loss != nil {
+		until = max(until, s.lineage.Loss.Until())
+	}
+	messages := f.LateMessages()
+	for _, m := range messages[:min(len(messages), lateShown)] {
+		if m.Sent > until || m.Released != 0 && m.Released < s.from-lateHarm {
+			continue
+		}
+		sender, receiver := m.Way()
+		held := step{at: m.Sent, from: sender, to: sender, Fault: true, failed: true, rank: important}
+		held.Text = fmt.Sprintf("fault %d holds back: %s", f.ID, m.Words())
+		if s.names(f) || f.Until != nil {
+			held.rank = essential
+		}
+		out = append(out, held)
+		if m.Released == 0 {
+			continue
+		}
+		delivered := step{at: m.Released, from: sender, to: receiver, Fault: true, answer: m.IsResponse(), rank: held.rank}
+		delivered.Text = fmt.Sprintf("fault %d delivers, %s late: %s", f.ID, words.Length(m.Released-m.Sent), m.Words())
+		out = append(out, delivered)
+	}
+	return out
+}
