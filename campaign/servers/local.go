@@ -163,7 +163,9 @@ func (c *localPlan) Record(j job, r Result, crowd series.Crowd) error {
 	delete(c.underWay, j.Seed)
 	r.Expected = j.expected
 	r.Took = c.now().Sub(j.began)
-	if !c.room.Suffered(crowd, r.Outcome == Held, series.BlamesMachine(r.Excused)) {
+	// A trial of extremes stretches its deadlines on a busy machine, and repeats what it finds.
+	unharmed := r.Outcome == Held || c.ofExtremes && r.Outcome == Violated
+	if !c.room.Suffered(crowd, unharmed, series.BlamesMachine(r.Excused)) {
 		return c.count(&r)
 	}
 	if r.Outcome == Violated {

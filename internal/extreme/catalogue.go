@@ -138,7 +138,7 @@ func (c trialClass) cost() int {
 	if c.between && cost > 0 {
 		cost += 4
 	}
-	if c.scope == Cluster || c.tiered {
+	if c.scope == Cluster || c.scope == Topic || c.tiered {
 		cost++
 	}
 	return cost
