@@ -42,13 +42,14 @@ func (c *cluster) newHoldFault(s chaos.Spec) (faults.Effect, error) {
 
 // Inject returns once a connection is held. The run loop heals a fault that has waited long enough.
 func (f *holdFault) Inject(ctx context.Context) ([]history.Evidence, error) {
+	armed := faults.Seen("before", 0, "waits for a connection between nodes that carries data")
 	for {
 		held, err := f.advance(ctx)
 		switch {
 		case err != nil:
 			return nil, err
 		case held != nil:
-			return []history.Evidence{{Time: held.Sent, Phase: "during", What: "held: " + held.Words(), Count: 1, Message: held}}, nil
+			return []history.Evidence{armed, {Time: held.Sent, Phase: "during", What: "held: " + held.Words(), Count: 1, Message: held}}, nil
 		}
 		if err := ctxtime.Sleep(ctx, lookEvery); err != nil {
 			return nil, fmt.Errorf("no connection carried data: %w", err)

@@ -39,13 +39,12 @@ type gate struct {
 
 // gateOf returns the gates of the link between two nodes.
 func (c *cluster) gateOf(link pair) func(proxy.Connection) proxy.Gate {
-	to := c.node(link.to)
 	return func(conn proxy.Connection) proxy.Gate {
 		if c.profile.Silent && conn.Taken() == "" { // Soak itself checks the link
 			return nil
 		}
 		g := &gate{of: c.gates, conn: conn, link: link}
-		g.toController = conn.Taken() != "" && conn.Taken() == to.addresses()[chaos.PortController]
+		g.toController = conn.Taken() != "" && conn.Taken() == c.node(link.to).addresses()[chaos.PortController]
 		return g.pass
 	}
 }

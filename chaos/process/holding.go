@@ -108,6 +108,7 @@ func (f *holdFault) noteRelease(link pair, held *history.LateMessage) {
 
 // Inject returns at the first hit. The run loop heals a fault that has waited long enough for one.
 func (f *holdFault) Inject(ctx context.Context) ([]history.Evidence, error) {
+	armed := faults.Seen("before", 0, "waits for a message between nodes")
 	f.arm()
 	select {
 	case <-f.firstHit:
@@ -118,7 +119,7 @@ func (f *holdFault) Inject(ctx context.Context) ([]history.Evidence, error) {
 	}
 	f.gates.mu.Lock()
 	defer f.gates.mu.Unlock()
-	return []history.Evidence{f.rule.Confirmation()}, nil
+	return []history.Evidence{armed, f.rule.Confirmation()}, nil
 }
 
 func (f *holdFault) arm() {

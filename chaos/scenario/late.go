@@ -122,7 +122,8 @@ func (p *Provoker) LateChain(at time.Duration) (faults []Fault, takes time.Durat
 	p.at = at
 	node := int32(1 + p.Intn(p.s.Nodes))
 	if p.Intn(3) == 0 {
-		restart := p.setUp(p.forgetting(), NodesTarget([]int32{node}), p.absence())
+		// It is back before anybody has missed it, so the others still have news of its last life.
+		restart := p.setUp(p.forgetting(), NodesTarget([]int32{node}), p.pace().blink)
 		faults = append([]Fault{restart}, p.behindPeers(node, restart)...)
 	} else {
 		faults = p.outdatedNews(node)

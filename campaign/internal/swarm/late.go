@@ -2,6 +2,7 @@ package swarm
 
 import (
 	"slices"
+	"time"
 
 	"soak/chaos"
 	"soak/chaos/scenario"
@@ -19,6 +20,7 @@ func (d *drawer) late(r dice, kinds []string, moves bool) func(episode) episode 
 	if d.bearsLosses() {
 		kinds = append(kinds, d.usable([]string{chaos.DiskLoss})...)
 	}
+	d.addIdleTopic()
 	provoker := d.s.AimAtTransitions(r.Rand, scenario.Aiming{Kinds: kinds, Server: d.observed()})
 	return func(e episode) episode {
 		if r.one(2) || e == nil {
@@ -27,6 +29,19 @@ func (d *drawer) late(r dice, kinds []string, moves bool) func(episode) episode 
 		}
 		return provoker.WithLateMessages(e)
 	}
+}
+
+// addIdleTopic gives outdated news a place where they last. In a busy partition, the next write
+// corrects them.
+func (d *drawer) addIdleTopic() {
+	if slices.ContainsFunc(d.s.Topics, func(t scenario.Topic) bool { return t.Idle > 0 }) {
+		return
+	}
+	first := d.s.Topics[0]
+	d.s.Topics = append(d.s.Topics, scenario.Topic{
+		Name: "archive", Partitions: 12, Idle: 12 * time.Second,
+		Replication: first.Replication, MinInsyncReplicas: first.MinInsyncReplicas,
+	})
 }
 
 // observed says which transitions a run can see of the server.
