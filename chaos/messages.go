@@ -58,4 +58,6 @@ type Pairing struct {
 	Transition history.Transition // "": with none
 	// Tried are the pairs of earlier runs, as history.LatePair writes them. Nobody changes the list.
 	Tried []string
+	// Optional faults hold a connection if the driver cannot find their type of request.
+	Optional bool
 }

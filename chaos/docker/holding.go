@@ -32,7 +32,7 @@ type holdFault struct {
 }
 
 func (c *cluster) newHoldFault(s chaos.Spec) (faults.Effect, error) {
-	if s.Message != "" {
+	if s.Message != "" && !s.Pairing.Optional {
 		return nil, fmt.Errorf("%w: only the driver process can tell the nodes' requests apart", chaos.ErrNotOffered)
 	}
 	f := &holdFault{c: c, spec: s}

@@ -53,10 +53,8 @@ func (c *cluster) gateOf(link pair) func(proxy.Connection) proxy.Gate {
 // that is held.
 func (g *gate) pass(way proxy.Way, b []byte) {
 	// What is sent to a node that is down must not use up a fault.
-	if g.of.armed() && !g.conn.Connects() {
-		return
-	}
-	fault, held, delay := g.take(way, b)
+	mayHold := g.of.armed() && g.conn.Connects()
+	fault, held, delay := g.take(way, b, mayHold)
 	if fault == nil {
 		return
 	}
@@ -85,7 +83,7 @@ func (all *gates) armed() bool {
 }
 
 // take returns the first fault that holds these bytes, or nil.
-func (g *gate) take(way proxy.Way, b []byte) (*holdFault, *history.LateMessage, time.Duration) {
+func (g *gate) take(way proxy.Way, b []byte, mayHold bool) (*holdFault, *history.LateMessage, time.Duration) {
 	all := g.of
 	all.mu.Lock()
 	defer all.mu.Unlock()
@@ -96,6 +94,9 @@ func (g *gate) take(way proxy.Way, b []byte) (*holdFault, *history.LateMessage, 
 	}
 	g.lastUsed = now
 	messages := g.read(way, b, now)
+	if !mayHold {
+		return nil, nil, 0
+	}
 	for _, f := range all.faults {
 		if held := f.take(g, messages, now); held != nil {
 			return f, held, f.rule.Delay()

@@ -49,7 +49,7 @@ func (c *cluster) newHoldFault(s chaos.Spec) (faults.Effect, error) {
 	if s.Kind == chaos.MessageDelay && all.speakKafka {
 		return f, nil
 	}
-	if s.Message != "" {
+	if s.Message != "" && !s.Pairing.Optional {
 		return nil, fmt.Errorf("%w: the nodes do not talk to each other in Kafka's protocol, or use TLS", chaos.ErrNotOffered)
 	}
 	active := 0

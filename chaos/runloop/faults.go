@@ -560,8 +560,10 @@ func (l *Loop) eventTriggers(s seen) {
 // missed their transition are left out.
 func (l *Loop) Executed() *scenario.Scenario {
 	var done, left []scenario.Fault
+	var group executedGroup
 	for i := range l.faults.steps {
 		st := &l.faults.steps[i]
+		group.next(st)
 		f := st.plan
 		if st.ofCore || f.Foreign { // without the test, its clients are not there
 			continue
@@ -578,9 +580,9 @@ func (l *Loop) Executed() *scenario.Scenario {
 			f.For = scenario.Fixed(time.Duration(st.fault.HealAsked - st.fault.Effective))
 		}
 		st.aim.executed(&f, l.loadFrom)
-		l.executedHold(st, &f)
-		l.executedChain(&f, l.step(i), done)
 		f.Nodes, f.Role = slices.Clone(st.fault.Nodes), st.fault.Role
+		l.executedHold(st, &f)
+		group.place(&f, l.c.Simulated)
 		done = append(done, f)
 	}
 	slices.SortStableFunc(done, func(a, b scenario.Fault) int { return cmp.Compare(a.At.Fixed, b.At.Fixed) })

@@ -69,7 +69,7 @@ func (l *Loop) pairing(st *step) chaos.Pairing {
 	if !st.holds() {
 		return chaos.Pairing{}
 	}
-	return chaos.Pairing{Transition: cmp.Or(st.plan.KeptFor(), st.aim.at), Tried: l.s.TriedPairs}
+	return chaos.Pairing{Transition: cmp.Or(st.plan.KeptFor(), st.aim.at), Tried: l.s.TriedPairs, Optional: st.plan.Optional}
 }
 
 // releases reports whether a transition is the one that a hold lasts until. If a fault follows the
@@ -104,8 +104,14 @@ func (l *Loop) executedHold(st *step, f *scenario.Fault) {
 		return
 	}
 	f.For = st.plan.For // its transition may come sooner next time
-	if first := messages[0]; first.Request != "" {
+	first := messages[0]
+	if first.Request != "" {
 		f.Message, f.Fate = first.Request, first.Fate
+	} else {
+		f.Target, f.Nodes, f.Role = scenario.NodesTarget([]int32{first.To}), []int32{first.To}, ""
+	}
+	if first.Request == "" || f.Count == 1 {
+		f.From = first.From
 	}
 }
 
@@ -131,16 +137,38 @@ func (l *Loop) awaitsPrevious(st *step) bool {
 	return false
 }
 
-// executedChain gives a fault of an executed schedule the time of the one that it follows, so that
-// they stay together. The simulator repeats the times themselves.
-func (l *Loop) executedChain(f *scenario.Fault, previous *step, done []scenario.Fault) {
-	previousIsLast := previous != nil && previous.fault.Asked != 0
-	if f.Follows && previousIsLast && !l.c.Simulated {
-		f.At = done[len(done)-1].At
+// executedGroup keeps overlapping faults together in an executed schedule.
+type executedGroup struct {
+	lacksFirst bool          // the fault that has waited for a healthy cluster was left out
+	previousAt scenario.Span // zero if the fault before was left out
+	waited     time.Duration // by the faults that follow others; a replay waits anew
+}
+
+// next takes each step, in the order of the plan.
+func (g *executedGroup) next(st *step) {
+	if !st.plan.Overlap {
+		*g = executedGroup{lacksFirst: st.holds() && st.aim.missed}
+	}
+	if st.fault.Asked == 0 {
+		g.previousAt = scenario.Span{}
+	}
+}
+
+// place corrects the time of a fault that was injected. The simulator repeats the times themselves.
+func (g *executedGroup) place(f *scenario.Fault, simulated bool) {
+	if f.Follows && (simulated || g.previousAt == scenario.Span{}) {
+		f.Follows = false
+		if f.AimedAt() == "" {
+			f.After, f.Optional = scenario.Delay{}, f.Optional && chaos.Does(f.Kind, chaos.Holding)
+		}
+	}
+	if simulated {
 		return
 	}
-	if f.Follows && f.AimedAt() == "" {
-		f.After, f.Optional = scenario.Delay{}, f.Optional && chaos.Does(f.Kind, chaos.Holding)
+	if f.Follows {
+		g.waited = f.At.Fixed - g.previousAt.Fixed
 	}
-	f.Follows = false
+	f.At.Fixed = max(0, f.At.Fixed-g.waited)
+	f.Overlap = f.Overlap && !g.lacksFirst
+	g.lacksFirst, g.previousAt = false, f.At
 }

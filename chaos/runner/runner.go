@@ -317,6 +317,9 @@ func (s *shell) take(x any) {
 		}
 	case runloop.FaultInjected:
 		s.faults.injected(s.now(), x)
+		if errors.Is(x.Err, chaos.ErrMissed) || errors.Is(x.Err, chaos.ErrNotOffered) { // nobody will heal it
+			s.restarts.healed(x.ID)
+		}
 		s.step(x)
 		s.tellStatus() // somebody may wait for it
 	case runloop.FaultHealed:

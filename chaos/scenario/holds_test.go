@@ -62,7 +62,7 @@ func TestDrawnLateMessagesCanBeWrittenAndKeepTheirChains(t *testing.T) {
 	for seed := range uint64(60) {
 		server := &history.Server{MetadataLog: seed%2 == 0, Logged: []string{"leader"}}
 		p := s.AimAtTransitions(gen.NewRand(seed), Aiming{Kinds: kinds, Server: server})
-		chain, _ := p.LateChain(time.Minute)
+		chain, _ := p.LateChain(time.Hour)
 		drawn := s.WithFaults(append(p.WithLateMessages(s.Faults), chain...))
 		again, err := Parse("drawn.yaml", drawn.YAML())
 		if err != nil {

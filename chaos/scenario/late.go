@@ -83,7 +83,10 @@ func (p *Provoker) WithLateMessages(group []Fault) []Fault {
 	}
 	first := group[0]
 	provoked := p.provokedBy(first)
-	if len(provoked) == 0 || first.When != "" || first.Awaited() != "" {
+	// A late Fetch shrinks ISRs. A node that loses data may then have had the only copy.
+	loses := func(f Fault) bool { return chaos.Needs(f.Kind, chaos.DataFolder|chaos.PowerSwitch) && !p.Simulated }
+	waits := first.When != "" || first.Optional // for something of its own
+	if len(provoked) == 0 || waits || p.s.Small() || slices.ContainsFunc(group, loses) {
 		return group
 	}
 	var out []Fault

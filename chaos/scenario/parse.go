@@ -218,7 +218,10 @@ func (s *Scenario) checkFault(o *yamlfile.Object, f *Fault, byHand bool) {
 	if !byHand && chaos.KindOf(f.Kind).ByHand {
 		o.Fail("kind", "add from: nodes for the requests between nodes; for clients, a scenario has request-late, request-drop and answer-drop", "%s is for your own clients, with soak cluster fault or in a Go test", f.Kind)
 	}
-	if !o.Has("at") && f.When == "" {
+	if last := len(s.Faults) - 1; f.Follows && last >= 0 && f.At.In(s.ElectionInterval) < s.Faults[last].At.In(s.ElectionInterval) {
+		f.At = s.Faults[last].At // the run loop sorts by time
+	}
+	if !o.Has("at") && f.When == "" && !f.Follows {
 		o.Fail("", "at: 3.3 (intervals), or when: leader_check", "says neither at nor when")
 	}
 	if targets := chaos.KindOf(f.Kind).Targets; f.Target == "" && (targets == chaos.OnlyAll || targets == chaos.UsuallyAll) {

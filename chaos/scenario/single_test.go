@@ -35,7 +35,7 @@ func TestAFaultGivenFieldByField(t *testing.T) {
 	}{
 		{map[string]string{"kind": "kil", "target": "n1"}, `unknown kind "kil"`, `did you mean "kill"?`},
 		{map[string]string{"target": "n1"}, "kind is missing", "kinds: kill"},
-		{map[string]string{"kind": "client-crash", "target": "clients"}, "only the simulator can do client-crash", "packet-loss, power-loss, disk-loss, disk-crash, disk-full"},
+		{map[string]string{"kind": "client-crash", "target": "clients"}, "only the simulator can do client-crash", "connection-delay, power-loss, disk-loss, disk-crash, disk-full"},
 		{map[string]string{"kind": "kill", "target": "the leader"}, `unknown target "the leader"`, "leader:orders-0, group-coordinator:GROUP, transaction-coordinator:ID, n2, n1+n3"},
 		{map[string]string{"kind": "kill", "target": "leader:orders"}, `target "leader:orders": want leader:TOPIC-PARTITION`, ""},
 		{map[string]string{"kind": "kill", "target": "n4"}, "the cluster has 3 nodes", ""},

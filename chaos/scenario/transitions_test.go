@@ -78,7 +78,7 @@ func TestAMixAimsOnlyAtWhatTheServerShows(t *testing.T) {
 	drawn := s.Drawn(1)
 	aimed := map[history.Transition]bool{}
 	for _, f := range drawn.Faults {
-		if name := f.AimedAt(); f.Optional {
+		if name := f.AimedAt(); f.Optional && (name != "" || !f.holds()) {
 			aimed[name] = true
 			if !slices.Contains(transition.ShownBy(server), name) {
 				t.Fatalf("drawn: %+v", f)

@@ -14,7 +14,7 @@ func TestAMessageWaitsAcrossTheFaultThatFollows(t *testing.T) {
 	s := aimedScenario(t, "20s", `
   {kind: kill, target: n2, at: 3s, for: 2s},
   {kind: request-delay, request: AlterPartition, from: nodes, at: 3s, until: started, overlap: true},
-  {kind: kill, target: n2, at: 3s, for: 300ms, brief: true, follows: true, after: 50ms, overlap: true},
+  {kind: kill, target: n2, for: 300ms, brief: true, follows: true, after: 50ms, overlap: true},
   {kind: request-delay, request: Vote, from: nodes, at: 12s, optional: true},
   {kind: kill, target: n1, at: 12s, follows: true, optional: true, overlap: true}`)
 	r, report, faults := judged(t, s, 2)

@@ -19,6 +19,9 @@ const (
 	// broker ten intervals.
 	enoughRecords   = 1500
 	enoughIntervals = 10
+
+	// With more late messages, most have no part in the failure, and not all would come again.
+	mostNeededHolds = 3
 )
 
 // Frame is the time without faults before the first one, and after the last.
@@ -75,8 +78,13 @@ func (s *Source) place(p *scenario.Scenario, episodes []episode, in Frame, wides
 func (s *Source) require(p *scenario.Scenario) {
 	own := s.plan.Minimums
 	p.Situations, p.Minimums = nil, history.Minimums{Intervals: p.Intervals}
+	isHold := func(f scenario.Fault) bool { return chaos.Does(f.Kind, chaos.Holding) }
+	holds := len(p.Faults) - len(slices.DeleteFunc(slices.Clone(p.Faults), isHold))
 	for i := range p.Faults {
 		f := &p.Faults[i]
+		if f.Optional && isHold(*f) && holds > mostNeededHolds {
+			continue
+		}
 		f.Optional = false // it came in the run
 		p.Minimums.Faults++
 		switch deposes := chaos.Lone(f.Kind) && !f.Brief; {

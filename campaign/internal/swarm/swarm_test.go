@@ -88,8 +88,9 @@ func unfit(s *scenario.Scenario, server Server) string {
 	}
 	for i, f := range s.Faults {
 		loses := slices.Contains(lossKinds, f.Kind)
+		justBack := f.Follows && i >= 2 && s.Faults[i-2].Target == f.Target // so it is in no ISR alone
 		switch {
-		case loses && (f.Target == scenario.TargetAll || strings.Contains(f.Target, "+") || f.Overlap && !s.Faults[i-1].OfRequests()):
+		case loses && (f.Target == scenario.TargetAll || strings.Contains(f.Target, "+") || f.Overlap && !justBack && !s.Faults[i-1].OfRequests()):
 			return f.Kind + " may hit the last replica in sync"
 		case loses && (server.Defaults.MinISR == 1 || slices.Contains(s.FaultKinds(), chaos.Reassign)):
 			return f.Kind + " may hit the only copy of a record"

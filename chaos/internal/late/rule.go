@@ -112,7 +112,7 @@ func (r *Rule) waitFor(request string, now int64) time.Duration {
 	}
 	// A try weighs less than steadiness: a rare message may do harm only in some of its tries.
 	common := r.census.steadiness(request, now) + float64(min(tries, mostTries))/(2*mostTries)
-	luck := 1 + r.Draw(request)/4
+	luck := 1 + r.Draw(request)/8 // less than a try
 	return time.Duration(common * luck * float64(r.census.patience))
 }
 

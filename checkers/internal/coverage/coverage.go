@@ -154,7 +154,9 @@ func (c *coverage) measures(started int64, ready bool) []judge.Measure {
 	}
 	var proven, long, onLeader int64
 	for _, f := range c.Faults() {
-		if !f.Proven() {
+		// Late messages are drawn by the dozen. They must not stand in for faults that never came.
+		drawnBeside := chaos.Does(f.Kind, chaos.Holding) && c.Run.Schedule != nil && slices.Contains(c.Run.Schedule.Optional, f.ID)
+		if !f.Proven() || drawnBeside {
 			continue
 		}
 		proven++
