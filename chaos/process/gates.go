@@ -33,8 +33,8 @@ type gate struct {
 	link         pair
 	toController bool
 
-	heads    tap.Heads
-	lastUsed time.Time
+	heads               tap.Heads
+	firstUsed, lastUsed time.Time
 }
 
 // gateOf returns the gates of the link between two nodes.
@@ -88,7 +88,8 @@ func (g *gate) take(way proxy.Way, b []byte, mayHold bool) (*holdFault, *history
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	now := time.Now()
-	if g.lastUsed.IsZero() {
+	if g.firstUsed.IsZero() {
+		g.firstUsed = now
 		all.forgetEnded()
 		all.open[g] = struct{}{}
 	}

@@ -33,10 +33,15 @@ type connectionChoice struct {
 	until  time.Time // from then on, any will do
 	passed []*gate
 	chosen *gate
+	// greeting is for how long a new connection passes. To hold its handshake would only make the
+	// connect late.
+	greeting time.Duration
 }
 
 // activeWithin is how often a connection must carry bytes for a fault to wait for it.
 const activeWithin = time.Second
+
+const shortestGreeting = 25 * time.Millisecond
 
 // newHoldFault holds a whole connection if the nodes' messages cannot be read.
 func (c *cluster) newHoldFault(s chaos.Spec) (faults.Effect, error) {
@@ -59,12 +64,16 @@ func (c *cluster) newHoldFault(s chaos.Spec) (faults.Effect, error) {
 		}
 	}
 	f.connection = &connectionChoice{skip: int(f.rule.Draw("connection") * float64(active)), until: now.Add(activeWithin)}
+	f.connection.greeting = shortestGreeting << int(4*f.rule.Draw("greeting"))
 	return f, nil
 }
 
 func (c *connectionChoice) chooses(g *gate, now time.Time) bool {
 	if c.chosen != nil {
 		return c.chosen == g
+	}
+	if now.Sub(g.firstUsed) < c.greeting {
+		return false
 	}
 	isNew := !slices.Contains(c.passed, g)
 	if now.After(c.until) || isNew && len(c.passed) == c.skip {

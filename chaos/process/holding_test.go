@@ -163,7 +163,9 @@ func TestOfAnUnknownProtocolOneConnectionIsHeld(t *testing.T) {
 		t.Errorf("a type is promised before any response was seen: %v", err)
 	}
 	late := l.dial()
-	f := l.hold(chaos.MessageDelay, chaos.Parameters{}, func() { l.send(late, kmsg.Vote) })
+	l.roundTrip(late, kmsg.Fetch)
+	time.Sleep(activeWithin) // it is not new any more
+	f := l.hold(chaos.ConnectionDelay, chaos.Parameters{}, func() { l.send(late, kmsg.Vote) })
 	l.roundTrip(l.dial(), kmsg.Fetch)
 	if m := l.heal(f); m.Words() != "connection from n1 to n2" {
 		t.Errorf("the record is %+v", m)

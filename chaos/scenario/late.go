@@ -175,9 +175,9 @@ func (p *Provoker) behindPeers(node int32, restart Fault) []Fault {
 	}
 	// Nobody knows how another server copies records, nor may anybody see a short stay in its ISR.
 	peer := int32(1 + (int(node)+p.Intn(p.s.Nodes-1))%p.s.Nodes)
-	fetch.Kind, fetch.From, fetch.Target = chaos.ConnectionDelay, peer, NodesTarget([]int32{node})
-	if p.Intn(3) == 0 {
-		fetch.From, fetch.Target = node, NodesTarget([]int32{peer})
+	fetch.Kind, fetch.From, fetch.Target = chaos.ConnectionDelay, node, NodesTarget([]int32{peer})
+	if p.Intn(4) == 0 { // in some servers, leaders push
+		fetch.From, fetch.Target = peer, NodesTarget([]int32{node})
 	}
 	failure.When, failure.Target = "", NodesTarget([]int32{peer})
 	failure.After = Exactly(p.millis(p.pace().step/4, p.pace().step))

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"soak/chaos"
 	"soak/history"
 	"soak/results/words"
 )
@@ -58,7 +59,11 @@ func (s *story) lateSteps(f *history.Fault) (out []step) {
 		until = max(until, s.lineage.Loss.Until())
 	}
 	messages := f.LateMessages()
-	for _, m := range messages[:min(len(messages), lateShown)] {
+	shown := min(len(messages), lateShown)
+	if messages[0].Request == "" { // all are of one connection
+		shown = 1
+	}
+	for _, m := range messages[:shown] {
 		if m.Sent > until || m.Released != 0 && m.Released < s.from-lateHarm {
 			continue
 		}
@@ -77,4 +82,11 @@ func (s *story) lateSteps(f *history.Fault) (out []step) {
 		out = append(out, delivered)
 	}
 	return out
+}
+
+// erasesBeforeLoss reports whether a node has lost its disk between a lost record's write and its
+// loss. With late messages the harm comes long after, and the verdict blames the failover.
+func (s *story) erasesBeforeLoss(f *history.Fault) bool {
+	loss := s.lineage.Loss
+	return loss != nil && f.Kind == chaos.DiskLoss && f.Effective > s.V.Time && f.Effective < loss.Until()
 }

@@ -281,7 +281,7 @@ func (s *story) faultSteps(f *history.Fault) []step {
 	if len(f.LateMessages()) > 0 {
 		return s.lateSteps(f)
 	}
-	named := s.names(f)
+	named := s.names(f) || s.erasesBeforeLoss(f)
 	if !f.Proven() || !named && (f.Effective > s.to || f.Healed != 0 && f.Healed < s.from) {
 		return nil
 	}
