@@ -115,8 +115,8 @@ func (l *Loop) executedHold(st *step, f *scenario.Fault) {
 	}
 }
 
-// awaitsPrevious reports whether a fault must still wait for the one that it follows. An optional one
-// is left out together with that one.
+// awaitsPrevious reports whether a fault must still wait for the one that it follows. An optional
+// one is left out together with that one.
 func (l *Loop) awaitsPrevious(st *step) bool {
 	previous := l.step(st.fault.ID - 1)
 	if !st.plan.Follows || previous == nil {
@@ -129,7 +129,7 @@ func (l *Loop) awaitsPrevious(st *step) bool {
 		l.miss(st, "")
 		return true
 	}
-	due := previous.fault.Effective + int64(st.aim.delay)
+	due := previous.fault.Effective + int64(max(st.aim.delay, soonest))
 	if st.aim.at == "" && l.now < due {
 		l.run.WakeAt(due)
 		return true

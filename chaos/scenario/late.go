@@ -162,8 +162,8 @@ func (p *Provoker) outdatedNews(node int32) []Fault {
 	return append([]Fault{away, news, again}, p.behindPeers(node, again)...)
 }
 
-// behindPeers keeps a node that restarts from copying records. If it enters an ISR all the same, its
-// leader fails, so that it must show what it has.
+// behindPeers keeps a node that restarts from copying records. If it enters an ISR all the same,
+// its leader fails, so that it must show what it has.
 func (p *Provoker) behindPeers(node int32, restart Fault) []Fault {
 	fetch := Fault{Kind: chaos.MessageDelay, Target: TargetAll, At: restart.At, Overlap: true, Follows: true, Optional: true}
 	fetch.By = p.pace().away + p.pace().start/2

@@ -64,7 +64,7 @@ func TestDrawnScenariosAreScenarios(t *testing.T) {
 			}
 		}
 	}
-	drawn := slices.Concat(swarmKinds(), requestKinds(), []string{chaos.DiskLoss})
+	drawn := slices.Concat(swarmKinds(), requestKinds(), []string{chaos.DiskLoss, chaos.MessageDelay, chaos.ConnectionDelay})
 	if len(kinds) != len(drawn) || len(nodes) != 2 || len(segments) < 4 || len(intervals) < 4 {
 		t.Errorf("too little varies: kinds %v, nodes %v, segments %v, intervals %v", kinds, nodes, segments, intervals)
 	}

@@ -9,8 +9,8 @@ import (
 	"soak/history"
 )
 
-// late returns what becomes of each episode. In half of the seeds it gets late messages, or gives way
-// to a chain of faults that is built around one. Seeds that move replicas have none.
+// late returns what becomes of each episode. In half of the seeds it gets late messages, or gives
+// way to a chain of faults that is built around one. Seeds that move replicas have none.
 func (d *drawer) late(r dice, kinds []string, moves bool) func(episode) episode {
 	holds := d.usable(playing(holdsMessages))
 	if r.one(2) || moves || len(holds) == 0 || d.s.Small() {

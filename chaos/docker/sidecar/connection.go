@@ -20,7 +20,8 @@ type HeldConnection struct {
 const (
 	// untilReleased is longer than any fault.
 	untilReleased = 10_000 * time.Hour
-	// bareHeaders is the size of an acknowledgement or a SYN. Only data makes a connection a candidate.
+	// bareHeaders is the size of an acknowledgement or a SYN. Only data makes a connection a
+	// candidate.
 	bareHeaders = 64
 	// choosingTime is how long connections are counted before one is drawn. Otherwise the busiest
 	// would always be first.

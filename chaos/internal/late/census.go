@@ -1,5 +1,5 @@
-// Package late decides which messages between nodes a fault holds back. The simulator and the driver
-// process show it each message, and do the holding.
+// Package late decides which messages between nodes a fault holds back. The simulator and the
+// driver process show it each message, and do the holding.
 //
 //	census := late.NewCensus(now, session)
 //	rule := census.Rule(spec, nodes, seed, now)

@@ -19,8 +19,8 @@ func (p *Proxy) Gates(open func(Connection) Gate) {
 // Taken is the target of a connection that Take was given; "" for one that came to the link itself.
 func (c Connection) Taken() string { return c.c.target }
 
-// Connects waits until the target has been dialled, and reports whether it has accepted. It does not
-// wait for the end of a Hold, which must see the bytes that it keeps.
+// Connects waits until the target has been dialled, and reports whether it has accepted. It does
+// not wait for the end of a Hold, which must see the bytes that it keeps.
 func (c Connection) Connects() bool {
 	select {
 	case <-c.c.connected:
