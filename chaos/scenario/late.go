@@ -100,7 +100,8 @@ func (p *Provoker) WithLateMessages(group []Fault) []Fault {
 		out = append(out, p.holdUntil(first.At, until, within))
 	}
 	out[0].Overlap = first.Overlap
-	first.Overlap, first.Follows = true, true
+	// Meanwhile the other nodes send theirs too. The first sender may be the one that fails.
+	first.Overlap, first.Follows, first.After = true, true, Exactly(p.millis(p.pace().step/8, p.pace().step/2))
 	out = append(out, first)
 	for i, name := range provoked {
 		if p.Intn(4) == 0 {

@@ -47,14 +47,7 @@ func (h *hasher) event(e *history.Event) (hashed bool) {
 }
 
 func (h *hasher) operation(op *history.Operation) { hashOperation(h, unsafe.Pointer(op)) }
-
-func (h *hasher) fault(f *history.Fault) {
-	hashed := *f
-	if len(f.LateMessages()) > 0 { // a replay releases them by the clock, and may see another transition
-		hashed.Until = nil
-	}
-	hashFault(h, unsafe.Pointer(&hashed))
-}
+func (h *hasher) fault(f *history.Fault)          { hashFault(h, unsafe.Pointer(f)) }
 
 func (h *hasher) word(w uint64) {
 	s := (h.sum ^ w) * 0xff51afd7ed558ccd

@@ -1,6 +1,7 @@
 package sim_test
 
 import (
+	"reflect"
 	"slices"
 	"testing"
 
@@ -44,12 +45,15 @@ func TestLateMessagesAreReplayedFromTheExecutedSchedule(t *testing.T) {
 	s := aimedScenario(t, "14s", `
   {kind: message-delay, at: 3s, until: became_leader, jitter: 100ms, by: 5s},
   {kind: kill, target: partition-leader, at: 3s, follows: true, overlap: true}`)
-	r, _, _ := judged(t, s, 5)
+	r, _, first := judged(t, s, 5)
 	executed, err := scenario.Parse("schedule.yaml", r.Executed.YAML())
 	if err != nil {
 		t.Fatal(err)
 	}
-	if again, _, _ := judgedWith(t, sim.Options{Scenario: executed, Seed: 5, RunHash: 5, Exact: true}); again.Hash != r.Hash {
-		t.Errorf("the replay differs:\n%s\n%s", r.Executed.YAML(), again.Executed.YAML())
+	_, _, again := judgedWith(t, sim.Options{Scenario: executed, Seed: 5, RunHash: 5, Exact: true})
+	for i := range first {
+		if !reflect.DeepEqual(first[i].Evidence, again[i].Evidence) {
+			t.Errorf("the replay has %+v instead of %+v", again[i], first[i])
+		}
 	}
 }

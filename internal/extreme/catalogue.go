@@ -125,21 +125,25 @@ func (c trialClass) size() int {
 	return 32
 }
 
-// cost orders the classes: a sweep that is cut short has then tried the most for its time. All ends
-// come before the other values of the costly classes.
+// cost orders the classes: a sweep that is cut short has then tried the most for its time. The ends
+// on one node come first. All ends come before the other values of the costly classes.
 func (c trialClass) cost() int {
+	const small, medium, large, largest = 1, 2, 3, 9
 	cost := 0
 	if c.stoppers {
-		cost += 2
+		cost += large
 	}
 	if c.replicated && c.scope != Topic {
-		cost += 2
+		cost += large
 	}
-	if c.between && cost > 0 {
-		cost += 4
+	switch {
+	case c.between && cost > 0:
+		cost += largest
+	case c.between || c.scope == Topic:
+		cost += small
 	}
-	if c.scope == Cluster || c.scope == Topic || c.tiered {
-		cost++
+	if c.scope == Cluster || c.tiered {
+		cost += medium
 	}
 	return cost
 }
