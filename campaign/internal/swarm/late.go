@@ -7,20 +7,34 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/workloads/transactions"
+	"soak/workloads/workload"
 )
 
-// late returns what becomes of each episode. In half of the seeds it gets late messages, or gives
-// way to a chain of faults that is built around one. Seeds that move replicas have none.
-func (d *drawer) late(r dice, kinds []string, moves bool) func(episode) episode {
-	holds := d.usable(playing(holdsMessages))
-	if r.one(2) || moves || len(holds) == 0 || d.s.Small() {
+// loadForLateMessages decides whether a seed has them, which half do. Transactions make the nodes
+// send several more types.
+func (d *drawer) loadForLateMessages(r dice) {
+	d.lateMessages = r.one(2) && len(d.usable(playing(holdsMessages))) > 0 && !d.s.Small()
+	if !d.lateMessages {
+		return
+	}
+	d.addIdleTopic()
+	if d.Offers.Transactions && !d.s.Workloads.Sends(history.RequestEndTxn) && r.one(2) {
+		k := transactions.Kind
+		d.s.Workloads = d.s.Workloads.With(k.Name, k.DrawReal.Settings(r.Rand, workload.Sketch{}))
+	}
+}
+
+// late returns what becomes of each episode: it gets late messages, or gives way to a chain of
+// faults that is built around one.
+func (d *drawer) late(r dice, kinds []string) func(episode) episode {
+	if !d.lateMessages {
 		return func(e episode) episode { return e }
 	}
-	kinds = slices.Concat(kinds, holds, d.usable([]string{chaos.Kill}))
+	kinds = slices.Concat(kinds, d.usable(playing(holdsMessages)), d.usable([]string{chaos.Kill}))
 	if d.bearsLosses() {
 		kinds = append(kinds, d.usable([]string{chaos.DiskLoss})...)
 	}
-	d.addIdleTopic()
 	provoker := d.s.AimAtTransitions(r.Rand, scenario.Aiming{Kinds: kinds, Server: d.observed()})
 	return func(e episode) episode {
 		if r.one(2) || e == nil {

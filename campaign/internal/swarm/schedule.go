@@ -31,11 +31,12 @@ func (d *drawer) schedule(r dice) (end time.Duration) {
 		return end
 	}
 	long, requests, moves := r.one(3), d.requestKinds(r), r.one(4) && len(d.usable([]string{chaos.Reassign})) > 0
+	moves = moves && !d.lateMessages // their chains may erase a disk
 	// A move may leave a partition with fewer replicas than a loss needs.
 	if losing := d.losing(d.stream("losses")); r.one(2) && losing != nil && !moves {
 		own = append(own, losing, losing, losing)
 	}
-	late := d.late(d.stream("late messages"), kinds, moves)
+	late := d.late(d.stream("late messages"), kinds)
 	// An episode that does not fit is dropped, so a few more tries fill the end with short ones.
 	for misses := 0; misses < 8; {
 		var e episode

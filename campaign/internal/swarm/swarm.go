@@ -52,6 +52,7 @@ func Draw(seed uint64, server Server) *scenario.Scenario {
 	d.cluster(d.stream("cluster"))
 	d.topics(d.stream("topics"))
 	d.load(d.stream("load"))
+	d.loadForLateMessages(d.stream("load of late messages"))
 	steps := d.steps(d.stream("clocks"))
 	disk, diskTime := d.diskFault(d.stream("disks"), len(steps) > 0)
 	d.reserved = time.Duration(len(steps))*stepTime + diskTime
@@ -91,6 +92,8 @@ type drawer struct {
 	seed    uint64
 	commits bool // the load commits offsets outside of transactions
 	s       *scenario.Scenario
+
+	lateMessages bool // its episodes have some
 
 	reserved time.Duration // of the time for faults, for those that are inserted later
 }

@@ -187,3 +187,20 @@ func TestAFaultExcusesNothingThatABrokerKnowsByItself(t *testing.T) {
 		judgetest.Wants(t, s.Verdict(Responses), judge.Violated, what, judge.KindWrongResponse)
 	}
 }
+
+func TestKafkaMustTellAFencedWriterThatItIsFenced(t *testing.T) {
+	writes := func(code *kerr.Error, endsItself bool) judge.Verdict {
+		s := onKafka()
+		s.inits(1)
+		s.asks(kmsg.AddPartitionsToTxn, nil, producer, orders)
+		if endsItself {
+			s.asks(kmsg.EndTxn, nil, producer)
+		}
+		s.inits(2)
+		s.asks(kmsg.Produce, code, producer, orders)
+		return s.Verdict(Responses)
+	}
+	judgetest.Wants(t, writes(kerr.InvalidTxnState, false), judge.Violated, "at most fenced", judge.KindFatalError)
+	judgetest.Wants(t, writes(kerr.InvalidTxnState, true), judge.Holds, "")
+	judgetest.Wants(t, writes(kerr.InvalidProducerEpoch, false), judge.Holds, "")
+}

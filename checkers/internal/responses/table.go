@@ -102,7 +102,7 @@ func table() []row {
 		{codes{kerr.InvalidProducerEpoch, kerr.InvalidProducerIDMapping}, ofProducers, 0, fencing, (*inquiry).staleOrEnded},
 		{
 			codes{kerr.InvalidTxnState}, ofProducers, 0,
-			wrongState, (*inquiry).wrongState,
+			wrongState + ". On Kafka, fencing alone is no reason for Produce", (*inquiry).wrongState,
 		},
 		{codes{kerr.TransactionAbortable}, produce, 11, wrongState, (*inquiry).wrongState},
 		{codes{kerr.TransactionAbortable}, slices.Concat(requests{kmsg.TxnOffsetCommit}, ofTransactions), 4, wrongState, (*inquiry).wrongState},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/checkers/internal/judge"
@@ -188,6 +189,12 @@ func (q *inquiry) wrongState() finding {
 		// Redpanda says this whenever it cannot store the change. The producer aborts, and loses nothing.
 		disturbed := q.struck(q.during(), func(f *history.Fault) bool { return f.Request == "" && !ofClientLinks(f) })
 		return f.given(q.traits.Exact || !disturbed, unsteadyCluster)
+	}
+	// Applications get over INVALID_PRODUCER_EPOCH by design, and end at this code.
+	hidesFencing := q.traits.MetadataLog && x.Is(kmsg.Produce) && q.code == kerr.InvalidTxnState.Code
+	if !f.suspect() && e != nil && hidesFencing {
+		f = lacks("its producer was at most fenced, which has another code")
+		f.due = kerr.InvalidProducerEpoch.Message
 	}
 	if !f.suspect() || e == nil {
 		return f
