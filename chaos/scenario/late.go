@@ -117,6 +117,20 @@ func (p *Provoker) WithLateMessages(group []Fault) []Fault {
 	return append(out, group[1:]...)
 }
 
+// LateMessagesAlone draws a few types that are late again and again in a healthy cluster. Its own
+// timers then make the transitions, such as a transaction's timeout or a smaller ISR.
+func (p *Provoker) LateMessagesAlone(at time.Duration) (faults []Fault) {
+	for i := range 4 {
+		f := p.hold(Fixed(at+time.Duration(i/2)*p.pace().away), p.millis(p.pace().step/4, p.pace().step))
+		f.For, f.Jitter, f.Overlap = Fixed(p.pace().away), f.By, i > 0
+		if f.Fate == "" {
+			f.Count = 0
+		}
+		faults = append(faults, f)
+	}
+	return faults
+}
+
 // LateChain draws a group whose faults each follow the one before, and estimates how long it takes.
 // There is none unless the Provoker may kill.
 func (p *Provoker) LateChain(at time.Duration) (faults []Fault, takes time.Duration) {

@@ -32,6 +32,9 @@ func drawReal(r *gen.Rand, sketch workload.Sketch) workload.Settings {
 		Timeout: 10 * time.Second, DeliveryTimeout: gen.Pick(r, 3*time.Second, 5*time.Second),
 		FenceEvery: gen.Pick(r, 0, 6*time.Second, 12*time.Second), AbandonEvery: gen.Pick(r, 0, 30*time.Second), Readers: 1,
 	}
+	if sketch.LateMessages && r.OneIn(2) { // transactions time out while their producers still wait
+		c.Timeout, c.DeliveryTimeout = 3*time.Second, 8*time.Second
+	}
 	if r.OneIn(2) && slices.Contains(sketch.Offered, workload.Groups) {
 		c.Pipeline = 2
 	}

@@ -19,4 +19,6 @@ type Sketch struct {
 
 	Administered bool // the server suits Kind.Administers
 	Retention    bool // deletes old records of the first record topic
+	// LateMessages says that requests may wait for seconds between nodes.
+	LateMessages bool
 }

@@ -19,14 +19,14 @@ func (d *drawer) loadForLateMessages(r dice) {
 		return
 	}
 	d.addIdleTopic()
-	if d.Offers.Transactions && !d.s.Workloads.Sends(history.RequestEndTxn) && r.one(2) {
+	if d.Offers.Transactions && !d.s.Workloads.Sends(history.RequestEndTxn) && !r.one(3) {
 		k := transactions.Kind
-		d.s.Workloads = d.s.Workloads.With(k.Name, k.DrawReal.Settings(r.Rand, workload.Sketch{}))
+		d.s.Workloads = d.s.Workloads.With(k.Name, k.DrawReal.Settings(r.Rand, workload.Sketch{LateMessages: true}))
 	}
 }
 
-// late returns what becomes of each episode: it gets late messages, or gives way to a chain of
-// faults that is built around one.
+// late returns what becomes of each episode: it gets late messages, or gives way to some in a
+// healthy cluster, or to a chain of faults that is built around one.
 func (d *drawer) late(r dice, kinds []string) func(episode) episode {
 	if !d.lateMessages {
 		return func(e episode) episode { return e }
@@ -37,11 +37,14 @@ func (d *drawer) late(r dice, kinds []string) func(episode) episode {
 	}
 	provoker := d.s.AimAtTransitions(r.Rand, scenario.Aiming{Kinds: kinds, Server: d.observed()})
 	return func(e episode) episode {
-		if r.one(2) || e == nil {
-			chain, _ := provoker.LateChain(0)
-			return chain
+		switch n := r.Intn(5); {
+		case n == 0:
+			return provoker.LateMessagesAlone(0)
+		case n < 3 && e != nil:
+			return provoker.WithLateMessages(e)
 		}
-		return provoker.WithLateMessages(e)
+		chain, _ := provoker.LateChain(0)
+		return chain
 	}
 }
 
@@ -63,4 +66,4 @@ func (d *drawer) observed() *history.Server {
 	return &history.Server{Logged: d.Profile.Logged(), MetadataLog: d.Profile.MetadataLog}
 }
 
-func follows(f scenario.Fault) bool { return f.Follows }
+func isHold(f scenario.Fault) bool { return chaos.Does(f.Kind, chaos.Holding) }

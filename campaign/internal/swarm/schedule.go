@@ -47,7 +47,7 @@ func (d *drawer) schedule(r dice) (end time.Duration) {
 		}
 		e = late(e)
 		switch {
-		case e == nil || slices.ContainsFunc(e, follows) || e[0].When != "": // it has its own time
+		case e == nil || slices.ContainsFunc(e, isHold) || e[0].When != "": // it has its own time
 		case moves && !r.one(3):
 			e = d.whileMoving(r, e)
 		case len(requests) > 0 && r.one(2):
@@ -71,7 +71,8 @@ func (d *drawer) schedule(r dice) (end time.Duration) {
 // that, so a guess that is too short only makes the run longer than its scenario says.
 func (e episode) length() (length time.Duration) {
 	for _, f := range e {
-		if chaos.Does(f.Kind, chaos.Holding) {
+		if chaos.Does(f.Kind, chaos.Holding) { // most end within the other faults
+			length = max(length, f.At.Fixed+f.For.Fixed)
 			continue
 		}
 		recovery := 2 * time.Second

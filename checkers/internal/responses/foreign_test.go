@@ -189,18 +189,20 @@ func TestAFaultExcusesNothingThatABrokerKnowsByItself(t *testing.T) {
 }
 
 func TestKafkaMustTellAFencedWriterThatItIsFenced(t *testing.T) {
-	writes := func(code *kerr.Error, endsItself bool) judge.Verdict {
+	writes := func(code *kerr.Error, endsItself bool, fault string) judge.Verdict {
 		s := onKafka()
 		s.inits(1)
 		s.asks(kmsg.AddPartitionsToTxn, nil, producer, orders)
 		if endsItself {
 			s.asks(kmsg.EndTxn, nil, producer)
 		}
+		s.fault(fault, 2)
 		s.inits(2)
 		s.asks(kmsg.Produce, code, producer, orders)
 		return s.Verdict(Responses)
 	}
-	judgetest.Wants(t, writes(kerr.InvalidTxnState, false), judge.Violated, "at most fenced", judge.KindFatalError)
-	judgetest.Wants(t, writes(kerr.InvalidTxnState, true), judge.Holds, "")
-	judgetest.Wants(t, writes(kerr.InvalidProducerEpoch, false), judge.Holds, "")
+	judgetest.Wants(t, writes(kerr.InvalidTxnState, false, chaos.MessageDelay), judge.Violated, "at most fenced", judge.KindFatalError)
+	judgetest.Wants(t, writes(kerr.InvalidTxnState, true, chaos.MessageDelay), judge.Holds, "")
+	judgetest.WantsExcused(t, writes(kerr.InvalidTxnState, false, chaos.Pause), judge.Holds, "fatal-error by unsteady-cluster")
+	judgetest.Wants(t, writes(kerr.InvalidProducerEpoch, false, chaos.MessageDelay), judge.Holds, "")
 }

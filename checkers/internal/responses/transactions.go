@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/chaos"
 	"soak/checkers/internal/judge"
 	"soak/history"
 	"soak/history/traffic"
@@ -192,11 +193,7 @@ func (q *inquiry) wrongState() finding {
 	}
 	// Applications get over INVALID_PRODUCER_EPOCH by design, and end at this code.
 	hidesFencing := q.traits.MetadataLog && x.Is(kmsg.Produce) && q.code == kerr.InvalidTxnState.Code
-	if !f.suspect() && e != nil && hidesFencing {
-		f = lacks("its producer was at most fenced, which has another code")
-		f.due = kerr.InvalidProducerEpoch.Message
-	}
-	if !f.suspect() || e == nil {
+	if e == nil || !f.suspect() && !hidesFencing {
 		return f
 	}
 	from := e.asked
@@ -215,6 +212,9 @@ func (q *inquiry) wrongState() finding {
 	}
 	if from == 0 || t.ends.any(q.since(from), ends) {
 		return found
+	}
+	if !f.suspect() {
+		return q.onlyFenced(from)
 	}
 	f.why += "; nothing else had ended its transaction"
 	// Kafka refuses an EndTxn that meets its own earlier attempt half done.
@@ -263,4 +263,19 @@ func (q *inquiry) grantsAnew() finding {
 		}
 	}
 	return found
+}
+
+// onlyFenced is for a write of a transaction that its producer has not ended since an instant. A
+// leader or coordinator that has just taken over, or that was deposed unawares, may not know the
+// transaction. A node that has ended gives no such outdated response.
+func (q *inquiry) onlyFenced(since int64) finding {
+	const outdatedFor = 30 * second // a late message can keep the news of an election away for so long
+	f := lacks("its producer was at most fenced, which has another code")
+	f.due = kerr.InvalidProducerEpoch.Message
+	unsure := q.struck(q.since(since), func(f *history.Fault) bool { return !chaos.Does(f.Kind, chaos.Holding, chaos.Ending) })
+	for _, p := range []judge.Partition{q.partition(), q.logOf(judge.TransactionsLog, q.x.TransactionalID)} {
+		states := slices.DeleteFunc(slices.Clone(q.Committed(p, q.since(since-outdatedFor))), func(s state) bool { return !s.Exists() })
+		unsure = unsure || slices.ContainsFunc(states, func(s state) bool { return s.LeaderEpoch != states[0].LeaderEpoch })
+	}
+	return f.given(!unsure, unsteadyCluster)
 }
