@@ -172,7 +172,7 @@ func (p *Provoker) outdatedNews(node int32) []Fault {
 
 	news := p.holdUntil(back, p.shownOf(history.NodeRegistered, history.NodeStarted, history.NodeStarted, history.NodeStarted), p.outage(again)+p.pace().away)
 	if chaos.KindOf(away.Kind).Restarts() { // its start takes longer than a hold waits for a rare type
-		news.When = string(p.shownOf(history.NodeRegistered, history.NodeStarted)[0])
+		news.When = string(history.NodeStarted)
 	}
 	return append([]Fault{away, news, again}, p.behindPeers(node, again)...)
 }
