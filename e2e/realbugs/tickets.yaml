@@ -36,14 +36,14 @@ tickets:
      finding: ['Produce', 'OUT_OF_ORDER_SEQUENCE_NUMBER|UNKNOWN_PRODUCER_ID']}
 
   # Races, of the same draw. Only their harm is recognised, so read the run before you count one.
-  # Their releases are not confirmed by a run.
+  # Only the releases in docs/kafka-bugs.md are confirmed by a run.
   - {id: KAFKA-14617, class: late-messages, affected: 3.4.1, fixed: 3.5.0, command: 'campaign --release {release} --time {time}',
      finding: ['^acked-records/.* known=none ']}
   - {id: KAFKA-18991, class: late-messages, affected: 3.9.0, fixed: 4.1.0, command: 'campaign --release {release} --time {time}',
      finding: ['^(acked-records|in-sync)/.* known=none ']}
   - {id: KAFKA-16352, class: late-messages, affected: 3.7.0, fixed: 3.7.1, command: 'campaign --release {release} --time {time}',
      finding: ['^txn-hanging/.* known=none ']}
-  - {id: KAFKA-19690, class: late-messages, affected: 4.1.0, fixed: 4.2.0, command: 'campaign --release {release} --time {time}',
+  - {id: KAFKA-19690, class: late-messages, affected: 4.0.0, fixed: 4.4.0, command: 'campaign --release {release} --time {time}',
      finding: ['Produce', 'INVALID_TXN_STATE']}
   - {id: KAFKA-19862, class: late-threads, affected: 4.1.0, fixed: 4.2.0, command: 'campaign --release {release} --time {time}',
      finding: ['COORDINATOR_LOAD_IN_PROGRESS|NOT_COORDINATOR']}

@@ -48,19 +48,22 @@ func (c *collected) LatePairs() matrix {
 const (
 	// lateHarm is how long after its arrival a late message may be part of a story.
 	lateHarm = 10 * second
+	// A message that arrives at most justBefore the harm is told in any case.
+	justBefore = 2 * second
 	// lateShown bounds the messages of one fault among the steps.
 	lateShown = 2
 )
 
 // lateSteps say when a fault's messages were sent, and when they went on.
 func (s *story) lateSteps(f *history.Fault) (out []step) {
-	until := s.to
+	harm := s.harmedAt()
+	until := max(s.to, harm)
 	if s.lineage.Loss != nil {
 		until = max(until, s.lineage.Loss.Until())
 	}
 	messages := f.LateMessages()
 	shown := min(len(messages), lateShown)
-	if messages[0].Request == "" { // all are of one connection
+	if messages[0].Request == "" || f.Until == nil { // the others would say the same
 		shown = 1
 	}
 	for _, m := range messages[:shown] {
@@ -72,6 +75,9 @@ func (s *story) lateSteps(f *history.Fault) (out []step) {
 		held.Text = fmt.Sprintf("fault %d holds back: %s", f.ID, m.Words())
 		if s.names(f) || f.Until != nil {
 			held.rank = essential
+		}
+		if m.Sent <= harm && (m.Released == 0 || m.Released >= harm-justBefore) {
+			held.rank = traced
 		}
 		out = append(out, held)
 		if m.Released == 0 {
@@ -87,6 +93,20 @@ func (s *story) lateSteps(f *history.Fault) (out []step) {
 // erasesBeforeLoss reports whether a node has lost its disk between a lost record's write and its
 // loss. With late messages the harm comes long after, and the verdict blames the failover.
 func (s *story) erasesBeforeLoss(f *history.Fault) bool {
+	if f.Kind != chaos.DiskLoss || f.Effective <= s.V.Time {
+		return false
+	}
 	loss := s.lineage.Loss
-	return loss != nil && f.Kind == chaos.DiskLoss && f.Effective > s.V.Time && f.Effective < loss.Until()
+	return f.Effective < s.harmedAt() || loss != nil && f.Effective < loss.Until()
+}
+
+// harmedAt is when the fault began that the verdict blames, or else the violation's instant. That
+// of a lost record is its write, which may be long before.
+func (s *story) harmedAt() int64 {
+	for i := range s.c.faults {
+		if f := &s.c.faults[i]; s.V.Facts.Blames(f.ID) {
+			return f.Asked
+		}
+	}
+	return s.at()
 }

@@ -58,6 +58,11 @@ func (s *story) steps(room int) (out []step, leftOut int) {
 	for i := range s.c.faults {
 		out = append(out, s.faultSteps(&s.c.faults[i])...)
 	}
+	for _, st := range out {
+		if st.rank == traced {
+			room++
+		}
+	}
 	links := s.lineage.Links(s.c.room(maxLinks, 4))
 	events, dropped := s.eventSteps(links)
 	out, leftOut, room = append(out, events...), s.cut+dropped, room+len(links)
@@ -289,6 +294,9 @@ func (s *story) faultSteps(f *history.Fault) []step {
 	begin.Text = fmt.Sprintf("fault %d begins: %s", f.ID, s.c.says(f, s.concern()))
 	if named {
 		begin.rank = essential
+	}
+	if s.erasesBeforeLoss(f) && !s.names(f) {
+		begin.rank = traced
 	}
 	if len(f.Nodes) > 0 {
 		begin.from, begin.to = f.Nodes[0], f.Nodes[0]
