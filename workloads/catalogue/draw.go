@@ -76,6 +76,12 @@ func AgedProducers() workload.Configured {
 	return workload.Configured{Kind: retries.Kind, Settings: retries.Kind.New().(workload.Ageing).AtLimits()}
 }
 
+// LateTransactions draws transactions for a real cluster whose nodes' messages are late.
+func LateTransactions(r *gen.Rand) workload.Configured {
+	settings := transactions.Kind.DrawReal.Settings(r, workload.Sketch{LateMessages: true})
+	return workload.Configured{Kind: transactions.Kind, Settings: settings}
+}
+
 func (d *Drawing) part(k workload.Kind) workload.Draw {
 	if d.Simulated {
 		return k.DrawSimulated

@@ -7,8 +7,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/workloads/transactions"
-	"soak/workloads/workload"
+	"soak/workloads/catalogue"
 )
 
 // loadForLateMessages decides whether a seed has them, which half do. Transactions make the nodes
@@ -20,8 +19,8 @@ func (d *drawer) loadForLateMessages(r dice) {
 	}
 	d.addIdleTopic()
 	if d.Offers.Transactions && !d.s.Workloads.Sends(history.RequestEndTxn) && !r.one(3) {
-		k := transactions.Kind
-		d.s.Workloads = d.s.Workloads.With(k.Name, k.DrawReal.Settings(r.Rand, workload.Sketch{LateMessages: true}))
+		c := catalogue.LateTransactions(r.Rand)
+		d.s.Workloads = d.s.Workloads.With(c.Name, c.Settings)
 	}
 }
 

@@ -93,7 +93,7 @@ var helpSections = map[string][]section{
 		under("any fault", "for cluster"),
 		under("timing", "every by jitter"),
 		under("faults of nodes, disks and links", "clients way factor files ppm bytes-per-second override"),
-		under("faults of requests", "request client-id count wait"),
+		under("faults of requests", "request from client-id count wait"),
 		under("output", "json"),
 	},
 }
