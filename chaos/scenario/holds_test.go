@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"errors"
 	"reflect"
 	"strings"
 	"testing"
@@ -47,7 +48,8 @@ func TestAWrongLateMessageIsRefused(t *testing.T) {
 		"kind: kill, target: n1, from: nodes":                      "from",
 	} {
 		_, err := withOneFault(fault)
-		if e, is := err.(*Error); !is || !strings.Contains(e.Msg+e.Hint, want) { //nolint:errorlint // Parse promises the type
+		var refusal *Error
+		if !errors.As(err, &refusal) || !strings.Contains(refusal.Msg+refusal.Hint, want) {
 			t.Errorf("%s: %v", fault, err)
 		}
 	}

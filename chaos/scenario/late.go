@@ -167,7 +167,10 @@ func (p *Provoker) outdatedNews(node int32) []Fault {
 	back := Fixed(p.at + away.For.Fixed)
 
 	again := p.setUp(p.forgetting(), target, p.pace().blink)
-	again.At, again.Overlap, again.Follows, again.Optional = back, true, true, true
+	again.At = back
+	again.Overlap = true
+	again.Follows = true
+	again.Optional = true
 	again.After = Exactly(Delay{time.Millisecond, p.pace().step / 4}.Draw(p.Rand))
 
 	news := p.holdUntil(back, p.shownOf(history.NodeRegistered, history.NodeStarted, history.NodeStarted, history.NodeStarted), p.outage(again)+p.pace().away)
@@ -190,7 +193,8 @@ func (p *Provoker) behindPeers(node int32, restart Fault) []Fault {
 	}
 	// Nobody knows how another server copies records, nor may anybody see a short stay in its ISR.
 	peer := int32(1 + (int(node)+p.Intn(p.s.Nodes-1))%p.s.Nodes)
-	fetch.Kind, fetch.From, fetch.Target = chaos.ConnectionDelay, node, NodesTarget([]int32{peer})
+	fetch.Kind = chaos.ConnectionDelay
+	fetch.From, fetch.Target = node, NodesTarget([]int32{peer})
 	if p.Intn(4) == 0 { // in some servers, leaders push
 		fetch.From, fetch.Target = peer, NodesTarget([]int32{node})
 	}

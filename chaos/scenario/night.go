@@ -221,7 +221,8 @@ func (s *Scenario) fitPeriods() int {
 func (n *Night) chooseFaults(r *gen.Rand, s *Scenario, periods int, sparing bool) {
 	kinds := slices.DeleteFunc(slices.Clone(s.Mix.Kinds), func(kind string) bool {
 		k := chaos.KindOf(kind)
-		return holds(kind) || sparing && k.Restarts() && k.Targets == chaos.OnlyAll
+		restartsAll := k.Restarts() && k.Targets == chaos.OnlyAll
+		return holds(kind) || sparing && restartsAll
 	})
 	if len(kinds) == 0 { // the run loop spares the node all the same, or gives the fault up
 		return

@@ -89,7 +89,8 @@ func (s *sim) countHit(f *fault) {
 // answered, too: one that no node got was only dropped.
 func (s *sim) proveByHits(f *fault) {
 	r := f.requests
-	if !f.proven && !f.healed && (!s.mix.Patient || !arrivesLate(f.spec.Kind) || r.answered > 0) {
+	awaitsAnswer := s.mix.Patient && arrivesLate(f.spec.Kind) && r.answered == 0
+	if !f.proven && !f.healed && !awaitsAnswer {
 		s.prove(f, hits.SoFar(f.spec, r.hit), r.hit)
 	}
 }
