@@ -36,6 +36,7 @@ func watchUsage(ctx context.Context, data string, clients net.Addr, stats func(c
 	defer t.Stop()
 	var disk int64
 	var before usage.Usage
+	var cpuWait usage.CPUWait
 	var at time.Time
 	metaWaiting := math.MaxInt // the fewest since the last line
 	for lines := 0; ; {
@@ -55,6 +56,9 @@ func watchUsage(ctx context.Context, data string, clients net.Addr, stats func(c
 			line = append(line, "goroutines", max(u.Goroutines, int64(runtime.NumGoroutine())))
 			if lines > 0 {
 				line = append(line, "cores", cores(u.Processor-before.Processor, now.Sub(at)))
+			}
+			if percent := cpuWait.OwnPercent(); percent != nil {
+				line = append(line, "cpu_wait", *percent)
 			}
 			if err == nil {
 				line = append(line, "waiting", s.Waiting(), "meta_waiting", metaWaiting)

@@ -115,6 +115,10 @@ type Spec struct {
 	// another fault, which then leaves it to them. See also ErrMissed.
 	Aimed bool
 
+	// DumpThreads has the targets of a Kill print their threads into their logs first. Evidence
+	// that begins with ThreadsEvidence says where these are blocked.
+	DumpThreads bool
+
 	// Pairing helps a MessageDelay to draw its type of message.
 	Pairing Pairing
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/threaddump"
 )
 
 const (
@@ -56,6 +57,7 @@ type Collector struct {
 	began    time.Time // its process
 	lastLine []byte    // of that process, if it is no event
 	hook     shutdownHook
+	dump     *threaddump.Reader // nil unless that process was asked for its threads
 
 	objection   objection
 	transitions transitionLines
@@ -219,6 +221,10 @@ func (c *Collector) line(line []byte, cut, again bool) {
 	if !cut && c.stats(line) {
 		return
 	}
+	if c.dump != nil { // stacks are no errors of the server
+		c.dump.Line(string(line))
+		return
+	}
 	c.findLimit(line)
 	c.hook.take(line)
 	for _, p := range c.patterns {
@@ -255,6 +261,7 @@ func (c *Collector) Begin() {
 	c.begun, c.early, c.leads = true, nil, false
 	c.refusing.Store(false)
 	c.began, c.lastLine = time.Now(), nil
+	c.dump = nil
 	clear(c.limits)
 	c.heap, c.hook = loggedHeap{}, shutdownHook{}
 }
@@ -385,6 +392,7 @@ func (c *Collector) stats(line []byte) bool {
 
 		Cores   float64
 		Waiting *int64
+		CPUWait *int64 `json:"cpu_wait"`
 	}
 	if err := json.Unmarshal(line, &s); err != nil || s.Msg != "stats" {
 		return false
@@ -397,7 +405,7 @@ func (c *Collector) stats(line []byte) bool {
 		Node: c.node, Up: true, Boot: s.Boot,
 		Memory: max(0, s.Memory), HeapLive: s.HeapLive, Goroutines: s.Goroutines, Descriptors: max(0, s.Descriptors),
 		Threads: s.Threads, Files: s.Files, Sockets: s.Sockets, ClientSockets: s.ClientSockets, ClosedSockets: s.ClosedSockets,
-		Cores: s.Cores, Disk: s.Disk, Waiting: s.Waiting, MetaWaiting: s.MetaWaiting,
+		Cores: s.Cores, Disk: s.Disk, Waiting: s.Waiting, MetaWaiting: s.MetaWaiting, CPUWait: s.CPUWait,
 	})
 	return true
 }

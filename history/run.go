@@ -262,6 +262,8 @@ type Usage struct {
 	HeapLive    int64 `json:"heap_live,omitempty"` // bytes that the last garbage collection found in use
 	Goroutines  int64 `json:"goroutines,omitempty"`
 	Descriptors int64 `json:"descriptors,omitempty"`
+
+	CPUWait *int64 `json:"cpu_wait,omitempty"` // as in NodeMetric
 }
 
 // NodeMetric is what one node uses. The reference broker reports it; a profile's nodes are measured
@@ -294,6 +296,9 @@ type NodeMetric struct {
 	HeapLogged  int64 `json:"heap_logged,omitempty"`
 
 	Cores float64 `json:"cores,omitempty"` // processor time that it took in its last second, per second: 1 is one core
+	// CPUWait is how long its threads waited for a processor in its last second, added up, in
+	// percent. nil: it was not measured.
+	CPUWait *int64 `json:"cpu_wait,omitempty"`
 
 	Disk    int64  `json:"disk,omitempty"`    // bytes in its data directory
 	Waiting *int64 `json:"waiting,omitempty"` // requests of clients and of itself that wait for something; nil: it does not tell

@@ -87,6 +87,12 @@ func (l *life) HungStop(ctx context.Context) string {
 	return l.of.of.profile.For(l.of.companion).HungStop(ctx, l.of.collector, sendQuit)
 }
 
+// DumpThreads has the container's process print its threads, before it is killed.
+func (l *life) DumpThreads(ctx context.Context) string {
+	sendQuit := func() error { return l.Signal(ctx, syscall.SIGQUIT) }
+	return l.of.collector.DumpThreads(ctx, sendQuit, l.ended)
+}
+
 func (l *life) Guard(ctx context.Context) error {
 	g, err := guard.Start(ctx, ThawCommand, l.of.container().ID)
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 type ending struct {
 	kind string
 	hits []hit
+	dump bool
 
 	observe func(history.Body)
 	taken   *takeovers
@@ -22,7 +23,7 @@ type ending struct {
 
 func (e *Engine) newEnding(s chaos.Spec, targets []Node) (Effect, error) {
 	hits, err := hits(targets)
-	return &ending{kind: s.Kind, hits: hits, observe: e.c.Observe, taken: &e.taken}, err
+	return &ending{kind: s.Kind, hits: hits, dump: s.DumpThreads, observe: e.c.Observe, taken: &e.taken}, err
 }
 
 // Inject sends the signal to all targets before it waits for any.
@@ -32,6 +33,9 @@ func (f *ending) Inject(ctx context.Context) ([]history.Evidence, error) {
 		return evidence, err
 	}
 	during, err := Each(f.hits, func(h hit) ([]history.Evidence, error) {
+		if f.dump {
+			return dumpAndKill(ctx, h)
+		}
 		asked := chaos.KindOf(f.kind).Asked
 		how, err := end(ctx, h.Node, h.life, f.kind, stopReports{observe: f.observe, transition: true})
 		if err != nil && asked && f.taken.has(h.life) && over(h.life) && h.life.Killed() {
@@ -47,6 +51,29 @@ func (f *ending) Inject(ctx context.Context) ([]history.Evidence, error) {
 		return []history.Evidence{Seen("during", 0, "%s %s: %s", nameOf(h), what, how)}, nil
 	})
 	return append(evidence, during...), err
+}
+
+// dumping is a life that can print its threads.
+type dumping interface {
+	// DumpThreads is chaos.Collector.DumpThreads.
+	DumpThreads(ctx context.Context) string
+}
+
+// dumpAndKill accepts any end of the node, as a Go server exits after its dump.
+func dumpAndKill(ctx context.Context, h hit) (evidence []history.Evidence, err error) {
+	h.life.Expect()
+	if life, can := h.life.(dumping); can {
+		if blocked := life.DumpThreads(ctx); blocked != "" {
+			evidence = append(evidence, Seen("before", 0, "%s%s: %s", chaos.ThreadsEvidence, nameOf(h), blocked))
+		}
+	}
+	failed := h.life.Signal(ctx, syscall.SIGKILL) // no matter, if it has ended already
+	select {
+	case <-h.life.Ended():
+		return append(evidence, Seen("during", 0, "%s ended: %s", nameOf(h), h.life.Status())), nil
+	case <-ctx.Done():
+		return evidence, fmt.Errorf("no evidence that %s ended: %w", nameOf(h), errors.Join(failed, ctx.Err()))
+	}
 }
 
 // beforeEnd says how the nodes are that a fault is about to end, and refuses those that it must not. A

@@ -133,6 +133,12 @@ func (p *process) HungStop(ctx context.Context) string {
 	return p.of.of.profile.For(p.of.companion).HungStop(ctx, p.of.collector, sendQuit)
 }
 
+// DumpThreads also reaches a server that a launcher has started as its child.
+func (p *process) DumpThreads(ctx context.Context) string {
+	sendQuit := func() error { return quit(p.cmd.Process) }
+	return p.of.collector.DumpThreads(ctx, sendQuit, p.ended)
+}
+
 func (p *process) Expect()        { p.asked.Store(true) }
 func (p *process) Expected() bool { return p.asked.Load() }
 

@@ -136,7 +136,8 @@ type shell struct {
 	win    window
 	actors *actors
 	cpu    machine.Pressure
-	disk   *diskProbe // nil where the disk is not probed
+	waited usage.CPUWait // by Soak itself
+	disk   *diskProbe    // nil where the disk is not probed
 
 	work       context.Context // of what an early end cuts short: the start, injections, probes
 	cancelWork context.CancelFunc
@@ -459,6 +460,7 @@ func (s *shell) metric() {
 	m.CPUPressure = s.cpu.Percent(time.Duration(m.Interval))
 	own := usage.Read()
 	m.Runner = &history.Usage{Memory: max(0, own.Memory), HeapLive: own.HeapLive, Goroutines: own.Goroutines, Descriptors: max(0, own.Descriptors)}
+	m.Runner.CPUWait = s.waited.OwnPercent()
 	s.o.Recorder.Metric(m)
 	s.o.Observe(&m)
 }

@@ -37,6 +37,7 @@ const DataVariable = "SOAK_METER_DATA"
 // fails. The measurements name no node.
 func Watch(ctx context.Context, pid, clientPort int, data string, take func(history.NodeMetric)) error {
 	var entries, bytes int64
+	var wait usage.CPUWait
 	for i := 0; ; i++ {
 		h, err := usage.OfMany(pid, clientPort, together)
 		if err != nil {
@@ -49,6 +50,7 @@ func Watch(ctx context.Context, pid, clientPort int, data string, take func(hist
 			Up: true, Memory: h.Memory, Threads: h.Threads, Descriptors: h.Descriptors, Files: h.Files,
 			Sockets: h.Sockets, ClientSockets: h.ClientSockets, ClosedSockets: h.ClosedSockets,
 			Mappings: h.Mappings, FileLimit: h.FileLimit, Stored: entries, StoredBytes: bytes,
+			CPUWait: wait.Percent(pid),
 		})
 		if ctxtime.Sleep(ctx, time.Until(time.Now().Truncate(every).Add(every))) != nil {
 			return nil

@@ -24,11 +24,8 @@ func OfMany(pid, clientPort int, wait time.Duration) (Held, error) {
 	if err := t.add(pid); err != nil {
 		return Held{}, err
 	}
-	family := children(pid)
-	for i := 0; i < min(len(family), maxFamily); i++ {
-		if t.add(family[i]) == nil { // a child may end at any time
-			family = append(family, children(family[i])...)
-		}
+	for _, child := range family(pid)[1:] {
+		_ = t.add(child) // it may end at any time
 	}
 	listed, tables := time.Now(), t.tables()
 	time.Sleep(wait)
@@ -120,6 +117,15 @@ func status(pid int) (map[string]int64, error) {
 		}
 	}
 	return numbers, err
+}
+
+// family is a process, and then those that descend from it.
+func family(pid int) []int {
+	all := []int{pid}
+	for i := 0; i < min(len(all), maxFamily); i++ {
+		all = append(all, children(all[i])...)
+	}
+	return all[:min(len(all), 1+maxFamily)]
 }
 
 // children are those that any thread of a process has started.

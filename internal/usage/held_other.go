@@ -15,3 +15,6 @@ func OfMany(int, int, time.Duration) (Held, error) { return Held{}, errors.ErrUn
 
 // Become needs Linux's /proc.
 func Become(pid int) error { return errors.ErrUnsupported }
+
+// family needs Linux's /proc.
+func family(int) []int { return nil }

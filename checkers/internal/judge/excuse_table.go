@@ -460,7 +460,7 @@ func ExcuseTable() []excuseEntry {
 			Inconclusive: slices.Concat(late, groupStalls, kinds{KindNotPreferred, KindIncarnationStuck, KindKeyHanging, KindNeverCompacted, KindAppHung}),
 		},
 		{
-			Excuse: ExcuseStarvation, Means: "the mean CPU pressure was 80 % or more while the time was lost, or while the last healthy replica left the ISR",
+			Excuse: ExcuseStarvation, Means: "while the time was lost, the CPU pressure was 80 % or more, and a node waited for a processor half of the time, or Soak all the time. A slow stop counts only that node's wait",
 			Place: "the machine", Until: "the pressure falls",
 			find:         (*Shared).findStarvation,
 			Inconclusive: slices.Concat(late, idle, groupStalls, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck, KindTxnOverdue, KindReaderStuck, KindKeyHanging, KindNeverCompacted, KindAppHung}),

@@ -19,7 +19,7 @@ type Shared struct {
 	errors errorCounts
 	notes  history.Notes
 
-	pressures  []pressure // ascending
+	pressures  []cpuSample // ascending
 	limits     limitRecords
 	traffic    trafficSource
 	milestones []*history.Event // for the timeline

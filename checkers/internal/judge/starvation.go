@@ -10,55 +10,108 @@ import (
 	"soak/history"
 )
 
-// starvedPressure is the mean CPU pressure, in percent, from which a missed bound is put down to
-// the machine. On two cores a JVM that starts gets there for seconds, but not for a bound's length.
-const starvedPressure = 80
+// A busy machine excuses only who lacked a processor. So the pressure of the machine must be high,
+// and a node or Soak must have waited. All numbers are means, in percent of the time.
+const (
+	// On two cores a JVM that starts gets to this pressure for seconds, but not for a bound's length.
+	starvedPressure = 80
+	// A node that waits less had a processor for most of the time that was lost.
+	starvedNode = 50
+	// Soak's clients are busy at any time, and their longer pauses are recorded as stalls. So they
+	// count only if a thread was always waiting.
+	starvedRunner = 100
+)
 
-// pressure is the machine's CPU pressure in a time.
-type pressure struct {
+// cpuSample is what one measurement says of processors.
+type cpuSample struct {
 	Window
-	percent int64
+	pressure int64
+	waits    []*int64 // of Soak, and then of each node; nil: not measured
 }
 
-// metric keeps the pressure. Reports of stalls do not replace it: a node that gets a tenth of a
+// notePressure keeps the sample. Reports of stalls do not replace it: a node that gets a tenth of a
 // core is slow all the time, and never stands still.
 func (s *Shared) notePressure(m *history.Metric) {
-	if m.CPUPressure > 0 {
-		s.pressures = append(s.pressures, pressure{Window{From: m.Time - m.Interval, To: m.Time}, int64(m.CPUPressure)})
+	if m.CPUPressure == 0 {
+		return
 	}
+	waits := make([]*int64, 1+s.Run.Nodes)
+	if m.Runner != nil {
+		waits[0] = m.Runner.CPUWait
+	}
+	for _, n := range m.Nodes {
+		if n.Node >= 1 && int(n.Node) < len(waits) {
+			waits[n.Node] = n.CPUWait
+		}
+	}
+	s.pressures = append(s.pressures, cpuSample{Window{From: m.Time - m.Interval, To: m.Time}, int64(m.CPUPressure), waits})
 }
 
-// meanPressure leaves out the time before the run, of which nothing is known. Within the run, time
-// without a measurement counts as idle.
-func (s *Shared) meanPressure(w Window) int64 {
+// longestWait takes the machine's pressure for whoever was not measured: a node that starts, an
+// attached cluster, or all in an older run.
+func (x *cpuSample) longestWait(of []int32) (longest int64) {
+	for _, id := range of {
+		wait := x.pressure
+		if id >= 0 && int(id) < len(x.waits) && x.waits[id] != nil {
+			wait = *x.waits[id]
+		}
+		longest = max(longest, wait)
+	}
+	return longest
+}
+
+// mean leaves out the time before the run, of which nothing is known. Within the run, time without
+// a measurement counts as idle.
+func (s *Shared) mean(w Window, of func(*cpuSample) int64) int64 {
 	if len(s.Run.Phases) > 0 && s.Run.Phases[0].Start < w.To {
 		w.From = max(w.From, s.Run.Phases[0].Start)
 	}
-	first, _ := slices.BinarySearchFunc(s.pressures, w.From, func(p pressure, at int64) int { return cmp.Compare(p.To, at) })
+	first, _ := slices.BinarySearchFunc(s.pressures, w.From, func(x cpuSample, at int64) int { return cmp.Compare(x.To, at) })
 	var sum int64
-	for _, p := range s.pressures[first:] {
-		if p.From >= w.To {
-			break
-		}
-		sum += p.percent * (min(p.To, w.To) - max(p.From, w.From))
+	for i := first; i < len(s.pressures) && s.pressures[i].From < w.To; i++ {
+		x := &s.pressures[i]
+		sum += of(x) * (min(x.To, w.To) - max(x.From, w.From))
 	}
 	return sum / max(1, w.To-w.From)
 }
 
-// Starvation finds that the machine lacked processors during a time.
+// CPUWait is how long the most hindered of some nodes waited for a processor during a time, in
+// percent. Node 0 is Soak.
+func (s *Shared) CPUWait(w Window, nodes ...int32) int64 {
+	return s.mean(w, func(x *cpuSample) int64 { return x.longestWait(nodes) })
+}
+
+// Starvation finds that a node or Soak lacked a processor during a time. Any node counts, as each
+// may wait for the others.
 func (s *Shared) Starvation(w Window) (Grounds, bool) {
+	return s.starvationOf(w, func() bool {
+		if s.Run.Attached != nil { // its nodes may be on this machine
+			return true
+		}
+		return s.CPUWait(w, s.Run.NodeIDs()...) >= starvedNode || s.CPUWait(w, 0) >= starvedRunner
+	})
+}
+
+func (s *Shared) starvationOf(w Window, waited func() bool) (Grounds, bool) {
 	g := Grounds{Excuse: ExcuseStarvation, Place: "the machine", Window: w}
 	if s.Run.Version == FirstOutside {
 		g.Why = s.slowStart(w.From, w.To)
-	} else if mean := s.meanPressure(w); mean >= starvedPressure {
-		g.Why = fmt.Sprintf("the machine was starved meanwhile (CPU pressure %d %%): stop other work on it, or use more cores", mean)
+		return g, g.Why != ""
 	}
-	return g, g.Why != ""
+	pressure := s.mean(w, func(x *cpuSample) int64 { return x.pressure })
+	if pressure < starvedPressure || !waited() {
+		return g, false
+	}
+	g.Why = fmt.Sprintf("the machine was starved meanwhile (CPU pressure %d %%): stop other work on it, or use more cores", pressure)
+	return g, true
 }
 
 func (s *Shared) findStarvation(a *Anomaly) (Grounds, bool) {
-	if a.During == (Window{}) {
+	switch {
+	case a.During == (Window{}):
 		return Grounds{}, false
+	case a.Kind == KindStopHung: // no client takes part in it
+		return s.starvationOf(a.During, func() bool { return s.CPUWait(a.During, a.Nodes...) >= starvedNode })
 	}
 	return s.Starvation(a.During)
 }

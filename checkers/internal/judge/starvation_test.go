@@ -71,3 +71,31 @@ func TestStarvationInARunsFirstSeconds(t *testing.T) {
 		}
 	}
 }
+
+// The machine is starved for a minute. The node n1 never gets in sync.
+func TestStarvationExcusesOnlyWhoWaited(t *testing.T) {
+	for _, c := range []struct {
+		name         string
+		runner, node *int64
+		want         judge.Outcome
+	}{
+		{"idle nodes", new(int64(60)), new(int64(5)), judge.Violated},
+		{"a node waits", new(int64(5)), new(int64(70)), judge.Inconclusive},
+		{"Soak waits", new(int64(150)), new(int64(5)), judge.Inconclusive},
+		{"a node is not measured", new(int64(5)), nil, judge.Inconclusive},
+	} {
+		s, at := judgetest.ForeignRun()
+		s.Faults = []*history.Fault{{ID: 1, Kind: "kill", Nodes: []int32{1}, Asked: at(-70), Effective: at(-70), HealAsked: at(-55), Healed: at(5)}}
+		s.ISR(at(5), "new", judge.CreateTopicCommand, 2, 2, 3)
+		shared := judgetest.Alone(&s.Run)
+		for second := range int64(60) {
+			judgetest.IntakeOf(shared).Metric(&history.Metric{
+				Time: at(second + 1), Interval: judge.NanosOfSecond, CPUPressure: 99, Runner: &history.Usage{CPUWait: c.runner},
+				Nodes: []history.NodeMetric{{Node: 1, CPUWait: new(int64(0))}, {Node: 2, CPUWait: c.node}, {Node: 3, CPUWait: new(int64(0))}},
+			})
+		}
+		if v := judgetest.Feed(liveness.Recovery.Make(shared), s); v.Outcome != c.want {
+			t.Errorf("%s: %s, %s", c.name, v.Outcome, v.Reason)
+		}
+	}
+}
