@@ -2,6 +2,7 @@ package compare
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -55,7 +56,7 @@ func logs(old, now []*Run) Logs {
 		}
 	}
 	slices.SortFunc(l.New, func(a, b NewLine) int {
-		return serverlog.Order(serverlog.Group{Kind: a.Kind, Count: a.Count}, serverlog.Group{Kind: b.Kind, Count: b.Count})
+		return cmp.Or(cmp.Compare(a.Level, b.Level), cmp.Compare(b.Count, a.Count), cmp.Compare(a.Words(), b.Words()))
 	})
 	return l
 }

@@ -82,10 +82,10 @@ func collect(in Input) *collected {
 	c.read(history.EventsFile, c.eventLine)
 	c.read(history.MetricsFile, c.metricLine)
 	c.finish()
-	c.readLogs()
 	if c.serverLog = in.ServerLog; c.serverLog == nil {
 		c.serverLog = serverlog.Read(c.Dir, c.Run)
 	}
+	c.readLogs()
 	return c
 }
 

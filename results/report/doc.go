@@ -33,6 +33,7 @@
 //	members.go   members of groups, their partitions and coordinators over time; groups.go draws them
 //	recovery.go  how long writes were not to be had, by fault
 //	used.go      memory, descriptors, sockets and threads of the nodes
+//	rarelogs.go  rare lines and near-copies in a story's excerpt of the logs
 //	logged.go    errors and warnings in the nodes' logs
 //	causes.go    violations that belong together
 //	story.go     violations, with all that happened around them; see also package lineage

@@ -27,6 +27,7 @@ type logLine struct {
 	event string
 	leads bool // the node says that it leads that partition
 	rank  int  // lower is kept longer
+	count int  // of its near-copies, which are left out
 }
 
 // Bounds of the excerpts.
@@ -62,6 +63,8 @@ func (c *collected) readLogs() {
 	for _, s := range c.stories {
 		s.logEvents()
 		s.logCrashes()
+		s.logRare()
+		s.groupNearCopies()
 		all := len(s.Log.Lines)
 		s.Log.Lines = s.closest(s.Log.Lines, maxLogLines)
 		s.Log.Left += int64(all - len(s.Log.Lines))
@@ -101,7 +104,7 @@ func (s *story) logCrashes() {
 // closest keeps the n lines that have most to do with the violation, in the order of time.
 func (s *story) closest(lines []logLine, n int) []logLine {
 	slices.SortStableFunc(lines, func(a, b logLine) int {
-		return cmp.Or(cmp.Compare(a.rank, b.rank), cmp.Compare(distance(a.At, s.at()), distance(b.At, s.at())))
+		return cmp.Or(cmp.Compare(a.rank, b.rank), cmp.Compare(a.count, b.count), cmp.Compare(distance(a.At, s.at()), distance(b.At, s.at())))
 	})
 	// A line that a node repeats would crowd out all others.
 	said := map[logLine]bool{}

@@ -29,7 +29,7 @@ func (s *story) textLine(raw []byte, at int64, node int32) {
 		return
 	case !about:
 		l.rank = 3
-	case telling.MatchString(text):
+	case isError.MatchString(text) || changesLog.MatchString(text):
 	case s.lineage.Loss != nil && hasWord(text, strconv.FormatInt(s.lineage.Loss.Offset, 10)):
 		l.rank = 1
 	default:
@@ -38,9 +38,12 @@ func (s *story) textLine(raw []byte, at int64, node int32) {
 	s.Log.Lines = append(s.Log.Lines, l)
 }
 
-// telling marks the lines about a partition that are kept longest: errors, and changes of its
-// leader, its ISR and its log's end.
-var telling = regexp.MustCompile(`^(ERROR|FATAL)|(?i:unclean|truncating)|Leader \S+ .*starts at|Shrinking ISR`)
+// The lines about a partition that are kept longest: errors, and changes of its leader, its ISR and
+// its log's end.
+var (
+	isError    = regexp.MustCompile(`^(ERROR|FATAL)`)
+	changesLog = regexp.MustCompile(`(?i:unclean|truncating)|Leader \S+ .*starts at|Shrinking ISR`)
+)
 
 // hasWord finds "orders-1" in a text, but not within "orders-10" or "old-orders-1".
 func hasWord(text, word string) bool {

@@ -37,3 +37,25 @@ func TestPlainLogsAreToldInAnyTimeZone(t *testing.T) {
 		}
 	}
 }
+
+func TestExplainShowsTheRareLineAmongRoutineWarnings(t *testing.T) {
+	in := lose(t)
+	in.Run.Server = &history.Server{Software: "Tektite"}
+	line := func(at int64, text string) string {
+		return time.Unix(0, base+at).UTC().Format("2006-01-02 15:04:05.000") + "\tWARN\t" + text + "\n"
+	}
+	log := line(12*second, "unknown topic 7 in a write")
+	for i := range int64(30) {
+		log += line(20*second+i*1e6, fmt.Sprintf("retry %d of orders-0", i))
+	}
+	if err := os.MkdirAll(filepath.Join(in.Dir, "logs"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(in.Dir, "logs", "n1.log"), []byte(log), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	got := Explain(in).Log
+	if len(got) != 2 || got[0].Text != "n1 WARN unknown topic 7 in a write" || !strings.HasSuffix(got[1].Text, "of orders-0 (and 29 like it)") {
+		t.Errorf("got %q", got)
+	}
+}

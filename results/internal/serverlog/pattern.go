@@ -25,6 +25,9 @@ var (
 	qualified = regexp.MustCompile(`^(?:[a-z]+\.){2,}([A-Z][\w$]*)$`)
 )
 
+// Pattern is the same for messages that are near-copies of each other.
+func Pattern(message string) string { return pattern(message, nil) }
+
 // pattern is a message with * for ids, numbers, addresses, paths, times and the names of topics.
 func pattern(message string, topics map[string]bool) string {
 	message = foldFields(message)

@@ -2,9 +2,13 @@ package serverlog
 
 import (
 	"bytes"
+	"cmp"
+	"encoding/json"
 	"regexp"
 	"strings"
 	"unicode"
+
+	"soak/internal/loglevel"
 )
 
 // Bounds of an entry.
@@ -28,7 +32,7 @@ type entry struct {
 
 // reader puts the lines of one log together to entries.
 type reader struct {
-	levels levels
+	levels loglevel.Patterns
 	clock  Clock
 	take   func(*entry)
 	open   *entry
@@ -40,16 +44,16 @@ func (r *reader) line(line []byte) {
 	if bytes.IndexByte(line, '\x1b') >= 0 {
 		line = colour.ReplaceAll(line, nil)
 	}
-	level, from, to := r.levels.of(line)
+	level, from, to := r.levels.Of(line)
 	at, text, timed := r.split(line, level, from, to)
 	if timed {
 		r.last = at
 	}
 	switch {
-	case level == Error || level == Warning:
+	case level == loglevel.Error || level == loglevel.Warning:
 		r.flush()
-		r.open = &entry{Kind: Kind{Level: level}, at: r.last, message: string(Plain(text)), lines: []string{printable(line, exampleWidth)}}
-	case level == harmless || timed:
+		r.open = &entry{Kind: Kind{Level: Level(level)}, at: r.last, message: string(Plain(text)), lines: []string{printable(line, exampleWidth)}}
+	case level == loglevel.Harmless || timed:
 		r.flush()
 	case r.open != nil && !collection.Match(line):
 		r.open.follow(line)
@@ -57,9 +61,9 @@ func (r *reader) line(line []byte) {
 }
 
 // split takes the time and the level out of a line. Either may come first.
-func (r *reader) split(line []byte, level Level, from, to int) (at int64, text []byte, timed bool) {
-	if isJSON(line) {
-		if level == harmless && r.clock.zoned {
+func (r *reader) split(line []byte, level loglevel.Level, from, to int) (at int64, text []byte, timed bool) {
+	if loglevel.IsJSON(line) {
+		if level == loglevel.Harmless && r.clock.zoned {
 			return 0, nil, false
 		}
 		time, message := jsonParts(line)
@@ -77,6 +81,21 @@ func (r *reader) split(line []byte, level Level, from, to int) (at int64, text [
 		}
 	}
 	return at, text, timed
+}
+
+// jsonParts are the time and the message of a line of slog, zap, tracing and their like. The
+// message includes the error, which tells failures of one operation apart.
+func jsonParts(line []byte) (time, message string) {
+	var l struct {
+		Time, Timestamp, TS, Msg, Message, Error, Err string
+		Fields                                        struct{ Message, Error string }
+	}
+	_ = json.Unmarshal(line, &l) // a field of another type stays empty
+	message = cmp.Or(l.Msg, l.Message, l.Fields.Message, string(line))
+	if err := cmp.Or(l.Error, l.Err, l.Fields.Error); !strings.Contains(message, err) {
+		message += ": " + err
+	}
+	return cmp.Or(l.Time, l.Timestamp, l.TS), message
 }
 
 func (r *reader) flush() {

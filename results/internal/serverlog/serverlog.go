@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"soak/history"
+	"soak/internal/loglevel"
 )
 
 // Level is how severe a line is.
@@ -71,9 +72,10 @@ type Group struct {
 	Example string // with the beginning of its stack trace
 }
 
-// Order puts errors first, and then the more frequent group.
+// Order puts errors first, and then the rarer group: what a fault causes fills the log, and what
+// went wrong is often logged once.
 func Order(a, b Group) int {
-	return cmp.Or(cmp.Compare(a.Level, b.Level), cmp.Compare(b.Count, a.Count), cmp.Compare(a.Words(), b.Words()))
+	return cmp.Or(cmp.Compare(a.Level, b.Level), cmp.Compare(a.Count, b.Count), cmp.Compare(a.Words(), b.Words()))
 }
 
 // Log is what the nodes of a run logged.
@@ -107,10 +109,10 @@ func Read(dir string, run *history.Run) *Log {
 	for _, t := range run.RecordTopics {
 		g.topics[t.Name] = true
 	}
-	var levels levels
+	var levels loglevel.Patterns
 	if run.Server != nil {
 		var err error
-		if levels, err = levelsOf(run.Server.Levels); err != nil {
+		if levels, err = loglevel.Compile(run.Server.Levels); err != nil {
 			log.Notes = append(log.Notes, fmt.Sprintf("the profile's log levels were not used: %v", err))
 		}
 	}

@@ -78,8 +78,8 @@ Caused by: java.lang.NullPointerException: x
 [2026-03-14 15:09:26,057] ERROR Failed (kafka.Log)
 [2026-03-14 15:09:26,058] INFO Retrying
 java.io.IOException: of the line above`, []string{
-			"2 error Failed (IOException at Other.run)", "1 error Failed",
-			"1 error Failed (IOException at Log.$anonfun$read, caused by NullPointerException)",
+			"1 error Failed", "1 error Failed (IOException at Log.$anonfun$read, caused by NullPointerException)",
+			"2 error Failed (IOException at Other.run)",
 		}},
 		{"slog", `
 {"time":"2026-03-14T15:09:26Z","level":"INFO","msg":"ERROR"}
@@ -90,6 +90,8 @@ goroutine 1 [running]:
 soak/broker/core.(*Node).step(0xc000, {0x1, 0x2})`, []string{
 			`1 error msg="no room" bytes=*`, "1 error panic: index * out of range (at core.(*Node).step)", "1 warning closed: read *: reset",
 		}},
+		{"zap", "2026-03-14 15:09:26.057000\tERROR\tno table 7\n2026-03-14T15:09:27.057Z\twarn\tlsm/db.go:52\tslow\n" +
+			"2026-03-14T15:09:28.057Z\tINFO\tERROR\tnone", []string{"1 error no table *", "1 warning * slow"}},
 		{"Redpanda", `
 INFO  2026-03-14 15:09:26,057 [shard 0:main] raft - consensus.cc:12 - WARN
 WARN  2026-03-14 15:09:26,057 [shard 0:main] raft - vote_stm.cc:52 - no vote of node 2`, []string{"1 warning [shard *] raft - * - no vote of node *"}},
@@ -147,6 +149,21 @@ func TestAFloodOfWarningsLeavesRoomForErrors(t *testing.T) {
 	l := Read(folder(t, map[string]string{"n1.log": log.String() + "ERROR last\n"}), aRun())
 	if len(l.Groups) != maxGroups+1 || l.Groups[0].Pattern != "last" || len(l.Notes) != 1 || !strings.HasPrefix(l.Notes[0], "7 lines") {
 		t.Errorf("%d groups, first %+v, notes %q", len(l.Groups), l.Groups[0], l.Notes)
+	}
+}
+
+func TestFirstNew(t *testing.T) {
+	log := Read(folder(t, map[string]string{
+		"n1.log": "[2026-03-14 15:09:01,000] WARN routine 1\n[2026-03-14 15:09:52,000] ERROR timed out\n",
+		"n2.log": "[2026-03-14 15:09:49,000] WARN routine 2\n[2026-03-14 15:09:50,000] WARN no topic 7 (kafka.Log)\n",
+	}), aRun())
+	at := began.Add(50 * time.Second)
+	want := Line{Node: 2, At: at.UnixNano(), Text: "WARN no topic 7", Count: 1}
+	if got, _ := FirstNew(log, at.Add(time.Second).UnixNano()); got != want {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+	if got, found := FirstNew(log, at.Add(time.Minute).UnixNano()); found {
+		t.Errorf("a minute later: %+v", got)
 	}
 }
 

@@ -1,31 +1,40 @@
-package serverlog
+// Package loglevel finds the level of a line in a server's log. The drivers call it while a node
+// runs, and the reports afterwards. It knows the formats of log4j, slog, zap, tracing and Seastar.
+package loglevel
 
 import (
 	"bytes"
 	"cmp"
-	"encoding/json"
 	"regexp"
 	"strings"
 
 	"soak/history"
 )
 
-// harmless stands for all levels below warnings.
-const harmless Level = "harmless"
+// Level is how severe a line is.
+type Level string
+
+// The levels. Fatal lines, panics and uncaught exceptions are errors.
+const (
+	Error    Level = "error"
+	Warning  Level = "warning"
+	Harmless Level = "harmless" // all levels below warnings
+)
 
 var levelNames = map[string]Level{
-	"TRACE": harmless, "DEBUG": harmless, "INFO": harmless, "NOTICE": harmless,
+	"TRACE": Harmless, "DEBUG": Harmless, "INFO": Harmless, "NOTICE": Harmless,
 	"WARN": Warning, "WARNING": Warning,
-	"ERROR": Error, "SEVERE": Error, "FATAL": Error, "CRITICAL": Error, "PANIC": Error,
+	"ERROR": Error, "SEVERE": Error, "FATAL": Error, "CRITICAL": Error, "PANIC": Error, "DPANIC": Error,
 }
 
 // crashes begin what the runtimes of Go, Java and Rust write without a level.
 var crashes = regexp.MustCompile(`^(panic: |fatal error: |Exception in thread "|thread '.*' .*panicked at )`)
 
-// levels are a profile's patterns. The zero value knows the common formats.
-type levels struct{ error, warning *regexp.Regexp }
+// Patterns are a profile's patterns. The zero value knows the common formats.
+type Patterns struct{ error, warning *regexp.Regexp }
 
-func levelsOf(l history.LogLevels) (levels, error) {
+// Compile gives the zero value with its error.
+func Compile(l history.LogLevels) (Patterns, error) {
 	var failed error
 	compile := func(text string) *regexp.Regexp {
 		if text == "" {
@@ -35,14 +44,14 @@ func levelsOf(l history.LogLevels) (levels, error) {
 		failed = cmp.Or(failed, err)
 		return r
 	}
-	if out := (levels{compile(l.Error), compile(l.Warning)}); failed == nil {
+	if out := (Patterns{compile(l.Error), compile(l.Warning)}); failed == nil {
 		return out, nil
 	}
-	return levels{}, failed
+	return Patterns{}, failed
 }
 
-// of is a line's level, and where it stands. The level is "" if the line begins no entry.
-func (l levels) of(line []byte) (level Level, from, to int) {
+// Of is a line's level, and where it stands. The level is "" if the line begins no entry.
+func (l Patterns) Of(line []byte) (level Level, from, to int) {
 	for _, own := range []struct {
 		level   Level
 		pattern *regexp.Regexp
@@ -53,13 +62,13 @@ func (l levels) of(line []byte) (level Level, from, to int) {
 			}
 		}
 	}
-	if isJSON(line) {
+	if IsJSON(line) {
 		level = jsonLevel(line)
 	} else if level, from, to = textLevel(line); level == "" && crashes.Match(line) {
 		return Error, 0, 0
 	}
 	if level == Error && l.error != nil || level == Warning && l.warning != nil {
-		level = harmless // the profile knows better
+		level = Harmless // the profile knows better
 	}
 	return level, from, to
 }
@@ -67,15 +76,19 @@ func (l levels) of(line []byte) (level Level, from, to int) {
 // levelWords is how many words of a line may stand before its level, such as time and thread.
 const levelWords = 4
 
-// textLevel finds WARN, [WARN], WARN: or level=warn among the first words. A word in small letters
-// before it shows that the line is a sentence, such as the message of an exception.
+// textLevel finds WARN, [WARN], WARN:, level=warn, or warn between tabs among the first words. A
+// word in small letters before it shows a sentence, such as the message of an exception.
 func textLevel(line []byte) (level Level, from, to int) {
 	for range levelWords + 1 {
 		from = len(line) - len(bytes.TrimLeft(line[to:], " \t"))
-		word, _, _ := bytes.Cut(line[from:], []byte(" "))
+		word := line[from:]
+		if end := bytes.IndexAny(word, " \t"); end >= 0 {
+			word = word[:end]
+		}
 		to = from + len(word)
 		name, keyed := bytes.CutPrefix(word, []byte("level="))
-		if keyed {
+		isField := from > 0 && line[from-1] == '\t' && to < len(line) && line[to] == '\t'
+		if keyed || isField {
 			name = bytes.ToUpper(name)
 		}
 		if level := levelNames[string(bytes.Trim(name, `[]:"`))]; level != "" {
@@ -88,7 +101,8 @@ func textLevel(line []byte) (level Level, from, to int) {
 	return "", 0, 0
 }
 
-func isJSON(line []byte) bool { return bytes.HasPrefix(line, []byte(`{"`)) }
+// IsJSON reports whether a line is one of a structured log.
+func IsJSON(line []byte) bool { return bytes.HasPrefix(line, []byte(`{"`)) }
 
 // jsonLevel does not decode the line, because nearly all are harmless.
 func jsonLevel(line []byte) Level {
@@ -99,19 +113,4 @@ func jsonLevel(line []byte) Level {
 		}
 	}
 	return ""
-}
-
-// jsonParts are the time and the message of a line of slog, zap, tracing and their like. The
-// message includes the error, which tells failures of one operation apart.
-func jsonParts(line []byte) (time, message string) {
-	var l struct {
-		Time, Timestamp, TS, Msg, Message, Error, Err string
-		Fields                                        struct{ Message, Error string }
-	}
-	_ = json.Unmarshal(line, &l) // a field of another type stays empty
-	message = cmp.Or(l.Msg, l.Message, l.Fields.Message, string(line))
-	if err := cmp.Or(l.Error, l.Err, l.Fields.Error); !strings.Contains(message, err) {
-		message += ": " + err
-	}
-	return cmp.Or(l.Time, l.Timestamp, l.TS), message
 }
