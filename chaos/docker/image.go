@@ -71,7 +71,8 @@ func (e *engine) ownImage(ctx context.Context, domain string, logf func(string, 
 		return "", fmt.Errorf("looking for image %s: %w", name, explain(call, err))
 	}
 	logf("making the node image %s (%d MB)", name, size>>20)
-	config = append(config, fmt.Sprintf("LABEL %s=1 %s=%q", labelImage, labelOwner, domain))
+	// Podman's import takes only one label from each LABEL, and keeps quotes.
+	config = append(config, "LABEL "+labelImage+"=1", "LABEL "+labelOwner+"="+domain)
 	if err := e.importImage(ctx, name, content, config); err != nil {
 		return "", fmt.Errorf("%w: importing %s: %w", ErrImage, name, err)
 	}

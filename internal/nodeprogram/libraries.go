@@ -45,7 +45,8 @@ func withLibraries(ctx context.Context, path string) (*Program, error) {
 		p.Files = append(p.Files, File{Name: name, Content: content})
 	}
 	// Go's own resolver: the C library's would load further libraries when it is first asked.
-	p.Config = []string{"ENV LD_LIBRARY_PATH=/" + libraryFolder + " GODEBUG=netdns=go"}
+	// Podman's import takes only one variable from each ENV.
+	p.Config = []string{"ENV LD_LIBRARY_PATH=/" + libraryFolder, "ENV GODEBUG=netdns=go"}
 	return p, nil
 }
 
