@@ -82,6 +82,9 @@ kafka: ## the tests with a real Apache Kafka (a module of its own; needs Java an
 clients: ## Java's client, librdkafka, franz-go, kafka-go and kcat, on Soak's broker and on Apache Kafka; Kafka Streams on Soak's (a module of its own; needs Java and Maven)
 	tools/check.sh $@
 
+client-harm: ## Java's client and librdkafka get each wrong value that the table of harm calls harmless (two minutes; needs Java, Maven and confluent-kafka)
+	go test ./internal/clientharm -run 'ClientsBearOut|EachHarmlessRow' -v -parallel 6 -timeout 30m -clients
+
 suites: ## the tests of groups and transactions of franz-go and kafka-go themselves, on Soak's broker (a module of its own; needs port 9092)
 	tools/check.sh $@
 

@@ -28,6 +28,7 @@ jobs:
           - power-losses
           - old-age
           - variants
+          - client-harm
           - known
           - kafka4 N=1
           - coordinators N=1

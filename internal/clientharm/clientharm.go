@@ -5,8 +5,9 @@
 //	c := clientharm.OfError(kmsg.JoinGroup, kerr.IllegalGeneration.Code, kerr.UnknownMemberID.Code)
 //	fmt.Println(c.Harm, c.Sentence)
 //
-// Its facts come from the source of the Java client 4.3 and of librdkafka 2. It must not say what
-// a server should respond: its callers know that.
+// Its facts come from the source of the Java client 4.3 and of librdkafka 2. `make client-harm`
+// has both clients check what it calls harmless. It must not say what a server should respond: its
+// callers know that.
 package clientharm
 
 import "slices"

@@ -128,6 +128,15 @@ func OfOneTopLevelError(request kmsg.Key, code int16) Consequence {
 	return OfOneError(request, code)
 }
 
+// OfOnePartitionError is OfOneError for the code of a partition, where its group has none.
+func OfOnePartitionError(request kmsg.Key, code int16) Consequence {
+	// ConsumerCoordinator.OffsetFetchResponseHandler retries no other code of a partition.
+	if request == kmsg.OffsetFetch && code != kerr.UnstableOffsetCommit.Code {
+		return Consequence{Failure, javaCommitted.name + " " + javaCommitted.fails}
+	}
+	return OfOneError(request, code)
+}
+
 // firstHarm is the consequence for the first client that is harmed, of those that can get want.
 func firstHarm(request kmsg.Key, want int16, of func(errorHandler) Consequence) Consequence {
 	if handlers[request] == nil {

@@ -87,6 +87,30 @@ func asksAllTopics(f Field) bool {
 	return isMetadata && r.Topics == nil
 }
 
+func namesTopics(f Field) bool { return !asksAllTopics(f) }
+
+// asksForStart is true if an OffsetFetch names a partition that exists, as a consumer's does.
+func asksForStart(f Field) bool {
+	r, isFetch := f.Request.(*kmsg.OffsetFetchRequest)
+	names := func(g kmsg.OffsetFetchRequestGroup) bool { return len(g.Topics) > 0 }
+	return isFetch && f.Code == 0 && (len(r.Topics) > 0 || slices.ContainsFunc(r.Groups, names))
+}
+
+func deletesByName(f Field) bool {
+	r, isDelete := f.Request.(*kmsg.DeleteTopicsRequest)
+	byName := func(t kmsg.DeleteTopicsRequestTopic) bool { return t.Topic != nil }
+	return isDelete && (len(r.TopicNames) > 0 || slices.ContainsFunc(r.Topics, byName))
+}
+
+// hasUnknownSource is true if a new topic has a config whose source is 0 or less.
+func hasUnknownSource(f Field) bool {
+	r, isCreate := f.Response.(*kmsg.CreateTopicsResponse)
+	unknown := func(c kmsg.CreateTopicsResponseTopicConfig) bool { return c.Source <= 0 }
+	return isCreate && slices.ContainsFunc(r.Topics, func(t kmsg.CreateTopicsResponseTopic) bool {
+		return slices.ContainsFunc(t.Configs, unknown)
+	})
+}
+
 func goesToFollower(f Field) bool {
 	r, isJoin := f.Response.(*kmsg.JoinGroupResponse)
 	return isJoin && r.LeaderID != r.MemberID

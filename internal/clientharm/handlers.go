@@ -11,7 +11,7 @@ var (
 	javaPoll       = clientCall{name: "a Java consumer's poll", fails: "throws", stalls: "keeps retrying without progress"}
 	javaHeartbeat  = clientCall{name: "a Java consumer", stalls: "keeps sending heartbeats that fail"}
 	javaCommit     = clientCall{name: "a Java consumer's commitSync", fails: "throws", stalls: "retries until its timeout"}
-	javaCommitted  = clientCall{name: "a Java consumer's committed", fails: "throws", stalls: "retries until its timeout"}
+	javaCommitted  = clientCall{name: "a Java consumer's committed()", fails: "throws", stalls: "retries until its timeout"}
 	javaNewPoll    = clientCall{name: "a Java consumer's poll with group.protocol=consumer", stalls: javaPoll.stalls}
 	javaSend       = clientCall{name: "a Java producer's send", fails: "fails", stalls: "retries until the delivery timeout"}
 	javaTxnSend    = clientCall{name: "a transactional Java producer's send", stalls: javaSend.stalls}
@@ -161,8 +161,8 @@ var handlers = map[kmsg.Key][]errorHandler{
 		}},
 	},
 	kmsg.OffsetFetch: {
-		// ConsumerCoordinator.OffsetFetchResponseHandler. It retries the group's retriable codes, and
-		// of a partition's only UNSTABLE_OFFSET_COMMIT.
+		// ConsumerCoordinator.OffsetFetchResponseHandler. These are its reactions to a group's code;
+		// OfOnePartitionError has those to a partition's.
 		{clientCall: javaCommitted, retriable: retries, otherwise: fails, on: codesByReaction{looksUp: moved, fails: missing}},
 		// rd_kafka_handle_OffsetFetch reports even NOT_COORDINATOR.
 		{clientCall: rdPoll, otherwise: reports, on: codesByReaction{retries: append(errorCodes{kerr.UnstableOffsetCommit}, rdRetry...)}},
@@ -180,19 +180,19 @@ var handlers = map[kmsg.Key][]errorHandler{
 			looksUp: moved,
 			ends:    append(errorCodes{kerr.InvalidTxnState, kerr.InvalidProducerIDMapping, kerr.TransactionalIDAuthorizationFailed}, fenced...),
 		}},
-		rdTransactionHandler(moved),
+		rdTransactionHandler(moved, kerr.UnknownTopicOrPartition),
 	},
 	kmsg.AddOffsetsToTxn: {
 		{clientCall: javaTxnOffsets, retriable: retries, otherwise: ends, on: codesByReaction{
 			looksUp: moved, aborts: {kerr.UnknownProducerID, kerr.TransactionAbortable, kerr.GroupAuthorizationFailed},
 		}},
-		rdTransactionHandler(movedOrSlow),
+		rdTransactionHandler(movedOrSlow, kerr.UnknownTopicOrPartition),
 	},
 	kmsg.TxnOffsetCommit: {
 		{clientCall: javaTxnOffsets, retriable: retries, otherwise: ends, on: codesByReaction{
 			looksUp: movedOrSlow, aborts: slices.Concat(staleMember, replaced, errorCodes{kerr.TransactionAbortable, kerr.GroupAuthorizationFailed}),
 		}},
-		rdTransactionHandler(movedOrSlow),
+		rdTransactionHandler(movedOrSlow, kerr.UnknownTopicOrPartition),
 	},
 	kmsg.EndTxn: {
 		{clientCall: timedCall("a Java producer's commitTransaction"), retriable: retries, otherwise: ends, on: codesByReaction{
@@ -254,12 +254,12 @@ func adminAtLeader(method string, reactions codesByReaction) errorHandler {
 }
 
 // rdTransactionHandler is what librdkafka's four requests within a transaction have in common.
-func rdTransactionHandler(coordinatorLost errorCodes) errorHandler {
+func rdTransactionHandler(coordinatorLost errorCodes, alsoRetried ...*kerr.Error) errorHandler {
 	return errorHandler{
 		clientCall: rdTransaction, otherwise: aborts,
 		on: codesByReaction{
 			looksUp: coordinatorLost,
-			retries: {kerr.CoordinatorLoadInProgress, kerr.ConcurrentTransactions, kerr.UnknownTopicOrPartition},
+			retries: append(errorCodes{kerr.CoordinatorLoadInProgress, kerr.ConcurrentTransactions}, alsoRetried...),
 			ends:    append(errorCodes{kerr.InvalidTxnState, kerr.TransactionalIDAuthorizationFailed, kerr.ClusterAuthorizationFailed}, fenced...),
 		},
 		// A client gets the second only after its transactional id has expired, which takes days.
