@@ -11,8 +11,8 @@
 //	})
 //
 // The test finds its server in KAFKA_BOOTSTRAP, and fails without it. It is skipped on a server
-// that lacks a request's version, or has too few brokers. The package sends nothing, and must not
-// decide what is right.
+// that lacks a request's version, or has too few brokers. The package opens no connection, and must
+// not decide what is right.
 package gotest
 
 import (

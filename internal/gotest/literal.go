@@ -83,7 +83,7 @@ func (l *literalWriter) variable(v reflect.Value, path Path) string {
 		return l.link(link, v.Type())
 	}
 	if name == "TopicID" && !v.IsZero() {
-		if topic := firstName(l.parent, "Topic"); topic != "" {
+		if topic := FirstName(l.parent, "Topic"); topic != "" {
 			return "topicID(" + l.text(topic) + ")"
 		}
 	}

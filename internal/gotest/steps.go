@@ -189,7 +189,7 @@ func errorName(code int16) string {
 }
 
 func (w *stepWriter) route(s *Step) string {
-	named := func(fields ...string) string { return w.text(firstName(s.Request, fields...)) }
+	named := func(fields ...string) string { return w.text(FirstName(s.Request, fields...)) }
 	to := "anyBroker"
 	switch s.To {
 	case AnyBroker:
@@ -210,8 +210,8 @@ func (w *stepWriter) route(s *Step) string {
 	return to
 }
 
-// firstName finds the first text in one of the fields; "" if there is none.
-func firstName(message any, fields ...string) string {
+// FirstName finds the first text in one of the fields; "" if there is none.
+func FirstName(message any, fields ...string) string {
 	for path, v := range Leaves(message) {
 		if v.Kind() == reflect.String && v.Len() > 0 && slices.Contains(fields, path.field()) {
 			return v.String()
