@@ -4,9 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
+	"strconv"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -38,6 +41,9 @@ type probeFlags struct {
 	known    string
 	markdown bool
 }
+
+// probeNodes is the default of --nodes.
+const probeNodes = 3
 
 // probeStarts are the flags that say something of nodes that the probe starts.
 var probeStarts = []string{"profile", "release", "set", "config", "driver", "image", "nodes", "logs"}
@@ -71,7 +77,7 @@ func probeCommand(e *env) *cobra.Command {
 	fs.StringVar(&f.start.Driver, "driver", "auto", "where nodes run: docker, process, or auto (docker for a profile whose image it has, else process); with --search also sim")
 	choice(c, "driver", "driver", append([]string{"auto"}, drivers...))
 	fs.StringVar(&f.start.Image, "image", "", "container image of the nodes (default: the profile's)")
-	fs.IntVar(&f.nodes, "nodes", 3, "number of nodes, 1 to 9")
+	fs.IntVar(&f.nodes, "nodes", probeNodes, "number of nodes, 1 to 9")
 	fs.StringVar(&f.logs, "logs", "", "keep the nodes' logs in this folder, under logs/")
 	f.to.add(fs, "probe", "probe")
 	fs.StringVar(&f.to.Rules.Prefix, "prefix", "", "on a running server: prefix for the names of topics and groups")
@@ -161,7 +167,7 @@ func (e *env) probe(f *probeFlags) (int, error) {
 	case e.json:
 		e.printJSON(report)
 	case f.markdown:
-		e.print("%s", show.ProbeReport(report, f.subject()))
+		e.print("%s", show.ProbeReport(report, f.subject(), f.serverFlags()))
 	default:
 		e.printProbe(report, f.known != "")
 	}
@@ -174,6 +180,31 @@ func (f *probeFlags) subject() string {
 		return "a running server"
 	}
 	return filepath.Base(cmp.Or(f.start.Profile, "the reference broker"))
+}
+
+// serverFlags repeat a probe on the same kind of server. Like subject, they leave out the user's
+// folders and addresses, and the values of variables, which may be secrets.
+func (f *probeFlags) serverFlags() (flags []string) {
+	add := func(name, value string) {
+		if value != "" {
+			flags = append(flags, "--"+name, value)
+		}
+	}
+	add("client-protocol", f.release)
+	if f.to.Given() {
+		return append(flags, "--bootstrap", "HOST:PORT")
+	}
+	if f.start.Profile != "" {
+		add("profile", filepath.Base(f.start.Profile))
+	}
+	add("release", f.start.Release)
+	for _, name := range slices.Sorted(maps.Keys(f.start.Set)) {
+		add("set", name+"=VALUE")
+	}
+	if f.nodes != probeNodes {
+		add("nodes", strconv.Itoa(f.nodes))
+	}
+	return flags
 }
 
 func (e *env) probeRunning(f *probeFlags, s probe.Server) (*probe.Report, error) {

@@ -2,6 +2,7 @@ package show
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"soak/internal/english"
@@ -10,19 +11,21 @@ import (
 	"soak/run/probe"
 )
 
-// ProbeReport is a bug report in Markdown on a probe's wrong results, the worst first.
-func ProbeReport(r *probe.Report, subject string) string {
+// ProbeReport is a bug report in Markdown on a probe's wrong results, the worst first. server
+// has the flags that name the probed server.
+func ProbeReport(r *probe.Report, subject string, server []string) string {
 	var m markdown
 	wrong := r.WorstFirst()
 	m.heading(1, fmt.Sprintf("%s of %s", Plural(int64(len(wrong)), "wrong result"), subject))
 	m.paragraph("Found by the probe of Soak " + version.Version + ", which sends single requests, and compares the responses with Apache Kafka's.")
 	for _, x := range wrong {
+		again := slices.Concat([]string{"soak", "probe"}, server, []string{"--check", x.Name})
 		m.heading(2, x.Name+": "+CheckWords(x))
 		m.list(item("problem", x.Why), item("harm", ProbeHarm(x)), item("Kafka", x.Kafka), item("accepted", x.Known),
-			item("log", x.Log), item("Go test", x.Test), item("to repeat", shell.Command("soak", "probe", "--check", x.Name)))
+			item("log", x.Log), item("Go test", x.Test), item("to repeat", shell.Command(again...)))
 		if x.Steps == nil {
 			m.code(x.Request, "  -> "+x.Response)
-			m.paragraph("It has no Go test, as no known requests repeat it.")
+			m.paragraph("It has no Go test, as no test that the probe can write fails on this server.")
 			continue
 		}
 		m.code(x.Steps...)
