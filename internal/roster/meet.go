@@ -68,8 +68,8 @@ func (l Listing) find(n Node, all []Node) (id int32, found bool) {
 	return n.Number, l[n.Number] != "" && !taken
 }
 
-// lacks names the other nodes that a node does not list. A single one must list itself.
-func (l Listing) lacks(of Node, all []Node) (names []string) {
+// Lacks names the other nodes that a node does not list. A single one must list itself.
+func (l Listing) Lacks(of Node, all []Node) (names []string) {
 	for _, n := range all {
 		if _, found := l.find(n, all); !found && (n.Number != of.Number || len(all) == 1) {
 			names = append(names, fmt.Sprintf("n%d", n.Number))
@@ -106,7 +106,7 @@ func Meet(ctx context.Context, ask Ask, nodes []Node, within time.Duration) ([]i
 	var who []string
 	example := ""
 	for i, n := range nodes {
-		if unknown := heard[i].lacks(n, nodes); heard[i] != nil && unknown != nil {
+		if unknown := heard[i].Lacks(n, nodes); heard[i] != nil && unknown != nil {
 			who = append(who, fmt.Sprintf("n%d does not know %s", n.Number, strings.Join(unknown, " and ")))
 			example = fmt.Sprintf("n%d, at %s, lists %s", n.Number, n.Addrs[0], heard[i])
 		}
@@ -131,7 +131,7 @@ func await(ctx context.Context, ask Ask, n Node, all []Node) (heard Listing) {
 			}
 			heard = now
 		}
-		if heard.lacks(n, all) == nil || ctxtime.Sleep(ctx, askEvery) != nil {
+		if heard.Lacks(n, all) == nil || ctxtime.Sleep(ctx, askEvery) != nil {
 			return heard
 		}
 	}

@@ -173,9 +173,7 @@ func (p *prober) conclude(c check, err error) Ability {
 }
 
 func (p *prober) attempt(c check, version int16, try func(*trial) error) *finding {
-	t := p.begin(c, version)
-	f := found(t.explain(try(t)))
-	t.failed = f.outcome != Works
+	t, f := p.runTrial(c, version, try)
 	if f.reported {
 		return f
 	}
@@ -184,7 +182,7 @@ func (p *prober) attempt(c check, version int16, try func(*trial) error) *findin
 		shown = t.tested
 	}
 	r := Result{Area: c.area, Check: c.name, API: c.key.Name(), Outcome: f.outcome, Why: f.why, TimedOut: f.silent || f.lasted, Request: shown.request, Response: shown.response, Kafka: c.kafka}
-	r.AnyVersion = version == anyVersion
+	r.AnyVersion, r.once = version == anyVersion, f.once
 	r.Behind, r.BehindVersions = f.behind, f.behindVersions
 	if f.step != nil {
 		r.Behind, r.BehindVersions = shown.key.Name(), []int16{shown.version}
@@ -200,9 +198,14 @@ func (p *prober) attempt(c check, version int16, try func(*trial) error) *findin
 			f.refusals = nil // the look-up of the broker has failed, which Kafka does not refuse
 		}
 		p.rate(&r, c.key, f.consequenceOf(shown.key, t.sent))
-		r.testCase = testCase{f, t.sent}
+		if !f.once {
+			r.testCase = testCase{f, t.sent}
+		}
 	}
 	p.record(r)
+	if f.once { // other checks can build on this one
+		return found(nil)
+	}
 	switch v := (versionOf{c.key, version}); {
 	case c.aside:
 	case f.outcome == NotOffered:
@@ -222,6 +225,9 @@ func (p *prober) resultsOf(c check) []Result {
 // summary is Works if a check works in any version.
 func (p *prober) summary(c check) Ability {
 	results := p.resultsOf(c)
+	if slices.ContainsFunc(results, func(r Result) bool { return r.once }) {
+		return Ability{Outcome: Works}
+	}
 	for _, o := range []Outcome{Works, Wrong, NotTested, NotOffered} {
 		if i := slices.IndexFunc(results, func(r Result) bool { return r.Outcome == o }); i >= 0 {
 			return Ability{o, results[i].Why}

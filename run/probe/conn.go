@@ -30,6 +30,7 @@ type pool struct {
 type conn struct {
 	net.Conn
 	correlation int32 // of the last request
+	spent       bool  // it takes no more requests
 }
 
 func newPool(a connect.Access, p *patience) *pool {
@@ -115,7 +116,7 @@ func (p *pool) use(ctx context.Context, addr string, do func(context.Context, *c
 	err = do(lent, c)
 	open := keep()
 	switch f := found(err); {
-	case err == nil && open:
+	case err == nil && open && !c.spent:
 		p.put(addr, c)
 		return nil
 	case f.closed && lent.Err() != nil: // by the timeout
@@ -144,6 +145,16 @@ func (c *conn) exchange(ctx context.Context, req kmsg.Request) (kmsg.Response, [
 		return nil, raw, untested("its response was not read: %v", err)
 	}
 	return nil, raw, ended(err)
+}
+
+// lastFrame waits for a frame that no request is due, and ends the connection. It is nil if none
+// comes.
+func (c *conn) lastFrame(wait time.Duration) []byte {
+	c.spent = true
+	timer := time.AfterFunc(wait, func() { c.Close() })
+	defer timer.Stop()
+	raw, _ := new(rawconn.Frames).Next(c) // an error is the expected end
+	return raw
 }
 
 func (c *conn) write(req kmsg.Request) error {

@@ -59,7 +59,7 @@ func (p *prober) crashed() *crash {
 	}
 	if len(c.inFlight) == 1 && slices.ContainsFunc(p.crashes, func(earlier *crash) bool { return earlier.suspects(c.inFlight[0]) }) {
 		c.culprit = c.inFlight[0]
-		c.always = !slices.Contains(p.flights.answered.all(), c.culprit.versionOf)
+		c.always = !p.everAnswered(c.culprit.versionOf)
 	}
 	return c
 }

@@ -1,6 +1,8 @@
 package probe
 
 import (
+	"cmp"
+
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -28,10 +30,11 @@ const commitMetadata = "soak"
 
 func (p *prober) checkCommitMetadata(m *member, offset int64) {
 	p.once(check{area: Groups, name: "a commit's metadata", key: kmsg.OffsetCommit, from: 1, kafka: "OffsetFetch gives the string with the offset"}, func(t *trial) error {
-		if err := t.commitWith(m, offset, commitMetadata); err != nil {
+		if err := t.commitWith(m, offset, commitMetadata, none); err != nil {
 			return err
 		}
-		got, err := t.committedWith(m, offset)
+		commit, err := t.committed(m, 0, offset)
+		got := *cmp.Or(commit.Metadata, new(""))
 		switch {
 		case err != nil || got == commitMetadata:
 			return err

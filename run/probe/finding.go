@@ -28,6 +28,7 @@ type finding struct {
 	unsent   bool // no connection was made
 	crashes  bool // the request was held back, as it has crashed a node
 	reported bool // that crash is the result of this check
+	once     bool // the check has worked when it was repeated alone
 
 	vanished    bool // the start of the log is gone, as after retention
 	otherOffset bool // OffsetFetch has answered, but not with the expected offset

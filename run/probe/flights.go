@@ -106,6 +106,7 @@ func (t *trial) fly(addr string, req kmsg.Request, send func() error) (err error
 // survives is responds after a connection has ended.
 func (t *trial) survives(addr string) bool {
 	t.conns.drop(addr)
+	t.prober.conns.drop(addr)
 	return ctxtime.Sleep(t.ctx, dying) == nil && t.responds(addr)
 }
 

@@ -56,7 +56,7 @@ func (f *finding) expectation(resp kmsg.Response) gotest.Expect {
 		return answers(0)
 	}
 	// Kafka's response is right, so it is not this one. Its items say more than its header.
-	for _, name := range []string{"Groups", "Coordinators", "Topics", "ApiKeys", "Brokers"} {
+	for _, name := range []string{"Groups", "Topics", "ApiKeys"} {
 		list := gotest.Path{name}
 		if (gotest.Path{name, 0}).In(resp) != nil {
 			return isNot(list, list.In(resp))

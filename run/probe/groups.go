@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -187,11 +188,11 @@ func (t *trial) deleteGroup(m *member) error {
 	return err
 }
 
-func (t *trial) commit(m *member, offset int64) error { return t.commitWith(m, offset, "") }
+func (t *trial) commit(m *member, offset int64) error { return t.commitWith(m, offset, "", none) }
 
-func (t *trial) commitWith(m *member, offset int64, metadata string) error {
+func (t *trial) commitWith(m *member, offset int64, metadata string, leaderEpoch int32) error {
 	req := request.OffsetCommit(m.membership(), &metadata, history.PartitionOffset{TopicPartition: m.topic.first(), Offset: offset})
-	req.Topics[0].TopicID = m.topic.id
+	req.Topics[0].TopicID, req.Topics[0].Partitions[0].LeaderEpoch = m.topic.id, leaderEpoch
 	resp, err := ask[*kmsg.OffsetCommitResponse](t, m.route, req)
 	if err == nil && (len(resp.Topics) != 1 || !m.topic.about(resp.Topics[0].Topic, resp.Topics[0].TopicID) || len(resp.Topics[0].Partitions) != 1) {
 		return wrong(otherPartition)
@@ -214,50 +215,54 @@ func inZooKeeper(req kmsg.Request, err error) error {
 // none is the offset of a partition without a commit.
 const none = -1
 
-// wantCommitted is nil if the group has this offset of partition 0.
+// wantCommitted is nil if the group has this offset of partition 0. A group without commits may
+// be unknown here: "a partition without a commit" reports that.
 func (t *trial) wantCommitted(m *member, want int64) error {
-	_, err := t.committedWith(m, want)
-	return err
-}
-
-// committedWith is wantCommitted, and also returns the commit's metadata.
-func (t *trial) committedWith(m *member, want int64) (string, error) {
-	req := request.OffsetFetch(m.name, false, m.topic.first())
-	req.Groups[0].Topics[0].TopicID = m.topic.id
 	absent := []*kerr.Error{kerr.GroupIDNotFound}
 	if t.check.key == kmsg.OffsetFetch && t.version == 0 { // which says so for what ZooKeeper lacks
 		absent = append(absent, kerr.UnknownTopicOrPartition)
 	}
-	resp, err := ask[*kmsg.OffsetFetchResponse](t, m.route, req, absent...)
+	_, err := t.committed(m, 0, want, absent...)
 	if want == none && has(err, absent...) {
-		return "", nil
+		return nil
 	}
+	return err
+}
+
+// committed fetches the commit of a partition, which must have this offset.
+func (t *trial) committed(m *member, partition int32, want int64, final ...*kerr.Error) (got kmsg.OffsetFetchResponseGroupTopicPartition, err error) {
+	req := request.OffsetFetch(m.name, false, history.TopicPartition{Topic: m.topic.name, Partition: partition})
+	req.Groups[0].Topics[0].TopicID = m.topic.id
+	resp, err := ask[*kmsg.OffsetFetchResponse](t, m.route, req, final...)
 	if err != nil {
-		return "", inZooKeeper(req, err)
+		return got, inZooKeeper(req, err)
 	}
-	var got int64
-	var metadata *string
+	var listed []kmsg.OffsetFetchResponseGroupTopicPartition
+	for _, topic := range request.ReadOffsetFetch(resp).Topics {
+		listed = append(listed, topic.Partitions...)
+	}
 	switch {
-	case req.Version < firstWithGroups && len(resp.Topics) == 1 && len(resp.Topics[0].Partitions) == 1:
-		part := resp.Topics[0].Partitions[0]
-		got, metadata = part.Offset, part.Metadata
-	case len(resp.Groups) == 1 && len(resp.Groups[0].Topics) == 1 && len(resp.Groups[0].Topics[0].Partitions) == 1:
-		part := resp.Groups[0].Topics[0].Partitions[0]
-		got, metadata = part.Offset, part.Metadata
-	default:
-		return "", wrong(otherPartition)
+	case len(listed) == 0:
+		deviation := clientharm.Missing
+		if want == none {
+			deviation = clientharm.Placeholder
+		}
+		return got, wrong("the response leaves the partition out").inField(kmsg.OffsetFetch, "Partitions", deviation).
+			whereKafka(equals(t.committedField("Offset"), want))
+	case len(listed) > 1 || len(resp.Groups) > 1:
+		return got, wrong(otherPartition)
 	}
-	if got != want {
+	if got = listed[0]; got.Offset != want {
 		deviation := clientharm.Other
 		if want == none {
 			deviation = clientharm.Extra
 		}
-		f := wrong("OffsetFetch gives %d instead of %d", got, want).inField(kmsg.OffsetFetch, "Offset", deviation).
+		f := wrong("OffsetFetch gives %d instead of %d", got.Offset, want).inField(kmsg.OffsetFetch, "Offset", deviation).
 			whereKafka(equals(t.committedField("Offset"), want))
 		f.otherOffset = true
-		return "", f
+		return got, f
 	}
-	return *cmp.Or(metadata, new("")), nil
+	return got, nil
 }
 
 // committedField is the path to a field of the partition, in the last response to OffsetFetch.
@@ -270,9 +275,11 @@ func (t *trial) committedField(name string) gotest.Path {
 
 var groupRequests = []kmsg.Key{kmsg.FindCoordinator, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.LeaveGroup, kmsg.OffsetCommit, kmsg.OffsetFetch}
 
+var findCoordinator = check{area: Groups, name: "a group's coordinator", key: kmsg.FindCoordinator, kafka: "one of the brokers, with its advertised address"}
+
 // checkCoordinator reports whether groups have one.
 func (p *prober) checkCoordinator() bool {
-	c := check{area: Groups, name: "a group's coordinator", key: kmsg.FindCoordinator, kafka: "one of the brokers, with its advertised address"}
+	c := findCoordinator
 	ability := &p.report.Abilities.Groups
 	if err := p.lacking(groupRequests...); err != nil || p.short {
 		*ability = p.conclude(c, err)
@@ -289,6 +296,7 @@ func (p *prober) checkCoordinator() bool {
 		return false
 	}
 	p.each(c, find)
+	p.checkCoordinatorID()
 	return true
 }
 
@@ -314,9 +322,17 @@ func (p *prober) checkGroups(main *topic) {
 		return
 	}
 	p.each(check{area: Groups, name: "the assignment", key: kmsg.SyncGroup, serial: true, kafka: "the assignment that the leader sent"}, func(t *trial) error {
-		return t.sync(m)
+		if !t.repetition {
+			return t.sync(m)
+		}
+		fresh, err := t.join(main) // a group that has its assignment may respond otherwise
+		if err != nil {
+			return needed("joining a group", err)
+		}
+		return t.sync(fresh)
 	})
 	p.each(check{area: Groups, name: "a heartbeat", key: kmsg.Heartbeat, kafka: "no error"}, func(t *trial) error { return t.heartbeat(m) })
+	p.checkProtocolType(m)
 	p.checkCommits(m)
 	p.checkLeaving(main, &joined)
 }
@@ -336,12 +352,18 @@ func (p *prober) checkCommits(m *member) {
 		return
 	}
 	fetch := check{area: Groups, name: "fetching an offset", key: kmsg.OffsetFetch, kafka: "the committed offset"}
+	var otherOffset atomic.Bool
 	a := p.each(fetch, func(t *trial) error {
 		if t.version == 0 && p.served[kmsg.OffsetCommit].min == 0 && t.wantCommitted(m, none) == nil { // it need not see the commits of other versions
 			return nil
 		}
-		return t.wantCommitted(m, offset)
+		err := t.wantCommitted(m, offset)
+		otherOffset.CompareAndSwap(false, found(err).otherOffset)
+		return err
 	})
+	if a.Outcome == Works || otherOffset.Load() { // these need no commit to be kept
+		p.checkUncommitted(m)
+	}
 	if !p.passed(fetch, a) {
 		return
 	}
@@ -353,6 +375,7 @@ func (p *prober) checkCommits(m *member) {
 		return t.wantCommitted(m, offset)
 	})
 	p.checkCommitMetadata(m, offset+1)
+	p.checkCommitEpoch(m, offset+2)
 	p.once(check{area: Groups, name: "a commit of another generation", key: kmsg.OffsetCommit, from: 1, kafka: "ILLEGAL_GENERATION"}, func(t *trial) error {
 		if err := t.heartbeat(m); has(err, kerr.UnknownMemberID) { // any commit would be refused
 			return needed("staying in the group", err)
@@ -361,11 +384,8 @@ func (p *prober) checkCommits(m *member) {
 		other.generation += 5
 		return refusedWith(t.commit(&other, 0), "it accepts the commit", kerr.IllegalGeneration, kerr.UnknownMemberID, kerr.RebalanceInProgress)
 	})
-	alone := p.newGroup(m.topic)
-	p.once(check{area: Groups, name: "a partition without a commit", key: kmsg.OffsetFetch, from: 1, kafka: "the offset -1"}, func(t *trial) error {
-		return t.wantCommitted(alone, none)
-	})
 	p.once(check{area: Groups, name: "a commit without joining", key: kmsg.OffsetCommit, from: 1, kafka: commit.kafka}, func(t *trial) error {
+		alone := p.newGroup(m.topic)
 		p.made.groups.add(alone)
 		if err := t.commit(alone, 1); err != nil {
 			return err

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientharm"
+	"soak/internal/kafka/request"
 )
 
 // wrongField is a wrong value, in the terms of clientharm's table.
@@ -20,6 +21,9 @@ type wrongField struct {
 // consequence needs the trial's last request, as the harm may depend on what was asked.
 func (w wrongField) consequence(last *sentRequest) clientharm.Consequence {
 	field := clientharm.Field{Request: w.request.Request(), Path: []string{w.name}, Deviation: w.deviation}
+	if w.request == kmsg.Fetch && w.name == "LeaderEpoch" { // the probe asks only for a record's
+		field.Path = []string{"Records", w.name}
+	}
 	if last != nil && last.key() == w.request {
 		field.Request = last.Request
 	}
@@ -66,10 +70,20 @@ const passingError = "an error that a retry ends"
 // alsoFromKafka are errors that a slow Kafka gives once, although some calls fail with them.
 var alsoFromKafka = []*kerr.Error{kerr.RequestTimedOut, kerr.UnknownTopicOrPartition, kerr.UnknownTopicID}
 
+// refusesPartition reports whether a response to OffsetFetch has an error, but not for its group.
+// Before version 2, a group's error is in each partition.
+func refusesPartition(resp kmsg.Response) bool {
+	fetched, is := resp.(*kmsg.OffsetFetchResponse)
+	return is && fetched.Version >= 2 && request.ReadOffsetFetch(fetched).ErrorCode == 0
+}
+
 // reportPassed is for an error that the probe has got over by a retry. Clients may not retry it.
 func (t *trial) reportPassed(f *finding, shown exchange) {
 	c := clientharm.OfOneError(shown.key, f.code)
-	if t.short || c.Harm.Rank() >= clientharm.Unknown.Rank() || has(f, alsoFromKafka...) {
+	if shown.ofPartition {
+		c = clientharm.OfOnePartitionError(shown.key, f.code)
+	}
+	if t.short || t.check.name == replaying || c.Harm.Rank() >= clientharm.Unknown.Rank() || has(f, alsoFromKafka...) {
 		return
 	}
 	r := Result{

@@ -163,6 +163,11 @@ func TestLongTheGoTestsFailOnlyOnTheFaultyServer(t *testing.T) {
 	if out, err := build.CombinedOutput(); err != nil || r.Count(Wrong) < 10 {
 		t.Fatalf("%q: %v\n%s", lines(r, Wrong), err, out)
 	}
+	for _, x := range r.WorstFirst() {
+		if x.Test == "" {
+			t.Fatalf("%s has no test", x.Name)
+		}
+	}
 	for _, want := range []string{"--- FAIL", "--- PASS"} {
 		var all sync.WaitGroup
 		for _, x := range r.WorstFirst() {

@@ -107,6 +107,9 @@ func (p *prober) checkEpochs(tp *topic, by producer, remembered lease) {
 	p.once(check{area: Idempotence, name: "a new epoch", key: kmsg.Produce, kafka: "the sequence begins at 0 again, and the records are stored"}, func(t *trial) error {
 		w := t.newWrite(producer{id: by.id, epoch: by.epoch + 1})
 		err := t.produce(tp, w, allReplicas)
+		if err == nil {
+			err = t.knowsOffsets()
+		}
 		if has(err, kerr.DuplicateSequenceNumber) || err == nil && w.offset < 2*perWrite {
 			f := wrong("it takes new records for a retry from the old epoch, so they are lost").
 				inField(kmsg.Fetch, "Records", clientharm.Missing)
@@ -150,7 +153,7 @@ func (t *trial) storedOnce(tp *topic, w *write) error {
 	by := w.by
 	by.sequence += perWrite
 	next := t.newWrite(by)
-	err := t.produce(tp, next, allReplicas)
+	err := cmp.Or(t.produce(tp, next, allReplicas), t.knowsOffsets())
 	if err == nil && next.offset != w.end() {
 		err = wrong("the write after the retry is at offset %d instead of %d", next.offset, w.end()).
 			inField(kmsg.Produce, "Records", clientharm.Extra).

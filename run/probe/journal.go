@@ -24,7 +24,7 @@ var routes = map[kmsg.Key]gotest.Route{
 	kmsg.CreateTopics: gotest.Controller, kmsg.DeleteTopics: gotest.Controller,
 	kmsg.Produce: gotest.Leader, kmsg.Fetch: gotest.Leader, kmsg.ListOffsets: gotest.Leader,
 	kmsg.JoinGroup: gotest.GroupCoordinator, kmsg.SyncGroup: gotest.GroupCoordinator, kmsg.Heartbeat: gotest.GroupCoordinator,
-	kmsg.LeaveGroup: gotest.GroupCoordinator, kmsg.DeleteGroups: gotest.GroupCoordinator,
+	kmsg.LeaveGroup: gotest.GroupCoordinator, kmsg.DeleteGroups: gotest.GroupCoordinator, kmsg.DescribeGroups: gotest.GroupCoordinator,
 	kmsg.OffsetCommit: gotest.GroupCoordinator, kmsg.OffsetFetch: gotest.GroupCoordinator, kmsg.TxnOffsetCommit: gotest.GroupCoordinator,
 	kmsg.InitProducerID: gotest.TransactionCoordinator, kmsg.AddPartitionsToTxn: gotest.TransactionCoordinator,
 	kmsg.AddOffsetsToTxn: gotest.TransactionCoordinator, kmsg.EndTxn: gotest.TransactionCoordinator,

@@ -13,6 +13,7 @@ import (
 	"soak/internal/clientharm"
 	"soak/internal/gotest"
 	"soak/internal/kafka/request"
+	"soak/internal/roster"
 )
 
 // firstWithAutoFlag is the version of Metadata from which a client can forbid auto-creation.
@@ -75,6 +76,15 @@ func toController(t *trial, again bool) (string, error) {
 
 func (p *prober) checkBrokers() Ability {
 	c := check{area: Metadata, name: "the list of brokers", key: kmsg.Metadata, kafka: "each live broker, with its id and address"}
+	starting := []string{p.seed}
+	if p.Brokers > 0 { // of a running server, the others may be down for good
+		starting = p.Bootstrap
+	}
+	var waits []func()
+	for _, addr := range starting {
+		waits = append(waits, func() { p.awaitServing(c, addr, request.Metadata(), p.versions(kmsg.Metadata, 0)) })
+	}
+	together(waits...)
 	a := p.first(c, func(t *trial) error {
 		return t.poll(func() error {
 			_, err := t.metadata(request.Metadata())
@@ -94,29 +104,42 @@ func (p *prober) checkBrokers() Ability {
 	return a
 }
 
-// allNodesListed demands what the start of a run does: each node lists all. A node is known by its
-// port, as a host has many names, or else by its number.
+// nodes has the addresses that each node may advertise. Only their driver knows all of them.
+func (p *prober) nodes() (all []roster.Node) {
+	if started, knows := p.Nodes.(interface{ Roster() []roster.Node }); knows {
+		return started.Roster()
+	}
+	for i, addr := range p.Bootstrap {
+		all = append(all, roster.Node{Number: int32(i + 1), Addrs: []string{addr}})
+	}
+	return all
+}
+
+// allNodesListed demands what the start of a run does: each node lists all.
 func (t *trial) allNodesListed() error {
 	if _, err := t.metadata(request.Metadata()); err != nil {
 		return err
 	}
+	nodes := t.nodes()
 	for i, addr := range t.Bootstrap {
 		got, err := t.send(addr, request.Metadata())
 		if err != nil {
 			found(err).passing = found(err).unsent // it may not listen yet
 			return err
 		}
-		listed := got.(*kmsg.MetadataResponse).Brokers
-		if n := min(len(listed), len(t.brokerIDs())); n < t.Brokers {
-			return passing("it lists %d of the %d nodes", n, t.Brokers)
+		listed := roster.Listing{}
+		for _, b := range got.(*kmsg.MetadataResponse).Brokers {
+			listed[b.NodeID] = hostPort(b.Host, b.Port)
 		}
-		for j, other := range t.Bootstrap {
-			is := func(b kmsg.MetadataResponseBroker) bool {
-				return int(b.NodeID) == j+1 || strings.HasSuffix(other, hostPort("", b.Port))
-			}
-			if j != i && !slices.ContainsFunc(listed, is) {
-				return passing("n%d lists no broker at %s, the address of n%d; the ids are %v", i+1, other, j+1, t.brokerIDs())
-			}
+		if n := min(len(listed), len(t.brokerIDs())); n < t.Brokers {
+			return passing("it lists %d of the %d nodes", n, t.Brokers).
+				whereKafka(gotest.Expect{That: gotest.Count, Path: gotest.Path{"Brokers"}, Value: n, Not: true})
+		}
+		if len(t.Bootstrap) == 1 { // a single node, or a gateway
+			return nil
+		}
+		if unknown := listed.Lacks(nodes[i], nodes); unknown != nil {
+			return passing("n%d lists no broker at the address of %s; the ids are %v", i+1, strings.Join(unknown, " and "), t.brokerIDs())
 		}
 	}
 	return nil
@@ -270,7 +293,7 @@ func (p *prober) led(described *kmsg.MetadataResponseTopic) error {
 
 func consistent(described *kmsg.MetadataResponseTopic, partitions int) error {
 	if len(described.Partitions) != partitions {
-		return wrong("it lists %d partitions of %d", len(described.Partitions), partitions).
+		return wrong("it lists %d of the %d partitions", len(described.Partitions), partitions).
 			inField(kmsg.Metadata, "Partitions", clientharm.Other).
 			whereKafka(counts(inTopic(*described.Topic, "Partitions"), partitions))
 	}
@@ -284,7 +307,7 @@ func consistent(described *kmsg.MetadataResponseTopic, partitions int) error {
 		case !slices.Contains(part.ISR, part.Leader):
 			return wrong("a partition's leader is not in its ISR").inField(kmsg.Metadata, "ISR", clientharm.Missing)
 		case slices.ContainsFunc(part.ISR, func(id int32) bool { return !slices.Contains(part.Replicas, id) }):
-			return wrong("a partition's ISR has a broker that is no replica").inField(kmsg.Metadata, "ISR", clientharm.Extra)
+			return wrong("a partition's ISR has a broker that is not a replica").inField(kmsg.Metadata, "ISR", clientharm.Extra)
 		}
 		seen[part.Partition] = true
 	}

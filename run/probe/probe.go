@@ -18,6 +18,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -89,9 +90,14 @@ type prober struct {
 	started  time.Time
 	crashes  crashes
 	flights  flights
-	conns    *pool
+	conns    *pool // for requests outside of checks
 	patience *patience
 	made     made
+
+	wrongOffsets atomic.Bool // Produce does not say where records are
+
+	alone    sync.RWMutex  // a check that is repeated has it for writing
+	repeated stock[string] // wrong results that came again
 
 	// These are set before checks run side by side.
 	seed        string // the address that Metadata requests go to
@@ -188,6 +194,9 @@ func (p *prober) run(ctx context.Context) (*crash, error) {
 	err := p.reach()
 	if err == nil {
 		err = p.checkAll()
+	}
+	if err == nil && p.Tests {
+		p.dropPassingTests()
 	}
 	c := p.crashed()
 	if err != nil {

@@ -324,7 +324,7 @@ func TestFlawsAreNamed(t *testing.T) {
 				}),
 			},
 			wrong: []string{
-				"CreateTopics [3]: the topic has 1 partitions instead of 2", "it acknowledges the creation again",
+				"CreateTopics [3]: the topic has 1 partition instead of 2", "it acknowledges the creation again",
 				"OffsetCommit [4]: OffsetFetch gives 5 instead of 6", "LeaveGroup [1]: the member still belongs", "it acknowledges the old producer's commit",
 			},
 		},

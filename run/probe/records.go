@@ -142,6 +142,7 @@ type fetched struct {
 	records       []*kgo.Record
 	next          int64 // to fetch from
 	highWatermark int64
+	logStart      int64
 }
 
 // Isolation levels.
@@ -153,6 +154,9 @@ const (
 // fetch allows for a high watermark that is a moment older than its records, as Kafka reads it
 // first. The next response must have caught up.
 func (t *trial) fetch(tp *topic, offset int64, isolation int8) (fetched, error) {
+	if err := t.knowsOffsets(); err != nil && t.check.area != Read { // whose first write is at 0
+		return fetched{}, err
+	}
 	got, err := t.fetchOnce(tp, offset, isolation)
 	if err != nil || got.next <= max(offset, got.highWatermark) {
 		return got, err
@@ -199,7 +203,7 @@ func (t *trial) fetchOnce(tp *topic, offset int64, isolation int8) (fetched, err
 			inField(kmsg.Fetch, "Progress", clientharm.Missing).
 			whereKafka(givesRecords)
 	}
-	return fetched{got.Records, next, got.HighWatermark}, nil
+	return fetched{got.Records, next, got.HighWatermark, got.LogStartOffset}, nil
 }
 
 // consumed is the path to the records that a consumer gets.
@@ -299,6 +303,14 @@ type log struct {
 
 const unknownEnd = "the end of the log is not known, as the last write got no offset or a wrong one"
 
+// knowsOffsets keeps wrong offsets from being taken for lost or repeated records.
+func (p *prober) knowsOffsets() error {
+	if p.wrongOffsets.Load() {
+		return untested("it needs the offsets of its writes, and Produce gives wrong ones").after(kmsg.Produce)
+	}
+	return nil
+}
+
 // write appends a batch, and compares its offset with those of the others.
 func (l *log) write(t *trial, acks int16) error {
 	w := t.newWrite(anonymous)
@@ -385,7 +397,16 @@ func (p *prober) checkWrites(l *log) {
 		return
 	}
 	p.once(check{area: Write, name: "records with acks=0", key: kmsg.Produce, kafka: "no response; the next request gets its own"}, func(t *trial) error {
-		return t.produceUnanswered(l.topic)
+		// Nobody knows when the records are stored, so they stay out of the other checks' log.
+		own, err := t.newTopic()
+		if err != nil {
+			return needed("creating a topic", err)
+		}
+		// Kafka closes the connection if the new leader is not ready.
+		if err := t.produce(own, t.newWrite(anonymous), allReplicas); err != nil {
+			return needed("a write with acks=all", err)
+		}
+		return t.produceUnanswered(own)
 	})
 	p.once(check{area: Write, name: "records with acks=1", key: kmsg.Produce, kafka: c.kafka}, func(t *trial) error {
 		return l.write(t, 1)
@@ -396,15 +417,25 @@ func (p *prober) checkWrites(l *log) {
 		before := l.last()
 		if err := l.write(t, allReplicas); err != nil || l.last() != before {
 			l.unsure = err != nil
+			p.wrongOffsets.Store(found(err).field != nil && found(err).field.name == "BaseOffset")
 			return err
 		}
+		p.wrongOffsets.Store(true)
 		return wrong("a later write gets a lower offset").inField(kmsg.Produce, "BaseOffset", clientharm.Lower).at(before.offset).
 			whereKafka(equals(inPartition("BaseOffset"), writtenAt(before.end())))
 	})
 }
 
-// produceUnanswered shows by a second request on the connection that the first got no response.
+// A response to acks=0 may come only when the records are stored. The probe listens for some times
+// as long as a write takes, but no longer than its Go test does.
+const (
+	leastSilence = 500 * time.Millisecond
+	mostSilence  = 2 * time.Second
+)
+
+// produceUnanswered shows that a write gets no response, and that the next request gets its own.
 func (t *trial) produceUnanswered(tp *topic) error {
+	silence := min(max(leastSilence, 4*t.tested.took), mostSilence)
 	req, next := t.produceRequest(tp, t.newWrite(anonymous), 0), request.APIVersions(0)
 	var err, errNext error
 	req.Version, err = t.choose(kmsg.Produce)
@@ -419,6 +450,9 @@ func (t *trial) produceUnanswered(tp *topic) error {
 		}
 		unanswered := c.correlation
 		_, raw, err := c.exchange(ctx, next)
+		if err == nil {
+			raw = c.lastFrame(silence)
+		}
 		if len(raw) >= 4 && int32(binary.BigEndian.Uint32(raw)) == unanswered {
 			t.saw(req, nil, raw, 0)
 			return wrong("it responds, and a client takes that for the response to its next request").
@@ -482,6 +516,8 @@ func (p *prober) checkReads(l *log) (all []*kgo.Record) {
 		_, err := t.fetch(l.topic, end+1000, uncommitted)
 		return refusedWith(err, "it gives no error, so a consumer would wait there", kerr.OffsetOutOfRange)
 	})
+	p.checkLogStart(l)
+	p.checkRecordEpoch(l)
 	return all
 }
 
@@ -545,6 +581,7 @@ func (p *prober) checkOffsets(l *log, records []*kgo.Record) {
 	if !p.passed(c, a) || len(records) == 0 {
 		return
 	}
+	p.checkEndEpoch(l)
 	// The times are those that were read, as a server may stamp records itself.
 	millis := records[len(records)-1].Timestamp.UnixMilli()
 	first := records[slices.IndexFunc(records, func(r *kgo.Record) bool { return r.Timestamp.UnixMilli() >= millis })]

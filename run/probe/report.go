@@ -74,6 +74,7 @@ type Result struct {
 	Test  string   `json:"-"`
 
 	testCase testCase
+	once     bool // see finding.once
 }
 
 // Ability says whether clients can begin to use a feature. It Works even if a later check finds the

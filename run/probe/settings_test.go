@@ -138,6 +138,7 @@ func TestOnlyWhatNoSettingExplainsIsWrong(t *testing.T) {
 			p.ErrorCode = kerr.UnsupportedCompressionType.Code
 		}
 	})
+	alwaysEmpty := instead(func(*kmsg.FetchRequest) kmsg.Response { return new(kmsg.FetchResponse) })
 	tooLarge := produced(func(p *kmsg.ProduceResponseTopicPartition) { p.ErrorCode = kerr.MessageTooLarge.Code })
 	noWrites := []string{"write, further checks", "read, all checks", "offsets, all checks"}
 	shown := showing("group.max.session.timeout.ms=59000", "transaction.max.timeout.ms=59000", "compression.type=producer")
@@ -163,7 +164,8 @@ func TestOnlyWhatNoSettingExplainsIsWrong(t *testing.T) {
 		"ZooKeeper":                 {quirks: zooKeeper(true)},
 		"ZooKeeper loses an offset": {quirks: zooKeeper(false), wrong: []string{"OffsetCommit [0]: OffsetFetch gives -1"}},
 		"a quota":                   {quirks: quirks{recordsOnly, emptyFetches(1)}, says: "a quota throttles the probe: request_percentage"},
-		"empty fetches":             {quirks: quirks{recordsOnly, emptyFetches(0)}, wrong: []string{otherPartition}, untested: []string{"read, further"}},
+		"empty fetches":             {quirks: quirks{recordsOnly, alwaysEmpty}, wrong: []string{otherPartition}, untested: []string{"read, further"}},
+		"one empty fetch":           {quirks: quirks{recordsOnly, emptyFetches(0)}, untested: []string{otherPartition + "; it worked when"}},
 		"a short retention":         {quirks: quirks{recordsOnly, showing("log.retention.minutes=1")}, says: "topics have retention.ms=1800000"},
 		"an old format":             {quirks: quirks{showing("log.message.format.version=0.10.2")}, untested: []string{"with log.message.format.version=0.10.2"}},
 		"a small limit that stays": {

@@ -11,6 +11,7 @@ import (
 	"soak/history"
 	"soak/internal/clientharm"
 	"soak/internal/ctxtime"
+	"soak/internal/english"
 	"soak/internal/kafka/request"
 	"soak/internal/survey"
 )
@@ -24,6 +25,7 @@ type topic struct {
 	id         [16]byte
 	partitions int
 	replicas   int
+	epoch      int32 // of the leader of partition 0, before the first write
 	created    kmsg.CreateTopicsResponseTopic
 
 	mu     sync.Mutex
@@ -58,15 +60,25 @@ func (t *trial) find(tp *topic) (*kmsg.MetadataResponseTopic, error) {
 	if err := t.led(described); err != nil {
 		return nil, err
 	}
-	i := slices.IndexFunc(described.Partitions, func(p kmsg.MetadataResponseTopicPartition) bool { return p.Partition == 0 })
-	if i < 0 {
+	first := firstPartition(described)
+	if first == nil {
 		return nil, wrong("the topic has no partition 0").inField(kmsg.Metadata, "Leader", clientharm.Unset)
 	}
-	leader := t.address(described.Partitions[i].Leader)
+	leader := t.address(first.Leader)
 	tp.mu.Lock()
 	defer tp.mu.Unlock()
 	tp.leader = leader
 	return described, nil
+}
+
+// firstPartition is partition 0; nil if the topic lacks it.
+func firstPartition(described *kmsg.MetadataResponseTopic) *kmsg.MetadataResponseTopicPartition {
+	for i, p := range described.Partitions {
+		if p.Partition == 0 {
+			return &described.Partitions[i]
+		}
+	}
+	return nil
 }
 
 // await waits until a new topic can be used.
@@ -76,6 +88,7 @@ func (t *trial) await(name string) (*topic, error) {
 		described, err := t.find(tp)
 		if err == nil {
 			tp.id, tp.partitions, tp.replicas = described.TopicID, len(described.Partitions), len(described.Partitions[0].Replicas)
+			tp.epoch = firstPartition(described).LeaderEpoch
 		}
 		return err
 	})
@@ -128,7 +141,7 @@ var creation = check{area: Create, name: "a new topic", key: kmsg.CreateTopics,
 
 func complete(tp *topic) error {
 	if tp.partitions != partitions {
-		return wrong("the topic has %d partitions instead of %d", tp.partitions, partitions).
+		return wrong("the topic has %s instead of %d", english.Plural(tp.partitions, "partition"), partitions).
 			inField(kmsg.Metadata, "Partitions", clientharm.Other).
 			whereKafka(counts(inTopic(tp.name, "Partitions"), partitions))
 	}

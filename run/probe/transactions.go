@@ -19,6 +19,12 @@ import (
 // (KIP-890). One transaction must not mix the two.
 var firstCurrent = map[kmsg.Key]int16{kmsg.Produce: 12, kmsg.TxnOffsetCommit: 5, kmsg.EndTxn: clientprotocol.OlderEndTxn + 1}
 
+// The probe's transactional ids, after the prefix.
+const (
+	recordsID = "probe-records"
+	offsetsID = "probe-offsets"
+)
+
 // transaction is an open one.
 type transaction struct {
 	*trial
@@ -116,7 +122,7 @@ func (p *prober) checkTransactions(main *topic) {
 		return
 	}
 	// No request removes a transactional id, so the checks share two, and take turns.
-	id := p.Prefix + "probe-records"
+	id := p.Prefix + recordsID
 	f := p.attempt(c, anyVersion, func(t *trial) error {
 		_, err := t.newProducer(&id)
 		return err
@@ -133,7 +139,7 @@ func (p *prober) checkTransactions(main *topic) {
 	}
 	together(
 		func() { p.checkTransactionalRecords(id) },
-		func() { p.checkTransactionalOffsets(p.Prefix+"probe-offsets", main) },
+		func() { p.checkTransactionalOffsets(p.Prefix+offsetsID, main) },
 	)
 }
 

@@ -25,6 +25,9 @@ type trial struct {
 	within  map[kmsg.Key]span // narrows the choice for other requests
 	began   time.Time
 	lease   lease
+	conns   *pool
+
+	repetition bool // of a trial that was wrong
 
 	last    exchange
 	tested  exchange // the last with the request under test
@@ -41,6 +44,7 @@ type exchange struct {
 	key               kmsg.Key
 	version           int16
 	took              time.Duration
+	ofPartition       bool // its error is that of a partition of OffsetFetch
 }
 
 func (p *prober) begin(c check, version int16) *trial {
@@ -52,7 +56,7 @@ func (p *prober) begin(c check, version int16) *trial {
 	if c.from > 0 {
 		within[c.key] = since(c.from)
 	}
-	return &trial{prober: p, ctx: p.ctx, check: c, version: version, within: within, began: time.Now()}
+	return &trial{prober: p, ctx: p.ctx, check: c, version: version, within: within, began: time.Now(), conns: p.conns}
 }
 
 func since(v int16) span { return span{v, math.MaxInt16} }
@@ -85,6 +89,7 @@ func ask[R kmsg.Response](t *trial, where route, req kmsg.Request, final ...*ker
 			found(err).passing = false
 		}
 		if f := found(err); f.passing {
+			t.last.ofPartition = refusesPartition(got)
 			passed[f.code] = t.last
 		}
 		return err
@@ -157,28 +162,52 @@ func (t *trial) send(addr string, req kmsg.Request) (kmsg.Response, error) {
 		if t.lacksID(versionOf{key, t.version}) {
 			return nil, unoffered("the version needs a topic's id, and Metadata gives none")
 		}
-		return t.sendIn(t.version, addr, req)
-	}
-	for {
-		v, err := t.choose(key)
-		if err != nil {
-			return nil, err
+		resp, err := t.sendIn(t.version, addr, req)
+		if v := (versionOf{key, t.version}); found(err).unusable && !(t.check.aside && t.everAnswered(v)) {
+			t.mark(v, unusable)
 		}
+		return resp, err
+	}
+	v, err := t.choose(key)
+	if err != nil {
+		return nil, err
+	}
+	var failed []int16
+	for {
 		resp, err := t.sendIn(v, addr, req)
-		if _, none := t.choose(key); !found(err).unusable || found(err).silent || none != nil {
+		f := found(err)
+		if f.unusable {
+			failed = append(failed, v)
+		}
+		older, none := t.choose(key, failed...)
+		if !f.unusable || f.silent || none != nil {
+			t.blame(key, failed, err == nil)
 			return resp, err
+		}
+		v = older
+	}
+}
+
+// blame keeps other checks from the versions in which a request has failed. If it has failed in
+// all, the cause may be what it asks for, so versions that have served other requests stay in use.
+func (t *trial) blame(key kmsg.Key, failed []int16, olderWorks bool) {
+	for _, version := range failed {
+		if v := (versionOf{key, version}); olderWorks || !t.everAnswered(v) {
+			t.mark(v, unusable)
 		}
 	}
 }
 
+func (p *prober) everAnswered(v versionOf) bool { return slices.Contains(p.flights.answered.all(), v) }
+
 // choose is the newest version among those with the least flaw.
-func (t *trial) choose(key kmsg.Key) (int16, error) {
+func (t *trial) choose(key kmsg.Key, except ...int16) (int16, error) {
 	if err := t.lacking(key); err != nil {
 		return 0, err
 	}
 	allowed, narrowed := t.within[key]
 	versions := slices.DeleteFunc(t.versions(key, allowed.min), func(v int16) bool {
-		return narrowed && v > allowed.max || t.lacksID(versionOf{key, v})
+		return narrowed && v > allowed.max || t.lacksID(versionOf{key, v}) || slices.Contains(except, v)
 	})
 	if len(versions) == 0 {
 		return 0, unoffered("ApiVersions lists no version of %s that can do this", key.Name())
@@ -200,9 +229,6 @@ func (t *trial) sendIn(version int16, addr string, req kmsg.Request) (kmsg.Respo
 	began := time.Now()
 	resp, raw, err := t.deliver(addr, req)
 	t.saw(req, resp, raw, time.Since(began))
-	if found(err).unusable {
-		t.mark(versionOf{kmsg.Key(req.Key()), version}, unusable)
-	}
 	return resp, err
 }
 

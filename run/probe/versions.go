@@ -54,7 +54,9 @@ func (p *prober) checkVersions() Ability {
 		return nil
 	}
 	// Every server must answer version 0. Clients begin with 3, so some servers know only that.
-	for _, v := range []int16{0, firstWithFeatures} {
+	firstVersions := []int16{0, firstWithFeatures}
+	p.awaitServing(list, p.seed, request.APIVersions(0), firstVersions)
+	for _, v := range firstVersions {
 		if first == nil {
 			p.attempt(list, v, listed)
 			p.survey.NoVersionZero = v > 0
@@ -123,7 +125,7 @@ func (p *prober) apiVersionsFor(broker int32) *kmsg.ApiVersionsRequest {
 func (p *prober) newestAPIVersions() int16 {
 	newest := int16(-1)
 	for _, r := range p.report.Results {
-		if r.Area == Versions && r.Outcome == Works {
+		if r.Area == Versions && (r.Outcome == Works || r.once) {
 			newest = max(newest, min(slices.Max(r.Versions), request.APIVersions(0).MaxVersion()))
 		}
 	}
