@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 )
 
 // TierClass is the plugin for tiered storage that Kafka's own tests use. No release has it.
@@ -47,8 +46,7 @@ func VersionIn(dirs ...string) string {
 	for _, dir := range dirs {
 		entries, _ := os.ReadDir(dir) // an unreadable folder has none to use
 		for _, e := range entries {
-			name, is := strings.CutPrefix(e.Name(), "kafka-clients-")
-			if version := strings.TrimSuffix(name, ".jar"); is && Check(version) == nil {
+			if version := OfJar(e.Name()); version != "" {
 				return version
 			}
 		}

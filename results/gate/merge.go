@@ -98,7 +98,7 @@ func widened(r, part *Result) *Result {
 	if r == nil {
 		return &Result{
 			Format: Format, Name: part.Name, File: part.File, Version: part.Version, Build: part.Build, Known: part.Known,
-			Started: part.Started, Ended: part.Ended,
+			Started: part.Started, Ended: part.Ended, LeftOut: part.LeftOut,
 		}
 	}
 	if part.Started.Before(r.Started) {

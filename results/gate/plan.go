@@ -27,6 +27,7 @@ type Plan struct {
 	Label    string    // of all runs, as --label
 	Baseline *Baseline // nil: none
 	Warnings []string  // about what in the file can have no effect
+	LeftOut  []string  // the scenarios that the built-in gate cannot run, each with the reason
 
 	budgetLine int    // in the file
 	part       string // what OnlyFailed or Shard has left

@@ -58,6 +58,7 @@ type Result struct {
 	Baseline    string       `json:"baseline,omitempty"`
 	Comparisons []Comparison `json:"comparisons,omitempty"` // with the baseline
 	Missing     string       `json:"missing,omitempty"`     // the shards that a merged gate lacks
+	LeftOut     []string     `json:"left_out,omitempty"`    // Plan.LeftOut
 
 	manifest shard.Manifest // of a shard
 }

@@ -78,6 +78,7 @@ func (p *Plan) begin(o Options, started time.Time) *gateProgress {
 		Version:  o.Version,
 		Build:    p.Label,
 		Part:     p.part,
+		LeftOut:  p.LeftOut,
 		manifest: p.manifest(o.Version),
 	}
 	for _, k := range p.Known {

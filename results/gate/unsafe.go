@@ -89,10 +89,14 @@ func (r *Result) judgedFiles() (rules history.RuleOutcomes, assumed []string) {
 	return rules, slices.Compact(assumed)
 }
 
-// Limits is the end of Sentence: what was not judged in the user's files, and what was assumed.
+// Limits is the end of Sentence: the scenarios that were left out, what was not judged in the user's
+// files, and what was assumed.
 func (r *Result) Limits() string {
 	rules, assumed := r.judgedFiles()
 	text := notJudged(rules)
+	if r.LeftOut != nil {
+		text = "; left out: " + strings.Join(r.LeftOut, ", ") + text
+	}
 	for _, one := range assumed {
 		text += "; assumed: " + one
 	}

@@ -151,24 +151,6 @@ func (s *Setup) addTierPluginTo(ctx context.Context, p *chaos.Profile, x chaos.E
 	return nil
 }
 
-// releaseOf is the release of Kafka that the nodes will run; "" if only their start shows it.
-func (s *Setup) releaseOf(p chaos.Profile, image string) string {
-	if s.Driver == "docker" || s.remote {
-		image = cmp.Or(s.Within.Image, image)
-		if tag := image[strings.LastIndex(image, ":")+1:]; kafkarelease.Check(tag) == nil {
-			return tag
-		}
-		return ""
-	}
-	dirs := strings.Split(p.Set[setClasspath], ":")
-	for i, dir := range dirs {
-		if dirs[i] = strings.TrimSuffix(dir, "/*"); !filepath.IsAbs(dir) {
-			dirs[i] = filepath.Join(p.Set[setHome], dirs[i])
-		}
-	}
-	return kafkarelease.VersionIn(dirs...)
-}
-
 // refuseLackingExtra refuses a scenario that exists for one fault of Kafka's, which the server
 // cannot have. Its load alone would hold.
 func (s *Setup) refuseLackingExtra(can chaos.Capabilities) error {

@@ -32,6 +32,7 @@ func (s *Setup) useProfile(ctx context.Context) error {
 			return err
 		}
 	}
+	s.readImageReleases(ctx, p, docker.FindFile)
 	can := process.CapabilitiesOf(p)
 	if s.Driver != "process" {
 		can = p.Bears(Tried(ctx, s.Driver, s.Scenario.FaultKinds(), s.Logf))

@@ -28,13 +28,15 @@ const (
 	tieredScenario = "tiered"
 )
 
+const powerLossScenario = "last-replica"
+
 // occasions are tried in order. A setting without any acts on each record or each failover.
 var occasions = []occasion{
 	{"no share groups", sharesScenario, []string{"group.share.*", "share.*"}, needing(workload.ShareGroups)},
 	{"no streams groups", "", []string{"group.streams.*"}, never},
 	{"no consumer groups", "groups", []string{"group.*", "offsets.*", "offset.metadata.*"}, needing(workload.Groups)},
 	{"no transactions", "transactions", []string{"transaction.*", "transactional.*", "add.partitions.to.txn.*"}, needing(workload.Transactions)},
-	{"no power loss", "last-replica", []string{"log.flush.interval.*", "log.flush.scheduler.*"}, injecting(chaos.PowerLoss)},
+	{"no power loss", powerLossScenario, []string{"log.flush.interval.*", "log.flush.scheduler.*"}, injecting(chaos.PowerLoss)},
 	{"no orderly shutdown", "rolling", []string{"controlled.shutdown.*"}, injecting(chaos.Stop, chaos.Rolling, chaos.Upgrade)},
 	{"no reassignment", "reassign", []string{"*.throttled.rate", "replication.quota.*"}, injecting(chaos.Reassign)},
 	{"no move between disks", "", []string{"*alter.log.dirs.*"}, never},
@@ -77,7 +79,7 @@ func (s *Setup) unexercised() (found []history.Unexercised) {
 			return matches
 		})
 		if len(u.Keys) > 0 && !o.has(s.Scenario) {
-			if s.canRun(o.scenario) {
+			if s.whyCannotRun(o.scenario) == "" {
 				u.Scenario = o.scenario
 			}
 			found = append(found, u)
@@ -86,25 +88,35 @@ func (s *Setup) unexercised() (found []history.Unexercised) {
 	return found
 }
 
-// canRun reports whether a scenario of the occasions surely suits the release and the settings.
-func (s *Setup) canRun(name string) bool {
+// whyCannotRun is "" if a scenario surely suits the release and the settings.
+func (s *Setup) whyCannotRun(name string) string {
 	if name != sharesScenario && name != tieredScenario {
-		return true
+		return ""
 	}
 	version := s.releaseOf(s.plain, s.Image)
 	if version == "" || !isKafka(s.plain) {
-		return false
+		return unknownRelease
 	}
 	if name == sharesScenario {
-		return !kafkarelease.Before(version, 4, 2)
+		if kafkarelease.Before(version, 4, 2) {
+			return "it needs Kafka 4.2, and this is " + version
+		}
+		return ""
 	}
 	_, offered := s.plain.Extras[chaos.ExtraTiered]
-	off := strings.EqualFold(s.settings.Written()[tieredSwitch], "false")
-	if _, own := s.Set[setClasspath]; s.Within.Image != "" && !own { // a pod cannot fetch the plugin
-		return false
+	_, ownJars := s.Set[setClasspath]
+	switch {
+	case strings.EqualFold(s.settings.Written()[tieredSwitch], "false"):
+		return "your files turn tiered storage off"
+	case s.Within.Image != "" && !ownJars:
+		return "a pod cannot fetch its plugin"
+	case !offered || run.RefuseOlder(s.plain, version, chaos.ExtraTiered) != nil:
+		return "Soak has no tiered storage for Kafka " + version
 	}
-	return offered && !off && run.RefuseOlder(s.plain, version, chaos.ExtraTiered) == nil
+	return ""
 }
+
+const unknownRelease = "neither the jars nor the image's tag show the release"
 
 // hasRules reports whether the rules of `soak inspect` fit a server's settings: they are Kafka's.
 func hasRules(p *chaos.Profile) bool { return p.Settings.MinISR == "min.insync.replicas" }
@@ -158,8 +170,11 @@ func (s *Setup) CalledFor() ([]string, error) {
 		return nil, problem(s.Config+" has only the settings of controllers", "give the brokers' file too: --config BROKER --config CONTROLLER")
 	}
 	names := []string{s.Scenario.Name}
+	s.leftOut = nil
 	add := func(name string) {
-		if name != "" && !slices.Contains(names, name) {
+		if why := s.whyCannotRun(name); why != "" {
+			s.leaveOut(name, why)
+		} else if name != "" && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
@@ -168,17 +183,33 @@ func (s *Setup) CalledFor() ([]string, error) {
 			add(u.Scenario)
 		}
 	}
-	if version := s.releaseOf(s.plain, s.Image); version != "" && isKafka(s.plain) && kafkarelease.Before(version, 4, 1) {
+	version := s.levelsOr(s.releaseOf(s.plain, s.Image))
+	if version != "" && isKafka(s.plain) && kafkarelease.Before(version, 4, 1) {
 		s.Logf("settings: Kafka %s has no eligible leader replicas by default, so last-replica tests a power loss", version)
-		add("last-replica")
+		add(powerLossScenario)
 	}
 	for _, u := range s.called.Unexercised {
-		if add(u.Scenario); u.Scenario == "" {
+		add(occasions[slices.IndexFunc(occasions, func(o occasion) bool { return o.lacks == u.Lacks })].scenario)
+		if u.Scenario == "" {
 			s.Logf("settings: no built-in scenario exercises %s", strings.Join(u.Keys, ", "))
 		}
 	}
+	if version == "" && !slices.Contains(names, powerLossScenario) {
+		s.leaveOut(powerLossScenario, "it is for Kafka before 4.1, and "+unknownRelease)
+	}
 	if scenario.Administered(s.plain) && slices.Contains(s.called.Logged, "leader") {
 		add("controllers")
+	} else {
+		s.leaveOut("controllers", "the profile does not show the active controller")
 	}
 	return names, nil
 }
+
+func (s *Setup) leaveOut(name, why string) {
+	if text := name + " (" + why + ")"; !slices.Contains(s.leftOut, text) {
+		s.leftOut = append(s.leftOut, text)
+	}
+}
+
+// LeftOut names the scenarios that [Setup.CalledFor] could not list, each with the reason.
+func (s *Setup) LeftOut() []string { return s.leftOut }

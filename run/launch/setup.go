@@ -39,6 +39,9 @@ type Setup struct {
 	app      *app.Test       // nil: the cluster is tested
 	remote   bool            // a pod will make the run, and the server's files are not here
 	second   *Setup          // that the search compares with; nil: the embedded reference broker
+
+	imageReleases map[string]string // of Kafka, as the jars in each image show it
+	leftOut       []string          // what CalledFor has to leave out, and why
 }
 
 // Place chooses the driver, adapts the scenario to it and to the server, and refuses what cannot

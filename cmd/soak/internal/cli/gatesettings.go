@@ -62,6 +62,9 @@ func (s *settingsGate) load(e *env, fs *pflag.FlagSet, on *onFlags) (*gate.Plan,
 		return nil, err
 	}
 	e.say("these settings call for: %s", strings.Join(scenarios, ", "))
+	for _, left := range setup.LeftOut() {
+		e.say("left out: %s", left)
+	}
 	// The threshold fails unsafe settings whose harm is an outage, or that no run has shown.
 	text, _ := json.Marshal(struct { // strings cannot fail
 		Drivers    []string          `json:"drivers"`
@@ -74,7 +77,11 @@ func (s *settingsGate) load(e *env, fs *pflag.FlagSet, on *onFlags) (*gate.Plan,
 		Thresholds map[string]string `json:"thresholds"`
 		Scenarios  []string          `json:"scenarios"`
 	}{[]string{setup.Driver}, s.Profile, s.Release, s.Image, s.Set, s.Config, 1, map[string]string{measure.UnsafeSettings: "<1"}, scenarios})
-	return gate.Parse("settings", text, time.Now())
+	plan, err := gate.Parse("settings", text, time.Now())
+	if err == nil {
+		plan.LeftOut = setup.LeftOut()
+	}
+	return plan, err
 }
 
 // place sets up the first scenario. The settings call for the rest.

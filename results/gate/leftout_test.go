@@ -1,0 +1,14 @@
+package gate
+
+import (
+	"testing"
+	"time"
+)
+
+func TestTheVerdictNamesWhatWasLeftOut(t *testing.T) {
+	plan := Plan{LeftOut: []string{"tiered (a pod cannot fetch its plugin)"}}
+	merged := widened(nil, plan.begin(Options{}, time.Time{}).result)
+	if got := merged.Limits(); got != "; left out: tiered (a pod cannot fetch its plugin)" {
+		t.Error(got)
+	}
+}

@@ -1,0 +1,54 @@
+package launch
+
+import (
+	"cmp"
+	"context"
+	"path/filepath"
+	"strings"
+
+	"soak/chaos"
+	"soak/internal/kafkarelease"
+)
+
+// This file finds out which release of Kafka the nodes will run, before they start.
+
+// readImageReleases looks at the jars in the images of a run. Vendors number their tags in their own
+// ways, and a tag such as latest says nothing.
+func (s *Setup) readImageReleases(ctx context.Context, p chaos.Profile, find fileFinder) {
+	if s.Driver != "docker" || s.remote || !isKafka(p) {
+		return
+	}
+	images := []string{s.Image}
+	if p.Next != nil {
+		images = append(images, p.Next.Image)
+	}
+	s.imageReleases = map[string]string{}
+	for _, image := range images {
+		if image == kafkarelease.Image(kafkarelease.OfTag(image)) {
+			continue // Apache's own tag is exact
+		}
+		jar := find(ctx, image, jarFolders(p), func(name string) bool { return kafkarelease.OfJar(name) != "" })
+		s.imageReleases[image] = kafkarelease.OfJar(jar)
+	}
+}
+
+// fileFinder is docker.FindFile, or a test's stand-in.
+type fileFinder = func(ctx context.Context, image string, folders []string, wanted func(name string) bool) string
+
+// releaseOf is the release of Kafka that the nodes will run; "" if only their start shows it.
+func (s *Setup) releaseOf(p chaos.Profile, image string) string {
+	if s.Driver == "docker" || s.remote {
+		return cmp.Or(s.imageReleases[image], kafkarelease.OfTag(cmp.Or(s.Within.Image, image)))
+	}
+	return kafkarelease.VersionIn(jarFolders(p)...)
+}
+
+func jarFolders(p chaos.Profile) []string {
+	dirs := strings.Split(p.Set[setClasspath], ":")
+	for i, dir := range dirs {
+		if dirs[i] = strings.TrimSuffix(dir, "/*"); !filepath.IsAbs(dir) {
+			dirs[i] = filepath.Join(p.Set[setHome], dirs[i])
+		}
+	}
+	return dirs
+}
