@@ -185,7 +185,7 @@ func (l *looker) askSettingsOf(ctx context.Context, broker int32, some []topic) 
 	for i := range some {
 		names[i], at[some[i].name] = some[i].name, &some[i]
 	}
-	keys := []string{unclean, minISR, cleanup, throttledFrom, throttledTo}
+	keys := []string{unclean, minISR, cleanup, throttledFrom, throttledTo, retentionTime, retentionSize}
 	answers, err := l.settingsOf(ctx, broker, request.DescribeTopicConfigs(keys, names...))
 	if err != nil {
 		l.gapOf(topicSettings, err, readTopics)

@@ -17,6 +17,9 @@ const (
 	offsetCopies  = "offsets.topic.replication.factor"
 	transCopies   = "transaction.state.log.replication.factor"
 	transMinISR   = "transaction.state.log.min.isr"
+	shareCopies   = "share.coordinator.state.topic.replication.factor"
+	shareMinISR   = "share.coordinator.state.topic.min.isr"
+	tierCopies    = "rlmm.config.remote.log.metadata.topic.replication.factor"
 	throttledFrom = "leader.replication.throttled.replicas"
 	throttledTo   = "follower.replication.throttled.replicas"
 )
@@ -25,13 +28,22 @@ const (
 const (
 	offsetsTopic = "__consumer_offsets"
 	transTopic   = "__transaction_state"
+	shareTopic   = "__share_group_state"
+	tierTopic    = "__remote_log_metadata"
 )
 
 // replicaCounts are the settings by which topics are created, and their harm with too few brokers.
-var replicaCounts = []struct{ name, topic, unmet string }{
-	{newReplicas, "", "lets no topic be created with the default replicas"},
-	{offsetCopies, offsetsTopic, "lets no consumer group start"},
-	{transCopies, transTopic, "lets no transaction begin"},
+// Most clusters never create an optional one, so its default asks for no brokers.
+var replicaCounts = []struct {
+	name, topic, unmet string
+	minISR             string // the setting for its minimum, if it has its own
+	optional           bool
+}{
+	{newReplicas, "", "lets no topic be created with the default replicas", "", false},
+	{offsetCopies, offsetsTopic, "lets no consumer group start", "", false},
+	{transCopies, transTopic, "lets no transaction begin", transMinISR, false},
+	{shareCopies, shareTopic, "lets no share group start", shareMinISR, true},
+	{tierCopies, tierTopic, "lets no segment move to the remote store", "", true},
 }
 
 // check looks for one kind of finding. look returns nil if there is nothing to fix, or if what it
@@ -61,6 +73,9 @@ func checks() []check {
 		{"min-isr-topics", Loss, minISRTopics},
 		{"one-rack", Loss, oneRack},
 		{"offsets-deleted", Loss, offsetsDeleted},
+		{"state-deleted", Loss, stateDeleted},
+		{"offset-below-start", Loss, offsetBelowStart},
+		{"offsets-expire", Loss, offsetsExpire},
 		{"new-topics", Loss, newTopics},
 		{"brokers-differ", Loss, brokersDiffer},
 		{"temporary-folder", Loss, temporaryFolder},
@@ -75,6 +90,7 @@ func checks() []check {
 		{"few-brokers", Stop, fewBrokers},
 		{"few-controllers", Stop, fewControllers},
 		{"disk-full", Stop, diskFull},
+		{"future-timestamp", Stop, futureTimestamp},
 		{"cleaner-off", Stop, cleanerOff},
 		{"throttled", Stop, throttled},
 	}

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"time"
 
 	"soak/chaos/internal/admin"
 	"soak/history"
@@ -27,6 +28,10 @@ type cluster struct {
 	headless bool                            // the brokers reach no controller
 	moving   map[history.TopicPartition]move // partitions under reassignment; nil: not readable
 	hanging  opened
+
+	consumed  map[string]bool                      // the topics in which groups have offsets
+	overtaken []overtaken                          // by group
+	ahead     map[history.TopicPartition]time.Time // the first timestamp that lies far ahead
 
 	certificates map[int32]*x509.Certificate // the first to expire in each broker's chain, or nil
 	unused       []safetyFeature             // supported, and not finalized

@@ -10,7 +10,8 @@
 // findings and named in [Report.Gaps].
 //
 // Files: look.go asks the brokers, and cluster.go holds what they answered. checks.go lists the
-// checks, which are pure functions of a cluster: now.go, hanging.go, loss.go, stop.go and racks.go.
+// checks, which are pure functions of a cluster: now.go, hanging.go, loss.go, stop.go, racks.go
+// and retention.go.
 // domains.go says what each single failure would do, and file.go judges a file of settings.
 // rules.go and filerules.go give each check an outcome, also one that lacks its input.
 //

@@ -8,9 +8,12 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
 )
 
 // fake is a cluster that answers as Kafka does. Tests change what they are about.
@@ -33,6 +36,10 @@ type fake struct {
 	txns     []*fakeTxn
 	features kmsg.ApiVersionsResponse
 
+	starts    map[history.TopicPartition]int64
+	newestAt  map[history.TopicPartition]time.Time        // the largest timestamps
+	committed map[string]map[history.TopicPartition]int64 // by group; broker 2 is their coordinator
+
 	observers   []int32 // of the controllers' quorum
 	observerAge int64   // of their last fetch, in ms
 	validates   int16   // replicas that the controller would give a topic; 0: the user may not ask
@@ -49,7 +56,8 @@ func healthy() *fake {
 	}
 	for id := int32(1); id <= 3; id++ {
 		f.brokers = append(f.brokers, Broker{ID: id, Address: fmt.Sprintf("kafka-%d:9092", id), Release: "4.3"})
-		f.defaults[id] = settings{unclean: "false", minISR: "2", newReplicas: "3", offsetCopies: "3", transCopies: "3", cleanup: "delete"}
+		f.defaults[id] = settings{unclean: "false", minISR: "2", newReplicas: "3", offsetCopies: "3", transCopies: "3", cleanup: "delete",
+			offsetsRetention: "10080", retentionTime: "604800000", retentionSize: "-1"}
 		f.voters[id] = 1_000_000
 	}
 	f.topic(offsetsTopic, "1,2,3 1,2,3").own[offsetsTopic] = settings{cleanup: "compact"}
@@ -119,6 +127,9 @@ func (f *fake) ask(_ context.Context, broker int32, req kmsg.Request) (kmsg.Resp
 	code := int16(0)
 	if e := f.refused[kmsg.Key(req.Key())]; e != nil {
 		code = e.Code
+	}
+	if resp := f.retention(broker, req, code); resp != nil {
+		return resp, nil
 	}
 	if resp := f.transactions(broker, req, code); resp != nil {
 		return resp, nil

@@ -104,6 +104,7 @@ func (l *looker) look(ctx context.Context) (*Report, error) {
 	asked.Wait()
 	l.askOpen(ctx) // reads the topics, which the parts above fill in
 	l.askHanging(ctx)
+	l.askRetention(ctx)
 	l.askController(ctx)
 	l.noteRelease()
 	l.c.noteTargets()
@@ -161,7 +162,8 @@ func (l *looker) gap(what, why, needs string) {
 // gapOf notes why a question has no answer.
 func (l *looker) gapOf(what string, err error, needs string) {
 	switch {
-	case errors.Is(err, kerr.ClusterAuthorizationFailed), errors.Is(err, kerr.TopicAuthorizationFailed), errors.Is(err, kerr.TransactionalIDAuthorizationFailed):
+	case errors.Is(err, kerr.ClusterAuthorizationFailed), errors.Is(err, kerr.TopicAuthorizationFailed), errors.Is(err, kerr.TransactionalIDAuthorizationFailed),
+		errors.Is(err, kerr.GroupAuthorizationFailed):
 		l.gap(what, "permission is missing", needs)
 	case errors.Is(err, context.DeadlineExceeded):
 		l.gap(what, "no answer in time", "")

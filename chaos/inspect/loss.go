@@ -107,7 +107,7 @@ func minISRTopics(c *cluster) *Finding {
 		return t.replicas() > 1 && known && n <= 1 && !c.inherits(t, minISR)
 	})
 	if len(topics) == 0 {
-		return nil
+		return minISROfNewTopics(c)
 	}
 	fix, commands := c.raiseMinISR(topics, strimziTopic, alterTopic(topics[0], "--add-config "+minISR+"=2"))
 	return &Finding{
@@ -117,6 +117,25 @@ func minISRTopics(c *cluster) *Finding {
 		Commands: commands,
 		Topics:   topics,
 	}
+}
+
+// minISROfNewTopics looks at Kafka's own topics that do not exist yet.
+func minISROfNewTopics(c *cluster) *Finding {
+	f := &Finding{
+		Title: "internal topics will get a " + minISR + " of 1",
+		Why:   minISRWhy,
+		Fix:   "Set this to 2 in server.properties of all brokers. Then restart them one by one.",
+	}
+	for _, s := range replicaCounts {
+		on := c.brokerValues(s.minISR)["1"]
+		if len(on) > 0 && !c.exists(s.topic) && len(c.brokerValues(s.name)["1"]) == 0 {
+			f.Details, f.Brokers = append(f.Details, s.minISR+"=1"), sorted(append(f.Brokers, on...))
+		}
+	}
+	if f.Details == nil {
+		return nil
+	}
+	return f
 }
 
 // spareFirst warns of topics that need more replicas before min.insync.replicas can be 2.
@@ -200,7 +219,7 @@ func newTopics(c *cluster) *Finding {
 
 // Settings by which brokers may treat the same topic differently.
 var (
-	safetySettings = []string{unclean, minISR, newReplicas, offsetCopies, transCopies, transMinISR, "log.cleanup.policy",
+	safetySettings = []string{unclean, minISR, newReplicas, offsetCopies, transCopies, transMinISR, shareCopies, shareMinISR, tierCopies, "log.cleanup.policy",
 		"log.retention.ms", "log.retention.minutes", "log.retention.hours", "log.retention.bytes", "offsets.retention.minutes",
 		"log.flush.interval.messages", "log.flush.interval.ms"}
 	limitSettings = []string{"message.max.bytes", "auto.create.topics.enable", "replica.lag.time.max.ms", "controlled.shutdown.enable",

@@ -73,6 +73,7 @@ type Finding struct {
 	Brokers    []int32  `json:"brokers,omitempty"`
 	Topics     []string `json:"topics,omitempty"`
 	Partitions []string `json:"partitions,omitempty"` // TOPIC-PARTITION
+	Groups     []string `json:"groups,omitempty"`
 }
 
 // The placeholders in commands. Whoever prints a command knows what to put there.
@@ -101,11 +102,12 @@ func (r *Report) Unseen() []Gap {
 func (r *Report) SpareControllers() int { return (len(r.Voters)-1)/2 - len(r.late) }
 
 // Risks are the titles of the findings by which acknowledged records can be lost. A verdict gives
-// them as reasons for a loss, so it leaves out folders and feature levels, which seldom are.
+// them as reasons for a loss, so it leaves out those that seldom are.
 func (r *Report) Risks() []string {
+	unlikely := []string{"temporary-folder", "old-features", "state-deleted", "offset-below-start", "offsets-expire"}
 	var risks []string
 	for _, f := range r.Findings {
-		if f.Effect == Loss && f.Kind != "temporary-folder" && f.Kind != "old-features" {
+		if f.Effect == Loss && !slices.Contains(unlikely, f.Kind) {
 			risks = append(risks, f.Title)
 		}
 	}

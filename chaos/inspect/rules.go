@@ -59,7 +59,7 @@ func (l *looker) rules(findings []Finding) (all history.RuleOutcomes) {
 // inputs have the names of the gaps that they may be in.
 func (l *looker) inputs() []ruleInput {
 	const (
-		ofTopics   = " unclean-topics min-isr-topics offsets-deleted writes-refused none-to-spare two-replicas rack-stops cleaner-off throttled"
+		ofTopics   = " unclean-topics min-isr-topics offsets-deleted writes-refused none-to-spare two-replicas rack-stops cleaner-off throttled state-deleted offsets-expire future-timestamp"
 		ofReplicas = " no-leader under-replicated one-replica one-rack"
 		unlisted   = "the server does not report that"
 	)
@@ -78,12 +78,14 @@ func (l *looker) inputs() []ruleInput {
 		return input("the brokers' "+name, len(c.brokerValues(name)) == 0 && !c.redpanda, unlisted, kinds)
 	}
 	unsized := slices.ContainsFunc(c.disks, func(d disk) bool { return !d.failed && d.total <= 0 })
+	mayNotDescribe := slices.ContainsFunc(l.gaps, func(g Gap) bool { return g.Needs == seeCluster })
+	leaderless, _ := c.partitionsWhere(func(_ *topic, p *partition) bool { return p.leader < 0 })
 	return []ruleInput{
-		input(hiddenTopics, false, "", ofTopics+ofReplicas),
+		input(hiddenTopics, false, "", ofTopics+ofReplicas+" offset-below-start"),
 		input("the replicas of", false, "", ofTopics+ofReplicas),
 		input("lagging replicas", false, "", "no-leader under-replicated writes-refused"),
 		input(topicSettings, false, "", ofTopics),
-		input("the settings of the brokers", c.defaults == nil, unlisted, "unclean-default min-isr-default new-topics brokers-differ limits-differ few-brokers cleaner-off"),
+		input("the settings of the brokers", c.defaults == nil, unlisted, "unclean-default min-isr-default new-topics brokers-differ limits-differ few-brokers cleaner-off offsets-expire"),
 		input("the settings file of each controller", false, "", "unclean-default new-topics"),
 		setting(unclean, "unclean-default"),
 		setting(minISR, "min-isr-default"),
@@ -93,6 +95,11 @@ func (l *looker) inputs() []ruleInput {
 		input("the disks", !l.known(kmsg.DescribeLogDirs), unlisted, "disk-failed temporary-folder disk-full"),
 		input("the free space", unsized, unlisted, "disk-full"),
 		input(hangingGap, false, "", "hanging-transactions"),
+		setting(offsetsRetention, "offsets-expire"),
+		input(offsetsGap, !l.known(kmsg.ListGroups) || !l.known(kmsg.OffsetFetch), unlisted, "offset-below-start offsets-expire"),
+		input("groups that you may not see", mayNotDescribe, "brokers list all of them only with "+seeCluster, "offset-below-start offsets-expire"),
+		input(timestampsGap, !l.known(kmsg.ListOffsets), unlisted, "future-timestamp offset-below-start"),
+		input("the partitions without a leader that responds", len(c.silent) > 0 || leaderless != nil, "nobody knows their logs", "future-timestamp offset-below-start"),
 		input("the feature levels", false, "", "old-features"),
 		input("reassignments", c.moving == nil, unlisted, "throttled"),
 		input("left-over throttles", len(c.moving) > 0, "a reassignment is under way, and may need them", "throttled"),

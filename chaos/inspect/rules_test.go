@@ -17,7 +17,7 @@ func TestARuleWithoutItsInputIsNotSafe(t *testing.T) {
 		"disk-failed temporary-folder disk-full": func(f *fake) { f.unknown[kmsg.DescribeLogDirs] = true },
 		"disk-full":                              func(f *fake) { f.dirs = []kmsg.DescribeLogDirsResponseDir{{Dir: "/data", TotalBytes: -1}} },
 		"throttled":                              func(f *fake) { f.unknown[kmsg.ListPartitionReassignments] = true },
-		"no-controller controller-away rack-quorum few-controllers": func(f *fake) {
+		"no-controller controller-away offset-below-start offsets-expire rack-quorum few-controllers": func(f *fake) {
 			f.refused[kmsg.DescribeQuorum] = kerr.ClusterAuthorizationFailed
 		},
 	} {

@@ -94,7 +94,7 @@ func fewBrokers(c *cluster) *Finding {
 	for _, s := range replicaCounts {
 		values := c.brokerValues(s.name)
 		for _, value := range slices.Sorted(maps.Keys(values)) {
-			if n, _ := strconv.Atoi(value); n > size && !c.exists(s.topic) {
+			if n, _ := strconv.Atoi(value); n > size && !c.exists(s.topic) && !s.optional {
 				f.Details = append(f.Details, fmt.Sprintf("%s=%d with %s %s", s.name, n, english.Count(size, "broker"), s.unmet))
 				f.Brokers = sorted(append(f.Brokers, values[value]...))
 			}
