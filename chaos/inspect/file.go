@@ -12,7 +12,8 @@ import (
 )
 
 // kafkaDefaults are those of the settings that are judged in a file.
-var kafkaDefaults = settings{unclean: "false", minISR: "1", newReplicas: "1", offsetCopies: "3", transCopies: "3", transMinISR: "2", cleaner: "true"}
+var kafkaDefaults = settings{unclean: "false", minISR: "1", newReplicas: "1", offsetCopies: "3", transCopies: "3", transMinISR: "2", cleaner: "true",
+	shareCopies: "3", shareMinISR: "2", tierCopies: "3"}
 
 func withDefaults(file map[string]string) settings {
 	values := settings{}
@@ -35,11 +36,15 @@ var harms = []struct {
 	{"one-replica", yourTopic, newReplicas, "leaves new topics one copy, which stops with its broker", "set it to 3", "rolling"},
 	{"one-replica", offsetsTopic, offsetCopies, "leaves committed offsets one copy, and groups stop with its broker", "set it to 3", "groups"},
 	{"one-replica", transTopic, transCopies, "leaves the state of transactions one copy, and they stop with its broker", "set it to 3", "transactions"},
+	{"one-replica", shareTopic, shareCopies, "leaves the state of share groups one copy, and they stop with its broker", "set it to 3", "share-groups"},
+	{"one-replica", tierTopic, tierCopies, "leaves one copy of where the remote segments are", "set it to 3", ""},
 	{"min-isr-default", "", minISR, "can lose acknowledged records", "set it to 2, with three replicas", "last-replica"},
 	{"min-isr-topics", transTopic, transMinISR, "can lose the outcome of transactions", "set it to 2, with three replicas", ""},
+	{"min-isr-topics", shareTopic, shareMinISR, "can lose what share groups have acknowledged", "set it to 2, with three replicas", ""},
 	{"none-to-spare two-replicas", yourTopic, minISR, "stops writes whenever a broker is away", "have three replicas, and a minimum of 2", "rolling"},
 	{"none-to-spare two-replicas", offsetsTopic, minISR, "stops offset commits whenever a broker is away", "keep it below " + offsetCopies, "groups"},
 	{"none-to-spare two-replicas", transTopic, transMinISR, "stops transactions whenever a broker is away", "keep it below " + transCopies, "transactions"},
+	{"none-to-spare two-replicas", shareTopic, shareMinISR, "stops share groups whenever a broker is away", "keep it below " + shareCopies, "share-groups"},
 	{"few-controllers", "", voters, "stops all elections when one fails", "run three controllers", ""},
 	{"cleaner-off", "", cleaner, "lets committed offsets and other compacted topics fill the disk", "remove it", ""},
 }
@@ -57,6 +62,8 @@ var topicSettingsOf = map[string][]string{
 	yourTopic:    {newReplicas, minISR},
 	offsetsTopic: {offsetCopies, minISR},
 	transTopic:   {transCopies, transMinISR},
+	shareTopic:   {shareCopies, shareMinISR},
+	tierTopic:    {tierCopies},
 }
 
 // hides reports whether a node lacks any of these settings, but may not have its default.
@@ -96,11 +103,16 @@ type Deployment struct {
 	Nodes                []map[string]string // the settings of each
 	Brokers, Controllers int                 // 0: unknown
 	Ephemeral            []string            // the nodes whose data ends with their pods
+	Shared               []string            // the nodes that have the same folder for their data
+	ZooKeepers           int                 // the servers of its ensemble; 0: none, or unknown
+	// Topics are those that the files ask for, by name. Their replicas have the name of the default.
+	Topics map[string]map[string]string
 
 	Folders                      []string // for data, as KEY=FOLDER, unless they are on a volume
 	BrokerRacks, ControllerRacks []string // of each such node; nil: unknown
 
 	BrokerSettings []map[string]string // each broker's own, to compare them
+	Complete       bool                // each broker has Kafka's default for what it lacks
 	Unknown        Unknown
 	UnknownClasses string // why it is not known whether the release has the classes that are named
 }
@@ -119,7 +131,7 @@ func (d Deployment) Judge() (found []history.UnsafeSetting) {
 			Harm: "loses a node's data with its pod", Fix: "use persistent volumes",
 		})
 	}
-	for _, u := range d.judgeFolders() {
+	for _, u := range slices.Concat(d.judgeFolders(), d.judgeZooKeeper()) {
 		add(u)
 	}
 	for _, file := range d.Nodes {
@@ -127,7 +139,7 @@ func (d Deployment) Judge() (found []history.UnsafeSetting) {
 			add(u)
 		}
 		for _, s := range replicaCounts {
-			if d.Unknown.Brokers != "" || d.hides(file, s.name) {
+			if d.Unknown.Brokers != "" || d.hides(file, s.name) || s.optional && file[s.name] == "" {
 				continue
 			}
 			if n, _ := strconv.Atoi(cmp.Or(file[s.name], kafkaDefaults[s.name])); d.Brokers > 0 && n > d.Brokers {
@@ -138,7 +150,7 @@ func (d Deployment) Judge() (found []history.UnsafeSetting) {
 			}
 		}
 	}
-	return append(found, d.judgeDifferences(found)...)
+	return slices.Concat(found, d.judgeDifferences(found), d.judgeTopics())
 }
 
 // mostCopies bounds the cluster that is imagined for a file.
@@ -159,6 +171,8 @@ func clusterWith(values settings, controllers int) *cluster {
 	}{
 		{offsetsTopic, offsetCopies, settings{cleanup: "compact"}},
 		{transTopic, transCopies, settings{minISR: values[transMinISR], unclean: "false"}},
+		{shareTopic, shareCopies, settings{minISR: values[shareMinISR], unclean: "false"}},
+		{tierTopic, tierCopies, settings{minISR: "2", unclean: "false"}},
 		{yourTopic, newReplicas, nil},
 	} {
 		n, _ := strconv.Atoi(values[t.copies])

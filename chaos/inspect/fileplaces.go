@@ -7,11 +7,28 @@ import (
 
 	"soak/chaos/internal/admin"
 	"soak/history"
+	"soak/internal/english"
 )
 
 // This file judges where a user's files put the nodes and their data.
 
+func (d Deployment) judgeZooKeeper() []history.UnsafeSetting {
+	if d.ZooKeepers == 0 || d.ZooKeepers >= enoughReplicas {
+		return nil
+	}
+	return []history.UnsafeSetting{{
+		Kind: "few-controllers", Setting: "an ensemble of " + english.Count(d.ZooKeepers, "ZooKeeper server"),
+		Harm: "stops all elections when one fails", Fix: "run three",
+	}}
+}
+
 func (d Deployment) judgeFolders() (found []history.UnsafeSetting) {
+	if len(d.Shared) > 0 {
+		found = append(found, history.UnsafeSetting{
+			Kind: sharedFolder, Setting: "having one data folder for " + strings.Join(d.Shared, ", "),
+			Harm: "lets only one node start, as Kafka locks it", Fix: "give each node a volume of its own",
+		})
+	}
 	for _, setting := range d.Folders {
 		if _, dir, _ := strings.Cut(setting, "="); isTemporary(dir) {
 			found = append(found, history.UnsafeSetting{
@@ -26,7 +43,10 @@ func (d Deployment) judgeFolders() (found []history.UnsafeSetting) {
 func (d Deployment) judgeRacks(file map[string]string) (found []history.UnsafeSetting) {
 	c := clusterWith(withDefaults(file), 0)
 	c.brokers = nodesIn(d.BrokerRacks)
-	c.topics = slices.DeleteFunc(c.topics, func(t topic) bool { return d.hides(file, topicSettingsOf[t.name]...) })
+	c.topics = slices.DeleteFunc(c.topics, func(t topic) bool {
+		unnamed := (t.name == shareTopic || t.name == tierTopic) && file[topicSettingsOf[t.name][0]] == ""
+		return unnamed || d.hides(file, topicSettingsOf[t.name]...)
+	})
 	order := rackByRack(c.brokers)
 	for _, t := range c.topics {
 		p := &t.partitions[0]

@@ -1,8 +1,10 @@
 package inspect
 
 import (
+	"cmp"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"soak/history"
@@ -14,6 +16,7 @@ import (
 const (
 	ephemeralStorage = "ephemeral-storage"
 	unusableClass    = "unusable-class"
+	sharedFolder     = "shared-folder"
 )
 
 // Unknown says why files do not show something about their cluster; "" if they do.
@@ -23,11 +26,12 @@ type Unknown struct {
 	Folders, Storage             string
 	Settings, ControllerSettings string
 	Values                       []string // settings from a missing variable or a hidden source
+	Defaults                     string   // whether the cluster has Kafka's
 }
 
 // Rules gives every rule an outcome. found is what [Deployment.Judge] has returned.
 func (d Deployment) Rules(found []history.UnsafeSetting) (all history.RuleOutcomes) {
-	kinds := []string{ephemeralStorage, unusableClass}
+	kinds := []string{ephemeralStorage, unusableClass, sharedFolder}
 	for _, check := range checks() {
 		kinds = append(kinds, check.kind)
 	}
@@ -35,7 +39,8 @@ func (d Deployment) Rules(found []history.UnsafeSetting) (all history.RuleOutcom
 	for _, kind := range kinds {
 		var reasons []string
 		for _, u := range found {
-			if u.Kind == kind || kind == "new-topics" && u.Kind == "one-replica" { // files have only new topics
+			ofDefault := u.Kind == "one-replica" && !strings.Contains(u.Setting, inTopicResource)
+			if u.Kind == kind || kind == "new-topics" && ofDefault { // files have only new topics
 				reasons = append(reasons, u.Brief())
 			}
 		}
@@ -56,10 +61,19 @@ func (d Deployment) inputs() []ruleInput {
 		{"the brokers' racks", u.BrokerRacks, "one-rack rack-stops"},
 		{"the controllers' racks", u.ControllerRacks, "rack-quorum"},
 		{"the data folders", u.Folders, "temporary-folder"},
-		{"whether disks persist", u.Storage, ephemeralStorage},
+		{"whether disks persist", u.Storage, ephemeralStorage + " " + sharedFolder},
 		{"the settings", u.Settings, "min-isr-topics cleaner-off few-brokers rack-stops " + unusableClass + ofControllers + ofComparison},
 		{"the controllers' settings", u.ControllerSettings, ofControllers},
 		{"Kafka's classes", d.UnknownClasses, unusableClass},
+	}
+	for _, rule := range []struct{ setting, kinds string }{
+		{unclean, "unclean-default"},
+		{minISR, "min-isr-default none-to-spare two-replicas"},
+		{newReplicas, "one-replica new-topics none-to-spare two-replicas"},
+	} {
+		if u.Defaults != "" && slices.ContainsFunc(d.Nodes, func(file map[string]string) bool { return file[rule.setting] == "" }) {
+			inputs = append(inputs, ruleInput{"the default of " + rule.setting, u.Defaults, rule.kinds})
+		}
 	}
 	if slices.Contains(u.Values, cleaner) {
 		inputs = append(inputs, ruleInput{cleaner, "its variable is not set", "cleaner-off"})
@@ -94,6 +108,9 @@ func (d Deployment) valuesOf(name string) (values []string, unset bool) {
 		if !known {
 			value = strings.ToLower(own[name])
 		}
+		if d.Complete {
+			value = effective(own, name, value)
+		}
 		if value == "" || strings.Contains(value, "${") || d.hides(own, name) {
 			unset = true
 		} else {
@@ -103,6 +120,29 @@ func (d Deployment) valuesOf(name string) (values []string, unset bool) {
 	return slices.Sorted(maps.Keys(all)), unset
 }
 
+// comparedDefaults are Kafka's for the settings that are only compared.
+var comparedDefaults = settings{
+	"log.cleanup.policy": "delete", "log.retention.bytes": "-1", offsetsRetention: "10080",
+	"log.flush.interval.messages": "9223372036854775807", "log.flush.interval.ms": "none",
+	"message.max.bytes": "1048588", "auto.create.topics.enable": "true", "replica.lag.time.max.ms": "30000",
+	"controlled.shutdown.enable": "true", "log.message.timestamp.type": "createtime",
+}
+
+// effective is what a broker has if its file has this value. The three settings for the time of
+// retention are one, which stands under the name of the first.
+func effective(own settings, name, value string) string {
+	switch name {
+	case "log.retention.ms":
+		if ms, known := defaultRetention(own); known {
+			return strconv.FormatInt(ms, 10)
+		}
+		return ""
+	case "log.retention.minutes", "log.retention.hours":
+		return "see log.retention.ms"
+	}
+	return cmp.Or(value, comparedDefaults[name])
+}
+
 // judgeDifferences finds settings in which brokers differ, unless a finding names them already.
 func (d Deployment) judgeDifferences(known []history.UnsafeSetting) (found []history.UnsafeSetting) {
 	for _, c := range comparisons {
@@ -110,6 +150,9 @@ func (d Deployment) judgeDifferences(known []history.UnsafeSetting) (found []his
 			values, _ := d.valuesOf(name)
 			named := slices.ContainsFunc(known, func(u history.UnsafeSetting) bool { return strings.HasPrefix(u.Setting, name+"=") })
 			if len(values) > 1 && !named {
+				if name == "log.retention.ms" && d.Complete {
+					name += " (or .minutes, .hours)"
+				}
 				found = append(found, history.UnsafeSetting{
 					Kind:    c.kind,
 					Setting: "having brokers with " + name + " " + strings.Join(values, " and "),

@@ -20,11 +20,13 @@ type FileNode struct {
 	Broker  bool   `json:"broker"`
 	Count   int    `json:"count,omitempty"` // 0: the files do not show it
 	Rack    string `json:"rack,omitempty"`
-	Storage string `json:"storage,omitempty"` // "persistent" or "ephemeral"; "": not shown
+	Storage string `json:"storage,omitempty"` // "persistent", "ephemeral" or "shared"; "": not shown
 	// Settings are those that rules go by or a run takes, and the folders for data.
 	Settings map[string]FileValue `json:"settings"`
 	// A Guessed node is one way to combine files that name no node.
 	Guessed bool `json:"guessed,omitempty"`
+	// A Complete node has Kafka's default for each setting that it lacks.
+	Complete bool `json:"-"`
 }
 
 // FileValue is a setting's value, and the file or the image that it came from.
@@ -44,19 +46,25 @@ func (l *Laid) Nodes() (all []FileNode) {
 			Rack:     n.Outline(kafkaRack),
 			Settings: map[string]FileValue{},
 			Guessed:  n.Guessed,
+			Complete: n.Complete,
 		}
 		var storage []configfile.Storage
 		for _, p := range n.Pools {
 			node.Count, storage = node.Count+p.Size, append(storage, p.Storage)
 		}
-		if slices.Contains(storage, configfile.Ephemeral) {
+		losesMetadata := n.ZooKeeper != nil && n.ZooKeeper.Storage == configfile.Ephemeral && l.inZooKeeperMode(n)
+		switch {
+		case slices.Contains(storage, configfile.Ephemeral) || losesMetadata:
 			node.Storage = "ephemeral"
-		} else if storage != nil && !slices.Contains(storage, 0) {
+		case slices.Contains(storage, configfile.Shared):
+			node.Storage = "shared"
+		case storage != nil && !slices.Contains(storage, 0):
 			node.Storage = "persistent"
 		}
 		for key, text := range n.Settings {
 			_, taken := l.Taken[key]
 			ofRetention := strings.HasPrefix(key, "log.retention.") || key == "log.cleanup.policy"
+			node.Complete = node.Complete && !(ofRetention && n.Unresolved[key] != nil)
 			if taken || ofRetention && n.Unresolved[key] == nil {
 				node.Settings[key] = FileValue{Value: l.hidden(key, text), From: n.Origin[key]}
 			}
@@ -88,6 +96,9 @@ func (l *Laid) Origins() map[string]string {
 func (l *Laid) Assumed() (all []string) {
 	for _, n := range l.nodes {
 		all = append(all, n.Assumed...)
+		if n.Partial {
+			all = append(all, "the files name no node, so a platform such as MSK may have other defaults than Kafka's")
+		}
 		if n.Sample && l.Brokers > 0 {
 			all = append(all, "the files show all brokers of the cluster")
 		}
@@ -103,11 +114,28 @@ type Unknown struct {
 	Folders, Storage             string
 	Settings, ControllerSettings string
 	Values                       []string // settings from a missing variable or a hidden source
+	Defaults                     string   // whether the cluster has Kafka's
+}
+
+// Topics are those that the user's files ask for. Each has its settings, and its replicas under the
+// name of the brokers' default.
+func (l *Laid) Topics() map[string]map[string]string {
+	all := map[string]map[string]string{}
+	for _, n := range l.nodes {
+		for _, t := range n.Topics {
+			all[t.Name] = maps.Clone(t.Settings)
+			if t.Replicas != "" {
+				all[t.Name][l.spec.Replication] = t.Replicas
+			}
+		}
+	}
+	return all
 }
 
 // Unknown lists what rules cannot go by.
 func (l *Laid) Unknown() Unknown {
 	u := l.uncounted
+	u.Storage = "" // that of the nodes comes first
 	brokers, controllers := l.Racks()
 	if l.hasRacks() && brokers == nil {
 		u.BrokerRacks = "the files do not show each broker's, so a run has racks of its own"
@@ -130,10 +158,22 @@ func (l *Laid) Unknown() Unknown {
 		if _, known := n.Folders(); !known && n.Operated == nil {
 			u.Folders = cmp.Or(u.Folders, n.Name+" does not show log.dirs")
 		}
+		if n.Partial {
+			u.Defaults = "the files name no node, and a platform such as MSK has its own"
+		}
+		if at := n.AnonymousVolume(); at != "" {
+			u.Storage = cmp.Or(u.Storage, n.Name+" has an anonymous volume at "+at+", which may end with its container; mount a named one at that very path")
+		}
+		if l.Shared != nil {
+			u.Storage = cmp.Or(u.Storage, "several nodes have the same folder")
+		}
 		unknown := func(p configfile.Pool) bool { return p.Storage == 0 }
 		if n.Pools == nil || slices.ContainsFunc(n.Pools, unknown) {
 			u.Storage = cmp.Or(u.Storage, "the files show no volume for the data of "+n.Name)
 		}
+	}
+	if l.Ephemeral == nil { // else the answer is known
+		u.Storage = cmp.Or(u.Storage, l.uncounted.Storage)
 	}
 	unset := map[string]bool{}
 	for _, d := range l.Differences {

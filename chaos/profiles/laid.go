@@ -34,6 +34,10 @@ type Laid struct {
 	Brokers, Controllers int
 	// Ephemeral names the pools of nodes whose data ends with their pods.
 	Ephemeral []string
+	// Shared names the nodes that have the same folder for their data.
+	Shared []string
+	// ZooKeepers is how many servers the ensemble of ZooKeeper has; 0: the files do not show one.
+	ZooKeepers int
 	// Levels is the release whose feature levels the nodes get from Shape; "" for their own.
 	Levels string
 
@@ -128,6 +132,9 @@ func Lay(p chaos.Profile, path string, lookup func(string) (string, bool)) (*Lai
 		l.Unsaid[kafkaSession] = kafkaDefaultSession
 	}
 	if err := l.resolve(all, lookup); err != nil {
+		return l, err
+	}
+	if err := l.checkTypes(); err != nil {
 		return l, err
 	}
 	l.hideSecrets()

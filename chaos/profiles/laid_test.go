@@ -176,7 +176,7 @@ func TestWhatIsWrongWithAFileOfSettings(t *testing.T) {
 			t.Errorf("%q: %v, want %s", text, err, want)
 		}
 	}
-	if _, err := Lay(kafkaProfile(t), t.TempDir(), os.LookupEnv); err == nil || !strings.Contains(err.Error(), "reading the settings") {
+	if _, err := Lay(kafkaProfile(t), filepath.Join(t.TempDir(), "none"), os.LookupEnv); err == nil || !strings.Contains(err.Error(), "reading the settings") {
 		t.Error(err)
 	}
 	if _, err := Lay(chaos.Profile{Name: "mine"}, "x", os.LookupEnv); err == nil || !strings.Contains(err.Error(), "takes no file of settings") {

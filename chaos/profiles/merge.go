@@ -144,8 +144,10 @@ func (l *Laid) noteGaps(nodes []configfile.Node) {
 
 // noteLeftOut records the variables and topic resources that become no settings.
 func (l *Laid) noteLeftOut(n configfile.Node) {
-	for _, name := range n.Topics {
-		l.leave("safety settings of single topics", name)
+	for _, t := range n.Topics {
+		if len(t.Settings) > 0 || t.Replicas == "1" || t.Replicas == "2" {
+			l.leave("safety settings of single topics", t.Name)
+		}
 	}
 	for _, name := range n.Secrets {
 		l.differ(history.SettingDifference{Kind: history.SettingUnset, Key: "the Secret " + name, Detail: "it may hold settings"})

@@ -43,8 +43,12 @@ func (l *Laid) countNodes() {
 			if p.Storage == configfile.Ephemeral && p.Size > 0 {
 				l.Ephemeral = append(l.Ephemeral, p.Name)
 			}
+			if p.Storage == configfile.Shared {
+				l.Shared = append(l.Shared, p.Name)
+			}
 		}
 	}
+	l.countZooKeepers()
 	why := l.whyUncountable()
 	whyBrokers, whyControllers := why, why
 	if why == "" && named > controllers { // they are the files of some hosts
@@ -70,12 +74,42 @@ func (l *Laid) countNodes() {
 			l.Brokers = 0
 		}
 	}
-	if l.Controllers > 0 {
+	if l.Controllers > 0 || l.ZooKeepers > 0 {
 		whyControllers = ""
 	} else if whyControllers == "" {
 		l.Controllers = controllers
 	}
 	l.uncounted = Unknown{Brokers: whyBrokers, Controllers: whyControllers}
+	l.uncounted.Storage = l.whyMetadataUnshown(controllers >= max(named, 1))
+}
+
+// countZooKeepers notes the ensemble, which has all metadata of a cluster in ZooKeeper mode.
+func (l *Laid) countZooKeepers() {
+	for _, n := range l.nodes {
+		z := n.ZooKeeper
+		if z == nil || !l.inZooKeeperMode(n) {
+			continue
+		}
+		if z.Storage == configfile.Ephemeral && !slices.Contains(l.Ephemeral, z.Name) {
+			l.Ephemeral = append(l.Ephemeral, z.Name)
+		}
+		if named := strings.Count(n.Outline(kafkaZooKeeper), ",") + 1; z.Size >= named {
+			l.ZooKeepers = z.Size
+		}
+	}
+}
+
+// whyMetadataUnshown is "" if the files show the disks that have the cluster's metadata.
+func (l *Laid) whyMetadataUnshown(hasAllControllers bool) string {
+	for _, n := range l.nodes {
+		switch inZooKeeper := l.inZooKeeperMode(n); {
+		case inZooKeeper && (l.ZooKeepers == 0 || n.ZooKeeper == nil || n.ZooKeeper.Storage == 0):
+			return "the files show no volume for the data of ZooKeeper"
+		case !inZooKeeper && !hasAllControllers:
+			return "the files do not show the disks of all controllers"
+		}
+	}
+	return ""
 }
 
 // whyUncountable is "" if each node says how many machines it is, and all fit into one cluster.

@@ -28,11 +28,14 @@ func (l *Laid) readShape() (err error) {
 	}
 	for _, n := range l.nodes {
 		if why := cmp.Or(shape.Mistake(n), n.QuorumMistake()); why != "" {
-			return &yamlfile.Error{File: n.Name, Msg: "Kafka does not start with this file: " + why, Hint: "correct that setting"}
+			return refusedByKafka(n.Name, why)
 		}
 		for _, d := range shape.Unset(n) {
 			l.differ(d)
 		}
+	}
+	if err := l.checkIDs(); err != nil {
+		return err
 	}
 	l.plan, l.lacks = shape.Read(l.nodes)
 	for _, d := range l.plan.Disputes(l.nodes) {

@@ -200,11 +200,11 @@ func TestSettingsThatLoseAcknowledgedRecords(t *testing.T) {
 func TestASettingThatKafkaRefuses(t *testing.T) {
 	besideAnother(t)
 	file := filepath.Join(t.TempDir(), "server.properties")
-	if err := os.WriteFile(file, []byte("num.io.threads=many\n"), 0o644); err != nil {
+	if err := os.WriteFile(file, []byte("num.io.threads=0\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	run := onFreshNodes(t, "name: refused\ntopics: [{name: orders}]", "--config", file)
-	if code := run.end(t); code != 2 || !strings.Contains(run.err.String(), "error: the server refuses its settings: Invalid value many for configuration num.io.threads") {
+	if code := run.end(t); code != 2 || !strings.Contains(run.err.String(), "error: the server refuses its settings: Invalid value 0 for configuration num.io.threads") {
 		t.Errorf("exit code %d", code)
 	}
 }

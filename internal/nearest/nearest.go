@@ -18,6 +18,16 @@ func Word(word string, known []string) string {
 	return best
 }
 
+// Within finds the known word with the least edit distance, if that is at most so many edits.
+func Within(word string, known []string, edits int) (best string) {
+	for _, k := range known {
+		if d := distance(word, k); d <= edits {
+			best, edits = k, d-1
+		}
+	}
+	return best
+}
+
 // distance is Levenshtein's: inserted, removed and replaced bytes.
 func distance(a, b string) int {
 	row := make([]int, len(b)+1)

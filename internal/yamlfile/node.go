@@ -87,15 +87,3 @@ func (n Node) Fields() map[string]Node {
 	}
 	return out
 }
-
-// Replaced names the fields of a mapping that have Compose's tag !reset or !override.
-func (n Node) Replaced() (names []string) {
-	if m, ok := n.n.(*ast.MappingNode); ok {
-		for _, field := range m.Values {
-			if mergeTag(field.Value) != nil {
-				names = append(names, field.Key.GetToken().Value)
-			}
-		}
-	}
-	return names
-}

@@ -86,7 +86,7 @@ func (r *resolver) mapping(m *ast.MappingNode) {
 			r.failAt(field.Key, "", "a key has an invisible character")
 		}
 		if tag := mergeTag(field.Value); r.untag && tag != nil {
-			tag.Value = r.tagged(tag) // the tag stays, for Node.Replaced
+			tag.Value = r.tagged(tag) // the tag stays, for Node.Fields
 		} else {
 			field.Value = r.node(field.Value)
 		}

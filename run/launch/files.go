@@ -35,7 +35,9 @@ func InspectFiles(config string) (*FileReport, error) {
 	if err != nil {
 		return nil, err
 	}
-	return judgeFiles(l, []kafkaBuild{{}}), nil
+	r := judgeFiles(l, []kafkaBuild{{}})
+	r.Differences = append(r.Differences, l.Slips()...)
+	return r, nil
 }
 
 // judgeFiles takes the builds of Kafka that will start with the files.
@@ -46,7 +48,11 @@ func judgeFiles(l *profiles.Laid, builds []kafkaBuild) *FileReport {
 		Brokers:     l.Brokers,
 		Controllers: l.Controllers,
 		Ephemeral:   l.Ephemeral,
+		Shared:      l.Shared,
+		ZooKeepers:  l.ZooKeepers,
+		Topics:      l.Topics(),
 		Folders:     l.Folders(),
+		Complete:    true,
 		Unknown:     inspect.Unknown(l.Unknown()),
 	}
 	d.BrokerRacks, d.ControllerRacks = l.Racks()
@@ -57,6 +63,7 @@ func judgeFiles(l *profiles.Laid, builds []kafkaBuild) *FileReport {
 		}
 		if n.Broker && !n.Guessed { // layers of one node may differ
 			d.BrokerSettings = append(d.BrokerSettings, own)
+			d.Complete = d.Complete && n.Complete
 		}
 	}
 	r.Unsafe = d.Judge()

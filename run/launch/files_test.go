@@ -2,6 +2,7 @@ package launch
 
 import (
 	"archive/zip"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -29,6 +30,7 @@ func describeFiles(config string) string {
 		lines = append(lines, "assumed: "+text)
 	}
 	for _, n := range r.Nodes {
+		lines = append(lines, "storage of "+n.Name+": "+n.Storage)
 		for key, v := range n.Settings {
 			lines = append(lines, key+"="+v.Value+" from "+v.From)
 		}
@@ -39,8 +41,17 @@ func describeFiles(config string) string {
 	return " " + strings.Join(append(lines, "shape: "+listeners), "\n ")
 }
 
-func TestFilesAreReadTogether(t *testing.T) {
-	archive, err := txtar.ParseFile("testdata/files.txtar")
+func TestFilesAreReadTogether(t *testing.T) { checkReports(t, "testdata/files.txtar") }
+
+func TestWhatTheBrokerWouldReadIsJudged(t *testing.T) { checkReports(t, "testdata/brokers.txtar") }
+
+func TestSafeNeedsAllEvidence(t *testing.T) { checkReports(t, "testdata/evidence.txtar") }
+
+func TestComposeLoadsItsProjects(t *testing.T) { checkReports(t, "testdata/compose.txtar") }
+
+func checkReports(t *testing.T, name string) {
+	t.Helper()
+	archive, err := txtar.ParseFile(name)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,13 +59,16 @@ func TestFilesAreReadTogether(t *testing.T) {
 	for _, f := range archive.Files {
 		configs, isTest := strings.CutPrefix(f.Name, "want ")
 		if !isTest {
-			if err := os.WriteFile(f.Name, f.Data, 0o600); err != nil {
+			if err := errors.Join(os.MkdirAll(filepath.Dir(f.Name), 0o700), os.WriteFile(f.Name, f.Data, 0o600)); err != nil {
 				t.Fatal(err)
 			}
 			continue
 		}
 		for config := range strings.FieldsSeq(configs) {
 			got := " " + describeFiles(config)
+			if strings.Contains(got, "hunter2") {
+				t.Errorf("%s: a secret is shown in:\n%s", config, got)
+			}
 			for line := range strings.Lines(string(f.Data)) {
 				part, forbidden := strings.CutPrefix(strings.TrimSpace(line), "! ")
 				if strings.Contains(got, " "+part) == forbidden {

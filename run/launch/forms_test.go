@@ -95,7 +95,7 @@ func asJSON(v any) string {
 }
 
 func asService(s settingValues, volumes ...string) yamlObject {
-	return yamlObject{"image": "apache/kafka:4.4.0", "environment": asVariables(s), "volumes": append(volumes, "./data:/data")}
+	return yamlObject{"image": "apache/kafka:4.4.0", "environment": asVariables(s), "volumes": append(volumes, "./data"+s["node.id"]+":/data")}
 }
 
 func asStatefulSet(own settingValues) string {
@@ -144,7 +144,7 @@ type writtenForm struct {
 
 // forms writes the files that Compose files name with save, which returns their paths.
 func (c drawnCluster) forms(save func(text string) string) map[string]writtenForm {
-	const disks, places = "ephemeral-storage", "ephemeral-storage temporary-folder"
+	const disks, places = "ephemeral-storage shared-folder", "ephemeral-storage shared-folder temporary-folder"
 	common, outdated := asLines(c.common), asLines(c.outdated())
 	oneService := func(s yamlObject) string { return asJSON(yamlObject{"services": yamlObject{"kafka": s}}) }
 	sets := c.each(asStatefulSet)
@@ -163,7 +163,11 @@ func (c drawnCluster) forms(save func(text string) string) map[string]writtenFor
 		}), disks},
 		"Compose": {[]string{c.compose(func(own settingValues) yamlObject { return asService(c.all(own)) })}, containers},
 		"Compose with overlays": {[]string{
-			c.compose(func(settingValues) yamlObject { return asService(c.outdated()) }),
+			c.compose(func(own settingValues) yamlObject {
+				old := c.outdated()
+				old["node.id"] = own["node.id"]
+				return asService(old)
+			}),
 			c.compose(func(own settingValues) yamlObject { return yamlObject{"environment": asVariables(own)} }),
 			c.compose(func(settingValues) yamlObject { return yamlObject{"environment": asVariables(c.common)} }),
 		}, containers},

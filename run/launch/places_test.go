@@ -13,7 +13,7 @@ func composeIn(racks, folder, volume string) string {
 	for i, rack := range racks {
 		text += fmt.Sprintf(`  k%d:
     image: apache/kafka:4.4.0
-    volumes: ["data:%s"]
+    volumes: ["data%[1]d:%s"]
     environment:
       KAFKA_PROCESS_ROLES: broker,controller
       KAFKA_CONTROLLER_QUORUM_VOTERS: 0@k0:9093,1@k1:9093,2@k2:9093
@@ -55,6 +55,7 @@ func TestFilesAreJudgedByWhereNodesAndDataLie(t *testing.T) {
 		{"a.yaml", composeIn("aab", "/data", "/data"), "rack-stops rack-quorum"},
 		{"a.yaml", composeIn("abc", "/tmp/logs", "/tmp/logs"), ""},
 		{"a.yaml", composeIn("abc", "/tmp/logs", "/var/lib/kafka/data"), "temporary-folder"},
+		{"a.yaml", strings.ReplaceAll(composeIn("abc", "/data", "/data"), `"data`, `"/tmp/data`), "temporary-folder temporary-folder temporary-folder"},
 		{"a.yaml", statefulSetWithData + "/data/log", ""},
 		{"a.yaml", statefulSetWithData + "/database", "ephemeral-storage"},
 	} {

@@ -19,6 +19,8 @@ type inputFile struct {
 	path string
 	raw  []byte
 	docs []yamlfile.Node // nil unless it is YAML
+	// notYAML is why a Compose file has no docs. Compose may still accept it.
+	notYAML error
 }
 
 // combine returns the nodes that the files describe together.
@@ -75,9 +77,12 @@ func standAlone(nodes []Node) []Node {
 			n.Pools, n.Sample = n.pool("1", 0), true
 		}
 		unchanged := n.Literal || n.Live && !n.DynamicOnly
-		if unchanged && (n.ID() != "" || n.whole()) {
+		if unchanged && n.HiddenSource() == "" && (n.ID() != "" || n.whole()) {
 			n.useKafkaDefaults()
 		}
+		n.Complete = n.HiddenSource() == "" && (n.Live || n.whole())
+		namesNode := n.has(roles, "node.id", "broker.id", "listeners", "advertised.listeners")
+		n.Partial = !namesNode && !n.Live && !ofRun(n.Name)
 	}
 	return nodes
 }
@@ -97,7 +102,6 @@ func (r Reader) composeNodes(files, others []inputFile) ([]Node, []inputFile, er
 			used[cmp.Or(m[1], m[2])] = true
 		}
 	}
-	c := compose{files: map[string]yamlfile.Node{}, opened: map[string]bool{}}
 	given := variables{}
 	others = slices.DeleteFunc(others, func(f inputFile) bool {
 		vars, err := parseEnv(f.path, decode(f.raw), either(given.lookup, r.Lookup))
@@ -108,7 +112,7 @@ func (r Reader) composeNodes(files, others []inputFile) ([]Node, []inputFile, er
 		maps.Copy(given, vars)
 		return true
 	})
-	c.lookup, c.ownVariables = either(r.Lookup, given.lookup), len(given) > 0
+	c := compose{files: map[string]inputFile{}, lookup: r.Lookup, envFile: given, opened: map[string]bool{}}
 	nodes, err := c.projects(files)
 	return nodes, slices.DeleteFunc(others, func(f inputFile) bool { return c.opened[absolute(f.path)] }), err
 }

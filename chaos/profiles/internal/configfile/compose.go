@@ -2,238 +2,224 @@ package configfile
 
 import (
 	"cmp"
-	"errors"
-	"io/fs"
+	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
-	"soak/internal/yamlfile"
-	"soak/workloads/connect/properties"
+	"github.com/compose-spec/compose-go/v2/types"
 )
 
-const flattenHint = "docker compose config > whole.yaml writes one file with everything"
+// This file finds the nodes among the services of a loaded Compose project.
 
 var (
-	brokerImage = regexp.MustCompile(`(^|/)(kafka|kafka-native|cp-kafka|cp-server|cp-enterprise-kafka|confluent-local)([:@]|$)`)
-	override    = regexp.MustCompile(`--override[\s=]+["']?([\w.-]+)=["']?([^\s"';]*)`)
+	override = regexp.MustCompile(`--override[\s=]+["']?([\w.-]+)=["']?([^\s"';]*)`)
+	// toolCommand and serverCommand tell setup jobs from nodes. Both may have the same variables.
+	toolCommand   = regexp.MustCompile(`kafka-(storage|topics|configs|acls|console)|\b(chown|chmod)\b`)
+	serverCommand = regexp.MustCompile(`server-start|docker/(run|launch)|kafka\.Kafka|(run|start|entrypoint)[\w-]*\.sh|\bexec\b`)
+	topicCommand  = regexp.MustCompile(`kafka-topics(\\\n|[^\n;&|])*`)
 )
 
-// compose is a Compose project that is being read.
-type compose struct {
-	paths  []string // its files, of which a later one overrides an earlier one
-	path   string   // the file that is being read
-	folder string   // at which relative paths start
-	lookup lookupFunc
-	files  map[string]yamlfile.Node // by path: all Compose files so far
-	opened map[string]bool          // the absolute paths of the env files and mounted files
-	// ownVariables are given as with --env-file, so .env is not read.
-	ownVariables bool
+// service is one of a project, as its container gets it.
+type service struct {
+	composeService
+	name    string
+	command string // with its entrypoint, and the mounted scripts that these name
+	vars    variables
+	mounts  []mount
+	unread  error // of an env file
 }
 
-// project returns the nodes of some files and of those that they include, unless they were seen.
-func (c compose) project(paths []string, seen map[string]bool) ([]Node, error) {
-	if seen[filepath.Clean(paths[0])] {
-		return nil, nil
-	}
-	seen[filepath.Clean(paths[0])] = true
-	c.paths, c.path, c.folder = paths, paths[0], filepath.Dir(paths[0])
-	if len(c.serviceNames(paths...)) > mostNodes {
-		return nil, problem(c.path, "", "it has more than %d services", mostNodes)
-	}
-	if info, err := os.Stat(c.beside(".env")); err == nil && !info.IsDir() && !c.ownVariables {
-		defaults, err := c.envFile(".env", true, "")
-		if err != nil {
-			return nil, err
+func (p *project) service(name string) service {
+	s := service{composeService: p.Services[name], name: name}
+	s.vars, s.unread = p.variablesOf(s)
+	s.mounts = p.mountsOf(s.composeService)
+	s.command = p.withScripts(strings.Join(slices.Concat(s.Entrypoint, s.Command), " "), s.mounts)
+	return s
+}
+
+// nodes returns the services that start, and are brokers or controllers.
+func (p *project) nodes() (nodes []Node, err error) {
+	var servers, others []service
+	for _, name := range slices.Sorted(maps.Keys(p.Services)) {
+		if s := p.service(name); p.isServer(s) {
+			servers = append(servers, s)
+		} else {
+			others = append(others, s)
 		}
-		c.lookup = either(c.lookup, defaults.lookup)
 	}
-	included, err := c.included(seen)
+	profiles, notes, err := p.chooseProfiles(servers)
 	if err != nil {
 		return nil, err
 	}
-	own, err := c.services()
-	if len(included)+len(own) > mostNodes {
-		return nil, problem(c.path, "", "it has more than %d services", mostNodes)
-	}
-	for _, n := range included {
-		d, _ := c.merged(n.Name) // services has met the same error
-		if len(d.vars())+len(d.command)+len(d.mounts) > 0 {
-			return nil, problem(c.path, flattenHint, "it changes the included service %s", n.Name)
-		}
-	}
-	return append(included, own...), err
-}
-
-func (c compose) serviceNames(paths ...string) []string {
-	all := map[string]yamlfile.Node{}
-	for _, path := range paths {
-		maps.Copy(all, c.files[path].At("services").Fields())
-	}
-	return slices.Sorted(maps.Keys(all))
-}
-
-// services returns those of the project that are brokers or controllers.
-func (c compose) services() (nodes []Node, err error) {
-	var definitions []definition
+	staysOff := func(s service) bool { return !s.startsWith(profiles) }
+	servers, others = slices.DeleteFunc(servers, staysOff), slices.DeleteFunc(others, staysOff)
 	written := map[string]bool{} // the volumes of the other services
-	for _, name := range c.serviceNames(c.paths...) {
-		d, err := c.merged(name)
+	var ensemble *Pool
+	for _, s := range others {
+		for _, m := range s.mounts {
+			written[m.source] = m.source != ""
+		}
+		ensemble = ensemble.with(zooKeeperPool(s.name, s.Image, s.command, s.replicas(), s.vars, s.mounts, 0))
+	}
+	for _, s := range servers {
+		n, err := p.node(s, written)
 		if err != nil {
 			return nil, err
 		}
-		n := d.vars().node(name, d.image)
-		c.applyOverrides(n, d)
-		// The missing env file of an application is no obstacle, but that of a possible broker is.
-		if isNode(n, d.image, d.commandLine()) || d.unread != nil && strings.Contains(name+d.image, "kafka") {
-			nodes, definitions = append(nodes, n), append(definitions, d)
-			continue
-		}
-		for _, m := range d.mounts {
-			written[m.source] = m.source != ""
-		}
+		n.Listed, n.ZooKeeper, n.Assumed = len(servers) > 1, ensemble, append(n.Assumed, notes...)
+		nodes = append(nodes, n)
 	}
-	for i, d := range definitions {
-		if nodes[i], err = c.service(nodes[i].Name, d, written); err != nil {
-			return nil, err
-		}
-		nodes[i].Listed = len(nodes) > 1
-	}
+	markSharedFolders(nodes)
 	return nodes, nil
 }
 
-// service reads one that is a node of Kafka.
-func (c compose) service(name string, d definition, written map[string]bool) (Node, error) {
-	command := d.commandLine()
-	n, hasFile, err := c.withMounted(d.vars().node(name, d.image), d, written)
-	if err != nil {
-		return n, err
-	}
-	if key := safetySettingIn(override.ReplaceAllString(command, "")); key != "" {
-		return n, problem(c.path, "move it to environment; or "+describeHint, "the command of the service %s sets %s in a way that cannot be read", name, key)
-	}
-	c.applyOverrides(n, d)
-	n.sourced = sourcedFile(command, nil)
-	n.useImageDefaults(d.image, command, hasFile)
-	if folderName.MatchString(command) { // it may move the data
-		n.defaultFolder = value{}
-	}
-	n.Pools = n.pool(interpolate(cmp.Or(d.replicas, "1"), c.lookup).text, n.placeData(d.mounts))
-	n.Sample = n.Settings[roles] == "" // only a quorum shows whether other hosts have more nodes
-	n.Scripted, n.runnable = command != "", d.runnable
-	if d.optional {
-		n.assume("the services that have profiles of Compose are started too")
-	}
-	return n, d.unread
+func (s service) startsWith(profiles []string) bool {
+	return types.ServiceConfig{Profiles: s.Profiles}.HasProfile(profiles) && s.replicas() != "0"
 }
 
-// applyOverrides gives a node the values of --override in its service's command.
-func (c compose) applyOverrides(n Node, d definition) {
-	for _, m := range override.FindAllStringSubmatch(d.commandLine(), -1) {
-		// The container's shell resolves what Compose leaves.
-		v := interpolate(m[2], c.lookup)
-		if v.err == nil {
-			v = interpolate(v.text, d.vars().lookup)
+func (s service) replicas() string { return fmt.Sprint(cmp.Or(s.Deploy.Replicas, s.Scale, any(1))) }
+
+// chooseProfiles takes those of COMPOSE_PROFILES. If these start no node, the user names others on
+// the command line, and they are known only if all nodes have one in common.
+func (p *project) chooseProfiles(servers []service) (profiles, notes []string, err error) {
+	chosen, _ := p.lookup("COMPOSE_PROFILES")
+	profiles = strings.Fields(strings.ReplaceAll(chosen, ",", " "))
+	var off, offered []string
+	for _, s := range servers {
+		if !s.startsWith(profiles) && s.replicas() != "0" {
+			off, offered = append(off, s.name), append(offered, s.Profiles...)
 		}
-		v.file = d.commandFile
-		n.set(m[1], v)
 	}
+	if off == nil {
+		return profiles, nil, nil
+	}
+	if len(off) < len(servers) {
+		return profiles, []string{"COMPOSE_PROFILES does not start " + strings.Join(off, ", ")}, nil
+	}
+	slices.Sort(offered)
+	offered = slices.Compact(offered)
+	for _, name := range offered {
+		if !slices.ContainsFunc(servers, func(s service) bool { return !slices.Contains(s.Profiles, name) }) {
+			return append(profiles, name), []string{"Compose starts the profile " + name}, nil
+		}
+	}
+	return nil, nil, problem(p.paths[0], "name those that you start in COMPOSE_PROFILES, as a variable or in .env",
+		"no broker starts without a profile, and the brokers have different ones: %s", strings.Join(offered, ", "))
+}
+
+func (p *project) isServer(s service) bool {
+	// The missing env file of an application is no obstacle, but that of a possible broker is.
+	mayBe := s.unread != nil && (brokerImage.MatchString(s.Image) || s.Image == "" && strings.Contains(s.name, "kafka"))
+	hasFile := slices.ContainsFunc(s.mounts, holdsNodeFile)
+	return isNode(s.vars.node(s.name, imageOf(s.Image, "")), s.Image, s.command) || (mayBe || hasFile) && !isOtherProgram(s.command)
 }
 
 // isNode tells brokers and controllers from user interfaces, clients and setup jobs, which also
 // have KAFKA_* variables or a broker's image.
 func isNode(n Node, image, command string) bool {
+	if isOtherProgram(command) {
+		return false
+	}
 	return n.has(roles, "listeners", "advertised.listeners", "advertised.host.name", "min.insync.replicas", "unclean.leader.election.enable") ||
 		strings.Contains(command, "kafka-server-start") ||
 		command == "" && (brokerImage.MatchString(image) || n.has("node.id", "broker.id"))
 }
 
-// environment reads the map form and the list form. A name alone passes on this machine's variable.
-func (c compose) environment(env yamlfile.Node) variables {
-	vars := variables{}
-	set := func(name, text string, given bool) {
-		if !given {
-			text = "$" + name
-		}
-		vars[strings.TrimSpace(name)] = interpolate(text, c.lookup)
-	}
-	for name, field := range env.Fields() {
-		set(name, field.Text(), !field.Null())
-	}
-	for _, item := range env.Items() {
-		name, text, given := strings.Cut(item.Text(), "=")
-		if strings.Contains(name, "$") { // in a list, Compose interpolates names too
-			whole := interpolate(item.Text(), c.lookup)
-			if name, text, given = strings.Cut(whole.text, "="); given {
-				vars[strings.TrimSpace(name)] = value{text: text, from: whole.from}
-				continue
-			}
-		}
-		set(name, text, given)
-		for name := range item.Fields() {
-			vars[name] = value{err: errors.New("in a list, Compose wants NAME=value")}
-		}
-	}
-	return vars.inFile(c.path)
+// isOtherProgram reports whether a command starts ZooKeeper or a tool, and no node of Kafka.
+func isOtherProgram(command string) bool {
+	onlyZooKeeper := strings.Contains(command, "zookeeper-server-start") && !strings.Contains(command, "kafka-server-start")
+	return onlyZooKeeper || toolCommand.MatchString(command) && !serverCommand.MatchString(command)
 }
 
-// envFiles reads a service's env files. Later ones override earlier ones.
-func (c compose) envFiles(list yamlfile.Node) (variables, error) {
-	all := variables{}
-	for _, entry := range append(list.Items(), list) {
-		name := interpolate(cmp.Or(entry.Text(), entry.At("path").Text()), c.lookup)
-		if name.err != nil {
-			return all, problem(c.path, "", "env_file: %v", name.err)
+// node reads a service that is a node of Kafka.
+func (p *project) node(s service, written map[string]bool) (Node, error) {
+	if s.unread != nil {
+		return Node{}, s.unread
+	}
+	unreadable := topicCommand.ReplaceAllString(override.ReplaceAllString(s.command, ""), "")
+	if key := safetySettingIn(unreadable); key != "" {
+		return Node{}, problem(p.paths[0], "move it to environment; or "+describeHint, "the command of the service %s sets %s in a way that cannot be read", s.name, key)
+	}
+	img := imageOf(s.Image, s.command)
+	file, notes, err := p.settingsOf(s, img, written)
+	if err != nil {
+		return Node{}, err
+	}
+	n, err := img.node(s.name, s.vars, file)
+	if err != nil {
+		return n, err
+	}
+	n.Assumed = append(n.Assumed, notes...)
+	p.applyOverrides(n, s)
+	n.sourced = sourcedFile(s.command, nil)
+	n.useImage(img, file != nil, s.mounts)
+	if folderName.MatchString(s.command) { // it may move the data
+		n.defaultFolder = value{}
+	}
+	n.Pools = n.pool(s.replicas(), n.storage(0))
+	n.Sample = n.Settings[roles] == "" // only a quorum shows whether other hosts have more nodes
+	n.Scripted, n.runnable = s.command != "", s.Image != "" || s.Build != nil
+	n.placed = s.Deploy.Placement != nil
+	return n, nil
+}
+
+// applyOverrides gives a node the values of --override in its service's command.
+func (p *project) applyOverrides(n Node, s service) {
+	for _, m := range override.FindAllStringSubmatch(s.command, -1) {
+		v := filledValue(m[2], nil)
+		if v.err == nil { // the container's shell resolves what Compose leaves
+			v = interpolate(v.text, s.vars.lookup)
 		}
-		if name.text == "" {
-			continue
+		for name, text := range p.inCommands {
+			if text != "" && strings.Contains(m[2], text) {
+				v.from = append(v.from, name)
+			}
 		}
-		required, unsaid := yamlfile.Bool(interpolate(entry.At("required").Text(), c.lookup).text)
-		vars, err := c.envFile(name.text, required || unsaid != nil, entry.At("format").Text())
+		v.file = p.fileWith(s.name, m[1])
+		n.set(m[1], v)
+	}
+}
+
+// variablesOf lays a service's environment over its env files. A name alone passes on the
+// project's variable.
+func (p *project) variablesOf(s service) (variables, error) {
+	own := variables{}
+	for written, given := range s.Environment {
+		name, _, _ := strings.Cut(written, usedMark)
+		text, isSet := p.lookup(name)
+		used := name
+		if given != nil {
+			text, used, _ = strings.Cut(*given, usedMark)
+		} else if !isSet {
+			text = markUnset(name)
+		}
+		v := filledValue(text, strings.FieldsFunc(used, func(r rune) bool { return r == ',' }))
+		v.file = p.fileWith(s.name, name)
+		own[name] = v
+	}
+	all, texts := variables{}, types.Mapping{}
+	for _, f := range s.EnvFiles {
+		if name := filledValue(f.Path, nil); name.err != nil {
+			return own, problem(p.paths[0], "", "env_file: %v", name.err)
+		}
+		named, err := p.readEnvFile(f, texts, either(p.lookup, own.lookup))
 		if err != nil {
-			return all, err
+			return own, err
 		}
-		maps.Copy(all, vars)
+		for name, text := range texts {
+			from, assigned := named[name]
+			if _, known := all[name]; assigned || !known {
+				v := filledValue(text, from)
+				v.file = p.shown(f.Path)
+				all[name] = v
+			}
+		}
+	}
+	maps.Copy(all, own)
+	if len(all) > mostSettings {
+		return own, problem(p.paths[0], "", "the service %s has more than %d variables", s.name, mostSettings)
 	}
 	return all, nil
-}
-
-func (c compose) envFile(name string, required bool, format string) (variables, error) {
-	raw, err := properties.ReadFile(c.beside(name))
-	if err != nil && (required || !errors.Is(err, fs.ErrNotExist)) {
-		return nil, problem(c.path, flattenHint, "env_file: %v", err)
-	}
-	c.opened[absolute(c.beside(name))] = true
-	if format == "raw" { // neither quotes nor $ mean anything
-		vars := variables{}
-		for line := range strings.Lines(decode(raw)) {
-			if key, text, is := strings.Cut(strings.TrimSpace(line), "="); is {
-				vars[key] = value{text: text}
-			}
-		}
-		return vars.inFile(c.beside(name)), nil
-	}
-	return parseEnv(c.beside(name), decode(raw), c.lookup)
-}
-
-func (c compose) beside(name string) string {
-	if filepath.IsAbs(name) {
-		return name
-	}
-	return filepath.Join(c.folder, name)
-}
-
-// texts returns a single value or the items of a list. Of items in the long syntax it returns a
-// field.
-func texts(n yamlfile.Node, field string) []string {
-	var out []string
-	for _, item := range append(n.Items(), n) {
-		if text := cmp.Or(item.Text(), item.At(field).Text()); text != "" {
-			out = append(out, text)
-		}
-	}
-	return out
 }

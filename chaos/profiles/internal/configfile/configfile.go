@@ -38,8 +38,8 @@ type Node struct {
 	// Others are KAFKA_* variables that are no settings, such as KAFKA_HEAP_OPTS.
 	Others []string
 	// Topics are the topic resources beside it that have safety settings of their own.
-	Topics []string
-	// Strays are variables that are spelt for another image than the node's, which ignores them.
+	Topics []Topic
+	// Strays are variables that the node's container ignores.
 	Strays []Stray
 	// Live settings were reported by a running broker, so they include the cluster's dynamic ones.
 	// With DynamicOnly, they lack those of the broker's file.
@@ -48,6 +48,8 @@ type Node struct {
 	Remarks []string
 	// Pools are the machines that have these settings; nil if the file does not say how many.
 	Pools []Pool
+	// ZooKeeper is the ensemble that the same files describe; nil if they have none.
+	ZooKeeper *Pool
 	// Secrets are those of Kubernetes that may hold more settings. They are never read.
 	Secrets []string
 	// Parts are those for which an operator adds settings of its own.
@@ -66,9 +68,13 @@ type Node struct {
 	Scripted bool
 	// A Guessed node is one way to combine files that name no node. The others may be the same node.
 	Guessed bool
+	// A Complete node has Kafka's default for each setting that it lacks. A Partial one is a file
+	// without ids or listeners, to which a platform adds settings and defaults of its own.
+	Complete, Partial bool
 
-	volumes       []string          // where its container has lasting ones
-	sourced       string            // a file of variables that only its command reads
+	mounts        []mount           // of its container, the deepest first
+	placed        bool              // a swarm may give it a host, and so volumes, of its own
+	sourced       string            // what may set more: a file that its command reads, or a template
 	defaultFolder value             // for data; empty if it is not known
 	outlines      map[string]string // of the Unresolved settings
 	emptied       []string          // settings whose variables are empty, which undoes an earlier file
@@ -99,7 +105,15 @@ type Storage int
 const (
 	Persistent Storage = iota + 1
 	Ephemeral
+	Shared // several nodes have the same folder
 )
+
+// Topic is a resource that asks for a topic.
+type Topic struct {
+	Name     string
+	Replicas string // "": the brokers' default
+	Settings map[string]string
+}
 
 // pool is so many machines with the node's roles; nil if size is no number.
 func (n Node) pool(size string, storage Storage) []Pool {
@@ -171,10 +185,25 @@ func Paths(list string) []string {
 	return strings.Split(list, ",")
 }
 
-// Read returns the nodes that a file describes, or several files with commas between them.
+// Read returns the nodes that a file or a folder describes, or several with commas between them.
 func (r Reader) Read(list string) ([]Node, error) {
-	var files []inputFile
+	defer silenceCompose()()
+	var paths, notes []string
 	for _, path := range Paths(list) {
+		if !isFolder(path) {
+			paths = append(paths, path)
+			continue
+		}
+		chosen, note, err := r.filesIn(path)
+		if err != nil {
+			return nil, err
+		}
+		if paths = append(paths, chosen...); note != "" {
+			notes = append(notes, note)
+		}
+	}
+	var files []inputFile
+	for _, path := range paths {
 		raw, err := properties.ReadFile(path)
 		if err != nil {
 			return nil, problem("", "--config FILE takes properties, KAFKA_* variables, a Compose file, or the output of kafka-configs", "reading the settings: %v", err)
@@ -183,14 +212,20 @@ func (r Reader) Read(list string) ([]Node, error) {
 			files = append(files, inputFile{path: path, raw: raw})
 		}
 	}
-	return r.combine(files)
+	nodes, err := r.combine(files)
+	if err != nil {
+		return nil, err
+	}
+	nodes[0].Assumed = append(nodes[0].Assumed, notes...)
+	return nodes, nil
 }
 
 var (
 	settingName   = regexp.MustCompile(`^[a-z][a-z0-9_-]*(\.[\w-]+)+$`)
 	hasVariable   = regexp.MustCompile(`(?m)^([^#\n]*[\s"'=])?KAFKA_\w+\s*[=: ]`)
 	buried        = regexp.MustCompile(`[a-z]+(\.[a-z]+){2,}["']?\s*[=:]`)
-	looksLikeYAML = regexp.MustCompile(`(?m)\A\s*(\{|\[\s*[{"])|^(apiVersion|kind|services):`)
+	looksLikeYAML = regexp.MustCompile(`(?m)\A\s*(\{[^{%#]|\[\s*[{"])|^(apiVersion|kind|services):`)
+	resourceKind  = regexp.MustCompile(`(?m)(^|[{,] *|^\s+")kind"? *:`)
 )
 
 // Any text parses as properties. These find the files whose settings would be lost that way.
@@ -227,12 +262,18 @@ func (r Reader) parse(f inputFile) ([]Node, error) {
 		return flatYAML(f)
 	}
 	named := settingLine.MatchString(text)
+	ofVariables := !named && hasVariable.MatchString(text)
+	if err := refuseOtherForm(path, text, ofVariables); err != nil {
+		return nil, err
+	}
 	switch {
 	case inCommand.MatchString(text), named && exported.MatchString(text), !named && inText.MatchString(text):
 		return nil, problem(path, onePerLine, "its settings stand inside other text, such as a command")
-	case !named && hasVariable.MatchString(text):
+	case ofVariables:
 		vars, err := parseEnv(path, text, r.Lookup)
-		return []Node{vars.node(path, "")}, err
+		return []Node{vars.node(path, image{})}, err
+	case isTemplate(path, text):
+		return parseTemplate(path, text)
 	}
 	return parseProperties(path, raw, text)
 }
@@ -278,7 +319,7 @@ func plausible(path string, nodes []Node) error {
 				return problem(path, onePerLine, "%s stands inside the value of %s", inner, key)
 			}
 		}
-		count = max(count, len(n.Settings)+len(n.Strays))
+		count = max(count, len(n.Settings)+len(n.Strays)+len(n.Operated))
 	}
 	switch {
 	case count == 0:

@@ -2,7 +2,6 @@ package configfile
 
 import (
 	"path"
-	"slices"
 	"strings"
 )
 
@@ -17,7 +16,9 @@ type Folder struct {
 func (n Node) Folders() (folders []Folder, known bool) {
 	const metadata = "metadata.log.dir"
 	keys := []string{"log.dirs", metadata}
-	if n.Outline(keys[0]) == "" {
+	// The script of an image sets log.dirs, and then Kafka ignores log.dir.
+	byImage := n.defaultFolder.text != "" && n.defaultFolder.file != KafkaDefault
+	if n.Outline(keys[0]) == "" && !byImage {
 		keys[0] = "log.dir"
 	}
 	known = true
@@ -43,25 +44,6 @@ func (n Node) Folders() (folders []Folder, known bool) {
 
 // isReference reports whether a variable or a template has yet to fill in a part of a text.
 func isReference(text string) bool { return strings.ContainsAny(text, "${") }
-
-// Unmounted are the Folders that are known to be on no lasting volume of the node's container.
-func (n Node) Unmounted() []Folder {
-	folders, _ := n.Folders()
-	return slices.DeleteFunc(folders, func(f Folder) bool { return !path.IsAbs(f.Path) || f.isOn(n.volumes) })
-}
-
-// persists reports whether all of the node's data is known to be on lasting volumes.
-func (n Node) persists() bool {
-	folders, known := n.Folders()
-	return known && !slices.ContainsFunc(folders, func(f Folder) bool { return !f.isOn(n.volumes) })
-}
-
-// isOn reports whether the folder may be on one of the volumes that are mounted at these targets.
-func (f Folder) isOn(targets []string) bool {
-	return slices.ContainsFunc(targets, func(target string) bool {
-		return strings.Contains(target, "$") || isBelow(f.Path, target)
-	})
-}
 
 // isBelow reports whether a path is a folder itself, or lies in it.
 func isBelow(name, folder string) bool {

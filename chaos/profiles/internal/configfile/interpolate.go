@@ -1,94 +1,127 @@
 package configfile
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"regexp"
 	"strings"
+
+	"github.com/compose-spec/compose-go/v2/template"
 )
 
-// longestValue bounds variables that are made of each other, and so double with each line.
-const longestValue = 16 << 10
+// This file has Compose's library fill in variables. It adds two things: limits, and a mark where a
+// variable is not set. Compose leaves a blank there, but that is not what production has.
+
+const (
+	// longestValue bounds variables that are made of each other, and so double with each line.
+	longestValue = 16 << 10
+	// mostWork bounds the bytes that are searched and filled in for one project or value.
+	mostWork = 16 << 20
+)
 
 // unknownPart stands for a variable that has no value here.
 const unknownPart = "${}"
 
 var (
-	bareReference   = regexp.MustCompile(`^\$[A-Za-z_]\w*`)
-	bracedReference = regexp.MustCompile(`^\$\{([A-Za-z_]\w*)(:?[-?+]|\})`)
+	unsetMark = regexp.MustCompile(`\$\{\?(\w+)\}`)
+	// referenceStart matches a lone "${" where Compose's grammar has no such reference.
+	referenceStart = regexp.MustCompile(`\$\$|\$\{(?:[A-Za-z_]\w*(?::?[-?+]|\}))?`)
+	errTooLong     = errors.New("its variables make too much text")
 )
 
-// interpolate replaces $NAME, ${NAME}, ${NAME:-default} and their relatives as Compose does, except
-// that a variable without a value is an error: an empty setting is not what production has.
-// Kafka's own references, such as ${env:NAME}, stay.
+func markUnset(name string) string { return "${?" + name + "}" }
+
+// interpolator fills in the variables of related texts.
+type interpolator struct {
+	work     int
+	used     []string // the variables that were put into the last text
+	hasMarks bool
+}
+
+// charge accounts for a text. The library searches the rest of a line again for each reference.
+func (in *interpolator) charge(text string) error {
+	for line := range strings.Lines(text) {
+		in.work += len(line) * (1 + strings.Count(line, "${"))
+	}
+	if in.work > mostWork {
+		return errTooLong
+	}
+	return nil
+}
+
+// marking finds the variables of a text, and gives a mark for those that lack a value and a default.
+func (in *interpolator) marking(text string, lookup lookupFunc) func(string) (string, bool) {
+	return func(name string) (string, bool) {
+		found, isSet := lookup(name)
+		in.work += len(found)
+		if !isSet || strings.Contains(found, "${?") {
+			in.work += len(text)
+		}
+		switch {
+		case in.work > mostWork:
+			return "", true // the next charge fails
+		case isSet && (found == "" || unsetMark.ReplaceAllString(found, "") != ""):
+			in.used = append(in.used, name)
+			return found, true
+		case hasDefault(text, name):
+			return "", isSet
+		case isSet:
+			return found, true
+		}
+		in.hasMarks = true
+		return markUnset(name), true
+	}
+}
+
+// hasDefault reports whether a text says what to do without a variable, as ${NAME:-1} does.
+func hasDefault(text, name string) bool {
+	for _, operator := range []string{"-", ":-", "+", ":+"} {
+		if strings.Contains(text, "${"+name+operator) {
+			return true
+		}
+	}
+	return false
+}
+
+func (in *interpolator) substitute(text string, lookup lookupFunc) (string, error) {
+	in.used = nil
+	if err := in.charge(text); err != nil {
+		return "", err
+	}
+	filled, err := template.Substitute(text, in.marking(text, lookup))
+	if err != nil {
+		return "", err
+	}
+	return filled, in.charge("")
+}
+
+// filledValue is a text that may have marks.
+func filledValue(text string, from []string) value {
+	if len(text) > longestValue {
+		return value{err: fmt.Errorf("its value is longer than %d bytes", longestValue)}
+	}
+	if m := unsetMark.FindStringSubmatch(text); m != nil {
+		return value{
+			err:     Unset("the environment variable " + m[1] + " is not set"),
+			outline: unsetMark.ReplaceAllLiteralString(text, unknownPart),
+		}
+	}
+	return value{text: text, from: from}
+}
+
+// interpolate fills in a value of a script or a pod. Kafka's own references, such as ${env:NAME},
+// stay.
 func interpolate(text string, lookup lookupFunc) value {
-	var out strings.Builder
-	var from []string
-	var missing error
-	for out.Len()+len(text) <= longestValue {
-		at := strings.IndexByte(text, '$')
-		if at < 0 && missing != nil {
-			return value{err: missing, outline: out.String() + text}
+	text = referenceStart.ReplaceAllStringFunc(text, func(start string) string {
+		if start == "${" {
+			return "$${"
 		}
-		if at < 0 {
-			return value{text: out.String() + text, from: from}
-		}
-		v, length := reference(text[at:], lookup)
-		if v.err != nil {
-			missing, v.text = cmp.Or(missing, v.err), unknownPart
-		}
-		out.WriteString(text[:at] + v.text)
-		text, from = text[at+length:], append(from, v.from...)
+		return start
+	})
+	var in interpolator
+	filled, err := in.substitute(text, lookup)
+	if err != nil {
+		return value{err: errors.New(composeCause(err))}
 	}
-	return value{err: fmt.Errorf("its value is longer than %d bytes", longestValue)}
-}
-
-// reference resolves the reference at the start of a text, and returns its length.
-func reference(text string, lookup lookupFunc) (value, int) {
-	if strings.HasPrefix(text, "$$") {
-		return value{text: "$"}, 2
-	}
-	if bare := bareReference.FindString(text); bare != "" {
-		return substitute(bare[1:], "", "", lookup), len(bare)
-	}
-	m := bracedReference.FindStringSubmatch(text)
-	if m == nil {
-		return value{text: "$"}, 1
-	}
-	end := closingBrace(text)
-	if end < 0 {
-		return value{err: errors.New("${ is not closed")}, len(text)
-	}
-	return substitute(m[1], m[2], text[min(len(m[0]), end):end], lookup), end + 1
-}
-
-func substitute(name, operator, word string, lookup lookupFunc) value {
-	text, set := lookup(name)
-	operator, emptyIsUnset := strings.CutPrefix(operator, ":")
-	set = set && (text != "" || !emptyIsUnset)
-	switch {
-	case operator == "-" && !set, operator == "+" && set:
-		return interpolate(word, lookup)
-	case operator == "+":
-		return value{}
-	case !set:
-		return value{err: Unset("the environment variable " + name + " is not set")}
-	}
-	return value{text: text, from: []string{name}}
-}
-
-func closingBrace(text string) int {
-	depth := 0
-	for i, c := range text {
-		switch c {
-		case '{':
-			depth++
-		case '}':
-			if depth--; depth == 0 {
-				return i
-			}
-		}
-	}
-	return -1
+	return filledValue(filled, in.used)
 }

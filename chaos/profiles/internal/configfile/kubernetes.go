@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"soak/internal/yamlfile"
@@ -52,12 +53,17 @@ func (r Reader) resource(path string, found, topics, pools []yamlfile.Node) ([]N
 			"%s is a resource of Confluent's operator, which adds settings that the file does not show", names[0])
 	case odd != "":
 		return nil, problem(path, hint, "%s: %s is not a single value", r.At, odd)
-	case len(all) == 0:
+	case len(all) == 0 && !strings.Contains(found[0].At("apiVersion").Text(), "strimzi.io"):
 		return nil, problem(path, hint, "%s has no settings at %s", names[0], r.At)
 	}
 	n := nodeWith(names[0], path, all)
-	n.Topics, n.Pools = withOwnSafety(topics), strimziPools(found[0], pools)
+	n.Topics, n.Pools = withOwnSafety(found[0], topics), strimziPools(found[0], pools)
+	n.Complete = true
 	n.Parts, n.Operated = strimziParts(found[0]), strimziSettings(found[0], pools)
+	if z := found[0].At("spec.zookeeper"); slices.Contains(n.Parts, ZooKeeper) {
+		size, _ := strconv.Atoi(z.At("replicas").Text()) // 0: unknown
+		n.ZooKeeper = &Pool{Name: names[0] + "-zookeeper", Size: size, Storage: strimziStorage(z.At("storage"))}
+	}
 	return []Node{n}, nil
 }
 
@@ -81,7 +87,7 @@ func strimziParts(cluster yamlfile.Node) (parts []string) {
 // strimziPools reads the node pools of a cluster. Without any, its own resource has the brokers.
 func strimziPools(cluster yamlfile.Node, resources []yamlfile.Node) (pools []Pool) {
 	for _, r := range resources {
-		if of := r.At("metadata.labels").Fields()["strimzi.io/cluster"].Text(); of != "" && of != resourceName(cluster) {
+		if !belongsTo(cluster, r) {
 			continue
 		}
 		n := Node{Name: resourceName(r), Settings: map[string]string{roles: strings.Join(texts(r.At("spec.roles"), ""), ",")}}
@@ -107,16 +113,22 @@ func strimziStorage(storage yamlfile.Node) Storage {
 	return 0
 }
 
-// withOwnSafety names the topic resources of Strimzi that override the brokers' safety settings.
-func withOwnSafety(topics []yamlfile.Node) (names []string) {
-	for _, topic := range topics {
-		keys := slices.Collect(maps.Keys(topic.At("spec.config").Fields()))
-		few := slices.Contains([]string{"1", "2"}, topic.At("spec.replicas").Text())
-		if few || slices.ContainsFunc(keys, func(key string) bool { return safetySettingIn(key+"=") != "" }) {
-			names = append(names, resourceName(topic))
+func belongsTo(cluster, resource yamlfile.Node) bool {
+	of := resource.At("metadata.labels").Fields()["strimzi.io/cluster"].Text()
+	return of == "" || of == resourceName(cluster)
+}
+
+// withOwnSafety lists the topic resources of Strimzi that override the brokers' safety settings.
+func withOwnSafety(cluster yamlfile.Node, resources []yamlfile.Node) (topics []Topic) {
+	for _, r := range resources {
+		t := Topic{Name: cmp.Or(r.At("spec.topicName").Text(), resourceName(r)), Replicas: r.At("spec.replicas").Text()}
+		t.Settings, _ = r.At("spec.config").Texts()
+		maps.DeleteFunc(t.Settings, func(key, _ string) bool { return safetySettingIn(key+"=") == "" })
+		if belongsTo(cluster, r) && (t.Replicas != "" || len(t.Settings) > 0) {
+			topics = append(topics, t)
 		}
 	}
-	return names
+	return topics
 }
 
 // configMaps reads the files of properties that ConfigMaps hold, or the entries of the only one.

@@ -55,8 +55,8 @@ func overBroker(broker Node, fragments []Node) (nodes []Node) {
 		n.overlay(f)
 		delete(n.Settings, "node.id")
 		delete(n.Settings, "broker.id")
-		n.Secrets, n.sourced = broker.Secrets, broker.sourced
-		n.volumes, n.defaultFolder = broker.volumes, broker.defaultFolder
+		n.Secrets, n.ZooKeeper = broker.Secrets, broker.ZooKeeper
+		n.mounts, n.defaultFolder = broker.mounts, broker.defaultFolder
 		n.Guessed, n.Scripted, n.Assumed = true, broker.Scripted, f.Assumed
 		n.assume("%s names no node, so %s counts both with it and without it", f.Name, broker.Name)
 		nodes = append(nodes, n)

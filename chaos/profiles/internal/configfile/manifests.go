@@ -34,7 +34,7 @@ func (r Reader) manifestNodes(files []inputFile) ([]Node, error) {
 		return nil, nil
 	}
 	m := manifest{path: pathsOf(files), byKind: map[string][]yamlfile.Node{}, fileOf: map[yamlfile.Node]string{}}
-	read := []string{r.Kind, "KafkaNodePool", "ConfigMap", "StatefulSet", "Deployment", "Pod"}
+	read := []string{r.Kind, "KafkaNodePool", "KafkaTopic", "ConfigMap", "StatefulSet", "Deployment", "Pod"}
 	for _, f := range files {
 		earlier := m.byKind
 		m.byKind = map[string][]yamlfile.Node{}

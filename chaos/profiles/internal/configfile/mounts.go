@@ -2,6 +2,7 @@ package configfile
 
 import (
 	"cmp"
+	"fmt"
 	"os"
 	"path"
 	"path/filepath"
@@ -9,143 +10,173 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/yamlfile"
+	"github.com/compose-spec/compose-go/v2/types"
+
 	"soak/workloads/connect/properties"
 )
 
-// This file reads the volumes of a Compose service: where its data and its file of settings lie.
+// This file reads the mounts of a Compose service, and finds its file of settings among them.
 
-// apacheFolder is where Apache's image looks for server.properties.
-const apacheFolder = "/mnt/shared/config"
+var mountedSettings = regexp.MustCompile(`(server|broker|controller|kafka)\.properties(:|$)|/mnt/shared/config/?$|/kafka/config(/kraft)?/?(:|$)`)
+
+// mountsOf lists those of a service, the deepest first: it hides what the others have at its place.
+func (p *project) mountsOf(s composeService) (mounts []mount) {
+	volumes := s.Volumes
+	for _, from := range s.VolumesFrom {
+		name, _, _ := strings.Cut(from, ":")
+		volumes = slices.Concat(volumes, p.Services[name].Volumes)
+	}
+	for _, v := range volumes {
+		mounts = append(mounts, p.volumeMount(v))
+	}
+	addFiles := func(refs []types.FileReferenceConfig, declared map[string]composeFile, folder string) {
+		for _, ref := range refs {
+			target, f := cmp.Or(ref.Target, ref.Source), declared[ref.Source]
+			if !path.IsAbs(target) {
+				target = path.Join(folder, target)
+			}
+			mounts = append(mounts, mount{source: f.File, target: target, kind: boundPath, content: f.Content})
+		}
+	}
+	addFiles(s.Configs, p.Configs, "/")
+	addFiles(s.Secrets, p.Secrets, "/run/secrets")
+	for _, entry := range s.Tmpfs {
+		target, _, _ := strings.Cut(entry, ":")
+		mounts = append(mounts, mount{target: target, kind: scratchVolume})
+	}
+	return deepestFirst(mounts)
+}
+
+func (p *project) volumeMount(v types.ServiceVolumeConfig) mount {
+	m, declared := mount{source: v.Source, target: v.Target}, p.Volumes[v.Source]
+	switch {
+	case v.Type == types.VolumeTypeTmpfs || declared.Options["type"] == "tmpfs":
+		m.kind = scratchVolume
+	case v.Source == "":
+		m.kind = anonymousVolume
+	case v.Type == types.VolumeTypeBind || strings.ContainsAny(v.Source, `/\$`):
+		m.kind, m.outside = boundPath, !isBelow(v.Source, p.folder)
+	default:
+		m.source = cmp.Or(declared.Name, v.Source)
+		m.filled = declared.External != nil && declared.External != false || declared.Options != nil
+		if v.Volume != nil {
+			m.source = path.Join(m.source, v.Volume.Subpath)
+		}
+	}
+	return m
+}
+
+// holdsNodeFile reports whether a mount is a single file with the settings of a node.
+func holdsNodeFile(m mount) bool {
+	if m.kind != boundPath || !plainFile.MatchString(path.Base(m.target)) {
+		return false
+	}
+	if info, err := os.Stat(m.source); m.content != "" || err != nil || !info.Mode().IsRegular() {
+		return nodeSetting.MatchString(m.content)
+	}
+	raw, err := properties.ReadFile(m.source)
+	return err == nil && nodeSetting.MatchString(decode(raw))
+}
+
+// withScripts appends the mounted scripts that a command names.
+func (p *project) withScripts(command string, mounts []mount) string {
+	whole := command
+	for _, name := range scriptName.FindAllString(command, mostScripts) {
+		if m, is := mountOver(name, mounts); is {
+			if script, err := p.readMounted(m, name); err == nil {
+				whole += "\n" + scriptComment.ReplaceAllString(decode(script.raw), "")
+			}
+		}
+	}
+	return whole
+}
+
+const mostScripts = 8
 
 var (
-	mountedSettings = regexp.MustCompile(`(server|broker|controller|kafka)\.properties(:|$)|/mnt/shared/config|/kafka/config(/kraft)?/?(:|$)`)
-	startsWith      = regexp.MustCompile(`kafka-server-start(?:\.sh)?\s+(?:-daemon\s+)?["']?(/[^\s"';]+)`)
+	scriptName    = regexp.MustCompile(`/[\w./-]+\.sh\b`)
+	scriptComment = regexp.MustCompile(`(?m)^[ \t]*#.*`)
 )
 
-// mount is a volume, a bound file or folder, or a config of a service.
-type mount struct {
-	source, target string // a source on the host has its path from here
-	onHost         bool
-	inMemory       bool
+// readMounted reads the file that a container has at a path, if the project shows it.
+func (p *project) readMounted(m mount, inside string) (*containerFile, error) {
+	if m.content != "" {
+		text := unsetMark.ReplaceAllLiteralString(m.content, unknownPart)
+		return &containerFile{name: inside, origin: p.paths[0], raw: []byte(text)}, nil
+	}
+	if name := filledValue(m.source, nil); name.err != nil {
+		return nil, name.err
+	}
+	if m.kind != boundPath || m.source == "" {
+		return nil, fmt.Errorf("the files do not show what is at %s", m.target)
+	}
+	file := filepath.Join(m.source, strings.TrimPrefix(inside, path.Clean(m.target)))
+	raw, err := p.read(file)
+	return &containerFile{name: inside, origin: p.shown(file), raw: raw}, err
 }
 
-// mountsOf reads those of a service, in the short and the long syntax.
-func (c compose) mountsOf(service yamlfile.Node) (mounts []mount) {
-	text := func(n yamlfile.Node) string { return cmp.Or(interpolate(n.Text(), c.lookup).text, n.Text()) }
-	for _, item := range service.At("volumes").Items() {
-		m := mount{source: text(item.At("source")), target: cmp.Or(text(item.At("target")), text(item))}
-		if i := strings.LastIndex(m.target, ":/"); i >= 0 { // SOURCE:TARGET:MODE
-			m.source = m.target[:i]
-			m.target, _, _ = strings.Cut(m.target[i+1:], ":")
+// settingsOf finds the mounted file that Kafka starts with; nil if there is none. The notes say what
+// is ignored or assumed. written are the volumes into which other services may put such a file.
+func (p *project) settingsOf(s service, img image, written map[string]bool) (file *containerFile, notes []string, err error) {
+	var guesses []*containerFile
+	for _, m := range s.mounts {
+		looksSo := mountedSettings.MatchString(m.source+":"+m.target) || holdsNodeFile(m)
+		places, isSure := img.placesIn(m, s.mounts), true
+		if places == nil && looksSo && img.mayRead(m.target) {
+			places, isSure = usualPlacesIn(m), false
 		}
-		kind := item.At("type").Text()
-		m.inMemory = kind == "tmpfs" || c.declared("volumes", m.source).At("driver_opts.type").Text() == "tmpfs"
-		m.onHost = kind == "bind" || m.source == "." || strings.ContainsAny(m.source, `/\$`)
-		if m.onHost {
-			m.source = c.beside(m.source)
-		}
-		mounts = append(mounts, m)
-	}
-	for _, item := range service.At("configs").Items() {
-		file := text(c.declared("configs", item.At("source").Text()).At("file"))
-		m := mount{target: text(item.At("target")), onHost: true}
-		if file != "" {
-			m.source = c.beside(file)
-		}
-		mounts = append(mounts, m)
-	}
-	for _, entry := range texts(service.At("tmpfs"), "") {
-		target, _, _ := strings.Cut(entry, ":")
-		mounts = append(mounts, mount{target: target, inMemory: true})
-	}
-	return slices.DeleteFunc(mounts, func(m mount) bool { return m.target == "" })
-}
-
-// declared finds a volume or a config at the top of the project's files.
-func (c compose) declared(section, name string) (found yamlfile.Node) {
-	for _, path := range c.paths {
-		found = cmp.Or(c.files[path].At(section).Fields()[name], found)
-	}
-	return found
-}
-
-// mountsSettings reports whether a mount is where images look for settings, or over the file that a
-// command starts Kafka with.
-func mountsSettings(m mount, command string) bool {
-	started := startsWith.FindStringSubmatch(command)
-	return mountedSettings.MatchString(m.source+":"+m.target) || started != nil && isBelow(started[1], m.target)
-}
-
-// settingsPath is the file in a container from which Kafka gets settings; "" if that is not known.
-func (d definition) settingsPath(m mount) string {
-	started := startsWith.FindStringSubmatch(d.commandLine())
-	isOfVendor := strings.Contains(d.image, "bitnami") || strings.Contains(d.image, "confluentinc/")
-	switch {
-	case started != nil:
-		return started[1]
-	case strings.Contains(d.image, "apache/kafka"), isBelow(m.target, apacheFolder) && !isOfVendor:
-		return apacheFolder + "/server.properties"
-	case strings.Contains(d.image, "bitnami") && isBelow(m.target, "/opt"):
-		return "/opt/bitnami/kafka/config/server.properties"
-	case strings.Contains(d.image, "bitnami"):
-		return "/bitnami/kafka/config/server.properties"
-	}
-	return ""
-}
-
-// withMounted lays a service's variables over its mounted file of settings, and reports whether it
-// has one. written are the named volumes into which other services may put such a file.
-func (c compose) withMounted(n Node, d definition, written map[string]bool) (Node, bool, error) {
-	// The deepest mount hides what the others have at its place.
-	mounts := slices.SortedStableFunc(slices.Values(d.mounts), func(a, b mount) int { return len(b.target) - len(a.target) })
-	for _, m := range mounts {
-		wanted := d.settingsPath(m)
-		covers := wanted != "" && isBelow(wanted, m.target)
-		direct := startsWith.MatchString(d.commandLine())
-		starts := c.declared("volumes", m.source)
-		startsEmpty := !m.onHost && !written[m.source] && !starts.Has("external") && !starts.Has("driver_opts")
-		file := filepath.Join(m.source, strings.TrimPrefix(wanted, path.Clean(m.target)))
-		switch {
-		case !mountsSettings(m, d.commandLine()):
-			continue
-		case isBelow(path.Dir(m.target), apacheFolder) && path.Base(m.target) != "server.properties":
-			continue // such as the settings of log4j
-		case startsEmpty && !direct:
-			n.assume("the volume at %s holds no file of settings, as nothing in the files fills it", m.target)
-			continue
-		case covers && m.onHost && m.source != "":
-			raw, err := properties.ReadFile(file)
-			if err == nil {
-				c.opened[absolute(file)] = true
-				withFile, err := n.overFile(file, file, raw, !direct && isBelow(wanted, apacheFolder))
-				return withFile, true, err
+		if m.kind != boundPath && !m.filled && !written[m.source] && (!img.direct || !isSure) {
+			if looksSo && places != nil {
+				notes = append(notes, fmt.Sprintf("the volume at %s holds no file of settings, as nothing in the files fills it", m.target))
 			}
-			if folder, _ := os.Stat(m.source); os.IsNotExist(err) && folder != nil && !direct {
-				continue // the folder has other files
-			}
+			continue
 		}
-		return n, false, problem(c.path, "give that file alone; or "+describeHint, "the service %s takes settings from a mounted file", n.Name)
-	}
-	return n, false, nil
-}
-
-// placeData notes the volumes of a service's node, and says whether its data lasts. Data on no
-// volume lasts as long as the container, which may be long.
-func (n *Node) placeData(mounts []mount) Storage {
-	var inMemory []string
-	for _, m := range mounts {
-		if m.inMemory {
-			inMemory = append(inMemory, m.target)
-		} else {
-			n.volumes = append(n.volumes, m.target)
+		if places == nil && looksSo && m.kind == boundPath {
+			notes = append(notes, img.ignores(m.target))
+		}
+		found, err := p.firstMounted(m, places)
+		needed := isSure && img.direct
+		if err != nil && (needed || looksSo && !(os.IsNotExist(err) && isFolder(m.source))) {
+			return nil, nil, problem(p.paths[0], "put it there, or give that file alone; or "+describeHint, "the service %s takes settings from a mounted file: %v", s.name, err)
+		}
+		if found != nil && isSure {
+			file = cmp.Or(file, found)
+		} else if found != nil {
+			guesses = append(guesses, found)
 		}
 	}
 	switch {
-	case slices.ContainsFunc(n.Unmounted(), func(f Folder) bool { return f.isOn(inMemory) }):
-		return Ephemeral
-	case n.persists():
-		return Persistent
+	case file != nil || guesses == nil:
+		return file, notes, nil
+	case len(guesses) > 1:
+		return nil, nil, problem(p.paths[0], "give the file that Kafka starts with alone; or name it after kafka-server-start.sh in the command",
+			"the service %s mounts %s and %s, and only its image says which counts", s.name, guesses[0].name, guesses[1].name)
 	}
-	return 0
+	return guesses[0], append(notes, "Kafka starts with the mounted file "+guesses[0].name), nil
+}
+
+// firstMounted reads the first of these files that a mount has.
+func (p *project) firstMounted(m mount, places []string) (*containerFile, error) {
+	var first error
+	for _, place := range places {
+		file, err := p.readMounted(m, place)
+		if err == nil {
+			return file, nil
+		}
+		first = cmp.Or(first, err)
+	}
+	return nil, first
+}
+
+// usualPlacesIn are the paths at which a mount may have settings for an image that is not known.
+func usualPlacesIn(m mount) []string {
+	if plainFile.MatchString(path.Base(m.target)) || isFile(m.source) {
+		return []string{m.target}
+	}
+	return []string{path.Join(m.target, "server.properties"), path.Join(m.target, "kraft/server.properties")}
+}
+
+func isFolder(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -57,6 +58,7 @@ func (n *Node) overlay(later Node) {
 			outline: later.outlines[key],
 		})
 	}
+	n.sourced = cmp.Or(n.sourced, later.sourced)
 	n.Others = append(n.Others, later.Others...)
 	n.Strays = append(n.Strays, later.Strays...)
 	n.Remarks = append(n.Remarks, later.Remarks...)
@@ -64,8 +66,9 @@ func (n *Node) overlay(later Node) {
 
 // overFile lays a node's variables over the file of its container. Unless the image is known to do
 // so too, the two must agree about safety: some images ignore their variables then.
-func (n Node) overFile(origin, name string, raw []byte, imageDoes bool) (Node, error) {
-	settings, err := properties.Parse(raw)
+func (n Node) overFile(file containerFile, imageDoes bool) (Node, error) {
+	origin, name := file.origin, path.Base(file.name)
+	settings, err := properties.Parse(file.raw)
 	if err != nil {
 		return n, problem(origin, "", "%s of %s: %v", name, n.Name, err)
 	}
@@ -81,7 +84,6 @@ func (n Node) overFile(origin, name string, raw []byte, imageDoes bool) (Node, e
 	}
 	n.emptied = nil
 	joined.overlay(n)
-	joined.Secrets, joined.volumes = n.Secrets, n.volumes
 	joined.Assumed = append(joined.Assumed, n.Assumed...)
 	return joined, nil
 }

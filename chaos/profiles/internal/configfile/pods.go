@@ -3,6 +3,7 @@ package configfile
 import (
 	"cmp"
 	"maps"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -54,12 +55,14 @@ func (m manifest) brokerPods() (all []Node, err error) {
 		configMaps[name] = &configMap{file: m.fileOf[resource], data: resource.At("data").Fields()}
 	}
 	count := 0
+	var ensemble *Pool
 	for _, owner := range podOwners(m.byKind) {
 		p := pod{m.fileOf[owner], resourceName(owner), owner, cmp.Or(owner.At("spec.template.spec"), owner.At("spec")), configMaps}
 		for _, container := range p.spec.At("containers").Items() {
 			if count++; count > mostNodes {
 				return nil, problem(path, "leave those of the brokers", "it has more than %d containers", mostNodes)
 			}
+			ensemble = ensemble.with(p.zooKeeper(container))
 			nodes, err := p.nodes(container)
 			if err != nil {
 				return nil, err
@@ -69,6 +72,10 @@ func (m manifest) brokerPods() (all []Node, err error) {
 			}
 		}
 	}
+	for i := range all {
+		all[i].ZooKeeper = ensemble
+	}
+	markSharedFolders(all)
 	for _, name := range slices.Sorted(maps.Keys(configMaps)) {
 		if all != nil && !configMaps[name].used && configMaps[name].setsSafety() {
 			all[0].assume("the ConfigMap %s does not count, as no pod of the files uses it", name)
@@ -99,7 +106,7 @@ func podOwners(byKind map[string][]yamlfile.Node) []yamlfile.Node {
 func (p pod) nodes(container yamlfile.Node) (nodes []Node, err error) {
 	image, command := container.At("image").Text(), commandOf(container)
 	vars, secrets, unread := p.environment(container)
-	own, files := vars.node(p.name, image), p.mounted()
+	own, files := vars.node(p.name, imageOf(image, "")), p.mounted()
 	names := slices.DeleteFunc(slices.Sorted(maps.Keys(files)), func(name string) bool { return !isSettingsFile(name, files[name].text) })
 	stateful := p.owner.At("kind").Text() == "StatefulSet"
 	named := files["server.properties"].text != "" && strings.Contains(p.name+image, "kafka")
@@ -108,39 +115,115 @@ func (p pod) nodes(container yamlfile.Node) (nodes []Node, err error) {
 		return isNodeFile(name, files[name].text) && (alone || mountsVolume(container, files[name].volume))
 	})
 	likely := stateful && brokerImage.MatchString(image) || named && alone || hasNodeFile
-	if !isNode(own, image, command) && !likely || strings.Contains(command, "zookeeper-server-start") {
+	if !isNode(own, image, command) && !likely || isOtherProgram(command) {
 		return nil, nil
 	}
-	if err := cmp.Or(unread, p.checkScripts(command, files), p.checkMounts(container, names)); err != nil {
+	img := imageOf(image, withNamedScripts(command, files))
+	read, notes := p.filesRead(container, img, names, files)
+	if err := cmp.Or(unread, p.checkScripts(command, files), p.checkMounts(container, img, names)); err != nil {
 		return nil, err
 	}
-	own.Secrets, own.volumes = append(secrets, p.secretVolumes()...), p.lastingMounts(container)
-	for _, name := range names {
-		n, err := own.overFile(files[name].file, name, []byte(files[name].text), false)
+	if len(read) == 0 {
+		read = []*containerFile{nil}
+	}
+	for _, file := range read {
+		n, err := img.node(p.name, vars, file)
 		if err != nil {
 			return nil, err
 		}
-		nodes = append(nodes, n)
-	}
-	if nodes == nil {
-		nodes = []Node{own}
-	}
-	for i, n := range nodes {
 		for _, m := range override.FindAllStringSubmatch(command, -1) {
 			v := interpolate(podReference.ReplaceAllString(m[2], "$${$1}"), vars.lookup)
 			v.file = p.path
 			n.set(m[1], v)
 		}
-		nodes[i].sourced = sourcedFile(command, files)
-		nodes[i].useImageDefaults(image, command, len(names) > 0)
+		n.Secrets, n.sourced = slices.Concat(secrets, p.secretVolumes()), sourcedFile(command, files)
+		n.Assumed = append(n.Assumed, notes...)
+		n.useImage(img, file != nil, p.mountsOf(container))
 		if p.mayMoveData(command, files) {
-			nodes[i].defaultFolder = value{}
+			n.defaultFolder = value{}
 		}
+		nodes = append(nodes, n)
 	}
 	if len(nodes) == 1 {
-		nodes[0].Pools = nodes[0].pool(cmp.Or(p.owner.At("spec.replicas").Text(), "1"), p.storage(nodes[0]))
+		nodes[0].Pools = nodes[0].pool(p.replicas(), nodes[0].storage(Ephemeral))
 	}
 	return nodes, nil
+}
+
+func (p pod) replicas() string { return cmp.Or(p.owner.At("spec.replicas").Text(), "1") }
+
+// zooKeeper describes a container that runs ZooKeeper; nil for any other.
+func (p pod) zooKeeper(container yamlfile.Node) *Pool {
+	vars, _, _ := p.environment(container)
+	return zooKeeperPool(p.name, container.At("image").Text(), commandOf(container), p.replicas(), vars, p.mountsOf(container), Ephemeral)
+}
+
+// withNamedScripts appends the scripts of ConfigMaps that a command names.
+func withNamedScripts(command string, files map[string]mountedFile) string {
+	whole := command
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		if !isSettingsFile(name, files[name].text) && strings.Contains(command, "/"+name) {
+			whole += "\n" + scriptComment.ReplaceAllString(files[name].text, "")
+		}
+	}
+	return whole
+}
+
+// filesRead picks the files that may reach Kafka from those of the pod. The notes name the others.
+func (p pod) filesRead(container yamlfile.Node, img image, names []string, files map[string]mountedFile) (read []*containerFile, notes []string) {
+	// An init container may copy any file to a volume at the image's own path.
+	mounts := p.mountsOf(container)
+	copied := p.spec.Has("initContainers") && slices.ContainsFunc(mounts, func(m mount) bool { return img.placesIn(m, mounts) != nil })
+	var exact, named, possible []*containerFile
+	for _, name := range names {
+		f := &containerFile{name: pathOf(container, name, files[name]), origin: files[name].file, raw: []byte(files[name].text)}
+		switch {
+		case slices.ContainsFunc(img.files, func(own imageFile) bool { return own.path == f.name }):
+			exact = append(exact, f)
+		case path.IsAbs(f.name) && strings.Contains(formatCommand.ReplaceAllString(img.command, ""), f.name):
+			named = append(named, f)
+		case copied || img.mayRead(f.name) || namesFolder(img.command, path.Dir(f.name)):
+			possible = append(possible, f)
+		}
+	}
+	if len(possible) > 1 { // one may be only for kafka-storage.sh format
+		possible = slices.DeleteFunc(possible, func(f *containerFile) bool { return strings.Contains(path.Base(f.name), "format") })
+	}
+	for _, read = range [][]*containerFile{exact, named, possible} {
+		if len(read) > 0 {
+			break
+		}
+	}
+	for _, name := range names {
+		inside := pathOf(container, name, files[name])
+		if !slices.ContainsFunc(read, func(f *containerFile) bool { return f.name == inside }) {
+			notes = append(notes, img.ignores(inside))
+		}
+	}
+	return read, notes
+}
+
+var formatCommand = regexp.MustCompile(`kafka-storage(\\\n|[^\n;&|])*`)
+
+// namesFolder reports whether a command names a folder itself, or any of its files by a pattern.
+func namesFolder(command, folder string) bool {
+	return slices.ContainsFunc([]string{" ", ";", `"`, "\n", "/ ", "/.", "/*", "/$"}, func(next string) bool {
+		return path.IsAbs(folder) && strings.Contains(command, folder+next)
+	})
+}
+
+// pathOf is where a container has a file of a ConfigMap; the file's name if it does not mount it.
+func pathOf(container yamlfile.Node, name string, f mountedFile) string {
+	for _, m := range container.At("volumeMounts").Items() {
+		switch sub := m.At("subPath").Text(); {
+		case m.At("name").Text() != f.volume:
+		case sub == "":
+			return path.Join(m.At("mountPath").Text(), name)
+		case sub == name:
+			return m.At("mountPath").Text()
+		}
+	}
+	return name
 }
 
 func mountsVolume(container yamlfile.Node, volume string) bool {
@@ -249,9 +332,12 @@ func (p pod) checkScripts(command string, files map[string]mountedFile) error {
 }
 
 // checkMounts refuses a container whose file of settings is not in the manifest.
-func (p pod) checkMounts(container yamlfile.Node, found []string) error {
+func (p pod) checkMounts(container yamlfile.Node, img image, found []string) error {
 	for _, entry := range container.At("volumeMounts").Items() {
-		if len(found) > 0 || !mountsSettings(mount{target: entry.At("mountPath").Text()}, commandOf(container)) {
+		m := mount{target: entry.At("mountPath").Text()}
+		isRead := img.placesIn(m, []mount{m}) != nil
+		looksSo := mountedSettings.MatchString(m.target)
+		if len(found) > 0 || !(isRead && img.direct || looksSo && (isRead || img.mayRead(m.target))) {
 			continue
 		}
 		// Without an init container, only the image's own script fills an empty folder.
@@ -277,18 +363,6 @@ func (p pod) secretVolumes() (names []string) {
 	return names
 }
 
-// storage is ephemeral if no volume outlives the pod, or if the node's data is on none that does.
-func (p pod) storage(n Node) Storage {
-	has := p.owner.At("spec.volumeClaimTemplates").Items() != nil || slices.ContainsFunc(p.spec.At("volumes").Items(), lasts)
-	switch {
-	case !has || len(n.Unmounted()) > 0:
-		return Ephemeral
-	case n.persists():
-		return Persistent
-	}
-	return 0
-}
-
 // lasts reports whether a volume outlives its pod.
 func lasts(volume yamlfile.Node) bool {
 	for kind := range volume.Fields() {
@@ -299,19 +373,44 @@ func lasts(volume yamlfile.Node) bool {
 	return false
 }
 
-// lastingMounts are the folders of a container that outlive its pod.
-func (p pod) lastingMounts(container yamlfile.Node) (targets []string) {
-	lasting := map[string]bool{}
+// mountsOf lists the volumes of a container, the deepest first.
+func (p pod) mountsOf(container yamlfile.Node) (mounts []mount) {
+	volumes := map[string]mount{}
 	for _, volume := range p.spec.At("volumes").Items() {
-		lasting[volume.At("name").Text()] = lasts(volume)
+		m := mount{kind: scratchVolume}
+		if lasts(volume) {
+			m = mount{source: volume.At("persistentVolumeClaim.claimName").Text()}
+		}
+		volumes[volume.At("name").Text()] = m
 	}
 	for _, claim := range p.owner.At("spec.volumeClaimTemplates").Items() {
-		lasting[resourceName(claim)] = true
+		volumes[resourceName(claim)] = mount{}
 	}
-	for _, mount := range container.At("volumeMounts").Items() {
-		if lasting[mount.At("name").Text()] {
-			targets = append(targets, mount.At("mountPath").Text())
+	for _, entry := range container.At("volumeMounts").Items() {
+		m, declared := volumes[entry.At("name").Text()]
+		m.target = entry.At("mountPath").Text()
+		if m.source == "" || entry.Has("subPathExpr") { // each pod may have a path of its own
+			m.source = ""
+		} else {
+			m.source = path.Join(p.owner.At("metadata.namespace").Text(), m.source, entry.At("subPath").Text())
+		}
+		if declared {
+			mounts = append(mounts, m)
 		}
 	}
-	return targets
+	if mounts == nil { // nothing shows where they belong
+		mounts = slices.Collect(maps.Values(volumes))
+	}
+	return deepestFirst(mounts)
+}
+
+// texts returns a single value or the items of a list. Of items that are mappings it returns a field.
+func texts(n yamlfile.Node, field string) []string {
+	var out []string
+	for _, item := range append(n.Items(), n) {
+		if text := cmp.Or(item.Text(), item.At(field).Text()); text != "" {
+			out = append(out, text)
+		}
+	}
+	return out
 }

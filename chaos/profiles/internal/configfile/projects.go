@@ -1,24 +1,36 @@
 package configfile
 
 import (
+	"cmp"
+	"maps"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
-	"soak/workloads/connect/properties"
+	"github.com/compose-spec/compose-go/v2/cli"
+
+	"soak/internal/yamlfile"
 )
 
 // This file sorts Compose files into projects. Within one, they merge as with docker compose -f.
 
-var defaultName = regexp.MustCompile(`^((?:docker-)?compose)\.ya?ml$`)
+// compose has the Compose files that the user has given.
+type compose struct {
+	files   map[string]inputFile // by path
+	lookup  lookupFunc
+	envFile variables       // given as with --env-file
+	opened  map[string]bool // the absolute paths of all files that the projects have read
+}
 
 // projects returns the nodes of Compose files. A file overrides those before it, unless it has
 // other nodes: then it is for another host.
 func (c compose) projects(files []inputFile) ([]Node, error) {
 	var projects [][]string
 	for _, f := range files {
-		c.files[f.path] = f.docs[0]
+		c.files[f.path] = f
+		if len(c.serviceNames(f.path)) > mostNodes {
+			return nil, problem(f.path, "", "it has more than %d services", mostNodes)
+		}
 		if projects == nil || c.standsAlone(f.path, projects[len(projects)-1]) {
 			projects = append(projects, []string{f.path})
 			continue
@@ -36,16 +48,9 @@ func (c compose) projects(files []inputFile) ([]Node, error) {
 	}
 	var all []Node
 	for _, given := range projects {
-		paths, err := c.withOverride(given)
+		nodes, err := c.project(given)
 		if err != nil {
 			return nil, err
-		}
-		nodes, err := c.project(paths, map[string]bool{})
-		if err != nil {
-			return nil, err
-		}
-		if len(paths) > len(given) && nodes != nil {
-			nodes[0].assume("Compose lays %s over %s", paths[1], paths[0])
 		}
 		all = append(all, nodes...)
 	}
@@ -58,11 +63,59 @@ func (c compose) projects(files []inputFile) ([]Node, error) {
 	return all, plausible(pathsOf(files), all)
 }
 
+// project returns the nodes of one.
+func (c compose) project(given []string) ([]Node, error) {
+	p, err := newProject(given[0], c.lookup, c.envFile)
+	if err != nil {
+		return nil, err
+	}
+	paths := given
+	if len(given) == 1 {
+		paths = p.withUnasked(given[0])
+	}
+	if err := p.load(paths, c.contents(), true); err != nil {
+		for _, path := range given { // our own parser names the line
+			err = cmp.Or(c.files[path].notYAML, err)
+		}
+		return nil, err
+	}
+	nodes, err := p.nodes()
+	if len(paths) > len(given) && nodes != nil {
+		nodes[0].assume("Compose lays %s over %s", strings.Join(paths[1:], ", "), paths[0])
+	}
+	for path := range p.texts {
+		c.opened[path] = true
+	}
+	return nodes, err
+}
+
 // tryProject returns the nodes of a project that may not be meant as one; nil if it cannot be read.
+// The final reading reports errors.
 func (c compose) tryProject(paths ...string) []Node {
-	c.opened = map[string]bool{}
-	nodes, _ := c.project(paths, map[string]bool{}) // the final reading reports errors
+	p, err := newProject(paths[0], c.lookup, c.envFile)
+	if err != nil || p.load(paths, c.contents(), false) != nil {
+		return nil
+	}
+	nodes, _ := p.nodes()
 	return nodes
+}
+
+func (c compose) contents() map[string][]byte {
+	all := map[string][]byte{}
+	for path, f := range c.files {
+		all[path] = f.raw
+	}
+	return all
+}
+
+func (c compose) serviceNames(paths ...string) []string {
+	all := map[string]yamlfile.Node{}
+	for _, path := range paths {
+		for _, doc := range c.files[path].docs {
+			maps.Copy(all, doc.At("services").Fields())
+		}
+	}
+	return slices.Sorted(maps.Keys(all))
 }
 
 // standsAlone reports whether a file has complete services, for other nodes than a project's.
@@ -106,17 +159,41 @@ func (c compose) shareService(project []string, path string) bool {
 	return slices.ContainsFunc(c.serviceNames(project...), func(name string) bool { return slices.Contains(own, name) })
 }
 
-// withOverride adds the file that Compose merges unasked into a single file of the usual name.
-func (c compose) withOverride(paths []string) ([]string, error) {
-	m := defaultName.FindStringSubmatch(filepath.Base(paths[0]))
-	if m == nil || len(paths) > 1 {
-		return paths, nil
-	}
-	for _, ending := range []string{".override.yml", ".override.yaml"} {
-		path := filepath.Join(filepath.Dir(paths[0]), m[1]+ending)
-		if raw, err := properties.ReadFile(path); err == nil && strings.Contains(decode(raw), "services") {
-			return append(paths, path), c.load(path)
+// unasked lists the files that Compose takes in the project's folder without -f: those of
+// COMPOSE_FILE, or one of the usual name and its override.
+func (p *project) unasked() (paths []string) {
+	if list, is := p.lookup("COMPOSE_FILE"); is {
+		separator, _ := p.lookup("COMPOSE_PATH_SEPARATOR")
+		paths = strings.Split(list, cmp.Or(separator, string(filepath.ListSeparator)))
+	} else if slices.ContainsFunc(cli.DefaultFileNames, func(name string) bool { return isFile(filepath.Join(p.folder, name)) }) {
+		// Without that condition, the library would look in the folders above.
+		options := cli.ProjectOptions{WorkingDir: p.folder}
+		if cli.WithDefaultConfigPath(&options) == nil {
+			paths = options.ConfigPaths
 		}
 	}
-	return paths, nil
+	for i, path := range paths {
+		if !filepath.IsAbs(path) {
+			path = filepath.Join(p.folder, path)
+		}
+		paths[i] = p.shown(path)
+	}
+	return paths
+}
+
+// withUnasked adds the files that Compose merges into a single one that it would find by itself.
+func (p *project) withUnasked(path string) []string {
+	found := p.unasked()
+	if len(found) > 0 && absolute(found[0]) == absolute(path) {
+		return append([]string{path}, found[1:]...)
+	}
+	// Another usual name comes first in this folder. An override of the same name is still this one's.
+	if slices.Contains(cli.DefaultFileNames, filepath.Base(path)) {
+		for _, ending := range []string{".override.yml", ".override.yaml"} {
+			if own := strings.TrimSuffix(path, filepath.Ext(path)) + ending; isFile(own) {
+				return []string{path, own}
+			}
+		}
+	}
+	return []string{path}
 }

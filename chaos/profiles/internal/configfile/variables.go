@@ -14,9 +14,9 @@ const (
 	bitnamiPrefix = "KAFKA_CFG_"
 )
 
-// Stray is a variable with the prefix of another image.
+// Stray is a variable that its container does not turn into a setting.
 type Stray struct {
-	Variable, Right string // its name, and the one that the image would read
+	Variable, Right string // its name, and the one that the image would read, if any
 	Key, Value      string // the setting that was meant
 }
 
@@ -37,48 +37,36 @@ type variables map[string]value
 // services.
 var noSetting = regexp.MustCompile(`^KAFKA_((\w+_)?OPTS|(TOOLS_)?LOG4J\w*|JMX_\w+|VERSION|HOME|DEBUG|(KRAFT_)?CLUSTER_ID|ENABLE_KRAFT|CREATE_TOPICS\w*|(\w+_)?SERVICE_(HOST|PORT\w*)|(\w+_)?PORT_\d\w*)$`)
 
-// bitnamiAlias matches the few settings that Bitnami's image also reads with the plain prefix,
-// which then wins. Neither the minimum ISR nor unclean elections are among them.
-var bitnamiAlias = regexp.MustCompile(`^(PROCESS_ROLES|(BROKER|NODE)_ID|(ADVERTISED_)?LISTENERS|` +
-	`(DEFAULT|OFFSETS_TOPIC)_REPLICATION_FACTOR|TRANSACTION_STATE_LOG_(MIN_ISR|REPLICATION_FACTOR)|` +
-	`(DELETE_TOPIC|AUTO_CREATE_TOPICS)_ENABLE|LOG_FLUSH_INTERVAL_(MESSAGES|MS)|(LOG_SEGMENT|MESSAGE_MAX|SOCKET_\w+)_BYTES|` +
-	`NUM_(PARTITIONS|(IO|NETWORK)_THREADS|RECOVERY_THREADS_PER_DATA_DIR))$`)
-
 var separators = strings.NewReplacer("___", "-", "__", "_", "_", ".")
 
-// prefix returns the prefix that an image reads. For an unknown image, the variables show it.
-func (v variables) prefix(image string) string {
-	switch {
-	case strings.Contains(image, "bitnami"):
-		return bitnamiPrefix
-	case strings.Contains(image, "apache/kafka"), strings.Contains(image, "confluentinc/"):
-		return plainPrefix
-	}
-	for name := range v {
-		if strings.HasPrefix(name, bitnamiPrefix) {
-			return bitnamiPrefix
+// node translates the variables as an image does. For one that is not known, they show the prefix.
+func (v variables) node(name string, img image) Node {
+	n, prefix, aliases := newNode(name), cmp.Or(img.prefix, plainPrefix), img.aliases
+	for variable := range v {
+		if img.prefix == "" && strings.HasPrefix(variable, bitnamiPrefix) {
+			prefix, aliases = bitnami.prefix, bitnami.aliases
 		}
 	}
-	return plainPrefix
-}
-
-// node translates the variables as an image does. image is "" if it is not known.
-func (v variables) node(name, image string) Node {
-	n := newNode(name)
-	prefix := v.prefix(image)
+	v = maps.Clone(v)
+	for _, alias := range aliases {
+		if found, is := v[plainPrefix+alias[0]]; is && !img.noVariables {
+			delete(v, plainPrefix+alias[0])
+			v[prefix+alias[1]] = found
+		}
+	}
 	for _, variable := range slices.Sorted(maps.Keys(v)) {
 		rest, ours := strings.CutPrefix(variable, plainPrefix)
 		rest = strings.TrimPrefix(rest, "CFG_")
 		key, text := separators.Replace(strings.ToLower(rest)), strings.TrimSpace(v[variable].text)
-		_, plain := v[plainPrefix+rest]
-		aliased := plain && prefix == bitnamiPrefix && bitnamiAlias.MatchString(rest)
 		switch err := v[variable].err; {
-		case !ours, key == "", aliased && variable == prefix+rest:
+		case !ours, key == "":
 		case text == "" && err == nil:
 			n.emptied = append(n.emptied, key)
 		case noSetting.MatchString(variable):
 			n.Others = append(n.Others, variable)
-		case variable != prefix+rest && !aliased:
+		case img.noVariables:
+			n.Strays = append(n.Strays, Stray{Variable: variable, Key: key, Value: text})
+		case variable != prefix+rest:
 			n.Strays = append(n.Strays, Stray{Variable: variable, Right: prefix + rest, Key: key, Value: text})
 		default:
 			trimmed := v[variable]

@@ -12,8 +12,14 @@ import (
 // isYAML reports whether a file is YAML or JSON.
 func (f inputFile) isYAML() bool {
 	text := decode(f.raw)
-	named := slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(f.path)))
-	return (named || looksLikeYAML.MatchString(text)) && !ofRun(f.path) && !isDescribed(text)
+	return (hasYAMLName(f.path) || looksLikeYAML.MatchString(text)) && !ofRun(f.path) && !isDescribed(text)
+}
+
+func hasYAMLName(path string) bool {
+	if isTemplateName(path) {
+		path = strings.TrimSuffix(path, filepath.Ext(path))
+	}
+	return slices.Contains([]string{".yaml", ".yml", ".json"}, strings.ToLower(filepath.Ext(path)))
 }
 
 // parseYAML fills in the documents of a file, if it is YAML.
@@ -22,14 +28,18 @@ func (f *inputFile) parseYAML() (err error) {
 		return nil
 	}
 	f.docs, err = yamlfile.Documents(f.path, f.raw)
-	if err != nil && template.Match(f.raw) {
-		return problem(f.path, "give the output of helm template; or "+describeHint, "this is a template, not yet YAML")
+	if templateMark.Match(f.raw) && (err != nil || isTemplateName(f.path)) {
+		return refuseTemplate(f.path)
+	}
+	if err != nil && hasServices.MatchString(decode(f.raw)) { // Compose's parser decides
+		f.docs, f.notYAML = nil, err
+		return nil
 	}
 	return err
 }
 
 func (f inputFile) isCompose() bool {
-	return len(f.docs) == 1 && (f.docs[0].Has("services") || f.docs[0].Has("include"))
+	return f.notYAML != nil || slices.ContainsFunc(f.docs, func(doc yamlfile.Node) bool { return doc.Has("services") || doc.Has("include") })
 }
 
 // flatYAML reads a file that is one mapping of settings.
@@ -38,16 +48,16 @@ func flatYAML(f inputFile) ([]Node, error) {
 	case len(f.docs) == 0:
 		return nil, nil
 	case len(f.docs) > 1:
-		return nil, problem(f.path, "leave one of them; of a Compose file, "+flattenHint, "it holds %d documents, and none is a Kubernetes resource", len(f.docs))
+		return nil, problem(f.path, "leave one of them", "it holds %d documents, and none is a Kubernetes resource", len(f.docs))
 	}
 	if n, is := flat(f.path, f.path, f.docs[0]); is {
 		return []Node{n}, nil
 	}
-	return nil, problem(f.path, "copy the brokers' settings into a file of properties, as min.insync.replicas=2; or "+describeHint, "this looks like %s, which --config does not read", formOf(f.docs[0]))
+	return nil, refuseForm(f.path, formOf(f.docs[0]))
 }
 
 var (
-	template     = regexp.MustCompile(`\{\{-?\s*(\.Values|if |include )`)
+	hasServices  = regexp.MustCompile(`(?m)^services:`)
 	settingsFile = regexp.MustCompile(`^(server|broker|controller|kafka)[\w-]*\.(properties|config)$`)
 	plainFile    = regexp.MustCompile(`^[\w.-]+\.(properties|config|conf|cfg)$`)
 	nodeSetting  = regexp.MustCompile(`(?m)^[ \t]*(process\.roles|controller\.quorum\.voters|log\.dirs|broker\.id)[ \t]*[=:]`)
@@ -87,7 +97,7 @@ func flat(name, file string, mapping yamlfile.Node) (Node, bool) {
 		}
 		vars[key], named = value{text: text, file: file}, named || settingName.MatchString(key) && !strings.Contains(text, "\n")
 	}
-	n := vars.node(name, "")
+	n := vars.node(name, image{})
 	if named {
 		n = nodeWith(name, file, all)
 	}

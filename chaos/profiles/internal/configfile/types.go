@@ -1,0 +1,74 @@
+package configfile
+
+import (
+	_ "embed"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+)
+
+// This file checks values as Kafka parses them. Their ranges differ between releases, so only a run
+// checks those.
+
+//go:embed types.txt
+var typesText string
+
+// settingTypes has the type of each setting of a broker.
+var settingTypes = sync.OnceValue(func() map[string]string {
+	all, current := map[string]string{}, ""
+	for word := range strings.FieldsSeq(comment.ReplaceAllString(typesText, "")) {
+		if name, isHeading := strings.CutSuffix(word, ":"); isHeading {
+			current = name
+		} else {
+			all[word] = current
+		}
+	}
+	return all
+})
+
+// IsSetting reports whether Kafka's brokers have a setting of this name.
+func IsSetting(key string) bool { return settingTypes()[key] != "" }
+
+// scriptPlaceholder is a word that a start script may replace, such as BROKER_ID.
+var scriptPlaceholder = regexp.MustCompile(`^\W*[A-Z_]*\W*$|[$@]`)
+
+// TypeMistake says why Kafka refuses a value of the node; "" if it refuses none.
+func (n Node) TypeMistake() string {
+	for _, key := range slices.Sorted(maps.Keys(n.Settings)) {
+		text := strings.TrimSpace(n.Settings[key])
+		wanted := wantedInstead(settingTypes()[key], text)
+		written, _, _ := strings.Cut(text, " #")
+		replaced := n.Scripted && (key == "node.id" || key == "broker.id" || scriptPlaceholder.MatchString(text))
+		if wanted == "" || n.Live || n.Unresolved[key] != nil || replaced || placeholder.MatchString(written) {
+			continue
+		}
+		why := fmt.Sprintf("%s must be %s", key, wanted)
+		if strings.Contains(text, "#") {
+			why += "; a comment behind a value is a part of it"
+		} else if strings.ContainsAny(text, `"'`) {
+			why += "; quotes are a part of the value"
+		}
+		return why
+	}
+	return ""
+}
+
+// wantedInstead describes the values of a type; "" if the text is one of them.
+func wantedInstead(kind, text string) string {
+	if bits, is := map[string]int{"short": 16, "int": 32, "long": 64}[kind]; is {
+		if _, err := strconv.ParseInt(text, 10, bits); err != nil {
+			return fmt.Sprintf("a whole number of %d bits", bits)
+		}
+	}
+	if _, err := strconv.ParseFloat(strings.TrimRight(text, "dDfF"), 64); err != nil && kind == "double" {
+		return "a number"
+	}
+	if kind == "boolean" && !strings.EqualFold(text, "true") && !strings.EqualFold(text, "false") {
+		return "true or false"
+	}
+	return ""
+}

@@ -1,0 +1,158 @@
+package configfile
+
+import (
+	"path"
+	"slices"
+	"strings"
+)
+
+// This file says whether the data of a container or a pod lasts.
+
+// mount is something that a container has at a path.
+type mount struct {
+	source, target string // containers with the same source share it; "": this one's own
+	kind           mountKind
+	content        string // of a config that the Compose file spells out
+	filled         bool   // a volume that may have files before any service starts
+	outside        bool   // a bound path that is not in the project's folder
+}
+
+type mountKind int
+
+const (
+	lastingVolume   mountKind = iota
+	boundPath                 // of the host, with its absolute path as the source
+	anonymousVolume           // the next container gets a new one, after docker compose down
+	scratchVolume             // in memory, or an emptyDir
+)
+
+func (m mount) lasts() bool { return m.kind == lastingVolume || m.kind == boundPath }
+
+func deepestFirst(mounts []mount) []mount {
+	slices.SortStableFunc(mounts, func(a, b mount) int { return len(path.Clean(b.target)) - len(path.Clean(a.target)) })
+	return mounts
+}
+
+// mountOver finds the mount in which a path lies. mounts has the deepest first.
+func mountOver(name string, mounts []mount) (mount, bool) {
+	i := slices.IndexFunc(mounts, func(m mount) bool { return m.target != "" && isBelow(name, m.target) })
+	if i < 0 {
+		return mount{}, false
+	}
+	return mounts[i], true
+}
+
+// withImageVolumes adds the volumes of an image that hide a part of a lasting mount.
+func withImageVolumes(mounts []mount, volumes []string) []mount {
+	all := slices.Clone(mounts)
+	for _, target := range volumes {
+		if m, is := mountOver(target, mounts); is && m.lasts() && path.Clean(m.target) != target {
+			all = append(all, mount{target: target, kind: anonymousVolume})
+		}
+	}
+	return deepestFirst(all)
+}
+
+func hasUnknownTarget(mounts []mount) bool {
+	return slices.ContainsFunc(mounts, func(m mount) bool { return strings.Contains(m.target, "$") })
+}
+
+// storageOf is that of data in these folders. Unless allKnown, there may be more. unmounted is the
+// storage of data on no volume: it ends with a pod, but a container may last long.
+func storageOf(folders []string, allKnown bool, mounts []mount, unmounted Storage) Storage {
+	if unmounted == Ephemeral && !slices.ContainsFunc(mounts, mount.lasts) {
+		return Ephemeral
+	}
+	lasts := allKnown
+	for _, folder := range folders {
+		m, mounted := mountOver(folder, mounts)
+		surelyNot := !mounted && path.IsAbs(folder) && !hasUnknownTarget(mounts)
+		if mounted && m.kind == scratchVolume || surelyNot && unmounted == Ephemeral {
+			return Ephemeral
+		}
+		lasts = lasts && mounted && m.lasts()
+	}
+	if lasts {
+		return Persistent
+	}
+	return 0
+}
+
+func (n Node) storage(unmounted Storage) Storage {
+	folders, known := n.Folders()
+	var paths []string
+	for _, f := range folders {
+		paths = append(paths, f.Path)
+	}
+	return storageOf(paths, known, n.mounts, unmounted)
+}
+
+// Unmounted are the Folders that are known to be on no volume of the node's container, and those
+// that are bound to a folder of the host, with its path.
+func (n Node) Unmounted() (all []Folder) {
+	folders, _ := n.Folders()
+	for _, f := range folders {
+		switch m, mounted := mountOver(f.Path, n.mounts); {
+		case mounted && m.outside:
+			f.Path = m.sourceOf(f.Path)
+			all = append(all, f)
+		case mounted && m.kind == scratchVolume, !mounted && path.IsAbs(f.Path) && !hasUnknownTarget(n.mounts):
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+// AnonymousVolume is the path of one that has data of the node; "" if there is none.
+func (n Node) AnonymousVolume() string {
+	folders, _ := n.Folders()
+	for _, f := range folders {
+		if m, mounted := mountOver(f.Path, n.mounts); mounted && m.kind == anonymousVolume {
+			return m.target
+		}
+	}
+	return ""
+}
+
+func (m mount) sourceOf(inside string) string {
+	return path.Join(m.source, strings.TrimPrefix(path.Clean(inside), path.Clean(m.target)))
+}
+
+// markSharedFolders finds nodes of one host or namespace that keep their data in the same place.
+func markSharedFolders(nodes []Node) {
+	users := map[string][]int{}
+	for i, n := range nodes {
+		folders, _ := n.Folders()
+		for _, f := range folders {
+			m, mounted := mountOver(f.Path, n.mounts)
+			place := m.sourceOf(f.Path)
+			if mounted && m.lasts() && m.source != "" && !n.placed && n.Pools != nil && !slices.Contains(users[place], i) {
+				users[place] = append(users[place], i)
+			}
+		}
+	}
+	for _, indexes := range users {
+		for _, i := range indexes {
+			if pool := &nodes[i].Pools[0]; len(indexes) > 1 || pool.Size > 1 {
+				pool.Storage = Shared
+			}
+		}
+	}
+}
+
+// with adds more containers to an ensemble of ZooKeeper. Either may be nil.
+func (p *Pool) with(more *Pool) *Pool {
+	if p == nil {
+		return more
+	}
+	if more == nil {
+		return p
+	}
+	all := &Pool{Name: p.Name + ", " + more.Name, Size: p.Size + more.Size}
+	if p.Storage == Ephemeral || more.Storage == Ephemeral {
+		all.Storage = Ephemeral
+	} else if p.Storage == more.Storage {
+		all.Storage = p.Storage
+	}
+	return all
+}

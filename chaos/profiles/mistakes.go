@@ -1,0 +1,77 @@
+package profiles
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"soak/chaos/profiles/internal/configfile"
+	"soak/history"
+	"soak/internal/nearest"
+	"soak/internal/yamlfile"
+)
+
+// This file finds mistakes in the user's files that a run would not meet: it replaces ids, and takes
+// only some of the values.
+
+func refusedByKafka(file, why string) error {
+	return &yamlfile.Error{File: file, Msg: "Kafka does not start with this file: " + why, Hint: "correct that setting"}
+}
+
+func (l *Laid) checkTypes() error {
+	if !l.spec.Shaped {
+		return nil
+	}
+	for _, n := range l.nodes {
+		if why := n.TypeMistake(); why != "" {
+			return refusedByKafka(n.Name, why)
+		}
+	}
+	// A placeholder has passed so far, and must not count as false.
+	if text, said := l.values[l.spec.Unclean]; said && !slices.Contains([]string{"true", "false"}, strings.ToLower(strings.TrimSpace(text))) {
+		return &yamlfile.Error{File: l.File, Msg: l.spec.Unclean + " is neither true nor false", Hint: "write the value into the file as your cluster has it"}
+	}
+	return nil
+}
+
+// checkIDs refuses two nodes of one cluster that have the same id.
+func (l *Laid) checkIDs() error {
+	names := map[[2]string]string{}
+	for _, n := range l.nodes {
+		cluster := n.Settings[kafkaVoters] + n.Settings[kafkaBootstrap] + n.Settings[kafkaZooKeeper]
+		if n.ID() == "" || cluster == "" || n.Scripted || n.Live {
+			continue
+		}
+		if len(n.Pools) == 1 && n.Pools[0].Size > 1 {
+			return refusedByKafka(n.Name, "all its replicas have the id "+n.ID())
+		}
+		key := [2]string{n.ID(), cluster}
+		if other, twice := names[key]; twice {
+			return &yamlfile.Error{
+				File: l.File,
+				Msg:  fmt.Sprintf("%s and %s have the same id, %s, and Kafka takes only one of them", other, n.Name, n.ID()),
+				Hint: "give each node an id of its own; or leave out the file that is not in use",
+			}
+		}
+		names[key] = n.Name
+	}
+	return nil
+}
+
+// Slips are the settings that Kafka does not know, and whose names are close to one that decides
+// about safety. A run asks its brokers instead.
+func (l *Laid) Slips() (all history.SettingDifferences) {
+	const mostEdits = 3
+	meant := append([]string{l.spec.Unclean, "log.dirs", kafkaRack}, l.spec.Copies...)
+	for _, n := range l.nodes {
+		for _, key := range slices.Sorted(maps.Keys(n.Settings)) {
+			dotted := strings.NewReplacer("_", ".", "-", ".").Replace(strings.ToLower(key))
+			d := history.SettingDifference{Kind: history.SettingUnknown, Key: key, Meant: nearest.Within(dotted, meant, min(mostEdits, len(key)/6))}
+			if d.Meant != "" && d.Meant != key && !configfile.IsSetting(key) && !slices.Contains(all, d) {
+				all = append(all, d)
+			}
+		}
+	}
+	return all
+}
