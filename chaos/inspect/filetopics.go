@@ -13,8 +13,8 @@ import (
 
 const inTopicResource = " in the KafkaTopic "
 
-// judgeTopics applies the rules to the topics that files ask for, as Strimzi's KafkaTopic does. What
-// a topic inherits is a finding about the brokers.
+// judgeTopics applies the rules to the topics that files ask for, as Strimzi's KafkaTopic does.
+// What a topic inherits is a finding about the brokers.
 func (d Deployment) judgeTopics() (found []history.UnsafeSetting) {
 	if len(d.Nodes) == 0 {
 		return nil

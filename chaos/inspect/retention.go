@@ -26,8 +26,8 @@ const (
 	mostDetails = 10
 )
 
-// limit is a topic's retention by time or by size; negative if it has none. If that is not known, or
-// if the topic only compacts, applies is false.
+// limit is a topic's retention by time or by size; negative if it has none. If that is not known,
+// or if the topic only compacts, applies is false.
 func (t *topic) limit(name string) (n int64, applies bool) {
 	n, err := strconv.ParseInt(t.settings[name], 10, 64)
 	return n, err == nil && strings.Contains(t.settings[cleanup], "delete")
@@ -59,8 +59,8 @@ var (
 	managedTopic = regexp.MustCompile(`^(mm2-(configs|offsets|status)\..*\.internal|__amazon_msk_connect_(configs|offsets|status)_.*)$`)
 )
 
-// stateTopics are those in which Schema Registry or Connect keep their state. Users choose the names
-// of Connect's, so they must have "connect" in them, or come as a set of three.
+// stateTopics are those in which Schema Registry or Connect keep their state. Users choose the
+// names of Connect's, so they must have "connect" in them, or come as a set of three.
 func (c *cluster) stateTopics() map[string]bool {
 	found, sets := map[string]bool{}, map[string]map[string]string{}
 	for _, t := range c.topics {

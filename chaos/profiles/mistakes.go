@@ -12,8 +12,8 @@ import (
 	"soak/internal/yamlfile"
 )
 
-// This file finds mistakes in the user's files that a run would not meet: it replaces ids, and takes
-// only some of the values.
+// This file finds mistakes in the user's files that a run would not meet: it replaces ids, and
+// takes only some of the values.
 
 func refusedByKafka(file, why string) error {
 	return &yamlfile.Error{File: file, Msg: "Kafka does not start with this file: " + why, Hint: "correct that setting"}

@@ -89,8 +89,8 @@ func (r *Result) judgedFiles() (rules history.RuleOutcomes, assumed []string) {
 	return rules, slices.Compact(assumed)
 }
 
-// Limits is the end of Sentence: the scenarios that were left out, what was not judged in the user's
-// files, and what was assumed.
+// Limits is the end of Sentence: the scenarios that were left out, what was not judged in the
+// user's files, and what was assumed.
 func (r *Result) Limits() string {
 	rules, assumed := r.judgedFiles()
 	text := notJudged(rules)

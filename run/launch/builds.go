@@ -12,8 +12,8 @@ import (
 
 // This file finds out which release of Kafka the nodes will run, before they start.
 
-// readImageReleases looks at the jars in the images of a run. Vendors number their tags in their own
-// ways, and a tag such as latest says nothing.
+// readImageReleases looks at the jars in the images of a run. Vendors number their tags in their
+// own ways, and a tag such as latest says nothing.
 func (s *Setup) readImageReleases(ctx context.Context, p chaos.Profile, find fileFinder) {
 	if s.Driver != "docker" || s.remote || !isKafka(p) {
 		return

@@ -26,8 +26,8 @@ import (
 	"soak/workloads/connect/properties"
 )
 
-// This file has compose-go load a project. The library gets no loader for remote files, and opens no
-// local one that has not passed our limits.
+// This file has compose-go load a project. The library gets no loader for remote files, and opens
+// no local one that has not passed our limits.
 
 const flattenHint = "docker compose config > whole.yaml writes one file with everything"
 
@@ -213,8 +213,8 @@ func (p *project) casts(usual map[tree.Path]interpolation.Cast) map[tree.Path]in
 
 var remoteName = regexp.MustCompile(`^(\w+://|git@|github\.com/)`)
 
-// admit checks a file or folder that the library is about to open. The library does not say at which
-// folder the name starts, so each one so far is tried.
+// admit checks a file or folder that the library is about to open. The library does not say at
+// which folder the name starts, so each one so far is tried.
 func (p *project) admit(name string, isEnv bool) error {
 	p.mentions++
 	switch named := filledValue(name, nil); {
@@ -286,8 +286,8 @@ func (p *project) shown(path string) string {
 
 var variableName = regexp.MustCompile(`\$\{?([A-Za-z_]\w*)`)
 
-// readEnvFile adds a file's variables to vars. It returns those that the file assigns, each with the
-// variables that its value names.
+// readEnvFile adds a file's variables to vars. It returns those that the file assigns, each with
+// the variables that its value names.
 func (p *project) readEnvFile(f types.EnvFile, vars types.Mapping, lookup lookupFunc) (map[string][]string, error) {
 	_, err := p.read(f.Path)
 	if errors.Is(err, fs.ErrNotExist) && !bool(f.Required) {

@@ -10,8 +10,8 @@ import (
 	"strings"
 )
 
-// This file describes the images that Soak knows, from their scripts and Dockerfiles. Package inspect
-// has Kafka's own defaults.
+// This file describes the images that Soak knows, from their scripts and Dockerfiles. Package
+// inspect has Kafka's own defaults.
 
 // KafkaDefault is the origin of a value that nobody has set.
 const KafkaDefault = "Kafka's defaults"
@@ -282,8 +282,8 @@ var (
 	officialZooKeeper  = []string{"/data", "/datalog"}
 )
 
-// zooKeeperPool describes containers that run ZooKeeper; nil for any other. unmounted is the storage
-// of data that is on no volume.
+// zooKeeperPool describes containers that run ZooKeeper; nil for any other. unmounted is the
+// storage of data that is on no volume.
 func zooKeeperPool(name, image, command, replicas string, vars variables, mounts []mount, unmounted Storage) *Pool {
 	var folders []string
 	runs := strings.Contains(command, "zookeeper-server-start")

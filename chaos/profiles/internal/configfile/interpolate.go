@@ -49,7 +49,8 @@ func (in *interpolator) charge(text string) error {
 	return nil
 }
 
-// marking finds the variables of a text, and gives a mark for those that lack a value and a default.
+// marking finds the variables of a text, and gives a mark for those that lack a value and a
+// default.
 func (in *interpolator) marking(text string, lookup lookupFunc) func(string) (string, bool) {
 	return func(name string) (string, bool) {
 		found, isSet := lookup(name)

@@ -115,8 +115,9 @@ func (p *project) readMounted(m mount, inside string) (*containerFile, error) {
 	return &containerFile{name: inside, origin: p.shown(file), raw: raw}, err
 }
 
-// settingsOf finds the mounted file that Kafka starts with; nil if there is none. The notes say what
-// is ignored or assumed. written are the volumes into which other services may put such a file.
+// settingsOf finds the mounted file that Kafka starts with; nil if there is none. The notes say
+// what is ignored or assumed. written are the volumes into which other services may put such a
+// file.
 func (p *project) settingsOf(s service, img image, written map[string]bool) (file *containerFile, notes []string, err error) {
 	var guesses []*containerFile
 	for _, m := range s.mounts {

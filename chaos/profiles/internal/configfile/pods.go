@@ -404,7 +404,8 @@ func (p pod) mountsOf(container yamlfile.Node) (mounts []mount) {
 	return deepestFirst(mounts)
 }
 
-// texts returns a single value or the items of a list. Of items that are mappings it returns a field.
+// texts returns a single value or the items of a list. Of items that are mappings it returns a
+// field.
 func texts(n yamlfile.Node, field string) []string {
 	var out []string
 	for _, item := range append(n.Items(), n) {

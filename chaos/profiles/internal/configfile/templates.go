@@ -9,8 +9,8 @@ import (
 	"soak/workloads/connect/properties"
 )
 
-// This file reads templates of properties, as Ansible, Puppet and Helm have them. It runs none: what
-// a template fills in or makes conditional is unknown, as a variable that is not set.
+// This file reads templates of properties, as Ansible, Puppet and Helm have them. It runs none:
+// what a template fills in or makes conditional is unknown, as a variable that is not set.
 
 var (
 	templateMark      = regexp.MustCompile(`(?m)^[^#!\n]*?(\{\{.*\}\}|\{%.*%\}|<%.*%>)|\A\s*\{#`)
