@@ -33,6 +33,7 @@ type Config struct {
 	DiskFaults       bool // nodes are started so that disk faults can be brought about (see DiskKind); without, they have nothing of it
 	WatchCalls       bool // a profile's nodes are started with a watch of all calls on their files, which slows their writes
 	UndoAsked        bool // a power loss of the scenario says what is lost: see KeepsUndo
+	PowerLosses      int  // that the scenario surely has, and that do not say so
 	ClockFaults      bool // a profile's nodes are started so that their clocks can be stepped, which slows them
 	Untimed          bool // nobody judges by the nodes' times, so clocks may move
 	Sink             Sink

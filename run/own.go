@@ -40,6 +40,11 @@ func (r *Run) config(logf func(format string, args ...any)) chaos.Config {
 	}
 	cfg.WatchCalls = r.o.Server != nil && p.WatchesCalls()
 	cfg.UndoAsked = p.AsksForUndo()
+	for _, f := range p.Faults {
+		if f.Kind == chaos.PowerLoss && f.Lose == "" && !f.Optional {
+			cfg.PowerLosses++
+		}
+	}
 	if r.o.Configure != nil {
 		r.o.Configure(&cfg)
 	}

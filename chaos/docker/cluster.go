@@ -22,6 +22,7 @@ import (
 	"soak/chaos/owner"
 	"soak/chaos/ports"
 	"soak/internal/concurrent"
+	"soak/internal/ctxtime"
 )
 
 // Labels of all that the driver makes.

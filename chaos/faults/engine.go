@@ -56,6 +56,8 @@ type Config struct {
 
 	Disk *chaos.Disk // of that server; may be nil
 	Undo bool        // the drivers record its unsynced changes: see chaos.Config.KeepsUndo
+
+	PowerLosses int // see chaos.Config
 	// LogDir is its second log directory, in the data folder; "": it has none.
 	LogDir string
 }
@@ -64,8 +66,8 @@ type Config struct {
 type Engine struct {
 	c     Config
 	taken takeovers
-	// lostPower: a profile's node has had a power loss whose outcome the scenario left open.
-	lostPower atomic.Bool
+	// powerLosses counts those of a profile's nodes whose outcome the scenario left open.
+	powerLosses atomic.Int32
 
 	mu     sync.Mutex
 	faults map[int]*fault

@@ -112,27 +112,29 @@ func (e *Engine) lossOf(s chaos.Spec) nodedisk.Job {
 		Seed:      e.c.Seed + uint64(s.ID)<<8,
 	}
 	if s.Kind == chaos.PowerLoss {
-		job.Outcome = e.outcomeOf(s, job.Seed)
+		job.Outcome, job.KeepSynced = e.outcomeOf(s, job.Seed)
 	}
 	return job
 }
 
 // outcomeOf is "" where only the ends of files can be cut. Most missing syncs show when most is
-// lost, so a run's first power loss does that, and every second one after it.
-func (e *Engine) outcomeOf(s chaos.Spec, seed uint64) nodedisk.Outcome {
+// lost, so a run's first power loss does that, its last, and every second one between them.
+// Synced files keep their names until the last: a store that is gone hides all other findings.
+func (e *Engine) outcomeOf(s chaos.Spec, seed uint64) (_ nodedisk.Outcome, keepSynced bool) {
 	switch {
 	case s.Lose != "" || !e.c.Undo:
-		return nodedisk.Outcome(s.Lose)
+		return nodedisk.Outcome(s.Lose), false
 	case !e.c.synced():
-		return nodedisk.LoseTorn
+		return nodedisk.LoseTorn, false
 	}
 	random := rand.New(rand.NewPCG(seed, 0))
-	isFirst := !e.lostPower.Swap(true)
-	if isFirst || random.IntN(2) == 0 {
-		return nodedisk.LoseMost
+	nth := int(e.powerLosses.Add(1))
+	keepSynced = nth < e.c.PowerLosses
+	if nth == 1 || nth == e.c.PowerLosses || random.IntN(2) == 0 {
+		return nodedisk.LoseMost, keepSynced
 	}
 	outcomes := nodedisk.Outcomes()
-	return outcomes[random.IntN(len(outcomes))]
+	return outcomes[random.IntN(len(outcomes))], keepSynced
 }
 
 // losePower takes unsynced changes from a node that is down. mayHaveNone confirms the fault even if

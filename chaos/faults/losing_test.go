@@ -72,6 +72,17 @@ func TestOnlyAServerThatSyncsLosesNamesUnasked(t *testing.T) {
 	}
 }
 
+func TestSyncedFilesKeepTheirNamesUntilTheLastPowerLoss(t *testing.T) {
+	_, f := newFake(1)
+	e := New(Config{Driver: storing{f}, Disk: &chaos.Disk{Synced: true}, Undo: true, PowerLosses: 3})
+	for id, keeps := range []bool{true, true, false} {
+		job := e.lossOf(chaos.Spec{ID: id, Kind: chaos.PowerLoss})
+		if job.KeepSynced != keeps || !keeps && job.Outcome != nodedisk.LoseMost {
+			t.Errorf("power loss %d: %+v", id+1, job)
+		}
+	}
+}
+
 func TestANodeOfSomebodyElseIsNotEvenKilledForALoss(t *testing.T) {
 	for _, kind := range []string{chaos.DiskLoss, chaos.PowerLoss} {
 		_, f := newFake(1)

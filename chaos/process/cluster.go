@@ -107,7 +107,7 @@ func New(cfg chaos.Config) (chaos.Cluster, error) {
 		links: map[pair]*proxy.Proxy{}, gates: newGates(cfg.SessionTimeout),
 	}
 	c.open, c.shut = context.WithCancel(context.Background())
-	c.Engine = faults.New(faults.Config{Driver: c, Seed: cfg.Seed, Disks: cfg.DiskFaults, Slow: c.profile.Silent, Disk: c.profile.Disk, Undo: cfg.KeepsUndo(), LogDir: c.profile.Extras[chaos.ExtraLogDir].Dir})
+	c.Engine = faults.New(faults.Config{Driver: c, Seed: cfg.Seed, Disks: cfg.DiskFaults, Slow: c.profile.Silent, Disk: c.profile.Disk, Undo: cfg.KeepsUndo(), PowerLosses: cfg.PowerLosses, LogDir: c.profile.Extras[chaos.ExtraLogDir].Dir})
 	if !owner.Alive(cfg.RunID) {
 		if c.lock, err = owner.Acquire(cfg.RunID); err != nil {
 			return nil, err

@@ -33,6 +33,9 @@ type Job struct {
 	// With an Outcome, the changes in the journal of the folder Undo are undone instead.
 	Outcome Outcome `json:"outcome,omitempty"`
 	Undo    string  `json:"undo,omitempty"`
+	// KeepSynced leaves a synced file its name, even if its folder was never synced. A later Job can
+	// still take that name.
+	KeepSynced bool `json:"keep_synced,omitempty"`
 	// WithVotes tells the driver to spare no raft log either: a voter must sync what it relies on.
 	WithVotes bool `json:"-"`
 	// With Rot, the job only flips a bit. With Restore, it only flips that one back.

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"slices"
+	"strings"
 	"sync"
 
 	"golang.org/x/sys/unix"
@@ -232,7 +233,11 @@ func (r *recorder) sync(path string) error {
 	if id == "" {
 		return nil
 	}
-	if err := r.journal.add(journalEntry{Synced: id}); err != nil {
+	synced := journalEntry{Synced: id}
+	if stat.Mode&unix.S_IFMT == unix.S_IFREG && len(r.journal.Names) > 0 {
+		synced.Path = strings.TrimPrefix(resolved(path), r.dir+"/")
+	}
+	if err := r.journal.add(synced); err != nil {
 		return err
 	}
 	if r.journal.Files[id] != nil { // a failed sync has left changes, but the length is durable now

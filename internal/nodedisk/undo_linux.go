@@ -33,7 +33,7 @@ type powerLoss struct {
 	undone  []undoneChange
 }
 
-// undo carries out a Job that has an Outcome. What is left counts as synced.
+// undo carries out a Job that has an Outcome.
 func (j Job) undo() (Loss, error) {
 	if err := watched(j.Dir); err != nil {
 		return Loss{}, fmt.Errorf("it is not known what the server has synced: %w", err)
@@ -44,14 +44,34 @@ func (j Job) undo() (Loss, error) {
 	}
 	defer p.close()
 	found := p.foundNames(j.Outcome.ofNames(p.random), func(i int) bool {
-		return j.Outcome.keepsName(i, len(p.Names)) || j.sparesName(p.Names[i])
+		return j.Outcome.keepsName(i, len(p.Names)) || j.sparesName(p.Names[i]) || j.KeepSynced && p.Names[i].OfSynced
 	})
 	err = p.loseData(func(span sectorSpan) vfs.Choose { return j.Outcome.ofData(span, p.random) })
 	if err == nil {
 		err = p.loseNames(found)
 	}
 	p.loss.Undone, p.loss.Untested, p.loss.Others = undoneWords(p.undone), p.Untested, p.stake.others()
-	return p.loss, errors.Join(err, clearJournal(j.Undo))
+	return p.loss, errors.Join(err, p.renewJournal())
+}
+
+// renewJournal forgets all changes but the names that KeepSynced has spared.
+func (p *powerLoss) renewJournal() error {
+	file := filepath.Join(p.Undo, journalFile)
+	var old unix.Stat_t
+	_ = unix.Stat(file, &old) // without a journal, no name is spared
+	next := &journal{unsynced: unsynced{Files: map[fileID]*unsyncedFile{}, folder: p.Undo}}
+	for _, c := range p.Names {
+		if p.KeepSynced && c.OfSynced && !c.Durable {
+			next.apply(journalEntry{Name: &c})
+		}
+	}
+	if err := clearJournal(p.Undo); err != nil || len(next.Names) == 0 {
+		return err
+	}
+	defer next.close()
+	err := next.rewrite()
+	_ = os.Lchown(file, int(old.Uid), int(old.Gid)) // without that right, it is the same user
+	return err
 }
 
 func (j Job) newPowerLoss() (*powerLoss, error) {

@@ -356,6 +356,23 @@ func TestTheFirstPowerLossTakesWhatAFailedSyncDroppedLongAgo(t *testing.T) {
 	}
 }
 
+func TestASyncedFileInAnUnsyncedFolderIsLostOnlyWhenAsked(t *testing.T) {
+	s := newRecordedServer(t)
+	s.do(t, func() error {
+		return errors.Join(os.Mkdir(s.path("db"), 0o755), writeAt(s.path("db/0.log"), 0, "old", 0), syncPath(s.path("db/0.log")),
+			writeAt(s.path("db/1.log"), 0, "new", 0))
+	})
+	_, err := Job{Dir: s.dir, Undo: s.undo, EveryFile: true, Outcome: LoseMost, KeepSynced: true}.Do()
+	must(t, errors.Join(err, s.orders.Boot()))
+	if files(t, s.dir)["db/0.log"] != "old" || s.has("db/1.log") {
+		t.Errorf("want only the synced file: %q", files(t, s.dir))
+	}
+	said := strings.Join(s.losePower(t, LoseMost).Undone, "; ")
+	if s.has("db") || !strings.Contains(said, "only the letter of fsync(2)") {
+		t.Errorf("left %q, and said %q", files(t, s.dir), said)
+	}
+}
+
 func TestASyncedFileThatMovesAroundIsNeverLost(t *testing.T) {
 	for seed := range uint64(*seeds) {
 		s := newRecordedServer(t)

@@ -67,6 +67,9 @@ func (u *unsynced) undoneName(c nameChange, ofLog bool) undoneChange {
 		return undoneChange{words: what + " was undone, as the fsync of its folder had not returned", blame: syncUnderWay}
 	}
 	undone := undoneChange{words: what + " was undone, as its folder was never synced", blame: unsyncedName}
+	if c.OfSynced {
+		undone.words += " (the file was: only the letter of fsync(2) allows this, and ext4 and btrfs would keep it)"
+	}
 	if c.Call == Create && !ofLog { // it may be a lock, or still have a temporary name
 		undone.blame = unsyncedSideFile
 	}

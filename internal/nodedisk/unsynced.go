@@ -53,6 +53,9 @@ type nameChange struct {
 	Victim   *lostName `json:"victim,omitempty"`   // loses it
 	Exchange bool      `json:"exchange,omitempty"` // the two names swap their files
 	Durable  bool      `json:"durable,omitempty"`  // Soak cannot undo it
+	// OfSynced: the name leads to a file that was synced since. fsync(2) does not promise to keep the
+	// name then, but ext4 and btrfs do.
+	OfSynced bool `json:"of_synced,omitempty"`
 }
 
 type fileName struct {
@@ -81,6 +84,7 @@ type journalEntry struct {
 	Waits    fileID      `json:"waits,omitempty"`
 	Failed   fileID      `json:"failed,omitempty"`
 	Synced   fileID      `json:"synced,omitempty"`
+	Path     string      `json:"path,omitempty"` // of Synced in the data folder, if it is a regular file
 	AllSync  bool        `json:"all_sync,omitempty"`
 	Booted   bool        `json:"booted,omitempty"`
 	Untested string      `json:"untested,omitempty"`
@@ -117,6 +121,7 @@ func (u *unsynced) apply(e journalEntry) {
 		u.fail(e.Failed)
 	case e.Synced != "":
 		u.syncData(e.Synced)
+		u.markLeadingTo(e.Path)
 		u.syncNames(func(c nameChange) bool {
 			return c.At.Folder == e.Synced || c.From.Folder == e.Synced || c.Left == e.Synced
 		})
@@ -133,6 +138,15 @@ func (u *unsynced) apply(e journalEntry) {
 	for u.Bytes > maxUndoBytes {
 		u.Untested = withText(u.Untested, pastBound)
 		u.forgetLargest()
+	}
+}
+
+// markLeadingTo marks the creations of a synced file and of its folders, and renames to its name.
+func (u *unsynced) markLeadingTo(file string) {
+	for i := range u.Names {
+		c := &u.Names[i]
+		leads := file == c.At.Path || strings.HasPrefix(file, c.At.Path+"/")
+		c.OfSynced = c.OfSynced || leads && c.Victim == nil && c.Call != Unlink && c.Call != Rmdir
 	}
 }
 
