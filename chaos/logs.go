@@ -58,6 +58,7 @@ type Collector struct {
 	lastLine []byte    // of that process, if it is no event
 	hook     shutdownHook
 	dump     *threaddump.Reader // nil unless that process was asked for its threads
+	bugs     bugFinder
 
 	objection   objection
 	transitions transitionLines
@@ -69,7 +70,10 @@ type Collector struct {
 
 // NewCollector reads the log of node, whose lines mean what the patterns say.
 func NewCollector(node int32, patterns []LogPattern, sink Sink) *Collector {
-	return &Collector{node: node, patterns: patterns, sink: sink, hidden: Config{}.Hidden, change: make(chan struct{}), alarms: map[string]*history.Repeats{}}
+	return &Collector{
+		node: node, patterns: patterns, sink: sink, hidden: Config{}.Hidden, change: make(chan struct{}),
+		alarms: map[string]*history.Repeats{}, bugs: bugFinder{places: map[bugKey]*bugReports{}},
+	}
 }
 
 // KeepRest has each line written to w, with its end, that is not told as an event: what a log holds beside what a run records. Of a log that is too
@@ -91,6 +95,7 @@ func (c *Collector) Rotate(w io.Writer) {
 	c.rest.to(nil)
 	c.rest, c.text, c.rotated = rest{w: w}, 0, true
 	clear(c.alarms)
+	clear(c.bugs.places)
 }
 
 // Write takes the next bytes of the log.
@@ -124,6 +129,7 @@ func (c *Collector) Flush() {
 		c.line(c.partial, c.cut, false)
 	}
 	c.partial, c.cut = c.partial[:0], false
+	c.endEntry()
 }
 
 // Line takes one whole line, without its end. A line that has been read before, or may have been, is again: then only
@@ -227,9 +233,11 @@ func (c *Collector) line(line []byte, cut, again bool) {
 	}
 	c.findLimit(line)
 	c.hook.take(line)
+	c.addToEntry(line)
 	for _, p := range c.patterns {
 		// An event that says so counts as the proposal that it is, even where its line is damaged.
 		switch {
+		case p.Is == logBug || p.Is == logAccepted: // they judge whole entries
 		case p.Is == rejected || p.Is == denied:
 			if c.started == 0 && p.matches(line) {
 				c.object(p, line, time.Now())
@@ -248,7 +256,9 @@ func (c *Collector) line(line []byte, cut, again bool) {
 		case p.Is == "fatal" && (c.mayRefuse.Load() || c.watched && interrupted(line)):
 			c.refusing.Store(true)
 			c.tell(diskFault, line)
+			c.bugs.open.reported = true
 		default:
+			c.bugs.open.reported = true
 			c.tell(p.Is, line)
 		}
 	}
@@ -263,6 +273,7 @@ func (c *Collector) Begin() {
 	c.began, c.lastLine = time.Now(), nil
 	c.dump = nil
 	clear(c.limits)
+	c.bugs.restart()
 	c.heap, c.hook = loggedHeap{}, shutdownHook{}
 }
 

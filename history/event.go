@@ -261,12 +261,20 @@ const (
 	EndlessLog = "endless_log" // it goes on without end, and would fill the disk
 )
 
+// What a LogLine says of a programming error in the log.
+const (
+	LoggedBug       = "logged_bug"
+	LoggedBugInStop = "logged_bug_in_stop" // the node had got SIGTERM
+)
+
 // LogLine is the runner's observation of a line in a node's log that is no event and that matters:
 // a panic, a data race report, a fatal error, or a target profile's pattern.
 type LogLine struct {
 	Of   int32  `json:"of"`
 	What string `json:"what"`           // "panic", "data_race", "fatal", "disk_fault", "cannot_propose", …
 	Line string `json:"line,omitempty"` // cut to 500 bytes
+	// CodePlace names a programming error: "NullPointerException in Partition.makeLeader".
+	CodePlace string `json:"code_place,omitempty"`
 
 	Repeats uint64 `json:"repeats,omitempty"` // lines of this kind before it that were counted only
 }

@@ -76,6 +76,9 @@ func (l *life) Expected() bool            { return l.asked.Load() }
 func (l *life) Signal(ctx context.Context, s syscall.Signal) error {
 	call, cancel := bounded(ctx)
 	defer cancel()
+	if s == syscall.SIGTERM {
+		l.of.collector.Stopping()
+	}
 	name := map[syscall.Signal]string{syscall.SIGTERM: "SIGTERM", syscall.SIGKILL: "SIGKILL", syscall.SIGQUIT: "SIGQUIT"}[s]
 	_, err := l.of.of.engine.ContainerKill(call, l.of.container().ID, client.ContainerKillOptions{Signal: name})
 	return explain(call, err)

@@ -385,6 +385,7 @@ func (c *cluster) endAll(ctx context.Context, nodes []*node) error {
 	for _, n := range nodes {
 		if p, ok := n.running(); ok {
 			p.asked.Store(true)
+			p.of.collector.Stopping()
 			// Errors mean that it is ending already; a paused one reads SIGTERM only once it goes on.
 			terminate(p.cmd.Process)
 			resume(p.cmd.Process)

@@ -274,17 +274,20 @@ func pattern(o *yamlfile.Object, l *chaos.LogPattern) {
 		}
 		return r
 	}
-	meanings := []string{"started", "version", "leader", "resigned", "check", "refused", "rejected", "denied", "fatal", "heap"}
+	meanings := []string{"started", "version", "leader", "resigned", "check", "refused", "rejected", "denied", "fatal", "bug", "accepted", "heap"}
 	for _, t := range history.LoggedTransitions() {
 		meanings = append(meanings, string(t))
 	}
 	o.Word("is", &l.Is, meanings...)
 	if l.Match, l.Except = compile("match"), compile("except"); l.Match == nil {
 		o.Fail("match", "match: 'Server started'", "match is missing")
-		l.Match = regexp.MustCompile("$^")
+		l.Match = regexp.MustCompile(`$.`)
 	}
 	if l.Is == "heap" && l.Match.SubexpIndex("size") < 0 {
 		o.Fail("match", `match: 'heap after collection: (?P<size>\d+M)'`, "match: the pattern of heap has no group size")
+	}
+	if (l.Is == "bug" || l.Is == "accepted") && l.Match.MatchString("") {
+		o.Fail("match", "match: 'invariant broken'", "match: the pattern matches every line")
 	}
 	if l.Is == "refused" {
 		l.Is = "cannot_propose"

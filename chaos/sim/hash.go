@@ -97,14 +97,15 @@ var (
 // later are fields that came to the records after runs had been stored with their hashes. Where they
 // are empty they add nothing, so that such runs keep the hash that they had without the field.
 var later = map[string]fold{
-	"Repeats":  named("repeats"),
-	"LogStart": named("log_start"),
-	"Throttle": named("throttle"),
-	"Checked":  optionalText,
-	"Library":  optionalText,
-	"Request":  optionalText,
-	"ClientID": optionalText,
-	"Point":    optionalText,
+	"Repeats":   named("repeats"),
+	"LogStart":  named("log_start"),
+	"Throttle":  named("throttle"),
+	"Checked":   optionalText,
+	"Library":   optionalText,
+	"Request":   optionalText,
+	"ClientID":  optionalText,
+	"Point":     optionalText,
+	"CodePlace": optionalText,
 	"Markers": func(h *hasher, at unsafe.Pointer) {
 		for _, offset := range *(*[]int64)(at) {
 			h.text("marker")

@@ -88,7 +88,7 @@ func (s *story) logEvents() {
 func (s *story) logCrashes() {
 	for _, e := range s.events {
 		quoted, is := e.Body.(*history.LogLine)
-		if !is || !slices.Contains([]string{"tail", "panic", "fatal", "data_race", "no_start", "no_stop"}, quoted.What) {
+		if !is || !slices.Contains([]string{"tail", "panic", "fatal", "data_race", "no_start", "no_stop", history.LoggedBug}, quoted.What) {
 			continue
 		}
 		for text := range strings.Lines(quoted.Line) {

@@ -15,6 +15,8 @@ const (
 	KindPanic = "panic"        // a node's log contains a panic
 
 	KindStopHung = "stop-hung" // a node of a healthy cluster got SIGTERM, and did not stop
+
+	KindLoggedBug = "logged-bug" // a node logged a programming error, and ran on
 )
 
 // Of acked-records.
