@@ -13,7 +13,7 @@ avoid_known_bugs: true
 election_interval: 2s
 intervals: 60
 topics: [orders]
-workloads: {produce: {}, metadata: {}, transactions: {}, keyed: {transactions: true}, recreate: {}}
+workloads: {produce: {}, metadata: {}, transactions: {fence_every: 9s}, keyed: {transactions: true}, recreate: {}}
 faults:
   - {kind: pause, target: n1, at: 3}
   - {kind: partition, target: n2, at: 10, clients: true}
@@ -34,6 +34,7 @@ func TestARunAvoidsOnlyTheBugsOfItsRelease(t *testing.T) {
 		{"4.4.0", "pause partition request-late reassign stop kill", "clients: true", "transactions: true", "(late-copy)"},
 		{"3.9.2", "partition partition reassign stop kill", "transactions: true", "clients: true", "(KAFKA-17754)"},
 		{"4.3.0", "pause partition request-late reassign stop kill", "overlap:", "no_max_timestamp", "(overridden-move)"},
+		{"3.9.1", "partition partition reassign stop kill", "transactions: true", "fence_every: 9s", "(KAFKA-19690)"},
 		{"3.8.0", "partition partition reassign stop kill", "for: 2s", "overlap:", "(KAFKA-19975)"},
 		{"3.7.2", "partition partition stop kill", "no_max_timestamp: true", "overlap:", "maximum timestamp (KAFKA-16310)"},
 		{"3.7.0", "partition partition stop", "metadata:", "topics: 0", "(KAFKA-16814)"},

@@ -23,6 +23,7 @@ type Bug struct {
 	What     string
 	Sign     Sign
 	Triggers []Trigger // none: any failover may provoke it
+	Logs     string    // a part of the programming error that it logs, which is a sign too; "": none
 
 	from, fixed release   // zero: all earlier releases have it, or all later ones
 	spared      []patches // between those two, on branches that got the fix earlier or the cause later

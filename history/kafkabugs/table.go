@@ -50,6 +50,8 @@ const (
 	LastEpochUnfenced Sign = "UNKNOWN_SERVER_ERROR for InitProducerId, in a run with aged ids"
 	BeyondLastEpoch   Sign = "UNKNOWN_SERVER_ERROR for EndTxn in the epoch 32,767"
 
+	FencingHidden Sign = "INVALID_TXN_STATE for a write whose producer was at most fenced"
+
 	LeadsWithoutMajority Sign = "it responds to DescribeQuorum as the leader, while no majority fetches"
 	MoveWaitsForKept     Sign = "all new replicas are in the ISR, and the reassignment stays open"
 	MixedWritesFail      Sign = "transactions fail during an upgrade from a release before 3.6"
@@ -77,6 +79,8 @@ const (
 	TieredSizes            Trigger = "retention by size of tiered topics"
 	TieredTransactions     Trigger = "transactions on tiered topics"
 	FailedDirectories      Trigger = "failures of log directories"
+
+	FencedProducers Trigger = "successors that fence transactional producers"
 
 	RetiredAuthority Trigger = "the end of trust in a replaced certificate authority"
 
@@ -106,7 +110,7 @@ var table = []Bug{
 	{
 		ID: "KAFKA-14337", from: release{3, 3, 0}, fixed: release{3, 3, 2}, kraft: true, scenario: "recreated",
 		What: "a deleted topic with a dot in its name cannot be created again",
-		Sign: DottedTopicFails, Triggers: []Trigger{Recreation},
+		Sign: DottedTopicFails, Triggers: []Trigger{Recreation}, Logs: "validateNewTopicNames",
 	},
 	{
 		ID: "KAFKA-14392", from: release{3, 3, 0}, fixed: release{3, 3, 2}, kraft: true, scenario: "frozen-leader",
@@ -116,7 +120,7 @@ var table = []Bug{
 	{
 		ID: "KAFKA-14616", from: release{3, 3, 0}, fixed: release{3, 7, 0}, kraft: true, scenario: "recreated",
 		What: "a broker never gets its replica of a topic that was recreated while the broker was down",
-		Sign: RecreatedLeftOut, Triggers: []Trigger{Recreation},
+		Sign: RecreatedLeftOut, Triggers: []Trigger{Recreation}, Logs: "exists, but its ID is",
 	},
 	{
 		ID: "KAFKA-14884", fixed: release{3, 6, 0}, scenario: "late-writes",
@@ -137,7 +141,7 @@ var table = []Bug{
 	{
 		ID: "KAFKA-15653", from: release{3, 6, 0}, fixed: release{3, 6, 1}, scenario: "compressed",
 		What: "compressed transactional writes fail without any fault",
-		Sign: CompressedFails, Triggers: []Trigger{CompressedTransactions},
+		Sign: CompressedFails, Triggers: []Trigger{CompressedTransactions}, Logs: "ChunkedBytesStream",
 	},
 	{
 		ID: "KAFKA-15665", fixed: release{3, 8, 0}, kraft: true, scenario: "reassign --nodes 3 --seed 2",
@@ -196,7 +200,7 @@ var table = []Bug{
 	{
 		ID: "KAFKA-19888", from: release{4, 1, 0}, fixed: release{4, 1, 2}, scenario: "clocks",
 		What: "a group coordinator fails requests when its clock steps back",
-		Sign: StepFailsCoordinator,
+		Sign: StepFailsCoordinator, Logs: "Histogram recorded value cannot be negative",
 	},
 	{
 		ID: "KAFKA-20634", from: release{4, 0, 0}, fixed: release{4, 3, 1}, scenario: "lost-commits",
@@ -217,7 +221,14 @@ var table = []Bug{
 	{
 		ID: "KAFKA-19367", from: release{4, 0, 0}, fixed: release{4, 0, 1}, scenario: "old-age",
 		What: "a coordinator cannot abort a transaction in its producer's last epoch, so the transaction hangs and the id is lost",
-		Sign: LastEpochUnfenced,
+		Sign: LastEpochUnfenced, Logs: "Cannot fence producer with epoch",
+	},
+	{
+		// It came with the verification of writes. The release of 4.0 is inferred from the fix's date.
+		ID: "KAFKA-19690", from: release{3, 6, 0}, fixed: release{4, 2, 0}, scenario: "transactions",
+		spared: []patches{since(release{3, 9, 2}), since(release{4, 0, 2}), since(release{4, 1, 1})},
+		What:   "a fenced producer's write gets INVALID_TXN_STATE instead of INVALID_PRODUCER_EPOCH, which is fatal to Kafka Streams",
+		Sign:   FencingHidden, Triggers: []Trigger{FencedProducers},
 	},
 	{
 		ID: "KAFKA-20090", from: release{4, 0, 1}, fixed: release{4, 3, 0}, scenario: "old-age",

@@ -169,6 +169,9 @@ func (s *settings) Avoid(t kafkabugs.Trigger) workload.Settings {
 	if t == kafkabugs.CompressedTransactions {
 		c.Compression = []script.Codec{"none"}
 	}
+	if t == kafkabugs.FencedProducers {
+		c.FenceEvery = 0
+	}
 	if t == kafkabugs.LateWrites { // some of these ids speak the older protocol to every server
 		c.Aged = 0
 	}

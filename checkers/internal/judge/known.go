@@ -19,7 +19,7 @@ func (s *Shared) NameKnown(verdicts []Verdict) {
 	for _, verdict := range verdicts {
 		for i := range verdict.Violations {
 			x := exhibit{run, &verdict.Violations[i]}
-			if k := slices.IndexFunc(bugs, func(b kafkabugs.Bug) bool { return x.shows(b.Sign) }); k >= 0 {
+			if k := slices.IndexFunc(bugs, func(b kafkabugs.Bug) bool { return x.shows(b.Sign) || x.logs(b) }); k >= 0 {
 				x.Facts.KnownFlaw = bugs[k].ID
 			}
 		}

@@ -67,6 +67,8 @@ var signs = map[kafkabugs.Sign]func(exhibit) bool{
 	kafkabugs.LastEpochUnfenced: exhibit.lastEpochUnfenced,
 	kafkabugs.BeyondLastEpoch:   exhibit.beyondLastEpoch,
 
+	kafkabugs.FencingHidden: exhibit.fencingHidden,
+
 	kafkabugs.LeadsWithoutMajority: func(x exhibit) bool { return x.is(KindNotResigned) },
 	kafkabugs.MoveWaitsForKept:     func(x exhibit) bool { return x.is(KindMoveHeld) },
 	kafkabugs.MixedWritesFail:      exhibit.mixedWritesFail,
@@ -381,6 +383,17 @@ func (x exhibit) abortFenced() bool {
 		})
 		return err == nil && !begun
 	})
+}
+
+func (x exhibit) fencingHidden() bool {
+	return strings.Contains(x.Sentence, "was at most fenced") && x.item(func(e *traffic.Exchange, it traffic.Item) bool {
+		return e.Is(kmsg.Produce) && it.Code == kerr.InvalidTxnState.Code
+	})
+}
+
+// logs reports whether the violation is the programming error that a bug is known to log.
+func (x exhibit) logs(b kafkabugs.Bug) bool {
+	return x.is(KindLoggedBug) && b.Logs != "" && strings.Contains(x.Sentence, b.Logs)
 }
 
 func (x exhibit) addedAndRemoved() bool {

@@ -216,6 +216,16 @@ var signCases = []struct {
 		s.refusesCopy(either[int16](s, 0, 1))
 		return s.violation(judge.KindProducerForgotten, s.does(&history.KeyedWriteOp{TopicPartition: signed, Sequence: 2, Code: kerr.OutOfOrderSequenceNumber.Code}))
 	}},
+	{"KAFKA-19690", "4.1.0", "4.1.1", func(s *signStory) judge.Violation {
+		v := s.responds(judge.KindGroundless, kmsg.Produce, traffic.Item{Code: kerr.InvalidTxnState.Code})
+		v.Sentence = either(s, "its producer was at most fenced, which has another code", "nobody had asked for a newer epoch")
+		return v
+	}},
+	{"KAFKA-14616", "3.6.2", "3.7.0", func(s *signStory) judge.Violation {
+		v := s.violation(judge.KindLoggedBug)
+		v.Sentence = "java.lang.IllegalStateException: " + either(s, "Topic a-0 exists, but its ID is", "Offset mismatch")
+		return v
+	}},
 	{"early-abort", "4.4.0", "3.9.2", func(s *signStory) judge.Violation {
 		v := s.responds(judge.KindFatalError, kmsg.Produce, traffic.Item{Code: either(s, kerr.ConcurrentTransactions.Code, 0)})
 		abort := traffic.Record{Exchange: &traffic.Exchange{Request: traffic.Request(kmsg.EndTxn), Version: 5, Sent: s.Tick(), Code: kerr.ProducerFenced.Code}}
