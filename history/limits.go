@@ -10,6 +10,7 @@ const (
 	LimitMappings    Limit = "limit_mappings"     // memory mappings, or memory: the error is the same
 	LimitThreads     Limit = "limit_threads"
 	LimitDisk        Limit = "limit_disk"
+	LimitMemory      Limit = "limit_memory" // the engine says so, and no log
 )
 
 // Footprint is an upper estimate of what the load adds to one idle node.

@@ -450,6 +450,7 @@ func (c *cluster) gone(n *node, l *life, code int) {
 		exit := history.Exit{Of: n.id, Code: l.code, Signal: l.signal, Asked: asked || n.companion != nil && l.asked.Load()}
 		if !exit.Asked {
 			tail = c.crashLog(c.ended, n, tail)
+			c.reportLackOfMemory(n, l)
 		}
 		err := c.cfg.Ended(exit, l.Status(), n.collector.Boot(), tail)
 		l.crashed = err == nil && !exit.Asked
@@ -461,6 +462,19 @@ func (c *cluster) gone(n *node, l *life, code int) {
 	}
 	close(l.ended)
 	c.unprepare(n)
+}
+
+// reportLackOfMemory says so if the kernel has killed a node for that. Its log cannot tell.
+func (c *cluster) reportLackOfMemory(n *node, l *life) {
+	if l.signal != "killed" || n.companion != nil {
+		return
+	}
+	call, cancel := bounded(c.ended)
+	defer cancel()
+	r, err := c.engine.ContainerInspect(call, n.container().ID, client.ContainerInspectOptions{})
+	if err == nil && r.Container.State != nil && r.Container.State.OOMKilled {
+		c.Observe(&history.LogLine{Of: n.id, What: string(history.LimitMemory), Line: "the kernel has killed it for lack of memory"})
+	}
 }
 
 // Observe implements faults.Driver.

@@ -40,6 +40,10 @@ var limitKinds = map[history.Limit]limitKind{
 	history.LimitThreads: {"threads", "threads", "raise it with ulimit -u",
 		func(m *history.NodeMetric) int64 { return m.Threads },
 		func(f history.Footprint) int64 { return f.Files + 100 }},
+	history.LimitMemory: {"memory", "MiB", "give the containers, or the engine's machine, more memory",
+		func(m *history.NodeMetric) int64 { return m.Memory >> 20 },
+		// A server may cache all records, and its runtime and buffers grow as it warms up.
+		func(f history.Footprint) int64 { return f.Bytes>>20 + 1024 }},
 	history.LimitDisk: {"disk space", "MiB", "free some space",
 		func(m *history.NodeMetric) int64 { return m.Disk >> 20 },
 		// A MiB a second is for the other workloads, whose bytes are not estimated.
@@ -114,6 +118,11 @@ func (s *Shared) reached(line *history.Event) LimitReached {
 		used, r.Words = most, fmt.Sprintf("%s (%d)", r.Words, most)
 	}
 	if used == 0 || s.Traits().OtherClients {
+		return r
+	}
+	// A JVM fills whatever heap it is given. If it leaks, it logs a fatal error.
+	if limit == history.LimitMemory && s.Run.Server != nil && slices.Contains(s.Run.Server.Logged, "heap") {
+		r.Words += fmt.Sprintf(": it used %d %s", used, kind.unit)
 		return r
 	}
 	elapsed := max(0, line.Time-samples[0].time)

@@ -76,6 +76,14 @@ func TestANodeThatLeaksUntilItDiesIsAccused(t *testing.T) {
 	}
 }
 
+func TestAKillForLackOfMemoryNeverHolds(t *testing.T) {
+	small, large := history.NodeMetric{Memory: 600 << 20}, history.NodeMetric{Memory: 4 << 30}
+	java := func(s *judgetest.Story) { s.Run.Server = &history.Server{Logged: []string{"heap"}} }
+	judgetest.Wants(t, death{history.LimitMemory, small, nil}.verdict(), judge.Inconclusive, "limit of memory: it used 600 MiB")
+	judgetest.Wants(t, death{history.LimitMemory, large, java}.verdict(), judge.Inconclusive, "limit of memory: it used 4096 MiB")
+	judgetest.Wants(t, death{history.LimitMemory, large, nil}.verdict(), judge.Violated, "it used 4096 MiB, and the load explains", judge.KindFatal, judge.KindExit)
+}
+
 func TestALimitExcusesNoOtherCrash(t *testing.T) {
 	for want, c := range map[string]struct {
 		kind  string
