@@ -112,7 +112,7 @@ func New(cfg chaos.Config) (chaos.Cluster, error) {
 		return nil, err
 	}
 	c := &cluster{cfg: cfg, profile: cfg.Profile(), domain: domain}
-	c.Engine = faults.New(faults.Config{Driver: c, Seed: cfg.Seed, Disks: cfg.DiskFaults, Slow: c.profile.Silent, Disk: c.profile.Disk, Undo: c.cfg.KeepsUndo(), LogDir: c.profile.Extras[chaos.ExtraLogDir].Dir})
+	c.Engine = faults.New(faults.Config{Driver: c, Seed: cfg.Seed, Disks: cfg.DiskFaults, Slow: c.profile.Silent, Disk: c.profile.Disk, Undo: c.cfg.KeepsUndo(), PowerLosses: cfg.PowerLosses, LogDir: c.profile.Extras[chaos.ExtraLogDir].Dir})
 	if !owner.Alive(cfg.RunID) {
 		if c.lock, err = owner.Acquire(cfg.RunID); err != nil {
 			return nil, err
@@ -327,15 +327,29 @@ func (c *cluster) address(id int32) netip.Addr {
 func (c *cluster) reachable(ctx context.Context) error {
 	for _, n := range c.nodes[:c.cfg.Nodes] {
 		var d net.Dialer
-		dial, cancel := context.WithTimeout(ctx, answerTime)
-		conn, err := d.DialContext(dial, "tcp4", n.port.Addr())
-		cancel()
-		if err != nil {
+		if err := awaitForward(ctx, n.port.Addr(), d.DialContext); err != nil {
 			return fmt.Errorf("n%d has started, but its published port cannot be dialled: %w (does the engine run elsewhere, or this program in a container itself? use --driver process)", n.id, err)
 		}
-		conn.Close()
 	}
 	return nil
+}
+
+// forwardTime is how late a published port may open. Lima looks for new ones every 3 s.
+const forwardTime = 10 * time.Second
+
+// awaitForward dials a published port until it is open, and returns the last error if it never is.
+func awaitForward(ctx context.Context, addr string, dial func(ctx context.Context, network, addr string) (net.Conn, error)) error {
+	ctx, cancel := context.WithTimeout(ctx, forwardTime)
+	defer cancel()
+	for {
+		conn, err := dial(ctx, "tcp4", addr)
+		if err == nil {
+			return conn.Close()
+		}
+		if ctxtime.Sleep(ctx, lookEvery) != nil {
+			return err
+		}
+	}
 }
 
 // makeNodes creates the containers of all nodes. Nothing runs yet.
@@ -397,6 +411,7 @@ func (c *cluster) close(ctx context.Context) error {
 		var mu sync.Mutex
 		for _, n := range c.nodes {
 			all.Go(func() {
+				defer n.collector.Flush()
 				n.background.Wait()
 				c.unprepare(n)
 				if n.container() == nil {
@@ -450,6 +465,7 @@ func (c *cluster) stopAll(ctx context.Context, nodes []*node) error {
 			return nil
 		}
 		l.asked.Store(true)
+		n.collector.Stopping()
 		return c.stop(ctx, n, l, patience)
 	})
 }

@@ -8,9 +8,11 @@ import (
 	"net"
 	"net/url"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/moby/moby/api/types/system"
 	"github.com/moby/moby/client"
 	"github.com/moby/moby/client/pkg/versions"
 	"github.com/testcontainers/testcontainers-go"
@@ -37,6 +39,7 @@ type engine struct {
 	version string
 	api     string
 	arch    string // as GOARCH says it
+	podman  bool
 }
 
 // Info is what an engine says of itself.
@@ -67,16 +70,21 @@ func Engine(ctx context.Context) (Info, error) {
 }
 
 // DataRoot is the folder that has the engine's volumes; "" if it does not say.
-func DataRoot(ctx context.Context) string {
+func DataRoot(ctx context.Context) string { return systemInfo(ctx).DockerRootDir }
+
+// Memory is that of the engine's machine in bytes, which may be a small virtual one; 0: unknown.
+func Memory(ctx context.Context) int64 { return systemInfo(ctx).MemTotal }
+
+func systemInfo(ctx context.Context) system.Info {
 	ctx, cancel := context.WithTimeout(ctx, answerTime)
 	defer cancel()
 	e, err := connect(ctx)
 	if err != nil {
-		return ""
+		return system.Info{}
 	}
 	defer e.Close()
 	r, _ := e.Client.Info(ctx, client.InfoOptions{})
-	return r.Info.DockerRootDir
+	return r.Info
 }
 
 // patience is how long an engine may take to answer.
@@ -176,7 +184,8 @@ func find(ctx context.Context, named host) (*engine, error) {
 		c.Close()
 		return nil, fmt.Errorf("%s runs %s containers, want linux", c.DaemonHost(), v.Os)
 	}
-	return &engine{DockerClient: c, version: v.Version, api: v.APIVersion, arch: v.Arch}, nil
+	podman := slices.ContainsFunc(v.Components, func(part system.ComponentVersion) bool { return strings.HasPrefix(part.Name, "Podman") })
+	return &engine{DockerClient: c, version: v.Version, api: v.APIVersion, arch: v.Arch, podman: podman}, nil
 }
 
 // local refuses an engine on another machine: it publishes ports there, and clients dial loopback only.

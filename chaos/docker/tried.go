@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/moby/moby/api/types/container"
@@ -16,9 +17,22 @@ import (
 	"soak/chaos/owner"
 )
 
-// NeedsKernel reports whether a fault of this kind needs packet filters of the engine's kernel, which not every kernel has.
+// NeedsKernel reports whether a fault of this kind needs what not every engine or kernel has:
+// packet filters, or a quota of processor time.
 func NeedsKernel(kind string) bool {
-	return whyNot(sidecar.Tried{Drop: "x", Reset: "x", Loss: "x", Shape: "x"}, kind) != ""
+	return whyNot(sidecar.Tried{Drop: "x", Reset: "x", Loss: "x", Shape: "x"}, kind) != "" || chaos.Needs(kind, chaos.CPUQuota)
+}
+
+// watchedFaults are those that need a watch of a profile's nodes. The reference broker has its shim.
+const watchedFaults = chaos.PowerSwitch | chaos.DiskCalls | chaos.CrashPoints
+
+// TryFor is Try for faults of these kinds on a profile's nodes. It asks the engine only if some of
+// them may not work.
+func TryFor(ctx context.Context, kinds []string, logf func(string, ...any)) (chaos.Capabilities, error) {
+	if !slices.ContainsFunc(kinds, func(kind string) bool { return NeedsKernel(kind) || chaos.Needs(kind, watchedFaults) }) {
+		return Capabilities(), nil
+	}
+	return try(ctx, true, logf)
 }
 
 // whyNot is what the kernel has against the rules of a kind of fault, "" for nothing.
@@ -42,6 +56,10 @@ func whyNot(t sidecar.Tried, kind string) string {
 // Try is Capabilities after a look at the engine's kernel: the rules of all faults of links are set once, in a container of their own. An error
 // says that this could not be done; what works is not known then.
 func Try(ctx context.Context, logf func(string, ...any)) (chaos.Capabilities, error) {
+	return try(ctx, false, logf)
+}
+
+func try(ctx context.Context, watched bool, logf func(string, ...any)) (chaos.Capabilities, error) {
 	e, err := connect(ctx)
 	if err != nil {
 		return nil, err
@@ -65,13 +83,24 @@ func Try(ctx context.Context, logf func(string, ...any)) (chaos.Capabilities, er
 	if err != nil {
 		return nil, fmt.Errorf("trying the engine's packet filters: %w", explain(ctx, err))
 	}
+	return e.capabilities(tried, watched), nil
+}
+
+// capabilities are what the engine can do after that trial, for nodes with or without a watch.
+func (e *engine) capabilities(tried sidecar.Tried, watched bool) chaos.Capabilities {
 	can := Capabilities()
+	if e.podman { // 4.3 cannot set a quota by Docker's API either
+		can.Without(chaos.CPUQuota, "Podman does not report whether it enforces a quota of processor time")
+	}
+	if watched && tried.Watch != "" {
+		can.Without(watchedFaults, "the nodes' calls on their files cannot be seen: "+tried.Watch)
+	}
 	for kind := range can {
 		if why := whyNot(tried, kind); why != "" {
 			can[kind] = "the engine's kernel refuses its packet filters: " + why
 		}
 	}
-	return can, nil
+	return can
 }
 
 // tryRules runs a sidecar that tries them in a network namespace which nobody else has.

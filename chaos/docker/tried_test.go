@@ -29,3 +29,16 @@ func TestWhatAKernelRefusesIsThatFaultAlone(t *testing.T) {
 		t.Error("a kill needs packet filters, or packet loss none")
 	}
 }
+
+func TestFaultsThatAnEngineCannotConfirmAreNotOffered(t *testing.T) {
+	busy := sidecar.Tried{Watch: "device or resource busy"}
+	if can := (&engine{}).capabilities(busy, true); can.Has(chaos.WriteError) || can.Has(chaos.PowerLoss) || !can.Has(chaos.DiskLoss) {
+		t.Errorf("a profile without a watch: %v", can.Kinds())
+	}
+	if can := (&engine{}).capabilities(busy, false); !can.Has(chaos.WriteError) || !can.Has(chaos.SlowNode) {
+		t.Errorf("the reference broker: %v", can.Kinds())
+	}
+	if can := (&engine{podman: true}).capabilities(sidecar.Tried{}, false); can.Has(chaos.SlowNode) || !NeedsKernel(chaos.SlowNode) {
+		t.Errorf("Podman: %v", can.Kinds())
+	}
+}

@@ -278,7 +278,7 @@ log:
   - {is: rejected, match: 'IllegalArgumentException: requirement failed: (?P<why>.*)'}
   - {is: rejected, match: 'IllegalArgumentException: (?P<why>.*(listener|JAAS|security protocol).*)'}
   # Controllers that turn each other away give their brokers only UNKNOWN_SERVER_ERROR.
-  - {is: denied, match: '(?P<why>ClusterAuthorizationException: [\w ]+ error|CLUSTER_AUTHORIZATION_FAILED|AuthorizerNotReadyException|UNKNOWN_SERVER_ERROR in FETCH response|failed authentication due to: [^(]*)'}
+  - {is: denied, match: '(?P<why>ClusterAuthorizationException: [\w ]+ error|CLUSTER_AUTHORIZATION_FAILED|AuthorizerNotReadyException|UNKNOWN_SERVER_ERROR in FETCH response|getSubject is (not )?supported[\w ]*|failed authentication due to: [^(]*)'}
   - {is: leader, match: 'Becoming the active controller at epoch (?P<term>\d+)'}
   - {is: resigned, match: 'Renouncing the leadership'}
   - {is: fatal, match: 'Encountered fatal fault:|Exiting Kafka due to fatal exception|Shutdown broker because all log dirs|java\.lang\.OutOfMemoryError'}
@@ -298,6 +298,7 @@ log:
 # What helps when the first start fails with such an error.
 hints:
   - {match: 'UnsupportedClassVersionError', hint: "this Java is too old: install Java 17 or newer, or name it with --set java=FILE"}
+  - {match: 'getSubject is (not )?supported', hint: "with Java 23 or newer, Kafka before 3.9.1 cannot log in by SASL (KAFKA-17078): name Java 17 or 21 with --set java=FILE"}
   - {match: 'Could not find or load main class', hint: "--set classpath=FOLDER names the folder with Kafka's jars"}
   - {match: 'executable file not found|exec: .*no such file', hint: "Kafka needs Java 17 or newer, and --set java=FILE names the Java program; apache/kafka-native has none, so take apache/kafka of the same release"}
   - {match: 'unrecognized arguments: .--(no-)?initial-controllers', hint: "your files have a dynamic quorum, which needs Kafka 3.9 or newer"}

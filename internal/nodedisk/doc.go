@@ -23,6 +23,7 @@
 //
 // # Limits
 //
+// Node.js is refused an io_uring, and does without.
 // Nothing is taken from a server that uses io_uring or asynchronous I/O. Without a journal, that
 // also goes for O_SYNC, O_DSYNC, RWF_SYNC, sync, syncfs and openat2; and in a container, what a
 // node finds at its start counts as synced. Syncs by other programs, and a mount with the option

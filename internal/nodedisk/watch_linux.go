@@ -205,10 +205,32 @@ func (w *watcher) awaitCall(listener *os.File) bool {
 
 // pass notes a call, and lets it go on. A caller that was killed meanwhile has synced nothing.
 func (w *watcher) pass(n *notification) error {
+	if n.arch == ownArch() && n.number == unix.SYS_IO_URING_SETUP && isNodeJS(n.thread) {
+		return ioctl(w.listener, unix.SECCOMP_IOCTL_NOTIF_SEND, &response{id: n.id, errno: -int32(unix.ENOSYS)})
+	}
 	if why := w.note(n); why != nil && w.waits(n) {
 		w.missed(why)
 	}
 	return ioctl(w.listener, unix.SECCOMP_IOCTL_NOTIF_SEND, &response{id: n.id, flags: unix.SECCOMP_USER_NOTIF_FLAG_CONTINUE})
+}
+
+// isNodeJS reports whether a thread runs Node.js. Its libuv sets up an io_uring even if it only
+// waits for sockets. Without one, it makes plain calls, which the watch sees.
+func isNodeJS(thread uint32) bool {
+	program := filepath.Base(resolved(fmt.Sprintf("/proc/%d/exe", thread)))
+	return program == "node" || program == "nodejs"
+}
+
+// CanListen says why the kernel refuses a watch, nil if it does not. It needs no folder. A thread
+// can have only one seccomp listener, and WSL2 with mirrored networking has taken that.
+func CanListen() error {
+	return onOwnThread(func() error {
+		listener, err := install(nil, false)
+		if err != nil {
+			return err
+		}
+		return unix.Close(listener)
+	})
 }
 
 // waits reports whether a call still waits for its answer.

@@ -197,3 +197,27 @@ func TestAReadOnlyFileIsMarkedWithoutRoot(t *testing.T) {
 		t.Errorf("%d bytes are synced, and the mode is %v: %v", length, info.Mode(), err)
 	}
 }
+
+func TestNodeJSKeepsItsPowerLosses(t *testing.T) {
+	if _, err := exec.LookPath("node"); err != nil {
+		t.Skip(err)
+	}
+	dir := t.TempDir()
+	node := exec.Command("node", "-e", `require("fs").writeFile("0.log", "x", () => {})`)
+	node.Dir, node.Env = dir, append(os.Environ(), "UV_USE_IO_URING=1")
+	asServer(t, dir, node.Run)
+	if tails, err := CutAll(dir, nil, 1); err != nil || len(tails) != 1 {
+		t.Errorf("took %v: %v", tails, err)
+	}
+}
+
+// The first listener stands for that of WSL2, which every process inherits.
+func TestASecondListenerIsRefused(t *testing.T) {
+	asServer(t, t.TempDir(), func() error {
+		if _, err := install(nil, false); !errors.Is(err, unix.EBUSY) {
+			t.Errorf("under another listener: %v", err)
+		}
+		return nil
+	})
+	must(t, CanListen())
+}

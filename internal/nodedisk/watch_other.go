@@ -22,6 +22,9 @@ func WatchCalls(string) (*Orders, error) {
 // WatchWithUndo fails on this system.
 func WatchWithUndo(dir, _ string) (*Orders, error) { return WatchCalls(dir) }
 
+// CanListen says that this system has no watch.
+func CanListen() error { return errNoWatch }
+
 func watchContainer(dir string, _ bool, _ string) (*Orders, error) { return WatchCalls(dir) }
 
 func (Job) undo() (Loss, error) { return Loss{}, errNoWatch }

@@ -13,14 +13,19 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
+	"slices"
 	"strings"
+	"time"
 
 	"soak/internal/version"
 )
 
 // nodePackage holds the broker and the sidecar. Soak itself holds both as well.
 const nodePackage = "soak/cmd/broker"
+
+const soakPackage = "soak/cmd/soak"
 
 // machines maps GOARCH to what an ELF header says.
 var machines = map[string]elf.Machine{"amd64": elf.EM_X86_64, "arm64": elf.EM_AARCH64}
@@ -112,7 +117,7 @@ func static(binary []byte) *Program {
 // serves says why a program cannot run in a node image. It must be soak or the broker, built for
 // Linux and this architecture.
 func serves(path string, info *debug.BuildInfo, arch string) error {
-	if info == nil || info.Path != "soak/cmd/soak" && info.Path != nodePackage {
+	if info == nil || info.Path != soakPackage && info.Path != nodePackage {
 		return fmt.Errorf("%s is not soak", filepath.Base(path))
 	}
 	_, err := interpreter(path, arch)
@@ -186,8 +191,55 @@ func revision(path string) string {
 	return ""
 }
 
-// compile builds the broker for Linux. The go command finds it from the current folder, in this
-// module or as a dependency of another.
+// Lacking says why Find is sure to fail for every architecture; nil if it may work. It is quick, as
+// it compiles nothing. It judges only the command soak: a test must not change its driver unasked.
+func Lacking() error {
+	self, err := os.Executable()
+	info, _ := debug.ReadBuildInfo()
+	if err != nil || info == nil || info.Path != soakPackage {
+		return nil
+	}
+	return lacking(self, info)
+}
+
+func lacking(self string, info *debug.BuildInfo) error {
+	for arch := range machines {
+		shipped, err := besides(self, arch)
+		if shipped != nil || err != nil || serves(self, info, arch) == nil {
+			return nil
+		}
+	}
+	if _, found := sourceFolder(context.Background(), builtIn()); found {
+		return nil
+	}
+	return fmt.Errorf("containers need %s of the release archive beside this program, or Go and Soak's source", ShippedBroker(runtime.GOARCH))
+}
+
+// builtIn is the folder that had this package when it was compiled; "" after -trimpath.
+func builtIn() string {
+	_, file, _, _ := runtime.Caller(0)
+	if !filepath.IsAbs(file) {
+		return ""
+	}
+	return filepath.Dir(file)
+}
+
+// sourceFolder is where the go command finds the broker. That is the current folder, "", in this
+// module or in one that depends on it. After go install, it may be the clone of that time.
+func sourceFolder(ctx context.Context, clone string) (folder string, found bool) {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	for _, folder := range slices.Compact([]string{"", clone}) {
+		list := exec.CommandContext(ctx, "go", "list", "-find", nodePackage)
+		list.Dir = folder
+		if list.Run() == nil || ctx.Err() != nil { // a slow go command gets the benefit of the doubt
+			return folder, true
+		}
+	}
+	return "", false
+}
+
+// compile builds the broker for Linux.
 func compile(ctx context.Context, arch string) ([]byte, error) {
 	dir, err := os.MkdirTemp("", "soak-node-")
 	if err != nil {
@@ -198,6 +250,7 @@ func compile(ctx context.Context, arch string) ([]byte, error) {
 	// Without version control data, a commit that changes no source gives the same image.
 	// -trimpath would help too, but compiles everything a second time.
 	cmd := exec.CommandContext(ctx, "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", out, nodePackage)
+	cmd.Dir, _ = sourceFolder(ctx, builtIn()) // without one, the go command says what is missing
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH="+arch)
 	said, err := cmd.CombinedOutput()
 	if err != nil {

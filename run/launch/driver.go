@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"soak/chaos"
 	"soak/chaos/docker"
 	"soak/chaos/scenario"
 	"soak/chaos/sim"
+	"soak/internal/nodeprogram"
 	"soak/results"
 	"soak/run"
 	"soak/workloads/coordinator"
@@ -37,6 +39,8 @@ func ChooseDriver(ctx context.Context, asked, image string, getenv func(string) 
 	switch {
 	case asked == "docker" && err == nil:
 		return asked, "as asked", nil
+	case err == nil && image == "" && !ciSet(getenv) && noNodeProgram() != nil:
+		return "process", noNodeProgram().Error(), nil
 	case err == nil:
 		return "docker", "a Docker daemon responds", nil
 	case asked == "docker":
@@ -50,6 +54,9 @@ func ChooseDriver(ctx context.Context, asked, image string, getenv func(string) 
 	return "process", err.Error(), nil
 }
 
+// noNodeProgram says why containers would lack their part of Soak; nil if they have it.
+var noNodeProgram = sync.OnceValue(nodeprogram.Lacking)
+
 func ciSet(getenv func(string) string) bool {
 	return !slices.Contains([]string{"", "0", "false", "no"}, strings.ToLower(getenv("CI")))
 }
@@ -61,6 +68,18 @@ func Tried(ctx context.Context, driver string, kinds []string, say func(string, 
 		ctx, cancel := context.WithTimeout(ctx, tryTime)
 		defer cancel()
 		if can, err := docker.Try(ctx, say); err == nil {
+			return can
+		}
+	}
+	return capabilities(driver)
+}
+
+// triedForProfile is Tried for the nodes of a profile, whose disk faults need more of the kernel.
+func triedForProfile(ctx context.Context, driver string, kinds []string, say func(string, ...any)) chaos.Capabilities {
+	if driver == "docker" {
+		ctx, cancel := context.WithTimeout(ctx, tryTime)
+		defer cancel()
+		if can, err := docker.TryFor(ctx, kinds, say); err == nil {
 			return can
 		}
 	}

@@ -35,7 +35,7 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	s.readImageReleases(ctx, p, docker.FindFile)
 	can := process.CapabilitiesOf(p)
 	if s.Driver != "process" {
-		can = p.Bears(Tried(ctx, s.Driver, s.Scenario.FaultKinds(), s.Logf))
+		can = p.Bears(triedForProfile(ctx, s.Driver, s.Scenario.FaultKinds(), s.Logf))
 	}
 	if s.Driver == run.Simulated {
 		can.Without(chaos.DiskCalls, "a simulated black box has no watch of its calls")

@@ -15,6 +15,7 @@ import (
 	"soak/chaos/profiles"
 	"soak/internal/hinted"
 	"soak/internal/kafkarelease"
+	"soak/results"
 )
 
 // This file checks the releases of Kafka that a request names, and chooses where they run.
@@ -84,9 +85,15 @@ func twoKafkas(a, b string) error {
 // placeRelease completes the choice of a driver for --release, and pulls the image if it is needed.
 func (s *Setup) placeRelease(ctx context.Context, p chaos.Profile, has imageCheck) error {
 	pull := func(version string) error { return s.pull(ctx, version, has) }
+	if s.Driver != "process" && noNodeProgram() != nil { // so no image is pulled in vain
+		if s.Driver == "docker" {
+			return &results.Problem{Msg: "no image for the nodes", Err: noNodeProgram(), Hint: "use --driver process"}
+		}
+		has = func(context.Context, string) error { return noNodeProgram() }
+	}
 	if s.Driver != "process" && s.Driver != "docker" {
 		here := platform{has: has, pull: pull, processes: process.CapabilitiesOf(p)}
-		here.containers = func(kinds []string) chaos.Capabilities { return Tried(ctx, "docker", kinds, s.Logf) }
+		here.containers = func(kinds []string) chaos.Capabilities { return triedForProfile(ctx, "docker", kinds, s.Logf) }
 		if err := s.chooseForRelease(ctx, p, here); err != nil {
 			return err
 		}

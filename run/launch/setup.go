@@ -140,6 +140,9 @@ func (s *Setup) Refused(err error) error {
 		if refused.Denied {
 			hint = deniedHint
 		}
+		if refused.Denied && s.server != nil {
+			hint = cmp.Or(s.server.HintFor(refused), hint)
+		}
 		return problem(refused.Error(), hint)
 	}
 	if refusal, is := errors.AsType[*app.StartError](err); is {

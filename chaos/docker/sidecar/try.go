@@ -6,6 +6,8 @@ import (
 	"io"
 	"net/netip"
 	"time"
+
+	"soak/internal/nodedisk"
 )
 
 // TryCommand is the command line of a sidecar that sets each kind of rules once, takes them away, says what came of it, and ends. It is to run in a
@@ -20,6 +22,7 @@ type Tried struct {
 	Reset string `json:"reset"` // connections are reset
 	Loss  string `json:"loss"`  // a share of the packets is dropped
 	Shape string `json:"shape"` // packets are kept for a while
+	Watch string `json:"watch"` // no rules: a server's calls on its files are seen
 }
 
 func try(stdout, stderr io.Writer) int {
@@ -29,6 +32,9 @@ func try(stdout, stderr io.Writer) int {
 	loss.PPM = 1000
 	shape.Shape.Delay = time.Millisecond
 	said := Tried{Drop: tryOne(cut), Reset: tryOne(reset), Loss: tryOne(loss), Shape: tryOne(shape)}
+	if err := nodedisk.CanListen(); err != nil {
+		said.Watch = err.Error()
+	}
 	if err := json.NewEncoder(stdout).Encode(said); err != nil {
 		fmt.Fprintf(stderr, "error: sidecar: %v\n", err)
 		return 1

@@ -102,8 +102,21 @@ func engineFindings(ctx context.Context) []finding {
 	if err != nil {
 		driver.Hint = "faults of links are not sure to work: " + err.Error()
 	}
-	return []finding{driver, {What: "docker engine", State: "ok",
-		Value: fmt.Sprintf("%s, API %s, %s, at %s", engine.Version, engine.API, engine.Arch, engine.Host)}}
+	return []finding{driver, engineFinding(engine, docker.Memory(ctx))}
+}
+
+// kafkaMemory is enough for three nodes of Kafka with their helpers, and for the engine's system.
+const kafkaMemory = 3 << 30
+
+func engineFinding(engine docker.Info, memory int64) finding {
+	f := finding{What: "docker engine", State: "ok", Value: fmt.Sprintf("%s, API %s, %s, at %s", engine.Version, engine.API, engine.Arch, engine.Host)}
+	if memory > 0 {
+		f.Value += fmt.Sprintf(", with %.1f GiB of memory", float64(memory)/(1<<30))
+	}
+	if memory > 0 && memory < kafkaMemory {
+		f.Hint = "three nodes of Kafka may not fit: give the engine's machine 4 GiB, as with colima start --memory 4"
+	}
+	return f
 }
 
 func faultsCommand(e *env) *cobra.Command {

@@ -1,0 +1,26 @@
+package launch
+
+import (
+	"strings"
+	"testing"
+
+	"soak/chaos"
+	"soak/chaos/profiles"
+	"soak/internal/hinted"
+)
+
+func TestAJavaThatIsTooNewForSASLIsNamed(t *testing.T) {
+	p, err := profiles.Read("kafka", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, why := range []string{"is supported only if a security manager is allowed", "is not supported"} {
+		log := chaos.NewCollector(1, p.Log, nil)
+		log.Line([]byte("[2026-03-14 15:09:26,057] WARN java.lang.UnsupportedOperationException: getSubject "+why), false)
+		log.Flush()
+		s := &Setup{server: &p}
+		if hint := hinted.Hint(s.Refused(log.LastWords(p, nil))); !strings.Contains(hint, "Java 23") {
+			t.Errorf("%s: %q", why, hint)
+		}
+	}
+}
