@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"soak/history"
@@ -38,9 +39,30 @@ const labelLength = 40
 
 // AppName is the program with its first argument, which for an interpreter is the application.
 func AppName(a *history.App) string {
-	name := filepath.Base(a.Command[0])
-	if len(a.Command) > 1 && !strings.HasPrefix(a.Command[1], "-") {
-		name += " " + words.Cut(filepath.Base(a.Command[1]), labelLength)
+	command := unwrapped(a.Command)
+	name := filepath.Base(command[0])
+	if len(command) > 1 && !strings.HasPrefix(command[1], "-") {
+		name += " " + words.Cut(filepath.Base(command[1]), labelLength)
 	}
 	return name
+}
+
+// wrappers start another program. Each has its options that take the next word as their value.
+var wrappers = map[string][]string{
+	"env": {"-u", "--unset", "-C", "--chdir"}, "nice": {"-n"}, "stdbuf": {"-i", "-o", "-e"},
+	"nohup": nil, "setsid": nil, "time": nil,
+}
+
+// unwrapped is a command without the wrappers in front of it, and without their arguments.
+func unwrapped(command []string) []string {
+	valued, wraps := wrappers[filepath.Base(command[0])]
+	for i := 1; wraps && i < len(command); i++ {
+		switch word := command[i]; {
+		case slices.Contains(valued, word):
+			i++
+		case !strings.HasPrefix(word, "-") && !strings.Contains(word, "="):
+			return unwrapped(command[i:])
+		}
+	}
+	return command
 }
