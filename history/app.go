@@ -140,8 +140,8 @@ func (p *AppOutputOp) Describe(*Operation) (asked, answered string) {
 	return "reads " + p.At.TopicPartition.String(), fmt.Sprintf("token %d at offset %d", p.Token, p.At.Offset)
 }
 
-// AppRequestOp is a write, a commit or a transaction's end that the application sent. The outcome
-// is the broker's. It is failed, too, if a fault kept the request from the broker.
+// AppRequestOp is a write, a commit, an acknowledgement or a transaction's end that the application
+// sent. The outcome is the broker's. It is failed, too, if a fault kept the request from the broker.
 type AppRequestOp struct {
 	Request Request `json:"request"`
 	Boot    int     `json:"boot"`            // of the application, from 1
@@ -153,7 +153,34 @@ type AppRequestOp struct {
 	Acks    int16             `json:"acks,omitempty"`
 	Offsets []PartitionOffset `json:"offsets,omitempty"` // of a commit
 	Abort   bool              `json:"abort,omitempty"`   // of an EndTxn
+
+	// Older runs lack the rest.
+	Producer *int64 `json:"producer,omitempty"` // of a TxnOffsetCommit or an EndTxn
+	// Generation is that of a commit. It is -1 without the metadata of a group's member.
+	Generation *int32 `json:"generation,omitempty"`
+	// Shared is what a share group's member has acknowledged, and what the response has delivered
+	// again.
+	Shared []AppShared `json:"shared,omitempty"`
 }
+
+// AppShared is what became of a range of records in a share group. Either Ack or Delivery is set.
+type AppShared struct {
+	TopicPartition
+	First    int64  `json:"first"`
+	Last     int64  `json:"last"`
+	Ack      AppAck `json:"ack,omitempty"`
+	Delivery int16  `json:"delivery,omitempty"` // 2 for the second
+}
+
+// AppAck is a type of acknowledgement that ends a delivery.
+type AppAck string
+
+// The types.
+const (
+	AppAccept  AppAck = "accept"
+	AppRelease AppAck = "release"
+	AppReject  AppAck = "reject"
+)
 
 // FateRefused is that of a request to which a fault responded with an error code. No broker saw it.
 const FateRefused Fate = "refused"

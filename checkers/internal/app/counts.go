@@ -27,6 +27,10 @@ type counts struct{ story }
 
 const stateWithOffsets = "save the state and the offsets in one transaction, and restore both after a start or an abort"
 
+// stateOutside is for an application that has its output and its offsets in transactions.
+const stateOutside = "its counts and offsets are in one transaction already: put its state there too, as in a changelog topic, " +
+	"and restore that after a start or an abort"
+
 var (
 	forgetsCounts = cause{"it went on behind records that its state did not have",
 		stateWithOffsets + "; for at-least-once, save the state before you commit"}
@@ -115,6 +119,9 @@ func (s *story) accuseCounts(kind string, why cause, wrong []miscount, before, a
 	}
 	all.add(audit.Complete, "the input is paused: key number %d has had %d records, and its last count is %d", m.key, given, m.count)
 	all.sort()
+	if s.transactsOutput() {
+		why.remedy = stateOutside
+	}
 	facts := judge.Facts{Records: int64(off), App: &judge.AppFacts{Steps: all, Reason: why.reason, Remedy: why.remedy}}
 	v := judge.ShownBy(kind, nil, facts, fmt.Sprintf(harm, judge.Plural(int64(off), "record")), audit.Operation)
 	if fault != nil {

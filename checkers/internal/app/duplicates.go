@@ -27,6 +27,8 @@ type noDuplicates struct{ story }
 
 const idempotentSink = "make the write idempotent, as with an upsert by a unique key, or store the offset in the sink's own transaction"
 
+const fencedOffsets = "write the records and their offsets in one transaction, with the consumer's group metadata"
+
 var (
 	retriesPlainly = cause{"its producer sent a write again, and is not idempotent", "set enable.idempotence=true"}
 	sendsAgain     = cause{"it wrote the record again as a new one, after a write whose outcome it did not know",
@@ -39,12 +41,12 @@ var (
 		"commit the offset of the next record: the last one that was processed, plus one"}
 	replaysToSink = cause{"it wrote the record to the sink, ended before it had committed the offset, and processed the record again", idempotentSink}
 	twoCopies     = cause{"two copies of it processed the record, one of them after it had lost the partition",
-		"send the offsets in a transaction, with the consumer's group metadata; for a sink, " + idempotentSink}
+		fencedOffsets}
 	afterRebalance = cause{"it gave the partition up before it had committed the offset, and processed the record again",
-		"send the offsets in a transaction; for a sink, " + idempotentSink}
+		fencedOffsets}
 	storesAgain = cause{"it repeated a write whose response was lost",
 		"make the write idempotent, as with an upsert by a unique key, or an idempotency key that comes from the record"}
-	processesAgain = cause{"it processed the record twice, and neither a restart nor a rebalance shows why", ""}
+	processesAgain = cause{"unknown: it processed the record twice, and neither a restart nor a rebalance shows why", ""}
 )
 
 func (c *noDuplicates) Finish() judge.Verdict {
@@ -55,6 +57,7 @@ func (c *noDuplicates) Finish() judge.Verdict {
 	if c.app.Promise == history.AtLeastOnce {
 		return c.allowed(repeated, "repeated")
 	}
+	c.correctCauses(repeated)
 	repeated = c.accuse(judge.KindAppRepeated, "repeated", repeated, c.repeatSteps)
 	var uneven []string
 	for w, n := range c.normal {
@@ -162,22 +165,6 @@ func (s *story) explainRepeat(t *token, out *output) damage {
 	}
 	d.fault = s.faultBefore(d.at)
 	return d
-}
-
-// committedWith is the offset of the token's partition in the transaction of a write; -1: none.
-func (s *story) committedWith(t *token, x send) int64 {
-	offset := int64(-1)
-	for _, c := range s.commits {
-		switch o, has := offsetOf(t, c.Offsets); {
-		case c.Request == history.RequestTxnOffsetCommit && has:
-			offset = o
-		case c.Request == history.RequestEndTxn && c.Invoke > x.Invoke:
-			return offset
-		case c.Request == history.RequestEndTxn:
-			offset = -1
-		}
-	}
-	return -1
 }
 
 // lostResponseOf finds a fault that reset a connection between two of a token's writes to a

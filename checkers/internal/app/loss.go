@@ -35,6 +35,7 @@ func (c *noLoss) Finish() judge.Verdict {
 		return c.allowed(lost, "lost")
 	}
 	c.plead(lost)
+	c.correctCauses(lost)
 	convicted := c.accuse(judge.KindAppLost, "lost", lost, c.lossSteps)
 	owed := c.owedUpTo(c.done)
 	holds, missing := fmt.Sprintf("all %d records are in the output", len(owed)), c.unfinished()

@@ -28,7 +28,7 @@ var (
 		"do not truncate or replace the sink at a start, and make each write durable"}
 	skipsInTrouble = cause{"it skipped the record while its requests were failing",
 		"look for an error that the code or the client swallows; on an error, retry or exit without committing"}
-	skipsInCalm = cause{"it skipped the record, and no fault shows why", ""}
+	skipsInCalm = cause{"unknown: it skipped the record, and no fault shows why", ""}
 
 	commitAtShutdown = cause{"after SIGTERM it committed the offset of a record that it had not processed",
 		"at shutdown, finish the batch or commit only what is done; closing a consumer also commits, and calls its revoke callback"}

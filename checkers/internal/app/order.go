@@ -33,7 +33,8 @@ var (
 		"leave retries to an idempotent producer, or hold the later records of a key back until the write succeeds"}
 	racesOnTheWay = cause{"it sent the next record of a key while the last was still unacknowledged, and that one overtook it",
 		"await each write of a key before the next, or send them through one idempotent producer"}
-	reorders = cause{"the output has the records of one key in another order than the input", ""}
+	reorderedInProducer = cause{"unknown: one idempotent producer sent both records in order, so the client or the broker may be at fault", ""}
+	reorders            = cause{"unknown: the output has the records of one key in another order than the input", ""}
 )
 
 // chain names the records whose order is promised: those of one input key, with one output key.
@@ -140,6 +141,18 @@ func (l link) attempts() (all []attempt) {
 	return all
 }
 
+// inOrderWith reports whether one idempotent producer has written both records once, and numbered
+// them in order.
+func (l link) inOrderWith(later link) bool {
+	first, second := l.writes(l.out.At.Topic, judge.Never), later.writes(l.out.At.Topic, judge.Never)
+	if len(first) != 1 || len(second) != 1 {
+		return false
+	}
+	a, b := first[0].batch, second[0].batch
+	resentAnew := slices.ContainsFunc(l.sends, func(x send) bool { return x.batch.Topic == a.Topic && !sameNumbers(x.batch, a) })
+	return a.Producer >= 0 && a.Producer == b.Producer && a.Epoch == b.Epoch && a.Sequence < b.Sequence && !resentAnew
+}
+
 func (s *story) explainReorder(earlier, later link) damage {
 	d := damage{token: earlier.token, out: earlier.out, at: later.out.Complete, cause: reorders}
 	a, b := earlier.attempts(), later.attempts()
@@ -147,6 +160,8 @@ func (s *story) explainReorder(earlier, later link) damage {
 	case len(a) == 0 || len(b) == 0:
 	case b[0].Invoke < a[0].Invoke || a[0].Operation == b[0].Operation:
 		d.cause, d.at = sendsConcurrently, b[0].Invoke
+	case earlier.inOrderWith(later):
+		d.cause = reorderedInProducer
 	case a[0].failed:
 		d.cause, d.at = retryOvertaken, a[0].Invoke
 	case b[0].Invoke < cmp.Or(a[0].Complete, judge.Never):

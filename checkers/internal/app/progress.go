@@ -80,7 +80,7 @@ func (s *story) hang(e *event) judge.Anomaly {
 		v.Facts.Cause, v.Time = new(fault.ID), fault.Effective
 	}
 	a := judge.Anomaly{Violation: v}.Plead(s.othersStalled(during))
-	if starved, is := s.Starvation(during); is && !s.hadWorked(e.Boot, during.To) {
+	if starved, is := s.AppStarvation(during); is && !s.hadWorked(e.Boot, during.To) {
 		starved.Excuse = judge.ExcuseStarvation // a start needs far more CPU time than a record does
 		a = a.Plead(starved)
 	}

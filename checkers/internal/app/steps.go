@@ -107,6 +107,11 @@ func (s *story) commonSteps(d damage, sends []send) (all steps) {
 	if d.fault != nil {
 		all.fault(d.fault)
 	}
+	all = append(all, s.shareSteps(d.token)...)
+	if back, from := s.movedBack(d); back != nil {
+		to, _ := offsetOf(d.token, back.Offsets)
+		all.add(back.Invoke, "its %s moves the committed offset of %s back, from %d to %d", back.Request, d.At.TopicPartition, from, to)
+	}
 	if r := d.restart; r != nil {
 		who := "the application"
 		if r.ended != nil {

@@ -16,11 +16,14 @@ type story struct {
 	tokens  map[int]*token
 	boots   map[int]*boot
 	commits []request    // and ends of transactions
+	shares  []request    // of share groups: with acknowledgements, or with records that came again
 	failing map[int]bool // faults that made requests fail
 	events  []*event     // of its processes and groups, in the order of time
 	audits  []*event     // of its counts
 	calm    *event
 	done    *event
+	// Whether any batch with a token or a count was in a transaction, and whether any was not.
+	inTransactions, outsideTransactions bool
 
 	// Known after settle.
 	app      history.App
@@ -113,10 +116,14 @@ func (s *story) Operation(op *history.Operation) {
 		t.outs = append(t.outs, output{op, p})
 	case *history.AppRequestOp:
 		s.failing[p.Fault] = s.failing[p.Fault] || p.Fate != ""
-		if p.Request != history.RequestProduce {
+		if len(p.Shared) > 0 {
+			s.shares = append(s.shares, request{op, p})
+		} else if p.Request != history.RequestProduce {
 			s.commits = append(s.commits, request{op, p})
 		}
 		for i := range p.Batches {
+			s.inTransactions = s.inTransactions || p.Batches[i].Transactional
+			s.outsideTransactions = s.outsideTransactions || !p.Batches[i].Transactional
 			for _, n := range p.Batches[i].Tokens {
 				t := s.token(n)
 				t.sends = append(t.sends, send{request{op, p}, &p.Batches[i]})
@@ -164,6 +171,7 @@ func (s *story) settle() {
 		s.app = *s.Run.App
 	}
 	slices.SortStableFunc(s.commits, func(a, b request) int { return cmp.Compare(a.Invoke, b.Invoke) })
+	slices.SortStableFunc(s.shares, func(a, b request) int { return cmp.Compare(a.Invoke, b.Invoke) })
 	slices.SortStableFunc(s.events, func(a, b *event) int { return cmp.Compare(a.Invoke, b.Invoke) })
 	s.placed = map[history.PartitionOffset]*token{}
 	last := map[history.TopicPartition]*token{}

@@ -38,6 +38,8 @@ type Facts struct {
 
 	Acks         []int16
 	Plain        bool          // some tokens were sent without idempotence
+	InTxn        bool          // some were sent in a transaction
+	OutsideTxn   bool          // some were not
 	WriteTimeout time.Duration // the shortest
 	Session      time.Duration // the longest; 0: it joined no classic group
 	TxnTimeout   time.Duration
@@ -111,6 +113,8 @@ func (w *Watch) learn(c *conn, r *Request) {
 			}
 			add(&f.Acks, r.Acks)
 			f.Plain, f.Writer = f.Plain || b.Producer < 0, max(f.Writer, r.Boot)
+			f.InTxn = f.InTxn || b.Transactional
+			f.OutsideTxn = f.OutsideTxn || !b.Transactional
 			if timeout := millis(body.TimeoutMillis); f.WriteTimeout == 0 || timeout < f.WriteTimeout {
 				f.WriteTimeout = timeout
 			}
@@ -127,10 +131,13 @@ func (w *Watch) ExpectCommits() {
 	}
 }
 
-// committed notes a commit that has moved an offset forward. It needs w.mu.
+// committed notes a commit that has moved an offset. It needs w.mu.
 func (w *Watch) committed(r *Request) {
 	for _, o := range r.Offsets {
 		w.offsets[groupPartition{r.group, o.TopicPartition}] = o.Offset
+	}
+	if !r.Advances {
+		return
 	}
 	f := &w.facts
 	if f.LastCommit.IsZero() {

@@ -20,6 +20,10 @@ type Request struct {
 	Advances bool
 	// OfInput is set if the consumer of the input has sent it, as far as the request shows.
 	OfInput bool
+	// Member and TransactionalID are those that a commit or a transaction's end names.
+	Member, TransactionalID string
+
+	movesBack bool // a commit lowers an offset of the input
 
 	at    time.Time
 	key   kmsg.Key
@@ -44,13 +48,18 @@ func (r *Request) TokensFor(topic string) (all []int, writes bool) {
 	return all, writes
 }
 
-// recorded is false for requests that tell nothing about a token.
-func (r *Request) recorded() bool { return len(r.Batches) > 0 || r.Advances || r.key == kmsg.EndTxn }
+// recorded is false for requests that tell nothing about a token. A TxnOffsetCommit that moves
+// nothing may follow an aborted one, so each is recorded.
+func (r *Request) recorded() bool {
+	ofTransaction := r.key == kmsg.EndTxn || r.key == kmsg.TxnOffsetCommit
+	return len(r.Batches) > 0 || r.Advances || r.movesBack || ofTransaction || len(r.Shared) > 0
+}
 
 var decoded = []kmsg.Key{
 	kmsg.Produce, kmsg.Fetch, kmsg.Metadata, kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.JoinGroup, kmsg.Heartbeat,
 	kmsg.InitProducerID, kmsg.AddOffsetsToTxn, kmsg.EndTxn, kmsg.TxnOffsetCommit, kmsg.ConsumerGroupHeartbeat,
 	kmsg.SyncGroup, kmsg.StreamsGroupHeartbeat, kmsg.ShareGroupHeartbeat, kmsg.ShareFetch,
+	kmsg.ShareAcknowledge,
 }
 
 // decode leaves to the broker what it cannot read.
@@ -76,14 +85,15 @@ func (w *Watch) decode(raw *tap.Request) *Request {
 			}
 		}
 	case *kmsg.OffsetCommitRequest:
-		r.group = b.Group
+		r.group, r.Member, r.Generation = b.Group, b.MemberID, new(b.Generation)
 		for _, t := range b.Topics {
 			for _, p := range t.Partitions {
 				commit(t.Topic, t.TopicID, p.Partition, p.Offset)
 			}
 		}
 	case *kmsg.TxnOffsetCommitRequest:
-		r.group = b.Group
+		r.group, r.Member, r.Generation = b.Group, b.MemberID, new(b.Generation)
+		r.TransactionalID, r.Producer = b.TransactionalID, new(b.ProducerID)
 		for _, t := range b.Topics {
 			for _, p := range t.Partitions {
 				commit(t.Topic, t.TopicID, p.Partition, p.Offset)
@@ -91,6 +101,9 @@ func (w *Watch) decode(raw *tap.Request) *Request {
 		}
 	case *kmsg.EndTxnRequest:
 		r.Abort = !b.Commit
+		r.TransactionalID, r.Producer = b.TransactionalID, new(b.ProducerID)
+	case *kmsg.ShareFetchRequest, *kmsg.ShareAcknowledgeRequest:
+		r.Shared = w.acknowledgements(b)
 	case *kmsg.JoinGroupRequest:
 		r.group = b.Group
 	case *kmsg.HeartbeatRequest:

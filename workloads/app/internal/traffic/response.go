@@ -15,7 +15,7 @@ var Refusable = []history.Request{
 	history.RequestAddOffsets, history.RequestTxnOffsetCommit, history.RequestEndTxn,
 }
 
-// codeOf returns the first error code of a response to a write, a commit or a transaction's end.
+// codeOf returns the first error code of a response to a request that is recorded.
 func (r *Request) codeOf(rest []byte) (code int16) {
 	resp := r.body.ResponseKind()
 	if !tap.Decode(resp, rest) {
@@ -23,6 +23,9 @@ func (r *Request) codeOf(rest []byte) (code int16) {
 	}
 	if r.key == kmsg.Produce || r.key == kmsg.OffsetCommit || r.key == kmsg.TxnOffsetCommit || r.key == kmsg.EndTxn {
 		code = request.Code(resp)
+	}
+	if len(r.Shared) > 0 {
+		code = acknowledgementCode(resp)
 	}
 	return code
 }

@@ -203,7 +203,7 @@ func (c *conn) rule(raw *tap.Request) tap.Ruling {
 	if unanswered {
 		c.ends(r, r.Fate, history.Unknown)
 	}
-	if unanswered || !r.recorded() && r.Fault == 0 && !r.assigns() {
+	if unanswered || !r.recorded() && r.Fault == 0 && !r.assigns() && !r.acquires() {
 		return tap.Ruling{}
 	}
 	c.w.mu.Lock()
@@ -222,6 +222,9 @@ func (c *conn) meet(r *Request) (act Action, ended <-chan struct{}) {
 	r.Boot, c.works = c.boot, c.works || r.key != kmsg.Metadata && r.key != kmsg.ApiVersions
 	r.Advances = slices.ContainsFunc(r.Offsets, func(o history.PartitionOffset) bool {
 		return w.isInput(o.Topic) && o.Offset > w.offsets[groupPartition{r.group, o.TopicPartition}]
+	})
+	r.movesBack = slices.ContainsFunc(r.Offsets, func(o history.PartitionOffset) bool {
+		return w.isInput(o.Topic) && o.Offset >= 0 && o.Offset < w.offsets[groupPartition{r.group, o.TopicPartition}]
 	})
 	w.meetConsumer(r)
 	w.learn(c, r)
@@ -256,6 +259,9 @@ func (c *conn) answered(r *Request, rest []byte, act Action, ended <-chan struct
 	if r.assigns() {
 		c.w.assigned(r, rest)
 	}
+	if r.acquires() {
+		r.Shared = append(r.Shared, c.w.redeliveries(r, rest)...)
+	}
 	if slices.Contains(c.pending, r) {
 		if r.Code = code; act.DropResponse || act.HoldResponse {
 			r.Fate = history.FateAnswerDropped
@@ -286,7 +292,7 @@ func (c *conn) ends(r *Request, fate history.Fate, outcome history.Outcome) {
 func (c *conn) finish(r *Request, outcome history.Outcome) {
 	w := c.w
 	c.pending = slices.DeleteFunc(c.pending, func(o *Request) bool { return o == r })
-	if outcome == history.OK && r.Advances {
+	if outcome == history.OK && (r.Advances || r.movesBack) {
 		w.committed(r)
 	}
 	if !r.recorded() || w.recorded == maxRecorded {

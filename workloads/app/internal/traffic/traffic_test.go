@@ -114,6 +114,7 @@ func TestOnlyACommitThatMovesCounts(t *testing.T) {
 func FuzzAnyRequestCanBeRefusedOrPassed(f *testing.F) {
 	f.Add(int16(0), int16(9), raw(produce(9)).Rest)
 	f.Add(int16(8), int16(99), []byte{1})
+	f.Add(int16(kmsg.ShareAcknowledge), int16(1), raw(&kmsg.ShareAcknowledgeRequest{Version: 1}).Rest)
 	f.Fuzz(func(t *testing.T, key, version int16, rest []byte) {
 		s := newSite()
 		defer close(s.gone)
@@ -128,4 +129,57 @@ func FuzzAnyRequestCanBeRefusedOrPassed(f *testing.F) {
 			t.Errorf("refusable %t, response %v", refusable, ruling.Respond)
 		}
 	})
+}
+
+func TestCommitsThatMoveBackAreRecorded(t *testing.T) {
+	s := newSite()
+	commit := func(body kmsg.Request) *history.AppRequestOp {
+		t.Helper()
+		request := raw(body)
+		if answered := s.rule(request).Answered; answered != nil {
+			answered(s.refusal(s.decode(request), Action{}))
+		}
+		if len(s.ops) == 0 {
+			t.Fatalf("not recorded: %+v", body)
+		}
+		return (<-s.ops).Payload().(*history.AppRequestOp)
+	}
+	for _, offset := range []int64{9, 4, 6} {
+		commit(&kmsg.OffsetCommitRequest{Version: 9, Group: "billing", Topics: []kmsg.OffsetCommitRequestTopic{
+			{Topic: "orders", Partitions: []kmsg.OffsetCommitRequestTopicPartition{{Offset: offset}}},
+		}})
+	}
+	for version, generation := range map[int16]int32{2: -1, 3: 5} {
+		got := commit(&kmsg.TxnOffsetCommitRequest{Version: version, Group: "billing", ProducerID: 7, Generation: 5, Topics: []kmsg.TxnOffsetCommitRequestTopic{
+			{Topic: "orders", Partitions: []kmsg.TxnOffsetCommitRequestTopicPartition{{Offset: 6}}},
+		}})
+		if *got.Producer != 7 || *got.Generation != generation {
+			t.Errorf("version %d: producer %d, generation %d", version, *got.Producer, *got.Generation)
+		}
+	}
+	if f := s.Facts(); f.Commits != 2 {
+		t.Errorf("%d commits have moved an offset forward", f.Commits)
+	}
+}
+
+func TestAShareGroupsAcknowledgementsAndRedeliveriesAreRecorded(t *testing.T) {
+	s := newSite()
+	fetch := &kmsg.ShareFetchRequest{Version: 1, Topics: []kmsg.ShareFetchRequestTopic{{TopicID: invoices, Partitions: []kmsg.ShareFetchRequestTopicPartition{{
+		AcknowledgementBatches: []kmsg.ShareFetchRequestTopicPartitionAcknowledgementBatch{
+			{FirstOffset: 0, LastOffset: 4, AcknowledgeTypes: []int8{1}},
+			{FirstOffset: 5, LastOffset: 8, AcknowledgeTypes: []int8{2, 2, 0, 3}},
+		},
+	}}}}}
+	response := &kmsg.ShareFetchResponse{Version: 1, Topics: []kmsg.ShareFetchResponseTopic{{TopicID: invoices, Partitions: []kmsg.ShareFetchResponseTopicPartition{{
+		AcquiredRecords: []kmsg.ShareFetchResponseTopicPartitionAcquiredRecord{{FirstOffset: 5, LastOffset: 6, DeliveryCount: 2}, {FirstOffset: 9, LastOffset: 9, DeliveryCount: 1}},
+	}}}}}
+	s.rule(raw(fetch)).Answered(response.AppendTo([]byte{0}))
+	at := history.TopicPartition{Topic: "invoices"}
+	want := []history.AppShared{
+		{TopicPartition: at, First: 0, Last: 4, Ack: history.AppAccept}, {TopicPartition: at, First: 5, Last: 6, Ack: history.AppRelease},
+		{TopicPartition: at, First: 8, Last: 8, Ack: history.AppReject}, {TopicPartition: at, First: 5, Last: 6, Delivery: 2},
+	}
+	if op := <-s.ops; op.Outcome != history.OK || !slices.Equal(op.Payload().(*history.AppRequestOp).Shared, want) {
+		t.Errorf("%s %+v", op.Outcome, op.Payload())
+	}
 }
