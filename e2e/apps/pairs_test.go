@@ -58,6 +58,11 @@ var pairs = []row{
 	{"unfenced", twice + once, spring("Unfenced"), repeated, "group metadata"},
 	{"unfenced-fixed", twice + once, spring("Unfenced", "fixed"), holds, ""},
 
+	// These do what the usual remedy asks for.
+	{"seldom-commits", copies + once + " --faults zombie", golang("checkpoints"), repeated, "abort the open transaction"},
+	{"writes-outside", copies + once, golang("checkpoints", "outside"),
+		`(?s)no write in a transaction.*no further fault follows.*VIOLATED  app-no-duplicates`, "the producer that has the transaction"},
+
 	// These are correct, but easy to accuse or hard to feed.
 	{"leases", copies, withDatabase("bills", confluent(py+"dual_write.py", "fixed", "leases")), holds, ""},
 	{"two-phase", copies + once, withFolder(golang("two-phase")), holds, ""},

@@ -168,15 +168,21 @@ func (r *trial) killLeader(a *attempt) error {
 	return r.killNode(a, node, target)
 }
 
-// killNode keeps a node down until the application works without it.
+// killNode keeps a node down until the application works without it. Its output flows without a
+// coordinator, so that takes a commit as well.
 func (r *trial) killNode(a *attempt, node int32, target string) error {
 	restart, err := r.env.KillNode(node)
 	if err != nil {
 		return err
 	}
-	mark := r.ledger.Last()
+	flows, killed := r.flowsBeyond(r.ledger.Last()), time.Now()
+	awaitsCommit := r.interval > 0 && a.fault.Kind == faultKillCoordinator
+	within := failoverWithin
+	if awaitsCommit {
+		within += r.interval
+	}
 	r.nodeDown = true
-	_, waited := r.await(failoverWithin, r.flowsBeyond(mark))
+	_, waited := r.await(within, func() bool { return flows() && (!awaitsCommit || r.watch.Facts().LastCommit.After(killed)) })
 	r.nodeDown = false
 	f, err := restart()
 	f.ID, f.Trigger, f.Target = a.fault.ID, a.fault.Trigger, target

@@ -46,11 +46,12 @@ func once(do func(*trial, *attempt) error) turns {
 type need func(*trial, traffic.Facts) string
 
 const (
-	faultErrors         = "errors"
-	faultAhead          = "ahead"
-	faultBeforeCommit   = "before-commit"
-	faultZombie         = "zombie"
-	faultDependencyKill = "dependency-kill"
+	faultErrors          = "errors"
+	faultAhead           = "ahead"
+	faultBeforeCommit    = "before-commit"
+	faultZombie          = "zombie"
+	faultDependencyKill  = "dependency-kill"
+	faultKillCoordinator = "kill-coordinator"
 )
 
 // The requests that keep the members of Kafka's newest kinds of group.
@@ -83,9 +84,9 @@ var faults = []kind{
 	{Fault{"slow-offsets", "SIGKILL, and at the restart the responses to OffsetFetch come 3 s late"}, resumes, "", once((*trial).slowOffsets)},
 	{Fault{"rebalance", "instances leave and join under load; a single one is told to rejoin its group"}, rebalances, "", once((*trial).rebalance)},
 	{Fault{"sigterm", "SIGTERM in the middle of a batch, as in a deployment"}, nothing, "", once((*trial).sigterm)},
-	{Fault{"kill-coordinator", "the group's coordinator is killed"}, grouped, "", once((*trial).killCoordinator)},
+	{Fault{faultKillCoordinator, "the group's coordinator is killed"}, grouped, "", once((*trial).killCoordinator)},
 	{Fault{"kill-leader", "the leader of a partition is killed"}, nothing, "", once((*trial).killLeader)},
-	{Fault{faultZombie, "SIGSTOP; a second copy takes over; SIGCONT"}, doubles, "no second copy took over", once((*trial).zombie)},
+	{Fault{faultZombie, "SIGSTOP; a second copy takes over; SIGCONT, until the first has tried to commit"}, doubles, "no second copy took over", once((*trial).zombie)},
 }
 
 func unless(has bool, lack string) string {

@@ -102,10 +102,6 @@ func withFirst(all []step, names ...string) []step {
 	return append(first, rest...)
 }
 
-// enough is the age of a test from which duplicates end it. Each fault costs a slow application
-// ten seconds or more, and its developer has something to fix.
-const enough = 45 * time.Second
-
 // inject brings the faults about, one after the other, and lets the output flow after each.
 func (r *trial) inject() (err error) {
 	ids, broken, exhausted := 0, false, (*kind)(nil)
@@ -155,9 +151,12 @@ func (r *trial) brokenSoFar() (bool, error) {
 		return true, r.conclude()
 	}
 	mark := r.ledger.Last()
+	if r.repeats() {
+		r.env.Say("%s is broken, as records were repeated: no further fault follows", r.c.Expect)
+	}
 	// An application that has been late once would cost the whole wait after each fault.
-	complete, err := r.await(r.grace(), func() bool { return r.late || !r.leftBehind(mark) })
-	if err != nil || complete && (len(r.c.Faults) > 0 || time.Since(r.began) < enough || !r.repeats()) {
+	complete, err := r.await(r.grace(), func() bool { return r.late || !r.leftBehind(mark) || r.repeats() })
+	if err != nil || complete && !r.surelyBroken() {
 		return false, err
 	}
 	err = r.conclude()
@@ -172,6 +171,7 @@ func (r *trial) try(s *step) (err error) {
 	}
 	r.env.Say("fault %d, %s: %s", s.ID, name, what)
 	r.log.Mark("fault %d, %s", s.ID, name)
+	r.status.begins(fmt.Sprintf("in fault %d, %s", s.ID, name))
 	a := &attempt{fault: history.Fault{ID: s.ID, Kind: s.Name, Target: s.Target, Trigger: "as: " + what, Asked: time.Now().UnixNano()}, rare: s.turn.rare}
 	r.feeder.setMode(steady)
 	err = s.turn.do(r, a)
@@ -195,6 +195,7 @@ func (r *trial) try(s *step) (err error) {
 	if r.env.Fault(f); err != nil {
 		return err
 	}
+	r.status.begins(fmt.Sprintf("waiting for the output after fault %d", s.ID))
 	return r.orRestart(fmt.Sprintf("after fault %d (%s)", s.ID, s.Name), cmp.Or(a.ended, time.Now()), func(since time.Time) (bool, error) {
 		if r.counts != nil {
 			return r.audit()

@@ -4,27 +4,21 @@ import (
 	"fmt"
 	"slices"
 	"sync/atomic"
-	"syscall"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"soak/history"
-	"soak/internal/concurrent"
-	"soak/workloads/app/internal/dependency"
 	"soak/workloads/app/internal/traffic"
 )
 
-// This file has the faults in which partitions change hands.
+// This file has the fault rebalance.
 
 const (
-	zombieLives = 3 * time.Second
 	// stableFor is how long a group must have been without a join to count as stable.
 	stableFor = time.Second
 	// staysFor is how long an instance must live after its join.
 	staysFor = 2 * time.Second
-	// lockedFor is how long a second copy may wait for the locks of a frozen one in a database.
-	lockedFor = 8 * time.Second
 	// aloneWithin bounds the wait for the other instances to take over.
 	aloneWithin = 15 * time.Second
 	// rejoins is how often a single instance is told to rejoin. Its buffer may be empty at one.
@@ -135,74 +129,4 @@ func (r *trial) rejoin(a *attempt) error {
 		}
 	}
 	return nil
-}
-
-// zombie lets members that have lost their partitions go on with the work in their hands.
-func (r *trial) zombie(a *attempt) error {
-	var frozen atomic.Int64 // the newest boot by then
-	produces := len(r.watch.Facts().Writes) > 0
-	freeze := func() {
-		old := r.running()
-		r.signal(syscall.SIGSTOP)
-		a.saw(1, "the application is frozen with SIGSTOP")
-		for _, b := range old {
-			r.event(history.AppEventOp{Change: history.AppFrozen, Boot: b.number})
-			frozen.Store(int64(b.number))
-		}
-	}
-	end := r.watch.Aim(a.fault.ID, func(q *traffic.Request) traffic.Action {
-		if len(q.Batches) > 0 && !a.hit() && r.runs(q.Boot) {
-			freeze()
-		}
-		return traffic.Action{Hold: int64(q.Boot) <= frozen.Load() && lasting(q)}
-	})
-	switch links := r.busyLinks(); {
-	case produces:
-	case len(links) > 0: // the write arrives when the second copy has done that record
-		endKafka, endLink := end, links[0].Aim(a.fault.ID, func(w dependency.Write) dependency.Action {
-			if w.Place != 1 || a.hit() {
-				return dependency.Action{}
-			}
-			freeze()
-			return dependency.Action{Delay: longest * r.c.Patience}
-		})
-		end = func() { endKafka(); endLink() }
-	default:
-		freeze()
-	}
-	defer end()
-	if hit, err := r.awaitHit(a, r.requestWithin(), end); !hit {
-		return err
-	}
-	old, mark, joins := r.running(), r.ledger.Last(), r.watch.Facts().Joins
-	if err := r.evict(r.ctx, true); err != nil {
-		return err
-	}
-	second, err := r.launch(r.c.Instances+1, true)
-	if err != nil {
-		return err
-	}
-	// The old copy's open transaction may hide the output, so writes count as well.
-	works := func() bool {
-		f := r.watch.Facts()
-		behind, _ := r.ledger.Behind(mark)
-		locked := len(r.links) > 0 && f.Joins > joins && time.Since(f.Rejoined) > lockedFor
-		return f.Writer == second.number || len(behind) < len(r.ledger.Lanes) && !produces || locked
-	}
-	switch r.until(r.c.Patience, func() bool { return works() || concurrent.IsClosed(second.process.Exited) }); {
-	case works():
-		r.until(time.Second, func() bool { return false }) // for its other partitions
-		a.saw(1, "a second copy has taken over, and the first goes on with SIGCONT")
-		for _, b := range old {
-			r.event(history.AppEventOp{Change: history.AppThawed, Boot: b.number})
-		}
-		end()
-		r.signal(syscall.SIGCONT)
-		r.until(zombieLives, func() bool { return false })
-	case concurrent.IsClosed(second.process.Exited):
-		a.missed = fmt.Sprintf("a second copy ended with %s; if it needs a port or a folder of its own, use {port} or {instance}", second.process.Status())
-	default:
-		a.missed = "no second copy took over"
-	}
-	return r.crash(a, end)
 }

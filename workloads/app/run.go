@@ -50,16 +50,18 @@ type trial struct {
 	began time.Time
 	ops   atomic.Int64
 
-	tokens  token.Prefix
-	ledger  *ledger.Ledger
-	watch   *traffic.Watch
-	admin   *admin
-	log     *child.Log
-	feeder  *feeder
-	outputs *follower
-	links   []link
-	counts  *counts // nil: tokens are followed
-	parking parking
+	tokens   token.Prefix
+	ledger   *ledger.Ledger
+	watch    *traffic.Watch
+	admin    *admin
+	log      *child.Log
+	feeder   *feeder
+	outputs  *follower
+	links    []link
+	counts   *counts // nil: tokens are followed
+	parking  parking
+	status   status
+	passings passings
 
 	supervisor
 	calmed   bool          // the calm phase went well
@@ -76,6 +78,7 @@ type trial struct {
 func (t *Test) Run(ctx context.Context, env Env, described history.App) (history.App, error) {
 	env = t.hiding(env)
 	r := &trial{Test: t, env: env, ctx: ctx, app: described, began: time.Now(), tokens: token.Prefix(described.TokenPrefix)}
+	r.env.Say = r.status.noting(env.Say)
 	var err error
 	if r.log, err = child.CreateLog(env.Log, t.secrets); err != nil {
 		return described, fmt.Errorf("creating the application's log: %w", err)
@@ -106,12 +109,14 @@ func (r *trial) run() (err error) {
 	if err := r.link(); err != nil {
 		return err
 	}
+	r.ledger = ledger.New(r.lanes(), r.app.Outputs)
+	r.ledger.DeadLetters = r.c.DeadLetters
+	r.status.begins("starting the application")
+	defer r.breakSilences()()
 	ids, err := r.admin.prepare(r.ctx)
 	if err != nil {
 		return err
 	}
-	r.ledger = ledger.New(r.lanes(), r.app.Outputs)
-	r.ledger.DeadLetters = r.c.DeadLetters
 	watching := traffic.Config{Own: own, Tokens: r.tokens, Topics: ids, Inputs: r.c.Inputs, Record: r.record, Sent: r.ledger.Sent}
 	watching.Valid = func(n int) bool { return !r.input.samples[r.ledger.Token(n).Sample].invalid }
 	if r.c.Count != "" {
@@ -188,7 +193,9 @@ const (
 // await reports whether something came about in time. Meanwhile it restarts an application that
 // exits.
 func (r *trial) await(within time.Duration, is func() bool) (bool, error) {
-	for end := time.Now().Add(within); ; {
+	end := time.Now().Add(within)
+	defer r.status.waits(end)()
+	for {
 		if is() {
 			return true, nil
 		}
@@ -210,7 +217,7 @@ func (r *trial) pause(d time.Duration) error {
 }
 
 // flows waits until a token above mark has come out of every lane. It gives up when those that are
-// behind have not moved for so long.
+// behind have not moved for so long, or when the promise is broken.
 func (r *trial) flows(mark int, patience time.Duration) (flowing bool, err error) {
 	return r.flowsSince(time.Now(), mark, patience)
 }
@@ -223,7 +230,7 @@ func (r *trial) flowsSince(began time.Time, mark int, patience time.Duration) (f
 		if !r.wasReady && r.watch.Facts().Learnt.After(began) {
 			began = r.watch.Facts().Learnt // its start makes progress
 		}
-		return flowing || time.Since(began) > patience && time.Since(moved) > patience && time.Since(r.ledger.CatchingUp()) > patience
+		return flowing || r.surelyBroken() || time.Since(began) > patience && time.Since(moved) > patience && time.Since(r.ledger.CatchingUp()) > patience
 	})
 	return flowing, err
 }
@@ -264,6 +271,7 @@ const (
 // calm learns the application's pace, and makes sure that it loses nothing without faults.
 func (r *trial) calm() error {
 	r.env.Say("the application is ready; a calm phase comes first")
+	r.status.begins("in the calm phase")
 	for _, l := range r.links {
 		l.Learn()
 	}
@@ -361,6 +369,7 @@ func (r *trial) suspects() (missing []ledger.Token, repeated []int) {
 
 // finish stops the application in order, so that it can flush, and reads its output to the end.
 func (r *trial) finish() error {
+	r.status.begins("reading the output to its end")
 	var stopping sync.WaitGroup
 	defer stopping.Wait()
 	stopping.Go(r.feeder.close)

@@ -64,6 +64,7 @@ func (r *trial) settle(mark int, committed bool) (missing []ledger.Token, settle
 	if committed && r.c.Expect == history.AtMostOnce {
 		v.patience = r.grace() // nobody is accused of these
 	}
+	began := time.Now()
 	_, err = r.await(longest*r.c.Patience+r.interval, func() bool {
 		missing = r.ledger.Missing(0, mark)
 		o := outlook{missing: len(missing), boots: r.boots}
@@ -83,6 +84,9 @@ func (r *trial) settle(mark int, committed bool) (missing []ledger.Token, settle
 			r.env.Say("records are missing (%d); waiting up to %s for late ones (--patience)", len(missing), round(v.patience))
 			said = true
 		}
+		if r.surelyBroken() && o.waiting > 0 && now.Sub(began) > r.grace()+r.interval {
+			return true
+		}
 		return settled || v.stalled(now) && now.Sub(r.ledger.CatchingUp()) > r.c.Patience
 	})
 	r.waited = v.patience
@@ -92,6 +96,7 @@ func (r *trial) settle(mark int, committed bool) (missing []ledger.Token, settle
 // conclude waits until the application has dealt with all tokens so far.
 func (r *trial) conclude() error {
 	mark := r.ledger.Last()
+	r.status.begins("waiting for the last records")
 	return r.orRestart("before its last records", time.Now(), func(time.Time) (bool, error) {
 		_, settled, err := r.settle(mark, true)
 		if settled {
@@ -116,10 +121,6 @@ func (r *trial) decide() {
 // leftBehind reports whether an owed token up to mark is missing, and a later one is out.
 func (r *trial) leftBehind(mark int) bool {
 	return r.counts == nil && r.c.Expect != history.AtMostOnce && slices.ContainsFunc(r.ledger.Missing(0, mark), func(t ledger.Token) bool { return t.Overtaken })
-}
-
-func (r *trial) repeats() bool {
-	return r.c.Expect != history.AtLeastOnce && r.ledger.Repeated() != nil
 }
 
 // broken judges only the tokens that conclude has waited for. The feeder has gone on meanwhile.

@@ -18,6 +18,10 @@ func (r *trial) orRestart(when string, since time.Time, wait func(since time.Tim
 	if came, err := wait(since); came || err != nil {
 		return err
 	}
+	if r.surelyBroken() { // a restart would be a further fault
+		r.cutShort()
+		return nil
+	}
 	starting := r.ledger.Progress() == r.startedAfter
 	if starting { // it may wait for a lock of its predecessor, whose end would pass for the restart's cure
 		if came, err := wait(time.Now()); came || err != nil {
@@ -41,6 +45,8 @@ func (r *trial) orRestart(when string, since time.Time, wait func(since time.Tim
 	switch {
 	case err != nil:
 		return err
+	case !came && r.surelyBroken():
+		r.cutShort()
 	case !came:
 		r.decide()
 		return r.stalled(when + ", and again after a restart")

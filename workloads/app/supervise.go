@@ -22,7 +22,7 @@ const (
 	longestPause  = 2 * time.Second
 	closeWithin   = 10 * time.Second
 	killWithin    = 30 * time.Second // of the user's command
-	termWithin    = 15 * time.Second
+	termWithin    = 30 * time.Second // the grace period of Kubernetes; many commit last of all
 	lastTerm      = 5 * time.Second
 	shownLines    = 12
 )
@@ -201,7 +201,9 @@ func never() bool { return false }
 
 // until is await without supervision.
 func (r *trial) until(within time.Duration, is func() bool) bool {
-	for end := time.Now().Add(within); !is(); {
+	end := time.Now().Add(within)
+	defer r.status.waits(end)()
+	for !is() {
 		if time.Now().After(end) || ctxtime.Sleep(r.ctx, look) != nil {
 			return false
 		}

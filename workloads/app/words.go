@@ -9,6 +9,7 @@ import (
 	"soak/history"
 	"soak/internal/hinted"
 	"soak/workloads/app/internal/ledger"
+	"soak/workloads/app/internal/traffic"
 )
 
 const (
@@ -143,7 +144,10 @@ func (r *trial) describe(copies int) {
 	if len(f.Groups) > 0 {
 		show("group %s", listed(f.Groups))
 	}
+	shares := f.Sends(requestShareHeartbeat)
 	switch {
+	case shares:
+		show("a share group's acknowledgements")
 	case r.interval == 0 && len(r.c.Inputs) > 0:
 		show("no commits")
 	case r.interval > 0 && f.Sends(history.RequestTxnOffsetCommit):
@@ -151,7 +155,7 @@ func (r *trial) describe(copies int) {
 	case r.interval > 0:
 		show("commits at most %s apart", round(r.interval))
 	}
-	if r.interval == 0 && len(r.c.Inputs) > 0 && len(f.Groups) > 0 {
+	if r.interval == 0 && len(r.c.Inputs) > 0 && len(f.Groups) > 0 && !shares {
 		warn("it made no commit while Soak waited, so no fault was aimed at commits; if it commits seldom, give --patience more time")
 	}
 	if batch := r.feeder.batch.Load(); batch > 0 {
@@ -160,15 +164,7 @@ func (r *trial) describe(copies int) {
 	for _, acks := range f.Acks {
 		show("acks=%s", strings.Replace(fmt.Sprint(acks), "-1", "all", 1))
 	}
-	switch {
-	case len(f.Writes) == 0:
-	case f.Plain:
-		show("no idempotence")
-	case f.Sends(history.RequestEndTxn):
-		show("transactions")
-	default:
-		show("idempotence")
-	}
+	r.app.Traffic = append(r.app.Traffic, producerWords(f)...)
 	for _, l := range r.links {
 		shown, warning := l.words()
 		if show("%s", shown); warning != "" {
@@ -191,6 +187,27 @@ func (r *trial) describe(copies int) {
 		warn("without faults each token came out %d times; Soak takes that as normal, unless the records are equal", copies)
 	}
 	r.env.Say("no record is missing without faults; its traffic shows: %s", strings.Join(r.app.Traffic, ", "))
+}
+
+// producerWords go by the batches. An application may have only its offsets in transactions.
+func producerWords(f traffic.Facts) (all []string) {
+	switch {
+	case len(f.Writes) == 0:
+		return nil
+	case !f.OutsideTxn:
+		return []string{"transactions"}
+	case f.Plain:
+		all = []string{"no idempotence"}
+	default:
+		all = []string{"idempotence"}
+	}
+	if f.InTxn {
+		return append(all, "only some writes in transactions")
+	}
+	if f.Sends(history.RequestEndTxn) {
+		return append(all, "no write in a transaction")
+	}
+	return all
 }
 
 // warn notes what the faults have shown beside the records.

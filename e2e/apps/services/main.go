@@ -33,6 +33,7 @@ type service struct {
 // Each function returns when its context ends, at SIGTERM.
 var services = map[string]func(service, context.Context){
 	"charge":       service.charge,
+	"checkpoints":  service.checkpoints,
 	"fan-out":      service.fanOut,
 	"health":       service.health,
 	"read-message": service.readMessage,
