@@ -79,6 +79,7 @@ func newReport(s *judge.Shared, verdicts []Verdict, notes history.Notes) *Report
 	r.Unsafe, r.Unexercised = s.Traits().Unsafe, s.Traits().Unexercised
 	r.nameCauses(s)
 	r.nameDisks(s)
+	r.nameUnreached()
 	r.nameLeftOut(run, s.Faults())
 	if r.NotOffered = run.NotOffered; len(r.NotOffered) > 0 && r.Outcome == Holds {
 		r.Sentence += "; not offered: " + strings.Join(r.NotOffered, ", ")

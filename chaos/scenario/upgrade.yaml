@@ -10,6 +10,9 @@ intervals: 62
 steady: 6
 adapt: true
 avoid_known_bugs: true
+settings:   # so that each node has coordinators
+  offsets.topic.num.partitions: "3"
+  share.coordinator.state.topic.num.partitions: "3"
 topics:
   - {name: orders, partitions: 6}
   - {name: payments, partitions: 6}
@@ -32,8 +35,8 @@ workloads:
   bursts: {groups: true, producer_ids: true, transactions: true, topics: true}
   census: {partitions: 16}
 faults:
-  # A node leads nothing after its restart, until the next one stops. So two go first. Then both
-  # releases have leaders and coordinators, for long enough that no restart explains a failure.
+  # Two go first, and get their partitions back. Then both releases have leaders and coordinators,
+  # for long enough that no restart explains a failure.
   - {kind: upgrade, target: n1+n2, at: 6.3, for: 100ms, brief: true}
   - {kind: upgrade, at: 44, for: 100ms, brief: true}   # the others
 situations: [failover]

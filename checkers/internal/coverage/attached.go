@@ -26,9 +26,19 @@ const (
 // leader checks, so intervals are counted by time.
 type attachedCoverage struct {
 	*coverage
+	releases releases
 }
 
-func newAttachedCoverage(b judge.Base) judge.Checker { return &attachedCoverage{newCoverage(b)} }
+func newAttachedCoverage(b judge.Base) judge.Checker {
+	return &attachedCoverage{coverage: newCoverage(b)}
+}
+
+func (c *attachedCoverage) Operation(op *history.Operation) {
+	c.coverage.Operation(op)
+	if s := c.Run.Server; s != nil && len(s.To) > 0 {
+		c.releases.add(op)
+	}
+}
 
 // spared reports whether a fault is left to the minimums: it never began, as a slow server was
 // still busy with the one before. An upgrade must be complete, and no other fault stands in for
@@ -61,7 +71,7 @@ func (c *attachedCoverage) Finish() judge.Verdict {
 	missing = append(missing, c.failedFaults()...)
 	missing = append(missing, c.Shortfalls()...)
 	read, wanted := c.Drains().Counts()
-	rows = slices.Concat(rows, []judge.Measure{{Name: rowReplicas, Seen: read, Needed: wanted}}, found.rows)
+	rows = slices.Concat(rows, []judge.Measure{{Name: rowReplicas, Seen: read, Needed: wanted}}, found.rows, c.releases.rows(c.Faults(), c.Run.NodeIDs()))
 	v := c.Verdict(int64(len(rows)), "minimums", found.holds(), missing)
 	v.Situations = found.shown
 	v.Measures = rows

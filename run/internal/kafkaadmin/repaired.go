@@ -18,12 +18,14 @@ const (
 )
 
 // Repairs has a node lead again after a fault has damaged its files. Some damage shows only in a
-// leader, and Kafka moves leaders back only every five minutes. It is safe for concurrent use.
+// leader, and Kafka moves leaders back only every five minutes. The same goes for a node that has
+// got another release than some others: both must lead and coordinate. It is safe for concurrent use.
 type Repairs struct {
 	Brokers Brokers
 
 	mu      sync.Mutex
-	damaged map[int]int32 // a node of each fault that is not healed
+	damaged map[int]int32  // a node of each fault that is not healed
+	next    map[int32]bool // the nodes that have the next release
 	stop    context.CancelFunc
 }
 
@@ -31,15 +33,34 @@ type Repairs struct {
 func (r *Repairs) Injecting(s chaos.Spec) {
 	r.Close()
 	refuses := chaos.Does(s.Kind, chaos.Failing) && s.Kind != chaos.LogDirFailure
-	if len(s.Nodes) == 0 || !refuses && s.Kind != chaos.DiskCrash && s.Point.Words() == "" {
-		return
-	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	mixed := r.noteRelease(s)
+	if len(s.Nodes) == 0 || !mixed && !refuses && s.Kind != chaos.DiskCrash && s.Point.Words() == "" {
+		return
+	}
 	if r.damaged == nil {
 		r.damaged = map[int]int32{}
 	}
 	r.damaged[s.ID] = s.Nodes[0]
+}
+
+// noteRelease reports whether the nodes have different releases after a fault. It needs r.mu.
+func (r *Repairs) noteRelease(s chaos.Spec) (mixed bool) {
+	if r.next == nil {
+		r.next = map[int32]bool{}
+	}
+	for _, id := range s.Nodes {
+		switch chaos.KindOf(s.Kind).Release {
+		case chaos.NextRelease:
+			r.next[id] = true
+		case chaos.FirstRelease:
+			delete(r.next, id)
+		case chaos.SameRelease:
+			return false
+		}
+	}
+	return len(r.next) > 0 && len(r.next) < len(r.Brokers.All)
 }
 
 // Healed asks for the preferred leaders until all of them lead. It does not wait for that, because
