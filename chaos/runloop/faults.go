@@ -318,6 +318,9 @@ func (l *Loop) resolve(st *step) []int32 {
 			return same
 		}
 	}
+	if l.c.Outside {
+		hit = append(hit, l.view.withoutClients(st.target, kind, hit)...)
+	}
 	return l.view.choose(st.target, kind, hit, l.rand)
 }
 
