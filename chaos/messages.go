@@ -61,3 +61,6 @@ type Pairing struct {
 	// Optional faults hold a connection if the driver cannot find their type of request.
 	Optional bool
 }
+
+// Markers is the request by which a coordinator ends a transaction on its partitions.
+const Markers = "WriteTxnMarkers"

@@ -16,10 +16,10 @@ import (
 const noteAvoided = "left out for a known bug: "
 
 // avoidKnownBugs takes what provokes them out of the fitted scenario, if that asks for it. Only a
-// server that has started shows its release.
+// server that has started shows its release. It also drops copies that its protocol cannot bear.
 func (r *Run) avoidKnownBugs(ctx context.Context, open outside.Open, brokers []connect.Broker) error {
 	fitted := r.fitted.Load()
-	if fitted == nil || !fitted.AvoidKnownBugs {
+	if fitted == nil || !fitted.AvoidKnownBugs && !fitted.CopiesMarkers() {
 		return nil
 	}
 	older, err := r.hasOlderTransactions(ctx, open, brokers, r.load(fitted.Workloads))
@@ -30,7 +30,7 @@ func (r *Run) avoidKnownBugs(ctx context.Context, open outside.Open, brokers []c
 	if v := r.version.Load(); v != nil {
 		f.server.Version = *v
 	}
-	f.Scenario, f.avoided = f.Avoid(&f.server, older)
+	f.Scenario, f.avoided = f.WithSafeCopies(older).Avoid(&f.server, older)
 	for _, what := range f.avoided {
 		f.Notes = append(f.Notes, noteAvoided+what)
 	}

@@ -49,6 +49,12 @@ func (s *Scenario) avoid(t kafkabugs.Trigger, older bool) {
 		if !slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Delays() && f.Request == history.RequestProduce }) {
 			return
 		}
+	case kafkabugs.CopiedMarkers:
+		for i := range s.Faults {
+			if s.Faults[i].copiesMarkers() {
+				s.Faults[i].Fate = history.FateDelayed
+			}
+		}
 	case kafkabugs.SilentController:
 		s.replaceFaults(chaos.Kill, func(f Fault) bool {
 			mayBeActive := s.Controllers == 0 || f.Target == TargetRaftLeader

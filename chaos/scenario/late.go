@@ -51,9 +51,7 @@ func (p *Provoker) hold(at Span, by time.Duration) Fault {
 	switch n := p.Intn(8); {
 	case n == 0 && p.may(chaos.ConnectionDelay) || !p.may(chaos.MessageDelay):
 		f.Kind = chaos.ConnectionDelay
-	case n == 1 && !p.s.Workloads.uses(ofTransactions.feature):
-		// Its sender tries again at once. With transactions, that is the flaw of KAFKA-17754: a late
-		// marker of the older protocol ends the next transaction, on a correct server too.
+	case n == 1: // its sender tries again at once. It is never a marker: see copyMarkers
 		f.Fate, f.Count = history.FateLate, 1
 	case n < 5:
 		f.Count = 1
@@ -114,6 +112,9 @@ func (p *Provoker) WithLateMessages(group []Fault) []Fault {
 		f.When = string(name)
 		out = append(out, f)
 	}
+	if p.mayCopyMarkers() && p.Intn(2) == 0 {
+		out = append(out, p.copyMarkers(first.At))
+	}
 	return append(out, group[1:]...)
 }
 
@@ -127,6 +128,9 @@ func (p *Provoker) LateMessagesAlone(at time.Duration) (faults []Fault) {
 			f.Count = 0
 		}
 		faults = append(faults, f)
+	}
+	if p.mayCopyMarkers() {
+		faults = append(faults, p.copyMarkers(faults[len(faults)-1].At))
 	}
 	return faults
 }

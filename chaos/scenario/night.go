@@ -164,6 +164,7 @@ func (n *Night) Next() (_ *Scenario, seed uint64) {
 	if n.Varied {
 		n.chooseWorkloads(r, s)
 		n.chooseAge(s)
+		n.chooseCopies(s)
 	}
 	periods := s.fitPeriods()
 	n.chooseFaults(r, s, periods, !last && n.Spared() != 0)

@@ -21,6 +21,8 @@ type Aiming struct {
 	Only []history.Transition
 	// Simulated runs can have faults that a real node would not always confirm.
 	Simulated bool
+	// Tearable says that the server is known to have only the older transaction protocol.
+	Tearable bool
 }
 
 // Provoker draws groups of faults: a set-up that provokes a transition, and a fault that is aimed

@@ -42,9 +42,10 @@ func (s *Scenario) OlderTransactions() bool {
 	return s.Workloads.uses(workload.Transactions) && clientprotocol.OlderTransactions(s.ClientProtocol)
 }
 
-// Delays reports whether a client's request may reach a node after the client has given it up.
+// Delays reports whether a client's request, or a transaction's marker, may reach a node after its
+// sender has given it up.
 func (f Fault) Delays() bool {
-	late := chaos.KindOf(f.Kind).Fate == history.FateLate || f.Fate == history.FateLate
+	late := chaos.KindOf(f.Kind).Fate == history.FateLate || f.copiesMarkers()
 	return late || chaos.Does(f.Kind, chaos.Freezing, chaos.Slowing, chaos.Shaping)
 }
 

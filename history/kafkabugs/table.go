@@ -18,6 +18,7 @@ const (
 	LateEndTxn          Sign = "an earlier transaction's EndTxn arrived during the broken one"
 	DeposedAcknowledges Sign = "the coordinator of the lost commit was frozen or cut off"
 	LossyLeader         Sign = "the records were lost in that power loss"
+	EndedByCopy         Sign = "a transaction is broken after a copy of WriteTxnMarkers"
 	RefusedAfterCopy    Sign = "OUT_OF_ORDER_SEQUENCE_NUMBER from the broker that refused the copy, in the same epoch"
 	AddedAndRemoved     Sign = "the replica is listed as being added and as being removed"
 	SmallIndexLeftOut   Sign = "a replica stays out of sync, and indexes have at most 64 KiB"
@@ -70,6 +71,7 @@ const (
 	SilentController       Trigger = "pauses and network partitions of controllers"
 	OlderDelays            Trigger = "faults that delay requests of the older transaction protocol"
 	LateWrites             Trigger = "late writes in transactions of the older protocol"
+	CopiedMarkers          Trigger = "copies of transaction markers"
 	CompressedTransactions Trigger = "compressed transactions"
 	Moves                  Trigger = "reassignments"
 	MovesBesideFaults      Trigger = "reassignments during other faults"
@@ -229,6 +231,11 @@ var table = []Bug{
 		spared: []patches{since(release{3, 9, 2}), since(release{4, 0, 2}), since(release{4, 1, 1})},
 		What:   "a fenced producer's write gets INVALID_TXN_STATE instead of INVALID_PRODUCER_EPOCH, which is fatal to Kafka Streams",
 		Sign:   FencingHidden, Triggers: []Trigger{FencedProducers},
+	},
+	{
+		ID: "KAFKA-19446", from: release{4, 0, 0}, fixed: release{4, 2, 0}, scenario: "late-markers",
+		What: "the late copy of a marker ends the producer's next transaction",
+		Sign: EndedByCopy, Triggers: []Trigger{CopiedMarkers},
 	},
 	{
 		ID: "KAFKA-20090", from: release{4, 0, 1}, fixed: release{4, 3, 0}, scenario: "old-age",

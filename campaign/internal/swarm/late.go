@@ -22,6 +22,9 @@ func (d *drawer) loadForLateMessages(r dice) {
 		c := catalogue.LateTransactions(r.Rand)
 		d.s.Workloads = d.s.Workloads.With(c.Name, c.Settings)
 	}
+	if d.s.Workloads.Sends(history.RequestEndTxn) && !d.tearable() && r.one(2) { // so that markers can be copied
+		d.s.Workloads = d.s.Workloads.WithoutOlderTransactions()
+	}
 }
 
 // late returns what becomes of each episode: it gets late messages, or gives way to some in a
@@ -34,7 +37,7 @@ func (d *drawer) late(r dice, kinds []string) func(episode) episode {
 	if d.bearsLosses() {
 		kinds = append(kinds, d.usable([]string{chaos.DiskLoss})...)
 	}
-	provoker := d.s.AimAtTransitions(r.Rand, scenario.Aiming{Kinds: kinds, Server: d.observed()})
+	provoker := d.s.AimAtTransitions(r.Rand, scenario.Aiming{Kinds: kinds, Server: d.observed(), Tearable: d.Offers.Tearable})
 	return func(e episode) episode {
 		switch n := r.Intn(5); {
 		case n == 0:

@@ -29,6 +29,8 @@ type Rule struct {
 	fate    history.Fate // likewise
 	hits    int64
 	kept    []*history.LateMessage
+	// retried are the links whose last request was copied. The next one there must overtake it.
+	retried map[[2]int32]bool
 }
 
 // mostKept bounds the messages in a fault's evidence.
@@ -37,7 +39,7 @@ const mostKept = 12
 // Rule begins a fault in a cluster of so many brokers.
 func (c *Census) Rule(spec chaos.Spec, nodes int, seed uint64, now int64) *Rule {
 	r := &Rule{census: c, spec: spec, anyone: len(spec.Nodes) >= nodes, seed: seed, armed: now}
-	r.request, r.fate = spec.Message, spec.Fate
+	r.request, r.fate, r.retried = spec.Message, spec.Fate, map[[2]int32]bool{}
 	if r.fate == "" && r.Draw("side") < 1.0/3 {
 		r.fate = history.FateAnswerDelayed
 	} else if r.fate == "" {
@@ -71,6 +73,12 @@ func (r *Rule) Take(m Message, now int64) *history.LateMessage {
 	if m.Request != "" && !r.wants(m, now) {
 		return nil
 	}
+	if link := [2]int32{m.From, m.To}; m.Request != "" && r.fate == history.FateLate {
+		r.retried[link] = !r.retried[link]
+		if !r.retried[link] {
+			return nil
+		}
+	}
 	held := &history.LateMessage{Request: m.Request, From: m.From, To: m.To, Sent: now}
 	if m.Request != "" {
 		held.Fate = r.fate
@@ -97,6 +105,8 @@ func (r *Rule) wants(m Message, now int64) bool {
 	case r.request != "":
 		return m.Request == r.request
 	case slices.Contains(handshakes, m.Request):
+		return false
+	case m.Request == chaos.Markers && r.fate == history.FateLate: // only some protocols bear that
 		return false
 	}
 	return time.Duration(now-r.armed) >= r.waitFor(m.Request, now)

@@ -87,3 +87,23 @@ func TestARuleTakesOnlyWhatItsFaultNames(t *testing.T) {
 		t.Error("it takes more than its count")
 	}
 }
+
+func TestTheRetryOfACopyPasses(t *testing.T) {
+	spec := chaos.Spec{Nodes: []int32{1, 2}, Parameters: chaos.Parameters{Message: chaos.Markers, Fate: history.FateLate}}
+	r := NewCensus(0, time.Second).Rule(spec, 2, 1, 0)
+	for i, want := range []bool{true, false, true, false} {
+		if held := r.Take(Message{Request: chaos.Markers, From: 1, To: 2}, 0) != nil; held != want {
+			t.Errorf("request %d: held %t", i+1, held)
+		}
+	}
+}
+
+func TestACopyWithoutATypeIsNoMarker(t *testing.T) {
+	spec := chaos.Spec{Nodes: []int32{1, 2}, Parameters: chaos.Parameters{Fate: history.FateLate}}
+	for request, want := range map[string]bool{chaos.Markers: false, "AddPartitionsToTxn": true} {
+		r := NewCensus(0, time.Second).Rule(spec, 2, 1, 0)
+		if held := r.Take(Message{Request: request, From: 1, To: 2}, int64(time.Minute)) != nil; held != want {
+			t.Errorf("%s: held %t", request, held)
+		}
+	}
+}

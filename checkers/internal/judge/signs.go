@@ -35,6 +35,7 @@ var signs = map[kafkabugs.Sign]func(exhibit) bool{
 	kafkabugs.LateEndTxn:          func(x exhibit) bool { return x.blames(history.RequestEndTxn) },
 	kafkabugs.DeposedAcknowledges: exhibit.deposedAcknowledges,
 	kafkabugs.LossyLeader:         func(x exhibit) bool { return x.losesRecords() && x.has(LedAfterPowerLoss) },
+	kafkabugs.EndedByCopy:         exhibit.endedByCopy,
 	kafkabugs.RefusedAfterCopy:    exhibit.refusedAfterCopy,
 	kafkabugs.AddedAndRemoved:     exhibit.addedAndRemoved,
 	kafkabugs.SmallIndexLeftOut:   func(x exhibit) bool { return x.is(KindLeftOut, KindISRLate) && smallIndex(x.in.Run) },
