@@ -226,6 +226,11 @@ var signCases = []struct {
 		v.Sentence = "java.lang.IllegalStateException: " + either(s, "Topic a-0 exists, but its ID is", "Offset mismatch")
 		return v
 	}},
+	{"KAFKA-19446", "4.1.1", "4.2.0", func(s *signStory) judge.Violation {
+		marker := &history.LateMessage{Request: chaos.Markers, Fate: either(s, history.FateLate, history.FateDelayed)}
+		s.fault(chaos.MessageDelay).Evidence = []history.Evidence{{Phase: "after", Message: marker}}
+		return s.violation(judge.KindAbortedVisible)
+	}},
 	{"early-abort", "4.4.0", "3.9.2", func(s *signStory) judge.Violation {
 		v := s.responds(judge.KindFatalError, kmsg.Produce, traffic.Item{Code: either(s, kerr.ConcurrentTransactions.Code, 0)})
 		abort := traffic.Record{Exchange: &traffic.Exchange{Request: traffic.Request(kmsg.EndTxn), Version: 5, Sent: s.Tick(), Code: kerr.ProducerFenced.Code}}
