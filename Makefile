@@ -157,6 +157,9 @@ coverage: ## which statements of the broker 20 seeds of mixed and a campaign rea
 stalls: ## a broker that stands still for 25 s without a fault, in each of six kinds of work, must be found N times as a black box (10 minutes; N=3, JOBS=4, OUT=DIR)
 	go run ./e2e/stalls -n $(or $(N),3) -jobs $(or $(JOBS),4) -out $(or $(OUT),results/stalls)
 
+stops: ## stand-ins that stop serving, wholly and in each function, must get that failure first, in the default run and the search (12 minutes; JOBS=3)
+	go test ./e2e -v -timeout 1h -count=1 -parallel $(or $(JOBS),3) -run LongEveryStop -every-stop
+
 leaks: ## the default run must find a black-box broker that keeps sockets, memory, files or threads, and pass an unchanged one (8 minutes; N=1, JOBS=2, OUT=DIR)
 	go run ./e2e/stalls -leaks -n $(or $(N),1) -jobs $(or $(JOBS),2) -out $(or $(OUT),results/leaks)
 

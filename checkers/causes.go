@@ -43,7 +43,7 @@ func (r *Report) nameCauses(s *judge.Shared) {
 	if r.Outcome == Holds && slices.ContainsFunc(s.Faults(), func(f *history.Fault) bool { return f.Retired }) {
 		r.Causes = append(r.Causes, Cause{"a broker was retired, and no later time was judged as fault-free", "watch the new cluster in a run of its own"})
 	}
-	if e, found := s.CommonestError(); found && r.Outcome != Holds && !slices.Contains(named, history.ObstacleLockout) {
+	if e, found := s.CommonestError(); found && r.Outcome != Holds && s.Run.Stopped == nil && !slices.Contains(named, history.ObstacleLockout) {
 		share := fmt.Sprint(e.Got)
 		if e.All > 0 {
 			share = fmt.Sprintf("%d of %d", e.Got, e.All)
@@ -104,7 +104,7 @@ var remedies = map[string]string{
 	"OFFSET_METADATA_TOO_LARGE":    "raise offset.metadata.max.bytes",
 	"connection closed":            "check the brokers' limits on connections (max.connections.per.ip), and any proxy before them",
 	"connection reset":             "check the brokers' limits on connections (max.connections.per.ip), and any proxy before them",
-	"no leader known":              "see which partitions lack a leader: soak inspect",
+	"no leader known":              "see which partitions lacked a leader, and since when: soak report",
 }
 
 func remedyOf(class string) string {

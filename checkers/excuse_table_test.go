@@ -61,6 +61,7 @@ func TestManualListsTheExcuses(t *testing.T) {
 		ids = append(ids, string(e.Excuse))
 		all = append(all, manual.Excuse{
 			ID: string(e.Excuse), Evidence: e.Means, Place: e.Place, Until: e.Until, ViolationIf: e.Refuted,
+			Causes: judge.ExcuseEnds()[e.Excuse].Causes, Forever: judge.ExcuseEnds()[e.Excuse].Forever,
 			Tolerated: e.Tolerated, Inconclusive: e.Inconclusive,
 		})
 	}

@@ -186,13 +186,16 @@ func addUnkept(v *Verdict, parts []*part, kept map[string]int64) (more []*part) 
 	return more
 }
 
-// Failures groups the violations, the most harmful failure first: lost or wrong data, crashes,
-// hangs, failing requests. A violation belongs to the first failure that can have caused it, and
-// that has the same partition, group, producer or node. Any other is a root.
+// Failures groups the violations, the most harmful failure first: lost or wrong data, a stop,
+// crashes, hangs, failing requests. A violation belongs to the first failure that can have caused
+// it, and that has the same partition, group, producer or node. Any other is a root.
 func (r *Report) Failures() []Failure {
-	parts := r.parts()
+	stop, parts := takeStop(r.parts())
 	slices.SortStableFunc(parts, func(a, b *part) int { return cmp.Or(cmp.Compare(a.Depth, b.Depth), cmp.Compare(a.began(), b.began())) })
 	var out []Failure
+	if stop != nil {
+		out = append(out, r.failureOfStop(stop))
+	}
 	for _, joined := range group(parts, func(p *part, causes []*part) bool { return slices.ContainsFunc(causes, p.follows) }) {
 		broad := r.failureOf(slices.Clone(joined))
 		groups := r.split(joined)

@@ -3,6 +3,7 @@ package checkers
 import (
 	"slices"
 
+	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judge/defect"
 	"soak/internal/clientharm"
 )
@@ -19,6 +20,7 @@ const (
 	rankHang
 	rankBrokenInvariant // the next fault may turn it into wrong data
 	rankCrash
+	rankStop
 	rankWrongData
 	rankLoss
 )
@@ -29,6 +31,9 @@ var impactRanks = map[clientharm.Harm]harmRank{
 }
 
 func (p *part) rank() harmRank {
+	if p.kind == judge.KindStopped {
+		return rankStop
+	}
 	if finding := p.first.Facts.Sequence; finding != nil && finding.Impact != "" {
 		if r, known := impactRanks[clientharm.Harm(finding.Impact)]; known {
 			return r

@@ -187,6 +187,12 @@ const (
 	KindStopHung = judge.KindStopHung
 )
 
+// KindStopped is a cluster that has stopped serving, as a whole or in one function.
+const KindStopped = judge.KindStopped
+
+// StopFacts are in Facts.Stop of such a violation.
+type StopFacts = judge.StopFacts
+
 // Kinds of violation of committed-offsets.
 const (
 	KindOffsetLost        = judge.KindOffsetLost

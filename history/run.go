@@ -79,6 +79,8 @@ type Run struct {
 	App *App `json:"app,omitempty"`
 	// Footprint is nil unless Soak started real nodes.
 	Footprint *Footprint `json:"footprint,omitempty"`
+	// Stopped is nil unless the cluster stopped serving, which ended the run.
+	Stopped *StoppedServing `json:"stopped,omitempty"`
 	// Search is nil unless the run was to have one.
 	Search *Search `json:"search,omitempty"`
 }

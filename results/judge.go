@@ -69,6 +69,7 @@ func (f *Folder) judge(run *history.Run) (*checkers.Report, []byte, checkers.Pic
 		return nil, nil, nil, &Problem{Msg: "reading the records of " + f.path, Err: err,
 			Hint: "a damaged record is never passed over, or a verdict would rest on what is missing; restore the file, or run again"}
 	}
+	f.quoteLogAtStop(run, rep)
 	text, err := encodeReport(rep)
 	return rep, text, pictures, err
 }

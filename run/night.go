@@ -56,6 +56,7 @@ type Night struct {
 	failedStarts int  // in a row
 	unswept      bool // topics of earlier rounds are left
 	warned       bool
+	stopped      bool // serving, for good
 	kept         keptRounds
 }
 
@@ -104,6 +105,8 @@ func (n *Night) Over() string {
 	switch {
 	case n.number >= n.rounds.Rounds:
 		return "all rounds are done"
+	case n.stopped:
+		return "the cluster has stopped serving, and a restart does not help"
 	case n.failedStarts >= mostFailedStarts:
 		return fmt.Sprintf("%d rounds in a row could not begin", n.failedStarts)
 	case n.cluster != nil:
@@ -151,6 +154,7 @@ func (n *Night) Finish(r *Run, failed error) (*results.Judged, error) {
 		if r.Desc.Phase("steady").Name != "" {
 			n.failedStarts = 0
 		}
+		n.stopped = r.Desc.Stopped != nil && r.Desc.Stopped.Resumed == 0
 		if r.Desc.Server != nil && r.Desc.Server.Version != "" {
 			n.Desc.Server = new(*r.Desc.Server)
 		}

@@ -94,7 +94,8 @@ func (r *Run) own(h Hooks, settings *settingsReader, refused func(error)) parts 
 			clients := workloads.Config{
 				Addrs: of, Gateway: r.behindGateway(), Timeout: r.requestTimeout(),
 				Seed: d.Seed, RunHash: d.RunHash, ValueBytes: produce.ValueBytes, Batch: produce.Batch, FirstAlone: r.o.Server != nil,
-				Options: clientprotocol.Options(r.serverLimit(), p.ClientProtocol), Library: r.library(), Access: access,
+				RecheckEnds: r.o.Server != nil && !r.o.Steered,
+				Options:     clientprotocol.Options(r.serverLimit(), p.ClientProtocol), Library: r.library(), Access: access,
 			}
 			if r.o.round != nil {
 				r.o.round.clients.Store(new(clients))

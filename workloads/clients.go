@@ -58,6 +58,8 @@ type Config struct {
 	// FirstAlone has a pipelined producer wait for the acknowledgement of its first batch in each partition. Kafka takes any sequence
 	// from a producer that it does not know, and two requests can overtake each other on their way.
 	FirstAlone bool
+	// RecheckEnds switches Clients.RecheckEnds on.
+	RecheckEnds bool
 }
 
 // Clients carries out operations against one cluster. Its methods may be called from many goroutines.

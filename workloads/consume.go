@@ -290,6 +290,7 @@ func (x *consumer) give(op *history.Operation, invoke, complete int64) {
 type ackedOffsets struct {
 	mu    sync.Mutex
 	above map[history.TopicPartition]int64 // the first offset above it
+	last  map[history.TopicPartition]int64 // the same for the last write, which is lower after a loss
 }
 
 // see takes a produce operation that is over.
@@ -301,10 +302,18 @@ func (a *ackedOffsets) see(op *history.Operation) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.above == nil {
-		a.above = map[history.TopicPartition]int64{}
+		a.above, a.last = map[history.TopicPartition]int64{}, map[history.TopicPartition]int64{}
 	}
 	at := history.TopicPartition{Topic: p.Topic, Partition: p.Partition}
 	a.above[at] = max(a.above[at], slices.Max(p.Offsets)+1)
+	a.last[at] = slices.Max(p.Offsets) + 1
+}
+
+// lastEnd is the offset that follows the last acknowledged write; 0 if there is none.
+func (a *ackedOffsets) lastEnd(at history.TopicPartition) int64 {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.last[at]
 }
 
 // of is the highest offset known acknowledged in a partition, -1 if there is none.

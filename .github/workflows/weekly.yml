@@ -23,6 +23,7 @@ jobs:
           - identities
           - causes
           - stalls N=1
+          - stops
           - leaks
           - crash-points
           - power-losses

@@ -22,6 +22,8 @@
 package runloop
 
 import (
+	"time"
+
 	"soak/chaos"
 	"soak/history"
 )
@@ -68,6 +70,8 @@ type EndNow struct{ Reason string }
 type ActorsStarted struct {
 	Preparing bool // no fault may begin before ActorsReady
 	Lengthy   bool // that may take minutes, so the scenario's clock waits for it
+	// Within is when ActorsReady comes at the latest.
+	Within time.Duration
 }
 
 // ActorsReady says that the load of all workloads has begun.

@@ -21,17 +21,13 @@ func (l *Loop) checkEnd() {
 	if l.held() {
 		return
 	}
-	end := l.loadFrom + int64(l.s.Duration)
-	if l.s.Duration == 0 {
-		if l.run.Phase.Name == PhaseFaults && l.counted >= l.s.Intervals && l.faults.finished() {
-			if !l.working() {
-				l.endFaults()
-			}
-			return
+	if l.s.Duration == 0 && l.run.Phase.Name == PhaseFaults && l.counted >= l.s.Intervals && l.faults.finished() {
+		if !l.working() {
+			l.endFaults()
 		}
-		end = max(l.loadFrom, l.concluded) + int64(l.longest())
+		return
 	}
-	if l.now < end {
+	if end := l.loadEnd(); l.now < end {
 		l.run.WakeAt(end)
 		return
 	}
@@ -42,6 +38,14 @@ func (l *Loop) checkEnd() {
 	}
 	l.giveUpPending(why)
 	l.endFaults()
+}
+
+// loadEnd is when the faults phase ends at the latest.
+func (l *Loop) loadEnd() int64 {
+	if l.s.Duration > 0 {
+		return l.loadFrom + int64(l.s.Duration)
+	}
+	return max(l.loadFrom, l.concluded) + int64(l.longest())
 }
 
 // longest is how long the load lasts at most if something is missing.
@@ -104,6 +108,9 @@ func (l *Loop) advanceRecover() {
 	}
 	limit := l.run.Phase.Since + bound
 	switch {
+	case l.awaitsService(): // what was excused as lag must have passed
+		l.run.WakeAt(wake)
+		return
 	case len(silent) == 0 && whole:
 	case l.now >= limit && len(silent) == 0 && l.mayLag() && l.view.led():
 		l.run.Note("%s at the end; that is not judged, as the profile has no times: {in_sync: …}", l.view.unhealthy())

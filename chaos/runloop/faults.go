@@ -35,21 +35,21 @@ const (
 
 // step is one fault of the schedule on its way.
 type step struct {
-	plan     scenario.Fault
-	target   scenario.Target
-	ofCore   bool // of the liveness phase, and not of the schedule
-	now      bool // it does not wait for its target
-	state    stepState
-	armed    bool  // due, nothing in its way: waits for its event
-	fired    bool  // its event came
-	released bool  // active: it waits for its situation no more
-	nextLook int64 // when to look for its situation again
-	waiting  int64 // since when it waits for its event or target, 0 if it does not
-	deadline int64 // injecting, healing: for the answer; active: the window's end
-	retryAt  int64 // healing: when to ask again, 0 if asked
-	tries    int
-	aim      aim
-	fault    history.Fault
+	plan        scenario.Fault
+	target      scenario.Target
+	unscheduled bool // of the liveness phase, or the restart of a cluster that has stopped
+	now         bool // it does not wait for its target
+	state       stepState
+	armed       bool  // due, nothing in its way: waits for its event
+	fired       bool  // its event came
+	released    bool  // active: it waits for its situation no more
+	nextLook    int64 // when to look for its situation again
+	waiting     int64 // since when it waits for its event or target, 0 if it does not
+	deadline    int64 // injecting, healing: for the answer; active: the window's end
+	retryAt     int64 // healing: when to ask again, 0 if asked
+	tries       int
+	aim         aim
+	fault       history.Fault
 }
 
 // underWay reports whether its end has not been observed although it may have begun.
@@ -199,7 +199,7 @@ func (l *Loop) advancePending(st *step) {
 		l.run.WakeAt(due)
 		return
 	}
-	if l.awaitsPrevious(st) {
+	if l.awaitsPrevious(st) || l.awaitsService() {
 		return
 	}
 	if !st.fired && st.aim.armed == 0 && !st.plan.Overlap && !l.quiet(st, due) {
@@ -374,7 +374,7 @@ func (l *Loop) inject(st *step, wanted []int32) {
 		f.Role = l.view.roleOf(nodes[0])
 	}
 	l.status.FaultsAsked++
-	l.run.Emit(Inject{Spec: chaos.Spec{ID: f.ID, Kind: f.Kind, Nodes: slices.Clone(nodes), Clients: f.Clients, Client: st.target.Client, Companion: st.target.Companion, Parameters: st.plan.Parameters, Aimed: st.aim.at != "" && !st.holds(), Pairing: l.pairing(st)}})
+	l.run.Emit(Inject{Spec: chaos.Spec{ID: f.ID, Kind: f.Kind, Nodes: slices.Clone(nodes), Clients: f.Clients, Client: st.target.Client, Companion: st.target.Companion, Parameters: st.plan.Parameters, Aimed: st.aim.at != "" && !st.holds(), Pairing: l.pairing(st), DumpThreads: f.Trigger == restartTrigger}})
 }
 
 // advanceActive heals active faults whose time is over, and gives up on answers that never come.
@@ -428,6 +428,8 @@ func (l *Loop) heal(st *step) {
 func (l *Loop) over(st *step, why string) {
 	st.state = over
 	l.faults.lastOver = l.now
+	l.serving.calmFrom = l.now
+	l.serving.unhealed = l.serving.unhealed || st.fault.Healed == 0
 	if !st.holds() {
 		l.faults.lastDisturbed = l.now
 	}
@@ -568,7 +570,7 @@ func (l *Loop) Executed() *scenario.Scenario {
 		st := &l.faults.steps[i]
 		group.next(st)
 		f := st.plan
-		if st.ofCore || f.Foreign { // without the test, its clients are not there
+		if st.unscheduled || f.Foreign { // without the test, its clients are not there
 			continue
 		}
 		if st.aim.missed {

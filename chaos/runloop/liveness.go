@@ -59,7 +59,7 @@ func (l *Loop) endFaults() {
 		For: scenario.Fixed(24 * time.Hour),
 	}
 	id := len(l.faults.steps) + 1
-	l.faults.steps = append(l.faults.steps, step{plan: plan, ofCore: true, fault: history.Fault{
+	l.faults.steps = append(l.faults.steps, step{plan: plan, unscheduled: true, fault: history.Fault{
 		ID: id, Kind: plan.Kind, Target: plan.Target, Clients: plan.Clients, Trigger: "liveness",
 	}})
 	l.faults.reached = len(l.faults.steps)

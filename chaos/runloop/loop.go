@@ -112,8 +112,9 @@ type Loop struct {
 
 	scheduled time.Duration // the scenario's ScheduleLength
 
-	preparing bool // a workload has not started yet
-	lengthy   bool // the scenario's clock waits for that
+	preparing bool  // a workload has not started yet
+	lengthy   bool  // the scenario's clock waits for that
+	readyBy   int64 // when faults wait no longer for it; 0: unknown
 
 	launched int64 // when ClusterStarted came, 0 before
 	view     view
@@ -122,6 +123,7 @@ type Loop struct {
 	faults   schedule
 	core     core
 	crashes  []crash
+	serving  serving
 
 	situations *situations
 	aims       *aims
@@ -187,6 +189,7 @@ func (l *Loop) Step(now int64, in Input) {
 	case ActorsStarted:
 		l.run.Final.Acting, l.preparing = true, in.Preparing
 		l.lengthy = in.Lengthy
+		l.readyBy = l.now + int64(in.Within)
 	case ActorsReady:
 		l.preparing = false
 	case ActorsFinished:
@@ -291,6 +294,10 @@ func (l *Loop) advance() {
 		case PhaseSteady, PhaseFaults:
 			l.countByTime()
 			l.run.SendLoad(l.now)
+			l.checkService()
+			if l.run.Phase.Name != phase {
+				break
+			}
 			l.advanceFaults()
 			l.checkEnd()
 			l.checkCrashes()
@@ -302,7 +309,12 @@ func (l *Loop) advance() {
 			l.advanceHeal()
 		case PhaseRecover:
 			l.run.SendLoad(l.now)
-			l.advanceRecover()
+			l.checkService()
+			if l.serving.stop != nil {
+				l.advanceRestart()
+			} else {
+				l.advanceRecover()
+			}
 		case PhaseDrain:
 			if l.run.ReadBack(l.now, l.core.inFlight()) {
 				l.run.Finish(l.now)
@@ -319,6 +331,7 @@ func (l *Loop) eventSeen(e *history.Event) {
 		l.logLine(b)
 	}
 	l.seeCrash(e)
+	l.seeStall(e)
 	if l.situations != nil {
 		l.situations.Event(e)
 	}
@@ -358,6 +371,7 @@ func (l *Loop) opDone(op *history.Operation) {
 	case op.Client == coreClient:
 		l.core.opDone(l.now, op)
 	default:
+		l.Witness(op)
 		l.run.Completed(l.now, op)
 		l.keepWrite(op)
 	}

@@ -1,6 +1,7 @@
 package runloop
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -26,7 +27,11 @@ func (l *Loop) outlook() (left time.Duration, overdue string) {
 	case PhaseSteady, PhaseFaults:
 		return l.loadOutlook()
 	case PhaseLiveness, PhaseHeal, PhaseRecover:
-		switch {
+		switch awaited, _ := l.awaitedService(); {
+		case l.serving.stop != nil:
+			return 0, "the cluster, which has stopped serving, to restart"
+		case awaited != "":
+			return 0, awaited
 		case spent < toRecover:
 			return toRecover + toDrain - spent, ""
 		case l.run.Phase.Name == PhaseLiveness:
@@ -45,6 +50,60 @@ func (l *Loop) outlook() (left time.Duration, overdue string) {
 		return 0, l.run.Final.WaitsFor()
 	}
 	return 0, ""
+}
+
+func (l *Loop) awaitsWorkloads() bool {
+	clockHeld := l.lengthy && l.counted >= l.s.Steady
+	return l.preparing && (clockHeld || l.counted > l.s.Steady)
+}
+
+// waitLimit is when the run gives up what is overdue, at the latest; 0 if that is not known.
+func (l *Loop) waitLimit() int64 {
+	if _, limit := l.awaitedService(); limit != 0 {
+		return limit
+	}
+	switch since := l.run.Phase.Since; l.run.Phase.Name {
+	case PhaseStart:
+		if l.launched == 0 {
+			return since + launchLimit
+		}
+		return l.launched + l.within(startLimit)
+	case PhaseSteady, PhaseFaults:
+		return l.loadLimit()
+	case PhaseLiveness:
+		return cmp.Or(l.core.result.From, since+answerLimit+healLimit) + l.core.result.Bound
+	case PhaseHeal:
+		return since + l.within(healLimit)
+	case PhaseRecover:
+		if l.serving.stop != nil {
+			return max(l.driverLimit(), l.faults.lastOver) + resumeLimit
+		}
+		return since + l.recoverBound()
+	}
+	return l.run.Final.Limit(l.run.Phase.Since, l.serving.stop != nil)
+}
+
+// loadLimit falls back on the end of the load, which ends all waits of the schedule.
+func (l *Loop) loadLimit() int64 {
+	switch {
+	case l.awaitsWorkloads():
+		return l.readyBy
+	case l.driverLimit() != 0:
+		return l.driverLimit()
+	case l.held():
+		return 0
+	}
+	return l.loadEnd()
+}
+
+// driverLimit is the deadline of a fault that is being injected or healed; 0 if there is none.
+func (l *Loop) driverLimit() (limit int64) {
+	for _, st := range l.faults.open() {
+		if st.state == injecting && !st.holds() || st.state == healing {
+			limit = max(limit, st.deadline)
+		}
+	}
+	return limit
 }
 
 // keepOutlookFresh asks for a tick each second. The loop learns the time only from its inputs, and
@@ -66,8 +125,10 @@ func (l *Loop) loadOutlook() (left time.Duration, overdue string) {
 	case !l.faults.finished():
 		load = max(load, l.scheduled-elapsed)
 	}
-	switch {
-	case l.preparing && l.counted > l.s.Steady:
+	switch awaited, _ := l.awaitedService(); {
+	case awaited != "":
+		return 0, awaited
+	case l.awaitsWorkloads():
 		return 0, "the workloads to start"
 	case load > 0:
 		return load + toRecover + toDrain, l.awaitedFault(worthTelling)

@@ -18,6 +18,7 @@ type Status struct {
 	RaftUnseen                bool            // the server does not say who leads raft
 	Waiting                   string          // what the start waits for; "" after it
 	Overdue                   string          // what holds the run up beyond its estimate; "" if nothing does
+	OverdueLimit              time.Duration   // how much longer the run waits for that, or for the start, at most; 0: unknown
 	Active                    []history.Fault // being injected, in effect or being healed
 	InEffect                  []int           // ids of those that are injected
 	Acked, Failed, Unknown    int64           // records
@@ -78,5 +79,8 @@ func (l *Loop) Status() Status {
 		s.Nodes = append(s.Nodes, NodeStatus{ID: id, Down: l.view.IsDown(id), Role: l.view.roleOf(id)})
 	}
 	s.Left, s.Overdue = l.outlook()
+	if s.Overdue != "" {
+		s.OverdueLimit = time.Duration(max(0, l.waitLimit()-l.now))
+	}
 	return s
 }

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"soak/chaos/internal/loop"
 	"soak/chaos/runloop"
 	"soak/history"
 	lanes "soak/workloads/lane"
@@ -17,11 +18,10 @@ import (
 	"soak/workloads/workload"
 )
 
-// Bounds of an actor's last steps. A consumer group may need a session time-out of 45 s and a
-// rebalance before it catches up.
+// Bounds of an actor's last steps.
 const (
-	actorFinish = 2 * time.Minute
-	actorClose  = 30 * time.Second
+	actorFinish = loop.ActorFinish
+	actorClose  = loop.ActorClose
 )
 
 // actorStart is how long faults wait for a workload's start. A cluster that keeps a workload from
@@ -88,12 +88,17 @@ func (s *shell) startWorkloads() (acting bool) {
 
 // awaitActors tells the loop when faults may begin.
 func (s *shell) awaitActors() {
-	const slowMachine = 4
-	limit := actorStart + slowMachine*s.preparation()
+	limit := s.startLimit()
 	if !waitFor(&s.actors.preparing, limit) {
 		s.in.put(noted(fmt.Sprintf("a workload had not started after %v, and faults waited no longer for it", limit)))
 	}
 	s.in.put(runloop.ActorsReady{})
+}
+
+// startLimit is how long faults wait for the workloads.
+func (s *shell) startLimit() time.Duration {
+	const slowMachine = 4
+	return actorStart + slowMachine*s.preparation()
 }
 
 // preparation is about how long the workloads need before the first fault, if that is long.
@@ -199,8 +204,12 @@ func (a *actors) work(actor workload.Actor) error {
 // finishActors answers runloop.FinishActors.
 func (s *shell) finishActors() {
 	close(s.actors.mayFinish)
+	limit := actorFinish + actorClose
+	if s.stopped() != nil {
+		limit = loop.ActorsAfterStop
+	}
 	go func() {
-		if limit := actorFinish + actorClose; !waitFor(&s.actors.working, limit) {
+		if !waitFor(&s.actors.working, limit) {
 			s.in.put(workloadFailed{fmt.Errorf("the workloads had not finished after %v", limit)})
 		}
 		s.in.put(runloop.ActorsFinished{})

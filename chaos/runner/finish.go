@@ -22,6 +22,8 @@ func (s *shell) finish(interrupted bool) {
 		closeBudget = interruptedTotal - interruptedLoop - interruptedHeal
 	}
 	blame := s.restarts.blame(s.o.Loop.Phases(), interrupted)
+	s.o.Run.Stopped = s.stopped()
+	cleansUp := !interrupted && s.o.Run.Stopped == nil || s.o.Run.Attached != nil
 	done := make(chan []error, 1)
 	go func() {
 		var errs []error
@@ -34,7 +36,7 @@ func (s *shell) finish(interrupted bool) {
 			closeBudget = max(closeBudget, interruptedClosed-began.Sub(s.interrupted))
 		}
 		// Actors need the cluster to clean up in it. When time is short, removing it comes first.
-		if !interrupted || s.o.Run.Attached != nil {
+		if cleansUp {
 			waitFor(&s.actors.open, closeBudget/4)
 		}
 		if err := bounded(closeBudget-time.Since(began), s.cluster.Close); err != nil {
@@ -42,12 +44,14 @@ func (s *shell) finish(interrupted bool) {
 		}
 		done <- errs
 	}()
-	closed := make(chan struct{})
+	closed, serves := make(chan struct{}), s.o.Run.Stopped == nil
 	go func() {
 		defer close(closed)
 		// The operations' context has ended, so they come back at once.
 		s.pool.wait(closeBudget)
-		s.actors.open.Wait()
+		if serves { // else they would try to clean up in nodes that are gone
+			s.actors.open.Wait()
+		}
 		if s.clients != nil {
 			s.clients.Close()
 		}

@@ -28,6 +28,19 @@ type Loop interface {
 	Notes() []string
 }
 
+// serviceWatch is a Loop that finds out when its cluster stops serving.
+type serviceWatch interface {
+	Witness(*history.Operation)
+	Stopped() *history.StoppedServing
+}
+
+func (s *shell) stopped() *history.StoppedServing {
+	if w, is := s.o.Loop.(serviceWatch); is {
+		return w.Stopped()
+	}
+	return nil
+}
+
 // Clients carries operations out: *workloads.Clients.
 type Clients interface {
 	// Do fills in op's outcome and results and blocks until they are known. It is called from many goroutines, and
@@ -293,7 +306,8 @@ func (s *shell) take(x any) {
 		s.o.Observe(x.op)
 		s.step(runloop.OpDone{Op: x.op})
 	case workloadFailed:
-		if !s.broken { // it may fail with each operation
+		// It may fail with each operation, and cannot finish in a cluster that has stopped.
+		if !s.broken && s.stopped() == nil {
 			s.broken, s.errs = true, append(s.errs, x.err)
 			s.endNow("a workload failed", endGrace)
 		}
@@ -303,6 +317,9 @@ func (s *shell) take(x any) {
 		s.win.add(opDone{x.op, x.op.Invoke})
 		s.o.Recorder.Operation(x.op)
 		s.o.Observe(x.op)
+		if w, is := s.o.Loop.(serviceWatch); is {
+			w.Witness(x.op)
+		}
 		if _, _, proves := x.op.Coordinated(); proves {
 			s.step(runloop.Acted{Op: x.op})
 		}
@@ -383,7 +400,7 @@ func (s *shell) actAll() {
 	}
 	if s.announce {
 		s.announce = false
-		s.step(runloop.ActorsStarted{Preparing: true, Lengthy: s.preparation() > 0})
+		s.step(runloop.ActorsStarted{Preparing: true, Lengthy: s.preparation() > 0, Within: s.startLimit()})
 	}
 }
 
@@ -401,6 +418,7 @@ func (s *shell) act(a runloop.Action) {
 		s.recordFault(a.Fault)
 	case runloop.EnterPhase:
 		s.o.Run.Phases, s.o.Run.RecordTopics = s.o.Loop.Phases(), s.o.Loop.Topics()
+		s.o.Run.Stopped = s.stopped()
 		s.o.Save()
 		switch a.Name {
 		case runloop.PhaseSteady:

@@ -37,7 +37,7 @@ var limits = []limit{
 		why: "simulated clients have no real connections"},
 	{part: "chaos", only: []string{"history", "internal/…"},
 		why: "checkers and reports read the table of faults"},
-	{part: "chaos/runloop", only: []string{"history", "internal/…", "chaos", "chaos/internal/loop", "chaos/scenario", "chaos/situation", "workloads/gen", "workloads/workload"},
+	{part: "chaos/runloop", only: []string{"history", "internal/…", "chaos", "chaos/internal/loop", "chaos/internal/service", "chaos/scenario", "chaos/situation", "workloads/gen", "workloads/workload"},
 		why: "it runs in real and in virtual time"},
 	{part: "chaos/sim/simclient/…", never: []string{"broker/…", "workloads"},
 		why: "simulated clients reach the broker by messages alone"},

@@ -5,6 +5,7 @@ import (
 	"io"
 	"net"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -72,6 +73,10 @@ func Main(args []string, broker func(args []string, stdout, stderr io.Writer) in
 	}
 	var quirks []Quirk
 	for _, name := range strings.FieldsFunc(args[0], func(r rune) bool { return r == ',' }) {
+		if stop := stopQuirk(name, args[slices.Index(args, "--data")+1]); stop != nil {
+			quirks = append(quirks, stop)
+			continue
+		}
 		if named[name] == nil && name != "none" {
 			fmt.Fprintf(os.Stderr, "unknown quirk %q\n", name)
 			return usage

@@ -20,6 +20,8 @@ type Excuse struct {
 	Place       string `json:"place"`
 	Until       string `json:"until"`
 	ViolationIf string `json:"violation_if,omitempty"`
+	Causes      string `json:"causes,omitempty"`
+	Forever     string `json:"forever,omitempty"` // why a correct server may show it for ever
 	// The kinds of anomaly that it covers, by its effect on them:
 	Tolerated    []string `json:"tolerated,omitempty"`
 	Inconclusive []string `json:"inconclusive,omitempty"`

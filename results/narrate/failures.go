@@ -53,6 +53,9 @@ func Sentence(f *checkers.Failure) string {
 	if finding := f.Worst.Facts.Sequence; finding != nil {
 		return join("; ", finding.Sentence, finding.Consequence)
 	}
+	if stop := f.Worst.Facts.Stop; stop != nil {
+		return join("; ", Deed(f.Worst.Violation), stop.Restart)
+	}
 	return Deed(f.Worst.Violation)
 }
 

@@ -39,12 +39,25 @@ func (n Narrator) Account(v *checkers.Violation) []Line {
 		return append([]Line{{"first", f.Sentence}}, n.Sequence(f)...)
 	}
 	lines := []Line{{"first", Deed(v)}, {"then", n.Sequel(v)}}
+	lines = append(lines, stopLines(v.Facts.Stop)...)
 	label := "requests"
 	for _, text := range n.Requests(v) {
 		lines, label = append(lines, Line{label, text}), ""
 	}
 	lines = append(lines, Line{"when", n.When(v)}, Line{"cause", n.Cause(v)}, Line{"known", Known(v)})
 	return slices.DeleteFunc(lines, func(l Line) bool { return l.Text == "" })
+}
+
+// stopLines are what was seen of a cluster that stopped serving.
+func stopLines(stop *checkers.StopFacts) []Line {
+	if stop == nil {
+		return nil
+	}
+	lines := []Line{{"still works", stop.Works}, {"logged", stop.Logged}, {"restart", stop.Restart}}
+	if len(stop.Threads) > 0 {
+		lines = append(lines, Line{"threads", strings.Join(stop.Threads, "; ") + "; the dumps are in logs/"})
+	}
+	return lines
 }
 
 // Violation is the account on one line, for lists.

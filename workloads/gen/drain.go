@@ -83,10 +83,15 @@ func NewDrain(c DrainConfig) *Drain {
 // complete reports whether a replica has been read as far as anybody knows there is something to read.
 func (d *Drain) complete(c *drainCell) bool { return c.ended && c.to >= d.high[c.part] }
 
+// Deadline is when the drain gives up, unless it makes progress.
+func (d *Drain) Deadline() int64 {
+	quiet := cmp.Or(d.c.Quiet, drainQuiet)
+	return min(d.idleSince()+quiet, max(d.c.Start+drainLongest, d.needed+quiet))
+}
+
 // Next is what is to be read now, and when to ask again. It answers nothing once Finished.
 func (d *Drain) Next(now int64) (ops []*history.Operation, wake int64) {
-	quiet := cmp.Or(d.c.Quiet, drainQuiet)
-	wake = min(d.idleSince()+quiet, max(d.c.Start+drainLongest, d.needed+quiet))
+	wake = d.Deadline()
 	if now >= wake {
 		d.gaveUp = true
 	}

@@ -3,6 +3,8 @@ package workload
 import (
 	"context"
 	"fmt"
+
+	"soak/history"
 )
 
 // Default and bound of Consume.Readers.
@@ -41,7 +43,7 @@ func (c *Consume) Explain() string {
 // Actor implements Acting.
 func (c *Consume) Actor(env *Env) (Actor, error) { return readers{env, c.Readers}, nil }
 
-// readers have no group, so they have nothing to finish or to remove.
+// readers have no group, so they have nothing to remove.
 type readers struct {
 	env   *Env
 	count int
@@ -52,5 +54,15 @@ func (r readers) Run(ctx context.Context) error {
 	return nil
 }
 
-func (readers) Finish(context.Context) error { return nil }
-func (readers) Close(context.Context) error  { return nil }
+// Finish asks again what a lag may have excused during the load.
+func (r readers) Finish(ctx context.Context) error {
+	type rechecker interface {
+		RecheckEnds(context.Context, []history.TopicInfo)
+	}
+	if c, can := r.env.Clients.(rechecker); can {
+		c.RecheckEnds(ctx, r.env.Topics)
+	}
+	return nil
+}
+
+func (readers) Close(context.Context) error { return nil }

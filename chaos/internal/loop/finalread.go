@@ -80,6 +80,28 @@ func (f *FinalRead) WaitsFor() string {
 	return fmt.Sprintf("the final read of replicas, %d to go", f.drain.Left())
 }
 
+// Bounds of an actor's last steps. A consumer group may need a session time-out of 45 s and a
+// rebalance before it catches up.
+const (
+	ActorFinish = 2 * time.Minute
+	ActorClose  = 30 * time.Second
+	// ActorsAfterStop bounds both in a cluster that has stopped serving.
+	ActorsAfterStop = 15 * time.Second
+)
+
+// Limit is when the wait of WaitsFor ends at the latest. The load has stopped at since.
+func (f *FinalRead) Limit(since int64, stopped bool) int64 {
+	switch {
+	case !f.settled:
+		return since + f.Settle
+	case f.drain == nil && stopped:
+		return since + f.Settle + int64(ActorsAfterStop)
+	case f.drain == nil:
+		return since + f.Settle + int64(ActorFinish+ActorClose)
+	}
+	return f.drain.Deadline()
+}
+
 // Amend reduces a topic's replicas to its leaders, if the followers refused to be read.
 func (f *FinalRead) Amend(t *history.TopicInfo) {
 	if f.leadersOnly() {

@@ -168,6 +168,10 @@ func lags(a judge.Anomaly) judge.Anomaly {
 	return a.Plead(grounds(judge.ExcuseLaggingRead, a, "it may not have learned of the change yet"))
 }
 
+func removalLost(a judge.Anomaly) judge.Anomaly {
+	return a.Plead(grounds(judge.ExcuseRemovalLost, a, "another coordinator may have taken over before the removal was replicated"))
+}
+
 func (c *adminState) see(o *object, op *history.Operation, p *history.AdminOp, f history.AdminFact) {
 	f = c.byRequest(o, p, f)
 	c.facts++
@@ -199,13 +203,15 @@ func (c *adminState) see(o *object, op *history.Operation, p *history.AdminOp, f
 			return
 		}
 		a = lags(a)
+	case foreign && o.object == history.AdminGroup && r.unsaved && a.During.Length() > deposedFor: // too long for a lag
+		a = removalLost(a)
 	case foreign && o.object == history.AdminGroup && !justChanged:
 		if c.groupOverdue(a, r, op) {
 			return
 		}
 		a = lags(a)
 	case foreign && o.object == history.AdminGroup && r.unsaved && r.by != o.changed:
-		a = a.Plead(grounds(judge.ExcuseRemovalLost, a, "another coordinator may have taken over before the removal was replicated"))
+		a = removalLost(a)
 	case o.object != history.AdminTopic && !same:
 		o.held = append(o.held, a)
 		return

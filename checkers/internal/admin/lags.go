@@ -80,6 +80,8 @@ func (c *adminState) judgeOverdue() {
 	accused := map[*register]bool{}
 	for _, x := range c.overdue {
 		switch {
+		case c.Traits().MayResend && !wasQuiet(x.changes) && x.During.Length() > deposedFor: // too long for a lag
+			c.Suspect(x.Plead(grounds(judge.ExcuseResent, x.Anomaly, "an older change may have been executed again")))
 		case !wasQuiet(x.waited), c.Traits().MayResend && !wasQuiet(x.changes):
 			c.Suspect(lags(x.Anomaly))
 		case !accused[x.register]:

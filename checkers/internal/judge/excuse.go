@@ -18,8 +18,9 @@ import (
 //	c.Suspect(Anomaly{Violation: v}.Plead(g))       // the checker has grounds of its own
 //
 // The table in excuse_table.go then rules by the anomaly's kind and the excuses that cover it.
-// What the table does not list is a violation. Verdict() stores all else in Verdict.Excused, names
-// it in the reason, and is Inconclusive if a ruling says so. No checker decides that by itself.
+// excuse_ends.go says when each of these is over. What the table does not list is a violation.
+// Verdict() stores all else in Verdict.Excused, names it in the reason, and is Inconclusive if a
+// ruling says so. No checker decides that by itself.
 
 // Ruling is what an excuse makes of an anomaly that it covers.
 type Ruling string
@@ -106,7 +107,7 @@ func (s *Shared) rule(a *Anomaly) (g Grounds, r Ruling, excused bool) {
 }
 
 func (s *Shared) covers(e *excuseEntry, a *Anomaly) (Grounds, bool) {
-	if i := slices.IndexFunc(a.Pleas, func(g Grounds) bool { return g.Excuse == e.Excuse }); i >= 0 {
+	if i := slices.IndexFunc(a.Pleas, func(g Grounds) bool { return g.Excuse == e.Excuse && s.pleaStands(g, a) }); i >= 0 {
 		return a.Pleas[i], true
 	}
 	if e.find == nil {

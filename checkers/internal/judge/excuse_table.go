@@ -149,7 +149,7 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseDiskLoss, Means: "every replica that was in sync or eligible to lead lost its disk, or may have truncated its log at a flipped bit",
 			Place: "a partition", Until: "those replicas are back",
 			Refuted: "the record was sent later, or one such replica was spared",
-			find:    (*Shared).FindErased, Tolerated: destroyed, Inconclusive: unseen,
+			find:    (*Shared).FindErased, Tolerated: destroyed, Inconclusive: append(kinds{KindStopped}, unseen...),
 		},
 		{
 			Excuse: ExcuseCoordinatorLog, Means: "as for `disk-loss`, but in a partition of a coordinator's log",
@@ -180,7 +180,7 @@ func ExcuseTable() []excuseEntry {
 			Place: "a partition, or a group", Until: "the healing; after a forward step, that much later",
 			Refuted: "the step is too small",
 			find:    (*Shared).findStep, Tolerated: kinds{KindRetainedTooShort, KindLockBroken, KindExpiredKept},
-			Inconclusive: kinds{KindGroupStuck, KindShareStuck, KindKeyHanging},
+			Inconclusive: kinds{KindGroupStuck, KindShareStuck, KindKeyHanging, KindStopped},
 		},
 		{
 			Excuse: ExcuseHistoryCut, Means: "operations are missing at the end of the history",
@@ -194,7 +194,7 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseResent, Means: "a Kafka broker may send a topic operation to the controller twice, and the log or a disturbance suggests that it did",
 			Place: "a topic name", Until: "the last response",
 			Refuted:   "a second execution explains no order either",
-			Tolerated: kinds{KindNotLinearizable},
+			Tolerated: kinds{KindNotLinearizable, KindTopicStale},
 		},
 		{
 			Excuse: ExcuseStaleLookup, Means: "around a fault or an election, a Kafka controller that is not active may tell a deletion that the topic is unknown",
@@ -419,7 +419,7 @@ func ExcuseTable() []excuseEntry {
 			Place: "that node's crash; else the cluster", Until: "a minute later. After a crash: the run ends",
 			find: (*Shared).findLimit,
 			Inconclusive: slices.Concat(late, idle, groupStalls, refusals, kinds{
-				KindExit, KindFatal, KindPanic, KindUnexpected, KindUnlisted, KindNeverWorks, KindFailingInQuiet, KindNotPreferred,
+				KindStopped, KindExit, KindFatal, KindPanic, KindUnexpected, KindUnlisted, KindNeverWorks, KindFailingInQuiet, KindNotPreferred,
 				KindIncarnationStuck, KindTxnOverdue, KindHanging, KindReaderStuck, KindKeyHanging, KindNeverCompacted,
 			}),
 		},
@@ -450,7 +450,7 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseLockout, Means: "brokers refused new connections or logins (docs/connecting.md#limits), or no token could be had",
 			Place: "Soak's clients", Until: "the last refusal",
 			find:         (*Shared).findLockout,
-			Inconclusive: slices.Concat(groupStalls, kinds{KindWriteLate, KindNoWrites, KindStandstill, KindNoProgress, KindSlowInQuiet, KindFailingInQuiet, KindReaderStuck, KindShareStuck, KindNeverWorks}),
+			Inconclusive: slices.Concat(groupStalls, kinds{KindWriteLate, KindNoWrites, KindStandstill, KindNoProgress, KindSlowInQuiet, KindFailingInQuiet, KindReaderStuck, KindShareStuck, KindNeverWorks, KindStopped}),
 		},
 		{
 			Excuse: ExcuseStall, Means: "the machine, its disk or a node without a fault stalled (docs/troubleshooting.md#the-machine-stalls)",
@@ -461,13 +461,14 @@ func ExcuseTable() []excuseEntry {
 		},
 		{
 			Excuse: ExcuseStarvation, Means: "while the time was lost, the CPU pressure was 80 % or more, and a node waited for a processor half of the time, or Soak all the time. A slow stop counts only that node's wait",
-			Place: "the machine", Until: "the pressure falls",
+			Place: "who waited", Until: "the pressure falls",
 			find:         (*Shared).findStarvation,
-			Inconclusive: slices.Concat(late, idle, groupStalls, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck, KindTxnOverdue, KindReaderStuck, KindKeyHanging, KindNeverCompacted, KindAppHung}),
+			Inconclusive: slices.Concat(late, idle, groupStalls, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck, KindTxnOverdue, KindReaderStuck, KindKeyHanging, KindNeverCompacted, KindAppHung, KindStopped}),
 		},
 		{
 			Excuse: ExcuseUnknownCause, Means: "a group stalled, and nothing shows whether the cluster or a client caused that. Or work waited on an attached cluster, or on a server that promises no times",
 			Place: "a group, a partition or a producer", Until: "it moves on",
+			Refuted:      "on a fresh cluster, work still waits at the end, 45 s after the last fault",
 			Inconclusive: kinds{KindGroupStuck, KindNoProgress, KindFailingInQuiet},
 		},
 	}

@@ -65,8 +65,18 @@ type Facts struct {
 
 	// App is set if a user's application broke its promise.
 	App *AppFacts `json:"app,omitempty"`
+	// Stop is set if the cluster stopped serving under the load.
+	Stop *StopFacts `json:"stop,omitempty"`
 	// Sequence is set if the run's search found the violation.
 	Sequence *history.SearchFinding `json:"sequence,omitempty"`
+}
+
+// StopFacts say in words what was seen of a cluster that stopped serving.
+type StopFacts struct {
+	Works   string   `json:"works"`             // what still did
+	Restart string   `json:"restart"`           // whether one helped
+	Threads []string `json:"threads,omitempty"` // where those of each node were blocked
+	Logged  string   `json:"logged,omitempty"`  // the first new line in the logs; package results reads it
 }
 
 // GivenTwice is the symptom of different records that were acknowledged at one offset, if no fault

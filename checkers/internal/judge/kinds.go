@@ -105,6 +105,9 @@ const (
 	// KindNoProgress: without a fault, writes, reads, commits, a rebalance, transactions or topic
 	// changes waited too long.
 	KindNoProgress = "no-progress"
+	// KindStopped: writes, reads, groups, transactions or administration failed for all clients, and
+	// still did 45 s after the last fault.
+	KindStopped = "stopped-serving"
 )
 
 // Of latency-quiet.

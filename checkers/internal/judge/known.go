@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -21,6 +22,23 @@ func (s *Shared) NameKnown(verdicts []Verdict) {
 			x := exhibit{run, &verdict.Violations[i]}
 			if k := slices.IndexFunc(bugs, func(b kafkabugs.Bug) bool { return x.shows(b.Sign) || x.logs(b) }); k >= 0 {
 				x.Facts.KnownFlaw = bugs[k].ID
+			}
+		}
+	}
+	nameStop(verdicts)
+}
+
+// nameStop gives a cluster's stop the known bug that the stalls after it show.
+func nameStop(verdicts []Verdict) {
+	for _, verdict := range verdicts {
+		at := slices.IndexFunc(verdict.Violations, func(v Violation) bool { return v.Facts.Stop != nil })
+		if at < 0 {
+			continue
+		}
+		stop := &verdict.Violations[at]
+		for _, v := range verdict.Violations {
+			if v.Time >= stop.Time {
+				stop.Facts.KnownFlaw = cmp.Or(stop.Facts.KnownFlaw, v.Facts.KnownFlaw)
 			}
 		}
 	}

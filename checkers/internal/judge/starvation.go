@@ -20,6 +20,8 @@ const (
 	// Soak's clients are busy at any time, and their longer pauses are recorded as stalls. So they
 	// count only if a thread was always waiting.
 	starvedRunner = 100
+	// To serve nobody for a whole bound, a node must have had several threads waiting all the time.
+	starvedToAStop = 200
 )
 
 // cpuSample is what one measurement says of processors.
@@ -85,7 +87,7 @@ func (s *Shared) CPUWait(w Window, nodes ...int32) int64 {
 // may wait for the others.
 func (s *Shared) Starvation(w Window) (Grounds, bool) {
 	return s.starvationOf(w, func() bool {
-		if s.Run.Attached != nil { // its nodes may be on this machine
+		if s.Run.Nodes == 0 || s.Traits().NodesUnseen { // they may be on this machine
 			return true
 		}
 		return s.CPUWait(w, s.Run.NodeIDs()...) >= starvedNode || s.CPUWait(w, 0) >= starvedRunner
@@ -110,6 +112,8 @@ func (s *Shared) findStarvation(a *Anomaly) (Grounds, bool) {
 	switch {
 	case a.During == (Window{}):
 		return Grounds{}, false
+	case a.Kind == KindStopped:
+		return s.starvationOf(a.During, func() bool { return s.CPUWait(a.During, s.Run.NodeIDs()...) >= starvedToAStop })
 	case a.Kind == KindStopHung: // no client takes part in it
 		return s.starvationOf(a.During, func() bool { return s.CPUWait(a.During, a.Nodes...) >= starvedNode })
 	}

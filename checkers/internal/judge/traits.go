@@ -27,6 +27,7 @@ type Traits struct {
 
 	// Who has a hand in the cluster.
 	OwnCluster    bool                 // Soak started it on this machine, and nobody else changes it
+	NodesUnseen   bool                 // Soak neither measures its nodes, nor sees all that disturbs them
 	OtherClients  bool                 // clients whose requests are not recorded may use the run's topics and groups
 	KnownServer   bool                 // the reference broker or Apache Kafka: its behaviour is known
 	Exact         bool                 // it is one of these, or promises Kafka's error codes and fields
@@ -166,6 +167,7 @@ func (t *Traits) ofAttached(a *history.Attached, session time.Duration) {
 	t.AlwaysRead, t.FaultsAwaitSync, t.loadByFlags = true, true, true
 	t.MayResend = a.Software != "Redpanda" // any other server may be Kafka
 	t.OnlyWatched = a.BrokenBy == ""
+	t.NodesUnseen = true
 	t.Bounds.Failover = session + attachedSlack
 }
 

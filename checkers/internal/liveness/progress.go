@@ -31,6 +31,7 @@ var Progress = &judge.Entry{
 		judge.KindNoWrites:   "partition bound took cause",
 		judge.KindStandstill: "partition bound took",
 		judge.KindNoProgress: "bound took symptom",
+		judge.KindStopped:    "bound took symptom stop",
 	},
 	New: newProgress,
 }
@@ -221,6 +222,7 @@ func (c *progress) Finish() judge.Verdict {
 			c.standstills(p, states, calm, all)
 		}
 	}
+	c.judgeStop()
 	watched := c.judgeWaits()
 	var missing []string
 	if c.work.lost > 0 {

@@ -247,6 +247,17 @@ func (c *progress) ownTimes(w wait, lost []judge.Window, bound time.Duration) []
 
 const unseenCause = "Soak saw no disturbance, but cannot know what others did to this cluster"
 
+// permanentWait is from when on a wait that never ends is a violation on any server.
+const permanentWait = 45 * judge.NanosOfSecond
+
+// neverEnds reports whether clients still failed when the load ended, long after the last fault.
+func (c *progress) neverEnds(w wait, faultFree judge.Window) bool {
+	toTheEnd := !w.ended && faultFree.To >= c.LoadEnd()-patience
+	outlasted := faultFree.Length() >= max(permanentWait, int64(w.least))+int64(c.Traits().Bounds.Client)
+	rested := !slices.ContainsFunc(c.Faults(), func(f *history.Fault) bool { return judge.Overlapping(f, faultFree) })
+	return toTheEnd && outlasted && rested && c.Traits().OwnCluster && c.lostLogs(faultFree) == nil
+}
+
 // unknowns are the causes of a wait that Soak cannot rule out.
 func (c *progress) unknowns(w wait, span judge.Window) (pleas []judge.Grounds) {
 	t := c.Traits()
@@ -258,7 +269,7 @@ func (c *progress) unknowns(w wait, span judge.Window) (pleas []judge.Grounds) {
 		plead(judge.ExcuseOtherClients, "other clients may have held the group up")
 	case !t.OtherClients && !t.OwnCluster:
 		plead(judge.ExcuseUnknownCause, unseenCause)
-	case !judge.OutageBounds.In(c.Run):
+	case !judge.OutageBounds.In(c.Run) && !c.neverEnds(w, span):
 		plead(judge.ExcuseUnknownCause, "how fast this cluster must be is not known")
 	}
 	if w.refusal != nil {

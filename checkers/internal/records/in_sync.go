@@ -90,7 +90,7 @@ func (c *inSync) judgeLack(l *shortLog) {
 	sentence := fmt.Sprintf("%s%s, but its log ended at offset %d, below the high watermark %d of the leader %s", who, l.partition, l.end, l.view.High, judge.NodeName(l.view.op.Node))
 	facts := judge.About(l.partition).InEpoch(l.view.LeaderEpoch).At(l.end, l.view.High-1)
 	a := judge.Anomaly{Violation: judge.ShownBy(judge.KindMemberBehind, []int32{l.node}, facts, sentence, l.view.op, l.shown), During: w, Written: w.From}
-	mayBeOut := c.mayDrop(judge.Window{From: w.From, To: l.shown.Complete})
+	mayBeOut := c.mayDrop(judge.Window{From: w.From, To: l.shown.Complete}, l.node, l.view.op.Node)
 	if joined {
 		mayBeOut = slices.ContainsFunc(c.damages(l.node, w), func(f *history.Fault) bool { return f.Asked > l.outAt-newcomer })
 	}
@@ -146,13 +146,26 @@ func (c *inSync) disturbances(w judge.Window) []*history.Fault {
 	return slices.DeleteFunc(slices.Clone(c.ClusterFaults()), func(f *history.Fault) bool { return !judge.Overlapping(f, w) })
 }
 
-// mayDrop reports whether a fault explains that a replica leaves the ISR during a time. One that
-// only silences or delays nodes must first have lasted for a good part of a timeout.
-func (c *inSync) mayDrop(w judge.Window) bool {
+// mayDrop reports whether a fault explains that a replica leaves its leader's ISR during a time.
+// One that only silences or delays nodes must first have lasted for a good part of a timeout.
+func (c *inSync) mayDrop(w judge.Window, replica, leader int32) bool {
 	soonest := min(min(c.timeouts())/3, judge.NanosOfSecond)
 	return len(c.Run.Noise) > 0 || !c.MayTrustClocks() || slices.ContainsFunc(c.disturbances(w), func(f *history.Fault) bool {
-		return w.To-f.Asked >= soonest || !chaos.Does(f.Kind, chaos.Freezing, chaos.Cutting, chaos.Shaping)
+		longEnough := w.To-f.Asked >= soonest || !chaos.Does(f.Kind, chaos.Freezing, chaos.Cutting, chaos.Shaping)
+		return longEnough && c.reaches(f, replica, leader)
 	})
+}
+
+// reaches reports whether a fault can come between a replica and its leader or the controller. One
+// of clients cannot, and neither can one that only takes other nodes away.
+func (c *inSync) reaches(f *history.Fault, replica, leader int32) bool {
+	kind := chaos.KindOf(f.Kind)
+	if kind.Links == chaos.ToClients || chaos.Does(f.Kind, chaos.Crashing) {
+		return false
+	}
+	hitsThem := len(f.Nodes) == 0 || slices.Contains(f.Nodes, replica) || slices.Contains(f.Nodes, leader)
+	mayHitController := f.OnRaftLeader || !c.Run.Spares(f.Nodes) || !c.alone(f)
+	return hitsThem || mayHitController || !kind.Away()
 }
 
 // judgeDrops accuses at once if a replica leaves just as a fault begins. Without a fault, a node
@@ -163,7 +176,7 @@ func (c *inSync) judgeDrops() {
 	occasions := map[copyOf][]int64{}
 	for _, d := range c.seen.drops {
 		w := judge.Window{From: d.before.Invoke, To: d.after.Complete}
-		if c.mayDrop(w) {
+		if c.mayDrop(w, d.node, d.after.Node) {
 			continue
 		}
 		sentence := fmt.Sprintf("%s left the ISR of %s ", judge.NodeName(d.node), d.partition)

@@ -106,6 +106,7 @@ func TestTheHighWatermarkWaitsForEachMemberOfTheISR(t *testing.T) {
 		"no fault":                       {asTold, judge.Violated},
 		"a fault has just begun":         {func(c *polledCluster) { c.fault(chaos.Partition, 2, 19.9, 30) }, judge.Violated},
 		"the leader may have dropped it": {func(c *polledCluster) { c.fault(chaos.Partition, 2, 17, 30) }, judge.Holds},
+		"a fault of another follower":    {func(c *polledCluster) { c.fault(chaos.Kill, 3, 17, 30) }, judge.Violated},
 		"that fault is long over":        {func(c *polledCluster) { c.fault(chaos.Partition, 2, 9, 12) }, judge.Violated},
 		"it was asked before the leader": {func(c *polledCluster) { c.Ops[len(c.Ops)-2].Invoke = c.at(19) }, judge.Holds},
 	}.run(t, judge.KindMemberBehind, func(c *polledCluster) {

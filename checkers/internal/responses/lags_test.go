@@ -33,3 +33,9 @@ func TestADeposedLeaderMayServeOldOffsetsOnlyForAWhile(t *testing.T) {
 		s.Faults = append(s.Faults, &history.Fault{ID: 1, Kind: chaos.Pause, Nodes: []int32{2}, Asked: s.Tick(), Healed: s.Tick()})
 	}), judge.Holds, excused)
 }
+
+func TestNoLagExplainsANegativeEndOffset(t *testing.T) {
+	s := onKafka()
+	s.asks(kmsg.ListOffsets, nil, traffic.Exchange{Node: 2}, traffic.Item{Topic: "orders", Asked: latest, Got: -1})
+	judgetest.Wants(t, s.Verdict(Responses), judge.Violated, "no log has a negative one", judge.KindWrongResponse)
+}

@@ -308,6 +308,9 @@ func (q *inquiry) endOfLog() finding {
 	if it.Asked == earliest {
 		end = func(v judge.View) int64 { return v.Start }
 	}
+	if it.Got < 0 { // no lag explains that
+		return lacks("its offset is %d, and no log has a negative one", it.Got)
+	}
 	logs, later := q.Views(q.x.Node, p, q.during())
 	sameTerm := func(v judge.View) bool { return v.Leads && v.Epoch == logs[0].Epoch }
 	if logs != nil && !slices.ContainsFunc(logs, func(v judge.View) bool { return !sameTerm(v) }) {

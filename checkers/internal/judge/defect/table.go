@@ -137,6 +137,7 @@ var table = []row{
 	{"", "data-race", Crash, none, exit | outage, Ignored},
 	{"", "unasked-exit", Crash, crash | exit, outage, Ignored},
 
+	{"", "stopped-serving", Outage, none, none, First}, // package checkers joins its consequences to it
 	{"", "request-forgotten", Outage, outage, outage, Ignored},
 	{"write-unanswered", "answer-late retry-unanswered no-response:Produce", Outage, outage, outage, Ignored},
 	{"views-differ", "views-differ topic-missing", Protocol, topics, topics | outage, Ignored},

@@ -71,8 +71,10 @@ func excuseArticles() (all []article) {
 	for _, x := range manual.Excuses() {
 		rows := [][]string{
 			{"evidence", x.Evidence},
+			{"caused by", x.Causes},
 			{"place", x.Place},
 			{"until", x.Until},
+			{"may last, as", x.Forever},
 			{"a violation if", x.ViolationIf},
 			{"tolerated", strings.Join(x.Tolerated, ", ")},
 			{"INCONCLUSIVE", strings.Join(x.Inconclusive, ", ")},

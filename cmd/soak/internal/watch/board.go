@@ -50,7 +50,7 @@ func (b *board) draw(s runloop.Status, style show.Style, columns int, elapsed ti
 	wide := columns+1 >= wideColumns
 	lines := []string{b.head(s, elapsed)}
 	if s.Overdue != "" {
-		lines = append(lines, "waiting  for "+s.Overdue)
+		lines = append(lines, "waiting  for "+overdue(s))
 	}
 	nodes, links := b.nodes.row(s), b.nodes.links(s.Active)
 	if wide {

@@ -291,7 +291,7 @@ func (w *Watch) progressJSON(now time.Time) {
 	}
 	m := w.board.last()
 	if what := cmp.Or(s.Waiting, s.Overdue); what != "" {
-		w.json("waiting", map[string]any{"for": what})
+		w.json("waiting", map[string]any{"for": what, "limit_seconds": s.OverdueLimit.Seconds()})
 	}
 	w.json("status", map[string]any{"phase": s.Phase, "intervals": s.Intervals, "wanted": s.Wanted,
 		"leader": s.RaftLeader, "term": s.Term, "acked": s.Acked, "failed": s.Failed, "unknown": s.Unknown,
@@ -317,7 +317,7 @@ func StatusLine(s runloop.Status, m history.Metric, violations int) string {
 	}
 	parts := []string{s.Phase}
 	if s.Overdue != "" { // first, as a narrow terminal cuts the end off
-		parts = append(parts, "waiting for "+s.Overdue)
+		parts = append(parts, "waiting for "+overdue(s))
 	}
 	if countsUp(s) {
 		parts = append(parts, fmt.Sprintf("%d/%d intervals", s.Intervals, s.Wanted))
@@ -338,6 +338,14 @@ func StatusLine(s runloop.Status, m history.Metric, violations int) string {
 	}
 	parts = append(parts, strings.Join(active, " + "), throughput(m))
 	return lineOf(parts, s, violations)
+}
+
+// overdue is what the run waits for, with the limit of that wait.
+func overdue(s runloop.Status) string {
+	if s.OverdueLimit < time.Second {
+		return s.Overdue
+	}
+	return fmt.Sprintf("%s (at most %s more)", s.Overdue, s.OverdueLimit.Round(time.Second))
 }
 
 // countsUp reports whether the run is still on its way to a number of intervals.

@@ -1,0 +1,75 @@
+package runloop
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"soak/chaos/scenario"
+	"soak/history"
+)
+
+// writesFail has all writes fail from 10 s after the start on, for as long as lasts says.
+func writesFail(f *fake, lasts func(sinceStop int64) bool) {
+	from := f.now + 10*second
+	f.deaf = func(now int64, op *history.Operation) bool {
+		return op.Produce != nil && now >= from && lasts(now-from)
+	}
+}
+
+func TestAClusterThatStopsIsRestartedOnce(t *testing.T) {
+	for name, helps := range map[string]bool{"it helps": true, "it does not": false} {
+		f := newFake(t, resolved(t, "quick", scenario.Flags{Intervals: 600}), 1)
+		restarted := func() bool {
+			return slices.ContainsFunc(f.faults, func(x history.Fault) bool { return x.Trigger == restartTrigger })
+		}
+		writesFail(f, func(int64) bool { return !helps || !restarted() })
+		var limited bool
+		f.at = func(_ int64, f *fake) {
+			if !limited && f.loop.awaitsService() {
+				s := f.loop.Status()
+				limited = s.Overdue == "writes to work again" && s.OverdueLimit > 0
+			}
+		}
+		f.run(3 * time.Minute)
+		stop := f.loop.Stopped()
+		if stop == nil || !slices.Equal(stop.Stopped, []history.Function{history.FunctionWrites}) || (stop.Resumed != 0) != helps {
+			t.Fatalf("%s: %+v", name, stop)
+		}
+		for _, x := range f.faults {
+			if isRestart := x.ID == stop.Restart; x.Asked > stop.Ended+holdAfter+second && !isRestart || f.specs[x.ID].DumpThreads != isRestart {
+				t.Errorf("%s: fault %d came into the stopped cluster, or the wrong one dumps threads", name, x.ID)
+			}
+		}
+		if !limited || !slices.Contains(stop.Working, history.FunctionAdministration) || f.phases[len(f.phases)-1] != PhaseDrain {
+			t.Errorf("%s: the wait had a limit: %v; %v still works; phases %v", name, limited, stop.Working, f.phases)
+		}
+		if strings.Contains(string(f.loop.Executed().YAML()), "n1+n2+n3") {
+			t.Errorf("%s: the restart is in the executed schedule", name)
+		}
+	}
+}
+
+func TestAnOutageThatEndsIsNoStop(t *testing.T) {
+	f := newFake(t, resolved(t, "healthy", scenario.Flags{Duration: 70 * time.Second}), 1)
+	writesFail(f, func(sinceStop int64) bool { return sinceStop < 40*second })
+	if f.run(20 * time.Minute); f.loop.Stopped() != nil {
+		t.Errorf("%+v", f.loop.Stopped())
+	}
+}
+
+// The load would end a few seconds after the writes have begun to fail.
+func TestTheEndOfARunWaitsForWorkThatFails(t *testing.T) {
+	for name, all := range map[string]bool{"all partitions": true, "one partition": false} {
+		f := newFake(t, resolved(t, "healthy", scenario.Flags{Duration: 20 * time.Second}), 1)
+		from := f.now + 10*second
+		f.deaf = func(now int64, op *history.Operation) bool {
+			return now >= from && op.Produce != nil && (all || op.Produce.Partition == 0)
+		}
+		f.run(3 * time.Minute)
+		if waited := time.Duration(f.now - from); waited < time.Minute || (f.loop.Stopped() != nil) != all {
+			t.Errorf("%s: it waited for %s, and found %+v", name, waited, f.loop.Stopped())
+		}
+	}
+}

@@ -1,0 +1,186 @@
+package liveness
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/chaos"
+	"soak/checkers/internal/judge"
+	"soak/history"
+	"soak/history/traffic"
+)
+
+const (
+	// triggerReach is how long before the end of service a request may have caused it.
+	triggerReach = 10 * judge.NanosOfSecond
+	// triggersNamed keeps the sentence short.
+	triggersNamed = 3
+)
+
+// judgeStop reports a cluster that has stopped serving. The run loop waited for it, and recorded
+// what failed. The traffic shows what came before, and what was still answered.
+func (c *progress) judgeStop() {
+	stop := c.Run.Stopped
+	if stop == nil || len(stop.Stopped) == 0 {
+		return
+	}
+	calm := judge.Window{From: stop.From, To: stop.Confirmed}
+	around := c.trafficAround(stop)
+	facts := judge.Facts{}.Overdue(time.Duration(stop.Bound), calm.Length())
+	facts.Stop = &judge.StopFacts{Works: worksWords(stop, around.answered), Restart: c.restartWords(stop), Threads: c.threadsOf(stop)}
+	facts.Symptom = string(stop.Stopped[0])
+	subject := namesOf(stop.Stopped)
+	if len(stop.Working) == 0 && len(stop.Stopped) > 1 {
+		facts.Symptom, subject = "all", "all service"
+	}
+	sentence := fmt.Sprintf("%s stopped at %s", subject, c.Clock(stop.Ended))
+	triggers := around.triggers()
+	var names, evidence []string
+	for _, x := range triggers {
+		names = append(names, triggerWords(x))
+		evidence = append(evidence, string((&traffic.Record{Exchange: x}).Line()))
+	}
+	if len(names) > 0 {
+		sentence += ", after " + strings.Join(names, ", ")
+	}
+	sentence += fmt.Sprintf("; clients then failed for %s without a fault", time.Duration(calm.Length()).Round(time.Second))
+	if stop.Error != "" {
+		sentence += ": " + stop.Error
+	}
+	v := judge.Violation{Kind: judge.KindStopped, Time: stop.Ended, Sentence: sentence, Facts: facts, Evidence: evidence}
+	c.Suspect(judge.Anomaly{Violation: v, During: calm}.Plead(c.lostLogs(calm)...))
+}
+
+func namesOf(functions []history.Function) string {
+	var names []string
+	for _, f := range functions {
+		names = append(names, string(f))
+	}
+	return strings.Join(names, ", ")
+}
+
+// lostLogs pleads for a cluster that faults have left without any copy of a partition. A correct
+// server may then wait for its operator for ever.
+func (c *progress) lostLogs(calm judge.Window) []judge.Grounds {
+	for p, x := range c.Exempt() {
+		if x.From <= calm.To && !strings.HasSuffix(p.Topic, history.SingleReplicaTopic) {
+			return []judge.Grounds{{Excuse: judge.ExcuseDiskLoss, Place: "the cluster", Window: calm, Why: "faults had destroyed every copy of a partition"}}
+		}
+	}
+	return nil
+}
+
+// stopTraffic is what the clients' requests show of a stop.
+type stopTraffic struct {
+	sent     map[traffic.Request]int               // before it, of the types that change something
+	last     map[traffic.Request]*traffic.Exchange // of those, just before it
+	answered map[traffic.Request]bool              // in the second half of the wait
+}
+
+func (c *progress) trafficAround(stop *history.StoppedServing) stopTraffic {
+	t := stopTraffic{map[traffic.Request]int{}, map[traffic.Request]*traffic.Exchange{}, map[traffic.Request]bool{}}
+	late := judge.Window{From: stop.From + stop.Bound/2, To: stop.Confirmed}
+	isLate := func(at int64) bool { return late.From <= at && at <= late.To }
+	var tallied int64
+	_, _ = c.WalkTraffic(func(r *traffic.Record) { // the checker responses reports a damaged file
+		switch x := r.Exchange; {
+		case r.Tally != nil:
+			tallied = r.Tally.Time
+		case r.Count != nil && r.Count.Succeeded > 0 && isLate(tallied):
+			t.answered[r.Count.Request] = true
+		case x == nil:
+		case x.OK() && isLate(x.Ended):
+			t.answered[x.Request] = true
+		case x.Sent <= stop.Ended && isUnusual(x):
+			t.sent[x.Request]++
+			if before := t.last[x.Request]; x.Sent >= stop.Ended-triggerReach && (before == nil || x.Sent > before.Sent) {
+				t.last[x.Request] = x
+			}
+		}
+	})
+	return t
+}
+
+// isUnusual is true for a request that creates, changes or deletes something, and was not refused.
+// The requests of producers and consumers come all the time, so they say little.
+func isUnusual(x *traffic.Exchange) bool {
+	name := x.Request.String()
+	changes := slices.ContainsFunc([]string{"Create", "Delete", "Alter", "Elect", "Update"}, func(verb string) bool { return strings.Contains(name, verb) })
+	return changes && (x.OK() || x.Ending != "")
+}
+
+// triggers are the last unusual requests before the stop, in their order. One that got no response
+// counts first, then deletions, as they free what others may still use, and then rare ones.
+func (t stopTraffic) triggers() []*traffic.Exchange {
+	deletes := func(x *traffic.Exchange) bool { return x.Is(kmsg.DeleteTopics, kmsg.DeleteRecords) }
+	all := slices.SortedFunc(maps.Values(t.last), func(a, b *traffic.Exchange) int {
+		return cmp.Or(
+			judge.Btoi(b.Ending != "")-judge.Btoi(a.Ending != ""), judge.Btoi(deletes(b))-judge.Btoi(deletes(a)),
+			cmp.Compare(t.sent[a.Request], t.sent[b.Request]), cmp.Compare(a.Request, b.Request),
+		)
+	})
+	all = all[:min(len(all), triggersNamed)]
+	slices.SortStableFunc(all, func(a, b *traffic.Exchange) int { return cmp.Compare(a.Sent, b.Sent) })
+	return all
+}
+
+func triggerWords(x *traffic.Exchange) string {
+	if x.Ending != "" {
+		return x.Request.String() + " (no response)"
+	}
+	return x.Request.String()
+}
+
+// worksWords falls back on types of request, where no whole function works.
+func worksWords(stop *history.StoppedServing, answered map[traffic.Request]bool) string {
+	if len(stop.Working) > 0 {
+		return namesOf(stop.Working)
+	}
+	var names []string
+	for _, request := range slices.Sorted(maps.Keys(answered)) {
+		names = append(names, request.String())
+	}
+	if names == nil {
+		return "no request succeeds"
+	}
+	return "only " + strings.Join(names, ", ")
+}
+
+func (c *progress) restartOf(stop *history.StoppedServing) *history.Fault {
+	if i := slices.IndexFunc(c.Faults(), func(f *history.Fault) bool { return f.ID == stop.Restart }); i >= 0 {
+		return c.Faults()[i]
+	}
+	return nil
+}
+
+func (c *progress) restartWords(stop *history.StoppedServing) string {
+	f := c.restartOf(stop)
+	switch {
+	case f == nil:
+		return "the run ended before it"
+	case !f.Proven() || f.Healed == 0:
+		return "it failed: " + f.Error
+	case stop.Resumed == 0:
+		return "restarting all nodes does not help"
+	}
+	return fmt.Sprintf("restarting all nodes helps: they served again after %s", time.Duration(stop.Resumed-f.HealAsked).Round(time.Second))
+}
+
+// threadsOf says where each node's threads were blocked.
+func (c *progress) threadsOf(stop *history.StoppedServing) (lines []string) {
+	if f := c.restartOf(stop); f != nil {
+		for _, e := range f.Evidence {
+			if line, is := strings.CutPrefix(e.What, chaos.ThreadsEvidence); is {
+				lines = append(lines, line)
+			}
+		}
+	}
+	slices.Sort(lines)
+	return lines
+}

@@ -1,0 +1,68 @@
+package liveness
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/chaos"
+	"soak/checkers/internal/judge"
+	"soak/checkers/internal/judgetest"
+	"soak/history"
+	"soak/history/traffic"
+)
+
+// judgeStopped judges a server without times whose writes stop in second 30. The machine is busy
+// throughout, and each node waits for a processor for so many percent of the time.
+func judgeStopped(nodesWait int64) judge.Verdict {
+	s := newBusy(80, during("writes", 30, 80, 0))
+	s.Run.Server.Failover = 0
+	s.Run.Stopped = &history.StoppedServing{
+		Stopped: []history.Function{history.FunctionWrites}, Working: []history.Function{history.FunctionGroups},
+		Ended: s.at(30), From: s.at(30), Confirmed: s.at(75), Bound: 45e9, Restart: 1,
+	}
+	s.Faults = []*history.Fault{{
+		ID: 1, Kind: chaos.Kill, Nodes: []int32{1, 2, 3}, Asked: s.at(75), Effective: s.at(76), HealAsked: s.at(76), Healed: s.at(77),
+		Evidence: []history.Evidence{{Phase: "before", What: chaos.ThreadsEvidence + "n1: 3 of 9 threads are blocked in log.Append"}},
+	}}
+	shared := judgetest.Alone(&s.Run)
+	in := judgetest.IntakeOf(shared)
+	for second, key := range map[float64]kmsg.Key{5: kmsg.CreatePartitions, 28: kmsg.DeleteTopics, 29: kmsg.Heartbeat, 40: kmsg.CreateTopics} {
+		in.Traffic(&traffic.Record{Exchange: &traffic.Exchange{Request: traffic.Request(key), Sent: s.at(second), Ended: s.at(second)}})
+	}
+	for second := range 80 {
+		nodes := []history.NodeMetric{{Node: 1, CPUWait: &nodesWait}, {Node: 2, CPUWait: &nodesWait}, {Node: 3, CPUWait: &nodesWait}}
+		in.Metric(&history.Metric{Time: s.at(float64(second + 1)), Interval: 1e9, CPUPressure: 99, Nodes: nodes})
+	}
+	return judgetest.Feed(Progress.Make(shared), s.Story)
+}
+
+func TestAStopIsAViolationUnlessTheNodesWereStarved(t *testing.T) {
+	v := judgeStopped(20)
+	at := slices.IndexFunc(v.Violations, func(x judge.Violation) bool { return x.Kind == judge.KindStopped })
+	if at < 0 {
+		t.Fatalf("%s: %s", v.Outcome, v.Reason)
+	}
+	stop := v.Violations[at]
+	if !strings.Contains(stop.Sentence, "writes stopped at 30.000 s, after DeleteTopics;") {
+		t.Errorf("the sentence is %q", stop.Sentence)
+	}
+	if f := stop.Facts.Stop; f.Works != "groups" || !strings.Contains(f.Restart, "does not help") || len(f.Threads) != 1 {
+		t.Errorf("the facts are %+v", f)
+	}
+	if v := judgeStopped(400); v.Outcome != judge.Inconclusive {
+		t.Errorf("with starved nodes: %s: %s", v.Outcome, v.Reason)
+	}
+}
+
+func TestAWaitWithoutAnEndNeedsNoPromisedTimes(t *testing.T) {
+	for until, want := range map[float64]judge.Outcome{90: judge.Inconclusive, 120: judge.Violated} {
+		s := newBusy(120, during("commits", 30, until, 0))
+		s.Run.Server.Failover = 0
+		if v := s.Verdict(Progress); v.Outcome != want {
+			t.Errorf("until second %v: %s: %s", until, v.Outcome, v.Reason)
+		}
+	}
+}
