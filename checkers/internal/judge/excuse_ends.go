@@ -117,6 +117,7 @@ var ExcuseEnds = sync.OnceValue(func() map[Excuse]ExcuseEnd {
 		ExcuseDisturbed:     lag("a fault of any node"),
 		ExcuseLateAck:       lag("a lock that expires"),
 		ExcuseHinderedStop:  lag("a fault of other nodes, or of links"),
+		ExcuseStopOrDamage:  lag("SIGTERM, a disk error, `power-loss`, `disk-loss` or `bit-rot`"),
 		ExcuseFaultTime:     lag("faults of any node, short ISRs and stalls"),
 		ExcuseLittleCalm:    lag("faults of any node that follow each other closely"),
 		ExcuseAbortInterval: {Causes: "a transaction that times out", lasts: 2 * longestLag},

@@ -64,6 +64,7 @@ const (
 	ExcuseLimit          Excuse = "machine-limit"
 	ExcuseShutdown       Excuse = "shutdown"
 	ExcuseHinderedStop   Excuse = "hindered-stop"
+	ExcuseStopOrDamage   Excuse = "stop-or-damage"
 	ExcuseSlowSnapshot   Excuse = "slow-snapshot"
 	ExcuseUnhealed       Excuse = "not-healed"
 	ExcuseLockout        Excuse = "lockout"
@@ -428,6 +429,12 @@ func ExcuseTable() []excuseEntry {
 			Place: "the cluster", Until: "the run ends",
 			Refuted:   "it came earlier",
 			Tolerated: kinds{KindExit, KindFatal, KindUnexpected},
+		},
+		{
+			Excuse: ExcuseStopOrDamage, Means: "the node was shutting down, or a fault had hit its disk. Data that another node has lost excuses only an `IllegalStateException`",
+			Place: "that node", Until: "it has stopped, or a minute after the healing",
+			Refuted:   "it is logged at another time",
+			Tolerated: kinds{KindLoggedBug},
 		},
 		{
 			Excuse: ExcuseHinderedStop, Means: "a stop may wait while another fault is in force, or most controllers are down (on other servers: any node). Or Soak killed the node early",

@@ -21,7 +21,7 @@ var NoCrash = &judge.Entry{
 	Info: judge.Info{
 		ID: NoCrashID, Family: NoCrashID, Live: true,
 		Short: "no node crashes",
-		What:  "no node panics, exits unexpectedly, hangs in an orderly stop, or logs a fatal error or a data race",
+		What:  "no node panics, exits unexpectedly, hangs in an orderly stop, or logs a fatal error, a data race or a programming error",
 	},
 	Needs: judge.ProcessExits,
 	Kinds: judge.Kinds{
@@ -30,6 +30,7 @@ var NoCrash = &judge.Entry{
 		judge.KindFatal: "at_fault",
 		KindDataRace:    "at_fault",
 
+		judge.KindLoggedBug:   "at_fault",
 		judge.KindUnrecovered: "bound took",
 		judge.KindStopHung:    "at_fault bound took",
 	},
@@ -42,8 +43,10 @@ type noCrash struct {
 	judge.Base
 	crashes []crash          // that wait for the end of the history
 	tails   []*history.Event // the ends of the logs of nodes that have exited
+	ends    []crash          // all crashes, also those that are reported
 
-	hungStops []*history.Event // they wait for the faults, which are recorded when they end
+	// These wait for the faults, which are recorded when they end.
+	hungStops, loggedBugs []*history.Event
 }
 
 type crash struct {
@@ -78,6 +81,8 @@ func (c *noCrash) Event(e *history.Event) {
 			c.notStarted(e, b)
 		case "no_stop":
 			c.hungStops = append(c.hungStops, e)
+		case history.LoggedBug, history.LoggedBugInStop:
+			c.loggedBugs = append(c.loggedBugs, e)
 		}
 	}
 }
@@ -92,8 +97,10 @@ func (c *noCrash) notStarted(e *history.Event, line *history.LogLine) {
 }
 
 func (c *noCrash) crashed(e *history.Event, kind string, of int32, sentence string) {
+	x := crash{e, kind, sentence, of}
+	c.ends = append(c.ends, x)
 	// A real node may name a limit of the machine after its fatal error, and its use is known last.
-	if x := (crash{e, kind, sentence, of}); c.Run.Footprint != nil && !c.Live {
+	if c.Run.Footprint != nil && !c.Live {
 		c.crashes = append(c.crashes, x)
 	} else {
 		c.report(x)
@@ -142,6 +149,7 @@ func (c *noCrash) Finish() judge.Verdict {
 	for i := range c.Found {
 		addReason(&c.Found[i], c.tails)
 	}
+	c.judgeLoggedBugs()
 	n := int64(c.Events().BootsSeen())
 	var missing []string
 	if n == 0 {

@@ -136,6 +136,7 @@ var table = []row{
 	{"", "stop-hung", Crash, none, outage, Each},
 	{"", "data-race", Crash, none, exit | outage, Ignored},
 	{"", "unasked-exit", Crash, crash | exit, outage, Ignored},
+	{"", "logged-bug", Protocol, none, none, Each},
 
 	{"", "stopped-serving", Outage, none, none, First}, // package checkers joins its consequences to it
 	{"", "request-forgotten", Outage, outage, outage, Ignored},
