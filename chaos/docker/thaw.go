@@ -4,12 +4,14 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"strings"
 	"time"
 
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/moby/moby/client"
+	"github.com/testcontainers/testcontainers-go"
 
 	"soak/chaos/guard"
 )
@@ -34,7 +36,7 @@ func Thaw(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		return 2
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), thawConnect)
-	e, err := connect(ctx)
+	e, err := connectQuickly(ctx)
 	cancel()
 	if err == nil {
 		defer e.Close()
@@ -45,6 +47,23 @@ func Thaw(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 		return 1
 	}
 	return 0
+}
+
+// connectQuickly only pings an engine that DOCKER_HOST names, as the runner has checked the rest.
+// Podman asks its package manager before it describes itself, which takes seconds on a busy machine.
+func connectQuickly(ctx context.Context) (*engine, error) {
+	if os.Getenv("DOCKER_HOST") == "" {
+		return connect(ctx)
+	}
+	c, err := client.New(client.FromEnv)
+	if err != nil {
+		return connect(ctx)
+	}
+	if _, err := c.Ping(ctx, client.PingOptions{NegotiateAPIVersion: true}); err != nil {
+		c.Close()
+		return connect(ctx) // it says what is wrong
+	}
+	return &engine{DockerClient: &testcontainers.DockerClient{Client: c}}, nil
 }
 
 // thaw lets a container go on. One that is not frozen, or is gone, needs nothing.
