@@ -121,7 +121,7 @@ func (s *Shared) reached(line *history.Event) LimitReached {
 		return r
 	}
 	// A JVM fills whatever heap it is given. If it leaks, it logs a fatal error.
-	if limit == history.LimitMemory && s.Run.Server != nil && slices.Contains(s.Run.Server.Logged, "heap") {
+	if limit == history.LimitMemory && logsHeap(s.Run) {
 		r.Words += fmt.Sprintf(": it used %d %s", used, kind.unit)
 		return r
 	}

@@ -73,6 +73,9 @@ func logsLine(kind string) func(*history.Run) bool {
 	return func(r *history.Run) bool { return slices.Contains(r.Server.Logged, kind) }
 }
 
+// logsHeap reports whether the server has a heap of a fixed size, whose use it logs.
+func logsHeap(r *history.Run) bool { return r.Server != nil && logsLine("heap")(r) }
+
 func hasBounds(r *history.Run) bool {
 	return r.LogRead() && r.Server.Failover > 0 && r.Server.InSync > 0 || r.Server.SeenByClients()
 }
