@@ -103,7 +103,7 @@ func (c *Collector) addToEntry(line []byte) {
 	})
 }
 
-// patternOf is the first of the profile's patterns with this meaning that matches; nil if none does.
+// patternOf is the profile's first pattern with this meaning that matches; nil if none does.
 func (c *Collector) patternOf(meaning string, line []byte) *LogPattern {
 	i := slices.IndexFunc(c.patterns, func(p LogPattern) bool { return p.Is == meaning && p.matches(line) })
 	if i < 0 {

@@ -50,7 +50,7 @@ func Thaw(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 }
 
 // connectQuickly only pings an engine that DOCKER_HOST names, as the runner has checked the rest.
-// Podman asks its package manager before it describes itself, which takes seconds on a busy machine.
+// Podman asks its package manager before it describes itself, which can take seconds.
 func connectQuickly(ctx context.Context) (*engine, error) {
 	if os.Getenv("DOCKER_HOST") == "" {
 		return connect(ctx)

@@ -23,7 +23,7 @@ func NeedsKernel(kind string) bool {
 	return whyNot(sidecar.Tried{Drop: "x", Reset: "x", Loss: "x", Shape: "x"}, kind) != "" || chaos.Needs(kind, chaos.CPUQuota)
 }
 
-// watchedFaults are those that need a watch of a profile's nodes. The reference broker has its shim.
+// watchedFaults need a watch of a profile's nodes. The reference broker has its shim.
 const watchedFaults = chaos.PowerSwitch | chaos.DiskCalls | chaos.CrashPoints
 
 // TryFor is Try for faults of these kinds on a profile's nodes. It asks the engine only if some of

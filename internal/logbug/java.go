@@ -35,7 +35,7 @@ var (
 	closureName = regexp.MustCompile(`\$anonfun\$|lambda\$|\$\$anon|\$adapted|\$\d+|\$\B`)
 )
 
-// lawfulStates are the messages of IllegalStateException that Kafka logs under faults, by its source.
+// lawfulStates are the messages of IllegalStateException that a correct Kafka logs under faults.
 var lawfulStates = regexp.MustCompile(strings.Join([]string{
 	// A part of the server is used before its start, or after its end. A new leader starts some.
 	`(?i:\b(?:closed|closing|shut ?down|shutting down|not running|not (?:yet )?(?:been )?(?:initiali[sz]ed|started))\b)`,
