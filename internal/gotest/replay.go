@@ -42,7 +42,7 @@ func Fails(test Test, server Server) bool {
 		return false
 	}
 	if r.responses[s] != nil && onlyReads(s.Request) { // the written test tries again
-		r.Sleep(time.Second)
+		r.settle()
 		return !r.holds(s)
 	}
 	return true
@@ -53,6 +53,15 @@ type replay struct {
 	stepWriter
 	Server
 	responses map[*Step]kmsg.Response
+}
+
+// settle lets all brokers learn of a change.
+func (r *replay) settle() {
+	if len(r.Brokers) > 1 {
+		r.Sleep(time.Second)
+	} else {
+		r.Sleep(100 * time.Millisecond)
+	}
 }
 
 func (r *replay) prepare(s *Step) (goesOn bool) {
@@ -66,7 +75,7 @@ func (r *replay) prepare(s *Step) (goesOn bool) {
 	}
 	_, resp := r.send(s, codes)
 	if spread(s) != "" {
-		r.Sleep(time.Second)
+		r.settle()
 	}
 	if resp == nil {
 		return s.Response == nil

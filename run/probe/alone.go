@@ -23,7 +23,7 @@ func (p *prober) runTrial(c check, version int16, try func(*trial) error) (*tria
 	f := t.run(try)
 	p.alone.RUnlock()
 	// An error that has lasted for the whole timeout has been repeated often enough.
-	if f.outcome != Wrong || f.lasted || p.repeatsAlone(c, version, try, f) {
+	if f.outcome != Wrong || f.lasted || t.repeatsAlone(try, f) {
 		return t, f
 	}
 	f.once = true
@@ -38,25 +38,46 @@ func (p *prober) runTrial(c check, version int16, try func(*trial) error) (*tria
 
 // repeatsAlone is false if the check works while no other one runs. A finding that has come again
 // in one version counts for all, so a silent server does not take a timeout for each.
-func (p *prober) repeatsAlone(c check, version int16, try func(*trial) error, first *finding) bool {
-	symptom := fmt.Sprint(c.area, c.name, first.why)
-	if slices.Contains(p.repeated.all(), symptom) {
+func (t *trial) repeatsAlone(try func(*trial) error, first *finding) bool {
+	symptom := fmt.Sprint(t.check.area, t.check.name, first.why)
+	if slices.Contains(t.repeated.all(), symptom) {
 		return true
 	}
-	p.alone.Lock()
-	defer p.alone.Unlock()
-	if slices.Contains(p.repeated.all(), symptom) { // another version came first
+	t.alone.Lock()
+	defer t.alone.Unlock()
+	if slices.Contains(t.repeated.all(), symptom) { // another version came first
+		return true
+	}
+	if first.silent && t.nodeHangs(t.addr) {
 		return true
 	}
 	for range repetitions {
-		t := p.begin(c, version)
-		t.repetition = true
-		if again := t.run(try); again.outcome != Works && again.outcome != Differs {
-			p.repeated.add(symptom)
+		again := t.begin(t.check, t.version)
+		again.repetition = true
+		if f := again.run(try); f.outcome != Works && f.outcome != Differs {
+			t.repeated.add(symptom)
 			return true
 		}
 	}
 	return false
+}
+
+// nodeHangs ends the checks as a crash does, if the node responds to none of them any more.
+func (p *prober) nodeHangs(addr string) bool {
+	hangs := p.watchesForHangs && found(p.askAnything(addr)).silent
+	suspects := p.flights.atSilence.Swap(nil)
+	if hangs {
+		p.stop(&crash{addr: addr, inFlight: *suspects, hangs: true})
+	}
+	return hangs
+}
+
+// askAnything tells a node that hangs from one that ignores a certain request. The node must look
+// a topic up, as ApiVersions is served even in a deadlock.
+func (p *prober) askAnything(addr string) error {
+	t := p.begin(check{}, anyVersion)
+	_, err := t.send(addr, t.lookUpRequest(p.missingTopic()))
+	return err
 }
 
 // run gives the trial connections of its own, so that no late response reaches another check.

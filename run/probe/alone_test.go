@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"io"
 	"net"
+	"os"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -145,6 +146,50 @@ func TestWrongOffsetsAreNotTakenForLostOrRepeatedRecords(t *testing.T) {
 	want := []string{"acks-all wrong data", "acks-1 wrong data", "offset-order wrong data"}
 	if got := summaries(r.WorstFirst()); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// deadlocking is a node that Fetch v7 stops for good, except for ApiVersions.
+type deadlocking struct {
+	t     *testing.T
+	stuck atomic.Bool
+}
+
+func (n *deadlocking) Running() context.Context { return context.Background() }
+
+func (n *deadlocking) Restart(context.Context) ([]string, error) {
+	n.stuck.Store(false)
+	return start(n.t, 1, recordsOnly).Bootstrap, nil
+}
+
+// stuckConn times out at once, so that the test needs no clock.
+type stuckConn struct {
+	net.Conn
+	node *deadlocking
+}
+
+func (c stuckConn) Write(frame []byte) (int, error) {
+	key, version := kmsg.Key(binary.BigEndian.Uint16(frame[4:])), binary.BigEndian.Uint16(frame[6:])
+	c.node.stuck.CompareAndSwap(false, key == kmsg.Fetch && version == 7)
+	if c.node.stuck.Load() && key != kmsg.ApiVersions {
+		return 0, os.ErrDeadlineExceeded
+	}
+	return c.Conn.Write(frame)
+}
+
+func TestADeadlockIsOneFinding(t *testing.T) {
+	longtest.Medium(t)
+	t.Parallel()
+	n := &deadlocking{t: t}
+	s := Server{Prefix: "soak-", Timeout: patient, Disposable: true, Nodes: n}
+	s.Bootstrap, _ = n.Restart(t.Context())
+	s.Access.Dial = func(ctx context.Context, network, addr string) (net.Conn, error) {
+		conn, err := new(net.Dialer).DialContext(ctx, network, addr)
+		return stuckConn{conn, n}, err
+	}
+	r, err := Full(t.Context(), s)
+	if got := lines(r, Wrong); err != nil || len(got) != 1 || !strings.Contains(got[0], "Fetch [7]: Fetch makes a node stop responding") {
+		t.Errorf("%q, %v", lines(r, Wrong, NotTested), err)
 	}
 }
 

@@ -27,17 +27,26 @@ const (
 	exitWithin   = 5 * time.Second // from a node's last connection until its driver reports the end
 )
 
-// crash is the end of a node during a probe.
+// crash is the end or the deadlock of a node during a probe.
 type crash struct {
 	addr     string // "" if the driver saw it first
 	log      string // "" if nobody saw the node end
 	inFlight []*flight
+	hangs    bool // it runs, and no longer responds
 
 	culprit *flight // nil: not known
 	always  bool    // no request of the culprit's version was ever answered
 }
 
 func (*crash) Error() string { return "a node has ended" }
+
+// effect follows the name of the request that is to blame.
+func (c *crash) effect() string {
+	if c.hangs {
+		return "makes a node stop responding"
+	}
+	return "crashes a node"
+}
 
 // lose ends the checks. What they find from now on says nothing about their requests.
 func (p *prober) lose(addr string) { p.stop(&crash{addr: addr, inFlight: p.flights.open.all()}) }
@@ -52,10 +61,12 @@ func (p *prober) crashed() *crash {
 	if !is || p.Nodes == nil {
 		return c
 	}
-	select {
-	case <-p.Nodes.Running().Done():
-		c.log = context.Cause(p.Nodes.Running()).Error()
-	case <-time.After(exitWithin):
+	if !c.hangs {
+		select {
+		case <-p.Nodes.Running().Done():
+			c.log = context.Cause(p.Nodes.Running()).Error()
+		case <-time.After(exitWithin):
+		}
 	}
 	if len(c.inFlight) == 1 && slices.ContainsFunc(p.crashes, func(earlier *crash) bool { return earlier.suspects(c.inFlight[0]) }) {
 		c.culprit = c.inFlight[0]
@@ -75,7 +86,7 @@ func (all crashes) forbid(f *flight) error {
 			continue
 		}
 		if same := c.culprit.check == f.check; same || c.always {
-			why := fmt.Sprintf("this version of %s crashes a node", f.key.Name())
+			why := fmt.Sprintf("this version of %s %s", f.key.Name(), c.effect())
 			return &finding{outcome: NotTested, why: why, unusable: c.always, crashes: true, reported: same, behind: f.key.Name(), behindVersions: []int16{f.version}}
 		}
 	}
@@ -98,7 +109,7 @@ func (c *crash) result(started bool) Result {
 	if f := c.culprit; f != nil {
 		r.testCase = testCase{new(finding).whereKafka(gotest.Expect{That: gotest.Survives}), f.sent}
 		r.Area, r.Check = cmp.Or(f.check.area, r.Area), cmp.Or(f.check.name, r.Check)
-		r.API, r.Versions, r.Request, r.Why = f.key.Name(), []int16{f.version}, f.request, f.key.Name()+" crashes a node"
+		r.API, r.Versions, r.Request, r.Why = f.key.Name(), []int16{f.version}, f.request, f.key.Name()+" "+c.effect()
 		return r
 	}
 	var names []string

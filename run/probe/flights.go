@@ -3,6 +3,7 @@ package probe
 import (
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -28,6 +29,9 @@ type flights struct {
 	open     stock[*flight]
 	nodes    stock[string]    // addresses that have responded
 	answered stock[versionOf] // at any of them
+
+	// atSilence were open at the first timeout since the server last proved to be alive.
+	atSilence atomic.Pointer[[]*flight]
 }
 
 const (
@@ -53,6 +57,7 @@ func (t *trial) deliver(addr string, req kmsg.Request) (resp kmsg.Response, raw 
 
 func (t *trial) fly(addr string, req kmsg.Request, send func() error) (err error) {
 	fs := &t.flights
+	t.addr = addr
 	t.remember(addr, req)
 	f := &flight{versionOf{kmsg.Key(req.Key()), req.GetVersion()}, t.check, t.sent.shown.request, t.sent}
 	if err := t.crashes.forbid(f); err != nil {
@@ -72,6 +77,8 @@ func (t *trial) fly(addr string, req kmsg.Request, send func() error) (err error
 		case err == nil:
 			fs.nodes.add(addr)
 			fs.answered.add(f.versionOf)
+		case found(err).silent:
+			fs.atSilence.CompareAndSwap(nil, new(fs.open.all()))
 		case found(err).unsent:
 			fs.open.forget(f)
 			return slices.Contains(fs.nodes.all(), addr)

@@ -150,13 +150,18 @@ func inTopic(name, field string) gotest.Path {
 	return gotest.Path{"Topics", gotest.Key{Field: "Topic", Value: name}, field}
 }
 
-// lookUp describes a topic without creating it; nil if there is none.
-func (t *trial) lookUp(name string) (*kmsg.MetadataResponseTopic, error) {
+// lookUpRequest asks for a topic without creating it.
+func (t *trial) lookUpRequest(name string) *kmsg.MetadataRequest {
 	req := request.Metadata(name)
 	if v, _ := t.choose(kmsg.Metadata); t.listAll || v < firstWithAutoFlag {
 		req.Topics = nil
 	}
-	resp, err := t.metadata(req)
+	return req
+}
+
+// lookUp describes a topic; nil if there is none.
+func (t *trial) lookUp(name string) (*kmsg.MetadataResponseTopic, error) {
+	resp, err := t.metadata(t.lookUpRequest(name))
 	if err != nil {
 		return nil, err
 	}
@@ -299,13 +304,18 @@ func consistent(described *kmsg.MetadataResponseTopic, partitions int) error {
 	}
 	seen := map[int32]bool{}
 	for _, part := range described.Partitions {
+		field := func(name string) gotest.Path {
+			return append(inTopic(*described.Topic, "Partitions"), gotest.Key{Field: "Partition", Value: part.Partition}, name)
+		}
 		switch {
 		case seen[part.Partition] || part.Partition < 0 || int(part.Partition) >= partitions:
 			return wrong("the partitions are not numbered from 0 on").inField(kmsg.Metadata, "Partitions", clientharm.Other)
 		case !slices.Contains(part.Replicas, part.Leader):
-			return wrong("a partition's leader is not among its replicas").inField(kmsg.Metadata, "Replicas", clientharm.Other)
+			return wrong("a partition's leader is not among its replicas").inField(kmsg.Metadata, "Replicas", clientharm.Other).
+				whereKafka(isNot(field("Replicas"), part.Replicas))
 		case !slices.Contains(part.ISR, part.Leader):
-			return wrong("a partition's leader is not in its ISR").inField(kmsg.Metadata, "ISR", clientharm.Missing)
+			return wrong("a partition's leader is not in its ISR").inField(kmsg.Metadata, "ISR", clientharm.Missing).
+				whereKafka(isNot(field("ISR"), part.ISR))
 		case slices.ContainsFunc(part.ISR, func(id int32) bool { return !slices.Contains(part.Replicas, id) }):
 			return wrong("a partition's ISR has a broker that is not a replica").inField(kmsg.Metadata, "ISR", clientharm.Extra)
 		}

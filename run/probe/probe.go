@@ -112,6 +112,8 @@ type prober struct {
 	undeletable bool
 	frugal      bool // topics would stay, so few are made
 
+	watchesForHangs bool // askAnything has worked
+
 	mu           sync.Mutex
 	report       Report
 	brokers      map[int32]string
@@ -262,6 +264,7 @@ func (p *prober) checkAll() error {
 	missing, auto := p.askForMissing()
 	main := p.checkCreation(auto)
 	p.checkStillMissing(missing)
+	p.watchesForHangs = !p.short && p.askAnything(p.seed) == nil
 	if main != nil {
 		p.noIDs = main.id == [16]byte{}
 		p.checkDescription(main)

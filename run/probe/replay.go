@@ -13,22 +13,19 @@ import (
 )
 
 // dropPassingTests replays the Go test of each wrong result, and keeps only those that fail. A test
-// has fewer requests than the probe has sent, so it may miss the cause.
+// has fewer requests than the probe has sent, so it may miss the cause. Like go test, it
+// runs one at a time.
 func (p *prober) dropPassingTests() {
-	var jobs []func()
-	for i := range p.report.Results {
-		x := &p.report.Results[i]
+	for i, x := range p.report.Results {
 		if x.Outcome != Wrong || x.testCase.last == nil || p.Only != "" && x.Name != p.Only {
 			continue
 		}
+		p.sayOnce("trying the Go tests")
 		test, _ := x.testCase.test()
-		jobs = append(jobs, func() {
-			if !p.fails(test) && p.ctx.Err() == nil {
-				x.testCase = testCase{}
-			}
-		})
+		if !p.fails(test) && p.ctx.Err() == nil {
+			p.report.Results[i].testCase = testCase{}
+		}
 	}
-	together(jobs...)
 }
 
 func (p *prober) fails(test gotest.Test) bool {

@@ -33,6 +33,8 @@ type trial struct {
 	tested  exchange // the last with the request under test
 	retried bool     // the last request was sent more than once, so it may have met its own effect
 
+	addr string // of the last request
+
 	sent    *sentRequest // the last one
 	failed  bool         // the check has not worked
 	skipped []int64      // offsets that a Fetch had, and that read_committed skips as aborted
