@@ -167,17 +167,27 @@ func (b *bench) observe(t *testing.T, l library, route tour, quirks ...foreign.Q
 	return strings.Split(strings.TrimSpace(string(seen)), "\n")
 }
 
+// observeUsual wants the same lines twice, as a JVM that has just started may run out of time.
+func (b *bench) observeUsual(t *testing.T, l library, route tour) []string {
+	var before []string
+	for range 5 {
+		seen := b.observe(t, l, route)
+		t.Logf("%s, without a wrong value: %q", l.name, seen)
+		if slices.Equal(seen, before) && seen[len(seen)-1] == "the tour: done" {
+			return seen
+		}
+		before = seen
+	}
+	return nil
+}
+
 // difference is the first line that a wrong value changes; "" if there is none. sent says whether
 // the library has got the value at all.
 func (b *bench) difference(t *testing.T, l library, route tour, wrong foreign.Quirk) (line string, sent bool) {
-	first, _ := b.usual.LoadOrStore(l.name+string(route), sync.OnceValue(func() []string {
-		usual := b.observe(t, l, route)
-		t.Logf("%s, without a wrong value: %q", l.name, usual)
-		return usual
-	}))
-	usual := first.(func() []string)()
-	if usual[len(usual)-1] != "the tour: done" {
-		t.Fatalf("%s fails without a wrong value: %q", l.name, usual)
+	once, _ := b.usual.LoadOrStore(l.name+string(route), sync.OnceValue(func() []string { return b.observeUsual(t, l, route) }))
+	usual := once.(func() []string)()
+	if usual == nil {
+		t.Fatalf("%s does not finish this tour in one way, even without a wrong value", l.name)
 	}
 	var changed atomic.Bool
 	seen := append(b.observe(t, l, route, noting(&changed, wrong)), "no end")
