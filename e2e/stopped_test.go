@@ -1,8 +1,10 @@
 package e2e
 
 import (
+	"encoding/json"
 	"flag"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -21,9 +23,22 @@ func standIn(quirk string) string {
 	return strings.Replace(profile, `'"started"'`, "started version", 1)
 }
 
+func (r result) failures(t *testing.T) []checkers.Failure {
+	t.Helper()
+	var report checkers.Report
+	text, err := os.ReadFile(filepath.Join(r.folder(t), "verdict.json"))
+	if err == nil {
+		err = json.Unmarshal(text, &report)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return report.Failures()
+}
+
 func wantStopFirst(t *testing.T, r result) checkers.Failure {
 	t.Helper()
-	failures := r.report.Failures()
+	failures := r.failures(t)
 	if r.exit != 1 || len(failures) == 0 || failures[0].Root.Kind != checkers.KindStopped {
 		r.fail(t, "the stop is not the first failure")
 	}
@@ -44,7 +59,7 @@ workloads: {produce: {rate: 30, batch: 1}, metadata: {rate: 2}, consume: {}}
 faults: [{kind: kill, target: all, at: 60, for: 1s, brief: true}]
 `, standIn("stops-until-restart"))
 	stop := wantStopFirst(t, r)
-	if stop.ID != "stopped-serving:all" || len(r.report.Failures()) > 1 || r.outcomeOf("acked-records") != "holds" {
+	if stop.ID != "stopped-serving:all" || len(r.failures(t)) > 1 || r.outcomeOf("acked-records") != "holds" {
 		r.fail(t, "the stop is not the only failure, or the records were not read back")
 	}
 	for _, want := range []string{"restarting all nodes helps", "threads are blocked in foreign.", "only ApiVersions"} {
