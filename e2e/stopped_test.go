@@ -42,7 +42,7 @@ func wantStopFirst(t *testing.T, r result) checkers.Failure {
 	if r.exit != 1 || len(failures) == 0 || failures[0].Root.Kind != checkers.KindStopped {
 		r.fail(t, "the stop is not the first failure")
 	}
-	t.Log(r.stdout)
+	t.Logf("%d failures; %s: %s", len(failures), failures[0].ID, failures[0].Root.Sentence)
 	return failures[0]
 }
 

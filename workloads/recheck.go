@@ -17,6 +17,8 @@ const (
 	// allows a node after it.
 	recheckFor   = 45 * time.Second
 	recheckEvery = 500 * time.Millisecond
+	// recheckVersion of ListOffsets is the oldest that Kafka 4 has, so every server has it.
+	recheckVersion = 1
 )
 
 // RecheckEnds asks each partition's leader where its log ends, after the last write. A response
@@ -59,7 +61,8 @@ func (c *Clients) endingTooLow(ctx context.Context, client *kgo.Client, partitio
 	}
 	slices.Sort(leaders)
 	for _, node := range slices.Compact(leaders) {
-		resp, err := c.ask(ctx, client, node, request.ListOffsets(request.Latest, led[node]...), c.cfg.Timeout)
+		req := request.InVersion(recheckVersion, request.ListOffsets(request.Latest, led[node]...))
+		resp, err := c.ask(ctx, client, node, req, c.cfg.Timeout)
 		if err != nil {
 			continue
 		}

@@ -92,6 +92,7 @@ func (l *life) HungStop(ctx context.Context) string {
 
 // DumpThreads has the container's process print its threads, before it is killed.
 func (l *life) DumpThreads(ctx context.Context) string {
+	l.dumped.Store(true)
 	sendQuit := func() error { return l.Signal(ctx, syscall.SIGQUIT) }
 	return l.of.collector.DumpThreads(ctx, sendQuit, l.ended)
 }

@@ -71,11 +71,12 @@ type node struct {
 
 // life is the time from one start of a node's container to its end.
 type life struct {
-	of    *node
-	guard atomic.Pointer[guard.Guard] // from before it is frozen until it is thawed
-	boot  uint64                      // of the life before
-	asked atomic.Bool                 // a fault or the end of the run wants it to end
-	ended chan struct{}               // closed when the container has stopped; then:
+	of     *node
+	guard  atomic.Pointer[guard.Guard] // from before it is frozen until it is thawed
+	boot   uint64                      // of the life before
+	asked  atomic.Bool                 // a fault or the end of the run wants it to end
+	dumped atomic.Bool                 // it was asked for its threads, of which it may end in any way
+	ended  chan struct{}               // closed when the container has stopped; then:
 
 	code    int
 	signal  string
@@ -442,7 +443,8 @@ func (c *cluster) gone(n *node, l *life, code int) {
 	}
 	l.byFault = l.code == 1 && c.profile.StoppedByFault(tail) || n.collector.Refused(l.code, tail)
 	// Asked for is what a signal or an orderly end brought about, or a disk that a fault broke: a panic that came first is still a panic.
-	asked := l.byFault || c.endedByEngine(n, l) || l.asked.Load() && (l.signal == "killed" || l.signal == "terminated" || l.InOrder())
+	endedAsAsked := l.asked.Load() && (l.signal == "killed" || l.signal == "terminated" || l.InOrder())
+	asked := l.byFault || c.endedByEngine(n, l) || endedAsAsked || l.dumped.Load()
 	// Flags that it does not know are the harness's fault: awaitBoot says so, and it is no crash.
 	usage := !asked && l.signal == "" && l.code == c.profile.Misused && n.collector.Boot() == l.boot && !bytes.Contains(tail, []byte("\ngoroutine "))
 	missing := !asked && n.collector.Boot() == l.boot && chaos.NoProgram(l.code)

@@ -64,14 +64,15 @@ type node struct {
 
 // process is one life of a node.
 type process struct {
-	of    *node
-	cmd   *exec.Cmd
-	ident owner.Process
-	from  int64         // where its part of the log begins
-	boot  uint64        // of the life before
-	admin string        // its admin port, if it has one
-	asked atomic.Bool   // a fault or the end of the run wants it to end
-	ended chan struct{} // closed when it has been waited for; then:
+	of     *node
+	cmd    *exec.Cmd
+	ident  owner.Process
+	from   int64         // where its part of the log begins
+	boot   uint64        // of the life before
+	admin  string        // its admin port, if it has one
+	asked  atomic.Bool   // a fault or the end of the run wants it to end
+	dumped atomic.Bool   // it was asked for its threads, of which it may end in any way
+	ended  chan struct{} // closed when it has been waited for; then:
 
 	code    int
 	signal  string
@@ -331,7 +332,7 @@ func (c *cluster) await(n *node, p *process) {
 	p.byFault = p.code == 1 && c.stoppedByFault(n.log, p.from) || n.collector.Refused(p.code, tail)
 	// Asked for is what a signal or an orderly end brought about, or a disk that a fault broke: a panic that came first is still a panic.
 	signalled := slices.Contains([]string{"killed", "terminated", "quit"}, p.signal)
-	asked := p.byFault || p.asked.Load() && (signalled || p.InOrder())
+	asked := p.byFault || p.dumped.Load() || p.asked.Load() && (signalled || p.InOrder())
 	// A taken port, a missing program or unknown flags are the harness's fault: launch says so, and
 	// it is no crash.
 	misused := p.signal == "" && p.code == c.profile.Misused && !panicked(tail)

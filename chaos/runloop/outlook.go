@@ -93,6 +93,12 @@ func (l *Loop) loadLimit() int64 {
 	case l.held():
 		return 0
 	}
+	for _, st := range l.faults.open() {
+		healthyBy := max(l.dueAt(&st), l.faults.lastOver) + l.within(wholeLimit)
+		if st.state == pending && !l.faults.busy() && !l.view.whole() && l.now < healthyBy {
+			return min(healthyBy, l.loadEnd())
+		}
+	}
 	return l.loadEnd()
 }
 

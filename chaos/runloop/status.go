@@ -18,7 +18,7 @@ type Status struct {
 	RaftUnseen                bool            // the server does not say who leads raft
 	Waiting                   string          // what the start waits for; "" after it
 	Overdue                   string          // what holds the run up beyond its estimate; "" if nothing does
-	OverdueLimit              time.Duration   // how much longer the run waits for that, or for the start, at most; 0: unknown
+	OverdueLimit              time.Duration   // how much longer the run waits for that at most; 0: unknown
 	Active                    []history.Fault // being injected, in effect or being healed
 	InEffect                  []int           // ids of those that are injected
 	Acked, Failed, Unknown    int64           // records

@@ -291,7 +291,11 @@ func (w *Watch) progressJSON(now time.Time) {
 	}
 	m := w.board.last()
 	if what := cmp.Or(s.Waiting, s.Overdue); what != "" {
-		w.json("waiting", map[string]any{"for": what, "limit_seconds": s.OverdueLimit.Seconds()})
+		fields := map[string]any{"for": what}
+		if s.OverdueLimit > 0 {
+			fields["limit_seconds"] = s.OverdueLimit.Seconds()
+		}
+		w.json("waiting", fields)
 	}
 	w.json("status", map[string]any{"phase": s.Phase, "intervals": s.Intervals, "wanted": s.Wanted,
 		"leader": s.RaftLeader, "term": s.Term, "acked": s.Acked, "failed": s.Failed, "unknown": s.Unknown,
