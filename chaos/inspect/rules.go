@@ -79,6 +79,9 @@ func (l *looker) inputs() []ruleInput {
 	}
 	unsized := slices.ContainsFunc(c.disks, func(d disk) bool { return !d.failed && d.total <= 0 })
 	mayNotDescribe := slices.ContainsFunc(l.gaps, func(g Gap) bool { return g.Needs == seeCluster })
+	withoutRetention := c.where(func(t *topic) bool {
+		return t.settings != nil && (t.settings[retentionTime] == "" || t.settings[cleanup] == "")
+	})
 	leaderless, _ := c.partitionsWhere(func(_ *topic, p *partition) bool { return p.leader < 0 })
 	return []ruleInput{
 		input(hiddenTopics, false, "", ofTopics+ofReplicas+" offset-below-start"),
@@ -95,7 +98,8 @@ func (l *looker) inputs() []ruleInput {
 		input("the disks", !l.known(kmsg.DescribeLogDirs), unlisted, "disk-failed temporary-folder disk-full"),
 		input("the free space", unsized, unlisted, "disk-full"),
 		input(hangingGap, false, "", "hanging-transactions"),
-		setting(offsetsRetention, "offsets-expire"),
+		input("the retention of offsets", len(c.brokerValues(offsetsRetention)) == 0, unlisted, "offsets-expire"),
+		input("the retention of topics", withoutRetention != nil, unlisted, "state-deleted offsets-expire future-timestamp"),
 		input(offsetsGap, !l.known(kmsg.ListGroups) || !l.known(kmsg.OffsetFetch), unlisted, "offset-below-start offsets-expire"),
 		input("groups that you may not see", mayNotDescribe, "brokers list all of them only with "+seeCluster, "offset-below-start offsets-expire"),
 		input(timestampsGap, !l.known(kmsg.ListOffsets), unlisted, "future-timestamp offset-below-start"),

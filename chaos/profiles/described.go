@@ -161,9 +161,7 @@ func (l *Laid) Unknown() Unknown {
 		if n.Partial {
 			u.Defaults = "the files name no node, and a platform such as MSK has its own"
 		}
-		if at := n.AnonymousVolume(); at != "" {
-			u.Storage = cmp.Or(u.Storage, n.Name+" has an anonymous volume at "+at+", which may end with its container; mount a named one at that very path")
-		}
+		u.Storage = cmp.Or(u.Storage, n.DoubtfulVolume())
 		if l.Shared != nil {
 			u.Storage = cmp.Or(u.Storage, "several nodes have the same folder")
 		}

@@ -76,7 +76,7 @@ func Lay(p chaos.Profile, path string, lookup func(string) (string, bool)) (*Lai
 		return nil, &yamlfile.Error{Msg: fmt.Sprintf("the profile %s takes no file of settings", p.Name), Hint: "its section config says which of its files has them: soak profiles kafka shows one"}
 	}
 	s := p.Settings
-	nodes, err := configfile.Reader{Kind: s.Kind, At: s.At, Always: []string{s.MinISR, s.Unclean, s.Session, s.ReplicaLag}, Lookup: lookup}.Read(path)
+	nodes, err := configfile.Reader{Kind: s.Kind, At: s.At, OfKafka: s.Shaped, Always: []string{s.MinISR, s.Unclean, s.Session, s.ReplicaLag}, Lookup: lookup}.Read(path)
 	if err != nil {
 		return nil, err
 	}

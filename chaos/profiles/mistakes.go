@@ -40,14 +40,16 @@ func (l *Laid) checkIDs() error {
 	names := map[[2]string]string{}
 	for _, n := range l.nodes {
 		cluster := n.Settings[kafkaVoters] + n.Settings[kafkaBootstrap] + n.Settings[kafkaZooKeeper]
-		if n.ID() == "" || cluster == "" || n.Scripted || n.Live {
+		// In containers, each localhost is another one.
+		alone := !n.Literal && (strings.Contains(cluster, "localhost") || strings.Contains(cluster, "127.0.0.1"))
+		if n.ID() == "" || cluster == "" || alone || n.Scripted || n.Live {
 			continue
 		}
 		if len(n.Pools) == 1 && n.Pools[0].Size > 1 {
 			return refusedByKafka(n.Name, "all its replicas have the id "+n.ID())
 		}
 		key := [2]string{n.ID(), cluster}
-		if other, twice := names[key]; twice {
+		if other, twice := names[key]; twice && other != n.Name {
 			return &yamlfile.Error{
 				File: l.File,
 				Msg:  fmt.Sprintf("%s and %s have the same id, %s, and Kafka takes only one of them", other, n.Name, n.ID()),

@@ -11,4 +11,7 @@ func TestTheVerdictNamesWhatWasLeftOut(t *testing.T) {
 	if got := merged.Limits(); got != "; left out: tiered (a pod cannot fetch its plugin)" {
 		t.Error(got)
 	}
+	if _, lines := merged.Short(); len(lines) != 1 || lines[0].Label != "left out" {
+		t.Errorf("the verdict has the lines %v", lines)
+	}
 }

@@ -508,6 +508,9 @@ func (r *Result) Short() (headline string, lines []narrate.Line) {
 	for _, c := range r.Comparisons {
 		lines = append(lines, narrate.Line{Label: "baseline", Text: c.Name + ": " + c.Why})
 	}
+	for _, text := range r.LeftOut {
+		lines = append(lines, narrate.Line{Label: "left out", Text: text})
+	}
 	rules, assumed := r.judgedFiles()
 	for _, text := range rules.Gaps() {
 		lines = append(lines, narrate.Line{Label: "not judged", Text: text})

@@ -16,9 +16,11 @@ import (
 var (
 	override = regexp.MustCompile(`--override[\s=]+["']?([\w.-]+)=["']?([^\s"';]*)`)
 	// toolCommand and serverCommand tell setup jobs from nodes. Both may have the same variables.
-	toolCommand   = regexp.MustCompile(`kafka-(storage|topics|configs|acls|console)|\b(chown|chmod)\b`)
-	serverCommand = regexp.MustCompile(`server-start|docker/(run|launch)|kafka\.Kafka|(run|start|entrypoint)[\w-]*\.sh|\bexec\b`)
-	topicCommand  = regexp.MustCompile(`kafka-topics(\\\n|[^\n;&|])*`)
+	toolCommand   = regexp.MustCompile(`kafka-(storage|topics|configs|acls|console)[\w.-]*`)
+	serverCommand = regexp.MustCompile(`server-start|docker/(run|launch)|kafka\.Kafka|\.sh\b|\bexec\b`)
+	// internalCopies finds the counts of replicas for Kafka's own topics.
+	internalCopies = regexp.MustCompile(`[a-z.]+\.(replication\.factor|min\.isr)=\d`)
+	topicCommand   = regexp.MustCompile(`kafka-topics(\\\n|[^\n;&|])*`)
 )
 
 // service is one of a project, as its container gets it.
@@ -111,7 +113,7 @@ func (p *project) chooseProfiles(servers []service) (profiles, notes []string, e
 
 func (p *project) isServer(s service) bool {
 	// The missing env file of an application is no obstacle, but that of a possible broker is.
-	mayBe := s.unread != nil && (brokerImage.MatchString(s.Image) || s.Image == "" && strings.Contains(s.name, "kafka"))
+	mayBe := s.unread != nil && strings.Contains(s.name+s.Image, "kafka")
 	hasFile := slices.ContainsFunc(s.mounts, holdsNodeFile)
 	return isNode(s.vars.node(s.name, imageOf(s.Image, "")), s.Image, s.command) || (mayBe || hasFile) && !isOtherProgram(s.command)
 }
@@ -130,7 +132,7 @@ func isNode(n Node, image, command string) bool {
 // isOtherProgram reports whether a command starts ZooKeeper or a tool, and no node of Kafka.
 func isOtherProgram(command string) bool {
 	onlyZooKeeper := strings.Contains(command, "zookeeper-server-start") && !strings.Contains(command, "kafka-server-start")
-	return onlyZooKeeper || toolCommand.MatchString(command) && !serverCommand.MatchString(command)
+	return onlyZooKeeper || toolCommand.MatchString(command) && !serverCommand.MatchString(toolCommand.ReplaceAllString(command, ""))
 }
 
 // node reads a service that is a node of Kafka.
@@ -139,7 +141,8 @@ func (p *project) node(s service, written map[string]bool) (Node, error) {
 		return Node{}, s.unread
 	}
 	unreadable := topicCommand.ReplaceAllString(override.ReplaceAllString(s.command, ""), "")
-	if key := safetySettingIn(unreadable); key != "" {
+	if key := cmp.Or(safetySettingIn(unreadable), internalCopies.FindString(unreadable)); key != "" {
+		key, _, _ = strings.Cut(key, "=")
 		return Node{}, problem(p.paths[0], "move it to environment; or "+describeHint, "the command of the service %s sets %s in a way that cannot be read", s.name, key)
 	}
 	img := imageOf(s.Image, s.command)
@@ -160,7 +163,7 @@ func (p *project) node(s service, written map[string]bool) (Node, error) {
 	}
 	n.Pools = n.pool(s.replicas(), n.storage(0))
 	n.Sample = n.Settings[roles] == "" // only a quorum shows whether other hosts have more nodes
-	n.Scripted, n.runnable = s.command != "", s.Image != "" || s.Build != nil
+	n.Scripted, n.runnable = s.command != "" || s.vars.computeID(), s.Image != "" || s.Build != nil
 	n.placed = s.Deploy.Placement != nil
 	return n, nil
 }
@@ -196,7 +199,9 @@ func (p *project) variablesOf(s service) (variables, error) {
 			text = markUnset(name)
 		}
 		v := filledValue(text, strings.FieldsFunc(used, func(r rune) bool { return r == ',' }))
-		v.file = p.fileWith(s.name, name)
+		if strings.HasPrefix(name, plainPrefix) {
+			v.file = p.fileWith(s.name, name)
+		}
 		own[name] = v
 	}
 	all, texts := variables{}, types.Mapping{}

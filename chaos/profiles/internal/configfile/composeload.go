@@ -297,6 +297,9 @@ func (p *project) readEnvFile(f types.EnvFile, vars types.Mapping, lookup lookup
 		return nil, problem(p.paths[0], flattenHint, "env_file: %v", err)
 	}
 	text, named, current := p.texts[absolute(f.Path)], map[string][]string{}, ""
+	if err := p.filler.charge(text); err != nil {
+		return nil, p.refusal(p.shown(f.Path), err)
+	}
 	for line := range strings.Lines(text) {
 		if m := assignment.FindStringSubmatch(line); m != nil {
 			current, named[m[1]] = m[1], nil
@@ -314,11 +317,9 @@ func (p *project) readEnvFile(f types.EnvFile, vars types.Mapping, lookup lookup
 	if f.Format == "raw" {
 		return named, nil
 	}
-	if err = p.filler.charge(text); err == nil {
-		resolve := p.filler.marking(text, either(lookup, vars.Resolve))
-		err = cmp.Or(dotenv.ParseWithFormat(strings.NewReader(text), "", vars, resolve, f.Format), p.filler.charge(""))
-	}
-	if err != nil {
+	resolve := p.filler.marking(text, either(lookup, vars.Resolve))
+	err = dotenv.ParseWithFormat(strings.NewReader(text), "", vars, resolve, f.Format)
+	if err = cmp.Or(err, p.filler.charge("")); err != nil {
 		return nil, p.refusal(p.shown(f.Path), err)
 	}
 	return named, nil
@@ -327,6 +328,9 @@ func (p *project) readEnvFile(f types.EnvFile, vars types.Mapping, lookup lookup
 // fileWith names the last file that has a text, as the origin of a value. Of the files that were
 // given, one that has the service comes first.
 func (p *project) fileWith(service, text string) string {
+	if len(p.texts) == 1 {
+		return p.paths[0]
+	}
 	backward := slices.Clone(p.paths)
 	slices.Reverse(backward)
 	for _, path := range backward {

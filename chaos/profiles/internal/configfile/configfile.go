@@ -171,6 +171,8 @@ const describeHint = "kafka-configs.sh --bootstrap-server HOST:PORT --entity-typ
 type Reader struct {
 	// A Kubernetes resource of this Kind has its settings At this path.
 	Kind, At string
+	// OfKafka is false for another server, whose files may have any names and values.
+	OfKafka bool
 	// Always are settings that count even where a broker reports them as its defaults.
 	Always []string
 	// Lookup finds variables of the environment.
@@ -263,7 +265,7 @@ func (r Reader) parse(f inputFile) ([]Node, error) {
 	}
 	named := settingLine.MatchString(text)
 	ofVariables := !named && hasVariable.MatchString(text)
-	if err := refuseOtherForm(path, text, ofVariables); err != nil {
+	if err := refuseOtherForm(path, text, ofVariables); err != nil && r.OfKafka {
 		return nil, err
 	}
 	switch {
@@ -272,7 +274,7 @@ func (r Reader) parse(f inputFile) ([]Node, error) {
 	case ofVariables:
 		vars, err := parseEnv(path, text, r.Lookup)
 		return []Node{vars.node(path, image{})}, err
-	case isTemplate(path, text):
+	case r.OfKafka && isTemplate(path, text):
 		return parseTemplate(path, text)
 	}
 	return parseProperties(path, raw, text)

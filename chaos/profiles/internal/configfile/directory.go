@@ -13,8 +13,14 @@ import (
 // Kubernetes resources, or else the files of settings. It also says what it has left out.
 func (r Reader) filesIn(folder string) (paths []string, note string, err error) {
 	p, err := newProject(filepath.Join(folder, "compose.yaml"), r.Lookup, nil)
-	if err == nil && p.unasked() != nil {
-		return p.unasked()[:1], "", nil // the others follow from it
+	if err != nil {
+		return nil, "", err
+	}
+	if paths = p.unasked(); paths != nil {
+		if filepath.Dir(paths[0]) == filepath.Clean(folder) {
+			paths = paths[:1] // its project finds the others
+		}
+		return paths, "", nil
 	}
 	entries, err := os.ReadDir(folder)
 	if err != nil {
@@ -36,7 +42,9 @@ func (r Reader) filesIn(folder string) (paths []string, note string, err error) 
 		switch {
 		case hasYAMLName(f.path) && resourceKind.MatchString(text):
 			manifests = append(manifests, f.path)
-		case isSettingsFile(e.Name(), text), plainFile.MatchString(e.Name()) && safetySettingIn(text) != "":
+		case isSettingsFile(e.Name(), text),
+			plainFile.MatchString(e.Name()) && safetySettingIn(text) != "",
+			filepath.Ext(f.path) == ".env" && hasVariable.MatchString(text):
 			plain = append(plain, f.path)
 		default:
 			left = append(left, e.Name())

@@ -18,6 +18,7 @@ func FuzzParse(f *testing.F) {
 		"a.b=1", "export KAFKA_A=\"${B:-${C+x}}\n\" # c\nKAFKA_D\n", "kind: ConfigMap\ndata: {server.properties: a.b=1}\n---\n---\n",
 		"services:\n  k: &k !x {image: kafka, environment: [KAFKA_A=$$B]}\n  l: {<<: *k}",
 		"All configs for broker 1 are:\n a=1 sensitive=false synonyms={}",
+		"{# c #}\na.b={{ x }}\n{% if y %}\n{{ k }}=1\\\n{% endif %}<% end %>", "services: {k: {image: kafka, profiles: [a], scale: '${N:-2}', command: [x]}}",
 	} {
 		f.Add(seed)
 	}
@@ -26,7 +27,7 @@ func FuzzParse(f *testing.F) {
 		if strings.Contains(text, "file") || strings.Contains(text, "include") || strings.Contains(text, "volumes") {
 			return // it would open any file of this machine
 		}
-		_, err := Reader{Kind: "Kafka", At: "spec", Lookup: nothingSet}.combine([]inputFile{{path: path, raw: []byte(text)}})
+		_, err := Reader{Kind: "Kafka", At: "spec", OfKafka: true, Lookup: nothingSet}.combine([]inputFile{{path: path, raw: []byte(text)}})
 		if _, is := errors.AsType[*yamlfile.Error](err); err != nil && !is {
 			t.Errorf("%T: %v", err, err)
 		}

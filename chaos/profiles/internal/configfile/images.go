@@ -30,7 +30,7 @@ type image struct {
 
 	name, command string // of one container
 	direct        bool   // the command starts Kafka itself, without the image's script
-	noVariables   bool   // so nothing turns variables into settings
+	noVariables   bool   // so only the variables that the command names become settings
 }
 
 // imageFile is a path at which an image looks for settings.
@@ -198,7 +198,7 @@ func (n *Node) useImage(img image, hasFile bool, mounts []mount) {
 	n.mounts = withImageVolumes(mounts, img.volumes)
 	var ignored []string
 	for _, s := range n.Strays {
-		if IsSetting(s.Key) && !strings.Contains(img.command, s.Variable) {
+		if IsSetting(s.Key) {
 			ignored = append(ignored, s.Variable)
 		}
 	}

@@ -56,7 +56,7 @@ func (in *interpolator) marking(text string, lookup lookupFunc) func(string) (st
 		found, isSet := lookup(name)
 		in.work += len(found)
 		if !isSet || strings.Contains(found, "${?") {
-			in.work += len(text)
+			in.work += len(text) / 64 // hasDefault searches it, far faster than the library
 		}
 		switch {
 		case in.work > mostWork:

@@ -58,7 +58,7 @@ func (r Reader) resource(path string, found, topics, pools []yamlfile.Node) ([]N
 	}
 	n := nodeWith(names[0], path, all)
 	n.Topics, n.Pools = withOwnSafety(found[0], topics), strimziPools(found[0], pools)
-	n.Complete = true
+	n.Complete, n.Scripted = true, true
 	n.Parts, n.Operated = strimziParts(found[0]), strimziSettings(found[0], pools)
 	if z := found[0].At("spec.zookeeper"); slices.Contains(n.Parts, ZooKeeper) {
 		size, _ := strconv.Atoi(z.At("replicas").Text()) // 0: unknown
@@ -168,6 +168,7 @@ func (m manifest) configMaps() ([]Node, error) {
 	}
 	nodes, err := layer(nodes, nil)
 	for i := range nodes {
+		nodes[i].Scripted = true
 		nodes[i].assume("no pod adds to the settings of the ConfigMaps")
 	}
 	return standAlone(nodes), err

@@ -60,9 +60,6 @@ func (r Reader) manifestNodes(files []inputFile) ([]Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	for i := range nodes {
-		nodes[i].Scripted = true
-	}
 	return nodes, plausible(m.path, nodes)
 }
 

@@ -26,6 +26,16 @@ var otherForms = []struct {
 	{"source code", ".py .rb .pp .go .java .js .ts .nix .jsonnet .cue .bicep", regexp.MustCompile(`(?m)^[ \t]*[})\]]+[,;]?[ \t]*$`), true},
 }
 
+// otherPrograms have files of properties too.
+var otherPrograms = []struct {
+	name    string
+	pattern *regexp.Regexp
+}{
+	{"the settings of a client, or of Connect", regexp.MustCompile(`(?m)^[ \t]*((kafkastore|spring)\.[\w.-]+|bootstrap\.servers)[ \t]*=`)},
+	{"the settings of ZooKeeper", regexp.MustCompile(`(?m)^[ \t]*(dataDir|clientPort)[ \t]*=`)},
+	{"the settings of log4j", regexp.MustCompile(`(?m)^[ \t]*(log4j\.)?rootLogger\b`)},
+}
+
 // refuseOtherForm returns an error for a form that is not read. A script of variables may have
 // sections, blocks and other files in it.
 func refuseOtherForm(path, text string, ofVariables bool) error {
@@ -34,6 +44,12 @@ func refuseOtherForm(path, text string, ofVariables bool) error {
 		excused := form.weak && (ofVariables || ending == ".properties")
 		if slices.Contains(strings.Fields(form.endings), ending) || !excused && form.pattern.MatchString(text) {
 			return refuseForm(path, form.name)
+		}
+	}
+	ofBroker := ofVariables || nodeSetting.MatchString(text) || safetySettingIn(text) != ""
+	for _, program := range otherPrograms {
+		if !ofBroker && program.pattern.MatchString(text) {
+			return refuseForm(path, program.name)
 		}
 	}
 	return nil

@@ -138,6 +138,7 @@ func (p pod) nodes(container yamlfile.Node) (nodes []Node, err error) {
 		}
 		n.Secrets, n.sourced = slices.Concat(secrets, p.secretVolumes()), sourcedFile(command, files)
 		n.Assumed = append(n.Assumed, notes...)
+		n.Scripted = command != "" || p.spec.Has("initContainers") || img.pattern == nil || vars.computeID()
 		n.useImage(img, file != nil, p.mountsOf(container))
 		if p.mayMoveData(command, files) {
 			n.defaultFolder = value{}
@@ -378,7 +379,9 @@ func (p pod) mountsOf(container yamlfile.Node) (mounts []mount) {
 	volumes := map[string]mount{}
 	for _, volume := range p.spec.At("volumes").Items() {
 		m := mount{kind: scratchVolume}
-		if lasts(volume) {
+		if volume.Has("hostPath") {
+			m.kind = hostVolume
+		} else if lasts(volume) {
 			m = mount{source: volume.At("persistentVolumeClaim.claimName").Text()}
 		}
 		volumes[volume.At("name").Text()] = m

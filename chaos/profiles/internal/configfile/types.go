@@ -1,6 +1,7 @@
 package configfile
 
 import (
+	"cmp"
 	_ "embed"
 	"fmt"
 	"maps"
@@ -40,7 +41,7 @@ var scriptPlaceholder = regexp.MustCompile(`^\W*[A-Z_]*\W*$|[$@]`)
 func (n Node) TypeMistake() string {
 	for _, key := range slices.Sorted(maps.Keys(n.Settings)) {
 		text := strings.TrimSpace(n.Settings[key])
-		wanted := wantedInstead(settingTypes()[key], text)
+		wanted := cmp.Or(wantedInstead(settingTypes()[key], text), wantedChoice(key, text))
 		written, _, _ := strings.Cut(text, " #")
 		replaced := n.Scripted && (key == "node.id" || key == "broker.id" || scriptPlaceholder.MatchString(text))
 		if wanted == "" || n.Live || n.Unresolved[key] != nil || replaced || placeholder.MatchString(written) {
@@ -53,6 +54,21 @@ func (n Node) TypeMistake() string {
 			why += "; quotes are a part of the value"
 		}
 		return why
+	}
+	return ""
+}
+
+// choices are those that all releases have in common, and that none extends.
+var choices = map[string][]string{
+	"log.cleanup.policy":         {"compact", "delete"},
+	"log.message.timestamp.type": {"CreateTime", "LogAppendTime"},
+}
+
+func wantedChoice(key, text string) string {
+	for word := range strings.SplitSeq(text, ",") {
+		if word = strings.TrimSpace(word); choices[key] != nil && word != "" && !slices.Contains(choices[key], word) {
+			return strings.Join(choices[key], " or ")
+		}
 	}
 	return ""
 }

@@ -64,7 +64,7 @@ func (v variables) node(name string, img image) Node {
 			n.emptied = append(n.emptied, key)
 		case noSetting.MatchString(variable):
 			n.Others = append(n.Others, variable)
-		case img.noVariables:
+		case img.noVariables && !strings.Contains(img.command, variable):
 			n.Strays = append(n.Strays, Stray{Variable: variable, Key: key, Value: text})
 		case variable != prefix+rest:
 			n.Strays = append(n.Strays, Stray{Variable: variable, Right: prefix + rest, Key: key, Value: text})
@@ -75,6 +75,12 @@ func (v variables) node(name string, img image) Node {
 		}
 	}
 	return n
+}
+
+// computeID reports whether a variable has a command that gives the node its id, as Bitnami's and
+// other images allow.
+func (v variables) computeID() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Keys(v)), func(name string) bool { return strings.HasSuffix(name, "_ID_COMMAND") })
 }
 
 // inFile notes the file of those variables that have none yet.

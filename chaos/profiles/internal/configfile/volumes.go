@@ -23,6 +23,7 @@ const (
 	lastingVolume   mountKind = iota
 	boundPath                 // of the host, with its absolute path as the source
 	anonymousVolume           // the next container gets a new one, after docker compose down
+	hostVolume                // of Kubernetes: it stays on one host, and a pod may move
 	scratchVolume             // in memory, or an emptyDir
 )
 
@@ -60,7 +61,7 @@ func hasUnknownTarget(mounts []mount) bool {
 // storageOf is that of data in these folders. Unless allKnown, there may be more. unmounted is the
 // storage of data on no volume: it ends with a pod, but a container may last long.
 func storageOf(folders []string, allKnown bool, mounts []mount, unmounted Storage) Storage {
-	if unmounted == Ephemeral && !slices.ContainsFunc(mounts, mount.lasts) {
+	if unmounted == Ephemeral && !slices.ContainsFunc(mounts, func(m mount) bool { return m.kind != scratchVolume }) {
 		return Ephemeral
 	}
 	lasts := allKnown
@@ -103,12 +104,16 @@ func (n Node) Unmounted() (all []Folder) {
 	return all
 }
 
-// AnonymousVolume is the path of one that has data of the node; "" if there is none.
-func (n Node) AnonymousVolume() string {
+// DoubtfulVolume says why a volume with data of the node may not last; "" if none is in doubt.
+func (n Node) DoubtfulVolume() string {
 	folders, _ := n.Folders()
 	for _, f := range folders {
-		if m, mounted := mountOver(f.Path, n.mounts); mounted && m.kind == anonymousVolume {
-			return m.target
+		switch m, _ := mountOver(f.Path, n.mounts); m.kind {
+		case anonymousVolume:
+			return n.Name + " has an anonymous volume at " + m.target + ", which may end with its container; mount a named one at that very path"
+		case hostVolume:
+			return n.Name + " has a hostPath at " + m.target + ", which stays behind if its pod moves"
+		default:
 		}
 	}
 	return ""
