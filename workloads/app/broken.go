@@ -11,17 +11,22 @@ import (
 // Once the promise is broken, no wait for a backlog can change the verdict. A slow application would
 // renew such a wait with each small step, so these questions cut it short.
 
-// passings are the missing tokens that the application has passed, each with when that was first
-// seen.
+// passing is when a missing token was first seen to be passed, and the newest token by then.
+type passing struct {
+	at     time.Time
+	newest int
+}
+
+// passings are those of all missing tokens that the application has passed.
 type passings struct {
-	since map[int]time.Time
+	since map[int]passing
 	boots int
 }
 
 // see takes those of the moment. If one has come out late, or the application has restarted, the
 // others may follow, and their time begins anew.
-func (p *passings) see(now time.Time, passed []int, boots int) {
-	since, kept := map[int]time.Time{}, 0
+func (p *passings) see(now passing, passed []int, boots int) {
+	since, kept := map[int]passing{}, 0
 	for _, n := range passed {
 		if _, known := p.since[n]; known {
 			kept++
@@ -49,13 +54,21 @@ func (r *trial) dealtWith() int {
 			}
 		}
 	}
-	r.passings.see(time.Now(), passed, r.boots)
+	r.passings.see(passing{time.Now(), last}, passed, r.boots)
 	for _, t := range missing {
-		if at, is := r.passings.since[t.Number]; !is || time.Since(at) < r.c.Patience {
+		p, is := r.passings.since[t.Number]
+		if !is || time.Since(p.at) < r.c.Patience || r.mayBeQueued(t, p) {
 			return t.Number - 1
 		}
 	}
 	return last
+}
+
+// mayBeQueued reports whether a token may still wait behind the backlog of the time when it was
+// passed: in a topic for retries, in a dependency, or in a share group.
+func (r *trial) mayBeQueued(t ledger.Token, p passing) bool {
+	hasQueue := t.Sent || len(r.links) > 0 || r.interval == 0
+	return hasQueue && !r.flowsBeyond(p.newest)()
 }
 
 // loses reports whether a record has stayed behind for the patience, while the application works.

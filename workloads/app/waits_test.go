@@ -48,13 +48,14 @@ func TestAZombieLivesUntilItsCommitCouldShow(t *testing.T) {
 func crawling(t *testing.T, from int) (r *trial, said *[]time.Time) {
 	r, said = idle(t, func(c *Config) { c.Expect = history.ExactlyOnce }), new([]time.Time)
 	r.ctx, r.watch = t.Context(), traffic.New(traffic.Config{})
-	r.admin = &admin{polledAt: time.Now().Add(time.Hour)}
+	all := []history.PartitionOffset{{TopicPartition: r.ledger.Lanes[0], Offset: 1000}}
+	r.admin, r.interval = &admin{polled: all, polledAt: time.Now().Add(time.Hour)}, time.Second
 	r.env.Say = r.status.noting(func(string, ...any) { *said = append(*said, time.Now()) })
 	r.ledger.Out(r.ledger.Next(0, 0, false), "invoices", 1)
 	r.ledger.Calibrate(1)
 	r.calmed = true
-	for range 100 {
-		r.ledger.Next(0, 0, false)
+	for offset := range int64(100) {
+		r.ledger.Written(r.ledger.Next(0, 0, false), offset+1)
 	}
 	for n := from; n < 100; n++ {
 		step := time.AfterFunc(time.Duration(n-1)*10*time.Second, func() { r.ledger.Out(n, "invoices", 1) })
@@ -95,6 +96,16 @@ func TestSmallStepsDoNotRenewTheWaitForALostRecord(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestARecordThatWasSentOnMayWaitBehindTheBacklog(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, _ := crawling(t, 3)
+		r.ledger.Sent(2)
+		if r.until(3*r.c.Patience, r.loses) {
+			t.Error("it counts as lost")
+		}
+	})
 }
 
 func TestALongWaitIsNotSilent(t *testing.T) {

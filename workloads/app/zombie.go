@@ -153,7 +153,8 @@ func (z *zombieCommits) state() zombieState {
 // observe changes no request.
 func (z *zombieCommits) observe(q *traffic.Request) traffic.Action {
 	ofOffsets := q.Request == history.RequestOffsetCommit || q.Request == history.RequestTxnOffsetCommit
-	if q.Request != history.RequestEndTxn && !(ofOffsets && q.OfInput) {
+	relevant := q.Request == history.RequestEndTxn || ofOffsets && q.OfInput
+	if !relevant {
 		return traffic.Action{}
 	}
 	z.mu.Lock()
