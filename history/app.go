@@ -141,7 +141,8 @@ func (p *AppOutputOp) Describe(*Operation) (asked, answered string) {
 }
 
 // AppRequestOp is a write, a commit, an acknowledgement or a transaction's end that the application
-// sent. The outcome is the broker's. It is failed, too, if a fault kept the request from the broker.
+// sent. The outcome is the broker's. It is failed, too, if a fault kept the request from the
+// broker.
 type AppRequestOp struct {
 	Request Request `json:"request"`
 	Boot    int     `json:"boot"`            // of the application, from 1

@@ -8,8 +8,8 @@ import (
 )
 
 // withoutClients lists the nodes that a fault of the clients' links should pass over, if its target
-// leaves a choice: those that lead nothing. Kafka gives a node that has restarted its partitions back
-// only after minutes, and until then hardly a client talks to it.
+// leaves a choice: those that lead nothing. Kafka gives a node that has restarted its partitions
+// back only after minutes, and until then hardly a client talks to it.
 func (v *view) withoutClients(t scenario.Target, kind string, hit []int32) []int32 {
 	var candidates []int32
 	switch {

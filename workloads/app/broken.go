@@ -8,8 +8,8 @@ import (
 	"soak/workloads/app/internal/ledger"
 )
 
-// Once the promise is broken, no wait for a backlog can change the verdict. A slow application would
-// renew such a wait with each small step, so these questions cut it short.
+// Once the promise is broken, no wait for a backlog can change the verdict. A slow application
+// would renew such a wait with each small step, so these questions cut it short.
 
 // passing is when a missing token was first seen to be passed, and the newest token by then.
 type passing struct {

@@ -6,8 +6,8 @@ import (
 	"soak/history"
 )
 
-// The first guess at a cause goes by what happened to one record. This file holds that guess against
-// the recorded requests, so that no remedy asks for what the application does already.
+// The first guess at a cause goes by what happened to one record. This file holds that guess
+// against the recorded requests, so that no remedy asks for what the application does already.
 
 const (
 	joinTransaction = "send the records through the producer that has the transaction, between its begin and its commit"

@@ -13,8 +13,8 @@ import (
 // rowMixed begins the names of the rows about an upgrade.
 const rowMixed = "seconds of mixed releases with "
 
-// releases finds out what each release has done in an upgrade, while the other ran beside it. A node
-// that only follows sends none of the requests on which two releases could disagree.
+// releases finds out what each release has done in an upgrade, while the other ran beside it. A
+// node that only follows sends none of the requests on which two releases could disagree.
 type releases struct {
 	duties  map[duty]bool
 	writers map[string][]int32 // by transactional id: the leaders of its open transaction

@@ -16,8 +16,8 @@ import (
 // checkpointEvery is long enough for a zombie to join its group again before it commits.
 const checkpointEvery = 12 * time.Second
 
-// checkpoints commits its transaction seldom, with the offsets and with the group's metadata. But it
-// keeps the transaction open when it loses its partitions. With "outside", its transactions have
+// checkpoints commits its transaction seldom, with the offsets and with the group's metadata. But
+// it keeps the transaction open when it loses its partitions. With "outside", its transactions have
 // only the offsets.
 func (s service) checkpoints(ctx context.Context) {
 	id := fmt.Sprint("billing-", os.Getpid())

@@ -19,7 +19,8 @@ const (
 
 // Repairs has a node lead again after a fault has damaged its files. Some damage shows only in a
 // leader, and Kafka moves leaders back only every five minutes. The same goes for a node that has
-// got another release than some others: both must lead and coordinate. It is safe for concurrent use.
+// got another release than some others: both must lead and coordinate. It is safe for concurrent
+// use.
 type Repairs struct {
 	Brokers Brokers
 
