@@ -48,6 +48,8 @@
 //	                 findings of an injected bug; the script search_older of cmd/soak repeats them
 //	shards.zip       two shards of a gate with a known failure, and two of a simulated campaign
 //
+// testdata/0.7.0 has sweep/, the journal of a sweep of extremes on the profile black-box.
+//
 // A stored run keeps its outcomes and findings, except for those in corrected_test.go.
 //
 // tools/apidiff.sh holds the exported names to those of the last release, and e2e/promise runs the

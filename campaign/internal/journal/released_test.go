@@ -9,7 +9,12 @@ import (
 )
 
 func TestAReleasedJournalOfAServerOpens(t *testing.T) {
-	const dir = "../../../internal/released/testdata/0.5.0/servers"
+	opensWhole(t, "../../../internal/released/testdata/0.5.0/servers", 1)
+	opensWhole(t, "../../../internal/released/testdata/0.7.0/sweep", 2)
+}
+
+func opensWhole(t *testing.T, dir string, want int) {
+	t.Helper()
 	text, err := os.ReadFile(filepath.Join(dir, File))
 	if err != nil {
 		t.Fatal(err)
@@ -21,7 +26,7 @@ func TestAReleasedJournalOfAServerOpens(t *testing.T) {
 		t.Fatalf("%+v, %v", h, err)
 	}
 	entries := 0
-	if err := Read(dir, h, func(*json.RawMessage) error { entries++; return nil }); err != nil || entries != 1 {
+	if err := Read(dir, h, func(*json.RawMessage) error { entries++; return nil }); err != nil || entries != want {
 		t.Errorf("%d entries, %v", entries, err)
 	}
 }

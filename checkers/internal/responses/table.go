@@ -212,6 +212,8 @@ func (q *inquiry) unlessHarmless(f finding) finding {
 	c := clientharm.OfOneError(kmsg.Key(q.x.Request), q.code)
 	if q.x.Code == q.code {
 		c = clientharm.OfOneTopLevelError(kmsg.Key(q.x.Request), q.code)
+	} else if q.ofPartitionAlone() {
+		c = clientharm.OfOnePartitionError(kmsg.Key(q.x.Request), q.code)
 	}
 	if c.Harm == clientharm.None {
 		return f.given(q.traits.Exact, clientsRecover)
@@ -221,6 +223,13 @@ func (q *inquiry) unlessHarmless(f finding) finding {
 		return f.given(q.traits.Exact || q.accepted[q.askedOf(q.it)], lacksFeature)
 	}
 	return f
+}
+
+// ofPartitionAlone is true for a partition's code that its group does not have. Before version 2,
+// OffsetFetch has no other place for a group's.
+func (q *inquiry) ofPartitionAlone() bool {
+	ofGroup := slices.ContainsFunc(q.x.Items, func(it traffic.Item) bool { return it.Partition < 0 && it.Code == q.code })
+	return q.it.Partition >= 0 && q.x.Version >= 2 && !ofGroup
 }
 
 // blamesIntactData is true for CORRUPT_MESSAGE if no fault has touched a disk. Neither a start nor
