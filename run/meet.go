@@ -116,7 +116,8 @@ func (r *Run) findLayout(ctx context.Context, c chaos.Cluster) (l layout, err er
 	if l.ids, err = roster.Meet(ctx, ask, nodes, roster.MeetTime); err != nil {
 		return l, err
 	}
-	if l.table = renumber.Of(l.ids); l.table.Changes() && r.o.Server.MetadataLog {
+	l.table = renumber.Following(l.ids, func(addr string) (int32, bool) { return roster.NodeAt(nodes, addr) })
+	if l.table.Changes() && r.o.Server.MetadataLog {
 		return l, fmt.Errorf("observe: metadata-log needs the broker ids of {{.ID}}, and the nodes have %v", l.ids)
 	}
 	if gateway {

@@ -43,6 +43,15 @@ func (n Node) at(addr string) bool {
 	return slices.ContainsFunc(n.Addrs, func(own string) bool { return strings.HasSuffix(own, ":"+port) })
 }
 
+// NodeAt is the number of the node that has an address.
+func NodeAt(nodes []Node, addr string) (number int32, found bool) {
+	i := slices.IndexFunc(nodes, func(n Node) bool { return n.at(addr) })
+	if i < 0 {
+		return 0, false
+	}
+	return nodes[i].Number, true
+}
+
 // alone is the broker that has a node's address to itself.
 func (l Listing) alone(n Node) (id int32, found bool) {
 	for other, addr := range l {

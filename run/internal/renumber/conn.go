@@ -108,7 +108,7 @@ func (c *conn) request(frame []byte) []byte {
 	if !ok || !slices.Contains(inRequests, kmsg.Key(head.Key)) {
 		return frame
 	}
-	req, t := kmsg.RequestForKey(head.Key), translation{to: c.table.toBroker}
+	req, t := kmsg.RequestForKey(head.Key), translation{to: c.table.current().toBroker}
 	req.SetVersion(head.Version)
 	return t.frame(frame, head.Rest, req, t.request)
 }
@@ -121,10 +121,14 @@ func (c *conn) response(frame []byte) []byte {
 	if !ok || i < 0 {
 		return frame
 	}
-	resp, t := kmsg.ResponseForKey(c.awaited[i].key), translation{to: c.table.toNode}
+	resp, t := kmsg.ResponseForKey(c.awaited[i].key), new(translation)
 	resp.SetVersion(c.awaited[i].version)
 	c.awaited = slices.Delete(c.awaited, i, i+1)
-	return t.frame(frame, rest, resp, t.response)
+	return t.frame(frame, rest, resp, func(m message) {
+		t.changed = c.table.follow(m)
+		t.to = c.table.current().toNode
+		t.response(m)
+	})
 }
 
 type message interface {

@@ -5,7 +5,7 @@
 //	dial = renumber.Of([]int32{7001, 0, 42}).Dial(dial) // clients see the brokers 1, 2 and 3
 //
 // It must hide no defect: different ids stay different, and a message that it cannot read, or that
-// names no broker, passes byte for byte.
+// names no broker, passes byte for byte. Only the ids that one node has had become one.
 package renumber
 
 import (
@@ -16,12 +16,15 @@ import (
 )
 
 // Table is a permutation of all ids. The zero value changes none.
-type Table struct{ toNode, toBroker map[int32]int32 }
+type Table struct {
+	toNode, toBroker map[int32]int32
+	later            *laterIDs // nil: the nodes keep their ids
+}
 
 // Of takes the broker ids of n1, n2 and so on, which must differ. A number of a node that is no
 // broker's id gets an id in exchange, so a broker that does not exist never passes for a node.
 func Of(ids []int32) Table {
-	t := Table{map[int32]int32{}, map[int32]int32{}}
+	t := Table{toNode: map[int32]int32{}, toBroker: map[int32]int32{}}
 	add := func(broker, node int32) {
 		if broker != node {
 			t.toNode[broker], t.toBroker[node] = node, broker
