@@ -39,10 +39,11 @@ func runSeeds(s schedule) (*Ending, error) {
 		err = c.kind.refuseEmpty(s.dir)
 	}
 	if err == nil && c.Unfit > 0 && c.AllRuns() == 0 {
-		err = &results.Problem{
-			Msg:  fmt.Sprintf("no run fits into --time %s: the first needs about %s", s.Time, c.Unfit.Round(time.Second)),
-			Hint: "give more time, or shorter runs with --duration",
+		text := fmt.Sprintf("no run fits into --time %s: the first needs about %s", s.Time, c.Unfit.Round(time.Second))
+		if c.Unfit <= s.Time {
+			text += fmt.Sprintf(", and the survey of the server has left %s", max(0, c.timeLeft()).Round(time.Second))
 		}
+		err = &results.Problem{Msg: text, Hint: "give more time, or shorter runs with --duration"}
 	}
 	err = errors.Join(err, c.journal.Close())
 	return &c.Ending, s.manifest.End(err, s.stopped())
