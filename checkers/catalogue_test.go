@@ -24,9 +24,19 @@ func TestMain(m *testing.M) {
 func factsOfKinds() judge.Kinds {
 	all := judge.Kinds{}
 	for _, e := range shipped {
-		maps.Copy(all, e.Kinds)
+		maps.Copy(all, ownKinds(e))
 	}
 	return all
+}
+
+// ownKinds leaves out the search's stop. It shares only its name with that of a load: it is a
+// finding like the search's others, and no excuse of the table applies to it.
+func ownKinds(e *judge.Entry) judge.Kinds {
+	kinds := maps.Clone(e.Kinds)
+	if e.ID == Sequences {
+		delete(kinds, KindStopped)
+	}
+	return kinds
 }
 
 // Without its kinds, no test would check the facts of a checker's violations.
@@ -37,7 +47,7 @@ func TestEachCheckerHasItsOwnIDAndListsItsKinds(t *testing.T) {
 			t.Errorf("%s is there twice, or lists no kinds", e.ID)
 		}
 		seen[e.ID] = true
-		for kind, facts := range e.Kinds {
+		for kind, facts := range ownKinds(e) {
 			if facts != all[kind] {
 				t.Errorf("%s has the facts %q in %s, and %q in another checker", kind, facts, e.ID, all[kind])
 			}

@@ -36,6 +36,9 @@ type Search struct {
 	Situations    int `json:"situations,omitempty"`
 	NewSituations int `json:"new_situations,omitempty"`
 
+	// UnconfirmedData are differences that would harm data, and did not repeat or had no time to.
+	UnconfirmedData []string `json:"unconfirmed_data,omitempty"`
+
 	Findings []SearchFinding `json:"findings,omitempty"` // the worst first
 	Tallies  []SearchTally   `json:"tallies,omitempty"`
 
@@ -83,7 +86,10 @@ type SearchFinding struct {
 	Also    []string `json:"also,omitempty"`
 	Aliases []string `json:"aliases,omitempty"`
 
-	// Starved says that it depends on a wait, and that the machine lacked processors.
+	// Details are what else is known of a stop of service, a sentence each.
+	Details []string `json:"details,omitempty"`
+
+	// Starved says that it depends on a wait, and that a node or Soak lacked a processor.
 	Starved bool `json:"starved,omitempty"`
 	// Change says that it is only listed: see Search.Lenient.
 	Change bool `json:"change,omitempty"`

@@ -142,7 +142,7 @@ func (r *Run) search(ctx context.Context, h Hooks, status *searchStatus, loadErr
 	o := r.searchOptions()
 	var searching time.Time // since the nodes are up
 	o.Progress = func(p search.Progress) {
-		left := o.For
+		left := o.For + p.Added
 		if !searching.IsZero() {
 			left -= time.Since(searching)
 		}

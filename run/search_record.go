@@ -29,6 +29,7 @@ func (r *Run) recorded(f search.Finding) history.SearchFinding {
 		Harm: string(f.Harm), Request: f.Request, Field: f.Field, Versions: f.Versions, Signature: f.Signature,
 		Sentence: f.Sentence, Seen: f.Seen, Starved: f.Starved, Steps: f.Steps, Got: f.Got, Wanted: f.Wanted,
 		Impact: string(f.Impact), Consequence: f.Consequence, Also: f.Also, Aliases: f.Aliases, Sent: f.Sent, Minimal: f.Minimal,
+		Details: f.Details,
 	}
 	if found.Harmless() {
 		found.Why, found.Consequence = f.Consequence, ""
@@ -39,7 +40,7 @@ func (r *Run) recorded(f search.Finding) history.SearchFinding {
 	found.Sentence = words.Shorten(found.Sentence, sentenceChars)
 	found.Got, found.Wanted = words.Cut(found.Got, responseChars), words.Cut(found.Wanted, responseChars)
 	// No setting and no other build explains these.
-	isFailure := f.Harm == search.Crash || f.Harm == search.Forgotten || f.Harm == search.Unanswered
+	isFailure := f.Harm == search.Crash || f.Harm == search.Forgotten || f.Harm == search.Unanswered || f.Harm == search.StoppedServing
 	ofItself := isFailure || f.ByRule
 	found.Change = r.Desc.Search.Lenient != "" && !ofItself && !found.Harmless()
 	return found
@@ -75,6 +76,9 @@ func (r *Run) keepSearch(report *search.Report) (tests map[string]string) {
 			Compared: t.Compared, Why: t.Why,
 		})
 	}
+	for _, sentence := range report.UnconfirmedData[:min(len(report.UnconfirmedData), findingsKept)] {
+		d.UnconfirmedData = append(d.UnconfirmedData, words.Shorten(r.hideKnown(sentence), sentenceChars))
+	}
 	for _, note := range report.Notes {
 		r.Desc.Notes = append(r.Desc.Notes, "search: "+words.Shorten(r.hideKnown(note), sentenceChars))
 	}
@@ -101,18 +105,24 @@ func (r *Run) storeFindings(tests map[string]string) (err error) {
 	if report, _, err := checkers.Judge(r.Folder.Path(), r.Desc); err == nil { // an error comes again with the verdict
 		failures = report.Failures()
 	}
-	last := len(failures)
+	last, unsure := len(failures), 0
 	for i := range findings {
 		f := &findings[i]
 		if f.Harmless() || len(f.Steps) == 0 {
 			continue
 		}
 		number := narrate.FailureNumber(failures, f)
-		if number == 0 {
+		name := fmt.Sprint("finding-", number)
+		switch {
+		case number > 0:
+		case f.Starved: // --failure has no number for it
+			unsure++
+			name = fmt.Sprint("unsure-", unsure)
+		default:
 			last++
-			number = last
+			name = fmt.Sprint("finding-", last)
 		}
-		err = errors.Join(err, r.storeFinding(f, fmt.Sprint("finding-", number), tests[f.Signature]))
+		err = errors.Join(err, r.storeFinding(f, name, tests[f.Signature]))
 	}
 	return err
 }

@@ -9,6 +9,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/clientharm"
+	"soak/internal/english"
 	"soak/internal/extreme"
 	"soak/results/words"
 )
@@ -23,7 +24,11 @@ func FailureNumber(failures []checkers.Failure, f *history.SearchFinding) int {
 // Sequence tells a finding's consequence, its requests, and both responses to the last one.
 func (n Narrator) Sequence(f *history.SearchFinding) (lines []Line) {
 	lines = []Line{{"so", f.Consequence}}
-	label := "also"
+	label := "seen"
+	for _, detail := range f.Details {
+		lines, label = append(lines, Line{label, detail}), ""
+	}
+	label = "also"
 	for _, symptom := range f.Also {
 		lines, label = append(lines, Line{label, symptom}), ""
 	}
@@ -78,6 +83,8 @@ func (n Narrator) FindingLabel(f *history.SearchFinding) string {
 		return "unsure"
 	case f.Harmless() || f.Impact == "":
 		return f.Harm
+	case f.Harm == "stopped-serving":
+		return "stopped"
 	}
 	return cmp.Or(impactLabels[clientharm.Harm(f.Impact)], "unknown")
 }
@@ -145,6 +152,33 @@ func (n Narrator) addChanges(s *Summary) {
 	}
 }
 
+// mainRequests are those without which a search says little.
+var mainRequests = []string{"Produce", "Fetch", "ListOffsets", "OffsetCommit", "OffsetFetch", "JoinGroup", "EndTxn"}
+
+// addBlindSpots says what a search's list of findings must not be taken to rule out.
+func (n Narrator) addBlindSpots(s *Summary) {
+	const enough, mostNamed = 20, 2
+	search := n.Run.Search
+	if len(search.UnconfirmedData) > 0 {
+		s.add(Caveat, "unsure", "not confirmed, but it would harm data: "+strings.Join(english.Abridge(search.UnconfirmedData, mostNamed), "; "))
+	}
+	var rare []string
+	for _, request := range mainRequests {
+		judged, isSendable := 0, false
+		for _, t := range search.Tallies {
+			if t.Request == request {
+				judged, isSendable = judged+t.Compared, isSendable || t.Why == ""
+			}
+		}
+		if isSendable && judged < enough {
+			rare = append(rare, fmt.Sprintf("%s (%s)", request, words.Plural(int64(judged), "response")))
+		}
+	}
+	if len(rare) > 0 && !search.Given {
+		s.add(Limit, "but", "it hardly judged "+strings.Join(rare, ", "))
+	}
+}
+
 // searchedOnly sums up a run that had neither load nor faults.
 func (n Narrator) searchedOnly(s *Summary, r *checkers.Report) {
 	switch r.Outcome {
@@ -164,6 +198,7 @@ func (n Narrator) searchedOnly(s *Summary, r *checkers.Report) {
 		n.inconclusive(s, r)
 	}
 	n.addChanges(s)
+	n.addBlindSpots(s)
 	if text := n.harmless(); text != "" {
 		s.add(Main, "harmless", text+", in the report")
 	}

@@ -42,7 +42,7 @@ var Sequences = &judge.Entry{
 	},
 	Needs: judge.OfSearch,
 	Kinds: judge.Kinds{
-		kindCrash: facts, kindForgotten: facts, kindUnguarded: facts, kindWrongValue: facts,
+		judge.KindStopped: facts, kindCrash: facts, kindForgotten: facts, kindUnguarded: facts, kindWrongValue: facts,
 		kindUnanswered: facts, kindRefused: facts, kindWrongError: facts,
 	},
 	New: func(b judge.Base) judge.Checker { return &sequences{b} },
@@ -58,7 +58,7 @@ func (c *sequences) Finish() judge.Verdict {
 		case f.Violates():
 			c.Violate(judge.Violation{Kind: f.Harm, Sentence: f.Sentence, Facts: judge.Facts{Symptom: f.Signature, Sequence: f}})
 		case f.Starved && !f.Harmless() && !f.Change:
-			missing = append(missing, "the machine lacked processors, which may explain this: "+f.Sentence)
+			missing = append(missing, "a node or Soak lacked a processor, which may explain this: "+f.Sentence)
 		}
 	}
 	if s.Extremes != nil {

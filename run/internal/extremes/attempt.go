@@ -189,7 +189,7 @@ func (a *attempt) loadUnderValues(ctx context.Context) {
 }
 
 // The times at which a part of the load may not fail, as sentences have them.
-const meanwhile, afterRestore = "fail", "still fail after the value is restored"
+const meanwhile, afterRestore, afterRestart = "fail", "still fail after the value is restored", "fail after a restart"
 
 // expectService runs parts of the load. A failure breaks a rule if no value of the nodes applies.
 func (a *attempt) expectService(ctx context.Context, parts []loadPart, when string) {
@@ -200,10 +200,10 @@ func (a *attempt) expectService(ctx context.Context, parts []loadPart, when stri
 			continue
 		}
 		s := noService.seen(f.name, "%s %s: %v", f.name, when, f.err)
-		if f.own != nil {
+		if f.own != nil && when != afterRestart {
 			s = noService.seen(f.name, "%s %s: %v", f.name, afterRestore, f.err)
 		}
-		s.suspect = f.own
+		s.suspect, s.hasWorked = f.own, when == afterRestart
 		a.note(ctx, s)
 	}
 }
@@ -239,7 +239,11 @@ func (a *attempt) finish(ctx context.Context) {
 		}
 	}
 	if a.unserved == nil && a.restoreChanges(ctx) {
-		a.expectService(ctx, slices.Clone(a.promises), afterRestore)
+		when := afterRestore
+		if len(a.values) == 0 && a.Restarts {
+			when = afterRestart
+		}
+		a.expectService(ctx, slices.Clone(a.promises), when)
 	}
 	unsettled := a.unserved != nil || len(a.failures) > 0
 	if unsettled && !a.isOrdinary() && a.Restarts {

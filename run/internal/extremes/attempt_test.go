@@ -143,6 +143,30 @@ func TestNoValueIsBlamedForWhatTheServerDoesAnyway(t *testing.T) {
 	}
 }
 
+// The sweep excuses a failure while a value applies, just after a restart with tiered storage, and
+// if it comes with ordinary settings too. The tests above and below end the first two.
+func TestOrdinarySettingsExcuseOnlyAMissingFeatureOrAStarvedNode(t *testing.T) {
+	always := func(*fakeNodes) bool { return true }
+	refuseCommits := func(r *kmsg.OffsetCommitResponse) { r.Topics[0].Partitions[0].ErrorCode = kerr.InvalidRequest.Code }
+	loadForEver := func(r *kmsg.OffsetFetchResponse) { r.Groups[0].ErrorCode = kerr.CoordinatorLoadInProgress.Code }
+	for name, c := range map[string]struct {
+		defects  defects
+		findings int
+	}{
+		"an idle node ignores its stop signal": {defects{hangsAtEnd: always}, 1},
+		"a starved node is late":               {defects{hangsAtEnd: always, starved: true}, 0},
+		"offsets never work":                   {onResponse(always, refuseCommits), 0},
+		"offsets work until a restart":         {onResponse(func(n *fakeNodes) bool { return n.boots > 0 }, loadForEver), 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			if report := tryOn(t, c.defects); len(report.Findings) != c.findings || len(report.Findings)+len(report.Notes) == 0 {
+				t.Errorf("findings: %+v; notes: %q", report.Findings, report.Notes)
+			}
+		})
+	}
+}
+
 func TestTheSurveyLearnsRangesFromRefusals(t *testing.T) {
 	report := tryOn(t, defects{})
 	if len(report.Findings)+len(report.Notes) > 0 || report.Catalogue == nil {

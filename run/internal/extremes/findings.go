@@ -68,12 +68,13 @@ func (k symptomKind) name() string {
 	return k.rule.name + "." + strings.ReplaceAll(k.subject, " ", "-")
 }
 
-// reportOrdinary reports what the server shows without any value. A part of the load that only
-// fails is a feature that it lacks, and one missed deadline proves nothing.
+// reportOrdinary reports what the server shows without any value. Each missed deadline has come
+// twice. A part of the load that has never worked is a feature that the server lacks.
 func (t *trial) reportOrdinary(result attemptResult) {
 	var certain []*symptom
 	for _, s := range result.symptoms {
-		if !s.rule.timed {
+		mayLackFeature := s.rule == noService && !s.hasWorked
+		if !s.rule.timed || !mayLackFeature && !result.starved {
 			certain = append(certain, s)
 			continue
 		}

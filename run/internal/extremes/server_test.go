@@ -24,6 +24,7 @@ type defects struct {
 	// responds may change a response. An error closes the connection.
 	responds   func(n *fakeNodes, req kmsg.Request, resp kmsg.Response) error
 	hangsAtEnd func(n *fakeNodes) bool
+	starved    bool
 	tiered     bool // the trial is told of a remote store
 }
 
@@ -86,6 +87,8 @@ func (n *fakeNodes) Brokers() []int32  { return n.broker.Brokers() }
 func (n *fakeNodes) RestoreSettings()  { n.restored = true }
 func (n *fakeNodes) FatalLine() string { return "" }
 func (n *fakeNodes) Excess() error     { return nil }
+
+func (n *fakeNodes) WatchStarvation() func() bool { return func() bool { return n.starved } }
 
 func (n *fakeNodes) Close(bool) (string, error) {
 	n.stop()

@@ -52,6 +52,8 @@ type symptom struct {
 	suspect  *extreme.Value // of the topic or group that showed it; nil: any
 	// atOnce says that it came before any deadline, although its rule is timed.
 	atOnce bool
+	// hasWorked says that the part of the load worked until the nodes restarted.
+	hasWorked bool
 }
 
 // symptomKind is what two attempts have in common if they show the same symptom.

@@ -28,6 +28,8 @@ type Nodes interface {
 	RestoreSettings()
 	// FatalLine is the first line of a node's log that the profile calls fatal; "" if there is none.
 	FatalLine() string
+	// WatchStarvation is that of search.Inspectable.
+	WatchStarvation() (wasStarved func() bool)
 	// Excess is nil unless a node uses more memory or disk than it may.
 	Excess() error
 	// Close removes the nodes. It returns the folder with their logs if it is to keep them.
@@ -81,6 +83,7 @@ type attemptResult struct {
 	unserved   error
 	failures   []partFailure
 	logs       string
+	starved    bool         // a node or Soak has lacked a processor
 	cut        bool         // it has ended before the restart
 	failedAt   attemptStage // unless it is clean
 }
@@ -235,7 +238,7 @@ func (t *trial) tryOrdinary(ctx context.Context) {
 		result.symptoms = slices.DeleteFunc(result.symptoms, func(s *symptom) bool {
 			return s.rule.timed && !again.shows(s.symptomKind)
 		})
-		result.unserved = again.unserved
+		result.unserved, result.starved = again.unserved, result.starved && again.starved
 	}
 	t.ordinary = &result
 	if ctx.Err() != nil {
@@ -344,7 +347,9 @@ func (t *trial) attemptOnNodes(ctx context.Context, candidates []*candidateValue
 	t.showProgress("trying " + english.Plural(len(accepted), "value"))
 	a.attemptPlan = plan
 	a.alone = !plan.hasty && (len(accepted) <= 1 || t.repeatsFinding())
+	wasStarved := a.nodes.WatchStarvation()
 	a.run(ctx, t.isNew)
+	starved := wasStarved()
 	if len(t.Values) == 0 && a.nodes.Crashed() == nil {
 		a.startAgain(ctx) // a server that has failed a failover still has settings
 		t.report.Catalogue = a.survey(ctx)
@@ -364,6 +369,7 @@ func (t *trial) attemptOnNodes(ctx context.Context, candidates []*candidateValue
 		unserved:   a.unserved,
 		failures:   a.failures,
 		logs:       logs,
+		starved:    starved,
 		cut:        a.cut,
 		failedAt:   a.stage,
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/english"
 	"soak/internal/kafka/request"
 )
 
@@ -117,7 +118,8 @@ func (a *ACLs) observeDeletion(req *kmsg.DeleteACLsRequest, resp *kmsg.DeleteACL
 	maps.DeleteFunc(a.created, func(acl aclBinding, _ bool) bool { return selected[acl] })
 	if !maps.Equal(reported, selected) {
 		return wrongValue("DeleteACLs.MatchingACLs", wrongAccess,
-			"DeleteACLs reports %d ACLs, which are not the %d that its filter selects", len(reported), len(selected))
+			"DeleteACLs reports other ACLs than its filter selects: %s instead of %s",
+			english.Plural(len(reported), "ACL"), english.Plural(len(selected), "ACL"))
 	}
 	return nil
 }
@@ -141,7 +143,8 @@ func (a *ACLs) judgeDescription(f *kmsg.DescribeACLsRequest, resp *kmsg.Describe
 	}
 	if selected := a.selectedBy(filter); !maps.Equal(listed, selected) {
 		return ifItLasts(wrongValue("DescribeACLs.Resources", wrongAccess,
-			"DescribeACLs lists %d ACLs, which are not the %d that its filter selects", len(listed), len(selected)))
+			"DescribeACLs lists other ACLs than its filter selects: %s instead of %s",
+			english.Plural(len(listed), "ACL"), english.Plural(len(selected), "ACL")))
 	}
 	return nil
 }

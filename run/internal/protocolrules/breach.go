@@ -30,6 +30,8 @@ type Breach struct {
 	Consequence clientharm.Consequence
 	// MayPass says that it is a breach only if it lasts.
 	MayPass bool
+	// evenIfForgotten says that it is a breach even if a restart has dropped all members.
+	evenIfForgotten bool
 }
 
 // IsOfDescription reports whether only a description is wrong. The clients then still know their

@@ -107,6 +107,9 @@ func (g *Groups) learnClassic(m *groupMember, resp kmsg.Response) *Breach {
 	if isJoin && (code == 0 || code == kerr.MemberIDRequired.Code) {
 		m.id = joined.MemberID
 	}
+	if code == 0 {
+		m.mayBeForgotten = false
+	}
 	switch {
 	case isAmong(code, rejoinErrors...):
 		m.classic.mustRejoin = true

@@ -3,6 +3,7 @@ package protocolrules
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -118,9 +119,14 @@ func (g *Groups) judgeSettledDescription(group string) *Breach {
 	if breach := g.judgeDescriptions(key, []string{group}, described); breach != nil {
 		return breach
 	}
-	if state := described[0].state; state != "Stable" {
+	switch state := described[0].state; strings.ToLower(state) { // clients ignore the case
+	case "stable":
+	case "assigning", "reconciling", "preparingrebalance", "completingrebalance":
 		return ifItLasts(wrongValue(endlessRebalance, notRead,
 			"a group stays in the state %s, although its members heartbeat and revoke", state))
+	default:
+		return ifItLasts(wrongValue(key.Name()+".State", misleadsTool,
+			"%s of a settled group: its state is %q instead of Stable", key.Name(), state))
 	}
 	field := disagreement(described[0], members)
 	if field == "" {

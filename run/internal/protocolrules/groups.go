@@ -9,7 +9,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/kafka/request"
 )
 
 // Coordinator reaches the coordinators of groups. Requests go in the newest version that it has.
@@ -38,13 +41,14 @@ type Topic struct {
 // Groups is what the clients of one sequence know of their groups.
 type Groups struct {
 	coordinator Coordinator
-	session     time.Duration // of members of the newer protocols
+	session     time.Duration // of members of the newer protocols; 0: unknown
+	isInDoubt   bool          // a heartbeat may have had an effect that its member does not know
 	topics      map[string]Topic
 	members     map[string]*groupMember // by the sequence's name for each
 	groups      map[string]*groupState
 }
 
-// NewGroups takes the time for which the server keeps a silent member.
+// NewGroups takes the time for which the server keeps a silent member, or 0 if that is unknown.
 func NewGroups(c Coordinator, session time.Duration) *Groups {
 	return &Groups{
 		coordinator: c,
@@ -89,7 +93,11 @@ type groupMember struct {
 	state        MemberState
 	epoch        int32 // or generation
 	subscription
-	heard time.Time // when its last accepted request was sent
+	heard    time.Time     // when its last accepted request was sent
+	interval time.Duration // between heartbeats, as the server has last asked
+	// mayBeForgotten says that nodes have restarted, and the server has not shown since that it still
+	// knows the member.
+	mayBeForgotten bool
 
 	assigned partitionSet // by the last response that had an assignment
 	held     partitionSet // also those that it has not yet reported as revoked
@@ -196,14 +204,46 @@ func (g *Groups) Observe(member string, req kmsg.Request, resp kmsg.Response, se
 	return g.unlessLapsed(breach)
 }
 
-// unlessLapsed makes a breach undecided if a member's session may have ended meanwhile.
+// NoteRestart says that a coordinator may have restarted or moved. It need not keep its members, as
+// clients join again.
+func (g *Groups) NoteRestart() {
+	for _, m := range g.members {
+		m.mayBeForgotten = m.state != Outside
+	}
+}
+
+// NoteDoubt takes any response, also one whose request is then sent again. A coordinator answers
+// COORDINATOR_NOT_AVAILABLE if its write times out, and that write may still take effect.
+func (g *Groups) NoteDoubt(resp kmsg.Response) {
+	key := kmsg.Key(resp.Key())
+	isHeartbeat := key == kmsg.ConsumerGroupHeartbeat || key == kmsg.ShareGroupHeartbeat
+	if isHeartbeat && request.Code(resp) == kerr.CoordinatorNotAvailable.Code {
+		g.isInDoubt = true
+	}
+}
+
+// sessionOf is the least time for which the server keeps a silent member. One that does not say
+// must at least wait for the next heartbeat that it has asked for.
+func (g *Groups) sessionOf(m *groupMember) time.Duration {
+	const usualInterval = 5 * time.Second
+	return cmp.Or(g.session, max(m.interval, 0), usualInterval)
+}
+
+// unlessLapsed makes a breach undecided if the server may rightly have other members than the
+// clients think: a session has ended, nodes have restarted, or a heartbeat is in doubt.
 func (g *Groups) unlessLapsed(breach *Breach) *Breach {
 	if breach == nil || breach.Kind == Unanswered {
 		return breach
 	}
+	if g.isInDoubt {
+		return Undecided
+	}
 	for _, m := range g.members {
+		if m.state != Outside && m.mayBeForgotten && !breach.evenIfForgotten {
+			return Undecided
+		}
 		expires := m.state != Outside && m.protocol != classicProtocol
-		if expires && g.coordinator.Now().Sub(m.heard) >= g.session {
+		if expires && g.coordinator.Now().Sub(m.heard) >= g.sessionOf(m) {
 			return Undecided
 		}
 	}
@@ -262,6 +302,7 @@ func (g *Groups) holderOf(group, instance string) *groupMember {
 
 func (m *groupMember) leave() {
 	m.state, m.assigned, m.held = Outside, nil, nil
+	m.mayBeForgotten = false
 	m.classic.abandon()
 }
 

@@ -80,6 +80,13 @@ func readHeartbeatResponse(resp kmsg.Response) (epoch int32, assignment partitio
 	return consumer.MemberEpoch, assignment
 }
 
+func heartbeatInterval(resp kmsg.Response) time.Duration {
+	if share, isShare := resp.(*kmsg.ShareGroupHeartbeatResponse); isShare {
+		return time.Duration(share.HeartbeatIntervalMillis) * time.Millisecond
+	}
+	return time.Duration(resp.(*kmsg.ConsumerGroupHeartbeatResponse).HeartbeatIntervalMillis) * time.Millisecond
+}
+
 // givenMemberID is empty unless the coordinator names the member, as it may before KIP-1082.
 func givenMemberID(resp kmsg.Response) string {
 	consumer, isConsumer := resp.(*kmsg.ConsumerGroupHeartbeatResponse)
@@ -113,8 +120,15 @@ func (g *Groups) observeHeartbeat(m *groupMember, h sentHeartbeat, resp kmsg.Res
 	if cannotMigrate {
 		return Undecided
 	}
-	if breach := g.expectationOf(m, h).judge(h.key, code); breach != nil {
+	isForgotten := m.mayBeForgotten && h.epoch > joinEpoch && isAmong(code, ofForgottenMembers...)
+	if breach := g.expectationOf(m, h).judge(h.key, code); breach != nil && !isForgotten {
+		if breach != Undecided {
+			breach.evenIfForgotten = h.epoch == joinEpoch && breach.Kind == Refused
+		}
 		return breach
+	}
+	if m.mayBeForgotten && (code != 0 || h.epoch == joinEpoch) { // it may come back as a new member
+		g.group(h.group).settled = nil
 	}
 	switch {
 	case code != 0 && m.state == Inside:
@@ -133,6 +147,9 @@ func (g *Groups) observeHeartbeat(m *groupMember, h sentHeartbeat, resp kmsg.Res
 	}
 	return nil
 }
+
+// ofForgottenMembers make a client join again.
+var ofForgottenMembers = []*kerr.Error{kerr.UnknownMemberID, kerr.FencedMemberEpoch, kerr.GroupIDNotFound}
 
 // lackOfMigration are the errors of a server that does not mix protocols in one group.
 var lackOfMigration = []*kerr.Error{kerr.GroupIDNotFound, kerr.InconsistentGroupProtocol, kerr.UnsupportedVersion}
@@ -196,7 +213,7 @@ func (g *Groups) learnHeartbeat(m *groupMember, h sentHeartbeat, resp kmsg.Respo
 	}
 	state.hadRegex = state.hadRegex || m.regex != ""
 	m.state, m.epoch = Inside, epoch
-	m.heard = h.at
+	m.heard, m.interval, m.mayBeForgotten = h.at, heartbeatInterval(resp), false
 	if h.owned != nil {
 		maps.DeleteFunc(m.held, func(p topicPartition, _ bool) bool { return !h.owned[p] && !m.assigned[p] })
 	}
@@ -217,6 +234,9 @@ func (g *Groups) learnJoin(m *groupMember, h sentHeartbeat) {
 	}
 	if m.state == Outside {
 		m.subscription = subscription{}
+	}
+	if holder != nil && holder.mayBeForgotten {
+		state.settled = nil
 	}
 	if holder != nil {
 		m.subscription = holder.subscription // the server keeps what the request leaves out

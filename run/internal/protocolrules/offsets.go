@@ -30,8 +30,10 @@ func (g *Groups) observeCommit(m *groupMember, req *kmsg.OffsetCommitRequest, re
 			switch {
 			case !hasCode: // the version has topic ids
 				return Undecided
-			case code == kerr.UnknownTopicOrPartition.Code: // the coordinator may not know it yet
+			case code == kerr.UnknownTopicOrPartition.Code && int(p.Partition) >= g.topics[topic.Topic].Partitions:
 				continue
+			case code == kerr.UnknownTopicOrPartition.Code: // the coordinator may not know it yet
+				return ifItLasts(expected.judge(kmsg.OffsetCommit, code))
 			case code == 0:
 				g.group(req.Group).offsets[at] = p.Offset
 			}
@@ -69,8 +71,10 @@ func (g *Groups) judgeOffsets(req *kmsg.OffsetFetchRequest, resp *kmsg.OffsetFet
 			offset, isFetched := fetched[at]
 			isLasting := exists && !topic.Recreated
 			if isLasting && asksFor(asked, at) && (!isFetched || offset != committed) {
-				return wrongValue("OffsetFetch.Offset:of-member", wrongOffset,
+				breach := wrongValue("OffsetFetch.Offset:of-member", wrongOffset,
 					"OffsetFetch does not return the offset that a member has committed")
+				breach.evenIfForgotten = true
+				return breach
 			}
 		}
 	}

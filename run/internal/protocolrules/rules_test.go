@@ -70,6 +70,24 @@ func signatureOf(b *Breach) string {
 	return b.Signature
 }
 
+func TestAServerThatHidesItsSessionMustOnlyAwaitTheNextHeartbeat(t *testing.T) {
+	for silence, want := range map[time.Duration]string{
+		time.Second:     "ConsumerGroupHeartbeat:UNKNOWN_MEMBER_ID-for-member",
+		3 * time.Second: "undecided",
+	} {
+		g, c := newScripted()
+		g.session = 0
+		joined := assigning(0)
+		joined.HeartbeatIntervalMillis = 2000
+		g.Observe("c1", heartbeat("a", 0), joined, c.now)
+		c.now = c.now.Add(silence)
+		forgotten := &kmsg.ConsumerGroupHeartbeatResponse{ErrorCode: kerr.UnknownMemberID.Code}
+		if got := signatureOf(g.Observe("c1", heartbeat("a", 1), forgotten, c.now)); got != want {
+			t.Errorf("after %v: %q, want %q", silence, got, want)
+		}
+	}
+}
+
 func TestAMemberMayBeForgottenOnlyAfterItsSession(t *testing.T) {
 	for silence, want := range map[time.Duration]string{
 		session - time.Second: "ConsumerGroupHeartbeat:UNKNOWN_MEMBER_ID-for-member",

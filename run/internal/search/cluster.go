@@ -34,6 +34,19 @@ type Cluster interface {
 	Sleep(ctx context.Context, d time.Duration)
 }
 
+// Inspectable is a Cluster of real nodes that can say why they do not serve.
+type Inspectable interface {
+	// WatchStarvation returns a function that reports whether a node, or Soak, has waited for a
+	// processor for much of the time since this call.
+	WatchStarvation() (wasStarved func() bool)
+	// FirstNewLine is the first line of the logs, from about that time on, that is unlike all before
+	// it; "" if there is none.
+	FirstNewLine(since time.Time) string
+	// DumpThreads has the nodes print their threads, and kills them as Stop does. It says where the
+	// threads were blocked, and where the logs will be.
+	DumpThreads(ctx context.Context) (sentences []string)
+}
+
 // ClientID is in the header of each request.
 const ClientID = "soak-search"
 

@@ -26,7 +26,7 @@ func (s *searcher) lookIntoColdStart(ctx context.Context) error {
 	defer s.doing("")
 	st.firstPatience = meeting
 	defer func() { st.firstPatience = searching.response }()
-	wasStarved := s.watchPressure()
+	wasStarved := s.watchStarvation()
 	for range 2 {
 		st.hangUp()
 		st.ignored = nil

@@ -51,7 +51,7 @@ func newWithNewGroups(reference search.Cluster, flaw string) *withNewGroups {
 }
 
 func (c *withNewGroups) Start(ctx context.Context) error {
-	if c.flaw == "forgets members" {
+	if c.flaw == "drops members at a restart" {
 		clear(c.groups)
 	}
 	for name, members := range c.groups {
@@ -171,8 +171,13 @@ func (c *withNewGroups) heartbeat(req *kmsg.ConsumerGroupHeartbeatRequest, resp 
 		if m = c.join(group, req); m == nil {
 			return kerr.UnreleasedInstanceID
 		}
-	case m == nil:
+	case m == nil, m.epoch > 1 && c.flaw == "forgets members":
 		return kerr.UnknownMemberID
+	case req.MemberEpoch == -1 && c.flaw == "times out on leaving":
+		return kerr.RequestTimedOut
+	case req.MemberEpoch == -1 && c.flaw == "answers a leave late":
+		delete(group, m.id)
+		return kerr.CoordinatorNotAvailable
 	case req.MemberEpoch == -1:
 		delete(group, m.id)
 		return nil
@@ -269,6 +274,9 @@ func (c *withNewGroups) reconcile(group map[string]*fakeMember, m *fakeMember, r
 func (c *withNewGroups) describe(req *kmsg.ConsumerGroupDescribeRequest, resp *kmsg.ConsumerGroupDescribeResponse) {
 	for _, name := range req.Groups {
 		described := kmsg.ConsumerGroupDescribeResponseGroup{Group: name, State: "Stable"}
+		if c.flaw == "spells states in capitals" {
+			described.State = "STABLE"
+		}
 		for _, m := range c.groups[name] {
 			member := kmsg.ConsumerGroupDescribeResponseGroupMember{MemberID: m.id, MemberEpoch: m.epoch}
 			member.InstanceID, member.SubscribedTopics, member.SubscribedTopicRegex = &m.instance, m.topics, &m.regex

@@ -6,17 +6,22 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"soak/internal/clientharm"
 )
 
-var harms = []Harm{Crash, Forgotten, Unanswered, Refused, Unguarded, WrongValue, WrongError, Harmless}
+var harms = []Harm{StoppedServing, Crash, Forgotten, Unanswered, Refused, Unguarded, WrongValue, WrongError, Harmless}
 
 func byHarm(a, b Harm) int { return cmp.Compare(slices.Index(harms, a), slices.Index(harms, b)) }
 
-// byImpact puts first what is worst for clients, and then what more sequences have met.
+// byImpact puts first what is worst for clients, and then what more sequences have met. A stop of
+// service comes right after lost or wrong data.
 func byImpact(a, b *Finding) int {
 	return cmp.Or(
 		compareBools(a.outdated, b.outdated),
+		compareBools(a.Impact != clientharm.Data, b.Impact != clientharm.Data),
+		compareBools(a.Harm != StoppedServing, b.Harm != StoppedServing),
 		cmp.Compare(a.Impact.Rank(), b.Impact.Rank()),
 		compareBools(a.onlyOlder, b.onlyOlder),
 		byHarm(a.forRanking(), b.forRanking()),
@@ -60,10 +65,32 @@ func describe(seen sighting, steps sequence) *Finding {
 		Sentence: d.sentence(), Impact: d.consequence.Harm, Consequence: d.consequence.Sentence,
 		Steps: steps.lines(), Got: seen.got.literal(d), Wanted: seen.want.literal(d),
 	}
+	if d.findsAbsentTopic() {
+		f.Sentence += steps.whyAbsent()
+	}
 	if d.breach != nil {
 		f.ByRule, f.Got, f.Wanted = true, f.Sentence, "a response that keeps the protocol's rules"
 	}
 	return f
+}
+
+// findsAbsentTopic is true for a read whose fault lies with the change before it.
+func (d *difference) findsAbsentTopic() bool {
+	got, want, isCode := d.codes()
+	return isCode && got == 0 && missingTopic.has(want) && !d.step.changes() && d.harm != Forgotten
+}
+
+// whyAbsent names the last request that should have left a topic or partition absent.
+func (q sequence) whyAbsent() string {
+	for _, s := range slices.Backward(q) {
+		switch {
+		case s.is(kmsg.CreateTopics, kmsg.CreatePartitions) && s.has("ValidateOnly", isOneOf(true)):
+			return fmt.Sprintf(", after %s with ValidateOnly", s.kind.name())
+		case s.is(kmsg.DeleteTopics):
+			return ", after DeleteTopics"
+		}
+	}
+	return ""
 }
 
 // sentLines are the steps as the server got them.
@@ -102,6 +129,8 @@ func (d *difference) sentence() string {
 		return fmt.Sprintf("%s: %s is %s after a restart, and was %s before", request, d.field(), got, want)
 	case isCode && wantCode == 0:
 		return fmt.Sprintf("%s is refused with %s, and should succeed", request, got)
+	case d.findsAbsentTopic():
+		return request + " finds a topic or partition that should not exist"
 	case isCode && gotCode == 0:
 		return fmt.Sprintf("%s succeeds, and should be refused with %s", request, want)
 	case isCode:

@@ -41,6 +41,15 @@ func (b Bench) Draw(ctx context.Context, seed uint64, outage bool) (steps []stri
 	}, err
 }
 
+// Excuses are the reasons of the table of lawful differences. Those that need a fault are true.
+func Excuses() map[string]bool {
+	all := map[string]bool{}
+	for _, r := range lawful {
+		all[r.why] = r.after != nil
+	}
+	return all
+}
+
 // Reprint reads steps, and writes them again.
 func Reprint(lines []string) ([]string, error) {
 	q, err := parseSequence(lines)

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"soak/internal/clientharm"
-	"soak/internal/machine"
 )
 
 // inquiry repeats, shrinks and confirms one difference.
@@ -29,6 +28,8 @@ func (q *inquiry) is(d *difference) bool {
 	}
 	return d.signature() == q.signature && d.rank() <= q.first.rank()
 }
+
+func (q *inquiry) harmsData() bool { return q.first.consequence.Harm == clientharm.Data }
 
 // with adds a sighting. A sequence without disruptions is cheaper to repeat than a shorter one.
 func (q *inquiry) with(seen sighting, firstInSequence bool) *inquiry {
@@ -53,12 +54,13 @@ func (q *inquiry) with(seen sighting, firstInSequence bool) *inquiry {
 
 // trial is a sequence that may show an inquiry's difference.
 type trial struct {
-	of     *inquiry
-	steps  sequence
-	inTime bool // it was played before the time ran out
-	upset  bool // another defect has ended it early
-	shown  *sighting
-	also   []sighting // in the same response
+	of      *inquiry
+	steps   sequence
+	inTime  bool // it was played before the time ran out
+	upset   bool // another defect has ended it early
+	spoiled bool // as in play
+	shown   *sighting
+	also    []sighting // in the same response
 }
 
 // try plays trials on fresh objects. It gives one that another defect has upset further chances,
@@ -68,10 +70,12 @@ func (s *searcher) try(ctx context.Context, trials []*trial, at pace, until time
 		if err := s.tryOnce(ctx, trials, at, until); err != nil {
 			return err
 		}
-		trials = slices.DeleteFunc(slices.Clone(trials), func(t *trial) bool { return !t.upset || t.steps.plot() != "" })
+		trials = slices.DeleteFunc(slices.Clone(trials), func(t *trial) bool { return !t.deservesChance() })
 	}
 	return nil
 }
+
+func (t *trial) deservesChance() bool { return t.spoiled || t.upset && t.steps.plot() == "" }
 
 // tryOnce lets the trials of one plot share their disruptions.
 func (s *searcher) tryOnce(ctx context.Context, trials []*trial, at pace, until time.Time) error {
@@ -105,8 +109,9 @@ func (s *searcher) tryOnce(ctx context.Context, trials []*trial, at pace, until 
 		}
 		for i, t := range plots[plot] {
 			cutShort := len(plays[i].results) == 0 || plays[i].outOfTime || seconds[i].outOfTime
-			t.inTime = !cutShort || !s.late(until)
 			t.shown = plays[i].shows(t.of)
+			t.spoiled = plays[i].spoiled && t.shown == nil
+			t.inTime = !t.spoiled && (!cutShort || !s.late(until))
 			t.upset = t.shown == nil && slices.ContainsFunc(plays[i].found, func(other sighting) bool {
 				return other.parts && other.kind() == Refused && !other.lawful
 			})
@@ -125,7 +130,7 @@ func (s *searcher) late(until time.Time) bool {
 }
 
 func (p *play) shows(q *inquiry) *sighting {
-	if crashed := p.stage.cluster.Crashed() != nil; crashed && q.signature == crashSignature {
+	if crashed := p.stage.cluster.Cluster.Crashed() != nil; crashed && q.signature == crashSignature {
 		n := len(p.results)
 		if n < len(p.steps) && p.steps[n].disruption != "" {
 			n++
@@ -146,6 +151,7 @@ func (p *play) shows(q *inquiry) *sighting {
 const (
 	shrinkingGrace  = 15 * time.Second
 	confirmingGrace = 30 * time.Second
+	dataGrace       = time.Minute // beyond that
 )
 
 // mayShrink is false where the first form of a finding must do.
@@ -167,10 +173,14 @@ func (s *searcher) shrinkUntil() time.Time {
 	return end
 }
 
-// confirmUntil is zero while the verdict depends on the inquiries: it is worth any wait.
-func (s *searcher) confirmUntil() time.Time {
-	if len(s.findings) == 0 {
+// confirmUntil is zero while the verdict depends on the inquiries: it is worth any wait. Harm to
+// data is worth a longer one.
+func (s *searcher) confirmUntil(open []*inquiry) time.Time {
+	switch {
+	case len(s.findings) == 0 || s.For == 0:
 		return time.Time{}
+	case slices.ContainsFunc(open, (*inquiry).harmsData):
+		return s.lastConfirmation().Add(dataGrace)
 	}
 	return s.lastConfirmation()
 }
@@ -186,7 +196,7 @@ func (s *searcher) lastConfirmation() time.Time {
 // inquire begins with the differences that repeat without a disruption, so that they wait for no
 // restart.
 func (s *searcher) inquire(ctx context.Context, open []*inquiry) error {
-	until := s.confirmUntil()
+	until := s.confirmUntil(open)
 	for _, calm := range []bool{true, false} {
 		repeated, err := s.repeat(ctx, open, calm, until)
 		if err != nil {
@@ -413,13 +423,12 @@ func (s *searcher) shrinkTill(ctx context.Context, open []*inquiry, until time.T
 	return nil
 }
 
-// watchPressure returns a function that reports whether real nodes have lacked CPU since this call.
-func (s *searcher) watchPressure() (wasStarved func() bool) {
-	const starvedPressure = 80 // percent, as in the checkers
-	var pressure machine.Pressure
-	began := time.Now()
-	pressure.Percent(0)
-	return func() bool { return !s.Server.Virtual() && pressure.Percent(time.Since(began)) >= starvedPressure }
+// watchStarvation is that of Inspectable. Other nodes never lack a processor.
+func (s *searcher) watchStarvation() (wasStarved func() bool) {
+	if nodes, canTell := s.Server.(Inspectable); canTell {
+		return nodes.WatchStarvation()
+	}
+	return func() bool { return false }
 }
 
 // confirm records the differences that come twice more, with patience. The second server plays
@@ -433,8 +442,8 @@ func (s *searcher) confirm(ctx context.Context, open []*inquiry) (failed []*inqu
 	for _, q := range open {
 		trials = append(trials, &trial{of: q, steps: q.best.steps}, &trial{of: q, steps: q.best.steps})
 	}
-	wasStarved := s.watchPressure()
-	if err := s.try(ctx, trials, confirming, s.confirmUntil()); err != nil {
+	wasStarved := s.watchStarvation()
+	if err := s.try(ctx, trials, confirming, s.confirmUntil(open)); err != nil {
 		s.report.Open += len(open)
 		return nil, err
 	}

@@ -25,9 +25,29 @@ type rule struct {
 	fields    []string
 	got, want codeSet // of the server, and of the second one; none stands for success
 	when      func(*difference) bool
-	effect    effect
-	why       string
+	// after is the fault without which the difference is a finding. A row without one covers what a
+	// correct server may show for ever. No row covers a lag: reads are repeated until that must have
+	// ended.
+	after  *faultScope
+	effect effect
+	why    string
 }
+
+// faultScope says which faults can cause a difference, on which nodes, and for how long.
+type faultScope struct{ holds func(*difference) bool }
+
+var (
+	// outage is the stop or kill of the last broker, on the others, until it starts.
+	outage = &faultScope{func(d *difference) bool { return d.world.down }}
+	// failover is a restart or a new leader, on any node, for the objects that the sequence has. What
+	// it has moved or dropped stays so.
+	failover = &faultScope{func(d *difference) bool { return d.world.disrupted }}
+	// killOfReplica is a kill after DeleteRecords, for that partition, until its start moves on.
+	killOfReplica = &faultScope{func(d *difference) bool {
+		p := d.world.partition(d.place())
+		return p.start > 0 && p.start == p.unsavedStart
+	}}
+)
 
 // none is the code of a success.
 var none = &kerr.Error{Message: "NONE"}
@@ -40,6 +60,8 @@ func (r *rule) covers(d *difference) bool {
 	case r.fields != nil && !slices.Contains(r.fields, d.field()):
 		return false
 	case r.got != nil && !(isCode && r.got.has(got)), r.want != nil && !(isCode && r.want.has(want)):
+		return false
+	case r.after != nil && !r.after.holds(d):
 		return false
 	}
 	return r.when == nil || r.when(d)
@@ -86,7 +108,7 @@ var lawful = []rule{
 	{requests: in(kmsg.Produce, kmsg.Fetch), fields: of("Brokers"), when: hintsWithoutAddress, why: "a client can look up the address of the leader that an error points to"},
 	{requests: in(kmsg.Produce, kmsg.Fetch), fields: of("Brokers"), effect: unjudged, why: "it names the leaders that it points to; their addresses are judged"},
 	{requests: in(kmsg.Produce, kmsg.Fetch), fields: of("LeaderID", "LeaderEpoch"), when: noHint, why: "an error need not point to the leader"},
-	{fields: of("Brokers"), when: whileDown, why: "a server may list a broker that is down"},
+	{fields: of("Brokers"), after: outage, when: aboutLastBroker, why: "a server may list a broker that is down"},
 	{requests: in(kmsg.Fetch), fields: of("Progress"), when: othersFirst, effect: unjudged, why: "a response need only have records of one of its partitions"},
 	{requests: in(kmsg.Fetch), fields: of("Records"), when: aboutMarker, effect: parting, why: "consumers skip markers"},
 	{requests: in(kmsg.Produce, kmsg.Fetch, kmsg.ListOffsets, kmsg.OffsetForLeaderEpoch, kmsg.DeleteRecords),
@@ -98,9 +120,9 @@ var lawful = []rule{
 		why: "a refused write may have begun or widened a transaction; on Kafka, a refused InitProducerId aborts it"},
 	{requests: in(kmsg.DescribeTransactions), when: func(d *difference) bool { return within("Topics")(d) && len(d.world.doubtful) > 0 },
 		why: "a transaction may go on listing the partitions of a deleted topic"},
-	{fields: of("LogStartOffset", "LowWatermark", "Offset", "ErrorCode"), when: startsEarlier, effect: parting,
+	{fields: of("LogStartOffset", "LowWatermark", "Offset", "ErrorCode"), after: killOfReplica, when: startsEarlier, effect: parting,
 		why: "Kafka stores a log's start only now and then, so deleted records can return after a kill"},
-	{when: forgetsProducer, effect: parting, why: "after a restart, Kafka may not know a producer whose records have all been deleted"},
+	{after: failover, when: forgetsProducer, effect: parting, why: "after a restart, Kafka may not know a producer whose records have all been deleted"},
 	{fields: of("State", "TransactionState"), when: afterResuming, effect: parting, why: "a producer that gets its epoch again may leave its last transaction listed"},
 	{fields: of("State", "TransactionState"), when: secondStillEnds, effect: parting, why: "the second server had not yet written the transaction's markers"},
 	{requests: in(kmsg.JoinGroup), fields: of("LeaderID"), when: anotherLeader, effect: parting, why: "any member may lead"},
@@ -110,7 +132,7 @@ var lawful = []rule{
 	{requests: in(kmsg.ListOffsets), fields: of("Offset", "Timestamp", "LeaderEpoch"), when: deletedMaximum,
 		why: "Kafka takes the maximum timestamp from whole segments, so it may be that of a deleted record"},
 	{requests: in(kmsg.ListOffsets), fields: of("Offset", "Timestamp", "LeaderEpoch"), when: searchesOneSegment,
-		why: "Kafka looks for a time in one segment, and finds nothing if DeleteRecords has taken that record"},
+		why: "by a bug in all its releases, Kafka looks for a time in one segment, and finds nothing if DeleteRecords has taken that record"},
 	{requests: in(kmsg.ListOffsets), fields: of("Offset", "Timestamp", "LeaderEpoch"), when: unstableMaximum,
 		why: "with read_committed, Kafka finds nothing if the maximum timestamp is in an open transaction"},
 	{fields: of("LastStableOffset", "Offset", "CurrentTxnStartOffset"), when: stableBelowStart, why: "an open transaction may hold the stable offset below the log's start"},
@@ -129,11 +151,11 @@ var lawful = []rule{
 		why: "it lacks this config, or places replicas itself"},
 	{got: codeSet{kerr.InvalidSessionTimeout, kerr.InvalidTransactionTimeout, kerr.OffsetMetadataTooLarge, kerr.MessageTooLarge}, want: codeSet{none}, when: asksMuch,
 		why: "it has lower limits"},
-	{got: codeSet{kerr.InvalidReplicationFactor, kerr.InvalidReplicaAssignment, kerr.NotEnoughReplicas}, when: whileDown, why: "it needs all brokers for that"},
+	{got: codeSet{kerr.InvalidReplicationFactor, kerr.InvalidReplicaAssignment, kerr.NotEnoughReplicas}, after: outage, why: "it needs all brokers for that"},
 	{got: codeSet{none}, when: sentElsewhere, why: "any of its brokers serves any partition or group"},
-	{requests: in(kmsg.Fetch), got: codeSet{kerr.NotLeaderForPartition}, when: sentElsewhere, why: "a follower need not serve consumers"},
+	{requests: in(kmsg.Fetch, kmsg.DescribeProducers), got: codeSet{kerr.NotLeaderForPartition}, when: sentElsewhere, why: "a follower need not serve clients"},
 	{requests: in(kmsg.Produce), got: codeSet{none}, want: codeSet{kerr.MessageTooLarge}, when: withinOwnLimit, why: "it has a higher limit"},
-	{requests: in(kmsg.ElectLeaders), got: elections, want: elections, when: afterDisruption, effect: unjudged, why: "each server places and moves its leaders itself"},
+	{requests: in(kmsg.ElectLeaders), got: elections, want: elections, after: failover, effect: unjudged, why: "each server places and moves its leaders itself"},
 	{requests: in(kmsg.Produce), want: codeSet{kerr.UnknownProducerID}, when: mayBeginAnywhere,
 		why: "Kafka lets a producer that it does not know begin with any sequence, except in a transaction of KIP-890"},
 	{requests: in(kmsg.Produce), got: codeSet{kerr.UnknownProducerID}, want: codeSet{none}, when: skipsSequence, why: "a server may hold a new producer to sequence 0"},
@@ -150,7 +172,7 @@ var lawful = []rule{
 	{when: missingAndMore, why: "a coordinator may name a missing partition, or another flaw of the request"},
 	{requests: in(kmsg.InitProducerID), got: codeSet{kerr.ProducerFenced, kerr.InvalidProducerEpoch}, when: resumesOpen,
 		why: "Kafka 3 fences a producer that asks for its next epoch within a transaction"},
-	{requests: in(kmsg.InitProducerID), got: codeSet{kerr.ProducerFenced, kerr.InvalidProducerEpoch}, when: retriesAfterDisruption,
+	{requests: in(kmsg.InitProducerID), got: codeSet{kerr.ProducerFenced, kerr.InvalidProducerEpoch}, after: failover, when: namesOldEpoch,
 		why: "Kafka 3 forgets a producer's last epoch when its coordinator moves, and then fences a retry"},
 	{requests: in(kmsg.Produce), got: unverified, want: codeSet{none, kerr.OutOfOrderSequenceNumber}, when: writesInOldEpoch,
 		why: "a server may fence a transaction's write before it looks at the sequence"},

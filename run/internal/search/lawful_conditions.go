@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -35,9 +36,12 @@ func bothAbove(least int64) func(*difference) bool {
 	}
 }
 
-func whileDown(d *difference) bool       { return d.world.down }
-func afterDisruption(d *difference) bool { return d.world.disrupted }
-func sentElsewhere(d *difference) bool   { return d.step.elsewhere }
+func sentElsewhere(d *difference) bool { return d.step.elsewhere }
+
+// aboutLastBroker is true for the broker that an outage takes down.
+func aboutLastBroker(d *difference) bool {
+	return d.key("Brokers") == strings.Trim(show(symbol{name: "broker", of: fmt.Sprint(len(d.world.brokers))}), "$")
+}
 
 func inDoubtfulPlace(d *difference) bool { return d.world.doubtful[d.place()] }
 
@@ -200,7 +204,8 @@ func findsNothing(d *difference) bool {
 }
 
 func searchesOneSegment(d *difference) bool {
-	return findsNothing(d) && d.world.rolls && d.world.partition(d.place()).start > 0
+	rolls := d.world.rolls || d.rollsByDefault
+	return findsNothing(d) && rolls && d.world.partition(d.place()).start > 0
 }
 
 func unstableMaximum(d *difference) bool {
@@ -296,8 +301,7 @@ func namesOldEpoch(d *difference) bool {
 	return asks("ProducerEpoch", symbol{name: "oldEpoch", of: d.step.actor})(d)
 }
 
-func retriesAfterDisruption(d *difference) bool { return d.world.disrupted && namesOldEpoch(d) }
-func writesInOldEpoch(d *difference) bool       { return names("TransactionID")(d) && namesOldEpoch(d) }
+func writesInOldEpoch(d *difference) bool { return names("TransactionID")(d) && namesOldEpoch(d) }
 
 // repeatsEpoch is true if a producer has named its previous epoch, and has kept its current one.
 func repeatsEpoch(d *difference) bool {
@@ -337,7 +341,7 @@ func afterResuming(d *difference) bool {
 
 func startsEarlier(d *difference) bool {
 	start := d.world.partition(d.place()).start
-	if !d.world.killed || start == 0 || d.step.kind.route != toLeader {
+	if d.step.kind.route != toLeader {
 		return false
 	}
 	got, isNumber := d.got.(int64)

@@ -125,6 +125,12 @@ func resumingIsFenced(_ *tampered, req kmsg.Request, resp kmsg.Response) error {
 	return nil
 }
 
+var listsLastBroker = on(func(r *kmsg.MetadataResponse) {
+	if len(r.Brokers) == 2 {
+		r.Brokers = append(r.Brokers, kmsg.MetadataResponseBroker{NodeID: 3, Host: "127.0.0.1", Port: 9094})
+	}
+})
+
 func plus(n int64) func(int64) int64   { return func(was int64) int64 { return was + n } }
 func always(n int64) func(int64) int64 { return func(int64) int64 { return n } }
 
@@ -155,6 +161,11 @@ func TestEachExcuseHasAnEnd(t *testing.T) {
 			of(`CreateTopics v7 {Topics: [{Topic: $c, NumPartitions: 1, ReplicationFactor: 3, Configs: [{Name: "segment.ms", Value: "1"}]}]}`, write, trim, byTime),
 			of(create, write, trim, byTime), nil},
 		{"a start that goes back", field(kmsg.Fetch, "LogStartOffset", always(0)), of(create, write, trim, killAll, read), of(create, write, trim, restarted, read), nil},
+		{"only after the deletion", field(kmsg.Fetch, "LogStartOffset", always(0)), of(create, write, trim, killAll, read), of(create, write, killAll, trim, read), nil},
+		{"a follower describes no producers", instead(kmsg.DescribeProducers, success, kerr.NotLeaderForPartition),
+			of(create, strings.Replace(producers, " {", " elsewhere {", 1)), of(create, producers), nil},
+		{"a listed broker is down", listsLastBroker, of(killOne, metadata), of(killOne, metadata),
+			on(func(r *kmsg.MetadataResponse) { r.Brokers[0].Port += int32(3 - len(r.Brokers)) })},
 		{"a bare group", dead, of(join, leave, describe), of(create, commit, describe), nil},
 		{"no open transaction", empty, of(create, begin, transact, resume, inspect), of(create, begin, transact, abort, inspect), nil},
 		{"an unknown producer", instead(kmsg.Produce, kerr.UnknownProducerID, success), of(create, getID, writeAs("p1", "5", "")),
@@ -251,6 +262,54 @@ func TestEachExcuseHasAnEnd(t *testing.T) {
 				t.Errorf("it excuses the violation: %+v", r.Findings)
 			}
 		})
+	}
+}
+
+// A row that names no fault says why a correct server may show its difference for ever.
+func TestWhatOnlyAFaultExcusesIsAFindingOnAHealthyCluster(t *testing.T) {
+	longtest.Medium(t)
+	noProducers := on(func(r *kmsg.DescribeProducersResponse) { r.Topics[0].Partitions[0].ActiveProducers = nil })
+	permanent := map[string]struct {
+		defect defect
+		steps  []string
+	}{
+		"a server may list a broker": {on(func(r *kmsg.MetadataResponse) { r.Brokers = r.Brokers[:2] }), of(metadata)},
+		"it needs all brokers":       {instead(kmsg.Produce, success, kerr.NotEnoughReplicas), of(create, write)},
+		"Kafka stores a log's start": {field(kmsg.ListOffsets, "Offset", always(0)), of(create, write, trim, strings.Replace(maximum, "-3", "-2", 1))},
+		"after a restart, Kafka may": {noProducers, of(create, getID, writeAs("p1", "0", ""), trim, producers)},
+		"each server places and":     {instead(kmsg.ElectLeaders, kerr.ElectionNotNeeded, success), of(create, elect)},
+		"Kafka 3 forgets a producer": {fencesRetries, of(begin, resume, resumeAgain)},
+	}
+	for why, needsFault := range search.Excuses() {
+		isTried := false
+		for start, c := range permanent {
+			if !strings.HasPrefix(why, start) {
+				continue
+			}
+			isTried = true
+			o := options(t, c.defect)
+			o.Steps = c.steps
+			if r := run(t, o); len(harmful(r)) == 0 {
+				t.Errorf("%q has no end: %+v", why, r.Findings)
+			}
+		}
+		if why == "" || isTried != needsFault {
+			t.Errorf("%q needs a fault: %v; it is tried without one: %v", why, needsFault, isTried)
+		}
+	}
+}
+
+// A night gives Kafka short segments by default, and its checkers excuse this look-up too.
+func TestALookUpMayMissItsRecordIfTopicsRollByDefault(t *testing.T) {
+	o := options(t, func(c *tampered, req kmsg.Request, resp kmsg.Response) error {
+		if r, is := resp.(*kmsg.DescribeConfigsResponse); is && r.Resources[0].ResourceType == kmsg.ConfigResourceTypeTopic {
+			r.Resources[0].Configs = append(r.Resources[0].Configs, kmsg.DescribeConfigsResponseResourceConfig{Name: "segment.ms", Value: new("4000")})
+		}
+		return field(kmsg.ListOffsets, "Offset", always(-1))(c, req, resp)
+	})
+	o.Steps, o.Exact = of(create, write, trim, byTime), false
+	if found := harmful(run(t, o)); len(found) > 0 {
+		t.Errorf("%+v", found)
 	}
 }
 

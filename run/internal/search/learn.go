@@ -34,7 +34,7 @@ func (w *world) sending(s *step, req kmsg.Request) {
 	if name := s.fields.name("Group"); name != "" && s.changes() {
 		w.group(name).deleted = false
 	}
-	w.rolls = w.rolls || s.changes() && s.has("Name", func(name any) bool { return name == "segment.ms" })
+	w.rolls = w.rolls || s.changes() && s.has("Name", func(name any) bool { return name == segmentAge })
 	m := w.member(s.actor)
 	switch r := req.(type) {
 	case *kmsg.JoinGroupRequest:

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"encoding/hex"
 	"fmt"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // literal replaces the symbols of a step or a view by the values that they have in this play, so
@@ -62,12 +64,27 @@ func (w *world) literalOfSymbol(s symbol, at place) any {
 	return value
 }
 
+// nameACLCode replaces the number of an ACL's field by Kafka's name for it.
+func nameACLCode(f *field) {
+	n, isNumber := f.value.(int64)
+	names := map[string]fmt.Stringer{
+		"ResourceType": kmsg.ACLResourceType(n), "ResourcePatternType": kmsg.ACLResourcePatternType(n),
+		"Operation": kmsg.ACLOperation(n), "PermissionType": kmsg.ACLPermissionType(n),
+	}
+	if name := names[f.name]; isNumber && name != nil {
+		f.value = word(name.String())
+	}
+}
+
 // literalText is the step as it is about to be sent.
 func (w *world) literalText(s *step) string {
 	sent := *s
 	sent.actor = ""
 	sent.at, sent.elsewhere = 0, false
 	sent.fields = w.literal(s.fields, place{}).(object)
+	if s.is(kmsg.CreateACLs, kmsg.DeleteACLs, kmsg.DescribeACLs) {
+		sent.fields.walk(nameACLCode)
+	}
 	switch {
 	case s.elsewhere:
 		return sent.String() + " to a broker that is not in charge"

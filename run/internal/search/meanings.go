@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/english"
 )
 
 // meaning replaces a value that each server has of its own. Any other stays as it is.
@@ -77,7 +79,10 @@ func (v *viewer) ofText(name, s string, at scope) any {
 		if s == fmt.Sprint(v.world.brokers[0]) {
 			return named("brokerName")
 		}
-	case "State":
+	case "State", "GroupState":
+		if v.step.is(kmsg.DescribeGroups, kmsg.ListGroups) {
+			s = usualSpelling(s)
+		}
 		if v.step.is(kmsg.DescribeGroups) {
 			v.world.group(at.group).state = s
 		}
@@ -89,6 +94,16 @@ func (v *viewer) ofText(name, s string, at scope) any {
 		return v.bytes([]byte(s))
 	}
 	return s
+}
+
+// usualSpelling is that of Kafka for a group's state. Clients ignore the case.
+func usualSpelling(state string) string {
+	for _, usual := range []string{stable, preparing, "CompletingRebalance", "Empty", "Dead"} {
+		if strings.EqualFold(state, usual) {
+			return usual
+		}
+	}
+	return state
 }
 
 const usualValue word = "the server's own"
@@ -122,16 +137,18 @@ func (v *viewer) broker(name string, id int32, at scope) any {
 	switch {
 	case i < 0:
 		return int64(id)
+	case v.step.is(kmsg.FindCoordinator) && id != at.broker:
+		return word("the id of another broker than the one at that address")
 	case at.list == "Brokers" && v.step.kind.route != toLeader:
 		return symbol{name: "broker", of: fmt.Sprint(i + 1)}
 	case !w.isUp(id):
 		return word("the broker that is down")
 	case name == "LeaderID" && v.step.kind.route == toLeader && id != p.leader:
-		return word("not the leader")
+		return word("another broker than the leader")
 	case replicas.IsValid() && !slices.Contains(replicas.Interface().([]int32), id):
-		return word("no replica")
+		return word("a broker without a replica of the partition")
 	case replicas.IsValid() && p.elected && replicas.Index(0).Int() != int64(id):
-		return word("not the elected replica")
+		return word("another broker than the elected one")
 	}
 	return word("a broker")
 }
@@ -157,7 +174,7 @@ func (v *viewer) replicas(name string, ids []int32, at scope) any {
 		if v.isCurrent(at) {
 			p.replicas = ids
 		}
-		return word(fmt.Sprint(len(ids), " brokers"))
+		return word(english.Plural(len(ids), "broker"))
 	case "ISR":
 		if slices.Equal(sorted, slices.DeleteFunc(all, func(id int32) bool { return !w.isUp(id) })) {
 			return word("the replicas that are up")

@@ -42,13 +42,17 @@ func (g *generator) chooseFrailty() {
 
 // pinned are the configs that each topic of the sequence has.
 func (g *generator) pinned() []setting {
+	configs := g.server.pinned()
+	if g.compacts { // the cleaner would remove records from a closed segment
+		configs = append(configs, longSegments(g.server, g.second)...)
+	}
 	switch g.frail {
 	case oneReplica:
-		return append(g.server.pinned(), setting{minISR, "1"})
+		return append(configs, setting{minISR, "1"})
 	case allInSync:
-		return append(g.server.pinned(), setting{minISR, fmt.Sprint(g.replicas)})
+		return append(configs, setting{minISR, fmt.Sprint(g.replicas)})
 	}
-	return g.server.pinned()
+	return configs
 }
 
 // placesItself is true for a request that would leave it to the server where a single replica goes.

@@ -53,6 +53,7 @@ type play struct {
 	known    knownRanks        // it need not wait for these to pass
 	sought   *inquiry          // whose difference it is to show again; it passes over all others
 	goesOn   bool              // past a new difference
+	met      knownRanks        // differences that it has gone past, and need not wait for again
 	stressed []area            // by its generator
 
 	// Only of a ruled play. reference is what the second server has got; nil if it has not played.
@@ -72,6 +73,10 @@ type play struct {
 	ended     bool
 	cut       bool // by a crash
 	outOfTime bool
+	// spoiled says that service stopped during its batch, so what it has not shown proves nothing.
+	spoiled      bool
+	keepsObjects bool   // it does not clean up
+	beforeLast   func() // is called before its last step; may be nil
 	// interrupted says that a pause of the stream has ended it.
 	interrupted bool
 	closings    int // connections that the server has closed instead of responding
@@ -104,11 +109,14 @@ type sighting struct {
 func (p *play) advance(ctx context.Context) disruption {
 	p.ended = p.ended || len(p.results) == 0 && !p.notAfter.IsZero() && time.Now().After(p.notAfter)
 	for !p.ended && ctx.Err() == nil && p.stage.cluster.Crashed() == nil {
-		i := len(p.results)
+		i, earlier := len(p.results), len(p.found)
 		if i == len(p.steps) && p.more != nil {
 			if next := p.more(p); next != nil {
 				p.steps = append(p.steps, next)
 			}
+		}
+		if i == len(p.steps)-1 && p.beforeLast != nil {
+			p.beforeLast()
 		}
 		switch {
 		case i == len(p.steps) || p.expected != nil && i == len(p.expected) || p.overdue():
@@ -122,12 +130,14 @@ func (p *play) advance(ctx context.Context) disruption {
 			}
 		case p.steps[i].disruption == "" && p.isRuled():
 			p.doByRules(ctx, i)
+			p.checkServiceAfter(ctx, i, p.found[earlier:])
 			p.lighten(i)
 		case p.steps[i].disruption == "":
 			began := p.stage.cluster.Now()
 			p.do(ctx, i)
 			p.collect(ctx, i)
 			p.noteTicking(p.steps[i], began)
+			p.checkServiceAfter(ctx, i, p.found[earlier:])
 			p.lighten(i)
 		case p.steps[i].disruption == outwait:
 			p.outwait(ctx, i)
@@ -138,6 +148,7 @@ func (p *play) advance(ctx context.Context) disruption {
 		}
 	}
 	p.ended, p.cut = true, len(p.results) > 0 && p.stage.cluster.Crashed() != nil
+	p.noteEnd()
 	return ""
 }
 
@@ -168,7 +179,11 @@ func (p *play) disrupted(d disruption) {
 	p.results = append(p.results, result{void: true})
 	wasDown := p.world.down
 	p.world.disrupted, p.world.down = true, d == stopOne || d == killOne
-	p.world.killed = p.world.killed || d == killAll || d == killOne
+	p.world.renameBrokers(p.stage.cluster.Brokers())
+	p.world.forgetLogStarts(d)
+	if p.isRuled() {
+		p.world.ruledGroups.NoteRestart()
+	}
 	p.world.forgetRoutes()
 	p.world.forgetElections()
 	p.world.forgetOlderBatches()
@@ -300,7 +315,7 @@ func (p *play) worthWaiting(found []*difference, since time.Time) bool {
 	if slices.ContainsFunc(found, func(d *difference) bool { return d.parts }) {
 		return p.stage.cluster.Now().Sub(since) < p.pace.lag/8
 	}
-	return slices.ContainsFunc(found, p.isNew)
+	return slices.ContainsFunc(found, func(d *difference) bool { return p.isNew(d) && !p.met.has(d) })
 }
 
 func (p *play) differences(s *step, got outcome, want *result) []*difference {
@@ -344,8 +359,9 @@ func (p *play) judge(j, i int) {
 			p.ended = p.ended || p.isNew(d)
 		} else if d.harm == Harmless || !lawfulPart {
 			p.found = append(p.found, sighting{difference: d, play: p, steps: p.steps[:i+1], results: p.results, got: got, want: want})
-			if !p.ended {
-				p.ended = d.parts || p.isNew(d) && !p.goesOn
+			p.ended = p.ended || d.parts || p.isNew(d) && !p.goesOn
+			if p.isDrawn() && d.harm != Harmless {
+				p.met[d.signature()] = d.rank()
 			}
 		}
 	}

@@ -28,11 +28,16 @@ func (s *searcher) replay(ctx context.Context) error {
 	}
 	p := plays[0]
 	done := len(steps[:len(p.results)].sent(p.results))
-	if s.Finding != "" && done == len(steps) {
+	if s.testsStop() {
+		p.found = nil // other defects must not keep its test red
+		if err := s.repeatUntilStop(ctx, steps); err != nil {
+			return err
+		}
+	} else if s.Finding != "" && done == len(steps) {
 		s.passOverOthers(p)
 	}
 	harmful := slices.ContainsFunc(p.found, func(f sighting) bool { return f.harm != Harmless })
-	if done < len(steps) && !harmful && s.Server.Crashed() == nil {
+	if done < len(steps) && !harmful && s.stop == nil && s.Server.Crashed() == nil {
 		s.report.Open++
 		s.note(fmt.Sprintf("the servers could be compared for only %d of the %d steps", done, len(steps)))
 	}

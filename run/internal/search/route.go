@@ -147,7 +147,7 @@ func (p *play) coordinator(ctx context.Context, sort int8, name string) int32 {
 	broker, known := w.coordinators[name]
 	for again := p.retries(p.pace.lag); !known && again(ctx); {
 		resp := p.stage.ask(ctx, w.up()[p.turn()], request.FindCoordinator(sort, w.fullName(name)), p.pace.response)
-		broker = request.Coordinator(resp).NodeID
+		broker = p.stage.traits.coordinatorIn(resp)
 		known = resp != nil && request.Code(resp) == 0 && w.isUp(broker)
 	}
 	if !known {

@@ -135,7 +135,12 @@ func (p *play) sendByRules(ctx context.Context, s *step, r *result) *protocolrul
 	if s.kind.route == toGroup && slices.ContainsFunc(r.view.codes(), passing.has) {
 		return protocolrules.Unserved(s.kind.key)
 	}
-	if slices.ContainsFunc(r.view.codes(), waited.has) { // it may have had its effect, or not
+	if slices.ContainsFunc(r.view.codes(), waited.has) {
+		// It may have had its effect, or not, so it is not sent again. If it always ends like this, it is
+		// a finding; other sequences show that for the requests which need no rules.
+		if s.kind.ruled {
+			return protocolrules.Unserved(s.kind.key)
+		}
 		return protocolrules.Undecided
 	}
 	for _, x := range r.exchanges {
@@ -204,6 +209,7 @@ func (c *playCoordinators) brokerOf(group string) int32 {
 func (c *playCoordinators) isMoving(req kmsg.Request, resp kmsg.Response) bool {
 	refusal := code(request.Code(resp))
 	c.stage.countCode(kmsg.Key(req.Key()), req.GetVersion(), refusal)
+	c.world.ruledGroups.NoteDoubt(resp)
 	if !passing.has(refusal) {
 		return false
 	}
@@ -301,10 +307,11 @@ func (st *stage) learnRuledFeatures(ctx context.Context) {
 	}
 }
 
-// learnMemberSession takes Kafka's default if the server does not say.
+// learnMemberSession takes the shorter one, or 0 if the server does not say both.
 func (st *stage) learnMemberSession(ctx context.Context) {
-	const usual = 45 * time.Second
-	consumer := st.brokerMillis(ctx, "group.consumer.session.timeout.ms", usual)
-	share := st.brokerMillis(ctx, "group.share.session.timeout.ms", consumer)
-	st.traits.memberSession = min(consumer, share)
+	st.traits.memberSession = st.brokerMillis(ctx, "group.consumer.session.timeout.ms", 0)
+	if slices.Contains(st.traits.ruled, shareGroups) {
+		share := st.brokerMillis(ctx, "group.share.session.timeout.ms", 0)
+		st.traits.memberSession = min(st.traits.memberSession, share)
+	}
 }

@@ -30,9 +30,13 @@ func searchGroups(t *testing.T, flaw, signature string, sequences int) *search.R
 }
 
 func TestACoordinatorThatKeepsTheRulesHasNoFinding(t *testing.T) {
-	r := searchGroups(t, "", "", 60)
-	if len(r.Findings) > 0 || r.Unrepeated > 0 || r.Restarts == 0 {
-		t.Errorf("%d restarts, %d unrepeated: %+v", r.Restarts, r.Unrepeated, r.Findings)
+	for habit, sequences := range map[string]int{
+		"": 60, "spells states in capitals": 8, "drops members at a restart": 24, "answers a leave late": 12,
+	} {
+		r := searchGroups(t, habit, "", sequences)
+		if len(r.Findings) > 0 || r.Unrepeated > 0 || r.Restarts == 0 && habit != "answers a leave late" {
+			t.Errorf("%q: %d restarts, %d unrepeated: %+v", habit, r.Restarts, r.Unrepeated, r.Findings)
+		}
 	}
 }
 
@@ -52,6 +56,7 @@ func TestEachFlawOfACoordinatorIsFoundShrunkAndRepeated(t *testing.T) {
 		"fences for good":                "ConsumerGroupHeartbeat:FENCED_MEMBER_EPOCH-for-rejoin",
 		"takes any epoch":                "ConsumerGroupHeartbeat:NONE-for-later-epoch",
 		"forgets members":                "ConsumerGroupHeartbeat:UNKNOWN_MEMBER_ID-for-member",
+		"times out on leaving":           "ConsumerGroupHeartbeat:unserved",
 		"never loads a group":            "ConsumerGroupHeartbeat:unserved",
 		"does not wait for a revocation": "Assignment:two-owners",
 		"misses new partitions":          "Assignment:unassigned",

@@ -60,7 +60,7 @@ func (s *searcher) playStreaming(ctx context.Context) error {
 				return err
 			}
 		}
-		if err := s.examine(ctx, nil); err != nil {
+		if err := s.examineWorst(ctx); err != nil {
 			return err
 		}
 	}
@@ -84,6 +84,9 @@ func (s *searcher) endStream() {
 
 // learnFromStream takes the sequences that have ended, and replaces nodes that cannot go on.
 func (s *searcher) learnFromStream(ctx context.Context) error {
+	if err := s.lookIntoStop(ctx); err != nil {
+		return err
+	}
 	plays, crash, err := s.stream.take()
 	if err != nil {
 		return err
@@ -247,6 +250,7 @@ func (s *searcher) drawnPlay(seed uint64, plot []disruption, timed bool) *play {
 	}
 	p := s.newPlay(s.second, nil, searching)
 	p.stressed = []area{first}
+	p.goesOn = !s.FailFast // a young server's first defects must not hide the others
 	if r.OneIn(2) {
 		p.stressed = append(p.stressed, s.chooseArea(r, stressedAreas))
 	}

@@ -18,6 +18,9 @@
 //  5. A difference that harms them is repeated on fresh objects, shrunk, and confirmed twice with
 //     patience (inquire.go). Findings of one defect are joined (symptoms.go).
 //
+// A play whose request fails has the service checked (service.go). If that has stopped, the search
+// reports only the stop, looks for its cause on new nodes, and goes on without it (stopped.go).
+//
 // Sequences with groups of KIP-848, share groups or ACLs are ruled: package protocolrules judges
 // them, so they need no second server (ruled.go).
 //
@@ -74,8 +77,9 @@ type Options struct {
 // Progress says how far a search has come.
 type Progress struct {
 	Sequences, Requests int
-	Harmful, Harmless   int    // findings
-	Doing               string // such as "restarting the nodes"; "": sending sequences
+	Harmful, Harmless   int           // findings
+	Doing               string        // such as "restarting the nodes"; "": sending sequences
+	Added               time.Duration // to Options.For, as the cluster has stopped serving
 }
 
 // Harm is the kind of a difference.
@@ -83,6 +87,9 @@ type Harm string
 
 // The kinds. Their order decides among findings with the same consequence.
 const (
+	// StoppedServing is a cluster that has stopped for good, wholly or in one function.
+	StoppedServing Harm = "stopped-serving"
+
 	Crash      Harm = "crash"       // a node ends
 	Forgotten  Harm = "forgotten"   // the server's own responses differ before and after a restart
 	Unanswered Harm = "unanswered"  // no response, a closed connection, or unreadable bytes
@@ -104,11 +111,12 @@ type Finding struct {
 	Sentence  string // one line for people
 	Seen      int    // in how many sequences
 	ByRule    bool   // it breaks a rule of the protocol, whatever a second server does
-	Starved   bool   // it depends on a wait, and the machine lacked processors when it was repeated
+	Starved   bool   // it depends on a wait, and a node or Soak lacked a processor when it was repeated
 
 	Impact      clientharm.Harm
 	Consequence string   // what clients do; of a Harmless one, the reason why it is so
 	Also        []string // the sentences of the defect's other symptoms
+	Details     []string // what else is known of a stop, a sentence each
 	Aliases     []string // the kinds and signatures of those, as "wrong-value:Fetch.HighWatermark"
 
 	Steps       []string // the shrunk sequence, a line for each step
@@ -138,6 +146,7 @@ type Report struct {
 	Open                          int       // differences or given steps that were left undecided
 	Situations, NewInLastMinute   int       // pairs of a choice and its response that the server has shown
 	Findings                      []Finding // the worst first
+	UnconfirmedData               []string  // sentences of differences that would harm data, and are no findings
 	Tallies                       []Tally
 	Notes                         []string
 }

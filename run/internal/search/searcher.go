@@ -54,6 +54,13 @@ type searcher struct {
 	unconfirmed []string  // signatures for which the time ran out
 	lastEnd     time.Time // of a sequence
 
+	unconfirmedData map[string]string // by signature: sentences of differences that would harm data
+
+	stop         *Finding // nil while service has never stopped
+	stopHasCause bool
+	added        time.Duration     // to For, because of stops; mu guards both while they change
+	blamedBefore map[kmsg.Key]bool // for a stop
+
 	uncounted atomic.Int64 // sequences of the stream that have ended, for the reports of progress
 
 	mu       sync.Mutex // guards what the stream's plays and the reports of progress use
@@ -71,6 +78,11 @@ func newSearcher(o Options) *searcher {
 		tried: experience{map[string]int{}, map[string]int{}, map[string]int{}},
 		known: knownRanks{}, findings: map[string]*Finding{}, covered: map[string]*Finding{}, harmless: map[string]*Finding{}, fickle: map[string]int{},
 		onlyInOld: map[string]int{}, novelty: newNovelty(), suspects: map[string]*inquiry{},
+		unconfirmedData: map[string]string{}, blamedBefore: map[kmsg.Key]bool{},
+	}
+	if !o.Server.Virtual() { // the embedded broker gets new nodes every few sequences
+		s.server.cluster.journal, s.server.cluster.separation = new(journal), newSeparation()
+		s.server.cluster.journal.reset()
 	}
 	s.numbers = s.seeds.Intn(500_000) // other names have other coordinators
 	s.offer = offer{&s.server.traits, &s.second.traits, len(o.Server.Brokers()), o.Replicas, o.Without, o.Avoid}
@@ -95,6 +107,7 @@ func (s *searcher) meet(ctx context.Context) error {
 	if err := s.server.meet(ctx); err != nil {
 		return fmt.Errorf("%w: %w", ErrUnsearchable, err)
 	}
+	s.server.rollsByDefault = longSegments(&s.server.traits, &s.second.traits) != nil
 	return nil
 }
 
@@ -148,6 +161,9 @@ func (s *searcher) newPlay(on *stage, steps sequence, at pace) *play {
 
 // play has the second server play sequences of one plot, and then the server under test.
 func (s *searcher) play(ctx context.Context, seconds []*play, at pace, known knownRanks) ([]*play, error) {
+	if err := s.lookIntoStop(ctx); err != nil {
+		return nil, err
+	}
 	if err := s.playOnSecond(ctx, seconds); err != nil {
 		return nil, err
 	}
@@ -158,7 +174,16 @@ func (s *searcher) play(ctx context.Context, seconds []*play, at pace, known kno
 	for _, second := range seconds {
 		plays = append(plays, s.playAfter(second, at, known))
 	}
-	return plays, s.server.perform(ctx, plays, s.doing)
+	if err := s.server.perform(ctx, plays, s.doing); err != nil {
+		return plays, err
+	}
+	for _, p := range plays {
+		p.spoiled = s.server.cluster.stopped.Load()
+		if p.spoiled && !p.ended {
+			p.noteEnd()
+		}
+	}
+	return plays, s.lookIntoStop(ctx)
 }
 
 func (s *searcher) playOnSecond(ctx context.Context, seconds []*play) error {
@@ -207,13 +232,32 @@ func (s *searcher) examine(ctx context.Context, plays []*play) error {
 		return s.examineCrash(ctx, crash, plays)
 	}
 	s.learnFrom(plays, s.suspects)
+	for len(s.suspects) > 0 {
+		if err := s.examineWorst(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// examineWorst looks into the suspects that harm data, or into all if none does.
+func (s *searcher) examineWorst(ctx context.Context) error {
+	maps.DeleteFunc(s.suspects, func(_ string, q *inquiry) bool { return s.known.has(q.first.difference) })
 	if len(s.suspects) == 0 {
 		return nil
 	}
 	open := slices.SortedFunc(maps.Values(s.suspects), func(a, b *inquiry) int {
 		return cmp.Or(worstFirst(a.best.difference, b.best.difference), cmp.Compare(a.signature, b.signature))
 	})
-	clear(s.suspects)
+	if open[0].harmsData() {
+		open = slices.DeleteFunc(open, func(q *inquiry) bool { return !q.harmsData() })
+	}
+	for _, q := range open {
+		delete(s.suspects, q.signature)
+		if q.harmsData() && !q.first.moved {
+			s.unconfirmedData[q.signature] = q.first.sentence()
+		}
+	}
 	defer s.doing("")
 	defer s.stream.limitTo(s.streamBeside(open))()
 	return s.inquire(ctx, open)
@@ -352,7 +396,18 @@ func (s *searcher) record(f *Finding) {
 func (s *searcher) doing(what string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.status = Progress{Sequences: s.report.Sequences, Harmful: len(s.findings), Harmless: len(s.repeatedHarmless()), Doing: what}
+	s.status = Progress{Sequences: s.report.Sequences, Harmful: s.countDefects(), Harmless: len(s.repeatedHarmless()), Doing: what}
+}
+
+// countDefects counts as the verdict will: symptoms are joined, and unsure findings left out.
+func (s *searcher) countDefects() int {
+	var copies []*Finding
+	for _, f := range s.findings {
+		if !f.Starved {
+			copies = append(copies, new(*f))
+		}
+	}
+	return len(joinSymptoms(copies))
 }
 
 // reportProgress does so until the function that it returns is called.
@@ -369,11 +424,12 @@ func (s *searcher) reportProgress() (stop func()) {
 				return
 			case <-ticks.C:
 				s.mu.Lock()
-				now := s.status
+				now, isOutOfTime := s.status, s.isOutOfTime()
+				now.Added = s.added
 				s.mu.Unlock()
 				now.Requests = s.server.requests()
 				now.Sequences += int(s.uncounted.Load())
-				if s.For > 0 && time.Since(s.began) > s.For {
+				if isOutOfTime {
 					now.Doing = "time is up; finishing: " + cmp.Or(now.Doing, "the last sequences")
 				}
 				s.Progress(now)
@@ -412,6 +468,11 @@ func (s *searcher) finish() *Report {
 		listed := *f
 		listed.Signature += ":harmless"
 		r.Findings = append(r.Findings, listed)
+	}
+	for _, signature := range slices.Sorted(maps.Keys(s.unconfirmedData)) {
+		if s.covered[signature] == nil {
+			r.UnconfirmedData = append(r.UnconfirmedData, s.unconfirmedData[signature])
+		}
 	}
 	if len(s.unconfirmed) > 0 {
 		s.note("the time ran out before these differences were confirmed: " + strings.Join(s.unconfirmed, ", "))

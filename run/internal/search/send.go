@@ -55,7 +55,7 @@ func (p *play) sleep(ctx context.Context, d time.Duration) {
 // request makes a step's request in the version nearest to its own that the server has.
 func (p *play) request(ctx context.Context, s *step, fields object) (kmsg.Request, error) {
 	version, offered := p.stage.traits.nearest(s.kind, s.version)
-	if !offered || version != s.version && p.expected != nil {
+	if !offered || version != s.version && p.expected != nil || p.stage.avoids(s.kind.key, s.version) {
 		return nil, errVoid
 	}
 	void := false
@@ -143,6 +143,9 @@ func (p *play) receive(f *flight, resp kmsg.Response) object {
 		p.world.changing = append(p.world.changing, [2]int64{f.sent.UnixMilli(), p.stage.cluster.Now().UnixMilli()})
 	}
 	p.world.learn(f.step, f.request, resp)
+	if p.isRuled() {
+		p.world.ruledGroups.NoteDoubt(resp)
+	}
 	v := viewer{world: p.world, traits: &p.stage.traits, step: f.step, request: f.request}
 	return v.view(resp)
 }
@@ -235,15 +238,21 @@ func (p *play) cleanUp(ctx context.Context) {
 		c.Close()
 	}
 	w, st := p.world, p.stage
-	if st.cluster.Virtual() || st.cluster.Crashed() != nil { // it is renewed instead
+	if st.cluster.Virtual() || st.cluster.Crashed() != nil || p.keepsObjects { // it is renewed instead
 		return
 	}
 	const brief = 2 * time.Second // nothing depends on it
+	ask := func(broker int32, req kmsg.Request) kmsg.Response {
+		if st.avoids(kmsg.Key(req.Key()), anyVersion) {
+			return nil
+		}
+		return st.ask(ctx, broker, req, brief)
+	}
 	for _, by := range w.producers {
 		if broker, known := w.coordinators[by.transactional]; known && by.open {
 			abort := kmsg.NewPtrInitProducerIDRequest()
 			abort.TransactionalID, abort.TransactionTimeoutMillis = new(w.fullName(by.transactional)), 1000
-			st.ask(ctx, broker, abort, brief)
+			ask(broker, abort)
 		}
 	}
 	if p.isRuled() {
@@ -253,12 +262,12 @@ func (p *play) cleanUp(ctx context.Context) {
 	for _, m := range w.members {
 		if broker, known := w.coordinators[m.group]; known && m.phase != outside {
 			leave := &kmsg.LeaveGroupRequest{Group: w.fullName(m.group), MemberID: m.id, Members: []kmsg.LeaveGroupRequestMember{{MemberID: m.id}}}
-			st.ask(ctx, broker, leave, brief)
+			ask(broker, leave)
 		}
 	}
 	for name := range w.groups {
 		if broker, known := w.coordinators[name]; known {
-			st.ask(ctx, broker, &kmsg.DeleteGroupsRequest{Groups: []string{w.fullName(name)}}, brief)
+			ask(broker, &kmsg.DeleteGroupsRequest{Groups: []string{w.fullName(name)}})
 		}
 	}
 	deletion := &kmsg.DeleteTopicsRequest{TimeoutMillis: int32(brief.Milliseconds())}
@@ -269,7 +278,7 @@ func (p *play) cleanUp(ctx context.Context) {
 		}
 	}
 	if len(deletion.Topics) > 0 {
-		if resp := st.ask(ctx, st.controller(ctx, w.up()), deletion, brief); resp == nil || request.Code(resp) != 0 {
+		if resp := ask(st.controller(ctx, w.up()), deletion); resp == nil || request.Code(resp) != 0 {
 			st.littered.Add(int64(len(deletion.Topics)))
 		}
 	}

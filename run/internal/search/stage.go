@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -19,16 +20,20 @@ import (
 // stage is a cluster on which sequences are played. Several play at once, each on its own
 // objects, so that they share the cost of a restart.
 type stage struct {
-	cluster       Cluster
-	replicas      int
-	sharesStorage bool
-	exact         bool
-	tested        string   // the signature of Options.Finding
-	without       []string // as in Options
-	releases      []string // the same
-	advertised    map[kmsg.Key][2]int16
-	traits        traits
-	fallbacks     map[kmsg.Key]int16 // versions for look-ups whose newest one does not work
+	cluster        *stageNodes
+	replicas       int
+	sharesStorage  bool
+	exact          bool
+	rollsByDefault bool     // as in difference
+	tested         string   // the signature of Options.Finding
+	without        []string // as in Options
+	releases       []string // the same
+	advertised     map[kmsg.Key][2]int16
+	traits         traits
+	fallbacks      map[kmsg.Key]int16 // versions for look-ups whose newest one does not work
+
+	avoided map[tallyKey]bool // requests that have stopped the server; it changes only while no play runs
+	service service
 
 	firstPatience time.Duration // for a response while the search meets new nodes
 	ignored       kmsg.Request  // the first that got none then, although its retry did
@@ -58,10 +63,11 @@ type tallyKey struct {
 
 func newStage(c Cluster, o Options) *stage {
 	return &stage{
-		cluster: c, replicas: o.Replicas, sharesStorage: o.SharedStorage, exact: o.Exact, tested: o.Finding,
+		cluster: &stageNodes{Cluster: c}, replicas: o.Replicas, sharesStorage: o.SharedStorage, exact: o.Exact, tested: o.Finding,
 		without: o.Without, releases: o.Releases,
 		fallbacks: map[kmsg.Key]int16{}, idle: map[int32][]Conn{}, tallies: map[tallyKey]*Tally{},
 		firstPatience: searching.response, places: make(chan struct{}, atOnce),
+		avoided: map[tallyKey]bool{}, service: service{turn: make(chan struct{}, 1)},
 	}
 }
 
@@ -101,7 +107,7 @@ func (st *stage) release(broker int32, conn Conn) {
 }
 
 func (st *stage) hangUp() {
-	for _, broker := range st.cluster.Brokers() {
+	for _, broker := range slices.Sorted(maps.Keys(st.idle)) {
 		for _, conn := range st.idle[broker] {
 			conn.Close()
 		}
@@ -113,8 +119,12 @@ func (st *stage) hangUp() {
 // ask sends a request of the search's own, in the newest version that works. It returns nil for no
 // response.
 func (st *stage) ask(ctx context.Context, broker int32, req kmsg.Request, patience time.Duration) kmsg.Response {
+	return st.askUpTo(ctx, broker, req, req.MaxVersion(), patience)
+}
+
+func (st *stage) askUpTo(ctx context.Context, broker int32, req kmsg.Request, newest int16, patience time.Duration) kmsg.Response {
 	if k := kindOf(kmsg.Key(req.Key())); k.key != kmsg.ApiVersions {
-		version, offered := st.traits.nearest(k, cmp.Or(st.fallbacks[k.key], req.MaxVersion()))
+		version, offered := st.traits.nearest(k, cmp.Or(st.fallbacks[k.key], newest))
 		if !offered {
 			return nil
 		}
@@ -209,7 +219,7 @@ func (st *stage) requests() (n int) {
 func (st *stage) newPlay(number int, steps sequence, at pace) *play {
 	defer st.takeTurn()()
 	w := newWorld(fmt.Sprintf("soak-%06d-", number), st.cluster.Now(), st.cluster.Brokers())
-	return &play{stage: st, world: w, pace: at, steps: steps, held: map[int]*flight{}, aside: func(wait func()) { wait() }}
+	return &play{stage: st, world: w, pace: at, steps: steps, held: map[int]*flight{}, met: knownRanks{}, aside: func(wait func()) { wait() }}
 }
 
 // takeTurn gives the caller a virtual cluster to itself, until it calls release.
@@ -244,6 +254,7 @@ func (st *stage) perform(ctx context.Context, plays []*play, doing func(string))
 	defer func() { resumeStream() }()
 	for _, p := range plays {
 		p.world.base = st.cluster.Now().Add(-recordAge).UnixMilli()
+		p.world.renameBrokers(st.cluster.Brokers())
 	}
 	down := false
 	for {
@@ -261,10 +272,16 @@ func (st *stage) perform(ctx context.Context, plays []*play, doing func(string))
 			return ctx.Err()
 		}
 		d = cmp.Or(d, startOne)
-		doing(string(d))
+		doing(fmt.Sprintf("%s; waiting for %v at most", d, recovery))
 		earlier := resumeStream
 		resumeStream = st.stream.pause()
 		earlier()
+		if !down { // a restart may cure a stop that no play has met yet
+			st.checkService(ctx, time.Now())
+		}
+		if st.cluster.stopped.Load() {
+			return ctx.Err()
+		}
 		if err := st.disrupt(ctx, d); err != nil && st.cluster.Crashed() == nil {
 			return fmt.Errorf("%s: %w", d, err)
 		}
@@ -331,24 +348,35 @@ func (st *stage) freshen(ctx context.Context, coming int) error {
 	if st.cluster.Virtual() { // new nodes cost nothing there, so no sequence inherits a restart
 		worn = st.plays.Load() >= mostVirtual || st.restarted
 	}
-	if worn || st.unwell || st.cluster.Crashed() != nil {
-		defer st.stream.pause()()
-		st.hangUp()
-		err := st.cluster.Renew(ctx)
-		if err != nil && ctx.Err() == nil { // these nodes have started before, so it may be chance
-			err = st.cluster.Renew(ctx)
-		}
-		if err != nil {
-			return fmt.Errorf("starting new nodes: %w", err)
-		}
-		st.unwell, st.restarted = false, false
-		st.plays.Store(0)
-		st.littered.Store(0)
-		if err := st.greet(ctx); err != nil {
+	crash := st.cluster.Crashed()
+	isEvidence := errors.Is(crash, errStopped)
+	if (worn || st.unwell || crash != nil) && !isEvidence {
+		if err := st.renew(ctx); err != nil {
 			return err
 		}
 	}
 	st.plays.Add(int64(coming))
+	return nil
+}
+
+// renew replaces the nodes by empty ones that serve.
+func (st *stage) renew(ctx context.Context) error {
+	defer st.stream.pause()()
+	st.hangUp()
+	err := st.cluster.Renew(ctx)
+	if err != nil && ctx.Err() == nil { // these nodes have started before, so it may be chance
+		err = st.cluster.Renew(ctx)
+	}
+	if err != nil {
+		return fmt.Errorf("starting new nodes: %w", err)
+	}
+	st.unwell, st.restarted = false, false
+	st.plays.Store(0)
+	st.littered.Store(0)
+	if err := st.greet(ctx); err != nil {
+		return err
+	}
+	st.firstCheck(ctx) // a later check says what fails
 	return nil
 }
 
@@ -360,6 +388,9 @@ func (st *stage) freshenForStream(ctx context.Context) error {
 	}
 	return st.freshen(ctx, 0)
 }
+
+// recovery is how long nodes may take to serve after a disruption.
+const recovery = 90 * time.Second
 
 func (st *stage) disrupt(ctx context.Context, d disruption) error {
 	c, up := st.cluster, st.cluster.Brokers()
@@ -382,15 +413,19 @@ func (st *stage) disrupt(ctx context.Context, d disruption) error {
 	if err != nil {
 		return err
 	}
+	st.service.restarted = time.Now()
 	// If it does not recover, the next steps say what is wrong. It may go on listing a broker.
-	const patience, unlisting, pause = 90 * time.Second, 15 * time.Second, 250 * time.Millisecond
+	const unlisting, pause = 15 * time.Second, 250 * time.Millisecond
 	for began := c.Now(); ctx.Err() == nil && c.Crashed() == nil; c.Sleep(ctx, pause) {
 		waited := c.Now().Sub(began)
-		if st.unwell = waited > patience; st.unwell || st.serves(ctx, up, waited < unlisting) {
+		st.followIDs(ctx)
+		st.unwell = waited > recovery
+		if st.unwell || st.serves(ctx, c.Brokers()[:len(up)], waited < unlisting) {
 			break
 		}
 	}
 	c.Sleep(ctx, 2*time.Second) // a new leader learns its high watermark from its followers
+	st.followIDs(ctx)
 	return nil
 }
 

@@ -5,13 +5,16 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"soak/internal/ctxtime"
 )
 
 // sequenceStream plays sequences without disruptions on real nodes, all the time. Whatever stops or
 // replaces nodes pauses it. A nil stream does nothing.
 type sequenceStream struct {
-	search *searcher
-	ctx    context.Context
+	search   *searcher
+	ctx      context.Context
+	endWatch context.CancelFunc
 
 	mu      sync.Mutex
 	changed sync.Cond
@@ -45,6 +48,26 @@ func (s *searcher) startStream(ctx context.Context) {
 		s.second.stream = m
 	}
 	go m.dispatch()
+	ctx, m.endWatch = context.WithCancel(ctx)
+	go m.watchService(ctx)
+}
+
+// watchService notices a stop while the plays still wait for their responses. A check counts as a
+// play, so that none runs during a pause.
+func (m *sequenceStream) watchService(ctx context.Context) {
+	for ctxtime.Sleep(ctx, time.Second) == nil {
+		m.mu.Lock()
+		if m.pauses == 0 && !m.closed {
+			period := m.period
+			m.underWay++
+			m.mu.Unlock()
+			m.search.server.checkService(period, time.Now().Add(-checkEvery))
+			m.mu.Lock()
+			m.underWay--
+			m.changed.Broadcast()
+		}
+		m.mu.Unlock()
+	}
 }
 
 // dispatch begins a play whenever the server has a place for one.
@@ -69,7 +92,7 @@ func (m *sequenceStream) dispatch() {
 func (m *sequenceStream) awaitTurn() (period context.Context, number int, known knownRanks) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for !m.closed && (m.pauses > 0 || m.stalled || m.underWay >= m.limit) {
+	for !m.closed && (m.pauses > 0 || m.stalled || m.search.server.cluster.stopped.Load() || m.underWay >= m.limit) {
 		m.changed.Wait()
 	}
 	isOver := m.closed || m.ctx.Err() != nil || m.search.isOutOfTime()
@@ -244,4 +267,5 @@ func (m *sequenceStream) stop() {
 	m.pause()
 	m.finish()
 	m.interrupt()
+	m.endWatch()
 }

@@ -29,7 +29,7 @@ type traits struct {
 	defaults         map[string]string // of topics' configs
 	readOnly         []string          // of those
 	ruled            []feature         // that it has, of those that only ruled sequences use
-	memberSession    time.Duration     // in groups of KIP-848 and share groups
+	memberSession    time.Duration     // in groups of KIP-848 and share groups; 0: it does not say
 }
 
 type address struct {
@@ -93,7 +93,10 @@ func (st *stage) meet(ctx context.Context) error {
 	st.learnDefaults(ctx)
 	st.learnSweep(ctx)
 	st.learnRuledFeatures(ctx)
-	return st.learnPlacement(ctx)
+	if err := st.learnPlacement(ctx); err != nil {
+		return err
+	}
+	return st.learnService(ctx)
 }
 
 // newest is the newest version that may be sent; -1 if none may.
@@ -185,15 +188,33 @@ func (st *stage) brokerMillis(ctx context.Context, name string, otherwise time.D
 
 type setting struct{ name, value string }
 
+func below(least int64) func(string) bool {
+	return func(value string) bool {
+		n, err := strconv.ParseInt(value, 10, 64)
+		return err == nil && n >= 0 && n < least
+	}
+}
+
+// longSegments are the configs that keep a topic in one segment, if a server's defaults do not.
+// A marker is ten minutes younger than a sequence's records, and a sequence may write megabytes.
+func longSegments(server, second *traits) (configs []setting) {
+	isBelow := func(name string, least int64) bool {
+		return below(least)(server.defaults[name]) || below(least)(second.defaults[name])
+	}
+	if isBelow(segmentAge, time.Hour.Milliseconds()) {
+		configs = append(configs, setting{segmentAge, longSegmentAge})
+	}
+	if isBelow("segment.bytes", 1<<24) {
+		configs = append(configs, setting{"segment.bytes", "1073741824"})
+	}
+	return configs
+}
+
+const segmentAge, longSegmentAge = "segment.ms", "604800000"
+
 // pinned are the configs that each topic must set, as a server's defaults would change or delete
 // its records.
 func (t *traits) pinned() (configs []setting) {
-	below := func(least int64) func(string) bool {
-		return func(value string) bool {
-			n, err := strconv.ParseInt(value, 10, 64)
-			return err == nil && n >= 0 && n < least
-		}
-	}
 	for _, c := range []struct {
 		name, plain string
 		unfit       func(string) bool // nil: any other value

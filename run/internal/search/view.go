@@ -128,6 +128,10 @@ func (v *viewer) enter(l *schema.StructLayout, at *scope) (own bool) {
 			at.partition = int32(value.Int())
 		case "NodeID":
 			at.broker = int32(value.Int())
+			if v.step.is(kmsg.FindCoordinator) {
+				host, port := at.item.FieldByName("Host").String(), at.item.FieldByName("Port").Int()
+				at.broker = v.traits.brokerAt(address{host, int32(port)}, at.broker)
+			}
 		case "ProducerID":
 			at.producer = value.Int()
 		case "Name":

@@ -35,7 +35,6 @@ type world struct {
 	given map[place]logOffsets
 
 	disrupted bool
-	killed    bool
 	down      bool       // the last broker is
 	changing  [][2]int64 // when each change was sent and answered, in milliseconds
 }
@@ -67,6 +66,7 @@ type partition struct {
 	leader, epoch int32
 	replicas      []int32
 	start, end    int64
+	unsavedStart  int64               // its start when a replica was last killed
 	stable        int64               // as last fetched
 	written       map[*producer]int64 // the offset after each one's last batch
 	forgotten     []*producer         // it had no record of them when nodes were disrupted
@@ -211,6 +211,19 @@ func (w *world) forgetElections() {
 	for _, t := range w.topics {
 		for _, p := range t.partitions {
 			p.elected = false
+		}
+	}
+}
+
+// forgetLogStarts notes the starts that a killed replica may not have saved.
+func (w *world) forgetLogStarts(d disruption) {
+	lastBroker := w.brokers[len(w.brokers)-1]
+	for _, t := range w.topics {
+		for _, p := range t.partitions {
+			isOnLast := p.replicas == nil || slices.Contains(p.replicas, lastBroker)
+			if d == killAll || d == killOne && isOnLast {
+				p.unsavedStart = p.start
+			}
 		}
 	}
 }

@@ -33,13 +33,15 @@ type Nodes struct {
 	fence    atomic.Pointer[roster.Fence]
 	cluster  chaos.Cluster // nil: none is to be removed
 	running  context.Context
+	samples  *samples
 	restarts int
 }
 
 // Start returns the addresses for clients once the nodes run. They need not serve yet.
 func (n *Nodes) Start(ctx context.Context) (addrs []string, err error) {
 	running, end := context.WithCancelCause(context.Background())
-	n.running, n.Config.Sink = running, firstEnd{end}
+	n.samples = newSamples(n.Config)
+	n.running, n.Config.Sink = running, firstEnd{end, n.samples}
 	c, err := n.New(n.Config)
 	if err != nil {
 		return nil, err
@@ -112,7 +114,10 @@ func (n *Nodes) replace(ctx context.Context, why string) ([]string, error) {
 }
 
 // firstEnd is the sink of nodes that nobody judges by their events. It waits for one to end.
-type firstEnd struct{ end context.CancelCauseFunc }
+type firstEnd struct {
+	end     context.CancelCauseFunc
+	samples *samples
+}
 
 func (s firstEnd) Event(e history.Event) {
 	if l, is := e.Body.(*history.LogLine); is && l.What == "tail" {
@@ -120,4 +125,4 @@ func (s firstEnd) Event(e history.Event) {
 	}
 }
 
-func (firstEnd) Stats(history.NodeMetric) {}
+func (s firstEnd) Stats(m history.NodeMetric) { s.samples.add(m) }

@@ -34,6 +34,8 @@ type Real struct {
 
 	down   map[int32]int // by node: the fault whose healing starts it
 	faults atomic.Int32  // the last one's id
+
+	hasStopped bool // serving, so their threads were dumped
 }
 
 var _ search.Cluster = (*Real)(nil)
@@ -68,12 +70,17 @@ func Start(ctx context.Context, newCluster NewCluster, cfg chaos.Config) (*Real,
 // Close removes the nodes, even if ctx has ended.
 func (r *Real) Close(ctx context.Context) error { return r.nodes.Close(ctx) }
 
-// Renew implements search.Cluster. The old logs go to logs/crash-N or logs/renewal-N.
+// Renew implements search.Cluster. The old logs go to logs/stop-N, logs/crash-N or
+// logs/renewal-N.
 func (r *Real) Renew(ctx context.Context) error {
 	why := "renewal"
-	if r.Crashed() != nil {
+	switch {
+	case r.hasStopped:
+		why = "stop"
+	case r.Crashed() != nil:
 		why = "crash"
 	}
+	r.hasStopped = false
 	if _, err := r.nodes.replace(ctx, why); err != nil {
 		return err
 	}

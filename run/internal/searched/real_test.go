@@ -103,6 +103,39 @@ func TestAProcessThatRefusesItsDataHasCrashedUntilItIsRenewed(t *testing.T) {
 	must(t, err)
 }
 
+func TestADumpOfThreadsIsNoCrash(t *testing.T) {
+	r := blackBoxes(t, 1, "")
+	said := strings.Join(r.DumpThreads(t.Context()), "\n")
+	if !strings.Contains(said, "threads of n1") || !strings.Contains(said, "stop-1") {
+		t.Errorf("the dump says %q", said)
+	}
+	must(t, r.Start(t.Context()))
+	must(t, r.Crashed())
+}
+
+func TestTheFirstNewLineIsUnlikeAllBeforeIt(t *testing.T) {
+	const before = "10:01 WARN client 7 has no zone\n"
+	const after = "10:02 WARN client 8 has no zone\n10:02 INFO deleting soak-1-c\n10:03 ERROR unknown topic 5\n10:04 ERROR closed\n"
+	log, now := filepath.Join(t.TempDir(), "n1.log"), time.Now()
+	must(t, os.WriteFile(log, []byte(before+after), 0o644))
+	s := &samples{logOf: func(int32) string { return log }, byNode: map[int32][]sample{1: {
+		{at: now.Add(-time.Minute), logSize: int64(len(before))}, {at: now, logSize: int64(len(before + after))},
+	}}}
+	if got := s.firstNewLine(now); got != "n1: 10:03 ERROR unknown topic 5" {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestAnIdleNodeHasNotWaited(t *testing.T) {
+	began := time.Now()
+	s := &samples{byNode: map[int32][]sample{1: {
+		{at: began.Add(-time.Second), cpuWait: new(int64(300))}, {at: began.Add(time.Second), cpuWait: new(int64(2))},
+	}}}
+	if wait, isMeasured := s.longestWait(began); wait != 2 || !isMeasured {
+		t.Errorf("it has waited for %d %%", wait)
+	}
+}
+
 // piped has sent a Heartbeat of version 0 to the server that it returns.
 func piped(t *testing.T) (c *realConn, server net.Conn) {
 	client, server := net.Pipe()

@@ -38,6 +38,9 @@ func Findings(s Style, run *history.Run, r *checkers.Report, all bool) (lines []
 		sentence := words.Shorten(f.Sentence, length) + where(f)
 		if !all && len(harmful) > findingsTold {
 			lines = append(lines, s.hanging(head, withConsequence(sentence, f))...)
+			for _, detail := range f.Details {
+				lines = append(lines, s.hanging(pad(""), words.Cut(detail, length))...)
+			}
 			continue
 		}
 		lines = append(lines, s.hanging(head, sentence)...)
