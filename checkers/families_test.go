@@ -14,7 +14,7 @@ import (
 // A family hands out its entries and constants, and so no state. An entry that the table lacks
 // would pass its own tests, and judge no run.
 func TestFamiliesExportLittleButTheEntriesOfTheTable(t *testing.T) {
-	allowed := []string{"topics.Window", "topics.WindowOperation", "topics.Unexplained", "coverage.SettingsCaveat", "resources.OfNight"}
+	allowed := []string{"topics.Window", "topics.WindowOperation", "topics.Unexplained", "coverage.SettingsCaveat", "coverage.MixedCaveat", "resources.OfNight"}
 	paths, err := filepath.Glob("internal/*/*.go")
 	if err != nil {
 		t.Fatal(err)

@@ -46,17 +46,17 @@ func wantStopFirst(t *testing.T, r result) checkers.Failure {
 	return failures[0]
 }
 
-// The faults of the schedule would free the nodes, and hide the stop.
+// The kill of the schedule would free the nodes, and hide the stop.
 func TestLongAClusterThatStopsEndsItsRun(t *testing.T) {
 	longtest.Mark(t)
 	t.Parallel()
 	r := runOn(t, `
 election_interval: 1s
 intervals: 600
-steady: 50
+steady: 30
 topics: [{name: orders, partitions: 3}]
 workloads: {produce: {rate: 30, batch: 1}, metadata: {rate: 2}, consume: {}}
-faults: [{kind: kill, target: all, at: 60, for: 1s, brief: true}]
+faults: [{kind: kill, target: all, at: 32, for: 1s, brief: true}]
 `, standIn("stops-until-restart"))
 	stop := wantStopFirst(t, r)
 	if stop.ID != "stopped-serving:all" || len(r.failures(t)) > 1 || r.outcomeOf("acked-records") != "holds" {

@@ -55,17 +55,20 @@ var (
 	// connectTopic has the start of the name, and which of Connect's three topics it is.
 	connectTopic = regexp.MustCompile(`^(.*[._-])(config|offset|status)(?:s|es)?(?:[._-](?:storage|topic))*$`)
 	connectName  = regexp.MustCompile(`(^|[._-])(kafka)?connect([._-]|$)`)
+	// usualConnectName begins with Connect's own name. "stripe-connect-status" may be anybody's.
+	usualConnectName = regexp.MustCompile(`^_*((docker|kafka)[._-]?)?connect[._-]`)
 	// managedTopic are those of MirrorMaker and of MSK Connect.
 	managedTopic = regexp.MustCompile(`^(mm2-(configs|offsets|status)\..*\.internal|__amazon_msk_connect_(configs|offsets|status)_.*)$`)
 )
 
 // stateTopics are those in which Schema Registry or Connect keep their state. Users choose the
-// names of Connect's, so they must have "connect" in them, or come as a set of three.
+// names of Connect's, so they must begin with "connect", or come as a set.
 func (c *cluster) stateTopics() map[string]bool {
 	found, sets := map[string]bool{}, map[string]map[string]string{}
 	for _, t := range c.topics {
 		m := connectTopic.FindStringSubmatch(t.name)
-		if registryTopic.MatchString(t.name) || managedTopic.MatchString(t.name) || m != nil && connectName.MatchString(m[1]) {
+		isNamedAsUsual := m != nil && usualConnectName.MatchString(m[1])
+		if registryTopic.MatchString(t.name) || managedTopic.MatchString(t.name) || isNamedAsUsual {
 			found[t.name] = true
 		} else if m != nil {
 			if sets[m[1]] == nil {
@@ -74,9 +77,9 @@ func (c *cluster) stateTopics() map[string]bool {
 			sets[m[1]][m[2]] = t.name
 		}
 	}
-	for _, set := range sets {
+	for prefix, set := range sets {
 		for _, name := range set {
-			found[name] = len(set) == 3
+			found[name] = len(set) == 3 || len(set) == 2 && connectName.MatchString(prefix)
 		}
 	}
 	return found
@@ -105,7 +108,7 @@ func offsetBelowStart(c *cluster) *Finding {
 		return nil
 	}
 	f := &Finding{
-		Why: "Records were deleted before the group had read them. Its consumers jump to where auto.offset.reset says: by default to the end, past all other records too.",
+		Why: "Records were deleted before the group had read them, unless only a transaction's marker is missing. Its consumers jump to where auto.offset.reset says: by default to the end, past all other records too.",
 		Fix: "Reset its offsets with kafka-consumer-groups.sh --reset-offsets, or delete the group if nobody needs it. Keep records for longer than consumers stay away.",
 	}
 	groups, partitions := map[string]bool{}, map[string]bool{}
@@ -125,10 +128,13 @@ func offsetsExpire(c *cluster) *Finding {
 	f := &Finding{
 		Title: "committed offsets expire before the records do",
 		Why:   "A group that stays away for that long loses its place. It then skips records that are still there, or reads all of them again.",
-		Fix:   "Raise " + offsetsRetention + " in server.properties of all brokers, to the longest pause of a group. Then restart them one by one.",
+		Fix:   "Raise " + offsetsRetention + " in server.properties of all brokers, to the longest pause of a group, or a year. Then restart them one by one.",
 	}
 	shortest := int64(-1) // in minutes; any broker may become a group's coordinator
-	outlasts := func(ms, minutes int64) bool { return ms < 0 || ms > minutes*time.Minute.Milliseconds() }
+	outlasts := func(ms, minutes int64) bool {
+		const year = 365 * 24 * 60 // no setting keeps offsets for ever, and no group pauses so long
+		return minutes < year && (ms < 0 || ms > minutes*time.Minute.Milliseconds())
+	}
 	for _, id := range slices.Sorted(maps.Keys(c.defaults)) {
 		minutes, err := strconv.ParseInt(c.defaults[id][offsetsRetention], 10, 32)
 		if err != nil {
@@ -143,7 +149,8 @@ func offsetsExpire(c *cluster) *Finding {
 	}
 	f.Topics = c.where(func(t *topic) bool {
 		ms, applies := t.limit(retentionTime)
-		return shortest >= 0 && c.consumed[t.name] && applies && outlasts(ms, shortest)
+		isRead := c.consumed[t.name] && !strings.HasSuffix(t.name, "-repartition") // Kafka Streams purges those
+		return shortest >= 0 && isRead && applies && outlasts(ms, shortest)
 	})
 	if f.Topics == nil && f.Brokers == nil {
 		return nil

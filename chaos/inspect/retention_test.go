@@ -107,7 +107,7 @@ func TestIncidentsThatShowBeforehand(t *testing.T) {
 		}, "state-deleted [connect-offsets]"},
 		"Connect's have own names": {func(f *fake) { f.topic("cdc_configs", three).topic("cdc_offsets", three).topic("cdc_statuses", three) }, "state-deleted [cdc_configs cdc_offsets cdc_statuses]"},
 		"ordinary names": {func(f *fake) {
-			f.topic("order-status", three).topic("connection-status", three).topic("schemas", three)
+			f.topic("stripe-connect-status", three).topic("order-status", three).topic("connection-status", three).topic("schemas", three)
 		}, ""},
 		"a wrong time zone":       {func(f *fake) { ahead(f, 14*time.Hour) }, ""},
 		"a year ahead":            {func(f *fake) { ahead(f, 9000*time.Hour) }, "future-timestamp [orders-1]"},

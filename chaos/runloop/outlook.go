@@ -76,7 +76,7 @@ func (l *Loop) waitLimit() int64 {
 		return since + l.within(healLimit)
 	case PhaseRecover:
 		if l.serving.stop != nil {
-			return max(l.driverLimit(), l.faults.lastOver) + resumeLimit
+			return max(l.driverLimit(), l.faults.lastOver) + l.resumeWithin()
 		}
 		return since + l.recoverBound()
 	}

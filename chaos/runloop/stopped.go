@@ -66,10 +66,16 @@ func (l *Loop) owesService() bool {
 	return l.watchesService() && !l.faults.busy() && !l.serving.unhealed && len(l.crashes) == 0 && l.view.firstDown() == 0
 }
 
-// seeStall leaves the time in which the machine stood still out of the calm.
+// seeStall leaves the time in which the machine stood still out of the calm. After a long stall,
+// the timeouts that it has caused are still to come.
 func (l *Loop) seeStall(e *history.Event) {
-	if stall, is := e.Body.(*history.Stall); is && e.Node == 0 && l.serving.watch.Failing(l.now, lingerAfter) != "" {
-		l.serving.calmFrom = min(l.now, max(l.serving.calmFrom, l.serving.failingFrom)+stall.Nanos)
+	stall, is := e.Body.(*history.Stall)
+	switch s := &l.serving; {
+	case !is || e.Node != 0:
+	case stall.Nanos >= lingerAfter:
+		s.calmFrom = l.now
+	case s.watch.Failing(l.now, lingerAfter) != "":
+		s.calmFrom = min(l.now, max(s.calmFrom, s.failingFrom)+stall.Nanos)
 	}
 }
 
@@ -113,7 +119,9 @@ func (l *Loop) awaitedService() (what string, limit int64) {
 	}
 	atEnd := l.run.Phase.Name == PhaseRecover
 	failingFor := holdAfter
-	if atEnd {
+	// No fault explains writes that begin to fail in calm time, and the next restart would hide that.
+	unexplained := s.watch.Failing(l.now, lingerAfter) == history.FunctionWrites && s.failingFrom > s.calmFrom+lingerAfter
+	if atEnd || unexplained {
 		failingFor = lingerAfter
 	}
 	if f := s.watch.Failing(l.now, failingFor); f != "" {
@@ -148,17 +156,26 @@ func (l *Loop) advanceRestart() {
 		return
 	}
 	restarted := st.fault.Proven() && st.fault.Healed != 0
-	switch limit := l.faults.lastOver + resumeLimit; {
+	switch limit := l.faults.lastOver + l.resumeWithin(); {
 	case restarted && l.serving.watch.Resumed(stop.Stopped, st.fault.HealAsked):
 		stop.Resumed = l.now
 	case restarted && l.now < limit:
 		l.run.WakeAt(limit)
 		return
 	default:
-		l.unrecovered = fmt.Sprintf("the cluster did not serve again within %s of a restart of all nodes", time.Duration(resumeLimit))
+		l.unrecovered = fmt.Sprintf("the cluster did not serve again within %s of a restart of all nodes", time.Duration(l.resumeWithin()))
 		l.run.Final.Settle = settleLimit
 	}
 	l.run.BeginFinalRead(l.now)
+}
+
+// resumeWithin grows like the bound of the stop, with long sessions and timeouts.
+func (l *Loop) resumeWithin() int64 {
+	longest := service.StopBound
+	for _, f := range l.serving.stop.Stopped {
+		longest = max(longest, l.serving.watch.Bound(f))
+	}
+	return resumeLimit + longest - service.StopBound
 }
 
 // killAll has all nodes print their threads, kills them and starts them. It returns the fault's id.

@@ -73,3 +73,20 @@ func TestTheEndOfARunWaitsForWorkThatFails(t *testing.T) {
 		}
 	}
 }
+
+// The writes that were under way time out when the machine runs again.
+func TestAMachineThatWasFrozenIsNoStop(t *testing.T) {
+	l, _ := starting(t, 0, 3)
+	write := func(outcome history.Outcome, invoke int64) {
+		l.Witness(&history.Operation{Outcome: outcome, Invoke: invoke, Complete: l.now, Produce: &history.ProduceOp{Topic: "orders", Acks: 1}})
+	}
+	write(history.OK, l.now)
+	before := l.now + second
+	l.Step(before+90*second, EventSeen{history.Event{Body: &history.Stall{Nanos: 90 * second}}})
+	for range 5 {
+		write(history.Unknown, before)
+	}
+	if l.Step(l.now+2*second, Tick{}); l.Stopped() != nil {
+		t.Errorf("%+v", l.Stopped())
+	}
+}

@@ -23,7 +23,8 @@ func (s *shell) finish(interrupted bool) {
 	}
 	blame := s.restarts.blame(s.o.Loop.Phases(), interrupted)
 	s.o.Run.Stopped = s.stopped()
-	cleansUp := !interrupted && s.o.Run.Stopped == nil || s.o.Run.Attached != nil
+	serves := s.o.Run.Stopped == nil || s.o.Run.Stopped.Resumed != 0
+	cleansUp := !interrupted && serves || s.o.Run.Attached != nil
 	done := make(chan []error, 1)
 	go func() {
 		var errs []error
@@ -44,7 +45,7 @@ func (s *shell) finish(interrupted bool) {
 		}
 		done <- errs
 	}()
-	closed, serves := make(chan struct{}), s.o.Run.Stopped == nil
+	closed := make(chan struct{})
 	go func() {
 		defer close(closed)
 		// The operations' context has ended, so they come back at once.

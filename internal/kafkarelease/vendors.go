@@ -37,7 +37,7 @@ func OfTag(image string) string {
 		return ""
 	case confluentImage.MatchString(image[:at]):
 		return ofConfluent(m[1])
-	case Before(m[1], 2, 0): // the number of somebody's own build
+	case Before(m[1], 2, 0), !Before(m[1], 5, 0): // the number of somebody's own build
 		return ""
 	}
 	return m[1]

@@ -45,9 +45,10 @@ type Watch struct {
 	// Patience is added to StopBound, for a server or clients with long timeouts.
 	Patience int64
 
-	served  [numWorks]int64 // when each work last succeeded
-	waits   []*wait         // each subject's also counts in one without a subject
-	session int64           // the longest of any group's member
+	served           [numWorks]int64 // when each work last succeeded
+	waits            []*wait         // each subject's also counts in one without a subject
+	readsPausedUntil int64           // by a quota
+	session          int64           // the longest of any group's member
 }
 
 // See takes a completed operation.
@@ -66,8 +67,12 @@ func (w *Watch) See(op *history.Operation) {
 		w.served[a.work] = max(w.served[a.work], op.Complete, 1)
 		w.endWaits(a, func(*wait) bool { return true })
 	}
+	if a.work == reads {
+		w.readsPausedUntil = max(w.readsPausedUntil, op.Complete+op.Throttle)
+	}
 	// A fetch that hangs leaves no operation. So it is the unread record that waits.
-	if result == served && a.work == writes && op.Outcome == history.OK && op.Produce.Acks == allReplicas {
+	readable := result == served && a.work == writes && op.Outcome == history.OK && op.Produce.Acks == allReplicas
+	if readable && op.Complete >= w.readsPausedUntil {
 		w.fail(attempt{work: reads}, op, "")
 	}
 }
@@ -115,7 +120,7 @@ func (x *wait) givenUp(now int64) bool {
 // Failing names a function that has failed for all clients for so long; "" if there is none.
 func (w *Watch) Failing(now, atLeast int64) history.Function {
 	for _, x := range w.waits {
-		if x.subject == "" && now >= x.from+atLeast && !x.givenUp(now) {
+		if x.subject == "" && x.failures > 1 && now >= x.from+atLeast && !x.givenUp(now) {
 			return functionOf[x.work]
 		}
 	}

@@ -35,7 +35,7 @@ func newAttachedCoverage(b judge.Base) judge.Checker {
 
 func (c *attachedCoverage) Operation(op *history.Operation) {
 	c.coverage.Operation(op)
-	if s := c.Run.Server; s != nil && len(s.To) > 0 {
+	if judge.Upgrades(c.Run) {
 		c.releases.add(op)
 	}
 }

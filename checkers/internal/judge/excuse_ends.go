@@ -54,7 +54,7 @@ func ofNodes(_ *Shared, f *history.Fault) bool {
 }
 
 func ofStorage(s *Shared, f *history.Fault) bool {
-	return s.Erases(f) || s.LosesUnsynced(f) || s.DamagesFiles(f) || chaos.Does(f.Kind, chaos.Failing, chaos.Rotting)
+	return f.Kind == chaos.DiskLoss || chaos.KindOf(f.Kind).LosesUnsynced || s.DamagesFiles(f) || chaos.Does(f.Kind, chaos.Failing, chaos.Rotting)
 }
 
 // onlyFound is for an excuse that no checker pleads: the table finds its evidence.
@@ -155,6 +155,8 @@ func (s *Shared) pleaStands(g Grounds, a *Anomaly) bool {
 	end := ExcuseEnds()[g.Excuse]
 	switch {
 	case s.Live || len(s.Run.Noise) > 0:
+		return true
+	case a.Kind == KindLastCopyLost && s.Traits().NodeEvents: // the node itself has named the fault
 		return true
 	case end.needs != nil:
 		return end.needs(s, a) || s.Traits().NodesUnseen

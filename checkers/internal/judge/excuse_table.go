@@ -464,7 +464,7 @@ func ExcuseTable() []excuseEntry {
 			Place: "the machine, or that node", Until: "the stall ends",
 			Refuted: "the failures go on without a stall",
 			find:    (*Shared).findStall, Tolerated: kinds{KindFailingInQuiet},
-			Inconclusive: slices.Concat(late, groupStalls, kinds{KindNotPreferred, KindIncarnationStuck, KindKeyHanging, KindNeverCompacted, KindAppHung}),
+			Inconclusive: slices.Concat(late, groupStalls, kinds{KindNotPreferred, KindIncarnationStuck, KindKeyHanging, KindNeverCompacted, KindAppHung, KindStopped}),
 		},
 		{
 			Excuse: ExcuseStarvation, Means: "while the time was lost, the CPU pressure was 80 % or more, and a node waited for a processor half of the time, or Soak all the time. A slow stop counts only that node's wait",

@@ -76,6 +76,9 @@ func logsLine(kind string) func(*history.Run) bool {
 // logsHeap reports whether the server has a heap of a fixed size, whose use it logs.
 func logsHeap(r *history.Run) bool { return r.Server != nil && logsLine("heap")(r) }
 
+// Upgrades reports whether the run's nodes change their release.
+func Upgrades(r *history.Run) bool { return r.Server != nil && len(r.Server.To) > 0 }
+
 func hasBounds(r *history.Run) bool {
 	return r.LogRead() && r.Server.Failover > 0 && r.Server.InSync > 0 || r.Server.SeenByClients()
 }

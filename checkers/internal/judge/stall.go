@@ -32,7 +32,7 @@ func (s *Shared) Stalled(from, to int64) *history.Event {
 }
 
 func (s *Shared) findStall(a *Anomaly) (Grounds, bool) {
-	if a.During == (Window{}) {
+	if a.During == (Window{}) || a.Kind == KindStopped { // only a long stall explains a stop
 		return Grounds{}, false
 	}
 	stall := s.Stalled(a.During.From, a.During.To)

@@ -91,6 +91,10 @@ func (s *Shared) findStep(a *Anomaly) (Grounds, bool) {
 	if step.By == 0 || a.Facts.Took-a.Facts.Bound > step.By.Abs() {
 		return Grounds{}, false
 	}
+	// A stop has no end, so the step's size says nothing. It must have begun with the step.
+	if a.Kind == KindStopped && a.Time > cmp.Or(step.Fault.Healed, a.Time)+int64(CoordinatorRecovery) {
+		return Grounds{}, false
+	}
 	return step.Grounds(cmp.Or(a.Facts.Subject(), "the cluster")), true
 }
 

@@ -54,7 +54,7 @@ func (c *progress) judgeStop() {
 		sentence += ": " + stop.Error
 	}
 	v := judge.Violation{Kind: judge.KindStopped, Time: stop.Ended, Sentence: sentence, Facts: facts, Evidence: evidence}
-	c.Suspect(judge.Anomaly{Violation: v, During: calm}.Plead(c.lostLogs(calm)...))
+	c.Suspect(judge.Anomaly{Violation: v, During: calm}.Plead(c.lostLogs(stop.Ended)...).Plead(c.stalledThrough(calm)...))
 }
 
 func namesOf(functions []history.Function) string {
@@ -65,12 +65,25 @@ func namesOf(functions []history.Function) string {
 	return strings.Join(names, ", ")
 }
 
-// lostLogs pleads for a cluster that faults have left without any copy of a partition. A correct
-// server may then wait for its operator for ever.
-func (c *progress) lostLogs(calm judge.Window) []judge.Grounds {
+// lostLogs pleads for an outage that began when faults left a partition without any copy. A correct
+// server may then wait for its operator for ever. A later outage has another cause.
+func (c *progress) lostLogs(began int64) []judge.Grounds {
 	for p, x := range c.Exempt() {
-		if x.From <= calm.To && !strings.HasSuffix(p.Topic, history.SingleReplicaTopic) {
-			return []judge.Grounds{{Excuse: judge.ExcuseDiskLoss, Place: "the cluster", Window: calm, Why: "faults had destroyed every copy of a partition"}}
+		lost := judge.Window{From: x.From, To: cmp.Or(x.Until, judge.Never)}
+		isNear := began-permanentWait <= lost.To && lost.From <= began+permanentWait
+		if isNear && !strings.HasSuffix(p.Topic, history.SingleReplicaTopic) {
+			return []judge.Grounds{{Excuse: judge.ExcuseDiskLoss, Place: "the cluster", Window: judge.Window{From: began}, Why: "faults had destroyed every copy of a partition"}}
+		}
+	}
+	return nil
+}
+
+// stalledThrough pleads one stall that took half of a time. The run loop cannot know of a disk's
+// before it has ended.
+func (c *progress) stalledThrough(calm judge.Window) []judge.Grounds {
+	for _, stall := range c.Stalls() {
+		if g := c.StallGrounds(stall); 2*g.Within(calm).Length() >= calm.Length() {
+			return []judge.Grounds{g}
 		}
 	}
 	return nil

@@ -255,7 +255,7 @@ func (c *progress) neverEnds(w wait, faultFree judge.Window) bool {
 	toTheEnd := !w.ended && faultFree.To >= c.LoadEnd()-patience
 	outlasted := faultFree.Length() >= max(permanentWait, int64(w.least))+int64(c.Traits().Bounds.Client)
 	rested := !slices.ContainsFunc(c.Faults(), func(f *history.Fault) bool { return judge.Overlapping(f, faultFree) })
-	return toTheEnd && outlasted && rested && c.Traits().OwnCluster && c.lostLogs(faultFree) == nil
+	return toTheEnd && outlasted && rested && c.Traits().OwnCluster && c.lostLogs(w.From) == nil
 }
 
 // unknowns are the causes of a wait that Soak cannot rule out.

@@ -235,14 +235,14 @@ func (g *Groups) unlessLapsed(breach *Breach) *Breach {
 	if breach == nil || breach.Kind == Unanswered {
 		return breach
 	}
-	if g.isInDoubt {
+	if g.isInDoubt && !breach.evenIfForgotten {
 		return Undecided
 	}
 	for _, m := range g.members {
 		if m.state != Outside && m.mayBeForgotten && !breach.evenIfForgotten {
 			return Undecided
 		}
-		expires := m.state != Outside && m.protocol != classicProtocol
+		expires := m.state != Outside && m.protocol != classicProtocol && !breach.evenIfForgotten
 		if expires && g.coordinator.Now().Sub(m.heard) >= g.sessionOf(m) {
 			return Undecided
 		}
