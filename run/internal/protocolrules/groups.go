@@ -235,14 +235,18 @@ func (g *Groups) unlessLapsed(breach *Breach) *Breach {
 	if breach == nil || breach.Kind == Unanswered {
 		return breach
 	}
-	if g.isInDoubt && !breach.evenIfForgotten {
+	// A committed offset stays, whoever the members are.
+	if breach.evenIfForgotten && breach.Kind != Refused {
+		return breach
+	}
+	if g.isInDoubt {
 		return Undecided
 	}
 	for _, m := range g.members {
 		if m.state != Outside && m.mayBeForgotten && !breach.evenIfForgotten {
 			return Undecided
 		}
-		expires := m.state != Outside && m.protocol != classicProtocol && !breach.evenIfForgotten
+		expires := m.state != Outside && m.protocol != classicProtocol
 		if expires && g.coordinator.Now().Sub(m.heard) >= g.sessionOf(m) {
 			return Undecided
 		}
