@@ -105,24 +105,18 @@ func (r *Run) storeFindings(tests map[string]string) (err error) {
 	if report, _, err := checkers.Judge(r.Folder.Path(), r.Desc); err == nil { // an error comes again with the verdict
 		failures = report.Failures()
 	}
-	last, unsure := len(failures), 0
+	last := len(failures)
 	for i := range findings {
 		f := &findings[i]
 		if f.Harmless() || len(f.Steps) == 0 {
 			continue
 		}
 		number := narrate.FailureNumber(failures, f)
-		name := fmt.Sprint("finding-", number)
-		switch {
-		case number > 0:
-		case f.Starved: // --failure has no number for it
-			unsure++
-			name = fmt.Sprint("unsure-", unsure)
-		default:
+		if number == 0 {
 			last++
-			name = fmt.Sprint("finding-", last)
+			number = last
 		}
-		err = errors.Join(err, r.storeFinding(f, name, tests[f.Signature]))
+		err = errors.Join(err, r.storeFinding(f, fmt.Sprint("finding-", number), tests[f.Signature]))
 	}
 	return err
 }
