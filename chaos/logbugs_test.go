@@ -27,7 +27,7 @@ func TestProgrammingErrorsInALog(t *testing.T) {
 		invalid = head + "java.lang.IllegalStateException: x\n\tat a.Log.read(Log.java:1)\n"
 		found   = "logged_bug: IllegalStateException in Log.read +0"
 	)
-	write := func(c *Collector, text string) { io.WriteString(c, text) }
+	write := func(c *Collector, text string) { _, _ = io.WriteString(c, text) } // it never fails
 	for name, tt := range map[string]struct {
 		patterns []LogPattern
 		do       func(*Collector)

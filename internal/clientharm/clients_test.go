@@ -141,7 +141,7 @@ func (b *bench) observe(t *testing.T, l library, route tour, quirks ...foreign.Q
 	must(err)
 	_, err = b.admin.CreateTopic(t.Context(), 1, 1, map[string]*string{"cleanup.policy": new("compact")}, name+"-compacted")
 	must(err)
-	defer b.admin.DeleteTopics(t.Context(), name, name+"-compacted")
+	defer func() { _, _ = b.admin.DeleteTopics(t.Context(), name, name+"-compacted") }() // only to save room
 
 	proxy, err := net.Listen("tcp", "127.0.0.1:0")
 	must(err)

@@ -39,7 +39,7 @@ func (p *prober) checkCoordinatorID() {
 			continue
 		}
 		for _, v := range slices.Backward(r.Versions) {
-			p.attempt(c, v, (*trial).coordinatorHasItsID)
+			_ = p.attempt(c, v, (*trial).coordinatorHasItsID) // it has recorded the result
 		}
 	}
 }

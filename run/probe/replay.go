@@ -90,7 +90,7 @@ func (r *replayer) send(s *gotest.Step, req kmsg.Request, codes []int16) (resp k
 		}
 	}
 	t := r.begin(check{name: replaying, key: kmsg.Key(req.Key()), aside: true}, req.GetVersion())
-	t.run(func(t *trial) (err error) {
+	_ = t.run(func(t *trial) (err error) { // a failure leaves no response
 		resp, err = ask[kmsg.Response](t, r.route(s, req), req, final...)
 		return err
 	})
