@@ -56,6 +56,6 @@ func TestExplainShowsTheRareLineAmongRoutineWarnings(t *testing.T) {
 	}
 	got := Explain(in).Log
 	if len(got) != 2 || got[0].Text != "n1 WARN unknown topic 7 in a write" || !strings.HasSuffix(got[1].Text, "of orders-0 (and 29 like it)") {
-		t.Errorf("got %q", got)
+		t.Errorf("got %+v", got)
 	}
 }
