@@ -90,11 +90,12 @@ step_examples() {
   return "$code"
 }
 
-# The skipped tests have one goroutine, and are slow with the detector.
+# The skipped tests are slow with the detector. They have one goroutine, or others cover their code.
 step_race() {
   local searches='EachFalseField|TheUnchangedBrokerHasNo|DefectsAreFoundShrunk|AFindingDoesNotHide|ASliceMeets'
   searches+='|TenDefects|OneCrashIsOne|MissingTopicIDsHarm|HarmIsWhatClientsDo'
   searches+='|EachFlawOfACoordinator|AGroupAbove64KiB|ACoordinatorThatKeeps'
+  searches+='|AStopIsOneFindingWithItsCause|WrongDataComesBeforeAStop|EachExcuseHasAnEnd'
   local simulated='TheScriptedWorkloadsFind|NoLossOfTheBlackBox'
   # By default, each of the many test programs sleeps for a second when it exits.
   GORACE=atexit_sleep_ms=0 tests . -race -run . -skip "$long|ALogWithoutEndIsCut|ADecompressionBomb|$searches|$simulated" $(race_packages) &&
