@@ -21,7 +21,7 @@ const checkpointEvery = 12 * time.Second
 // only the offsets.
 func (s service) checkpoints(ctx context.Context) {
 	id := fmt.Sprint("billing-", os.Getpid())
-	consumer := must(kgo.NewClient(s.member(kgo.DisableAutoCommit(), kgo.RequireStableFetchOffsets())...))
+	consumer := must(kgo.NewClient(s.member(kgo.DisableAutoCommit())...))
 	transactor := must(kgo.NewClient(s.options(kgo.TransactionalID(id), kgo.MaxVersions(kversion.V3_9_0()))...))
 	writer := transactor
 	if slices.Contains(os.Args, "outside") {
