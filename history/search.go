@@ -35,6 +35,8 @@ type Search struct {
 	// NewSituations are those that it first showed in the search's last minute.
 	Situations    int `json:"situations,omitempty"`
 	NewSituations int `json:"new_situations,omitempty"`
+	// SituationSums has a checksum of four bytes for each, so that a hunt can tell the new ones.
+	SituationSums []byte `json:"situation_sums,omitempty"`
 
 	// UnconfirmedData are differences that would harm data, and did not repeat or had no time to.
 	UnconfirmedData []string `json:"unconfirmed_data,omitempty"`

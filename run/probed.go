@@ -59,7 +59,7 @@ func startSearched(ctx context.Context, o Options, newCluster searched.NewCluste
 		return nil, nil, &NoOwnerError{err}
 	}
 	cfg := o.unloaded(id, dir, logf)
-	cfg.Controllers, cfg.Bugs, cfg.Flush, cfg.Thresholds = o.Plan.Controllers, o.Bugs, o.Plan.Flush, o.Plan.Thresholds
+	cfg.Controllers, cfg.Flush, cfg.Thresholds = o.Plan.Controllers, o.Plan.Flush, o.Plan.Thresholds
 	cfg.RetentionCheck = cmp.Or(o.Plan.RetentionCheck, 500*time.Millisecond) // as the embedded broker's
 	if o.Configure != nil {
 		o.Configure(&cfg)
@@ -73,7 +73,7 @@ func startSearched(ctx context.Context, o Options, newCluster searched.NewCluste
 // unloaded configures nodes that get no load, and are not judged by their events.
 func (o Options) unloaded(id, dir string, logf func(string, ...any)) chaos.Config {
 	return chaos.Config{
-		RunID: id, Nodes: o.Plan.Nodes, Dir: dir, Work: Work(id), Image: o.Image, Server: o.Server, Seed: o.Seed,
+		RunID: id, Nodes: o.Plan.Nodes, Dir: dir, Work: Work(id), Image: o.Image, Server: o.Server, Seed: o.Seed, Bugs: o.Bugs,
 		ElectionInterval: o.Plan.ElectionInterval, SessionTimeout: o.Plan.SessionTimeout, InitialLeader: "balanced",
 		Untimed: true, Hide: hiding(o.secrets()), Logf: Hooks{Logf: logf}.withDefaults().Logf,
 	}

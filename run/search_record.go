@@ -60,6 +60,9 @@ func (r *Run) keepSearch(report *search.Report) (tests map[string]string) {
 	d := r.Desc.Search
 	d.Sequences, d.Requests, d.Restarts, d.Unrepeated, d.Open = report.Sequences, report.Requests, report.Restarts, report.Unrepeated, report.Open
 	d.Situations, d.NewSituations = report.Situations, report.NewInLastMinute
+	if d.Alone {
+		d.SituationSums = report.SituationSums
+	}
 	d.Findings, tests = nil, map[string]string{}
 	for _, f := range report.Findings {
 		d.Findings = append(d.Findings, r.recorded(f))

@@ -39,6 +39,8 @@ type Runner struct {
 	// Transient says that Out ends with this process, as in a pod. No later command can judge an
 	// interrupted run then, so Do takes the time.
 	Transient bool
+	// Watch gets the run's progress, and each violation as it is found. It may be nil.
+	Watch func(Progress)
 }
 
 // Run makes a run by the words of its command line, and writes to progress what the run logs. When
@@ -71,6 +73,9 @@ func (r Runner) start(ctx context.Context, words []string, input []byte, grace t
 	cmd := exec.CommandContext(ctx, r.Program, slices.Insert(slices.Clone(words), flagsEnd, "--out", r.Out, "--json")...)
 	cmd.Env = append(os.Environ(), Env+"=1")
 	cmd.Stdout, cmd.Stderr = &out, io.MultiWriter(progress, &said)
+	if r.Watch != nil {
+		cmd.Stdout = io.MultiWriter(&out, &progressReader{watch: r.Watch})
+	}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // a terminal's signals reach this process alone
 	cmd.Cancel = func() error { return cmd.Process.Signal(r.signal()) }
 	cmd.WaitDelay = grace

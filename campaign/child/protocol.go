@@ -1,6 +1,7 @@
 package child
 
 import (
+	"bytes"
 	"encoding/json"
 	"io"
 	"os"
@@ -61,4 +62,39 @@ func readOutput(output string) (verdict Verdict, failed errorLine) {
 func lastLine(text string) string {
 	text = strings.TrimSpace(text)
 	return text[strings.LastIndexByte(text, '\n')+1:]
+}
+
+// Progress is a line of a run that is under way. Each Type fills only some of the fields.
+type Progress struct {
+	Type      string `json:"type"`
+	Phase     string `json:"phase"`
+	Faults    int    `json:"faults_proven"`
+	Sequences int    `json:"sequences"`
+	Doing     string `json:"doing"`
+	Checker   string `json:"checker"`
+	Kind      string `json:"kind"`
+	Signature string `json:"signature"`
+	Sentence  string `json:"sentence"`
+	Violation bool   `json:"violation"`
+}
+
+// progressReader passes each whole line of a child's output on.
+type progressReader struct {
+	watch   func(Progress)
+	pending []byte
+}
+
+func (r *progressReader) Write(output []byte) (int, error) {
+	r.pending = append(r.pending, output...)
+	for {
+		line, rest, whole := bytes.Cut(r.pending, []byte("\n"))
+		if !whole {
+			return len(output), nil
+		}
+		r.pending = rest
+		var p Progress
+		if json.Unmarshal(line, &p) == nil {
+			r.watch(p)
+		}
+	}
 }

@@ -25,6 +25,7 @@ const (
 	campaignKind = "campaign"
 	gateKind     = "gate"
 	serversKind  = "servers"
+	huntKind     = "hunt"
 )
 
 // Command is the hidden command of soak that pods run. Without an argument it calls Serve, and with
@@ -34,7 +35,7 @@ const Command = jobs.Command
 // Serve does a pod's work, writes its results to log, and returns the pod's exit code.
 func Serve(ctx context.Context, getenv func(string) string, log io.Writer, pool func(workers int) *campaign.Pool, runs child.Runner) int {
 	runs.Transient = true
-	t := tools{pool: pool, run: runs.Do, out: runs.Out, checksum: checksumOf}
+	t := tools{pool: pool, run: runs.Do, out: runs.Out, runs: runs, checksum: checksumOf}
 	t.make = func(ctx context.Context, p *jobs.Pod, s *serversSpec) *servers.Made { return makeTask(ctx, p, s, runs) }
 	return jobs.Serve(ctx, getenv, log, build(), func(p *jobs.Pod) (jobs.Outcome, error) { return doUnit(ctx, p, t) })
 }
@@ -50,6 +51,7 @@ type tools struct {
 	pool func(workers int) *campaign.Pool
 	run  func(context.Context, runspec.Spec, time.Duration, io.Writer) child.Result
 	out  string // where the runs' folders go
+	runs child.Runner
 	// make returns nil if a signal or the time has ended the run.
 	make     func(context.Context, *jobs.Pod, *serversSpec) *servers.Made
 	checksum func(context.Context, runspec.Spec) (string, error)
@@ -64,6 +66,8 @@ func doUnit(ctx context.Context, p *jobs.Pod, t tools) (jobs.Outcome, error) {
 		return doRun(ctx, p, t)
 	case serversKind:
 		return doServerRun(ctx, p, t)
+	case huntKind:
+		return doHuntTask(ctx, p, t.runs)
 	}
 	return "", fmt.Errorf("unknown kind of work %q", p.Kind)
 }

@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"reflect"
 	"slices"
 
@@ -60,6 +62,15 @@ func (r *runRecords[Record]) WantsFile(_ int, data json.RawMessage) bool {
 	var rec Record
 	_ = json.Unmarshal(data, &rec) // Take has read it
 	return !r.rules.complete(rec)
+}
+
+// hasFolder reports whether the run folder that a pod names is here, or it names none.
+func (r *runRecords[Record]) hasFolder(name string) bool {
+	if name == "" {
+		return true
+	}
+	info, err := os.Stat(filepath.Join(r.out, name))
+	return name == filepath.Base(name) && filepath.IsLocal(name) && err == nil && info.IsDir()
 }
 
 // mostRun is far above the bytes that a night's run writes.

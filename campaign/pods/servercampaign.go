@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"math"
-	"os"
 	"path/filepath"
 	"time"
 
@@ -171,11 +170,7 @@ type serverRuns struct {
 
 // complete reports whether a record's folder is here, perhaps from an earlier command.
 func (c *serverRuns) complete(rec madeRecord) bool {
-	if rec.Folder == "" {
-		return true
-	}
-	info, err := os.Stat(filepath.Join(c.out, rec.Folder))
-	return rec.Folder == filepath.Base(rec.Folder) && filepath.IsLocal(rec.Folder) && err == nil && info.IsDir()
+	return c.hasFolder(rec.Folder)
 }
 
 func (c *serverRuns) found(rec madeRecord) bool { return rec.Violated() || rec.Starved }

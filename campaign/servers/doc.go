@@ -19,5 +19,6 @@
 // sweep.go (which points come next), sweepplan.go (their scenarios), local.go (its plan on this
 // machine), budget.go (how long a run takes), runs.go (one run and its folder), remote.go (its plan
 // on other machines), shards.go (MergeShards), journal.go, result.go, tally.go,
-// extremes.go (the trials of extreme settings), detection.go (Detect).
+// extremes.go (the trials of extreme settings), detection.go (Detect), planner.go and step.go
+// (single runs, for a hunt).
 package servers

@@ -76,18 +76,16 @@ const surveySeed = 0
 
 // Survey implements runner.
 func (p *profileRuns) Survey() (none survey, err error) {
-	setup, s, err := p.place(p.ctx, swarm.Survey, silent)
+	s, needs, err := p.surveyScenario(p.ctx)
 	if err != nil {
 		return none, err
 	}
-	sweeps, needs := p.request.CrashPoints != nil, s.Expected()
-	if sweeps {
-		s, needs = p.learning()
+	switch {
+	case p.request.CrashPoints != nil:
 		p.request.Say("watching the server's calls on its files, about %s", needs.Round(time.Second))
-	} else if p.request.Extremes != nil {
-		s, needs = p.trialOf(extreme.Trial{}, nil)
+	case p.request.Extremes != nil:
 		p.request.Say("trying the server with its ordinary settings, and asking for their ranges")
-	} else {
+	default:
 		p.request.Say("starting the server once, to see what it offers")
 	}
 	file := filepath.Join(p.child.Out, "survey.yaml")
@@ -108,46 +106,68 @@ func (p *profileRuns) Survey() (none survey, err error) {
 	case err == nil && !hasSurveyed(run):
 		return none, exitcode.Wrap(exitcode.Harness, "starting the server", errors.New(cmp.Or(report.HarnessError, report.Sentence)), "the nodes' logs are in "+folder.Logs())
 	}
-	var calls []history.DiskCallSeen
-	if err == nil && sweeps {
-		calls, err = callsIn(folder)
-	}
-	var catalogue *extreme.Catalogue
-	if err == nil && p.request.Extremes != nil {
-		catalogue, err = p.request.Extremes.catalogueIn(folder)
+	var found survey
+	if err == nil {
+		found, err = p.readSurvey(p.ctx, folder, run, report)
 	}
 	p.remove(file, nil)
-	if err != nil {
-		return none, err
+	switch {
+	case p.stopped() && found.Violated != "" && wouldVanish:
+		return found, nil
+	case p.stopped():
+		return none, series.ErrStopped
 	}
-	found := survey{Release: run.Server.Version, Offers: swarm.OffersOf(run), Calls: calls, Extremes: storedCatalogue{catalogue}}
+	return found, err
+}
+
+// surveyScenario is the run that shows what the campaign can try, and how long it takes.
+func (c *Campaign) surveyScenario(ctx context.Context) (s *scenario.Scenario, needs time.Duration, err error) {
+	switch {
+	case c.request.CrashPoints != nil:
+		s, needs = c.learning()
+	case c.request.Extremes != nil:
+		s, needs = c.trialOf(extreme.Trial{}, nil)
+	default:
+		if _, s, err = c.place(ctx, swarm.Survey, silent); err == nil {
+			needs = s.Expected()
+		}
+	}
+	return s, needs, err
+}
+
+// readSurvey takes from that run what it has shown.
+func (c *Campaign) readSurvey(ctx context.Context, folder *results.Folder, run *history.Run, report *checkers.Report) (found survey, err error) {
+	found = survey{Release: run.Server.Version, Offers: swarm.OffersOf(run)}
 	if report.Outcome == checkers.Violated {
 		found.Violated = folder.Name()
 	}
-	if sweeps {
+	if c.request.CrashPoints != nil {
+		found.Calls, err = callsIn(folder)
 		found.Failures = judgedResult(run, report, nil).Failures
-		found.noteDisk(p.server.Profile, report.Untested)
-		return found, nil
+		found.noteDisk(c.server.Profile, report.Untested)
+		return found, err
+	}
+	setup, _, err := c.place(ctx, swarm.Survey, silent)
+	if err != nil {
+		return found, err
 	}
 	offers := func(name chaos.ExtraName) bool {
-		has, why := setup.Offers(p.ctx, name, found.Release)
+		has, why := setup.Offers(ctx, name, found.Release)
 		if why != nil {
-			p.request.Say("not drawn: %v", why)
+			c.request.Say("not drawn: %v", why)
 		}
 		return has
 	}
-	if catalogue != nil {
-		if !offers(chaos.ExtraTiered) {
-			catalogue.LeaveOut("no tiered storage", extreme.Value.IsTiered)
+	if asked := c.request.Extremes; asked != nil {
+		found.Extremes.values, err = asked.catalogueIn(folder)
+		if err == nil && !offers(chaos.ExtraTiered) {
+			found.catalogue().LeaveOut("no tiered storage", extreme.Value.IsTiered)
 		}
-		return found, nil
+		return found, err
 	}
 	found.Offers.Administered = scenario.Administered(*setup.Options(0).Server)
 	found.Offers.Tiered, found.Offers.LogDirs, found.Offers.OldLevels = offers(chaos.ExtraTiered), offers(chaos.ExtraLogDir), offers(chaos.ExtraOldLevels)
-	if p.stopped() && !wouldVanish {
-		return none, series.ErrStopped
-	}
-	p.request.Say("%s has %s", run.Server.Name(), found.Offers)
+	c.request.Say("%s has %s", run.Server.Name(), found.Offers)
 	return found, nil
 }
 
@@ -170,6 +190,14 @@ func callsIn(folder *results.Folder) (calls []history.DiskCallSeen, err error) {
 		return nil
 	}})
 	return calls, err
+}
+
+func faultsIn(folder *results.Folder) (faults []history.Fault, err error) {
+	_, err = history.ReadFolder(folder.Path(), history.Handler{Fault: func(f *history.Fault) error {
+		faults = append(faults, *f)
+		return nil
+	}})
+	return faults, err
 }
 
 // Run implements runner.
@@ -272,11 +300,8 @@ func (p *profileRuns) result(j job, report *checkers.Report, folder *results.Fol
 	if err != nil {
 		return none, err
 	}
-	var faults []history.Fault
-	if _, err := history.ReadFolder(folder.Path(), history.Handler{Fault: func(f *history.Fault) error {
-		faults = append(faults, *f)
-		return nil
-	}}); err != nil {
+	faults, err := faultsIn(folder)
+	if err != nil {
 		return none, err
 	}
 	r := judgedResult(run, report, faults)

@@ -27,6 +27,7 @@ const (
 	Gate      Kind = "gate"
 	Simulated Kind = "simulated campaign"
 	Real      Kind = "campaign on a profile"
+	Hunt      Kind = "hunt"
 )
 
 // Manifest says what a shard was asked to do.
@@ -109,7 +110,7 @@ func read(dir string) (m Manifest, err error) {
 	if err == nil {
 		err = m.Part.check()
 	}
-	if err == nil && m.Kind != Gate && m.Kind != Simulated && m.Kind != Real {
+	if err == nil && m.Kind != Gate && m.Kind != Simulated && m.Kind != Real && m.Kind != Hunt {
 		err = fmt.Errorf("%q is no kind of shard", m.Kind)
 	}
 	m.Finished = m.Finished && m.journalSize(dir) >= m.JournalBytes

@@ -83,6 +83,17 @@ func (p *Plan) accept(a *Attempt, scenario string, rep *checkers.Report, now tim
 	}
 }
 
+// Accepted says who answers for each failure of a run that an entry accepts, by the failure's ID.
+func (p *Plan) Accepted(scenario string, rep *checkers.Report, now time.Time) map[string]string {
+	var a Attempt
+	p.accept(&a, scenario, rep, now)
+	owners := map[string]string{}
+	for _, f := range a.Failures {
+		owners[f.ID] = f.Known
+	}
+	return owners
+}
+
 // claim finds the entries that accept a failure, and each of its violations.
 func (p *Plan) claim(f *checkers.Failure, scenario string, rep *checkers.Report, now time.Time) (use FailureUse, claims []claim) {
 	use = FailureUse{ID: f.ID, Harm: f.Harm, Lost: f.Lost, Losses: f.Losses, Violations: f.Violations, Sentence: narrate.Deed(f.Worst.Violation)}

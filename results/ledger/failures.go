@@ -113,6 +113,7 @@ func follow(id string, runs []*Run) Failure {
 	first := slices.IndexFunc(runs, func(r *Run) bool { return r.sighting(id) != nil })
 	checker := runs[first].sighting(id).Checker
 	var clean []*Run // since the last sighting
+	fixed := false   // a hunt has repeated it since, and found it gone
 	unlucky := 0     // runs of the first bad build that lacked it before it showed
 	needed := func() int { return results.CleanRunsNeeded(f.Shown, f.Of+unlucky) }
 	// A build from before the failure has not fixed it, as when somebody bisects.
@@ -123,6 +124,7 @@ func follow(id string, runs []*Run) Failure {
 	for _, r := range runs {
 		s := r.sighting(id)
 		if s == nil {
+			fixed = fixed || slices.Contains(r.Gone, id)
 			if r.clears(checker, runs[first]) && (f.Last == nil || !older[r.Build]) {
 				clean = append(clean, r)
 			}
@@ -130,7 +132,10 @@ func follow(id string, runs []*Run) Failure {
 		}
 		delete(older, r.Build)
 		// If the same build shows it again, it was rare, and never gone.
-		if back := f.Last != nil && len(clean) > 0 && clean[len(clean)-1].Build != f.Last.Build && len(clean) >= needed(); back || f.Last == nil {
+		cleared := f.Last != nil && len(clean) > 0 && clean[len(clean)-1].Build != f.Last.Build && len(clean) >= needed()
+		back := cleared || fixed
+		fixed = false
+		if back || f.Last == nil {
 			f = Failure{ID: id, Status: Open, Scenarios: f.Scenarios, First: r}
 			if f.LastGood, unlucky = lastGood(clean, r.Build); back {
 				f.Status = Back
@@ -146,7 +151,7 @@ func follow(id string, runs []*Run) Failure {
 	}
 	f.Clean, f.CleanNeeded = len(clean), needed()
 	switch {
-	case f.Clean >= f.CleanNeeded:
+	case f.Clean >= f.CleanNeeded || fixed:
 		f.Status = Gone
 		return f // later runs say nothing about its rate
 	case f.Status == Open && f.First == runs[len(runs)-1]:

@@ -54,6 +54,9 @@ type drawn struct {
 
 // Link leads to a run's report; "" if its folder is gone.
 func (v view) Link(r *Run) string {
+	if r.Hunt != "" {
+		return "./" + url.PathEscape(r.Hunt) + "/" + results.ReportFile
+	}
 	if !v.Stored(r) {
 		return ""
 	}

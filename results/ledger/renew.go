@@ -35,6 +35,8 @@ type Options struct {
 	Patience time.Duration
 	// UnderWay reports whether a run goes on. It may be nil.
 	UnderWay func(id string) bool
+	// Hunt is added as one more run. It may be nil.
+	Hunt *Run
 }
 
 // Renew adds the runs under parent that the ledger lacks, and draws the page. Several processes may
@@ -49,10 +51,15 @@ func Renew(parent string, o Options) (*Book, error) {
 		return nil, err
 	}
 	b := &Book{stored: map[string]bool{}}
-	if len(folders) == 0 && f.size == 0 {
+	if len(folders) == 0 && f.size == 0 && o.Hunt == nil {
 		return b, nil
 	}
 	fresh := b.collect(f, folders, o) // it may take long, so others go on meanwhile
+	if o.Hunt != nil {
+		line := *o.Hunt
+		line.Format, line.Measures = format, map[string]float64{}
+		fresh = append(fresh, line)
+	}
 	if err := b.write(parent, f, fresh); err != nil {
 		for i := range fresh {
 			f.take(&fresh[i])

@@ -39,6 +39,9 @@ type Run struct {
 	// Held are the checkers that hold, with spaces between them. Only they show a failure absent.
 	Held     string     `json:"held,omitempty"`
 	Failures []Sighting `json:"failures,omitempty"`
+	// Only of a hunt: the failures that it has repeated and found gone, and the folder of its page.
+	Gone []string `json:"gone,omitempty"`
+	Hunt string   `json:"hunt,omitempty"`
 	// Measures is nil while the run's records have not been read.
 	Measures map[string]float64 `json:"measures"`
 }

@@ -1,7 +1,11 @@
 package search
 
 import (
+	"encoding/binary"
 	"fmt"
+	"hash/crc32"
+	"maps"
+	"slices"
 	"time"
 
 	"soak/workloads/gen"
@@ -45,6 +49,14 @@ func (n *novelty) learn(p *play, now time.Time) {
 	for _, stressed := range p.stressed {
 		n.yields[stressed] += (float64(added) - n.yields[stressed]) / memory
 	}
+}
+
+// sums has four bytes for each situation, in ascending order of their names.
+func (n *novelty) sums() (all []byte) {
+	for _, situation := range slices.Sorted(maps.Keys(n.seen)) {
+		all = binary.BigEndian.AppendUint32(all, crc32.ChecksumIEEE([]byte(situation)))
+	}
+	return all
 }
 
 // inLastMinute counts what was new then.

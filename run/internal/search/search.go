@@ -145,6 +145,7 @@ type Report struct {
 	Unrepeated                    int       // differences that did not come again on fresh objects
 	Open                          int       // differences or given steps that were left undecided
 	Situations, NewInLastMinute   int       // pairs of a choice and its response that the server has shown
+	SituationSums                 []byte    // see history.Search
 	Findings                      []Finding // the worst first
 	UnconfirmedData               []string  // sentences of differences that would harm data, and are no findings
 	Tallies                       []Tally

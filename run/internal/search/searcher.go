@@ -460,6 +460,7 @@ func (s *searcher) finish() *Report {
 	r.Situations = len(s.novelty.seen)
 	if s.For > 0 { // otherwise a seed must give the same report
 		r.NewInLastMinute = s.novelty.inLastMinute(s.lastEnd)
+		r.SituationSums = s.novelty.sums()
 	}
 	for _, f := range joinSymptoms(slices.SortedFunc(maps.Values(s.findings), byImpact)) {
 		r.Findings = append(r.Findings, *f)

@@ -57,11 +57,22 @@ func (e *env) group(use, short, long string) *cobra.Command {
 			return usage(fmt.Sprintf("the flag %s stands where a command is expected", args[0]), list)
 		case slices.Contains(laterCommands, args[0]):
 			return usage("the command "+args[0]+" is not in this version", "soak help lists what there is; CHANGELOG.md says what each version brings")
+		case !c.HasParent() && notCommands[args[0]] != "":
+			return usage("unknown command "+quoted(args[0]), notCommands[args[0]])
 		}
 		_, path, _ := strings.Cut(c.CommandPath()+" "+args[0], " ")
 		return usage("unknown command "+quoted(path), didYouMean(args[0], known, list))
 	}
 	return c
+}
+
+// notCommands lead from the words that people try to the commands that do such work.
+var notCommands = map[string]string{
+	"search":       "soak probe --search 10m searches for unknown bugs; soak hunt does that and more",
+	"extremes":     "soak campaign --extremes tries extreme settings; soak hunt does that and more",
+	"sweep":        "soak campaign --extremes or --crash-points makes a sweep; soak hunt makes both",
+	"crash-points": "soak campaign --crash-points tries them; soak hunt does that and more",
+	"bisect":       "git bisect run soak reproduce RUN --bisect finds the commit of a failure",
 }
 
 // helpOf is the command that prints a command's help.

@@ -30,6 +30,7 @@ var valueWords = map[string]string{
 	"shard": "I/N", "label": "TEXT", "baseline": "GATE|RUNS", "failed": "GATE", "failure": "NAME", "against": "VERSION|PROFILE",
 	"on": "PLACE", "runner-image": "IMAGE", "pod-cpu": "CORES", "pod-memory": "SIZE", "namespace": "NAME", "context": "NAME",
 	"pod-secret": "NAME", "pull-secret": "NAME", "crash-files": "PATTERN", "crash-faults": "KIND,...", "crash-during": "PART",
+	"check": "NAME", "known": "GATE", "extreme-keys": "PATTERN",
 }
 
 // valueWord is the annotation of a flag whose value is not that of its namesakes in valueWords.
@@ -48,6 +49,8 @@ func flagItems(fs *pflag.FlagSet) []item {
 		}
 		switch word, known := valueWords[f.Name]; {
 		case f.Value.Type() == "bool":
+		case f.Name == "upgrade-from":
+			name += " VERSION|NAME=VALUE"
 		case f.Value.Type() == "stringToString" && !strings.Contains(word, "="): // soak run --to; others have a file there
 			name += " NAME=VALUE"
 		case f.Value.Type() == numberOrFile:

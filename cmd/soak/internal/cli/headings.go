@@ -21,7 +21,7 @@ func under(heading, names string) section { return section{heading, strings.Fiel
 // helpSections sorts the commands or flags of the long help texts, by the command's path.
 var helpSections = map[string][]section{
 	"soak": {
-		under("test", "run app inspect probe cluster campaign gate merge"),
+		under("test", "run hunt app inspect probe cluster campaign gate merge"),
 		under("investigate a run", "explain report reproduce shrink replay compare check"),
 		under("stored runs", "list export import prune"),
 		under("recover", "heal clean doctor"),
@@ -38,8 +38,14 @@ var helpSections = map[string][]section{
 		under("length and clients", "duration client client-protocol"),
 		under("output", "out label records metrics-addr json quiet verbose"),
 	},
+	"soak hunt": {
+		under("the server", "profile release set config image driver nodes upgrade-from bug"),
+		under("time and machines", "time jobs shard"),
+		under("in pods on Kubernetes", "on runner-image parallelism pod-cpu pod-memory pod-user pod-secret pull-secret context namespace dry-run"),
+		under("output", "known out label json quiet"),
+	},
 	"soak probe": {
-		under("start a server", "profile release set config driver image nodes logs"),
+		under("start a server", "profile release set config driver image nodes bug logs"),
 		under("use a running server", "bootstrap command-config map kubernetes context prefix keep-topic"),
 		under("search for unknown bugs", "search against seed fail-fast out label quiet verbose"),
 		under("requests and output", "check known client-protocol timeout json markdown"),

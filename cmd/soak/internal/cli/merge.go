@@ -18,8 +18,8 @@ import (
 
 func mergeCommand(e *env) *cobra.Command {
 	var baseline baselineFlags
-	c := e.command("merge FOLDER... [FLAGS]", "join the shards of a gate or campaign, and give one verdict",
-		"Join what soak gate or soak campaign has left with --shard, and decide as for the whole.\n"+
+	c := e.command("merge FOLDER... [FLAGS]", "join the shards of a gate, campaign or hunt, and give one verdict",
+		"Join what soak gate, campaign or hunt has left with --shard, and decide as for the whole.\n"+
 			"A missing or unfinished shard makes the verdict inconclusive. Shards of different builds, files or flags are refused.",
 		1, -1, func(fs *pflag.FlagSet) (int, error) {
 			if err := exclusive(fs, "json", "quiet"); err != nil {
@@ -40,6 +40,9 @@ func mergeCommand(e *env) *cobra.Command {
 			}
 			if fs.Changed("baseline") {
 				return 0, usage("--baseline is for gates, and these are shards of a "+string(kind), "leave it out")
+			}
+			if kind == shard.Hunt {
+				return e.mergeHunt(set)
 			}
 			if !fs.Changed("out") {
 				e.out = defaultCampaignOut

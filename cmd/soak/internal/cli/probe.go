@@ -17,7 +17,6 @@ import (
 
 	"soak/chaos/owner"
 	"soak/chaos/profiles"
-	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/internal/clientprotocol"
 	"soak/results"
@@ -46,7 +45,7 @@ type probeFlags struct {
 const probeNodes = 3
 
 // probeStarts are the flags that say something of nodes that the probe starts.
-var probeStarts = []string{"profile", "release", "set", "config", "driver", "image", "nodes", "logs"}
+var probeStarts = []string{"profile", "release", "set", "config", "driver", "image", "nodes", "bug", "logs"}
 
 func probeCommand(e *env) *cobra.Command {
 	f := &probeFlags{to: bootstrapFlags{partial: true, fallback: clientprotocol.Releases()}}
@@ -78,6 +77,7 @@ func probeCommand(e *env) *cobra.Command {
 	choice(c, "driver", "driver", append([]string{"auto"}, drivers...))
 	fs.StringVar(&f.start.Image, "image", "", "container image of the nodes (default: the profile's)")
 	fs.IntVar(&f.nodes, "nodes", probeNodes, "number of nodes, 1 to 9")
+	bugFlag(c, &f.start.Bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
 	fs.StringVar(&f.logs, "logs", "", "keep the nodes' logs in this folder, under logs/")
 	f.to.add(fs, "probe", "probe")
 	fs.StringVar(&f.to.Rules.Prefix, "prefix", "", "on a running server: prefix for the names of topics and groups")
@@ -201,6 +201,9 @@ func (f *probeFlags) serverFlags() (flags []string) {
 	for _, name := range slices.Sorted(maps.Keys(f.start.Set)) {
 		add("set", name+"=VALUE")
 	}
+	for _, bug := range f.start.Bugs {
+		add("bug", bug)
+	}
 	if f.nodes != probeNodes {
 		add("nodes", strconv.Itoa(f.nodes))
 	}
@@ -240,30 +243,22 @@ func garbles(err error) bool {
 	return is && p.Away && !(network && op.Op == "dial")
 }
 
-// probeShape has Kafka's own session, so that a busy machine does not take a node out.
-const probeShape = "name: probe\nelection_interval: 18s\nsession_timeout: 9s\ntopics: [{name: unused}]\n"
-
 // request is what the flags say of the nodes.
 func (f *probeFlags) request() launch.Request {
 	f.start.Profile = impliedProfile(f.start.Profile, f.start.Release)
 	if f.start.Profile == "" && f.start.Image == "" && f.start.Driver == "auto" {
 		f.start.Driver = "process" // no fault needs a container
 	}
+	f.start.Program = self()
 	return f.start
 }
 
 func (e *env) probeStarted(f *probeFlags, s probe.Server) (*probe.Report, error) {
-	setup, err := f.request().Load(func(d scenario.Defaults) (*scenario.Scenario, error) {
-		return scenario.ParseBy("probe", []byte(probeShape), d)
-	})
+	setup, err := f.request().PlaceProbe(e.stop.ctx, f.nodes, e.getenv, e.say)
 	if err != nil {
 		return nil, err
 	}
-	f.nodes = min(f.nodes, cmp.Or(setup.Shape.Nodes, f.nodes)) // the profile may limit them
-	setup.Scenario.Nodes, setup.Getenv, setup.Logf = f.nodes, e.getenv, e.say
-	if err := setup.Place(e.stop.ctx); err != nil {
-		return nil, err
-	}
+	f.nodes = setup.Scenario.Nodes
 	dir, done, err := logFolder(f.logs)
 	if err != nil {
 		return nil, err

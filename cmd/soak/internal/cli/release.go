@@ -36,8 +36,13 @@ func impliedProfile(profile, release string) string {
 
 // toFlag adds --to.
 func toFlag(fs *pflag.FlagSet, to *map[string]string, help string) {
-	fs.StringToStringVar(to, "to", nil, help)
-	flag := fs.Lookup("to")
+	otherReleaseFlag(fs, "to", to, help)
+}
+
+// otherReleaseFlag adds a flag that names the other release of an upgrade.
+func otherReleaseFlag(fs *pflag.FlagSet, name string, values *map[string]string, help string) {
+	fs.StringToStringVar(values, name, nil, help)
+	flag := fs.Lookup(name)
 	flag.Value = toValue{flag.Value}
 }
 

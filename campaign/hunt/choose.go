@@ -1,0 +1,194 @@
+package hunt
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"soak/campaign/servers"
+	"soak/results/huntreport"
+)
+
+// windDown is how long a run takes to end once it is interrupted.
+const windDown = 5 * time.Second
+
+// Deadline is when the runs under way must be interrupted, for the hunt to end in time.
+func (p *Plan) Deadline() time.Time { return p.began.Add(p.Time - min(windDown, p.Time/20)) }
+
+func (p *Plan) timeLeft() time.Duration { return p.Deadline().Sub(p.now()) }
+
+// Next chooses a task: the probe, then the repeats of open failures, and then a run of the part
+// that is most behind.
+func (p *Plan) Next() (t *Task, due bool, err error) {
+	isFull := p.width > 0 && len(p.underWay) >= p.width
+	awaitsBuild := p.build == "" && len(p.underWay) > 0
+	if p.stopped() || p.timeLeft() <= 0 || isFull || awaitsBuild {
+		return nil, false, nil
+	}
+	if p.part(probePart).today.begun == 0 {
+		t = &Task{Part: probePart, Seed: 1}
+	} else if t = p.nextRepeat(); t == nil {
+		t = p.nextOfParts()
+	}
+	if t == nil {
+		return nil, false, nil
+	}
+	part := p.part(t.Part)
+	part.today.begun += btoi(!t.surveys())
+	part.lastSeed = max(part.lastSeed, t.Seed)
+	p.beginStep(part, t)
+	t.began = p.now()
+	p.underWay = append(p.underWay, t)
+	p.Observer.Began(t)
+	return t, true, nil
+}
+
+// nextRepeat chooses an open failure, the quickest first. Repeats get half of a hunt at most.
+func (p *Plan) nextRepeat() *Task {
+	if p.width > 0 || p.timeLeft() < p.Time/2 { // a pod lacks the stored runs
+		return nil
+	}
+	var chosen *tracked
+	for _, f := range p.failures.all {
+		// One repeat of a run under faults shows all of its failures.
+		isTaken := func(t *Task) bool {
+			return t.Repeat != nil && (t.Repeat.Key() == f.Key() || !f.hasSteps() && t.Repeat.Folder == f.Folder)
+		}
+		if !f.wantsRepeat(p.build) || slices.ContainsFunc(p.underWay, isTaken) {
+			continue
+		}
+		if chosen == nil || repeatsEarlier(f, chosen) {
+			chosen = f
+		}
+	}
+	if chosen == nil {
+		return nil
+	}
+	sought := huntreport.Finding{ID: chosen.ID, KnownBug: chosen.KnownBug, Checker: chosen.Checker, Harm: chosen.Harm, Folder: chosen.Folder}
+	return &Task{Part: repeatPart, Repeat: &sought}
+}
+
+func repeatsEarlier(a, b *tracked) bool {
+	bySpeed := cmp.Compare(btoi(b.hasSteps()), btoi(a.hasSteps()))
+	// One that a repeat has missed may be fixed, which is what the user waits for.
+	byHope := cmp.Compare(btoi(b.clean > 0), btoi(a.clean > 0))
+	return cmp.Or(bySpeed, byHope, cmp.Compare(b.Harm, a.Harm)) < 0
+}
+
+// nextOfParts gives each part one run, and from then on time by its weight.
+func (p *Plan) nextOfParts() *Task {
+	candidates := slices.Clone(p.parts)
+	slices.SortStableFunc(candidates, func(a, b *progress) int {
+		if a.today.begun > 0 && b.today.begun > 0 {
+			return cmp.Compare(p.spent(a)/a.weight(), p.spent(b)/b.weight())
+		}
+		return cmp.Or(cmp.Compare(a.today.begun, b.today.begun), p.byFirstTurn(a, b))
+	})
+	for _, part := range candidates {
+		if t, _ := p.taskOf(part); t != nil {
+			return t
+		}
+	}
+	return nil
+}
+
+// byFirstTurn orders parts without a run in this hunt. After those that a verdict needs come those
+// that have waited longest, so that short hunts take turns.
+func (p *Plan) byFirstTurn(a, b *progress) int {
+	isNeeded := func(part *progress) int { return btoi(part.name == searchPart || part.name == defaultPart) }
+	return cmp.Or(cmp.Compare(isNeeded(b), isNeeded(a)), a.lastRun.Compare(b.lastRun))
+}
+
+// spent is a part's seconds in this hunt, with those that its runs under way are likely to take.
+func (p *Plan) spent(part *progress) float64 {
+	seconds := part.today.Seconds
+	for _, t := range p.underWay {
+		if t.Part == part.name {
+			seconds += max(t.needs, p.now().Sub(t.began)).Seconds()
+		}
+	}
+	return seconds
+}
+
+// taskOf is the next task of a part. Without one, it says why there is none, if that is worth
+// saying. It changes nothing.
+func (p *Plan) taskOf(part *progress) (t *Task, why string) {
+	if why := cmp.Or(part.today.rests, p.whyUnfit(part)); why != "" {
+		return nil, why
+	}
+	isOnce := part.share == 0
+	if part.name == repeatPart || isOnce && part.today.begun > 0 {
+		return nil, ""
+	}
+	t = &Task{Part: part.name, Seed: p.Shard.NextSeed(1, part.lastSeed+1), Avoid: part.today.avoids, needs: part.needs()}
+	switch part.name {
+	case searchPart:
+		t.Length = p.searchLength(part)
+		t.needs = max(t.Length, part.usual)
+	case nightPart:
+		t.Length = (p.Time / 4).Truncate(nightRound)
+		t.needs = t.Length * 4 / 3
+	case extremesPart, randomPart, pointsPart:
+		if !p.addStep(part, t) {
+			return nil, ""
+		}
+	}
+	if t.needs > p.timeLeft() {
+		return nil, "no time was left for it: a run needs about " + huntreport.Length(t.needs.Seconds())
+	}
+	return t, ""
+}
+
+// whyUnfit says why a part cannot run in this hunt; "" if it can.
+func (p *Plan) whyUnfit(part *progress) string {
+	random := p.part(randomPart)
+	switch {
+	case part.name == nightPart && p.Time < nightsFrom:
+		return "only in hunts of two hours or more"
+	case part.name == upgradePart && p.width > 0:
+		return "cannot run: a pod has the image of one release, and an upgrade needs two"
+	case part.name == oldAgePart && random.surveyed == p.build && !random.planner.HasTransactions():
+		return "cannot run: the server has no transactions"
+	}
+	return ""
+}
+
+// searchLength is short at first, so that the first findings come soon. Later searches are longer,
+// as each must confirm the known findings again. The last one fills the hunt.
+func (p *Plan) searchLength(search *progress) time.Duration {
+	const shortest, longest, around = 30 * time.Second, 10 * time.Minute, 20 * time.Second
+	length := min(max(p.Time/20, shortest)<<min(search.today.begun, 1), longest)
+	if left := p.timeLeft() - around; left < length+2*around {
+		length = max(left, time.Second)
+	}
+	return length.Round(time.Second)
+}
+
+// addStep gives a task its survey, values, points or seed. It reports whether there is any.
+func (p *Plan) addStep(part *progress, t *Task) bool {
+	if slices.ContainsFunc(p.underWay, func(other *Task) bool { return other.Part == part.name && other.surveys() }) {
+		return false
+	}
+	left, finite := part.planner.Left()
+	isOver := finite && left == 0
+	t.Anew = isOver && part.lastBuild != p.build && p.began.Sub(part.lastRun) > sweepsRest
+	// A new build may have new settings and features. Its calls on files seldom change, and a sweep
+	// of crash points cannot take a second list.
+	isStale := part.surveyed != p.build && part.name != pointsPart
+	if part.surveyed == "" || isStale || t.Anew {
+		t.Step = &servers.Step{Survey: true}
+		t.Seed, t.needs = 0, part.survey+part.usual
+		return true
+	}
+	length := min(max(p.Time/12, part.usual), p.timeLeft()*3/4)
+	step, found := part.planner.Next(t.Seed, length)
+	t.Step = &step
+	if part.name == pointsPart {
+		t.needs = max(length, part.usual)
+	}
+	if part.name == extremesPart { // it may shrink for long, and keeps what it has settled
+		t.Length = max(p.timeLeft()-part.usual, part.usual).Round(time.Second)
+		t.needs = min(t.needs, 2*part.usual)
+	}
+	return found
+}

@@ -1,0 +1,171 @@
+package hunt
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"soak/checkers"
+	"soak/results/huntreport"
+)
+
+// How many clean repeats show that a failure is gone.
+const (
+	cleanProbes = 1
+	cleanSteps  = 2 // the search or a trial has repeated them before it reported the failure
+	cleanRuns   = 3
+	// cleanOnSameBuild is for a build that has shown the failure. Its digest may have missed a fix.
+	cleanOnSameBuild = 20
+	// mostUndecided bounds one hunt's repeats of a failure that say nothing.
+	mostUndecided = 2
+)
+
+// tracked is one finding over all hunts.
+type tracked struct {
+	huntreport.Finding        // its Status is set when a result is made
+	build              string // that showed it last
+	clean              int    // repeats since then
+	isGone             bool
+
+	today sightings
+}
+
+// sightings are those of a finding in one hunt.
+type sightings struct {
+	isNew, isBack, went bool
+	repeats, undecided  int
+	whyUndecided        string
+}
+
+func (f *tracked) isOfProbe() bool { return strings.HasPrefix(f.ID, probePrefix) }
+
+// hasSteps reports whether a few requests or settings repeat the finding.
+func (f *tracked) hasSteps() bool { return f.Checker == checkers.Sequences }
+
+func (f *tracked) cleanNeeded(build string) int {
+	switch {
+	case build == f.build:
+		return cleanOnSameBuild
+	case f.isOfProbe():
+		return cleanProbes
+	case f.hasSteps():
+		return cleanSteps
+	}
+	return cleanRuns
+}
+
+// countClean takes a repeat that did not show the finding.
+func (f *tracked) countClean(build string) {
+	if f.isGone || f.Runs > 0 {
+		return
+	}
+	f.clean++
+	if f.clean >= f.cleanNeeded(build) {
+		f.isGone, f.today.went = true, true
+	}
+}
+
+// wantsRepeat reports whether this hunt should look for the finding once more. On the build that
+// showed it, that is worth only one run, and none for a known bug.
+func (f *tracked) wantsRepeat(build string) bool {
+	if f.isGone || f.Runs > 0 || f.Folder == "" || f.today.undecided >= mostUndecided {
+		return false
+	}
+	return build != f.build || f.today.repeats == 0 && f.KnownBug == ""
+}
+
+// reported is the finding as a hunt of a build lists it. One that went in an earlier hunt is not.
+func (f *tracked) reported(build string) (_ huntreport.Finding, isListed bool) {
+	found := f.Finding
+	switch {
+	case f.isGone:
+		found.Status = huntreport.Gone
+		return found, f.today.went
+	case f.today.isNew:
+		found.Status = huntreport.New
+	case f.today.isBack:
+		found.Status = huntreport.Back
+	case f.Runs > 0:
+		found.Status = huntreport.Open
+	case build == f.build:
+		found.Status = huntreport.Open
+		found.Progress = "not seen in this hunt, but the build is the same"
+	default:
+		found.Status = huntreport.Unsure
+		found.Progress = fmt.Sprintf("%d of %d clean repeats", f.clean, f.cleanNeeded(build))
+		if why := f.today.whyUndecided; why != "" {
+			found.Progress += "; " + why
+		}
+	}
+	return found, true
+}
+
+// failureBook has all findings of a folder's hunts.
+type failureBook struct {
+	all   []*tracked // in the order in which they were first seen
+	byKey map[string]*tracked
+}
+
+func (b *failureBook) beginHunt() {
+	for _, f := range b.all {
+		f.Runs, f.today = 0, sightings{}
+	}
+}
+
+// isNews reports whether a finding is unknown, was gone, or is no longer accepted.
+func (b *failureBook) isNews(found *huntreport.Finding) bool {
+	known := b.byKey[found.Key()]
+	return known == nil || known.isGone || known.Accepted != "" && found.Accepted == "" ||
+		known.Folder == "" && found.Folder != ""
+}
+
+// take counts the findings and the clean repeats of a run. It returns how many are new.
+func (b *failureBook) take(t *Task, o *Outcome, huntBegan time.Time) (fresh int) {
+	for _, found := range o.Findings {
+		fresh += btoi(b.see(found, t.Part, o.Build, huntBegan))
+	}
+	for _, f := range b.all {
+		if f.isOfProbe() && slices.Contains(o.Working, strings.TrimPrefix(f.ID, probePrefix)) {
+			f.countClean(o.Build)
+		}
+	}
+	if t.Repeat == nil || b.byKey[t.Repeat.Key()] == nil || o.Verdict == Interrupted {
+		return fresh
+	}
+	sought := b.byKey[t.Repeat.Key()]
+	sought.today.repeats++
+	if o.Clean {
+		sought.countClean(o.Build)
+	} else if sought.Runs == 0 {
+		sought.today.undecided++
+		sought.today.whyUndecided = o.Why
+	}
+	return fresh
+}
+
+// see counts one finding. It keeps the first example of a failure, as somebody may have shrunk it.
+func (b *failureBook) see(found huntreport.Finding, part Part, build string, huntBegan time.Time) (isFresh bool) {
+	f := b.byKey[found.Key()]
+	isFresh = f == nil || f.isGone
+	if f == nil {
+		f = &tracked{today: sightings{isNew: true}}
+		f.FirstSeen = huntBegan
+		b.all = append(b.all, f)
+		b.byKey[found.Key()] = f
+	}
+	if isFresh || b.isNews(&found) {
+		f.ID, f.KnownBug, f.Harm, f.Sentence, f.Marks = found.ID, found.KnownBug, found.Harm, found.Sentence, found.Marks
+		f.Checker, f.Folder, f.Accepted = found.Checker, found.Folder, found.Accepted
+	}
+	if f.Runs == 0 && f.isOfProbe() { // it has no folder that Plan.acceptOld could read
+		f.Accepted = found.Accepted
+	}
+	f.today.isBack = f.today.isBack || f.isGone && !f.today.went
+	f.build, f.clean, f.isGone, f.today.went = build, 0, false, false
+	f.Runs++
+	if !slices.Contains(f.Parts, string(part)) && (part != repeatPart || f.Parts == nil) {
+		f.Parts = append(f.Parts, string(part))
+	}
+	return isFresh
+}

@@ -1,0 +1,121 @@
+package hunt
+
+import (
+	"cmp"
+	"encoding/binary"
+	"fmt"
+	"hash/crc32"
+	"regexp"
+	"slices"
+	"strings"
+
+	"soak/campaign"
+	"soak/checkers"
+	"soak/history"
+	"soak/internal/series"
+	"soak/results"
+	"soak/results/again"
+	"soak/results/huntreport"
+	"soak/results/narrate"
+	"soak/results/report"
+	"soak/results/words"
+)
+
+// sentenceLength keeps the journal small. The run's folder has all.
+const sentenceLength = 600
+
+// outcomeOf reads a run that has a report.
+func outcomeOf(folder *results.Folder, r *checkers.Report) Outcome {
+	run, err := folder.Run()
+	if err != nil {
+		return without(huntreport.HarnessFailed, err)
+	}
+	o := Outcome{Verdict: huntreport.Holds, Folder: folder.Name(), Subject: results.SubjectOf(run)}
+	o.Starved = series.BlamesMachine(campaign.Judged(run, r).Excused)
+	o.Situations = situationsOf(run, r, report.ReadFaults(folder.Path()))
+	if run.Server != nil && len(run.Server.To) == 0 {
+		o.Version = run.Server.Version
+	}
+	switch {
+	case r.Outcome == checkers.Violated:
+		o.Verdict, o.Blocked = huntreport.Violated, !cameToItsEnd(run)
+	case r.HarnessError != "":
+		o.Verdict, o.Why = huntreport.HarnessFailed, r.HarnessError
+	case r.Outcome != checkers.Holds:
+		o.Verdict, o.Why = huntreport.Inconclusive, r.Sentence
+	}
+	o.Why = words.Shorten(o.Why, sentenceLength)
+	for _, f := range r.Failures() {
+		o.Findings = append(o.Findings, findingOf(&f, folder.Name()))
+	}
+	return o
+}
+
+func cameToItsEnd(run *history.Run) bool {
+	if run.OnlySearches() {
+		return run.Search.Cut == ""
+	}
+	return again.Whole(run)
+}
+
+func findingOf(f *checkers.Failure, folder string) huntreport.Finding {
+	found := huntreport.Finding{
+		ID: f.ID, Checker: f.Root.Checker, Harm: f.Harm, Folder: folder,
+		Sentence: words.Shorten(narrate.Sentence(f), sentenceLength),
+		KnownBug: cmp.Or(f.Root.Facts.KnownFlaw, f.Worst.Facts.KnownFlaw),
+		Marks:    append([]string{f.ID}, f.Aliases()...),
+	}
+	if sequence := f.Root.Facts.Sequence; sequence != nil {
+		found.Marks = append(found.Marks, marksOf(sequence.Request, sequence.Sentence)...)
+	} else if request, _, has := strings.Cut(f.Root.Facts.Symptom, " "); has {
+		found.Marks = append(found.Marks, marksOf(request, f.Root.Facts.Symptom)...)
+	}
+	return found
+}
+
+var errorName = regexp.MustCompile(`\b[A-Z]+(_[A-Z]+)+\b`)
+
+// marksOf tells a wrong response by its request and by the errors that its sentence names. The
+// probe, the search and the checkers word it differently, but agree in these.
+func marksOf(request, sentence string) []string {
+	errors := errorName.FindAllString(sentence, -1)
+	if request == "" || len(errors) == 0 {
+		return nil
+	}
+	slices.Sort(errors)
+	return []string{request + " " + strings.Join(slices.Compact(errors), " ")}
+}
+
+// situationsOf lists what a run has met. For a search, those are its choices with their responses.
+// Otherwise they are each confirmed fault with its target's role, with the transition that it met,
+// with the fault before it, and with each guarantee that was judged under it.
+func situationsOf(run *history.Run, r *checkers.Report, faults []history.Fault) (sums []uint32) {
+	if run.Search != nil {
+		for sum := range slices.Chunk(run.Search.SituationSums, 4) {
+			if len(sum) == 4 {
+				sums = append(sums, binary.BigEndian.Uint32(sum))
+			}
+		}
+	}
+	add := func(facts ...any) { sums = append(sums, crc32.ChecksumIEEE(fmt.Appendln(nil, facts...))) }
+	before := ""
+	for _, f := range faults {
+		if !f.Proven() {
+			continue
+		}
+		add(f.Kind, f.Role, f.Request, len(f.Nodes))
+		add(f.Kind, "after", before)
+		before = f.Kind
+		if f.After != nil {
+			add(f.Kind, f.After.Transition)
+		}
+		for _, pair := range f.LatePairs() {
+			add(pair.String())
+		}
+		for _, v := range narrate.With(r, checkers.Holds) {
+			add(f.Kind, v.Checker)
+		}
+	}
+	slices.Sort(sums)
+	return slices.Compact(sums)
+}

@@ -1,0 +1,242 @@
+package hunt
+
+import (
+	"cmp"
+	"errors"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"soak/campaign/internal/journal"
+	"soak/campaign/servers"
+	"soak/internal/series"
+	"soak/internal/shard"
+	"soak/results"
+	"soak/results/gate"
+	"soak/results/huntreport"
+)
+
+// Options of a hunt.
+type Options struct {
+	Dir   string // of the journal, the result and the runs that are kept
+	Time  time.Duration
+	Jobs  int // runs at a time; 0: as many as the machine has room for
+	Shard shard.Part
+	Known *gate.Plan // has the accepted failures; may be nil
+
+	Software string // names the server
+	Label    string
+	// Program begins each printed command, and ProbeFlags name the server to `soak probe`.
+	Program, ProbeFlags []string
+
+	Observer Observer
+}
+
+// Observer follows a hunt. Its methods are called from several goroutines.
+type Observer interface {
+	Began(t *Task)
+	// Doing says what a run is busy with. Suspected is a violation that a run has reported before
+	// its verdict.
+	Doing(t *Task, what string)
+	Suspected(t *Task, sentence string)
+	// Ended also has the findings that this hunt had not seen before, and the result so far.
+	Ended(t *Task, o *Outcome, first []huntreport.Finding, soFar *huntreport.Result)
+}
+
+// entry is a line of the journal. It has one of its fields.
+type entry struct {
+	Began *time.Time       `json:"began,omitempty"`
+	Run   *taskRun         `json:"run,omitempty"`
+	Ended *huntreport.Past `json:"ended,omitempty"`
+}
+
+type taskRun struct {
+	Task    Task    `json:"task"`
+	Outcome Outcome `json:"outcome"`
+	Met     int     `json:"met,omitempty"` // situations, with the old ones
+}
+
+// Plan is the series.Plan of a hunt. All that it knows of earlier hunts follows from the journal.
+type Plan struct {
+	Options
+	journal *journal.Journal[entry]
+	now     func() time.Time
+	stopped func() bool
+	room    *series.Room // may be nil
+	// width bounds the runs under way, for pods; 0: the executor decides.
+	width int
+
+	parts      []*progress // as the table has them
+	failures   failureBook
+	situations map[uint32]bool
+	earlier    []huntreport.Past
+	journaled  map[string]bool // the folders of all runs
+
+	began    time.Time
+	ownBuild string // of the server on this machine; "" for pods
+	build    string // of this hunt; "" until a pod has said it
+	version  string
+	subject  results.Subject
+	underWay []*Task
+	busy     func() int // percent of the cores; may be nil
+}
+
+// Open reads the journal in o.Dir, and begins a hunt. A plan for pods has a width: the most runs of
+// one wave. stopped reports whether the user has asked for the end.
+func Open(o Options, width int, stopped func() bool) (*Plan, error) {
+	p := newPlan(o, time.Now)
+	p.width, p.stopped = width, stopped
+	return p, p.open()
+}
+
+func newPlan(o Options, now func() time.Time) *Plan {
+	p := &Plan{Options: o, now: now, situations: map[uint32]bool{}, journaled: map[string]bool{}}
+	p.failures.byKey = map[string]*tracked{}
+	for _, info := range parts {
+		part := &progress{partInfo: info, novelty: 1}
+		if info.survey > 0 {
+			part.planner = servers.NewPlanner(o.Shard)
+		}
+		part.beginHunt()
+		p.parts = append(p.parts, part)
+	}
+	return p
+}
+
+func (p *Plan) open() (err error) {
+	// The header names no build, so the journal outlasts those of Soak and of the server.
+	header := journal.Header{Profile: filepath.Base(p.Dir), Driver: "hunt", Shard: p.Shard.String()}
+	if p.journal, err = journal.Open(p.Dir, header, p.replay); err != nil {
+		return err
+	}
+	p.removeExamples()
+	err = p.adoptOrphans() // they belong to the last hunt
+	if err == nil {
+		err = p.record(entry{Began: new(p.now())})
+	}
+	if err == nil {
+		p.build = p.ownBuild
+		p.acceptOld()
+	}
+	if err == nil {
+		_, err = p.save(underWay)
+	}
+	if err != nil {
+		return errors.Join(err, p.journal.Close())
+	}
+	return nil
+}
+
+func (p *Plan) part(name Part) *progress {
+	at := slices.IndexFunc(p.parts, func(part *progress) bool { return part.name == name })
+	if at < 0 {
+		return nil
+	}
+	return p.parts[at]
+}
+
+// replay takes a line of an earlier hunt.
+func (p *Plan) replay(e *entry) error {
+	if *e == (entry{}) {
+		return errors.New("this is no line of a hunt's journal")
+	}
+	if r := e.Run; r != nil {
+		part := p.part(r.Task.Part)
+		if part == nil || (part.planner == nil) != (r.Task.Step == nil) {
+			return errors.New("this version of soak has no such part")
+		}
+		p.beginStep(part, &r.Task)
+	}
+	p.take(e)
+	return nil
+}
+
+// beginStep tells a part's planner of a task.
+func (p *Plan) beginStep(part *progress, t *Task) {
+	if t.Anew {
+		part.planner = servers.NewPlanner(p.Shard)
+	}
+	if t.Step != nil {
+		part.planner.Begin(*t.Step)
+	}
+}
+
+func (p *Plan) record(e entry) error {
+	if err := p.journal.Add(&e); err != nil {
+		return err
+	}
+	p.take(&e)
+	return nil
+}
+
+func (p *Plan) take(e *entry) {
+	switch {
+	case e.Began != nil:
+		p.began, p.build, p.version, p.subject = *e.Began, "", "", results.Subject{}
+		p.failures.beginHunt()
+		for _, part := range p.parts {
+			part.beginHunt()
+		}
+	case e.Ended != nil:
+		p.earlier = append(p.earlier, *e.Ended)
+	default:
+		p.takeRun(&e.Run.Task, &e.Run.Outcome, e.Run.Met)
+	}
+}
+
+func (p *Plan) takeRun(t *Task, o *Outcome, met int) {
+	p.journaled[o.Folder] = true
+	p.build, p.version = cmp.Or(p.build, o.Build), cmp.Or(p.version, o.Version)
+	if t.Part == searchPart { // the other parts add settings of their own
+		p.subject = cmp.Or(p.subject, o.Subject)
+	}
+	for _, sum := range o.Situations {
+		p.situations[sum] = true
+	}
+	fresh := novelties{situations: len(o.Situations), of: met, failures: p.failures.take(t, o, p.began)}
+	part := p.part(t.Part)
+	part.count(t, o, fresh)
+	if o.Verdict != Interrupted && !t.surveys() {
+		part.lastRun = p.began
+	}
+}
+
+// Record takes the outcome of a task. It returns an error if no part can test the server.
+func (p *Plan) Record(t *Task, o Outcome, crowd series.Crowd) error {
+	p.underWay = slices.DeleteFunc(p.underWay, func(other *Task) bool { return other == t })
+	if o.Trouble != nil {
+		p.removeRun(o.Folder)
+		return o.Trouble.Err()
+	}
+	if !t.surveys() && o.Verdict != Refused && o.Verdict != Interrupted {
+		p.room.Suffered(crowd, o.isJudged(), o.Starved)
+	}
+	o.Starved = o.Starved || crowd.Starved
+	p.accept(&o)
+	var first []huntreport.Finding
+	for _, f := range o.Findings {
+		if known := p.failures.byKey[f.Key()]; known == nil || known.Runs == 0 {
+			first = append(first, f)
+		}
+	}
+	p.keepOrRemove(t, &o)
+	met := len(o.Situations)
+	o.Situations = slices.DeleteFunc(o.Situations, func(sum uint32) bool { return p.situations[sum] })
+	if err := p.record(entry{Run: &taskRun{*t, o, met}}); err != nil {
+		return err
+	}
+	soFar, err := p.save(underWay)
+	p.Observer.Ended(t, &o, first, soFar)
+	return err
+}
+
+// Close ends the hunt, and writes its result. err is what has ended it early, if anything.
+func (p *Plan) Close(err error) (*huntreport.Result, error) {
+	unfinished := ""
+	if err != nil || p.stopped() {
+		unfinished = "the hunt was stopped early"
+	}
+	result, unwritten := p.save(unfinished)
+	unrecorded := p.record(entry{Ended: new(result.AsPast())})
+	return result, errors.Join(err, unwritten, unrecorded, p.journal.Close())
+}

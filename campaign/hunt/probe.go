@@ -1,0 +1,96 @@
+package hunt
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+
+	"soak/campaign/servers"
+	"soak/checkers"
+	"soak/internal/clientharm"
+	"soak/internal/exitcode"
+	"soak/results/gate"
+	"soak/results/huntreport"
+	"soak/run"
+	"soak/run/probe"
+)
+
+// probePrefix begins the ID of a check that has a wrong result.
+const probePrefix = "probe:"
+
+// probe is `soak probe`. It comes first, so it also shows whether the server starts at all.
+func (s *Server) probe(ctx context.Context, seed uint64) Outcome {
+	report, err := s.probeReport(ctx, seed)
+	if report == nil || len(report.Results) == 0 {
+		o := without(huntreport.HarnessFailed, err)
+		o.Trouble = servers.TroubleOf(err)
+		return o
+	}
+	o := Outcome{Verdict: huntreport.Holds}
+	if untested := report.Count(probe.NotTested); untested > 0 || err != nil {
+		o.Verdict, o.Why = huntreport.Inconclusive, cmp.Or(report.Cut, fmt.Sprintf("%d results were not tested; soak probe lists them", untested))
+	}
+	lacking := map[string]bool{}
+	for _, x := range report.Results {
+		lacking[x.Name] = lacking[x.Name] || x.Outcome != probe.Works && x.Outcome != probe.Differs
+	}
+	for name, lacks := range lacking {
+		if !lacks {
+			o.Working = append(o.Working, name)
+		}
+	}
+	slices.Sort(o.Working)
+	if ctx.Err() != nil { // requests that were cut off look like those without a response
+		return Outcome{Verdict: Interrupted}
+	}
+	for _, x := range report.WorstFirst() {
+		o.Verdict = huntreport.Violated
+		o.Wrong = append(o.Wrong, gate.ProbeResult{Name: x.Name, Versions: x.Versions, Harm: x.Harm})
+		f := findingOfProbe(x)
+		if !slices.ContainsFunc(o.Findings, func(other huntreport.Finding) bool { return other.ID == f.ID }) {
+			o.Findings = append(o.Findings, f)
+		}
+	}
+	return o
+}
+
+// probeReport returns an error unless it has some results.
+func (s *Server) probeReport(ctx context.Context, seed uint64) (*probe.Report, error) {
+	const nodes = 3
+	silent := func(string, ...any) {}
+	s.mu.Lock()
+	setup, err := s.request.PlaceProbe(ctx, cmp.Or(s.request.Shape.Nodes, nodes), os.Getenv, silent)
+	s.mu.Unlock()
+	if err != nil {
+		return nil, err
+	}
+	dir, err := os.MkdirTemp("", "soak-probe-")
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = os.RemoveAll(dir) }() // it has only logs
+	report, err := run.Probe(ctx, setup.Options(seed), dir, probe.Server{Timeout: probe.DefaultTimeout, Logf: silent})
+	if report != nil && len(report.Results) > 0 {
+		return report, err
+	}
+	if refusal := setup.Refused(err); refusal != nil {
+		return nil, refusal
+	}
+	return nil, exitcode.Wrap(exitcode.Harness, "the nodes did not start", err, "soak probe --logs DIR keeps their logs")
+}
+
+var probeHarms = map[clientharm.Harm]checkers.Harm{
+	clientharm.Data: checkers.HarmWrongData, clientharm.Crash: checkers.HarmCrash, clientharm.Hang: checkers.HarmOutage,
+}
+
+func findingOfProbe(x probe.Result) huntreport.Finding {
+	return huntreport.Finding{
+		ID:       probePrefix + x.Name,
+		Harm:     cmp.Or(probeHarms[x.Harm], checkers.HarmProtocol),
+		Sentence: strings.TrimSuffix(fmt.Sprintf("%s: %s; %s", x.Check, x.Why, x.Consequence), "; "),
+		Marks:    marksOf(x.API, x.Why),
+	}
+}

@@ -1,0 +1,156 @@
+package hunt
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"soak/campaign/servers"
+	"soak/results/huntreport"
+)
+
+// progress is how far one part is.
+type progress struct {
+	partInfo
+
+	// Over all hunts.
+	planner   *servers.Planner // nil unless the part has a survey
+	surveyed  string           // the build that the survey was made on
+	lastSeed  uint64
+	lastRun   time.Time // when the hunt of its last run began
+	lastBuild string
+	took      []time.Duration // its last runs, without surveys
+	novelty   float64         // the share of its last run's situations that were new
+
+	today tally
+}
+
+// tally is what a part has done in one hunt.
+type tally struct {
+	huntreport.Part
+	begun     int    // runs, without surveys
+	foundNew  bool   // its last run has shown a new failure
+	avoids    bool   // the known bugs of Kafka
+	fruitless int    // runs in a row that broke down, or that an old failure has blocked
+	rests     string // why it makes no further run
+}
+
+func (p *progress) beginHunt() {
+	p.today = tally{Part: huntreport.Part{Name: string(p.name), Unit: p.unit, Proof: p.proof, Runs: map[huntreport.Verdict]int{}}}
+}
+
+// weight says how much time the part deserves beside the others.
+func (p *progress) weight() float64 {
+	weight := p.share * (floorShare + p.novelty)
+	if p.today.foundNew {
+		weight *= 2
+	}
+	return weight
+}
+
+// needs estimates a run by the median of the last ones: one that hung must not keep the part away.
+func (p *progress) needs() time.Duration {
+	if len(p.took) == 0 {
+		return p.usual
+	}
+	return slices.Sorted(slices.Values(p.took))[len(p.took)/2]
+}
+
+// novelties are what a run has shown for the first time.
+type novelties struct {
+	situations, of int
+	failures       int
+}
+
+// count takes the outcome of one of the part's runs.
+func (p *progress) count(t *Task, o *Outcome, fresh novelties) {
+	today := &p.today
+	today.Seconds += o.Took.Seconds()
+	p.lastSeed = max(p.lastSeed, t.Seed)
+	p.lastBuild = cmp.Or(o.Build, p.lastBuild)
+	if t.Step != nil {
+		p.planner.End(*t.Step, o.Learned, o.CutShort)
+		today.Tried += p.triedBy(o)
+	}
+	switch {
+	case o.Verdict == Refused:
+		today.rests = "cannot run: " + o.Why
+		return
+	case o.Verdict == Interrupted:
+		today.Cut++
+		return
+	case t.surveys() && o.Learned != nil:
+		p.surveyed, today.fruitless = o.Build, 0
+		return
+	case t.surveys(): // whatever it has found, it has not shown what to try
+		p.countFruitless(true, "its survey of the server did not come to an end")
+		today.Runs[huntreport.HarnessFailed] += btoi(o.Verdict == huntreport.HarnessFailed)
+		return
+	}
+	p.countRun(t, o, fresh)
+}
+
+func (p *progress) triedBy(o *Outcome) int {
+	if p.name == randomPart || p.name == pointsPart && o.CutShort {
+		return 0
+	}
+	return o.Learned.Tried()
+}
+
+// countRun takes a run that has come to its end, or that has found something before.
+func (p *progress) countRun(t *Task, o *Outcome, fresh novelties) {
+	const remembered = 5
+	today := &p.today
+	today.Runs[o.Verdict]++
+	today.Starved += btoi(o.Starved)
+	today.NewSituations += fresh.situations
+	today.foundNew = fresh.failures > 0
+	if !o.isJudged() {
+		today.Note = cmp.Or(today.Note, "a run had no verdict: "+o.Why)
+		today.Example = cmp.Or(today.Example, o.Folder)
+	}
+	if !o.CutShort && o.Verdict != huntreport.HarnessFailed {
+		p.took = append(p.took[max(0, len(p.took)+1-remembered):], o.Took)
+	}
+	switch p.unit {
+	case "check":
+		today.Tried = len(o.Working) + len(o.Findings)
+	case "seed":
+		today.Tried++
+		today.Seeds = append(today.Seeds, t.Seed)
+		p.novelty = float64(fresh.situations) / float64(max(1, fresh.of))
+	}
+	isKnownBug := func(f huntreport.Finding) bool { return f.KnownBug != "" }
+	if slices.ContainsFunc(o.Findings, isKnownBug) && !today.foundNew && !today.avoids {
+		today.avoids = true
+		return
+	}
+	if o.Verdict == huntreport.HarnessFailed {
+		p.countFruitless(true, "Soak itself failed: "+o.Why)
+		return
+	}
+	isBlocked := o.Blocked && !o.CutShort && !today.foundNew && p.name != pointsPart // that one isolates its failures
+	why := ""
+	if isBlocked {
+		why = "its runs end early, at " + o.Findings[0].ID
+	}
+	p.countFruitless(isBlocked, why)
+}
+
+func (p *progress) countFruitless(fruitless bool, why string) {
+	if !fruitless {
+		p.today.fruitless = 0
+		return
+	}
+	p.today.fruitless++
+	if p.today.fruitless >= mostFruitless && p.name != repeatPart {
+		p.today.rests = "rests, as " + why
+	}
+}
+
+func btoi(b bool) int {
+	if b {
+		return 1
+	}
+	return 0
+}

@@ -1,0 +1,115 @@
+package hunt
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"soak/internal/shell"
+	"soak/results"
+	"soak/results/huntreport"
+)
+
+// underWay is why a result is unfinished until the hunt ends. It stays if the hunt is killed.
+const underWay = "the hunt has not ended"
+
+// mostEarlier bounds the hunts that a result lists. runs.jsonl has all.
+const mostEarlier = 30
+
+// save writes the result so far, so that the page is never older than the last run.
+func (p *Plan) save(unfinished string) (*huntreport.Result, error) {
+	r := p.result(unfinished)
+	manifest := p.manifest(r)
+	if unfinished != "" {
+		return r, errors.Join(r.Write(p.Dir), manifest.Begin())
+	}
+	return r, manifest.End(r.Write(p.Dir), false)
+}
+
+func (p *Plan) result(unfinished string) *huntreport.Result {
+	r := &huntreport.Result{
+		Server: strings.TrimSpace(p.Software + " " + p.version), Subject: cmp.Or(p.subject, results.Subject{Name: p.Software}),
+		Version: p.version, Build: p.build, Label: p.Label, Started: p.began, Seconds: p.now().Sub(p.began).Seconds(),
+		Shard: p.Shard.String(), Unfinished: unfinished,
+		Earlier: append([]huntreport.Past{}, p.earlier[max(0, len(p.earlier)-mostEarlier):]...),
+	}
+	slices.Reverse(r.Earlier)
+	if p.busy != nil {
+		r.BusyPercent = p.busy()
+	}
+	for _, part := range p.parts {
+		if row, isListed := p.rowOf(part); isListed {
+			r.Parts = append(r.Parts, row)
+		}
+	}
+	var findings []huntreport.Finding
+	for _, f := range p.failures.all {
+		if found, isListed := f.reported(p.build); isListed {
+			found.Reproduce = p.reproduce(&found)
+			findings = append(findings, found)
+		}
+	}
+	r.Conclude(findings)
+	return r
+}
+
+func (p *Plan) rowOf(part *progress) (row huntreport.Part, isListed bool) {
+	row = part.today.Part
+	row.Runs = maps.Clone(row.Runs)
+	if part.name == repeatPart {
+		return p.rowOfRepeats(row)
+	}
+	if part.name == probePart && row.Judged() > 0 {
+		row.Left = new(0)
+	}
+	if part.planner != nil {
+		if left, finite := part.planner.Left(); finite {
+			row.Left = &left
+		}
+	}
+	_, whyNoTask := p.taskOf(part)
+	switch {
+	case part.today.rests != "":
+		row.Note = part.today.rests
+	case row.Left != nil && *row.Left == 0 && part.planner != nil:
+		row.Note = cmp.Or(row.Note, "all is tried; a newer build gets the sweep again after a week")
+	case row.AllRuns() == 0 && row.Cut > 0:
+		row.Note = "the hunt ended before its first run did"
+	case row.AllRuns() == 0:
+		row.Note = whyNoTask
+	case part.today.avoids && row.Note == "":
+		row.Note = "its later runs avoid the known bugs of Kafka"
+	}
+	return row, true
+}
+
+func (p *Plan) rowOfRepeats(row huntreport.Part) (_ huntreport.Part, isListed bool) {
+	left := 0
+	for _, f := range p.failures.all {
+		row.Tried += btoi(f.today.repeats > 0)
+		left += btoi(f.wantsRepeat(p.build))
+	}
+	row.Left = &left
+	if left > 0 && p.width > 0 {
+		row.Note = "cannot run: a pod lacks the stored runs; hunt on this machine, or use soak reproduce"
+	}
+	return row, row.Tried+left > 0
+}
+
+func (p *Plan) reproduce(f *huntreport.Finding) string {
+	if check, isOfProbe := strings.CutPrefix(f.ID, probePrefix); isOfProbe {
+		return shell.Command(slices.Concat(p.Program, []string{"probe"}, p.ProbeFlags, []string{"--check", check})...)
+	}
+	return reproduceIn(p.Dir, p.Program, f)
+}
+
+// reproduceIn is the command for a finding whose folder lies in dir.
+func reproduceIn(dir string, program []string, f *huntreport.Finding) string {
+	if f.Folder == "" {
+		return "# its run's folder is gone"
+	}
+	return shell.Command(slices.Concat(program, []string{"reproduce", filepath.Join(dir, f.Folder), "--failure", f.ID})...)
+}

@@ -1,0 +1,225 @@
+package hunt
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"soak/campaign/child"
+	"soak/campaign/reproduce"
+	"soak/chaos/scenario"
+	"soak/checkers"
+	"soak/internal/runspec"
+	"soak/results"
+	"soak/results/huntreport"
+	"soak/run"
+	"soak/run/launch"
+)
+
+// Do makes the run of a task, with its folder in runs.Out. The run is interrupted when ctx ends.
+func (s *Server) Do(ctx context.Context, runs child.Runner, t Task) Outcome {
+	began := time.Now()
+	var o Outcome
+	switch t.Part {
+	case probePart:
+		o = s.probe(ctx, t.Seed)
+	case repeatPart:
+		o = s.repeat(ctx, runs, t.Repeat)
+	default:
+		o = s.run(ctx, runs, t)
+	}
+	o.Took, o.Build = time.Since(began), s.build
+	if ctx.Err() != nil && !o.isJudged() {
+		o.Verdict, o.Why, o.Trouble = Interrupted, "", nil
+	}
+	o.CutShort = ctx.Err() != nil
+	return o
+}
+
+func without(verdict huntreport.Verdict, why error) Outcome {
+	return Outcome{Verdict: verdict, Why: run.OneLine(why)}
+}
+
+func (s *Server) run(ctx context.Context, runs child.Runner, t Task) Outcome {
+	spec, expected, err := s.specOf(ctx, t)
+	if err != nil {
+		return without(Refused, err)
+	}
+	spec.Seed, spec.Label = &t.Seed, s.request.Label
+	made := runs.Do(ctx, spec, expected, io.Discard)
+	if made.Ending == child.Refused {
+		return without(Refused, made.Err)
+	}
+	if made.Folder == nil || made.Report == nil {
+		o := without(huntreport.HarnessFailed, made.Err)
+		if made.Folder != nil { // only its logs can say why
+			o.Folder = made.Folder.Name()
+		}
+		return o
+	}
+	o := outcomeOf(made.Folder, made.Report)
+	if made.Ending == child.Lost {
+		o.Verdict, o.Why = huntreport.HarnessFailed, run.OneLine(made.Err)
+	}
+	if t.Step != nil {
+		s.learn(ctx, t, made, &o)
+	}
+	return o
+}
+
+// learn adds what a campaign's planner needs to the outcome of its step.
+func (s *Server) learn(ctx context.Context, t Task, made child.Result, o *Outcome) {
+	c, err := s.campaign(ctx, t.Part)
+	if err == nil {
+		o.Learned, err = c.Learn(ctx, *t.Step, made.Folder, made.Report)
+	}
+	if err != nil && o.Verdict != huntreport.Violated && o.Verdict != huntreport.HarnessFailed {
+		o.Verdict, o.Why = huntreport.Inconclusive, run.OneLine(err)
+	}
+}
+
+// specOf describes a task's run, and says how long that takes on a server that starts at once.
+func (s *Server) specOf(ctx context.Context, t Task) (spec runspec.Spec, expected time.Duration, err error) {
+	request := s.request.Request
+	var plan *scenario.Scenario
+	switch t.Part {
+	case nightPart:
+		spec = request.Spec()
+		spec.Scenario, spec.Round, spec.Shape.Duration = "nightly", nightRound, t.Length
+		return spec, t.Length, nil
+	case extremesPart, randomPart, pointsPart:
+		plan, expected, err = s.scenarioOfStep(ctx, t)
+	default:
+		request, plan, err = s.builtIn(ctx, t)
+	}
+	if err != nil {
+		return spec, 0, err
+	}
+	// Any server has the known flaws of the protocol, so only Kafka's own bugs are provoked.
+	if s.profile.Software == "Kafka" && t.Part != extremesPart && t.Part != pointsPart {
+		plan.AvoidKnownBugs = t.Avoid
+	}
+	spec = request.Spec().Resolved(plan.Name)
+	spec.YAML = string(plan.YAML())
+	return spec, cmp.Or(expected, plan.ExpectedInAll()), nil
+}
+
+func (s *Server) scenarioOfStep(ctx context.Context, t Task) (*scenario.Scenario, time.Duration, error) {
+	c, err := s.campaign(ctx, t.Part)
+	if err != nil {
+		return nil, 0, err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	plan, expected, err := c.ScenarioOf(ctx, *t.Step)
+	if err == nil && t.Step.Trial != nil {
+		plan.Search.For = min(t.Length, plan.Search.TrialLimit())
+	}
+	return plan, expected, err
+}
+
+var builtInScenarios = map[Part]string{searchPart: "search", defaultPart: "full", oldAgePart: "old-age", upgradePart: "upgrade"}
+
+// builtIn is the scenario of a part that has a built-in one, and the server that it starts.
+func (s *Server) builtIn(ctx context.Context, t Task) (request launch.Request, plan *scenario.Scenario, err error) {
+	request = s.request.Request
+	if t.Part == upgradePart {
+		if request, err = s.upgradeRequest(); err != nil {
+			return request, nil, err
+		}
+	}
+	// A single node ages several times as fast, so each other seed has only one.
+	worksAlone := len(s.profile.Settings.Copies) > 0 && request.Shape.Nodes == 0 && request.Config == ""
+	if t.Part == oldAgePart && worksAlone && t.Seed%2 == 1 {
+		request.Shape.Nodes = 1
+	}
+	setup, err := s.place(ctx, request, launch.Named(builtInScenarios[t.Part]))
+	if err != nil {
+		return request, nil, err
+	}
+	plan = setup.Scenario
+	plan.Search = scenario.Search{} // the search is a part of its own
+	if t.Part == searchPart {
+		plan.Search.For = t.Length
+	}
+	return request, plan, nil
+}
+
+// repeat looks once for the failure of an earlier hunt, as `soak reproduce` does.
+func (s *Server) repeat(ctx context.Context, runs child.Runner, sought *huntreport.Finding) Outcome {
+	c, err := s.caseOf(filepath.Join(runs.Out, filepath.Base(sought.Folder)), sought.ID)
+	var result *reproduce.Result
+	if err == nil {
+		result, err = c.Reproduce(ctx, reproduce.Options{Runner: runs, Times: 1, Say: func(string, ...any) {}})
+	}
+	if err != nil {
+		return without(huntreport.Inconclusive, err)
+	}
+	if len(result.Tries) == 0 {
+		return Outcome{Verdict: huntreport.Inconclusive, Why: result.Sentence}
+	}
+	try := result.Tries[0]
+	o := Outcome{Verdict: huntreport.Inconclusive, Why: try.String()}
+	if folder, report := takeTry(try.Folder, runs.Out); report != nil {
+		o = outcomeOf(folder, report)
+	}
+	o.Situations, o.Blocked, o.Clean = nil, false, result.Outcome == reproduce.Clean || try.Outcome == reproduce.Clean && result.Proves == ""
+	isSought := func(f huntreport.Finding) bool { return f.Key() == sought.Key() }
+	switch {
+	case try.Outcome == reproduce.Shown && !slices.ContainsFunc(o.Findings, isSought): // under another name
+		o.Findings = append(o.Findings, *sought)
+	case o.Clean && len(o.Findings) == 0: // a part of a run need not cover enough to hold
+		o.Verdict, o.Why = huntreport.Holds, ""
+	}
+	return o
+}
+
+// caseOf is a failure of a stored run, on the server of this hunt.
+func (s *Server) caseOf(path, id string) (*reproduce.Case, error) {
+	folder, err := results.Open("", path)
+	if err != nil {
+		return nil, err
+	}
+	report, err := folder.Report()
+	if err != nil {
+		return nil, err
+	}
+	failures := report.Failures()
+	at := slices.IndexFunc(failures, func(f checkers.Failure) bool { return f.ID == id })
+	if at < 0 {
+		return nil, &results.Problem{Msg: path + " has no failure " + id}
+	}
+	stored, err := folder.Run()
+	if err != nil {
+		return nil, err
+	}
+	r := s.request.Request
+	if stored.Server != nil && len(stored.Server.To) > 0 {
+		if r, err = s.upgradeRequest(); err != nil {
+			return nil, err
+		}
+	}
+	return reproduce.Open(folder, &failures[at], reproduce.Changes{
+		Profile: r.Profile, Config: r.Config, Image: r.Image, Release: r.Release, Driver: r.Driver,
+		Set: r.Set, To: r.To, Bugs: append([]string{}, r.Bugs...),
+	})
+}
+
+// takeTry moves the folder of a try among those of the hunt, where it stays only if it shows
+// something new. The report is nil if there is no such folder.
+func takeTry(path, dir string) (*results.Folder, *checkers.Report) {
+	target := filepath.Join(dir, filepath.Base(path))
+	if path == "" || os.Rename(path, target) != nil {
+		return nil, nil
+	}
+	folder, err := results.Open("", target)
+	if err != nil {
+		return nil, nil
+	}
+	report, _ := folder.Report() // without one, the try has said what it can
+	return folder, report
+}

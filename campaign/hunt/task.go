@@ -1,0 +1,90 @@
+package hunt
+
+import (
+	"fmt"
+	"time"
+
+	"soak/campaign/servers"
+	"soak/internal/english"
+	"soak/results"
+	"soak/results/gate"
+	"soak/results/huntreport"
+)
+
+// Task is one run of a hunt. It travels as JSON.
+type Task struct {
+	Part Part   `json:"part"`
+	Seed uint64 `json:"seed,omitempty"`
+	// Length is that of a search or a night. A trial of extremes begins no attempt after it.
+	Length time.Duration `json:"length,omitempty"`
+	Step   *servers.Step `json:"step,omitempty"`
+	// Avoid leaves out what provokes the known bugs of Kafka.
+	Avoid bool `json:"avoid,omitempty"`
+	// Anew begins a finished sweep again.
+	Anew   bool                `json:"anew,omitempty"`
+	Repeat *huntreport.Finding `json:"repeat,omitempty"`
+
+	needs time.Duration // an estimate
+	began time.Time
+}
+
+func (t *Task) surveys() bool { return t.Step != nil && t.Step.Survey }
+
+// Words say what the task tries, as in "seed 3" or "32 values".
+func (t *Task) Words() string {
+	switch {
+	case t.Repeat != nil:
+		return t.Repeat.ID
+	case t.Part == probePart:
+		return "all checks"
+	case t.surveys():
+		return "survey"
+	case t.Step != nil && t.Step.Trial != nil && len(t.Step.Trial.Values) == 1:
+		return t.Step.Trial.Values[0].String()
+	case t.Step != nil && t.Step.Trial != nil:
+		return english.Plural(len(t.Step.Trial.Values), "value")
+	case t.Step != nil && t.Step.Points != nil:
+		return english.Plural(len(t.Step.Points), "point")
+	}
+	return fmt.Sprint("seed ", t.Seed)
+}
+
+// Endings of a task without a verdict.
+const (
+	// Refused says that the server cannot have this part.
+	Refused huntreport.Verdict = "refused"
+	// Interrupted says that the hunt has ended first, and nothing was violated.
+	Interrupted huntreport.Verdict = "interrupted"
+)
+
+// Outcome is what came of a task. It travels as JSON.
+type Outcome struct {
+	Verdict huntreport.Verdict `json:"verdict"`
+	Why     string             `json:"why,omitempty"` // it has no verdict
+	// Trouble says that no part can test this server.
+	Trouble *servers.Trouble `json:"trouble,omitempty"`
+	Folder  string           `json:"folder,omitempty"` // its name; "" if it is not kept
+	Took    time.Duration    `json:"took"`
+
+	Findings []huntreport.Finding `json:"findings,omitempty"`
+	// Situations are checksums of what the run has met. The journal has only the new ones.
+	Situations []uint32         `json:"situations,omitempty"`
+	Learned    *servers.Learned `json:"learned,omitempty"`
+	Starved    bool             `json:"starved,omitempty"`
+	CutShort   bool             `json:"cut_short,omitempty"` // by the hunt's end
+	Blocked    bool             `json:"blocked,omitempty"`   // a failure has ended it early
+
+	// Of the probe: the checks that worked in all versions, and the wrong results.
+	Working []string           `json:"working,omitempty"`
+	Wrong   []gate.ProbeResult `json:"wrong,omitempty"`
+	// Clean says that a repeat has reached its failure's situation, and not the failure.
+	Clean bool `json:"clean,omitempty"`
+
+	Build   string          `json:"build,omitempty"`
+	Version string          `json:"version,omitempty"`
+	Subject results.Subject `json:"subject,omitzero"`
+}
+
+func (o *Outcome) isJudged() bool {
+	return o.Verdict == huntreport.Holds || o.Verdict == huntreport.Violated
+}

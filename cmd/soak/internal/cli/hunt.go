@@ -1,0 +1,210 @@
+package cli
+
+import (
+	"cmp"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"soak/campaign/hunt"
+	"soak/campaign/pods"
+	"soak/chaos"
+	"soak/chaos/owner"
+	"soak/chaos/profiles"
+	"soak/cmd/soak/internal/show"
+	"soak/cmd/soak/internal/watch"
+	"soak/internal/exitcode"
+	"soak/internal/kafkarelease"
+	"soak/internal/shard"
+	"soak/internal/shell"
+	"soak/results"
+	"soak/results/gate"
+	"soak/results/huntreport"
+	"soak/results/ledger"
+)
+
+// huntFlags are what `soak hunt` was asked for.
+type huntFlags struct {
+	hunt.Request
+	options hunt.Options
+	known   string
+	on      onFlags
+}
+
+const (
+	usualHunt    = 10 * time.Minute
+	shortestHunt = 10 * time.Second
+	longestHunt  = 90 * 24 * time.Hour
+)
+
+func huntCommand(e *env) *cobra.Command {
+	f := &huntFlags{}
+	c := e.command("hunt [FLAGS]", "look for bugs in every way: probe, search, faults, and sweeps of extremes and crash points",
+		"Divide a time among all that soak can do to a server, on fresh clusters, and give one verdict and one page.\n"+
+			"The parts are the probe, the search, the default run, extreme settings, random scenarios, crash points, old age, "+
+			"an upgrade and a long-lived cluster.\n"+
+			"The next hunt repeats the open failures, says which are gone, and goes on with what is untried (docs/hunt.md).", 0, 0, func(fs *pflag.FlagSet) (int, error) {
+			if err := f.check(fs); err != nil {
+				return 0, err
+			}
+			e.quiet = e.quiet || e.json
+			return e.hunt(f)
+		})
+	c.Example = "examples:\n" +
+		"  soak hunt --profile ./mine.yaml                       ten minutes on the server that you build\n" +
+		"  soak hunt --release 4.4.0 --time 8h                   a night on a release of Kafka\n" +
+		"  soak hunt --config prod/server.properties --time 1h   Kafka with your settings\n" +
+		"  soak hunt --bug delete-records-inclusive --time 1m    practise on the reference broker\n" +
+		"\n" + exitCodes
+	fs := c.Flags()
+	fs.StringVar(&f.Profile, "profile", "", "the server: "+strings.Join(profiles.Names(), ", ")+", or a profile file (default: the reference broker, as black-box; with --config, kafka)")
+	suggest(c, "profile", profiles.Names())
+	releaseFlag(fs, &f.Release)
+	fs.StringToStringVar(&f.Set, "set", nil, "set a variable of the profile, such as home=/opt/kafka; may be repeated")
+	configFlag(fs, &f.Config, "your broker settings, as for soak run; the hunt varies only the others")
+	fs.StringVar(&f.Image, "image", "", "container image of the nodes (default: the profile's)")
+	fs.StringVar(&f.Driver, "driver", "auto", "where nodes run: docker, process, or auto (docker if it has the image)")
+	choice(c, "driver", "driver", []string{"auto", "docker", "process"})
+	fs.IntVar(&f.Shape.Nodes, "nodes", 0, "number of brokers, 1 to 9 (default: each run's own)")
+	otherReleaseFlag(fs, "upgrade-from", &f.UpgradeFrom, "the release before, as 4.3.1, image=IMAGE or a variable of --set (default: with --release, the minor release before)")
+	bugFlag(c, &f.Bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
+	fs.DurationVar(&f.options.Time, "time", usualHunt, "how long the hunt takes")
+	fs.IntVar(&f.options.Jobs, "jobs", 0, "number of clusters at a time (default: as many as the machine has room for, if the profile has side_by_side)")
+	positive(fs, "time", "jobs", "nodes")
+	shardFlag(fs, "seed, trial or crash point")
+	fs.StringVar(&f.known, "known", "", "accept the failures that this gate file lists in known_failures")
+	fs.StringVar(&e.out, "out", defaultOut, "folder for the history, and for the hunt's own folder hunt-PROFILE")
+	labelFlag(c, &f.Label)
+	e.jsonFlag(c, "print one JSON object at the end")
+	e.quietFlag(c, "print no progress")
+	f.on.add(c, 1, false)
+	return c
+}
+
+// check refuses flags that do not go together, and reads the gate file.
+func (f *huntFlags) check(fs *pflag.FlagSet) (err error) {
+	for _, name := range []string{"profile", "config", "known", "image"} {
+		if fs.Changed(name) && fs.Lookup(name).Value.String() == "" {
+			return usage("--"+name+" has an empty value", "add it; a variable that is not set gives nothing")
+		}
+	}
+	if length := f.options.Time; length < shortestHunt || length > longestHunt {
+		return usage("--time "+length.String()+": want between 10 s and 90 days", "leave it out for ten minutes")
+	}
+	usual := profiles.BlackBox
+	if f.Config != "" || f.Image != "" {
+		usual = kafkarelease.Profile
+	}
+	f.Profile, f.Program = cmp.Or(impliedProfile(f.Profile, f.Release), usual), self()
+	if f.options.Shard, err = shardOf(fs, &f.on); err != nil {
+		return err
+	}
+	if f.known != "" {
+		if f.options.Known, err = gate.Load(f.known, time.Now()); err != nil {
+			return err
+		}
+	}
+	if f.on.pods() { // there, an image goes with processes
+		return nil
+	}
+	return f.Check()
+}
+
+func (e *env) hunt(f *huntFlags) (int, error) {
+	e.stoppable("stopping: the clusters are removed, and the next hunt goes on from here (a second signal stops at once)")
+	if f.on.dryRun {
+		return exitHolds, e.printManifest(pods.NewHunt(e.stop.ctx, f.Request, f.options.Time, e.podOptions(&f.on), e.sayOfSetup))
+	}
+	profile, run, err := e.prepareHunt(f)
+	if err != nil {
+		return 0, err
+	}
+	o := f.options
+	o.Dir = filepath.Join(e.out, "hunt-"+filepath.Base(profile.Name))
+	o.Software, o.Label, o.Program = hunt.Software(profile), f.Label, e.program()
+	server := f.Spec().Hidden()
+	server.Driver = strings.TrimPrefix(server.Driver, "auto")
+	o.ProbeFlags = server.Flags()
+	e.say("for %s; the page %s is renewed after each run", huntreport.Length(o.Time.Seconds()), filepath.Join(o.Dir, results.ReportFile))
+	view := watch.NewHunt(watch.Config{Stderr: e.stderr, Style: show.StyleOf(e.stderr, e.getenv), Quiet: e.quiet}, o.Time)
+	e.stop.counting(view.Found)
+	o.Observer = view
+	result, err := run(o)
+	view.Close()
+	if result == nil || err != nil && len(result.Failures) == 0 {
+		return 0, err
+	}
+	code := e.stop.or(shardExit(o.Shard, e.concludeHunt(result, o.Dir)))
+	if err != nil {
+		failed, _, _ := explain(err)
+		code = stronger(code, e.fail(exitcode.Wrap(failed, "the hunt stopped early", err, "")))
+	}
+	return code, nil
+}
+
+// prepareHunt checks the server, and returns how the hunt runs: here, or in pods.
+func (e *env) prepareHunt(f *huntFlags) (chaos.Profile, func(hunt.Options) (*huntreport.Result, error), error) {
+	ctx := e.stop.ctx
+	if !f.on.pods() {
+		server, err := hunt.Prepare(ctx, f.Request, e.sayOfSetup)
+		if err != nil {
+			return chaos.Profile{}, nil, err
+		}
+		if !server.Profile().SideBySide && f.options.Jobs == 0 {
+			e.say("one run at a time; if two clusters share no port, file or store, add side_by_side: true to the profile")
+		}
+		return server.Profile(), func(o hunt.Options) (*huntreport.Result, error) {
+			return hunt.Run(ctx, server, e.childRuns(o.Dir), o)
+		}, nil
+	}
+	on := e.podOptions(&f.on)
+	on.Progress = nil // the live view has a line for each pod
+	work, err := pods.NewHunt(ctx, f.Request, f.options.Time, on, e.sayOfSetup)
+	if err != nil {
+		return chaos.Profile{}, nil, err
+	}
+	return work.Profile, func(o hunt.Options) (*huntreport.Result, error) {
+		session, err := e.openJobs(work.Open)
+		if err != nil {
+			return nil, err
+		}
+		defer e.closeJobs(session)
+		return work.Run(ctx, session, o)
+	}, nil
+}
+
+var huntExits = map[huntreport.Verdict]int{
+	huntreport.Holds: exitHolds, huntreport.Violated: exitViolated,
+	huntreport.Inconclusive: exitInconclusive, huntreport.HarnessFailed: exitHarness,
+}
+
+// concludeHunt prints a result, adds it to the history, and returns its exit code.
+func (e *env) concludeHunt(r *huntreport.Result, dir string) int {
+	if r.Shard == "" { // the merge adds the whole
+		line := r.HistoryLine(filepath.Base(dir))
+		if _, err := ledger.Renew(e.out, ledger.Options{Patience: afterGate, UnderWay: owner.Alive, Hunt: line}); err != nil {
+			e.note("%v", err)
+		}
+	}
+	if e.json {
+		_ = e.printJSON(r) // the command ends with that error
+		return huntExits[r.Verdict]
+	}
+	lines := show.Hunt(e.style(), r, filepath.Join(dir, results.ReportFile))
+	if r.Shard != "" {
+		lines = append(lines, "this is shard "+r.Shard+"; for the verdict: "+shell.Command(append(e.program(), "merge")...)+" FOLDER...")
+	}
+	_ = e.print("%s\n", strings.Join(lines, "\n"))
+	return huntExits[r.Verdict]
+}
+
+func (e *env) mergeHunt(set *shard.Set) (int, error) {
+	merged, dir, err := hunt.Merge(set, e.out, e.program())
+	if err != nil {
+		return 0, err
+	}
+	return e.stop.or(e.concludeHunt(merged, dir)), nil
+}
