@@ -145,8 +145,8 @@ func (p *Plan) whyUnfit(part *progress) string {
 	switch {
 	case part.name == nightPart && p.Time < nightsFrom:
 		return "only in hunts of two hours or more"
-	case part.name == upgradePart && p.width > 0:
-		return "cannot run: a pod has the image of one release, and an upgrade needs two"
+	case part.name == upgradePart && p.noUpgrade != "":
+		return "cannot run: " + p.noUpgrade
 	case part.name == oldAgePart && random.surveyed == p.build && !random.planner.HasTransactions():
 		return "cannot run: the server has no transactions"
 	}

@@ -5,13 +5,12 @@ import (
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
-	"regexp"
 	"slices"
-	"strings"
 
 	"soak/campaign"
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/clientharm"
 	"soak/internal/series"
 	"soak/results"
 	"soak/results/again"
@@ -58,32 +57,20 @@ func cameToItsEnd(run *history.Run) bool {
 	return again.Whole(run)
 }
 
+// harmsOfImpacts rank a wrong response by what it does to clients, if that is worse than an error.
+var harmsOfImpacts = map[clientharm.Harm]checkers.Harm{clientharm.Data: checkers.HarmWrongData, clientharm.Crash: checkers.HarmCrash}
+
 func findingOf(f *checkers.Failure, folder string) huntreport.Finding {
-	found := huntreport.Finding{
-		ID: f.ID, Checker: f.Root.Checker, Harm: f.Harm, Folder: folder,
+	harm := f.Harm
+	if sequence := f.Root.Facts.Sequence; sequence != nil {
+		harm = max(harm, harmsOfImpacts[clientharm.Harm(sequence.Impact)])
+	}
+	return huntreport.Finding{
+		ID: f.ID, Checker: f.Root.Checker, Harm: harm, Folder: folder,
 		Sentence: words.Shorten(narrate.Sentence(f), sentenceLength),
 		KnownBug: cmp.Or(f.Root.Facts.KnownFlaw, f.Worst.Facts.KnownFlaw),
-		Marks:    append([]string{f.ID}, f.Aliases()...),
+		Marks:    marksOfFailure(f),
 	}
-	if sequence := f.Root.Facts.Sequence; sequence != nil {
-		found.Marks = append(found.Marks, marksOf(sequence.Request, sequence.Sentence)...)
-	} else if request, _, has := strings.Cut(f.Root.Facts.Symptom, " "); has {
-		found.Marks = append(found.Marks, marksOf(request, f.Root.Facts.Symptom)...)
-	}
-	return found
-}
-
-var errorName = regexp.MustCompile(`\b[A-Z]+(_[A-Z]+)+\b`)
-
-// marksOf tells a wrong response by its request and by the errors that its sentence names. The
-// probe, the search and the checkers word it differently, but agree in these.
-func marksOf(request, sentence string) []string {
-	errors := errorName.FindAllString(sentence, -1)
-	if request == "" || len(errors) == 0 {
-		return nil
-	}
-	slices.Sort(errors)
-	return []string{request + " " + strings.Join(slices.Compact(errors), " ")}
 }
 
 // situationsOf lists what a run has met. For a search, those are its choices with their responses.

@@ -25,6 +25,9 @@ func Run(ctx context.Context, s *Server, runs child.Runner, o Options) (*huntrep
 	p := newPlan(o, time.Now)
 	p.stopped = func() bool { return ctx.Err() != nil }
 	p.room, p.busy, p.ownBuild = limits.Room, meter.percent, s.build
+	if _, err := s.upgradeRequest(); err != nil {
+		p.noUpgrade = err.Error()
+	}
 	if err := p.open(); err != nil {
 		return nil, err
 	}

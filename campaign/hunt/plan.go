@@ -65,6 +65,8 @@ type Plan struct {
 	room    *series.Room // may be nil
 	// width bounds the runs under way, for pods; 0: the executor decides.
 	width int
+	// noUpgrade says why the server can have none; "" if it can.
+	noUpgrade string
 
 	parts      []*progress // as the table has them
 	failures   failureBook
@@ -86,6 +88,7 @@ type Plan struct {
 func Open(o Options, width int, stopped func() bool) (*Plan, error) {
 	p := newPlan(o, time.Now)
 	p.width, p.stopped = width, stopped
+	p.noUpgrade = "a pod has the image of one release, and an upgrade needs two"
 	return p, p.open()
 }
 
@@ -211,7 +214,7 @@ func (p *Plan) Record(t *Task, o Outcome, crowd series.Crowd) error {
 	if !t.surveys() && o.Verdict != Refused && o.Verdict != Interrupted {
 		p.room.Suffered(crowd, o.isJudged(), o.Starved)
 	}
-	o.Starved = o.Starved || crowd.Starved
+	o.Starved = o.Starved || crowd.Starved && !o.isJudged()
 	p.accept(&o)
 	var first []huntreport.Finding
 	for _, f := range o.Findings {

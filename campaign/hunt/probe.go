@@ -10,7 +10,6 @@ import (
 
 	"soak/campaign/servers"
 	"soak/checkers"
-	"soak/internal/clientharm"
 	"soak/internal/exitcode"
 	"soak/results/gate"
 	"soak/results/huntreport"
@@ -47,7 +46,7 @@ func (s *Server) probe(ctx context.Context, seed uint64) Outcome {
 		return Outcome{Verdict: Interrupted}
 	}
 	for _, x := range report.WorstFirst() {
-		o.Verdict = huntreport.Violated
+		o.Verdict, o.Why = huntreport.Violated, ""
 		o.Wrong = append(o.Wrong, gate.ProbeResult{Name: x.Name, Versions: x.Versions, Harm: x.Harm})
 		f := findingOfProbe(x)
 		if !slices.ContainsFunc(o.Findings, func(other huntreport.Finding) bool { return other.ID == f.ID }) {
@@ -82,15 +81,11 @@ func (s *Server) probeReport(ctx context.Context, seed uint64) (*probe.Report, e
 	return nil, exitcode.Wrap(exitcode.Harness, "the nodes did not start", err, "soak probe --logs DIR keeps their logs")
 }
 
-var probeHarms = map[clientharm.Harm]checkers.Harm{
-	clientharm.Data: checkers.HarmWrongData, clientharm.Crash: checkers.HarmCrash, clientharm.Hang: checkers.HarmOutage,
-}
-
 func findingOfProbe(x probe.Result) huntreport.Finding {
 	return huntreport.Finding{
 		ID:       probePrefix + x.Name,
-		Harm:     cmp.Or(probeHarms[x.Harm], checkers.HarmProtocol),
+		Harm:     cmp.Or(harmsOfImpacts[x.Harm], checkers.HarmProtocol),
 		Sentence: strings.TrimSuffix(fmt.Sprintf("%s: %s; %s", x.Check, x.Why, x.Consequence), "; "),
-		Marks:    marksOf(x.API, x.Why),
+		Marks:    marksOfCheck(x),
 	}
 }

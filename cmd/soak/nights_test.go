@@ -137,7 +137,7 @@ func TestLongAGateAcceptsOneBugAndNoOther(t *testing.T) {
 }
 
 // Two nights of the recipe, each in a new checkout. The server is the black-box broker, and the
-// hour is simulated and short.
+// hour is short.
 func TestLongTheNightlyWorkflowCarriesItsHistory(t *testing.T) {
 	longtest.Mark(t)
 	t.Parallel()
@@ -152,19 +152,18 @@ func TestLongTheNightlyWorkflowCarriesItsHistory(t *testing.T) {
 	if err := yaml.Unmarshal([]byte(readFile(t, "../../docs/recipes/nightly.yml")), &workflow); err != nil {
 		t.Fatal(err)
 	}
-	shorter := strings.NewReplacer("--profile ./soak.yaml --driver process --duration 1h --round 10m", "--profile black-box --driver sim --duration 30s")
+	shorter := strings.NewReplacer("./soak.yaml", "black-box", "--time 1h", "--time 15s")
 	cache, dir := "", ""
 	for _, commit := range []string{"1111111111111111", "2222222222222222"} {
 		dir = t.TempDir()
 		for _, step := range workflow.Jobs["nightly"].Steps {
 			switch {
 			case strings.HasPrefix(step.Uses, "actions/cache/save"):
-				cache = readFile(t, dir, step.With.Path)
+				cache = filepath.Join(dir, step.With.Path)
 			case strings.HasPrefix(step.Uses, "actions/cache/restore") && cache != "":
-				if err := os.MkdirAll(filepath.Dir(filepath.Join(dir, step.With.Path)), 0o755); err != nil {
+				if err := os.Rename(cache, filepath.Join(dir, step.With.Path)); err != nil {
 					t.Fatal(err)
 				}
-				writeFile(t, cache, dir, step.With.Path)
 			case step.Run != "" && !strings.HasPrefix(step.Name, "Build"):
 				cmd := exec.CommandContext(t.Context(), "bash", "-e", "-c", shorter.Replace(step.Run))
 				cmd.Dir, cmd.Env = dir, append(os.Environ(), "XDG_STATE_HOME="+dir, "GITHUB_SHA="+commit, "GITHUB_STEP_SUMMARY=step.md")
@@ -174,10 +173,12 @@ func TestLongTheNightlyWorkflowCarriesItsHistory(t *testing.T) {
 			}
 		}
 	}
-	if summary := readFile(t, dir, "step.md"); !strings.Contains(summary, "no failure in 2 runs") || !strings.Contains(summary, "(222222222222)") {
+	if summary := readFile(t, dir, "step.md"); !strings.Contains(summary, "no new failure") || !strings.Contains(summary, "| search |") {
 		t.Errorf("the second night's summary is\n%s", summary)
 	}
-	if page := readFile(t, dir, "results", ledger.PageFile); !strings.Contains(page, "111111111111") || readFile(t, dir, "run.tar.zst") == "" {
-		t.Error("the page lacks the first night, or the artifact is empty")
+	for _, page := range []string{ledger.PageFile, "hunt-black-box/report.html"} {
+		if text := readFile(t, dir, "results", page); !strings.Contains(text, "111111111111") || !strings.Contains(text, "222222222222") {
+			t.Errorf("%s lacks one of the nights", page)
+		}
 	}
 }

@@ -33,35 +33,24 @@ jobs:
       - name: Fetch the earlier nights
         uses: actions/cache/restore@v4
         with:
-          path: results/runs.jsonl
+          path: results
           key: soak-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: soak-
-      - name: Soak for an hour
-        # exec: a cancelled job sends its signals to this process alone, and Soak has seven seconds to heal and judge.
-        run: |
-          rm -f results/latest run.tar.zst # on a runner that keeps its folder, they could be yesterday's
-          exec soak run nightly --profile ./soak.yaml --driver process --duration 1h --round 10m --label "${GITHUB_SHA:0:12}" -q
+      - name: Hunt for an hour
+        # exec: a cancelled job sends its signals to this process alone.
+        run: exec soak hunt --profile ./soak.yaml --driver process --time 1h --label "${GITHUB_SHA:0:12}" -q
       - name: Show the verdict and the failures
         if: always()
-        run: |
-          soak list --failures | sed 's/^/    /' >> "$GITHUB_STEP_SUMMARY"
-          cat results/latest/summary.md >> "$GITHUB_STEP_SUMMARY"
+        run: cat results/hunt-*/summary.md >> "$GITHUB_STEP_SUMMARY"
       - name: Keep this night
         if: always()
         uses: actions/cache/save@v4
         with:
-          path: results/runs.jsonl
+          path: results
           key: soak-${{ github.run_id }}-${{ github.run_attempt }}
-      - name: Pack the run
-        if: always()
-        run: soak export latest --to run.tar.zst
       - uses: actions/upload-artifact@v6
         if: always()
         with:
-          name: soak-run
-          path: |
-            run.tar.zst
-            results/index.html
-            results/runs.jsonl
-            results/2*/report.html
+          name: soak-hunt
+          path: results
           retention-days: 30

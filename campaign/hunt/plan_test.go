@@ -1,0 +1,389 @@
+package hunt
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"soak/campaign/servers"
+	"soak/checkers"
+	"soak/history"
+	"soak/internal/extreme"
+	"soak/internal/series"
+	"soak/internal/shard"
+	"soak/results"
+	"soak/results/huntreport"
+)
+
+// fakeServer answers tasks in virtual time, two at a time.
+type fakeServer struct {
+	t     *testing.T
+	dir   string
+	now   time.Time
+	build string
+	shard shard.Part
+	// bugs are the findings that each part shows. change alters an outcome before it is recorded.
+	bugs   map[Part][]huntreport.Finding
+	change func(*Task, *Outcome)
+	// killAfter ends the hunt without a word after so many outcomes; 0: never.
+	killAfter int
+	tasks     []*Task // of the last hunt
+}
+
+func newFakeServer(t *testing.T) *fakeServer {
+	return &fakeServer{
+		t: t, dir: filepath.Join(t.TempDir(), "hunt-fake"), build: "first", bugs: map[Part][]huntreport.Finding{},
+		now: time.Date(2026, 3, 14, 2, 0, 0, 0, time.UTC), change: func(*Task, *Outcome) {},
+	}
+}
+
+func (s *fakeServer) Began(t *Task)                                                 { s.tasks = append(s.tasks, t) }
+func (*fakeServer) Doing(*Task, string)                                             {}
+func (*fakeServer) Suspected(*Task, string)                                         {}
+func (*fakeServer) Ended(*Task, *Outcome, []huntreport.Finding, *huntreport.Result) {}
+
+func must[T any](t *testing.T) func(T, error) T {
+	return func(value T, err error) T {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return value
+	}
+}
+
+// hunt makes one, a day after the last.
+func (s *fakeServer) hunt(length time.Duration) *huntreport.Result {
+	s.t.Helper()
+	s.now, s.tasks = s.now.Add(24*time.Hour), nil
+	p := newPlan(Options{Dir: s.dir, Time: length, Shard: s.shard, Observer: s, Program: []string{"soak"}}, func() time.Time { return s.now })
+	p.ownBuild, p.stopped = s.build, func() bool { return false }
+	if err := p.open(); err != nil {
+		s.t.Fatal(err)
+	}
+	endOf := func(t *Task) time.Time { return t.began.Add(s.lengthOf(t)) }
+	for recorded := 1; ; recorded++ {
+		for due := true; due && len(p.underWay) < 2; {
+			_, due, _ = p.Next()
+		}
+		if len(p.underWay) == 0 {
+			return must[*huntreport.Result](s.t)(p.Close(nil))
+		}
+		first := slices.MinFunc(p.underWay, func(a, b *Task) int { return endOf(a).Compare(endOf(b)) })
+		outcome := Outcome{Verdict: Interrupted, CutShort: true, Build: s.build}
+		if s.now = p.Deadline(); !endOf(first).After(p.Deadline()) {
+			s.now, outcome = endOf(first), s.do(first)
+		}
+		if err := p.Record(first, outcome, series.Crowd{}); err != nil {
+			s.t.Fatal(err)
+		}
+		if recorded == s.killAfter {
+			if err := p.journal.Close(); err != nil {
+				s.t.Fatal(err)
+			}
+			return nil
+		}
+	}
+}
+
+func (s *fakeServer) lengthOf(t *Task) time.Duration {
+	switch {
+	case t.Part == searchPart:
+		return t.Length + 10*time.Second
+	case t.Part == probePart, t.Part == repeatPart:
+		return 15 * time.Second
+	case t.surveys():
+		return 30 * time.Second
+	}
+	return t.needs
+}
+
+const fakeSettings = 300
+
+func (s *fakeServer) do(t *Task) Outcome {
+	o := Outcome{Verdict: huntreport.Holds, Took: s.lengthOf(t), Build: s.build, Findings: slices.Clone(s.bugs[t.Part])}
+	for i := range uint32(10) { // each run of a part meets the same
+		o.Situations = append(o.Situations, uint32(len(t.Part))*100+i)
+	}
+	if t.Part == probePart && len(o.Findings) == 0 {
+		o.Working = []string{"fetch"}
+	}
+	if t.Repeat != nil {
+		for _, found := range s.bugs {
+			o.Findings = append(o.Findings, slices.DeleteFunc(slices.Clone(found), func(f huntreport.Finding) bool { return f.ID != t.Repeat.ID })...)
+		}
+		o.Clean = len(o.Findings) == 0
+	}
+	if t.Step != nil {
+		o.Learned = s.learned(t)
+	}
+	if len(o.Findings) > 0 {
+		o.Verdict = huntreport.Violated
+	}
+	if len(o.Findings) > 0 && t.Part != probePart {
+		o.Folder = must[*results.Folder](s.t)(results.Create(s.dir, "fake", &history.Run{ID: results.NewID()})).Name()
+	}
+	for i := range o.Findings {
+		o.Findings[i].Folder = o.Folder
+	}
+	s.change(t, &o)
+	return o
+}
+
+// learned comes from JSON, as that of a pod does.
+func (s *fakeServer) learned(t *Task) (l *servers.Learned) {
+	type object = map[string]any
+	all := object{"entry": object{"run": object{"seed": t.Seed, "outcome": "holds"}}}
+	switch {
+	case t.surveys() && t.Part == extremesPart:
+		var values []extreme.Value
+		for i := range fakeSettings {
+			values = append(values, extreme.Value{Scope: extreme.Broker, Key: fmt.Sprint("key", i), Text: "1"})
+		}
+		all = object{"entry": object{"survey": object{"extremes": extreme.Catalogue{Ends: values}}}}
+	case t.surveys() && t.Part == pointsPart:
+		calls := []history.DiskCallSeen{{Call: "write", File: "a"}, {Call: "rename", File: "b"}}
+		all = object{"entry": object{"survey": object{"calls": calls}}, "kinds": servers.SweptKinds()}
+	case t.surveys():
+		all = object{"entry": object{"survey": object{"offers": object{"transactions": true}}}}
+	case t.Step.Trial != nil:
+		var tried []history.TriedValue
+		for _, v := range t.Step.Trial.Values {
+			tried = append(tried, history.TriedValue{Step: v.String(), Outcome: history.ValueHeld})
+		}
+		all = object{"entry": object{"run": object{"seed": t.Seed, "outcome": "holds", "values": tried}}}
+	case t.Step.Points != nil:
+		var aimed []servers.Aimed
+		for i := range t.Step.Points {
+			aimed = append(aimed, servers.Aimed{Fault: i + 1, Hit: true})
+		}
+		all = object{"entry": object{"run": object{"seed": t.Seed, "outcome": "holds", "aimed": aimed}}}
+	}
+	if err := json.Unmarshal(must[[]byte](s.t)(json.Marshal(all)), &l); err != nil {
+		s.t.Fatal(err)
+	}
+	return l
+}
+
+// tried names each seed, value and point of the last hunt's runs that came to their end.
+func (s *fakeServer) tried(r *huntreport.Result) (names []string) {
+	end := r.Started.Add(time.Duration(r.Seconds * float64(time.Second)))
+	for _, t := range s.tasks {
+		switch {
+		case t.Part == probePart, t.Part == repeatPart, t.surveys(), t.began.Add(s.lengthOf(t)).After(end):
+		case t.Step != nil && t.Step.Trial != nil:
+			names = append(names, extreme.Steps(t.Step.Trial.Values)...)
+		case t.Step != nil && t.Step.Points != nil:
+			for _, point := range t.Step.Points {
+				names = append(names, fmt.Sprint(point))
+			}
+		default:
+			names = append(names, fmt.Sprint(t.Part, t.Seed))
+		}
+	}
+	return names
+}
+
+func partOf(r *huntreport.Result, name Part) *huntreport.Part {
+	return &r.Parts[slices.IndexFunc(r.Parts, func(p huntreport.Part) bool { return p.Name == string(name) })]
+}
+
+func statuses(r *huntreport.Result) string {
+	var words []string
+	for _, f := range r.Findings() {
+		words = append(words, f.ID+" "+string(f.Status))
+	}
+	slices.Sort(words)
+	return string(r.Verdict) + ": " + strings.Join(words, ", ")
+}
+
+var (
+	ofProbe  = huntreport.Finding{ID: "probe:fetch"}
+	ofSearch = huntreport.Finding{ID: "wrong-value:Fetch", Checker: checkers.Sequences}
+	ofFaults = huntreport.Finding{ID: "records-lost", Checker: checkers.AckedRecords, Harm: checkers.HarmLoss}
+)
+
+func TestEachPartRunsAndTheHuntEndsInTime(t *testing.T) {
+	for _, length := range []time.Duration{10 * time.Minute, time.Hour, 3 * time.Hour} {
+		s := newFakeServer(t)
+		r := s.hunt(length)
+		if off := length.Seconds() - r.Seconds; r.Verdict != huntreport.Holds || off < 0 || off > length.Seconds()/20 {
+			t.Errorf("%s: %s after %.0f s: %s", length, r.Verdict, r.Seconds, r.Sentence)
+		}
+		if first := []Part{s.tasks[0].Part, s.tasks[1].Part, s.tasks[2].Part}; !slices.Equal(first, []Part{probePart, searchPart, defaultPart}) {
+			t.Errorf("%s: it began with %v", length, first)
+		}
+		for _, p := range r.Parts {
+			mustRun := length >= nightsFrom || length == time.Hour && p.Name != string(nightPart)
+			if p.Judged() == 0 && (mustRun || p.Note == "") {
+				t.Errorf("%s: %s did not run: %q", length, p.Name, p.Note)
+			}
+		}
+	}
+}
+
+func TestTimeGoesWhereSituationsAreNew(t *testing.T) {
+	for _, fresh := range []Part{searchPart, randomPart} {
+		s := newFakeServer(t)
+		s.change = func(task *Task, o *Outcome) {
+			if task.Part == fresh {
+				o.Situations = []uint32{uint32(10_000 + task.Seed)}
+			}
+		}
+		r := s.hunt(110 * time.Minute)
+		stale := map[Part]Part{searchPart: randomPart, randomPart: searchPart}[fresh]
+		if more, less := partOf(r, fresh).Seconds, partOf(r, stale).Seconds; more < 2*less || partOf(r, stale).Judged() < 2 {
+			t.Errorf("%s got %.0f s, and %s %.0f s in %d runs", fresh, more, stale, less, partOf(r, stale).Judged())
+		}
+	}
+}
+
+func TestLaterHuntsRepeatNoSeedValueOrPoint(t *testing.T) {
+	s := newFakeServer(t)
+	seen := map[string]bool{}
+	var r *huntreport.Result
+	for night := range 5 {
+		s.build = fmt.Sprint("build ", night)
+		r = s.hunt(20 * time.Minute)
+		for _, name := range s.tried(r) {
+			if seen[name] {
+				t.Fatalf("night %d has repeated %s", night, name)
+			}
+			seen[name] = true
+		}
+	}
+	for _, sweep := range []Part{extremesPart, pointsPart} {
+		if p := partOf(r, sweep); p.LeftWords() != "nothing" {
+			t.Errorf("%s: %s are left", sweep, p.LeftWords())
+		}
+	}
+	s.now, s.build = s.now.Add(sweepsRest), "a week later"
+	if p := partOf(s.hunt(time.Hour), extremesPart); p.Tried != fakeSettings {
+		t.Errorf("a newer build got %s", p.TriedWords())
+	}
+}
+
+func TestFailuresOverSeveralBuilds(t *testing.T) {
+	s := newFakeServer(t)
+	all := map[Part][]huntreport.Finding{probePart: {ofProbe}, searchPart: {ofSearch}, defaultPart: {ofFaults}}
+	for _, night := range []struct {
+		build string
+		bugs  map[Part][]huntreport.Finding
+		want  string
+	}{
+		{"a", all, "violated: probe:fetch new, records-lost new, wrong-value:Fetch new"},
+		// A rare failure is not gone because the same build has missed it.
+		{"a", nil, "violated: probe:fetch open, records-lost open, wrong-value:Fetch open"},
+		{"b", map[Part][]huntreport.Finding{searchPart: {ofSearch}}, "violated: probe:fetch gone, records-lost gone, wrong-value:Fetch open"},
+		{"c", nil, "holds: wrong-value:Fetch gone"},
+		{"c", nil, "holds: "},
+		{"d", all, "violated: probe:fetch back, records-lost back, wrong-value:Fetch back"},
+	} {
+		s.build, s.bugs = night.build, night.bugs
+		if got := statuses(s.hunt(10 * time.Minute)); got != night.want {
+			t.Fatalf("build %s: got %s\nwant %s", night.build, got, night.want)
+		}
+	}
+	if folders := must[[]*results.Folder](t)(results.Folders(s.dir)); len(folders) != 4 {
+		t.Errorf("%d folders stay, want one for each time that a failure was new or back", len(folders))
+	}
+}
+
+func TestRepeatsComeFirstAndUndecidedOnesDoNotHold(t *testing.T) {
+	s := newFakeServer(t)
+	s.bugs[defaultPart] = []huntreport.Finding{ofFaults}
+	s.hunt(10 * time.Minute)
+	s.build, s.bugs = "second", nil
+	s.change = func(_ *Task, o *Outcome) { o.Clean = false }
+	if got := statuses(s.hunt(10 * time.Minute)); got != "inconclusive: records-lost unsure" || s.tasks[1].Part != repeatPart {
+		t.Errorf("%s; the second run was of %s", got, s.tasks[1].Part)
+	}
+}
+
+func TestNoHuntHoldsWithoutFaultsSearchAndProbe(t *testing.T) {
+	for _, lacking := range [][]Part{{probePart}, {searchPart}, {defaultPart, randomPart}} {
+		s := newFakeServer(t)
+		s.change = func(task *Task, o *Outcome) {
+			if slices.Contains(lacking, task.Part) {
+				o.Verdict = huntreport.Inconclusive
+			}
+		}
+		if r := s.hunt(time.Hour); r.Verdict != huntreport.Inconclusive {
+			t.Errorf("without %v: %s: %s", lacking, r.Verdict, r.Sentence)
+		}
+	}
+}
+
+func TestABlockedPartRestsOrAvoidsItsBug(t *testing.T) {
+	s := newFakeServer(t)
+	s.bugs[randomPart] = []huntreport.Finding{ofFaults}
+	s.bugs[searchPart] = []huntreport.Finding{{ID: "wrong-error:Fetch", KnownBug: "KAFKA-19233"}}
+	s.change = func(task *Task, o *Outcome) { o.Blocked = task.Part == randomPart }
+	r := s.hunt(time.Hour)
+	if p := partOf(r, randomPart); p.AllRuns() > 1+mostFruitless || !strings.Contains(p.Note, "end early, at records-lost") {
+		t.Errorf("%s: %s", p.RunWords(), p.Note)
+	}
+	searches := slices.DeleteFunc(s.tasks, func(task *Task) bool { return task.Part != searchPart })
+	if searches[0].Avoid || searches[1].Avoid || !searches[len(searches)-1].Avoid {
+		t.Error("the search must avoid known bugs once it finds only those, and not before")
+	}
+}
+
+func TestAKilledHuntKeepsItsFailuresAndDoesNotLookFinished(t *testing.T) {
+	s := newFakeServer(t)
+	s.bugs[searchPart], s.killAfter = []huntreport.Finding{ofSearch}, 1
+	s.hunt(time.Hour)
+	var left huntreport.Result
+	if err := json.Unmarshal(must[[]byte](t)(os.ReadFile(filepath.Join(s.dir, huntreport.File))), &left); err != nil || left.Verdict != huntreport.Inconclusive {
+		t.Errorf("%v: it has left the verdict %s", err, left.Verdict)
+	}
+	s.killAfter = 2
+	s.hunt(time.Hour)
+	s.killAfter, s.bugs = 0, nil
+	if got := statuses(s.hunt(10 * time.Minute)); got != "violated: wrong-value:Fetch open" {
+		t.Error(got)
+	}
+}
+
+func TestShardsShareNothingAndMergeIntoOneVerdict(t *testing.T) {
+	var dirs, tried []string
+	for number := 1; number <= 2; number++ {
+		s := newFakeServer(t)
+		s.shard = shard.Part{Number: number, Of: 2}
+		s.bugs[searchPart] = []huntreport.Finding{ofSearch}
+		if number == 2 {
+			s.bugs[defaultPart] = []huntreport.Finding{ofFaults}
+		}
+		tried = append(tried, s.tried(s.hunt(time.Hour))...)
+		dirs = append(dirs, s.dir)
+	}
+	if distinct := slices.Compact(slices.Sorted(slices.Values(tried))); len(distinct) != len(tried) {
+		t.Errorf("%d of %d seeds, values and points are in both shards", len(tried)-len(distinct), len(tried))
+	}
+	merged, dir, err := Merge(must[*shard.Set](t)(shard.Find(dirs)), t.TempDir(), []string{"soak"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := statuses(merged); got != "violated: records-lost new, wrong-value:Fetch new" || partOf(merged, extremesPart).Tried != fakeSettings {
+		t.Errorf("%s; %d values", got, partOf(merged, extremesPart).Tried)
+	}
+	worst := merged.Failures[0]
+	if _, err := results.Open(dir, worst.Folder); err != nil || !strings.Contains(worst.Reproduce, dir) {
+		t.Errorf("%v: %s", err, worst.Reproduce)
+	}
+}
+
+func TestAMissingShardDoesNotHold(t *testing.T) {
+	s := newFakeServer(t)
+	s.shard = shard.Part{Number: 1, Of: 2}
+	s.hunt(time.Hour)
+	merged, _, err := Merge(must[*shard.Set](t)(shard.Find([]string{s.dir})), t.TempDir(), nil)
+	if err != nil || merged.Verdict != huntreport.Inconclusive || !strings.Contains(merged.Sentence, "shard 2 of 2 is missing") {
+		t.Errorf("%v: %+v", err, merged)
+	}
+}
