@@ -43,7 +43,8 @@ func (p *Plan) Next() (t *Task, due bool, err error) {
 	return t, true, nil
 }
 
-// nextRepeat chooses an open failure, the quickest first. Repeats get half of a hunt at most.
+// nextRepeat chooses an open failure, the quickest first. None begins after half of a hunt, and
+// none goes on after two thirds.
 func (p *Plan) nextRepeat() *Task {
 	if p.width > 0 || p.timeLeft() < p.Time/2 { // a pod lacks the stored runs
 		return nil
@@ -65,7 +66,7 @@ func (p *Plan) nextRepeat() *Task {
 		return nil
 	}
 	sought := huntreport.Finding{ID: chosen.ID, KnownBug: chosen.KnownBug, Checker: chosen.Checker, Harm: chosen.Harm, Folder: chosen.Folder}
-	return &Task{Part: repeatPart, Repeat: &sought}
+	return &Task{Part: repeatPart, Repeat: &sought, Length: p.timeLeft() - p.Time/3}
 }
 
 func repeatsEarlier(a, b *tracked) bool {

@@ -25,7 +25,8 @@ const (
 type tracked struct {
 	huntreport.Finding        // its Status is set when a result is made
 	build              string // that showed it last
-	clean              int    // repeats since then
+	clean              int    // repeats since then, on other builds
+	missed             int    // clean repeats since then on the same build, which show that it is rare
 	isGone             bool
 
 	today sightings
@@ -43,16 +44,15 @@ func (f *tracked) isOfProbe() bool { return strings.HasPrefix(f.ID, probePrefix)
 // hasSteps reports whether a few requests or settings repeat the finding.
 func (f *tracked) hasSteps() bool { return f.Checker == checkers.Sequences }
 
-func (f *tracked) cleanNeeded(build string) int {
+// cleanNeeded is how many repeats on other builds must miss the finding.
+func (f *tracked) cleanNeeded() int {
 	switch {
-	case build == f.build:
-		return cleanOnSameBuild
 	case f.isOfProbe():
-		return cleanProbes
+		return cleanProbes + f.missed
 	case f.hasSteps():
-		return cleanSteps
+		return cleanSteps + f.missed
 	}
-	return cleanRuns
+	return cleanRuns + f.missed
 }
 
 // countClean takes a repeat that did not show the finding.
@@ -60,8 +60,12 @@ func (f *tracked) countClean(build string) {
 	if f.isGone || f.Runs > 0 {
 		return
 	}
-	f.clean++
-	if f.clean >= f.cleanNeeded(build) {
+	if build == f.build {
+		f.missed++
+	} else {
+		f.clean++
+	}
+	if f.clean >= f.cleanNeeded() || f.missed >= cleanOnSameBuild {
 		f.isGone, f.today.went = true, true
 	}
 }
@@ -93,7 +97,7 @@ func (f *tracked) reported(build string) (_ huntreport.Finding, isListed bool) {
 		found.Progress = "not seen in this hunt, but the build is the same"
 	default:
 		found.Status = huntreport.Unsure
-		found.Progress = fmt.Sprintf("%d of %d clean repeats", f.clean, f.cleanNeeded(build))
+		found.Progress = fmt.Sprintf("%d of %d clean repeats", f.clean, f.cleanNeeded())
 		if why := f.today.whyUndecided; why != "" {
 			found.Progress += "; " + why
 		}
@@ -123,7 +127,7 @@ func (b *failureBook) isNews(found *huntreport.Finding) bool {
 // take counts the findings and the clean repeats of a run. It returns how many are new.
 func (b *failureBook) take(t *Task, o *Outcome, huntBegan time.Time) (fresh int) {
 	for _, found := range o.Findings {
-		fresh += btoi(b.see(found, t.Part, o.Build, huntBegan))
+		fresh += btoi(b.see(found, t.Part, o, huntBegan))
 	}
 	for _, f := range b.all {
 		if f.isOfProbe() && slices.Contains(o.Working, strings.TrimPrefix(f.ID, probePrefix)) {
@@ -145,7 +149,7 @@ func (b *failureBook) take(t *Task, o *Outcome, huntBegan time.Time) (fresh int)
 }
 
 // see counts one finding. It keeps the first example of a failure, as somebody may have shrunk it.
-func (b *failureBook) see(found huntreport.Finding, part Part, build string, huntBegan time.Time) (isFresh bool) {
+func (b *failureBook) see(found huntreport.Finding, part Part, o *Outcome, huntBegan time.Time) (isFresh bool) {
 	f := b.byKey[found.Key()]
 	isFresh = f == nil || f.isGone
 	if f == nil {
@@ -154,7 +158,7 @@ func (b *failureBook) see(found huntreport.Finding, part Part, build string, hun
 		b.all = append(b.all, f)
 		b.byKey[found.Key()] = f
 	}
-	if isFresh || b.isNews(&found) {
+	if isFresh || slices.Contains(o.Examples, found.Key()) {
 		f.ID, f.KnownBug, f.Harm, f.Sentence, f.Marks = found.ID, found.KnownBug, found.Harm, found.Sentence, found.Marks
 		f.Checker, f.Folder, f.Accepted = found.Checker, found.Folder, found.Accepted
 	}
@@ -162,7 +166,8 @@ func (b *failureBook) see(found huntreport.Finding, part Part, build string, hun
 		f.Accepted = found.Accepted
 	}
 	f.today.isBack = f.today.isBack || f.isGone && !f.today.went
-	f.build, f.clean, f.isGone, f.today.went = build, 0, false, false
+	f.build, f.clean, f.missed = o.Build, 0, 0
+	f.isGone, f.today.went = false, false
 	f.Runs++
 	if !slices.Contains(f.Parts, string(part)) && (part != repeatPart || f.Parts == nil) {
 		f.Parts = append(f.Parts, string(part))

@@ -41,10 +41,14 @@ func (p *Plan) folder(name string) *results.Folder {
 
 // keepOrRemove keeps a run that shows news, and each part's first run without a verdict.
 func (p *Plan) keepOrRemove(t *Task, o *Outcome) {
-	hasNews := slices.ContainsFunc(o.Findings, func(f huntreport.Finding) bool { return p.failures.isNews(&f) })
-	lacksVerdict := o.Verdict == huntreport.HarnessFailed || o.Verdict == huntreport.Inconclusive && o.Learned == nil ||
-		o.Verdict == huntreport.Inconclusive && !t.surveys()
-	if hasNews || lacksVerdict && p.part(t.Part).today.Example == "" {
+	for _, f := range o.Findings {
+		if p.failures.isNews(&f) {
+			o.Examples = append(o.Examples, f.Key())
+		}
+	}
+	hasSurveyed := t.surveys() && o.Learned != nil // that needs no verdict
+	lacksVerdict := (o.Verdict == huntreport.HarnessFailed || o.Verdict == huntreport.Inconclusive) && !hasSurveyed
+	if o.Examples != nil || lacksVerdict && p.part(t.Part).today.Example == "" {
 		return
 	}
 	p.removeRun(o.Folder)
@@ -78,6 +82,11 @@ func (p *Plan) adoptOrphans() error {
 		if p.journaled[folder.Name()] || run == nil || owner.Alive(run.ID) {
 			continue
 		}
+		if report == nil { // it was killed too
+			if judged, _ := results.Judge(folder); judged != nil {
+				report = judged.Report
+			}
+		}
 		if report == nil || report.Outcome != checkers.Violated {
 			p.removeRun(folder.Name())
 			continue
@@ -104,6 +113,10 @@ func (p *Plan) accept(o *Outcome) {
 		if check, isOfProbe := strings.CutPrefix(f.ID, probePrefix); isOfProbe {
 			f.Accepted = p.ownerOfCheck(check, o.Wrong)
 		}
+	}
+	isUnaccepted := func(f huntreport.Finding) bool { return f.Accepted == "" }
+	if o.Verdict == huntreport.Violated && o.Blocked && !slices.ContainsFunc(o.Findings, isUnaccepted) {
+		o.Verdict, o.Why = huntreport.Inconclusive, "it ended early, with only accepted failures"
 	}
 }
 

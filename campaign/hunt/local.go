@@ -34,6 +34,7 @@ func Run(ctx context.Context, s *Server, runs child.Runner, o Options) (*huntrep
 	limited, interrupt := context.WithDeadline(ctx, p.Deadline())
 	defer interrupt()
 	runs.Out = o.Dir
+	runs.Transient = true // an interrupted run is removed, so it must be judged first
 	live := &liveReports{observer: o.Observer, seen: map[string]bool{}}
 	err = series.Local(p, limits, func(t *Task) (Outcome, error) {
 		watched := runs
@@ -47,6 +48,9 @@ func Run(ctx context.Context, s *Server, runs child.Runner, o Options) (*huntrep
 	return p.Close(err)
 }
 
+// leastAtOnce runs share even two cores, as most wait for much of their time.
+const leastAtOnce = 2
+
 // limits say how many runs there are at a time. The meter knows the load only if that decides.
 func (s *Server) limits(jobs int) (series.Limits, *busyMeter, error) {
 	meter := &busyMeter{meter: machine.NewMeter()}
@@ -59,8 +63,7 @@ func (s *Server) limits(jobs int) (series.Limits, *busyMeter, error) {
 	case s.request.Driver == "docker" && runtime.GOOS != "linux": // the load of its virtual machine is unknown
 		return series.Limits{Jobs: 1}, meter, nil
 	}
-	// Most runs wait for much of their time, so two share even two cores.
-	return series.Limits{Room: &series.Room{Read: meter.read}, Least: min(2, runtime.GOMAXPROCS(0))}, meter, nil
+	return series.Limits{Room: &series.Room{Read: meter.read}, Least: min(leastAtOnce, runtime.GOMAXPROCS(0))}, meter, nil
 }
 
 // busyMeter sums up the readings of a Room.

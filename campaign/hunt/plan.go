@@ -157,7 +157,7 @@ func (p *Plan) replay(e *entry) error {
 // beginStep tells a part's planner of a task.
 func (p *Plan) beginStep(part *progress, t *Task) {
 	if t.Anew {
-		part.planner = servers.NewPlanner(p.Shard)
+		part.planner, part.surveyed = servers.NewPlanner(p.Shard), ""
 	}
 	if t.Step != nil {
 		part.planner.Begin(*t.Step)
@@ -212,7 +212,8 @@ func (p *Plan) Record(t *Task, o Outcome, crowd series.Crowd) error {
 		return o.Trouble.Err()
 	}
 	if !t.surveys() && o.Verdict != Refused && o.Verdict != Interrupted {
-		p.room.Suffered(crowd, o.isJudged(), o.Starved)
+		// One bad run is no reason to leave half of the machine idle for the next ten.
+		p.room.Suffered(crowd, o.isJudged() || crowd.Peak <= leastAtOnce, o.Starved)
 	}
 	o.Starved = o.Starved || crowd.Starved && !o.isJudged()
 	p.accept(&o)

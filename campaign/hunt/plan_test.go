@@ -17,6 +17,7 @@ import (
 	"soak/internal/series"
 	"soak/internal/shard"
 	"soak/results"
+	"soak/results/gate"
 	"soak/results/huntreport"
 )
 
@@ -27,6 +28,7 @@ type fakeServer struct {
 	now   time.Time
 	build string
 	shard shard.Part
+	known *gate.Plan
 	// bugs are the findings that each part shows. change alters an outcome before it is recorded.
 	bugs   map[Part][]huntreport.Finding
 	change func(*Task, *Outcome)
@@ -61,7 +63,7 @@ func must[T any](t *testing.T) func(T, error) T {
 func (s *fakeServer) hunt(length time.Duration) *huntreport.Result {
 	s.t.Helper()
 	s.now, s.tasks = s.now.Add(24*time.Hour), nil
-	p := newPlan(Options{Dir: s.dir, Time: length, Shard: s.shard, Observer: s, Program: []string{"soak"}}, func() time.Time { return s.now })
+	p := newPlan(Options{Dir: s.dir, Time: length, Shard: s.shard, Known: s.known, Observer: s, Program: []string{"soak"}}, func() time.Time { return s.now })
 	p.ownBuild, p.stopped = s.build, func() bool { return false }
 	if err := p.open(); err != nil {
 		s.t.Fatal(err)
@@ -385,5 +387,48 @@ func TestAMissingShardDoesNotHold(t *testing.T) {
 	merged, _, err := Merge(must[*shard.Set](t)(shard.Find([]string{s.dir})), t.TempDir(), nil)
 	if err != nil || merged.Verdict != huntreport.Inconclusive || !strings.Contains(merged.Sentence, "shard 2 of 2 is missing") {
 		t.Errorf("%v: %+v", err, merged)
+	}
+}
+
+func TestMissesOfTheFailingBuildDoNotCountForTheNext(t *testing.T) {
+	s := newFakeServer(t)
+	s.bugs[defaultPart] = []huntreport.Finding{ofFaults}
+	s.hunt(10 * time.Minute)
+	s.bugs = nil
+	s.hunt(10 * time.Minute)
+	s.hunt(10 * time.Minute)
+	s.build = "second"
+	if r := s.hunt(10 * time.Minute); statuses(r) != "holds: records-lost gone" || partOf(r, repeatPart).AllRuns() != cleanRuns+2 {
+		t.Errorf("%s after %d repeats", statuses(r), partOf(r, repeatPart).AllRuns())
+	}
+}
+
+func TestARemovedExampleIsReplacedForGood(t *testing.T) {
+	s := newFakeServer(t)
+	s.bugs[searchPart] = []huntreport.Finding{ofSearch}
+	removed := s.hunt(10 * time.Minute).Failures[0].Folder
+	if err := os.RemoveAll(filepath.Join(s.dir, removed)); err != nil {
+		t.Fatal(err)
+	}
+	replacement := s.hunt(10 * time.Minute).Failures[0].Folder
+	if later := s.hunt(10 * time.Minute).Failures[0].Folder; replacement == removed || replacement == "" || later != replacement {
+		t.Errorf("the examples were %q, %q and %q", removed, replacement, later)
+	}
+}
+
+func TestARunThatAnAcceptedFailureEndsProvesNothing(t *testing.T) {
+	const file = "scenarios: [quick]\nknown_failures: [{probe: fetch, owner: ana, expires: 2026-04-01}]"
+	for blocked, want := range map[bool]huntreport.Verdict{false: huntreport.Holds, true: huntreport.Inconclusive} {
+		s := newFakeServer(t)
+		s.known = must[*gate.Plan](t)(gate.Parse("gate.yaml", []byte(file), s.now))
+		s.bugs[probePart] = []huntreport.Finding{ofProbe}
+		s.change = func(task *Task, o *Outcome) {
+			if task.Part == probePart {
+				o.Blocked, o.Wrong = blocked, []gate.ProbeResult{{Name: "fetch"}}
+			}
+		}
+		if r := s.hunt(10 * time.Minute); r.Verdict != want || r.Failures[0].Section() != huntreport.SectionAccepted {
+			t.Errorf("blocked %v: %s: %s", blocked, r.Verdict, r.Sentence)
+		}
 	}
 }

@@ -28,7 +28,7 @@ func (s *Server) probe(ctx context.Context, seed uint64) Outcome {
 		o.Trouble = servers.TroubleOf(err)
 		return o
 	}
-	o := Outcome{Verdict: huntreport.Holds}
+	o := Outcome{Verdict: huntreport.Holds, Blocked: report.Cut != "" || err != nil}
 	if untested := report.Count(probe.NotTested); untested > 0 || err != nil {
 		o.Verdict, o.Why = huntreport.Inconclusive, cmp.Or(report.Cut, fmt.Sprintf("%d results were not tested; soak probe lists them", untested))
 	}

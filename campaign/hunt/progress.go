@@ -84,6 +84,9 @@ func (p *progress) count(t *Task, o *Outcome, fresh novelties) {
 		return
 	case t.surveys(): // whatever it has found, it has not shown what to try
 		p.countFruitless(true, "its survey of the server did not come to an end")
+		if o.Verdict != huntreport.Violated {
+			today.Example = cmp.Or(today.Example, o.Folder)
+		}
 		today.Runs[huntreport.HarnessFailed] += btoi(o.Verdict == huntreport.HarnessFailed)
 		return
 	}
@@ -107,6 +110,8 @@ func (p *progress) countRun(t *Task, o *Outcome, fresh novelties) {
 	today.foundNew = fresh.failures > 0
 	if !o.isJudged() {
 		today.Note = cmp.Or(today.Note, "a run had no verdict: "+o.Why)
+	}
+	if !o.isJudged() && o.Examples == nil { // those stay longer than a hunt
 		today.Example = cmp.Or(today.Example, o.Folder)
 	}
 	if !o.CutShort && o.Verdict != huntreport.HarnessFailed {
@@ -130,8 +135,8 @@ func (p *progress) countRun(t *Task, o *Outcome, fresh novelties) {
 		return
 	}
 	isBlocked := o.Blocked && !o.CutShort && !today.foundNew && p.name != pointsPart // that one isolates its failures
-	why := ""
-	if isBlocked {
+	why := "its runs do not start: " + o.Why
+	if len(o.Findings) > 0 {
 		why = "its runs end early, at " + o.Findings[0].ID
 	}
 	p.countFruitless(isBlocked, why)

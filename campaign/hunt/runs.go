@@ -22,6 +22,11 @@ import (
 
 // Do makes the run of a task, with its folder in runs.Out. The run is interrupted when ctx ends.
 func (s *Server) Do(ctx context.Context, runs child.Runner, t Task) Outcome {
+	if t.Part == repeatPart {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, t.Length)
+		defer cancel()
+	}
 	began := time.Now()
 	var o Outcome
 	switch t.Part {
@@ -52,7 +57,11 @@ func (s *Server) run(ctx context.Context, runs child.Runner, t Task) Outcome {
 	spec.Seed, spec.Label = &t.Seed, s.request.Label
 	made := runs.Do(ctx, spec, expected, io.Discard)
 	if made.Ending == child.Refused {
-		return without(Refused, made.Err)
+		o := without(Refused, made.Err)
+		if t.Step != nil && !t.surveys() { // the server may refuse only what this step has drawn
+			o.Verdict, o.Blocked = huntreport.Inconclusive, true
+		}
+		return o
 	}
 	if made.Folder == nil || made.Report == nil {
 		o := without(huntreport.HarnessFailed, made.Err)
@@ -193,6 +202,10 @@ func (s *Server) caseOf(path, id string) (*reproduce.Case, error) {
 	if at < 0 {
 		return nil, &results.Problem{Msg: path + " has no failure " + id}
 	}
+	folder, failure, err := reproduce.Round(folder, &failures[at])
+	if err != nil {
+		return nil, err
+	}
 	stored, err := folder.Run()
 	if err != nil {
 		return nil, err
@@ -203,9 +216,9 @@ func (s *Server) caseOf(path, id string) (*reproduce.Case, error) {
 			return nil, err
 		}
 	}
-	return reproduce.Open(folder, &failures[at], reproduce.Changes{
+	return reproduce.Open(folder, failure, reproduce.Changes{
 		Profile: r.Profile, Config: r.Config, Image: r.Image, Release: r.Release, Driver: r.Driver,
-		Set: r.Set, To: r.To, Bugs: append([]string{}, r.Bugs...),
+		Set: r.Set, To: r.To, Bugs: append([]string{}, r.Bugs...), Complete: true,
 	})
 }
 

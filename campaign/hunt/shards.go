@@ -3,9 +3,11 @@ package hunt
 import (
 	"cmp"
 	"errors"
+	"os"
 	"path/filepath"
 
 	"soak/campaign/internal/journal"
+	"soak/internal/hinted"
 	"soak/internal/runspec"
 	"soak/internal/series"
 	"soak/internal/shard"
@@ -41,6 +43,9 @@ func Merge(set *shard.Set, parent string, program []string) (merged *huntreport.
 	dir = filepath.Join(parent, filepath.Base(first.Folder))
 	if err := shard.CheckTarget(dir); err != nil {
 		return nil, "", err
+	}
+	if _, err := os.Lstat(filepath.Join(dir, journal.File)); err == nil {
+		return nil, "", &hinted.Problem{Msg: dir + " is the folder of another hunt", Hint: "name another with --out DIR"}
 	}
 	byNumber := map[int]int{} // a shard that is there twice counts once, but with all its findings
 	var shards []*huntreport.Result

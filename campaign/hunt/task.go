@@ -15,7 +15,8 @@ import (
 type Task struct {
 	Part Part   `json:"part"`
 	Seed uint64 `json:"seed,omitempty"`
-	// Length is that of a search or a night. A trial of extremes begins no attempt after it.
+	// Length is that of a search or a night, or the limit of a repeat. A trial of extremes
+	// begins no attempt after it.
 	Length time.Duration `json:"length,omitempty"`
 	Step   *servers.Step `json:"step,omitempty"`
 	// Avoid leaves out what provokes the known bugs of Kafka.
@@ -67,12 +68,14 @@ type Outcome struct {
 	Took    time.Duration    `json:"took"`
 
 	Findings []huntreport.Finding `json:"findings,omitempty"`
+	// Examples are the keys of the findings for which this run's folder is kept.
+	Examples []string `json:"examples,omitempty"`
 	// Situations are checksums of what the run has met. The journal has only the new ones.
 	Situations []uint32         `json:"situations,omitempty"`
 	Learned    *servers.Learned `json:"learned,omitempty"`
 	Starved    bool             `json:"starved,omitempty"`
 	CutShort   bool             `json:"cut_short,omitempty"` // by the hunt's end
-	Blocked    bool             `json:"blocked,omitempty"`   // a failure has ended it early
+	Blocked    bool             `json:"blocked,omitempty"`   // a failure or a refusal has ended it early
 
 	// Of the probe: the checks that worked in all versions, and the wrong results.
 	Working []string           `json:"working,omitempty"`

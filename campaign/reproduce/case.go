@@ -41,6 +41,8 @@ type Changes struct {
 	Profile, Config, Image, Release, Driver string
 	Set, To                                 map[string]string
 	Bugs                                    []string // nil: those of the run
+	// Complete says that these name the whole server. It gets none of the run's variables or settings.
+	Complete bool
 
 	Command  []string            // of an application
 	AppFlags map[string][]string // of soak app, by their names

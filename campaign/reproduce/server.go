@@ -87,7 +87,7 @@ func imageOf(r *history.Run) string {
 func (c *Case) inherit(was *history.Server, ch Changes) error {
 	r := &c.spec
 	p, err := c.inheritProfile(was)
-	if err != nil {
+	if err != nil || ch.Complete {
 		return err
 	}
 	// A flag that says where the server is makes all that the run said about that void.

@@ -192,6 +192,7 @@ func (l *Loop) Step(now int64, in Input) {
 		l.readyBy = l.now + int64(in.Within)
 	case ActorsReady:
 		l.preparing = false
+		l.run.Load.Ease(false)
 	case ActorsFinished:
 		l.run.Final.Acting = false
 	case OpDone:

@@ -7,6 +7,9 @@ func (l *Loop) holdClock() {
 		return
 	}
 	steady := int64(l.s.Steady) * int64(l.s.ElectionInterval)
+	if l.now-steady > l.loadFrom { // the full load would find nothing here, and slow the preparation
+		l.run.Load.Ease(true)
+	}
 	l.loadFrom = max(l.loadFrom, l.now-steady)
 	l.counted = min(l.counted, l.s.Steady)
 }

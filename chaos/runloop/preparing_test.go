@@ -25,3 +25,29 @@ func TestTheScheduleWaitsForALengthyPreparation(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLoadEasesWhileTheClockWaits(t *testing.T) {
+	f := newFake(t, short(t, "  - {kind: pause, target: follower, at: 9}\n"), 1)
+	ready := f.now + int64(3*time.Minute)
+	f.after(1, func() { f.step(ActorsStarted{Preparing: true, Lengthy: true}) })
+	f.after(ready-f.now, func() {
+		f.step(ActorsReady{})
+		f.step(ActorsFinished{})
+	})
+	f.run(10 * time.Minute)
+	var before, after int
+	for _, op := range f.invokes {
+		if op.Produce != nil {
+			switch since := time.Duration(op.Invoke - ready); {
+			case since.Abs() > 2*time.Second:
+			case since < 0:
+				before++
+			default:
+				after++
+			}
+		}
+	}
+	if before == 0 || after < 3*before {
+		t.Errorf("%d writes in the last two seconds of the wait, and %d in the next two", before, after)
+	}
+}

@@ -214,3 +214,20 @@ func TestJobsOnKafka(t *testing.T) {
 		t.Log(u.ends(u.here("reproduce", tally.Failures[0].Folder, "--times", "1"), 1, "lost"))
 	})
 }
+
+func TestJobsOfAHunt(t *testing.T) {
+	u := seriesUser(t)
+	hunt := u.inPods("hunt", "--bug", "sequence-gap-accepted", "--time", "100s", "--parallelism", "1", "--pod-memory", "1Gi", "--json")
+	type finding struct{ Folder string }
+	result := lastJSON[struct {
+		Failures []struct {
+			finding
+			Also []finding
+		}
+	}](t, u.ends(hunt, 1))
+	if len(result.Failures) != 1 || len(result.Failures[0].Also) == 0 {
+		t.Fatalf("want one failure, from the probe and from the search: %+v", result)
+	}
+	u.ends(u.here("explain", "results/hunt-black-box/"+result.Failures[0].Also[0].Folder), 1)
+	u.leftNothing()
+}

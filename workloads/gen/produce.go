@@ -55,6 +55,8 @@ type Produce struct {
 	producers  []producer
 	slot       int64 // slots so far: the producer's turn
 	underWay   map[string]produceSlot
+	eased      bool
+	easedSlots int64 // that were due while it was eased
 }
 
 type producePartition struct {
@@ -134,6 +136,9 @@ func (p *Produce) Next(now int64) (ops []*history.Operation, wake int64) {
 	serve, late := p.pace.due(now)
 	p.missed.add(late, p.pace.period)
 	for range serve {
+		if p.skipsSlot() {
+			continue
+		}
 		if op := p.one(now); op != nil {
 			ops = append(ops, op)
 		} else {
@@ -146,6 +151,21 @@ func (p *Produce) Next(now int64) (ops []*history.Operation, wake int64) {
 		wake = min(wake, p.idle[i].next)
 	}
 	return ops, wake
+}
+
+// easedShare is of how many slots an eased load serves one.
+const easedShare = 5
+
+// Ease lowers the rate while a run only waits, or restores it. The slots between are not missed.
+func (p *Produce) Ease(eased bool) { p.eased = eased }
+
+// skipsSlot counts a slot of an eased load, and reports whether it stays empty.
+func (p *Produce) skipsSlot() bool {
+	if !p.eased {
+		return false
+	}
+	p.easedSlots++
+	return p.easedSlots%easedShare != 0
 }
 
 // write has two producers write to the partition whose turn it is, at one instant: no later write helps either of them. A bound of

@@ -87,6 +87,15 @@ func (l *Load) inFlight() int {
 	return n
 }
 
+// Ease lowers the rate of records while the run only waits, or restores it.
+func (l *Load) Ease(eased bool) {
+	for _, g := range l.generators {
+		if e, ok := g.(interface{ Ease(bool) }); ok {
+			e.Ease(eased)
+		}
+	}
+}
+
 // Crash stops the clients that a fault has crashed.
 func (l *Load) Crash(who string) {
 	for _, g := range l.generators {

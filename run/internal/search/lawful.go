@@ -136,6 +136,8 @@ var lawful = []rule{
 	{requests: in(kmsg.ListOffsets), fields: of("Offset", "Timestamp", "LeaderEpoch"), when: unstableMaximum,
 		why: "with read_committed, Kafka finds nothing if the maximum timestamp is in an open transaction"},
 	{fields: of("LastStableOffset", "Offset", "CurrentTxnStartOffset"), when: stableBelowStart, why: "an open transaction may hold the stable offset below the log's start"},
+	{fields: of("CurrentTxnStartOffset"), when: keepsDeletedTxnStart, after: failover,
+		why: "Kafka remembers where a transaction began; the second server finds only its records that DeleteRecords has left"},
 	{when: func(d *difference) bool { return len(d.path) == 0 && d.step.namesNothing() }, why: "Kafka may never respond to a request with an empty list"},
 	{when: repeatsItem, why: "servers treat an item that is named twice in many ways; Kafka may never respond"},
 

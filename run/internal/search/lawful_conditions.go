@@ -372,6 +372,15 @@ func stableBelowStart(d *difference) bool {
 	return stable && d.world.marked[d.place()] > 0 && min(got, want) >= 0 && min(got, want) < start && max(got, want) <= start
 }
 
+// keepsDeletedTxnStart reports whether both servers have an open transaction, and only the one under
+// test lets it begin below the log's start.
+func keepsDeletedTxnStart(d *difference) bool {
+	got, _ := d.got.(int64)
+	want, _ := d.want.(int64)
+	start := d.world.partition(d.place()).start
+	return 0 <= got && got < start && start < want
+}
+
 func afterRefusedWrite(d *difference) bool {
 	id := cmp.Or(d.key("TransactionStates"), d.step.fields.name("TransactionalID"))
 	for _, p := range d.world.producers {

@@ -90,6 +90,8 @@ func instead(key kmsg.Key, from, to *kerr.Error) defect {
 	})
 }
 
+var firstOffsetZero = field(kmsg.DescribeProducers, "CurrentTxnStartOffset", always(0))
+
 var success = &kerr.Error{}
 
 func storesTwice(c *tampered, _ kmsg.Request, resp kmsg.Response) error {
@@ -234,6 +236,8 @@ func TestEachExcuseHasAnEnd(t *testing.T) {
 			of(create, write, epochEnd), nil},
 		{"but not without a restart", noProducers, of(create, getID, writeAs("p1", "0", ""), trim, killAll, producers),
 			of(create, getID, writeAs("p1", "0", ""), killAll, trim, producers), nil},
+		{"a transaction whose first records are deleted", firstOffsetZero, of(create, begin, transact, write, trim, transact, killAll, producers),
+			of(create, write, begin, transact, killAll, producers), nil},
 		{"a retry of resuming", fencesRetries, of(begin, resume, restarted, resumeAgain), of(begin, resume, resumeAgain), nil},
 		{"a zombie's sequence", instead(kmsg.Produce, kerr.OutOfOrderSequenceNumber, kerr.InvalidProducerEpoch), of(create, begin, enlist, oldWrite("0"),
 			strings.Replace(oldAbort, "{", "{Commit: true, ", 1), begin, strings.Replace(oldWrite("5"), "$producerEpoch", "$oldEpoch", 1)),
@@ -273,12 +277,13 @@ func TestWhatOnlyAFaultExcusesIsAFindingOnAHealthyCluster(t *testing.T) {
 		defect defect
 		steps  []string
 	}{
-		"a server may list a broker": {on(func(r *kmsg.MetadataResponse) { r.Brokers = r.Brokers[:2] }), of(metadata)},
-		"it needs all brokers":       {instead(kmsg.Produce, success, kerr.NotEnoughReplicas), of(create, write)},
-		"Kafka stores a log's start": {field(kmsg.ListOffsets, "Offset", always(0)), of(create, write, trim, strings.Replace(maximum, "-3", "-2", 1))},
-		"after a restart, Kafka may": {noProducers, of(create, getID, writeAs("p1", "0", ""), trim, producers)},
-		"each server places and":     {instead(kmsg.ElectLeaders, kerr.ElectionNotNeeded, success), of(create, elect)},
-		"Kafka 3 forgets a producer": {fencesRetries, of(begin, resume, resumeAgain)},
+		"a server may list a broker":                {on(func(r *kmsg.MetadataResponse) { r.Brokers = r.Brokers[:2] }), of(metadata)},
+		"it needs all brokers":                      {instead(kmsg.Produce, success, kerr.NotEnoughReplicas), of(create, write)},
+		"Kafka stores a log's start":                {field(kmsg.ListOffsets, "Offset", always(0)), of(create, write, trim, strings.Replace(maximum, "-3", "-2", 1))},
+		"Kafka remembers where a transaction began": {firstOffsetZero, of(create, write, trim, begin, transact, producers)},
+		"after a restart, Kafka may":                {noProducers, of(create, getID, writeAs("p1", "0", ""), trim, producers)},
+		"each server places and":                    {instead(kmsg.ElectLeaders, kerr.ElectionNotNeeded, success), of(create, elect)},
+		"Kafka 3 forgets a producer":                {fencesRetries, of(begin, resume, resumeAgain)},
 	}
 	for why, needsFault := range search.Excuses() {
 		isTried := false

@@ -1,0 +1,44 @@
+package e2e
+
+import (
+	"encoding/json"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"soak/internal/longtest"
+	"soak/results/huntreport"
+)
+
+// The second hunt has a build without the bug, and the folder of the first.
+func TestLongAHuntFindsABugAndTheNextSaysThatItIsGone(t *testing.T) {
+	longtest.Mark(t)
+	t.Parallel()
+	dir := t.TempDir()
+	hunt := func(flags ...string) (r huntreport.Result, exit int) {
+		t.Helper()
+		cmd := exec.CommandContext(t.Context(), binary, append([]string{"hunt", "--driver", "process", "--time", "40s", "--jobs", "1", "--json"}, flags...)...)
+		cmd.Dir = dir
+		out, _ := cmd.Output() // the exit code says more
+		if err := json.Unmarshal(out, &r); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+		return r, cmd.ProcessState.ExitCode()
+	}
+	first, exit := hunt("--bug", "sequence-gap-accepted")
+	if exit != 1 || first.Failures[0].ID != "probe:sequence-gap" {
+		t.Fatalf("exit code %d: %+v", exit, first)
+	}
+	again := exec.CommandContext(t.Context(), binary, strings.Fields(first.Failures[0].Reproduce)[1:]...)
+	if out, _ := again.CombinedOutput(); again.ProcessState.ExitCode() != 1 {
+		t.Errorf("%s does not show it:\n%s", first.Failures[0].Reproduce, out)
+	}
+	second, exit := hunt()
+	isGone := false
+	for _, f := range second.Findings() {
+		isGone = isGone || f.ID == "probe:sequence-gap" && f.Status == huntreport.Gone
+	}
+	if exit != 3 || !isGone || len(second.Earlier) != 1 { // so short a hunt has no run under faults
+		t.Errorf("exit code %d: %+v", exit, second)
+	}
+}
