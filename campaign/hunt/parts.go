@@ -23,10 +23,10 @@ const (
 type partInfo struct {
 	name Part
 	unit string // what it tries
-	// share weighs its time against that of the others. It follows how many real bugs each has found.
+	// share weighs its time against that of the others, by how many real bugs each has found.
 	share float64
-	// usual is how long a run takes on Kafka, until one was measured. For the parts whose runs can have
-	// any length, it is the shortest that is worth a cluster's start.
+	// usual is how long a run takes on Kafka, until one was measured. For the parts whose runs can
+	// have any length, it is the shortest that is worth a cluster's start.
 	usual time.Duration
 	// survey is how long the run takes that shows what there is to try; 0 if it needs none.
 	survey time.Duration

@@ -20,7 +20,7 @@ type shardDetails struct {
 	Result *huntreport.Result `json:"result"`
 }
 
-// manifest has the shard's result. Each shard keeps its own journal, so a merge needs no other file.
+// manifest has the shard's result. Each shard keeps its own journal, which no merge reads.
 func (p *Plan) manifest(r *huntreport.Result) series.Shard {
 	plan := map[string]string{
 		"the build of soak":                     runspec.OwnBuild(),

@@ -117,7 +117,7 @@ func (h *huntRuns) weight(rec huntRecord) int {
 // Repeatable implements jobs.Collector.
 func (h *huntRuns) Repeatable(int) bool { return false }
 
-// Ended implements jobs.Collector. A lost result may have had a violation, so no hunt holds with it.
+// Ended implements jobs.Collector. A lost result may have been a violation, so it cannot hold.
 func (h *huntRuns) Ended(unit int, end jobs.End) error {
 	rec, came := h.best(unit)
 	delete(h.byUnit, unit)

@@ -372,8 +372,8 @@ func stableBelowStart(d *difference) bool {
 	return stable && d.world.marked[d.place()] > 0 && min(got, want) >= 0 && min(got, want) < start && max(got, want) <= start
 }
 
-// keepsDeletedTxnStart reports whether both servers have an open transaction, and only the one under
-// test lets it begin below the log's start.
+// keepsDeletedTxnStart reports whether both servers have an open transaction, and only the one
+// under test lets it begin below the log's start.
 func keepsDeletedTxnStart(d *difference) bool {
 	got, _ := d.got.(int64)
 	want, _ := d.want.(int64)
