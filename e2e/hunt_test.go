@@ -17,7 +17,7 @@ func TestLongAHuntFindsABugAndTheNextSaysThatItIsGone(t *testing.T) {
 	dir := t.TempDir()
 	hunt := func(flags ...string) (r huntreport.Result, exit int) {
 		t.Helper()
-		cmd := exec.CommandContext(t.Context(), binary, append([]string{"hunt", "--driver", "process", "--time", "40s", "--jobs", "1", "--json"}, flags...)...)
+		cmd := exec.CommandContext(t.Context(), binary, append([]string{"hunt", "--driver", "process", "--time", "30s", "--jobs", "1", "--json"}, flags...)...)
 		cmd.Dir = dir
 		out, _ := cmd.Output() // the exit code says more
 		if err := json.Unmarshal(out, &r); err != nil {

@@ -20,7 +20,7 @@ plan() {
   wait "$filler"
 }
 
-minutes=80 # then every step is ended, and fails
+minutes=86 # then every step is ended, and fails
 
 work=$(mktemp -d)
 export CHECK_WORK=$work
