@@ -281,8 +281,8 @@ func TestFailuresOverSeveralBuilds(t *testing.T) {
 		{"a", all, "violated: probe:fetch new, records-lost new, wrong-value:Fetch new"},
 		// A rare failure is not gone because the same build has missed it.
 		{"a", nil, "violated: probe:fetch open, records-lost open, wrong-value:Fetch open"},
-		{"b", map[Part][]huntreport.Finding{searchPart: {ofSearch}}, "violated: probe:fetch gone, records-lost gone, wrong-value:Fetch open"},
-		{"c", nil, "holds: wrong-value:Fetch gone"},
+		{"b", map[Part][]huntreport.Finding{searchPart: {ofSearch}}, "violated: probe:fetch unsure, records-lost gone, wrong-value:Fetch open"},
+		{"c", nil, "holds: probe:fetch gone, wrong-value:Fetch gone"},
 		{"c", nil, "holds: "},
 		{"d", all, "violated: probe:fetch back, records-lost back, wrong-value:Fetch back"},
 	} {
@@ -417,7 +417,7 @@ func TestARemovedExampleIsReplacedForGood(t *testing.T) {
 }
 
 func TestARunThatAnAcceptedFailureEndsProvesNothing(t *testing.T) {
-	const file = "scenarios: [quick]\nknown_failures: [{probe: fetch, owner: ana, expires: 2026-04-01}]"
+	const file = "drivers: [sim]\nscenarios: [quick]\nknown_failures: [{probe: fetch, owner: ana, expires: 2026-04-01}]"
 	for blocked, want := range map[bool]huntreport.Verdict{false: huntreport.Holds, true: huntreport.Inconclusive} {
 		s := newFakeServer(t)
 		s.known = must[*gate.Plan](t)(gate.Parse("gate.yaml", []byte(file), s.now))

@@ -111,6 +111,8 @@ func (g *gate) read(way proxy.Way, b []byte, now time.Time) (messages []late.Mes
 	all := g.of
 	found := func(key int16) {
 		m := late.Message{Request: chaos.MessageName(key, g.toController), Response: way == proxy.Down, From: g.link.from, To: g.link.to}
+		// Kafka's controller cannot tell a forwarded request from its copy, which may undo later ones.
+		m.ActsTwice = m.Request == "Envelope"
 		all.speakKafka = all.speakKafka || m.Response
 		if all.speakKafka && !m.Response {
 			all.census.See(m.Request, now.UnixNano())

@@ -15,6 +15,8 @@ type Message struct {
 	Request  string // "" on a connection that is not read
 	Response bool
 	From, To int32 // of the request, or of the connection
+	// ActsTwice says that a correct receiver would carry out a copy again.
+	ActsTwice bool
 }
 
 // Rule is one fault.
@@ -107,6 +109,8 @@ func (r *Rule) wants(m Message, now int64) bool {
 	case slices.Contains(handshakes, m.Request):
 		return false
 	case m.Request == chaos.Markers && r.fate == history.FateLate: // only some protocols bear that
+		return false
+	case m.ActsTwice && r.fate == history.FateLate:
 		return false
 	}
 	return time.Duration(now-r.armed) >= r.waitFor(m.Request, now)

@@ -107,3 +107,13 @@ func TestACopyWithoutATypeIsNoMarker(t *testing.T) {
 		}
 	}
 }
+
+func TestARequestThatActsTwiceIsDelayedButNotCopied(t *testing.T) {
+	for fate, want := range map[history.Fate]bool{history.FateLate: false, history.FateDelayed: true} {
+		spec := chaos.Spec{Nodes: []int32{1, 2}, Parameters: chaos.Parameters{Fate: fate}}
+		r := NewCensus(0, time.Second).Rule(spec, 2, 1, 0)
+		if held := r.Take(Message{Request: "Envelope", From: 1, To: 2, ActsTwice: true}, int64(time.Minute)) != nil; held != want {
+			t.Errorf("%s: held %t", fate, held)
+		}
+	}
+}
