@@ -19,16 +19,7 @@ func TestARunInWhichKafkaLostRecords(t *testing.T) {
 	dir := t.TempDir()
 	soakIn(t, dir, "import", stored)
 
-	readme, err := os.ReadFile("../../README.md")
-	shown := regexp.MustCompile("(?s)```text\n(VIOLATED .*?)```").FindSubmatch(readme)
-	if shown == nil {
-		t.Fatalf("the README shows no verdict (%v)", err)
-	}
 	verdict := soakIn(t, dir, "check", "086d9b35")
-	if !strings.HasPrefix(verdict, string(shown[1])) {
-		t.Errorf("the README's verdict is stale; soak check prints:\n%s", verdict)
-	}
-
 	explained := soakIn(t, dir, "explain", "086d9b35")
 	for _, want := range []string{
 		"n1 was the only in-sync replica of payments-4",

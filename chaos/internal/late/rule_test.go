@@ -74,12 +74,15 @@ func TestARuleTakesOnlyWhatItsFaultNames(t *testing.T) {
 	spec := chaos.Spec{Nodes: []int32{3}}
 	spec.From, spec.Message, spec.Fate, spec.Count = 1, "Fetch", history.FateAnswerDelayed, 1
 	r := c.Rule(spec, 3, 1, now)
-	for _, m := range []Message{{"Fetch", false, 1, 3}, {"Vote", true, 1, 3}, {"Fetch", true, 2, 3}, {"Fetch", true, 1, 2}} {
+	for _, m := range []Message{
+		{Request: "Fetch", From: 1, To: 3}, {Request: "Vote", Response: true, From: 1, To: 3},
+		{Request: "Fetch", Response: true, From: 2, To: 3}, {Request: "Fetch", Response: true, From: 1, To: 2},
+	} {
 		if r.Take(m, now) != nil {
 			t.Errorf("it takes %+v", m)
 		}
 	}
-	named := Message{"Fetch", true, 1, 3}
+	named := Message{Request: "Fetch", Response: true, From: 1, To: 3}
 	if held := r.Take(named, now); held == nil || held.Words() != "Fetch response from n3 to n1" {
 		t.Errorf("it takes %+v", held)
 	}
