@@ -205,7 +205,7 @@ func (r *Run) searchOptions() search.Options {
 	o := search.Options{
 		Seed: d.Seed, For: plan.Search.For, Sequences: plan.Search.Sequences, Steps: plan.Search.Steps,
 		Finding: plan.Search.Finding, Shrink: plan.Search.Shrink,
-		Replicas: min(plan.Nodes, 3), Restarts: true,
+		Replicas: min(plan.Nodes, 3), Restarts: !plan.Search.NoRestarts,
 		// Kafka itself is not held to the reference broker's details.
 		Exact: d.Server == nil || d.Server.Exact,
 		// A mere change must not end the search, which would then hold.
@@ -218,7 +218,7 @@ func (r *Run) searchOptions() search.Options {
 		o.Replicas = min(o.Replicas, cmp.Or(d.Server.Replicas, o.Replicas))
 		o.SharedStorage = d.Server.SharesStorage()
 	}
-	o.Outages, o.Releases = o.Replicas >= 3, []string{plan.ClientProtocol}
+	o.Outages, o.Releases = o.Replicas >= 3 && o.Restarts, []string{plan.ClientProtocol}
 	// Only the profile can spare a server the versions that it has wrong. The limit that the load has
 	// found for itself would hide them.
 	if !d.Search.Alone && r.o.Server != nil {

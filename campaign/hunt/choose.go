@@ -17,8 +17,8 @@ func (p *Plan) Deadline() time.Time { return p.began.Add(p.Time - min(windDown, 
 
 func (p *Plan) timeLeft() time.Duration { return p.Deadline().Sub(p.now()) }
 
-// Next chooses a task: the probe, then the repeats of open failures, and then a run of the part
-// that is most behind.
+// Next chooses a task: the probe and a quick search, then the repeats of open failures, and then a
+// run of the part that is most behind.
 func (p *Plan) Next() (t *Task, due bool, err error) {
 	isFull := p.width > 0 && len(p.underWay) >= p.width
 	awaitsBuild := p.build == "" && len(p.underWay) > 0
@@ -27,6 +27,8 @@ func (p *Plan) Next() (t *Task, due bool, err error) {
 	}
 	if p.part(probePart).today.begun == 0 {
 		t = &Task{Part: probePart, Seed: 1}
+	} else if search := p.part(searchPart); !search.today.hadQuick {
+		t = &Task{Part: searchPart, Seed: p.nextSeed(search), Length: quickSearch, Quick: true}
 	} else if t = p.nextRepeat(); t == nil {
 		t = p.nextOfParts()
 	}
@@ -34,7 +36,8 @@ func (p *Plan) Next() (t *Task, due bool, err error) {
 		return nil, false, nil
 	}
 	part := p.part(t.Part)
-	part.today.begun += btoi(!t.surveys())
+	part.today.begun += btoi(!t.surveys() && !t.Quick)
+	part.today.hadQuick = part.today.hadQuick || t.Quick
 	part.lastSeed = max(part.lastSeed, t.Seed)
 	p.beginStep(part, t)
 	t.began = p.now()
@@ -96,7 +99,7 @@ func (p *Plan) nextOfParts() *Task {
 // byFirstTurn orders parts without a run in this hunt. After those that a verdict needs come those
 // that have waited longest, so that short hunts take turns.
 func (p *Plan) byFirstTurn(a, b *progress) int {
-	isNeeded := func(part *progress) int { return btoi(part.name == searchPart || part.name == defaultPart) }
+	isNeeded := func(part *progress) int { return slices.Index([]Part{searchPart, defaultPart}, part.name) }
 	return cmp.Or(cmp.Compare(isNeeded(b), isNeeded(a)), a.lastRun.Compare(b.lastRun))
 }
 
@@ -121,7 +124,7 @@ func (p *Plan) taskOf(part *progress) (t *Task, why string) {
 	if part.name == repeatPart || isOnce && part.today.begun > 0 {
 		return nil, ""
 	}
-	t = &Task{Part: part.name, Seed: p.Shard.NextSeed(1, part.lastSeed+1), Avoid: part.today.avoids, needs: part.needs()}
+	t = &Task{Part: part.name, Seed: p.nextSeed(part), Avoid: part.today.avoids, needs: part.needs()}
 	switch part.name {
 	case searchPart:
 		t.Length = p.searchLength(part)
@@ -139,6 +142,8 @@ func (p *Plan) taskOf(part *progress) (t *Task, why string) {
 	}
 	return t, ""
 }
+
+func (p *Plan) nextSeed(part *progress) uint64 { return p.Shard.NextSeed(1, part.lastSeed+1) }
 
 // whyUnfit says why a part cannot run in this hunt; "" if it can.
 func (p *Plan) whyUnfit(part *progress) string {

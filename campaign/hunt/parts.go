@@ -52,8 +52,9 @@ const (
 	// floorShare is what a part keeps of its share when it meets nothing new.
 	floorShare = 0.25
 	// nightsFrom is the length of a hunt that has a long-lived cluster. That gets a quarter of it.
-	nightsFrom = 2 * time.Hour
-	nightRound = 5 * time.Minute
+	nightsFrom  = 2 * time.Hour
+	nightRound  = 5 * time.Minute
+	quickSearch = 10 * time.Second
 	// mostFruitless is after how many broken or blocked runs in a row a part rests.
 	mostFruitless = 2
 	// sweepsRest is how long a finished sweep is left alone before a newer build gets it again.

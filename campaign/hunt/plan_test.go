@@ -302,8 +302,8 @@ func TestRepeatsComeFirstAndUndecidedOnesDoNotHold(t *testing.T) {
 	s.hunt(10 * time.Minute)
 	s.build, s.bugs = "second", nil
 	s.change = func(_ *Task, o *Outcome) { o.Clean = false }
-	if got := statuses(s.hunt(10 * time.Minute)); got != "inconclusive: records-lost unsure" || s.tasks[1].Part != repeatPart {
-		t.Errorf("%s; the second run was of %s", got, s.tasks[1].Part)
+	if got := statuses(s.hunt(10 * time.Minute)); got != "inconclusive: records-lost unsure" || s.tasks[2].Part != repeatPart {
+		t.Errorf("%s; the third run was of %s", got, s.tasks[2].Part)
 	}
 }
 

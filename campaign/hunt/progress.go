@@ -29,6 +29,7 @@ type progress struct {
 type tally struct {
 	huntreport.Part
 	begun     int    // runs, without surveys
+	hadQuick  bool   // see Task.Quick
 	foundNew  bool   // its last run has shown a new failure
 	avoids    bool   // the known bugs of Kafka
 	fruitless int    // runs in a row that broke down, or that an old failure has blocked
@@ -126,7 +127,7 @@ func (p *progress) countRun(t *Task, o *Outcome, fresh novelties) {
 		p.novelty = float64(fresh.situations) / float64(max(1, fresh.of))
 	}
 	isKnownBug := func(f huntreport.Finding) bool { return f.KnownBug != "" }
-	if slices.ContainsFunc(o.Findings, isKnownBug) && !today.foundNew && !today.avoids {
+	if slices.ContainsFunc(o.Findings, isKnownBug) && !today.foundNew && !today.avoids && !t.Quick {
 		today.avoids = true
 		return
 	}

@@ -153,7 +153,7 @@ func (s *Server) builtIn(ctx context.Context, t Task) (request launch.Request, p
 	plan = setup.Scenario
 	plan.Search = scenario.Search{} // the search is a part of its own
 	if t.Part == searchPart {
-		plan.Search.For = t.Length
+		plan.Search.For, plan.Search.NoRestarts = t.Length, t.Quick
 	}
 	return request, plan, nil
 }

@@ -21,6 +21,8 @@ type Task struct {
 	Step   *servers.Step `json:"step,omitempty"`
 	// Avoid leaves out what provokes the known bugs of Kafka.
 	Avoid bool `json:"avoid,omitempty"`
+	// Quick is the first search of a hunt, which restarts no node.
+	Quick bool `json:"quick,omitempty"`
 	// Anew begins a finished sweep again.
 	Anew   bool                `json:"anew,omitempty"`
 	Repeat *huntreport.Finding `json:"repeat,omitempty"`

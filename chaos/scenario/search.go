@@ -20,6 +20,8 @@ type Search struct {
 	Steps     []string      // one sequence, instead of generated ones
 	Finding   string        // the signature that Steps test; "": each difference counts
 	Shrink    time.Duration // for shrinking what Steps show; 0: none
+	// NoRestarts keeps all nodes running. The first findings then come in seconds.
+	NoRestarts bool
 
 	// Extremes makes the search a trial of extreme settings, which Steps then lists. Without any, it
 	// lists those that are worth trying. For limits the search for the ones that cause a failure.
@@ -81,6 +83,7 @@ func (x *Search) fields(o *yamlfile.Object) {
 	o.Lines("steps", &x.Steps)
 	o.Text("finding", &x.Finding, "")
 	o.Duration("shrink", &x.Shrink, 0, minSearch, maxDuration)
+	o.Flag("no_restarts", &x.NoRestarts)
 	o.Flag("extremes", &x.Extremes)
 	o.Flag("tiered", &x.Tiered)
 	o.Lines("without", &x.Without)
