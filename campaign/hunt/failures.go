@@ -27,6 +27,7 @@ type tracked struct {
 	build              string // that showed it last
 	clean              int    // repeats since then, on other builds
 	missed             int    // clean repeats since then on the same build, which show that it is rare
+	searched           bool   // a whole search on another build has missed it since then
 	isGone             bool
 
 	today sightings
@@ -65,7 +66,18 @@ func (f *tracked) countClean(build string) {
 	} else {
 		f.clean++
 	}
-	if f.clean >= f.cleanNeeded() || f.missed >= cleanOnSameBuild {
+	f.decide()
+}
+
+// awaitsSearch reports whether clean repeats are not enough yet. The steps of a finding may show it
+// only beside the other sequences of a search.
+func (f *tracked) awaitsSearch() bool {
+	return slices.Contains(f.Parts, string(searchPart)) && !f.searched
+}
+
+func (f *tracked) decide() {
+	isFixed := f.clean >= f.cleanNeeded() && !f.awaitsSearch()
+	if !f.isGone && (isFixed || f.missed >= cleanOnSameBuild) {
 		f.isGone, f.today.went = true, true
 	}
 }
@@ -76,7 +88,10 @@ func (f *tracked) wantsRepeat(build string) bool {
 	if f.isGone || f.Runs > 0 || f.Folder == "" || f.today.undecided >= mostUndecided {
 		return false
 	}
-	return build != f.build || f.today.repeats == 0 && f.KnownBug == ""
+	if build == f.build {
+		return f.today.repeats == 0 && f.KnownBug == ""
+	}
+	return f.clean < f.cleanNeeded()
 }
 
 // reported is the finding as a hunt of a build lists it. One that went in an earlier hunt is not.
@@ -98,6 +113,9 @@ func (f *tracked) reported(build string) (_ huntreport.Finding, isListed bool) {
 	default:
 		found.Status = huntreport.Unsure
 		found.Progress = fmt.Sprintf("%d of %d clean repeats", f.clean, f.cleanNeeded())
+		if f.awaitsSearch() {
+			found.Progress += ", and no whole search yet"
+		}
 		if why := f.today.whyUndecided; why != "" {
 			found.Progress += "; " + why
 		}
@@ -129,7 +147,12 @@ func (b *failureBook) take(t *Task, o *Outcome, huntBegan time.Time) (fresh int)
 	for _, found := range o.Findings {
 		fresh += btoi(b.see(found, t.Part, o, huntBegan))
 	}
+	isWholeSearch := t.Part == searchPart && !t.Quick && o.isJudged() && !o.Blocked && !o.CutShort
 	for _, f := range b.all {
+		if isWholeSearch && o.Build != f.build {
+			f.searched = true
+			f.decide()
+		}
 		if f.isOfProbe() && slices.Contains(o.Working, strings.TrimPrefix(f.ID, probePrefix)) {
 			f.countClean(o.Build)
 		}
@@ -167,7 +190,7 @@ func (b *failureBook) see(found huntreport.Finding, part Part, o *Outcome, huntB
 	}
 	f.today.isBack = f.today.isBack || f.isGone && !f.today.went
 	f.build, f.clean, f.missed = o.Build, 0, 0
-	f.isGone, f.today.went = false, false
+	f.searched, f.isGone, f.today.went = false, false, false
 	f.Runs++
 	if !slices.Contains(f.Parts, string(part)) && (part != repeatPart || f.Parts == nil) {
 		f.Parts = append(f.Parts, string(part))

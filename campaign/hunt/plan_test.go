@@ -432,3 +432,14 @@ func TestARunThatAnAcceptedFailureEndsProvesNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestAFindingOfTheSearchIsNotGoneByItsStepsAlone(t *testing.T) {
+	s := newFakeServer(t)
+	s.bugs[searchPart] = []huntreport.Finding{ofSearch}
+	s.hunt(10 * time.Minute)
+	s.build, s.bugs = "second", nil
+	s.change = func(task *Task, o *Outcome) { o.CutShort = task.Part == searchPart }
+	if got := statuses(s.hunt(10 * time.Minute)); got != "inconclusive: wrong-value:Fetch unsure" {
+		t.Error(got)
+	}
+}

@@ -228,6 +228,6 @@ func TestJobsOfAHunt(t *testing.T) {
 	if len(result.Failures) != 1 || len(result.Failures[0].Also) == 0 {
 		t.Fatalf("want one failure, from the probe and from the search: %+v", result)
 	}
-	u.ends(u.here("explain", "results/hunt-black-box/"+result.Failures[0].Also[0].Folder), 1)
+	u.ends(u.here("explain", "results/hunt-black-box/"+result.Failures[0].Also[0].Folder), 0, "VIOLATED")
 	u.leftNothing()
 }
