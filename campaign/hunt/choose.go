@@ -52,7 +52,7 @@ func (p *Plan) nextRepeat() *Task {
 	if p.width > 0 || p.timeLeft() < p.Time/2 { // a pod lacks the stored runs
 		return nil
 	}
-	var chosen *tracked
+	var chosen *trackedFinding
 	for _, f := range p.failures.all {
 		// One repeat of a run under faults shows all of its failures.
 		isTaken := func(t *Task) bool {
@@ -72,7 +72,7 @@ func (p *Plan) nextRepeat() *Task {
 	return &Task{Part: repeatPart, Repeat: &sought, Length: p.timeLeft() - p.Time/3}
 }
 
-func repeatsEarlier(a, b *tracked) bool {
+func repeatsEarlier(a, b *trackedFinding) bool {
 	bySpeed := cmp.Compare(btoi(b.hasSteps()), btoi(a.hasSteps()))
 	// One that a repeat has missed may be fixed, which is what the user waits for.
 	byHope := cmp.Compare(btoi(b.clean > 0), btoi(a.clean > 0))

@@ -21,32 +21,37 @@ const (
 	mostUndecided = 2
 )
 
-// tracked is one finding over all hunts.
-type tracked struct {
+// trackedFinding is one finding over all hunts.
+type trackedFinding struct {
 	huntreport.Finding        // its Status is set when a result is made
 	build              string // that showed it last
-	clean              int    // repeats since then, on other builds
-	missed             int    // clean repeats since then on the same build, which show that it is rare
-	searched           bool   // a whole search on another build has missed it since then
-	isGone             bool
+	absence
 
-	today sightings
+	today sightingsToday
 }
 
-// sightings are those of a finding in one hunt.
-type sightings struct {
+// absence is the evidence against a finding since it was last seen.
+type absence struct {
+	clean    int  // repeats on other builds
+	missed   int  // clean repeats on the same build, which show that it is rare
+	searched bool // a whole search on another build has missed it
+	isGone   bool
+}
+
+// sightingsToday are those of a finding in one hunt.
+type sightingsToday struct {
 	isNew, isBack, went bool
 	repeats, undecided  int
 	whyUndecided        string
 }
 
-func (f *tracked) isOfProbe() bool { return strings.HasPrefix(f.ID, probePrefix) }
+func (f *trackedFinding) isOfProbe() bool { return strings.HasPrefix(f.ID, probePrefix) }
 
 // hasSteps reports whether a few requests or settings repeat the finding.
-func (f *tracked) hasSteps() bool { return f.Checker == checkers.Sequences }
+func (f *trackedFinding) hasSteps() bool { return f.Checker == checkers.Sequences }
 
 // cleanNeeded is how many repeats on other builds must miss the finding.
-func (f *tracked) cleanNeeded() int {
+func (f *trackedFinding) cleanNeeded() int {
 	switch {
 	case f.isOfProbe():
 		return cleanProbes + f.missed
@@ -57,7 +62,7 @@ func (f *tracked) cleanNeeded() int {
 }
 
 // countClean takes a repeat that did not show the finding.
-func (f *tracked) countClean(build string) {
+func (f *trackedFinding) countClean(build string) {
 	if f.isGone || f.Runs > 0 {
 		return
 	}
@@ -71,11 +76,11 @@ func (f *tracked) countClean(build string) {
 
 // awaitsSearch reports whether clean repeats are not enough yet. The steps of a finding may show it
 // only beside the other sequences of a search.
-func (f *tracked) awaitsSearch() bool {
+func (f *trackedFinding) awaitsSearch() bool {
 	return slices.Contains(f.Parts, string(searchPart)) && !f.searched
 }
 
-func (f *tracked) decide() {
+func (f *trackedFinding) decide() {
 	isFixed := f.clean >= f.cleanNeeded() && !f.awaitsSearch()
 	if !f.isGone && (isFixed || f.missed >= cleanOnSameBuild) {
 		f.isGone, f.today.went = true, true
@@ -84,8 +89,10 @@ func (f *tracked) decide() {
 
 // wantsRepeat reports whether this hunt should look for the finding once more. On the build that
 // showed it, that is worth only one run, and none for a known bug.
-func (f *tracked) wantsRepeat(build string) bool {
-	if f.isGone || f.Runs > 0 || f.Folder == "" || f.today.undecided >= mostUndecided {
+func (f *trackedFinding) wantsRepeat(build string) bool {
+	isSettled := f.isGone || f.Runs > 0
+	canRepeat := f.Folder != "" && f.today.undecided < mostUndecided
+	if isSettled || !canRepeat {
 		return false
 	}
 	if build == f.build {
@@ -95,7 +102,7 @@ func (f *tracked) wantsRepeat(build string) bool {
 }
 
 // reported is the finding as a hunt of a build lists it. One that went in an earlier hunt is not.
-func (f *tracked) reported(build string) (_ huntreport.Finding, isListed bool) {
+func (f *trackedFinding) reported(build string) (_ huntreport.Finding, isListed bool) {
 	found := f.Finding
 	switch {
 	case f.isGone:
@@ -125,13 +132,13 @@ func (f *tracked) reported(build string) (_ huntreport.Finding, isListed bool) {
 
 // failureBook has all findings of a folder's hunts.
 type failureBook struct {
-	all   []*tracked // in the order in which they were first seen
-	byKey map[string]*tracked
+	all   []*trackedFinding // in the order in which they were first seen
+	byKey map[string]*trackedFinding
 }
 
 func (b *failureBook) beginHunt() {
 	for _, f := range b.all {
-		f.Runs, f.today = 0, sightings{}
+		f.Runs, f.today = 0, sightingsToday{}
 	}
 }
 
@@ -176,7 +183,7 @@ func (b *failureBook) see(found huntreport.Finding, part Part, o *Outcome, huntB
 	f := b.byKey[found.Key()]
 	isFresh = f == nil || f.isGone
 	if f == nil {
-		f = &tracked{today: sightings{isNew: true}}
+		f = &trackedFinding{today: sightingsToday{isNew: true}}
 		f.FirstSeen = huntBegan
 		b.all = append(b.all, f)
 		b.byKey[found.Key()] = f
@@ -189,8 +196,9 @@ func (b *failureBook) see(found huntreport.Finding, part Part, o *Outcome, huntB
 		f.Accepted = found.Accepted
 	}
 	f.today.isBack = f.today.isBack || f.isGone && !f.today.went
-	f.build, f.clean, f.missed = o.Build, 0, 0
-	f.searched, f.isGone, f.today.went = false, false, false
+	f.absence = absence{}
+	f.build = o.Build
+	f.today.went = false
 	f.Runs++
 	if !slices.Contains(f.Parts, string(part)) && (part != repeatPart || f.Parts == nil) {
 		f.Parts = append(f.Parts, string(part))

@@ -94,7 +94,7 @@ func Open(o Options, width int, stopped func() bool) (*Plan, error) {
 
 func newPlan(o Options, now func() time.Time) *Plan {
 	p := &Plan{Options: o, now: now, situations: map[uint32]bool{}, journaled: map[string]bool{}}
-	p.failures.byKey = map[string]*tracked{}
+	p.failures.byKey = map[string]*trackedFinding{}
 	for _, info := range parts {
 		part := &progress{partInfo: info, novelty: 1}
 		if info.survey > 0 {
@@ -175,7 +175,9 @@ func (p *Plan) record(e entry) error {
 func (p *Plan) take(e *entry) {
 	switch {
 	case e.Began != nil:
-		p.began, p.build, p.version, p.subject = *e.Began, "", "", results.Subject{}
+		p.began = *e.Began
+		p.build, p.version = "", ""
+		p.subject = results.Subject{}
 		p.failures.beginHunt()
 		for _, part := range p.parts {
 			part.beginHunt()
@@ -196,7 +198,7 @@ func (p *Plan) takeRun(t *Task, o *Outcome, met int) {
 	for _, sum := range o.Situations {
 		p.situations[sum] = true
 	}
-	fresh := novelties{situations: len(o.Situations), of: met, failures: p.failures.take(t, o, p.began)}
+	fresh := firstSeenCounts{situations: len(o.Situations), of: met, failures: p.failures.take(t, o, p.began)}
 	part := p.part(t.Part)
 	part.count(t, o, fresh)
 	if o.Verdict != Interrupted && !t.surveys() {

@@ -22,11 +22,11 @@ type progress struct {
 	took      []time.Duration // its last runs, without surveys
 	novelty   float64         // the share of its last run's situations that were new
 
-	today tally
+	today partTally
 }
 
-// tally is what a part has done in one hunt.
-type tally struct {
+// partTally is what a part has done in one hunt.
+type partTally struct {
 	huntreport.Part
 	begun     int    // runs, without surveys
 	hadQuick  bool   // see Task.Quick
@@ -37,7 +37,7 @@ type tally struct {
 }
 
 func (p *progress) beginHunt() {
-	p.today = tally{Part: huntreport.Part{Name: string(p.name), Unit: p.unit, Proof: p.proof, Runs: map[huntreport.Verdict]int{}}}
+	p.today = partTally{Part: huntreport.Part{Name: string(p.name), Unit: p.unit, Proof: p.proof, Runs: map[huntreport.Verdict]int{}}}
 }
 
 // weight says how much time the part deserves beside the others.
@@ -57,14 +57,14 @@ func (p *progress) needs() time.Duration {
 	return slices.Sorted(slices.Values(p.took))[len(p.took)/2]
 }
 
-// novelties are what a run has shown for the first time.
-type novelties struct {
+// firstSeenCounts are what a run has shown for the first time.
+type firstSeenCounts struct {
 	situations, of int
 	failures       int
 }
 
 // count takes the outcome of one of the part's runs.
-func (p *progress) count(t *Task, o *Outcome, fresh novelties) {
+func (p *progress) count(t *Task, o *Outcome, fresh firstSeenCounts) {
 	today := &p.today
 	today.Seconds += o.Took.Seconds()
 	p.lastSeed = max(p.lastSeed, t.Seed)
@@ -102,7 +102,7 @@ func (p *progress) triedBy(o *Outcome) int {
 }
 
 // countRun takes a run that has come to its end, or that has found something before.
-func (p *progress) countRun(t *Task, o *Outcome, fresh novelties) {
+func (p *progress) countRun(t *Task, o *Outcome, fresh firstSeenCounts) {
 	const remembered = 5
 	today := &p.today
 	today.Runs[o.Verdict]++
@@ -127,7 +127,8 @@ func (p *progress) countRun(t *Task, o *Outcome, fresh novelties) {
 		p.novelty = float64(fresh.situations) / float64(max(1, fresh.of))
 	}
 	isKnownBug := func(f huntreport.Finding) bool { return f.KnownBug != "" }
-	if slices.ContainsFunc(o.Findings, isKnownBug) && !today.foundNew && !today.avoids && !t.Quick {
+	showsOldKnownBugs := slices.ContainsFunc(o.Findings, isKnownBug) && !today.foundNew
+	if showsOldKnownBugs && !today.avoids && !t.Quick {
 		today.avoids = true
 		return
 	}

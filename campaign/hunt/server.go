@@ -50,7 +50,8 @@ func Prepare(ctx context.Context, r Request, say func(format string, args ...any
 	if err != nil {
 		return nil, err
 	}
-	r.Profile, r.Driver, r.Image = setup.Profile, setup.Driver, setup.Image
+	r.Profile = setup.Profile
+	r.Driver, r.Image = setup.Driver, setup.Image
 	if r.Release != "" { // it names the image too
 		r.Image = ""
 	}

@@ -100,7 +100,8 @@ func (h *Hunt) say(label, text string, isBad bool) {
 	const longest = 400
 	w := h.screen
 	line := w.c.Style.Text(fmt.Sprintf("%7s  %-8s %s", minutes(w.elapsed()), label, text))
-	if line = show.Cut(line, longest); w.c.Style.Terminal {
+	line = show.Cut(line, longest)
+	if w.c.Style.Terminal {
 		columns, _ := show.Size(w.c.Stderr)
 		line = show.Cut(line, 2*columns-1)
 	}
