@@ -1,0 +1,11 @@
+// Package huntreport is the result of a hunt, and its forms: hunt.json, the page, junit.xml and
+// summary.md. It joins what several parts or shards have found, and gives the one verdict. Package
+// hunt fills a Result; this package makes no run.
+//
+//	r := &huntreport.Result{Server: "Kafka 4.4.0", Parts: parts}
+//	r.Conclude(findings)
+//	err := r.Write(dir)
+//
+// Files: result.go (the data), join.go (findings into failures), verdict.go, merge.go (shards),
+// words.go (what all forms say), write.go and page.html (the files).
+package huntreport

@@ -1,0 +1,147 @@
+package huntreport
+
+import (
+	"time"
+
+	"soak/checkers"
+	"soak/results"
+)
+
+// Result is what one hunt has shown, with what is left of earlier ones.
+type Result struct {
+	Type     string  `json:"type"` // "hunt"
+	Verdict  Verdict `json:"verdict"`
+	Sentence string  `json:"sentence"`
+
+	Server  string          `json:"server"` // as in "Kafka 4.4.0"
+	Subject results.Subject `json:"subject"`
+	Version string          `json:"version,omitempty"`
+	Build   string          `json:"build,omitempty"` // a digest of the server's files, settings and label
+	Label   string          `json:"label,omitempty"`
+	Started time.Time       `json:"started"`
+	Seconds float64         `json:"seconds"`
+	// BusyPercent is how much of the machine's cores was in use; 0 if that is unknown.
+	BusyPercent int `json:"busy_percent,omitempty"`
+
+	Shard string `json:"shard,omitempty"`
+	// Unfinished says why this is not the whole hunt; "" if it is.
+	Unfinished string `json:"unfinished,omitempty"`
+
+	Failures []Failure `json:"failures"` // in the order of Sections, and then by harm
+	Parts    []Part    `json:"parts"`
+	Earlier  []Past    `json:"earlier"` // the newest first
+}
+
+// Verdict is that of a whole hunt.
+type Verdict string
+
+// The verdicts, which are also the outcomes of a hunt's runs.
+const (
+	Holds         Verdict = "holds"
+	Violated      Verdict = "violated"
+	Inconclusive  Verdict = "inconclusive"
+	HarnessFailed Verdict = "harness-failed"
+)
+
+// Status says whether the server still has a failure.
+type Status string
+
+// The statuses.
+const (
+	New    Status = "new"    // no earlier hunt has seen it
+	Back   Status = "back"   // it was gone
+	Open   Status = "open"   // this build has shown it
+	Unsure Status = "unsure" // an earlier build has shown it, and too few repeats say that it is gone
+	Gone   Status = "gone"
+)
+
+// Failure is one defect. It has the name and the words of its first finding.
+type Failure struct {
+	Finding
+	Also []Finding `json:"also,omitempty"` // the same defect under other names
+}
+
+// Finding is a failure under the name that one kind of run gives it.
+type Finding struct {
+	ID       string        `json:"id"`                // as gate files name it
+	Checker  string        `json:"checker,omitempty"` // that found its root; "" for the probe
+	Harm     checkers.Harm `json:"harm"`
+	Sentence string        `json:"sentence"`
+	KnownBug string        `json:"known_bug,omitempty"` // of Kafka
+	// Marks tell its defect. Findings with a mark in common are one failure.
+	Marks []string `json:"marks,omitempty"`
+	// Folder is the name of a run's that shows it. It is "" for a check of the probe.
+	Folder string `json:"folder,omitempty"`
+
+	Status    Status    `json:"status,omitempty"`
+	Progress  string    `json:"progress,omitempty"` // of the repeats, if this hunt has not seen it
+	Accepted  string    `json:"accepted,omitempty"` // who answers for it
+	Parts     []string  `json:"parts,omitempty"`    // that have found it
+	Runs      int       `json:"runs,omitempty"`     // of this hunt that showed it
+	FirstSeen time.Time `json:"first_seen,omitzero"`
+	Reproduce string    `json:"reproduce,omitempty"`
+}
+
+// Part is what one part of the hunt has done.
+type Part struct {
+	Name    string          `json:"name"`
+	Runs    map[Verdict]int `json:"runs"`
+	Cut     int             `json:"cut,omitempty"` // further runs that the hunt's end interrupted
+	Starved int             `json:"starved,omitempty"`
+	Seconds float64         `json:"seconds"`
+
+	Unit  string   `json:"unit"` // of Tried and Left: "check", "seed", "value"
+	Tried int      `json:"tried"`
+	Seeds []uint64 `json:"seeds,omitempty"`
+	Left  *int     `json:"left,omitempty"` // nil: there is no end, or it is not known yet
+	// NewSituations are those that no earlier run has met.
+	NewSituations int `json:"new_situations,omitempty"`
+
+	// Note says why the part did not run, rests, or had no verdict. Example is such a run's folder.
+	Note    string `json:"note,omitempty"`
+	Example string `json:"example,omitempty"`
+	// Proof names what the part's runs show, if a hunt cannot hold without that: "the search".
+	Proof string `json:"proof,omitempty"`
+}
+
+// Judged counts the runs with a verdict.
+func (p *Part) Judged() int { return p.Runs[Holds] + p.Runs[Violated] }
+
+// AllRuns counts the runs that came to their end.
+func (p *Part) AllRuns() int { return p.Judged() + p.Runs[Inconclusive] + p.Runs[HarnessFailed] }
+
+// Past is an earlier hunt.
+type Past struct {
+	Started time.Time `json:"started"`
+	Seconds float64   `json:"seconds"`
+	Build   string    `json:"build"` // for people
+	Verdict Verdict   `json:"verdict"`
+	New     int       `json:"new"`
+	Open    int       `json:"open"`
+	Gone    int       `json:"gone"`
+}
+
+// AsPast is the result as later hunts list it.
+func (r *Result) AsPast() Past {
+	p := Past{Started: r.Started, Seconds: r.Seconds, Build: r.BuildWords(), Verdict: r.Verdict}
+	for _, f := range r.Failures {
+		switch f.Status {
+		case New, Back:
+			p.New++
+		case Open, Unsure:
+			p.Open++
+		case Gone:
+			p.Gone++
+		}
+	}
+	return p
+}
+
+// Findings lists those of all failures.
+func (r *Result) Findings() (all []Finding) {
+	for _, f := range r.Failures {
+		all = append(all, f.Finding)
+		all = append(all, f.Also...)
+	}
+	return all
+}

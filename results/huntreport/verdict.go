@@ -1,0 +1,81 @@
+package huntreport
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"soak/internal/english"
+)
+
+// Conclude joins the findings into failures, and gives the verdict. The parts must be filled in.
+func (r *Result) Conclude(findings []Finding) {
+	r.Type = "hunt"
+	r.Failures = join(findings)
+	r.Verdict, r.Sentence = r.decide()
+}
+
+func (r *Result) decide() (Verdict, string) {
+	counts := map[Section]int{}
+	for _, f := range r.Failures {
+		counts[f.Section()]++
+	}
+	found := failureWords(counts)
+	if counts[SectionNew]+counts[SectionOpen]+counts[SectionKnown] > 0 {
+		return Violated, found
+	}
+	for _, p := range r.Parts {
+		if p.Runs[HarnessFailed] > 0 {
+			return HarnessFailed, fmt.Sprintf("Soak itself failed in the part %s; %s", p.Name, found)
+		}
+	}
+	switch missing := r.missingProofs(); {
+	case r.Unfinished != "":
+		return Inconclusive, r.Unfinished + "; " + found
+	case counts[SectionUnsure] > 0:
+		return Inconclusive, found
+	case len(missing) > 0:
+		return Inconclusive, fmt.Sprintf("no verdict from %s; %s", strings.Join(missing, ", nor from "), found)
+	}
+	var untested []string
+	for _, p := range r.Parts {
+		if p.Judged() == 0 && (p.Left == nil || *p.Left > 0) {
+			untested = append(untested, p.Name)
+		}
+	}
+	if untested != nil {
+		found += "; no verdict from " + strings.Join(untested, ", ")
+	}
+	return Holds, found
+}
+
+// missingProofs names what a hunt needs to hold, and no part has given.
+func (r *Result) missingProofs() (missing []string) {
+	for _, p := range r.Parts {
+		gives := func(other Part) bool { return other.Proof == p.Proof && other.Judged() > 0 }
+		if p.Proof != "" && !slices.ContainsFunc(r.Parts, gives) && !slices.Contains(missing, p.Proof) {
+			missing = append(missing, p.Proof)
+		}
+	}
+	return missing
+}
+
+// failureWords are as in "2 new failures, 1 still open, 3 gone".
+func failureWords(counts map[Section]int) string {
+	words := []string{"no new failure"}
+	if n := counts[SectionNew]; n > 0 {
+		words[0] = english.Plural(n, "new failure")
+	}
+	for _, section := range sectionOrder[1:] {
+		switch n := counts[section]; {
+		case n == 0:
+		case section == SectionKnown:
+			words = append(words, english.Plural(n, "known bug")+" of Kafka")
+		case section == SectionUnsure:
+			words = append(words, fmt.Sprintf("%d not yet shown to be gone", n))
+		default:
+			words = append(words, fmt.Sprintf("%d %s", n, section))
+		}
+	}
+	return strings.Join(words, ", ")
+}
