@@ -71,7 +71,7 @@ type Collector struct {
 // NewCollector reads the log of node, whose lines mean what the patterns say.
 func NewCollector(node int32, patterns []LogPattern, sink Sink) *Collector {
 	return &Collector{
-		node: node, patterns: patterns, sink: sink, hidden: Config{}.Hidden, change: make(chan struct{}),
+		node: node, patterns: withPrefilters(patterns), sink: sink, hidden: Config{}.Hidden, change: make(chan struct{}),
 		alarms: map[string]*history.Repeats{}, bugs: bugFinder{places: map[bugKey]*bugReports{}},
 	}
 }

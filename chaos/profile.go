@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/prefilter"
 	"soak/internal/userfile"
 )
 
@@ -163,9 +164,23 @@ const (
 type LogPattern struct {
 	Is            string // history.LogLine.What
 	Match, Except *regexp.Regexp
+
+	quick *prefilter.Regexp // of Match; nil outside a Collector
+}
+
+// withPrefilters returns patterns that refuse most lines quickly.
+func withPrefilters(patterns []LogPattern) []LogPattern {
+	patterns = slices.Clone(patterns)
+	for i, p := range patterns {
+		patterns[i].quick = prefilter.Wrap(p.Match)
+	}
+	return patterns
 }
 
 func (p LogPattern) matches(line []byte) bool {
+	if p.quick != nil && !p.quick.MayMatch(line) {
+		return false
+	}
 	return p.Match.Match(line) && (p.Except == nil || !p.Except.Match(line))
 }
 

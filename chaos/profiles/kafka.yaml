@@ -23,6 +23,8 @@ files:
   # From 3.9 on, the raft leader tells the others its address. Among processes that must be Soak's
   # proxy, or they get past a network partition. Older releases refuse to advertise a controller.
   # A broker that cannot register exits by design, by default after a minute. Faults may last longer.
+  # A broker of 4.4 that is cut off spins once its fetch from the controller has timed out. With one
+  # controller that time-out has no use, as there is no other to ask.
   server.properties: |
     {{$advertise := and .Controller (ne .Listen.controller .Peer.controller) (hasclass .Set.home .Set.classpath "kafka-raft" "org.apache.kafka.raft.Endpoints") -}}
     process.roles={{if .Broker}}broker{{end}}{{if and .Broker .Controller}},{{end}}{{if .Controller}}controller{{end}}
@@ -44,6 +46,9 @@ files:
     broker.session.timeout.ms={{.Session.Milliseconds}}
     broker.heartbeat.interval.ms=500
     initial.broker.registration.timeout.ms=600000
+    {{- if and (not .Controller) (eq (len .Controllers) 1)}}
+    controller.quorum.fetch.timeout.ms=600000
+    {{- end}}
     replica.lag.time.max.ms=5000
     default.replication.factor=3
     min.insync.replicas=2

@@ -8,10 +8,11 @@ session_timeout: 3s
 intervals: 44
 steady: 11   # errors-quiet leaves out the first 10 s
 topics: [{name: orders, partitions: 4}]
+# A fault needs open transactions, and not many of them: more only cost processor time.
 workloads:
-  produce: {rate: 100, producers: 1, batch: 5}
+  produce: {rate: 50, producers: 1, batch: 5}
   # The first time-out is due, and is judged, before the first fault of a node.
-  transactions: {producers: 5, fence_every: 12s, abandon_every: 40s, abandon_first: 1s, pipeline: 2}
+  transactions: {producers: 5, pause: 150ms, fence_every: 12s, abandon_every: 40s, abandon_first: 1s, pipeline: 2}
 faults:
   - {kind: answer-drop, request: EndTxn, every: 2s, at: 11, for: 6s}
   - {kind: pause, target: transaction-coordinator, at: 15, for: 10s}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"soak/internal/loglevel"
+	"soak/internal/prefilter"
 )
 
 // mistakes are the exceptions that no correct program provokes. IllegalArgumentException and
@@ -16,11 +17,11 @@ const mistakes = `java\.lang\.(?:NullPointerException|(?:Array|String)?IndexOutO
 	`java\.util\.ConcurrentModificationException|java\.nio\.BufferOverflowException|scala\.MatchError`
 
 var (
-	mistake = regexp.MustCompile(`\b(?:` + mistakes + `)\b`)
+	mistake = prefilter.MustCompile(`\b(?:` + mistakes + `)\b`)
 	// brokenInvariant counts only in an error. A server that warns of one has expected it.
 	brokenInvariant = regexp.MustCompile(`^java\.(?:lang\.IllegalState|util\.NoSuchElement)Exception$`)
 	// kafkaFault is what Kafka logs when it cannot apply or write metadata, and runs on.
-	kafkaFault = regexp.MustCompile(`Encountered ((?:[a-z]+ ){1,4}fault): `)
+	kafkaFault = prefilter.MustCompile(`Encountered ((?:[a-z]+ ){1,4}fault): `)
 
 	// outsideCause comes from the disk, the network, a setting or a shutdown. What wraps it is no bug.
 	outsideCause = regexp.MustCompile(`^(?:java\.(?:io|net|nio\.file|nio\.channels)|javax\.net|org\.apache\.kafka\.common\.errors)\.|` +

@@ -7,15 +7,16 @@ import (
 	"strings"
 
 	"soak/internal/loglevel"
+	"soak/internal/prefilter"
 )
 
 var (
 	// goPanic is the message of a panic, or the usual words of a handler that has recovered from one.
-	goPanic = regexp.MustCompile(`runtime error: |interface conversion: |assignment to entry in nil map|(?:close of|send on) closed channel|` +
+	goPanic = prefilter.MustCompile(`runtime error: |interface conversion: |assignment to entry in nil map|(?:close of|send on) closed channel|` +
 		`^panic: |(?i:(?:recovered|recovering|caught)(?: from)?(?: a)? panic|\bpanic(?::? recovered| serving| occurred)|\bpanicked\b)`)
-	goRace = regexp.MustCompile(`^WARNING: DATA RACE`)
+	goRace = prefilter.MustCompile(`^WARNING: DATA RACE`)
 	// goPanicFrame shows a panic, whatever the message says. The frames above it have recovered.
-	goPanicFrame = regexp.MustCompile(`^(?:panic\(|runtime\.gopanic\b)`)
+	goPanicFrame = prefilter.MustCompile(`^(?:panic\(|runtime\.gopanic\b)`)
 	goLocation   = regexp.MustCompile(`^\s+\S+\.go:\d+`)
 	goLibrary    = regexp.MustCompile(`^(?:panic\(|runtime[./]|internal/|sync[./]|reflect\.|log[./]|encoding/binary\.|bytes\.|slices\.|go\.uber\.org/zap)`)
 	// goDetail is the arguments, a receiver's marks, type parameters, or the number of a closure.
@@ -48,7 +49,7 @@ func goFrame(lines []string) string {
 }
 
 // rustPanic has the message before the location up to Rust 1.72, and below it since.
-var rustPanic = regexp.MustCompile(`panicked at (?:'.*', )?(?:\S*/)?([^\s/]+/[^\s/]+\.rs:\d+)`)
+var rustPanic = prefilter.MustCompile(`panicked at (?:'.*', )?(?:\S*/)?([^\s/]+/[^\s/]+\.rs:\d+)`)
 
 func inRust(e Entry) (Bug, bool) {
 	i, groups := e.match(rustPanic)
@@ -64,9 +65,9 @@ func inRust(e Entry) (Bug, bool) {
 
 var (
 	// cAssertion is that of glibc, of musl and the BSDs, of Redpanda, or of glog.
-	cAssertion = regexp.MustCompile("Assertion [`'].*' failed|Assertion failed: |Assert failure: |\\] Check failed: ")
-	sanitizer  = regexp.MustCompile(`^SUMMARY: (\w+Sanitizer): `)
-	undefined  = regexp.MustCompile(`\.(?:c|cc|cpp|cxx|h|hh|hpp):\d+:\d+: runtime error: `)
+	cAssertion = prefilter.MustCompile("Assertion [`'].*' failed|Assertion failed: |Assert failure: |\\] Check failed: ")
+	sanitizer  = prefilter.MustCompile(`^SUMMARY: (\w+Sanitizer): `)
+	undefined  = prefilter.MustCompile(`\.(?:c|cc|cpp|cxx|h|hh|hpp):\d+:\d+: runtime error: `)
 	cLocation  = regexp.MustCompile(`[\w.-]+\.(?:c|cc|cpp|cxx|h|hh|hpp|rs):\d+`)
 )
 
@@ -88,7 +89,7 @@ func inC(e Entry) (Bug, bool) {
 }
 
 var (
-	pythonMistake = regexp.MustCompile(`^((?:Type|Attribute|Index|Key|Name|UnboundLocal|Assertion|ZeroDivision|Recursion)Error)(?:: |$)`)
+	pythonMistake = prefilter.MustCompile(`^((?:Type|Attribute|Index|Key|Name|UnboundLocal|Assertion|ZeroDivision|Recursion)Error)(?:: |$)`)
 	pythonFrame   = regexp.MustCompile(`^\s+File "(?:.*/)?([^/]+)\.py", line \d+, in (\S+)`)
 )
 
@@ -109,7 +110,7 @@ func inPython(e Entry) (Bug, bool) {
 }
 
 var (
-	nodeMistake = regexp.MustCompile(`\b((?:Type|Reference|Range|Assertion)Error)(?: \[\w+\])?: `)
+	nodeMistake = prefilter.MustCompile(`\b((?:Type|Reference|Range|Assertion)Error)(?: \[\w+\])?: `)
 	nodeFrame   = regexp.MustCompile(`^\s+at (?:async |new )?(?:(\S+) .*?\()?(?:\S*/)?([^\s/(]+\.[cm]?[jt]s):\d+:\d+\)?(?: \{)?$`)
 )
 

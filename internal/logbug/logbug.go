@@ -20,6 +20,7 @@ import (
 	"unicode"
 
 	"soak/internal/loglevel"
+	"soak/internal/prefilter"
 )
 
 // Entry is a line of a log, with the lines that continue it, such as a stack trace.
@@ -110,7 +111,7 @@ func textLines(fields map[string]any) (lines []string) {
 }
 
 // match finds the first line that a pattern matches, with its groups; -1 if there is none.
-func (e Entry) match(pattern *regexp.Regexp) (index int, groups []string) {
+func (e Entry) match(pattern *prefilter.Regexp) (index int, groups []string) {
 	index = slices.IndexFunc(e.Lines, pattern.MatchString)
 	if index < 0 {
 		return -1, nil

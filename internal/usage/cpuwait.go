@@ -39,13 +39,10 @@ func (w *CPUWait) percentOf(pids ...int) *int64 {
 func threadWaits(pids []int) map[string]time.Duration {
 	waits := map[string]time.Duration{}
 	for _, pid := range pids {
-		dir := fmt.Sprintf("/proc/%d/task/", pid)
-		threads, _ := os.ReadDir(dir) // a process may end at any time
-		for _, thread := range threads {
-			text, _ := os.ReadFile(dir + thread.Name() + "/schedstat")
+		for thread, text := range ofEachThread(pid, "schedstat") {
 			var ran, waited time.Duration
-			if n, _ := fmt.Sscan(string(text), &ran, &waited); n == 2 && ran > 0 {
-				waits[thread.Name()] = waited
+			if n, _ := fmt.Sscan(text, &ran, &waited); n == 2 && ran > 0 {
+				waits[thread] = waited
 			}
 		}
 	}

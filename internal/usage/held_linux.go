@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"iter"
 	"os"
 	"strconv"
 	"strings"
@@ -130,16 +131,39 @@ func family(pid int) []int {
 
 // children are those that any thread of a process has started.
 func children(pid int) (pids []int) {
-	threads, _ := os.ReadDir(procPath(pid, "task"))
-	for _, thread := range threads {
-		text, _ := os.ReadFile(procPath(pid, "task/"+thread.Name()+"/children")) // some kernels lack it
-		for _, word := range strings.Fields(string(text)) {
+	for _, text := range ofEachThread(pid, "children") { // some kernels lack it
+		for _, word := range strings.Fields(text) {
 			if child, err := strconv.Atoi(word); err == nil {
 				pids = append(pids, child)
 			}
 		}
 	}
 	return pids
+}
+
+// ofEachThread yields each thread's id with the beginning of one of its files in /proc. Java has a
+// hundred threads, so this spares the system calls and the long paths that os.ReadFile would take.
+func ofEachThread(pid int, file string) iter.Seq2[string, string] {
+	return func(yield func(thread, text string) bool) {
+		dir, err := os.Open(procPath(pid, "task"))
+		if err != nil {
+			return // a process may end at any time
+		}
+		defer dir.Close()
+		threads, _ := dir.Readdirnames(0)
+		var buffer [4096]byte
+		for _, thread := range threads {
+			fd, err := syscall.Openat(int(dir.Fd()), thread+"/"+file, syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
+			if err != nil {
+				continue
+			}
+			n, err := syscall.Read(fd, buffer[:])
+			_ = syscall.Close(fd) // it was only read
+			if err == nil && !yield(thread, string(buffer[:n])) {
+				return
+			}
+		}
+	}
 }
 
 // protocolOf is TCP, TCPv6, MPTCP or another name; "" if it is unknown.

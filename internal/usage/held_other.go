@@ -4,6 +4,7 @@ package usage
 
 import (
 	"errors"
+	"iter"
 	"time"
 )
 
@@ -18,3 +19,6 @@ func Become(pid int) error { return errors.ErrUnsupported }
 
 // family needs Linux's /proc.
 func family(int) []int { return nil }
+
+// ofEachThread needs Linux's /proc.
+func ofEachThread(int, string) iter.Seq2[string, string] { return func(func(string, string) bool) {} }
