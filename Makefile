@@ -27,7 +27,7 @@ build: ## bin/soak, and bin/broker for the Dockerfile; both static
 test: ## go test ./... and the medium tests that it skips
 	tools/check.sh $@
 
-precheck: ## check the changed packages before a pull request (BASE=origin/main)
+precheck: ## lint the changes and test what they reach, before a pull request (BASE=origin/main)
 	tools/precheck.sh $(BASE)
 
 lint: ## gofmt and staticcheck on all files, golangci-lint on new lines

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# The checks before a pull request. They cover the packages that changed since this branch left
-# BASE, committed or not. CI also tests the packages that import these.
+# The checks before a pull request. The linters cover the packages that changed since this branch
+# left BASE, committed or not. All packages are tested, and Go's cache skips those that no change
+# reaches. It does not know of a soak that a test builds; CI runs those tests again.
 # usage: tools/precheck.sh [BASE]
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
@@ -55,14 +56,12 @@ for module in $(cut -d ' ' -f 1 "$work/changed" | uniq); do
   check staticcheck "$module" "$work/staticcheck" $packages
   check golangci-lint "$module" "$root/tools/golangci-lint.sh" run $packages
   case $module in
-  .) check tests . go test -count=1 -run . -skip '^TestLong[A-Z]' $(printf '%s\n' $packages ./docs ./internal/arch | sort -u) ;;
+  .) ;; # see below
   ./e2e/*) echo "== the tests of $module are left out, as they need servers or a browser: see make help" ;;
   *) check tests "$module" go test -count=1 $packages ;;
   esac
 done
-grep -q '^\. ' "$work/changed" || check tests . go test -count=1 ./docs ./internal/arch
-check "generated tables" . go test -count=1 -run '^TestManual' \
-  $(git grep -l --untracked '"soak/internal/doctable"' '*_test.go' | sed 's|^|./|; s|/[^/]*$||' | sort -u)
+check tests . go test -run . -skip '^TestLong[A-Z]' ./...
 
 [ -z "$failed" ] || { echo "error: failed: $failed" >&2; exit 1; }
 echo "all checks passed in $SECONDS s; changed packages: $(grep -c . "$work/changed")"

@@ -36,6 +36,8 @@ func Run(ctx context.Context, s *Server, runs child.Runner, o Options) (*huntrep
 	runs.Out = o.Dir
 	runs.Transient = true // an interrupted run is removed, so it must be judged first
 	live := &liveReports{observer: o.Observer, seen: map[string]bool{}}
+	lines := &lineCounter{store: o.Coverage}
+	lines.newLines(limited) // those of earlier hunts
 	err = series.Local(p, limits, func(t *Task) (Outcome, error) {
 		watched := runs
 		watched.Watch = func(line child.Progress) { live.pass(t, line) }
@@ -43,6 +45,7 @@ func Run(ctx context.Context, s *Server, runs child.Runner, o Options) (*huntrep
 		if outcome.Trouble != nil { // the other runs would only wait for the same server
 			interrupt()
 		}
+		outcome.NewLines = lines.newLines(limited)
 		return outcome, nil
 	})
 	return p.Close(err)

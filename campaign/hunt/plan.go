@@ -9,6 +9,7 @@ import (
 
 	"soak/campaign/internal/journal"
 	"soak/campaign/servers"
+	"soak/internal/coverage"
 	"soak/internal/series"
 	"soak/internal/shard"
 	"soak/results"
@@ -23,6 +24,8 @@ type Options struct {
 	Jobs  int // runs at a time; 0: as many as the machine has room for
 	Shard shard.Part
 	Known *gate.Plan // has the accepted failures; may be nil
+	// Coverage has the counters of the server's code; nil: it is not counted.
+	Coverage *coverage.Store
 
 	Software string // names the server
 	Label    string

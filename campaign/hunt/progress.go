@@ -20,7 +20,7 @@ type progress struct {
 	lastRun   time.Time // when the hunt of its last run began
 	lastBuild string
 	took      []time.Duration // its last runs, without surveys
-	novelty   float64         // the share of its last run's situations that were new
+	novelty   float64         // how much of its last run was new, from 0 to 1
 
 	today partTally
 }
@@ -67,6 +67,7 @@ type firstSeenCounts struct {
 func (p *progress) count(t *Task, o *Outcome, fresh firstSeenCounts) {
 	today := &p.today
 	today.Seconds += o.Took.Seconds()
+	today.NewLines += o.NewLines
 	p.lastSeed = max(p.lastSeed, t.Seed)
 	p.lastBuild = cmp.Or(o.Build, p.lastBuild)
 	if t.Step != nil {
@@ -124,7 +125,9 @@ func (p *progress) countRun(t *Task, o *Outcome, fresh firstSeenCounts) {
 	case "seed":
 		today.Tried++
 		today.Seeds = append(today.Seeds, t.Seed)
-		p.novelty = float64(fresh.situations) / float64(max(1, fresh.of))
+		ofSituations := float64(fresh.situations) / float64(max(1, fresh.of))
+		ofLines := min(1, float64(o.NewLines)/linesOfANovelRun)
+		p.novelty = max(ofSituations, ofLines)
 	}
 	isKnownBug := func(f huntreport.Finding) bool { return f.KnownBug != "" }
 	showsOldKnownBugs := slices.ContainsFunc(o.Findings, isKnownBug) && !today.foundNew

@@ -33,7 +33,7 @@ func (p *Plan) result(unfinished string) *huntreport.Result {
 	r := &huntreport.Result{
 		Server: strings.TrimSpace(p.Software + " " + p.version), Subject: cmp.Or(p.subject, results.Subject{Name: p.Software}),
 		Version: p.version, Build: p.build, Label: p.Label, Started: p.began, Seconds: p.now().Sub(p.began).Seconds(),
-		Shard: p.Shard.String(), Unfinished: unfinished,
+		Shard: p.Shard.String(), Unfinished: unfinished, HasCoverage: p.Coverage != nil && unfinished == "",
 		Earlier: append([]huntreport.Past{}, p.earlier[max(0, len(p.earlier)-mostEarlier):]...),
 	}
 	slices.Reverse(r.Earlier)

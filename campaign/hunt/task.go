@@ -79,6 +79,9 @@ type Outcome struct {
 	CutShort   bool             `json:"cut_short,omitempty"` // by the hunt's end
 	Blocked    bool             `json:"blocked,omitempty"`   // a failure or a refusal has ended it early
 
+	// NewLines of the server's code are those that no earlier run has executed.
+	NewLines int `json:"new_lines,omitempty"`
+
 	// Of the probe: the checks that worked in all versions, and the wrong results.
 	Working []string           `json:"working,omitempty"`
 	Wrong   []gate.ProbeResult `json:"wrong,omitempty"`

@@ -18,6 +18,7 @@ import (
 	"soak/chaos/owner"
 	"soak/chaos/ports"
 	"soak/chaos/process/proxy"
+	"soak/internal/coverage"
 )
 
 // ExecutableVariable names the environment variable with the program whose "broker" command is a node, where
@@ -69,7 +70,8 @@ type cluster struct {
 	closed     bool
 	closeErr   error
 
-	classes classes
+	classes  classes
+	counters *coverage.Recorder // nil unless the server's code is counted
 }
 
 // New prepares a cluster of child processes. It starts nothing. The lock of cfg.RunID is taken unless the caller holds it.
@@ -201,6 +203,9 @@ func (c *cluster) prepare() (err error) {
 	if c.record, err = owner.NewRecord(c.cfg.RunID); err != nil {
 		return err
 	}
+	if c.counters, err = coverage.Record(os.Getenv(coverage.Variable)); err != nil {
+		c.logf("the nodes' code is not counted: %v", err)
+	}
 	c.starter = newStarter()
 	if c.ownerRead, c.ownerWrite, err = os.Pipe(); err != nil {
 		return fmt.Errorf("making the pipe that nodes live by: %w", err)
@@ -328,6 +333,9 @@ func (c *cluster) close(ctx context.Context) error {
 	// Nodes may need their companions to end in order.
 	errs := []error{errors.Join(c.endAll(ctx, c.servers()), c.endAll(ctx, c.companions()))}
 	left := errs[0] != nil
+	if err := c.counters.Close(); err != nil { // it is no reason to doubt the run
+		c.logf("%v", err)
+	}
 	c.trouble.Lock()
 	errs = append(errs, c.troubles...)
 	c.trouble.Unlock()

@@ -49,6 +49,7 @@ func (c *cluster) command(n *node, log *os.File) (*exec.Cmd, error) {
 	n.prepared = true
 	cmd, err := c.run(context.Background(), profile, profile.Command, view, log)
 	if err == nil {
+		c.counters.Attach(cmd)
 		c.listClasses(n, cmd)
 		c.shareClasses(n, cmd)
 		err = c.preloadClock(n, cmd)

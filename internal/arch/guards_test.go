@@ -70,6 +70,7 @@ func TestCommandsFromFilesNeedConsent(t *testing.T) {
 		"chaos/process/internal/classdata": "the java of a node that is being started",
 		"internal/kafkarelease":            "java and Maven",
 		"internal/nodeprogram":             "go, and the loader",
+		"internal/coverage":                "Maven, go, the tools of LLVM, and the java of a placed profile",
 	}
 	checkUsers(t, uses, []string{"exec.Command", "exec.CommandContext", "exec.Cmd", "os.StartProcess", "syscall.Exec", "unix.Exec", "testcontainers.GenericContainer", "testcontainers.Run"},
 		starters, "if a file can choose that program, call package consent where the file is read")

@@ -71,6 +71,7 @@ func ignoreOutput(fs *pflag.FlagSet) {
 		fs.String(name, "", "")
 	}
 	fs.Bool("json", false, "")
+	fs.Bool("coverage", false, "")
 	fs.BoolP("quiet", "q", false, "")
 	fs.BoolP("verbose", "v", false, "")
 	fs.SetNormalizeFunc(KafkaNames)

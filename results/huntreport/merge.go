@@ -14,6 +14,7 @@ func Merge(shards []*Result, lacking string) *Result {
 	}
 	var findings []Finding
 	for _, shard := range shards {
+		whole.HasCoverage = whole.HasCoverage || shard.HasCoverage
 		whole.Seconds = max(whole.Seconds, shard.Seconds)
 		for _, p := range shard.Parts {
 			whole.addPart(p)
@@ -73,6 +74,7 @@ func (r *Result) addPart(p Part) {
 	sum.Seconds += p.Seconds
 	sum.Tried += p.Tried
 	sum.NewSituations += p.NewSituations
+	sum.NewLines = max(sum.NewLines, p.NewLines) // the shards have mostly reached the same ones
 	sum.Example = cmp.Or(sum.Example, p.Example)
 	sum.Seeds = append(sum.Seeds, p.Seeds...)
 	slices.Sort(sum.Seeds)

@@ -23,6 +23,9 @@ type Result struct {
 	// BusyPercent is how much of the machine's cores was in use; 0 if that is unknown.
 	BusyPercent int `json:"busy_percent,omitempty"`
 
+	// HasCoverage says that the folder coverage has a page of the executed code.
+	HasCoverage bool `json:"has_coverage,omitempty"`
+
 	Shard string `json:"shard,omitempty"`
 	// Unfinished says why this is not the whole hunt; "" if it is.
 	Unfinished string `json:"unfinished,omitempty"`
@@ -96,6 +99,8 @@ type Part struct {
 	Left  *int     `json:"left,omitempty"` // nil: there is no end, or it is not known yet
 	// NewSituations are those that no earlier run has met.
 	NewSituations int `json:"new_situations,omitempty"`
+	// NewLines of the server's code are those that no earlier run has executed.
+	NewLines int `json:"new_lines,omitempty"`
 
 	// Note says why the part did not run, rests, or had no verdict. Example is such a run's folder.
 	Note    string `json:"note,omitempty"`

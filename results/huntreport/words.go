@@ -125,6 +125,9 @@ func (p *Part) TriedWords() string {
 	if p.NewSituations > 0 {
 		text += ", " + english.Plural(p.NewSituations, "new situation")
 	}
+	if p.NewLines > 0 {
+		text += ", " + english.Plural(p.NewLines, "new line")
+	}
 	return text
 }
 

@@ -51,6 +51,9 @@ func campaignCommand(e *env) *cobra.Command {
 			if err := cmp.Or(err, f.real.check(fs, f.named, f.on.pods())); err != nil {
 				return 0, err
 			}
+			if err := e.checkCoverage(f.real.Request, &f.real.Driver, f.on.pods()); err != nil {
+				return 0, err
+			}
 			f.Shard = part
 			if f.real.Profile != "" {
 				if !fs.Changed("jobs") {
@@ -100,6 +103,7 @@ func campaignCommand(e *env) *cobra.Command {
 	e.quietFlag(c, "print no progress")
 	f.on.add(c, 1, true)
 	f.real.add(c)
+	e.coverageFlag(fs)
 	return c
 }
 

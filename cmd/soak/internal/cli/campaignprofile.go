@@ -11,6 +11,7 @@ import (
 
 	"soak/campaign/pods"
 	"soak/campaign/servers"
+	"soak/chaos"
 	"soak/chaos/profiles"
 	"soak/cmd/soak/internal/metrics"
 	"soak/history"
@@ -99,6 +100,7 @@ const longestDrawn = 30 * time.Minute
 // realCampaign is a campaign on a profile that has been checked, for this machine or for pods.
 type realCampaign struct {
 	profile, software, scenario string
+	server                      chaos.Profile // of a campaign on this machine
 	run                         func(progress func(*servers.Tally, *servers.Result)) (*servers.Ending, error)
 	again                       func(*servers.Group) []string
 }
@@ -109,7 +111,7 @@ func (e *env) campaignHere(r servers.Request, o servers.Options) (*realCampaign,
 		return nil, err
 	}
 	return &realCampaign{
-		profile: c.Profile().Name, software: c.Software(), scenario: c.ScenarioName(),
+		profile: c.Profile().Name, software: c.Software(), scenario: c.ScenarioName(), server: c.Profile(),
 		run: func(progress func(*servers.Tally, *servers.Result)) (*servers.Ending, error) {
 			o.Progress = progress
 			return c.Run(e.stop.ctx, e.childRuns(e.out), o)
@@ -156,6 +158,11 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 			e.out += "-extremes"
 		}
 	}
+	counters, err := e.beginCoverage(c.server, e.out)
+	if err != nil {
+		return 0, err
+	}
+	defer e.endCoverage(counters)
 	told := &metrics.Campaign{Profile: c.profile, Scenario: c.scenario, From: f.From, Wanted: f.Shard.Count(f.Seeds), Version: version.Get().Version}
 	if err := e.serve(told, f.metrics); err != nil {
 		return 0, err

@@ -29,7 +29,7 @@ var helpSections = map[string][]section{
 		under("other", "selftest broker completion version help"),
 	},
 	"soak run": {
-		under("start Kafka, or another server", "profile release set config to back finalize"),
+		under("start Kafka, or another server", "profile release set config to back finalize coverage"),
 		under("start the reference broker (the default)", "bug election-interval"),
 		under("any cluster that soak starts", "driver image nodes session-timeout intervals seed round repeat fail-fast"),
 		under("use a running cluster", "bootstrap command-config map like rate metadata keep-topic"),
@@ -42,7 +42,7 @@ var helpSections = map[string][]section{
 		under("the server", "profile release set config image driver nodes upgrade-from bug"),
 		under("time and machines", "time jobs shard"),
 		under("in pods on Kubernetes", "on runner-image parallelism pod-cpu pod-memory pod-user pod-secret pull-secret context namespace dry-run"),
-		under("output", "known out label json quiet"),
+		under("output", "known coverage out label json quiet"),
 	},
 	"soak probe": {
 		under("start a server", "profile release set config driver image nodes bug logs"),
@@ -61,7 +61,7 @@ var helpSections = map[string][]section{
 	"soak campaign": {
 		under("seeds", "seeds from time shard"),
 		under("in the simulator (the default)", "jobs bug"),
-		under("on Kafka, or another server", "profile release set image config driver nodes duration session-timeout client client-protocol to back finalize repeat crash-points crash-files crash-faults crash-during extremes extreme-keys"),
+		under("on Kafka, or another server", "profile release set image config driver nodes duration session-timeout client client-protocol to back finalize repeat coverage crash-points crash-files crash-faults crash-during extremes extreme-keys"),
 		under("in pods on Kubernetes", "on runner-image parallelism seeds-per-pod pod-cpu pod-memory pod-user pod-secret pull-secret context namespace dry-run"),
 		under("output", "out metrics-addr json quiet"),
 	},

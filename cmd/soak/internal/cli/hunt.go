@@ -50,6 +50,9 @@ func huntCommand(e *env) *cobra.Command {
 			if err := f.check(fs); err != nil {
 				return 0, err
 			}
+			if err := e.checkCoverage(f.Request.Request, &f.Driver, f.on.pods()); err != nil {
+				return 0, err
+			}
 			e.quiet = e.quiet || e.json
 			return e.hunt(f)
 		})
@@ -77,6 +80,7 @@ func huntCommand(e *env) *cobra.Command {
 	shardFlag(fs, "seed, trial or crash point")
 	fs.StringVar(&f.known, "known", "", "accept the failures that this gate file lists in known_failures")
 	fs.StringVar(&e.out, "out", defaultOut, "folder for the history, and for the hunt's own folder hunt-PROFILE")
+	e.coverageFlag(fs)
 	labelFlag(c, &f.Label)
 	e.jsonFlag(c, "print one JSON object at the end")
 	e.quietFlag(c, "print no progress")
@@ -125,6 +129,10 @@ func (e *env) hunt(f *huntFlags) (int, error) {
 	o := f.options
 	o.Dir = filepath.Join(e.out, "hunt-"+filepath.Base(profile.Name))
 	o.Software, o.Label, o.Program = hunt.Software(profile), f.Label, e.program()
+	if o.Coverage, err = e.beginCoverage(profile, o.Dir); err != nil {
+		return 0, err
+	}
+	defer e.endCoverage(o.Coverage)
 	server := f.Spec().Hidden()
 	server.Driver = strings.TrimPrefix(server.Driver, "auto")
 	o.ProbeFlags = server.Flags()
@@ -206,5 +214,6 @@ func (e *env) mergeHunt(set *shard.Set) (int, error) {
 	if err != nil {
 		return 0, err
 	}
+	defer e.mergeCoverage(set, dir)
 	return e.stop.or(e.concludeHunt(merged, dir)), nil
 }

@@ -114,6 +114,7 @@ func (e *env) mergeReal(set *shard.Set) (int, error) {
 		s.lacking = count(swept.Left, "point") + " without a run"
 	}
 	s.print()
+	e.mergeCoverage(set, e.out)
 	return e.stop.or(s.exit()), nil
 }
 

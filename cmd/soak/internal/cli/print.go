@@ -15,7 +15,8 @@ type output struct {
 	json  bool
 	quiet bool
 
-	verbose bool
+	verbose    bool
+	countsCode bool // --coverage
 }
 
 func (o *output) jsonFlag(c *cobra.Command, help string) {

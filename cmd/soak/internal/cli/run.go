@@ -45,6 +45,9 @@ func (f *runFlags) command(e *env) *cobra.Command {
 			if err := f.check(fs); err != nil {
 				return 0, err
 			}
+			if err := e.checkCoverage(f.request(), &f.Driver, f.attach.Given()); err != nil {
+				return 0, err
+			}
 			if f.attach.Given() {
 				return e.attach(f)
 			}
@@ -95,6 +98,7 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	labelFlag(c, &f.Label)
 	f.attach.add(fs)
 	f.profileFlags(c)
+	e.coverageFlag(fs)
 	toFlag(fs, &f.To, "with the scenario upgrade: the new release, as 4.4.0, home=DIR or image=IMAGE; takes any variable of --set, and may be repeated")
 	fs.BoolVar(&f.Back, "back", false, "with --to: downgrade to the first release afterwards")
 	fs.BoolVar(&f.Finalize, "finalize", false, finalizeHelp)
@@ -237,6 +241,13 @@ func (e *env) run(f *runFlags) (int, error) {
 	rounds, err := f.place(e, setup)
 	if err != nil {
 		return 0, err
+	}
+	if e.countsCode {
+		counters, err := e.beginCoverage(*setup.Options(0).Server, e.out)
+		if err != nil {
+			return 0, err
+		}
+		defer e.endCoverage(counters)
 	}
 	t := &task{env: e, flags: f, setup: setup, driver: setup.Driver}
 	if err := e.serve(&t.metrics, f.metrics); err != nil {
