@@ -8,6 +8,7 @@ const (
 	ExtraTiered    ExtraName = "tiered"     // a remote store, for runs with a tiered topic
 	ExtraLogDir    ExtraName = "log_dir"    // a second log directory, for the fault LogDirFailure
 	ExtraOldLevels ExtraName = "old_levels" // for the fault RaiseFeatures in a run without an upgrade
+	ExtraFamilies  ExtraName = "families"   // switches features on, for a trial of request families
 
 	// ExtraDynamicQuorum is for a user's cluster that keeps its voters in the metadata log.
 	ExtraDynamicQuorum ExtraName = "dynamic_quorum"

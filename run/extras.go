@@ -11,6 +11,7 @@ var extraWords = map[chaos.ExtraName]string{
 	chaos.ExtraTiered:    "tiered storage",
 	chaos.ExtraLogDir:    "the fault " + chaos.LogDirFailure,
 	chaos.ExtraOldLevels: "the fault " + chaos.RaiseFeatures + " without an upgrade",
+	chaos.ExtraFamilies:  "a trial of request families",
 
 	chaos.ExtraDynamicQuorum: "a dynamic quorum",
 }

@@ -12,8 +12,8 @@ import (
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/extreme"
-	"soak/run/internal/extremes"
-	"soak/run/internal/search"
+	"soak/protocol/extremes"
+	"soak/protocol/search"
 )
 
 // trialPatience is the least time that a server gets for a step, unless its profile asks for more.
@@ -22,17 +22,28 @@ const trialPatience = 20 * time.Second
 // planTrial refuses extreme values that the run's server cannot be given.
 func (o *Options) planTrial() error {
 	if o.Server == nil || o.Driver == Simulated {
+		what := "extremes"
+		if o.Plan.Search.Families {
+			what = "families"
+		}
 		return &scenario.Error{
-			Msg:  "search: extremes need the real nodes of a profile",
+			Msg:  "search: " + what + " need the real nodes of a profile",
 			Hint: "add --release or --profile; --profile black-box is the reference broker",
 		}
 	}
-	values, err := extreme.ParseAll(o.Plan.Search.Steps)
+	values, err := o.trialValues()
 	if err != nil {
-		return &scenario.Error{Msg: "search: steps: " + err.Error(), Hint: "topic segment.bytes=1048576"}
+		example := "topic segment.bytes=1048576"
+		if o.Plan.Search.Families {
+			example = "family quotas=1"
+		}
+		return &scenario.Error{Msg: "search: steps: " + err.Error(), Hint: example}
 	}
 	for _, v := range values {
 		why := ""
+		if v.Scope == extreme.Family && !o.Plan.Search.Families {
+			why = "it is a family of requests, which needs families: true"
+		}
 		if v.Scope == extreme.Broker || v.Scope == extreme.Cluster {
 			why = o.whySpared(v.Key, v.Text)
 		}
@@ -44,6 +55,13 @@ func (o *Options) planTrial() error {
 		}
 	}
 	return nil
+}
+
+func (o *Options) trialValues() ([]extreme.Value, error) {
+	if o.Plan.Search.Families {
+		return extremes.FamilyValues(o.Plan.Search.Steps, o.Seed)
+	}
+	return extreme.ParseAll(o.Plan.Search.Steps)
 }
 
 // whySpared says why a trial leaves a broker's setting alone; "" if it does not.
@@ -73,7 +91,7 @@ func (o *Options) setsOrLinks(settings map[string]string, key string) bool {
 // callbacks.
 func (r *Run) tryExtremes(ctx context.Context, callbacks search.Options, logf func(string, ...any)) error {
 	plan, server := r.o.Plan, r.o.Server
-	values, err := extreme.ParseAll(plan.Search.Steps)
+	values, err := r.o.trialValues()
 	if err != nil {
 		return err
 	}
@@ -103,7 +121,7 @@ func (r *Run) tryExtremes(ctx context.Context, callbacks search.Options, logf fu
 		o.Survey.Given = profiles.Given(*server, cmp.Or(plan.SessionTimeout, server.Session))
 	}
 	report, err := extremes.Run(ctx, o)
-	r.keepSearch(&search.Report{Requests: report.Requests, Findings: report.Findings, Notes: report.Notes})
+	r.keepSearch(&search.Report{Requests: report.Requests, Tallies: report.Tallies, Findings: report.Findings, Notes: report.Notes})
 	r.Desc.Search.Extremes = r.withoutSecrets(report.ExtremesTrial)
 	return errors.Join(err, r.storeCatalogue(report.Catalogue))
 }

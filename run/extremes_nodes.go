@@ -7,12 +7,14 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
+	"sync"
 	"sync/atomic"
 
 	"soak/chaos"
 	"soak/chaos/profiles"
 	"soak/history"
-	"soak/run/internal/extremes"
+	"soak/protocol/extremes"
 )
 
 // What one node of a trial may use of the machine. A value may make it grow without end.
@@ -29,6 +31,9 @@ type trialNodes struct {
 	logs      string // the name of their folder within the run's logs
 	fatalLine atomic.Pointer[string]
 	excess    atomic.Pointer[error]
+
+	mu   sync.Mutex
+	bugs []history.LogLine // the driver reports few of each place
 }
 
 // startTrialNodes starts fresh nodes with more settings. Their next release is the same server with
@@ -64,6 +69,12 @@ func (n *trialNodes) FatalLine() string {
 		return *line
 	}
 	return ""
+}
+
+func (n *trialNodes) LoggedBugs() []history.LogLine {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return slices.Clone(n.bugs)
 }
 
 func (n *trialNodes) Excess() error {
@@ -107,8 +118,14 @@ type trialSink struct {
 }
 
 func (s trialSink) Event(e history.Event) {
-	if line, isLine := e.Body.(*history.LogLine); isLine && line.What == "fatal" {
+	switch line, isLine := e.Body.(*history.LogLine); {
+	case !isLine:
+	case line.What == "fatal":
 		s.nodes.fatalLine.CompareAndSwap(nil, &line.Line)
+	case line.What == history.LoggedBug:
+		s.nodes.mu.Lock()
+		s.nodes.bugs = append(s.nodes.bugs, *line)
+		s.nodes.mu.Unlock()
 	}
 	s.Sink.Event(e)
 }

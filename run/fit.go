@@ -17,7 +17,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/survey"
-	"soak/run/probe"
+	"soak/protocol/probe"
 	"soak/workloads/connect"
 )
 

@@ -11,7 +11,7 @@ import (
 	"soak/chaos/attached"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/run/probe"
+	"soak/protocol/probe"
 )
 
 func TestWhichVersionIsOlder(t *testing.T) {

@@ -16,11 +16,11 @@ import (
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/night"
+	"soak/protocol/probe"
 	"soak/results"
 	"soak/results/measure"
 	"soak/run/internal/lent"
 	"soak/run/internal/olddata"
-	"soak/run/probe"
 )
 
 const (

@@ -10,9 +10,9 @@ import (
 	"soak/chaos/attached"
 	"soak/chaos/owner"
 	"soak/internal/secret"
+	"soak/protocol/probe"
+	"soak/protocol/searched"
 	"soak/results"
-	"soak/run/internal/searched"
-	"soak/run/probe"
 )
 
 // Probe starts the nodes of a run without load, faults or a run folder, probes them in full, and

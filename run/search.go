@@ -14,8 +14,8 @@ import (
 	"soak/history"
 	"soak/history/kafkabugs"
 	"soak/internal/secret"
+	"soak/protocol/search"
 	"soak/results/again"
-	"soak/run/internal/search"
 )
 
 // runSearch is replaced by tests.

@@ -16,8 +16,8 @@ import (
 	"soak/chaos"
 	"soak/chaos/profiles"
 	"soak/history"
-	"soak/run/internal/search"
-	"soak/run/internal/searched"
+	"soak/protocol/search"
+	"soak/protocol/searched"
 )
 
 // searchedNodes are the real nodes of one server of a search.

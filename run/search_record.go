@@ -11,9 +11,9 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/secret"
+	"soak/protocol/search"
 	"soak/results/narrate"
 	"soak/results/words"
-	"soak/run/internal/search"
 )
 
 // These bound what run.json gets of a search. Steps stay whole, or they could not be sent again.

@@ -14,8 +14,8 @@ import (
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/internal/clientharm"
+	"soak/protocol/search"
 	"soak/results"
-	"soak/run/internal/search"
 )
 
 const (

@@ -12,7 +12,7 @@ simulating='^soak/(campaign|run/launch|(checkers|chaos/sim|internal/released)(/.
 
 # The packages for the race detector. Most are named without their parents, so that they can move.
 concurrent='^soak/(broker|broker/disk|chaos|history)$|/(attached|commands|concurrent|docker|faults|faultshim|guard|inspect|kraft'
-concurrent+='|exchange|extremes|jobs|kafkarelease|kubectl|kubernetes|lent|metrics|olddata|outside|process|requests|roster|run|runner|searched|series|servers|tap|undo|usage|watch|workloads)(/|$)'
+concurrent+='|exchange|jobs|kafkarelease|kubectl|kubernetes|lent|metrics|olddata|outside|process|protocol|requests|roster|run|runner|series|servers|tap|undo|usage|watch|workloads)(/|$)'
 
 # tests MODULE ARGS...: go test, with what failed or was skipped at the end. -count=1, because many
 # tests build soak in a subprocess, of which Go's cache knows nothing. Vet is a step of its own.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"soak/checkers"
-	"soak/run/probe"
+	"soak/protocol/probe"
 )
 
 // This file says when the probe, the search and the checkers have found the same defect. They name

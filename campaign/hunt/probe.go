@@ -11,10 +11,10 @@ import (
 	"soak/campaign/servers"
 	"soak/checkers"
 	"soak/internal/exitcode"
+	"soak/protocol/probe"
 	"soak/results/gate"
 	"soak/results/huntreport"
 	"soak/run"
-	"soak/run/probe"
 )
 
 // probePrefix begins the ID of a check that has a wrong result.

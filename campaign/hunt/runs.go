@@ -131,7 +131,9 @@ func (s *Server) scenarioOfStep(ctx context.Context, t Task) (*scenario.Scenario
 	return plan, expected, err
 }
 
-var builtInScenarios = map[Part]string{searchPart: "search", defaultPart: "full", oldAgePart: "old-age", upgradePart: "upgrade"}
+var builtInScenarios = map[Part]string{
+	searchPart: "search", defaultPart: "full", familiesPart: "all-requests", oldAgePart: "old-age", upgradePart: "upgrade",
+}
 
 // builtIn is the scenario of a part that has a built-in one, and the server that it starts.
 func (s *Server) builtIn(ctx context.Context, t Task) (request launch.Request, plan *scenario.Scenario, err error) {
@@ -151,7 +153,9 @@ func (s *Server) builtIn(ctx context.Context, t Task) (request launch.Request, p
 		return request, nil, err
 	}
 	plan = setup.Scenario
-	plan.Search = scenario.Search{} // the search is a part of its own
+	if t.Part != familiesPart {
+		plan.Search = scenario.Search{} // the search is a part of its own
+	}
 	if t.Part == searchPart {
 		plan.Search.For, plan.Search.NoRestarts = t.Length, t.Quick
 	}

@@ -38,6 +38,7 @@ func extras(o *yamlfile.Object, p *chaos.Profile) {
 		}
 	}
 	read(chaos.ExtraTiered, settings)
+	read(chaos.ExtraFamilies, settings)
 	read(chaos.ExtraLogDir, func(o *yamlfile.Object, x *chaos.Extra) {
 		settings(o, x)
 		o.Text("dir", &x.Dir, "")

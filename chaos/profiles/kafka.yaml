@@ -259,6 +259,13 @@ extras:
       replica.high.watermark.checkpoint.interval.ms: "1000"   # this write meets the failure
     logs: ["log2/*/*.log"]
     votes: [log2/meta.properties, log2/bootstrap.checkpoint]
+  families:
+    settings:
+      delegation.token.secret.key: "{{.Cluster}}"   # tokens also need a login, which --config can bring
+      authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer
+      super.users: "User:ANONYMOUS"   # no listener has a login
+      broker.rack: "rack-{{.ID}}"
+      replica.selector.class: org.apache.kafka.common.replica.RackAwareReplicaSelector
   old_levels:
     since: "4.0"
     prepare: [--release-version, "3.9"]

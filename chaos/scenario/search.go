@@ -26,6 +26,8 @@ type Search struct {
 	// Extremes makes the search a trial of extreme settings, which Steps then lists. Without any, it
 	// lists those that are worth trying. For limits the search for the ones that cause a failure.
 	Extremes bool
+	// Families makes it a trial of drawn requests instead. Steps may name some families and seeds.
+	Families bool
 	Tiered   bool     // the trial's nodes have a remote store
 	Without  []string // parts of the trial's load that are left out
 
@@ -40,6 +42,7 @@ const (
 	searchAround, sequenceLasts = 10 * time.Second, 200 * time.Millisecond
 	// trialLasts is a guess for a trial without failures. usualTrialLimit allows for several.
 	trialLasts, usualTrialLimit = time.Minute, 25 * time.Minute
+	familiesLast                = 2 * time.Minute
 )
 
 // On reports whether there is a search.
@@ -55,6 +58,9 @@ func (x Search) Expected() time.Duration {
 	if !x.On() {
 		return 0
 	}
+	if x.Families {
+		return familiesLast
+	}
 	if x.Extremes {
 		return trialLasts
 	}
@@ -64,6 +70,8 @@ func (x Search) Expected() time.Duration {
 // Words are as in "generated sequences for 45s, at most 300".
 func (x Search) Words() string {
 	switch {
+	case x.Families:
+		return "drawn families of requests"
 	case x.Extremes:
 		return english.Plural(len(x.Steps), "extreme value")
 	case len(x.Steps) > 0:
@@ -85,6 +93,8 @@ func (x *Search) fields(o *yamlfile.Object) {
 	o.Duration("shrink", &x.Shrink, 0, minSearch, maxDuration)
 	o.Flag("no_restarts", &x.NoRestarts)
 	o.Flag("extremes", &x.Extremes)
+	o.Flag("families", &x.Families)
+	x.Extremes = x.Extremes || x.Families
 	o.Flag("tiered", &x.Tiered)
 	o.Lines("without", &x.Without)
 	switch {
@@ -169,6 +179,7 @@ func (s *Scenario) OnlySteps(name string, steps []string) *Scenario {
 			Against:  s.Search.Against,
 			Steps:    slices.Clone(steps),
 			Extremes: s.Search.Extremes,
+			Families: s.Search.Families,
 			Tiered:   s.Search.Tiered,
 			Without:  s.Search.Without,
 		},
@@ -183,6 +194,9 @@ func (s *Scenario) searchWords() []string {
 	lines := []string{fmt.Sprintf("  search: %s, on fresh nodes, compared with %s", s.Search.Words(), against)}
 	if s.Search.Extremes {
 		lines = []string{"  search: " + s.Search.Words() + ", on fresh nodes, under a load that follows them"}
+	}
+	if s.Search.Families {
+		lines = []string{"  search: " + s.Search.Words() + ", on fresh nodes, with a kill and a restart"}
 	}
 	for _, step := range s.Search.Steps {
 		lines = append(lines, "    "+strings.TrimSpace(step))

@@ -59,7 +59,7 @@ func load(ctx context.Context, root string) (*tree, error) {
 	t := &tree{root: root, searches: err == nil}
 	patterns := []string{"./broker/...", "./chaos/sim"}
 	if t.searches {
-		patterns = append(patterns, "./run/internal/searched")
+		patterns = append(patterns, "./protocol/searched")
 	}
 	loaded, err := packages.Load(&packages.Config{Context: ctx, Dir: root, Mode: packages.LoadSyntax}, patterns...)
 	if err != nil || packages.PrintErrors(loaded) > 0 {
@@ -90,7 +90,7 @@ func (t *tree) hooks() (map[string][]edit, error) {
 		all = append(all, hook{"chaos/sim", call, "mutation.InNode = true; ", "; mutation.InNode = false"})
 	}
 	if t.searches {
-		all = append(all, hook{"run/internal/searched", "func (v *Virtual) execute(", "defer mutation.Enter(v.shape.UnderTest)(); ", ""})
+		all = append(all, hook{"protocol/searched", "func (v *Virtual) execute(", "defer mutation.Enter(v.shape.UnderTest)(); ", ""})
 	}
 	edits := map[string][]edit{}
 	for _, h := range all {

@@ -96,7 +96,7 @@ func TestClientsOfAStartedClusterPassItsFence(t *testing.T) {
 		"internal/roster":               "the fence itself",
 		"internal/tap":                  "a default, which a run replaces",
 		"workloads":                     "a default, which a run replaces",
-		"run/probe":                     "a default, which a run replaces",
+		"protocol/probe":                "a default, which a run replaces",
 		"workloads/app":                 "a default, which a run replaces; the user's dependencies",
 		"run":                           "below the fence",
 		"chaos/process":                 "below the fence; addresses that Soak chose",
@@ -123,4 +123,19 @@ func TestClientsOfAStartedClusterPassItsFence(t *testing.T) {
 			t.Errorf("%s makes a client without a dialer: %s", pkg, advice)
 		}
 	}
+}
+
+// Whoever calls a response wrong also says how it harms clients, or else hands it to one that does.
+func TestWhoMayJudgeAResponse(t *testing.T) {
+	harms := []string{"clientharm.Data", "clientharm.Crash", "clientharm.Hang", "clientharm.Failure", "families.Breach", "families.Rule"}
+	checkUsers(t, callers(t), harms, map[string]string{
+		"protocol/probe":                  "by Kafka's own responses",
+		"protocol/search":                 "by a second server's, and the table lawful",
+		"protocol/internal/protocolrules": "by the rules of groups and ACLs",
+		"protocol/extremes":               "by what no setting excuses, and the rules of package families",
+		"checkers":                        "it only ranks findings",
+		"results/gate":                    "it only ranks findings",
+		"campaign/hunt":                   "it only ranks findings",
+		"results/narrate":                 "it only labels findings",
+	}, "add a rule to a package of protocol/ instead; if that cannot be, explain it in docs/architecture.md")
 }

@@ -9,7 +9,7 @@ import (
 
 // layers are the top-level folders. Each imports only itself and those before it.
 var layers = []string{
-	"history", "internal", "workloads", "broker", "chaos", "checkers", "results", "run", "campaign",
+	"history", "internal", "workloads", "broker", "chaos", "checkers", "results", "protocol", "run", "campaign",
 	"soaktest", "docs", "cmd", "e2e", "examples", "tools",
 }
 

@@ -15,9 +15,9 @@ import (
 
 const kmsgImport = `"github.com/twmb/franz-go/pkg/kmsg"`
 
-// requestBuilders may construct kmsg requests. The probe and the search send requests that no
-// client would, and the broker decodes into them.
-var requestBuilders = []string{"internal/kafka/…", "run/probe", "run/internal/search/…", "broker/…"}
+// requestBuilders may construct kmsg requests. The probe, the search and the families send
+// requests that no client would, and the broker decodes into them.
+var requestBuilders = []string{"internal/kafka/…", "protocol/probe", "protocol/search", "protocol/internal/families", "broker/…"}
 
 var (
 	requestType        = regexp.MustCompile(`^\w+Request$`)

@@ -1,5 +1,5 @@
 // Package extreme describes the extreme values of a server's settings, and deals them into trials.
-// Scenarios, the sweep of `soak campaign --extremes` and package run/internal/extremes share it.
+// Scenarios, the sweep of `soak campaign --extremes` and package protocol/extremes share it.
 //
 //	v, err := extreme.Parse(`topic min.insync.replicas=" 2"`)
 //	trial := catalogue.Trial(seed) // a few dozen values that go together

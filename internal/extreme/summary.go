@@ -24,5 +24,21 @@ func Summary(t *history.ExtremesTrial) string {
 		return "ordinary settings"
 	}
 	values := english.Plural(len(t.Values), "extreme value")
+	if OfFamilies(t) {
+		values = CountFamilies(len(t.Values))
+	}
 	return fmt.Sprintf("%s in %s: %s", values, english.Plural(t.Starts, "start"), strings.Join(counts, ", "))
+}
+
+// OfFamilies reports whether a trial has drawn families of requests, and has tried no setting.
+func OfFamilies(t *history.ExtremesTrial) bool {
+	return len(t.Values) > 0 && strings.HasPrefix(t.Values[0].Step, string(Family)+" ")
+}
+
+// CountFamilies is as in "3 request families".
+func CountFamilies(n int) string {
+	if n == 1 {
+		return "1 request family"
+	}
+	return fmt.Sprint(n, " request families")
 }

@@ -18,6 +18,9 @@ const (
 	Cluster Scope = "cluster" // as the default of all brokers
 	Topic   Scope = "topic"
 	Group   Scope = "group"
+
+	// Family is no setting. Its key names a family of requests, and its text is their seed.
+	Family Scope = "family"
 )
 
 // Value is one value of one setting.
@@ -47,6 +50,8 @@ func (v Value) Words() string {
 	switch v.Scope {
 	case Cluster:
 		return v.assignment() + " (set under load)"
+	case Family:
+		return "the family " + v.Key
 	case Topic, Group:
 		return "a " + string(v.Scope) + "'s " + v.assignment()
 	default:
@@ -59,7 +64,7 @@ func Parse(step string) (Value, error) {
 	scope, assignment, _ := strings.Cut(strings.TrimSpace(step), " ")
 	key, text, _ := strings.Cut(strings.TrimSpace(assignment), "=")
 	v := Value{Scope: Scope(scope), Key: key, Text: text}
-	if !slices.Contains([]Scope{Broker, Cluster, Topic, Group}, v.Scope) {
+	if !slices.Contains([]Scope{Broker, Cluster, Topic, Group, Family}, v.Scope) {
 		return v, fmt.Errorf("%q: want broker, cluster, topic or group, and then KEY=VALUE", step)
 	}
 	if strings.HasPrefix(text, `"`) {

@@ -36,6 +36,9 @@ func (n Narrator) Sequence(f *history.SearchFinding) (lines []Line) {
 	response := "response"
 	if n.triedExtremes() {
 		label, response = "settings", "see"
+		if extreme.OfFamilies(n.Run.Search.Extremes) {
+			label = "drawn by"
+		}
 	}
 	for _, step := range SentSteps(f) {
 		lines, label = append(lines, Line{label, step}), ""

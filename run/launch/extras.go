@@ -23,6 +23,9 @@ import (
 // tieredSwitch is the broker setting that enables tiered storage.
 const tieredSwitch = "remote.log.storage.system.enable"
 
+// tokenSecret is the broker setting that enables delegation tokens.
+const tokenSecret = "delegation.token.secret.key"
+
 // leastTiered is the shortest run in which segments roll, leave the disks and are read again.
 const leastTiered = 40 * time.Second
 
@@ -50,6 +53,7 @@ func (s *Setup) useExtras(ctx context.Context, p *chaos.Profile) error {
 	if dynamic {
 		used = append(used, chaos.ExtraDynamicQuorum)
 	}
+	used = append(used, s.extrasForFamilies(p)...)
 	tiered, err := s.useTiers(ctx, p)
 	if err != nil {
 		return err
@@ -63,6 +67,30 @@ func (s *Setup) useExtras(ctx context.Context, p *chaos.Profile) error {
 	}
 	profiles.UseExtras(p, used)
 	return run.RefuseOlder(*p, s.Release, used...)
+}
+
+// extrasForFamilies switches on all that the release is known to have. A user's --config
+// decides for itself which features the nodes have, but it cannot pass on the secret of tokens.
+func (s *Setup) extrasForFamilies(p *chaos.Profile) (used []chaos.ExtraName) {
+	if !s.Scenario.Search.Families {
+		return nil
+	}
+	if x, offered := p.Extras[chaos.ExtraFamilies]; s.settings != nil {
+		if !offered || x.Settings[tokenSecret] == "" {
+			return nil
+		}
+		p.Extras = maps.Clone(p.Extras)
+		p.Extras[chaos.ExtraFamilies] = chaos.Extra{Settings: map[string]string{tokenSecret: x.Settings[tokenSecret]}}
+		return []chaos.ExtraName{chaos.ExtraFamilies}
+	}
+	release := s.releaseOf(*p, s.Image)
+	for _, name := range []chaos.ExtraName{chaos.ExtraFamilies, chaos.ExtraLogDir, chaos.ExtraDynamicQuorum} {
+		x, offered := p.Extras[name]
+		if offered && (x.Since == "" || release != "" && run.RefuseOlder(*p, release, name) == nil) {
+			used = append(used, name)
+		}
+	}
+	return used
 }
 
 // useTiers reports whether the nodes get a remote store, and adapts the scenario to it. If only the

@@ -14,10 +14,23 @@ func trialHolds(s *history.Search) string {
 	if n := s.Extremes.Unrepeated; n > 0 {
 		parts = append(parts, judge.Plural(int64(n), "missed deadline")+" did not come again")
 	}
+	if lacking := refusedFamilies(s.Extremes); len(lacking) > 0 {
+		parts = append(parts, "not tested: "+strings.Join(lacking, ", "))
+	}
 	if unjudged := s.Extremes.Unjudged; len(unjudged) > 0 {
 		parts = append(parts, "not judged, as they fail with ordinary settings too: "+strings.Join(unjudged, ", "))
 	}
 	return strings.Join(parts, "; ")
+}
+
+func refusedFamilies(t *history.ExtremesTrial) (names []string) {
+	for _, tried := range t.Values {
+		v, _ := extreme.Parse(tried.Step) // a damaged step has no scope
+		if v.Scope == extreme.Family && tried.Outcome == history.ValueRefused {
+			names = append(names, v.Key)
+		}
+	}
+	return names
 }
 
 // trialGaps say why a trial without a violation proves nothing.
@@ -28,6 +41,10 @@ func trialGaps(s *history.Search) []string {
 		return []string{s.Cut}
 	case s.End == 0:
 		return []string{"the trial did not come to its end, because its runner ended"}
+	case extreme.OfFamilies(s.Extremes) && untried > 0:
+		return []string{"the trial has left " + extreme.CountFamilies(int(untried)) + " undecided"}
+	case extreme.OfFamilies(s.Extremes) && s.Extremes.Count(history.ValueRefused) == len(s.Extremes.Values):
+		return []string{"no request family could be tested: " + s.Extremes.Values[0].Why}
 	case untried > 0:
 		return []string{"the trial's time was over before it had tried " + judge.Plural(untried, "value")}
 	}

@@ -106,7 +106,7 @@ var helpSections = map[string][]section{
 
 // scenarioSections sorts the built-in scenarios.
 var scenarioSections = []section{
-	under("general", "quick full search takeover healthy mixed nightly old-age"),
+	under("general", "quick full search all-requests takeover healthy mixed nightly old-age"),
 	under("one kind of fault", "kill partition restart-all rolling disk last-replica stale-replica companions"),
 	under("groups and transactions", "groups share-groups transactions"),
 	under("Kafka operations", "upgrade controllers operations reassign tiered log-dirs clocks"),

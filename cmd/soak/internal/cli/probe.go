@@ -19,10 +19,10 @@ import (
 	"soak/chaos/profiles"
 	"soak/cmd/soak/internal/show"
 	"soak/internal/clientprotocol"
+	"soak/protocol/probe"
 	"soak/results"
 	"soak/run"
 	"soak/run/launch"
-	"soak/run/probe"
 	"soak/workloads/connect"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"soak/protocol/probe"
 	"soak/results/gate"
-	"soak/run/probe"
 )
 
 // knownOfProbe reads the probe's entries from a gate file; none if file is "".

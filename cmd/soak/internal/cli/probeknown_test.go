@@ -3,7 +3,7 @@ package cli
 import (
 	"testing"
 
-	"soak/run/probe"
+	"soak/protocol/probe"
 )
 
 func TestAKnownResultExcusesOnlyWhatItsVersionsBlock(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"soak/cmd/soak/internal/show"
-	"soak/run/probe"
+	"soak/protocol/probe"
 )
 
 // printProbe prints a line for each result, the evidence of the wrong ones, and what to do.

@@ -8,7 +8,7 @@ import (
 	"soak/internal/english"
 	"soak/internal/shell"
 	"soak/internal/version"
-	"soak/run/probe"
+	"soak/protocol/probe"
 )
 
 // ProbeReport is a bug report in Markdown on a probe's wrong results, the worst first. server

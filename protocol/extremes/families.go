@@ -1,0 +1,254 @@
+package extremes
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/internal/ctxtime"
+	"soak/internal/extreme"
+	"soak/internal/kafka/request"
+	"soak/protocol/internal/families"
+)
+
+const (
+	// exploring is how long the families draw on a healthy cluster.
+	exploring = 20 * time.Second
+	// downtime outlasts the session of a killed broker, so that others take over.
+	downtime = 5 * time.Second
+)
+
+// FamilyValues reads the steps of a trial of request families. Without steps, it gives the seed to
+// every family.
+func FamilyValues(steps []string, seed uint64) ([]extreme.Value, error) {
+	values, err := extreme.ParseAll(steps)
+	if err != nil {
+		return nil, err
+	}
+	for i, v := range values {
+		_, isNumber := v.Number()
+		isKnown := v.Scope == extreme.Family && slices.Contains(families.Names(), v.Key)
+		if !isKnown || !isNumber {
+			return nil, fmt.Errorf("%q: want family NAME=SEED, with one of %s", v, strings.Join(families.Names(), ", "))
+		}
+		if slices.ContainsFunc(values[:i], func(earlier extreme.Value) bool { return earlier.Key == v.Key }) {
+			return nil, fmt.Errorf("%q: the family has a step already", v)
+		}
+	}
+	if len(values) == 0 {
+		for _, name := range families.Names() {
+			values = append(values, extreme.Value{Scope: extreme.Family, Key: name, Text: fmt.Sprint(int64(seed))})
+		}
+	}
+	return values, nil
+}
+
+func areFamilies(values []extreme.Value) bool { return len(withScope(values, extreme.Family)) > 0 }
+
+// drawnFamily is a family's session in one attempt.
+type drawnFamily struct {
+	*families.Session
+	value  extreme.Value
+	client *loadClient
+	topic  *writtenTopic // an ordinary writer uses its first partition
+}
+
+// runFamilies draws the families beside the ordinary load, and then while a broker is killed. They
+// are checked after that, and again after all nodes have restarted. It reports whether it has come
+// to its end.
+func (a *attempt) runFamilies(ctx context.Context) bool {
+	all := a.openFamilies(ctx)
+	defer a.closeFamilies(ctx, all)
+	stopWriters := a.startWriters(ctx, all)
+	defer stopWriters()
+
+	var load sync.WaitGroup
+	parts := slices.DeleteFunc(a.offeredParts(), func(p loadPart) bool { return p.name == partCleanups })
+	load.Go(func() { a.runParts(ctx, parts, false) }) // the server may lack a part; only its symptoms count
+	eachFamily(all, func(f *drawnFamily) {
+		if !f.MovesController() {
+			f.Explore(ctx, exploring)
+		}
+	})
+	load.Wait()
+	for _, f := range all {
+		if f.MovesController() {
+			f.Explore(ctx, exploring/2)
+		}
+	}
+
+	seed, _ := a.values[0].Number()
+	random := rand.New(rand.NewPCG(uint64(seed), 0))
+	brokers := a.nodes.Brokers()
+	if a.Restarts && !a.killUnderFamilies(ctx, all, brokers[random.IntN(len(brokers))]) {
+		return false
+	}
+	stopWriters()
+	if a.Restarts {
+		if a.nodes.Stop(ctx, random.IntN(2) == 0) != nil || !a.startAgain(ctx) {
+			return false
+		}
+		a.checkFamilies(ctx, all)
+	}
+	for _, f := range all {
+		a.promises = append(a.promises, loadPart{name: "old records", own: &f.value, run: func(c *loadClient, ctx context.Context) error {
+			return c.verify(ctx, f.topic)
+		}})
+	}
+	a.expectService(ctx, slices.Clone(a.promises), afterRestart)
+	return true
+}
+
+func eachFamily(all []*drawnFamily, do func(*drawnFamily)) {
+	var running sync.WaitGroup
+	for _, f := range all {
+		running.Go(func() { do(f) })
+	}
+	running.Wait()
+}
+
+// openFamilies returns those that the server has.
+func (a *attempt) openFamilies(ctx context.Context) []*drawnFamily {
+	var all []*drawnFamily
+	for _, v := range a.values {
+		all = append(all, &drawnFamily{value: v, client: a.newClient()})
+	}
+	eachFamily(all, func(f *drawnFamily) {
+		if err := f.open(ctx); err != nil {
+			f.client.close()
+			a.mu.Lock()
+			defer a.mu.Unlock()
+			a.refused[f.value] = err
+		}
+	})
+	return slices.DeleteFunc(all, func(f *drawnFamily) bool { return f.Session == nil })
+}
+
+func (f *drawnFamily) open(ctx context.Context) (err error) {
+	c := f.client
+	c.own = &f.value
+	name, brokers := "soak-"+f.value.Key, c.nodes.Brokers()
+	for _, replicas := range []int{len(brokers), 1} { // some servers keep only one copy
+		f.topic, err = c.create(ctx, request.NewTopic(name, families.Partitions, int16(replicas)))
+		if !isRefusal(err) {
+			break
+		}
+	}
+	if err != nil {
+		return err
+	}
+	seed, _ := f.value.Number()
+	f.Session, err = families.Open(ctx, families.Options{
+		Client: familyClient{c}, Name: f.value.Key, Seed: uint64(seed), Topic: name, Patience: c.patience,
+	})
+	return err
+}
+
+// startWriters writes to the topic of each family. Whatever is acknowledged must stay.
+func (a *attempt) startWriters(parent context.Context, all []*drawnFamily) (stop func()) {
+	const every = 500 * time.Millisecond
+	ctx, cancel := context.WithCancel(parent)
+	var writers sync.WaitGroup
+	writers.Go(func() {
+		eachFamily(all, func(f *drawnFamily) {
+			c := a.newClient()
+			defer c.close()
+			c.own = &f.value
+			for ctxtime.Sleep(ctx, every) == nil {
+				_ = c.noteSymptom(ctx, c.write(ctx, f.topic, smallBatch)) // a fault or a change may refuse it
+			}
+		})
+	})
+	return func() {
+		cancel()
+		writers.Wait()
+	}
+}
+
+// killUnderFamilies reports whether the broker runs again.
+func (a *attempt) killUnderFamilies(ctx context.Context, all []*drawnFamily, broker int32) bool {
+	restarted := make(chan struct{})
+	var drawing sync.WaitGroup
+	drawing.Go(func() { eachFamily(all, func(f *drawnFamily) { f.Disturb(ctx, broker, restarted) }) })
+	pause(ctx)
+	runs := a.nodes.Stop(ctx, true, broker) == nil && ctxtime.Sleep(ctx, downtime) == nil && a.startAgain(ctx)
+	close(restarted)
+	drawing.Wait()
+	if runs {
+		a.checkFamilies(ctx, all)
+	}
+	return runs
+}
+
+// checkFamilies allows for the recovery after a restart.
+func (a *attempt) checkFamilies(ctx context.Context, all []*drawnFamily) {
+	eachFamily(all, func(f *drawnFamily) { f.Check(ctx, 2*a.strictPatience()) })
+}
+
+var rulesOfFamilies = map[families.Rule]*brokenRule{
+	families.Undescribed:      undescribed,
+	families.Impossible:       impossible,
+	families.ChangedByRefusal: changedByRefusal,
+	families.Unfinished:       unfinished,
+	families.Unanswered:       noResponse,
+	families.UnknownError:     unknownError,
+}
+
+// closeFamilies takes over what the sessions have seen. A crash does not void that.
+func (a *attempt) closeFamilies(ctx context.Context, all []*drawnFamily) {
+	for _, f := range all {
+		f.client.close()
+		a.tallies = families.AddTallies(a.tallies, f.Tallies()...)
+		if refusal := f.Refusal(); refusal != nil {
+			a.refused[f.value] = refusal
+		}
+		for _, b := range f.Breaches() {
+			s := rulesOfFamilies[b.Rule].seen(b.Subject, "%s", b.Sentence)
+			s.suspect, s.request, s.oddFields = &f.value, b.Request, b.OddFields
+			a.note(context.WithoutCancel(ctx), s)
+		}
+	}
+}
+
+// familyClient implements families.Client.
+type familyClient struct{ *loadClient }
+
+func (c familyClient) Brokers() []int32 { return c.nodes.Brokers() }
+
+func (c familyClient) Versions(key kmsg.Key) (oldest, newest int16, listed bool) {
+	newest, listed = c.versions[key]
+	return c.oldestVersions[key], newest, listed
+}
+
+func (c familyClient) Exchange(ctx context.Context, broker int32, req kmsg.Request) (kmsg.Response, error) {
+	c.requests.Add(1)
+	return c.exchange(ctx, broker, req)
+}
+
+func (c familyClient) Send(ctx context.Context, broker int32, req kmsg.Request) (kmsg.Response, error) {
+	if key := kmsg.Key(req.Key()); !serves(key)(c.attempt) {
+		return nil, fmt.Errorf("%w: the server does not list %s", families.ErrNotOffered, key.Name())
+	}
+	resp, err := c.send(ctx, broker, req)
+	if s, isSymptom := errors.AsType[*symptom](err); isSymptom {
+		s.suspect = c.own
+		c.note(ctx, s)
+	}
+	return resp, err
+}
+
+func (c familyClient) Leader(ctx context.Context, p history.TopicPartition) (int32, error) {
+	return c.leaderOf(p)(ctx)
+}
+
+func (c familyClient) Coordinator(ctx context.Context, keyType int8, key string) (int32, error) {
+	return c.coordinatorOf(keyType, key)(ctx)
+}

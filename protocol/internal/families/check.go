@@ -1,0 +1,116 @@
+package families
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"soak/internal/ctxtime"
+)
+
+// Rule is what no server may do, whatever the request.
+type Rule int
+
+// The rules.
+const (
+	// Undescribed: a broker describes something else than was acknowledged.
+	Undescribed Rule = iota
+	// Impossible: a response contradicts the protocol, whatever was acknowledged.
+	Impossible
+	// ChangedByRefusal: a broker describes what the server has refused.
+	ChangedByRefusal
+	// Unfinished: a change does not end, or the objects can no longer be described.
+	Unfinished
+	// Unanswered: a request gets no response that can be read.
+	Unanswered
+	// UnknownError: a request gets UNKNOWN_SERVER_ERROR.
+	UnknownError
+)
+
+// Breach is one break of a rule.
+type Breach struct {
+	Rule      Rule
+	Subject   string // the request, or else the family
+	Sentence  string
+	Request   string // that has caused it; "" if none is known
+	OddFields int    // of that request
+}
+
+const retryPause = 100 * time.Millisecond
+
+// Check waits until each broker describes what was acknowledged. If one does not, the session has a
+// breach, and sends no further request.
+func (s *Session) Check(ctx context.Context, patience time.Duration) {
+	for _, broker := range s.describers() {
+		deadline := time.Now().Add(patience)
+		for pause := retryPause; !s.hasEnded; pause += retryPause / 2 {
+			breach := s.checkOnce(ctx, broker)
+			if breach == nil || ctx.Err() != nil {
+				break
+			}
+			if breach.Rule == Impossible || time.Now().After(deadline) {
+				s.breaches, s.hasEnded = append(s.breaches, *breach), true
+				break
+			}
+			_ = ctxtime.Sleep(ctx, pause) // the next request sees the end of ctx
+		}
+	}
+}
+
+func (s *Session) describers() []int32 {
+	if s.family.routed {
+		return s.Brokers()[:1]
+	}
+	return s.Brokers()
+}
+
+func (s *Session) checkOnce(ctx context.Context, broker int32) *Breach {
+	described, err := s.family.describe(ctx, broker)
+	_, isImpossible := errors.AsType[impossibleError](err)
+	_, isUnfinished := errors.AsType[unfinishedError](err)
+	breach := &Breach{Rule: Unfinished, Subject: s.Name, Request: s.lastChange}
+	switch {
+	case isImpossible:
+		breach.Rule, breach.Sentence = Impossible, err.Error()
+		return breach
+	case isUnfinished:
+		breach.Sentence = err.Error()
+		return breach
+	case err != nil:
+		breach.Sentence = fmt.Sprintf("the server no longer describes its %s: %v", s.Name, err)
+		return breach
+	}
+	key, isWrong := s.ledger.firstWrong(described)
+	if !isWrong {
+		return nil
+	}
+	who := fmt.Sprint("broker ", broker)
+	if s.family.routed {
+		who = "the server"
+	}
+	fact, value := s.ledger[key], described[key]
+	seen := fmt.Sprintf("%s describes %.200s as %s", who, key, quoted(value))
+	if refusal, wasRefused := fact.refusals[value]; wasRefused {
+		breach.Rule, breach.Request = ChangedByRefusal, refusal
+		breach.Sentence = seen + ", which was refused"
+		return breach
+	}
+	breach.Rule, breach.Request = Undescribed, fact.setBy
+	breach.Sentence = fmt.Sprintf("%s, and by its responses that is %s", seen, quoted(fact.allowed...))
+	return breach
+}
+
+func quoted(values ...string) string {
+	var words []string
+	for _, value := range slices.Compact(slices.Sorted(slices.Values(values))) {
+		if value == absent {
+			words = append(words, "absent")
+		} else {
+			words = append(words, fmt.Sprintf("%.80q", value))
+		}
+	}
+	return strings.Join(words, " or ")
+}

@@ -1,0 +1,182 @@
+package searched
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"soak/chaos"
+	"soak/history"
+	"soak/internal/machine"
+	"soak/internal/usage"
+	"soak/protocol/search"
+)
+
+var _ search.Inspectable = (*Real)(nil)
+
+// samples are what the nodes have reported lately, about once a second each.
+type samples struct {
+	logOf func(node int32) string
+
+	mu     sync.Mutex
+	byNode map[int32][]sample // the oldest first
+}
+
+type sample struct {
+	at      time.Time
+	cpuWait *int64
+	logSize int64
+}
+
+func newSamples(cfg chaos.Config) *samples {
+	logOf := func(node int32) string { return filepath.Join(cfg.Dir, "logs", cfg.Name(node)+".log") }
+	return &samples{logOf: logOf, byNode: map[int32][]sample{}}
+}
+
+func (s *samples) add(m history.NodeMetric) {
+	const memory = 600
+	next := sample{at: time.Now(), cpuWait: m.CPUWait}
+	if info, err := os.Stat(s.logOf(m.Node)); err == nil {
+		next.logSize = info.Size()
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	all := append(s.byNode[m.Node], next)
+	s.byNode[m.Node] = all[max(0, len(all)-memory):]
+}
+
+// longestWait is the mean wait for a processor since some time, in percent, of the node that has
+// waited most.
+func (s *samples) longestWait(since time.Time) (longest int64, isMeasured bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, all := range s.byNode {
+		var sum, count int64
+		for _, x := range all {
+			if x.cpuWait != nil && x.at.After(since) {
+				sum, count = sum+*x.cpuWait, count+1
+			}
+		}
+		if count > 0 {
+			longest, isMeasured = max(longest, sum/count), true
+		}
+	}
+	return longest, isMeasured
+}
+
+// WatchStarvation implements search.Inspectable, with the limits of the checkers. The machine's
+// pressure alone decides only where nodes cannot be measured.
+func (r *Real) WatchStarvation() (wasStarved func() bool) {
+	const starvedMachine, starvedNode, starvedSoak = 80, 50, 100 // percent
+	var pressure machine.Pressure
+	var soak usage.CPUWait
+	began := time.Now()
+	pressure.Percent(0)
+	soak.OwnPercent()
+	return func() bool {
+		ofNodes, isMeasured := r.nodes.samples.longestWait(began)
+		ofSoak := soak.OwnPercent()
+		hasWaited := !isMeasured || ofNodes >= starvedNode || ofSoak != nil && *ofSoak >= starvedSoak
+		return hasWaited && pressure.Percent(time.Since(began)) >= starvedMachine
+	}
+}
+
+// FirstNewLine implements search.Inspectable. An error or a warning goes before any other line.
+func (r *Real) FirstNewLine(since time.Time) string { return r.nodes.samples.firstNewLine(since) }
+
+var (
+	alarming = regexp.MustCompile(`\b(ERROR|WARN|WARNING|FATAL|SEVERE)\b|(?i:level"?[=:]"?(error|warn|fatal)|panic|exception)`)
+	// varying matches the words that differ between two lines of one kind.
+	varying = regexp.MustCompile(`\S*(\d|soak-)\S*`)
+)
+
+// newLine is a line of a log that is unlike those before it.
+type newLine struct {
+	text string
+	at   time.Time // roughly
+}
+
+func (s *samples) firstNewLine(since time.Time) string {
+	const longest, margin = 300, 2 * time.Second // the cause comes a little before the last success
+	s.mu.Lock()
+	byNode := maps.Clone(s.byNode)
+	s.mu.Unlock()
+	var lines []newLine
+	for _, node := range slices.Sorted(maps.Keys(byNode)) {
+		for _, l := range newLines(s.logOf(node), byNode[node], since.Add(-margin)) {
+			lines = append(lines, newLine{fmt.Sprintf("n%d: %s", node, l.text), l.at})
+		}
+	}
+	if len(lines) == 0 {
+		return ""
+	}
+	slices.SortStableFunc(lines, func(a, b newLine) int { return a.at.Compare(b.at) })
+	first := lines[max(0, slices.IndexFunc(lines, func(l newLine) bool { return alarming.MatchString(l.text) }))]
+	return strings.ToValidUTF8(first.text[:min(len(first.text), longest)], "")
+}
+
+// newLines reads a bounded part of a log on both sides of a time.
+func newLines(path string, taken []sample, since time.Time) (lines []newLine) {
+	const reach, kindLength = 4 << 20, 100
+	var boundary int64
+	for len(taken) > 0 && taken[0].at.Before(since) {
+		boundary, taken = taken[0].logSize, taken[1:]
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return nil
+	}
+	defer file.Close()
+	offset := max(0, boundary-reach)
+	text, _ := io.ReadAll(io.NewSectionReader(file, offset, 2*reach)) // what was read will do
+	kinds := map[string]bool{}
+	for line := range bytes.Lines(text) {
+		offset += int64(len(line))
+		for len(taken) > 1 && taken[0].logSize < offset {
+			taken = taken[1:]
+		}
+		plain := strings.Join(strings.Fields(string(line)), " ")
+		kind := varying.ReplaceAllString(plain[:min(len(plain), 3*kindLength)], "")
+		kind = kind[:min(len(kind), kindLength)]
+		if !kinds[kind] && offset > boundary && len(taken) > 0 && plain != "" {
+			lines = append(lines, newLine{plain, taken[0].at})
+		}
+		kinds[kind] = true
+	}
+	return lines
+}
+
+// DumpThreads implements search.Inspectable.
+func (r *Real) DumpThreads(ctx context.Context) (sentences []string) {
+	if !r.shown.Load().can.Has(chaos.Kill) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, stopWithin)
+	defer cancel()
+	// All at once: the end of one node may free the others, or make them panic.
+	evidence := make([][]history.Evidence, r.nodes.Config.Nodes)
+	var dumps sync.WaitGroup
+	for i, node := range numbers(len(evidence)) {
+		fault := r.fault(chaos.Kill, node)
+		fault.DumpThreads = true
+		r.down[node] = fault.ID
+		dumps.Go(func() { evidence[i], _ = r.nodes.cluster.Inject(ctx, fault) }) // the nodes are replaced in any case
+	}
+	dumps.Wait()
+	for _, e := range slices.Concat(evidence...) {
+		if strings.HasPrefix(e.What, chaos.ThreadsEvidence) {
+			sentences = append(sentences, e.What)
+		}
+	}
+	r.hasStopped = true
+	return append(sentences, fmt.Sprintf("the folder stop-%d has the logs of these nodes", r.nodes.restarts+1))
+}
