@@ -102,7 +102,7 @@ func (r *Run) tryExtremes(ctx context.Context, callbacks search.Options, logf fu
 			starts++
 			return r.startTrialNodes(ctx, starts, settings, logf)
 		},
-		Restarts:   !server.InMemory,
+		Restarts:   !server.InMemory && !(plan.Search.Families && plan.Search.NoRestarts),
 		Tiered:     plan.Search.Tiered,
 		Without:    plan.Search.Without,
 		Finding:    plan.Search.Finding,

@@ -43,7 +43,8 @@ type attempt struct {
 	promises []loadPart      // each checks something that was acknowledged
 	changes  []*configChange // that the server has accepted
 	refused  map[extreme.Value]error
-	tallies  []search.Tally // of the requests that families have drawn
+	unopened map[extreme.Value]error // families that the server has, and that could not begin
+	tallies  []search.Tally          // of the requests that families have drawn
 
 	// unserved is why clients had no service, and failures is what else has not worked. Both are
 	// lawful while the values apply.

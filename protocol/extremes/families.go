@@ -117,6 +117,7 @@ func eachFamily(all []*drawnFamily, do func(*drawnFamily)) {
 
 // openFamilies returns those that the server has.
 func (a *attempt) openFamilies(ctx context.Context) []*drawnFamily {
+	a.unopened = map[extreme.Value]error{}
 	var all []*drawnFamily
 	for _, v := range a.values {
 		all = append(all, &drawnFamily{value: v, client: a.newClient()})
@@ -126,7 +127,11 @@ func (a *attempt) openFamilies(ctx context.Context) []*drawnFamily {
 			f.client.close()
 			a.mu.Lock()
 			defer a.mu.Unlock()
-			a.refused[f.value] = err
+			if errors.Is(err, families.ErrNotOffered) || isRefusal(err) {
+				a.refused[f.value] = err
+			} else {
+				a.unopened[f.value] = err
+			}
 		}
 	})
 	return slices.DeleteFunc(all, func(f *drawnFamily) bool { return f.Session == nil })
@@ -207,7 +212,7 @@ func (a *attempt) closeFamilies(ctx context.Context, all []*drawnFamily) {
 	for _, f := range all {
 		f.client.close()
 		a.tallies = families.AddTallies(a.tallies, f.Tallies()...)
-		if refusal := f.Refusal(); refusal != nil {
+		if refusal := f.Refusal(); refusal != nil && ctx.Err() == nil {
 			a.refused[f.value] = refusal
 		}
 		for _, b := range f.Breaches() {
@@ -222,6 +227,8 @@ func (a *attempt) closeFamilies(ctx context.Context, all []*drawnFamily) {
 type familyClient struct{ *loadClient }
 
 func (c familyClient) Brokers() []int32 { return c.nodes.Brokers() }
+
+func (c familyClient) Disconnect(broker int32) { c.disconnect(broker) }
 
 func (c familyClient) Versions(key kmsg.Key) (oldest, newest int16, listed bool) {
 	newest, listed = c.versions[key]

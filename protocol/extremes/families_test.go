@@ -11,6 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/extreme"
+	"soak/internal/longtest"
 )
 
 func TestTheReferenceBrokerKeepsTheRulesOfTheFamiliesThatItHas(t *testing.T) {
@@ -106,6 +108,42 @@ func TestStepsOfFamilies(t *testing.T) {
 	} {
 		if _, err := FamilyValues(steps, 7); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: %v", steps, err)
+		}
+	}
+}
+
+func TestARepeatExcusesOnlyIfItWasWhole(t *testing.T) {
+	for name, c := range map[string]struct {
+		repeat   attemptResult
+		findings int
+		outcome  history.ValueOutcome
+	}{
+		"is clean":            {attemptResult{}, 0, history.ValueHeld},
+		"does not start":      {attemptResult{unserved: errors.New("no start")}, 0, history.ValueUntried},
+		"misses another time": {showing(noResponse), 0, history.ValueUntried},
+		"loses data":          {showing(lostData), 1, history.ValueHeld},
+	} {
+		tr := newTrial(optionsFor(t, "family quotas=1"))
+		results := []attemptResult{showing(unfinished), c.repeat}
+		tr.attempt = func(_ context.Context, candidates []*candidateValue, _ attemptPlan) attemptResult {
+			result := results[0]
+			result.candidates, results = candidates, results[1:]
+			return result
+		}
+		tr.run(t.Context())
+		if report := tr.finishedReport(); len(report.Findings) != c.findings || report.Values[0].Outcome != c.outcome {
+			t.Errorf("the repeat %s: findings %q; %+v", name, signatures(report), report.Values)
+		}
+	}
+}
+
+func TestTheFamiliesOfTheReferenceBrokerHoldOrAreRefused(t *testing.T) {
+	longtest.Medium(t)
+	for seed := range uint64(5) {
+		all, _ := FamilyValues(nil, seed) // without steps there is no error
+		report := tryOn(t, defects{}, extreme.Steps(all)...)
+		if len(report.Findings)+len(report.Notes)+report.Count(history.ValueUntried) > 0 {
+			t.Errorf("seed %d: findings: %+v; notes: %q; %+v", seed, report.Findings, report.Notes, report.Values)
 		}
 	}
 }

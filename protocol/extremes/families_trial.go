@@ -13,56 +13,72 @@ import (
 // tryFamilies makes one attempt with all families. Each kind of symptom is a finding of its own, as
 // it names its family. What a slow machine could have caused must come again.
 func (t *trial) tryFamilies(ctx context.Context) {
-	first := t.attempt(ctx, t.pending, wholeAttempt)
+	first := t.try(ctx, t.pending)
 	if ctx.Err() == nil && first.unserved != nil && len(first.symptoms) == 0 {
 		t.trouble = first.unserved
 		return
 	}
-	var doubtful []*symptom
-	worstFirst := first.distinctSymptoms()
-	for _, s := range worstFirst {
-		// A broker that had its processor, and has described the wrong thing for so long, is not slow.
-		isCertain := !s.rule.timed || s.atOnce || s.rule == undescribed && !first.starved
-		if isCertain {
-			t.accuseFamily(ctx, first, s)
-		} else {
-			doubtful = append(doubtful, s)
-		}
+	if !t.Restarts {
+		t.report.Notes = append(t.report.Notes, "no node was killed or restarted")
 	}
-	t.repeatDoubtful(ctx, first, doubtful)
+	doubtful := t.accuseCertain(ctx, first)
+	again := t.repeatDoubtful(ctx, first, doubtful)
+
+	both := attemptResult{symptoms: slices.Concat(first.symptoms, again.symptoms)}
+	worstFirst := both.distinctSymptoms()
 	rank := func(f search.Finding) int {
 		return slices.IndexFunc(worstFirst, func(s *symptom) bool { return s.name() == f.Signature })
 	}
 	slices.SortStableFunc(t.report.Findings, func(a, b search.Finding) int { return rank(a) - rank(b) })
 	if ctx.Err() == nil && !first.cut {
-		unsettled := slices.DeleteFunc(slices.Clone(first.candidates), func(c *candidateValue) bool {
-			_, isSettled := t.outcomes[c.asked]
-			return isSettled
-		})
-		t.settleAsHeld(unsettled, nil)
+		t.settleAsHeld(slices.DeleteFunc(slices.Clone(first.candidates), t.isSettled), nil)
 	}
 }
 
-func (t *trial) repeatDoubtful(ctx context.Context, first attemptResult, doubtful []*symptom) {
+func (t *trial) isSettled(c *candidateValue) bool {
+	_, isSettled := t.outcomes[c.asked]
+	return isSettled
+}
+
+// accuseCertain returns the symptoms that must come again.
+func (t *trial) accuseCertain(ctx context.Context, result attemptResult) (doubtful []*symptom) {
+	for _, s := range result.distinctSymptoms() {
+		// A broker that had its processor, and has described the wrong thing for so long, is not slow.
+		isCertain := !s.rule.timed || s.atOnce || s.rule == undescribed && !result.starved
+		switch {
+		case t.explained[s.symptomKind]:
+		case isCertain:
+			t.accuseFamily(ctx, result, s)
+		default:
+			doubtful = append(doubtful, s)
+		}
+	}
+	return doubtful
+}
+
+func (t *trial) repeatDoubtful(ctx context.Context, first attemptResult, doubtful []*symptom) (again attemptResult) {
 	suspects := slices.DeleteFunc(slices.Clone(first.candidates), func(c *candidateValue) bool {
 		return !slices.ContainsFunc(doubtful, func(s *symptom) bool { return s.mayComeFrom(c) })
 	})
-	var again attemptResult
 	wasRepeated := len(suspects) > 0 && t.mayGoOn(ctx)
 	if wasRepeated {
-		again = t.attempt(ctx, suspects, wholeAttempt)
+		again = t.try(ctx, suspects)
 	}
 	for _, s := range doubtful {
 		switch {
 		case again.shows(s.symptomKind):
 			t.accuseFamily(ctx, again, again.ofKind(s.symptomKind)[0])
-		case wasRepeated && ctx.Err() == nil && !again.cut:
+		case wasRepeated && ctx.Err() == nil && again.unserved == nil:
 			t.report.Notes = append(t.report.Notes, "seen once, and not again: "+s.sentence)
 			t.report.Unrepeated++
 		default:
-			t.settle(first.suspectsOf(s), history.ValueUntried, "there was no time to look into this: "+s.sentence)
+			t.settle(first.suspectsOf(s), history.ValueUntried, "this could not be looked into: "+s.sentence)
 		}
 	}
+	for _, s := range t.accuseCertain(ctx, again) {
+		t.settle(again.suspectsOf(s), history.ValueUntried, "this came only in the repeat: "+s.sentence)
+	}
+	return again
 }
 
 func (s *symptom) mayComeFrom(c *candidateValue) bool {
@@ -100,25 +116,30 @@ func (s *symptom) isPlainerThan(other *symptom) bool {
 }
 
 func (t *trial) accuseFamily(ctx context.Context, result attemptResult, s *symptom) {
+	t.explained[s.symptomKind] = true
 	if t.Finding != "" && t.Finding != s.name() { // a finding's file holds once its own defect is fixed
 		t.report.Notes = append(t.report.Notes, "beside the finding: "+s.sentence)
+		if endsFamily := !slices.Contains([]*brokenRule{unknownError, noResponse, loggedBug}, s.rule); endsFamily {
+			t.settle(result.suspectsOf(s), history.ValueUntried, "another defect came first: "+s.sentence)
+		}
 		return
 	}
+	isShrunk := false
 	if t.Shrink && s.suspect == nil {
-		result, _ = t.shrink(ctx, result, s.symptomKind)
+		result, isShrunk = t.shrink(ctx, result, s.symptomKind)
 	}
 	suspects := result.suspectsOf(s)
 	f := search.Finding{
 		Harm: s.rule.harm, Impact: s.rule.impact, Signature: s.name(), Sentence: s.sentence,
 		Seen:    len(result.ofKind(s.symptomKind)),
 		Steps:   extreme.Steps(valuesOf(suspects)),
-		Minimal: len(suspects) == 1,
+		Minimal: len(suspects) == 1 || isShrunk,
 		Got:     "the nodes' logs are in " + result.logs,
 	}
 	if s.request != "" {
 		f.Details = []string{"the request: " + s.request}
 	}
-	if len(suspects) > 1 {
+	if !f.Minimal {
 		f.Sent = []string{"one or more of " + extreme.CountFamilies(len(suspects)) + "; soak shrink finds out"}
 	}
 	if s.suspect != nil {

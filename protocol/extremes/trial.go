@@ -192,6 +192,9 @@ func (t *trial) mayGoOn(ctx context.Context) bool {
 
 // try makes one whole attempt. If that is clean, its values are settled.
 func (t *trial) try(ctx context.Context, candidates []*candidateValue) attemptResult {
+	if areFamilies(t.Values) { // they need no attempt with ordinary settings to compare with
+		return t.attempt(ctx, candidates, wholeAttempt)
+	}
 	return t.tryAs(ctx, candidates, wholeAttempt)
 }
 
@@ -315,7 +318,8 @@ func (t *trial) settleAsHeld(candidates []*candidateValue, failures []partFailur
 func (t *trial) settle(candidates []*candidateValue, outcome history.ValueOutcome, why string) {
 	for _, c := range candidates {
 		earlier := t.outcomes[c.asked].Outcome
-		if earlier == history.ValueViolated || earlier == history.ValueRefused {
+		// A server may fail the very requests of a family that it never accepts.
+		if earlier == history.ValueViolated || earlier == history.ValueRefused && c.asked.Scope != extreme.Family {
 			continue
 		}
 		tried := history.TriedValue{Step: c.asked.String(), Outcome: outcome, Why: why}
@@ -365,6 +369,9 @@ func (t *trial) attemptOnNodes(ctx context.Context, candidates []*candidateValue
 	for _, c := range accepted {
 		if refusal := a.refused[c.asked]; refusal != nil {
 			t.settle([]*candidateValue{c}, history.ValueRefused, refusal.Error())
+		}
+		if err := a.unopened[c.asked]; err != nil {
+			t.settle([]*candidateValue{c}, history.ValueUntried, "it could not begin: "+err.Error())
 		}
 	}
 	logs, err := a.nodes.Close(len(a.symptoms) > 0)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -41,23 +42,54 @@ type Breach struct {
 
 const retryPause = 100 * time.Millisecond
 
-// Check waits until each broker describes what was acknowledged. If one does not, the session has a
-// breach, and sends no further request.
+// Check waits until all brokers describe what was acknowledged, and agree. If they do not, the
+// session has a breach, and sends no further request.
 func (s *Session) Check(ctx context.Context, patience time.Duration) {
-	for _, broker := range s.describers() {
-		deadline := time.Now().Add(patience)
-		for pause := retryPause; !s.hasEnded; pause += retryPause / 2 {
-			breach := s.checkOnce(ctx, broker)
-			if breach == nil || ctx.Err() != nil {
-				break
+	began := time.Now()
+	unchanged, sentence := began, "" // since when the same thing has been wrong
+	for pause := retryPause; !s.hasEnded; pause = min(pause+retryPause/2, time.Second) {
+		breach := s.checkAll(ctx)
+		if breach == nil || ctx.Err() != nil {
+			return
+		}
+		if breach.Sentence != sentence {
+			unchanged, sentence = time.Now(), breach.Sentence
+		}
+		isSteady := breach.Rule == Impossible || time.Since(unchanged) > patience
+		if isSteady || time.Since(began) > 2*patience {
+			if !isSteady { // the last look alone proves no wrong description
+				breach.Rule = Unfinished
 			}
-			if breach.Rule == Impossible || time.Now().After(deadline) {
-				s.breaches, s.hasEnded = append(s.breaches, *breach), true
-				break
+			s.end(*breach)
+			return
+		}
+		_ = ctxtime.Sleep(ctx, pause) // the next request sees the end of ctx
+	}
+}
+
+func (s *Session) end(b Breach) { s.breaches, s.hasEnded = append(s.breaches, b), true }
+
+func (s *Session) checkAll(ctx context.Context) *Breach {
+	var first facts
+	brokers := s.describers()
+	for _, broker := range brokers {
+		described, err := s.family.describe(ctx, broker)
+		if breach := s.judge(broker, described, err); breach != nil {
+			return breach
+		}
+		if broker == brokers[0] {
+			first = described
+		}
+		for _, key := range slices.Sorted(maps.Keys(s.ledger)) {
+			if first[key] != described[key] {
+				sentence := fmt.Sprintf("broker %d describes %.200s as %s, and broker %d as %s",
+					brokers[0], key, quoted(first[key]), broker, quoted(described[key]))
+				return &Breach{Rule: Undescribed, Subject: s.Name, Sentence: sentence, Request: s.ledger[key].setBy}
 			}
-			_ = ctxtime.Sleep(ctx, pause) // the next request sees the end of ctx
 		}
 	}
+	s.ledger.narrow(first)
+	return nil
 }
 
 func (s *Session) describers() []int32 {
@@ -67,8 +99,7 @@ func (s *Session) describers() []int32 {
 	return s.Brokers()
 }
 
-func (s *Session) checkOnce(ctx context.Context, broker int32) *Breach {
-	described, err := s.family.describe(ctx, broker)
+func (s *Session) judge(broker int32, described facts, err error) *Breach {
 	_, isImpossible := errors.AsType[impossibleError](err)
 	_, isUnfinished := errors.AsType[unfinishedError](err)
 	breach := &Breach{Rule: Unfinished, Subject: s.Name, Request: s.lastChange}

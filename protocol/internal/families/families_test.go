@@ -279,3 +279,57 @@ func TestASeedDrawsTheSameRequests(t *testing.T) {
 		}
 	})
 }
+
+func TestAFamilyThatGetsNoRequestThroughSaysSo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		server := refusing(kerr.InvalidTxnState, func(r *kmsg.AddPartitionsToTxnResponse, code int16) { r.ErrorCode = code })
+		s := open(t, "hanging-transactions", server, 1)
+		s.Explore(t.Context(), time.Hour)
+		if !errors.Is(s.Refusal(), kerr.InvalidTxnState) {
+			t.Error(s.Refusal())
+		}
+	})
+}
+
+func TestAnOffsetThatIsGivenTwiceIsFound(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := open(t, "follower-reads", changing(func(r *kmsg.ProduceResponse) { r.Topics[0].Partitions[0].BaseOffset = 5 }), 1)
+		for range 2 {
+			s.step(t.Context(), s.Brokers(), true)
+		}
+		wantBreach(t, s, Impossible, "offset 5")
+	})
+}
+
+func TestBrokersMustAgreeOnAChangeThatIsOpen(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		server := &forgetful{}
+		s := open(t, "features", server, 1)
+		s.ledger.record([]effect{{"the level of share.version", anyValue}}, accepted, "")
+		server.change = func(broker int32, _ kmsg.Request, resp kmsg.Response) (kmsg.Response, error) {
+			resp.(*kmsg.ApiVersionsResponse).FinalizedFeatures[0].MaxVersionLevel = int16(broker)
+			return resp, nil
+		}
+		s.Check(t.Context(), patience)
+		wantBreach(t, s, Undescribed, "and broker 2 as")
+	})
+}
+
+func TestOneStaleLookAfterErrorsIsNoWrongDescription(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		server := &forgetful{}
+		s := open(t, "features", server, 1)
+		began := time.Now()
+		server.change = changing(func(r *kmsg.ApiVersionsResponse) {
+			if time.Since(began) < patience*3/4 {
+				r.ErrorCode = kerr.RequestTimedOut.Code
+			} else if time.Since(began) < patience*3/2 {
+				r.FinalizedFeatures = nil
+			}
+		}).change
+		s.Check(t.Context(), patience)
+		if len(s.Breaches()) > 0 {
+			t.Errorf("%+v", s.Breaches())
+		}
+	})
+}

@@ -19,6 +19,7 @@ type Client interface {
 	// Send sends it once, in the newest version up to that one. It also returns the response's
 	// first error code, as a *kerr.Error.
 	Send(ctx context.Context, broker int32, req kmsg.Request) (kmsg.Response, error)
+	Disconnect(broker int32)
 	Leader(ctx context.Context, p history.TopicPartition) (int32, error)
 	Coordinator(ctx context.Context, keyType int8, key string) (int32, error)
 }

@@ -61,6 +61,17 @@ func (l ledger) allow(key, value string) {
 	l.entry(key).allowed = append(l.entry(key).allowed, value)
 }
 
+// narrow settles each open fact that is described as its last request has set it. Any other value
+// may still be replaced by a change that the brokers have not yet seen.
+func (l ledger) narrow(described facts) {
+	for key, fact := range l {
+		isLast := slices.Index(fact.allowed, described[key]) == len(fact.allowed)-1
+		if isLast && !slices.Contains(fact.allowed, anyValue) {
+			fact.allowed = []string{described[key]}
+		}
+	}
+}
+
 // firstWrong is the first key whose described value is not allowed.
 func (l ledger) firstWrong(described facts) (key string, isWrong bool) {
 	for key := range described {

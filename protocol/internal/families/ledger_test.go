@@ -67,3 +67,16 @@ func TestTheOutcomeOfARequestWithSeveralItems(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheLastOpenValueSettlesAFact(t *testing.T) {
+	for seen, mayGoBack := range map[string]bool{"old": true, "new": false} {
+		l := ledgerOf(facts{"k": "old"})
+		l.record([]effect{{"k", "new"}}, unclear, "")
+		l.narrow(facts{"k": seen})
+		_, oldIsWrong := l.firstWrong(facts{"k": "old"})
+		_, newIsWrong := l.firstWrong(facts{"k": "new"})
+		if oldIsWrong == mayGoBack || newIsWrong {
+			t.Errorf("after %q: %v", seen, l["k"].allowed)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package families
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -47,11 +48,14 @@ func (s *Session) fetch(
 	return result, err
 }
 
-// readAll reads a broker's replica up to its high watermark.
+// readAll reads a broker's replica up to its high watermark, or the one that the broker prefers.
 func (s *Session) readAll(ctx context.Context, broker int32, p history.TopicPartition, rack string) ([]*kgo.Record, error) {
 	var all []*kgo.Record
 	for from := int64(0); ; {
 		result, err := s.fetch(ctx, broker, p, from, rack)
+		if other := result.PreferredReadReplica; err == nil && other != broker && slices.Contains(s.Brokers(), other) {
+			result, err = s.fetch(ctx, other, p, from, rack)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -73,10 +77,14 @@ func followerReads(s *Session) family {
 	writeOne := func(ctx context.Context) error {
 		value := fmt.Sprint(s.random.Uint64())
 		offset, err := s.write(ctx, noProducer, nil, value)
-		if err == nil {
-			s.ledger.record([]effect{{keyOf(offset), value}}, accepted, "")
+		if err != nil {
+			return err
 		}
-		return err
+		if s.ledger[keyOf(offset)] != nil {
+			s.end(Breach{Rule: Impossible, Subject: s.Name, Sentence: fmt.Sprint("two records are acknowledged with offset ", offset)})
+		}
+		s.record([]effect{{keyOf(offset), value}}, accepted, "")
+		return nil
 	}
 	describe := func(ctx context.Context, broker int32) (facts, error) {
 		rack, err := s.rackOf(ctx, broker)

@@ -28,6 +28,8 @@ func (*forgetful) Versions(key kmsg.Key) (oldest, newest int16, listed bool) {
 	return 0, key.Request().MaxVersion(), true
 }
 
+func (*forgetful) Disconnect(int32) {}
+
 func (*forgetful) Leader(context.Context, history.TopicPartition) (int32, error) { return 1, nil }
 func (*forgetful) Coordinator(context.Context, int8, string) (int32, error)      { return 2, nil }
 

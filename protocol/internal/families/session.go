@@ -1,6 +1,7 @@
 package families
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -115,12 +116,14 @@ func (s *Session) MovesController() bool { return s.family.movesController }
 // Breaches are those so far.
 func (s *Session) Breaches() []Breach { return s.breaches }
 
-// Refusal is why the server has accepted none of the family's changes; nil if it has accepted one.
+// Refusal is why the family has tested nothing. It is nil if the server has accepted a change, or
+// has responded to a family that only reads.
 func (s *Session) Refusal() error {
-	if s.hasChanged {
+	changes := slices.ContainsFunc(s.family.rows, func(r row) bool { return r.effects != nil || r.before != nil })
+	if s.hasChanged || !changes && len(s.tallies) > 0 {
 		return nil
 	}
-	return s.firstRefusal
+	return cmp.Or(s.firstRefusal, errors.New("the server has accepted none of its requests"))
 }
 
 // Explore sends bursts of requests to a healthy cluster, and checks after each.

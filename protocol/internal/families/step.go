@@ -25,7 +25,11 @@ func (s *Session) step(ctx context.Context, brokers []int32, isDisturbed bool) {
 	d.roles = []roles{r.roles, s.family.roles, s.commonRoles()}
 	d.broker, d.partition, d.group = pick(d.Rand, brokers), d.Int32N(Partitions), pick(d.Rand, s.names)
 	version, isListed := s.drawVersion(d, r)
-	if !isListed || r.before != nil && r.before(ctx) != nil || s.route(ctx, d, r.to) != nil {
+	if !isListed {
+		return
+	}
+	if err := s.prepare(ctx, d, r); err != nil {
+		s.firstRefusal = cmp.Or(s.firstRefusal, err)
 		return
 	}
 	if !slices.Contains(brokers, d.broker) {
@@ -35,6 +39,9 @@ func (s *Session) step(ctx context.Context, brokers []int32, isDisturbed bool) {
 	resp, err := s.Exchange(ctx, x.broker, x.req)
 	if ctx.Err() != nil {
 		return
+	}
+	if d.oddFields != nil { // the server may close the connection after its response
+		s.Disconnect(x.broker)
 	}
 	// A server may close the connection of a client that breaks the protocol.
 	isTurnedAway := d.oddFields != nil && errors.Is(err, search.ErrClosed)
@@ -54,7 +61,7 @@ func (s *Session) step(ctx context.Context, brokers []int32, isDisturbed bool) {
 		x.ack = resp
 	case came == refused && isDisturbed: // see MovesController
 		came = unclear
-	case came == refused && d.oddFields == nil && s.firstRefusal == nil:
+	case came != unanswered && d.oddFields == nil && s.firstRefusal == nil:
 		s.firstRefusal = fmt.Errorf("%s gets %s", r.key.Name(), show.Code(request.Code(resp)))
 	}
 	s.record(r.effects(x), came, show.Request(x.req))
@@ -134,8 +141,14 @@ func (s *Session) drawVersion(d *drawing, r row) (version int16, isListed bool) 
 	return oldest + int16(d.IntN(int(newest-oldest)+1)), true
 }
 
-func (s *Session) route(ctx context.Context, d *drawing, to route) (err error) {
-	switch to {
+// prepare makes what a row's request needs, and finds its broker.
+func (s *Session) prepare(ctx context.Context, d *drawing, r row) (err error) {
+	if r.before != nil {
+		if err := r.before(ctx); err != nil {
+			return err
+		}
+	}
+	switch r.to {
 	case toLeader:
 		d.broker, err = s.Leader(ctx, s.partition(d.partition))
 	case toOwnLeader:

@@ -20,7 +20,8 @@ type (
 )
 
 const (
-	// sessionLasts is well below the 45 s that Kafka gives a silent member at least.
+	// sessionMillis is Kafka's default. A silent member is expected to stay for a safe part of it.
+	sessionMillis   = 45_000
 	sessionLasts    = 35 * time.Second
 	rebalanceMillis = 600_000
 )
@@ -134,7 +135,8 @@ func (a *streamsApplication) ofOtherGroups() roles {
 
 func (a *streamsApplication) open(ctx context.Context) error {
 	standbys := request.SetConfig("streams.num.standby.replicas", fmt.Sprint(a.Seed%2))
-	_, err := a.Send(ctx, a.Brokers()[0], request.IncrementalAlterConfigs(kmsg.ConfigResourceTypeGroupConfig, a.group, standbys))
+	session := request.SetConfig("streams.session.timeout.ms", fmt.Sprint(sessionMillis))
+	_, err := a.Send(ctx, a.Brokers()[0], request.IncrementalAlterConfigs(kmsg.ConfigResourceTypeGroupConfig, a.group, standbys, session))
 	return err
 }
 
