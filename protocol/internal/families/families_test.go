@@ -180,7 +180,7 @@ func TestOnlyAnOddRequestMayCostItsConnection(t *testing.T) {
 	}
 }
 
-// streamsServer has two members, and gives each of them these partitions of every subtopology.
+// streamsServer has two members, and gives each of them these partitions of the first subtopology.
 func streamsServer(partitions map[string][]int32) *forgetful {
 	tasksOf := func(member string) []kmsg.TaskIDs {
 		return []kmsg.TaskIDs{{SubtopologyID: "0", Partitions: partitions[member]}}
@@ -188,7 +188,10 @@ func streamsServer(partitions map[string][]int32) *forgetful {
 	return &forgetful{change: func(_ int32, req kmsg.Request, resp kmsg.Response) (kmsg.Response, error) {
 		switch r := resp.(type) {
 		case *kmsg.StreamsGroupHeartbeatResponse:
-			r.MemberEpoch, r.ActiveTasks = 1, tasksOf(req.(*kmsg.StreamsGroupHeartbeatRequest).MemberID)
+			r.MemberEpoch = 1
+			if heartbeat := req.(*kmsg.StreamsGroupHeartbeatRequest); heartbeat.MemberEpoch == 0 {
+				r.ActiveTasks = tasksOf(heartbeat.MemberID)
+			}
 		case *kmsg.StreamsGroupDescribeResponse:
 			r.Groups = []kmsg.StreamsGroupDescribeResponseGroup{{State: "Stable"}}
 			for _, id := range []string{"m1", "m2"} {
@@ -212,6 +215,26 @@ func TestEachTaskOfAStreamsGroupNeedsOneOwner(t *testing.T) {
 			server.change = streamsServer(partitions).change
 			s.Check(t.Context(), patience)
 			wantBreach(t, s, rule, "task")
+		})
+	}
+}
+
+func TestASilentMemberOfAStreamsGroupMayStayOrGo(t *testing.T) {
+	for _, stays := range []bool{true, false} {
+		synctest.Test(t, func(t *testing.T) {
+			server := &forgetful{}
+			s := open(t, "streams-groups", server, 1) // this seed has one subtopology
+			server.change = streamsServer(map[string][]int32{"m1": {0, 1}, "m2": {2}}).change
+			s.ledger = ledgerOf(facts{memberKey("m1"): "present", memberKey("m2"): "present"})
+			s.Check(t.Context(), patience)
+			time.Sleep(time.Minute)
+			if !stays {
+				server.change = nil
+			}
+			s.Check(t.Context(), patience)
+			if len(s.Breaches()) > 0 {
+				t.Errorf("%+v", s.Breaches())
+			}
 		})
 	}
 }

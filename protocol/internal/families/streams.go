@@ -159,7 +159,7 @@ func (a *streamsApplication) describe(ctx context.Context, _ int32) (facts, erro
 	for id, m := range a.members {
 		if time.Since(m.heard) > sessionLasts {
 			a.ledger.allow(memberKey(id), absent)
-			m.active, m.reported = nil, nil
+			*m = streamsMember{heard: m.heard}
 		}
 	}
 	req := &kmsg.StreamsGroupDescribeRequest{Groups: []string{a.group}}
