@@ -200,6 +200,7 @@ func hangingTransactions(s *Session) family {
 			return err
 		},
 		rows: []row{{key: kmsg.WriteTxnMarkers, to: toOwnLeader, before: begin, effects: effectsOf(aborted), roles: roles{
+			"Markers":            always(length(1)), // Kafka merges the results of one producer
 			"ProducerID":         drawn(func(*drawing) any { return newest.ID }),
 			"ProducerEpoch":      drawn(func(*drawing) any { return newest.Epoch }),
 			"Committed":          always(false),
