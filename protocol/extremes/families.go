@@ -217,7 +217,8 @@ func (a *attempt) closeFamilies(ctx context.Context, all []*drawnFamily) {
 		}
 		for _, b := range f.Breaches() {
 			s := rulesOfFamilies[b.Rule].seen(b.Subject, "%s", b.Sentence)
-			s.suspect, s.request, s.oddFields = &f.value, b.Request, b.OddFields
+			s.suspect = &f.value
+			s.request, s.oddFields = b.Request, b.OddFields
 			a.note(context.WithoutCancel(ctx), s)
 		}
 	}

@@ -44,7 +44,8 @@ func (t *trial) isSettled(c *candidateValue) bool {
 func (t *trial) accuseCertain(ctx context.Context, result attemptResult) (doubtful []*symptom) {
 	for _, s := range result.distinctSymptoms() {
 		// A broker that had its processor, and has described the wrong thing for so long, is not slow.
-		isCertain := !s.rule.timed || s.atOnce || s.rule == undescribed && !result.starved
+		isWrongUnstarved := s.rule == undescribed && !result.starved
+		isCertain := !s.rule.timed || s.atOnce || isWrongUnstarved
 		switch {
 		case t.explained[s.symptomKind]:
 		case isCertain:

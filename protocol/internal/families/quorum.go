@@ -17,10 +17,14 @@ func voters(s *Session) family {
 	keyOf := func(voter int32) string { return fmt.Sprint("voter ", voter) }
 	ask := func(ctx context.Context, broker int32) (*kmsg.DescribeQuorumResponse, error) {
 		resp, err := request.As[*kmsg.DescribeQuorumResponse](s.Send(ctx, broker, request.DescribeQuorum()))
-		if err == nil && (len(resp.Topics) == 0 || len(resp.Topics[0].Partitions) == 0 || resp.Version < withDirectories) {
-			err = fmt.Errorf("%w: DescribeQuorum names no directory of a voter", ErrNotOffered)
+		if err != nil {
+			return nil, err
 		}
-		return resp, err
+		hasQuorum := len(resp.Topics) > 0 && len(resp.Topics[0].Partitions) > 0
+		if !hasQuorum || resp.Version < withDirectories {
+			return nil, fmt.Errorf("%w: DescribeQuorum names no directory of a voter", ErrNotOffered)
+		}
+		return resp, nil
 	}
 	var ids []int32
 	directories := map[int32][16]byte{}

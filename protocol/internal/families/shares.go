@@ -168,7 +168,8 @@ func (r *deadLetterReader) acquire(ctx context.Context) error {
 		return err
 	}
 	req := request.ShareFetch(r.session, r.topicID, request.SharePartition{Partition: ownPartition})
-	req.MaxWaitMillis, req.MinBytes, req.MaxBytes = waitMillis/10, 1, mostBytes
+	req.MaxWaitMillis = waitMillis / 10
+	req.MinBytes, req.MaxBytes = 1, mostBytes
 	req.MaxRecords, req.BatchSize = 1, 1
 	resp, err := request.As[*kmsg.ShareFetchResponse](r.sendToLeader(ctx, ownPartition, req))
 	if err != nil {

@@ -221,7 +221,8 @@ func (a *streamsApplication) heartbeat(ctx context.Context, id string) error {
 		*m = streamsMember{heard: m.heard}
 		return err
 	}
-	m.epoch, m.reported, m.heard = resp.MemberEpoch, req.ActiveTasks, sent
+	m.epoch, m.heard = resp.MemberEpoch, sent
+	m.reported = req.ActiveTasks
 	if resp.ActiveTasks != nil {
 		m.active, m.standby = resp.ActiveTasks, resp.StandbyTasks
 	}
