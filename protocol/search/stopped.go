@@ -81,6 +81,7 @@ func (s *searcher) confirmStop(ctx context.Context) *stop {
 	const longest = time.Minute
 	st, began := s.server, time.Now()
 	s.doing(fmt.Sprintf("the cluster does not serve; waiting for %v, and for %v if it is starved or has restarted", stopAfter, longest))
+	recovered := fmt.Sprintf("the cluster did not serve for over %v, and recovered by itself", doubtAfter)
 	seen := &stop{}
 	for {
 		wasStarved := s.watchStarvation()
@@ -92,7 +93,7 @@ func (s *searcher) confirmStop(ctx context.Context) *stop {
 			return nil
 		}
 		if len(seen.failures) == 0 {
-			s.note(fmt.Sprintf("the cluster did not serve for over %v, and recovered by itself", doubtAfter))
+			s.note(recovered)
 			return nil
 		}
 		patience := stopAfter
@@ -101,9 +102,19 @@ func (s *searcher) confirmStop(ctx context.Context) *stop {
 		} else if hasWaited {
 			patience = 2 * stopAfter
 		}
-		if time.Since(began) >= patience && time.Since(st.service.restarted) >= longest {
-			break
+		if time.Since(began) < patience || time.Since(st.service.restarted) < longest {
+			continue
 		}
+		// The last try began long before the wait was over, and a pause may have swallowed it.
+		lastFailures := st.runProbes(ctx, st.service.probes, doubtAfter, false)
+		if ctx.Err() != nil || s.Server.Crashed() != nil {
+			return nil
+		}
+		if len(lastFailures) == 0 {
+			s.note(recovered)
+			return nil
+		}
+		break
 	}
 	journal := st.cluster.journal
 	seen.ended = journal.lastServed(seen.failures)
