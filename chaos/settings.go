@@ -36,6 +36,8 @@ type Settings struct {
 	// Extremes are values at the ends of their ranges with which the server still serves in full. A
 	// seed draws a few, if the scenario asks for it. They are stored as thresholds.
 	Extremes []Choice
+	// Limits are small ones for a trial of request families. They are drawn and stored likewise.
+	Limits []Choice
 	// Searched are settings for the nodes of a search, unless the user or the scenario has set them.
 	Searched   map[string]string
 	Holds      Holds
@@ -55,10 +57,10 @@ type Holds struct {
 	DeleteDelay             string // for which a deleted log stays open, in ms
 }
 
-// Draws reports whether a setting is among the thresholds or the extremes.
+// Draws reports whether a setting is among the thresholds, the extremes or the limits.
 func (s Settings) Draws(key string) bool {
 	hasKey := func(c Choice) bool { return c.Key == key }
-	return slices.ContainsFunc(s.Thresholds, hasKey) || slices.ContainsFunc(s.Extremes, hasKey)
+	return slices.ContainsFunc(slices.Concat(s.Thresholds, s.Extremes, s.Limits), hasKey)
 }
 
 // Links reports whether two settings are in one list of Linked.

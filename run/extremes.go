@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"soak/chaos/profiles"
@@ -64,6 +65,16 @@ func (o *Options) trialValues() ([]extreme.Value, error) {
 	return extreme.ParseAll(o.Plan.Search.Steps)
 }
 
+// drawnLimits are those of the profile's small limits that the nodes have.
+func (o *Options) drawnLimits() (limits []extreme.Value) {
+	for _, choice := range o.Server.Settings.Limits {
+		if text := o.Plan.ProfileThresholds[choice.Key]; slices.Contains(choice.Values, text) {
+			limits = append(limits, extreme.Value{Scope: extreme.Broker, Key: choice.Key, Text: text})
+		}
+	}
+	return limits
+}
+
 // whySpared says why a trial leaves a broker's setting alone; "" if it does not.
 func (o *Options) whySpared(key, value string) string {
 	if o.setsOrLinks(o.Called.Settings, key) {
@@ -98,6 +109,8 @@ func (r *Run) tryExtremes(ctx context.Context, callbacks search.Options, logf fu
 	starts := 0
 	o := extremes.Options{
 		Values: values,
+		Seed:   r.o.Seed,
+		Limits: r.o.drawnLimits(),
 		Start: func(ctx context.Context, settings map[string]string) (extremes.Nodes, error) {
 			starts++
 			return r.startTrialNodes(ctx, starts, settings, logf)

@@ -201,6 +201,14 @@ config:
     - {key: transaction.remove.expired.transaction.cleanup.interval.ms, values: [100]}
     - {key: group.coordinator.append.linger.ms, values: [0]}
     - {key: controller.quorum.append.linger.ms, values: [0]}
+  # A trial of request families draws three of these. Each leaves room for Kafka's own records.
+  limits:
+    - {key: message.max.bytes, values: [65536, 100001]}
+    - {key: offset.metadata.max.bytes, values: [1, 30]}
+    - {key: transaction.max.timeout.ms, values: [600000]}   # just what the load asks for
+    - {key: fetch.max.bytes, values: [1024]}
+    - {key: max.request.partition.size.limit, values: [1, 2]}
+    - {key: group.share.delivery.count.limit, values: [2]}
   # The nodes of a search get these.
   searched:
     # Each broker has several coordinators, as in production.
@@ -266,6 +274,7 @@ extras:
       super.users: "User:ANONYMOUS"   # no listener has a login
       broker.rack: "rack-{{.ID}}"
       replica.selector.class: org.apache.kafka.common.replica.RackAwareReplicaSelector
+      group.streams.topology.description.plugin.class: org.apache.kafka.server.streams.InMemoryTopologyDescriptionPlugin
   old_levels:
     since: "4.0"
     prepare: [--release-version, "3.9"]

@@ -11,10 +11,11 @@ import (
 func thresholds(o *yamlfile.Object, s *chaos.Settings) {
 	choices(o, "threshold", s, &s.Thresholds)
 	choices(o, "extreme", s, &s.Extremes)
+	choices(o, "limit", s, &s.Limits)
 	o.Texts("searched", &s.Searched)
 }
 
-// choices reads one list of them. A setting may be in both lists.
+// choices reads one list of them. A setting may be in several lists.
 func choices(o *yamlfile.Object, noun string, s *chaos.Settings, list *[]chaos.Choice) {
 	yamlfile.List(o, noun+"s", noun, list, func(o *yamlfile.Object, c *chaos.Choice) {
 		o.Text("key", &c.Key, "")

@@ -51,7 +51,7 @@ func TestWhatNoValueExcusesIsFoundAndNamed(t *testing.T) {
 	afterRestart := func(n *fakeNodes) bool { return hadOnce(key)(n) && n.boots > 0 }
 	for want, d := range map[string]defects{
 		"Produce gets UNKNOWN_SERVER_ERROR": onResponse(has(key), refuseWrites(kerr.UnknownServerError)),
-		"still fail after the value":        onResponse(hadOnce(key), refuseWrites(kerr.MessageTooLarge)),
+		"still fail after the value":        onResponse(hadOnce(key), refuseWrites(kerr.InvalidRecord)),
 		"a committed offset is read as -1":  onResponse(afterRestart, forgetOffsets),
 		"does not end after its stop": {hangsAtEnd: func(n *fakeNodes) bool {
 			return has(key)(n) && n.boots == 0 && time.Since(n.started) >= warmUp
@@ -103,7 +103,7 @@ func TestWhatAValueMayRightlyDoIsNoFinding(t *testing.T) {
 		want    history.ValueOutcome
 	}{
 		{"broker a.ms=0", refusal, history.ValueRefused},
-		{"broker a.ms=0", onResponse(has("a.ms"), refuseWrites(kerr.MessageTooLarge)), history.ValueStopsService},
+		{"broker a.ms=0", onResponse(has("a.ms"), refuseWrites(kerr.InvalidRecord)), history.ValueStopsService},
 		{"broker " + expiry + "=2", onResponse(has(expiry), forgetOffsets), history.ValueHeld},
 		{"broker " + expiry + "=2147483647", onResponse(has(expiry), forgetOffsets), history.ValueViolated},
 		{"topic retention.ms=1", defects{}, history.ValueHeld},

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"sync"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -157,17 +158,40 @@ func (c *loadClient) tryOnGroup(ctx context.Context) error {
 	return c.asNewMembers(ctx, func() error { return use(c, ctx, group) })
 }
 
-// tryOnTopics gives the value to two topics: to a plain one that has records already, and to one
-// that is compacted or tiered from its start.
+// tryOnTopics gives the value to three topics: to a plain one that has records already, to
+// one that is compacted or tiered from its start, and to a drawn one.
 func (c *loadClient) tryOnTopics(ctx context.Context) error {
 	busy := compactedSoon()
 	if c.Tiered {
 		busy = tieredSoon()
 	}
-	if err := c.tryOnOldTopic(ctx); err != nil {
+	return c.atOnce(2, func(c *loadClient, number int) error {
+		if number == 1 {
+			return c.tryOnDrawnTopic(ctx)
+		}
+		if err := c.tryOnOldTopic(ctx); err != nil {
+			return err
+		}
+		return c.tryOnNewTopic(ctx, busy)
+	})
+}
+
+// tryOnDrawnTopic repeats draws that an attempt without values has too. So the value is not blamed
+// for what they cause by themselves.
+func (c *loadClient) tryOnDrawnTopic(ctx context.Context) error {
+	if slices.Contains(c.Without, partDrawnWrites) {
+		return nil
+	}
+	c.random = c.randomFor(partDrawnWrites, c.randomFor(c.own).IntN(drawnTopics))
+	l, kind, err := c.createDrawnTopic(ctx)
+	if err != nil {
+		return mayFail(err)
+	}
+	ch := &configChange{Value: *c.own, resource: l.Topic, before: kind[c.own.Key]}
+	if err := c.whileChanged(ctx, ch, func() error { return c.writeDrawn(ctx, l) }); err != nil {
 		return err
 	}
-	return c.tryOnNewTopic(ctx, busy)
+	return c.keepRecords(ctx, l)
 }
 
 // tryOnOldTopic adds a replica under the value. That replica must copy what was written before.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -50,10 +51,12 @@ type loadClient struct {
 	own   *extreme.Value
 	conns map[int32]search.Conn
 	turn  int
+
+	random *rand.Rand
 }
 
 func (a *attempt) newClient() *loadClient {
-	c := &loadClient{attempt: a, conns: map[int32]search.Conn{}}
+	c := &loadClient{attempt: a, conns: map[int32]search.Conn{}, random: a.randomFor("a client")}
 	c.setStrict(a.isOrdinary())
 	return c
 }
@@ -121,7 +124,7 @@ func (c *loadClient) send(ctx context.Context, broker int32, req kmsg.Request) (
 	}
 	req.SetVersion(version)
 	c.requests.Add(1)
-	resp, err := c.exchange(ctx, broker, req)
+	resp, err := c.exchangeWithinLimits(ctx, broker, req)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", key.Name(), err)
 	}

@@ -25,16 +25,24 @@ type loadPart struct {
 	offered func(*attempt) bool
 	run     loadScript
 	own     *extreme.Value // of the topic or group that it works on; nil if it has none
+	number  int            // gives the parts of one name different draws
 }
 
-const partRecords, partCleanups = "records", "cleanups"
+const (
+	partRecords           = "records"
+	partCleanups          = "cleanups"
+	partDrawnWrites       = "drawn writes"
+	partIdempotence       = "idempotence"
+	partTransactions      = "transactions"
+	partNewerTransactions = "newer transactions"
+)
 
 var loadParts = []loadPart{
 	basicPart(partRecords, serves(kmsg.Produce), (*loadClient).useRecords),
 	basicPart("offsets", serves(kmsg.OffsetCommit), (*loadClient).useOffsets),
-	basicPart("transactions", serves(kmsg.EndTxn), (*loadClient).useOlderTransactions),
-	part("newer transactions", hasLevel("transaction.version", 2), (*loadClient).useNewerTransactions),
-	part("idempotence", serves(kmsg.InitProducerID), (*loadClient).useIdempotence),
+	basicPart(partTransactions, serves(kmsg.EndTxn), (*loadClient).useOlderTransactions),
+	part(partNewerTransactions, hasNewerTransactions, (*loadClient).useNewerTransactions),
+	part(partIdempotence, serves(kmsg.InitProducerID), (*loadClient).useIdempotence),
 	part("batch sizes", serves(kmsg.Produce), (*loadClient).useBatchSizes),
 	part("compaction", serves(kmsg.Produce), (*loadClient).useCompaction),
 	part(partCleanups, serves(kmsg.Produce), (*loadClient).useCleaner),
@@ -43,9 +51,26 @@ var loadParts = []loadPart{
 	part("consumer groups", hasConsumerGroups, inNewGroup((*loadClient).useConsumerGroup)),
 	part("share groups", hasShareGroups, inNewGroup((*loadClient).useShareGroup)),
 	part("tiered storage", func(a *attempt) bool { return a.Tiered }, (*loadClient).useTieredStorage),
+
+	drawnWrites(0), drawnWrites(1), drawnWrites(2), drawnWrites(3),
+	part("drawn consumer groups", hasConsumerGroups, withDrawnMembers((*loadClient).useConsumerGroup)),
+	part("drawn share groups", hasShareGroups, withDrawnMembers((*loadClient).useShareGroup)),
 }
 
-var hasConsumerGroups, hasShareGroups = hasLevel("group.version", 1), hasLevel("share.version", 1)
+var (
+	hasConsumerGroups    = hasLevel("group.version", 1)
+	hasShareGroups       = hasLevel("share.version", 1)
+	hasNewerTransactions = hasLevel("transaction.version", 2)
+)
+
+// drawnTopics is the number of parts with drawn writes.
+const drawnTopics = 4
+
+func drawnWrites(number int) loadPart {
+	p := part(partDrawnWrites, serves(kmsg.Produce), (*loadClient).useDrawnWrites)
+	p.number = number
+	return p
+}
 
 func part(name string, offered func(*attempt) bool, run loadScript) loadPart {
 	return loadPart{name: name, offered: offered, run: run}
@@ -100,7 +125,7 @@ func (a *attempt) runParts(parent context.Context, parts []loadPart, mayGiveUp b
 		all.Go(func() {
 			c := a.newClient()
 			defer c.close()
-			c.own = p.own
+			c.own, c.random = p.own, a.randomFor(p.name, p.number)
 			err := c.noteSymptom(ctx, p.run(c, ctx))
 			if wasGivenUp := ctx.Err() != nil && parent.Err() == nil; !wasGivenUp {
 				errs[i] = err
@@ -187,7 +212,7 @@ func pause(ctx context.Context) {
 // limit it is the largest size of the load.
 func (c *loadClient) sizesAroundLimits() []int {
 	var sizes []int
-	for _, v := range c.applying() {
+	for _, v := range slices.Concat(c.applying(), c.Limits) {
 		n, _ := v.Number()
 		switch {
 		case !v.IsSize() || n < 1:

@@ -232,6 +232,7 @@ func (c *loadClient) useTieredStorage(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	l.keepsAll = true
 	if err := c.overwrite(ctx, l); err != nil {
 		return err
 	}

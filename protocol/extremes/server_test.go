@@ -27,6 +27,7 @@ type defects struct {
 	hangsAtEnd func(n *fakeNodes) bool
 	starved    bool
 	tiered     bool // the trial is told of a remote store
+	seed       uint64
 }
 
 // fakeNodes run the reference broker in the time of a synctest bubble.
@@ -172,7 +173,7 @@ func tryOn(t *testing.T, d defects, steps ...string) *Report {
 	var report *Report
 	synctest.Test(t, func(t *testing.T) {
 		o := optionsFor(t, steps...)
-		o.Start, o.Tiered = d.start, d.tiered
+		o.Start, o.Tiered, o.Seed = d.start, d.tiered, d.seed
 		o.Without = []string{"tiered storage"} // the reference broker has none
 		var err error
 		if report, err = Run(t.Context(), o); err != nil {

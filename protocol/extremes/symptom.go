@@ -27,6 +27,7 @@ var (
 	hangingStop  = timedRule("hanging-stop", search.Unanswered, clientharm.Hang)
 	stopsServing = timedRule("stops-serving", search.Unanswered, clientharm.Hang)
 	unknownError = certainRule("unknown-error", search.WrongError, clientharm.Failure)
+	withinLimit  = timedRule("within-limit", search.Refused, clientharm.Failure)
 	// noService is a failure where no value applies: on another topic, or after it is restored.
 	noService = timedRule("no-service", search.Refused, clientharm.Failure)
 
@@ -40,7 +41,7 @@ var (
 
 	rulesByHarm = []*brokenRule{
 		lostData, shortLog, wrongData, impossible, crash, noRestart, hangingStop, stopsServing, undescribed,
-		unfinished, noResponse, changedByRefusal, loggedBug, unknownError, noService,
+		unfinished, noResponse, changedByRefusal, loggedBug, unknownError, withinLimit, noService,
 	}
 )
 

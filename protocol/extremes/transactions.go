@@ -91,19 +91,23 @@ func (p *transactionalProducer) inProtocol(req kmsg.Request) kmsg.Request {
 }
 
 func (p *transactionalProducer) writeOne(ctx context.Context) (*sentRecord, error) {
+	batch, sent := p.newBatch(smallBatch, p.by)
+	return sent, p.writeInTransaction(ctx, batch, sent)
+}
+
+func (p *transactionalProducer) writeInTransaction(ctx context.Context, batch request.Batch, sent *sentRecord) error {
 	if !p.newer {
 		err := p.tell(ctx, p.coordinator(), request.AddPartitionsToTxn(p.id, p.by, p.Topic, p.Partition))
 		if err != nil {
-			return nil, err
+			return err
 		}
 	}
-	batch, sent := p.newBatch(smallBatch, p.by)
 	batch.Transactional, batch.Sequence = true, p.sequence
 	p.sequence++
 	req := produceRequest(p.writtenTopic, batch)
 	req.TransactionID = &p.id
 	p.inProtocol(req)
-	return sent, p.produce(ctx, p.writtenTopic, req, sent)
+	return p.produce(ctx, p.writtenTopic, req, sent)
 }
 
 func (p *transactionalProducer) addOffset(ctx context.Context, o groupOffset) error {

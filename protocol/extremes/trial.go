@@ -42,6 +42,9 @@ type Nodes interface {
 // Options say what to try.
 type Options struct {
 	Values []extreme.Value
+	Seed   uint64 // of the load's draws
+	// Limits are small ones that all nodes have. The load has sizes around them.
+	Limits []extreme.Value
 	// Start starts fresh nodes with these settings in their files, and returns when they serve.
 	Start    func(ctx context.Context, settings map[string]string) (Nodes, error)
 	Restarts bool     // the nodes can be stopped, and keep their data

@@ -3,6 +3,7 @@ package extremes
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -25,6 +26,9 @@ type writtenTopic struct {
 	records []*sentRecord
 	// mayExpire says that retention may delete the oldest records.
 	mayExpire bool
+	keepsAll  bool     // it is not compacted, and nobody deletes its records
+	writer    string   // tells these records from those of other clients
+	unended   []string // transactional ids that may have an open transaction
 }
 
 // sentRecord is the one record of a batch.
@@ -33,12 +37,15 @@ type sentRecord struct {
 	offset     int64
 	mustStay   bool // it was acknowledged, and nothing has made it void
 	aborted    bool
+	overwrites *sentRecord // the one before it with its key; may be nil
 }
 
 var noProducer = history.ProducerEpoch{ID: -1, Epoch: -1}
 
 // errLogEndsEarly is lawful for a moment: a new leader's high watermark may lag.
 var errLogEndsEarly = notYet("the log ends before an acknowledged record")
+
+var errTiersNotLoaded = notYet("the remote store's metadata is not loaded")
 
 // createTopic makes a topic with one partition on these brokers. A server that places replicas
 // itself gets only their number.
@@ -70,11 +77,11 @@ func (c *loadClient) create(ctx context.Context, spec request.TopicSpec) (*writt
 // exact, unless it is below that of the smallest batch. The value cannot be compressed.
 func (l *writtenTopic) newBatch(size int, by history.ProducerEpoch) (request.Batch, *sentRecord) {
 	const leastValue = 8 // so that no two values are the same
-	serial := len(l.records)
-	random := rand.NewChaCha8([32]byte{byte(serial), byte(serial >> 8)})
+	serial := fmt.Sprint(l.writer, len(l.records))
+	random := rand.NewChaCha8(sha256.Sum256([]byte(serial)))
 	noise := make([]byte, size+leastValue)
 	_, _ = random.Read(noise) // it never fails
-	record := kmsg.Record{Key: fmt.Append(nil, "k", serial), Value: noise[:size]}
+	record := kmsg.Record{Key: []byte("k" + serial), Value: noise[:size]}
 	record.Headers = []kmsg.Header{{Key: "h"}}
 	batch := request.Batch{
 		By:       by,
@@ -120,6 +127,9 @@ func (c *loadClient) verify(ctx context.Context, l *writtenTopic) error {
 		defer func(before time.Duration) { c.patience = before }(c.patience)
 		c.patience += c.strictPatience()
 	}
+	if err := c.endTransactions(ctx, l); err != nil {
+		return err
+	}
 	err := c.retry(ctx, func() error { return c.readOnce(ctx, l) })
 	if errors.Is(err, errLogEndsEarly) && c.strict {
 		return shortLog.seen("records", "the log ends before an acknowledged record")
@@ -139,6 +149,7 @@ func (c *loadClient) readOnce(ctx context.Context, l *writtenTopic) error {
 	missing := slices.DeleteFunc(slices.Clone(l.records), func(r *sentRecord) bool {
 		return !r.mustStay || l.mayExpire && r.offset < next
 	})
+	var all []*kgo.Record
 	for len(missing) > 0 {
 		if slices.ContainsFunc(missing, func(r *sentRecord) bool { return r.offset < next }) {
 			return lostData.seen("records", "an acknowledged record is gone")
@@ -148,6 +159,7 @@ func (c *loadClient) readOnce(ctx context.Context, l *writtenTopic) error {
 		if err != nil {
 			return err
 		}
+		all = append(all, read...)
 		for _, got := range read {
 			if err := l.check(got); err != nil {
 				return err
@@ -157,7 +169,10 @@ func (c *loadClient) readOnce(ctx context.Context, l *writtenTopic) error {
 			})
 		}
 	}
-	return nil
+	if !c.mayLookUp(l) {
+		return nil
+	}
+	return c.lookUpTimes(ctx, leader, l, all)
 }
 
 func (r *sentRecord) is(got *kgo.Record) bool {
@@ -193,7 +208,7 @@ func (c *loadClient) fetch(
 	request.AddToFetch(req, l.TopicPartition, from, mostBytes)
 	resp, err := c.send(ctx, leader, req)
 	if mayFail(err) != nil && c.isLoadingTiers() {
-		return nil, from, notYet("the remote store's metadata is not loaded")
+		return nil, from, errTiersNotLoaded
 	}
 	if errors.Is(err, kerr.OffsetOutOfRange) { // the log's start may just have moved
 		return nil, from, notYetError{err}

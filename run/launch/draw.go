@@ -24,7 +24,12 @@ func (s *Setup) draw(o *run.Options) {
 		maps.DeleteFunc(o.Plan.ProfileThresholds, func(key, _ string) bool { return !s.mayDraw(key) })
 		s.fitThresholds(o, limitsOf(s.Driver))
 		s.fitFetches(o)
-		s.drawExtremes(o)
+		if s.Scenario.Draw.Extremes {
+			s.drawFew(o, s.server.Settings.Extremes)
+		}
+		if s.drawsLimits() {
+			s.drawFew(o, s.server.Settings.Limits)
+		}
 		o.Server = new(profiles.WithThresholds(profiles.WithOwnKeys(*s.server), o.Plan.ProfileThresholds))
 		thresholds = scenario.SettingWords(o.Plan.ProfileThresholds)
 	}
@@ -36,15 +41,22 @@ func (s *Setup) draw(o *run.Options) {
 	}
 }
 
-// drawnExtremes is how many a run gets. With few, its failure is easy to attribute.
+// drawsLimits is false for the repeat of a trial or a finding, which comes with its limits.
+func (s *Setup) drawsLimits() bool {
+	search := s.Scenario.Search
+	return search.Families && len(search.Steps) == 0 && len(s.Scenario.ProfileThresholds) == 0
+}
+
+// drawnExtremes is how many extremes or limits a run gets. With few, its failure is easy to
+// attribute.
 const drawnExtremes = 3
 
-// drawExtremes replaces or adds some thresholds, if the scenario asks for it.
-func (s *Setup) drawExtremes(o *run.Options) {
-	free := slices.DeleteFunc(slices.Clone(s.server.Settings.Extremes), func(c chaos.Choice) bool {
+// drawFew replaces or adds some thresholds.
+func (s *Setup) drawFew(o *run.Options, choices []chaos.Choice) {
+	free := slices.DeleteFunc(slices.Clone(choices), func(c chaos.Choice) bool {
 		return !s.mayDraw(c.Key) || s.Scenario.ProfileThresholds[c.Key] != ""
 	})
-	if !s.Scenario.Draw.Extremes || len(free) == 0 {
+	if len(free) == 0 {
 		return
 	}
 	if o.Plan.ProfileThresholds == nil {
