@@ -11,7 +11,7 @@
 // It must not judge a run, and starts only clusters of its own.
 //
 // Files: parts.go (the table of parts), task.go (what the halves exchange); server.go, runs.go,
-// probe.go, findings.go and marks.go (one run); plan.go (its bookkeeping), choose.go (what comes
-// next), progress.go (what a part has done), failures.go (one failure over many hunts),
+// probe.go, families.go, findings.go and marks.go (one run); plan.go (its bookkeeping), choose.go
+// (what comes next), progress.go (what a part has done), failures.go (one failure over many hunts),
 // result.go, folders.go; local.go (Run), shards.go (Merge).
 package hunt

@@ -40,7 +40,7 @@ var parts = []partInfo{
 	{name: probePart, unit: "check", usual: 10 * time.Second, proof: "the probe"},
 	{name: searchPart, unit: "seed", share: 2, usual: 15 * time.Second, proof: "the search"},
 	{name: defaultPart, unit: "seed", share: 0.5, usual: 4 * time.Minute, proof: "a run under faults"},
-	{name: familiesPart, unit: "seed", share: 1, usual: 2 * time.Minute},
+	{name: familiesPart, unit: "seed", share: 1, usual: 3 * time.Minute},
 	{name: extremesPart, unit: "value", share: 2, usual: time.Minute, survey: 90 * time.Second},
 	{name: randomPart, unit: "seed", share: 2, usual: 3 * time.Minute, survey: 30 * time.Second, proof: "a run under faults"},
 	{name: pointsPart, unit: "point", share: 0.5, usual: 150 * time.Second, survey: 150 * time.Second},

@@ -50,7 +50,7 @@ func without(verdict huntreport.Verdict, why error) Outcome {
 }
 
 func (s *Server) run(ctx context.Context, runs child.Runner, t Task) Outcome {
-	spec, expected, err := s.specOf(ctx, t)
+	spec, expected, err := s.specOf(ctx, t, runs.Out)
 	if err != nil {
 		return without(Refused, err)
 	}
@@ -92,7 +92,7 @@ func (s *Server) learn(ctx context.Context, t Task, made child.Result, o *Outcom
 }
 
 // specOf describes a task's run, and says how long that takes on a server that starts at once.
-func (s *Server) specOf(ctx context.Context, t Task) (spec runspec.Spec, expected time.Duration, err error) {
+func (s *Server) specOf(ctx context.Context, t Task, dir string) (spec runspec.Spec, expected time.Duration, err error) {
 	request := s.request.Request
 	var plan *scenario.Scenario
 	switch t.Part {
@@ -102,6 +102,8 @@ func (s *Server) specOf(ctx context.Context, t Task) (spec runspec.Spec, expecte
 		return spec, t.Length, nil
 	case extremesPart, randomPart, pointsPart:
 		plan, expected, err = s.scenarioOfStep(ctx, t)
+	case familiesPart:
+		request, plan, err = s.families(ctx, t.Seed, dir)
 	default:
 		request, plan, err = s.builtIn(ctx, t)
 	}
@@ -132,7 +134,7 @@ func (s *Server) scenarioOfStep(ctx context.Context, t Task) (*scenario.Scenario
 }
 
 var builtInScenarios = map[Part]string{
-	searchPart: "search", defaultPart: "full", familiesPart: "all-requests", oldAgePart: "old-age", upgradePart: "upgrade",
+	searchPart: "search", defaultPart: "full", oldAgePart: "old-age", upgradePart: "upgrade",
 }
 
 // builtIn is the scenario of a part that has a built-in one, and the server that it starts.
@@ -153,9 +155,7 @@ func (s *Server) builtIn(ctx context.Context, t Task) (request launch.Request, p
 		return request, nil, err
 	}
 	plan = setup.Scenario
-	if t.Part != familiesPart {
-		plan.Search = scenario.Search{} // the search is a part of its own
-	}
+	plan.Search = scenario.Search{} // the search is a part of its own
 	if t.Part == searchPart {
 		plan.Search.For, plan.Search.NoRestarts = t.Length, t.Quick
 	}

@@ -42,7 +42,7 @@ const (
 	searchAround, sequenceLasts = 10 * time.Second, 200 * time.Millisecond
 	// trialLasts is a guess for a trial without failures. usualTrialLimit allows for several.
 	trialLasts, usualTrialLimit = time.Minute, 25 * time.Minute
-	familiesLast                = 2 * time.Minute
+	familiesLast                = 3 * time.Minute
 )
 
 // On reports whether there is a search.

@@ -5,22 +5,16 @@ import (
 	"fmt"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/kafka/request"
 )
 
 // descriptions are the requests that only read. They must get a response, and change nothing.
 func descriptions(s *Session) family {
 	const withoutCreation, fromKafka = 4, 1
-	describe := func(ctx context.Context, broker int32) (facts, error) {
-		_, topic, err := s.describeTopic(ctx, broker)
-		if err != nil {
-			return nil, err
-		}
-		// Its replicas are no fact, as some servers move them unasked.
-		return facts{"the number of a topic's partitions": fmt.Sprint(len(topic.Partitions))}, nil
-	}
 	return family{
 		needs:    kmsg.Metadata,
-		describe: describe,
+		describe: s.describePartitionCount,
 		roles: roles{
 			"TopicID":            oneOf([16]byte{}),
 			"CurrentLeaderEpoch": oneOf(-1),
@@ -52,4 +46,41 @@ func descriptions(s *Session) family {
 			{key: kmsg.DescribeTransactions},
 		},
 	}
+}
+
+// describePartitionCount has no replicas among its facts, as some servers move them unasked.
+func (s *Session) describePartitionCount(ctx context.Context, broker int32) (facts, error) {
+	_, topic, err := s.describeTopic(ctx, broker)
+	if err != nil {
+		return nil, err
+	}
+	described := facts{"the number of a topic's partitions": fmt.Sprint(len(topic.Partitions))}
+	if _, _, listed := s.Versions(kmsg.DescribeTopicPartitions); !listed {
+		return described, nil
+	}
+	paged, err := s.countPagedPartitions(ctx, broker)
+	if err == nil && paged != len(topic.Partitions) {
+		err = unfinishedError(fmt.Sprintf("the pages of DescribeTopicPartitions have %d of %d partitions", paged, len(topic.Partitions)))
+	}
+	return described, err
+}
+
+// countPagedPartitions follows the cursor, as a small limit of the server makes it necessary.
+func (s *Session) countPagedPartitions(ctx context.Context, broker int32) (count int, err error) {
+	req := kmsg.NewPtrDescribeTopicPartitionsRequest()
+	req.Topics = []kmsg.DescribeTopicPartitionsRequestTopic{{Topic: s.Topic}}
+	for range Partitions + 1 {
+		page, err := request.As[*kmsg.DescribeTopicPartitionsResponse](s.Send(ctx, broker, req))
+		if err != nil {
+			return 0, err
+		}
+		for _, t := range page.Topics {
+			count += len(t.Partitions)
+		}
+		if page.NextCursor == nil {
+			break
+		}
+		req.Cursor = new(kmsg.DescribeTopicPartitionsRequestCursor(*page.NextCursor))
+	}
+	return count, nil
 }

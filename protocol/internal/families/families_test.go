@@ -27,8 +27,8 @@ func wantBreach(t *testing.T, s *Session, rule Rule, words string) {
 	}
 }
 
-// readOnly are the families without a change that could be forgotten.
-var readOnly = []string{"descriptions", "features"}
+// readOnly are the families without a fact that could be forgotten.
+var readOnly = []string{"descriptions", "features", "share-fetches"}
 
 func TestEachFamilyFindsAForgottenChange(t *testing.T) {
 	for _, name := range Names() {
@@ -52,6 +52,9 @@ func TestOneBrokerThatChangesWithoutARequestIsFound(t *testing.T) {
 			server.change = func(broker int32, _ kmsg.Request, resp kmsg.Response) (kmsg.Response, error) {
 				if versions, is := resp.(*kmsg.ApiVersionsResponse); is && broker == 3 {
 					versions.FinalizedFeatures[0].MaxVersionLevel--
+				}
+				if page, is := resp.(*kmsg.DescribeTopicPartitionsResponse); is && broker == 3 {
+					page.Topics = slices.Repeat(page.Topics, 2)
 				}
 				if metadata, is := resp.(*kmsg.MetadataResponse); is && broker == 3 {
 					metadata.Topics[0].Partitions = slices.Repeat(metadata.Topics[0].Partitions, 2)
@@ -355,4 +358,36 @@ func TestOneStaleLookAfterErrorsIsNoWrongDescription(t *testing.T) {
 			t.Errorf("%+v", s.Breaches())
 		}
 	})
+}
+
+func TestPagesThatLeaveAPartitionOutAreFound(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		server := &forgetful{}
+		s := open(t, "descriptions", server, 1)
+		server.change = changing(func(r *kmsg.DescribeTopicPartitionsResponse) {
+			r.Topics[0].Partitions = r.Topics[0].Partitions[1:]
+		}).change
+		s.Check(t.Context(), patience)
+		wantBreach(t, s, Unfinished, "have 2 of 3 partitions")
+	})
+}
+
+func TestOnlyARecordThatHasNotEndedMayBeAcquiredAgain(t *testing.T) {
+	for refusal, breaches := range map[int16]int{0: 1, kerr.InvalidRecordState.Code: 0} {
+		synctest.Test(t, func(t *testing.T) {
+			s := open(t, "share-fetches", &forgetful{change: func(_ int32, _ kmsg.Request, resp kmsg.Response) (kmsg.Response, error) {
+				switch r := resp.(type) {
+				case *kmsg.ShareFetchResponse:
+					r.Topics[0].Partitions[0].AcquiredRecords[0].FirstOffset = 0
+				case *kmsg.ShareAcknowledgeResponse:
+					r.ErrorCode = refusal
+				}
+				return resp, nil
+			}}, 1)
+			s.Explore(t.Context(), time.Hour)
+			if len(s.Breaches()) != breaches {
+				t.Errorf("with error code %d: %+v", refusal, s.Breaches())
+			}
+		})
+	}
 }

@@ -59,6 +59,7 @@ type row struct {
 	oldest, newest int16
 	to             route
 	roles          roles
+	groups         []string // that it may name; nil: the session's names
 	// before makes the object that the request works on. It may be nil.
 	before func(context.Context) error
 	// effects lists the facts that the request sets if it is accepted. It is nil for a read.
@@ -69,17 +70,21 @@ type row struct {
 type route int
 
 const (
-	toAny        route = iota
-	toLeader           // of the drawn partition
-	toOwnLeader        // of ownPartition
-	toGroup            // the coordinator of the drawn group
-	toFirstGroup       // that of the session's first name
+	toAny         route = iota
+	toLeader            // of the drawn partition
+	toOwnLeader         // of ownPartition
+	toOddLeader         // of oddPartition
+	toTransaction       // the coordinator of the drawn group's name, as a transactional id
+	toGroup             // the coordinator of the drawn group
+	toFirstGroup        // that of the session's first name
 )
 
 // exchange is a request that was sent.
 type exchange struct {
 	broker int32
+	group  string // the drawn one
 	req    kmsg.Request
+	resp   kmsg.Response // nil if there was none
 	ack    kmsg.Response // nil unless all of the request was accepted
 }
 

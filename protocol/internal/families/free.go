@@ -14,18 +14,20 @@ var (
 
 	// nameStyles end the names of a session's objects.
 	nameStyles = []string{"", "", ".a_b-c", " ä:/../%s\t", "," + strings.Repeat("x", 200)}
+	// topicNameStyles have only what a topic's name may have.
+	topicNameStyles = []string{"", ".a.b", "_A-0", strings.Repeat("x", 200)}
 )
 
 // free draws an ordinary value for a field without a role, which is no array and no struct.
 func (d *drawing) free(t reflect.Type) any {
-	const mostBytes, highest = 64, 100
+	const highest = 100
 	switch t.Kind() {
 	case reflect.Bool:
 		return d.oneIn(2)
 	case reflect.Pointer, reflect.String:
 		return d.letters()
 	case reflect.Slice:
-		return d.bytes(1 + d.IntN(mostBytes))
+		return d.freeBytes()
 	case reflect.Array:
 		return [16]byte(d.bytes(16))
 	default:
@@ -66,6 +68,11 @@ func (d *drawing) letters() string {
 		letters[i] = ' ' + d.Int32N(latinLetters)
 	}
 	return string(letters)
+}
+
+func (d *drawing) freeBytes() []byte {
+	const most = 64
+	return d.bytes(1 + d.IntN(most))
 }
 
 func (d *drawing) bytes(n int) []byte {

@@ -23,11 +23,11 @@ const (
 
 var noProducer = history.ProducerEpoch{ID: -1, Epoch: -1}
 
-// write appends one record to the session's own partition, and returns its offset.
-func (s *Session) write(ctx context.Context, by history.ProducerEpoch, transactionalID *string, value string) (int64, error) {
-	batch := request.Batch{
-		By: by, Transactional: transactionalID != nil, Millis: time.Now().UnixMilli(),
-		Records: []kmsg.Record{{Value: []byte(value)}},
+// write appends one batch to the session's own partition, and returns its first offset.
+func (s *Session) write(ctx context.Context, by history.ProducerEpoch, transactionalID *string, values ...string) (int64, error) {
+	batch := request.Batch{By: by, Transactional: transactionalID != nil, Millis: time.Now().UnixMilli()}
+	for _, value := range values {
+		batch.Records = append(batch.Records, kmsg.Record{Value: []byte(value)})
 	}
 	req := request.InVersion(newestProduce, request.Produce(s.partition(ownPartition), batch.Encode()))
 	req.TransactionID, req.TimeoutMillis = transactionalID, waitMillis
@@ -71,19 +71,43 @@ func (s *Session) readAll(ctx context.Context, broker int32, p history.TopicPart
 	}
 }
 
+func recordKey(offset int64) string { return fmt.Sprint("the record at offset ", offset) }
+
+// knownRecords passes over the others: a write without a response has no known offset.
+func (s *Session) knownRecords(records []*kgo.Record, value func(*kgo.Record) string) facts {
+	described := facts{}
+	for _, r := range records {
+		if s.ledger[recordKey(r.Offset)] != nil {
+			described[recordKey(r.Offset)] = value(r)
+		}
+	}
+	return described
+}
+
+func fetchRoles() roles {
+	return roles{
+		"MaxWaitMillis":      fixed(oneOf(0, 100)),
+		"SessionID":          oneOf(0),
+		"SessionEpoch":       oneOf(-1, -1, 0),
+		"IsolationLevel":     oneOf(0, 1),
+		"FetchOffset":        oneOf(0, 1),
+		"CurrentLeaderEpoch": oneOf(-1),
+		"LastFetchedEpoch":   oneOf(-1),
+	}
+}
+
 // followerReads has each replica read by a client in its rack (KIP-392). A fact is one record.
 func followerReads(s *Session) family {
-	keyOf := func(offset int64) string { return fmt.Sprint("the record at offset ", offset) }
 	writeOne := func(ctx context.Context) error {
 		value := fmt.Sprint(s.random.Uint64())
 		offset, err := s.write(ctx, noProducer, nil, value)
 		if err != nil {
 			return err
 		}
-		if s.ledger[keyOf(offset)] != nil {
+		if s.ledger[recordKey(offset)] != nil {
 			s.end(Breach{Rule: Impossible, Subject: s.Name, Sentence: fmt.Sprint("two records are acknowledged with offset ", offset)})
 		}
-		s.record([]effect{{keyOf(offset), value}}, accepted, "")
+		s.record([]effect{{recordKey(offset), value}}, accepted, "")
 		return nil
 	}
 	describe := func(ctx context.Context, broker int32) (facts, error) {
@@ -92,13 +116,7 @@ func followerReads(s *Session) family {
 			return nil, err
 		}
 		records, err := s.readAll(ctx, broker, s.partition(ownPartition), rack)
-		described := facts{}
-		for _, r := range records {
-			if s.ledger[keyOf(r.Offset)] != nil { // a write without a response has no known offset
-				described[keyOf(r.Offset)] = string(r.Value)
-			}
-		}
-		return described, err
+		return s.knownRecords(records, func(r *kgo.Record) string { return string(r.Value) }), err
 	}
 	var racks []string
 	open := func(ctx context.Context) error {
@@ -117,16 +135,9 @@ func followerReads(s *Session) family {
 	}
 	const withRack = 11
 	return family{
-		needs: kmsg.Fetch, open: open, describe: describe,
+		needs: kmsg.Fetch, open: open, describe: describe, roles: fetchRoles(),
 		rows: []row{{key: kmsg.Fetch, oldest: withRack, newest: newestFetch, before: writeOne, roles: roles{
-			"Rack":               drawn(func(d *drawing) any { return pick(d.Rand, racks) }),
-			"MaxWaitMillis":      fixed(oneOf(0, 100)),
-			"SessionID":          oneOf(0),
-			"SessionEpoch":       oneOf(-1),
-			"IsolationLevel":     oneOf(0, 1),
-			"FetchOffset":        oneOf(0, 1),
-			"CurrentLeaderEpoch": oneOf(-1),
-			"LastFetchedEpoch":   oneOf(-1),
+			"Rack": drawn(func(d *drawing) any { return pick(d.Rand, racks) }),
 		}}},
 	}
 }

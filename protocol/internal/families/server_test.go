@@ -67,6 +67,9 @@ func (f *forgetful) fill(resp kmsg.Response) {
 			partition := kmsg.MetadataResponseTopicPartition{Partition: int32(i), Replicas: f.Brokers(), ISR: f.Brokers()}
 			r.Topics[0].Partitions = append(r.Topics[0].Partitions, partition)
 		}
+	case *kmsg.DescribeTopicPartitionsResponse:
+		partitions := make([]kmsg.DescribeTopicPartitionsResponseTopicPartition, Partitions)
+		r.Topics = []kmsg.DescribeTopicPartitionsResponseTopic{{Partitions: partitions}}
 	case *kmsg.DescribeLogDirsResponse:
 		replicas := []kmsg.DescribeLogDirsResponseDirTopicPartition{{Partition: 0}, {Partition: 1}, {Partition: 2}}
 		r.Dirs = []kmsg.DescribeLogDirsResponseDir{

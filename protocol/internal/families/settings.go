@@ -11,16 +11,17 @@ import (
 	"soak/internal/kafka/request"
 )
 
-// settingsOf is a kind of resource with settings. The search has those of topics.
+// settingsOf is a kind of resource with settings.
 type settingsOf struct {
-	kind   kmsg.ConfigResourceType
-	source kmsg.ConfigSource // of a value that was set
+	kind      kmsg.ConfigResourceType
+	source    kmsg.ConfigSource // of a value that was set
+	resources []string
 	// values are described just as they are written. A server may respell any other.
 	values map[string][]string
 }
 
 func groupSettings(s *Session) family {
-	return settingsOf{kmsg.ConfigResourceTypeGroupConfig, kmsg.ConfigSourceGroupConfig, map[string][]string{
+	return settingsOf{kmsg.ConfigResourceTypeGroupConfig, kmsg.ConfigSourceGroupConfig, s.names, map[string][]string{
 		"consumer.session.timeout.ms":  {"50000", "55000"},
 		"share.auto.offset.reset":      {"earliest", "latest", "by_duration:PT1H"},
 		"share.isolation.level":        {"read_committed", "read_uncommitted"},
@@ -28,9 +29,49 @@ func groupSettings(s *Session) family {
 	}}.family(s)
 }
 
+// topicSettings changes the topic of the ordinary writer. No value of these settings loses a record.
+func topicSettings(s *Session) family {
+	of := settingsOf{kmsg.ConfigResourceTypeTopic, kmsg.ConfigSourceDynamicTopicConfig, []string{s.Topic}, map[string][]string{
+		"compression.type":       {"gzip", "lz4", "snappy", "uncompressed"},
+		"flush.messages":         {"1", "1000"},
+		"index.interval.bytes":   {"0", "100"},
+		"message.timestamp.type": {"CreateTime", "LogAppendTime"},
+		"preallocate":            {"false"},
+		"segment.ms":             {"1000", "86400000"},
+
+		"leader.replication.throttled.replicas":   {"*", "0:1"},
+		"follower.replication.throttled.replicas": {"*", "0:2,1:3"},
+	}}
+	f := of.family(s)
+	f.rows = append(f.rows, row{key: kmsg.AlterConfigs, effects: effectsOf(of.replaced)})
+	return f
+}
+
+// brokerSettings changes the defaults of all brokers, within what keeps them in full service.
+func brokerSettings(s *Session) family {
+	f := settingsOf{kmsg.ConfigResourceTypeBroker, kmsg.ConfigSourceDynamicDefaultBrokerConfig, []string{""}, map[string][]string{
+		"background.threads":                {"6", "10"},
+		"log.cleaner.backoff.ms":            {"500", "15000"},
+		"log.index.interval.bytes":          {"100", "4096"},
+		"max.connection.creation.rate":      {"100000"},
+		"max.connections":                   {"100000"},
+		"max.connections.per.ip":            {"100000"},
+		"num.io.threads":                    {"5", "8"},
+		"num.recovery.threads.per.data.dir": {"1", "2"},
+		"num.replica.fetchers":              {"1", "2"},
+		"producer.id.expiration.ms":         {"86400001"},
+
+		"follower.replication.throttled.rate":            {"100000000"},
+		"leader.replication.throttled.rate":              {"100000000"},
+		"replica.alter.log.dirs.io.max.bytes.per.second": {"100000000"},
+	}}.family(s)
+	f.roles["Value"] = fixed(f.roles["Value"])
+	return f
+}
+
 // clientMetrics are the subscriptions of KIP-714, and the clients that follow them.
 func clientMetrics(s *Session) family {
-	f := settingsOf{kmsg.ConfigResourceTypeClientMetrics, kmsg.ConfigSourceClientMetricsConfig, map[string][]string{
+	f := settingsOf{kmsg.ConfigResourceTypeClientMetrics, kmsg.ConfigSourceClientMetricsConfig, s.names, map[string][]string{
 		"metrics":     {"*", "org.apache.kafka.producer.,org.apache.kafka.consumer."},
 		"interval.ms": {"100", "60000"},
 		"match":       {"client_id=soak.*", "client_software_name=none"},
@@ -69,7 +110,7 @@ func (of settingsOf) family(s *Session) family {
 		roles: roles{
 			"ResourceType":  always(of.kind),
 			"ResourceTypes": oneOf(of.kind),
-			"ResourceName":  fixed(s.ownName()),
+			"ResourceName":  fixed(drawn(func(d *drawing) any { return pick(d.Rand, of.resources) })),
 			"Name":          drawn(func(d *drawing) any { return pick(d.Rand, keys) }),
 			"Op":            oneOf(kmsg.IncrementalAlterConfigOpSet, kmsg.IncrementalAlterConfigOpSet, kmsg.IncrementalAlterConfigOpDelete),
 			"Value":         drawn(value),
@@ -102,15 +143,34 @@ func (of settingsOf) altered(req *kmsg.IncrementalAlterConfigsRequest) (all []ef
 	return all
 }
 
+// replaced is for the older request, which removes each setting that it does not name.
+func (of settingsOf) replaced(req *kmsg.AlterConfigsRequest) []effect {
+	same := &kmsg.IncrementalAlterConfigsRequest{ValidateOnly: req.ValidateOnly}
+	for _, resource := range req.Resources {
+		changed := kmsg.IncrementalAlterConfigsRequestResource{ResourceName: resource.ResourceName}
+		unnamed := maps.Clone(of.values)
+		for _, c := range resource.Configs {
+			changed.Configs = append(changed.Configs, kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: c.Name, Value: c.Value})
+			delete(unnamed, c.Name)
+		}
+		for _, name := range slices.Sorted(maps.Keys(unnamed)) {
+			removal := kmsg.IncrementalAlterConfigsRequestResourceConfig{Name: name, Op: kmsg.IncrementalAlterConfigOpDelete}
+			changed.Configs = append(changed.Configs, removal)
+		}
+		same.Resources = append(same.Resources, changed)
+	}
+	return of.altered(same)
+}
+
 func (of settingsOf) describe(ctx context.Context, s *Session, broker int32) (facts, error) {
-	resp, err := request.As[*kmsg.DescribeConfigsResponse](s.Send(ctx, broker, request.DescribeConfigs(of.kind, nil, s.names...)))
+	resp, err := request.As[*kmsg.DescribeConfigsResponse](s.Send(ctx, broker, request.DescribeConfigs(of.kind, nil, of.resources...)))
 	if err != nil {
 		return nil, err
 	}
 	described := facts{}
 	for _, resource := range resp.Resources {
 		for _, c := range resource.Configs {
-			if c.Source == of.source {
+			if c.Source == of.source && (of.values[c.Name] != nil || s.ledger[settingKey(resource.ResourceName, c.Name)] != nil) {
 				described[settingKey(resource.ResourceName, c.Name)] = request.Text(c.Value)
 			}
 		}

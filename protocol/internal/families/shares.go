@@ -28,18 +28,10 @@ func shareOffsets(s *Session) family {
 		}
 		return all
 	}
-	cleared := func(groups ...string) (all []effect) {
-		for _, group := range groups {
-			for partition := range int32(Partitions) {
-				all = append(all, effect{startOffsetKey(group, partition), absent})
-			}
-		}
-		return all
-	}
 	deleted := func(req *kmsg.DeleteShareGroupOffsetsRequest) []effect {
 		for _, t := range req.Topics {
 			if t.Topic == s.Topic {
-				return cleared(req.GroupID)
+				return allAbsent(startOffsetKey, req.GroupID)
 			}
 		}
 		return nil
@@ -51,7 +43,7 @@ func shareOffsets(s *Session) family {
 		rows: []row{
 			alter, alter, alter,
 			{key: kmsg.DeleteShareGroupOffsets, to: toGroup, effects: effectsOf(deleted)},
-			{key: kmsg.DeleteGroups, to: toGroup, effects: effectsOf(func(req *kmsg.DeleteGroupsRequest) []effect { return cleared(req.Groups...) })},
+			{key: kmsg.DeleteGroups, to: toGroup, effects: effectsOf(func(req *kmsg.DeleteGroupsRequest) []effect { return allAbsent(startOffsetKey, req.Groups...) })},
 			{key: kmsg.DescribeShareGroupOffsets, to: toGroup},
 		},
 	}
@@ -100,7 +92,7 @@ type deadLetterReader struct {
 }
 
 // The types of an acknowledgement.
-const accept, release, reject int8 = 1, 2, 3
+const accept, release, reject, renew int8 = 1, 2, 3, 4
 
 // deadLetters acknowledges one record at a time. A rejected one must reach the dead-letter topic,
 // and an accepted one must not (KIP-1191).
@@ -152,10 +144,15 @@ func (r *deadLetterReader) open(ctx context.Context) error {
 	if _, err := r.Send(ctx, broker, request.IncrementalAlterConfigs(kmsg.ConfigResourceTypeGroupConfig, group, name, copying)); err != nil {
 		return err
 	}
+	return r.startShareGroup(ctx, group)
+}
+
+// startShareGroup has a group begin at the first record of the session's own partition.
+func (s *Session) startShareGroup(ctx context.Context, group string) error {
 	start := &kmsg.AlterShareGroupOffsetsRequest{GroupID: group, Topics: []kmsg.AlterShareGroupOffsetsRequestTopic{
-		{Topic: r.Topic, Partitions: []kmsg.AlterShareGroupOffsetsRequestTopicPartition{{Partition: ownPartition}}},
+		{Topic: s.Topic, Partitions: []kmsg.AlterShareGroupOffsetsRequestTopicPartition{{Partition: ownPartition}}},
 	}}
-	_, err = r.sendToCoordinator(ctx, request.OfGroup, group, start)
+	_, err := s.sendToCoordinator(ctx, request.OfGroup, group, start)
 	return err
 }
 

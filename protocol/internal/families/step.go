@@ -24,6 +24,9 @@ func (s *Session) step(ctx context.Context, brokers []int32, isDisturbed bool) {
 	d := &drawing{Rand: rand.New(rand.NewPCG(s.random.Uint64(), 0))}
 	d.roles = []roles{r.roles, s.family.roles, s.commonRoles()}
 	d.broker, d.partition, d.group = pick(d.Rand, brokers), d.Int32N(Partitions), pick(d.Rand, s.names)
+	if r.groups != nil {
+		d.group = pick(d.Rand, r.groups)
+	}
 	version, isListed := s.drawVersion(d, r)
 	if !isListed {
 		return
@@ -35,7 +38,7 @@ func (s *Session) step(ctx context.Context, brokers []int32, isDisturbed bool) {
 	if !slices.Contains(brokers, d.broker) {
 		return
 	}
-	x := exchange{broker: d.broker, req: d.request(r.key, version)}
+	x := exchange{broker: d.broker, group: d.group, req: d.request(r.key, version)}
 	resp, err := s.Exchange(ctx, x.broker, x.req)
 	if ctx.Err() != nil {
 		return
@@ -51,6 +54,7 @@ func (s *Session) step(ctx context.Context, brokers []int32, isDisturbed bool) {
 	case err == nil && slices.Contains(request.Codes(resp), kerr.UnknownServerError.Code):
 		s.accuse(UnknownError, x.req, d.oddFields, "gets UNKNOWN_SERVER_ERROR")
 	}
+	x.resp = resp
 	came := outcomeOf(resp)
 	s.count(x.req, came)
 	if r.effects == nil {
@@ -153,6 +157,10 @@ func (s *Session) prepare(ctx context.Context, d *drawing, r row) (err error) {
 		d.broker, err = s.Leader(ctx, s.partition(d.partition))
 	case toOwnLeader:
 		d.broker, err = s.Leader(ctx, s.partition(ownPartition))
+	case toOddLeader:
+		d.broker, err = s.Leader(ctx, s.partition(oddPartition))
+	case toTransaction:
+		d.broker, err = s.Coordinator(ctx, request.OfTransaction, d.group)
 	case toFirstGroup:
 		d.broker, err = s.Coordinator(ctx, request.OfGroup, s.names[0])
 	case toGroup:

@@ -8,7 +8,10 @@ import (
 // table has the families by the names that scenarios give them.
 var table = map[string]func(*Session) family{
 	"acls":                 acls,
+	"batches":              batches,
+	"broker-settings":      brokerSettings,
 	"client-metrics":       clientMetrics,
+	"committed-offsets":    committedOffsets,
 	"dead-letters":         deadLetters,
 	"delegation-tokens":    delegationTokens,
 	"descriptions":         descriptions,
@@ -20,8 +23,13 @@ var table = map[string]func(*Session) family{
 	"quotas":               quotas,
 	"reassignments":        reassignments,
 	"scram-users":          scramUsers,
+	"share-fetches":        shareFetches,
 	"share-offsets":        shareOffsets,
+	"stray-members":        strayMembers,
 	"streams-groups":       streamsGroups,
+	"topic-changes":        topicChanges,
+	"topic-settings":       topicSettings,
+	"transaction-steps":    transactionSteps,
 	"voters":               voters,
 }
 
