@@ -136,7 +136,8 @@ func (c *withNewGroups) serves(req kmsg.Request, resp kmsg.Response) bool {
 	case *kmsg.JoinGroupRequest:
 		var subscribed kmsg.ConsumerMemberMetadata
 		resp.(*kmsg.JoinGroupResponse).ErrorCode = kerr.InconsistentGroupProtocol.Code
-		return len(req.Protocols) == 1 && subscribed.ReadFrom(req.Protocols[0].Metadata) == nil && subscribed.UserData == nil
+		isOfConsumer := req.ProtocolType == "consumer" && len(req.Protocols) == 1
+		return isOfConsumer && subscribed.ReadFrom(req.Protocols[0].Metadata) == nil && subscribed.UserData == nil
 	case *kmsg.DeleteGroupsRequest:
 		if len(req.Groups) == 0 || len(c.groups[req.Groups[0]]) == 0 {
 			return false

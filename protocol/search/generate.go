@@ -88,6 +88,7 @@ func (e *experience) fruitless(tag string) bool {
 // generator draws one sequence, step by step, while the second server plays it.
 type generator struct {
 	*offer
+	seed  uint64
 	rand  *gen.Rand
 	world *world
 	tried *experience
@@ -102,6 +103,7 @@ type generator struct {
 	static    bool     // two of its members share an instance id
 	lateJoins bool     // a member that has got its id lets others go first
 	bulky     bool     // its members' subscriptions and assignments are large
+	noisy     bool     // its free fields have random bytes
 	mortal    []string // members and producers whose time-outs are brief
 	grace     int      // changes from the start of a brief timer to the wait; 0: no wait is to come
 
@@ -137,6 +139,7 @@ func newGenerator(o *offer, tried *experience, seed uint64, stressed []area, plo
 	g.chooseFrailty()
 	g.bulky = g.weights[ofMembers] == 10 && r.OneIn(4)
 	g.bulky = g.bulky || g.disrupts && r.OneIn(2) // a size matters most when a record is loaded
+	g.noisy, g.seed = seed%2 == 1, seed
 	for _, s := range drawNames(r) {
 		g.queue = append(g.queue, func() *step { return s })
 	}

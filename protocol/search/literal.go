@@ -50,6 +50,9 @@ func (w *world) literalOfSymbol(s symbol, at place) any {
 	if s.name == "text" {
 		return word(s.of + ` times "x"`)
 	}
+	if s.name == "bytes" {
+		return word(fmt.Sprint(len(randomBytes(s.of)), " random bytes"))
+	}
 	value, err := w.resolve(s, at)
 	lacksID := s.name == "id" && w.topic(s.of).exists && w.topic(s.of).id == [16]byte{}
 	if lacksID || err != nil {

@@ -97,7 +97,7 @@ func (a *aim) orBulk(usual string) any {
 	if a.bulky && a.member != "m3" {
 		return longText(aboveUint16)
 	}
-	return usual
+	return a.orBytes(usual)
 }
 
 // assignments are the leader's to make. It may forget a member.
@@ -154,7 +154,7 @@ var groupRoles = map[string]role{
 	"Protocols":              {each: someProtocols, odd: odd(list{})},
 	"JoinGroup.Name":         {usual: func(a *aim) any { return a.item }},
 	"JoinGroup.Metadata":     {usual: subscription},
-	"Reason":                 {usual: among(skip{}, "why")},
+	"Reason":                 {usual: freeText(skip{}, "why")},
 	"GroupAssignment":        {each: assignments},
 	"MemberAssignment":       {usual: func(a *aim) any { return a.orBulk(fmt.Sprint(a.member, " gets ", a.rand.Intn(100))) }},
 	"LeaveGroup.Members":     {each: leavingMembers},
@@ -162,7 +162,7 @@ var groupRoles = map[string]role{
 	"TypesFilter":            {usual: among(skip{}, skip{}, list{"classic"}, list{"consumer"})},
 	"Offset":                 {usual: committedOffset},
 	"LeaderEpoch":            {usual: among(skip{}, 0, 5)},
-	"Metadata":               {usual: among(skip{}, "", "note"), odd: odd(longText(4096), longText(4097))},
+	"Metadata":               {usual: freeText(skip{}, "", "note"), odd: odd(longText(4096), longText(4097))},
 	"RequireStable":          flag,
 	"CoordinatorKey":         {usual: groupName},
 	"CoordinatorKeys":        {usual: someGroups},

@@ -26,7 +26,7 @@ func longText(n int) symbol { return symbol{name: "text", of: fmt.Sprint(n)} }
 func someRecords(a *aim, n int) (records list) {
 	for range n {
 		a.records++
-		r := object{{"Time", someTime(a)}, {"Key", fmt.Sprint("k", a.records)}, {"Value", fmt.Sprint("v", a.records)}}
+		r := object{{"Time", someTime(a)}, {"Key", a.orBytes(fmt.Sprint("k", a.records))}, {"Value", a.orBytes(fmt.Sprint("v", a.records))}}
 		switch a.rand.Intn(16) {
 		case 0:
 			r = r.with("Key", skip{})
@@ -35,7 +35,7 @@ func someRecords(a *aim, n int) (records list) {
 		case 2:
 			r = r.with("Value", longText(oneOf(a.rand, 3000, 3000, 70_000)))
 		case 3:
-			r = r.with("Header", "x")
+			r = r.with("Header", a.orBytes("x"))
 		}
 		records = append(records, r)
 	}

@@ -63,7 +63,14 @@ func (s *searcher) findCause(ctx context.Context, seen *stop) (*stopCause, error
 	// The likeliest may stop young nodes too, which saves the wait.
 	writes := slices.DeleteFunc(slices.Clone(probes), func(p *serviceProbe) bool { return p.key != kmsg.Produce })
 	if len(candidates) > 1 {
-		if cause, err := s.tryAndShrink(ctx, candidates[1], stopTrial{0, slices.Repeat(writes, 3)}); cause != nil || err != nil {
+		const topicAndRequest = 2
+		how := stopTrial{0, slices.Repeat(writes, 3)}
+		cause, err := s.tryAndShrink(ctx, candidates[1], how)
+		if cause != nil && err == nil && len(cause.steps) > topicAndRequest { // a step may only have let the nodes age
+			how.age = age
+			return s.shrinkCause(ctx, cause, how)
+		}
+		if cause != nil || err != nil {
 			return cause, err
 		}
 	}

@@ -85,6 +85,8 @@ var functions = map[string]function{
 		return w.prefix + regexes[s.of], regexes[s.of] != ""
 	}},
 	"principal": {"", func(w *world, s symbol, _ place) (any, bool) { return "User:" + w.prefix + s.of, true }},
+	"bytes":     {"", func(_ *world, s symbol, _ place) (any, bool) { return randomBytes(s.of), true }},
+	"letters":   {"", func(_ *world, s symbol, _ place) (any, bool) { return randomLetters(s.of), true }},
 	"text": {"", func(_ *world, s symbol, _ place) (any, bool) {
 		n, err := strconv.ParseUint(s.of, 10, 21) // 2 MiB at most
 		return strings.Repeat("x", int(n)), err == nil
