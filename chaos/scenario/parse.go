@@ -84,6 +84,7 @@ func (s *Scenario) fieldsBy(o *yamlfile.Object, d Defaults) {
 	o.Texts("settings", &s.Settings)
 	o.Flag("adapt", &s.Adapt)
 	o.Flag("avoid_known_bugs", &s.AvoidKnownBugs)
+	o.Flag("all_features", &s.AllFeatures)
 	s.drawFields(o)
 	yamlfile.List(o, "topics", "topic", &s.Topics, func(o *yamlfile.Object, t *Topic) { s.topic(o, t, d) })
 	o.Object("workloads", s.Workloads != Workloads{}, s.Workloads.fields)

@@ -69,6 +69,8 @@ type Scenario struct {
 	Adapt bool
 	// AvoidKnownBugs has a run on a profile leave out what provokes them: see Avoid.
 	AvoidKnownBugs bool
+	// AllFeatures gives the nodes of a profile its extra for the request families, such as racks.
+	AllFeatures bool
 
 	// Server is the name of the profile that an executed or shrunk schedule was made on; "": none.
 	// OwnSettings says that this server had a user's settings.

@@ -72,8 +72,12 @@ func (s *Setup) useExtras(ctx context.Context, p *chaos.Profile) error {
 // extrasForFamilies switches on all that the release is known to have. A user's --config
 // decides for itself which features the nodes have, but it cannot pass on the secret of tokens.
 func (s *Setup) extrasForFamilies(p *chaos.Profile) (used []chaos.ExtraName) {
+	wanted := []chaos.ExtraName{chaos.ExtraFamilies, chaos.ExtraLogDir, chaos.ExtraDynamicQuorum}
 	if !s.Scenario.Search.Families {
-		return nil
+		if !s.Scenario.AllFeatures || s.settings != nil {
+			return nil
+		}
+		wanted = wanted[:1] // the others change what faults may do
 	}
 	if x, offered := p.Extras[chaos.ExtraFamilies]; s.settings != nil {
 		if !offered || x.Settings[tokenSecret] == "" {
@@ -84,7 +88,7 @@ func (s *Setup) extrasForFamilies(p *chaos.Profile) (used []chaos.ExtraName) {
 		return []chaos.ExtraName{chaos.ExtraFamilies}
 	}
 	release := s.releaseOf(*p, s.Image)
-	for _, name := range []chaos.ExtraName{chaos.ExtraFamilies, chaos.ExtraLogDir, chaos.ExtraDynamicQuorum} {
+	for _, name := range wanted {
 		x, offered := p.Extras[name]
 		if offered && (x.Since == "" || release != "" && run.RefuseOlder(*p, release, name) == nil) {
 			used = append(used, name)

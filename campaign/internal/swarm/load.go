@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/workloads/catalogue"
@@ -23,6 +24,8 @@ func (d *drawer) cluster(r dice) {
 	}
 	d.s.Draw.Thresholds = !r.one(4) // the server's own have paths of their own
 	d.s.Draw.Extremes = len(d.Profile.Settings.Extremes) > 0 && d.stream("extremes").one(2)
+	_, hasMoreFeatures := d.Profile.Extras[chaos.ExtraFamilies]
+	d.s.AllFeatures = hasMoreFeatures && d.stream("features").one(3)
 }
 
 // topics draws one that keeps all its records, and up to two of another sort.

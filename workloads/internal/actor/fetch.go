@@ -48,7 +48,23 @@ var errLeftOut = errors.New("the answer lacks the partition")
 
 // TryFetch is Fetch, and also returns the errors of the other partitions.
 func (c *Client) TryFetch(node int32, from []history.PartitionOffset, level Isolation, wait time.Duration) (got []Fetched, refused []Refused) {
+	resp, failure := c.askForRecords(node, from, level, wait, "")
+	for _, p := range from {
+		if f, err := c.fetched(resp, p, level); err == nil {
+			got = append(got, f)
+		} else {
+			c.ForgetLeader(p.TopicPartition, node)
+			refused = append(refused, Refused{p.TopicPartition, cmp.Or(failure, err)})
+		}
+	}
+	return got, refused
+}
+
+func (c *Client) askForRecords(
+	node int32, from []history.PartitionOffset, level Isolation, wait time.Duration, rack string,
+) (*kmsg.FetchResponse, error) {
 	req := request.Fetch(fetchBytes)
+	req.Rack = rack
 	req.IsolationLevel = int8(level)
 	req.MinBytes, req.MaxWaitMillis = 1, int32(wait.Milliseconds())
 	for _, p := range from {
@@ -63,15 +79,7 @@ func (c *Client) TryFetch(node int32, from []history.PartitionOffset, level Isol
 	if resp != nil {
 		failure = client.CodeError(resp.ErrorCode)
 	}
-	for _, p := range from {
-		if f, err := c.fetched(resp, p, level); err == nil {
-			got = append(got, f)
-		} else {
-			c.ForgetLeader(p.TopicPartition, node)
-			refused = append(refused, Refused{p.TopicPartition, cmp.Or(failure, err)})
-		}
-	}
-	return got, refused
+	return resp, failure
 }
 
 func (c *Client) fetched(resp *kmsg.FetchResponse, p history.PartitionOffset, level Isolation) (f Fetched, err error) {

@@ -50,12 +50,29 @@ func (r *Router) DescribeTopic(name string) *kmsg.MetadataResponseTopic {
 	if err != nil {
 		return nil
 	}
-	topic := request.TopicMetadata(resp.(*kmsg.MetadataResponse), name)
+	described := resp.(*kmsg.MetadataResponse)
+	r.learnRacks(described.Brokers)
+	topic := request.TopicMetadata(described, name)
 	if topic == nil || len(topic.Partitions) == 0 {
 		return nil
 	}
 	return topic
 }
+
+func (r *Router) learnRacks(brokers []kmsg.MetadataResponseBroker) {
+	for _, b := range brokers {
+		if b.Rack == nil {
+			continue
+		}
+		if r.racks == nil {
+			r.racks = map[int32]string{}
+		}
+		r.racks[b.NodeID] = *b.Rack
+	}
+}
+
+// RackOf is "" for a node that has no rack, or that DescribeTopic has not seen yet.
+func (r *Router) RackOf(node int32) string { return r.racks[node] }
 
 // FindLeader asks any node for a partition's leader, unless that is known already. It reports
 // whether the leader is known afterwards.

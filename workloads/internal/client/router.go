@@ -40,6 +40,7 @@ type Router struct {
 	Policy
 	transport Transport
 	brokers   []int32
+	racks     map[int32]string
 }
 
 // NewRouter makes a router that accepts only these brokers as leaders and coordinators.

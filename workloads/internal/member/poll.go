@@ -115,7 +115,7 @@ func (m *Member) fetchFrom(node int32, partitions []*partition) {
 		for i, p := range partitions {
 			from[i], p.asked = history.PartitionOffset{TopicPartition: p.TopicPartition, Offset: p.next()}, true
 		}
-		got := m.client.Fetch(node, from, m.config.Level, 0)
+		got := m.client.FetchNearby(node, from, m.config.Level)
 		partitions = slices.DeleteFunc(partitions, func(p *partition) bool {
 			i := slices.IndexFunc(got, func(f actor.Fetched) bool { return f.TopicPartition == p.TopicPartition })
 			if i >= 0 {
