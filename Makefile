@@ -97,6 +97,9 @@ kubernetes: ## the tests on a real Kubernetes (a module of its own; needs root, 
 platforms: ## go vet for linux/arm64 and darwin/arm64
 	tools/check.sh $@
 
+weekly: ## the slowest tests of the steps race, simulations, kafka and clients, which the whole check leaves out
+	tools/check.sh $@
+
 ##@ Releases
 
 release: ## archives for linux and darwin, amd64 and arm64, in dist/

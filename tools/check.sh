@@ -108,7 +108,7 @@ if [ $# -gt 0 ]; then
 else
   plan
   for name in $steps; do
-    [ "$name" = build ] || [ "$name" = platforms ] || grep -q "^$name " "$work/table" ||
+    [[ $name =~ ^(build|platforms|weekly)$ ]] || grep -q "^$name " "$work/table" ||
       printf '%-12s %-8s %6s %6s  %s\n' "$name" - - - "FAILED: it did not run" >>"$work/table"
   done
 fi

@@ -14,6 +14,12 @@ simulating='^soak/(campaign|run/launch|(checkers|chaos/sim|internal/released)(/.
 concurrent='^soak/(broker|broker/disk|chaos|history)$|/(attached|commands|concurrent|docker|faults|faultshim|guard|inspect|kraft'
 concurrent+='|exchange|jobs|kafkarelease|kubectl|kubernetes|lent|metrics|olddata|outside|process|protocol|requests|roster|run|runner|series|servers|tap|undo|usage|watch|workloads)(/|$)'
 
+# The step weekly has what takes minutes, and adds little to the other steps. It is no part of the
+# whole check. These packages mostly plan or compare, and the step test runs them without the detector.
+seldom_racing='^soak/(history|run/launch|protocol/(search|probe|extremes|internal/.*))$'
+weekly='^(TestAUserWithTheLeastPermissions|TestAnUpgradeOfKafkaInContainersAndBack|TestAGateHasAnUpgradeOfKafkaAndBack'
+weekly+='|TestImagesAndSettingsOfOtherVendors|TestClientsSeeWhatKafkaShows|TestLongMostDrawnSeedsCanBeJudged)$'
+
 # tests MODULE ARGS...: go test, with what failed or was skipped at the end. -count=1, because many
 # tests build soak in a subprocess, of which Go's cache knows nothing. Vet is a step of its own.
 tests() {
@@ -46,7 +52,7 @@ long_packages() {
   done
 }
 
-race_packages() { go list ./... | grep -E "$concurrent"; }
+race_packages() { go list ./... | grep -E "$concurrent" | grep -vE "$seldom_racing"; }
 
 # Two steps only fill Go's cache: build for the first tests, while .ci/run installs, and compile for
 # the later ones, so that no compiler starves a cluster.
@@ -73,7 +79,7 @@ step_platforms() {
 
 step_apidiff() { tests tools -timeout 60m ./... && thrifty tools/apidiff.sh; }
 step_test() { tests . -run . -skip "$long" ./...; } # -run adds the medium tests: see internal/longtest
-step_simulations() { tests . -timeout 60m -run "$long" $(long_packages | grep -E "$simulating"); }
+step_simulations() { tests . -timeout 60m -run "$long" -skip "$weekly" $(long_packages | grep -E "$simulating"); }
 
 # Clusters of the reference broker mostly wait, so three run at once. -p 1 leaves the machine to a
 # test that does not call t.Parallel.
@@ -91,16 +97,17 @@ step_examples() {
 }
 
 # The skipped tests are slow with the detector. They have one goroutine, or others cover their code.
-step_race() {
+race_tests() {
   local searches='EachFalseField|TheUnchangedBrokerHasNo|DefectsAreFoundShrunk|AFindingDoesNotHide|ASliceMeets'
   searches+='|TenDefects|OneCrashIsOne|MissingTopicIDsHarm|HarmIsWhatClientsDo'
   searches+='|EachFlawOfACoordinator|AGroupAbove64KiB|ACoordinatorThatKeeps'
   searches+='|AStopIsOneFindingWithItsCause|WrongDataComesBeforeAStop|EachExcuseHasAnEnd'
   local simulated='TheScriptedWorkloadsFind|NoLossOfTheBlackBox'
   # By default, each of the many test programs sleeps for a second when it exits.
-  GORACE=atexit_sleep_ms=0 tests . -race -run . -skip "$long|ALogWithoutEndIsCut|ADecompressionBomb|$searches|$simulated" $(race_packages) &&
-    tests . ./e2e -run ACleanRunHolds -race-binary
+  GORACE=atexit_sleep_ms=0 tests . -race -run . -skip "$long|ALogWithoutEndIsCut|ADecompressionBomb|$searches|$simulated" "$@"
 }
+
+step_race() { race_tests $(race_packages) && tests . ./e2e -run ACleanRunHolds -race-binary; }
 
 # The releases' scripts come from git. Their gates have time budgets, so this step has deadlines.
 step_promise() {
@@ -110,9 +117,17 @@ step_promise() {
 
 step_apps() { tests e2e/apps -parallel 4 -timeout 20m ./...; } # each fault of soak app; make apps has more
 step_browser() { tests e2e/browser ./...; }
-step_clients() { tests e2e/clients -timeout 20m ./...; }
+step_clients() { tests e2e/clients -timeout 20m -skip "$weekly" ./...; }
 step_suites() { tests e2e/suites -timeout 20m ./...; }
-step_kafka() { tests e2e/kafka -p 1 -parallel 2 -timeout 40m ./...; } # -p 1: both of its packages start JVMs
+step_kafka() { tests e2e/kafka -p 1 -parallel 2 -timeout 40m -skip "$weekly" ./...; } # -p 1: both of its packages start JVMs
 step_kubernetes() { tests e2e/kubernetes -timeout 20m ./...; }
+
+step_weekly() {
+  local module code=0
+  race_tests $(go list ./... | grep -E "$seldom_racing") || code=1
+  tests . -timeout 20m -run "$weekly" ./campaign || code=1
+  for module in e2e/kafka e2e/clients; do tests "$module" -p 1 -parallel 2 -timeout 40m -run "$weekly" ./... || code=1; done
+  return "$code"
+}
 
 if [ $# = 0 ]; then compgen -A function step_ | cut -c 6-; else "step_$1"; fi

@@ -19,6 +19,7 @@ jobs:
         suite:
           - accept N=1
           - platforms
+          - weekly
           - companions
           - identities
           - causes
