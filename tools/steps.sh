@@ -107,7 +107,10 @@ race_tests() {
   GORACE=atexit_sleep_ms=0 tests . -race -run . -skip "$long|ALogWithoutEndIsCut|ADecompressionBomb|$searches|$simulated" "$@"
 }
 
-step_race() { race_tests $(race_packages) && tests . ./e2e -run ACleanRunHolds -race-binary; }
+step_race() {
+  race_tests $(race_packages) &&
+    tests . ./e2e -run ACleanRunHolds -race-binary
+}
 
 # The releases' scripts come from git. Their gates have time budgets, so this step has deadlines.
 step_promise() {

@@ -39,10 +39,12 @@ func (s *Server) families(ctx context.Context, seed uint64, dir string) (launch.
 	if seed%2 == 1 {
 		return request, setup.Scenario, nil
 	}
-	if loggingIn, err := s.withLogin(dir); err == nil {
-		if placed, err := s.place(ctx, loggingIn, source); err == nil {
-			request, setup = loggingIn, placed
-		}
+	loggingIn, err := s.withLogin(dir)
+	if err != nil {
+		return request, nil, err
+	}
+	if placed, err := s.place(ctx, loggingIn, source); err == nil {
+		request, setup = loggingIn, placed
 	}
 	if placed, err := s.place(ctx, request, withTiers(source)); err == nil {
 		setup = placed

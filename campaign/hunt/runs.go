@@ -220,6 +220,11 @@ func (s *Server) caseOf(path, id string) (*reproduce.Case, error) {
 			return nil, err
 		}
 	}
+	if stored.Server != nil && filepath.Base(stored.Server.Config) == loginFile {
+		if r, err = s.withLogin(filepath.Dir(path)); err != nil {
+			return nil, err
+		}
+	}
 	return reproduce.Open(folder, failure, reproduce.Changes{
 		Profile: r.Profile, Config: r.Config, Image: r.Image, Release: r.Release, Driver: r.Driver,
 		Set: r.Set, To: r.To, Bugs: append([]string{}, r.Bugs...), Complete: true,

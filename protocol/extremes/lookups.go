@@ -12,9 +12,11 @@ import (
 
 // mayLookUp is false where records may leave the log. Kafka then searches a segment that has lost
 // its newest record, and finds nothing.
-func (c *loadClient) mayLookUp(l *writtenTopic) bool {
+func (c *loadClient) mayLookUp(l *writtenTopic) bool { return !l.mayExpire && !c.mayCompact(l) }
+
+func (c *loadClient) mayCompact(l *writtenTopic) bool {
 	changesPolicy := func(v extreme.Value) bool { return v.Matches("*cleanup.policy") }
-	return l.keepsAll && !l.mayExpire && !slices.ContainsFunc(c.applying(), changesPolicy)
+	return !l.keepsAll || slices.ContainsFunc(c.applying(), changesPolicy)
 }
 
 // lookUpTimes asks for the times of a few records that a consumer has read. It must then read each

@@ -53,7 +53,8 @@ type drawnWriter struct {
 func (c *loadClient) writeDrawn(ctx context.Context, l *writtenTopic) error {
 	writers := make([]*drawnWriter, 1+c.random.IntN(mostAtOnce))
 	err := c.atOnce(len(writers), func(other *loadClient, number int) error {
-		own := &writtenTopic{TopicPartition: l.TopicPartition, writer: fmt.Sprint(len(l.records), "-", number, "-")}
+		own := &writtenTopic{TopicPartition: l.TopicPartition, keepsAll: l.keepsAll}
+		own.writer = fmt.Sprint(len(l.records), "-", number, "-")
 		w := &drawnWriter{kind: pick(other.random, other.writerKinds()...)}
 		w.loadClient, w.writtenTopic, w.by = other, own, noProducer
 		writers[number] = w
@@ -112,7 +113,10 @@ func (w *drawnWriter) drawBatch(by history.ProducerEpoch) (request.Batch, *sentR
 	batch, sent := w.newBatch(pick(w.random, smallBatch, smallBatch, severalKiB), by)
 	sent.key = append(sent.key, w.randomBytes()...)
 	if w.oneIn(3) && w.last != nil {
-		sent.key, sent.overwrites = w.last.key, w.last
+		sent.key = w.last.key
+		if w.mayCompact(w.writtenTopic) {
+			sent.overwrites = w.last
+		}
 	}
 	w.last = sent
 	record := &batch.Records[0]

@@ -32,12 +32,12 @@ func strayMembers(s *Session) family {
 	generation := drawn(func(d *drawing) any { return latest[d.group].Generation })
 	subscription := drawn(func(d *drawing) any {
 		readable := kmsg.ConsumerMemberMetadata{Version: int16(d.IntN(4)), Topics: []string{s.Topic}, UserData: d.freeBytes()}
-		return pick(d.Rand, [][]byte{readable.AppendTo(nil), d.freeBytes()})
+		return d.orRandomBytes("Metadata", readable.AppendTo(nil))
 	})
 	assignment := drawn(func(d *drawing) any {
 		topics := []kmsg.ConsumerMemberAssignmentTopic{{Topic: s.Topic, Partitions: []int32{d.partition}}}
 		readable := kmsg.ConsumerMemberAssignment{Topics: topics, UserData: d.freeBytes()}
-		return pick(d.Rand, [][]byte{readable.AppendTo(nil), d.freeBytes()})
+		return d.orRandomBytes("MemberAssignment", readable.AppendTo(nil))
 	})
 	ofHeartbeats := roles{
 		"MemberID": drawn(func(d *drawing) any { return pick(d.Rand, []string{latest[d.group].Member, d.letters()}) }),
@@ -91,4 +91,13 @@ func strayMembers(s *Session) family {
 		},
 		rows: append(rows, rows[0], rows[0], rows[1], rows[4], s.commitRow()),
 	}
+}
+
+// orRandomBytes makes the request odd if it replaces them: a server may read a consumer's bytes.
+func (d *drawing) orRandomBytes(field string, readable []byte) []byte {
+	if !d.oneIn(3) {
+		return readable
+	}
+	d.oddFields = append(d.oddFields, field)
+	return d.freeBytes()
 }

@@ -11,7 +11,7 @@ import (
 	"soak/internal/kafka/request"
 )
 
-// These versions of OffsetCommit and OffsetFetch name topics, and no time of expiry for each offset.
+// These versions of OffsetCommit name topics, and have no time for each offset.
 const oldestCommit, newestCommit = 2, 9
 
 // committedOffsets commits and deletes the offsets of groups without members. A fact is an offset
@@ -66,7 +66,7 @@ func (s *Session) commitRow() row {
 				if p.Offset < 0 { // it reads like none
 					e.value = anyValue
 				}
-				if t.Topic == s.Topic {
+				if t.Topic == s.Topic && 0 <= p.Partition && p.Partition < Partitions {
 					all = append(all, e)
 				}
 			}
@@ -81,6 +81,8 @@ func (s *Session) commitRow() row {
 			"MemberID":            oneOf(""),
 			"InstanceID":          oneOf(nil),
 			"RetentionTimeMillis": always(-1),
+			// A small limit may refuse most texts.
+			"Metadata": drawn(func(d *drawing) any { return pick(d.Rand, []string{"", d.letters()}) }),
 		},
 	}
 }

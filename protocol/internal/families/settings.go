@@ -29,7 +29,7 @@ func groupSettings(s *Session) family {
 	}}.family(s)
 }
 
-// topicSettings changes the topic of the ordinary writer. No value of these settings loses a record.
+// topicSettings changes the topic of the ordinary writer. None of these loses a record.
 func topicSettings(s *Session) family {
 	of := settingsOf{kmsg.ConfigResourceTypeTopic, kmsg.ConfigSourceDynamicTopicConfig, []string{s.Topic}, map[string][]string{
 		"compression.type":       {"gzip", "lz4", "snappy", "uncompressed"},
