@@ -154,6 +154,7 @@ func (p *process) Status() string {
 func (p *process) Signal(_ context.Context, s syscall.Signal) error {
 	if s == syscall.SIGTERM {
 		p.of.collector.Stopping()
+		p.of.of.counters.Hurry()
 		return terminate(p.cmd.Process)
 	}
 	return p.cmd.Process.Kill()

@@ -138,6 +138,49 @@ func TestLongAKilledJVMKeepsItsLines(t *testing.T) {
 	})
 }
 
+func TestLongTheShutdownOfAJVMIsCounted(t *testing.T) {
+	longtest.Mark(t)
+	dir := t.TempDir()
+	compile(t, dir, map[string]string{"Server.java": `public enum Server {
+	ONE;
+	public static void main(String[] args) {
+		Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+			java.util.concurrent.locks.LockSupport.parkNanos(300_000_000L);
+			close(args[0]);
+			java.util.concurrent.locks.LockSupport.parkNanos(60_000_000_000L);
+		}));
+	}
+	static void close(String side) {
+		if (side.equals("left"))
+			System.out.println("left");
+		else
+			System.out.println("right");
+	}
+}`}, "javac", "Server.java")
+	compile(t, dir, nil, "jar", "cf", "server-1.jar", "Server.class")
+	store, err := Prepare(t.Context(), t.TempDir(), []string{"java", "-cp", dir + "/*", "Server"}, silent)
+	must(t, err)
+	recorder, err := Record(store.dir)
+	must(t, err)
+	node := exec.CommandContext(t.Context(), "java", "-cp", dir+"/*", "Server", "left")
+	recorder.Attach(node)
+	output, err := node.StdoutPipe()
+	must(t, errors.Join(err, node.Start()))
+	_, err = bufio.NewReader(output).ReadString('\n')
+	must(t, err)
+	for range 2 { // the first dump may have been under way
+		awaitDump(t, recorder)
+	}
+	must(t, errors.Join(node.Process.Kill(), recorder.Close()))
+	_ = node.Wait() // it was killed
+	summary, err := store.Summarize(t.Context())
+	must(t, err)
+	const withoutTheHook = 5
+	if summary.Lines.Executed <= withoutTheHook {
+		t.Errorf("%+v", summary.Lines)
+	}
+}
+
 func awaitDump(t *testing.T, r *Recorder) {
 	t.Helper()
 	file := r.execFile() + unfinished

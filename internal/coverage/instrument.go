@@ -61,9 +61,13 @@ func instrument(ctx context.Context, java, classPath string, words []string, log
 		_, err := runTool(ctx, draft, java, jacocoArgs(tools, "instrument", plain, "--dest", filepath.Join(draft, rewritten))...)
 		return err
 	})
+	if err != nil {
+		return serverBuild{}, err
+	}
+	idleHook, err := withoutShutdownHook(filepath.Join(tools, jacocoRuntime))
 	return serverBuild{
 		Tool: JaCoCo, Digest: digest, Source: entry, java: java, code: filepath.Join(dir, countedJar),
-		Instrumented: []string{filepath.Join(dir, rewritten, countedJar), filepath.Join(tools, jacocoRuntime)},
+		Instrumented: []string{filepath.Join(dir, rewritten, countedJar), idleHook, filepath.Join(tools, jacocoRuntime)},
 	}, err
 }
 

@@ -13,13 +13,17 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"soak/internal/ctxtime"
 )
 
-// dumpEvery bounds what a killed JVM loses.
-const dumpEvery = 2 * time.Second
+const (
+	// dumpEvery bounds what a killed JVM loses, and hurriedDumpEvery what one loses that shuts down.
+	dumpEvery, hurriedDumpEvery = 2 * time.Second, 100 * time.Millisecond
+	longestHurry                = 10 * time.Second
+)
 
 const (
 	execSuffix    = ".exec"
@@ -37,7 +41,8 @@ type Recorder struct {
 	readers  sync.WaitGroup
 	mu       sync.Mutex
 	probes   execData
-	saveErr  error // of the last try
+	saveErr  error                     // of the last try
+	hurried  atomic.Pointer[time.Time] // since when a JVM shuts down; nil if none does
 }
 
 // Record returns nil if dir is "".
@@ -107,6 +112,25 @@ func (r *Recorder) accept(ctx context.Context) {
 	}
 }
 
+// Hurry says that a node is about to shut down. Until one has ended, all are asked more often.
+func (r *Recorder) Hurry() {
+	if r != nil {
+		r.hurried.Store(new(time.Now()))
+	}
+}
+
+func (r *Recorder) awaitTurn(ctx context.Context) error {
+	for range dumpEvery / hurriedDumpEvery {
+		if err := ctxtime.Sleep(ctx, hurriedDumpEvery); err != nil {
+			return err
+		}
+		if since := r.hurried.Load(); since != nil && time.Since(*since) < longestHurry {
+			break
+		}
+	}
+	return nil
+}
+
 // poll asks one JVM until that ends.
 func (r *Recorder) poll(ctx context.Context, conn net.Conn) {
 	hangUp := func() { _ = conn.Close() } // nothing that was written matters any more
@@ -114,8 +138,9 @@ func (r *Recorder) poll(ctx context.Context, conn net.Conn) {
 	defer context.AfterFunc(ctx, hangUp)()
 	responses := bufio.NewReader(conn)
 	_, err := conn.Write(execHeader)
-	for err == nil && ctxtime.Sleep(ctx, dumpEvery) == nil {
-		_, _ = conn.Write(dumpCommand) // a JVM that has exited meanwhile has sent its probes unasked
+	defer r.hurried.Store(nil)
+	for err == nil && r.awaitTurn(ctx) == nil {
+		_, _ = conn.Write(dumpCommand) // the read shows that the JVM has ended
 		var dump execData
 		dump, err = readExec(responses)
 		r.save(dump)
