@@ -32,7 +32,7 @@ type Collector struct {
 	hidden   func(line []byte) []byte // for what is kept or quoted; patterns see the line as it is
 
 	mayRefuse atomic.Bool
-	refusing  atomic.Bool // its present process has logged a fatal error while it may refuse
+	refusing  atomic.Bool // its present process has announced its end while it may refuse
 	watched   bool        // its calls pass a watch
 
 	mu      sync.Mutex
@@ -247,6 +247,10 @@ func (c *Collector) line(line []byte, cut, again bool) {
 			c.version = Quote(group(p.Match, "version", line))
 		case p.Is == logHeap:
 			c.heap = loggedHeap{bytes: heapSize(p.group("size", line)), repeats: heapRepeats}
+		case p.Is == logDiskFailed:
+			if c.mayRefuse.Load() {
+				c.refusing.Store(true)
+			}
 		case p.namesTransition():
 			if e, ok := c.transitions.take(time.Now(), c.node, p, line); ok {
 				c.sink.Event(e)

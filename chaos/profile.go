@@ -208,6 +208,7 @@ const (
 	logStarted    = "started"        // the node serves
 	logVersion    = "version"        // the server's, in the group "version"
 	logHeap       = "heap"           // in use after a full garbage collection, in the group "size"
+	logDiskFailed = "disk_failed"    // it gives a disk up, and may exit soon
 	logLeads      = "leader"         // it leads raft, in the term of the group "term"
 	logResigned   = "resigned"       // it leads raft no more, in the term of the group "term" if there is one
 	logChecks     = "check"          // it checks the leader of a partition: groups "topic" and "partition"

@@ -1,6 +1,7 @@
 package chaos
 
 import (
+	"regexp"
 	"slices"
 	"testing"
 
@@ -29,5 +30,17 @@ func TestOnlyANodeWithDamagedDataMayStopWithAnError(t *testing.T) {
 	}
 	if want := (alarms{diskFault, "panic", "fatal", "panic"}); !slices.Equal(told, want) {
 		t.Errorf("%q, want %q", told, want)
+	}
+}
+
+func TestGivingADiskUpAnnouncesAnEndOnlyAfterARefusedCall(t *testing.T) {
+	var told alarms
+	c := NewCollector(1, []LogPattern{{Is: logDiskFailed, Match: regexp.MustCompile("has failed")}}, &told)
+	for _, may := range []bool{false, true} {
+		c.MayRefuse(may)
+		c.Line([]byte("the directory has failed"), false)
+		if c.Refusing() != may {
+			t.Errorf("refused call %v: announced %v", may, c.Refusing())
+		}
 	}
 }

@@ -83,10 +83,10 @@ func repeatsEarlier(a, b *trackedFinding) bool {
 func (p *Plan) nextOfParts() *Task {
 	candidates := slices.Clone(p.parts)
 	slices.SortStableFunc(candidates, func(a, b *progress) int {
-		if a.today.begun > 0 && b.today.begun > 0 {
+		if p.turns(a) > 0 && p.turns(b) > 0 {
 			return cmp.Compare(p.spent(a)/a.weight(), p.spent(b)/b.weight())
 		}
-		return cmp.Or(cmp.Compare(a.today.begun, b.today.begun), p.byFirstTurn(a, b))
+		return cmp.Or(cmp.Compare(p.turns(a), p.turns(b)), p.byFirstTurn(a, b))
 	})
 	for _, part := range candidates {
 		if t, _ := p.taskOf(part); t != nil {
@@ -94,6 +94,15 @@ func (p *Plan) nextOfParts() *Task {
 		}
 	}
 	return nil
+}
+
+// turns counts a part's runs. The families have half of their features in each seed, so a hunt that
+// has the time gives them two in their first turn.
+func (p *Plan) turns(part *progress) int {
+	if part.name == familiesPart && p.Time >= bothFamilySeedsFrom {
+		return part.today.begun / 2
+	}
+	return part.today.begun
 }
 
 // byFirstTurn orders parts without a run in this hunt. After those that a verdict needs come those

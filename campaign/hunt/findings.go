@@ -74,8 +74,9 @@ func findingOf(f *checkers.Failure, folder string) huntreport.Finding {
 }
 
 // situationsOf lists what a run has met. For a search, those are its choices with their responses.
-// Otherwise they are each confirmed fault with its target's role, with the transition that it met,
-// with the fault before it, and with each guarantee that was judged under it.
+// For families, they are each version of a request with its outcomes. Otherwise they are each
+// confirmed fault with its target's role, with the transition that it met, with the fault before
+// it, and with each guarantee that was judged under it.
 func situationsOf(run *history.Run, r *checkers.Report, faults []history.Fault) (sums []uint32) {
 	if run.Search != nil {
 		for sum := range slices.Chunk(run.Search.SituationSums, 4) {
@@ -85,6 +86,11 @@ func situationsOf(run *history.Run, r *checkers.Report, faults []history.Fault) 
 		}
 	}
 	add := func(facts ...any) { sums = append(sums, crc32.ChecksumIEEE(fmt.Appendln(nil, facts...))) }
+	if run.Search != nil && run.Search.Extremes != nil {
+		for _, t := range run.Search.Tallies {
+			add(t.Request, t.Version, t.Succeeded > 0, t.Refused > 0)
+		}
+	}
 	before := ""
 	for _, f := range faults {
 		if !f.Proven() {

@@ -26,11 +26,11 @@ func (c *lineCounter) newLines(ctx context.Context) int {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	summary, err := c.store.Summarize(ctx)
+	executed, err := c.store.LinesOfEndedRuns(ctx)
 	if err != nil { // the summary after the hunt reports it
 		return 0
 	}
 	before := c.executed
-	c.executed = summary.Lines.Executed
+	c.executed = executed
 	return c.executed - before
 }

@@ -53,6 +53,8 @@ var parts = []partInfo{
 const (
 	// floorShare is what a part keeps of its share when it meets nothing new.
 	floorShare = 0.25
+	// bothFamilySeedsFrom is the length of a hunt in which the families begin with two runs.
+	bothFamilySeedsFrom = 30 * time.Minute
 	// nightsFrom is the length of a hunt that has a long-lived cluster. That gets a quarter of it.
 	nightsFrom  = 2 * time.Hour
 	nightRound  = 5 * time.Minute

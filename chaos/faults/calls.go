@@ -24,8 +24,9 @@ const (
 
 	// exitWithin is how long after a refused call a server may end of it.
 	exitWithin = 5 * time.Second
-	// announcedExitWithin is how much longer it may take if it has logged that it stops.
-	announcedExitWithin = 30 * time.Second
+	// announcedExitWithin is how much longer it may take if it has logged that it stops. Kafka first
+	// tries for 30 s to report the failure.
+	announcedExitWithin = 45 * time.Second
 	// lastWords is how long a log may be behind the end of its node.
 	lastWords = 500 * time.Millisecond
 )
@@ -312,7 +313,11 @@ func (f *calling) settle(ctx context.Context, p *callPart) error {
 	p.mu.Lock()
 	left := exitWithin - time.Since(p.lastMet)
 	p.mu.Unlock()
-	awaitExit(ctx, p.node, life, left)
+	var announcing Node = p.node
+	if f.c.LogDir != "" { // it is killed below, so nothing is gained by a long wait
+		announcing = nil
+	}
+	awaitExit(ctx, announcing, life, left)
 	if f.c.LogDir != "" && !over(life) { // it may have given one of two directories up until its restart
 		if _, err := end(ctx, p.node, life, chaos.Kill, stopReports{}); err != nil && !over(life) {
 			return err

@@ -303,6 +303,7 @@ log:
   - {is: leader, match: 'Becoming the active controller at epoch (?P<term>\d+)'}
   - {is: resigned, match: 'Renouncing the leadership'}
   - {is: fatal, match: 'Encountered fatal fault:|Exiting Kafka due to fatal exception|Shutdown broker because all log dirs|java\.lang\.OutOfMemoryError'}
+  - {is: disk_failed, match: 'Stopping serving replicas in dir'}
   # Only full collections count. After the others, the heap still has old garbage.
   - {is: heap, match: '(Pause Full|Full GC) .*->(?P<size>\d+[KMG])\('}
   # Transitions that faults are aimed at. Leaders, ISRs and topics are read from the metadata log.

@@ -274,7 +274,7 @@ func pattern(o *yamlfile.Object, l *chaos.LogPattern) {
 		}
 		return r
 	}
-	meanings := []string{"started", "version", "leader", "resigned", "check", "refused", "rejected", "denied", "fatal", "bug", "accepted", "heap"}
+	meanings := []string{"started", "version", "leader", "resigned", "check", "refused", "rejected", "denied", "fatal", "disk_failed", "bug", "accepted", "heap"}
 	for _, t := range history.LoggedTransitions() {
 		meanings = append(meanings, string(t))
 	}

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -268,4 +269,17 @@ func FuzzReports(f *testing.F) {
 			t.Errorf("%d files in %q", files, text)
 		}
 	})
+}
+
+func TestOnlyAnotherLiveProcessHasARunUnderWay(t *testing.T) {
+	for name, want := range map[string]bool{
+		fmt.Sprint(os.Getppid(), "-A.exec"): true,
+		fmt.Sprint(os.Getpid(), "-A.exec"):  false,
+		"2147483646-A.exec":                 false,
+		"A.exec":                            false,
+	} {
+		if isOfRunUnderWay(name) != want {
+			t.Errorf("%s: want %v", name, want)
+		}
+	}
 }

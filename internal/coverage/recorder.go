@@ -21,7 +21,7 @@ import (
 
 const (
 	// dumpEvery bounds what a killed JVM loses, and hurriedDumpEvery what one loses that shuts down.
-	dumpEvery, hurriedDumpEvery = 2 * time.Second, 100 * time.Millisecond
+	dumpEvery, hurriedDumpEvery = 2 * time.Second, 250 * time.Millisecond
 	longestHurry                = 10 * time.Second
 )
 
@@ -33,7 +33,7 @@ const (
 // Recorder brings the counters of one cluster into a store. A nil Recorder records nothing.
 type Recorder struct {
 	store *Store
-	name  string // begins the names of its files
+	name  string // begins the names of its files, with the id of its process
 
 	// Each JVM connects to the listener, and is asked for its probes.
 	listener net.Listener
@@ -55,7 +55,7 @@ func Record(dir string) (*Recorder, error) {
 		return nil, fmt.Errorf("opening the folder of %s: %w", Variable, err)
 	}
 	// A run's id would not do as the name: a search starts several clusters under it.
-	r := &Recorder{store: store, name: rand.Text(), probes: execData{}}
+	r := &Recorder{store: store, name: fmt.Sprint(os.Getpid(), "-", rand.Text()), probes: execData{}}
 	if store.build.Tool != JaCoCo {
 		return r, nil
 	}

@@ -58,6 +58,8 @@ type serverBuild struct {
 
 // Store is a folder with the counters of one build of a server.
 type Store struct {
+	onlyEnded bool // see LinesOfEndedRuns
+
 	dir   string
 	build serverBuild
 	lock  io.Closer // nil if the store was only opened

@@ -4,8 +4,13 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"os"
 	"path"
+	"path/filepath"
 	"slices"
+	"strconv"
+	"strings"
+	"syscall"
 
 	"soak/internal/hinted"
 )
@@ -64,6 +69,28 @@ func (s *Store) Summarize(ctx context.Context) (summary *Summary, err error) {
 		return nil, errNoCounters
 	}
 	return summary, nil
+}
+
+// LinesOfEndedRuns also leaves out the earlier clusters of a run that another process still makes.
+// Only a JVM's counters say whose they are.
+func (s *Store) LinesOfEndedRuns(ctx context.Context) (int, error) {
+	ended := *s
+	ended.onlyEnded = true
+	summary, err := ended.Summarize(ctx)
+	if err != nil {
+		return 0, err
+	}
+	return summary.Lines.Executed, nil
+}
+
+func isOfRunUnderWay(file string) bool {
+	first, _, _ := strings.Cut(filepath.Base(file), "-")
+	pid, err := strconv.Atoi(first)
+	if err != nil || pid == os.Getpid() {
+		return false
+	}
+	process, err := os.FindProcess(pid)
+	return err == nil && process.Signal(syscall.Signal(0)) == nil
 }
 
 var errNoCounters = &hinted.Problem{

@@ -24,10 +24,14 @@ import (
 
 func (s *Store) summarizeJava(ctx context.Context) (*Summary, error) {
 	const execName, xmlName = "jacoco.exec", "jacoco.xml"
-	if len(s.rawFiles(execSuffix)) == 0 {
+	dumps := s.rawFiles(execSuffix)
+	if s.onlyEnded {
+		dumps = slices.DeleteFunc(dumps, isOfRunUnderWay)
+	}
+	if len(dumps) == 0 {
 		return nil, errors.New("no JVM has lived long enough to send its counters")
 	}
-	joined, err := joinExecFiles(s.rawFiles(execSuffix))
+	joined, err := joinExecFiles(dumps)
 	if err != nil {
 		return nil, err
 	}
