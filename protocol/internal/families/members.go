@@ -12,7 +12,8 @@ import (
 // serving, and load its records again: the facts are the offsets of other groups.
 func strayMembers(s *Session) family {
 	// A join or a sync waits for no longer than this. The session is the shortest that Kafka allows.
-	const rebalanceMillis, sessionMillis, withRebalanceTimeout = 200, 6000, 1
+	const rebalanceMillis, sessionMillis = 200, 6000
+	const withRebalanceTimeout, withoutInvitation = 1, 3 // versions of JoinGroup
 	// A group may refuse members of another protocol, so each protocol prefers one of its own.
 	classic, mixed, share := s.names[0]+"1", s.names[0]+"2", s.names[0]+"3"
 	latest := map[string]history.Membership{} // of the last member that each group has accepted
@@ -60,12 +61,13 @@ func strayMembers(s *Session) family {
 			}),
 		}},
 		{key: kmsg.SyncGroup},
+		{key: kmsg.JoinGroup, oldest: withRebalanceTimeout, newest: withoutInvitation, roles: roles{"MemberID": oneOf("")}},
 		{key: kmsg.Heartbeat},
 		{key: kmsg.LeaveGroup},
-		{key: kmsg.ConsumerGroupHeartbeat, roles: ofHeartbeats, groups: []string{mixed, mixed, mixed, classic}},
+		{key: kmsg.ConsumerGroupHeartbeat, roles: ofHeartbeats, groups: []string{mixed}},
 		{key: kmsg.ShareGroupHeartbeat, roles: ofHeartbeats, groups: []string{share}},
 		{key: kmsg.DescribeGroups},
-		{key: kmsg.ConsumerGroupDescribe},
+		{key: kmsg.ConsumerGroupDescribe, groups: []string{mixed}},
 		{key: kmsg.OffsetDelete},
 		{key: kmsg.DeleteGroups},
 	}
@@ -89,7 +91,7 @@ func strayMembers(s *Session) family {
 			"Protocols.Metadata":     subscription,
 			"MemberAssignment":       assignment,
 		},
-		rows: append(rows, rows[0], rows[0], rows[1], rows[4], s.commitRow()),
+		rows: append(rows, s.commitRow()),
 	}
 }
 

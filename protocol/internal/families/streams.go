@@ -74,7 +74,7 @@ func streamsGroups(s *Session) family {
 			join, join, leave,
 			{key: kmsg.StreamsGroupHeartbeat, to: toGroup, roles: a.ofOtherGroups()},
 			{key: kmsg.StreamsGroupDescribe, to: toGroup},
-			{key: kmsg.StreamsGroupTopologyDescriptionUpdate, to: toFirstGroup, roles: roles{"TopologyEpoch": oneOf(0)}},
+			{key: kmsg.StreamsGroupTopologyDescriptionUpdate, to: toFirstGroup, roles: roles{"TopologyEpoch": oneOf(0), "NodeType": oneOf(1, 2, 3)}},
 		},
 	}
 }
