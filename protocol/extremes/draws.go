@@ -45,7 +45,8 @@ func (c *loadClient) atOnce(count int, script func(other *loadClient, number int
 	var running sync.WaitGroup
 	for number := range count {
 		other := c.newClient()
-		other.strict, other.patience, other.own = c.strict, c.patience, c.own
+		other.strict, other.patience = c.strict, c.patience
+		other.own = c.own
 		other.random = rand.New(rand.NewPCG(c.random.Uint64(), 0))
 		running.Go(func() {
 			defer other.close()

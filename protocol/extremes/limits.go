@@ -10,8 +10,8 @@ import (
 	"soak/internal/kafka/request"
 )
 
-// limit is a setting that has an error code of its own.
-type limit struct {
+// requestLimit is a setting that has an error code of its own.
+type requestLimit struct {
 	setting string
 	// measure says how much a request asks for. topic is "" for a setting of the broker.
 	measure func(kmsg.Request) (amount int, topic string)
@@ -23,7 +23,7 @@ type limitedRequest struct {
 }
 
 // limits measure only the first partition of a request, as the load names no more.
-var limits = map[limitedRequest]limit{
+var limits = map[limitedRequest]requestLimit{
 	{kmsg.Produce, kerr.MessageTooLarge.Code}: {"max.message.bytes", func(req kmsg.Request) (int, string) {
 		topic := req.(*kmsg.ProduceRequest).Topics[0]
 		return len(topic.Partitions[0].Records), topic.Topic

@@ -56,7 +56,7 @@ func (c *loadClient) writeDrawn(ctx context.Context, l *writtenTopic) error {
 		own := &writtenTopic{TopicPartition: l.TopicPartition, keepsAll: l.keepsAll}
 		own.writer = fmt.Sprint(len(l.records), "-", number, "-")
 		w := &drawnWriter{kind: pick(other.random, other.writerKinds()...)}
-		w.loadClient, w.writtenTopic, w.by = other, own, noProducer
+		w.transactionalProducer = transactionalProducer{loadClient: other, writtenTopic: own, by: noProducer}
 		writers[number] = w
 		return w.run(ctx)
 	})

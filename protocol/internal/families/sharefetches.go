@@ -114,7 +114,8 @@ func (r *shareReaders) acknowledged(x exchange) []effect {
 	r.advance(req.MemberID, req.ShareSessionEpoch, x)
 	held, holdsAny := r.acquired[*req.MemberID]
 	batches := req.Topics[0].Partitions[0].AcknowledgementBatches
-	if x.ack == nil || !holdsAny || len(batches) != 1 || len(batches[0].AcknowledgeTypes) == 0 {
+	isOneBatch := len(batches) == 1 && len(batches[0].AcknowledgeTypes) > 0
+	if x.ack == nil || !holdsAny || !isOneBatch {
 		return nil
 	}
 	offset, kind := batches[0].FirstOffset, batches[0].AcknowledgeTypes[0]
