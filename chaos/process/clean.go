@@ -28,17 +28,25 @@ func (c *cluster) makeFolder(dir string) error {
 		ours = []string{c.work, dir}
 	}
 	for _, d := range ours {
-		if err := c.record.AddFolder(d); err != nil {
+		if err := c.claim(d); err != nil {
 			return err
 		}
-		c.folders = append(c.folders, d)
-		err := os.MkdirAll(d, 0o755)
-		if err == nil {
-			err = mark(d, c.cfg.RunID)
-		}
-		if err != nil {
-			return fmt.Errorf("making a folder for data: %w", err)
-		}
+	}
+	return nil
+}
+
+// claim makes a folder that Close removes, or Clean if the run is killed.
+func (c *cluster) claim(dir string) error {
+	if err := c.record.AddFolder(dir); err != nil {
+		return err
+	}
+	c.folders = append(c.folders, dir)
+	err := os.MkdirAll(dir, 0o755)
+	if err == nil {
+		err = mark(dir, c.cfg.RunID)
+	}
+	if err != nil {
+		return fmt.Errorf("making a folder for data: %w", err)
 	}
 	return nil
 }

@@ -71,6 +71,7 @@ type cluster struct {
 	closeErr   error
 
 	classes  classes
+	javaTemp string             // the nodes' java.io.tmpdir; "" leaves it alone
 	counters *coverage.Recorder // nil unless the server's code is counted
 }
 
@@ -249,6 +250,9 @@ func (c *cluster) prepare() (err error) {
 		return err
 	}
 	if err := c.makeClocks(); err != nil {
+		return err
+	}
+	if err := c.makeJavaTemp(); err != nil {
 		return err
 	}
 	if err := c.watchDisks(); err != nil {

@@ -52,6 +52,7 @@ func (c *cluster) command(n *node, log *os.File) (*exec.Cmd, error) {
 		c.counters.Attach(cmd)
 		c.listClasses(n, cmd)
 		c.shareClasses(n, cmd)
+		c.useJavaTemp(cmd)
 		err = c.preloadClock(n, cmd)
 	}
 	if err == nil && profile.Lifeline != "" {

@@ -2,7 +2,6 @@ package process
 
 import (
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"sync"
 
@@ -67,5 +66,5 @@ func (c *cluster) keepClasses(n *node) {
 
 // onlyJava reports whether all these processes are Java's.
 func onlyJava(live []*process) bool {
-	return !slices.ContainsFunc(live, func(p *process) bool { return filepath.Base(p.cmd.Path) != "java" })
+	return !slices.ContainsFunc(live, func(p *process) bool { return !isJava(p.cmd.Path) })
 }
