@@ -290,7 +290,8 @@ func withoutSource(d *difference) bool {
 }
 
 func resumesOpen(d *difference) bool {
-	return d.want == code(0) && names("ProducerID")(d) && d.world.producer(d.step.actor).open
+	p := d.world.producer(d.step.actor)
+	return d.want == code(0) && names("ProducerID")(d) && (p.open || p.mayBeOpen)
 }
 
 func asksNoEpoch(d *difference) bool {

@@ -78,6 +78,9 @@ func commitAs(topic string) string {
 		`Topics: [{Topic: ` + topic + `, Partitions: [{Partition: 0, Offset: 1}]}]}`
 }
 
+// halfCommit names a missing partition, and one that exists.
+var halfCommit = strings.Replace(commitAs("$c"), "Partitions: [", "Partitions: [{Partition: 2, Offset: 1}, ", 1)
+
 var transact = writeAs("p3", "$sequence(p3)", "Transactional: true, ")
 
 // instead swaps an error code wherever a request's response has it.
@@ -221,6 +224,8 @@ func TestEachExcuseHasAnEnd(t *testing.T) {
 		{"a producer after its time-out", instead(kmsg.InitProducerID, kerr.ProducerFenced, success), of(create, briefBegin, transact, outwait, resume),
 			of(create, briefBegin, transact, outwait, strings.Replace(begin, "p3", "p4", 1), resume), nil},
 		{"or fenced then", resumingIsFenced, of(create, briefBegin, transact, outwait, resume), of(create, briefBegin, transact, abort, outwait, resume), nil},
+		{"or in a transaction that a refused commit began", resumingIsFenced,
+			of(create, begin, halfCommit, resume), of(create, begin, halfCommit, begin, resume), nil},
 		{"a producer without records", noProducers, of(create, getID, writeAs("p1", "0", ""), trim, restarted, producers),
 			of(create, write, getID, writeAs("p1", "0", ""), trim, restarted, producers), nil},
 		{"or an earlier id of one", noProducers, of(create, getID, writeAs("p1", "0", ""), trim, getID, writeAs("p1", "0", ""), restarted, producers),

@@ -247,7 +247,9 @@ func (w *world) learnProducers(p *producer, sent kmsg.Request, response kmsg.Res
 		}
 		if req, is := sent.(*kmsg.TxnOffsetCommitRequest); is && req.Version >= newProtocol[kmsg.TxnOffsetCommit] {
 			refusal := code(request.Code(response))
-			p.doubtful = p.doubtful || !passing.has(refusal) && !unverified.has(refusal)
+			if !passing.has(refusal) && !unverified.has(refusal) {
+				p.doubtful, p.mayBeOpen = true, true
+			}
 		}
 		return
 	}
@@ -258,7 +260,7 @@ func (w *world) learnProducers(p *producer, sent kmsg.Request, response kmsg.Res
 		w.grant(p, resp.ProducerID, resp.ProducerEpoch)
 		for _, other := range w.producers {
 			if other.transactional == p.transactional {
-				other.open, other.brief, other.expired = false, false, false
+				other.open, other.mayBeOpen, other.brief, other.expired = false, false, false, false
 			}
 		}
 		p.brief, p.begun = req.TransactionTimeoutMillis == briefMillis, false
@@ -278,6 +280,7 @@ func (w *world) learnProducers(p *producer, sent kmsg.Request, response kmsg.Res
 		p.enlistGroup(w.short(req.Group))
 	case *kmsg.EndTxnRequest:
 		p.open, p.doubtful, p.wasDoubtful, p.earlier = false, false, p.doubtful, map[place]int{}
+		p.mayBeOpen = false
 		for at, sent := range p.batches {
 			p.earlier[at] = len(sent)
 		}
@@ -347,7 +350,7 @@ func (w *world) learnWrites(p *producer, req *kmsg.ProduceRequest, resp *kmsg.Pr
 			base, accepted := written[at]
 			var b kmsg.RecordBatch
 			if !accepted && req.TransactionID != nil && req.Version >= newProtocol[kmsg.Produce] {
-				w.doubtful[at], p.doubtful = true, true
+				w.doubtful[at], p.doubtful, p.mayBeOpen = true, true, true
 			}
 			if !accepted || b.ReadFrom(r.Records) != nil {
 				continue
