@@ -55,7 +55,7 @@ clean: ## remove build output; soak clean removes what runs left behind
 
 ##@ Single steps of CI
 
-long: ## the slow tests that go test ./... skips: every fault on processes, every bug and 1,000 stored seeds in the simulator
+long: ## the slow tests that go test ./... skips: every fault on processes, and every bug in the simulator
 	tools/check.sh simulations long
 
 simulations: ## those of the slow tests that start no cluster
@@ -97,7 +97,7 @@ kubernetes: ## the tests on a real Kubernetes (a module of its own; needs root, 
 platforms: ## go vet for linux/arm64 and darwin/arm64
 	tools/check.sh $@
 
-weekly: ## the slowest tests of the steps race, simulations, kafka and clients, which the whole check leaves out
+weekly: ## what the whole check leaves out: the slowest tests of the steps race, simulations, kafka and clients, and those that need clang
 	tools/check.sh $@
 
 ##@ Releases

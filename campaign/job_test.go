@@ -38,7 +38,7 @@ func workers(t *testing.T, n int) *Pool {
 	t.Helper()
 	p := NewPool(n, func() *exec.Cmd {
 		cmd := exec.Command(os.Args[0])
-		cmd.Env = append(os.Environ(), workerEnv+"=1")
+		cmd.Env = append(os.Environ(), workerEnv+"=1", "GOMAXPROCS=1", "GOGC=800") // as soak starts them
 		return cmd
 	})
 	t.Cleanup(func() {

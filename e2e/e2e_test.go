@@ -58,6 +58,7 @@ func run(m *testing.M) int {
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")
 	if *race {
 		build = exec.Command("go", "build", "-race", "-o", binary, "../cmd/soak")
+		build.Env = append(os.Environ(), "CGO_ENABLED=1")
 	}
 	if out, err := build.CombinedOutput(); err != nil {
 		fmt.Fprintf(os.Stderr, "building cmd/soak: %v\n%s", err, out)

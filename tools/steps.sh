@@ -17,17 +17,19 @@ concurrent+='|exchange|jobs|kafkarelease|kubectl|kubernetes|lent|metrics|olddata
 # The step weekly has what takes minutes, and adds little to the other steps. It is no part of the
 # whole check. These packages mostly plan or compare, and the step test runs them without the detector.
 seldom_racing='^soak/(history|run/launch|protocol/(search|probe|extremes|internal/.*))$'
-weekly='^(TestAUserWithTheLeastPermissions|TestAnUpgradeOfKafkaInContainersAndBack|TestAGateHasAnUpgradeOfKafkaAndBack'
-weekly+='|TestImagesAndSettingsOfOtherVendors|TestClientsSeeWhatKafkaShows|TestLongMostDrawnSeedsCanBeJudged)$'
+weekly='^(TestAUserWithTheLeastPermissions|TestAnUpgradeOfKafkaInContainersAndBack|TestImagesAndSettingsOfOtherVendors'
+weekly+='|TestClientsSeeWhatKafkaShows|TestLongMostDrawnSeedsCanBeJudged|TestLongTheSimulatorBehavesAsItDid)$'
+need_clang='^TestLong(ACServersShardsAddUp|ARunCountsTheCodeOfAServerInC)$'
 
 # tests MODULE ARGS...: go test, with what failed or was skipped at the end. -count=1, because many
 # tests build soak in a subprocess, of which Go's cache knows nothing. Vet is a step of its own.
 tests() {
-  (cd "$1" && "$work/gotestsum" --format standard-quiet --jsonfile "$(mktemp "$work/events.XXXXXX")" \
-    --raw-command -- go test -json -count=1 -vet=off "${@:2}")
+  (cd "$1" && thrifty "$work/gotestsum" --format standard-quiet --jsonfile "$(mktemp "$work/events.XXXXXX")" \
+    --raw-command -- go test -json -count=1 -vet=off -exec 'env -u GOGC' "${@:2}")
 }
 
-# thrifty COMMAND...: Go's tools need less processor time with more memory. Never for tests.
+# thrifty COMMAND...: Go's tools need less processor time with more memory. Tests must not inherit
+# it: Soak and its broker choose for themselves only without GOGC.
 thrifty() { GOGC=300 "$@"; }
 
 # compile ARGS... fills Go's cache with packages and their tests, and links nothing.
@@ -52,12 +54,18 @@ long_packages() {
   done
 }
 
-race_packages() { go list ./... | grep -E "$concurrent" | grep -vE "$seldom_racing"; }
+# race_packages leaves out those of which no file has a goroutine or a lock.
+race_packages() {
+  local package dir
+  go list -f '{{.ImportPath}} {{.Dir}}' ./... | while read -r package dir; do
+    ! grep -qsE '^\s*go |\.Go\(|"sync|internal/concurrent"' "$dir"/*.go || echo "$package"
+  done | grep -E "$concurrent" | grep -vE "$seldom_racing"
+}
 
 # Two steps only fill Go's cache: build for the first tests, while .ci/run installs, and compile for
 # the later ones, so that no compiler starves a cluster.
 step_build() { compile ./... && CGO_ENABLED=0 thrifty go build -o "$work/" ./cmd/soak ./cmd/broker; }
-step_compile() { compile -race $(race_packages) ./cmd/soak && each_module compile ./...; }
+step_compile() { CGO_ENABLED=1 compile -race $(race_packages) ./cmd/soak && each_module compile ./...; }
 
 # gofmt and staticcheck check all files, golangci-lint the new lines.
 step_lint() {
@@ -104,7 +112,7 @@ race_tests() {
   searches+='|AStopIsOneFindingWithItsCause|WrongDataComesBeforeAStop|EachExcuseHasAnEnd'
   local simulated='TheScriptedWorkloadsFind|NoLossOfTheBlackBox'
   # By default, each of the many test programs sleeps for a second when it exits.
-  GORACE=atexit_sleep_ms=0 tests . -race -run . -skip "$long|ALogWithoutEndIsCut|ADecompressionBomb|$searches|$simulated" "$@"
+  CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 tests . -race -run . -skip "$long|ALogWithoutEndIsCut|ADecompressionBomb|$searches|$simulated" "$@"
 }
 
 step_race() {
@@ -128,7 +136,8 @@ step_kubernetes() { tests e2e/kubernetes -timeout 20m ./...; }
 step_weekly() {
   local module code=0
   race_tests $(go list ./... | grep -E "$seldom_racing") || code=1
-  tests . -timeout 20m -run "$weekly" ./campaign || code=1
+  tests . -timeout 20m -run "$weekly" ./campaign ./internal/released || code=1
+  tests . -p 1 -run "$need_clang" ./internal/coverage ./e2e || code=1
   for module in e2e/kafka e2e/clients; do tests "$module" -p 1 -parallel 2 -timeout 40m -run "$weekly" ./... || code=1; done
   return "$code"
 }

@@ -9,6 +9,8 @@ package longtest
 import (
 	"flag"
 	"regexp"
+	"runtime/debug"
+	"sync"
 	"testing"
 )
 
@@ -26,6 +28,7 @@ func Mark(t testing.TB) {
 	if Plain() {
 		t.Skip("it is for make long")
 	}
+	collectLess()
 }
 
 // Medium skips a test of a second or more in the same way. It keeps its name, so CI runs it beside
@@ -35,7 +38,12 @@ func Medium(t testing.TB) {
 	if Plain() {
 		t.Skip("it is for make test, or -run .")
 	}
+	collectLess()
 }
+
+// collectLess lasts for the rest of the test program. Slow tests make much garbage beside a small
+// heap, so the collector would take much of their time.
+var collectLess = sync.OnceFunc(func() { debug.SetGCPercent(400) })
 
 // Plain reports whether go test has neither -run nor -update. The flags must have been parsed.
 func Plain() bool {
