@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -218,22 +219,28 @@ func TestWaitBoot(t *testing.T) {
 
 // A measurement that the caller asks for is none that there was before.
 func TestCores(t *testing.T) {
-	c := NewCollector(2, referenceLog, &memory{})
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
-	defer cancel()
-	const stats = `{"time":"2026-01-01T00:00:00Z","level":"INFO","msg":"stats","memory":1,"cores":0.0%d}` + "\n"
-	go fmt.Fprintf(c, strings.ReplaceAll(stats, `,"cores":0.0%d`, "")+stats, 1) // the first line of a boot has none
-	if cores, err := c.Cores(ctx, 0); cores != 0.01 || err != nil {
-		t.Errorf("got %v cores, %v", cores, err)
-	}
-	go fmt.Fprintf(c, stats+stats, 2, 3)
-	if cores, err := c.Cores(ctx, 2); cores != 0.03 || err != nil {
-		t.Errorf("two later: got %v cores, %v", cores, err)
-	}
-	cancel()
-	if _, err := c.Cores(ctx, 1); err == nil {
-		t.Error("no measurement, and no error")
-	}
+	synctest.Test(t, func(t *testing.T) {
+		c := NewCollector(2, referenceLog, &memory{})
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+		defer cancel()
+		writeOnceItWaits := func(format string, args ...any) {
+			synctest.Wait()
+			fmt.Fprintf(c, format, args...)
+		}
+		const stats = `{"time":"2026-01-01T00:00:00Z","level":"INFO","msg":"stats","memory":1,"cores":0.0%d}` + "\n"
+		go writeOnceItWaits(strings.ReplaceAll(stats, `,"cores":0.0%d`, "")+stats, 1) // the first line of a boot has none
+		if cores, err := c.Cores(ctx, 0); cores != 0.01 || err != nil {
+			t.Errorf("got %v cores, %v", cores, err)
+		}
+		go writeOnceItWaits(stats+stats, 2, 3)
+		if cores, err := c.Cores(ctx, 2); cores != 0.03 || err != nil {
+			t.Errorf("two later: got %v cores, %v", cores, err)
+		}
+		cancel()
+		if _, err := c.Cores(ctx, 1); err == nil {
+			t.Error("no measurement, and no error")
+		}
+	})
 }
 
 // What is no event is kept, once, and so is what claims to be one and cannot be read.
