@@ -1,10 +1,10 @@
 package process
 
 import (
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 )
@@ -14,22 +14,28 @@ import (
 
 const javaTempProperty = "java.io.tmpdir"
 
-// makeJavaTemp makes that folder if the nodes are Java's. It is not among their data, as a disk for
-// data may forbid executable files.
+// makeJavaTemp makes that folder if the nodes are Java's.
 func (c *cluster) makeJavaTemp() error {
-	first := c.node(1)
-	words, err := c.profile.FillAll(c.profile.Command, c.view(first))
+	words, err := c.profile.FillAll(c.profile.Command, c.view(c.node(1)))
 	if err != nil || len(words) == 0 || !isJava(words[0]) { // the start reports the error
 		return nil
 	}
-	dir, err := os.MkdirTemp("", "soak-java-")
-	if err != nil {
-		return fmt.Errorf("making a temporary folder for Java: %w", err)
+	dir, err := os.MkdirTemp(usualJavaTemp(), "soak-java-")
+	if err != nil { // a server may need none
+		c.logf("killed nodes may leave temporary files: %v", err)
+		return nil
 	}
-	if c.javaTemp, err = filepath.Abs(dir); err != nil {
-		return err
+	c.javaTemp = dir
+	return c.claim(dir)
+}
+
+// usualJavaTemp is where Java would put them. On Linux it ignores TMPDIR, which names the disk for
+// the nodes' data, and may forbid executable files.
+func usualJavaTemp() string {
+	if runtime.GOOS == "linux" {
+		return "/tmp"
 	}
-	return c.claim(c.javaTemp)
+	return os.TempDir()
 }
 
 // useJavaTemp leaves a folder alone that the command or its environment has chosen.

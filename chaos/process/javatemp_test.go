@@ -1,6 +1,8 @@
 package process
 
 import (
+	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"testing"
@@ -28,19 +30,17 @@ func TestTemporaryFilesOfJavaEndWithTheRun(t *testing.T) {
 			}
 			f.profile.Command = append([]string{java}, f.profile.Command...)
 			f.profile.Env["JAVA_TOOL_OPTIONS"] = c.options
-			temp := t.TempDir()
-			t.Setenv("TMPDIR", temp)
 			if err := f.Start(f.ctx); err != nil {
 				t.Fatal(err)
 			}
-			if files, err := filepath.Glob(temp + "/*/*.so"); err != nil || len(files) != c.files {
+			if files, err := filepath.Glob(f.javaTemp + "/*.so"); err != nil || len(files) != c.files {
 				t.Errorf("the nodes have made %v, want %d files; error %v", files, c.files, err)
 			}
 			if err := f.Close(f.ctx); err != nil {
 				t.Fatal(err)
 			}
-			if left, err := os.ReadDir(temp); err != nil || len(left) > 0 {
-				t.Errorf("left %v; error %v", left, err)
+			if _, err := os.Stat(f.javaTemp); !errors.Is(err, fs.ErrNotExist) {
+				t.Errorf("%s is left; error %v", f.javaTemp, err)
 			}
 		})
 	}
