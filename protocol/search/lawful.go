@@ -173,7 +173,7 @@ var lawful = []rule{
 	{requests: in(kmsg.Produce), got: ofBatches, want: codeSet{kerr.NotEnoughReplicas}, when: mayBeFlawed, why: "a server may look at the batch before the ISR"},
 	{when: missingAndMore, why: "a coordinator may name a missing partition, or another flaw of the request"},
 	{requests: in(kmsg.InitProducerID), got: codeSet{kerr.ProducerFenced, kerr.InvalidProducerEpoch}, when: resumesOpen,
-		why: "Kafka 3 fences a producer that asks for its next epoch within a transaction"},
+		why: "Kafka 3 and 4.0.0 fence a producer that asks for its next epoch within a transaction"},
 	{requests: in(kmsg.InitProducerID), got: codeSet{kerr.ProducerFenced, kerr.InvalidProducerEpoch}, after: failover, when: namesOldEpoch,
 		why: "Kafka 3 forgets a producer's last epoch when its coordinator moves, and then fences a retry"},
 	{requests: in(kmsg.Produce), got: unverified, want: codeSet{none, kerr.OutOfOrderSequenceNumber}, when: writesInOldEpoch,

@@ -246,8 +246,7 @@ func (w *world) learnProducers(p *producer, sent kmsg.Request, response kmsg.Res
 			}
 		}
 		if req, is := sent.(*kmsg.TxnOffsetCommitRequest); is && req.Version >= newProtocol[kmsg.TxnOffsetCommit] {
-			refusal := code(request.Code(response))
-			if !passing.has(refusal) && !unverified.has(refusal) {
+			if mayFollowEnlisting(code(request.Code(response))) {
 				p.doubtful, p.mayBeOpen = true, true
 			}
 		}
@@ -290,6 +289,10 @@ func (w *world) learnProducers(p *producer, sent kmsg.Request, response kmsg.Res
 		}
 	}
 }
+
+// mayFollowEnlisting reports whether a server may give a refusal after it has added the request's
+// partition to the transaction.
+func mayFollowEnlisting(refusal code) bool { return !passing.has(refusal) && !unverified.has(refusal) }
 
 func (w *world) grant(p *producer, id int64, epoch int16) {
 	if p.started && p.id != id {
@@ -337,10 +340,13 @@ func (p *producer) enlistGroup(name string) {
 
 func (w *world) learnWrites(p *producer, req *kmsg.ProduceRequest, resp *kmsg.ProduceResponse) {
 	written := map[place]int64{}
+	enlists := req.TransactionID != nil && req.Version >= newProtocol[kmsg.Produce]
 	for _, t := range resp.Topics {
 		for _, r := range t.Partitions {
 			if r.ErrorCode == 0 {
 				written[place{w.topicWith(t.Topic, t.TopicID), r.Partition}] = r.BaseOffset
+			} else if enlists && mayFollowEnlisting(code(r.ErrorCode)) {
+				p.mayBeOpen = true
 			}
 		}
 	}
@@ -349,8 +355,8 @@ func (w *world) learnWrites(p *producer, req *kmsg.ProduceRequest, resp *kmsg.Pr
 			at := place{w.short(t.Topic), r.Partition}
 			base, accepted := written[at]
 			var b kmsg.RecordBatch
-			if !accepted && req.TransactionID != nil && req.Version >= newProtocol[kmsg.Produce] {
-				w.doubtful[at], p.doubtful, p.mayBeOpen = true, true, true
+			if !accepted && enlists {
+				w.doubtful[at], p.doubtful = true, true
 			}
 			if !accepted || b.ReadFrom(r.Records) != nil {
 				continue
