@@ -14,8 +14,10 @@ import (
 func TestLongARunCountsTheCodeOfAServerInC(t *testing.T) {
 	longtest.Mark(t)
 	t.Parallel()
-	if _, err := exec.LookPath("clang"); err != nil {
-		t.Skip("it needs clang, with its runtime and LLVM's tools")
+	for _, tool := range []string{"clang", "llvm-profdata", "llvm-cov"} {
+		if _, err := exec.LookPath(tool); err != nil {
+			t.Skip(err)
+		}
 	}
 	server := filepath.Join(t.TempDir(), "tiny_broker")
 	compile := exec.Command("clang", "-fprofile-instr-generate", "-fcoverage-mapping", "-pthread", "-o", server, "testdata/tiny_broker.c")

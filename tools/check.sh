@@ -7,15 +7,15 @@
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
-# These steps only compute, and no test of theirs has a deadline. They run beside all others, on one
-# thread at the lowest priority, and so use the time in which clusters wait.
-background=(compile lint simulations vet apidiff)
+# These steps only compute, and no test of theirs has a short deadline. They run beside all others, on
+# one thread at the lowest priority, and so use the time in which clusters wait.
+background=(compile lint simulations promise vet apidiff)
 
 plan() {
   lane idle "${background[@]}" &
   local filler=$!
   # Each of these fills both cores: two at once would only take twice as long each.
-  lane normal test promise long containers examples apps race kafka clients kubernetes suites browser
+  lane normal test long containers examples apps race kafka clients kubernetes suites browser
   lane normal "${background[@]}" # those that have not begun yet
   wait "$filler"
 }

@@ -18,7 +18,8 @@ concurrent+='|exchange|jobs|kafkarelease|kubectl|kubernetes|lent|metrics|olddata
 # whole check. These packages mostly plan or compare, and the step test runs them without the detector.
 seldom_racing='^soak/(history|run/launch|protocol/(search|probe|extremes|internal/.*))$'
 weekly='^(TestAUserWithTheLeastPermissions|TestAnUpgradeOfKafkaInContainersAndBack|TestImagesAndSettingsOfOtherVendors'
-weekly+='|TestClientsSeeWhatKafkaShows|TestLongMostDrawnSeedsCanBeJudged|TestLongTheSimulatorBehavesAsItDid)$'
+weekly+='|TestClientsSeeWhatKafkaShows|TestLongMostDrawnSeedsCanBeJudged|TestLongAThousandStoredSeedsBehaveAsTheyDid'
+weekly+='|TestLongGroupCheckersJudgeANightInLittleMemory|TestLongANightOfTransactionsNeedsLittleMemory)$'
 need_clang='^TestLong(ACServersShardsAddUp|ARunCountsTheCodeOfAServerInC)$'
 
 # tests MODULE ARGS...: go test, with what failed or was skipped at the end. -count=1, because many
@@ -120,10 +121,10 @@ step_race() {
     tests . ./e2e -run ACleanRunHolds -race-binary
 }
 
-# The releases' scripts come from git. Their gates have time budgets, so this step has deadlines.
+# The releases' scripts come from git. One gate has a budget of ten minutes, and needs ten seconds.
 step_promise() {
   tools/need-commit.sh 54da534 && CGO_ENABLED=0 go build -o "$work/promise/" ./cmd/soak &&
-    tests . -timeout 20m ./e2e/promise -run ScriptsOfTheReleases -soak "$work/promise/soak"
+    tests . -timeout 60m ./e2e/promise -run ScriptsOfTheReleases -soak "$work/promise/soak"
 }
 
 step_apps() { tests e2e/apps -parallel 4 -timeout 20m ./...; } # each fault of soak app; make apps has more
@@ -136,7 +137,7 @@ step_kubernetes() { tests e2e/kubernetes -timeout 20m ./...; }
 step_weekly() {
   local module code=0
   race_tests $(go list ./... | grep -E "$seldom_racing") || code=1
-  tests . -timeout 20m -run "$weekly" ./campaign ./internal/released || code=1
+  tests . -timeout 20m -run "$weekly" $(long_packages | grep -E "$simulating") || code=1
   tests . -p 1 -run "$need_clang" ./internal/coverage ./e2e || code=1
   for module in e2e/kafka e2e/clients; do tests "$module" -p 1 -parallel 2 -timeout 40m -run "$weekly" ./... || code=1; done
   return "$code"

@@ -101,6 +101,11 @@ func main() {
 
 func TestLongACServersShardsAddUp(t *testing.T) {
 	longtest.Mark(t)
+	for _, tool := range []string{"llvm-profdata", "llvm-cov"} {
+		if _, err := exec.LookPath(tool); err != nil {
+			t.Skip(err)
+		}
+	}
 	dir := t.TempDir()
 	compile(t, dir, map[string]string{"server.c": `#include <stdio.h>
 int main(int argc, char **argv) {

@@ -1,6 +1,6 @@
 // Package longtest keeps slow tests out of a plain `go test ./...`, which has two minutes.
-// `make test` adds the medium ones, `make long` runs the long ones, and CI runs all. Only tests
-// import it.
+// `make test` adds the medium ones, and `make long` the long ones, but for a few that
+// `make weekly` runs. Only tests import it.
 //
 //	func TestLongEveryBugIsFound(t *testing.T) {
 //		longtest.Mark(t)

@@ -247,9 +247,13 @@ func runsAgain(t *testing.T, release, name string) {
 // The files under scenarios/ are simulated with the seeds that hashes.txt names.
 func TestLongTheSimulatorBehavesAsItDid(t *testing.T) {
 	longtest.Mark(t)
-	t.Run("0.1.0", func(t *testing.T) { sameHashes(t, first, 1000, 1) })
 	t.Run("0.3.0", func(t *testing.T) { sameHashes(t, third, 15, 1) })
 	t.Run("0.4.0", func(t *testing.T) { sameHashes(t, fourth, 6, 1) })
+}
+
+func TestLongAThousandStoredSeedsBehaveAsTheyDid(t *testing.T) {
+	longtest.Mark(t)
+	sameHashes(t, first, 1000, 1)
 }
 
 // A change of behaviour nearly always shows in a sample.
