@@ -46,7 +46,7 @@ func (c *cluster) claim(dir string) error {
 		err = mark(dir, c.cfg.RunID)
 	}
 	if err != nil {
-		return fmt.Errorf("making a folder for data: %w", err)
+		return fmt.Errorf("making a folder for the nodes: %w", err)
 	}
 	return nil
 }

@@ -17,7 +17,10 @@ const javaTempProperty = "java.io.tmpdir"
 // makeJavaTemp makes that folder if the nodes are Java's.
 func (c *cluster) makeJavaTemp() error {
 	words, err := c.profile.FillAll(c.profile.Command, c.view(c.node(1)))
-	if err != nil || len(words) == 0 || !isJava(words[0]) { // the start reports the error
+	if err != nil { // the start reports it
+		return nil
+	}
+	if len(words) == 0 || !isJava(words[0]) {
 		return nil
 	}
 	dir, err := os.MkdirTemp(usualJavaTemp(), "soak-java-")
@@ -29,7 +32,7 @@ func (c *cluster) makeJavaTemp() error {
 	return c.claim(dir)
 }
 
-// usualJavaTemp is where Java would put them. On Linux it ignores TMPDIR, which names the disk for
+// usualJavaTemp is Java's own choice. On Linux it ignores TMPDIR, which names the disk for
 // the nodes' data, and may forbid executable files.
 func usualJavaTemp() string {
 	if runtime.GOOS == "linux" {

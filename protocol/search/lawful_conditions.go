@@ -291,7 +291,8 @@ func withoutSource(d *difference) bool {
 
 func resumesOpen(d *difference) bool {
 	p := d.world.producer(d.step.actor)
-	return d.want == code(0) && names("ProducerID")(d) && (p.open || p.mayBeOpen)
+	inTransaction := p.open || p.mayBeOpen
+	return d.want == code(0) && names("ProducerID")(d) && inTransaction
 }
 
 func asksNoEpoch(d *difference) bool {

@@ -259,7 +259,8 @@ func (w *world) learnProducers(p *producer, sent kmsg.Request, response kmsg.Res
 		w.grant(p, resp.ProducerID, resp.ProducerEpoch)
 		for _, other := range w.producers {
 			if other.transactional == p.transactional {
-				other.open, other.mayBeOpen, other.brief, other.expired = false, false, false, false
+				other.open, other.mayBeOpen = false, false
+				other.brief, other.expired = false, false
 			}
 		}
 		p.brief, p.begun = req.TransactionTimeoutMillis == briefMillis, false
@@ -278,8 +279,9 @@ func (w *world) learnProducers(p *producer, sent kmsg.Request, response kmsg.Res
 	case *kmsg.TxnOffsetCommitRequest:
 		p.enlistGroup(w.short(req.Group))
 	case *kmsg.EndTxnRequest:
-		p.open, p.doubtful, p.wasDoubtful, p.earlier = false, false, p.doubtful, map[place]int{}
-		p.mayBeOpen = false
+		p.open, p.mayBeOpen = false, false
+		p.wasDoubtful, p.doubtful = p.doubtful, false
+		p.earlier = map[place]int{}
 		for at, sent := range p.batches {
 			p.earlier[at] = len(sent)
 		}

@@ -147,8 +147,8 @@ type producer struct {
 	groups      []string
 	resumed     bool // it has named its id in InitProducerId since
 	doubtful    bool // a refused request may have changed it
-	mayBeOpen   bool // a refused write or commit may have begun one since its last epoch or EndTxn
 	wasDoubtful bool // until its end
+	mayBeOpen   bool // a refused write or commit may have begun one since its last epoch or EndTxn
 }
 
 // grant is a producer id with the epochs that the server has given for it.
