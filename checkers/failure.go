@@ -11,6 +11,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judge/defect"
+	"soak/internal/triage"
 )
 
 // Harm ranks failures by what they do to a cluster's users.
@@ -60,8 +61,9 @@ func (s Sighting) Harm() Harm {
 type Failure struct {
 	ID          string // "records-lost", "fatal-error:UNKNOWN_SERVER_ERROR"; of a Rule, "checker/kind"
 	Harm        Harm
-	Root, Worst Sighting // the earliest of the root's kinds, and the earliest of the most harmful
-	Checkers    []string // that found a part of it, the most harmful first
+	Rank        triage.Rank // orders every list of failures
+	Root, Worst Sighting    // the earliest of the root's kinds, and the earliest of the most harmful
+	Checkers    []string    // that found a part of it, the most harmful first
 	Violations  int64
 	Lost        int64 // acknowledged records
 	// Losses are Lost, and all else that is gone: transactions, offsets, an application's records.
@@ -74,7 +76,6 @@ type Failure struct {
 	Broad *Failure
 
 	parts []partKey
-	rank  harmRank
 	depth int // of its root
 }
 
@@ -211,7 +212,7 @@ func (r *Report) Failures() []Failure {
 		return cmp.Or(cmp.Compare(r.findingNumber(&a), r.findingNumber(&b)), cmp.Compare(a.depth, b.depth))
 	})
 	if !r.onlySearches() {
-		slices.SortStableFunc(out, func(a, b Failure) int { return cmp.Or(cmp.Compare(b.rank, a.rank), cmp.Compare(b.Lost, a.Lost)) })
+		slices.SortStableFunc(out, func(a, b Failure) int { return cmp.Or(cmp.Compare(b.Rank, a.Rank), cmp.Compare(b.Lost, a.Lost)) })
 	}
 	return out
 }
@@ -268,7 +269,7 @@ func (r *Report) failureOf(parts []*part) Failure {
 		if f.Losses += p.lost; p.Harm == defect.Loss && !strings.HasPrefix(p.kind, "lost-") {
 			f.Losses += p.count + p.records
 		}
-		f.rank = max(f.rank, p.rank())
+		f.Rank = max(f.Rank, p.rank())
 		if !slices.Contains(f.Checkers, p.checker) {
 			f.Checkers = append(f.Checkers, p.checker)
 		}

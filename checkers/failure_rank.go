@@ -6,55 +6,31 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judge/defect"
 	"soak/internal/clientharm"
+	"soak/internal/triage"
 )
 
-// harmRank orders failures, from the least. It is finer than Harm, whose values are released,
-// and it puts a hang above a failing request.
-type harmRank int
-
-const (
-	rankHarmless harmRank = iota
-	rankUnknown
-	rankSlow
-	rankFailingRequest
-	rankHang
-	rankBrokenInvariant // the next fault may turn it into wrong data
-	rankCrash
-	rankStop
-	rankWrongData
-	rankLoss
-)
-
-var impactRanks = map[clientharm.Harm]harmRank{
-	clientharm.Data: rankWrongData, clientharm.Crash: rankCrash, clientharm.Hang: rankHang,
-	clientharm.Failure: rankFailingRequest, clientharm.None: rankHarmless,
-}
-
-func (p *part) rank() harmRank {
+func (p *part) rank() triage.Rank {
 	if p.kind == judge.KindStopped {
-		return rankStop
+		return triage.Stop
 	}
 	if finding := p.first.Facts.Sequence; finding != nil && finding.Impact != "" {
-		if r, known := impactRanks[clientharm.Harm(finding.Impact)]; known {
-			return r
-		}
-		return rankUnknown
+		return clientharm.Harm(finding.Impact).Triage()
 	}
 	switch {
 	case p.Harm == defect.Loss, p.givesOffsetTwice():
-		return rankLoss
+		return triage.Loss
 	case p.Harm == defect.WrongData:
-		return rankWrongData
+		return triage.WrongData
 	case p.Harm == defect.Crash:
-		return rankCrash
+		return triage.Crash
 	case p.Hangs():
-		return rankHang
+		return triage.Hang
 	case p.Harm == defect.Outage:
-		return rankSlow
+		return triage.Slow
 	case p.BreaksInvariant() && p.checker != Responses:
-		return rankBrokenInvariant
+		return triage.BrokenInvariant
 	}
-	return rankFailingRequest
+	return triage.FailingRequest
 }
 
 // findingNumber is the position of a failure among the findings of the search, from 1; 0 for a

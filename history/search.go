@@ -3,6 +3,8 @@ package history
 import (
 	"fmt"
 	"time"
+
+	"soak/internal/triage"
 )
 
 // Search is what came of a run's search: generated sequences of requests, which went to fresh nodes
@@ -87,6 +89,9 @@ type SearchFinding struct {
 	// would have alone.
 	Also    []string `json:"also,omitempty"`
 	Aliases []string `json:"aliases,omitempty"`
+
+	// Facts are what lists of failures need. Older runs lack them.
+	Facts triage.Facts `json:"facts,omitzero"`
 
 	// Details are what else is known of a stop of service, a sentence each.
 	Details []string `json:"details,omitempty"`

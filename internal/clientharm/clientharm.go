@@ -10,7 +10,11 @@
 // callers know that.
 package clientharm
 
-import "slices"
+import (
+	"slices"
+
+	"soak/internal/triage"
+)
 
 // Harm is what a response does to a client's application. Run folders store it.
 type Harm string
@@ -33,6 +37,18 @@ func (h Harm) Rank() int {
 		return i
 	}
 	return Unknown.Rank()
+}
+
+var triageRanks = map[Harm]triage.Rank{
+	Data: triage.WrongData, Crash: triage.Crash, Hang: triage.Hang, Failure: triage.FailingRequest, None: triage.Harmless,
+}
+
+// Triage is the rank of the harm among all failures, also those of runs under faults.
+func (h Harm) Triage() triage.Rank {
+	if rank, isKnown := triageRanks[h]; isKnown {
+		return rank
+	}
+	return triage.UnknownHarm
 }
 
 // Consequence is what follows for clients from a deviation.

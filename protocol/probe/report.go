@@ -6,6 +6,7 @@ import (
 
 	"soak/internal/clientharm"
 	"soak/internal/survey"
+	"soak/internal/triage"
 )
 
 // Area is a group of checks.
@@ -62,6 +63,9 @@ type Result struct {
 	AnyVersion bool `json:"-"`
 	// Known says who has accepted a wrong result. The caller sets it.
 	Known string `json:"known,omitempty"`
+
+	// Facts are what lists of failures need of a wrong result.
+	Facts triage.Facts `json:"facts,omitzero"`
 
 	// The exchange that decided, in the newest of the versions. Fields at their default are left out.
 	Request  string `json:"request,omitempty"`

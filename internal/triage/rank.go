@@ -1,0 +1,43 @@
+package triage
+
+import "slices"
+
+// Rank orders failures by what they do to a cluster's users. It is finer than checkers.Harm, whose
+// values are released. The zero value stands for a failure that was stored without a rank.
+type Rank int
+
+// The ranks, from the least.
+const (
+	Harmless Rank = iota + 1
+	UnknownHarm
+	Slow
+	FailingRequest
+	Hang
+	BrokenInvariant // the next fault may turn it into wrong data
+	Crash
+	Stop // the whole cluster serves nobody
+	WrongData
+	Loss
+)
+
+// rankNames are the ranks as files have them.
+var rankNames = []string{
+	"", "harmless", "unknown", "slow", "failing-request", "hang", "broken-invariant", "crash", "stop", "wrong-data", "loss",
+}
+
+var rankWords = []string{
+	"unknown harm", "harmless", "unknown harm", "slow", "failing request", "hang", "broken invariant", "crash",
+	"cluster stops", "wrong data", "lost data",
+}
+
+// Words name the rank for people.
+func (r Rank) Words() string { return rankWords[max(0, min(r, Loss))] }
+
+// MarshalText implements encoding.TextMarshaler.
+func (r Rank) MarshalText() ([]byte, error) { return []byte(rankNames[max(0, min(r, Loss))]), nil }
+
+// UnmarshalText reads the rank of a newer version as none.
+func (r *Rank) UnmarshalText(text []byte) error {
+	*r = Rank(max(0, slices.Index(rankNames, string(text))))
+	return nil
+}
