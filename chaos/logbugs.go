@@ -125,10 +125,10 @@ func (c *Collector) endEntry() {
 	}
 	bug, found := c.bugIn(e.Entry)
 	accepted := func(text string) bool { return c.patternOf(logAccepted, []byte(text)) != nil }
-	if !found || slices.ContainsFunc(e.Lines, accepted) || accepted(bug.Place) || accepted(strings.ReplaceAll(bug.Place, " ", "-")) {
+	if !found || slices.ContainsFunc(e.Lines, accepted) || accepted(bug.Name) || accepted(strings.ReplaceAll(bug.Name, " ", "-")) {
 		return
 	}
-	key := bugKey{history.LoggedBug, Quote(c.hidden([]byte(bug.Place)))}
+	key := bugKey{history.LoggedBug, Quote(c.hidden([]byte(bug.Name)))}
 	if e.inStop {
 		key.what = history.LoggedBugInStop
 	}
@@ -146,7 +146,7 @@ func (c *Collector) bugIn(e logbug.Entry) (logbug.Bug, bool) {
 			continue
 		}
 		if place := p.group("place", []byte(line)); place != "" {
-			return logbug.Bug{Place: place, Line: line}, true
+			return logbug.Bug{Name: place, Line: line}, true
 		}
 		return logbug.Named(e, line), true
 	}

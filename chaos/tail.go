@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"soak/internal/logbug"
 )
 
 // maxQuote is how much of a log a history.LogLine quotes.
@@ -102,7 +104,7 @@ func firstFrame(trace []string) string {
 			continue
 		}
 		function := strings.Join(match[1:], "")
-		if runtimeFrame.MatchString(function) {
+		if runtimeFrame.MatchString(function) || logbug.IsLibrary(function) {
 			continue
 		}
 		if i+1 < len(trace) {

@@ -98,7 +98,7 @@ func inJava(e Entry) (Bug, bool) {
 		if len(chain) > 0 {
 			return chain[len(chain)-1].bug(e), true
 		}
-		return Bug{Place: fault[1] + " " + plainWords(strings.SplitN(e.Lines[0], fault[0], 2)[1]), Line: e.Lines[0]}, true
+		return Bug{Name: fault[1] + " " + plainWords(strings.SplitN(e.Lines[0], fault[0], 2)[1]), Line: e.Lines[0]}, true
 	}
 	if i, groups := e.match(mistake); i >= 0 && len(chain) == 0 && e.Level != loglevel.Harmless {
 		return e.bug(simpleName(groups[0]), javaFrame(e.Lines[i:]), e.Lines[i]), true

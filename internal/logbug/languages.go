@@ -1,7 +1,6 @@
 package logbug
 
 import (
-	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -42,7 +41,7 @@ func goFrame(lines []string) string {
 	for i := 1; i < len(lines); i++ {
 		function := strings.TrimSpace(lines[i-1])
 		if goLocation.MatchString(lines[i]) && !goLibrary.MatchString(function) {
-			return path.Base(goDetail.ReplaceAllString(function, ""))
+			return goFunction(function)
 		}
 	}
 	return ""

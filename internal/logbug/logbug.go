@@ -31,7 +31,10 @@ type Entry struct {
 
 // Bug is a programming error that a server has logged.
 type Bug struct {
-	Place string // what went wrong, and where; it has no ids or times, so it is the same in each run
+	Name string // what went wrong, and where; it has no ids or times, so it is the same in each run
+	// Place is the first frame of the server's own code: "Class.method", "pkg.Func", or the file for
+	// Rust and C. It has no line number, and is "" if the log shows no frame.
+	Place string
 	Line  string // of the entry, that says what went wrong
 }
 
@@ -71,17 +74,17 @@ func Named(e Entry, line string) Bug {
 	e = e.unpacked()
 	frame := cmp.Or(javaFrame(e.Lines), goFrame(e.Lines))
 	if frame == "" {
-		return Bug{Place: cmp.Or(plainWords(line), "error"), Line: line}
+		return Bug{Name: cmp.Or(plainWords(line), "error"), Line: line}
 	}
 	return e.bug("error", frame, line)
 }
 
-// bug takes the first words of the entry for the place, if the log shows no frame.
+// bug takes the first words of the entry for the name, if the log shows no frame.
 func (e Entry) bug(what, frame, line string) Bug {
 	if frame == "" {
-		return Bug{Place: strings.TrimSpace(what + " " + plainWords(e.Lines[0])), Line: line}
+		return Bug{Name: strings.TrimSpace(what + " " + plainWords(e.Lines[0])), Line: line}
 	}
-	return Bug{Place: what + " in " + frame, Line: line}
+	return Bug{Name: what + " in " + frame, Place: withoutLine(frame), Line: line}
 }
 
 // unpacked has the texts of a JSON line as lines, since its stack trace is one of them.

@@ -80,8 +80,8 @@ func TestBugsAreNamedByTheirPlace(t *testing.T) {
 	for text, want := range entries {
 		e := entryOf(text)
 		bug, found := Find(e)
-		if bug.Place != want || found != (want != "") || found && !hasClue(e) {
-			t.Errorf("%s\ngot %q, want %q; has a clue: %v", text, bug.Place, want, hasClue(e))
+		if bug.Name != want || found != (want != "") || found && !hasClue(e) {
+			t.Errorf("%s\ngot %q, want %q; has a clue: %v", text, bug.Name, want, hasClue(e))
 		}
 	}
 }
@@ -92,7 +92,7 @@ func FuzzFind(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		e := entryOf(text)
-		if bug, found := Find(e); found && bug.Place == "" || Named(e, e.Lines[0]).Place == "" {
+		if bug, found := Find(e); found && bug.Name == "" || Named(e, e.Lines[0]).Name == "" {
 			t.Error("a bug without a place")
 		}
 	})
