@@ -120,13 +120,10 @@ func (w *wire) offered(ctx context.Context) error {
 		if err := kerr.ErrorForCode(resp.ErrorCode); err != nil {
 			return err
 		}
-		found := 0
-		for _, k := range resp.ApiKeys {
-			if key := kmsg.Key(k.ApiKey); key == kmsg.AlterPartitionAssignments || key == kmsg.ListPartitionReassignments {
-				found++
-			}
-		}
-		if found < 2 {
+		offered := request.Offered(resp)
+		_, alters := offered[kmsg.AlterPartitionAssignments]
+		_, lists := offered[kmsg.ListPartitionReassignments]
+		if !alters || !lists {
 			return fmt.Errorf("%w: it lacks AlterPartitionReassignments or ListPartitionReassignments", chaos.ErrNotOffered)
 		}
 		return nil

@@ -61,12 +61,12 @@ func askVersions(ctx context.Context, from Source, broker int32) (*kmsg.ApiVersi
 	return resp, request.Err(resp, err)
 }
 
-// requestsIn leaves out the requests without a version: some servers list those as -1 to -1.
+// requestsIn leaves out the requests that kmsg has no name for.
 func requestsIn(resp *kmsg.ApiVersionsResponse) map[string][2]int16 {
 	all := map[string][2]int16{}
-	for _, k := range resp.ApiKeys {
-		if key, oldest := kmsg.Key(k.ApiKey), max(k.MinVersion, 0); k.MaxVersion >= oldest && key.Request() != nil {
-			all[key.Name()] = [2]int16{oldest, k.MaxVersion}
+	for key, versions := range request.Offered(resp) {
+		if key.Request() != nil {
+			all[key.Name()] = versions
 		}
 	}
 	return all

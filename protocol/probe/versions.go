@@ -21,13 +21,10 @@ var tested = []kmsg.Key{
 // firstWithFeatures is the version of ApiVersions from which it gives the finalized features.
 const firstWithFeatures = 3
 
-// servedIn leaves out the requests without a version: some servers list those as -1 to -1.
 func servedIn(resp *kmsg.ApiVersionsResponse) served {
 	s := served{}
-	for _, k := range resp.ApiKeys {
-		if k.MaxVersion >= max(k.MinVersion, 0) {
-			s[kmsg.Key(k.ApiKey)] = span{max(k.MinVersion, 0), k.MaxVersion}
-		}
+	for key, versions := range request.Offered(resp) {
+		s[key] = span{versions[0], versions[1]}
 	}
 	return s
 }

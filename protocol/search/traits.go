@@ -78,11 +78,10 @@ func (st *stage) meet(ctx context.Context) error {
 	if offer == nil || offer.ErrorCode != 0 {
 		return errors.Join(errors.New("it does not say which requests it offers"), st.cluster.Crashed())
 	}
-	st.traits.versions, st.advertised = map[kmsg.Key][2]int16{}, map[kmsg.Key][2]int16{}
-	for _, k := range offer.ApiKeys {
-		st.advertised[kmsg.Key(k.ApiKey)] = [2]int16{k.MinVersion, k.MaxVersion}
-		if newest := st.newest(k); newest >= k.MinVersion {
-			st.traits.versions[kmsg.Key(k.ApiKey)] = [2]int16{k.MinVersion, newest}
+	st.traits.versions, st.advertised = map[kmsg.Key][2]int16{}, request.Offered(offer)
+	for key, offered := range request.Offered(offer, st.without...) {
+		if newest := st.newest(key, offered[1]); newest >= offered[0] {
+			st.traits.versions[key] = [2]int16{offered[0], newest}
 		}
 	}
 	st.traits.newestProduce = st.advertised[kmsg.Produce][1]
@@ -100,10 +99,9 @@ func (st *stage) meet(ctx context.Context) error {
 }
 
 // newest is the newest version that may be sent; -1 if none may.
-func (st *stage) newest(k kmsg.ApiVersionsResponseApiKey) int16 {
-	newest := k.MaxVersion
+func (st *stage) newest(key kmsg.Key, newest int16) int16 {
 	for _, release := range st.releases {
-		if limit, has := clientprotocol.Newest(release)(k.ApiKey); has {
+		if limit, has := clientprotocol.Newest(release)(key.Int16()); has {
 			newest = min(newest, limit)
 		} else if release != "" {
 			return -1
@@ -240,16 +238,17 @@ func (st *stage) tallied(second *traits) (all []Tally) {
 				t.Request = fmt.Sprint("key ", int16(key))
 			}
 			if k := kindOf(key); t.Why == "" && t.Sent == 0 {
-				if allowed, is := st.traits.versions[key]; !is || v > allowed[1] {
+				_, isOffered := st.traits.versions[key]
+				if v > st.newest(key, offered[1]) {
 					t.Why = "clients are limited to an older release"
+				} else if !isOffered || slices.Contains(st.without, string(k.needs)) {
+					t.Why = "the server has no " + string(k.needs)
 				} else if st.traits.noTopicIDs && hasOnlyTopicIDs(key, v) {
 					t.Why = "the server gives no topic ids"
 				} else if k.ruled && !slices.Contains(st.traits.ruled, k.needs) {
 					t.Why = "the server has no " + string(k.needs)
 				} else if _, shared := second.nearest(k, v); !shared && k.changes && !k.ruled {
 					t.Why = "the second server lacks it"
-				} else if slices.Contains(st.without, string(k.needs)) {
-					t.Why = "the server has no " + string(k.needs)
 				}
 			}
 			all = append(all, t)

@@ -92,8 +92,8 @@ func (c *Client) learnVersions() bool {
 		return false
 	}
 	c.served = map[int16]*versionRange{}
-	for _, k := range resp.ApiKeys {
-		c.served[k.ApiKey] = &versionRange{k.MinVersion, k.MaxVersion}
+	for key, versions := range request.Offered(resp) {
+		c.served[key.Int16()] = &versionRange{versions[0], versions[1]}
 	}
 	return true
 }
