@@ -218,8 +218,10 @@ func (c *cluster) chooseImages(ctx context.Context) (err error) {
 	c.image, c.sidecar = c.cfg.Image, c.cfg.Image
 	if c.profile.Silent {
 		c.image = cmp.Or(c.cfg.Image, c.profile.Image)
-		if _, err := c.engine.image(ctx, c.image); err != nil {
-			return err
+		if c.image != "" { // the black-box broker has none, and runs in Soak's own
+			if _, err := c.engine.image(ctx, c.image); err != nil {
+				return err
+			}
 		}
 		if next := c.profile.Next; next != nil {
 			if _, err := c.engine.image(ctx, next.Image); err != nil {

@@ -35,7 +35,7 @@ func (s *Setup) buildOf(ctx context.Context, server *chaos.Profile, image string
 	case s.Driver == "docker" && image != "":
 		id, err := docker.ImageID(ctx, image)
 		return strings.TrimPrefix(id, "sha256:"), err
-	case server == nil:
+	case server == nil, s.Driver == "docker": // the image that Soak makes has its own program
 		return runspec.OwnChecksum(), nil
 	}
 	needs, err := server.FillAll(server.Needs, chaos.NodeView{})

@@ -13,6 +13,7 @@ import (
 	"soak/chaos/docker"
 	"soak/chaos/profiles"
 	"soak/internal/kafkarelease"
+	"soak/internal/nodeprogram"
 	"soak/internal/yamlfile"
 	"soak/results"
 	"soak/run"
@@ -25,8 +26,8 @@ func (s *Setup) placeProfile(ctx context.Context, has func(ctx context.Context, 
 	if s.Within.Image != "" {
 		return s.placeWithin()
 	}
-	if s.Profile == profiles.BlackBox && s.Driver != "docker" && s.Image == "" {
-		return s.placeBlackBox()
+	if s.Profile == profiles.BlackBox && s.Image == "" {
+		return s.placeBlackBox(ctx)
 	}
 	p, err := profiles.Read(s.Profile, s.Set)
 	if err != nil {
@@ -115,7 +116,7 @@ func (s *Setup) placeImage(ctx context.Context, p chaos.Profile, image string, h
 }
 
 // placeBlackBox moves the bugs into a variable of the profile, so that the run does not know them.
-func (s *Setup) placeBlackBox() (chaos.Profile, error) {
+func (s *Setup) placeBlackBox(ctx context.Context) (chaos.Profile, error) {
 	set := map[string]string{}
 	maps.Copy(set, s.Set)
 	if len(s.Bugs) > 0 {
@@ -127,6 +128,9 @@ func (s *Setup) placeBlackBox() (chaos.Profile, error) {
 		}
 	}
 	s.Set, s.Bugs, s.Why = set, nil, "as asked"
+	if s.Driver == "docker" {
+		return s.placeInOwnImage(ctx)
+	}
 	if s.Driver != run.Simulated && s.Driver != "process" {
 		s.Driver, s.Why = "process", errNoImage.Error()
 	}
@@ -137,6 +141,20 @@ func (s *Setup) placeBlackBox() (chaos.Profile, error) {
 	if err == nil && set["soak"] == "" && s.Program != "" {
 		p.Set["soak"] = s.Program
 	}
+	return p, err
+}
+
+// placeInOwnImage leaves Image empty, so the driver makes the image of this build of Soak.
+func (s *Setup) placeInOwnImage(ctx context.Context) (chaos.Profile, error) {
+	if s.Set["soak"] != "" || len(s.To) > 0 {
+		return chaos.Profile{}, problem("the image that soak makes has only this build of the reference broker", "name another with --image, or use --driver process")
+	}
+	p, err := profiles.ForImage(s.Profile, s.Set)
+	if err != nil {
+		return p, err
+	}
+	p.Set["soak"] = nodeprogram.Path
+	_, _, err = ChooseDriver(ctx, s.Driver, "", s.Getenv, docker.Available)
 	return p, err
 }
 

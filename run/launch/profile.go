@@ -45,7 +45,7 @@ func (s *Setup) useProfile(ctx context.Context) error {
 		can.Without(chaos.WallClock, process.ClocksBroken())
 	}
 	if s.Driver == "docker" && stepsClocks {
-		can.Without(chaos.WallClock, docker.ClocksFixed(ctx, s.Image))
+		can.Without(chaos.WallClock, s.clocksFixedInImage(ctx))
 	}
 	if err := s.refuseLackingExtra(can); err != nil {
 		return err
@@ -101,6 +101,14 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	}
 	called.ReplicaLag = int64(cmp.Or(profiles.ReplicaLag(p), p.Lag))
 	return nil
+}
+
+// clocksFixedInImage says why the clocks of the containers cannot be stepped. It is "" if they can.
+func (s *Setup) clocksFixedInImage(ctx context.Context) string {
+	if s.Image == "" {
+		return chaos.ReferenceLacks(chaos.ClockJump)
+	}
+	return docker.ClocksFixed(ctx, s.Image)
 }
 
 // upgradedFrom is what a value of --to replaces.
