@@ -46,7 +46,7 @@ func compile(t *testing.T, dir string, files map[string]string, command ...strin
 // shardWith makes a store of one cluster with one node, which run starts and ends.
 func shardWith(t *testing.T, command []string, run func(*exec.Cmd, *Recorder)) *Store {
 	t.Helper()
-	store, err := Prepare(t.Context(), filepath.Join(t.TempDir(), Folder), command, silent)
+	store, err := Prepare(t.Context(), filepath.Join(t.TempDir(), Folder), command, nil, silent)
 	must(t, err)
 	recorder, err := Record(store.Dir())
 	must(t, err)
@@ -164,7 +164,7 @@ func TestLongTheShutdownOfAJVMIsCounted(t *testing.T) {
 	}
 }`}, "javac", "Server.java")
 	compile(t, dir, nil, "jar", "cf", "server-1.jar", "Server.class")
-	store, err := Prepare(t.Context(), t.TempDir(), []string{"java", "-cp", dir + "/*", "Server"}, silent)
+	store, err := Prepare(t.Context(), t.TempDir(), []string{"java", "-cp", dir + "/*", "Server"}, nil, silent)
 	must(t, err)
 	recorder, err := Record(store.dir)
 	must(t, err)
@@ -201,7 +201,7 @@ func awaitDump(t *testing.T, r *Recorder) {
 }
 
 func TestAProgramWithoutCountersIsRefused(t *testing.T) {
-	_, err := Prepare(t.Context(), t.TempDir(), []string{"sh", "start.sh"}, silent)
+	_, err := Prepare(t.Context(), t.TempDir(), []string{"sh", "start.sh"}, nil, silent)
 	if err == nil || !strings.Contains(err.Error(), "has no counters") {
 		t.Errorf("got %v", err)
 	}

@@ -4,11 +4,11 @@
 // A command prepares one Store, and names it in Variable. Each cluster of child processes that this
 // command or its child runs start then adds its counters:
 //
-//	store, err := coverage.Prepare(ctx, dir, command, logf) // the command line
-//	recorder, err := coverage.Record(dir)                   // the process driver
-//	recorder.Attach(node)                                   // before each start
+//	store, err := coverage.Prepare(ctx, dir, command, gateway, logf) // the command line
+//	recorder, err := coverage.Record(dir)                            // the process driver
+//	recorder.Attach(node)                                            // before each start
 //	err = recorder.Close()
-//	summary, err := store.Summarize(ctx)                    // the command line
+//	summary, err := store.Summarize(ctx)                             // the command line
 //
 // The counters lie outside the run folders, because campaigns and hunts remove most of those.
 package coverage

@@ -48,6 +48,29 @@ func inspect(ctx context.Context, command []string, logf func(string, ...any)) (
 	return build, err
 }
 
+// gatewayMark stands between the digest of the nodes' program and that of the gateway's.
+const gatewayMark = "+"
+
+// addGateway counts the gateway too, or says that it cannot. Only Go's tools report on two programs
+// without a copy of each.
+func (b *serverBuild) addGateway(command []string, logf func(string, ...any)) error {
+	if len(command) == 0 {
+		return nil
+	}
+	program, _ := exec.LookPath(command[0]) // the run says what is missing
+	classPath := filepath.SplitList(command[classPathIndex(command)])
+	if program == b.Source || slices.Contains(classPath, b.Source) { // it runs the nodes' code
+		return nil
+	}
+	if b.Tool != Go || !hasGoCounters(program) {
+		logf("--coverage leaves out the gateway: it counts one only if that and the server are built with go build -cover")
+		return nil
+	}
+	digest, err := digestOf(program)
+	b.Gateway, b.Digest = program, b.Digest+gatewayMark+digest
+	return err
+}
+
 // classPathIndex is where a command of Java has its class path; 0 if it is no such command.
 func classPathIndex(command []string) int {
 	isFlag := func(word string) bool { return word == "-cp" || word == "-classpath" || word == "--class-path" }

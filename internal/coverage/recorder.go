@@ -78,7 +78,7 @@ func (r *Recorder) Attach(node *exec.Cmd) {
 	switch {
 	case build.Tool == JaCoCo:
 		r.attachJava(node)
-	case node.Path != build.Source: // another release, or a companion
+	case node.Path != build.Source && node.Path != build.Gateway: // another release, or a companion
 	case build.Tool == Go:
 		node.Env = append(node.Env, "GOCOVERDIR="+r.store.rawDir())
 	case build.Tool == LLVM: // with %m, each process adds to the file

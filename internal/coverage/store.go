@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"soak/history"
 	"soak/internal/hinted"
@@ -52,27 +53,40 @@ type serverBuild struct {
 	// Instrumented are the jars that go in front of that entry.
 	Instrumented []string `json:"instrumented,omitempty"`
 
+	// Gateway is the program of a gateway that counts into the same files as the nodes.
+	Gateway string `json:"gateway,omitempty"`
+
 	java string // the server's, which also runs JaCoCo; "": the one in PATH
 	code string // the file for codeFile; "" if the counters need none
 }
 
 // Store is a folder with the counters of one build of a server.
 type Store struct {
-	onlyEnded bool // see LinesOfEndedRuns
-
 	dir   string
 	build serverBuild
 	lock  io.Closer // nil if the store was only opened
+
+	mu          sync.Mutex // a merge must not remove the files that a summary reads
+	stopMerging func()     // nil if nothing merges in the background
 }
 
-// Prepare makes dir ready for the nodes that command starts. It keeps what earlier runs of the same
-// build have counted. The store is this command's until Close.
-func Prepare(ctx context.Context, dir string, command []string, logf func(string, ...any)) (*Store, error) {
+// Prepare makes dir ready for the nodes that command starts, and for their gateway, whose command
+// may be nil. It keeps what earlier runs of the same build have counted. The store is this
+// command's until Close.
+func Prepare(ctx context.Context, dir string, command, gateway []string, logf func(string, ...any)) (*Store, error) {
 	build, err := inspect(ctx, command, logf)
 	if err != nil {
 		return nil, err
 	}
-	return create(dir, build)
+	if err := build.addGateway(gateway, logf); err != nil {
+		return nil, err
+	}
+	s, err := create(dir, build)
+	if err != nil {
+		return nil, err
+	}
+	s.mergeInBackground(ctx)
+	return s, nil
 }
 
 func create(dir string, build serverBuild) (*Store, error) {
@@ -94,7 +108,7 @@ func create(dir string, build serverBuild) (*Store, error) {
 	if earlier != nil && earlier.build.Digest != build.Digest {
 		s.removeBuildsBefore(earlier)
 	}
-	if err := errors.Join(s.writeBuild(), s.adoptUnfinished()); err != nil {
+	if err := errors.Join(s.adoptWithoutGateway(earlier), s.writeBuild(), s.adoptUnfinished()); err != nil {
 		return nil, errors.Join(fmt.Errorf("making the folder for coverage: %w", err), s.Close())
 	}
 	return s, nil
@@ -130,7 +144,20 @@ func (s *Store) writeBuild() error {
 }
 
 // Close lets another command use the folder.
-func (s *Store) Close() error { return s.lock.Close() }
+func (s *Store) Close() error {
+	if s.stopMerging != nil {
+		s.stopMerging()
+	}
+	return s.lock.Close()
+}
+
+// adoptWithoutGateway keeps what the same nodes have executed while their gateway was not counted.
+func (s *Store) adoptWithoutGateway(earlier *Store) error {
+	if earlier == nil || !strings.HasPrefix(s.build.Digest, earlier.build.Digest+gatewayMark) {
+		return nil
+	}
+	return s.copyCounters(earlier)
+}
 
 // adoptUnfinished counts the clusters whose runs were killed.
 func (s *Store) adoptUnfinished() (err error) {
@@ -188,11 +215,15 @@ func (s *Store) portableBuild() serverBuild {
 	return build
 }
 
-func (s *Store) add(shard *Store) (err error) {
+func (s *Store) add(shard *Store) error {
 	if shard.build.Digest != s.build.Digest {
 		return fmt.Errorf("%s has the counters of another build of the server", shard.dir)
 	}
-	for _, file := range shard.rawFiles("") {
+	return s.copyCounters(shard)
+}
+
+func (s *Store) copyCounters(from *Store) (err error) {
+	for _, file := range from.rawFiles("") {
 		name := strings.TrimSuffix(filepath.Base(file), unfinished)
 		err = errors.Join(err, copyFile(file, filepath.Join(s.rawDir(), name)))
 	}

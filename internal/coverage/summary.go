@@ -51,10 +51,15 @@ type Summary struct {
 }
 
 // Summarize writes the tool's standard files. It leaves out the clusters that still run.
-func (s *Store) Summarize(ctx context.Context) (summary *Summary, err error) {
+func (s *Store) Summarize(ctx context.Context) (*Summary, error) { return s.summarize(ctx, false) }
+
+func (s *Store) summarize(ctx context.Context, onlyEnded bool) (summary *Summary, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	_ = s.merge(ctx) // then the files stay, and are read one by one
 	switch s.build.Tool {
 	case JaCoCo:
-		summary, err = s.summarizeJava(ctx)
+		summary, err = s.summarizeJava(ctx, onlyEnded)
 	case Go:
 		summary, err = s.summarizeGo(ctx)
 	case LLVM:
@@ -74,9 +79,7 @@ func (s *Store) Summarize(ctx context.Context) (summary *Summary, err error) {
 // LinesOfEndedRuns also leaves out the earlier clusters of a run that another process still makes.
 // Only a JVM's counters say whose they are.
 func (s *Store) LinesOfEndedRuns(ctx context.Context) (int, error) {
-	ended := *s
-	ended.onlyEnded = true
-	summary, err := ended.Summarize(ctx)
+	summary, err := s.summarize(ctx, true)
 	if err != nil {
 		return 0, err
 	}

@@ -22,10 +22,10 @@ import (
 
 // This file has each tool join its counters, and reads the tool's report.
 
-func (s *Store) summarizeJava(ctx context.Context) (*Summary, error) {
+func (s *Store) summarizeJava(ctx context.Context, onlyEnded bool) (*Summary, error) {
 	const execName, xmlName = "jacoco.exec", "jacoco.xml"
 	dumps := s.rawFiles(execSuffix)
-	if s.onlyEnded {
+	if onlyEnded {
 		dumps = slices.DeleteFunc(dumps, isOfRunUnderWay)
 	}
 	if len(dumps) == 0 {
@@ -146,7 +146,7 @@ const rustLibraries = `/\.cargo/(registry|git)/|/rustc/|/rustlib/`
 
 func (s *Store) summarizeLLVM(ctx context.Context) (*Summary, error) {
 	const profileName, lcovName = "coverage.profdata", "lcov.info"
-	if len(s.rawFiles(profrawSuffix)) == 0 {
+	if len(s.rawFiles(profrawSuffix))+len(s.rawFiles(profdataSuffix)) == 0 {
 		return nil, errNoCounters
 	}
 	// A node that was killed while it wrote must not cost the others' counters.

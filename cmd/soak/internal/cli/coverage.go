@@ -45,17 +45,25 @@ func (e *env) beginCoverage(server chaos.Profile, dir string) (*coverage.Store, 
 	if server.Next != nil { // an upgrade tests the new release
 		server = *server.Next
 	}
-	// Words that need a node stay empty. Only the program and the class path matter.
-	var command []string
-	for _, template := range server.Command {
-		word, _ := server.Fill(template, chaos.NodeView{Program: self()})
-		command = append(command, word)
+	var gateway []string
+	if server.Gateway() != nil {
+		gateway = countedCommand(server.For(server.Gateway()))
 	}
-	store, err := coverage.Prepare(e.stop.ctx, filepath.Join(dir, coverage.Folder), command, e.say)
+	store, err := coverage.Prepare(e.stop.ctx, filepath.Join(dir, coverage.Folder), countedCommand(server), gateway, e.say)
 	if err != nil {
 		return nil, usage(err.Error(), hinted.Hint(err))
 	}
 	return store, os.Setenv(coverage.Variable, store.Dir())
+}
+
+// countedCommand leaves empty the words that need a node. Only the program and the class path
+// matter.
+func countedCommand(p chaos.Profile) (command []string) {
+	for _, template := range p.Command {
+		word, _ := p.Fill(template, chaos.NodeView{Program: self()})
+		command = append(command, word)
+	}
+	return command
 }
 
 // endCoverage writes and prints what a store has, unless that is nil. It also does so after an
