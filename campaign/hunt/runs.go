@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"soak/campaign/child"
+	"soak/campaign/internal/swarm"
 	"soak/campaign/reproduce"
 	"soak/chaos/scenario"
 	"soak/checkers"
@@ -155,6 +156,9 @@ func (s *Server) builtIn(ctx context.Context, t Task) (request launch.Request, p
 		return request, nil, err
 	}
 	plan = setup.Scenario
+	if t.Part == defaultPart {
+		plan = swarm.WithCompanionPauses(plan, s.profile)
+	}
 	plan.Search = scenario.Search{} // the search is a part of its own
 	if t.Part == searchPart {
 		plan.Search.For, plan.Search.NoRestarts = t.Length, t.Quick

@@ -55,7 +55,8 @@ func Draw(seed uint64, server Server) *scenario.Scenario {
 	d.loadForLateMessages(d.stream("load of late messages"))
 	steps := d.steps(d.stream("clocks"))
 	disk, diskTime := d.diskFault(d.stream("disks"), len(steps) > 0)
-	d.reserved = time.Duration(len(steps))*stepTime + diskTime
+	outage, outageTime := d.companionOutage(d.stream("companions"))
+	d.reserved = time.Duration(len(steps))*stepTime + diskTime + outageTime
 	end := d.schedule(d.stream("faults"))
 	if end+d.reserved > steady+max(d.Asked.Duration, defaultLength)+stepTime { // one long episode has taken their time
 		steps, diskTime = nil, 0
@@ -63,6 +64,9 @@ func Draw(seed uint64, server Server) *scenario.Scenario {
 	end = d.extras(d.stream("extras"), end)
 	if diskTime > 0 {
 		end += d.insert(disk, d.stream("place of the disk's fault").Intn(100), end, diskTime)
+	}
+	if outageTime > 0 {
+		end += d.insert(outage, d.stream("place of the outage").Intn(100), end, outageTime)
 	}
 	end = max(d.insertSteps(d.stream("places of steps"), steps, end), leastRounds*server.Profile.Interval)
 	d.s.Intervals = int((end + interval - 1) / interval)
