@@ -134,6 +134,7 @@ func (c *Collector) endEntry() {
 	}
 	if skipped, due := c.bugs.due(key, e.at); due {
 		line := &history.LogLine{Of: c.node, What: key.what, CodePlace: key.place, Line: Quote(c.hidden([]byte(bug.Line))), Repeats: skipped}
+		line.Request, line.ControllerFault = e.Request(), e.FaultsController()
 		c.sink.Event(history.Event{Time: e.at.UnixNano(), Body: line})
 	}
 }

@@ -275,6 +275,10 @@ type LogLine struct {
 	Line string `json:"line,omitempty"` // cut to 500 bytes
 	// CodePlace names a programming error: "NullPointerException in Partition.makeLeader".
 	CodePlace string `json:"code_place,omitempty"`
+	// Request is the one that the error's entry names, if any. ControllerFault says that the error has
+	// made the active controller resign.
+	Request         string `json:"request,omitempty"`
+	ControllerFault bool   `json:"controller_fault,omitempty"`
 
 	Repeats uint64 `json:"repeats,omitempty"` // lines of this kind before it that were counted only
 }

@@ -1,0 +1,48 @@
+package logbug
+
+import (
+	"regexp"
+	"strings"
+	"sync"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+var (
+	// nameWord is one word of a name in any style: ShareFetch, SHARE_FETCH or share-fetch.
+	nameWord = regexp.MustCompile(`[A-Z]?[a-z]+|[A-Z]+`)
+	// controllerFault is what Kafka logs when its active controller gives up.
+	controllerFault = regexp.MustCompile(`Encountered (?:[a-z]+ )*controller fault: |Renouncing leadership`)
+)
+
+// requestNames has kmsg's name of each request, by that name in lower case.
+var requestNames = sync.OnceValue(func() map[string]string {
+	names := map[string]string{}
+	for key := range kmsg.Key(kmsg.MaxKey + 1) {
+		if key.Request() != nil {
+			names[strings.ToLower(key.Name())] = key.Name()
+		}
+	}
+	return names
+})
+
+// Request is the first request that the entry names, in its message or in its stack trace. It is ""
+// if there is none. The name is only a hint, as an entry may use such a word in another sense.
+func (e Entry) Request() string {
+	const mostWords = 5
+	for _, line := range e.unpacked().Lines {
+		words := nameWord.FindAllString(line, -1)
+		for first := range words {
+			for end := min(first+mostWords, len(words)); end > first; end-- {
+				name := requestNames()[strings.ToLower(strings.Join(words[first:end], ""))]
+				if name != "" && name != kmsg.Metadata.Name() { // most entries use that word
+					return name
+				}
+			}
+		}
+	}
+	return ""
+}
+
+// FaultsController reports whether the error has made the active controller resign.
+func (e Entry) FaultsController() bool { return controllerFault.MatchString(e.Lines[0]) }
