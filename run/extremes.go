@@ -118,6 +118,8 @@ func (r *Run) tryExtremes(ctx context.Context, callbacks search.Options, logf fu
 		Restarts:   !server.InMemory && !(plan.Search.Families && plan.Search.NoRestarts),
 		Tiered:     plan.Search.Tiered,
 		Without:    plan.Search.Without,
+		Lacks:      r.searchOptions().Without,
+		Exact:      server.Exact,
 		Finding:    plan.Search.Finding,
 		Shrink:     plan.Search.Shrink > 0,
 		For:        plan.Search.TrialLimit(),

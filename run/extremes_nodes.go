@@ -33,7 +33,7 @@ type trialNodes struct {
 	excess    atomic.Pointer[error]
 
 	mu   sync.Mutex
-	bugs []history.LogLine // the driver reports few of each place
+	bugs []history.Event // the driver reports few of each place
 }
 
 // startTrialNodes starts fresh nodes with more settings. Their next release is the same server with
@@ -71,7 +71,7 @@ func (n *trialNodes) FatalLine() string {
 	return ""
 }
 
-func (n *trialNodes) LoggedBugs() []history.LogLine {
+func (n *trialNodes) LoggedBugs() []history.Event {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return slices.Clone(n.bugs)
@@ -124,7 +124,7 @@ func (s trialSink) Event(e history.Event) {
 		s.nodes.fatalLine.CompareAndSwap(nil, &line.Line)
 	case line.What == history.LoggedBug:
 		s.nodes.mu.Lock()
-		s.nodes.bugs = append(s.nodes.bugs, *line)
+		s.nodes.bugs = append(s.nodes.bugs, e)
 		s.nodes.mu.Unlock()
 	}
 	s.Sink.Event(e)

@@ -29,7 +29,7 @@ func (r *Run) recorded(f search.Finding) history.SearchFinding {
 		Harm: string(f.Harm), Request: f.Request, Field: f.Field, Versions: f.Versions, Signature: f.Signature,
 		Sentence: f.Sentence, Seen: f.Seen, Starved: f.Starved, Steps: f.Steps, Got: f.Got, Wanted: f.Wanted,
 		Impact: string(f.Impact), Consequence: f.Consequence, Also: f.Also, Aliases: f.Aliases, Sent: f.Sent, Minimal: f.Minimal,
-		Details: f.Details,
+		Details: f.Details, Facts: f.Facts,
 	}
 	if found.Harmless() {
 		found.Why, found.Consequence = f.Consequence, ""

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -31,9 +32,8 @@ type attempt struct {
 	requests  *atomic.Int64
 	names     atomic.Int64
 
-	versions       map[kmsg.Key]int16 // the newest that the server offers
-	oldestVersions map[kmsg.Key]int16
-	levels         map[string]int16 // of its features
+	versions map[kmsg.Key][2]int16 // the oldest and the newest that the server offers
+	levels   map[string]int16      // of its features
 
 	// These say which values apply to all clients now. They change only between rounds of the load.
 	inFiles, inCluster bool
@@ -45,6 +45,7 @@ type attempt struct {
 	refused  map[extreme.Value]error
 	unopened map[extreme.Value]error // families that the server has, and that could not begin
 	tallies  []search.Tally          // of the requests that families have drawn
+	notes    []string                // on what they have left out
 
 	// unserved is why clients had no service, and failures is what else has not worked. Both are
 	// lawful while the values apply.
@@ -98,14 +99,15 @@ func (a *attempt) run(parent context.Context, isNew func(*symptom) bool) {
 		if !a.runFamilies(ctx) || ctx.Err() != nil {
 			a.cut, a.unserved = true, errors.New("the nodes have not run until the families were checked")
 		}
-		for _, bug := range a.nodes.LoggedBugs() {
-			a.note(parent, loggedBug.seen(bug.CodePlace, "n%d logs a programming error, %s: %s", bug.Of, bug.CodePlace, bug.Line))
+		for _, s := range a.linkLoggedBugs() {
+			a.note(parent, s)
 		}
 		return
 	}
 	if a.unserved == nil {
 		a.loadUnderValues(ctx)
 	}
+	defer a.linkLoggedBugs() // in a sweep they explain failed requests, and are no findings
 	a.stage = stageLoad
 	nodesRun := ctx.Err() == nil
 	if a.unserved != nil && len(a.symptoms) == 0 && nodesRun {
@@ -144,9 +146,9 @@ func (a *attempt) noteEndOfNodes(ctx context.Context) {
 	switch {
 	case hasNotRestarted:
 	case ended != nil:
-		a.note(ctx, crash.seen("end", "a node ends by itself (%v)", ended))
+		a.note(ctx, crash.seen("end", "a node ends by itself (%v)", ended).crashing("a node crashes", ended.Error()))
 	case fatal != "":
-		a.note(ctx, crash.seen("log", "a node logs a fatal error (%s)", fatal))
+		a.note(ctx, crash.seen("log", "a node logs a fatal error (%s)", fatal).crashing("a node logs a fatal error", fatal))
 	}
 	if excess := a.nodes.Excess(); excess != nil {
 		a.unserved = excess
@@ -157,20 +159,16 @@ func (a *attempt) noteEndOfNodes(ctx context.Context) {
 func (a *attempt) meet(ctx context.Context) error {
 	c := a.newClient()
 	defer c.close()
-	a.versions = map[kmsg.Key]int16{kmsg.ApiVersions: newestVersions[kmsg.ApiVersions]}
+	a.versions = map[kmsg.Key][2]int16{kmsg.ApiVersions: {0, newestVersions[kmsg.ApiVersions]}}
 	resp, err := request.As[*kmsg.ApiVersionsResponse](c.ask(ctx, c.anyBroker, request.APIVersions(0)))
 	if err != nil {
-		a.versions[kmsg.ApiVersions] = 0
+		a.versions[kmsg.ApiVersions] = [2]int16{}
 		resp, err = request.As[*kmsg.ApiVersionsResponse](c.ask(ctx, c.anyBroker, request.APIVersions(0)))
 	}
 	if err != nil {
 		return err
 	}
-	a.oldestVersions = map[kmsg.Key]int16{}
-	for _, api := range resp.ApiKeys {
-		a.oldestVersions[kmsg.Key(api.ApiKey)] = api.MinVersion
-		a.versions[kmsg.Key(api.ApiKey)] = api.MaxVersion
-	}
+	maps.Copy(a.versions, request.Offered(resp, a.Lacks...))
 	a.levels = request.FinalizedFeatures(resp)
 	return nil
 }
@@ -214,10 +212,12 @@ func (a *attempt) expectService(ctx context.Context, parts []loadPart, when stri
 			a.failures = append(a.failures, f)
 			continue
 		}
-		s := noService.seen(f.name, "%s %s: %v", f.name, when, f.err)
+		fails := f.name + " " + when
 		if f.own != nil && when != afterRestart {
-			s = noService.seen(f.name, "%s %s: %v", f.name, afterRestore, f.err)
+			fails = f.name + " " + afterRestore
 		}
+		s := noService.seen(f.name, "%s: %v", fails, f.err).titled(fails).shownBy(f.last)
+		s.facts.Received = f.err.Error()
 		s.suspect, s.hasWorked = f.own, when == afterRestart
 		a.note(ctx, s)
 	}
@@ -232,7 +232,10 @@ func (a *attempt) checkStillServing(ctx context.Context) {
 	c.setStrict(true)
 	err := c.noteSymptom(ctx, c.tell(ctx, onlyBroker(broker), request.MetadataOfAll()))
 	if err != nil {
-		a.note(ctx, stopsServing.seen("Metadata", "a broker serves nobody after malformed requests (%v)", err))
+		const title = "a broker serves nobody after malformed requests"
+		s := stopsServing.seen("Metadata", "%s (%v)", title, err).titled(title).shownBy(c.last)
+		s.facts.Odd, s.facts.HarmsOthers = "malformed requests", true
+		a.note(ctx, s)
 		a.unserved = err
 	}
 }
@@ -383,13 +386,14 @@ func (a *attempt) startAgain(ctx context.Context) bool {
 	err := a.nodes.Start(within)
 	a.restarted = time.Now()
 	if ended := a.nodes.Crashed(); ended != nil {
-		s := noRestart.seen("start", "a node does not start again (%v)", ended)
+		s := noRestart.seen("start", "a node does not start again (%v)", ended).crashing("a restarting node crashes", ended.Error())
 		s.atOnce = true
 		a.note(context.WithoutCancel(ctx), s)
 		return false
 	}
 	if err != nil && a.isOrdinary() {
-		a.note(ctx, noRestart.seen("start", "a node does not start again (%v)", explainFailedStart(err)))
+		const title = "a node does not start again"
+		a.note(ctx, noRestart.seen("start", "%s (%v)", title, explainFailedStart(err)).titled(title))
 	}
 	return err == nil
 }
@@ -406,7 +410,7 @@ func (a *attempt) restoreFiles(ctx context.Context) {
 	}
 	if err := a.meet(ctx); err != nil {
 		if a.isOrdinary() {
-			a.note(ctx, noService.seen("clients", "clients %s: %v", afterRestore, err))
+			a.note(ctx, noService.seen("clients", "clients %s: %v", afterRestore, err).titled("clients "+afterRestore))
 		}
 		return
 	}

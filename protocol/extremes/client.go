@@ -15,6 +15,7 @@ import (
 	"soak/internal/ctxtime"
 	"soak/internal/extreme"
 	"soak/internal/kafka/request"
+	"soak/protocol/internal/show"
 	"soak/protocol/search"
 )
 
@@ -51,6 +52,7 @@ type loadClient struct {
 	own   *extreme.Value
 	conns map[int32]search.Conn
 	turn  int
+	last  kmsg.Request // that it has sent with send
 
 	random *rand.Rand
 }
@@ -112,11 +114,11 @@ func (c *loadClient) exchange(ctx context.Context, broker int32, req kmsg.Reques
 // request has is an upper limit. The error is the response's first error code, if it has one.
 func (c *loadClient) send(ctx context.Context, broker int32, req kmsg.Request) (kmsg.Response, error) {
 	key := kmsg.Key(req.Key())
-	version, served := c.versions[key]
+	offered, served := c.versions[key]
 	if !served {
 		return nil, fmt.Errorf("%s: the server does not offer it", key.Name())
 	}
-	version = min(version, req.MaxVersion())
+	version := min(offered[1], req.MaxVersion())
 	for _, limit := range []int16{newestVersions[key], req.GetVersion()} {
 		if limit > 0 {
 			version = min(version, limit)
@@ -124,12 +126,17 @@ func (c *loadClient) send(ctx context.Context, broker int32, req kmsg.Request) (
 	}
 	req.SetVersion(version)
 	c.requests.Add(1)
+	sentAt := time.Now()
 	resp, err := c.exchangeWithinLimits(ctx, broker, req)
+	c.last = req
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", key.Name(), err)
 	}
 	if slices.Contains(request.Codes(resp), kerr.UnknownServerError.Code) {
-		return resp, unknownError.seen(key.Name(), "%s gets UNKNOWN_SERVER_ERROR", key.Name())
+		s := unknownError.seen(key.Name(), "%s gets UNKNOWN_SERVER_ERROR", key.Name()).shownBy(req)
+		s.facts.Got, s.facts.Due = kerr.UnknownServerError.Message, show.Code(0)
+		s.facts.Received, s.culprit, s.sentAt = s.facts.Got, key.Name(), sentAt
+		return resp, s
 	}
 	if code := request.Code(resp); code != 0 {
 		return resp, &refusedRequest{key, kerr.TypedErrorForCode(code)}

@@ -13,8 +13,8 @@
 // A trial of request families has no settings, and uses the same nodes, load and findings: see
 // families.go and families_trial.go.
 //
-// Files: trial.go and isolate.go (which values go into the next attempt), findings.go, attempt.go
-// and plan.go (the life of one set of nodes), refusals.go (a start that fails), symptom.go (what is
+// Files: trial.go and isolate.go (which values go into the next attempt), findings.go, facts.go,
+// attempt.go and plan.go (the life of one set of nodes), refusals.go (a start that fails), symptom.go (what is
 // never lawful), changes.go (values that are set under load), survey.go (the values worth trying),
 // client.go, limits.go and lookups.go (rules for single responses), and the load: load.go,
 // written.go, records.go, groups.go and transactions.go (a fixed part for each feature), draws.go

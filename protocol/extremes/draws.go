@@ -2,6 +2,7 @@ package extremes
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"hash/crc32"
 	"maps"
@@ -26,13 +27,14 @@ func pick[T any](r *rand.Rand, values ...T) T { return values[r.IntN(len(values)
 
 func (c *loadClient) oneIn(n int) bool { return c.random.IntN(n) == 0 }
 
-// nameStyle ends the names that drawn clients give their objects. All are lawful.
+// nameStyle ends the names that drawn clients give their objects. All are lawful, so none has
+// a control character.
 type nameStyle struct{ ofTopics, ofOthers string }
 
 var nameStyles = []nameStyle{
 	{},
 	{".a.b", ".a:b"},
-	{"_A-b_", " ä:/../%s\t"},
+	{"_A-b_", " ä:/../%s"},
 	{"-0", "-0,\"\\"},
 	{strings.Repeat("x", 180), strings.Repeat("x", 1000)},
 }
@@ -51,6 +53,9 @@ func (c *loadClient) atOnce(count int, script func(other *loadClient, number int
 		running.Go(func() {
 			defer other.close()
 			errs[number] = script(other, number)
+			if s, isSymptom := errors.AsType[*symptom](errs[number]); isSymptom {
+				s.shownBy(other.last)
+			}
 		})
 	}
 	running.Wait()

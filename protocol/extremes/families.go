@@ -212,13 +212,15 @@ func (a *attempt) closeFamilies(ctx context.Context, all []*drawnFamily) {
 	for _, f := range all {
 		f.client.close()
 		a.tallies = families.AddTallies(a.tallies, f.Tallies()...)
+		a.notes = append(a.notes, f.Notes()...)
 		if refusal := f.Refusal(); refusal != nil && ctx.Err() == nil {
 			a.refused[f.value] = refusal
 		}
 		for _, b := range f.Breaches() {
 			s := rulesOfFamilies[b.Rule].seen(b.Subject, "%s", b.Sentence)
 			s.suspect = &f.value
-			s.request, s.oddFields = b.Request, b.OddFields
+			s.facts, s.isDrawn = b.Facts, true
+			s.culprit, s.oddities, s.sentAt, s.afterOdd = b.Culprit, b.Oddities, b.SentAt, b.AfterOdd
 			a.note(context.WithoutCancel(ctx), s)
 		}
 	}
@@ -232,8 +234,8 @@ func (c familyClient) Brokers() []int32 { return c.nodes.Brokers() }
 func (c familyClient) Disconnect(broker int32) { c.disconnect(broker) }
 
 func (c familyClient) Versions(key kmsg.Key) (oldest, newest int16, listed bool) {
-	newest, listed = c.versions[key]
-	return c.oldestVersions[key], newest, listed
+	offered, listed := c.versions[key]
+	return offered[0], offered[1], listed
 }
 
 func (c familyClient) Exchange(ctx context.Context, broker int32, req kmsg.Request) (kmsg.Response, error) {

@@ -29,7 +29,7 @@ func TestTheReferenceBrokerKeepsTheRulesOfTheFamiliesThatItHas(t *testing.T) {
 func TestEachDefectBesideAFamilyIsAFindingOfItsOwn(t *testing.T) {
 	t.Parallel()
 	d := defects{responds: func(n *fakeNodes, _ kmsg.Request, resp kmsg.Response) error {
-		n.logged = []history.LogLine{{Of: 1, CodePlace: "NullPointerException in A.b"}}
+		n.logged = []history.Event{{Body: &history.LogLine{Of: 1, CodePlace: "NullPointerException in A.b"}}}
 		switch r := resp.(type) {
 		case *kmsg.ListGroupsResponse:
 			r.ErrorCode = kerr.UnknownServerError.Code

@@ -68,7 +68,7 @@ func (t *trial) repeatDoubtful(ctx context.Context, first attemptResult, doubtfu
 	for _, s := range doubtful {
 		switch {
 		case again.shows(s.symptomKind):
-			t.accuseFamily(ctx, again, again.ofKind(s.symptomKind)[0])
+			t.accuseFamily(ctx, again, again.plainest(s.symptomKind))
 		case wasRepeated && ctx.Err() == nil && again.unserved == nil:
 			t.report.Notes = append(t.report.Notes, "seen once, and not again: "+s.sentence)
 			t.report.Unrepeated++
@@ -104,16 +104,27 @@ func (r *attemptResult) distinctSymptoms() []*symptom {
 	}
 	slices.SortStableFunc(distinct, func(a, b *symptom) int {
 		byRule := slices.Index(rulesByHarm, a.rule) - slices.Index(rulesByHarm, b.rule)
-		return cmp.Or(byRule, a.oddFields-b.oddFields)
+		return cmp.Or(byRule, a.oddities-b.oddities)
 	})
 	return distinct
 }
 
+func (r *attemptResult) plainest(kind symptomKind) *symptom {
+	only := attemptResult{symptoms: r.ofKind(kind)}
+	return only.distinctSymptoms()[0]
+}
+
+// isPlainerThan prefers a known request, then an ordinary one, and then one that the log explains.
 func (s *symptom) isPlainerThan(other *symptom) bool {
-	if s.request == "" || other.request == "" {
-		return s.request != ""
+	switch {
+	case s.facts.Sent == "" || other.facts.Sent == "":
+		return s.facts.Sent != ""
+	case (s.facts.Odd == "") != (other.facts.Odd == ""):
+		return s.facts.Odd == ""
+	case s.isLogged != other.isLogged:
+		return s.isLogged
 	}
-	return cmp.Or(s.oddFields-other.oddFields, len(s.request)-len(other.request)) < 0
+	return cmp.Or(s.oddities-other.oddities, len(s.facts.Sent)-len(other.facts.Sent)) < 0
 }
 
 func (t *trial) accuseFamily(ctx context.Context, result attemptResult, s *symptom) {
@@ -131,14 +142,12 @@ func (t *trial) accuseFamily(ctx context.Context, result attemptResult, s *sympt
 	}
 	suspects := result.suspectsOf(s)
 	f := search.Finding{
-		Harm: s.rule.harm, Impact: s.rule.impact, Signature: s.name(), Sentence: s.sentence,
+		Harm: s.rule.harm, Impact: t.impactOf(s, s.isDrawn), Signature: s.name(), Sentence: s.sentence,
 		Seen:    len(result.ofKind(s.symptomKind)),
 		Steps:   extreme.Steps(valuesOf(suspects)),
 		Minimal: len(suspects) == 1 || isShrunk,
+		Facts:   s.shortFacts(),
 		Got:     "the nodes' logs are in " + result.logs,
-	}
-	if s.request != "" {
-		f.Details = []string{"the request: " + s.request}
 	}
 	if !f.Minimal {
 		f.Sent = []string{"one or more of " + extreme.CountFamilies(len(suspects)) + "; soak shrink finds out"}

@@ -21,7 +21,7 @@ func (t *trial) accuse(result attemptResult, symptoms []*symptom, minimal bool) 
 	worst := symptoms[0]
 	f := search.Finding{
 		Harm:    worst.rule.harm,
-		Impact:  worst.rule.impact,
+		Impact:  t.impactOf(worst, len(result.candidates) > 0),
 		Seen:    max(1, t.timesSeen(worst.symptomKind, result.candidates)),
 		Minimal: minimal,
 		Got:     "the nodes' logs are in " + result.logs,
@@ -36,6 +36,7 @@ func (t *trial) accuse(result attemptResult, symptoms []*symptom, minimal bool) 
 		minimal = t.Finding == strings.Join(keys, "+")
 		f.Minimal = minimal
 	}
+	f.Facts = worst.factsUnder(valuesOf(result.candidates), minimal)
 	const mostNamed = 4
 	switch {
 	case len(keys) == 0:

@@ -86,9 +86,10 @@ func (c *loadClient) keepOffset(ctx context.Context, o groupOffset) error {
 		case got.Offset < 0 && c.givesUp(extreme.KeepsOffsets):
 			return nil
 		case got.Offset != o.Offset:
-			return lostData.seen("offsets", "a committed offset is read as %d%s", got.Offset, o.remark)
+			s := lostData.seen("offsets", "a committed offset is read as %d%s", got.Offset, o.remark)
+			return s.titled("a committed offset is lost").in("Offset")
 		case o.metadata != "" && (got.Metadata == nil || *got.Metadata != o.metadata):
-			return wrongData.seen("offsets", "a committed offset has other metadata")
+			return wrongData.seen("offsets", "a committed offset has other metadata").in("Metadata")
 		}
 		return nil
 	})

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/kafka/request"
+	"soak/protocol/internal/show"
 )
 
 // requestLimit is a setting that has an error code of its own.
@@ -55,7 +56,9 @@ func (c *loadClient) exchangeWithinLimits(ctx context.Context, broker int32, req
 		case !isKnown || amount > most:
 			return resp, nil
 		case isRepeat:
-			return resp, withinLimit.seen(l.setting, "%s is refused with %d, although %s is %d", key.Name(), amount, l.setting, most)
+			s := withinLimit.seen(l.setting, "%s is refused with %d, although %s is %d", key.Name(), amount, l.setting, most)
+			s.facts.Got, s.facts.Due = show.Code(request.Code(resp)), show.Code(0)
+			return resp, s.titled(key.Name() + " is refused within " + l.setting).shownBy(req)
 		}
 		pause(ctx)
 	}

@@ -102,7 +102,8 @@ func inNewGroup(use func(*loadClient, context.Context, string) error) loadScript
 // partFailure is a part of the load that did not work.
 type partFailure struct {
 	loadPart
-	err error
+	err  error
+	last kmsg.Request // that it has sent; may be nil
 }
 
 func (f partFailure) String() string { return fmt.Sprintf("%s (%v)", f.name, f.err) }
@@ -119,7 +120,7 @@ func (a *attempt) offeredParts() []loadPart {
 func (a *attempt) runParts(parent context.Context, parts []loadPart, mayGiveUp bool) []partFailure {
 	ctx, giveUp := context.WithCancel(parent)
 	defer giveUp()
-	errs := make([]error, len(parts))
+	results := make([]partFailure, len(parts))
 	var all sync.WaitGroup
 	for i, p := range parts {
 		all.Go(func() {
@@ -128,7 +129,7 @@ func (a *attempt) runParts(parent context.Context, parts []loadPart, mayGiveUp b
 			c.own, c.random = p.own, a.randomFor(p.name, p.number)
 			err := c.noteSymptom(ctx, p.run(c, ctx))
 			if wasGivenUp := ctx.Err() != nil && parent.Err() == nil; !wasGivenUp {
-				errs[i] = err
+				results[i] = partFailure{p, err, c.last}
 			}
 			if err != nil && p.basic && mayGiveUp {
 				giveUp()
@@ -136,13 +137,7 @@ func (a *attempt) runParts(parent context.Context, parts []loadPart, mayGiveUp b
 		})
 	}
 	all.Wait()
-	var failures []partFailure
-	for i, err := range errs {
-		if err != nil {
-			failures = append(failures, partFailure{parts[i], err})
-		}
-	}
-	return failures
+	return slices.DeleteFunc(results, func(f partFailure) bool { return f.err == nil })
 }
 
 // noteSymptom records an error that is a symptom. It returns any other.
@@ -152,7 +147,7 @@ func (c *loadClient) noteSymptom(ctx context.Context, err error) error {
 		return err
 	}
 	s.suspect = c.own
-	c.note(ctx, s)
+	c.note(ctx, s.shownBy(c.last))
 	return nil
 }
 

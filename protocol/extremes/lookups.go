@@ -34,9 +34,9 @@ func (c *loadClient) lookUpTimes(ctx context.Context, leader int32, l *writtenTo
 		case err != nil:
 			return mayFail(err) // a server need not look times up
 		case found.Offset < 0 || found.Offset > first.Offset:
-			return wrongData.seen("times", "ListOffsets for the time of a record leads past it")
+			return wrongData.seen("times", "ListOffsets for the time of a record leads past it").in("Offset")
 		case found.Timestamp >= 0 && found.Timestamp < millis:
-			return wrongData.seen("times", "ListOffsets finds a record before the time that it was given")
+			return wrongData.seen("times", "ListOffsets finds a record before the time that it was given").in("Timestamp")
 		}
 	}
 	return nil

@@ -75,7 +75,7 @@ func (c *loadClient) useIdempotence(ctx context.Context) error {
 	}
 	mayRepeat := l.mayExpire || c.givesUp(extreme.KeepsProducers)
 	if sent.offset != first && !mayRepeat {
-		return wrongData.seen("idempotence", "a repeated batch of an idempotent producer is stored twice")
+		return wrongData.seen("idempotence", "a repeated batch of an idempotent producer is stored twice").in("BaseOffset")
 	}
 	return c.keepRecords(ctx, l)
 }

@@ -42,7 +42,7 @@ type fakeNodes struct {
 	started  time.Time // the last boot
 	garbled  int       // requests that it has got
 	crashed  error
-	logged   []history.LogLine
+	logged   []history.Event
 	stop     func()
 }
 
@@ -86,11 +86,11 @@ func (n *fakeNodes) locked(do func()) {
 	do()
 }
 
-func (n *fakeNodes) Brokers() []int32              { return n.broker.Brokers() }
-func (n *fakeNodes) RestoreSettings()              { n.restored = true }
-func (n *fakeNodes) FatalLine() string             { return "" }
-func (n *fakeNodes) LoggedBugs() []history.LogLine { return n.logged }
-func (n *fakeNodes) Excess() error                 { return nil }
+func (n *fakeNodes) Brokers() []int32            { return n.broker.Brokers() }
+func (n *fakeNodes) RestoreSettings()            { n.restored = true }
+func (n *fakeNodes) FatalLine() string           { return "" }
+func (n *fakeNodes) LoggedBugs() []history.Event { return n.logged }
+func (n *fakeNodes) Excess() error               { return nil }
 
 func (n *fakeNodes) WatchStarvation() func() bool { return func() bool { return n.starved } }
 

@@ -2,9 +2,11 @@ package extremes
 
 import (
 	"fmt"
+	"time"
 
 	"soak/internal/clientharm"
 	"soak/internal/extreme"
+	"soak/internal/triage"
 	"soak/protocol/search"
 )
 
@@ -65,9 +67,16 @@ type symptom struct {
 	// hasWorked says that the part of the load worked until the nodes restarted.
 	hasWorked bool
 
-	// Of a family: the request that has caused it, and how many of its fields were odd.
-	request   string
-	oddFields int
+	facts  triage.Facts
+	impact clientharm.Harm // "": that of its rule
+
+	// These describe a request that has failed, as families.Breach does.
+	culprit  string
+	oddities int
+	sentAt   time.Time
+	afterOdd bool
+	isDrawn  bool // so the server might have refused it
+	isLogged bool // a node has logged a programming error for it
 }
 
 // symptomKind is what two attempts have in common if they show the same symptom.
@@ -77,7 +86,8 @@ type symptomKind struct {
 }
 
 func (r *brokenRule) seen(subject, format string, args ...any) *symptom {
-	return &symptom{symptomKind: symptomKind{r, subject}, sentence: fmt.Sprintf(format, args...)}
+	s := &symptom{symptomKind: symptomKind{r, subject}, sentence: withoutPadding(fmt.Sprintf(format, args...))}
+	return s.titled(s.sentence)
 }
 
 func (s *symptom) Error() string { return s.sentence }

@@ -29,8 +29,9 @@ type Nodes interface {
 	RestoreSettings()
 	// FatalLine is the first line of a node's log that the profile calls fatal; "" if there is none.
 	FatalLine() string
-	// LoggedBugs are the programming errors that the nodes have logged while they were to run.
-	LoggedBugs() []history.LogLine
+	// LoggedBugs are the programming errors that the nodes have logged while they were to run. The
+	// body of each is a *history.LogLine.
+	LoggedBugs() []history.Event
 	// WatchStarvation is that of search.Inspectable.
 	WatchStarvation() (wasStarved func() bool)
 	// Excess is nil unless a node uses more memory or disk than it may.
@@ -50,6 +51,8 @@ type Options struct {
 	Restarts bool     // the nodes can be stopped, and keep their data
 	Tiered   bool     // they have a remote store
 	Without  []string // parts of the load that are left out
+	Lacks    []string // features that the profile denies, as request.Offered names them
+	Exact    bool     // the profile promises Kafka's error codes
 
 	// Finding is the signature of a finding whose values are tried again. Only with Shrink does a
 	// search for fewer follow.
@@ -365,6 +368,11 @@ func (t *trial) attemptOnNodes(ctx context.Context, candidates []*candidateValue
 	a.run(ctx, t.isNew)
 	starved := wasStarved()
 	t.report.Tallies = families.AddTallies(t.report.Tallies, a.tallies...)
+	for _, note := range a.notes {
+		if !slices.Contains(t.report.Notes, note) { // a repeat says the same
+			t.report.Notes = append(t.report.Notes, note)
+		}
+	}
 	if len(t.Values) == 0 && a.nodes.Crashed() == nil {
 		a.startAgain(ctx) // a server that has failed a failover still has settings
 		t.report.Catalogue = a.survey(ctx)

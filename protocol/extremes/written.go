@@ -221,7 +221,7 @@ func (c *loadClient) fetch(
 	decoded, next := kgo.ProcessFetchPartition(options, &result, decompress.Franz{}, nil)
 	switch {
 	case decoded.Err != nil:
-		return nil, from, wrongData.seen("records", "Fetch returns a damaged batch: %v", decoded.Err)
+		return nil, from, wrongData.seen("records", "Fetch returns a damaged batch: %v", decoded.Err).titled("Fetch returns a damaged batch")
 	case next > from:
 		return decoded.Records, next, nil
 	case result.HighWatermark <= from:

@@ -32,6 +32,7 @@ import (
 	"time"
 
 	"soak/internal/clientharm"
+	"soak/internal/triage"
 )
 
 // ErrUnsearchable is for a server that does not say what it offers, or where its brokers are.
@@ -118,6 +119,8 @@ type Finding struct {
 	Also        []string // the sentences of the defect's other symptoms
 	Details     []string // what else is known of a stop, a sentence each
 	Aliases     []string // the kinds and signatures of those, as "wrong-value:Fetch.HighWatermark"
+
+	Facts triage.Facts // for lists of failures
 
 	Steps       []string // the shrunk sequence, a line for each step
 	Sent        []string // the same with literal values

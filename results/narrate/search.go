@@ -24,6 +24,12 @@ func FailureNumber(failures []checkers.Failure, f *history.SearchFinding) int {
 // Sequence tells a finding's consequence, its requests, and both responses to the last one.
 func (n Narrator) Sequence(f *history.SearchFinding) (lines []Line) {
 	lines = []Line{{"so", f.Consequence}}
+	if n.triedExtremes() { // its steps are no requests
+		lines = append(lines, Line{"request", f.Facts.Sent}, Line{"needs", f.Facts.Odd})
+		if f.Facts.Sent != "" && f.Facts.Received != f.Sentence {
+			lines = append(lines, Line{"response", f.Facts.Received})
+		}
+	}
 	label := "seen"
 	for _, detail := range f.Details {
 		lines, label = append(lines, Line{label, detail}), ""

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"soak/internal/ctxtime"
+	"soak/internal/triage"
+	"soak/protocol/internal/show"
 )
 
 // Rule is what no server may do, whatever the request.
@@ -33,11 +35,19 @@ const (
 
 // Breach is one break of a rule.
 type Breach struct {
-	Rule      Rule
-	Subject   string // the request, or else the family
-	Sentence  string
-	Request   string // that has caused it; "" if none is known
-	OddFields int    // of that request
+	Rule     Rule
+	Subject  string // the request, or else the family
+	Sentence string
+	Facts    triage.Facts
+	// Culprit names a request that has failed, as a title does. Oddities counts what was odd about it.
+	Culprit  string
+	Oddities int
+	SentAt   time.Time
+	// AfterOdd says that an ordinary request has failed on an object that an odd one had changed.
+	AfterOdd bool
+
+	failed     *sentRequest // nil unless the breach is in its response
+	earlierOdd *sentRequest // has changed the object since such a request last succeeded on it
 }
 
 const retryPause = 100 * time.Millisecond
@@ -58,7 +68,7 @@ func (s *Session) Check(ctx context.Context, patience time.Duration) {
 		isSteady := breach.Rule == Impossible || time.Since(unchanged) > patience
 		if isSteady || time.Since(began) > 2*patience {
 			if !isSteady { // the last look alone proves no wrong description
-				breach.Rule = Unfinished
+				breach.Rule, breach.Facts = Unfinished, s.unfinished("does not end", breach.Sentence)
 			}
 			s.end(*breach)
 			return
@@ -84,7 +94,10 @@ func (s *Session) checkAll(ctx context.Context) *Breach {
 			if first[key] != described[key] {
 				sentence := fmt.Sprintf("broker %d describes %.200s as %s, and broker %d as %s",
 					brokers[0], key, quoted(first[key]), broker, quoted(described[key]))
-				return &Breach{Rule: Undescribed, Subject: s.Name, Sentence: sentence, Request: s.ledger[key].setBy}
+				f := s.wrongDescription(key, described[key])
+				f.Title = "brokers disagree after " + wordings[s.Name].change + s.ledger[key].setBy.oddly()
+				f.Received = sentence
+				return &Breach{Rule: Undescribed, Subject: s.Name, Sentence: sentence, Facts: f}
 			}
 		}
 	}
@@ -100,18 +113,18 @@ func (s *Session) describers() []int32 {
 }
 
 func (s *Session) judge(broker int32, described facts, err error) *Breach {
-	_, isImpossible := errors.AsType[impossibleError](err)
+	impossible, isImpossible := errors.AsType[impossibleError](err)
 	_, isUnfinished := errors.AsType[unfinishedError](err)
-	breach := &Breach{Rule: Unfinished, Subject: s.Name, Request: s.lastChange}
+	breach := &Breach{Rule: Unfinished, Subject: s.Name}
 	switch {
 	case isImpossible:
-		breach.Rule, breach.Sentence = Impossible, err.Error()
-		return breach
+		return s.impossible(impossible)
 	case isUnfinished:
-		breach.Sentence = err.Error()
+		breach.Sentence, breach.Facts = err.Error(), s.unfinished("does not end", err.Error())
 		return breach
 	case err != nil:
 		breach.Sentence = fmt.Sprintf("the server no longer describes its %s: %v", s.Name, err)
+		breach.Facts = s.unfinished("makes "+wordings[s.Name].describer+" fail", err.Error())
 		return breach
 	}
 	key, isWrong := s.ledger.firstWrong(described)
@@ -125,11 +138,14 @@ func (s *Session) judge(broker int32, described facts, err error) *Breach {
 	fact, value := s.ledger[key], described[key]
 	seen := fmt.Sprintf("%s describes %.200s as %s", who, key, quoted(value))
 	if refusal, wasRefused := fact.refusals[value]; wasRefused {
-		breach.Rule, breach.Request = ChangedByRefusal, refusal
+		breach.Rule, breach.Facts = ChangedByRefusal, refusal.facts()
 		breach.Sentence = seen + ", which was refused"
+		breach.Facts.Title = wordings[s.Name].change + refusal.oddly() + " is refused, but takes effect"
+		breach.Facts.Got, breach.Facts.Due = show.Code(refusal.code), show.Code(0)
+		breach.Facts.Received = breach.Facts.Got + ", but " + seen
 		return breach
 	}
-	breach.Rule, breach.Request = Undescribed, fact.setBy
+	breach.Rule, breach.Facts = Undescribed, s.wrongDescription(key, value)
 	breach.Sentence = fmt.Sprintf("%s, and by its responses that is %s", seen, quoted(fact.allowed...))
 	return breach
 }

@@ -59,6 +59,8 @@ type drawing struct {
 	isOdd bool
 	// oddFields have values that no careful client would send.
 	oddFields []string
+	// oddValues has those of the fields that were drawn without their role.
+	oddValues map[string]reflect.Value
 	// last has the latest value of each field, for roles that depend on an earlier one.
 	last map[string]any
 }
@@ -68,6 +70,7 @@ func (d *drawing) oneIn(n int) bool { return d.IntN(n) == 0 }
 // request draws each field that a version has.
 func (d *drawing) request(key kmsg.Key, version int16) kmsg.Request {
 	d.isOdd, d.last = d.oneIn(oddRequestOneIn), map[string]any{}
+	d.oddValues = map[string]reflect.Value{}
 	req := key.Request()
 	req.SetVersion(version)
 	d.fillStruct(reflect.ValueOf(req).Elem(), schema.Of(req), "")
@@ -85,6 +88,7 @@ func (d *drawing) fillStruct(v reflect.Value, layout *schema.StructLayout, paren
 		if isOdd {
 			r = role{}
 			d.oddFields = append(d.oddFields, f.Name)
+			d.oddValues[f.Name] = v.Field(f.Index)
 		}
 		d.fill(v.Field(f.Index), f, r, isOdd)
 		d.last[f.Name] = v.Field(f.Index).Interface()

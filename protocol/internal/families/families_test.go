@@ -176,7 +176,7 @@ func TestOnlyAnOddRequestMayCostItsConnection(t *testing.T) {
 			}}, 1)
 			s.Explore(t.Context(), time.Hour)
 			wantBreach(t, s, Unanswered, "AlterClientQuotas is not answered")
-			if slices.ContainsFunc(s.Breaches(), func(b Breach) bool { return b.OddFields > 0 }) != oddOnes {
+			if slices.ContainsFunc(s.Breaches(), func(b Breach) bool { return strings.HasPrefix(b.Subject, "odd") }) != oddOnes {
 				t.Errorf("%+v", s.Breaches())
 			}
 		})
@@ -331,7 +331,7 @@ func TestBrokersMustAgreeOnAChangeThatIsOpen(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		server := &forgetful{}
 		s := open(t, "features", server, 1)
-		s.ledger.record([]effect{{"the level of share.version", anyValue}}, accepted, "")
+		s.ledger.record([]effect{{"the level of share.version", anyValue}}, accepted, nil)
 		server.change = func(broker int32, _ kmsg.Request, resp kmsg.Response) (kmsg.Response, error) {
 			resp.(*kmsg.ApiVersionsResponse).FinalizedFeatures[0].MaxVersionLevel = int16(broker)
 			return resp, nil

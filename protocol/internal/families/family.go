@@ -99,9 +99,12 @@ type unfinishedError string
 func (e unfinishedError) Error() string { return string(e) }
 
 // impossibleError is a description that is wrong at once, however long one waits.
-type impossibleError string
+type impossibleError struct {
+	request         kmsg.Key // whose response it is
+	title, sentence string
+}
 
-func (e impossibleError) Error() string { return string(e) }
+func (e impossibleError) Error() string { return e.sentence }
 
 // ErrNotOffered is wrapped by the error of a family that the server lacks.
 var ErrNotOffered = errors.New("not offered")

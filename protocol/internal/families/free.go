@@ -4,6 +4,7 @@ import (
 	"math"
 	"reflect"
 	"strings"
+	"unicode"
 )
 
 // Values at the edges of each type. The texts are valid UTF-8, as a Java server would replace other
@@ -12,8 +13,9 @@ var (
 	edgeTexts  = []string{"", " ", "*", "<default>", "a,b=c", "ä:/../%s\t", "(", strings.Repeat("x", 300)}
 	edgeFloats = []float64{0, -1, 0.5, math.MaxFloat64, math.Inf(1), math.NaN()}
 
-	// nameStyles end the names of a session's objects.
-	nameStyles = []string{"", "", ".a_b-c", " ä:/../%s\t", "," + strings.Repeat("x", 200)}
+	// nameStyles end the names of a session's objects. A server may take a control character for
+	// a protocol error, so only odd texts have one.
+	nameStyles = []string{"", "", ".a_b-c", " ä:/../%s", "," + strings.Repeat("x", 200)}
 	// topicNameStyles have only what a topic's name may have.
 	topicNameStyles = []string{"", ".a.b", "_A-0", strings.Repeat("x", 200)}
 )
@@ -66,6 +68,9 @@ func (d *drawing) letters() string {
 	letters := make([]rune, 1+d.IntN(mostLetters))
 	for i := range letters {
 		letters[i] = ' ' + d.Int32N(latinLetters)
+		if unicode.IsControl(letters[i]) {
+			letters[i] = '_'
+		}
 	}
 	return string(letters)
 }

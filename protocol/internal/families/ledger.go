@@ -12,10 +12,10 @@ type entry struct {
 	allowed []string
 	// late are the values of requests without a response. They may still replace any later value.
 	late []string
-	// setBy is the last request that may have set the fact, as findings show it.
-	setBy string
+	// setBy is the last request that may have set the fact. It is nil if that was no drawn one.
+	setBy *sentRequest
 	// refusals are the requests since then that the server has refused, by their value.
-	refusals map[string]string
+	refusals map[string]*sentRequest
 }
 
 func ledgerOf(first facts) ledger {
@@ -34,7 +34,7 @@ func (l ledger) entry(key string) *entry {
 }
 
 // record takes the effects of one request.
-func (l ledger) record(effects []effect, came outcome, shown string) {
+func (l ledger) record(effects []effect, came outcome, by *sentRequest) {
 	if came == accepted { // a request may set a fact twice, and then either value counts
 		for _, e := range effects {
 			*l.entry(e.key) = entry{late: l.entry(e.key).late}
@@ -45,13 +45,13 @@ func (l ledger) record(effects []effect, came outcome, shown string) {
 		switch came {
 		case refused:
 			if fact.refusals == nil {
-				fact.refusals = map[string]string{}
+				fact.refusals = map[string]*sentRequest{}
 			}
-			fact.refusals[e.value] = shown
+			fact.refusals[e.value] = by
 		case unanswered:
 			fact.late = append(fact.late, e.value)
 		default:
-			fact.allowed, fact.setBy = append(fact.allowed, e.value), shown
+			fact.allowed, fact.setBy = append(fact.allowed, e.value), by
 		}
 	}
 }

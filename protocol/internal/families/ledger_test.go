@@ -22,7 +22,7 @@ func TestWhatAFactMayBeAfterItsRequests(t *testing.T) {
 	} {
 		l := ledgerOf(facts{"k": "0"})
 		for i, came := range c.outcomes {
-			l.record([]effect{{"k", string(rune('1' + i))}}, came, "")
+			l.record([]effect{{"k", string(rune('1' + i))}}, came, nil)
 		}
 		allowed := ""
 		for _, value := range "0123" {
@@ -71,7 +71,7 @@ func TestTheOutcomeOfARequestWithSeveralItems(t *testing.T) {
 func TestOnlyTheLastOpenValueSettlesAFact(t *testing.T) {
 	for seen, mayGoBack := range map[string]bool{"old": true, "new": false} {
 		l := ledgerOf(facts{"k": "old"})
-		l.record([]effect{{"k", "new"}}, unclear, "")
+		l.record([]effect{{"k", "new"}}, unclear, nil)
 		l.narrow(facts{"k": seen})
 		_, oldIsWrong := l.firstWrong(facts{"k": "old"})
 		_, newIsWrong := l.firstWrong(facts{"k": "new"})

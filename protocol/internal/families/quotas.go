@@ -14,13 +14,19 @@ import (
 
 type quotaEntity = kmsg.AlterClientQuotasRequestEntryEntity
 
+// namesOfDefaults may mean the default entity to a server. A small quota for one would throttle Soak.
+var namesOfDefaults = []string{"", "<default>"}
+
 // quotas has two rows that change: any quota for clients that do not exist, and generous ones for
 // the load itself.
 func quotas(s *Session) family {
 	name := func(d *drawing) *string {
 		if d.isOdd && d.oneIn(2) {
 			d.oddFields = append(d.oddFields, "Name")
-			return new(d.oddText())
+			if text := d.oddText(); !slices.Contains(namesOfDefaults, text) {
+				return new(text)
+			}
+			return new(" ")
 		}
 		return new(pick(d.Rand, s.names))
 	}
@@ -37,6 +43,13 @@ func quotas(s *Session) family {
 		[]quotaEntity{{Type: "client-id", Name: new(search.ClientID)}},
 		[]quotaEntity{{Type: "ip"}},
 	)
+	ofAnybody := drawn(func(d *drawing) any {
+		if !d.isOdd || !d.oneIn(oddFieldOneIn) {
+			return ofTheLoad.draw(d)
+		}
+		d.oddFields = append(d.oddFields, "Name")
+		return []quotaEntity{{Type: pick(d.Rand, []string{"user", "client-id"}), Name: new(pick(d.Rand, namesOfDefaults))}}
+	})
 	key := drawn(func(d *drawing) any {
 		if d.last["Entity"].([]quotaEntity)[0].Type == "ip" {
 			return "connection_creation_rate"
@@ -52,7 +65,7 @@ func quotas(s *Session) family {
 				"Entity": fixed(ofNobody), "Value": oneOf(1, 100, 1024),
 			}},
 			{key: kmsg.AlterClientQuotas, effects: effectsOf(alteredQuotas), roles: roles{
-				"Entity": fixed(ofTheLoad), "Value": fixed(oneOf(1e9, 2e9)),
+				"Entity": fixed(ofAnybody), "Value": fixed(oneOf(1e9, 2e9)),
 			}},
 			{key: kmsg.DescribeClientQuotas, roles: roles{
 				"EntityType": oneOf("user", "client-id"), "MatchType": oneOf(0, 1, 2), "Match": oneOf(nil, s.names[0]),
@@ -83,6 +96,10 @@ func alteredQuotas(req *kmsg.AlterClientQuotasRequest) (all []effect) {
 			e := effect{key: quotaKey(entry.Entity, op.Key)}
 			if !op.Remove {
 				e.value = fmt.Sprint(op.Value)
+			}
+			if only := entry.Entity[0]; only.Name != nil && slices.Contains(namesOfDefaults, *only.Name) {
+				e.value = anyValue
+				all = append(all, effect{quotaKey([]quotaEntity{{Type: only.Type}}, op.Key), anyValue})
 			}
 			all = append(all, e)
 		}

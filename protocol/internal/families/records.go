@@ -61,7 +61,8 @@ func (s *Session) readAll(ctx context.Context, broker int32, p history.TopicPart
 		}
 		read, next := kgo.ProcessFetchPartition(kgo.ProcessFetchPartitionOpts{Offset: from}, &result, decompress.Franz{}, nil)
 		if read.Err != nil {
-			return nil, impossibleError(fmt.Sprintf("broker %d returns a damaged batch: %v", broker, read.Err))
+			sentence := fmt.Sprintf("broker %d returns a damaged batch: %v", broker, read.Err)
+			return nil, impossibleError{kmsg.Fetch, "Fetch returns a damaged batch", sentence}
 		}
 		all = append(all, read.Records...)
 		if next <= from || next >= result.HighWatermark {
@@ -105,9 +106,10 @@ func followerReads(s *Session) family {
 			return err
 		}
 		if s.ledger[recordKey(offset)] != nil {
-			s.end(Breach{Rule: Impossible, Subject: s.Name, Sentence: fmt.Sprint("two records are acknowledged with offset ", offset)})
+			sentence := fmt.Sprint("two records are acknowledged with offset ", offset)
+			s.end(*s.impossible(impossibleError{kmsg.Produce, "two records are acknowledged with one offset", sentence}))
 		}
-		s.record([]effect{{recordKey(offset), value}}, accepted, "")
+		s.record([]effect{{recordKey(offset), value}}, accepted, nil)
 		return nil
 	}
 	describe := func(ctx context.Context, broker int32) (facts, error) {
@@ -180,7 +182,7 @@ func hangingTransactions(s *Session) family {
 		}
 		_, err := s.write(ctx, newest, new(id), "open")
 		if err == nil {
-			s.ledger.record([]effect{{keyOf(newest.ID), "open"}}, accepted, "")
+			s.ledger.record([]effect{{keyOf(newest.ID), "open"}}, accepted, nil)
 		}
 		id = ""
 		return err

@@ -46,11 +46,17 @@ type Session struct {
 	names  []string // of its groups, users and other objects
 	random *rand.Rand
 
-	ledger     ledger
-	lastChange string
-	breaches   []Breach
-	tallies    []search.Tally
-	hasEnded   bool // its ledger is wrong, so nothing further can be judged
+	ledger      ledger
+	lastChanges []*sentRequest // at most a burst
+	breaches    []Breach
+	notes       []string
+	tallies     []search.Tally
+	hasEnded    bool // its ledger is wrong, so nothing further can be judged
+
+	// oddChanges has the last odd request that has changed each object.
+	oddChanges map[string]*sentRequest
+	// lastSuccess has the time at which a kind of request was last accepted for an object.
+	lastSuccess map[requestOn]time.Time
 
 	hasChanged   bool
 	firstRefusal error // of an ordinary change
@@ -59,6 +65,7 @@ type Session struct {
 // Open returns a session whose brokers agree on all of its facts.
 func Open(ctx context.Context, o Options) (*Session, error) {
 	s := &Session{Options: o, ledger: ledger{}}
+	s.oddChanges, s.lastSuccess = map[string]*sentRequest{}, map[requestOn]time.Time{}
 	s.reseed("names")
 	style := pick(s.random, nameStyles)
 	s.names = []string{o.Topic + "-a" + style, o.Topic + "-b" + style}
@@ -114,7 +121,18 @@ func (s *Session) reseed(stage string) {
 func (s *Session) MovesController() bool { return s.family.movesController }
 
 // Breaches are those so far.
-func (s *Session) Breaches() []Breach { return s.breaches }
+func (s *Session) Breaches() []Breach {
+	breaches := slices.Clone(s.breaches)
+	for i := range breaches {
+		if b := &breaches[i]; b.failed != nil && b.Oddities == 0 {
+			s.findHiddenOddity(b)
+		}
+	}
+	return breaches
+}
+
+// Notes say what the session has left out.
+func (s *Session) Notes() []string { return s.notes }
 
 // Refusal is why the family has tested nothing. It is nil if the server has accepted a change, or
 // has responded to a family that only reads.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -97,7 +98,7 @@ func clientMetrics(s *Session) family {
 }
 
 func (of settingsOf) family(s *Session) family {
-	keys := slices.Sorted(maps.Keys(of.values))
+	name := func(d *drawing) any { return pick(d.Rand, slices.Sorted(maps.Keys(of.values))) }
 	value := func(d *drawing) any {
 		if values := of.values[d.last["Name"].(string)]; values != nil {
 			return pick(d.Rand, values)
@@ -106,12 +107,13 @@ func (of settingsOf) family(s *Session) family {
 	}
 	return family{
 		needs:    kmsg.IncrementalAlterConfigs,
+		open:     func(ctx context.Context) error { return of.dropUndescribed(ctx, s) },
 		describe: func(ctx context.Context, broker int32) (facts, error) { return of.describe(ctx, s, broker) },
 		roles: roles{
 			"ResourceType":  always(of.kind),
 			"ResourceTypes": oneOf(of.kind),
 			"ResourceName":  fixed(drawn(func(d *drawing) any { return pick(d.Rand, of.resources) })),
-			"Name":          drawn(func(d *drawing) any { return pick(d.Rand, keys) }),
+			"Name":          drawn(name),
 			"Op":            oneOf(kmsg.IncrementalAlterConfigOpSet, kmsg.IncrementalAlterConfigOpSet, kmsg.IncrementalAlterConfigOpDelete),
 			"Value":         drawn(value),
 		},
@@ -120,6 +122,31 @@ func (of settingsOf) family(s *Session) family {
 			{key: kmsg.ListConfigResources},
 		},
 	}
+}
+
+// dropUndescribed leaves out the settings that the first description lacks, as a server may accept
+// and ignore those. A description without defaults lists only what was set, and so shows nothing.
+func (of settingsOf) dropUndescribed(ctx context.Context, s *Session) error {
+	req := request.DescribeConfigs(of.kind, nil, of.resources[0])
+	resp, err := request.As[*kmsg.DescribeConfigsResponse](s.Send(ctx, s.Brokers()[0], req))
+	if err != nil || len(resp.Resources) == 0 {
+		return err
+	}
+	lacking, hasDefaults := maps.Clone(of.values), false
+	for _, c := range resp.Resources[0].Configs {
+		delete(lacking, c.Name)
+		hasDefaults = hasDefaults || c.Source != of.source
+	}
+	if !hasDefaults || len(lacking) == 0 {
+		return nil
+	}
+	if len(lacking) == len(of.values) {
+		return fmt.Errorf("%w: the server describes none of the family's settings", ErrNotOffered)
+	}
+	names := slices.Sorted(maps.Keys(lacking))
+	maps.DeleteFunc(of.values, func(name string, _ []string) bool { return lacking[name] != nil })
+	s.notes = append(s.notes, s.Name+" leaves out what the server does not describe: "+strings.Join(names, ", "))
+	return nil
 }
 
 func settingKey(resource, name string) string { return fmt.Sprintf("%s of %q", name, resource) }

@@ -102,7 +102,7 @@ func (r *shareReaders) refuseEnded(acquired kmsg.ShareFetchResponseTopicPartitio
 	for offset := range r.ended {
 		if acquired.FirstOffset <= offset && offset <= acquired.LastOffset && !r.hasEnded {
 			sentence := fmt.Sprintf("a share group acquires offset %d again, after its acknowledgement has ended it", offset)
-			r.end(Breach{Rule: Impossible, Subject: r.Name, Sentence: sentence})
+			r.end(*r.impossible(impossibleError{kmsg.ShareFetch, "a share group gets an acknowledged record again", sentence}))
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/clientharm"
 	"soak/internal/english"
 	"soak/internal/kafka/request"
 	"soak/protocol/internal/show"
@@ -39,6 +40,7 @@ func (s *Session) step(ctx context.Context, brokers []int32, isDisturbed bool) {
 		return
 	}
 	x := exchange{broker: d.broker, group: d.group, req: d.request(r.key, version)}
+	sent := d.sent(x.req)
 	resp, err := s.Exchange(ctx, x.broker, x.req)
 	if ctx.Err() != nil {
 		return
@@ -50,13 +52,19 @@ func (s *Session) step(ctx context.Context, brokers []int32, isDisturbed bool) {
 	isTurnedAway := d.oddFields != nil && errors.Is(err, search.ErrClosed)
 	switch {
 	case err != nil && !isDisturbed && !isTurnedAway:
-		s.accuse(Unanswered, x.req, d.oddFields, "is not answered ("+err.Error()+")")
+		s.accuse(sent, d.oddFields, err)
 	case err == nil && slices.Contains(request.Codes(resp), kerr.UnknownServerError.Code):
-		s.accuse(UnknownError, x.req, d.oddFields, "gets UNKNOWN_SERVER_ERROR")
+		s.accuse(sent, d.oddFields, nil)
 	}
 	x.resp = resp
 	came := outcomeOf(resp)
 	s.count(x.req, came)
+	if resp != nil {
+		sent.code = request.Code(resp)
+	}
+	if came == accepted {
+		s.lastSuccess[requestOn{x.req.Key(), ObjectOf(x.req)}] = sent.at
+	}
 	if r.effects == nil {
 		return
 	}
@@ -66,32 +74,89 @@ func (s *Session) step(ctx context.Context, brokers []int32, isDisturbed bool) {
 	case came == refused && isDisturbed: // see MovesController
 		came = unclear
 	case came != unanswered && d.oddFields == nil && s.firstRefusal == nil:
-		s.firstRefusal = fmt.Errorf("%s gets %s", r.key.Name(), show.Code(request.Code(resp)))
+		s.firstRefusal = fmt.Errorf("%s gets %s", r.key.Name(), show.Code(sent.code))
 	}
-	s.record(r.effects(x), came, show.Request(x.req))
+	s.record(r.effects(x), came, sent)
 }
 
-func (s *Session) record(effects []effect, came outcome, shown string) {
-	s.ledger.record(effects, came, shown)
-	if came != refused && len(effects) > 0 {
-		s.lastChange = shown
-		s.hasChanged = s.hasChanged || came == accepted
+func (s *Session) record(effects []effect, came outcome, by *sentRequest) {
+	if by != nil && !setsAFactTwice(effects) { // the repeat then does not explain a wrong fact
+		by = new(*by)
+		by.twice = ""
+	}
+	s.ledger.record(effects, came, by)
+	if came == refused || len(effects) == 0 {
+		return
+	}
+	s.hasChanged = s.hasChanged || came == accepted
+	s.lastChanges = append(s.lastChanges[max(0, len(s.lastChanges)+1-longestBurst):], by)
+	if by != nil && len(by.oddValues) > 0 {
+		s.oddChanges[ObjectOf(by.req)] = by
 	}
 }
 
-// accuse keeps odd requests apart, so that whoever accepts their failure still sees that of an
-// ordinary one.
-func (s *Session) accuse(rule Rule, req kmsg.Request, oddFields []string, what string) {
+func setsAFactTwice(effects []effect) bool {
+	keys := map[string]bool{}
+	for _, e := range effects {
+		keys[e.key] = true
+	}
+	return len(keys) < len(effects)
+}
+
+// accuse reports a request whose response was lost, or else has UNKNOWN_SERVER_ERROR. It keeps odd
+// requests apart, so that whoever accepts their failure still sees that of an ordinary one.
+func (s *Session) accuse(sent *sentRequest, oddFields []string, lost error) {
 	const mostNamed = 3
-	name := kmsg.NameForKey(req.Key())
-	breach := Breach{Rule: rule, Subject: name, Sentence: name + " " + what, Request: show.Request(req)}
+	f := sent.facts()
+	b := Breach{Rule: UnknownError, Subject: f.Request, Oddities: len(sent.oddities()), SentAt: sent.at}
+	b.failed, b.earlierOdd = sent, s.oddChanges[f.Object]
+	b.Culprit = f.Request + sent.oddly()
+	what := "gets " + kerr.UnknownServerError.Message
+	f.Title = b.Culprit + " " + what
+	f.Got, f.Received = kerr.UnknownServerError.Message, kerr.UnknownServerError.Message
+	if f.Odd == "" { // an odd request may be due any refusal
+		f.Due = show.Code(0)
+	}
+	if lost != nil {
+		b.Rule, what = Unanswered, "is not answered ("+lost.Error()+")"
+		f.Title = b.Culprit + " gets no response"
+		f.Got, f.Due, f.Received = "", "", "no response ("+lost.Error()+")"
+	}
+	b.Sentence, b.Facts = f.Request+" "+what, f
 	if oddFields != nil {
 		fields := slices.Compact(slices.Sorted(slices.Values(oddFields)))
-		breach.Subject = "odd " + name
-		breach.Sentence = fmt.Sprintf("%s with odd %s %s", name, english.Some(fields, mostNamed), what)
-		breach.OddFields = len(fields)
+		b.Subject = "odd " + f.Request
+		b.Sentence = fmt.Sprintf("%s with odd %s %s", f.Request, english.Some(fields, mostNamed), what)
 	}
-	s.breaches = append(s.breaches, breach)
+	s.breaches = append(s.breaches, b)
+}
+
+// requestOn is a kind of request for one object.
+type requestOn struct {
+	key    int16
+	object string
+}
+
+// findHiddenOddity marks the failure of a plain request that ordinary clients would not meet. Either
+// an odd request has spoiled its object for good, or only a version that they do not send fails.
+func (s *Session) findHiddenOddity(b *Breach) {
+	req := b.failed.req
+	key := kmsg.Key(req.Key())
+	_, newest, _ := s.Versions(key)
+	isUnused := func(version int16) bool { return !clientharm.Sent(key, version, newest) }
+	worksForClients := slices.ContainsFunc(s.tallies, func(t search.Tally) bool {
+		return t.Request == key.Name() && t.Succeeded > 0 && !isUnused(t.Version)
+	})
+	switch odd := b.earlierOdd; {
+	case odd != nil && s.lastSuccess[requestOn{req.Key(), b.Facts.Object}].Before(odd.at):
+		cause := odd.facts()
+		b.Facts.Title += " after " + cause.Request + odd.oddly()
+		b.Facts.Odd = "an earlier " + cause.Request + " with " + cause.Odd
+		b.Oddities, b.AfterOdd = 1, true
+	case isUnused(req.GetVersion()) && worksForClients:
+		b.Facts.Odd = fmt.Sprint("version ", req.GetVersion())
+		b.Oddities = 1
+	}
 }
 
 // Tallies count the drawn requests.

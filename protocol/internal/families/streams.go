@@ -230,7 +230,8 @@ func (a *streamsApplication) heartbeat(ctx context.Context, id string) error {
 		held := taskNames(slices.Concat(other.active, other.reported))
 		for _, task := range taskNames(m.active) {
 			if otherID != id && slices.Contains(held, task) {
-				return impossibleError(fmt.Sprintf("a member of a streams group gets task %s, which another has not given up", task))
+				sentence := fmt.Sprintf("a member of a streams group gets task %s, which another has not given up", task)
+				return impossibleError{kmsg.StreamsGroupHeartbeat, "two members of a streams group own one task", sentence}
 			}
 		}
 	}

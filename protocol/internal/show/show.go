@@ -51,6 +51,9 @@ func Response(resp kmsg.Response, raw []byte) string {
 	return "none"
 }
 
+// Value shows one field of a message.
+func Value(v reflect.Value) string { return show(v) }
+
 // alwaysShown are the fields whose default says something.
 var alwaysShown = []string{"Partition", "Offset", "BaseOffset", "FetchOffset", "HighWatermark", "Acks", "Commit", "ApiKey", "MaxVersion", "Leader"}
 

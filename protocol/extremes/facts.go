@@ -1,0 +1,160 @@
+package extremes
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/internal/clientharm"
+	"soak/internal/extreme"
+	"soak/internal/logbug"
+	"soak/internal/triage"
+	"soak/protocol/internal/families"
+	"soak/protocol/internal/show"
+)
+
+// titled gives a title to a symptom whose sentence has values that vary.
+func (s *symptom) titled(title string) *symptom {
+	s.facts.Title = title
+	return s
+}
+
+// in names the field of the response that was wrong.
+func (s *symptom) in(field string) *symptom {
+	s.facts.Field = field
+	return s
+}
+
+// crashing describes the end of a node by the server's own report of it.
+func (s *symptom) crashing(title, report string) *symptom {
+	s.facts = triage.Facts{Title: title, Place: logbug.PlaceIn(report), Received: report}
+	if s.facts.Place != "" {
+		s.facts.Title += " in " + s.facts.Place
+	}
+	return s
+}
+
+// shownBy records the request whose response has shown a symptom, unless one is known.
+func (s *symptom) shownBy(req kmsg.Request) *symptom {
+	if req != nil && s.facts.Request == "" {
+		s.facts.Request, s.facts.Sent = kmsg.NameForKey(req.Key()), show.Request(req)
+		s.facts.Object = families.ObjectOf(req)
+	}
+	return s
+}
+
+// failedBy returns the symptom of the request that a node has logged a bug for; nil if none is
+// known. The log must name that request, and the request must have failed at that time.
+func (a *attempt) failedBy(bug *history.LogLine, at time.Time) (failed *symptom) {
+	const loggedWithin = 5 * time.Second
+	for _, s := range a.symptoms {
+		hasFailed := s.rule == unknownError || s.rule == noResponse
+		isThen := !s.sentAt.After(at) && at.Sub(s.sentAt) < loggedWithin
+		isLatest := failed == nil || s.sentAt.After(failed.sentAt)
+		if hasFailed && s.facts.Request == bug.Request && isThen && isLatest {
+			failed = s
+		}
+	}
+	return failed
+}
+
+// linkLoggedBugs adds each logged programming error to the symptom of the request that it has failed.
+// It returns a symptom for each error too. Both have the same facts, so lists show them as one bug.
+func (a *attempt) linkLoggedBugs() (all []*symptom) {
+	for _, event := range a.nodes.LoggedBugs() {
+		bug, isLine := event.Body.(*history.LogLine)
+		if !isLine {
+			continue
+		}
+		s := loggedBug.seen(bug.CodePlace, "n%d logs a programming error, %s: %s", bug.Of, bug.CodePlace, bug.Line)
+		s.facts = triage.Facts{Title: bug.CodePlace, Place: logbug.PlaceOfName(bug.CodePlace), Received: bug.Line}
+		effect := "causes " + bug.CodePlace
+		if bug.ControllerFault {
+			s.impact, s.facts.HarmsOthers = clientharm.Crash, true
+			effect = "makes the active controller resign"
+			s.facts.Title += " " + effect
+		}
+		all = append(all, s)
+		failed := a.failedBy(bug, time.Unix(0, event.Time))
+		if failed == nil || failed.isLogged {
+			continue
+		}
+		failed.isLogged, failed.facts.Place = true, s.facts.Place
+		failed.facts.Received += "; the log has " + bug.Line
+		if bug.ControllerFault {
+			failed.impact, failed.facts.HarmsOthers = clientharm.Crash, true
+			failed.facts.Title = failed.culprit + " " + effect
+		}
+		s.facts, s.suspect, s.oddities, s.isLogged = failed.facts, failed.suspect, failed.oddities, true
+		s.facts.Title = failed.culprit + " " + effect
+	}
+	return all
+}
+
+// impactOf ranks UNKNOWN_SERVER_ERROR low if it may stand for a lawful refusal. Only a profile with
+// exact promises Kafka's code for that.
+func (t *trial) impactOf(s *symptom, mayBeRefused bool) clientharm.Harm {
+	switch {
+	case s.impact != "":
+		return s.impact
+	case s.rule != unknownError || t.Exact || s.isLogged || s.afterOdd || !mayBeRefused:
+		return s.rule.impact
+	case s.facts.Odd != "":
+		return clientharm.None
+	}
+	return clientharm.Unknown
+}
+
+// factsUnder are those of a symptom that needs some of these extreme values.
+func (s *symptom) factsUnder(values []extreme.Value, minimal bool) triage.Facts {
+	f := s.shortFacts()
+	if len(values) == 0 {
+		return f
+	}
+	var keys, settings []string
+	for _, v := range values {
+		keys, settings = append(keys, v.Key), append(settings, v.Key+"="+v.Text)
+	}
+	// Lists join findings by these, and two settings that spoil one response are two bugs.
+	f.Field, f.Got, f.Due = "", "", ""
+	isOfOneObject := len(withScope(values, extreme.Topic, extreme.Group)) == len(values)
+	f.HarmsOthers = f.HarmsOthers || (isOfOneObject && s.suspect == nil)
+	if !minimal {
+		f.Title, f.Odd = "with extreme settings, "+f.Title, "extreme settings"
+		return f
+	}
+	f.Object = strings.Join(keys, "+")
+	f.Odd = shortened("the setting " + strings.Join(settings, " with "))
+	f.Title = shortened("with " + strings.Join(settings, " and ") + ", " + f.Title)
+	return f
+}
+
+func (s *symptom) shortFacts() triage.Facts {
+	f := s.facts
+	f.Received = cmp.Or(f.Received, s.sentence)
+	for _, text := range []*string{&f.Title, &f.Object, &f.Odd, &f.Sent, &f.Received} {
+		*text = shortened(*text)
+	}
+	return f
+}
+
+// padding is what makes the long names of the load.
+var padding = regexp.MustCompile(`x{12,}`)
+
+func withoutPadding(text string) string { return padding.ReplaceAllString(text, "xxx…") }
+
+// shortened fits a text into a row of a list.
+func shortened(text string) string {
+	const longest = 400
+	text = withoutPadding(text)
+	if utf8.RuneCountInString(text) > longest {
+		return fmt.Sprintf("%.*s…", longest, text)
+	}
+	return text
+}

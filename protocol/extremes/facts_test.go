@@ -1,0 +1,93 @@
+package extremes
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/history"
+	"soak/internal/clientharm"
+	"soak/internal/triage"
+)
+
+func TestALoggedBugJoinsOnlyTheRequestThatItNamesAtItsTime(t *testing.T) {
+	sentAt := time.Unix(100, 0)
+	for name, c := range map[string]struct {
+		request  string
+		after    time.Duration
+		isLinked bool
+	}{
+		"the same":        {"Produce", time.Second, true},
+		"another request": {"Fetch", time.Second, false},
+		"before":          {"Produce", -time.Second, false},
+		"long after":      {"Produce", time.Minute, false},
+	} {
+		failed := unknownError.seen("odd Produce", "it fails")
+		failed.facts, failed.sentAt = triage.Facts{Request: "Produce", Odd: "odd Records"}, sentAt
+		bug := &history.LogLine{CodePlace: "NullPointerException in A.b", Request: c.request, ControllerFault: true}
+		nodes := &fakeNodes{logged: []history.Event{{Time: sentAt.Add(c.after).UnixNano(), Body: bug}}}
+		a := &attempt{nodes: nodes, symptoms: []*symptom{failed}}
+		logged := a.linkLoggedBugs()[0]
+		if (failed.facts.Place == "A.b") != c.isLinked || (logged.facts.Odd != "") != c.isLinked {
+			t.Errorf("%s: %+v and %+v", name, failed.facts, logged.facts)
+		}
+		if logged.facts.Place != "A.b" || new(trial).impactOf(logged, false) != clientharm.Crash {
+			t.Errorf("%s: %+v", name, logged)
+		}
+	}
+}
+
+func TestAnUnknownErrorRanksLowOnlyIfItMayBeAnInexactRefusal(t *testing.T) {
+	for name, c := range map[string]struct {
+		exact, isLogged, mayBeRefused bool
+		want                          clientharm.Harm
+	}{
+		"inexact":         {false, false, true, clientharm.None},
+		"exact":           {true, false, true, clientharm.Failure},
+		"a logged bug":    {false, true, true, clientharm.Failure},
+		"a valid request": {false, false, false, clientharm.Failure},
+	} {
+		s := unknownError.seen("Fetch", "it fails")
+		s.isLogged, s.facts.Odd = c.isLogged, "odd MaxBytes"
+		if got := newTrial(Options{Exact: c.exact}).impactOf(s, c.mayBeRefused); got != c.want {
+			t.Errorf("%s: %s", name, got)
+		}
+	}
+}
+
+func TestAFindingOfTheSweepIsOddByItsSetting(t *testing.T) {
+	req := &kmsg.DeleteGroupsRequest{Groups: []string{"g" + strings.Repeat("x", 150)}}
+	s := lostData.seen("records", "a record is gone").in("Records").shownBy(req)
+	want := triage.Facts{
+		Title: "with segment.ms=1, a record is gone", Request: "DeleteGroups", Object: "segment.ms",
+		Odd: "the setting segment.ms=1", HarmsOthers: true,
+		Sent: `DeleteGroups v0 {Groups: ["gxxx…"]}`, Received: "a record is gone",
+	}
+	if got := s.factsUnder(optionsFor(t, "topic segment.ms=1").Values, true); got != want {
+		t.Errorf("%+v", got)
+	}
+}
+
+func TestARequestWithoutAVersionIsNotSent(t *testing.T) {
+	t.Parallel()
+	unlisted := []kmsg.Key{kmsg.InitProducerID, kmsg.EndTxn}
+	d := defects{responds: func(_ *fakeNodes, req kmsg.Request, resp kmsg.Response) error {
+		if slices.Contains(unlisted, kmsg.Key(req.Key())) {
+			t.Errorf("%s was sent", kmsg.NameForKey(req.Key()))
+		}
+		if versions, isVersions := resp.(*kmsg.ApiVersionsResponse); isVersions {
+			for i, api := range versions.ApiKeys {
+				if slices.Contains(unlisted, kmsg.Key(api.ApiKey)) {
+					versions.ApiKeys[i].MinVersion, versions.ApiKeys[i].MaxVersion = -1, -1
+				}
+			}
+		}
+		return nil
+	}}
+	if report := tryOn(t, d, "family descriptions=1"); len(report.Findings) > 0 {
+		t.Errorf("%+v", report.Findings)
+	}
+}
