@@ -77,13 +77,17 @@ type Failure struct {
 
 	parts []partKey
 	depth int // of its root
+	// formerIDs are the names that earlier releases gave its root.
+	formerIDs []string
+	// spoiled is the first UNKNOWN_SERVER_ERROR that the exception at its root has caused, if any.
+	spoiled Sighting
 }
 
-// Aliases are the IDs that the other symptoms of a search's finding would have alone. Which symptom
-// names a finding depends on what a search happens to see, and on Soak's release.
+// Aliases are the other IDs that users' files may have for the failure: those of earlier releases,
+// and those that the other symptoms of a search's finding would have alone.
 func (f *Failure) Aliases() []string {
 	if f.Root.Violation == nil || f.Root.Facts.Sequence == nil {
-		return nil
+		return f.formerIDs
 	}
 	return f.Root.Facts.Sequence.Aliases
 }
@@ -104,6 +108,8 @@ type part struct {
 	kept        []*Violation
 	count, lost int64
 	records     int64 // beyond the first of each violation
+	overwritten int64 // acknowledged records whose offsets were acknowledged again
+	exception   *part // the logged bug that has spoiled these responses
 	unsure      bool
 	rounds      []int // of a night, in which it showed
 }
@@ -134,6 +140,9 @@ func (r *Report) parts() (all []*part) {
 			p := all[from+at]
 			p.kept = append(p.kept, x)
 			p.records += max(0, x.Facts.Records-1)
+			if x.Facts.Overwritten {
+				p.overwritten += x.Facts.Records
+			}
 			if x.Facts.Round > 0 {
 				p.rounds = append(p.rounds, x.Facts.Round)
 			}
@@ -192,12 +201,16 @@ func addUnkept(v *Verdict, parts []*part, kept map[string]int64) (more []*part) 
 // it, and that has the same partition, group, producer or node. Any other is a root.
 func (r *Report) Failures() []Failure {
 	stop, parts := takeStop(r.parts())
+	linkExceptions(parts)
 	slices.SortStableFunc(parts, func(a, b *part) int { return cmp.Or(cmp.Compare(a.Depth, b.Depth), cmp.Compare(a.began(), b.began())) })
 	var out []Failure
 	if stop != nil {
 		out = append(out, r.failureOfStop(stop))
 	}
-	for _, joined := range group(parts, func(p *part, causes []*part) bool { return slices.ContainsFunc(causes, p.follows) }) {
+	mayFollow := func(p *part, causes []*part) bool {
+		return slices.ContainsFunc(causes, p.follows) || slices.ContainsFunc(causes, p.sameOfAnyObject)
+	}
+	for _, joined := range group(parts, mayFollow) {
 		broad := r.failureOf(slices.Clone(joined))
 		groups := r.split(joined)
 		for _, g := range groups {
@@ -221,7 +234,10 @@ func (r *Report) Failures() []Failure {
 // A group begins with its root.
 func group(parts []*part, explained func(p *part, causes []*part) bool) (groups [][]*part) {
 	for _, p := range parts {
-		at := slices.IndexFunc(groups, func(g []*part) bool { return slices.ContainsFunc(g, p.same) })
+		at := slices.IndexFunc(groups, func(g []*part) bool { return slices.Contains(g, p.exception) })
+		if at < 0 {
+			at = slices.IndexFunc(groups, func(g []*part) bool { return slices.ContainsFunc(g, p.same) })
+		}
 		if at < 0 {
 			at = slices.IndexFunc(groups, func(g []*part) bool { return explained(p, g) })
 		}
@@ -234,7 +250,23 @@ func group(parts []*part, explained func(p *part, causes []*part) bool) (groups 
 }
 
 func (p *part) same(q *part) bool {
-	return p.id == q.id || p.Name == q.Name && p.Symptoms == defect.First
+	return q.exception == nil && (p.id == q.id || (p.Name == q.Name && p.Symptoms == defect.First))
+}
+
+// sameOfAnyObject reports whether the parts are one defect if they have an object in common.
+func (p *part) sameOfAnyObject(q *part) bool {
+	return p.Name == q.Name && p.Symptoms == defect.FirstOfObject
+}
+
+// formerIDs are the names that the part had before crashes were named by their function or file.
+func (p *part) formerIDs() (ids []string) {
+	for _, v := range p.kept {
+		if v.Facts.FormerSymptom != "" || (p.kind == judge.KindExit && p.symptom != "") {
+			ids = append(ids, newPart(partKey{p.checker, p.kind, v.Facts.FormerSymptom}, v).id)
+		}
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
 }
 
 // lateCause is how much later than its effect a cause may show.
@@ -253,7 +285,7 @@ func (p *part) follows(q *part) bool {
 
 func (r *Report) failureOf(parts []*part) Failure {
 	root := parts[0]
-	f := Failure{ID: root.id, Root: Sighting{root.checker, root.first}, depth: root.Depth}
+	f := Failure{ID: root.id, Root: Sighting{root.checker, root.first}, depth: root.Depth, formerIDs: root.formerIDs()}
 	order := func(p *part) int {
 		return slices.IndexFunc(r.Verdicts, func(v Verdict) bool { return v.Checker == p.checker })
 	}
@@ -264,7 +296,12 @@ func (r *Report) failureOf(parts []*part) Failure {
 	if root.id == parts[0].id {
 		f.Root = f.Worst
 	}
+	var overwritten int64
 	for _, p := range parts {
+		overwritten += p.overwritten
+		if p.exception == root && (f.spoiled.Violation == nil || (p.checker == Responses && f.spoiled.Checker != Responses)) {
+			f.spoiled = Sighting{p.checker, p.first}
+		}
 		f.Violations, f.Lost, f.Unsure, f.parts = f.Violations+p.count, f.Lost+p.lost, f.Unsure || p.unsure, append(f.parts, p.partKey)
 		if f.Losses += p.lost; p.Harm == defect.Loss && !strings.HasPrefix(p.kind, "lost-") {
 			f.Losses += p.count + p.records
@@ -274,6 +311,7 @@ func (r *Report) failureOf(parts []*part) Failure {
 			f.Checkers = append(f.Checkers, p.checker)
 		}
 	}
+	f.Lost = max(f.Lost, overwritten) // a final read that fails proves no loss, but these need none
 	return f
 }
 

@@ -1,11 +1,180 @@
 package checkers
 
-import "soak/internal/triage"
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/checkers/internal/judge"
+	"soak/checkers/internal/judge/defect"
+	"soak/history"
+	"soak/history/traffic"
+	"soak/internal/clientharm"
+	"soak/internal/triage"
+)
 
 // Facts describe the failure as a list needs it.
 func (f *Failure) Facts() triage.Facts {
-	if finding := f.Root.Facts.Sequence; finding != nil {
-		return finding.Facts
+	if f.Root.Violation == nil {
+		return triage.Facts{}
 	}
-	return triage.Facts{}
+	if finding := f.Root.Facts.Sequence; finding != nil {
+		facts := finding.Facts
+		if facts == (triage.Facts{}) { // of an older run
+			facts.Request = kmsgName(finding.Request)
+			facts.Field = finding.Field[strings.LastIndexByte(finding.Field, '.')+1:]
+		}
+		facts.Title = cmp.Or(facts.Title, finding.Sentence)
+		return facts
+	}
+	facts := factsOf(cmp.Or(f.spoiled, f.Root))
+	facts.Place = f.Root.Facts.CodePlace
+	facts.Title = f.title(facts)
+	return facts
+}
+
+func (f *Failure) title(facts triage.Facts) string {
+	if f.spoiled.Violation != nil {
+		return fmt.Sprintf("%s fails with %s: %s", cmp.Or(facts.Request, "A request"), facts.Got, f.Root.Facts.Symptom)
+	}
+	name, _, _ := strings.Cut(f.ID, ":")
+	title := cmp.Or(defect.Title(name), f.ID) // a Rule has only its name
+	if name == judge.KindWrongResponse && facts.Field != "" {
+		return fmt.Sprintf("%s returns a wrong %s", facts.Request, facts.Field)
+	}
+	if f.Root.Facts.Symptom == "" {
+		title = strings.TrimSuffix(title, ": {symptom}")
+	}
+	return strings.NewReplacer(
+		"{request}", cmp.Or(facts.Request, "A request"),
+		"{error}", cmp.Or(facts.Got, "an error"),
+		"{symptom}", f.Root.Facts.Symptom,
+	).Replace(title)
+}
+
+// factsOf takes the request, the field and the error codes from a violation's kind, and from what
+// its checker has recorded.
+func factsOf(s Sighting) triage.Facts {
+	wrong := defect.ResponseOf(s.Kind)
+	if s.Checker == Responses || s.Checker == AdminState {
+		request, code, _ := strings.Cut(s.Facts.Symptom, " ")
+		wrong = defect.Response{Request: kmsgName(request), Field: s.Facts.Field, Got: code, Due: s.Facts.Due}
+	}
+	switch {
+	case wrong.Got == "" && wrong.Due != "":
+		wrong.Got = defect.NoError
+	case wrong.Due == "" && (s.Kind == judge.KindFatalError || s.Kind == judge.KindGroundless):
+		wrong.Due = defect.NoError
+	}
+	shown := exampleOf(s.Violation, wrong.Request)
+	return triage.Facts{
+		Request: cmp.Or(wrong.Request, shown.request), Field: wrong.Field, Got: wrong.Got, Due: wrong.Due,
+		Object: cmp.Or(s.Facts.Group, s.Facts.Subject()),
+		Sent:   shown.sent, Received: shown.received,
+	}
+}
+
+// kmsgName spells a request as kmsg does, which writes ID for Kafka's Id. It is "" for other words.
+func kmsgName(request string) string {
+	for key := range int16(kmsg.MaxKey + 1) {
+		if name := kmsg.NameForKey(key); name != "Unknown" && strings.EqualFold(name, request) {
+			return name
+		}
+	}
+	return ""
+}
+
+// example is one request with its response, in words.
+type example struct {
+	request, sent, received string
+	ended                   int64
+}
+
+// exampleOf chooses the request of the evidence whose response has shown the violation, or else the
+// last one. It considers only requests of the given type, unless that is "".
+func exampleOf(v *Violation, request string) (chosen example) {
+	for _, line := range slices.Backward(v.Evidence) {
+		x := cmp.Or(exampleOfOperation(line), exampleOfExchange(line))
+		switch {
+		case x.sent == "", request != "" && x.request != "" && x.request != request:
+		case x.ended == v.Time:
+			return x
+		case chosen.sent == "":
+			chosen = x
+		}
+	}
+	return chosen
+}
+
+func exampleOfOperation(line string) example {
+	op, err := history.ParseOperation([]byte(line))
+	if err != nil || op.Payload() == nil || op.Drain != nil { // the final read is many requests
+		return example{}
+	}
+	x := example{request: requestOf(op), ended: op.Complete}
+	x.sent, x.received = op.Payload().Describe(op)
+	if op.Outcome != history.OK {
+		x.received = cmp.Or(op.Error, "no response")
+	}
+	if x.request != "" && op.Tagged == nil { // the others name their request
+		x.sent = x.request + ": " + x.sent
+	}
+	return x
+}
+
+var metaRequests = map[string]kmsg.Key{
+	history.MetaCreate:   kmsg.CreateTopics,
+	history.MetaDelete:   kmsg.DeleteTopics,
+	history.MetaDescribe: kmsg.Metadata,
+	history.MetaWrite:    kmsg.IncrementalAlterConfigs,
+	history.MetaRead:     kmsg.DescribeConfigs,
+}
+
+func requestOf(op *history.Operation) string {
+	if attempt := op.Attempt(); attempt != nil {
+		return kmsgName(string(attempt.Request))
+	}
+	switch p := op.Payload().(type) {
+	case *history.ProduceOp:
+		return kmsg.Produce.Name()
+	case *history.ConsumeOp:
+		return kmsg.Fetch.Name()
+	case *history.MetaOp:
+		return metaRequests[p.Kind].Name()
+	case *history.AdminOp:
+		return kmsgName(p.Request)
+	}
+	return ""
+}
+
+// exampleOfExchange reads the evidence of the checker responses, which has at most one item.
+func exampleOfExchange(line string) example {
+	var record traffic.Record
+	if json.Unmarshal([]byte(line), &record) != nil || record.Exchange == nil {
+		return example{}
+	}
+	x := record.Exchange
+	item := traffic.Item{Partition: -1}
+	if len(x.Items) > 0 {
+		item = x.Items[0]
+	}
+	shown := example{request: kmsg.Key(x.Request).Name(), sent: judge.RequestWords(x, &item), ended: x.Ended}
+	code := cmp.Or(item.Code, x.Code)
+	switch {
+	case code != 0:
+		shown.received = clientharm.CodeName(code)
+	case len(x.Mismatches) > 0:
+		shown.received = "the response " + x.Mismatches[0].What
+	case x.Ending != "":
+		shown.received = "no response"
+	case x.Is(kmsg.ListOffsets):
+		shown.received = fmt.Sprintf("offset %d", item.Got)
+	default:
+		shown.received = "no error"
+	}
+	return shown
 }

@@ -17,11 +17,11 @@ func (p *part) rank() triage.Rank {
 		return clientharm.Harm(finding.Impact).Triage()
 	}
 	switch {
-	case p.Harm == defect.Loss, p.givesOffsetTwice():
+	case p.Harm == defect.Loss, p.givesOffsetTwice(), p.overwritten > 0:
 		return triage.Loss
 	case p.Harm == defect.WrongData:
 		return triage.WrongData
-	case p.Harm == defect.Crash:
+	case p.Harm == defect.Crash, p.first.Facts.ControllerFault:
 		return triage.Crash
 	case p.Hangs():
 		return triage.Hang

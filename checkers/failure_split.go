@@ -34,13 +34,22 @@ func (r *Report) split(parts []*part) [][]*part {
 	}
 	hadFaults := r.hadFaults()
 	groups := group(rest, func(p *part, causes []*part) bool {
-		causes = slices.DeleteFunc(slices.Clone(causes), func(q *part) bool { return !p.follows(q) || hadFaults && p.precedes(q) })
+		causes = slices.DeleteFunc(slices.Clone(causes), func(q *part) bool {
+			isUnrelated := !p.follows(q) || (hadFaults && p.precedes(q)) || p.crashedElsewhere(q)
+			return isUnrelated && !p.sameOfAnyObject(q)
+		})
 		return len(causes) > 0 && p.sharesObjects(causes)
 	})
 	if twice != nil {
 		groups = append(groups, twice)
 	}
 	return groups
+}
+
+// crashedElsewhere reports whether the parts are known to be in different functions of the server.
+func (p *part) crashedElsewhere(q *part) bool {
+	own, other := p.first.Facts.CodePlace, q.first.Facts.CodePlace
+	return own != "" && other != "" && own != other
 }
 
 func (r *Report) hadFaults() bool {
@@ -69,6 +78,9 @@ func (p *part) sharesObjects(causes []*part) bool {
 	}
 	for _, v := range p.kept {
 		objects := objectsOf(v)
+		if p.OfGroup() && v.Facts.Group != "" {
+			objects = slices.DeleteFunc(objects, func(o sharedSubject) bool { return o.kind == aPartition || o.kind == aTopic })
+		}
 		if !slices.ContainsFunc(reaches, func(r touchedSubjects) bool { return r.includes(p, v, objects) }) {
 			return false
 		}
@@ -165,7 +177,10 @@ func (r touchedSubjects) includes(effect *part, v *Violation, objects []sharedSu
 		return true
 	}
 	if objects == nil {
-		return effect.Harm == defect.Outage || r.cause.sharesNode(v)
+		// On a small cluster everything shares a node. That does not tie a wrong description of the
+		// cluster to the defect of one topic or group.
+		isOfNode := effect.checker != AdminState || r.anyNode || r.nodes != nil
+		return effect.Harm == defect.Outage || (isOfNode && r.cause.sharesNode(v))
 	}
 	for _, o := range objects {
 		if r.objects[o] || r.holds(o, v.Facts.Topic) {

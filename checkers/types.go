@@ -60,6 +60,7 @@ type Violation = judge.Violation
 //	Bound, Took, Unfinished          the time that was allowed, and the time that was taken
 //	Retried, Takeover, Truncation    how records were lost
 //	Symptom                          what tells defects of one kind apart: "Produce INVALID_RECORD"
+//	Due, Field, CodePlace            the right error code, the wrong field, the server's function
 //	Transaction, Request, KnownFlaw  which transaction broke, and why
 //	Round                            in which round of a night
 //

@@ -179,6 +179,8 @@ type Mismatch struct {
 	Topic     string       `json:"topic,omitempty"`
 	Partition int32        `json:"partition"` // -1: none
 	What      string       `json:"what"`      // goes on from "the response"
+	// Field is the wrong one, as kmsg names it; "" if no single field is to blame.
+	Field string `json:"field,omitempty"`
 }
 
 // MismatchKind sorts mismatches by the promise that they concern.

@@ -63,40 +63,40 @@ func (k *call) answerMetadata(resp *kmsg.MetadataResponse) {
 			p := &t.Partitions[j]
 			if p.ErrorCode != 0 {
 				k.implied(ofPartition(topic, p.Partition), p.ErrorCode)
-			} else if wrong := wrongMetadata(resp, p, len(t.Partitions)); wrong != "" {
+			} else if field, wrong := wrongMetadata(resp, p, len(t.Partitions)); wrong != "" {
 				at := &part{Item: traffic.Item{Topic: topic, Partition: p.Partition}}
-				k.differs(traffic.WrongFields, at, "has %s with %s: leader %d, ISR %v, replicas %v", at, wrong, p.Leader, p.ISR, p.Replicas)
+				k.differsIn(field, traffic.WrongFields, at, "has %s with %s: leader %d, ISR %v, replicas %v", at, wrong, p.Leader, p.ISR, p.Replicas)
 			}
 		}
 	}
 }
 
 // wrongMetadata says what contradicts itself in a partition without an error, "" if nothing does.
-func wrongMetadata(resp *kmsg.MetadataResponse, p *kmsg.MetadataResponseTopicPartition, partitions int) string {
+func wrongMetadata(resp *kmsg.MetadataResponse, p *kmsg.MetadataResponseTopicPartition, partitions int) (field, wrong string) {
 	listed := false
 	for i := range resp.Brokers {
 		listed = listed || resp.Brokers[i].NodeID == p.Leader
 	}
 	switch {
 	case p.Partition < 0 || int(p.Partition) >= partitions:
-		return "a number beyond the topic's partitions"
+		return "Partition", "a number beyond the topic's partitions"
 	case !listed:
-		return "no error, and a leader that is not among the brokers"
+		return "Leader", "no error, and a leader that is not among the brokers"
 	case !slices.Contains(p.ISR, p.Leader):
-		return "a leader outside the ISR"
+		return "ISR", "a leader outside the ISR"
 	}
 	for i, id := range p.ISR {
 		if !slices.Contains(p.Replicas, id) || slices.Contains(p.ISR[:i], id) {
-			return "an ISR that is no subset of its replicas"
+			return "ISR", "an ISR that is no subset of its replicas"
 		}
 	}
-	return ""
+	return "", ""
 }
 
 func (k *call) answerFindCoordinator(resp *kmsg.FindCoordinatorResponse) {
 	found := func(code int16, node int32, host string) {
 		if code == 0 && (node < 0 || host == "") {
-			k.differs(traffic.WrongFields, nil, "has neither an error nor a coordinator")
+			k.differsIn("NodeID", traffic.WrongFields, nil, "has neither an error nor a coordinator")
 		}
 	}
 	if k.Version < 4 {
@@ -162,13 +162,13 @@ func (k *call) answerJoin(resp *kmsg.JoinGroupResponse) {
 	switch assigns := resp.LeaderID == resp.MemberID && !resp.SkipAssignment; {
 	case k.Code != 0:
 	case resp.MemberID == "" || k.Member != "" && resp.MemberID != k.Member:
-		k.differs(traffic.WrongFields, nil, "is for the member %q, not for %q", resp.MemberID, k.Member)
+		k.differsIn("MemberID", traffic.WrongFields, nil, "is for the member %q, not for %q", resp.MemberID, k.Member)
 	case !slices.ContainsFunc(k.Protocols, func(p traffic.Protocol) bool { return p.Name == chosen }):
-		k.differs(traffic.WrongFields, nil, "has the protocol %q, which the member did not offer", chosen)
+		k.differsIn("Protocol", traffic.WrongFields, nil, "has the protocol %q, which the member did not offer", chosen)
 	case assigns && own < 0:
 		k.differs(traffic.WrongFields, nil, "makes %q the leader, and does not list it among the members", resp.MemberID)
 	case assigns && !slices.Contains(k.Protocols, protocolOf(chosen, resp.Members[own].ProtocolMetadata)):
-		k.differs(traffic.WrongFields, nil, "lists the leader %q with another subscription than it has sent", resp.MemberID)
+		k.differsIn("ProtocolMetadata", traffic.WrongFields, nil, "lists the leader %q with another subscription than it has sent", resp.MemberID)
 	}
 }
 
@@ -215,7 +215,7 @@ func (k *call) answerOfTransactions(resp kmsg.Response) {
 			break
 		}
 		if k.grant(resp.ErrorCode, resp.ProducerID, resp.ProducerEpoch); k.Granted != nil && *k.Granted == k.Producer {
-			k.differs(traffic.SameEpoch, nil, "leaves %s in its epoch", k.TransactionalID)
+			k.differsIn("ProducerEpoch", traffic.SameEpoch, nil, "leaves %s in its epoch", k.TransactionalID)
 		}
 	case *kmsg.DescribeTransactionsResponse:
 		for _, t := range resp.TransactionStates {
@@ -230,7 +230,7 @@ func (k *call) grant(code int16, id int64, epoch int16) {
 	switch k.Code = code; {
 	case code != 0:
 	case id < 0 || epoch < 0:
-		k.differs(traffic.WrongFields, nil, "has neither an error nor a producer")
+		k.differsIn("ProducerID", traffic.WrongFields, nil, "has neither an error nor a producer")
 	default:
 		k.Granted = &history.ProducerEpoch{ID: id, Epoch: epoch}
 	}
@@ -247,7 +247,11 @@ func (k *call) answerOfController(resp kmsg.Response) {
 			k.log.learn(t.TopicID, t.Topic)
 			other := func(asked, got int64) bool { return asked > 0 && got > 0 && asked != got }
 			if other(p.Asked, int64(t.NumPartitions)) || other(int64(p.Replicas), int64(t.ReplicationFactor)) {
-				k.differs(traffic.WrongFields, p, "has %s with %d partitions of %d replicas, where %d of %d were asked for", p, t.NumPartitions, t.ReplicationFactor, p.Asked, p.Replicas)
+				field := "ReplicationFactor"
+				if other(p.Asked, int64(t.NumPartitions)) {
+					field = "NumPartitions"
+				}
+				k.differsIn(field, traffic.WrongFields, p, "has %s with %d partitions of %d replicas, where %d of %d were asked for", p, t.NumPartitions, t.ReplicationFactor, p.Asked, p.Replicas)
 			}
 		}
 	case *kmsg.DeleteTopicsResponse:

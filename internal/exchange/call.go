@@ -148,10 +148,15 @@ func (k *call) complete() {
 
 // differs notes a mismatch. p is nil if it concerns the whole response.
 func (k *call) differs(kind traffic.MismatchKind, p *part, format string, args ...any) {
+	k.differsIn("", kind, p, format, args...)
+}
+
+// differsIn notes a mismatch for which one field of the response is to blame.
+func (k *call) differsIn(field string, kind traffic.MismatchKind, p *part, format string, args ...any) {
 	if len(k.Mismatches) == maxMismatches {
 		return
 	}
-	m := traffic.Mismatch{Kind: kind, Partition: -1, What: fmt.Sprintf(format, args...)}
+	m := traffic.Mismatch{Kind: kind, Partition: -1, What: fmt.Sprintf(format, args...), Field: field}
 	if p != nil {
 		m.Topic, m.Partition = p.Topic, p.Partition
 	}

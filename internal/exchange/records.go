@@ -72,7 +72,7 @@ func (k *call) answerProduce(resp *kmsg.ProduceResponse) {
 			case a.ErrorCode != 0:
 				p.producer.refuse(k, &p.Item)
 			case a.BaseOffset < 0:
-				k.differs(traffic.WrongFields, p, "acknowledges a write to %s without an offset", p)
+				k.differsIn("BaseOffset", traffic.WrongFields, p, "acknowledges a write to %s without an offset", p)
 			case k.Acks == -1:
 				p.state.commit(k, a.BaseOffset+int64(p.Batch.Records))
 				p.producer.acknowledge(k, &p.Batch, a.BaseOffset)
@@ -148,12 +148,12 @@ func (k *call) compareCommitted(p *part, a *kmsg.FetchResponseTopicPartition, b 
 	case b.unordered:
 		k.differs(traffic.WrongBounds, p, "has batches of %s whose offsets do not ascend", p)
 	case b.count > 0 && limit >= 0 && b.lastBase >= limit:
-		k.differs(traffic.BeyondMarks, p, "has a batch at offset %d of %s, which may be read only up to %d", b.lastBase, p, limit)
+		k.differsIn(limitField(k.Stable), traffic.BeyondMarks, p, "has a batch at offset %d of %s, which may be read only up to %d", b.lastBase, p, limit)
 		if p.state != nil && p.epoch >= 0 {
 			p.state.advance(advance{conn: k.Conn, at: k.Ended, offset: b.lastBase, epoch: p.epoch, stable: k.Stable})
 		}
 	case a.LastStableOffset > a.HighWatermark:
-		k.differs(traffic.BeyondMarks, p, "has the last stable offset %d of %s above its high watermark %d", a.LastStableOffset, p, a.HighWatermark)
+		k.differsIn("LastStableOffset", traffic.BeyondMarks, p, "has the last stable offset %d of %s above its high watermark %d", a.LastStableOffset, p, a.HighWatermark)
 	}
 }
 
@@ -179,7 +179,7 @@ func (k *call) compareAsked(p *part, a *kmsg.FetchResponseTopicPartition, b batc
 	case b.count > 0 && b.firstEnd <= p.Asked:
 		k.differs(traffic.WrongBounds, p, "begins with a batch of %s that ends at offset %d, where %d was asked for", p, b.firstEnd-1, p.Asked)
 	case b.count > 0 && p.Asked < a.LogStartOffset:
-		k.differs(traffic.WrongBounds, p, "serves offset %d of %s, below its log start %d", p.Asked, p, a.LogStartOffset)
+		k.differsIn("LogStartOffset", traffic.WrongBounds, p, "serves offset %d of %s, below its log start %d", p.Asked, p, a.LogStartOffset)
 	case b.count > 1 && b.bytes > p.limit:
 		k.differs(traffic.WrongBounds, p, "has %d bytes of %s in %d batches, where at most %d were asked for", b.bytes, p, b.count, p.limit)
 	}
@@ -226,9 +226,9 @@ func (k *call) answerListOffsets(resp *kmsg.ListOffsetsResponse) {
 			switch p.Got = a.Offset; {
 			case a.ErrorCode != 0 || p.Implied || k.Version == 0:
 			case a.Offset < 0 && (p.Asked == latest || p.Asked == earliest):
-				k.differs(traffic.WrongFields, p, "has no offset for an end of %s", p)
+				k.differsIn("Offset", traffic.WrongFields, p, "has no offset for an end of %s", p)
 			case a.Offset >= 0 && p.Asked >= 0 && a.Timestamp < p.Asked:
-				k.differs(traffic.WrongBounds, p, "has a record of %s with the time %d, where %d or later was asked for", p, a.Timestamp, p.Asked)
+				k.differsIn("Timestamp", traffic.WrongBounds, p, "has a record of %s with the time %d, where %d or later was asked for", p, a.Timestamp, p.Asked)
 			}
 		}
 	}
@@ -248,7 +248,7 @@ func (k *call) answerEpochEnds(resp *kmsg.OffsetForLeaderEpochResponse) {
 		for _, a := range t.Partitions {
 			p := k.got(ofPartition(t.Topic, a.Partition), a.ErrorCode)
 			if p.Got = a.EndOffset; a.ErrorCode == 0 && !p.Implied && p.limit >= 0 && int64(a.LeaderEpoch) > p.limit {
-				k.differs(traffic.WrongBounds, p, "has the end of epoch %d of %s, where that of %d was asked for", a.LeaderEpoch, p, p.limit)
+				k.differsIn("LeaderEpoch", traffic.WrongBounds, p, "has the end of epoch %d of %s, where that of %d was asked for", a.LeaderEpoch, p, p.limit)
 			}
 		}
 	}
@@ -268,8 +268,16 @@ func (k *call) answerDeleteRecords(resp *kmsg.DeleteRecordsResponse) {
 		for _, a := range t.Partitions {
 			p := k.got(ofPartition(t.Topic, a.Partition), a.ErrorCode)
 			if p.Got = a.LowWatermark; a.ErrorCode == 0 && a.LowWatermark < p.Asked {
-				k.differs(traffic.WrongBounds, p, "has %s begin at offset %d, where all below %d was to be deleted", p, a.LowWatermark, p.Asked)
+				k.differsIn("LowWatermark", traffic.WrongBounds, p, "has %s begin at offset %d, where all below %d was to be deleted", p, a.LowWatermark, p.Asked)
 			}
 		}
 	}
+}
+
+// limitField names the field of a Fetch response up to which a consumer may read.
+func limitField(readCommitted bool) string {
+	if readCommitted {
+		return "LastStableOffset"
+	}
+	return "HighWatermark"
 }

@@ -106,7 +106,20 @@ func inJava(e Entry) (Bug, bool) {
 	return Bug{}, false
 }
 
-func (t thrown) bug(e Entry) Bug { return e.bug(simpleName(t.class), javaFrame(t.lines), t.lines[0]) }
+// bug begins its line with the words of Kafka's fault handler, if that has logged the exception.
+func (t thrown) bug(e Entry) Bug {
+	line := t.lines[0]
+	if fault := controllerFault.FindString(e.Lines[0]); fault != "" {
+		line = fault + line
+	}
+	return e.bug(simpleName(t.class), javaFrame(t.lines), line)
+}
+
+var controllerFault = regexp.MustCompile(`Encountered (?:[a-z]+ )?controller fault: `)
+
+// IsControllerFault reports whether a Bug's Line is of an error at which Kafka's active controller
+// resigns. To clients that is like its crash.
+func IsControllerFault(line string) bool { return controllerFault.MatchString(line) }
 
 func simpleName(class string) string { return class[strings.LastIndexByte(class, '.')+1:] }
 

@@ -101,6 +101,24 @@ func (e Entry) unpacked() Entry {
 	return e
 }
 
+// jsonMessage also matches in a line that was cut, which no decoder reads.
+var jsonMessage = regexp.MustCompile(`"(?:msg|message|err|error)":\s*("(?:[^"\\]|\\.)*")`)
+
+// Message is a line for people: of a JSON line only the message and the error, and any other as it is.
+func Message(line string) string {
+	var texts []string
+	for _, m := range jsonMessage.FindAllStringSubmatch(line, -1) {
+		var text string
+		if json.Unmarshal([]byte(m[1]), &text) == nil && text != "" {
+			texts = append(texts, strings.Join(strings.Fields(text), " "))
+		}
+	}
+	if !strings.HasPrefix(line, "{") || texts == nil {
+		return line
+	}
+	return strings.Join(texts, ": ")
+}
+
 func textLines(fields map[string]any) (lines []string) {
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
 		switch value := fields[name].(type) {

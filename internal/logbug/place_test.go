@@ -50,3 +50,24 @@ func TestANameSurvivesEdits(t *testing.T) {
 		}
 	}
 }
+
+func TestAControllersFaultStaysInItsLine(t *testing.T) {
+	const thrown = "\njava.lang.NullPointerException" + inLog
+	for head, want := range map[string]bool{"ERROR Encountered quorum controller fault: createTopics": true, fault: false} {
+		if bug, _ := Find(entryOf(head + thrown)); IsControllerFault(bug.Line) != want {
+			t.Errorf("%s gives %q", head, bug.Line)
+		}
+	}
+}
+
+func TestAMessageIsPlainText(t *testing.T) {
+	for line, want := range map[string]string{
+		`{"level":"ERROR","msg":"no \"a\"","error":"Cannot propose","stack":"cut ...`: `no "a": Cannot propose`,
+		`ERROR in {"msg":"x"}`: `ERROR in {"msg":"x"}`,
+		`{"level":"ERROR"}`:    `{"level":"ERROR"}`,
+	} {
+		if got := Message(line); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -5,6 +5,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/logbug"
 )
 
 // Kinds of violation of zero-proposal-errors.
@@ -59,7 +60,8 @@ func (c *proposalErrors) Event(e *history.Event) {
 		}
 	case *history.LogLine:
 		if b.What == "cannot_propose" {
-			c.Report(KindCannotLog, []int32{b.Of}, judge.Facts{}.By(b.Of), fmt.Sprintf("the log of n%d holds %q", b.Of, b.Line), e)
+			sentence := fmt.Sprintf("n%d tried to propose while it was not the raft leader, and logged: %s", b.Of, logbug.Message(b.Line))
+			c.Report(KindCannotLog, []int32{b.Of}, judge.Facts{}.By(b.Of), sentence, e)
 			c.Tally(KindCannotLog, int64(b.Repeats))
 		}
 	}

@@ -48,6 +48,20 @@ type Facts struct {
 	Symptom string `json:"symptom,omitempty"`
 	// Due is the error code that a correct server would have given instead, if only one would do.
 	Due string `json:"due,omitempty"`
+	// Field is the wrong field of a response, as kmsg names it.
+	Field string `json:"field,omitempty"`
+	// FormerSymptom is the symptom that earlier releases gave it. Users' files may have that name.
+	FormerSymptom string `json:"former_symptom,omitempty"`
+
+	// CodePlace is the function of the server that has crashed or thrown: "Partition.makeLeader".
+	CodePlace string `json:"code_place,omitempty"`
+	// Logged are the reports of a programming error, by all nodes.
+	Logged []Logging `json:"logged,omitempty"`
+	// ControllerFault says that the error has made Kafka's active controller resign.
+	ControllerFault bool `json:"controller_fault,omitempty"`
+	// Overwritten says that other records were acknowledged at the offsets of acknowledged records,
+	// and that the final read has not found both.
+	Overwritten bool `json:"overwritten,omitempty"`
 
 	// Transaction is the one that broke. The evidence has its requests.
 	Transaction *history.TxnID `json:"transaction,omitempty"`
@@ -69,6 +83,12 @@ type Facts struct {
 	Stop *StopFacts `json:"stop,omitempty"`
 	// Sequence is set if the run's search found the violation.
 	Sequence *history.SearchFinding `json:"sequence,omitempty"`
+}
+
+// Logging says which node logged something, and when.
+type Logging struct {
+	Node int32 `json:"node"`
+	Time int64 `json:"time"` // Unix ns
 }
 
 // StopFacts say in words what was seen of a cluster that stopped serving.

@@ -6,6 +6,7 @@ import (
 
 	"soak/checkers/internal/index"
 	"soak/history"
+	"soak/history/traffic"
 	"soak/internal/english"
 )
 
@@ -70,3 +71,20 @@ func NodeNames(ids []int32) string {
 
 // Plural is "1 record", "2 records".
 func Plural(n int64, what string) string { return english.Plural(n, what) }
+
+// RequestWords says what was asked: "Produce v9 for orders-0".
+func RequestWords(x *traffic.Exchange, it *traffic.Item) string {
+	words := []string{fmt.Sprintf("%s v%d", x.Request, x.Version)}
+	add := func(is bool, format string, args ...any) {
+		if is {
+			words = append(words, fmt.Sprintf(format, args...))
+		}
+	}
+	add(x.TransactionalID != "", "of %s (%s)", x.TransactionalID, x.Producer)
+	add(x.Member != "", "of member %s", x.Member)
+	add(x.Group != "", "in group %s", x.Group)
+	add(it.Topic != "" && it.Partition >= 0, "for %s", Partition{Topic: it.Topic, Partition: it.Partition})
+	add(it.Topic != "" && it.Partition < 0, "for %s", it.Topic)
+	add(it.Topic == "" && it.Key != "", "for %s", it.Key)
+	return strings.Join(words, " ")
+}

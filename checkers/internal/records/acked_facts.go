@@ -29,7 +29,7 @@ func (a *audit) lostFacts(run []loss) judge.Facts {
 // conflictFacts are the facts of n consecutive offsets with two records each. If neither record was
 // acknowledged, nothing shows which replica is wrong.
 func (a *audit) conflictFacts(c conflict, n int) judge.Facts {
-	first, _ := c.inOrder()
+	first, second := c.inOrder()
 	f := judge.About(a.partition)
 	if first.from.acknowledged() {
 		f = a.brokenAck(first.from.op(), c.offset)
@@ -39,6 +39,7 @@ func (a *audit) conflictFacts(c conflict, n int) judge.Facts {
 			judge.Blame(&f)
 		}
 	}
+	f.Overwritten = second.from.acknowledged() && (!a.wasRead(first) || !a.wasRead(second))
 	return f.Span(c.offset, int64(n)).SentBy(first.producer.Sequences(first.seq, first.seq))
 }
 

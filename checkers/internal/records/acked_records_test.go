@@ -550,3 +550,18 @@ func TestANodeGivesAnOffsetTwiceUnlessAFaultLiesBetweenItsResponses(t *testing.T
 		}
 	}
 }
+
+func TestAnOverwrittenRecordNeedsNoFinalRead(t *testing.T) {
+	for _, read := range []bool{false, true} {
+		s := judgetest.NewLedgerStory()
+		s.Send(1, 1)
+		s.Send(2, 1).Produce.Offsets[0] = 0
+		if read { // both records are there, and only the offset of the second was false
+			s.DrainAll()
+		}
+		overwritten := slices.ContainsFunc(s.Verdict(AckedRecords).Violations, func(v judge.Violation) bool { return v.Facts.Overwritten })
+		if overwritten == read {
+			t.Errorf("with a final read: %t; overwritten: %t", read, overwritten)
+		}
+	}
+}

@@ -1,12 +1,14 @@
 package resources
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/logbug"
 )
 
 // tailWithin is how soon after a crash the driver reports the end of the node's log. The line of a
@@ -26,6 +28,9 @@ func addReason(v *judge.Violation, tails []*history.Event) {
 		return
 	}
 	tail := tails[at].Body.(*history.LogLine).Line
+	if isCrash(v) {
+		v.Facts.CodePlace = cmp.Or(v.Facts.CodePlace, logbug.PlaceIn(tail))
+	}
 	if v.Kind == judge.KindExit && strings.TrimSpace(tail) != "" {
 		v.Sentence += reasonIn(tail)
 		v.Evidence = append(v.Evidence, judge.EventLine(tails[at]))
@@ -34,6 +39,29 @@ func addReason(v *judge.Violation, tails []*history.Event) {
 	// The sentence of a panic has the message, and lacks the frame.
 	if cut := strings.LastIndex(tail, ", in "); cut > 0 && strings.HasSuffix(v.Sentence, tail[:cut]) {
 		v.Sentence += tail[cut:]
+	}
+}
+
+func isCrash(v *judge.Violation) bool {
+	return v.Kind == judge.KindExit || v.Kind == judge.KindPanic || v.Kind == judge.KindFatal
+}
+
+// nameByPlace adds the place in the code to the symptom of each crash, because many bugs end with the
+// same message. A crash whose trace is missing takes the place of another one with its message.
+func nameByPlace(found []judge.Violation) {
+	places := map[string]string{}
+	for _, v := range found {
+		if message := v.Facts.Symptom; message != "" {
+			places[message] = cmp.Or(places[message], v.Facts.CodePlace)
+		}
+	}
+	for i := range found {
+		facts := &found[i].Facts
+		place := cmp.Or(facts.CodePlace, places[facts.Symptom])
+		if place != "" && isCrash(&found[i]) && !strings.HasSuffix(facts.Symptom, place) {
+			facts.CodePlace, facts.FormerSymptom = place, facts.Symptom
+			facts.Symptom = strings.TrimSpace(facts.Symptom + " in " + place)
+		}
 	}
 }
 

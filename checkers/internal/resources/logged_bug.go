@@ -8,6 +8,7 @@ import (
 	"soak/chaos"
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/logbug"
 )
 
 const (
@@ -21,13 +22,14 @@ const (
 // of the run. Each place is one violation.
 func (c *noCrash) judgeLoggedBugs() {
 	reported := map[string]bool{}
+	logged, faulted := c.allReports()
 	for _, e := range c.loggedBugs {
 		line := e.Body.(*history.LogLine)
 		if c.crashedNear(line.Of, e.Time) {
 			continue
 		}
-		facts := judge.Facts{}.By(line.Of)
-		facts.Symptom = line.CodePlace
+		facts := factsOfBug(line)
+		facts.Logged, facts.ControllerFault = logged[line.CodePlace], faulted[line.CodePlace]
 		sentence := fmt.Sprintf("n%d logged a programming error, %s: %s", line.Of, line.CodePlace, line.Line)
 		anomaly := judge.Anomaly{Violation: judge.ShownBy(judge.KindLoggedBug, []int32{line.Of}, facts, sentence, e)}
 		anomaly = anomaly.Plead(c.lawfulCauses(line, e.Time)...)
@@ -39,6 +41,32 @@ func (c *noCrash) judgeLoggedBugs() {
 		c.Suspect(anomaly)
 	}
 	c.loggedBugs = nil
+}
+
+// maxLoggings bounds the reports that a violation lists. It is enough for 3 nodes over 15 minutes.
+const maxLoggings = 300
+
+func factsOfBug(line *history.LogLine) judge.Facts {
+	facts := judge.Facts{Symptom: logbug.StableName(line.CodePlace, line.Line), CodePlace: logbug.PlaceOfName(line.CodePlace)}
+	if facts.Symptom != line.CodePlace {
+		facts.FormerSymptom = line.CodePlace
+	}
+	return facts.By(line.Of)
+}
+
+// allReports gives the facts that all reports of each programming error show together.
+func (c *noCrash) allReports() (logged map[string][]judge.Logging, faulted map[string]bool) {
+	logged, faulted = map[string][]judge.Logging{}, map[string]bool{}
+	for _, e := range c.loggedBugs {
+		line := e.Body.(*history.LogLine)
+		if name := line.CodePlace; len(logged[name]) < maxLoggings {
+			logged[name] = append(logged[name], judge.Logging{Node: line.Of, Time: e.Time})
+		}
+		if line.What == history.LoggedBug && logbug.IsControllerFault(line.Line) {
+			faulted[line.CodePlace] = true
+		}
+	}
+	return logged, faulted
 }
 
 func (c *noCrash) crashedNear(node int32, at int64) bool {

@@ -8,6 +8,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/logbug"
 )
 
 // KindDataRace is a kind of violation of no-crash.
@@ -72,7 +73,7 @@ func (c *noCrash) Event(e *history.Event) {
 		case "panic":
 			c.crashed(e, judge.KindPanic, b.Of, fmt.Sprintf("n%d panicked: %s", b.Of, b.Line))
 		case "fatal":
-			c.crashed(e, judge.KindFatal, b.Of, fmt.Sprintf("n%d logged a fatal error: %s", b.Of, b.Line))
+			c.crashed(e, judge.KindFatal, b.Of, fmt.Sprintf("n%d logged a fatal error: %s", b.Of, logbug.Message(b.Line)))
 		case "data_race":
 			c.crashed(e, KindDataRace, b.Of, fmt.Sprintf("n%d reported a data race: %s", b.Of, b.Line))
 		case "tail":
@@ -112,7 +113,7 @@ func (c *noCrash) report(x crash) {
 	facts := judge.Facts{}.By(x.node)
 	line, logged := x.event.Body.(*history.LogLine)
 	if logged {
-		facts.Symptom = plainWords(line.Line)
+		facts.Symptom, facts.CodePlace = plainWords(line.Line), logbug.PlaceIn(line.Line)
 	}
 	if limit, _ := c.LimitAt(x.node, x.event.Time); limit.Overuse {
 		c.Report(x.kind, []int32{x.node}, facts, limit.Words+"; then "+x.sentence, limit.Line, x.event)
@@ -149,6 +150,7 @@ func (c *noCrash) Finish() judge.Verdict {
 	for i := range c.Found {
 		addReason(&c.Found[i], c.tails)
 	}
+	nameByPlace(c.Found)
 	c.judgeLoggedBugs()
 	n := int64(c.Events().BootsSeen())
 	var missing []string

@@ -13,6 +13,7 @@ type finding struct {
 	kind   string // if the code does not decide it
 	why    string // goes on from "although"
 	due    string // the code that was, if it is known
+	field  string // of the response, if only that is wrong
 	doubt  doubt
 	about  *judge.Partition
 	// written is when the records were sent whose loss would explain it, 0 if none would.

@@ -296,7 +296,9 @@ func (q *inquiry) servedRightly() finding {
 		}
 	}
 	if x.Is(kmsg.ListOffsets) && x.Version > 0 && (q.it.Asked == latest || q.it.Asked == earliest) {
-		return q.endOfLog()
+		f := q.endOfLog()
+		f.field = "Offset"
+		return f
 	}
 	return found
 }

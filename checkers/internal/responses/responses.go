@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -276,23 +275,7 @@ func (q *inquiry) judgeError(it *traffic.Item, code int16) {
 	}
 }
 
-// request words what was asked: "Produce v9 for orders-0".
-func (q *inquiry) request() string {
-	x, it := q.x, q.it
-	words := []string{fmt.Sprintf("%s v%d", x.Request, x.Version)}
-	add := func(is bool, format string, args ...any) {
-		if is {
-			words = append(words, fmt.Sprintf(format, args...))
-		}
-	}
-	add(x.TransactionalID != "", "of %s (%s)", x.TransactionalID, x.Producer)
-	add(x.Member != "", "of member %s", x.Member)
-	add(x.Group != "", "in group %s", x.Group)
-	add(it.Topic != "" && it.Partition >= 0, "for %s", q.partition())
-	add(it.Topic != "" && it.Partition < 0, "for %s", it.Topic)
-	add(it.Topic == "" && it.Key != "", "for %s", it.Key)
-	return strings.Join(words, " ")
-}
+func (q *inquiry) request() string { return judge.RequestWords(q.x, q.it) }
 
 func (q *inquiry) accuse(kind string, f finding, sentence string) {
 	q.accused = true
@@ -303,6 +286,7 @@ func (q *inquiry) accuse(kind string, f finding, sentence string) {
 		facts = judge.About(q.partition())
 	}
 	facts.Group, facts.Symptom, facts.Due = q.x.Group, q.x.Request.String(), f.due
+	facts.Field = f.field
 	if q.code != 0 {
 		facts.Symptom += " " + clientharm.CodeName(q.code)
 	}

@@ -169,6 +169,7 @@ func (q *inquiry) judgeMismatches() {
 		if m.Topic != "" && m.Partition >= 0 {
 			f = f.in(judge.Partition{Topic: m.Topic, Partition: m.Partition})
 		}
+		f.field = m.Field
 		to := " to " + q.request()
 		if m.Kind == traffic.Unasked && q.x.Sent == q.x.Ended && q.x.Ending != "" {
 			to = ""

@@ -37,6 +37,8 @@ const (
 	Ignored Symptoms = iota
 	Each             // each symptom is another failure
 	First            // the first one names the failure, as the others follow from the damage
+	// FirstOfObject is First among the violations of one topic or group.
+	FirstOfObject
 )
 
 // Causes reports whether the other defect may follow from this one.
@@ -47,6 +49,12 @@ func (d Defect) OfCluster() bool { return d.area == consensus }
 
 // OfNode reports whether the defect is in how a broker follows the metadata, for any partition.
 func (d Defect) OfNode() bool { return d.area == roles }
+
+// OfGroup reports whether the defect is in a group's members or offsets. The coordinator keeps those,
+// so no damage to a partition that the group reads can cause it. But it can make a member go back.
+func (d Defect) OfGroup() bool {
+	return (d.area == groups || d.area == offsets) && d.Name != "delivery-order"
+}
 
 // SeenAtOnce reports whether its violations have the time at which a client met them. Others may
 // have the time of a write that was destroyed much later.

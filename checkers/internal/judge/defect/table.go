@@ -135,7 +135,7 @@ var table = []row{
 	{"", "panic fatal", Crash, crash, exit | outage, Each},
 	{"", "stop-hung", Crash, none, outage, Each},
 	{"", "data-race", Crash, none, exit | outage, Ignored},
-	{"", "unasked-exit", Crash, crash | exit, outage, Ignored},
+	{"", "unasked-exit", Crash, crash | exit, outage, Each},
 	{"", "logged-bug", Protocol, none, none, Each},
 
 	{"", "stopped-serving", Outage, none, none, First}, // package checkers joins its consequences to it
@@ -152,7 +152,7 @@ var table = []row{
 
 	{"", "fatal-error unlisted-error groundless-error wrong-response", Protocol, byRequest, outage, Each},
 	{"wrong-response:Fetch", "read-beyond-limit", Protocol, lookups, none, Ignored},
-	{"", "coordinator-stale topic-stale state-invented", Protocol, byRequest, none, First},
+	{"", "coordinator-stale topic-stale state-invented", Protocol, byRequest, none, FirstOfObject},
 	{"fatal-error:UNKNOWN_SERVER_ERROR", "unexpected-error", Protocol, producers | topics, outage, Ignored},
 	{"", "valid-refused", Protocol, producers | topics, outage, Ignored},
 	{"", "no-response never-works", Outage, outage, outage, Each},
