@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"soak/checkers"
+	"soak/internal/triage"
 	"soak/results"
 	"soak/results/narrate"
 )
@@ -42,6 +43,7 @@ type FindingChange struct {
 
 	harm [2]checkers.Harm // the worst of the old runs, and of the new ones
 	lost [2]int64
+	rank triage.Rank // the worst of all runs
 }
 
 // FindingStatus says whether a finding came, went or stayed.
@@ -140,6 +142,7 @@ func Findings(earlier, later []*checkers.Report) []FindingChange {
 				}
 				c := &out[i]
 				c.harm[side], c.lost[side] = max(c.harm[side], f.Harm), max(c.lost[side], f.Lost)
+				c.rank = max(c.rank, f.Rank)
 				if side == 0 {
 					c.Old++
 				} else {
@@ -166,7 +169,9 @@ func Findings(earlier, later []*checkers.Report) []FindingChange {
 		}
 	}
 	rank := []FindingStatus{New, Ongoing, Unclear, Resolved}
-	slices.SortStableFunc(out, func(a, b FindingChange) int { return slices.Index(rank, a.Status) - slices.Index(rank, b.Status) })
+	slices.SortStableFunc(out, func(a, b FindingChange) int {
+		return cmp.Or(slices.Index(rank, a.Status)-slices.Index(rank, b.Status), cmp.Compare(b.rank, a.rank))
+	})
 	return out
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"soak/checkers"
+	"soak/internal/triage"
 	"soak/results/measure"
 	"soak/results/narrate"
 	"soak/results/words"
@@ -18,12 +19,15 @@ import (
 type FailureUse struct {
 	ID         string        `json:"id"`
 	Harm       checkers.Harm `json:"harm"`
+	Rank       triage.Rank   `json:"rank,omitempty"`
 	Lost       int64         `json:"lost,omitempty"`
 	Losses     int64         `json:"losses,omitempty"` // what max_lost limits
 	Violations int64         `json:"violations"`
 	Sentence   string        `json:"sentence"`
 	Known      string        `json:"known,omitempty"`   // who answers for it; "": it fails the gate
 	Refused    string        `json:"refused,omitempty"` // why an entry that names it does not accept it
+	// AcceptedAs is the failure that the accepting entry names, if that is a broader or older name.
+	AcceptedAs string `json:"accepted_as,omitempty"`
 
 	by []string // all entries that accept a part of it, as Known.Words
 }
@@ -34,7 +38,23 @@ func (f *FailureUse) Words() string {
 	if f.Refused != "" {
 		text += "; " + f.Refused
 	}
-	return text
+	return text + f.otherName()
+}
+
+// otherName goes on a sentence about a failure that is accepted without an entry of its own.
+func (f *FailureUse) otherName() string {
+	if f.AcceptedAs == "" {
+		return ""
+	}
+	return fmt.Sprintf("; %s has no entry, and is accepted by that of %s", f.ID, f.AcceptedAs)
+}
+
+// harmWords fall back on the harm, as older gates have stored no rank.
+func (f *FailureUse) harmWords() string {
+	if f.Rank == 0 {
+		return f.Harm.String()
+	}
+	return f.Rank.Words()
 }
 
 // beyond says which of the entry's limits a failure exceeds; "" if none.
@@ -60,12 +80,16 @@ func (p *Plan) accept(a *Attempt, scenario string, rep *checkers.Report, now tim
 			broad, broadClaims := p.claim(f.Broad, scenario, rep, now)
 			if broad.Known != "" {
 				use.Known, use.by = broad.Known, broad.by
-				use.Refused = ""
+				use.Refused, use.AcceptedAs = "", broad.AcceptedAs
 				claims = slices.DeleteFunc(broadClaims, func(c claim) bool { return !f.Has(c.Checker, c.Violation) })
 			} else {
 				use.Refused = cmp.Or(use.Refused, broad.Refused)
 			}
 		}
+		if use.AcceptedAs == f.ID { // the part of a broad failure that has kept the name
+			use.AcceptedAs = ""
+		}
+		use.Known += use.otherName()
 		all := true
 		for _, c := range claims {
 			if before, seen := accepted[c.Signature()]; !seen || before != "" {
@@ -96,7 +120,8 @@ func (p *Plan) Accepted(scenario string, rep *checkers.Report, now time.Time) ma
 
 // claim finds the entries that accept a failure, and each of its violations.
 func (p *Plan) claim(f *checkers.Failure, scenario string, rep *checkers.Report, now time.Time) (use FailureUse, claims []claim) {
-	use = FailureUse{ID: f.ID, Harm: f.Harm, Lost: f.Lost, Losses: f.Losses, Violations: f.Violations, Sentence: narrate.Deed(f.Worst.Violation)}
+	use = FailureUse{ID: f.ID, Harm: f.Harm, Rank: f.Rank, Lost: f.Lost, Losses: f.Losses, Violations: f.Violations}
+	use.Sentence = narrate.Deed(f.Worst.Violation)
 	find := func(names func(*Known) bool) string {
 		for i := range p.Known {
 			if k := &p.Known[i]; names(k) {
@@ -140,6 +165,9 @@ func (p *Plan) claim(f *checkers.Failure, scenario string, rep *checkers.Report,
 		use.Refused = "there are more violations than the verdict stores, so they may not all be known failures"
 	default:
 		use.Known, use.Refused = use.by[0], ""
+		if at := slices.IndexFunc(p.Known, func(k Known) bool { return k.Words() == whole }); at >= 0 {
+			use.AcceptedAs = p.Known[at].Failure
+		}
 	}
 	return use, claims
 }
@@ -192,7 +220,7 @@ func (r *Result) Failures() []Failure {
 				i, out = len(out), append(out, Failure{})
 			}
 			o := &out[i]
-			if o.Runs++; o.Runs == 1 || cmp.Or(cmp.Compare(f.Losses, o.Losses), cmp.Compare(f.Harm, o.Harm)) > 0 {
+			if o.Runs++; o.Runs == 1 || cmp.Or(cmp.Compare(f.Losses, o.Losses), cmp.Compare(f.Rank, o.Rank), cmp.Compare(f.Harm, o.Harm)) > 0 {
 				o.FailureUse, o.Folder, o.acked = f, x.Attempt.Folder, int64(x.Attempt.Measures[measure.AckedRecords])
 			}
 			if !slices.Contains(o.Scenarios, x.Scenario) {
@@ -201,7 +229,8 @@ func (r *Result) Failures() []Failure {
 		}
 	}
 	slices.SortStableFunc(out, func(a, b Failure) int {
-		return cmp.Or(min(len(a.Known), 1)-min(len(b.Known), 1), cmp.Compare(b.Harm, a.Harm), cmp.Compare(b.Lost, a.Lost))
+		failingFirst := min(len(a.Known), 1) - min(len(b.Known), 1)
+		return cmp.Or(failingFirst, cmp.Compare(b.Rank, a.Rank), cmp.Compare(b.Harm, a.Harm), cmp.Compare(b.Lost, a.Lost))
 	})
 	return out
 }
@@ -211,7 +240,7 @@ func (r *Result) accepted() string {
 	var parts []string
 	for _, f := range r.Failures() {
 		if f.Known != "" {
-			parts = append(parts, fmt.Sprintf("%s in %s (at worst %s; harm: %s)", f.ID, words.Plural(int64(f.Runs), "run"), narrate.Damage(f.Lost, f.Violations), f.Harm))
+			parts = append(parts, fmt.Sprintf("%s in %s (at worst %s; harm: %s)", f.ID, words.Plural(int64(f.Runs), "run"), narrate.Damage(f.Lost, f.Violations), f.harmWords()))
 		}
 	}
 	return strings.Join(parts, ", ")
@@ -259,7 +288,7 @@ func (r *Result) Entries() string {
 // suggest that it is fixed.
 func (r *Result) Sighting(k KnownUse) string {
 	if k.Runs > 0 {
-		return "seen in " + words.Plural(int64(k.Runs), "run")
+		return "seen in " + words.Plural(int64(k.Runs), "run") + r.alsoAccepted(&k.Known)
 	}
 	var runs, unjudged int64
 	for _, x := range r.rows() {
@@ -282,6 +311,20 @@ func (r *Result) Sighting(k KnownUse) string {
 		return "not seen in this part of the gate"
 	}
 	return "not seen: it may be fixed"
+}
+
+// alsoAccepted names the failures that an entry has accepted without naming them.
+func (r *Result) alsoAccepted(k *Known) string {
+	var ids []string
+	for _, f := range r.Failures() {
+		if f.AcceptedAs != "" && f.AcceptedAs == k.Failure {
+			ids = append(ids, f.ID)
+		}
+	}
+	if ids == nil {
+		return ""
+	}
+	return "; it also accepts " + strings.Join(ids, ", ")
 }
 
 // shows is true for an attempt with the failure, even if that has exceeded the entry's limits.

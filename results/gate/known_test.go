@@ -46,7 +46,7 @@ func TestOneEntryAcceptsOneFailure(t *testing.T) {
 		exit   int
 		says   string
 	}{
-		{entries, losing(80, "bridge"), 0, "accepted: records-lost in 2 runs (at worst 80 records lost, 2 violations; harm: loss)"},
+		{entries, losing(80, "bridge"), 0, "accepted: records-lost in 2 runs (at worst 80 records lost, 2 violations; harm: lost data)"},
 		{entries, losing(113, "kill"), 1, "113 records lost, 2 violations; max_lost is 112"},
 		{entries, losing(1, "kill", crash), 1, "kill on sim, repetition 1 of 1: panic: 1 violation"},
 		{strings.Replace(entries, "scenario: partition", "scenario: kill", 1), losing(1, "kill"), 1, "partition on sim, repetition 1 of 1: records-lost: 1 record lost, 2 violations; it is accepted only in kill"},

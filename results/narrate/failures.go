@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"soak/checkers"
+	"soak/internal/triage"
 	"soak/results/words"
 )
 
@@ -49,12 +50,20 @@ func Only(r *checkers.Report, f *checkers.Failure) *checkers.Report {
 }
 
 // Sentence says what is worst about a failure, and what that does to a client if the search knows.
+// It begins with the total of lost records, since lists cut long sentences.
 func Sentence(f *checkers.Failure) string {
 	if finding := f.Worst.Facts.Sequence; finding != nil {
 		return join("; ", finding.Sentence, finding.Consequence)
 	}
 	if stop := f.Worst.Facts.Stop; stop != nil {
 		return join("; ", Deed(f.Worst.Violation), stop.Restart)
+	}
+	if f.Lost > f.Worst.Facts.Records {
+		total := words.Plural(f.Lost, "acknowledged record") + " " + byCount(f.Lost, "was", "were") + " lost"
+		if !IsLoss(f.Worst.Violation) { // the final read has not counted them
+			total = "at least " + total
+		}
+		return total + "; first, " + Deed(f.Worst.Violation)
 	}
 	return Deed(f.Worst.Violation)
 }
@@ -73,7 +82,7 @@ func failureLabel(index int) string { return fmt.Sprint("failure ", index+1) }
 // addOthers gives each failure after the first a row, and counts those that have no room. Wrong
 // data of many kinds must not hide a crash, so the first crash takes the last row if it has none.
 func (s *Summary) addOthers(failures []checkers.Failure, name func(*checkers.Failure) string) {
-	crash := slices.IndexFunc(failures, func(f checkers.Failure) bool { return f.Harm == checkers.HarmCrash })
+	crash := slices.IndexFunc(failures, func(f checkers.Failure) bool { return f.Harm == checkers.HarmCrash || f.Rank == triage.Crash })
 	for i := 1; i < min(len(failures), failuresShown); i++ {
 		at := i
 		if i == failuresShown-1 {
@@ -93,7 +102,7 @@ func (s *Summary) addOthers(failures []checkers.Failure, name func(*checkers.Fai
 
 // shortName leaves out the words of a crash, which the sentence has too.
 func shortName(name string) string {
-	for _, crash := range []string{"panic", "fatal"} {
+	for _, crash := range []string{"panic", "fatal", "unasked-exit"} {
 		if id, rounds, _ := strings.Cut(name, " "); strings.HasPrefix(id, crash+":") {
 			return join(" ", crash, rounds)
 		}

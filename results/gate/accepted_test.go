@@ -1,0 +1,43 @@
+package gate
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"soak/checkers"
+	"soak/internal/triage"
+)
+
+func TestTheGateSaysWhichEntryAcceptsAFailure(t *testing.T) {
+	violated := func(checker, kind string, facts checkers.Facts) checkers.Verdict {
+		return checkers.Verdict{Checker: checker, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: kind, Facts: facts}}}
+	}
+	rep := &checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{
+		violated(checkers.LinearizableMetadata, checkers.KindNotLinearizable, checkers.Facts{Topic: "a"}),
+		violated(checkers.AdminState, "state-invented", checkers.Facts{Topic: "b", Symptom: "DescribeConfigs"}),
+		violated(checkers.NoCrash, checkers.KindPanic, checkers.Facts{Symptom: "x in a.B", FormerSymptom: "x"}),
+	}}
+	now := time.Unix(0, 0)
+	p := &Plan{Known: []Known{{Failure: "not-linearizable", Until: now.Add(time.Hour)}, {Failure: "panic:x", Until: now.Add(time.Hour)}}}
+	owners := p.Accepted("", rep, now)
+	for id, entry := range map[string]string{"state-invented:DescribeConfigs": "not-linearizable", "panic:x-in-a.B": "panic:x"} {
+		if !strings.HasSuffix(owners[id], id+" has no entry, and is accepted by that of "+entry) {
+			t.Errorf("%s is accepted by %q", id, owners[id])
+		}
+	}
+	if got := owners["not-linearizable"]; got != p.Known[0].Words() {
+		t.Errorf("the entry's own failure is accepted by %q", got)
+	}
+}
+
+func TestFailuresAreListedByRank(t *testing.T) {
+	failures := []FailureUse{
+		{ID: "wrong-response", Harm: checkers.HarmProtocol, Rank: triage.FailingRequest},
+		{ID: "stopped-serving", Harm: checkers.HarmOutage, Rank: triage.Stop},
+	}
+	r := Result{Repetitions: []Repetition{{Attempts: []Attempt{{Failures: failures}}}}}
+	if first := r.Failures()[0].ID; first != "stopped-serving" {
+		t.Errorf("%s is first", first)
+	}
+}
