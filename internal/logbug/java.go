@@ -110,12 +110,10 @@ func inJava(e Entry) (Bug, bool) {
 func (t thrown) bug(e Entry) Bug {
 	line := t.lines[0]
 	if fault := controllerFault.FindString(e.Lines[0]); fault != "" {
-		line = fault + line
+		line = strings.TrimSuffix(fault, ": ") + ": " + line
 	}
 	return e.bug(simpleName(t.class), javaFrame(t.lines), line)
 }
-
-var controllerFault = regexp.MustCompile(`Encountered (?:[a-z]+ )?controller fault: `)
 
 // IsControllerFault reports whether a Bug's Line is of an error at which Kafka's active controller
 // resigns. To clients that is like its crash.
