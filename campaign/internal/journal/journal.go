@@ -56,9 +56,6 @@ func Open[E any](dir string, h Header, each func(*E) error) (*Journal[E], error)
 	if err == nil {
 		err = f.Truncate(size)
 	}
-	if err == nil {
-		_, err = f.Seek(size, io.SeekStart)
-	}
 	if err != nil {
 		return nil, errors.Join(err, f.Close())
 	}
@@ -140,14 +137,14 @@ func damaged(path string, line int, cause error) error {
 	}
 }
 
-// Add writes entries, with one sync at most. After an error nothing more may be added; what was
-// added before is complete.
+// Add writes entries, with one sync at most. After an error, a file has none of them, and the
+// same entries may be added again.
 func (j *Journal[E]) Add(entries ...*E) error {
 	var lines bytes.Buffer
 	enc := json.NewEncoder(&lines)
 	var err error
 	if j.header != nil {
-		err, j.header = enc.Encode(j.header), nil
+		err = enc.Encode(j.header)
 	}
 	for _, e := range entries {
 		err = errors.Join(err, enc.Encode(e))
@@ -158,6 +155,7 @@ func (j *Journal[E]) Add(entries ...*E) error {
 	if err != nil {
 		return fmt.Errorf("writing the campaign's journal: %w", err)
 	}
+	j.header = nil
 	return nil
 }
 

@@ -3,6 +3,7 @@ package journal
 import (
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"syscall"
@@ -14,7 +15,8 @@ import (
 // killed campaign leaves nothing that blocks the next.
 type lockedFile struct {
 	*os.File
-	sync bool // after each write
+	sync bool  // after each write
+	torn error // why the rest of a failed write could not be removed; Open removes it
 }
 
 func openLocked(path string, sync bool) (*lockedFile, error) {
@@ -27,15 +29,27 @@ func openLocked(path string, sync bool) (*lockedFile, error) {
 		busy := &scenario.Error{Msg: "a campaign is under way in " + filepath.Dir(path), Hint: "wait for its end, or " + another}
 		return nil, errors.Join(busy, f.Close())
 	}
-	return &lockedFile{f, sync}, nil
+	return &lockedFile{File: f, sync: sync}, nil
 }
 
+// Write writes all or nothing. A later line behind half a line would damage the journal for good.
 func (f *lockedFile) Write(b []byte) (int, error) {
+	if f.torn != nil {
+		return 0, f.torn
+	}
+	end, err := f.Seek(0, io.SeekEnd)
+	if err != nil {
+		return 0, err
+	}
 	n, err := f.File.Write(b)
 	if err == nil && f.sync {
 		err = f.Sync()
 	}
-	return n, err
+	if err == nil {
+		return n, nil
+	}
+	f.torn = f.Truncate(end)
+	return 0, errors.Join(err, f.torn)
 }
 
 // Close unlocks first: a child process that is just starting shares the lock until its exec.
