@@ -2,19 +2,24 @@ package results
 
 import (
 	"strings"
+	"unicode"
 	"unicode/utf8"
 )
 
 // MarkdownText writes text so that Markdown shows it as it is, also in a table's cell: nothing in
-// it becomes markup, HTML or a new line. Underscores within words stay: they mean nothing there.
+// it becomes markup, HTML, a link, a mention or a new line. Underscores within words stay: they
+// mean nothing there.
 func MarkdownText(s string) string {
 	var b strings.Builder
 	before := ' '
 	for i, r := range s {
 		switch {
-		case r == '\n' || r == '\r':
+		case unicode.IsControl(r):
 			r = ' '
 			b.WriteRune(r)
+		case beginsLink(s[:i], r, s[i+1:]):
+			b.WriteRune(r)
+			b.WriteString(wordJoiner)
 		case r == '<':
 			b.WriteString("&lt;")
 		case r == '&':
@@ -28,6 +33,25 @@ func MarkdownText(s string) string {
 		before = r
 	}
 	return b.String()
+}
+
+// wordJoiner is invisible. GitHub finds mentions and addresses after it has removed backslashes,
+// so only a character in between stops it.
+const wordJoiner = "&#8288;"
+
+// beginsLink reports whether r is the sign of a mention, of an issue's number or of an address.
+func beginsLink(before string, r rune, after string) bool {
+	switch r {
+	case '@':
+		return plainLetter(next(after))
+	case '#':
+		return unicode.IsDigit(next(after))
+	case ':':
+		return strings.HasPrefix(after, "//")
+	case '.':
+		return strings.EqualFold(before[max(0, len(before)-len("www")):], "www")
+	}
+	return false
 }
 
 func next(s string) rune {
