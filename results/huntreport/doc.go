@@ -6,6 +6,7 @@
 //	r.Conclude(findings)
 //	err := r.Write(dir)
 //
-// Files: result.go (the data), join.go (findings into failures), verdict.go, merge.go (shards),
-// words.go (what all forms say), write.go and page.html (the files).
+// Files: result.go (the data), join.go (findings into failures), follow.go (what relies on a broken
+// basic request), sections.go (their order), verdict.go, merge.go (shards), words.go (what all
+// forms say), write.go and page.html (the files).
 package huntreport

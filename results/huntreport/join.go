@@ -3,123 +3,130 @@ package huntreport
 import (
 	"cmp"
 	"slices"
+	"strings"
+
+	"soak/internal/triage"
 )
-
-// Section is a heading under which failures are listed.
-type Section string
-
-// The sections.
-const (
-	SectionNew      Section = "new"
-	SectionOpen     Section = "still open"
-	SectionUnsure   Section = "not seen again, and not yet shown to be gone"
-	SectionKnown    Section = "known bugs of Kafka"
-	SectionAccepted Section = "accepted"
-	SectionGone     Section = "gone"
-)
-
-var sectionOrder = []Section{SectionNew, SectionOpen, SectionUnsure, SectionKnown, SectionAccepted, SectionGone}
-
-// Section is where the finding is listed.
-func (f *Finding) Section() Section {
-	switch {
-	case f.Status == Gone:
-		return SectionGone
-	case f.Accepted != "":
-		return SectionAccepted
-	case f.Status == Unsure:
-		return SectionUnsure
-	case f.KnownBug != "":
-		return SectionKnown
-	case f.Status == Open:
-		return SectionOpen
-	}
-	return SectionNew
-}
 
 // Key tells findings apart. A name such as records-lost may stand for a known bug and for another.
 func (f *Finding) Key() string { return f.ID + " " + f.KnownBug }
 
-// isPresent reports whether the tested build has the finding, and nobody has accepted it.
-func (f *Finding) isPresent() bool {
-	return f.Accepted == "" && f.Status != Gone && f.Status != Unsure
-}
-
-// joins reports whether two findings are listed as one failure. A known bug takes in no finding
-// that lacks its sign, and no finding hides under one that is accepted or gone.
+// joins reports whether two findings show one defect. A known bug takes in no finding that lacks
+// its sign, and no finding hides under one that is accepted or undecided.
 func (f *Finding) joins(other *Finding) bool {
-	sameStanding := f.Section() == other.Section() || f.isPresent() && other.isPresent()
-	if !sameStanding || f.KnownBug != other.KnownBug {
+	if f.standsApart() != other.standsApart() || f.KnownBug != other.KnownBug {
 		return false
 	}
 	isShared := func(mark string) bool { return slices.Contains(other.Marks, mark) }
-	return f.KnownBug != "" || slices.ContainsFunc(f.Marks, isShared)
+	if f.KnownBug != "" || slices.ContainsFunc(f.Marks, isShared) {
+		return true
+	}
+	if f.Facts.Place != "" && f.Facts.Place == other.Facts.Place {
+		return true
+	}
+	// Many defects spoil the same field, and one that loses data must not hide among them.
+	isOneLoss := (f.rank() == triage.Loss) != (other.rank() == triage.Loss)
+	return !isOneLoss && sameResponse(&f.Facts, &other.Facts)
 }
 
-// has reports whether a finding joins any of the failure's.
-func (f *Failure) has(found *Finding) bool {
-	return f.joins(found) || slices.ContainsFunc(f.Also, func(other Finding) bool { return other.joins(found) })
+// standsApart is the finding's standing if that keeps it from the others, and "" otherwise.
+func (f *Finding) standsApart() Section {
+	standing := f.Section()
+	if slices.Contains([]Section{SectionAccepted, SectionUndecided, SectionElsewhere}, standing) {
+		return standing
+	}
+	return ""
 }
 
-// join groups findings into failures, and sorts these.
+// sameResponse reports whether the same request was answered wrongly in the same way.
+func sameResponse(a, b *triage.Facts) bool {
+	if a.Request == "" || !strings.EqualFold(a.Request, b.Request) || a.Got != b.Got {
+		return false
+	}
+	switch a.Got {
+	case "":
+		return a.Field != "" && strings.EqualFold(a.Field, b.Field)
+	case "NONE":
+		return a.Due != "" && a.Due == b.Due
+	case "UNKNOWN_SERVER_ERROR": // any exception gives this code
+		return a.Odd == b.Odd
+	}
+	return a.Due == b.Due || a.Due == "" || b.Due == ""
+}
+
+// has reports whether two rows are one defect. Exceptions at different places are not, whatever
+// finding would link them, unless both have the sign of one known bug.
+func (f *Failure) has(other *Failure) bool {
+	if f.KnownBug == "" && f.place() != "" && other.place() != "" && f.place() != other.place() {
+		return false
+	}
+	for _, own := range f.findings() {
+		if slices.ContainsFunc(other.findings(), func(found Finding) bool { return own.joins(&found) }) {
+			return true
+		}
+	}
+	return false
+}
+
+func (f *Failure) place() (place string) {
+	for _, found := range f.findings() {
+		place = cmp.Or(place, found.Facts.Place)
+	}
+	return place
+}
+
+// join groups findings into failures.
 func join(findings []Finding) []Failure {
 	findings = slices.Clone(findings)
-	// The oldest finding names a failure: a new name of an old defect is not new.
-	slices.SortStableFunc(findings, func(a, b Finding) int {
-		return cmp.Or(cmp.Compare(isNew(&a), isNew(&b)), cmp.Compare(b.Harm, a.Harm))
-	})
+	slices.SortStableFunc(findings, func(a, b Finding) int { return slices.Compare(a.precedence(), b.precedence()) })
 	failures := []Failure{}
 	for _, f := range findings {
+		f.Rank = f.rank()
 		failures = addFinding(failures, f)
 	}
-	slices.SortStableFunc(failures, func(a, b Failure) int {
-		bySection := cmp.Compare(slices.Index(sectionOrder, a.Section()), slices.Index(sectionOrder, b.Section()))
-		return cmp.Or(bySection, cmp.Compare(b.Harm, a.Harm))
-	})
 	return failures
+}
+
+// byPresence has first the statuses that say most about the tested build. An old finding comes
+// before a new one, as a new name of an old defect is not new.
+var byPresence = []Status{Open, Back, New, Unsure, Gone}
+
+// precedence is lowest for the finding that names a failure, and tells it.
+func (f *Finding) precedence() []int {
+	return []int{slices.Index(byPresence, f.Status), btoi(f.isOdd()), -int(f.rank()), btoi(f.Facts.Sent == "")}
 }
 
 // addFinding gives a finding to the first failure that it joins. It may link later ones to that.
 func addFinding(failures []Failure, found Finding) []Failure {
-	at := slices.IndexFunc(failures, func(f Failure) bool { return f.has(&found) })
+	row := Failure{Finding: found, Rank: found.Rank}
+	at := slices.IndexFunc(failures, func(f Failure) bool { return f.has(&row) })
 	if at < 0 {
-		return append(failures, Failure{Finding: found})
+		return append(failures, row)
 	}
 	kept := failures[:at+1]
 	first := &kept[at]
-	first.Also = append(first.Also, found)
+	first.take(&row)
 	for _, later := range failures[at+1:] {
-		if !later.has(&found) {
+		if later.has(&row) && first.has(&later) {
+			first.take(&later)
+		} else {
 			kept = append(kept, later)
-			continue
 		}
-		first.Also = append(first.Also, later.Finding)
-		first.Also = append(first.Also, later.Also...)
 	}
 	return kept
 }
 
-func isNew(f *Finding) int {
-	if f.Status == New {
+// take adds the findings of another row. What is gone no longer counts for the rank of an open row.
+func (f *Failure) take(other *Failure) {
+	f.Also = append(f.Also, other.findings()...)
+	if other.Status != Gone || f.Status == Gone {
+		f.Rank = max(f.Rank, other.Rank)
+	}
+}
+
+func btoi(b bool) int {
+	if b {
 		return 1
 	}
 	return 0
-}
-
-// Listed is the failures of one section.
-type Listed struct {
-	Section  Section
-	Failures []Failure
-}
-
-// Sections are those that have a failure, in their order.
-func (r *Result) Sections() (all []Listed) {
-	for _, f := range r.Failures {
-		if len(all) == 0 || all[len(all)-1].Section != f.Section() {
-			all = append(all, Listed{Section: f.Section()})
-		}
-		last := &all[len(all)-1]
-		last.Failures = append(last.Failures, f)
-	}
-	return all
 }

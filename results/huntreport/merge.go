@@ -15,6 +15,8 @@ func Merge(shards []*Result, lacking string) *Result {
 	var findings []Finding
 	for _, shard := range shards {
 		whole.HasCoverage = whole.HasCoverage || shard.HasCoverage
+		whole.Idle = cmp.Or(whole.Idle, shard.Idle)
+		whole.Forgotten = append(whole.Forgotten, shard.Forgotten...)
 		whole.Seconds = max(whole.Seconds, shard.Seconds)
 		for _, p := range shard.Parts {
 			whole.addPart(p)
@@ -28,12 +30,13 @@ func Merge(shards []*Result, lacking string) *Result {
 			findings[at] = mergeFindings(findings[at], f)
 		}
 	}
+	whole.Forgotten = slices.Compact(slices.Sorted(slices.Values(whole.Forgotten)))
 	whole.Conclude(findings)
 	return whole
 }
 
 // byWeight orders the statuses of one finding in several shards. One that has seen it is believed.
-var byWeight = []Status{Unsure, Gone, New, Open, Back}
+var byWeight = []Status{Elsewhere, Unsure, Gone, Undecided, New, Open, Back}
 
 func mergeFindings(a, b Finding) Finding {
 	if slices.Index(byWeight, b.Status) > slices.Index(byWeight, a.Status) {

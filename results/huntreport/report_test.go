@@ -25,16 +25,16 @@ func TestFindingsJoinAndSort(t *testing.T) {
 		want     string
 		verdict  Verdict
 	}{
-		"new before old, then by harm, and the rest apart": {[]Finding{
+		"what is gone, then by harm, and the rest apart": {[]Finding{
 			{ID: "gone", Status: Gone}, {ID: "accepted", Status: New, Accepted: "ana"}, {ID: "x", Status: New, KnownBug: "KAFKA-1"},
 			{ID: "old", Status: Open, Harm: checkers.HarmLoss}, {ID: "slow", Status: New}, {ID: "lost", Status: New, Harm: checkers.HarmLoss},
-		}, "lost slow old KAFKA-1 accepted gone", Violated},
+		}, "gone old lost slow KAFKA-1 accepted", Violated},
 		"a new name of an old defect": {[]Finding{{ID: "new", Status: New, Marks: mark}, {ID: "old", Status: Open, Marks: mark}}, "old+", Violated},
 		"a third finding links two":   {[]Finding{{ID: "a", Status: New, Marks: []string{"a"}}, {ID: "b", Status: New, Marks: mark}, {ID: "c", Status: New, Marks: append(mark, "a")}}, "a++", Violated},
 		"one known bug":               {[]Finding{{ID: "a", Status: New, KnownBug: "KAFKA-1"}, {ID: "b", Status: New, KnownBug: "KAFKA-1"}}, "KAFKA-1+", Violated},
 		"a known bug hides no other":  {[]Finding{{ID: "a", Status: New, KnownBug: "KAFKA-1", Marks: mark}, {ID: "a", Status: New, Marks: mark}}, "a KAFKA-1", Violated},
 		"an accepted one hides none":  {[]Finding{{ID: "a", Status: Open, Accepted: "ana", Marks: mark}, {ID: "b", Status: New, Marks: mark}}, "b a", Violated},
-		"only accepted and gone":      {[]Finding{{ID: "a", Status: Open, Accepted: "ana"}, {ID: "b", Status: Gone}}, "a b", Holds},
+		"only accepted and gone":      {[]Finding{{ID: "a", Status: Open, Accepted: "ana"}, {ID: "b", Status: Gone}}, "b a", Holds},
 	} {
 		var r Result
 		r.Conclude(c.findings)
@@ -66,7 +66,10 @@ func TestAServersTextStaysText(t *testing.T) {
 	}
 	for _, name := range []string{results.ReportFile, results.JUnitFile, results.SummaryFile} {
 		written, err := os.ReadFile(filepath.Join(dir, name))
-		outsideCode := strings.ReplaceAll(string(written), "\n\n    soak "+text, "")
+		outsideCode := string(written)
+		if name == results.SummaryFile {
+			outsideCode = strings.ReplaceAll(outsideCode, "\n    soak "+text, "")
+		}
 		if err != nil || strings.Contains(outsideCode, text) || !strings.Contains(outsideCode, "&lt;img") {
 			t.Errorf("%s: %v\n%s", name, err, written)
 		}

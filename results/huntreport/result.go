@@ -1,9 +1,11 @@
 package huntreport
 
 import (
+	"cmp"
 	"time"
 
 	"soak/checkers"
+	"soak/internal/triage"
 	"soak/results"
 )
 
@@ -29,8 +31,12 @@ type Result struct {
 	Shard string `json:"shard,omitempty"`
 	// Unfinished says why this is not the whole hunt; "" if it is.
 	Unfinished string `json:"unfinished,omitempty"`
+	// Idle says why the hunt could not use its time; "" if it could.
+	Idle string `json:"idle,omitempty"`
+	// Forgotten are the findings that the user has removed from the folder's memory in this hunt.
+	Forgotten []string `json:"forgotten,omitempty"`
 
-	Failures []Failure `json:"failures"` // in the order of Sections, and then by harm
+	Failures []Failure `json:"failures"` // in the order of Sections, and then by rank
 	Parts    []Part    `json:"parts"`
 	Earlier  []Past    `json:"earlier"` // the newest first
 }
@@ -56,12 +62,22 @@ const (
 	Open   Status = "open"   // this build has shown it
 	Unsure Status = "unsure" // an earlier build has shown it, and too few repeats say that it is gone
 	Gone   Status = "gone"
+
+	// Undecided is an anomaly that a busy machine may explain.
+	Undecided Status = "undecided"
+	// Elsewhere is a failure of other settings, which the repeats have not shown with these.
+	Elsewhere Status = "other-settings"
 )
 
-// Failure is one defect. It has the name and the words of its first finding.
+// Failure is one defect, and one row of every list. It has the name and the words of its first
+// finding.
 type Failure struct {
 	Finding
-	Also []Finding `json:"also,omitempty"` // the same defect under other names
+	Rank    triage.Rank `json:"rank,omitempty"`    // the worst of its findings
+	Heading Section     `json:"section,omitempty"` // under which it is listed
+	Also    []Finding   `json:"also,omitempty"`    // the same defect under other names
+	// MayFollow are the failures whose evidence relies on the basic response that this one spoils.
+	MayFollow []Failure `json:"may_follow,omitempty"`
 }
 
 // Finding is a failure under the name that one kind of run gives it.
@@ -71,13 +87,16 @@ type Finding struct {
 	Harm     checkers.Harm `json:"harm"`
 	Sentence string        `json:"sentence"`
 	KnownBug string        `json:"known_bug,omitempty"` // of Kafka
-	// Marks tell its defect. Findings with a mark in common are one failure.
+	Rank     triage.Rank   `json:"rank,omitempty"`
+	Facts    triage.Facts  `json:"facts,omitzero"`
+	// Marks are its names. Findings with a mark in common are one failure.
 	Marks []string `json:"marks,omitempty"`
 	// Folder is the name of a run's that shows it. It is "" for a check of the probe.
 	Folder string `json:"folder,omitempty"`
 
 	Status    Status    `json:"status,omitempty"`
 	Progress  string    `json:"progress,omitempty"` // of the repeats, if this hunt has not seen it
+	Clean     int       `json:"clean,omitempty"`    // repeats that have missed it, while it is Unsure
 	Accepted  string    `json:"accepted,omitempty"` // who answers for it
 	Parts     []string  `json:"parts,omitempty"`    // that have found it
 	Runs      int       `json:"runs,omitempty"`     // of this hunt that showed it
@@ -137,6 +156,7 @@ func (r *Result) AsPast() Past {
 			p.Open++
 		case Gone:
 			p.Gone++
+		case Undecided, Elsewhere:
 		}
 	}
 	return p
@@ -145,8 +165,17 @@ func (r *Result) AsPast() Past {
 // Findings lists those of all failures.
 func (r *Result) Findings() (all []Finding) {
 	for _, f := range r.Failures {
-		all = append(all, f.Finding)
-		all = append(all, f.Also...)
+		all = append(all, f.findings()...)
+		for _, follower := range f.MayFollow {
+			all = append(all, follower.findings()...)
+		}
 	}
 	return all
+}
+
+// findings are those of the defect itself.
+func (f *Failure) findings() []Finding {
+	first := f.Finding
+	first.Rank = cmp.Or(first.Rank, f.Rank) // JSON has only the rank of the row
+	return append([]Finding{first}, f.Also...)
 }

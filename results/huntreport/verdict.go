@@ -11,7 +11,7 @@ import (
 // Conclude joins the findings into failures, and gives the verdict. The parts must be filled in.
 func (r *Result) Conclude(findings []Finding) {
 	r.Type = "hunt"
-	r.Failures = join(findings)
+	r.Failures = r.list(join(findings))
 	r.Verdict, r.Sentence = r.decide()
 }
 
@@ -20,9 +20,9 @@ func (r *Result) decide() (Verdict, string) {
 	for _, f := range r.Failures {
 		counts[f.Section()]++
 	}
-	found := failureWords(counts)
+	found := failureWords(counts) + r.remarks()
 	if counts[SectionNew]+counts[SectionOpen]+counts[SectionKnown] > 0 {
-		return Violated, found
+		return Violated, strings.TrimSuffix(found+"; "+r.Idle, "; ")
 	}
 	for _, p := range r.Parts {
 		if p.Runs[HarnessFailed] > 0 {
@@ -32,7 +32,9 @@ func (r *Result) decide() (Verdict, string) {
 	switch missing := r.missingProofs(); {
 	case r.Unfinished != "":
 		return Inconclusive, r.Unfinished + "; " + found
-	case counts[SectionUnsure] > 0:
+	case r.Idle != "":
+		return Inconclusive, r.Idle + "; " + found
+	case counts[SectionUnsure]+counts[SectionUndecided] > 0:
 		return Inconclusive, found
 	case len(missing) > 0:
 		return Inconclusive, fmt.Sprintf("no verdict from %s; %s", strings.Join(missing, ", nor from "), found)
@@ -47,6 +49,23 @@ func (r *Result) decide() (Verdict, string) {
 		found += "; no verdict from " + strings.Join(untested, ", ")
 	}
 	return Holds, found
+}
+
+// remarks add to the counts of failures what a reader of the verdict alone must know.
+func (r *Result) remarks() (text string) {
+	odd := 0
+	for _, f := range r.Failures {
+		if f.Heading == SectionOdd {
+			odd++
+		}
+	}
+	if odd > 0 {
+		text += fmt.Sprintf("; ordinary clients do not meet %d of them", odd)
+	}
+	if r.Forgotten != nil {
+		text += "; forgotten on request: " + strings.Join(r.Forgotten, ", ")
+	}
+	return text
 }
 
 // missingProofs names what a hunt needs to hold, and no part has given.
@@ -66,13 +85,15 @@ func failureWords(counts map[Section]int) string {
 	if n := counts[SectionNew]; n > 0 {
 		words[0] = english.Plural(n, "new failure")
 	}
-	for _, section := range sectionOrder[1:] {
+	for _, section := range standings[1:] {
 		switch n := counts[section]; {
 		case n == 0:
 		case section == SectionKnown:
 			words = append(words, english.Plural(n, "known bug")+" of Kafka")
 		case section == SectionUnsure:
 			words = append(words, fmt.Sprintf("%d not yet shown to be gone", n))
+		case section == SectionUndecided:
+			words = append(words, fmt.Sprintf("%d undecided on a busy machine", n))
 		default:
 			words = append(words, fmt.Sprintf("%d %s", n, section))
 		}

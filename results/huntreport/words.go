@@ -7,9 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"soak/checkers"
 	"soak/history/kafkabugs"
 	"soak/internal/english"
+	"soak/internal/triage"
+	"soak/results/internal/overview"
+	"soak/results/words"
 )
 
 // Head is the verdict as a terminal or a page begins with it.
@@ -57,39 +59,87 @@ func Length(seconds float64) string {
 	return fmt.Sprintf("%.1f h", seconds/3600)
 }
 
-var harmWords = map[checkers.Harm]string{
-	checkers.HarmLoss: "lost data", checkers.HarmWrongData: "wrong data", checkers.HarmCrash: "crash",
-	checkers.HarmProtocol: "wrong response", checkers.HarmOutage: "outage",
-}
+// rank falls back on the harm of a finding that an older hunt has stored.
+func (f *Finding) rank() triage.Rank { return overview.Rank(f.Rank, f.Harm) }
 
 // HarmWords say what the finding does to users.
-func (f *Finding) HarmWords() string { return cmp.Or(harmWords[f.Harm], "unknown harm") }
+func (f *Finding) HarmWords() string { return f.rank().Words() }
+
+// HarmWords say the worst that the defect does to users.
+func (f *Failure) HarmWords() string { return max(f.Rank, f.rank()).Words() }
 
 // Title is the name of a known bug, or else the finding's.
 func (f *Finding) Title() string { return cmp.Or(f.KnownBug, f.ID) }
 
+// Headline is the finding as the title of a ticket.
+func (f *Finding) Headline() string {
+	const longest = 120
+	return words.Shorten(cmp.Or(f.Facts.Title, f.Sentence, f.ID), longest)
+}
+
+// Tag is a word or two beside the headline: the known bug, or what has changed. It may be "".
+func (f *Failure) Tag() string {
+	switch {
+	case f.KnownBug != "":
+		return "known: " + f.KnownBug
+	case f.Status == Back:
+		return "back"
+	case f.Status == Unsure:
+		progress, _, _ := strings.Cut(f.Progress, ";")
+		return progress
+	case f.Status == Open:
+		return "still open"
+	}
+	return ""
+}
+
+// FollowerWords continue the headline; they are "" if no failure may follow from this one.
+func (f *Failure) FollowerWords() string {
+	if len(f.MayFollow) == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (%d more may follow from it, at worst %s)", len(f.MayFollow), f.MayFollow[0].HarmWords())
+}
+
+// Exchange is one request that shows the failure, and its response. It takes them from another
+// finding of the failure if the first has none.
+func (f *Failure) Exchange() (lines []string) {
+	for _, found := range f.findings() {
+		if found.Facts.Sent != "" {
+			return []string{"request:  " + found.Facts.Sent, "response: " + cmp.Or(found.Facts.Received, "none")}
+		}
+	}
+	return nil
+}
+
 // Standing says who found the failure, since when it is known, and who answers for it.
 func (f *Failure) Standing() string {
-	parts := slices.Clone(f.Parts)
-	for _, other := range f.Also {
-		parts = append(parts, other.Parts...)
+	var parts []string
+	for _, found := range f.findings() {
+		parts = append(parts, found.Parts...)
 	}
 	slices.Sort(parts)
-	words := []string{"found by " + strings.Join(slices.Compact(parts), ", ")}
+	clauses := []string{"found by " + strings.Join(slices.Compact(parts), ", ")}
+	if f.Facts.Odd != "" {
+		clauses = append(clauses, "it needs "+f.Facts.Odd)
+	}
+	if f.Facts.Place != "" {
+		clauses = append(clauses, "in "+f.Facts.Place)
+	}
 	switch f.Status {
 	case Back:
-		words = append(words, "it was gone, and is back")
-	case Open, Unsure, Gone:
-		words = append(words, "first seen on "+f.FirstSeen.UTC().Format(time.DateOnly))
-	case New:
+		clauses = append(clauses, "it was gone, and is back")
+	case Open, Unsure, Gone, Elsewhere:
+		clauses = append(clauses, "first seen on "+f.FirstSeen.UTC().Format(time.DateOnly))
+	case New, Undecided:
 	}
 	if f.Progress != "" {
-		words = append(words, f.Progress)
+		clauses = append(clauses, f.Progress)
 	}
 	if f.Accepted != "" {
-		words = append(words, f.Accepted)
+		clauses = append(clauses, f.Accepted)
 	}
-	return strings.Join(words, "; ")
+	return strings.Join(clauses, "; ")
 }
 
 // Bug says what the known bug is; "" for any other finding.
@@ -102,10 +152,10 @@ func (f *Finding) Bug() string {
 
 // RunWords are as in "3 hold, 1 violated".
 func (p *Part) RunWords() string {
-	var words []string
+	var counts []string
 	add := func(n int, what string) {
 		if n > 0 {
-			words = append(words, fmt.Sprintf("%d %s", n, what))
+			counts = append(counts, fmt.Sprintf("%d %s", n, what))
 		}
 	}
 	add(p.Runs[Holds], "held")
@@ -113,7 +163,7 @@ func (p *Part) RunWords() string {
 	add(p.Runs[Inconclusive], "inconclusive")
 	add(p.Runs[HarnessFailed], "broke down")
 	add(p.Cut, "cut short")
-	return cmp.Or(strings.Join(words, ", "), "none")
+	return cmp.Or(strings.Join(counts, ", "), "none")
 }
 
 // TriedWords are as in "120 values", or "3 seeds, 812 new situations".

@@ -6,11 +6,14 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"html/template"
 	"net/url"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"soak/history"
 	"soak/results"
@@ -46,9 +49,14 @@ func (r *Result) Write(dir string) (err error) {
 var pageText string
 
 var pageTemplate = template.Must(template.New("hunt").Funcs(template.FuncMap{
-	"style": overview.Style, "cut": words.Cut, "length": Length,
+	"style": overview.Style, "cut": words.Cut, "length": Length, "anchor": anchor,
 	"link": func(folder string) string { return "./" + url.PathEscape(folder) + "/" + results.ReportFile },
 }).Parse(pageText))
+
+// anchor names a row's place on the page. An ID may have any characters, and two rows may share one.
+func anchor(f Failure) string {
+	return fmt.Sprintf("f%08x", crc32.ChecksumIEEE([]byte(f.Key()+string(f.Heading))))
+}
 
 func (r *Result) page() ([]byte, error) {
 	var page bytes.Buffer
@@ -70,7 +78,7 @@ func (r *Result) junit() ([]byte, error) {
 	s.Cases = append(s.Cases, verdict)
 	for _, f := range r.Failures {
 		c := results.Case{Name: strings.TrimSpace(f.Key()), Class: "soak.hunt.failures"}
-		problem := &results.CaseProblem{Type: string(f.Section()), Message: f.Sentence, Text: f.Standing() + "\n" + f.Reproduce}
+		problem := &results.CaseProblem{Type: string(f.Section()), Message: f.Sentence, Text: strings.Join(f.details(), "\n")}
 		switch {
 		case f.isPresent():
 			c.Failure = problem
@@ -90,16 +98,33 @@ func (r *Result) junit() ([]byte, error) {
 	return results.EncodeSuites(s)
 }
 
+// details are all that a form without links says of a failure beside its sentence.
+func (f *Failure) details() []string {
+	lines := []string{f.HarmWords() + ": " + f.Headline(), f.Standing()}
+	lines = append(lines, f.Exchange()...)
+	for _, follower := range f.MayFollow {
+		lines = append(lines, "may follow from it: "+follower.ID+": "+follower.Headline())
+	}
+	return append(lines, f.Reproduce)
+}
+
+// summary begins with a table of all rows. Their details are folded, so that it fits on a screen.
 func (r *Result) summary() ([]byte, error) {
 	var b bytes.Buffer
 	text := results.MarkdownText
 	fmt.Fprintf(&b, "## %s: %s\n\n%s\n", r.Head(), text(r.Sentence), text(r.Effort()))
 	for _, listed := range r.Sections() {
-		fmt.Fprintf(&b, "\n### %s\n", listed.Section)
-		for _, f := range listed.Failures {
-			fmt.Fprintf(&b, "\n**%s** (%s; %s): %s\n", text(f.Title()), f.HarmWords(), text(f.Standing()), text(f.Sentence))
-			fmt.Fprintf(&b, "\n    %s\n", strings.Join(strings.Fields(f.Reproduce), " "))
+		listed.writeMarkdown(&b)
+	}
+	if len(r.Failures) > 0 {
+		fmt.Fprint(&b, "\n<details><summary>requests, responses and commands</summary>\n")
+		for _, f := range r.Failures {
+			fmt.Fprintf(&b, "\n**%s**: %s\n\n", text(f.Title()), text(f.Sentence))
+			for _, line := range f.details()[1:] {
+				fmt.Fprintf(&b, "    %s\n", strings.Join(strings.FieldsFunc(line, unicode.IsControl), " "))
+			}
 		}
+		fmt.Fprint(&b, "\n</details>\n")
 	}
 	fmt.Fprint(&b, "\n### parts\n\n| part | time | runs | tried | left | note |\n|---|---|---|---|---|---|\n")
 	for i, row := range r.PartRows()[1:] {
@@ -108,23 +133,56 @@ func (r *Result) summary() ([]byte, error) {
 	return b.Bytes(), nil
 }
 
+func (l Listed) writeMarkdown(b *bytes.Buffer) {
+	text := results.MarkdownText
+	if l.IsFolded() {
+		fmt.Fprintf(b, "\n<details><summary>%s (%d)</summary>\n", l.Section, len(l.Failures))
+		defer fmt.Fprint(b, "\n</details>\n")
+	} else {
+		fmt.Fprintf(b, "\n### %s\n", l.Section)
+	}
+	fmt.Fprint(b, "\n| harm | failure | name | |\n|---|---|---|---|\n")
+	for _, f := range l.Failures {
+		fmt.Fprintf(b, "| %s | %s | %s | %s |\n", f.HarmWords(), text(f.Headline()+f.FollowerWords()), text(f.ID), text(f.Tag()))
+	}
+}
+
 // HistoryLine is the hunt as a line of runs.jsonl. folder is the name of the hunt's.
 func (r *Result) HistoryLine(folder string) *ledger.Run {
-	const sentenceLength, checksumDigits = 200, 12
+	const checksumDigits = 12
 	id := folder + "/" + r.Started.UTC().Format(time.RFC3339Nano)
 	line := &ledger.Run{
 		ID: id, Folder: id, Hunt: folder, Time: r.Started, Scenario: "hunt", Driver: "all parts", Server: r.Subject,
 		Build:   ledger.Build{Label: r.Label, Version: r.Version, Checksum: r.Build[:min(len(r.Build), checksumDigits)]},
 		Verdict: string(r.Verdict), Seconds: int64(r.Seconds),
 	}
+	line.Gone = slices.Clone(r.Forgotten)
 	for _, f := range r.Findings() {
 		if f.Status == Gone {
 			line.Gone = append(line.Gone, f.ID)
 		}
-		if f.Runs > 0 {
-			sentence := words.Shorten(f.Sentence, sentenceLength)
-			line.Failures = append(line.Failures, ledger.Sighting{ID: f.ID, Checker: f.Checker, Harm: f.Harm, Violations: int64(f.Runs), Sentence: sentence})
+	}
+	for _, f := range r.Failures {
+		if sighting := f.sighting(); sighting.Violations > 0 {
+			line.Failures = append(line.Failures, sighting)
 		}
 	}
 	return line
+}
+
+// sighting is the row as the history has it. Its violations are the runs that have shown it.
+func (f *Failure) sighting() ledger.Sighting {
+	const sentenceLength = 200
+	s := ledger.Sighting{ID: f.ID, Checker: f.Checker, Harm: f.Harm, Rank: f.listedRank(), Odd: f.isOdd()}
+	s.Sentence = words.Shorten(f.Sentence, sentenceLength)
+	row := Result{Failures: []Failure{*f}}
+	for _, found := range row.Findings() {
+		if found.Status != Undecided {
+			s.Violations = max(s.Violations, int64(found.Runs))
+		}
+		if found.ID != f.ID && found.Status != Gone {
+			s.Also = append(s.Also, found.ID)
+		}
+	}
+	return s
 }

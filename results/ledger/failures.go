@@ -7,7 +7,9 @@ import (
 	"slices"
 
 	"soak/checkers"
+	"soak/internal/triage"
 	"soak/results"
+	"soak/results/internal/overview"
 	"soak/results/narrate"
 	"soak/results/words"
 )
@@ -39,6 +41,8 @@ type Failure struct {
 	Shown, Of          int   // runs that showed it, of those from First on that could have
 	Clean, CleanNeeded int   // runs that have lacked it since Last, and how many must
 	Lost, Violations   int64 // the most in one run
+
+	rank triage.Rank
 }
 
 // Rate is how often it showed: "4 of 17".
@@ -90,6 +94,9 @@ func (b *Book) Failures() []Failure {
 	for _, k := range order {
 		runs := slices.DeleteFunc(slices.Clone(ofSubject[k.subject]), func(r *Run) bool { return !seenIn[k][series[r]] })
 		f := follow(k.id, runs)
+		if f.Last.sighting(k.id).ID != k.id && len(seenIn[k]) == 1 {
+			continue // the newest hunt lists it under another failure
+		}
 		for _, one := range slices.Sorted(maps.Keys(seenIn[k])) { // clean runs of one scenario say nothing of another
 			if f.Status != Gone || len(seenIn[k]) == 1 {
 				break
@@ -100,11 +107,22 @@ func (b *Book) Failures() []Failure {
 		}
 		out = append(out, f)
 	}
-	gone := map[Status]int{Gone: 1}
 	slices.SortStableFunc(out, func(x, y Failure) int {
-		return cmp.Or(gone[x.Status]-gone[y.Status], cmp.Compare(y.Harm, x.Harm), y.Last.Time.Compare(x.Last.Time))
+		return cmp.Or(cmp.Compare(x.section(), y.section()), cmp.Compare(y.rank, x.rank), y.Last.Time.Compare(x.Last.Time))
 	})
 	return out
+}
+
+// section puts what ordinary clients meet first, and what is gone last.
+func (f *Failure) section() int {
+	const ordinary, odd, gone = 0, 1, 2
+	switch {
+	case f.Status == Gone:
+		return gone
+	case f.Last.sighting(f.ID).Odd:
+		return odd
+	}
+	return ordinary
 }
 
 // follow goes through the runs of the series in which a failure has shown.
@@ -143,6 +161,7 @@ func follow(id string, runs []*Run) Failure {
 			clean = nil
 		}
 		f.Last, f.Sentence, f.Harm = r, s.Sentence, max(f.Harm, s.Harm)
+		f.rank = max(f.rank, overview.Rank(s.Rank, s.Harm))
 		f.Shown, f.Of, clean = f.Shown+1, f.Of+len(clean)+1, nil
 		f.Lost, f.Violations = max(f.Lost, s.Lost), max(f.Violations, s.Violations)
 		if !slices.Contains(f.Scenarios, r.Scenario) {

@@ -11,6 +11,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/night"
+	"soak/internal/triage"
 	"soak/results"
 	"soak/results/compare"
 	"soak/results/measure"
@@ -70,6 +71,11 @@ type Sighting struct {
 	Sentence   string        `json:"sentence"`
 	// Broad is the failure that other runs may have counted it to.
 	Broad string `json:"broad,omitempty"`
+
+	Rank triage.Rank `json:"rank,omitempty"` // older lines have none
+	Odd  bool        `json:"odd,omitempty"`  // ordinary clients do not meet it
+	// Also are the other names under which the runs of a hunt have shown it.
+	Also []string `json:"also,omitempty"`
 }
 
 // sentenceLength keeps the file small.
@@ -99,7 +105,7 @@ func runOf(f *results.Folder, run *history.Run, rep *checkers.Report) Run {
 		r.Round, r.Seconds = int64(j.Length.Seconds()), int64(j.Took().Seconds())
 	}
 	for _, x := range rep.Failures() {
-		s := Sighting{ID: x.ID, Checker: x.Root.Checker, Harm: x.Harm, Lost: x.Lost, Violations: x.Violations}
+		s := Sighting{ID: x.ID, Checker: x.Root.Checker, Harm: x.Harm, Rank: x.Rank, Lost: x.Lost, Violations: x.Violations}
 		s.Sentence = words.Shorten(narrate.Deed(x.Worst.Violation), sentenceLength)
 		if x.Broad != nil && x.Broad.ID != x.ID {
 			s.Broad = x.Broad.ID
@@ -155,7 +161,8 @@ func (r *Run) Subject() string {
 }
 
 func (r *Run) sighting(id string) *Sighting {
-	if i := slices.IndexFunc(r.Failures, func(s Sighting) bool { return s.ID == id }); i >= 0 {
+	hasName := func(s Sighting) bool { return s.ID == id || slices.Contains(s.Also, id) }
+	if i := slices.IndexFunc(r.Failures, hasName); i >= 0 {
 		return &r.Failures[i]
 	}
 	return nil

@@ -2,6 +2,7 @@ package show
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"soak/results/huntreport"
@@ -10,49 +11,84 @@ import (
 // huntSentence bounds what the terminal says of a failure. The page has more.
 const huntSentence = 300
 
-// Hunt is the end of a hunt. The verdict comes last, so that a long list does not push it away.
-func Hunt(s Style, r *huntreport.Result, page string) (lines []string) {
-	add := func(text string) { lines = append(lines, Fold(s.Text(text), s.Columns)...) }
-	for _, listed := range r.Sections() {
-		lines = append(lines, "", s.Bold(fmt.Sprintf("%s (%d)", listed.Section, len(listed.Failures))))
-		for _, f := range listed.Failures {
-			title := s.Text(f.Title())
-			if listed.Section == huntreport.SectionNew {
-				title = s.Bad(title)
-			}
-			lines = append(lines, "  "+title+" ("+f.HarmWords()+")")
-			if listed.Section == huntreport.SectionGone || listed.Section == huntreport.SectionAccepted {
-				continue
-			}
-			add("    " + Cut(f.Sentence, huntSentence))
-			add("    " + f.Standing() + otherNames(&f))
-			lines = append(lines, "    "+s.Text(f.Reproduce)) // unfolded, so that it can be pasted
-		}
-	}
-	lines = append(append(lines, ""), Table(s, r.PartRows())...)
+// Hunt is the end of a hunt. What matters most comes last, so that the rest does not push it off
+// the screen: a line for each failure, and the verdict.
+func Hunt(s Style, r *huntreport.Result, page string) []string {
+	lines := append([]string{""}, Table(s, r.PartRows())...)
 	for _, p := range r.Parts {
 		if p.Note != "" {
-			add("  " + p.Name + ": " + Cut(p.Note, huntSentence))
+			lines = append(lines, s.folded("  "+p.Name+": "+Cut(p.Note, huntSentence))...)
 		}
+	}
+	var details, overview, foldedCounts []string
+	for _, listed := range r.Sections() {
+		if listed.IsFolded() {
+			lines = append(lines, "")
+			lines = append(lines, huntRows(s, listed)...)
+			foldedCounts = append(foldedCounts, "  "+huntHeading(listed))
+			continue
+		}
+		overview = append(overview, huntRows(s, listed)...)
+		for _, f := range listed.Failures {
+			details = append(details, huntDetails(s, &f)...)
+		}
+	}
+	if foldedCounts != nil {
+		overview = slices.Concat(overview, []string{s.Bold("further up, and on the page")}, foldedCounts)
+	}
+	if overview != nil {
+		lines = slices.Concat(lines, details, []string{""}, overview)
 	}
 	head := s.Bold(r.Head())
 	if r.Verdict == huntreport.Violated {
 		head = s.Bad(r.Head())
 	}
-	verdict := Fold(s.Text(r.Head()+"  "+r.Sentence), s.Columns)
+	verdict := s.folded(r.Head() + "  " + r.Sentence)
 	verdict[0] = strings.Replace(verdict[0], r.Head(), head, 1)
-	lines = append(append(lines, ""), verdict...)
-	add(r.Effort())
-	return append(lines, "page: "+s.Text(page))
+	return slices.Concat(lines, []string{""}, verdict, s.folded(r.Effort()), []string{"page: " + s.Text(page)})
 }
 
-func otherNames(f *huntreport.Failure) string {
-	var names []string
-	for _, other := range f.Also {
-		names = append(names, other.ID)
+func (s Style) folded(text string) []string { return Fold(s.Text(text), s.Columns) }
+
+func huntHeading(listed huntreport.Listed) string {
+	return fmt.Sprintf("%s (%d)", listed.Section, len(listed.Failures))
+}
+
+// huntRows are the heading of a section, and one line for each of its failures.
+func huntRows(s Style, listed huntreport.Listed) []string {
+	lines := []string{s.Bold(huntHeading(listed))}
+	for _, f := range listed.Failures {
+		line := s.Text(fmt.Sprintf("  %-16s %s", f.HarmWords(), f.Headline()+f.FollowerWords()))
+		tag := ""
+		if f.Tag() != "" {
+			tag = s.Text(" [" + f.Tag() + "]")
+		}
+		if s.Columns > 0 {
+			line = Cut(line, max(s.Columns/2, s.Columns-len(tag)))
+		}
+		lines = append(lines, line+tag)
 	}
-	if names == nil {
-		return ""
+	return lines
+}
+
+func huntDetails(s Style, f *huntreport.Failure) []string {
+	if f.Status == huntreport.Gone {
+		return nil
 	}
-	return "; also shows as " + strings.Join(names, ", ")
+	lines := []string{"", s.Bold(s.Text(f.Headline())) + " (" + f.HarmWords() + ")"}
+	texts := slices.Concat([]string{f.Sentence}, f.Exchange(), []string{namesOf(f) + "; " + f.Standing()})
+	for _, follower := range f.MayFollow {
+		texts = append(texts, "may follow from it: "+follower.Headline())
+	}
+	for _, text := range texts {
+		lines = append(lines, s.folded("  "+Cut(text, huntSentence))...)
+	}
+	return append(lines, "  "+s.Text(f.Reproduce)) // unfolded, so that it can be pasted
+}
+
+func namesOf(f *huntreport.Failure) string {
+	if len(f.Also) == 0 {
+		return f.ID
+	}
+	return fmt.Sprintf("%s and %s", f.ID, Plural(int64(len(f.Also)), "other name"))
 }

@@ -1,0 +1,3 @@
+package huntreport
+
+func nestFollowers(f []Failure) []Failure { return f }

@@ -1,0 +1,160 @@
+package huntreport
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"soak/checkers"
+	"soak/internal/triage"
+	"soak/results"
+	"soak/results/ledger"
+)
+
+func found(id string, rank triage.Rank, facts triage.Facts) Finding {
+	return Finding{ID: id, Status: New, Runs: 1, Rank: rank, Facts: facts, Sentence: "words of " + id}
+}
+
+func concluded(findings ...Finding) *Result {
+	var r Result
+	r.Conclude(findings)
+	return &r
+}
+
+func TestFactsSayWhichFindingsAreOneRow(t *testing.T) {
+	type facts = triage.Facts
+	const exception = "UNKNOWN_SERVER_ERROR"
+	for name, c := range map[string]struct {
+		facts []facts
+		rows  int
+	}{
+		"two crashes at one place":     {[]facts{{Request: "Fetch", Place: "log.read"}, {Request: "ListOffsets", Place: "log.read"}}, 1},
+		"an exception and its error":   {[]facts{{Place: "Acl.check"}, {Request: "CreateACLs", Got: exception, Place: "Acl.check"}}, 1},
+		"one field":                    {[]facts{{Request: "InitProducerID", Field: "ProducerID"}, {Request: "InitProducerId", Field: "ProducerId"}}, 1},
+		"two fields":                   {[]facts{{Request: "Fetch", Field: "HighWatermark"}, {Request: "Fetch", Field: "LogStartOffset"}}, 2},
+		"one field of two requests":    {[]facts{{Request: "OffsetFetch", Field: "Offset"}, {Request: "ListOffsets", Field: "Offset"}}, 2},
+		"only the request":             {[]facts{{Request: "Fetch"}, {Request: "Fetch"}}, 2},
+		"one missing refusal":          {[]facts{{Request: "Produce", Got: "NONE", Due: "A"}, {Request: "Produce", Got: "NONE", Due: "A"}}, 1},
+		"two missing refusals":         {[]facts{{Request: "Produce", Got: "NONE", Due: "A"}, {Request: "Produce", Got: "NONE"}}, 2},
+		"one wrong error":              {[]facts{{Request: "Fetch", Got: "A", Due: "B"}, {Request: "Fetch", Got: "A"}}, 1},
+		"an odd and an ordinary error": {[]facts{{Request: "Fetch", Got: exception, Odd: "a negative size"}, {Request: "Fetch", Got: exception}}, 2},
+		"two places stay apart": {[]facts{
+			{Request: "Fetch", Got: exception, Place: "A.a"}, {Request: "Fetch", Got: exception, Place: "B.b"}, {Request: "Fetch", Got: exception},
+		}, 2},
+	} {
+		var findings []Finding
+		for i, f := range c.facts {
+			findings = append(findings, found(string(rune('a'+i)), triage.FailingRequest, f))
+		}
+		if r := concluded(findings...); len(r.Failures) != c.rows || len(r.Findings()) != len(findings) {
+			t.Errorf("%s: %s, want %d rows", name, titles(r), c.rows)
+		}
+	}
+}
+
+func TestALossHidesUnderNoWrongField(t *testing.T) {
+	offset := triage.Facts{Request: "OffsetFetch", Field: "Offset"}
+	if got := titles(concluded(found("zero", triage.WrongData, offset), found("offsets-lost", triage.Loss, offset))); got != "offsets-lost zero" {
+		t.Error(got)
+	}
+}
+
+func TestWhatHasChangedComesFirstAndWhatIsOddLast(t *testing.T) {
+	with := func(f Finding, status Status, progress string) Finding {
+		f.Status, f.Progress = status, progress
+		return f
+	}
+	odd := triage.Facts{Odd: "version 0"}
+	fading := with(found("fading", triage.Slow, triage.Facts{}), Unsure, "1 of 3 clean repeats")
+	fading.Clean = 1
+	r := Result{Earlier: []Past{{}}}
+	r.Conclude([]Finding{
+		found("odd-loss", triage.Loss, odd),
+		with(found("untried", triage.Loss, triage.Facts{}), Unsure, NotTried),
+		with(found("odd-crash", triage.Crash, odd), Open, ""),
+		with(found("odd-for-all", triage.Hang, triage.Facts{Odd: "a name twice", HarmsOthers: true}), Open, ""),
+		with(found("stop", triage.Stop, triage.Facts{}), Open, ""),
+		found("new", triage.Slow, triage.Facts{}),
+		fading,
+		with(found("gone", triage.Slow, odd), Gone, ""),
+	})
+	if got := titles(&r); got != "gone fading new stop odd-crash odd-for-all untried odd-loss" {
+		t.Error(got)
+	}
+	if sections := r.Sections(); !sections[len(sections)-1].IsFolded() || !strings.Contains(r.Sentence, "ordinary clients do not meet 1") {
+		t.Errorf("the odd failure is not set apart: %s", r.Sentence)
+	}
+}
+
+func TestAnUndecidedAnomalyOrAnIdleHuntDoesNotHold(t *testing.T) {
+	idle := &Result{Idle: "it was idle"}
+	idle.Conclude(nil)
+	for _, r := range []*Result{concluded(Finding{ID: "no-progress", Status: Undecided}), idle} {
+		if merged := Merge([]*Result{concluded(), r}, ""); r.Verdict != Inconclusive || merged.Verdict != Inconclusive {
+			t.Errorf("%s, merged %s: %s", r.Verdict, merged.Verdict, r.Sentence)
+		}
+	}
+}
+
+// threeBugs has a stop, whose released harm is the least, and a crash under two names.
+func threeBugs() *Result {
+	stop := found("stopped-serving", triage.Stop, triage.Facts{Title: "the cluster stops", Sent: "Produce v9", Received: "nothing"})
+	stop.Harm = checkers.HarmOutage
+	wrong := found("fatal-error", triage.FailingRequest, triage.Facts{Title: "Fetch fails"})
+	wrong.Harm = checkers.HarmProtocol
+	crash := triage.Facts{Title: "a node panics", Place: "log.read"}
+	return concluded(wrong, found("panic", triage.Crash, crash), found("crash:Fetch", triage.Crash, crash), stop)
+}
+
+func TestEveryFormHasTheSameRowsInTheSameOrder(t *testing.T) {
+	r, dir := threeBugs(), t.TempDir()
+	if err := r.Write(dir); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{File, results.ReportFile, results.JUnitFile, results.SummaryFile} {
+		text, err := os.ReadFile(filepath.Join(dir, name))
+		var positions []int
+		for _, part := range []string{"the cluster stops", "a node panics", "Fetch fails"} {
+			positions = append(positions, strings.Index(string(text), part))
+		}
+		if err != nil || positions[0] < 0 || !slices.IsSorted(positions) || !strings.Contains(string(text), "Produce v9") {
+			t.Errorf("%s: %v, the rows are at %v:\n%s", name, err, positions, text)
+		}
+	}
+	older := r.HistoryLine("hunt") // it has a line for each name
+	older.Failures = []ledger.Sighting{{ID: "panic"}, {ID: "crash:Fetch"}}
+	r.Started = r.Started.Add(time.Hour)
+	book := ledger.Book{Runs: []*ledger.Run{older, r.HistoryLine("hunt")}}
+	var ids []string
+	for _, f := range book.Failures() {
+		ids = append(ids, f.ID)
+	}
+	if got := strings.Join(ids, " "); got != "stopped-serving panic fatal-error" {
+		t.Errorf("the history has %s", got)
+	}
+}
+
+func TestAShardsResultKeepsItsRanks(t *testing.T) {
+	text, err := json.Marshal(threeBugs())
+	var read Result
+	if err != nil || json.Unmarshal(text, &read) != nil {
+		t.Fatalf("%v: %s", err, text)
+	}
+	if got := titles(Merge([]*Result{&read}, "")); got != "stopped-serving panic+ fatal-error" {
+		t.Error(got)
+	}
+}
+
+func TestASummaryMentionsNobodyAndLinksNothing(t *testing.T) {
+	const text = "ask @name about #12 at https://example.com or www.example.com \x1b[31m"
+	summary, err := concluded(Finding{ID: "a", Status: New, Sentence: text, Reproduce: "soak \x1b[31m"}).summary()
+	for _, active := range []string{"@name", "#12", "://", "www.e", "\x1b"} {
+		if err != nil || strings.Contains(string(summary), active) {
+			t.Errorf("%v: %q stays active:\n%s", err, active, summary)
+		}
+	}
+}

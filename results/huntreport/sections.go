@@ -1,0 +1,147 @@
+package huntreport
+
+import (
+	"cmp"
+	"slices"
+
+	"soak/internal/triage"
+)
+
+// Section is the standing of a finding, or a heading under which failures are listed.
+type Section string
+
+// The standings, which the verdict counts. The last five are headings too.
+const (
+	SectionNew       Section = "new"
+	SectionOpen      Section = "still open"
+	SectionKnown     Section = "known bugs of Kafka"
+	SectionUndecided Section = "undecided, as the machine was busy"
+	SectionUnsure    Section = "not seen again, and not yet shown to be gone"
+	SectionElsewhere Section = "only with other settings"
+	SectionAccepted  Section = "accepted"
+	SectionGone      Section = "gone"
+)
+
+// The other headings.
+const (
+	SectionFading   Section = "its repeats are clean so far"
+	SectionChanged  Section = "new since the last hunt"
+	SectionOrdinary Section = "harms ordinary clients"
+	SectionUntried  Section = "of an earlier build, and not tried yet"
+	SectionOdd      Section = "needs odd fields, unused versions or extreme settings"
+)
+
+var standings = []Section{
+	SectionNew, SectionOpen, SectionUnsure, SectionKnown, SectionUndecided, SectionElsewhere, SectionAccepted, SectionGone,
+}
+
+// headings begin with what has changed, and go on with what is to be fixed first.
+var headings = []Section{
+	SectionGone, SectionFading, SectionChanged, SectionOrdinary, SectionUndecided, SectionUnsure, SectionUntried,
+	SectionOdd, SectionElsewhere, SectionAccepted,
+}
+
+// NotTried is the Progress of a finding that this hunt has not repeated.
+const NotTried = "not tried"
+
+// Section is the finding's standing.
+func (f *Finding) Section() Section {
+	switch {
+	case f.Status == Gone:
+		return SectionGone
+	case f.Status == Elsewhere:
+		return SectionElsewhere
+	case f.Accepted != "":
+		return SectionAccepted
+	case f.Status == Unsure:
+		return SectionUnsure
+	case f.Status == Undecided:
+		return SectionUndecided
+	case f.KnownBug != "":
+		return SectionKnown
+	case f.Status == Open:
+		return SectionOpen
+	}
+	return SectionNew
+}
+
+// isPresent reports whether the tested build has the finding, and nobody has accepted it.
+func (f *Finding) isPresent() bool {
+	return slices.Contains([]Section{SectionNew, SectionOpen, SectionKnown}, f.Section())
+}
+
+// isOdd reports whether ordinary clients are safe from the finding. They are not if somebody else's
+// odd request takes a node down, or harms them.
+func (f *Finding) isOdd() bool {
+	takesNodeDown := f.rank() == triage.Crash || f.rank() == triage.Stop
+	return f.Facts.Odd != "" && !f.Facts.HarmsOthers && !takesNodeDown
+}
+
+func (f *Failure) isOdd() bool {
+	return !slices.ContainsFunc(f.findings(), func(found Finding) bool { return !found.isOdd() })
+}
+
+// listedRank also counts what may follow from the failure, so that no loss is listed late.
+func (f *Failure) listedRank() triage.Rank {
+	rank := f.Rank
+	for _, follower := range f.MayFollow {
+		rank = max(rank, follower.Rank)
+	}
+	return rank
+}
+
+func (r *Result) headingOf(f *Failure) Section {
+	isClean := func(found Finding) bool { return found.Clean > 0 || found.Status == Gone }
+	switch standing := f.Section(); {
+	case standing == SectionUnsure && slices.ContainsFunc(f.findings(), isClean):
+		return SectionFading
+	case standing == SectionUnsure && f.Progress == NotTried:
+		return SectionUntried
+	case !f.isPresent():
+		return standing
+	case f.isOdd():
+		return SectionOdd
+	case f.Status == Back, standing == SectionNew && len(r.Earlier) > 0:
+		return SectionChanged
+	}
+	return SectionOrdinary
+}
+
+// list puts the failures into the order of every form.
+func (r *Result) list(failures []Failure) []Failure {
+	slices.SortStableFunc(failures, func(a, b Failure) int { return cmp.Compare(b.Rank, a.Rank) })
+	failures = nestFollowers(failures)
+	for i := range failures {
+		failures[i].Heading = r.headingOf(&failures[i])
+	}
+	slices.SortStableFunc(failures, func(a, b Failure) int {
+		byHeading := cmp.Compare(slices.Index(headings, a.Heading), slices.Index(headings, b.Heading))
+		knownLast := cmp.Compare(btoi(a.KnownBug != ""), btoi(b.KnownBug != ""))
+		return cmp.Or(byHeading, cmp.Compare(b.listedRank(), a.listedRank()), knownLast)
+	})
+	return failures
+}
+
+// Listed is the failures of one section.
+type Listed struct {
+	Section  Section
+	Failures []Failure
+}
+
+// IsFolded reports whether a reader opens the section only on request.
+func (l Listed) IsFolded() bool {
+	return slices.Contains([]Section{SectionUntried, SectionOdd, SectionElsewhere, SectionAccepted}, l.Section)
+}
+
+// Sections are those that have a failure, in their order.
+func (r *Result) Sections() (all []Listed) {
+	for _, f := range r.Failures {
+		heading := cmp.Or(f.Heading, f.Section()) // older results have no headings
+		if len(all) == 0 || all[len(all)-1].Section != heading {
+			all = append(all, Listed{Section: heading})
+		}
+		last := &all[len(all)-1]
+		last.Failures = append(last.Failures, f)
+	}
+	return all
+}
