@@ -67,6 +67,7 @@ func lastLine(text string) string {
 // Progress is a line of a run that is under way. Each Type fills only some of the fields.
 type Progress struct {
 	Type      string `json:"type"`
+	ID        string `json:"id"` // of the run, at its start
 	Phase     string `json:"phase"`
 	Faults    int    `json:"faults_proven"`
 	Sequences int    `json:"sequences"`

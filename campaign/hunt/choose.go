@@ -17,27 +17,27 @@ func (p *Plan) Deadline() time.Time { return p.began.Add(p.Time - min(windDown, 
 
 func (p *Plan) timeLeft() time.Duration { return p.Deadline().Sub(p.now()) }
 
-// Next chooses a task: the probe and a quick search, then the repeats of open failures, and then a
-// run of the part that is most behind.
+// Next chooses a task, and counts it as under way. If nothing can run but a refused part, it waits
+// for that part's next try.
 func (p *Plan) Next() (t *Task, due bool, err error) {
 	isFull := p.width > 0 && len(p.underWay) >= p.width
-	awaitsBuild := p.build == "" && len(p.underWay) > 0
+	awaitsBuild := p.server.build == "" && len(p.underWay) > 0
 	if p.stopped() || p.timeLeft() <= 0 || isFull || awaitsBuild {
 		return nil, false, nil
 	}
-	if p.part(probePart).today.begun == 0 {
-		t = &Task{Part: probePart, Seed: 1}
-	} else if search := p.part(searchPart); !search.today.hadQuick {
-		t = &Task{Part: searchPart, Seed: p.nextSeed(search), Length: quickSearch, Quick: true}
-	} else if t = p.nextRepeat(); t == nil {
-		t = p.nextOfParts()
+	t = p.choose()
+	for t == nil && len(p.underWay) == 0 && p.awaitRetry() {
+		t = p.choose()
 	}
-	if t == nil {
+	if t == nil || !p.hasRoomFor(t) {
 		return nil, false, nil
 	}
 	part := p.part(t.Part)
-	part.today.begun += btoi(!t.surveys() && !t.Quick)
+	part.today.begun += btoi(t.isTurn())
 	part.today.hadQuick = part.today.hadQuick || t.Quick
+	if !part.today.retryAt.IsZero() {
+		part.today.rests, part.today.retryAt = "", time.Time{}
+	}
 	part.lastSeed = max(part.lastSeed, t.Seed)
 	p.beginStep(part, t)
 	t.began = p.now()
@@ -46,10 +46,36 @@ func (p *Plan) Next() (t *Task, due bool, err error) {
 	return t, true, nil
 }
 
+// choose takes the probe and a quick search first, then the repeats of open failures and of
+// undecided runs, and then a run of the part that is most behind. It changes nothing.
+func (p *Plan) choose() *Task {
+	if probe := p.part(probePart); probe.today.begun == 0 && !p.isResting(probe) {
+		return &Task{Part: probePart, Seed: 1}
+	}
+	if search := p.part(searchPart); !search.today.hadQuick && !p.isResting(search) {
+		return &Task{Part: searchPart, Seed: p.nextSeed(search), Length: quickSearch, Quick: true}
+	}
+	if t := p.nextRepeat(); t != nil {
+		return t
+	}
+	if t := p.nextAlone(); t != nil {
+		return t
+	}
+	return p.nextOfParts()
+}
+
+// hasRoomFor keeps other runs away from one that must be alone. Pods do not share this machine.
+func (p *Plan) hasRoomFor(t *Task) bool {
+	if p.width > 0 || len(p.underWay) == 0 {
+		return true
+	}
+	return !t.Alone && !p.underWay[0].Alone
+}
+
 // nextRepeat chooses an open failure, the quickest first. None begins after half of a hunt, and
 // none goes on after two thirds.
 func (p *Plan) nextRepeat() *Task {
-	if p.width > 0 || p.timeLeft() < p.Time/2 { // a pod lacks the stored runs
+	if p.width > 0 || p.timeLeft() < p.Time/2 || p.isResting(p.part(repeatPart)) { // a pod lacks the stored runs
 		return nil
 	}
 	var chosen *trackedFinding
@@ -58,25 +84,38 @@ func (p *Plan) nextRepeat() *Task {
 		isTaken := func(t *Task) bool {
 			return t.Repeat != nil && (t.Repeat.Key() == f.Key() || !f.hasSteps() && t.Repeat.Folder == f.Folder)
 		}
-		if !f.wantsRepeat(p.build) || slices.ContainsFunc(p.underWay, isTaken) {
+		if !f.wantsRepeat(p.server) || slices.ContainsFunc(p.underWay, isTaken) {
 			continue
 		}
-		if chosen == nil || repeatsEarlier(f, chosen) {
+		if chosen == nil || p.repeatsEarlier(f, chosen) {
 			chosen = f
 		}
 	}
 	if chosen == nil {
 		return nil
 	}
-	sought := huntreport.Finding{ID: chosen.ID, KnownBug: chosen.KnownBug, Checker: chosen.Checker, Harm: chosen.Harm, Folder: chosen.Folder}
-	return &Task{Part: repeatPart, Repeat: &sought, Length: p.timeLeft() - p.Time/3}
+	sought := huntreport.Finding{ID: chosen.ID, KnownBug: chosen.KnownBug, Checker: chosen.Checker, Folder: chosen.Folder}
+	sought.Harm, sought.Rank = chosen.Harm, chosen.Rank
+	return &Task{Part: repeatPart, Repeat: &sought, Length: p.timeLeft() - p.Time/3, needs: chosen.repeatTakes}
 }
 
-func repeatsEarlier(a, b *trackedFinding) bool {
-	bySpeed := cmp.Compare(btoi(b.hasSteps()), btoi(a.hasSteps()))
+// repeatsEarlier compares costs roughly, so that the worse of two failures comes first unless it
+// takes about three times as long.
+func (p *Plan) repeatsEarlier(a, b *trackedFinding) bool {
+	costClass := func(f *trackedFinding) (class int) {
+		for limit := 3 * quickSearch; f.repeatTakes >= limit; limit *= 3 {
+			class++
+		}
+		return class
+	}
 	// One that a repeat has missed may be fixed, which is what the user waits for.
-	byHope := cmp.Compare(btoi(b.clean > 0), btoi(a.clean > 0))
-	return cmp.Or(bySpeed, byHope, cmp.Compare(b.Harm, a.Harm)) < 0
+	mayBeFixed := func(f *trackedFinding) int { return btoi(f.absenceOn(p.server).clean > 0) }
+	return cmp.Or(
+		cmp.Compare(costClass(a), costClass(b)),
+		cmp.Compare(mayBeFixed(b), mayBeFixed(a)),
+		cmp.Compare(b.Rank, a.Rank),
+		cmp.Compare(b.Harm, a.Harm),
+	) < 0
 }
 
 // nextOfParts gives each part one run, and from then on time by its weight.
@@ -126,11 +165,14 @@ func (p *Plan) spent(part *progress) float64 {
 // taskOf is the next task of a part. Without one, it says why there is none, if that is worth
 // saying. It changes nothing.
 func (p *Plan) taskOf(part *progress) (t *Task, why string) {
-	if why := cmp.Or(part.today.rests, p.whyUnfit(part)); why != "" {
+	if p.isResting(part) {
+		return nil, part.today.rests
+	}
+	if why := p.whyUnfit(part); why != "" {
 		return nil, why
 	}
-	isOnce := part.share == 0
-	if part.name == repeatPart || isOnce && part.today.begun > 0 {
+	hadItsOneRun := part.share == 0 && part.today.begun > 0
+	if part.name == repeatPart || hadItsOneRun {
 		return nil, ""
 	}
 	t = &Task{Part: part.name, Seed: p.nextSeed(part), Avoid: part.today.avoids, needs: part.needs()}
@@ -162,7 +204,7 @@ func (p *Plan) whyUnfit(part *progress) string {
 		return "only in hunts of two hours or more"
 	case part.name == upgradePart && p.noUpgrade != "":
 		return "cannot run: " + p.noUpgrade
-	case part.name == oldAgePart && random.surveyed == p.build && !random.planner.HasTransactions():
+	case part.name == oldAgePart && random.surveyed == p.server.build && !random.planner.HasTransactions():
 		return "cannot run: the server has no transactions"
 	}
 	return ""
@@ -186,10 +228,10 @@ func (p *Plan) addStep(part *progress, t *Task) bool {
 	}
 	left, finite := part.planner.Left()
 	isOver := finite && left == 0
-	t.Anew = isOver && part.lastBuild != p.build && p.began.Sub(part.lastRun) > sweepsRest
+	t.Anew = isOver && part.lastBuild != p.server.build && p.began.Sub(part.lastRun) > sweepsRest
 	// A new build may have new settings and features. Its calls on files seldom change, and a sweep
 	// of crash points cannot take a second list.
-	isStale := part.surveyed != p.build && part.name != pointsPart
+	isStale := part.surveyed != p.server.build && part.name != pointsPart
 	if part.surveyed == "" || isStale || t.Anew {
 		t.Step = &servers.Step{Survey: true}
 		t.Seed, t.needs = 0, part.survey+part.usual

@@ -10,8 +10,17 @@
 //
 // It must not judge a run, and starts only clusters of its own.
 //
+// Its memory keeps these invariants, whatever is killed, refused or not written:
+//
+//   - A build that has shown a failure is VIOLATED in each later hunt, until 20 repeats miss it.
+//   - A hunt holds only if repeats with its own settings have cleared each failure of other builds,
+//     or if that is gone with all settings that have shown it.
+//   - A hunt does not hold with an undecided anomaly, or if it was idle for a tenth of its time.
+//   - Each open failure has the run that its repeats follow, and nobody else's run is removed.
+//
 // Files: parts.go (the table of parts), task.go (what the halves exchange); server.go, runs.go,
-// probe.go, families.go, findings.go and marks.go (one run); plan.go (its bookkeeping), choose.go
-// (what comes next), progress.go (what a part has done), failures.go (one failure over many hunts),
-// result.go, folders.go; local.go (Run), shards.go (Merge).
+// probe.go, families.go and findings.go (one run); plan.go (its bookkeeping), choose.go (what comes
+// next), progress.go (what a part has done), refusals.go, undecided.go (runs on a busy machine),
+// failures.go (one failure over many hunts), book.go (all of them), forget.go, result.go,
+// folders.go; local.go (Run), shards.go (Merge).
 package hunt

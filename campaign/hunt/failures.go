@@ -10,6 +10,8 @@ import (
 	"soak/results/huntreport"
 )
 
+// This file follows one finding over all hunts. The package's doc states the invariants.
+
 // How many clean repeats show that a failure is gone.
 const (
 	cleanProbes = 1
@@ -21,19 +23,33 @@ const (
 	mostUndecided = 2
 )
 
+// testedServer is what a run has tested. Two with the same build also have the same settings.
+type testedServer struct {
+	build    string
+	settings string // "" in the journals of older releases
+}
+
 // trackedFinding is one finding over all hunts.
 type trackedFinding struct {
-	huntreport.Finding        // its Status is set when a result is made
-	build              string // that showed it last
-	absence
+	huntreport.Finding // its Status is set when a result is made
+
+	// missesByBuild has each build that has shown it, with the clean repeats there since then.
+	missesByBuild map[string]int
+	bySettings    map[string]*absence
+	examples      []keptRun     // the oldest first; Folder is that of the newest
+	repeatTakes   time.Duration // measured, or else estimated
 
 	today sightingsToday
 }
 
-// absence is the evidence against a finding since it was last seen.
+// keptRun is the first run that has shown a finding on a build.
+type keptRun struct{ build, folder string }
+
+// absence is the evidence against a finding with one set of settings, since it was last seen there.
 type absence struct {
-	clean    int  // repeats on other builds
-	missed   int  // clean repeats on the same build, which show that it is rare
+	wasShown bool // with these settings
+	clean    int  // repeats on builds that have never shown it
+	missed   int  // clean repeats on those that have, which show that it is rare
 	searched bool // a whole search on another build has missed it
 	isGone   bool
 }
@@ -50,62 +66,119 @@ func (f *trackedFinding) isOfProbe() bool { return strings.HasPrefix(f.ID, probe
 // hasSteps reports whether a few requests or settings repeat the finding.
 func (f *trackedFinding) hasSteps() bool { return f.Checker == checkers.Sequences }
 
+func (f *trackedFinding) wasShownBy(s testedServer) bool {
+	_, wasShown := f.missesByBuild[s.build]
+	return wasShown
+}
+
+// absenceOn returns the evidence for a server's settings, and creates it if there is none yet.
+func (f *trackedFinding) absenceOn(s testedServer) *absence {
+	if f.bySettings[s.settings] == nil {
+		f.bySettings[s.settings] = &absence{}
+	}
+	return f.bySettings[s.settings]
+}
+
+// isGoneOn reports whether repeats have cleared the finding with a server's settings, or with all
+// settings that have shown it.
+func (f *trackedFinding) isGoneOn(s testedServer) bool {
+	if f.absenceOn(s).isGone {
+		return true
+	}
+	for _, evidence := range f.bySettings {
+		if evidence.wasShown && !evidence.isGone {
+			return false
+		}
+	}
+	return true
+}
+
+// isOnlyElsewhere reports whether the finding is still open with other settings, and these have
+// never shown it. Unknown settings may be these.
+func (f *trackedFinding) isOnlyElsewhere(s testedServer) bool {
+	for settings, evidence := range f.bySettings {
+		if settings != "" && evidence.wasShown && !evidence.isGone {
+			return !f.absenceOn(s).wasShown
+		}
+	}
+	return false
+}
+
+// reopenOn drops the clean repeats of other builds when a build that has failed is hunted again.
+// The next build may descend from that one.
+func (f *trackedFinding) reopenOn(s testedServer) {
+	if f.wasShownBy(s) {
+		evidence := f.absenceOn(s)
+		*evidence = absence{wasShown: true, missed: evidence.missed}
+	}
+}
+
 // cleanNeeded is how many repeats on other builds must miss the finding.
-func (f *trackedFinding) cleanNeeded() int {
+func (f *trackedFinding) cleanNeeded(s testedServer) int {
+	missed := f.absenceOn(s).missed
 	switch {
 	case f.isOfProbe():
-		return cleanProbes + f.missed
+		return cleanProbes + missed
 	case f.hasSteps():
-		return cleanSteps + f.missed
+		return cleanSteps + missed
 	}
-	return cleanRuns + f.missed
+	return cleanRuns + missed
 }
 
 // countClean takes a repeat that did not show the finding.
-func (f *trackedFinding) countClean(build string) {
-	if f.isGone || f.Runs > 0 {
+func (f *trackedFinding) countClean(s testedServer) {
+	if f.isGoneOn(s) || f.Runs > 0 {
 		return
 	}
-	if build == f.build {
-		f.missed++
-	} else {
-		f.clean++
+	evidence := f.absenceOn(s)
+	if !f.wasShownBy(s) {
+		evidence.clean++
+		f.decide(s)
+		return
 	}
-	f.decide()
+	evidence.missed++
+	f.missesByBuild[s.build]++
+	if f.missesByBuild[s.build] >= cleanOnSameBuild {
+		delete(f.missesByBuild, s.build)
+		evidence.isGone, f.today.went = true, true
+	}
 }
 
 // awaitsSearch reports whether clean repeats are not enough yet. The steps of a finding may show it
 // only beside the other sequences of a search.
-func (f *trackedFinding) awaitsSearch() bool {
-	return slices.Contains(f.Parts, string(searchPart)) && !f.searched
+func (f *trackedFinding) awaitsSearch(s testedServer) bool {
+	return slices.Contains(f.Parts, string(searchPart)) && !f.absenceOn(s).searched
 }
 
-func (f *trackedFinding) decide() {
-	isFixed := f.clean >= f.cleanNeeded() && !f.awaitsSearch()
-	if !f.isGone && (isFixed || f.missed >= cleanOnSameBuild) {
-		f.isGone, f.today.went = true, true
+func (f *trackedFinding) decide(s testedServer) {
+	evidence := f.absenceOn(s)
+	if !evidence.isGone && evidence.clean >= f.cleanNeeded(s) && !f.awaitsSearch(s) {
+		evidence.isGone, f.today.went = true, true
 	}
 }
 
-// wantsRepeat reports whether this hunt should look for the finding once more. On the build that
+// wantsRepeat reports whether this hunt should look for the finding once more. On a build that
 // showed it, that is worth only one run, and none for a known bug.
-func (f *trackedFinding) wantsRepeat(build string) bool {
-	isSettled := f.isGone || f.Runs > 0
+func (f *trackedFinding) wantsRepeat(s testedServer) bool {
+	isSettled := f.isGoneOn(s) || f.Runs > 0
 	canRepeat := f.Folder != "" && f.today.undecided < mostUndecided
 	if isSettled || !canRepeat {
 		return false
 	}
-	if build == f.build {
+	if f.wasShownBy(s) {
 		return f.today.repeats == 0 && f.KnownBug == ""
 	}
-	return f.clean < f.cleanNeeded()
+	return f.absenceOn(s).clean < f.cleanNeeded(s)
 }
 
-// reported is the finding as a hunt of a build lists it. One that went in an earlier hunt is not.
-func (f *trackedFinding) reported(build string) (_ huntreport.Finding, isListed bool) {
+// reported is the finding as a hunt on a server lists it. One that went in an earlier hunt is not.
+func (f *trackedFinding) reported(s testedServer) (_ huntreport.Finding, isListed bool) {
 	found := f.Finding
 	switch {
-	case f.isGone:
+	case f.isGoneOn(s) && f.isOnlyElsewhere(s):
+		found.Status = huntreport.Elsewhere
+		found.Progress = "its repeats are clean with these settings, which says nothing about a fix"
+	case f.isGoneOn(s):
 		found.Status = huntreport.Gone
 		return found, f.today.went
 	case f.today.isNew:
@@ -114,94 +187,35 @@ func (f *trackedFinding) reported(build string) (_ huntreport.Finding, isListed 
 		found.Status = huntreport.Back
 	case f.Runs > 0:
 		found.Status = huntreport.Open
-	case build == f.build:
+	case f.wasShownBy(s):
 		found.Status = huntreport.Open
-		found.Progress = "not seen in this hunt, but the build is the same"
+		found.Progress = "not seen in this hunt, but this build has shown it"
 	default:
 		found.Status = huntreport.Unsure
-		found.Progress = fmt.Sprintf("%d of %d clean repeats", f.clean, f.cleanNeeded())
-		if f.awaitsSearch() {
-			found.Progress += ", and no whole search yet"
-		}
-		if why := f.today.whyUndecided; why != "" {
-			found.Progress += "; " + why
-		}
+		found.Clean = f.absenceOn(s).clean
+		found.Progress = f.progressWords(s)
 	}
 	return found, true
 }
 
-// failureBook has all findings of a folder's hunts.
-type failureBook struct {
-	all   []*trackedFinding // in the order in which they were first seen
-	byKey map[string]*trackedFinding
-}
-
-func (b *failureBook) beginHunt() {
-	for _, f := range b.all {
-		f.Runs, f.today = 0, sightingsToday{}
+// progressWords say how far the repeats are, or why they get no further.
+func (f *trackedFinding) progressWords(s testedServer) string {
+	clean := f.absenceOn(s).clean
+	counted := fmt.Sprintf("%d of %d clean repeats", clean, f.cleanNeeded(s))
+	lacksRepeats := clean < f.cleanNeeded(s)
+	switch {
+	case f.isOfProbe() && clean == 0:
+		return "undecided; the probe could not make this check; " + forgetHint(f.ID)
+	case f.isOfProbe():
+		return counted
+	case f.Folder == "" && lacksRepeats:
+		return "cannot be repeated; its run's folder is gone; " + forgetHint(f.ID)
+	case f.today.undecided > 0:
+		return counted + "; " + f.today.whyUndecided + "; " + forgetHint(f.ID)
+	case clean == 0:
+		return huntreport.NotTried
+	case f.awaitsSearch(s):
+		return counted + "; no whole search yet"
 	}
-}
-
-// isNews reports whether a finding is unknown, was gone, or is no longer accepted.
-func (b *failureBook) isNews(found *huntreport.Finding) bool {
-	known := b.byKey[found.Key()]
-	return known == nil || known.isGone || known.Accepted != "" && found.Accepted == "" ||
-		known.Folder == "" && found.Folder != ""
-}
-
-// take counts the findings and the clean repeats of a run. It returns how many are new.
-func (b *failureBook) take(t *Task, o *Outcome, huntBegan time.Time) (fresh int) {
-	for _, found := range o.Findings {
-		fresh += btoi(b.see(found, t.Part, o, huntBegan))
-	}
-	isWholeSearch := t.Part == searchPart && !t.Quick && o.isJudged() && !o.Blocked && !o.CutShort
-	for _, f := range b.all {
-		if isWholeSearch && o.Build != f.build {
-			f.searched = true
-			f.decide()
-		}
-		if f.isOfProbe() && slices.Contains(o.Working, strings.TrimPrefix(f.ID, probePrefix)) {
-			f.countClean(o.Build)
-		}
-	}
-	if t.Repeat == nil || b.byKey[t.Repeat.Key()] == nil || o.Verdict == Interrupted {
-		return fresh
-	}
-	sought := b.byKey[t.Repeat.Key()]
-	sought.today.repeats++
-	if o.Clean {
-		sought.countClean(o.Build)
-	} else if sought.Runs == 0 {
-		sought.today.undecided++
-		sought.today.whyUndecided = o.Why
-	}
-	return fresh
-}
-
-// see counts one finding. It keeps the first example of a failure, as somebody may have shrunk it.
-func (b *failureBook) see(found huntreport.Finding, part Part, o *Outcome, huntBegan time.Time) (isFresh bool) {
-	f := b.byKey[found.Key()]
-	isFresh = f == nil || f.isGone
-	if f == nil {
-		f = &trackedFinding{today: sightingsToday{isNew: true}}
-		f.FirstSeen = huntBegan
-		b.all = append(b.all, f)
-		b.byKey[found.Key()] = f
-	}
-	if isFresh || slices.Contains(o.Examples, found.Key()) {
-		f.ID, f.KnownBug, f.Harm, f.Sentence, f.Marks = found.ID, found.KnownBug, found.Harm, found.Sentence, found.Marks
-		f.Checker, f.Folder, f.Accepted = found.Checker, found.Folder, found.Accepted
-	}
-	if f.Runs == 0 && f.isOfProbe() { // it has no folder that Plan.acceptOld could read
-		f.Accepted = found.Accepted
-	}
-	f.today.isBack = f.today.isBack || f.isGone && !f.today.went
-	f.absence = absence{}
-	f.build = o.Build
-	f.today.went = false
-	f.Runs++
-	if !slices.Contains(f.Parts, string(part)) && (part != repeatPart || f.Parts == nil) {
-		f.Parts = append(f.Parts, string(part))
-	}
-	return isFresh
+	return counted
 }

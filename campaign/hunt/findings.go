@@ -47,6 +47,10 @@ func outcomeOf(folder *results.Folder, r *checkers.Report) Outcome {
 	for _, f := range r.Failures() {
 		o.Findings = append(o.Findings, findingOf(&f, folder.Name()))
 	}
+	for _, f := range anomaliesOf(run, r).Failures() {
+		o.Anomalies = append(o.Anomalies, findingOf(&f, folder.Name()))
+	}
+	o.isWhole = cameToItsEnd(run)
 	return o
 }
 
@@ -66,10 +70,10 @@ func findingOf(f *checkers.Failure, folder string) huntreport.Finding {
 		harm = max(harm, harmsOfImpacts[clientharm.Harm(sequence.Impact)])
 	}
 	return huntreport.Finding{
-		ID: f.ID, Checker: f.Root.Checker, Harm: harm, Folder: folder,
+		ID: f.ID, Checker: f.Root.Checker, Harm: harm, Rank: f.Rank, Facts: f.Facts(), Folder: folder,
 		Sentence: words.Shorten(narrate.Sentence(f), sentenceLength),
 		KnownBug: cmp.Or(f.Root.Facts.KnownFlaw, f.Worst.Facts.KnownFlaw),
-		Marks:    marksOfFailure(f),
+		Marks:    append([]string{f.ID}, f.Aliases()...),
 	}
 }
 

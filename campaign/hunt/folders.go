@@ -1,9 +1,12 @@
 package hunt
 
 import (
+	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"soak/chaos/owner"
 	"soak/checkers"
@@ -39,27 +42,31 @@ func (p *Plan) folder(name string) *results.Folder {
 	return folder
 }
 
-// keepOrRemove keeps a run that shows news, and each part's first run without a verdict.
-func (p *Plan) keepOrRemove(t *Task, o *Outcome) {
+// chooseExamples keeps a run that shows news, and each part's first run without a verdict. Of any
+// other run, it takes the folder out of the outcome.
+func (p *Plan) chooseExamples(t *Task, o *Outcome) {
 	for _, f := range o.Findings {
-		if p.failures.isNews(&f) {
+		if f.Folder != "" && p.failures.isNews(&f, t, o.server()) {
 			o.Examples = append(o.Examples, f.Key())
 		}
 	}
 	hasSurveyed := t.surveys() && o.Learned != nil // that needs no verdict
 	lacksVerdict := (o.Verdict == huntreport.HarnessFailed || o.Verdict == huntreport.Inconclusive) && !hasSurveyed
-	if o.Examples != nil || lacksVerdict && p.part(t.Part).today.Example == "" {
+	isFirstWithoutVerdict := lacksVerdict && !t.Alone && p.part(t.Part).today.Example == ""
+	if o.Examples != nil || len(o.Anomalies) > 0 || isFirstWithoutVerdict {
 		return
 	}
-	p.removeRun(o.Folder)
 	o.Folder = ""
 	for i := range o.Findings {
 		o.Findings[i].Folder = ""
 	}
 }
 
+// removeRun spares a folder that the list still names.
 func (p *Plan) removeRun(name string) {
-	if folder := p.folder(name); folder != nil {
+	isUndecided := slices.ContainsFunc(p.undecided, func(run *undecidedRun) bool { return run.folder == name })
+	isExample := slices.ContainsFunc(p.parts, func(part *progress) bool { return part.today.Example == name })
+	if folder := p.folder(name); folder != nil && !p.failures.keeps(name) && !isUndecided && !isExample {
 		_ = results.Remove(folder) // the next hunt tries again
 	}
 }
@@ -67,7 +74,20 @@ func (p *Plan) removeRun(name string) {
 // removeExamples removes the runs without a verdict that the last hunt has kept.
 func (p *Plan) removeExamples() {
 	for _, part := range p.parts {
-		p.removeRun(part.today.Example)
+		example := part.today.Example
+		part.today.Example = ""
+		p.removeRun(example)
+	}
+}
+
+// ownMark is an empty file in the folder of each run that a hunt has begun on this machine. The
+// journal names a run only at its end, and a user may put other runs into the hunt's folder.
+const ownMark = "made-by-hunt"
+
+func markAsOwn(dir, runID string) {
+	const inName = 8 // a folder's name has so many digits of the id
+	if folder, err := results.Open(dir, runID[:min(len(runID), inName)]); err == nil {
+		_ = os.WriteFile(filepath.Join(folder.Path(), ownMark), nil, 0o644) // without it, the folder only stays
 	}
 }
 
@@ -78,27 +98,55 @@ func (p *Plan) adoptOrphans() error {
 		return err
 	}
 	for _, folder := range folders {
-		run, report := p.stored(folder.Name())
-		if p.journaled[folder.Name()] || run == nil || owner.Alive(run.ID) {
+		if p.journaled[folder.Name()] {
 			continue
 		}
-		if report == nil { // it was killed too
-			if judged, _ := results.Judge(folder); judged != nil {
-				report = judged.Report
-			}
-		}
-		if report == nil || report.Outcome != checkers.Violated {
-			p.removeRun(folder.Name())
-			continue
-		}
-		t := Task{Part: repeatPart}
-		o := Outcome{Verdict: Interrupted, Folder: folder.Name(), Build: p.build, Findings: outcomeOf(folder, report).Findings}
-		p.keepOrRemove(&t, &o)
-		if err := p.record(entry{Run: &taskRun{Task: t, Outcome: o}}); err != nil {
+		if err := p.adopt(folder); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func (p *Plan) adopt(folder *results.Folder) error {
+	run, report := p.stored(folder.Name())
+	if run == nil || owner.Alive(run.ID) {
+		return nil
+	}
+	_, err := os.Stat(filepath.Join(folder.Path(), ownMark))
+	isOwn := err == nil
+	if !isOwn && !p.mayHaveMade(folder, run) {
+		return nil
+	}
+	if report == nil { // it was killed too
+		if judged, _ := results.Judge(folder); judged != nil {
+			report = judged.Report
+		}
+	}
+	if report == nil || report.Outcome != checkers.Violated {
+		if isOwn {
+			p.removeRun(folder.Name())
+		}
+		return nil
+	}
+	t := Task{Part: repeatPart}
+	o := Outcome{Verdict: Interrupted, Folder: folder.Name(), Findings: outcomeOf(folder, report).Findings}
+	o.Build, o.Settings = p.server.build, p.server.settings
+	if isOwn {
+		return p.recordRun(&t, &o)
+	}
+	for _, f := range o.Findings { // so it stays
+		o.Examples = append(o.Examples, f.Key())
+	}
+	return p.record(entry{Run: &taskRun{Task: t, Outcome: o}})
+}
+
+// mayHaveMade reports whether a run without a mark looks like one of the last hunt. Pods and older
+// releases leave no marks.
+func (p *Plan) mayHaveMade(folder *results.Folder, run *history.Run) bool {
+	wasKilled := !p.began.IsZero() && !p.hasEnded
+	isChild := slices.Index(run.Command, "--json") == len(run.Command)-1
+	return wasKilled && isChild && !folder.Began().Before(p.began.Truncate(time.Second))
 }
 
 // accept notes who answers for each finding of a run.
@@ -114,6 +162,9 @@ func (p *Plan) accept(o *Outcome) {
 			f.Accepted = p.ownerOfCheck(check, o.Wrong)
 		}
 	}
+	for i := range o.Anomalies {
+		o.Anomalies[i].Accepted = owners[o.Anomalies[i].ID]
+	}
 	isUnaccepted := func(f huntreport.Finding) bool { return f.Accepted == "" }
 	if o.Verdict == huntreport.Violated && o.Blocked && !slices.ContainsFunc(o.Findings, isUnaccepted) {
 		o.Verdict, o.Why = huntreport.Inconclusive, "it ended early, with only accepted failures"
@@ -124,15 +175,23 @@ func (p *Plan) accept(o *Outcome) {
 func (p *Plan) acceptOld() {
 	byFolder := map[string]map[string]string{}
 	for _, f := range p.failures.all {
-		if f.isGone || f.isOfProbe() {
+		if f.isOfProbe() {
 			continue
+		}
+		f.examples = slices.DeleteFunc(f.examples, func(run keptRun) bool { return p.folder(run.folder) == nil })
+		f.Folder = "" // without any, the next run that shows it takes the place
+		if n := len(f.examples); n > 0 {
+			f.Folder = f.examples[n-1].folder
 		}
 		if _, isRead := byFolder[f.Folder]; !isRead {
 			byFolder[f.Folder] = p.ownersIn(f.Folder)
 		}
 		f.Accepted = byFolder[f.Folder][f.ID]
-		if p.folder(f.Folder) == nil { // the next run that shows it takes its place
-			f.Folder = ""
+	}
+	for _, run := range p.undecided {
+		owners := p.ownersIn(run.folder)
+		for i := range run.anomalies {
+			run.anomalies[i].Accepted = owners[run.anomalies[i].ID]
 		}
 	}
 }
@@ -145,7 +204,9 @@ func (p *Plan) ownersIn(folder string) map[string]string {
 	if report == nil {
 		return nil
 	}
-	return p.Known.Accepted(run.Scenario, report, p.now())
+	owners := p.Known.Accepted(run.Scenario, anomaliesOf(run, report), p.now())
+	maps.Copy(owners, p.Known.Accepted(run.Scenario, report, p.now()))
+	return owners
 }
 
 // ownerOfCheck is "" unless entries accept all wrong results of a check.

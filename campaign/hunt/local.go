@@ -9,6 +9,7 @@ import (
 
 	"soak/campaign/child"
 	"soak/checkers"
+	"soak/internal/ctxtime"
 	"soak/internal/english"
 	"soak/internal/machine"
 	"soak/internal/series"
@@ -24,7 +25,9 @@ func Run(ctx context.Context, s *Server, runs child.Runner, o Options) (*huntrep
 	}
 	p := newPlan(o, time.Now)
 	p.stopped = func() bool { return ctx.Err() != nil }
-	p.room, p.busy, p.ownBuild = limits.Room, meter.percent, s.build
+	p.sleep = func(pause time.Duration) { _ = ctxtime.Sleep(ctx, pause) } // the plan asks whether it was stopped
+	p.room, p.busy = limits.Room, meter.percent
+	p.ownServer = testedServer{s.build, s.settings}
 	if _, err := s.upgradeRequest(); err != nil {
 		p.noUpgrade = err.Error()
 	}
@@ -40,7 +43,12 @@ func Run(ctx context.Context, s *Server, runs child.Runner, o Options) (*huntrep
 	lines.newLines(limited) // those of earlier hunts
 	err = series.Local(p, limits, func(t *Task) (Outcome, error) {
 		watched := runs
-		watched.Watch = func(line child.Progress) { live.pass(t, line) }
+		watched.Watch = func(line child.Progress) {
+			if line.Type == "start" {
+				markAsOwn(o.Dir, line.ID)
+			}
+			live.pass(t, line)
+		}
 		outcome := s.Do(limited, watched, *t)
 		if outcome.Trouble != nil { // the other runs would only wait for the same server
 			interrupt()

@@ -24,6 +24,8 @@ type Options struct {
 	Jobs  int // runs at a time; 0: as many as the machine has room for
 	Shard shard.Part
 	Known *gate.Plan // has the accepted failures; may be nil
+	// Forget names the failures that the folder's memory loses before this hunt.
+	Forget []string
 	// Coverage has the counters of the server's code; nil: it is not counted.
 	Coverage *coverage.Store
 
@@ -46,9 +48,14 @@ type Observer interface {
 	Ended(t *Task, o *Outcome, first []huntreport.Finding, soFar *huntreport.Result)
 }
 
-// entry is a line of the journal. It has one of its fields.
+// entry is a line of the journal. It has Began, Run or Ended.
 type entry struct {
-	Began *time.Time       `json:"began,omitempty"`
+	Began *time.Time `json:"began,omitempty"`
+	// These go with Began. Pods and older releases name the server only with each run.
+	Build    string   `json:"build,omitempty"`
+	Settings string   `json:"settings,omitempty"`
+	Forgot   []string `json:"forgot,omitempty"` // IDs
+
 	Run   *taskRun         `json:"run,omitempty"`
 	Ended *huntreport.Past `json:"ended,omitempty"`
 }
@@ -59,31 +66,46 @@ type taskRun struct {
 	Met     int     `json:"met,omitempty"` // situations, with the old ones
 }
 
+// journalWriter is an open journal.
+type journalWriter interface {
+	Add(entries ...*entry) error
+	Close() error
+}
+
 // Plan is the series.Plan of a hunt. All that it knows of earlier hunts follows from the journal.
 type Plan struct {
 	Options
-	journal *journal.Journal[entry]
-	now     func() time.Time
-	stopped func() bool
-	room    *series.Room // may be nil
+	journal journalWriter
+	// unwritten are the entries whose write has failed. The next write brings them along.
+	unwritten []*entry
+	now       func() time.Time
+	sleep     func(time.Duration) // nil: the hunt does not wait for a refused part
+	stopped   func() bool
+	room      *series.Room // may be nil
 	// width bounds the runs under way, for pods; 0: the executor decides.
 	width int
 	// noUpgrade says why the server can have none; "" if it can.
 	noUpgrade string
 
-	parts      []*progress // as the table has them
-	failures   failureBook
-	situations map[uint32]bool
-	earlier    []huntreport.Past
-	journaled  map[string]bool // the folders of all runs
+	parts         []*progress // as the table has them
+	failures      failureBook
+	undecided     []*undecidedRun
+	everForgotten map[string]bool
+	situations    map[uint32]bool
+	earlier       []huntreport.Past
+	journaled     map[string]bool // the folders of all runs
 
-	began    time.Time
-	ownBuild string // of the server on this machine; "" for pods
-	build    string // of this hunt; "" until a pod has said it
-	version  string
-	subject  results.Subject
-	underWay []*Task
-	busy     func() int // percent of the cores; may be nil
+	began     time.Time
+	hasEnded  bool          // the hunt that began last was not killed
+	ownServer testedServer  // on this machine; zero for pods
+	server    testedServer  // of this hunt; zero until a pod has said it
+	forgotten []string      // by this hunt
+	waited    time.Duration // for refused parts
+	whyWaited string
+	version   string
+	subject   results.Subject
+	underWay  []*Task
+	busy      func() int // percent of the cores; may be nil
 }
 
 // Open reads the journal in o.Dir, and begins a hunt. A plan for pods has a width: the most runs of
@@ -96,7 +118,7 @@ func Open(o Options, width int, stopped func() bool) (*Plan, error) {
 }
 
 func newPlan(o Options, now func() time.Time) *Plan {
-	p := &Plan{Options: o, now: now, situations: map[uint32]bool{}, journaled: map[string]bool{}}
+	p := &Plan{Options: o, now: now, situations: map[uint32]bool{}, journaled: map[string]bool{}, everForgotten: map[string]bool{}}
 	p.failures.byKey = map[string]*trackedFinding{}
 	for _, info := range parts {
 		part := &progress{partInfo: info, novelty: 1}
@@ -115,22 +137,29 @@ func (p *Plan) open() (err error) {
 	if p.journal, err = journal.Open(p.Dir, header, p.replay); err != nil {
 		return err
 	}
-	p.removeExamples()
-	err = p.adoptOrphans() // they belong to the last hunt
-	if err == nil {
-		err = p.record(entry{Began: new(p.now())})
-	}
-	if err == nil {
-		p.build = p.ownBuild
-		p.acceptOld()
-	}
-	if err == nil {
-		_, err = p.save(underWay)
-	}
-	if err != nil {
+	if err := p.begin(); err != nil {
 		return errors.Join(err, p.journal.Close())
 	}
 	return nil
+}
+
+// begin settles what the last hunt has left, and notes the beginning of this one.
+func (p *Plan) begin() error {
+	if err := p.adoptOrphans(); err != nil {
+		return err
+	}
+	forgot, err := p.idsToForget()
+	if err != nil {
+		return err
+	}
+	p.removeExamples()
+	err = p.record(entry{Began: new(p.now()), Build: p.ownServer.build, Settings: p.ownServer.settings, Forgot: forgot})
+	if err != nil {
+		return err
+	}
+	p.acceptOld()
+	_, err = p.save(underWay)
+	return err
 }
 
 func (p *Plan) part(name Part) *progress {
@@ -143,7 +172,7 @@ func (p *Plan) part(name Part) *progress {
 
 // replay takes a line of an earlier hunt.
 func (p *Plan) replay(e *entry) error {
-	if *e == (entry{}) {
+	if e.Began == nil && e.Run == nil && e.Ended == nil {
 		return errors.New("this is no line of a hunt's journal")
 	}
 	if r := e.Run; r != nil {
@@ -154,6 +183,7 @@ func (p *Plan) replay(e *entry) error {
 		p.beginStep(part, &r.Task)
 	}
 	p.take(e)
+	p.failures.dropped = nil // their hunt has removed them
 	return nil
 }
 
@@ -162,39 +192,56 @@ func (p *Plan) beginStep(part *progress, t *Task) {
 	if t.Anew {
 		part.planner, part.surveyed = servers.NewPlanner(p.Shard), ""
 	}
-	if t.Step != nil {
+	if t.Step != nil && !t.Alone {
 		part.planner.Begin(*t.Step)
 	}
 }
 
+// record takes an entry even if it cannot be written, so that this hunt's result has it.
 func (p *Plan) record(e entry) error {
-	if err := p.journal.Add(&e); err != nil {
+	p.take(&e)
+	p.unwritten = append(p.unwritten, &e)
+	if err := p.journal.Add(p.unwritten...); err != nil {
 		return err
 	}
-	p.take(&e)
+	p.unwritten = nil
 	return nil
 }
 
 func (p *Plan) take(e *entry) {
 	switch {
 	case e.Began != nil:
-		p.began = *e.Began
-		p.build, p.version = "", ""
-		p.subject = results.Subject{}
-		p.failures.beginHunt()
-		for _, part := range p.parts {
-			part.beginHunt()
-		}
+		p.takeBeginning(e)
 	case e.Ended != nil:
 		p.earlier = append(p.earlier, *e.Ended)
+		p.hasEnded = true
 	default:
 		p.takeRun(&e.Run.Task, &e.Run.Outcome, e.Run.Met)
 	}
 }
 
+func (p *Plan) takeBeginning(e *entry) {
+	p.began, p.hasEnded = *e.Began, false
+	p.server = testedServer{e.Build, e.Settings}
+	p.version, p.subject = "", results.Subject{}
+	p.forgotten = e.Forgot
+	for _, id := range e.Forgot {
+		p.everForgotten[id] = true
+	}
+	p.failures.forget(e.Forgot)
+	p.forgetAnomalies(e.Forgot)
+	p.failures.beginHunt(p.server)
+	for _, run := range p.undecided {
+		run.whyAgain = ""
+	}
+	for _, part := range p.parts {
+		part.beginHunt()
+	}
+}
+
 func (p *Plan) takeRun(t *Task, o *Outcome, met int) {
 	p.journaled[o.Folder] = true
-	p.build, p.version = cmp.Or(p.build, o.Build), cmp.Or(p.version, o.Version)
+	p.server, p.version = cmp.Or(p.server, o.server()), cmp.Or(p.version, o.Version)
 	if t.Part == searchPart { // the other parts add settings of their own
 		p.subject = cmp.Or(p.subject, o.Subject)
 	}
@@ -202,9 +249,10 @@ func (p *Plan) takeRun(t *Task, o *Outcome, met int) {
 		p.situations[sum] = true
 	}
 	fresh := firstSeenCounts{situations: len(o.Situations), of: met, failures: p.failures.take(t, o, p.began)}
+	p.takeUndecided(t, o)
 	part := p.part(t.Part)
 	part.count(t, o, fresh)
-	if o.Verdict != Interrupted && !t.surveys() {
+	if o.Verdict != Interrupted && o.Verdict != Refused && !t.surveys() {
 		part.lastRun = p.began
 	}
 }
@@ -228,15 +276,35 @@ func (p *Plan) Record(t *Task, o Outcome, crowd series.Crowd) error {
 			first = append(first, f)
 		}
 	}
-	p.keepOrRemove(t, &o)
-	met := len(o.Situations)
-	o.Situations = slices.DeleteFunc(o.Situations, func(sum uint32) bool { return p.situations[sum] })
-	if err := p.record(entry{Run: &taskRun{*t, o, met}}); err != nil {
+	if err := p.recordRun(t, &o); err != nil {
 		return err
+	}
+	if o.Verdict == Refused {
+		p.postpone(t)
 	}
 	soFar, err := p.save(underWay)
 	p.Observer.Ended(t, &o, first, soFar)
 	return err
+}
+
+// recordRun removes no folder before the journal has what the run has shown.
+func (p *Plan) recordRun(t *Task, o *Outcome) error {
+	o.Anomalies = p.newAnomalies(t, o)
+	folder := o.Folder
+	p.chooseExamples(t, o)
+	met := len(o.Situations)
+	o.Situations = slices.DeleteFunc(o.Situations, func(sum uint32) bool { return p.situations[sum] })
+	if err := p.record(entry{Run: &taskRun{*t, *o, met}}); err != nil {
+		return err
+	}
+	if o.Folder == "" {
+		p.removeRun(folder)
+	}
+	for _, dropped := range p.failures.dropped {
+		p.removeRun(dropped)
+	}
+	p.failures.dropped = nil
+	return nil
 }
 
 // Close ends the hunt, and writes its result. err is what has ended it early, if anything.

@@ -1,7 +1,9 @@
 package hunt
 
 import (
+	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -35,6 +37,13 @@ type fakeServer struct {
 	// killAfter ends the hunt without a word after so many outcomes; 0: never.
 	killAfter int
 	tasks     []*Task // of the last hunt
+
+	settings string
+	forget   []string
+	// failWriteAt is the number of the outcome whose write to the journal fails; 0: none does.
+	failWriteAt int
+	// company has the most runs that were under way beside each task of the last hunt.
+	company map[*Task]int
 }
 
 func newFakeServer(t *testing.T) *fakeServer {
@@ -59,38 +68,70 @@ func must[T any](t *testing.T) func(T, error) T {
 	}
 }
 
-// hunt makes one, a day after the last.
+// open begins a hunt, a day after the last.
+func (s *fakeServer) open(length time.Duration) (*Plan, error) {
+	s.now = s.now.Add(24 * time.Hour)
+	s.tasks, s.company = nil, map[*Task]int{}
+	o := Options{Dir: s.dir, Time: length, Shard: s.shard, Known: s.known, Forget: s.forget, Observer: s, Program: []string{"soak"}}
+	p := newPlan(o, func() time.Time { return s.now })
+	p.ownServer, p.stopped = testedServer{s.build, s.settings}, func() bool { return false }
+	p.sleep = func(pause time.Duration) { s.now = s.now.Add(pause) }
+	return p, p.open()
+}
+
+// failingJournal fails one write.
+type failingJournal struct {
+	journalWriter
+	writesBefore int
+}
+
+func (j *failingJournal) Add(entries ...*entry) error {
+	j.writesBefore--
+	if j.writesBefore == 0 {
+		return errors.New("no space left on device")
+	}
+	return j.journalWriter.Add(entries...)
+}
+
+// hunt returns nil if it was killed.
 func (s *fakeServer) hunt(length time.Duration) *huntreport.Result {
 	s.t.Helper()
-	s.now, s.tasks = s.now.Add(24*time.Hour), nil
-	p := newPlan(Options{Dir: s.dir, Time: length, Shard: s.shard, Known: s.known, Observer: s, Program: []string{"soak"}}, func() time.Time { return s.now })
-	p.ownBuild, p.stopped = s.build, func() bool { return false }
-	if err := p.open(); err != nil {
-		s.t.Fatal(err)
-	}
+	p := must[*Plan](s.t)(s.open(length))
+	p.journal = &failingJournal{p.journal, s.failWriteAt}
 	endOf := func(t *Task) time.Time { return t.began.Add(s.lengthOf(t)) }
+	var failed error
 	for recorded := 1; ; recorded++ {
-		for due := true; due && len(p.underWay) < 2; {
+		for due := true; due && failed == nil && len(p.underWay) < 2; {
 			_, due, _ = p.Next()
 		}
+		for _, t := range p.underWay {
+			s.company[t] = max(s.company[t], len(p.underWay)-1)
+		}
 		if len(p.underWay) == 0 {
-			return must[*huntreport.Result](s.t)(p.Close(nil))
+			return s.close(p, failed)
 		}
 		first := slices.MinFunc(p.underWay, func(a, b *Task) int { return endOf(a).Compare(endOf(b)) })
-		outcome := Outcome{Verdict: Interrupted, CutShort: true, Build: s.build}
+		outcome := Outcome{Verdict: Interrupted, CutShort: true, Build: s.build, Settings: s.settings}
 		if s.now = p.Deadline(); !endOf(first).After(p.Deadline()) {
 			s.now, outcome = endOf(first), s.do(first)
 		}
-		if err := p.Record(first, outcome, series.Crowd{}); err != nil {
-			s.t.Fatal(err)
-		}
-		if recorded == s.killAfter {
+		failed = cmp.Or(failed, p.Record(first, outcome, series.Crowd{}))
+		if recorded == s.killAfter && failed == nil {
 			if err := p.journal.Close(); err != nil {
 				s.t.Fatal(err)
 			}
 			return nil
 		}
 	}
+}
+
+func (s *fakeServer) close(p *Plan, failed error) *huntreport.Result {
+	s.t.Helper()
+	r, err := p.Close(failed)
+	if err != nil && s.failWriteAt == 0 {
+		s.t.Fatal(err)
+	}
+	return r
 }
 
 func (s *fakeServer) lengthOf(t *Task) time.Duration {
@@ -108,7 +149,7 @@ func (s *fakeServer) lengthOf(t *Task) time.Duration {
 const fakeSettings = 300
 
 func (s *fakeServer) do(t *Task) Outcome {
-	o := Outcome{Verdict: huntreport.Holds, Took: s.lengthOf(t), Build: s.build, Findings: slices.Clone(s.bugs[t.Part])}
+	o := Outcome{Verdict: huntreport.Holds, Took: s.lengthOf(t), Build: s.build, Settings: s.settings, Findings: slices.Clone(s.bugs[t.Part])}
 	for i := range uint32(10) { // each run of a part meets the same
 		o.Situations = append(o.Situations, uint32(len(t.Part))*100+i)
 	}
@@ -121,20 +162,25 @@ func (s *fakeServer) do(t *Task) Outcome {
 		}
 		o.Clean = len(o.Findings) == 0
 	}
-	if t.Step != nil {
+	o.Clean = o.Clean || (t.Alone && len(o.Findings) == 0)
+	if t.Step != nil && !t.Alone {
 		o.Learned = s.learned(t)
 	}
 	if len(o.Findings) > 0 {
 		o.Verdict = huntreport.Violated
 	}
 	if len(o.Findings) > 0 && t.Part != probePart {
-		o.Folder = must[*results.Folder](s.t)(results.Create(s.dir, "fake", &history.Run{ID: results.NewID()})).Name()
+		o.Folder = s.newFolder()
 	}
 	for i := range o.Findings {
 		o.Findings[i].Folder = o.Folder
 	}
 	s.change(t, &o)
 	return o
+}
+
+func (s *fakeServer) newFolder() string {
+	return must[*results.Folder](s.t)(results.Create(s.dir, "fake", &history.Run{ID: results.NewID()})).Name()
 }
 
 // learned comes from JSON, as that of a pod does.
@@ -291,8 +337,8 @@ func TestFailuresOverSeveralBuilds(t *testing.T) {
 			t.Fatalf("build %s: got %s\nwant %s", night.build, got, night.want)
 		}
 	}
-	if folders := must[[]*results.Folder](t)(results.Folders(s.dir)); len(folders) != 4 {
-		t.Errorf("%d folders stay, want one for each time that a failure was new or back", len(folders))
+	if folders := must[[]*results.Folder](t)(results.Folders(s.dir)); len(folders) != 5 {
+		t.Errorf("%d folders stay, want one for each build that showed a failure", len(folders))
 	}
 }
 

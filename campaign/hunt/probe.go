@@ -86,6 +86,7 @@ func findingOfProbe(x probe.Result) huntreport.Finding {
 		ID:       probePrefix + x.Name,
 		Harm:     cmp.Or(harmsOfImpacts[x.Harm], checkers.HarmProtocol),
 		Sentence: strings.TrimSuffix(fmt.Sprintf("%s: %s; %s", x.Check, x.Why, x.Consequence), "; "),
-		Marks:    marksOfCheck(x),
+		Rank:     x.Harm.Triage(),
+		Facts:    x.Facts,
 	}
 }

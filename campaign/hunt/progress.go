@@ -28,12 +28,14 @@ type progress struct {
 // partTally is what a part has done in one hunt.
 type partTally struct {
 	huntreport.Part
-	begun     int    // runs, without surveys
-	hadQuick  bool   // see Task.Quick
-	foundNew  bool   // its last run has shown a new failure
-	avoids    bool   // the known bugs of Kafka
-	fruitless int    // runs in a row that broke down, or that an old failure has blocked
-	rests     string // why it makes no further run
+	begun     int       // runs, without surveys
+	hadQuick  bool      // see Task.Quick
+	foundNew  bool      // its last run has shown a new failure
+	avoids    bool      // the known bugs of Kafka
+	fruitless int       // runs in a row that broke down, or that an old failure has blocked
+	rests     string    // why it makes no further run
+	refusals  int       // in a row
+	retryAt   time.Time // after a refusal; zero: it rests for good, or not at all
 }
 
 func (p *progress) beginHunt() {
@@ -69,14 +71,22 @@ func (p *progress) count(t *Task, o *Outcome, fresh firstSeenCounts) {
 	today.Seconds += o.Took.Seconds()
 	today.NewLines += o.NewLines
 	p.lastSeed = max(p.lastSeed, t.Seed)
-	p.lastBuild = cmp.Or(o.Build, p.lastBuild)
-	if t.Step != nil {
-		p.planner.End(*t.Step, o.Learned, o.CutShort)
+	if o.Verdict != Refused {
+		p.lastBuild = cmp.Or(o.Build, p.lastBuild)
+	}
+	if t.Step != nil && !t.Alone {
+		p.planner.End(*t.Step, o.Learned, o.CutShort || o.Verdict == Refused)
 		today.Tried += p.triedBy(o)
 	}
-	switch {
-	case o.Verdict == Refused:
+	if o.Verdict == Refused {
 		today.rests = "cannot run: " + o.Why
+		today.refusals++
+		return
+	}
+	today.refusals = 0
+	switch {
+	case t.Alone && o.Verdict != Interrupted:
+		today.Runs[o.Verdict]++
 		return
 	case o.Verdict == Interrupted:
 		today.Cut++
@@ -154,7 +164,7 @@ func (p *progress) countFruitless(fruitless bool, why string) {
 	}
 	p.today.fruitless++
 	if p.today.fruitless >= mostFruitless && p.name != repeatPart {
-		p.today.rests = "rests, as " + why
+		p.today.rests, p.today.retryAt = "rests, as "+why, time.Time{}
 	}
 }
 

@@ -32,11 +32,15 @@ func (p *Plan) save(unfinished string) (*huntreport.Result, error) {
 func (p *Plan) result(unfinished string) *huntreport.Result {
 	r := &huntreport.Result{
 		Server: strings.TrimSpace(p.Software + " " + p.version), Subject: cmp.Or(p.subject, results.Subject{Name: p.Software}),
-		Version: p.version, Build: p.build, Label: p.Label, Started: p.began, Seconds: p.now().Sub(p.began).Seconds(),
+		Version: p.version, Build: p.server.build, Label: p.Label, Started: p.began, Seconds: p.now().Sub(p.began).Seconds(),
 		Shard: p.Shard.String(), Unfinished: unfinished, HasCoverage: p.Coverage != nil && unfinished == "",
 		Earlier: append([]huntreport.Past{}, p.earlier[max(0, len(p.earlier)-mostEarlier):]...),
 	}
 	slices.Reverse(r.Earlier)
+	r.Forgotten = p.forgotten
+	if unfinished == "" {
+		r.Idle = p.idleWords()
+	}
 	if p.busy != nil {
 		r.BusyPercent = p.busy()
 	}
@@ -47,7 +51,13 @@ func (p *Plan) result(unfinished string) *huntreport.Result {
 	}
 	var findings []huntreport.Finding
 	for _, f := range p.failures.all {
-		if found, isListed := f.reported(p.build); isListed {
+		if found, isListed := f.reported(p.server); isListed {
+			found.Reproduce = p.reproduce(&found)
+			findings = append(findings, found)
+		}
+	}
+	for _, run := range p.undecided {
+		for _, found := range p.openAnomalies(run) {
 			found.Reproduce = p.reproduce(&found)
 			findings = append(findings, found)
 		}
@@ -90,7 +100,7 @@ func (p *Plan) rowOfRepeats(row huntreport.Part) (_ huntreport.Part, isListed bo
 	left := 0
 	for _, f := range p.failures.all {
 		row.Tried += btoi(f.today.repeats > 0)
-		left += btoi(f.wantsRepeat(p.build))
+		left += btoi(f.wantsRepeat(p.server))
 	}
 	row.Left = &left
 	if left > 0 && p.width > 0 {
@@ -110,6 +120,9 @@ func (p *Plan) reproduce(f *huntreport.Finding) string {
 func reproduceIn(dir string, program []string, f *huntreport.Finding) string {
 	if f.Folder == "" {
 		return "# its run's folder is gone"
+	}
+	if f.Status == huntreport.Undecided { // its run has no such failure to reproduce
+		return shell.Command(slices.Concat(program, []string{"explain", filepath.Join(dir, f.Folder)})...)
 	}
 	return shell.Command(slices.Concat(program, []string{"reproduce", filepath.Join(dir, f.Folder), "--failure", f.ID})...)
 }

@@ -30,15 +30,18 @@ func (s *Server) Do(ctx context.Context, runs child.Runner, t Task) Outcome {
 	}
 	began := time.Now()
 	var o Outcome
-	switch t.Part {
-	case probePart:
+	switch changed := s.checkUnchanged(ctx); {
+	case changed != nil:
+		o = without(Refused, changed)
+	case t.Part == probePart:
 		o = s.probe(ctx, t.Seed)
-	case repeatPart:
+	case t.Part == repeatPart:
 		o = s.repeat(ctx, runs, t.Repeat)
 	default:
 		o = s.run(ctx, runs, t)
 	}
-	o.Took, o.Build = time.Since(began), s.build
+	o.Took = time.Since(began)
+	o.Build, o.Settings = s.build, s.settings
 	if ctx.Err() != nil && !o.isJudged() {
 		o.Verdict, o.Why, o.Trouble = Interrupted, "", nil
 	}
@@ -75,7 +78,9 @@ func (s *Server) run(ctx context.Context, runs child.Runner, t Task) Outcome {
 	if made.Ending == child.Lost {
 		o.Verdict, o.Why = huntreport.HarnessFailed, run.OneLine(made.Err)
 	}
-	if t.Step != nil {
+	if t.Alone {
+		o.Clean = o.isWhole && o.Verdict != huntreport.HarnessFailed && len(o.Findings)+len(o.Anomalies) == 0
+	} else if t.Step != nil {
 		s.learn(ctx, t, made, &o)
 	}
 	return o
@@ -185,12 +190,19 @@ func (s *Server) repeat(ctx context.Context, runs child.Runner, sought *huntrepo
 		o = outcomeOf(folder, report)
 	}
 	o.Situations, o.Blocked, o.Clean = nil, false, result.Outcome == reproduce.Clean || try.Outcome == reproduce.Clean && result.Proves == ""
-	isSought := func(f huntreport.Finding) bool { return f.Key() == sought.Key() }
+	isSought := func(f huntreport.Finding) bool {
+		mayBeNamedNow := sought.Rank == 0 && sought.KnownBug == "" // an older release has stored it
+		return f.Key() == sought.Key() || (mayBeNamedNow && f.ID == sought.ID)
+	}
 	switch {
 	case try.Outcome == reproduce.Shown && !slices.ContainsFunc(o.Findings, isSought): // under another name
 		o.Findings = append(o.Findings, *sought)
 	case o.Clean && len(o.Findings) == 0: // a part of a run need not cover enough to hold
 		o.Verdict, o.Why = huntreport.Holds, ""
+	case try.Outcome == reproduce.Clean && !o.Clean:
+		o.Why = "a clean repeat proves " + result.Proves
+	case !o.Clean:
+		o.Why = try.String()
 	}
 	return o
 }

@@ -13,6 +13,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/profiles"
 	"soak/internal/kafkarelease"
+	"soak/internal/runspec"
 	"soak/internal/shard"
 	"soak/run/launch"
 )
@@ -31,6 +32,9 @@ type Server struct {
 	request Request // with the chosen driver and image
 	profile chaos.Profile
 	build   string
+	digests launch.Digests
+	// settings is a digest of what the user has chosen beside the build: a change of it fixes nothing.
+	settings string
 
 	mu        sync.Mutex // placing a run may fetch a release or an image
 	campaigns map[Part]*servers.Campaign
@@ -59,6 +63,8 @@ func Prepare(ctx context.Context, r Request, say func(format string, args ...any
 	// Where a machine keeps its files makes no other build, so shards can compare theirs.
 	portable := r.Spec().Portable()
 	s.build = shard.Sum(sums, portable.Hidden().ByFlag(), portable.SecretsSum(), r.Label)
+	s.digests = sums
+	s.settings = shard.Sum(sums.Settings, r.Shape.Nodes, plainVariables(portable.Hidden().Set))
 	if r.UpgradeFrom != nil {
 		upgrade, _ := s.upgradeRequest()
 		if _, err := s.place(ctx, upgrade, launch.Named("upgrade")); err != nil {
@@ -67,6 +73,17 @@ func Prepare(ctx context.Context, r Request, say func(format string, args ...any
 	}
 	say("hunting in %s on %s (%s)", Software(s.profile), setup.Driver, setup.Why)
 	return s, nil
+}
+
+// plainVariables leaves out those that name a file or folder, as they choose the build.
+func plainVariables(portable map[string]string) map[string]string {
+	plain := map[string]string{}
+	for name, value := range portable {
+		if value != runspec.AnyPath {
+			plain[name] = value
+		}
+	}
+	return plain
 }
 
 // Profile is that of the server.

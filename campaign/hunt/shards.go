@@ -24,7 +24,7 @@ type shardDetails struct {
 func (p *Plan) manifest(r *huntreport.Result) series.Shard {
 	plan := map[string]string{
 		"the build of soak":                     runspec.OwnBuild(),
-		"the server, its build or its settings": p.build,
+		"the server, its build or its settings": p.server.build,
 	}
 	return series.Shard{
 		Manifest: shard.Manifest{Kind: shard.Hunt, Part: p.Shard, Plan: plan, Journal: journal.File},
@@ -76,15 +76,20 @@ func bringRuns(r *huntreport.Result, from, to string, program []string) (err err
 			_, err = shard.Bring(from, f.Folder, to)
 		}
 	}
-	for i := range r.Failures {
-		failure := &r.Failures[i]
-		bring(&failure.Finding)
-		for k := range failure.Also {
-			bring(&failure.Also[k])
-		}
-	}
+	eachFinding(r.Failures, bring)
 	for _, part := range r.Parts {
 		bring(&huntreport.Finding{Folder: part.Example})
 	}
 	return err
+}
+
+func eachFinding(failures []huntreport.Failure, visit func(*huntreport.Finding)) {
+	for i := range failures {
+		failure := &failures[i]
+		visit(&failure.Finding)
+		for k := range failure.Also {
+			visit(&failure.Also[k])
+		}
+		eachFinding(failure.MayFollow, visit)
+	}
 }

@@ -26,6 +26,8 @@ type Task struct {
 	// Anew begins a finished sweep again.
 	Anew   bool                `json:"anew,omitempty"`
 	Repeat *huntreport.Finding `json:"repeat,omitempty"`
+	// Alone repeats a run that a busy machine has left undecided, with no other run beside it.
+	Alone bool `json:"alone,omitempty"`
 
 	needs time.Duration // an estimate
 	began time.Time
@@ -33,11 +35,16 @@ type Task struct {
 
 func (t *Task) surveys() bool { return t.Step != nil && t.Step.Survey }
 
+// isTurn reports whether the task counts when the parts take turns.
+func (t *Task) isTurn() bool { return !t.surveys() && !t.Quick && !t.Alone }
+
 // Words say what the task tries, as in "seed 3" or "32 values".
 func (t *Task) Words() string {
 	switch {
 	case t.Repeat != nil:
 		return t.Repeat.ID
+	case t.Alone:
+		return fmt.Sprintf("seed %d again, alone", t.Seed)
 	case t.Part == probePart:
 		return "all checks"
 	case t.surveys():
@@ -54,7 +61,7 @@ func (t *Task) Words() string {
 
 // Endings of a task without a verdict.
 const (
-	// Refused says that the server cannot have this part.
+	// Refused says that the server cannot have this part, at least for now.
 	Refused huntreport.Verdict = "refused"
 	// Interrupted says that the hunt has ended first, and nothing was violated.
 	Interrupted huntreport.Verdict = "interrupted"
@@ -70,6 +77,8 @@ type Outcome struct {
 	Took    time.Duration    `json:"took"`
 
 	Findings []huntreport.Finding `json:"findings,omitempty"`
+	// Anomalies would be findings, but a busy machine may explain them.
+	Anomalies []huntreport.Finding `json:"anomalies,omitempty"`
 	// Examples are the keys of the findings for which this run's folder is kept.
 	Examples []string `json:"examples,omitempty"`
 	// Situations are checksums of what the run has met. The journal has only the new ones.
@@ -88,10 +97,15 @@ type Outcome struct {
 	// Clean says that a repeat has reached its failure's situation, and not the failure.
 	Clean bool `json:"clean,omitempty"`
 
-	Build   string          `json:"build,omitempty"`
-	Version string          `json:"version,omitempty"`
-	Subject results.Subject `json:"subject,omitzero"`
+	Build    string          `json:"build,omitempty"`
+	Settings string          `json:"settings,omitempty"` // a digest of the user's
+	Version  string          `json:"version,omitempty"`
+	Subject  results.Subject `json:"subject,omitzero"`
+
+	isWhole bool // the run came to its end
 }
+
+func (o *Outcome) server() testedServer { return testedServer{o.Build, o.Settings} }
 
 func (o *Outcome) isJudged() bool {
 	return o.Verdict == huntreport.Holds || o.Verdict == huntreport.Violated

@@ -18,6 +18,20 @@ var OwnBuild = sync.OnceValue(func() string { return ofOwnProgram(buildOf) })
 // OwnChecksum is the SHA-256 of the running program; "" if that cannot be read.
 var OwnChecksum = sync.OnceValue(func() string { return ofOwnProgram(checksumOf) })
 
+// WasReplaced reports whether the file of the running program is another build by now, or is gone.
+func WasReplaced() bool {
+	path, err := os.Executable()
+	if err != nil || OwnBuild() == "" {
+		return false
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return true
+	}
+	defer func() { _ = file.Close() }() // it was only read
+	return buildOf(file) != OwnBuild()
+}
+
 func ofOwnProgram(digest func(*os.File) string) string {
 	file, err := os.Open("/proc/self/exe") // even after the next build has replaced its file
 	if err != nil {

@@ -9,6 +9,9 @@ import (
 	"strings"
 )
 
+// AnyPath is the value of a portable variable that named a file or folder.
+const AnyPath = "a path"
+
 // Portable is the run without where this machine keeps its files. It only serves to tell whether
 // two machines were asked the same. The caller adds digests of the profile, settings and server.
 func (s Spec) Portable() Spec {
@@ -21,7 +24,7 @@ func withoutPaths(variables map[string]string) map[string]string {
 	variables = maps.Clone(variables)
 	for name, value := range variables {
 		if _, err := os.Stat(value); err == nil {
-			variables[name] = "a path"
+			variables[name] = AnyPath
 		}
 	}
 	return variables

@@ -42,7 +42,7 @@ var helpSections = map[string][]section{
 		under("the server", "profile release set config image driver nodes upgrade-from bug"),
 		under("time and machines", "time jobs shard"),
 		under("in pods on Kubernetes", "on runner-image parallelism pod-cpu pod-memory pod-user pod-secret pull-secret context namespace dry-run"),
-		under("output", "known coverage out label json quiet"),
+		under("output", "known forget coverage out label json quiet"),
 	},
 	"soak probe": {
 		under("start a server", "profile release set config driver image nodes bug logs"),

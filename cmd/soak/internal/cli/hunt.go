@@ -79,6 +79,7 @@ func huntCommand(e *env) *cobra.Command {
 	positive(fs, "time", "jobs", "nodes")
 	shardFlag(fs, "seed, trial or crash point")
 	fs.StringVar(&f.known, "known", "", "accept the failures that this gate file lists in known_failures")
+	fs.StringArrayVar(&f.options.Forget, "forget", nil, "first drop this failure from the memory of earlier hunts; may be repeated")
 	fs.StringVar(&e.out, "out", defaultOut, "folder for the history, and for the hunt's own folder hunt-PROFILE")
 	e.coverageFlag(fs)
 	labelFlag(c, &f.Label)

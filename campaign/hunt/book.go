@@ -1,0 +1,175 @@
+package hunt
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"soak/internal/triage"
+	"soak/results/huntreport"
+)
+
+// mostExamples bounds the runs that stay for one finding, as a nightly hunt has a new build each
+// time. They are the very first one, which somebody may have shrunk, and the newest.
+const mostExamples = 5
+
+// failureBook has all findings of a folder's hunts.
+type failureBook struct {
+	all   []*trackedFinding // in the order in which they were first seen
+	byKey map[string]*trackedFinding
+	// dropped are the folders of the examples beyond mostExamples. The Plan removes them.
+	dropped []string
+}
+
+func (b *failureBook) beginHunt(s testedServer) {
+	for _, f := range b.all {
+		f.Runs, f.today = 0, sightingsToday{}
+		f.reopenOn(s)
+	}
+}
+
+// isNews reports whether a run is worth keeping for a finding. On a new build, the same name may
+// stand for another bug. A repeat of the stored run shows the old one.
+func (b *failureBook) isNews(found *huntreport.Finding, t *Task, s testedServer) bool {
+	known := b.byKey[found.Key()]
+	if known == nil || known.isGoneOn(s) {
+		return true
+	}
+	isNoLongerAccepted := known.Accepted != "" && found.Accepted == ""
+	replacesLostRun := known.Folder == "" && found.Folder != ""
+	bringsFacts := known.Rank == 0 && found.Rank != 0
+	hasExample := slices.ContainsFunc(known.examples, func(run keptRun) bool { return run.build == s.build })
+	isOwnRepeat := t.Repeat != nil && t.Repeat.Folder == known.Folder
+	return isNoLongerAccepted || replacesLostRun || bringsFacts || (!hasExample && !isOwnRepeat)
+}
+
+// keeps reports whether a folder is an example of any finding.
+func (b *failureBook) keeps(folder string) bool {
+	isIt := func(run keptRun) bool { return run.folder == folder }
+	return slices.ContainsFunc(b.all, func(f *trackedFinding) bool { return slices.ContainsFunc(f.examples, isIt) })
+}
+
+// take counts the findings and the clean repeats of a run. It returns how many are new.
+func (b *failureBook) take(t *Task, o *Outcome, huntBegan time.Time) (fresh int) {
+	server := o.server()
+	for _, f := range b.all {
+		f.reopenOn(server) // a hunt in pods learns its build only now
+	}
+	for _, found := range o.Findings {
+		fresh += btoi(b.see(found, t.Part, o, huntBegan))
+	}
+	isWholeSearch := t.Part == searchPart && !t.Quick && o.isJudged() && !o.Blocked && !o.CutShort
+	for _, f := range b.all {
+		if isWholeSearch && !f.wasShownBy(server) {
+			f.absenceOn(server).searched = true
+			f.decide(server)
+		}
+		if f.isOfProbe() && slices.Contains(o.Working, strings.TrimPrefix(f.ID, probePrefix)) {
+			f.countClean(server)
+		}
+	}
+	if t.Repeat != nil && b.byKey[t.Repeat.Key()] != nil {
+		b.byKey[t.Repeat.Key()].takeRepeat(o)
+	}
+	return fresh
+}
+
+func (f *trackedFinding) takeRepeat(o *Outcome) {
+	if o.Verdict == Interrupted || o.Verdict == Refused {
+		f.repeatTakes = max(f.repeatTakes, o.Took)
+		return
+	}
+	f.repeatTakes = o.Took
+	f.today.repeats++
+	if o.Clean {
+		f.countClean(o.server())
+	} else if f.Runs == 0 {
+		f.today.undecided++
+		f.today.whyUndecided = o.Why
+	}
+}
+
+// see counts one finding.
+func (b *failureBook) see(found huntreport.Finding, part Part, o *Outcome, huntBegan time.Time) (isFresh bool) {
+	server := o.server()
+	f := b.entryOf(&found, huntBegan)
+	isFresh = f.isGoneOn(server) // so is one that no build has shown
+	if isFresh || f.isOfProbe() || slices.Contains(o.Examples, found.Key()) {
+		b.takeExample(f, &found, server)
+		f.repeatTakes = estimateRepeat(f, part, o.Took)
+	}
+	evidence := f.absenceOn(server)
+	if isFresh && !f.today.isNew {
+		f.today.isNew = f.isOnlyElsewhere(server)
+		f.today.isBack = !f.today.went
+	}
+	*evidence = absence{wasShown: true}
+	f.missesByBuild[server.build] = 0
+	f.today.went = false
+	f.Runs++
+	if !slices.Contains(f.Parts, string(part)) && (part != repeatPart || f.Parts == nil) {
+		f.Parts = append(f.Parts, string(part))
+	}
+	return isFresh
+}
+
+// entryOf finds or adds the entry of a finding. An older release may have stored it without
+// knowing the bug that it shows.
+func (b *failureBook) entryOf(found *huntreport.Finding, huntBegan time.Time) *trackedFinding {
+	if f := b.byKey[found.Key()]; f != nil {
+		return f
+	}
+	unnamed := huntreport.Finding{ID: found.ID}
+	f := b.byKey[unnamed.Key()]
+	if f != nil && f.Rank == 0 && found.Rank != 0 {
+		delete(b.byKey, unnamed.Key())
+	} else {
+		f = &trackedFinding{missesByBuild: map[string]int{}, bySettings: map[string]*absence{}, today: sightingsToday{isNew: true}}
+		f.FirstSeen = huntBegan
+		b.all = append(b.all, f)
+	}
+	b.byKey[found.Key()] = f
+	return f
+}
+
+// takeExample makes a run the one that tells a finding, and that its repeats follow.
+func (b *failureBook) takeExample(f *trackedFinding, found *huntreport.Finding, s testedServer) {
+	f.ID, f.KnownBug, f.Checker = found.ID, found.KnownBug, found.Checker
+	f.Harm, f.Rank = found.Harm, found.Rank
+	f.Sentence, f.Facts, f.Marks = found.Sentence, found.Facts, found.Marks
+	f.Folder, f.Accepted = found.Folder, found.Accepted
+	if found.Folder == "" {
+		return
+	}
+	f.examples = append(f.examples, keptRun{s.build, found.Folder})
+	if len(f.examples) > mostExamples {
+		b.dropped = append(b.dropped, f.examples[1].folder)
+		f.examples = slices.Delete(f.examples, 1, 2)
+	}
+}
+
+// estimateRepeat orders the repeats until one was measured. Steps are quicker than the run that
+// found them, unless they wait for a deadline.
+func estimateRepeat(f *trackedFinding, part Part, runTook time.Duration) time.Duration {
+	if !f.hasSteps() {
+		return runTook
+	}
+	estimate := time.Minute
+	if part == searchPart {
+		estimate = quickSearch
+	}
+	if slices.Contains([]triage.Rank{triage.Slow, triage.Hang, triage.Stop}, f.Rank) {
+		estimate *= 2
+	}
+	return estimate
+}
+
+// forget removes the findings with these IDs. Their runs stay, as they are evidence.
+func (b *failureBook) forget(ids []string) {
+	for _, f := range b.all {
+		if slices.Contains(ids, f.ID) {
+			delete(b.byKey, f.Key())
+		}
+	}
+	b.all = slices.DeleteFunc(b.all, func(f *trackedFinding) bool { return slices.Contains(ids, f.ID) })
+}

@@ -1,0 +1,324 @@
+package hunt
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"soak/checkers"
+	"soak/history"
+	"soak/internal/triage"
+	"soak/results"
+	"soak/results/huntreport"
+)
+
+const tenMinutes = 10 * time.Minute
+
+func (s *fakeServer) has(folder string) bool {
+	_, err := os.Stat(filepath.Join(s.dir, folder))
+	return folder != "" && err == nil
+}
+
+func (s *fakeServer) want(r *huntreport.Result, want string) {
+	s.t.Helper()
+	if got := statuses(r); got != want {
+		s.t.Fatalf("build %s: got %s\nwant %s\n%s", s.build, got, want, r.Sentence)
+	}
+}
+
+// refuse turns an outcome into the refusal of a replaced program.
+func refuse(o *Outcome) {
+	*o = Outcome{Verdict: Refused, Why: "the program soak was replaced", Build: o.Build, Settings: o.Settings, Folder: o.Folder}
+}
+
+// observedHistory is what an observer of all runs knows, without the hunt's memory.
+type observedHistory struct {
+	failedBuilds map[string]bool
+	// cleanRepeats has the settings that have shown the failure, with the clean repeats since the
+	// last hunt of a build that has failed.
+	cleanRepeats map[string]int
+	lastTested   time.Time
+}
+
+func (h *observedHistory) observe(s *fakeServer, task *Task, o *Outcome) {
+	if o.Verdict == Refused {
+		return
+	}
+	h.lastTested = s.now
+	if len(o.Findings) > 0 {
+		h.failedBuilds[s.build] = true
+	}
+	_, hasShown := h.cleanRepeats[s.settings]
+	switch {
+	case h.failedBuilds[s.build]:
+		h.cleanRepeats[s.settings] = 0
+	case hasShown && task.Repeat != nil && o.Clean:
+		h.cleanRepeats[s.settings]++
+	}
+}
+
+// brokenInvariant is "" if a result keeps those of the package's doc.
+func (h *observedHistory) brokenInvariant(s *fakeServer, r *huntreport.Result) string {
+	clean, hasShown := h.cleanRepeats[s.settings]
+	holds := r.Verdict == huntreport.Holds
+	switch {
+	case h.failedBuilds[s.build] && r.Verdict != huntreport.Violated:
+		return "this build has failed"
+	case !h.failedBuilds[s.build] && r.Verdict == huntreport.Violated:
+		return "this build has never failed"
+	case holds && hasShown && clean < cleanRuns:
+		return fmt.Sprintf("these settings have had only %d clean repeats", clean)
+	case holds && h.lastTested.Sub(r.Started) < tenMinutes/2:
+		return "it has stopped testing early"
+	}
+	for _, f := range r.Findings() {
+		if !s.has(f.Folder) {
+			return "the run of " + f.ID + " is lost"
+		}
+	}
+	return ""
+}
+
+// drawHunt chooses a build and settings, how rare the failure is, and what goes wrong around it.
+func drawHunt(s *fakeServer, h *observedHistory, random *rand.Rand) {
+	sometimes := func(n int) int { return btoi(random.IntN(5) == 0) * (1 + random.IntN(n)) }
+	code := random.IntN(4)
+	s.settings = []string{"stock", "production"}[random.IntN(2)]
+	s.build = fmt.Sprint(code, s.settings)
+	s.killAfter, s.failWriteAt = sometimes(8), sometimes(8)
+	refuseFrom, outcomes := sometimes(8), 0
+	isBuggy := code == 0 || (code == 1 && s.settings == "production")
+	s.change = func(task *Task, o *Outcome) {
+		outcomes++
+		hasFaults := task.Part == defaultPart || task.Part == randomPart || task.Part == repeatPart
+		switch {
+		case refuseFrom > 0 && outcomes >= refuseFrom:
+			refuse(o)
+		case isBuggy && hasFaults && random.IntN(3) == 0:
+			o.Verdict, o.Clean = huntreport.Violated, false
+			o.Folder = s.newFolder()
+			o.Findings = []huntreport.Finding{ofFaults}
+			o.Findings[0].Folder = o.Folder
+		}
+		h.observe(s, task, o)
+	}
+}
+
+func TestRandomHistoriesKeepTheInvariantsOfTheMemory(t *testing.T) {
+	const histories, hunts = 12, 10
+	verdicts := map[huntreport.Verdict]int{}
+	for seed := range uint64(histories) {
+		s, random := newFakeServer(t), rand.New(rand.NewPCG(seed, 1))
+		h := &observedHistory{failedBuilds: map[string]bool{}, cleanRepeats: map[string]int{}}
+		usersRun := s.newFolder()
+		for n := range hunts {
+			drawHunt(s, h, random)
+			r := s.hunt(tenMinutes)
+			if r == nil {
+				continue
+			}
+			verdicts[r.Verdict]++
+			if why := h.brokenInvariant(s, r); why != "" {
+				t.Fatalf("seed %d, hunt %d on %s: %s, but %s", seed, n, s.build, statuses(r), why)
+			}
+		}
+		if !s.has(usersRun) {
+			t.Fatalf("seed %d: the user's run was removed", seed)
+		}
+	}
+	if len(verdicts) < 3 {
+		t.Errorf("the histories had only the verdicts %v", verdicts)
+	}
+}
+
+func TestABuildThatHasFailedStaysViolatedAfterAnotherIsClean(t *testing.T) {
+	s := newFakeServer(t)
+	s.bugs[defaultPart] = []huntreport.Finding{ofFaults}
+	s.hunt(tenMinutes)
+	s.build, s.bugs = "second", nil
+	s.want(s.hunt(tenMinutes), "holds: records-lost gone")
+	s.build = "first"
+	s.want(s.hunt(tenMinutes), "violated: records-lost open")
+}
+
+func TestOtherSettingsSayNothingAboutAFix(t *testing.T) {
+	s := newFakeServer(t)
+	s.settings, s.bugs[defaultPart] = "production", []huntreport.Finding{ofFaults}
+	s.hunt(tenMinutes)
+	s.build, s.settings, s.bugs = "stock", "stock", nil
+	s.want(s.hunt(tenMinutes), "holds: records-lost other-settings")
+	s.build, s.settings = "second", "production"
+	s.change = func(_ *Task, o *Outcome) { o.Clean = false }
+	s.want(s.hunt(tenMinutes), "inconclusive: records-lost unsure")
+	s.change = func(*Task, *Outcome) {}
+	s.want(s.hunt(tenMinutes), "holds: records-lost gone")
+	s.build, s.settings = "stock", "stock"
+	s.want(s.hunt(tenMinutes), "holds: ")
+}
+
+func TestEachBuildKeepsARunAndTheNewestIsRepeated(t *testing.T) {
+	s := newFakeServer(t)
+	s.bugs[defaultPart] = []huntreport.Finding{ofFaults}
+	var examples []string
+	for n := range mostExamples + 1 {
+		s.build = fmt.Sprint("build ", n)
+		examples = append(examples, s.hunt(tenMinutes).Failures[0].Folder)
+	}
+	for n, folder := range examples {
+		if isOldestButOne := n == 1; s.has(folder) == isOldestButOne {
+			t.Errorf("the run of build %d: kept is %v", n, s.has(folder))
+		}
+	}
+	s.build, s.bugs = "fixed", nil
+	s.hunt(tenMinutes)
+	if repeat := s.tasks[2].Repeat; repeat == nil || repeat.Folder != examples[mostExamples] {
+		t.Errorf("it has repeated %+v, and not %s", repeat, examples[mostExamples])
+	}
+}
+
+func TestAFailedWriteLosesNoFinding(t *testing.T) {
+	s := newFakeServer(t)
+	s.bugs[searchPart], s.failWriteAt = []huntreport.Finding{ofSearch}, 2
+	s.want(s.hunt(tenMinutes), "violated: wrong-value:Fetch new")
+	s.bugs, s.failWriteAt = nil, 0
+	s.want(s.hunt(tenMinutes), "violated: wrong-value:Fetch open")
+}
+
+func TestAFailureThatCannotBeRepeatedSaysWhyAndCanBeForgotten(t *testing.T) {
+	s := newFakeServer(t)
+	s.bugs[defaultPart] = []huntreport.Finding{ofFaults}
+	if err := os.RemoveAll(filepath.Join(s.dir, s.hunt(tenMinutes).Failures[0].Folder)); err != nil {
+		t.Fatal(err)
+	}
+	s.build, s.bugs = "second", nil
+	if why := s.hunt(tenMinutes).Failures[0].Progress; !strings.Contains(why, "folder is gone; --forget records-lost") {
+		t.Errorf("it says %q", why)
+	}
+	s.forget = []string{"record-lost"}
+	if _, err := s.open(tenMinutes); err == nil || !strings.Contains(err.Error(), "no hunt in this folder has such a failure") {
+		t.Errorf("a wrong name: %v", err)
+	}
+	s.forget = []string{"records-lost"}
+	if r := s.hunt(tenMinutes); statuses(r) != "holds: " || !strings.Contains(r.Sentence, "forgotten on request: records-lost") {
+		t.Errorf("%s: %s", statuses(r), r.Sentence)
+	}
+	s.bugs = map[Part][]huntreport.Finding{defaultPart: {ofFaults}} // with the flag left in a script
+	s.want(s.hunt(tenMinutes), "violated: records-lost new")
+}
+
+func TestAHuntRemovesOnlyItsOwnOrphans(t *testing.T) {
+	s := newFakeServer(t)
+	s.killAfter = 1
+	s.hunt(tenMinutes)
+	id := results.NewID()
+	own := must[*results.Folder](t)(results.Create(s.dir, "fake", &history.Run{ID: id})).Name()
+	markAsOwn(s.dir, id)
+	users := s.newFolder()
+	s.killAfter = 0
+	s.hunt(tenMinutes)
+	if s.has(own) || !s.has(users) {
+		t.Errorf("the hunt's run stays: %v; the user's: %v", s.has(own), s.has(users))
+	}
+}
+
+func TestRefusalsAreTriedAgainAndAnIdleHuntDoesNotHold(t *testing.T) {
+	for lasts, want := range map[time.Duration]huntreport.Verdict{4 * time.Minute: huntreport.Holds, 2 * time.Hour: huntreport.Inconclusive} {
+		s := newFakeServer(t)
+		from := s.now.Add(24*time.Hour + 20*time.Minute)
+		s.change = func(_ *Task, o *Outcome) {
+			if s.now.After(from) && s.now.Before(from.Add(lasts)) {
+				refuse(o)
+			}
+		}
+		r := s.hunt(100 * time.Minute)
+		saysWhy := strings.Contains(r.Sentence, "of 1.7 h, as even the search cannot run: the program soak was replaced")
+		if r.Verdict != want || saysWhy != (want == huntreport.Inconclusive) {
+			t.Errorf("refused for %s: %s after %.0f s: %s", lasts, r.Verdict, r.Seconds, r.Sentence)
+		}
+	}
+}
+
+func TestAnAnomalyOnABusyMachineIsARowUntilItsRunWasAlone(t *testing.T) {
+	stall := huntreport.Finding{ID: "no-progress", Rank: triage.Hang}
+	for alone, want := range map[huntreport.Verdict]string{
+		huntreport.Holds:        "holds: ",
+		huntreport.Violated:     "violated: no-progress new",
+		huntreport.Inconclusive: "inconclusive: no-progress undecided",
+	} {
+		s := newFakeServer(t)
+		s.change = func(task *Task, o *Outcome) {
+			if task.Part != upgradePart || task.Seed != 1 || (task.Alone && alone == huntreport.Holds) {
+				return
+			}
+			o.Folder, o.Clean = s.newFolder(), false
+			stall.Folder = o.Folder
+			if task.Alone && alone == huntreport.Violated {
+				o.Verdict, o.Findings = alone, []huntreport.Finding{stall}
+			} else {
+				o.Verdict, o.Anomalies = huntreport.Inconclusive, []huntreport.Finding{stall}
+			}
+		}
+		r := s.hunt(time.Hour)
+		s.want(r, want)
+		repeats := slices.DeleteFunc(s.tasks, func(task *Task) bool { return !task.Alone })
+		if len(repeats) != 1 || repeats[0].Part != upgradePart || s.company[repeats[0]] != 0 {
+			t.Errorf("%s: the repeats were %+v", alone, repeats)
+		}
+		if alone == huntreport.Inconclusive { // the next hunt has an idle machine
+			s.change = func(*Task, *Outcome) {}
+			s.want(s.hunt(time.Minute), want)
+			s.want(s.hunt(time.Hour), "holds: ")
+		}
+	}
+}
+
+func TestOnlyWhatTheMachineMayExplainIsAnAnomaly(t *testing.T) {
+	report := &checkers.Report{Verdicts: []checkers.Verdict{{Checker: checkers.AckedRecords, Excused: []checkers.Excused{
+		{Kind: "no-progress", Excuse: "cpu-starvation", Ruling: checkers.RulingInconclusive, Example: "nothing was committed"},
+		{Kind: "write-late", Excuse: "cpu-starvation", Ruling: checkers.RulingTolerated},
+		{Kind: "lost-tail", Excuse: "history-cut", Ruling: checkers.RulingInconclusive},
+	}}}}
+	failures := anomaliesOf(&history.Run{}, report).Failures()
+	if len(failures) != 1 || failures[0].ID != "no-progress" || failures[0].Root.Sentence != "nothing was committed" {
+		t.Errorf("%+v", failures)
+	}
+}
+
+func TestTheCheapestRepeatComesFirstAndTheRestIsNotTried(t *testing.T) {
+	s := newFakeServer(t)
+	crash := huntreport.Finding{ID: "crash:Fetch", Checker: checkers.Sequences, Harm: checkers.HarmCrash, Rank: triage.Crash}
+	s.bugs[searchPart] = []huntreport.Finding{crash}
+	for n := range 20 {
+		slow := huntreport.Finding{ID: fmt.Sprint("forgotten:", n), Checker: checkers.Sequences, Harm: checkers.HarmWrongData, Rank: triage.WrongData}
+		s.bugs[familiesPart] = append(s.bugs[familiesPart], slow)
+	}
+	s.hunt(tenMinutes)
+	s.build = "fixed"
+	s.bugs = map[Part][]huntreport.Finding{repeatPart: nil, oldAgePart: s.bugs[familiesPart]}
+	sections := s.hunt(3 * time.Minute).Sections()
+	top, last := sections[0], sections[len(sections)-1]
+	if top.Section != huntreport.SectionGone || top.Failures[0].ID != crash.ID || last.Section != huntreport.SectionUntried {
+		t.Errorf("first %s: %s; last %s", top.Section, top.Failures[0].ID, last.Section)
+	}
+}
+
+func TestAFindingOfAnOlderReleaseGetsItsKnownBug(t *testing.T) {
+	s := newFakeServer(t)
+	s.bugs[searchPart] = []huntreport.Finding{ofSearch}
+	s.hunt(tenMinutes)
+	named := ofSearch
+	named.KnownBug, named.Rank = "KAFKA-19246", triage.WrongData
+	s.settings, s.bugs[searchPart] = "stock", []huntreport.Finding{named}
+	r := s.hunt(tenMinutes)
+	s.want(r, "violated: wrong-value:Fetch open")
+	if r.Failures[0].KnownBug != named.KnownBug {
+		t.Errorf("%+v", r.Failures[0])
+	}
+	s.build, s.bugs = "second", nil
+	s.want(s.hunt(tenMinutes), "holds: wrong-value:Fetch gone")
+}
