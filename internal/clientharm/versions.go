@@ -41,3 +41,60 @@ var oldestServed = map[kmsg.Key]int16{
 func Dropped(request kmsg.Key, version, newest int16) bool {
 	return version < min(oldestServed[request], newest)
 }
+
+// Client is a current client, with the versions that it has.
+type Client struct {
+	Name string
+	// oldest and newest lack the requests for which the client has no limit.
+	oldest, newest map[kmsg.Key]int16
+}
+
+// Clients are the Java client 4.4 and librdkafka 2.15.
+var Clients = []Client{
+	{Name: "the Java client", oldest: oldestServed},
+	{Name: "librdkafka", newest: map[kmsg.Key]int16{
+		kmsg.Metadata: 13, kmsg.Produce: 10, kmsg.Fetch: 16, kmsg.ListOffsets: 7,
+		kmsg.FindCoordinator: 2, kmsg.JoinGroup: 5, kmsg.SyncGroup: 3, kmsg.Heartbeat: 3, kmsg.LeaveGroup: 1,
+		kmsg.OffsetCommit: 9, kmsg.OffsetFetch: 9,
+		kmsg.InitProducerID: 4, kmsg.AddPartitionsToTxn: 0, kmsg.AddOffsetsToTxn: 0, kmsg.EndTxn: 1,
+		kmsg.CreateTopics: 4, kmsg.DeleteTopics: 4, kmsg.CreatePartitions: 2, kmsg.DescribeConfigs: 1, kmsg.DeleteGroups: 2,
+	}},
+}
+
+// uses say what a client needs requests for, the most important first.
+var uses = []struct {
+	what     string
+	requests requestKeys
+}{
+	{"connect", requestKeys{kmsg.Metadata}},
+	{"produce", requestKeys{kmsg.Produce}},
+	{"consume", requestKeys{kmsg.Fetch, kmsg.ListOffsets}},
+	{"use groups", requestKeys{
+		kmsg.FindCoordinator, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.LeaveGroup, kmsg.OffsetCommit, kmsg.OffsetFetch,
+	}},
+	{"produce idempotently", requestKeys{kmsg.InitProducerID}},
+	{"use transactions", requestKeys{kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn, kmsg.EndTxn}},
+	{"make some admin calls", requestKeys{
+		kmsg.CreateTopics, kmsg.DeleteTopics, kmsg.CreatePartitions, kmsg.DescribeConfigs, kmsg.DeleteGroups,
+	}},
+}
+
+// Lacks lists the offered requests of which the client has no version, the most important first.
+// The consequence is that of the first one.
+func (c Client) Lacks(offered map[kmsg.Key][2]int16) (requests []kmsg.Key, consequence Consequence) {
+	for _, use := range uses {
+		for _, key := range use.requests {
+			versions, isOffered := offered[key]
+			newest, isLimited := c.newest[key]
+			tooOld, tooNew := versions[1] < c.oldest[key], isLimited && versions[0] > newest
+			if !isOffered || (!tooOld && !tooNew) {
+				continue
+			}
+			if requests == nil {
+				consequence = Consequence{Failure, c.Name + " cannot " + use.what}
+			}
+			requests = append(requests, key)
+		}
+	}
+	return requests, consequence
+}

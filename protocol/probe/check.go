@@ -197,6 +197,10 @@ func (p *prober) attempt(c check, version int16, try func(*trial) error) *findin
 		if shown.key != c.key && (shown.key == kmsg.Metadata || shown.key == kmsg.FindCoordinator) {
 			f.refusals = nil // the look-up of the broker has failed, which Kafka does not refuse
 		}
+		r.Facts = f.factsOf(c.name, shown)
+		if t.sent != nil && len(t.sent.names()) > 0 {
+			r.Facts.Object = t.sent.names()[0]
+		}
 		p.rate(&r, c.key, f.consequenceOf(shown.key, t.sent))
 		if !f.once {
 			r.testCase = testCase{f, t.sent}

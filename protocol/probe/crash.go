@@ -11,6 +11,7 @@ import (
 
 	"soak/internal/clientharm"
 	"soak/internal/gotest"
+	"soak/internal/triage"
 )
 
 // Nodes are those of a server that was started for the probe.
@@ -36,6 +37,7 @@ type crash struct {
 
 	culprit *flight // nil: not known
 	always  bool    // no request of the culprit's version was ever answered
+	unsent  bool    // no supported client sends that version
 }
 
 func (*crash) Error() string { return "a node has ended" }
@@ -71,6 +73,7 @@ func (p *prober) crashed() *crash {
 	if len(c.inFlight) == 1 && slices.ContainsFunc(p.crashes, func(earlier *crash) bool { return earlier.suspects(c.inFlight[0]) }) {
 		c.culprit = c.inFlight[0]
 		c.always = !p.everAnswered(c.culprit.versionOf)
+		c.unsent = !clientharm.Sent(c.culprit.key, c.culprit.version, p.served[c.culprit.key].max)
 	}
 	return c
 }
@@ -105,7 +108,7 @@ func (all crashes) report(r *Report, started bool) {
 func (c *crash) result(started bool) Result {
 	r := Result{Area: Metadata, Check: "each node stays up", Outcome: Wrong, Request: "none", Response: "none", Kafka: "no request ends a broker", Log: c.log}
 	effect := clientharm.OfCrash()
-	r.Harm, r.Consequence = effect.Harm, effect.Sentence
+	r.Harm, r.Consequence, r.Facts = effect.Harm, effect.Sentence, c.facts()
 	if f := c.culprit; f != nil {
 		r.testCase = testCase{new(finding).whereKafka(gotest.Expect{That: gotest.Survives}), f.sent}
 		r.Area, r.Check = cmp.Or(f.check.area, r.Area), cmp.Or(f.check.name, r.Check)
@@ -123,7 +126,7 @@ func (c *crash) result(started bool) Result {
 	}
 	if r.Why += "; requests in flight: " + r.Request; !started { // its owner may have stopped it
 		r.Outcome, r.Why = NotTested, r.Why+"; its log shows whether it has crashed"
-		r.Harm, r.Consequence = "", ""
+		r.Harm, r.Consequence, r.Facts = "", "", triage.Facts{}
 	}
 	return r
 }

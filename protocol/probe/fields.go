@@ -172,7 +172,7 @@ func (p *prober) checkEndEpoch(l *log) {
 		path := inPartition("LeaderEpoch")
 		epoch, listed := path.In(resp).(int32)
 		if !listed {
-			return needed("listing the offset", wrong(otherPartition))
+			return needed("listing the offset", wrong(otherPartition).about("Partitions"))
 		}
 		return t.wasLeaderEpoch(l.topic, epoch, path)
 	})
@@ -189,7 +189,7 @@ func (t *trial) wasLeaderEpoch(tp *topic, got int32, path gotest.Path) error {
 		err := helper.poll(func() error {
 			described, err := helper.find(tp)
 			if err == nil && firstPartition(described).LeaderEpoch < got {
-				return passing("Metadata does not have the leader epoch %d", got)
+				return passing("Metadata does not have the leader epoch %d", got).about("LeaderEpoch")
 			}
 			return err
 		})

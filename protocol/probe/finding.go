@@ -10,6 +10,7 @@ import (
 
 	"soak/internal/clientharm"
 	"soak/internal/gotest"
+	"soak/internal/triage"
 	"soak/protocol/internal/rawconn"
 	"soak/protocol/internal/show"
 )
@@ -43,6 +44,7 @@ type finding struct {
 	effect     clientharm.Consequence // where no code or field says it
 	field      *wrongField
 	expect     *gotest.Expect // instead of a wrong value
+	facts      triage.Facts   // those that follow from nothing else
 	offset     *int64         // of the record that the finding is about
 }
 

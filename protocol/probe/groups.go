@@ -44,7 +44,7 @@ func (c coordinated) route(t *trial, again bool) (string, error) {
 		return "", err
 	}
 	if req.Version >= firstWithKeys && (len(resp.Coordinators) != 1 || resp.Coordinators[0].Key != c.name) {
-		return "", wrong("the response is not about the key of the request")
+		return "", wrong("the response is not about the key of the request").about("Coordinators")
 	}
 	found := request.Coordinator(resp)
 	addr = hostPort(found.Host, found.Port)
@@ -183,7 +183,7 @@ func (t *trial) leave(m *member) error {
 func (t *trial) deleteGroup(m *member) error {
 	resp, err := ask[*kmsg.DeleteGroupsResponse](t, m.route, request.DeleteGroups(m.name))
 	if err == nil && (len(resp.Groups) != 1 || resp.Groups[0].Group != m.name) {
-		return wrong("the response is not about the group of the request")
+		return wrong("the response is not about the group of the request").about("Groups")
 	}
 	return err
 }
@@ -195,7 +195,7 @@ func (t *trial) commitWith(m *member, offset int64, metadata string, leaderEpoch
 	req.Topics[0].TopicID, req.Topics[0].Partitions[0].LeaderEpoch = m.topic.id, leaderEpoch
 	resp, err := ask[*kmsg.OffsetCommitResponse](t, m.route, req)
 	if err == nil && (len(resp.Topics) != 1 || !m.topic.about(resp.Topics[0].Topic, resp.Topics[0].TopicID) || len(resp.Topics[0].Partitions) != 1) {
-		return wrong(otherPartition)
+		return wrong(otherPartition).about("Partitions")
 	}
 	// With ZooKeeper, version 0 has a store of its own.
 	if t.within[kmsg.OffsetFetch] = since(1); req.Version == 0 && t.served[kmsg.OffsetFetch].min == 0 {
@@ -250,7 +250,7 @@ func (t *trial) committed(m *member, partition int32, want int64, final ...*kerr
 		return got, wrong("the response leaves the partition out").inField(kmsg.OffsetFetch, "Partitions", deviation).
 			whereKafka(equals(t.committedField("Offset"), want))
 	case len(listed) > 1 || len(resp.Groups) > 1:
-		return got, wrong(otherPartition)
+		return got, wrong(otherPartition).about("Partitions")
 	}
 	if got = listed[0]; got.Offset != want {
 		deviation := clientharm.Other

@@ -38,10 +38,7 @@ func listsMissingTopic() clientharm.Consequence {
 
 // consequenceOf is what clients do with the wrong response to a request.
 func (f *finding) consequenceOf(request kmsg.Key, last *sentRequest) clientharm.Consequence {
-	var want int16
-	if len(f.refusals) > 0 {
-		want = f.refusals[0]
-	}
+	want := f.due()
 	switch {
 	case f.effect.Harm != "":
 		return f.effect
@@ -64,6 +61,9 @@ func (p *prober) rate(r *Result, request kmsg.Key, c clientharm.Consequence) {
 	r.Harm, r.Consequence = c.Harm, c.Sentence
 	sent := func(v int16) bool { return clientharm.Sent(request, v, p.served[request].max) }
 	r.Unsent = len(r.Versions) > 0 && !slices.ContainsFunc(r.Versions, sent)
+	if r.Unsent {
+		r.Facts.Odd = show.Versions(r.Versions...)
+	}
 }
 
 const passingError = "an error that a retry ends"
@@ -90,7 +90,7 @@ func (t *trial) reportPassed(f *finding, shown exchange) {
 	r := Result{
 		Area: cmp.Or(t.check.area, Metadata), Check: passingError, Outcome: Wrong, API: shown.key.Name(), Versions: []int16{shown.version},
 		Why: shown.key.Name() + " is answered with " + show.Code(f.code), Request: shown.request, Response: shown.response,
-		Kafka: "no error, or one that clients retry",
+		Kafka: "no error, or one that clients retry", Facts: f.factsOf(passingError, shown),
 	}
 	t.rate(&r, shown.key, c)
 	t.record(r)

@@ -37,7 +37,7 @@ func (t *trial) remember(addr string, req kmsg.Request) {
 	copied.Elem().Set(reflect.ValueOf(req).Elem())
 	s := &sentRequest{Step: gotest.Step{Request: copied.Interface().(kmsg.Request)}, trial: t}
 	s.To, s.shown = routes[s.key()], exchange{request: show.Request(req), response: "none"}
-	if s.asksPlainID() {
+	if s.asksPlainID() || t.check.name == missingPartition { // which has no leader
 		s.To = gotest.AnyBroker
 	}
 	broker := slices.IndexFunc(t.brokerIDs(), func(id int32) bool { return t.address(id) == addr })

@@ -38,7 +38,7 @@ func (t *trial) metadata(req *kmsg.MetadataRequest) (*kmsg.MetadataResponse, err
 	brokers := map[int32]string{}
 	for _, b := range resp.Brokers {
 		if _, twice := brokers[b.NodeID]; twice {
-			return nil, wrong("it lists broker %d twice", b.NodeID)
+			return nil, wrong("it lists broker %d twice", b.NodeID).about("Brokers")
 		}
 		if b.Host == "" || b.Port < 1 || b.Port > 65535 {
 			return nil, wrong("broker %d has no valid address", b.NodeID).inField(kmsg.Metadata, "Host", clientharm.Other)
@@ -132,14 +132,15 @@ func (t *trial) allNodesListed() error {
 			listed[b.NodeID] = hostPort(b.Host, b.Port)
 		}
 		if n := min(len(listed), len(t.brokerIDs())); n < t.Brokers {
-			return passing("it lists %d of the %d nodes", n, t.Brokers).
+			return passing("it lists %d of the %d nodes", n, t.Brokers).about("Brokers").
 				whereKafka(gotest.Expect{That: gotest.Count, Path: gotest.Path{"Brokers"}, Value: n, Not: true})
 		}
 		if len(t.Bootstrap) == 1 { // a single node, or a gateway
 			return nil
 		}
 		if unknown := listed.Lacks(nodes[i], nodes); unknown != nil {
-			return passing("n%d lists no broker at the address of %s; the ids are %v", i+1, strings.Join(unknown, " and "), t.brokerIDs())
+			return passing("n%d lists no broker at the address of %s; the ids are %v", i+1, strings.Join(unknown, " and "), t.brokerIDs()).
+				about("Brokers")
 		}
 	}
 	return nil

@@ -252,6 +252,7 @@ func (p *prober) checkAll() error {
 		p.skip("no list of requests can be read", kmsg.ApiVersions.Name(), Metadata, Create, Write, Read, Offsets, Idempotence, Groups, Transactions, Delete)
 		return nil
 	}
+	p.checkClientVersions()
 	a := p.checkBrokers()
 	if p.checkNewerVersions(); a.Outcome != Works {
 		p.skip("no list of brokers can be read", kmsg.Metadata.Name(), Create, Write, Read, Offsets, Idempotence, Groups, Transactions, Delete)
@@ -276,6 +277,8 @@ func (p *prober) checkAll() error {
 		func() { p.checkCreationAndDeletion(main) },
 	)
 	p.checkAutoCreated(auto)
+	p.checkRecreation()
+	p.checkMissingPartition(main)
 	return nil
 }
 

@@ -128,7 +128,7 @@ func (t *trial) produce(tp *topic, w *write, acks int16) error {
 		return err
 	}
 	if len(resp.Topics) != 1 || !tp.about(resp.Topics[0].Topic, resp.Topics[0].TopicID) || len(resp.Topics[0].Partitions) != 1 || resp.Topics[0].Partitions[0].Partition != 0 {
-		return wrong(otherPartition)
+		return wrong(otherPartition).about("Partitions")
 	}
 	if w.offset = resp.Topics[0].Partitions[0].BaseOffset; w.offset < 0 {
 		return wrong("it acknowledges the write without an offset").inField(kmsg.Produce, "BaseOffset", clientharm.Unset).
@@ -181,7 +181,7 @@ func (t *trial) fetchOnce(tp *topic, offset int64, isolation int8) (fetched, err
 		return fetched{}, err
 	}
 	if len(resp.Topics) != 1 || !tp.about(resp.Topics[0].Topic, resp.Topics[0].TopicID) || len(resp.Topics[0].Partitions) != 1 || resp.Topics[0].Partitions[0].Partition != 0 {
-		return fetched{}, wrong(otherPartition)
+		return fetched{}, wrong(otherPartition).about("Partitions")
 	}
 	if err := readableIn(req.Version, resp.Topics[0].Partitions[0].RecordBatches); err != nil {
 		return fetched{}, err
@@ -539,7 +539,7 @@ func (t *trial) wantOffset(tp *topic, millis, want int64) error {
 		return err
 	}
 	if len(resp.Topics) != 1 || resp.Topics[0].Topic != tp.name || len(resp.Topics[0].Partitions) != 1 || resp.Topics[0].Partitions[0].Partition != 0 {
-		return wrong(otherPartition)
+		return wrong(otherPartition).about("Partitions")
 	}
 	got := resp.Topics[0].Partitions[0]
 	path := inPartition("Offset")

@@ -7,6 +7,7 @@ import (
 	"soak/internal/clientharm"
 	"soak/internal/survey"
 	"soak/internal/triage"
+	"soak/protocol/internal/show"
 )
 
 // Area is a group of checks.
@@ -158,6 +159,10 @@ func (r *Report) add(next Result) {
 	}
 	old.BehindVersions = slices.Concat(r.Results[i].BehindVersions, next.BehindVersions)
 	old.Versions, old.Unsent = versions, r.Results[i].Unsent && next.Unsent
+	old.Facts.Odd = ""
+	if r.Results[i].Facts.Odd != "" && next.Facts.Odd != "" {
+		old.Facts.Odd = show.Versions(versions...)
+	}
 	r.Results[i] = old
 }
 

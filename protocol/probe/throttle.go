@@ -21,7 +21,7 @@ func (t *trial) throttled(resp kmsg.Response) error {
 	empty, exceeded := is && fetch.ErrorCode == 0 && len(fetch.Topics) == 0, request.Code(resp) == kerr.ThrottlingQuotaExceeded.Code
 	if millis <= 0 && !exceeded {
 		if empty && fetch.Version == 0 { // which has no field for the wait
-			return passing(otherPartition)
+			return passing(otherPartition).about("Partitions")
 		}
 		return nil
 	}
@@ -35,5 +35,5 @@ func (t *trial) throttled(resp kmsg.Response) error {
 	if err := ctxtime.Sleep(t.ctx, min(time.Duration(millis)*time.Millisecond, t.Timeout)); err != nil {
 		return err
 	}
-	return passing("it asks the client to wait")
+	return passing("it asks the client to wait").about("ThrottleMillis")
 }

@@ -14,6 +14,7 @@ import (
 	"soak/internal/english"
 	"soak/internal/kafka/request"
 	"soak/internal/survey"
+	"soak/protocol/internal/show"
 )
 
 // partitions are more than an auto-created topic has.
@@ -107,7 +108,7 @@ func (t *trial) create(name string, own map[string]string) (none kmsg.CreateTopi
 		return none, err
 	}
 	if len(resp.Topics) != 1 || resp.Topics[0].Topic != name {
-		return none, wrong("the response is not about the topic of the request")
+		return none, wrong("the response is not about the topic of the request").about("Topics")
 	}
 	return resp.Topics[0], nil
 }
@@ -118,7 +119,10 @@ func (p *prober) minISR() string { return strconv.Itoa(min(2, int(p.replication)
 func (t *trial) newTopic() (*topic, error) { return t.newTopicWith(nil) }
 
 func (t *trial) newTopicWith(settings map[string]string) (*topic, error) {
-	name := t.newTopicName()
+	return t.newTopicNamed(t.newTopicName(), settings)
+}
+
+func (t *trial) newTopicNamed(name string, settings map[string]string) (*topic, error) {
 	if t.autoOnly {
 		req := request.Metadata(name)
 		req.AllowAutoTopicCreation = true
@@ -260,20 +264,26 @@ func (p *prober) checkCreationAndDeletion(main *topic) {
 		if err != nil {
 			return needed("creating a topic", err)
 		}
-		if err := t.delete(tp.name); err != nil && !(t.retried && has(err, kerr.UnknownTopicOrPartition)) {
-			return err
+		return t.deleteAndAwait(tp.name)
+	})
+}
+
+// deleteAndAwait deletes a topic, and waits until Metadata no longer lists it.
+func (t *trial) deleteAndAwait(name string) error {
+	if err := t.delete(name); err != nil && !(t.retried && has(err, kerr.UnknownTopicOrPartition)) {
+		return err
+	}
+	return t.poll(func() error {
+		described, err := t.lookUp(name)
+		if described != nil {
+			t.sent.Request.(*kmsg.MetadataRequest).Topics = request.Metadata(name).Topics // it may have listed all
+			return passing("Metadata lists the deleted topic").so(listsMissingTopic()).
+				blames(kmsg.DeleteTopics, "Topics", show.TopicStays).whereKafka(answers(kerr.UnknownTopicOrPartition.Code))
 		}
-		return t.poll(func() error {
-			described, err := t.lookUp(tp.name)
-			if described != nil {
-				t.sent.Request.(*kmsg.MetadataRequest).Topics = request.Metadata(tp.name).Topics // it may have listed all
-				return passing("Metadata lists the deleted topic").so(listsMissingTopic()).whereKafka(answers(kerr.UnknownTopicOrPartition.Code))
-			}
-			if err == nil {
-				p.made.topics.forget(tp.name)
-			}
-			return err
-		})
+		if err == nil {
+			t.made.topics.forget(name)
+		}
+		return err
 	})
 }
 
@@ -289,7 +299,7 @@ func (t *trial) delete(name string) error {
 	case has(err, kerr.TopicDeletionDisabled) || has(err, kerr.InvalidRequest) && req.Version < firstWithDisabled:
 		return unoffered("deleting topics is switched off by delete.topic.enable")
 	case err == nil && (len(resp.Topics) != 1 || resp.Topics[0].Topic == nil || *resp.Topics[0].Topic != name):
-		return wrong("the response is not about the topic of the request")
+		return wrong("the response is not about the topic of the request").about("Topics")
 	}
 	return err
 }

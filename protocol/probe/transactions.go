@@ -65,7 +65,7 @@ func (x *transaction) addPartition(tp *topic) error {
 	req := request.AddPartitionsToTxn(x.name, x.by.identity(), tp.name, 0)
 	resp, err := ask[*kmsg.AddPartitionsToTxnResponse](x.trial, x.route, req)
 	if err == nil && (len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1) {
-		return wrong(otherPartition)
+		return wrong(otherPartition).about("Partitions")
 	}
 	return err
 }
@@ -92,7 +92,7 @@ func (x *transaction) commitOffset(m *member, offset int64) error {
 	req.Topics[0].TopicID = m.topic.id
 	resp, err := ask[*kmsg.TxnOffsetCommitResponse](x.trial, m.route, req)
 	if err == nil && (len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1) {
-		return wrong(otherPartition)
+		return wrong(otherPartition).about("Partitions")
 	}
 	return err
 }
@@ -106,7 +106,7 @@ func (x *transaction) end(commit bool) error {
 	x.made.open.forget(x.name)
 	if x.current && resp.ProducerID == x.by.id && resp.ProducerEpoch <= x.by.epoch {
 		given := fieldOf{x.initialized, "ProducerEpoch", int64(resp.ProducerEpoch - x.by.epoch)}
-		return wrong("the producer's epoch does not rise").whereKafka(isNot(gotest.Path{"ProducerEpoch"}, given))
+		return wrong("the producer's epoch does not rise").about("ProducerEpoch").whereKafka(isNot(gotest.Path{"ProducerEpoch"}, given))
 	}
 	return nil
 }

@@ -1,13 +1,17 @@
 package probe
 
 import (
+	"fmt"
 	"maps"
+	"math"
 	"slices"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientharm"
+	"soak/internal/gotest"
 	"soak/internal/kafka/request"
 )
 
@@ -46,7 +50,7 @@ func (p *prober) checkVersions() Ability {
 		case first == nil:
 			first = s
 		case !maps.Equal(s, first):
-			return wrong("it lists other versions than it did before")
+			return wrong("it lists other versions than it did before").about("ApiKeys")
 		}
 		return nil
 	}
@@ -73,6 +77,42 @@ func (p *prober) checkVersions() Ability {
 		}
 	}
 	return p.summary(list)
+}
+
+// checkClientVersions compares the advertised versions with those of current clients. The other
+// checks cannot show a gap, as the probe has every version.
+func (p *prober) checkClientVersions() {
+	for _, client := range clientharm.Clients {
+		c := check{area: Versions, name: "versions for " + client.Name, key: kmsg.ApiVersions,
+			kafka: "each request in a version that the client has"}
+		p.once(c, func(t *trial) error {
+			resp, err := ask[*kmsg.ApiVersionsResponse](t, to(p.seed), request.APIVersions(0))
+			if err != nil {
+				return needed("listing the requests", err)
+			}
+			return sharesVersions(client, request.Offered(resp))
+		})
+	}
+}
+
+func sharesVersions(client clientharm.Client, offered map[kmsg.Key][2]int16) error {
+	lacked, effect := client.Lacks(offered)
+	if lacked == nil {
+		return nil
+	}
+	var ranges []string
+	for _, key := range lacked {
+		ranges = append(ranges, fmt.Sprintf("%s %d to %d", key.Name(), offered[key][0], offered[key][1]))
+	}
+	first := lacked[0]
+	field, version := "MinVersion", offered[first][0]
+	if clientharm.Dropped(first, offered[first][1], math.MaxInt16) {
+		field, version = "MaxVersion", offered[first][1]
+	}
+	title := fmt.Sprintf("%s: the server offers none of its versions of %s", effect.Sentence, first.Name())
+	return wrong("the client has none of these versions: %s", strings.Join(ranges, ", ")).so(effect).
+		blames(kmsg.ApiVersions, field, title).
+		whereKafka(isNot(gotest.Path{"ApiKeys", gotest.Key{Field: "ApiKey", Value: first.Int16()}, field}, version))
 }
 
 // checkNewerVersions sends what a client sends first: its own newest version of ApiVersions.
