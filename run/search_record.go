@@ -39,6 +39,7 @@ func (r *Run) recorded(f search.Finding) history.SearchFinding {
 	}
 	found.Sentence = words.Shorten(found.Sentence, sentenceChars)
 	found.Got, found.Wanted = words.Cut(found.Got, responseChars), words.Cut(found.Wanted, responseChars)
+	found.Facts.Sent = words.Shorten(found.Facts.Sent, sentenceChars)
 	// No setting and no other build explains these.
 	isFailure := f.Harm == search.Crash || f.Harm == search.Forgotten || f.Harm == search.Unanswered || f.Harm == search.StoppedServing
 	ofItself := isFailure || f.ByRule

@@ -91,7 +91,7 @@ func (s *searcher) recordCrash(crash error, q *inquiry) {
 	f := &Finding{
 		Harm: Crash, Signature: crashSignature, Seen: 1, Got: crash.Error(), Wanted: "the node goes on",
 		Sentence: "a node ended by itself, and no single sequence repeats that",
-		Impact:   clientharm.Crash, Consequence: clientharm.OfCrash().Sentence,
+		Impact:   clientharm.Crash, Consequence: clientharm.OfCrash().Sentence, Facts: crashFacts(crash, nil),
 	}
 	if s.Steps != nil {
 		f.Sentence = "a node ends by itself during the given steps"
@@ -100,7 +100,7 @@ func (s *searcher) recordCrash(crash error, q *inquiry) {
 		blamed := q.best.steps.blamed()
 		f.Request, f.Versions, f.Signature = blamed.kind.name(), []int16{blamed.version}, blamed.kind.name()+":crash"
 		f.Sentence = "a node ends by itself after " + f.Request
-		f.Steps = q.best.steps.lines()
+		f.Steps, f.Facts = q.best.steps.lines(), crashFacts(crash, &q.best)
 		s.addEvidence(f, &q.best, q)
 	}
 	// A node may take a few requests to die, so a finding's steps may blame another one each time.

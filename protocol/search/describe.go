@@ -82,15 +82,25 @@ func (d *difference) findsAbsentTopic() bool {
 
 // whyAbsent names the last request that should have left a topic or partition absent.
 func (q sequence) whyAbsent() string {
+	switch s := q.lastRemoval(); {
+	case s == nil:
+		return ""
+	case s.is(kmsg.DeleteTopics):
+		return ", after DeleteTopics"
+	default:
+		return fmt.Sprintf(", after %s with ValidateOnly", s.kind.name())
+	}
+}
+
+// lastRemoval is the last step that deletes a topic, or only validates a creation; nil if none does.
+func (q sequence) lastRemoval() *step {
 	for _, s := range slices.Backward(q) {
-		switch {
-		case s.is(kmsg.CreateTopics, kmsg.CreatePartitions) && s.has("ValidateOnly", isOneOf(true)):
-			return fmt.Sprintf(", after %s with ValidateOnly", s.kind.name())
-		case s.is(kmsg.DeleteTopics):
-			return ", after DeleteTopics"
+		validates := s.is(kmsg.CreateTopics, kmsg.CreatePartitions) && s.has("ValidateOnly", isOneOf(true))
+		if validates || s.is(kmsg.DeleteTopics) {
+			return s
 		}
 	}
-	return ""
+	return nil
 }
 
 // sentLines are the steps as the server got them.

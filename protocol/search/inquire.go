@@ -288,6 +288,9 @@ func (s *searcher) giveUp(q *inquiry) {
 	if q.finding == nil && !q.first.moved {
 		s.report.Open++
 		s.unconfirmed = append(s.unconfirmed, q.signature)
+		if q.first.difference.got == silent {
+			s.unconfirmedHang[q.signature] = q.first.sentence()
+		}
 	}
 }
 
@@ -477,6 +480,7 @@ func (s *searcher) recordConfirmed(a, b *trial, starved bool) {
 	f.Starved = starved && seen.dependsOnWait()
 	f.defectKey = seen.defectKey()
 	s.addEvidence(f, seen, q)
+	f.Facts = seen.facts(f)
 	if old := s.findings[q.signature]; old != nil {
 		f.Also, f.Aliases = old.Also, old.Aliases
 		f.Seen = max(f.Seen, old.Seen)
@@ -491,7 +495,9 @@ func (s *searcher) recordConfirmed(a, b *trial, starved bool) {
 	s.known[seen.step.kind.name()+":"+got.String()] = seen.rank()
 	for _, other := range a.also {
 		twice := slices.ContainsFunc(b.also, func(again sighting) bool { return again.signature() == other.signature() })
-		if twice && other.signature() != q.signature {
+		// A violation on another object may be another defect, so it gets its own inquiry.
+		belongs := other.harm == Harmless || other.sharesObject(seen.difference)
+		if twice && belongs && other.signature() != q.signature {
 			s.addSymptom(f, other)
 		}
 	}

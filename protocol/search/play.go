@@ -79,6 +79,7 @@ type play struct {
 	beforeLast   func() // is called before its last step; may be nil
 	// interrupted says that a pause of the stream has ended it.
 	interrupted bool
+	judged      int // steps that have had all the time for their response
 	closings    int // connections that the server has closed instead of responding
 
 	seen   map[string]outcome // reads since the last change, by their text
@@ -136,6 +137,9 @@ func (p *play) advance(ctx context.Context) disruption {
 			began := p.stage.cluster.Now()
 			p.do(ctx, i)
 			p.collect(ctx, i)
+			if ctx.Err() == nil {
+				p.judged = i + 1
+			}
 			p.noteTicking(p.steps[i], began)
 			p.checkServiceAfter(ctx, i, p.found[earlier:])
 			p.lighten(i)

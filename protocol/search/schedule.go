@@ -127,7 +127,7 @@ func (s *searcher) isDisruptionDue(spent disruptionBudget) bool {
 	return isPossible && fits && isWithinShare
 }
 
-// playDisrupted makes its batch as large as the time allows: it cannot be cut short.
+// playDisrupted makes its batch as large as the time allows: to cut it short wastes its restarts.
 func (s *searcher) playDisrupted(ctx context.Context, spent *disruptionBudget) error {
 	const smallest, largest = 2 * atOnce, 16 * atOnce
 	began, pausedBefore := time.Now(), s.stream.pausedFor()
@@ -139,7 +139,9 @@ func (s *searcher) playDisrupted(ctx context.Context, spent *disruptionBudget) e
 	plot := s.nextPlot()
 	var drawn []*play
 	for range spent.reserved + s.reserve(size-spent.reserved) {
-		drawn = append(drawn, s.drawnPlay(s.nextSeed(), plot, false))
+		p := s.drawnPlay(s.nextSeed(), plot, false)
+		p.endBy = s.lastDisruptedStep()
+		drawn = append(drawn, p)
 	}
 	spent.batches, spent.reserved = spent.batches+1, 0
 	if len(drawn) == 0 {
@@ -158,6 +160,15 @@ func (s *searcher) playDisrupted(ctx context.Context, spent *disruptionBudget) e
 	}
 	s.learnFrom(plays, s.suspects)
 	return nil
+}
+
+// lastDisruptedStep is zero for a search without a limit of time. It leaves some time to confirm
+// the differences that wait for that.
+func (s *searcher) lastDisruptedStep() time.Time {
+	if s.For > 0 && len(s.suspects) > 0 {
+		return s.began.Add(s.For + shrinkingGrace)
+	}
+	return s.lastConfirmation()
 }
 
 // knownOrSuspected are the differences that a play neither waits for, nor ends at.

@@ -55,6 +55,7 @@ type searcher struct {
 	lastEnd     time.Time // of a sequence
 
 	unconfirmedData map[string]string // by signature: sentences of differences that would harm data
+	unconfirmedHang map[string]string // the same for requests that have got no response
 
 	stop         *Finding // nil while service has never stopped
 	stopHasCause bool
@@ -78,11 +79,14 @@ func newSearcher(o Options) *searcher {
 		tried: experience{map[string]int{}, map[string]int{}, map[string]int{}},
 		known: knownRanks{}, findings: map[string]*Finding{}, covered: map[string]*Finding{}, harmless: map[string]*Finding{}, fickle: map[string]int{},
 		onlyInOld: map[string]int{}, novelty: newNovelty(), suspects: map[string]*inquiry{},
-		unconfirmedData: map[string]string{}, blamedBefore: map[kmsg.Key]bool{},
+		unconfirmedData: map[string]string{}, unconfirmedHang: map[string]string{}, blamedBefore: map[kmsg.Key]bool{},
 	}
 	if !o.Server.Virtual() { // the embedded broker gets new nodes every few sequences
 		s.server.cluster.journal, s.server.cluster.separation = new(journal), newSeparation()
 		s.server.cluster.journal.reset()
+	}
+	if o.For > 0 {
+		s.server.timeUp = s.began.Add(o.For)
 	}
 	s.numbers = s.seeds.Intn(500_000) // other names have other coordinators
 	s.offer = offer{&s.server.traits, &s.second.traits, len(o.Server.Brokers()), o.Replicas, o.Without, o.Avoid}
@@ -473,6 +477,11 @@ func (s *searcher) finish() *Report {
 	for _, signature := range slices.Sorted(maps.Keys(s.unconfirmedData)) {
 		if s.covered[signature] == nil {
 			r.UnconfirmedData = append(r.UnconfirmedData, s.unconfirmedData[signature])
+		}
+	}
+	for _, signature := range slices.Sorted(maps.Keys(s.unconfirmedHang)) {
+		if s.covered[signature] == nil { // no limit on notes may drop these
+			r.Notes = append(r.Notes, "not confirmed for lack of time, but a client would hang: "+s.unconfirmedHang[signature])
 		}
 	}
 	if len(s.unconfirmed) > 0 {

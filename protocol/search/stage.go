@@ -35,6 +35,10 @@ type stage struct {
 	avoided map[tallyKey]bool // requests that have stopped the server; it changes only while no play runs
 	service service
 
+	healthy readiness         // that new nodes have reached
+	stuckAt map[int]readiness // that a whole wait has ended with, by the number of brokers that were up
+	timeUp  time.Time         // the end of Options.For; zero: none
+
 	firstPatience time.Duration // for a response while the search meets new nodes
 	ignored       kmsg.Request  // the first that got none then, although its retry did
 
@@ -67,7 +71,7 @@ func newStage(c Cluster, o Options) *stage {
 		without: o.Without, releases: o.Releases,
 		fallbacks: map[kmsg.Key]int16{}, idle: map[int32][]Conn{}, tallies: map[tallyKey]*Tally{},
 		firstPatience: searching.response, places: make(chan struct{}, atOnce),
-		avoided: map[tallyKey]bool{}, service: service{turn: make(chan struct{}, 1)},
+		avoided: map[tallyKey]bool{}, stuckAt: map[int]readiness{}, service: service{turn: make(chan struct{}, 1)},
 	}
 }
 
@@ -282,7 +286,7 @@ func (st *stage) perform(ctx context.Context, plays []*play, doing func(string))
 		if st.cluster.stopped.Load() {
 			return ctx.Err()
 		}
-		if err := st.disrupt(ctx, d); err != nil && st.cluster.Crashed() == nil {
+		if err := st.disrupt(ctx, d, plays[0].endBy); err != nil && st.cluster.Crashed() == nil {
 			return fmt.Errorf("%s: %w", d, err)
 		}
 		doing("")
@@ -389,10 +393,8 @@ func (st *stage) freshenForStream(ctx context.Context) error {
 	return st.freshen(ctx, 0)
 }
 
-// recovery is how long nodes may take to serve after a disruption.
-const recovery = 90 * time.Second
-
-func (st *stage) disrupt(ctx context.Context, d disruption) error {
+// disrupt takes the time after which its plays take no step; zero: none.
+func (st *stage) disrupt(ctx context.Context, d disruption, until time.Time) error {
 	c, up := st.cluster, st.cluster.Brokers()
 	st.hangUp()
 	var err error
@@ -414,43 +416,15 @@ func (st *stage) disrupt(ctx context.Context, d disruption) error {
 		return err
 	}
 	st.service.restarted = time.Now()
-	// If it does not recover, the next steps say what is wrong. It may go on listing a broker.
-	const unlisting, pause = 15 * time.Second, 250 * time.Millisecond
-	for began := c.Now(); ctx.Err() == nil && c.Crashed() == nil; c.Sleep(ctx, pause) {
-		waited := c.Now().Sub(began)
-		st.followIDs(ctx)
-		st.unwell = waited > recovery
-		if st.unwell || st.serves(ctx, c.Brokers()[:len(up)], waited < unlisting) {
-			break
-		}
-	}
+	st.awaitRecovery(ctx, len(up), func() bool { return st.isPast(until) })
 	c.Sleep(ctx, 2*time.Second) // a new leader learns its high watermark from its followers
 	st.followIDs(ctx)
 	return nil
 }
 
-// serves is true if each broker says that each partition has a leader, and its replicas in sync. It
-// passes over a partition whose only replica is down.
-func (st *stage) serves(ctx context.Context, up []int32, onlyThose bool) bool {
-	for _, broker := range up {
-		resp, _ := st.ask(ctx, broker, kmsg.NewPtrMetadataRequest(), time.Second).(*kmsg.MetadataResponse)
-		if resp == nil || len(resp.Brokers) < len(up) || onlyThose && len(resp.Brokers) > len(up) || resp.ErrorCode != 0 {
-			return false
-		}
-		for _, t := range resp.Topics {
-			if t.ErrorCode != 0 {
-				return false
-			}
-			for _, p := range t.Partitions {
-				behind := func(id int32) bool { return slices.Contains(up, id) != slices.Contains(p.ISR, id) }
-				if len(p.Replicas) == 1 && !slices.Contains(up, p.Replicas[0]) {
-					continue
-				}
-				if p.ErrorCode != 0 || !slices.Contains(up, p.Leader) || slices.ContainsFunc(p.Replicas, behind) {
-					return false
-				}
-			}
-		}
-	}
-	return true
+// isPast reports whether a deadline has passed, and the search's time too. Before that, further
+// plays need nodes that have recovered.
+func (st *stage) isPast(deadline time.Time) bool {
+	now := time.Now()
+	return !deadline.IsZero() && !st.timeUp.IsZero() && now.After(deadline) && now.After(st.timeUp)
 }

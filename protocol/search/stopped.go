@@ -153,6 +153,7 @@ func (s *searcher) describeStop(seen *stop) *Finding {
 		Impact: clientharm.Hang, Consequence: "clients wait, or retry without progress", Wanted: "the cluster goes on serving",
 		Also: slices.Clone(seen.symptoms[:min(len(seen.symptoms), mostSymptoms)]), Steps: s.Steps,
 	}
+	f.Facts.Title = f.Sentence
 	stillWorks := "nothing else that Soak checks still works"
 	if len(working) > 0 {
 		f.Signature, stillWorks = strings.Join(stopped, "+")+stopSuffix, "still working: "+strings.Join(working, ", ")
@@ -206,7 +207,7 @@ func (s *searcher) examineStoppedNodes(ctx context.Context, f *Finding, seen *st
 	s.doing(fmt.Sprintf("the cluster has stopped serving; trying a restart, for %v at most", 2*patience))
 	within, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
-	helps := st.disrupt(within, killAll) == nil && s.Server.Crashed() == nil
+	helps := st.disrupt(within, killAll, time.Time{}) == nil && s.Server.Crashed() == nil
 	if helps {
 		st.renameCheck()
 		helps = len(st.runProbes(ctx, st.service.probes, patience, false)) == 0 && s.Server.Crashed() == nil
@@ -240,8 +241,9 @@ func (s *searcher) addCause(f *Finding, seen *stop, cause *stopCause) {
 	}
 	s.stopHasCause = true
 	f.Sentence, f.Steps, f.Minimal = sentence, cause.steps.lines(), cause.isMinimal
+	f.Facts.Title = sentence
 	if cause.blamed != nil && cause.blamed.kind != nil {
-		f.Request = cause.name()
+		f.Request, f.Facts.Request = cause.name(), cause.name()
 	}
 	if cause.beside != nil && len(cause.steps) > 0 {
 		f.Details = append(f.Details, fmt.Sprintf("new nodes stopped again when Soak sent the last of these requests beside a plain %s", cause.beside.key.Name()))

@@ -127,13 +127,13 @@ func (m *sequenceStream) play(period context.Context, timed bool, known knownRan
 	return p, nil
 }
 
-// playInStream forgets the step during which the period has ended: its response was not waited for.
+// playInStream forgets a step whose wait for its response the end of the period has cut short.
 func (st *stage) playInStream(ctx, period context.Context, p *play) {
 	st.plays.Add(1)
 	p.advance(period)
 	if period.Err() != nil {
 		p.interrupted = true
-		p.results = p.results[:max(0, len(p.results)-1)]
+		p.results = p.results[:max(p.judged, len(p.results)-1)]
 		p.found = slices.DeleteFunc(p.found, func(seen sighting) bool { return len(seen.steps) > len(p.results) })
 	}
 	st.noticeCrash(ctx, []*play{p})

@@ -22,10 +22,16 @@ func (seen *sighting) defectKey() string {
 	return fmt.Sprint(cause, ": ", state, seen.harm == Forgotten)
 }
 
-// lastCause names the last change that is more than a preparation; "" if there is none.
+// lastCause names the last change that is more than a preparation; "" if there is none. A restart
+// or a timeout comes with the change before it, since it can undo each in another way.
 func (q sequence) lastCause() string {
-	for _, s := range slices.Backward(q) {
-		if cause := s.cause(); cause != "" {
+	for i, s := range slices.Backward(q) {
+		cause := s.cause()
+		if cause != "" && s.disruption != "" {
+			requests := q[:i].without(func(j int) bool { return q[j].disruption != "" })
+			return cause + " after " + requests.lastCause()
+		}
+		if cause != "" {
 			return cause
 		}
 	}
@@ -92,6 +98,17 @@ func (d *difference) state() string {
 		}
 	}
 	return ""
+}
+
+// sharesObject is false if two differences of a response are in different items of it.
+func (d *difference) sharesObject(other *difference) bool {
+	for _, list := range []string{"Topics", "Partitions", "Groups", "Resources", "Configs", "TransactionStates"} {
+		own, theirs := d.key(list), other.key(list)
+		if own != "" && theirs != "" && own != theirs {
+			return false
+		}
+	}
+	return true
 }
 
 // joinSymptoms leaves one finding for each defect. They come worst first, and the worst stays.

@@ -92,6 +92,9 @@ func (st *stage) meet(ctx context.Context) error {
 	st.learnDefaults(ctx)
 	st.learnSweep(ctx)
 	st.learnRuledFeatures(ctx)
+	if err := st.learnReadiness(ctx); err != nil {
+		return err
+	}
 	if err := st.learnPlacement(ctx); err != nil {
 		return err
 	}

@@ -87,13 +87,15 @@ func (s *searcher) inSupportedVersion(seen sighting) sighting {
 	return seen
 }
 
+const noClientSends = "no client sends "
+
 // unusual says why no client would send a step's content now; "" if one may.
 func (p *play) unusual(s *step, req kmsg.Request) string {
 	if p.stage.traits.noTopicIDs && s.needsTopicIDs() {
 		return "clients use names where a server has no topic ids"
 	}
 	if what := p.world.unusualContent(s, req); what != "" {
-		return "no client sends " + what
+		return noClientSends + what
 	}
 	return ""
 }

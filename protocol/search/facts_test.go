@@ -1,0 +1,129 @@
+package search_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/longtest"
+	"soak/internal/triage"
+	"soak/protocol/search"
+)
+
+func TestAFindingHasItsFacts(t *testing.T) {
+	forgets := func(c *tampered, _ kmsg.Request, resp kmsg.Response) error {
+		if c.restarted {
+			return withoutISR(c, nil, resp)
+		}
+		return nil
+	}
+	for _, c := range []struct {
+		defect defect
+		steps  []string
+		want   triage.Facts
+	}{
+		{withoutISR, of(create, metadata), triage.Facts{Request: "Metadata", Field: "ISR"}},
+		{losing(kmsg.OffsetCommit, search.ErrClosed), of(create, commit), triage.Facts{Request: "OffsetCommit", Got: "a closed connection", Due: "NONE"}},
+		{forgets, of(create, metadata, "kill all nodes, and start them", metadata), triage.Facts{Request: "Metadata"}},
+	} {
+		o := options(t, c.defect)
+		o.Steps = c.steps
+		found := harmful(run(t, o))
+		if len(found) != 1 {
+			t.Fatalf("%q: got %+v", c.steps, found)
+		}
+		got := found[0].Facts
+		joinedBy := triage.Facts{Request: got.Request, Field: got.Field, Got: got.Got, Due: got.Due}
+		if joinedBy != c.want || !strings.HasPrefix(got.Title, got.Request) || !strings.HasPrefix(got.Sent, got.Request) || got.Received == "" {
+			t.Errorf("%q: got %+v, want %+v", c.steps, got, c.want)
+		}
+	}
+}
+
+var withoutISR = on(func(r *kmsg.MetadataResponse) {
+	for _, topic := range r.Topics {
+		for i := range topic.Partitions {
+			topic.Partitions[i].ISR = []int32{topic.Partitions[i].Leader}
+		}
+	}
+})
+
+func TestADefectOfAnotherObjectIsNoSymptom(t *testing.T) {
+	o := options(t, on(func(r *kmsg.MetadataResponse) {
+		for _, topic := range r.Topics {
+			for i := range topic.Partitions {
+				if p := &topic.Partitions[i]; strings.HasSuffix(*topic.Topic, "-c") {
+					p.ISR = []int32{p.Leader}
+				} else if strings.HasSuffix(*topic.Topic, "-d") {
+					p.OfflineReplicas = p.Replicas
+				}
+			}
+		}
+	}))
+	bench := search.NewBench(t, o)
+	r, err := bench.Examine(t.Context(), of(create, strings.ReplaceAll(create, "$c", "$d"), `Metadata v9 {Topics: [{Topic: $c}, {Topic: $d}]}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if found := harmful(r); len(found) == 0 || slices.ContainsFunc(found, func(f search.Finding) bool { return len(f.Aliases) > 0 }) {
+		t.Errorf("got %+v", found)
+	}
+}
+
+func TestAFalseISRIsNotWaitedFor(t *testing.T) {
+	o := options(t, withoutISR)
+	o.Steps = of(create, "kill all nodes, and start them", commit)
+	began := o.Server.Now()
+	run(t, o)
+	if took := o.Server.Now().Sub(began); took > time.Minute { // of virtual time
+		t.Errorf("one restart took %v", took)
+	}
+}
+
+func TestASearchKeepsToItsTimeIfNodesDoNotRecover(t *testing.T) {
+	longtest.Medium(t)
+	var first, last time.Time // on the bubble's clock
+	nodes := &standIn{changes: func(n *standIn, resp kmsg.Response) {
+		last = time.Now()
+		if first.IsZero() {
+			first = last
+		}
+		if r, is := resp.(*kmsg.MetadataResponse); is && n.restarts > 0 && len(r.Topics) > 3 {
+			r.Topics[0].ErrorCode = kerr.LeaderNotAvailable.Code
+		}
+	}}
+	r := searchStandIn(t, nodes, search.Options{For: 30 * time.Second, Sequences: 30})
+	if took := last.Sub(first); r.Restarts == 0 || took > 70*time.Second || len(harmful(r)) > 0 {
+		t.Errorf("%d restarts in %v; findings: %+v", r.Restarts, took, harmful(r))
+	}
+}
+
+func ignoresListOffsets(_ *standIn, req kmsg.Request) bool {
+	return kmsg.Key(req.Key()) == kmsg.ListOffsets
+}
+
+func TestAHangIsFoundWhileItBlocksAllSequences(t *testing.T) {
+	longtest.Medium(t)
+	r := searchStandIn(t, &standIn{swallows: ignoresListOffsets}, search.Options{For: 20 * time.Second, Sequences: 60})
+	if found := harmful(r); len(found) != 1 || found[0].Facts.Got != "no response" {
+		t.Errorf("got %+v; notes: %q", found, r.Notes)
+	}
+}
+
+func TestAHangIsListedIfNoTimeIsLeftToConfirmIt(t *testing.T) {
+	longtest.Medium(t)
+	nodes := &standIn{swallows: ignoresListOffsets, changes: func(n *standIn, resp kmsg.Response) {
+		if r, is := resp.(*kmsg.ProduceResponse); is && len(r.Topics) > 0 && len(r.Topics[0].Partitions) > 0 {
+			r.Topics[0].Partitions[0].BaseOffset += 5
+		}
+	}}
+	slowReport := func(search.Finding) { time.Sleep(time.Minute) } // on the bubble's clock
+	r := searchStandIn(t, nodes, search.Options{For: 15 * time.Second, Sequences: 16, Found: slowReport})
+	if notes := strings.Join(r.Notes, "\n"); !strings.Contains(notes, "a client would hang: ListOffsets gets no response") {
+		t.Errorf("notes: %s", notes)
+	}
+}
