@@ -6,18 +6,22 @@ import (
 	"slices"
 
 	"soak/checkers"
+	"soak/internal/triage"
 )
 
 // Broken is the runs that have one failure, by its identity.
 type Broken struct {
 	Group                // the shortest of these runs with the failure's root, and their number
 	Also  map[string]int // by checker: the runs in which it found a consequence
+
+	rank triage.Rank // the worst of these runs
 }
 
-// Broken lists the failures, the most frequent first. A run with several counts for each.
+// Broken lists the failures, the worst first, and then the most frequent. A run with several counts
+// for each.
 func (t *Tally) Broken() []*Broken {
 	return slices.SortedFunc(maps.Values(t.broken), func(a, b *Broken) int {
-		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Identity, b.Identity))
+		return cmp.Or(cmp.Compare(b.rank, a.rank), cmp.Compare(b.Count, a.Count), cmp.Compare(a.Identity, b.Identity))
 	})
 }
 
@@ -44,6 +48,9 @@ func (a *Answer) number(r *checkers.Report) {
 		kept := &a.Failures[i]
 		v := checkers.Violation{Kind: kept.Kind, Facts: checkers.Facts{Symptom: kept.Symptom}}
 		kept.Position = 1 + slices.IndexFunc(all, func(f checkers.Failure) bool { return f.Has(kept.Checker, &v) })
+		if kept.Position > 0 {
+			kept.Rank = all[kept.Position-1].Rank
+		}
 	}
 }
 
@@ -75,6 +82,7 @@ func (t *Tally) groupByIdentity(a *Answer) {
 			b.Group = g
 		}
 		b.Count++
+		b.rank = max(b.rank, f.Rank)
 		for _, checker := range also[i] {
 			b.Also[checker]++
 		}

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"soak/checkers"
+	"soak/internal/triage"
 )
 
 func TestRunsAreGroupedByTheirFailures(t *testing.T) {
@@ -25,5 +28,17 @@ func TestRunsAreGroupedByTheirFailures(t *testing.T) {
 	want := []string{"records-lost: 3, seed 2, map[record-order:3]", Determinism + "/a: 1, seed 3, map[]", "placement: 1, seed 2, map[]"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestARareLossStandsBeforeAFrequentError(t *testing.T) {
+	tally := NewTally(nil)
+	refusal := Failure{Class: Class{checkers.Responses, checkers.KindFatalError}, Rank: triage.FailingRequest}
+	loss := Failure{Class: Class{checkers.AckedRecords, "lost-tail"}, Rank: triage.Loss}
+	for _, f := range []Failure{refusal, refusal, loss} {
+		tally.groupByIdentity(&Answer{Failures: []Failure{f}})
+	}
+	if first := tally.Broken()[0].Identity; first != "records-lost" {
+		t.Errorf("%s is first", first)
 	}
 }

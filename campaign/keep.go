@@ -28,7 +28,7 @@ type Kept struct {
 // mostKept bounds the run folders that one campaign writes.
 const mostKept = 12
 
-// Keep repeats the shortest run of each of the largest groups with a run folder, and compares the
+// Keep repeats the shortest run of each of the first groups with a run folder, and compares the
 // hashes. runs.Out is o.Dir. When ctx ends, the remaining groups get no folder.
 func Keep(ctx context.Context, o Options, t *Tally, runs child.Runner) []Kept {
 	var out []Kept
