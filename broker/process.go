@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"soak/broker/core"
+	"soak/internal/machine"
 	"soak/internal/usage"
 )
 
@@ -37,6 +38,7 @@ func watchUsage(ctx context.Context, data string, clients net.Addr, stats func(c
 	var disk int64
 	var before usage.Usage
 	var cpuWait usage.CPUWait
+	pressure := machine.NodePressure()
 	var at time.Time
 	metaWaiting := math.MaxInt // the fewest since the last line
 	for lines := 0; ; {
@@ -60,6 +62,7 @@ func watchUsage(ctx context.Context, data string, clients net.Addr, stats func(c
 			if percent := cpuWait.OwnPercent(); percent != nil {
 				line = append(line, "cpu_wait", *percent)
 			}
+			line = append(line, "cpu_pressure", pressure.Percent(now.Sub(at)))
 			if err == nil {
 				line = append(line, "waiting", s.Waiting(), "meta_waiting", metaWaiting)
 			}

@@ -408,6 +408,8 @@ func (c *Collector) stats(line []byte) bool {
 		Cores   float64
 		Waiting *int64
 		CPUWait *int64 `json:"cpu_wait"`
+
+		CPUPressure int `json:"cpu_pressure"`
 	}
 	if err := json.Unmarshal(line, &s); err != nil || s.Msg != "stats" {
 		return false
@@ -421,6 +423,7 @@ func (c *Collector) stats(line []byte) bool {
 		Memory: max(0, s.Memory), HeapLive: s.HeapLive, Goroutines: s.Goroutines, Descriptors: max(0, s.Descriptors),
 		Threads: s.Threads, Files: s.Files, Sockets: s.Sockets, ClientSockets: s.ClientSockets, ClosedSockets: s.ClosedSockets,
 		Cores: s.Cores, Disk: s.Disk, Waiting: s.Waiting, MetaWaiting: s.MetaWaiting, CPUWait: s.CPUWait,
+		CPUPressure: s.CPUPressure,
 	})
 	return true
 }

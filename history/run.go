@@ -301,6 +301,8 @@ type NodeMetric struct {
 	// CPUWait is how long its threads waited for a processor in its last second, added up, in
 	// percent. nil: it was not measured.
 	CPUWait *int64 `json:"cpu_wait,omitempty"`
+	// CPUPressure is as in Metric, but of the node's machine, which may be a virtual one.
+	CPUPressure int `json:"cpu_pressure,omitempty"`
 
 	Disk    int64  `json:"disk,omitempty"`    // bytes in its data directory
 	Waiting *int64 `json:"waiting,omitempty"` // requests of clients and of itself that wait for something; nil: it does not tell

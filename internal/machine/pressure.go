@@ -15,7 +15,10 @@ import (
 // OwnContainer is a variable. If it is set, all nodes run in Soak's own container, as in a pod.
 const OwnContainer = "SOAK_OWN_CONTAINER"
 
-const throttling = "cpu.stat"
+const (
+	machinePressure = "/proc/pressure/cpu"
+	throttling      = "cpu.stat"
+)
 
 // pressureFiles say how long tasks have waited: on the machine, and in the container in which Soak
 // may run with a CPU quota. Where the kernel keeps no pressure, it still tells of throttling.
@@ -38,10 +41,19 @@ type Pressure struct {
 	guessed bool               // the kernel reports none
 }
 
+// NodePressure is the Pressure that a node or its meter measures. It leaves out the node's own
+// container, whose CPU quota is a fault's work.
+func NodePressure() *Pressure {
+	if os.Getenv(OwnContainer) != "" {
+		return &Pressure{}
+	}
+	return &Pressure{files: []string{machinePressure}}
+}
+
 // Percent is the share of the time since the last call in which some task waited for a processor.
 func (p *Pressure) Percent(elapsed time.Duration) int {
 	if p.files == nil {
-		p.files = pressureFiles("/proc/pressure/cpu", "/sys/fs/cgroup", os.Getenv(OwnContainer) != "")
+		p.files = pressureFiles(machinePressure, "/sys/fs/cgroup", os.Getenv(OwnContainer) != "")
 	}
 	before, most := p.waited, 0
 	p.waited, p.guessed = map[string]waiting{}, true

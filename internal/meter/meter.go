@@ -14,6 +14,7 @@ import (
 
 	"soak/history"
 	"soak/internal/ctxtime"
+	"soak/internal/machine"
 	"soak/internal/usage"
 )
 
@@ -38,6 +39,7 @@ const DataVariable = "SOAK_METER_DATA"
 func Watch(ctx context.Context, pid, clientPort int, data string, take func(history.NodeMetric)) error {
 	var entries, bytes int64
 	var wait usage.CPUWait
+	pressure, measured := machine.NodePressure(), time.Now()
 	for i := 0; ; i++ {
 		h, err := usage.OfMany(pid, clientPort, together)
 		if err != nil {
@@ -50,8 +52,9 @@ func Watch(ctx context.Context, pid, clientPort int, data string, take func(hist
 			Up: true, Memory: h.Memory, Threads: h.Threads, Descriptors: h.Descriptors, Files: h.Files,
 			Sockets: h.Sockets, ClientSockets: h.ClientSockets, ClosedSockets: h.ClosedSockets,
 			Mappings: h.Mappings, FileLimit: h.FileLimit, Stored: entries, StoredBytes: bytes,
-			CPUWait: wait.Percent(pid),
+			CPUWait: wait.Percent(pid), CPUPressure: pressure.Percent(time.Since(measured)),
 		})
+		measured = time.Now()
 		if ctxtime.Sleep(ctx, time.Until(time.Now().Truncate(every).Add(every))) != nil {
 			return nil
 		}

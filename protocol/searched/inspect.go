@@ -34,7 +34,9 @@ type samples struct {
 type sample struct {
 	at      time.Time
 	cpuWait *int64
-	logSize int64
+	// pressure is that of the node's machine, which may not be Soak's.
+	pressure *int64
+	logSize  int64
 }
 
 func newSamples(cfg chaos.Config) *samples {
@@ -44,7 +46,7 @@ func newSamples(cfg chaos.Config) *samples {
 
 func (s *samples) add(m history.NodeMetric) {
 	const memory = 600
-	next := sample{at: time.Now(), cpuWait: m.CPUWait}
+	next := sample{at: time.Now(), cpuWait: m.CPUWait, pressure: new(int64(m.CPUPressure))}
 	if info, err := os.Stat(s.logOf(m.Node)); err == nil {
 		next.logSize = info.Size()
 	}
@@ -54,23 +56,22 @@ func (s *samples) add(m history.NodeMetric) {
 	s.byNode[m.Node] = all[max(0, len(all)-memory):]
 }
 
-// longestWait is the mean wait for a processor since some time, in percent, of the node that has
-// waited most.
-func (s *samples) longestWait(since time.Time) (longest int64, isMeasured bool) {
+// highestMean is the mean of a measurement since some time, on the node that has the highest.
+func (s *samples) highestMean(since time.Time, of func(sample) *int64) (highest int64, isMeasured bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, all := range s.byNode {
 		var sum, count int64
 		for _, x := range all {
-			if x.cpuWait != nil && x.at.After(since) {
-				sum, count = sum+*x.cpuWait, count+1
+			if of(x) != nil && x.at.After(since) {
+				sum, count = sum+*of(x), count+1
 			}
 		}
 		if count > 0 {
-			longest, isMeasured = max(longest, sum/count), true
+			highest, isMeasured = max(highest, sum/count), true
 		}
 	}
-	return longest, isMeasured
+	return highest, isMeasured
 }
 
 // WatchStarvation implements search.Inspectable, with the limits of the checkers. The machine's
@@ -83,10 +84,11 @@ func (r *Real) WatchStarvation() (wasStarved func() bool) {
 	pressure.Percent(0)
 	soak.OwnPercent()
 	return func() bool {
-		ofNodes, isMeasured := r.nodes.samples.longestWait(began)
+		ofNodes, isMeasured := r.nodes.samples.highestMean(began, func(x sample) *int64 { return x.cpuWait })
+		atNodes, _ := r.nodes.samples.highestMean(began, func(x sample) *int64 { return x.pressure })
 		ofSoak := soak.OwnPercent()
 		hasWaited := !isMeasured || ofNodes >= starvedNode || ofSoak != nil && *ofSoak >= starvedSoak
-		return hasWaited && pressure.Percent(time.Since(began)) >= starvedMachine
+		return hasWaited && max(pressure.Percent(time.Since(began)), int(atNodes)) >= starvedMachine
 	}
 }
 

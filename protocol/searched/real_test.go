@@ -131,7 +131,7 @@ func TestAnIdleNodeHasNotWaited(t *testing.T) {
 	s := &samples{byNode: map[int32][]sample{1: {
 		{at: began.Add(-time.Second), cpuWait: new(int64(300))}, {at: began.Add(time.Second), cpuWait: new(int64(2))},
 	}}}
-	if wait, isMeasured := s.longestWait(began); wait != 2 || !isMeasured {
+	if wait, isMeasured := s.highestMean(began, func(x sample) *int64 { return x.cpuWait }); wait != 2 || !isMeasured {
 		t.Errorf("it has waited for %d %%", wait)
 	}
 }

@@ -27,14 +27,19 @@ const (
 // cpuSample is what one measurement says of processors.
 type cpuSample struct {
 	Window
-	pressure int64
+	pressure int64    // on Soak's machine
+	atNodes  int64    // the pressure where the nodes run
 	waits    []*int64 // of Soak, and then of each node; nil: not measured
 }
 
 // notePressure keeps the sample. Reports of stalls do not replace it: a node that gets a tenth of a
 // core is slow all the time, and never stands still.
 func (s *Shared) notePressure(m *history.Metric) {
-	if m.CPUPressure == 0 {
+	var atNodes int64
+	for _, n := range m.Nodes {
+		atNodes = max(atNodes, int64(n.CPUPressure))
+	}
+	if m.CPUPressure == 0 && atNodes == 0 {
 		return
 	}
 	waits := make([]*int64, 1+s.Run.Nodes)
@@ -46,14 +51,14 @@ func (s *Shared) notePressure(m *history.Metric) {
 			waits[n.Node] = n.CPUWait
 		}
 	}
-	s.pressures = append(s.pressures, cpuSample{Window{From: m.Time - m.Interval, To: m.Time}, int64(m.CPUPressure), waits})
+	s.pressures = append(s.pressures, cpuSample{Window{From: m.Time - m.Interval, To: m.Time}, int64(m.CPUPressure), atNodes, waits})
 }
 
 // longestWait takes the machine's pressure for whoever was not measured: a node that starts, an
 // attached cluster, or all in an older run.
 func (x *cpuSample) longestWait(of []int32) (longest int64) {
 	for _, id := range of {
-		wait := x.pressure
+		wait := max(x.pressure, x.atNodes)
 		if id >= 0 && int(id) < len(x.waits) && x.waits[id] != nil {
 			wait = *x.waits[id]
 		}
@@ -100,7 +105,10 @@ func (s *Shared) starvationOf(w Window, waited func() bool) (Grounds, bool) {
 		g.Why = s.slowStart(w.From, w.To)
 		return g, g.Why != ""
 	}
-	pressure := s.mean(w, func(x *cpuSample) int64 { return x.pressure })
+	pressure := max(
+		s.mean(w, func(x *cpuSample) int64 { return x.pressure }),
+		s.mean(w, func(x *cpuSample) int64 { return x.atNodes }),
+	)
 	if pressure < starvedPressure || !waited() {
 		return g, false
 	}

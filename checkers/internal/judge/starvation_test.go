@@ -99,3 +99,20 @@ func TestStarvationExcusesOnlyWhoWaited(t *testing.T) {
 		}
 	}
 }
+
+// Soak's machine is idle. The nodes wait for a processor, and n1 never gets in sync.
+func TestStarvationInAVirtualMachine(t *testing.T) {
+	for pressure, want := range map[int]judge.Outcome{60: judge.Violated, 95: judge.Inconclusive} {
+		s, at := judgetest.ForeignRun()
+		s.Faults = []*history.Fault{{ID: 1, Kind: "kill", Nodes: []int32{1}, Asked: at(-70), Effective: at(-70), HealAsked: at(-55), Healed: at(5)}}
+		s.ISR(at(5), "new", judge.CreateTopicCommand, 2, 2, 3)
+		shared := judgetest.Alone(&s.Run)
+		for second := range int64(60) {
+			nodes := []history.NodeMetric{{Node: 2, CPUWait: new(int64(90)), CPUPressure: pressure}}
+			judgetest.IntakeOf(shared).Metric(&history.Metric{Time: at(second + 1), Interval: judge.NanosOfSecond, Nodes: nodes})
+		}
+		if v := judgetest.Feed(liveness.Recovery.Make(shared), s); v.Outcome != want {
+			t.Errorf("a pressure of %d %%: %s, %s", pressure, v.Outcome, v.Reason)
+		}
+	}
+}
