@@ -273,7 +273,7 @@ func (c *groupProgress) classify(g *groupCourse, p judge.Partition, s groupStall
 	a = judge.Anomaly{Violation: judge.Evidenced(v, by...), Written: s.From}
 	a.Time = lost.To
 	a = a.Plead(pleas...).Plead(c.limited(g, lost, excepted, bound)...)
-	return a.Plead(c.slowMachine(lost, excepted, bound)...).Plead(unrecorded(c.Shared, lost.To)...), true
+	return a.Plead(c.slowMachine(lost, excepted, bound, &g.pace)...).Plead(unrecorded(c.Shared, lost.To)...), true
 }
 
 func (r *failureRun) words() string {
@@ -290,11 +290,11 @@ func unknownCause(g *groupCourse, w judge.Window) judge.Grounds {
 
 // slowMachine are the machine's grounds for a time that reached a bound. Stalls count only if it
 // would not have without them: a group's bounds are long, and most stalls short.
-func (c *groupProgress) slowMachine(w judge.Window, excepted []judge.Window, bound int64) (all []judge.Grounds) {
+func (c *groupProgress) slowMachine(w judge.Window, excepted []judge.Window, bound int64, pace *judge.Pace) (all []judge.Grounds) {
 	if stall := judge.StallIn(c.StallWindows(), w); stall != nil && outside(w, excepted, c.machine) < bound {
 		all = append(all, c.StallGrounds(stall.Event))
 	}
-	if g, starved := c.Starvation(w); starved {
+	if g, starved := c.StarvedWork(w, pace); starved {
 		all = append(all, g)
 	}
 	if g, locked := c.LockedOut(w); locked {

@@ -35,6 +35,7 @@ type groupCourse struct {
 	partitions map[judge.Partition]*partitionCourse
 	failures   requestRuns                    // of its members
 	refusals   requestRuns                    // those of them that the cluster caused
+	pace       judge.Pace                     // of those
 	limits     map[history.Request]*limitRuns // those that a setting may have caused
 	answered   *history.Operation             // the latest fetch of offsets that succeeded
 	committed  int64                          // when a member's commit was last acknowledged

@@ -73,7 +73,7 @@ func (c *groupProgress) replaced(g *groupCourse) {
 		plea = judge.Grounds{Excuse: judge.ExcuseClient, Place: "the members of group " + g.name, Window: wait, Why: "no request kept failing, and another group caught up meanwhile"}
 		c.clients = append(c.clients, v.Sentence)
 	}
-	c.Suspect(judge.Anomaly{Violation: judge.Evidenced(v, g.first, g.second), Written: g.committed}.Plead(plea).Plead(c.slowMachine(wait, g.troubled, leastWait)...))
+	c.Suspect(judge.Anomaly{Violation: judge.Evidenced(v, g.first, g.second), Written: g.committed}.Plead(plea).Plead(c.slowMachine(wait, g.troubled, leastWait, &g.pace)...))
 }
 
 // othersCaughtUp reports whether another group got to the end of all that this one had left, early
@@ -120,7 +120,7 @@ func (c *groupProgress) stuck(g *groupCourse) {
 		a = a.Plead(judge.Grounds{Excuse: judge.ExcuseUnhealed, Place: "the cluster", Window: wait, Why: "the cluster had not recovered from its faults"})
 	}
 	a = a.Plead(c.limited(g, wait, g.troubled, leastWait)...)
-	c.Suspect(a.Plead(c.slowMachine(wait, g.troubled, leastWait)...).Plead(unrecorded(c.Shared, wait.To)...))
+	c.Suspect(a.Plead(c.slowMachine(wait, g.troubled, leastWait, &g.pace)...).Plead(unrecorded(c.Shared, wait.To)...))
 }
 
 // stopped finds a partition in which the new members got nowhere.

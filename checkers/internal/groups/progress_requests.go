@@ -123,6 +123,7 @@ func (g *groupCourse) asked(op *history.Operation) {
 	}
 	if g.failures.fail(op); g.refused(op, a) {
 		g.refusals.fail(op)
+		g.pace.Add(op)
 	}
 }
 

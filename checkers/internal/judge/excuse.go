@@ -58,6 +58,8 @@ type Anomaly struct {
 	// Count is how many anomalies it stands for if it is excused; 0 means 1.
 	Count int64
 	Pleas []Grounds
+	// Pace is that of the work that was held up, if the checker knows it.
+	Pace *Pace
 
 	checker *Entry // set when it is reported
 }

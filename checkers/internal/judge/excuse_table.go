@@ -242,7 +242,7 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseWarmUp, Means: "another server is cold, or clients give up what they sent before",
 			Place: "a kind of operation", Until: "10 s into the load, or those batches are given up",
-			Refuted:   "the failures go on",
+			Refuted:   "the failures go on, or come at once with an error that no slow node explains",
 			Tolerated: kinds{KindFailingInQuiet, KindNoProgress},
 		},
 		{
@@ -469,6 +469,7 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseStarvation, Means: "while the time was lost, the CPU pressure was 80 % or more, and a node waited for a processor half of the time, or Soak all the time. A slow stop counts only that node's wait",
 			Place: "who waited", Until: "the pressure falls",
+			Refuted:      "requests are refused at once, and no slow node explains that; or nobody waits more than while writes were quick (docs/troubleshooting.md#the-machine-stalls)",
 			find:         (*Shared).findStarvation,
 			Inconclusive: slices.Concat(late, idle, groupStalls, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck, KindTxnOverdue, KindReaderStuck, KindKeyHanging, KindNeverCompacted, KindAppHung, KindStopped}),
 		},

@@ -157,13 +157,21 @@ func TestAnomaliesThatCouldNotWaitKeepACheckerFromHolding(t *testing.T) {
 
 // The reference broker reports its stalls, but has none while it gets a tenth of a core.
 func TestAStarvedMachineAccusesTheReferenceBrokerOfNoSlowness(t *testing.T) {
+	timeOut := func(s *judgetest.Story) {
+		s.Refuse(1, 20*time.Second, 25*time.Second)
+		for _, op := range s.Ops {
+			if op.Error != "" {
+				op.Error = "REQUEST_TIMED_OUT (7)"
+			}
+		}
+	}
 	for _, c := range []struct {
 		kind    string
 		slow    func(*judgetest.Story)
 		checker func(*judge.Shared) judge.Checker
 	}{
 		{judge.KindSlowInQuiet, func(s *judgetest.Story) { s.Delay(1, 20*time.Second, 25*time.Second, 3*time.Second, false) }, liveness.LatencyQuiet.Make},
-		{judge.KindFailingInQuiet, func(s *judgetest.Story) { s.Refuse(1, 20*time.Second, 25*time.Second) }, liveness.ErrorsQuiet.Make},
+		{judge.KindFailingInQuiet, timeOut, liveness.ErrorsQuiet.Make},
 	} {
 		for from, starved := range map[int64]bool{10: true, 35: false} { // the other half of the run
 			s := judgetest.CalmRun()

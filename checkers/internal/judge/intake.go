@@ -41,6 +41,7 @@ func (in Intake) Operation(op *history.Operation) {
 	in.Builder.Operation(op)
 	if !in.Builder.Live() {
 		in.Shared.quotas.add(op)
+		in.Shared.noteWrite(op)
 		in.Shared.seeCreation(op)
 		if mayRefuseLoad(in.Shared.Run) {
 			in.Shared.errors.add(op)

@@ -20,6 +20,7 @@ type Shared struct {
 	notes  history.Notes
 
 	pressures  []cpuSample // ascending
+	writePace  Pace        // of plain writes, which pass through all nodes
 	limits     limitRecords
 	traffic    trafficSource
 	milestones []*history.Event // for the timeline

@@ -22,6 +22,16 @@ const (
 	starvedRunner = 100
 	// To serve nobody for a whole bound, a node must have had several threads waiting all the time.
 	starvedToAStop = 200
+	// Nodes wait more than before if their wait has grown by a quarter, or by this much. One more
+	// busy thread adds that on a starved machine.
+	furtherWait = 40
+)
+
+const (
+	// goodStretch is how long writes must have been quick to show what wait the nodes can bear.
+	goodStretch = 5 * NanosOfSecond
+	// longStall is too long for the aftermath of a peak of load, such as an election.
+	longStall = 40 * NanosOfSecond
 )
 
 // cpuSample is what one measurement says of processors.
@@ -65,6 +75,15 @@ func (x *cpuSample) longestWait(of []int32) (longest int64) {
 		longest = max(longest, wait)
 	}
 	return longest
+}
+
+// measuredWait is 0 for whoever was not measured. The pressure cannot stand in here, as it is 100 %
+// however much the load grows.
+func (x *cpuSample) measuredWait(id int32) int64 {
+	if int(id) >= len(x.waits) || x.waits[id] == nil {
+		return 0
+	}
+	return *x.waits[id]
 }
 
 // mean leaves out the time before the run, of which nothing is known. Within the run, time without
@@ -121,11 +140,57 @@ func (s *Shared) findStarvation(a *Anomaly) (Grounds, bool) {
 	case a.During == (Window{}):
 		return Grounds{}, false
 	case a.Kind == KindStopped:
-		return s.starvationOf(a.During, func() bool { return s.CPUWait(a.During, s.Run.NodeIDs()...) >= starvedToAStop })
+		g, starved := s.starvationOf(a.During, func() bool { return s.CPUWait(a.During, s.Run.NodeIDs()...) >= starvedToAStop })
+		return g, starved && s.slowedDown(a.During, a.Pace)
+	case a.Kind == KindTxnOverdue, a.Kind == KindReaderStuck:
+		return s.StarvedWork(a.During, a.Pace)
 	case a.Kind == KindStopHung: // no client takes part in it
 		return s.starvationOf(a.During, func() bool { return s.CPUWait(a.During, a.Nodes...) >= starvedNode })
 	}
 	return s.Starvation(a.During)
+}
+
+// StarvedWork is Starvation for everyday work that stood still. It explains only what is slow, and
+// slower than before. A start, a recovery or a compaction needs far more processor time than the
+// work before it, so those have only Starvation.
+func (s *Shared) StarvedWork(w Window, work *Pace) (Grounds, bool) {
+	g, starved := s.Starvation(w)
+	return g, starved && s.slowedDown(w, work)
+}
+
+// slowedDown reports whether a lack of processors can be why some work stood still. A quick refusal
+// may follow from another node that is slow, so the plain writes of the same time are the control.
+func (s *Shared) slowedDown(w Window, work *Pace) bool {
+	writesWereQuick := s.writePace.mostly(w, s.writePace.succeeded)
+	switch {
+	case work.RefusedOutright(w), writesWereQuick && work.RefusedAtOnce(w):
+		return false
+	case writesWereQuick, w.Length() >= longStall:
+		return s.waitedMore(w)
+	}
+	return true
+}
+
+func (s *Shared) noteWrite(op *history.Operation) {
+	if op.Produce != nil && op.Produce.Acks != 0 && !op.Sticky() {
+		s.writePace.Add(op)
+	}
+}
+
+// waitedMore reports whether a node or Soak waited more for a processor than when writes were last
+// quick. It is true if that is unknown.
+func (s *Shared) waitedMore(w Window) bool {
+	good := s.writePace.quickIn(Window{To: w.From}, s.writePace.succeeded)
+	good = slices.DeleteFunc(good, func(x Window) bool { return x.Length() < goodStretch })
+	if len(good) == 0 || s.Run.Nodes == 0 || s.Traits().NodesUnseen {
+		return true
+	}
+	before := good[len(good)-1]
+	before.From = max(before.From, before.To-longStall)
+	return slices.ContainsFunc(append([]int32{0}, s.Run.NodeIDs()...), func(id int32) bool {
+		usual := s.mean(before, func(x *cpuSample) int64 { return x.measuredWait(id) })
+		return s.CPUWait(w, id) > max(starvedNode-1, usual+min(usual/4, furtherWait))
+	})
 }
 
 // StarvedBefore is starvation for an operation, which also suffers from the backlog of the seconds

@@ -80,6 +80,7 @@ func (c *errorsQuiet) doubt(op *history.Operation, kind string) {
 type tally struct {
 	all, failed    int64
 	moved          int64              // of those that failed: refused by a node that does not lead any more
+	outright       int64              // of those that failed: at once, and no slow node explains that
 	throttled      int64              // of those that failed: because of a quota
 	first          *history.Operation // that failed otherwise
 	firstThrottled *history.Operation
@@ -181,6 +182,7 @@ func (c *errorsQuiet) Operation(op *history.Operation) {
 	if s.failed++; s.first == nil {
 		s.first = op
 	}
+	s.outright += int64(judge.Btoi(judge.RefusedOutright(op)))
 	s.until = max(s.until, op.Complete)
 }
 

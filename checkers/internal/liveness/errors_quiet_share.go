@@ -145,13 +145,15 @@ func (c *errorsQuiet) judgeShare(kind string, stalls []judge.StallWindow) (all, 
 		found = c.tooManyFailed(kind, s)
 		inPart := len(s.worst()) < len(s)
 		starved := s.apply(func(x *countedSecond) (g judge.Grounds, is bool) {
-			if x.failed > 0 {
-				if g, is = c.LockedOut(x.Window); !is {
-					g, is = c.StarvedBefore(x.Window)
-				}
-				if is {
-					x.failed = 0
-				}
+			if x.failed == 0 {
+				return g, false
+			}
+			if g, is = c.LockedOut(x.Window); is {
+				x.failed = 0
+				return g, true
+			}
+			if g, is = c.StarvedBefore(x.Window); is {
+				x.failed = min(x.failed, x.outright)
 			}
 			return g, is
 		})

@@ -14,6 +14,8 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/history"
 	"soak/history/traffic"
+	"soak/internal/clientharm"
+	"soak/internal/english"
 )
 
 const (
@@ -21,6 +23,10 @@ const (
 	triggerReach = 10 * judge.NanosOfSecond
 	// triggersNamed keeps the sentence short.
 	triggersNamed = 3
+	// A request is rare if it comes at most once in this time. Any other precedes a stop by chance.
+	rareEvery = 5 * triggerReach
+	// allService is the symptom of a stop that leaves no function.
+	allService = "all"
 )
 
 // judgeStop reports a cluster that has stopped serving. The run loop waited for it, and recorded
@@ -37,10 +43,14 @@ func (c *progress) judgeStop() {
 	facts.Symptom = string(stop.Stopped[0])
 	subject := namesOf(stop.Stopped)
 	if len(stop.Working) == 0 && len(stop.Stopped) > 1 {
-		facts.Symptom, subject = "all", "all service"
+		facts.Symptom, subject = allService, "all service"
+	}
+	held := c.heldUpBy(stop.Stopped[0], calm)
+	if len(held) > 0 && len(stop.Stopped) == 1 && allOf(held, held[0].lane.work) {
+		subject = held[0].lane.work.name // rebalances may stop while stable groups go on
 	}
 	sentence := fmt.Sprintf("%s stopped at %s", subject, c.Clock(stop.Ended))
-	triggers := around.triggers()
+	triggers := around.triggers(stop.Ended - c.Run.Phase("steady").Start)
 	var names, evidence []string
 	for _, x := range triggers {
 		names = append(names, triggerWords(x))
@@ -50,11 +60,73 @@ func (c *progress) judgeStop() {
 		sentence += ", after " + strings.Join(names, ", ")
 	}
 	sentence += fmt.Sprintf("; clients then failed for %s without a fault", time.Duration(calm.Length()).Round(time.Second))
-	if stop.Error != "" {
-		sentence += ": " + stop.Error
-	}
 	v := judge.Violation{Kind: judge.KindStopped, Time: stop.Ended, Sentence: sentence, Facts: facts, Evidence: evidence}
-	c.Suspect(judge.Anomaly{Violation: v, During: calm}.Plead(c.lostLogs(stop.Ended)...).Plead(c.stalledThrough(calm)...))
+	found := judge.Anomaly{Violation: v, During: calm}
+	if !nameRefusal(&found, held) && stop.Error != "" {
+		found.Sentence += ": " + stop.Error
+	}
+	c.Suspect(found.Plead(c.lostLogs(stop.Ended)...).Plead(c.stalledThrough(calm)...))
+}
+
+// heldUpBy are the waits of a stopped function that took half of a time or more.
+func (c *progress) heldUpBy(f history.Function, calm judge.Window) (held []wait) {
+	for _, w := range c.work.all() {
+		if !w.lane.narrow && w.lane.work.function == f && 2*w.Within(calm).Length() >= calm.Length() {
+			held = append(held, w)
+		}
+	}
+	return held
+}
+
+func allOf(held []wait, of *work) bool {
+	return !slices.ContainsFunc(held, func(w wait) bool { return w.lane.work != of })
+}
+
+// nameRefusal adds the request that kept being refused at once, its error, and who got it. It
+// returns false if there is none.
+func nameRefusal(stop *judge.Anomaly, held []wait) bool {
+	var symptom string
+	var places []string
+	for _, w := range held {
+		if w.refusal == nil || !w.pace.RefusedAtOnce(w.Within(stop.During)) || judge.ErrorCodeOf(w.refusal) == 0 {
+			continue
+		}
+		if symptom == "" {
+			symptom, stop.Pace, stop.Facts.Group = symptomOf(w.refusal), &w.pace, w.lane.facts.Group
+		}
+		if symptomOf(w.refusal) == symptom && !slices.Contains(places, w.lane.place) {
+			places = append(places, w.lane.place)
+		}
+	}
+	if symptom == "" {
+		return false
+	}
+	// The symptom is a part of the failure's name, and other errors differ from run to run.
+	if stop.Facts.Symptom != allService && stop.Pace.RefusedOutright(stop.During) {
+		stop.Facts.Symptom = symptom
+	}
+	request, code, _ := strings.Cut(symptom, " ")
+	slices.Sort(places)
+	stop.Sentence += fmt.Sprintf(": %s got %s at once, for %s", request, code, strings.Join(english.Abridge(places, triggersNamed), ", "))
+	return true
+}
+
+// symptomOf is the request of a refused operation, and its error: "JoinGroup REBALANCE_IN_PROGRESS".
+func symptomOf(op *history.Operation) string {
+	var request string
+	switch {
+	case op.Attempt() != nil:
+		request = string(op.Attempt().Request)
+	case op.Meta == nil:
+		request = kmsg.Produce.Name()
+	case op.Meta.Kind == history.MetaCreate:
+		request = kmsg.CreateTopics.Name()
+	case op.Meta.Kind == history.MetaDelete:
+		request = kmsg.DeleteTopics.Name()
+	default:
+		request = kmsg.IncrementalAlterConfigs.Name()
+	}
+	return request + " " + clientharm.CodeName(judge.ErrorCodeOf(op))
 }
 
 func namesOf(functions []history.Function) string {
@@ -128,9 +200,10 @@ func isUnusual(x *traffic.Exchange) bool {
 	return changes && (x.OK() || x.Ending != "")
 }
 
-// triggers are the last unusual requests before the stop, in their order. One that got no response
-// counts first, then deletions, as they free what others may still use, and then rare ones.
-func (t stopTraffic) triggers() []*traffic.Exchange {
+// triggers are the last requests before the stop that were rare or got no response, in their order.
+// The latter count first, then deletions, as they free what others may still use. The load had run
+// for the given time.
+func (t stopTraffic) triggers(load int64) []*traffic.Exchange {
 	deletes := func(x *traffic.Exchange) bool { return x.Is(kmsg.DeleteTopics, kmsg.DeleteRecords) }
 	all := slices.SortedFunc(maps.Values(t.last), func(a, b *traffic.Exchange) int {
 		return cmp.Or(
@@ -138,6 +211,10 @@ func (t stopTraffic) triggers() []*traffic.Exchange {
 			cmp.Compare(t.sent[a.Request], t.sent[b.Request]), cmp.Compare(a.Request, b.Request),
 		)
 	})
+	isRoutine := func(x *traffic.Exchange) bool {
+		return x.Ending == "" && int64(t.sent[x.Request]) > 1+load/rareEvery
+	}
+	all = slices.DeleteFunc(all, isRoutine)
 	all = all[:min(len(all), triggersNamed)]
 	slices.SortStableFunc(all, func(a, b *traffic.Exchange) int { return cmp.Compare(a.Sent, b.Sent) })
 	return all

@@ -15,8 +15,8 @@ import (
 )
 
 // judgeStopped judges a server without times whose writes stop in second 30. The machine is busy
-// throughout, and each node waits for a processor for so many percent of the time.
-func judgeStopped(nodesWait int64) judge.Verdict {
+// throughout, and each node waits for a processor for so many percent of the time, before and after that.
+func judgeStopped(waitBefore, waitLater int64) judge.Verdict {
 	s := newBusy(80, during("writes", 30, 80, 0))
 	s.Run.Server.Failover = 0
 	s.Run.Stopped = &history.StoppedServing{
@@ -32,15 +32,16 @@ func judgeStopped(nodesWait int64) judge.Verdict {
 	for second, key := range map[float64]kmsg.Key{5: kmsg.CreatePartitions, 28: kmsg.DeleteTopics, 29: kmsg.Heartbeat, 40: kmsg.CreateTopics} {
 		in.Traffic(&traffic.Record{Exchange: &traffic.Exchange{Request: traffic.Request(key), Sent: s.at(second), Ended: s.at(second)}})
 	}
-	for second := range 80 {
-		nodes := []history.NodeMetric{{Node: 1, CPUWait: &nodesWait}, {Node: 2, CPUWait: &nodesWait}, {Node: 3, CPUWait: &nodesWait}}
-		in.Metric(&history.Metric{Time: s.at(float64(second + 1)), Interval: 1e9, CPUPressure: 99, Nodes: nodes})
+	for second := range 9 { // these go on all the time
+		at := s.at(float64(3*second + 4))
+		in.Traffic(&traffic.Record{Exchange: &traffic.Exchange{Request: traffic.Request(kmsg.DeleteRecords), Sent: at, Ended: at}})
 	}
+	s.starve(shared, waitBefore, waitLater)
 	return judgetest.Feed(Progress.Make(shared), s.Story)
 }
 
 func TestAStopIsAViolationUnlessTheNodesWereStarved(t *testing.T) {
-	v := judgeStopped(20)
+	v := judgeStopped(20, 20)
 	at := slices.IndexFunc(v.Violations, func(x judge.Violation) bool { return x.Kind == judge.KindStopped })
 	if at < 0 {
 		t.Fatalf("%s: %s", v.Outcome, v.Reason)
@@ -52,8 +53,30 @@ func TestAStopIsAViolationUnlessTheNodesWereStarved(t *testing.T) {
 	if f := stop.Facts.Stop; f.Works != "groups" || !strings.Contains(f.Restart, "does not help") || len(f.Threads) != 1 {
 		t.Errorf("the facts are %+v", f)
 	}
-	if v := judgeStopped(400); v.Outcome != judge.Inconclusive {
+	if v := judgeStopped(100, 400); v.Outcome != judge.Inconclusive {
 		t.Errorf("with starved nodes: %s: %s", v.Outcome, v.Reason)
+	}
+	if v := judgeStopped(400, 400); v.Totals.Kinds[judge.KindStopped] != 1 {
+		t.Errorf("with nodes that wait no more than before: %s: %s", v.Outcome, v.Reason)
+	}
+}
+
+func TestAStopNamesTheRequestThatIsRefused(t *testing.T) {
+	s := refusingJoins(80, 30, 80)
+	s.Run.Stopped = &history.StoppedServing{
+		Stopped: []history.Function{history.FunctionGroups}, Working: []history.Function{history.FunctionWrites},
+		Ended: s.at(30), From: s.at(30), Confirmed: s.at(75), Bound: 45e9,
+	}
+	shared := judgetest.Alone(&s.Run)
+	s.starve(shared, 100, 400)
+	v := judgetest.Feed(Progress.Make(shared), s.Story)
+	at := slices.IndexFunc(v.Violations, func(x judge.Violation) bool { return x.Kind == judge.KindStopped })
+	if at < 0 {
+		t.Fatalf("%s: %s", v.Outcome, v.Reason)
+	}
+	const want = "rebalances stopped at 30.000 s; clients then failed for 45s without a fault: JoinGroup got REBALANCE_IN_PROGRESS at once, for group g"
+	if x := v.Violations[at]; x.Sentence != want || x.Facts.Symptom != "JoinGroup REBALANCE_IN_PROGRESS" || x.Facts.Group != "g" {
+		t.Errorf("%q, with %+v", x.Sentence, x.Facts)
 	}
 }
 

@@ -47,6 +47,7 @@ type wait struct {
 	first, last *history.Operation
 	refusal     *history.Operation // the last of the most telling failures
 	least       time.Duration      // what the clients' own settings may make it last
+	pace        judge.Pace
 }
 
 // waits follows all lanes through the history. It keeps only the waits that may miss a bound.
@@ -73,6 +74,9 @@ func (ws *waits) try(l *lane, op *history.Operation, during judge.Window) {
 		w.Window, w.lane, w.after, w.first = during, l, l.served, op
 	}
 	w.Window, w.last, w.count = w.Span(during), op, w.count+1
+	if op.Outcome != history.OK || op.Complete-op.Invoke >= slowSuccess {
+		w.pace.Add(op)
+	}
 	if op.Error != "" && (w.refusal == nil || telling(op) >= telling(w.refusal)) {
 		w.refusal = op
 	}
@@ -90,9 +94,11 @@ func (ws *waits) try(l *lane, op *history.Operation, during judge.Window) {
 }
 
 // telling ranks a failure: an error code says more than a missing answer. An order to rejoin says
-// the least, as every rebalance has some.
+// the least, as every rebalance has some. An error that no slow node explains says the most.
 func telling(op *history.Operation) int {
 	switch code := codeOf(op); {
+	case judge.RefusedOutright(op):
+		return 3
 	case slices.Contains(rejoinCodes, code):
 		return 0
 	case code == 0:

@@ -196,6 +196,9 @@ func (w *wait) answers(nodes []int32) string {
 	if w.refusal == nil {
 		return asked + " took that long"
 	}
+	if a := w.refusal.Attempt(); a != nil {
+		return fmt.Sprintf("%s waited or failed: %s, for %s", asked, w.refusal.Error, a.Request)
+	}
 	return asked + " waited or failed: " + w.refusal.Error
 }
 
@@ -226,7 +229,8 @@ func (c *progress) ownTimes(w wait, lost []judge.Window, bound time.Duration) []
 	if keepsBound(elsewhere...) {
 		return grounds(judge.ExcuseUnknownCause, "another node's quota may have held the clients back")
 	}
-	if start := c.Run.Phase("steady").Start; c.Traits().MayWarmUp && keepsBound(judge.Window{From: start, To: start + warmUp}) {
+	mayBeCold := c.Traits().MayWarmUp && !w.pace.RefusedOutright(span)
+	if start := c.Run.Phase("steady").Start; mayBeCold && keepsBound(judge.Window{From: start, To: start + warmUp}) {
 		return grounds(judge.ExcuseWarmUp, "the server was cold")
 	}
 	for _, stall := range c.Stalls() {
@@ -239,7 +243,7 @@ func (c *progress) ownTimes(w wait, lost []judge.Window, bound time.Duration) []
 	if g, locked := c.LockedOut(span); locked && keepsBound(g.Window) {
 		return []judge.Grounds{g}
 	}
-	if g, starved := c.Starvation(span); starved {
+	if g, starved := c.StarvedWork(span, &w.pace); starved {
 		return []judge.Grounds{g}
 	}
 	return nil

@@ -27,16 +27,16 @@ type work struct {
 	name     string            // the symptom of its violations
 	lack     string            // what did not happen
 	requests []history.Request // a fault of these explains a wait
-	ofGroup  bool
+	function history.Function  // that it is a part of
 }
 
 var (
-	workWrites       = &work{name: "writes", lack: "no write was acknowledged", requests: history.PlainWrite()}
-	workReads        = &work{name: "reads", lack: "no record was read", requests: []history.Request{history.RequestFetch}}
-	workCommits      = &work{name: "commits", lack: "no offset was committed", requests: history.Requests(), ofGroup: true}
-	workRebalances   = &work{name: "rebalances", lack: "no rebalance was completed", requests: history.Requests(), ofGroup: true}
-	workTransactions = &work{name: "transactions", lack: "no transaction went on", requests: history.Requests()}
-	workTopics       = &work{name: "topic changes", lack: "no topic was changed"}
+	workWrites       = &work{name: "writes", lack: "no write was acknowledged", requests: history.PlainWrite(), function: history.FunctionWrites}
+	workReads        = &work{name: "reads", lack: "no record was read", requests: []history.Request{history.RequestFetch}, function: history.FunctionReads}
+	workCommits      = &work{name: "commits", lack: "no offset was committed", requests: history.Requests(), function: history.FunctionGroups}
+	workRebalances   = &work{name: "rebalances", lack: "no rebalance was completed", requests: history.Requests(), function: history.FunctionGroups}
+	workTransactions = &work{name: "transactions", lack: "no transaction went on", requests: history.Requests(), function: history.FunctionTransactions}
+	workTopics       = &work{name: "topic changes", lack: "no topic was changed", function: history.FunctionAdministration}
 )
 
 // rebalanceSlack and two sessions bound a healthy rebalance. The workloads' rebalance timeout is a
@@ -97,7 +97,7 @@ func (l *workload) partition(p judge.Partition) *partitionLanes {
 func (l *workload) laneOf(noun string, key laneKey) *lane {
 	if l.others[key] == nil {
 		made := lane{work: key.work, place: noun + key.name, narrow: key.part != ""}
-		if key.work.ofGroup {
+		if key.work.function == history.FunctionGroups {
 			made.facts.Group = key.name
 		}
 		switch {
