@@ -132,7 +132,7 @@ func (s *Session) judge(broker int32, described facts, err error) *Breach {
 		return nil
 	}
 	who := fmt.Sprint("broker ", broker)
-	if s.family.routed {
+	if len(s.describers()) == 1 { // it may be a gateway, which is not to blame
 		who = "the server"
 	}
 	fact, value := s.ledger[key], described[key]

@@ -59,7 +59,7 @@ type drawing struct {
 	isOdd bool
 	// oddFields have values that no careful client would send.
 	oddFields []string
-	// oddValues has those of the fields that were drawn without their role.
+	// oddValues has the values of odd fields, as far as they are known. It changes no finding's name.
 	oddValues map[string]reflect.Value
 	// last has the latest value of each field, for roles that depend on an earlier one.
 	last map[string]any

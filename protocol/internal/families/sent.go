@@ -31,11 +31,12 @@ func (d *drawing) sent(req kmsg.Request) *sentRequest {
 	const longestValue = 40
 	r := &sentRequest{req: req, at: time.Now(), oddValues: map[string]string{}, twice: namedTwice(req)}
 	for _, field := range d.oddFields {
-		switch value, isKnown := d.oddValues[field]; {
-		case !isKnown:
-			r.oddValues[field] = ""
-		case value.Kind() != reflect.Bool:
-			r.oddValues[field] = fmt.Sprintf("(%.*s)", longestValue, show.Value(value))
+		r.oddValues[field] = ""
+	}
+	for field, value := range d.oddValues {
+		r.oddValues[field] = fmt.Sprintf("(%.*s)", longestValue, show.Value(value))
+		if value.Kind() == reflect.Bool {
+			delete(r.oddValues, field)
 		}
 	}
 	return r

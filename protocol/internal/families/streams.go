@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"time"
 
@@ -110,6 +111,13 @@ func (a *streamsApplication) ofOtherGroups() roles {
 		}
 		return pick(d.Rand, []int{0, 0, 2})
 	}
+	repartitioned := func(d *drawing) any {
+		index := pick(d.Rand, []any{nil, 0})
+		if topics, _ := d.last["RepartitionSourceTopics"].([]kmsg.TopicInfo); index != nil && len(topics) == 0 {
+			d.oddValues["CopartitionGroups"] = reflect.ValueOf("names a missing topic")
+		}
+		return index
+	}
 	seldom := oneOf(length(0), length(0), length(1))
 	return roles{
 		"Group":                                 fixed(drawn(func(d *drawing) any { return fmt.Sprint(a.names[1], d.IntN(20)) })),
@@ -129,7 +137,7 @@ func (a *streamsApplication) ofOtherGroups() roles {
 		"CopartitionGroups":                     seldom,
 		"CopartitionGroups.SourceTopics":        oneOf(0),
 		"CopartitionGroups.SourceTopicRegex":    oneOf(nil),
-		"CopartitionGroups.RepartitionSourceTopics": oneOf(nil, 0),
+		"CopartitionGroups.RepartitionSourceTopics": drawn(repartitioned),
 	}
 }
 

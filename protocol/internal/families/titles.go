@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"soak/internal/triage"
 )
 
@@ -55,15 +57,24 @@ func (s *Session) wrongDescription(key, value string) triage.Facts {
 	case fact.setBy == nil:
 		f.Title = fmt.Sprintf("%s returns a wrong %s, or none", w.describer, w.fact)
 	case value == absent:
-		f.Title = fmt.Sprintf("%s is acknowledged, but %s lacks the %s", change, w.describer, w.fact)
+		f.Title = fmt.Sprintf("%s is acknowledged, but %s does not show it", change, w.describer)
 	case s.Name == "reassignments" && hasFewerReplicas(value, fact.allowed):
 		f.Title = change + " loses a replica"
+	case s.Name == "batches" && differsOnlyInTime(value, fact.allowed[0]):
+		f.Title = "Fetch returns another timestamp than Produce has acknowledged"
+		f.Request, f.Field, f.Odd = kmsg.Produce.Name(), "LogAppendTime", ""
 	case slices.Equal(fact.allowed, []string{absent}):
-		f.Title = fmt.Sprintf("%s is acknowledged, but %s still returns the %s", change, w.describer, w.fact)
+		f.Title = fmt.Sprintf("%s is acknowledged, but %s still shows what it has removed", change, w.describer)
 	default:
 		f.Title = fmt.Sprintf("%s is acknowledged, but %s returns another %s", change, w.describer, w.fact)
 	}
 	return f
+}
+
+// differsOnlyInTime compares two digests of records.
+func differsOnlyInTime(a, b string) bool {
+	content, _, _ := strings.Cut(a, ", time ")
+	return strings.HasPrefix(b, content)
 }
 
 func hasFewerReplicas(described string, allowed []string) bool {
