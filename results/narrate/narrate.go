@@ -92,8 +92,12 @@ func Deed(v *checkers.Violation) string {
 	} else if o != nil {
 		where = fmt.Sprintf(" (offsets %d to %d)", o.First, o.Last)
 	}
+	who := Nodes(v, f.AtFault)
+	if f.Gateway && slices.Contains(f.AtFault, history.GatewayNode) { // it only passes responses on
+		who = "the cluster behind the gateway"
+	}
 	text := fmt.Sprintf("%s acknowledged %s of %s%s that %s lost",
-		Nodes(v, f.AtFault), words.Plural(f.Records, "record"), f.Subject(), where, byCount(f.Records, "was", "were"))
+		who, words.Plural(f.Records, "record"), f.Subject(), where, byCount(f.Records, "was", "were"))
 	if f.Retried {
 		text += "; the acknowledgement answered a retry"
 	}

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"soak/checkers"
+	"soak/history"
 	"soak/results/narrate"
 	"soak/results/words"
 )
@@ -49,7 +51,12 @@ func (s *story) Expected() []narrate.Line {
 
 // Inferred is what Soak concludes from nodes, times and known bugs.
 func (s *story) Inferred() []narrate.Line {
-	return stated(labelled("at fault", narrate.Nodes(s.V, s.V.Facts.AtFault)), labelled("cause", s.c.Narrator().Cause(s.V)),
+	atFault := narrate.Nodes(s.V, s.V.Facts.AtFault)
+	isOfProcess := s.Checker == checkers.NoCrash || s.Checker == checkers.Resources
+	if s.V.Facts.Gateway && slices.Contains(s.V.Facts.AtFault, history.GatewayNode) && !isOfProcess {
+		atFault = "" // a response from the gateway may be that of any node
+	}
+	return stated(labelled("at fault", atFault), labelled("cause", s.c.Narrator().Cause(s.V)),
 		s.wentWrong(), labelled("known", narrate.Known(s.V)))
 }
 

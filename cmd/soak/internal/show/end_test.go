@@ -275,3 +275,13 @@ func TestEndAndExplanationSayWhatWasExcused(t *testing.T) {
 		t.Errorf("no %q in %q", want, got)
 	}
 }
+
+func TestTheStepsOfAnExplanationComeBeforeTheNotes(t *testing.T) {
+	rep := exampleReport(checkers.Violated, "", checkers.Verdict{Checker: "bad", Outcome: checkers.Violated, Violations: violations()})
+	rep.Notes = []string{"a remark"}
+	x := &report.Explanation{Steps: []report.Moment{{At: "1.000 s", Text: "a step"}}}
+	text := strings.Join(show.Explanation(show.Style{}, exampleRun(), rep, x), "\n")
+	if strings.Index(text, "a remark") < strings.Index(text, "a step") {
+		t.Error(text)
+	}
+}

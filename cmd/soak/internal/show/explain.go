@@ -49,10 +49,11 @@ func Explanation(s Style, run *history.Run, r *checkers.Report, x *report.Explan
 	}
 	return slices.Concat(s.hanging(s.outcome(r.Outcome), narrate.Headline(worst)), // whichever violation is told
 		s.labelled("failure", f.ID+": "+narrate.Damage(f.Lost, f.Violations)), s.account(x.Observed), s.account(x.Expected),
-		besideLines(s, run, r, math.MaxInt), earlyEndLines(s, run), excusedLines(s, r), s.labelled("note:", r.Notes...),
+		besideLines(s, run, r, math.MaxInt), earlyEndLines(s, run), excusedLines(s, r),
 		section(s, "What Soak infers", s.account(x.Inferred)),
 		section(s, stepsTitle(x.Steps), momentLines(s, x.Steps)),
-		section(s, "What the nodes logged", log))
+		section(s, "What the nodes logged", log),
+		section(s, "Notes", s.labelled("note:", r.Notes...))) // there may be many, and they are of the whole run
 }
 
 // findingHeadline counts all findings, although the report may be cut down to one.
