@@ -59,11 +59,12 @@ func TestADefectOfAnotherObjectIsNoSymptom(t *testing.T) {
 				if p := &topic.Partitions[i]; strings.HasSuffix(*topic.Topic, "-c") {
 					p.ISR = []int32{p.Leader}
 				} else if strings.HasSuffix(*topic.Topic, "-d") {
-					p.OfflineReplicas = p.Replicas
+					p.Replicas = []int32{p.Leader}
 				}
 			}
 		}
 	}))
+	o.FailFast = true // shrinking would leave only one topic
 	bench := search.NewBench(t, o)
 	r, err := bench.Examine(t.Context(), of(create, strings.ReplaceAll(create, "$c", "$d"), `Metadata v9 {Topics: [{Topic: $c}, {Topic: $d}]}`))
 	if err != nil {
