@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"hash/crc32"
 
+	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/decompress"
@@ -134,7 +135,11 @@ func ReadBatches(b []byte, v Visitor) error {
 		last := batch.FirstOffset + int64(batch.LastOffsetDelta)
 		// Markers of transactions are no records of clients.
 		if batch.Attributes&attrControl == 0 {
-			if err := readRecords(one, &batch, v); err != nil {
+			err := readRecords(one, &batch, v)
+			if errors.Is(err, kgo.ErrMaxDecompress) {
+				return fmt.Errorf("the batch at offset %d has more than %d MiB of records, %w", batch.FirstOffset, decompress.Max>>20, errClientLimit)
+			}
+			if err != nil {
 				v.Damaged(batch.FirstOffset, last, err)
 			}
 		}

@@ -79,8 +79,8 @@ func TestCompressedBatchesAreReadAtOnce(t *testing.T) {
 	all.Wait()
 }
 
-// A broker may hand out a batch of a few kilobytes that has gigabytes of records: it is damaged, and not what the runner ends by.
-func TestADecompressionBombIsDamage(t *testing.T) {
+// A broker may hand out a batch of a few kilobytes that has gigabytes of records: the runner survives it, and blames its own limit.
+func TestADecompressionBombIsALimitOfTheClient(t *testing.T) {
 	longtest.Medium(t)
 	for codec, c := range codecs {
 		compressor, err := kgo.DefaultCompressor(c.make())
@@ -92,8 +92,8 @@ func TestADecompressionBombIsDamage(t *testing.T) {
 		batch := append(header, records...)
 		binary.BigEndian.PutUint16(batch[batchAttrsAt:], c.number)
 		var r readValues
-		if err := ReadBatches(endBatch(batch, 0), &r); err != nil || !errors.Is(r.damaged, kgo.ErrMaxDecompress) {
-			t.Errorf("%s: %v, damaged by %v; want %v", codec, err, r.damaged, kgo.ErrMaxDecompress)
+		if err := ReadBatches(endBatch(batch, 0), &r); !errors.Is(err, errClientLimit) || r.damaged != nil {
+			t.Errorf("%s: %v, damaged by %v; want %v", codec, err, r.damaged, errClientLimit)
 		}
 	}
 }
