@@ -1,6 +1,7 @@
 package kafkarelease
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"strconv"
@@ -12,6 +13,8 @@ var (
 	// Strimzi's tags begin with the operator's version.
 	versionTag     = regexp.MustCompile(`^(?:.*-kafka-|2\.1[123]-|v)?(\d+\.\d+\.\d+)(?:$|[.-])`)
 	confluentImage = regexp.MustCompile(`(^|/)(cp-[\w-]+|confluent-local)$`)
+
+	confluentVersion = regexp.MustCompile(`^(\d\d?\.\d\d?\.\d+)(?:-\d+)?-(?:ccs|ce)$`)
 )
 
 // OfJar is the release of Apache Kafka that a jar of kafka-clients is from, also a vendor's; "" for
@@ -25,6 +28,16 @@ func OfJar(name string) string {
 		return ofConfluent(m[1])
 	}
 	return m[1]
+}
+
+// OfVersion is the release of Apache Kafka behind the version that a node logs: "3.9.0" for
+// Confluent's "7.9.2-ccs". Any other version is returned as it is.
+func OfVersion(version string) string {
+	m := confluentVersion.FindStringSubmatch(version)
+	if m == nil {
+		return version
+	}
+	return cmp.Or(ofConfluent(m[1]), version)
 }
 
 // OfTag is the release of Apache Kafka that an image's tag names; "" if it names none.

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"soak/history"
+	"soak/internal/kafkarelease"
 )
 
 // uncleanIgnored finds unclean elections that are switched on for a release that never makes one.
@@ -25,11 +25,8 @@ func (e Expected) uncleanIgnored(answers []Answer) []history.SettingDifference {
 // before reports whether a release is known to be older than one of Apache Kafka.
 func before(release string, major, minor int) bool {
 	var x, y int
-	if _, err := fmt.Sscanf(release, "%d.%d", &x, &y); err != nil {
+	if _, err := fmt.Sscanf(kafkarelease.OfVersion(release), "%d.%d", &x, &y); err != nil {
 		return false
-	}
-	if strings.HasSuffix(release, "-ccs") || strings.HasSuffix(release, "-ce") {
-		x -= 4 // Confluent's 7.9 is Apache's 3.9, and its 8.0 is 4.0
 	}
 	return cmp.Or(x-major, y-minor) < 0
 }
