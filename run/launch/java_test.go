@@ -1,6 +1,7 @@
 package launch
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -21,6 +22,19 @@ func TestAJavaThatIsTooNewForSASLIsNamed(t *testing.T) {
 		s := &Setup{server: &p}
 		if hint := hinted.Hint(s.Refused(log.LastWords(p, nil))); !strings.Contains(hint, "Java 23") {
 			t.Errorf("%s: %q", why, hint)
+		}
+	}
+}
+
+func TestAnImageOfRedpandaIsSentToItsProfile(t *testing.T) {
+	p, err := profiles.Read("kafka", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for image, want := range map[string]string{"redpandadata/redpanda:v24.3.1": "--profile redpanda", "apache/kafka-native:4.0.0": "Java 17"} {
+		s := &Setup{server: &p, Request: Request{Image: image}}
+		if hint := hinted.Hint(s.Refused(errors.New("java: executable file not found"))); !strings.Contains(hint, want) {
+			t.Errorf("%s: %q", image, hint)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"soak/broker/bugs"
 	"soak/chaos"
@@ -158,6 +159,9 @@ func (s *Setup) Refused(err error) error {
 		return unfit
 	}
 	hint := s.server.HintFor(err)
+	if hint != "" && isKafka(*s.server) && strings.Contains(s.Image, "redpanda") {
+		hint = "--image takes an image of Apache Kafka; for Redpanda, add --profile redpanda"
+	}
 	if _, wrong := errors.AsType[*chaos.ProfileError](err); wrong && hint == "" {
 		hint = "check the profile: soak profiles " + s.Profile + " shows how the nodes are started"
 		if s.second != nil {
