@@ -136,7 +136,7 @@ func (p *process) HungStop(ctx context.Context) string {
 // DumpThreads also reaches a server that a launcher has started as its child.
 func (p *process) DumpThreads(ctx context.Context) string {
 	p.dumped.Store(true)
-	sendQuit := func() error { return quit(p.cmd.Process) }
+	sendQuit := func() error { return quit(p.cmd) }
 	return p.of.collector.DumpThreads(ctx, sendQuit, p.ended)
 }
 

@@ -9,7 +9,6 @@ import (
 
 func pause(*os.Process) error     { return errors.ErrUnsupported }
 func resume(*os.Process) error    { return errors.ErrUnsupported }
-func quit(*os.Process) error      { return errors.ErrUnsupported }
 func terminate(*os.Process) error { return errors.ErrUnsupported }
 
 func exitOf(s *os.ProcessState) (code int, signal string) { return s.ExitCode(), "" }

@@ -10,7 +10,6 @@ import (
 
 func pause(p *os.Process) error     { return signalGroup(p, syscall.SIGSTOP) }
 func resume(p *os.Process) error    { return signalGroup(p, syscall.SIGCONT) }
-func quit(p *os.Process) error      { return signalGroup(p, syscall.SIGQUIT) }
 func terminate(p *os.Process) error { return p.Signal(syscall.SIGTERM) }
 
 // signalGroup also reaches a server that a launcher has started as its child. Each node leads a

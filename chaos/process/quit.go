@@ -1,0 +1,50 @@
+package process
+
+import (
+	"debug/buildinfo"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"syscall"
+
+	"golang.org/x/sys/unix"
+)
+
+var errNoThreadDump = errors.New("only programs in Go or Java print their threads")
+
+// quit sends SIGQUIT to those processes of a node that print their threads for it. Any other
+// program could write a core file.
+func quit(cmd *exec.Cmd) error {
+	err := errNoThreadDump
+	for pid, program := range programsInGroup(cmd) {
+		if dumpsThreads(program) && syscall.Kill(pid, syscall.SIGQUIT) == nil {
+			err = nil
+		}
+	}
+	return err
+}
+
+// programsInGroup maps the process ids of a node to their files. Without /proc, it knows only the
+// process that the driver has started.
+func programsInGroup(cmd *exec.Cmd) map[int]string {
+	programs := map[int]string{cmd.Process.Pid: cmd.Path}
+	links, _ := filepath.Glob("/proc/[0-9]*/exe") // the pattern is well-formed
+	for _, link := range links {
+		pid, _ := strconv.Atoi(filepath.Base(filepath.Dir(link)))
+		if group, err := unix.Getpgid(pid); err == nil && group == cmd.Process.Pid {
+			programs[pid] = link
+		}
+	}
+	return programs
+}
+
+func dumpsThreads(program string) bool {
+	target, _ := os.Readlink(program) // it may be no link
+	if isJava(program) || isJava(target) {
+		return true
+	}
+	_, err := buildinfo.ReadFile(program)
+	return err == nil
+}
