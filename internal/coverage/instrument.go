@@ -3,6 +3,7 @@ package coverage
 import (
 	"archive/zip"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"hash/crc32"
@@ -27,6 +28,12 @@ const (
 	countedJar    = "classes.jar"
 	rewritten     = "instrumented" // the folder in which that jar has its counters
 )
+
+// jacocoDigests pin the jars by their SHA-256, as they run inside the user's server.
+var jacocoDigests = map[string]string{
+	jacocoRuntime: "47e700ccb0fdb9e27c5241353f8161938f4e53c3561dd35e063c5fe88dc3349b",
+	jacocoCLI:     "8f748683833d4dc4d72cea5d6b43f49344687b831e0582c97bcb9b984e3de0a3",
+}
 
 // What Kafka's jars have beside the server: clients, interfaces, tools and generated messages.
 var (
@@ -171,8 +178,25 @@ func fetchJaCoCo(ctx context.Context, logf func(string, ...any)) (string, error)
 				return &hinted.Problem{Msg: "--coverage needs JaCoCo", Err: err, Hint: "it needs Maven and its repository once: " + kafkarelease.InstallMaven}
 			}
 		}
-		return nil
+		return checkJaCoCo(draft)
 	})
+}
+
+// checkJaCoCo refuses jars that are not the pinned ones.
+func checkJaCoCo(dir string) error {
+	for _, name := range []string{jacocoRuntime, jacocoCLI} {
+		jar, err := os.ReadFile(filepath.Join(dir, name))
+		if err != nil {
+			return fmt.Errorf("checking JaCoCo: %w", err)
+		}
+		if digest := fmt.Sprintf("%x", sha256.Sum256(jar)); digest != jacocoDigests[name] {
+			return &hinted.Problem{
+				Msg:  fmt.Sprintf("Maven's %s has the SHA-256 %s, and not %s", name, digest, jacocoDigests[name]),
+				Hint: "remove org/jacoco from Maven's local repository, and check its mirror",
+			}
+		}
+	}
+	return nil
 }
 
 // cached returns a folder of the user's cache. It enters by a rename, so none is half made.
