@@ -38,7 +38,7 @@ tickets:
   # Races, of the same draw. Only their harm is recognised, so read the run before you count one.
   # Only the releases in docs/kafka-bugs.md are confirmed by a run.
   - {id: KAFKA-14617, class: late-messages, affected: 3.4.1, fixed: 3.5.0, command: 'campaign --release {release} --time {time}',
-     finding: ['^acked-records/.* known=none ']}
+     finding: ['^acked-records/.* known=(none|KAFKA-14617) ']}
   - {id: KAFKA-18991, class: late-messages, affected: 3.9.0, fixed: 4.1.0, command: 'campaign --release {release} --time {time}',
      finding: ['^(acked-records|in-sync)/.* known=none ']}
   - {id: KAFKA-16352, class: late-messages, affected: 3.7.0, fixed: 3.7.1, command: 'campaign --release {release} --time {time}',

@@ -11,17 +11,20 @@ package kafkabugs
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
 	"soak/history"
+	"soak/internal/kafkarelease"
+	"soak/internal/triage"
 )
 
 // Bug is a line of the table.
 type Bug struct {
 	ID       string // its ticket, or a name if it has none; verdicts store it
 	What     string
-	Sign     Sign
+	Sign     Sign      // "": only its facts name it, or nothing does
 	Triggers []Trigger // none: any failover may provoke it
 	Logs     string    // a part of the programming error that it logs, which is a sign too; "": none
 
@@ -31,8 +34,17 @@ type Bug struct {
 	protocol    bool      // it is a flaw of the protocol, so every correct server has it
 	arriving    bool      // an upgrade meets it, so only the last release counts
 	leaving     release   // and only an upgrade from a release before this one; zero: any
-	scenario    string    // the arguments of soak run that provoke it
+	symptoms    []symptom // any of them names it
 	words       string    // replace those of Explain
+
+	// The rest is for docs/kafka-bugs.md.
+	harm     triage.Rank
+	safe     string // what protects, apart from an upgrade
+	scenario string // the arguments of soak run that provoke it
+	command  string // or those of another command
+	seen     string // the release for that command
+	note     string // what else the command needs
+	unshown  bool   // no run has shown it on unchanged Kafka
 }
 
 // Of lists the bugs that a profile's server surely has. After an upgrade, both releases must have
@@ -60,12 +72,21 @@ func (b Bug) in(s *history.Server) bool {
 		versions = versions[len(versions)-1:]
 	}
 	for _, version := range versions {
-		r, known := parseRelease(version)
-		if !known || !b.affects(r) {
+		if !b.inVersion(version) {
 			return false
 		}
 	}
 	return true
+}
+
+func (b Bug) inVersion(version string) bool {
+	r, known := parseRelease(version)
+	if !known || !b.affects(r) {
+		return false
+	}
+	// Confluent's later patches may have any fix of their branch.
+	isVendorsPatch := r.String() != version && !strings.Contains(version, ".0-")
+	return !isVendorsPatch || b.affects(release{r[0], r[1], math.MaxInt})
 }
 
 // patches are releases of one branch, from first on; before is not among them.
@@ -103,8 +124,9 @@ func Explain(id string) string {
 // release is the major, minor and patch number of Apache Kafka.
 type release [3]int
 
-// parseRelease refuses a version with a suffix: vendors have their own numbers and fixes.
+// parseRelease refuses any suffix but Confluent's: other vendors have their own numbers and fixes.
 func parseRelease(version string) (r release, known bool) {
+	version = kafkarelease.OfVersion(version)
 	_, err := fmt.Sscanf(version, "%d.%d.%d", &r[0], &r[1], &r[2])
 	return r, err == nil && r.String() == version
 }

@@ -1,15 +1,11 @@
 package kafkabugs
 
 import (
-	"cmp"
-	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
 	"soak/history"
-	"soak/internal/doctable"
 )
 
 func TestOnlyItsReleasesHaveABug(t *testing.T) {
@@ -34,6 +30,13 @@ func TestOnlyItsReleasesHaveABug(t *testing.T) {
 		{"unstored-start", kraft("4.2.0"), true},
 		{"KAFKA-14884", kraft(""), false},
 		{"late-copy", kraft("7.5.0-ccs"), false},
+		{"late-copy", kraft("7.9.2-ce"), true},
+		{"late-copy", kraft("3.9.0-mine"), false},
+		{"KAFKA-17801", kraft("7.9.0-ccs"), true},
+		{"KAFKA-17801", kraft("7.9.2-ccs"), false},
+		{"KAFKA-20322", kraft("4.1.2 to 4.2.0"), true},
+		{"KAFKA-20322", kraft("4.1.2 to 4.2.1"), false},
+		{"KAFKA-20322", kraft("4.2.0"), false},
 		{"KIP-207", kraft(""), true},
 		{"KAFKA-16310", &history.Server{Software: "Kafka", Version: "3.6.2"}, true},
 		{"KAFKA-14616", &history.Server{Software: "Kafka", Version: "3.6.2"}, false},
@@ -55,50 +58,4 @@ func TestExplainNamesTheFix(t *testing.T) {
 			t.Errorf("%s: %q", id, got)
 		}
 	}
-}
-
-func (b Bug) releases() string {
-	var parts []string
-	if b.protocol {
-		return "any server"
-	}
-	if b.from != (release{}) {
-		parts = append(parts, "from "+b.from.String())
-	}
-	if b.fixed != (release{}) {
-		parts = append(parts, "before "+b.fixed.String())
-	}
-	for _, p := range b.spared {
-		if p == since(p.first) {
-			parts = append(parts, fmt.Sprintf("on %d.%d before %s", p.first[0], p.first[1], p.first))
-		} else {
-			parts = append(parts, fmt.Sprintf("on %d.%d from %s", p.first[0], p.first[1], p.before))
-		}
-	}
-	if b.kraft {
-		parts = append(parts, "with KRaft")
-	}
-	return cmp.Or(strings.Join(parts, ", "), "all")
-}
-
-func TestManualListsTheBugs(t *testing.T) {
-	const page = "docs/kafka-bugs.md"
-	bugs := doctable.New("bug", "what happens", "releases", "sign")
-	runs, notes := doctable.New("bug", "scenario", "found in", "control"), doctable.ReadNotes(t, page, "reproductions")
-	for _, b := range table {
-		bugs.Row(b.ID, b.What, b.releases(), string(b.Sign))
-		scenario := "none"
-		if b.scenario != "" {
-			scenario = doctable.Code(b.scenario)
-			if _, err := os.Stat("../../chaos/scenario/" + strings.Fields(b.scenario)[0] + ".yaml"); err != nil {
-				t.Errorf("%s: %v", b.ID, err)
-			}
-		}
-		if notes[b.ID]["found in"] == "" {
-			t.Errorf("%s: after make docs, write into the row of %s where it was found", page, b.ID)
-		}
-		runs.Row(b.ID, scenario, notes[b.ID]["found in"], notes[b.ID]["control"])
-	}
-	doctable.Check(t, page, "bugs", bugs.String())
-	doctable.Check(t, page, "reproductions", runs.String())
 }

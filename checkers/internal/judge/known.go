@@ -20,7 +20,9 @@ func (s *Shared) NameKnown(verdicts []Verdict) {
 	for _, verdict := range verdicts {
 		for i := range verdict.Violations {
 			x := exhibit{run, &verdict.Violations[i]}
-			if k := slices.IndexFunc(bugs, func(b kafkabugs.Bug) bool { return x.shows(b.Sign) || x.logs(b) }); k >= 0 {
+			found := x.finding()
+			isShown := func(b kafkabugs.Bug) bool { return x.shows(b.Sign) || x.logs(b) || b.ShownBy(found) }
+			if k := slices.IndexFunc(bugs, isShown); k >= 0 {
 				x.Facts.KnownFlaw = bugs[k].ID
 			}
 		}
@@ -60,6 +62,9 @@ type exhibit struct {
 
 // shows looks for a sign in a finding's own steps, or else in the load's records.
 func (x exhibit) shows(sign kafkabugs.Sign) bool {
+	if sign == "" {
+		return false
+	}
 	if x.Facts.Sequence == nil {
 		return signs[sign](x)
 	}

@@ -74,6 +74,13 @@ var signs = map[kafkabugs.Sign]func(exhibit) bool{
 	kafkabugs.MoveWaitsForKept:     func(x exhibit) bool { return x.is(KindMoveHeld) },
 	kafkabugs.MixedWritesFail:      exhibit.mixedWritesFail,
 
+	kafkabugs.MixedMarkersFail:       exhibit.mixedMarkersFail,
+	kafkabugs.LostAfterLateISRChange: exhibit.lostAfterLateISRChange,
+	kafkabugs.ReturnedLeaderUnlocks:  exhibit.returnedLeaderUnlocks,
+	kafkabugs.StopHangsWithoutDelay:  exhibit.stopHangsWithoutDelay,
+	kafkabugs.OldFetchBlank:          exhibit.oldFetchBlank,
+	kafkabugs.StepStallsBroker:       exhibit.stepStallsBroker,
+
 	kafkabugs.AddedSkipped:    func(x exhibit) bool { return x.skipsFirst() && x.cites(history.ShareAdded) },
 	kafkabugs.UnstoredSkipped: func(x exhibit) bool { return x.skipsFirst() && !x.cites(history.ShareAdded) },
 }

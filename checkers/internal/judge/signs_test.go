@@ -11,6 +11,7 @@ import (
 	"soak/checkers/internal/judgetest"
 	"soak/history"
 	"soak/history/traffic"
+	"soak/internal/triage"
 )
 
 // signStory makes one violation. If near is set, it lacks one thing of its bug's sign.
@@ -277,6 +278,44 @@ var signCases = []struct {
 		f := s.fault(chaos.Upgrade)
 		f.Nodes, f.Healed = either(s, []int32{1, 2}, []int32{1, 2, 3}), s.Tick()
 		return s.responds(judge.KindGroundless, kmsg.Produce, traffic.Item{Code: kerr.NotEnoughReplicas.Code})
+	}},
+	{"KAFKA-20322", "4.1.2 to 4.2.0", "4.1.2 to 4.2.1", func(s *signStory) judge.Violation {
+		f := s.fault(chaos.Upgrade)
+		f.Nodes, f.Healed = either(s, []int32{1}, []int32{1, 2, 3}), s.Tick()
+		v := s.violation(judge.KindNoProgress)
+		v.Facts.Symptom = "transactions"
+		return v
+	}},
+	{"KAFKA-19246", "4.0.0", "4.1.0", func(s *signStory) judge.Violation {
+		v := s.searches("OffsetFetch.Topics:missing")
+		v.Facts.Sequence.Facts = triage.Facts{Request: "OffsetFetch", Field: "Topics", Odd: either(s, "version 1", "")}
+		return v
+	}},
+	{"KAFKA-19246", "4.0.0", "4.1.0", func(s *signStory) judge.Violation {
+		v := s.violation("any", s.does(&history.AdminOp{Request: "OffsetFetch", Version: either[int16](s, 1, 2)}))
+		v.Facts.Symptom = "OffsetFetch"
+		return v
+	}},
+	{"KAFKA-14617", "3.4.1", "3.5.0", func(s *signStory) judge.Violation {
+		s.fault(either(s, chaos.DiskLoss, chaos.Kill))
+		s.fault(chaos.RequestDelay).Evidence = []history.Evidence{{Message: &history.LateMessage{Request: "AlterPartition"}}}
+		return s.violation(judge.KindReadGone)
+	}},
+	{"stale-load", "4.4.0", "", func(s *signStory) judge.Violation {
+		v := s.violation(judge.KindLoggedBug)
+		v.Sentence = "n1 logged an IllegalStateException"
+		v.Facts.CodePlace = either(s, "ConsumerGroup.addPartitionEpochs", "ConsumerGroup.updateMember")
+		return v
+	}},
+	{"evicted-locks", "4.2.0", "", func(s *signStory) judge.Violation {
+		s.changes(signed.Topic, history.PartitionChange{Leader: either[int32](s, 1, 3)})
+		s.changes(signed.Topic, history.PartitionChange{Leader: 2})
+		s.changes(signed.Topic, history.PartitionChange{Leader: 1})
+		return s.violation(judge.KindLockBroken)
+	}},
+	{"KAFKA-16588", "3.7.2", "3.8.0", func(s *signStory) judge.Violation {
+		s.Run.ScenarioYAML = "settings: {log.segment.delete.delay.ms: " + either(s, "0}", "100}")
+		return s.violation(judge.KindStopHung)
 	}},
 	{"half-loaded-group", "3.9.2", "4.0.0", func(s *signStory) judge.Violation {
 		s.changes(judge.OffsetsLog, history.PartitionChange{Leader: 1})

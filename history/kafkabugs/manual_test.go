@@ -1,0 +1,103 @@
+package kafkabugs
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"soak/internal/doctable"
+)
+
+// oldest names the oldest release that is known to have the bug.
+func (b Bug) oldest() string {
+	parts := []string{"any"}
+	if b.from != (release{}) {
+		parts[0] = b.from.String()
+	}
+	for _, p := range b.spared {
+		if p != since(p.first) {
+			parts = append(parts, "not "+p.first.String())
+		}
+	}
+	if b.kraft && b.from.before(release{4, 0, 0}) {
+		parts = append(parts, "KRaft")
+	}
+	return strings.Join(parts, ", ")
+}
+
+// protection names the releases with the fix, and what else helps.
+func (b Bug) protection() string {
+	if b.fixed == (release{}) {
+		return cmp.Or(b.safe, "nothing known")
+	}
+	var fixes []string
+	for _, p := range b.spared {
+		fixes = append(fixes, p.first.String())
+	}
+	fixes = append(fixes, b.fixed.String())
+	words := "**" + strings.Join(fixes, ", ") + "**"
+	if b.safe != "" {
+		words += ", or " + b.safe
+	}
+	return words
+}
+
+// end puts the bugs of the newest releases first.
+func (b Bug) end() []int {
+	fixed := cmp.Or(b.fixed, release{math.MaxInt})
+	return fixed[:]
+}
+
+func (b Bug) showing() string {
+	words := doctable.Code(cmp.Or(b.command, "run "+b.scenario) + " --release " + b.seen)
+	if b.unshown {
+		words += " †"
+	}
+	if b.note != "" {
+		words += ", " + b.note
+	}
+	return words
+}
+
+func TestManualListsTheBugs(t *testing.T) {
+	const page = "docs/kafka-bugs.md"
+	rows := doctable.New("bug", "what happens", "since", "to be safe", "`soak …`")
+	worstFirst := slices.SortedStableFunc(slices.Values(table), func(a, b Bug) int {
+		return cmp.Or(cmp.Compare(b.harm, a.harm), slices.Compare(b.end(), a.end()))
+	})
+	var shown, tickets int
+	for i, b := range worstFirst {
+		if i == 0 || b.harm != worstFirst[i-1].harm {
+			rows.Row("**"+b.harm.Words()+"**", "", "", "", "")
+		}
+		rows.Row(b.ID, b.What, b.oldest(), b.protection(), b.showing())
+		if !b.unshown {
+			shown++
+		}
+		if !b.unshown && strings.HasPrefix(b.ID, "KAFKA-") {
+			tickets++
+		}
+	}
+	const count = "Runs on unchanged Kafka have shown %d of these %d bugs, and %d of those have a `KAFKA-` ticket.\n\n"
+	doctable.Check(t, page, "bugs", fmt.Sprintf(count, shown, len(table), tickets)+rows.String())
+}
+
+func TestEachBugSaysWhatShowsIt(t *testing.T) {
+	ids := map[string]bool{}
+	for _, b := range table {
+		if ids[b.ID] || b.harm == 0 || b.seen == "" || (b.scenario == "") == (b.command == "") {
+			t.Errorf("%s needs an id of its own, a harm, a release, and either a scenario or a command", b.ID)
+		}
+		ids[b.ID] = true
+		if b.scenario == "" {
+			continue
+		}
+		if _, err := os.Stat("../../chaos/scenario/" + strings.Fields(b.scenario)[0] + ".yaml"); err != nil {
+			t.Errorf("%s: %v", b.ID, err)
+		}
+	}
+}

@@ -1,0 +1,80 @@
+package kafkabugs
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"soak/history"
+	"soak/internal/triage"
+)
+
+// Finding is what an engine knows of one failure. Any field may be empty.
+type Finding struct {
+	Kind  string   // of its violation: "wrong-error"
+	Name  string   // its signature, or its violation's symptom: "undescribed.quotas"
+	Steps []string // the requests of the search that lead to it
+	triage.Facts
+}
+
+// symptom recognises a bug by the facts of a finding. Each field is a regular expression for the
+// fact of its name, and all that are set must match.
+type symptom struct {
+	// These match a whole fact.
+	kind, name, request, field, got, place string
+	// These match any part of one.
+	object, odd, title, sent, received, steps string
+}
+
+func (s symptom) matches(f Finding) bool {
+	is := func(pattern, fact string) bool { return pattern == "" || contains("^(?:"+pattern+")$", fact) }
+	return is(s.request, f.Request) && is(s.place, f.Place) && is(s.name, f.Name) &&
+		is(s.kind, f.Kind) && is(s.field, f.Field) && is(s.got, f.Got) &&
+		contains(s.object, f.Object) && contains(s.odd, f.Odd) && contains(s.title, f.Title) &&
+		contains(s.sent, f.Sent) && contains(s.received, f.Received) &&
+		contains(s.steps, strings.Join(f.Steps, " "))
+}
+
+// contains cannot panic, as a test compiles each pattern of the table.
+func contains(pattern, fact string) bool {
+	return pattern == "" || regexp.MustCompile(pattern).MatchString(fact)
+}
+
+// none is the pattern of a fact that is not known.
+const none = "^$"
+
+// ShownBy reports whether a finding has the facts of the bug.
+func (b Bug) ShownBy(f Finding) bool {
+	return slices.ContainsFunc(b.symptoms, func(s symptom) bool { return s.matches(f) })
+}
+
+// Name is the id of the server's known bug that has these facts, or "". It is for results that no
+// checker judges, such as the probe's.
+func Name(server *history.Server, facts triage.Facts) string {
+	for _, b := range Of(server) {
+		if b.ShownBy(Finding{Facts: facts}) {
+			return b.ID
+		}
+	}
+	return ""
+}
+
+// unknownError is the symptom of a request whose odd field is not validated.
+func unknownError(request, fields string) symptom {
+	return symptom{request: request, got: "UNKNOWN_SERVER_ERROR", odd: `odd (` + fields + `)\b`}
+}
+
+// noResponse is the symptom of an odd request whose handler throws before it responds.
+func noResponse(request, odd string) symptom {
+	return symptom{name: `no-response\..*`, request: request, odd: odd}
+}
+
+// thrown is the symptom of a logged exception, and of the request that it fails.
+func thrown(exception, place string) symptom {
+	return symptom{place: place, received: exception}
+}
+
+// under is the symptom of a sweep's finding that needs exactly these values.
+func under(settings, kinds string) symptom {
+	return symptom{kind: kinds, odd: `^the setting (` + settings + `)$`}
+}

@@ -1,0 +1,69 @@
+package kafkabugs
+
+import (
+	"regexp"
+	"slices"
+	"testing"
+
+	"soak/history"
+	"soak/internal/triage"
+)
+
+func TestEachPatternCompiles(t *testing.T) {
+	for _, b := range table {
+		for _, s := range b.symptoms {
+			if s == (symptom{}) {
+				t.Errorf("%s would name every failure", b.ID)
+			}
+			for _, pattern := range []string{s.kind, s.name, s.request, s.field, s.got, s.place, s.object, s.odd, s.title, s.sent, s.received, s.steps} {
+				if _, err := regexp.Compile(pattern); err != nil {
+					t.Errorf("%s: %v", b.ID, err)
+				}
+			}
+		}
+	}
+}
+
+func TestFactsNameTheirBugAndNoNeighbour(t *testing.T) {
+	const unknown = "UNKNOWN_SERVER_ERROR"
+	type facts = triage.Facts
+	bugs := Of(&history.Server{MetadataLog: true, Version: "4.4.0"})
+	for _, c := range []struct {
+		want, kind, name string
+		facts            facts
+	}{
+		{"odd-fetch", "", "", facts{Request: "Fetch", Got: unknown, Odd: "odd MinBytes (0), odd SessionID (-1)"}},
+		{"", "", "", facts{Request: "Fetch", Got: unknown, Odd: "odd MinBytes (0)"}},
+		{"", "", "", facts{Request: "Fetch", Got: unknown}},
+		{"", "", "", facts{Request: "ShareFetch", Got: unknown, Odd: "odd MaxBytes (-1)"}},
+		{"repeated-move", "", "unfinished.reassignments", facts{Odd: "a partition that is named twice", Received: "adds [1] and removes [1]"}},
+		{"overridden-move", "", "unfinished.reassignments", facts{Received: "adds [1] and removes [1]"}},
+		{"", "", "unfinished.reassignments", facts{Received: "adds [1] and removes []"}},
+		{"tiny-index", "crash", "", facts{Odd: "the setting segment.index.bytes=4"}},
+		{"", "forgotten", "", facts{Odd: "the setting segment.index.bytes=4"}},
+		{"", "crash", "", facts{Odd: "the setting segment.index.bytes=4096"}},
+		{"", "crash", "", facts{Odd: "extreme settings"}},
+		{"stale-load", "", "", facts{Place: "ConsumerGroup.addPartitionEpochs", Received: "java.lang.IllegalStateException"}},
+		{"", "", "", facts{Place: "ConsumerGroup.addPartitionEpochs", Received: "java.lang.NullPointerException"}},
+		{"repeated-subtopology", "", "", facts{Request: "StreamsGroupHeartbeat", Got: unknown, Odd: "a subtopology that is named twice"}},
+		{"", "", "", facts{Request: "StreamsGroupHeartbeat", Got: unknown, Odd: "a subtopology that is named twice", Place: "Other.place"}},
+		{"", "", "", facts{}},
+	} {
+		var got string
+		if i := slices.IndexFunc(bugs, func(b Bug) bool { return b.ShownBy(Finding{Kind: c.kind, Name: c.name, Facts: c.facts}) }); i >= 0 {
+			got = bugs[i].ID
+		}
+		if got != c.want {
+			t.Errorf("%+v is named %q", c, got)
+		}
+	}
+}
+
+func TestFactsNameABugOnlyInItsReleases(t *testing.T) {
+	lostError := triage.Facts{Request: "OffsetFetch", Field: "Topics", Odd: "version 1"}
+	for version, want := range map[string]string{"4.0.0": "KAFKA-19246", "8.0.0-ccs": "KAFKA-19246", "4.0.2": "", "4.1.0": ""} {
+		if got := Name(&history.Server{MetadataLog: true, Version: version}, lostError); got != want {
+			t.Errorf("%s: %q", version, got)
+		}
+	}
+}
