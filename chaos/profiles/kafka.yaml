@@ -101,6 +101,7 @@ command:
   - -verbose:gc
   - "-Dlog4j2.configurationFile={{.Files}}/log4j2.properties"
   - "-Dlog4j.configuration=file:{{.Files}}/log4j.properties"
+  - -Dlog4j.shutdownHookEnabled=false   # or Kafka 4 logs almost nothing after SIGTERM
   - -cp
   - "{{classpath .Set.home .Set.classpath}}"
   - kafka.Kafka
