@@ -35,7 +35,7 @@ func TestFactsNameTheirBugAndNoNeighbour(t *testing.T) {
 		{"odd-fetch", "", "", facts{Request: "Fetch", Got: unknown, Odd: "odd MinBytes (0), odd SessionID (-1)"}},
 		{"", "", "", facts{Request: "Fetch", Got: unknown, Odd: "odd MinBytes (0)"}},
 		{"", "", "", facts{Request: "Fetch", Got: unknown}},
-		{"", "", "", facts{Request: "ShareFetch", Got: unknown, Odd: "odd MaxBytes (-1)"}},
+		{"", "", "", facts{Request: "FetchSnapshot", Got: unknown, Odd: "odd MaxBytes (-1)"}},
 		{"repeated-move", "", "unfinished.reassignments", facts{Odd: "a partition that is named twice", Received: "adds [1] and removes [1]"}},
 		{"overridden-move", "", "unfinished.reassignments", facts{Received: "adds [1] and removes [1]"}},
 		{"", "", "unfinished.reassignments", facts{Received: "adds [1] and removes []"}},

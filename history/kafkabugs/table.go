@@ -501,8 +501,8 @@ var table = []Bug{
 		harm: triage.Slow, seen: "4.4.0", command: "campaign", note: "no checker reports it",
 	},
 	{
-		// The coordinator throws, as the state PrepareEpochFence is pending. The fix may be older.
-		ID: "pending-fence", from: release{4, 0, 0}, fixed: release{4, 4, 0}, scenario: "search",
+		// The coordinator throws, as the state PrepareEpochFence is pending.
+		ID: "pending-fence", from: release{4, 0, 0}, scenario: "search",
 		What: "EndTxn gets UNKNOWN_SERVER_ERROR while its transaction times out",
 		harm: triage.FailingRequest, seen: "4.0.0", note: rare,
 		symptoms: []symptom{
@@ -583,7 +583,7 @@ var table = []Bug{
 		symptoms: []symptom{under(`(segment\.index|log\.index\.size\.max)\.bytes=4`, "wrong-error|crash")},
 	},
 
-	// The request families find these. Where 4.4.0 has the fix, the releases before it were not tried.
+	// The request families find these.
 	{
 		// ScramDelta.apply drops a mechanism's map when its last user goes, with the users that the same
 		// batch adds.
@@ -609,9 +609,12 @@ var table = []Bug{
 	{
 		// AlterShareGroupOffsets records the partition, and the deletion then refuses it.
 		ID: "undeletable-share-group", from: release{4, 2, 0}, scenario: allRequests,
-		What: "after AlterShareGroupOffsets for the partition -1, a share group cannot be deleted",
+		What: "after AlterShareGroupOffsets for a negative partition, a share group cannot be deleted",
 		harm: triage.FailingRequest, seen: "4.4.0", safe: fixClient,
-		symptoms: []symptom{{request: "DeleteGroups|DeleteShareGroupOffsets", got: "UNKNOWN_SERVER_ERROR", object: "^soak-share-offsets"}},
+		symptoms: []symptom{
+			unknownError("AlterShareGroupOffsets", "Partition|Partitions"),
+			{request: "DeleteGroups|DeleteShareGroupOffsets", got: "UNKNOWN_SERVER_ERROR", object: "^soak-share-offsets"},
+		},
 	},
 	{
 		ID: "repeated-subtopology", from: release{4, 2, 0}, scenario: allRequests,
@@ -671,13 +674,16 @@ var table = []Bug{
 		ID: "odd-fetch", from: release{4, 0, 0}, scenario: allRequests,
 		What: "Fetch with a negative size or session id gets UNKNOWN_SERVER_ERROR",
 		harm: triage.Harmless, seen: "4.4.0", safe: fixClient,
-		symptoms: []symptom{unknownError("Fetch", "MaxBytes|PartitionMaxBytes|SessionID|SessionEpoch")},
+		symptoms: []symptom{
+			unknownError("Fetch", "MaxBytes|PartitionMaxBytes|SessionID"),
+			thrown("IndexOutOfBounds", `.*FetchSessionCache\.getCacheShard`),
+		},
 	},
 	{
-		ID: "odd-acquire-mode", from: release{4, 2, 0}, scenario: allRequests,
-		What: "an unknown acquire mode gets UNKNOWN_SERVER_ERROR",
+		ID: "odd-share-fetch", from: release{4, 2, 0}, scenario: allRequests,
+		What: "ShareFetch with an unknown acquire mode, or a size below 1, gets UNKNOWN_SERVER_ERROR",
 		harm: triage.Harmless, seen: "4.4.0", safe: fixClient,
-		symptoms: []symptom{unknownError("ShareFetch", "ShareAcquireMode")},
+		symptoms: []symptom{unknownError("ShareFetch", "ShareAcquireMode|MaxBytes")},
 	},
 	{
 		ID: "odd-acl-pattern", from: release{4, 0, 0}, scenario: allRequests,
@@ -702,23 +708,26 @@ var table = []Bug{
 	},
 	{
 		// The timer that ends the join throws, and the coordinator ignores that.
-		ID: "odd-join", from: release{4, 0, 0}, fixed: release{4, 4, 0}, scenario: allRequests,
+		ID: "odd-join", from: release{4, 0, 0}, scenario: allRequests,
 		What: "JoinGroup gets no response if its subscription cannot be read, or if it names a protocol twice",
-		harm: triage.FailingRequest, seen: "4.0.0",
+		harm: triage.FailingRequest, seen: "4.0.0", safe: fixClient,
 		symptoms: []symptom{noResponse("JoinGroup", "odd Metadata|a protocol that is named twice")},
 	},
 	{
 		// A NullPointerException is thrown while the response is made.
-		ID: "no-groups", from: release{4, 0, 0}, fixed: release{4, 4, 0}, scenario: allRequests,
+		ID: "no-groups", from: release{4, 0, 0}, scenario: allRequests,
 		What: "OffsetFetch without groups gets no response",
-		harm: triage.Harmless, seen: "4.0.0",
+		harm: triage.Harmless, seen: "4.0.0", safe: fixClient,
 		symptoms: []symptom{noResponse("OffsetFetch", "odd Groups"), thrown("NullPointerException", `OffsetFetchResponse\..*`)},
 	},
 	{
-		ID: "invited-static", from: release{4, 0, 0}, fixed: release{4, 4, 0}, scenario: allRequests,
+		ID: "invited-static", from: release{4, 0, 0}, scenario: allRequests,
 		What: "an invited member that joins with an instance id gets UNKNOWN_SERVER_ERROR",
-		harm: triage.Harmless, seen: "4.0.0",
-		symptoms: []symptom{{request: "JoinGroup", got: "UNKNOWN_SERVER_ERROR", sent: `MemberID: "[^"].*InstanceID: "`}},
+		harm: triage.Harmless, seen: "4.0.0", safe: fixClient,
+		symptoms: []symptom{
+			thrown("JoinGroup with groupInstanceId", `GroupMetadataManager\.\w+`),
+			{request: "JoinGroup", got: "UNKNOWN_SERVER_ERROR", sent: `MemberID: "[^"].*InstanceID: "`, place: none},
+		},
 	},
 
 	// These are logged under faults.
