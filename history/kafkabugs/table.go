@@ -672,7 +672,7 @@ var table = []Bug{
 	},
 	{
 		ID: "odd-fetch", from: release{4, 0, 0}, scenario: allRequests,
-		What: "Fetch with a negative size or session id gets UNKNOWN_SERVER_ERROR",
+		What: "Fetch with a negative size or an extreme session id gets UNKNOWN_SERVER_ERROR",
 		harm: triage.Harmless, seen: "4.4.0", safe: fixClient,
 		symptoms: []symptom{
 			unknownError("Fetch", "MaxBytes|PartitionMaxBytes|SessionID"),
@@ -696,6 +696,12 @@ var table = []Bug{
 		What: "an empty SCRAM password gets UNKNOWN_SERVER_ERROR",
 		harm: triage.Harmless, seen: "4.4.0", safe: fixClient,
 		symptoms: []symptom{unknownError("AlterUserSCRAMCredentials", "SaltedPassword")},
+	},
+	{
+		ID: "odd-batch", from: release{4, 0, 0}, scenario: allRequests,
+		What: "a batch whose records cannot be read gets UNKNOWN_SERVER_ERROR",
+		harm: triage.Harmless, seen: "4.4.0", safe: fixClient,
+		symptoms: []symptom{unknownError("Produce", `batch\.Records`)},
 	},
 	{
 		ID: "null-records", from: release{4, 0, 0}, scenario: allRequests,
