@@ -69,6 +69,12 @@ func TestFactsShowOneRequestWithItsResponse(t *testing.T) {
 	if got := r.Failures()[0].Facts(); got.Request != "Metadata" || got.Sent != "Metadata: is there a topic a?" || got.Received != "there is none" {
 		t.Errorf("got %+v", got)
 	}
+
+	stop := reportOfViolations(t, "progress/stopped-serving:all@1")
+	stop.Verdicts[0].Violations[0].Evidence = r.Verdicts[0].Violations[0].Evidence
+	if got := stop.Failures()[0].Facts(); got.Request != "" || got.Sent != "" {
+		t.Errorf("a stop blames an earlier request: %+v", got)
+	}
 }
 
 func TestAnOlderFindingHasItsRequestAndField(t *testing.T) {
