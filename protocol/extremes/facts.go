@@ -89,10 +89,9 @@ func (a *attempt) linkLoggedBugs() (all []*symptom) {
 		failed.facts.Received += "; the log has " + bug.Line
 		if bug.ControllerFault {
 			failed.impact, failed.facts.HarmsOthers = clientharm.Crash, true
-			failed.facts.Title = failed.culprit + " " + effect
 		}
+		failed.facts.Title = failed.culprit + " " + effect
 		s.facts, s.suspect, s.oddities, s.isLogged = failed.facts, failed.suspect, failed.oddities, true
-		s.facts.Title = failed.culprit + " " + effect
 	}
 	return all
 }

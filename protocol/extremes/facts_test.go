@@ -1,6 +1,7 @@
 package extremes
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -89,5 +90,18 @@ func TestARequestWithoutAVersionIsNotSent(t *testing.T) {
 	}}
 	if report := tryOn(t, d, "family descriptions=1"); len(report.Findings) > 0 {
 		t.Errorf("%+v", report.Findings)
+	}
+}
+
+func TestAResigningControllerComesBeforeAnInexactCode(t *testing.T) {
+	inexact, resigns := unknownError.seen("Produce", "it fails"), unknownError.seen("AlterConfigs", "it fails")
+	inexact.isDrawn, resigns.impact = true, clientharm.Crash
+	tr := newTrial(optionsFor(t, "family quotas=1"))
+	tr.attempt = func(_ context.Context, candidates []*candidateValue, _ attemptPlan) attemptResult {
+		return attemptResult{candidates: candidates, symptoms: []*symptom{inexact, resigns}}
+	}
+	tr.run(t.Context())
+	if first := tr.finishedReport().Findings[0]; first.Impact != clientharm.Crash {
+		t.Errorf("%+v", first)
 	}
 }

@@ -29,7 +29,9 @@ func (t *trial) tryFamilies(ctx context.Context) {
 	rank := func(f search.Finding) int {
 		return slices.IndexFunc(worstFirst, func(s *symptom) bool { return s.name() == f.Signature })
 	}
-	slices.SortStableFunc(t.report.Findings, func(a, b search.Finding) int { return rank(a) - rank(b) })
+	slices.SortStableFunc(t.report.Findings, func(a, b search.Finding) int {
+		return cmp.Or(a.Impact.Rank()-b.Impact.Rank(), rank(a)-rank(b))
+	})
 	if ctx.Err() == nil && !first.cut {
 		t.settleAsHeld(slices.DeleteFunc(slices.Clone(first.candidates), t.isSettled), nil)
 	}

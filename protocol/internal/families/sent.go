@@ -10,7 +10,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/english"
 	"soak/internal/triage"
 	"soak/protocol/internal/show"
 )
@@ -34,7 +33,9 @@ func (d *drawing) sent(req kmsg.Request) *sentRequest {
 		r.oddValues[field] = ""
 	}
 	for field, value := range d.oddValues {
-		r.oddValues[field] = fmt.Sprintf("(%.*s)", longestValue, show.Value(value))
+		if shown := show.Value(value); len(shown) <= longestValue {
+			r.oddValues[field] = "(" + shown + ")"
+		}
 		if value.Kind() == reflect.Bool {
 			delete(r.oddValues, field)
 		}
@@ -48,8 +49,10 @@ func (r *sentRequest) oddly() string {
 	switch {
 	case r == nil:
 		return ""
+	case len(r.oddValues) > mostNamed: // most of them do not matter
+		return " with odd fields"
 	case len(r.oddValues) > 0:
-		return " with odd " + english.Some(slices.Sorted(maps.Keys(r.oddValues)), mostNamed)
+		return " with odd " + strings.Join(slices.Sorted(maps.Keys(r.oddValues)), " and ")
 	case r.twice != "":
 		return " that names " + r.twice + " twice"
 	}
