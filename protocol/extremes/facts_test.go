@@ -2,9 +2,10 @@ package extremes
 
 import (
 	"context"
-	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -72,25 +73,28 @@ func TestAFindingOfTheSweepIsOddByItsSetting(t *testing.T) {
 	}
 }
 
-func TestARequestWithoutAVersionIsNotSent(t *testing.T) {
-	t.Parallel()
-	unlisted := []kmsg.Key{kmsg.InitProducerID, kmsg.EndTxn}
-	d := defects{responds: func(_ *fakeNodes, req kmsg.Request, resp kmsg.Response) error {
-		if slices.Contains(unlisted, kmsg.Key(req.Key())) {
-			t.Errorf("%s was sent", kmsg.NameForKey(req.Key()))
-		}
-		if versions, isVersions := resp.(*kmsg.ApiVersionsResponse); isVersions {
-			for i, api := range versions.ApiKeys {
-				if slices.Contains(unlisted, kmsg.Key(api.ApiKey)) {
-					versions.ApiKeys[i].MinVersion, versions.ApiKeys[i].MaxVersion = -1, -1
-				}
-			}
+func TestARequestWithoutAVersionOrOfADeniedFeatureIsNotServed(t *testing.T) {
+	d := defects{responds: func(_ *fakeNodes, _ kmsg.Request, resp kmsg.Response) error {
+		resp.(*kmsg.ApiVersionsResponse).ApiKeys = []kmsg.ApiVersionsResponseApiKey{
+			{ApiKey: kmsg.Produce.Int16(), MaxVersion: 9},
+			{ApiKey: kmsg.InitProducerID.Int16(), MinVersion: -1, MaxVersion: -1},
+			{ApiKey: kmsg.EndTxn.Int16(), MaxVersion: 3},
 		}
 		return nil
 	}}
-	if report := tryOn(t, d, "family descriptions=1"); len(report.Findings) > 0 {
-		t.Errorf("%+v", report.Findings)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		nodes, err := d.start(t.Context(), nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer nodes.(*fakeNodes).stop()
+		o := &Options{Patience: time.Minute, Lacks: []string{"transactions"}}
+		a := &attempt{Options: o, nodes: nodes, requests: new(atomic.Int64)}
+		err = a.meet(t.Context())
+		if err != nil || !serves(kmsg.Produce)(a) || serves(kmsg.InitProducerID)(a) || serves(kmsg.EndTxn)(a) {
+			t.Error(err, a.versions)
+		}
+	})
 }
 
 func TestAResigningControllerComesBeforeAnInexactCode(t *testing.T) {
