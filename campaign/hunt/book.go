@@ -137,6 +137,7 @@ func (b *failureBook) takeExample(f *trackedFinding, found *huntreport.Finding, 
 	f.ID, f.KnownBug, f.Checker = found.ID, found.KnownBug, found.Checker
 	f.Harm, f.Rank = found.Harm, found.Rank
 	f.Sentence, f.Facts, f.Marks = found.Sentence, found.Facts, found.Marks
+	f.NewestFails = found.NewestFails
 	f.Folder, f.Accepted = found.Folder, found.Accepted
 	if found.Folder == "" {
 		return

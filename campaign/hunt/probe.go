@@ -48,12 +48,22 @@ func (s *Server) probe(ctx context.Context, seed uint64) Outcome {
 	for _, x := range report.WorstFirst() {
 		o.Verdict, o.Why = huntreport.Violated, ""
 		o.Wrong = append(o.Wrong, gate.ProbeResult{Name: x.Name, Versions: x.Versions, Harm: x.Harm})
-		f := findingOfProbe(x)
-		if !slices.ContainsFunc(o.Findings, func(other huntreport.Finding) bool { return other.ID == f.ID }) {
-			o.Findings = append(o.Findings, f)
-		}
+		o.Findings = addResult(o.Findings, findingOfProbe(x, report))
 	}
 	return o
+}
+
+// addResult keeps one finding for each check: the worst that ordinary clients meet.
+func addResult(findings []huntreport.Finding, f huntreport.Finding) []huntreport.Finding {
+	at := slices.IndexFunc(findings, func(other huntreport.Finding) bool { return other.ID == f.ID })
+	if at < 0 {
+		return append(findings, f)
+	}
+	if findings[at].Facts.Odd != "" && f.Facts.Odd == "" {
+		findings[at] = f
+	}
+	findings[at].NewestFails = findings[at].NewestFails || f.NewestFails
+	return findings
 }
 
 // probeReport returns an error unless it has some results.
@@ -81,12 +91,19 @@ func (s *Server) probeReport(ctx context.Context, seed uint64) (*probe.Report, e
 	return nil, exitcode.Wrap(exitcode.Harness, "the nodes did not start", err, "soak probe --logs DIR keeps their logs")
 }
 
-func findingOfProbe(x probe.Result) huntreport.Finding {
+func findingOfProbe(x probe.Result, report *probe.Report) huntreport.Finding {
+	hasNewerVersion := func(other probe.Result) bool {
+		return other.Name == x.Name && other.Outcome == probe.Works && newestOf(other) > newestOf(x)
+	}
 	return huntreport.Finding{
 		ID:       probePrefix + x.Name,
 		Harm:     cmp.Or(harmsOfImpacts[x.Harm], checkers.HarmProtocol),
 		Sentence: strings.TrimSuffix(fmt.Sprintf("%s: %s; %s", x.Check, x.Why, x.Consequence), "; "),
 		Rank:     x.Harm.Triage(),
 		Facts:    x.Facts,
+
+		NewestFails: !slices.ContainsFunc(report.Results, hasNewerVersion),
 	}
 }
+
+func newestOf(x probe.Result) int16 { return slices.Max(append([]int16{-1}, x.Versions...)) }

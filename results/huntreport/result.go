@@ -91,6 +91,8 @@ type Finding struct {
 	Facts    triage.Facts  `json:"facts,omitzero"`
 	// Marks are its names. Findings with a mark in common are one failure.
 	Marks []string `json:"marks,omitempty"`
+	// NewestFails says that a check of the probe is wrong in the version that Soak's other parts use.
+	NewestFails bool `json:"newest_fails,omitempty"`
 	// Folder is the name of a run's that shows it. It is "" for a check of the probe.
 	Folder string `json:"folder,omitempty"`
 

@@ -158,3 +158,26 @@ func TestASummaryMentionsNobodyAndLinksNothing(t *testing.T) {
 		}
 	}
 }
+
+func TestWhatReliesOnABrokenBasicRequestStandsUnderIt(t *testing.T) {
+	basic := found("probe:acks-all", triage.WrongData, triage.Facts{Request: "Produce", Field: "BaseOffset"})
+	others := []Finding{
+		found("records-lost", triage.Loss, triage.Facts{}),
+		found("wrong-offset", triage.FailingRequest, triage.Facts{Request: "ListOffsets", Field: "Offset"}),
+		found("panic", triage.Crash, triage.Facts{Request: "Fetch"}),
+		found("configs", triage.Hang, triage.Facts{Request: "DescribeConfigs"}),
+	}
+	const apart = "records-lost probe:acks-all panic configs wrong-offset"
+	if got := titles(concluded(append(others, basic)...)); got != apart {
+		t.Errorf("only an old version is wrong: %s", got)
+	}
+	basic.NewestFails = true
+	r := concluded(append(others, basic)...)
+	if got := titles(r); got != "probe:acks-all panic configs" || len(r.Findings()) != 5 || !strings.Contains(r.Failures[0].FollowerWords(), "lost data") {
+		t.Errorf("%s%s", got, r.Failures[0].FollowerWords())
+	}
+	basic.Accepted = "ana"
+	if got := titles(concluded(append(others, basic)...)); got != "records-lost panic configs wrong-offset probe:acks-all" {
+		t.Errorf("the basic failure is accepted: %s", got)
+	}
+}
