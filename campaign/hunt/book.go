@@ -9,10 +9,6 @@ import (
 	"soak/results/huntreport"
 )
 
-// mostExamples bounds the runs that stay for one finding, as a nightly hunt has a new build each
-// time. They are the very first one, which somebody may have shrunk, and the newest.
-const mostExamples = 5
-
 // failureBook has all findings of a folder's hunts.
 type failureBook struct {
 	all   []*trackedFinding // in the order in which they were first seen
@@ -28,24 +24,15 @@ func (b *failureBook) beginHunt(s testedServer) {
 	}
 }
 
-// isNews reports whether a run is worth keeping for a finding. On a new build, the same name may
-// stand for another bug. A repeat of the stored run shows the old one.
+// isNews reports whether a run is worth keeping for a finding.
 func (b *failureBook) isNews(found *huntreport.Finding, t *Task, s testedServer) bool {
 	known := b.byKey[found.Key()]
-	if known == nil || known.isGoneOn(s) {
-		return true
-	}
-	isNoLongerAccepted := known.Accepted != "" && found.Accepted == ""
-	replacesLostRun := known.Folder == "" && found.Folder != ""
-	bringsFacts := known.Rank == 0 && found.Rank != 0
-	hasExample := slices.ContainsFunc(known.examples, func(run keptRun) bool { return run.build == s.build })
-	isOwnRepeat := t.Repeat != nil && t.Repeat.Folder == known.Folder
-	return isNoLongerAccepted || replacesLostRun || bringsFacts || (!hasExample && !isOwnRepeat)
+	return known == nil || known.wantsExample(&keptRun{*found, s, t.Part == repeatPart})
 }
 
 // keeps reports whether a folder is an example of any finding.
 func (b *failureBook) keeps(folder string) bool {
-	isIt := func(run keptRun) bool { return run.folder == folder }
+	isIt := func(run keptRun) bool { return run.found.Folder == folder }
 	return slices.ContainsFunc(b.all, func(f *trackedFinding) bool { return slices.ContainsFunc(f.examples, isIt) })
 }
 
@@ -75,8 +62,13 @@ func (b *failureBook) take(t *Task, o *Outcome, huntBegan time.Time) (fresh int)
 }
 
 func (f *trackedFinding) takeRepeat(o *Outcome) {
-	if o.Verdict == Interrupted || o.Verdict == Refused {
+	if o.Verdict == Refused {
+		return
+	}
+	if o.Verdict == Interrupted {
 		f.repeatTakes = max(f.repeatTakes, o.Took)
+		f.today.undecided = mostUndecided
+		f.today.whyUndecided = "its repeat was cut short after " + huntreport.Length(o.Took.Seconds()) + ", so it needs more --time"
 		return
 	}
 	f.repeatTakes = o.Took
@@ -94,9 +86,13 @@ func (b *failureBook) see(found huntreport.Finding, part Part, o *Outcome, huntB
 	server := o.server()
 	f := b.entryOf(&found, huntBegan)
 	isFresh = f.isGoneOn(server) // so is one that no build has shown
-	if isFresh || f.isOfProbe() || slices.Contains(o.Examples, found.Key()) {
-		b.takeExample(f, &found, server)
+	switch {
+	case slices.Contains(o.Examples, found.Key()) && found.Folder != "":
+		b.dropped = append(b.dropped, f.addExample(keptRun{found, server, part == repeatPart}))
+		f.chooseExample(server)
 		f.repeatTakes = estimateRepeat(f, part, o.Took)
+	case isFresh || f.isOfProbe(): // it has no folder
+		f.describe(found)
 	}
 	evidence := f.absenceOn(server)
 	if isFresh && !f.today.isNew {
@@ -114,15 +110,18 @@ func (b *failureBook) see(found huntreport.Finding, part Part, o *Outcome, huntB
 }
 
 // entryOf finds or adds the entry of a finding. An older release may have stored it without
-// knowing the bug that it shows.
+// knowing the bug that it shows; only the name of a few steps is exact enough to tell.
 func (b *failureBook) entryOf(found *huntreport.Finding, huntBegan time.Time) *trackedFinding {
 	if f := b.byKey[found.Key()]; f != nil {
 		return f
 	}
 	unnamed := huntreport.Finding{ID: found.ID}
 	f := b.byKey[unnamed.Key()]
-	if f != nil && f.Rank == 0 && found.Rank != 0 {
+	if f != nil && f.hasSteps() && f.Rank == 0 && found.Rank != 0 {
 		delete(b.byKey, unnamed.Key())
+		for i := range f.examples {
+			f.examples[i].found.KnownBug = found.KnownBug
+		}
 	} else {
 		f = &trackedFinding{missesByBuild: map[string]int{}, bySettings: map[string]*absence{}, today: sightingsToday{isNew: true}}
 		f.FirstSeen = huntBegan
@@ -130,23 +129,6 @@ func (b *failureBook) entryOf(found *huntreport.Finding, huntBegan time.Time) *t
 	}
 	b.byKey[found.Key()] = f
 	return f
-}
-
-// takeExample makes a run the one that tells a finding, and that its repeats follow.
-func (b *failureBook) takeExample(f *trackedFinding, found *huntreport.Finding, s testedServer) {
-	f.ID, f.KnownBug, f.Checker = found.ID, found.KnownBug, found.Checker
-	f.Harm, f.Rank = found.Harm, found.Rank
-	f.Sentence, f.Facts, f.Marks = found.Sentence, found.Facts, found.Marks
-	f.NewestFails = found.NewestFails
-	f.Folder, f.Accepted = found.Folder, found.Accepted
-	if found.Folder == "" {
-		return
-	}
-	f.examples = append(f.examples, keptRun{s.build, found.Folder})
-	if len(f.examples) > mostExamples {
-		b.dropped = append(b.dropped, f.examples[1].folder)
-		f.examples = slices.Delete(f.examples, 1, 2)
-	}
 }
 
 // estimateRepeat orders the repeats until one was measured. Steps are quicker than the run that
@@ -165,12 +147,10 @@ func estimateRepeat(f *trackedFinding, part Part, runTook time.Duration) time.Du
 	return estimate
 }
 
-// forget removes the findings with these IDs. Their runs stay, as they are evidence.
-func (b *failureBook) forget(ids []string) {
-	for _, f := range b.all {
-		if slices.Contains(ids, f.ID) {
-			delete(b.byKey, f.Key())
-		}
+// forget removes the findings with these keys. Their runs stay, as they are evidence.
+func (b *failureBook) forget(keys []string) {
+	for _, key := range keys {
+		delete(b.byKey, key)
 	}
-	b.all = slices.DeleteFunc(b.all, func(f *trackedFinding) bool { return slices.Contains(ids, f.ID) })
+	b.all = slices.DeleteFunc(b.all, func(f *trackedFinding) bool { return slices.Contains(keys, f.Key()) })
 }

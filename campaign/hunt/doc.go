@@ -21,6 +21,6 @@
 // Files: parts.go (the table of parts), task.go (what the halves exchange); server.go, runs.go,
 // probe.go, families.go and findings.go (one run); plan.go (its bookkeeping), choose.go (what comes
 // next), progress.go (what a part has done), refusals.go, undecided.go (runs on a busy machine),
-// failures.go (one failure over many hunts), book.go (all of them), forget.go, result.go,
-// folders.go; local.go (Run), shards.go (Merge).
+// failures.go (one failure over many hunts), examples.go (its runs), book.go (all failures),
+// forget.go, result.go, folders.go; local.go (Run), shards.go (Merge).
 package hunt

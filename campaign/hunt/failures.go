@@ -36,14 +36,11 @@ type trackedFinding struct {
 	// missesByBuild has each build that has shown it, with the clean repeats there since then.
 	missesByBuild map[string]int
 	bySettings    map[string]*absence
-	examples      []keptRun     // the oldest first; Folder is that of the newest
+	examples      []keptRun     // the oldest first
 	repeatTakes   time.Duration // measured, or else estimated
 
 	today sightingsToday
 }
-
-// keptRun is the first run that has shown a finding on a build.
-type keptRun struct{ build, folder string }
 
 // absence is the evidence against a finding with one set of settings, since it was last seen there.
 type absence struct {
@@ -205,13 +202,13 @@ func (f *trackedFinding) progressWords(s testedServer) string {
 	lacksRepeats := clean < f.cleanNeeded(s)
 	switch {
 	case f.isOfProbe() && clean == 0:
-		return "undecided; the probe could not make this check; " + forgetHint(f.ID)
+		return "undecided; the probe could not make this check; " + forgetHint(&f.Finding)
 	case f.isOfProbe():
 		return counted
 	case f.Folder == "" && lacksRepeats:
-		return "cannot be repeated; its run's folder is gone; " + forgetHint(f.ID)
+		return "cannot be repeated; its run's folder is gone; " + forgetHint(&f.Finding)
 	case f.today.undecided > 0:
-		return counted + "; " + f.today.whyUndecided + "; " + forgetHint(f.ID)
+		return counted + "; " + f.today.whyUndecided + "; " + forgetHint(&f.Finding)
 	case clean == 0:
 		return huntreport.NotTried
 	case f.awaitsSearch(s):

@@ -64,7 +64,7 @@ func (p *Plan) chooseExamples(t *Task, o *Outcome) {
 
 // removeRun spares a folder that the list still names.
 func (p *Plan) removeRun(name string) {
-	isUndecided := slices.ContainsFunc(p.undecided, func(run *undecidedRun) bool { return run.folder == name })
+	isUndecided := slices.ContainsFunc(p.undecided, func(run *undecidedRun) bool { return run.keeps(name) })
 	isExample := slices.ContainsFunc(p.parts, func(part *progress) bool { return part.today.Example == name })
 	if folder := p.folder(name); folder != nil && !p.failures.keeps(name) && !isUndecided && !isExample {
 		_ = results.Remove(folder) // the next hunt tries again
@@ -171,27 +171,28 @@ func (p *Plan) accept(o *Outcome) {
 	}
 }
 
-// acceptOld holds the failures of earlier hunts against today's entries.
+// acceptOld holds the runs of earlier hunts against today's entries, if they are still there.
 func (p *Plan) acceptOld() {
 	byFolder := map[string]map[string]string{}
-	for _, f := range p.failures.all {
-		if f.isOfProbe() {
-			continue
-		}
-		f.examples = slices.DeleteFunc(f.examples, func(run keptRun) bool { return p.folder(run.folder) == nil })
-		f.Folder = "" // without any, the next run that shows it takes the place
-		if n := len(f.examples); n > 0 {
-			f.Folder = f.examples[n-1].folder
-		}
+	accept := func(f *huntreport.Finding) {
 		if _, isRead := byFolder[f.Folder]; !isRead {
 			byFolder[f.Folder] = p.ownersIn(f.Folder)
 		}
 		f.Accepted = byFolder[f.Folder][f.ID]
 	}
+	for _, f := range p.failures.all {
+		if f.isOfProbe() {
+			continue
+		}
+		f.examples = slices.DeleteFunc(f.examples, func(run keptRun) bool { return p.folder(run.found.Folder) == nil })
+		for i := range f.examples {
+			accept(&f.examples[i].found)
+		}
+		f.chooseExample(p.server)
+	}
 	for _, run := range p.undecided {
-		owners := p.ownersIn(run.folder)
 		for i := range run.anomalies {
-			run.anomalies[i].Accepted = owners[run.anomalies[i].ID]
+			accept(&run.anomalies[i])
 		}
 	}
 }

@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"slices"
+	"strings"
 
 	"soak/internal/hinted"
 	"soak/internal/nearest"
@@ -9,54 +10,58 @@ import (
 	"soak/results/huntreport"
 )
 
-func forgetHint(id string) string { return shell.Command("--forget", id) + " drops it" }
-
-// idsToForget turns the names of Options.Forget into the IDs of all findings in their rows. A name
-// that is forgotten already is no error, so the flag may stay in a script.
-func (p *Plan) idsToForget() (ids []string, err error) {
-	var all []huntreport.Finding
-	for _, f := range p.failures.all {
-		all = append(all, f.Finding)
-	}
-	for _, run := range p.undecided {
-		all = append(all, run.anomalies...)
-	}
-	var remembered huntreport.Result
-	remembered.Conclude(all)
-	for _, name := range p.Forget {
-		named := idsOfRows(remembered.Failures, name)
-		if named == nil && !p.everForgotten[name] {
-			return nil, unknownFailure(name, all)
-		}
-		ids = append(ids, named...)
-	}
-	return slices.Compact(slices.Sorted(slices.Values(ids))), nil
+func forgetHint(f *huntreport.Finding) string {
+	return shell.Command("--forget", f.Title()) + " drops it"
 }
 
-// idsOfRows lists the findings of each row in which one has a name. What may follow from a row is
-// not forgotten with it.
-func idsOfRows(rows []huntreport.Failure, name string) (ids []string) {
-	for _, row := range rows {
-		own := []string{row.ID}
-		for _, other := range row.Also {
-			own = append(own, other.ID)
+// keysToForget turns the names of Options.Forget into the keys of all findings in their rows. The
+// flag may stay in a script: a second time, it is no error, and spares what this build has shown.
+func (p *Plan) keysToForget() (keys []string, err error) {
+	var listed huntreport.Result
+	listed.Conclude(p.findings())
+	for _, name := range p.Forget {
+		named := findingsOfRows(listed.Failures, name)
+		if named == nil && !p.everForgotten[name] {
+			return nil, unknownFailure(name, listed.Findings())
 		}
-		if slices.Contains(own, name) {
-			ids = append(ids, own...)
+		for _, found := range named {
+			f := p.failures.byKey[found.Key()]
+			isBack := p.everForgotten[name] && f != nil && f.wasShownBy(p.ownServer)
+			if !isBack {
+				keys = append(keys, found.Key())
+			}
 		}
-		ids = append(ids, idsOfRows(row.MayFollow, name)...)
 	}
-	return ids
+	return slices.Compact(slices.Sorted(slices.Values(keys))), nil
+}
+
+// findingOfKey has the names that a key is made of.
+func findingOfKey(key string) *huntreport.Finding {
+	space := max(0, strings.LastIndexByte(key, ' '))
+	return &huntreport.Finding{ID: key[:space], KnownBug: strings.TrimSpace(key[space:])}
+}
+
+// findingsOfRows lists those of each row in which one has a name. What may follow from a row is not
+// forgotten with it.
+func findingsOfRows(rows []huntreport.Failure, name string) (named []huntreport.Finding) {
+	for _, row := range rows {
+		own := append([]huntreport.Finding{row.Finding}, row.Also...)
+		if slices.ContainsFunc(own, func(f huntreport.Finding) bool { return f.Title() == name }) {
+			named = append(named, own...)
+		}
+		named = append(named, findingsOfRows(row.MayFollow, name)...)
+	}
+	return named
 }
 
 func unknownFailure(name string, known []huntreport.Finding) error {
 	var ids []string
 	for _, f := range known {
-		ids = append(ids, f.ID)
+		ids = append(ids, f.Title())
 	}
 	hint := "copy the name from the page of the last hunt"
 	if near := nearest.Word(name, ids); near != "" {
 		hint = "did you mean " + shell.Command(near) + "?"
 	}
-	return &hinted.Problem{Msg: shell.Command("--forget", name) + ": no hunt in this folder has such a failure", Hint: hint}
+	return &hinted.Problem{Msg: shell.Command("--forget", name) + ": the last hunt in this folder lists no such failure", Hint: hint}
 }

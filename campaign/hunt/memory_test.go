@@ -161,23 +161,53 @@ func TestOtherSettingsSayNothingAboutAFix(t *testing.T) {
 	s.want(s.hunt(tenMinutes), "holds: ")
 }
 
-func TestEachBuildKeepsARunAndTheNewestIsRepeated(t *testing.T) {
+func TestEachBuildKeepsARunAndTheNewestWithTheSameSettingsIsRepeated(t *testing.T) {
 	s := newFakeServer(t)
 	s.bugs[defaultPart] = []huntreport.Finding{ofFaults}
 	var examples []string
-	for n := range mostExamples + 1 {
+	for n := range mostExamples {
 		s.build = fmt.Sprint("build ", n)
 		examples = append(examples, s.hunt(tenMinutes).Failures[0].Folder)
 	}
-	for n, folder := range examples {
-		if isOldestButOne := n == 1; s.has(folder) == isOldestButOne {
-			t.Errorf("the run of build %d: kept is %v", n, s.has(folder))
+	newest := examples[len(examples)-1]
+	isDistinct := len(slices.Compact(slices.Clone(examples))) == len(examples)
+	if !isDistinct || !s.has(examples[0]) || s.has(examples[1]) || !s.has(examples[len(examples)-2]) {
+		t.Errorf("the first and the newest must stay of %v", examples)
+	}
+	s.build, s.settings = "other", "other"
+	s.hunt(tenMinutes)
+	s.build, s.settings, s.bugs = "fixed", "", nil
+	s.hunt(tenMinutes)
+	if repeat := s.tasks[2].Repeat; repeat == nil || repeat.Folder != newest {
+		t.Errorf("it has repeated %+v, and not %s", repeat, newest)
+	}
+}
+
+func TestAnAcceptedRunOfAnotherBuildAcceptsNothingHere(t *testing.T) {
+	f := &trackedFinding{}
+	first, second := testedServer{build: "first"}, testedServer{build: "second"}
+	f.addExample(keptRun{found: huntreport.Finding{Folder: "500 lost"}, server: first})
+	f.addExample(keptRun{found: huntreport.Finding{Folder: "2 lost", Accepted: "ana"}, server: second})
+	f.addExample(keptRun{found: huntreport.Finding{Folder: "3 lost", Accepted: "ana"}, server: first})
+	for server, want := range map[testedServer]string{first: "", second: "ana"} {
+		if f.chooseExample(server); f.Accepted != want {
+			t.Errorf("%s: accepted by %q", server.build, f.Accepted)
 		}
 	}
-	s.build, s.bugs = "fixed", nil
+}
+
+func TestARepeatThatNeedsMoreTimeSaysSo(t *testing.T) {
+	s := newFakeServer(t)
+	s.bugs[defaultPart] = []huntreport.Finding{ofFaults}
 	s.hunt(tenMinutes)
-	if repeat := s.tasks[2].Repeat; repeat == nil || repeat.Folder != examples[mostExamples] {
-		t.Errorf("it has repeated %+v, and not %s", repeat, examples[mostExamples])
+	s.build, s.bugs = "second", nil
+	s.change = func(task *Task, o *Outcome) {
+		if task.Repeat != nil {
+			o.Verdict, o.Clean = Interrupted, false
+		}
+	}
+	if why := s.hunt(tenMinutes).Failures[0].Progress; !strings.Contains(why, "needs more --time; --forget") {
+		t.Errorf("it says %q", why)
 	}
 }
 
@@ -200,7 +230,7 @@ func TestAFailureThatCannotBeRepeatedSaysWhyAndCanBeForgotten(t *testing.T) {
 		t.Errorf("it says %q", why)
 	}
 	s.forget = []string{"record-lost"}
-	if _, err := s.open(tenMinutes); err == nil || !strings.Contains(err.Error(), "no hunt in this folder has such a failure") {
+	if _, err := s.open(tenMinutes); err == nil || !strings.Contains(err.Error(), "lists no such failure") {
 		t.Errorf("a wrong name: %v", err)
 	}
 	s.forget = []string{"records-lost"}
@@ -209,6 +239,8 @@ func TestAFailureThatCannotBeRepeatedSaysWhyAndCanBeForgotten(t *testing.T) {
 	}
 	s.bugs = map[Part][]huntreport.Finding{defaultPart: {ofFaults}} // with the flag left in a script
 	s.want(s.hunt(tenMinutes), "violated: records-lost new")
+	s.bugs = nil
+	s.want(s.hunt(tenMinutes), "violated: records-lost open")
 }
 
 func TestAHuntRemovesOnlyItsOwnOrphans(t *testing.T) {
@@ -271,6 +303,10 @@ func TestAnAnomalyOnABusyMachineIsARowUntilItsRunWasAlone(t *testing.T) {
 		}
 		if alone == huntreport.Inconclusive { // the next hunt has an idle machine
 			s.change = func(*Task, *Outcome) {}
+			s.want(s.hunt(time.Minute), want)
+			s.build = "second" // its repeat says nothing of the first
+			s.want(s.hunt(time.Hour), "holds: ")
+			s.build = "first"
 			s.want(s.hunt(time.Minute), want)
 			s.want(s.hunt(time.Hour), "holds: ")
 		}

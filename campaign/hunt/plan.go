@@ -54,7 +54,7 @@ type entry struct {
 	// These go with Began. Pods and older releases name the server only with each run.
 	Build    string   `json:"build,omitempty"`
 	Settings string   `json:"settings,omitempty"`
-	Forgot   []string `json:"forgot,omitempty"` // IDs
+	Forgot   []string `json:"forgot,omitempty"` // the keys of findings
 
 	Run   *taskRun         `json:"run,omitempty"`
 	Ended *huntreport.Past `json:"ended,omitempty"`
@@ -148,7 +148,7 @@ func (p *Plan) begin() error {
 	if err := p.adoptOrphans(); err != nil {
 		return err
 	}
-	forgot, err := p.idsToForget()
+	forgot, err := p.keysToForget()
 	if err != nil {
 		return err
 	}
@@ -224,9 +224,11 @@ func (p *Plan) takeBeginning(e *entry) {
 	p.began, p.hasEnded = *e.Began, false
 	p.server = testedServer{e.Build, e.Settings}
 	p.version, p.subject = "", results.Subject{}
-	p.forgotten = e.Forgot
-	for _, id := range e.Forgot {
-		p.everForgotten[id] = true
+	p.forgotten = nil
+	for _, key := range e.Forgot {
+		f := findingOfKey(key)
+		p.forgotten = append(p.forgotten, f.ID)
+		p.everForgotten[f.Title()] = true
 	}
 	p.failures.forget(e.Forgot)
 	p.forgetAnomalies(e.Forgot)

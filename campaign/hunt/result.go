@@ -49,21 +49,24 @@ func (p *Plan) result(unfinished string) *huntreport.Result {
 			r.Parts = append(r.Parts, row)
 		}
 	}
-	var findings []huntreport.Finding
+	r.Conclude(p.findings())
+	return r
+}
+
+// findings are all that the hunt lists.
+func (p *Plan) findings() (all []huntreport.Finding) {
 	for _, f := range p.failures.all {
 		if found, isListed := f.reported(p.server); isListed {
-			found.Reproduce = p.reproduce(&found)
-			findings = append(findings, found)
+			all = append(all, found)
 		}
 	}
 	for _, run := range p.undecided {
-		for _, found := range p.openAnomalies(run) {
-			found.Reproduce = p.reproduce(&found)
-			findings = append(findings, found)
-		}
+		all = append(all, p.openAnomalies(run)...)
 	}
-	r.Conclude(findings)
-	return r
+	for i := range all {
+		all[i].Reproduce = p.reproduce(&all[i])
+	}
+	return all
 }
 
 func (p *Plan) rowOf(part *progress) (row huntreport.Part, isListed bool) {

@@ -191,12 +191,14 @@ func (s *Server) repeat(ctx context.Context, runs child.Runner, sought *huntrepo
 	}
 	o.Situations, o.Blocked, o.Clean = nil, false, result.Outcome == reproduce.Clean || try.Outcome == reproduce.Clean && result.Proves == ""
 	isSought := func(f huntreport.Finding) bool {
-		mayBeNamedNow := sought.Rank == 0 && sought.KnownBug == "" // an older release has stored it
+		mayBeNamedNow := sought.Rank == 0 && sought.KnownBug == "" && sought.Checker == checkers.Sequences // see entryOf
 		return f.Key() == sought.Key() || (mayBeNamedNow && f.ID == sought.ID)
 	}
 	switch {
 	case try.Outcome == reproduce.Shown && !slices.ContainsFunc(o.Findings, isSought): // under another name
-		o.Findings = append(o.Findings, *sought)
+		again := *sought
+		again.Folder = "" // this run has no such name, so it cannot be an example
+		o.Findings = append(o.Findings, again)
 	case o.Clean && len(o.Findings) == 0: // a part of a run need not cover enough to hold
 		o.Verdict, o.Why = huntreport.Holds, ""
 	case try.Outcome == reproduce.Clean && !o.Clean:

@@ -13,16 +13,22 @@ import (
 // A busy machine may explain a stall, and the hunt's own second run makes the machine busy. So
 // this file keeps such a run's anomalies in the list, until the run has been repeated alone.
 
-// longestDrain bounds how long a repeat waits for the runs under way, as no other begins meanwhile.
-const longestDrain = 6 * time.Minute
+const (
+	// longestDrain bounds how long a repeat waits for the runs under way, while no other begins.
+	longestDrain = 6 * time.Minute
+	// mostPending bounds a part's runs with one anomaly that await a repeat. On a machine that is
+	// always busy, hunts would otherwise do nothing else.
+	mostPending = 3
+)
 
 // undecidedRun is a run with anomalies that a busy machine may explain.
 type undecidedRun struct {
 	task      Task
 	took      time.Duration
-	folder    string
-	settings  string
+	server    testedServer
 	anomalies []huntreport.Finding
+	// isCleanElsewhere says that its repeat on another build was clean. That clears all but its own.
+	isCleanElsewhere bool
 
 	whyAgain string // its repeat in this hunt has not decided it
 }
@@ -57,62 +63,85 @@ func starvedFindings(search *history.Search) (all []checkers.Violation) {
 	return all
 }
 
-// newAnomalies leaves out those that this build has shown as failures, and those that await a
-// repeat already.
+// newAnomalies are those of a run that are worth its repeat.
 func (p *Plan) newAnomalies(t *Task, o *Outcome) []huntreport.Finding {
 	if t.Repeat != nil || t.surveys() { // their own failures stay open, or they need no verdict
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(o.Anomalies), func(anomaly huntreport.Finding) bool {
-		hasID := func(f huntreport.Finding) bool { return f.ID == anomaly.ID }
-		isPending := func(run *undecidedRun) bool {
-			return run.settings == o.Settings && !t.repeats(run) && slices.ContainsFunc(run.anomalies, hasID)
+		pending := 0
+		for _, run := range p.undecided {
+			pending += btoi(run.task.Part == t.Part && hasKey(p.openAnomalies(run), anomaly.Key()))
 		}
-		return p.hasShown(anomaly.ID) || slices.ContainsFunc(o.Findings, hasID) || slices.ContainsFunc(p.undecided, isPending)
+		isShown := p.hasShown(&anomaly) || hasKey(o.Findings, anomaly.Key())
+		return isShown || (pending >= mostPending && !t.Alone)
 	})
 }
 
-// hasShown reports whether the hunted build has a failure of this name.
-func (p *Plan) hasShown(id string) bool {
-	return slices.ContainsFunc(p.failures.all, func(f *trackedFinding) bool { return f.ID == id && f.wasShownBy(p.server) })
+func hasKey(findings []huntreport.Finding, key string) bool {
+	return slices.ContainsFunc(findings, func(f huntreport.Finding) bool { return f.Key() == key })
+}
+
+// hasShown reports whether the hunted build is VIOLATED by a failure with an anomaly's name.
+func (p *Plan) hasShown(anomaly *huntreport.Finding) bool {
+	f := p.failures.byKey[anomaly.Key()]
+	return f != nil && f.wasShownBy(p.server) && f.Accepted == ""
+}
+
+func (r *undecidedRun) keeps(folder string) bool {
+	return slices.ContainsFunc(r.anomalies, func(f huntreport.Finding) bool { return f.Folder == folder })
 }
 
 func (t *Task) repeats(run *undecidedRun) bool {
 	return t.Alone && t.Part == run.task.Part && t.Seed == run.task.Seed
 }
 
-// takeUndecided notes the anomalies of a run, and settles the run that it has repeated alone.
+// takeUndecided notes the anomalies of a run, or settles the run that it has repeated alone.
 func (p *Plan) takeUndecided(t *Task, o *Outcome) {
-	latest := &undecidedRun{task: *t, took: o.Took, folder: o.Folder, settings: o.Settings, anomalies: o.Anomalies}
-	if at := slices.IndexFunc(p.undecided, t.repeats); at >= 0 {
-		first := p.undecided[at]
-		latest.whyAgain = "it was undecided alone too; stop other work on the machine, or use more cores"
-		isDecided := o.Clean || (o.Verdict == huntreport.Violated && !o.Blocked)
-		if !isDecided && len(o.Anomalies) == 0 {
-			first.whyAgain = "its repeat alone had no verdict"
-			return
+	at := slices.IndexFunc(p.undecided, t.repeats)
+	if at < 0 {
+		if len(o.Anomalies) > 0 {
+			p.undecided = append(p.undecided, &undecidedRun{task: *t, took: o.Took, server: o.server(), anomalies: o.Anomalies})
 		}
-		p.failures.dropped = append(p.failures.dropped, first.folder)
-		p.undecided = slices.Delete(p.undecided, at, at+1)
+		return
 	}
-	if len(latest.anomalies) > 0 {
-		p.undecided = append(p.undecided, latest)
+	first := p.undecided[at]
+	hasFailedWhole := o.Verdict == huntreport.Violated && !o.Blocked
+	switch {
+	case len(o.Anomalies) > 0:
+		first.whyAgain = "it was undecided alone too; stop other work on the machine, or use more cores"
+		for _, f := range o.Anomalies {
+			if !hasKey(first.anomalies, f.Key()) {
+				first.anomalies = append(first.anomalies, f)
+			}
+		}
+		p.failures.dropped = append(p.failures.dropped, o.Folder) // unless it has a further anomaly
+	case !o.Clean && !hasFailedWhole:
+		first.whyAgain = "its repeat alone had no verdict"
+	case o.Build != first.server.build:
+		first.isCleanElsewhere = true
+	default:
+		for _, f := range first.anomalies {
+			p.failures.dropped = append(p.failures.dropped, f.Folder)
+		}
+		p.undecided = slices.Delete(p.undecided, at, at+1)
 	}
 }
 
 // openAnomalies are those of a run that the hunted server has neither shown nor been cleared of.
 func (p *Plan) openAnomalies(run *undecidedRun) (open []huntreport.Finding) {
-	if run.settings != p.server.settings {
+	isCleared := run.isCleanElsewhere && run.server.build != p.server.build
+	if isCleared || run.server.settings != p.server.settings {
 		return nil
 	}
 	for _, f := range run.anomalies {
-		if p.hasShown(f.ID) {
+		if p.hasShown(&f) {
 			continue
 		}
 		f.Status, f.Parts = huntreport.Undecided, []string{string(run.task.Part)}
-		f.Progress = "the next hunt repeats its run alone, if it has the time; " + forgetHint(f.ID)
+		f.Progress = "the next hunt repeats its run alone, if it has the time; " + forgetHint(&f)
 		if run.whyAgain != "" {
-			f.Progress = run.whyAgain + "; " + forgetHint(f.ID)
+			f.Progress = run.whyAgain + "; " + forgetHint(&f)
 		}
 		open = append(open, f)
 	}
@@ -139,9 +168,9 @@ func (p *Plan) nextAlone() *Task {
 	return nil
 }
 
-func (p *Plan) forgetAnomalies(ids []string) {
+func (p *Plan) forgetAnomalies(keys []string) {
 	for _, run := range p.undecided {
-		run.anomalies = slices.DeleteFunc(run.anomalies, func(f huntreport.Finding) bool { return slices.Contains(ids, f.ID) })
+		run.anomalies = slices.DeleteFunc(run.anomalies, func(f huntreport.Finding) bool { return slices.Contains(keys, f.Key()) })
 	}
 	p.undecided = slices.DeleteFunc(p.undecided, func(run *undecidedRun) bool { return len(run.anomalies) == 0 })
 }

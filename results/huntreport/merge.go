@@ -22,7 +22,9 @@ func Merge(shards []*Result, lacking string) *Result {
 			whole.addPart(p)
 		}
 		for _, f := range shard.Findings() {
-			at := slices.IndexFunc(findings, func(other Finding) bool { return other.Key() == f.Key() })
+			at := slices.IndexFunc(findings, func(other Finding) bool { // an anomaly must not hide under an accepted failure
+				return other.Key() == f.Key() && (other.Status == Undecided) == (f.Status == Undecided)
+			})
 			if at < 0 {
 				findings = append(findings, f)
 				continue
@@ -36,13 +38,14 @@ func Merge(shards []*Result, lacking string) *Result {
 }
 
 // byWeight orders the statuses of one finding in several shards. One that has seen it is believed.
-var byWeight = []Status{Elsewhere, Unsure, Gone, Undecided, New, Open, Back}
+var byWeight = []Status{Elsewhere, Unsure, Gone, New, Open, Back}
 
 func mergeFindings(a, b Finding) Finding {
 	if slices.Index(byWeight, b.Status) > slices.Index(byWeight, a.Status) {
 		a, b = b, a
 	}
-	if b.isPresent() && a.Accepted != "" { // it has exceeded the entry's limits there
+	isUnaccepted := b.isPresent() || b.Section() == SectionUndecided
+	if isUnaccepted && a.Accepted != "" { // it has exceeded the entry's limits there
 		a, b = b, a
 	}
 	a.Runs += b.Runs

@@ -94,7 +94,7 @@ func (b *Book) Failures() []Failure {
 	for _, k := range order {
 		runs := slices.DeleteFunc(slices.Clone(ofSubject[k.subject]), func(r *Run) bool { return !seenIn[k][series[r]] })
 		f := follow(k.id, runs)
-		if f.Last.sighting(k.id).ID != k.id && len(seenIn[k]) == 1 {
+		if row := f.Last.sighting(k.id).ID; row != k.id && len(seenIn[k]) == 1 && follow(row, runs).Status != Gone {
 			continue // the newest hunt lists it under another failure
 		}
 		for _, one := range slices.Sorted(maps.Keys(seenIn[k])) { // clean runs of one scenario say nothing of another
