@@ -3,6 +3,7 @@ package e2e
 import (
 	"encoding/json"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
@@ -41,4 +42,24 @@ func TestLongAHuntFindsABugAndTheNextSaysThatItIsGone(t *testing.T) {
 	if exit != 3 || !isGone || len(second.Earlier) != 1 { // so short a hunt has no run under faults
 		t.Errorf("exit code %d: %+v", exit, second)
 	}
+}
+
+func TestLongAHuntNeedsNoImageOnEachDriver(t *testing.T) {
+	longtest.Mark(t)
+	t.Parallel()
+	eachDriver(t, func(t *testing.T, driver string) {
+		if driver != "docker" {
+			t.Skip("the test above has processes")
+		}
+		cmd := exec.CommandContext(t.Context(), binary, "hunt", "--driver", driver, "--bug", "sequence-gap-accepted", "--time", "30s", "--jobs", "1", "--json")
+		cmd.Dir = t.TempDir()
+		out, _ := cmd.Output() // the exit code says more
+		var r huntreport.Result
+		if err := json.Unmarshal(out, &r); err != nil || cmd.ProcessState.ExitCode() != 1 {
+			t.Fatalf("%v, %v: %s", cmd.ProcessState, err, out)
+		}
+		if !slices.ContainsFunc(r.Findings(), func(f huntreport.Finding) bool { return strings.Contains(f.Reproduce, "--driver docker") }) {
+			t.Errorf("no command repeats a finding in containers: %s", out)
+		}
+	})
 }
