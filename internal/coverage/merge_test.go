@@ -1,6 +1,7 @@
 package coverage
 
 import (
+	"bytes"
 	"fmt"
 	"os"
 	"os/exec"
@@ -89,5 +90,26 @@ func main() {
 	want := []map[string]int{{"server": 1}, {"server": 0, "gateway": 1}, {"server": 0, "gateway": 0}}
 	if diff := cmp.Diff(want, got); diff != "" || len(said) != 1 {
 		t.Errorf("it said %q, and missed:\n%s", said, diff)
+	}
+}
+
+// LLVM's tool also reads counters as text, so this needs no compiler.
+func TestAMergeOfLLVMsCountersSparesTheClustersThatRun(t *testing.T) {
+	if _, err := exec.LookPath(llvmProfdata()); err != nil {
+		t.Skip(err)
+	}
+	store, err := create(t.TempDir(), serverBuild{Tool: LLVM, Digest: "build"})
+	must(t, err)
+	for _, name := range []string{"A", "B", fmt.Sprint(os.Getpid(), "-C"), fmt.Sprint(os.Getppid(), "-D"), "E"} {
+		must(t, os.WriteFile(filepath.Join(store.rawDir(), name+profrawSuffix), []byte("main\n7\n1\n10\n"), 0o600))
+		must(t, store.merge(t.Context()))
+	}
+	merged := store.rawFiles(profdataSuffix)
+	if len(merged) != 1 || len(store.rawFiles(profrawSuffix)) != 2 {
+		t.Fatalf("got %q", store.rawFiles(""))
+	}
+	shown, err := runTool(t.Context(), store.dir, llvmProfdata(), "show", merged[0])
+	if err != nil || !bytes.Contains(shown, []byte("Maximum function count: 30")) {
+		t.Errorf("%v: %s", err, shown)
 	}
 }
