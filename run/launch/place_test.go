@@ -105,3 +105,13 @@ func TestWhereTheNodesOfAProfileRun(t *testing.T) {
 
 // explain returns an error's text, and its hint if it is the user's to fix.
 func explain(err error) (msg, hint string) { return err.Error(), hinted.Hint(err) }
+
+func TestTheImageOfSoakHasNoOtherBuildOfTheBroker(t *testing.T) {
+	for _, r := range []Request{{Set: map[string]string{"soak": "./covered"}}, {To: map[string]string{"soak": "./next"}}} {
+		r.Profile, r.Driver = "black-box", "docker"
+		_, err := (&Setup{Request: r}).placeProfile(t.Context(), nil)
+		if err == nil || !strings.Contains(hinted.Hint(err), "--image") {
+			t.Errorf("%+v: %v", r, err)
+		}
+	}
+}
