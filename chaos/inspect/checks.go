@@ -59,6 +59,7 @@ func checks() []check {
 	return []check{
 		{"no-leader", Now, noLeader},
 		{"no-answer", Now, noAnswer},
+		{wrongAddress, Now, sharedAddress},
 		{"writes-refused", Now, writesRefused},
 		{"disk-failed", Now, diskFailed},
 		{"hanging-transactions", Now, hangingTransactions},

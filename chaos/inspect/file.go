@@ -105,6 +105,8 @@ type Deployment struct {
 	Ephemeral            []string            // the nodes whose data ends with their pods
 	Shared               []string            // the nodes that have the same folder for their data
 	ZooKeepers           int                 // the servers of its ensemble; 0: none, or unknown
+	// Split and Unreachable say why the nodes do not form one cluster; "" if nothing shows that.
+	Split, Unreachable string
 	// Topics are those that the files ask for, by name. Their replicas have the name of the default.
 	Topics map[string]map[string]string
 
@@ -131,7 +133,7 @@ func (d Deployment) Judge() (found []history.UnsafeSetting) {
 			Harm: "loses a node's data with its pod", Fix: "use persistent volumes",
 		})
 	}
-	for _, u := range slices.Concat(d.judgeFolders(), d.judgeZooKeeper()) {
+	for _, u := range slices.Concat(d.judgeMembership(), d.judgeFolders(), d.judgeZooKeeper(), d.judgeOffsetsRetention()) {
 		add(u)
 	}
 	for _, file := range d.Nodes {

@@ -12,6 +12,22 @@ import (
 
 // This file judges where a user's files put the nodes and their data.
 
+func (d Deployment) judgeMembership() []history.UnsafeSetting {
+	switch {
+	case d.Split != "":
+		return []history.UnsafeSetting{{
+			Kind: splitCluster, Setting: d.Split + ",", Harm: "so the nodes belong to different clusters",
+			Fix: "make them agree; or, if you mean several clusters, give the files of one at a time",
+		}}
+	case d.Unreachable != "":
+		return []history.UnsafeSetting{{
+			Kind: wrongAddress, Setting: d.Unreachable + ",", Harm: "so the nodes cannot reach each other",
+			Fix: "give each node an address of its own that the others can reach",
+		}}
+	}
+	return nil
+}
+
 func (d Deployment) judgeZooKeeper() []history.UnsafeSetting {
 	if d.ZooKeepers == 0 || d.ZooKeepers >= enoughReplicas {
 		return nil

@@ -17,6 +17,7 @@ const (
 	ephemeralStorage = "ephemeral-storage"
 	unusableClass    = "unusable-class"
 	sharedFolder     = "shared-folder"
+	splitCluster     = "split-cluster"
 )
 
 // Unknown says why files do not show something about their cluster; "" if they do.
@@ -27,11 +28,12 @@ type Unknown struct {
 	Settings, ControllerSettings string
 	Values                       []string // settings from a missing variable or a hidden source
 	Defaults                     string   // whether the cluster has Kafka's
+	Cluster, Addresses           string   // whether the nodes form one, and reach each other
 }
 
 // Rules gives every rule an outcome. found is what [Deployment.Judge] has returned.
 func (d Deployment) Rules(found []history.UnsafeSetting) (all history.RuleOutcomes) {
-	kinds := []string{ephemeralStorage, unusableClass, sharedFolder}
+	kinds := []string{ephemeralStorage, unusableClass, sharedFolder, splitCluster}
 	for _, check := range checks() {
 		kinds = append(kinds, check.kind)
 	}
@@ -46,18 +48,39 @@ func (d Deployment) Rules(found []history.UnsafeSetting) (all history.RuleOutcom
 		}
 		all = append(all, outcomeOf(kind, strings.Join(reasons, "; "), inputs))
 	}
-	return all
+	return noteLossUnjudged(all)
+}
+
+// LossUnjudged is what the rules miss if none about replicas or elections could be judged.
+const LossUnjudged = "whether acknowledged records can be lost"
+
+// noteLossUnjudged gives that name to the first gap, so that each verdict lists it first.
+func noteLossUnjudged(all history.RuleOutcomes) history.RuleOutcomes {
+	var first int
+	for i, r := range slices.Backward(all) {
+		if slices.Contains([]string{"unclean-default", "min-isr-default", "one-replica"}, r.Kind) {
+			if r.Outcome != history.RuleNotJudged {
+				return all
+			}
+			first = i
+		}
+	}
+	all[first].Missing = LossUnjudged
+	return slices.Concat(all[first:first+1], all[:first], all[first+1:])
 }
 
 func (d Deployment) inputs() []ruleInput {
 	const (
 		ofControllers = " unclean-default min-isr-default one-replica new-topics none-to-spare two-replicas"
+		ofReplicas    = " one-replica new-topics none-to-spare two-replicas few-brokers rack-stops"
 		ofComparison  = " brokers-differ limits-differ"
 	)
 	u := d.Unknown
 	inputs := []ruleInput{
 		{"the number of brokers", u.Brokers, "few-brokers" + ofComparison},
 		{"the number of controllers", u.Controllers, "few-controllers"},
+		{"whether the nodes form one cluster", u.Cluster, splitCluster},
+		{"the advertised addresses", u.Addresses, wrongAddress},
 		{"the brokers' racks", u.BrokerRacks, "one-rack rack-stops"},
 		{"the controllers' racks", u.ControllerRacks, "rack-quorum"},
 		{"the data folders", u.Folders, "temporary-folder"},
@@ -66,18 +89,24 @@ func (d Deployment) inputs() []ruleInput {
 		{"the controllers' settings", u.ControllerSettings, ofControllers},
 		{"Kafka's classes", d.UnknownClasses, unusableClass},
 	}
+	var unseen []string
+	var unseenKinds string
 	for _, rule := range []struct{ setting, kinds string }{
-		{unclean, "unclean-default"},
-		{minISR, "min-isr-default none-to-spare two-replicas"},
-		{newReplicas, "one-replica new-topics none-to-spare two-replicas"},
+		{unclean, " unclean-default"},
+		{minISR, " min-isr-default none-to-spare two-replicas rack-stops"},
+		{newReplicas, ofReplicas},
+		{offsetCopies, ofReplicas},
+		{transCopies, ofReplicas},
+		{transMinISR, " min-isr-topics none-to-spare two-replicas rack-stops"},
+		{cleaner, " cleaner-off"},
 	} {
-		if u.Defaults != "" && slices.ContainsFunc(d.Nodes, func(file map[string]string) bool { return file[rule.setting] == "" }) {
-			inputs = append(inputs, ruleInput{"the default of " + rule.setting, u.Defaults, rule.kinds})
+		isLacking := slices.ContainsFunc(d.Nodes, func(file map[string]string) bool { return file[rule.setting] == "" })
+		if slices.Contains(u.Values, rule.setting) || (u.Defaults != "" && isLacking && rule.setting != cleaner) {
+			unseen, unseenKinds = append(unseen, rule.setting), unseenKinds+rule.kinds
 		}
 	}
-	if slices.Contains(u.Values, cleaner) {
-		inputs = append(inputs, ruleInput{cleaner, "its variable is not set", "cleaner-off"})
-	}
+	why := cmp.Or(u.Defaults, "its variable is not set")
+	inputs = append(inputs, ruleInput{"the default of " + strings.Join(unseen, ", "), why, unseenKinds})
 	for _, c := range comparisons {
 		for _, name := range c.settings {
 			if values, unset := d.valuesOf(name); unset && len(values) > 0 || slices.Contains(u.Values, name) {

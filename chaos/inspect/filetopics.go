@@ -20,9 +20,10 @@ func (d Deployment) judgeTopics() (found []history.UnsafeSetting) {
 		return nil
 	}
 	defaults := withDefaults(d.Nodes[0])
+	deleting := d.judgeDeletion()
 	concerned := map[history.UnsafeSetting][]string{}
 	for _, name := range slices.Sorted(maps.Keys(d.Topics)) {
-		for _, u := range d.judgeTopic(d.Topics[name], defaults) {
+		for _, u := range slices.Concat(d.judgeTopic(d.Topics[name], defaults), deleting[name]) {
 			if concerned[u] == nil {
 				found = append(found, u)
 			}
@@ -32,6 +33,51 @@ func (d Deployment) judgeTopics() (found []history.UnsafeSetting) {
 	for i, u := range found {
 		const shown = 5
 		found[i].Setting += inTopicResource + english.Some(concerned[u], shown)
+	}
+	return found
+}
+
+// judgeDeletion finds the topics that hold state and delete it, by their names.
+func (d Deployment) judgeDeletion() map[string][]history.UnsafeSetting {
+	c, found := &cluster{}, map[string][]history.UnsafeSetting{}
+	for name, own := range d.Topics {
+		values := settings{}
+		if d.Complete && len(d.BrokerSettings) > 0 {
+			for _, key := range []string{cleanup, retentionTime, retentionSize} {
+				values[key] = effective(d.BrokerSettings[0], "log."+key, d.BrokerSettings[0]["log."+key])
+			}
+		}
+		maps.Copy(values, own)
+		c.topics = append(c.topics, topic{name: name, settings: values})
+	}
+	for kind, f := range map[string]*Finding{"state-deleted": stateDeleted(c), "offsets-deleted": offsetsDeleted(c)} {
+		if f == nil {
+			continue
+		}
+		for _, name := range f.Topics {
+			found[name] = []history.UnsafeSetting{{
+				Kind: kind, Setting: "deleting old records", Harm: "loses schemas, connectors or offsets", Fix: "set " + cleanup + " to compact",
+			}}
+		}
+	}
+	return found
+}
+
+// judgeOffsetsRetention compares each broker's retention of offsets with its default for records.
+func (d Deployment) judgeOffsetsRetention() (found []history.UnsafeSetting) {
+	for _, own := range d.BrokerSettings {
+		ofRecords := own["log.retention.ms"] + own["log.retention.minutes"] + own["log.retention.hours"]
+		if !d.Complete && (own[offsetsRetention] == "" || ofRecords == "") {
+			continue
+		}
+		values := maps.Clone(own)
+		values[offsetsRetention] = effective(own, offsetsRetention, own[offsetsRetention])
+		if offsetsExpire(&cluster{defaults: map[int32]settings{1: values}}) != nil {
+			found = append(found, history.UnsafeSetting{
+				Kind: "offsets-expire", Setting: offsetsRetention + "=" + values[offsetsRetention], Default: own[offsetsRetention] == "",
+				Harm: "lets committed offsets expire before the records do", Fix: "raise it to the retention of records, or to a year",
+			})
+		}
 	}
 	return found
 }

@@ -2,9 +2,12 @@ package inspect
 
 import (
 	"fmt"
+	"maps"
+	"net"
 	"slices"
 	"strings"
 
+	"soak/chaos/internal/listeners"
 	"soak/internal/english"
 )
 
@@ -85,6 +88,37 @@ func noAnswer(c *cluster) *Finding {
 	f.Partitions, _ = c.partitionsWhere(func(_ *topic, p *partition) bool { return slices.Contains(f.Brokers, p.leader) })
 	if led := len(f.Partitions); led > 0 {
 		f.Why = "Clients are sent there for " + english.Count(led, "partition") + ", and can neither write nor read."
+	}
+	return f
+}
+
+const wrongAddress = "wrong-address"
+
+var listenerSettings = []string{"listeners", "advertised.listeners", "inter.broker.listener.name", "security.inter.broker.protocol"}
+
+// sharedAddress finds brokers that advertise the same address, to clients or to each other.
+func sharedAddress(c *cluster) *Finding {
+	users := map[string][]int32{}
+	for _, b := range c.brokers {
+		users[b.Address] = append(users[b.Address], b.ID)
+		host, port, _ := listeners.InterBroker(func(name string) string { return c.defaults[b.ID][name] })
+		if host != "" {
+			address := net.JoinHostPort(host, port)
+			users[address] = append(users[address], b.ID)
+		}
+	}
+	f := &Finding{
+		Title: "several brokers advertise the same address",
+		Why:   "Clients or followers reach only one of them there. Writes to the others fail, or get no copies.",
+		Fix:   "Give each broker an address of its own in advertised.listeners, and restart it.",
+	}
+	for _, address := range slices.Sorted(maps.Keys(users)) {
+		if ids := sorted(users[address]); len(ids) > 1 && address != "" {
+			f.Details, f.Brokers = append(f.Details, address+": "+brokers(ids)), sorted(append(f.Brokers, ids...))
+		}
+	}
+	if f.Details == nil {
+		return nil
 	}
 	return f
 }

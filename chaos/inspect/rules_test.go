@@ -47,3 +47,22 @@ func TestInputsNameOnlyRulesThatExist(t *testing.T) {
 		}
 	}
 }
+
+func TestBrokersThatAdvertiseOneAddressAreFound(t *testing.T) {
+	for name, change := range map[string]func(*fake){
+		"to clients": func(f *fake) { f.brokers[2].Address = f.brokers[0].Address },
+		"to each other": func(f *fake) {
+			for id, host := range map[int32]string{1: "kafka", 2: "other", 3: "kafka"} {
+				f.defaults[id]["advertised.listeners"] = "OUT://ignored:1,IN://" + host + ":9093"
+				f.defaults[id]["inter.broker.listener.name"] = "IN"
+			}
+		},
+	} {
+		f := healthy()
+		change(f)
+		found := f.look(t).Findings
+		if len(found) != 1 || found[0].Kind != wrongAddress || !slices.Equal(found[0].Brokers, []int32{1, 3}) {
+			t.Errorf("%s: %+v", name, found)
+		}
+	}
+}

@@ -63,7 +63,7 @@ func (l *Laid) Nodes() (all []FileNode) {
 		}
 		for key, text := range n.Settings {
 			_, taken := l.Taken[key]
-			ofRetention := strings.HasPrefix(key, "log.retention.") || key == "log.cleanup.policy"
+			ofRetention := strings.HasPrefix(key, "log.retention.") || key == "log.cleanup.policy" || key == "offsets.retention.minutes"
 			node.Complete = node.Complete && !(ofRetention && n.Unresolved[key] != nil)
 			if taken || ofRetention && n.Unresolved[key] == nil {
 				node.Settings[key] = FileValue{Value: l.hidden(key, text), From: n.Origin[key]}
@@ -115,6 +115,7 @@ type Unknown struct {
 	Settings, ControllerSettings string
 	Values                       []string // settings from a missing variable or a hidden source
 	Defaults                     string   // whether the cluster has Kafka's
+	Cluster, Addresses           string   // whether the nodes form one, and reach each other
 }
 
 // Topics are those that the user's files ask for. Each has its settings, and its replicas under the
@@ -124,6 +125,7 @@ func (l *Laid) Topics() map[string]map[string]string {
 	for _, n := range l.nodes {
 		for _, t := range n.Topics {
 			all[t.Name] = maps.Clone(t.Settings)
+			maps.Copy(all[t.Name], t.Retention)
 			if t.Replicas != "" {
 				all[t.Name][l.spec.Replication] = t.Replicas
 			}
@@ -161,6 +163,12 @@ func (l *Laid) Unknown() Unknown {
 		if n.Partial {
 			u.Defaults = "the files name no node, and a platform such as MSK has its own"
 		}
+		if n.Unseen != "" {
+			u.Defaults = n.Unseen + " may have its own; set each in your files, or give the output of kafka-configs.sh --describe --all"
+		}
+		if n.ZooKeeper != nil && l.inZooKeeperMode(n) && !n.ZooKeeper.FoldersShown {
+			u.Folders = cmp.Or(u.Folders, "the files do not show those of ZooKeeper")
+		}
 		u.Storage = cmp.Or(u.Storage, n.DoubtfulVolume())
 		if l.Shared != nil {
 			u.Storage = cmp.Or(u.Storage, "several nodes have the same folder")
@@ -184,7 +192,7 @@ func (l *Laid) Unknown() Unknown {
 			unset[d.Key] = true
 		}
 	}
-	for _, key := range append([]string{l.spec.MinISR, l.spec.Replication, l.spec.Unclean}, l.spec.Copies...) {
+	for _, key := range append([]string{l.spec.MinISR, l.spec.Unclean, kafkaCleaner}, l.spec.Copies...) {
 		if l.hidesDefault(key) {
 			unset[key] = true
 		}
@@ -194,13 +202,13 @@ func (l *Laid) Unknown() Unknown {
 }
 
 // hidesDefault reports whether some nodes do not show a setting, and each of these may have it
-// from a hidden source.
+// from a source that Soak has not seen.
 func (l *Laid) hidesDefault(key string) (hides bool) {
 	for _, n := range l.deciders(key, l.nodes) {
 		if n.Settings[key] != "" {
 			continue
 		}
-		if n.HiddenSource() == "" {
+		if n.HiddenSource() == "" && n.Unseen == "" {
 			return false
 		}
 		hides = true

@@ -38,6 +38,8 @@ type Laid struct {
 	Shared []string
 	// ZooKeepers is how many servers the ensemble of ZooKeeper has; 0: the files do not show one.
 	ZooKeepers int
+	// Split and Unreachable say why the nodes do not form one cluster; "" if nothing shows that.
+	Split, Unreachable string
 	// Levels is the release whose feature levels the nodes get from Shape; "" for their own.
 	Levels string
 
@@ -235,7 +237,11 @@ func (l *Laid) resolve(all map[string]string, lookup func(string) (string, bool)
 	for _, key := range append(slices.Clone(l.spec.Copies), l.spec.MinISR, l.spec.Replication, l.spec.Session) {
 		if text, said := l.values[key]; said {
 			if n, err := strconv.ParseInt(text, 10, 32); err != nil || n < 1 {
-				return &yamlfile.Error{File: l.File, Msg: fmt.Sprintf("%s: %q is not a whole number from 1 on", key, cmp.Or(l.Taken[key], text))}
+				return &yamlfile.Error{
+					File: l.File,
+					Msg:  fmt.Sprintf("%s: %q is not a whole number from 1 on", key, cmp.Or(l.Taken[key], text)),
+					Hint: "write the value into the file as your cluster has it",
+				}
 			}
 		}
 	}

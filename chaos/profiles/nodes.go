@@ -22,6 +22,11 @@ const (
 
 // countNodes finds the size of the user's cluster, or notes why the files do not show it.
 func (l *Laid) countNodes() {
+	var splitDoubt, addressDoubt string
+	l.Split, splitDoubt = configfile.Split(l.nodes)
+	if l.Split == "" { // several clusters need not reach each other
+		l.Unreachable, addressDoubt = configfile.Unreachable(l.nodes)
+	}
 	var brokers, controllers, combined, named int
 	sampled := false
 	for _, n := range l.nodes {
@@ -79,7 +84,12 @@ func (l *Laid) countNodes() {
 	} else if whyControllers == "" {
 		l.Controllers = controllers
 	}
-	l.uncounted = Unknown{Brokers: whyBrokers, Controllers: whyControllers}
+	l.uncounted = Unknown{
+		Brokers:     cmp.Or(whyBrokers, splitDoubt),
+		Controllers: cmp.Or(l.Split, whyControllers, splitDoubt),
+		Cluster:     cmp.Or(splitDoubt, whyBrokers),
+		Addresses:   cmp.Or(l.Split, addressDoubt, whyBrokers),
+	}
 	l.uncounted.Storage = l.whyMetadataUnshown(controllers >= max(named, 1))
 }
 
@@ -93,9 +103,7 @@ func (l *Laid) countZooKeepers() {
 		if z.Storage == configfile.Ephemeral && !slices.Contains(l.Ephemeral, z.Name) {
 			l.Ephemeral = append(l.Ephemeral, z.Name)
 		}
-		if named := strings.Count(n.Outline(kafkaZooKeeper), ",") + 1; z.Size >= named {
-			l.ZooKeepers = z.Size
-		}
+		l.ZooKeepers = cmp.Or(z.SizeFor(n), l.ZooKeepers)
 	}
 }
 
@@ -115,24 +123,18 @@ func (l *Laid) whyMetadataUnshown(hasAllControllers bool) string {
 // whyUncountable is "" if each node says how many machines it is, and all fit into one cluster.
 func (l *Laid) whyUncountable() string {
 	byID := map[string]string{}
-	var voters []string
 	for _, n := range l.nodes {
-		q := n.Quorum()
 		switch other, twice := byID[n.ID()]; {
 		case n.Pools == nil:
-			return n.Name + " has no node.id, and may stand for any number"
-		case q.Hidden:
+			return cmp.Or(n.Uncounted, n.Name+" has no node.id, and may stand for any number")
+		case n.Quorum().Hidden:
 			return "a variable hides the controllers of " + n.Name
 		case twice && !n.Scripted && n.ID() != "":
 			return fmt.Sprintf("%s and %s have the same node.id", other, n.Name)
-		case voters != nil && q.Voters != nil && !slices.Equal(voters, q.Voters):
-			return n.Name + " has other voters than the nodes before it, as if of another cluster"
-		case q.Voters != nil:
-			voters = q.Voters
 		}
 		byID[n.ID()] = n.Name
 	}
-	return ""
+	return l.Split
 }
 
 // Unshown lists what the files do not say about the size and the places of the user's cluster.

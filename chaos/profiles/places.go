@@ -19,6 +19,11 @@ func (l *Laid) Folders() (settings []string) {
 		for _, f := range n.Unmounted() {
 			settings = append(settings, f.Key+"="+f.Path)
 		}
+		if n.ZooKeeper != nil && l.inZooKeeperMode(n) {
+			for _, f := range n.ZooKeeper.Folders {
+				settings = append(settings, "ZooKeeper's folder="+f.Path)
+			}
+		}
 	}
 	return settings
 }

@@ -38,7 +38,7 @@ func (f *file) documents(src []byte) []ast.Node {
 			return nil
 		}
 	}
-	tree, err := parser.Parse(tokens, 0)
+	tree, err := parser.Parse(tokens, 0, f.options...)
 	if err != nil {
 		f.syntax(f.text, err)
 		return nil

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/goccy/go-yaml/ast"
+	"github.com/goccy/go-yaml/parser"
 )
 
 // Node is a place in a file of somebody else's making, whose other fields are of no interest. The
@@ -12,7 +13,15 @@ type Node struct{ n ast.Node }
 
 // Documents gives the documents of a file, without those that are empty. An error is an *Error.
 func Documents(name string, src []byte) ([]Node, error) {
-	f := &file{name: name}
+	return (&file{name: name}).nodes(src)
+}
+
+// DocumentsWithRepeats is Documents for a file that may have a key twice. The last value counts.
+func DocumentsWithRepeats(name string, src []byte) ([]Node, error) {
+	return (&file{name: name, options: []parser.Option{parser.AllowDuplicateMapKey()}}).nodes(src)
+}
+
+func (f *file) nodes(src []byte) ([]Node, error) {
 	var out []Node
 	for _, body := range f.documents(src) {
 		r := resolver{file: f, anchors: map[string]ast.Node{}, untag: true}

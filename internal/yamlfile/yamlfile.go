@@ -14,6 +14,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 	"github.com/goccy/go-yaml/ast"
+	"github.com/goccy/go-yaml/parser"
 )
 
 // Error is what is wrong with a file, and where. Line and Col count from 1; Line is 0 where no line
@@ -46,6 +47,7 @@ type file struct {
 	err  error
 
 	aliased int // see charge
+	options []parser.Option
 }
 
 func (f *file) fail(line, col int, hint, msg string) {

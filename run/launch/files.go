@@ -52,6 +52,8 @@ func judgeFiles(l *profiles.Laid, builds []kafkaBuild) *FileReport {
 		ZooKeepers:  l.ZooKeepers,
 		Topics:      l.Topics(),
 		Folders:     l.Folders(),
+		Split:       l.Split,
+		Unreachable: l.Unreachable,
 		Complete:    true,
 		Unknown:     inspect.Unknown(l.Unknown()),
 	}

@@ -22,7 +22,7 @@ func describeFiles(config string) string {
 	if err != nil {
 		return "error: " + err.Error()
 	}
-	lines := append(r.Differences.Lines(), fmt.Sprint("nodes: ", len(r.Nodes)))
+	lines := append(r.Differences.Lines(), fmt.Sprint("nodes: ", len(r.Nodes)), "first gap: "+r.Rules.Missing()[0])
 	for _, rule := range r.Rules {
 		lines = append(lines, fmt.Sprintf("%s %s: %s", rule.Outcome, rule.Kind, rule.Reason))
 	}
@@ -48,6 +48,24 @@ func TestWhatTheBrokerWouldReadIsJudged(t *testing.T) { checkReports(t, "testdat
 func TestSafeNeedsAllEvidence(t *testing.T) { checkReports(t, "testdata/evidence.txtar") }
 
 func TestComposeLoadsItsProjects(t *testing.T) { checkReports(t, "testdata/compose.txtar") }
+
+func TestSafeNeedsOneWholeCluster(t *testing.T) { checkReports(t, "testdata/whole.txtar") }
+
+func TestComposeEnvFilesReplaceDotEnv(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("COMPOSE_ENV_FILES", "prod.env")
+	for name, text := range map[string]string{
+		".env": "LEAST=2", "prod.env": "LEAST=1",
+		"compose.yaml": "services: {k: {image: apache/kafka, environment: {KAFKA_MIN_INSYNC_REPLICAS: $LEAST}}}",
+	} {
+		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := describeFiles("compose.yaml"); !strings.Contains(got, "unsafe min-isr-default") {
+		t.Error(got)
+	}
+}
 
 func checkReports(t *testing.T, name string) {
 	t.Helper()

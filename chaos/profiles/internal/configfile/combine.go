@@ -21,6 +21,7 @@ type inputFile struct {
 	docs []yamlfile.Node // nil unless it is YAML
 	// notYAML is why a Compose file has no docs. Compose may still accept it.
 	notYAML error
+	remark  string // about a flaw that does not keep the file from being read
 }
 
 // combine returns the nodes that the files describe together.
@@ -80,7 +81,7 @@ func standAlone(nodes []Node) []Node {
 		if unchanged && n.HiddenSource() == "" && (n.ID() != "" || n.whole()) {
 			n.useKafkaDefaults()
 		}
-		n.Complete = n.HiddenSource() == "" && (n.Live || n.whole())
+		n.Complete = n.HiddenSource() == "" && n.Unseen == "" && (n.Live || n.whole())
 		namesNode := n.has(roles, "node.id", "broker.id", "listeners", "advertised.listeners")
 		n.Partial = !namesNode && !n.Live && !ofRun(n.Name)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -58,23 +59,37 @@ func (p *project) nodes() (nodes []Node, err error) {
 	staysOff := func(s service) bool { return !s.startsWith(profiles) }
 	servers, others = slices.DeleteFunc(servers, staysOff), slices.DeleteFunc(others, staysOff)
 	written := map[string]bool{} // the volumes of the other services
-	var ensemble *Pool
+	var ensemble *Ensemble
 	for _, s := range others {
 		for _, m := range s.mounts {
 			written[m.source] = m.source != ""
 		}
-		ensemble = ensemble.with(zooKeeperPool(s.name, s.Image, s.command, s.replicas(), s.vars, s.mounts, 0))
+		container := Node{Name: s.name, mounts: s.mounts, network: s.network()}
+		ensemble = ensemble.with(zooKeeperPool(container, s.Image, s.command, s.replicas(), s.vars, 0))
 	}
 	for _, s := range servers {
 		n, err := p.node(s, written)
 		if err != nil {
 			return nil, err
 		}
-		n.Listed, n.ZooKeeper, n.Assumed = len(servers) > 1, ensemble, append(n.Assumed, notes...)
+		n.Assumed = append(n.Assumed, notes...)
 		nodes = append(nodes, n)
+	}
+	nodes = onlyServers(nodes)
+	for i := range nodes {
+		nodes[i].Listed, nodes[i].ZooKeeper = len(nodes) > 1, ensemble
 	}
 	markSharedFolders(nodes)
 	return nodes, nil
+}
+
+// network is not isolated if the container has another one's, or host names of its own.
+func (s service) network() network {
+	names := []string{s.name, s.Hostname, s.ContainerName}
+	for _, joined := range s.Networks {
+		names = append(names, joined.Aliases...)
+	}
+	return network{isolated: s.NetworkMode == "" && s.ExtraHosts == nil, names: strings.Fields(strings.ToLower(strings.Join(names, " ")))}
 }
 
 func (s service) startsWith(profiles []string) bool {
@@ -115,13 +130,13 @@ func (p *project) isServer(s service) bool {
 	// The missing env file of an application is no obstacle, but that of a possible broker is.
 	mayBe := s.unread != nil && strings.Contains(s.name+s.Image, "kafka")
 	hasFile := slices.ContainsFunc(s.mounts, holdsNodeFile)
-	return isNode(s.vars.node(s.name, imageOf(s.Image, "")), s.Image, s.command) || (mayBe || hasFile) && !isOtherProgram(s.command)
+	return isNode(s.vars.node(s.name, imageOf(s.Image, "")), s.Image, s.command) || (mayBe || hasFile) && !isOtherProgram(s.Image, s.command)
 }
 
 // isNode tells brokers and controllers from user interfaces, clients and setup jobs, which also
 // have KAFKA_* variables or a broker's image.
 func isNode(n Node, image, command string) bool {
-	if isOtherProgram(command) {
+	if isOtherProgram(image, command) {
 		return false
 	}
 	return n.has(roles, "listeners", "advertised.listeners", "advertised.host.name", "min.insync.replicas", "unclean.leader.election.enable") ||
@@ -129,9 +144,10 @@ func isNode(n Node, image, command string) bool {
 		command == "" && (brokerImage.MatchString(image) || n.has("node.id", "broker.id"))
 }
 
-// isOtherProgram reports whether a command starts ZooKeeper or a tool, and no node of Kafka.
-func isOtherProgram(command string) bool {
-	onlyZooKeeper := strings.Contains(command, "zookeeper-server-start") && !strings.Contains(command, "kafka-server-start")
+// isOtherProgram reports whether a container starts ZooKeeper or a tool, and no node of Kafka.
+func isOtherProgram(image, command string) bool {
+	ofZooKeeper := zooKeeperImage.MatchString(image) && !strings.Contains(path.Base(image), "kafka")
+	onlyZooKeeper := (ofZooKeeper || strings.Contains(command, "zookeeper-server-start")) && !strings.Contains(command, "kafka-server-start")
 	return onlyZooKeeper || toolCommand.MatchString(command) && !serverCommand.MatchString(toolCommand.ReplaceAllString(command, ""))
 }
 
@@ -145,7 +161,7 @@ func (p *project) node(s service, written map[string]bool) (Node, error) {
 		key, _, _ = strings.Cut(key, "=")
 		return Node{}, problem(p.paths[0], "move it to environment; or "+describeHint, "the command of the service %s sets %s in a way that cannot be read", s.name, key)
 	}
-	img := imageOf(s.Image, s.command)
+	img := imageOf(s.Image, s.command).withBareFile(s.vars, s.mounts)
 	file, notes, err := p.settingsOf(s, img, written)
 	if err != nil {
 		return Node{}, err
@@ -157,14 +173,15 @@ func (p *project) node(s service, written map[string]bool) (Node, error) {
 	n.Assumed = append(n.Assumed, notes...)
 	p.applyOverrides(n, s)
 	n.sourced = sourcedFile(s.command, nil)
-	n.useImage(img, file != nil, s.mounts)
+	n.useImage(img, file != nil, s.vars, s.mounts)
 	if folderName.MatchString(s.command) { // it may move the data
 		n.defaultFolder = value{}
 	}
 	n.Pools = n.pool(s.replicas(), n.storage(0))
 	n.Sample = n.Settings[roles] == "" // only a quorum shows whether other hosts have more nodes
 	n.Scripted, n.runnable = s.command != "" || s.vars.computeID(), s.Image != "" || s.Build != nil
-	n.placed = s.Deploy.Placement != nil
+	n.placed, n.network = s.Deploy.Placement != nil, s.network()
+	n.dropMistyped()
 	return n, nil
 }
 

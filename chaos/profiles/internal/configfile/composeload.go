@@ -50,20 +50,27 @@ type composeFile struct {
 }
 
 type composeService struct {
-	Image       string                      `yaml:"image"`
-	Build       any                         `yaml:"build"`
-	Entrypoint  types.StringList            `yaml:"entrypoint"`
-	Command     types.StringList            `yaml:"command"`
-	Environment types.MappingWithEquals     `yaml:"environment"`
-	EnvFiles    []types.EnvFile             `yaml:"env_file"`
-	Volumes     []types.ServiceVolumeConfig `yaml:"volumes"`
-	VolumesFrom []string                    `yaml:"volumes_from"`
-	Tmpfs       types.StringList            `yaml:"tmpfs"`
-	Configs     []types.FileReferenceConfig `yaml:"configs"`
-	Secrets     []types.FileReferenceConfig `yaml:"secrets"`
-	Profiles    []string                    `yaml:"profiles"`
-	Scale       any                         `yaml:"scale"`
-	Deploy      struct {
+	Image         string                      `yaml:"image"`
+	Build         any                         `yaml:"build"`
+	Entrypoint    types.StringList            `yaml:"entrypoint"`
+	Command       types.StringList            `yaml:"command"`
+	Environment   types.MappingWithEquals     `yaml:"environment"`
+	EnvFiles      []types.EnvFile             `yaml:"env_file"`
+	Volumes       []types.ServiceVolumeConfig `yaml:"volumes"`
+	VolumesFrom   []string                    `yaml:"volumes_from"`
+	Tmpfs         types.StringList            `yaml:"tmpfs"`
+	Configs       []types.FileReferenceConfig `yaml:"configs"`
+	Secrets       []types.FileReferenceConfig `yaml:"secrets"`
+	Profiles      []string                    `yaml:"profiles"`
+	Scale         any                         `yaml:"scale"`
+	Hostname      string                      `yaml:"hostname"`
+	ContainerName string                      `yaml:"container_name"`
+	NetworkMode   string                      `yaml:"network_mode"`
+	ExtraHosts    any                         `yaml:"extra_hosts"`
+	Networks      map[string]struct {
+		Aliases []string `yaml:"aliases"`
+	} `yaml:"networks"`
+	Deploy struct {
 		Replicas  any `yaml:"replicas"`
 		Placement any `yaml:"placement"`
 	} `yaml:"deploy"`
@@ -106,8 +113,15 @@ func newProject(first string, lookup lookupFunc, given variables) (*project, err
 			defaults[name] = text
 		}
 	}
-	if file := filepath.Join(p.folder, ".env"); len(given) == 0 && isFile(file) {
-		if _, err := p.readEnvFile(types.EnvFile{Path: file}, defaults, p.lookup); err != nil {
+	list, _ := lookup("COMPOSE_ENV_FILES")
+	for file := range strings.SplitSeq(cmp.Or(list, ".env"), ",") {
+		if !filepath.IsAbs(file) {
+			file = filepath.Join(p.folder, file)
+		}
+		if len(given) > 0 || (list == "" && !isFile(file)) {
+			continue
+		}
+		if _, err := p.readEnvFile(types.EnvFile{Path: file, Required: true}, defaults, p.lookup); err != nil {
 			return nil, err
 		}
 	}
@@ -352,6 +366,7 @@ var plainCause = regexp.MustCompile(strings.Join([]string{
 	`\S+ must be (an? |one of )?[\w', ]+`,
 	`\S+ missing propert(y|ies) '[\w', ]+'`,
 	`cannot extend service .*`,
+	`(services\[[\w.-]+\])?\S* ?environment variable [\w.-]+ +is declared with a trailing space`,
 	`Circular reference|include cycle detected|empty compose file|a field has the wrong type`,
 	`(open|stat) .*: (no such file or directory|permission denied)`,
 	`invalid interpolation format for \S*\w`,

@@ -37,7 +37,7 @@ type Node struct {
 	Assumed []string
 	// Others are KAFKA_* variables that are no settings, such as KAFKA_HEAP_OPTS.
 	Others []string
-	// Topics are the topic resources beside it that have safety settings of their own.
+	// Topics are the topic resources beside it.
 	Topics []Topic
 	// Strays are variables that the node's container ignores.
 	Strays []Stray
@@ -49,7 +49,7 @@ type Node struct {
 	// Pools are the machines that have these settings; nil if the file does not say how many.
 	Pools []Pool
 	// ZooKeeper is the ensemble that the same files describe; nil if they have none.
-	ZooKeeper *Pool
+	ZooKeeper *Ensemble
 	// Secrets are those of Kubernetes that may hold more settings. They are never read.
 	Secrets []string
 	// Parts are those for which an operator adds settings of its own.
@@ -71,6 +71,10 @@ type Node struct {
 	// A Complete node has Kafka's default for each setting that it lacks. A Partial one is a file
 	// without ids or listeners, to which a platform adds settings and defaults of its own.
 	Complete, Partial bool
+	// Unseen names an image or a file that gives the node defaults which Soak does not know.
+	Unseen string
+	// Uncounted says why Pools is nil, if the reason is not a missing id.
+	Uncounted string
 
 	mounts        []mount           // of its container, the deepest first
 	placed        bool              // a swarm may give it a host, and so volumes, of its own
@@ -79,6 +83,11 @@ type Node struct {
 	outlines      map[string]string // of the Unresolved settings
 	emptied       []string          // settings whose variables are empty, which undoes an earlier file
 	runnable      bool              // its service has an image
+	program       string            // the image and the command of its container
+	runsKafka     bool              // these show that it is a node, whatever its variables are
+	readdressed   bool              // a script may change its listeners
+	clusterID     value             // from names the variable
+	network       network
 }
 
 // Parts of a cluster, as a verdict names them.
@@ -113,6 +122,8 @@ type Topic struct {
 	Name     string
 	Replicas string // "": the brokers' default
 	Settings map[string]string
+	// Retention has the topic's own settings for deleting records.
+	Retention map[string]string
 }
 
 // pool is so many machines with the node's roles; nil if size is no number.
@@ -121,7 +132,7 @@ func (n Node) pool(size string, storage Storage) []Pool {
 	if err != nil || n.Unresolved[roles] != nil {
 		return nil
 	}
-	return []Pool{{n.Name, int(count), n.Broker(), strings.Contains(n.Settings[roles], "controller"), storage}}
+	return []Pool{{n.Name + n.hiddenVolume(), int(count), n.Broker(), strings.Contains(n.Settings[roles], "controller"), storage}}
 }
 
 // Unset is the error of a value that the cluster has from somewhere else than the files.
@@ -273,7 +284,9 @@ func (r Reader) parse(f inputFile) ([]Node, error) {
 		return nil, problem(path, onePerLine, "its settings stand inside other text, such as a command")
 	case ofVariables:
 		vars, err := parseEnv(path, text, r.Lookup)
-		return []Node{vars.node(path, image{})}, err
+		n := vars.node(path, image{})
+		n.Unseen = "the image that gets these variables"
+		return []Node{n}, err
 	case r.OfKafka && isTemplate(path, text):
 		return parseTemplate(path, text)
 	}
@@ -322,6 +335,9 @@ func plausible(path string, nodes []Node) error {
 			}
 		}
 		count = max(count, len(n.Settings)+len(n.Strays)+len(n.Operated))
+		if n.runsKafka && n.Unseen != "" { // its image has them
+			count = max(count, 1)
+		}
 	}
 	switch {
 	case count == 0:

@@ -25,6 +25,7 @@ type image struct {
 	files    []imageFile
 	defaults map[string]string // unless a variable or a mounted file has them
 	bare     map[string]string // if it gets neither a variable nor a file
+	bareFile string            // has those; a mount may replace it
 	folder   string            // its script's log.dirs; "" for Kafka's default
 	volumes  []string          // of its Dockerfile; each hides what is mounted above it
 
@@ -78,11 +79,12 @@ var (
 	knownImages = []image{
 		bitnami,
 		{
-			pattern: regexp.MustCompile(`apache/kafka(-native)?([:@]|$)`),
-			prefix:  plainPrefix,
-			files:   []imageFile{{"/mnt/shared/config/server.properties", variablesWin}},
-			bare:    singleNode(),
-			volumes: []string{"/var/lib/kafka/data"},
+			pattern:  regexp.MustCompile(`apache/kafka(-native)?([:@]|$)`),
+			prefix:   plainPrefix,
+			files:    []imageFile{{"/mnt/shared/config/server.properties", variablesWin}},
+			bare:     singleNode(),
+			bareFile: "/etc/kafka/docker/server.properties",
+			volumes:  []string{"/var/lib/kafka/data"},
 		},
 		{
 			pattern: regexp.MustCompile(`(^|/)cp-(kafka|server|enterprise-kafka)([:@]|$)`),
@@ -120,7 +122,9 @@ func bitnamiAliases() [][2]string {
 
 var (
 	startsWith     = regexp.MustCompile(`kafka-server-start(?:\.sh)?["']?[\s\\]+(?:-daemon\s+)?["']?([^\s"';]+)`)
-	runsScript     = regexp.MustCompile(`/etc/(confluent|kafka)/docker/(run|configure|launch)\b|/opt/bitnami/scripts/kafka/(run|setup)\.sh`)
+	runsScript     = regexp.MustCompile(`/etc/(confluent|kafka)/docker/(run|configure|launch)\b|/opt/bitnami/scripts/kafka/(run|setup)\.sh|/entrypoint\.sh /run\.sh`)
+	kafkaImage     = regexp.MustCompile(`kafka([:@]|$)`)
+	namesListeners = regexp.MustCompile(`(?i)advertised|listeners`)
 	readsVariables = regexp.MustCompile(`\b(printenv|compgen|envsubst)\b|\benv\s*[|)]|\$\{!`)
 	sourceCommand  = regexp.MustCompile(`(?m)(?:^|[;&|]|-\w*c|then|do)[\s"']*(?:source|\.)[ \t]+["']?([\w/.${}-]+)`)
 	imageScript    = regexp.MustCompile(`^/(etc/(confluent|kafka)/docker|opt/bitnami/scripts)/`)
@@ -139,6 +143,17 @@ func imageOf(name, command string) (img image) {
 	img.noVariables = (img.pattern != nil || strimziImage.MatchString(name)) && !readsVariables.MatchString(command)
 	if m := startsWith.FindStringSubmatch(command); m != nil && path.IsAbs(m[1]) && !isReference(m[1]) {
 		img.files = []imageFile{{path: path.Clean(m[1])}}
+	}
+	return img
+}
+
+// withBareFile adds the file that the image reads if it gets no other settings.
+func (img image) withBareFile(vars variables, mounts []mount) image {
+	if img.bareFile == "" || img.direct || len(vars.node("", img).Settings) > 0 {
+		return img
+	}
+	if _, hasOwn := mountOver(img.files[0].path, mounts); !hasOwn {
+		img.files = []imageFile{{img.bareFile, onlyFileCounts}}
 	}
 	return img
 }
@@ -194,7 +209,12 @@ func (img image) node(name string, vars variables, file *containerFile) (Node, e
 }
 
 // useImage adds the defaults and the volumes of a node's image, and notes what the image ignores.
-func (n *Node) useImage(img image, hasFile bool, mounts []mount) {
+func (n *Node) useImage(img image, hasFile bool, vars variables, mounts []mount) {
+	startsAsUsual := img.command == "" || runsScript.MatchString(img.command)
+	isOfKafka := img.pattern != nil || kafkaImage.MatchString(img.name)
+	n.program, n.runsKafka = img.name+" "+img.command, img.direct || hasFile || (isOfKafka && startsAsUsual)
+	n.readdressed = namesListeners.MatchString(override.ReplaceAllString(img.command, "")) || !(startsAsUsual || img.direct)
+	n.clusterID = img.clusterID(n.Name, vars)
 	n.mounts = withImageVolumes(mounts, img.volumes)
 	var ignored []string
 	for _, s := range n.Strays {
@@ -208,18 +228,23 @@ func (n *Node) useImage(img image, hasFile bool, mounts []mount) {
 	if n.HiddenSource() != "" { // it may override any default
 		return
 	}
-	n.Complete = true
 	origin := "the image " + cmp.Or(img.name, "of "+n.Name)
 	switch {
 	case img.direct && !hasFile:
-		n.assume("the file that Kafka starts with in %s has only Kafka's defaults", origin)
-	case img.pattern == nil && !img.direct:
-		n.assume("%s adds no settings of its own", origin)
+		n.Unseen = "the file that Kafka starts with in " + origin
+	case img.direct:
+		n.useKafkaDefaults()
+	case img.pattern == nil:
+		n.Unseen = origin
+		n.assume("%s passes on the settings that it is given", origin)
+	case !startsAsUsual:
+		n.Unseen = "the command of " + n.Name
 	case hasFile:
 		n.useKafkaDefaults()
 	default:
 		n.useScriptDefaults(img, origin)
 	}
+	n.Complete = n.Unseen == ""
 }
 
 func (n *Node) useScriptDefaults(img image, origin string) {
@@ -264,41 +289,4 @@ func (n Node) HiddenSource() string {
 		return "the broker's own file"
 	}
 	return n.sourced
-}
-
-// zooKeeperImages have the folders for data. Their Dockerfiles make volumes of all but Bitnami's.
-var zooKeeperImages = []struct {
-	pattern          *regexp.Regexp
-	folders, volumes []string
-}{
-	{regexp.MustCompile(`bitnami[\w-]*[/-]zookeeper([:@]|$)`), []string{"/bitnami/zookeeper/data"}, nil},
-	{regexp.MustCompile(`(^|/)cp-zookeeper([:@]|$)`), confluentZooKeeper, confluentZooKeeper},
-	{regexp.MustCompile(`(^|library/|docker\.io/)zookeeper([:@]|$)`), officialZooKeeper, officialZooKeeper},
-	{regexp.MustCompile(`zookeeper([:@]|$)`), nil, nil},
-}
-
-var (
-	confluentZooKeeper = []string{"/var/lib/zookeeper/data", "/var/lib/zookeeper/log"}
-	officialZooKeeper  = []string{"/data", "/datalog"}
-)
-
-// zooKeeperPool describes containers that run ZooKeeper; nil for any other. unmounted is the
-// storage of data that is on no volume.
-func zooKeeperPool(name, image, command, replicas string, vars variables, mounts []mount, unmounted Storage) *Pool {
-	var folders []string
-	runs := strings.Contains(command, "zookeeper-server-start")
-	for _, z := range zooKeeperImages {
-		if !runs && z.pattern.MatchString(image) && !strings.Contains(command, "zkCli") {
-			runs, folders, mounts = true, z.folders, withImageVolumes(mounts, z.volumes)
-		}
-	}
-	pools := Node{Name: name}.pool(replicas, 0)
-	if !runs || pools == nil {
-		return nil
-	}
-	movesData := slices.ContainsFunc(slices.Collect(maps.Keys(vars)), func(name string) bool { return strings.Contains(name, "DATA_") })
-	if movesData {
-		folders = nil
-	}
-	return &Pool{Name: name, Size: pools[0].Size, Storage: storageOf(folders, folders != nil, mounts, unmounted)}
 }

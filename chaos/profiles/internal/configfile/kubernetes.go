@@ -57,12 +57,19 @@ func (r Reader) resource(path string, found, topics, pools []yamlfile.Node) ([]N
 		return nil, problem(path, hint, "%s has no settings at %s", names[0], r.At)
 	}
 	n := nodeWith(names[0], path, all)
-	n.Topics, n.Pools = withOwnSafety(found[0], topics), strimziPools(found[0], pools)
+	n.Topics, n.Pools = topicsOf(found[0], topics), strimziPools(found[0], pools)
 	n.Complete, n.Scripted = true, true
+	n.Uncounted = "the files have no KafkaNodePool with the label strimzi.io/cluster: " + n.Name + " and a number of replicas"
+	for _, pool := range pools {
+		if !belongsTo(found[0], pool) {
+			n.assume("the KafkaNodePool %s does not count, as its label strimzi.io/cluster is %s and not %s", resourceName(pool), clusterLabel(pool), n.Name)
+		}
+	}
 	n.Parts, n.Operated = strimziParts(found[0]), strimziSettings(found[0], pools)
 	if z := found[0].At("spec.zookeeper"); slices.Contains(n.Parts, ZooKeeper) {
 		size, _ := strconv.Atoi(z.At("replicas").Text()) // 0: unknown
-		n.ZooKeeper = &Pool{Name: names[0] + "-zookeeper", Size: size, Storage: strimziStorage(z.At("storage"))}
+		pool := Pool{Name: names[0] + "-zookeeper", Size: size, Storage: strimziStorage(z.At("storage"))}
+		n.ZooKeeper = &Ensemble{Pool: pool, FoldersShown: true}
 	}
 	return []Node{n}, nil
 }
@@ -113,18 +120,24 @@ func strimziStorage(storage yamlfile.Node) Storage {
 	return 0
 }
 
+func clusterLabel(resource yamlfile.Node) string {
+	return resource.At("metadata.labels").Fields()["strimzi.io/cluster"].Text()
+}
+
 func belongsTo(cluster, resource yamlfile.Node) bool {
-	of := resource.At("metadata.labels").Fields()["strimzi.io/cluster"].Text()
+	of := clusterLabel(resource)
 	return of == "" || of == resourceName(cluster)
 }
 
-// withOwnSafety lists the topic resources of Strimzi that override the brokers' safety settings.
-func withOwnSafety(cluster yamlfile.Node, resources []yamlfile.Node) (topics []Topic) {
+// topicsOf lists the topic resources of a Strimzi cluster.
+func topicsOf(cluster yamlfile.Node, resources []yamlfile.Node) (topics []Topic) {
 	for _, r := range resources {
 		t := Topic{Name: cmp.Or(r.At("spec.topicName").Text(), resourceName(r)), Replicas: r.At("spec.replicas").Text()}
 		t.Settings, _ = r.At("spec.config").Texts()
+		t.Retention = maps.Clone(t.Settings)
+		maps.DeleteFunc(t.Retention, func(key, _ string) bool { return key != "cleanup.policy" && !strings.HasPrefix(key, "retention.") })
 		maps.DeleteFunc(t.Settings, func(key, _ string) bool { return safetySettingIn(key+"=") == "" })
-		if belongsTo(cluster, r) && (t.Replicas != "" || len(t.Settings) > 0) {
+		if belongsTo(cluster, r) {
 			topics = append(topics, t)
 		}
 	}

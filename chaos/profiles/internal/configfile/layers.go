@@ -55,7 +55,7 @@ func overBroker(broker Node, fragments []Node) (nodes []Node) {
 		n.overlay(f)
 		delete(n.Settings, "node.id")
 		delete(n.Settings, "broker.id")
-		n.Secrets, n.ZooKeeper = broker.Secrets, broker.ZooKeeper
+		n.Secrets, n.ZooKeeper, n.Unseen = broker.Secrets, broker.ZooKeeper, broker.Unseen
 		n.mounts, n.defaultFolder = broker.mounts, broker.defaultFolder
 		n.Guessed, n.Scripted, n.Assumed = true, broker.Scripted, f.Assumed
 		n.assume("%s names no node, so %s counts both with it and without it", f.Name, broker.Name)

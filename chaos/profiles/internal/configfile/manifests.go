@@ -60,6 +60,11 @@ func (r Reader) manifestNodes(files []inputFile) ([]Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	for _, f := range files {
+		if f.remark != "" {
+			nodes[0].assume("%s", f.remark)
+		}
+	}
 	return nodes, plausible(m.path, nodes)
 }
 

@@ -49,6 +49,7 @@ func (p *project) mountsOf(s composeService) (mounts []mount) {
 
 func (p *project) volumeMount(v types.ServiceVolumeConfig) mount {
 	m, declared := mount{source: v.Source, target: v.Target}, p.Volumes[v.Source]
+	device, _ := declared.Options["device"].(string)
 	switch {
 	case v.Type == types.VolumeTypeTmpfs || declared.Options["type"] == "tmpfs":
 		m.kind = scratchVolume
@@ -56,6 +57,8 @@ func (p *project) volumeMount(v types.ServiceVolumeConfig) mount {
 		m.kind = anonymousVolume
 	case v.Type == types.VolumeTypeBind || strings.ContainsAny(v.Source, `/\$`):
 		m.kind, m.outside = boundPath, !isBelow(v.Source, p.folder)
+	case path.IsAbs(device) && strings.Contains(fmt.Sprint(declared.Options["o"]), "bind"):
+		m.source, m.kind, m.outside = device, boundPath, !isBelow(device, p.folder)
 	default:
 		m.source = cmp.Or(declared.Name, v.Source)
 		m.filled = declared.External != nil && declared.External != false || declared.Options != nil

@@ -58,7 +58,7 @@ func (n *Node) overlay(later Node) {
 			outline: later.outlines[key],
 		})
 	}
-	n.sourced = cmp.Or(n.sourced, later.sourced)
+	n.sourced, n.Unseen = cmp.Or(n.sourced, later.sourced), cmp.Or(n.Unseen, later.Unseen)
 	n.Others = append(n.Others, later.Others...)
 	n.Strays = append(n.Strays, later.Strays...)
 	n.Remarks = append(n.Remarks, later.Remarks...)

@@ -18,7 +18,12 @@ func TestTheCopyInARunFolderReadsNoFileOrVariable(t *testing.T) {
 		}
 	}
 	read := func() string {
-		return fmt.Sprint(Reader{Lookup: func(string) (string, bool) { return "my-variable", true }}.Read("server.properties"))
+		return fmt.Sprint(Reader{Lookup: func(name string) (string, bool) {
+			if name == "KAFKA_FROM_ENV" {
+				return "my-variable", true
+			}
+			return "", false
+		}}.Read("server.properties"))
 	}
 	write("private.env", "KAFKA_MY_NOTE=my-file\n")
 	write("server.properties", "services:\n  kafka:\n    image: apache/kafka\n    env_file: private.env\n    environment: [KAFKA_FROM_ENV]\n")

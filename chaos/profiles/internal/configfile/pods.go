@@ -55,7 +55,7 @@ func (m manifest) brokerPods() (all []Node, err error) {
 		configMaps[name] = &configMap{file: m.fileOf[resource], data: resource.At("data").Fields()}
 	}
 	count := 0
-	var ensemble *Pool
+	var ensemble *Ensemble
 	for _, owner := range podOwners(m.byKind) {
 		p := pod{m.fileOf[owner], resourceName(owner), owner, cmp.Or(owner.At("spec.template.spec"), owner.At("spec")), configMaps}
 		for _, container := range p.spec.At("containers").Items() {
@@ -72,6 +72,7 @@ func (m manifest) brokerPods() (all []Node, err error) {
 			}
 		}
 	}
+	all = onlyServers(all)
 	for i := range all {
 		all[i].ZooKeeper = ensemble
 	}
@@ -115,10 +116,10 @@ func (p pod) nodes(container yamlfile.Node) (nodes []Node, err error) {
 		return isNodeFile(name, files[name].text) && (alone || mountsVolume(container, files[name].volume))
 	})
 	likely := stateful && brokerImage.MatchString(image) || named && alone || hasNodeFile
-	if !isNode(own, image, command) && !likely || isOtherProgram(command) {
+	if !isNode(own, image, command) && !likely || isOtherProgram(image, command) {
 		return nil, nil
 	}
-	img := imageOf(image, withNamedScripts(command, files))
+	img := imageOf(image, withNamedScripts(command, files)).withBareFile(vars, p.mountsOf(container))
 	read, notes := p.filesRead(container, img, names, files)
 	if err := cmp.Or(unread, p.checkScripts(command, files), p.checkMounts(container, img, names)); err != nil {
 		return nil, err
@@ -139,7 +140,10 @@ func (p pod) nodes(container yamlfile.Node) (nodes []Node, err error) {
 		n.Secrets, n.sourced = slices.Concat(secrets, p.secretVolumes()), sourcedFile(command, files)
 		n.Assumed = append(n.Assumed, notes...)
 		n.Scripted = command != "" || p.spec.Has("initContainers") || img.pattern == nil || vars.computeID()
-		n.useImage(img, file != nil, p.mountsOf(container))
+		n.useImage(img, file != nil, vars, p.mountsOf(container))
+		n.readdressed = n.readdressed || (file != nil && n.Scripted)
+		n.network.isolated = p.spec.At("hostNetwork").Text() != "true"
+		n.dropMistyped()
 		if p.mayMoveData(command, files) {
 			n.defaultFolder = value{}
 		}
@@ -154,9 +158,10 @@ func (p pod) nodes(container yamlfile.Node) (nodes []Node, err error) {
 func (p pod) replicas() string { return cmp.Or(p.owner.At("spec.replicas").Text(), "1") }
 
 // zooKeeper describes a container that runs ZooKeeper; nil for any other.
-func (p pod) zooKeeper(container yamlfile.Node) *Pool {
+func (p pod) zooKeeper(container yamlfile.Node) *Ensemble {
 	vars, _, _ := p.environment(container)
-	return zooKeeperPool(p.name, container.At("image").Text(), commandOf(container), p.replicas(), vars, p.mountsOf(container), Ephemeral)
+	n := Node{Name: p.name, mounts: p.mountsOf(container)}
+	return zooKeeperPool(n, container.At("image").Text(), commandOf(container), p.replicas(), vars, Ephemeral)
 }
 
 // withNamedScripts appends the scripts of ConfigMaps that a command names.
@@ -380,7 +385,7 @@ func (p pod) mountsOf(container yamlfile.Node) (mounts []mount) {
 	for _, volume := range p.spec.At("volumes").Items() {
 		m := mount{kind: scratchVolume}
 		if volume.Has("hostPath") {
-			m.kind = hostVolume
+			m = mount{kind: hostVolume, source: volume.At("hostPath.path").Text(), outside: true}
 		} else if lasts(volume) {
 			m = mount{source: volume.At("persistentVolumeClaim.claimName").Text()}
 		}
@@ -393,8 +398,8 @@ func (p pod) mountsOf(container yamlfile.Node) (mounts []mount) {
 		m, declared := volumes[entry.At("name").Text()]
 		m.target = entry.At("mountPath").Text()
 		if m.source == "" || entry.Has("subPathExpr") { // each pod may have a path of its own
-			m.source = ""
-		} else {
+			m.source, m.outside = "", false
+		} else if m.kind != hostVolume {
 			m.source = path.Join(p.owner.At("metadata.namespace").Text(), m.source, entry.At("subPath").Text())
 		}
 		if declared {

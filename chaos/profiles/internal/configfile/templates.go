@@ -17,6 +17,7 @@ var (
 	templateComment   = regexp.MustCompile(`(?s)\{#.*?#\}|<%#.*?%>|\{\{-? */\*.*?\*/ *-?\}\}|\{\{ *ansible_managed.*?\}\}`)
 	templateStatement = regexp.MustCompile(`\{%.*?%\}|<%[^=].*?%>|\{\{-? *(?:if|else|end|range|with)\b.*?\}\}`)
 	templateValue     = regexp.MustCompile(`\{\{.*?\}\}|<%=.*?%>`)
+	filledSetting     = regexp.MustCompile(`(?m)^[ \t]*([\w.]+)[ \t]*[=:].*?(\{\{|<%=)`)
 	opensBlock        = regexp.MustCompile(`^\W*(if|for|unless|case|range|with)\b|\bdo\b`)
 	closesBlock       = regexp.MustCompile(`^\W*end(if|for|with)?\b`)
 	includesFile      = regexp.MustCompile(`^\W*(include|extends)\b`)
@@ -26,10 +27,14 @@ func isTemplateName(path string) bool {
 	return slices.Contains([]string{".j2", ".jinja", ".jinja2", ".erb", ".tpl", ".tmpl"}, filepath.Ext(path))
 }
 
-// isTemplate takes more than braces in a value if the file is named as one that Kafka reads.
+// isTemplate takes more than braces in a value if the file is named as one that Kafka reads:
+// they must stand where Kafka wants a number, or true or false.
 func isTemplate(path, text string) bool {
 	hasLogic := templateStatement.MatchString(text) || templateComment.MatchString(text)
-	return templateMark.MatchString(text) && (hasLogic || filepath.Ext(path) != ".properties")
+	fillsTyped := slices.ContainsFunc(filledSetting.FindAllStringSubmatch(text, -1), func(m []string) bool {
+		return wantedInstead(settingTypes()[m[1]], m[2]) != ""
+	})
+	return templateMark.MatchString(text) && (hasLogic || fillsTyped || filepath.Ext(path) != ".properties")
 }
 
 func refuseTemplate(path string) error {

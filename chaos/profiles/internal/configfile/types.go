@@ -40,22 +40,38 @@ var scriptPlaceholder = regexp.MustCompile(`^\W*[A-Z_]*\W*$|[$@]`)
 // TypeMistake says why Kafka refuses a value of the node; "" if it refuses none.
 func (n Node) TypeMistake() string {
 	for _, key := range slices.Sorted(maps.Keys(n.Settings)) {
-		text := strings.TrimSpace(n.Settings[key])
-		wanted := cmp.Or(wantedInstead(settingTypes()[key], text), wantedChoice(key, text))
-		written, _, _ := strings.Cut(text, " #")
-		replaced := n.Scripted && (key == "node.id" || key == "broker.id" || scriptPlaceholder.MatchString(text))
-		if wanted == "" || n.Live || n.Unresolved[key] != nil || replaced || placeholder.MatchString(written) {
-			continue
+		if why := n.typeMistakeIn(key); why != "" {
+			return why
 		}
-		why := fmt.Sprintf("%s must be %s", key, wanted)
-		if strings.Contains(text, "#") {
-			why += "; a comment behind a value is a part of it"
-		} else if strings.ContainsAny(text, `"'`) {
-			why += "; quotes are a part of the value"
-		}
-		return why
 	}
 	return ""
+}
+
+// dropMistyped makes such values unknown if an unknown image has them, as its script may fix them.
+func (n *Node) dropMistyped() {
+	for key := range n.Settings {
+		if why := n.typeMistakeIn(key); why != "" && n.Unseen != "" {
+			delete(n.Settings, key)
+			n.assume("%s corrects a value that Kafka would refuse, so Soak leaves it out (%s)", n.Unseen, why)
+		}
+	}
+}
+
+func (n Node) typeMistakeIn(key string) string {
+	text := strings.TrimSpace(n.Settings[key])
+	wanted := cmp.Or(wantedInstead(settingTypes()[key], text), wantedChoice(key, text))
+	written, _, _ := strings.Cut(text, " #")
+	replaced := n.Scripted && (key == "node.id" || key == "broker.id" || scriptPlaceholder.MatchString(text))
+	if wanted == "" || n.Live || n.Unresolved[key] != nil || replaced || placeholder.MatchString(written) {
+		return ""
+	}
+	why := fmt.Sprintf("%s must be %s", key, wanted)
+	if strings.Contains(text, "#") {
+		why += "; a comment behind a value is a part of it"
+	} else if strings.ContainsAny(text, `"'`) {
+		why += "; quotes are a part of the value"
+	}
+	return why
 }
 
 // choices are those that all releases have in common, and that none extends.

@@ -25,6 +25,7 @@ const (
 	anonymousVolume           // the next container gets a new one, after docker compose down
 	hostVolume                // of Kubernetes: it stays on one host, and a pod may move
 	scratchVolume             // in memory, or an emptyDir
+	hidingVolume              // an anonymous one of the image, which hides a lasting mount
 )
 
 func (m mount) lasts() bool { return m.kind == lastingVolume || m.kind == boundPath }
@@ -48,7 +49,7 @@ func withImageVolumes(mounts []mount, volumes []string) []mount {
 	all := slices.Clone(mounts)
 	for _, target := range volumes {
 		if m, is := mountOver(target, mounts); is && m.lasts() && path.Clean(m.target) != target {
-			all = append(all, mount{target: target, kind: anonymousVolume})
+			all = append(all, mount{target: target, kind: hidingVolume})
 		}
 	}
 	return deepestFirst(all)
@@ -68,7 +69,7 @@ func storageOf(folders []string, allKnown bool, mounts []mount, unmounted Storag
 	for _, folder := range folders {
 		m, mounted := mountOver(folder, mounts)
 		surelyNot := !mounted && path.IsAbs(folder) && !hasUnknownTarget(mounts)
-		if mounted && m.kind == scratchVolume || surelyNot && unmounted == Ephemeral {
+		if m.kind == scratchVolume || m.kind == hidingVolume || (surelyNot && unmounted == Ephemeral) {
 			return Ephemeral
 		}
 		lasts = lasts && mounted && m.lasts()
@@ -119,6 +120,17 @@ func (n Node) DoubtfulVolume() string {
 	return ""
 }
 
+// hiddenVolume is a remark for the node's name if its data misses the volume that was meant for it.
+func (n Node) hiddenVolume() string {
+	folders, _ := n.Folders()
+	for _, f := range folders {
+		if m, _ := mountOver(f.Path, n.mounts); m.kind == hidingVolume {
+			return " (its image's anonymous volume hides yours; mount that at " + m.target + ")"
+		}
+	}
+	return ""
+}
+
 func (m mount) sourceOf(inside string) string {
 	return path.Join(m.source, strings.TrimPrefix(path.Clean(inside), path.Clean(m.target)))
 }
@@ -143,21 +155,4 @@ func markSharedFolders(nodes []Node) {
 			}
 		}
 	}
-}
-
-// with adds more containers to an ensemble of ZooKeeper. Either may be nil.
-func (p *Pool) with(more *Pool) *Pool {
-	if p == nil {
-		return more
-	}
-	if more == nil {
-		return p
-	}
-	all := &Pool{Name: p.Name + ", " + more.Name, Size: p.Size + more.Size}
-	if p.Storage == Ephemeral || more.Storage == Ephemeral {
-		all.Storage = Ephemeral
-	} else if p.Storage == more.Storage {
-		all.Storage = p.Storage
-	}
-	return all
 }

@@ -1,6 +1,7 @@
 package configfile
 
 import (
+	"cmp"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -31,11 +32,26 @@ func (f *inputFile) parseYAML() (err error) {
 	if templateMark.Match(f.raw) && (err != nil || isTemplateName(f.path)) {
 		return refuseTemplate(f.path)
 	}
-	if err != nil && hasServices.MatchString(decode(f.raw)) { // Compose's parser decides
+	if err != nil && hasServices.MatchString(decode(f.raw)) && !hereDocument.Match(f.raw) { // Compose's parser decides
 		f.docs, f.notYAML = nil, err
 		return nil
 	}
-	return err
+	if err == nil {
+		return nil
+	}
+	if hereDocument.Match(f.raw) {
+		return problem(f.path, "save that text as a file, with its variables filled in", "this is a shell script with Kubernetes resources or other YAML inside")
+	}
+	// helm template prints a key twice without complaint, and the later value counts.
+	docs, otherErr := yamlfile.DocumentsWithRepeats(f.path, f.raw)
+	if f.docs = docs; otherErr == nil && f.resources() != nil {
+		f.remark = "the last value of a repeated key counts (" + err.Error() + ")"
+		return nil
+	}
+	if !hasYAMLName(f.path) {
+		return cmp.Or(refuseOtherForm(f.path, decode(f.raw), false), otherErr, err)
+	}
+	return cmp.Or(otherErr, err)
 }
 
 func (f inputFile) isCompose() bool {
@@ -58,6 +74,7 @@ func flatYAML(f inputFile) ([]Node, error) {
 
 var (
 	hasServices  = regexp.MustCompile(`(?m)^services:`)
+	hereDocument = regexp.MustCompile(`(?m)^[^#\s].*<<-?[ \t]*["']?\w+`)
 	settingsFile = regexp.MustCompile(`^(server|broker|controller|kafka)[\w-]*\.(properties|config)$`)
 	plainFile    = regexp.MustCompile(`^[\w.-]+\.(properties|config|conf|cfg)$`)
 	nodeSetting  = regexp.MustCompile(`(?m)^[ \t]*(process\.roles|controller\.quorum\.voters|log\.dirs|broker\.id)[ \t]*[=:]`)

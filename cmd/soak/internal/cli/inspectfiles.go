@@ -3,8 +3,11 @@ package cli
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
+	"soak/chaos"
+	"soak/chaos/inspect"
 	"soak/cmd/soak/internal/show"
 	"soak/run/launch"
 )
@@ -15,9 +18,9 @@ func (e *env) inspectFiles(config string) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	code, verdict := exitHolds, "nothing to fix in what could be judged"
+	code := exitHolds
 	if len(r.Unsafe) > 0 {
-		code, verdict = exitViolated, show.Plural(int64(len(r.Unsafe)), "thing")+" to fix"
+		code = exitViolated
 	}
 	if e.json {
 		return code, e.printJSON(r)
@@ -42,7 +45,35 @@ func (e *env) inspectFiles(config string) (int, error) {
 	e.printSection("assumed", r.Assumed)
 	e.printSection("in a run", r.Differences.Lines())
 	e.print("\n")
-	return code, e.printText("%s", verdict)
+	return code, e.printText("%s", filesVerdict(r))
+}
+
+// filesVerdict is the last line about files of settings.
+func filesVerdict(r *launch.FileReport) string {
+	verdict := "nothing to fix in what could be judged"
+	if len(r.Unsafe) > 0 {
+		verdict = show.Plural(int64(len(r.Unsafe)), "thing") + " to fix"
+	}
+	if slices.Contains(r.Rules.Missing(), inspect.LossUnjudged) {
+		return "not judged: " + inspect.LossUnjudged + "; " + verdict
+	}
+	return verdict
+}
+
+// sayOfFiles repeats what soak inspect finds, as the runs of a hunt hold despite unsafe settings.
+func (e *env) sayOfFiles(config string, p chaos.Profile) {
+	if config == "" || p.Settings.MinISR != "min.insync.replicas" { // the rules are Kafka's
+		return
+	}
+	r, err := launch.InspectFiles(config)
+	if err != nil {
+		e.note("%v", err)
+		return
+	}
+	for _, u := range r.Unsafe {
+		e.note("UNSAFE: %s: %s", u.Brief(), u.Remedy())
+	}
+	e.note("your settings: %s", filesVerdict(r))
 }
 
 // printSection prints lines under a title, if there are any.
