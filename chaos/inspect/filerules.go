@@ -102,7 +102,7 @@ func (d Deployment) inputs() []ruleInput {
 	} {
 		isLacking := slices.ContainsFunc(d.Nodes, func(file map[string]string) bool { return file[rule.setting] == "" })
 		if slices.Contains(u.Values, rule.setting) || (u.Defaults != "" && isLacking && rule.setting != cleaner) {
-			unseen, unseenKinds = append(unseen, rule.setting), unseenKinds+rule.kinds
+			unseen, unseenKinds = append(unseen, rule.setting), unseenKinds+rule.kinds+" brokers-differ"
 		}
 	}
 	why := cmp.Or(u.Defaults, "its variable is not set")

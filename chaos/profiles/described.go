@@ -163,6 +163,9 @@ func (l *Laid) Unknown() Unknown {
 		if n.Partial {
 			u.Defaults = "the files name no node, and a platform such as MSK has its own"
 		}
+		if !n.ShowsCluster() {
+			u.Cluster = cmp.Or(u.Cluster, "the files do not show the cluster id of "+n.Name+"; compare those in the nodes' meta.properties")
+		}
 		if n.Unseen != "" {
 			u.Defaults = n.Unseen + " may have its own; set each in your files, or give the output of kafka-configs.sh --describe --all"
 		}

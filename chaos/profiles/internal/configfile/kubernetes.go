@@ -27,8 +27,12 @@ func (r Reader) kubernetes(m manifest) ([]Node, error) {
 			return nodes, err
 		}
 	}
+	cause := ""
+	if len(podOwners(byKind)) > 0 {
+		cause = ", and no container has a broker's KAFKA_* variables or file of properties"
+	}
 	return nil, problem(path, "give the brokers' ConfigMap alone, or their file of properties; or in a broker's pod: "+describeHint,
-		"it holds no resource of the kind %s, only %s", cmp.Or(r.Kind, "that has settings"), strings.Join(slices.Sorted(maps.Keys(byKind)), ", "))
+		"it holds no resource of the kind %s, only %s%s", cmp.Or(r.Kind, "that has settings"), strings.Join(slices.Sorted(maps.Keys(byKind)), ", "), cause)
 }
 
 func resourceName(resource yamlfile.Node) string {

@@ -12,7 +12,10 @@ import (
 // This file checks that the nodes form one cluster. Each check returns the mistake that the files
 // prove, or else the doubt that they leave.
 
-const zooKeeperKey = "zookeeper.connect"
+const (
+	zooKeeperKey = "zookeeper.connect"
+	randomID     = "KAFKA_KRAFT_CLUSTER_ID, which is random if it is not set"
+)
 
 // network is what the files say about the way to a container.
 type network struct {
@@ -29,7 +32,7 @@ func (img image) clusterID(name string, vars variables) value {
 		}
 	}
 	if img.prefix == bitnamiPrefix && img.command == "" { // its script draws one for each node
-		return value{text: name, from: []string{"KAFKA_KRAFT_CLUSTER_ID, which is random if it is not set"}}
+		return value{text: name, from: []string{randomID}}
 	}
 	return value{}
 }
@@ -39,6 +42,9 @@ func Split(nodes []Node) (mistake, doubt string) {
 	for i, a := range nodes {
 		if a.ZooKeeper.standaloneIn(a.Outline(zooKeeperKey)) > 1 {
 			return a.Name + " names several ZooKeeper servers that do not list each other", ""
+		}
+		if a.replicated() && a.has(roles) && slices.Contains(a.clusterID.from, randomID) && a.HiddenSource() == "" {
+			return "the replicas of " + a.Name + " differ in " + randomID, ""
 		}
 		for _, b := range nodes[i+1:] {
 			setting, sure := a.disagreement(b)
@@ -75,6 +81,17 @@ func (n Node) disagreement(other Node) (setting string, sure bool) {
 	return zooKeeperKey, shown && (myRoot != theirRoot || n.ZooKeeper.standaloneIn(mine+","+theirs) > 1)
 }
 
+// ShowsCluster reports whether the files say which cluster the node joins. Without a variable for
+// the cluster id, only an operator or a known image's own script is sure to give all nodes the same.
+func (n Node) ShowsCluster() bool {
+	if !n.has(roles) {
+		return n.has(zooKeeperKey) || n.Operated != nil
+	}
+	return n.clusterID.text != "" || (n.runsKafka && n.Complete && !n.Scripted)
+}
+
+func (n Node) replicated() bool { return len(n.Pools) > 0 && n.Pools[0].Size > 1 }
+
 func overlap(a, b []string) bool {
 	return slices.ContainsFunc(a, func(text string) bool { return slices.Contains(b, text) })
 }
@@ -87,8 +104,7 @@ func Unreachable(nodes []Node) (mistake, doubt string) {
 		if why := n.wrongVoter(nodes); why != "" {
 			return votersKey + " of " + n.Name + " names " + why, ""
 		}
-		replicated := len(n.Pools) > 0 && n.Pools[0].Size > 1
-		isAlone := len(n.peers(nodes)) == 0 && !replicated && !n.Sample
+		isAlone := len(n.peers(nodes)) == 0 && !n.replicated() && !n.Sample
 		if !n.Broker() || n.Guessed || n.Operated != nil || isAlone {
 			continue
 		}
@@ -99,7 +115,7 @@ func Unreachable(nodes []Node) (mistake, doubt string) {
 			continue
 		}
 		isWhole := host != "" && port != ""
-		if replicated && isWhole {
+		if n.replicated() && isWhole {
 			return advertised + " is " + address + " for all replicas of " + n.Name, ""
 		}
 		if users[address] != "" && isWhole {

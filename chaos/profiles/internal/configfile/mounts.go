@@ -56,9 +56,9 @@ func (p *project) volumeMount(v types.ServiceVolumeConfig) mount {
 	case v.Source == "":
 		m.kind = anonymousVolume
 	case v.Type == types.VolumeTypeBind || strings.ContainsAny(v.Source, `/\$`):
-		m.kind, m.outside = boundPath, !isBelow(v.Source, p.folder)
+		m.kind, m.outside = boundPath, p.isOutside(v.Source)
 	case path.IsAbs(device) && strings.Contains(fmt.Sprint(declared.Options["o"]), "bind"):
-		m.source, m.kind, m.outside = device, boundPath, !isBelow(device, p.folder)
+		m.source, m.kind, m.outside = device, boundPath, p.isOutside(device)
 	default:
 		m.source = cmp.Or(declared.Name, v.Source)
 		m.filled = declared.External != nil && declared.External != false || declared.Options != nil
@@ -67,6 +67,14 @@ func (p *project) volumeMount(v types.ServiceVolumeConfig) mount {
 		}
 	}
 	return m
+}
+
+// isOutside is false for a path that moves with the project. That includes $PWD, which is only
+// where Soak happens to run.
+func (p *project) isOutside(source string) bool {
+	here, _ := p.lookup("PWD")
+	byPWD := here != "" && isBelow(source, here) && strings.Contains(p.texts[absolute(p.paths[0])], "PWD")
+	return !isBelow(source, p.folder) && !byPWD
 }
 
 // holdsNodeFile reports whether a mount is a single file with the settings of a node.
