@@ -145,6 +145,8 @@ type writtenForm struct {
 // forms writes the files that Compose files name with save, which returns their paths.
 func (c drawnCluster) forms(save func(text string) string) map[string]writtenForm {
 	const disks, places = "ephemeral-storage shared-folder", "ephemeral-storage shared-folder temporary-folder"
+	// Variables alone do not show their image, and so not its defaults.
+	const defaults = " unclean-default min-isr-default min-isr-topics one-replica new-topics none-to-spare two-replicas few-brokers rack-stops brokers-differ cleaner-off"
 	common, outdated := asLines(c.common), asLines(c.outdated())
 	oneService := func(s yamlObject) string { return asJSON(yamlObject{"services": yamlObject{"kafka": s}}) }
 	sets := c.each(asStatefulSet)
@@ -157,7 +159,7 @@ func (c drawnCluster) forms(save func(text string) string) map[string]writtenFor
 		"layered properties": {slices.Concat([]string{outdated}, c.each(asLines), []string{common}), disks},
 		"flat YAML":          {c.each(func(own settingValues) string { return asJSON(c.all(own)) }), places},
 		"layered variables": {append(c.each(func(own settingValues) string { return asLines(asVariables(own)) }),
-			asLines(asVariables(c.common))), places},
+			asLines(asVariables(c.common))), places + defaults},
 		"kafka-configs": {c.each(func(own settingValues) string {
 			return "All configs for broker " + own["node.id"] + " are:\n" + strings.ReplaceAll(asLines(c.all(own)), "\n", " sensitive=false\n")
 		}), disks},
@@ -245,7 +247,8 @@ func TestEveryFormOfAClusterGivesTheSameFindings(t *testing.T) {
 			}
 			for _, rule := range r.Rules {
 				want, known := unsafe[rule.Kind]
-				mayBeOpen := rule.Missing == "the running cluster" || slices.Contains(strings.Fields(forms[name].unshown), rule.Kind)
+				unshown := forms[name].unshown + " split-cluster wrong-address" // no cluster id or address is drawn
+				mayBeOpen := rule.Missing == "the running cluster" || slices.Contains(strings.Fields(unshown), rule.Kind)
 				switch open := rule.Outcome == history.RuleNotJudged; {
 				case rule.Reason == "", open && !mayBeOpen, !open && known && want != (rule.Outcome == history.RuleUnsafe):
 					t.Fatalf("seed %d, %s: %+v of\n%v", seed, name, rule, c)

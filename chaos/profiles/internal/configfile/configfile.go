@@ -169,6 +169,9 @@ func (n Node) Controller() bool {
 
 const roles = "process.roles"
 
+// anyImage is what variables without a container leave unseen.
+const anyImage = "the image that gets these variables"
+
 // These bounds are far above any real cluster.
 const (
 	mostSettings = 2000
@@ -285,7 +288,7 @@ func (r Reader) parse(f inputFile) ([]Node, error) {
 	case ofVariables:
 		vars, err := parseEnv(path, text, r.Lookup)
 		n := vars.node(path, image{})
-		n.Unseen = "the image that gets these variables"
+		n.Unseen = anyImage
 		return []Node{n}, err
 	case r.OfKafka && isTemplate(path, text):
 		return parseTemplate(path, text)

@@ -115,6 +115,7 @@ func flat(name, file string, mapping yamlfile.Node) (Node, bool) {
 		vars[key], named = value{text: text, file: file}, named || settingName.MatchString(key) && !strings.Contains(text, "\n")
 	}
 	n := vars.node(name, image{})
+	n.Unseen = anyImage
 	if named {
 		n = nodeWith(name, file, all)
 	}
