@@ -82,7 +82,7 @@ func (n Node) disagreement(other Node) (setting string, sure bool) {
 }
 
 // ShowsCluster reports whether the files say which cluster the node joins. Without a variable for
-// the cluster id, only an operator or a known image's own script is sure to give all nodes the same.
+// the cluster id, only an operator or a known image is sure to give all nodes the same.
 func (n Node) ShowsCluster() bool {
 	if !n.has(roles) {
 		return n.has(zooKeeperKey) || n.Operated != nil

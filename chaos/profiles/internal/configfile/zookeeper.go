@@ -29,8 +29,8 @@ var (
 	zooKeeperSettings  = regexp.MustCompile(`/(conf|config|etc)(/|$)|\.(cfg|properties)`)
 )
 
-// zooKeeperPool describes containers that run ZooKeeper; nil for any other. n has their name, mounts
-// and network. unmounted is the storage of data that is on no volume.
+// zooKeeperPool describes containers that run ZooKeeper; nil for any other. n has their name,
+// mounts and network. unmounted is the storage of data that is on no volume.
 func zooKeeperPool(n Node, image, command, replicas string, vars variables, unmounted Storage) *Ensemble {
 	var usual []string
 	runs := strings.Contains(command, "zookeeper-server-start")
