@@ -223,7 +223,7 @@ func (c *cluster) chooseImages(ctx context.Context) (err error) {
 				return err
 			}
 		}
-		if next := c.profile.Next; next != nil {
+		if next := c.profile.Next; next != nil && next.Image != "" {
 			if _, err := c.engine.image(ctx, next.Image); err != nil {
 				return err
 			}
@@ -253,7 +253,7 @@ func (c *cluster) imageOf(n *node) string {
 		return cmp.Or(n.companion.Image, c.image)
 	}
 	if n.Release() == chaos.NextRelease && c.profile.Next != nil {
-		return c.profile.Next.Image
+		return cmp.Or(c.profile.Next.Image, c.image)
 	}
 	return c.image
 }
