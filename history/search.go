@@ -42,6 +42,8 @@ type Search struct {
 
 	// UnconfirmedData are differences that would harm data, and did not repeat or had no time to.
 	UnconfirmedData []string `json:"unconfirmed_data,omitempty"`
+	// UnconfirmedHangs are requests without a response, which the search had no time to repeat.
+	UnconfirmedHangs []string `json:"unconfirmed_hangs,omitempty"`
 
 	Findings []SearchFinding `json:"findings,omitempty"` // the worst first
 	Tallies  []SearchTally   `json:"tallies,omitempty"`

@@ -71,7 +71,17 @@ func (n *trialNodes) FatalLine() string {
 	return ""
 }
 
-func (n *trialNodes) LoggedBugs() []history.Event {
+func (n *trialNodes) LoggedBugs() (lines []history.LogLine) {
+	for _, event := range n.LoggedBugEvents() {
+		if line, isLine := event.Body.(*history.LogLine); isLine {
+			lines = append(lines, *line)
+		}
+	}
+	return lines
+}
+
+// LoggedBugEvents are LoggedBugs with their times, by which a trial finds the request that failed.
+func (n *trialNodes) LoggedBugEvents() []history.Event {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return slices.Clone(n.bugs)

@@ -80,6 +80,9 @@ func (r *Run) keepSearch(report *search.Report) (tests map[string]string) {
 			Compared: t.Compared, Why: t.Why,
 		})
 	}
+	for _, sentence := range report.UnconfirmedHangs[:min(len(report.UnconfirmedHangs), findingsKept)] {
+		d.UnconfirmedHangs = append(d.UnconfirmedHangs, words.Shorten(r.hideKnown(sentence), sentenceChars))
+	}
 	for _, sentence := range report.UnconfirmedData[:min(len(report.UnconfirmedData), findingsKept)] {
 		d.UnconfirmedData = append(d.UnconfirmedData, words.Shorten(r.hideKnown(sentence), sentenceChars))
 	}

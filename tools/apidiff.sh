@@ -4,7 +4,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-release=${1:-ad7f0c06} # 0.7.0
+release=${1:-34ae5f11} # 0.8.0
 tools/need-commit.sh "$release"
 
 work=$(mktemp -d)

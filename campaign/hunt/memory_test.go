@@ -325,6 +325,14 @@ func TestOnlyWhatTheMachineMayExplainIsAnAnomaly(t *testing.T) {
 	}
 }
 
+func TestAHangThatTheSearchHasNotConfirmedIsAnAnomaly(t *testing.T) {
+	run := &history.Run{Search: &history.Search{UnconfirmedHangs: []string{"ListOffsets gets no response"}}}
+	failures := anomaliesOf(run, &checkers.Report{Verdicts: []checkers.Verdict{{Checker: checkers.Sequences}}}).Failures()
+	if len(failures) != 1 || failures[0].Rank != triage.Hang || failures[0].Facts().Title != "ListOffsets gets no response" {
+		t.Errorf("%+v", failures)
+	}
+}
+
 func TestTheCheapestRepeatComesFirstAndTheRestIsNotTried(t *testing.T) {
 	s := newFakeServer(t)
 	crash := huntreport.Finding{ID: "crash:Fetch", Checker: checkers.Sequences, Harm: checkers.HarmCrash, Rank: triage.Crash}

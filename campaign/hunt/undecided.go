@@ -6,6 +6,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/clientharm"
 	"soak/internal/series"
 	"soak/results/huntreport"
 )
@@ -45,7 +46,7 @@ func anomaliesOf(run *history.Run, r *checkers.Report) *checkers.Report {
 			}
 		}
 		if v.Checker == checkers.Sequences && run.Search != nil {
-			verdict.Violations = append(verdict.Violations, starvedFindings(run.Search)...)
+			verdict.Violations = append(verdict.Violations, unconfirmedFindings(run.Search)...)
 		}
 		if verdict.Violations != nil {
 			suspected.Verdicts = append(suspected.Verdicts, verdict)
@@ -54,7 +55,12 @@ func anomaliesOf(run *history.Run, r *checkers.Report) *checkers.Report {
 	return suspected
 }
 
-func starvedFindings(search *history.Search) (all []checkers.Violation) {
+// unconfirmedFindings are those of a search that has lacked a processor, or the time to repeat them.
+func unconfirmedFindings(search *history.Search) (all []checkers.Violation) {
+	for _, sentence := range search.UnconfirmedHangs {
+		hang := &history.SearchFinding{Sentence: sentence, Impact: string(clientharm.Hang)}
+		all = append(all, checkers.Violation{Kind: "unanswered", Sentence: sentence, Facts: checkers.Facts{Sequence: hang}})
+	}
 	for i := range search.Findings {
 		if f := &search.Findings[i]; f.Starved && !f.Harmless() && !f.Change {
 			all = append(all, checkers.Violation{Kind: f.Harm, Sentence: f.Sentence, Facts: checkers.Facts{Symptom: f.Signature, Sequence: f}})
@@ -158,14 +164,23 @@ func (p *Plan) nextAlone() *Task {
 	for _, run := range p.undecided {
 		isDue := run.whyAgain == "" && slices.ContainsFunc(p.openAnomalies(run), isUnaccepted)
 		isTaken := slices.ContainsFunc(p.underWay, func(t *Task) bool { return t.repeats(run) })
-		if isDue && !isTaken && drain <= longestDrain && drain+run.took <= p.timeLeft() {
-			t := run.task
-			t.Alone, t.Anew = true, false
-			t.needs = run.took
-			return &t
+		if t := run.repeat(); isDue && !isTaken && drain <= longestDrain && drain+t.needs <= p.timeLeft() {
+			return t
 		}
 	}
 	return nil
+}
+
+// repeat gives a search a minute more, to confirm what it has met at its end.
+func (r *undecidedRun) repeat() *Task {
+	t := r.task
+	t.Alone, t.Anew = true, false
+	t.needs = r.took
+	if t.Part == searchPart {
+		t.Length += time.Minute
+		t.needs += time.Minute
+	}
+	return &t
 }
 
 func (p *Plan) forgetAnomalies(keys []string) {

@@ -64,10 +64,21 @@ func (a *attempt) failedBy(bug *history.LogLine, at time.Time) (failed *symptom)
 	return failed
 }
 
+// loggedBugEvents have no time unless the nodes know it. Nodes is released, and gets no new method.
+func loggedBugEvents(nodes Nodes) (events []history.Event) {
+	if timed, hasTimes := nodes.(interface{ LoggedBugEvents() []history.Event }); hasTimes {
+		return timed.LoggedBugEvents()
+	}
+	for _, line := range nodes.LoggedBugs() {
+		events = append(events, history.Event{Body: &line})
+	}
+	return events
+}
+
 // linkLoggedBugs adds each logged programming error to the symptom of the request that it has failed.
 // It returns a symptom for each error too. Both have the same facts, so lists show them as one bug.
 func (a *attempt) linkLoggedBugs() (all []*symptom) {
-	for _, event := range a.nodes.LoggedBugs() {
+	for _, event := range loggedBugEvents(a.nodes) {
 		bug, isLine := event.Body.(*history.LogLine)
 		if !isLine {
 			continue

@@ -86,11 +86,12 @@ func (n *fakeNodes) locked(do func()) {
 	do()
 }
 
-func (n *fakeNodes) Brokers() []int32            { return n.broker.Brokers() }
-func (n *fakeNodes) RestoreSettings()            { n.restored = true }
-func (n *fakeNodes) FatalLine() string           { return "" }
-func (n *fakeNodes) LoggedBugs() []history.Event { return n.logged }
-func (n *fakeNodes) Excess() error               { return nil }
+func (n *fakeNodes) Brokers() []int32                 { return n.broker.Brokers() }
+func (n *fakeNodes) RestoreSettings()                 { n.restored = true }
+func (n *fakeNodes) FatalLine() string                { return "" }
+func (n *fakeNodes) LoggedBugs() []history.LogLine    { return nil }
+func (n *fakeNodes) LoggedBugEvents() []history.Event { return n.logged }
+func (n *fakeNodes) Excess() error                    { return nil }
 
 func (n *fakeNodes) WatchStarvation() func() bool { return func() bool { return n.starved } }
 

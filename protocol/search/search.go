@@ -151,6 +151,7 @@ type Report struct {
 	SituationSums                 []byte    // see history.Search
 	Findings                      []Finding // the worst first
 	UnconfirmedData               []string  // sentences of differences that would harm data, and are no findings
+	UnconfirmedHangs              []string  // sentences of requests without a response, which there was no time to repeat
 	Tallies                       []Tally
 	Notes                         []string
 }

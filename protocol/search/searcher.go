@@ -482,6 +482,7 @@ func (s *searcher) finish() *Report {
 	for _, signature := range slices.Sorted(maps.Keys(s.unconfirmedHang)) {
 		if s.covered[signature] == nil { // no limit on notes may drop these
 			r.Notes = append(r.Notes, "not confirmed for lack of time, but a client would hang: "+s.unconfirmedHang[signature])
+			r.UnconfirmedHangs = append(r.UnconfirmedHangs, s.unconfirmedHang[signature])
 		}
 	}
 	if len(s.unconfirmed) > 0 {

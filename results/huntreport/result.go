@@ -63,7 +63,7 @@ const (
 	Unsure Status = "unsure" // an earlier build has shown it, and too few repeats say that it is gone
 	Gone   Status = "gone"
 
-	// Undecided is an anomaly that a busy machine may explain.
+	// Undecided is an anomaly that a busy machine may explain, or a hang that is not confirmed.
 	Undecided Status = "undecided"
 	// Elsewhere is a failure of other settings, which the repeats have not shown with these.
 	Elsewhere Status = "other-settings"

@@ -15,7 +15,7 @@ const (
 	SectionNew       Section = "new"
 	SectionOpen      Section = "still open"
 	SectionKnown     Section = "known bugs of Kafka"
-	SectionUndecided Section = "undecided, as the machine was busy"
+	SectionUndecided Section = "undecided, for lack of a processor or of time"
 	SectionUnsure    Section = "not seen again, and not yet shown to be gone"
 	SectionElsewhere Section = "only with other settings"
 	SectionAccepted  Section = "accepted"

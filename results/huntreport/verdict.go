@@ -93,7 +93,7 @@ func failureWords(counts map[Section]int) string {
 		case section == SectionUnsure:
 			words = append(words, fmt.Sprintf("%d not yet shown to be gone", n))
 		case section == SectionUndecided:
-			words = append(words, fmt.Sprintf("%d undecided on a busy machine", n))
+			words = append(words, fmt.Sprintf("%d undecided", n))
 		default:
 			words = append(words, fmt.Sprintf("%d %s", n, section))
 		}

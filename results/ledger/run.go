@@ -74,7 +74,7 @@ type Sighting struct {
 
 	Rank triage.Rank `json:"rank,omitempty"` // older lines have none
 	Odd  bool        `json:"odd,omitempty"`  // ordinary clients do not meet it
-	// Also are the other names under which the runs of a hunt have shown it.
+	// Also are its other names: those of older releases, and those that a hunt's other runs gave it.
 	Also []string `json:"also,omitempty"`
 }
 
@@ -106,6 +106,7 @@ func runOf(f *results.Folder, run *history.Run, rep *checkers.Report) Run {
 	}
 	for _, x := range rep.Failures() {
 		s := Sighting{ID: x.ID, Checker: x.Root.Checker, Harm: x.Harm, Rank: x.Rank, Lost: x.Lost, Violations: x.Violations}
+		s.Also = x.Aliases()
 		s.Sentence = words.Shorten(narrate.Deed(x.Worst.Violation), sentenceLength)
 		if x.Broad != nil && x.Broad.ID != x.ID {
 			s.Broad = x.Broad.ID
