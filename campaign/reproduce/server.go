@@ -60,7 +60,8 @@ func (c *Case) inheritPlace(usual string) error {
 	if r.Driver != "" && (r.Driver == "docker") != (c.driver() == "docker") && !anywhere {
 		return problem("name the build too, by --release, --image or --set", "the run was on %s, and --driver %s would start another build", c.driver(), r.Driver)
 	}
-	if c.driver() != "docker" {
+	hadOwnImage := r.Profile == profiles.BlackBox && c.run.Driver == "docker" && image == "" // Soak makes it again
+	if c.driver() != "docker" || hadOwnImage {
 		r.Driver = cmp.Or(r.Driver, c.run.Driver)
 	} else if (r.Driver == "" || r.Driver == "docker") && r.Release == "" && image != "" {
 		if r.Image = image; image != usual {
