@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"soak/checkers"
-	"soak/internal/triage"
+	"soak/history/triage"
 )
 
 // Broken is the runs that have one failure, by its identity.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"soak/checkers"
-	"soak/internal/triage"
+	"soak/history/triage"
 )
 
 func TestRunsAreGroupedByTheirFailures(t *testing.T) {

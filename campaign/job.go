@@ -12,7 +12,7 @@ import (
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/triage"
+	"soak/history/triage"
 	"soak/results/narrate"
 	"soak/run"
 )

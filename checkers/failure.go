@@ -11,7 +11,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judge/defect"
-	"soak/internal/triage"
+	"soak/history/triage"
 )
 
 // Harm ranks failures by what they do to a cluster's users.

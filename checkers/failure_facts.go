@@ -13,8 +13,8 @@ import (
 	"soak/checkers/internal/judge/defect"
 	"soak/history"
 	"soak/history/traffic"
+	"soak/history/triage"
 	"soak/internal/clientharm"
-	"soak/internal/triage"
 )
 
 // Facts describe the failure as a list needs it.

@@ -11,7 +11,7 @@ import (
 	"soak/checkers/internal/judge/defect"
 	"soak/history"
 	"soak/history/traffic"
-	"soak/internal/triage"
+	"soak/history/triage"
 )
 
 func TestEachFailureHasATitle(t *testing.T) {

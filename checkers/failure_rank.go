@@ -5,8 +5,8 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judge/defect"
+	"soak/history/triage"
 	"soak/internal/clientharm"
-	"soak/internal/triage"
 )
 
 func (p *part) rank() triage.Rank {

@@ -15,8 +15,8 @@ const (
 	logGap = int64(11 * time.Second)
 )
 
-// linkExceptions finds the logged exception behind each part of UNKNOWN_SERVER_ERROR. It must explain
-// every response of the part, or else it would hide another defect.
+// linkExceptions finds the logged exception behind each part of UNKNOWN_SERVER_ERROR. It must
+// explain every response of the part, or else it would hide another defect.
 func linkExceptions(parts []*part) {
 	for _, p := range parts {
 		isUnknownError := p.kind == judge.KindUnexpected || strings.HasSuffix(p.symptom, " UNKNOWN_SERVER_ERROR")
@@ -33,8 +33,8 @@ func linkExceptions(parts []*part) {
 
 func (p *part) distanceTo(q *part) int64 { return max(p.began()-q.began(), q.began()-p.began()) }
 
-// explainsAll reports whether the part is an exception that was logged at the time of each response,
-// by the node that gave it. A gateway hides which node that was.
+// explainsAll reports whether the part is an exception that was logged at the time of each
+// response, by the node that gave it. A gateway hides which node that was.
 func (p *part) explainsAll(responses []*Violation) bool {
 	var logged []judge.Logging
 	for _, v := range p.kept {

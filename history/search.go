@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"soak/internal/triage"
+	"soak/history/triage"
 )
 
 // Search is what came of a run's search: generated sequences of requests, which went to fresh nodes

@@ -5,7 +5,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
-	"soak/internal/kafkarelease"
+	"soak/history/kafkabugs"
 )
 
 var extraWords = map[chaos.ExtraName]string{
@@ -21,7 +21,7 @@ var extraWords = map[chaos.ExtraName]string{
 // profile. An unknown release is "".
 func RefuseOlder(p chaos.Profile, version string, extras ...chaos.ExtraName) error {
 	for _, name := range extras {
-		if since := p.Extras[name].Since; version != "" && before(kafkarelease.OfVersion(version), since) {
+		if since := p.Extras[name].Since; version != "" && before(kafkabugs.ApacheRelease(version), since) {
 			return &scenario.Error{
 				Msg:  fmt.Sprintf("%s needs %s %s or newer, and this is %s", extraWords[name], p.Software, since, version),
 				Hint: "take a newer release, or another scenario",

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"soak/internal/triage"
+	"soak/history/triage"
 	"soak/results/huntreport"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/triage"
+	"soak/history/triage"
 	"soak/results"
 	"soak/results/huntreport"
 )

@@ -55,7 +55,8 @@ func anomaliesOf(run *history.Run, r *checkers.Report) *checkers.Report {
 	return suspected
 }
 
-// unconfirmedFindings are those of a search that has lacked a processor, or the time to repeat them.
+// unconfirmedFindings are those of a search that has lacked a processor, or the time to repeat
+// them.
 func unconfirmedFindings(search *history.Search) (all []checkers.Violation) {
 	for _, sentence := range search.UnconfirmedHangs {
 		hang := &history.SearchFinding{Sentence: sentence, Impact: string(clientharm.Hang)}

@@ -16,8 +16,7 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/internal/kafkarelease"
-	"soak/internal/triage"
+	"soak/history/triage"
 )
 
 // Bug is a line of the table.
@@ -126,7 +125,7 @@ type release [3]int
 
 // parseRelease refuses any suffix but Confluent's: other vendors have their own numbers and fixes.
 func parseRelease(version string) (r release, known bool) {
-	version = kafkarelease.OfVersion(version)
+	version = ApacheRelease(version)
 	_, err := fmt.Sscanf(version, "%d.%d.%d", &r[0], &r[1], &r[2])
 	return r, err == nil && r.String() == version
 }

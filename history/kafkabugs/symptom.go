@@ -5,8 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/history"
-	"soak/internal/triage"
+	"soak/history/triage"
 )
 
 // Finding is what an engine knows of one failure. Any field may be empty.
@@ -46,17 +45,6 @@ const none = "^$"
 // ShownBy reports whether a finding has the facts of the bug.
 func (b Bug) ShownBy(f Finding) bool {
 	return slices.ContainsFunc(b.symptoms, func(s symptom) bool { return s.matches(f) })
-}
-
-// Name is the id of the server's known bug that has these facts, or "". It is for results that no
-// checker judges, such as the probe's.
-func Name(server *history.Server, facts triage.Facts) string {
-	for _, b := range Of(server) {
-		if b.ShownBy(Finding{Facts: facts}) {
-			return b.ID
-		}
-	}
-	return ""
 }
 
 // unknownError is the symptom of a request whose odd field is not validated.

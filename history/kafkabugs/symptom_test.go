@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"soak/history"
-	"soak/internal/triage"
+	"soak/history/triage"
 )
 
 func TestEachPatternCompiles(t *testing.T) {
@@ -62,7 +62,13 @@ func TestFactsNameTheirBugAndNoNeighbour(t *testing.T) {
 func TestFactsNameABugOnlyInItsReleases(t *testing.T) {
 	lostError := triage.Facts{Request: "OffsetFetch", Field: "Topics", Odd: "version 1"}
 	for version, want := range map[string]string{"4.0.0": "KAFKA-19246", "8.0.0-ccs": "KAFKA-19246", "4.0.2": "", "4.1.0": ""} {
-		if got := Name(&history.Server{MetadataLog: true, Version: version}, lostError); got != want {
+		got := ""
+		for _, b := range Of(&history.Server{MetadataLog: true, Version: version}) {
+			if b.ShownBy(Finding{Facts: lostError}) {
+				got = b.ID
+			}
+		}
+		if got != want {
 			t.Errorf("%s: %q", version, got)
 		}
 	}

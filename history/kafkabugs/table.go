@@ -1,6 +1,6 @@
 package kafkabugs
 
-import "soak/internal/triage"
+import "soak/history/triage"
 
 // Sign is what the evidence of a violation must show. Its value says that in words.
 // checkers/internal/judge/signs.go recognises each.

@@ -13,7 +13,7 @@ package clientharm
 import (
 	"slices"
 
-	"soak/internal/triage"
+	"soak/history/triage"
 )
 
 // Harm is what a response does to a client's application. Run folders store it.

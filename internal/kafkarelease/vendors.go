@@ -1,11 +1,10 @@
 package kafkarelease
 
 import (
-	"cmp"
-	"fmt"
 	"regexp"
-	"strconv"
 	"strings"
+
+	"soak/history/kafkabugs"
 )
 
 var (
@@ -13,8 +12,6 @@ var (
 	// Strimzi's tags begin with the operator's version.
 	versionTag     = regexp.MustCompile(`^(?:.*-kafka-|2\.1[123]-|v)?(\d+\.\d+\.\d+)(?:$|[.-])`)
 	confluentImage = regexp.MustCompile(`(^|/)(cp-[\w-]+|confluent-local)$`)
-
-	confluentVersion = regexp.MustCompile(`^(\d\d?\.\d\d?\.\d+)(?:-\d+)?-(?:ccs|ce)$`)
 )
 
 // OfJar is the release of Apache Kafka that a jar of kafka-clients is from, also a vendor's; "" for
@@ -28,16 +25,6 @@ func OfJar(name string) string {
 		return ofConfluent(m[1])
 	}
 	return m[1]
-}
-
-// OfVersion is the release of Apache Kafka behind the version that a node logs: "3.9.0" for
-// Confluent's "7.9.2-ccs". Any other version is returned as it is.
-func OfVersion(version string) string {
-	m := confluentVersion.FindStringSubmatch(version)
-	if m == nil {
-		return version
-	}
-	return cmp.Or(ofConfluent(m[1]), version)
 }
 
 // OfTag is the release of Apache Kafka that an image's tag names; "" if it names none.
@@ -56,14 +43,12 @@ func OfTag(image string) string {
 	return m[1]
 }
 
-// ofConfluent maps a version of Confluent Platform to Kafka's. From 7.0 on, their major numbers
-// differ by four. Their patch numbers are unrelated.
+// ofConfluent maps a version of Confluent Platform to Kafka's; "" if that is older than any release
+// that Soak starts.
 func ofConfluent(version string) string {
-	first, rest, _ := strings.Cut(version, ".")
-	minor, _, _ := strings.Cut(rest, ".")
-	major, _ := strconv.Atoi(first) // it is checked
-	if major < 7 {
-		return "" // older than any release that Soak starts
+	logged := version + "-ccs"
+	if release := kafkabugs.ApacheRelease(logged); release != logged {
+		return release
 	}
-	return fmt.Sprintf("%d.%s.0", major-4, minor)
+	return ""
 }

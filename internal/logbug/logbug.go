@@ -104,7 +104,8 @@ func (e Entry) unpacked() Entry {
 // jsonMessage also matches in a line that was cut, which no decoder reads.
 var jsonMessage = regexp.MustCompile(`"(?:msg|message|err|error)":\s*("(?:[^"\\]|\\.)*")`)
 
-// Message is a line for people: of a JSON line only the message and the error, and any other as it is.
+// Message is a line for people: of a JSON line only the message and the error, and any other as it
+// is.
 func Message(line string) string {
 	var texts []string
 	for _, m := range jsonMessage.FindAllStringSubmatch(line, -1) {

@@ -57,8 +57,8 @@ func IsLibrary(function string) bool {
 	return goLibrary.MatchString(function) || javaLibrary.MatchString(function)
 }
 
-// StableName is a bug's Name without a line number, so that it survives edits of the file. The first
-// words of the message replace the number, since one file can have several bugs.
+// StableName is a bug's Name without a line number, so that it survives edits of the file. The
+// first words of the message replace the number, since one file can have several bugs.
 func StableName(name, line string) string {
 	if PlaceOfName(name) == "" || !lineNumber.MatchString(name) {
 		return name

@@ -14,9 +14,9 @@
 // families.go and families_trial.go.
 //
 // Files: trial.go and isolate.go (which values go into the next attempt), findings.go, facts.go,
-// attempt.go and plan.go (the life of one set of nodes), refusals.go (a start that fails), symptom.go (what is
-// never lawful), changes.go (values that are set under load), survey.go (the values worth trying),
-// client.go, limits.go and lookups.go (rules for single responses), and the load: load.go,
-// written.go, records.go, groups.go and transactions.go (a fixed part for each feature), draws.go
-// and writers.go (the drawn parts).
+// attempt.go and plan.go (the life of one set of nodes), refusals.go (a start that fails),
+// symptom.go (what is never lawful), changes.go (values that are set under load), survey.go (the
+// values worth trying), client.go, limits.go and lookups.go (rules for single responses), and the
+// load: load.go, written.go, records.go, groups.go and transactions.go (a fixed part for each
+// feature), draws.go and writers.go (the drawn parts).
 package extremes

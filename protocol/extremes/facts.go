@@ -11,10 +11,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/history/triage"
 	"soak/internal/clientharm"
 	"soak/internal/extreme"
 	"soak/internal/logbug"
-	"soak/internal/triage"
 	"soak/protocol/internal/families"
 	"soak/protocol/internal/show"
 )
@@ -75,8 +75,9 @@ func loggedBugEvents(nodes Nodes) (events []history.Event) {
 	return events
 }
 
-// linkLoggedBugs adds each logged programming error to the symptom of the request that it has failed.
-// It returns a symptom for each error too. Both have the same facts, so lists show them as one bug.
+// linkLoggedBugs adds each logged programming error to the symptom of the request that it has
+// failed. It returns a symptom for each error too. Both have the same facts, so lists show them as
+// one bug.
 func (a *attempt) linkLoggedBugs() (all []*symptom) {
 	for _, event := range loggedBugEvents(a.nodes) {
 		bug, isLine := event.Body.(*history.LogLine)

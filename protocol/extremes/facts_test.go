@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/history/triage"
 	"soak/internal/clientharm"
-	"soak/internal/triage"
 )
 
 func TestALoggedBugJoinsOnlyTheRequestThatItNamesAtItsTime(t *testing.T) {

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"time"
 
+	"soak/history/triage"
 	"soak/internal/clientharm"
 	"soak/internal/extreme"
-	"soak/internal/triage"
 	"soak/protocol/search"
 )
 

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"soak/history/triage"
 	"soak/internal/clientharm"
 	"soak/internal/gotest"
-	"soak/internal/triage"
 )
 
 // Nodes are those of a server that was started for the probe.

@@ -6,9 +6,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history/triage"
 	"soak/internal/clientharm"
 	"soak/internal/logbug"
-	"soak/internal/triage"
 	"soak/protocol/internal/show"
 )
 

@@ -10,9 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history/triage"
 	"soak/internal/foreign"
 	"soak/internal/longtest"
-	"soak/internal/triage"
 )
 
 func advertises(key kmsg.Key, oldest, newest int16) foreign.Quirk {

@@ -8,9 +8,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history/triage"
 	"soak/internal/clientharm"
 	"soak/internal/gotest"
-	"soak/internal/triage"
 	"soak/protocol/internal/rawconn"
 	"soak/protocol/internal/show"
 )

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
+	"soak/history/triage"
 	"soak/internal/clientharm"
 	"soak/internal/survey"
-	"soak/internal/triage"
 	"soak/protocol/internal/show"
 )
 

@@ -6,8 +6,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history/triage"
 	"soak/internal/clientharm"
-	"soak/internal/triage"
 )
 
 // Servers make much on first use, such as their coordinators' topics, and may forget the request

@@ -92,7 +92,8 @@ func (q sequence) whyAbsent() string {
 	}
 }
 
-// lastRemoval is the last step that deletes a topic, or only validates a creation; nil if none does.
+// lastRemoval is the last step that deletes a topic, or only validates a creation; nil if none
+// does.
 func (q sequence) lastRemoval() *step {
 	for _, s := range slices.Backward(q) {
 		validates := s.is(kmsg.CreateTopics, kmsg.CreatePartitions) && s.has("ValidateOnly", isOneOf(true))

@@ -7,9 +7,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history/triage"
 	"soak/internal/clientharm"
 	"soak/internal/logbug"
-	"soak/internal/triage"
 	showing "soak/protocol/internal/show"
 )
 

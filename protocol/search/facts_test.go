@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history/triage"
 	"soak/internal/longtest"
-	"soak/internal/triage"
 	"soak/protocol/search"
 )
 

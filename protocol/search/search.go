@@ -31,8 +31,8 @@ import (
 	"errors"
 	"time"
 
+	"soak/history/triage"
 	"soak/internal/clientharm"
-	"soak/internal/triage"
 )
 
 // ErrUnsearchable is for a server that does not say what it offers, or where its brokers are.

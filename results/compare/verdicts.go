@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"soak/checkers"
-	"soak/internal/triage"
+	"soak/history/triage"
 	"soak/results"
 	"soak/results/narrate"
 )

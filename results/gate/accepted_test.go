@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"soak/checkers"
-	"soak/internal/triage"
+	"soak/history/triage"
 )
 
 func TestTheGateSaysWhichEntryAcceptsAFailure(t *testing.T) {

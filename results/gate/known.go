@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"soak/checkers"
-	"soak/internal/triage"
+	"soak/history/triage"
 	"soak/results/measure"
 	"soak/results/narrate"
 	"soak/results/words"

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"soak/checkers"
-	"soak/internal/triage"
+	"soak/history/triage"
 )
 
 // The probe, the families and the runs all write, read and commit in the same plain way. If such a

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/triage"
+	"soak/history/triage"
 )
 
 // Key tells findings apart. A name such as records-lost may stand for a known bug and for another.

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"soak/checkers"
-	"soak/internal/triage"
+	"soak/history/triage"
 	"soak/results"
 )
 

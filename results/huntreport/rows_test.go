@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"soak/checkers"
-	"soak/internal/triage"
+	"soak/history/triage"
 	"soak/results"
 	"soak/results/ledger"
 )

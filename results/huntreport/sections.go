@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"soak/internal/triage"
+	"soak/history/triage"
 )
 
 // Section is the standing of a finding, or a heading under which failures are listed.

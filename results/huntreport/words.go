@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"soak/history/kafkabugs"
+	"soak/history/triage"
 	"soak/internal/english"
-	"soak/internal/triage"
 	"soak/results/internal/overview"
 	"soak/results/words"
 )

@@ -53,7 +53,8 @@ var pageTemplate = template.Must(template.New("hunt").Funcs(template.FuncMap{
 	"link": func(folder string) string { return "./" + url.PathEscape(folder) + "/" + results.ReportFile },
 }).Parse(pageText))
 
-// anchor names a row's place on the page. An ID may have any characters, and two rows may share one.
+// anchor names a row's place on the page. An ID may have any characters, and two rows may share
+// one.
 func anchor(f Failure) string {
 	return fmt.Sprintf("f%08x", crc32.ChecksumIEEE([]byte(f.Key()+string(f.Heading))))
 }

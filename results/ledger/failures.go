@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"soak/checkers"
-	"soak/internal/triage"
+	"soak/history/triage"
 	"soak/results"
 	"soak/results/internal/overview"
 	"soak/results/narrate"

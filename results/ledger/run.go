@@ -10,8 +10,8 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/history/triage"
 	"soak/internal/night"
-	"soak/internal/triage"
 	"soak/results"
 	"soak/results/compare"
 	"soak/results/measure"

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"soak/checkers"
-	"soak/internal/triage"
+	"soak/history/triage"
 	"soak/results/words"
 )
 

@@ -79,7 +79,8 @@ func TestCompressedBatchesAreReadAtOnce(t *testing.T) {
 	all.Wait()
 }
 
-// A broker may hand out a batch of a few kilobytes that has gigabytes of records: the runner survives it, and blames its own limit.
+// A broker may hand out a batch of a few kilobytes that has gigabytes of records: the runner
+// survives it, and blames its own limit.
 func TestADecompressionBombIsALimitOfTheClient(t *testing.T) {
 	longtest.Medium(t)
 	for codec, c := range codecs {

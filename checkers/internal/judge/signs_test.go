@@ -11,7 +11,7 @@ import (
 	"soak/checkers/internal/judgetest"
 	"soak/history"
 	"soak/history/traffic"
-	"soak/internal/triage"
+	"soak/history/triage"
 )
 
 // signStory makes one violation. If near is set, it lacks one thing of its bug's sign.

@@ -111,7 +111,8 @@ func nameRefusal(stop *judge.Anomaly, held []wait) bool {
 	return true
 }
 
-// symptomOf is the request of a refused operation, and its error: "JoinGroup REBALANCE_IN_PROGRESS".
+// symptomOf is the request of a refused operation, and its error: "JoinGroup
+// REBALANCE_IN_PROGRESS".
 func symptomOf(op *history.Operation) string {
 	var request string
 	switch {

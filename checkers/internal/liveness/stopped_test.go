@@ -15,7 +15,8 @@ import (
 )
 
 // judgeStopped judges a server without times whose writes stop in second 30. The machine is busy
-// throughout, and each node waits for a processor for so many percent of the time, before and after that.
+// throughout, and each node waits for a processor for so many percent of the time, before and after
+// that.
 func judgeStopped(waitBefore, waitLater int64) judge.Verdict {
 	s := newBusy(80, during("writes", 30, 80, 0))
 	s.Run.Server.Failover = 0

@@ -46,8 +46,8 @@ func isCrash(v *judge.Violation) bool {
 	return v.Kind == judge.KindExit || v.Kind == judge.KindPanic || v.Kind == judge.KindFatal
 }
 
-// nameByPlace adds the place in the code to the symptom of each crash, because many bugs end with the
-// same message. A crash whose trace is missing takes the place of another one with its message.
+// nameByPlace adds the place in the code to the symptom of each crash, because many bugs end with
+// the same message. A crash whose trace is missing takes the place of another one with its message.
 func nameByPlace(found []judge.Violation) {
 	places := map[string]string{}
 	for _, v := range found {

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"soak/history/triage"
 	"soak/internal/ctxtime"
-	"soak/internal/triage"
 	"soak/protocol/internal/show"
 )
 

@@ -14,7 +14,8 @@ import (
 
 type quotaEntity = kmsg.AlterClientQuotasRequestEntryEntity
 
-// namesOfDefaults may mean the default entity to a server. A small quota for one would throttle Soak.
+// namesOfDefaults may mean the default entity to a server. A small quota for one would throttle
+// Soak.
 var namesOfDefaults = []string{"", "<default>"}
 
 // quotas has two rows that change: any quota for clients that do not exist, and generous ones for

@@ -10,7 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/triage"
+	"soak/history/triage"
 	"soak/protocol/internal/show"
 )
 

@@ -137,8 +137,9 @@ type requestOn struct {
 	object string
 }
 
-// findHiddenOddity marks the failure of a plain request that ordinary clients would not meet. Either
-// an odd request has spoiled its object for good, or only a version that they do not send fails.
+// findHiddenOddity marks the failure of a plain request that ordinary clients would not meet.
+// Either an odd request has spoiled its object for good, or only a version that they do not send
+// fails.
 func (s *Session) findHiddenOddity(b *Breach) {
 	req := b.failed.req
 	key := kmsg.Key(req.Key())

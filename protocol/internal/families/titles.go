@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/triage"
+	"soak/history/triage"
 )
 
 // wording has a family's words for the titles of findings.

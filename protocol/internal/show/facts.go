@@ -3,8 +3,8 @@ package show
 import (
 	"fmt"
 
+	"soak/history/triage"
 	"soak/internal/clientharm"
-	"soak/internal/triage"
 )
 
 // These stand in triage.Facts.Got for a request that has got no error code at all. The probe and

@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"soak/checkers"
-	"soak/internal/triage"
+	"soak/history/triage"
 )
 
 var ranksOfHarms = map[checkers.Harm]triage.Rank{

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"soak/history"
-	"soak/internal/kafkarelease"
+	"soak/history/kafkabugs"
 )
 
 // uncleanIgnored finds unclean elections that are switched on for a release that never makes one.
@@ -25,7 +25,7 @@ func (e Expected) uncleanIgnored(answers []Answer) []history.SettingDifference {
 // before reports whether a release is known to be older than one of Apache Kafka.
 func before(release string, major, minor int) bool {
 	var x, y int
-	if _, err := fmt.Sscanf(kafkarelease.OfVersion(release), "%d.%d", &x, &y); err != nil {
+	if _, err := fmt.Sscanf(kafkabugs.ApacheRelease(release), "%d.%d", &x, &y); err != nil {
 		return false
 	}
 	return cmp.Or(x-major, y-minor) < 0

@@ -92,8 +92,11 @@ func (c *Client) learnVersions() bool {
 		return false
 	}
 	c.served = map[int16]*versionRange{}
-	for key, versions := range request.Offered(resp) {
-		c.served[key.Int16()] = &versionRange{versions[0], versions[1]}
+	offered := request.Offered(resp)
+	for _, listed := range resp.ApiKeys {
+		if versions, isOffered := offered[kmsg.Key(listed.ApiKey)]; isOffered {
+			c.served[listed.ApiKey] = &versionRange{versions[0], versions[1]}
+		}
 	}
 	return true
 }

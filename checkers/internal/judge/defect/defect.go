@@ -50,8 +50,9 @@ func (d Defect) OfCluster() bool { return d.area == consensus }
 // OfNode reports whether the defect is in how a broker follows the metadata, for any partition.
 func (d Defect) OfNode() bool { return d.area == roles }
 
-// OfGroup reports whether the defect is in a group's members or offsets. The coordinator keeps those,
-// so no damage to a partition that the group reads can cause it. But it can make a member go back.
+// OfGroup reports whether the defect is in a group's members or offsets. The coordinator keeps
+// those, so no damage to a partition that the group reads can cause it. But it can make a member go
+// back.
 func (d Defect) OfGroup() bool {
 	return (d.area == groups || d.area == offsets) && d.Name != "delivery-order"
 }

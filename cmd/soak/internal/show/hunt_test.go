@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/triage"
+	"soak/history/triage"
 	"soak/results/huntreport"
 )
 

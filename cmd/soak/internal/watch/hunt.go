@@ -140,7 +140,7 @@ func (h *Hunt) Ended(t *hunt.Task, o *hunt.Outcome, first []huntreport.Finding, 
 		h.say("ended", fmt.Sprintf("%s, %s: %s", t.Part, t.Words(), outcomeWords(t, o)), false)
 		for _, f := range soFar.Findings() {
 			if slices.ContainsFunc(first, func(other huntreport.Finding) bool { return other.Key() == f.Key() }) {
-				h.say(huntLabels[f.Section()], f.Headline()+": "+f.Sentence, f.Section() == huntreport.SectionNew)
+				h.say(huntLabels[f.Section()], f.Headline()+" ("+f.HarmWords()+")", f.Section() == huntreport.SectionNew)
 			}
 		}
 		if soFar.Verdict == huntreport.Violated {

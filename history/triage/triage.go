@@ -2,7 +2,7 @@
 // list, and its Facts, by which two findings are recognised as one bug. The probe, the search, the
 // request families and the checkers fill them in. Package huntreport and the history read them.
 //
-//	facts := triage.Facts{Request: "OffsetFetch", Field: "Offset", Title: "OffsetFetch returns 0 for no commit"}
+//	facts := triage.Facts{Request: "OffsetFetch", Field: "Offset"}
 //
 // Facts are values, so that no reader parses an English sentence. The package must not judge a
 // server, and imports no other package of Soak.
