@@ -125,7 +125,8 @@ func (c *Collector) endEntry() {
 	}
 	bug, found := c.bugIn(e.Entry)
 	accepted := func(text string) bool { return c.patternOf(logAccepted, []byte(text)) != nil }
-	if !found || slices.ContainsFunc(e.Lines, accepted) || accepted(bug.Name) || accepted(strings.ReplaceAll(bug.Name, " ", "-")) {
+	isAcceptedName := func(name string) bool { return accepted(name) || accepted(strings.ReplaceAll(name, " ", "-")) }
+	if !found || slices.ContainsFunc(e.Lines, accepted) || isAcceptedName(bug.Name) || isAcceptedName(logbug.StableName(bug.Name, bug.Line)) {
 		return
 	}
 	key := bugKey{history.LoggedBug, Quote(c.hidden([]byte(bug.Name)))}

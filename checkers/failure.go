@@ -258,7 +258,7 @@ func (p *part) sameOfAnyObject(q *part) bool {
 	return p.Name == q.Name && p.Symptoms == defect.FirstOfObject
 }
 
-// formerIDs are the names that the part had before crashes were named by their function or file.
+// formerIDs are the names that the part had in earlier releases.
 func (p *part) formerIDs() (ids []string) {
 	for _, v := range p.kept {
 		if v.Facts.FormerSymptom != "" || (p.kind == judge.KindExit && p.symptom != "") {

@@ -60,8 +60,9 @@ func (f *Failure) title(facts triage.Facts) string {
 // its checker has recorded.
 func factsOf(s Sighting) triage.Facts {
 	wrong := defect.ResponseOf(s.Kind)
-	if s.Checker == Responses || s.Checker == AdminState {
-		request, code, _ := strings.Cut(s.Facts.Symptom, " ")
+	request, code, _ := strings.Cut(s.Facts.Symptom, " ")
+	isStopByRefusal := s.Kind == judge.KindStopped && kmsgName(request) != ""
+	if s.Checker == Responses || s.Checker == AdminState || isStopByRefusal {
 		wrong = defect.Response{Request: kmsgName(request), Field: s.Facts.Field, Got: code, Due: s.Facts.Due}
 	}
 	switch {
@@ -101,7 +102,7 @@ func exampleOf(v *Violation, request string) (chosen example) {
 		return example{}
 	}
 	for _, line := range slices.Backward(v.Evidence) {
-		x := cmp.Or(exampleOfOperation(line), exampleOfExchange(line))
+		x := cmp.Or(exampleOfOperation(line), exampleOfExchange(line, v.Sentence))
 		switch {
 		case x.sent == "", request != "" && x.request != "" && x.request != request:
 		case x.ended == v.Time:
@@ -154,8 +155,9 @@ func requestOf(op *history.Operation) string {
 	return ""
 }
 
-// exampleOfExchange reads the evidence of the checker responses, which has at most one item.
-func exampleOfExchange(line string) example {
+// exampleOfExchange reads the evidence of the checker responses, which has at most one item. A
+// response may have several mismatches, and only that of the violation's sentence is shown.
+func exampleOfExchange(line, sentence string) example {
 	var record traffic.Record
 	if json.Unmarshal([]byte(line), &record) != nil || record.Exchange == nil {
 		return example{}
@@ -167,11 +169,12 @@ func exampleOfExchange(line string) example {
 	}
 	shown := example{request: kmsg.Key(x.Request).Name(), sent: judge.RequestWords(x, &item), ended: x.Ended}
 	code := cmp.Or(item.Code, x.Code)
+	mismatch := slices.IndexFunc(x.Mismatches, func(m traffic.Mismatch) bool { return strings.Contains(sentence, m.What) })
 	switch {
 	case code != 0:
 		shown.received = clientharm.CodeName(code)
-	case len(x.Mismatches) > 0:
-		shown.received = "the response " + x.Mismatches[0].What
+	case mismatch >= 0:
+		shown.received = "the response " + x.Mismatches[mismatch].What
 	case x.Ending != "":
 		shown.received = "no response"
 	case x.Is(kmsg.ListOffsets):

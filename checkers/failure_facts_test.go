@@ -133,13 +133,14 @@ func TestAFailureHidesAnotherOnlyOnItsObject(t *testing.T) {
 		of, to        Facts
 		want          int
 	}{
-		"a group and a topic":     {offset, config, Facts{Group: "g"}, Facts{Topic: "a"}, 2},
-		"one group":               {offset, "admin-state/state-invented:DescribeGroups@2", Facts{Group: "g"}, Facts{Group: "g"}, 1},
-		"a group and the cluster": {offset, "admin-state/state-invented:DescribeCluster@2", Facts{Group: "g"}, Facts{}, 2},
-		"a loss and two owners":   {"acked-records/lost-tail@1", "one-owner/two-owners@2", partition, read, 2},
-		"the coordinator's log":   {"acked-records/lost-tail@1", "one-owner/two-owners@2", Facts{Topic: judge.OffsetsLog}, read, 1},
-		"two functions":           {"no-crash/panic:x in a.B@1", "no-crash/unasked-exit:in a.C@9", Facts{CodePlace: "a.B"}, Facts{CodePlace: "a.C"}, 2},
-		"one function":            {"no-crash/panic:x in a.B@1", "no-crash/unasked-exit:in a.B@1", Facts{CodePlace: "a.B"}, Facts{CodePlace: "a.B"}, 1},
+		"a group and a topic":           {offset, config, Facts{Group: "g"}, Facts{Topic: "a"}, 2},
+		"one group":                     {offset, "admin-state/state-invented:DescribeGroups@2", Facts{Group: "g"}, Facts{Group: "g"}, 1},
+		"a group and the cluster":       {offset, "admin-state/state-invented:DescribeCluster@2", Facts{Group: "g"}, Facts{}, 2},
+		"a loss and two owners":         {"acked-records/lost-tail@1", "one-owner/two-owners@2", partition, read, 2},
+		"a changed read and two owners": {"group-delivery/delivery-wrong@1", "one-owner/two-owners@2", read, read, 2},
+		"the coordinator's log":         {"acked-records/lost-tail@1", "one-owner/two-owners@2", Facts{Topic: judge.OffsetsLog}, read, 1},
+		"two functions":                 {"no-crash/panic:x in a.B@1", "no-crash/unasked-exit:in a.C@9", Facts{CodePlace: "a.B"}, Facts{CodePlace: "a.C"}, 2},
+		"one function":                  {"no-crash/panic:x in a.B@1", "no-crash/unasked-exit:in a.B@1", Facts{CodePlace: "a.B"}, Facts{CodePlace: "a.B"}, 1},
 	} {
 		r := reportOfViolations(t, c.first, c.second)
 		facts := []Facts{c.of, c.to}

@@ -36,7 +36,8 @@ func (r *Report) split(parts []*part) [][]*part {
 	groups := group(rest, func(p *part, causes []*part) bool {
 		causes = slices.DeleteFunc(slices.Clone(causes), func(q *part) bool {
 			isUnrelated := !p.follows(q) || (hadFaults && p.precedes(q)) || p.crashedElsewhere(q)
-			return isUnrelated && !p.sameOfAnyObject(q)
+			isOnlyReadByGroup := p.OfGroup() && q.OfReads()
+			return (isUnrelated || isOnlyReadByGroup) && !p.sameOfAnyObject(q)
 		})
 		return len(causes) > 0 && p.sharesObjects(causes)
 	})

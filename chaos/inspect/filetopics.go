@@ -64,17 +64,16 @@ func (d Deployment) judgeDeletion() map[string][]history.UnsafeSetting {
 }
 
 // judgeOffsetsRetention compares each broker's retention of offsets with its default for records.
+// It needs a value that the user has set: Kafka's own week harms only a group that pauses for longer.
 func (d Deployment) judgeOffsetsRetention() (found []history.UnsafeSetting) {
 	for _, own := range d.BrokerSettings {
 		ofRecords := own["log.retention.ms"] + own["log.retention.minutes"] + own["log.retention.hours"]
-		if !d.Complete && (own[offsetsRetention] == "" || ofRecords == "") {
+		if own[offsetsRetention] == "" || (!d.Complete && ofRecords == "") {
 			continue
 		}
-		values := maps.Clone(own)
-		values[offsetsRetention] = effective(own, offsetsRetention, own[offsetsRetention])
-		if offsetsExpire(&cluster{defaults: map[int32]settings{1: values}}) != nil {
+		if offsetsExpire(&cluster{defaults: map[int32]settings{1: own}}) != nil {
 			found = append(found, history.UnsafeSetting{
-				Kind: "offsets-expire", Setting: offsetsRetention + "=" + values[offsetsRetention], Default: own[offsetsRetention] == "",
+				Kind: "offsets-expire", Setting: offsetsRetention + "=" + own[offsetsRetention],
 				Harm: "lets committed offsets expire before the records do", Fix: "raise it to the retention of records, or to a year",
 			})
 		}

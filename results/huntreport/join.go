@@ -43,6 +43,9 @@ func sameResponse(a, b *triage.Facts) bool {
 	if a.Request == "" || !strings.EqualFold(a.Request, b.Request) || a.Got != b.Got {
 		return false
 	}
+	if (a.Odd == "") != (b.Odd == "") { // one defect cannot both need an odd request, and do without
+		return false
+	}
 	switch a.Got {
 	case "":
 		return a.Field != "" && strings.EqualFold(a.Field, b.Field)

@@ -42,6 +42,7 @@ func TestFactsSayWhichFindingsAreOneRow(t *testing.T) {
 		"two missing refusals":         {[]facts{{Request: "Produce", Got: "NONE", Due: "A"}, {Request: "Produce", Got: "NONE"}}, 2},
 		"one wrong error":              {[]facts{{Request: "Fetch", Got: "A", Due: "B"}, {Request: "Fetch", Got: "A"}}, 1},
 		"an odd and an ordinary error": {[]facts{{Request: "Fetch", Got: exception, Odd: "a negative size"}, {Request: "Fetch", Got: exception}}, 2},
+		"an old and a new version":     {[]facts{{Request: "Fetch", Field: "Records", Odd: "version 0"}, {Request: "Fetch", Field: "Records"}}, 2},
 		"two places stay apart": {[]facts{
 			{Request: "Fetch", Got: exception, Place: "A.a"}, {Request: "Fetch", Got: exception, Place: "B.b"}, {Request: "Fetch", Got: exception},
 		}, 2},

@@ -193,6 +193,7 @@ func (c *adminState) see(o *object, op *history.Operation, p *history.AdminOp, f
 	}
 	want := history.AdminFact{Property: f.Property, Value: r.value}
 	a := o.anomaly(kind, r, op, fmt.Sprintf("shows %s in its response to %s, but should show %s", factWords(f), p.Request, factWords(want)))
+	a.Facts.Field = fieldOf(f.Property)
 	foreign, same := !c.Traits().NodeEvents, o.changed != nil && o.changed.Node == op.Node
 	justChanged := same && op.Complete-o.changed.Complete < atOnce
 	switch {

@@ -28,3 +28,15 @@ func factWords(f history.AdminFact) string {
 	}
 	return f.String()
 }
+
+// fieldOf names a property as the field of a response: "leader epoch of partition 1" is LeaderEpoch.
+func fieldOf(property string) (field string) {
+	if strings.Contains(property, ".") {
+		return "Configs"
+	}
+	name, _, _ := strings.Cut(property, " of ")
+	for word := range strings.FieldsSeq(name) {
+		field += strings.ToUpper(word[:1]) + word[1:]
+	}
+	return field
+}

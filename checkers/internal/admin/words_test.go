@@ -22,3 +22,13 @@ func TestFactsAreWordedPlainly(t *testing.T) {
 		}
 	}
 }
+
+func TestAPropertyIsNamedAsItsField(t *testing.T) {
+	for property, want := range map[string]string{
+		"offset of partition 1": "Offset", "leader epoch of partition 0": "LeaderEpoch", "retention.ms": "Configs",
+	} {
+		if got := fieldOf(property); got != want {
+			t.Errorf("%s: got %q, want %q", property, got, want)
+		}
+	}
+}

@@ -93,6 +93,7 @@ func nameRefusal(stop *judge.Anomaly, held []wait) bool {
 		}
 		if symptom == "" {
 			symptom, stop.Pace, stop.Facts.Group = symptomOf(w.refusal), &w.pace, w.lane.facts.Group
+			stop.Evidence = append(stop.Evidence, judge.OperationLine(w.refusal))
 		}
 		if symptomOf(w.refusal) == symptom && !slices.Contains(places, w.lane.place) {
 			places = append(places, w.lane.place)
@@ -103,7 +104,7 @@ func nameRefusal(stop *judge.Anomaly, held []wait) bool {
 	}
 	// The symptom is a part of the failure's name, and other errors differ from run to run.
 	if stop.Facts.Symptom != allService && stop.Pace.RefusedOutright(stop.During) {
-		stop.Facts.Symptom = symptom
+		stop.Facts.FormerSymptom, stop.Facts.Symptom = stop.Facts.Symptom, symptom
 	}
 	request, code, _ := strings.Cut(symptom, " ")
 	slices.Sort(places)

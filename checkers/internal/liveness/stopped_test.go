@@ -79,6 +79,9 @@ func TestAStopNamesTheRequestThatIsRefused(t *testing.T) {
 	if x := v.Violations[at]; x.Sentence != want || x.Facts.Symptom != "JoinGroup REBALANCE_IN_PROGRESS" || x.Facts.Group != "g" {
 		t.Errorf("%q, with %+v", x.Sentence, x.Facts)
 	}
+	if x := v.Violations[at]; x.Facts.FormerSymptom != "groups" || len(x.Evidence) != 1 {
+		t.Errorf("it was named %q, and has the evidence %v", x.Facts.FormerSymptom, x.Evidence)
+	}
 }
 
 func TestAWaitWithoutAnEndNeedsNoPromisedTimes(t *testing.T) {

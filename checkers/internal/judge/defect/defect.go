@@ -57,6 +57,9 @@ func (d Defect) OfGroup() bool {
 	return (d.area == groups || d.area == offsets) && d.Name != "delivery-order"
 }
 
+// OfReads reports whether the defect is in what consumers get. Its group is only the reader.
+func (d Defect) OfReads() bool { return d.area == reads }
+
 // SeenAtOnce reports whether its violations have the time at which a client met them. Others may
 // have the time of a write that was destroyed much later.
 func (d Defect) SeenAtOnce() bool { return d.Harm <= Crash || d.Harm == Loss && d.area&reads != 0 }
