@@ -30,7 +30,10 @@ func inUTF16(text []byte) []byte {
 // outcomeOf lists what is taken from files and what differs, or the error and its hint.
 func outcomeOf(t *testing.T, files string) string {
 	t.Helper()
-	l, err := Lay(kafkaProfile(t), files, func(name string) (string, bool) { return "16", name == "THREADS" })
+	l, err := Lay(kafkaProfile(t), files, func(name string) (string, bool) {
+		value, isSet := map[string]string{"THREADS": "16"}[name]
+		return value, isSet
+	})
 	if wrong, is := errors.AsType[*yamlfile.Error](err); is {
 		return fmt.Sprintf("error: %v\nhint: %s\n", err, wrong.Hint)
 	}

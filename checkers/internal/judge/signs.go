@@ -430,10 +430,16 @@ func smallIndex(run *history.Run) bool {
 var trimmedTopic = regexp.MustCompile(`census\.\d+a$`)
 
 func (x exhibit) trimmedLeftOut() bool {
-	if !x.is(KindLeftOut) || !trimmedTopic.MatchString(x.Facts.Topic) || x.Facts.Partition == nil || len(x.Nodes) != 1 {
+	if !trimmedTopic.MatchString(x.Facts.Topic) || x.Facts.Partition == nil || len(x.Nodes) != 1 {
 		return false
 	}
-	return slices.ContainsFunc(x.terms(x.Facts.Topic, *x.Facts.Partition, x.Nodes[0]), func(w Window) bool { return w.To <= x.Time })
+	hasLed := func(node int32) bool {
+		return slices.ContainsFunc(x.terms(x.Facts.Topic, *x.Facts.Partition, node), func(w Window) bool { return w.To <= x.Time })
+	}
+	if x.is(KindReplicaMissing) { // its node is the leader, and it does not say which replica is missing
+		return slices.ContainsFunc(x.in.Run.NodeIDs(), hasLed)
+	}
+	return x.is(KindLeftOut) && hasLed(x.Nodes[0])
 }
 
 // briefly is how long a new leader may take to catch up, or to load its groups.

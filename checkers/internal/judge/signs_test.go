@@ -268,6 +268,13 @@ var signCases = []struct {
 		v.Facts.Topic = "census.1a"
 		return v
 	}},
+	{"split-batch", "4.1.2 to 4.2.0", "", func(s *signStory) judge.Violation {
+		s.changes("census.1a", history.PartitionChange{Leader: 3})
+		s.changes("census.1a", history.PartitionChange{Leader: either[int32](s, 1, 3)})
+		v := s.violation(judge.KindReplicaMissing)
+		v.Facts.Topic = "census.1a"
+		return v
+	}},
 	{"KAFKA-15489", "3.6.2", "3.7.0", func(s *signStory) judge.Violation {
 		return s.violation(either(s, judge.KindNotResigned, judge.KindFailoverLate))
 	}},
