@@ -1,16 +1,19 @@
-// Package checkers judges a run by its history. Each checker judges one property. It is fed every
+// Package checkers judges a run by its history. Each checker tests one guarantee. It reads every
 // fault, operation and event, and ends with a verdict: Holds, Violated (with evidence),
 // Inconclusive (with what is missing) or NotApplicable. docs/checkers.md describes each checker.
 //
-//	report, pictures, err := checkers.Judge(dir, run)   // a stored run; the same folder gives the same bytes
-//	live := checkers.NewLive(run)                       // the checkers that can judge during a run
+//	report, pictures, err := checkers.Judge(dir, run) // the same folder gives the same bytes
+//	failures := report.Failures()                     // related violations, the worst first
+//
+// Package results calls [Judge] for a run folder. Simulated campaigns have no folder, and use a
+// [Feeder]. [NewLive] returns the checkers that can judge while a run goes on.
 //
 // Four rules make verdicts trustworthy:
 //
 //   - A violation needs evidence. Something unknown never counts as one.
-//   - The zero outcome is Inconclusive. A checker that saw nothing, crashed or ran out of its budget
-//     never passes.
-//   - A checker reports every anomaly. One table excuses, and the verdict says what.
+//   - The zero outcome is Inconclusive. A checker that saw nothing, crashed or ran out of its
+//     budget never passes.
+//   - A checker reports every anomaly. One table of excuses says which are no violations.
 //   - A checker sees only the history. It cannot know which driver ran or which bug was injected.
 //
 // Each checker that can judge Apache Kafka is tested to fail there, on an altered history of Kafka
@@ -23,16 +26,17 @@
 //
 // # Structure
 //
-// catalogue.go is the table of checkers. They live in families under internal/: records, liveness,
-// groups, txn, control, topics, resources and coverage. No family imports another. What they share
-// is in internal/judge: the read-only index of the run, the table of excuses, and the types of a
-// verdict. This package has aliases of these types. To see the fields of one:
+// catalogue.go is the table of checkers. Related ones share a package under internal/, such as
+// records, groups or txn, and these packages never import each other. The files failure*.go group
+// violations into failures, and give each its name, rank and facts (package history/triage).
+//
+// internal/judge has what all checkers share: the read-only index of the run, the table of excuses,
+// and the types of a verdict. This package has aliases of these types. To see the fields of one:
 //
 //	go doc soak/checkers/internal/judge.Verdict
 //
-// Of Soak the package imports history, chaos for what a kind of fault does, and chaos/situation
-// for coverage. It starts nothing, and writes nothing but its temporary file. Package results
-// stores the report.
+// The package must start nothing, and write nothing but its temporary file. It imports no workload
+// and no driver. Package results stores the report.
 //
 // # Memory
 //

@@ -1,5 +1,20 @@
-// Package profiles knows how to start, see and end servers that are not Soak's own. A profile is
-// one YAML file, built in or the user's.
+// Package profiles reads profiles, and lays a user's settings over them. A profile is a YAML file
+// that says how to start a server, how to read its log, and what it promises. The built-in ones are
+// the YAML files of this folder, and docs/profiles.md describes the keys.
+//
+// The result is a [chaos.Profile], from which a driver starts the nodes. Package run/launch builds
+// it in this order, so that later settings override earlier ones:
+//
+//	p, err := profiles.Load("kafka", set) // or ForImage, for containers
+//	profiles.UseExtras(&p, extras)        // optional features, such as tiered storage
+//	err = profiles.Tune(&p, settings)     // the scenario's settings
+//	laid, err := profiles.Lay(p, config, os.LookupEnv)
+//	err = laid.On(&p, nodes)              // the files of --config
+//
+// internal/configfile reads those files in their many forms, such as Compose or Kubernetes.
+// internal/shape rebuilds their listeners, logins and racks on one machine.
+//
+// The package must not start a server or judge one. Its errors must not quote a secret.
 package profiles
 
 import (
