@@ -24,25 +24,34 @@ const (
 	everything = topics | records | members | offsets | transactions
 )
 
-// basicCheck is a check of the probe that sends a request as every client does.
-type basicCheck struct {
-	id      string
-	carries feature // what cannot be judged if its response is wrong
+// basicResponse is one that every client relies on.
+type basicResponse struct {
+	// name is a check of the probe. Or it is a field that the probe takes on trust and sends back, so
+	// that it blames a later request; only the search's second server shows that the field is false.
+	name    string
+	carries feature // what cannot be judged if it is wrong
 }
 
-// basicChecks are in the order in which they build on each other.
-var basicChecks = []basicCheck{
+// basicResponses are in the order in which they build on each other.
+var basicResponses = []basicResponse{
 	{"probe:brokers", everything},
 	{"probe:advertised-address", everything},
 	{"probe:create-topic", everything},
 	{"probe:topic-leaders", everything},
+	{"Metadata.LeaderEpoch", records | transactions},
+	{"Produce.BaseOffset", records | transactions},
 	{"probe:acks-all", records | transactions},
 	{"probe:offset-order", records | transactions},
 	{"probe:fetch", records | transactions},
 	{"probe:list-offsets", records},
+	{"InitProducerID.ProducerID", transactions},
+	{"InitProducerID.ProducerEpoch", transactions},
 	{"probe:producer-id", transactions},
 	{"probe:transactional-id", transactions},
+	{"probe:txn-add-partition", transactions},
 	{"probe:find-coordinator", members | offsets | transactions},
+	{"JoinGroup.Generation", members | offsets},
+	{"JoinGroup.MemberID", members | offsets},
 	{"probe:join-group", members | offsets},
 	{"probe:sync-group", members | offsets},
 	{"probe:commit-offset", offsets},
@@ -84,46 +93,81 @@ func (f *Finding) reliesOn() feature {
 	return topics
 }
 
-// basicPosition is that of the row's first check in basicChecks; their number if it has none.
-func (f *Failure) basicPosition() int {
-	for position, check := range basicChecks {
-		isIt := func(found Finding) bool { return found.ID == check.id && found.NewestFails && found.isPresent() }
-		if slices.ContainsFunc(f.findings(), isIt) {
-			return position
-		}
-	}
-	return len(basicChecks)
+func (f *Finding) failsCheck(name string) bool { return f.ID == name && f.NewestFails && f.isPresent() }
+
+func (f *Finding) hasFalseField(name string) bool {
+	return f.Checker == checkers.Sequences && f.Facts.Request+"."+f.Facts.Field == name && f.Facts.Odd == "" && f.isPresent()
 }
 
-// mayFollowFrom is false for a crash and for a known bug, which have evidence of their own.
-func (f *Failure) mayFollowFrom(cause *Failure) bool {
+// brokenBasic is a row that shows a basic response to be wrong.
+type brokenBasic struct {
+	row     int
+	carries feature
+	isField bool
+}
+
+// brokenBasics are in the order of basicResponses. A false field counts only if it explains a
+// failed check: it may be false in a rare case alone.
+func brokenBasics(failures []Failure) (all []brokenBasic) {
+	for _, basic := range slices.Backward(basicResponses) {
+		explains := func(later brokenBasic) bool {
+			return !later.isField && failures[later.row].reliesOn()&basic.carries != 0
+		}
+		for row := range failures {
+			own := failures[row].findings()
+			isField := slices.ContainsFunc(own, func(f Finding) bool { return f.hasFalseField(basic.name) })
+			isCheck := slices.ContainsFunc(own, func(f Finding) bool { return f.failsCheck(basic.name) })
+			if isCheck || (isField && slices.ContainsFunc(all, explains)) {
+				all = slices.Insert(all, 0, brokenBasic{row, basic.carries, isField})
+			}
+		}
+	}
+	return all
+}
+
+// mayFollow is false for a crash and for a known bug, which have evidence of their own.
+func (f *Failure) mayFollow(cause brokenBasic) bool {
 	standsAlone := f.KnownBug != "" || f.place() != "" || f.Rank == triage.Crash
-	return f.isPresent() && !standsAlone && f.reliesOn()&basicChecks[cause.basicPosition()].carries != 0
+	return f.isPresent() && !standsAlone && f.reliesOn()&cause.carries != 0
 }
 
-// nestFollowers moves each failure under the broken basic request that is nearest to it. A cause
-// that is accepted has no followers, so they still count.
-func nestFollowers(failures []Failure) []Failure {
-	var causes []int
-	for i := range failures {
-		if failures[i].basicPosition() < len(basicChecks) {
-			causes = append(causes, i)
+// causeOf finds the row that another may follow from; -1 if there is none. That is the last of the
+// basic responses that it relies on. A failed basic check follows only from an earlier false field,
+// and only unless the search has confirmed it.
+func causeOf(row int, failures []Failure, causes []brokenBasic) int {
+	own := slices.IndexFunc(causes, func(cause brokenBasic) bool { return cause.row == row })
+	if own >= 0 {
+		isConfirmed := slices.ContainsFunc(failures[row].findings(), func(f Finding) bool { return slices.Contains(f.Parts, "search") })
+		causes = slices.DeleteFunc(slices.Clone(causes[:own]), func(cause brokenBasic) bool { return !cause.isField || isConfirmed })
+	}
+	for _, cause := range slices.Backward(causes) {
+		if failures[row].mayFollow(cause) {
+			return cause.row
 		}
 	}
-	slices.SortFunc(causes, func(a, b int) int { return failures[b].basicPosition() - failures[a].basicPosition() })
-	isNested := make([]bool, len(failures))
-	for i := range failures {
-		at := slices.IndexFunc(causes, func(cause int) bool { return failures[i].mayFollowFrom(&failures[cause]) })
-		if at >= 0 && !slices.Contains(causes, i) {
-			cause := &failures[causes[at]]
-			cause.MayFollow = append(cause.MayFollow, failures[i])
-			isNested[i] = true
+	return -1
+}
+
+// nestFollowers moves each failure under the broken basic response that it relies on. A cause that
+// is accepted has no followers, so they still count.
+func nestFollowers(failures []Failure) []Failure {
+	causes := brokenBasics(failures)
+	roots := make([]int, len(failures))
+	for row := range failures {
+		roots[row] = row
+		for cause := causeOf(row, failures, causes); cause >= 0; cause = causeOf(cause, failures, causes) {
+			roots[row] = cause
+		}
+	}
+	for row, root := range roots {
+		if root != row {
+			failures[root].MayFollow = append(failures[root].MayFollow, failures[row])
 		}
 	}
 	rows := []Failure{}
-	for i, f := range failures {
-		if !isNested[i] {
-			rows = append(rows, f)
+	for row, root := range roots {
+		if root == row {
+			rows = append(rows, failures[row])
 		}
 	}
 	return rows

@@ -182,3 +182,17 @@ func TestWhatReliesOnABrokenBasicRequestStandsUnderIt(t *testing.T) {
 		t.Errorf("the basic failure is accepted: %s", got)
 	}
 }
+
+func TestAFalseFieldThatTheProbeTrustsTakesTheChecksThatItBreaks(t *testing.T) {
+	field := found("wrong-value", triage.FailingRequest, triage.Facts{Request: "Produce", Field: "BaseOffset"})
+	field.Checker, field.Parts = checkers.Sequences, []string{"search"}
+	lost := found("records-lost", triage.Loss, triage.Facts{})
+	if got := titles(concluded(field, lost)); got != "records-lost wrong-value" {
+		t.Errorf("plain writes and reads work: %s", got)
+	}
+	fetch := found("probe:fetch", triage.WrongData, triage.Facts{Request: "Fetch", Field: "Records"})
+	fetch.NewestFails = true
+	if r := concluded(field, lost, fetch); titles(r) != "wrong-value" || len(r.Failures[0].MayFollow) != 2 {
+		t.Errorf("the probe blames Fetch: %s", titles(r))
+	}
+}
