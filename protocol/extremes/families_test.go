@@ -142,7 +142,8 @@ func TestTheFamiliesOfTheReferenceBrokerHoldOrAreRefused(t *testing.T) {
 	for seed := range uint64(5) {
 		all, _ := FamilyValues(nil, seed) // without steps there is no error
 		report := tryOn(t, defects{}, extreme.Steps(all)...)
-		if len(report.Findings)+len(report.Notes)+report.Count(history.ValueUntried) > 0 {
+		namesLackingSettings := len(report.Notes) == 1 && strings.HasPrefix(report.Notes[0], "topic-settings leaves out")
+		if len(report.Findings)+report.Count(history.ValueUntried) > 0 || !namesLackingSettings {
 			t.Errorf("seed %d: findings: %+v; notes: %q; %+v", seed, report.Findings, report.Notes, report.Values)
 		}
 	}
