@@ -483,8 +483,10 @@ func (p *prober) checkReads(l *log) (all []*kgo.Record) {
 				return untested("UNSUPPORTED_COMPRESSION_TYPE; %s", why)
 			}
 		}
-		for _, w := range l.writes {
-			err = cmp.Or(err, t.holds(records, w, 0))
+		if p.knowsOffsets() == nil { // otherwise any of the writes may be at an offset
+			for _, w := range l.writes {
+				err = cmp.Or(err, t.holds(records, w, 0))
+			}
 		}
 		if err == nil && t.version >= firstWithIsolation {
 			reading.Lock()
