@@ -98,7 +98,7 @@ type example struct {
 // exampleOf chooses the request of the evidence whose response has shown the violation, or else the
 // last one. It considers only requests of the given type, unless that is "".
 func exampleOf(v *Violation, request string) (chosen example) {
-	if v.Kind == judge.KindStopped { // its evidence is what went before, and those requests have worked
+	if v.Kind == judge.KindStopped && request == "" { // its evidence is what went before, and has worked
 		return example{}
 	}
 	for _, line := range slices.Backward(v.Evidence) {

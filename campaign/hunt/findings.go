@@ -71,10 +71,19 @@ func findingOf(f *checkers.Failure, folder string) huntreport.Finding {
 	}
 	return huntreport.Finding{
 		ID: f.ID, Checker: f.Root.Checker, Harm: harm, Rank: f.Rank, Facts: f.Facts(), Folder: folder,
-		Sentence: words.Shorten(narrate.Sentence(f), sentenceLength),
+		Sentence: sentenceOf(f),
 		KnownBug: cmp.Or(f.Root.Facts.KnownFlaw, f.Worst.Facts.KnownFlaw),
 		Marks:    append([]string{f.ID}, f.Aliases()...),
 	}
+}
+
+// sentenceOf begins with a failure's root, as its title and its request are those of the root.
+func sentenceOf(f *checkers.Failure) string {
+	if f.Root.Violation == f.Worst.Violation {
+		return words.Shorten(narrate.Sentence(f), sentenceLength)
+	}
+	const half = sentenceLength / 2
+	return words.Shorten(narrate.Deed(f.Root.Violation), half) + "; as a result, " + words.Shorten(narrate.Sentence(f), half)
 }
 
 // situationsOf lists what a run has met. For a search, those are its choices with their responses.

@@ -40,7 +40,7 @@ func (p *Pace) Add(op *history.Operation) {
 		p.succeeded = extend(p.succeeded, untilRetry)
 	case RefusedOutright(op):
 		p.refused, p.outright = extend(p.refused, untilRetry), extend(p.outright, untilRetry)
-	case ErrorCodeOf(op) != 0 && !slices.Contains(takeoverErrors, kerr.ErrorForCode(ErrorCodeOf(op))):
+	case Refused(op):
 		p.refused = extend(p.refused, untilRetry)
 	}
 }
@@ -88,6 +88,13 @@ var errorsOfDelay = []error{
 	kerr.TransactionAbortable, kerr.OperationNotAttempted, kerr.OutOfOrderSequenceNumber, kerr.UnknownProducerID,
 	kerr.OffsetOutOfRange, kerr.TopicAlreadyExists, kerr.InvalidReplicationFactor, kerr.BrokerNotAvailable,
 	kerr.UnknownServerError,
+}
+
+// Refused reports whether an operation has got an error at once, other than one of a takeover.
+func Refused(op *history.Operation) bool {
+	code := ErrorCodeOf(op)
+	isQuick := op.Complete != 0 && op.Complete-op.Invoke < slowResponse
+	return isQuick && code != 0 && !slices.Contains(takeoverErrors, kerr.ErrorForCode(code))
 }
 
 // RefusedOutright reports whether an operation has failed at once, with an error that no slow or

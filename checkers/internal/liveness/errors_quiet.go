@@ -81,6 +81,7 @@ type tally struct {
 	all, failed    int64
 	moved          int64              // of those that failed: refused by a node that does not lead any more
 	outright       int64              // of those that failed: at once, and no slow node explains that
+	refused        int64              // of those that failed: at once, and not for a change of leader
 	throttled      int64              // of those that failed: because of a quota
 	first          *history.Operation // that failed otherwise
 	firstThrottled *history.Operation
@@ -183,6 +184,7 @@ func (c *errorsQuiet) Operation(op *history.Operation) {
 		s.first = op
 	}
 	s.outright += int64(judge.Btoi(judge.RefusedOutright(op)))
+	s.refused += int64(judge.Btoi(judge.Refused(op)))
 	s.until = max(s.until, op.Complete)
 }
 

@@ -144,6 +144,7 @@ func (c *errorsQuiet) judgeShare(kind string, stalls []judge.StallWindow) (all, 
 	case s.tooHigh():
 		found = c.tooManyFailed(kind, s)
 		inPart := len(s.worst()) < len(s)
+		isAlwaysRefused := alwaysRefused(c.of[kind])
 		starved := s.apply(func(x *countedSecond) (g judge.Grounds, is bool) {
 			if x.failed == 0 {
 				return g, false
@@ -151,6 +152,9 @@ func (c *errorsQuiet) judgeShare(kind string, stalls []judge.StallWindow) (all, 
 			if g, is = c.LockedOut(x.Window); is {
 				x.failed = 0
 				return g, true
+			}
+			if isAlwaysRefused {
+				return g, false
 			}
 			if g, is = c.StarvedBefore(x.Window); is {
 				x.failed = min(x.failed, x.outright)
@@ -170,6 +174,18 @@ func (c *errorsQuiet) judgeShare(kind string, stalls []judge.StallWindow) (all, 
 		c.Suspect(found.Plead(decisive...))
 	}
 	return all, failed
+}
+
+// alwaysRefused reports whether no operation of a kind has ever succeeded, and most got an error at
+// once. A lack of processors does not explain that.
+func alwaysRefused(seconds map[int64]*tally) bool {
+	var all, failed, refused int64
+	for _, s := range seconds {
+		all += s.all
+		failed += s.failed
+		refused += s.refused
+	}
+	return failed == all && 2*refused > all
 }
 
 func (c *errorsQuiet) tooManyFailed(kind string, whole share) judge.Anomaly {

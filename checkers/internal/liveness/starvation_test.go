@@ -99,3 +99,18 @@ func TestStarvationExcusesNoShareOfOutrightRefusals(t *testing.T) {
 		}
 	}
 }
+
+func TestStarvationExcusesNoErrorThatComesAtOnceEveryTime(t *testing.T) {
+	for from, want := range map[float64]judge.Outcome{0: judge.Violated, 30: judge.Inconclusive} {
+		s := newBusy(80, during("writes", from, 81, 0))
+		s.failures(func(op *history.Operation) bool {
+			op.Error = "NOT_ENOUGH_REPLICAS (19)"
+			return true
+		})
+		shared := judgetest.Alone(&s.Run)
+		s.starve(shared, 200, 400)
+		if v := judgetest.Feed(ErrorsQuiet.Make(shared), s.Story); v.Outcome != want {
+			t.Errorf("from second %v on: %s: %s", from, v.Outcome, v.Reason)
+		}
+	}
+}
