@@ -12,6 +12,9 @@ import (
 // windDown is how long a run takes to end once it is interrupted.
 const windDown = 5 * time.Second
 
+// quickRepeat is how long a few steps take at most, with the start of their cluster.
+const quickRepeat = 3 * quickSearch
+
 // Deadline is when the runs under way must be interrupted, for the hunt to end in time.
 func (p *Plan) Deadline() time.Time { return p.began.Add(p.Time - min(windDown, p.Time/20)) }
 
@@ -46,17 +49,22 @@ func (p *Plan) Next() (t *Task, due bool, err error) {
 	return t, true, nil
 }
 
-// choose takes the probe and a quick search first, then the repeats of open failures and of
-// undecided runs, and then a run of the part that is most behind. It changes nothing.
+// choose takes the probe, the quick repeats and a quick search first, as somebody may wait for them.
+// Then come the other repeats, the undecided runs, and the part that is most behind. It changes
+// nothing.
 func (p *Plan) choose() *Task {
 	if probe := p.part(probePart); probe.today.begun == 0 && !p.isResting(probe) {
 		return &Task{Part: probePart, Seed: 1}
 	}
+	repeat := p.nextRepeat()
+	if repeat != nil && repeat.needs < quickRepeat {
+		return repeat
+	}
 	if search := p.part(searchPart); !search.today.hadQuick && !p.isResting(search) {
 		return &Task{Part: searchPart, Seed: p.nextSeed(search), Length: quickSearch, Quick: true}
 	}
-	if t := p.nextRepeat(); t != nil {
-		return t
+	if repeat != nil {
+		return repeat
 	}
 	if t := p.nextAlone(); t != nil {
 		return t
@@ -103,7 +111,7 @@ func (p *Plan) nextRepeat() *Task {
 // takes about three times as long.
 func (p *Plan) repeatsEarlier(a, b *trackedFinding) bool {
 	costClass := func(f *trackedFinding) (class int) {
-		for limit := 3 * quickSearch; f.repeatTakes >= limit; limit *= 3 {
+		for limit := quickRepeat; f.repeatTakes >= limit; limit *= 3 {
 			class++
 		}
 		return class

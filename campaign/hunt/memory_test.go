@@ -345,6 +345,9 @@ func TestTheCheapestRepeatComesFirstAndTheRestIsNotTried(t *testing.T) {
 	s.build = "fixed"
 	s.bugs = map[Part][]huntreport.Finding{repeatPart: nil, oldAgePart: s.bugs[familiesPart]}
 	sections := s.hunt(3 * time.Minute).Sections()
+	if second := s.tasks[1]; second.Repeat == nil || second.Repeat.ID != crash.ID {
+		t.Errorf("after the probe came %s: %s", second.Part, second.Words())
+	}
 	top, last := sections[0], sections[len(sections)-1]
 	if top.Section != huntreport.SectionGone || top.Failures[0].ID != crash.ID || last.Section != huntreport.SectionUntried {
 		t.Errorf("first %s: %s; last %s", top.Section, top.Failures[0].ID, last.Section)
