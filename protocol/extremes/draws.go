@@ -54,7 +54,7 @@ func (c *loadClient) atOnce(count int, script func(other *loadClient, number int
 			defer other.close()
 			errs[number] = script(other, number)
 			if s, isSymptom := errors.AsType[*symptom](errs[number]); isSymptom {
-				s.shownBy(other.last)
+				errs[number] = s.shownBy(other.last)
 			}
 		})
 	}
