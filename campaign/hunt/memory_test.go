@@ -13,6 +13,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/history/triage"
+	"soak/internal/longtest"
 	"soak/results"
 	"soak/results/huntreport"
 )
@@ -110,6 +111,7 @@ func drawHunt(s *fakeServer, h *observedHistory, random *rand.Rand) {
 }
 
 func TestRandomHistoriesKeepTheInvariantsOfTheMemory(t *testing.T) {
+	longtest.Medium(t)
 	const histories, hunts = 12, 10
 	verdicts := map[huntreport.Verdict]int{}
 	for seed := range uint64(histories) {

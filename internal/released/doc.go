@@ -50,6 +50,8 @@
 //
 // testdata/0.7.0 has sweep/, the journal of a sweep of extremes on the profile black-box.
 //
+// testdata/0.8.0 has hunt-black-box/, the journal of a hunt with an injected bug, without its runs.
+//
 // A stored run keeps its outcomes and findings, except for those in corrected_test.go.
 //
 // tools/apidiff.sh holds the exported names to those of the last release, and e2e/promise runs the

@@ -50,12 +50,21 @@ func sameResponse(a, b *triage.Facts) bool {
 	case "":
 		return a.Field != "" && strings.EqualFold(a.Field, b.Field)
 	case "NONE":
-		return a.Due != "" && a.Due == b.Due
+		return a.Due != "" && checkBehind(a.Due) == checkBehind(b.Due)
 	case "UNKNOWN_SERVER_ERROR": // any exception gives this code
 		return a.Odd == b.Odd
 	}
 	return a.Due == b.Due || a.Due == "" || b.Due == ""
 }
+
+// sameCheck has the errors that one check of a server gives instead of another, by the state or the
+// version of the request.
+var sameCheck = map[string]string{
+	"UNKNOWN_PRODUCER_ID": "OUT_OF_ORDER_SEQUENCE_NUMBER",
+	"PRODUCER_FENCED":     "INVALID_PRODUCER_EPOCH",
+}
+
+func checkBehind(code string) string { return cmp.Or(sameCheck[code], code) }
 
 // has reports whether two rows are one defect. Exceptions at different places are not, whatever
 // finding would link them, unless both have the sign of one known bug.

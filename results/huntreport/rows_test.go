@@ -32,13 +32,16 @@ func TestFactsSayWhichFindingsAreOneRow(t *testing.T) {
 		facts []facts
 		rows  int
 	}{
-		"two crashes at one place":     {[]facts{{Request: "Fetch", Place: "log.read"}, {Request: "ListOffsets", Place: "log.read"}}, 1},
-		"an exception and its error":   {[]facts{{Place: "Acl.check"}, {Request: "CreateACLs", Got: exception, Place: "Acl.check"}}, 1},
-		"one field":                    {[]facts{{Request: "InitProducerID", Field: "ProducerID"}, {Request: "InitProducerId", Field: "ProducerId"}}, 1},
-		"two fields":                   {[]facts{{Request: "Fetch", Field: "HighWatermark"}, {Request: "Fetch", Field: "LogStartOffset"}}, 2},
-		"one field of two requests":    {[]facts{{Request: "OffsetFetch", Field: "Offset"}, {Request: "ListOffsets", Field: "Offset"}}, 2},
-		"only the request":             {[]facts{{Request: "Fetch"}, {Request: "Fetch"}}, 2},
-		"one missing refusal":          {[]facts{{Request: "Produce", Got: "NONE", Due: "A"}, {Request: "Produce", Got: "NONE", Due: "A"}}, 1},
+		"two crashes at one place":   {[]facts{{Request: "Fetch", Place: "log.read"}, {Request: "ListOffsets", Place: "log.read"}}, 1},
+		"an exception and its error": {[]facts{{Place: "Acl.check"}, {Request: "CreateACLs", Got: exception, Place: "Acl.check"}}, 1},
+		"one field":                  {[]facts{{Request: "InitProducerID", Field: "ProducerID"}, {Request: "InitProducerId", Field: "ProducerId"}}, 1},
+		"two fields":                 {[]facts{{Request: "Fetch", Field: "HighWatermark"}, {Request: "Fetch", Field: "LogStartOffset"}}, 2},
+		"one field of two requests":  {[]facts{{Request: "OffsetFetch", Field: "Offset"}, {Request: "ListOffsets", Field: "Offset"}}, 2},
+		"only the request":           {[]facts{{Request: "Fetch"}, {Request: "Fetch"}}, 2},
+		"one missing refusal":        {[]facts{{Request: "Produce", Got: "NONE", Due: "A"}, {Request: "Produce", Got: "NONE", Due: "A"}}, 1},
+		"one check with two errors": {[]facts{
+			{Request: "Produce", Got: "NONE", Due: "UNKNOWN_PRODUCER_ID"}, {Request: "Produce", Got: "NONE", Due: "OUT_OF_ORDER_SEQUENCE_NUMBER"},
+		}, 1},
 		"two missing refusals":         {[]facts{{Request: "Produce", Got: "NONE", Due: "A"}, {Request: "Produce", Got: "NONE"}}, 2},
 		"one wrong error":              {[]facts{{Request: "Fetch", Got: "A", Due: "B"}, {Request: "Fetch", Got: "A"}}, 1},
 		"an odd and an ordinary error": {[]facts{{Request: "Fetch", Got: exception, Odd: "a negative size"}, {Request: "Fetch", Got: exception}}, 2},
