@@ -131,6 +131,9 @@ func addFinding(failures []Failure, found Finding) []Failure {
 // take adds the findings of another row. What is gone no longer counts for the rank of an open row.
 func (f *Failure) take(other *Failure) {
 	f.Also = append(f.Also, other.findings()...)
+	if f.Status == New && other.Status == Unsure { // an earlier build has shown it under another name
+		f.Status, f.FirstSeen = Open, other.FirstSeen
+	}
 	if other.Status != Gone || f.Status == Gone {
 		f.Rank = max(f.Rank, other.Rank)
 	}

@@ -199,3 +199,15 @@ func TestAFalseFieldThatTheProbeTrustsTakesTheChecksThatItBreaks(t *testing.T) {
 		t.Errorf("the probe blames Fetch: %s", titles(r))
 	}
 }
+
+func TestAnUntriedLossIsInViewAndItsNewNameIsNotNew(t *testing.T) {
+	facts := triage.Facts{Request: "Fetch", Got: "OFFSET_OUT_OF_RANGE"}
+	old := found("old", triage.Loss, facts)
+	old.Status, old.Progress = Unsure, NotTried
+	if listed := concluded(old).Sections()[0]; listed.Section != SectionUntried || listed.IsFolded() {
+		t.Errorf("%s, folded: %v", listed.Section, listed.IsFolded())
+	}
+	if r := concluded(old, found("new", triage.Loss, facts)); r.Sentence != "no new failure, 1 still open" {
+		t.Error(r.Sentence)
+	}
+}

@@ -95,6 +95,8 @@ func (r *Result) headingOf(f *Failure) Section {
 	switch standing := f.Section(); {
 	case standing == SectionUnsure && slices.ContainsFunc(f.findings(), isClean):
 		return SectionFading
+	case standing == SectionUnsure && f.isOdd():
+		return SectionOdd
 	case standing == SectionUnsure && f.Progress == NotTried:
 		return SectionUntried
 	case !f.isPresent():
@@ -130,7 +132,7 @@ type Listed struct {
 
 // IsFolded reports whether a reader opens the section only on request.
 func (l Listed) IsFolded() bool {
-	return slices.Contains([]Section{SectionUntried, SectionOdd, SectionElsewhere, SectionAccepted}, l.Section)
+	return slices.Contains([]Section{SectionOdd, SectionElsewhere, SectionAccepted}, l.Section)
 }
 
 // Sections are those that have a failure, in their order.
