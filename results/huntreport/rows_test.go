@@ -89,7 +89,7 @@ func TestWhatHasChangedComesFirstAndWhatIsOddLast(t *testing.T) {
 	if got := titles(&r); got != "gone fading new stop odd-crash odd-for-all untried odd-loss" {
 		t.Error(got)
 	}
-	if sections := r.Sections(); !sections[len(sections)-1].IsFolded() || !strings.Contains(r.Sentence, "ordinary clients do not meet 1") {
+	if sections := r.Sections(); !sections[len(sections)-1].IsFolded() || !strings.Contains(r.Sentence, "settings reach 1 of them") {
 		t.Errorf("the odd failure is not set apart: %s", r.Sentence)
 	}
 }

@@ -24,7 +24,7 @@ const (
 
 // The other headings.
 const (
-	SectionFading   Section = "its repeats are clean so far"
+	SectionFading   Section = "may be fixed, as the repeats are clean so far"
 	SectionChanged  Section = "new since the last hunt"
 	SectionOrdinary Section = "harms ordinary clients"
 	SectionUntried  Section = "of an earlier build, and not tried yet"

@@ -60,7 +60,7 @@ func (r *Result) remarks() (text string) {
 		}
 	}
 	if odd > 0 {
-		text += fmt.Sprintf("; ordinary clients do not meet %d of them", odd)
+		text += fmt.Sprintf("; only odd requests or settings reach %d of them", odd)
 	}
 	if r.Forgotten != nil {
 		text += "; forgotten on request: " + strings.Join(r.Forgotten, ", ")
