@@ -182,7 +182,7 @@ func (f *Failure) sighting() ledger.Sighting {
 			s.Violations = max(s.Violations, int64(found.Runs))
 		}
 		if found.ID != f.ID && found.Status != Gone {
-			s.Also = append(s.Also, found.ID)
+			s.Also = strings.TrimSpace(s.Also + " " + found.ID)
 		}
 	}
 	return s

@@ -74,8 +74,9 @@ type Sighting struct {
 
 	Rank triage.Rank `json:"rank,omitempty"` // older lines have none
 	Odd  bool        `json:"odd,omitempty"`  // ordinary clients do not meet it
-	// Also are its other names: those of older releases, and those that a hunt's other runs gave it.
-	Also []string `json:"also,omitempty"`
+	// Also are its other names, with spaces between them: those of older releases, and those that a
+	// hunt's other runs gave it.
+	Also string `json:"also,omitempty"`
 }
 
 // sentenceLength keeps the file small.
@@ -106,7 +107,7 @@ func runOf(f *results.Folder, run *history.Run, rep *checkers.Report) Run {
 	}
 	for _, x := range rep.Failures() {
 		s := Sighting{ID: x.ID, Checker: x.Root.Checker, Harm: x.Harm, Rank: x.Rank, Lost: x.Lost, Violations: x.Violations}
-		s.Also = x.Aliases()
+		s.Also = strings.Join(x.Aliases(), " ")
 		s.Sentence = words.Shorten(narrate.Deed(x.Worst.Violation), sentenceLength)
 		if x.Broad != nil && x.Broad.ID != x.ID {
 			s.Broad = x.Broad.ID
@@ -162,7 +163,7 @@ func (r *Run) Subject() string {
 }
 
 func (r *Run) sighting(id string) *Sighting {
-	hasName := func(s Sighting) bool { return s.ID == id || slices.Contains(s.Also, id) }
+	hasName := func(s Sighting) bool { return s.ID == id || slices.Contains(strings.Fields(s.Also), id) }
 	if i := slices.IndexFunc(r.Failures, hasName); i >= 0 {
 		return &r.Failures[i]
 	}
