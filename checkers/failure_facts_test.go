@@ -50,8 +50,9 @@ func TestFactsNameTheRequestAndWhatWasWrong(t *testing.T) {
 
 func TestFactsShowOneRequestWithItsResponse(t *testing.T) {
 	r := reportOfViolations(t, "responses/wrong-response:Metadata@1")
-	x := traffic.Exchange{Request: traffic.Request(kmsg.Metadata), Version: 12, Mismatches: []traffic.Mismatch{{What: "has a leader outside the ISR"}}}
+	x := traffic.Exchange{Request: traffic.Request(kmsg.Metadata), Version: 12, Mismatches: []traffic.Mismatch{{What: "is another"}, {What: "has a leader outside the ISR"}}}
 	v := &r.Verdicts[0].Violations[0]
+	v.Sentence = "the response of n1 has a leader outside the ISR"
 	v.Facts.Field, v.Facts.Topic, v.Evidence = "ISR", "a", []string{string((&traffic.Record{Exchange: &x}).Line())}
 	want := triage.Facts{
 		Title: "Metadata returns a wrong ISR", Request: "Metadata", Field: "ISR", Object: "a",

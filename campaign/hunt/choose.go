@@ -49,9 +49,9 @@ func (p *Plan) Next() (t *Task, due bool, err error) {
 	return t, true, nil
 }
 
-// choose takes the probe, the quick repeats and a quick search first, as somebody may wait for them.
-// Then come the other repeats, the undecided runs, and the part that is most behind. It changes
-// nothing.
+// choose takes the probe, the quick repeats and a quick search first, as somebody may wait for
+// them. Then come the other repeats, the undecided runs, and the part that is most behind. It
+// changes nothing.
 func (p *Plan) choose() *Task {
 	if probe := p.part(probePart); probe.today.begun == 0 && !p.isResting(probe) {
 		return &Task{Part: probePart, Seed: 1}

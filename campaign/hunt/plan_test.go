@@ -337,8 +337,8 @@ func TestFailuresOverSeveralBuilds(t *testing.T) {
 			t.Fatalf("build %s: got %s\nwant %s", night.build, got, night.want)
 		}
 	}
-	if folders := must[[]*results.Folder](t)(results.Folders(s.dir)); len(folders) != 5 {
-		t.Errorf("%d folders stay, want one for each build that showed a failure", len(folders))
+	if folders := must[[]*results.Folder](t)(results.Folders(s.dir)); len(folders) != 6 {
+		t.Errorf("%d folders stay, want the first run, and the first repeat, of each build that showed a failure", len(folders))
 	}
 }
 

@@ -64,7 +64,8 @@ func (d Deployment) judgeDeletion() map[string][]history.UnsafeSetting {
 }
 
 // judgeOffsetsRetention compares each broker's retention of offsets with its default for records.
-// It needs a value that the user has set: Kafka's own week harms only a group that pauses for longer.
+// It needs a value that the user has set: Kafka's own week harms only a group that pauses for
+// longer.
 func (d Deployment) judgeOffsetsRetention() (found []history.UnsafeSetting) {
 	for _, own := range d.BrokerSettings {
 		ofRecords := own["log.retention.ms"] + own["log.retention.minutes"] + own["log.retention.hours"]

@@ -29,7 +29,8 @@ func factWords(f history.AdminFact) string {
 	return f.String()
 }
 
-// fieldOf names a property as the field of a response: "leader epoch of partition 1" is LeaderEpoch.
+// fieldOf names a property as the field of a response: "leader epoch of partition 1" is
+// LeaderEpoch.
 func fieldOf(property string) (field string) {
 	if strings.Contains(property, ".") {
 		return "Configs"
