@@ -35,7 +35,9 @@ func (e Entry) Request() string {
 		for first := range words {
 			for end := min(first+mostWords, len(words)); end > first; end-- {
 				name := requestNames()[strings.ToLower(strings.Join(words[first:end], ""))]
-				if name != "" && name != kmsg.Metadata.Name() { // most entries use that word
+				isCalledRequest := end < len(words) && words[end] == "Request"
+				isCommonWord := name == kmsg.Metadata.Name() && !isCalledRequest // most entries use it
+				if name != "" && !isCommonWord {
 					return name
 				}
 			}

@@ -9,6 +9,7 @@ func TestTheRequestThatAnEntryNames(t *testing.T) {
 		"ERROR Operation streams-group-heartbeat hit an unexpected exception":                     "StreamsGroupHeartbeat",
 		"ERROR Bad metadata\n\tat a.ProduceRequest.partitionSizes(ProduceRequest.java:1)":         "Produce",
 		"ERROR [ReplicaFetcherThread-0] Error in the producer state" + inLog:                      "",
+		"ERROR Unexpected error handling request MetadataRequestData(topics=[])":                  "Metadata",
 		resigns: "IncrementalAlterConfigs",
 	} {
 		if e := entryOf(text); e.Request() != want || e.FaultsController() != (text == resigns) {
