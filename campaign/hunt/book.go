@@ -2,7 +2,6 @@ package hunt
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"soak/history/triage"
@@ -27,7 +26,7 @@ func (b *failureBook) beginHunt(s testedServer) {
 // isNews reports whether a run is worth keeping for a finding.
 func (b *failureBook) isNews(found *huntreport.Finding, t *Task, s testedServer) bool {
 	known := b.byKey[found.Key()]
-	return known == nil || known.wantsExample(&keptRun{*found, s, t.Part == repeatPart})
+	return known == nil || known.wantsExample(&keptRun{*found, s, t.kind() == repeatPart})
 }
 
 // keeps reports whether a folder is an example of any finding.
@@ -43,7 +42,7 @@ func (b *failureBook) take(t *Task, o *Outcome, huntBegan time.Time) (fresh int)
 		f.reopenOn(server) // a hunt in pods learns its build only now
 	}
 	for _, found := range o.Findings {
-		fresh += btoi(b.see(found, t.Part, o, huntBegan))
+		fresh += btoi(b.see(found, t.kind(), o, huntBegan))
 	}
 	isWholeSearch := t.Part == searchPart && !t.Quick && o.isJudged() && !o.Blocked && !o.CutShort
 	for _, f := range b.all {
@@ -51,11 +50,11 @@ func (b *failureBook) take(t *Task, o *Outcome, huntBegan time.Time) (fresh int)
 			f.absenceOn(server).searched = true
 			f.decide(server)
 		}
-		if f.isOfProbe() && slices.Contains(o.Working, strings.TrimPrefix(f.ID, probePrefix)) {
+		if f.isOfProbe() && slices.Contains(o.Working, f.check()) {
 			f.countClean(server)
 		}
 	}
-	if t.Repeat != nil && b.byKey[t.Repeat.Key()] != nil {
+	if t.Part == repeatPart && t.Repeat != nil && b.byKey[t.Repeat.Key()] != nil {
 		b.byKey[t.Repeat.Key()].takeRepeat(o)
 	}
 	return fresh

@@ -49,27 +49,27 @@ func (p *Plan) Next() (t *Task, due bool, err error) {
 	return t, true, nil
 }
 
-// choose takes the probe, the quick repeats and a quick search first, as somebody may wait for
-// them. Then come the other repeats, the undecided runs, and the part that is most behind. It
-// changes nothing.
+// choose takes the probe, the quick comparisons and repeats, and a quick search first, as somebody
+// may wait for them. Then come the other comparisons and repeats, the undecided runs, and the part
+// that is most behind. It changes nothing.
 func (p *Plan) choose() *Task {
 	if probe := p.part(probePart); probe.today.begun == 0 && !p.isResting(probe) {
 		return &Task{Part: probePart, Seed: 1}
 	}
-	repeat := p.nextRepeat()
-	if repeat != nil && repeat.needs < quickRepeat {
-		return repeat
+	if t := p.nextBeforeComparisons(); t != nil {
+		return t
+	}
+	comparison, repeat := p.nextComparison(p.timeLeft()), p.nextRepeat()
+	for _, t := range []*Task{comparison, repeat} {
+		if t != nil && t.needs < quickRepeat {
+			return t
+		}
 	}
 	if search := p.part(searchPart); !search.today.hadQuick && !p.isResting(search) {
 		return &Task{Part: searchPart, Seed: p.nextSeed(search), Length: quickSearch, Quick: true}
 	}
-	if repeat != nil {
-		return repeat
-	}
-	if t := p.nextAlone(); t != nil {
-		return t
-	}
-	return p.nextOfParts()
+	// A comparison that may not end in time can still show its failure early.
+	return cmp.Or(comparison, repeat, p.nextAlone(), p.nextOfParts(), p.nextComparison(p.Time))
 }
 
 // hasRoomFor keeps other runs away from one that must be alone. Pods do not share this machine.
@@ -92,7 +92,7 @@ func (p *Plan) nextRepeat() *Task {
 		isTaken := func(t *Task) bool {
 			return t.Repeat != nil && (t.Repeat.Key() == f.Key() || !f.hasSteps() && t.Repeat.Folder == f.Folder)
 		}
-		if !f.wantsRepeat(p.server) || slices.ContainsFunc(p.underWay, isTaken) {
+		if !p.wantsRepeat(f) || slices.ContainsFunc(p.underWay, isTaken) {
 			continue
 		}
 		if chosen == nil || p.repeatsEarlier(f, chosen) {
@@ -102,24 +102,29 @@ func (p *Plan) nextRepeat() *Task {
 	if chosen == nil {
 		return nil
 	}
-	sought := huntreport.Finding{ID: chosen.ID, KnownBug: chosen.KnownBug, Checker: chosen.Checker, Folder: chosen.Folder}
-	sought.Harm, sought.Rank = chosen.Harm, chosen.Rank
-	return &Task{Part: repeatPart, Repeat: &sought, Length: p.timeLeft() - p.Time/3, needs: chosen.repeatTakes}
+	return &Task{Part: repeatPart, Repeat: chosen.sought(), Length: p.timeLeft() - p.Time/3, needs: chosen.repeatTakes}
+}
+
+// sought is what a repeat needs of a finding.
+func (f *trackedFinding) sought() *huntreport.Finding {
+	return &huntreport.Finding{ID: f.ID, KnownBug: f.KnownBug, Cause: f.Cause, Checker: f.Checker, Folder: f.Folder, Harm: f.Harm, Rank: f.Rank}
+}
+
+// costClass grows by one for each factor of three in a run's length.
+func costClass(takes time.Duration) (class int) {
+	for limit := quickRepeat; takes >= limit; limit *= 3 {
+		class++
+	}
+	return class
 }
 
 // repeatsEarlier compares costs roughly, so that the worse of two failures comes first unless it
 // takes about three times as long.
 func (p *Plan) repeatsEarlier(a, b *trackedFinding) bool {
-	costClass := func(f *trackedFinding) (class int) {
-		for limit := quickRepeat; f.repeatTakes >= limit; limit *= 3 {
-			class++
-		}
-		return class
-	}
 	// One that a repeat has missed may be fixed, which is what the user waits for.
 	mayBeFixed := func(f *trackedFinding) int { return btoi(f.absenceOn(p.server).clean > 0) }
 	return cmp.Or(
-		cmp.Compare(costClass(a), costClass(b)),
+		cmp.Compare(costClass(a.repeatTakes), costClass(b.repeatTakes)),
 		cmp.Compare(mayBeFixed(b), mayBeFixed(a)),
 		cmp.Compare(b.Rank, a.Rank),
 		cmp.Compare(b.Harm, a.Harm),
@@ -180,7 +185,7 @@ func (p *Plan) taskOf(part *progress) (t *Task, why string) {
 		return nil, why
 	}
 	hadItsOneRun := part.share == 0 && part.today.begun > 0
-	if part.name == repeatPart || hadItsOneRun {
+	if part.name == repeatPart || part.name == comparePart || hadItsOneRun {
 		return nil, ""
 	}
 	t = &Task{Part: part.name, Seed: p.nextSeed(part), Avoid: part.today.avoids, needs: part.needs()}
@@ -196,7 +201,7 @@ func (p *Plan) taskOf(part *progress) (t *Task, why string) {
 			return nil, ""
 		}
 	}
-	if t.needs > p.timeLeft() {
+	if t.needs+p.keptForComparisons(part, t.needs) > p.timeLeft() {
 		return nil, "no time was left for it: a run needs about " + huntreport.Length(t.needs.Seconds())
 	}
 	return t, ""
@@ -223,7 +228,7 @@ func (p *Plan) whyUnfit(part *progress) string {
 func (p *Plan) searchLength(search *progress) time.Duration {
 	const shortest, longest, around = 30 * time.Second, 10 * time.Minute, 20 * time.Second
 	length := min(max(p.Time/20, shortest)<<min(search.today.begun, 1), longest)
-	if left := p.timeLeft() - around; left < length+2*around {
+	if left := p.timeLeft() - around - p.keptForComparisons(search, length); left < length+2*around {
 		length = max(left, time.Second)
 	}
 	return length.Round(time.Second)
@@ -245,14 +250,15 @@ func (p *Plan) addStep(part *progress, t *Task) bool {
 		t.Seed, t.needs = 0, part.survey+part.usual
 		return true
 	}
-	length := min(max(p.Time/12, part.usual), p.timeLeft()*3/4)
+	timeLeft := p.timeLeft() - p.keptForComparisons(part, part.usual)
+	length := min(max(p.Time/12, part.usual), timeLeft*3/4)
 	step, found := part.planner.Next(t.Seed, length)
 	t.Step = &step
 	if part.name == pointsPart {
 		t.needs = max(length, part.usual)
 	}
 	if part.name == extremesPart { // it may shrink for long, and keeps what it has settled
-		t.Length = max(p.timeLeft()-part.usual, part.usual).Round(time.Second)
+		t.Length = max(timeLeft-part.usual, part.usual).Round(time.Second)
 		t.needs = min(t.needs, 2*part.usual)
 	}
 	return found

@@ -17,10 +17,13 @@
 //     or if that is gone with all settings that have shown it.
 //   - A hunt does not hold with an undecided anomaly, or if it was idle for a tenth of its time.
 //   - Each open failure has the run that its repeats follow, and nobody else's run is removed.
+//   - A run on the baseline changes nothing of what is known about the hunted server.
 //
 // Files: parts.go (the table of parts), task.go (what the halves exchange); server.go, runs.go,
 // probe.go, families.go and findings.go (one run); plan.go (its bookkeeping), choose.go (what comes
 // next), progress.go (what a part has done), refusals.go, undecided.go (runs on a busy machine),
 // failures.go (one failure over many hunts), examples.go (its runs), book.go (all failures),
-// forget.go, result.go, folders.go; local.go (Run), shards.go (Merge).
+// forget.go, result.go, folders.go; baseline.go (the other server), causes.go (losses by their
+// faults), builds.go (what each build has shown), compare.go (old or new), comparisons.go (their
+// runs); local.go (Run), shards.go (Merge).
 package hunt

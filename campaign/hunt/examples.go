@@ -26,8 +26,8 @@ func (f *trackedFinding) wantsExample(run *keptRun) bool {
 	serves := func(kept keptRun) bool {
 		isAsFresh := run.isRepeat || !kept.isRepeat
 		isAsBad := kept.found.Accepted == "" || run.found.Accepted != ""
-		hasFacts := kept.found.Rank != 0 || run.found.Rank == 0 // older releases have stored none
-		return kept.server.build == run.server.build && isAsFresh && isAsBad && hasFacts
+		isAsHarmful := kept.found.Rank >= run.found.Rank // older releases have stored no rank
+		return kept.server.build == run.server.build && isAsFresh && isAsBad && isAsHarmful
 	}
 	return f.isGoneOn(run.server) || !slices.ContainsFunc(f.examples, serves)
 }
@@ -51,11 +51,12 @@ func (f *trackedFinding) addExample(run keptRun) (dropped string) {
 
 // chooseExample sets the run that tells the finding on a server, and that its repeats follow. That
 // is the newest with the server's settings. One of its build comes first, above all one that no
-// entry accepts.
+// entry accepts, and then the most harmful.
 func (f *trackedFinding) chooseExample(s testedServer) {
 	fit := func(run *keptRun) []int {
 		isOwn := run.server.build == s.build
-		return []int{btoi(isOwn && run.found.Accepted == ""), btoi(isOwn), btoi(run.server.settings == s.settings)}
+		harm := btoi(isOwn) * int(run.found.Rank)
+		return []int{btoi(isOwn && run.found.Accepted == ""), btoi(isOwn), harm, btoi(run.server.settings == s.settings)}
 	}
 	var best *keptRun
 	for i := range f.examples {

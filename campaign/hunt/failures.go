@@ -38,6 +38,7 @@ type trackedFinding struct {
 	bySettings    map[string]*absence
 	examples      []keptRun     // the oldest first
 	repeatTakes   time.Duration // measured, or else estimated
+	tries         comparedTries
 
 	today sightingsToday
 }
@@ -56,12 +57,18 @@ type sightingsToday struct {
 	isNew, isBack, went bool
 	repeats, undecided  int
 	whyUndecided        string
+	here, onBaseline    comparisonsToday
 }
 
 func (f *trackedFinding) isOfProbe() bool { return strings.HasPrefix(f.ID, probePrefix) }
 
-// hasSteps reports whether a few requests or settings repeat the finding.
-func (f *trackedFinding) hasSteps() bool { return f.Checker == checkers.Sequences }
+// check is the name of the probe's.
+func (f *trackedFinding) check() string { return strings.TrimPrefix(f.ID, probePrefix) }
+
+// hasSteps reports whether a few requests or settings repeat a finding.
+func hasSteps(f *huntreport.Finding) bool { return f.Checker == checkers.Sequences }
+
+func (f *trackedFinding) hasSteps() bool { return hasSteps(&f.Finding) }
 
 func (f *trackedFinding) wasShownBy(s testedServer) bool {
 	_, wasShown := f.missesByBuild[s.build]

@@ -23,15 +23,16 @@ import (
 // sentenceLength keeps the journal small. The run's folder has all.
 const sentenceLength = 600
 
-// outcomeOf reads a run that has a report.
-func outcomeOf(folder *results.Folder, r *checkers.Report) Outcome {
+// outcomeOf reads a run that has a report. splitsLosses gives a loss one finding for each cause.
+func outcomeOf(folder *results.Folder, r *checkers.Report, splitsLosses bool) Outcome {
 	run, err := folder.Run()
 	if err != nil {
 		return without(huntreport.HarnessFailed, err)
 	}
 	o := Outcome{Verdict: huntreport.Holds, Folder: folder.Name(), Subject: results.SubjectOf(run)}
 	o.Starved = series.BlamesMachine(campaign.Judged(run, r).Excused)
-	o.Situations = situationsOf(run, r, report.ReadFaults(folder.Path()))
+	faults := report.ReadFaults(folder.Path())
+	o.Situations = situationsOf(run, r, faults)
 	if run.Server != nil && len(run.Server.To) == 0 {
 		o.Version = run.Server.Version
 	}
@@ -45,7 +46,11 @@ func outcomeOf(folder *results.Folder, r *checkers.Report) Outcome {
 	}
 	o.Why = words.Shorten(o.Why, sentenceLength)
 	for _, f := range r.Failures() {
-		o.Findings = append(o.Findings, findingOf(&f, folder.Name()))
+		found := []huntreport.Finding{findingOf(&f, folder.Name())}
+		if splitsLosses {
+			found = byCause(found[0], causesOf(&f, r, faults))
+		}
+		o.Findings = append(o.Findings, found...)
 	}
 	for _, f := range anomaliesOf(run, r).Failures() {
 		o.Anomalies = append(o.Anomalies, findingOf(&f, folder.Name()))

@@ -130,7 +130,7 @@ func (p *Plan) adopt(folder *results.Folder) error {
 		return nil
 	}
 	t := Task{Part: repeatPart}
-	o := Outcome{Verdict: Interrupted, Folder: folder.Name(), Findings: outcomeOf(folder, report).Findings}
+	o := Outcome{Verdict: Interrupted, Folder: folder.Name(), Findings: outcomeOf(folder, report, p.baseline != nil).Findings}
 	o.Build, o.Settings = p.server.build, p.server.settings
 	if isOwn {
 		return p.recordRun(&t, &o)

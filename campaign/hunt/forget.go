@@ -38,7 +38,8 @@ func (p *Plan) keysToForget() (keys []string, err error) {
 // findingOfKey has the names that a key is made of.
 func findingOfKey(key string) *huntreport.Finding {
 	space := max(0, strings.LastIndexByte(key, ' '))
-	return &huntreport.Finding{ID: key[:space], KnownBug: strings.TrimSpace(key[space:])}
+	id, _, _ := strings.Cut(key[:space], " ") // a cause may follow it
+	return &huntreport.Finding{ID: id, KnownBug: strings.TrimSpace(key[space:])}
 }
 
 // findingsOfRows lists those of each row in which one has a name. What may follow from a row is not

@@ -3,6 +3,8 @@ package hunt
 import (
 	"context"
 	"fmt"
+	"os"
+	"path/filepath"
 	"runtime"
 	"sync"
 	"time"
@@ -28,12 +30,14 @@ func Run(ctx context.Context, s *Server, runs child.Runner, o Options) (*huntrep
 	p.sleep = func(pause time.Duration) { _ = ctxtime.Sleep(ctx, pause) } // the plan asks whether it was stopped
 	p.room, p.busy = limits.Room, meter.percent
 	p.ownServer = testedServer{s.build, s.settings}
+	p.ownIdentity, p.baseline = s.identity, s.baselineInfo()
 	if _, err := s.upgradeRequest(); err != nil {
 		p.noUpgrade = err.Error()
 	}
 	if err := p.open(); err != nil {
 		return nil, err
 	}
+	_ = os.RemoveAll(filepath.Join(o.Dir, baselineFolder)) // what the last hunt has left there
 	limited, interrupt := context.WithDeadline(ctx, p.Deadline())
 	defer interrupt()
 	runs.Out = o.Dir
@@ -111,11 +115,11 @@ func (l *liveReports) pass(t *Task, line child.Progress) {
 		}
 		l.observer.Doing(t, line.Doing)
 	case "finding":
-		if line.Violation && t.Repeat == nil && l.isFirst(line.Signature) {
+		if line.Violation && t.looksForNews() && l.isFirst(line.Signature) {
 			l.observer.Suspected(t, line.Sentence)
 		}
 	case "violation":
-		if line.Checker != checkers.Sequences && t.Repeat == nil && l.isFirst(line.Checker+"/"+line.Kind) {
+		if line.Checker != checkers.Sequences && t.looksForNews() && l.isFirst(line.Checker+"/"+line.Kind) {
 			l.observer.Suspected(t, line.Sentence)
 		}
 	}

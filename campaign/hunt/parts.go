@@ -5,7 +5,8 @@ import "time"
 // Part names a kind of run.
 type Part string
 
-// The parts. Repeats look for the failures of earlier hunts.
+// The parts. Repeats look for the failures of earlier hunts, and comparisons for those of this
+// build on the baseline.
 const (
 	probePart    Part = "probe"
 	searchPart   Part = "search"
@@ -18,6 +19,7 @@ const (
 	upgradePart  Part = "upgrade"
 	nightPart    Part = "long-lived cluster"
 	repeatPart   Part = "repeats"
+	comparePart  Part = "comparisons"
 )
 
 // partInfo is a row of the table of parts.
@@ -48,6 +50,7 @@ var parts = []partInfo{
 	{name: upgradePart, unit: "seed", share: 0.5, usual: 5 * time.Minute},
 	{name: nightPart, unit: "seed", usual: 30 * time.Minute},
 	{name: repeatPart, unit: "failure"},
+	{name: comparePart, unit: "failure"},
 }
 
 const (

@@ -55,6 +55,9 @@ type entry struct {
 	Build    string   `json:"build,omitempty"`
 	Settings string   `json:"settings,omitempty"`
 	Forgot   []string `json:"forgot,omitempty"` // the keys of findings
+	// Identity and Baseline are the identities of the two servers.
+	Identity string `json:"identity,omitempty"`
+	Baseline string `json:"baseline,omitempty"`
 
 	Run   *taskRun         `json:"run,omitempty"`
 	Ended *huntreport.Past `json:"ended,omitempty"`
@@ -86,9 +89,13 @@ type Plan struct {
 	width int
 	// noUpgrade says why the server can have none; "" if it can.
 	noUpgrade string
+	// ownIdentity is that of the server on this machine, and baseline is nil if it has none.
+	ownIdentity string
+	baseline    *baselineInfo
 
 	parts         []*progress // as the table has them
 	failures      failureBook
+	builds        buildBook
 	undecided     []*undecidedRun
 	everForgotten map[string]bool
 	situations    map[uint32]bool
@@ -120,6 +127,7 @@ func Open(o Options, width int, stopped func() bool) (*Plan, error) {
 func newPlan(o Options, now func() time.Time) *Plan {
 	p := &Plan{Options: o, now: now, situations: map[uint32]bool{}, journaled: map[string]bool{}, everForgotten: map[string]bool{}}
 	p.failures.byKey = map[string]*trackedFinding{}
+	p.builds.beginHunt("", "")
 	for _, info := range parts {
 		part := &progress{partInfo: info, novelty: 1}
 		if info.survey > 0 {
@@ -153,8 +161,11 @@ func (p *Plan) begin() error {
 		return err
 	}
 	p.removeExamples()
-	err = p.record(entry{Began: new(p.now()), Build: p.ownServer.build, Settings: p.ownServer.settings, Forgot: forgot})
-	if err != nil {
+	beginning := entry{Began: new(p.now()), Build: p.ownServer.build, Settings: p.ownServer.settings, Forgot: forgot, Identity: p.ownIdentity}
+	if p.baseline != nil {
+		beginning.Baseline = p.baseline.identity
+	}
+	if err := p.record(beginning); err != nil {
 		return err
 	}
 	p.acceptOld()
@@ -233,6 +244,7 @@ func (p *Plan) takeBeginning(e *entry) {
 	p.failures.forget(e.Forgot)
 	p.forgetAnomalies(e.Forgot)
 	p.failures.beginHunt(p.server)
+	p.builds.beginHunt(e.Identity, e.Baseline)
 	for _, run := range p.undecided {
 		run.whyAgain = ""
 	}
@@ -242,6 +254,14 @@ func (p *Plan) takeBeginning(e *entry) {
 }
 
 func (p *Plan) takeRun(t *Task, o *Outcome, met int) {
+	if t.OnBaseline { // it says nothing about the hunted server
+		p.builds.baseline.take(t, o)
+		p.countTry(t, o)
+		p.part(t.Part).count(t, o, firstSeenCounts{})
+		return
+	}
+	p.builds.hunted.take(t, o)
+	p.countTry(t, o)
 	p.journaled[o.Folder] = true
 	p.server, p.version = cmp.Or(p.server, o.server()), cmp.Or(p.version, o.Version)
 	if t.Part == searchPart { // the other parts add settings of their own
@@ -271,12 +291,10 @@ func (p *Plan) Record(t *Task, o Outcome, crowd series.Crowd) error {
 		p.room.Suffered(crowd, o.isJudged() || crowd.Peak <= leastAtOnce, o.Starved)
 	}
 	o.Starved = o.Starved || crowd.Starved && !o.isJudged()
-	p.accept(&o)
 	var first []huntreport.Finding
-	for _, f := range o.Findings {
-		if known := p.failures.byKey[f.Key()]; known == nil || known.Runs == 0 {
-			first = append(first, f)
-		}
+	if !t.OnBaseline {
+		p.accept(&o)
+		first = p.unseenToday(o.Findings)
 	}
 	if err := p.recordRun(t, &o); err != nil {
 		return err
@@ -289,8 +307,20 @@ func (p *Plan) Record(t *Task, o Outcome, crowd series.Crowd) error {
 	return err
 }
 
+func (p *Plan) unseenToday(findings []huntreport.Finding) (unseen []huntreport.Finding) {
+	for _, f := range findings {
+		if known := p.failures.byKey[f.Key()]; known == nil || known.Runs == 0 {
+			unseen = append(unseen, f)
+		}
+	}
+	return unseen
+}
+
 // recordRun removes no folder before the journal has what the run has shown.
 func (p *Plan) recordRun(t *Task, o *Outcome) error {
+	if t.OnBaseline { // its server has removed the folder
+		return p.record(entry{Run: &taskRun{Task: *t, Outcome: *o}})
+	}
 	o.Anomalies = p.newAnomalies(t, o)
 	folder := o.Folder
 	p.chooseExamples(t, o)

@@ -44,6 +44,9 @@ type fakeServer struct {
 	failWriteAt int
 	// company has the most runs that were under way beside each task of the last hunt.
 	company map[*Task]int
+	// baseline may be nil. baselineBugs are to it what bugs are to the hunted server.
+	baseline     *baselineInfo
+	baselineBugs map[Part][]huntreport.Finding
 }
 
 func newFakeServer(t *testing.T) *fakeServer {
@@ -75,6 +78,7 @@ func (s *fakeServer) open(length time.Duration) (*Plan, error) {
 	o := Options{Dir: s.dir, Time: length, Shard: s.shard, Known: s.known, Forget: s.forget, Observer: s, Program: []string{"soak"}}
 	p := newPlan(o, func() time.Time { return s.now })
 	p.ownServer, p.stopped = testedServer{s.build, s.settings}, func() bool { return false }
+	p.ownIdentity, p.baseline = s.build, s.baseline
 	p.sleep = func(pause time.Duration) { s.now = s.now.Add(pause) }
 	return p, p.open()
 }
@@ -138,7 +142,7 @@ func (s *fakeServer) lengthOf(t *Task) time.Duration {
 	switch {
 	case t.Part == searchPart:
 		return t.Length + 10*time.Second
-	case t.Part == probePart, t.Part == repeatPart:
+	case t.kind() == probePart, t.Part == repeatPart:
 		return 15 * time.Second
 	case t.surveys():
 		return 30 * time.Second
@@ -149,6 +153,9 @@ func (s *fakeServer) lengthOf(t *Task) time.Duration {
 const fakeSettings = 300
 
 func (s *fakeServer) do(t *Task) Outcome {
+	if t.Part == comparePart {
+		return s.compare(t)
+	}
 	o := Outcome{Verdict: huntreport.Holds, Took: s.lengthOf(t), Build: s.build, Settings: s.settings, Findings: slices.Clone(s.bugs[t.Part])}
 	for i := range uint32(10) { // each run of a part meets the same
 		o.Situations = append(o.Situations, uint32(len(t.Part))*100+i)
@@ -158,7 +165,7 @@ func (s *fakeServer) do(t *Task) Outcome {
 	}
 	if t.Repeat != nil {
 		for _, found := range s.bugs {
-			o.Findings = append(o.Findings, slices.DeleteFunc(slices.Clone(found), func(f huntreport.Finding) bool { return f.ID != t.Repeat.ID })...)
+			o.Findings = append(o.Findings, slices.DeleteFunc(slices.Clone(found), func(f huntreport.Finding) bool { return f.Key() != t.Repeat.Key() })...)
 		}
 		o.Clean = len(o.Findings) == 0
 	}

@@ -21,11 +21,13 @@ import (
 const probePrefix = "probe:"
 
 // probe is `soak probe`. It comes first, so it also shows whether the server starts at all.
-func (s *Server) probe(ctx context.Context, seed uint64) Outcome {
-	report, err := s.probeReport(ctx, seed)
+func (s *Server) probe(ctx context.Context, t Task) Outcome {
+	report, err := s.probeReport(ctx, t.Seed)
 	if report == nil || len(report.Results) == 0 {
 		o := without(huntreport.HarnessFailed, err)
-		o.Trouble = servers.TroubleOf(err)
+		if t.Part == probePart || t.OnBaseline { // otherwise the server has started before
+			o.Trouble = servers.TroubleOf(err)
+		}
 		return o
 	}
 	o := Outcome{Verdict: huntreport.Holds, Blocked: report.Cut != "" || err != nil}
@@ -50,7 +52,36 @@ func (s *Server) probe(ctx context.Context, seed uint64) Outcome {
 		o.Wrong = append(o.Wrong, gate.ProbeResult{Name: x.Name, Versions: x.Versions, Harm: x.Harm})
 		o.Findings = addResult(o.Findings, findingOfProbe(x, report))
 	}
+	if t.OnBaseline {
+		o.Passed, o.Untested = passedChecks(report)
+	}
 	return o
+}
+
+// passedChecks has the versions in which each check has passed, and the checks that could not be
+// made in some version.
+func passedChecks(report *probe.Report) (passed map[string][]int16, untested []string) {
+	passed = map[string][]int16{}
+	for _, x := range report.Results {
+		switch x.Outcome {
+		case probe.Works, probe.Differs:
+			passed[x.Name] = append(passed[x.Name], versionsOf(x)...)
+		case probe.NotTested:
+			untested = append(untested, x.Name)
+		case probe.NotOffered, probe.Wrong:
+		}
+	}
+	return passed, untested
+}
+
+// anyVersion stands for the version of a check that tries only one, or tests no single request.
+const anyVersion = -1
+
+func versionsOf(x probe.Result) []int16 {
+	if x.AnyVersion || len(x.Versions) == 0 {
+		return []int16{anyVersion}
+	}
+	return x.Versions
 }
 
 // addResult keeps one finding for each check: the worst that ordinary clients meet.
@@ -59,9 +90,11 @@ func addResult(findings []huntreport.Finding, f huntreport.Finding) []huntreport
 	if at < 0 {
 		return append(findings, f)
 	}
+	versions := slices.Concat(findings[at].Versions, f.Versions)
 	if findings[at].Facts.Odd != "" && f.Facts.Odd == "" {
 		findings[at] = f
 	}
+	findings[at].Versions = versions
 	findings[at].NewestFails = findings[at].NewestFails || f.NewestFails
 	return findings
 }
@@ -101,6 +134,7 @@ func findingOfProbe(x probe.Result, report *probe.Report) huntreport.Finding {
 		Sentence: strings.TrimSuffix(fmt.Sprintf("%s: %s; %s", x.Check, x.Why, x.Consequence), "; "),
 		Rank:     x.Harm.Triage(),
 		Facts:    x.Facts,
+		Versions: versionsOf(x),
 
 		NewestFails: !slices.ContainsFunc(report.Results, hasNewerVersion),
 	}

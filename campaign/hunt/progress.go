@@ -118,6 +118,7 @@ func (p *progress) countRun(t *Task, o *Outcome, fresh firstSeenCounts) {
 	today := &p.today
 	today.Runs[o.Verdict]++
 	today.Starved += btoi(o.Starved)
+	today.EndedEarly += btoi(o.Verdict == huntreport.Violated && o.Blocked)
 	today.NewSituations += fresh.situations
 	today.foundNew = fresh.failures > 0
 	if !o.isJudged() {
@@ -141,7 +142,7 @@ func (p *progress) countRun(t *Task, o *Outcome, fresh firstSeenCounts) {
 	}
 	isKnownBug := func(f huntreport.Finding) bool { return f.KnownBug != "" }
 	showsOldKnownBugs := slices.ContainsFunc(o.Findings, isKnownBug) && !today.foundNew
-	if showsOldKnownBugs && !today.avoids && !t.Quick {
+	if showsOldKnownBugs && !today.avoids && !t.Quick && p.name != comparePart {
 		today.avoids = true
 		return
 	}
@@ -163,7 +164,7 @@ func (p *progress) countFruitless(fruitless bool, why string) {
 		return
 	}
 	p.today.fruitless++
-	if p.today.fruitless >= mostFruitless && p.name != repeatPart {
+	if p.today.fruitless >= mostFruitless && p.name != repeatPart && p.name != comparePart {
 		p.today.rests, p.today.retryAt = "rests, as "+why, time.Time{}
 	}
 }

@@ -38,6 +38,9 @@ func (p *Plan) result(unfinished string) *huntreport.Result {
 	}
 	slices.Reverse(r.Earlier)
 	r.Forgotten = p.forgotten
+	if p.baseline != nil {
+		r.Baseline = p.baseline.name
+	}
 	if unfinished == "" {
 		r.Idle = p.idleWords()
 	}
@@ -56,10 +59,15 @@ func (p *Plan) result(unfinished string) *huntreport.Result {
 // findings are all that the hunt lists.
 func (p *Plan) findings() (all []huntreport.Finding) {
 	for _, f := range p.failures.all {
-		if found, isListed := f.reported(p.server); isListed {
+		found, isListed := f.reported(p.server)
+		if p.baseline != nil {
+			found.Comparison, found.Evidence = p.compare(f)
+		}
+		if isListed || found.Comparison == huntreport.Old { // the latter is fixed since the baseline
 			all = append(all, found)
 		}
 	}
+	all = append(all, p.fixedChecks()...)
 	for _, run := range p.undecided {
 		all = append(all, p.openAnomalies(run)...)
 	}
@@ -74,6 +82,9 @@ func (p *Plan) rowOf(part *progress) (row huntreport.Part, isListed bool) {
 	row.Runs = maps.Clone(row.Runs)
 	if part.name == repeatPart {
 		return p.rowOfRepeats(row)
+	}
+	if part.name == comparePart {
+		return p.rowOfComparisons(row), p.baseline != nil
 	}
 	if part.name == probePart && row.Judged() > 0 {
 		row.Left = new(0)
@@ -103,7 +114,7 @@ func (p *Plan) rowOfRepeats(row huntreport.Part) (_ huntreport.Part, isListed bo
 	left := 0
 	for _, f := range p.failures.all {
 		row.Tried += btoi(f.today.repeats > 0)
-		left += btoi(f.wantsRepeat(p.server))
+		left += btoi(p.wantsRepeat(f))
 	}
 	row.Left = &left
 	if left > 0 && p.width > 0 {

@@ -23,6 +23,14 @@ import (
 
 // Do makes the run of a task, with its folder in runs.Out. The run is interrupted when ctx ends.
 func (s *Server) Do(ctx context.Context, runs child.Runner, t Task) Outcome {
+	if t.OnBaseline {
+		return s.baseline.doAsBaseline(ctx, runs, t)
+	}
+	return s.do(ctx, runs, t, runs.Out)
+}
+
+// do finds the stored runs of the hunt in dir.
+func (s *Server) do(ctx context.Context, runs child.Runner, t Task, dir string) Outcome {
 	if t.Part == repeatPart {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, t.Length)
@@ -33,11 +41,12 @@ func (s *Server) Do(ctx context.Context, runs child.Runner, t Task) Outcome {
 	switch changed := s.checkUnchanged(ctx); {
 	case changed != nil:
 		o = without(Refused, changed)
-	case t.Part == probePart:
-		o = s.probe(ctx, t.Seed)
-	case t.Part == repeatPart:
-		o = s.repeat(ctx, runs, t.Repeat)
+	case t.kind() == probePart:
+		o = s.probe(ctx, t)
+	case t.kind() == repeatPart:
+		o = s.repeat(ctx, runs, t, dir)
 	default:
+		t.Part = t.kind()
 		o = s.run(ctx, runs, t)
 	}
 	o.Took = time.Since(began)
@@ -74,7 +83,7 @@ func (s *Server) run(ctx context.Context, runs child.Runner, t Task) Outcome {
 		}
 		return o
 	}
-	o := outcomeOf(made.Folder, made.Report)
+	o := outcomeOf(made.Folder, made.Report, s.splitsLosses)
 	if made.Ending == child.Lost {
 		o.Verdict, o.Why = huntreport.HarnessFailed, run.OneLine(made.Err)
 	}
@@ -172,11 +181,16 @@ func (s *Server) builtIn(ctx context.Context, t Task) (request launch.Request, p
 }
 
 // repeat looks once for the failure of an earlier hunt, as `soak reproduce` does.
-func (s *Server) repeat(ctx context.Context, runs child.Runner, sought *huntreport.Finding) Outcome {
-	c, err := s.caseOf(filepath.Join(runs.Out, filepath.Base(sought.Folder)), sought.ID)
+func (s *Server) repeat(ctx context.Context, runs child.Runner, t Task, dir string) Outcome {
+	sought := t.Repeat
+	options := reproduce.Options{Runner: runs, Times: 1, Say: func(string, ...any) {}}
+	if t.Part == comparePart || sought.Cause != "" {
+		options.Compare = s.comparisonOf(sought)
+	}
+	c, err := s.caseOf(filepath.Join(dir, filepath.Base(sought.Folder)), sought.ID)
 	var result *reproduce.Result
 	if err == nil {
-		result, err = c.Reproduce(ctx, reproduce.Options{Runner: runs, Times: 1, Say: func(string, ...any) {}})
+		result, err = c.Reproduce(ctx, options)
 	}
 	if err != nil {
 		return without(huntreport.Inconclusive, err)
@@ -187,9 +201,12 @@ func (s *Server) repeat(ctx context.Context, runs child.Runner, sought *huntrepo
 	try := result.Tries[0]
 	o := Outcome{Verdict: huntreport.Inconclusive, Why: try.String()}
 	if folder, report := takeTry(try.Folder, runs.Out); report != nil {
-		o = outcomeOf(folder, report)
+		o = outcomeOf(folder, report, s.splitsLosses || sought.Cause != "")
 	}
 	o.Situations, o.Blocked, o.Clean = nil, false, result.Outcome == reproduce.Clean || try.Outcome == reproduce.Clean && result.Proves == ""
+	if t.Part == comparePart { // the repeats on the other build show what a clean one proves
+		o.Clean, o.NotOffered = try.Outcome == reproduce.Clean, try.NotOffered
+	}
 	isSought := func(f huntreport.Finding) bool {
 		mayBeNamedNow := sought.Rank == 0 && sought.KnownBug == "" && sought.Checker == checkers.Sequences // see entryOf
 		return f.Key() == sought.Key() || (mayBeNamedNow && f.ID == sought.ID)

@@ -12,6 +12,7 @@ import (
 	"soak/campaign/servers"
 	"soak/chaos"
 	"soak/chaos/profiles"
+	"soak/chaos/scenario"
 	"soak/internal/kafkarelease"
 	"soak/internal/runspec"
 	"soak/internal/shard"
@@ -24,7 +25,10 @@ type Request struct {
 	// UpgradeFrom has what differs in the release before, as To has it for the next one. Without it,
 	// only a Release has an upgrade.
 	UpgradeFrom map[string]string
-	Label       string
+	// Baseline has what differs in the build that each failure is compared with, in the same way. Its
+	// key config replaces the user's settings. It is nil if there is no such build.
+	Baseline map[string]string
+	Label    string
 }
 
 // Server makes the runs of a hunt. Several goroutines may use it.
@@ -35,6 +39,14 @@ type Server struct {
 	digests launch.Digests
 	// settings is a digest of what the user has chosen beside the build: a change of it fixes nothing.
 	settings string
+	// identity is a digest of all that the nodes are made of, wherever that lies, and without the label.
+	identity string
+
+	baseline *Server // may be nil
+	// splitsLosses gives a loss one finding for each kind of fault that is blamed.
+	splitsLosses bool
+	// adapt takes the settings of the hunted server out of its stored scenarios. It may be nil.
+	adapt func(*scenario.Scenario)
 
 	mu        sync.Mutex // placing a run may fetch a release or an image
 	campaigns map[Part]*servers.Campaign
@@ -42,17 +54,37 @@ type Server struct {
 
 // Prepare checks all that can be checked without a cluster.
 func Prepare(ctx context.Context, r Request, say func(format string, args ...any)) (*Server, error) {
-	setup, err := r.Load(swarm.Probe)
+	s, setup, err := newServer(ctx, r, say)
 	if err != nil {
 		return nil, err
+	}
+	if r.UpgradeFrom != nil {
+		upgrade, _ := s.upgradeRequest()
+		if _, err := s.place(ctx, upgrade, launch.Named("upgrade")); err != nil {
+			return nil, err
+		}
+	}
+	if r.Baseline != nil {
+		if err := s.prepareBaseline(ctx, say); err != nil {
+			return nil, err
+		}
+	}
+	say("hunting in %s on %s (%s)", Software(s.profile), setup.Driver, setup.Why)
+	return s, nil
+}
+
+func newServer(ctx context.Context, r Request, say func(format string, args ...any)) (*Server, *launch.Setup, error) {
+	setup, err := r.Load(swarm.Probe)
+	if err != nil {
+		return nil, nil, err
 	}
 	setup.Getenv, setup.Logf = os.Getenv, say
 	if err := setup.Place(ctx); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	sums, err := setup.Digests(ctx)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	r.Profile = setup.Profile
 	r.Driver, r.Image = setup.Driver, setup.Image
@@ -65,14 +97,9 @@ func Prepare(ctx context.Context, r Request, say func(format string, args ...any
 	s.build = shard.Sum(sums, portable.Hidden().ByFlag(), portable.SecretsSum(), r.Label)
 	s.digests = sums
 	s.settings = shard.Sum(sums.Settings, r.Shape.Nodes, plainVariables(portable.Hidden().Set))
-	if r.UpgradeFrom != nil {
-		upgrade, _ := s.upgradeRequest()
-		if _, err := s.place(ctx, upgrade, launch.Named("upgrade")); err != nil {
-			return nil, err
-		}
-	}
-	say("hunting in %s on %s (%s)", Software(s.profile), setup.Driver, setup.Why)
-	return s, nil
+	variables := runspec.Spec{Set: s.profile.Set}.Portable()
+	s.identity = shard.Sum(sums, r.Driver, r.Shape.Nodes, plainVariables(variables.Hidden().Set), variables.SecretsSum())
+	return s, setup, nil
 }
 
 // plainVariables leaves out those that name a file or folder, as they choose the build.
@@ -126,7 +153,7 @@ func (s *Server) campaign(ctx context.Context, part Part) (*servers.Campaign, er
 	return c, err
 }
 
-// Names that UpgradeFrom may have beside the profile's variables.
+// Names that UpgradeFrom and Baseline may have beside the profile's variables.
 const releaseKey, imageKey = "release", "image"
 
 // upgradeRequest starts the release before, and upgrades it to the server of the hunt.
@@ -142,24 +169,41 @@ func (s *Server) upgradeRequest() (launch.Request, error) {
 	if err != nil {
 		return now, err
 	}
-	old := now
-	old.Set, old.To = map[string]string{}, map[string]string{}
-	maps.Copy(old.Set, now.Set)
-	for name, value := range from {
-		_, isVariable := defaults.Set[name]
-		switch {
-		case name == releaseKey && !isVariable:
-			old.Release, old.Image = value, ""
-			delete(old.Set, "home")
+	old := otherBuild(now, from, defaults)
+	old.To = map[string]string{}
+	for name := range from {
+		if namesPlace(name, defaults) {
 			maps.Copy(old.To, whereItIs(now))
-		case name == imageKey:
-			old.Release, old.Image = "", value
-			maps.Copy(old.To, whereItIs(now))
-		default:
-			old.Set[name], old.To[name] = value, defaults.Set[name]
+		} else {
+			old.To[name] = defaults.Set[name]
 		}
 	}
 	return old, nil
+}
+
+// namesPlace reports whether a name stands for a release or an image, and not for a variable.
+func namesPlace(name string, p chaos.Profile) bool {
+	_, isVariable := p.Set[name]
+	return name == imageKey || (name == releaseKey && !isVariable)
+}
+
+// otherBuild is a request with the values of UpgradeFrom or Baseline.
+func otherBuild(now launch.Request, values map[string]string, p chaos.Profile) launch.Request {
+	other := now
+	other.Set = map[string]string{}
+	maps.Copy(other.Set, now.Set)
+	for name, value := range values {
+		switch {
+		case !namesPlace(name, p):
+			other.Set[name] = value
+		case name == releaseKey:
+			other.Release, other.Image = value, ""
+			delete(other.Set, "home")
+		default:
+			other.Release, other.Image = "", value
+		}
+	}
+	return other
 }
 
 // whereItIs names the build of a request as --to does.

@@ -26,6 +26,9 @@ func (p *Plan) manifest(r *huntreport.Result) series.Shard {
 		"the build of soak":                     runspec.OwnBuild(),
 		"the server, its build or its settings": p.server.build,
 	}
+	if p.baseline != nil {
+		plan["the baseline"] = p.baseline.identity
+	}
 	return series.Shard{
 		Manifest: shard.Manifest{Kind: shard.Hunt, Part: p.Shard, Plan: plan, Journal: journal.File},
 		Dir:      p.Dir,

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -28,12 +29,21 @@ type Task struct {
 	Repeat *huntreport.Finding `json:"repeat,omitempty"`
 	// Alone repeats a run that a busy machine has left undecided, with no other run beside it.
 	Alone bool `json:"alone,omitempty"`
+	// Like is the part whose run a comparison makes: the probe, the default run or a repeat.
+	Like       Part `json:"like,omitempty"`
+	OnBaseline bool `json:"on_baseline,omitempty"`
 
 	needs time.Duration // an estimate
 	began time.Time
 }
 
+// kind is the part whose run the task makes.
+func (t *Task) kind() Part { return cmp.Or(t.Like, t.Part) }
+
 func (t *Task) surveys() bool { return t.Step != nil && t.Step.Survey }
+
+// looksForNews reports whether what the task's run shows may be a failure that nobody has seen.
+func (t *Task) looksForNews() bool { return t.Repeat == nil && t.Part != comparePart }
 
 // isTurn reports whether the task counts when the parts take turns.
 func (t *Task) isTurn() bool { return !t.surveys() && !t.Quick && !t.Alone }
@@ -41,8 +51,10 @@ func (t *Task) isTurn() bool { return !t.surveys() && !t.Quick && !t.Alone }
 // Words say what the task tries, as in "seed 3" or "32 values".
 func (t *Task) Words() string {
 	switch {
+	case t.Part == comparePart:
+		return t.comparisonWords()
 	case t.Repeat != nil:
-		return t.Repeat.ID
+		return t.Repeat.Name()
 	case t.Alone:
 		return fmt.Sprintf("seed %d again, alone", t.Seed)
 	case t.Part == probePart:
@@ -57,6 +69,17 @@ func (t *Task) Words() string {
 		return english.Plural(len(t.Step.Points), "point")
 	}
 	return fmt.Sprint("seed ", t.Seed)
+}
+
+func (t *Task) comparisonWords() string {
+	what := "the " + string(t.Like)
+	if t.Repeat != nil {
+		what = t.Repeat.Name()
+	}
+	if t.OnBaseline {
+		return what + " on the baseline"
+	}
+	return what + " again"
 }
 
 // Endings of a task without a verdict.
@@ -96,6 +119,12 @@ type Outcome struct {
 	Wrong   []gate.ProbeResult `json:"wrong,omitempty"`
 	// Clean says that a repeat has reached its failure's situation, and not the failure.
 	Clean bool `json:"clean,omitempty"`
+	// NotOffered is what that failure needs, and the baseline lacks.
+	NotOffered string `json:"not_offered,omitempty"`
+	// Of the probe on the baseline: the versions that each check has passed in, and the checks that
+	// could not be made.
+	Passed   map[string][]int16 `json:"passed,omitempty"`
+	Untested []string           `json:"untested,omitempty"`
 
 	Build    string          `json:"build,omitempty"`
 	Settings string          `json:"settings,omitempty"` // a digest of the user's

@@ -72,7 +72,7 @@ func unconfirmedFindings(search *history.Search) (all []checkers.Violation) {
 
 // newAnomalies are those of a run that are worth its repeat.
 func (p *Plan) newAnomalies(t *Task, o *Outcome) []huntreport.Finding {
-	if t.Repeat != nil || t.surveys() { // their own failures stay open, or they need no verdict
+	if !t.looksForNews() || t.surveys() { // their own failures stay open, or they need no verdict
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(o.Anomalies), func(anomaly huntreport.Finding) bool {

@@ -48,6 +48,9 @@ func NewHunt(ctx context.Context, r hunt.Request, length time.Duration, on Optio
 	if r.UpgradeFrom != nil {
 		return nil, jobs.Refuse("a pod has the image of one release, and an upgrade needs two", "leave out --upgrade-from")
 	}
+	if r.Baseline != nil {
+		return nil, jobs.Refuse("a pod has the image of one build, and a comparison needs two", "leave out --baseline, or use --shard on several machines")
+	}
 	packed, err := Pack(ctx, r.Request, swarm.Probe, on, say)
 	if err != nil {
 		return nil, err

@@ -155,12 +155,15 @@ func (c *Case) unstruck(t judged) string {
 
 // unloaded names what the server no longer offers. A run holds without that, too.
 func (c *Case) unloaded(t judged) string {
-	for _, what := range t.run.NotOffered {
-		if !slices.Contains(c.run.NotOffered, what) {
-			return "this server does not offer " + what
-		}
+	if missing := c.newlyMissing(t); len(missing) > 0 {
+		return "this server does not offer " + missing[0]
 	}
 	return ""
+}
+
+func (c *Case) newlyMissing(t judged) []string {
+	wasMissing := func(what string) bool { return slices.Contains(c.run.NotOffered, what) }
+	return slices.DeleteFunc(slices.Clone(t.run.NotOffered), wasMissing)
 }
 
 // lacks says what would keep a try from holding without the failure. What the failed run lacked too

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"os"
 
+	"soak/campaign/internal/odds"
 	"soak/internal/runfiles"
 )
 
@@ -64,15 +65,8 @@ const (
 	mostTries       = 20
 )
 
-// miss is the chance that a build with the failure gives so many clean runs. It allows for the few
-// runs that the rate rests on, by Laplace's rule of succession.
-func (r rate) miss(clean int) float64 {
-	chance := 1.0
-	for i := range clean {
-		chance *= float64(r.runs-r.shown+1+i) / float64(r.runs+2+i)
-	}
-	return chance
-}
+// miss is the chance that a build with the failure gives so many clean runs.
+func (r rate) miss(clean int) float64 { return odds.Miss(r.shown, r.runs, clean) }
 
 func (r rate) rulesOut(clean int) bool { return r.shown > 0 && r.miss(clean) <= doubt }
 

@@ -71,7 +71,7 @@ func (c *Case) choose(o Options) (choice, error) {
 	if f := c.finding(); f != nil {
 		return c.chooseSteps(f, o)
 	}
-	if text, err := runfiles.Read(c.shrunkFile()); err == nil && !o.Whole {
+	if text, err := runfiles.Read(c.shrunkFile()); err == nil && !o.Whole && o.Compare == nil {
 		key := digest(string(text))
 		if known, _ := c.rateOf(key); known.shown > 0 {
 			p, err := scenario.Parse(c.shrunkFile(), text)
@@ -124,6 +124,9 @@ func (c *Case) Reproduce(ctx context.Context, o Options) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	if o.Compare != nil && o.Compare.Adapt != nil && chosen.plan != nil {
+		o.Compare.Adapt(chosen.plan)
+	}
 	checksum, err := c.prepare(ctx, chosen.plan, &o)
 	if err != nil {
 		return nil, err
@@ -164,6 +167,9 @@ func (c *Case) Reproduce(ctx context.Context, o Options) (*Result, error) {
 // out.
 func (s *search) measured() series {
 	shown, clean := s.count(Shown), s.count(Clean)
+	if s.o.Compare != nil {
+		return series{}
+	}
 	if shown == 0 && (!s.sameBuild || s.o.First || s.known.rulesOut(clean)) {
 		return series{}
 	}

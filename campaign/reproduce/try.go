@@ -35,6 +35,8 @@ type Options struct {
 	Times int  // 0: until the failure shows, or its rate makes a miss unlikely
 	First bool // end once it has shown, even with Times
 	Whole bool // the run's whole schedule, even if it is long or was shrunk
+	// Compare is nil unless the tries are part of a comparison of two builds.
+	Compare *Comparison
 
 	Budget time.Duration // of Shrink
 }
@@ -57,6 +59,8 @@ type Try struct {
 	Seed    uint64        `json:"seed,string"`
 	Took    time.Duration `json:"took"`
 	Folder  string        `json:"folder,omitempty"`
+	// NotOffered is what the failure needs, and the build lacks. Only a Comparison sets it.
+	NotOffered string `json:"not_offered,omitempty"`
 
 	lacks    string            // why it would not have held without the failure
 	failover bool              // a partition got another leader; known only if the plan names that situation
@@ -142,7 +146,11 @@ func (c *Case) try(ctx context.Context, p *scenario.Scenario, seed uint64, o Opt
 		expected = c.nightLength()
 	}
 	o.Runner.Out = c.file(again.Tries)
-	made := o.Runner.Do(ctx, c.specOf(p, seed), expected, io.Discard)
+	spec := c.specOf(p, seed)
+	if o.Compare != nil && (len(c.failure.Checkers) > 1 || c.failure.Harm == checkers.HarmLoss) {
+		spec.FailOn = "" // its first violation may lack the harm or the cause that counts
+	}
+	made := o.Runner.Do(ctx, spec, expected, io.Discard)
 	t = Try{Outcome: Undecided, Seed: seed, Took: made.Took}
 	folder := made.Folder
 	switch {
@@ -160,7 +168,12 @@ func (c *Case) try(ctx context.Context, p *scenario.Scenario, seed uint64, o Opt
 	if now.run, err = folder.Run(); err != nil {
 		return t, err
 	}
-	t.Outcome, t.Why = c.judge(now)
+	if o.Compare == nil {
+		t.Outcome, t.Why = c.judge(now)
+	} else {
+		t.Outcome, t.Why = c.judgeBeside(now, o.Compare)
+		t.NotOffered = c.notOffered(now)
+	}
 	t.failover, t.deeper = now.reached(history.Failover), c.deeper(now)
 	t.Folder, t.lacks, t.judged = folder.Path(), c.lacks(now), now.report.HarnessError == "" || t.Outcome == Shown
 	return t, nil

@@ -141,7 +141,7 @@ func causeOf(row int, failures []Failure, causes []brokenBasic) int {
 		causes = slices.DeleteFunc(slices.Clone(causes[:own]), func(cause brokenBasic) bool { return !cause.isField || isConfirmed })
 	}
 	for _, cause := range slices.Backward(causes) {
-		if failures[row].mayFollow(cause) {
+		if failures[row].mayFollow(cause) && failures[row].mayStandUnder(&failures[cause.row]) {
 			return cause.row
 		}
 	}

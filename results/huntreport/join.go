@@ -9,10 +9,20 @@ import (
 )
 
 // Key tells findings apart. A name such as records-lost may stand for a known bug and for another.
-func (f *Finding) Key() string { return f.ID + " " + f.KnownBug }
+func (f *Finding) Key() string { return f.Name() + " " + f.KnownBug }
+
+// Name is the ID with the blamed fault, as in "records-lost after kill".
+func (f *Finding) Name() string { return f.ID + f.causeWords() }
+
+func (f *Finding) causeWords() string {
+	if f.Cause == "" {
+		return ""
+	}
+	return " after " + f.Cause
+}
 
 // joins reports whether two findings show one defect. A known bug takes in no finding that lacks
-// its sign, and no finding hides under one that is accepted or undecided.
+// its sign, and no finding hides under one that is accepted, old or undecided.
 func (f *Finding) joins(other *Finding) bool {
 	if f.standsApart() != other.standsApart() || f.KnownBug != other.KnownBug {
 		return false
@@ -32,7 +42,8 @@ func (f *Finding) joins(other *Finding) bool {
 // standsApart is the finding's standing if that keeps it from the others, and "" otherwise.
 func (f *Finding) standsApart() Section {
 	standing := f.Section()
-	if slices.Contains([]Section{SectionAccepted, SectionUndecided, SectionElsewhere}, standing) {
+	apart := []Section{SectionAccepted, SectionUndecided, SectionElsewhere, SectionOld, SectionRare, SectionBetter}
+	if slices.Contains(apart, standing) {
 		return standing
 	}
 	return ""
@@ -105,7 +116,8 @@ var byPresence = []Status{Open, Back, New, Unsure, Gone}
 
 // precedence is lowest for the finding that names a failure, and tells it.
 func (f *Finding) precedence() []int {
-	return []int{slices.Index(byPresence, f.Status), btoi(f.isOdd()), -int(f.rank()), btoi(f.Facts.Sent == "")}
+	isNoWorse := f.Comparison == "" || !f.Fails()
+	return []int{btoi(isNoWorse), slices.Index(byPresence, f.Status), btoi(f.isOdd()), -int(f.rank()), btoi(f.Facts.Sent == "")}
 }
 
 // addFinding gives a finding to the first failure that it joins. It may link later ones to that.

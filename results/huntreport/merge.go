@@ -10,7 +10,7 @@ func Merge(shards []*Result, lacking string) *Result {
 	first := shards[0]
 	whole := &Result{
 		Server: first.Server, Subject: first.Subject, Version: first.Version, Build: first.Build, Label: first.Label,
-		Started: first.Started, Unfinished: lacking, Earlier: []Past{},
+		Baseline: first.Baseline, Started: first.Started, Unfinished: lacking, Earlier: []Past{},
 	}
 	var findings []Finding
 	for _, shard := range shards {
@@ -49,6 +49,9 @@ func mergeFindings(a, b Finding) Finding {
 		a, b = b, a
 	}
 	a.Runs += b.Runs
+	if b.outweighs(&a) {
+		a.Comparison, a.Evidence = b.Comparison, b.Evidence
+	}
 	for _, part := range b.Parts {
 		if !slices.Contains(a.Parts, part) {
 			a.Parts = append(a.Parts, part)
@@ -76,6 +79,7 @@ func (r *Result) addPart(p Part) {
 		sum.Runs[verdict] += n
 	}
 	sum.Cut += p.Cut
+	sum.EndedEarly += p.EndedEarly
 	sum.Starved += p.Starved
 	sum.Seconds += p.Seconds
 	sum.Tried += p.Tried

@@ -22,6 +22,8 @@ type Result struct {
 	Label   string          `json:"label,omitempty"`
 	Started time.Time       `json:"started"`
 	Seconds float64         `json:"seconds"`
+	// Baseline names the build that each failure is compared with; "" if there is none.
+	Baseline string `json:"baseline,omitempty"`
 	// BusyPercent is how much of the machine's cores was in use; 0 if that is unknown.
 	BusyPercent int `json:"busy_percent,omitempty"`
 
@@ -93,6 +95,11 @@ type Finding struct {
 	Marks []string `json:"marks,omitempty"`
 	// NewestFails says that a check of the probe is wrong in the version that Soak's other parts use.
 	NewestFails bool `json:"newest_fails,omitempty"`
+	// Versions are those of the request in which a check of the probe is wrong.
+	Versions []int16 `json:"versions,omitempty"`
+	// Cause is the kind of fault that is blamed for a loss, or several with " or " between them. Only
+	// a hunt with a baseline tells losses apart by it.
+	Cause string `json:"cause,omitempty"`
 	// Folder is the name of a run's that shows it. It is "" for a check of the probe.
 	Folder string `json:"folder,omitempty"`
 
@@ -104,6 +111,10 @@ type Finding struct {
 	Runs      int       `json:"runs,omitempty"`     // of this hunt that showed it
 	FirstSeen time.Time `json:"first_seen,omitzero"`
 	Reproduce string    `json:"reproduce,omitempty"`
+
+	// Comparison is "" without a baseline. Evidence has the counts of both builds.
+	Comparison Comparison `json:"comparison,omitempty"`
+	Evidence   string     `json:"evidence,omitempty"`
 }
 
 // Part is what one part of the hunt has done.
@@ -113,6 +124,8 @@ type Part struct {
 	Cut     int             `json:"cut,omitempty"` // further runs that the hunt's end interrupted
 	Starved int             `json:"starved,omitempty"`
 	Seconds float64         `json:"seconds"`
+	// EndedEarly counts the violated runs that their failure has kept from their end.
+	EndedEarly int `json:"ended_early,omitempty"`
 
 	Unit  string   `json:"unit"` // of Tried and Left: "check", "seed", "value"
 	Tried int      `json:"tried"`

@@ -31,14 +31,25 @@ const (
 	SectionOdd      Section = "needs odd fields, unused versions or extreme settings"
 )
 
+// The standings against a baseline, which are headings too. They take the place of the first three.
+const (
+	SectionWorse      Section = "new, as the baseline does not have them"
+	SectionNewFeature Section = "in a feature that the baseline lacks"
+	SectionUncompared Section = "not yet shown to be old or new"
+	SectionBetter     Section = "fixed since the baseline"
+	SectionOld        Section = "old, as the baseline has them too"
+	SectionRare       Section = "rare, as they repeat on neither build"
+)
+
 var standings = []Section{
 	SectionNew, SectionOpen, SectionUnsure, SectionKnown, SectionUndecided, SectionElsewhere, SectionAccepted, SectionGone,
 }
 
 // headings begin with what has changed, and go on with what is to be fixed first.
 var headings = []Section{
+	SectionWorse, SectionNewFeature, SectionUncompared, SectionBetter,
 	SectionGone, SectionFading, SectionChanged, SectionOrdinary, SectionUndecided, SectionUnsure, SectionUntried,
-	SectionOdd, SectionElsewhere, SectionAccepted,
+	SectionOdd, SectionOld, SectionRare, SectionElsewhere, SectionAccepted,
 }
 
 // NotTried is the Progress of a finding that this hunt has not repeated.
@@ -47,16 +58,20 @@ const NotTried = "not tried"
 // Section is the finding's standing.
 func (f *Finding) Section() Section {
 	switch {
+	case f.Status == Gone && f.Comparison == Old:
+		return SectionBetter
 	case f.Status == Gone:
 		return SectionGone
 	case f.Status == Elsewhere:
 		return SectionElsewhere
 	case f.Accepted != "":
 		return SectionAccepted
-	case f.Status == Unsure:
+	case f.Status == Unsure && f.Comparison != Old && f.Comparison != Rare:
 		return SectionUnsure
 	case f.Status == Undecided:
 		return SectionUndecided
+	case f.Comparison != "":
+		return cmp.Or(sectionsOfComparisons[f.Comparison], SectionUncompared)
 	case f.KnownBug != "":
 		return SectionKnown
 	case f.Status == Open:
@@ -65,9 +80,15 @@ func (f *Finding) Section() Section {
 	return SectionNew
 }
 
+// failing are the standings that make a hunt VIOLATED.
+var failing = []Section{SectionNew, SectionOpen, SectionKnown, SectionWorse, SectionNewFeature}
+
+// Fails reports whether the finding makes its hunt VIOLATED.
+func (f *Finding) Fails() bool { return slices.Contains(failing, f.Section()) }
+
 // isPresent reports whether the tested build has the finding, and nobody has accepted it.
 func (f *Finding) isPresent() bool {
-	return slices.Contains([]Section{SectionNew, SectionOpen, SectionKnown}, f.Section())
+	return f.Fails() || f.Section() == SectionUncompared || (f.Section() == SectionOld && f.Status != Unsure)
 }
 
 // isOdd reports whether ordinary clients are safe from the finding. They are not if somebody else's
@@ -99,7 +120,7 @@ func (r *Result) headingOf(f *Failure) Section {
 		return SectionOdd
 	case standing == SectionUnsure && f.Progress == NotTried:
 		return SectionUntried
-	case !f.isPresent():
+	case !f.isPresent(), f.Comparison != "":
 		return standing
 	case f.isOdd():
 		return SectionOdd
@@ -132,7 +153,7 @@ type Listed struct {
 
 // IsFolded reports whether a reader opens the section only on request.
 func (l Listed) IsFolded() bool {
-	return slices.Contains([]Section{SectionOdd, SectionElsewhere, SectionAccepted}, l.Section)
+	return slices.Contains([]Section{SectionOdd, SectionOld, SectionRare, SectionElsewhere, SectionAccepted}, l.Section)
 }
 
 // Sections are those that have a failure, in their order.

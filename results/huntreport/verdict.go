@@ -21,7 +21,10 @@ func (r *Result) decide() (Verdict, string) {
 		counts[f.Section()]++
 	}
 	found := failureWords(counts) + r.remarks()
-	if counts[SectionNew]+counts[SectionOpen]+counts[SectionKnown] > 0 {
+	if r.Baseline != "" {
+		found = r.comparisonWords(counts) + r.remarks()
+	}
+	if slices.ContainsFunc(failing, func(standing Section) bool { return counts[standing] > 0 }) {
 		return Violated, strings.TrimSuffix(found+"; "+r.Idle, "; ")
 	}
 	for _, p := range r.Parts {
@@ -34,7 +37,7 @@ func (r *Result) decide() (Verdict, string) {
 		return Inconclusive, r.Unfinished + "; " + found
 	case r.Idle != "":
 		return Inconclusive, r.Idle + "; " + found
-	case counts[SectionUnsure]+counts[SectionUndecided] > 0:
+	case counts[SectionUnsure]+counts[SectionUndecided]+counts[SectionUncompared] > 0:
 		return Inconclusive, found
 	case len(missing) > 0:
 		return Inconclusive, fmt.Sprintf("no verdict from %s; %s", strings.Join(missing, ", nor from "), found)
@@ -47,6 +50,9 @@ func (r *Result) decide() (Verdict, string) {
 	}
 	if untested != nil {
 		found += "; no verdict from " + strings.Join(untested, ", ")
+	}
+	if r.Baseline != "" {
+		found = "no worse than " + r.Baseline + strings.TrimPrefix(found, noNewFailure)
 	}
 	return Holds, found
 }
@@ -71,7 +77,7 @@ func (r *Result) remarks() (text string) {
 // missingProofs names what a hunt needs to hold, and no part has given.
 func (r *Result) missingProofs() (missing []string) {
 	for _, p := range r.Parts {
-		gives := func(other Part) bool { return other.Proof == p.Proof && other.Judged() > 0 }
+		gives := func(other Part) bool { return other.Proof == p.Proof && r.isProof(&other) }
 		if p.Proof != "" && !slices.ContainsFunc(r.Parts, gives) && !slices.Contains(missing, p.Proof) {
 			missing = append(missing, p.Proof)
 		}
@@ -79,12 +85,28 @@ func (r *Result) missingProofs() (missing []string) {
 	return missing
 }
 
+// isProof reports whether a part's runs have tested enough. One that an old failure has ended early
+// has not looked for new ones.
+func (r *Result) isProof(p *Part) bool {
+	if r.Baseline != "" {
+		return p.Judged() > p.EndedEarly
+	}
+	return p.Judged() > 0
+}
+
+const noNewFailure = "no new failure"
+
 // failureWords are as in "2 new failures, 1 still open, 3 gone".
 func failureWords(counts map[Section]int) string {
-	words := []string{"no new failure"}
+	words := []string{noNewFailure}
 	if n := counts[SectionNew]; n > 0 {
 		words[0] = english.Plural(n, "new failure")
 	}
+	return strings.Join(append(words, countWords(counts)...), ", ")
+}
+
+// countWords have a count for each standing but the new ones.
+func countWords(counts map[Section]int) (words []string) {
 	for _, section := range standings[1:] {
 		switch n := counts[section]; {
 		case n == 0:
@@ -98,5 +120,5 @@ func failureWords(counts map[Section]int) string {
 			words = append(words, fmt.Sprintf("%d %s", n, section))
 		}
 	}
-	return strings.Join(words, ", ")
+	return words
 }

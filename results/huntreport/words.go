@@ -74,7 +74,7 @@ func (f *Finding) Title() string { return cmp.Or(f.KnownBug, f.ID) }
 // Headline is the finding as the title of a ticket.
 func (f *Finding) Headline() string {
 	const longest = 120
-	return words.Shorten(cmp.Or(f.Facts.Title, f.Sentence, f.ID), longest)
+	return words.Shorten(cmp.Or(f.Facts.Title, f.Sentence, f.ID), longest) + f.causeWords()
 }
 
 // Tag is a word or two beside the headline: the known bug, or what has changed. It may be "".
@@ -82,6 +82,8 @@ func (f *Failure) Tag() string {
 	switch {
 	case f.KnownBug != "":
 		return "known: " + f.KnownBug
+	case f.Comparison != "" && f.Status != Unsure:
+		return ""
 	case f.Status == Back:
 		return "back"
 	case f.Status == Unsure:
@@ -130,11 +132,16 @@ func (f *Failure) Standing() string {
 	case Back:
 		clauses = append(clauses, "it was gone, and is back")
 	case Open, Unsure, Gone, Elsewhere:
-		clauses = append(clauses, "first seen on "+f.FirstSeen.UTC().Format(time.DateOnly))
+		if !f.FirstSeen.IsZero() { // only the baseline has shown it
+			clauses = append(clauses, "first seen on "+f.FirstSeen.UTC().Format(time.DateOnly))
+		}
 	case New, Undecided:
 	}
 	if f.Progress != "" {
 		clauses = append(clauses, f.Progress)
+	}
+	if f.Evidence != "" {
+		clauses = append(clauses, f.Evidence)
 	}
 	if f.Accepted != "" {
 		clauses = append(clauses, f.Accepted)

@@ -81,7 +81,7 @@ func (r *Result) junit() ([]byte, error) {
 		c := results.Case{Name: strings.TrimSpace(f.Key()), Class: "soak.hunt.failures"}
 		problem := &results.CaseProblem{Type: string(f.Section()), Message: f.Sentence, Text: strings.Join(f.details(), "\n")}
 		switch {
-		case f.isPresent():
+		case f.Fails():
 			c.Failure = problem
 		case f.Status != Gone:
 			c.Skipped = problem
@@ -127,11 +127,22 @@ func (r *Result) summary() ([]byte, error) {
 		}
 		fmt.Fprint(&b, "\n</details>\n")
 	}
-	fmt.Fprint(&b, "\n### parts\n\n| part | time | runs | tried | left | note |\n|---|---|---|---|---|---|\n")
-	for i, row := range r.PartRows()[1:] {
-		fmt.Fprintf(&b, "| %s | %s |\n", strings.Join(row, " | "), text(r.Parts[i].Note))
-	}
+	r.writeParts(&b)
 	return b.Bytes(), nil
+}
+
+// writeParts folds the table if the summary is one for a pull request.
+func (r *Result) writeParts(b *bytes.Buffer) {
+	if r.Baseline != "" {
+		fmt.Fprint(b, "\n<details><summary>parts</summary>\n")
+		defer fmt.Fprint(b, "\n</details>\n")
+	} else {
+		fmt.Fprint(b, "\n### parts\n")
+	}
+	fmt.Fprint(b, "\n| part | time | runs | tried | left | note |\n|---|---|---|---|---|---|\n")
+	for i, row := range r.PartRows()[1:] {
+		fmt.Fprintf(b, "| %s | %s |\n", strings.Join(row, " | "), results.MarkdownText(r.Parts[i].Note))
+	}
 }
 
 func (l Listed) writeMarkdown(b *bytes.Buffer) {

@@ -49,7 +49,7 @@ func flagItems(fs *pflag.FlagSet) []item {
 		}
 		switch word, known := valueWords[f.Name]; {
 		case f.Value.Type() == "bool":
-		case f.Name == "upgrade-from":
+		case f.Name == "upgrade-from", f.Name == "baseline" && f.Value.Type() == "stringToString":
 			name += " VERSION|NAME=VALUE"
 		case f.Value.Type() == "stringToString" && !strings.Contains(word, "="): // soak run --to; others have a file there
 			name += " NAME=VALUE"

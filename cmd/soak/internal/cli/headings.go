@@ -39,7 +39,7 @@ var helpSections = map[string][]section{
 		under("output", "out label records metrics-addr json quiet verbose"),
 	},
 	"soak hunt": {
-		under("the server", "profile release set config image driver nodes upgrade-from bug"),
+		under("the server", "profile release set config image driver nodes upgrade-from baseline bug"),
 		under("time and machines", "time jobs shard"),
 		under("in pods on Kubernetes", "on runner-image parallelism pod-cpu pod-memory pod-user pod-secret pull-secret context namespace dry-run"),
 		under("output", "known forget coverage out label json quiet"),

@@ -60,6 +60,7 @@ func huntCommand(e *env) *cobra.Command {
 		"  soak hunt --profile ./mine.yaml                       ten minutes on the server that you build\n" +
 		"  soak hunt --release 4.4.0 --time 8h                   a night on a release of Kafka\n" +
 		"  soak hunt --config prod/server.properties --time 1h   Kafka with your settings\n" +
+		"  soak hunt --release 4.4.0 --baseline 4.2.1            has the upgrade made anything worse?\n" +
 		"  soak hunt --bug delete-records-inclusive --time 1m    practise on the reference broker\n" +
 		"\n" + exitCodes
 	fs := c.Flags()
@@ -73,6 +74,7 @@ func huntCommand(e *env) *cobra.Command {
 	choice(c, "driver", "driver", []string{"auto", "docker", "process"})
 	fs.IntVar(&f.Shape.Nodes, "nodes", 0, "number of brokers, 1 to 9 (default: each run's own)")
 	otherReleaseFlag(fs, "upgrade-from", &f.UpgradeFrom, "the release before, as 4.3.1, image=IMAGE or a variable of --set (default: with --release, the minor release before)")
+	otherReleaseFlag(fs, "baseline", &f.Baseline, "fail only for what this other build lacks: 4.2.1, image=IMAGE, a variable of --set, or config=[FILE] for other settings")
 	bugFlag(c, &f.Bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
 	fs.DurationVar(&f.options.Time, "time", usualHunt, "how long the hunt takes")
 	fs.IntVar(&f.options.Jobs, "jobs", 0, "number of clusters at a time (default: as many as the machine has room for, if the profile has side_by_side)")

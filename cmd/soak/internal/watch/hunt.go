@@ -22,6 +22,8 @@ type Hunt struct {
 	ended    int
 	failures string
 	found    int // failures that make the hunt VIOLATED
+	// announced has the label under which each finding of this hunt was printed, by its key.
+	announced map[string]string
 }
 
 type huntRun struct {
@@ -32,7 +34,7 @@ type huntRun struct {
 
 // NewHunt begins the view of a hunt of some length. Of c, it takes where and how to print.
 func NewHunt(c Config, length time.Duration) *Hunt {
-	h := &Hunt{screen: New(c), length: length, closed: make(chan struct{}), failures: "no failure so far"}
+	h := &Hunt{screen: New(c), length: length, closed: make(chan struct{}), failures: "no failure so far", announced: map[string]string{}}
 	if c.Style.Terminal && !c.Quiet {
 		go h.redrawEverySecond()
 	}
@@ -138,19 +140,44 @@ func (h *Hunt) Ended(t *hunt.Task, o *hunt.Outcome, first []huntreport.Finding, 
 		h.runs = slices.DeleteFunc(h.runs, func(r *huntRun) bool { return r.task == t })
 		h.ended++
 		h.say("ended", fmt.Sprintf("%s, %s: %s", t.Part, t.Words(), outcomeWords(t, o)), false)
-		for _, f := range soFar.Findings() {
-			if slices.ContainsFunc(first, func(other huntreport.Finding) bool { return other.Key() == f.Key() }) {
-				h.say(huntLabels[f.Section()], f.Headline()+" ("+f.HarmWords()+")", f.Section() == huntreport.SectionNew)
-			}
+		for i := range soFar.Failures {
+			h.announce(&soFar.Failures[i], first)
 		}
+		h.found = 0
 		if soFar.Verdict == huntreport.Violated {
 			h.failures, h.found = soFar.Sentence, len(soFar.Failures)
+		} else if soFar.Baseline != "" {
+			_, h.failures, _ = strings.Cut(soFar.Sentence, "; ") // after "the hunt has not ended"
 		}
 	})
 }
 
+// announce prints a row when this hunt first meets it, and again when its comparison is decided.
+func (h *Hunt) announce(row *huntreport.Failure, first []huntreport.Finding) {
+	label := huntLabels[row.Section()]
+	isMet, isSaid := false, false
+	for _, f := range append([]huntreport.Finding{row.Finding}, row.Also...) {
+		isFirst := slices.ContainsFunc(first, func(other huntreport.Finding) bool { return other.Key() == f.Key() })
+		before, wasMet := h.announced[f.Key()]
+		if isFirst || wasMet {
+			isMet, isSaid = true, isSaid || before == label
+			h.announced[f.Key()] = label
+		}
+	}
+	if isMet && !isSaid {
+		h.say(label, row.Headline()+" ("+row.HarmWords()+")", label == labelOfNew)
+	}
+	for i := range row.MayFollow {
+		h.announce(&row.MayFollow[i], first)
+	}
+}
+
+const labelOfNew = "NEW"
+
 var huntLabels = map[huntreport.Section]string{
-	huntreport.SectionNew: "NEW", huntreport.SectionOpen: "open", huntreport.SectionKnown: "known", huntreport.SectionAccepted: "accepted",
+	huntreport.SectionNew: labelOfNew, huntreport.SectionOpen: "open", huntreport.SectionKnown: "known", huntreport.SectionAccepted: "accepted",
+	huntreport.SectionWorse: labelOfNew, huntreport.SectionNewFeature: labelOfNew, huntreport.SectionUncompared: "found",
+	huntreport.SectionOld: "old", huntreport.SectionRare: "rare",
 }
 
 func outcomeWords(t *hunt.Task, o *hunt.Outcome) string {

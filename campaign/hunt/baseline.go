@@ -1,0 +1,206 @@
+package hunt
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"soak/campaign/child"
+	"soak/campaign/internal/swarm"
+	"soak/campaign/reproduce"
+	"soak/chaos/profiles"
+	"soak/chaos/scenario"
+	"soak/checkers"
+	"soak/history"
+	"soak/internal/exitcode"
+	"soak/internal/hinted"
+	"soak/internal/secret"
+	"soak/results/huntreport"
+	"soak/run"
+	"soak/run/launch"
+)
+
+// This file starts the build that a hunt's failures are compared with.
+
+const (
+	configKey = "config"
+	// baselineFolder has the baseline's runs while they last, so that no later hunt takes one for a run
+	// of the hunted server.
+	baselineFolder = "baseline"
+)
+
+// baselineInfo is what a Plan knows of the baseline without a run.
+type baselineInfo struct {
+	identity string
+	name     string // for people
+	// release says which of Kafka's known bugs it has. Its Version is "" until a run has shown it.
+	release history.Server
+	// hasSameFiles says that only its settings differ.
+	hasSameFiles bool
+}
+
+func (s *Server) baselineInfo() *baselineInfo {
+	b := s.baseline
+	if b == nil {
+		return nil
+	}
+	return &baselineInfo{
+		identity: b.identity, name: baselineName(s.request.Baseline), hasSameFiles: b.digests.Release == s.digests.Release,
+		release: history.Server{Software: b.profile.Software, Version: b.request.Release, MetadataLog: b.profile.MetadataLog},
+	}
+}
+
+func baselineName(values map[string]string) string {
+	var words []string
+	hidden := secret.HideValues(values)
+	for _, name := range slices.Sorted(maps.Keys(hidden)) {
+		switch value := hidden[name]; {
+		case name == releaseKey:
+			words = append(words, value)
+		case name == configKey && value == "":
+			words = append(words, "the default settings")
+		default:
+			words = append(words, name+"="+value)
+		}
+	}
+	return strings.Join(words, ", ")
+}
+
+func (s *Server) prepareBaseline(ctx context.Context, say func(format string, args ...any)) error {
+	r, err := s.baselineRequest()
+	if err == nil {
+		s.baseline, _, err = newServer(ctx, Request{Request: r, UpgradeFrom: s.request.UpgradeFrom}, say)
+	}
+	if err != nil {
+		hint := cmp.Or(hinted.Hint(err), "docs/baseline.md shows how to name one")
+		return exitcode.Wrap(exitcode.Usage, "--baseline", err, hint)
+	}
+	if s.baseline.identity == s.identity {
+		return &hinted.Problem{
+			Msg:  "--baseline names the very build that is hunted: its files, variables and settings are the same",
+			Hint: "name an earlier one; if they differ in other files, list those in the profile's needs",
+		}
+	}
+	s.splitsLosses, s.baseline.splitsLosses = true, true
+	s.baseline.adapt, err = settingsAdapter(s.request.Request, r)
+	return err
+}
+
+func (s *Server) baselineRequest() (launch.Request, error) {
+	now := s.request.Request
+	p, err := profiles.Read(now.Profile, now.Set)
+	if err != nil {
+		return now, err
+	}
+	values := maps.Clone(s.request.Baseline)
+	if _, isVariable := p.Set[configKey]; !isVariable {
+		if file, isNamed := values[configKey]; isNamed {
+			now.Config = file
+			delete(values, configKey)
+		}
+	}
+	for name, value := range values {
+		switch {
+		case name == "bug" && now.Profile == profiles.BlackBox:
+			now.Bugs, values[name] = nil, cmp.Or(value, "none")
+		case value == "" && (p.Set[name] != "" || namesPlace(name, p)):
+			return now, errors.New(name + " has an empty value, as a variable that is not set gives")
+		case name == "home":
+			now.Release = ""
+		}
+	}
+	return otherBuild(now, values, p), nil
+}
+
+// topicDefaults are what a server's settings write into each scenario.
+func topicDefaults(r launch.Request) (defaults scenario.Defaults, plan *scenario.Scenario, err error) {
+	isFirst := true
+	setup, err := r.Load(func(d scenario.Defaults) (*scenario.Scenario, error) {
+		if isFirst { // later calls find out which topics inherit
+			defaults, isFirst = d, false
+		}
+		return swarm.Probe(d)
+	})
+	if err != nil {
+		return defaults, nil, err
+	}
+	return defaults, setup.Scenario, nil
+}
+
+// settingsAdapter gives a stored scenario the baseline's replicas, minimum ISR and session timeout
+// where it has the hunted server's. An unsafe value would otherwise do its harm on both.
+func settingsAdapter(hunted, baseline launch.Request) (func(*scenario.Scenario), error) {
+	was, wasPlan, err := topicDefaults(hunted)
+	if err != nil {
+		return nil, err
+	}
+	now, nowPlan, err := topicDefaults(baseline)
+	if err != nil {
+		return nil, err
+	}
+	return func(plan *scenario.Scenario) {
+		if plan.SessionTimeout == wasPlan.SessionTimeout {
+			plan.SessionTimeout = nowPlan.SessionTimeout
+		}
+		for i := range plan.Topics {
+			replaceDefaults(&plan.Topics[i], plan.Nodes, was, now)
+		}
+	}, nil
+}
+
+func replaceDefaults(t *scenario.Topic, nodes int, was, now scenario.Defaults) {
+	const usualMinISR = 2
+	replicasOf := func(d scenario.Defaults) int16 { return int16(min(cmp.Or(d.Replication, nodes), nodes)) }
+	minISROf := func(d scenario.Defaults) int16 { return min(int16(cmp.Or(d.MinISR, usualMinISR)), t.Replication) }
+	if was == now {
+		return
+	}
+	isScaled := was.MinISR > usualMinISR && was.MinISR != now.MinISR // to the run's few nodes
+	inheritsMinISR := t.MinInsyncReplicas == minISROf(was) || isScaled
+	if t.Replication == replicasOf(was) {
+		t.Replication = replicasOf(now)
+	}
+	if inheritsMinISR {
+		t.MinInsyncReplicas = minISROf(now)
+	}
+	t.MinInsyncReplicas = min(t.MinInsyncReplicas, t.Replication)
+}
+
+// comparisonOf looks for a finding with its cause, and with no less harm.
+func (s *Server) comparisonOf(sought *huntreport.Finding) *reproduce.Comparison {
+	counts := func(f *checkers.Failure, r *checkers.Report, faults []history.Fault) bool {
+		hasCause := func(c blamedCause) bool { return shareFault(c.faults, sought.Cause) }
+		return f.Rank >= sought.Rank && (sought.Cause == "" || slices.ContainsFunc(causesOf(f, r, faults), hasCause))
+	}
+	return &reproduce.Comparison{Counts: counts, Adapt: s.adapt}
+}
+
+// doAsBaseline keeps only the folder of a run in which Soak itself has failed.
+func (s *Server) doAsBaseline(ctx context.Context, runs child.Runner, t Task) Outcome {
+	dir := runs.Out
+	runs.Out = filepath.Join(dir, baselineFolder)
+	if err := os.MkdirAll(runs.Out, 0o755); err != nil {
+		return without(huntreport.HarnessFailed, err)
+	}
+	o := s.do(ctx, runs, t, dir)
+	if o.Trouble != nil {
+		o.Trouble.Code = exitcode.Usage
+		o.Trouble.Msg = "--baseline: " + o.Trouble.Msg
+	}
+	if folder := filepath.Join(runs.Out, o.Folder); o.Verdict == huntreport.HarnessFailed {
+		o.Verdict, o.Why = huntreport.Inconclusive, run.OneLine(fmt.Errorf("%s; see %s", o.Why, folder))
+	} else if o.Folder != "" {
+		_ = os.RemoveAll(folder) // the next hunt tries again
+	}
+	o.Folder, o.Situations, o.Anomalies, o.Wrong = "", nil, nil, nil
+	for i := range o.Findings {
+		o.Findings[i].Folder = ""
+	}
+	return o
+}

@@ -1,0 +1,331 @@
+package hunt
+
+import (
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"soak/chaos/scenario"
+	"soak/checkers"
+	"soak/history"
+	"soak/history/triage"
+	"soak/internal/shard"
+	"soak/results"
+	"soak/results/huntreport"
+	"soak/run/launch"
+)
+
+type bugsByPart = map[Part][]huntreport.Finding
+
+var (
+	wrongFetch  = huntreport.Finding{ID: "probe:fetch", Rank: triage.FailingRequest, Versions: []int16{4}}
+	wrongOffset = huntreport.Finding{ID: "wrong-value:ListOffsets", Checker: checkers.Sequences, Rank: triage.WrongData}
+	wrongError  = huntreport.Finding{ID: "wrong-error:Produce", Checker: checkers.Sequences, Rank: triage.FailingRequest}
+)
+
+func lossAfter(fault string) huntreport.Finding {
+	f := ofFaults
+	f.Rank, f.Cause, f.Marks = triage.Loss, fault, []string{f.ID}
+	return f
+}
+
+func withBaseline(t *testing.T, hunted, baseline bugsByPart) *fakeServer {
+	s := newFakeServer(t)
+	s.baseline = &baselineInfo{identity: "base", name: "4.2.1"}
+	s.bugs, s.baselineBugs = hunted, baseline
+	return s
+}
+
+// compare answers a comparison as the hunted server would answer its kind of run.
+func (s *fakeServer) compare(t *Task) Outcome {
+	tried := *s
+	tried.change = func(*Task, *Outcome) {}
+	if t.OnBaseline {
+		tried.bugs, tried.build = s.baselineBugs, "base"
+		tried.dir = filepath.Join(s.dir, baselineFolder)
+	}
+	plain := *t
+	plain.Part = t.Like
+	o := tried.do(&plain)
+	o.Took = s.lengthOf(t)
+	if t.OnBaseline && t.Like == probePart {
+		isFailed := func(version int16) bool {
+			return slices.ContainsFunc(o.Findings, func(f huntreport.Finding) bool { return slices.Contains(f.Versions, version) })
+		}
+		o.Passed = map[string][]int16{"fetch": slices.DeleteFunc([]int16{4, 5}, isFailed)}
+	}
+	s.change(t, &o)
+	return o
+}
+
+func (s *fakeServer) wantComparisons(r *huntreport.Result, want string) {
+	s.t.Helper()
+	var words []string
+	for _, f := range r.Findings() {
+		standing := string(f.Comparison)
+		if f.Status == huntreport.Gone {
+			standing += " and gone"
+		}
+		words = append(words, f.Name()+" "+standing)
+	}
+	slices.Sort(words)
+	if got := string(r.Verdict) + ": " + strings.Join(words, ", "); got != want {
+		s.t.Errorf("%s (%s)\nwant %s", got, r.Sentence, want)
+	}
+}
+
+func (s *fakeServer) tasksOf(parts ...Part) int {
+	count := 0
+	for _, t := range s.tasks {
+		count += btoi(slices.Contains(parts, t.Part))
+	}
+	return count
+}
+
+func miss(o *Outcome) { o.Findings, o.Verdict, o.Clean = nil, huntreport.Holds, true }
+
+func TestOnlyWhatTheBaselineLacksFailsAHunt(t *testing.T) {
+	otherVersion, worse, newVersion := wrongFetch, wrongError, wrongFetch
+	otherVersion.Versions, newVersion.Versions = []int16{4, 5}, []int16{4, 6}
+	worse.Rank = triage.WrongData
+	old := bugsByPart{probePart: {wrongFetch}, searchPart: {wrongError}, defaultPart: {lossAfter("kill")}}
+	for name, c := range map[string]struct {
+		part Part
+		has  []huntreport.Finding
+		want string
+	}{
+		"the same bugs": {searchPart, old[searchPart], "holds: probe:fetch old, records-lost after kill old, wrong-error:Produce old"},
+		"a further finding of the search": {
+			searchPart, []huntreport.Finding{wrongError, wrongOffset},
+			"violated: probe:fetch old, records-lost after kill old, wrong-error:Produce old, wrong-value:ListOffsets new",
+		},
+		"a loss beside a loss": {
+			defaultPart, []huntreport.Finding{lossAfter("kill"), lossAfter("pause")},
+			"violated: probe:fetch old, records-lost after kill old, records-lost after pause new, wrong-error:Produce old",
+		},
+		"a version that worked": {
+			probePart, []huntreport.Finding{otherVersion}, "violated: probe:fetch new, records-lost after kill old, wrong-error:Produce old",
+		},
+		"an old bug in a new version": {
+			probePart, []huntreport.Finding{newVersion}, "holds: probe:fetch old, records-lost after kill old, wrong-error:Produce old",
+		},
+		"more harm": {
+			searchPart, []huntreport.Finding{worse}, "violated: probe:fetch old, records-lost after kill old, wrong-error:Produce new",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			hunted := bugsByPart{probePart: old[probePart], searchPart: old[searchPart], defaultPart: old[defaultPart]}
+			hunted[c.part] = c.has
+			s := withBaseline(t, hunted, old)
+			s.change = func(task *Task, o *Outcome) { // a repeat looks for no less harm
+				o.Clean = o.Clean || (task.Repeat != nil && len(o.Findings) > 0 && o.Findings[0].Rank < task.Repeat.Rank)
+			}
+			r := s.hunt(time.Hour)
+			s.wantComparisons(r, c.want)
+			if r.Verdict == huntreport.Violated && (r.Failures[0].Heading != huntreport.SectionWorse || len(r.Failures[0].Also) > 0) {
+				t.Errorf("the first row is %+v", r.Failures[0])
+			}
+		})
+	}
+}
+
+func TestOldFailuresStayInViewAndCostNoFurtherTime(t *testing.T) {
+	old := bugsByPart{probePart: {wrongFetch}, searchPart: {wrongError}, defaultPart: {lossAfter("kill")}}
+	s := withBaseline(t, old, old)
+	r := s.hunt(time.Hour)
+	if want := "no worse than 4.2.1; 3 old failures remain, 1 loses data"; !strings.HasPrefix(r.Sentence, want) {
+		t.Errorf("the verdict is %q, want %q", r.Sentence, want)
+	}
+	junit := string(must[[]byte](t)(os.ReadFile(filepath.Join(s.dir, results.JUnitFile))))
+	if strings.Contains(junit, "<failure") || strings.Count(junit, string(huntreport.SectionOld)) != 3 {
+		t.Errorf("JUnit must skip them:\n%s", junit)
+	}
+	s.build = "second"
+	s.wantComparisons(s.hunt(time.Hour), "holds: probe:fetch old, records-lost after kill old, wrong-error:Produce old")
+	if n := s.tasksOf(comparePart, repeatPart); n > 0 {
+		t.Errorf("the next build had %d comparisons and repeats", n)
+	}
+	s.baseline = nil
+	if r := s.hunt(time.Hour); r.Verdict != huntreport.Violated || r.Failures[0].Comparison != "" {
+		t.Errorf("without a baseline: %s", statuses(r))
+	}
+}
+
+func TestAShortHuntDecidesAnOldFailureUnderFaults(t *testing.T) {
+	old := bugsByPart{defaultPart: {lossAfter("kill")}}
+	s := withBaseline(t, old, old)
+	s.wantComparisons(s.hunt(5*time.Minute), "holds: records-lost after kill old")
+}
+
+func TestCleanRunsOnTheBaselineDoNotMakeARegressionGone(t *testing.T) {
+	s := withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill")}}, nil)
+	s.wantComparisons(s.hunt(time.Hour), "violated: records-lost after kill new")
+	s.build, s.bugs = "second", nil
+	s.change = func(task *Task, o *Outcome) {
+		if task.Part == repeatPart {
+			o.Verdict, o.Clean = huntreport.Inconclusive, false
+		}
+	}
+	s.want(s.hunt(time.Hour), "inconclusive: records-lost unsure")
+}
+
+func TestTriesAddUpAndASightingMakesANewFailureOld(t *testing.T) {
+	s := withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill")}}, nil)
+	s.wantComparisons(s.hunt(10*time.Minute), "inconclusive: records-lost after kill undecided")
+	var r *huntreport.Result
+	for range 3 {
+		if r = s.hunt(10 * time.Minute); r.Verdict == huntreport.Violated {
+			break
+		}
+	}
+	s.wantComparisons(r, "violated: records-lost after kill new")
+	s.baselineBugs = s.bugs
+	s.wantComparisons(s.hunt(10*time.Minute), "holds: records-lost after kill old")
+}
+
+func TestWhatDoesNotRepeatIsRareOnlyIfItHarmsNoData(t *testing.T) {
+	for want, f := range map[string]huntreport.Finding{
+		"holds: wrong-error:Produce rare": wrongError, "inconclusive: wrong-value:ListOffsets undecided": wrongOffset,
+	} {
+		s := withBaseline(t, bugsByPart{searchPart: {f}}, nil)
+		s.change = func(task *Task, o *Outcome) {
+			if task.Repeat != nil {
+				miss(o)
+			}
+		}
+		s.wantComparisons(s.hunt(10*time.Minute), want)
+	}
+}
+
+func TestABaselineWithoutAVerdictDecidesNothing(t *testing.T) {
+	s := withBaseline(t, bugsByPart{searchPart: {wrongError}}, nil)
+	s.change = func(task *Task, o *Outcome) {
+		if task.OnBaseline && task.Repeat != nil {
+			o.Verdict, o.Clean, o.Why = huntreport.Violated, false, "another failure: panic"
+		}
+	}
+	r := s.hunt(10 * time.Minute)
+	s.wantComparisons(r, "inconclusive: wrong-error:Produce undecided")
+	if evidence := r.Failures[0].Evidence; !strings.Contains(evidence, "on the baseline: another failure: panic") {
+		t.Errorf("the row says %q", evidence)
+	}
+}
+
+func TestAFailureInANewFeatureIsNoRegression(t *testing.T) {
+	newCheck := huntreport.Finding{ID: "probe:share-fetch", Rank: triage.Hang, Versions: []int16{1}}
+	s := withBaseline(t, bugsByPart{searchPart: {wrongError}, probePart: {newCheck}}, nil)
+	s.change = func(task *Task, o *Outcome) {
+		if task.OnBaseline {
+			o.NotOffered = "Produce v13"
+		}
+	}
+	s.wantComparisons(s.hunt(10*time.Minute), "violated: probe:share-fetch new-feature, wrong-error:Produce new-feature")
+}
+
+func TestAKnownBugIsOldOnlyIfTheBaselinesReleaseHasIt(t *testing.T) {
+	known := wrongError
+	known.KnownBug = "KAFKA-20322"
+	for version, want := range map[string]string{"4.1.2 to 4.2.0": "holds: wrong-error:Produce old", "4.2.1": "violated: wrong-error:Produce new"} {
+		s := withBaseline(t, bugsByPart{searchPart: {known}}, nil)
+		s.baseline.release = history.Server{Software: "Kafka", Version: version, MetadataLog: true}
+		s.wantComparisons(s.hunt(10*time.Minute), want)
+	}
+}
+
+func TestWhatGotBetterIsListedInEachHunt(t *testing.T) {
+	old := bugsByPart{probePart: {wrongFetch}, searchPart: {wrongError}}
+	s := withBaseline(t, bugsByPart{searchPart: {wrongError}}, old)
+	s.wantComparisons(s.hunt(10*time.Minute), "holds: probe:fetch old and gone, wrong-error:Produce old")
+	s.build, s.bugs = "fixed", nil
+	for range 2 {
+		r := s.hunt(30 * time.Minute)
+		s.wantComparisons(r, "holds: probe:fetch old and gone, wrong-error:Produce old and gone")
+		if !strings.Contains(r.Sentence, "2 failures of the baseline fixed") {
+			t.Errorf("the verdict is %q", r.Sentence)
+		}
+	}
+}
+
+func TestARunThatAnOldFailureEndsProvesNothing(t *testing.T) {
+	old := bugsByPart{defaultPart: {lossAfter("kill")}, randomPart: {lossAfter("kill")}}
+	s := withBaseline(t, old, old)
+	s.change = func(_ *Task, o *Outcome) { o.Blocked = len(o.Findings) > 0 }
+	s.wantComparisons(s.hunt(time.Hour), "inconclusive: records-lost after kill old")
+}
+
+func TestTheSameFlakyBugsOnBothBuildsAreHardlyEverNew(t *testing.T) {
+	const hunts, mostRed = 20, 1
+	random := rand.New(rand.NewPCG(102, 1))
+	old := bugsByPart{searchPart: {wrongError}, familiesPart: {wrongOffset}, defaultPart: {lossAfter("kill")}}
+	red := 0
+	for range hunts {
+		s, rate := withBaseline(t, old, old), 0.1+0.9*random.Float64()
+		s.change = func(task *Task, o *Outcome) {
+			if task.kind() != probePart && random.Float64() > rate {
+				miss(o)
+			}
+		}
+		red += btoi(s.hunt(30*time.Minute).Verdict == huntreport.Violated)
+	}
+	if red > mostRed {
+		t.Errorf("%d of %d hunts are red", red, hunts)
+	}
+}
+
+func TestOneShardsSightingOnTheBaselineCountsForAll(t *testing.T) {
+	shardWith := func(number int, baseline bugsByPart) *huntreport.Result {
+		s := withBaseline(t, bugsByPart{searchPart: {wrongError}}, baseline)
+		s.shard = shard.Part{Number: number, Of: 2}
+		return s.hunt(10 * time.Minute)
+	}
+	missed, seen := shardWith(1, nil), shardWith(2, bugsByPart{searchPart: {wrongError}})
+	s := newFakeServer(t)
+	s.wantComparisons(huntreport.Merge([]*huntreport.Result{missed, seen}, ""), "holds: wrong-error:Produce old")
+	s.wantComparisons(huntreport.Merge([]*huntreport.Result{missed, missed}, ""), "violated: wrong-error:Produce new")
+}
+
+func TestTheBaselineGetsNoneOfTheUsersUnsafeValues(t *testing.T) {
+	config := filepath.Join(t.TempDir(), "server.properties")
+	settings := "process.roles=broker,controller\nnode.id=1\nmin.insync.replicas=1\ndefault.replication.factor=2\n"
+	if err := os.WriteFile(config, []byte(settings), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	hunted := &Server{request: Request{Request: launch.Request{Profile: "kafka", Config: config}, Baseline: map[string]string{configKey: ""}}}
+	baseline := must[launch.Request](t)(hunted.baselineRequest())
+	plan := must[*launch.Setup](t)(hunted.request.Load(launch.Named("full"))).Scenario
+	stored := must[*scenario.Scenario](t)(scenario.Parse("stored.yaml", plan.YAML()))
+	if topic := stored.Topics[0]; topic.Replication != 2 || topic.MinInsyncReplicas != 1 {
+		t.Fatalf("the stored topic is %+v", topic)
+	}
+	must[func(*scenario.Scenario)](t)(settingsAdapter(hunted.request.Request, baseline))(stored)
+	if topic := stored.Topics[0]; baseline.Config != "" || topic.Replication != 3 || topic.MinInsyncReplicas != 2 {
+		t.Errorf("the baseline has the settings %q and the topic %+v", baseline.Config, topic)
+	}
+}
+
+func TestALossHasOneCauseForEachKindOfFault(t *testing.T) {
+	faults := []history.Fault{{ID: 1, Kind: "kill"}, {ID: 2, Kind: "pause"}, {ID: 3, Kind: "kill"}, {ID: 4, Kind: "partition"}}
+	for want, blames := range map[string][]checkers.Facts{
+		"kill, pause":              {{Cause: new(1)}, {Cause: new(2)}, {Cause: new(3)}},
+		"kill":                     {{PossibleCauses: []int{1, 2}}, {Cause: new(3)}, {}},
+		"kill, partition or pause": {{PossibleCauses: []int{1, 3}}, {PossibleCauses: []int{2, 4}}},
+		unknownCause:               {{}},
+	} {
+		verdict := checkers.Verdict{Checker: checkers.AckedRecords, Outcome: checkers.Violated}
+		for _, facts := range blames {
+			verdict.Violations = append(verdict.Violations, checkers.Violation{Kind: "lost-tail", Facts: facts})
+		}
+		r := &checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{verdict}}
+		var got []string
+		for _, cause := range causesOf(&r.Failures()[0], r, faults) {
+			got = append(got, cause.faults)
+		}
+		if strings.Join(got, ", ") != want {
+			t.Errorf("the causes are %q, want %s", got, want)
+		}
+	}
+}

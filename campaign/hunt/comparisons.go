@@ -1,0 +1,162 @@
+package hunt
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"soak/results/huntreport"
+)
+
+// This file chooses the runs of the comparisons, and keeps time for them.
+
+// mostTries bounds one hunt's tries of a failure on each build.
+const mostTries = 20
+
+// nextBeforeComparisons is what must not wait for them. The probe shows whether the baseline starts.
+// The default run takes minutes, and no hunt holds without it. A hunt that lacks the time to repeat
+// it makes it on both builds at once.
+func (p *Plan) nextBeforeComparisons() *Task {
+	if p.baseline == nil || p.isResting(p.part(comparePart)) {
+		return nil
+	}
+	memory := p.builds.baseline
+	if memory.probes == 0 && p.part(comparePart).today.begun == 0 {
+		return &Task{Part: comparePart, Like: probePart, OnBaseline: true, Seed: 1}
+	}
+	if part := p.part(defaultPart); part.today.begun == 0 {
+		t, _ := p.taskOf(part)
+		return t
+	}
+	at := slices.IndexFunc(p.underWay, func(t *Task) bool { return t.Part == defaultPart })
+	isTaken := slices.ContainsFunc(p.underWay, func(t *Task) bool { return t.Like == defaultPart })
+	if at < 0 || isTaken || memory.hadDefaultRun {
+		return nil
+	}
+	own := p.underWay[at]
+	if canRepeatLater := 2*own.needs <= p.Deadline().Sub(own.began); canRepeatLater || own.needs > p.timeLeft() {
+		return nil
+	}
+	return &Task{Part: comparePart, Like: defaultPart, OnBaseline: true, Seed: own.Seed, Avoid: own.Avoid, needs: own.needs}
+}
+
+// keptForComparisons is the time that must be left after a run, to compare what it finds. The first
+// run under faults is made anyway.
+func (p *Plan) keptForComparisons(part *progress, needs time.Duration) time.Duration {
+	const least, most = 30 * time.Second, 10 * time.Minute
+	forSteps := min(max(p.Time/8, least), most)
+	switch {
+	case p.baseline == nil, part.name == defaultPart && part.today.begun == 0:
+		return 0
+	case part.name == searchPart:
+		return forSteps
+	case part.name == familiesPart, part.name == extremesPart:
+		return max(forSteps, part.usual)
+	}
+	return max(forSteps, min(needs, most))
+}
+
+func (p *Plan) needsComparison(f *trackedFinding) bool {
+	return f.wasShownBy(p.server) && !f.isGoneOn(p.server) && f.Accepted == ""
+}
+
+// wantsRepeat spares the failures that are no worse than the baseline. An old one is repeated only
+// once a part that has found it has missed it, as it may be fixed.
+func (p *Plan) wantsRepeat(f *trackedFinding) bool {
+	if p.baseline == nil || !f.wantsRepeat(p.server) {
+		return f.wantsRepeat(p.server)
+	}
+	if f.wasShownBy(p.server) { // the comparisons repeat it
+		return false
+	}
+	if standing := p.evidenceOf(f).comparison(); standing != huntreport.Old {
+		return standing != huntreport.Rare
+	}
+	return slices.ContainsFunc(f.Parts, func(name string) bool {
+		if Part(name) == searchPart {
+			return f.absenceOn(p.server).searched
+		}
+		part := p.part(Part(name))
+		return part != nil && part.today.Judged() > part.today.EndedEarly
+	})
+}
+
+// nextComparison is a try of an unsettled failure that takes no longer than longest. The cheapest
+// come first, and then the one that is nearest to its end.
+func (p *Plan) nextComparison(longest time.Duration) *Task {
+	if p.baseline == nil || p.isResting(p.part(comparePart)) {
+		return nil
+	}
+	var chosen *Task
+	var best []int
+	for _, f := range p.failures.all {
+		if !p.needsComparison(f) {
+			continue
+		}
+		e := p.evidenceOf(f)
+		t := p.tryOf(f, e)
+		if t == nil || t.needs > longest {
+			continue
+		}
+		isDecided := e.comparison() != huntreport.Uncompared
+		order := []int{btoi(isDecided), costClass(t.needs), btoi(e.runs >= rareAfter && e.shown == 0), -e.clean, -int(f.Rank)}
+		if chosen == nil || slices.Compare(order, best) < 0 {
+			chosen, best = t, order
+		}
+	}
+	return chosen
+}
+
+// tryOf is a failure's next try; nil if none is due. The baseline comes first, as one sighting there
+// settles it. After that, both builds keep step.
+func (p *Plan) tryOf(f *trackedFinding, e evidence) *Task {
+	canRepeat := f.isOfProbe() || f.Folder != ""
+	cannotBeProbed := f.isOfProbe() && e.clean == 0 && f.today.onBaseline.tries > 0
+	if e.isSettled() || !canRepeat || cannotBeProbed {
+		return nil
+	}
+	limit := mostTries
+	if e.shown == 0 {
+		limit = rareAfter
+	}
+	var due []*Task
+	add := func(today comparisonsToday, onBaseline bool) {
+		if t := p.taskOfTry(f, onBaseline); today.tries < limit && today.undecided < mostUndecided && !p.isCompared(t) {
+			due = append(due, t)
+		}
+	}
+	if e.clean > 0 && e.runs < e.clean {
+		add(f.today.here, false)
+	}
+	if e.clean <= e.runs+1 {
+		add(f.today.onBaseline, true)
+	}
+	if e.clean > 0 && e.runs == e.clean {
+		add(f.today.here, false)
+	}
+	return cmp.Or(due...)
+}
+
+func (p *Plan) taskOfTry(f *trackedFinding, onBaseline bool) *Task {
+	t := &Task{Part: comparePart, Like: repeatPart, OnBaseline: onBaseline, Repeat: f.sought(), needs: f.repeatTakes}
+	if f.isOfProbe() {
+		t.Like, t.Repeat = probePart, nil
+		t.Seed, t.needs = 1, p.part(probePart).usual
+	}
+	return t
+}
+
+// isCompared reports whether a run under way serves a try's purpose. One probe, or one run under
+// faults, shows all of its failures.
+func (p *Plan) isCompared(try *Task) bool {
+	return slices.ContainsFunc(p.underWay, func(t *Task) bool {
+		if t.Part != comparePart || t.OnBaseline != try.OnBaseline {
+			return false
+		}
+		if t.Repeat == nil || try.Repeat == nil {
+			isUnderFaults := try.Repeat != nil && !hasSteps(try.Repeat)
+			return t.Like == try.Like || (t.Like == defaultPart && isUnderFaults)
+		}
+		return t.Repeat.Key() == try.Repeat.Key() || (!hasSteps(try.Repeat) && t.Repeat.Folder == try.Repeat.Folder)
+	})
+}

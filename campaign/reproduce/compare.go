@@ -1,0 +1,128 @@
+package reproduce
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"soak/chaos/scenario"
+	"soak/checkers"
+	"soak/history"
+	"soak/results/again"
+	"soak/results/narrate"
+)
+
+// Comparison makes tries that compare two builds, each of which may have many other defects. Their
+// outcomes do not change the rate that the run's folder keeps.
+type Comparison struct {
+	// Counts reports whether a failure with the stored one's name is the one that is looked for.
+	Counts func(f *checkers.Failure, r *checkers.Report, faults []history.Fault) bool
+	// Adapt changes the stored scenario for the build that is tried. It may be nil.
+	Adapt func(*scenario.Scenario)
+}
+
+// judgeBeside calls a try clean in spite of other failures, unless they may have hidden the stored
+// one. Without that, nothing could be decided on a build with bugs.
+func (c *Case) judgeBeside(t judged, compare *Comparison) (Outcome, string) {
+	var others []string
+	mayHide := false
+	for _, f := range t.report.Failures() {
+		isNamesake := c.isSought(&f)
+		if isNamesake && compare.Counts(&f, t.report, t.faults) {
+			return Shown, narrate.Deed(f.Root.Violation)
+		}
+		others = append(others, f.ID)
+		mayHide = mayHide || (!isNamesake && c.mayHide(&f))
+	}
+	why := cmp.Or(t.report.HarnessError, c.unreached(t))
+	switch {
+	case mayHide, why != "" && others != nil:
+		return Other, strings.Join(others, ", ")
+	case why != "":
+		return Undecided, why
+	}
+	return Clean, strings.Join(others, ", ")
+}
+
+// mayHide reports whether another failure has taken the stored root as its consequence, or may have
+// ended the steps. Steps go past any other difference, and so does a search that has met it.
+func (c *Case) mayHide(other *checkers.Failure) bool {
+	finding := other.Root.Facts.Sequence
+	if finding == nil || c.finding() == nil {
+		return other.Has(c.failure.Root.Checker, c.failure.Root.Violation)
+	}
+	endsSteps := other.Harm == checkers.HarmCrash || other.Harm == checkers.HarmOutage
+	return endsSteps || c.isNew(other.ID)
+}
+
+// unreached says why a try could not have shown the failure. A try on a build without the failure's
+// feature only has to come to its end.
+func (c *Case) unreached(t judged) string {
+	if s := t.run.Search; t.run.OnlySearches() {
+		if s.Cut != "" || s.End == 0 {
+			return cmp.Or(s.Cut, "the run ended early")
+		}
+		if t.report.Outcome == checkers.Inconclusive && c.notOffered(t) == "" {
+			return t.report.Sentence
+		}
+		return ""
+	}
+	if !again.Whole(t.run) {
+		return cmp.Or(t.report.Sentence, "the run ended early")
+	}
+	if c.notOffered(t) != "" {
+		return ""
+	}
+	return cmp.Or(c.uncovered(t), c.unchecked(t), c.unstruck(t))
+}
+
+// unchecked is unjudged for a checker that may have found other violations.
+func (c *Case) unchecked(t judged) string {
+	if verdictOf(t.report, c.failure.Root.Checker).Outcome == checkers.Violated {
+		return ""
+	}
+	return c.unjudged(t)
+}
+
+// notOffered names the request, the setting or the workload that the failure needs, and that the
+// try's build lacks.
+func (c *Case) notOffered(t judged) string {
+	finding, tried := c.finding(), t.run.Search
+	switch {
+	case finding == nil && verdictOf(t.report, c.failure.Root.Checker).Outcome == checkers.NotApplicable:
+		return strings.Join(c.newlyMissing(t), ", ")
+	case finding == nil || tried == nil:
+		return ""
+	case tried.Extremes != nil:
+		return refusedValue(tried.Extremes)
+	}
+	return missingRequest(finding, tried.Tallies)
+}
+
+func refusedValue(trial *history.ExtremesTrial) string {
+	for _, v := range trial.Values {
+		if v.Outcome == history.ValueRefused {
+			return v.Step
+		}
+	}
+	return ""
+}
+
+// missingRequest relies on the tallies having each version that a server advertises.
+func missingRequest(finding *history.SearchFinding, tallies []history.SearchTally) string {
+	if finding.Request == "" || len(tallies) == 0 {
+		return ""
+	}
+	missing := finding.Request
+	for _, tally := range tallies {
+		if tally.Request != finding.Request {
+			continue
+		}
+		if len(finding.Versions) == 0 || slices.Contains(finding.Versions, tally.Version) {
+			return ""
+		}
+		missing = fmt.Sprintf("%s v%d", finding.Request, finding.Versions[0])
+	}
+	return missing
+}
