@@ -3,9 +3,6 @@ package huntreport
 import (
 	"cmp"
 	"slices"
-	"strings"
-
-	"soak/history/triage"
 )
 
 // Key tells findings apart. A name such as records-lost may stand for a known bug and for another.
@@ -31,12 +28,7 @@ func (f *Finding) joins(other *Finding) bool {
 	if f.KnownBug != "" || slices.ContainsFunc(f.Marks, isShared) {
 		return true
 	}
-	if f.Facts.Place != "" && f.Facts.Place == other.Facts.Place {
-		return true
-	}
-	// Many defects spoil the same field, and one that loses data must not hide among them.
-	isOneLoss := (f.rank() == triage.Loss) != (other.rank() == triage.Loss)
-	return !isOneLoss && sameResponse(&f.Facts, &other.Facts)
+	return f.Facts.SameDefect(f.rank(), &other.Facts, other.rank())
 }
 
 // standsApart is the finding's standing if that keeps it from the others, and "" otherwise.
@@ -48,34 +40,6 @@ func (f *Finding) standsApart() Section {
 	}
 	return ""
 }
-
-// sameResponse reports whether the same request was answered wrongly in the same way.
-func sameResponse(a, b *triage.Facts) bool {
-	if a.Request == "" || !strings.EqualFold(a.Request, b.Request) || a.Got != b.Got {
-		return false
-	}
-	if (a.Odd == "") != (b.Odd == "") { // one defect cannot both need an odd request, and do without
-		return false
-	}
-	switch a.Got {
-	case "":
-		return a.Field != "" && strings.EqualFold(a.Field, b.Field)
-	case "NONE":
-		return a.Due != "" && checkBehind(a.Due) == checkBehind(b.Due)
-	case "UNKNOWN_SERVER_ERROR": // any exception gives this code
-		return a.Odd == b.Odd
-	}
-	return a.Due == b.Due || a.Due == "" || b.Due == ""
-}
-
-// sameCheck has the errors that one check of a server gives instead of another, by the state or the
-// version of the request.
-var sameCheck = map[string]string{
-	"UNKNOWN_PRODUCER_ID": "OUT_OF_ORDER_SEQUENCE_NUMBER",
-	"PRODUCER_FENCED":     "INVALID_PRODUCER_EPOCH",
-}
-
-func checkBehind(code string) string { return cmp.Or(sameCheck[code], code) }
 
 // has reports whether two rows are one defect. Exceptions at different places are not, whatever
 // finding would link them, unless both have the sign of one known bug.
