@@ -2,10 +2,11 @@ package hunt
 
 import (
 	"maps"
+	"path/filepath"
 	"slices"
 	"strings"
 
-	"soak/results/gate"
+	"soak/campaign/internal/journal"
 	"soak/results/huntreport"
 )
 
@@ -21,7 +22,7 @@ func (p *Plan) accept(o *Outcome) {
 		f := &o.Findings[i]
 		f.Accepted = owners[f.ID]
 		if check, isOfProbe := strings.CutPrefix(f.ID, probePrefix); isOfProbe {
-			f.Accepted = p.ownerOfCheck(check, o.Wrong)
+			f.Accepted = p.Known.AcceptedCheck(check, o.Wrong, f.Facts, p.now())
 		}
 	}
 	for i := range o.Anomalies {
@@ -35,6 +36,7 @@ func (p *Plan) accept(o *Outcome) {
 
 // acceptOld holds the runs of earlier hunts against today's entries, if they are still there.
 func (p *Plan) acceptOld() {
+	p.acceptOldChecks()
 	byFolder := map[string]map[string]string{}
 	accept := func(f *huntreport.Finding) {
 		if _, isRead := byFolder[f.Folder]; !isRead {
@@ -72,17 +74,36 @@ func (p *Plan) ownersIn(folder string) map[string]string {
 	return owners
 }
 
-// ownerOfCheck is "" unless entries accept all wrong results of a check.
-func (p *Plan) ownerOfCheck(check string, wrong []gate.ProbeResult) (owner string) {
-	for _, result := range wrong {
-		if result.Name != check {
-			continue
-		}
-		at := slices.IndexFunc(p.Known.KnownOfProbe, func(k gate.Known) bool { return k.Accepts(result) })
-		if at < 0 {
-			return ""
-		}
-		owner = p.Known.KnownOfProbe[at].Words()
+// acceptOldChecks holds the last wrong results of the probe on this build against today's entries.
+// The next probe may not reach such a check, and so would leave its standing as it was.
+func (p *Plan) acceptOldChecks() {
+	if p.Known == nil {
+		return
 	}
-	return owner
+	outcomes, _ := Outcomes(p.Dir, p.Shard.String(), p.server.build) // the journal was just read
+	for _, o := range outcomes {
+		for _, found := range o.Findings {
+			check, isOfProbe := strings.CutPrefix(found.ID, probePrefix)
+			if f := p.failures.byKey[found.Key()]; isOfProbe && f != nil {
+				f.Accepted = p.Known.AcceptedCheck(check, o.Wrong, found.Facts, p.now())
+			}
+		}
+	}
+}
+
+// Outcomes reads the runs on one build from the journal in a hunt's folder, the oldest first. A
+// merged hunt has no journal, and so no outcomes.
+func Outcomes(dir, shard, build string) (outcomes []Outcome, err error) {
+	dir, err = filepath.Abs(dir)
+	if err != nil {
+		return nil, err
+	}
+	header := journal.Header{Profile: filepath.Base(dir), Driver: "hunt", Shard: shard}
+	err = journal.Read(dir, header, func(e *entry) error {
+		if e.Run != nil && e.Run.Outcome.Build == build {
+			outcomes = append(outcomes, e.Run.Outcome)
+		}
+		return nil
+	})
+	return outcomes, err
 }

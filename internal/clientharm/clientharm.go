@@ -51,6 +51,16 @@ func (h Harm) Triage() triage.Rank {
 	return triage.UnknownHarm
 }
 
+// OfRank is the harm that has a rank. It is Unknown if none has.
+func OfRank(rank triage.Rank) Harm {
+	for harm, own := range triageRanks {
+		if own == rank {
+			return harm
+		}
+	}
+	return Unknown
+}
+
 // Consequence is what follows for clients from a deviation.
 type Consequence struct {
 	Harm Harm

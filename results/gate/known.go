@@ -10,6 +10,7 @@ import (
 
 	"soak/checkers"
 	"soak/history/triage"
+	"soak/internal/knownfile"
 	"soak/results/measure"
 	"soak/results/narrate"
 	"soak/results/words"
@@ -29,7 +30,8 @@ type FailureUse struct {
 	// AcceptedAs is the failure that the accepting entry names, if that is a broader or older name.
 	AcceptedAs string `json:"accepted_as,omitempty"`
 
-	by []string // all entries that accept a part of it, as Known.Words
+	by       []string // all entries that accept a part of it, as Known.Words
+	knownBug string
 }
 
 // Words name the failure with its total.
@@ -75,9 +77,10 @@ func (k *Known) beyond(scenario string, f *checkers.Failure) string {
 func (p *Plan) accept(a *Attempt, scenario string, rep *checkers.Report, now time.Time) {
 	accepted := map[checkers.Signature]string{} // "" once a violation of it is not
 	for _, f := range rep.Failures() {
-		use, claims := p.claim(&f, scenario, rep, now)
+		use, claims := p.claim(&f, knownBugOf(&f), scenario, rep, now)
 		if use.Known == "" && f.Broad != nil { // the gate file may be older than the split
-			broad, broadClaims := p.claim(f.Broad, scenario, rep, now)
+			// The sign of a known bug in one part of a broad failure accepts no other part.
+			broad, broadClaims := p.claim(f.Broad, "", scenario, rep, now)
 			if broad.Known != "" {
 				use.Known, use.by = broad.Known, broad.by
 				use.Refused, use.AcceptedAs = "", broad.AcceptedAs
@@ -108,6 +111,7 @@ func (p *Plan) accept(a *Attempt, scenario string, rep *checkers.Report, now tim
 }
 
 // Accepted says who answers for each failure of a run that an entry accepts, by the failure's ID.
+// It is for hunts, so an entry also accepts its failure under another name.
 func (p *Plan) Accepted(scenario string, rep *checkers.Report, now time.Time) map[string]string {
 	var a Attempt
 	p.accept(&a, scenario, rep, now)
@@ -115,13 +119,19 @@ func (p *Plan) Accepted(scenario string, rep *checkers.Report, now time.Time) ma
 	for _, f := range a.Failures {
 		owners[f.ID] = f.Known
 	}
+	for _, f := range rep.Failures() {
+		if owners[f.ID] == "" {
+			owners[f.ID] = p.acceptAlike(&f, scenario, now)
+		}
+	}
 	return owners
 }
 
 // claim finds the entries that accept a failure, and each of its violations.
-func (p *Plan) claim(f *checkers.Failure, scenario string, rep *checkers.Report, now time.Time) (use FailureUse, claims []claim) {
+func (p *Plan) claim(f *checkers.Failure, knownBug, scenario string, rep *checkers.Report, now time.Time) (use FailureUse, claims []claim) {
 	use = FailureUse{ID: f.ID, Harm: f.Harm, Rank: f.Rank, Lost: f.Lost, Losses: f.Losses, Violations: f.Violations}
 	use.Sentence = narrate.Deed(f.Worst.Violation)
+	use.knownBug = knownBug
 	find := func(names func(*Known) bool) string {
 		for i := range p.Known {
 			if k := &p.Known[i]; names(k) {
@@ -134,7 +144,7 @@ func (p *Plan) claim(f *checkers.Failure, scenario string, rep *checkers.Report,
 		}
 		return ""
 	}
-	whole, all := find(func(k *Known) bool { return k.names(f, now) }), true
+	whole, all := find(func(k *Known) bool { return k.names(f, now) || k.acceptsBug(knownBug, now) }), true
 	if whole != "" {
 		use.by = []string{whole}
 	}
@@ -246,17 +256,7 @@ func (r *Result) accepted() string {
 	return strings.Join(parts, ", ")
 }
 
-// acceptedDays is how long a printed entry lasts.
-const acceptedDays = 30
-
-// lossLimit leaves room for chance, as losses vary from run to run. It stays below the loss of
-// everything, unless that is what happened.
-func (f *Failure) lossLimit() int64 {
-	if f.Lost > 0 && f.acked > 0 {
-		return max(f.Losses, min(2*f.Losses, f.acked-1))
-	}
-	return 2 * f.Losses
-}
+func (f *Failure) lossLimit() int64 { return knownfile.LossLimit(f.Losses, f.Lost, f.acked) }
 
 // yamlWord quotes what YAML or a page could take for more than a word.
 func yamlWord(text string) string {
@@ -269,7 +269,7 @@ func yamlWord(text string) string {
 // Entries are the lines of a gate file that would accept what has failed the gate, and no more; ""
 // if nothing has.
 func (r *Result) Entries() string {
-	text, expires := "", r.Started.AddDate(0, 0, acceptedDays).Format(time.DateOnly)
+	text, expires := "", r.Started.AddDate(0, 0, knownfile.Days).Format(time.DateOnly)
 	for _, f := range r.Failures() {
 		if f.Known != "" {
 			continue
@@ -329,7 +329,7 @@ func (r *Result) alsoAccepted(k *Known) string {
 
 // shows is true for an attempt with the failure, even if that has exceeded the entry's limits.
 func (a *Attempt) shows(k *Known) bool {
-	return slices.ContainsFunc(a.Failures, func(f FailureUse) bool { return f.ID == k.Failure }) ||
+	return slices.ContainsFunc(a.Failures, func(f FailureUse) bool { return f.ID == k.Failure || k.isForBug(f.knownBug) }) ||
 		slices.ContainsFunc(a.Findings, func(f FindingUse) bool {
 			return f.Signature == k.Signature() || strings.HasPrefix(f.Signature, k.Signature()+" @ ")
 		})

@@ -31,7 +31,10 @@ func fieldNames(t *testing.T, read func(*yamlfile.Object)) (names []string) {
 // The code gives the fields and where they may stand. The page gives the meanings.
 func TestManualListsTheFields(t *testing.T) {
 	const page = "docs/gate.md"
-	ofGate := fieldNames(t, func(o *yamlfile.Object) { new(Plan).read(o, time.Time{}) })
+	ofGate := fieldNames(t, func(o *yamlfile.Object) {
+		new(Plan).readRuns(o)
+		new(Plan).readKnown(o, time.Time{})
+	})
 	ofEntry := fieldNames(t, func(o *yamlfile.Object) { new(Entry).read(o, Entry{}) })
 	ofCluster := fieldNames(t, new(Running).read)
 

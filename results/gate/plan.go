@@ -7,6 +7,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/knownfile"
 	"soak/internal/runspec"
 	"soak/internal/shard"
 	"soak/results"
@@ -123,10 +124,11 @@ func parseThreshold(d measure.Definition, text string) (Threshold, error) {
 	return t, fmt.Errorf("%q does not begin with <, <=, > or >=", text)
 }
 
-// Known is a failure that somebody answers for, until a day. It names the failure's identity, or
-// else a signature.
+// Known is a failure that somebody answers for, until a day. It names the failure's identity, a
+// signature, or known bugs of Kafka.
 type Known struct {
 	Failure       string `json:"failure,omitempty"`
+	KnownBug      string `json:"known_bug,omitempty"`      // the name of one, or "all"
 	Scenario      string `json:"scenario,omitempty"`       // "": in any
 	MaxLost       *int64 `json:"max_lost,omitempty"`       // records in one run; nil: any number
 	MaxViolations int64  `json:"max_violations,omitempty"` // in one run; 0: any number
@@ -139,12 +141,18 @@ type Known struct {
 	Why     string    `json:"why,omitempty"`
 
 	probe *probeLimits // nil unless Failure names a check of the probe
+	facts *defectFacts // nil: it accepts no other name
 }
 
 // Signature is what it matches, as people write it.
 func (k *Known) Signature() string {
-	if k.Failure != "" {
+	switch {
+	case k.Failure != "":
 		return k.Failure
+	case k.KnownBug == knownfile.AllBugs:
+		return "any-known-bug-of-Kafka"
+	case k.KnownBug != "":
+		return k.KnownBug
 	}
 	if k.Place == "" {
 		return k.Checker + "/" + k.Kind

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"soak/internal/clientharm"
+	"soak/internal/knownfile"
 	"soak/internal/yamlfile"
 )
 
@@ -82,6 +83,6 @@ func (r ProbeResult) Entry(now time.Time) string {
 	if len(r.Versions) > 0 {
 		versions = ", versions: " + strings.ReplaceAll(fmt.Sprint(r.Versions), " ", ", ")
 	}
-	expires := now.AddDate(0, 0, acceptedDays).Format(time.DateOnly)
+	expires := now.AddDate(0, 0, knownfile.Days).Format(time.DateOnly)
 	return fmt.Sprintf("  - {probe: %s%s, harm: %s, owner: YOU, expires: %s}\n", r.Name, versions, r.Harm, expires)
 }

@@ -39,6 +39,23 @@ const manual = "docs/gate.md shows a gate file"
 // Load reads a gate file. Every error is a *results.Problem that names the line. now is what known
 // failures are held against.
 func Load(path string, now time.Time) (*Plan, error) {
+	src, err := readFile(path)
+	if err != nil {
+		return nil, err
+	}
+	return Parse(path, src, now)
+}
+
+// LoadKnown is Load for those who use only known_failures. The file needs no scenarios.
+func LoadKnown(path string, now time.Time) (*Plan, error) {
+	src, err := readFile(path)
+	if err != nil {
+		return nil, err
+	}
+	return ParseKnown(path, src, now)
+}
+
+func readFile(path string) ([]byte, error) {
 	info, err := os.Stat(path)
 	if err == nil && (!info.Mode().IsRegular() || info.Size() > maxFile) {
 		return nil, &results.Problem{Msg: fmt.Sprintf("%s is no gate file: want a regular file of at most %d MiB", path, maxFile>>20), Hint: manual}
@@ -47,21 +64,39 @@ func Load(path string, now time.Time) (*Plan, error) {
 	if err != nil {
 		return nil, &results.Problem{Msg: "reading the gate file", Err: err, Hint: manual}
 	}
-	return Parse(path, src, now)
+	return src, nil
 }
 
 // Parse reads a gate file's text.
 func Parse(file string, src []byte, now time.Time) (*Plan, error) {
+	return parse(file, src, func(p *Plan, o *yamlfile.Object) {
+		p.readRuns(o)
+		if len(p.Entries) == 0 {
+			o.Fail("scenarios", "scenarios: [quick]", "scenarios: want at least one")
+		}
+		p.readKnown(o, now)
+	})
+}
+
+// ParseKnown is Parse for a text that needs no scenarios.
+func ParseKnown(file string, src []byte, now time.Time) (*Plan, error) {
+	return parse(file, src, func(p *Plan, o *yamlfile.Object) {
+		p.readRuns(o)
+		p.readKnown(o, now)
+	})
+}
+
+func parse(file string, src []byte, read func(*Plan, *yamlfile.Object)) (*Plan, error) {
 	base := filepath.Base(file)
 	p := &Plan{File: file, Name: strings.TrimSuffix(base, filepath.Ext(base))}
-	err := yamlfile.Read(file, "the gate", src, func(o *yamlfile.Object) { p.read(o, now) })
+	err := yamlfile.Read(file, "the gate", src, func(o *yamlfile.Object) { read(p, o) })
 	if e := (*yamlfile.Error)(nil); errors.As(err, &e) {
 		return nil, &results.Problem{Msg: e.Error(), Hint: cmp.Or(e.Hint, manual)}
 	}
 	return p, err
 }
 
-func (p *Plan) read(o *yamlfile.Object, now time.Time) {
+func (p *Plan) readRuns(o *yamlfile.Object) {
 	o.Text("name", &p.Name, p.Name)
 	var common Entry
 	common.shared(o)
@@ -69,16 +104,19 @@ func (p *Plan) read(o *yamlfile.Object, now time.Time) {
 	p.budgetLine = o.Line("time_budget")
 	yamlfile.Number(o, "retry_inconclusive", &p.Retry, 0, 0, maxRetry)
 	yamlfile.List(o, "scenarios", "scenario", &p.Entries, func(o *yamlfile.Object, e *Entry) { e.read(o, common) })
-	if len(p.Entries) == 0 {
-		o.Fail("scenarios", "scenarios: [quick]", "scenarios: want at least one")
+	for i := range p.Entries {
+		p.Entries[i].position = i + 1
 	}
+}
+
+func (p *Plan) readKnown(o *yamlfile.Object, now time.Time) {
 	var scenarios []string
 	for i := range p.Entries {
-		p.Entries[i].position, scenarios = i+1, append(scenarios, p.Entries[i].Scenario)
+		scenarios = append(scenarios, p.Entries[i].Scenario)
 	}
 	yamlfile.List(o, "known_failures", "known failure", &p.Known, func(o *yamlfile.Object, k *Known) {
 		k.read(o, now)
-		if k.Scenario != "" && !slices.Contains(scenarios, k.Scenario) {
+		if k.Scenario != "" && scenarios != nil && !slices.Contains(scenarios, k.Scenario) {
 			o.Fail("scenario", "the gate has "+strings.Join(slices.Compact(scenarios), ", "), "the gate has no scenario %q", k.Scenario)
 		}
 		// Released files with such a signature were taken, so they still are.
@@ -243,8 +281,11 @@ func (k *Known) read(o *yamlfile.Object, now time.Time) {
 	o.Text("owner", &k.Owner, "")
 	o.Text("expires", &expires, "")
 	o.Text("why", &k.Why, "")
+	o.Object("facts", false, k.readFacts)
+	isForProbe := k.readProbe(o)
+	isForKnownBug := k.readKnownBug(o)
 	switch {
-	case k.readProbe(o):
+	case isForProbe, isForKnownBug:
 	case k.Failure == "":
 		k.readSignature(o, signature)
 	case signature != "":

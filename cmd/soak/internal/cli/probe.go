@@ -86,7 +86,7 @@ func probeCommand(e *env) *cobra.Command {
 	fs.DurationVar(&f.timeout, "timeout", probe.DefaultTimeout, "timeout for a response, and for retries after a retriable error")
 	positive(fs, "timeout")
 	fs.StringVar(&f.only, "check", "", "run only the check with this name, and what it builds on")
-	fs.StringVar(&f.known, "known", "", "accept the wrong results that this gate file lists in known_failures")
+	fs.StringVar(&f.known, "known", "", "accept the wrong results that this file lists in known_failures")
 	fs.BoolVar(&f.markdown, "markdown", false, "print a bug report, with a Go test for each wrong result")
 	f.search.add(e, c)
 	e.jsonFlag(c, "print one JSON object, with a request and its response for each result; with --search, lines as soak run does")

@@ -14,7 +14,7 @@ func knownOfProbe(file string) ([]gate.Known, error) {
 	if file == "" {
 		return nil, nil
 	}
-	plan, err := gate.Load(file, time.Now())
+	plan, err := gate.LoadKnown(file, time.Now())
 	if err != nil {
 		return nil, err
 	}
