@@ -79,7 +79,7 @@ func (e *env) commands() *cobra.Command {
 	root.SetHelpFunc(e.help)
 	root.SetFlagErrorFunc(flagFailure)
 	root.AddCommand(
-		runCommand(e), huntCommand(e), appCommand(e), inspectCommand(e), probeCommand(e), checkCommand(e), explainCommand(e), reportCommand(e), listCommand(e), compareCommand(e), gateCommand(e), mergeCommand(e), pruneCommand(e),
+		runCommand(e), huntCommand(e), acceptCommand(e), appCommand(e), inspectCommand(e), probeCommand(e), checkCommand(e), explainCommand(e), reportCommand(e), listCommand(e), compareCommand(e), gateCommand(e), mergeCommand(e), pruneCommand(e),
 		exportCommand(e), importCommand(e), campaignCommand(e), reproduceCommand(e), replayCommand(e), shrinkCommand(e), selftestCommand(e), clusterCommand(e),
 		scenariosCommand(e), profilesCommand(e), faultsCommand(e), checkersCommand(e), bugsCommand(e), doctorCommand(e), healCommand(e), cleanCommand(e), completionCommand(e), versionCommand(e),
 	)

@@ -21,7 +21,7 @@ func under(heading, names string) section { return section{heading, strings.Fiel
 // helpSections sorts the commands or flags of the long help texts, by the command's path.
 var helpSections = map[string][]section{
 	"soak": {
-		under("test", "run hunt app inspect probe cluster campaign gate merge"),
+		under("test", "run hunt accept app inspect probe cluster campaign gate merge"),
 		under("investigate a run", "explain report reproduce shrink replay compare check"),
 		under("stored runs", "list export import prune"),
 		under("recover", "heal clean doctor"),

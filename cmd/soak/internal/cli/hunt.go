@@ -80,7 +80,7 @@ func huntCommand(e *env) *cobra.Command {
 	fs.IntVar(&f.options.Jobs, "jobs", 0, "number of clusters at a time (default: as many as the machine has room for, if the profile has side_by_side)")
 	positive(fs, "time", "jobs", "nodes")
 	shardFlag(fs, "seed, trial or crash point")
-	fs.StringVar(&f.known, "known", "", "accept the failures that this gate file lists in known_failures")
+	fs.StringVar(&f.known, "known", "", "accept the failures that this file lists in known_failures; soak accept writes it")
 	fs.StringArrayVar(&f.options.Forget, "forget", nil, "first drop this failure from the memory of earlier hunts; may be repeated")
 	fs.StringVar(&e.out, "out", defaultOut, "folder for the history, and for the hunt's own folder hunt-PROFILE")
 	e.coverageFlag(fs)
@@ -110,7 +110,7 @@ func (f *huntFlags) check(fs *pflag.FlagSet) (err error) {
 		return err
 	}
 	if f.known != "" {
-		if f.options.Known, err = gate.Load(f.known, time.Now()); err != nil {
+		if f.options.Known, err = gate.LoadKnown(f.known, time.Now()); err != nil {
 			return err
 		}
 	}
@@ -149,7 +149,7 @@ func (e *env) hunt(f *huntFlags) (int, error) {
 		return 0, err
 	}
 	e.sayOfFiles(f.Config, profile)
-	code := e.stop.or(shardExit(o.Shard, e.concludeHunt(result, o.Dir)))
+	code := e.stop.or(shardExit(o.Shard, e.concludeHunt(result, o.Dir, f.known)))
 	if err != nil {
 		failed, _, _ := explain(err)
 		code = stronger(code, e.fail(exitcode.Wrap(failed, "the hunt stopped early", err, "")))
@@ -194,7 +194,7 @@ var huntExits = map[huntreport.Verdict]int{
 }
 
 // concludeHunt prints a result, adds it to the history, and returns its exit code.
-func (e *env) concludeHunt(r *huntreport.Result, dir string) int {
+func (e *env) concludeHunt(r *huntreport.Result, dir, known string) int {
 	if r.Shard == "" { // the merge adds the whole
 		line := r.HistoryLine(filepath.Base(dir))
 		if _, err := ledger.Renew(e.out, ledger.Options{Patience: afterGate, UnderWay: owner.Alive, Hunt: line}); err != nil {
@@ -208,6 +208,8 @@ func (e *env) concludeHunt(r *huntreport.Result, dir string) int {
 	lines := show.Hunt(e.style(), r, filepath.Join(dir, results.ReportFile))
 	if r.Shard != "" {
 		lines = append(lines, "this is shard "+r.Shard+"; for the verdict: "+shell.Command(append(e.program(), "merge")...)+" FOLDER...")
+	} else if r.Verdict == huntreport.Violated {
+		lines = append(lines, e.acceptHint(dir, known))
 	}
 	_ = e.print("%s\n", strings.Join(lines, "\n"))
 	return huntExits[r.Verdict]
@@ -219,5 +221,5 @@ func (e *env) mergeHunt(set *shard.Set) (int, error) {
 		return 0, err
 	}
 	defer e.mergeCoverage(set, dir)
-	return e.stop.or(e.concludeHunt(merged, dir)), nil
+	return e.stop.or(e.concludeHunt(merged, dir, "")), nil
 }
