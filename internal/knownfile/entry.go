@@ -1,6 +1,6 @@
 // Package knownfile writes entries of known_failures into a user's file. `soak accept` calls it.
 //
-//	entry := knownfile.Entry{Failure: "records-lost", MaxLost: 4, Owner: "ana", Expires: "2030-12-31"}
+//	entry := knownfile.Entry{Failure: "records-lost", MaxLost: 4, Owner: "ana", Expires: day}
 //	extended, err := knownfile.Extend(src, []knownfile.Entry{entry})
 //
 // It must not decide what an entry accepts. Package gate reads the file, and does that.

@@ -1,7 +1,7 @@
 // Package accept turns the failures of a hunt into entries of known_failures, for `soak accept`.
 //
 //	h, err := accept.Open(dir)
-//	added, err := h.Accept(accept.Options{File: "known.yaml", Owner: "ana", Expires: "2030-12-31"}, now)
+//	added, err := h.Accept(accept.Options{File: "known.yaml", Owner: "ana", Expires: day}, now)
 //
 // It only adds to the user's file. It must not change, renew or remove an entry.
 package accept
