@@ -1,6 +1,7 @@
 package accept
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"slices"
@@ -11,9 +12,11 @@ import (
 
 	"soak/campaign/hunt"
 	"soak/checkers"
+	"soak/history"
 	"soak/history/triage"
 	"soak/internal/clientharm"
 	"soak/internal/yamlfile"
+	"soak/results"
 	"soak/results/gate"
 	"soak/results/huntreport"
 )
@@ -183,5 +186,39 @@ func TestAFileThatCannotBeExtendedStaysAsItIs(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) || string(after) != before {
 			t.Errorf("%q became %q: %v", before, after, err)
 		}
+	}
+}
+
+// storeLoss stores a run that has lost so many records, and returns its finding.
+func storeLoss(t *testing.T, dir string, records int64) huntreport.Finding {
+	t.Helper()
+	folder, err := results.Create(dir, "kill", &history.Run{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	verdict := checkers.Verdict{
+		Checker: checkers.AckedRecords, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: "lost-tail"}},
+		Totals: checkers.Totals{Violations: 1, Lost: checkers.Lost{Records: records}},
+	}
+	text, err := json.Marshal(checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{verdict}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	write(t, filepath.Join(folder.Path(), results.VerdictFile), string(text))
+	finding := found("records-lost")
+	finding.Folder = folder.Name()
+	return finding
+}
+
+func TestTheLimitOfLossesCoversTheWorstKeptRun(t *testing.T) {
+	dir, o := t.TempDir(), optionsIn(t)
+	h := huntWith(huntreport.Failure{Finding: storeLoss(t, dir, 2)})
+	h.dir = dir
+	if got := subjects(t, h, o); !slices.Equal(got, []string{`failure: "records-lost", max_lost: 4`}) {
+		t.Errorf("added %q", got)
+	}
+	h.outcomes = []hunt.Outcome{{Findings: []huntreport.Finding{storeLoss(t, dir, 30)}}}
+	if got := subjects(t, h, o); !slices.Equal(got, []string{`failure: "records-lost", max_lost: 60`}) {
+		t.Errorf("after a greater loss, added %q", got)
 	}
 }
