@@ -47,9 +47,9 @@ func Open(dir string) (*Hunt, error) {
 	return h, nil
 }
 
+// failsHunt is also true for what a comparison with a baseline cannot decide.
 func failsHunt(f *huntreport.Finding) bool {
-	failing := []huntreport.Section{huntreport.SectionNew, huntreport.SectionOpen, huntreport.SectionKnown}
-	return slices.Contains(failing, f.Section())
+	return f.Fails() || f.Section() == huntreport.SectionUncompared
 }
 
 // defect is the findings of one row, without those that may follow from it.
