@@ -35,14 +35,16 @@ func (b *failureBook) keeps(folder string) bool {
 	return slices.ContainsFunc(b.all, func(f *trackedFinding) bool { return slices.ContainsFunc(f.examples, isIt) })
 }
 
-// take counts the findings and the clean repeats of a run. It returns how many are new.
-func (b *failureBook) take(t *Task, o *Outcome, huntBegan time.Time) (fresh int) {
+// take counts the findings and the clean repeats of a run. It returns the new findings.
+func (b *failureBook) take(t *Task, o *Outcome, huntBegan time.Time) (fresh []huntreport.Finding) {
 	server := o.server()
 	for _, f := range b.all {
 		f.reopenOn(server) // a hunt in pods learns its build only now
 	}
 	for _, found := range o.Findings {
-		fresh += btoi(b.see(found, t.kind(), o, huntBegan))
+		if b.see(found, t.kind(), o, huntBegan) {
+			fresh = append(fresh, found)
+		}
 	}
 	isWholeSearch := t.Part == searchPart && !t.Quick && o.isJudged() && !o.Blocked && !o.CutShort
 	for _, f := range b.all {

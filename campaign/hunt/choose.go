@@ -136,7 +136,8 @@ func (p *Plan) nextOfParts() *Task {
 	candidates := slices.Clone(p.parts)
 	slices.SortStableFunc(candidates, func(a, b *progress) int {
 		if p.turns(a) > 0 && p.turns(b) > 0 {
-			return cmp.Compare(p.spent(a)/a.weight(), p.spent(b)/b.weight())
+			byLag := cmp.Compare(btoi(p.isBehindItsRuns(b)), btoi(p.isBehindItsRuns(a)))
+			return cmp.Or(byLag, cmp.Compare(p.spent(a)/a.weight(), p.spent(b)/b.weight()))
 		}
 		return cmp.Or(cmp.Compare(p.turns(a), p.turns(b)), p.byFirstTurn(a, b))
 	})
@@ -196,10 +197,17 @@ func (p *Plan) taskOf(part *progress) (t *Task, why string) {
 	case nightPart:
 		t.Length = (p.Time / 4).Truncate(nightRound)
 		t.needs = t.Length * 4 / 3
+	case oldAgePart:
+		if t.Seed%2 == 0 { // it has all nodes, and ages far slower than the single one before
+			t.needs = max(t.needs, 2*part.usual)
+		}
 	case extremesPart, randomPart, pointsPart:
 		if !p.addStep(part, t) {
 			return nil, ""
 		}
+	}
+	if part.isSweep() && part.today.begun > 0 && t.needs > p.leftOfSweep(part) {
+		return nil, ""
 	}
 	if t.needs+p.keptForComparisons(part, t.needs) > p.timeLeft() {
 		return nil, "no time was left for it: a run needs about " + huntreport.Length(t.needs.Seconds())
@@ -258,7 +266,7 @@ func (p *Plan) addStep(part *progress, t *Task) bool {
 		t.needs = max(length, part.usual)
 	}
 	if part.name == extremesPart { // it may shrink for long, and keeps what it has settled
-		t.Length = max(timeLeft-part.usual, part.usual).Round(time.Second)
+		t.Length = max(min(timeLeft, p.leftOfSweep(part))-part.usual, part.usual).Round(time.Second)
 		t.needs = min(t.needs, 2*part.usual)
 	}
 	return found

@@ -20,10 +20,10 @@
 //   - A run on the baseline changes nothing of what is known about the hunted server.
 //
 // Files: parts.go (the table of parts), task.go (what the halves exchange); server.go, runs.go,
-// probe.go, families.go and findings.go (one run); plan.go (its bookkeeping), choose.go (what comes
-// next), progress.go (what a part has done), refusals.go, undecided.go (runs on a busy machine),
-// failures.go (one failure over many hunts), examples.go (its runs), book.go (all failures),
-// forget.go, accept.go, result.go, folders.go; baseline.go (the other server), causes.go (losses by
-// their faults), builds.go (what each build has shown), compare.go (old or new), comparisons.go
-// (their runs); local.go (Run), shards.go (Merge).
+// probe.go, families.go and findings.go (one run); plan.go (its bookkeeping), choose.go (what
+// comes next), weights.go (each part's time), progress.go (what a part has done), refusals.go,
+// undecided.go (runs on a busy machine), failures.go (one failure over many hunts), examples.go
+// (its runs), book.go (all failures), forget.go, accept.go, result.go, folders.go; baseline.go
+// (the other server), causes.go (losses by their faults), builds.go (what each build has shown),
+// compare.go (old or new), comparisons.go (their runs); local.go (Run), shards.go (Merge).
 package hunt

@@ -37,6 +37,8 @@ type partInfo struct {
 	proof string
 }
 
+func (p *partInfo) isSweep() bool { return p.name == extremesPart || p.name == pointsPart }
+
 // parts has the cheapest first.
 var parts = []partInfo{
 	{name: probePart, unit: "check", usual: 10 * time.Second, proof: "the probe"},

@@ -129,7 +129,7 @@ func newPlan(o Options, now func() time.Time) *Plan {
 	p.failures.byKey = map[string]*trackedFinding{}
 	p.builds.beginHunt("", "")
 	for _, info := range parts {
-		part := &progress{partInfo: info, novelty: 1}
+		part := &progress{partInfo: info}
 		if info.survey > 0 {
 			part.planner = servers.NewPlanner(o.Shard)
 		}

@@ -15,6 +15,7 @@ import (
 	"soak/campaign/servers"
 	"soak/checkers"
 	"soak/history"
+	"soak/history/triage"
 	"soak/internal/extreme"
 	"soak/internal/series"
 	"soak/internal/shard"
@@ -283,7 +284,7 @@ func TestEachPartRunsAndTheHuntEndsInTime(t *testing.T) {
 }
 
 func TestTimeGoesWhereSituationsAreNew(t *testing.T) {
-	for _, fresh := range []Part{searchPart, randomPart} {
+	for _, fresh := range []Part{searchPart, familiesPart} {
 		s := newFakeServer(t)
 		s.change = func(task *Task, o *Outcome) {
 			if task.Part == fresh {
@@ -291,9 +292,56 @@ func TestTimeGoesWhereSituationsAreNew(t *testing.T) {
 			}
 		}
 		r := s.hunt(110 * time.Minute)
-		stale := map[Part]Part{searchPart: randomPart, randomPart: searchPart}[fresh]
-		if more, less := partOf(r, fresh).Seconds, partOf(r, stale).Seconds; more < 2*less || partOf(r, stale).Judged() < 2 {
+		stale := map[Part]Part{searchPart: familiesPart, familiesPart: searchPart}[fresh]
+		if more, less := partOf(r, fresh).Seconds, partOf(r, stale).Seconds; more < 1.5*less || partOf(r, stale).Judged() < 2 {
 			t.Errorf("%s got %.0f s, and %s %.0f s in %d runs", fresh, more, stale, less, partOf(r, stale).Judged())
+		}
+	}
+}
+
+// findsEachRun makes each run of a part show a failure that no run has shown.
+func findsEachRun(s *fakeServer, part Part, odd string) {
+	count := 0
+	s.change = func(task *Task, o *Outcome) {
+		if task.Part == part && !task.surveys() {
+			count++
+			o.Verdict = huntreport.Violated
+			o.Findings = []huntreport.Finding{{ID: fmt.Sprint("refused:", count), Facts: triage.Facts{Odd: odd}}}
+		}
+	}
+}
+
+func TestTimeGoesToHarmfulFailuresBeforeOddOnes(t *testing.T) {
+	seconds := map[string]float64{}
+	for _, odd := range []string{"", "version 0"} {
+		s := newFakeServer(t)
+		findsEachRun(s, familiesPart, odd)
+		seconds[odd] = partOf(s.hunt(110*time.Minute), familiesPart).Seconds
+	}
+	if seconds[""] < 1.5*seconds["version 0"] {
+		t.Errorf("the families got %v s, by what their failures need", seconds)
+	}
+}
+
+func TestAnHourHasTwelveRandomScenariosAndASixthForASweep(t *testing.T) {
+	s := newFakeServer(t)
+	findsEachRun(s, extremesPart, "")
+	finds := s.change
+	s.change = func(task *Task, o *Outcome) {
+		finds(task, o)
+		if task.Part == extremesPart && !task.surveys() { // so that the sweep never ends
+			o.Learned, o.CutShort = nil, true
+		}
+	}
+	r := s.hunt(time.Hour)
+	const sixthOfTwoCores = 2 * 3600 / 6
+	random, sweep := partOf(r, randomPart), partOf(r, extremesPart)
+	if random.Judged() < 12 || sweep.Seconds > sixthOfTwoCores || sweep.Seconds < sixthOfTwoCores/2 {
+		t.Errorf("%d random scenarios, and %.0f s for the sweep", random.Judged(), sweep.Seconds)
+	}
+	for _, p := range r.Parts {
+		if p.Cut > 0 {
+			t.Errorf("%s began a run that could not end", p.Name)
 		}
 	}
 }

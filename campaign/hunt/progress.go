@@ -20,7 +20,7 @@ type progress struct {
 	lastRun   time.Time // when the hunt of its last run began
 	lastBuild string
 	took      []time.Duration // its last runs, without surveys
-	novelty   float64         // how much of its last run was new, from 0 to 1
+	yield     recentYield
 
 	today partTally
 }
@@ -42,27 +42,20 @@ func (p *progress) beginHunt() {
 	p.today = partTally{Part: huntreport.Part{Name: string(p.name), Unit: p.unit, Proof: p.proof, Runs: map[huntreport.Verdict]int{}}}
 }
 
-// weight says how much time the part deserves beside the others.
-func (p *progress) weight() float64 {
-	weight := p.share * (floorShare + p.novelty)
-	if p.today.foundNew {
-		weight *= 2
-	}
-	return weight
-}
-
-// needs estimates a run by the median of the last ones: one that hung must not keep the part away.
+// needs estimates a run by the slowest of the last ones, so that none begins that cannot end. One
+// that hung must not keep the part away, so it counts as twice the median at most.
 func (p *progress) needs() time.Duration {
 	if len(p.took) == 0 {
 		return p.usual
 	}
-	return slices.Sorted(slices.Values(p.took))[len(p.took)/2]
+	sorted := slices.Sorted(slices.Values(p.took))
+	return min(sorted[len(sorted)-1], 2*sorted[len(sorted)/2])
 }
 
 // firstSeenCounts are what a run has shown for the first time.
 type firstSeenCounts struct {
 	situations, of int
-	failures       int
+	failures       []huntreport.Finding
 }
 
 // count takes the outcome of one of the part's runs.
@@ -120,7 +113,8 @@ func (p *progress) countRun(t *Task, o *Outcome, fresh firstSeenCounts) {
 	today.Starved += btoi(o.Starved)
 	today.EndedEarly += btoi(o.Verdict == huntreport.Violated && o.Blocked)
 	today.NewSituations += fresh.situations
-	today.foundNew = fresh.failures > 0
+	today.foundNew = len(fresh.failures) > 0
+	p.yield.add(o, fresh)
 	if !o.isJudged() {
 		today.Note = cmp.Or(today.Note, "a run had no verdict: "+o.Why)
 	}
@@ -136,9 +130,6 @@ func (p *progress) countRun(t *Task, o *Outcome, fresh firstSeenCounts) {
 	case "seed":
 		today.Tried++
 		today.Seeds = append(today.Seeds, t.Seed)
-		ofSituations := float64(fresh.situations) / float64(max(1, fresh.of))
-		ofLines := min(1, float64(o.NewLines)/linesOfANovelRun)
-		p.novelty = max(ofSituations, ofLines)
 	}
 	isKnownBug := func(f huntreport.Finding) bool { return f.KnownBug != "" }
 	showsOldKnownBugs := slices.ContainsFunc(o.Findings, isKnownBug) && !today.foundNew
