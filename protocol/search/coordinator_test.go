@@ -25,6 +25,9 @@ type withNewGroups struct {
 	loading map[string]bool                   // groups
 
 	describesTwice bool // it may come with another flaw
+
+	shareGroups map[string]*fakeShareGroup // nil: it has none
+	shareDelay  time.Duration              // from a share member's join until it gets partitions
 }
 
 type fakePartition struct {
@@ -101,7 +104,11 @@ func (c *newGroupsConn) Await(ctx context.Context, patience time.Duration) (kmsg
 func (c *withNewGroups) overhear(req kmsg.Request, resp kmsg.Response) {
 	switch resp := resp.(type) {
 	case *kmsg.ApiVersionsResponse:
-		for _, key := range []kmsg.Key{kmsg.ConsumerGroupHeartbeat, kmsg.ConsumerGroupDescribe} {
+		keys := []kmsg.Key{kmsg.ConsumerGroupHeartbeat, kmsg.ConsumerGroupDescribe}
+		if c.shareGroups != nil {
+			keys = append(keys, kmsg.ShareGroupHeartbeat, kmsg.ShareGroupDescribe)
+		}
+		for _, key := range keys {
 			resp.ApiKeys = append(resp.ApiKeys, kmsg.ApiVersionsResponseApiKey{ApiKey: int16(key), MaxVersion: 1})
 		}
 	case *kmsg.CreateTopicsResponse:
@@ -132,6 +139,12 @@ func (c *withNewGroups) serves(req kmsg.Request, resp kmsg.Response) bool {
 		return true
 	case *kmsg.ConsumerGroupDescribeRequest:
 		c.describe(req, resp.(*kmsg.ConsumerGroupDescribeResponse))
+		return true
+	case *kmsg.ShareGroupHeartbeatRequest:
+		c.shareHeartbeat(req, resp.(*kmsg.ShareGroupHeartbeatResponse))
+		return true
+	case *kmsg.ShareGroupDescribeRequest:
+		c.describeShares(req, resp.(*kmsg.ShareGroupDescribeResponse))
 		return true
 	case *kmsg.JoinGroupRequest:
 		var subscribed kmsg.ConsumerMemberMetadata

@@ -65,6 +65,9 @@ func (p *play) prepareByRules(ctx context.Context, s *step) *protocolrules.Breac
 	}
 	topics := map[string]protocolrules.Topic{}
 	for name, t := range w.topics {
+		if t.deleted {
+			w.ruledGroups.NoteDeletion(w.fullName(name))
+		}
 		if !t.exists {
 			continue
 		}
@@ -82,13 +85,21 @@ func (p *play) prepareByRules(ctx context.Context, s *step) *protocolrules.Breac
 	}
 	for _, named := range slices.Concat(s.fields.list("Groups"), s.fields.list("GroupIDs")) {
 		name, _ := named.(symbol)
-		group := w.fullName(name.name)
-		settle := func() *protocolrules.Breach { return w.ruledGroups.Settle(group) }
-		if breach := p.awaitRules(ctx, p.settlingTime(group), settle); breach != nil {
+		if breach := p.settle(ctx, w.fullName(name.name)); breach != nil {
 			return breach
 		}
 	}
 	return nil
+}
+
+// settle returns why a group is not settled in time; nil if it is.
+func (p *play) settle(ctx context.Context, group string) *protocolrules.Breach {
+	check := func() *protocolrules.Breach { return p.world.ruledGroups.Settle(group) }
+	breach := p.awaitRules(ctx, p.settlingTime(group), check)
+	if breach != nil && breach.Grace > 0 {
+		return p.awaitRules(ctx, breach.Grace, check)
+	}
+	return breach
 }
 
 // settlingTime allows for a new assignment once a second, and for a regex that is resolved every 10

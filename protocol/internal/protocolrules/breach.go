@@ -3,6 +3,7 @@ package protocolrules
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -30,6 +31,8 @@ type Breach struct {
 	Consequence clientharm.Consequence
 	// MayPass says that it is a breach only if it lasts.
 	MayPass bool
+	// Grace is how much longer than other breaches it may last.
+	Grace time.Duration
 	// evenIfForgotten says that it is a breach even if a restart has dropped all members.
 	evenIfForgotten bool
 }

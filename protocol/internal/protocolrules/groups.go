@@ -43,7 +43,9 @@ type Groups struct {
 	coordinator Coordinator
 	session     time.Duration // of members of the newer protocols; 0: unknown
 	isInDoubt   bool          // a heartbeat may have had an effect that its member does not know
+	restarted   bool          // a node has stopped or started during the sequence
 	topics      map[string]Topic
+	deleted     map[string]bool         // names of topics, which may exist again
 	members     map[string]*groupMember // by the sequence's name for each
 	groups      map[string]*groupState
 }
@@ -53,6 +55,7 @@ func NewGroups(c Coordinator, session time.Duration) *Groups {
 	return &Groups{
 		coordinator: c,
 		session:     session,
+		deleted:     map[string]bool{},
 		members:     map[string]*groupMember{},
 		groups:      map[string]*groupState{},
 	}
@@ -65,6 +68,9 @@ type groupState struct {
 	// settled has each member's partitions, for as long as nothing gives a reason to move them.
 	settled map[string]partitionSet
 	offsets map[namedPartition]int64
+
+	everSubscribed map[string]bool // names of topics
+	everAssigned   partitionSet    // since the group was last deleted
 }
 
 type groupProtocol int
@@ -207,10 +213,14 @@ func (g *Groups) Observe(member string, req kmsg.Request, resp kmsg.Response, se
 // NoteRestart says that a coordinator may have restarted or moved. It need not keep its members, as
 // clients join again.
 func (g *Groups) NoteRestart() {
+	g.restarted = true
 	for _, m := range g.members {
 		m.mayBeForgotten = m.state != Outside
 	}
 }
+
+// NoteDeletion says that a topic of this name was deleted during the sequence.
+func (g *Groups) NoteDeletion(topic string) { g.deleted[topic] = true }
 
 // NoteDoubt takes any response, also one whose request is then sent again. A coordinator answers
 // COORDINATOR_NOT_AVAILABLE if its write times out, and that write may still take effect.
@@ -278,7 +288,11 @@ func (g *Groups) member(name string) *groupMember {
 
 func (g *Groups) group(name string) *groupState {
 	if g.groups[name] == nil {
-		g.groups[name] = &groupState{offsets: map[namedPartition]int64{}}
+		g.groups[name] = &groupState{
+			offsets:        map[namedPartition]int64{},
+			everSubscribed: map[string]bool{},
+			everAssigned:   partitionSet{},
+		}
 	}
 	return g.groups[name]
 }
@@ -323,6 +337,7 @@ func (g *Groups) assign(m *groupMember, assignment partitionSet) *Breach {
 		m.held = partitionSet{}
 	}
 	maps.Copy(m.held, assignment)
+	maps.Copy(g.group(m.group).everAssigned, assignment)
 	return nil
 }
 

@@ -211,6 +211,9 @@ func (g *Groups) learnHeartbeat(m *groupMember, h sentHeartbeat, resp kmsg.Respo
 		m.subscription = now
 		state.settled = nil
 	}
+	for _, topic := range m.topics {
+		state.everSubscribed[topic] = true
+	}
 	state.hadRegex = state.hadRegex || m.regex != ""
 	m.state, m.epoch = Inside, epoch
 	m.heard, m.interval, m.mayBeForgotten = h.at, heartbeatInterval(resp), false

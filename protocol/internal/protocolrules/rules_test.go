@@ -160,6 +160,33 @@ func TestMembersOfAShareGroupShareButLeaveNothingOut(t *testing.T) {
 	}
 }
 
+func TestOnlyTheFirstAssignmentOfAShareGroupMayAwaitARetry(t *testing.T) {
+	p := topicPartition{topicID, 0}
+	for name, c := range map[string]struct {
+		isShare   bool
+		before    partitionSet
+		isDeleted bool // the group, after that assignment
+		want      time.Duration
+	}{
+		"a new partition":         {isShare: true, want: shareStateRetry},
+		"one that was assigned":   {isShare: true, before: partitionSet{p: true}},
+		"one of a deleted group":  {true, partitionSet{p: true}, true, shareStateRetry},
+		"one of a consumer group": {},
+	} {
+		g, _ := newScripted()
+		g.assign(&groupMember{group: "g"}, c.before)
+		if c.isDeleted {
+			groups := []kmsg.DeleteGroupsResponseGroup{{Group: "g"}}
+			g.observeDeletions(&kmsg.DeleteGroupsResponse{Groups: groups})
+		}
+		g.group("g").isShare = c.isShare
+		g.NoteRestart()
+		if got := g.unassigned("g", p).Grace; got != c.want {
+			t.Errorf("%s: %v", name, got)
+		}
+	}
+}
+
 func TestAFilterOfACLsSelectsByItsPatternType(t *testing.T) {
 	prefixed := kmsg.CreateACLsRequestCreation{
 		ResourceType:        kmsg.ACLResourceTypeTopic,

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -100,12 +101,40 @@ func (g *Groups) judgeAssignments(group string) *Breach {
 		}
 		for index := range int32(g.topics[name].Partitions) {
 			if p := (topicPartition{g.topics[name].ID, index}); !assigned[p] {
-				return wrongValue("Assignment:unassigned", notRead,
-					"no member gets %s, although one subscribes to it", g.describePartition(p))
+				return g.unassigned(group, p)
 			}
 		}
 	}
 	return nil
+}
+
+// shareStateRetry is the default of Kafka's group.share.initialize.retry.interval.ms.
+const shareStateRetry = 30 * time.Second
+
+func (g *Groups) unassigned(group string, p topicPartition) *Breach {
+	breach := wrongValue("Assignment:unassigned", notRead,
+		"no member gets %s, although one subscribes to it", g.describePartition(p))
+	if g.mayAwaitShareState(group, p) {
+		breach.Grace = shareStateRetry
+	}
+	return breach
+}
+
+// mayAwaitShareState reports whether a partition may have to wait for a retry of its
+// initialization. Kafka assigns a partition in a share group only once its share state is
+// initialized. One attempt covers all new partitions of the group, so the deletion of one topic
+// holds up the others. A restart may lose the attempt.
+func (g *Groups) mayAwaitShareState(group string, p topicPartition) bool {
+	state := g.group(group)
+	if !state.isShare || state.everAssigned[p] {
+		return false
+	}
+	for topic := range state.everSubscribed {
+		if g.deleted[topic] {
+			return true
+		}
+	}
+	return g.restarted
 }
 
 // judgeStability wants the partitions where they were when the group was last settled, if only
