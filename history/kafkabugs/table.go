@@ -686,6 +686,23 @@ var table = []Bug{
 		symptoms: []symptom{unknownError("ShareFetch", "ShareAcquireMode|MaxBytes")},
 	},
 	{
+		// DefaultStatePersister.validate throws an IllegalArgumentException, which has no error code.
+		ID: "odd-share-offsets", from: release{4, 2, 0}, scenario: allRequests,
+		What: "DescribeShareGroupOffsets with no or a negative partition gets UNKNOWN_SERVER_ERROR",
+		harm: triage.Harmless, seen: "4.4.0", safe: fixClient,
+		symptoms: []symptom{unknownError("DescribeShareGroupOffsets", "Partitions")},
+	},
+	{
+		// From version 12 on, handleTopicMetadataRequest passes a null name to the authorizer.
+		ID: "null-topic", from: release{4, 0, 0}, scenario: allRequests,
+		What: "Metadata with a null topic name gets UNKNOWN_SERVER_ERROR",
+		harm: triage.FailingRequest, seen: "4.4.0", safe: fixClient, note: "with an authorizer",
+		symptoms: []symptom{
+			{request: "Metadata|", place: `ResourcePattern\.<init>`, received: "NullPointerException"},
+			{request: "Metadata", got: "UNKNOWN_SERVER_ERROR", sent: `Topics: \[(.*, )?\{\}`, place: none},
+		},
+	},
+	{
 		ID: "odd-acl-pattern", from: release{4, 0, 0}, scenario: allRequests,
 		What: "CreateACLs with the pattern MATCH gets UNKNOWN_SERVER_ERROR",
 		harm: triage.Harmless, seen: "4.4.0", safe: fixClient,
