@@ -28,6 +28,7 @@ type cluster struct {
 	headless bool                            // the brokers reach no controller
 	moving   map[history.TopicPartition]move // partitions under reassignment; nil: not readable
 	hanging  opened
+	proxies  map[string]bool // shared addresses that serve all their brokers, or may do so
 
 	consumed  map[string]bool                      // the topics in which groups have offsets
 	overtaken []overtaken                          // by group

@@ -36,6 +36,8 @@ type fake struct {
 	txns     []*fakeTxn
 	features kmsg.ApiVersionsResponse
 
+	onlyReached int32 // the broker that gets each ListOffsets; 0: a partition's leader gets it
+
 	starts    map[history.TopicPartition]int64
 	newestAt  map[history.TopicPartition]time.Time        // the largest timestamps
 	committed map[string]map[history.TopicPartition]int64 // by group; broker 2 is their coordinator

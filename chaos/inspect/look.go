@@ -105,6 +105,7 @@ func (l *looker) look(ctx context.Context) (*Report, error) {
 	l.askOpen(ctx) // reads the topics, which the parts above fill in
 	l.askHanging(ctx)
 	l.askRetention(ctx)
+	l.askSharedAddresses(ctx)
 	l.askController(ctx)
 	l.noteRelease()
 	l.c.noteTargets()

@@ -113,7 +113,7 @@ func sharedAddress(c *cluster) *Finding {
 		Fix:   "Give each broker an address of its own in advertised.listeners, and restart it.",
 	}
 	for _, address := range slices.Sorted(maps.Keys(users)) {
-		if ids := sorted(users[address]); len(ids) > 1 && address != "" {
+		if ids := sorted(users[address]); len(ids) > 1 && address != "" && !c.proxies[address] {
 			f.Details, f.Brokers = append(f.Details, address+": "+brokers(ids)), sorted(append(f.Brokers, ids...))
 		}
 	}

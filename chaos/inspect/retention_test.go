@@ -39,6 +39,8 @@ func (f *fake) retention(broker int32, req kmsg.Request, code int16) kmsg.Respon
 				switch newest := f.newestAt[at].UnixMilli(); {
 				case p.Timestamp == request.Latest:
 					return nil
+				case f.onlyReached != 0 && f.leaderOf(at) != f.onlyReached:
+					found.ErrorCode = kerr.NotLeaderForPartition.Code
 				case p.Timestamp == request.Earliest:
 					found.Offset = f.starts[at]
 				case newest >= p.Timestamp:
@@ -51,6 +53,15 @@ func (f *fake) retention(broker int32, req kmsg.Request, code int16) kmsg.Respon
 		return resp
 	}
 	return nil
+}
+
+func (f *fake) leaderOf(at history.TopicPartition) int32 {
+	for _, t := range f.topics {
+		if *t.Topic == at.Topic {
+			return t.Partitions[at.Partition].Leader
+		}
+	}
+	return -1
 }
 
 func (f *fake) offsets(req *kmsg.OffsetFetchRequest, code int16) kmsg.Response {

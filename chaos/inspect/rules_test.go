@@ -50,7 +50,15 @@ func TestInputsNameOnlyRulesThatExist(t *testing.T) {
 
 func TestBrokersThatAdvertiseOneAddressAreFound(t *testing.T) {
 	for name, change := range map[string]func(*fake){
-		"to clients": func(f *fake) { f.brokers[2].Address = f.brokers[0].Address },
+		"to clients": func(f *fake) {
+			f.brokers[2].Address = f.brokers[0].Address
+			f.topic("spread", "3,1,2 3,1,2").onlyReached = 1
+		},
+		"before there is a topic": func(f *fake) {
+			f.brokers[2].Address = f.brokers[0].Address
+			f.defaults[1]["advertised.listeners"] = "OUT://" + f.brokers[0].Address
+			f.topics = nil
+		},
 		"to each other": func(f *fake) {
 			for id, host := range map[int32]string{1: "kafka", 2: "other", 3: "kafka"} {
 				f.defaults[id]["advertised.listeners"] = "OUT://ignored:1,IN://" + host + ":9093"
@@ -63,6 +71,32 @@ func TestBrokersThatAdvertiseOneAddressAreFound(t *testing.T) {
 		found := f.look(t).Findings
 		if len(found) != 1 || found[0].Kind != wrongAddress || !slices.Equal(found[0].Brokers, []int32{1, 3}) {
 			t.Errorf("%s: %+v", name, found)
+		}
+	}
+}
+
+func TestBrokersMayShareTheAddressOfAProxy(t *testing.T) {
+	for name, c := range map[string]struct {
+		change func(*fake)
+		want   string
+	}{
+		"it serves each broker's partitions": {func(*fake) {}, history.RuleSafe},
+		"it reaches only one broker":         {func(f *fake) { f.onlyReached = 2 }, history.RuleUnsafe},
+		"there is no partition":              {func(f *fake) { f.topics = nil }, history.RuleNotJudged},
+		"it does not respond": {
+			func(f *fake) { f.open = map[kmsg.Key]bool{kmsg.ListOffsets: true} },
+			history.RuleNotJudged,
+		},
+	} {
+		f := healthy().topic("spread", "2,3,1 2,3,1", "3,1,2 3,1,2")
+		for i := range f.brokers {
+			f.brokers[i].Address = "proxy:9092"
+		}
+		c.change(f)
+		rules := f.look(t).Rules
+		i := slices.IndexFunc(rules, func(r history.RuleOutcome) bool { return r.Kind == wrongAddress })
+		if rules[i].Outcome != c.want {
+			t.Errorf("%s: %+v", name, rules[i])
 		}
 	}
 }
