@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientharm"
+	showing "soak/protocol/internal/show"
 )
 
 var harms = []Harm{StoppedServing, Crash, Forgotten, Unanswered, Refused, Unguarded, WrongValue, WrongError, Harmless}
@@ -63,15 +64,27 @@ func describe(seen sighting, steps sequence) *Finding {
 	f := &Finding{
 		Harm: d.harm, Request: d.step.kind.name(), Field: strings.Join(d.path, "."), Signature: d.signature(),
 		Sentence: d.sentence(), Impact: d.consequence.Harm, Consequence: d.consequence.Sentence,
-		Steps: steps.lines(), Got: seen.got.literal(d), Wanted: seen.want.literal(d),
+		Steps: steps.lines(), Got: seen.received(), Wanted: seen.want.literal(d),
 	}
 	if d.findsAbsentTopic() {
 		f.Sentence += steps.whyAbsent()
 	}
 	if d.breach != nil {
-		f.ByRule, f.Got, f.Wanted = true, f.Sentence, "a response that keeps the protocol's rules"
+		f.ByRule, f.Wanted = true, "a response that keeps the protocol's rules"
 	}
 	return f
+}
+
+// received is the response that has shown the difference.
+func (seen *sighting) received() string {
+	switch x := seen.ofRules; {
+	case x == nil:
+		return seen.got.literal(seen.difference)
+	case x.response == nil:
+		return string(silent)
+	default:
+		return cutResponse(showing.Response(x.response, nil))
+	}
 }
 
 // findsAbsentTopic is true for a read whose fault lies with the change before it.
@@ -202,16 +215,19 @@ func (o outcome) show(d *difference) string {
 
 // literal is show for people. It has the names and ids of the server under test.
 func (o outcome) literal(d *difference) string {
-	const longest = 600
 	if o.lost != "" {
 		return string(o.lost)
 	}
 	if o.view == nil {
 		return "a response"
 	}
-	text := show(d.world.literal(excerpt(o.view, d.path, d.keys), place{}))
+	return cutResponse(show(d.world.literal(excerpt(o.view, d.path, d.keys), place{})))
+}
+
+func cutResponse(text string) string {
+	const longest = 600
 	if len(text) > longest {
-		text = strings.ToValidUTF8(text[:longest], "") + " …"
+		return strings.ToValidUTF8(text[:longest], "") + " …"
 	}
 	return text
 }

@@ -35,8 +35,10 @@ func (seen *sighting) facts(f *Finding) triage.Facts {
 		facts = triage.Facts{Request: change.kind.name(), Field: "Records", Title: showing.RecordsReturn}
 	}
 	facts.Object = cmp.Or(seen.key("Configs"), seen.key("Groups"), seen.key("Topics"))
-	facts.Received = seen.got.literal(seen.difference)
-	if i := slices.Index(seen.steps, seen.step); i >= 0 {
+	facts.Received = seen.received()
+	if seen.ofRules != nil {
+		facts.Sent = showing.Request(seen.ofRules.request)
+	} else if i := slices.Index(seen.steps, seen.step); i >= 0 {
 		facts.Sent = seen.results[i].text
 	}
 	facts.Odd = strings.TrimPrefix(seen.sent.unusual, noClientSends)

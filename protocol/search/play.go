@@ -104,6 +104,9 @@ type sighting struct {
 	results   []result
 	got, want outcome
 	moved     bool // to a version that clients send, in which it has not been seen yet
+
+	// ofRules is the last request that the rules have sent instead of the step; nil if it was sent.
+	ofRules *exchange
 }
 
 // advance plays until the end, or until a disruption, which is the stage's to bring about.

@@ -34,6 +34,7 @@ func (p *play) doByRules(ctx context.Context, i int) {
 	p.results = append(p.results, result{after: i})
 	r := &p.results[i]
 	p.coordinators.ctx = ctx
+	p.coordinators.last = nil
 	req, err := p.request(ctx, s, s.fields)
 	if err != nil || req.GetVersion() != s.version {
 		r.void = true
@@ -49,7 +50,11 @@ func (p *play) doByRules(ctx context.Context, i int) {
 	p.stage.compared(s, breach != protocolrules.Undecided)
 	found := p.differencesByRules(s, i, breach)
 	for _, d := range found {
-		p.found = append(p.found, sighting{difference: d, play: p, steps: p.steps[:i+1], results: p.results, got: r.outcome})
+		seen := sighting{difference: d, play: p, steps: p.steps[:i+1], results: p.results, got: r.outcome}
+		if r.view == nil && r.lost == "" { // the step itself was not sent
+			seen.ofRules = p.coordinators.last
+		}
+		p.found = append(p.found, seen)
 	}
 	hasDiffered := breach != nil || len(found) > 0
 	losesState := hasDiffered && !breach.IsOfDescription()
@@ -207,7 +212,8 @@ func (p *play) differenceOf(s *step, breach *protocolrules.Breach) *difference {
 // playCoordinators implements protocolrules.Coordinator.
 type playCoordinators struct {
 	*play
-	ctx context.Context // of the current step
+	ctx  context.Context // of the current step
+	last *exchange       // that the rules have made during that step; nil: none
 }
 
 func (c *playCoordinators) Now() time.Time { return c.stage.cluster.Now() }
@@ -231,6 +237,7 @@ func (c *playCoordinators) isMoving(req kmsg.Request, resp kmsg.Response) bool {
 func (c *playCoordinators) Ask(group string, req kmsg.Request) kmsg.Response {
 	for again := c.retries(c.pace.response); again(c.ctx); {
 		resp := c.stage.ask(c.ctx, c.brokerOf(group), req, c.pace.response)
+		c.last = &exchange{request: req, response: resp}
 		if resp == nil {
 			c.closings++ // the node may have crashed
 			return nil
@@ -248,6 +255,7 @@ func (c *playCoordinators) Begin(group string, req kmsg.Request) protocolrules.P
 		return nil
 	}
 	req.SetVersion(version)
+	c.last = &exchange{request: req}
 	pending := &pendingRequest{playCoordinators: c, flight: flight{request: req, part: part{broker: c.brokerOf(group)}}}
 	pending.conn = c.stage.send(c.ctx, pending.part.broker, req)
 	if pending.conn == nil {
@@ -270,6 +278,7 @@ func (r *pendingRequest) Poll() (kmsg.Response, bool) {
 	}
 	resp, lost := r.await(r.ctx, &r.flight, patience)
 	r.ended = lost != silent
+	r.last = &exchange{request: r.flight.request, response: resp}
 	if resp != nil {
 		r.isMoving(r.flight.request, resp)
 	}

@@ -75,6 +75,9 @@ func TestEachFlawOfACoordinatorIsFoundShrunkAndRepeated(t *testing.T) {
 			if i < 0 || len(found[i].Steps) > mostSteps || !found[i].ByRule {
 				t.Fatalf("want %s in %d steps at most; got %+v", signature, mostSteps, found)
 			}
+			if got := found[i].Facts.Received; got != found[i].Got || !strings.HasPrefix(got, "{") {
+				t.Errorf("its response is %q", got)
+			}
 			again, sound := withCoordinator(t, flaw), withCoordinator(t, "")
 			again.Steps, sound.Steps = found[i].Steps, found[i].Steps
 			if got := harmful(run(t, again)); len(got) != 1 || got[0].Signature != signature {

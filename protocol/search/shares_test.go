@@ -1,6 +1,7 @@
 package search_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -108,5 +109,20 @@ func TestAShareGroupMayAwaitOneRetryAfterADeletionOrARestart(t *testing.T) {
 		if got != c.want || r.Open > 0 {
 			t.Errorf("%v after %q: got %q; notes: %q", c.delay, c.steps, got, r.Notes)
 		}
+	}
+}
+
+func TestAnUnassignedPartitionIsShownByTheGroupsDescription(t *testing.T) {
+	found := harmful(searchSlowShares(t, time.Hour))
+	if len(found) != 1 {
+		t.Fatalf("got %+v", found)
+	}
+	facts := found[0].Facts
+	hasMembers := strings.Contains(facts.Received, `GroupState: "Stable", Members: [{MemberID: `)
+	if !strings.HasPrefix(facts.Sent, "ShareGroupDescribe v1 {GroupIDs: ") || !hasMembers {
+		t.Errorf("%s got %s", facts.Sent, facts.Received)
+	}
+	if found[0].Got != facts.Received {
+		t.Errorf("its response is %s", found[0].Got)
 	}
 }

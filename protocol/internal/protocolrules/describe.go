@@ -100,16 +100,23 @@ func (g *Groups) judgeDescriptions(key kmsg.Key, asked []string, described []des
 	return nil
 }
 
+// describeRequest is nil if the server may have made the group a classic one.
+func (g *Groups) describeRequest(group string) kmsg.Request {
+	isNewer := func(m *groupMember) bool { return m.protocol != classicProtocol }
+	switch {
+	case !slices.ContainsFunc(g.membersOf(group), isNewer):
+		return nil
+	case g.group(group).isShare:
+		return request.ShareGroupDescribe(group)
+	}
+	return request.ConsumerGroupDescribe(group)
+}
+
 // judgeSettledDescription wants the description of a settled group to say what its heartbeats say.
 func (g *Groups) judgeSettledDescription(group string) *Breach {
-	members := g.membersOf(group)
-	isNewer := func(m *groupMember) bool { return m.protocol != classicProtocol }
-	if !slices.ContainsFunc(members, isNewer) { // the server may have made it a classic group
+	req := g.describeRequest(group)
+	if req == nil {
 		return nil
-	}
-	var req kmsg.Request = request.ConsumerGroupDescribe(group)
-	if g.group(group).isShare {
-		req = request.ShareGroupDescribe(group)
 	}
 	resp, key := g.coordinator.Ask(group, req), kmsg.Key(req.Key())
 	if resp == nil {
@@ -128,7 +135,7 @@ func (g *Groups) judgeSettledDescription(group string) *Breach {
 		return ifItLasts(wrongValue(key.Name()+".State", misleadsTool,
 			"%s of a settled group: its state is %q instead of Stable", key.Name(), state))
 	}
-	field := disagreement(described[0], members)
+	field := disagreement(described[0], g.membersOf(group))
 	if field == "" {
 		return nil
 	}

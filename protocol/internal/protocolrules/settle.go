@@ -30,6 +30,8 @@ func (g *Groups) Settle(group string) *Breach {
 	breach := ifItLasts(g.judgeAssignments(group))
 	if breach == nil {
 		breach = g.judgeSettledDescription(group)
+	} else if req := g.describeRequest(group); req != nil {
+		g.coordinator.Ask(group, req) // a finding shows the last response, and this one has all members
 	}
 	if breach == nil {
 		breach = g.judgeStability(group)
