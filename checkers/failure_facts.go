@@ -46,6 +46,9 @@ func (f *Failure) title(facts triage.Facts) string {
 	if name == judge.KindWrongResponse && facts.Field != "" {
 		return fmt.Sprintf("%s returns a wrong %s", facts.Request, facts.Field)
 	}
+	if name == judge.KindWrongResponse {
+		title = cmp.Or(exampleOf(f.Root.Violation, facts.Request).title, title)
+	}
 	if f.Root.Facts.Symptom == "" {
 		title = strings.TrimSuffix(title, ": {symptom}")
 	}
@@ -93,6 +96,21 @@ func kmsgName(request string) string {
 type example struct {
 	request, sent, received string
 	ended                   int64
+	title                   string // if the response is a wrong one; "" if that is unknown
+}
+
+// mismatchTitles name a wrong response in which no single field is to blame.
+var mismatchTitles = map[traffic.MismatchKind]string{
+	traffic.Unreadable:  "{request} returns a response that clients cannot decode",
+	traffic.Unasked:     "{request} gets a response out of order, or one too many",
+	traffic.WrongItems:  "{request} does not return exactly the items that were asked for",
+	traffic.Uncommitted: "{request} returns records before they are committed",
+	traffic.BeyondMarks: "{request} returns records beyond the offset up to which clients may read",
+	traffic.WrongBounds: "{request} returns offsets or sizes that do not fit the request",
+	traffic.WrongFields: "{request} returns fields that contradict each other",
+	traffic.Withheld:    "{request} returns no records, although there are some",
+	traffic.Early:       "{request} returns empty before its maximum wait is over",
+	traffic.SameEpoch:   "{request} does not bump the producer epoch",
 }
 
 // exampleOf chooses the request of the evidence whose response has shown the violation, or else the
@@ -170,6 +188,11 @@ func exampleOfExchange(line, sentence string) example {
 	shown := example{request: kmsg.Key(x.Request).Name(), sent: judge.RequestWords(x, &item), ended: x.Ended}
 	code := cmp.Or(item.Code, x.Code)
 	mismatch := slices.IndexFunc(x.Mismatches, func(m traffic.Mismatch) bool { return strings.Contains(sentence, m.What) })
+	if mismatch >= 0 {
+		shown.title = mismatchTitles[x.Mismatches[mismatch].Kind]
+	} else if code == 0 && x.Ending == "" {
+		shown.title = "{request} succeeds, although the broker's own state forbids that"
+	}
 	switch {
 	case code != 0:
 		shown.received = clientharm.CodeName(code)

@@ -78,6 +78,26 @@ func TestFactsShowOneRequestWithItsResponse(t *testing.T) {
 	}
 }
 
+func TestTheTitleOfAWrongResponseSaysWhatIsWrong(t *testing.T) {
+	for kind, want := range map[traffic.MismatchKind]string{
+		traffic.Withheld: "Fetch returns no records, although there are some",
+		traffic.Early:    "Fetch returns empty before its maximum wait is over",
+		"":               "Fetch succeeds, although the broker's own state forbids that",
+	} {
+		r := reportOfViolations(t, "responses/wrong-response:Fetch@1")
+		x := traffic.Exchange{Request: traffic.Request(kmsg.Fetch), Version: 12}
+		if kind != "" {
+			x.Mismatches = []traffic.Mismatch{{Kind: kind, What: "is empty"}}
+		}
+		v := &r.Verdicts[0].Violations[0]
+		v.Sentence = "the response of n1 is empty"
+		v.Evidence = []string{string((&traffic.Record{Exchange: &x}).Line())}
+		if got := r.Failures()[0].Facts().Title; got != want {
+			t.Errorf("%q: %s", kind, got)
+		}
+	}
+}
+
 func TestAnOlderFindingHasItsRequestAndField(t *testing.T) {
 	r := reportOfViolations(t, "sequences/wrong-value:x@0")
 	r.Verdicts[0].Violations[0].Facts.Sequence = &history.SearchFinding{Request: "Fetch", Field: "Topics.Partitions.HighWatermark", Sentence: "x"}
