@@ -35,6 +35,7 @@ var serviceProbes = []*serviceProbe{
 type probeFailure struct {
 	brokerRequest
 	probe   *serviceProbe
+	sent    kmsg.Request
 	got     string
 	isFinal bool // a client would not retry
 }

@@ -37,7 +37,7 @@ func (c *probeClient) ask(broker int32, req kmsg.Request, welcome ...*kerr.Error
 		c.sending(key)
 	}
 	resp := c.stage.askUpTo(c.ctx, broker, req, cmp.Or(plainVersions[key], req.MaxVersion()), c.patience)
-	failure := &probeFailure{brokerRequest: brokerRequest{broker, key}, got: string(silent)}
+	failure := &probeFailure{brokerRequest: brokerRequest{broker, key}, sent: req, got: string(silent)}
 	if resp == nil {
 		return nil, failure
 	}
@@ -82,13 +82,15 @@ func (c *probeClient) createTopic() *probeFailure {
 // eachLeader calls send for each partition of the topic, until one fails.
 func (c *probeClient) eachLeader(send func(leader int32, p history.TopicPartition) *probeFailure) *probeFailure {
 	brokers := c.stage.cluster.Brokers()
-	resp, failure := c.ask(brokers[0], request.Metadata(c.topic))
+	req := request.Metadata(c.topic)
+	resp, failure := c.ask(brokers[0], req)
 	if failure != nil {
 		return failure
 	}
 	topic := request.TopicMetadata(resp.(*kmsg.MetadataResponse), c.topic)
 	if topic == nil || len(topic.Partitions) == 0 {
-		return &probeFailure{brokerRequest: brokerRequest{brokers[0], kmsg.Metadata}, got: "no partitions"}
+		at := brokerRequest{brokers[0], kmsg.Metadata}
+		return &probeFailure{brokerRequest: at, sent: req, got: "no partitions"}
 	}
 	for _, p := range topic.Partitions {
 		if failure := send(p.Leader, history.TopicPartition{Topic: c.topic, Partition: p.Partition}); failure != nil {
@@ -120,7 +122,8 @@ func (c *probeClient) read() *probeFailure {
 		request.AddToFetch(req, p, 0, bytes)
 		resp, failure := c.ask(leader, req)
 		if fetched, _ := request.ReadFetch(resp).Sole(); failure == nil && len(fetched.RecordBatches) == 0 {
-			return &probeFailure{brokerRequest: brokerRequest{leader, kmsg.Fetch}, got: "no records"}
+			at := brokerRequest{leader, kmsg.Fetch}
+			return &probeFailure{brokerRequest: at, sent: req, got: "no records"}
 		}
 		return failure
 	})

@@ -9,9 +9,11 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/history/triage"
 	"soak/internal/clientharm"
 	"soak/internal/english"
 	"soak/internal/kafka/request"
+	showing "soak/protocol/internal/show"
 )
 
 // stopSuffix ends the signature of a stop. The functions that have stopped come before it.
@@ -153,7 +155,7 @@ func (s *searcher) describeStop(seen *stop) *Finding {
 		Impact: clientharm.Hang, Consequence: "clients wait, or retry without progress", Wanted: "the cluster goes on serving",
 		Also: slices.Clone(seen.symptoms[:min(len(seen.symptoms), mostSymptoms)]), Steps: s.Steps,
 	}
-	f.Facts.Title = f.Sentence
+	f.Facts = seen.facts(f.Sentence)
 	stillWorks := "nothing else that Soak checks still works"
 	if len(working) > 0 {
 		f.Signature, stillWorks = strings.Join(stopped, "+")+stopSuffix, "still working: "+strings.Join(working, ", ")
@@ -178,6 +180,19 @@ func (s *searcher) describeStop(seen *stop) *Finding {
 		f.Details = append(f.Details, "the last unusual requests: "+strings.Join(names, ", "))
 	}
 	return f
+}
+
+// facts show the first request of the last check that got no response, or else the first that
+// failed. Their title begins with the given sentence.
+func (seen *stop) facts(sentence string) triage.Facts {
+	isSilent := func(f probeFailure) bool { return f.got == string(silent) }
+	shown := seen.failures[max(0, slices.IndexFunc(seen.failures, isSilent))]
+	subject := strings.ToUpper(sentence[:1]) + sentence[1:]
+	return triage.Facts{
+		Title:    fmt.Sprintf("%s: %s gets %s", subject, shown.key.Name(), shown.got),
+		Sent:     showing.Request(shown.sent),
+		Received: shown.got,
+	}
 }
 
 func (s *searcher) stopSentence(seen *stop) string {
@@ -241,7 +256,10 @@ func (s *searcher) addCause(f *Finding, seen *stop, cause *stopCause) {
 	}
 	s.stopHasCause = true
 	f.Sentence, f.Steps, f.Minimal = sentence, cause.steps.lines(), cause.isMinimal
-	f.Facts.Title = sentence
+	// DeleteTopics ends each sequence and is tried first, so it is also blamed for what any load does.
+	if cause.name() != kmsg.DeleteTopics.Name() {
+		f.Facts = seen.facts(sentence)
+	}
 	if cause.blamed != nil && cause.blamed.kind != nil {
 		f.Request, f.Facts.Request = cause.name(), cause.name()
 	}

@@ -121,6 +121,32 @@ func TestTheStepsOfAStopRepeatItUntilItIsFixed(t *testing.T) {
 	}
 }
 
+func TestAStopHasTheTitleAndTheRequestOfWhatFails(t *testing.T) {
+	longtest.Medium(t)
+	for trigger, c := range map[kmsg.Key]struct{ step, title string }{
+		kmsg.DeleteTopics: {
+			`DeleteTopics v5 {TopicNames: [$c]}`,
+			"The cluster stops serving writes: Produce gets no response",
+		},
+		kmsg.DeleteGroups: {
+			`DeleteGroups v1 {Groups: [$g1]}`,
+			"The cluster stops serving writes after DeleteGroups: Produce gets no response",
+		},
+	} {
+		steps := of(strings.Replace(create, "Factor: 3", "Factor: 1", 1), c.step)
+		o := search.Options{Steps: steps, Finding: "writes:stopped", Shrink: time.Minute}
+		found := harmful(searchStandIn(t, stopsAt(trigger, kmsg.Produce), o))
+		if len(found) != 1 {
+			t.Fatalf("got %+v", found)
+		}
+		got := found[0].Facts
+		showsWrite := strings.HasPrefix(got.Sent, "Produce v") && got.Received == "no response"
+		if got.Title != c.title || !showsWrite {
+			t.Errorf("got %+v", got)
+		}
+	}
+}
+
 // youngDefects are a false field in each of a sequence's first two responses, and a wrong offset.
 func youngDefects(_ *standIn, resp kmsg.Response) {
 	switch r := resp.(type) {
