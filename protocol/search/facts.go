@@ -22,8 +22,9 @@ func (seen *sighting) facts(f *Finding) triage.Facts {
 	switch change := seen.steps.lastRemoval(); {
 	case seen.breach != nil && seen.harm != WrongValue:
 		facts = triage.Facts{Request: f.Request, Title: f.Sentence}
-	case seen.breach != nil: // its sentence names members
-		facts = triage.Facts{Request: f.Request, Title: f.Request + " breaks the rule " + f.Signature}
+	case seen.breach != nil:
+		ofShareGroup := seen.step.is(kmsg.ShareGroupHeartbeat, kmsg.ShareGroupDescribe)
+		facts = triage.Facts{Request: f.Request, Title: seen.breach.Title(ofShareGroup)}
 	case slices.ContainsFunc(seen.steps, (*step).stopsOrStarts):
 		facts = triage.Facts{Request: f.Request, Title: facts.Title + " after a restart"}
 	case change == nil || !f.Minimal:

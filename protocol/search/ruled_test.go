@@ -78,6 +78,9 @@ func TestEachFlawOfACoordinatorIsFoundShrunkAndRepeated(t *testing.T) {
 			if got := found[i].Facts.Received; got != found[i].Got || !strings.HasPrefix(got, "{") {
 				t.Errorf("its response is %q", got)
 			}
+			if title := found[i].Facts.Title; strings.Contains(title, signature) {
+				t.Errorf("its title is %q", title)
+			}
 			again, sound := withCoordinator(t, flaw), withCoordinator(t, "")
 			again.Steps, sound.Steps = found[i].Steps, found[i].Steps
 			if got := harmful(run(t, again)); len(got) != 1 || got[0].Signature != signature {

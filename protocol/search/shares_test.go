@@ -122,6 +122,9 @@ func TestAnUnassignedPartitionIsShownByTheGroupsDescription(t *testing.T) {
 	if !strings.HasPrefix(facts.Sent, "ShareGroupDescribe v1 {GroupIDs: ") || !hasMembers {
 		t.Errorf("%s got %s", facts.Sent, facts.Received)
 	}
+	if facts.Title != "A subscribed partition is assigned to no member of its share group" {
+		t.Errorf("its title is %q", facts.Title)
+	}
 	if found[0].Got != facts.Received {
 		t.Errorf("its response is %s", found[0].Got)
 	}
