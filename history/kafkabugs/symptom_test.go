@@ -27,6 +27,7 @@ func TestEachPatternCompiles(t *testing.T) {
 func TestFactsNameTheirBugAndNoNeighbour(t *testing.T) {
 	const unknown = "UNKNOWN_SERVER_ERROR"
 	const pattern, nullName = "ResourcePattern.<init>", "java.lang.NullPointerException: name"
+	const shares = "DescribeShareGroupOffsets"
 	type facts = triage.Facts
 	bugs := Of(&history.Server{MetadataLog: true, Version: "4.4.0"})
 	for _, c := range []struct {
@@ -48,14 +49,14 @@ func TestFactsNameTheirBugAndNoNeighbour(t *testing.T) {
 		{"", "", "", facts{Place: "ConsumerGroup.addPartitionEpochs", Received: "java.lang.NullPointerException"}},
 		{"repeated-subtopology", "", "", facts{Request: "StreamsGroupHeartbeat", Got: unknown, Odd: "a subtopology that is named twice"}},
 		{"", "", "", facts{Request: "StreamsGroupHeartbeat", Got: unknown, Odd: "a subtopology that is named twice", Place: "Other.place"}},
-		{"null-topic", "", "", facts{Request: "Metadata", Got: unknown, Sent: `Metadata v12 {Topics: [{Topic: "a"}, {}]}`}},
-		{"", "", "", facts{Request: "Metadata", Got: unknown, Sent: `Metadata v12 {Topics: [{Topic: "a"}]}`}},
+		{"null-topic", "", "", facts{Request: "Metadata", Got: unknown, Sent: `Topics: [{Topic: "a"}, {}]`}},
+		{"", "", "", facts{Request: "Metadata", Got: unknown, Sent: `{Topics: [{Topic: "a"}]}`}},
 		{"null-topic", "", "", facts{Request: "Metadata", Place: pattern, Received: nullName}},
 		{"null-topic", "", "", facts{Place: pattern, Received: nullName}},
 		{"", "", "", facts{Request: "DeleteTopics", Place: pattern, Received: nullName}},
-		{"odd-share-offsets", "", "", facts{Request: "DescribeShareGroupOffsets", Got: unknown, Odd: "odd Partitions ([-1])"}},
-		{"", "", "", facts{Request: "DescribeShareGroupOffsets", Got: unknown, Odd: `odd Topic ("")`}},
-		{"", "", "", facts{Request: "DescribeShareGroupOffsets", Got: unknown}},
+		{"odd-share-offsets", "", "", facts{Request: shares, Got: unknown, Odd: "odd Partitions ([-1])"}},
+		{"", "", "", facts{Request: shares, Got: unknown, Odd: `odd Topic ("")`}},
+		{"", "", "", facts{Request: shares, Got: unknown}},
 		{"", "", "", facts{}},
 	} {
 		var got string

@@ -695,8 +695,8 @@ var table = []Bug{
 	{
 		// From version 12 on, handleTopicMetadataRequest passes a null name to the authorizer.
 		ID: "null-topic", from: release{4, 0, 0}, scenario: allRequests,
-		What: "Metadata with a null topic name gets UNKNOWN_SERVER_ERROR",
-		harm: triage.FailingRequest, seen: "4.4.0", safe: fixClient, note: "with an authorizer",
+		What: "with an authorizer, Metadata with a null topic name gets UNKNOWN_SERVER_ERROR",
+		harm: triage.FailingRequest, seen: "4.4.0", safe: fixClient,
 		symptoms: []symptom{
 			{request: "Metadata|", place: `ResourcePattern\.<init>`, received: "NullPointerException"},
 			{request: "Metadata", got: "UNKNOWN_SERVER_ERROR", sent: `Topics: \[(.*, )?\{\}`, place: none},
