@@ -13,6 +13,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/history/triage"
+	"soak/internal/longtest"
 	"soak/internal/shard"
 	"soak/results"
 	"soak/results/huntreport"
@@ -258,6 +259,7 @@ func TestARunThatAnOldFailureEndsProvesNothing(t *testing.T) {
 }
 
 func TestTheSameFlakyBugsOnBothBuildsAreHardlyEverNew(t *testing.T) {
+	longtest.Medium(t)
 	const hunts, mostRed = 20, 1
 	random := rand.New(rand.NewPCG(102, 1))
 	old := bugsByPart{searchPart: {wrongError}, familiesPart: {wrongOffset}, defaultPart: {lossAfter("kill")}}
