@@ -31,13 +31,22 @@ func TestARunInWhichKafkaLostRecords(t *testing.T) {
 		}
 	}
 
+	textBlock := regexp.MustCompile("(?s)```text\n(.*?)```")
 	page, err := os.ReadFile("../../docs/results.md")
-	excerpts := regexp.MustCompile("(?s)```text\n(.*?)```").FindAllStringSubmatch(string(page), -1)
+	excerpts := textBlock.FindAllStringSubmatch(string(page), -1)
 	if len(excerpts) != 2 {
 		t.Fatalf("results.md shows %d excerpts, want the verdict and its explanation (%v)", len(excerpts), err)
 	}
 	wantExcerpt(t, excerpts[0][1], verdict)
 	wantExcerpt(t, excerpts[1][1], explained)
+
+	readme, err := os.ReadFile("../../README.md")
+	shown := textBlock.FindSubmatch(readme)
+	if shown == nil {
+		t.Fatalf("the README shows no verdict (%v)", err)
+	}
+	const commands = "$ soak import cmd/soak/testdata/kafka-unsafe.tar.zst\n$ soak check 086d9b35\n"
+	wantExcerpt(t, string(shown[1]), commands+verdict)
 }
 
 // wantExcerpt looks for an excerpt's lines in the output, in their order. […] stands for any text.
@@ -47,7 +56,7 @@ func wantExcerpt(t *testing.T, excerpt, output string) {
 	for part := range strings.Lines(strings.ReplaceAll(excerpt, "[…]", "\n")) {
 		var found bool
 		if _, rest, found = strings.Cut(rest, strings.TrimSpace(part)); !found {
-			t.Fatalf("results.md is stale: no %q in its place in\n%s", part, output)
+			t.Fatalf("results.md or the README is stale: no %q in its place in\n%s", part, output)
 		}
 	}
 }

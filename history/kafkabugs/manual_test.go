@@ -69,21 +69,37 @@ func TestManualListsTheBugs(t *testing.T) {
 	worstFirst := slices.SortedStableFunc(slices.Values(table), func(a, b Bug) int {
 		return cmp.Or(cmp.Compare(b.harm, a.harm), slices.Compare(b.end(), a.end()))
 	})
-	var shown, tickets int
 	for i, b := range worstFirst {
 		if i == 0 || b.harm != worstFirst[i-1].harm {
 			rows.Row("**"+b.harm.Words()+"**", "", "", "", "")
 		}
 		rows.Row(b.ID, b.What, b.oldest(), b.protection(), b.showing())
-		if !b.unshown {
-			shown++
+	}
+	shown, tickets := countShown()
+	const count = "Runs on unchanged Kafka have shown %d of these %d bugs, and %d of those have a `KAFKA-` ticket.\n\n"
+	doctable.Check(t, page, "bugs", fmt.Sprintf(count, shown, len(table), tickets)+rows.String())
+}
+
+func TestManualCountsTheBugsInTheReadme(t *testing.T) {
+	const count = "Runs on unchanged Kafka have shown [%d bugs](docs/kafka-bugs.md). " +
+		"Of these, %d have a ticket; the rest are model-labelled.\n"
+	shown, tickets := countShown()
+	doctable.Check(t, "README.md", "count of bugs", fmt.Sprintf(count, shown, tickets))
+}
+
+// countShown counts the bugs that a run has shown on unchanged Kafka, and how many of them have a
+// ticket.
+func countShown() (shown, tickets int) {
+	for _, b := range table {
+		if b.unshown {
+			continue
 		}
-		if !b.unshown && strings.HasPrefix(b.ID, "KAFKA-") {
+		shown++
+		if strings.HasPrefix(b.ID, "KAFKA-") {
 			tickets++
 		}
 	}
-	const count = "Runs on unchanged Kafka have shown %d of these %d bugs, and %d of those have a `KAFKA-` ticket.\n\n"
-	doctable.Check(t, page, "bugs", fmt.Sprintf(count, shown, len(table), tickets)+rows.String())
+	return shown, tickets
 }
 
 func TestEachBugSaysWhatShowsIt(t *testing.T) {
