@@ -30,8 +30,8 @@ import (
 
 const (
 	configKey = "config"
-	// baselineFolder has the baseline's runs while they last, so that no later hunt takes one for a run
-	// of the hunted server.
+	// baselineFolder has the baseline's runs while they last, so that no later hunt takes one for a
+	// run of the hunted server.
 	baselineFolder = "baseline"
 )
 

@@ -13,9 +13,9 @@ import (
 // mostTries bounds one hunt's tries of a failure on each build.
 const mostTries = 20
 
-// nextBeforeComparisons is what must not wait for them. The probe shows whether the baseline starts.
-// The default run takes minutes, and no hunt holds without it. A hunt that lacks the time to repeat
-// it makes it on both builds at once.
+// nextBeforeComparisons is what must not wait for them. The probe shows whether the baseline
+// starts. The default run takes minutes, and no hunt holds without it. A hunt that lacks the time
+// to repeat it makes it on both builds at once.
 func (p *Plan) nextBeforeComparisons() *Task {
 	if p.baseline == nil || p.isResting(p.part(comparePart)) {
 		return nil
@@ -107,8 +107,8 @@ func (p *Plan) nextComparison(longest time.Duration) *Task {
 	return chosen
 }
 
-// tryOf is a failure's next try; nil if none is due. The baseline comes first, as one sighting there
-// settles it. After that, both builds keep step.
+// tryOf is a failure's next try; nil if none is due. The baseline comes first, as one sighting
+// there settles it. After that, both builds keep step.
 func (p *Plan) tryOf(f *trackedFinding, e evidence) *Task {
 	canRepeat := f.isOfProbe() || f.Folder != ""
 	cannotBeProbed := f.isOfProbe() && e.clean == 0 && f.today.onBaseline.tries > 0

@@ -39,7 +39,8 @@ type Server struct {
 	digests launch.Digests
 	// settings is a digest of what the user has chosen beside the build: a change of it fixes nothing.
 	settings string
-	// identity is a digest of all that the nodes are made of, wherever that lies, and without the label.
+	// identity is a digest of all that the nodes are made of, wherever that lies, and without the
+	// label.
 	identity string
 
 	baseline *Server // may be nil
