@@ -44,6 +44,38 @@ func TestLongAHuntFindsABugAndTheNextSaysThatItIsGone(t *testing.T) {
 	}
 }
 
+func TestLongAHuntFailsOnlyForWhatItsBaselineLacks(t *testing.T) {
+	longtest.Mark(t)
+	t.Parallel()
+	hunt := func(flags ...string) (out []byte, exit int) {
+		cmd := exec.CommandContext(t.Context(), binary, append([]string{"hunt", "--driver", "process", "--time", "1m", "--jobs", "2", "--json"}, flags...)...)
+		cmd.Dir = t.TempDir()
+		out, _ = cmd.Output() // the exit code says more
+		return out, cmd.ProcessState.ExitCode()
+	}
+	for _, baseline := range []string{"bug=sequence-gap-accepted", "soak=/bin/false"} {
+		if out, exit := hunt("--bug", "sequence-gap-accepted", "--baseline", baseline); exit != 2 {
+			t.Errorf("%s is the same build, or does not start; exit code %d: %s", baseline, exit, out)
+		}
+	}
+	out, exit := hunt("--bug", "sequence-gap-accepted", "--bug", "delete-topics-ignored", "--baseline", "bug=delete-topics-ignored")
+	var r huntreport.Result
+	if err := json.Unmarshal(out, &r); err != nil || exit != 1 {
+		t.Fatalf("exit code %d, %v: %s", exit, err, out)
+	}
+	hasOld := false
+	for _, f := range r.Findings() {
+		hasOld = hasOld || f.Comparison == huntreport.Old
+		isOfOldBug := strings.Contains(f.ID, "delete")
+		if (f.ID == "probe:sequence-gap" && !f.Fails()) || (isOfOldBug && f.Fails()) {
+			t.Errorf("%s is %s: %s", f.ID, f.Comparison, f.Evidence)
+		}
+	}
+	if !hasOld {
+		t.Errorf("no failure is old: %s", out)
+	}
+}
+
 func TestLongAHuntNeedsNoImageOnEachDriver(t *testing.T) {
 	longtest.Mark(t)
 	t.Parallel()

@@ -20,11 +20,15 @@ type buildMemory struct {
 	identity  string
 	version   string
 	sightings []sighting
-	// passes counts the probes in which a check has passed, by its name and version.
+	// repeated has the keys of the hunted findings whose repeats this build has failed.
+	repeated map[string]bool
+	// passes counts the probes in which a check has passed, by its name and version. A check that is
+	// not offered has no version.
 	passes        map[string]map[int16]int
 	untested      []string // the checks that the last probe could not make
 	probes        int      // as a baseline
 	working       []string // the checks that the last probe has passed in all versions
+	searches      int
 	hadDefaultRun bool
 }
 
@@ -44,7 +48,7 @@ func (b *buildBook) beginHunt(hunted, baseline string) {
 
 func (b *buildBook) memoryOf(identity string) *buildMemory {
 	if b.byIdentity[identity] == nil {
-		b.byIdentity[identity] = &buildMemory{identity: identity, passes: map[string]map[int16]int{}}
+		b.byIdentity[identity] = &buildMemory{identity: identity, repeated: map[string]bool{}, passes: map[string]map[int16]int{}}
 	}
 	return b.byIdentity[identity]
 }
@@ -52,18 +56,18 @@ func (b *buildBook) memoryOf(identity string) *buildMemory {
 func (m *buildMemory) take(t *Task, o *Outcome) {
 	m.version = cmp.Or(m.version, o.Version)
 	m.hadDefaultRun = m.hadDefaultRun || (t.kind() == defaultPart && o.isJudged())
+	m.searches += btoi(t.kind() == searchPart && !t.Quick)
 	for _, found := range o.Findings {
 		m.see(found)
+		if t.Repeat != nil && mayBeSame(&found, t.Repeat) {
+			m.repeated[t.Repeat.Key()] = true
+		}
 	}
 	if t.kind() != probePart || (!o.isJudged() && o.Verdict != huntreport.Inconclusive) {
 		return
 	}
-	m.working = o.Working
-	if !t.OnBaseline {
-		return
-	}
-	m.probes++
-	m.untested = o.Untested
+	m.working, m.untested = o.Working, o.Untested
+	m.probes += btoi(t.OnBaseline)
 	for check, versions := range o.Passed {
 		if m.passes[check] == nil {
 			m.passes[check] = map[int16]int{}
@@ -85,41 +89,44 @@ func (m *buildMemory) see(found huntreport.Finding) {
 	m.sightings[at].runs++
 }
 
-// sightingsOf are those of the same failure, with no less harm.
-func (m *buildMemory) sightingsOf(f *huntreport.Finding) (same []sighting) {
-	for _, s := range m.sightings {
-		hasName := s.found.ID == f.ID && s.found.KnownBug == f.KnownBug
-		hasCause := f.Cause == "" || shareFault(s.found.Cause, f.Cause)
-		if hasName && hasCause && s.found.Rank >= f.Rank {
-			same = append(same, s)
-		}
-	}
-	return same
+// mayBeSame reports whether a finding has the name of another, a cause in common, and no less harm.
+func mayBeSame(found, sought *huntreport.Finding) bool {
+	hasName := found.ID == sought.ID && found.KnownBug == sought.KnownBug
+	hasCause := sought.Cause == "" || shareFault(found.Cause, sought.Cause)
+	return hasName && hasCause && found.Rank >= sought.Rank
 }
 
+// runsThatShowed counts those with the same failure, and no less harm. A loss that may have another
+// cause counts only once the failure's own schedule has lost records here.
 func (m *buildMemory) runsThatShowed(f *huntreport.Finding) (runs int) {
-	for _, s := range m.sightingsOf(f) {
-		runs += s.runs
+	for _, s := range m.sightings {
+		isCertain := f.Cause == "" || hasOnlyFaultsOf(s.found.Cause, f.Cause) || m.repeated[f.Key()]
+		if isCertain && mayBeSame(&s.found, f) {
+			runs += s.runs
+		}
 	}
 	return runs
 }
 
-// cleanProbes counts those that have not had a check's wrong result, in the version with the most.
-// A version in which the build has shown it does not count.
-func (m *buildMemory) cleanProbes(f *huntreport.Finding) (clean int) {
-	same := m.sightingsOf(f)
-	for _, version := range f.Versions {
-		hasVersion := func(s sighting) bool { return slices.Contains(s.found.Versions, version) }
-		if slices.ContainsFunc(same, hasVersion) {
-			continue
+// probesOf counts those that have had a check's wrong result in one version, and those that have
+// passed there or done less harm.
+func (m *buildMemory) probesOf(f *huntreport.Finding, version int16) (failed, clean int) {
+	clean = m.passes[strings.TrimPrefix(f.ID, probePrefix)][version]
+	for _, s := range m.sightings {
+		switch {
+		case s.found.ID != f.ID || !slices.Contains(s.found.Versions, version):
+		case mayBeSame(&s.found, f):
+			failed += s.runs
+		default:
+			clean += s.runs
 		}
-		runs := m.passes[strings.TrimPrefix(f.ID, probePrefix)][version]
-		for _, s := range m.sightings {
-			if s.found.ID == f.ID && hasVersion(s) { // with less harm
-				runs += s.runs
-			}
-		}
-		clean = max(clean, runs)
 	}
-	return clean
+	return failed, clean
+}
+
+// mayHaveSkipped reports whether the last probe may have left a check out. A probe that skips
+// several does not name them.
+func (m *buildMemory) mayHaveSkipped(check string) bool {
+	_, wasReached := m.passes[check]
+	return slices.Contains(m.untested, check) || (len(m.untested) > 0 && !wasReached)
 }

@@ -14,10 +14,7 @@ import (
 // Many bugs lose records, and all get one name. So that a new loss cannot hide under an old one, a
 // hunt with a baseline follows each kind of fault that is blamed as a finding of its own.
 
-const (
-	unknownCause  = "no known fault"
-	betweenFaults = " or "
-)
+const betweenFaults = " or "
 
 // blamedCause is one kind of fault, or several that a violation leaves open.
 type blamedCause struct {
@@ -41,7 +38,7 @@ func causesOf(f *checkers.Failure, r *checkers.Report, faults []history.Fault) (
 		}
 	}
 	if all == nil {
-		return []blamedCause{{unknownCause, f.Worst.Violation}}
+		return []blamedCause{{huntreport.UnknownCause, f.Worst.Violation}}
 	}
 	// A fault that is certain in one violation explains those that leave it open.
 	slices.SortStableFunc(all, func(a, b blamedCause) int {
@@ -70,6 +67,11 @@ func blamedKinds(v *checkers.Violation, faults []history.Fault) string {
 func shareFault(a, b string) bool {
 	inB := strings.Split(b, betweenFaults)
 	return slices.ContainsFunc(strings.Split(a, betweenFaults), func(kind string) bool { return slices.Contains(inB, kind) })
+}
+
+func hasOnlyFaultsOf(cause, other string) bool {
+	inOther := strings.Split(other, betweenFaults)
+	return !slices.ContainsFunc(strings.Split(cause, betweenFaults), func(kind string) bool { return !slices.Contains(inOther, kind) })
 }
 
 func byCause(whole huntreport.Finding, causes []blamedCause) (split []huntreport.Finding) {

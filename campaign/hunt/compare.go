@@ -25,11 +25,13 @@ const (
 	rareAfter = 3
 )
 
-// comparedTries are those of a finding's run on both builds, over all hunts.
+// comparedTries are those of a finding's run on both builds, over all hunts. The builds' memories
+// count those of a check.
 type comparedTries struct {
 	folder      string
 	rank        triage.Rank
-	shown, runs int                      // on builds that have the failure
+	build       string                   // the hunted one
+	shown, runs int                      // on that build
 	baselines   map[string]baselineTries // by identity
 }
 
@@ -45,11 +47,18 @@ type comparisonsToday struct {
 }
 
 // currentTries drops those that say nothing about the finding as it is now: it does another harm,
-// or has a new run after one that did not repeat.
-func (f *trackedFinding) currentTries() comparedTries {
-	hasNewRun := f.tries.folder != f.Folder && f.tries.shown == 0
+// or has a new run after one that did not repeat. A further build that shows it may do so for
+// another reason, and at another rate.
+func (f *trackedFinding) currentTries(s testedServer) comparedTries {
+	fresh := comparedTries{folder: f.Folder, rank: f.Rank, build: s.build, baselines: map[string]baselineTries{}}
+	hasNewBuild := f.tries.build != s.build && f.wasShownBy(s)
+	hasNewRun := f.tries.folder != f.Folder && (f.tries.shown == 0 || hasNewBuild)
 	if hasNewRun || f.tries.rank != f.Rank || f.tries.baselines == nil {
-		return comparedTries{folder: f.Folder, rank: f.Rank, baselines: map[string]baselineTries{}}
+		return fresh
+	}
+	if hasNewBuild {
+		fresh.baselines = f.tries.baselines
+		return fresh
 	}
 	return f.tries
 }
@@ -64,15 +73,14 @@ func (p *Plan) countTry(t *Task, o *Outcome) {
 		isSought := t.Repeat != nil && t.Repeat.Key() == f.Key() && t.Repeat.Rank == f.Rank
 		isProbed := t.kind() == probePart && f.isOfProbe() && f.wasShownBy(p.server)
 		if isSought || isProbed {
+			f.tries = f.currentTries(p.server)
 			f.countTry(t, o, p.builds.baseline.identity)
 		}
 	}
 }
 
 func (f *trackedFinding) countTry(t *Task, o *Outcome, baseline string) {
-	isShown := slices.ContainsFunc(o.Findings, func(found huntreport.Finding) bool { return found.Key() == f.Key() })
-	isClean := o.Clean || (f.isOfProbe() && slices.Contains(o.Working, f.check()))
-	f.tries = f.currentTries()
+	isShown := slices.ContainsFunc(o.Findings, func(found huntreport.Finding) bool { return mayBeSame(&found, &f.Finding) })
 	today := &f.today.here
 	if t.OnBaseline {
 		today = &f.today.onBaseline
@@ -81,15 +89,15 @@ func (f *trackedFinding) countTry(t *Task, o *Outcome, baseline string) {
 	switch {
 	case o.Verdict == Interrupted:
 		today.why = "the hunt ended first, so it needs more --time"
-	case t.OnBaseline && f.isOfProbe(): // the baseline's memory counts these by version
-	case !isClean && !isShown:
+	case f.isOfProbe():
+	case !o.Clean && !isShown:
 		today.undecided++
 		today.why = o.Why
-	case t.OnBaseline && isClean:
+	case t.OnBaseline && o.Clean:
 		f.tries.baselines[baseline] = baselineTries{f.tries.baselines[baseline].clean + 1, o.NotOffered}
 	case !t.OnBaseline:
 		f.tries.runs++
-		f.tries.shown += btoi(!isClean)
+		f.tries.shown += btoi(!o.Clean)
 	}
 	if t.Repeat != nil && o.Verdict != Interrupted {
 		f.repeatTakes = o.Took
@@ -100,28 +108,73 @@ func (f *trackedFinding) countTry(t *Task, o *Outcome, baseline string) {
 type evidence struct {
 	shown, runs int // repeats on the hunted build
 	baselineTries
-	sightings int  // on the baseline
-	isListed  bool // as a known bug of the baseline's release
-	isCheap   bool // a try takes seconds
-	isGrave   bool // it is a crash, or harms data
+	sightings     int  // on the baseline
+	sightingsHere int  // with the repeats
+	isListed      bool // as a known bug of the baseline's release
+	isCheap       bool // a try takes seconds
+	// found is the sighting that is judged.
+	found *huntreport.Finding
 }
 
 func (p *Plan) evidenceOf(f *trackedFinding) evidence {
-	memory, tries := p.builds.baseline, f.currentTries()
-	e := evidence{shown: tries.shown, runs: tries.runs, baselineTries: tries.baselines[memory.identity]}
-	e.sightings, e.isListed = memory.runsThatShowed(&f.Finding), p.baselineHasBug(f.KnownBug)
-	e.isCheap, e.isGrave = f.isOfProbe() || f.hasSteps(), f.Rank >= triage.Crash
-	if !f.isOfProbe() {
+	if f.isOfProbe() {
+		return p.evidenceOfCheck(f)
+	}
+	tries := f.currentTries(p.server)
+	e := evidence{shown: tries.shown, runs: tries.runs, baselineTries: tries.baselines[p.builds.baseline.identity], found: &f.Finding}
+	e.sightings, e.sightingsHere = p.builds.baseline.runsThatShowed(e.found), p.builds.hunted.runsThatShowed(e.found)
+	e.isListed, e.isCheap = p.baselineHasBug(f.KnownBug), f.hasSteps()
+	return e
+}
+
+// byUrgency orders the comparisons of one check's wrong results.
+var byUrgency = []huntreport.Comparison{huntreport.Worse, huntreport.InNewFeature, huntreport.Uncompared, huntreport.Rare, huntreport.Old}
+
+// evidenceOfCheck judges each wrong result that this build has had, in each version. The most
+// urgent one counts, so that an old one hides no other.
+func (p *Plan) evidenceOfCheck(f *trackedFinding) evidence {
+	results := []*huntreport.Finding{&f.Finding}
+	for i := range p.builds.hunted.sightings {
+		if found := &p.builds.hunted.sightings[i].found; found.Key() == f.Key() {
+			results = append(results, found)
+		}
+	}
+	var all []evidence
+	for _, found := range results {
+		versions := found.Versions
+		if len(versions) == 0 { // older releases kept none
+			versions = []int16{anyVersion}
+		}
+		for _, version := range versions {
+			all = append(all, p.evidenceOfVersion(found, version))
+		}
+	}
+	return slices.MinFunc(all, func(a, b evidence) int {
+		return cmp.Or(
+			cmp.Compare(slices.Index(byUrgency, a.comparison()), slices.Index(byUrgency, b.comparison())),
+			cmp.Compare(b.found.Rank, a.found.Rank),
+			cmp.Compare(a.doubt(), b.doubt()),
+		)
+	})
+}
+
+func (p *Plan) evidenceOfVersion(found *huntreport.Finding, version int16) evidence {
+	baseline := p.builds.baseline
+	failed, passed := p.builds.hunted.probesOf(found, version)
+	e := evidence{shown: max(failed-1, 0), sightingsHere: failed, isListed: p.baselineHasBug(found.KnownBug), isCheap: true, found: found}
+	e.runs = e.shown + passed
+	if e.sightings, e.clean = baseline.probesOf(found, version); e.sightings+e.clean > 0 {
 		return e
 	}
-	switch e.clean = memory.cleanProbes(&f.Finding); {
-	case e.clean > 0: // in a version that has worked
-		e.sightings = 0
-	case e.sightings == 0 && !slices.Contains(memory.untested, f.check()):
-		e.clean, e.notOffered = memory.probes, "the request of this check, in these versions"
+	e.sightings = baseline.runsThatShowed(found) // an old bug may be in a new version too
+	if e.sightings == 0 && !baseline.mayHaveSkipped(strings.TrimPrefix(found.ID, probePrefix)) {
+		e.clean, e.notOffered = baseline.probes, "the request of this check, in these versions"
 	}
 	return e
 }
+
+// isGrave reports whether the failure is a crash, or harms data.
+func (e evidence) isGrave() bool { return e.found.Rank >= triage.Crash }
 
 func (p *Plan) baselineHasBug(id string) bool {
 	if id == "" {
@@ -152,7 +205,7 @@ func (e evidence) comparison() huntreport.Comparison {
 		return huntreport.InNewFeature
 	case isAbsent:
 		return huntreport.Worse
-	case e.shown == 0 && e.runs >= rareAfter && e.clean > 0 && !e.isGrave:
+	case e.shown == 0 && e.runs >= rareAfter && e.clean > 0 && e.sightingsHere <= 1 && !e.isGrave():
 		return huntreport.Rare
 	}
 	return huntreport.Uncompared
@@ -163,15 +216,24 @@ func (e evidence) isSettled() bool {
 	return e.comparison() == huntreport.Old || e.comparison() == huntreport.Rare || e.doubt() <= settledDoubt
 }
 
-// compare gives a finding's standing against the baseline, and the counts of both builds.
-func (p *Plan) compare(f *trackedFinding) (huntreport.Comparison, string) {
+// compare adds a finding's standing against the baseline, and the counts of both builds.
+func (p *Plan) compare(f *trackedFinding, listed *huntreport.Finding) {
 	e := p.evidenceOf(f)
+	listed.Comparison, listed.Evidence = e.comparison(), p.wordsOf(f, e)
+	if e.found != &f.Finding { // an earlier probe has had a more urgent result
+		listed.Rank, listed.Harm, listed.Versions = e.found.Rank, e.found.Harm, e.found.Versions
+		listed.Sentence, listed.Facts = e.found.Sentence, e.found.Facts
+	}
+}
+
+func (p *Plan) wordsOf(f *trackedFinding, e evidence) string {
 	switch {
 	case e.sightings > 0:
-		here := english.Plural(p.builds.hunted.runsThatShowed(&f.Finding), "run")
-		return huntreport.Old, fmt.Sprintf("this build has shown it in %s, the baseline in %d", here, e.sightings)
+		return fmt.Sprintf("this build has shown it in %s, the baseline in %d", english.Plural(e.sightingsHere, "run"), e.sightings)
 	case e.isListed:
-		return huntreport.Old, "the baseline's release has this known bug"
+		return "the baseline's release has this known bug"
+	case e.runs+e.clean == 0:
+		return "no repeat has had a verdict; " + p.whyUncompared(f)
 	}
 	clauses := []string{fmt.Sprintf("it has shown in %d of %s, and in 0 of %d on the baseline", e.shown, english.Plural(e.runs, "repeat"), e.clean)}
 	if e.notOffered != "" {
@@ -180,12 +242,12 @@ func (p *Plan) compare(f *trackedFinding) (huntreport.Comparison, string) {
 	if e.comparison() == huntreport.Uncompared {
 		clauses = append(clauses, p.whyUncompared(f))
 	}
-	return e.comparison(), strings.Join(clauses, "; ")
+	return strings.Join(clauses, "; ")
 }
 
 func (p *Plan) whyUncompared(f *trackedFinding) string {
 	switch {
-	case f.isOfProbe() && slices.Contains(p.builds.baseline.untested, f.check()):
+	case f.isOfProbe() && p.builds.baseline.mayHaveSkipped(f.check()):
 		return "the probe cannot make this check on the baseline"
 	case !f.isOfProbe() && f.Folder == "":
 		return "it cannot be repeated, as its run's folder is gone"
@@ -212,6 +274,22 @@ func (p *Plan) fixedChecks() (fixed []huntreport.Finding) {
 		}
 	}
 	return fixed
+}
+
+// checksLeftOut are those that the baseline passes, and that no probe could make on this build.
+// They may have become worse.
+func (p *Plan) checksLeftOut() (checks []string) {
+	if p.baseline == nil {
+		return nil
+	}
+	hunted := p.builds.hunted
+	for _, check := range p.builds.baseline.working {
+		hasResult := len(hunted.passes[check]) > 0 || hunted.runsThatShowed(&huntreport.Finding{ID: probePrefix + check}) > 0
+		if !hasResult && hunted.mayHaveSkipped(check) {
+			checks = append(checks, check)
+		}
+	}
+	return checks
 }
 
 func (p *Plan) rowOfComparisons(row huntreport.Part) huntreport.Part {

@@ -53,14 +53,15 @@ func (s *fakeServer) compare(t *Task) Outcome {
 	plain.Part = t.Like
 	o := tried.do(&plain)
 	o.Took = s.lengthOf(t)
-	if t.OnBaseline && t.Like == probePart {
-		isFailed := func(version int16) bool {
-			return slices.ContainsFunc(o.Findings, func(f huntreport.Finding) bool { return slices.Contains(f.Versions, version) })
-		}
-		o.Passed = map[string][]int16{"fetch": slices.DeleteFunc([]int16{4, 5}, isFailed)}
-	}
 	s.change(t, &o)
 	return o
+}
+
+func versionsThatPass(findings []huntreport.Finding) map[string][]int16 {
+	isFailed := func(version int16) bool {
+		return slices.ContainsFunc(findings, func(f huntreport.Finding) bool { return slices.Contains(f.Versions, version) })
+	}
+	return map[string][]int16{"fetch": slices.DeleteFunc([]int16{4, 5}, isFailed)}
 }
 
 func (s *fakeServer) wantComparisons(r *huntreport.Result, want string) {
@@ -194,7 +195,7 @@ func TestWhatDoesNotRepeatIsRareOnlyIfItHarmsNoData(t *testing.T) {
 	} {
 		s := withBaseline(t, bugsByPart{searchPart: {f}}, nil)
 		s.change = func(task *Task, o *Outcome) {
-			if task.Repeat != nil {
+			if !task.Quick {
 				miss(o)
 			}
 		}
@@ -315,7 +316,7 @@ func TestALossHasOneCauseForEachKindOfFault(t *testing.T) {
 		"kill, pause":              {{Cause: new(1)}, {Cause: new(2)}, {Cause: new(3)}},
 		"kill":                     {{PossibleCauses: []int{1, 2}}, {Cause: new(3)}, {}},
 		"kill, partition or pause": {{PossibleCauses: []int{1, 3}}, {PossibleCauses: []int{2, 4}}},
-		unknownCause:               {{}},
+		huntreport.UnknownCause:    {{}},
 	} {
 		verdict := checkers.Verdict{Checker: checkers.AckedRecords, Outcome: checkers.Violated}
 		for _, facts := range blames {

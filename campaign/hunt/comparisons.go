@@ -104,7 +104,24 @@ func (p *Plan) nextComparison(longest time.Duration) *Task {
 			chosen, best = t, order
 		}
 	}
-	return chosen
+	return cmp.Or(chosen, p.searchOnBaseline(longest))
+}
+
+// searchOnBaseline looks for the findings of a search whose steps alone decide nothing. The
+// baseline gets as many searches as the hunted build has had, with its quick one.
+func (p *Plan) searchOnBaseline(longest time.Duration) *Task {
+	isStuck := func(f *trackedFinding) bool {
+		e := p.evidenceOf(f)
+		hadItsTries := (e.shown == 0 && e.runs >= rareAfter) || f.today.onBaseline.undecided >= mostUndecided
+		return p.needsComparison(f) && slices.Contains(f.Parts, string(searchPart)) && hadItsTries && !e.isSettled()
+	}
+	search, made := p.part(searchPart), p.builds.baseline.searches
+	t := &Task{Part: comparePart, Like: searchPart, OnBaseline: true, Seed: uint64(made) + 1, Length: p.searchLength(search)}
+	t.needs = max(t.Length, search.usual)
+	if made > p.builds.hunted.searches || t.needs > longest || p.isCompared(t) || !slices.ContainsFunc(p.failures.all, isStuck) {
+		return nil
+	}
+	return t
 }
 
 // tryOf is a failure's next try; nil if none is due. The baseline comes first, as one sighting
@@ -115,13 +132,10 @@ func (p *Plan) tryOf(f *trackedFinding, e evidence) *Task {
 	if e.isSettled() || !canRepeat || cannotBeProbed {
 		return nil
 	}
-	limit := mostTries
-	if e.shown == 0 {
-		limit = rareAfter
-	}
+	limit := p.mostTriesOf(f, e)
 	var due []*Task
 	add := func(today comparisonsToday, onBaseline bool) {
-		if t := p.taskOfTry(f, onBaseline); today.tries < limit && today.undecided < mostUndecided && !p.isCompared(t) {
+		if t := p.taskOfTry(f, onBaseline); today.tries-today.undecided < limit && today.undecided < mostUndecided && !p.isCompared(t) {
 			due = append(due, t)
 		}
 	}
@@ -135,6 +149,19 @@ func (p *Plan) tryOf(f *trackedFinding, e evidence) *Task {
 		add(f.today.here, false)
 	}
 	return cmp.Or(due...)
+}
+
+// mostTriesOf gives a failure that has never repeated few tries. A grave one gets up to a twelfth
+// of the hunt's time on each build, as it cannot count as rare.
+func (p *Plan) mostTriesOf(f *trackedFinding, e evidence) int {
+	switch {
+	case e.shown > 0:
+		return mostTries
+	case !e.isGrave():
+		return rareAfter
+	}
+	affordable := int(p.Time / 12 / max(f.repeatTakes, quickSearch))
+	return min(max(affordable, rareAfter), mostTries)
 }
 
 func (p *Plan) taskOfTry(f *trackedFinding, onBaseline bool) *Task {

@@ -39,6 +39,9 @@ func outcomeOf(folder *results.Folder, r *checkers.Report, splitsLosses bool) Ou
 	switch {
 	case r.Outcome == checkers.Violated:
 		o.Verdict, o.Blocked = huntreport.Violated, !cameToItsEnd(run)
+		o.LossUnjudged = slices.ContainsFunc(r.Verdicts, func(v checkers.Verdict) bool {
+			return v.Checker == checkers.AckedRecords && v.Outcome == checkers.Inconclusive
+		})
 	case r.HarnessError != "":
 		o.Verdict, o.Why = huntreport.HarnessFailed, r.HarnessError
 	case r.Outcome != checkers.Holds:

@@ -164,6 +164,9 @@ func (s *fakeServer) do(t *Task) Outcome {
 	if t.Part == probePart && len(o.Findings) == 0 {
 		o.Working = []string{"fetch"}
 	}
+	if t.Part == probePart {
+		o.Passed = versionsThatPass(o.Findings)
+	}
 	if t.Repeat != nil {
 		for _, found := range s.bugs {
 			o.Findings = append(o.Findings, slices.DeleteFunc(slices.Clone(found), func(f huntreport.Finding) bool { return f.Key() != t.Repeat.Key() })...)

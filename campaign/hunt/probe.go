@@ -52,14 +52,12 @@ func (s *Server) probe(ctx context.Context, t Task) Outcome {
 		o.Wrong = append(o.Wrong, gate.ProbeResult{Name: x.Name, Versions: x.Versions, Harm: x.Harm})
 		o.Findings = addResult(o.Findings, findingOfProbe(x, report))
 	}
-	if t.OnBaseline {
-		o.Passed, o.Untested = passedChecks(report)
-	}
+	o.Passed, o.Untested = passedChecks(report)
 	return o
 }
 
-// passedChecks has the versions in which each check has passed, and the checks that could not be
-// made in some version.
+// passedChecks has the versions in which each check has passed, none if it is not offered. It also
+// has the checks that could not be made in some version.
 func passedChecks(report *probe.Report) (passed map[string][]int16, untested []string) {
 	passed = map[string][]int16{}
 	for _, x := range report.Results {
@@ -68,7 +66,9 @@ func passedChecks(report *probe.Report) (passed map[string][]int16, untested []s
 			passed[x.Name] = append(passed[x.Name], versionsOf(x)...)
 		case probe.NotTested:
 			untested = append(untested, x.Name)
-		case probe.NotOffered, probe.Wrong:
+		case probe.NotOffered:
+			passed[x.Name] = append([]int16{}, passed[x.Name]...)
+		case probe.Wrong:
 		}
 	}
 	return passed, untested

@@ -111,7 +111,7 @@ func (p *progress) countRun(t *Task, o *Outcome, fresh firstSeenCounts) {
 	today := &p.today
 	today.Runs[o.Verdict]++
 	today.Starved += btoi(o.Starved)
-	today.EndedEarly += btoi(o.Verdict == huntreport.Violated && o.Blocked)
+	today.EndedEarly += btoi(o.Verdict == huntreport.Violated && (o.Blocked || o.LossUnjudged))
 	today.NewSituations += fresh.situations
 	today.foundNew = len(fresh.failures) > 0
 	p.yield.add(o, fresh)

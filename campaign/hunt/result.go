@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"soak/internal/english"
 	"soak/internal/shell"
 	"soak/results"
 	"soak/results/huntreport"
@@ -61,7 +62,7 @@ func (p *Plan) findings() (all []huntreport.Finding) {
 	for _, f := range p.failures.all {
 		found, isListed := f.reported(p.server)
 		if p.baseline != nil {
-			found.Comparison, found.Evidence = p.compare(f)
+			p.compare(f, &found)
 		}
 		if isListed || found.Comparison == huntreport.Old { // the latter is fixed since the baseline
 			all = append(all, found)
@@ -88,6 +89,10 @@ func (p *Plan) rowOf(part *progress) (row huntreport.Part, isListed bool) {
 	}
 	if part.name == probePart && row.Judged() > 0 {
 		row.Left = new(0)
+		if checks := p.checksLeftOut(); checks != nil {
+			row.EndedEarly = row.Judged()
+			row.Note = "it could not make " + english.Plural(len(checks), "check") + " that the baseline passes, such as " + checks[0]
+		}
 	}
 	if part.planner != nil {
 		if left, finite := part.planner.Left(); finite {

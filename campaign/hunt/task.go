@@ -29,7 +29,8 @@ type Task struct {
 	Repeat *huntreport.Finding `json:"repeat,omitempty"`
 	// Alone repeats a run that a busy machine has left undecided, with no other run beside it.
 	Alone bool `json:"alone,omitempty"`
-	// Like is the part whose run a comparison makes: the probe, the default run or a repeat.
+	// Like is the part whose run a comparison makes: the probe, the search, the default run or a
+	// repeat.
 	Like       Part `json:"like,omitempty"`
 	OnBaseline bool `json:"on_baseline,omitempty"`
 
@@ -121,8 +122,10 @@ type Outcome struct {
 	Clean bool `json:"clean,omitempty"`
 	// NotOffered is what that failure needs, and the baseline lacks.
 	NotOffered string `json:"not_offered,omitempty"`
-	// Of the probe on the baseline: the versions that each check has passed in, and the checks that
-	// could not be made.
+	// LossUnjudged says that a violated run could not tell whether records were lost.
+	LossUnjudged bool `json:"loss_unjudged,omitempty"`
+	// Of the probe: the versions that each check has passed in, and the checks that could not be
+	// made.
 	Passed   map[string][]int16 `json:"passed,omitempty"`
 	Untested []string           `json:"untested,omitempty"`
 

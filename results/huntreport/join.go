@@ -5,6 +5,9 @@ import (
 	"slices"
 )
 
+// UnknownCause is the cause of a loss for which no fault is blamed.
+const UnknownCause = "unknown"
+
 // Key tells findings apart. A name such as records-lost may stand for a known bug and for another.
 func (f *Finding) Key() string { return f.Name() + " " + f.KnownBug }
 
@@ -12,8 +15,11 @@ func (f *Finding) Key() string { return f.Name() + " " + f.KnownBug }
 func (f *Finding) Name() string { return f.ID + f.causeWords() }
 
 func (f *Finding) causeWords() string {
-	if f.Cause == "" {
+	switch f.Cause {
+	case "":
 		return ""
+	case UnknownCause:
+		return " for an unknown reason"
 	}
 	return " after " + f.Cause
 }

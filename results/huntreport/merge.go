@@ -48,10 +48,13 @@ func mergeFindings(a, b Finding) Finding {
 	if isUnaccepted && a.Accepted != "" { // it has exceeded the entry's limits there
 		a, b = b, a
 	}
-	a.Runs += b.Runs
-	if b.outweighs(&a) {
+	if b.outweighs(&a) && b.isPresent() && b.Accepted == a.Accepted { // its harm and its run go with it
+		b.Status = a.Status
+		a, b = b, a
+	} else if b.outweighs(&a) {
 		a.Comparison, a.Evidence = b.Comparison, b.Evidence
 	}
+	a.Runs += b.Runs
 	for _, part := range b.Parts {
 		if !slices.Contains(a.Parts, part) {
 			a.Parts = append(a.Parts, part)
