@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -329,6 +330,32 @@ func TestALossHasOneCauseForEachKindOfFault(t *testing.T) {
 		}
 		if strings.Join(got, ", ") != want {
 			t.Errorf("the causes are %q, want %s", got, want)
+		}
+	}
+}
+
+func TestAHuntKeepsTimeForFailuresThatNeedSeveralTries(t *testing.T) {
+	s := withBaseline(t, nil, nil)
+	tries := map[string]int{}
+	s.change = func(task *Task, o *Outcome) { // each run under faults finds a further old loss
+		found := lossAfter(fmt.Sprint("fault-", len(tries)))
+		switch {
+		case task.Repeat != nil:
+			found = lossAfter(task.Repeat.Cause)
+			if tries[found.Cause] += btoi(task.OnBaseline); !task.OnBaseline || tries[found.Cause] < rareAfter {
+				return
+			}
+		case task.Part != defaultPart && (task.Part != randomPart || task.surveys()):
+			return
+		default:
+			tries[found.Cause], o.Folder = 0, s.newFolder()
+		}
+		found.Folder = o.Folder
+		o.Findings, o.Verdict, o.Clean = []huntreport.Finding{found}, huntreport.Violated, false
+	}
+	for _, length := range []time.Duration{60 * time.Minute, 70 * time.Minute, 80 * time.Minute} {
+		if r := s.hunt(length); r.Verdict != huntreport.Holds {
+			t.Errorf("after %v: %s", length, r.Sentence)
 		}
 	}
 }

@@ -34,26 +34,34 @@ func (p *Plan) nextBeforeComparisons() *Task {
 		return nil
 	}
 	own := p.underWay[at]
-	if canRepeatLater := 2*own.needs <= p.Deadline().Sub(own.began); canRepeatLater || own.needs > p.timeLeft() {
+	canRepeatLater := 2*own.needs <= p.Deadline().Sub(own.began)
+	quickSearchFits := !p.part(searchPart).today.hadQuick && p.timeLeft() > own.needs+quickRepeat
+	if isTooLate := p.timeLeft() < own.needs*3/4; canRepeatLater || quickSearchFits || isTooLate {
 		return nil
 	}
 	return &Task{Part: comparePart, Like: defaultPart, OnBaseline: true, Seed: own.Seed, Avoid: own.Avoid, needs: own.needs}
 }
 
-// keptForComparisons is the time that must be left after a run, to compare what it finds. The first
-// run under faults is made anyway.
+// keptForComparisons is the time that must be left after a run, to compare what it finds. On a
+// server with many old bugs, each run finds a further one, which may need several tries on each
+// build. So the hunt keeps as much time as the comparisons have taken so far.
 func (p *Plan) keptForComparisons(part *progress, needs time.Duration) time.Duration {
 	const least, most = 30 * time.Second, 10 * time.Minute
-	forSteps := min(max(p.Time/8, least), most)
-	switch {
-	case p.baseline == nil, part.name == defaultPart && part.today.begun == 0:
+	isFirstTurn := part.today.begun == 0 && (part.name == defaultPart || part.name == searchPart)
+	if p.baseline == nil || (isFirstTurn && part.name == defaultPart) {
 		return 0
-	case part.name == searchPart:
-		return forSteps
-	case part.name == familiesPart, part.name == extremesPart:
-		return max(forSteps, part.usual)
 	}
-	return max(forSteps, min(needs, most))
+	kept := min(max(p.Time/8, least), most)
+	if part.name == familiesPart || part.name == extremesPart {
+		kept = max(kept, part.usual)
+	} else if part.name != searchPart {
+		kept = max(kept, min(needs, most))
+	}
+	if isFirstTurn {
+		return kept
+	}
+	taken := time.Duration(p.part(comparePart).today.Seconds * float64(time.Second))
+	return max(kept, min(taken, 2*rareAfter*needs, p.Time/3))
 }
 
 func (p *Plan) needsComparison(f *trackedFinding) bool {
