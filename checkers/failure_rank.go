@@ -2,6 +2,7 @@ package checkers
 
 import (
 	"slices"
+	"strings"
 
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judge/defect"
@@ -9,11 +10,17 @@ import (
 	"soak/internal/clientharm"
 )
 
+// lostInTrial begins the signature of a trial of extremes that misses acknowledged data.
+const lostInTrial = "lost-data."
+
 func (p *part) rank() triage.Rank {
 	if p.kind == judge.KindStopped {
 		return triage.Stop
 	}
 	if finding := p.first.Facts.Sequence; finding != nil && finding.Impact != "" {
+		if strings.HasPrefix(finding.Signature, lostInTrial) {
+			return triage.Loss
+		}
 		return clientharm.Harm(finding.Impact).Triage()
 	}
 	switch {

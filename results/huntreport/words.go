@@ -74,7 +74,11 @@ func (f *Finding) Title() string { return cmp.Or(f.KnownBug, f.ID) }
 // Headline is the finding as the title of a ticket.
 func (f *Finding) Headline() string {
 	const longest = 120
-	return words.Shorten(cmp.Or(f.Facts.Title, f.Sentence, f.ID), longest) + f.causeWords()
+	title := words.Shorten(cmp.Or(f.Facts.Title, f.Sentence, f.ID), longest)
+	if f.Cause == UnknownCause {
+		return title
+	}
+	return title + f.causeWords()
 }
 
 // Tag is a word or two beside the headline: the known bug, or what has changed. It may be "".
