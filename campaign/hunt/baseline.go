@@ -172,13 +172,26 @@ func replaceDefaults(t *scenario.Topic, nodes int, was, now scenario.Defaults) {
 	t.MinInsyncReplicas = min(t.MinInsyncReplicas, t.Replication)
 }
 
-// comparisonOf looks for a finding with its cause, and with no less harm.
-func (s *Server) comparisonOf(sought *huntreport.Finding) *reproduce.Comparison {
-	counts := func(f *checkers.Failure, r *checkers.Report, faults []history.Fault) bool {
+// comparisonOf looks for a finding, and notes in shown what its try says about those beside it.
+func (s *Server) comparisonOf(sought *huntreport.Finding, beside []*huntreport.Finding, shown map[string]bool) *reproduce.Comparison {
+	comparison := &reproduce.Comparison{Counts: countsAs(sought), Adapt: s.adapt}
+	for _, f := range beside {
+		note := func(outcome reproduce.Outcome) {
+			if outcome == reproduce.Shown || outcome == reproduce.Clean {
+				shown[f.Key()] = outcome == reproduce.Shown
+			}
+		}
+		comparison.Beside = append(comparison.Beside, reproduce.Further{ID: f.ID, Counts: countsAs(f), Judged: note})
+	}
+	return comparison
+}
+
+// countsAs wants a finding's cause, and no less harm.
+func countsAs(sought *huntreport.Finding) func(*checkers.Failure, *checkers.Report, []history.Fault) bool {
+	return func(f *checkers.Failure, r *checkers.Report, faults []history.Fault) bool {
 		hasCause := func(c blamedCause) bool { return shareFault(c.faults, sought.Cause) }
 		return f.Rank >= sought.Rank && (sought.Cause == "" || slices.ContainsFunc(causesOf(f, r, faults), hasCause))
 	}
-	return &reproduce.Comparison{Counts: counts, Adapt: s.adapt}
 }
 
 // doAsBaseline keeps only the folder of a run in which Soak itself has failed.

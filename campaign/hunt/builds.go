@@ -63,6 +63,9 @@ func (m *buildMemory) take(t *Task, o *Outcome) {
 			m.repeated[t.Repeat.Key()] = true
 		}
 	}
+	for key, isShown := range o.ShownBeside {
+		m.repeated[key] = m.repeated[key] || isShown
+	}
 	if t.kind() != probePart || (!o.isJudged() && o.Verdict != huntreport.Inconclusive) {
 		return
 	}
@@ -106,6 +109,14 @@ func (m *buildMemory) runsThatShowed(f *huntreport.Finding) (runs int) {
 		}
 	}
 	return runs
+}
+
+// failuresUnderFaults counts those that no few steps repeat.
+func (m *buildMemory) failuresUnderFaults() (count int) {
+	for _, s := range m.sightings {
+		count += btoi(!hasSteps(&s.found) && !strings.HasPrefix(s.found.ID, probePrefix))
+	}
+	return count
 }
 
 // probesOf counts those that have had a check's wrong result in one version, and those that have

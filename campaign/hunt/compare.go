@@ -18,7 +18,8 @@ import (
 
 const (
 	// settledDoubt is the chance of the baseline's clean runs at which the tries end. A run under
-	// faults takes minutes, so its failure counts as new from fairDoubt on, and the tries go on.
+	// faults takes minutes, so its failure counts as new from fairDoubt on, and the tries go on. Any
+	// old failure under faults might have looked new by chance, so they all share fairDoubt.
 	settledDoubt = 0.01
 	fairDoubt    = 0.0501
 	// rareAfter is after how many repeats without it a failure does not repeat.
@@ -72,10 +73,16 @@ func (p *Plan) countTry(t *Task, o *Outcome) {
 	for _, f := range p.failures.all {
 		isSought := t.Repeat != nil && t.Repeat.Key() == f.Key() && t.Repeat.Rank == f.Rank
 		isProbed := t.kind() == probePart && f.isOfProbe() && f.wasShownBy(p.server)
-		if isSought || isProbed {
-			f.tries = f.currentTries(p.server)
-			f.countTry(t, o, p.builds.baseline.identity)
+		isShown, isJudgedBeside := o.ShownBeside[f.Key()]
+		if !isSought && !isProbed && !isJudgedBeside {
+			continue
 		}
+		tried := o
+		if isJudgedBeside {
+			tried = &Outcome{Took: o.Took, Clean: !isShown, Findings: []huntreport.Finding{f.Finding}}
+		}
+		f.tries = f.currentTries(p.server)
+		f.countTry(t, tried, p.builds.baseline.identity)
 	}
 }
 
@@ -111,7 +118,8 @@ type evidence struct {
 	sightings     int  // on the baseline
 	sightingsHere int  // with the repeats
 	isListed      bool // as a known bug of the baseline's release
-	isCheap       bool // a try takes seconds
+	// allowedDoubt is the one from which the failure counts as new.
+	allowedDoubt float64
 	// found is the sighting that is judged.
 	found *huntreport.Finding
 }
@@ -123,7 +131,10 @@ func (p *Plan) evidenceOf(f *trackedFinding) evidence {
 	tries := f.currentTries(p.server)
 	e := evidence{shown: tries.shown, runs: tries.runs, baselineTries: tries.baselines[p.builds.baseline.identity], found: &f.Finding}
 	e.sightings, e.sightingsHere = p.builds.baseline.runsThatShowed(e.found), p.builds.hunted.runsThatShowed(e.found)
-	e.isListed, e.isCheap = p.baselineHasBug(f.KnownBug), f.hasSteps()
+	e.isListed, e.allowedDoubt = p.baselineHasBug(f.KnownBug), settledDoubt
+	if !f.hasSteps() {
+		e.allowedDoubt = fairDoubt / float64(1+p.builds.baseline.failuresUnderFaults())
+	}
 	return e
 }
 
@@ -161,7 +172,7 @@ func (p *Plan) evidenceOfCheck(f *trackedFinding) evidence {
 func (p *Plan) evidenceOfVersion(found *huntreport.Finding, version int16) evidence {
 	baseline := p.builds.baseline
 	failed, passed := p.builds.hunted.probesOf(found, version)
-	e := evidence{shown: max(failed-1, 0), sightingsHere: failed, isListed: p.baselineHasBug(found.KnownBug), isCheap: true, found: found}
+	e := evidence{shown: max(failed-1, 0), sightingsHere: failed, isListed: p.baselineHasBug(found.KnownBug), allowedDoubt: settledDoubt, found: found}
 	e.runs = e.shown + passed
 	if e.sightings, e.clean = baseline.probesOf(found, version); e.sightings+e.clean > 0 {
 		return e
@@ -197,7 +208,7 @@ func (e evidence) doubt() float64 {
 }
 
 func (e evidence) comparison() huntreport.Comparison {
-	isAbsent := e.doubt() <= settledDoubt || (!e.isCheap && e.doubt() <= fairDoubt)
+	isAbsent := e.doubt() <= e.allowedDoubt
 	switch {
 	case e.sightings > 0, e.isListed:
 		return huntreport.Old
@@ -213,7 +224,7 @@ func (e evidence) comparison() huntreport.Comparison {
 
 // isSettled reports whether further tries would be a waste.
 func (e evidence) isSettled() bool {
-	return e.comparison() == huntreport.Old || e.comparison() == huntreport.Rare || e.doubt() <= settledDoubt
+	return e.comparison() == huntreport.Old || e.comparison() == huntreport.Rare || e.doubt() <= min(settledDoubt, e.allowedDoubt)
 }
 
 // compare adds a finding's standing against the baseline, and the counts of both builds.

@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -53,7 +54,12 @@ func (s *fakeServer) compare(t *Task) Outcome {
 	plain := *t
 	plain.Part = t.Like
 	o := tried.do(&plain)
-	o.Took = s.lengthOf(t)
+	o.Took, o.ShownBeside = s.lengthOf(t), map[string]bool{}
+	for _, f := range t.beside {
+		o.ShownBeside[f.Key()] = slices.ContainsFunc(slices.Concat(slices.Collect(maps.Values(tried.bugs))...), func(bug huntreport.Finding) bool {
+			return bug.Key() == f.Key()
+		})
+	}
 	s.change(t, &o)
 	return o
 }
@@ -89,7 +95,9 @@ func (s *fakeServer) tasksOf(parts ...Part) int {
 	return count
 }
 
-func miss(o *Outcome) { o.Findings, o.Verdict, o.Clean = nil, huntreport.Holds, true }
+func miss(o *Outcome) {
+	o.Findings, o.Verdict, o.Clean, o.ShownBeside = nil, huntreport.Holds, true, nil
+}
 
 func TestOnlyWhatTheBaselineLacksFailsAHunt(t *testing.T) {
 	otherVersion, worse, newVersion := wrongFetch, wrongError, wrongFetch
@@ -357,5 +365,29 @@ func TestAHuntKeepsTimeForFailuresThatNeedSeveralTries(t *testing.T) {
 		if r := s.hunt(length); r.Verdict != huntreport.Holds {
 			t.Errorf("after %v: %s", length, r.Sentence)
 		}
+	}
+}
+
+func TestOneRepeatCountsForAllFailuresOfItsRun(t *testing.T) {
+	s := withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill"), lossAfter("pause"), lossAfter("partition")}}, nil)
+	s.wantComparisons(s.hunt(30*time.Minute), "violated: records-lost after kill new, records-lost after partition new, records-lost after pause new")
+}
+
+func TestABaselineWithManyFailuresUnderFaultsNeedsMoreCleanRuns(t *testing.T) {
+	old := []huntreport.Finding{lossAfter("pause"), lossAfter("partition"), lossAfter("power-loss")}
+	runsUntilNew := func(old []huntreport.Finding) (runs int) {
+		s := withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill")}}, nil)
+		s.change = func(task *Task, o *Outcome) {
+			if task.OnBaseline && task.Repeat != nil {
+				o.Findings = slices.Clone(old)
+			}
+		}
+		for s.hunt(10*time.Minute).Verdict != huntreport.Violated && runs < mostTries {
+			runs += s.tasksOf(comparePart)
+		}
+		return runs
+	}
+	if clean, noisy := runsUntilNew(nil), runsUntilNew(old); noisy <= clean {
+		t.Errorf("it is new after %d runs with a clean baseline, and after %d with a noisy one", clean, noisy)
 	}
 }

@@ -89,8 +89,8 @@ func (p *Plan) wantsRepeat(f *trackedFinding) bool {
 	})
 }
 
-// nextComparison is a try of an unsettled failure that takes no longer than longest. The cheapest
-// come first, and then the one that is nearest to its end.
+// nextComparison is a try of an unsettled failure that takes no longer than longest. Those that
+// seldom repeat come last. Of the others, the cheapest come first, and then the nearest to its end.
 func (p *Plan) nextComparison(longest time.Duration) *Task {
 	if p.baseline == nil || p.isResting(p.part(comparePart)) {
 		return nil
@@ -107,12 +107,30 @@ func (p *Plan) nextComparison(longest time.Duration) *Task {
 			continue
 		}
 		isDecided := e.comparison() != huntreport.Uncompared
-		order := []int{btoi(isDecided), costClass(t.needs), btoi(e.runs >= rareAfter && e.shown == 0), -e.clean, -int(f.Rank)}
+		isSeldom := e.runs >= rareAfter && rareAfter*e.shown < e.runs
+		order := []int{btoi(isDecided), btoi(isSeldom), costClass(t.needs), -e.clean, -e.shown, -int(f.Rank)}
 		if chosen == nil || slices.Compare(order, best) < 0 {
 			chosen, best = t, order
 		}
 	}
-	return cmp.Or(chosen, p.searchOnBaseline(longest))
+	if chosen == nil {
+		return p.searchOnBaseline(longest)
+	}
+	if chosen.Repeat != nil && !hasSteps(chosen.Repeat) {
+		chosen.beside = p.unsettledBeside(chosen.Repeat)
+	}
+	return chosen
+}
+
+// unsettledBeside are the other failures of a finding's run that await a comparison.
+func (p *Plan) unsettledBeside(sought *huntreport.Finding) (others []*huntreport.Finding) {
+	for _, f := range p.failures.all {
+		isBeside := f.Folder == sought.Folder && f.Key() != sought.Key() && !f.hasSteps()
+		if isBeside && p.needsComparison(f) && !p.evidenceOf(f).isSettled() {
+			others = append(others, f.sought())
+		}
+	}
+	return others
 }
 
 // searchOnBaseline looks for the findings of a search whose steps alone decide nothing. The

@@ -184,8 +184,9 @@ func (s *Server) builtIn(ctx context.Context, t Task) (request launch.Request, p
 func (s *Server) repeat(ctx context.Context, runs child.Runner, t Task, dir string) Outcome {
 	sought := t.Repeat
 	options := reproduce.Options{Runner: runs, Times: 1, Say: func(string, ...any) {}}
+	shownBeside := map[string]bool{}
 	if t.Part == comparePart || sought.Cause != "" {
-		options.Compare = s.comparisonOf(sought)
+		options.Compare = s.comparisonOf(sought, t.beside, shownBeside)
 	}
 	c, err := s.caseOf(filepath.Join(dir, filepath.Base(sought.Folder)), sought.ID)
 	var result *reproduce.Result
@@ -206,6 +207,7 @@ func (s *Server) repeat(ctx context.Context, runs child.Runner, t Task, dir stri
 	o.Situations, o.Blocked, o.Clean = nil, false, result.Outcome == reproduce.Clean || try.Outcome == reproduce.Clean && result.Proves == ""
 	if t.Part == comparePart { // the repeats on the other build show what a clean one proves
 		o.Clean, o.NotOffered = try.Outcome == reproduce.Clean, try.NotOffered
+		o.ShownBeside = shownBeside
 	}
 	isSought := func(f huntreport.Finding) bool {
 		mayBeNamedNow := sought.Rank == 0 && sought.KnownBug == "" && sought.Checker == checkers.Sequences // see entryOf

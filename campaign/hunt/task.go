@@ -34,8 +34,10 @@ type Task struct {
 	Like       Part `json:"like,omitempty"`
 	OnBaseline bool `json:"on_baseline,omitempty"`
 
-	needs time.Duration // an estimate
-	began time.Time
+	// beside are the other unsettled failures of the run that a comparison repeats.
+	beside []*huntreport.Finding
+	needs  time.Duration // an estimate
+	began  time.Time
 }
 
 // kind is the part whose run the task makes.
@@ -122,6 +124,8 @@ type Outcome struct {
 	Clean bool `json:"clean,omitempty"`
 	// NotOffered is what that failure needs, and the baseline lacks.
 	NotOffered string `json:"not_offered,omitempty"`
+	// ShownBeside says by key whether that run has shown the other failures that it could judge.
+	ShownBeside map[string]bool `json:"shown_beside,omitempty"`
 	// LossUnjudged says that a violated run could not tell whether records were lost.
 	LossUnjudged bool `json:"loss_unjudged,omitempty"`
 	// Of the probe: the versions that each check has passed in, and the checks that could not be

@@ -20,6 +20,33 @@ type Comparison struct {
 	Counts func(f *checkers.Failure, r *checkers.Report, faults []history.Fault) bool
 	// Adapt changes the stored scenario for the build that is tried. It may be nil.
 	Adapt func(*scenario.Scenario)
+	// Beside are further failures of the stored run. A try of its whole schedule is judged for them
+	// too, as it takes minutes.
+	Beside []Further
+}
+
+// Further is a failure of the stored run that a try is judged for beside its own.
+type Further struct {
+	ID     string
+	Counts func(f *checkers.Failure, r *checkers.Report, faults []history.Fault) bool
+	// Judged gets the outcome of each try.
+	Judged func(Outcome)
+}
+
+// judgeFurther leaves out the failures whose feature the build lacks. Their own tries say which.
+func (c *Case) judgeFurther(t judged, all []Further) {
+	failures := c.report.Failures()
+	for _, further := range all {
+		at := slices.IndexFunc(failures, func(f checkers.Failure) bool { return f.ID == further.ID })
+		if at < 0 {
+			continue
+		}
+		other := &Case{run: c.run, report: c.report, faults: c.faults, failure: &failures[at]}
+		if other.notOffered(t) == "" {
+			outcome, _ := other.judgeBeside(t, &Comparison{Counts: further.Counts})
+			further.Judged(outcome)
+		}
+	}
 }
 
 // judgeBeside calls a try clean in spite of other failures, unless they may have hidden the stored

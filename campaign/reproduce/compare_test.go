@@ -75,3 +75,25 @@ func TestAComparisonLeavesTheStoredRateAlone(t *testing.T) {
 		t.Errorf("a try on another build adds %+v", measured)
 	}
 }
+
+func TestATryIsJudgedForTheOtherFailuresOfTheStoredRun(t *testing.T) {
+	holds := func(checker string) checkers.Verdict {
+		return checkers.Verdict{Checker: checker, Outcome: checkers.Holds}
+	}
+	loss := violated("acked-records", "lost-tail")
+	stored := &checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{loss}}
+	unread := checkers.Verdict{Checker: "acked-records", Outcome: checkers.Inconclusive}
+	for want, tried := range map[Outcome]*checkers.Report{
+		Shown:     {Outcome: checkers.Violated, Verdicts: []checkers.Verdict{loss, holds(checkers.Coverage)}},
+		Clean:     {Outcome: checkers.Holds, Verdicts: []checkers.Verdict{holds("acked-records"), holds(checkers.Coverage)}},
+		Undecided: {Outcome: checkers.Inconclusive, Verdicts: []checkers.Verdict{unread, holds(checkers.Coverage)}},
+	} {
+		var got []Outcome
+		further := Further{ID: stored.Failures()[0].ID, Counts: anyNamesake.Counts, Judged: func(o Outcome) { got = append(got, o) }}
+		c := &Case{run: &history.Run{}, report: stored}
+		c.judgeFurther(judged{run: &history.Run{Phases: []history.Phase{{Name: "drain", End: 1}}}, report: tried}, []Further{further})
+		if len(got) != 1 || got[0] != want {
+			t.Errorf("the outcomes are %v, want %s", got, want)
+		}
+	}
+}

@@ -127,6 +127,9 @@ func (c *Case) Reproduce(ctx context.Context, o Options) (*Result, error) {
 	if o.Compare != nil && o.Compare.Adapt != nil && chosen.plan != nil {
 		o.Compare.Adapt(chosen.plan)
 	}
+	if o.Compare != nil && chosen.key != whole {
+		o.Compare = &Comparison{Counts: o.Compare.Counts}
+	}
 	checksum, err := c.prepare(ctx, chosen.plan, &o)
 	if err != nil {
 		return nil, err

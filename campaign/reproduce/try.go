@@ -147,7 +147,7 @@ func (c *Case) try(ctx context.Context, p *scenario.Scenario, seed uint64, o Opt
 	}
 	o.Runner.Out = c.file(again.Tries)
 	spec := c.specOf(p, seed)
-	if o.Compare != nil && (len(c.failure.Checkers) > 1 || c.failure.Harm == checkers.HarmLoss) {
+	if o.Compare != nil && (len(c.failure.Checkers) > 1 || c.failure.Harm == checkers.HarmLoss || o.Compare.Beside != nil) {
 		spec.FailOn = "" // its first violation may lack the harm or the cause that counts
 	}
 	made := o.Runner.Do(ctx, spec, expected, io.Discard)
@@ -173,6 +173,7 @@ func (c *Case) try(ctx context.Context, p *scenario.Scenario, seed uint64, o Opt
 	} else {
 		t.Outcome, t.Why = c.judgeBeside(now, o.Compare)
 		t.NotOffered = c.notOffered(now)
+		c.judgeFurther(now, o.Compare.Beside)
 	}
 	t.failover, t.deeper = now.reached(history.Failover), c.deeper(now)
 	t.Folder, t.lacks, t.judged = folder.Path(), c.lacks(now), now.report.HarnessError == "" || t.Outcome == Shown
