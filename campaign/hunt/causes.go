@@ -19,7 +19,7 @@ const betweenFaults = " or "
 // blamedCause is one kind of fault, or several that a violation leaves open.
 type blamedCause struct {
 	faults string
-	first  *checkers.Violation
+	first  checkers.Sighting
 }
 
 // causesOf lists those of a run's loss. It is empty for any other failure, and for a known bug,
@@ -33,12 +33,12 @@ func causesOf(f *checkers.Failure, r *checkers.Report, faults []history.Fault) (
 		for i := range verdict.Violations {
 			v := &verdict.Violations[i]
 			if kinds := blamedKinds(v, faults); kinds != "" {
-				all = append(all, blamedCause{kinds, v})
+				all = append(all, blamedCause{kinds, checkers.Sighting{Checker: verdict.Checker, Violation: v}})
 			}
 		}
 	}
 	if all == nil {
-		return []blamedCause{{huntreport.UnknownCause, f.Worst.Violation}}
+		return []blamedCause{{huntreport.UnknownCause, f.Worst}}
 	}
 	// A fault that is certain in one violation explains those that leave it open.
 	slices.SortStableFunc(all, func(a, b blamedCause) int {
@@ -82,7 +82,9 @@ func byCause(whole huntreport.Finding, causes []blamedCause) (split []huntreport
 		found := whole
 		found.Cause = cause.faults
 		if len(causes) > 1 {
-			found.Sentence = words.Shorten(narrate.Deed(cause.first), sentenceLength)
+			own := (&checkers.Failure{Root: cause.first}).Facts()
+			found.Sentence = words.Shorten(narrate.Deed(cause.first.Violation), sentenceLength)
+			found.Facts.Object, found.Facts.Sent, found.Facts.Received = own.Object, own.Sent, own.Received
 		}
 		split = append(split, found)
 	}

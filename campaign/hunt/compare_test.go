@@ -391,3 +391,13 @@ func TestABaselineWithManyFailuresUnderFaultsNeedsMoreCleanRuns(t *testing.T) {
 		t.Errorf("it is new after %d runs with a clean baseline, and after %d with a noisy one", clean, noisy)
 	}
 }
+
+func TestEachCauseOfALossShowsItsOwnPartition(t *testing.T) {
+	lossIn := func(topic string) checkers.Sighting {
+		return checkers.Sighting{Checker: checkers.AckedRecords, Violation: &checkers.Violation{Kind: "lost-tail", Facts: checkers.Facts{Topic: topic}}}
+	}
+	split := byCause(ofFaults, []blamedCause{{"kill", lossIn("orders")}, {"pause", lossIn("payments")}})
+	if got := split[1].Facts.Object; !strings.HasPrefix(got, "payments") {
+		t.Errorf("the loss after a pause is shown by %q", got)
+	}
+}
