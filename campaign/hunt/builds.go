@@ -22,6 +22,8 @@ type buildMemory struct {
 	sightings []sighting
 	// repeated has the keys of the hunted findings whose repeats this build has failed.
 	repeated map[string]bool
+	// runsBySchedule counts the runs under faults that have a verdict. See Plan.scheduleOf.
+	runsBySchedule map[string]int
 	// passes counts the probes in which a check has passed, by its name and version. A check that is
 	// not offered has no version.
 	passes        map[string]map[int16]int
@@ -48,12 +50,15 @@ func (b *buildBook) beginHunt(hunted, baseline string) {
 
 func (b *buildBook) memoryOf(identity string) *buildMemory {
 	if b.byIdentity[identity] == nil {
-		b.byIdentity[identity] = &buildMemory{identity: identity, repeated: map[string]bool{}, passes: map[string]map[int16]int{}}
+		b.byIdentity[identity] = &buildMemory{
+			identity: identity, repeated: map[string]bool{}, runsBySchedule: map[string]int{}, passes: map[string]map[int16]int{},
+		}
 	}
 	return b.byIdentity[identity]
 }
 
-func (m *buildMemory) take(t *Task, o *Outcome) {
+func (m *buildMemory) take(t *Task, o *Outcome, schedule string) {
+	m.runsBySchedule[schedule] += btoi(schedule != "" && o.isJudged())
 	m.version = cmp.Or(m.version, o.Version)
 	m.hadDefaultRun = m.hadDefaultRun || (t.kind() == defaultPart && o.isJudged())
 	m.searches += btoi(t.kind() == searchPart && !t.Quick)

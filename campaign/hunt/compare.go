@@ -44,6 +44,7 @@ type baselineTries struct {
 // comparisonsToday are one hunt's tries of a finding on one build.
 type comparisonsToday struct {
 	tries, undecided int
+	hidden           int // runs under faults in which another failure may have hidden it
 	why              string
 }
 
@@ -62,6 +63,26 @@ func (f *trackedFinding) currentTries(s testedServer) comparedTries {
 		return fresh
 	}
 	return f.tries
+}
+
+// scheduleOf names the faults of a run, and is "" without any. A repeat has those of the run that it
+// repeats, and so have the further failures that it finds.
+func (p *Plan) scheduleOf(t *Task) string {
+	if t.Repeat != nil && p.failures.byKey[t.Repeat.Key()] != nil {
+		return p.failures.byKey[t.Repeat.Key()].schedule
+	}
+	if t.surveys() || !slices.Contains([]Part{defaultPart, randomPart, oldAgePart, upgradePart}, t.kind()) {
+		return ""
+	}
+	return fmt.Sprint(t.kind(), " ", t.Seed)
+}
+
+func (p *Plan) noteSchedule(o *Outcome, schedule string) {
+	for _, f := range p.failures.all {
+		if o.Folder != "" && f.Folder == o.Folder && !f.hasSteps() {
+			f.schedule = schedule
+		}
+	}
 }
 
 // countTry takes a run of a comparison, before the book has its findings. Each further probe of a
@@ -97,6 +118,9 @@ func (f *trackedFinding) countTry(t *Task, o *Outcome, baseline string) {
 	case o.Verdict == Interrupted:
 		today.why = "the hunt ended first, so it needs more --time"
 	case f.isOfProbe():
+	case !o.Clean && !isShown && o.Verdict == huntreport.Violated && !f.hasSteps():
+		today.hidden++
+		today.why = o.Why
 	case !o.Clean && !isShown:
 		today.undecided++
 		today.why = o.Why
@@ -118,6 +142,8 @@ type evidence struct {
 	sightings     int  // on the baseline
 	sightingsHere int  // with the repeats
 	isListed      bool // as a known bug of the baseline's release
+	// These count the runs of its schedule on each build, however far another failure has let them come.
+	scheduledHere, scheduledOnBaseline int
 	// allowedDoubt is the one from which the failure counts as new.
 	allowedDoubt float64
 	// found is the sighting that is judged.
@@ -132,6 +158,7 @@ func (p *Plan) evidenceOf(f *trackedFinding) evidence {
 	e := evidence{shown: tries.shown, runs: tries.runs, baselineTries: tries.baselines[p.builds.baseline.identity], found: &f.Finding}
 	e.sightings, e.sightingsHere = p.builds.baseline.runsThatShowed(e.found), p.builds.hunted.runsThatShowed(e.found)
 	e.isListed, e.allowedDoubt = p.baselineHasBug(f.KnownBug), settledDoubt
+	e.scheduledHere, e.scheduledOnBaseline = p.builds.hunted.runsBySchedule[f.schedule], p.builds.baseline.runsBySchedule[f.schedule]
 	if !f.hasSteps() {
 		e.allowedDoubt = fairDoubt / float64(1+p.builds.baseline.failuresUnderFaults())
 	}
@@ -184,6 +211,11 @@ func (p *Plan) evidenceOfVersion(found *huntreport.Finding, version int16) evide
 	return e
 }
 
+// mayBeRare reports whether the failure has shown only once, is not grave, and was tried on the baseline.
+func (e evidence) mayBeRare() bool {
+	return e.shown == 0 && e.sightingsHere <= 1 && !e.isGrave() && e.clean+e.scheduledOnBaseline > 0
+}
+
 // isGrave reports whether the failure is a crash, or harms data.
 func (e evidence) isGrave() bool { return e.found.Rank >= triage.Crash }
 
@@ -216,7 +248,7 @@ func (e evidence) comparison() huntreport.Comparison {
 		return huntreport.InNewFeature
 	case isAbsent:
 		return huntreport.Worse
-	case e.shown == 0 && e.runs >= rareAfter && e.clean > 0 && e.sightingsHere <= 1 && !e.isGrave():
+	case e.mayBeRare() && max(e.runs, e.scheduledHere-1) >= rareAfter:
 		return huntreport.Rare
 	}
 	return huntreport.Uncompared
@@ -243,6 +275,8 @@ func (p *Plan) wordsOf(f *trackedFinding, e evidence) string {
 		return fmt.Sprintf("this build has shown it in %s, the baseline in %d", english.Plural(e.sightingsHere, "run"), e.sightings)
 	case e.isListed:
 		return "the baseline's release has this known bug"
+	case e.comparison() == huntreport.Rare && e.scheduledHere > 0:
+		return fmt.Sprintf("it has shown in 1 of %d runs of its schedule, and in 0 of %d on the baseline", e.scheduledHere, max(e.clean, e.scheduledOnBaseline))
 	case e.runs+e.clean == 0:
 		return "no repeat has had a verdict; " + p.whyUncompared(f)
 	}

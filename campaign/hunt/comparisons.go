@@ -10,8 +10,12 @@ import (
 
 // This file chooses the runs of the comparisons, and keeps time for them.
 
-// mostTries bounds one hunt's tries of a failure on each build.
-const mostTries = 20
+const (
+	// mostTries bounds one hunt's tries of a failure on each build.
+	mostTries = 20
+	// mostHidden bounds those that another failure has left open. The next may still show it.
+	mostHidden = 6
+)
 
 // nextBeforeComparisons is what must not wait for them. The probe shows whether the baseline
 // starts. The default run takes minutes, and no hunt holds without it. A hunt that lacks the time
@@ -161,11 +165,12 @@ func (p *Plan) tryOf(f *trackedFinding, e evidence) *Task {
 	limit := p.mostTriesOf(f, e)
 	var due []*Task
 	add := func(today comparisonsToday, onBaseline bool) {
-		if t := p.taskOfTry(f, onBaseline); today.tries-today.undecided < limit && today.undecided < mostUndecided && !p.isCompared(t) {
+		hasTriesLeft := today.tries-today.undecided-today.hidden < limit && today.undecided < mostUndecided && today.hidden < mostHidden
+		if t := p.taskOfTry(f, onBaseline); hasTriesLeft && !p.isCompared(t) {
 			due = append(due, t)
 		}
 	}
-	if e.clean > 0 && e.runs < e.clean {
+	if e.runs < e.clean || (e.clean == 0 && e.mayBeRare()) {
 		add(f.today.here, false)
 	}
 	if e.clean <= e.runs+1 {

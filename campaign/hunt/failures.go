@@ -39,6 +39,7 @@ type trackedFinding struct {
 	examples      []keptRun     // the oldest first
 	repeatTakes   time.Duration // measured, or else estimated
 	tries         comparedTries
+	schedule      string // of the run in its folder; see Plan.scheduleOf
 
 	today sightingsToday
 }

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -139,4 +140,36 @@ func TestShardsWithAnOldFailureHideNoWorseOne(t *testing.T) {
 	}
 	whole := huntreport.Merge([]*huntreport.Result{shardWith(1, wrongError), shardWith(2, worse), shardWith(3, wrongError)}, "")
 	newFakeServer(t).wantComparisons(whole, "violated: wrong-error:Produce new")
+}
+
+// On such a server, an old failure ends each run at another time, and each run shows other symptoms.
+func TestAServerWhoseRunsAllEndEarlyCanHold(t *testing.T) {
+	for _, c := range []struct {
+		rank    triage.Rank
+		repeats bool
+		want    huntreport.Verdict
+	}{
+		{triage.FailingRequest, false, huntreport.Holds},
+		{triage.FailingRequest, true, huntreport.Inconclusive},
+		{triage.WrongData, false, huntreport.Inconclusive},
+	} {
+		old := bugsByPart{defaultPart: {lossAfter("kill")}}
+		s, symptoms := withBaseline(t, old, old), 0
+		s.change = func(task *Task, o *Outcome) {
+			if task.Repeat == nil && task.Part != defaultPart {
+				return
+			}
+			o.Verdict, o.Clean, o.ShownBeside, o.Folder = huntreport.Violated, false, nil, s.newFolder()
+			o.Findings = []huntreport.Finding{lossAfter("kill")}
+			if symptoms += btoi(!c.repeats); !task.OnBaseline {
+				o.Findings = append(o.Findings, huntreport.Finding{ID: fmt.Sprint("symptom-", symptoms), Rank: c.rank})
+			}
+			for i := range o.Findings {
+				o.Findings[i].Folder = o.Folder
+			}
+		}
+		if r := s.hunt(30 * time.Minute); r.Verdict != c.want {
+			t.Errorf("%+v: %s: %s", c, r.Verdict, r.Sentence)
+		}
+	}
 }

@@ -254,13 +254,14 @@ func (p *Plan) takeBeginning(e *entry) {
 }
 
 func (p *Plan) takeRun(t *Task, o *Outcome, met int) {
+	schedule := p.scheduleOf(t)
 	if t.OnBaseline { // it says nothing about the hunted server
-		p.builds.baseline.take(t, o)
+		p.builds.baseline.take(t, o, schedule)
 		p.countTry(t, o)
 		p.part(t.Part).count(t, o, firstSeenCounts{})
 		return
 	}
-	p.builds.hunted.take(t, o)
+	p.builds.hunted.take(t, o, schedule)
 	p.countTry(t, o)
 	p.journaled[o.Folder] = true
 	p.server, p.version = cmp.Or(p.server, o.server()), cmp.Or(p.version, o.Version)
@@ -271,6 +272,7 @@ func (p *Plan) takeRun(t *Task, o *Outcome, met int) {
 		p.situations[sum] = true
 	}
 	fresh := firstSeenCounts{situations: len(o.Situations), of: met, failures: p.failures.take(t, o, p.began)}
+	p.noteSchedule(o, schedule)
 	p.takeUndecided(t, o)
 	part := p.part(t.Part)
 	part.count(t, o, fresh)
