@@ -401,3 +401,14 @@ func TestEachCauseOfALossShowsItsOwnPartition(t *testing.T) {
 		t.Errorf("the loss after a pause is shown by %q", got)
 	}
 }
+
+func TestAShortHuntProvesAQuickRegressionBeforeTheBaselinesDefaultRun(t *testing.T) {
+	s := withBaseline(t, bugsByPart{probePart: {wrongFetch}}, nil)
+	s.wantComparisons(s.hunt(5*time.Minute), "violated: probe:fetch new")
+	isDefaultOnBaseline := func(task *Task) bool { return task.Like == defaultPart }
+	if at := slices.IndexFunc(s.tasks, isDefaultOnBaseline); at >= 0 {
+		if slices.ContainsFunc(s.tasks[at:], func(task *Task) bool { return task.Like == probePart }) {
+			t.Error("a probe had to wait for the baseline's default run")
+		}
+	}
+}

@@ -40,10 +40,20 @@ func (p *Plan) nextBeforeComparisons() *Task {
 	own := p.underWay[at]
 	canRepeatLater := 2*own.needs <= p.Deadline().Sub(own.began)
 	quickSearchFits := !p.part(searchPart).today.hadQuick && p.timeLeft() > own.needs+quickRepeat
-	if isTooLate := p.timeLeft() < own.needs*3/4; canRepeatLater || quickSearchFits || isTooLate {
+	if isTooLate := p.timeLeft() < own.needs*3/4; canRepeatLater || quickSearchFits || isTooLate || p.hasQuickSuspect() {
 		return nil
 	}
 	return &Task{Part: comparePart, Like: defaultPart, OnBaseline: true, Seed: own.Seed, Avoid: own.Avoid, needs: own.needs}
+}
+
+// hasQuickSuspect reports whether a few quick tries may prove a regression. They then come before
+// the baseline's default run, which can only show that other failures are old.
+func (p *Plan) hasQuickSuspect() bool {
+	return slices.ContainsFunc(p.failures.all, func(f *trackedFinding) bool {
+		e := p.evidenceOf(f)
+		isSuspect := e.clean > 0 && e.shown == e.runs && !e.isSettled()
+		return isSuspect && p.needsComparison(f) && (f.isOfProbe() || f.hasSteps())
+	})
 }
 
 // keptForComparisons is the time that must be left after a run, to compare what it finds. On a
