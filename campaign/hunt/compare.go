@@ -322,7 +322,7 @@ func (p *Plan) fixedChecks() (fixed []huntreport.Finding) {
 }
 
 // checksLeftOut are those that the baseline passes, and that no probe could make on this build.
-// They may have become worse.
+// They may have become worse. Settings may switch a feature off, but a build may have lost it.
 func (p *Plan) checksLeftOut() (checks []string) {
 	if p.baseline == nil {
 		return nil
@@ -330,7 +330,8 @@ func (p *Plan) checksLeftOut() (checks []string) {
 	hunted := p.builds.hunted
 	for _, check := range p.builds.baseline.working {
 		hasResult := len(hunted.passes[check]) > 0 || hunted.runsThatShowed(&huntreport.Finding{ID: probePrefix + check}) > 0
-		if !hasResult && hunted.mayHaveSkipped(check) {
+		mayBeLost := hunted.working != nil && !p.baseline.hasSameFiles
+		if !hasResult && (mayBeLost || hunted.mayHaveSkipped(check)) {
 			checks = append(checks, check)
 		}
 	}

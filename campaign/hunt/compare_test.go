@@ -412,3 +412,20 @@ func TestAShortHuntProvesAQuickRegressionBeforeTheBaselinesDefaultRun(t *testing
 		}
 	}
 }
+
+func TestARepeatAloneLeavesTimeToCompareWhatItFinds(t *testing.T) {
+	s := withBaseline(t, nil, nil)
+	s.change = func(task *Task, o *Outcome) {
+		if task.Part == searchPart {
+			o.Verdict, o.Anomalies = huntreport.Inconclusive, []huntreport.Finding{{ID: fmt.Sprint("stall-", task.Seed)}}
+		}
+	}
+	for length := 6 * time.Minute; length <= 8*time.Minute; length += 10 * time.Second {
+		began := s.hunt(length).Started
+		for _, task := range s.tasks {
+			if left := began.Add(length).Sub(task.began.Add(task.needs)); task.Alone && left < length/8 {
+				t.Fatalf("a repeat alone leaves %v of %v", left, length)
+			}
+		}
+	}
+}

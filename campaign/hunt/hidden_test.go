@@ -66,6 +66,11 @@ func TestAnOldFailureMakesNoProofOfWhatWasNotJudged(t *testing.T) {
 				o.Untested, o.Working = nil, []string{"commit"}
 			}
 		},
+		"a feature that is no longer offered": func(task *Task, o *Outcome) {
+			if o.Working = []string{"produce"}; task.OnBaseline {
+				o.Working = []string{"commit"}
+			}
+		},
 		"losses": func(_ *Task, o *Outcome) { o.LossUnjudged = true },
 	} {
 		t.Run(name, func(t *testing.T) {

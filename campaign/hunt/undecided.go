@@ -165,7 +165,9 @@ func (p *Plan) nextAlone() *Task {
 	for _, run := range p.undecided {
 		isDue := run.whyAgain == "" && slices.ContainsFunc(p.openAnomalies(run), isUnaccepted)
 		isTaken := slices.ContainsFunc(p.underWay, func(t *Task) bool { return t.repeats(run) })
-		if t := run.repeat(); isDue && !isTaken && drain <= longestDrain && drain+t.needs <= p.timeLeft() {
+		t := run.repeat()
+		endsInTime := drain+t.needs+p.keptForComparisons(p.part(t.Part), t.needs) <= p.timeLeft()
+		if isDue && !isTaken && drain <= longestDrain && endsInTime {
 			return t
 		}
 	}
