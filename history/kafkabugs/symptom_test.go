@@ -53,6 +53,8 @@ func TestFactsNameTheirBugAndNoNeighbour(t *testing.T) {
 		{"", "", "", facts{Request: "Metadata", Got: unknown, Sent: `{Topics: [{Topic: "a"}]}`}},
 		{"null-topic", "", "", facts{Request: "Metadata", Place: pattern, Received: nullName}},
 		{"null-topic", "", "", facts{Place: pattern, Received: nullName}},
+		{"null-topic", "", "", facts{Request: "Metadata", Place: "Topic.detectInvalidTopic", Sent: `{Topics: [{}]}`}},
+		{"", "", "", facts{Request: "Metadata", Place: "Topic.detectInvalidTopic", Sent: `{Topics: [{Topic: "a"}]}`}},
 		{"", "", "", facts{Request: "DeleteTopics", Place: pattern, Received: nullName}},
 		{"odd-share-offsets", "", "", facts{Request: shares, Got: unknown, Odd: "odd Partitions ([-1])"}},
 		{"", "", "", facts{Request: shares, Got: unknown, Odd: `odd Topic ("")`}},

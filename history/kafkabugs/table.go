@@ -693,12 +693,14 @@ var table = []Bug{
 		symptoms: []symptom{unknownError("DescribeShareGroupOffsets", "Partitions")},
 	},
 	{
-		// From version 12 on, handleTopicMetadataRequest passes a null name to the authorizer.
+		// From version 12 on, handleTopicMetadataRequest passes a null name to the authorizer, or
+		// without one to Topic.validate.
 		ID: "null-topic", from: release{4, 0, 0}, scenario: allRequests,
-		What: "with an authorizer, Metadata with a null topic name gets UNKNOWN_SERVER_ERROR",
+		What: "Metadata with a null topic name gets UNKNOWN_SERVER_ERROR",
 		harm: triage.FailingRequest, seen: "4.4.0", safe: fixClient,
 		symptoms: []symptom{
 			{request: "Metadata|", place: `ResourcePattern\.<init>`, received: "NullPointerException"},
+			{request: "Metadata", place: `Topic\.detectInvalidTopic`, sent: `Topics: \[(.*, )?\{\}`},
 			{request: "Metadata", got: "UNKNOWN_SERVER_ERROR", sent: `Topics: \[(.*, )?\{\}`, place: none},
 		},
 	},
