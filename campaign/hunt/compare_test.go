@@ -429,3 +429,16 @@ func TestARepeatAloneLeavesTimeToCompareWhatItFinds(t *testing.T) {
 		}
 	}
 }
+
+func TestTheBaselineGoesOnWhileFailingStepsAwaitTheirDeadline(t *testing.T) {
+	f := &trackedFinding{Finding: wrongError}
+	f.Folder = "run"
+	p := newPlan(Options{Time: time.Hour}, time.Now)
+	p.underWay = []*Task{p.taskOfTry(f, false)}
+	for shown, wantsTry := range map[int]bool{1: true, 0: false} {
+		e := evidence{shown: shown, runs: 1, baselineTries: baselineTries{clean: 3}, found: &f.Finding, allowedDoubt: settledDoubt}
+		if try := p.tryOf(f, e); (try != nil) != wantsTry {
+			t.Errorf("after %d of 1 repeat, the next try is %+v", shown, try)
+		}
+	}
+}

@@ -183,7 +183,11 @@ func (p *Plan) tryOf(f *trackedFinding, e evidence) *Task {
 	if e.runs < e.clean || (e.clean == 0 && e.mayBeRare()) {
 		add(f.today.here, false)
 	}
-	if e.clean <= e.runs+1 {
+	lead := 1
+	if f.hasSteps() && e.shown == e.runs { // steps that pass are quick, and those that fail wait for a deadline
+		lead = 2 * rareAfter
+	}
+	if e.clean <= e.runs+lead {
 		add(f.today.onBaseline, true)
 	}
 	if e.clean > 0 && e.runs == e.clean {
@@ -196,7 +200,7 @@ func (p *Plan) tryOf(f *trackedFinding, e evidence) *Task {
 // of the hunt's time on each build, as it cannot count as rare.
 func (p *Plan) mostTriesOf(f *trackedFinding, e evidence) int {
 	switch {
-	case e.shown > 0:
+	case e.shown > 0, e.runs == 0:
 		return mostTries
 	case !e.isGrave():
 		return rareAfter
