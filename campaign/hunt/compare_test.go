@@ -55,7 +55,7 @@ func (s *fakeServer) compare(t *Task) Outcome {
 	plain.Part = t.Like
 	o := tried.do(&plain)
 	o.Took, o.ShownBeside = s.lengthOf(t), map[string]bool{}
-	for _, f := range t.beside {
+	for _, f := range t.failuresBeside() {
 		o.ShownBeside[f.Key()] = slices.ContainsFunc(slices.Concat(slices.Collect(maps.Values(tried.bugs))...), func(bug huntreport.Finding) bool {
 			return bug.Key() == f.Key()
 		})

@@ -131,7 +131,7 @@ func (p *Plan) nextComparison(longest time.Duration) *Task {
 		return p.searchOnBaseline(longest)
 	}
 	if chosen.Repeat != nil && !hasSteps(chosen.Repeat) {
-		chosen.beside = p.unsettledBeside(chosen.Repeat)
+		chosen.beside = new(p.unsettledBeside(chosen.Repeat))
 	}
 	return chosen
 }

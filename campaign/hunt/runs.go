@@ -186,7 +186,7 @@ func (s *Server) repeat(ctx context.Context, runs child.Runner, t Task, dir stri
 	options := reproduce.Options{Runner: runs, Times: 1, Say: func(string, ...any) {}}
 	shownBeside := map[string]bool{}
 	if t.Part == comparePart || sought.Cause != "" {
-		options.Compare = s.comparisonOf(sought, t.beside, shownBeside)
+		options.Compare = s.comparisonOf(sought, t.failuresBeside(), shownBeside)
 	}
 	c, err := s.caseOf(filepath.Join(dir, filepath.Base(sought.Folder)), sought.ID)
 	var result *reproduce.Result

@@ -34,14 +34,22 @@ type Task struct {
 	Like       Part `json:"like,omitempty"`
 	OnBaseline bool `json:"on_baseline,omitempty"`
 
-	// beside are the other unsettled failures of the run that a comparison repeats.
-	beside []*huntreport.Finding
+	// beside is a pointer, as released programs may compare tasks.
+	beside *[]*huntreport.Finding
 	needs  time.Duration // an estimate
 	began  time.Time
 }
 
 // kind is the part whose run the task makes.
 func (t *Task) kind() Part { return cmp.Or(t.Like, t.Part) }
+
+// failuresBeside are the other unsettled failures of the run that a comparison repeats.
+func (t *Task) failuresBeside() []*huntreport.Finding {
+	if t.beside == nil {
+		return nil
+	}
+	return *t.beside
+}
 
 func (t *Task) surveys() bool { return t.Step != nil && t.Step.Survey }
 
