@@ -61,6 +61,8 @@ func (d *difference) factsOfResponse() triage.Facts {
 		facts.Got, facts.Due = showing.CodeFact(int16(got)), showing.CodeFact(int16(want))
 	case d.field() == "BaseOffset" && d.step.retriesBatch(): // the retry was stored again
 		facts.Field, deviation = "Records", clientharm.Extra
+	case d.got == pastLimit:
+		facts.Field, deviation = "Records", clientharm.Extra
 	default:
 		facts.Field, deviation = d.field(), d.deviation()
 	}
