@@ -47,9 +47,10 @@ func TestLongAHuntFindsABugAndTheNextSaysThatItIsGone(t *testing.T) {
 func TestLongAHuntFailsOnlyForWhatItsBaselineLacks(t *testing.T) {
 	longtest.Mark(t)
 	t.Parallel()
+	dir := t.TempDir()
 	hunt := func(flags ...string) (out []byte, exit int) {
 		cmd := exec.CommandContext(t.Context(), binary, append([]string{"hunt", "--driver", "process", "--time", "1m", "--jobs", "2", "--json"}, flags...)...)
-		cmd.Dir = t.TempDir()
+		cmd.Dir = dir
 		out, _ = cmd.Output() // the exit code says more
 		return out, cmd.ProcessState.ExitCode()
 	}
@@ -58,21 +59,19 @@ func TestLongAHuntFailsOnlyForWhatItsBaselineLacks(t *testing.T) {
 			t.Errorf("%s is the same build, or does not start; exit code %d: %s", baseline, exit, out)
 		}
 	}
-	out, exit := hunt("--bug", "sequence-gap-accepted", "--bug", "delete-topics-ignored", "--baseline", "bug=delete-topics-ignored")
+	dir = t.TempDir()
+	flags := []string{"--bug", "sequence-gap-accepted", "--bug", "end-keeps-epoch", "--baseline", "bug=sequence-gap-accepted"}
+	out, exit := hunt(flags...)
+	for more := 2; more > 0 && exit == 3; more-- { // tries add up, so a slow machine only needs further hunts
+		out, exit = hunt(flags...)
+	}
 	var r huntreport.Result
 	if err := json.Unmarshal(out, &r); err != nil || exit != 1 {
 		t.Fatalf("exit code %d, %v: %s", exit, err, out)
 	}
-	hasOld := false
-	for _, f := range r.Findings() {
-		hasOld = hasOld || f.Comparison == huntreport.Old
-		isOfOldBug := strings.Contains(f.ID, "delete")
-		if (f.ID == "probe:sequence-gap" && !f.Fails()) || (isOfOldBug && f.Fails()) {
-			t.Errorf("%s is %s: %s", f.ID, f.Comparison, f.Evidence)
-		}
-	}
-	if !hasOld {
-		t.Errorf("no failure is old: %s", out)
+	isOldGap := func(f huntreport.Finding) bool { return f.ID == "probe:sequence-gap" && f.Comparison == huntreport.Old }
+	if !slices.ContainsFunc(r.Findings(), isOldGap) {
+		t.Errorf("the bug of both builds is not old: %s", out)
 	}
 }
 

@@ -65,8 +65,8 @@ func (f *trackedFinding) currentTries(s testedServer) comparedTries {
 	return f.tries
 }
 
-// scheduleOf names the faults of a run, and is "" without any. A repeat has those of the run that it
-// repeats, and so have the further failures that it finds.
+// scheduleOf names the faults of a run, and is "" without any. A repeat has those of the run that
+// it repeats, and so have the further failures that it finds.
 func (p *Plan) scheduleOf(t *Task) string {
 	if t.Repeat != nil && p.failures.byKey[t.Repeat.Key()] != nil {
 		return p.failures.byKey[t.Repeat.Key()].schedule
@@ -142,7 +142,8 @@ type evidence struct {
 	sightings     int  // on the baseline
 	sightingsHere int  // with the repeats
 	isListed      bool // as a known bug of the baseline's release
-	// These count the runs of its schedule on each build, however far another failure has let them come.
+	// These count the runs of its schedule on each build, however far another failure has let them
+	// come.
 	scheduledHere, scheduledOnBaseline int
 	// allowedDoubt is the one from which the failure counts as new.
 	allowedDoubt float64
@@ -211,7 +212,8 @@ func (p *Plan) evidenceOfVersion(found *huntreport.Finding, version int16) evide
 	return e
 }
 
-// mayBeRare reports whether the failure has shown only once, is not grave, and was tried on the baseline.
+// mayBeRare reports whether the failure has shown only once, is not grave, and was tried on the
+// baseline.
 func (e evidence) mayBeRare() bool {
 	return e.shown == 0 && e.sightingsHere <= 1 && !e.isGrave() && e.clean+e.scheduledOnBaseline > 0
 }

@@ -147,7 +147,8 @@ func TestShardsWithAnOldFailureHideNoWorseOne(t *testing.T) {
 	newFakeServer(t).wantComparisons(whole, "violated: wrong-error:Produce new")
 }
 
-// On such a server, an old failure ends each run at another time, and each run shows other symptoms.
+// On such a server, an old failure ends each run at another time, and each run shows other
+// symptoms.
 func TestAServerWhoseRunsAllEndEarlyCanHold(t *testing.T) {
 	for _, c := range []struct {
 		rank    triage.Rank
