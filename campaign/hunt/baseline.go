@@ -181,7 +181,7 @@ func (s *Server) comparisonOf(sought *huntreport.Finding, beside []*huntreport.F
 				shown[f.Key()] = outcome == reproduce.Shown
 			}
 		}
-		comparison.Beside = append(comparison.Beside, reproduce.Further{ID: f.ID, Counts: countsAs(f), Judged: note})
+		comparison.Beside = append(comparison.Beside, reproduce.SiblingFailure{ID: f.ID, Counts: countsAs(f), Judged: note})
 	}
 	return comparison
 }

@@ -19,7 +19,7 @@ type buildBook struct {
 type buildMemory struct {
 	identity  string
 	version   string
-	sightings []sighting
+	sightings []seenFailure
 	// repeated has the keys of the hunted findings whose repeats this build has failed.
 	repeated map[string]bool
 	// runsBySchedule counts the runs under faults that have a verdict. See Plan.scheduleOf.
@@ -34,8 +34,8 @@ type buildMemory struct {
 	hadDefaultRun bool
 }
 
-// sighting is a failure with one name, cause and harm, and with the versions of a check.
-type sighting struct {
+// seenFailure is a failure with one name, cause and harm, and with the versions of a check.
+type seenFailure struct {
 	found huntreport.Finding
 	runs  int
 }
@@ -87,12 +87,12 @@ func (m *buildMemory) take(t *Task, o *Outcome, schedule string) {
 }
 
 func (m *buildMemory) see(found huntreport.Finding) {
-	at := slices.IndexFunc(m.sightings, func(s sighting) bool {
+	at := slices.IndexFunc(m.sightings, func(s seenFailure) bool {
 		return s.found.Key() == found.Key() && s.found.Rank == found.Rank && slices.Equal(s.found.Versions, found.Versions)
 	})
 	if at < 0 {
 		at = len(m.sightings)
-		m.sightings = append(m.sightings, sighting{found: found})
+		m.sightings = append(m.sightings, seenFailure{found: found})
 	}
 	m.sightings[at].runs++
 }

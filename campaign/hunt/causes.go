@@ -84,7 +84,8 @@ func byCause(whole huntreport.Finding, causes []blamedCause) (split []huntreport
 		if len(causes) > 1 {
 			own := (&checkers.Failure{Root: cause.first}).Facts()
 			found.Sentence = words.Shorten(narrate.Deed(cause.first.Violation), sentenceLength)
-			found.Facts.Object, found.Facts.Sent, found.Facts.Received = own.Object, own.Sent, own.Received
+			found.Facts.Object = own.Object
+			found.Facts.Sent, found.Facts.Received = own.Sent, own.Received
 		}
 		split = append(split, found)
 	}

@@ -135,8 +135,8 @@ func (f *trackedFinding) countTry(t *Task, o *Outcome, baseline string) {
 	}
 }
 
-// evidence is all that is known of a finding on the two builds.
-type evidence struct {
+// baselineEvidence is all that is known of a finding on the two builds.
+type baselineEvidence struct {
 	shown, runs int // repeats on the hunted build
 	baselineTries
 	sightings     int  // on the baseline
@@ -151,12 +151,12 @@ type evidence struct {
 	found *huntreport.Finding
 }
 
-func (p *Plan) evidenceOf(f *trackedFinding) evidence {
+func (p *Plan) evidenceOf(f *trackedFinding) baselineEvidence {
 	if f.isOfProbe() {
 		return p.evidenceOfCheck(f)
 	}
 	tries := f.currentTries(p.server)
-	e := evidence{shown: tries.shown, runs: tries.runs, baselineTries: tries.baselines[p.builds.baseline.identity], found: &f.Finding}
+	e := baselineEvidence{shown: tries.shown, runs: tries.runs, baselineTries: tries.baselines[p.builds.baseline.identity], found: &f.Finding}
 	e.sightings, e.sightingsHere = p.builds.baseline.runsThatShowed(e.found), p.builds.hunted.runsThatShowed(e.found)
 	e.isListed, e.allowedDoubt = p.baselineHasBug(f.KnownBug), settledDoubt
 	e.scheduledHere, e.scheduledOnBaseline = p.builds.hunted.runsBySchedule[f.schedule], p.builds.baseline.runsBySchedule[f.schedule]
@@ -171,14 +171,14 @@ var byUrgency = []huntreport.Comparison{huntreport.Worse, huntreport.InNewFeatur
 
 // evidenceOfCheck judges each wrong result that this build has had, in each version. The most
 // urgent one counts, so that an old one hides no other.
-func (p *Plan) evidenceOfCheck(f *trackedFinding) evidence {
+func (p *Plan) evidenceOfCheck(f *trackedFinding) baselineEvidence {
 	results := []*huntreport.Finding{&f.Finding}
 	for i := range p.builds.hunted.sightings {
 		if found := &p.builds.hunted.sightings[i].found; found.Key() == f.Key() {
 			results = append(results, found)
 		}
 	}
-	var all []evidence
+	var all []baselineEvidence
 	for _, found := range results {
 		versions := found.Versions
 		if len(versions) == 0 { // older releases kept none
@@ -188,7 +188,7 @@ func (p *Plan) evidenceOfCheck(f *trackedFinding) evidence {
 			all = append(all, p.evidenceOfVersion(found, version))
 		}
 	}
-	return slices.MinFunc(all, func(a, b evidence) int {
+	return slices.MinFunc(all, func(a, b baselineEvidence) int {
 		return cmp.Or(
 			cmp.Compare(slices.Index(byUrgency, a.comparison()), slices.Index(byUrgency, b.comparison())),
 			cmp.Compare(b.found.Rank, a.found.Rank),
@@ -197,10 +197,10 @@ func (p *Plan) evidenceOfCheck(f *trackedFinding) evidence {
 	})
 }
 
-func (p *Plan) evidenceOfVersion(found *huntreport.Finding, version int16) evidence {
+func (p *Plan) evidenceOfVersion(found *huntreport.Finding, version int16) baselineEvidence {
 	baseline := p.builds.baseline
 	failed, passed := p.builds.hunted.probesOf(found, version)
-	e := evidence{shown: max(failed-1, 0), sightingsHere: failed, isListed: p.baselineHasBug(found.KnownBug), allowedDoubt: settledDoubt, found: found}
+	e := baselineEvidence{shown: max(failed-1, 0), sightingsHere: failed, isListed: p.baselineHasBug(found.KnownBug), allowedDoubt: settledDoubt, found: found}
 	e.runs = e.shown + passed
 	if e.sightings, e.clean = baseline.probesOf(found, version); e.sightings+e.clean > 0 {
 		return e
@@ -214,12 +214,12 @@ func (p *Plan) evidenceOfVersion(found *huntreport.Finding, version int16) evide
 
 // mayBeRare reports whether the failure has shown only once, is not grave, and was tried on the
 // baseline.
-func (e evidence) mayBeRare() bool {
+func (e baselineEvidence) mayBeRare() bool {
 	return e.shown == 0 && e.sightingsHere <= 1 && !e.isGrave() && e.clean+e.scheduledOnBaseline > 0
 }
 
 // isGrave reports whether the failure is a crash, or harms data.
-func (e evidence) isGrave() bool { return e.found.Rank >= triage.Crash }
+func (e baselineEvidence) isGrave() bool { return e.found.Rank >= triage.Crash }
 
 func (p *Plan) baselineHasBug(id string) bool {
 	if id == "" {
@@ -234,14 +234,14 @@ func (p *Plan) baselineHasBug(id string) bool {
 }
 
 // doubt is the chance that a baseline with the failure would have been clean so often.
-func (e evidence) doubt() float64 {
+func (e baselineEvidence) doubt() float64 {
 	if e.shown == 0 {
 		return 1
 	}
 	return odds.Miss(e.shown, e.runs, e.clean)
 }
 
-func (e evidence) comparison() huntreport.Comparison {
+func (e baselineEvidence) comparison() huntreport.Comparison {
 	isAbsent := e.doubt() <= e.allowedDoubt
 	switch {
 	case e.sightings > 0, e.isListed:
@@ -257,7 +257,7 @@ func (e evidence) comparison() huntreport.Comparison {
 }
 
 // isSettled reports whether further tries would be a waste.
-func (e evidence) isSettled() bool {
+func (e baselineEvidence) isSettled() bool {
 	return e.comparison() == huntreport.Old || e.comparison() == huntreport.Rare || e.doubt() <= min(settledDoubt, e.allowedDoubt)
 }
 
@@ -271,7 +271,7 @@ func (p *Plan) compare(f *trackedFinding, listed *huntreport.Finding) {
 	}
 }
 
-func (p *Plan) wordsOf(f *trackedFinding, e evidence) string {
+func (p *Plan) wordsOf(f *trackedFinding, e baselineEvidence) string {
 	switch {
 	case e.sightings > 0:
 		return fmt.Sprintf("this build has shown it in %s, the baseline in %d", english.Plural(e.sightingsHere, "run"), e.sightings)

@@ -436,7 +436,7 @@ func TestTheBaselineGoesOnWhileFailingStepsAwaitTheirDeadline(t *testing.T) {
 	p := newPlan(Options{Time: time.Hour}, time.Now)
 	p.underWay = []*Task{p.taskOfTry(f, false)}
 	for shown, wantsTry := range map[int]bool{1: true, 0: false} {
-		e := evidence{shown: shown, runs: 1, baselineTries: baselineTries{clean: 3}, found: &f.Finding, allowedDoubt: settledDoubt}
+		e := baselineEvidence{shown: shown, runs: 1, baselineTries: baselineTries{clean: 3}, found: &f.Finding, allowedDoubt: settledDoubt}
 		if try := p.tryOf(f, e); (try != nil) != wantsTry {
 			t.Errorf("after %d of 1 repeat, the next try is %+v", shown, try)
 		}

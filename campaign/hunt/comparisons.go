@@ -40,7 +40,9 @@ func (p *Plan) nextBeforeComparisons() *Task {
 	own := p.underWay[at]
 	canRepeatLater := 2*own.needs <= p.Deadline().Sub(own.began)
 	quickSearchFits := !p.part(searchPart).today.hadQuick && p.timeLeft() > own.needs+quickRepeat
-	if isTooLate := p.timeLeft() < own.needs*3/4; canRepeatLater || quickSearchFits || isTooLate || p.hasQuickSuspect() {
+	mustWait := quickSearchFits || p.hasQuickSuspect()
+	isTooLate := p.timeLeft() < own.needs*3/4
+	if canRepeatLater || mustWait || isTooLate {
 		return nil
 	}
 	return &Task{Part: comparePart, Like: defaultPart, OnBaseline: true, Seed: own.Seed, Avoid: own.Avoid, needs: own.needs}
@@ -158,7 +160,8 @@ func (p *Plan) searchOnBaseline(longest time.Duration) *Task {
 	search, made := p.part(searchPart), p.builds.baseline.searches
 	t := &Task{Part: comparePart, Like: searchPart, OnBaseline: true, Seed: uint64(made) + 1, Length: p.searchLength(search)}
 	t.needs = max(t.Length, search.usual)
-	if made > p.builds.hunted.searches || t.needs > longest || p.isCompared(t) || !slices.ContainsFunc(p.failures.all, isStuck) {
+	canBegin := made <= p.builds.hunted.searches && t.needs <= longest && !p.isCompared(t)
+	if !canBegin || !slices.ContainsFunc(p.failures.all, isStuck) {
 		return nil
 	}
 	return t
@@ -166,7 +169,7 @@ func (p *Plan) searchOnBaseline(longest time.Duration) *Task {
 
 // tryOf is a failure's next try; nil if none is due. The baseline comes first, as one sighting
 // there settles it. After that, both builds keep step.
-func (p *Plan) tryOf(f *trackedFinding, e evidence) *Task {
+func (p *Plan) tryOf(f *trackedFinding, e baselineEvidence) *Task {
 	canRepeat := f.isOfProbe() || f.Folder != ""
 	cannotBeProbed := f.isOfProbe() && e.clean == 0 && f.today.onBaseline.tries > 0
 	if e.isSettled() || !canRepeat || cannotBeProbed {
@@ -198,7 +201,7 @@ func (p *Plan) tryOf(f *trackedFinding, e evidence) *Task {
 
 // mostTriesOf gives a failure that has never repeated few tries. A grave one gets up to a twelfth
 // of the hunt's time on each build, as it cannot count as rare.
-func (p *Plan) mostTriesOf(f *trackedFinding, e evidence) int {
+func (p *Plan) mostTriesOf(f *trackedFinding, e baselineEvidence) int {
 	switch {
 	case e.shown > 0, e.runs == 0:
 		return mostTries

@@ -212,7 +212,8 @@ func (s *Server) repeat(ctx context.Context, runs child.Runner, t Task, dir stri
 	isSought := func(f huntreport.Finding) bool {
 		mayBeNamedNow := sought.Rank == 0 && sought.KnownBug == "" && sought.Checker == checkers.Sequences // see entryOf
 		isOnBaseline := t.OnBaseline && mayBeSame(&f, sought)                                              // which must be remembered only for what it has shown
-		return f.Key() == sought.Key() || isOnBaseline || (mayBeNamedNow && f.ID == sought.ID)
+		isNamedNow := mayBeNamedNow && f.ID == sought.ID
+		return f.Key() == sought.Key() || isOnBaseline || isNamedNow
 	}
 	switch {
 	case try.Outcome == reproduce.Shown && !slices.ContainsFunc(o.Findings, isSought): // under another name

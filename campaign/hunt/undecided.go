@@ -167,7 +167,8 @@ func (p *Plan) nextAlone() *Task {
 		isTaken := slices.ContainsFunc(p.underWay, func(t *Task) bool { return t.repeats(run) })
 		t := run.repeat()
 		endsInTime := drain+t.needs+p.keptForComparisons(p.part(t.Part), t.needs) <= p.timeLeft()
-		if isDue && !isTaken && drain <= longestDrain && endsInTime {
+		canBegin := !isTaken && drain <= longestDrain
+		if isDue && canBegin && endsInTime {
 			return t
 		}
 	}

@@ -22,29 +22,29 @@ type Comparison struct {
 	Adapt func(*scenario.Scenario)
 	// Beside are further failures of the stored run. A try of its whole schedule is judged for them
 	// too, as it takes minutes.
-	Beside []Further
+	Beside []SiblingFailure
 }
 
-// Further is a failure of the stored run that a try is judged for beside its own.
-type Further struct {
+// SiblingFailure is a failure of the stored run that a try is judged for beside its own.
+type SiblingFailure struct {
 	ID     string
 	Counts func(f *checkers.Failure, r *checkers.Report, faults []history.Fault) bool
 	// Judged gets the outcome of each try.
 	Judged func(Outcome)
 }
 
-// judgeFurther leaves out the failures whose feature the build lacks. Their own tries say which.
-func (c *Case) judgeFurther(t judged, all []Further) {
+// judgeSiblings leaves out the failures whose feature the build lacks. Their own tries say which.
+func (c *Case) judgeSiblings(t judged, all []SiblingFailure) {
 	failures := c.report.Failures()
-	for _, further := range all {
-		at := slices.IndexFunc(failures, func(f checkers.Failure) bool { return f.ID == further.ID })
+	for _, sibling := range all {
+		at := slices.IndexFunc(failures, func(f checkers.Failure) bool { return f.ID == sibling.ID })
 		if at < 0 {
 			continue
 		}
 		other := &Case{run: c.run, report: c.report, faults: c.faults, failure: &failures[at]}
 		if other.notOffered(t) == "" {
-			outcome, _ := other.judgeBeside(t, &Comparison{Counts: further.Counts})
-			further.Judged(outcome)
+			outcome, _ := other.judgeBeside(t, &Comparison{Counts: sibling.Counts})
+			sibling.Judged(outcome)
 		}
 	}
 }

@@ -89,9 +89,9 @@ func TestATryIsJudgedForTheOtherFailuresOfTheStoredRun(t *testing.T) {
 		Undecided: {Outcome: checkers.Inconclusive, Verdicts: []checkers.Verdict{unread, holds(checkers.Coverage)}},
 	} {
 		var got []Outcome
-		further := Further{ID: stored.Failures()[0].ID, Counts: anyNamesake.Counts, Judged: func(o Outcome) { got = append(got, o) }}
+		sibling := SiblingFailure{ID: stored.Failures()[0].ID, Counts: anyNamesake.Counts, Judged: func(o Outcome) { got = append(got, o) }}
 		c := &Case{run: &history.Run{}, report: stored}
-		c.judgeFurther(judged{run: &history.Run{Phases: []history.Phase{{Name: "drain", End: 1}}}, report: tried}, []Further{further})
+		c.judgeSiblings(judged{run: &history.Run{Phases: []history.Phase{{Name: "drain", End: 1}}}, report: tried}, []SiblingFailure{sibling})
 		if len(got) != 1 || got[0] != want {
 			t.Errorf("the outcomes are %v, want %s", got, want)
 		}

@@ -173,7 +173,7 @@ func (c *Case) try(ctx context.Context, p *scenario.Scenario, seed uint64, o Opt
 	} else {
 		t.Outcome, t.Why = c.judgeBeside(now, o.Compare)
 		t.NotOffered = c.notOffered(now)
-		c.judgeFurther(now, o.Compare.Beside)
+		c.judgeSiblings(now, o.Compare.Beside)
 	}
 	t.failover, t.deeper = now.reached(history.Failover), c.deeper(now)
 	t.Folder, t.lacks, t.judged = folder.Path(), c.lacks(now), now.report.HarnessError == "" || t.Outcome == Shown

@@ -88,7 +88,8 @@ func (f *Finding) Fails() bool { return slices.Contains(failing, f.Section()) }
 
 // isPresent reports whether the tested build has the finding, and nobody has accepted it.
 func (f *Finding) isPresent() bool {
-	return f.Fails() || f.Section() == SectionUncompared || (f.Section() == SectionOld && f.Status != Unsure)
+	isStillThere := f.Section() == SectionOld && f.Status != Unsure
+	return f.Fails() || f.Section() == SectionUncompared || isStillThere
 }
 
 // isOdd reports whether ordinary clients are safe from the finding. They are not if somebody else's

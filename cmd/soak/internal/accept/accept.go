@@ -52,16 +52,16 @@ func failsHunt(f *huntreport.Finding) bool {
 	return f.Fails() || f.Section() == huntreport.SectionUncompared
 }
 
-// defect is the findings of one row, without those that may follow from it.
-type defect []huntreport.Finding
+// rowFindings is the findings of one row, without those that may follow from it.
+type rowFindings []huntreport.Finding
 
 // defectsOf lists the rows that fail a hunt, also those that stand under another. A row keeps the
 // names that only an earlier build has shown, or they would make the next hunt inconclusive.
-func defectsOf(rows []huntreport.Failure) (all []defect) {
+func defectsOf(rows []huntreport.Failure) (all []rowFindings) {
 	for _, row := range rows {
 		first := row.Finding
 		first.Rank = cmp.Or(first.Rank, row.Rank) // JSON has only the rank of the row
-		findings := slices.DeleteFunc(append(defect{first}, row.Also...), func(f huntreport.Finding) bool {
+		findings := slices.DeleteFunc(append(rowFindings{first}, row.Also...), func(f huntreport.Finding) bool {
 			return !failsHunt(&f) && f.Section() != huntreport.SectionUnsure
 		})
 		if failsHunt(&first) {
@@ -72,30 +72,30 @@ func defectsOf(rows []huntreport.Failure) (all []defect) {
 	return all
 }
 
-func (d defect) hasName(name string) bool {
+func (d rowFindings) hasName(name string) bool {
 	return slices.ContainsFunc(d, func(f huntreport.Finding) bool { return f.ID == name || f.Title() == name })
 }
 
 // chosen are the defects with these names; all, if there are no names.
-func (h *Hunt) chosen(names []string) ([]defect, error) {
+func (h *Hunt) chosen(names []string) ([]rowFindings, error) {
 	all := defectsOf(h.result.Failures)
 	if len(names) == 0 {
 		return all, nil
 	}
 	for _, name := range names {
-		if !slices.ContainsFunc(all, func(d defect) bool { return d.hasName(name) }) {
+		if !slices.ContainsFunc(all, func(d rowFindings) bool { return d.hasName(name) }) {
 			return nil, &hinted.Problem{
 				Msg:  "the hunt in " + h.dir + " has no unaccepted failure " + name,
 				Hint: "copy a name from " + filepath.Join(h.dir, results.ReportFile),
 			}
 		}
 	}
-	return slices.DeleteFunc(all, func(d defect) bool { return !slices.ContainsFunc(names, d.hasName) }), nil
+	return slices.DeleteFunc(all, func(d rowFindings) bool { return !slices.ContainsFunc(names, d.hasName) }), nil
 }
 
 // entriesOf returns the entries for each name of a defect. All get the defect's place in the
 // server's code, so that none accepts an exception at another place that spoils the same response.
-func (h *Hunt) entriesOf(d defect) (entries []knownfile.Entry) {
+func (h *Hunt) entriesOf(d rowFindings) (entries []knownfile.Entry) {
 	place := ""
 	for _, f := range d {
 		place = cmp.Or(place, f.Facts.Place)

@@ -1,0 +1,23 @@
+package odds
+
+import (
+	"math"
+	"testing"
+)
+
+func TestMissFollowsTheRuleOfSuccession(t *testing.T) {
+	for _, c := range []struct {
+		shown, runs, clean int
+		want               float64
+	}{
+		{3, 3, 0, 1},
+		{0, 0, 1, 1.0 / 2},
+		{1, 2, 1, 1.0 / 2},
+		{2, 2, 3, 1.0 / 20},
+		{4, 4, 4, 1.0 / 126},
+	} {
+		if got := Miss(c.shown, c.runs, c.clean); math.Abs(got-c.want) > 1e-12 {
+			t.Errorf("%+v: the chance is %v", c, got)
+		}
+	}
+}
