@@ -277,6 +277,7 @@ func (p *prober) checkAll() error {
 		func() { p.checkCreationAndDeletion(main) },
 	)
 	p.checkAutoCreated(auto)
+	p.checkSeveralTopics()
 	p.checkRecreation()
 	p.checkMissingPartition(main)
 	return nil

@@ -95,14 +95,18 @@ func (t *trial) await(name string) (*topic, error) {
 	})
 }
 
-// create sends CreateTopics, with the replication that the server has accepted.
-func (t *trial) create(name string, own map[string]string) (none kmsg.CreateTopicsResponseTopic, err error) {
+// topicConfigs adds those that all of the probe's topics need.
+func (t *trial) topicConfigs(own map[string]string) []request.TopicConfig {
 	var configs []request.TopicConfig
 	if t.configs { // the cluster's default may be above the number of replicas
 		configs = append(configs, request.Config("min.insync.replicas", t.minISR()))
 	}
-	configs = slices.Concat(configs, request.SortedConfigs(t.overrides), request.SortedConfigs(own))
-	req := request.CreateTopics(t.millis(), request.NewTopic(name, partitions, t.replication, configs...))
+	return slices.Concat(configs, request.SortedConfigs(t.overrides), request.SortedConfigs(own))
+}
+
+// create sends CreateTopics, with the replication that the server has accepted.
+func (t *trial) create(name string, own map[string]string) (none kmsg.CreateTopicsResponseTopic, err error) {
+	req := request.CreateTopics(t.millis(), request.NewTopic(name, partitions, t.replication, t.topicConfigs(own)...))
 	resp, err := ask[*kmsg.CreateTopicsResponse](t, toController, req)
 	if err != nil {
 		return none, err
