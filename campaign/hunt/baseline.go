@@ -211,9 +211,11 @@ func (s *Server) doAsBaseline(ctx context.Context, runs child.Runner, t Task) Ou
 	} else if o.Folder != "" {
 		_ = os.RemoveAll(folder) // the next hunt tries again
 	}
-	o.Folder, o.Situations, o.Anomalies, o.Wrong = "", nil, nil, nil
-	for i := range o.Findings {
-		o.Findings[i].Folder = ""
+	o.Folder, o.Situations, o.Wrong = "", nil, nil
+	for _, findings := range [][]huntreport.Finding{o.Findings, o.Anomalies} {
+		for i := range findings {
+			findings[i].Folder = ""
+		}
 	}
 	return o
 }

@@ -20,6 +20,7 @@ type buildMemory struct {
 	identity  string
 	version   string
 	sightings []seenFailure
+	anomalies []huntreport.Finding // as a baseline
 	// repeated has the keys of the hunted findings whose repeats this build has failed.
 	repeated map[string]bool
 	// runsBySchedule counts the runs under faults that have a verdict. See Plan.scheduleOf.
@@ -67,6 +68,9 @@ func (m *buildMemory) take(t *Task, o *Outcome, schedule string) {
 		if t.Repeat != nil && mayBeSame(&found, t.Repeat) {
 			m.repeated[t.Repeat.Key()] = true
 		}
+	}
+	if t.OnBaseline {
+		m.anomalies = append(m.anomalies, o.Anomalies...)
 	}
 	for key, isShown := range o.ShownBeside {
 		m.repeated[key] = m.repeated[key] || isShown

@@ -194,6 +194,9 @@ func (p *Plan) taskOf(part *progress) (t *Task, why string) {
 	case searchPart:
 		t.Length = p.searchLength(part)
 		t.needs = max(t.Length, part.usual)
+		if t.Length < quickSearch && part.today.begun > 0 { // it would hardly begin a sequence
+			return nil, ""
+		}
 	case nightPart:
 		t.Length = (p.Time / 4).Truncate(nightRound)
 		t.needs = t.Length * 4 / 3

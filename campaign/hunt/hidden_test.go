@@ -179,3 +179,34 @@ func TestAServerWhoseRunsAllEndEarlyCanHold(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAnomalyIsOldOnlyIfTheBaselineHasItToo(t *testing.T) {
+	hang := huntreport.Finding{ID: unansweredKind, Rank: triage.Hang, Sentence: "Fetch gets no response"}
+	otherHang := hang
+	otherHang.Sentence = "Produce gets no response"
+	for name, c := range map[string]struct {
+		ofBaseline []huntreport.Finding
+		want       string
+	}{
+		"the same":        {[]huntreport.Finding{hang}, "holds: unanswered old"},
+		"another request": {[]huntreport.Finding{otherHang}, "inconclusive: unanswered "},
+		"none":            {nil, "inconclusive: unanswered "},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := withBaseline(t, nil, nil)
+			s.change = func(task *Task, o *Outcome) {
+				switch {
+				case task.kind() != randomPart || task.Seed != 1:
+				case task.OnBaseline:
+					o.Anomalies = c.ofBaseline
+				default:
+					o.Folder, o.Clean, o.Verdict = s.newFolder(), false, huntreport.Inconclusive
+					o.Anomalies = []huntreport.Finding{hang}
+					o.Anomalies[0].Folder = o.Folder
+				}
+			}
+			s.wantComparisons(s.hunt(time.Hour), c.want)
+			s.wantComparisons(s.hunt(time.Hour), c.want) // the journal has the baseline's run
+		})
+	}
+}

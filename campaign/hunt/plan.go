@@ -188,7 +188,8 @@ func (p *Plan) replay(e *entry) error {
 	}
 	if r := e.Run; r != nil {
 		part := p.part(r.Task.Part)
-		if part == nil || (part.planner == nil) != (r.Task.Step == nil) {
+		hasItsStep := part != nil && (part.planner == nil) == (r.Task.Step == nil)
+		if !hasItsStep && r.Task.Part != comparePart {
 			return errors.New("this version of soak has no such part")
 		}
 		p.beginStep(part, &r.Task)
@@ -246,7 +247,7 @@ func (p *Plan) takeBeginning(e *entry) {
 	p.failures.beginHunt(p.server)
 	p.builds.beginHunt(e.Identity, e.Baseline)
 	for _, run := range p.undecided {
-		run.whyAgain = ""
+		run.whyAgain, run.wasTriedOnBaseline = "", false
 	}
 	for _, part := range p.parts {
 		part.beginHunt()
@@ -258,6 +259,7 @@ func (p *Plan) takeRun(t *Task, o *Outcome, met int) {
 	if t.OnBaseline { // it says nothing about the hunted server
 		p.builds.baseline.take(t, o, schedule)
 		p.countTry(t, o)
+		p.takeTryOnBaseline(t)
 		p.part(t.Part).count(t, o, firstSeenCounts{})
 		return
 	}

@@ -20,6 +20,8 @@ const (
 	// mostPending bounds a part's runs with one anomaly that await a repeat. On a machine that is
 	// always busy, hunts would otherwise do nothing else.
 	mostPending = 3
+	// unansweredKind names all unconfirmed hangs of a search, whatever their request.
+	unansweredKind = "unanswered"
 )
 
 // undecidedRun is a run with anomalies that a busy machine may explain.
@@ -30,8 +32,11 @@ type undecidedRun struct {
 	anomalies []huntreport.Finding
 	// isCleanElsewhere says that its repeat on another build was clean. That clears all but its own.
 	isCleanElsewhere bool
+	// staysUndecided says that its repeat alone has not decided it either.
+	staysUndecided bool
 
-	whyAgain string // its repeat in this hunt has not decided it
+	whyAgain           string // its repeat in this hunt has not decided it
+	wasTriedOnBaseline bool   // in this hunt
 }
 
 // anomaliesOf presents what a run has put down to the machine as violations, so that they get the
@@ -60,7 +65,7 @@ func anomaliesOf(run *history.Run, r *checkers.Report) *checkers.Report {
 func unconfirmedFindings(search *history.Search) (all []checkers.Violation) {
 	for _, sentence := range search.UnconfirmedHangs {
 		hang := &history.SearchFinding{Sentence: sentence, Impact: string(clientharm.Hang)}
-		all = append(all, checkers.Violation{Kind: "unanswered", Sentence: sentence, Facts: checkers.Facts{Sequence: hang}})
+		all = append(all, checkers.Violation{Kind: unansweredKind, Sentence: sentence, Facts: checkers.Facts{Sequence: hang}})
 	}
 	for i := range search.Findings {
 		if f := &search.Findings[i]; f.Starved && !f.Harmless() && !f.Change {
@@ -116,6 +121,7 @@ func (p *Plan) takeUndecided(t *Task, o *Outcome) {
 	hasFailedWhole := o.Verdict == huntreport.Violated && !o.Blocked
 	switch {
 	case len(o.Anomalies) > 0:
+		first.staysUndecided = true
 		first.whyAgain = "it was undecided alone too; stop other work on the machine, or use more cores"
 		for _, f := range o.Anomalies {
 			if !hasKey(first.anomalies, f.Key()) {
@@ -124,6 +130,7 @@ func (p *Plan) takeUndecided(t *Task, o *Outcome) {
 		}
 		p.failures.dropped = append(p.failures.dropped, o.Folder) // unless it has a further anomaly
 	case !o.Clean && !hasFailedWhole:
+		first.staysUndecided = true
 		first.whyAgain = "its repeat alone had no verdict"
 	case o.Build != first.server.build:
 		first.isCleanElsewhere = true
@@ -150,25 +157,62 @@ func (p *Plan) openAnomalies(run *undecidedRun) (open []huntreport.Finding) {
 		if run.whyAgain != "" {
 			f.Progress = run.whyAgain + "; " + forgetHint(&f)
 		}
+		if evidence := p.whyAnomalyIsOld(run, &f); evidence != "" {
+			f.Comparison, f.Evidence, f.Progress = huntreport.Old, evidence, ""
+		}
 		open = append(open, f)
 	}
 	return open
 }
 
-// nextAlone is the repeat of an undecided run; nil if none is due, or would end in time.
+// whyAnomalyIsOld is "" unless the anomaly would be no regression, even if it were a failure. The
+// machine may have stalled both builds, so an anomaly of the baseline counts only once a repeat
+// alone has failed to decide this one.
+func (p *Plan) whyAnomalyIsOld(run *undecidedRun, anomaly *huntreport.Finding) string {
+	isSame := func(other huntreport.Finding) bool {
+		return mayBeSame(&other, anomaly) && (anomaly.ID != unansweredKind || other.Sentence == anomaly.Sentence)
+	}
+	switch baseline := p.builds.baseline; {
+	case p.baseline == nil:
+		return ""
+	case slices.ContainsFunc(baseline.sightings, func(s seenFailure) bool { return isSame(s.found) }):
+		return "it is undecided on this build, and the baseline has shown it"
+	case run.staysUndecided && slices.ContainsFunc(baseline.anomalies, isSame):
+		return "it is undecided on both builds"
+	}
+	return ""
+}
+
+// takeTryOnBaseline notes that an undecided run has been made on the baseline.
+func (p *Plan) takeTryOnBaseline(t *Task) {
+	for _, run := range p.undecided {
+		run.wasTriedOnBaseline = run.wasTriedOnBaseline || t.repeatsOnBaseline(run)
+	}
+}
+
+func (t *Task) repeatsOnBaseline(run *undecidedRun) bool {
+	return t.Alone && t.Like == run.task.Part && t.Seed == run.task.Seed
+}
+
+// nextAlone is the repeat of an undecided run; nil if none is due, or would end in time. A run that
+// this has not decided is then made on the baseline.
 func (p *Plan) nextAlone() *Task {
 	var drain time.Duration
 	for _, t := range p.underWay {
 		drain = max(drain, t.began.Add(t.needs).Sub(p.now()))
 	}
-	isUnaccepted := func(f huntreport.Finding) bool { return f.Accepted == "" }
+	countsForVerdict := func(f huntreport.Finding) bool { return f.Accepted == "" && f.Comparison == "" }
 	for _, run := range p.undecided {
-		isDue := run.whyAgain == "" && slices.ContainsFunc(p.openAnomalies(run), isUnaccepted)
-		isTaken := slices.ContainsFunc(p.underWay, func(t *Task) bool { return t.repeats(run) })
 		t := run.repeat()
-		endsInTime := drain+t.needs+p.keptForComparisons(p.part(t.Part), t.needs) <= p.timeLeft()
+		isDue, kept := run.whyAgain == "", p.keptForComparisons(p.part(t.Part), t.needs)
+		if !isDue && p.baseline != nil {
+			t.Part, t.Like, t.OnBaseline = comparePart, t.Part, true
+			isDue, kept = !run.wasTriedOnBaseline, 0
+		}
+		isOpen := slices.ContainsFunc(p.openAnomalies(run), countsForVerdict)
+		isTaken := slices.ContainsFunc(p.underWay, func(t *Task) bool { return t.repeats(run) || t.repeatsOnBaseline(run) })
 		canBegin := !isTaken && drain <= longestDrain
-		if isDue && canBegin && endsInTime {
+		if isDue && isOpen && canBegin && drain+t.needs+kept <= p.timeLeft() {
 			return t
 		}
 	}

@@ -68,7 +68,7 @@ func (f *Finding) Section() Section {
 		return SectionAccepted
 	case f.Status == Unsure && f.Comparison != Old && f.Comparison != Rare:
 		return SectionUnsure
-	case f.Status == Undecided:
+	case f.Status == Undecided && f.Comparison != Old:
 		return SectionUndecided
 	case f.Comparison != "":
 		return cmp.Or(sectionsOfComparisons[f.Comparison], SectionUncompared)
