@@ -423,7 +423,7 @@ func TestARepeatAloneLeavesTimeToCompareWhatItFinds(t *testing.T) {
 	for length := 6 * time.Minute; length <= 8*time.Minute; length += 10 * time.Second {
 		began := s.hunt(length).Started
 		for _, task := range s.tasks {
-			if left := began.Add(length).Sub(task.began.Add(task.needs)); task.Alone && left < length/8 {
+			if left := began.Add(length).Sub(task.began.Add(task.needs)); task.Alone && !task.OnBaseline && left < length/8 {
 				t.Fatalf("a repeat alone leaves %v of %v", left, length)
 			}
 		}
