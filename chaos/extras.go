@@ -12,6 +12,8 @@ const (
 
 	// ExtraDynamicQuorum is for a user's cluster that keeps its voters in the metadata log.
 	ExtraDynamicQuorum ExtraName = "dynamic_quorum"
+	// ExtraShareLevel switches share groups on beside ExtraOldLevels.
+	ExtraShareLevel ExtraName = "share_level"
 )
 
 // Extra is a part of a profile that would change the runs that have no use for it.

@@ -61,6 +61,7 @@ func (p Profile) HungStop(ctx context.Context, log *Collector, sendQuit func() e
 	if len(frames) == 0 {
 		return words
 	}
+	_ = ctxtime.Sleep(ctx, deadlocksWithin) // the frames are there in any case
 	return "its shutdown waits in " + strings.Join(frames, ", called by ") + "; " + words
 }
 

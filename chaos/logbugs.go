@@ -130,8 +130,13 @@ func (c *Collector) endEntry() {
 		return
 	}
 	key := bugKey{history.LoggedBug, Quote(c.hidden([]byte(bug.Name)))}
-	if e.inStop {
+	switch {
+	case e.inStop && bug.NeedsCause:
+		return
+	case e.inStop:
 		key.what = history.LoggedBugInStop
+	case bug.NeedsCause:
+		key.what = history.LoggedState
 	}
 	if skipped, due := c.bugs.due(key, e.at); due {
 		line := &history.LogLine{Of: c.node, What: key.what, CodePlace: key.place, Line: Quote(c.hidden([]byte(bug.Line))), Repeats: skipped}

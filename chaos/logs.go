@@ -58,7 +58,9 @@ type Collector struct {
 	lastLine []byte    // of that process, if it is no event
 	hook     shutdownHook
 	dump     *threaddump.Reader // nil unless that process was asked for its threads
-	bugs     bugFinder
+
+	deadlocks threaddump.DeadlockReader
+	bugs      bugFinder
 
 	objection   objection
 	transitions transitionLines
@@ -227,6 +229,9 @@ func (c *Collector) line(line []byte, cut, again bool) {
 	if !cut && c.stats(line) {
 		return
 	}
+	if deadlock, isWhole := c.deadlocks.Line(line); isWhole {
+		c.reportDeadlock(deadlock)
+	}
 	if c.dump != nil { // stacks are no errors of the server
 		c.dump.Line(string(line))
 		return
@@ -275,7 +280,7 @@ func (c *Collector) Begin() {
 	c.begun, c.early, c.leads = true, nil, false
 	c.refusing.Store(false)
 	c.began, c.lastLine = time.Now(), nil
-	c.dump = nil
+	c.dump, c.deadlocks = nil, threaddump.DeadlockReader{}
 	clear(c.limits)
 	c.bugs.restart()
 	c.heap, c.hook = loggedHeap{}, shutdownHook{}

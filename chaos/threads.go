@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"soak/history"
 	"soak/internal/ctxtime"
 	"soak/internal/threaddump"
 )
@@ -37,9 +38,21 @@ func (c *Collector) DumpThreads(ctx context.Context, sendQuit func() error, ende
 		default:
 		}
 		summary, whole := read()
+		if whole {
+			_ = ctxtime.Sleep(ctx, deadlocksWithin) // the dump is there in any case
+		}
 		if whole || ctx.Err() != nil {
 			return summary
 		}
 		_ = ctxtime.Sleep(ctx, lookEvery) // the next turn sees its end
 	}
+}
+
+// deadlocksWithin is how long a JVM gets after its threads, to look for deadlocks among them.
+const deadlocksWithin = 300 * time.Millisecond
+
+// reportDeadlock counts it as a programming error, even during a stop: no fault causes one.
+func (c *Collector) reportDeadlock(d threaddump.Deadlock) {
+	line := &history.LogLine{Of: c.node, What: history.LoggedBug, CodePlace: Quote([]byte(d.Name())), Line: Quote([]byte(d.Sentence()))}
+	c.sink.Event(history.Event{Time: time.Now().UnixNano(), Body: line})
 }

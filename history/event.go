@@ -265,6 +265,8 @@ const (
 const (
 	LoggedBug       = "logged_bug"
 	LoggedBugInStop = "logged_bug_in_stop" // the node had got SIGTERM
+	// LoggedState is an illegal state that a correct server logs, but only around a disturbance.
+	LoggedState = "logged_state"
 )
 
 // LogLine is the runner's observation of a line in a node's log that is no event and that matters:

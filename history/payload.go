@@ -68,6 +68,7 @@ var payloads = kindsOf(
 	func() Payload { return new(ChangeOp) },
 	func() Payload { return new(LookOp) },
 	func() Payload { return new(LastEpochOp) },
+	func() Payload { return new(ClientCopyOp) },
 )
 
 // knownPayload is a line of the table.

@@ -29,6 +29,7 @@ const (
 	ShareLocated ShareStep = "located" // a leader that has just stored state names Node as its share coordinator
 	ShareCommit  ShareStep = "commit"  // the request to commit Txn
 	ShareAbort   ShareStep = "abort"   // Txn is aborted or given up, and nobody will ask to commit it
+	ShareTrim    ShareStep = "trim"    // the request to delete the records before Offset
 	ShareEnd     ShareStep = "end"     // throughout the operation, members accepted all that they got
 )
 
@@ -37,8 +38,9 @@ type ShareStepOp struct {
 	Step  ShareStep `json:"step"`
 	Group string    `json:"group"`
 	TopicPartition
-	Txn   uint32      `json:"txn,omitempty"`
-	Setup *ShareSetup `json:"setup,omitempty"` // of ShareStart
+	Txn    uint32      `json:"txn,omitempty"`
+	Offset int64       `json:"offset,omitempty"`
+	Setup  *ShareSetup `json:"setup,omitempty"` // of ShareStart
 }
 
 // ShareSetup is how the group is set up. It always reads committed records only.
@@ -49,7 +51,13 @@ type ShareSetup struct {
 	Grows        bool `json:"grows,omitempty"` // partitions are to be added
 	Idle         bool `json:"idle,omitempty"`  // partitions are to be polled while they are empty
 	Attempts     int  `json:"attempts"`        // the limit of deliveries; 0: a broker has not shown it
+	// Compacted says that compaction may remove the records for which Overwritten is true.
+	Compacted bool `json:"compacted,omitempty"`
 }
+
+// Overwritten reports whether the record of this number shares its key with later ones. Those are
+// a third, so that compaction leaves gaps inside batches and between them.
+func (s *ShareSetup) Overwritten(record uint32) bool { return s.Compacted && record%3 == 0 }
 
 // PayloadKind implements Payload.
 func (*ShareStepOp) PayloadKind() PayloadKind { return KindShareStep }
@@ -77,6 +85,8 @@ func (p *ShareStepOp) Describe(*Operation) (asked, answered string) {
 		return fmt.Sprintf("polls %s for the share group", p.TopicPartition), "no record, and no error"
 	case ShareLocated:
 		return fmt.Sprintf("asks for the share coordinator of %s", p.TopicPartition), "it is this node"
+	case ShareTrim:
+		return fmt.Sprintf("deletes the records of %s before offset %d", p.TopicPartition, p.Offset), "done"
 	case ShareCommit, ShareAbort:
 		return fmt.Sprintf("%ss transaction %d in %s", p.Step, p.Txn, p.Topic), "done"
 	}
@@ -171,6 +181,7 @@ type ShareAckOp struct {
 	Accepted []int64 `json:"accepted,omitempty"`
 	Released []int64 `json:"released,omitempty"`
 	Rejected []int64 `json:"rejected,omitempty"`
+	Renewed  []int64 `json:"renewed,omitempty"` // their locks begin anew
 	Gaps     []int64 `json:"gaps,omitempty"`
 }
 
@@ -179,5 +190,8 @@ func (*ShareAckOp) PayloadKind() PayloadKind { return KindShareAck }
 
 // Describe implements Payload.
 func (p *ShareAckOp) Describe(*Operation) (asked, answered string) {
+	if p.Renewed != nil {
+		return fmt.Sprintf("renews the locks of %v of %s as member %d", p.Renewed, p.TopicPartition, p.Member), "confirmed"
+	}
 	return fmt.Sprintf("accepts %v, releases %v and rejects %v of %s as member %d", p.Accepted, p.Released, p.Rejected, p.TopicPartition, p.Member), "confirmed"
 }

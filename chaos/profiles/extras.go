@@ -52,6 +52,7 @@ func extras(o *yamlfile.Object, p *chaos.Profile) {
 		}
 	})
 	read(chaos.ExtraOldLevels, prepare)
+	read(chaos.ExtraShareLevel, prepare)
 	read(chaos.ExtraDynamicQuorum, func(o *yamlfile.Object, x *chaos.Extra) {
 		settings(o, x)
 		prepare(o, x)

@@ -279,6 +279,9 @@ extras:
   old_levels:
     since: "4.0"
     prepare: [--release-version, "3.9"]
+  share_level:
+    since: "4.2"
+    prepare: [--feature, share.version=1]
   dynamic_quorum:
     since: "3.9"
     settings:

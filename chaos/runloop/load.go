@@ -23,6 +23,9 @@ func (l *Loop) scratchReplicas() int16 {
 	if s := l.c.Server; s != nil && s.Replicas > 0 {
 		most = min(most, s.Replicas)
 	}
+	if l.s.CoordinatorReplication > 0 { // the scenario says how many replicas everything has
+		most = min(most, int(l.s.Topics[0].Replication))
+	}
 	return int16(most)
 }
 

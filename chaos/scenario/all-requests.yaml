@@ -1,7 +1,8 @@
 # Every node is a controller too, so that voters can change. docs/families.md has the rules.
 name: all-requests
-description: requests with freely drawn fields, also for quotas, voters and streams groups, with a kill and a restart
+description: requests with freely drawn fields, also for quotas, voters and streams groups, while a broker is away, and after a restart
 nodes: 3
 election_interval: 1s
 session_timeout: 3s
+draw: [thresholds]   # so that segments have rolled and were compacted before a node loads them again
 search: {families: true}

@@ -18,6 +18,9 @@ workloads:
   groups: {flavours: [eager, cooperative, kip-848], members: 3, change_every: 5s, optional: true}
   # The first time-out is due, and is judged, before the first fault.
   transactions: {producers: 3, partitions: 3, pause: 200ms, timeout: 5s, fence_every: 12s, abandon_every: 40s, abandon_first: 1s, pipeline: 1, optional: true}
+  share: {members: 2, partitions: 2, every: 600ms, optional: true}
+  offsets: {groups: 4, optional: true}
+  operator: {every: 6s, optional: true}
   recreate: {topics: 1, life: 4s}
   sticky: {every: 1s}
   # Tombstones outlast each outage, and then expire within the run.

@@ -57,7 +57,7 @@ func (s *Scenario) ForProfile(p chaos.Profile, can chaos.Capabilities) (*Scenari
 	}
 	var left []string
 	cannot := func(kind string) bool {
-		if can.Has(kind) && c.hasRoomFor(kind) {
+		if can.Has(kind) && c.HasRoomFor(kind) {
 			return false
 		}
 		if !slices.Contains(left, kind) {

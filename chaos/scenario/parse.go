@@ -85,6 +85,8 @@ func (s *Scenario) fieldsBy(o *yamlfile.Object, d Defaults) {
 	o.Flag("adapt", &s.Adapt)
 	o.Flag("avoid_known_bugs", &s.AvoidKnownBugs)
 	o.Flag("all_features", &s.AllFeatures)
+	o.Flag("dynamic_quorum", &s.DynamicQuorum)
+	yamlfile.Number(o, "coordinator_replication", &s.CoordinatorReplication, 0, 1, maxNodes)
 	s.drawFields(o)
 	yamlfile.List(o, "topics", "topic", &s.Topics, func(o *yamlfile.Object, t *Topic) { s.topic(o, t, d) })
 	o.Object("workloads", s.Workloads != Workloads{}, s.Workloads.fields)

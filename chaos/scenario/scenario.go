@@ -71,6 +71,10 @@ type Scenario struct {
 	AvoidKnownBugs bool
 	// AllFeatures gives the nodes of a profile its extra for the request families, such as racks.
 	AllFeatures bool
+	// DynamicQuorum has the controllers of a profile keep their voters in the metadata log.
+	DynamicQuorum bool
+	// CoordinatorReplication lowers the counts of replicas in a profile's settings. 0 leaves them.
+	CoordinatorReplication int
 
 	// Server is the name of the profile that an executed or shrunk schedule was made on; "": none.
 	// OwnSettings says that this server had a user's settings.

@@ -54,9 +54,9 @@ func (s *Scenario) leaveOut(such func(Fault) bool) {
 	s.LeftOut.Faults += had - len(s.Faults)
 }
 
-// hasRoomFor reports whether the cluster has the nodes that a kind of fault takes. A single node
+// HasRoomFor reports whether the cluster has the nodes that a kind of fault takes. A single node
 // has no links to others, and no second copy of what a disk loses.
-func (s *Scenario) hasRoomFor(kind string) bool {
+func (s *Scenario) HasRoomFor(kind string) bool {
 	return s.Nodes != 1 || !chaos.Needs(kind, chaos.PeerLinks|chaos.ReplicaMoves|chaos.DataFolder|chaos.LogFiles|chaos.SecondLogDir)
 }
 

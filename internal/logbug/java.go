@@ -36,29 +36,34 @@ var (
 	closureName = regexp.MustCompile(`\$anonfun\$|lambda\$|\$\$anon|\$adapted|\$\d+|\$\B`)
 )
 
-// lawfulStates are the messages of IllegalStateException that a correct Kafka logs under faults.
+// lawfulStates are the messages of IllegalStateException that a correct Kafka may log at any time.
 var lawfulStates = regexp.MustCompile(strings.Join([]string{
-	// A part of the server is used before its start, or after its end. A new leader starts some.
-	`(?i:\b(?:closed|closing|shut ?down|shutting down|not running|not (?:yet )?(?:been )?(?:initiali[sz]ed|started))\b)`,
-	`^This instance is in invalid state`,
-	// Tiered storage, while a partition moves or a segment is deleted.
-	`^No partition metadata found for`,
+	// Tiered storage, while a segment is deleted.
 	`^This entry is marked for cleanup`,
-	// Share groups, while their coordinator is away, or when a lock expires during an acknowledgement.
-	`^Share partition failed to load`,
-	`^Failed to \w+ (?:the share group )?(?:state|the share partition)`,
-	`^The state (?:transition is invalid|can only be transitioned)`,
 	// A connection has ended meanwhile.
 	`removed from selector before processing`,
 	`^Attempt to retrieve channel for which there is no connection`,
 	`^There is already a connection for id`,
+	// The client or a setting is at fault.
+	`^API \w+ with version \d+ is not enabled`,
+	`^This log contains a message larger than maximum allowable size`,
+}, "|"))
+
+// statesOfDisturbances are those that it logs only around one. In steady time they are signs of bugs.
+var statesOfDisturbances = regexp.MustCompile(strings.Join([]string{
+	// A part of the server is used before its start, or after its end. A new leader starts some.
+	`(?i:\b(?:closed|closing|shut ?down|shutting down|not running|not (?:yet )?(?:been )?(?:initiali[sz]ed|started))\b)`,
+	`^This instance is in invalid state`,
+	// Tiered storage, while a partition moves.
+	`^No partition metadata found for`,
+	// Share groups, while their coordinator is away, so that a lock expires during an acknowledgement.
+	`^Share partition failed to load`,
+	`^Failed to \w+ (?:the share group )?(?:state|the share partition)`,
+	`^The state (?:transition is invalid|can only be transitioned)`,
 	// A deposed coordinator sees its successor's high watermark. Other checkers see any harm of that.
 	`^New committed offset \d+ of \S+ must be less than or equal to`,
 	// A controller with ZooKeeper skips a change, as it does for topics that are being deleted.
 	`^(?:Replica|Partition) .* should be in .* states before moving to`,
-	// The client or a setting is at fault.
-	`^API \w+ with version \d+ is not enabled`,
-	`^This log contains a message larger than maximum allowable size`,
 }, "|"))
 
 // thrown is an exception of a stack trace.
@@ -90,6 +95,10 @@ func inJava(e Entry) (Bug, bool) {
 		switch {
 		case outsideCause.MatchString(t.class), broken && lawfulStates.MatchString(t.message):
 			return Bug{}, false
+		case broken && statesOfDisturbances.MatchString(t.message):
+			state := t.bug(e)
+			state.NeedsCause = true
+			return state, isError
 		case mistake.MatchString(t.class), broken && isError:
 			return t.bug(e), true
 		}

@@ -36,6 +36,8 @@ type Bug struct {
 	// Rust and C. It has no line number, and is "" if the log shows no frame.
 	Place string
 	Line  string // of the entry, that says what went wrong
+	// NeedsCause says that it is no bug around a start, a fault or a change of leader.
+	NeedsCause bool
 }
 
 // timed is the beginning of a line with a date or a time, or of one of glog.

@@ -37,15 +37,14 @@ var entries = map[string]string{
 	fault: "metadata publishing fault Error applying topics delta in",
 	`{"level":"ERROR","message":"failed","error":{"stack":"java.lang.NullPointerException\n\tat a.B.c(B.java:1)"}}`: "NullPointerException in B.c",
 
-	failed + "org.apache.kafka.common.errors.NotLeaderOrFollowerException: no" + inLog:                             "",
-	failed + "java.lang.IllegalArgumentException: bad name" + inLog:                                                "",
-	warned + "java.lang.IllegalStateException: Offset mismatch" + inLog:                                            "",
-	failed + "java.lang.IllegalStateException: x" + inLog + "\nCaused by: java.io.IOException: EIO":                "",
-	failed + "java.lang.IllegalStateException: Kafka scheduler is not running." + inLog:                            "",
-	failed + "java.lang.IllegalStateException: This instance is in invalid state, initialized: false close: false": "",
-	failed + "java.io.IOException: x\n\tSuppressed: java.lang.NullPointerException" + inLog:                        "",
-	fault + "\norg.apache.kafka.common.errors.KafkaStorageException: offline" + inLog:                              "",
-	"[2026-03-14 15:09:26,057] INFO Ignoring java.lang.NullPointerException":                                       "",
+	failed + "org.apache.kafka.common.errors.NotLeaderOrFollowerException: no" + inLog:              "",
+	failed + "java.lang.IllegalArgumentException: bad name" + inLog:                                 "",
+	warned + "java.lang.IllegalStateException: Offset mismatch" + inLog:                             "",
+	failed + "java.lang.IllegalStateException: x" + inLog + "\nCaused by: java.io.IOException: EIO": "",
+	failed + "java.lang.IllegalStateException: This entry is marked for cleanup" + inLog:            "",
+	failed + "java.io.IOException: x\n\tSuppressed: java.lang.NullPointerException" + inLog:         "",
+	fault + "\norg.apache.kafka.common.errors.KafkaStorageException: offline" + inLog:               "",
+	"[2026-03-14 15:09:26,057] INFO Ignoring java.lang.NullPointerException":                        "",
 
 	"2026/03/14 15:09:26 http: panic serving 10.0.0.1:4: boom" + goTail:                                        "panic in agent.Pusher.flush",
 	"2026-03-14T15:09:26Z\tINFO\tthe handler has ended" + goTail:                                               "panic in agent.Pusher.flush",
@@ -80,8 +79,17 @@ func TestBugsAreNamedByTheirPlace(t *testing.T) {
 	for text, want := range entries {
 		e := entryOf(text)
 		bug, found := Find(e)
-		if bug.Name != want || found != (want != "") || found && !hasClue(e) {
+		if bug.Name != want || bug.NeedsCause || found != (want != "") || found && !hasClue(e) {
 			t.Errorf("%s\ngot %q, want %q; has a clue: %v", text, bug.Name, want, hasClue(e))
+		}
+	}
+}
+
+func TestAPartThatIsNotRunningNeedsACause(t *testing.T) {
+	for _, message := range []string{"Kafka scheduler is not running.", "This instance is in invalid state, initialized: false"} {
+		e := entryOf(failed + "java.lang.IllegalStateException: " + message + inLog)
+		if bug, found := Find(e); !found || !bug.NeedsCause || !hasClue(e) {
+			t.Errorf("%s: got %+v, %v", message, bug, found)
 		}
 	}
 }

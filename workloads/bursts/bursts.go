@@ -5,13 +5,27 @@ package bursts
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
+	"soak/workloads/gen"
 	"soak/workloads/workload"
 )
 
 // Kind is the workload's entry in the catalogue.
-var Kind = workload.Kind{Name: "bursts", New: func() workload.Settings { return new(settings) }, Simulated: true, Extra: true}
+var Kind = workload.Kind{
+	Name: "bursts", New: func() workload.Settings { return new(settings) }, Simulated: true, Extra: true,
+	DrawReal: workload.Draw{OneIn: 3, Settings: drawReal},
+}
+
+// drawReal asks only the coordinators that the run waits for anyway.
+func drawReal(r *gen.Rand, sketch workload.Sketch) workload.Settings {
+	transacts := slices.Contains(sketch.Used, workload.Transactions)
+	return &settings{
+		Every: 2 * time.Second, Topics: r.OneIn(2),
+		Groups: slices.Contains(sketch.Used, workload.Groups), ProducerIDs: transacts, Transactions: transacts,
+	}
+}
 
 // settings are the entry bursts of a scenario's workloads.
 type settings struct {

@@ -25,6 +25,7 @@ type Drawing struct {
 	Simulated bool     // else it is for a real server
 	Asked     []string // the workloads that the seed gets in any case, by name
 	NoExtras  bool     // it gets those that are Extra only if they are asked for
+	OnlyAsked bool     // it gets no workload by chance
 	Sketch    workload.Sketch
 }
 
@@ -98,7 +99,7 @@ func (d *Drawing) choose(r *gen.Rand, from ...workload.Kind) (chosen []workload.
 			continue
 		}
 		byChance := part.OneIn > 0 && r.OneIn(part.OneIn) && !(k.Extra && d.NoExtras)
-		if (byChance || slices.Contains(d.Asked, k.Name)) && d.offers(k) {
+		if ((byChance && !d.OnlyAsked) || slices.Contains(d.Asked, k.Name)) && d.offers(k) {
 			chosen = append(chosen, k)
 		}
 	}
@@ -114,6 +115,9 @@ func (d *Drawing) offers(k workload.Kind) bool {
 func (d *Drawing) configure(r *gen.Rand, chosen []workload.Kind) (drawn []workload.Configured) {
 	for _, k := range chosen {
 		c := workload.Configured{Kind: k, Settings: d.part(k).Settings(r, d.Sketch)}
+		if c.Settings == nil {
+			continue
+		}
 		d.Sketch.Used = append(d.Sketch.Used, c.Requires()...)
 		drawn = append(drawn, c)
 	}

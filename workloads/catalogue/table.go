@@ -14,6 +14,7 @@ import (
 	"soak/workloads/admin"
 	"soak/workloads/bursts"
 	"soak/workloads/census"
+	"soak/workloads/clients"
 	"soak/workloads/groups"
 	"soak/workloads/inflight"
 	"soak/workloads/internal/actor"
@@ -56,6 +57,7 @@ var kinds = []workload.Kind{
 	inflight.Kind,
 	replicas.Kind,
 	bursts.Kind,
+	clients.Kind,
 }
 
 // Kinds lists all workloads.

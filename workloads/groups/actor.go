@@ -132,7 +132,7 @@ func (a *actor) sessionOfKIP848(ctx context.Context, group string) (time.Duratio
 	why := "the clients are limited to an older protocol"
 	if !limited(a.admin) {
 		var err error
-		if why, err = lacksKIP848(ctx, a.admin, a.env.Prefix+groupinfo.TrialGroup); err != nil {
+		if why, err = groupinfo.LacksKIP848(ctx, a.admin, a.env.Prefix+groupinfo.TrialGroup); err != nil {
 			return 0, err
 		}
 	}

@@ -3,11 +3,15 @@ package groups
 import (
 	"context"
 	"fmt"
+	"slices"
+	"sync"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/workloads/gen"
 	"soak/workloads/workload"
 )
 
@@ -15,6 +19,20 @@ import (
 type franz struct {
 	*member
 	client *kgo.Client
+
+	mu        sync.Mutex
+	committed []record // of the last commit; each was processed
+}
+
+// revokeCommitLimit keeps a commit that gets no response from holding a rebalance up.
+const revokeCommitLimit = time.Second
+
+// eagerAssignors are lists as applications have them. All have range, which kafka-go offers too.
+var eagerAssignors = [][]kgo.GroupBalancer{
+	{kgo.RangeBalancer()},
+	{kgo.RangeBalancer(), kgo.RoundRobinBalancer()},
+	{kgo.RoundRobinBalancer(), kgo.RangeBalancer()},
+	{kgo.StickyBalancer(), kgo.RoundRobinBalancer(), kgo.RangeBalancer()},
 }
 
 func newFranz(m *member) (consumer, error) {
@@ -31,16 +49,17 @@ func newFranz(m *member) (consumer, error) {
 		kgo.HeartbeatInterval(g.Heartbeat()),
 		kgo.RebalanceTimeout(g.RebalanceTimeout()),
 		kgo.AdjustFetchOffsetsFn(f.starting),
-		kgo.OnPartitionsRevoked(f.ending),
 		kgo.OnPartitionsLost(f.ending),
 	}
+	habits := gen.NewRand(g.env.Seed + uint64(g.started))
+	options = append(options, kgo.OnPartitionsRevoked(gen.Pick(habits, f.ending, f.commitAndEnd)))
 	switch g.Protocol {
 	case history.ProtocolCooperative:
 		options = append(options, kgo.Balancers(kgo.CooperativeStickyBalancer()))
-	case history.ProtocolConsumer:
-		options = append(options, kgo.Balancers(kgo.CooperativeStickyBalancer()), kgo.ServerSideBalancer())
-	default: // kafka-go offers it too, so franz-go can replace its members
-		options = append(options, kgo.Balancers(kgo.RangeBalancer()))
+	case history.ProtocolConsumer: // the server's assignors are uniform and range
+		options = append(options, kgo.Balancers(gen.Pick(habits, kgo.CooperativeStickyBalancer(), kgo.RangeBalancer())), kgo.ServerSideBalancer())
+	default:
+		options = append(options, kgo.Balancers(gen.Pick(habits, eagerAssignors...)...))
 	}
 	if m.instance != "" {
 		options = append(options, kgo.InstanceID(m.instance))
@@ -73,6 +92,27 @@ func (f *franz) ending(_ context.Context, _ *kgo.Client, lost map[string][]int32
 	f.tenures.take(taken)
 }
 
+// commitAndEnd commits before the member joins again, as automatic commits do. It repeats its last
+// commit, since later records may not be processed yet.
+func (f *franz) commitAndEnd(ctx context.Context, client *kgo.Client, lost map[string][]int32) {
+	defer f.ending(ctx, client, lost)
+	f.mu.Lock()
+	last := slices.DeleteFunc(slices.Clone(f.committed), func(r record) bool { return !f.tenures.holds(r.TopicPartition, r.tenure) })
+	f.mu.Unlock()
+	if len(last) == 0 || len(lost) == 0 {
+		return
+	}
+	done := make(chan struct{})
+	go func() { // an ended context would close the connection that the join needs
+		defer close(done)
+		f.send(f.life, last)
+	}()
+	select {
+	case <-done:
+	case <-time.After(revokeCommitLimit):
+	}
+}
+
 func (f *franz) poll(ctx context.Context) []record {
 	var records []record
 	mark := f.tenures.mark()
@@ -90,6 +130,13 @@ func (f *franz) poll(ctx context.Context) []record {
 }
 
 func (f *franz) commit(ctx context.Context, last []record) {
+	f.mu.Lock()
+	f.committed = last
+	f.mu.Unlock()
+	f.send(ctx, last)
+}
+
+func (f *franz) send(ctx context.Context, last []record) {
 	offsets := map[string]map[int32]kgo.EpochOffset{}
 	for _, r := range last {
 		if offsets[r.Topic] == nil {

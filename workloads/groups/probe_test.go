@@ -35,7 +35,7 @@ func (s *server) Request(_ context.Context, req kmsg.Request) (kmsg.Response, er
 
 func TestKIP848NeedsServerAndClient(t *testing.T) {
 	for want, s := range map[string]server{"": {heartbeat: 1}, "lacks": {heartbeat: 0}, "switched": {heartbeat: 1, off: true}} {
-		why, err := lacksKIP848(t.Context(), &s, "g")
+		why, err := groupinfo.LacksKIP848(t.Context(), &s, "g")
 		if err != nil || !strings.Contains(why, want) || (why == "") != (want == "") {
 			t.Errorf("%+v: got %q, %v", s, why, err)
 		}

@@ -5,13 +5,26 @@ package inflight
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
+	"soak/workloads/gen"
 	"soak/workloads/workload"
 )
 
 // Kind is the workload's entry in the catalogue.
-var Kind = workload.Kind{Name: "inflight", New: func() workload.Settings { return new(settings) }, Simulated: true, Extra: true}
+var Kind = workload.Kind{
+	Name: "inflight", New: func() workload.Settings { return new(settings) }, Simulated: true, Extra: true,
+	DrawReal: workload.Draw{OneIn: 3, Settings: drawReal},
+}
+
+// drawReal asks only the coordinators that the run waits for anyway.
+func drawReal(_ *gen.Rand, sketch workload.Sketch) workload.Settings {
+	return &settings{
+		Every:  2 * time.Second,
+		Groups: slices.Contains(sketch.Used, workload.Groups), Transactions: slices.Contains(sketch.Used, workload.Transactions),
+	}
+}
 
 // settings are the entry inflight of a scenario's workloads.
 type settings struct {

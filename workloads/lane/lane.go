@@ -15,9 +15,9 @@
 package lane
 
 import (
+	"cmp"
 	"errors"
 	"hash/crc32"
-	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -57,14 +57,18 @@ func (s Site) Rand(name string) *gen.Rand {
 	return gen.NewRand(gen.NewRand(s.Seed).Uint64() ^ uint64(crc32.ChecksumIEEE([]byte(name))))
 }
 
-// Replicas is the replication factor of topics that lanes create. Another server whose record
-// topics all have one replica may offer no more.
+// Replicas is the replication factor of topics that lanes create. On another server it is that of
+// the widest record topic, as the server may offer no more.
 func (s Site) Replicas() int16 {
-	replicated := func(t history.TopicInfo) bool { return len(t.ReplicasOf(0)) != 1 }
-	if s.Foreign && len(s.Topics) > 0 && !slices.ContainsFunc(s.Topics, replicated) {
-		return 1
+	const usual = 3
+	widest := 0
+	for _, t := range s.Topics {
+		widest = max(widest, cmp.Or(len(t.ReplicasOf(0)), usual))
 	}
-	return int16(min(3, len(s.Nodes)))
+	if !s.Foreign || widest == 0 {
+		widest = usual
+	}
+	return int16(min(usual, widest, len(s.Nodes)))
 }
 
 // Stretch lengthens a time that suits the reference broker. Other servers take longer for each

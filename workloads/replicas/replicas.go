@@ -8,11 +8,19 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/workloads/gen"
 	"soak/workloads/workload"
 )
 
 // Kind is the workload's entry in the catalogue.
-var Kind = workload.Kind{Name: "replicas", New: func() workload.Settings { return new(settings) }, Simulated: true, Extra: true}
+var Kind = workload.Kind{
+	Name: "replicas", New: func() workload.Settings { return new(settings) }, Simulated: true, Extra: true,
+	DrawReal: workload.Draw{OneIn: 3, Settings: drawReal},
+}
+
+func drawReal(r *gen.Rand, _ workload.Sketch) workload.Settings {
+	return &settings{Every: gen.Pick(r, 250*time.Millisecond, 500*time.Millisecond)}
+}
 
 // settings are the entry replicas of a scenario's workloads.
 type settings struct{ Every time.Duration }

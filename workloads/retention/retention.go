@@ -8,11 +8,19 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/workloads/gen"
 	"soak/workloads/workload"
 )
 
 // Kind is the workload's entry in the catalogue.
-var Kind = workload.Kind{Name: "retention", New: func() workload.Settings { return new(settings) }, Simulated: true, Extra: true}
+var Kind = workload.Kind{
+	Name: "retention", New: func() workload.Settings { return new(settings) }, Simulated: true, Extra: true,
+	DrawReal: workload.Draw{OneIn: 3, Settings: drawReal},
+}
+
+func drawReal(r *gen.Rand, _ workload.Sketch) workload.Settings {
+	return &settings{Every: 1500 * time.Millisecond, ClosedSegments: r.OneIn(2)}
+}
 
 // settings are the entry retention of a scenario's workloads.
 type settings struct {

@@ -61,7 +61,7 @@ func (s *settings) Lanes(site lane.Site) []lane.Lane {
 		}
 		for ready = c.EnsureTopic(topic, partitions, c.SafeConfigs()...); ready && c.Rest(2*s.Every); {
 			// Aged producers also join drawn loads without groups, where no node is a coordinator.
-			stray(c, history.TopicPartition{Topic: topic, Partition: int32(c.Rand.Intn(int(partitions)))}, !s.Aged)
+			stray(c, history.TopicPartition{Topic: topic, Partition: int32(c.Rand.Intn(int(partitions)))}, !s.Aged && !s.NoGroups)
 		}
 	})}
 	for _, leader := range client.Leaders(topic, partitions) {

@@ -9,14 +9,26 @@ package retries
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"soak/history"
+	"soak/workloads/gen"
 	"soak/workloads/workload"
 )
 
 // Kind is the workload's entry in the catalogue.
-var Kind = workload.Kind{Name: "retries", New: func() workload.Settings { return new(settings) }, Simulated: true, Extra: true}
+var Kind = workload.Kind{
+	Name: "retries", New: func() workload.Settings { return new(settings) }, Simulated: true, Extra: true,
+	DrawReal: workload.Draw{OneIn: 3, Settings: drawReal},
+}
+
+func drawReal(r *gen.Rand, sketch workload.Sketch) workload.Settings {
+	if !slices.Contains(sketch.Offered, workload.Transactions) { // only these prove idempotence
+		return nil
+	}
+	return &settings{Every: gen.Pick(r, usualPause, 2*usualPause), NoGroups: true}
+}
 
 const usualPause = 400 * time.Millisecond
 
@@ -24,12 +36,15 @@ const usualPause = 400 * time.Millisecond
 type settings struct {
 	Every time.Duration // between the writes of one producer
 	Aged  bool          // epochs and sequences are near their limits
+	// NoGroups is for a load in which no node may be a group coordinator.
+	NoGroups bool
 }
 
 // Fields implements workload.Settings.
 func (s *settings) Fields(o *workload.Fields) {
 	o.Duration("every", &s.Every, usualPause, 10*time.Millisecond, time.Minute)
 	o.Flag("aged", &s.Aged)
+	o.Flag("no_groups", &s.NoGroups)
 }
 
 // AtLimits implements workload.Ageing.

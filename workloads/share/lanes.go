@@ -43,6 +43,7 @@ const (
 // group is what the lanes share.
 type group struct {
 	config  settings
+	setup   history.ShareSetup
 	name    string
 	topicID [16]byte
 	parts   []*part
@@ -57,6 +58,7 @@ type group struct {
 	records, txns       uint32 // the last numbers that were given out
 	memberIDs, sessions int32
 	lastDeath, lastNap  int64    // of any member
+	lastClose           int64    // of any member
 	located             int64    // when the share coordinator was last asked for
 	dead                []string // the ids of members that have not left
 	firstProbe          uint32   // 0: none was written
@@ -99,6 +101,7 @@ type shareClient struct {
 // newLanes makes all clients. One calls started once the group consumes, or never will.
 func newLanes(site lane.Site, config settings, started func()) (lanes []lane.Lane) {
 	team, g := &client.Team{Site: site, Patience: patience}, &group{config: config, name: site.Prefix + baseName}
+	g.setup.Compacted = config.Compacted && !site.Topics[0].Tiered // its topic copies that one, and cannot be both
 	for n := range config.Partitions {
 		g.addPart().held = config.Idle && n > 0
 	}

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"soak/history"
 	"soak/workloads/gen"
 	"soak/workloads/lane"
@@ -16,6 +18,8 @@ const (
 	loyalty = 6 * time.Second
 	// heartbeatsPerDeath is above those of a session, so that the dead never have all partitions.
 	heartbeatsPerDeath = 15
+	// betweenCloses leaves the members time to get assignments.
+	betweenCloses = 3 * time.Second
 )
 
 // member fetches and acknowledges.
@@ -76,14 +80,17 @@ func (m *member) wanted(node int32) (numbers []int32) {
 // fetch, as those of Java's consumer do.
 func (m *member) visit(node int32) (busy bool) {
 	got := m.fetch(node, nil)
-	for busy = got != nil; got != nil && m.work(); {
+	for busy = got != nil; got != nil && m.work(node, got); {
 		acks := m.decide(got)
 		if got = nil; m.open[node] == nil || acks == nil {
 			break
 		}
-		if m.Rand.OneIn(2) {
+		switch {
+		case m.mayClose() && m.Rand.OneIn(8):
+			m.closeWith(node, acks)
+		case m.Rand.OneIn(2):
 			got = m.fetch(node, acks)
-		} else {
+		default:
 			m.acknowledge(node, acks)
 		}
 	}
@@ -95,7 +102,7 @@ func (m *member) visit(node int32) (busy bool) {
 }
 
 // work holds acquired records for a while, and reports whether the member has survived.
-func (m *member) work() bool {
+func (m *member) work(node int32, got []*history.ShareFetchOp) bool {
 	switch {
 	case m.phase != consuming || !m.consumed():
 	case m.Now()-m.lastDeath > int64(heartbeatsPerDeath*m.interval) && m.Rand.OneIn(15):
@@ -109,11 +116,46 @@ func (m *member) work() bool {
 		return false
 	case m.Now()-m.lastNap > 2*int64(m.lock) && m.Rand.OneIn(20): // locks may be long, and records must flow
 		m.lastNap = m.Now()
-		lane.Rest(m, m.lock+time.Second)
+		if m.canRenew() && m.Rand.OneIn(2) {
+			m.holdRenewed(node, got)
+		} else {
+			lane.Rest(m, m.lock+time.Second)
+		}
 	case m.Rand.OneIn(8):
 		m.Rest(min(m.lock/3, time.Second))
 	}
 	return true
+}
+
+func (m *member) canRenew() bool {
+	return m.Version(kmsg.ShareAcknowledge, 1, firstWithRenew) == firstWithRenew
+}
+
+// holdRenewed keeps records beyond the end of their first lock (KIP-1222).
+func (m *member) holdRenewed(node int32, got []*history.ShareFetchOp) {
+	var acks []ack
+	for _, f := range got {
+		acks = append(acks, ack{m.parts[f.Partition], f.Acquired, slices.Repeat([]verdict{renew}, len(f.Acquired))})
+	}
+	lane.Rest(m, m.lock/2)
+	if m.open[node] != nil {
+		m.acknowledge(node, acks)
+		lane.Rest(m, m.lock*3/4)
+	}
+}
+
+func (m *member) mayClose() bool {
+	return m.phase == consuming && m.consumed() && m.Now()-m.lastClose > int64(betweenCloses)
+}
+
+// closeWith ends the member as applications do: the request that closes a session has its last
+// acknowledgements.
+func (m *member) closeWith(node int32, acks []ack) {
+	m.lastClose = m.Now()
+	m.open[node].epoch = lastEpoch
+	m.acknowledge(node, acks)
+	delete(m.open, node)
+	m.leave()
 }
 
 // leave ends the member in good order, without acknowledging what it holds.
@@ -136,6 +178,7 @@ const (
 	accept
 	release
 	reject
+	renew
 	silence // the lock expires
 )
 

@@ -35,7 +35,7 @@ func (x *exchange) noteAck(a ack, outcome history.Outcome) {
 		if a.part.open[r.Record] {
 			a.part.stirred = x.Now()
 		}
-		if a.verdicts[i] != release && outcome != history.Failed {
+		if a.verdicts[i] != release && a.verdicts[i] != renew && outcome != history.Failed {
 			delete(a.part.open, r.Record)
 		}
 	}

@@ -20,12 +20,16 @@ const (
 	// lastEpoch closes a session.
 	lastEpoch = -1
 	fetchWait = 100 // ms
+	// firstWithRenew is a version of ShareAcknowledge.
+	firstWithRenew = 2
 )
 
 // session is a member's share session with one node. It ends with their connection.
 type session struct {
 	number, epoch int32 // each request raises the epoch
 	partitions    []int32
+	// isIncremental says that its fetches list only what has changed, as those of real clients do.
+	isIncremental bool
 }
 
 // exchange is one request in a session, with an operation for each of its parts.
@@ -45,12 +49,12 @@ func (m *member) begin(node int32, acks []ack) *exchange {
 	}
 	if m.open[node] == nil {
 		m.sessions++
-		m.open[node] = &session{number: m.sessions}
+		m.open[node] = &session{number: m.sessions, isIncremental: !m.Rand.OneIn(4)}
 	}
 	x := &exchange{member: m, node: node, session: m.open[node], sent: m.Now(), fetches: map[int32]*history.Operation{}, acks: acks}
 	for _, a := range acks {
 		p := &history.ShareAckOp{ShareRequest: x.request(a.part)}
-		lists := [...]*[]int64{gap: &p.Gaps, accept: &p.Accepted, release: &p.Released, reject: &p.Rejected}
+		lists := [...]*[]int64{gap: &p.Gaps, accept: &p.Accepted, release: &p.Released, reject: &p.Rejected, renew: &p.Renewed}
 		for i, v := range a.verdicts {
 			*lists[v] = append(*lists[v], a.offsets[i].Offset)
 		}
@@ -136,9 +140,15 @@ func (x *exchange) fetchRequest() *kmsg.ShareFetchRequest {
 		if i := x.ackOf(n); i >= 0 {
 			p.AcknowledgementBatches = x.acks[i].batches()
 		}
-		partitions = append(partitions, p)
+		isUnchanged := p.AcknowledgementBatches == nil && slices.Contains(x.session.partitions, n)
+		if !x.session.isIncremental || !isUnchanged {
+			partitions = append(partitions, p)
+		}
 	}
 	req := request.ShareFetch(x.shareSession(), x.topicID, partitions...)
+	if partitions == nil {
+		req.Topics = nil
+	}
 	req.Version = x.Version(kmsg.ShareFetch, 1, 2)
 	req.MaxWaitMillis = fetchWait
 	req.MinBytes, req.MaxBytes = 1, 1<<20
@@ -164,7 +174,8 @@ func (m *member) acknowledge(node int32, acks []ack) {
 		partitions = append(partitions, request.SharePartition{Partition: a.part.Partition, AcknowledgementBatches: a.batches()})
 	}
 	req := request.ShareAcknowledge(x.shareSession(), m.topicID, partitions...)
-	req.Version = m.Version(kmsg.ShareAcknowledge, 1, 2)
+	req.Version = m.Version(kmsg.ShareAcknowledge, 1, firstWithRenew)
+	req.IsRenewAck = len(acks) > 0 && acks[0].verdicts[0] == renew
 	resp, err := client.Send[kmsg.ShareAcknowledgeResponse](m.Client, node, req, m.RandomTimeout())
 	if x.answered(err, resp.ErrorCode) {
 		for _, t := range resp.Topics {

@@ -48,7 +48,7 @@ func (c shareClient) setUp() error {
 	start := c.step(history.ShareStart, 0)
 	start.Setup = &history.ShareSetup{
 		Members: c.config.Members, Latest: c.config.Reset == resetLatest, Transactions: c.config.Transactions,
-		Grows: c.config.Added > 0, Idle: c.config.Idle, Attempts: c.attempts(),
+		Grows: c.config.Added > 0, Idle: c.config.Idle, Attempts: c.attempts(), Compacted: c.setup.Compacted,
 	}
 	c.Succeed(op, start)
 	return nil
@@ -74,6 +74,9 @@ func (c shareClient) joined() error {
 	return nil
 }
 
+// compactedSoon lets the cleaner reach records that the group has yet to finish.
+var compactedSoon = map[string]string{"cleanup.policy": "compact", "segment.ms": "2000", "min.cleanable.dirty.ratio": "0.01"}
+
 // createTopic copies the first record topic, which suits the cluster's rules. It leaves out a
 // scenario's retention, which would delete records that the group waits for.
 func (c shareClient) createTopic() error {
@@ -85,9 +88,13 @@ func (c shareClient) createTopic() error {
 	t := request.NewTopic(c.name, c.config.Partitions, cmp.Or(int16(len(like.ReplicasOf(0))), c.Replicas()))
 	for _, s := range settings {
 		deletes := strings.Contains(s.Name, "retention.") && (like.RetentionMillis > 0 || like.RetentionBytes > 0)
-		if s.Source == kmsg.ConfigSourceDynamicTopicConfig && !deletes {
+		isReplaced := c.setup.Compacted && compactedSoon[s.Name] != ""
+		if s.Source == kmsg.ConfigSourceDynamicTopicConfig && !deletes && !isReplaced {
 			t.Configs = append(t.Configs, request.TopicConfig{Name: s.Name, Value: s.Value})
 		}
+	}
+	if c.setup.Compacted {
+		t.Configs = append(t.Configs, request.SortedConfigs(compactedSoon)...)
 	}
 	req := request.InVersion(c.Version(kmsg.CreateTopics, 4, 7), request.CreateTopics(protocol.TimeoutMillis(patience), t))
 	resp, err := client.Send[kmsg.CreateTopicsResponse](c.Client, c.AnyNode(), req, patience)

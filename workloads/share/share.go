@@ -31,12 +31,17 @@ var Kind = workload.Kind{
 }
 
 // draw has no idle partitions: under latest, every release skips their records.
-func draw(r *gen.Rand, _ workload.Sketch) workload.Settings {
-	return &settings{
-		Members: r.Between(2, 4), Partitions: int32(r.Between(1, 3)), Every: 300 * time.Millisecond,
+func draw(r *gen.Rand, sketch workload.Sketch) workload.Settings {
+	s := &settings{
+		Members: gen.Pick(r, 2, 3, 4, 8), Partitions: int32(r.Between(1, 3)), Every: 300 * time.Millisecond,
 		Reset: gen.Pick(r, resetEarliest, resetLatest), Transactions: r.OneIn(2),
 		Added: gen.Pick[int32](r, 0, 2, 4), AddEvery: gen.Pick(r, 7*time.Second, 15*time.Second),
+		Trimmed: sketch.Retention, Compacted: sketch.Compaction,
 	}
+	if s.Trimmed { // one partition keeps all its records
+		s.Partitions++
+	}
+	return s
 }
 
 // settings are the entry share of a scenario's workloads.
@@ -50,6 +55,9 @@ type settings struct {
 	AddEvery     time.Duration
 	// Idle leaves all partitions but the first empty, until all members are away for a moment.
 	Idle bool
+	// Trimmed has the first partition's log start pass records that the group has not finished.
+	Trimmed   bool
+	Compacted bool
 }
 
 // Fields implements workload.Settings.
@@ -61,6 +69,10 @@ func (s *settings) Fields(o *workload.Fields) {
 	o.Flag("transactions", &s.Transactions)
 	workload.Number(o, "added", &s.Added, 0, 0, 32)
 	o.Duration("add_every", &s.AddEvery, 15*time.Second, time.Second, time.Hour)
+	o.Flag("trimmed", &s.Trimmed)
+	if o.Flag("compacted", &s.Compacted); s.Compacted && s.Trimmed {
+		o.Fail("compacted", "leave one of them out", "compacted: Kafka deletes no records of a compacted topic on request, as trimmed would")
+	}
 	if o.Flag("idle", &s.Idle); s.Idle && s.Partitions < 2 {
 		o.Fail("idle", "partitions: 2", "idle: the first partition is never idle, and there is no other")
 	}
@@ -84,6 +96,12 @@ func (s *settings) Explain() string {
 	}
 	if s.Transactions {
 		line += "; transactions abort"
+	}
+	if s.Trimmed {
+		line += "; the log start passes the group"
+	}
+	if s.Compacted {
+		line += "; the topic is compacted"
 	}
 	if s.Idle {
 		line += "; idle partitions get their first records while all members are away"
@@ -127,6 +145,7 @@ func (s *settings) Demands() workload.Demands {
 func (s *settings) Smaller() []workload.Settings {
 	return workload.Changed(s,
 		func(s *settings) { s.Transactions = false }, func(s *settings) { s.Added = 0 }, func(s *settings) { s.Added = min(s.Added, 1) },
+		func(s *settings) { s.Trimmed, s.Compacted = false, false },
 		func(s *settings) { s.Members = 1 }, func(s *settings) { s.Partitions, s.Idle = 1, false })
 }
 

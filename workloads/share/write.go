@@ -31,10 +31,15 @@ func (c shareClient) draw() *history.ShareWriteOp {
 }
 
 // encode gives each record its number as its value.
-func encode(w *history.ShareWriteOp, s protocol.Sequence, millis int64) []byte {
+func (g *group) encode(w *history.ShareWriteOp, s protocol.Sequence, millis int64) []byte {
 	b := request.Batch{By: history.ProducerEpoch{ID: s.Producer, Epoch: s.Epoch}, Sequence: s.First, Transactional: w.Txn != 0, Millis: millis}
 	for i := range uint32(w.Count) {
-		b.Records = append(b.Records, kmsg.Record{Value: strconv.AppendUint(nil, uint64(w.First+i), 10)})
+		number := strconv.AppendUint(nil, uint64(w.First+i), 10)
+		record := kmsg.Record{Key: number, Value: number, Headers: []kmsg.Header{{Key: "number", Value: number}}}
+		if g.setup.Overwritten(w.First + i) {
+			record.Key = []byte("again")
+		}
+		b.Records = append(b.Records, record)
 	}
 	return b.Encode()
 }
@@ -49,7 +54,7 @@ func (c shareClient) write(w *history.ShareWriteOp, id *string, s protocol.Seque
 	op, wait := lane.Begin(c, c.Name, p.Node), c.RandomTimeout()
 	op.Tagged = history.Tag(w)
 	defer lane.End(c, op)
-	req := request.Produce(w.TopicPartition, encode(w, s, op.Invoke/1e6))
+	req := request.Produce(w.TopicPartition, c.encode(w, s, op.Invoke/1e6))
 	req.Version, req.TransactionID, req.TimeoutMillis = c.Version(kmsg.Produce, 3, 11), id, c.ServerTimeout(wait)
 	c.expect(w, !w.Probe) // a member may finish them before the response is here
 	resp, err := c.Ask(op.Node, req, wait)
@@ -76,7 +81,7 @@ func (c shareClient) write(w *history.ShareWriteOp, id *string, s protocol.Seque
 func (g *group) expect(w *history.ShareWriteOp, due bool) {
 	open := g.parts[w.Partition].open
 	for n := w.First; n < w.First+uint32(w.Count); n++ {
-		if delete(open, n); due {
+		if delete(open, n); due && !g.setup.Overwritten(n) {
 			open[n] = true
 		}
 	}
@@ -84,8 +89,33 @@ func (g *group) expect(w *history.ShareWriteOp, due bool) {
 
 func (c shareClient) writePlain() {
 	for c.Rest(c.config.Every) {
-		c.write(c.draw(), nil, client.Plain)
+		w := c.draw()
+		isStored := c.write(w, nil, client.Plain)
+		if isStored && c.config.Trimmed && w.Partition == 0 && c.consumed() && c.Rand.OneIn(8) {
+			c.trim(w.Offset + int64(c.Rand.Intn(int(w.Count)+1)))
+		}
 	}
+}
+
+// trim deletes the first partition's records before an offset, which may lie inside a batch.
+func (c shareClient) trim(offset int64) {
+	p, step := c.parts[0], c.step(history.ShareTrim, 0)
+	step.Offset = offset
+	op, wait := lane.Begin(c, c.Name, p.Node), c.ShortTimeout()
+	op.Tagged = history.Tag(step)
+	defer lane.End(c, op)
+	clear(p.open)
+	req := request.DeleteRecords(c.ServerTimeout(wait), history.PartitionOffset{TopicPartition: p.TopicPartition, Offset: offset})
+	req.Version = c.Version(kmsg.DeleteRecords, 0, 2)
+	resp, err := c.Ask(op.Node, req, wait)
+	if err == nil {
+		err = client.CodeError(request.Code(resp))
+	}
+	if err != nil {
+		protocol.Settle(op, history.Unknown, err)
+		return
+	}
+	protocol.Settle(op, history.OK, nil)
 }
 
 // writeTransactions gives each transaction an epoch of its own. That aborts what the one before has

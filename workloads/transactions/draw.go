@@ -35,7 +35,7 @@ func drawReal(r *gen.Rand, sketch workload.Sketch) workload.Settings {
 	if sketch.LateMessages && r.OneIn(2) { // transactions time out while their producers still wait
 		c.Timeout, c.DeliveryTimeout = 3*time.Second, 8*time.Second
 	}
-	if r.OneIn(2) && slices.Contains(sketch.Offered, workload.Groups) {
+	if r.OneIn(2) && slices.Contains(sketch.Offered, workload.Groups) && !sketch.Retention {
 		c.Pipeline = 2
 	}
 	return &settings{c}

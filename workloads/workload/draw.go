@@ -7,7 +7,7 @@ type Draw struct {
 	// OneIn says how many seeds have the workload: one in so many. 0: only those that ask for it.
 	OneIn int
 	// Settings draws valid settings, from r alone. The load should be light: what matters is where
-	// faults meet it.
+	// faults meet it. It returns nil if the server cannot have the workload.
 	Settings func(r *gen.Rand, s Sketch) Settings
 }
 
@@ -19,6 +19,7 @@ type Sketch struct {
 
 	Administered bool // the server suits Kind.Administers
 	Retention    bool // deletes old records of the first record topic
+	Compaction   bool // the workload should compact its own topic, if it can judge that
 	// LateMessages says that requests may wait for seconds between nodes.
 	LateMessages bool
 }
