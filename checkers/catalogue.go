@@ -5,6 +5,7 @@ import (
 
 	"soak/checkers/internal/admin"
 	"soak/checkers/internal/app"
+	"soak/checkers/internal/clients"
 	"soak/checkers/internal/control"
 	"soak/checkers/internal/coverage"
 	"soak/checkers/internal/groups"
@@ -82,6 +83,7 @@ var shipped = []*judge.Entry{
 	records.OldData,
 	admin.Operations,
 	records.InSync,
+	clients.RealClients,
 }
 
 // catalogue is the table with the rules that Register has added.

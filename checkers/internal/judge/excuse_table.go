@@ -43,6 +43,8 @@ const (
 	ExcuseLateAck        Excuse = "late-acknowledgement"
 	ExcuseUnknownLimit   Excuse = "unknown-attempts"
 	ExcuseClient         Excuse = "client-fault"
+	ExcuseOtherLibrary   Excuse = "other-library"
+	ExcuseOlderProtocol  Excuse = "older-transactions"
 	ExcuseRecordsLost    Excuse = "records-lost"
 	ExcuseUnrecorded     Excuse = "unrecorded-attempts"
 	ExcuseUnknownCause   Excuse = "unknown-cause"
@@ -103,7 +105,7 @@ func ExcuseTable() []excuseEntry {
 	late := kinds{
 		KindFailoverLate, KindWriteLate, KindISRLate, KindAnswerLate, KindCoreNotServing, KindUnrecovered,
 		KindLeftOut, KindMoveStuck, KindNoWrites, KindStandstill, KindNoProgress, KindSlowInQuiet, KindShareStuck, KindChangeMissing,
-		KindLeftEarly, KindLeaderless, KindStopHung,
+		KindLeftEarly, KindLeaderless, KindStopHung, KindClientStuck,
 	}
 	late = append(late, unsettled...)
 	idle := kinds{KindNeverLed, KindNeverFollowed}
@@ -119,7 +121,7 @@ func ExcuseTable() []excuseEntry {
 	}
 	miscopied := kinds{KindCopiedTwice, KindNotCopied, KindCopiedAhead}
 	// A log that loses records hides whether they were committed and delivered as they should be.
-	unseen := slices.Concat(miscopied, ofShares, kinds{KindDeliveryOrder, KindTorn, KindCommitLost, KindCommittedGone, KindCommitSkipped, KindReaderStuck})
+	unseen := slices.Concat(miscopied, ofShares, ofCopies, kinds{KindDeliveryOrder, KindTorn, KindCommitLost, KindCommittedGone, KindCommitSkipped, KindReaderStuck})
 	refusals := kinds{KindGroundless, KindFatalError, KindEndless}
 	responses := slices.Concat(refusals, kinds{KindUnlisted, KindWrongResponse})
 	return []excuseEntry{
@@ -155,7 +157,7 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseCoordinatorLog, Means: "as for `disk-loss`, but in a partition of a coordinator's log",
 			Place: "that log", Until: "those replicas are back",
-			find: (*Shared).findErasedCoordinator, Inconclusive: slices.Concat(ofGroups, ofTransactions, ofShares, kinds{
+			find: (*Shared).findErasedCoordinator, Inconclusive: slices.Concat(ofGroups, ofTransactions, ofShares, ofCopies, kinds{
 				KindCoordinatorStale, KindKeyLost, KindKeyAborted, KindKeyHanging, KindOldOffsetLost, KindStateAltered,
 			}),
 		},
@@ -163,7 +165,7 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseUnclean, Means: "the run's contract allows unclean elections",
 			Place: "a partition", Until: "the run ends",
 			Refuted: "no lost record explains it",
-			find:    (*Shared).findUnclean, Tolerated: rewound, Inconclusive: slices.Concat(kinds{KindDeliveryOrder}, ofShares),
+			find:    (*Shared).findUnclean, Tolerated: rewound, Inconclusive: slices.Concat(kinds{KindDeliveryOrder}, ofShares, ofCopies),
 		},
 		{
 			Excuse: ExcuseWeakAcks, Means: "the run's contract has no `acks=all`",
@@ -322,6 +324,16 @@ func ExcuseTable() []excuseEntry {
 			Tolerated: kinds{KindGroupStuck},
 		},
 		{
+			Excuse: ExcuseOtherLibrary, Means: "the client library has another version than the pinned one, so the bug may be its own",
+			Place: "that library", Until: "the run ends",
+			Inconclusive: append(kinds{KindClientWrong}, ofCopies...),
+		},
+		{
+			Excuse: ExcuseOlderProtocol, Means: "a library's transactions keep their epoch, and a fault may have delayed one of their requests (KAFKA-17754)",
+			Place: "that library", Until: "the run ends",
+			Inconclusive: ofCopies,
+		},
+		{
 			Excuse: ExcuseRecordsLost, Means: "`acked-records` found lost records there, so offsets may have been used again",
 			Place: "a partition", Until: "the last lost record",
 			Inconclusive: kinds{KindDeliveryOrder},
@@ -381,10 +393,10 @@ func ExcuseTable() []excuseEntry {
 			Tolerated: slices.Concat(refusals, kinds{KindWrongResponse, KindMemberBehind}),
 		},
 		{
-			Excuse: ExcuseUnsteady, Means: "a start, a fault, a stall or a change of leader was near, and can cause this response",
+			Excuse: ExcuseUnsteady, Means: "a start, a fault, a stall or a change of leader was near, and can cause this response, or this illegal state in a log",
 			Place: "a node", Until: "the last such response",
 			Refuted:   "it comes in steady time, or the request never works",
-			Tolerated: responses,
+			Tolerated: append(kinds{KindLoggedBug}, responses...),
 		},
 		{
 			Excuse: ExcuseChangedTopic, Means: "the topic may have been deleted, altered or compacted",
@@ -451,7 +463,7 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseUnhealed, Means: "a fault was not healed, or something else that is named kept the cluster from recovering",
 			Place: "the cluster", Until: "the run ends",
-			Inconclusive: kinds{KindGroupStuck, KindUnrecovered, KindShareStuck, KindNoProgress},
+			Inconclusive: kinds{KindGroupStuck, KindUnrecovered, KindShareStuck, KindNoProgress, KindClientStuck},
 		},
 		{
 			Excuse: ExcuseLockout, Means: "brokers refused new connections or logins (docs/connecting.md#limits), or no token could be had",

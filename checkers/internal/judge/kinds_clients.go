@@ -88,6 +88,17 @@ const (
 	KindShareAborted  = "share-aborted"  // a member acquired a record of a transaction that was aborted, or still open
 )
 
+// Kinds of violation of real-clients.
+const (
+	KindClientLost  = "client-copy-lost"  // the output lacks a record that a library has stored, or has passed
+	KindClientTwice = "client-copy-twice" // a library's transactions have copied a record twice
+	KindClientWrong = "client-copy-wrong" // a copy has another key, value, header or partition than its input
+	KindClientStuck = "client-stuck"      // after the last fault, two fresh processes of a library copied nothing
+)
+
+// ofCopies may follow when a partition or a coordinator loses its log.
+var ofCopies = kinds{KindClientLost, KindClientTwice}
+
 // ofShares may follow when a partition or a coordinator loses its log.
 var ofShares = kinds{KindShareSkipped, KindShareDropped, KindShareWrong, KindShareStuck, KindShareReturned, KindShareAborted}
 

@@ -96,6 +96,8 @@ type Verdict struct {
 	Lacks      []string  `json:"lacks,omitempty"` // of coverage: why an injected bug could not show, in a few words
 	// Requests, of responses, count what the load has sent, in the order of keys and versions.
 	Requests []traffic.Count `json:"requests,omitempty"`
+	// Clients, of real-clients, say which library has worked in which mode.
+	Clients []history.ClientResult `json:"clients,omitempty"`
 }
 
 // Checker judges one property. The feeding methods are called from one goroutine. Records of one

@@ -84,6 +84,10 @@ func (c *noCrash) lawfulCauses(line *history.LogLine, at int64) (all []judge.Gro
 	if line.What == history.LoggedBugInStop {
 		add(judge.Window{From: at, To: at}, "it was shutting down")
 	}
+	if instant := (judge.Window{From: at, To: at}); line.What == history.LoggedState && !c.isSteady(instant) {
+		why := "a start, a fault, a stall or a change of leader was near"
+		all = append(all, judge.Grounds{Excuse: judge.ExcuseUnsteady, Place: judge.NodeName(line.Of), Window: instant, Why: why})
+	}
 	ofInvariant := strings.HasPrefix(line.CodePlace, "IllegalStateException")
 	for _, f := range c.Faults() {
 		w := judge.Window{From: f.Asked, To: judge.Never}
@@ -100,4 +104,10 @@ func (c *noCrash) lawfulCauses(line *history.LogLine, at int64) (all []judge.Gro
 		}
 	}
 	return all
+}
+
+// isSteady reports whether the cluster had no reason to start, stop or move anything.
+func (c *noCrash) isSteady(w judge.Window) bool {
+	_, isStarved := c.StarvedBefore(w)
+	return !isStarved && judge.Inside(c.Calm(judge.ForMetadata).Until(c.LoadEnd()), w)
 }

@@ -62,3 +62,20 @@ func TestThePanicThatEndsANodeIsOnlyItsCrash(t *testing.T) {
 		t.Errorf("got %+v", v.Violations)
 	}
 }
+
+func TestAnIllegalStateNeedsADisturbance(t *testing.T) {
+	for killedAt, want := range map[int64]judge.Outcome{10: judge.Violated, 93: judge.Holds} {
+		s := &hungStop{Story: judgetest.NewStory()}
+		s.begin = s.Now
+		s.Run.Phases = []history.Phase{{Name: "steady", Start: s.begin}}
+		s.Event(2, &history.Started{})
+		s.fault(chaos.Kill, killedAt, killedAt+5, 1)
+		s.Now = s.at(100)
+		s.Event(0, &history.LogLine{Of: 2, What: history.LoggedState, CodePlace: "IllegalStateException in Timer.add", Line: "it is closed"})
+		s.Now = s.at(200)
+		s.Event(2, &history.Stall{})
+		if v := s.Verdict(NoCrash); v.Outcome != want || len(v.Violations)+len(v.Excused) != 1 {
+			t.Errorf("after a kill at %d s: %s: %s", killedAt, v.Outcome, v.Reason)
+		}
+	}
+}

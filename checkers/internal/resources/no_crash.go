@@ -82,7 +82,7 @@ func (c *noCrash) Event(e *history.Event) {
 			c.notStarted(e, b)
 		case "no_stop":
 			c.hungStops = append(c.hungStops, e)
-		case history.LoggedBug, history.LoggedBugInStop:
+		case history.LoggedBug, history.LoggedBugInStop, history.LoggedState:
 			c.loggedBugs = append(c.loggedBugs, e)
 		}
 	}

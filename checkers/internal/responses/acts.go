@@ -108,5 +108,6 @@ func (c *checker) sortCauses() {
 		t.inits.sort()
 		t.ends.sort()
 		t.uses.sort()
+		t.opens.sort()
 	}
 }

@@ -384,6 +384,11 @@ func (q *inquiry) hasMembers() finding {
 	return foundIf(joined, "nobody had ever joined it").given(!q.traits.OtherClients, otherClients)
 }
 
+func (q *inquiry) hasMemberEpochs() finding {
+	g := q.groupOf(cmp.Or(q.x.Group, q.it.Key))
+	return foundIf(g.modern, "the group had never had a member of KIP-848").given(!q.traits.OtherClients, otherClients)
+}
+
 func (q *inquiry) pendingCommit() finding {
 	if !q.x.Stable {
 		return lacks("it did not ask for require_stable")

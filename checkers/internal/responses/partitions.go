@@ -242,6 +242,17 @@ func (q *inquiry) wrongBatch() finding {
 	return f.given(q.code != kerr.InvalidRecord.Code || q.x.TransactionalID == "", serversDiffer)
 }
 
+// sentBefore is for a server that says so, instead of repeating its first response.
+func (q *inquiry) sentBefore() finding {
+	b := q.it.Batch
+	if b.Producer.ID < 0 {
+		return lacks("the batch has no producer id")
+	}
+	// A later batch may have overtaken this one, and a refused one leaves its sequence to the next.
+	isFirstAndNext := b.Once && b.Later == 0 && q.it.Known.Ended != 0 && b.Sequence == q.it.Known.Sequence
+	return foundIf(!isFirstAndNext, "it was sent once, with the producer's next sequence")
+}
+
 // remembered is how many batches of a producer a broker knows again.
 const remembered = 5
 

@@ -159,6 +159,15 @@ func TestEachErrorNeedsItsCause(t *testing.T) {
 		"a successor":  {initialised, func(s story) { s.inits(2) }, ends(kerr.ProducerFenced, 4, true), judge.KindFatalError},
 		"a timeout":    {initialised, waits, ends(kerr.ProducerFenced, 4, true), judge.KindFatalError},
 		"only a retry": {func(s story) { s.inits(1); ends(nil, 5, true)(s) }, ends(nil, 5, false), ends(kerr.ProducerFenced, 5, true), judge.KindFatalError},
+		"an ended transaction does not time out": {
+			func(s story) { s.inits(1); ends(nil, 5, true)(s) },
+			func(s story) { s.asks(kmsg.AddOffsetsToTxn, nil, producer) },
+			func(s story) { waits(s); ends(kerr.InvalidProducerIDMapping, 5, true)(s) }, judge.KindFatalError,
+		},
+		"a member epoch": {
+			nil, func(s story) { s.asks(kmsg.ConsumerGroupHeartbeat, nil, fromM) },
+			func(s story) { s.asks(kmsg.OffsetCommit, kerr.StaleMemberEpoch, fromM) }, judge.KindFatalError,
+		},
 		"an abort": {
 			func(s story) { s.inits(1); s.asks(kmsg.AddPartitionsToTxn, nil, producer, orders) }, ends(nil, 4, false),
 			ends(kerr.InvalidTxnState, 4, true), judge.KindFatalError,

@@ -38,6 +38,7 @@ var (
 	ofLeaders      = slices.Concat(requests{kmsg.Produce}, ofReaders, requests{kmsg.DeleteRecords, kmsg.DescribeProducers})
 	ofMembers      = requests{kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.LeaveGroup, kmsg.OffsetCommit, kmsg.TxnOffsetCommit}
 	ofGroups       = slices.Concat(ofMembers, requests{kmsg.OffsetFetch, kmsg.OffsetDelete, kmsg.DescribeGroups, kmsg.DeleteGroups, kmsg.ConsumerGroupHeartbeat})
+	ofEpochs       = requests{kmsg.ConsumerGroupHeartbeat, kmsg.OffsetCommit, kmsg.TxnOffsetCommit, kmsg.OffsetFetch}
 	ofTransactions = requests{kmsg.InitProducerID, kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn, kmsg.EndTxn}
 	ofProducers    = slices.Concat(requests{kmsg.Produce, kmsg.TxnOffsetCommit}, ofTransactions)
 	ofCoordinators = slices.Concat(ofGroups, ofTransactions, requests{kmsg.DescribeTransactions, kmsg.ListGroups, kmsg.ListTransactions})
@@ -54,7 +55,7 @@ func notJudged(*inquiry) finding { return untold }
 func table() []row {
 	const (
 		disturbance = "a fault, or a change of a leader or an ISR; else it passes within seconds"
-		fencing     = "a newer epoch was asked for, or the transaction's timeout has passed"
+		fencing     = "a newer epoch was asked for, or an open transaction's timeout has passed"
 		newLeader   = "the high watermark was below the beginning of the leader's epoch"
 		diskFault   = "a fault of the node's disk"
 		memberGone  = "the member left or was replaced, or its session or rebalance timeout may have passed"
@@ -144,15 +145,14 @@ func table() []row {
 		{codes{kerr.UnsupportedVersion}, requests{kmsg.ApiVersions}, 1, "the client has tried its newest version first", (*inquiry).negotiating},
 
 		{codes{kerr.UnsupportedVersion}, requests{kmsg.ListOffsets, kmsg.ConsumerGroupHeartbeat, kmsg.ElectLeaders}, 0, unjudged, notJudged},
+		{codes{kerr.FetchSessionIDNotFound, kerr.InvalidFetchSessionEpoch, kerr.FetchSessionTopicIDError}, fetch, 0, unjudged, notJudged},
+		{codes{kerr.UnsupportedCompressionType}, requests{kmsg.Fetch, kmsg.Produce}, 0, unjudged, notJudged},
+		{codes{kerr.DuplicateSequenceNumber}, produce, 0, "the batch has a producer id, and was sent before", (*inquiry).sentBefore},
 		{
-			codes{kerr.FetchSessionIDNotFound, kerr.InvalidFetchSessionEpoch, kerr.FetchSessionTopicIDError, kerr.UnsupportedCompressionType},
-			requests{kmsg.Fetch, kmsg.Produce}, 0, unjudged, notJudged,
+			codes{kerr.FencedMemberEpoch, kerr.StaleMemberEpoch, kerr.UnreleasedInstanceID, kerr.UnsupportedAssignor},
+			ofEpochs, 0, "the group has had a member of KIP-848", (*inquiry).hasMemberEpochs,
 		},
-		{codes{kerr.DuplicateSequenceNumber}, produce, 0, unjudged, notJudged},
-		{
-			codes{kerr.FencedMemberEpoch, kerr.StaleMemberEpoch, kerr.UnreleasedInstanceID, kerr.UnsupportedAssignor, kerr.UnsupportedVersion},
-			requests{kmsg.ConsumerGroupHeartbeat, kmsg.OffsetCommit, kmsg.TxnOffsetCommit, kmsg.OffsetFetch}, 0, unjudged, notJudged,
-		},
+		{codes{kerr.UnsupportedVersion}, ofEpochs, 0, unjudged, notJudged},
 		{codes{kerr.InvalidRequest, kerr.InvalidConfig, kerr.PolicyViolation}, requests{kmsg.Metadata, kmsg.ApiVersions, kmsg.ConsumerGroupHeartbeat}, 0, unjudged, notJudged},
 		{
 			codes{

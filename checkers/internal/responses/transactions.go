@@ -30,6 +30,7 @@ type transactional struct {
 	// From the first walk.
 	inits, ends                     acts
 	uses                            acts // the first request of each producer epoch, at least
+	opens                           acts // that may have opened a transaction
 	shortestTimeout, longestTimeout int32
 
 	epochs []*epoch // the newest last
@@ -41,6 +42,7 @@ type epoch struct {
 	node            int32
 	asked, granted  int64
 	idle            int64            // none of its transactions that were open then can time out later
+	ended           int64            // when the last EndTxn that has succeeded was sent; 0: none has
 	added           map[string]int64 // when each partition or group was last added to a transaction
 	wrote, wroteEnd int64            // the last request that surely was part of an open transaction
 	explicit        bool             // it adds partitions by requests of their own
@@ -81,10 +83,34 @@ func (c *checker) collectOfProducer(x *traffic.Exchange, virtual bool) {
 		t.shortestTimeout, t.longestTimeout = min(cmp.Or(t.shortestTimeout, x.Timeout), x.Timeout), max(t.longestTimeout, x.Timeout)
 	case x.Is(kmsg.EndTxn):
 		t.ends.add(a)
+	default:
+		t.noteOpening(a)
 	}
 	if n := len(t.uses.all); n == 0 || t.uses.all[n-1].producer != a.producer || t.uses.all[n-1].sent > a.sent {
 		t.uses.add(a)
 	}
+}
+
+// noteOpening joins the requests of one epoch that follow each other within a second, as there is
+// one for each write.
+func (t *transactional) noteOpening(a act) {
+	if n := len(t.opens.all); n > 0 {
+		if last := &t.opens.all[n-1]; last.producer == a.producer && last.sent <= a.sent && a.sent < last.sent+second {
+			last.until = max(last.until, a.until)
+			return
+		}
+	}
+	t.opens.add(a)
+}
+
+// mayHaveTimedOut reports whether the coordinator may have aborted a transaction of an epoch. After
+// a confirmed end, that needs a request which has opened another one.
+func (q *inquiry) mayHaveTimedOut(t *transactional, e *epoch) bool {
+	if !q.mayHavePassed(t.shortestTimeout, e.idle, q.x.Ended) {
+		return false
+	}
+	isOpening := func(a *act) bool { return a.producer == e.ProducerEpoch || newer(a.producer, e.ProducerEpoch) }
+	return e.ended == 0 || t.opens.any(q.since(e.ended), isOpening)
 }
 
 // target is the partition or group that an item adds to a transaction, or writes to.
@@ -123,7 +149,9 @@ func (q *inquiry) learnOfProducer() {
 	switch {
 	case e == nil:
 	case x.Is(kmsg.EndTxn) && x.Version < endBumps:
-		e.idle = x.Sent
+		e.idle, e.ended = x.Sent, x.Sent
+	case x.Is(kmsg.EndTxn):
+		e.ended = x.Sent
 	case x.Is(kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn):
 		if e.explicit, e.wrote, e.wroteEnd = true, x.Sent, x.Ended; e.added == nil {
 			e.added = map[string]int64{}
@@ -173,10 +201,14 @@ func (q *inquiry) fenced() finding {
 		return !a.is(x) && a.bumps && a.producer == x.Producer && (!x.Is(kmsg.EndTxn) || a.commit != x.Commit)
 	}
 	goesOn := func(a *act) bool { return a.producer.ID >= 0 && a.sent >= e.asked && newer(a.producer, x.Producer) }
-	if t.inits.any(w, succeeds) || t.ends.any(w, bumps) || t.uses.any(w, goesOn) || q.mayHavePassed(t.shortestTimeout, e.idle, x.Ended) {
+	if t.inits.any(w, succeeds) || t.ends.any(w, bumps) || t.uses.any(w, goesOn) || q.mayHaveTimedOut(t, e) {
 		return found
 	}
 	f := lacks("it got that epoch at %s, nobody had asked for a newer one, and its timeout of %d ms had not passed", q.Clock(e.granted), t.shortestTimeout)
+	if e.ended != 0 && q.mayHavePassed(t.shortestTimeout, e.idle, x.Ended) {
+		f = lacks("its transaction had ended at %s, it had opened no other, and nobody had asked for a newer epoch", q.Clock(e.ended))
+		f = f.given(q.traits.KnownSettings || x.Ended-e.ended < 60*second, unknownSetting("the time after which transactional ids expire"))
+	}
 	return f.in(q.logOf(judge.TransactionsLog, x.TransactionalID)).given(q.keeps(x.TransactionalID, e, e.granted), unseenState)
 }
 

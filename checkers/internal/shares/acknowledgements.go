@@ -43,7 +43,7 @@ func (c *acknowledgements) Finish() judge.Verdict {
 	return c.verdict(checked, "records", holds, unless(checked, "no accept or reject was confirmed"))
 }
 
-func (a ack) finishes() bool { return a.verb != released && a.op.Outcome == history.OK }
+func (a ack) finishes() bool { return a.isFinal() && a.op.Outcome == history.OK }
 
 // judge reports a delivery once: by an acknowledgement that nothing excuses, if there is one.
 func (c *acknowledgements) judge(p *partition, offset int64, of *course, d delivery) {

@@ -34,6 +34,7 @@ type deliveries struct {
 	checker
 	lock               int64 // the longest, with the grace
 	checked, exhausted int64
+	removable          int64 // records that are not checked, as the log need not have kept them
 	ofAdded, ofIdle    int64 // the checked records of such partitions
 	undecided          []string
 }
@@ -82,6 +83,9 @@ func (c *deliveries) Finish() judge.Verdict {
 			judge.Plural(c.exhausted, "record"), usualAttempts, limitSetting))
 	}
 	holds := fmt.Sprintf("the share group got all of %s; %d used up their attempts", judge.Plural(c.checked, "record"), c.exhausted)
+	if c.removable > 0 {
+		holds += fmt.Sprintf(", and %d more may have been deleted or compacted", c.removable)
+	}
 	return c.verdict(c.checked, "records", holds, append(c.undecided, unless(c.checked, "no record was due to the share group")...))
 }
 
@@ -103,7 +107,9 @@ func (c *deliveries) compare(p *partition) {
 			continue
 		}
 		for _, got := range f.Acquired {
-			if w, known := written[got.Offset]; known && got.Record != w.First+uint32(got.Offset-w.Offset) {
+			w, isKnown := written[got.Offset]
+			isGap := isKnown && got.Record == 0 && c.mayBeRemoved(p, w, got.Offset)
+			if isKnown && !isGap && got.Record != w.recordAt(got.Offset) {
 				what := "without its record"
 				if got.Record != 0 {
 					what = "with another record than was written there"
@@ -114,6 +120,13 @@ func (c *deliveries) compare(p *partition) {
 			}
 		}
 	}
+}
+
+func (w write) recordAt(offset int64) uint32 { return w.First + uint32(offset-w.Offset) }
+
+// mayBeRemoved reports whether the workload has deleted or overwritten a record.
+func (c *deliveries) mayBeRemoved(p *partition, w write, offset int64) bool {
+	return offset < p.trimmedTo || c.setup.Overwritten(w.recordAt(offset))
 }
 
 // due reports which writes the group must get. Under latest it may begin anywhere, until it has got
@@ -140,11 +153,15 @@ func (c *deliveries) owed(p *partition) (all []owed) {
 			if !due(w, offset) {
 				continue
 			}
+			if c.mayBeRemoved(p, w, offset) {
+				c.removable++
+				continue
+			}
 			c.checked++
 			c.ofAdded += int64(judge.Btoi(p.added != nil))
 			c.ofIdle += int64(judge.Btoi(polled))
 			r, of := owed{write: w, offset: offset, last: cmp.Or(c.txns[w.Txn], w.op)}, cmp.Or(p.offsets[offset], &course{})
-			if slices.ContainsFunc(of.acks, func(a ack) bool { return a.verb != released && a.op.Outcome != history.Failed }) {
+			if slices.ContainsFunc(of.acks, func(a ack) bool { return a.isFinal() && a.op.Outcome != history.Failed }) {
 				continue
 			}
 			if r.counted, r.seen = c.attempts(p, w, of); r.seen >= c.limit() {

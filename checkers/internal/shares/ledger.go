@@ -49,6 +49,7 @@ type ledger struct {
 type partition struct {
 	judge.Partition
 	added, idle *history.Operation
+	trimmedTo   int64 // the records before this offset may have been deleted
 	writes      []write
 	fetches     []fetch // that acquired something
 	lost        []fetch // that may have
@@ -85,10 +86,13 @@ type delivery struct {
 
 type ack struct {
 	request
-	verb string // "accepted", "rejected" or released
+	verb string // "accepted", "rejected" released or renewed
 }
 
-const released = "released"
+const released, renewed = "released", "renewed"
+
+// isFinal reports whether the member is done with the record, if the broker has taken that.
+func (a ack) isFinal() bool { return a.verb != released && a.verb != renewed }
 
 // checker is what the four have in common.
 type checker struct {
@@ -123,6 +127,7 @@ func (c *checker) Operation(op *history.Operation) {
 		of.ack(ack{r, "accepted"}, p.Accepted)
 		of.ack(ack{r, "rejected"}, p.Rejected)
 		of.ack(ack{r, released}, p.Released)
+		of.ack(ack{r, renewed}, p.Renewed)
 	}
 }
 
@@ -134,7 +139,7 @@ func sizeOf(p history.Payload) int {
 	case *history.ShareFetchOp:
 		return operationSize + offsetSize*len(p.Acquired)
 	case *history.ShareAckOp:
-		return operationSize + offsetSize*(len(p.Accepted)+len(p.Rejected)+len(p.Released))
+		return operationSize + offsetSize*(len(p.Accepted)+len(p.Rejected)+len(p.Released)+len(p.Renewed))
 	}
 	return 0
 }
@@ -149,6 +154,9 @@ func (l *ledger) step(op *history.Operation, p *history.ShareStepOp) {
 		l.partition(p.TopicPartition).added = op
 	case history.ShareIdle:
 		l.partition(p.TopicPartition).idle = op
+	case history.ShareTrim:
+		of := l.partition(p.TopicPartition)
+		of.trimmedTo = max(of.trimmedTo, p.Offset)
 	case history.ShareCommit, history.ShareAbort:
 		l.txns[p.Txn] = op
 	}

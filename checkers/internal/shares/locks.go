@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"soak/checkers/internal/judge"
+	"soak/history"
 )
 
 // Locks is a line of the table of checkers.
@@ -69,10 +70,23 @@ func (c *locks) Finish() judge.Verdict {
 // session releases its records, so a later request must have found it alive.
 func (c *locks) holds(of *course, d delivery, other fetch) bool {
 	alive, until := c.served[d.Session], other.op.Complete
-	return d.Member != other.Member && until < d.op.Invoke+int64(d.Lock)-tick && alive != nil && alive.Invoke >= until &&
+	return d.Member != other.Member && until < lockedUntil(of, d) && alive != nil && alive.Invoke >= until &&
 		!slices.ContainsFunc(of.acks, func(a ack) bool {
 			return a.verb == released && a.Member == d.Member && a.op.Complete >= d.op.Invoke && a.op.Invoke <= until
 		})
+}
+
+// lockedUntil is when a delivery's lock ends at the earliest. A renewal counts if it was confirmed
+// while the lock was surely held.
+func lockedUntil(of *course, d delivery) int64 {
+	until := d.op.Invoke + int64(d.Lock) - tick
+	for _, a := range of.acks {
+		isOwnRenewal := a.verb == renewed && a.Session == d.Session && a.op.Outcome == history.OK
+		if isOwnRenewal && a.op.Invoke >= d.op.Complete && a.op.Complete < until {
+			until = a.op.Invoke + int64(d.Lock) - tick
+		}
+	}
+	return until
 }
 
 // contested reports whether another member got records of the partition while a lock mattered.
@@ -103,7 +117,7 @@ func (c *locks) judge(p *partition, offset int64, of *course, a, b delivery) {
 	if why := p.otherLeader(a, b); why != "" {
 		x = x.Plead(p.grounds(judge.ExcuseOtherLeader, a.op, b.op, why))
 	}
-	if step := c.LargestStep(judge.Window{From: a.op.Invoke, To: b.op.Complete}); step.By != 0 && b.op.Complete+int64(step.By.Abs()) >= a.op.Invoke+int64(a.Lock)-tick {
+	if step := c.LargestStep(judge.Window{From: a.op.Invoke, To: b.op.Complete}); step.By != 0 && b.op.Complete+int64(step.By.Abs()) >= lockedUntil(of, a) {
 		x = x.Plead(step.Grounds(p.String()))
 	}
 	c.Suspect(x)

@@ -256,10 +256,20 @@ func TestLocks(t *testing.T) {
 			op.Outcome, op.Error, fetched(op).Code = history.Failed, e.Message, e.Code
 		}
 	}
+	renews := func(outcome history.Outcome, then time.Duration) func(*story) {
+		return func(s *story) {
+			s.wait(lock * 3 / 4)
+			s.does(&history.ShareAckOp{ShareRequest: s.request(1), Renewed: []int64{0}}).Outcome = outcome
+			s.wait(then)
+		}
+	}
 	try(t, Locks, []trial{
 		{"one member", func(s *story) { s.setup.Members = 1 }, judge.NotApplicable, "one member", ""},
 		{"nobody competes", func(s *story) { s.consume() }, judge.Inconclusive, "no member got records", ""},
 		{"the lock is valid", taken(func(s *story) { s.wait(lock - time.Second) }), judge.Violated, "while member 1 had it locked", judge.KindLockBroken},
+		{"the lock was renewed", taken(renews(history.OK, lock/2)), judge.Violated, "had it locked", judge.KindLockBroken},
+		{"it may have been renewed", taken(renews(history.Unknown, lock/2)), judge.Holds, "", ""},
+		{"the renewed lock has expired", taken(renews(history.OK, lock)), judge.Holds, "", ""},
 		{"the lock has expired", taken(func(s *story) { s.wait(lock) }), judge.Holds, "1 lock kept", ""},
 		{"it may have been released", taken(func(s *story) { s.release(1, 0).Outcome = history.Unknown }), judge.Holds, "", ""},
 		{"another member has released it", taken(func(s *story) { s.release(2, 0).Outcome = history.Failed }), judge.Violated, "", judge.KindLockBroken},
@@ -336,4 +346,33 @@ func TestPastItsBudgetNoCheckerHolds(t *testing.T) {
 	}
 	fetched(s.Ops[2]).Acquired[0].Record = 7
 	judgetest.Wants(t, s.Verdict(within(6, Delivery)), judge.Violated, "another record", judge.KindShareWrong)
+}
+
+func TestOnlyARemovedRecordMayBeSkipped(t *testing.T) {
+	// The group gets the offsets 0 and 1 of four records, and then a later one.
+	skipsTwo := func(tell func(*story)) func(*story) {
+		return func(s *story) {
+			s.write(4)
+			s.fetch(1, 1, 0, 1)
+			s.accept(1, 0, 1)
+			tell(s)
+			s.consume()
+			s.end(lock + history.ShareGrace + time.Second)
+		}
+	}
+	trims := func(offset int64) func(*story) {
+		return func(s *story) { s.step(history.ShareTrim).Payload().(*history.ShareStepOp).Offset = offset }
+	}
+	finishesFourth := func(s *story) { s.setup.Compacted = true; s.fetch(1, 1, 3); s.accept(1, 3) }
+	onlyRenews := func(s *story) {
+		s.fetch(1, 1, 2, 3)
+		s.does(&history.ShareAckOp{ShareRequest: s.request(1), Renewed: []int64{2, 3}})
+	}
+	try(t, Delivery, []trial{
+		{"both are deleted", skipsTwo(trims(4)), judge.Holds, "4 more may have been deleted", ""},
+		{"one is deleted", skipsTwo(trims(3)), judge.Violated, "(offset 3)", judge.KindShareSkipped},
+		{"the third is overwritten", skipsTwo(finishesFourth), judge.Holds, "1 more may have been", ""},
+		{"the fourth is not", skipsTwo(func(s *story) { s.setup.Compacted = true }), judge.Violated, "(offset 3)", judge.KindShareSkipped},
+		{"a renewal finishes nothing", skipsTwo(onlyRenews), judge.Violated, "", judge.KindShareDropped},
+	})
 }

@@ -97,6 +97,7 @@ func (c *txnAtomic) Finish() judge.Verdict {
 			judged[t.Result]++
 		}
 	}
+	c.judgeEarlierFetches()
 	missing := slices.Concat(unreadOf(c.Shared, c.Transactions().Written()), c.judgeOffsets(registers))
 	for _, result := range []history.TxnResult{history.TxnCommitted, history.TxnAborted} {
 		if judged[result] == 0 {

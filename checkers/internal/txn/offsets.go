@@ -14,11 +14,25 @@ import (
 // noOffset is a group's offset before its first commit.
 const noOffset = -1
 
-// finalOffsets are the last final fetches of each group. Only a fetch with require_stable counts:
+// finalOffsets are the last final fetches of each group, and what earlier ones have shown. Only a fetch with require_stable counts:
 // another may come before the markers of a committed transaction.
 type finalOffsets struct {
 	fetch  map[string]*history.Operation
 	offset map[groupInput]int64
+	shown  map[inputOffset]*shownOffset
+}
+
+// inputOffset is an offset that a group has had for a partition.
+type inputOffset struct {
+	groupInput
+	offset int64
+}
+
+// shownOffset is the first fetch that had an offset, and the transactions that sent it.
+type shownOffset struct {
+	fetch     *history.Operation
+	aborted   *txn // one whose commit was asked for, and has not happened
+	hasSource bool // one may have committed
 }
 
 // groupInput is a partition that a pipeline's group reads.
@@ -33,15 +47,22 @@ func (a groupInput) compare(b groupInput) int {
 
 func (f *finalOffsets) add(op *history.Operation) {
 	p, ok := op.Payload().(*history.OffsetFetchOp)
-	if !ok || !p.Final || !p.Stable || op.Outcome != history.OK {
+	if !ok || !p.Stable || op.Outcome != history.OK {
 		return
 	}
 	if f.fetch == nil {
-		f.fetch, f.offset = map[string]*history.Operation{}, map[groupInput]int64{}
+		f.fetch, f.offset, f.shown = map[string]*history.Operation{}, map[groupInput]int64{}, map[inputOffset]*shownOffset{}
 	}
-	f.fetch[p.Group] = op
+	if p.Final {
+		f.fetch[p.Group] = op
+	}
 	for _, o := range p.Offsets {
-		f.offset[groupInput{p.Group, o.TopicPartition}] = o.Offset
+		in := groupInput{p.Group, o.TopicPartition}
+		if p.Final {
+			f.offset[in] = o.Offset
+		} else if key := (inputOffset{in, o.Offset}); f.shown[key] == nil && o.Outcome == history.OK {
+			f.shown[key] = &shownOffset{fetch: op}
+		}
 	}
 }
 
@@ -76,6 +97,12 @@ func (all txnRegisters) add(t *txn, effect history.TxnResult, final *finalOffset
 		if all[in] == nil {
 			all[in] = new(txnRegister)
 		}
+		if shown := final.shown[inputOffset{in, o.Offset}]; shown != nil && t.op.Invoke < shown.fetch.Complete {
+			shown.hasSource = shown.hasSource || effect != history.TxnAborted
+			if effect == history.TxnAborted && t.Result == history.TxnUnknown {
+				shown.aborted = t
+			}
+		}
 		switch r, same := all[in], o.Offset == final.of(in); {
 		case same && effect == history.TxnAborted:
 			r.aborted = t
@@ -84,6 +111,24 @@ func (all txnRegisters) add(t *txn, effect history.TxnResult, final *finalOffset
 		case !same && effect == history.TxnCommitted && (r.other == nil || t.op.Invoke > r.other.op.Invoke):
 			r.other, r.instead = t, o.Offset
 		}
+	}
+}
+
+// judgeEarlierFetches finds offsets that were visible without their records, and that later commits
+// have covered up. committed-offsets judges all else, but cannot settle an unknown outcome.
+func (c *txnAtomic) judgeEarlierFetches() {
+	byInput := func(a, b inputOffset) int { return cmp.Or(a.compare(b.groupInput), cmp.Compare(a.offset, b.offset)) }
+	for _, key := range slices.SortedFunc(maps.Keys(c.offsets.shown), byInput) {
+		shown := c.offsets.shown[key]
+		if shown.aborted == nil || shown.hasSource || key.offset == c.offsets.of(key.groupInput) {
+			continue
+		}
+		c.tell(shown.aborted.id, txnFinding{
+			kind: judge.KindTxnOffsetAborted, facts: aboutPartition(key.TopicPartition).At(key.offset, key.offset),
+			by: []*history.Operation{shown.fetch}, explained: byAbort,
+			sentence: fmt.Sprintf("group %s had the offset %d for %s, from transaction %s, whose records are not committed",
+				key.group, key.offset, key.TopicPartition, shown.aborted.id),
+		})
 	}
 }
 

@@ -171,6 +171,15 @@ func TestTransactionalOffsetsCountAsRecords(t *testing.T) {
 	}
 	committed, aborted := func(x *built) { x.commit().show(0) }, func(x *built) { x.abort() }
 	visible, absent := func(x *built) { x.unknown().show(0) }, func(x *built) { x.unknown() }
+	seenBeforeLaterCommit := func(second func(*built)) func(*txnStory) {
+		return func(s *txnStory) {
+			after(4, second)(s)
+			s.fetched.Final = false
+			s.add("observer", s.fetched)
+			s.copies(4).commit().show(0)
+			s.fetch(6)
+		}
+	}
 	judgeTxnCases(t, TxnAtomicID,
 		txnHolds("committed", after(4, committed)),
 		txnHolds("aborted", after(2, aborted)),
@@ -182,6 +191,8 @@ func TestTransactionalOffsetsCountAsRecords(t *testing.T) {
 		txnBroken("aborted with its offsets", judge.KindTxnOffsetAborted, "T1.4, which did not commit", after(4, aborted)),
 		txnBroken("unknown, only records", judge.KindTxnOffsetLost, "", after(2, visible)),
 		txnBroken("unknown, only offsets", judge.KindTxnOffsetAborted, "whose records are not committed", after(4, absent)),
+		txnBroken("unknown, only offsets, and covered up", judge.KindTxnOffsetAborted, "had the offset 4", seenBeforeLaterCommit(absent)),
+		txnHolds("unknown, with both, and a later commit", seenBeforeLaterCommit(visible)),
 		txnBroken("nobody's offset", judge.KindTxnOffsetAborted, "no transaction sent", after(3, committed)),
 		txnOpen("a fetch without require_stable may be stale", "could not be fetched", func(s *txnStory) {
 			after(2, committed)(s)

@@ -124,6 +124,9 @@ var table = []row{
 	{"", "share-aborted", WrongData, copies | transactions, none, Ignored},
 	{"", "lock-broken", Protocol, none, none, Ignored},
 
+	{"", "client-copy-lost", Loss, copies | transactions, none, Each},
+	{"", "client-copy-twice client-copy-wrong", WrongData, copies | transactions, none, Each},
+
 	{"records-lost", "key-forked incarnation-lost incarnation-forked not-from-zero", WrongData, copies, copies | lookups, Ignored},
 	{"records-duplicated", "key-duplicate", WrongData, copies | producers, copies, Ignored},
 	{"", "compacted-early", Protocol, copies, copies | lookups, Ignored},
@@ -149,6 +152,7 @@ var table = []row{
 	{"group-stuck", "group-stuck group-refused partition-unassigned", Outage, outage, groups | outage, Ignored},
 	{"", "no-progress", Outage, outage, outage, Ignored},
 	{"", "move-stuck move-held not-resigned share-stuck app-hung", Outage, outage, none, Ignored},
+	{"", "client-stuck", Outage, outage, none, First},
 
 	{"", "fatal-error unlisted-error groundless-error wrong-response", Protocol, byRequest, outage, Each},
 	{"wrong-response:Fetch", "read-beyond-limit", Protocol, lookups, none, Ignored},

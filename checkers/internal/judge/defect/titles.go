@@ -118,6 +118,10 @@ var titles = map[string]string{
 	"move-stuck":        "A reassignment never completes",
 	"move-held":         "A reassignment waits for a replica that it does not move",
 	"not-resigned":      "A raft leader without a majority does not resign",
+	"client-copy-lost":  "A real client's copy of a topic lacks records",
+	"client-copy-twice": "A real client's transactions copy records twice",
+	"client-copy-wrong": "A real client's copy of a record differs from it",
+	"client-stuck":      "A real client library cannot work with the server",
 	"share-stuck":       "A share group stops getting records",
 	"app-hung":          "The application hangs until it is restarted",
 
