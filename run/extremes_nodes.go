@@ -7,8 +7,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
-	"sync"
 	"sync/atomic"
 
 	"soak/chaos"
@@ -31,9 +29,6 @@ type trialNodes struct {
 	logs      string // the name of their folder within the run's logs
 	fatalLine atomic.Pointer[string]
 	excess    atomic.Pointer[error]
-
-	mu   sync.Mutex
-	bugs []history.Event // the driver reports few of each place
 }
 
 // startTrialNodes starts fresh nodes with more settings. Their next release is the same server with
@@ -69,22 +64,6 @@ func (n *trialNodes) FatalLine() string {
 		return *line
 	}
 	return ""
-}
-
-func (n *trialNodes) LoggedBugs() (lines []history.LogLine) {
-	for _, event := range n.LoggedBugEvents() {
-		if line, isLine := event.Body.(*history.LogLine); isLine {
-			lines = append(lines, *line)
-		}
-	}
-	return lines
-}
-
-// LoggedBugEvents are LoggedBugs with their times, by which a trial finds the request that failed.
-func (n *trialNodes) LoggedBugEvents() []history.Event {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	return slices.Clone(n.bugs)
 }
 
 func (n *trialNodes) Excess() error {
@@ -128,14 +107,8 @@ type trialSink struct {
 }
 
 func (s trialSink) Event(e history.Event) {
-	switch line, isLine := e.Body.(*history.LogLine); {
-	case !isLine:
-	case line.What == "fatal":
+	if line, isLine := e.Body.(*history.LogLine); isLine && line.What == "fatal" {
 		s.nodes.fatalLine.CompareAndSwap(nil, &line.Line)
-	case line.What == history.LoggedBug:
-		s.nodes.mu.Lock()
-		s.nodes.bugs = append(s.nodes.bugs, e)
-		s.nodes.mu.Unlock()
 	}
 	s.Sink.Event(e)
 }

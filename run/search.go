@@ -166,6 +166,9 @@ func (r *Run) search(ctx context.Context, h Hooks, status *searchStatus, loadErr
 		searching = time.Now()
 		var report *search.Report
 		report, err = runSearch(ctx, o)
+		if nodes, areReal := o.Server.(*searchedNodes); areReal && len(o.Steps) == 0 {
+			nodes.addTo(report)
+		}
 		tests = r.keepSearch(report)
 	}
 	if ctx.Err() != nil {

@@ -23,6 +23,7 @@ import (
 // searchedNodes are the real nodes of one server of a search.
 type searchedNodes struct {
 	*searched.Real
+	loggedBugs
 	remove  func() error
 	version atomic.Pointer[string] // as their logs say
 }
@@ -47,7 +48,7 @@ func (r *Run) startNodes(
 ) (*searchedNodes, error) {
 	n, dir := &searchedNodes{}, filepath.Join(r.dir(), logs)
 	newCluster := func(cfg chaos.Config) (chaos.Cluster, error) {
-		cfg.Sink = versionSink{cfg.Sink, &n.version}
+		cfg.Sink = n.watch(versionSink{cfg.Sink, &n.version})
 		for _, watch := range watches {
 			cfg.Sink = watch(cfg.Sink)
 		}

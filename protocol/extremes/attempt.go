@@ -99,15 +99,13 @@ func (a *attempt) run(parent context.Context, isNew func(*symptom) bool) {
 		if !a.runFamilies(ctx) || ctx.Err() != nil {
 			a.cut, a.unserved = true, errors.New("the nodes have not run until the families were checked")
 		}
-		for _, s := range a.linkLoggedBugs() {
-			a.note(parent, s)
-		}
+		a.noteLoggedBugs(parent)
 		return
 	}
 	if a.unserved == nil {
 		a.loadUnderValues(ctx)
 	}
-	defer a.linkLoggedBugs() // in a sweep they explain failed requests, and are no findings
+	defer a.noteLoggedBugs(parent)
 	a.stage = stageLoad
 	nodesRun := ctx.Err() == nil
 	if a.unserved != nil && len(a.symptoms) == 0 && nodesRun {
@@ -202,7 +200,12 @@ func (a *attempt) loadUnderValues(ctx context.Context) {
 }
 
 // The times at which a part of the load may not fail, as sentences have them.
-const meanwhile, afterRestore, afterRestart = "fail", "still fail after the value is restored", "fail after a restart"
+const (
+	meanwhile        = "fail"
+	afterRestore     = "still fail after the value is restored"
+	afterRestart     = "fail after a restart"
+	afterDisturbance = "stop after a broker was away"
+)
 
 // expectService runs parts of the load. A failure breaks a rule if no value of the nodes applies.
 func (a *attempt) expectService(ctx context.Context, parts []loadPart, when string) {
@@ -218,7 +221,7 @@ func (a *attempt) expectService(ctx context.Context, parts []loadPart, when stri
 		}
 		s := noService.seen(f.name, "%s: %v", fails, f.err).titled(fails).shownBy(f.last)
 		s.facts.Received = f.err.Error()
-		s.suspect, s.hasWorked = f.own, when == afterRestart
+		s.suspect, s.hasWorked = f.own, when == afterRestart || when == afterDisturbance
 		a.note(ctx, s)
 	}
 }

@@ -218,3 +218,29 @@ func TestRemoteReadsMayFailOnlyJustAfterARestart(t *testing.T) {
 		}
 	}
 }
+
+func TestAPartIsNoMissingFeatureIfItsPlainTwinWorks(t *testing.T) {
+	refusal := func(part string) *symptom { return noService.seen(part, "%s fail", part) }
+	for want, symptoms := range map[int][]*symptom{
+		1: {refusal(partDrawnWrites)},
+		0: {refusal(partDrawnWrites), refusal(partRecords)},
+	} {
+		tried := &trial{Options: optionsFor(t), explained: map[symptomKind]bool{}}
+		tried.reportOrdinary(attemptResult{symptoms: symptoms})
+		if len(tried.report.Findings) != want {
+			t.Errorf("findings: %+v; notes: %q", tried.report.Findings, tried.report.Notes)
+		}
+	}
+}
+
+func TestASweepReportsALoggedBugAndItsValue(t *testing.T) {
+	report := tryOn(t, defects{responds: func(n *fakeNodes, _ kmsg.Request, _ kmsg.Response) error {
+		if n.first["a.ms"] == "0" {
+			n.logged = []history.Event{{Body: &history.LogLine{Of: 1, CodePlace: "ArithmeticException in A.b"}}}
+		}
+		return nil
+	}}, "broker a.ms=0", "broker b.ms=0")
+	if len(report.Findings) != 1 || !slices.Equal(report.Findings[0].Steps, []string{"broker a.ms=0"}) {
+		t.Errorf("findings: %+v", report.Findings)
+	}
+}

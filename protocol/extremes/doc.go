@@ -11,7 +11,7 @@
 // setting by its meaning, except for those in extreme.Guards.
 //
 // A trial of request families has no settings, and uses the same nodes, load and findings: see
-// families.go and families_trial.go.
+// families.go, families_trial.go and background.go.
 //
 // Files: trial.go and isolate.go (which values go into the next attempt), findings.go, facts.go,
 // attempt.go and plan.go (the life of one set of nodes), refusals.go (a start that fails),

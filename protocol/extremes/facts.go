@@ -2,6 +2,7 @@ package extremes
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"regexp"
 	"strings"
@@ -17,6 +18,7 @@ import (
 	"soak/internal/logbug"
 	"soak/protocol/internal/families"
 	"soak/protocol/internal/show"
+	"soak/protocol/search"
 )
 
 // titled gives a title to a symptom whose sentence has values that vary.
@@ -75,6 +77,39 @@ func loggedBugEvents(nodes Nodes) (events []history.Event) {
 	return events
 }
 
+// symptomOfLog also says what the error does, after the name of a request.
+func symptomOfLog(bug *history.LogLine) (s *symptom, effect string) {
+	s = loggedBug.seen(bug.CodePlace, "n%d logs a programming error, %s: %s", bug.Of, bug.CodePlace, bug.Line)
+	s.facts = triage.Facts{Title: bug.CodePlace, Place: logbug.PlaceOfName(bug.CodePlace), Received: bug.Line}
+	effect = "causes " + bug.CodePlace
+	if bug.ControllerFault {
+		s.impact, s.facts.HarmsOthers = clientharm.Crash, true
+		effect = "makes the active controller resign"
+		s.facts.Title += " " + effect
+	}
+	return s, effect
+}
+
+// LoggedBugFinding is for an error that a node has logged during a search. It has the name that a
+// trial would give it, so that lists show one bug.
+func LoggedBugFinding(bug history.LogLine) search.Finding {
+	s, _ := symptomOfLog(&bug)
+	s.facts.Odd = "generated requests, which may be odd"
+	return search.Finding{
+		Harm: s.rule.harm, Impact: cmp.Or(s.impact, s.rule.impact), Signature: s.name(), Sentence: s.sentence,
+		Seen: 1, ByRule: true, Facts: s.shortFacts(),
+	}
+}
+
+// noteLoggedBugs drops those of a sweep that a failed request stands for, as that has their facts.
+func (a *attempt) noteLoggedBugs(ctx context.Context) {
+	for _, s := range a.linkLoggedBugs() {
+		if areFamilies(a.values) || !s.isLogged {
+			a.note(ctx, s)
+		}
+	}
+}
+
 // linkLoggedBugs adds each logged programming error to the symptom of the request that it has
 // failed. It returns a symptom for each error too. Both have the same facts, so lists show them as
 // one bug.
@@ -84,14 +119,7 @@ func (a *attempt) linkLoggedBugs() (all []*symptom) {
 		if !isLine {
 			continue
 		}
-		s := loggedBug.seen(bug.CodePlace, "n%d logs a programming error, %s: %s", bug.Of, bug.CodePlace, bug.Line)
-		s.facts = triage.Facts{Title: bug.CodePlace, Place: logbug.PlaceOfName(bug.CodePlace), Received: bug.Line}
-		effect := "causes " + bug.CodePlace
-		if bug.ControllerFault {
-			s.impact, s.facts.HarmsOthers = clientharm.Crash, true
-			effect = "makes the active controller resign"
-			s.facts.Title += " " + effect
-		}
+		s, effect := symptomOfLog(bug)
 		all = append(all, s)
 		failed := a.failedBy(bug, time.Unix(0, event.Time))
 		if failed == nil || failed.isLogged {

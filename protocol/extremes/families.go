@@ -22,7 +22,7 @@ import (
 const (
 	// exploring is how long the families draw on a healthy cluster.
 	exploring = 20 * time.Second
-	// downtime outlasts the session of a killed broker, so that others take over.
+	// downtime outlasts the session of a broker that is away, so that others take over.
 	downtime = 5 * time.Second
 )
 
@@ -61,16 +61,20 @@ type drawnFamily struct {
 	topic  *writtenTopic // an ordinary writer uses its first partition
 }
 
-// runFamilies draws the families beside the ordinary load, and then while a broker is killed. They
-// are checked after that, and again after all nodes have restarted. It reports whether it has come
-// to its end.
+// runFamilies draws the families beside the ordinary load, and then while a broker is away. They
+// and the server's background work are checked after that, and again after all nodes have
+// restarted. It reports whether it has come to its end.
 func (a *attempt) runFamilies(ctx context.Context) bool {
+	var background []loadPart
+	var load sync.WaitGroup
+	if a.Restarts {
+		load.Go(func() { background = a.workingBackground(ctx) })
+	}
 	all := a.openFamilies(ctx)
 	defer a.closeFamilies(ctx, all)
 	stopWriters := a.startWriters(ctx, all)
 	defer stopWriters()
 
-	var load sync.WaitGroup
 	parts := slices.DeleteFunc(a.offeredParts(), func(p loadPart) bool { return p.name == partCleanups })
 	load.Go(func() { a.runParts(ctx, parts, false) }) // the server may lack a part; only its symptoms count
 	eachFamily(all, func(f *drawnFamily) {
@@ -88,15 +92,23 @@ func (a *attempt) runFamilies(ctx context.Context) bool {
 	seed, _ := a.values[0].Number()
 	random := rand.New(rand.NewPCG(uint64(seed), 0))
 	brokers := a.nodes.Brokers()
-	if a.Restarts && !a.killUnderFamilies(ctx, all, brokers[random.IntN(len(brokers))]) {
-		return false
+	check := func() {
+		load.Go(func() { a.expectBackground(ctx, background) })
+		a.checkFamilies(ctx, all)
+		load.Wait()
+	}
+	if a.Restarts {
+		if !a.disturbUnderFamilies(ctx, all, brokers[random.IntN(len(brokers))], disturbanceOf(seed)) {
+			return false
+		}
+		check()
 	}
 	stopWriters()
 	if a.Restarts {
 		if a.nodes.Stop(ctx, random.IntN(2) == 0) != nil || !a.startAgain(ctx) {
 			return false
 		}
-		a.checkFamilies(ctx, all)
+		check()
 	}
 	for _, f := range all {
 		a.promises = append(a.promises, loadPart{name: "old records", own: &f.value, run: func(c *loadClient, ctx context.Context) error {
@@ -178,18 +190,52 @@ func (a *attempt) startWriters(parent context.Context, all []*drawnFamily) (stop
 	}
 }
 
-// killUnderFamilies reports whether the broker runs again.
-func (a *attempt) killUnderFamilies(ctx context.Context, all []*drawnFamily, broker int32) bool {
+// disturbance takes a broker away until the nodes are started again.
+type disturbance func(a *attempt, ctx context.Context, broker int32) error
+
+// disturbanceOf lets the seeds take turns, so that a hunt's first two differ.
+func disturbanceOf(seed int64) disturbance {
+	all := []disturbance{(*attempt).pauseBroker, (*attempt).killBroker, (*attempt).stopBroker}
+	return all[uint64(seed)%uint64(len(all))]
+}
+
+func (a *attempt) killBroker(ctx context.Context, broker int32) error {
+	return a.nodes.Stop(ctx, true, broker)
+}
+
+// stopBroker kills one that has no majority left to hand its work to.
+func (a *attempt) stopBroker(ctx context.Context, broker int32) error {
+	const majorityLeft = 3
+	if len(a.nodes.Brokers()) < majorityLeft {
+		return a.nodes.Stop(ctx, false, broker)
+	}
+	hasEnded, err := a.nodes.Shutdown(ctx, broker, max(a.strictPatience(), a.StopWithin))
+	if err == nil && !hasEnded {
+		a.note(ctx, hangingStop.seen("stop", "a node does not end after its stop signal"))
+	}
+	return err
+}
+
+// pauseBroker kills one that cannot be paused.
+func (a *attempt) pauseBroker(ctx context.Context, broker int32) error {
+	nodes, canPause := a.nodes.(interface {
+		Pause(ctx context.Context, broker int32) error
+	})
+	if !canPause || len(a.nodes.Brokers()) == 1 {
+		return a.killBroker(ctx, broker)
+	}
+	return nodes.Pause(ctx, broker)
+}
+
+// disturbUnderFamilies reports whether the broker runs again.
+func (a *attempt) disturbUnderFamilies(ctx context.Context, all []*drawnFamily, broker int32, disturb disturbance) bool {
 	restarted := make(chan struct{})
 	var drawing sync.WaitGroup
 	drawing.Go(func() { eachFamily(all, func(f *drawnFamily) { f.Disturb(ctx, broker, restarted) }) })
 	pause(ctx)
-	runs := a.nodes.Stop(ctx, true, broker) == nil && ctxtime.Sleep(ctx, downtime) == nil && a.startAgain(ctx)
+	runs := disturb(a, ctx, broker) == nil && ctxtime.Sleep(ctx, downtime) == nil && a.startAgain(ctx)
 	close(restarted)
 	drawing.Wait()
-	if runs {
-		a.checkFamilies(ctx, all)
-	}
 	return runs
 }
 

@@ -148,3 +148,20 @@ func TestTheFamiliesOfTheReferenceBrokerHoldOrAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestBackgroundWorkMustGoOnOnlyIfItHasWorked(t *testing.T) {
+	for boots, want := range map[int][]string{0: nil, 1: {"no-service.deletions-by-retention"}} {
+		keepsExpired := defects{responds: func(n *fakeNodes, _ kmsg.Request, resp kmsg.Response) error {
+			if r, isList := resp.(*kmsg.ListOffsetsResponse); isList && n.boots >= boots && strings.HasPrefix(r.Topics[0].Topic, "soak-t") {
+				r.Topics[0].Partitions[0].Offset = 0
+			}
+			return nil
+		}}
+		report := tryOn(t, keepsExpired, "family descriptions=1")
+		got := slices.DeleteFunc(signatures(report), func(name string) bool { return !strings.Contains(name, "retention") })
+		isNoted := slices.ContainsFunc(report.Notes, func(note string) bool { return strings.Contains(note, "an expired record stays") })
+		if !slices.Equal(got, want) || isNoted != (want == nil) {
+			t.Errorf("from boot %d on: findings %q; notes %q", boots, signatures(report), report.Notes)
+		}
+	}
+}

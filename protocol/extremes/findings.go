@@ -70,11 +70,12 @@ func (k symptomKind) name() string {
 }
 
 // reportOrdinary reports what the server shows without any value. Each missed deadline has come
-// twice. A part of the load that has never worked is a feature that the server lacks.
+// twice. A part of the load that has never worked is a feature that the server lacks, unless its
+// plain twin works.
 func (t *trial) reportOrdinary(result attemptResult) {
 	var certain []*symptom
 	for _, s := range result.symptoms {
-		mayLackFeature := s.rule == noService && !s.hasWorked
+		mayLackFeature := s.rule == noService && !s.hasWorked && !t.hasWorkingTwin(result, s.subject)
 		if !s.rule.timed || !mayLackFeature && !result.starved {
 			certain = append(certain, s)
 			continue
@@ -90,6 +91,12 @@ func (t *trial) reportOrdinary(result attemptResult) {
 			catalogue.Without = append(catalogue.Without, s.subject)
 		}
 	}
+}
+
+func (t *trial) hasWorkingTwin(result attemptResult, part string) bool {
+	twin := plainTwins[part]
+	hasFailed := slices.ContainsFunc(result.symptoms, func(s *symptom) bool { return s.subject == twin })
+	return twin != "" && !hasFailed && !slices.Contains(t.Without, twin)
 }
 
 // explainTheRest looks into each symptom that no single value has caused. It needs several values

@@ -63,6 +63,16 @@ var (
 	hasNewerTransactions = hasLevel("transaction.version", 2)
 )
 
+// plainTwins name the part that uses the same feature in the plainest way. A server that refuses a
+// part lacks its feature only if it refuses the twin too.
+var plainTwins = map[string]string{
+	partDrawnWrites:         partRecords,
+	"batch sizes":           partRecords,
+	partNewerTransactions:   partTransactions,
+	"drawn consumer groups": "consumer groups",
+	"drawn share groups":    "share groups",
+}
+
 // drawnTopics is the number of parts with drawn writes.
 const drawnTopics = 4
 

@@ -139,7 +139,11 @@ func (c *loadClient) useCleaner(ctx context.Context) error {
 	if !c.strict {
 		return nil
 	}
-	l, err := c.createTopic(ctx, c.nodes.Brokers(), request.SortedConfigs(compactedSoon())...)
+	return c.awaitCompaction(ctx, c.nodes.Brokers())
+}
+
+func (c *loadClient) awaitCompaction(ctx context.Context, replicas []int32) error {
+	l, err := c.createTopic(ctx, replicas, request.SortedConfigs(compactedSoon())...)
 	if err != nil {
 		return err
 	}

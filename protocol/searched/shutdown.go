@@ -29,6 +29,22 @@ func (r *Real) Shutdown(ctx context.Context, broker int32, limit time.Duration) 
 	return !hangs, r.ensureEnd(ctx, node)
 }
 
+// Pause freezes a broker until Start.
+func (r *Real) Pause(ctx context.Context, broker int32) error {
+	shown := r.shown.Load()
+	b, err := shown.broker(broker)
+	if err != nil {
+		return err
+	}
+	if !shown.can.Has(chaos.Pause) {
+		return r.Stop(ctx, true, broker)
+	}
+	fault := r.fault(chaos.Pause, b.nodes[0])
+	r.down[b.nodes[0]] = fault.ID
+	_, err = r.nodes.cluster.Inject(ctx, fault)
+	return err
+}
+
 // TakeNext has each node start as the profile's Next says, from its next start on.
 func (r *Real) TakeNext() {
 	driver, hasNodes := r.nodes.cluster.(faults.Driver)

@@ -13,6 +13,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/profiles"
+	"soak/history"
 	"soak/internal/hinted"
 	"soak/internal/kafkarelease"
 	"soak/run"
@@ -45,6 +46,9 @@ func (s *Setup) useExtras(ctx context.Context, p *chaos.Profile) error {
 	}
 	if slices.Contains(kinds, chaos.RaiseFeatures) && !s.Scenario.Upgrades() {
 		used = append(used, chaos.ExtraOldLevels)
+		if s.needsShareLevel(p) {
+			used = append(used, chaos.ExtraShareLevel)
+		}
 	}
 	dynamic, err := s.useDynamicQuorum(p)
 	if err != nil {
@@ -67,6 +71,12 @@ func (s *Setup) useExtras(ctx context.Context, p *chaos.Profile) error {
 	}
 	profiles.UseExtras(p, used)
 	return run.RefuseOlder(*p, s.Release, used...)
+}
+
+// needsShareLevel reports whether the load cannot do without share groups, which old levels lack.
+func (s *Setup) needsShareLevel(p *chaos.Profile) bool {
+	_, isOffered := p.Extras[chaos.ExtraShareLevel]
+	return isOffered && slices.Contains(s.Scenario.Workloads.Required().Coordinators(), history.ShareCoordinator)
 }
 
 // extrasForFamilies switches on all that the release is known to have. A user's --config

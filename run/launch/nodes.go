@@ -1,6 +1,7 @@
 package launch
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -37,20 +38,30 @@ func (s *Setup) mostNodes() int {
 	return p.Nodes
 }
 
-// lowerCopies lowers the counts of replicas in the profile's own settings to the number of nodes.
-// Kafka could not create the topics of its coordinators otherwise.
-func lowerCopies(p *chaos.Profile, nodes int) {
+// lowerCopies lowers the counts of replicas in the profile's own settings to the number of nodes,
+// or to what the scenario asks. Kafka could not create the topics of its coordinators otherwise.
+func (s *Setup) lowerCopies(p *chaos.Profile) {
+	asked := s.Scenario.CoordinatorReplication
+	lowerSettings(p, p.Settings.Copies, min(s.Scenario.Nodes, cmp.Or(asked, s.Scenario.Nodes)))
+	if asked > 0 && len(s.Scenario.Topics) > 0 {
+		// Workloads take the first topic's replicas. Before 3.7, Kafka refuses all writes to fewer
+		// replicas than its minimum.
+		lowerSettings(p, []string{p.Settings.MinISR}, int(s.Scenario.Topics[0].Replication))
+	}
+}
+
+func lowerSettings(p *chaos.Profile, keys []string, most int) {
 	if p == nil || p.Files[p.Settings.File] == "" {
 		return
 	}
 	lines := strings.Split(p.Files[p.Settings.File], "\n")
 	for i, line := range lines {
 		key, value, _ := strings.Cut(line, "=")
-		if n, err := strconv.Atoi(strings.TrimSpace(value)); err == nil && n > nodes && slices.Contains(p.Settings.Copies, strings.TrimSpace(key)) {
-			lines[i] = key + "=" + strconv.Itoa(nodes)
+		if n, err := strconv.Atoi(strings.TrimSpace(value)); err == nil && n > most && slices.Contains(keys, strings.TrimSpace(key)) {
+			lines[i] = key + "=" + strconv.Itoa(most)
 		}
 	}
 	p.Files = maps.Clone(p.Files)
 	p.Files[p.Settings.File] = strings.Join(lines, "\n")
-	lowerCopies(p.Next, nodes)
+	lowerSettings(p.Next, keys, most)
 }

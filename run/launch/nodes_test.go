@@ -30,7 +30,7 @@ func TestOneBrokerOfKafkaHasCoordinators(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	lowerCopies(&p, 1)
+	lowerSettings(&p, p.Settings.Copies, 1)
 	for _, want := range []string{"offsets.topic.replication.factor=1", "transaction.state.log.min.isr=1", "transaction.state.log.num.partitions=3"} {
 		if !strings.Contains(p.Files[p.Settings.File], want) {
 			t.Errorf("the settings lack %s", want)

@@ -57,6 +57,9 @@ func (s *Setup) useProfile(ctx context.Context) error {
 		return err
 	}
 	s.Scenario = s.Scenario.InLayout(p)
+	if s.Driver == run.Simulated {
+		s.leaveUnsimulatedOut()
+	}
 	if err := s.refuseAdministration(p); err != nil {
 		return err
 	}
@@ -92,7 +95,7 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	if err := s.useExtras(ctx, &p); err != nil {
 		return err
 	}
-	lowerCopies(&p, s.Scenario.Nodes)
+	s.lowerCopies(&p)
 	if err := s.tune(&p); err != nil {
 		return err
 	}
@@ -101,6 +104,15 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	}
 	called.ReplicaLag = int64(cmp.Or(profiles.ReplicaLag(p), p.Lag))
 	return nil
+}
+
+// leaveUnsimulatedOut drops the optional workloads that need real clients.
+func (s *Setup) leaveUnsimulatedOut() {
+	for _, c := range s.Scenario.Workloads.Optional() {
+		if !c.Simulated {
+			s.Scenario = s.Scenario.WithoutWorkloads(c.Name)
+		}
+	}
 }
 
 // clocksFixedInImage says why the clocks of the containers cannot be stepped. It is "" if they can.

@@ -7,10 +7,14 @@ import (
 	"soak/run"
 )
 
-// useDynamicQuorum reports whether the nodes get a dynamic quorum, as the user's have. It refuses a
-// release that has none: such a release does not start with the user's files.
+// useDynamicQuorum reports whether the nodes get a dynamic quorum, as the user's have, or else as
+// the scenario asks. It refuses a release that has none: that does not start with the user's files.
 func (s *Setup) useDynamicQuorum(p *chaos.Profile) (bool, error) {
-	if s.settings == nil || !s.settings.DynamicQuorum(*p) {
+	if s.settings == nil {
+		_, isOffered := p.Extras[chaos.ExtraDynamicQuorum]
+		return isOffered && s.Scenario.DynamicQuorum, nil
+	}
+	if !s.settings.DynamicQuorum(*p) {
 		return false, nil
 	}
 	releases := []string{s.releaseOf(*p, s.Image)}

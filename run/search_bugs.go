@@ -1,0 +1,62 @@
+package run
+
+import (
+	"slices"
+	"sync"
+
+	"soak/chaos"
+	"soak/history"
+	"soak/protocol/extremes"
+	"soak/protocol/search"
+)
+
+// loggedBugs collects the programming errors that nodes without a run folder log while they are to
+// run. The driver reports few of each place.
+type loggedBugs struct {
+	mu     sync.Mutex
+	events []history.Event
+}
+
+type bugSink struct {
+	chaos.Sink
+	bugs *loggedBugs
+}
+
+func (b *loggedBugs) watch(sink chaos.Sink) chaos.Sink { return bugSink{sink, b} }
+
+func (s bugSink) Event(e history.Event) {
+	if line, isLine := e.Body.(*history.LogLine); isLine && line.What == history.LoggedBug {
+		s.bugs.mu.Lock()
+		s.bugs.events = append(s.bugs.events, e)
+		s.bugs.mu.Unlock()
+	}
+	s.Sink.Event(e)
+}
+
+// LoggedBugEvents have their times, by which a trial finds the request that failed.
+func (b *loggedBugs) LoggedBugEvents() []history.Event {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return slices.Clone(b.events)
+}
+
+// LoggedBugs implements extremes.Nodes.
+func (b *loggedBugs) LoggedBugs() (lines []history.LogLine) {
+	for _, event := range b.LoggedBugEvents() {
+		lines = append(lines, *event.Body.(*history.LogLine))
+	}
+	return lines
+}
+
+// addTo gives a search one finding for each place. A crash has its own, with the request.
+func (b *loggedBugs) addTo(report *search.Report) {
+	for _, line := range b.LoggedBugs() {
+		found := extremes.LoggedBugFinding(line)
+		isListed := func(f search.Finding) bool {
+			return f.Signature == found.Signature || (f.Facts.Place != "" && f.Facts.Place == found.Facts.Place)
+		}
+		if !slices.ContainsFunc(report.Findings, isListed) {
+			report.Findings = append(report.Findings, found)
+		}
+	}
+}
