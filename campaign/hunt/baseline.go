@@ -211,7 +211,7 @@ func (s *Server) doAsBaseline(ctx context.Context, runs child.Runner, t Task) Ou
 	} else if o.Folder != "" {
 		_ = os.RemoveAll(folder) // the next hunt tries again
 	}
-	o.Folder, o.Situations, o.Wrong = "", nil, nil
+	o.Folder, o.Situations, o.Wrong, o.Clients = "", nil, nil, nil
 	for _, findings := range [][]huntreport.Finding{o.Findings, o.Anomalies} {
 		for i := range findings {
 			findings[i].Folder = ""

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"soak/campaign/servers"
+	"soak/internal/clientlib"
 	"soak/results/huntreport"
 )
 
@@ -228,6 +229,10 @@ func (p *Plan) whyUnfit(part *progress) string {
 		return "only in hunts of two hours or more"
 	case part.name == upgradePart && p.noUpgrade != "":
 		return "cannot run: " + p.noUpgrade
+	case part.name == clientsPart && p.width > 0:
+		return "cannot run: a pod has no client library"
+	case part.name == clientsPart && len(p.missingLibraries) == len(clientlib.Names):
+		return "cannot run: the machine has no client library"
 	case part.name == oldAgePart && random.surveyed == p.server.build && !random.planner.HasTransactions():
 		return "cannot run: the server has no transactions"
 	}

@@ -71,7 +71,7 @@ func (p *Plan) scheduleOf(t *Task) string {
 	if t.Repeat != nil && p.failures.byKey[t.Repeat.Key()] != nil {
 		return p.failures.byKey[t.Repeat.Key()].schedule
 	}
-	if t.surveys() || !slices.Contains([]Part{defaultPart, randomPart, oldAgePart, upgradePart}, t.kind()) {
+	if t.surveys() || !slices.Contains([]Part{defaultPart, clientsPart, randomPart, oldAgePart, upgradePart}, t.kind()) {
 		return ""
 	}
 	return fmt.Sprint(t.kind(), " ", t.Seed)

@@ -58,6 +58,9 @@ func outcomeOf(folder *results.Folder, r *checkers.Report, splitsLosses bool) Ou
 	for _, f := range anomaliesOf(run, r).Failures() {
 		o.Anomalies = append(o.Anomalies, findingOf(&f, folder.Name()))
 	}
+	for _, v := range r.Verdicts {
+		o.Clients = append(o.Clients, v.Clients...)
+	}
 	o.isWhole = cameToItsEnd(run)
 	return o
 }

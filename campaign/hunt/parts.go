@@ -12,6 +12,7 @@ const (
 	searchPart   Part = "search"
 	defaultPart  Part = "default run"
 	familiesPart Part = "request families"
+	clientsPart  Part = "real clients"
 	extremesPart Part = "extremes"
 	randomPart   Part = "random scenarios"
 	pointsPart   Part = "crash points"
@@ -45,6 +46,7 @@ var parts = []partInfo{
 	{name: searchPart, unit: "seed", share: 2, usual: 15 * time.Second, proof: "the search"},
 	{name: defaultPart, unit: "seed", share: 0.5, usual: 4 * time.Minute, proof: "a run under faults"},
 	{name: familiesPart, unit: "seed", share: 1, usual: 3 * time.Minute},
+	{name: clientsPart, unit: "seed", share: 0.5, usual: 150 * time.Second},
 	{name: extremesPart, unit: "value", share: 2, usual: time.Minute, survey: 90 * time.Second},
 	{name: randomPart, unit: "seed", share: 2, usual: 3 * time.Minute, survey: 30 * time.Second, proof: "a run under faults"},
 	{name: pointsPart, unit: "point", share: 0.5, usual: 150 * time.Second, survey: 150 * time.Second},

@@ -9,6 +9,7 @@ import (
 
 	"soak/campaign/internal/journal"
 	"soak/campaign/servers"
+	"soak/history"
 	"soak/internal/coverage"
 	"soak/internal/series"
 	"soak/internal/shard"
@@ -89,6 +90,8 @@ type Plan struct {
 	width int
 	// noUpgrade says why the server can have none; "" if it can.
 	noUpgrade string
+	// missingLibraries are the client libraries that this machine lacks.
+	missingLibraries []history.ClientResult
 	// ownIdentity is that of the server on this machine, and baseline is nil if it has none.
 	ownIdentity string
 	baseline    *baselineInfo

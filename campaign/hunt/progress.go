@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"soak/campaign/servers"
+	"soak/history"
 	"soak/results/huntreport"
 )
 
@@ -36,6 +37,7 @@ type partTally struct {
 	rests     string    // why it makes no further run
 	refusals  int       // in a row
 	retryAt   time.Time // after a refusal; zero: it rests for good, or not at all
+	clients   []history.ClientResult
 }
 
 func (p *progress) beginHunt() {
@@ -63,6 +65,7 @@ func (p *progress) count(t *Task, o *Outcome, fresh firstSeenCounts) {
 	today := &p.today
 	today.Seconds += o.Took.Seconds()
 	today.NewLines += o.NewLines
+	today.clients = huntreport.JoinClients(today.clients, o.Clients)
 	p.lastSeed = max(p.lastSeed, t.Seed)
 	if o.Verdict != Refused {
 		p.lastBuild = cmp.Or(o.Build, p.lastBuild)

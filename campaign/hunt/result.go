@@ -38,7 +38,7 @@ func (p *Plan) result(unfinished string) *huntreport.Result {
 		Earlier: append([]huntreport.Past{}, p.earlier[max(0, len(p.earlier)-mostEarlier):]...),
 	}
 	slices.Reverse(r.Earlier)
-	r.Forgotten = p.forgotten
+	r.Forgotten, r.Clients = p.forgotten, p.clientResults()
 	if p.baseline != nil {
 		r.Baseline = p.baseline.name
 	}

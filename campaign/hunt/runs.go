@@ -63,6 +63,9 @@ func without(verdict huntreport.Verdict, why error) Outcome {
 }
 
 func (s *Server) run(ctx context.Context, runs child.Runner, t Task) Outcome {
+	if t.Part == clientsPart {
+		s.fetchJavaClient(ctx)
+	}
 	spec, expected, err := s.specOf(ctx, t, runs.Out)
 	if err != nil {
 		return without(Refused, err)
@@ -149,7 +152,7 @@ func (s *Server) scenarioOfStep(ctx context.Context, t Task) (*scenario.Scenario
 }
 
 var builtInScenarios = map[Part]string{
-	searchPart: "search", defaultPart: "full", oldAgePart: "old-age", upgradePart: "upgrade",
+	searchPart: "search", defaultPart: "full", oldAgePart: "old-age", upgradePart: "upgrade", clientsPart: "clients",
 }
 
 // builtIn is the scenario of a part that has a built-in one, and the server that it starts.
@@ -165,6 +168,9 @@ func (s *Server) builtIn(ctx context.Context, t Task) (request launch.Request, p
 	if t.Part == oldAgePart && worksAlone && t.Seed%2 == 1 {
 		request.Shape.Nodes = 1
 	}
+	if t.Part == upgradePart && t.Seed%2 == 0 { // as an operator does once the new release has proven itself
+		request = s.finalizedIfPossible(ctx, request)
+	}
 	setup, err := s.place(ctx, request, launch.Named(builtInScenarios[t.Part]))
 	if err != nil {
 		return request, nil, err
@@ -178,6 +184,16 @@ func (s *Server) builtIn(ctx context.Context, t Task) (request launch.Request, p
 		plan.Search.For, plan.Search.NoRestarts = t.Length, t.Quick
 	}
 	return request, plan, nil
+}
+
+// finalizedIfPossible has an upgrade end with a rise of the feature levels, if the server has any.
+func (s *Server) finalizedIfPossible(ctx context.Context, request launch.Request) launch.Request {
+	finalized := request
+	finalized.Finalize = true
+	if _, err := s.place(ctx, finalized, launch.Named("upgrade")); err != nil {
+		return request
+	}
+	return finalized
 }
 
 // repeat looks once for the failure of an earlier hunt, as `soak reproduce` does.

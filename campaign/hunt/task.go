@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"soak/campaign/servers"
+	"soak/history"
 	"soak/internal/english"
 	"soak/results"
 	"soak/results/gate"
@@ -121,6 +122,9 @@ type Outcome struct {
 	Starved    bool             `json:"starved,omitempty"`
 	CutShort   bool             `json:"cut_short,omitempty"` // by the hunt's end
 	Blocked    bool             `json:"blocked,omitempty"`   // a failure or a refusal has ended it early
+
+	// Clients say which library has worked in which mode.
+	Clients []history.ClientResult `json:"clients,omitempty"`
 
 	// NewLines of the server's code are those that no earlier run has executed.
 	NewLines int `json:"new_lines,omitempty"`

@@ -81,7 +81,8 @@ func Prepare(ctx context.Context, r Request) (*Campaign, error) {
 	c.request.Profile, c.request.Driver, c.request.Image = setup.Profile, setup.Driver, setup.Image
 	o := setup.Options(0)
 	c.server.Profile, c.server.Kinds = *o.Server, setup.Scenario.FaultKinds()
-	if setup.Driver == run.Simulated { // there, no bound of time is judged in a run with a clock fault
+	c.server.Simulated = setup.Driver == run.Simulated
+	if c.server.Simulated { // there, no bound of time is judged in a run with a clock fault
 		c.server.Kinds = slices.DeleteFunc(c.server.Kinds, func(kind string) bool {
 			return chaos.Does(kind, chaos.Shifting) || chaos.Needs(kind, chaos.CrashPoints) // nor are calls watched
 		})

@@ -167,6 +167,7 @@ func (c *Campaign) readSurvey(ctx context.Context, folder *results.Folder, run *
 	}
 	found.Offers.Administered = scenario.Administered(*setup.Options(0).Server)
 	found.Offers.Tiered, found.Offers.LogDirs, found.Offers.OldLevels = offers(chaos.ExtraTiered), offers(chaos.ExtraLogDir), offers(chaos.ExtraOldLevels)
+	found.Offers.DynamicQuorum = offers(chaos.ExtraDynamicQuorum)
 	c.request.Say("%s has %s", run.Server.Name(), found.Offers)
 	return found, nil
 }

@@ -18,6 +18,7 @@ func Merge(shards []*Result, lacking string) *Result {
 		whole.Idle = cmp.Or(whole.Idle, shard.Idle)
 		whole.Forgotten = append(whole.Forgotten, shard.Forgotten...)
 		whole.Seconds = max(whole.Seconds, shard.Seconds)
+		whole.Clients = JoinClients(whole.Clients, shard.Clients)
 		for _, p := range shard.Parts {
 			whole.addPart(p)
 		}

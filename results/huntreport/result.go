@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"soak/checkers"
+	"soak/history"
 	"soak/history/triage"
 	"soak/results"
 )
@@ -35,6 +36,8 @@ type Result struct {
 	Unfinished string `json:"unfinished,omitempty"`
 	// Idle says why the hunt could not use its time; "" if it could.
 	Idle string `json:"idle,omitempty"`
+	// Clients say which library has worked in which mode.
+	Clients []history.ClientResult `json:"clients,omitempty"`
 	// Forgotten are the findings that the user has removed from the folder's memory in this hunt.
 	Forgotten []string `json:"forgotten,omitempty"`
 

@@ -143,6 +143,9 @@ func (r *Result) writeParts(b *bytes.Buffer) {
 	for i, row := range r.PartRows()[1:] {
 		fmt.Fprintf(b, "| %s | %s |\n", strings.Join(row, " | "), results.MarkdownText(r.Parts[i].Note))
 	}
+	for _, line := range r.ClientLines() {
+		fmt.Fprintf(b, "\n%s\n", results.MarkdownText(line))
+	}
 }
 
 func (l Listed) writeMarkdown(b *bytes.Buffer) {

@@ -58,7 +58,7 @@ func Event(e *history.Event) string {
 		switch b.What {
 		case "tail":
 			return fmt.Sprintf("the log of n%d ends: %s", b.Of, strings.ReplaceAll(b.Line, "\n", " | "))
-		case history.LoggedBug, history.LoggedBugInStop:
+		case history.LoggedBug, history.LoggedBugInStop, history.LoggedState:
 			return fmt.Sprintf("n%d logs a programming error, %s", b.Of, b.CodePlace)
 		case "no_stop":
 			return fmt.Sprintf("n%d has not stopped on SIGTERM %s", b.Of, b.Line)

@@ -5,7 +5,7 @@ import "soak/workloads/catalogue"
 // age has one seed in five work at the limits of counters. It comes after all other choices, so it
 // changes no fault, and no other seed.
 func (d *drawer) age(r dice) {
-	if !r.one(5) {
+	if !r.one(5) || d.Simulated { // simulated transactions do not age
 		return
 	}
 	if d.s.Workloads.Produce.Idempotent {

@@ -11,8 +11,11 @@ import (
 // diskFault draws one for a third of the seeds, and the time that it takes from the other faults.
 // Only these runs pay for the watch of their nodes' calls.
 func (d *drawer) diskFault(r dice, stepped bool) (f scenario.Fault, takes time.Duration) {
-	// A slow disk holds requests back, too.
-	kinds := slices.DeleteFunc(d.usable(playing(hitsDisks)), func(kind string) bool { return chaos.Does(kind, chaos.Straining) && d.tearable() })
+	kinds := slices.DeleteFunc(d.usable(playing(hitsDisks)), func(kind string) bool {
+		isSlow := chaos.Does(kind, chaos.Straining) // it holds requests back, too
+		mayLose := !isSlow && kind != chaos.DiskCrash && !d.bearsLosses()
+		return mayLose || (isSlow && d.tearable())
+	})
 	if len(kinds) == 0 || stepped || !r.one(2) { // both would leave little time for others
 		return f, 0
 	}

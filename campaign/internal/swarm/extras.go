@@ -6,22 +6,21 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
-	"soak/workloads/workload"
 )
 
 // extras draws what takes an extra of the profile, into a schedule that ends at a time. It returns
 // the new end. It takes as many numbers from r whatever is offered, so releases share their seeds.
 func (d *drawer) extras(r dice, end time.Duration) time.Duration {
-	tiered, fails, raises := r.one(3), r.one(4), r.one(5)
+	tiered, fails := r.one(3), r.one(4)
 	failure := scenario.Fault{Kind: chaos.LogDirFailure, Target: node(r.Intn(d.s.Nodes)), For: scenario.Fixed(d.noticed() + r.between(0, 8*time.Second))}
 	failAt, raiseAt := r.Intn(100), r.Intn(100)
-	if first := d.s.Topics[0]; tiered && d.Offers.Tiered && first.Partitions <= 6 { // each uploads its own segments
+	if first := d.s.Topics[0]; tiered && d.Offers.Tiered && first.Partitions <= 6 && first.Retention == 0 { // each uploads its own segments
 		d.s = d.s.WithTieredTopics().WithTieredReaders()
 	}
-	if fails && d.Offers.LogDirs && d.fillsTwoDirectories() {
+	if fails && d.Offers.LogDirs && d.keepsTwoCopies() && d.fillsTwoDirectories() {
 		end += d.insert(failure, failAt, end, failure.For.Fixed+startTime)
 	}
-	if raises && d.Offers.OldLevels && d.worksOnOldLevels() {
+	if d.planned.hasOldLevels {
 		rise := scenario.Fault{Kind: chaos.RaiseFeatures, Target: scenario.TargetAll}
 		end += d.insert(rise, raiseAt, end, d.s.Window(rise, false)+2*time.Second)
 	}
@@ -71,12 +70,6 @@ func (d *drawer) addSized(r dice) {
 func (d *drawer) fillsTwoDirectories() bool {
 	first := d.s.Topics[0]
 	return !d.s.Small() && int(first.Partitions)*int(first.Replication) >= 3*d.s.Nodes && !slices.Contains(d.s.FaultKinds(), chaos.Reassign)
-}
-
-// worksOnOldLevels reports whether the load needs no feature that is off at the start.
-func (d *drawer) worksOnOldLevels() bool {
-	newer := func(f workload.Feature) bool { return f != workload.Groups && f != workload.Transactions }
-	return !slices.ContainsFunc(d.s.Workloads.Active(), func(c workload.Configured) bool { return slices.ContainsFunc(c.Requires(), newer) })
 }
 
 // insert puts a fault between two episodes, so that it meets a healthy cluster. place is a

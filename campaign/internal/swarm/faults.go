@@ -92,7 +92,8 @@ const (
 // usable are those of the kinds that the server can have, and that cannot tear its transactions.
 func (d *drawer) usable(kinds []string) []string {
 	return slices.DeleteFunc(slices.Clone(kinds), func(kind string) bool {
-		return !slices.Contains(d.Kinds, kind) || scenario.Fault{Kind: kind}.HoldsRequests() && d.tearable()
+		canHave := slices.Contains(d.Kinds, kind) && d.s.HasRoomFor(kind)
+		return !canHave || (scenario.Fault{Kind: kind}.HoldsRequests() && d.tearable())
 	})
 }
 
@@ -167,7 +168,8 @@ func (d *drawer) target(r dice, kind string) string {
 	}
 	first := d.s.Topics[0]
 	targets := []string{node(r.Intn(d.s.Nodes)), fmt.Sprintf("leader(%s-%d)", first.Name, r.Intn(int(first.Partitions)))}
-	if d.s.Controllers == 0 && d.seesRaft() {
+	failsOver := d.s.Controllers == 0 || (d.s.Controllers >= fullNodes && chaos.HitsControllers(kind))
+	if failsOver && d.seesRaft() {
 		targets = append(targets, scenario.TargetRaftLeader, scenario.TargetRaftLeader)
 	}
 	for _, role := range d.s.Workloads.Coordinators() {

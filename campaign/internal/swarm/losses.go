@@ -2,7 +2,6 @@ package swarm
 
 import (
 	"fmt"
-	"slices"
 
 	"soak/chaos/scenario"
 )
@@ -33,5 +32,5 @@ func (d *drawer) losing(r dice) shape {
 
 // bearsLosses reports whether each acknowledged record has two copies, or the only node syncs it.
 func (d *drawer) bearsLosses() bool {
-	return d.s.Nodes == 1 || !slices.ContainsFunc(d.s.Topics, func(t scenario.Topic) bool { return t.MinInsyncReplicas < 2 })
+	return d.keepsTwoCopies() || (d.s.Nodes == 1 && d.Profile.Syncs())
 }

@@ -24,6 +24,8 @@ type Offers struct {
 	Tiered    bool `json:"tiered,omitempty"`
 	LogDirs   bool `json:"log_dirs,omitempty"`
 	OldLevels bool `json:"old_levels,omitempty"`
+
+	DynamicQuorum bool `json:"dynamic_quorum,omitempty"`
 }
 
 func (o Offers) String() string {

@@ -20,7 +20,8 @@ var shapes = []shape{(*drawer).single, (*drawer).overlapping, (*drawer).inRecove
 
 // schedule draws episodes until the time for faults is used up, and returns when the last ends.
 func (d *drawer) schedule(r dice) (end time.Duration) {
-	kinds := slices.Concat(some(r, r.in(1, 2), d.usable(awayKinds)), some(r, r.in(0, 2), d.usable(otherKinds)))
+	away, others := some(r, r.in(1, 2), d.usable(awayKinds)), some(r, pick(r, 0, 1, 1, 2, 2), d.usable(otherKinds))
+	kinds := slices.Concat(away, others)
 	own := append(some(r, 2, shapes), (*drawer).single)
 	if aimed := d.aimed(d.stream("aims"), kinds); !r.one(3) {
 		own = append(own[1:], aimed, aimed, aimed, aimed)
@@ -38,14 +39,16 @@ func (d *drawer) schedule(r dice) (end time.Duration) {
 	}
 	late := d.late(d.stream("late messages"), kinds)
 	// An episode that does not fit is dropped, so a few more tries fill the end with short ones.
-	for misses := 0; misses < 8; {
+	for misses := 0; misses < 12; {
 		var e episode
-		if long && r.one(2) {
-			e, long = d.lasting(r, kinds), false
-		} else {
-			e = pick(r, own...)(d, r, kinds)
+		switch {
+		case len(others) > 0 && r.one(2): // aimed faults and late messages would crowd these kinds out
+			e, others = d.single(r, others), nil
+		case long && r.one(2):
+			e, long = late(d.lasting(r, kinds)), false
+		default:
+			e = late(pick(r, own...)(d, r, kinds))
 		}
-		e = late(e)
 		switch {
 		case e == nil || slices.ContainsFunc(e, isHold) || e[0].When != "": // it has its own time
 		case moves && !r.one(3):

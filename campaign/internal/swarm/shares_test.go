@@ -18,13 +18,13 @@ func TestShareGroupsAreDrawnWhereTheyAreOffered(t *testing.T) {
 			t.Fatalf("seed %d has share groups on a server without them", seed)
 		}
 		if !slices.Contains(abilities(s), "share") {
-			if !reflect.DeepEqual(s, without) {
+			if !reflect.DeepEqual(s, without) && !slices.Contains(abilities(s), "clients") { // those have a mode for them
 				t.Fatalf("seed %d has changed, although it has no share group", seed)
 			}
 			continue
 		}
 		if _, err := scenario.Parse("drawn.yaml", s.YAML()); err != nil || s.ClientProtocol != "" || unfit(s, sharing) != "" {
-			t.Fatalf("seed %d cannot run: %v\n%s", seed, err, s.YAML())
+			t.Fatalf("seed %d cannot run: %v %s\n%s", seed, err, unfit(s, sharing), s.YAML())
 		}
 		if drawn++; slices.Contains(abilities(s), scenario.TargetShareCoordinator) {
 			aimed++

@@ -30,6 +30,7 @@ type Server struct {
 	// the time for faults.
 	Asked      scenario.Flags
 	ReplicaLag time.Duration // 0: unknown
+	Simulated  bool          // it is the reference broker, in the simulator
 }
 
 const (
@@ -49,6 +50,8 @@ func Draw(seed uint64, server Server) *scenario.Scenario {
 	d := &drawer{Server: server, seed: seed, s: server.base(fmt.Sprintf("swarm-%d", seed))}
 	d.s.Description = fmt.Sprintf("drawn from seed %d for the profile %s", seed, server.Profile.Name)
 	d.s.AvoidKnownBugs = true
+	d.planned = combinationOf(seed)
+	d.planned.clusterShape = d.fit(d.planned.clusterShape)
 	d.cluster(d.stream("cluster"))
 	d.topics(d.stream("topics"))
 	d.load(d.stream("load"))
@@ -94,6 +97,7 @@ func (s Server) base(name string) *scenario.Scenario {
 type drawer struct {
 	Server
 	seed    uint64
+	planned combination
 	commits bool // the load commits offsets outside of transactions
 	s       *scenario.Scenario
 
@@ -106,9 +110,11 @@ type drawer struct {
 type dice struct{ *gen.Rand }
 
 // stream gives each part its own choices, so that a change to one part leaves the others alone.
-func (d *drawer) stream(part string) dice {
+func (d *drawer) stream(part string) dice { return streamOf(fmt.Sprint(part, d.seed)) }
+
+func streamOf(name string) dice {
 	h := fnv.New64a()
-	fmt.Fprint(h, part, d.seed)
+	fmt.Fprint(h, name)
 	return dice{gen.NewRand(h.Sum64())}
 }
 

@@ -44,7 +44,7 @@ func huntCommand(e *env) *cobra.Command {
 	f := &huntFlags{}
 	c := e.command("hunt [FLAGS]", "look for bugs in every way: probe, search, faults, and sweeps of extremes and crash points",
 		"Divide a time among all that soak can do to a server, on fresh clusters, and give one verdict and one page.\n"+
-			"The parts are the probe, the search, the default run, request families, extreme settings, random scenarios, crash points, old age, "+
+			"The parts are the probe, the search, the default run, request families, real clients, extreme settings, random scenarios, crash points, old age, "+
 			"an upgrade and a long-lived cluster.\n"+
 			"The next hunt repeats the open failures, says which are gone, and goes on with what is untried (docs/hunt.md).", 0, 0, func(fs *pflag.FlagSet) (int, error) {
 			if err := f.check(fs); err != nil {

@@ -20,6 +20,9 @@ func Hunt(s Style, r *huntreport.Result, page string) []string {
 			lines = append(lines, s.folded("  "+p.Name+": "+Cut(p.Note, huntSentence))...)
 		}
 	}
+	for _, line := range r.ClientLines() {
+		lines = append(lines, s.folded("  "+Cut(line, huntSentence))...)
+	}
 	var details, overview, foldedCounts []string
 	for _, listed := range r.Sections() {
 		if listed.IsFolded() {
