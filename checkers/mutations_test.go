@@ -39,6 +39,11 @@ var mutations = map[string][]judgetest.Mutation{
 		{Name: "an offset has another record", Kind: judge.KindShareWrong, Change: shiftShareRecords},
 		{Name: "a partition delivers nothing", Kind: judge.KindShareStuck, Change: stopShares},
 	},
+	"real-clients": {
+		{Name: "the output lacks a copy", Kind: judge.KindClientLost, Change: eachCopy(func(c *history.ClientCopyOp) { c.Found[0].First++ })},
+		{Name: "transactions copy twice", Kind: judge.KindClientTwice, Change: eachCopy(func(c *history.ClientCopyOp) { c.Repeated = c.Found })},
+		{Name: "a copy lacks its headers", Kind: judge.KindClientWrong, Change: eachCopy(func(c *history.ClientCopyOp) { c.Damage = "0 headers" })},
+	},
 	"share-acks":      {{Name: "accepted records come again", Kind: judge.KindShareReturned, Change: releaseMeansAccept}},
 	"share-locks":     {{Name: "locks are ignored", Kind: judge.KindLockBroken, Change: ignoreLocks}},
 	"share-isolation": {{Name: "an aborted record is delivered", Kind: judge.KindShareAborted, Change: deliverAborted}},

@@ -21,6 +21,10 @@ func eachPayload[P history.Payload](change func(*history.Operation, P)) func(*ju
 	}
 }
 
+func eachCopy(change func(*history.ClientCopyOp)) func(*judgetest.Story) {
+	return eachPayload(func(_ *history.Operation, c *history.ClientCopyOp) { change(c) })
+}
+
 func eachFinalOffset(change func(*history.GroupOffset)) func(*judgetest.Story) {
 	return eachPayload(func(_ *history.Operation, f *history.OffsetFetchOp) {
 		for i := range f.Offsets {

@@ -167,7 +167,7 @@ func (r *Run) search(ctx context.Context, h Hooks, status *searchStatus, loadErr
 		var report *search.Report
 		report, err = runSearch(ctx, o)
 		if nodes, areReal := o.Server.(*searchedNodes); areReal && len(o.Steps) == 0 {
-			nodes.addTo(report)
+			nodes.addTo(report, r.Desc.Server)
 		}
 		tests = r.keepSearch(report)
 	}

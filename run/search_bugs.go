@@ -1,11 +1,13 @@
 package run
 
 import (
+	"fmt"
 	"slices"
 	"sync"
 
 	"soak/chaos"
 	"soak/history"
+	"soak/history/kafkabugs"
 	"soak/protocol/extremes"
 	"soak/protocol/search"
 )
@@ -48,10 +50,23 @@ func (b *loggedBugs) LoggedBugs() (lines []history.LogLine) {
 	return lines
 }
 
-// addTo gives a search one finding for each place. A crash has its own, with the request.
-func (b *loggedBugs) addTo(report *search.Report) {
+// addTo gives a search one finding for each place. A crash has its own, with the request. A known
+// bug of the server is a note: the search's model lets Kafka answer as it does, and the families
+// report such a bug with its request.
+func (b *loggedBugs) addTo(report *search.Report, server *history.Server) {
+	known := kafkabugs.Of(server)
 	for _, line := range b.LoggedBugs() {
 		found := extremes.LoggedBugFinding(line)
+		isShown := func(bug kafkabugs.Bug) bool {
+			return bug.ShownBy(kafkabugs.Finding{Name: found.Signature, Facts: found.Facts})
+		}
+		if i := slices.IndexFunc(known, isShown); i >= 0 {
+			note := fmt.Sprintf("a node has logged the known bug %s: %s", known[i].ID, known[i].What)
+			if !slices.Contains(report.Notes, note) {
+				report.Notes = append(report.Notes, note)
+			}
+			continue
+		}
 		isListed := func(f search.Finding) bool {
 			return f.Signature == found.Signature || (f.Facts.Place != "" && f.Facts.Place == found.Facts.Place)
 		}

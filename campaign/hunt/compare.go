@@ -218,6 +218,19 @@ func (e baselineEvidence) mayBeRare() bool {
 	return e.shown == 0 && e.sightingsHere <= 1 && !e.isGrave() && e.clean+e.scheduledOnBaseline > 0
 }
 
+// mayBeSporadic reports whether only the rate on the hunted build can still clear a failure that is
+// not grave. Other failures have spoilt each run of the baseline, so it can never count as new.
+func (e baselineEvidence) mayBeSporadic() bool {
+	return e.clean == 0 && e.scheduledOnBaseline > 1 && !e.isGrave()
+}
+
+// isSporadic reports whether half of that failure's runs have missed it, and the baseline has had
+// as many.
+func (e baselineEvidence) isSporadic() bool {
+	hadEnoughRuns := e.scheduledHere > rareAfter && e.scheduledOnBaseline >= e.scheduledHere
+	return e.mayBeSporadic() && hadEnoughRuns && 2*e.sightingsHere <= e.scheduledHere
+}
+
 // isGrave reports whether the failure is a crash, or harms data.
 func (e baselineEvidence) isGrave() bool { return e.found.Rank >= triage.Crash }
 
@@ -250,7 +263,7 @@ func (e baselineEvidence) comparison() huntreport.Comparison {
 		return huntreport.InNewFeature
 	case isAbsent:
 		return huntreport.Worse
-	case e.mayBeRare() && max(e.runs, e.scheduledHere-1) >= rareAfter:
+	case e.mayBeRare() && max(e.runs, e.scheduledHere-1) >= rareAfter, e.isSporadic():
 		return huntreport.Rare
 	}
 	return huntreport.Uncompared
@@ -278,7 +291,8 @@ func (p *Plan) wordsOf(f *trackedFinding, e baselineEvidence) string {
 	case e.isListed:
 		return "the baseline's release has this known bug"
 	case e.comparison() == huntreport.Rare && e.scheduledHere > 0:
-		return fmt.Sprintf("it has shown in 1 of %d runs of its schedule, and in 0 of %d on the baseline", e.scheduledHere, max(e.clean, e.scheduledOnBaseline))
+		const counts = "it has shown in %d of %d runs of its schedule, and in 0 of %d on the baseline"
+		return fmt.Sprintf(counts, max(e.sightingsHere, 1), e.scheduledHere, max(e.clean, e.scheduledOnBaseline))
 	case e.runs+e.clean == 0:
 		return "no repeat has had a verdict; " + p.whyUncompared(f)
 	}

@@ -226,6 +226,35 @@ func TestABaselineWithoutAVerdictDecidesNothing(t *testing.T) {
 	}
 }
 
+func TestASporadicFailureBesideASpoiltBaselineIsRare(t *testing.T) {
+	for _, c := range []struct {
+		rank    triage.Rank
+		showsIn int // the first so many runs
+		want    huntreport.Comparison
+	}{
+		{triage.FailingRequest, 2, huntreport.Rare},
+		{triage.FailingRequest, 100, huntreport.Uncompared},
+		{triage.WrongData, 2, huntreport.Uncompared},
+	} {
+		sporadic, runs := ofFaults, 0
+		sporadic.Rank = c.rank
+		s := withBaseline(t, bugsByPart{defaultPart: {sporadic}}, nil)
+		s.change = func(task *Task, o *Outcome) {
+			if task.kind() != defaultPart && task.Repeat == nil {
+				return
+			}
+			runs += btoi(!task.OnBaseline)
+			if task.OnBaseline || runs > c.showsIn {
+				miss(o)
+				o.Verdict, o.Clean, o.Why = huntreport.Violated, false, "another failure: two-owners"
+			}
+		}
+		if got := s.hunt(2 * time.Hour).Findings()[0]; got.Comparison != c.want {
+			t.Errorf("%+v: it is %s: %s", c, got.Comparison, got.Evidence)
+		}
+	}
+}
+
 func TestAFailureInANewFeatureIsNoRegression(t *testing.T) {
 	newCheck := huntreport.Finding{ID: "probe:share-fetch", Rank: triage.Hang, Versions: []int16{1}}
 	s := withBaseline(t, bugsByPart{searchPart: {wrongError}, probePart: {newCheck}}, nil)

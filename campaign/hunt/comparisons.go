@@ -183,7 +183,8 @@ func (p *Plan) tryOf(f *trackedFinding, e baselineEvidence) *Task {
 			due = append(due, t)
 		}
 	}
-	if e.runs < e.clean || (e.clean == 0 && e.mayBeRare()) {
+	isBehind := e.mayBeSporadic() && e.scheduledHere < e.scheduledOnBaseline
+	if e.runs < e.clean || (e.clean == 0 && e.mayBeRare()) || isBehind {
 		add(f.today.here, false)
 	}
 	lead := 1
