@@ -14,12 +14,12 @@ func TestFullAdaptsToAServerThatOffersLittle(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := fitted.WithoutWorkloads("groups")
+	s := fitted.WithoutWorkloads("groups", "offsets", "share")
 	var names []string
 	for _, c := range s.Workloads.Active() {
 		names = append(names, c.Name)
 	}
-	if got := strings.Join(names, " "); got != "produce consume retention census rounds inflight replicas bursts" {
+	if got := strings.Join(names, " "); got != "produce consume retention census rounds operator inflight replicas bursts" {
 		t.Errorf("the workloads are %s", got)
 	}
 	if slices.Contains(s.FaultKinds(), chaos.DiskLoss) || s.Minimums.Faults != len(s.Faults) || s.LeftOut.Faults+len(s.Faults) != len(builtIn(t, "full").Faults) {

@@ -62,6 +62,8 @@ func TestCommandsFromFilesNeedConsent(t *testing.T) {
 		"workloads/connect/internal/token": "asked by workloads/connect",
 		"internal/kubectl":                 "asked by chaos/undo",
 		"internal/nodeclock":               "python3 or java, with a program of Soak's",
+		"internal/clientlib":               "java and python3, or $PYTHON",
+		"workloads/clients":                "those, with a program of Soak's",
 		"internal/nodedisk":                "the command of a node that is being started",
 		"campaign/child":                   "soak itself",
 		"campaign":                         "soak itself",

@@ -49,7 +49,7 @@ var lawfulStates = regexp.MustCompile(strings.Join([]string{
 	`^This log contains a message larger than maximum allowable size`,
 }, "|"))
 
-// statesOfDisturbances are those that it logs only around one. In steady time they are signs of bugs.
+// statesOfDisturbances are those that it logs only around one. In steady time they show bugs.
 var statesOfDisturbances = regexp.MustCompile(strings.Join([]string{
 	// A part of the server is used before its start, or after its end. A new leader starts some.
 	`(?i:\b(?:closed|closing|shut ?down|shutting down|not running|not (?:yet )?(?:been )?(?:initiali[sz]ed|started))\b)`,

@@ -11,6 +11,10 @@ type correction struct {
 // longer shows fails the test, too.
 var corrections = []correction{
 	{"compressed", []string{"progress: was NOT JUDGED, is HOLDS"}, "progress also judges the time without faults; the run's outcome stays"},
+	{
+		"torn", []string{"txn-atomic/txn-offset-aborted @ faults: is found, was not"},
+		"a stable fetch had the offsets of T4.67, whose records were never committed; the run's outcome stays",
+	},
 }
 
 func corrected(run string) (changes []string) {

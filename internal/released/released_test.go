@@ -72,7 +72,7 @@ var runs = []stored{
 	{release: third, scenario: "small-transactions", name: "hanging", driver: "sim", format: 3, outcome: checkers.Violated, events: 1412, operations: 2809, faults: 3, findings: []string{
 		"group-progress/group-stuck", "txn-hanging/hanging-transaction"}},
 	{release: third, scenario: "small-transactions", name: "torn", driver: "sim", format: 3, outcome: checkers.Violated, events: 1530, operations: 2896, faults: 3, findings: []string{
-		"committed-offsets/offset-not-committed", "txn-atomic/torn-transaction", "txn-atomic/aborted-visible",
+		"committed-offsets/offset-not-committed", "txn-atomic/torn-transaction", "txn-atomic/aborted-visible", "txn-atomic/txn-offset-aborted",
 		"read-committed/aborted-read", "read-committed/early-read", "producers-fenced/fenced-commit",
 		"exactly-once/not-copied"}},
 	{release: third, scenario: "small-both", name: "both-violated", driver: "process", format: 3, outcome: checkers.Violated, events: 1823, operations: 1957, faults: 3, metrics: 53, findings: []string{

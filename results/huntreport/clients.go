@@ -25,8 +25,8 @@ func JoinClients(all, more []history.ClientResult) []history.ClientResult {
 	return all
 }
 
-// ClientLines say in one line for each library what has worked, as in "java 4.4.0: works in classic,
-// share; fails in transactions".
+// ClientLines say in one line for each library what has worked, as in "java 4.4.0: works in
+// classic, share; fails in transactions".
 func (r *Result) ClientLines() (lines []string) {
 	var libraries []history.ClientGroup
 	for _, c := range r.Clients {

@@ -5,8 +5,8 @@
 //	workloads:
 //	  clients: {libraries: [java], modes: [classic, share], members: 3}
 //
-// The programs keep the library's defaults, but for timeouts and for what safe copying needs. Soak's
-// own client writes the input and reads the output. The checker real-clients judges the result.
+// The programs keep the library's defaults, but for timeouts and for what safe copying needs.
+// Soak's own client writes the input and reads the output. The checker real-clients judges that.
 package clients
 
 import (

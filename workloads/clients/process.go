@@ -24,8 +24,8 @@ import (
 //
 //	BOOTSTRAP INPUT OUTPUT PREFIX SEED CHANGE_MILLIS IDEMPOTENCE KIP848 TAG:MODE:MEMBERS…
 //
-// It prints "soak copied TAG NUMBER…" and "soak error TAG TEXT". After a line on its standard input,
-// its members stay. At the end of that input they close, so no program outlives Soak.
+// It prints "soak copied TAG NUMBER…" and "soak error TAG TEXT". After a line on its standard
+// input, its members stay. At the end of that input they close, so no program outlives Soak.
 
 //go:embed programs
 var programs embed.FS
@@ -53,7 +53,7 @@ type libraryProcess struct {
 	ended chan string // gets its last line
 }
 
-// keepRunning starts the program, also after it has ended by itself. That is no fault of the server.
+// keepRunning starts the program, also after it has ended by itself, which accuses no server.
 func (p *libraryProcess) keepRunning() error {
 	if p.cmd != nil {
 		select {

@@ -47,11 +47,11 @@ type inputWriter struct {
 }
 
 func newInputWriter(env *workload.Env, topic string, isIdempotent bool) (*inputWriter, error) {
-	options := slices.Concat(env.FranzOptions(), []kgo.Opt{kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.UnknownTopicRetries(-1)})
+	options := []kgo.Opt{kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.UnknownTopicRetries(-1)}
 	if !isIdempotent {
 		options = append(options, kgo.DisableIdempotentWrite())
 	}
-	client, err := kgo.NewClient(options...)
+	client, err := env.NewClient(options...)
 	return &inputWriter{client: client, topic: topic}, err
 }
 

@@ -19,7 +19,7 @@ import (
 type span = kmsg.ShareFetchResponseTopicPartitionAcquiredRecord
 
 // batchOf has the records 11 to 14 at the offsets 0 to 3.
-var batchOf = encode(&history.ShareWriteOp{First: 11, Count: 4}, client.Plain, 1)
+var batchOf = new(group).encode(&history.ShareWriteOp{First: 11, Count: 4}, client.Plain, 1)
 
 func TestOnlyAcquiredOffsetsAreDelivered(t *testing.T) {
 	damaged := append([]byte(nil), batchOf...)

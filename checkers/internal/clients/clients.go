@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"soak/chaos"
 	"soak/checkers/internal/judge"
@@ -25,7 +26,7 @@ var RealClients = &judge.Entry{
 	},
 	Needs: judge.OwnTopics(history.KindClientCopy),
 	Kinds: judge.Kinds{
-		judge.KindClientLost: located, judge.KindClientTwice: located, judge.KindClientWrong: "topic", judge.KindClientStuck: "topic",
+		judge.KindClientLost: located, judge.KindClientTwice: located, judge.KindClientWrong: "topic", judge.KindClientStuck: "topic bound took",
 	},
 	Logs: []string{judge.OffsetsLog, judge.TransactionsLog},
 	New:  func(b judge.Base) judge.Checker { return &realClients{Base: b} },
@@ -142,6 +143,7 @@ func (c *realClients) stall(g copyGroup) []judge.Anomaly {
 	sentence := fmt.Sprintf("%s copied nothing in %d fresh processes, although the cluster took Soak's own writes%s", g.Name(), len(vain), g.errorWords())
 	a := g.anomaly(judge.KindClientStuck, judge.Facts{Topic: g.Topic}, sentence)
 	a.During = judge.Window{From: vain[0].Began, To: vain[len(vain)-1].Ended}
+	a.Facts = a.Facts.Overdue(time.Duration(vain[0].Ended-vain[0].Began), a.During.To-a.During.From)
 	for _, f := range c.Faults() {
 		if f.Proven() && cmp.Or(f.Healed, judge.Never) > a.During.From {
 			a = a.Plead(judge.Grounds{Excuse: judge.ExcuseUnhealed, Place: g.Name(), Window: a.During, Why: fmt.Sprintf("fault %d was not healed", f.ID)})

@@ -80,6 +80,7 @@ var ExcuseEnds = sync.OnceValue(func() map[Excuse]ExcuseEnd {
 		ExcuseBadDisk:        after("a slow or failing disk of the leader", ofClass(chaos.Failing, chaos.Straining)),
 		ExcuseSlowSnapshot:   after("slow links, or links that lose packets", ofClass(chaos.Shaping, chaos.Losing)),
 		ExcuseDeletion:       after("a fault that takes a replica away", ofNodes),
+		ExcuseOlderProtocol:  after("a fault that delays requests", ofNodes),
 		ExcuseLazyStart:      after("a fault that takes that replica away", ofNodes),
 
 		ExcuseStaleLookup: given("a fault of any node, or an election", func(s *Shared, _ *Anomaly) bool {
@@ -138,6 +139,7 @@ var ExcuseEnds = sync.OnceValue(func() map[Excuse]ExcuseEnd {
 		ExcuseLostFetch:     forever("a record that has used up its attempts is never delivered again"),
 		ExcuseUnknownLimit:  forever("a record that has used up its attempts is never delivered again"),
 		ExcuseClient:        forever("a client library may hang while the server serves others"),
+		ExcuseOtherLibrary:  forever("a copy that a library has lost or spoilt stays so"),
 		ExcuseSetting:       forever("a setting refuses for as long as it is set"),
 		ExcuseServersDiffer: forever("the server is made like that, and clients cope"),
 		ExcuseSharedStorage: forever("its records never need other nodes"),

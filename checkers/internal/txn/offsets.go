@@ -14,8 +14,8 @@ import (
 // noOffset is a group's offset before its first commit.
 const noOffset = -1
 
-// finalOffsets are the last final fetches of each group, and what earlier ones have shown. Only a fetch with require_stable counts:
-// another may come before the markers of a committed transaction.
+// finalOffsets are the last final fetches of each group, and what earlier ones have shown. Only a
+// fetch with require_stable counts: another may come before the markers of a committed transaction.
 type finalOffsets struct {
 	fetch  map[string]*history.Operation
 	offset map[groupInput]int64
