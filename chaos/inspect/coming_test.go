@@ -10,6 +10,22 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
+func TestOneReplicaUnderTransactionsNamesTheBugOfItsRelease(t *testing.T) {
+	for _, c := range []struct {
+		release, topic string
+		isNamed        bool
+	}{{"4.3", transTopic, true}, {"4.2", transTopic, false}, {"4.3", "other", false}} {
+		f := healthy().topic("o", "1 1").topic(c.topic, "1,2,3 1,2,3")
+		for i := range f.brokers {
+			f.brokers[i].Release = c.release
+		}
+		found := f.look(t).Findings
+		if len(found) != 1 || strings.Contains(found[0].Why, "KAFKA-20734") != c.isNamed {
+			t.Errorf("%+v: found %+v", c, found)
+		}
+	}
+}
+
 func TestFailuresThatAreComing(t *testing.T) {
 	folder := func(dir string) func(*fake) {
 		return func(f *fake) { f.dirs = []kmsg.DescribeLogDirsResponseDir{{Dir: dir, TotalBytes: 10, UsableBytes: 9}} }

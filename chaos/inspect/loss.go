@@ -79,8 +79,18 @@ func oneReplica(c *cluster) *Finding {
 		Why:    "If its broker is away, nobody can write or read. If its disk fails, the records are lost.",
 		Topics: topics,
 	}
+	if c.mayDropMarkers() {
+		f.Why += " In this release, a transaction that ends while that broker is away can hang, or be torn (KAFKA-20734)."
+	}
 	f.Fix, f.Commands = c.moreReplicas()
 	return f
+}
+
+// mayDropMarkers reports whether the cluster has transactions, and a release whose coordinators
+// write no marker to a partition without a leader.
+func (c *cluster) mayDropMarkers() bool {
+	hasTransactions := len(c.where(func(t *topic) bool { return t.name == transTopic })) > 0
+	return hasTransactions && c.release != release{} && !c.release.before(4, 3)
 }
 
 const minISRWhy = "While the other replicas are away, the leader acknowledges records that only it has. If it fails then, they are lost."

@@ -25,7 +25,7 @@ var names = []string{
 // foreign are those that are written for servers with a profile; the first is their default.
 var foreign = []string{"full", "takeover", "last-replica", "stale-replica", "upgrade", "recreated", "frozen-leader", "compressed", "lost-commits", "reassign", "overridden-moves", "full-index", "max-timestamp", "late-copies", "late-markers", "companions",
 	"tiered", "tiered-aborts", "log-dirs", "share-groups", "share-added", "share-idle", "clocks", "clock-stall", "half-rolled", "zombie-commit", "search",
-	"controllers", "operations", "old-age", "all-requests", "clients",
+	"controllers", "operations", "old-age", "all-requests", "clients", "leaderless-markers",
 }
 
 // Names lists the embedded scenarios, the default first.

@@ -21,6 +21,7 @@ const (
 	DeposedAcknowledges Sign = "the coordinator of the lost commit was frozen or cut off"
 	LossyLeader         Sign = "the records were lost in that power loss"
 	EndedByCopy         Sign = "a transaction is broken after a copy of WriteTxnMarkers"
+	MarkerDropped       Sign = "a transaction hangs or is broken in a partition that has been without a leader"
 	RefusedAfterCopy    Sign = "OUT_OF_ORDER_SEQUENCE_NUMBER from the broker that refused the copy, in the same epoch"
 	AddedAndRemoved     Sign = "the replica is listed as being added and as being removed"
 	SmallIndexLeftOut   Sign = "a replica stays out of sync, and indexes have at most 64 KiB"
@@ -289,6 +290,13 @@ var table = []Bug{
 		What: "the late copy of a marker ends the producer's next transaction",
 		Sign: EndedByCopy, Triggers: []Trigger{CopiedMarkers},
 		harm: triage.WrongData, seen: "4.1.2", unshown: true,
+	},
+	{
+		// KRaftMetadataCache.getPartitionLeaderEndpoint finds nothing, as for a deleted partition.
+		ID: "KAFKA-20734", from: release{4, 3, 0}, scenario: "leaderless-markers",
+		What: "a transaction that ends while its partition has no leader gets no marker there. It hangs, or ends as its producer's next one does",
+		Sign: MarkerDropped,
+		harm: triage.Loss, seen: "4.4.0", safe: "three replicas make it rare",
 	},
 	{
 		// A run has shown it only in a build whose ids begin at the epoch 32,600.

@@ -36,6 +36,7 @@ var signs = map[kafkabugs.Sign]func(exhibit) bool{
 	kafkabugs.DeposedAcknowledges: exhibit.deposedAcknowledges,
 	kafkabugs.LossyLeader:         func(x exhibit) bool { return x.losesRecords() && x.has(LedAfterPowerLoss) },
 	kafkabugs.EndedByCopy:         exhibit.endedByCopy,
+	kafkabugs.MarkerDropped:       exhibit.markerDropped,
 	kafkabugs.RefusedAfterCopy:    exhibit.refusedAfterCopy,
 	kafkabugs.AddedAndRemoved:     exhibit.addedAndRemoved,
 	kafkabugs.SmallIndexLeftOut:   func(x exhibit) bool { return x.is(KindLeftOut, KindISRLate) && smallIndex(x.in.Run) },

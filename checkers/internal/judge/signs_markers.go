@@ -15,3 +15,23 @@ func (x exhibit) endedByCopy() bool {
 		})
 	})
 }
+
+// markerDropped needs the very partition that lacks a transaction's end. The violation's time is
+// that of the transaction, which began before the partition lost its leader.
+func (x exhibit) markerDropped() bool {
+	topic, partition := x.Facts.Topic, x.Facts.Partition
+	switch {
+	case x.is(KindTxnOffsetLost, KindTxnOffsetAborted):
+		topic, partition = OffsetsLog, nil
+	case x.is(KindTorn): // it names the partition that lacks records, and another may have too many
+		partition = nil
+	case !x.is(
+		KindHanging, KindTxnOverdue, KindKeyHanging, KindCommitLost, KindCommitSkipped, KindAbortedVisible, KindAbortedRead,
+		KindEarlyRead, KindKeyAborted, KindShareAborted,
+	):
+		return false
+	}
+	return slices.ContainsFunc(x.in.changes()[topic], func(c ISRAt) bool {
+		return c.Leader < 0 && !c.Gone && (partition == nil || c.Partition == *partition)
+	})
+}
