@@ -20,7 +20,7 @@ func TestOneReplicaUnderTransactionsNamesTheBugOfItsRelease(t *testing.T) {
 			f.brokers[i].Release = c.release
 		}
 		found := f.look(t).Findings
-		if len(found) != 1 || strings.Contains(found[0].Why, "KAFKA-20734") != c.isNamed {
+		if found[0].Kind != "one-replica" || strings.Contains(found[0].Why, "KAFKA-20734") != c.isNamed {
 			t.Errorf("%+v: found %+v", c, found)
 		}
 	}

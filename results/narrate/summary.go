@@ -143,12 +143,15 @@ func (n Narrator) tell(s *Summary, f checkers.Failure) {
 	}
 }
 
-// tellBriefly is tell where other failures need room: only the first sentence always stays.
+// tellBriefly is tell where other failures need room: only the first sentence always stays, and
+// a known bug keeps its weight.
 func (n Narrator) tellBriefly(s *Summary, f checkers.Failure) {
 	from := len(s.Rows)
 	n.tell(s, f)
 	for i := from; i < len(s.Rows); i++ {
-		s.Rows[i].Weight = Detail
+		if s.Rows[i].Label != "known" {
+			s.Rows[i].Weight = Detail
+		}
 	}
 	if from < len(s.Rows) {
 		s.Rows[from] = Row{Line{s.Rows[from].Label, briefSentence(&f)}, Caveat}

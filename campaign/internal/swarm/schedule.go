@@ -67,7 +67,8 @@ func (d *drawer) schedule(r dice) (end time.Duration) {
 		at += e.length()
 		end = at
 	}
-	return end
+	const mostSpared = 30 * time.Second // slow workloads need the rest, even if no episode fits
+	return max(end, limit-mostSpared)
 }
 
 // length is how long it takes until the cluster is probably healthy again. The run loop waits for

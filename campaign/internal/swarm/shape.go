@@ -12,7 +12,7 @@ import (
 const (
 	mostReplicas = 3
 	// mostProcesses bounds brokers and controllers together, as they share one machine.
-	mostProcesses = 6
+	mostProcesses = 5
 	// fullNodes is the smallest cluster that any server must be able to run.
 	fullNodes = 3
 	// usualMinISR is the minimum of in-sync replicas with which a record survives a lost disk.
@@ -70,7 +70,7 @@ func drawShape(r dice, replicas int) clusterShape {
 	s.minISR = min(replicas, pick(r, 1, 2, 2, 3))
 	s.controllers = pick(r, 0, 0, 1, 1, 3)
 	if s.nodes+s.controllers > mostProcesses {
-		s.controllers = 1
+		s.controllers = min(1, mostProcesses-s.nodes)
 	}
 	s.hasDynamicQuorum = r.one(3)
 	s.coordinatorPartitions = pick(r, 1, 5)

@@ -21,6 +21,8 @@ func (x exhibit) endedByCopy() bool {
 func (x exhibit) markerDropped() bool {
 	topic, partition := x.Facts.Topic, x.Facts.Partition
 	switch {
+	case x.is(KindNotCopied, KindCopiedTwice): // these name the pipeline's input
+		return x.beside(func(y exhibit) bool { return !y.is(KindNotCopied, KindCopiedTwice) && y.markerDropped() })
 	case x.is(KindTxnOffsetLost, KindTxnOffsetAborted):
 		topic, partition = OffsetsLog, nil
 	case x.is(KindTorn): // it names the partition that lacks records, and another may have too many
