@@ -70,6 +70,8 @@ type ClientCopyOp struct {
 
 	Waits []ClientWait `json:"waits,omitempty"`
 	Error string       `json:"error,omitempty"` // the library's last one
+	// Idle names a library of a mixed group that has copied nothing, with its last error.
+	Idle string `json:"idle,omitempty"`
 	// Due has the input up to the last records that the group has copied of each partition. It is
 	// empty if the group has never caught up.
 	Due   []RecordRange `json:"due,omitempty"`

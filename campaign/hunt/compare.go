@@ -218,10 +218,10 @@ func (e baselineEvidence) mayBeRare() bool {
 	return e.shown == 0 && e.sightingsHere <= 1 && !e.isGrave() && e.clean+e.scheduledOnBaseline > 0
 }
 
-// mayBeSporadic reports whether only the rate on the hunted build can still clear a failure that is
-// not grave. Other failures have spoilt each run of the baseline, so it can never count as new.
+// mayBeSporadic reports whether only the rate on the hunted build can still clear a failing
+// request. Other failures have spoilt each run of the baseline, so it can never count as new.
 func (e baselineEvidence) mayBeSporadic() bool {
-	return e.clean == 0 && e.scheduledOnBaseline > 1 && !e.isGrave()
+	return e.clean == 0 && e.scheduledOnBaseline > 1 && e.found.Rank <= triage.FailingRequest
 }
 
 // isSporadic reports whether half of that failure's runs have missed it, and the baseline has had

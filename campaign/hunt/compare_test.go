@@ -234,7 +234,7 @@ func TestASporadicFailureBesideASpoiltBaselineIsRare(t *testing.T) {
 	}{
 		{triage.FailingRequest, 2, huntreport.Rare},
 		{triage.FailingRequest, 100, huntreport.Uncompared},
-		{triage.WrongData, 2, huntreport.Uncompared},
+		{triage.Hang, 2, huntreport.Uncompared},
 	} {
 		sporadic, runs := ofFaults, 0
 		sporadic.Rank = c.rank

@@ -8,6 +8,7 @@ package clientlib
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -38,6 +39,7 @@ var (
 const (
 	getJava       = "install a JDK 17 or newer and Maven, and fetch the jars once: soak probe --release " + kafkarelease.Example
 	getLibrdkafka = "pip install confluent-kafka==2.16.2"
+	leastJDK      = 17
 	// startWithin bounds a look at a runtime.
 	startWithin = 20 * time.Second
 )
@@ -68,10 +70,13 @@ func Find(ctx context.Context, name string) Library {
 	return findLibrdkafka(ctx)
 }
 
-// HasJDK reports whether java can run a source file.
+// HasJDK reports whether java can run the source of Soak's program.
 func HasJDK(ctx context.Context) bool {
 	modules, err := exec.CommandContext(ctx, "java", "--list-modules").Output()
-	return err == nil && strings.Contains(string(modules), "jdk.compiler@")
+	_, version, _ := strings.Cut(string(modules), "jdk.compiler@")
+	var feature int
+	_, versionErr := fmt.Sscanf(version, "%d", &feature)
+	return err == nil && versionErr == nil && feature >= leastJDK
 }
 
 func findJava(ctx context.Context) Library {

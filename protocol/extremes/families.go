@@ -74,6 +74,7 @@ func (a *attempt) runFamilies(ctx context.Context) bool {
 	defer a.closeFamilies(ctx, all)
 	stopWriters := a.startWriters(ctx, all)
 	defer stopWriters()
+	load.Wait() // a family that ends background work must not pass for a server that lacks it
 
 	parts := slices.DeleteFunc(a.offeredParts(), func(p loadPart) bool { return p.name == partCleanups })
 	load.Go(func() { a.runParts(ctx, parts, false) }) // the server may lack a part; only its symptoms count

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -62,7 +63,7 @@ func (a *actor) Run(ctx context.Context) error {
 	defer begin()
 	a.began = a.env.Now()
 	if err := a.prepare(ctx); err != nil {
-		a.env.Note("the workload clients has not started: %v", err)
+		a.recordUnstarted(history.ClientGroup{Library: strings.Join(a.libraries(), " and ")}, err)
 		a.groups = nil
 	}
 	if len(a.groups) == 0 {
@@ -126,16 +127,24 @@ func (a *actor) awaitGroups(ctx context.Context, groups []*copyGroup, isFresh bo
 	if err != nil {
 		return groups
 	}
-	wait := history.ClientWait{Began: a.env.Now(), Fresh: isFresh}
+	wait := history.ClientWait{Began: a.env.Now()}
 	behind = slices.Clone(groups)
 	for ok := true; ok && len(behind) > 0; ok = workload.Sleep(ctx, lookEvery) {
 		behind = slices.DeleteFunc(behind, func(g *copyGroup) bool { return g.hasCaughtUp(last) })
 	}
 	wait.Ended = a.env.Now()
 	for _, g := range behind {
+		wait.Fresh = isFresh && !a.hasEndedProgram(g)
 		g.noteWait(wait)
 	}
 	return behind
+}
+
+// hasEndedProgram reports whether a program of a group has ended by itself, as if it is broken.
+func (a *actor) hasEndedProgram(g *copyGroup) bool {
+	return slices.ContainsFunc(a.processes, func(p *libraryProcess) bool {
+		return slices.Contains(g.libraries, p.library.Name) && len(p.ended) > 0
+	})
 }
 
 func (a *actor) stopProcesses(limit time.Duration) {
@@ -156,6 +165,11 @@ func (a *actor) recordGroups(ctx context.Context) {
 		}
 		a.record(op)
 	}
+}
+
+// recordUnstarted keeps a run from holding in which the server has refused the preparations.
+func (a *actor) recordUnstarted(g history.ClientGroup, err error) {
+	a.record(&history.ClientCopyOp{ClientGroup: g, Partitions: partitions, Unread: "it has not started: " + err.Error()})
 }
 
 func (a *actor) record(p *history.ClientCopyOp) {

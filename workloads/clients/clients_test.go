@@ -17,17 +17,29 @@ func javaGroup() *copyGroup {
 
 func TestAGroupHasCaughtUpOnlyWithTheWholeLastRound(t *testing.T) {
 	g := javaGroup()
-	last := followReports(strings.NewReader("soak copied java-classic 1 2 3 4 6\nWARN no broker\n\tat A.b\nsoak copied other 5x\n"), []*copyGroup{g})
+	last := followReports(strings.NewReader("soak copied java-classic 1 2 3 4 6\nWARN no broker\n\tat A.b\nsoak copied other 5x\n"), "java", []*copyGroup{g})
 	if g.hasCaughtUp(6) || last != "soak copied other 5x" {
 		t.Fatalf("it has caught up with %v; its last line is %q", g.acked, last)
 	}
-	followReports(strings.NewReader("soak error java-classic it was fenced\n"), []*copyGroup{g})
+	followReports(strings.NewReader("soak error java-classic it was fenced\n"), "java", []*copyGroup{g})
 	if op := g.describe(topicContents{}); op.Error != "it was fenced" || op.Due != nil {
 		t.Errorf("%+v", op)
 	}
-	followReports(strings.NewReader("soak copied java-classic 5\n"), []*copyGroup{g})
+	followReports(strings.NewReader("soak copied java-classic 5\n"), "java", []*copyGroup{g})
 	if !g.hasCaughtUp(6) {
 		t.Errorf("it has not caught up with %v", g.acked)
+	}
+}
+
+func TestAMixedGroupNamesTheLibraryThatIsShutOut(t *testing.T) {
+	g := newCopyGroup(history.ModeMixed, clientlib.Library{Name: "a"}, clientlib.Library{Name: "b"})
+	followReports(strings.NewReader("soak error a-b-mixed a timeout\nsoak copied a-b-mixed 1 2 3\n"), "a", []*copyGroup{g})
+	followReports(strings.NewReader("soak error a-b-mixed it was refused\n"), "b", []*copyGroup{g})
+	if !g.hasCaughtUp(3) {
+		t.Fatal("it has not caught up")
+	}
+	if idle := g.describe(topicContents{}).Idle; idle != "b has copied nothing; its last error: it was refused" {
+		t.Errorf("got %q", idle)
 	}
 }
 
@@ -60,7 +72,7 @@ func FuzzReports(f *testing.F) {
 	f.Add("soak copied java-classic 1 2 -3 99999999999\nsoak error java-classic \xff")
 	f.Fuzz(func(t *testing.T, output string) {
 		g := javaGroup()
-		followReports(strings.NewReader(output), []*copyGroup{g})
+		followReports(strings.NewReader(output), "java", []*copyGroup{g})
 		op := g.describe(topicContents{})
 		op.Partitions = partitions
 		if err := op.Validate(); err != nil || len(op.Error) > longestQuote {

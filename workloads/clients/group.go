@@ -48,11 +48,13 @@ type copyGroup struct {
 	lastError string // that a program has reported for this group
 	lastLog   string // a library's last line, which may be about any group
 	waits     []history.ClientWait
-	caughtUp  int32 // the last record of the round that it has copied; 0 until then
+	hasCopied map[string]bool   // by library
+	errors    map[string]string // the last one of each library
+	caughtUp  int32             // the last record of the round that it has copied; 0 until then
 }
 
 func newCopyGroup(mode history.ClientMode, libraries ...clientlib.Library) *copyGroup {
-	g := &copyGroup{isPinned: true, acked: recordCounts{}}
+	g := &copyGroup{isPinned: true, acked: recordCounts{}, hasCopied: map[string]bool{}, errors: map[string]string{}}
 	for _, l := range libraries {
 		g.libraries = append(g.libraries, l.Name)
 		g.isPinned = g.isPinned && l.IsPinned
@@ -71,8 +73,9 @@ func (g *copyGroup) locked(do func()) {
 	do()
 }
 
-func (g *copyGroup) noteCopied(number int32) {
+func (g *copyGroup) noteCopied(library string, number int32) {
 	g.locked(func() {
+		g.hasCopied[library] = true
 		g.acked[number]++
 		g.progress++
 	})
@@ -115,6 +118,11 @@ func (g *copyGroup) describe(logs topicContents) *history.ClientCopyOp {
 	}
 	if g.caughtUp == 0 {
 		op.Error = cmp.Or(g.lastError, g.lastLog)
+	}
+	for _, library := range g.libraries {
+		if g.caughtUp != 0 && !g.hasCopied[library] && g.errors[library] != "" {
+			op.Idle = library + " has copied nothing; its last error: " + g.errors[library]
+		}
 	}
 	copies := logs.copies[g.tag]
 	op.Due = logs.input.ranges(func(number int32) bool { return number <= g.caughtUp })

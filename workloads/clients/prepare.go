@@ -60,7 +60,14 @@ func (a *actor) prepare(ctx context.Context) (err error) {
 	if err := a.createTopics(ctx); err != nil {
 		return err
 	}
-	return a.configureShareGroups(ctx)
+	a.groups = slices.DeleteFunc(a.groups, func(g *copyGroup) bool {
+		err := a.configureShareGroup(ctx, g)
+		if err != nil {
+			a.recordUnstarted(g.ClientGroup, err)
+		}
+		return err != nil
+	})
+	return nil
 }
 
 func (a *actor) findLibraries(ctx context.Context) (found []clientlib.Library) {
@@ -193,25 +200,25 @@ func (a *actor) createTopics(ctx context.Context) error {
 	return nil
 }
 
-// configureShareGroups lets them begin with the first record. No setting of a client does that.
-func (a *actor) configureShareGroups(ctx context.Context) error {
-	for _, g := range a.groups {
-		if g.Mode != history.ModeShare {
-			continue
-		}
-		earliest := request.SetConfig("share.auto.offset.reset", "earliest")
-		req := request.IncrementalAlterConfigs(kmsg.ConfigResourceTypeGroupConfig, a.env.Prefix+g.tag, earliest)
-		err := retry(ctx, func(ctx context.Context) error {
-			addrs, _ := a.env.Access() // franz-go cannot route a group's settings
-			resp, err := a.admin.Broker(int(slices.Min(slices.Collect(maps.Keys(addrs))))).Request(ctx, req)
-			if err != nil {
-				return err
-			}
-			return kerr.ErrorForCode(request.Code(resp))
-		})
+// configureShareGroup lets it begin with the first record. No setting of a client does that.
+func (a *actor) configureShareGroup(ctx context.Context, g *copyGroup) error {
+	if g.Mode != history.ModeShare {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, requestLimit) // the other modes wait meanwhile
+	defer cancel()
+	earliest := request.SetConfig("share.auto.offset.reset", "earliest")
+	req := request.IncrementalAlterConfigs(kmsg.ConfigResourceTypeGroupConfig, a.env.Prefix+g.tag, earliest)
+	err := retry(ctx, func(ctx context.Context) error {
+		addrs, _ := a.env.Access() // franz-go cannot route a group's settings
+		resp, err := a.admin.Broker(int(slices.Min(slices.Collect(maps.Keys(addrs))))).Request(ctx, req)
 		if err != nil {
-			return fmt.Errorf("changing the settings of a share group: %w", err)
+			return err
 		}
+		return kerr.ErrorForCode(request.Code(resp))
+	})
+	if err != nil {
+		return fmt.Errorf("changing the settings of a share group: %w", err)
 	}
 	return nil
 }

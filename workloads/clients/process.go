@@ -135,18 +135,18 @@ func (p *libraryProcess) run(argv []string, groups []*copyGroup) (err error) {
 	}
 	ended := make(chan string, 1)
 	p.cmd, p.stdin, p.ended = cmd, stdin, ended
-	go func() { ended <- followReports(output, groups) }()
+	go func() { ended <- followReports(output, p.library.Name, groups) }()
 	return nil
 }
 
 // followReports takes a program's lines until its end, and returns the last one that is no report.
-func followReports(output io.Reader, groups []*copyGroup) (lastLine string) {
+func followReports(output io.Reader, library string, groups []*copyGroup) (lastLine string) {
 	lines := bufio.NewScanner(output)
 	lines.Buffer(nil, 1<<20)
 	for lines.Scan() {
 		line := lines.Text()
 		isIndented := strings.TrimLeft(line, " \t") != line // it continues a stack trace
-		if takeReport(line, groups) || isIndented || line == "" {
+		if takeReport(line, library, groups) || isIndented || line == "" {
 			continue
 		}
 		lastLine = shortened(line)
@@ -158,7 +158,7 @@ func followReports(output io.Reader, groups []*copyGroup) (lastLine string) {
 	return lastLine
 }
 
-func takeReport(line string, groups []*copyGroup) (isReport bool) {
+func takeReport(line, library string, groups []*copyGroup) (isReport bool) {
 	words := strings.SplitN(line, " ", 4)
 	if len(words) < 4 || words[0] != "soak" {
 		return false
@@ -169,12 +169,15 @@ func takeReport(line string, groups []*copyGroup) (isReport bool) {
 	}
 	g := groups[at]
 	if words[1] == "error" {
-		g.locked(func() { g.lastError = shortened(words[3]) })
+		g.locked(func() {
+			g.lastError = shortened(words[3])
+			g.errors[library] = g.lastError
+		})
 		return true
 	}
 	for _, word := range strings.Fields(words[3]) {
 		if number, isValid := parseNumber(word, math.MaxInt32); isValid {
-			g.noteCopied(number)
+			g.noteCopied(library, number)
 		}
 	}
 	return true

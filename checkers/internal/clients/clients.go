@@ -6,9 +6,12 @@ package clients
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
 
 	"soak/chaos"
 	"soak/checkers/internal/judge"
@@ -113,6 +116,8 @@ func (g copyGroup) whyUndecided() string {
 	switch {
 	case g.Unread != "":
 		return "its output is unknown, as " + g.Unread
+	case g.Idle != "":
+		return g.Idle
 	case len(g.Due) == 0:
 		return "it has not caught up after the faults" + g.errorWords()
 	}
@@ -149,7 +154,24 @@ func (c *realClients) stall(g copyGroup) []judge.Anomaly {
 			a = a.Plead(judge.Grounds{Excuse: judge.ExcuseUnhealed, Place: g.Name(), Window: a.During, Why: fmt.Sprintf("fault %d was not healed", f.ID)})
 		}
 	}
+	traits := c.Traits()
+	for _, refusal := range refusalsBySetting {
+		why := traits.SettingBehind(refusal.code.Code, false)
+		if why != "" && refusal.words.MatchString(g.Error) {
+			a = a.Plead(judge.Grounds{Excuse: judge.ExcuseSetting, Place: g.Name(), Window: a.During, Why: why})
+		}
+	}
 	return []judge.Anomaly{a}
+}
+
+// refusalsBySetting are the codes by which a server may refuse the programs' own settings, and how
+// both libraries word them.
+var refusalsBySetting = []struct {
+	code  *kerr.Error
+	words *regexp.Regexp
+}{
+	{kerr.InvalidSessionTimeout, regexp.MustCompile(`(?i)invalid ?session ?timeout`)},
+	{kerr.InvalidTransactionTimeout, regexp.MustCompile(`(?i)transaction timeout is larger`)},
 }
 
 func (c *realClients) wrongOutput(g copyGroup) (all []judge.Anomaly) {
@@ -171,9 +193,9 @@ func (c *realClients) wrongOutput(g copyGroup) (all []judge.Anomaly) {
 	if g.Unread == "" && g.Damage == "" {
 		add(judge.KindClientLost, without(g.Acked, g.Found), "%s was told that its copies were stored, and the output lacks %s")
 	}
-	// A share group gives a record up after some attempts, and share-delivery counts those.
-	if g.Unread == "" && g.Damage == "" && g.Mode != history.ModeShare {
-		add(judge.KindClientLost, without(without(g.Due, g.Acked), g.Found), "%s has copied later input, and has skipped %s")
+	if skipped := without(without(g.Due, g.Acked), g.Found); g.Unread == "" && g.Damage == "" && len(skipped) > 0 {
+		add(judge.KindClientLost, skipped, "%s has copied later input, and has skipped %s")
+		all[len(all)-1] = all[len(all)-1].Plead(c.usedAttempts(g, skipped)...)
 	}
 	for i := range all {
 		if !g.Pinned {
@@ -182,6 +204,17 @@ func (c *realClients) wrongOutput(g copyGroup) (all []judge.Anomaly) {
 		}
 	}
 	return all
+}
+
+// usedAttempts knows that a share group gives a record up after some deliveries, which a library
+// does not report. With Kafka's five attempts, lost responses and closing members cost few records.
+func (c *realClients) usedAttempts(g copyGroup, skipped []history.RecordRange) []judge.Grounds {
+	const fewIsOneIn = 10
+	areFew := history.CountRecords(skipped) <= max(1, history.CountRecords(g.Due)/fewIsOneIn)
+	if traits := c.Traits(); g.Mode != history.ModeShare || !areFew && !traits.Sets("group.share.delivery.count.limit") {
+		return nil
+	}
+	return []judge.Grounds{g.grounds(judge.ExcuseLostFetch, "the records may have used up their attempts")}
 }
 
 // lateRequests finds a fault that may have kept a request back until its transaction was over. One

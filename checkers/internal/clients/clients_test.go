@@ -50,11 +50,22 @@ func TestRealClients(t *testing.T) {
 		outcome      judge.Outcome
 		reason, kind string
 	}{
-		"all is copied":                 {func(copyStory) {}, judge.Holds, "java 4.4.0 (classic)", ""},
-		"a copy is lost":                {func(s copyStory) { s.Found = lacksFive }, judge.Violated, "was told", judge.KindClientLost},
-		"an input is skipped":           {func(s copyStory) { s.Acked, s.Found = lacksFive, lacksFive }, judge.Violated, "skipped", judge.KindClientLost},
-		"its outcome was unknown":       {func(s copyStory) { s.Acked = lacksFive }, judge.Holds, "", ""},
-		"a share group gives one up":    {func(s copyStory) { s.Mode, s.Acked, s.Found = history.ModeShare, lacksFive, lacksFive }, judge.Holds, "", ""},
+		"all is copied":              {func(copyStory) {}, judge.Holds, "java 4.4.0 (classic)", ""},
+		"a copy is lost":             {func(s copyStory) { s.Found = lacksFive }, judge.Violated, "was told", judge.KindClientLost},
+		"an input is skipped":        {func(s copyStory) { s.Acked, s.Found = lacksFive, lacksFive }, judge.Violated, "skipped", judge.KindClientLost},
+		"its outcome was unknown":    {func(s copyStory) { s.Acked = lacksFive }, judge.Holds, "", ""},
+		"a share group gives one up": {func(s copyStory) { s.Mode, s.Acked, s.Found = history.ModeShare, lacksFive, lacksFive }, judge.Inconclusive, "", ""},
+		"a share group skips many": {
+			func(s copyStory) { s.Mode, s.Acked, s.Found = history.ModeShare, records(7, 9), records(7, 9) }, judge.Violated, "skipped", judge.KindClientLost,
+		},
+		"one library of two is idle": {func(s copyStory) { s.Idle = "java has copied nothing" }, judge.Inconclusive, "copied nothing", ""},
+		"a setting may refuse its session": {
+			func(s copyStory) {
+				s.Run.Server = &history.Server{}
+				s.waitsInVain(true, true)
+				s.Error = "JoinGroup failed: Broker: Invalid session timeout"
+			}, judge.Inconclusive, "", "",
+		},
 		"a share group loses a copy":    {func(s copyStory) { s.Mode, s.Found = history.ModeShare, lacksFive }, judge.Violated, "", judge.KindClientLost},
 		"a group repeats one":           {func(s copyStory) { s.Repeated = records(4, 4) }, judge.Holds, "", ""},
 		"transactions repeat one":       {copyStory.repeatsInTransactions, judge.Violated, "more than once", judge.KindClientTwice},

@@ -298,7 +298,7 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseLostFetch, Means: "so many share fetches got no response that they may have used up the record's attempts",
 			Place: "a partition", Until: "the group has passed the record",
 			Refuted:   "an attempt was left",
-			Tolerated: kinds{KindShareSkipped, KindShareDropped},
+			Tolerated: kinds{KindShareSkipped, KindShareDropped}, Inconclusive: kinds{KindClientLost},
 		},
 		{
 			Excuse: ExcuseOtherLeader, Means: "only a leader's memory has locks, and the leader changed; or a deposed leader handed out what its successor had finished",
@@ -384,7 +384,7 @@ func ExcuseTable() []excuseEntry {
 			Excuse: ExcuseSetting, Means: "a setting that can cause this error code is set, or the settings are not known. `soak checkers ERROR_CODE` names them",
 			Place: "a node, a partition or a group", Until: "the last such response",
 			Refuted:   "the known settings rule it out. Unless the code says \"forbidden\": the request never works",
-			Tolerated: slices.Concat(refusals, kinds{KindValidRefused}), Inconclusive: slices.Concat(groupStalls, kinds{KindNoProgress}),
+			Tolerated: slices.Concat(refusals, kinds{KindValidRefused}), Inconclusive: slices.Concat(groupStalls, kinds{KindNoProgress, KindClientStuck}),
 		},
 		{
 			Excuse: ExcuseUnseenState, Means: "the node need not have known better: its metadata may lag, or it may have been deposed",

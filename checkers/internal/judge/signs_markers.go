@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"maps"
 	"slices"
 
 	"soak/chaos"
@@ -16,8 +17,8 @@ func (x exhibit) endedByCopy() bool {
 	})
 }
 
-// markerDropped needs the very partition that lacks a transaction's end. The violation's time is
-// that of the transaction, which began before the partition lost its leader.
+// markerDropped needs the very partition that lacks a transaction's end. It must have been without
+// a leader at some time after the transaction began.
 func (x exhibit) markerDropped() bool {
 	topic, partition := x.Facts.Topic, x.Facts.Partition
 	switch {
@@ -33,7 +34,20 @@ func (x exhibit) markerDropped() bool {
 	):
 		return false
 	}
-	return slices.ContainsFunc(x.in.changes()[topic], func(c ISRAt) bool {
-		return c.Leader < 0 && !c.Gone && (partition == nil || c.Partition == *partition)
+	began := x.Time
+	x.operation(func(op *history.Operation) bool {
+		began = min(began, op.Invoke)
+		return false
 	})
+	isLeaderless := map[int32]bool{}
+	for _, c := range x.in.changes()[topic] {
+		if partition != nil && c.Partition != *partition {
+			continue
+		}
+		if isLeaderless[c.Partition] && c.Time >= began {
+			return true
+		}
+		isLeaderless[c.Partition] = c.Leader < 0 && !c.Gone
+	}
+	return slices.Contains(slices.Collect(maps.Values(isLeaderless)), true)
 }

@@ -236,6 +236,12 @@ var signCases = []struct {
 		s.changes("a.b", history.PartitionChange{Partition: either[int32](s, 0, 1), Leader: -1})
 		return s.violation(judge.KindHanging)
 	}},
+	{"KAFKA-20734", "4.4.0", "4.1.2", func(s *signStory) judge.Violation {
+		s.changes("a.b", history.PartitionChange{Leader: -1})
+		earlier := s.violation(judge.KindTorn)
+		s.changes("a.b", history.PartitionChange{Leader: 1})
+		return either(s, earlier, s.violation(judge.KindTorn))
+	}},
 	{"early-abort", "4.4.0", "3.9.2", func(s *signStory) judge.Violation {
 		v := s.responds(judge.KindFatalError, kmsg.Produce, traffic.Item{Code: either(s, kerr.ConcurrentTransactions.Code, 0)})
 		abort := traffic.Record{Exchange: &traffic.Exchange{Request: traffic.Request(kmsg.EndTxn), Version: 5, Sent: s.Tick(), Code: kerr.ProducerFenced.Code}}
