@@ -32,6 +32,15 @@ func EndTxnLike(other *kgo.Client, current bool) kgo.Opt {
 	return limitLike(other, kmsg.EndTxn, OlderEndTxn)
 }
 
+// TxnOffsetsLike is EndTxnLike for TxnOffsetCommit. The new client names topics in it.
+func TxnOffsetsLike(other *kgo.Client, current bool) kgo.Opt {
+	const older = 4
+	if current {
+		return limitLike(other, kmsg.TxnOffsetCommit, lastByName[kmsg.TxnOffsetCommit])
+	}
+	return limitLike(other, kmsg.TxnOffsetCommit, older)
+}
+
 // limitLike is the limit of another client, with one request kept to a version.
 func limitLike(other *kgo.Client, request kmsg.Key, version int16) kgo.Opt {
 	old, _ := other.OptValue(kgo.MaxVersions).(*kversion.Versions)

@@ -105,11 +105,15 @@ func (m *member) transact(p *process, s *kgo.GroupTransactSession, polled int64,
 	if err = t.send(records); err == nil {
 		err = m.suffer(p)
 	}
+	commits := m.load.Err() != nil || m.rand.IntN(100) >= script.PipelineAborts
+	if err == nil && !commits {
+		err = t.sendOffsets(fetches)
+	}
 	if err == nil {
 		ctx, cancel := context.WithTimeout(p.ctx, m.Timeout)
 		defer cancel()
 		var committed bool
-		if committed, err = s.End(ctx, m.load.Err() != nil || m.rand.IntN(100) >= script.PipelineAborts); !committed {
+		if committed, err = s.End(ctx, kgo.TransactionEndTry(commits)); !committed {
 			m.tenure.Add(1) // the client goes back to the committed offsets
 		}
 	}

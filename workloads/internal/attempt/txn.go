@@ -14,6 +14,7 @@ type Txn struct {
 	id        history.TxnID
 	asked     atomic.Int64
 	committed atomic.Bool
+	current   atomic.Bool
 	offsets   atomic.Pointer[[]history.PartitionOffset]
 }
 
@@ -33,6 +34,10 @@ func (l *Log) openTxn() *Txn {
 	}
 	return l.txn
 }
+
+// IsCurrent reports whether its writes have used the current protocol, which adds partitions by
+// itself.
+func (t *Txn) IsCurrent() bool { return t.current.Load() }
 
 // Settle fills in the transaction's result. Its client must send nothing more for it.
 func (t *Txn) Settle(op *history.TransactionOp) {
@@ -87,6 +92,8 @@ func (x *exchange) produce(req *kmsg.ProduceRequest, resp *kmsg.ProduceResponse)
 	if req.TransactionID == nil {
 		return
 	}
+	const firstCurrentProduce = 12
+	x.txn.current.Store(req.Version >= firstCurrentProduce)
 	p := x.txnRequest(*req.TransactionID, -1, -1)
 	for _, t := range req.Topics {
 		for _, part := range t.Partitions {
