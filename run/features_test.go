@@ -29,7 +29,7 @@ func TestOnlyAServerThatSaysSoLacksAFeature(t *testing.T) {
 	}{
 		"an odd code for a stranger": {errors: failing{kmsg.Heartbeat: kerr.IllegalGeneration}},
 		"a limit":                    {errors: failing{kmsg.JoinGroup: kerr.InvalidSessionTimeout}},
-		"unsupported":                {errors: failing{kmsg.JoinGroup: kerr.UnsupportedVersion}, notOffered: []string{"groups", "transactions"}},
+		"unsupported":                {errors: failing{kmsg.JoinGroup: kerr.UnsupportedVersion}, notOffered: []string{"groups", "offsets", "transactions"}},
 		"forbidden":                  {errors: failing{kmsg.InitProducerID: kerr.TransactionalIDAuthorizationFailed}, notOffered: []string{"transactions"}},
 		"joining fails":              {errors: failing{kmsg.JoinGroup: kerr.IllegalGeneration}, obstacle: "consumer groups, but they do not work: JoinGroup: ILLEGAL_GENERATION"},
 		"starting fails":             {errors: failing{kmsg.AddOffsetsToTxn: kerr.InvalidTxnState}, obstacle: "transactions, but they do not work: AddOffsetsToTxn"},
@@ -55,7 +55,8 @@ func TestOnlyAServerThatSaysSoLacksAFeature(t *testing.T) {
 			r.logf = t.Logf
 			r.describeSkipped()
 			r.describeSkipped() // as at each phase
-			if !slices.Equal(r.Desc.NotOffered, c.notOffered) {
+			want := slices.Sorted(slices.Values(append(c.notOffered, "share"))) // the fake has no share groups
+			if !slices.Equal(r.Desc.NotOffered, want) {
 				t.Errorf("not offered: %q", r.Desc.NotOffered)
 			}
 			named := func(o history.Obstacle) bool { return o.Decisive() && strings.Contains(o.What, c.obstacle) }

@@ -191,7 +191,7 @@ func TestOnlyWhatNoSettingExplainsIsWrong(t *testing.T) {
 		"wrong offsets say nothing of ListOffsets": {
 			quirks:   quirks{recordsOnly, showing("max.connections=2"), produced(func(p *kmsg.ProduceResponseTopicPartition) { p.BaseOffset = 0 })},
 			wrong:    []string{"acks=all", "acks=1", "the order of offsets"},
-			untested: []string{"at the end", "the start and the end", "offsets, further"},
+			untested: []string{"several topics in one request", "at the end", "the start and the end", "offsets, further"},
 		},
 		"ignored epochs, and batches for old clients": {
 			quirks: quirks{

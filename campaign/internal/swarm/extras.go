@@ -11,7 +11,7 @@ import (
 // extras draws what takes an extra of the profile, into a schedule that ends at a time. It returns
 // the new end. It takes as many numbers from r whatever is offered, so releases share their seeds.
 func (d *drawer) extras(r dice, end time.Duration) time.Duration {
-	tiered, fails := r.one(3), r.one(4)
+	tiered, fails := r.one(3), r.one(2) // only larger clusters bear that failure
 	failure := scenario.Fault{Kind: chaos.LogDirFailure, Target: node(r.Intn(d.s.Nodes)), For: scenario.Fixed(d.noticed() + r.between(0, 8*time.Second))}
 	failAt, raiseAt := r.Intn(100), r.Intn(100)
 	if first := d.s.Topics[0]; tiered && d.Offers.Tiered && first.Partitions <= 6 && first.Retention == 0 { // each uploads its own segments

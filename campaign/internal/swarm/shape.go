@@ -85,7 +85,8 @@ func (d *drawer) fit(s clusterShape) clusterShape {
 	// Other servers may need three nodes for topics of their own, and a majority for each write.
 	isLikeKafka := len(d.Profile.Settings.Copies) > 0 || d.Profile.Exact
 	hasOwnSettings := d.Defaults != scenario.Defaults{}
-	if !isLikeKafka || hasOwnSettings || d.Simulated {
+	isAlwaysSmall := d.Profile.Nodes > 0 && d.Profile.Nodes < fullNodes // it gets all that it can have
+	if !isLikeKafka || hasOwnSettings || d.Simulated || isAlwaysSmall {
 		s.nodes = max(s.nodes, fullNodes)
 	}
 	if !isLikeKafka {

@@ -110,7 +110,7 @@ var scenarioSections = []section{
 	under("one kind of fault", "kill partition restart-all rolling disk last-replica stale-replica companions"),
 	under("groups and transactions", "groups share-groups transactions clients"),
 	under("Kafka operations", "upgrade controllers operations reassign tiered log-dirs clocks"),
-	under("reproductions of known bugs", "story late-requests late-writes recreated frozen-leader compressed lost-commits overridden-moves full-index max-timestamp late-copies late-markers tiered-aborts share-added share-idle clock-stall half-rolled zombie-commit"),
+	under("reproductions of known bugs", "story late-requests late-writes recreated frozen-leader compressed lost-commits overridden-moves full-index max-timestamp late-copies late-markers leaderless-markers tiered-aborts share-added share-idle clock-stall half-rolled zombie-commit"),
 }
 
 // item is a line of a list: a command, a flag or a scenario. written is its name as the list shows
