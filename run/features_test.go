@@ -56,6 +56,9 @@ func TestOnlyAServerThatSaysSoLacksAFeature(t *testing.T) {
 			r.describeSkipped()
 			r.describeSkipped() // as at each phase
 			want := slices.Sorted(slices.Values(append(c.notOffered, "share"))) // the fake has no share groups
+			if c.err != "" { // the run has ended before it could know
+				want = nil
+			}
 			if !slices.Equal(r.Desc.NotOffered, want) {
 				t.Errorf("not offered: %q", r.Desc.NotOffered)
 			}
