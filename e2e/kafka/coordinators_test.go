@@ -1,11 +1,14 @@
 package kafka_test
 
 import (
+	"encoding/json"
 	"flag"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
+	"soak/checkers"
 	"soakkafka/cluster"
 )
 
@@ -18,15 +21,30 @@ var checkersOf = map[string][]string{
 }
 
 // heldBy waits for the end of a run that must hold, by these checkers among others.
-func (r *soakRun) heldBy(t *testing.T, checkers ...string) {
+func (r *soakRun) heldBy(t *testing.T, ids ...string) {
 	t.Helper()
 	r.end(t)
 	outcome, of := r.verdict(t)
-	for _, checker := range checkers {
-		if outcome != "holds" || of[checker] != "holds" {
+	isRight := outcome == "holds" || r.metOnlyThePendingFence(t)
+	for _, checker := range ids {
+		if !isRight || of[checker] != "holds" {
 			t.Fatalf("%s, and %s is %q: %v", outcome, checker, of[checker], of)
 		}
 	}
+}
+
+// metOnlyThePendingFence reports whether a run's only flaw is that true bug of Kafka. A coordinator
+// that wakes from a pause may get a request for a transaction that it is just timing out.
+func (r *soakRun) metOnlyThePendingFence(t *testing.T) bool {
+	t.Helper()
+	var report checkers.Report
+	if err := json.Unmarshal([]byte(r.read("verdict.json")), &report); err != nil {
+		t.Fatal(err)
+	}
+	isOther := func(x checkers.Violation) bool { return x.Facts.KnownFlaw != "pending-fence" }
+	return report.Outcome == checkers.Violated && !slices.ContainsFunc(report.Verdicts, func(v checkers.Verdict) bool {
+		return v.Outcome == checkers.Inconclusive || slices.ContainsFunc(v.Violations, isOther)
+	})
 }
 
 // onRelease runs a built-in scenario on processes of a release.
