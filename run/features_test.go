@@ -54,9 +54,9 @@ func TestOnlyAServerThatSaysSoLacksAFeature(t *testing.T) {
 			}
 			r.logf = t.Logf
 			r.describeSkipped()
-			r.describeSkipped() // as at each phase
+			r.describeSkipped()                                                 // as at each phase
 			want := slices.Sorted(slices.Values(append(c.notOffered, "share"))) // the fake has no share groups
-			if c.err != "" { // the run has ended before it could know
+			if c.err != "" {                                                    // the run has ended before it could know
 				want = nil
 			}
 			if !slices.Equal(r.Desc.NotOffered, want) {
