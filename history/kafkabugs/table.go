@@ -643,6 +643,13 @@ var table = []Bug{
 		},
 	},
 	{
+		// The conversion takes an empty Optional, presumably the protocol that is not chosen yet.
+		ID: "early-conversion", from: release{4, 0, 0}, scenario: "search",
+		What: "a KIP-848 member that joins a classic group makes the coordinator throw",
+		harm: triage.FailingRequest, seen: "4.4.0", note: rare,
+		symptoms: []symptom{thrown("NoSuchElementException", `ConsumerGroup\.fromClassicGroup`)},
+	},
+	{
 		ID: "unconfigured-topology", from: release{4, 2, 0}, scenario: allRequests,
 		What: "a streams heartbeat gets UNKNOWN_SERVER_ERROR if a member has an endpoint before the topology is configured",
 		harm: triage.FailingRequest, seen: "4.4.0",
