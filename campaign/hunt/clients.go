@@ -13,7 +13,8 @@ import (
 
 // fetchesJavaClient reports whether the hunt may fetch the pinned one, as it fetches Kafka anyway.
 func (s *Server) fetchesJavaClient(ctx context.Context) bool {
-	return s.request.Release != "" && s.request.Driver == "process" && kafkarelease.HasMaven() && clientlib.HasJDK(ctx)
+	fetchesKafka := s.request.Release != "" && s.request.Driver == "process"
+	return fetchesKafka && kafkarelease.HasMaven() && clientlib.HasJDK(ctx)
 }
 
 // missingLibraries are those that the machine lacks, and that the hunt does not fetch.

@@ -211,8 +211,9 @@ func (p *Plan) nextAlone() *Task {
 		}
 		isOpen := slices.ContainsFunc(p.openAnomalies(run), countsForVerdict)
 		isTaken := slices.ContainsFunc(p.underWay, func(t *Task) bool { return t.repeats(run) || t.repeatsOnBaseline(run) })
-		canBegin := !isTaken && drain <= longestDrain
-		if isDue && isOpen && canBegin && drain+t.needs+kept <= p.timeLeft() {
+		fits := drain+t.needs+kept <= p.timeLeft()
+		canBegin := !isTaken && drain <= longestDrain && fits
+		if isDue && isOpen && canBegin {
 			return t
 		}
 	}

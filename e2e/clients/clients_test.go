@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"cmp"
 	"context"
+	"fmt"
 	"log"
 	"os"
 	"os/exec"
@@ -59,15 +60,9 @@ func clients(t *testing.T) []client {
 		{name: "franz-go", program: []string{goclient, "franz-go"}, puppet: []string{goclient, "franz-go", "obey"}, rejoins: true},
 		{name: "kafka-go", program: []string{goclient, "kafka-go"}, puppet: []string{goclient, "kafka-go", "obey"}, repeats: true, basic: true, rejoins: true},
 	}
-	python := cmp.Or(os.Getenv("PYTHON"), "python3")
-	if out, err := exec.Command(python, "-c", "import confluent_kafka").CombinedOutput(); err != nil {
-		t.Run("librdkafka", func(t *testing.T) {
-			leave := t.Skipf
-			if os.Getenv("CI") == "true" {
-				leave = t.Fatalf
-			}
-			leave("pip install confluent-kafka brings it, and PYTHON names another interpreter: %s", lastLine(string(out)))
-		})
+	python, err := findLibrdkafka()
+	if err != nil {
+		t.Run("librdkafka", func(t *testing.T) { leaveWithoutLibrdkafka(t, err) })
 		return all
 	}
 	return append(all, client{name: "librdkafka", program: []string{python, "testdata/client.py"}, puppet: []string{python, "testdata/puppet.py"}, older: true})
@@ -188,4 +183,22 @@ func TestAnIdleProducerGoesOnAfterRetention(t *testing.T) {
 	if err := cmd.Wait(); err != nil {
 		t.Error(err)
 	}
+}
+
+// findLibrdkafka returns the Python that has the library.
+func findLibrdkafka() (python string, err error) {
+	python = cmp.Or(os.Getenv("PYTHON"), "python3")
+	if out, err := exec.Command(python, "-c", "import confluent_kafka").CombinedOutput(); err != nil {
+		return "", fmt.Errorf("pip install confluent-kafka brings it, and PYTHON names another interpreter: %s", lastLine(string(out)))
+	}
+	return python, nil
+}
+
+// leaveWithoutLibrdkafka skips a test, and fails it in CI.
+func leaveWithoutLibrdkafka(t *testing.T, err error) {
+	t.Helper()
+	if os.Getenv("CI") == "true" {
+		t.Fatal(err)
+	}
+	t.Skip(err)
 }

@@ -1,7 +1,6 @@
 package clients_test
 
 import (
-	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -67,8 +66,8 @@ func writeInto(t *testing.T, dir, name, text string) string {
 func copyOn(t *testing.T, dir, soak, modes string, server ...string) (int, []copyResult) {
 	t.Helper()
 	need(t, "java", "mvn")
-	if exec.Command(cmp.Or(os.Getenv("PYTHON"), "python3"), "-c", "import confluent_kafka").Run() != nil && os.Getenv("CI") != "true" {
-		t.Skip("it needs pip install confluent-kafka")
+	if _, err := findLibrdkafka(); err != nil {
+		leaveWithoutLibrdkafka(t, err)
 	}
 	// The first run fetches the pinned Java client.
 	if out, err := exec.Command(soak, "probe", "--release", javaRelease, "--driver", "process", "--check", "api-versions").CombinedOutput(); err != nil {

@@ -32,10 +32,11 @@ func (r *DeadlockReader) Line(line []byte) (_ Deadlock, isWhole bool) {
 	}
 	text := string(line)
 	call, isFrame := strings.CutPrefix(text, "\tat ")
+	wantsFrame := r.needsPlace && len(r.places) < mostDeadlocked
 	switch {
 	case strings.HasPrefix(text, `"`):
 		r.needsPlace = true
-	case isFrame && r.needsPlace && !libraryFrame.MatchString(call) && len(r.places) < mostDeadlocked:
+	case isFrame && wantsFrame && !libraryFrame.MatchString(call):
 		r.needsPlace = false
 		r.places = append(r.places, classAndMethod(call))
 	case strings.HasPrefix(text, "Found ") && !strings.HasPrefix(text, begins): // "Found 2 deadlocks."

@@ -99,7 +99,7 @@ func (a *attempt) runFamilies(ctx context.Context) bool {
 		load.Wait()
 	}
 	if a.Restarts {
-		if !a.disturbUnderFamilies(ctx, all, brokers[random.IntN(len(brokers))], disturbanceOf(seed)) {
+		if !a.disturbUnderFamilies(ctx, all, brokers[random.IntN(len(brokers))], brokerOutageOf(seed)) {
 			return false
 		}
 		check()
@@ -191,12 +191,12 @@ func (a *attempt) startWriters(parent context.Context, all []*drawnFamily) (stop
 	}
 }
 
-// disturbance takes a broker away until the nodes are started again.
-type disturbance func(a *attempt, ctx context.Context, broker int32) error
+// brokerOutage takes a broker away until the nodes are started again.
+type brokerOutage func(a *attempt, ctx context.Context, broker int32) error
 
-// disturbanceOf lets the seeds take turns, so that a hunt's first two differ.
-func disturbanceOf(seed int64) disturbance {
-	all := []disturbance{(*attempt).pauseBroker, (*attempt).killBroker, (*attempt).stopBroker}
+// brokerOutageOf lets the seeds take turns, so that a hunt's first two differ.
+func brokerOutageOf(seed int64) brokerOutage {
+	all := []brokerOutage{(*attempt).pauseBroker, (*attempt).killBroker, (*attempt).stopBroker}
 	return all[uint64(seed)%uint64(len(all))]
 }
 
@@ -229,7 +229,7 @@ func (a *attempt) pauseBroker(ctx context.Context, broker int32) error {
 }
 
 // disturbUnderFamilies reports whether the broker runs again.
-func (a *attempt) disturbUnderFamilies(ctx context.Context, all []*drawnFamily, broker int32, disturb disturbance) bool {
+func (a *attempt) disturbUnderFamilies(ctx context.Context, all []*drawnFamily, broker int32, disturb brokerOutage) bool {
 	restarted := make(chan struct{})
 	var drawing sync.WaitGroup
 	drawing.Go(func() { eachFamily(all, func(f *drawnFamily) { f.Disturb(ctx, broker, restarted) }) })

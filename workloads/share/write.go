@@ -91,7 +91,8 @@ func (c shareClient) writePlain() {
 	for c.Rest(c.config.Every) {
 		w := c.draw()
 		isStored := c.write(w, nil, client.Plain)
-		if isStored && c.config.Trimmed && w.Partition == 0 && c.consumed() && c.Rand.OneIn(8) {
+		mayTrim := isStored && c.config.Trimmed && w.Partition == 0
+		if mayTrim && c.consumed() && c.Rand.OneIn(8) {
 			c.trim(w.Offset + int64(c.Rand.Intn(int(w.Count)+1)))
 		}
 	}

@@ -58,7 +58,9 @@ func (d *drawer) moreLoad(r dice) {
 	}
 	transacts := slices.Contains(d.s.Workloads.Coordinators(), history.TransactionCoordinator)
 	shares := slices.Contains(d.s.Workloads.Coordinators(), history.ShareCoordinator) // the older protocol has none
-	if transacts && older && !shares && !d.planned.hasOldLevels && !d.Offers.Tearable && d.s.ClientProtocol == "" {
+	isProtocolSet := d.planned.hasOldLevels || d.Offers.Tearable || d.s.ClientProtocol != ""
+	mayBeOlder := !shares && !isProtocolSet
+	if transacts && older && mayBeOlder {
 		d.s.ClientProtocol = olderProtocol // most applications still speak it
 	}
 }

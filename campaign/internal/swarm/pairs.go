@@ -23,8 +23,8 @@ const (
 	metadataWorkload = "metadata"
 )
 
-// combination is what a seed should have. A server leaves out what it lacks.
-type combination struct {
+// shapeWithLoad is what a seed should have. A server leaves out what it lacks.
+type shapeWithLoad struct {
 	clusterShape
 	workloads []string
 }
@@ -38,12 +38,12 @@ type workloadPair struct {
 // pairCounts says how many seeds have had each pair.
 type pairCounts map[workloadPair]int
 
-// combinationOf repeats the choices of the seeds before this one. Seeds begin at 1.
-func combinationOf(seed uint64) combination {
+// shapeWithLoadOf repeats the choices of the seeds before this one. Seeds begin at 1.
+func shapeWithLoadOf(seed uint64) shapeWithLoad {
 	array, position := (seed-1)/seedsPerArray, int((seed-1)%seedsPerArray)
 	r := streamOf(fmt.Sprint("array ", array))
 	names, met := drawnWorkloads(), pairCounts{}
-	var chosen combination
+	var chosen shapeWithLoad
 	for i := range position + 1 {
 		replicas := mostReplicas - i%mostReplicas
 		chosen = met.best(r, replicas, names)
@@ -62,7 +62,7 @@ func drawnWorkloads() []string {
 	return names
 }
 
-func (met pairCounts) best(r dice, replicas int, names []string) (best combination) {
+func (met pairCounts) best(r dice, replicas int, names []string) (best shapeWithLoad) {
 	highest := -1.0
 	for range candidatesPerSeed {
 		c, worth := met.withWorkloads(drawShape(r, replicas), some(r, len(names), names))
@@ -75,9 +75,9 @@ func (met pairCounts) best(r dice, replicas int, names []string) (best combinati
 
 // withWorkloads gives a shape those that it is most worth testing with, one after the other. Their
 // order breaks ties. A large cluster counts less, as it slows the machine down.
-func (met pairCounts) withWorkloads(s clusterShape, names []string) (c combination, worth float64) {
+func (met pairCounts) withWorkloads(s clusterShape, names []string) (c shapeWithLoad, worth float64) {
 	const costOfProcess = 0.5
-	c, worths := combination{clusterShape: s}, map[string]float64{}
+	c, worths := shapeWithLoad{clusterShape: s}, map[string]float64{}
 	meet := func(values ...shapeValue) {
 		for _, name := range names {
 			for _, value := range values {
@@ -108,7 +108,7 @@ func (met pairCounts) worthOf(p workloadPair) float64 {
 	return 1 / (times * times)
 }
 
-func (met pairCounts) add(c combination) {
+func (met pairCounts) add(c shapeWithLoad) {
 	values := c.values()
 	for _, name := range c.workloads {
 		values = append(values, besideWorkload(name))

@@ -50,7 +50,7 @@ func Draw(seed uint64, server Server) *scenario.Scenario {
 	d := &drawer{Server: server, seed: seed, s: server.base(fmt.Sprintf("swarm-%d", seed))}
 	d.s.Description = fmt.Sprintf("drawn from seed %d for the profile %s", seed, server.Profile.Name)
 	d.s.AvoidKnownBugs = true
-	d.planned = combinationOf(seed)
+	d.planned = shapeWithLoadOf(seed)
 	d.planned.clusterShape = d.fit(d.planned.clusterShape)
 	d.cluster(d.stream("cluster"))
 	d.topics(d.stream("topics"))
@@ -97,7 +97,7 @@ func (s Server) base(name string) *scenario.Scenario {
 type drawer struct {
 	Server
 	seed    uint64
-	planned combination
+	planned shapeWithLoad
 	commits bool // the load commits offsets outside of transactions
 	s       *scenario.Scenario
 

@@ -70,10 +70,15 @@ func (c *locks) Finish() judge.Verdict {
 // session releases its records, so a later request must have found it alive.
 func (c *locks) holds(of *course, d delivery, other fetch) bool {
 	alive, until := c.served[d.Session], other.op.Complete
-	return d.Member != other.Member && until < lockedUntil(of, d) && alive != nil && alive.Invoke >= until &&
-		!slices.ContainsFunc(of.acks, func(a ack) bool {
-			return a.verb == released && a.Member == d.Member && a.op.Complete >= d.op.Invoke && a.op.Invoke <= until
-		})
+	if d.Member == other.Member || until >= lockedUntil(of, d) {
+		return false
+	}
+	releases := func(a ack) bool {
+		isMeanwhile := a.op.Complete >= d.op.Invoke && a.op.Invoke <= until
+		return a.verb == released && a.Member == d.Member && isMeanwhile
+	}
+	hasLiveSession := alive != nil && alive.Invoke >= until
+	return hasLiveSession && !slices.ContainsFunc(of.acks, releases)
 }
 
 // lockedUntil is when a delivery's lock ends at the earliest. A renewal counts if it was confirmed
