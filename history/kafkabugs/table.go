@@ -609,7 +609,7 @@ var table = []Bug{
 	},
 	{
 		// A target that removes nothing leaves the removingReplicas of the move that it replaces.
-		ID: "stale-removal", from: release{4, 0, 0}, scenario: allRequests,
+		ID: "stale-removal", from: release{3, 9, 2}, scenario: allRequests,
 		What: "a reassignment that replaces another loses a replica",
 		harm: triage.BrokenInvariant, seen: "4.4.0", safe: cancel,
 		symptoms: []symptom{{name: `undescribed\.reassignments`, title: "loses a replica"}},
@@ -656,7 +656,7 @@ var table = []Bug{
 		symptoms: []symptom{thrown("NoSuchElementException", `EndpointToPartitionsManager\.\w+`)},
 	},
 	{
-		ID: "repeated-resource", from: release{4, 0, 0}, scenario: allRequests,
+		ID: "repeated-resource", from: release{3, 9, 2}, scenario: allRequests,
 		What: "AlterConfigs that names a resource twice gets no response",
 		harm: triage.FailingRequest, seen: "4.4.0", safe: nameOnce,
 		symptoms: []symptom{
@@ -674,19 +674,19 @@ var table = []Bug{
 		},
 	},
 	{
-		ID: "removed-dir-move", from: release{4, 0, 0}, scenario: allRequests,
+		ID: "removed-dir-move", from: release{3, 9, 2}, scenario: allRequests,
 		What: "a broker logs a NullPointerException for a move between log directories that was just removed",
 		harm: triage.UnknownHarm, seen: "4.4.0",
 		symptoms: []symptom{thrown("NullPointerException.*PromotionState", `ReplicaAlterLogDirsThread\.\w+`)},
 	},
 	{
-		ID: "odd-isolation", from: release{4, 0, 0}, scenario: allRequests,
+		ID: "odd-isolation", from: release{3, 9, 2}, scenario: allRequests,
 		What: "an unknown isolation level gets UNKNOWN_SERVER_ERROR",
 		harm: triage.Harmless, seen: "4.4.0", safe: fixClient,
 		symptoms: []symptom{unknownError("Fetch|ListOffsets", "IsolationLevel")},
 	},
 	{
-		ID: "odd-fetch", from: release{4, 0, 0}, scenario: allRequests,
+		ID: "odd-fetch", from: release{3, 9, 2}, scenario: allRequests,
 		What: "Fetch with a negative size or an extreme session id gets UNKNOWN_SERVER_ERROR",
 		harm: triage.Harmless, seen: "4.4.0", safe: fixClient,
 		symptoms: []symptom{
@@ -710,7 +710,7 @@ var table = []Bug{
 	{
 		// From version 12 on, handleTopicMetadataRequest passes a null name to the authorizer, or
 		// without one to Topic.validate.
-		ID: "null-topic", from: release{4, 0, 0}, scenario: allRequests,
+		ID: "null-topic", from: release{3, 9, 2}, scenario: allRequests,
 		What: "Metadata with a null topic name gets UNKNOWN_SERVER_ERROR",
 		harm: triage.FailingRequest, seen: "4.4.0", safe: fixClient,
 		symptoms: []symptom{
@@ -720,45 +720,56 @@ var table = []Bug{
 		},
 	},
 	{
-		ID: "odd-acl-pattern", from: release{4, 0, 0}, scenario: allRequests,
+		ID: "odd-acl-pattern", from: release{3, 9, 2}, scenario: allRequests,
 		What: "CreateACLs with the pattern MATCH gets UNKNOWN_SERVER_ERROR",
 		harm: triage.Harmless, seen: "4.4.0", safe: fixClient,
 		symptoms: []symptom{unknownError("CreateACLs", "ResourcePatternType")},
 	},
 	{
-		ID: "empty-password", from: release{4, 0, 0}, scenario: allRequests,
+		ID: "empty-password", from: release{3, 9, 2}, scenario: allRequests,
 		What: "an empty SCRAM password gets UNKNOWN_SERVER_ERROR",
 		harm: triage.Harmless, seen: "4.4.0", safe: fixClient,
 		symptoms: []symptom{unknownError("AlterUserSCRAMCredentials", "SaltedPassword")},
 	},
 	{
-		ID: "odd-batch", from: release{4, 0, 0}, scenario: allRequests,
+		ID: "odd-batch", from: release{3, 9, 2}, scenario: allRequests,
 		What: "a batch whose records cannot be read gets UNKNOWN_SERVER_ERROR",
 		harm: triage.Harmless, seen: "4.4.0", safe: fixClient,
 		symptoms: []symptom{unknownError("Produce", `batch\.Records`)},
 	},
 	{
-		ID: "null-records", from: release{4, 0, 0}, scenario: allRequests,
-		What: "Produce with null records gets UNKNOWN_SERVER_ERROR, or on 4.0.0 no response. franz-go sends one for a batch that it has given up",
+		ID: "null-records", from: release{3, 9, 2}, scenario: allRequests,
+		What: "Produce with null records gets UNKNOWN_SERVER_ERROR, or up to 4.0.0 no response. franz-go sends one for a batch that it has given up",
 		harm: triage.FailingRequest, seen: "4.4.0",
 		symptoms: []symptom{
-			thrown("NullPointerException", `ProduceRequest\.partitionSizes`),
+			thrown("NullPointerException", `ProduceRequest\.(partitionSizes|null)`),
 			{kind: "wrong-error|unanswered", request: "Produce", odd: `odd Records \((null|0 bytes)`},
 		},
 	},
 	{
 		// The timer that ends the join throws, and the coordinator ignores that.
-		ID: "odd-join", from: release{4, 0, 0}, scenario: allRequests,
+		ID: "odd-join", from: release{3, 9, 2}, scenario: allRequests,
 		What: "JoinGroup gets no response if its subscription cannot be read, or if it names a protocol twice",
 		harm: triage.FailingRequest, seen: "4.0.0", safe: fixClient,
 		symptoms: []symptom{noResponse("JoinGroup", "odd Metadata|a protocol that is named twice")},
 	},
 	{
-		// A NullPointerException is thrown while the response is made.
-		ID: "no-groups", from: release{4, 0, 0}, scenario: allRequests,
+		// The response has no error code, and counting its errors throws.
+		ID: "no-groups", from: release{3, 9, 2}, scenario: allRequests,
 		What: "OffsetFetch without groups gets no response",
 		harm: triage.Harmless, seen: "4.0.0", safe: fixClient,
-		symptoms: []symptom{noResponse("OffsetFetch", "odd Groups"), thrown("NullPointerException", `OffsetFetchResponse\..*`)},
+		symptoms: []symptom{
+			noResponse("OffsetFetch", "odd Groups"),
+			thrown("NullPointerException", `OffsetFetchResponse\..*`),
+			thrown("key not found: null", `RequestMetrics\.markErrorMeter`),
+		},
+	},
+	{
+		// MemoryRecordsBuilder.appendEndTxnMarker throws an IllegalArgumentException.
+		ID: "odd-marker", from: release{3, 9, 2}, scenario: allRequests,
+		What: "WriteTxnMarkers without a producer id gets UNKNOWN_SERVER_ERROR",
+		harm: triage.Harmless, seen: "4.4.0", safe: fixClient,
+		symptoms: []symptom{unknownError("WriteTxnMarkers", "ProducerID")},
 	},
 	{
 		ID: "invited-static", from: release{4, 0, 0}, scenario: allRequests,

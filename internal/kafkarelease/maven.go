@@ -17,8 +17,20 @@ import (
 	"soak/internal/hinted"
 )
 
-//go:embed pom.xml
-var serverPom []byte
+var (
+	//go:embed pom.xml
+	serverPom []byte
+	//go:embed pom-3.xml
+	reload4jPom []byte
+)
+
+// serverPomOf has the logger of the release's own archive.
+func serverPomOf(version string) []byte {
+	if Before(version, 4, 0) {
+		return reload4jPom
+	}
+	return serverPom
+}
 
 // Hints for a machine that lacks a program.
 const (
@@ -36,7 +48,21 @@ const (
 // Fetch returns a folder whose libs has the jars of a release's server. Only the first call for a
 // release needs Maven and the network.
 func Fetch(ctx context.Context, version string, logf func(string, ...any)) (home string, err error) {
-	return FetchPom(ctx, serverPom, version, logf)
+	home, err = FetchPom(ctx, serverPomOf(version), version, logf)
+	if err == nil || ctx.Err() != nil {
+		return home, err
+	}
+	// A cache from Soak 0.8 has Kafka 3 with Log4j 2. It must keep working without the network.
+	if other := cacheEntry(version, serverPom); Check(version) == nil && whole(other) {
+		logf("taking %s, with which requests for a broker's loggers fail: %v", other, err)
+		return other, nil
+	}
+	return "", err
+}
+
+func cacheEntry(version string, pom []byte) string {
+	root, _ := Cache() // without a cache there are no jars
+	return filepath.Join(root, version+suffixOf(pom))
 }
 
 // FetchPom is Fetch for the dependencies of a pom that has the property kafka.version.
@@ -67,9 +93,8 @@ func HasMaven() bool {
 
 // TryJars refuses a release for which Fetch would need a Maven that is not there.
 func TryJars(version string) error {
-	root, _ := Cache() // without a cache there are no jars
-	home := filepath.Join(root, version+suffixOf(serverPom))
-	if HasMaven() || whole(home) {
+	home := cacheEntry(version, serverPomOf(version))
+	if HasMaven() || whole(home) || whole(cacheEntry(version, serverPom)) {
 		return nil
 	}
 	msg := "child processes need Maven to fetch Kafka " + version + ", and mvn is not in PATH"
@@ -84,7 +109,8 @@ func Fetched() (versions, damaged []string) {
 	root, _ := Cache() // without a cache there are none
 	entries, _ := os.ReadDir(root)
 	for _, e := range entries {
-		version, ofServer := strings.CutSuffix(e.Name(), suffixOf(serverPom))
+		version, _, _ := strings.Cut(e.Name(), "-")
+		ofServer := e.Name() == version+suffixOf(serverPomOf(version))
 		switch {
 		case !ofServer:
 		case whole(filepath.Join(root, e.Name())):

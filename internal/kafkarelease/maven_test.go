@@ -67,6 +67,34 @@ func TestConcurrentFetchesRunMavenOnce(t *testing.T) {
 	wantEntries(t, root, 1)
 }
 
+func TestKafka3GetsTheLoggerOfItsArchive(t *testing.T) {
+	emptyCache(t)
+	fakeMaven(t, "touch libs/kafka_1.jar; grep -q slf4j-reload4j pom.xml && touch libs/reload4j.jar; true")
+	for version, want := range map[string]bool{"3.9.2": true, "4.0.0": false} {
+		home, err := Fetch(t.Context(), version, t.Logf)
+		must(t, err)
+		if has := hasJar(filepath.Join(home, Libs), "reload4j"); has != want {
+			t.Errorf("%s has reload4j: %v", version, has)
+		}
+	}
+	if fetched, _ := Fetched(); !slices.Equal(fetched, []string{"3.9.2", "4.0.0"}) {
+		t.Errorf("fetched %v", fetched)
+	}
+}
+
+func TestCachedJarsWithAnotherLoggerServeWithoutTheNetwork(t *testing.T) {
+	emptyCache(t)
+	fakeMaven(t, "touch libs/kafka_1.jar")
+	cachedHome, err := FetchPom(t.Context(), serverPom, "3.9.2", t.Logf)
+	must(t, err)
+	fakeMaven(t, "exit 1")
+	if home, err := Fetch(t.Context(), "3.9.2", t.Logf); home != cachedHome {
+		t.Errorf("got %q: %v", home, err)
+	}
+	t.Setenv("PATH", t.TempDir())
+	must(t, TryJars("3.9.2"))
+}
+
 func TestAFailedFetchLeavesNothing(t *testing.T) {
 	for script, want := range map[string]string{
 		"echo '[ERROR] Could not find artifact org.apache.kafka:kafka_2.13:jar:4.4.0'; exit 1": "has no Kafka 4.4.0",

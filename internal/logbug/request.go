@@ -2,6 +2,7 @@ package logbug
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 
@@ -11,6 +12,9 @@ import (
 var (
 	// nameWord is one word of a name in any style: ShareFetch, SHARE_FETCH or share-fetch.
 	nameWord = regexp.MustCompile(`[A-Z]?[a-z]+|[A-Z]+`)
+	// backgroundFrame is in the stack of Kafka's fetchers and cleaners. They serve no client, although
+	// their methods are named after requests.
+	backgroundFrame = regexp.MustCompile(`\.ShutdownableThread\.run\(`)
 	// controllerFault is what Kafka logs when its active controller gives up.
 	controllerFault = regexp.MustCompile(`Encountered (?:[a-z]+ )*controller fault: |Renouncing leadership`)
 )
@@ -30,7 +34,11 @@ var requestNames = sync.OnceValue(func() map[string]string {
 // if there is none. The name is only a hint, as an entry may use such a word in another sense.
 func (e Entry) Request() string {
 	const mostWords = 5
-	for _, line := range e.unpacked().Lines {
+	lines := e.unpacked().Lines
+	if slices.ContainsFunc(lines, backgroundFrame.MatchString) {
+		return ""
+	}
+	for _, line := range lines {
 		words := nameWord.FindAllString(line, -1)
 		for first := range words {
 			for end := min(first+mostWords, len(words)); end > first; end-- {
