@@ -306,6 +306,14 @@ var table = []Bug{
 		harm: triage.Hang, seen: "4.2.1", unshown: true,
 	},
 	{
+		// prepareInitProducerIdTransit gives a new id only if the producer has the id's epoch, which a
+		// timeout has raised. Kafka 4 has the same code, but does not log the exception.
+		ID: "exhausted-init", from: release{2, 5, 0}, scenario: "old-age",
+		What: "after a timeout in its last epoch, a producer's InitProducerId gets UNKNOWN_SERVER_ERROR",
+		Logs: "Cannot allocate any more producer epochs",
+		harm: triage.FailingRequest, seen: "3.9.2", safe: "start a new producer",
+	},
+	{
 		ID: "KIP-966", scenario: "last-replica",
 		What: "without eligible leader replicas, the last replica in sync leads again after a power loss. The same happens after a disk loss",
 		Sign: LossyLeader,
