@@ -40,7 +40,7 @@ func (r *Run) awaitCoordinators(ctx context.Context, open outside.Open, brokers 
 	t := &featureTrial{
 		configured: r.o.Laid != nil,
 		profile:    r.o.Server, avoids: r.o.Plan.AvoidKnownBugs, used: map[workload.Feature]error{},
-		probe: coordinator.Probe{Client: client, Survey: r.survey.Load(), Prefix: attached.Prefix(r.Desc.ID)},
+		probe: coordinator.Probe{Client: client, Survey: r.survey.Load(), Prefix: attached.Prefix(r.Desc.ID), Brokers: len(brokers)},
 	}
 	if err := t.admit(ctx, false, load.Required().Active()...); err != nil {
 		return err

@@ -158,6 +158,21 @@ func TestAnAttachedClusterIsRefusedBeforeAnythingIsMade(t *testing.T) {
 	}
 }
 
+func TestAStartedBrokerCountsBeforeMetadataListsIt(t *testing.T) {
+	_, to := serveFake(t, answers{coordinates: true, brokers: 2, internalReplicas: "3"})
+	client, err := to.Client()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	for started, isRefused := range map[int]bool{2: true, 3: false} {
+		probe := coordinator.Probe{Client: client, Needs: []workload.Feature{workload.Transactions}, Brokers: started}
+		if err := probe.Fits(t.Context()); (err != nil) != isRefused {
+			t.Errorf("with %d brokers: %v", started, err)
+		}
+	}
+}
+
 func TestACoordinatorMustWork(t *testing.T) {
 	type failing = map[kmsg.Key]*kerr.Error
 	for _, c := range []struct {

@@ -10,6 +10,8 @@ import (
 	"soak/campaign"
 	"soak/checkers"
 	"soak/history"
+	"soak/history/kafkabugs"
+	"soak/history/triage"
 	"soak/internal/clientharm"
 	"soak/internal/series"
 	"soak/results"
@@ -55,6 +57,7 @@ func outcomeOf(folder *results.Folder, r *checkers.Report, splitsLosses bool) Ou
 		}
 		o.Findings = append(o.Findings, found...)
 	}
+	o.dropFormerBugs(kafkabugs.LeftBehind(run.Server))
 	for _, f := range anomaliesOf(run, r).Failures() {
 		o.Anomalies = append(o.Anomalies, findingOf(&f, folder.Name()))
 	}
@@ -63,6 +66,24 @@ func outcomeOf(folder *results.Folder, r *checkers.Report, splitsLosses bool) Ou
 	}
 	o.isWhole = cameToItsEnd(run)
 	return o
+}
+
+// dropFormerBugs takes out the known bugs that a node has shown before its upgrade, as the hunted
+// release lacks them. A run with no other failure has no verdict, and says why. Crashes and harm to
+// data stay, since a sign can mislead.
+func (o *Outcome) dropFormerBugs(former []kafkabugs.Bug) {
+	isFormer := func(f huntreport.Finding) bool {
+		return f.Rank < triage.Crash && slices.ContainsFunc(former, func(b kafkabugs.Bug) bool { return b.ID == f.KnownBug })
+	}
+	first := slices.IndexFunc(o.Findings, isFormer)
+	if first < 0 {
+		return
+	}
+	why := "before its upgrade, a node has shown the former release's bug " + o.Findings[first].KnownBug
+	o.Findings = slices.DeleteFunc(o.Findings, isFormer)
+	if len(o.Findings) == 0 {
+		o.Verdict, o.Why = huntreport.Inconclusive, why
+	}
 }
 
 func cameToItsEnd(run *history.Run) bool {

@@ -53,6 +53,21 @@ func Of(server *history.Server) []Bug {
 	return slices.DeleteFunc(slices.Clone(table), func(b Bug) bool { return !b.protocol && !b.in(server) })
 }
 
+// LeftBehind lists the bugs that an upgrade ends: its first release has them, and its last one does
+// not. Only a node that is not upgraded yet can show them.
+func LeftBehind(server *history.Server) []Bug {
+	if server == nil || !strings.Contains(server.Version, " to ") {
+		return nil
+	}
+	versions := strings.Split(server.Version, " to ")
+	first, last := *server, *server
+	first.Version, last.Version = versions[0], versions[len(versions)-1]
+	if _, isKnown := parseRelease(last.Version); !isKnown { // it may have any bug
+		return nil
+	}
+	return slices.DeleteFunc(Of(&first), func(b Bug) bool { return b.protocol || b.arriving || b.in(&last) })
+}
+
 func (b Bug) in(s *history.Server) bool {
 	if s == nil || !s.MetadataLog && (b.kraft || !strings.EqualFold(s.Software, "Kafka")) {
 		return false

@@ -468,7 +468,7 @@ var table = []Bug{
 	},
 	{
 		// The backports have the ticket KAFKA-19439. This is the oldest release that got one.
-		ID: "KAFKA-19246", from: release{3, 9, 0}, fixed: release{4, 1, 0}, scenario: "search",
+		ID: "KAFKA-19246", from: release{3, 5, 0}, fixed: release{4, 1, 0}, scenario: "search",
 		spared: []patches{since(release{3, 9, 2}), since(release{4, 0, 2})},
 		What:   "OffsetFetch v1 loses a group's error, so the consumer follows `auto.offset.reset`",
 		Sign:   OldFetchBlank,
@@ -775,9 +775,9 @@ var table = []Bug{
 	{
 		// MemoryRecordsBuilder.appendEndTxnMarker throws an IllegalArgumentException.
 		ID: "odd-marker", from: release{3, 9, 2}, scenario: allRequests,
-		What: "WriteTxnMarkers without a producer id gets UNKNOWN_SERVER_ERROR",
+		What: "WriteTxnMarkers with a negative producer id or epoch gets UNKNOWN_SERVER_ERROR",
 		harm: triage.Harmless, seen: "4.4.0", safe: fixClient,
-		symptoms: []symptom{unknownError("WriteTxnMarkers", "ProducerID")},
+		symptoms: []symptom{unknownError("WriteTxnMarkers", "ProducerID|ProducerEpoch")},
 	},
 	{
 		ID: "invited-static", from: release{4, 0, 0}, scenario: allRequests,
@@ -796,6 +796,13 @@ var table = []Bug{
 		What: "a coordinator that resigns and returns while it loads serves half-loaded groups, whose epochs go back",
 		harm: triage.BrokenInvariant, seen: "4.4.0", command: "hunt", note: rare,
 		symptoms: []symptom{thrown("IllegalStateException", `ConsumerGroup\.addPartitionEpochs`)},
+	},
+	{
+		// The last step of the load knows of committed offsets only, and not of pending ones.
+		ID: "pending-unload", from: release{3, 9, 2}, fixed: release{4, 0, 0}, scenario: "search",
+		What: "a coordinator logs an error when it loads a deleted group that has offsets in an open transaction",
+		harm: triage.Harmless, seen: "3.9.2", note: rare,
+		symptoms: []symptom{thrown("Unexpected unload of active group", `GroupMetadataManager\.doLoadGroupsAndOffsets`)},
 	},
 	{
 		// It reads the first segment.

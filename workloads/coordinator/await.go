@@ -130,11 +130,12 @@ func (p Probe) enoughBrokers(ctx context.Context, need workload.Feature) error {
 		return nil
 	}
 	least, _ := s.Lowest(f.replicas) // any broker may be the one that has the topic created
-	if len(s.Values(f.replicas)) < len(meta.Brokers) || least.Number <= int64(len(meta.Brokers)) {
+	brokers := max(len(meta.Brokers), p.Brokers)
+	if len(s.Values(f.replicas)) < len(meta.Brokers) || least.Number <= int64(brokers) {
 		return nil
 	}
 	return &Refusal{hinted.Problem{
-		Msg:  fmt.Sprintf("the server cannot coordinate %s: %s needs %d brokers, and the cluster has %d", need, f.topic, least.Number, len(meta.Brokers)),
+		Msg:  fmt.Sprintf("the server cannot coordinate %s: %s needs %d brokers, and the cluster has %d", need, f.topic, least.Number, brokers),
 		Hint: "start more brokers, or lower their " + f.replicas,
 	}}
 }

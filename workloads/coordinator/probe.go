@@ -24,6 +24,8 @@ type Probe struct {
 	Client *kgo.Client
 	Needs  []workload.Feature
 	Prefix string // of the run's groups and transactional ids
+	// Brokers is how many the run has started, if it has. A young broker's Metadata may lack some.
+	Brokers int
 
 	Survey *survey.Survey // of the server; nil: one is taken when it is needed
 }

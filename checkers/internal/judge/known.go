@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 
+	"soak/chaos"
 	"soak/history"
 	"soak/history/kafkabugs"
 	"soak/history/traffic"
@@ -15,12 +16,16 @@ import (
 // NameKnown names the violations that have the sign of a bug that the run's server is known to
 // have. It changes no outcome. Call it once all checkers have finished.
 func (s *Shared) NameKnown(verdicts []Verdict) {
-	bugs := knownBugs(s.Run)
+	always := knownBugs(s.Run)
+	beforeUpgrade := slices.Concat(always, kafkabugs.LeftBehind(s.Run.Server))
 	run := &inquest{Shared: s, verdicts: verdicts, refusedCopies: sync.OnceValue(s.refusedCopies), changes: sync.OnceValue(s.changesByTopic)}
 	for _, verdict := range verdicts {
 		for i := range verdict.Violations {
 			x := exhibit{run, &verdict.Violations[i]}
-			found := x.finding()
+			found, bugs := x.finding(), always
+			if x.precedesUpgrade() {
+				bugs = beforeUpgrade
+			}
 			isShown := func(b kafkabugs.Bug) bool { return x.shows(b.Sign) || x.logs(b) || b.ShownBy(found) }
 			if k := slices.IndexFunc(bugs, isShown); k >= 0 {
 				x.Facts.KnownFlaw = bugs[k].ID
@@ -28,6 +33,16 @@ func (s *Shared) NameKnown(verdicts []Verdict) {
 		}
 	}
 	nameStop(verdicts)
+}
+
+// precedesUpgrade reports whether each of the violation's nodes has only run its first release.
+// An upgrade takes effect when the old process has ended. One without that evidence counts at once.
+func (x exhibit) precedesUpgrade() bool {
+	isUpgraded := func(f *history.Fault) bool {
+		isOfNode := len(Except(x.Nodes, f.Nodes)) < len(x.Nodes)
+		return f.Kind == chaos.Upgrade && isOfNode && cmp.Or(f.Effective, f.Asked) <= x.Time
+	}
+	return len(x.Nodes) > 0 && !slices.ContainsFunc(x.in.Faults(), isUpgraded)
 }
 
 // nameStop gives a cluster's stop the known bug that the stalls after it show.

@@ -80,8 +80,12 @@ func (x exhibit) stopHangsWithoutDelay() bool {
 
 func (x exhibit) oldFetchBlank() bool {
 	hasValue := func(f history.AdminFact) bool { return f.Value != "" }
-	return x.Facts.Symptom == kmsg.OffsetFetch.Name() && x.operation(func(op *history.Operation) bool {
+	isBlankLook := func(op *history.Operation) bool {
 		look, is := op.Payload().(*history.AdminOp)
 		return is && look.Request == x.Facts.Symptom && look.Version == 1 && !slices.ContainsFunc(look.Saw, hasValue)
-	})
+	}
+	isBlankResponse := func(e *traffic.Exchange) bool {
+		return e.Version == 1 && len(e.Items) == 0 && len(e.Mismatches) > 0
+	}
+	return x.Facts.Symptom == kmsg.OffsetFetch.Name() && (x.operation(isBlankLook) || x.exchange(isBlankResponse))
 }

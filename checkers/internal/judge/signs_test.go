@@ -313,6 +313,13 @@ var signCases = []struct {
 		v.Facts.Symptom = "OffsetFetch"
 		return v
 	}},
+	{"KAFKA-19246", "3.8.1 to 3.9.2", "3.9.2 to 4.1.0", func(s *signStory) judge.Violation {
+		s.fault(chaos.Upgrade).Nodes = either(s, []int32{2}, []int32{1})
+		blank := traffic.Exchange{Request: traffic.Request(kmsg.OffsetFetch), Version: 1, Mismatches: []traffic.Mismatch{{}}}
+		v := s.violation("any")
+		v.Facts.Symptom, v.Evidence = "OffsetFetch", []string{string((&traffic.Record{Exchange: &blank}).Line())}
+		return v
+	}},
 	{"KAFKA-14617", "3.4.1", "3.5.0", func(s *signStory) judge.Violation {
 		s.fault(either(s, chaos.DiskLoss, chaos.Kill))
 		s.fault(chaos.RequestDelay).Evidence = []history.Evidence{{Message: &history.LateMessage{Request: "AlterPartition"}}}
