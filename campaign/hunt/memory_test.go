@@ -315,6 +315,27 @@ func TestAnAnomalyOnABusyMachineIsARowUntilItsRunWasAlone(t *testing.T) {
 	}
 }
 
+func TestAnAnomalyWithTheNameOfAKnownBugThatHasShownIsNotRepeated(t *testing.T) {
+	s := newFakeServer(t)
+	s.change = func(task *Task, o *Outcome) {
+		if task.Seed != 1 || (task.Part != defaultPart && task.Part != upgradePart) {
+			return
+		}
+		o.Folder, o.Clean = s.newFolder(), false
+		stall := huntreport.Finding{ID: "no-progress", Rank: triage.Hang, Folder: o.Folder}
+		if task.Part == upgradePart {
+			o.Verdict, o.Anomalies = huntreport.Inconclusive, []huntreport.Finding{stall}
+			return
+		}
+		stall.KnownBug = "KAFKA-14392"
+		o.Verdict, o.Findings = huntreport.Violated, []huntreport.Finding{stall}
+	}
+	r := s.hunt(time.Hour)
+	if len(r.Failures) != 1 || slices.ContainsFunc(s.tasks, func(task *Task) bool { return task.Alone }) {
+		t.Errorf("a run was repeated alone, or the rows are %+v", r.Failures)
+	}
+}
+
 func TestOnlyWhatTheMachineMayExplainIsAnAnomaly(t *testing.T) {
 	report := &checkers.Report{Verdicts: []checkers.Verdict{{Checker: checkers.AckedRecords, Excused: []checkers.Excused{
 		{Kind: "no-progress", Excuse: "cpu-starvation", Ruling: checkers.RulingInconclusive, Example: "nothing was committed"},

@@ -94,10 +94,15 @@ func hasKey(findings []huntreport.Finding, key string) bool {
 	return slices.ContainsFunc(findings, func(f huntreport.Finding) bool { return f.Key() == key })
 }
 
-// hasShown reports whether the hunted build is VIOLATED by a failure with an anomaly's name.
+// hasShown reports whether the hunted build is VIOLATED by a failure with an anomaly's name. That
+// may be a known bug, as which no checker names an anomaly.
 func (p *Plan) hasShown(anomaly *huntreport.Finding) bool {
-	f := p.failures.byKey[anomaly.Key()]
-	return f != nil && f.wasShownBy(p.server) && f.Accepted == ""
+	for _, f := range p.failures.byKey {
+		if f.Name() == anomaly.Name() && f.wasShownBy(p.server) && f.Accepted == "" {
+			return true
+		}
+	}
+	return false
 }
 
 func (r *undecidedRun) keeps(folder string) bool {

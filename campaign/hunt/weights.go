@@ -90,7 +90,8 @@ func (p *Plan) isBehindItsRuns(part *progress) bool {
 	if part.name != randomPart || 2*p.spent(part) > p.runTime().Seconds() {
 		return false
 	}
-	lastBeginning := max(p.Time-3*part.needs(), p.Time/2)
+	// One search with its repeat alone can fill the last third.
+	lastBeginning := max(min(p.Time-3*part.needs(), p.Time*2/3), p.Time/2)
 	passed := min(1, p.now().Sub(p.began).Seconds()/lastBeginning.Seconds())
 	return float64(part.today.begun) < randomPerHour*p.Time.Hours()*passed
 }

@@ -82,7 +82,7 @@ func TestManualListsTheBugs(t *testing.T) {
 
 func TestManualCountsTheBugsInTheReadme(t *testing.T) {
 	const count = "Runs on unchanged Kafka have shown [%d bugs](docs/kafka-bugs.md). " +
-		"Of these, %d have a ticket; the rest are model-labelled.\n"
+		"Of these, %d have a ticket; the rest are model-labelled: no person has confirmed them.\n"
 	shown, tickets := countShown()
 	doctable.Check(t, "README.md", "count of bugs", fmt.Sprintf(count, shown, tickets))
 }

@@ -59,6 +59,9 @@ func TestFactsNameTheirBugAndNoNeighbour(t *testing.T) {
 		{"odd-share-offsets", "", "", facts{Request: shares, Got: unknown, Odd: "odd Partitions ([-1])"}},
 		{"", "", "", facts{Request: shares, Got: unknown, Odd: `odd Topic ("")`}},
 		{"", "", "", facts{Request: shares, Got: unknown}},
+		{"slow-share-offsets", "", "no-response.odd", facts{Request: shares, Odd: "odd Partitions ([9])"}},
+		{"", "", "no-response.plain", facts{Request: shares}},
+		{"spaced-group-setting", "", "", facts{Place: "GroupConfig.clampToMax", Received: "java.lang.NumberFormatException"}},
 		{"", "", "", facts{}},
 	} {
 		var got string

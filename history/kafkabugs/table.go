@@ -578,6 +578,13 @@ var table = []Bug{
 		},
 	},
 	{
+		// Validation trims the value, and GroupConfig.clampToRange does not.
+		ID: "spaced-group-setting", from: release{4, 3, 0},
+		What: "after a number with spaces is accepted as a group's setting, brokers apply no change to that group",
+		harm: triage.FailingRequest, seen: "4.4.0", command: sweep + "streams.session.timeout.ms", safe: "remove the spaces",
+		symptoms: []symptom{thrown("NumberFormatException", `GroupConfig\.clampTo\w+`)},
+	},
+	{
 		// They size their write buffer by the limit.
 		ID: "zero-message-size", from: release{4, 4, 0},
 		What: "with `message.max.bytes=0`, coordinators respond with UNKNOWN_SERVER_ERROR",
@@ -716,6 +723,13 @@ var table = []Bug{
 		symptoms: []symptom{unknownError("DescribeShareGroupOffsets", "Partitions")},
 	},
 	{
+		// PersisterStateManager retries UNKNOWN_TOPIC_OR_PARTITION five times, with doubling pauses.
+		ID: "slow-share-offsets", from: release{4, 2, 0}, scenario: allRequests,
+		What: "DescribeShareGroupOffsets for a missing partition takes over 30 s",
+		harm: triage.FailingRequest, seen: "4.4.0", safe: fixClient,
+		symptoms: []symptom{noResponse("DescribeShareGroupOffsets", "odd Partitions")},
+	},
+	{
 		// From version 12 on, handleTopicMetadataRequest passes a null name to the authorizer, or
 		// without one to Topic.validate.
 		ID: "null-topic", from: release{3, 9, 2}, scenario: allRequests,
@@ -729,9 +743,9 @@ var table = []Bug{
 	},
 	{
 		ID: "odd-acl-pattern", from: release{3, 9, 2}, scenario: allRequests,
-		What: "CreateACLs with the pattern MATCH gets UNKNOWN_SERVER_ERROR",
+		What: "CreateACLs with the pattern MATCH or the resource type ANY gets UNKNOWN_SERVER_ERROR",
 		harm: triage.Harmless, seen: "4.4.0", safe: fixClient,
-		symptoms: []symptom{unknownError("CreateACLs", "ResourcePatternType")},
+		symptoms: []symptom{unknownError("CreateACLs", "ResourcePatternType|ResourceType")},
 	},
 	{
 		ID: "empty-password", from: release{3, 9, 2}, scenario: allRequests,
@@ -743,7 +757,7 @@ var table = []Bug{
 		ID: "odd-batch", from: release{3, 9, 2}, scenario: allRequests,
 		What: "a batch whose records cannot be read gets UNKNOWN_SERVER_ERROR",
 		harm: triage.Harmless, seen: "4.4.0", safe: fixClient,
-		symptoms: []symptom{unknownError("Produce", `batch\.Records`)},
+		symptoms: []symptom{unknownError("Produce", `batch\.(Records|Attributes)`)},
 	},
 	{
 		ID: "null-records", from: release{3, 9, 2}, scenario: allRequests,
