@@ -17,19 +17,21 @@ import (
 	"soak/internal/hinted"
 )
 
-var (
-	//go:embed pom.xml
-	serverPom []byte
-	//go:embed pom-3.xml
-	reload4jPom []byte
-)
+//go:embed pom.xml
+var serverPom []byte
 
-// serverPomOf has the logger of the release's own archive.
+// reload4j is in the archives of Kafka 3, whose requests for a broker's loggers fail without it.
+// The log itself goes through Log4j 2 in every release, as profiles rely on that.
+const reload4j = `<dependency>
+  <groupId>ch.qos.reload4j</groupId><artifactId>reload4j</artifactId><version>1.2.25</version>
+</dependency>`
+
 func serverPomOf(version string) []byte {
-	if Before(version, 4, 0) {
-		return reload4jPom
+	if !Before(version, 4, 0) {
+		return serverPom
 	}
-	return serverPom
+	const end = "</dependencies>"
+	return bytes.Replace(serverPom, []byte(end), []byte(reload4j+end), 1)
 }
 
 // Hints for a machine that lacks a program.
@@ -52,7 +54,7 @@ func Fetch(ctx context.Context, version string, logf func(string, ...any)) (home
 	if err == nil || ctx.Err() != nil {
 		return home, err
 	}
-	// A cache from Soak 0.8 has Kafka 3 with Log4j 2. It must keep working without the network.
+	// A cache from Soak 0.8 has Kafka 3 without reload4j. It must keep working without the network.
 	if other := cacheEntry(version, serverPom); Check(version) == nil && whole(other) {
 		logf("taking %s, with which requests for a broker's loggers fail: %v", other, err)
 		return other, nil

@@ -67,9 +67,9 @@ func TestConcurrentFetchesRunMavenOnce(t *testing.T) {
 	wantEntries(t, root, 1)
 }
 
-func TestKafka3GetsTheLoggerOfItsArchive(t *testing.T) {
+func TestOnlyKafka3GetsReload4j(t *testing.T) {
 	emptyCache(t)
-	fakeMaven(t, "touch libs/kafka_1.jar; grep -q slf4j-reload4j pom.xml && touch libs/reload4j.jar; true")
+	fakeMaven(t, "touch libs/kafka_1.jar; grep -q reload4j pom.xml && touch libs/reload4j.jar; true")
 	for version, want := range map[string]bool{"3.9.2": true, "4.0.0": false} {
 		home, err := Fetch(t.Context(), version, t.Logf)
 		must(t, err)
@@ -82,7 +82,7 @@ func TestKafka3GetsTheLoggerOfItsArchive(t *testing.T) {
 	}
 }
 
-func TestCachedJarsWithAnotherLoggerServeWithoutTheNetwork(t *testing.T) {
+func TestCachedJarsWithoutReload4jServeWithoutTheNetwork(t *testing.T) {
 	emptyCache(t)
 	fakeMaven(t, "touch libs/kafka_1.jar")
 	cachedHome, err := FetchPom(t.Context(), serverPom, "3.9.2", t.Logf)
