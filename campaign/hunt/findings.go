@@ -50,14 +50,21 @@ func outcomeOf(folder *results.Folder, r *checkers.Report, splitsLosses bool) Ou
 		o.Verdict, o.Why = huntreport.Inconclusive, r.Sentence
 	}
 	o.Why = words.Shorten(o.Why, sentenceLength)
+	formerBug := ""
 	for _, f := range r.Failures() {
+		if isOfFormerRelease(&f, r, run.Server) {
+			formerBug = f.Root.Facts.KnownFlaw
+			continue
+		}
 		found := []huntreport.Finding{findingOf(&f, folder.Name())}
 		if splitsLosses {
 			found = byCause(found[0], causesOf(&f, r, faults))
 		}
 		o.Findings = append(o.Findings, found...)
 	}
-	o.dropFormerBugs(kafkabugs.LeftBehind(run.Server))
+	if formerBug != "" && len(o.Findings) == 0 {
+		o.Verdict, o.Why = huntreport.Inconclusive, "before its upgrade, a node has shown the former release's bug "+formerBug
+	}
 	for _, f := range anomaliesOf(run, r).Failures() {
 		o.Anomalies = append(o.Anomalies, findingOf(&f, folder.Name()))
 	}
@@ -68,22 +75,21 @@ func outcomeOf(folder *results.Folder, r *checkers.Report, splitsLosses bool) Ou
 	return o
 }
 
-// dropFormerBugs takes out the known bugs that a node has shown before its upgrade, as the hunted
-// release lacks them. A run with no other failure has no verdict, and says why. Crashes and harm to
-// data stay, since a sign can mislead.
-func (o *Outcome) dropFormerBugs(former []kafkabugs.Bug) {
-	isFormer := func(f huntreport.Finding) bool {
-		return f.Rank < triage.Crash && slices.ContainsFunc(former, func(b kafkabugs.Bug) bool { return b.ID == f.KnownBug })
+// isOfFormerRelease reports whether each violation of a failure is a known bug that a node has
+// shown before its upgrade. Crashes and harm to data never are, since a sign can mislead.
+func isOfFormerRelease(f *checkers.Failure, r *checkers.Report, server *history.Server) bool {
+	former := kafkabugs.LeftBehind(server)
+	var named int64
+	for _, verdict := range r.Verdicts {
+		for i := range verdict.Violations {
+			v := &verdict.Violations[i]
+			isShown := func(b kafkabugs.Bug) bool { return b.ID == v.Facts.KnownFlaw }
+			if f.Has(verdict.Checker, v) && slices.ContainsFunc(former, isShown) {
+				named++
+			}
+		}
 	}
-	first := slices.IndexFunc(o.Findings, isFormer)
-	if first < 0 {
-		return
-	}
-	why := "before its upgrade, a node has shown the former release's bug " + o.Findings[first].KnownBug
-	o.Findings = slices.DeleteFunc(o.Findings, isFormer)
-	if len(o.Findings) == 0 {
-		o.Verdict, o.Why = huntreport.Inconclusive, why
-	}
+	return named > 0 && named == f.Violations && f.Rank < triage.Crash
 }
 
 func cameToItsEnd(run *history.Run) bool {

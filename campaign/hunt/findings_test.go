@@ -1,37 +1,34 @@
 package hunt
 
 import (
-	"strings"
 	"testing"
 
+	"soak/checkers"
 	"soak/history"
-	"soak/history/kafkabugs"
-	"soak/history/triage"
-	"soak/results/huntreport"
 )
 
-func TestAKnownBugOfTheFormerReleaseAccusesNoUpgrade(t *testing.T) {
-	fixed := huntreport.Finding{KnownBug: "KAFKA-19246", Rank: triage.FailingRequest}
-	grave := huntreport.Finding{KnownBug: fixed.KnownBug, Rank: triage.Loss}
-	unfixed := huntreport.Finding{KnownBug: "zombie-commit"}
+func TestOnlyAFailureThatIsWhollyTheFormerReleasesAccusesNoUpgrade(t *testing.T) {
+	const fixed, upgrade, wrong = "KAFKA-19246", "3.8.1 to 3.9.2", "wrong-response"
 	for _, c := range []struct {
-		versions string
-		findings []huntreport.Finding
-		wantLeft int
+		versions, kind string
+		bugs           []string // of each violation
+		want           bool
 	}{
-		{"3.8.1 to 3.9.2", []huntreport.Finding{fixed}, 0},
-		{"3.8.1 to 3.9.2", []huntreport.Finding{fixed, {}}, 1},
-		{"3.8.1 to 3.9.2", []huntreport.Finding{unfixed}, 1},
-		{"3.8.1 to 3.9.2", []huntreport.Finding{grave}, 1},
-		{"3.8.1 to 3.9.1", []huntreport.Finding{fixed}, 1},
-		{"3.8.1 to 4.5.0-SNAPSHOT", []huntreport.Finding{fixed}, 1},
-		{"3.8.1", []huntreport.Finding{fixed}, 1},
+		{upgrade, wrong, []string{fixed, fixed}, true},
+		{upgrade, wrong, []string{fixed, ""}, false},
+		{upgrade, wrong, []string{"zombie-commit"}, false},
+		{upgrade, "offset-commit-lost", []string{fixed}, false},
+		{"3.8.1 to 3.9.1", wrong, []string{fixed}, false},
+		{"3.8.1 to 4.5.0-SNAPSHOT", wrong, []string{fixed}, false},
+		{"3.8.1", wrong, []string{fixed}, false},
 	} {
-		o := Outcome{Verdict: huntreport.Violated, Findings: c.findings}
-		o.dropFormerBugs(kafkabugs.LeftBehind(&history.Server{MetadataLog: true, Version: c.versions}))
-		isExcused := o.Verdict == huntreport.Inconclusive && strings.HasSuffix(o.Why, fixed.KnownBug)
-		if len(o.Findings) != c.wantLeft || isExcused != (c.wantLeft == 0) {
-			t.Errorf("%s: %+v", c.versions, o)
+		verdict := checkers.Verdict{Checker: checkers.Responses, Outcome: checkers.Violated}
+		for _, bug := range c.bugs {
+			verdict.Violations = append(verdict.Violations, checkers.Violation{Kind: c.kind, Facts: checkers.Facts{KnownFlaw: bug}})
+		}
+		r := &checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{verdict}}
+		if got := isOfFormerRelease(&r.Failures()[0], r, &history.Server{MetadataLog: true, Version: c.versions}); got != c.want {
+			t.Errorf("%+v: got %v", c, got)
 		}
 	}
 }

@@ -315,24 +315,25 @@ func TestAnAnomalyOnABusyMachineIsARowUntilItsRunWasAlone(t *testing.T) {
 	}
 }
 
-func TestAnAnomalyWithTheNameOfAKnownBugThatHasShownIsNotRepeated(t *testing.T) {
-	s := newFakeServer(t)
-	s.change = func(task *Task, o *Outcome) {
-		if task.Seed != 1 || (task.Part != defaultPart && task.Part != upgradePart) {
-			return
+func TestAKnownBugStandsForAnAnomalyOfItsNameOnlyWithoutABaseline(t *testing.T) {
+	for isRepeated, s := range map[bool]*fakeServer{false: newFakeServer(t), true: withBaseline(t, nil, nil)} {
+		s.change = func(task *Task, o *Outcome) {
+			stall := huntreport.Finding{ID: "no-progress", Rank: triage.Hang}
+			switch {
+			case task.kind() == defaultPart:
+				o.Folder, o.Clean = s.newFolder(), false
+				stall.Folder, stall.KnownBug = o.Folder, "KAFKA-14392"
+				o.Verdict, o.Findings = huntreport.Violated, []huntreport.Finding{stall}
+			case task.Part == randomPart && task.Seed == 1 && !task.surveys():
+				o.Folder, o.Clean = s.newFolder(), false
+				stall.Folder = o.Folder
+				o.Verdict, o.Anomalies = huntreport.Inconclusive, []huntreport.Finding{stall}
+			}
 		}
-		o.Folder, o.Clean = s.newFolder(), false
-		stall := huntreport.Finding{ID: "no-progress", Rank: triage.Hang, Folder: o.Folder}
-		if task.Part == upgradePart {
-			o.Verdict, o.Anomalies = huntreport.Inconclusive, []huntreport.Finding{stall}
-			return
+		r := s.hunt(time.Hour)
+		if slices.ContainsFunc(s.tasks, func(task *Task) bool { return task.Alone }) != isRepeated {
+			t.Errorf("a repeat alone is due: %v; the rows are %+v", isRepeated, r.Failures)
 		}
-		stall.KnownBug = "KAFKA-14392"
-		o.Verdict, o.Findings = huntreport.Violated, []huntreport.Finding{stall}
-	}
-	r := s.hunt(time.Hour)
-	if len(r.Failures) != 1 || slices.ContainsFunc(s.tasks, func(task *Task) bool { return task.Alone }) {
-		t.Errorf("a run was repeated alone, or the rows are %+v", r.Failures)
 	}
 }
 

@@ -95,10 +95,12 @@ func hasKey(findings []huntreport.Finding, key string) bool {
 }
 
 // hasShown reports whether the hunted build is VIOLATED by a failure with an anomaly's name. That
-// may be a known bug, as which no checker names an anomaly.
+// may be a known bug, as which no checker names an anomaly. Beside a baseline it may not, since an
+// old bug does not fail the hunt.
 func (p *Plan) hasShown(anomaly *huntreport.Finding) bool {
 	for _, f := range p.failures.byKey {
-		if f.Name() == anomaly.Name() && f.wasShownBy(p.server) && f.Accepted == "" {
+		isAlike := f.Name() == anomaly.Name() && (p.baseline == nil || f.Key() == anomaly.Key())
+		if isAlike && f.wasShownBy(p.server) && f.Accepted == "" {
 			return true
 		}
 	}

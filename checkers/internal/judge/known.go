@@ -35,14 +35,14 @@ func (s *Shared) NameKnown(verdicts []Verdict) {
 	nameStop(verdicts)
 }
 
-// precedesUpgrade reports whether each of the violation's nodes has only run its first release.
-// An upgrade takes effect when the old process has ended. One without that evidence counts at once.
+// precedesUpgrade reports whether the nodes at fault have only run their first release. If they are
+// not known, that must be true of all. An upgrade takes effect when the old process has ended.
 func (x exhibit) precedesUpgrade() bool {
-	isUpgraded := func(f *history.Fault) bool {
-		isOfNode := len(Except(x.Nodes, f.Nodes)) < len(x.Nodes)
-		return f.Kind == chaos.Upgrade && isOfNode && cmp.Or(f.Effective, f.Asked) <= x.Time
-	}
-	return len(x.Nodes) > 0 && !slices.ContainsFunc(x.in.Faults(), isUpgraded)
+	atFault := x.Facts.AtFault
+	return !slices.ContainsFunc(x.in.Faults(), func(f *history.Fault) bool {
+		mayBeAtFault := len(atFault) == 0 || len(Except(atFault, f.Nodes)) < len(atFault)
+		return f.Kind == chaos.Upgrade && mayBeAtFault && cmp.Or(f.Effective, f.Asked) <= x.Time
+	})
 }
 
 // nameStop gives a cluster's stop the known bug that the stalls after it show.

@@ -317,8 +317,13 @@ var signCases = []struct {
 		s.fault(chaos.Upgrade).Nodes = either(s, []int32{2}, []int32{1})
 		blank := traffic.Exchange{Request: traffic.Request(kmsg.OffsetFetch), Version: 1, Mismatches: []traffic.Mismatch{{}}}
 		v := s.violation("any")
-		v.Facts.Symptom, v.Evidence = "OffsetFetch", []string{string((&traffic.Record{Exchange: &blank}).Line())}
+		v.Facts.Symptom, v.Facts.AtFault = "OffsetFetch", v.Nodes
+		v.Evidence = []string{string((&traffic.Record{Exchange: &blank}).Line())}
 		return v
+	}},
+	{"KAFKA-15665", "3.7.2 to 3.8.1", "", func(s *signStory) judge.Violation {
+		s.fault(either(s, chaos.Kill, chaos.Upgrade)).Nodes = []int32{2} // it may be the controller
+		return s.violation(judge.KindMoveBelowMinISR)
 	}},
 	{"KAFKA-14617", "3.4.1", "3.5.0", func(s *signStory) judge.Violation {
 		s.fault(either(s, chaos.DiskLoss, chaos.Kill))
