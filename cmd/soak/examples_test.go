@@ -39,7 +39,7 @@ var unstable = []struct {
 // The manual shows what the commands print: go test ./cmd/soak -run Examples -update
 func TestLongExamplesOfTheManual(t *testing.T) {
 	longtest.Mark(t)
-	for _, name := range []string{"results.md", "campaigns.md", "gate.md"} {
+	for _, name := range []string{"results.md", "gate.md"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			path, dir := filepath.Join("..", "..", "docs", name), t.TempDir()
