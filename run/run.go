@@ -54,6 +54,8 @@ type Run struct {
 
 	loadFrom *scenario.Scenario // that the user gave an attached run; nil: none
 
+	threadNotes atomic.Pointer[[]string] // where the threads of an unrecovered cluster have waited
+
 	lacks atomic.Pointer[map[string]string] // why a profile's server cannot have optional workloads, by their names
 	// failing are the features that it advertises, and that do not work. It is set before lacks.
 	failing atomic.Pointer[[]history.Obstacle]

@@ -181,6 +181,7 @@ func (c *watched) Close(ctx context.Context) error {
 		}
 	}
 	c.mu.Unlock()
+	c.dumpThreadsIfUnrecovered(ctx)
 	defer c.polls.Wait() // afterwards, as a poll may hang on a node until that has ended
 	return c.Cluster.Close(ctx)
 }

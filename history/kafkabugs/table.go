@@ -52,6 +52,7 @@ const (
 	OldKeyStays    Sign = "no change reaches a broker once the controller distrusts its first certificate"
 
 	LastEpochUnfenced Sign = "UNKNOWN_SERVER_ERROR for InitProducerId, in a run with aged ids"
+	RotationForgotten Sign = "INVALID_PRODUCER_ID_MAPPING for EndTxn in the epoch 32,766, after a restart"
 	BeyondLastEpoch   Sign = "UNKNOWN_SERVER_ERROR for EndTxn in the epoch 32,767"
 
 	FencingHidden Sign = "INVALID_TXN_STATE for a write whose producer was at most fenced"
@@ -299,11 +300,10 @@ var table = []Bug{
 		harm: triage.Loss, seen: "4.4.0", safe: "three replicas make it rare",
 	},
 	{
-		// A run has shown it only in a build whose ids begin at the epoch 32,600.
 		ID: "KAFKA-20090", from: release{4, 0, 1}, fixed: release{4, 3, 0}, scenario: "old-age",
 		What: "a late abort after a timeout in the last epoch gives the producer an epoch in which it cannot commit",
-		Sign: BeyondLastEpoch,
-		harm: triage.Hang, seen: "4.2.1", unshown: true,
+		Sign: BeyondLastEpoch, Logs: "Cannot fence producer with epoch",
+		harm: triage.Hang, seen: "4.2.0", note: rare,
 	},
 	{
 		// prepareInitProducerIdTransit gives a new id only if the producer has the id's epoch, which a
@@ -312,6 +312,28 @@ var table = []Bug{
 		What: "after a timeout in its last epoch, a producer's InitProducerId gets UNKNOWN_SERVER_ERROR",
 		Logs: "Cannot allocate any more producer epochs",
 		harm: triage.FailingRequest, seen: "3.9.2", safe: "start a new producer",
+	},
+	{
+		// TransactionLog does not store the previous producer id.
+		ID: "unstored-rotation", from: release{4, 2, 0}, fixed: release{4, 3, 0}, scenario: "old-age --nodes 1",
+		What: "after a restart, the repeated commit of a producer's last epoch gets a fatal error",
+		Sign: RotationForgotten,
+		harm: triage.FailingRequest, seen: "4.2.0",
+	},
+	{
+		// SharePartition completes a future under its write lock. A hunt has met such a broker, but
+		// without a thread dump.
+		ID: "KAFKA-20505", from: release{4, 2, 0}, fixed: release{4, 3, 0}, spared: []patches{since(release{4, 2, 1})},
+		What: "share consumers deadlock a broker, which then serves nobody",
+		harm: triage.Stop, seen: "4.2.0", command: "hunt", unshown: true,
+		symptoms: []symptom{thrown("wait for each other's locks.*SharePartition", "")},
+	},
+	{
+		// The metadata loader waits for the group coordinator's write, which waits for an ISR that only
+		// newer metadata can restore. Its thread dump shows that, and no violation does.
+		ID: "blocking-deletion", from: release{4, 2, 0},
+		What: "while the offsets log cannot commit, each deleted topic holds up a broker's metadata for 5 s, so replicas may never rejoin",
+		harm: triage.Stop, seen: "4.2.0", command: "hunt", note: "rarely, and unnamed", safe: "delete no topics during an outage",
 	},
 	{
 		ID: "KIP-966", scenario: "last-replica",

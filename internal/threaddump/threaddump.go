@@ -25,7 +25,7 @@ var (
 	// goLock matches the states of a goroutine that another one holds up. Idle goroutines wait in
 	// select, in I/O, or for a channel's next value.
 	goLock   = regexp.MustCompile(`^(sync\.(RW)?Mutex|semacquire|chan send)`)
-	javaLock = regexp.MustCompile(`State: BLOCKED|parking to wait for .*Reentrant(ReadWrite)?Lock\$`)
+	javaLock = regexp.MustCompile(`State: BLOCKED|parking to wait for .*(Reentrant(ReadWrite)?Lock|CompletableFuture)\$`)
 	// libraryFrame belongs to the runtime, so it says nothing about the server.
 	libraryFrame = regexp.MustCompile(`^(runtime|sync|internal|java|jdk|sun|scala)[./]`)
 )

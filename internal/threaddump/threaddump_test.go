@@ -39,6 +39,11 @@ const javaDump = `"main" #1 prio=5 tid=0x1 nid=0x2 waiting on condition
 JNI global refs: 15, weak refs: 0
 `
 
+const waitsForFuture = `"loader" #26 prio=5 waiting on condition
+	- parking to wait for  <0x3> (a java.util.concurrent.CompletableFuture$Signaller)
+	at kafka.Groups.onDeleted(Groups.java:2)
+`
+
 func read(text string) *Reader {
 	var r Reader
 	for line := range strings.SplitSeq(text, "\n") {
@@ -52,6 +57,7 @@ func TestTheSummaryNamesWhereThreadsAreBlocked(t *testing.T) {
 		goDump:                      "1 of 2 threads are blocked in log.(*Writer).Append",
 		javaDump:                    "1 of 3 threads are blocked in kafka.cluster.Partition.shrink, and 1 in kafka.log.Log.append",
 		"goroutine 1 [select]:\n":   "none of 1 threads waits for a lock",
+		waitsForFuture:              "1 of 1 threads are blocked in kafka.Groups.onDeleted",
 		"Quit (core dumped)\nbye\n": "",
 	} {
 		r := read(text)

@@ -67,6 +67,7 @@ var signs = map[kafkabugs.Sign]func(exhibit) bool{
 	kafkabugs.OldKeyStays: exhibit.oldKeyStays,
 
 	kafkabugs.LastEpochUnfenced: exhibit.lastEpochUnfenced,
+	kafkabugs.RotationForgotten: exhibit.rotationForgotten,
 	kafkabugs.BeyondLastEpoch:   exhibit.beyondLastEpoch,
 
 	kafkabugs.FencingHidden: exhibit.fencingHidden,

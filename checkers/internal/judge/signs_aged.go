@@ -4,6 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/chaos"
 	"soak/history"
 	"soak/history/traffic"
 )
@@ -22,6 +23,14 @@ func (x exhibit) beyondLastEpoch() bool {
 	}
 	// The coordinator cannot fence that epoch either, so the producer's successors fail as well.
 	return x.orItsHang(commitFails) || x.lastEpochUnfenced() && x.beside(commitFails)
+}
+
+func (x exhibit) rotationForgotten() bool {
+	restarts := func(f *history.Fault) bool { return chaos.KindOf(f.Kind).Restarts() }
+	return x.after(restarts) && x.exchange(func(e *traffic.Exchange) bool {
+		isOfLastEpoch := e.Producer.Epoch == history.LastEpoch
+		return e.Is(kmsg.EndTxn) && isOfLastEpoch && e.Code == kerr.InvalidProducerIDMapping.Code
+	})
 }
 
 // orItsHang is true in a run with aged ids for a violation with a sign, and for transactions that

@@ -148,6 +148,16 @@ var signCases = []struct {
 		commit := s.does(&history.TxnRequestOp{Attempt: history.Attempt{Request: history.RequestEndTxn, Code: -1}, TransactionalID: "t", Sent: sent})
 		return s.violation(judge.KindUnexpected, commit)
 	}},
+	{"unstored-rotation", "4.2.0", "4.3.0", func(s *signStory) judge.Violation {
+		s.fault(either(s, chaos.Kill, chaos.Pause))
+		refused := traffic.Exchange{
+			Request: traffic.Request(kmsg.EndTxn), Code: kerr.InvalidProducerIDMapping.Code,
+			Producer: history.ProducerEpoch{Epoch: history.LastEpoch},
+		}
+		v := s.violation("any")
+		v.Evidence = []string{string((&traffic.Record{Exchange: &refused}).Line())}
+		return v
+	}},
 	{"KAFKA-15665", "3.7.2", "3.8.0", func(s *signStory) judge.Violation {
 		return s.violation(either(s, judge.KindMoveBelowMinISR, judge.KindMoveStuck))
 	}},
