@@ -29,6 +29,7 @@ const (
 	AbortFenced         Sign = "PRODUCER_FENCED for an abort, in an epoch in which no request has succeeded"
 	TrimmedLeftOut      Sign = "a former leader stays out of sync in the topic whose first batch `census` has deleted in part"
 	NewLeaderBehind     Sign = "only another broker had shown a higher offset, and no record is lost"
+	ReadAfterKill       Sign = "a broker that was just killed serves a record of a recreated topic that is then replaced"
 	BlankOnce           Sign = "the broker that acknowledged the commit gives no offset, once"
 	BriefCoordinator    Sign = "one wrong response, from a broker that has just led the group's log for under 5 s"
 
@@ -336,6 +337,13 @@ var table = []Bug{
 		harm: triage.Stop, seen: "4.2.0", command: "hunt", note: "rarely, and unnamed", safe: "delete no topics during an outage",
 	},
 	{
+		// The checkpoint of high watermarks knows partitions by name, and is written every 5 s.
+		ID: "revived-watermark", from: release{3, 9, 2}, scenario: "full",
+		What: "a leader that is killed just after its topic was recreated takes the old topic's high watermark, and serves uncommitted records",
+		Sign: ReadAfterKill,
+		harm: triage.WrongData, seen: "4.4.0", note: rare, safe: "give a new topic a new name",
+	},
+	{
 		ID: "KIP-966", scenario: "last-replica",
 		What: "without eligible leader replicas, the last replica in sync leads again after a power loss. The same happens after a disk loss",
 		Sign: LossyLeader,
@@ -380,7 +388,7 @@ var table = []Bug{
 	{
 		// It was seen from 4.3.1 on. SharePartition.maybeInitialize is the same in 4.2.0.
 		ID: "unstored-start", from: release{4, 2, 0}, scenario: "share-idle",
-		What: "a share group under `latest` forgets where it began in an idle partition, and skips records",
+		What: "a share group under `latest` stores no start in an idle partition, so it skips records when the leader changes or all members return",
 		Sign: UnstoredSkipped, Triggers: []Trigger{IdleUnderLatest},
 		harm: triage.Loss, seen: "4.4.0", safe: earliest,
 	},

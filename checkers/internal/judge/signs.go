@@ -22,6 +22,7 @@ import (
 // wrong name makes a user dismiss a new bug.
 var signs = map[kafkabugs.Sign]func(exhibit) bool{
 	kafkabugs.DottedTopicFails:    exhibit.dottedTopicFails,
+	kafkabugs.ReadAfterKill:       exhibit.readAfterKill,
 	kafkabugs.WaitsForController:  exhibit.waitsForController,
 	kafkabugs.RecreatedLeftOut:    exhibit.recreatedLeftOut,
 	kafkabugs.LateWriteStays:      exhibit.lateWriteStays,
@@ -179,6 +180,16 @@ func (x exhibit) cites(step history.ShareStep) bool {
 	return x.operation(func(op *history.Operation) bool {
 		p, is := op.Payload().(*history.ShareStepOp)
 		return is && p.Step == step
+	})
+}
+
+func (x exhibit) readAfterKill() bool {
+	return x.is(KindIncarnationLost) && x.operation(func(op *history.Operation) bool {
+		_, isRead := op.Payload().(*history.IncarnationReadOp)
+		return isRead && x.after(func(f *history.Fault) bool {
+			hasJustEnded := f.Asked <= op.Invoke && op.Invoke <= f.Healed+briefly
+			return f.Kind == chaos.Kill && slices.Contains(f.Nodes, op.Node) && hasJustEnded
+		})
 	})
 }
 

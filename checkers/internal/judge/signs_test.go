@@ -148,6 +148,11 @@ var signCases = []struct {
 		commit := s.does(&history.TxnRequestOp{Attempt: history.Attempt{Request: history.RequestEndTxn, Code: -1}, TransactionalID: "t", Sent: sent})
 		return s.violation(judge.KindUnexpected, commit)
 	}},
+	{"revived-watermark", "4.4.0", "", func(s *signStory) judge.Violation {
+		s.fault(chaos.Kill).Healed = s.Tick()
+		s.Now += either(s, 0, 10*judgetest.Second)
+		return s.violation(judge.KindIncarnationLost, s.does(&history.IncarnationReadOp{TopicPartition: signed, TopicID: "a"}))
+	}},
 	{"unstored-rotation", "4.2.0", "4.3.0", func(s *signStory) judge.Violation {
 		s.fault(either(s, chaos.Kill, chaos.Pause))
 		refused := traffic.Exchange{
