@@ -17,7 +17,7 @@ import (
 // have. It changes no outcome. Call it once all checkers have finished.
 func (s *Shared) NameKnown(verdicts []Verdict) {
 	always := knownBugs(s.Run)
-	beforeUpgrade := slices.Concat(always, kafkabugs.LeftBehind(s.Run.Server))
+	beforeUpgrade := slices.Concat(always, formerBugs(s.Run))
 	run := &inquest{Shared: s, verdicts: verdicts, refusedCopies: sync.OnceValue(s.refusedCopies), changes: sync.OnceValue(s.changesByTopic)}
 	for _, verdict := range verdicts {
 		for i := range verdict.Violations {

@@ -213,6 +213,9 @@ func SituationBounds(run *history.Run) situation.Bounds {
 // knownBugs are those that the run's server has in its release.
 func knownBugs(run *history.Run) []kafkabugs.Bug { return kafkabugs.Of(run.Server) }
 
+// formerBugs are those that the run's server has only before its upgrade.
+func formerBugs(run *history.Run) []kafkabugs.Bug { return kafkabugs.LeftBehind(run.Server) }
+
 // Software names the server, unless it is the reference broker.
 func Software(run *history.Run) (name string, named bool) {
 	switch {
