@@ -2,9 +2,6 @@ package run
 
 import (
 	"context"
-	"slices"
-	"strings"
-	"sync"
 
 	"soak/chaos"
 )
@@ -20,26 +17,9 @@ func (c *watched) dumpThreadsIfUnrecovered(ctx context.Context) {
 	if r.loop == nil || r.loop.Unrecovered() == "" || r.o.round != nil {
 		return
 	}
-	notes := dumpThreads(ctx, c.Cluster, r.o.Plan.Nodes+r.o.Plan.Controllers)
-	r.threadNotes.Store(&notes)
-}
-
-// dumpThreads says where the threads of each node wait. It asks all at once, as the end of one node
-// may free the others.
-func dumpThreads(ctx context.Context, cluster chaos.Cluster, nodes int) []string {
-	notes := make([][]string, nodes)
-	var dumps sync.WaitGroup
-	for i := range nodes {
-		kill := chaos.Spec{ID: lastKillsFrom + i, Kind: chaos.Kill, Nodes: []int32{int32(i + 1)}, DumpThreads: true}
-		dumps.Go(func() {
-			evidence, _ := cluster.Inject(ctx, kill) // a node may be down, and the cluster is removed next
-			for _, e := range evidence {
-				if strings.HasPrefix(e.What, chaos.ThreadsEvidence) {
-					notes[i] = append(notes[i], e.What)
-				}
-			}
-		})
+	var kills []chaos.Spec
+	for i := range r.o.Plan.Nodes + r.o.Plan.Controllers {
+		kills = append(kills, chaos.Spec{ID: lastKillsFrom + i, Kind: chaos.Kill, Nodes: []int32{int32(i + 1)}})
 	}
-	dumps.Wait()
-	return slices.Concat(notes...)
+	r.threadNotes.Store(new(chaos.KillAfterDumps(ctx, c.Cluster, kills)))
 }

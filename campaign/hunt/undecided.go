@@ -94,9 +94,9 @@ func hasKey(findings []huntreport.Finding, key string) bool {
 	return slices.ContainsFunc(findings, func(f huntreport.Finding) bool { return f.Key() == key })
 }
 
-// hasShown reports whether the hunted build is VIOLATED by a failure with an anomaly's name. That
-// may be a known bug, as which no checker names an anomaly. Beside a baseline it may not, since an
-// old bug does not fail the hunt.
+// hasShown reports whether the hunted build is VIOLATED by a failure with an anomaly's name. An
+// anomaly never names a known bug, so a known bug of the same name counts too. Beside a baseline it
+// does not, since an old bug does not fail the hunt.
 func (p *Plan) hasShown(anomaly *huntreport.Finding) bool {
 	for _, f := range p.failures.byKey {
 		isAlike := f.Name() == anomaly.Name() && (p.baseline == nil || f.Key() == anomaly.Key())

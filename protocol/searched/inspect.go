@@ -164,21 +164,13 @@ func (r *Real) DumpThreads(ctx context.Context) (sentences []string) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, stopWithin)
 	defer cancel()
-	// All at once: the end of one node may free the others, or make them panic.
-	evidence := make([][]history.Evidence, r.nodes.Config.Nodes)
-	var dumps sync.WaitGroup
-	for i, node := range numbers(len(evidence)) {
-		fault := r.fault(chaos.Kill, node)
-		fault.DumpThreads = true
-		r.down[node] = fault.ID
-		dumps.Go(func() { evidence[i], _ = r.nodes.cluster.Inject(ctx, fault) }) // the nodes are replaced in any case
+	var kills []chaos.Spec
+	for _, node := range numbers(r.nodes.Config.Nodes) {
+		kill := r.fault(chaos.Kill, node)
+		r.down[node] = kill.ID
+		kills = append(kills, kill)
 	}
-	dumps.Wait()
-	for _, e := range slices.Concat(evidence...) {
-		if strings.HasPrefix(e.What, chaos.ThreadsEvidence) {
-			sentences = append(sentences, e.What)
-		}
-	}
+	sentences = chaos.KillAfterDumps(ctx, r.nodes.cluster, kills)
 	r.hasStopped = true
 	return append(sentences, fmt.Sprintf("the folder stop-%d has the logs of these nodes", r.nodes.restarts+1))
 }

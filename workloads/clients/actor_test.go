@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
@@ -72,9 +71,12 @@ func TestAProgramThatEndsByItselfIsNotedAndRestartedAFewTimes(t *testing.T) {
 		if err := p.keepRunning(); err != nil {
 			t.Fatal(err)
 		}
-		// Its group is behind for a reason that is not the server's.
-		for p.cmd != nil && !a.hasEndedProgram(g) {
-			time.Sleep(time.Millisecond)
+		if p.cmd == nil {
+			continue
+		}
+		p.ended <- <-p.ended // it awaits the end, and leaves that for the next turn
+		if !a.hasEndedProgram(g) {
+			t.Error("the server would be blamed for its group")
 		}
 	}
 	if len(notes) != mostRestarts+1 || !strings.HasSuffix(notes[0], "it does not compile") {
