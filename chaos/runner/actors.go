@@ -120,6 +120,7 @@ func (s *shell) env(c workload.Configured) *workload.Env {
 		env.Prefix = a.Prefix + env.Prefix
 	}
 	env.RunHash, env.LaggingReads = s.o.Run.RunHash, s.o.Run.Outside()
+	env.Load = plannedLoad(s.o.Run)
 	env.Security = s.o.Security
 	env.Connector, _ = s.clients.(workload.Connector)
 	env.Note = func(format string, args ...any) { s.in.put(noted(fmt.Sprintf(format, args...))) }
@@ -136,6 +137,11 @@ func (s *shell) env(c workload.Configured) *workload.Env {
 		s.in.put(acted{op})
 	}
 	return env
+}
+
+// plannedLoad is a run's duration, or else the time of the intervals that it must count.
+func plannedLoad(r *history.Run) time.Duration {
+	return time.Duration(cmp.Or(r.Duration, int64(r.Minimums.Intervals)*r.ElectionInterval))
 }
 
 // recordable refuses an operation that would make the run unreadable, or that no checker would see.

@@ -68,7 +68,7 @@ func (a *actor) Run(ctx context.Context) error {
 			if err := g.fill(); err != nil || g.ChangeEvery == 0 {
 				return err
 			}
-			return g.churn(ctx, g.Schedule(a.env.Seed))
+			return g.churn(ctx, g.Schedule(a.env.Seed).Within(a.env.Load))
 		})
 	}
 	close(a.started)

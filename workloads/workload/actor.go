@@ -44,6 +44,7 @@ type Env struct {
 	Seed   uint64
 	Topics []history.TopicInfo // the record topics: the only ones to use on an attached cluster
 	Prefix string              // "soak-RUN-": begins the names of groups and transactional ids
+	Load   time.Duration       // about how long the load lasts; 0: not known
 
 	RunHash      uint64 // in the header of every value of the record topics
 	LaggingReads bool   // a broker may answer with old metadata

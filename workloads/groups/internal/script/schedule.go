@@ -30,6 +30,8 @@ type Schedule struct {
 	group *Group
 	rand  *gen.Rand
 	deck  []history.MemberChange
+
+	firstRest time.Duration // the most before the first episode; 0: as before any other
 }
 
 // Schedule is for a group whose members change.
@@ -42,6 +44,13 @@ func (g *Group) Schedule(seed uint64) *Schedule {
 	}
 }
 
+// Within begins the first episode in the first third of a load, so that a short run has a
+// rebalance to judge. A load of 0 is one of unknown length.
+func (s *Schedule) Within(load time.Duration) *Schedule {
+	s.firstRest = load / 3
+	return s
+}
+
 // Next draws an episode.
 func (s *Schedule) Next() Episode {
 	if len(s.deck) == 0 { // dealt in rounds, so that no run lacks a kind by chance
@@ -50,6 +59,10 @@ func (s *Schedule) Next() Episode {
 	g, card := s.group, s.rand.Intn(len(s.deck))
 	e := Episode{Rest: s.between(g.ChangeEvery/2, g.ChangeEvery*3/2), Seat: s.rand.Intn(g.Members), Change: s.deck[card]}
 	s.deck = slices.Delete(s.deck, card, card+1)
+	if s.firstRest > 0 {
+		e.Rest = min(e.Rest, s.firstRest)
+		s.firstRest = 0
+	}
 	if g.Session > LongestSession { // a silent member would hold its partitions past the run's end
 		e.Change = history.MemberLeft
 	}

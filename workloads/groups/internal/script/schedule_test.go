@@ -69,3 +69,20 @@ func TestMembersWithVeryLongSessionsOnlyLeave(t *testing.T) {
 		}
 	}
 }
+
+func TestAShortLoadOutlastsTheSessionOfItsFirstStalledMember(t *testing.T) {
+	const load = 10 * time.Second
+	g := &Group{Flavour: "eager", Members: 2, ChangeEvery: load, Session: 2 * time.Second}
+	for seed := range uint64(100) {
+		short, long := g.Schedule(seed).Within(load), g.Schedule(seed).Within(time.Minute)
+		if first := short.Next(); first.Rest+g.Session > load*2/3 {
+			t.Errorf("seed %d: the group has no time to rebalance: %+v", seed, first)
+		}
+		if got, want := long.Next(), g.Schedule(seed).Next(); got != want {
+			t.Errorf("seed %d: a long load begins with %+v, want %+v", seed, got, want)
+		}
+		if got, want := short.Next(), long.Next(); got != want {
+			t.Errorf("seed %d: the second episode is %+v, want %+v", seed, got, want)
+		}
+	}
+}
