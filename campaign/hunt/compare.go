@@ -274,6 +274,11 @@ func (e baselineEvidence) isSettled() bool {
 	return e.comparison() == huntreport.Old || e.comparison() == huntreport.Rare || e.doubt() <= min(settledDoubt, e.allowedDoubt)
 }
 
+func (e baselineEvidence) isCertainlyNew() bool {
+	isNew := e.comparison() == huntreport.Worse || e.comparison() == huntreport.InNewFeature
+	return isNew && e.isSettled()
+}
+
 // compare adds a finding's standing against the baseline, and the counts of both builds.
 func (p *Plan) compare(f *trackedFinding, listed *huntreport.Finding) {
 	e := p.evidenceOf(f)
@@ -308,6 +313,8 @@ func (p *Plan) wordsOf(f *trackedFinding, e baselineEvidence) string {
 
 func (p *Plan) whyUncompared(f *trackedFinding) string {
 	switch {
+	case p.isInNewRow(f):
+		return "its failure is new under another name"
 	case f.isOfProbe() && p.builds.baseline.mayHaveSkipped(f.check()):
 		return "the probe cannot make this check on the baseline"
 	case !f.isOfProbe() && f.Folder == "":
@@ -361,7 +368,8 @@ func (p *Plan) rowOfComparisons(row huntreport.Part) huntreport.Part {
 	}
 	for _, f := range p.failures.all {
 		row.Tried += btoi(f.today.onBaseline.tries > 0)
-		*row.Left += btoi(p.needsComparison(f) && p.evidenceOf(f).comparison() == huntreport.Uncompared)
+		isOpen := p.needsComparison(f) && p.evidenceOf(f).comparison() == huntreport.Uncompared
+		*row.Left += btoi(isOpen && !p.isInNewRow(f))
 	}
 	return row
 }

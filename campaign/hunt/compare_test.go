@@ -166,6 +166,38 @@ func TestOldFailuresStayInViewAndCostNoFurtherTime(t *testing.T) {
 	}
 }
 
+func TestANewFailureIsComparedUnderOneOfItsNames(t *testing.T) {
+	named := func(name, place string, rank triage.Rank) huntreport.Finding {
+		return huntreport.Finding{ID: name, Checker: checkers.Sequences, Rank: rank, Facts: triage.Facts{Place: place}}
+	}
+	first := named("a", "Config.clamp", triage.FailingRequest)
+	for name, c := range map[string]struct {
+		later huntreport.Finding
+		want  string
+	}{
+		"the same exception": {named("b", "Config.clamp", triage.FailingRequest), "violated: a new, b undecided"},
+		"another place":      {named("b", "Config.parse", triage.FailingRequest), "violated: a new, b new"},
+		"more harm":          {named("b", "Config.clamp", triage.Crash), "violated: a new, b new"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := withBaseline(t, bugsByPart{searchPart: {first}}, nil)
+			s.hunt(time.Hour)
+			s.bugs[searchPart] = []huntreport.Finding{first, c.later}
+			s.wantComparisons(s.hunt(time.Hour), c.want)
+		})
+	}
+}
+
+func TestANameThatIsFixedSparesNoOtherItsComparison(t *testing.T) {
+	first := huntreport.Finding{ID: "a", Checker: checkers.Sequences, Facts: triage.Facts{Place: "Config.clamp"}}
+	second := first
+	second.ID = "b"
+	s := withBaseline(t, bugsByPart{searchPart: {first, second}}, nil)
+	s.wantComparisons(s.hunt(time.Hour), "violated: a new, b undecided")
+	s.build, s.bugs = "second", bugsByPart{searchPart: {second}}
+	s.wantComparisons(s.hunt(time.Hour), "violated: a new and gone, b new")
+}
+
 func TestAShortHuntDecidesAnOldFailureUnderFaults(t *testing.T) {
 	old := bugsByPart{defaultPart: {lossAfter("kill")}}
 	s := withBaseline(t, old, old)

@@ -84,6 +84,15 @@ func (p *Plan) needsComparison(f *trackedFinding) bool {
 	return f.wasShownBy(p.server) && !f.isGoneOn(p.server) && f.Accepted == ""
 }
 
+// isInNewRow reports whether a finding only gives a further name to a failure that is new for
+// certain, and that does no less harm. Its own tries would change neither the list nor the verdict.
+func (p *Plan) isInNewRow(f *trackedFinding) bool {
+	return slices.ContainsFunc(p.failures.all, func(other *trackedFinding) bool {
+		standsForIt := other != f && other.Rank >= f.Rank && other.SharesRow(&f.Finding)
+		return standsForIt && p.needsComparison(other) && p.evidenceOf(other).isCertainlyNew()
+	})
+}
+
 // wantsRepeat spares the failures that are no worse than the baseline. An old one is repeated only
 // once a part that has found it has missed it, as it may be fixed.
 func (p *Plan) wantsRepeat(f *trackedFinding) bool {
@@ -114,7 +123,7 @@ func (p *Plan) nextComparison(longest time.Duration) *Task {
 	var chosen *Task
 	var best []int
 	for _, f := range p.failures.all {
-		if !p.needsComparison(f) {
+		if !p.needsComparison(f) || p.isInNewRow(f) {
 			continue
 		}
 		e := p.evidenceOf(f)
