@@ -36,9 +36,10 @@ var (
 )
 
 // String is the value as a scenario's step has it: `topic min.insync.replicas=" 2"`.
-func (v Value) String() string { return string(v.Scope) + " " + v.assignment() }
+func (v Value) String() string { return string(v.Scope) + " " + v.Assignment() }
 
-func (v Value) assignment() string {
+// Assignment is KEY=VALUE, with quotes around a text that has spaces.
+func (v Value) Assignment() string {
 	if plainText.MatchString(v.Text) {
 		return v.Key + "=" + v.Text
 	}
@@ -49,13 +50,13 @@ func (v Value) assignment() string {
 func (v Value) Words() string {
 	switch v.Scope {
 	case Cluster:
-		return v.assignment() + " (set under load)"
+		return v.Assignment() + " (set under load)"
 	case Family:
 		return "the family " + v.Key
 	case Topic, Group:
-		return "a " + string(v.Scope) + "'s " + v.assignment()
+		return "a " + string(v.Scope) + "'s " + v.Assignment()
 	default:
-		return v.assignment()
+		return v.Assignment()
 	}
 }
 

@@ -156,9 +156,10 @@ func (s *symptom) factsUnder(values []extreme.Value, minimal bool) triage.Facts 
 	if len(values) == 0 {
 		return f
 	}
-	var keys, settings []string
+	var keys, settings, quoted []string
 	for _, v := range values {
 		keys, settings = append(keys, v.Key), append(settings, v.Key+"="+v.Text)
+		quoted = append(quoted, v.Assignment())
 	}
 	// Lists join findings by these, and two settings that spoil one response are two bugs.
 	f.Field, f.Got, f.Due = "", "", ""
@@ -170,7 +171,7 @@ func (s *symptom) factsUnder(values []extreme.Value, minimal bool) triage.Facts 
 	}
 	f.Object = strings.Join(keys, "+")
 	f.Odd = shortened("the setting " + strings.Join(settings, " with "))
-	f.Title = shortened("with " + strings.Join(settings, " and ") + ", " + f.Title)
+	f.Title = shortened("with " + strings.Join(quoted, " and ") + ", " + f.Title)
 	return f
 }
 

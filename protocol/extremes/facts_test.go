@@ -73,6 +73,13 @@ func TestAFindingOfTheSweepIsOddByItsSetting(t *testing.T) {
 	}
 }
 
+func TestATitleShowsTheSpacesOfAValue(t *testing.T) {
+	got := loggedBug.seen("it", "it throws").factsUnder(optionsFor(t, `group a.ms="5 "`).Values, true)
+	if want := `with a.ms="5 ", it throws`; got.Title != want {
+		t.Errorf("the title is %q, want %q", got.Title, want)
+	}
+}
+
 func TestARequestWithoutAVersionOrOfADeniedFeatureIsNotServed(t *testing.T) {
 	d := defects{responds: func(_ *fakeNodes, _ kmsg.Request, resp kmsg.Response) error {
 		resp.(*kmsg.ApiVersionsResponse).ApiKeys = []kmsg.ApiVersionsResponseApiKey{

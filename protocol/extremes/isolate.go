@@ -7,6 +7,13 @@ import (
 	"strings"
 )
 
+// onlyRepeatsLoggedBugs reports whether isolating a further value would find no further defect. An
+// exception at one place in the code is one bug, and a whole class of values may cause it.
+func (t *trial) onlyRepeatsLoggedBugs(failed attemptResult) bool {
+	isFurther := func(s *symptom) bool { return s.rule != loggedBug || !t.explained[s.symptomKind] }
+	return failed.unserved == nil && len(failed.candidates) > 1 && !slices.ContainsFunc(failed.symptoms, isFurther)
+}
+
 // isolate finds one value of a failed attempt, by bisection. The values that it has not settled on
 // its way come again later, so one failure does not hide another.
 func (t *trial) isolate(ctx context.Context, failed attemptResult) {

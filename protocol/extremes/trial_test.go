@@ -79,6 +79,42 @@ func TestOneFailureHidesNoOther(t *testing.T) {
 	}
 }
 
+func TestAnExceptionOfManyValuesIsIsolatedOnce(t *testing.T) {
+	const values, bisection = 32, 8
+	throws := func(has func(...int) bool) bool {
+		return slices.ContainsFunc([]int{1, 5, 9, 13, 17, 21}, func(i int) bool { return has(i) })
+	}
+	report, attempts := scriptedTrial(t, values, func(has func(...int) bool) attemptResult {
+		if throws(has) {
+			return showing(loggedBug)
+		}
+		return attemptResult{}
+	})
+	if !slices.Equal(signatures(report), []string{"k1"}) || attempts > bisection+1 {
+		t.Errorf("found %q in %d attempts", signatures(report), attempts)
+	}
+	if outcome := report.Values[21].Outcome; outcome != history.ValueUntried {
+		t.Errorf("a further value that causes it is %s", outcome)
+	}
+}
+
+func TestAnExceptionOfManyValuesHidesNoOtherFailure(t *testing.T) {
+	for _, other := range []*symptom{loggedBug.seen("elsewhere", "it throws"), lostData.seen("it", "it loses")} {
+		report, _ := scriptedTrial(t, 32, func(has func(...int) bool) (result attemptResult) {
+			if has(1) || has(9) || has(17) {
+				result = showing(loggedBug)
+			}
+			if has(20) {
+				result.symptoms = append(result.symptoms, other)
+			}
+			return result
+		})
+		if !slices.Contains(signatures(report), "k20") {
+			t.Errorf("%s: found %q", other, signatures(report))
+		}
+	}
+}
+
 func TestAFailureOfTwoValuesIsShrunkToBoth(t *testing.T) {
 	const values = 16
 	for seed := range uint64(100) {
