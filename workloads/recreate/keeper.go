@@ -261,21 +261,31 @@ func (k *keeper) verified() func() error {
 	}
 	return func() error {
 		for i, at := range cursors {
-			if at.next >= ends[i] {
-				continue
-			}
-			node, err := at.leaderNode()
-			if err == nil {
-				err = k.fetch(in, node, consumer, at)
-			}
-			if err == nil && at.next < ends[i] {
-				err = fmt.Errorf("n%d serves %s below offset %d only, and offset %d was acknowledged", node, at.TopicPartition, at.next, ends[i]-1)
-			}
-			if err != nil {
+			if err := k.readTo(in, at, ends[i]); err != nil {
 				k.refresh(in)
 				return err
 			}
 		}
 		return nil
 	}
+}
+
+// readTo fetches for as long as that brings records. A response ends with its segment, so a pause
+// after each would make a log of many small segments look stuck.
+func (k *keeper) readTo(in *incarnation, at *cursor, end int64) error {
+	for at.next < end {
+		node, err := at.leaderNode()
+		if err != nil {
+			return err
+		}
+		from := at.next
+		if err := k.fetch(in, node, consumer, at); err != nil {
+			return err
+		}
+		goesOn := k.Real && at.next > from
+		if at.next < end && !goesOn {
+			return fmt.Errorf("n%d serves %s below offset %d only, and offset %d was acknowledged", node, at.TopicPartition, at.next, end-1)
+		}
+	}
+	return nil
 }

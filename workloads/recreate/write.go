@@ -3,6 +3,7 @@ package recreate
 import (
 	"errors"
 	"math"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -41,7 +42,7 @@ type sequence struct {
 }
 
 func (w *writer) run() {
-	for turn := int(w.id); !w.over; w.rest(tick) {
+	for turn := int(w.id); !w.over; w.rest(w.pause()) {
 		in := w.now
 		if in == nil || len(in.parts) == 0 || w.idempotent && w.producer == nil && !w.initProducer() {
 			continue
@@ -56,6 +57,16 @@ func (w *writer) run() {
 			w.refresh(in)
 		}
 	}
+}
+
+// pause lets a writer reach all partitions in a few seconds, however many there are. Otherwise its
+// own pace would make a wide topic look stuck.
+func (w *writer) pause() time.Duration {
+	const few = 8
+	if w.now == nil || !w.Real {
+		return tick
+	}
+	return tick * few / time.Duration(max(few, len(w.now.parts)))
 }
 
 func (w *writer) initProducer() bool {
