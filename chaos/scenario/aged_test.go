@@ -9,7 +9,7 @@ import (
 )
 
 func TestSomeRoundsWorkAtTheLimitsIfTheyHaveTheTime(t *testing.T) {
-	for length, mayPrepare := range map[time.Duration]bool{10 * time.Minute: true, time.Minute: false} {
+	for length, mayPrepare := range map[time.Duration]bool{time.Hour: true, 10 * time.Minute: false} {
 		n, aged, prepared := nightOf(t, length, 1), 0, 0
 		for range n.Rounds {
 			s, _ := n.Next()
