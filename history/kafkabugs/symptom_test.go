@@ -28,6 +28,7 @@ func TestFactsNameTheirBugAndNoNeighbour(t *testing.T) {
 	const unknown = "UNKNOWN_SERVER_ERROR"
 	const pattern, nullName = "ResourcePattern.<init>", "java.lang.NullPointerException: name"
 	const shares = "DescribeShareGroupOffsets"
+	const commit = "SnapshottableCoordinator.updateLastCommittedOffset"
 	type facts = triage.Facts
 	bugs := Of(&history.Server{MetadataLog: true, Version: "4.4.0"})
 	for _, c := range []struct {
@@ -62,6 +63,9 @@ func TestFactsNameTheirBugAndNoNeighbour(t *testing.T) {
 		{"slow-share-offsets", "", "no-response.odd", facts{Request: shares, Odd: "odd Partitions ([9])"}},
 		{"", "", "no-response.plain", facts{Request: shares}},
 		{"spaced-group-setting", "", "", facts{Place: "GroupConfig.clampToMax", Received: "java.lang.NumberFormatException"}},
+		{"sunken-watermark", "", "", facts{Place: commit, Received: "offset 82 of __share_group_state-0 must be greater than"}},
+		{"", "", "", facts{Place: commit, Received: "offset 82 of __share_group_state-0 must be less than"}},
+		{"", "", "", facts{Place: commit, Received: "offset 82 of __consumer_offsets-0 must be greater than"}},
 		{"", "", "", facts{}},
 	} {
 		var got string

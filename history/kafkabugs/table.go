@@ -432,8 +432,8 @@ var table = []Bug{
 		harm: triage.FailingRequest, seen: "4.4.0", safe: "no `group.instance.id`; [a fix is proposed](https://github.com/apache/kafka/pull/23542)",
 	},
 	{
-		// Two maps break the tie differently. KAFKA-20434 compares them; 4.3 is presumed to have it.
-		ID: "KAFKA-21566", from: release{4, 3, 0}, kraft: true, scenario: "search",
+		// Two maps break the tie differently, and hasPreferredServerAssignorChanged compares them.
+		ID: "KAFKA-21566", from: release{4, 4, 0}, kraft: true, scenario: "search",
 		What: "a group rebalances at each heartbeat if as many members ask for one assignor as for another",
 		Sign: EndlessAssigning, Triggers: []Trigger{TwoAssignors},
 		harm: triage.Hang, seen: "4.4.0", safe: "one assignor for a group",
@@ -847,6 +847,14 @@ var table = []Bug{
 		What: "a coordinator logs an error when it loads a deleted group that has offsets in an open transaction",
 		harm: triage.Harmless, seen: "3.9.2", note: rare,
 		symptoms: []symptom{thrown("Unexpected unload of active group", `GroupMetadataManager\.doLoadGroupsAndOffsets`)},
+	},
+	{
+		// UnifiedLog.fetchHighWatermarkMetadata looks up the position of a high watermark that has none,
+		// and takes the first offset of the batch there. The share coordinator trims its log inside batches.
+		ID: "sunken-watermark", from: release{4, 2, 0}, scenario: "search",
+		What: "after a restart, a high watermark inside a batch falls to the batch's start, below the log's start",
+		harm: triage.UnknownHarm, seen: "4.4.0", note: rare,
+		symptoms: []symptom{thrown(`of __share_group_state-\d+ must be greater`, `SnapshottableCoordinator\.updateLastCommittedOffset`)},
 	},
 	{
 		// It reads the first segment.
