@@ -7,13 +7,6 @@ import (
 	"strings"
 )
 
-// onlyRepeatsLoggedBugs reports whether isolating a further value would find no further defect. An
-// exception at one place in the code is one bug, and a whole class of values may cause it.
-func (t *trial) onlyRepeatsLoggedBugs(failed attemptResult) bool {
-	isFurther := func(s *symptom) bool { return s.rule != loggedBug || !t.explained[s.symptomKind] }
-	return failed.unserved == nil && len(failed.candidates) > 1 && !slices.ContainsFunc(failed.symptoms, isFurther)
-}
-
 // isolate finds one value of a failed attempt, by bisection. The values that it has not settled on
 // its way come again later, so one failure does not hide another.
 func (t *trial) isolate(ctx context.Context, failed attemptResult) {
@@ -73,9 +66,9 @@ func (t *trial) isolate(ctx context.Context, failed attemptResult) {
 }
 
 // likeliest are the few values whose names share the most words with what went wrong, such as
-// "timestamp" with INVALID_TIMESTAMP. It is nil if none stand out.
+// "timestamp" with INVALID_TIMESTAMP, or whose text it quotes. It is nil if none stand out.
 func (r *attemptResult) likeliest() []*candidateValue {
-	const shortestWord, few = 5, 4
+	const shortestWord, few, ofQuote = 5, 4, 10
 	evidence := fmt.Sprint(r.unserved)
 	for _, s := range r.symptoms {
 		evidence += " " + s.sentence
@@ -85,6 +78,9 @@ func (r *attemptResult) likeliest() []*candidateValue {
 	bestScore := 1
 	for _, c := range r.candidates {
 		score := 0
+		if strings.Contains(evidence, strings.ToLower(`"`+c.asked.Text+`"`)) {
+			score = ofQuote
+		}
 		for word := range strings.SplitSeq(c.asked.Key, ".") {
 			if len(word) >= shortestWord && strings.Contains(evidence, strings.TrimSuffix(word, "s")) {
 				score++

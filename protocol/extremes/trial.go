@@ -182,11 +182,7 @@ func (t *trial) run(ctx context.Context) {
 	for len(t.pending) > 0 && t.mayGoOn(ctx) {
 		candidates := t.pending
 		t.pending = nil
-		switch result := t.try(ctx, candidates); {
-		case result.isClean():
-		case t.onlyRepeatsLoggedBugs(result):
-			t.settle(result.candidates, history.ValueUntried, "another defect came first: "+result.String())
-		default:
+		if result := t.try(ctx, candidates); !result.isClean() {
 			t.isolate(ctx, result)
 		}
 	}

@@ -79,42 +79,6 @@ func TestOneFailureHidesNoOther(t *testing.T) {
 	}
 }
 
-func TestAnExceptionOfManyValuesIsIsolatedOnce(t *testing.T) {
-	const values, bisection = 32, 8
-	throws := func(has func(...int) bool) bool {
-		return slices.ContainsFunc([]int{1, 5, 9, 13, 17, 21}, func(i int) bool { return has(i) })
-	}
-	report, attempts := scriptedTrial(t, values, func(has func(...int) bool) attemptResult {
-		if throws(has) {
-			return showing(loggedBug)
-		}
-		return attemptResult{}
-	})
-	if !slices.Equal(signatures(report), []string{"k1"}) || attempts > bisection+1 {
-		t.Errorf("found %q in %d attempts", signatures(report), attempts)
-	}
-	if outcome := report.Values[21].Outcome; outcome != history.ValueUntried {
-		t.Errorf("a further value that causes it is %s", outcome)
-	}
-}
-
-func TestAnExceptionOfManyValuesHidesNoOtherFailure(t *testing.T) {
-	for _, other := range []*symptom{loggedBug.seen("elsewhere", "it throws"), lostData.seen("it", "it loses")} {
-		report, _ := scriptedTrial(t, 32, func(has func(...int) bool) (result attemptResult) {
-			if has(1) || has(9) || has(17) {
-				result = showing(loggedBug)
-			}
-			if has(20) {
-				result.symptoms = append(result.symptoms, other)
-			}
-			return result
-		})
-		if !slices.Contains(signatures(report), "k20") {
-			t.Errorf("%s: found %q", other, signatures(report))
-		}
-	}
-}
-
 func TestAFailureOfTwoValuesIsShrunkToBoth(t *testing.T) {
 	const values = 16
 	for seed := range uint64(100) {
@@ -221,6 +185,16 @@ func TestTheValueThatAnErrorPointsToIsTriedFirst(t *testing.T) {
 		r.candidates = append(r.candidates, &candidateValue{asked: extreme.Value{Key: key}})
 	}
 	if got := r.likeliest(); !slices.Equal(got, r.candidates[1:2]) {
+		t.Errorf("got %v", got)
+	}
+}
+
+func TestTheValueThatAnErrorQuotesIsTriedFirst(t *testing.T) {
+	r := attemptResult{symptoms: []*symptom{loggedBug.seen("it", `GroupConfig: For input string: "+05 "`)}}
+	for _, v := range []extreme.Value{{Key: "group.config", Text: "5"}, {Key: "count", Text: "+05 "}} {
+		r.candidates = append(r.candidates, &candidateValue{asked: v})
+	}
+	if got := r.likeliest(); !slices.Equal(got, r.candidates[1:]) {
 		t.Errorf("got %v", got)
 	}
 }
