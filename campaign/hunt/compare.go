@@ -368,8 +368,7 @@ func (p *Plan) rowOfComparisons(row huntreport.Part) huntreport.Part {
 	}
 	for _, f := range p.failures.all {
 		row.Tried += btoi(f.today.onBaseline.tries > 0)
-		isOpen := p.needsComparison(f) && p.evidenceOf(f).comparison() == huntreport.Uncompared
-		*row.Left += btoi(isOpen && !p.isInNewRow(f))
+		*row.Left += btoi(p.needsTries(f) && p.evidenceOf(f).comparison() == huntreport.Uncompared)
 	}
 	return row
 }

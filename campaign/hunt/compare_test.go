@@ -188,6 +188,14 @@ func TestANewFailureIsComparedUnderOneOfItsNames(t *testing.T) {
 	}
 }
 
+func TestANewKnownBugIsComparedUnderOneOfItsNames(t *testing.T) {
+	first := huntreport.Finding{ID: "a", Checker: checkers.Sequences, KnownBug: "KAFKA-20734"}
+	second, unnamed := first, first
+	second.ID, unnamed.ID, unnamed.KnownBug = "b", "c", ""
+	s := withBaseline(t, bugsByPart{searchPart: {first, second, unnamed}}, nil)
+	s.wantComparisons(s.hunt(time.Hour), "violated: a new, b undecided, c new")
+}
+
 func TestANameThatIsFixedSparesNoOtherItsComparison(t *testing.T) {
 	first := huntreport.Finding{ID: "a", Checker: checkers.Sequences, Facts: triage.Facts{Place: "Config.clamp"}}
 	second := first

@@ -54,7 +54,7 @@ func (p *Plan) hasQuickSuspect() bool {
 	return slices.ContainsFunc(p.failures.all, func(f *trackedFinding) bool {
 		e := p.evidenceOf(f)
 		isSuspect := e.clean > 0 && e.shown == e.runs && !e.isSettled()
-		return isSuspect && p.needsComparison(f) && (f.isOfProbe() || f.hasSteps())
+		return isSuspect && p.needsTries(f) && (f.isOfProbe() || f.hasSteps())
 	})
 }
 
@@ -85,12 +85,26 @@ func (p *Plan) needsComparison(f *trackedFinding) bool {
 }
 
 // isInNewRow reports whether a finding only gives a further name to a failure that is new for
-// certain, and that does no less harm. Its own tries would change neither the list nor the verdict.
+// certain, and that does no less harm. Its own tries could not change the verdict.
 func (p *Plan) isInNewRow(f *trackedFinding) bool {
 	return slices.ContainsFunc(p.failures.all, func(other *trackedFinding) bool {
-		standsForIt := other != f && other.Rank >= f.Rank && other.SharesRow(&f.Finding)
+		standsForIt := other != f && other.Rank >= f.Rank && other.hasCauseOf(f)
 		return standsForIt && p.needsComparison(other) && p.evidenceOf(other).isCertainlyNew()
 	})
+}
+
+// hasCauseOf reports whether two findings have one known bug, or else one place in the server's
+// code. Either always puts them into one row.
+func (f *trackedFinding) hasCauseOf(other *trackedFinding) bool {
+	if f.KnownBug != "" || other.KnownBug != "" {
+		return f.KnownBug == other.KnownBug
+	}
+	return f.Facts.Place != "" && f.Facts.Place == other.Facts.Place
+}
+
+// needsTries leaves out the findings for which another is compared. One probe tries all its checks.
+func (p *Plan) needsTries(f *trackedFinding) bool {
+	return p.needsComparison(f) && (f.isOfProbe() || !p.isInNewRow(f))
 }
 
 // wantsRepeat spares the failures that are no worse than the baseline. An old one is repeated only
@@ -123,7 +137,7 @@ func (p *Plan) nextComparison(longest time.Duration) *Task {
 	var chosen *Task
 	var best []int
 	for _, f := range p.failures.all {
-		if !p.needsComparison(f) || p.isInNewRow(f) {
+		if !p.needsTries(f) {
 			continue
 		}
 		e := p.evidenceOf(f)
@@ -164,7 +178,7 @@ func (p *Plan) searchOnBaseline(longest time.Duration) *Task {
 	isStuck := func(f *trackedFinding) bool {
 		e := p.evidenceOf(f)
 		hadItsTries := (e.shown == 0 && e.runs >= rareAfter) || f.today.onBaseline.undecided >= mostUndecided
-		return p.needsComparison(f) && slices.Contains(f.Parts, string(searchPart)) && hadItsTries && !e.isSettled()
+		return p.needsTries(f) && slices.Contains(f.Parts, string(searchPart)) && hadItsTries && !e.isSettled()
 	}
 	search, made := p.part(searchPart), p.builds.baseline.searches
 	t := &Task{Part: comparePart, Like: searchPart, OnBaseline: true, Seed: uint64(made) + 1, Length: p.searchLength(search)}

@@ -37,12 +37,6 @@ func (f *Finding) joins(other *Finding) bool {
 	return f.Facts.SameDefect(f.rank(), &other.Facts, other.rank())
 }
 
-// SharesRow reports whether two findings of the same standing are listed as one failure.
-func (f *Finding) SharesRow(other *Finding) bool {
-	row := Failure{Finding: *f}
-	return row.has(&Failure{Finding: *other})
-}
-
 // standsApart is the finding's standing if that keeps it from the others, and "" otherwise.
 func (f *Finding) standsApart() Section {
 	standing := f.Section()
