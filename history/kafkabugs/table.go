@@ -850,7 +850,8 @@ var table = []Bug{
 	},
 	{
 		// UnifiedLog.fetchHighWatermarkMetadata looks up the position of a high watermark that has none,
-		// and takes the first offset of the batch there. The share coordinator trims its log inside batches.
+		// and takes the first offset of the batch there. The share coordinator trims its log inside
+		// batches.
 		ID: "sunken-watermark", from: release{4, 2, 0}, scenario: "search",
 		What: "after a restart, a high watermark inside a batch falls to the batch's start, below the log's start",
 		harm: triage.UnknownHarm, seen: "4.4.0", note: rare,
