@@ -54,7 +54,8 @@ func (p *Plan) hasQuickSuspect() bool {
 	return slices.ContainsFunc(p.failures.all, func(f *trackedFinding) bool {
 		e := p.evidenceOf(f)
 		isSuspect := e.clean > 0 && e.shown == e.runs && !e.isSettled()
-		return isSuspect && p.needsTries(f) && (f.isOfProbe() || f.hasSteps())
+		isQuick := f.isOfProbe() || f.hasSteps()
+		return isSuspect && isQuick && p.needsTries(f)
 	})
 }
 
@@ -87,6 +88,9 @@ func (p *Plan) needsComparison(f *trackedFinding) bool {
 // isInNewRow reports whether a finding only gives a further name to a failure that is new for
 // certain, and that does no less harm. Its own tries could not change the verdict.
 func (p *Plan) isInNewRow(f *trackedFinding) bool {
+	if f.isOfProbe() { // each probe tries all of its checks anyway
+		return false
+	}
 	return slices.ContainsFunc(p.failures.all, func(other *trackedFinding) bool {
 		standsForIt := other != f && other.Rank >= f.Rank && other.hasCauseOf(f)
 		return standsForIt && p.needsComparison(other) && p.evidenceOf(other).isCertainlyNew()
@@ -102,9 +106,9 @@ func (f *trackedFinding) hasCauseOf(other *trackedFinding) bool {
 	return f.Facts.Place != "" && f.Facts.Place == other.Facts.Place
 }
 
-// needsTries leaves out the findings for which another is compared. One probe tries all its checks.
+// needsTries leaves out the findings for which another is compared.
 func (p *Plan) needsTries(f *trackedFinding) bool {
-	return p.needsComparison(f) && (f.isOfProbe() || !p.isInNewRow(f))
+	return p.needsComparison(f) && !p.isInNewRow(f)
 }
 
 // wantsRepeat spares the failures that are no worse than the baseline. An old one is repeated only
@@ -178,7 +182,8 @@ func (p *Plan) searchOnBaseline(longest time.Duration) *Task {
 	isStuck := func(f *trackedFinding) bool {
 		e := p.evidenceOf(f)
 		hadItsTries := (e.shown == 0 && e.runs >= rareAfter) || f.today.onBaseline.undecided >= mostUndecided
-		return p.needsTries(f) && slices.Contains(f.Parts, string(searchPart)) && hadItsTries && !e.isSettled()
+		isOpen := !e.isSettled() && p.needsTries(f)
+		return slices.Contains(f.Parts, string(searchPart)) && hadItsTries && isOpen
 	}
 	search, made := p.part(searchPart), p.builds.baseline.searches
 	t := &Task{Part: comparePart, Like: searchPart, OnBaseline: true, Seed: uint64(made) + 1, Length: p.searchLength(search)}

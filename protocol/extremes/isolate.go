@@ -68,7 +68,8 @@ func (t *trial) isolate(ctx context.Context, failed attemptResult) {
 // likeliest are the few values whose names share the most words with what went wrong, such as
 // "timestamp" with INVALID_TIMESTAMP, or whose text it quotes. It is nil if none stand out.
 func (r *attemptResult) likeliest() []*candidateValue {
-	const shortestWord, few, ofQuote = 5, 4, 10
+	const shortestWord, few = 5, 4
+	const quoteScore = 10 // more than all words of a name
 	evidence := fmt.Sprint(r.unserved)
 	for _, s := range r.symptoms {
 		evidence += " " + s.sentence
@@ -79,7 +80,7 @@ func (r *attemptResult) likeliest() []*candidateValue {
 	for _, c := range r.candidates {
 		score := 0
 		if strings.Contains(evidence, strings.ToLower(`"`+c.asked.Text+`"`)) {
-			score = ofQuote
+			score = quoteScore
 		}
 		for word := range strings.SplitSeq(c.asked.Key, ".") {
 			if len(word) >= shortestWord && strings.Contains(evidence, strings.TrimSuffix(word, "s")) {

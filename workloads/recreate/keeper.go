@@ -282,7 +282,7 @@ func (k *keeper) readTo(in *incarnation, at *cursor, end int64) error {
 		if err := k.fetch(in, node, consumer, at); err != nil {
 			return err
 		}
-		goesOn := k.Real && at.next > from
+		goesOn := k.Real && at.next > from // stored simulations have one fetch in each try
 		if at.next < end && !goesOn {
 			return fmt.Errorf("n%d serves %s below offset %d only, and offset %d was acknowledged", node, at.TopicPartition, at.next, end-1)
 		}
