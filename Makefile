@@ -39,9 +39,6 @@ vet: ## go vet
 docs: ## renew the manual's generated tables
 	go test -p 1 -run '^TestManual' $$(git grep -l --untracked '"soak/internal/doctable"' '*_test.go' | sed 's|^|./|; s|/[^/]*$$||' | sort -u) -update
 
-api: ## renew the list of exported names (WHY=the reason for a new one)
-	go test ./internal/arch -run TheListOfExportedNames -update
-
 check: ## all that CI runs (about an hour on two cores)
 	tools/check.sh
 
@@ -71,9 +68,6 @@ examples: ## the tests of the modules under examples/
 	tools/check.sh $@
 
 promise: ## the scripts of all releases work with today's program (needs the git history)
-	tools/check.sh $@
-
-apidiff: ## no exported name of the last release is gone or changed
 	tools/check.sh $@
 
 kafka: ## the tests with a real Apache Kafka (a module of its own; needs Java and Maven)

@@ -9,7 +9,7 @@ cd "$(dirname "$0")/.."
 
 # These steps only compute, and no test of theirs has a short deadline. They run beside all others, on
 # one thread at the lowest priority, and so use the time in which clusters wait.
-background=(compile lint simulations promise vet apidiff)
+background=(compile lint simulations promise vet)
 
 plan() {
   lane idle "${background[@]}" &

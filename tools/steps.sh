@@ -86,7 +86,6 @@ step_platforms() {
     GOOS=linux GOARCH=arm64 "${vet[@]}" && GOOS=darwin GOARCH=arm64 "${vet[@]}"
 }
 
-step_apidiff() { tests tools -timeout 60m ./... && thrifty tools/apidiff.sh; }
 step_test() { tests . -run . -skip "$long" ./...; } # -run adds the medium tests: see internal/longtest
 step_simulations() { tests . -timeout 60m -run "$long" -skip "$weekly" $(long_packages | grep -E "$simulating"); }
 

@@ -54,8 +54,7 @@
 //
 // A stored run keeps its outcomes and findings, except for those in corrected_test.go.
 //
-// tools/apidiff.sh holds the exported names to those of the last release, and e2e/promise runs the
-// scripts of all releases.
+// e2e/promise runs the scripts of all releases.
 //
 // A hash changes when the broker, the load, a fault or the simulator behaves differently.
 // `go test ./internal/released -run Long -update` renews the hashes. The commit that does so says
