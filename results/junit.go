@@ -47,6 +47,13 @@ type CaseProblem struct {
 	Text    string `xml:",chardata"`
 }
 
+// MarshalXML begins the element's text with the message, because GitLab shows no attribute.
+func (p CaseProblem) MarshalXML(enc *xml.Encoder, start xml.StartElement) error {
+	type plain CaseProblem // has no MarshalXML
+	p.Text = strings.TrimSpace(p.Message + "\n" + p.Text)
+	return enc.EncodeElement(plain(p), start)
+}
+
 // junitShown bounds the violations of a checker: build servers choke on large files.
 const junitShown = 20
 
