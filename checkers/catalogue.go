@@ -27,6 +27,7 @@ import (
 // shipped is the table of checkers, in the order of the reports. They finish in this order too, so
 // one that relies on what acked-records finds must follow it.
 var shipped = []*judge.Entry{
+	coverage.SafeSettings,
 	control.SingleLeaderProposing,
 	control.ZeroProposalErrors,
 	topics.LinearizableMetadata,

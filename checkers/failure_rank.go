@@ -17,6 +17,9 @@ func (p *part) rank() triage.Rank {
 	if p.kind == judge.KindStopped {
 		return triage.Stop
 	}
+	if p.checker == SafeSettings {
+		return triage.UnsafeSetting
+	}
 	if finding := p.first.Facts.Sequence; finding != nil && finding.Impact != "" {
 		if strings.HasPrefix(finding.Signature, lostInTrial) {
 			return triage.Loss
@@ -53,5 +56,5 @@ func (r *Report) findingNumber(f *Failure) int {
 
 // onlySearches reports whether the run had no load. The search has then ranked all failures itself.
 func (r *Report) onlySearches() bool {
-	return len(r.Verdicts) == 1 && r.Verdicts[0].Checker == Sequences
+	return !slices.ContainsFunc(r.Verdicts, func(v Verdict) bool { return v.Checker != Sequences && v.Checker != SafeSettings })
 }

@@ -37,6 +37,9 @@ func judgeNight(dir string, run *history.Run) (*Report, error) {
 	}
 	r.Rounds, r.SlowHarm = sum.words(j), slow
 	sum.checker(Coverage)
+	if judge.HasJudgedSettings(run) {
+		r.Verdicts = OfSettings(judge.TraitsOf(run).Unsafe).Verdicts
+	}
 	for _, id := range sum.order() {
 		v := sum.of[id].verdict()
 		if id == Coverage {

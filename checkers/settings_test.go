@@ -30,3 +30,28 @@ func TestSettingsThatWereNotTested(t *testing.T) {
 		}
 	}
 }
+
+func TestEachUnsafeSettingIsAFailureOfItsOwn(t *testing.T) {
+	s := judgetest.AttachedRun()
+	s.Run.Server = &history.Server{Profile: "kafka", Unsafe: []history.UnsafeSetting{
+		{Setting: "min.insync.replicas=1", Harm: "can lose acknowledged records"},
+		{Setting: "a quorum of 1 controller", Harm: "stops all elections"},
+	}}
+	s.Run.Attached = nil
+	r, _, err := Judge(folder(t, s), &s.Run)
+	if err != nil {
+		t.Fatal(err)
+	}
+	failures := r.Failures()
+	if r.ExitCode() != 1 || len(failures) < 2 {
+		t.Fatalf("%s: %s", r.Outcome, r.Sentence)
+	}
+	if failures[0].ID != "unsafe-setting:min.insync.replicas=1" || failures[1].ID != "unsafe-setting:a-quorum-of-1-controller" {
+		t.Errorf("the failures are %s and %s", failures[0].ID, failures[1].ID)
+	}
+	s.Run.Server.Unsafe = nil
+	safe, _, err := Judge(folder(t, s), &s.Run)
+	if rest := r.WithoutSettings(); err != nil || rest.Outcome != safe.Outcome || rest.Outcome == Violated {
+		t.Errorf("without its settings the run is %s, and with safe ones %s; %v", rest.Outcome, safe.Outcome, err)
+	}
+}

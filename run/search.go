@@ -114,7 +114,7 @@ func (r *Run) whyNoSearch(ctx context.Context, loadErr error) string {
 		return ""
 	}
 	report, _, err := checkers.Judge(r.Folder.Path(), r.Desc) // an error comes again with the verdict
-	if err == nil && report.Outcome == checkers.Violated {
+	if err == nil && report.WithoutSettings().Outcome == checkers.Violated {
 		return "the load has shown a violation"
 	}
 	return ""

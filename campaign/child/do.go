@@ -74,7 +74,7 @@ func (r Runner) Do(ctx context.Context, s runspec.Spec, expected time.Duration, 
 		result.Refusal = err
 	}
 	switch judged := result.Report != nil && result.Folder != nil; {
-	case judged && (limited.Err() == nil || result.Report.Outcome == checkers.Violated):
+	case judged && (limited.Err() == nil || result.Report.WithoutSettings().Outcome == checkers.Violated):
 		result.Ending, result.Err = Judged, nil
 	case ctx.Err() != nil:
 		result.Ending, result.Err = Stopped, cmp.Or(result.Err, ctx.Err())
@@ -107,7 +107,7 @@ func (r *Result) salvage(out, id string, mayJudge bool) {
 			report = judged.Report
 		}
 	}
-	if report != nil && report.Outcome == checkers.Violated {
+	if report != nil && report.WithoutSettings().Outcome == checkers.Violated {
 		r.Report = report
 	}
 }

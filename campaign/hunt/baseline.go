@@ -43,6 +43,7 @@ type baselineInfo struct {
 	release history.Server
 	// hasSameFiles says that only its settings differ.
 	hasSameFiles bool
+	unsafe       []history.UnsafeSetting
 }
 
 func (s *Server) baselineInfo() *baselineInfo {
@@ -53,6 +54,7 @@ func (s *Server) baselineInfo() *baselineInfo {
 	return &baselineInfo{
 		identity: b.identity, name: baselineName(s.request.Baseline), hasSameFiles: b.digests.Release == s.digests.Release,
 		release: history.Server{Software: b.profile.Software, Version: b.request.Release, MetadataLog: b.profile.MetadataLog},
+		unsafe:  b.unsafe,
 	}
 }
 

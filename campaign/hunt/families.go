@@ -24,6 +24,8 @@ listener.name.client.scram-sha-256.sasl.jaas.config=org.apache.kafka.common.secu
 authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
 super.users=User:ANONYMOUS
 min.insync.replicas=2
+default.replication.factor=3
+log.dirs=/var/lib/kafka
 `
 
 const loginFile = "login.properties"

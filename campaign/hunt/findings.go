@@ -31,7 +31,8 @@ func outcomeOf(folder *results.Folder, r *checkers.Report, splitsLosses bool) Ou
 	if err != nil {
 		return without(huntreport.HarnessFailed, err)
 	}
-	o := Outcome{Verdict: huntreport.Holds, Folder: folder.Name(), Subject: results.SubjectOf(run)}
+	o := Outcome{Verdict: huntreport.Holds, Folder: folder.Name(), Subject: results.SubjectOf(run), Unsafe: r.Unsafe}
+	r = r.WithoutSettings()
 	o.Starved = series.BlamesMachine(campaign.Judged(run, r).Excused)
 	faults := report.ReadFaults(folder.Path())
 	o.Situations = situationsOf(run, r, faults)

@@ -120,7 +120,7 @@ func (p *Plan) adopt(folder *results.Folder) error {
 			report = judged.Report
 		}
 	}
-	if report == nil || report.Outcome != checkers.Violated {
+	if report == nil || report.WithoutSettings().Outcome != checkers.Violated {
 		if isOwn {
 			p.removeRun(folder.Name())
 		}

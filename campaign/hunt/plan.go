@@ -105,6 +105,9 @@ type Plan struct {
 	earlier       []huntreport.Past
 	journaled     map[string]bool // the folders of all runs
 
+	// unsafe are the user's unsafe settings in this hunt, and formerUnsafe those in the one before.
+	unsafe, formerUnsafe []history.UnsafeSetting
+
 	began     time.Time
 	hasEnded  bool          // the hunt that began last was not killed
 	ownServer testedServer  // on this machine; zero for pods
@@ -240,6 +243,7 @@ func (p *Plan) takeBeginning(e *entry) {
 	p.server = testedServer{e.Build, e.Settings}
 	p.version, p.subject = "", results.Subject{}
 	p.forgotten = nil
+	p.formerUnsafe, p.unsafe = p.unsafe, nil
 	for _, key := range e.Forgot {
 		f := findingOfKey(key)
 		p.forgotten = append(p.forgotten, f.ID)
@@ -269,6 +273,7 @@ func (p *Plan) takeRun(t *Task, o *Outcome, met int) {
 	p.builds.hunted.take(t, o, schedule)
 	p.countTry(t, o)
 	p.journaled[o.Folder] = true
+	p.unsafe = unionOfSettings(p.unsafe, o.Unsafe)
 	p.server, p.version = cmp.Or(p.server, o.server()), cmp.Or(p.version, o.Version)
 	if t.Part == searchPart { // the other parts add settings of their own
 		p.subject = cmp.Or(p.subject, o.Subject)

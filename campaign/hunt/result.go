@@ -75,7 +75,7 @@ func (p *Plan) findings() (all []huntreport.Finding) {
 	for i := range all {
 		all[i].Reproduce = p.reproduce(&all[i])
 	}
-	return all
+	return append(all, p.settingFindings()...)
 }
 
 func (p *Plan) rowOf(part *progress) (row huntreport.Part, isListed bool) {

@@ -51,6 +51,7 @@ func (s *Server) do(ctx context.Context, runs child.Runner, t Task, dir string) 
 	}
 	o.Took = time.Since(began)
 	o.Build, o.Settings = s.build, s.settings
+	o.Unsafe = unionOfSettings(s.unsafe, o.Unsafe) // only an upgrade shows that a setting is dropped
 	if ctx.Err() != nil && !o.isJudged() {
 		o.Verdict, o.Why, o.Trouble = Interrupted, "", nil
 	}

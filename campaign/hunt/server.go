@@ -13,6 +13,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
+	"soak/history"
 	"soak/internal/kafkarelease"
 	"soak/internal/runspec"
 	"soak/internal/shard"
@@ -42,6 +43,7 @@ type Server struct {
 	// identity is a digest of all that the nodes are made of, wherever that lies, and without the
 	// label.
 	identity string
+	unsafe   []history.UnsafeSetting // in the user's files
 
 	baseline *Server // may be nil
 	// splitsLosses gives a loss one finding for each kind of fault that is blamed.
@@ -96,7 +98,7 @@ func newServer(ctx context.Context, r Request, say func(format string, args ...a
 	// Where a machine keeps its files makes no other build, so shards can compare theirs.
 	portable := r.Spec().Portable()
 	s.build = shard.Sum(sums, portable.Hidden().ByFlag(), portable.SecretsSum(), r.Label)
-	s.digests = sums
+	s.digests, s.unsafe = sums, setup.Options(0).Called.Unsafe
 	s.settings = shard.Sum(sums.Settings, r.Shape.Nodes, plainVariables(portable.Hidden().Set))
 	variables := runspec.Spec{Set: s.profile.Set}.Portable()
 	s.identity = shard.Sum(sums, r.Driver, r.Shape.Nodes, plainVariables(variables.Hidden().Set), variables.SecretsSum())

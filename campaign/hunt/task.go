@@ -132,6 +132,8 @@ type Outcome struct {
 	// Of the probe: the checks that worked in all versions, and the wrong results.
 	Working []string           `json:"working,omitempty"`
 	Wrong   []gate.ProbeResult `json:"wrong,omitempty"`
+	// Unsafe are the unsafe settings of the user's files. They are not among the findings.
+	Unsafe []history.UnsafeSetting `json:"unsafe,omitempty"`
 	// Clean says that a repeat has reached its failure's situation, and not the failure.
 	Clean bool `json:"clean,omitempty"`
 	// NotOffered is what that failure needs, and the baseline lacks.

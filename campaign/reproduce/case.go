@@ -81,6 +81,7 @@ func Open(folder *results.Folder, failure *checkers.Failure, changes Changes) (*
 	}
 	c.faults = report.ReadFaults(folder.Path())
 	c.report, err = folder.Report()
+	c.report = c.report.WithoutSettings()
 	return c, err
 }
 

@@ -164,7 +164,7 @@ func (c *Case) try(ctx context.Context, p *scenario.Scenario, seed uint64, o Opt
 		t.Why = made.Err.Error()
 		return t, nil
 	}
-	now := judged{plan: p, report: made.Report, faults: report.ReadFaults(folder.Path())}
+	now := judged{plan: p, report: made.Report.WithoutSettings(), faults: report.ReadFaults(folder.Path())}
 	if now.run, err = folder.Run(); err != nil {
 		return t, err
 	}

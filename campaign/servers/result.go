@@ -42,6 +42,7 @@ type Result struct {
 
 // judgedResult is the result of a run that has a report.
 func judgedResult(run *history.Run, report *checkers.Report, faults []history.Fault) Result {
+	report = report.WithoutSettings() // the survey has reported them
 	r := Result{Seed: run.Seed, Outcome: Held, Faults: map[string]int{}, Caveats: campaign.Judged(run, report).Caveats}
 	r.Aimed = aimedFaults(run, faults)
 	if run.Server != nil {

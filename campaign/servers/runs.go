@@ -110,7 +110,11 @@ func (p *profileRuns) Survey() (none survey, err error) {
 	if err == nil {
 		found, err = p.readSurvey(p.ctx, folder, run, report)
 	}
-	p.remove(file, nil)
+	var keep []string
+	if report.Outcome == checkers.Violated {
+		keep = []string{folder.Name()}
+	}
+	p.remove(file, keep)
 	switch {
 	case p.stopped() && found.Violated != "" && wouldVanish:
 		return found, nil
@@ -281,7 +285,7 @@ func (p *profileRuns) uncounted(j job) (*checkers.Report, *results.Folder) {
 		if report == nil && !p.stopped() && !owner.Alive(run.ID) {
 			report = p.judgeKilled(x.Folder)
 		}
-		if report != nil && report.Outcome == checkers.Violated {
+		if report != nil && report.WithoutSettings().Outcome == checkers.Violated {
 			return report, x.Folder
 		}
 	}
@@ -351,7 +355,7 @@ func (p *profileRuns) remove(file string, keep []string) {
 		if unread != nil || !child.MadeFrom(run, file) || slices.Contains(keep, x.Folder.Name()) {
 			continue
 		}
-		if x.Verdict == checkers.Violated.String() {
+		if x.Verdict == checkers.Violated.String() && !hasOnlyUnsafeSettings(x.Folder) {
 			stays = true
 			continue
 		}
@@ -363,4 +367,10 @@ func (p *profileRuns) remove(file string, keep []string) {
 	if err != nil {
 		p.request.Note("%v", err)
 	}
+}
+
+// hasOnlyUnsafeSettings reports whether a violated run shows no more than the survey does.
+func hasOnlyUnsafeSettings(f *results.Folder) bool {
+	report, _ := f.Report() // a verdict that cannot be read may have more
+	return report != nil && report.WithoutSettings().Outcome != checkers.Violated
 }

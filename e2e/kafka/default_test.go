@@ -71,9 +71,13 @@ func (c defaultCase) run(t *testing.T) {
 	if c.duration != "" {
 		args, by = append(args, "--duration", c.duration), "coverage"
 	}
+	want := c.want
+	if c.settings != "" { // each of these files has an unsafe setting
+		want = "violated"
+	}
 	run := soakIn(t, dir, args...)
 	run.end(t)
-	if outcome, of := run.verdict(t); outcome != c.want || of[by] != c.want {
+	if outcome, of := run.verdict(t); outcome != want || of[by] != c.want {
 		t.Errorf("%s: %v", outcome, of)
 	}
 	if c.duration != "" && !strings.Contains(run.read("verdict.json"), "last_replica never came about") {

@@ -156,6 +156,12 @@ func (d *drawnTrial) startProfile() *soakRun {
 		"--release", d.release(), "--config", config, "--seed", fmt.Sprint(d.seed))
 }
 
+// failsOnlyForSettings is true for most files that are drawn, as they need not be safe.
+func (d *drawnTrial) failsOnlyForSettings(r *soakRun) bool {
+	_, of := r.verdict(d.T)
+	return of["safe-settings"] == "violated" && counted(slices.Collect(maps.Values(of)), "violated") == 1
+}
+
 func (d *drawnTrial) setQuotas(client *kgo.Client) {
 	for key, text := range d.quotas {
 		value, _ := strconv.ParseFloat(text, 64) // Kafka refuses 0
@@ -197,6 +203,9 @@ func (d *drawnTrial) judge(r *soakRun) (refused bool) {
 	name, code, said := filepath.Base(r.dir), r.cmd.ProcessState.ExitCode(), r.err.String()+r.out.String()
 	file := d.write(name+".txt", said)
 	end := fmt.Sprintf("%s: exit %d", name, code)
+	if code == 1 && name == "profile" && d.failsOnlyForSettings(r) {
+		code = 0
+	}
 	switch _, refusal, _ := strings.Cut(said, "error: "); {
 	case code == 2 && d.namedIn(refusal):
 		d.Logf("%s is refused: %s", name, refusal)

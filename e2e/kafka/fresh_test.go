@@ -179,7 +179,8 @@ func TestSettingsThatLoseAcknowledgedRecords(t *testing.T) {
 			}
 			run := onFreshNodes(t, aloneAtLast(""), "--config", file)
 			run.end(t)
-			if outcome, of := run.verdict(t); outcome != c.want || of["acked-records"] != c.want || of["epoch-monotonic"] != "holds" {
+			// Both files have min.insync.replicas=1, if only as the default.
+			if outcome, of := run.verdict(t); outcome != "violated" || of["acked-records"] != c.want || of["epoch-monotonic"] != "holds" {
 				t.Errorf("%s: %v", outcome, of)
 			}
 			for _, want := range []string{"default.replication.factor 5 to 3", "addresses (listeners)", "min.insync.replicas=1"} {

@@ -50,6 +50,17 @@ func (r *soakRun) ends(t *testing.T, code int, words ...string) {
 	}
 }
 
+// holdsButForSettings checks that no checker but safe-settings finds or misses anything.
+func (r *soakRun) holdsButForSettings(t *testing.T) {
+	t.Helper()
+	_, of := r.verdict(t)
+	for checker, outcome := range of {
+		if checker != "safe-settings" && (outcome == "violated" || outcome == "inconclusive") {
+			t.Errorf("%s is %s", checker, outcome)
+		}
+	}
+}
+
 // oneBroker has the least that shows a cluster at work, with a restart of its controller.
 const oneBroker = `nodes: 1
 controllers: 1
@@ -118,10 +129,14 @@ func TestProductionBugsAreFound(t *testing.T) {
 		"KAFKA-17584":       {"operations --release 3.7.1", 1, "KAFKA-17584"},
 		"KAFKA-17584-fixed": {"operations --release 3.9.2", 0, "altered nothing else"},
 		"KAFKA-19851":       {"upgrade --release 3.9.2 --to 4.1.2", 1, "KAFKA-19851"},
-		"KAFKA-19851-fixed": {"upgrade --release 3.9.2 --to 4.4.0 --config " + dropped, 0, "use log.message.timestamp.before.max.ms"},
+		"KAFKA-19851-fixed": {"upgrade --release 3.9.2 --to 4.4.0 --config " + dropped, 1, "use log.message.timestamp.before.max.ms"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			soakIn(t, folder(t), strings.Fields("run --driver process "+c.flags)...).ends(t, c.code, c.says)
+			run := soakIn(t, folder(t), strings.Fields("run --driver process "+c.flags)...)
+			run.ends(t, c.code, c.says)
+			if strings.HasSuffix(name, "-fixed") {
+				run.holdsButForSettings(t)
+			}
 		})
 	}
 }
@@ -137,7 +152,10 @@ func TestProductionFilesStart(t *testing.T) {
 		t.Run(c.Name(), func(t *testing.T) {
 			files, _ := filepath.Glob(filepath.Join(root, c.Name(), "*")) // the pattern is valid
 			run := fresh(t, folder(t), oneBroker, "--release", *version, "--driver", "process", "--config", strings.Join(files, ","))
-			run.ends(t, 0, "shape: clients use", "reached every broker")
+			// Some of these files have unsafe settings, or do not show all. The run must fail only for that.
+			inspected := soakIn(t, folder(t), "inspect", "--config", strings.Join(files, ",")).end(t)
+			run.ends(t, inspected, "shape: clients use", "reached every broker")
+			run.holdsButForSettings(t)
 		})
 	}
 }

@@ -3,15 +3,16 @@ package kafka_test
 import (
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 )
 
 // dynamicQuorum writes the settings of a node with these roles, and returns their path.
-func dynamicQuorum(t *testing.T, roles string) string {
+func dynamicQuorum(t *testing.T, roles string, id int) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "server.properties")
-	text := "process.roles=" + roles + "\nnode.id=1\ncontroller.quorum.bootstrap.servers=a:9093,b:9093,c:9093\n" +
+	text := "process.roles=" + roles + "\nnode.id=" + strconv.Itoa(id) + "\ncontroller.quorum.bootstrap.servers=a:9093,b:9093,c:9093\n" +
 		"min.insync.replicas=2\ndefault.replication.factor=3\n"
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		t.Fatal(err)
@@ -44,7 +45,10 @@ func TestProductionDynamicQuorumsHold(t *testing.T) {
 		"upgrade --release 3.9.2 --to " + *version: "broker,controller",
 		disks + " --release " + *version:           "broker,controller",
 	} {
-		words := append(strings.Fields("run --driver process "+flags), "--config", dynamicQuorum(t, roles))
+		words := append(strings.Fields("run --driver process "+flags), "--config", dynamicQuorum(t, roles, 1))
+		if roles == "broker" {
+			words = append(words, "--config", dynamicQuorum(t, "controller", 2))
+		}
 		run := soakIn(t, folder(t), words...)
 		run.ends(t, 0)
 		if !strings.Contains(run.read("run.json"), `"kraft.version": "1"`) {

@@ -34,9 +34,9 @@ func imageLike(t *testing.T, l cluster.Layout) string {
 func TestImagesAndSettingsOfOtherVendors(t *testing.T) {
 	besideAnother(t)
 	for layout, settings := range map[cluster.Layout]string{
-		{Name: "confluent", Jars: "/usr/share/java/kafka", User: "appuser", Data: true}: "KAFKA_NUM_IO_THREADS=3\nKAFKA_UNCLEAN_LEADER_ELECTIONS_ENABLE=true\n",
-		{Name: "bitnami", Jars: "/opt/bitnami/kafka/libs", User: "1001"}:                "KAFKA_CFG_NUM_IO_THREADS=3\nKAFKA_CFG_UNCLEAN_LEADER_ELECTIONS_ENABLE=true\n",
-		{Name: "strimzi", Jars: "/opt/kafka/libs", User: "1001"}:                        "kind: Kafka\nspec: {kafka: {config: {num.io.threads: 3, unclean.leader.elections.enable: true}}}\n",
+		{Name: "confluent", Jars: "/usr/share/java/kafka", User: "appuser", Data: true}: "KAFKA_MIN_INSYNC_REPLICAS=2\nKAFKA_DEFAULT_REPLICATION_FACTOR=3\nKAFKA_NUM_IO_THREADS=3\nKAFKA_UNCLEAN_LEADER_ELECTIONS_ENABLE=true\n",
+		{Name: "bitnami", Jars: "/opt/bitnami/kafka/libs", User: "1001"}:                "KAFKA_CFG_MIN_INSYNC_REPLICAS=2\nKAFKA_CFG_DEFAULT_REPLICATION_FACTOR=3\nKAFKA_CFG_NUM_IO_THREADS=3\nKAFKA_CFG_UNCLEAN_LEADER_ELECTIONS_ENABLE=true\n",
+		{Name: "strimzi", Jars: "/opt/kafka/libs", User: "1001"}:                        "kind: Kafka\nspec: {kafka: {config: {min.insync.replicas: 2, default.replication.factor: 3, num.io.threads: 3, unclean.leader.elections.enable: true}}}\n",
 	} {
 		t.Run(layout.Name, func(t *testing.T) {
 			if layout.Name != "confluent" {

@@ -17,17 +17,19 @@ const (
 	Crash
 	Stop // the whole cluster serves nobody
 	WrongData
+	UnsafeSetting // it follows only a loss, as it is certain, and quick to fix
 	Loss
 )
 
 // rankNames are the ranks as files have them.
 var rankNames = []string{
-	"", "harmless", "unknown", "slow", "failing-request", "hang", "broken-invariant", "crash", "stop", "wrong-data", "loss",
+	"", "harmless", "unknown", "slow", "failing-request", "hang", "broken-invariant", "crash", "stop", "wrong-data",
+	"unsafe-setting", "loss",
 }
 
 var rankWords = []string{
 	"unknown harm", "harmless", "unknown harm", "slow", "failing request", "hang", "broken invariant", "crash",
-	"cluster stops", "wrong data", "lost data",
+	"cluster stops", "wrong data", "unsafe setting", "lost data",
 }
 
 // Words name the rank for people.

@@ -1,11 +1,11 @@
 package gate
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"time"
 
+	"soak/checkers"
 	"soak/history"
 	"soak/results/measure"
 )
@@ -34,41 +34,44 @@ func measured(t *testing.T, p99 float64) *measure.Measures {
 	return m
 }
 
-func TestAGateNamesTheSettingsThatFailIt(t *testing.T) {
-	p, err := Parse("settings", []byte(`{drivers: [process], thresholds: {unsafe_settings: "<1"}, scenarios: [takeover]}`), today)
+// runGateFile runs a gate file whose runs all come to the same.
+func runGateFile(t *testing.T, file string, change func(*Done)) *Result {
+	t.Helper()
+	p, err := Parse("release.yaml", []byte(file), today)
 	if err != nil {
 		t.Fatal(err)
 	}
 	d := holds.done(t, Job{Entry: &p.Entries[0]})
-	d.Report.Unsafe = []history.UnsafeSetting{{Setting: "min.insync.replicas=1", Harm: "can lose acknowledged records", Fix: "set it to 2"}}
-	d.Run.Server = &history.Server{Config: "server.properties", Unsafe: d.Report.Unsafe}
-	dir := t.TempDir()
-	rec, err := history.NewRecorder(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := rec.Close(); err != nil {
-		t.Fatal(err)
-	}
-	if d.Measures, err = measure.Of(dir, d.Run, d.Report); err != nil {
-		t.Fatal(err)
-	}
+	change(&d)
 	r, err := p.Run(Options{
 		Do: func(Job) Done { return d }, Seed: func() uint64 { return 1 }, Now: func() time.Time { return today },
 		Stopped: func() string { return "" }, Save: func(*Result) error { return nil },
 	})
-	const advice = "min.insync.replicas=1 can lose acknowledged records: set it to 2"
-	if err != nil || r.Exit != exitViolated || r.Sentence != "unsafe 1 of 1; "+advice {
-		t.Fatalf("%+v, %v", r, err)
+	if err != nil {
+		t.Fatal(err)
 	}
-	lost := &r.Repetitions[0]
-	lost.Outcome, lost.Attempts[0].Failures = Violated, make([]FailureUse, 1)
-	lost.Attempts[0].Failures[0].Lost = 4355
-	r.sum()
-	_, lines := r.Short()
-	for _, text := range []string{r.Sentence, fmt.Sprint(lines)} {
-		if !strings.Contains(text, "4,355") || !strings.Contains(text, advice) {
-			t.Error(text)
-		}
+	return r
+}
+
+func TestAnUnsafeSettingFailsAGateUnlessItIsAccepted(t *testing.T) {
+	const file = "drivers: [process]\nscenarios: [takeover]\n"
+	const known = file + "known_failures: [{failure: 'unsafe-setting:min.insync.replicas=1', owner: anna, expires: 2099-01-01}]"
+	unsafe := func(d *Done) {
+		d.Report = checkers.OfSettings([]history.UnsafeSetting{{Setting: "min.insync.replicas=1", Harm: "can lose records", Fix: "set it to 2"}})
+	}
+	r := runGateFile(t, file, unsafe)
+	if _, lines := r.Short(); r.Exit != exitViolated || !strings.Contains(lines[0].Text, "min.insync.replicas=1 can lose records: set it to 2") {
+		t.Errorf("exit %d: %v", r.Exit, lines)
+	}
+	if r := runGateFile(t, known, unsafe); r.Exit != exitHolds {
+		t.Errorf("accepted: %s", r.Sentence)
+	}
+	r = runGateFile(t, known, func(d *Done) {
+		unsafe(d)
+		lost := checkers.Verdict{Checker: checkers.AckedRecords, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: "lost-tail"}}}
+		d.Report.Verdicts = append(d.Report.Verdicts, lost)
+	})
+	if r.Exit != exitViolated || r.Failures()[0].ID != "records-lost" {
+		t.Errorf("the setting's entry has accepted a loss: %s", r.Sentence)
 	}
 }

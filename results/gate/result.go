@@ -9,6 +9,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/history/triage"
 	"soak/internal/shard"
 	"soak/results/measure"
 	"soak/results/narrate"
@@ -125,7 +126,7 @@ func (x row) Shown() string {
 	if x.again {
 		return x.Outcome + ", tried again"
 	}
-	return x.OutcomeWord()
+	return x.Outcome
 }
 
 // rows are those of all tables: the last attempt of a repetition speaks for it.
@@ -300,9 +301,6 @@ func (a *Attempt) thresholds(e *Entry, d Done) {
 			use.Value, use.Outcome, use.Words = &v.Value, Holds, fmt.Sprintf("%s: %s", t.Words(), t.Measure.Unit.Format(v.Value))
 		default:
 			use.Value, use.Outcome, use.Words = &v.Value, Crossed, fmt.Sprintf("%s: it was %s", t.Words(), t.Measure.Unit.Format(v.Value))
-			if t.Measure.Name == measure.UnsafeSettings && len(d.Report.Unsafe) > 0 {
-				use.Words = unsafeWords(d.Report.Unsafe)
-			}
 		}
 		a.Thresholds = append(a.Thresholds, use)
 	}
@@ -323,7 +321,8 @@ func (a *Attempt) worst() (outcome, words string) {
 // again reports whether the rules allow another attempt: nothing was found, and something is lacking.
 func (a *Attempt) again() bool {
 	crossed, _ := a.worst()
-	return (a.Outcome == Inconclusive || a.Outcome == Harness) && crossed != Crossed && len(a.Findings) == 0
+	foundMore := slices.ContainsFunc(a.Findings, func(f FindingUse) bool { return f.Checker != checkers.SafeSettings })
+	return (a.Outcome == Inconclusive || a.Outcome == Harness) && crossed != Crossed && !foundMore
 }
 
 // conclude gives a repetition its outcome. What an earlier attempt found is not tried away.
@@ -419,12 +418,6 @@ func (r *Result) sum() {
 		r.Outcome = outcomeOfShard
 	}
 	r.Sentence = r.counts()
-	if unsafe := r.unsafeSettings(); unsafe != nil {
-		for _, f := range r.Failures() {
-			r.Sentence += "; " + f.Words()
-		}
-		r.Sentence += "; " + strings.Join(unsafe, "; ")
-	}
 	if first := r.firstFailure(); first != "" {
 		r.Sentence += "; first: " + first
 	}
@@ -436,9 +429,9 @@ func (r *Result) counts() string {
 	var parts []string
 	shown := map[string]int{}
 	for i := range r.Repetitions {
-		shown[r.Repetitions[i].OutcomeWord()]++
+		shown[r.Repetitions[i].Outcome]++
 	}
-	for _, o := range slices.Insert(slices.Clone(outcomes), 1, unsafeWord) {
+	for _, o := range outcomes {
 		if n := shown[o]; n > 0 {
 			parts = append(parts, fmt.Sprintf("%s %d of %d", o, n, len(r.Repetitions)))
 		}
@@ -475,10 +468,9 @@ func (r *Result) runs(such func(*Attempt) bool) (n int64) {
 }
 
 // firstFailure describes the first repetition with the gate's exit code, "" if the gate passed.
-// Unsafe settings are told apart.
 func (r *Result) firstFailure() string {
 	for i := range r.Repetitions {
-		if x := &r.Repetitions[i]; exitOf(x.Outcome) == r.Exit && r.Exit != exitHolds && x.OutcomeWord() != unsafeWord {
+		if x := &r.Repetitions[i]; exitOf(x.Outcome) == r.Exit && r.Exit != exitHolds {
 			return x.Words() + ": " + x.Why
 		}
 	}
@@ -497,13 +489,14 @@ func (r *Result) Short() (headline string, lines []narrate.Line) {
 		if f.Known != "" {
 			label = "accepted"
 		}
-		lines = append(lines, narrate.Line{Label: label, Text: fmt.Sprintf("%s; in %s of %s", f.Words(), words.Plural(int64(f.Runs), "run"), strings.Join(f.Scenarios, ", "))})
+		detail := fmt.Sprintf("in %s of %s", words.Plural(int64(f.Runs), "run"), strings.Join(f.Scenarios, ", "))
+		if f.Rank == triage.UnsafeSetting { // every run has it, and its sentence has the fix
+			detail = f.Sentence
+		}
+		lines = append(lines, narrate.Line{Label: label, Text: f.Words() + "; " + detail})
 	}
 	if first := r.firstFailure(); first != "" && (len(lines) == 0 || lines[0].Label == "accepted") {
 		lines = slices.Insert(lines, 0, narrate.Line{Label: "first", Text: first})
-	}
-	for _, text := range r.unsafeSettings() {
-		lines = append(lines, narrate.Line{Label: unsafeWord, Text: text})
 	}
 	for _, c := range r.Comparisons {
 		lines = append(lines, narrate.Line{Label: "baseline", Text: c.Name + ": " + c.Why})
@@ -517,6 +510,9 @@ func (r *Result) Short() (headline string, lines []narrate.Line) {
 	}
 	for _, text := range assumed {
 		lines = append(lines, narrate.Line{Label: "assumed", Text: text})
+	}
+	if r.Exit == exitViolated { // the failures come first
+		return r.counts(), lines
 	}
 	return r.counts() + notJudged(rules), lines
 }

@@ -125,9 +125,9 @@ func brokenBasics(failures []Failure) (all []brokenBasic) {
 	return all
 }
 
-// mayFollow is false for a crash and for a known bug, which have evidence of their own.
+// mayFollow is false for a crash, a known bug and a setting, which have evidence of their own.
 func (f *Failure) mayFollow(cause brokenBasic) bool {
-	standsAlone := f.KnownBug != "" || f.place() != "" || f.Rank == triage.Crash
+	standsAlone := f.KnownBug != "" || f.place() != "" || f.Rank == triage.Crash || f.Rank == triage.UnsafeSetting
 	return f.isPresent() && !standsAlone && f.reliesOn()&cause.carries != 0
 }
 

@@ -44,7 +44,7 @@ func (n Narrator) Summary(r *checkers.Report, outage time.Duration) Summary {
 	switch {
 	case r.Rounds != "":
 		n.night(&s, r, failures)
-	case n.Run.OnlySearches():
+	case n.Run.OnlySearches() && !slices.ContainsFunc(failures, func(f checkers.Failure) bool { return f.IsSetting() }):
 		n.searchedOnly(&s, r)
 	case r.Outcome == checkers.Holds:
 		n.holds(&s, r, outage)
@@ -108,6 +108,9 @@ func (n Narrator) violated(s *Summary, r *checkers.Report, failures []checkers.F
 		}
 	}
 	s.addOthers(failures, func(f *checkers.Failure) string { return f.ID })
+	if rest := r.WithoutSettings(); rest.Outcome != checkers.Violated {
+		s.add(Main, "otherwise", rest.Outcome.String()+": "+rest.Sentence)
+	}
 	for _, c := range r.Causes {
 		s.add(Main, "what to do", c.Remedy)
 	}

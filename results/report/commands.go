@@ -15,7 +15,7 @@ func (c *collected) Commands() []command {
 	if words == nil {
 		return nil
 	}
-	violated := c.Report != nil && c.Report.Outcome == checkers.Violated
+	violated := c.Report != nil && c.Report.WithoutSettings().Outcome == checkers.Violated
 	var out []command
 	if failure := again.Reproduce([]string{"soak"}, c.Run, c.Dir, violated); failure[1] == "reproduce" {
 		out = append(out, command{shell.Command(failure...), "looks for the same failure again, in this build or another"})
@@ -40,7 +40,7 @@ func (c *collected) reproduce() []string {
 	if c.Run.ID == "" && c.Run.Scenario == "" {
 		return nil
 	}
-	violated := c.Report != nil && c.Report.Outcome == checkers.Violated
+	violated := c.Report != nil && c.Report.WithoutSettings().Outcome == checkers.Violated
 	return again.Words([]string{"soak"}, c.Run, c.Dir, violated)
 }
 

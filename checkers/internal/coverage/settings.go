@@ -18,23 +18,10 @@ func untestedSettings(run *history.Run) []string {
 // caveatsShown keeps the verdict to a line or two. The summary and the report have all.
 const caveatsShown = 4
 
-// unsafeCaveat keeps a run that holds from passing for a proof that the user's settings are safe.
-func unsafeCaveat(run *history.Run) string {
-	unsafe := judge.TraitsOf(run).Unsafe
-	if len(unsafe) == 0 {
-		return ""
-	}
-	text := "; UNSAFE all the same: " + unsafe[0].Brief()
-	if more := len(unsafe) - 1; more > 0 {
-		text += fmt.Sprintf(", and %d more", more)
-	}
-	return text
-}
-
 // SettingsCaveat ends the sentence of a run that holds with the settings that it may not hold for.
 // That sentence is all that -q and a gate's table show.
 func SettingsCaveat(run *history.Run) string {
-	return unsafeCaveat(run) + differencesCaveat(run) + rulesCaveat(run)
+	return differencesCaveat(run) + rulesCaveat(run)
 }
 
 // rulesCaveat says what the rules could not judge in the user's files, and what was assumed.

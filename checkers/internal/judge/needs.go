@@ -32,6 +32,9 @@ func (e *Evidence) RecordedIn(run *history.Run) bool {
 	if e == OfSearch {
 		return run.Search != nil
 	}
+	if e == OfSettings {
+		return HasJudgedSettings(run) && run.Round == 0 // a night reports them once
+	}
 	if run.App != nil && e != OfApp || run.OnlySearches() {
 		return false
 	}
@@ -66,6 +69,14 @@ var (
 	}
 	ProcessExits = &Evidence{Lack: "brokers may be stopped by their owner", Profile: everyRun}
 )
+
+// OfSettings is the evidence of a user's files that the rules of `soak inspect` were applied to.
+var OfSettings = &Evidence{Profile: everyRun}
+
+// HasJudgedSettings reports whether a run's server has such files.
+func HasJudgedSettings(r *history.Run) bool {
+	return r.Server != nil && len(r.Server.Rules)+len(r.Server.Unsafe) > 0
+}
 
 func everyRun(*history.Run) bool { return true }
 

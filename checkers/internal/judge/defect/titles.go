@@ -151,6 +151,8 @@ var titles = map[string]string{
 	"growth":            "A node's use of a resource keeps growing",
 	"leak":              "A node leaks a resource with each fault",
 
+	"unsafe-setting": "An unsafe setting: {symptom}",
+
 	"crash":       "{request} crashes a node",
 	"forgotten":   "{request} misses an acknowledged change",
 	"unguarded":   "{request} accepts what it must refuse",

@@ -8,9 +8,12 @@ import (
 
 	"soak/campaign"
 	"soak/campaign/servers"
+	"soak/checkers"
 	"soak/cmd/soak/internal/show"
+	"soak/history"
 	"soak/internal/shard"
 	"soak/internal/shell"
+	"soak/results"
 )
 
 // profileProgress prints a line for a run, or says what the journal held.
@@ -78,6 +81,23 @@ func (s profileSummary) folder(name string) string {
 	return filepath.Join(s.env.out, name)
 }
 
+// surveyFindings returns the unsafe settings that have failed the campaign's first run, and whether
+// anything else has.
+func (s profileSummary) surveyFindings() (unsafe []history.UnsafeSetting, failed bool) {
+	if s.ViolatedSurvey == "" {
+		return nil, false
+	}
+	folder, err := results.Open("", s.folder(s.ViolatedSurvey))
+	if err != nil {
+		return nil, true
+	}
+	report, err := folder.Report()
+	if err != nil {
+		return nil, true
+	}
+	return report.Unsafe, report.WithoutSettings().Outcome == checkers.Violated
+}
+
 func (s profileSummary) print() {
 	e := s.env
 	if e.json {
@@ -86,6 +106,10 @@ func (s profileSummary) print() {
 	}
 	e.printLine("%s  %s on %s: %s; %s in %s, %s", s.head(), count(s.Seeds, "seed"), s.server(), s.Outcomes(),
 		count(s.AllRuns(), "run"), long(s.Took), findings(s.AllFaults(), s.Failed, len(s.Groups)))
+	unsafe, surveyFailed := s.surveyFindings()
+	for _, u := range unsafe {
+		e.printLine("unsafe setting: %s: %s", u.Brief(), u.Remedy())
+	}
 	e.printShard(s.shard, s.lacking)
 	if s.Swept != nil {
 		e.printLine("crash points: %s", sweptWords(s.Swept))
@@ -97,7 +121,7 @@ func (s profileSummary) print() {
 		e.printLine("runs: %s", byChecker(s.outcomes()))
 	}
 	e.campaignExcuses(s.Outcomes())
-	if s.ViolatedSurvey != "" {
+	if surveyFailed {
 		run := "the first start, without faults,"
 		if s.Swept != nil {
 			run = "the run that showed the calls"

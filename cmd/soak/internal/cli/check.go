@@ -143,7 +143,7 @@ func (e *env) ending(f *results.Folder, run *history.Run, j *results.Judged, cod
 			e.note("%v", err)
 		}
 	}
-	again := again.Reproduce(e.program(), run, f.Path(), r.Outcome == checkers.Violated)
+	again := again.Reproduce(e.program(), run, f.Path(), r.WithoutSettings().Outcome == checkers.Violated)
 	explain := append(e.program(), "explain", f.Path())
 	end := show.Ending{Run: run, Report: r, Facts: facts, Folder: f.Path(), Reproduce: again, Explain: explain}
 	if run.OnlySearches() {

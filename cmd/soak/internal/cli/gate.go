@@ -444,7 +444,7 @@ func (g *gateTask) printResult(r *gate.Result) error {
 	labelOf := r.Labels()
 	for i := range r.Repetitions {
 		rep := &r.Repetitions[i]
-		outcome := rep.OutcomeWord()
+		outcome := rep.Outcome
 		if label := labelOf(rep); label != "" {
 			outcome += " (" + label + ")"
 		}

@@ -14,7 +14,6 @@ import (
 	"soak/chaos/profiles"
 	"soak/internal/consent"
 	"soak/results/gate"
-	"soak/results/measure"
 	"soak/run/launch"
 )
 
@@ -65,18 +64,16 @@ func (s *settingsGate) load(e *env, fs *pflag.FlagSet, on *onFlags) (*gate.Plan,
 	for _, left := range setup.LeftOut() {
 		e.say("left out: %s", left)
 	}
-	// The threshold fails unsafe settings whose harm is an outage, or that no run has shown.
 	text, _ := json.Marshal(struct { // strings cannot fail
-		Drivers    []string          `json:"drivers"`
-		Profile    string            `json:"profile"`
-		Release    string            `json:"release,omitempty"`
-		Image      string            `json:"image,omitempty"`
-		Set        map[string]string `json:"set,omitempty"`
-		Config     string            `json:"config"`
-		Retry      int               `json:"retry_inconclusive"`
-		Thresholds map[string]string `json:"thresholds"`
-		Scenarios  []string          `json:"scenarios"`
-	}{[]string{setup.Driver}, s.Profile, s.Release, s.Image, s.Set, s.Config, 1, map[string]string{measure.UnsafeSettings: "<1"}, scenarios})
+		Drivers   []string          `json:"drivers"`
+		Profile   string            `json:"profile"`
+		Release   string            `json:"release,omitempty"`
+		Image     string            `json:"image,omitempty"`
+		Set       map[string]string `json:"set,omitempty"`
+		Config    string            `json:"config"`
+		Retry     int               `json:"retry_inconclusive"`
+		Scenarios []string          `json:"scenarios"`
+	}{[]string{setup.Driver}, s.Profile, s.Release, s.Image, s.Set, s.Config, 1, scenarios})
 	plan, err := gate.Parse("settings", text, time.Now())
 	if err == nil {
 		plan.LeftOut = setup.LeftOut()

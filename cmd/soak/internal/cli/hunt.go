@@ -148,7 +148,6 @@ func (e *env) hunt(f *huntFlags) (int, error) {
 	if result == nil || err != nil && len(result.Failures) == 0 {
 		return 0, err
 	}
-	e.sayOfFiles(f.Config, profile)
 	code := e.stop.or(shardExit(o.Shard, e.concludeHunt(result, o.Dir, f.known)))
 	if err != nil {
 		failed, _, _ := explain(err)

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"soak/chaos"
 	"soak/chaos/inspect"
 	"soak/cmd/soak/internal/show"
 	"soak/run/launch"
@@ -58,22 +57,6 @@ func filesVerdict(r *launch.FileReport) string {
 		return "not judged: " + inspect.LossUnjudged + "; " + verdict
 	}
 	return verdict
-}
-
-// sayOfFiles repeats what soak inspect finds, as the runs of a hunt hold despite unsafe settings.
-func (e *env) sayOfFiles(config string, p chaos.Profile) {
-	if config == "" || p.Settings.MinISR != "min.insync.replicas" { // the rules are Kafka's
-		return
-	}
-	r, err := launch.InspectFiles(config)
-	if err != nil {
-		e.note("%v", err)
-		return
-	}
-	for _, u := range r.Unsafe {
-		e.note("UNSAFE: %s: %s", u.Brief(), u.Remedy())
-	}
-	e.note("your settings: %s", filesVerdict(r))
 }
 
 // printSection prints lines under a title, if there are any.

@@ -108,7 +108,7 @@ func (e *env) openCase(folder *results.Folder, f *caseFlags) (*reproduce.Case, e
 	if err != nil {
 		return nil, usage(fmt.Sprintf("%s has no verdict: %v", folder.Path(), err), shell.Command("soak", "check", folder.Path())+" judges it")
 	}
-	failure, err := chooseFailure(report, f.failure)
+	failure, err := chooseRepeatable(report, f.failure)
 	if err != nil {
 		return nil, err
 	}

@@ -125,7 +125,8 @@ func (t *task) round(n *run.Night) (*run.Run, *results.Judged, error) {
 
 // endsNight reports whether the flags ask for no more rounds after a violated one.
 func (t *task) endsNight(r *checkers.Report) bool {
-	return t.flags.FailFast || slices.ContainsFunc(r.Verdicts, func(v checkers.Verdict) bool {
+	failsFast := t.flags.FailFast && r.WithoutSettings().Outcome == checkers.Violated
+	return failsFast || slices.ContainsFunc(r.Verdicts, func(v checkers.Verdict) bool {
 		return slices.ContainsFunc(v.Violations, func(x checkers.Violation) bool { return v.Checker+"/"+x.Kind == t.flags.FailOn })
 	})
 }

@@ -108,7 +108,7 @@ func foundBySearch(folder *results.Folder, f *shrinkFlags) bool {
 	if err != nil || f.class != "" {
 		return false
 	}
-	failure, _ := chooseFailure(report, f.failure) // shrinking says what is wrong with the flag
+	failure, _ := chooseRepeatable(report, f.failure) // shrinking says what is wrong with the flag
 	return failure != nil && failure.Root.Checker == checkers.Sequences
 }
 
@@ -119,14 +119,14 @@ func classOf(s *source, asked, failure string) (campaign.Class, error) {
 		return campaign.Class{}, usage(fmt.Sprintf("%s has no verdict: %v", s.name, err), "soak check "+s.name+" judges it")
 	}
 	if failure != "" {
-		f, err := chooseFailure(rep, failure)
+		f, err := chooseRepeatable(rep, failure)
 		if err != nil {
 			return campaign.Class{}, err
 		}
 		return campaign.Class{Checker: f.Root.Checker, Kind: f.Root.Kind}, nil
 	}
 	var there []string
-	for _, f := range campaign.Judged(s.run, rep).Failures {
+	for _, f := range campaign.Judged(s.run, rep.WithoutSettings()).Failures {
 		switch {
 		case f.Checker == campaign.Harness, f.Checker == checkers.Sequences: // no simulation has that
 		case asked == "" || asked == f.Class.String():

@@ -33,6 +33,19 @@ func chooseFailure(r *checkers.Report, which string) (*checkers.Failure, error) 
 	return &all[i], nil
 }
 
+// chooseRepeatable is chooseFailure for the commands that make further runs. It passes over unsafe
+// settings, and refuses if there is nothing else.
+func chooseRepeatable(r *checkers.Report, which string) (*checkers.Failure, error) {
+	if others := r.WithoutSettings().Failures(); which == "" && len(others) > 0 {
+		which = others[0].ID
+	}
+	f, err := chooseFailure(r, which)
+	if f != nil && f.IsSetting() {
+		return nil, usage(f.ID+" is in your files, so there is nothing to repeat", "soak inspect --config FILE shows it without a run")
+	}
+	return f, err
+}
+
 // failureIndex finds a position or an identity among the failures of a run or of a gate.
 func failureIndex(owner string, ids []string, which string) (int, error) {
 	if i := slices.Index(ids, which); i >= 0 {

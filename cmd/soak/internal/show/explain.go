@@ -37,6 +37,9 @@ func Explanation(s Style, run *history.Run, r *checkers.Report, x *report.Explan
 		log = s.hanging("  ", "Soak found no line about it. The whole logs are in the run's folder, under logs.")
 	}
 	f := failures[0]
+	if f.IsSetting() { // no step of the run has led to it
+		return slices.Concat(s.hanging(s.outcome(r.Outcome), narrate.Headline(worst)), s.labelled("failure", f.ID), s.account(x.Observed))
+	}
 	if f.Worst.Facts.Sequence != nil && run.Search != nil {
 		lines := append(s.hanging(s.outcome(r.Outcome), findingHeadline(run.Search, worst)), s.labelled("failure", f.ID)...)
 		for _, l := range x.Observed { // whole, unlike in a summary

@@ -5,54 +5,7 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/results/measure"
 )
-
-// unsafeWord is shown instead of Crossed for unsafe settings. The built-in gate fails them by a
-// threshold, which its user has never seen.
-const unsafeWord = "unsafe"
-
-const betweenSettings = "; "
-
-func unsafeWords(all []history.UnsafeSetting) string {
-	var each []string
-	for _, u := range all {
-		each = append(each, u.Brief()+": "+u.Remedy())
-	}
-	return strings.Join(each, betweenSettings)
-}
-
-// OutcomeWord is the outcome as people read it.
-func (r *Repetition) OutcomeWord() string {
-	if unsafe := r.unsafe(); r.Outcome == Crossed && unsafe != "" && r.Why == unsafe {
-		return unsafeWord
-	}
-	return r.Outcome
-}
-
-// unsafe gives the settings that fail a repetition, "" if none do.
-func (r *Repetition) unsafe() string {
-	for _, a := range r.Attempts {
-		for _, t := range a.Thresholds {
-			if t.Measure == measure.UnsafeSettings && t.Outcome == Crossed {
-				return t.Words
-			}
-		}
-	}
-	return ""
-}
-
-// unsafeSettings lists each setting that fails the gate once, with its fix.
-func (r *Result) unsafeSettings() (all []string) {
-	for i := range r.Repetitions {
-		for text := range strings.SplitSeq(r.Repetitions[i].unsafe(), betweenSettings) {
-			if text != "" && !slices.Contains(all, text) {
-				all = append(all, text)
-			}
-		}
-	}
-	return all
-}
 
 func untestedParts(run *history.Run) (all []string) {
 	if run.Server == nil {

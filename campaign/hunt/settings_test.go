@@ -1,0 +1,29 @@
+package hunt
+
+import (
+	"testing"
+
+	"soak/history"
+	"soak/results/huntreport"
+)
+
+func TestAnUnsafeSettingFailsAHuntWithoutARepeat(t *testing.T) {
+	s := newFakeServer(t)
+	unsafe := []history.UnsafeSetting{{Setting: "min.insync.replicas=1", Harm: "can lose acknowledged records"}}
+	s.change = func(task *Task, o *Outcome) {
+		if task.Repeat != nil {
+			t.Errorf("it repeats %s", task.Repeat.ID)
+		}
+		o.Unsafe = unsafe
+	}
+	for _, want := range []huntreport.Status{huntreport.New, huntreport.Open} {
+		r := s.hunt(tenMinutes)
+		if r.Verdict != huntreport.Violated || r.Failures[0].ID != "unsafe-setting:min.insync.replicas=1" || r.Failures[0].Status != want {
+			t.Fatalf("%s: %s", r.Sentence, statuses(r))
+		}
+	}
+	unsafe = nil
+	if r := s.hunt(tenMinutes); r.Verdict != huntreport.Holds {
+		t.Errorf("after the fix: %s", r.Sentence)
+	}
+}
