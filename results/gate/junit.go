@@ -88,7 +88,7 @@ func (r *Repetition) suite(attempt int) results.Suite {
 		}
 	}
 	for _, t := range a.Thresholds {
-		c := results.Case{Name: "threshold " + t.Measure + " " + t.Threshold}
+		c := results.Case{Name: "threshold " + t.Measure + " " + t.Threshold, Output: t.Marked()}
 		switch t.Outcome {
 		case Crossed:
 			c.Failure = &results.CaseProblem{Type: Crossed, Message: t.Words}

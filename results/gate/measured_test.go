@@ -1,6 +1,8 @@
 package gate
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -73,5 +75,32 @@ func TestAnUnsafeSettingFailsAGateUnlessItIsAccepted(t *testing.T) {
 	})
 	if r.Exit != exitViolated || r.Failures()[0].ID != "records-lost" {
 		t.Errorf("the setting's entry has accepted a loss: %s", r.Sentence)
+	}
+}
+
+func TestEachThresholdIsShownWithItsMarkAndValue(t *testing.T) {
+	const file = "drivers: [process]\nscenarios: [takeover]\nthresholds: {latency_max: '<1s', longest_outage: '<2s', error_share: '<1%'}"
+	r := runGateFile(t, file, func(d *Done) {
+		d.Measures = measured(t, 3)
+		d.Run.Phases = []history.Phase{{Name: "steady", Start: 1000 * int64(time.Second)}}
+	})
+	parent := t.TempDir()
+	dir, err := MakeFolder(parent, "slo", today)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if beside, err := Write(dir, r); beside != nil || err != nil {
+		t.Fatal(beside, err)
+	}
+	for _, name := range []string{PageFile, "summary.md", "junit.xml"} {
+		text, _ := os.ReadFile(filepath.Join(dir, name))
+		for _, want := range []string{"✗ latency", "✗ longest", "✓ error", "first crossed from 0.0 s to 3.0 s"} {
+			if !strings.Contains(string(text), want) {
+				t.Errorf("%s lacks %q:\n%s", name, want, text)
+			}
+		}
+	}
+	if all := Crossings(parent); len(all) != 1 || len(all[0].Crossed()) != 2 {
+		t.Errorf("the stored gate has the crossings %+v", all)
 	}
 }

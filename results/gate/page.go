@@ -64,7 +64,7 @@ func (r *Result) Page(dir string, exists func(string) bool) (out []byte, err err
 			l.Folder, l.Report = links(dir, x.Attempt.Folder, exists)
 			measured = measured || len(x.Attempt.Measures) > 0
 			for _, t := range x.Attempt.Thresholds {
-				if t.Outcome != Holds && t.Words != x.Why {
+				if t.Outcome != Holds && !strings.Contains(x.Why, t.Words) {
 					l.Missed = append(l.Missed, missed{t.Words, class(t.Outcome)})
 				}
 			}

@@ -189,6 +189,7 @@ type ThresholdUse struct {
 	Value     *float64 `json:"value"` // null: not measured
 	Outcome   string   `json:"outcome"`
 	Words     string   `json:"words"`
+	When      string   `json:"when,omitempty"` // it was first crossed, if its measure has times
 }
 
 // Done is what the caller hands back of a run.
@@ -301,18 +302,23 @@ func (a *Attempt) thresholds(e *Entry, d Done) {
 			use.Value, use.Outcome, use.Words = &v.Value, Holds, fmt.Sprintf("%s: %s", t.Words(), t.Measure.Unit.Format(v.Value))
 		default:
 			use.Value, use.Outcome, use.Words = &v.Value, Crossed, fmt.Sprintf("%s: it was %s", t.Words(), t.Measure.Unit.Format(v.Value))
+			use.When = t.firstCrossed(d)
 		}
 		a.Thresholds = append(a.Thresholds, use)
 	}
 }
 
-// worst threshold of an attempt: crossed before no data; "" if all are met.
+// worst gives the crossed thresholds of an attempt, or else those without data; "" if all are met.
 func (a *Attempt) worst() (outcome, words string) {
 	for _, want := range []string{Crossed, NoData} {
+		var all []string
 		for _, t := range a.Thresholds {
 			if t.Outcome == want {
-				return want, t.Words
+				all = append(all, t.Words)
 			}
+		}
+		if all != nil {
+			return want, strings.Join(all, "; ")
 		}
 	}
 	return "", ""
@@ -498,6 +504,7 @@ func (r *Result) Short() (headline string, lines []narrate.Line) {
 	if first := r.firstFailure(); first != "" && (len(lines) == 0 || lines[0].Label == "accepted") {
 		lines = slices.Insert(lines, 0, narrate.Line{Label: "first", Text: first})
 	}
+	lines = append(lines, r.thresholdLines()...)
 	for _, c := range r.Comparisons {
 		lines = append(lines, narrate.Line{Label: "baseline", Text: c.Name + ": " + c.Why})
 	}

@@ -26,6 +26,25 @@ type Measures struct {
 
 	values  map[string]Value
 	samples map[string][]float64
+	periods map[string][]Period
+}
+
+// Period is a measure's value in a part of the load. From and To are Unix ns.
+type Period struct {
+	From, To int64
+	Value    float64
+}
+
+// Periods gives a measure's values in the order of time, or none if it has no times.
+func (m *Measures) Periods(name string) []Period {
+	return slices.SortedStableFunc(slices.Values(m.periods[name]), func(a, b Period) int { return cmp.Compare(a.From, b.From) })
+}
+
+func (m *Measures) addPeriod(name string, from, to int64, value float64) {
+	if m.periods == nil {
+		m.periods = map[string][]Period{}
+	}
+	m.periods[name] = append(m.periods[name], Period{from, to, value})
 }
 
 // Of reads a run folder. rep is its verdict, nil if there is none. A record that is damaged is an
@@ -126,8 +145,10 @@ func (r *reading) load(m *Measures, notes history.Notes) {
 func (r *reading) measure(m *Measures, name string, of func(*tally) float64) {
 	m.set(name, of(&r.total))
 	for n := range (r.to - r.from) / int64(Window) { // the whole ones; a tally is empty where nothing happened
-		if v := of(r.at(r.from + n*int64(Window))); !math.IsNaN(v) {
+		from := r.from + n*int64(Window)
+		if v := of(r.at(from)); !math.IsNaN(v) {
 			m.samples[name] = append(m.samples[name], v)
+			m.addPeriod(name, from, from+int64(Window), v)
 		}
 	}
 }
@@ -152,6 +173,10 @@ func (r *reading) produce(m *Measures) {
 	end := cmp.Or(r.run.Phase("drain").Start, r.lastOp) // a cut history says nothing of the time after it
 	for _, g := range r.outages {
 		longest = max(longest, g.most(end))
+		m.addPeriod(LongestOutage, g.last, end, inSeconds(end-g.last))
+		for _, gap := range g.longest {
+			m.addPeriod(LongestOutage, gap.From, gap.To, inSeconds(gap.Length()))
+		}
 	}
 	m.set(LongestOutage, inSeconds(longest))
 }
@@ -205,6 +230,7 @@ func (r *reading) recoveries(m *Measures, noFaults bool) {
 			return
 		}
 		m.samples[RecoveryMedian] = append(m.samples[RecoveryMedian], inSeconds(e.slowest))
+		m.addPeriod(RecoveryMax, e.healed, e.healed+e.slowest, inSeconds(e.slowest))
 	}
 	m.set(RecoveryMedian, Median(m.samples[RecoveryMedian]))
 	m.set(RecoveryMax, slices.Max(m.samples[RecoveryMedian]))

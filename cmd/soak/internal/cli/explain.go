@@ -2,6 +2,7 @@ package cli
 
 import (
 	"errors"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -88,6 +89,11 @@ func (e *env) explainRun(f *results.Folder, failure string) error {
 	run, r, err := e.toExplain(f)
 	if err != nil {
 		return err
+	}
+	for _, c := range gate.Crossings(filepath.Dir(f.Path())) {
+		if c.Run == run.ID {
+			e.print("%s\n\n%s\n", strings.Join(show.Crossing(e.style(), c), "\n"), e.heading("The checkers, which know no thresholds"))
+		}
 	}
 	if r.Rounds != "" {
 		return e.explainNight(f, run, r, failure)

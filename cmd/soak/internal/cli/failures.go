@@ -13,6 +13,7 @@ import (
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
 	"soak/results"
+	"soak/results/gate"
 	"soak/results/ledger"
 )
 
@@ -53,21 +54,39 @@ func (e *env) listFailures(fs *pflag.FlagSet, filter results.Filter) error {
 		return len(filter.Take([]results.Entry{{Scenario: r.Scenario, Driver: r.Driver, Bugs: r.Bugs}})) == 0
 	})
 	failures := book.Failures()
+	crossings := slices.DeleteFunc(gate.Crossings(e.out), func(c gate.Crossing) bool {
+		return !slices.ContainsFunc(book.Runs, func(r *ledger.Run) bool { return r.ID == c.Run })
+	})
 	if e.json {
 		for i := range failures {
 			e.printJSON(e.failureLine(book, &failures[i]))
 		}
+		for _, c := range crossings {
+			e.printJSON(map[string]any{"type": "thresholds", "gate": c.Gate, "run": c.Run, "thresholds": c.Crossed()})
+		}
 		return e.broken
 	}
-	if len(failures) == 0 {
+	if len(failures)+len(crossings) == 0 {
 		e.print("no failure in %s under %s\n", count(len(book.Runs), "run"), e.out)
 	}
 	e.failureTables(failures)
+	e.printCrossings(crossings)
 	e.printChanges(book)
 	if page := filepath.Join(e.out, ledger.PageFile); isFile(page) {
 		e.print("\nreport  %s\n", page)
 	}
 	return e.broken
+}
+
+// printCrossings lists the thresholds that runs of gates have crossed.
+func (e *env) printCrossings(crossings []gate.Crossing) {
+	var lines []string
+	for _, c := range crossings {
+		for _, t := range c.Crossed() {
+			lines = append(lines, fmt.Sprintf("%s; in %s of the gate %s", t.Words, filepath.Base(c.Folder), c.Gate))
+		}
+	}
+	e.printSection("crossed thresholds", lines)
 }
 
 // failureTables prints a table for each server.

@@ -16,11 +16,27 @@ func Gate(s Style, r *gate.Result) []string {
 	headline, all := r.Short()
 	colour := cmp.Or(map[int]string{0: green, 1: red}[r.Exit], yellow)
 	lines := s.hanging(s.paint(colour+";"+bold, strings.ToUpper(r.Outcome))+"  ", words.Shorten(headline, sentenceLength))
-	for _, l := range all[:min(len(all), gateLines)] {
-		lines = append(lines, s.labelled(l.Label, words.Shorten(l.Text, sentenceLength))...)
+	others := 0
+	for _, l := range all {
+		if l.Label != gate.ThresholdLabel { // the user has asked for each of these
+			others++
+		}
+		if l.Label == gate.ThresholdLabel || others <= gateLines {
+			lines = append(lines, s.labelled(l.Label, words.Shorten(l.Text, sentenceLength))...)
+		}
 	}
-	if more := len(all) - gateLines; more > 0 {
+	if more := others - gateLines; more > 0 {
 		lines = append(lines, s.labelled("", "and "+Count(int64(more))+" more")...)
+	}
+	return lines
+}
+
+// Crossing begins the explanation of a run that has crossed thresholds of its gate.
+func Crossing(s Style, c gate.Crossing) []string {
+	headline := "this run crossed " + Plural(int64(len(c.Crossed())), "threshold") + " of the gate " + c.Gate
+	lines := s.hanging(s.Bad("FAILED")+"  ", headline)
+	for _, t := range c.Thresholds {
+		lines = append(lines, s.labelled(gate.ThresholdLabel, t.Marked())...)
 	}
 	return lines
 }

@@ -61,7 +61,7 @@ func (s Style) paint(code, text string) string {
 
 // asciiOf holds what stands for the characters that Soak's own sentences and drawings use.
 var asciiOf = strings.NewReplacer("→", "->", "←", "<-", "…", "...", "–", "-", "—", "-", "≥", ">=", "≤", "<=", "×", "x",
-	"µ", "u", "“", "\"", "”", "\"", "‘", "'", "’", "'", "·", "-", "−", "-", "─", "-", "╳", "x", "█", "#", "░", ".", "○", "o", "●", "*", "✗", "x",
+	"µ", "u", "“", "\"", "”", "\"", "‘", "'", "’", "'", "·", "-", "−", "-", "─", "-", "╳", "x", "█", "#", "░", ".", "○", "o", "●", "*", "✗", "x", "✓", "ok",
 	"▁", "_", "▂", ".", "▃", ":", "▄", "-", "▅", "=", "▆", "+", "▇", "*", "◂", "<")
 
 // Text makes a text fit for the place: one line, no control characters (a broker's log may hold
