@@ -12,6 +12,8 @@
 
 FROM scratch AS prebuilt
 COPY bin/broker /broker
+# The broker listens on loopback unless told, and no published port would reach that.
+ENV SOAK_BROKER_LISTEN=:9092
 EXPOSE 9092 9093
 ENTRYPOINT ["/broker"]
 
@@ -50,5 +52,6 @@ ENTRYPOINT ["soak"]
 
 FROM scratch AS release
 COPY --from=build /broker /broker
+ENV SOAK_BROKER_LISTEN=:9092
 EXPOSE 9092 9093
 ENTRYPOINT ["/broker"]

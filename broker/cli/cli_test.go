@@ -245,3 +245,17 @@ func TestAFileInPlaceOfTheDirectory(t *testing.T) {
 		t.Errorf("exit code %d, %s", code, p.stderr.String())
 	}
 }
+
+func TestOnlyLocalClientsGetInUnlessTold(t *testing.T) {
+	if o, _, err := parse(required(), noEnv); err != nil || o.Listen != "127.0.0.1:9092" {
+		t.Errorf("it listens on %s, %v", o.Listen, err)
+	}
+	dockerfile, err := os.ReadFile("../../Dockerfile")
+	if err != nil {
+		t.Fatal(err)
+	}
+	images := strings.Count(string(dockerfile), `ENTRYPOINT ["/broker"]`)
+	if told := strings.Count(string(dockerfile), "ENV "+envPrefix+"LISTEN=:9092"); told != images {
+		t.Errorf("%d of %d images listen on all interfaces", told, images)
+	}
+}

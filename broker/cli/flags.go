@@ -37,7 +37,7 @@ func newFlags() *flags {
 	s.Usage = func() {} // printed by Main, to standard output
 	s.Int32Var(&o.ID, "id", 0, "this node's id, from 1 (required)")
 	s.StringVar(&o.Data, "data", "", "data directory, made if it is not there (required)")
-	s.StringVar(&o.Listen, "listen", ":9092", "HOST:PORT to listen on for clients")
+	s.StringVar(&o.Listen, "listen", "127.0.0.1:9092", "HOST:PORT to listen on for clients; :PORT lets in any client on all interfaces")
 	s.StringVar(&o.Advertise, "advertise", "", "HOST:PORT that clients are told (default: the listening address, if it names a host)")
 	s.StringSliceVar(&f.peers, "peers", nil, "every member as ID=HOST:PORT, this node included (default: a cluster of one)")
 	s.StringVar(&o.PeerListen, "peer-listen", "", "HOST:PORT to listen on for peers (default: this node's entry of --peers)")
