@@ -41,7 +41,7 @@ func (c *cluster) claim(dir string) error {
 		return err
 	}
 	c.folders = append(c.folders, dir)
-	err := os.MkdirAll(dir, 0o755)
+	err := os.MkdirAll(dir, 0o700) // the nodes' files and logs have their secrets unmasked
 	if err == nil {
 		err = mark(dir, c.cfg.RunID)
 	}

@@ -168,6 +168,9 @@ func TestStartServesAndCloseLeavesNothing(t *testing.T) {
 			t.Errorf("n%d is at %s, want loopback", id, f.Addr(id))
 		}
 	}
+	if info, err := os.Stat(f.cfg.Work); err != nil || info.Mode().Perm() != 0o700 {
+		t.Errorf("other users can read the nodes' files: %v, %v", info, err)
+	}
 	if !owner.Alive(f.cfg.RunID) {
 		t.Error("the run holds no lock")
 	}
