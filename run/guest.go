@@ -16,6 +16,7 @@ import (
 	"soak/chaos/situation"
 	"soak/history"
 	"soak/internal/clientprotocol"
+	"soak/internal/secret"
 	"soak/internal/version"
 	"soak/workloads"
 	"soak/workloads/connect"
@@ -116,7 +117,7 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 	load, produce := plan.Workloads, plan.Workloads.Produce
 	v := version.Get()
 	r := &Run{Desc: &history.Run{
-		Format: history.PlainFormat, Version: v.Version, Commit: v.Commit, Command: g.Command, Machine: Machine(), Seed: g.Seed,
+		Format: history.PlainFormat, Version: v.Version, Commit: v.Commit, Command: secret.HideAll(g.Command), Machine: Machine(), Seed: g.Seed,
 		Scenario: attached.Driver, Driver: attached.Driver, DriverWhy: "--bootstrap", Notes: notes, NotOffered: notOffered,
 		Readers: load.Consume.Readers, Minimums: plan.Minimums, Payloads: load.Payloads(), ClientProtocol: plan.ClientProtocol,
 		Contract: history.Contract{Acks: -1, Idempotent: produce.Idempotent, ValueBytes: produce.ValueBytes},
@@ -172,7 +173,7 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 			r.Desc.SessionTimeout = int64(g.Breaking.Session)
 		}
 		r.Desc.Attached.BrokenBy, r.Desc.DriverWhy, breaks = g.Breaking.By, g.Breaking.By, &g.Breaking.Breaks
-		r.wayBack = g.Breaking.Undo.Commands()
+		r.wayBack = g.Breaking.Undo.Hidden().Commands()
 	}
 	loop, err := attached.NewLoop(attached.Config{
 		Topic: topic.Name, Partitions: topic.Partitions, Brokers: r.Desc.NodeIDs(), Workloads: load, Seed: g.Seed,

@@ -189,6 +189,9 @@ func (f *File) For(ids []int32) (found []Broker, err error) {
 	return found, nil
 }
 
+// Of gives the commands for one broker, whatever cluster it belongs to.
+func (f *File) Of(id int32) (Broker, error) { return f.all.with(f.own[id]).broker(id) }
+
 func (s set) broker(id int32) (Broker, error) {
 	b := Broker{ID: id}
 	for name, text := range map[string]*string{"kill": &b.Kill, "stop": &b.Stop, "start": &b.Start, "pause": &b.Pause, "resume": &b.Resume} {

@@ -52,20 +52,23 @@ type Broker struct {
 	Resume    string `json:"resume,omitempty"`    // without a container: the commands that have it run again
 	Start     string `json:"start,omitempty"`
 	Address   string `json:"address,omitempty"` // where it serves clients
+	Masked    bool   `json:"masked,omitempty"`  // Resume or Start has secret.Mask for a secret, and must not run
 }
 
 // Book is the list of a run under way. Its methods are safe for concurrent use.
 type Book struct {
 	file string
 	mu   sync.Mutex
-	list List
+	list List // without secrets
+	// unmasked has the real commands and their folder; nil if this machine lacks them.
+	unmasked *List
 }
 
 // Open writes the list into a run folder. Nothing is broken yet.
 func Open(folder string, l List) (*Book, error) {
 	l.Broken = []int32{}
-	b := &Book{file: filepath.Join(folder, File), list: l}
-	if err := consent.Remember(l.consentKey()); err != nil {
+	b := &Book{file: filepath.Join(folder, File), list: l.Hidden(), unmasked: &l}
+	if err := consent.Remember(b.list.consentKey()); err != nil {
 		return nil, err
 	}
 	return b, b.write()
@@ -75,6 +78,9 @@ func Open(folder string, l List) (*Book, error) {
 func (b *Book) Break(ids []int32, kind string) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	if err := b.storeSecrets(); err != nil {
+		return fmt.Errorf("noting how to undo faults: %w", err)
+	}
 	b.list.Ending, b.list.Stopping = chaos.Does(kind, chaos.Ending), time.Time{}
 	if chaos.KindOf(kind).Asked {
 		b.list.Stopping = time.Now()
@@ -107,7 +113,10 @@ func (b *Book) Mended(ids []int32) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.list.Broken = slices.DeleteFunc(b.list.Broken, func(id int32) bool { return slices.Contains(ids, id) })
-	return b.write()
+	if err := b.write(); err != nil {
+		return err
+	}
+	return b.removeSecrets()
 }
 
 // write replaces the file as a whole: a runner may be killed at any time.
@@ -142,6 +151,7 @@ func Read(folder string) (*Book, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading how to undo faults: %w", err)
 	}
+	b.loadSecrets()
 	return b, nil
 }
 
@@ -184,7 +194,10 @@ func (l List) late() time.Duration {
 // Heal has the brokers run again that are broken, and says which. A list that no run of this user
 // has written needs consent.
 func (b *Book) Heal(ctx context.Context) ([]int32, error) {
-	l := b.List()
+	l, err := b.Runnable()
+	if err != nil {
+		return nil, err
+	}
 	if len(l.Broken) == 0 && !b.isOwn() {
 		return nil, nil // not even the list's Docker daemon is contacted
 	}

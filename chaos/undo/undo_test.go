@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"soak/chaos"
+	"soak/internal/hinted"
 	"soak/internal/longtest"
 )
 
@@ -110,5 +111,87 @@ func TestCommandsToPasteNameTheEngine(t *testing.T) {
 	l := List{Engine: map[string]string{"DOCKER_HOST": "unix:///test.sock"}, Brokers: []Broker{{Container: "1f", Name: "kafka"}}}
 	if got := l.Commands(); !slices.Contains(got, "docker --host unix:///test.sock start kafka") {
 		t.Errorf("%q", got)
+	}
+}
+
+// filesWith lists the files below a folder that have a text, each with its mode.
+func filesWith(t *testing.T, dir, text string) (found []string) {
+	t.Helper()
+	err := filepath.Walk(dir, func(path string, info os.FileInfo, err error) error {
+		if content, _ := os.ReadFile(path); err == nil && strings.Contains(string(content), text) {
+			found = append(found, info.Mode().String())
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return found
+}
+
+func TestASecretIsKeptPrivatelyUntilAllIsHealed(t *testing.T) {
+	const password, start = "Dummy-3318", "ADMIN_PASSWORD=Dummy-3318 ctl start"
+	dir, state := t.TempDir(), t.TempDir()
+	t.Setenv("XDG_STATE_HOME", state)
+	b, err := Open(dir, List{Dir: dir, Brokers: []Broker{{ID: 1, Start: start, Resume: "ctl resume " + password}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := b.Break([]int32{1}, chaos.Kill); err != nil {
+		t.Fatal(err)
+	}
+	if shared, private := filesWith(t, dir, password), filesWith(t, state, password); shared != nil || !slices.Equal(private, []string{"-rw-------"}) {
+		t.Errorf("the run's folder has the secret in %v, the state directory in %v", shared, private)
+	}
+	read := func() *Book {
+		book, err := Read(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return book
+	}
+	if l, err := read().Runnable(); err != nil || l.Brokers[0].Start != start || l.Dir != dir {
+		t.Errorf("the guard would run %+v, %v", l, err)
+	}
+
+	t.Setenv("XDG_STATE_HOME", t.TempDir()) // another machine
+	elsewhere := read()
+	if _, err := elsewhere.Heal(t.Context()); !strings.Contains(hinted.Hint(err), "--commands FILE") {
+		t.Errorf("without the secret: %v", err)
+	}
+	file := filepath.Join(t.TempDir(), "nodes.yaml")
+	for _, text := range []string{`{kill: k, start: ""}`, "{kill: k, start: " + start + ", resume: r}"} {
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if err := elsewhere.TakeSecrets(t.Context(), file); (err == nil) != strings.Contains(text, start) {
+			t.Errorf("%s: %v", text, err)
+		}
+	}
+	if l, err := elsewhere.Runnable(); err != nil || l.Brokers[0].Start != start || l.Dir != "" {
+		t.Errorf("with the file, it would run %+v, %v", l, err)
+	}
+
+	t.Setenv("XDG_STATE_HOME", state)
+	if err := read().Mended([]int32{1}); err != nil {
+		t.Fatal(err)
+	}
+	if left := slices.Concat(filesWith(t, dir, password), filesWith(t, state, password)); left != nil {
+		t.Errorf("all is healed, and the secret is in %v", left)
+	}
+}
+
+func TestAListOfAnEarlierReleaseRunsAsItIs(t *testing.T) {
+	const start = "echo ***; PASSWORD=Dummy-3318 ctl start"
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, File), []byte(`{"brokers": [{"id": 1, "start": "`+start+`"}], "broken": [1]}`), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	b, err := Read(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if l, err := b.Runnable(); err != nil || l.Brokers[0].Start != start {
+		t.Errorf("%+v, %v", l, err)
 	}
 }

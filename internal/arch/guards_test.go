@@ -87,6 +87,7 @@ func TestCommandsFromFilesNeedConsent(t *testing.T) {
 	checkUsers(t, uses, []string{"profiles.Load", "profiles.ForImage", "profiles.ForUpgrade", "commands.Read", "gate.Load"}, map[string]string{
 		"run/launch":            "profiles, in Setup.Place",
 		"run/platform":          "the file of --nodes",
+		"chaos/undo":            "the same, for soak heal",
 		"cmd/soak/internal/cli": "gate files",
 	}, "call consent.ForFile before that file's commands can start")
 }
