@@ -1,6 +1,7 @@
 package campaign
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -11,6 +12,7 @@ import (
 	"soak/campaign/child"
 	"soak/chaos/scenario"
 	"soak/checkers"
+	"soak/internal/runfiles"
 	"soak/internal/runspec"
 	"soak/results"
 	"soak/results/again"
@@ -77,11 +79,28 @@ func seedFolder(ctx context.Context, o Options, seed uint64, runs child.Runner) 
 		return folder, err
 	}
 	file := SeedFile(o.Dir, seed)
+	if isUsersFile(file, plan) {
+		return nil, fmt.Errorf("the campaign would overwrite %s: move that file", file)
+	}
 	if err := os.WriteFile(file, plan.YAML(), 0o644); err != nil {
 		return nil, fmt.Errorf("writing the scenario of seed %d: %w", seed, err)
 	}
 	made := runs.Do(ctx, runspec.Spec{Scenario: file, Driver: run.Simulated, Seed: &seed, Bugs: o.Bugs}, plan.Expected(), io.Discard)
 	return made.Folder, made.Err
+}
+
+// isUsersFile reports whether a seed's file has another scenario than this one, and than any that
+// an earlier campaign has run from it.
+func isUsersFile(file string, plan *scenario.Scenario) bool {
+	text, _ := runfiles.Read(file) // mostly there is none
+	if len(text) == 0 || bytes.Equal(text, plan.YAML()) {
+		return false
+	}
+	folders, _ := results.Folders(filepath.Dir(file)) // without them, the file stays
+	return !slices.ContainsFunc(folders, func(f *results.Folder) bool {
+		run, err := f.Run()
+		return err == nil && run.ScenarioYAML == string(text)
+	})
 }
 
 // findSeed looks for a complete run of the same seed, scenario and bugs; nil if there is none.

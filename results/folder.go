@@ -59,11 +59,11 @@ func create(parent, scenario string, run *history.Run, now time.Time) (*Folder, 
 	if run.ID == "" {
 		run.ID = NewID()
 	}
+	run.Scenario = cmp.Or(run.Scenario, scenario)
 	if err := os.MkdirAll(parent, 0o755); err != nil {
 		return nil, &Problem{Msg: "making the folder for results " + parent, Err: err, Hint: "choose another with --out DIR"}
 	}
-	id := run.ID[:min(len(run.ID), shortID)]
-	name := now.UTC().Format(timeLayout) + "-" + fileName(scenario) + "-" + id
+	name := folderName(now, scenario, run.ID)
 	path := filepath.Join(parent, name)
 	if err := os.Mkdir(path, 0o755); err != nil {
 		return nil, &Problem{Msg: "making the run folder " + path, Err: err, Hint: "choose another place with --out DIR"}
@@ -75,10 +75,14 @@ func create(parent, scenario string, run *history.Run, now time.Time) (*Folder, 
 	if err := history.WriteRun(path, run); err != nil {
 		return nil, errors.Join(fmt.Errorf("writing the new run's %s: %w", history.RunFile, err), f.Discard())
 	}
-	if err := pointLatest(parent, name); err != nil {
+	if err := PointLatest(parent, name); err != nil {
 		return nil, errors.Join(err, f.Discard())
 	}
 	return f, nil
+}
+
+func folderName(began time.Time, scenario, id string) string {
+	return began.UTC().Format(timeLayout) + "-" + fileName(scenario) + "-" + id[:min(len(id), shortID)]
 }
 
 // unfit is what a folder's name has no place for.
@@ -89,19 +93,6 @@ func fileName(s string) string {
 	s = strings.TrimSuffix(strings.TrimSuffix(filepath.Base(s), ".yaml"), ".yml")
 	s = unfit.ReplaceAllString(s, "-")
 	return cmp.Or(strings.Trim(s[:min(len(s), 40)], ".-"), "run")
-}
-
-// pointLatest makes the link under another name first: a reader finds the old one or the new one,
-// never none. The link is relative, so that the whole tree can be moved.
-func pointLatest(parent, name string) error {
-	tmp := filepath.Join(parent, "."+Latest+"-"+name)
-	if err := os.Symlink(name, tmp); err != nil {
-		return fmt.Errorf("linking %s: %w", Latest, err)
-	}
-	if err := os.Rename(tmp, filepath.Join(parent, Latest)); err != nil {
-		return errors.Join(fmt.Errorf("linking %s: %w", Latest, err), os.Remove(tmp))
-	}
-	return nil
 }
 
 // Path of the folder, as given by or below what the caller gave.

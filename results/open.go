@@ -60,6 +60,12 @@ func Open(parent, ref string) (*Folder, error) {
 }
 
 func openLatest(parent string) (*Folder, error) {
+	if LatestIsTaken(parent) {
+		names, _ := runNames(parent) // without any, the link is all there is
+		if len(names) > 0 {
+			return openPath(filepath.Join(parent, names[0]))
+		}
+	}
 	link := filepath.Join(parent, Latest)
 	to, err := os.Readlink(link)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -101,6 +107,9 @@ func runNames(parent string) ([]string, error) {
 	var names []string
 	for _, e := range ents {
 		if !e.IsDir() || strings.HasPrefix(e.Name(), ".") { // one that is being removed or imported
+			continue
+		}
+		if e.Name() == Latest { // a copy that has followed the link
 			continue
 		}
 		_, runErr := os.Stat(filepath.Join(parent, e.Name(), history.RunFile))

@@ -53,7 +53,7 @@ func Prune(parent string, o PruneOptions) ([]Pruned, error) {
 			continue
 		}
 		lastGood := false
-		if e.Scenario != "" {
+		if e.Scenario != "" && !e.Folder.isRenamed() {
 			key := e.strip()
 			if e.Mark() == MarkHolds && !good[key] {
 				good[key], lastGood = true, true
@@ -86,6 +86,8 @@ func (o *PruneOptions) stays(e Entry) string {
 	switch {
 	case e.Run == "":
 		return e.Problem
+	case e.Folder.isRenamed():
+		return "Soak did not give the folder this name"
 	case o.UnderWay != nil && o.UnderWay(e.Run):
 		return "it is under way"
 	case e.Problem != "":
@@ -98,8 +100,23 @@ func (o *PruneOptions) stays(e Entry) string {
 	return ""
 }
 
-// Remove removes the folder of one run. If latest pointed at it, it points at the newest left.
+// isRenamed reports whether the folder has another name than Create gave its run. Then somebody
+// has copied or moved the run to keep it.
+func (f *Folder) isRenamed() bool {
+	began := f.Began()
+	run, err := f.Run()
+	if err != nil { // Create may have failed to write it
+		return began.IsZero()
+	}
+	return f.Name() != folderName(began, run.Scenario, run.ID)
+}
+
+// Remove removes the folder of one run, unless it was renamed. If latest pointed at it, it points
+// at the newest left.
 func Remove(f *Folder) error {
+	if f.isRenamed() {
+		return nil
+	}
 	if err := remove(f); err != nil {
 		return err
 	}
@@ -134,8 +151,8 @@ func finishPruning(parent string) error {
 // repointLatest points latest at the newest run that is left, if what it pointed at is gone.
 func repointLatest(parent string) error {
 	link := filepath.Join(parent, Latest)
-	if _, err := os.Readlink(link); err != nil {
-		return nil // there is none
+	if !exists(link) || LatestIsTaken(parent) {
+		return nil
 	}
 	if _, err := os.Stat(link); err == nil {
 		return nil
@@ -145,7 +162,7 @@ func repointLatest(parent string) error {
 		return err
 	}
 	if len(names) > 0 {
-		return pointLatest(parent, names[0])
+		return PointLatest(parent, names[0])
 	}
 	if err := os.Remove(link); err != nil {
 		return fmt.Errorf("removing the link to a run that is gone: %w", err)

@@ -127,6 +127,53 @@ func TestPruneAfterACut(t *testing.T) {
 	}
 }
 
+func TestARunThatTheUserCopiedStays(t *testing.T) {
+	parent := t.TempDir()
+	old := stored(t, parent, "aaaaaaaaaaaaaaaa", "quick", "holds", noon)
+	newer := stored(t, parent, "bbbbbbbbbbbbbbbb", "quick", "holds", noon.Add(time.Hour))
+	stored(t, parent, "cccccccccccccccc", "quick", "holds", noon.Add(2*time.Hour))
+	copies := []string{"evidence", newer.Name() + "-copy", "kept-" + newer.Name(), strings.Replace(newer.Name(), "quick", "kept", 1)}
+	for _, name := range copies {
+		if err := os.CopyFS(filepath.Join(parent, name), os.DirFS(newer.Path())); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := Prune(parent, PruneOptions{Keep: 2}); err != nil || exists(old.Path()) || !exists(newer.Path()) {
+		t.Errorf("%v; %s are left", err, names(t, parent))
+	}
+	for _, name := range copies {
+		copied := &Folder{path: filepath.Join(parent, name)}
+		if err := Remove(copied); err != nil || !exists(copied.Path()) {
+			t.Errorf("%s was removed: %v", name, err)
+		}
+	}
+}
+
+func TestTheUsersOwnLatestStays(t *testing.T) {
+	for name, create := range map[string]func(path string) error{
+		"file":           func(path string) error { return os.WriteFile(path, nil, 0o600) },
+		"folder":         func(path string) error { return os.Mkdir(path, 0o700) },
+		"link elsewhere": func(path string) error { return os.Symlink("../builds/7", path) },
+		"link beside it": func(path string) error { return errors.Join(os.Mkdir(path+"-7", 0o700), os.Symlink("latest-7", path)) },
+	} {
+		parent := t.TempDir()
+		path := filepath.Join(parent, Latest)
+		if err := create(path); err != nil {
+			t.Fatal(err)
+		}
+		before, _ := os.Lstat(path)
+		stored(t, parent, "aaaaaaaaaaaaaaaa", "quick", "holds", noon)
+		newest := stored(t, parent, "bbbbbbbbbbbbbbbb", "quick", "holds", noon.Add(time.Hour))
+		_, pruneErr := Prune(parent, PruneOptions{Keep: 1})
+		if after, err := os.Lstat(path); err != nil || pruneErr != nil || !os.SameFile(before, after) || !LatestIsTaken(parent) {
+			t.Errorf("the user's %s was replaced: %v, %v", name, err, pruneErr)
+		}
+		if f, err := Open(parent, Latest); err != nil || f.Name() != newest.Name() {
+			t.Errorf("beside the user's %s, latest is %v, %v", name, f, err)
+		}
+	}
+}
+
 func TestStripsAndFlakes(t *testing.T) {
 	parent := t.TempDir()
 	for i, o := range []string{"holds", "violated", "inconclusive", "", "holds"} {

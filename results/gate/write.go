@@ -34,12 +34,8 @@ func MakeFolder(parent, name string, now time.Time) (string, error) {
 	if err := os.Mkdir(dir, 0o755); err != nil {
 		return "", &results.Problem{Msg: "making the gate's folder", Err: err, Hint: "choose another place with --out DIR"}
 	}
-	tmp := filepath.Join(all, ".latest-"+filepath.Base(dir))
-	if err := os.Symlink(filepath.Base(dir), tmp); err != nil {
-		return "", fmt.Errorf("linking the latest gate: %w", err)
-	}
-	if err := os.Rename(tmp, filepath.Join(all, results.Latest)); err != nil {
-		return "", errors.Join(fmt.Errorf("linking the latest gate: %w", err), os.Remove(tmp))
+	if err := results.PointLatest(all, base); err != nil {
+		return "", err
 	}
 	return dir, nil
 }

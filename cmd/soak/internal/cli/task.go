@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
@@ -128,6 +129,9 @@ func (t *task) carry(ctx context.Context, r *run.Run, h run.Hooks, hurry func())
 		return outcome{}, notCreated(err)
 	}
 	defer r.Release()
+	if results.LatestIsTaken(t.out) {
+		t.note("%s is not Soak's link, so it stays, and does not lead to this run", filepath.Join(t.out, results.Latest))
+	}
 	if err := t.perform(ctx, r, h, hurry); err != nil {
 		if refused := t.refused(err); refused != nil && !r.Began() {
 			return outcome{}, errors.Join(refused, r.Folder.Discard())
