@@ -20,7 +20,7 @@ import (
 	"soak/history"
 	"soak/internal/exitcode"
 	"soak/internal/hinted"
-	"soak/internal/secret"
+	"soak/internal/runspec"
 	"soak/results/huntreport"
 	"soak/run"
 	"soak/run/launch"
@@ -31,8 +31,8 @@ import (
 const (
 	configKey = "config"
 	// baselineFolder has the baseline's runs while they last, so that no later hunt takes one for a
-	// run of the hunted server.
-	baselineFolder = "baseline"
+	// run of the hunted server. Each hunt empties it, so its name is none that a user would choose.
+	baselineFolder = "soak-baseline-runs"
 )
 
 // baselineInfo is what a Plan knows of the baseline without a run.
@@ -52,15 +52,15 @@ func (s *Server) baselineInfo() *baselineInfo {
 		return nil
 	}
 	return &baselineInfo{
-		identity: b.identity, name: baselineName(s.request.Baseline), hasSameFiles: b.digests.Release == s.digests.Release,
+		identity: b.identity, name: baselineName(s.request.Profile, s.request.Baseline), hasSameFiles: b.digests.Release == s.digests.Release,
 		release: history.Server{Software: b.profile.Software, Version: b.request.Release, MetadataLog: b.profile.MetadataLog},
 		unsafe:  b.unsafe,
 	}
 }
 
-func baselineName(values map[string]string) string {
+func baselineName(profile string, values map[string]string) string {
 	var words []string
-	hidden := secret.HideValues(values)
+	hidden := runspec.Spec{Profile: profile, Set: values}.Hidden().Set
 	for _, name := range slices.Sorted(maps.Keys(hidden)) {
 		switch value := hidden[name]; {
 		case name == releaseKey:

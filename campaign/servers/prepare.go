@@ -254,7 +254,7 @@ func (c *Campaign) identify(ctx context.Context) (h journal.Header, err error) {
 func shapeOf(s *launch.Setup) runspec.Spec {
 	spec := s.Spec()
 	called := s.Options(0).Called // its paths are absolute
-	spec.Set, spec.To = called.Set, called.To
+	spec.Set, spec.To, spec.Within.Secrets = called.Set, called.To, spec.SecretVariables()
 	spec.Driver, spec.Profile, spec.Image, spec.Config, spec.Shape.Duration = "", "", "", "", 0
 	return spec
 }

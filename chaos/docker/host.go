@@ -12,6 +12,8 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+
+	"soak/internal/secret"
 )
 
 // host is the engine that somebody named, as the docker command finds it.
@@ -107,7 +109,7 @@ func accepts(ctx context.Context, address string) error {
 // silentHost says that an engine which somebody named does not answer. Another one is never taken in its place: faults
 // would happen where nobody expects them.
 func (h host) silentHost(err error) error {
-	return fmt.Errorf("the daemon at %s, which %s names, does not respond: %w", h.address, h.from, err)
+	return fmt.Errorf("the daemon at %s, which %s names, does not respond: %w", secret.Hide(h.address), h.from, err)
 }
 
 // tell passes a context's engine on to testcontainers, which reads DOCKER_HOST and no contexts.

@@ -9,6 +9,7 @@ import (
 	"io"
 	"io/fs"
 	"maps"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -27,6 +28,7 @@ var secretForms = map[string]string{
 	"db_password":       "%s",
 	"api_token":         "%s",
 	"account_key":       "%s",
+	"licence":           "%s",
 	"pwd":               "%s",
 	"dsn":               "app:%s@tcp(db.invalid:3306)/meta",
 	"url":               "postgres://app:%s@db.invalid/meta",
@@ -109,6 +111,10 @@ func newLeakTest(t *testing.T) *leakTest {
 	}
 	variables, env := formsFor("Default", "default_"), formsFor("Env", "env_")
 	variables["login"], env["STORE_PASSWORD"] = "DummyUsed0x", "{{.Set.login}}"
+	variables["pin"], env["DISK_PASSWORD"] = "none", "{{.Set.pin}}" // only its use marks it
+	l.set = []string{"--set", "pin=DummyPin0x"}
+	gateSet := formsFor("Set", "")
+	gateSet["pin"] = "DummyPin0x"
 	for name, value := range formsFor("Set", "") {
 		variables[name] = "none"
 		var pair strings.Builder
@@ -132,6 +138,7 @@ func newLeakTest(t *testing.T) *leakTest {
 		"server.properties": settings,
 		"client.properties": asLines(formsFor("Client", "store."), property),
 		"login.properties":  "security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.username=app\nsasl.password=DummyLogin0x\n",
+		"nodes.yaml":        "kill: API_TOKEN=DummyKill0x soak cluster fault kill n{{.ID}}\nstart: ADMIN_PASSWORD=DummyStart0x soak cluster heal all || true\n",
 		"kafka.env": asLines(formsFor("EnvFile", "KAFKA_A_"), func(name, value string) string {
 			return strings.ToUpper(name) + "='" + value + "'"
 		}),
@@ -142,7 +149,7 @@ func newLeakTest(t *testing.T) *leakTest {
 			asJSON(asLines(formsFor("File", "file."), property)), asJSON(l.path("server.sh"))),
 		"short.yaml": "election_interval: 200ms\nsession_timeout: 2s\nduration: 1s\nintervals: 0\ntopics: [{name: orders}]\nworkloads: {produce: {rate: 50}}\n",
 		"gate.yaml": asJSON(map[string]any{
-			"drivers": []string{"process"}, "profile": profile, "config": config, "set": formsFor("Set", ""), "scenarios": []string{l.path("short.yaml")},
+			"drivers": []string{"process"}, "profile": profile, "config": config, "set": gateSet, "scenarios": []string{l.path("short.yaml")},
 		}),
 	} {
 		if err := os.WriteFile(l.path(name), []byte(text), 0o600); err != nil {
@@ -251,6 +258,33 @@ func TestCommandsWithoutNodesShowNoSecret(t *testing.T) {
 	l.soak("folder: ", "run --profile black-box --driver sim --set soak=app:DummySim0x@tcp(db)/x", l.path("short.yaml"))
 }
 
+func TestErrorsQuoteNoSecret(t *testing.T) {
+	const compose = "services:\n  kafka:\n    image: apache/kafka\n    environment:\n      "
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer listener.Close()
+	address := listener.Addr().String()
+	for _, c := range []struct{ command, file, want string }{
+		{"inspect --config", compose + "KAFKA_SSL_KEY_PASSWORD: *Dummy0x", ":5:31: no anchor"},
+		{"inspect --config", compose + "KAFKA_SSL_KEY_PASSWORD: |Dummy0x", ":5:31: invalid header"},
+		{"inspect --config", compose + "A_PASSWORD=Dummy0x: a\n      A_PASSWORD=Dummy0x: a", "already defined"},
+		{"inspect --command-config", "bootstrap.servers=app:Dummy0x@" + address, "is not HOST:PORT"},
+		{"inspect --bootstrap " + address + " --command-config", "security.protocol=SSL password=Dummy0x", "security.protocol is"},
+		{"profiles", "name: mine\ncommand: [x]\nenv: {DB_PASSWORD=Dummy0x}", "cannot be a name"},
+		{"gate", "scenarios: [quick]\nset:\n  db_password: >Dummy0x", "invalid header"},
+		{"run --driver sim", "topics: [{name: a}]\nsettings: {store.dsn: 'app:Dummy0x@tcp(db)/x'}", "store.dsn has a secret"},
+		{"run --driver sim --label https://ci:Dummy0x@git.invalid/x", "topics: [{name: a}]", "--label"},
+	} {
+		l := newLeakTest(t)
+		if err := os.WriteFile(l.path("wrong.yaml"), []byte(c.file+"\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		l.soak("error: .*"+c.want, c.command, l.path("wrong.yaml"))
+	}
+}
+
 func TestLongNoSecretIsStoredOrPrinted(t *testing.T) {
 	longtest.Mark(t)
 	const refused = `WARN the store refused \*\*\*`
@@ -284,6 +318,17 @@ func TestLongNoSecretIsStoredOrPrinted(t *testing.T) {
 			l.soak("n1", "cluster status")
 			l.soak("folder: ", "run --duration 1s --bootstrap "+address, "--command-config", l.path("client.properties"))
 			l.soak("error: the cluster cannot be reached", "run --bootstrap "+address, "--command-config", l.path("login.properties"))
+		},
+		"commands": func(l *leakTest) {
+			defer l.soak("", "cluster down")
+			address := regexp.MustCompile(`127\.0\.0\.1:\d+`).FindString(l.soak("3 nodes ready", "cluster up -d", l.server...))
+			l.soak(`ADMIN_PASSWORD=\*\*\* soak`, "run --duration 5s --yes soak --bootstrap "+address, "--commands", l.path("nodes.yaml"))
+			l.wantIn("results/latest/undo.json", "ADMIN_PASSWORD=*** soak")
+			l.soak("run.tar.zst", "export latest --to run.tar.zst")
+			l.soak("nothing was broken", "heal latest")
+		},
+		"hunt": func(l *leakTest) {
+			l.soak("hunt-leaky", "hunt --time 10s --jobs 1 --baseline pin=DummyOlder0x", l.server...)
 		},
 		"gate": func(l *leakTest) {
 			l.soak("FAILED +violated 1", "gate", l.path("gate.yaml"))

@@ -15,9 +15,11 @@ import (
 	"encoding/hex"
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	"soak/history"
+	"soak/internal/runfiles"
 	"soak/internal/secret"
 )
 
@@ -162,10 +164,21 @@ func (s Spec) Resolved(file string) Spec {
 // Hidden is the run as it may be printed or stored: without the secrets among its variables.
 func (s Spec) Hidden() Spec {
 	s.Set, s.To = secret.HideValues(s.Set), secret.HideValues(s.To)
-	for _, name := range s.Within.Secrets {
-		s.Set[name] = secret.Mask
+	for _, name := range s.SecretVariables() {
+		for _, values := range []map[string]string{s.Set, s.To} {
+			if _, isGiven := values[name]; isGiven {
+				values[name] = secret.Mask
+			}
+		}
 	}
 	return s
+}
+
+// SecretVariables lists the variables that are secret whatever their names: those of a Secret, and
+// those that the profile's file uses as secrets.
+func (s Spec) SecretVariables() []string {
+	text, _ := runfiles.Read(s.Profile) // a built-in profile has no file, and no secrets
+	return slices.Concat(s.Within.Secrets, secret.Variables(string(text)))
 }
 
 // SecretsSum tells runs apart whose variables differ only where Hidden masks them: an address with

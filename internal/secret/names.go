@@ -10,7 +10,7 @@ const stems = `passw|pass[_.-]?phrase|secret|credential|` +
 	`(api|access|private|master|licen[sc]e|account|signing|encryption|keystore)[_.-]?key`
 
 var (
-	secretWord = regexp.MustCompile(`(?i)` + stems + `|token$|(^|[_.-])token[_.-]|authorization$|user[_.-]info$|rediscli_auth|` +
+	secretWord = regexp.MustCompile(`(?i)` + stems + `|licen[sc]e$|token$|(^|[_.-])token[_.-]|authorization$|user[_.-]info$|rediscli_auth|` +
 		`(^|[_.-]|db|pg|sql|user|admin|root|ssh|store|key)(pass|pwd|pw)$`)
 	// loginWord also matches the settings that go with a secret, such as the place of a key store.
 	// --config leaves such settings out, so a wider pattern would take settings from users' servers.
@@ -19,7 +19,7 @@ var (
 	// about ends the name of a setting that only says how a secret is used.
 	about = regexp.MustCompile(`(?i)[_.-](ms|secs?|seconds|ttl|timeout|enabled?|file|path|dir|type|class|source|provider)$`)
 	// besideSecret matches switches, and names that say where a secret is or what became of it.
-	besideSecret = regexp.MustCompile(`(?i)^-*(no|ask|use|skip|with|prompt)[_-]|token[_.-]?(endpoint|ur[li])|` +
+	besideSecret = regexp.MustCompile(`(?i)^-*(no|ask|use|skip|with|prompt|accept)[_-]|token[_.-]?(endpoint|ur[li])|` +
 		`(name|topic|stdin|env|location|length|count|policy|encryption|exception|error|file|path)$`)
 
 	// noValue matches switches, addresses, files, columns, templates and the placeholders of soak app.

@@ -45,11 +45,11 @@ func TestAFileKeepsItsFormWithoutItsSecrets(t *testing.T) {
 
 func TestEachUseAgreesOnWhatASecretIs(t *testing.T) {
 	for _, c := range []string{
-		"password=«hunter22»", "account_key=«hunter22»", "TOKEN_VALUE=«hunter22»", "ssl.keystore.key=«hunter22»", "basic.auth.user.info=«hunter22»",
+		"password=«hunter22»", "licence=«hunter22»", "confluent.license=«hunter22»", "account_key=«hunter22»", "TOKEN_VALUE=«hunter22»", "ssl.keystore.key=«hunter22»", "basic.auth.user.info=«hunter22»",
 		"dsn=app:«hunter22»@tcp(db:3306)/x", "store=AccountName=a;AccountKey=«hunter22»", "headers=Authorization: Bearer «hunter22»",
 		"headers=Authorization: Token «hunter22»", `login=PlainLoginModule required user_a="«hunter22»";`,
 
-		"max_tokens=100000", "secret_name=billing", "password.file=/etc/store", "token.ttl.ms=86400000", "use_password=true", "password=",
+		"ACCEPT_LICENSE=agreed", "max_tokens=100000", "secret_name=billing", "password.file=/etc/store", "token.ttl.ms=86400000", "use_password=true", "password=",
 		"voters=1@localhost:9093,2@localhost:9094", "image=apache/kafka:4.4.0@sha256:12ab", "url=http://secrets:8200/v1", "heap=512m", "partition.key=customer",
 	} {
 		name, value, _ := strings.Cut(given(c), "=")

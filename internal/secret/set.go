@@ -170,6 +170,19 @@ func (s *Set) HideKnown(text string) string {
 	return replaced(text, found, Mask)
 }
 
+// HideInMessage is Hide for a message of Soak's own, which may quote any input. It leaves the
+// words of a sentence, as in "password: want one value", and examples, as in password=VALUE.
+func (s *Set) HideInMessage(text string) string {
+	text = s.HideKnown(text)
+	found := slices.DeleteFunc(s.finder.inText(text), func(x span) bool {
+		isWord := strings.HasSuffix(text[:x.from], " ") && !distinctive(x.value)
+		return isWord || example.MatchString(x.value)
+	})
+	return replaced(text, found, Mask)
+}
+
+var example = regexp.MustCompile(`^([A-Z]+|…|\.\.\.)\W*$`)
+
 // Hide replaces the known secrets, and what looks like another one.
 func (s *Set) Hide(text string) string { return s.Excerpt(text, 0, len(text)) }
 

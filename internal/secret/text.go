@@ -28,7 +28,7 @@ var (
 	portAndPath = regexp.MustCompile(`^(\d{2,5}|\{\w+\})[/?,]`)
 	basic       = regexp.MustCompile(`\bBasic +([A-Za-z0-9+/]{4,}=*)`)
 
-	nameHints = []string{"pass", "pw", "secret", "key", "token", "credential", "auth", "info"}
+	nameHints = []string{"pass", "pw", "secret", "key", "token", "credential", "auth", "info", "licen"}
 	// separator follows a name in settings and JSON, and afterFlag in a printed list of arguments.
 	separator = regexp.MustCompile(`^\\*["']?[ \t]?(=>|[=:])[ \t]?`)
 	afterFlag = regexp.MustCompile(`^(?:\\*["'])?(?:, *| +)`)

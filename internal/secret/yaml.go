@@ -2,6 +2,7 @@ package secret
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -32,16 +33,24 @@ var (
 // HideInYAML replaces the secrets of a file, and of the files and commands that it holds. Templates
 // and references stay. A variable of a profile is a secret too if a template uses it as one.
 func HideInYAML(text string) string {
+	variables := Variables(text)
+	return hideInYAML(text, func(name string) bool { return slices.Contains(variables, name) || namesSecret(name) })
+}
+
+// Variables lists the variables that a profile's templates use as secrets, whatever their names.
+func Variables(text string) (names []string) {
 	// Each use gets a value, which is gone afterwards if it stood in the place of a secret.
 	left := hideInYAML(variableUse.ReplaceAllString(text, "used0${1}0"), namesSecret)
 	uses := map[string]int{}
 	for _, m := range variableUse.FindAllStringSubmatch(text, -1) {
 		uses[m[1]]++
 	}
-	for name := range uses {
-		uses[name] -= strings.Count(left, "used0"+name+"0")
+	for name, count := range uses {
+		if count > strings.Count(left, "used0"+name+"0") {
+			names = append(names, name)
+		}
 	}
-	return hideInYAML(text, func(name string) bool { return uses[name] > 0 || namesSecret(name) })
+	return names
 }
 
 func hideInYAML(text string, isName func(string) bool) string {

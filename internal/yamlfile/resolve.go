@@ -28,8 +28,8 @@ func (r *resolver) node(n ast.Node) ast.Node {
 	case *ast.AliasNode:
 		name := n.Value.GetToken().Value
 		value := r.anchors[name]
-		if value == nil {
-			r.failAt(n, "", fmt.Sprintf("*%s: no anchor &%s stands before it", name, name))
+		if value == nil { // the name is not quoted, as it may be a password that begins with *
+			r.failAt(n, "put a value that begins with * in quotes", "no anchor stands before this alias")
 			return n
 		}
 		if !r.charge(value) {

@@ -81,7 +81,7 @@ func (f *file) parse(src []byte) ast.Node {
 func (f *file) syntax(src []byte, err error) {
 	line, col, msg, hint := 1, 1, strings.SplitN(err.Error(), "\n", 2)[0], ""
 	if y, ok := errors.AsType[yaml.Error](err); ok {
-		msg = y.GetMessage()
+		msg, _, _ = strings.Cut(y.GetMessage(), `: "`) // the quoted text may be part of a password
 		if t := y.GetToken(); t != nil && t.Position != nil {
 			line, col = t.Position.Line, t.Position.Column
 		}

@@ -3,6 +3,7 @@ package cli
 import (
 	"errors"
 	"fmt"
+	"os"
 
 	"soak/campaign/child"
 	"soak/chaos/attached"
@@ -23,8 +24,8 @@ func harness(msg string, err error, hint string) error {
 // fail prints the error and its hint, and gives the exit code.
 func (e *env) fail(err error) int {
 	code, msg, hint := explain(err)
-	secrets := secret.Find(e.words, nil) // an error may quote any argument
-	hide := secrets.HideKnown
+	secrets := secret.Find(e.words, os.Environ()) // an error may quote any argument or variable
+	hide := secrets.HideInMessage
 	if len(e.words) > 0 && e.words[0] == "app" { // and here what the application has said
 		hide = secrets.Hide
 	}

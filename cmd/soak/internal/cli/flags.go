@@ -14,6 +14,7 @@ import (
 
 	"soak/internal/exitcode"
 	"soak/internal/nearest"
+	"soak/internal/secret"
 )
 
 // valueWords are what help texts call the values of flags; those of other flags are called by their type.
@@ -120,6 +121,9 @@ func labelFlag(c *cobra.Command, label *string) {
 		*label = strings.TrimSpace(text)
 		if !utf8.ValidString(text) || utf8.RuneCountInString(text) > maxLabel || strings.ContainsFunc(*label, unicode.IsControl) {
 			return usage(fmt.Sprintf("--label takes one line of at most %d characters", maxLabel), `--label "$(git describe --always)"`)
+		}
+		if secret.Find(nil, nil).HideInMessage(text) != text {
+			return usage("--label has a secret, and every result shows the label", `--label "$(git describe --always)"`)
 		}
 		return nil
 	}}

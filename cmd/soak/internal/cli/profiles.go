@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/chaos/profiles"
-	"soak/internal/secret"
 	"soak/internal/shell"
 	"soak/run/launch"
 )
@@ -101,7 +100,7 @@ func probeOf(r launch.Request, unset []string) []string {
 		words = append(words, "--release", r.Release)
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.Set)) {
-		words = append(words, "--set", name+"="+secret.HideValues(r.Set)[name])
+		words = append(words, "--set", name+"="+r.Spec().Hidden().Set[name])
 	}
 	for _, name := range unset {
 		words = append(words, "--set", name+"=VALUE")
