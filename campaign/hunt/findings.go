@@ -111,7 +111,7 @@ func findingOf(f *checkers.Failure, folder string) huntreport.Finding {
 	return huntreport.Finding{
 		ID: f.ID, Checker: f.Root.Checker, Harm: harm, Rank: f.Rank, Facts: f.Facts(), Folder: folder,
 		Sentence: sentenceOf(f),
-		KnownBug: cmp.Or(f.Root.Facts.KnownFlaw, f.Worst.Facts.KnownFlaw),
+		KnownBug: kafkabugs.WithCurrentIDs(cmp.Or(f.Root.Facts.KnownFlaw, f.Worst.Facts.KnownFlaw)),
 		Marks:    append([]string{f.ID}, f.Aliases()...),
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"soak/history/kafkabugs"
 	"soak/internal/hinted"
 	"soak/internal/nearest"
 	"soak/internal/shell"
@@ -20,6 +21,7 @@ func (p *Plan) keysToForget() (keys []string, err error) {
 	var listed huntreport.Result
 	listed.Conclude(p.findings())
 	for _, name := range p.Forget {
+		name = kafkabugs.WithCurrentIDs(name)
 		named := findingsOfRows(listed.Failures, name)
 		if named == nil && !p.everForgotten[name] {
 			return nil, unknownFailure(name, listed.Findings())

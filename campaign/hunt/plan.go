@@ -2,6 +2,7 @@ package hunt
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"path/filepath"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"soak/campaign/internal/journal"
 	"soak/campaign/servers"
 	"soak/history"
+	"soak/history/kafkabugs"
 	"soak/internal/coverage"
 	"soak/internal/series"
 	"soak/internal/shard"
@@ -62,6 +64,12 @@ type entry struct {
 
 	Run   *taskRun         `json:"run,omitempty"`
 	Ended *huntreport.Past `json:"ended,omitempty"`
+}
+
+// UnmarshalJSON gives known bugs their current ids, also in the keys and marks of findings.
+func (e *entry) UnmarshalJSON(line []byte) error {
+	type plain entry // has no UnmarshalJSON
+	return json.Unmarshal([]byte(kafkabugs.WithCurrentIDs(string(line))), (*plain)(e))
 }
 
 type taskRun struct {

@@ -25,3 +25,16 @@ func TestAHuntOfAReleaseIsContinued(t *testing.T) {
 	s.build, s.forget = "fixed", []string{"probe:sequence-gap"}
 	s.want(s.hunt(tenMinutes), "holds: ")
 }
+
+func TestABugsFormerIDInTheJournalIsTheSameFailure(t *testing.T) {
+	s, found := newFakeServer(t), wrongError
+	for _, id := range []string{"unstored-rotation", "KAFKA-20310"} {
+		found.KnownBug = id
+		s.bugs[searchPart] = []huntreport.Finding{found}
+		if all := s.hunt(tenMinutes).Findings(); len(all) != 1 || all[0].KnownBug != id {
+			t.Fatalf("with %s, the findings are %+v", id, all)
+		}
+	}
+	s.build, s.bugs, s.forget = "fixed", nil, []string{"unstored-rotation"}
+	s.want(s.hunt(tenMinutes), "holds: ")
+}

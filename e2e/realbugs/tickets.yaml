@@ -26,7 +26,7 @@ tickets:
      finding: ['/not-resigned ']}
   - {id: KAFKA-19975, class: rules, affected: 4.2.1, fixed: 4.3.0, command: 'run reassign --release {release}',
      finding: ['/move-held ']}
-  - {id: KAFKA-16992, class: upgrade, affected: 3.7.0, fixed: 3.7.1, command: 'run upgrade --release 3.5.2 --to {release}',
+  - {id: KAFKA-16692, class: upgrade, affected: 3.7.0, fixed: 3.7.1, command: 'run upgrade --release 3.5.2 --to {release}',
      finding: ['(?i)transaction|AddPartitionsToTxn']}
   - {id: KAFKA-19195, class: groups, affected: 4.0.0, fixed: 4.0.1, command: 'run search --duration 10m --release {release}',
      finding: ['ConsumerGroupDescribe']}

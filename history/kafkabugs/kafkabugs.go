@@ -118,9 +118,16 @@ func (b Bug) affects(r release) bool {
 	return !r.before(b.from) && (b.fixed == release{} || r.before(b.fixed))
 }
 
+// formerIDs has pairs of an id that a release has used, and the same bug's id in the table.
+var formerIDs = strings.NewReplacer("KAFKA-16992", "KAFKA-16692", "unstored-rotation", "KAFKA-20310")
+
+// WithCurrentIDs replaces the former ids of bugs in a text. Users' known files, journals and stored
+// verdicts still have them.
+func WithCurrentIDs(text string) string { return formerIDs.Replace(text) }
+
 // Explain completes "This is …" for a bug's id. An id that the table lacks stands for itself.
 func Explain(id string) string {
-	i := slices.IndexFunc(table, func(b Bug) bool { return b.ID == id })
+	i := slices.IndexFunc(table, func(b Bug) bool { return b.ID == WithCurrentIDs(id) })
 	if i < 0 {
 		return id
 	}

@@ -37,6 +37,18 @@ func TestOnlyItsReleasesHaveABug(t *testing.T) {
 		{"KAFKA-20322", kraft("4.1.2 to 4.2.0"), true},
 		{"KAFKA-20322", kraft("4.1.2 to 4.2.1"), false},
 		{"KAFKA-20322", kraft("4.2.0"), false},
+		{"KAFKA-19888", kraft("4.0.0"), true},
+		{"KAFKA-19888", kraft("4.0.1"), true},
+		{"KAFKA-19888", kraft("4.0.2"), false},
+		{"KAFKA-19888", kraft("4.1.0"), true},
+		{"KAFKA-19851", kraft("3.9.2 to 4.0.2"), true},
+		{"KAFKA-19851", kraft("3.9.2 to 4.0.3"), false},
+		{"KAFKA-17375", kraft("4.4.0"), true},
+		{"KAFKA-17375", kraft("4.5.0"), false},
+		{"KAFKA-20302", kraft("3.9.2"), true},
+		{"KAFKA-20302", kraft("3.9.3"), false},
+		{"KAFKA-20302", kraft("4.0.0"), true},
+		{"KAFKA-16588", kraft("3.3.1"), true},
 		{"KIP-207", kraft(""), true},
 		{"KAFKA-16310", &history.Server{Software: "Kafka", Version: "3.6.2"}, true},
 		{"KAFKA-14616", &history.Server{Software: "Kafka", Version: "3.6.2"}, false},
@@ -56,6 +68,14 @@ func TestExplainNamesTheFix(t *testing.T) {
 	for id, want := range map[string]string{"KAFKA-16310": "It is fixed in 3.8.0", "of-a-later-soak": "of-a-later-soak"} {
 		if got := Explain(id); !strings.HasSuffix(got, want) {
 			t.Errorf("%s: %q", id, got)
+		}
+	}
+}
+
+func TestAFormerIDStandsForItsBug(t *testing.T) {
+	for former, id := range map[string]string{"KAFKA-16992": "KAFKA-16692", "unstored-rotation": "KAFKA-20310"} {
+		if got := Explain(former); !strings.Contains(got, "known bug of Kafka ("+id+")") {
+			t.Errorf("%s: %q", former, got)
 		}
 	}
 }

@@ -204,9 +204,8 @@ var table = []Bug{
 		harm: triage.Crash, seen: "3.7.0", command: "campaign --crash-points",
 	},
 	{
-		// Its commit has this number, and its pull request has KAFKA-16692. A run has shown it only in
-		// the old node's log.
-		ID: "KAFKA-16992", from: release{3, 6, 0}, fixed: release{3, 7, 1}, arriving: true, scenario: "upgrade",
+		// The title of its commit has a wrong number. A run has shown it only in the old node's log.
+		ID: "KAFKA-16692", from: release{3, 6, 0}, fixed: release{3, 7, 1}, arriving: true, scenario: "upgrade",
 		leaving: release{3, 6, 0},
 		What:    "a new broker verifies a transactional write with an old coordinator, in a request version that the coordinator lacks",
 		Sign:    MixedWritesFail,
@@ -225,9 +224,9 @@ var table = []Bug{
 		harm: triage.Loss, seen: "3.7.1",
 	},
 	{
-		// Three branches got the fix. Their first releases with it are inferred from its date.
+		// Four branches got the fix. Their first releases with it are inferred from its date.
 		ID: "KAFKA-19851", from: release{4, 0, 0}, fixed: release{4, 3, 0}, arriving: true, scenario: "upgrade",
-		spared: []patches{since(release{4, 1, 3}), since(release{4, 2, 1})},
+		spared: []patches{since(release{4, 0, 3}), since(release{4, 1, 3}), since(release{4, 2, 1})},
 		What:   "a topic with a config that 4.0 has removed cannot be changed",
 		Sign:   OldConfigStays,
 		harm:   triage.FailingRequest, seen: "3.9.2 --to 4.1.2",
@@ -246,9 +245,10 @@ var table = []Bug{
 		harm: triage.Hang, seen: "4.4.0", safe: "restart brokers before you distrust the old certificate", note: "with mutual TLS",
 	},
 	{
-		ID: "KAFKA-19888", from: release{4, 1, 0}, fixed: release{4, 1, 2}, scenario: "clocks",
-		What: "a group coordinator fails requests when its clock steps back",
-		Sign: StepFailsCoordinator, Logs: "Histogram recorded value cannot be negative",
+		ID: "KAFKA-19888", from: release{4, 0, 0}, fixed: release{4, 1, 2}, scenario: "clocks",
+		spared: []patches{since(release{4, 0, 2})},
+		What:   "a group coordinator fails requests when its clock steps back, and may stay unavailable until a restart",
+		Sign:   StepFailsCoordinator, Logs: "Histogram recorded value cannot be negative",
 		harm: triage.FailingRequest, seen: "4.1.1",
 	},
 	{
@@ -316,8 +316,8 @@ var table = []Bug{
 	},
 	{
 		// TransactionLog does not store the previous producer id.
-		ID: "unstored-rotation", from: release{4, 2, 0}, fixed: release{4, 3, 0}, scenario: "old-age --nodes 1",
-		What: "after a restart, the repeated commit of a producer's last epoch gets a fatal error",
+		ID: "KAFKA-20310", from: release{4, 2, 0}, fixed: release{4, 3, 0}, scenario: "old-age --nodes 1",
+		What: "after a restart, the repeated commit of a producer's last epoch gets a fatal error, and the producer may be stuck for good",
 		Sign: RotationForgotten,
 		harm: triage.FailingRequest, seen: "4.2.0",
 	},
@@ -568,14 +568,14 @@ var table = []Bug{
 
 	// A sweep of extreme settings finds these.
 	{
-		ID: "KAFKA-16588", from: release{3, 7, 0}, fixed: release{3, 8, 0},
+		ID: "KAFKA-16588", fixed: release{3, 8, 0},
 		What: "with a delay of 0 for deleting segments, a broker closes its port on SIGTERM, and never exits",
 		Sign: StopHangsWithoutDelay,
 		harm: triage.Hang, seen: "3.7.2", command: sweep + "log.segment.delete.delay.ms",
 		symptoms: []symptom{under(`(log\.segment|file)\.delete\.delay\.ms=0`, "unanswered")},
 	},
 	{
-		ID: "KAFKA-17375", from: release{4, 0, 0},
+		ID: "KAFKA-17375", from: release{4, 0, 0}, fixed: release{4, 5, 0},
 		What: "once `segment.bytes` is below the size of a stored batch, a new replica gives up, also after the value is restored",
 		harm: triage.BrokenInvariant, seen: "4.4.0", command: sweep + "segment.bytes", safe: "keep it above your largest batch",
 		symptoms: []symptom{{kind: "refused", odd: `^the setting (.* with )?(log\.|internal\.)?segment\.bytes=`, title: "replica"}},
@@ -593,7 +593,8 @@ var table = []Bug{
 		symptoms: []symptom{under(`message\.max\.bytes=2147483647`, "wrong-error|crash")},
 	},
 	{
-		ID: "KAFKA-20302", from: release{4, 0, 0}, fixed: release{4, 2, 1},
+		// 3.9 is the oldest branch that got the fix. Older releases may have the bug too.
+		ID: "KAFKA-20302", from: release{3, 9, 0}, fixed: release{4, 2, 1}, spared: []patches{since(release{3, 9, 3})},
 		What: "malformed requests use up `queued.max.request.bytes`, and the broker then serves nobody",
 		harm: triage.Stop, seen: "4.2.0", command: sweep + "'*request*bytes'",
 		symptoms: []symptom{{kind: "unanswered", object: `queued\.max\.request\.bytes`, odd: "^the setting "}},

@@ -157,3 +157,13 @@ func TestOneEntryAcceptsKnownBugsAndNothingBesideThem(t *testing.T) {
 		}
 	}
 }
+
+func TestABugsFormerIDMatchesInAnEntryAndInAStoredVerdict(t *testing.T) {
+	const former, current = "KAFKA-16992", "KAFKA-16692"
+	for _, c := range []struct{ entry, verdict string }{{former, current}, {current, former}, {former, former}} {
+		rep := violatedReport(violatedVerdict(checkers.LinearizableMetadata, checkers.KindNotLinearizable, checkers.Facts{KnownFlaw: c.verdict}))
+		if owners := knownPlan(t, "known_bug: "+c.entry).Accepted("", rep, beforeExpiry); owners["not-linearizable"] == "" {
+			t.Errorf("%+v: accepted by %q", c, owners)
+		}
+	}
+}

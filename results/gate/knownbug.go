@@ -21,6 +21,7 @@ func (k *Known) readKnownBug(o *yamlfile.Object) bool {
 			o.Fail(field, "make two entries", "%s does not go with known_bug", field)
 		}
 	}
+	k.KnownBug = kafkabugs.WithCurrentIDs(k.KnownBug)
 	isListed := kafkabugs.Explain(k.KnownBug) != k.KnownBug
 	if !isListed && k.KnownBug != knownfile.AllBugs {
 		o.Fail("known_bug", "write all, or a name from docs/kafka-bugs.md", "%q is no known bug of Kafka", k.KnownBug)
@@ -30,7 +31,7 @@ func (k *Known) readKnownBug(o *yamlfile.Object) bool {
 
 // knownBugOf is the bug of Kafka whose sign a failure shows; "" if there is none.
 func knownBugOf(f *checkers.Failure) string {
-	return cmp.Or(f.Root.Facts.KnownFlaw, f.Worst.Facts.KnownFlaw)
+	return kafkabugs.WithCurrentIDs(cmp.Or(f.Root.Facts.KnownFlaw, f.Worst.Facts.KnownFlaw))
 }
 
 func (k *Known) isForBug(bug string) bool {

@@ -153,7 +153,7 @@ var signCases = []struct {
 		s.Now += either(s, 0, 10*judgetest.Second)
 		return s.violation(judge.KindIncarnationLost, s.does(&history.IncarnationReadOp{TopicPartition: signed, TopicID: "a"}))
 	}},
-	{"unstored-rotation", "4.2.0", "4.3.0", func(s *signStory) judge.Violation {
+	{"KAFKA-20310", "4.2.0", "4.3.0", func(s *signStory) judge.Violation {
 		s.fault(either(s, chaos.Kill, chaos.Pause))
 		refused := traffic.Exchange{
 			Request: traffic.Request(kmsg.EndTxn), Code: kerr.InvalidProducerIDMapping.Code,
@@ -306,7 +306,7 @@ var signCases = []struct {
 	{"KAFKA-19975", "4.2.1", "4.3.0", func(s *signStory) judge.Violation {
 		return s.violation(either(s, judge.KindMoveHeld, judge.KindMoveStuck))
 	}},
-	{"KAFKA-16992", "3.5.2 to 3.7.0", "3.6.2 to 3.7.0", func(s *signStory) judge.Violation {
+	{"KAFKA-16692", "3.5.2 to 3.7.0", "3.6.2 to 3.7.0", func(s *signStory) judge.Violation {
 		f := s.fault(chaos.Upgrade)
 		f.Nodes, f.Healed = either(s, []int32{1, 2}, []int32{1, 2, 3}), s.Tick()
 		return s.responds(judge.KindGroundless, kmsg.Produce, traffic.Item{Code: kerr.NotEnoughReplicas.Code})

@@ -15,6 +15,7 @@ import (
 
 	"soak/campaign/hunt"
 	"soak/checkers"
+	"soak/history/kafkabugs"
 	"soak/internal/clientharm"
 	"soak/internal/hinted"
 	"soak/internal/knownfile"
@@ -38,7 +39,7 @@ func Open(dir string) (*Hunt, error) {
 	h := &Hunt{dir: dir}
 	text, err := runfiles.Read(filepath.Join(dir, huntreport.File))
 	if err == nil {
-		err = json.Unmarshal(text, &h.result)
+		err = json.Unmarshal([]byte(kafkabugs.WithCurrentIDs(string(text))), &h.result)
 	}
 	if err != nil {
 		return nil, &hinted.Problem{Msg: "reading the hunt in " + dir, Err: err, Hint: "name the folder of a hunt, such as results/hunt-kafka"}
@@ -73,6 +74,7 @@ func defectsOf(rows []huntreport.Failure) (all []rowFindings) {
 }
 
 func (d rowFindings) hasName(name string) bool {
+	name = kafkabugs.WithCurrentIDs(name)
 	return slices.ContainsFunc(d, func(f huntreport.Finding) bool { return f.ID == name || f.Title() == name })
 }
 
