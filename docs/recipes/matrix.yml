@@ -1,10 +1,12 @@
 # Splits a gate among eight runners, and gives one verdict. Put it into your server's repository, as
-# .github/workflows/gate.yml. Write release.yaml, your gate file, and set the repository variable
-# SOAK_REPOSITORY to OWNER/NAME of your copy of Soak.
+# .github/workflows/gate.yml. Write release.yaml, your gate file, and name your copy of Soak in
+# SOAK_REPOSITORY below. If that copy is private, store a token that can read it in the secret SOAK_TOKEN.
 name: gate
 on: workflow_dispatch
 permissions:
   contents: read
+env:
+  SOAK_REPOSITORY: OWNER/NAME
 
 jobs:
   build: # once, because the merge refuses shards of different builds
@@ -13,7 +15,9 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/checkout@v5
         with:
-          repository: ${{ vars.SOAK_REPOSITORY }}
+          repository: ${{ env.SOAK_REPOSITORY }}
+          token: ${{ secrets.SOAK_TOKEN || github.token }} # the job's own token reads no other private repository
+          persist-credentials: false
           path: .soak
       - uses: actions/setup-go@v6
         with:

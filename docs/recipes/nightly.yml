@@ -1,6 +1,6 @@
 # Tests your server every night. Put it into your server's repository, as .github/workflows/soak.yml.
-# Write soak.yaml, the profile of your server, and set the repository variable SOAK_REPOSITORY to
-# OWNER/NAME of your copy of Soak.
+# Write soak.yaml, the profile of your server, and name your copy of Soak in SOAK_REPOSITORY below.
+# If that copy is private, store a token that can read it in the secret SOAK_TOKEN.
 name: soak
 on:
   schedule:
@@ -9,6 +9,8 @@ on:
 concurrency: soak # two runs at once would each save a history without the other
 permissions:
   contents: read
+env:
+  SOAK_REPOSITORY: OWNER/NAME
 
 jobs:
   nightly:
@@ -18,7 +20,9 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/checkout@v5
         with:
-          repository: ${{ vars.SOAK_REPOSITORY }}
+          repository: ${{ env.SOAK_REPOSITORY }}
+          token: ${{ secrets.SOAK_TOKEN || github.token }} # the job's own token reads no other private repository
+          persist-credentials: false
           path: .soak
       - uses: actions/setup-go@v6
         with:
@@ -36,6 +40,8 @@ jobs:
           path: results
           key: soak-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: soak-
+      - name: Remove the last verdict # a hunt that cannot start writes none
+        run: rm -f results/hunt-*/summary.md results/hunt-*/junit.xml
       - name: Hunt for an hour
         # exec: a cancelled job sends its signals to this process alone.
         run: exec soak hunt --profile ./soak.yaml --driver process --time 1h --label "${GITHUB_SHA:0:12}" -q

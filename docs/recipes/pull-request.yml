@@ -1,12 +1,16 @@
 # Fails a pull request only for what its base does not have. Put it into your server's repository, as
 # .github/workflows/soak-pull-request.yml. Write soak.yaml, a profile whose variable binary names the
-# program that make builds. Set the repository variable SOAK_REPOSITORY to OWNER/NAME of your copy of
-# Soak.
+# program that make builds. Name your copy of Soak in SOAK_REPOSITORY below. It must be public, because
+# a pull request from a fork gets no secrets and no variables.
 name: soak-pull-request
-on: pull_request
+on:
+  pull_request:
+  push:
+    branches: [main] # your base. Pull requests share only its cache, which settles the old failures
 permissions:
   contents: read
 env:
+  SOAK_REPOSITORY: OWNER/NAME
   SERVER: bin/server
 
 jobs:
@@ -15,13 +19,13 @@ jobs:
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 2
+      - name: Check out the base # the event's base.sha may be older than what GitHub has merged into
+        run: git worktree add --detach .base HEAD^1
       - uses: actions/checkout@v5
         with:
-          ref: ${{ github.event.pull_request.base.sha }}
-          path: .base
-      - uses: actions/checkout@v5
-        with:
-          repository: ${{ vars.SOAK_REPOSITORY }}
+          repository: ${{ env.SOAK_REPOSITORY }}
           path: .soak
       - uses: actions/setup-go@v6
         with:
@@ -37,8 +41,10 @@ jobs:
         uses: actions/cache/restore@v4
         with:
           path: results
-          key: soak-pr-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: soak-pr-
+          key: pr-soak-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: pr-soak- # the nightly workflow restores any key that begins with soak-
+      - name: Remove the last verdict # a hunt that cannot start writes none
+        run: rm -f results/hunt-*/summary.md results/hunt-*/junit.xml
       - name: Hunt, unless the server is unchanged
         run: |
           if cmp -s "$SERVER" ".base/$SERVER"; then exit 0; fi
@@ -51,7 +57,7 @@ jobs:
         uses: actions/cache/save@v4
         with:
           path: results
-          key: soak-pr-${{ github.run_id }}-${{ github.run_attempt }}
+          key: pr-soak-${{ github.run_id }}-${{ github.run_attempt }}
       - uses: actions/upload-artifact@v6
         if: failure()
         with:
