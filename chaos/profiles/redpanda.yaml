@@ -27,6 +27,7 @@ files:
       {{- end}}
       developer_mode: true      # starts on any file system. It syncs as ever: only --unsafe-bypass-fsync changes that
       crash_loop_limit: 1000    # else it refuses to start after five kills
+      storage_min_free_bytes: 10485760   # else it refuses all writes below 5 GiB of free disk
 command: ["{{.Set.binary}}", --redpanda-cfg, "{{.Files}}/redpanda.yaml", --smp=1, "--memory={{.Set.memory}}", --reserve-memory=0M, --overprovisioned]
 log:
   - {is: started, match: 'Successfully started Redpanda!'}
