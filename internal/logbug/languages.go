@@ -87,6 +87,20 @@ func inC(e Entry) (Bug, bool) {
 	return e.bug(what, locations[len(locations)-1], e.Lines[i]), true // a logger's own comes first
 }
 
+// ignoredFuture is a warning of Seastar, on which Redpanda is built. Its group is the exception's
+// class without a namespace.
+var ignoredFuture = prefilter.MustCompile(`Exceptional future ignored: (?:\w+::)*(\w+)`)
+
+// inSeastar finds an exception that no code has handled. Its backtrace has only addresses, so the
+// class names it.
+func inSeastar(e Entry) (Bug, bool) {
+	i, class := e.match(ignoredFuture)
+	if i < 0 {
+		return Bug{}, false
+	}
+	return Bug{Name: "ignored future with " + class[1], Line: e.Lines[i]}, true
+}
+
 var (
 	pythonMistake = prefilter.MustCompile(`^((?:Type|Attribute|Index|Key|Name|UnboundLocal|Assertion|ZeroDivision|Recursion)Error)(?:: |$)`)
 	pythonFrame   = regexp.MustCompile(`^\s+File "(?:.*/)?([^/]+)\.py", line \d+, in (\S+)`)

@@ -63,7 +63,7 @@ func HasClue(line []byte) bool {
 // Find returns the programming error that an entry reports.
 func Find(e Entry) (Bug, bool) {
 	e = e.unpacked()
-	for _, find := range []func(Entry) (Bug, bool){inJava, inRust, inC, inGo, inPython, inNode} {
+	for _, find := range []func(Entry) (Bug, bool){inJava, inRust, inSeastar, inC, inGo, inPython, inNode} {
 		if bug, found := find(e); found {
 			return bug, true
 		}

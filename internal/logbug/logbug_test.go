@@ -63,6 +63,9 @@ var entries = map[string]string{
 	"SUMMARY: AddressSanitizer: heap-use-after-free /src/log.cc:88:3 in append":                             "AddressSanitizer in log.cc:88",
 	"/src/log.cc:9:5: runtime error: signed integer overflow":                                               "undefined behaviour in log.cc:9",
 
+	"WARN  2026-03-14 15:09:26,057 [shard 0:main] seastar - Exceptional future ignored: seastar::broken_promise (broken promise), backtrace: 0x5f1": "ignored future with broken_promise",
+	"WARN  2026-03-14 15:09:26,057 [shard 0:main] rpc - Exception in a request: seastar::timed_out_error (timedout)":                                "",
+
 	"Traceback (most recent call last):\n  File \"/a/net.py\", line 3, in serve\n  File \"/a/log.py\", line 9, in read\n    x[1]\nKeyError: 1": "KeyError in log.read",
 	"  File \"/a/log.py\", line 9, in read\nKeyError: 1\n\nDuring handling:\n  File \"/a/log.py\", line 11, in read\nOSError: no file":         "",
 
