@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 	"syscall"
 	"time"
 
@@ -93,8 +94,39 @@ func (l *life) HungStop(ctx context.Context) string {
 // DumpThreads has the container's process print its threads, before it is killed.
 func (l *life) DumpThreads(ctx context.Context) string {
 	l.dumped.Store(true)
-	sendQuit := func() error { return l.Signal(ctx, syscall.SIGQUIT) }
+	sendQuit := func() error { return l.quit(ctx) }
 	return l.of.collector.DumpThreads(ctx, sendQuit, l.ended)
+}
+
+// quit sends SIGQUIT only if the container's programs handle it, as those in Go and Java do. Any
+// other program could write a core file. Kafka and the reference broker are known to handle it.
+func (l *life) quit(ctx context.Context) error {
+	if profile := l.of.of.profileOf(l.of); profile.MetadataLog || !l.of.of.profile.Silent {
+		return l.Signal(ctx, syscall.SIGQUIT)
+	}
+	call, cancel := bounded(ctx)
+	defer cancel()
+	columns := client.ContainerTopOptions{Arguments: []string{"-eo", "pid,caught,blocked,ignored"}}
+	top, err := l.of.of.engine.ContainerTop(call, l.of.container().ID, columns)
+	if err != nil {
+		return explain(call, err)
+	}
+	if slices.ContainsFunc(top.Processes, dumpsCoreOnQuit) {
+		return errors.New("a program in the container does not handle SIGQUIT")
+	}
+	return l.Signal(ctx, syscall.SIGQUIT)
+}
+
+// dumpsCoreOnQuit takes a row of ps: a process id, and hexadecimal masks of the signals that the
+// process does not leave to the kernel.
+func dumpsCoreOnQuit(row []string) bool {
+	for _, text := range row[min(1, len(row)):] {
+		mask, err := strconv.ParseUint(text, 16, 64)
+		if err == nil && mask&(1<<(syscall.SIGQUIT-1)) != 0 {
+			return false
+		}
+	}
+	return true
 }
 
 func (l *life) Guard(ctx context.Context) error {
