@@ -54,6 +54,22 @@ func ChooseDriver(ctx context.Context, asked, image string, getenv func(string) 
 	return "process", err.Error(), nil
 }
 
+// chooseForReference settles the driver of the reference broker. If nothing demands containers, and
+// only processes can inject all faults here, it takes those.
+func (s *Setup) chooseForReference(ctx context.Context, available func(context.Context) error, runnable func(driver string) error) (err error) {
+	needsContainers := s.Driver == "docker" || s.Image != "" || ciSet(s.Getenv)
+	s.Driver, s.Why, err = ChooseDriver(ctx, s.Driver, s.Image, s.Getenv, available)
+	if err != nil {
+		return err
+	}
+	refusal := runnable(s.Driver)
+	if refusal == nil || s.Driver != "docker" || needsContainers || runnable("process") != nil {
+		return refusal
+	}
+	s.Driver, s.Why = "process", refusal.Error()
+	return nil
+}
+
 // noNodeProgram says why containers would lack their part of Soak; nil if they have it.
 var noNodeProgram = sync.OnceValue(nodeprogram.Lacking)
 

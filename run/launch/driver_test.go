@@ -53,6 +53,39 @@ func TestChooseDriver(t *testing.T) {
 	}
 }
 
+func TestProcessesAreTakenIfContainersLackAFault(t *testing.T) {
+	if noNodeProgram() != nil {
+		t.Skip(noNodeProgram())
+	}
+	noFilters := chaos.Capabilities{chaos.Partition: "the kernel needs nftables"}
+	for name, c := range map[string]struct {
+		asked, image, ci, lacking string
+		want                      string // "": the run is refused
+	}{
+		"containers can":      {asked: "auto", want: "docker"},
+		"only processes can":  {asked: "auto", lacking: "docker", want: "process"},
+		"neither can":         {asked: "auto", lacking: "docker process"},
+		"docker is asked for": {asked: "docker", lacking: "docker"},
+		"an image is named":   {asked: "auto", image: "mine", lacking: "docker"},
+		"in CI":               {asked: "auto", ci: "true", lacking: "docker"},
+	} {
+		s := &Setup{Getenv: func(string) string { return c.ci }}
+		s.Driver, s.Image = c.asked, c.image
+		err := s.chooseForReference(t.Context(), func(context.Context) error { return nil }, func(driver string) error {
+			if strings.Contains(c.lacking, driver) {
+				return capable(driver, noFilters, []string{chaos.Partition})
+			}
+			return nil
+		})
+		if (err != nil) != (c.want == "") || err == nil && s.Driver != c.want {
+			t.Errorf("%s: got %s, %v", name, s.Driver, err)
+		}
+		if c.want == "process" && !strings.Contains(s.Why, "nftables") {
+			t.Errorf("%s: the reason is %q", name, s.Why)
+		}
+	}
+}
+
 func TestCapable(t *testing.T) {
 	can := chaos.Capabilities{chaos.Kill: "", chaos.Pause: "no freezer here"}
 	if err := capable("docker", can, []string{chaos.Kill}); err != nil {

@@ -97,10 +97,8 @@ func (s *Setup) Place(ctx context.Context) (err error) {
 		}
 	}
 	s.leaveThresholdsOut(chaos.Settings{})
-	if s.Driver, s.Why, err = ChooseDriver(ctx, s.Driver, s.Image, s.Getenv, docker.Available); err != nil {
-		return err
-	}
-	return Runnable(ctx, s.Driver, s.Scenario, s.Logf)
+	runnable := func(driver string) error { return Runnable(ctx, driver, s.Scenario, s.Logf) }
+	return s.chooseForReference(ctx, docker.Available, runnable)
 }
 
 // Options describe one run of a placed setup.
