@@ -62,6 +62,9 @@ func gateCommand(e *env) *cobra.Command {
 			if err := cmp.Or(err, exclusive(fs, "json", "quiet")); err != nil {
 				return 0, err
 			}
+			if fs.Changed("shard") && fs.Changed("baseline") {
+				return 0, usage("--baseline needs all runs, and a shard has only some", "give it to soak merge")
+			}
 			e.quiet = e.quiet || e.json
 			e.stoppable("stopping: the current run is healed and judged, then the gate (a second signal stops at once)")
 			plan, err := builtIn.load(e, fs, on)

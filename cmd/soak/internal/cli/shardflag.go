@@ -18,8 +18,6 @@ func shardOf(fs *pflag.FlagSet, on *onFlags) (whole shard.Part, _ error) {
 		return whole, nil
 	case on.pods():
 		return whole, usage("--shard does not go with --on kubernetes, whose pods share the work already", "leave out one of them")
-	case fs.Changed("baseline"):
-		return whole, usage("--baseline needs all runs, and a shard has only some", "give it to soak merge")
 	case fs.Changed("failed"):
 		return whole, usage("--shard does not go with --failed", "repeat the failed runs on one machine")
 	}
