@@ -7,6 +7,8 @@ import (
 	"debug/elf"
 	"debug/macho"
 	"fmt"
+	"go/version"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime/debug"
@@ -42,6 +44,11 @@ func inspect(ctx context.Context, command []string, logf func(string, ...any)) (
 	for _, name := range needed {
 		if _, err := exec.LookPath(name); err != nil {
 			return build, &hinted.Problem{Msg: "--coverage needs " + name + " to read the counters", Hint: "put it into PATH"}
+		}
+	}
+	if build.Tool == LLVM {
+		if err := checkLLVMTools(ctx, program); err != nil {
+			return build, err
 		}
 	}
 	build.Digest, err = digestOf(program)
@@ -83,7 +90,20 @@ func classPathIndex(command []string) int {
 
 func hasGoCounters(program string) bool {
 	info, err := buildinfo.ReadFile(program)
-	return err == nil && slices.Contains(info.Settings, debug.BuildSetting{Key: "-cover", Value: "true"})
+	if err != nil {
+		return false
+	}
+	if slices.Contains(info.Settings, debug.BuildSetting{Key: "-cover", Value: "true"}) {
+		return true
+	}
+	// Go 1.22 and older do not record the flag. Their builds with it have this function, whose name
+	// stays when they are stripped. Newer programs may have the name as a text, as Soak does.
+	release, _, _ := strings.Cut(info.GoVersion, " ") // experiments may follow
+	if !version.IsValid(release) || version.Compare(version.Lang(release), "go1.22") > 0 {
+		return false
+	}
+	code, err := os.ReadFile(program)
+	return err == nil && bytes.Contains(code, []byte("runtime/coverage.initHook"))
 }
 
 func hasLLVMCounters(program string) bool {

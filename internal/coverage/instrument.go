@@ -22,7 +22,7 @@ import (
 // and would rule out the archive of classes that halves a start.
 
 const (
-	jacocoVersion = "0.8.13"
+	jacocoVersion = "0.8.15" // it reads the classes of Java 27
 	jacocoRuntime = "org.jacoco.agent-" + jacocoVersion + "-runtime.jar"
 	jacocoCLI     = "org.jacoco.cli-" + jacocoVersion + "-nodeps.jar"
 	countedJar    = "classes.jar"
@@ -31,8 +31,8 @@ const (
 
 // jacocoDigests pin the jars by their SHA-256, as they run inside the user's server.
 var jacocoDigests = map[string]string{
-	jacocoRuntime: "47e700ccb0fdb9e27c5241353f8161938f4e53c3561dd35e063c5fe88dc3349b",
-	jacocoCLI:     "8f748683833d4dc4d72cea5d6b43f49344687b831e0582c97bcb9b984e3de0a3",
+	jacocoRuntime: "fb5b0036a0899ea97edfa0fc2c7985b55f3f7c5695028163e5e60d4f3cf6075d",
+	jacocoCLI:     "d2b74b20b415163c1f53261e7c5ef4445b788327094208ff821e0c2baf9bc8f1",
 }
 
 // What Kafka's jars have beside the server: clients, interfaces, tools and generated messages.
