@@ -33,7 +33,7 @@ linters:
       - std-error-handling # Close, Flush, os.Remove and printing
 
 issues:
-  new-from-rev: 34ae5f11 # 0.8.0. Older lines stay as they are.
+  new-from-rev: e301aafb # 0.9.0. Older lines stay as they are.
   max-issues-per-linter: 0
   max-same-issues: 0
 

@@ -22,7 +22,7 @@ type release struct{ version, commit string }
 
 var releases = []release{
 	{"0.1.0", "54da534"}, {"0.2.0", "acf2643"}, {"0.3.0", "de97e712"}, {"0.4.0", "2cf6c3bc"}, {"0.5.0", "31c87e2d"},
-	{"0.6.0", "52d969de"}, {"0.7.0", "ad7f0c06"}, {"0.8.0", "34ae5f11"},
+	{"0.6.0", "52d969de"}, {"0.7.0", "ad7f0c06"}, {"0.8.0", "34ae5f11"}, {"0.9.0", "e301aafb"},
 }
 
 // scripts are the release's testscripts by name, with those that are made from its manual.
