@@ -23,6 +23,11 @@ func withDefaults(file map[string]string) settings {
 	return values
 }
 
+// hasDefault reports whether a file lacks a setting, or spells out Kafka's default.
+func hasDefault(file map[string]string, name string) bool {
+	return file[name] == "" || file[name] == kafkaDefaults[name]
+}
+
 // yourTopic stands for the topics that have no settings of their own.
 const yourTopic = "yours"
 
@@ -107,6 +112,8 @@ type Deployment struct {
 	ZooKeepers           int                 // the servers of its ensemble; 0: none, or unknown
 	// Split and Unreachable say why the nodes do not form one cluster; "" if nothing shows that.
 	Split, Unreachable string
+	// Refusals say why an image does not start a node, and Slips are misspelt names. Judge adds the kinds.
+	Refusals, Slips []history.UnsafeSetting
 	// Topics are those that the files ask for, by name. Their replicas have the name of the default.
 	Topics map[string]map[string]string
 
@@ -127,6 +134,14 @@ func (d Deployment) Judge() (found []history.UnsafeSetting) {
 			found = append(found, u)
 		}
 	}
+	for _, u := range d.Refusals {
+		u.Kind = imageRefuses
+		add(u)
+	}
+	for _, u := range d.Slips {
+		u.Kind = misspeltSetting
+		add(u)
+	}
 	if len(d.Ephemeral) > 0 {
 		add(history.UnsafeSetting{
 			Kind: ephemeralStorage, Setting: "the ephemeral storage of " + strings.Join(d.Ephemeral, ", "),
@@ -141,7 +156,7 @@ func (d Deployment) Judge() (found []history.UnsafeSetting) {
 			add(u)
 		}
 		for _, s := range replicaCounts {
-			if d.Unknown.Brokers != "" || d.hides(file, s.name) || s.optional && file[s.name] == "" {
+			if d.Unknown.Brokers != "" || d.hides(file, s.name) || s.optional && hasDefault(file, s.name) {
 				continue
 			}
 			if n, _ := strconv.Atoi(cmp.Or(file[s.name], kafkaDefaults[s.name])); d.Brokers > 0 && n > d.Brokers {

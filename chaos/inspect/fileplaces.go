@@ -60,7 +60,7 @@ func (d Deployment) judgeRacks(file map[string]string) (found []history.UnsafeSe
 	c := clusterWith(withDefaults(file), 0)
 	c.brokers = nodesIn(d.BrokerRacks)
 	c.topics = slices.DeleteFunc(c.topics, func(t topic) bool {
-		unnamed := (t.name == shareTopic || t.name == tierTopic) && file[topicSettingsOf[t.name][0]] == ""
+		unnamed := (t.name == shareTopic || t.name == tierTopic) && hasDefault(file, topicSettingsOf[t.name][0])
 		return unnamed || d.hides(file, topicSettingsOf[t.name]...)
 	})
 	order := rackByRack(c.brokers)

@@ -18,6 +18,8 @@ const (
 	unusableClass    = "unusable-class"
 	sharedFolder     = "shared-folder"
 	splitCluster     = "split-cluster"
+	imageRefuses     = "image-refuses"
+	misspeltSetting  = "misspelt-setting"
 )
 
 // Unknown says why files do not show something about their cluster; "" if they do.
@@ -33,7 +35,7 @@ type Unknown struct {
 
 // Rules gives every rule an outcome. found is what [Deployment.Judge] has returned.
 func (d Deployment) Rules(found []history.UnsafeSetting) (all history.RuleOutcomes) {
-	kinds := []string{ephemeralStorage, unusableClass, sharedFolder, splitCluster}
+	kinds := []string{ephemeralStorage, unusableClass, sharedFolder, splitCluster, imageRefuses, misspeltSetting}
 	for _, check := range checks() {
 		kinds = append(kinds, check.kind)
 	}
@@ -74,6 +76,7 @@ func (d Deployment) inputs() []ruleInput {
 		ofControllers = " unclean-default min-isr-default one-replica new-topics none-to-spare two-replicas"
 		ofReplicas    = " one-replica new-topics none-to-spare two-replicas few-brokers rack-stops"
 		ofComparison  = " brokers-differ limits-differ"
+		ofFiles       = unusableClass + " " + imageRefuses + " " + misspeltSetting
 	)
 	u := d.Unknown
 	inputs := []ruleInput{
@@ -85,7 +88,7 @@ func (d Deployment) inputs() []ruleInput {
 		{"the controllers' racks", u.ControllerRacks, "rack-quorum"},
 		{"the data folders", u.Folders, "temporary-folder"},
 		{"whether disks persist", u.Storage, ephemeralStorage + " " + sharedFolder},
-		{"the settings", u.Settings, "min-isr-topics cleaner-off few-brokers rack-stops " + unusableClass + ofControllers + ofComparison},
+		{"the settings", u.Settings, "min-isr-topics cleaner-off few-brokers rack-stops " + ofFiles + ofControllers + ofComparison},
 		{"the controllers' settings", u.ControllerSettings, ofControllers},
 		{"Kafka's classes", d.UnknownClasses, unusableClass},
 	}

@@ -63,23 +63,48 @@ func (d Deployment) judgeDeletion() map[string][]history.UnsafeSetting {
 	return found
 }
 
-// judgeOffsetsRetention compares each broker's retention of offsets with its default for records.
-// It needs a value that the user has set: Kafka's own week harms only a group that pauses for
-// longer.
-func (d Deployment) judgeOffsetsRetention() (found []history.UnsafeSetting) {
+// expiringOffsets lists the brokers' values of offsets.retention.minutes that are shorter than their
+// retention of records.
+func (d Deployment) expiringOffsets() (minutes []int) {
 	for _, own := range d.BrokerSettings {
 		ofRecords := own["log.retention.ms"] + own["log.retention.minutes"] + own["log.retention.hours"]
-		if own[offsetsRetention] == "" || (!d.Complete && ofRecords == "") {
+		if !d.Complete && ofRecords == "" {
 			continue
 		}
-		if offsetsExpire(&cluster{defaults: map[int32]settings{1: own}}) != nil {
+		values := maps.Clone(own)
+		values[offsetsRetention] = cmp.Or(own[offsetsRetention], comparedDefaults[offsetsRetention])
+		if offsetsExpire(&cluster{defaults: map[int32]settings{1: values}}) != nil {
+			n, _ := strconv.Atoi(values[offsetsRetention]) // the check has parsed it
+			minutes = append(minutes, n)
+		}
+	}
+	return minutes
+}
+
+// defaultOffsetMinutes is Kafka's week. It harms only a group that pauses for longer, so it is a
+// remark and no finding, whether or not the file spells it out.
+const defaultOffsetMinutes = 7 * 24 * 60
+
+func (d Deployment) judgeOffsetsRetention() (found []history.UnsafeSetting) {
+	for _, minutes := range d.expiringOffsets() {
+		if minutes < defaultOffsetMinutes {
 			found = append(found, history.UnsafeSetting{
-				Kind: "offsets-expire", Setting: offsetsRetention + "=" + own[offsetsRetention],
+				Kind: "offsets-expire", Setting: offsetsRetention + "=" + strconv.Itoa(minutes),
 				Harm: "lets committed offsets expire before the records do", Fix: "raise it to the retention of records, or to a year",
 			})
 		}
 	}
 	return found
+}
+
+// Assumed lists what the rules take for granted about the cluster's clients.
+func (d Deployment) Assumed() []string {
+	minutes := d.expiringOffsets()
+	if minutes == nil || slices.Min(minutes) < defaultOffsetMinutes {
+		return nil
+	}
+	setting := offsetsRetention + "=" + strconv.Itoa(slices.Min(minutes))
+	return []string{"no group pauses for longer than " + setting + ", after which its offsets expire before the records do"}
 }
 
 func (d Deployment) judgeTopic(own map[string]string, defaults settings) (found []history.UnsafeSetting) {
