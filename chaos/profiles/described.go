@@ -96,6 +96,9 @@ func (l *Laid) Origins() map[string]string {
 func (l *Laid) Assumed() (all []string) {
 	for _, n := range l.nodes {
 		all = append(all, n.Assumed...)
+		if n.MixedPrefixes {
+			all = append(all, "the prefixes KAFKA_ and KAFKA_CFG_ are mixed, and only the image says which it reads; the more frequent one counts, and an unsafe value with either")
+		}
 		if n.Partial {
 			all = append(all, "the files name no node, so a platform such as MSK may have other defaults than Kafka's")
 		}
@@ -105,6 +108,14 @@ func (l *Laid) Assumed() (all []string) {
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
+}
+
+// Release is the Kafka that the user's files name; "" if they name none.
+func (l *Laid) Release() (release string) {
+	for _, n := range l.nodes {
+		release = cmp.Or(release, n.Release)
+	}
+	return release
 }
 
 // Unknown says why the files do not show something about the user's cluster; "" if they do.

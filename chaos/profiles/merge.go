@@ -36,7 +36,8 @@ func (l *Laid) merge(nodes []configfile.Node) (map[string]string, error) {
 		}
 		for _, n := range nodes {
 			if err := n.Unresolved[key]; err != nil {
-				return nil, &yamlfile.Error{File: l.File, Msg: key + ": " + err.Error(), Hint: "set the variable as your cluster has it, or write the value into the file"}
+				hint := cmp.Or(n.UnsetHint, "set the variable as your cluster has it, or write the value into the file")
+				return nil, &yamlfile.Error{File: l.File, Msg: key + ": " + err.Error(), Hint: hint}
 			}
 		}
 		if l.disputed(key, from, l.sharing(key, from, nodes)) {

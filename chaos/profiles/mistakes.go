@@ -61,19 +61,49 @@ func (l *Laid) checkIDs() error {
 	return nil
 }
 
-// Slips are the settings that Kafka does not know, and whose names are close to one that decides
-// about safety. A run asks its brokers instead.
-func (l *Laid) Slips() (all history.SettingDifferences) {
-	const mostEdits = 3
-	meant := append([]string{l.spec.Unclean, "log.dirs", kafkaRack}, l.spec.Copies...)
+// Refusals lists the reasons for which an image does not start the user's nodes.
+func (l *Laid) Refusals() (found []history.UnsafeSetting) {
+	var refusals []configfile.Refusal
+	names := map[configfile.Refusal][]string{}
 	for _, n := range l.nodes {
+		for _, r := range n.Refusals {
+			if names[r] == nil {
+				refusals = append(refusals, r)
+			}
+			names[r] = append(names[r], n.Name)
+		}
+	}
+	for _, r := range refusals {
+		harm := "makes the image refuse to start " + strings.Join(slices.Compact(names[r]), ", ")
+		found = append(found, history.UnsafeSetting{Setting: r.Cause, Harm: harm, Fix: r.Fix})
+	}
+	return found
+}
+
+// Slips lists the names that Kafka does not know, and that are close to a setting which rules go by.
+// If the node has that setting too, the slip does no harm.
+func (l *Laid) Slips() (found []history.UnsafeSetting) {
+	const mostEdits = 3
+	for _, n := range l.nodes {
+		judged := slices.Concat([]string{l.spec.Unclean, kafkaCleaner}, l.spec.Copies, retentionSettings)
+		if n.Unseen == "" { // an unknown image may have variables of its own for these
+			judged = append(judged, "log.dirs", kafkaRack)
+		}
 		for _, key := range slices.Sorted(maps.Keys(n.Settings)) {
 			dotted := strings.NewReplacer("_", ".", "-", ".").Replace(strings.ToLower(key))
-			d := history.SettingDifference{Kind: history.SettingUnknown, Key: key, Meant: nearest.Within(dotted, meant, min(mostEdits, len(key)/6))}
-			if d.Meant != "" && d.Meant != key && !configfile.IsSetting(key) && !slices.Contains(all, d) {
-				all = append(all, d)
+			meant := nearest.Within(dotted, judged, min(mostEdits, len(key)/6))
+			_, hasMeant := n.Settings[meant]
+			u := history.UnsafeSetting{Setting: key, Harm: "is no setting of Kafka, which ignores it", Fix: "write " + meant, From: n.Origin[key]}
+			isListed := slices.ContainsFunc(found, func(old history.UnsafeSetting) bool { return old.Setting == key })
+			if meant != "" && !hasMeant && !configfile.IsSetting(key) && !isListed {
+				found = append(found, u)
 			}
 		}
 	}
-	return all
+	return found
+}
+
+var retentionSettings = []string{
+	"offsets.retention.minutes", "log.cleanup.policy",
+	"log.retention.ms", "log.retention.minutes", "log.retention.hours", "log.retention.bytes",
 }

@@ -27,6 +27,9 @@ func (l *Laid) readShape() (err error) {
 		return nil
 	}
 	for _, n := range l.nodes {
+		if err := n.CheckRelease(l.File); err != nil {
+			return err
+		}
 		if why := cmp.Or(shape.Mistake(n), n.QuorumMistake()); why != "" {
 			return refusedByKafka(n.Name, why)
 		}
@@ -106,8 +109,8 @@ func releaseOfLevels(levels string) string {
 
 // levelsOn is the user's metadata version if a release can start with it, else "".
 func (l *Laid) levelsOn(release string) string {
-	if wanted := l.nodes[0].Operated[configfile.Version]; wanted != "" && release != "" && wanted != release {
-		l.differ(history.SettingDifference{Kind: history.SettingReplaced, Key: configfile.Version, Wanted: wanted, Tested: release})
+	if wanted := l.Release(); wanted != "" && release != "" && wanted != release {
+		l.differ(history.SettingDifference{Kind: history.SettingReplaced, Key: "version", Wanted: wanted, Tested: release})
 	}
 	var major, minor int
 	if _, err := fmt.Sscanf(l.plan.Levels, "%d.%d", &major, &minor); err != nil || l.plan.OldLevels && (release == "" || !kafkarelease.Before(release, 4, 0)) {

@@ -108,10 +108,9 @@ func TestARunFixesNoMistake(t *testing.T) {
 	for more, c := range map[string]struct{ has, lacks string }{
 		"": {"\nsuper.users=User:soak-tester\n", "/etc/node.jks"},
 		"listener.security.protocol.map=OUT:PLAINTEXT,IN:SSL,QUORUM:SSL\nssl.client.auth=none": {"SOAK:SASL_PLAINTEXT", "ANONYMOUS"},
-		"inter.broker.listener.name=OUT":  {"inter.broker.listener.name=OUT", "sasl.mechanism.inter"},
-		"inter.broker.listener.name=TYPO": {"inter.broker.listener.name=TYPO", "TYPO://"},
-		plainBetween + `user_kafka="a";`:  {`"user_kafka"`, `"a"`},
-		plainBetween + `user_kafka="b";`:  {`username="kafka"`, `user_kafka`},
+		"inter.broker.listener.name=OUT": {"inter.broker.listener.name=OUT", "sasl.mechanism.inter"},
+		plainBetween + `user_kafka="a";`: {`"user_kafka"`, `"a"`},
+		plainBetween + `user_kafka="b";`: {`username="kafka"`, `user_kafka`},
 	} {
 		for _, controllers := range []int{0, 3} {
 			r, err := rebuild(t, controllers, savedAs(t, securedNode+more))
@@ -121,9 +120,10 @@ func TestARunFixesNoMistake(t *testing.T) {
 		}
 	}
 	for more, why := range map[string]string{
-		"process.roles=broker":                   "must not have QUORUM",
-		"listeners=OUT://:1,IN://:1,QUORUM://:3": "different port",
-		"advertised.listeners=IN://0.0.0.0:2":    "0.0.0.0",
+		"inter.broker.listener.name=TYPO":                                                "TYPO, which is not advertised",
+		"process.roles=broker":                                                           "must not have QUORUM",
+		"listeners=OUT://:1,IN://:1,QUORUM://:3":                                         "different port",
+		"advertised.listeners=IN://0.0.0.0:2":                                            "0.0.0.0",
 		`#soak-shape:{"broker":{"listeners":"A://","ssl.keystore.location":"/etc/key"}}`: "damaged",
 	} {
 		if _, err := rebuild(t, 0, savedAs(t, securedNode+more)); err == nil || !strings.Contains(err.Error(), why) {

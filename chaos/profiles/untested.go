@@ -7,6 +7,8 @@ import (
 
 	"soak/chaos/profiles/internal/configfile"
 	"soak/history"
+	"soak/internal/kafkarelease"
+	"soak/internal/yamlfile"
 )
 
 const (
@@ -67,8 +69,15 @@ func (l *Laid) inZooKeeperMode(n configfile.Node) bool {
 	return named && n.Settings[kafkaRoles] == "" && l.refuses(kafkaZooKeeper, "") != ""
 }
 
-// ZooKeeperMode reports whether a broker of the user's runs with ZooKeeper, while the run's do not.
-func (l *Laid) ZooKeeperMode() bool { return slices.ContainsFunc(l.nodes, l.inZooKeeperMode) }
+// CheckRunOn refuses files for ZooKeeper mode if a run has Kafka 4. The run's own nodes have KRaft,
+// so it would hold on a release that the user's cluster cannot start.
+func (l *Laid) CheckRunOn(release string) error {
+	if release == "" || kafkarelease.Before(release, 4, 0) || !slices.ContainsFunc(l.nodes, l.inZooKeeperMode) {
+		return nil
+	}
+	why, hint := configfile.ZooKeeperOn4(l.File, release)
+	return &yamlfile.Error{Msg: why, Hint: hint + ". Until then, --release 3.9.2 tests your other settings"}
+}
 
 // HasBroker is false for the files of dedicated controllers alone.
 func (l *Laid) HasBroker() bool { return slices.ContainsFunc(l.nodes, configfile.Node.Broker) }

@@ -151,7 +151,11 @@ func TestProductionFilesStart(t *testing.T) {
 	for _, c := range clusters {
 		t.Run(c.Name(), func(t *testing.T) {
 			files, _ := filepath.Glob(filepath.Join(root, c.Name(), "*")) // the pattern is valid
-			run := fresh(t, folder(t), oneBroker, "--release", *version, "--driver", "process", "--config", strings.Join(files, ","))
+			release := *version
+			if first, _ := os.ReadFile(files[0]); strings.Contains(string(first), "zookeeper.connect=") {
+				release = "3.9.2" // Kafka 4 does not start with such a file
+			}
+			run := fresh(t, folder(t), oneBroker, "--release", release, "--driver", "process", "--config", strings.Join(files, ","))
 			// Some of these files have unsafe settings, or do not show all. The run must fail only for that.
 			inspected := soakIn(t, folder(t), "inspect", "--config", strings.Join(files, ",")).end(t)
 			run.ends(t, inspected, "shape: clients use", "reached every broker")

@@ -64,7 +64,7 @@ func TestAllNodesOfTheFilesAreJudged(t *testing.T) {
 	const (
 		safe    = "default.replication.factor=3\nmin.insync.replicas=2\n"
 		strimzi = "kind: Kafka\nmetadata: {name: ours}\nspec: {kafka: {config: {default.replication.factor: 3, min.insync.replicas: 2}}}\n"
-		compose = "services: {k: {image: confluentinc/cp-kafka, environment: {KAFKA_PROCESS_ROLES: 'broker,controller', KAFKA_DEFAULT_REPLICATION_FACTOR: 3, KAFKA_MIN_INSYNC_REPLICAS: 2, KAFKA_CONTROLLER_QUORUM_VOTERS: '%s'}}}"
+		compose = "services: {k: {image: apache/kafka, environment: {KAFKA_NODE_ID: 1, KAFKA_CONTROLLER_LISTENER_NAMES: C, KAFKA_LOG_DIRS: /data, KAFKA_PROCESS_ROLES: 'broker,controller', KAFKA_DEFAULT_REPLICATION_FACTOR: 3, KAFKA_MIN_INSYNC_REPLICAS: 2, KAFKA_CONTROLLER_QUORUM_VOTERS: '%s'}}}"
 		set     = "kind: StatefulSet\nspec: {replicas: 3, volumeClaimTemplates: [%s], template: {spec: {containers: [{args: [kafka-server-start.sh, --override process.roles=broker, --override min.insync.replicas=2, --override default.replication.factor=3]}]}}}"
 		alone   = "few-controllers few-brokers few-brokers few-brokers"
 	)

@@ -35,9 +35,7 @@ func InspectFiles(config string) (*FileReport, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := judgeFiles(l, []kafkaBuild{{}})
-	r.Differences = append(r.Differences, l.Slips()...)
-	return r, nil
+	return judgeFiles(l, []kafkaBuild{{release: l.Release()}}), nil
 }
 
 // judgeFiles takes the builds of Kafka that will start with the files.
@@ -54,6 +52,8 @@ func judgeFiles(l *profiles.Laid, builds []kafkaBuild) *FileReport {
 		Folders:     l.Folders(),
 		Split:       l.Split,
 		Unreachable: l.Unreachable,
+		Refusals:    l.Refusals(),
+		Slips:       l.Slips(),
 		Complete:    true,
 		Unknown:     inspect.Unknown(l.Unknown()),
 	}
@@ -68,7 +68,7 @@ func judgeFiles(l *profiles.Laid, builds []kafkaBuild) *FileReport {
 			d.Complete = d.Complete && n.Complete
 		}
 	}
-	r.Unsafe = d.Judge()
+	r.Unsafe, r.Assumed = d.Judge(), append(r.Assumed, d.Assumed()...)
 	for i := range r.Unsafe {
 		r.addOrigin(&r.Unsafe[i])
 	}

@@ -2,6 +2,7 @@ package launch
 
 import (
 	"archive/zip"
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -14,13 +15,15 @@ import (
 
 	"soak/chaos/profiles"
 	"soak/history"
+	"soak/internal/yamlfile"
 )
 
 // describeFiles prints all that Soak makes of some files.
 func describeFiles(config string) string {
 	r, err := InspectFiles(config)
 	if err != nil {
-		return "error: " + err.Error()
+		wrong, _ := errors.AsType[*yamlfile.Error](err)
+		return "error: " + err.Error() + "\n hint: " + cmp.Or(wrong, &yamlfile.Error{}).Hint
 	}
 	lines := append(r.Differences.Lines(), fmt.Sprint("nodes: ", len(r.Nodes)), "first gap: "+r.Rules.Missing()[0])
 	for _, rule := range r.Rules {
@@ -50,6 +53,8 @@ func TestSafeNeedsAllEvidence(t *testing.T) { checkReports(t, "testdata/evidence
 func TestComposeLoadsItsProjects(t *testing.T) { checkReports(t, "testdata/compose.txtar") }
 
 func TestSafeNeedsOneWholeCluster(t *testing.T) { checkReports(t, "testdata/whole.txtar") }
+
+func TestFilesThatStartNoBrokerAreFound(t *testing.T) { checkReports(t, "testdata/starts.txtar") }
 
 func TestComposeEnvFilesReplaceDotEnv(t *testing.T) {
 	t.Chdir(t.TempDir())

@@ -15,11 +15,13 @@ func composeIn(racks, folder, volume string) string {
     image: apache/kafka:4.4.0
     volumes: ["data%[1]d:%s"]
     environment:
+      KAFKA_NODE_ID: %[1]d
       KAFKA_PROCESS_ROLES: broker,controller
+      KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
       KAFKA_CONTROLLER_QUORUM_VOTERS: 0@k0:9093,1@k1:9093,2@k2:9093
       KAFKA_MIN_INSYNC_REPLICAS: 2
       KAFKA_DEFAULT_REPLICATION_FACTOR: 3
-      KAFKA_BROKER_RACK: %c
+      KAFKA_BROKER_RACK: %[3]c
       KAFKA_LOG_DIRS: %s
 `, i, volume, rack, folder)
 	}
@@ -39,6 +41,9 @@ spec:
           volumeMounts: [{name: data, mountPath: /data}]
           env:
             - {name: KAFKA_PROCESS_ROLES, value: "broker,controller"}
+            - {name: KAFKA_NODE_ID, valueFrom: {fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}}}
+            - {name: KAFKA_CONTROLLER_QUORUM_VOTERS, value: "0@k0:9093,1@k1:9093,2@k2:9093"}
+            - {name: KAFKA_CONTROLLER_LISTENER_NAMES, value: CONTROLLER}
             - {name: KAFKA_MIN_INSYNC_REPLICAS, value: "2"}
             - {name: KAFKA_DEFAULT_REPLICATION_FACTOR, value: "3"}
             - name: KAFKA_LOG_DIRS

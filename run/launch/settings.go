@@ -10,7 +10,6 @@ import (
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/kafkarelease"
 )
 
 // readSettings reads the user's settings of the server, and returns how they have topics made.
@@ -94,7 +93,7 @@ func (s *Setup) lay(p *chaos.Profile) error {
 	if s.settings == nil {
 		return nil
 	}
-	if err := s.refuseUpgradeWithZooKeeper(p); err != nil {
+	if err := s.checkReleases(p); err != nil {
 		return err
 	}
 	s.judgeSettings(p)
@@ -139,15 +138,15 @@ func (s *Setup) lay(p *chaos.Profile) error {
 	return nil
 }
 
-// refuseUpgradeWithZooKeeper refuses an upgrade that the user's cluster cannot make. The run's own
-// nodes have KRaft, so it would hold.
-func (s *Setup) refuseUpgradeWithZooKeeper(p *chaos.Profile) error {
-	if p.Next == nil || !isKafka(*p) || !s.settings.ZooKeeperMode() {
+// checkReleases refuses a run or an upgrade on a Kafka that cannot start with the user's files.
+func (s *Setup) checkReleases(p *chaos.Profile) error {
+	if !isKafka(*p) {
 		return nil
 	}
-	if to := s.releaseOf(*p.Next, p.Next.Image); to != "" && !kafkarelease.Before(to, 4, 0) {
-		return problem(fmt.Sprintf("%s is for ZooKeeper mode, and Kafka %s does not start with it", s.Config, to),
-			"migrate to KRaft first, on Kafka 3.9; then test the upgrade with the new files")
+	for _, build := range s.buildsOf(p) {
+		if err := s.settings.CheckRunOn(build.release); err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -119,7 +119,7 @@ func TestSettingsThatNoFileTakesAreNoted(t *testing.T) {
 	}
 }
 
-func TestAnUpgradeFromZooKeeperModeToKafka4IsRefused(t *testing.T) {
+func TestZooKeeperModeOnKafka4IsRefused(t *testing.T) {
 	home := func(version string) string {
 		dir := t.TempDir()
 		if err := os.Mkdir(filepath.Join(dir, "libs"), 0o700); err != nil {
@@ -149,6 +149,13 @@ func TestAnUpgradeFromZooKeeperModeToKafka4IsRefused(t *testing.T) {
 		}
 		if (err != nil) != c.refused || c.refused && !strings.Contains(err.Error(), "is for ZooKeeper mode") {
 			t.Errorf("to %s with %s: %v", c.to, c.config, err)
+		}
+		r.Set, r.To = r.To, nil
+		if s, err = r.Load(Named("takeover")); err == nil {
+			err = s.Place(t.Context())
+		}
+		if (err != nil) != c.refused {
+			t.Errorf("on %s with %s: %v", c.to, c.config, err)
 		}
 	}
 }

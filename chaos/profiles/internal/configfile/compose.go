@@ -174,6 +174,7 @@ func (p *project) node(s service, written map[string]bool) (Node, error) {
 	p.applyOverrides(n, s)
 	n.sourced = sourcedFile(s.command, nil)
 	n.useImage(img, file != nil, s.vars, s.mounts)
+	n.Refusals = img.refusalsOf(n, s.vars)
 	if folderName.MatchString(s.command) { // it may move the data
 		n.defaultFolder = value{}
 	}

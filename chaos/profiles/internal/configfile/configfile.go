@@ -75,6 +75,16 @@ type Node struct {
 	Unseen string
 	// Uncounted says why Pools is nil, if the reason is not a missing id.
 	Uncounted string
+	// Release is the Kafka that its image or its resource names; "" if it names none.
+	Release string
+	// Refusals are the reasons for which its image does not start it.
+	Refusals []Refusal
+	// A Verbatim node is a container whose Kafka gets these settings, and no others.
+	Verbatim bool
+	// MixedPrefixes: an unknown image has both KAFKA_* and KAFKA_CFG_* variables for settings.
+	MixedPrefixes bool
+	// UnsetHint says what to do about Unresolved values, if no variable of this machine helps.
+	UnsetHint string
 
 	mounts        []mount           // of its container, the deepest first
 	placed        bool              // a swarm may give it a host, and so volumes, of its own
@@ -145,9 +155,6 @@ const RemarkPrefix = "#soak-difference:"
 
 // ShapePrefix begins the one that describes listeners, racks and folders.
 const ShapePrefix = "#soak-shape:"
-
-// Version is the key of Node.Operated that has the release of Kafka.
-const Version = "version"
 
 func remarks(text, prefix string) []string {
 	var all []string
@@ -229,6 +236,9 @@ func (r Reader) Read(list string) ([]Node, error) {
 		}
 	}
 	nodes, err := r.combine(files)
+	if err != nil && r.OfKafka && areOfRedpanda(files) {
+		return nil, problem(list, "soak inspect --bootstrap HOST:PORT judges the running cluster", "these are Redpanda's nodes, whose files Soak does not read")
+	}
 	if err != nil {
 		return nil, err
 	}

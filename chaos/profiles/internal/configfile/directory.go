@@ -42,8 +42,7 @@ func (r Reader) filesIn(folder string) (paths []string, note string, err error) 
 		switch {
 		case hasYAMLName(f.path) && resourceKind.MatchString(text):
 			manifests = append(manifests, f.path)
-		case isSettingsFile(e.Name(), text),
-			plainFile.MatchString(e.Name()) && safetySettingIn(text) != "",
+		case plainFile.MatchString(e.Name()) && (isSettingsFile(e.Name(), text) || safetySettingIn(text) != ""),
 			filepath.Ext(f.path) == ".env" && hasVariable.MatchString(text):
 			plain = append(plain, f.path)
 		default:
@@ -55,6 +54,9 @@ func (r Reader) filesIn(folder string) (paths []string, note string, err error) 
 		for _, path := range plain {
 			left = append(left, filepath.Base(path))
 		}
+	}
+	if paths == nil && isFile(filepath.Join(folder, "Chart.yaml")) {
+		return nil, "", problem(folder, helmHint, "this is a Helm chart, which --config does not read")
 	}
 	if paths == nil {
 		return nil, "", problem(folder, "give the brokers' files, each with --config", "this folder has no Compose file, Kubernetes resource or server.properties")

@@ -22,14 +22,17 @@ type image struct {
 	prefix  string         // of the variables that become settings; "": the variables show it
 	// aliases are further variables that it reads, each with the one that it then overrides.
 	aliases  [][2]string
+	script   startScript
 	files    []imageFile
 	defaults map[string]string // unless a variable or a mounted file has them
 	bare     map[string]string // if it gets neither a variable nor a file
 	bareFile string            // has those; a mount may replace it
 	folder   string            // its script's log.dirs; "" for Kafka's default
+	cluster  string            // its script's CLUSTER_ID; "" if it has none
 	volumes  []string          // of its Dockerfile; each hides what is mounted above it
 
 	name, command string // of one container
+	copied        bool   // an init container may write its file of settings
 	direct        bool   // the command starts Kafka itself, without the image's script
 	noVariables   bool   // so only the variables that the command names become settings
 }
@@ -60,7 +63,7 @@ var sampleSettings = map[string]string{
 func singleNode() map[string]string {
 	all := maps.Clone(sampleSettings)
 	all[roles], all["node.id"], all[votersKey] = "broker,controller", "1", "1@localhost:9093"
-	all["log.dirs"] = "/tmp/kraft-combined-logs"
+	all["log.dirs"], all[controllerNamesKey] = "/tmp/kraft-combined-logs", "CONTROLLER"
 	return all
 }
 
@@ -82,6 +85,8 @@ var (
 			pattern:  regexp.MustCompile(`apache/kafka(-native)?([:@]|$)`),
 			prefix:   plainPrefix,
 			files:    []imageFile{{"/mnt/shared/config/server.properties", variablesWin}},
+			script:   apacheScript,
+			cluster:  "5L6g3nShT-eMCtK--X86sw",
 			bare:     singleNode(),
 			bareFile: "/etc/kafka/docker/server.properties",
 			volumes:  []string{"/var/lib/kafka/data"},
@@ -89,6 +94,7 @@ var (
 		{
 			pattern: regexp.MustCompile(`(^|/)cp-(kafka|server|enterprise-kafka)([:@]|$)`),
 			prefix:  plainPrefix,
+			script:  confluentScript,
 			folder:  "/var/lib/kafka/data",
 			volumes: []string{"/var/lib/kafka/data"},
 		},
@@ -96,6 +102,7 @@ var (
 			pattern:  regexp.MustCompile(`(^|/)confluent-local([:@]|$)`),
 			prefix:   plainPrefix,
 			defaults: singleNode(),
+			cluster:  "4L6g3nShT-eMCtK--X86sw",
 			volumes:  []string{"/var/lib/kafka/data"},
 		},
 	}
@@ -127,6 +134,7 @@ var (
 	namesListeners = regexp.MustCompile(`(?i)advertised|listeners`)
 	readsVariables = regexp.MustCompile(`\b(printenv|compgen|envsubst)\b|\benv\s*[|)]|\$\{!`)
 	sourceCommand  = regexp.MustCompile(`(?m)(?:^|[;&|]|-\w*c|then|do)[\s"']*(?:source|\.)[ \t]+["']?([\w/.${}-]+)`)
+	replacesScript = regexp.MustCompile(`^/etc/confluent/docker(/?$|/(run|configure|ensure|launch|kafka\.properties))|^/etc/kafka/docker/(run|configure|launch)`)
 	imageScript    = regexp.MustCompile(`^/(etc/(confluent|kafka)/docker|opt/bitnami/scripts)/`)
 )
 
@@ -214,11 +222,16 @@ func (n *Node) useImage(img image, hasFile bool, vars variables, mounts []mount)
 	isOfKafka := img.pattern != nil || kafkaImage.MatchString(img.name)
 	n.program, n.runsKafka = img.name+" "+img.command, img.direct || hasFile || (isOfKafka && startsAsUsual)
 	n.readdressed = namesListeners.MatchString(override.ReplaceAllString(img.command, "")) || !(startsAsUsual || img.direct)
-	n.clusterID = img.clusterID(n.Name, vars)
-	n.mounts = withImageVolumes(mounts, img.volumes)
+	n.mounts, n.Release = withImageVolumes(mounts, img.volumes), img.release()
+	for _, m := range mounts {
+		if img.pattern != nil && replacesScript.MatchString(m.target) {
+			n.sourced = "the mount at " + m.target
+		}
+	}
+	n.clusterID = img.clusterID(*n, vars)
 	var ignored []string
 	for _, s := range n.Strays {
-		if IsSetting(s.Key) {
+		if IsSetting(s.Key) && !n.MixedPrefixes {
 			ignored = append(ignored, s.Variable)
 		}
 	}
@@ -245,6 +258,7 @@ func (n *Node) useImage(img image, hasFile bool, vars variables, mounts []mount)
 		n.useScriptDefaults(img, origin)
 	}
 	n.Complete = n.Unseen == ""
+	n.Verbatim = img.script != otherScript && img.command == "" && !n.Scripted
 }
 
 func (n *Node) useScriptDefaults(img image, origin string) {

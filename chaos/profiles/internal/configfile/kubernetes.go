@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"soak/internal/kafkarelease"
 	"soak/internal/yamlfile"
 	"soak/workloads/connect/properties"
 )
@@ -31,7 +32,14 @@ func (r Reader) kubernetes(m manifest) ([]Node, error) {
 	if len(podOwners(byKind)) > 0 {
 		cause = ", and no container has a broker's KAFKA_* variables or file of properties"
 	}
-	return nil, problem(path, "give the brokers' ConfigMap alone, or their file of properties; or in a broker's pod: "+describeHint,
+	hint := "give the brokers' ConfigMap alone, or their file of properties; or in a broker's pod: " + describeHint
+	switch {
+	case byKind["HelmRelease"] != nil, byKind["HelmChart"] != nil, byKind["Application"] != nil:
+		hint = helmHint
+	case byKind["Kustomization"] != nil:
+		hint = kustomizeHint
+	}
+	return nil, problem(path, hint,
 		"it holds no resource of the kind %s, only %s%s", cmp.Or(r.Kind, "that has settings"), strings.Join(slices.Sorted(maps.Keys(byKind)), ", "), cause)
 }
 
@@ -70,6 +78,14 @@ func (r Reader) resource(path string, found, topics, pools []yamlfile.Node) ([]N
 		}
 	}
 	n.Parts, n.Operated = strimziParts(found[0]), strimziSettings(found[0], pools)
+	if release := found[0].At("spec.kafka.version").Text(); kafkarelease.Check(release) == nil {
+		n.Release = release
+	}
+	// With Kafka 4, the operator ignores a left-over spec.zookeeper if a pool has controllers.
+	hasControllers := slices.ContainsFunc(n.Pools, func(p Pool) bool { return p.Controller })
+	if hasControllers && n.Release != "" && !n.releaseBefore(4, 0) {
+		n.Parts = slices.DeleteFunc(n.Parts, func(part string) bool { return part == ZooKeeper })
+	}
 	if z := found[0].At("spec.zookeeper"); slices.Contains(n.Parts, ZooKeeper) {
 		size, _ := strconv.Atoi(z.At("replicas").Text()) // 0: unknown
 		pool := Pool{Name: names[0] + "-zookeeper", Size: size, Storage: strimziStorage(z.At("storage"))}

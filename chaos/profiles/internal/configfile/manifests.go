@@ -74,11 +74,15 @@ func changesResources(kustomization yamlfile.Node) bool {
 	}, kustomization.Has)
 }
 
-// sameResource compares two of one kind. One without a namespace may be applied to any.
+// sameResource compares two of one kind.
 func sameResource(a, b yamlfile.Node) bool {
+	return a.Has("metadata.name") && resourceName(a) == resourceName(b) && mayShareNamespace(a, b)
+}
+
+// mayShareNamespace is true for a resource without a namespace, as it may be applied to any.
+func mayShareNamespace(a, b yamlfile.Node) bool {
 	const namespace = "metadata.namespace"
-	apart := a.Has(namespace) && b.Has(namespace) && a.At(namespace).Text() != b.At(namespace).Text()
-	return a.Has("metadata.name") && resourceName(a) == resourceName(b) && !apart
+	return !a.Has(namespace) || !b.Has(namespace) || a.At(namespace).Text() == b.At(namespace).Text()
 }
 
 // covers reports whether a later resource has every field of an earlier one. Then patching and

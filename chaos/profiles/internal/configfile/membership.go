@@ -24,7 +24,7 @@ type network struct {
 }
 
 // clusterID is the id with which a container formats its disk; empty if the files do not show it.
-func (img image) clusterID(name string, vars variables) value {
+func (img image) clusterID(n Node, vars variables) value {
 	for _, variable := range []string{"CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID", "KAFKA_CLUSTER_ID"} {
 		isRead := img.prefix == "" || (img.prefix == plainPrefix) == (variable == "CLUSTER_ID")
 		if v := vars[variable]; isRead && (v.text != "" || v.err != nil) {
@@ -32,7 +32,10 @@ func (img image) clusterID(name string, vars variables) value {
 		}
 	}
 	if img.prefix == bitnamiPrefix && img.command == "" { // its script draws one for each node
-		return value{text: name, from: []string{randomID}}
+		return value{text: n.Name, from: []string{randomID}}
+	}
+	if img.cluster != "" && img.keeps("CLUSTER_ID") && n.HiddenSource() == "" {
+		return value{text: img.cluster, from: []string{"CLUSTER_ID"}}
 	}
 	return value{}
 }
@@ -87,7 +90,8 @@ func (n Node) ShowsCluster() bool {
 	if !n.has(roles) {
 		return n.has(zooKeeperKey) || n.Operated != nil
 	}
-	return n.clusterID.text != "" || (n.runsKafka && n.Complete && !n.Scripted)
+	lacksID := n.Refusals != nil && n.clusterID.from == nil
+	return n.clusterID.text != "" || (n.runsKafka && n.Complete && !n.Scripted && !lacksID)
 }
 
 func (n Node) replicated() bool { return len(n.Pools) > 0 && n.Pools[0].Size > 1 }

@@ -79,14 +79,31 @@ func (p *project) isOutside(source string) bool {
 
 // holdsNodeFile reports whether a mount is a single file with the settings of a node.
 func holdsNodeFile(m mount) bool {
-	if m.kind != boundPath || !plainFile.MatchString(path.Base(m.target)) {
+	name := path.Base(m.target)
+	if m.kind != boundPath || !settingsPath.MatchString(m.target) {
 		return false
 	}
 	if info, err := os.Stat(m.source); m.content != "" || err != nil || !info.Mode().IsRegular() {
-		return nodeSetting.MatchString(m.content)
+		return isNodeFile(name, m.content)
 	}
 	raw, err := properties.ReadFile(m.source)
-	return err == nil && nodeSetting.MatchString(decode(raw))
+	return err == nil && isNodeFile(name, decode(raw))
+}
+
+// settingsPath finds the path of a file of properties, or of a template for one.
+var settingsPath = regexp.MustCompile(`/[\w./-]+\.(properties|config|conf|cfg|template|tmpl|tpl)(\.\w+)?\b`)
+
+// namedNodeFiles are the files with a node's settings that a command names in mounted folders.
+func namedNodeFiles(command string, mounts []mount) (files []mount) {
+	for _, name := range settingsPath.FindAllString(command, mostScripts) {
+		folder, isMounted := mountOver(name, mounts)
+		inside := strings.TrimPrefix(name, path.Clean(folder.target))
+		file := mount{source: filepath.Join(folder.source, inside), target: name, kind: folder.kind}
+		if isMounted && inside != "" && !slices.Contains(files, file) && holdsNodeFile(file) {
+			files = append(files, file)
+		}
+	}
+	return files
 }
 
 // withScripts appends the mounted scripts that a command names.
@@ -157,6 +174,13 @@ func (p *project) settingsOf(s service, img image, written map[string]bool) (fil
 			guesses = append(guesses, found)
 		}
 	}
+	if file == nil && guesses == nil {
+		for _, m := range namedNodeFiles(formatCommand.ReplaceAllString(s.command, ""), s.mounts) {
+			if found, err := p.readMounted(m, m.target); err == nil {
+				guesses = append(guesses, found)
+			}
+		}
+	}
 	switch {
 	case file != nil || guesses == nil:
 		return file, notes, nil
@@ -182,7 +206,7 @@ func (p *project) firstMounted(m mount, places []string) (*containerFile, error)
 
 // usualPlacesIn are the paths at which a mount may have settings for an image that is not known.
 func usualPlacesIn(m mount) []string {
-	if plainFile.MatchString(path.Base(m.target)) || isFile(m.source) {
+	if plainFile.MatchString(path.Base(m.target)) || m.content != "" || isFile(m.source) {
 		return []string{m.target}
 	}
 	return []string{path.Join(m.target, "server.properties"), path.Join(m.target, "kraft/server.properties")}

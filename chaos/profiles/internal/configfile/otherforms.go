@@ -9,6 +9,15 @@ import (
 
 // Any text parses as properties. This file names the forms that would be misread that way.
 
+// These forms have a hint of their own.
+const (
+	nestedYAML     = "nested YAML, such as Helm values"
+	nestedSettings = "Helm values or other nested settings"
+	dockerInspect  = "the output of docker inspect"
+)
+
+const helmHint = "helm template NAME CHART -f values.yaml > all.yaml, which Soak reads"
+
 var otherForms = []struct {
 	name    string
 	endings string
@@ -22,7 +31,7 @@ var otherForms = []struct {
 	{"Markdown", ".md", regexp.MustCompile("(?m)^```"), true},
 	{"a patch", ".diff .patch", regexp.MustCompile(`(?m)^@@ -\d`), false},
 	{"INI or TOML", ".toml", regexp.MustCompile(`(?m)^\[[^\]\n]+\]\]?[ \t]*$`), true},
-	{"nested YAML, such as Helm values", "", regexp.MustCompile(`(?m)^[\w-]+:[ \t|>-]*\n[ \t]+\S`), true},
+	{nestedYAML, "", regexp.MustCompile(`(?m)^[\w-]+:[ \t|>-]*\n[ \t]+\S`), true},
 	{"source code", ".py .rb .pp .go .java .js .ts .nix .jsonnet .cue .bicep", regexp.MustCompile(`(?m)^[ \t]*[})\]]+[,;]?[ \t]*$`), true},
 }
 
@@ -56,5 +65,25 @@ func refuseOtherForm(path, text string, ofVariables bool) error {
 }
 
 func refuseForm(path, name string) error {
-	return problem(path, "copy the brokers' settings into a file of properties, as min.insync.replicas=2; or "+describeHint, "this looks like %s, which --config does not read", name)
+	hint := "copy the brokers' settings into a file of properties, as min.insync.replicas=2"
+	switch name {
+	case nestedYAML, nestedSettings:
+		hint = strings.Replace(helmHint, "values.yaml", path, 1) + "; or give the files that your tool writes"
+	case dockerInspect:
+		hint = "docker exec CONTAINER env > kafka.env, which Soak reads"
+	}
+	return problem(path, hint+"; or "+describeHint, "this looks like %s, which --config does not read", name)
+}
+
+var (
+	redpandaSign = regexp.MustCompile(`(?m)(redpandadata|vectorized)/redpanda([:@"'\s]|$)|^redpanda:|redpanda\.(com|vectorized\.io)/v\d|redpanda,?\s+start`)
+	kafkaSign    = regexp.MustCompile(`(?i)process[._]roles|zookeeper[._]connect`)
+)
+
+// areOfRedpanda reports whether the files describe nodes of Redpanda, and none of Kafka.
+func areOfRedpanda(files []inputFile) bool {
+	anyHas := func(sign *regexp.Regexp) bool {
+		return slices.ContainsFunc(files, func(f inputFile) bool { return sign.MatchString(decode(f.raw)) })
+	}
+	return anyHas(redpandaSign) && !anyHas(kafkaSign)
 }

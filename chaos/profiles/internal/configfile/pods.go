@@ -25,6 +25,7 @@ type pod struct {
 	path, name  string
 	owner, spec yamlfile.Node
 	configMaps  map[string]*configMap // of all files, by name
+	services    []yamlfile.Node
 }
 
 // configMap is one that a pod may use.
@@ -57,7 +58,7 @@ func (m manifest) brokerPods() (all []Node, err error) {
 	count := 0
 	var ensemble *Ensemble
 	for _, owner := range podOwners(m.byKind) {
-		p := pod{m.fileOf[owner], resourceName(owner), owner, cmp.Or(owner.At("spec.template.spec"), owner.At("spec")), configMaps}
+		p := pod{m.fileOf[owner], resourceName(owner), owner, cmp.Or(owner.At("spec.template.spec"), owner.At("spec")), configMaps, m.byKind["Service"]}
 		for _, container := range p.spec.At("containers").Items() {
 			if count++; count > mostNodes {
 				return nil, problem(path, "leave those of the brokers", "it has more than %d containers", mostNodes)
@@ -120,6 +121,7 @@ func (p pod) nodes(container yamlfile.Node) (nodes []Node, err error) {
 		return nil, nil
 	}
 	img := imageOf(image, withNamedScripts(command, files)).withBareFile(vars, p.mountsOf(container))
+	img.copied = p.mayCopySettings(container, img)
 	read, notes := p.filesRead(container, img, names, files)
 	if err := cmp.Or(unread, p.checkScripts(command, files), p.checkMounts(container, img, names)); err != nil {
 		return nil, err
@@ -139,8 +141,14 @@ func (p pod) nodes(container yamlfile.Node) (nodes []Node, err error) {
 		}
 		n.Secrets, n.sourced = slices.Concat(secrets, p.secretVolumes()), sourcedFile(command, files)
 		n.Assumed = append(n.Assumed, notes...)
-		n.Scripted = command != "" || p.spec.Has("initContainers") || img.pattern == nil || vars.computeID()
+		n.Scripted = command != "" || img.copied || img.pattern == nil || vars.computeID()
 		n.useImage(img, file != nil, vars, p.mountsOf(container))
+		all := p.serviceLinks()
+		maps.Copy(all, vars)
+		n.Refusals, n.UnsetHint = img.refusalsOf(n, all), "write the value into a copy of the file; or in a broker's pod: "+describeHint
+		if err := p.checkIDs(container, img, n); err != nil && n.sourced == "" && !vars.computeID() {
+			return nil, err
+		}
 		n.readdressed = n.readdressed || (file != nil && n.Scripted)
 		n.network.isolated = p.spec.At("hostNetwork").Text() != "true"
 		n.dropMistyped()
@@ -175,11 +183,14 @@ func withNamedScripts(command string, files map[string]mountedFile) string {
 	return whole
 }
 
+// mayCopySettings reports whether an init container can put a file where the image reads one.
+func (p pod) mayCopySettings(container yamlfile.Node, img image) bool {
+	mounts := p.mountsOf(container)
+	return p.spec.Has("initContainers") && slices.ContainsFunc(mounts, func(m mount) bool { return img.placesIn(m, mounts) != nil })
+}
+
 // filesRead picks the files that may reach Kafka from those of the pod. The notes name the others.
 func (p pod) filesRead(container yamlfile.Node, img image, names []string, files map[string]mountedFile) (read []*containerFile, notes []string) {
-	// An init container may copy any file to a volume at the image's own path.
-	mounts := p.mountsOf(container)
-	copied := p.spec.Has("initContainers") && slices.ContainsFunc(mounts, func(m mount) bool { return img.placesIn(m, mounts) != nil })
 	var exact, named, possible []*containerFile
 	for _, name := range names {
 		f := &containerFile{name: pathOf(container, name, files[name]), origin: files[name].file, raw: []byte(files[name].text)}
@@ -188,7 +199,7 @@ func (p pod) filesRead(container yamlfile.Node, img image, names []string, files
 			exact = append(exact, f)
 		case path.IsAbs(f.name) && strings.Contains(formatCommand.ReplaceAllString(img.command, ""), f.name):
 			named = append(named, f)
-		case copied || img.mayRead(f.name) || namesFolder(img.command, path.Dir(f.name)):
+		case img.copied || img.mayRead(f.name) || namesFolder(img.command, path.Dir(f.name)):
 			possible = append(possible, f)
 		}
 	}

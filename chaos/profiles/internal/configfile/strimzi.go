@@ -18,7 +18,7 @@ func strimziSettings(cluster yamlfile.Node, pools []yamlfile.Node) map[string]st
 		"listener.security.protocol.map":                  "CONTROLPLANE-9090:SSL,REPLICATION-9091:SSL",
 		"listener.name.controlplane-9090.ssl.client.auth": "required", "listener.name.replication-9091.ssl.client.auth": "required",
 		"ssl.keystore.type": "PKCS12", "ssl.truststore.type": "PKCS12",
-		"metadata.version": spec.At("metadataVersion").Text(), Version: spec.At("version").Text(),
+		"metadata.version": spec.At("metadataVersion").Text(),
 	}
 	for _, listener := range spec.At("listeners").Items() {
 		addStrimziListener(all, listener)

@@ -38,13 +38,13 @@ func isTemplate(path, text string) bool {
 }
 
 func refuseTemplate(path string) error {
-	return problem(path, "give what it renders, such as the output of helm template; or "+describeHint, "this is a template, not yet YAML")
+	return problem(path, "give what it renders, such as the output of helm template NAME CHART; or "+describeHint, "this is a template, not yet YAML")
 }
 
 func parseTemplate(path, text string) ([]Node, error) {
 	var plain strings.Builder
 	n, depth := newNode(path), 0
-	n.Literal = true
+	n.Literal, n.UnsetHint = true, "give the rendered file, or write the value into a copy of the template"
 	for line := range strings.Lines(templateComment.ReplaceAllString(text, "")) {
 		statements := templateStatement.FindAllString(line, -1)
 		conditional := depth > 0 || slices.ContainsFunc(statements, opensBlock.MatchString)

@@ -48,12 +48,22 @@ func (n Node) TypeMistake() string {
 }
 
 // dropMistyped makes such values unknown if an unknown image has them, as its script may fix them.
+// A safety setting stays, without its quotes or its comment: an unsafe value must not vanish.
 func (n *Node) dropMistyped() {
-	for key := range n.Settings {
-		if why := n.typeMistakeIn(key); why != "" && n.Unseen != "" {
-			delete(n.Settings, key)
-			n.assume("%s corrects a value that Kafka would refuse, so Soak leaves it out (%s)", n.Unseen, why)
+	for key, text := range n.Settings {
+		why := n.typeMistakeIn(key)
+		if why == "" || n.Unseen == "" {
+			continue
 		}
+		meant, _, _ := strings.Cut(text, "#")
+		meant = strings.Trim(meant, `"' `)
+		if safetyName.MatchString(key) && wantedInstead(settingTypes()[key], meant) == "" {
+			n.Settings[key] = meant
+			n.assume("%s corrects a value that Kafka would refuse (%s)", n.Unseen, why)
+			continue
+		}
+		delete(n.Settings, key)
+		n.assume("%s corrects a value that Kafka would refuse, so Soak leaves it out (%s)", n.Unseen, why)
 	}
 }
 

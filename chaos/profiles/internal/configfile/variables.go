@@ -5,6 +5,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -27,6 +28,7 @@ type value struct {
 	from []string // the variables that were put into it
 	file string   // in which it stands
 
+	service string // of Kubernetes, for which the pod has this variable
 	outline string // with err: the text, with unknownPart for each variable that is missing
 }
 
@@ -41,11 +43,12 @@ var separators = strings.NewReplacer("___", "-", "__", "_", "_", ".")
 
 // node translates the variables as an image does. For one that is not known, they show the prefix.
 func (v variables) node(name string, img image) Node {
-	n, prefix, aliases := newNode(name), cmp.Or(img.prefix, plainPrefix), img.aliases
-	for variable := range v {
-		if img.prefix == "" && strings.HasPrefix(variable, bitnamiPrefix) {
-			prefix, aliases = bitnami.prefix, bitnami.aliases
-		}
+	n, prefix, aliases := newNode(name), img.prefix, img.aliases
+	if prefix == "" {
+		prefix = v.usualPrefix()
+	}
+	if prefix == bitnamiPrefix {
+		aliases = bitnami.aliases
 	}
 	v = maps.Clone(v)
 	for _, alias := range aliases {
@@ -57,7 +60,7 @@ func (v variables) node(name string, img image) Node {
 	for _, variable := range slices.Sorted(maps.Keys(v)) {
 		rest, ours := strings.CutPrefix(variable, plainPrefix)
 		rest = strings.TrimPrefix(rest, "CFG_")
-		key, text := separators.Replace(strings.ToLower(rest)), strings.TrimSpace(v[variable].text)
+		key, text := keyOf(variable), strings.TrimSpace(v[variable].text)
 		switch err := v[variable].err; {
 		case !ours, key == "":
 		case text == "" && err == nil:
@@ -74,7 +77,50 @@ func (v variables) node(name string, img image) Node {
 			n.set(key, trimmed)
 		}
 	}
+	if img.prefix == "" && !img.noVariables {
+		n.takeUnsafeStrays(v)
+	}
 	return n
+}
+
+// keyOf is the setting that a variable with either prefix stands for.
+func keyOf(variable string) string {
+	rest := strings.TrimPrefix(strings.TrimPrefix(variable, plainPrefix), "CFG_")
+	return separators.Replace(strings.ToLower(rest))
+}
+
+// usualPrefix is the prefix that most settings have.
+func (v variables) usualPrefix() string {
+	var plain, ofBitnami int
+	for variable := range v {
+		if strings.HasPrefix(variable, bitnamiPrefix) {
+			ofBitnami++
+		} else if strings.HasPrefix(variable, plainPrefix) && IsSetting(keyOf(variable)) {
+			plain++
+		}
+	}
+	if ofBitnami > 0 && ofBitnami >= plain {
+		return bitnamiPrefix
+	}
+	return plainPrefix
+}
+
+// takeUnsafeStrays is for an unknown image, which may read the variables of either prefix. A value
+// with the rarer prefix counts if it is less safe, but never makes the node safe.
+func (n *Node) takeUnsafeStrays(v variables) {
+	var left []Stray
+	for _, s := range n.Strays {
+		n.MixedPrefixes = n.MixedPrefixes || IsSetting(s.Key)
+		count, err := strconv.Atoi(s.Value)
+		usual, _ := strconv.Atoi(n.Settings[s.Key]) // 0 if it is not set
+		isLower := err == nil && (count == 1 || count < usual)
+		if IsSetting(s.Key) && safetyName.MatchString(s.Key) && (isLower || strings.EqualFold(s.Value, "true")) {
+			n.set(s.Key, value{text: s.Value, file: v[s.Variable].file})
+		} else {
+			left = append(left, s)
+		}
+	}
+	n.Strays = left
 }
 
 // computeID reports whether a variable has a command that gives the node its id, as Bitnami's and

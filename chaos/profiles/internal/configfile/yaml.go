@@ -77,17 +77,30 @@ var (
 	hereDocument = regexp.MustCompile(`(?m)^[^#\s].*<<-?[ \t]*["']?\w+`)
 	settingsFile = regexp.MustCompile(`^(server|broker|controller|kafka)[\w-]*\.(properties|config)$`)
 	plainFile    = regexp.MustCompile(`^[\w.-]+\.(properties|config|conf|cfg)$`)
+	propertyLine = regexp.MustCompile(`^[a-z][\w.-]*[ \t]*=`)
 	nodeSetting  = regexp.MustCompile(`(?m)^[ \t]*(process\.roles|controller\.quorum\.voters|log\.dirs|broker\.id)[ \t]*[=:]`)
 )
 
 // isNodeFile reports whether a file's content is the settings of a node.
 func isNodeFile(name, text string) bool {
-	return plainFile.MatchString(name) && nodeSetting.MatchString(text)
+	return nodeSetting.MatchString(text) && (plainFile.MatchString(name) || hasOnlySettings(text))
+}
+
+// hasOnlySettings tells a file of properties from a script, whatever its name is.
+func hasOnlySettings(text string) bool {
+	for line := range strings.Lines(strings.ReplaceAll(text, "\\\n", "")) {
+		line = strings.TrimSpace(line)
+		if line != "" && !strings.HasPrefix(line, "#") && !propertyLine.MatchString(line) {
+			return false
+		}
+	}
+	return true
 }
 
 // isSettingsFile also goes by the name alone.
 func isSettingsFile(name, text string) bool {
-	return settingsFile.MatchString(name) || isNodeFile(name, text)
+	isTemplate := settingsFile.MatchString(strings.TrimSuffix(name, filepath.Ext(name))) && hasOnlySettings(text)
+	return settingsFile.MatchString(name) || isTemplate || isNodeFile(name, text)
 }
 
 // formOf names a form that is not read, because what it makes of its fields depends on a chart or a
@@ -95,13 +108,13 @@ func isSettingsFile(name, text string) bool {
 func formOf(doc yamlfile.Node) string {
 	switch items := doc.Items(); {
 	case len(items) > 0 && items[0].Has("Config"):
-		return "the output of docker inspect"
+		return dockerInspect
 	case len(items) > 0:
 		return "a list"
 	case len(doc.Fields()) == 0:
 		return "plain text in a file that is named as YAML"
 	}
-	return "Helm values or other nested settings"
+	return nestedSettings
 }
 
 // flat reads a mapping of settings, or of KAFKA_* variables.

@@ -3,6 +3,7 @@ package shape
 import (
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,8 +15,14 @@ import (
 // Mistake says why Kafka refuses a file's listeners; "" if it does not. A run would fix these, as
 // it gives the listeners other addresses and sorts them by role.
 func Mistake(n configfile.Node) string {
+	if !n.Literal && !n.Verbatim {
+		return ""
+	}
+	if why := namesMistake(n); why != "" {
+		return why
+	}
 	s := settings(n.Settings)
-	if !n.Literal || s[keyRoles] == "" || s.controllerNames() == nil || s.whyUnreadable() != "" {
+	if s[keyRoles] == "" || s.controllerNames() == nil || s.whyUnreadable() != "" {
 		return ""
 	}
 	ports := map[int]bool{}
@@ -40,6 +47,51 @@ func Mistake(n configfile.Node) string {
 	}
 	return ""
 }
+
+// namesMistake finds a listener that one setting names and another lacks. It needs a whole file.
+func namesMistake(n configfile.Node) string {
+	s := settings{}
+	for _, key := range []string{keyRoles, keyListeners, keyAdvertised, keyProtocols, keyControllerNames, keyPeerName, keyPeerProtocol} {
+		s[key] = n.Outline(key)
+		if !plainNames.MatchString(s[key]) && s.names(key) == nil {
+			return "" // a variable or a template may stand for any name
+		}
+	}
+	if s.listeners() == nil || n.HiddenSource() != "" || s[keyRoles]+n.Outline("zookeeper.connect") == "" {
+		return ""
+	}
+	if s[keyPeerName] != "" && s[keyPeerProtocol] != "" {
+		return "only one of " + keyPeerName + " and " + keyPeerProtocol + " may be set"
+	}
+	for _, name := range s.listeners() {
+		if s.protocol(name) == "" {
+			return fmt.Sprintf("%s lacks the listener %s", keyProtocols, name)
+		}
+	}
+	for _, name := range s.controllerNames() {
+		if strings.Contains(s[keyRoles], "controller") && !slices.Contains(s.listeners(), name) {
+			return fmt.Sprintf("%s lacks %s, which is in %s", keyListeners, name, keyControllerNames)
+		}
+	}
+	if !n.Broker() {
+		return ""
+	}
+	advertised := s.names(keyAdvertised)
+	for _, name := range advertised {
+		if !slices.Contains(s.listeners(), name) {
+			return fmt.Sprintf("%s lacks %s, which is in %s", keyListeners, name, keyAdvertised)
+		}
+	}
+	if advertised == nil {
+		advertised = s.listeners()
+	}
+	if !slices.Contains(advertised, s.peerName()) {
+		return fmt.Sprintf("brokers reach each other by the listener %s, which is not advertised; %s chooses it", s.peerName(), keyPeerName)
+	}
+	return ""
+}
+
+var plainNames = regexp.MustCompile(`^[\w\s,:-]*$`)
 
 // Disputes are the settings in which a node differs from the first of its role, which is rebuilt.
 func (p Plan) Disputes(nodes []configfile.Node) (all []history.SettingDifference) {
