@@ -17,6 +17,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/klauspost/compress/zstd"
 
@@ -328,7 +329,12 @@ func TestLongNoSecretIsStoredOrPrinted(t *testing.T) {
 			l.soak("nothing was broken", "heal latest")
 		},
 		"hunt": func(l *leakTest) {
+			own := filepath.Join(l.out, "results/hunt-leaky/baseline") // the user's folder
+			if err := os.CopyFS(own, fstest.MapFS{"notes.txt": {Data: []byte("mine")}}); err != nil {
+				l.Fatal(err)
+			}
 			l.soak("hunt-leaky", "hunt --time 10s --jobs 1 --baseline pin=DummyOlder0x", l.server...)
+			l.wantIn(filepath.Join(own, "notes.txt"), "mine")
 		},
 		"gate": func(l *leakTest) {
 			l.soak("FAILED +violated 1", "gate", l.path("gate.yaml"))
