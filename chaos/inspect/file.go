@@ -112,7 +112,7 @@ type Deployment struct {
 	ZooKeepers           int                 // the servers of its ensemble; 0: none, or unknown
 	// Split and Unreachable say why the nodes do not form one cluster; "" if nothing shows that.
 	Split, Unreachable string
-	// Refusals say why an image does not start a node, and Slips are misspelt names. Judge adds the kinds.
+	// Refusals say why an image starts no node, and Slips are misspelt names. Judge adds their kinds.
 	Refusals, Slips []history.UnsafeSetting
 	// Topics are those that the files ask for, by name. Their replicas have the name of the default.
 	Topics map[string]map[string]string

@@ -63,8 +63,8 @@ func (d Deployment) judgeDeletion() map[string][]history.UnsafeSetting {
 	return found
 }
 
-// expiringOffsets lists the brokers' values of offsets.retention.minutes that are shorter than their
-// retention of records.
+// expiringOffsets lists the brokers' values of offsets.retention.minutes that are shorter than
+// their retention of records.
 func (d Deployment) expiringOffsets() (minutes []int) {
 	for _, own := range d.BrokerSettings {
 		ofRecords := own["log.retention.ms"] + own["log.retention.minutes"] + own["log.retention.hours"]

@@ -80,8 +80,8 @@ func (l *Laid) Refusals() (found []history.UnsafeSetting) {
 	return found
 }
 
-// Slips lists the names that Kafka does not know, and that are close to a setting which rules go by.
-// If the node has that setting too, the slip does no harm.
+// Slips lists the names that Kafka does not know, and that are close to a setting which rules go
+// by. If the node has that setting too, the slip does no harm.
 func (l *Laid) Slips() (found []history.UnsafeSetting) {
 	const mostEdits = 3
 	for _, n := range l.nodes {

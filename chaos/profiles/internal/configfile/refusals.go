@@ -8,7 +8,8 @@ import (
 
 // This file finds the reasons for which the start script of an image exits. Apache's script is a
 // copy of Confluent's, so they share most checks. The sources are the files configure, ensure and
-// launch of confluentinc/kafka-images, and of the folder docker of apache/kafka.
+// launch of confluentinc/kafka-images, of the folder docker of apache/kafka, and libkafka.sh of
+// bitnami/containers.
 
 // startScript says whose script starts an image.
 type startScript int
@@ -56,12 +57,13 @@ func (img image) refusalsOf(n Node, vars variables) []Refusal {
 	if n.needsZooKeeper() && isLatest(img.name) {
 		c.add("ZooKeeper mode with the tag latest, which is Kafka 4,", "name a tag of Kafka 3.9 (Confluent's 7.9), or migrate to KRaft")
 	}
-	if img.script == otherScript {
-		return c.refusals
+	if img.script != otherScript {
+		c.checkMode()
+		c.checkAddresses()
+		c.checkSecurity()
+	} else if img.prefix == bitnamiPrefix {
+		c.checkBitnami()
 	}
-	c.checkMode()
-	c.checkAddresses()
-	c.checkSecurity()
 	return c.refusals
 }
 
@@ -75,10 +77,11 @@ func (c *startCheck) lacks(variable string) bool {
 	return v.text == "" && v.err == nil && c.img.keeps(variable) && c.node.Secrets == nil
 }
 
-// lacksSetting also accepts a mounted file in place of the variable.
+// lacksSetting also accepts a mounted file instead of the variable.
 func (c *startCheck) lacksSetting(key string) bool {
 	fileMayChange := c.img.copied || strings.Contains(c.img.command, ".properties")
-	return !c.node.has(key) && c.lacks(variableFor(key)) && !fileMayChange
+	anyPrefix := strings.TrimPrefix(variableFor(key), plainPrefix)
+	return !c.node.has(key) && c.lacks(anyPrefix) && !fileMayChange
 }
 
 func variableFor(key string) string {
@@ -129,6 +132,23 @@ func (c *startCheck) checkMode() {
 	// The script formats the disk without --initial-controllers, which a dynamic quorum needs.
 	if c.lacksSetting(votersKey) && (n.Controller() || c.lacksSetting(bootstrapKey)) {
 		c.add("a missing "+variableFor(votersKey), "set it; for a dynamic quorum, format the disk and start Kafka with your own command")
+	}
+}
+
+// checkBitnami is for the releases from 3.6 on. The older images had defaults for these settings.
+func (c *startCheck) checkBitnami() {
+	n := c.node
+	if !isLatest(c.img.name) && (n.Release == "" || n.releaseBefore(3, 6)) {
+		return
+	}
+	if c.lacksSetting(roles) && c.lacksSetting(zooKeeperKey) {
+		c.add("a missing KAFKA_CFG_PROCESS_ROLES", "set it, with the other settings of KRaft")
+	}
+	if n.has(roles) && c.lacksSetting("node.id") && c.lacksSetting("broker.id") && !c.vars.computeID() {
+		c.add("a missing KAFKA_CFG_NODE_ID", "give each node a number of its own")
+	}
+	if strings.Contains(n.Settings[roles], "controller") && c.lacksSetting(controllerNamesKey) {
+		c.add("a missing KAFKA_CFG_CONTROLLER_LISTENER_NAMES", "name the listener of the controllers")
 	}
 }
 

@@ -20,7 +20,7 @@ var (
 	namesRoles = regexp.MustCompile(`(?i)process[._]roles`)
 )
 
-// release is the Kafka that the image's tag names. The tag of an unknown image may count its own builds.
+// release is the Kafka that the image's tag names. An unknown image may count its own builds.
 func (img image) release() string {
 	name, _, _ := strings.Cut(img.name, "@")
 	switch {

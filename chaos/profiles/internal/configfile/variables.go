@@ -52,7 +52,9 @@ func (v variables) node(name string, img image) Node {
 	}
 	v = maps.Clone(v)
 	for _, alias := range aliases {
-		if found, is := v[plainPrefix+alias[0]]; is && !img.noVariables {
+		_, hasBoth := v[prefix+alias[1]]
+		mayHide := hasBoth && img.prefix == "" // only Bitnami's own image is known to prefer the alias
+		if found, is := v[plainPrefix+alias[0]]; is && !img.noVariables && !mayHide {
 			delete(v, plainPrefix+alias[0])
 			v[prefix+alias[1]] = found
 		}
