@@ -111,7 +111,7 @@ func (j Job) Plan() (*scenario.Scenario, error) {
 			return nil, err
 		}
 	}
-	s, _, err := s.WithoutSearch("among simulated seeds")
+	s, err := s.WithoutSearch("among simulated seeds")
 	if err != nil {
 		return nil, err
 	}

@@ -77,11 +77,15 @@ type Gap struct {
 const gapLength = 200
 
 func gapOf(r *checkers.Report) Gap {
-	gaps := narrate.Gaps(r)
+	gaps := r.AllGaps()
 	if r.Outcome != checkers.Inconclusive || len(gaps) == 0 {
 		return Gap{}
 	}
-	return Gap{gaps[0].Checkers[0], words.Shorten(gaps[0].What, gapLength)}
+	gap := Gap{checkers.Coverage, words.Shorten(gaps[0].What, gapLength)}
+	if by := gaps[0].Checkers; len(by) > 0 {
+		gap.Checker = by[0]
+	}
+	return gap
 }
 
 // gap has a substitute for the answers of older journals, which name at most a checker.

@@ -85,6 +85,7 @@ var shipped = []*judge.Entry{
 	admin.Operations,
 	records.InSync,
 	clients.RealClients,
+	coverage.KnownBugs,
 }
 
 // catalogue is the table with the rules that Register has added.

@@ -4,16 +4,24 @@ import (
 	"strings"
 
 	"soak/checkers/internal/judge"
+	"soak/history"
 )
 
-// nameDisks adds to a violated run what a power loss had undone before, and to any other run what
-// its disk faults could not reach.
+// diskGaps are for the writes that the run's disk faults could not reach.
+func diskGaps(untested []string) (gaps []history.Gap) {
+	for _, what := range untested {
+		gaps = append(gaps, history.Gap{
+			Name:   "disk:" + strings.ReplaceAll(what, " ", "-"),
+			What:   "the disk faults could not reach " + what,
+			Advice: "have the server write its files by plain system calls",
+		})
+	}
+	return gaps
+}
+
+// nameDisks adds to a violated run what a power loss had undone before.
 func (r *Report) nameDisks(s *judge.Shared) {
-	r.Untested = judge.UntestedOnDisk(s.Faults())
 	if r.Outcome != Violated {
-		if len(r.Untested) > 0 {
-			r.Sentence += "; not tested: " + strings.Join(r.Untested, ", ")
-		}
 		return
 	}
 	var first *Violation

@@ -11,7 +11,7 @@ import (
 
 func TestTheVerdictNamesAMissingSyncOrWhatWasNotTested(t *testing.T) {
 	const undone = "on n1 the rename of meta.tmp to meta was undone, as its folder was never synced"
-	for lost, want := range map[bool]string{true: "In that power loss, " + undone, false: "; not tested: writes through io_uring"} {
+	for lost, want := range map[bool]string{true: "In that power loss, " + undone, false: "could not reach writes through io_uring"} {
 		s := judgetest.NewLedgerStory()
 		s.Created()
 		s.Send(1, 2)

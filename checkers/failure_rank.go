@@ -20,6 +20,9 @@ func (p *part) rank() triage.Rank {
 	if p.checker == SafeSettings {
 		return triage.UnsafeSetting
 	}
+	if p.checker == KnownBugs { // harm that the run has seen comes first
+		return triage.BrokenInvariant
+	}
 	if finding := p.first.Facts.Sequence; finding != nil && finding.Impact != "" {
 		if strings.HasPrefix(finding.Signature, lostInTrial) {
 			return triage.Loss

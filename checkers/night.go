@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"soak/checkers/internal/coverage"
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/records"
 	"soak/checkers/internal/resources"
@@ -22,13 +23,16 @@ func judgeNight(dir string, run *history.Run) (*Report, error) {
 	if err != nil {
 		return nil, fmt.Errorf("judging the night in %s: %w", dir, err)
 	}
-	r := &Report{Format: ReportFormat, Run: run.ID, HarnessError: run.HarnessError, Notes: slices.Clone(run.Notes)}
+	r := &Report{Format: ReportFormat, Run: run.ID, HarnessError: run.HarnessError, Notes: slices.Clone(run.Notes), Gaps: run.Gaps}
 	sum := nightSum{of: map[string]*checkerSum{}}
+	var avoidedBugs []string
 	for i := range j.Done {
 		round := &j.Done[i]
 		if err := sum.add(round); err != nil {
 			return nil, fmt.Errorf("judging the night in %s: round %d of %s: %w", dir, round.Number, night.File, err)
 		}
+		r.Gaps = history.AddGaps(r.Gaps, round.Gaps...)
+		avoidedBugs = union(avoidedBugs, round.AvoidedBugs)
 		r.NotOffered, r.Avoided = union(r.NotOffered, round.NotOffered), union(r.Avoided, round.Avoided)
 	}
 	harms, slow := resources.OfNight(run, j)
@@ -46,6 +50,9 @@ func judgeNight(dir string, run *history.Run) (*Report, error) {
 			v = sum.coverage(run, j, r.Rounds)
 		}
 		r.Verdicts = append(r.Verdicts, v)
+	}
+	if len(avoidedBugs) > 0 {
+		r.Verdicts = append(r.Verdicts, coverage.AvoidedVerdict(avoidedBugs))
 	}
 	if r.conclude(); r.Outcome == Holds {
 		r.Sentence = r.Rounds + judge.ExcusedWords(r.Verdicts)

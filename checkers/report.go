@@ -15,13 +15,15 @@ const ReportFormat = 1
 
 // Report is the judgement of a run: verdict.json.
 type Report struct {
-	Format       int       `json:"format"`
-	Run          string    `json:"run"`
-	Outcome      Outcome   `json:"outcome"`
-	Sentence     string    `json:"sentence"`
-	HarnessError string    `json:"harness_error,omitempty"` // why the harness failed
-	Verdicts     []Verdict `json:"verdicts"`
-	Notes        []string  `json:"notes,omitempty"`
+	Format       int     `json:"format"`
+	Run          string  `json:"run"`
+	Outcome      Outcome `json:"outcome"`
+	Sentence     string  `json:"sentence"`
+	HarnessError string  `json:"harness_error,omitempty"` // why the harness failed
+	// Gaps are the parts that the user asked for, and that the run has left out.
+	Gaps     []history.Gap `json:"gaps,omitempty"`
+	Verdicts []Verdict     `json:"verdicts"`
+	Notes    []string      `json:"notes,omitempty"`
 
 	// LeftOut is "" if the run had all faults of its scenario. Else it says what the run had:
 	// "only 2 of the scenario's 10 faults".
@@ -68,6 +70,8 @@ func newReport(s *judge.Shared, verdicts []Verdict, notes history.Notes) *Report
 	run := s.Run
 	r := &Report{Format: ReportFormat, Run: run.ID, HarnessError: run.HarnessError, Verdicts: verdicts}
 	r.Notes = append(append(r.Notes, run.Notes...), notes.Lines()...)
+	r.Untested = judge.UntestedOnDisk(s.Faults())
+	r.Gaps = history.AddGaps(run.Gaps, diskGaps(r.Untested)...)
 	r.conclude()
 	if name, named := judge.Software(run); named && r.Outcome == Holds {
 		r.Sentence = attachedSentence(run, name, r.Verdicts) + coverage.SettingsCaveat(run)
@@ -111,19 +115,24 @@ func (r *Report) nameQuotas(s *judge.Shared) {
 	}
 }
 
-// conclude takes the worst outcome of all verdicts. NotApplicable does not count.
+// conclude gives the report its outcome, and a sentence that begins with the harm or the gaps.
 func (r *Report) conclude() {
 	of := map[Outcome][]*Verdict{}
 	for i := range r.Verdicts {
 		v := &r.Verdicts[i]
 		of[v.Outcome] = append(of[v.Outcome], v)
 	}
+	gaps := r.AllGaps()
+	r.Outcome = Decide(r.Harm(), gaps)
 	switch {
-	case len(of[Violated]) > 0:
-		r.Outcome = Violated
+	case r.Outcome == Violated:
 		r.Sentence = said(of[Violated])
-	case len(of[Inconclusive]) > 0:
-		r.Outcome = Inconclusive
+	case r.Outcome == Inconclusive && len(gaps[0].Checkers) == 0:
+		r.Sentence = gaps[0].What
+		if more := len(gaps) - 1; more > 0 {
+			r.Sentence += "; and " + judge.Plural(int64(more), "more gap")
+		}
+	case r.Outcome == Inconclusive:
 		// Coverage names what the run lacks. Other checkers are mostly inconclusive for the same
 		// reason.
 		for _, v := range of[Inconclusive] {
@@ -133,8 +142,7 @@ func (r *Report) conclude() {
 			}
 		}
 		r.Sentence = said(of[Inconclusive])
-	case len(of[Holds]) > 0:
-		r.Outcome = Holds
+	default:
 		r.Sentence = fmt.Sprintf("%s hold", judge.Plural(int64(len(of[Holds])), "checker"))
 		if len(of[Holds]) == 1 {
 			r.Sentence = "1 checker holds"
@@ -142,8 +150,6 @@ func (r *Report) conclude() {
 		if n := len(of[NotApplicable]); n > 0 {
 			r.Sentence += fmt.Sprintf(", %d not judged", n)
 		}
-	default:
-		r.Outcome, r.Sentence = Inconclusive, "no checker could judge the run"
 	}
 }
 

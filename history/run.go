@@ -57,10 +57,14 @@ type Run struct {
 	// Label is the user's name for what was tested, such as a commit.
 	Label string `json:"label,omitempty"`
 
+	// Gaps are the parts that the user asked for, and that the run has left out.
+	Gaps []Gap `json:"gaps,omitempty"`
 	// NotOffered is what the scenario asks for and the server lacks. The run went without it.
 	NotOffered []string `json:"not_offered,omitempty"`
 	// Avoided is what the run left out because it provokes known bugs, with their ids.
 	Avoided []string `json:"avoided,omitempty"`
+	// AvoidedBugs are the ids of those bugs that would have harmed data under the faults left out.
+	AvoidedBugs []string `json:"avoided_bugs,omitempty"`
 
 	// ClientProtocol is the release of Kafka whose requests were the newest that clients could send.
 	// "": the scenario set no limit.

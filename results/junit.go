@@ -64,6 +64,9 @@ func JUnit(run *history.Run, rep *checkers.Report) ([]byte, error) {
 	return EncodeSuites(SuiteOf(run, rep))
 }
 
+// GapCase is the name of a gap's test case.
+func GapCase(gap history.Gap) string { return "gap " + gap.Name }
+
 // SuiteOf is the test suite of one verdict.
 func SuiteOf(run *history.Run, rep *checkers.Report) Suite { return suiteOf(run, rep, nil, 0) }
 
@@ -79,6 +82,9 @@ func suiteOf(run *history.Run, rep *checkers.Report, faults []history.Fault, out
 	class := "soak." + run.Scenario + "." + run.Driver
 	n := narrate.Narrator{Run: run, Faults: faults}
 	s.Output = n.Summary(rep, outage).Text()
+	for _, gap := range rep.Gaps {
+		s.Cases = append(s.Cases, Case{Name: GapCase(gap), Class: class, Failure: &CaseProblem{Type: "inconclusive", Message: gap.What, Text: gap.Advice}})
+	}
 	for _, v := range narrate.ByHarm(rep).Verdicts {
 		c := Case{Name: v.Checker, Class: class}
 		for _, x := range v.Excused {

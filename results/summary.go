@@ -3,13 +3,16 @@ package results
 import (
 	"bytes"
 	_ "embed"
+	"errors"
 	"fmt"
+	"path/filepath"
 	"text/template"
 	"time"
 
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/manual"
+	"soak/internal/runfiles"
 	"soak/internal/shell"
 	"soak/results/again"
 	"soak/results/internal/serverlog"
@@ -87,6 +90,24 @@ func summarise(run *history.Run, rep *checkers.Report, facts *report.Facts, logg
 		panic(err)
 	}
 	return b.Bytes()
+}
+
+// WriteAccepted puts what a known file accepts before the folder's summary, and replaces its JUnit
+// file. The verdict stays what the evidence gives.
+func (f *Folder) WriteAccepted(a narrate.Acceptance, junit []byte) error {
+	own, err := runfiles.Read(filepath.Join(f.path, SummaryFile))
+	if err != nil {
+		return err
+	}
+	word := narrate.Summary{Outcome: a.Outcome, Accepted: a.Outcome == checkers.Holds}.Word()
+	head := fmt.Sprintf("# %s with --known\n\n", word)
+	if a.Outcome != checkers.Holds {
+		head += MarkdownText(a.Why) + "\n\n"
+	}
+	for _, entry := range a.Used {
+		head += "- " + MarkdownText(entry) + "\n"
+	}
+	return errors.Join(f.write(SummaryFile, append([]byte(head+"\n"), own...)), f.write(JUnitFile, junit))
 }
 
 // Again is the command that repeats the run on any machine, "" if there is none.

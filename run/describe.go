@@ -26,7 +26,7 @@ func describe(o Options, secrets *secret.Set) *history.Run {
 		Readers: s.Workloads.Consume.Readers, Payloads: s.Workloads.Payloads(),
 		Situations: s.Situations, Duration: int64(s.Duration),
 		ClientProtocol: s.ClientProtocol, Steered: o.Steered, Schedule: s.Schedule(), Obstacles: o.Obstacles,
-		Image: o.Image,
+		Image: o.Image, Gaps: s.LeftOut.Gaps,
 	}
 	if o.Called != nil { // one description serves several runs, and each finds the version
 		called := *o.Called

@@ -150,6 +150,7 @@ func (f *fitting) learn(offer *scenario.Offer, report *probe.Report, p chaos.Pro
 		}
 	}
 	offer.NoDeletion = lacks(kmsg.DeleteTopics)
+	offer.NoMoves = lacks(kmsg.AlterPartitionAssignments)
 	f.client = cmp.Or(p.Client, a.Client)
 	return nil
 }
@@ -163,6 +164,7 @@ func (r *Run) describeFitted() *scenario.Scenario {
 	}
 	d.Server.Replicas, d.Server.Logged = f.server.Replicas, f.server.Logged
 	d.Server.Gateway, d.Server.SharedStorage = f.server.Gateway, f.server.SharedStorage
+	d.Gaps = r.gapsOf(f)
 	if len(f.Notes) == 0 && !f.Adapt {
 		return nil
 	}
@@ -170,11 +172,29 @@ func (r *Run) describeFitted() *scenario.Scenario {
 	d.ScenarioYAML, d.Contract, d.Minimums, d.Situations = string(s.YAML()), s.Contract(), s.Minimums, s.Situations
 	d.Payloads, d.Schedule, d.Duration = s.Workloads.Payloads(), s.Schedule(), int64(s.Duration)
 	d.Notes, d.NotOffered = slices.Concat(d.Notes, f.Notes), slices.Concat(d.NotOffered, f.NotOffered)
-	d.Avoided = f.avoided
+	d.Avoided, d.AvoidedBugs = f.avoided, f.LeftOut.DataBugs
 	if f.Adapt && f.brokenIdempotence != nil { // such a scenario is to test all that is advertised
 		d.Obstacles = append(slices.Clone(d.Obstacles), *f.brokenIdempotence)
 	}
 	return s
+}
+
+// gapsOf compares the plan with what the started server has left of it. A profile that disclaims
+// idempotence does not ask for it.
+func (r *Run) gapsOf(f *fitting) []history.Gap {
+	asked, tested := r.o.Plan.Clone(), f.Clone()
+	if withoutIdempotence(*r.o.Server) {
+		asked.WithoutIdempotence()
+	}
+	tested.Workloads = r.load(tested.Workloads)
+	cause := scenario.Cause{Why: "the server rules it out", Advice: "soak probe shows what the server offers; choose a scenario that needs no more"}
+	if len(f.NotOffered) > 0 {
+		cause.Why = "the server does not offer " + strings.Join(f.NotOffered, ", ")
+	} else if len(f.avoided) > 0 {
+		cause = scenario.Cause{Why: "it provokes a known bug", Advice: "take a newer release, or remove avoid_known_bugs from the scenario"}
+	}
+	tested.AddGaps(asked, cause)
+	return history.AddGaps(r.Desc.Gaps, tested.LeftOut.Gaps...)
 }
 
 // before reports whether a version, as "2.2.3" or "2.2.3 to 2.3.0", is older than another one. One

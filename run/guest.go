@@ -122,7 +122,7 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 		Readers: load.Consume.Readers, Minimums: plan.Minimums, Payloads: load.Payloads(), ClientProtocol: plan.ClientProtocol,
 		Contract: history.Contract{Acks: -1, Idempotent: produce.Idempotent, ValueBytes: produce.ValueBytes},
 		Attached: &history.Attached{Software: attached.Software(g.To), Metadata: load.Metadata.Rate > 0, Risks: g.Risks, RequestFaults: plan.HasRequestFaults()},
-		Schedule: plan.Schedule(),
+		Schedule: plan.Schedule(), Gaps: plan.LeftOut.Gaps,
 	}}
 	r.identify()
 	if g.Packed {

@@ -26,13 +26,11 @@ const phaseSearch = "search"
 // planSearch takes the search out of a run that cannot have one, and refuses one that cannot work.
 func (o *Options) planSearch() error {
 	if o.Steered || o.App != nil {
-		plan, note, err := o.Plan.WithoutSearch("on a cluster that your own clients use")
+		plan, err := o.Plan.WithoutSearch("on a cluster that your own clients use")
 		if err != nil {
 			return err
 		}
-		if o.Plan = plan; note != "" {
-			o.Notes = append(slices.Clone(o.Notes), note)
-		}
+		o.Plan = plan
 	}
 	x := o.Plan.Search
 	if x.Extremes {

@@ -9,6 +9,7 @@ import (
 	"syscall"
 
 	"soak/checkers"
+	"soak/results/narrate"
 )
 
 // Env is set in the environment of a child run. Its standard input is then a pipe that closes when
@@ -29,6 +30,8 @@ type Verdict struct {
 	Exit   int              `json:"exit"`
 	Folder string           `json:"folder"`
 	Report *checkers.Report `json:"report"`
+	// Known is what the file of --known makes of the report. It is zero without that file.
+	Known narrate.Acceptance `json:"known,omitzero"`
 }
 
 // errorLine is the last line of output of a child run that ends with an error.

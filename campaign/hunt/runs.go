@@ -129,6 +129,7 @@ func (s *Server) specOf(ctx context.Context, t Task, dir string) (spec runspec.S
 	if err != nil {
 		return spec, 0, err
 	}
+	plan.MakeOptional()
 	// Any server has the known flaws of the protocol, so only Kafka's own bugs are provoked.
 	if s.profile.Software == "Kafka" && t.Part != extremesPart && t.Part != pointsPart {
 		plan.AvoidKnownBugs = t.Avoid

@@ -111,7 +111,8 @@ func (c *Case) unjudged(t judged) string {
 // uncovered says what a try has missed. A minimum that the failed run missed too does not count, if
 // the try got nearly as far: the failure did not need it.
 func (c *Case) uncovered(t judged) string {
-	if t.report.Outcome == checkers.Holds {
+	lacksEvidence := slices.ContainsFunc(t.report.AllGaps(), func(g checkers.Gap) bool { return g.Name == "" })
+	if t.report.Outcome != checkers.Violated && !lacksEvidence { // unstruck and unloaded judge what was left out
 		return ""
 	}
 	now, then := verdictOf(t.report, checkers.Coverage), verdictOf(c.report, checkers.Coverage)

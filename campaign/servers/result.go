@@ -8,7 +8,6 @@ import (
 	"soak/campaign"
 	"soak/checkers"
 	"soak/history"
-	"soak/results/narrate"
 )
 
 // Outcome is how a run ended.
@@ -65,10 +64,7 @@ func judgedResult(run *history.Run, report *checkers.Report, faults []history.Fa
 	case report.HarnessError != "":
 		r.Outcome, r.Gap = Broken, campaign.Gap{Checker: campaign.Harness, What: report.HarnessError}
 	case report.Outcome != checkers.Holds:
-		r.Outcome, r.Gap = Inconclusive, campaign.Gap{Checker: checkers.Coverage, What: report.Sentence}
-		if gaps := narrate.Gaps(report); len(gaps) > 0 {
-			r.Gap = campaign.Gap{Checker: gaps[0].Checkers[0], What: gaps[0].What}
-		}
+		r.Outcome, r.Gap = Inconclusive, campaign.Judged(run, report).Gap
 	}
 	return r
 }

@@ -53,6 +53,7 @@ func sweptSource(named string) launch.Source {
 			return nil, err
 		}
 		s = s.WithFaults(nil)
+		s.MakeOptional()
 		s.AvoidKnownBugs = false // that would leave out the very calls at which they show
 		s.Mix, s.Search, s.Situations, s.LeftOut, s.Minimums = scenario.Mix{}, scenario.Search{}, nil, scenario.LeftOut{}, history.Minimums{}
 		for _, kind := range SweptKinds() {

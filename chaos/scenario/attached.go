@@ -62,7 +62,7 @@ func (s *Scenario) Attached(f AttachedFlags) (*Scenario, []string, error) {
 	if _, err := s.Accompanied(nil); err != nil {
 		return nil, nil, err
 	}
-	c, _, err := s.clone().WithoutSearch("on an attached cluster")
+	c, err := s.clone().WithoutSearch("on an attached cluster")
 	if err != nil {
 		return nil, nil, err
 	}
@@ -80,6 +80,7 @@ func (s *Scenario) Attached(f AttachedFlags) (*Scenario, []string, error) {
 		}
 	}
 	c.noteLeftOut(s)
+	c.addAttachedGaps(s)
 	c.attachMinimums(s)
 	if c.Adapt {
 		c.followLoad()
@@ -100,6 +101,18 @@ func (s *Scenario) Attached(f AttachedFlags) (*Scenario, []string, error) {
 		notes = append(notes, note)
 	}
 	return c, notes, nil
+}
+
+// addAttachedGaps compares what an attached cluster takes of a scenario: its faults of requests,
+// and its load. The workloads that a built-in scenario has for started clusters do not count.
+func (s *Scenario) addAttachedGaps(own *Scenario) {
+	asked := s.clone()
+	asked.Faults = slices.DeleteFunc(slices.Clone(own.Faults), func(f Fault) bool { return !f.OfRequests() })
+	s.AddGaps(asked, tooShort)
+	if _, isBuiltIn := Source(own.Name); !isBuiltIn {
+		asked.Workloads = own.Workloads
+		s.AddGaps(asked, Cause{Why: "it would strain an attached cluster", Advice: "remove it from the scenario, or have Soak start the cluster"})
+	}
 }
 
 // attachRequestFaults keeps the faults of requests, which touch only Soak's own clients. They come

@@ -3,6 +3,7 @@ package scenario
 import (
 	"bytes"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -21,19 +22,26 @@ func (s *Scenario) Avoid(server *history.Server, older bool) (_ *Scenario, avoid
 		return s, nil
 	}
 	var triggers []kafkabugs.Trigger
-	bugs := map[kafkabugs.Trigger][]string{}
+	bugs, harmful := map[kafkabugs.Trigger][]string{}, map[kafkabugs.Trigger][]string{}
 	for _, b := range kafkabugs.Of(server) {
 		for _, t := range b.Triggers {
 			if bugs[t] = append(bugs[t], b.ID); len(bugs[t]) == 1 {
 				triggers = append(triggers, t)
 			}
+			if b.HarmsData() {
+				harmful[t] = append(harmful[t], b.ID)
+			}
 		}
 	}
 	s = s.clone()
 	for _, t := range triggers {
-		before := s.YAML()
+		before, faults := s.YAML(), slices.Clone(s.Faults)
 		if s.avoid(t, older); !bytes.Equal(before, s.YAML()) {
 			avoided = append(avoided, fmt.Sprintf("%s (%s)", t, strings.Join(bugs[t], ", ")))
+		}
+		isAskedFor := s.Adapt || !s.Optional // nobody asks for the faults of a random scenario
+		if isAskedFor && !slices.EqualFunc(faults, s.Faults, func(a, b Fault) bool { return reflect.DeepEqual(a, b) }) {
+			s.LeftOut.DataBugs = slices.Concat(s.LeftOut.DataBugs, harmful[t])
 		}
 	}
 	return s, avoided

@@ -17,6 +17,7 @@ type Offer struct {
 	NoIdempotence bool
 	NoDeletion    bool // of topics
 	NoCompaction  bool
+	NoMoves       bool   // of replicas
 	NoRetention   string // the NAME=VALUE of a topic's retention or segments that is refused
 }
 
@@ -41,6 +42,7 @@ func (s *Scenario) Fit(o Offer) (Fitted, error) {
 	certain := f.certainFaults()
 	f.topics()
 	f.load()
+	f.moves()
 	f.targets()
 	f.waiting()
 	if f.NotOffered == nil {
@@ -71,6 +73,7 @@ const (
 	lackLeaders     = situation.GatewayView
 	lackRaftLeader  = "a log pattern for its controller"
 	lackDeletion    = "deleting topics"
+	lackMoves       = "AlterPartitionReassignments"
 	lackFailover    = "a bound for failover"
 	lackMetadataLog = "a metadata log"
 )
@@ -111,6 +114,13 @@ func (f *fitter) load() {
 	if f.NoDeletion && f.Workloads.Metadata.Rate > 0 {
 		f.Workloads.Metadata, f.Minimums.MetaOps = Metadata{}, 0
 		f.lacks(lackDeletion, "the workload metadata is left out")
+	}
+}
+
+func (f *fitter) moves() {
+	if f.NoMoves && slices.Contains(f.FaultKinds(), chaos.Reassign) {
+		f.Faults = slices.DeleteFunc(f.Faults, func(x Fault) bool { return x.Kind == chaos.Reassign })
+		f.lacks(lackMoves, "no partition is reassigned")
 	}
 }
 
@@ -178,7 +188,7 @@ func (f *fitter) waiting() {
 		gone[why] = append(gone[why], string(name))
 		return why != ""
 	})
-	for _, why := range []string{lackReplicas, lackLeaders, lackRaftLeader, lackFailover} {
+	for _, why := range []string{lackReplicas, lackMoves, lackLeaders, lackRaftLeader, lackFailover} {
 		if names := gone[why]; names != nil {
 			f.lacks(why, "no fault waits for %s", strings.Join(names, ", "))
 		}
@@ -209,6 +219,9 @@ func (f *fitter) hinders(name history.Situation) string {
 	case history.LastReplica, history.LastReplicaDown, history.StaleReplicaFirst, history.LossyReplicaFirst, history.MoveDisturbed:
 		if s.OneCopy() {
 			return lackReplicas
+		}
+		if name == history.MoveDisturbed && !slices.Contains(f.FaultKinds(), chaos.Reassign) {
+			return lackMoves
 		}
 	case history.Failover:
 		if s.Gateway {

@@ -25,6 +25,14 @@ const (
 	outsideLasting = 40 * time.Second
 )
 
+// AdviceOnProfile is for a part that a server, its profile or the driver rules out.
+const AdviceOnProfile = "complete the profile (docs/profiles.md), or choose another driver or scenario"
+
+var unsynced = Cause{
+	Why:    "the profile does not promise that the server syncs what it acknowledges",
+	Advice: "if it does, write disk: {synced: true} into the profile",
+}
+
 // Outside is the scenario for a server that is only seen from outside, and notes of what it leaves
 // out: the load that only the reference broker's metadata is made for, and faults that cannot be
 // brought about. A node's session is at least as long as the server bears. Faults that wait for an
@@ -75,7 +83,9 @@ func (s *Scenario) ForProfile(p chaos.Profile, can chaos.Capabilities) (*Scenari
 	if c.dropUnnamedFiles() {
 		left = append(left, chaos.BitRot+" of other files than segments")
 	}
+	c.AddGaps(s, Cause{Why: "this server cannot have it", Advice: AdviceOnProfile, Can: can})
 	unsafe := !p.Syncs() && c.dropPowerLosses()
+	c.AddGaps(s, unsynced)
 	if len(c.Mix.Kinds) == 0 {
 		c.Mix = Mix{}
 	} else {

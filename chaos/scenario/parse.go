@@ -83,6 +83,7 @@ func (s *Scenario) fieldsBy(o *yamlfile.Object, d Defaults) {
 	}
 	o.Texts("settings", &s.Settings)
 	s.refuseSecrets(o)
+	o.Flag("optional", &s.Optional)
 	o.Flag("adapt", &s.Adapt)
 	o.Flag("avoid_known_bugs", &s.AvoidKnownBugs)
 	o.Flag("all_features", &s.AllFeatures)

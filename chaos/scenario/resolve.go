@@ -36,6 +36,7 @@ const (
 //   - With fewer than 30 intervals, and fewer than the scenario's own, the schedule keeps one kill, one
 //     pause and one network partition, if possible one of them on the raft leader.
 //     It also keeps one failover of each coordinator, and one fault of each kind on each request.
+//     Unless the scenario is optional, it keeps one of each other kind, too.
 //   - An upgrade in two stages keeps both, and has less time between them.
 //   - Beside a mix, written faults that a shorter run does not reach are left out.
 //   - Intervals are as asked, but at least 10. With a duration alone they are two thirds of those that
@@ -57,6 +58,9 @@ func (s *Scenario) Resolve(f Flags) (*Scenario, error) {
 	if c.OnlySearches() {
 		return c.resolveSearch(f)
 	}
+	wanted := s.withMainFaults()
+	wanted.Client = c.Client
+	c.AddGaps(wanted, Cause{Why: fmt.Sprintf("%d nodes are too few", c.Nodes), Advice: "leave out --nodes"})
 	if f.Intervals == 0 && f.Duration == 0 && f.ElectionInterval == 0 {
 		return c, nil
 	}
@@ -96,8 +100,11 @@ func (s *Scenario) Resolve(f Flags) (*Scenario, error) {
 		c.cutFaults(asked)
 	}
 	c.noteLeftOut(s)
+	c.AddGaps(wanted, tooShort)
 	return c, nil
 }
+
+var tooShort = Cause{Why: "the run is too short", Advice: "run for longer (--duration)"}
 
 // limitClients applies --client-protocol.
 func (s *Scenario) limitClients(release string) error {
@@ -253,7 +260,7 @@ func (c *Scenario) cutFaults(intervals int) {
 			kept[k], onLeader = i, true
 		}
 	}
-	kept = append(kept, c.decisive()...)
+	kept = c.keepEachPart(append(kept, c.decisive()...))
 	for i := 0; i < len(c.Faults) && len(kept) == 0; i++ {
 		kept = append(kept, i) // a schedule of other kinds keeps its first
 	}
@@ -307,6 +314,6 @@ func (c *Scenario) decisive() []int {
 // node does not count: it would wait in vain if the fault that restarts the node were cut.
 func (c *Scenario) first(kind, target string) int {
 	return slices.IndexFunc(c.Faults, func(f Fault) bool {
-		return f.Kind == kind && (target == "" || f.Target == target) && f.When != WhenCatchingUp && f.Awaited() == "" && f.AimedAt() == ""
+		return f.Kind == kind && (target == "" || f.Target == target) && f.standsAlone()
 	})
 }

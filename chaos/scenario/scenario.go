@@ -64,6 +64,8 @@ type Scenario struct {
 	// Situations are what the scenario exists for: the history must show each of them.
 	Situations []history.Situation
 
+	// Optional says that a run may go without any part of the scenario, and still hold.
+	Optional bool
 	// Adapt has a run on a profile leave out the workloads and faults that its server or the user's
 	// settings rule out.
 	Adapt bool

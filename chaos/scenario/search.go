@@ -153,20 +153,18 @@ func (s *Scenario) ExpectedInAll() time.Duration {
 	return s.Expected() + s.Search.Expected()
 }
 
-// WithoutSearch is for runs that cannot have one. The note is "" if the scenario has none, or
-// adapts. It returns an *Error if nothing else is left.
-func (s *Scenario) WithoutSearch(where string) (_ *Scenario, note string, err error) {
+// WithoutSearch is for runs that cannot have one. It returns an *Error if nothing else is left.
+func (s *Scenario) WithoutSearch(where string) (*Scenario, error) {
 	if !s.Search.On() {
-		return s, "", nil
+		return s, nil
 	}
 	if s.OnlySearches() {
-		return nil, "", &Error{Msg: "the scenario " + s.Name + " only searches, and there is no search " + where, Hint: "soak probe --search 10m starts nodes, and searches"}
+		return nil, &Error{Msg: "the scenario " + s.Name + " only searches, and there is no search " + where, Hint: "soak probe --search 10m starts nodes, and searches"}
 	}
 	c := s.clone()
-	if c.Search = (Search{}); !s.Adapt {
-		note = "the scenario's search is left out " + where
-	}
-	return c, note, nil
+	c.Search = Search{}
+	c.AddGaps(s, Cause{Why: "there is none " + where, Advice: "remove search from the scenario"})
+	return c, nil
 }
 
 // OnlySteps is a scenario that sends one sequence to the same cluster, and does nothing else.

@@ -125,6 +125,17 @@ var formerIDs = strings.NewReplacer("KAFKA-16992", "KAFKA-16692", "unstored-rota
 // verdicts still have them.
 func WithCurrentIDs(text string) string { return formerIDs.Replace(text) }
 
+// HarmsData reports whether the bug loses or corrupts data.
+func (b Bug) HarmsData() bool { return b.harm >= triage.WrongData }
+
+// What says what the bug with an id does. An id that the table lacks stands for itself.
+func What(id string) string {
+	if i := slices.IndexFunc(table, func(b Bug) bool { return b.ID == id }); i >= 0 {
+		return table[i].What
+	}
+	return id
+}
+
 // Explain completes "This is …" for a bug's id. An id that the table lacks stands for itself.
 func Explain(id string) string {
 	i := slices.IndexFunc(table, func(b Bug) bool { return b.ID == WithCurrentIDs(id) })

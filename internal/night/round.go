@@ -42,8 +42,11 @@ type Round struct {
 	Noted  []Verdict `json:"noted,omitempty"`
 
 	// What the round went without, as in verdict.json.
-	NotOffered []string `json:"not_offered,omitempty"`
-	Avoided    []string `json:"avoided,omitempty"`
+	Gaps       []history.Gap `json:"gaps,omitempty"`
+	NotOffered []string      `json:"not_offered,omitempty"`
+	Avoided    []string      `json:"avoided,omitempty"`
+	// AvoidedBugs are as in run.json.
+	AvoidedBugs []string `json:"avoided_bugs,omitempty"`
 
 	Faults map[string]int `json:"faults,omitempty"` // confirmed ones, by kind
 	// LatePairs are the pairs of late message and transition that it had, each once.
@@ -83,6 +86,7 @@ func (r *Round) readVerdict(dir string) error {
 		Outcome      Outcome
 		Sentence     string
 		HarnessError string `json:"harness_error"`
+		Gaps         []history.Gap
 		Verdicts     []Verdict
 		NotOffered   []string `json:"not_offered"`
 		Avoided      []string
@@ -111,6 +115,10 @@ func (r *Round) readVerdict(dir string) error {
 			r.Open = append(r.Open, v.Checker)
 		}
 	}
+	r.Gaps = report.Gaps
+	if r.Outcome == Inconclusive && len(r.Open) == 0 && len(r.Held) > 0 { // its gaps become the night's
+		r.Outcome, r.Why = Holds, ""
+	}
 	if report.HarnessError != "" {
 		return errors.New("the harness failed: " + report.HarnessError)
 	}
@@ -136,6 +144,7 @@ func (r *Round) readRun(dir string, spared int32) error {
 	if err != nil {
 		return err
 	}
+	r.AvoidedBugs = run.AvoidedBugs
 	for _, p := range run.Phases {
 		if r.End = max(r.End, p.Start, p.End); r.Start == 0 {
 			r.Start = p.Start

@@ -67,7 +67,7 @@ func parse(command []string, visit func(name, value string)) (s Spec, ok bool) {
 
 // ignoreOutput adds the flags that do not change a run, and the other names of --bootstrap.
 func ignoreOutput(fs *pflag.FlagSet) {
-	for _, name := range []string{"out", "repeat", "metrics-addr"} {
+	for _, name := range []string{"out", "repeat", "metrics-addr", "known"} {
 		fs.String(name, "", "")
 	}
 	fs.Bool("json", false, "")

@@ -86,6 +86,11 @@ func (r *Repetition) suite(attempt int) results.Suite {
 		if known := a.explained(c.Name); known != "" && c.Failure != nil && c.Failure.Type == Violated {
 			c.Failure, c.Skipped = nil, &results.CaseProblem{Type: KnownFailure, Message: known}
 		}
+		for _, g := range a.Gaps {
+			if g.Known != "" && c.Name == results.GapCase(g.Gap) {
+				c.Failure, c.Skipped = nil, &results.CaseProblem{Type: KnownFailure, Message: g.Known}
+			}
+		}
 	}
 	for _, t := range a.Thresholds {
 		c := results.Case{Name: "threshold " + t.Measure + " " + t.Threshold, Output: t.Marked()}

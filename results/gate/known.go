@@ -105,6 +105,9 @@ func (p *Plan) accept(a *Attempt, scenario string, rep *checkers.Report, now tim
 			a.unsure = append(a.unsure, f.Checkers...)
 		}
 	}
+	for _, gap := range rep.Gaps {
+		a.Gaps = append(a.Gaps, GapUse{gap, p.AcceptedGap(gap.Name, scenario, now)})
+	}
 	for _, f := range narrate.Findings(rep) {
 		a.Findings = append(a.Findings, FindingUse{Signature: f.Signature.String(), Checker: f.Checker, Count: f.Count, Sentence: f.Sentence, Known: accepted[f.Signature]})
 	}
@@ -199,7 +202,11 @@ func (r *Result) countKnown() {
 		entry := k.Words()
 		k.Runs = 0
 		for _, x := range rows {
-			if x.Attempt != nil && slices.ContainsFunc(x.Attempt.Failures, func(f FailureUse) bool { return slices.Contains(f.by, entry) }) {
+			if x.Attempt == nil {
+				continue
+			}
+			hasFailure := slices.ContainsFunc(x.Attempt.Failures, func(f FailureUse) bool { return slices.Contains(f.by, entry) })
+			if hasFailure || slices.Contains(x.Attempt.entries(), entry) {
 				k.Runs++
 			}
 		}
@@ -253,6 +260,11 @@ func (r *Result) accepted() string {
 			parts = append(parts, fmt.Sprintf("%s in %s (at worst %s; harm: %s)", f.ID, words.Plural(int64(f.Runs), "run"), narrate.Damage(f.Lost, f.Violations), f.harmWords()))
 		}
 	}
+	for _, k := range r.Known {
+		if k.Gap != "" && k.Runs > 0 {
+			parts = append(parts, fmt.Sprintf("the gap %s in %s", k.Gap, words.Plural(int64(k.Runs), "run")))
+		}
+	}
 	return strings.Join(parts, ", ")
 }
 
@@ -278,6 +290,7 @@ func (r *Result) Entries() string {
 			text += fmt.Sprintf("  - {failure: %s, max_lost: %d, owner: YOU, expires: %s, scenario: %s}\n", yamlWord(f.ID), f.lossLimit(), expires, yamlWord(scenario))
 		}
 	}
+	text += strings.Join(r.gapEntries(expires), "")
 	if text == "" {
 		return ""
 	}
@@ -336,6 +349,5 @@ func (a *Attempt) shows(k *Known) bool {
 }
 
 func judgedInFull(r *checkers.Report) bool {
-	return r != nil && r.HarnessError == "" &&
-		!slices.ContainsFunc(r.Verdicts, func(v checkers.Verdict) bool { return v.Outcome == checkers.Inconclusive })
+	return r != nil && r.HarnessError == "" && len(r.AllGaps()) == 0
 }

@@ -125,10 +125,11 @@ func parseThreshold(d measure.Definition, text string) (Threshold, error) {
 }
 
 // Known is a failure that somebody answers for, until a day. It names the failure's identity, a
-// signature, or known bugs of Kafka.
+// signature, known bugs of Kafka, or a gap.
 type Known struct {
 	Failure       string `json:"failure,omitempty"`
 	KnownBug      string `json:"known_bug,omitempty"`      // the name of one, or "all"
+	Gap           string `json:"gap,omitempty"`            // the name of one
 	Scenario      string `json:"scenario,omitempty"`       // "": in any
 	MaxLost       *int64 `json:"max_lost,omitempty"`       // records in one run; nil: any number
 	MaxViolations int64  `json:"max_violations,omitempty"` // in one run; 0: any number
@@ -149,6 +150,8 @@ func (k *Known) Signature() string {
 	switch {
 	case k.Failure != "":
 		return k.Failure
+	case k.Gap != "":
+		return k.Gap
 	case k.KnownBug == knownfile.AllBugs:
 		return "any-known-bug-of-Kafka"
 	case k.KnownBug != "":
@@ -171,7 +174,11 @@ func (k *Known) Words() string {
 	if k.Scenario != "" {
 		name += " in " + k.Scenario
 	}
-	words := fmt.Sprintf("known failure %s, owner %s, accepted until %s", name, k.Owner, lastDay(k.Until))
+	sort := "failure"
+	if k.Gap != "" {
+		sort = "gap"
+	}
+	words := fmt.Sprintf("known %s %s, owner %s, accepted until %s", sort, name, k.Owner, lastDay(k.Until))
 	if k.Why != "" {
 		words += ": " + k.Why
 	}

@@ -284,8 +284,9 @@ func (k *Known) read(o *yamlfile.Object, now time.Time) {
 	o.Object("facts", false, k.readFacts)
 	isForProbe := k.readProbe(o)
 	isForKnownBug := k.readKnownBug(o)
+	isForGap := k.readGap(o)
 	switch {
-	case isForProbe, isForKnownBug:
+	case isForProbe, isForKnownBug, isForGap:
 	case k.Failure == "":
 		k.readSignature(o, signature)
 	case signature != "":

@@ -156,6 +156,7 @@ type Attempt struct {
 	Why        string             `json:"why"`
 	Retried    bool               `json:"retried,omitempty"` // another attempt followed, and this one does not count
 	Failures   []FailureUse       `json:"failures,omitempty"`
+	Gaps       []GapUse           `json:"gaps,omitempty"`
 	Findings   []FindingUse       `json:"findings,omitempty"`
 	Thresholds []ThresholdUse     `json:"thresholds,omitempty"`
 	Measures   map[string]float64 `json:"measures,omitempty"` // those that are known
@@ -237,47 +238,38 @@ func (p *Plan) assess(e *Entry, d Done, now time.Time) Attempt {
 
 // verdict is the outcome before any threshold.
 func (a *Attempt) verdict(rep *checkers.Report) (outcome, why string) {
-	if why = rep.Sentence; a.run != nil && rep.Outcome == checkers.Holds {
-		why = narrate.Narrator{Run: a.run}.Summary(rep, 0).OneLine()
-	}
-	if rep.Outcome == checkers.Violated {
-		if new := a.unknown(rep); new != "" {
-			return Violated, new
-		}
-		outcome, why = KnownFailure, a.Failures[0].Known
-	}
-	var open []string // what else could not be judged
-	for _, v := range rep.Verdicts {
-		if v.Outcome == checkers.Inconclusive {
-			open = append(open, v.Checker+": "+v.Reason)
-		}
-	}
+	harm, gaps, entries := a.unknown(rep), a.openGaps(rep), a.entries()
+	decided := checkers.Decide(harm, gaps)
 	switch {
+	case decided == checkers.Violated:
+		return Violated, harm[0]
 	case rep.HarnessError != "":
 		return Harness, rep.HarnessError
-	case outcome == KnownFailure && len(open) > 0:
-		return Inconclusive, open[0] + " (beside a known failure)"
-	case outcome == KnownFailure && rep.LeftOut != "":
-		return outcome, why + "; " + rep.LeftOut
-	case outcome == KnownFailure:
-		return outcome, why
-	case rep.Outcome == checkers.Holds:
-		return Holds, why
+	case decided == checkers.Inconclusive && len(entries) > 0:
+		return Inconclusive, gaps[0].String() + " (beside a known failure)"
+	case decided == checkers.Inconclusive:
+		return Inconclusive, rep.Sentence
+	case len(entries) > 0 && rep.LeftOut != "":
+		return KnownFailure, entries[0] + "; " + rep.LeftOut
+	case len(entries) > 0:
+		return KnownFailure, entries[0]
+	case a.run != nil:
+		return Holds, narrate.Narrator{Run: a.run}.Summary(rep, 0).OneLine()
 	}
-	return Inconclusive, why
+	return Holds, rep.Sentence
 }
 
-// unknown names the worst failure that no entry accepts, "" if there is none.
-func (a *Attempt) unknown(rep *checkers.Report) string {
-	if len(a.Failures) == 0 {
-		return rep.Sentence
+// unknown names the failures that no entry accepts, the worst first.
+func (a *Attempt) unknown(rep *checkers.Report) (harm []string) {
+	if len(a.Failures) == 0 && rep.Outcome == checkers.Violated {
+		return []string{rep.Sentence}
 	}
 	for _, f := range a.Failures {
 		if f.Known == "" {
-			return f.Words() + "; " + f.Sentence
+			harm = append(harm, f.Words()+"; "+f.Sentence)
 		}
 	}
-	return ""
+	return harm
 }
 
 func (a *Attempt) thresholds(e *Entry, d Done) {

@@ -2,44 +2,11 @@ package narrate
 
 import (
 	"slices"
-	"strings"
 
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/manual"
 )
-
-// Gap is something that a run lacks for a verdict.
-type Gap struct {
-	Checkers []string // that miss it
-	What     string
-}
-
-func (g Gap) String() string { return strings.Join(g.Checkers, ", ") + ": " + g.What }
-
-// Gaps lists each missing thing once. Those of coverage come first: they often explain the others.
-func Gaps(r *checkers.Report) []Gap {
-	open := With(r, checkers.Inconclusive)
-	if i := slices.IndexFunc(open, func(v *checkers.Verdict) bool { return v.Checker == checkers.Coverage }); i > 0 {
-		open = slices.Concat(open[i:i+1], open[:i], open[i+1:])
-	}
-	var gaps []Gap
-	for _, v := range open {
-		missing := v.Missing
-		if len(missing) == 0 {
-			missing = []string{v.Reason}
-		}
-		for _, what := range missing {
-			i := slices.IndexFunc(gaps, func(g Gap) bool { return g.What == what })
-			if i < 0 {
-				gaps = append(gaps, Gap{[]string{v.Checker}, what})
-			} else if !slices.Contains(gaps[i].Checkers, v.Checker) {
-				gaps[i].Checkers = append(gaps[i].Checkers, v.Checker)
-			}
-		}
-	}
-	return gaps
-}
 
 // remedies say what to do about a missed minimum, by the name of its measure, where a longer run
 // does not help.
@@ -75,7 +42,13 @@ func (n Narrator) Advice(r *checkers.Report) []string {
 			add(c.Remedy)
 		}
 	}
-	if len(out) > 0 { // what else is missing follows from these
+	hasCause := len(out) > 0
+	for _, gap := range r.Gaps {
+		if gap.Advice != "" {
+			add(gap.Advice)
+		}
+	}
+	if hasCause { // what the checkers lack follows from it
 		return out
 	}
 	for _, v := range With(r, checkers.Inconclusive) {
@@ -93,6 +66,9 @@ func (n Narrator) Advice(r *checkers.Report) []string {
 		if len(v.Lacks) > 0 {
 			add("choose a scenario that reaches the injected bug: soak bugs NAME says what it needs")
 		}
+	}
+	if len(r.Gaps) > 0 {
+		add("or accept the gap " + r.Gaps[0].Name + " with --known")
 	}
 	if len(out) == 0 {
 		add(`see "INCONCLUSIVE: what next" in docs/results.md`)

@@ -54,7 +54,7 @@ func TestEachGapIsListedOnce(t *testing.T) {
 	r := &checkers.Report{Verdicts: []checkers.Verdict{
 		{Checker: "a", Reason: "unread"}, {Checker: "b", Outcome: checkers.Holds, Reason: "fine"},
 		{Checker: checkers.Coverage, Missing: []string{"short", "unread"}}}}
-	if got, want := fmt.Sprint(Gaps(r)), "[coverage: short coverage, a: unread]"; got != want {
+	if got, want := fmt.Sprint(r.AllGaps()), "[coverage: short coverage, a: unread]"; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

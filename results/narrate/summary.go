@@ -15,6 +15,7 @@ import (
 // it, and add only their own links.
 type Summary struct {
 	Outcome  checkers.Outcome
+	Accepted bool // entries of a known file have accepted all harm and all gaps
 	Headline string
 	Rows     []Row
 }
@@ -81,7 +82,7 @@ func (s Summary) OneLine() string {
 
 // Text is the whole summary as plain lines.
 func (s Summary) Text() string {
-	text := s.Outcome.String() + "  " + s.Headline + "\n"
+	text := s.Word() + "  " + s.Headline + "\n"
 	for _, row := range s.Rows {
 		text += row.Label + strings.Repeat(" ", max(1, 13-len(row.Label))) + row.Text + "\n"
 	}
@@ -111,6 +112,7 @@ func (n Narrator) violated(s *Summary, r *checkers.Report, failures []checkers.F
 	if rest := r.WithoutSettings(); rest.Outcome != checkers.Violated {
 		s.add(Main, "otherwise", rest.Outcome.String()+": "+rest.Sentence)
 	}
+	s.addGaps(r)
 	for _, c := range r.Causes {
 		s.add(Main, "what to do", c.Remedy)
 	}
@@ -119,6 +121,15 @@ func (n Narrator) violated(s *Summary, r *checkers.Report, failures []checkers.F
 	} else { // their sentences need the room
 		s.add(Detail, "tested", n.tested(r))
 	}
+}
+
+// addGaps names the parts that a violated run has left out. They may hide further harm.
+func (s *Summary) addGaps(r *checkers.Report) {
+	var all []string
+	for _, gap := range r.Gaps {
+		all = append(all, gap.What)
+	}
+	s.add(Caveat, "gaps", strings.Join(all, "; "))
 }
 
 // tell adds a failure's worst violation, and its root if that is another one.
@@ -202,7 +213,7 @@ func (n Narrator) inconclusive(s *Summary, r *checkers.Report) {
 			missing = append(missing, c.What)
 		}
 	}
-	for _, gap := range Gaps(r) {
+	for _, gap := range r.AllGaps() {
 		if n.Run.App != nil && !slices.Contains(missing, gap.What) { // all its checkers lack the same
 			missing = append(missing, gap.What)
 		} else if !slices.Contains(missing, gap.What) {

@@ -70,7 +70,7 @@ func Headline(r *checkers.Report) string {
 
 // Total says how much a checker found in all.
 func Total(v *checkers.Verdict) string {
-	if len(v.Violations) == 0 || v.Violations[0].Facts.App != nil || v.Checker == checkers.SafeSettings {
+	if len(v.Violations) == 0 || v.Violations[0].Facts.App != nil || v.Checker == checkers.SafeSettings || v.Checker == checkers.KnownBugs {
 		return v.Reason
 	}
 	if v.Checker == checkers.Sequences {

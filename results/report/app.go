@@ -112,7 +112,7 @@ func (c *collected) appSentence() string {
 	case checkers.Holds:
 		return "The application holds: " + c.Report.Sentence + "."
 	}
-	if gaps := narrate.Gaps(c.Report); len(gaps) > 0 {
+	if gaps := c.Report.AllGaps(); len(gaps) > 0 {
 		return "There is no verdict on the application: " + words.Shorten(gaps[0].What, 400) + "."
 	}
 	return "There is no verdict on the application."

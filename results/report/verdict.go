@@ -41,7 +41,7 @@ func (c *collected) Sentence() string {
 		return c.holdsSentence() + c.leftOut()
 	}
 	var missing []string
-	for _, gap := range narrate.Gaps(c.Report) {
+	for _, gap := range c.Report.AllGaps() {
 		missing = append(missing, gap.What)
 	}
 	return "The run covered too little for a verdict: " + cmp.Or(words.Shorten(strings.Join(missing, "; "), 400), c.Report.Sentence) + "." + c.leftOut()

@@ -85,6 +85,7 @@ func (s *Setup) tune(p *chaos.Profile) error {
 func (s *Setup) leaveSettingsOut(server string) {
 	if len(s.Scenario.Settings) > 0 {
 		s.Notes = append(s.Notes, fmt.Sprintf("left out, as %s takes no file of settings: %s", server, scenario.SettingWords(s.Scenario.Settings)))
+		s.Scenario.Settings = nil
 	}
 }
 

@@ -47,7 +47,26 @@ type Setup struct {
 
 // Place chooses the driver, adapts the scenario to it and to the server, and refuses what cannot
 // run on this machine.
-func (s *Setup) Place(ctx context.Context) (err error) {
+func (s *Setup) Place(ctx context.Context) error {
+	asked := s.Scenario.Clone()
+	if err := s.place(ctx); err != nil {
+		return err
+	}
+	cause := scenario.Cause{Why: "this server or driver rules it out", Advice: scenario.AdviceOnProfile}
+	switch {
+	case s.Profile == "":
+		cause = scenario.Cause{Why: "the reference broker lacks it", Advice: "test a server that has it (--profile), or remove it from the scenario"}
+	case s.Config != "":
+		cause = scenario.Cause{Why: "the server or its settings rule it out", Advice: "change " + s.Config + ", or choose another scenario"}
+	}
+	s.Scenario.AddGaps(asked, cause)
+	if gaps := s.Scenario.LeftOut.Gaps; len(gaps) > 0 && len(asked.FaultKinds()) > 0 && len(s.Scenario.FaultKinds()) == 0 {
+		return problem("no fault of the scenario "+asked.Name+" is left: "+gaps[0].What, gaps[0].Advice)
+	}
+	return nil
+}
+
+func (s *Setup) place(ctx context.Context) (err error) {
 	s.Scenario = s.Scenario.OneByOne(s.Back)
 	if s.Finalize {
 		s.Scenario = s.Scenario.Finalized()

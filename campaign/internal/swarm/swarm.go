@@ -90,6 +90,7 @@ func (s Server) base(name string) *scenario.Scenario {
 		Name: name, Nodes: cmp.Or(s.Asked.Nodes, 3), ElectionInterval: interval, Steady: int(steady / interval),
 		SessionTimeout: max(cmp.Or(s.Asked.SessionTimeout, 3*time.Second), s.Profile.Session),
 		Client:         s.Asked.Client, ClientProtocol: s.Asked.ClientProtocol,
+		Optional: true,
 	}
 }
 

@@ -134,6 +134,7 @@ func (l *Base) Verdict(checked int64, what, holds string, missing []string) Verd
 			v.Reason += fmt.Sprintf(" (and %d more)", l.Totals.Violations-1)
 		}
 		v.Measures = append(v.Measures, Measure{Name: measureViolations, Seen: l.Totals.Violations})
+		v.Missing = english.Abridge(missing, maxMissing) // who accepts the violations has not accepted these
 	case len(missing) > 0:
 		v.Outcome, v.Reason = Inconclusive, Listed(missing)
 		if len(missing) > 1 {

@@ -35,6 +35,9 @@ func (e *Evidence) RecordedIn(run *history.Run) bool {
 	if e == OfSettings {
 		return HasJudgedSettings(run) && run.Round == 0 // a night reports them once
 	}
+	if e == OfAvoidedBugs {
+		return len(run.AvoidedBugs) > 0 && run.Round == 0
+	}
 	if run.App != nil && e != OfApp || run.OnlySearches() {
 		return false
 	}
@@ -72,6 +75,9 @@ var (
 
 // OfSettings is the evidence of a user's files that the rules of `soak inspect` were applied to.
 var OfSettings = &Evidence{Profile: everyRun}
+
+// OfAvoidedBugs is the evidence of a run that has left out faults which would harm data.
+var OfAvoidedBugs = &Evidence{Profile: everyRun}
 
 // HasJudgedSettings reports whether a run's server has such files.
 func HasJudgedSettings(r *history.Run) bool {

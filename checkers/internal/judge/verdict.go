@@ -88,7 +88,7 @@ type Verdict struct {
 	// Differences from Kafka that do no harm. The guarantee was judged all the same.
 	Differences []string `json:"differences,omitempty"`
 
-	// Missing lists what an inconclusive checker lacks, if that is more than one thing.
+	// Missing lists what the checker lacks. An inconclusive one that lacks one thing has it in Reason.
 	Missing []string `json:"missing,omitempty"`
 	// Situations, of coverage, tell how each situation of the scenario came about.
 	Situations []string  `json:"situations,omitempty"`

@@ -164,7 +164,7 @@ var table = []row{
 	{"retention-stopped", "retention-stopped expired-kept", Outage, none, none, Ignored},
 	{"", "not-preferred placement never-compacted fetch-not-held fetch-not-woken amplified busy growth leak", Outage, none, none, Ignored},
 
-	{"", "unsafe-setting", Protocol, none, none, Each},
+	{"", "unsafe-setting avoided-bug", Protocol, none, none, Each},
 
 	// The search has nodes of its own, so its findings neither cause nor follow from others.
 	{"", "crash", Crash, none, none, Each},

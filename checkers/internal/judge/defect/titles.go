@@ -152,6 +152,7 @@ var titles = map[string]string{
 	"leak":              "A node leaks a resource with each fault",
 
 	"unsafe-setting": "An unsafe setting: {symptom}",
+	"avoided-bug":    "Faults were left out for the known bug {symptom}",
 
 	"crash":       "{request} crashes a node",
 	"forgotten":   "{request} misses an acknowledged change",

@@ -66,12 +66,8 @@ func campaignCommand(e *env) *cobra.Command {
 				if f.plan, err = load(f.named, scenario.Flags{}); err != nil {
 					return 0, err
 				}
-				var note string
-				if f.plan, note, err = f.plan.WithoutSearch("among simulated seeds"); err != nil {
+				if f.plan, err = f.plan.WithoutSearch("among simulated seeds"); err != nil {
 					return 0, err
-				}
-				if note != "" {
-					e.note("%s", note)
 				}
 				if err := launch.Carries(run.Simulated, f.plan); err != nil {
 					return 0, err

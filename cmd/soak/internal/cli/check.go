@@ -16,6 +16,7 @@ import (
 	"soak/internal/version"
 	"soak/results"
 	"soak/results/again"
+	"soak/results/gate"
 	"soak/results/narrate"
 	"soak/results/report"
 )
@@ -64,7 +65,7 @@ func (e *env) checkOne(f *results.Folder) (int, error) {
 		e.note("%v", err)
 	}
 	code := exitOf(run, c.Report)
-	e.ending(f, run, &results.Judged{Report: c.Report, Facts: read}, code)
+	e.ending(f, run, &results.Judged{Report: c.Report, Facts: read}, nil, code)
 	switch {
 	case !c.Stored && f.HasReport():
 		e.note("%s held no verdict; this one has been written there", f.Path())
@@ -121,20 +122,28 @@ func stronger(a, b int) int {
 	return a
 }
 
-// ending prints a judged run as the flags ask for it.
-func (e *env) ending(f *results.Folder, run *history.Run, j *results.Judged, code int) {
+// ending prints a judged run as the flags ask for it. known may be nil.
+func (e *env) ending(f *results.Folder, run *history.Run, j *results.Judged, known *gate.SingleRun, code int) {
+	var accepted narrate.Acceptance
+	if known != nil {
+		accepted = known.Acceptance
+	}
+	if known != nil && known.Entries != "" && !e.json && !e.quiet {
+		e.print("to accept what is left, add to the file of --known:\n%s", known.Entries)
+	}
 	r, facts := j.Report, j.Facts
 	st, verbose := e.style(), e.verbose || e.getenv(verboseVariable) == "1"
+	verbose = verbose && len(accepted.Used) == 0 // that form has only the run's own verdict
 	switch {
 	case e.json:
-		e.printJSON(child.Verdict{Type: "verdict", Exit: code, Folder: f.Path(), Report: r})
+		e.printJSON(child.Verdict{Type: "verdict", Exit: code, Folder: f.Path(), Report: r, Known: accepted})
 		return
 	case e.quiet && verbose:
 		e.print("%s\n", show.Headline(st, r))
 		return
 	case e.quiet:
 		n := narrate.Narrator{Run: run, Faults: report.ReadFaults(f.Path())}
-		e.print("%s\n", show.OneLine(st, n.Summary(r, 0), f.Path()))
+		e.print("%s\n", show.OneLine(st, n.Summary(r, 0).With(accepted), f.Path()))
 		return
 	}
 	if facts == nil {
@@ -155,5 +164,5 @@ func (e *env) ending(f *results.Folder, run *history.Run, j *results.Judged, cod
 		return
 	}
 	summary := narrate.Narrator{Run: run, Faults: facts.Faults}.Summary(r, time.Duration(facts.Outage.Length()))
-	e.print("%s\n", strings.Join(show.Summary(st, summary, end), "\n"))
+	e.print("%s\n", strings.Join(show.Summary(st, summary.With(accepted), end), "\n"))
 }

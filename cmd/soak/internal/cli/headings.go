@@ -36,7 +36,7 @@ var helpSections = map[string][]section{
 		under("fit a running cluster's rules for topics", "prefix topic-config partitions replication-factor"),
 		under("break a running cluster", "attach kubernetes context commands yes majority unguarded"),
 		under("length and clients", "duration client client-protocol"),
-		under("output", "out label records metrics-addr json quiet verbose"),
+		under("output", "known out label records metrics-addr json quiet verbose"),
 	},
 	"soak hunt": {
 		under("the server", "profile release set config image driver nodes upgrade-from baseline bug"),

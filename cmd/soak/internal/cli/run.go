@@ -20,6 +20,7 @@ import (
 	"soak/cmd/soak/internal/show"
 	"soak/history"
 	"soak/internal/runspec"
+	"soak/results/gate"
 	"soak/run/launch"
 )
 
@@ -33,6 +34,10 @@ type runFlags struct {
 	repeat       int
 	metrics      string // where the Prometheus endpoint listens, "" for none
 	attach       attachFlags
+
+	knownFile string
+	known     *gate.Plan // nil without that file
+	began     time.Time  // an entry that expires during the run still counts
 }
 
 func runCommand(e *env) *cobra.Command { return new(runFlags).command(e) }
@@ -43,6 +48,9 @@ func (f *runFlags) command(e *env) *cobra.Command {
 			"The scenario is a name (soak scenarios lists them; default "+scenario.Names()[0]+", with --profile "+scenario.Foreign()[0]+") or a YAML file.\n"+
 			"On a running cluster, a scenario gives only the load and the faults of requests, which hit soak's own clients.", 0, 1, func(fs *pflag.FlagSet) (int, error) {
 			if err := f.check(fs); err != nil {
+				return 0, err
+			}
+			if err := f.readKnown(); err != nil {
 				return 0, err
 			}
 			if err := e.checkCoverage(f.request(), &f.Driver, f.attach.Given()); err != nil {
@@ -83,6 +91,7 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	fs.Uint64Var(&f.seed, "seed", 0, "random seed; it also chooses the faults in a running cluster (default: a new one, printed)")
 	bugFlag(c, &f.Bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
 	fs.BoolVar(&f.FailFast, "fail-fast", false, "end at the first violation that a live checker finds (soak checkers); lost records are found only at the end of the run or round")
+	fs.StringVar(&f.knownFile, "known", "", "accept the failures and gaps that this file lists in known_failures")
 	fs.StringVar(&f.FailOn, "fail-on", "", "") // soak reproduce gives it to each try
 	fs.Lookup("fail-on").Hidden = true
 	fs.IntVar(&f.repeat, "repeat", 1, "number of runs, one after the other; with --fail-fast, until one is violated")

@@ -95,8 +95,9 @@ func (t *task) night(rounds scenario.Night) (outcome, error) {
 	if err != nil {
 		code = t.unwritten(n, err)
 	}
-	code = t.stop.or(stronger(code, exitOf(n.Desc, j.Report)))
-	t.ending(n.Folder, n.Desc, j, code)
+	known, judged := t.accept(n.Folder, n.Desc, j.Report)
+	code = t.stop.or(stronger(code, judged))
+	t.ending(n.Folder, n.Desc, j, known, code)
 	if t.getenv(child.Env) == "" {
 		t.renewHistory(afterRun)
 	}

@@ -74,7 +74,7 @@ func survives(t *testing.T, want runspec.Spec) {
 // hasOnly fails for a flag that changes a run, and that no spec can carry.
 func hasOnly(t *testing.T, c *cobra.Command, flags []string) {
 	t.Helper()
-	ofOutput := []string{"out", "json", "quiet", "verbose", "metrics-addr", "repeat", "coverage", "help"}
+	ofOutput := []string{"out", "json", "quiet", "verbose", "metrics-addr", "repeat", "coverage", "known", "help"}
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		if !slices.Contains(flags, f.Name) && !slices.Contains(ofOutput, f.Name) {
 			t.Errorf("runspec.Spec has no field for --%s of soak %s", f.Name, c.Name())

@@ -97,6 +97,11 @@ func (t *task) ready(o run.Options, notes []string) error {
 	for _, n := range shown {
 		t.note("%s", n)
 	}
+	for _, gap := range o.Plan.LeftOut.Gaps {
+		if t.flags.known == nil || t.flags.known.AcceptedGap(gap.Name, t.flags.Scenario, t.flags.began) == "" {
+			t.note("this run cannot hold, as %s", gap.What)
+		}
+	}
 	t.suggestRounds()
 	if some, least := t.plan.ExpectedIntervals(), t.plan.Minimums.Intervals; some < least && !t.quiet && !t.plan.OnlySearches() {
 		t.note("this run has time for some %d election intervals, and needs %d: it is likely to end inconclusive", some, least)
@@ -269,7 +274,7 @@ func (t *task) judge(r *run.Run) (outcome, error) {
 	if j == nil {
 		return outcome{}, trouble
 	}
-	code := exitOf(r.Desc, j.Report)
+	known, code := t.accept(r.Folder, r.Desc, j.Report)
 	orderly := r.Desc.Attached != nil && r.Desc.Interrupted == "" // Ctrl-C is how such a run ends
 	if !orderly {
 		code = t.stop.or(code)
@@ -283,7 +288,7 @@ func (t *task) judge(r *run.Run) (outcome, error) {
 	if len(r.Desc.Bugs) > 0 && j.Report.Outcome == checkers.Holds && !r.Desc.OnlySearches() {
 		t.note("the injected bug was reached, but no checker found it in this run: try another seed or more faults (soak selftest shows runs that find it)")
 	}
-	t.ending(r.Folder, r.Desc, j, code)
+	t.ending(r.Folder, r.Desc, j, known, code)
 	if t.getenv(child.Env) == "" { // a gate does it once, and a campaign has its own journal
 		t.renewHistory(afterRun)
 	}

@@ -36,12 +36,16 @@ func chooseFailure(r *checkers.Report, which string) (*checkers.Failure, error) 
 // chooseRepeatable is chooseFailure for the commands that make further runs. It passes over unsafe
 // settings, and refuses if there is nothing else.
 func chooseRepeatable(r *checkers.Report, which string) (*checkers.Failure, error) {
-	if others := r.WithoutSettings().Failures(); which == "" && len(others) > 0 {
+	isAvoided := func(f checkers.Failure) bool { return f.Root.Checker == checkers.KnownBugs }
+	if others := slices.DeleteFunc(r.WithoutSettings().Failures(), isAvoided); which == "" && len(others) > 0 {
 		which = others[0].ID
 	}
 	f, err := chooseFailure(r, which)
 	if f != nil && f.IsSetting() {
 		return nil, usage(f.ID+" is in your files, so there is nothing to repeat", "soak inspect --config FILE shows it without a run")
+	}
+	if f != nil && isAvoided(*f) {
+		return nil, usage("the run has avoided "+f.Root.Facts.KnownFlaw+", so there is nothing to repeat", "docs/kafka-bugs.md has the command that shows it")
 	}
 	return f, err
 }

@@ -25,7 +25,7 @@ const (
 // Summary is the short end of a run. Of e it takes the folder and the commands.
 func Summary(s Style, sum narrate.Summary, e Ending) []string {
 	room, links := rowsOfHolds, Ending{}
-	if sum.Outcome != checkers.Holds {
+	if sum.Outcome != checkers.Holds || sum.Accepted {
 		room, links.Explain, links.Reproduce = rowsOfOthers, e.Explain, e.Reproduce
 	}
 	if !s.Terminal { // scripts look for this line
@@ -35,7 +35,7 @@ func Summary(s Style, sum narrate.Summary, e Ending) []string {
 	for _, line := range last {
 		room -= (utf8.RuneCountInString(line) + screenColumns - 1) / screenColumns
 	}
-	head := &fitting{Row: narrate.Row{Line: narrate.Line{Text: sum.Headline}, Weight: narrate.Caveat}, head: s.outcome(sum.Outcome)}
+	head := &fitting{Row: narrate.Row{Line: narrate.Line{Text: sum.Headline}, Weight: narrate.Caveat}, head: s.verdictWord(sum)}
 	all := []*fitting{head}
 	for _, row := range sum.Rows {
 		all = append(all, &fitting{Row: row, head: pad(row.Label)})
@@ -53,7 +53,11 @@ func OneLine(s Style, sum narrate.Summary, folder string) string {
 	if sum.Outcome != checkers.Holds {
 		text += "; folder: " + folder
 	}
-	return s.outcome(sum.Outcome) + s.Text(text)
+	return s.verdictWord(sum) + s.Text(text)
+}
+
+func (s Style) verdictWord(sum narrate.Summary) string {
+	return s.paint(outcomeColour(sum.Outcome)+";"+bold, sum.Word()) + "  "
 }
 
 // fitting is a line of a summary that may have to become shorter.

@@ -63,7 +63,7 @@ const asideLength = 120
 // verdictLines are the outcome, and what broke, was tested or is missing. Of the gaps that the same
 // checkers have, at most so many are listed.
 func verdictLines(s Style, n narrate.Narrator, r *checkers.Report, most int) []string {
-	head, gaps := narrate.Headline(r), narrate.Gaps(r)
+	head, gaps := narrate.Headline(r), r.AllGaps()
 	var named []string
 	if r.Outcome == checkers.Inconclusive && len(r.Causes) > 0 && (n.Run.HarnessError == "" && n.Run.Interrupted == "" || r.AtLimit()) {
 		var causes []string
@@ -71,7 +71,7 @@ func verdictLines(s Style, n narrate.Narrator, r *checkers.Report, most int) []s
 			causes = append(causes, c.What)
 		}
 		head = strings.Join(causes, "; ")
-		gaps = slices.DeleteFunc(gaps, func(g narrate.Gap) bool { return slices.Contains(causes, g.What) })
+		gaps = slices.DeleteFunc(gaps, func(g checkers.Gap) bool { return slices.Contains(causes, g.What) })
 	} else if r.Outcome == checkers.Inconclusive && len(gaps) > 0 {
 		if head = gaps[0].String(); n.Run.App != nil {
 			head = gaps[0].What // all its checkers lack the same
@@ -108,13 +108,13 @@ func (s Style) account(account []narrate.Line) (lines []string) {
 
 // besideLines are what a violated run has beside its first violation.
 func besideLines(s Style, run *history.Run, r *checkers.Report, most int) (lines []string) {
-	broken, gaps := narrate.Broken(r), narrate.Gaps(r)
+	broken, gaps := narrate.Broken(r), r.AllGaps()
 	lines = append(lines, s.labelled("also broken", alsoBroken(broken[1:]))...)
 	for _, c := range r.Causes {
 		lines = append(lines, s.labelled("what to do", c.Remedy)...)
 	}
 	if run.App != nil { // the faults that it was spared are listed
-		gaps = slices.DeleteFunc(gaps, func(g narrate.Gap) bool { return slices.Equal(g.Checkers, []string{checkers.AppCoverage}) })
+		gaps = slices.DeleteFunc(gaps, func(g checkers.Gap) bool { return slices.Equal(g.Checkers, []string{checkers.AppCoverage}) })
 	}
 	return append(lines, s.labelled("inconclusive", words.Shorten(strings.Join(gapTexts(gaps, nil, most), "; "), asideLength))...)
 }
@@ -124,7 +124,7 @@ func earlyEndLines(s Style, run *history.Run) []string {
 }
 
 // gapTexts name the checkers only where they differ from those named before.
-func gapTexts(gaps []narrate.Gap, named []string, most int) (texts []string) {
+func gapTexts(gaps []checkers.Gap, named []string, most int) (texts []string) {
 	for len(gaps) > 0 {
 		var same []string
 		by := gaps[0].Checkers
@@ -137,7 +137,7 @@ func gapTexts(gaps []narrate.Gap, named []string, most int) (texts []string) {
 		}
 		text := strings.Join(same, "; ")
 		if len(texts) > 0 || !slices.Equal(by, named) {
-			text = narrate.Gap{Checkers: by, What: text}.String()
+			text = checkers.Gap{Gap: history.Gap{What: text}, Checkers: by}.String()
 		}
 		texts = append(texts, text)
 	}

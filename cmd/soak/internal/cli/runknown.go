@@ -1,0 +1,42 @@
+package cli
+
+import (
+	"time"
+
+	"soak/checkers"
+	"soak/history"
+	"soak/results"
+	"soak/results/gate"
+)
+
+// readKnown reads the file of --known, so that a bad one costs no run.
+func (f *runFlags) readKnown() (err error) {
+	if f.knownFile != "" {
+		f.known, err = gate.LoadKnown(f.knownFile, time.Now())
+	}
+	f.began = time.Now()
+	return err
+}
+
+// accept holds a judged run against the file of --known, and gives the run's exit code. The
+// acceptance is nil without that file.
+func (t *task) accept(f *results.Folder, run *history.Run, r *checkers.Report) (*gate.SingleRun, int) {
+	if t.flags.known == nil {
+		return nil, exitOf(run, r)
+	}
+	single := t.flags.known.Single(t.flags.Scenario, run, r, t.flags.began)
+	left := *r
+	left.Outcome = single.Outcome
+	code := exitOf(run, &left)
+	if len(single.Used) == 0 {
+		return single, code
+	}
+	junit, err := single.JUnit()
+	if err == nil {
+		err = f.WriteAccepted(single.Acceptance, junit)
+	}
+	if err != nil {
+		code = stronger(code, t.fail(harness("writing what --known accepts", err, "free some space, and run again")))
+	}
+	return single, code
+}
