@@ -40,6 +40,7 @@ type fakeServer struct {
 	tasks     []*Task // of the last hunt
 
 	settings string
+	identity string // "": its build
 	forget   []string
 	// failWriteAt is the number of the outcome whose write to the journal fails; 0: none does.
 	failWriteAt int
@@ -79,7 +80,7 @@ func (s *fakeServer) open(length time.Duration) (*Plan, error) {
 	o := Options{Dir: s.dir, Time: length, Shard: s.shard, Known: s.known, Forget: s.forget, Observer: s, Program: []string{"soak"}}
 	p := newPlan(o, func() time.Time { return s.now })
 	p.ownServer, p.stopped = testedServer{s.build, s.settings}, func() bool { return false }
-	p.ownIdentity, p.baseline = s.build, s.baseline
+	p.ownIdentity, p.baseline = cmp.Or(s.identity, s.build), s.baseline
 	p.sleep = func(pause time.Duration) { s.now = s.now.Add(pause) }
 	return p, p.open()
 }

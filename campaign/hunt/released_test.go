@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"archive/zip"
 	"os"
 	"path/filepath"
 	"testing"
@@ -24,6 +25,21 @@ func TestAHuntOfAReleaseIsContinued(t *testing.T) {
 	}
 	s.build, s.forget = "fixed", []string{"probe:sequence-gap"}
 	s.want(s.hunt(tenMinutes), "holds: ")
+}
+
+func TestAHuntOfAReleaseKeepsWhatItsBaselineHasShown(t *testing.T) {
+	hunts := must[*zip.ReadCloser](t)(zip.OpenReader("../../internal/released/testdata/0.9.0/hunts.zip"))
+	defer hunts.Close()
+	s, dir := withBaseline(t, nil, nil), t.TempDir()
+	if err := os.CopyFS(dir, hunts); err != nil {
+		t.Fatal(err)
+	}
+	s.dir, s.baseline.identity = filepath.Join(dir, "baseline", "hunt-black-box"), "a45734c32c3330b20642095a"
+	s.build, s.settings, s.identity = "b23ba9130f68495e52b6e962", "96e91884d6899379bba3333c", "344b077fb0e2c0a2718efcef"
+	p := must[*Plan](t)(s.open(tenMinutes))
+	// A new failure is compared under only one of its names.
+	s.wantComparisons(s.close(p, nil), "violated: probe:sequence-gap new, refused:Fetch:OFFSET_OUT_OF_RANGE-for-NONE old, "+
+		"unguarded:Produce:NONE-for-OUT_OF_ORDER_SEQUENCE_NUMBER undecided, wrong-value:ListOffsets.Offset old")
 }
 
 func TestABugsFormerIDInTheJournalIsTheSameFailure(t *testing.T) {

@@ -52,6 +52,14 @@
 //
 // testdata/0.8.0 has hunt-black-box/, the journal of a hunt with an injected bug, without its runs.
 //
+// testdata/0.9.0 has these, without the nodes' logs and the hunts' pages:
+//
+//	hunts.zip        a hunt with a baseline, and two shards of another; 0.9.0 refused both at once
+//	known.yaml       what soak accept wrote for the first hunt
+//	gate.yaml        a gate over small.yaml, mine.yaml and server.properties; gate.zip is its export.
+//	                 Its run held with an unsafe setting, and without a fault and a workload
+//	runs/*.tar.zst   shortened (sim) held with one of its three faults
+//
 // A stored run keeps its outcomes and findings, except for those in corrected_test.go.
 //
 // e2e/promise runs the scripts of all releases.

@@ -11,9 +11,9 @@ import (
 	"soak/results"
 )
 
-// opensWhole checks that no value of a run's description or verdict is lost, and that it is judged
-// as it was. It returns today's verdict.
-func opensWhole(t *testing.T, f *results.Folder) *checkers.Report {
+// readsWhole checks that no value of a run's description or verdict is lost, and that its checkers
+// still judge it.
+func readsWhole(t *testing.T, f *results.Folder) *results.Checked {
 	t.Helper()
 	run, err := f.Run()
 	if err != nil {
@@ -29,10 +29,17 @@ func opensWhole(t *testing.T, f *results.Folder) *checkers.Report {
 	if err != nil {
 		t.Fatal(err)
 	}
+	keepsItsCheckers(t, f, c.Report)
+	return c
+}
+
+// opensWhole also checks that the run is judged as it was. It returns today's verdict.
+func opensWhole(t *testing.T, f *results.Folder) *checkers.Report {
+	t.Helper()
+	c := readsWhole(t, f)
 	if !c.Stored || !c.Same {
 		t.Errorf("the stored verdict of %s is not today's: %v", f.Name(), c.Changes)
 	}
-	keepsItsCheckers(t, f, c.Report)
 	return c.Report
 }
 

@@ -39,6 +39,7 @@ const (
 	fourth = "testdata/0.4.0" // 2cf6c3bc
 	fifth  = "testdata/0.5.0" // 31c87e2d
 	sixth  = "testdata/0.6.0" // 52d969de
+	ninth  = "testdata/0.9.0" // e301aafb
 )
 
 // stored is a run as the release left it.

@@ -11,10 +11,10 @@ import (
 	"soak/results/gate"
 )
 
-// shardsOf unpacks the two shards of the gate or the campaign.
-func shardsOf(t *testing.T, name string) *shard.Set {
+// unzip returns a new folder with the files of an archive.
+func unzip(t *testing.T, release, archive string) string {
 	t.Helper()
-	z, err := zip.OpenReader(filepath.Join(sixth, "shards.zip"))
+	z, err := zip.OpenReader(filepath.Join(release, archive))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -23,6 +23,12 @@ func shardsOf(t *testing.T, name string) *shard.Set {
 	if err := os.CopyFS(dir, z); err != nil {
 		t.Fatal(err)
 	}
+	return dir
+}
+
+// shardsIn finds the two shards with a name.
+func shardsIn(t *testing.T, dir, name string) *shard.Set {
+	t.Helper()
 	set, err := shard.Find([]string{filepath.Join(dir, name+"-1"), filepath.Join(dir, name+"-2")})
 	if err != nil || len(set.Shards) != 2 || set.Lacking() != "" {
 		t.Fatalf("%+v, %v", set, err)
@@ -34,7 +40,7 @@ func shardsOf(t *testing.T, name string) *shard.Set {
 }
 
 func TestTheShardsOfAGateMerge(t *testing.T) {
-	merged, err := gate.Merge(shardsOf(t, "gate"), t.TempDir(), nil)
+	merged, err := gate.Merge(shardsIn(t, unzip(t, sixth, "shards.zip"), "gate"), t.TempDir(), nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -54,7 +60,7 @@ func TestTheShardsOfAGateMerge(t *testing.T) {
 }
 
 func TestTheShardsOfACampaignMerge(t *testing.T) {
-	_, tally, err := campaign.MergeShards(shardsOf(t, "campaign"), t.TempDir())
+	_, tally, err := campaign.MergeShards(shardsIn(t, unzip(t, sixth, "shards.zip"), "campaign"), t.TempDir())
 	if err != nil || tally.Seeds != 3 || tally.Failed != 0 {
 		t.Errorf("%+v, %v", tally, err)
 	}

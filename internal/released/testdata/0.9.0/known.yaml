@@ -1,0 +1,3 @@
+known_failures:
+  - {probe: "sequence-gap", versions: [12], harm: "data", why: "Produce succeeds instead of failing with OUT_OF_ORDER_SEQUENCE_NUMBER (a gap in the sequence); issue 41", owner: "ana", expires: 2099-12-31, facts: {rank: wrong-data, request: "Produce", got: "NONE", due: "OUT_OF_ORDER_SEQUENCE_NUMBER"}}
+  - {failure: "unguarded:Produce:NONE-for-OUT_OF_ORDER_SEQUENCE_NUMBER", max_lost: 0, why: "Produce succeeds instead of failing with OUT_OF_ORDER_SEQUENCE_NUMBER (a gap in the sequence); issue 41", owner: "ana", expires: 2099-12-31, facts: {rank: wrong-data, request: "Produce", got: "NONE", due: "OUT_OF_ORDER_SEQUENCE_NUMBER"}}
