@@ -86,6 +86,7 @@ var ExcuseEnds = sync.OnceValue(func() map[Excuse]ExcuseEnd {
 		ExcuseStaleLookup: given("a fault of any node, or an election", func(s *Shared, _ *Anomaly) bool {
 			return len(s.Calm(ForMetadata).Disturbances()) > 0
 		}),
+		ExcuseOtherFault: given("two faults of any nodes", func(s *Shared, _ *Anomaly) bool { return len(s.Faults()) > 1 }),
 		ExcuseUnrecorded: given("an early end of the run", func(s *Shared, _ *Anomaly) bool {
 			return s.Run.Interrupted != "" || s.Run.HarnessError != "" || s.HistoryCut() || s.lacks(history.TrafficFile) || s.traffic.cut
 		}),

@@ -53,6 +53,7 @@ const (
 	ExcuseServerRepeats  Excuse = "server-duplicate"
 	ExcuseInputLost      Excuse = "input-lost"
 	ExcuseFaultTime      Excuse = "time-of-faults"
+	ExcuseOtherFault     Excuse = "other-fault"
 	ExcuseLittleCalm     Excuse = "too-little-calm"
 	ExcuseAbortInterval  Excuse = "unknown-abort-interval"
 	ExcuseSetting        Excuse = "setting"
@@ -174,9 +175,9 @@ func ExcuseTable() []excuseEntry {
 			find:    (*Shared).findWeakAcks, Tolerated: lost, Inconclusive: kinds{KindDeliveryOrder},
 		},
 		{
-			Excuse: ExcuseClocks, Means: "a fault changed clocks, and the leader's decision to delete is among missing events",
-			Place: "a partition", Until: "the deletion",
-			Inconclusive: kinds{KindRetainedTooShort},
+			Excuse: ExcuseClocks, Means: "a fault changed clocks, and writes were late, or the leader's decision to delete is among missing events",
+			Place: "a partition, or the cluster", Until: "the next write, or the deletion",
+			Inconclusive: kinds{KindRetainedTooShort, KindWriteLate, KindNoWrites, KindStandstill},
 		},
 		{
 			Excuse: ExcuseStep, Means: "a record, lock or session expired early or late by no more than a `clock-jump`",
@@ -370,9 +371,15 @@ func ExcuseTable() []excuseEntry {
 			Tolerated: kinds{KindTxnOverdue},
 		},
 		{
+			Excuse: ExcuseOtherFault, Means: "another fault overlapped this one, or ended shortly before it",
+			Place: "a partition", Until: "the cluster has had a failover's time to recover from the other fault",
+			Refuted:   "the bound is missed after that, too",
+			Tolerated: kinds{KindFailoverLate, KindWriteLate, KindNoWrites},
+		},
+		{
 			Excuse: ExcuseLittleCalm, Means: "a client, a group or an abandoned transaction waited long, but too little of that time in a row was free of faults",
 			Place: "a partition, or a group", Until: "the wait ends",
-			Inconclusive: kinds{KindTxnOverdue, KindReaderStuck, KindGroupStuck, KindNoProgress},
+			Inconclusive: kinds{KindTxnOverdue, KindReaderStuck, KindGroupStuck, KindNoProgress, KindFailoverLate, KindWriteLate, KindNoWrites},
 		},
 		{
 			Excuse: ExcuseAbortInterval, Means: "the brokers do not tell how often they look for timed-out transactions",

@@ -74,7 +74,7 @@ const (
 	KindLeftOut       = "left-out"
 	KindNeverLed      = "never-led"      // a node applied its own election as a partition's leader, and never led the partition
 	KindNeverFollowed = "never-followed" // a node applied the election of another leader, and never followed that leader
-	KindFailoverLate  = "failover-late"  // a kill, pause or network partition hit a partition's leader, and no other node took over in time
+	KindFailoverLate  = "failover-late"  // a partition's leader was down, paused or cut off, and no other node took over in time
 	KindWriteLate     = "write-late"     // a fault ended, and a partition acknowledged no write in time
 	KindISRLate       = "isr-late"       // a fault ended, and a partition's ISR was not full in time
 	// KindCoreNotServing: in the liveness phase, a healthy majority of the nodes did not serve in
@@ -96,7 +96,7 @@ const (
 
 // Of progress.
 const (
-	// KindNoWrites: during one kill, pause, network partition, bad disk or reassignment, a partition
+	// KindNoWrites: during a node's outage, a bad disk or a reassignment, a partition
 	// acknowledged no write for too long.
 	KindNoWrites = "no-writes"
 	// KindStandstill: a partition acknowledged no write for too long while nodes were down or cut

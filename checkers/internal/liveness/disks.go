@@ -13,13 +13,21 @@ import (
 
 // underBadDisk judges a partition while a fault refuses or delays a node's calls.
 func (c *progress) underBadDisk(f *history.Fault, p judge.Partition, states []judge.ISRAt) {
-	w := c.watched(f)
-	if w.Length() == 0 {
-		return
+	o := c.overlapOf(f, history.PlainWrite()...)
+	promised := judge.OutageBounds.In(c.Run) && 2*len(f.Nodes) < c.Run.Nodes
+	for _, s := range c.stretches(o, c.failoverBound()) {
+		owed := c.sparesEnough(f, p, states)
+		if !s.alone {
+			owed = slices.Contains(timesWith(c.hasMinISR, c.statesOf(p, o.nodes()), s.Window, s.away), s.Window)
+		}
+		c.judgeBadDisk(f, p, s.Window, promised && owed, states)
 	}
+}
+
+// judgeBadDisk judges a part of a disk's fault. owed says that the other nodes can take writes.
+func (c *progress) judgeBadDisk(f *history.Fault, p judge.Partition, w judge.Window, owed bool, states []judge.ISRAt) {
 	// A follower holds writes up until it has lagged for too long.
 	bound := c.bound() + c.Traits().Bounds.Lag
-	owed := judge.OutageBounds.In(c.Run) && 2*len(f.Nodes) < c.Run.Nodes && c.settled(f) && c.sparesEnough(f, p, states)
 	for _, silence := range c.silences(w) {
 		if silence.Length() <= int64(judge.ClientSlack) {
 			continue

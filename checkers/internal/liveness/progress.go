@@ -77,16 +77,9 @@ func (c *progress) boundOf(f *history.Fault) time.Duration {
 	return c.bound()
 }
 
-// watched is the time in which only this fault was active. The time until its end is confirmed
-// belongs to it.
-func (c *progress) watched(f *history.Fault) judge.Window {
-	lasted := f.Effective + f.Lasted()
-	return judge.Window{From: f.Effective, To: min(lasted, c.undisturbed(f.Asked, f, history.PlainWrite()...))}
-}
-
 // judge looks for a time without an acknowledged write to one partition while a fault lasted.
 func (c *progress) judge(f *history.Fault, p judge.Partition, states []judge.ISRAt) {
-	w, bound := c.watched(f), c.boundOf(f)
+	o, bound := c.overlapOf(f, history.PlainWrite()...), c.boundOf(f)
 	full := c.Traits().FaultsAwaitSync && c.takesWrites(p.Topic, c.Topic(p.Topic).ReplicasOf(p.Partition), f.Nodes)
 	if c.Traits().ClientsOnly {
 		full = c.owesWrites(f, p)
@@ -96,9 +89,28 @@ func (c *progress) judge(f *history.Fault, p judge.Partition, states []judge.ISR
 			full = s.Full() && c.takesWrites(p.Topic, s.ISR, f.Nodes)
 		}
 	}
-	if !full { // the ISR was not full when the fault began, or the fault left too little of it
+	for _, s := range c.stretches(o, c.failoverBound()) {
+		switch {
+		case !s.alone:
+			for _, w := range timesWith(c.hasMinISR, c.statesOf(p, o.nodes()), s.Window, s.away) {
+				c.judgeWindow(f, p, w, bound, states)
+			}
+		case full: // else standstills allows for the time in which the ISR grows
+			c.judgeWindow(f, p, s.Window, bound, states)
+		}
+	}
+	if o.others == nil || o.active.Length() <= int64(bound) {
 		return
 	}
+	for _, silence := range c.silences(o.active) {
+		if silence.Length() > int64(bound) && !c.reported(silence) {
+			c.gap(f, p, silence, bound, states, c.blameOthers(o, p, c.hasMinISR, silence, bound)...)
+		}
+	}
+}
+
+// judgeWindow judges a part of a fault in which a partition has to take writes.
+func (c *progress) judgeWindow(f *history.Fault, p judge.Partition, w judge.Window, bound time.Duration, states []judge.ISRAt) {
 	if w.To-w.From < int64(bound) {
 		c.short++
 		return
@@ -108,7 +120,7 @@ func (c *progress) judge(f *history.Fault, p judge.Partition, states []judge.ISR
 		switch took := silence.To - silence.From; {
 		case took <= int64(bound):
 			c.slowest = max(c.slowest, time.Duration(took))
-		case c.gap(f, p, silence, bound, states):
+		case c.reported(silence) || c.gap(f, p, silence, bound, states):
 			c.judged++
 			return
 		default:
@@ -157,7 +169,7 @@ func (c *progress) silences(w judge.Window) []judge.Window {
 
 // gap reports a time without a write and returns true, if clients tried to write early enough. From
 // the first refusal on, too few replicas were in sync, which excuses the rest.
-func (c *progress) gap(f *history.Fault, p judge.Partition, g judge.Window, bound time.Duration, states []judge.ISRAt) bool {
+func (c *progress) gap(f *history.Fault, p judge.Partition, g judge.Window, bound time.Duration, states []judge.ISRAt, pleas ...judge.Grounds) bool {
 	limit := g.From + int64(bound) - int64(progressSlack)
 	ops := c.from(g.From)
 	if i := slices.IndexFunc(ops, func(op write) bool { return op.refused }); i >= 0 {
@@ -167,13 +179,13 @@ func (c *progress) gap(f *history.Fault, p judge.Partition, g judge.Window, boun
 		return false
 	}
 	throttled := c.waits.Explain(p, g, bound)
-	if throttled == nil {
+	if throttled == nil && pleas == nil {
 		c.told = append(c.told, g)
 	}
 	took := time.Duration(g.To - g.From).Round(time.Millisecond)
 	facts := lateAfter(f, p, bound, g.From, g.To)
 	facts.Unfinished = !c.ackedAt(g.To)
-	pleas := slices.Concat(throttled, c.starvedOut(f, states, g.From+int64(bound)))
+	pleas = slices.Concat(pleas, throttled, c.starvedOut(f, states, g.From+int64(bound)))
 	c.late(judge.KindNoWrites, g.From, facts, f.Nodes,
 		fmt.Sprintf("%s: no write was acknowledged for %s, above %s, while %s left a majority healthy", p, took, bound, theFault(f)), []string{c.line(ops[0])}, pleas...)
 	return throttled == nil
@@ -202,7 +214,7 @@ func (c *progress) starvedOut(f *history.Fault, states []judge.ISRAt, due int64)
 func (c *progress) Finish() judge.Verdict {
 	c.sortLives()
 	hasBounds := judge.OutageBounds.In(c.Run)
-	if (hasBounds || slices.ContainsFunc(c.Faults(), c.HampersDisk)) && c.MayTrustClocks() {
+	if hasBounds || slices.ContainsFunc(c.Faults(), c.HampersDisk) {
 		var calm, all []lull
 		if hasBounds {
 			calm, all = c.lulls(true), c.lulls(false)
@@ -215,11 +227,11 @@ func (c *progress) Finish() judge.Verdict {
 				switch {
 				case c.HampersDisk(f):
 					c.underBadDisk(f, p, states)
-				case hasBounds && f.Proven() && (c.leavesMajority(f) || judge.MovesReplicas(f) && c.settled(f)):
+				case hasBounds && f.Proven() && (c.leavesMajority(f) || judge.MovesReplicas(f)):
 					c.judge(f, p, states)
 				}
 			}
-			c.standstills(p, states, calm, all)
+			c.standstills(p, calm, all)
 		}
 	}
 	c.judgeStop()
@@ -253,8 +265,6 @@ const notEnoughData = "not enough data: "
 // whyNoFault says why no lasting fault was judged, "" if one was.
 func (c *progress) whyNoFault() string {
 	switch {
-	case !c.MayTrustClocks():
-		return "a fault changed clocks: the nodes' times cannot be compared"
 	case c.judged+c.calm > 0:
 		return ""
 	case c.cut > 0:

@@ -66,7 +66,7 @@ func TestProgress(t *testing.T) {
 			s.Mute(10, 60, "i/o timeout")
 			at := s.Faults[0].Asked + 12e9
 			s.Faults = append(s.Faults, &history.Fault{ID: 2, Kind: "pause", Nodes: []int32{2}, Asked: at, Effective: at, HealAsked: at + 5e9, Healed: at + 5e9})
-		}, judge.NotApplicable, "on its own", nil},
+		}, judge.Violated, "no write was acknowledged for 20s, above 16s", []string{judge.KindNoWrites}},
 		{"an ISR that was not full before, and is too small now", func(s *judgetest.Story) {
 			s.Run.Contract.MinISR = 2
 			s.Mute(10, 60, "i/o timeout")
@@ -80,8 +80,9 @@ func TestProgress(t *testing.T) {
 			s.Event(0, &history.Stall{Nanos: 1e9}).Time = s.Faults[0].Asked + 5e9
 		}, judge.Inconclusive, "the machine stalled meanwhile", nil},
 		{"clocks made wrong", func(s *judgetest.Story) {
+			s.Mute(10, 60, "i/o timeout")
 			s.Faults = append(s.Faults, &history.Fault{ID: 2, Kind: "clock-jump", Nodes: []int32{2}})
-		}, judge.NotApplicable, "a fault changed clocks", nil},
+		}, judge.Inconclusive, "a fault changed clocks", nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := judgetest.LastingFault()
@@ -173,7 +174,7 @@ func TestStandstill(t *testing.T) {
 			s.Event(0, &history.Stall{Nanos: 1e9}).Time = s.Run.Phases[0].Start + 15e9
 		}, judge.Violated, "", []string{judge.KindStandstill}},
 		{"the harness failed", func(s *judgetest.Story) { never(s); mute(s); s.Run.HarnessError = "no more disk" }, judge.Inconclusive, "the harness failed", nil},
-		{"clocks made wrong", func(s *judgetest.Story) { never(s); mute(s); fault(s, "clock-jump", 9, 60, 2) }, judge.NotApplicable, "a fault changed clocks", nil},
+		{"clocks made wrong", func(s *judgetest.Story) { never(s); mute(s); fault(s, "clock-jump", 2, 4, 2) }, judge.Inconclusive, "a fault changed clocks", nil},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			s := judgetest.LastingFault()

@@ -49,8 +49,7 @@ var Recovery = &judge.Entry{
 // recovery measures how long a cluster takes to work again. While a fault lasts: until healthy
 // nodes lead the partitions of the faulty ones. After its end: until each record partition
 // acknowledges a write, and until each ISR is full. If a bound was missed while the machine
-// stalled, the result is inconclusive. A recovery that the next fault or the end of the run cuts
-// short is not judged.
+// stalled, the result is inconclusive. Other faults extend a bound (overlap.go).
 //
 // docs/checkers.md has the bounds of a fresh cluster. These are the reference broker's:
 //
@@ -214,24 +213,14 @@ func (c *recovery) late(kind string, from int64, facts judge.Facts, nodes []int3
 	}
 	due := from + int64(facts.Bound)
 	v := judge.Violation{Kind: kind, Time: due, Nodes: nodes, Facts: facts, Sentence: sentence, Evidence: evidence}
-	c.Suspect(judge.Anomaly{Violation: v, During: judge.Window{From: from, To: due}}.Plead(pleas...))
+	c.Suspect(judge.Anomaly{Violation: v, During: judge.Window{From: from, To: due}}.Plead(pleas...).Plead(c.changedClocks()...))
 }
 
 // outage reports whether a fault separates whole nodes from the others, in a way that failover can
 // judge.
-func outage(f *history.Fault) bool { return slices.Contains(chaos.Simple(), f.Kind) }
-
-// settled reports whether no other fault was active within a failover's time before a fault. The
-// bound is for a cluster that works, not for one that is still recovering. On a cluster that Soak
-// did not start, a fault ends when all replicas are in sync. A metadata log shows when they are.
-func (c *recovery) settled(before *history.Fault) bool {
-	from := before.Asked - int64(c.failoverBound())
-	if t := c.Traits(); t.FaultsAwaitSync || t.MetadataLog && allInSync(c.Shared, before.Asked) {
-		from = before.Asked
-	}
-	return !slices.ContainsFunc(withoutMoves(c.ClusterFaults()), func(f *history.Fault) bool {
-		return f != before && f.Asked != 0 && f.Asked <= before.Asked && (f.Healed == 0 || f.Healed > from)
-	})
+func outage(f *history.Fault) bool {
+	kinds := []string{chaos.Kill, chaos.Stop, chaos.PowerLoss, chaos.DiskLoss, chaos.Pause, chaos.Partition}
+	return slices.Contains(kinds, f.Kind) && len(f.Nodes) > 0
 }
 
 // splitVotes counts the elections without a winner that began in a window. These are terms with a
@@ -248,11 +237,11 @@ func (c *recovery) splitVotes(from, to int64) int {
 }
 
 // withElections adds to a bound the time for raft elections without a winner that began within it.
-// The longer bound may include more of them.
-func (c *recovery) withElections(f *history.Fault, bound time.Duration) time.Duration {
+// The longer bound may include more of them. They count from since, and the bound begins at from.
+func (c *recovery) withElections(since, from int64, bound time.Duration) time.Duration {
 	for splits := 0; ; {
 		longer := bound + time.Duration(splits)*judge.RaftElections
-		n := c.splitVotes(f.Asked, f.Effective+int64(longer))
+		n := c.splitVotes(since, from+int64(longer))
 		if n == splits {
 			return longer
 		}
@@ -282,7 +271,7 @@ func (c *recovery) shrunkTo(f *history.Fault, p judge.Partition, view *history.P
 // failover judges the partitions that lost their leader to a lasting fault.
 func (c *recovery) failover(f *history.Fault, p judge.Partition, replicas []int32) {
 	bound := c.failoverBound()
-	if f.Lasted() < int64(bound) || !c.leavesMajority(f) || c.undisturbed(f.Asked, f) < f.Effective+int64(bound) {
+	if f.Lasted() < int64(bound) || !c.leavesMajority(f) {
 		return
 	}
 	var last *leading
@@ -309,18 +298,19 @@ func (c *recovery) failover(f *history.Fault, p judge.Partition, replicas []int3
 			took = e.time
 		}
 	}
-	bound = c.withElections(f, bound)
-	if (took < 0 || took > f.Effective+int64(bound)) && (f.Lasted() < int64(bound) || c.undisturbed(f.Asked, f) < f.Effective+int64(bound)) {
-		return
-	}
-	c.judged++
-	c.failovers++
-	if took >= 0 && took <= f.Effective+int64(bound) {
+	o, plain := c.overlapOf(f), int64(c.withElections(f.Asked, f.Effective, bound))
+	if took >= 0 && took <= f.Effective+plain {
 		c.slowFailover = max(c.slowFailover, time.Duration(took-f.Effective))
+		c.countFailover(nil)
 		return
 	}
+	if o.active.Length() < plain {
+		return
+	}
+	bound, pleas := c.extendFailover(o, p, bound, took)
+	c.countFailover(pleas)
 	c.late(judge.KindFailoverLate, f.Effective, lateAfter(f, p, bound, f.Effective, took), []int32{led.Node},
-		fmt.Sprintf("%s: no healthy node of %s took over from n%d within %s of %s", p, judge.NodeNames(replicas), led.Node, bound, theFault(f)), []string{judge.EventLine(led)})
+		fmt.Sprintf("%s: no healthy node of %s took over from n%d within %s of %s", p, judge.NodeNames(replicas), led.Node, bound, theFault(f)), []string{judge.EventLine(led)}, pleas...)
 }
 
 // firstWrite judges how soon a write is acknowledged after the end of a fault. If no client tried
@@ -349,23 +339,28 @@ func (c *recovery) firstWrite(f *history.Fault, p judge.Partition) {
 		}
 		inVain = inVain || op.inVain(limit-int64(judge.ClientSlack/2), limit)
 	}
-	late := func(shown *write, pleas ...judge.Grounds) {
-		c.late(judge.KindWriteLate, f.Healed, lateAfter(f, p, bound, f.Healed, c.nextAck(f.Healed)), nil,
-			fmt.Sprintf("%s: no write was acknowledged within %s after the end of %s", p, bound, theFault(f)), []string{c.line(*shown)}, pleas...)
-	}
 	switch {
 	case first != nil && first.complete <= limit:
 		c.judged++
 		c.slowW = max(c.slowW, time.Duration(first.complete-f.Healed))
 		if first.complete > f.Healed+int64(bound) {
-			late(first, c.waits.Explain(p, judge.Window{From: f.Healed, To: first.complete}, bound)...)
+			c.writeLate(f, p, bound, first, c.waits.Explain(p, judge.Window{From: f.Healed, To: first.complete}, bound)...)
 		}
-	case until < limit || tried == nil || !inVain:
+	case until < limit:
+		c.cut++
+		c.writeAcrossFaults(f, p, bound)
+	case tried == nil || !inVain:
 		c.cut++
 	default:
 		c.judged++
-		late(tried)
+		c.writeLate(f, p, bound, tried)
 	}
+}
+
+// writeLate reports that no write was acknowledged in time after a fault.
+func (c *recovery) writeLate(f *history.Fault, p judge.Partition, bound time.Duration, shown *write, pleas ...judge.Grounds) {
+	c.late(judge.KindWriteLate, f.Healed, lateAfter(f, p, bound, f.Healed, c.nextAck(f.Healed)), nil,
+		fmt.Sprintf("%s: no write was acknowledged within %s after the end of %s", p, bound, theFault(f)), []string{c.line(*shown)}, pleas...)
 }
 
 // inVain reports whether a write was under way between two times, and neither was acknowledged by the
@@ -423,6 +418,26 @@ func (c *recovery) fullISR(f *history.Fault, p judge.Partition, states []judge.I
 	}
 }
 
+// firstWrites judges only what clients have timed. It is for runs in which the nodes' times are wrong.
+func (c *recovery) firstWrites() {
+	for p := range c.Partitions() {
+		c.load(p)
+		for _, f := range c.WriteFaults() {
+			if f.Proven() && f.Healed != 0 {
+				c.firstWrite(f, p)
+			}
+		}
+	}
+}
+
+// changedClocks has grounds if a simulated fault of clocks may have delayed the nodes' timers.
+func (c *recovery) changedClocks() []judge.Grounds {
+	if c.MayTrustClocks() {
+		return nil
+	}
+	return []judge.Grounds{{Excuse: judge.ExcuseClocks, Place: "the cluster", Why: "a fault changed clocks, which may have delayed the nodes"}}
+}
+
 func (c *recovery) Finish() judge.Verdict {
 	var healed int64
 	for _, f := range c.WriteFaults() {
@@ -439,6 +454,7 @@ func (c *recovery) Finish() judge.Verdict {
 			states, isrs := c.Timeline().Log(p), c.boundISRs(p)
 			c.noteLeaders(repairs)
 			slow = append(slow, c.slowWrites(p, states)...)
+			violations := c.Totals.Violations
 			for _, f := range c.WriteFaults() {
 				if !f.Proven() || c.explained(f, idle[p]) {
 					continue
@@ -458,12 +474,19 @@ func (c *recovery) Finish() judge.Verdict {
 					}
 				}
 			}
+			if !c.Traits().MetadataLog && idle[p] == nil && c.Totals.Violations == violations {
+				c.leftOut(p, isrs)
+			}
 		}
 		c.lateAnswers(slow)
+	} else {
+		c.firstWrites()
 	}
 	if c.Traits().MetadataLog {
 		c.sortLives()
-		c.leftOut()
+		for p, states := range c.Timeline().Logs() {
+			c.leftOut(p, states)
+		}
 		c.reassignments()
 		c.resignations()
 	}

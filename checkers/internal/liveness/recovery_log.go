@@ -17,56 +17,58 @@ func (c *recovery) loggedFailover(f *history.Fault, p judge.Partition, states []
 	if !c.leavesMajority(f) || before == nil || !slices.Contains(f.Nodes, before.Leader) || !before.Survives(f) {
 		return
 	}
-	bound := c.failoverBound()
-	limit, alone := f.Effective+int64(bound), c.calmBut(f).Ignoring(judge.MovesReplicas).Sending(history.PlainWrite()...).Lasts(f.Asked, c.LoadEnd())
+	o, bound := c.overlapOf(f, history.PlainWrite()...), c.failoverBound()
+	limit := f.Effective + int64(bound)
 	// A leader that is cut off from its followers may shrink the ISR to itself.
 	heirless := slices.ContainsFunc(after, func(s judge.ISRAt) bool {
 		return s.Time <= limit && s.Leader == before.Leader && !s.Survives(f)
 	})
-	switch took, found := c.takenOver(f, after, min(limit, alone, cmp.Or(f.Healed, limit))); {
-	case found:
+	switch took := c.takenOver(f, after); {
+	case took != 0 && took <= min(limit, cmp.Or(f.Healed, limit)):
 		c.slowFailover = max(c.slowFailover, time.Duration(took-f.Effective))
+		c.countFailover(nil)
 	case heirless:
-		return
-	case f.Lasted() < int64(bound) || alone < limit:
+	case o.active.To < limit:
 		c.cut++
-		return
 	default:
-		took, _ = c.takenOver(f, after, alone)
+		bound, pleas := c.extendFailover(o, p, bound, took)
+		c.countFailover(pleas)
 		c.late(judge.KindFailoverLate, f.Effective, lateAfter(f, p, bound, f.Effective, took), []int32{before.Leader},
 			fmt.Sprintf("%s: no healthy node of %s took over from %s within %s of %s", p, judge.NodeNames(before.ISR), judge.NodeName(before.Leader), bound, theFault(f)),
-			[]string{judge.EventLine(c.Entries().First(before.Index))})
+			[]string{judge.EventLine(c.Entries().First(before.Index))}, pleas...)
 	}
-	c.judged++
-	c.failovers++
 }
 
-// takenOver finds when a healthy node led, up to a limit. An entry bears the time at which Soak
+// takenOver finds when a healthy node led, 0 if never. An entry bears the time at which Soak
 // read it, which is seconds late if the fault hit the controller. So a write that a healthy node
 // acknowledged counts as well.
-func (c *recovery) takenOver(f *history.Fault, after []judge.ISRAt, limit int64) (at int64, found bool) {
+func (c *recovery) takenOver(f *history.Fault, after []judge.ISRAt) (at int64) {
 	healthy := func(id int32) bool { return c.Run.IsNode(id) && !slices.Contains(f.Nodes, id) }
-	for _, s := range after {
-		if s.Time <= limit && healthy(s.Leader) {
-			return s.Time, true
-		}
+	if i := slices.IndexFunc(after, func(s judge.ISRAt) bool { return healthy(s.Leader) }); i >= 0 {
+		at = after[i].Time
 	}
 	for _, w := range c.from(f.Effective) {
-		if w.ok && w.complete <= limit && healthy(c.sent.At(int(w.i)).Node) {
-			return w.complete, true
+		if at != 0 && w.invoke > at {
+			break
+		}
+		isEarlier := at == 0 || w.complete < at
+		if w.ok && isEarlier && healthy(c.sent.At(int(w.i)).Node) {
+			at = w.complete
 		}
 	}
-	return 0, false
+	return at
 }
 
-// leavesMajority reports whether a fault takes a minority of brokers away from a settled cluster.
-// In a run that does not count its dedicated controllers, nobody may be left to elect without one.
+// leavesMajority reports whether a fault takes a minority of brokers away.
 func (c *recovery) leavesMajority(f *history.Fault) bool {
-	if !outage(f) || len(f.Nodes) == 0 || !c.Run.Spares(f.Nodes) {
-		return false
-	}
-	withController := c.Traits().DedicatedControllers && c.Run.Controllers() == 0 && len(f.Nodes) > 1 && int(slices.Max(f.Nodes)) > c.Run.Nodes
-	return !withController && c.settled(f)
+	return outage(f) && c.sparesMajority(f.Nodes)
+}
+
+// sparesMajority reports whether the cluster can elect leaders without some nodes. In a run that
+// does not count its dedicated controllers, nobody may be left to elect without one.
+func (c *recovery) sparesMajority(away []int32) bool {
+	withController := c.Traits().DedicatedControllers && c.Run.Controllers() == 0 && len(away) > 1 && int(slices.Max(away)) > c.Run.Nodes
+	return c.Run.Spares(away) && !withController
 }
 
 // splitAt returns a partition's state at an instant, nil if it had none, and its later states.

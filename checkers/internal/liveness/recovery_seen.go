@@ -51,36 +51,43 @@ func (c *recovery) owesWrites(f *history.Fault, p judge.Partition) bool {
 // healthy node is named as its leader, or a write is acknowledged that began during the fault.
 // Behind a gateway any partition may have been the node's, and only writes show its return.
 func (c *recovery) seenFailover(f *history.Fault, p judge.Partition) {
-	if !c.leavesMajority(f) || !c.owesWrites(f, p) {
+	last, later := c.namedAt(p, f.Asked)
+	if !c.leavesMajority(f) || last == nil {
 		return
 	}
-	last, later := c.namedAt(p, f.Asked)
-	leader, bound := last.Body.(*history.PartitionSeen).Leader, c.failoverBound()+askedWithin
+	before := state.Polled(last.Body.(*history.PartitionSeen), last.Time).AsListed()
+	if before.Leader < 0 || !c.hasHeir(before, f.Nodes) {
+		return
+	}
+	leader, bound := before.Leader, c.failoverBound()+askedWithin
 	if c.Traits().OneAddress {
 		bound = c.writeBound()
 	} else if !slices.Contains(f.Nodes, leader) {
 		return
 	}
-	limit := f.Effective + int64(bound)
-	until := min(c.undisturbed(f.Asked, f, history.PlainWrite()...), f.Effective+f.Lasted())
+	o, limit := c.overlapOf(f, history.PlainWrite()...), f.Effective+int64(bound)
 	back, tried := c.servedAgain(f, later)
-	switch {
-	case back != 0 && back <= min(limit, until):
+	if back != 0 && back <= min(limit, o.active.To) {
 		c.slowFailover = max(c.slowFailover, time.Duration(back-f.Effective))
-	case until < limit || c.Traits().OneAddress && (tried == nil || tried.invoke > limit-int64(judge.ClientSlack)):
+		c.countFailover(nil)
+		return
+	}
+	triedInTime := tried != nil && tried.invoke <= limit-int64(judge.ClientSlack)
+	if o.active.To < limit || (c.Traits().OneAddress && !triedInTime) {
 		c.cut++
 		return
-	case c.Traits().OneAddress:
-		c.late(judge.KindWriteLate, f.Effective, lateAfter(f, p, bound, f.Effective, back), f.Nodes,
-			fmt.Sprintf("%s: no write was acknowledged within %s of %s", p, bound, theFault(f)),
-			[]string{c.line(*tried)}, c.waits.Explain(p, judge.Window{From: f.Effective, To: cmp.Or(back, until)}, bound)...)
-	default:
-		c.late(judge.KindFailoverLate, f.Effective, lateAfter(f, p, bound, f.Effective, back), []int32{leader},
-			fmt.Sprintf("%s: no healthy node took over from %s within %s of %s, and no write was acknowledged", p, judge.NodeName(leader), bound, theFault(f)),
-			[]string{judge.EventLine(last)})
 	}
-	c.judged++
-	c.failovers++
+	bound, pleas := c.extendFailover(o, p, bound, back)
+	c.countFailover(pleas)
+	if c.Traits().OneAddress {
+		pleas = append(pleas, c.waits.Explain(p, judge.Window{From: f.Effective, To: cmp.Or(back, o.active.To)}, bound)...)
+		c.late(judge.KindWriteLate, f.Effective, lateAfter(f, p, bound, f.Effective, back), f.Nodes,
+			fmt.Sprintf("%s: no write was acknowledged within %s of %s", p, bound, theFault(f)), []string{c.line(*tried)}, pleas...)
+		return
+	}
+	c.late(judge.KindFailoverLate, f.Effective, lateAfter(f, p, bound, f.Effective, back), []int32{leader},
+		fmt.Sprintf("%s: no healthy node took over from %s within %s of %s, and no write was acknowledged", p, judge.NodeName(leader), bound, theFault(f)),
+		[]string{judge.EventLine(last)}, pleas...)
 }
 
 // servedAgain is when clients first saw that a partition does without the nodes of a fault, 0 if

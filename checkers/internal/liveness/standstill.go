@@ -113,25 +113,17 @@ func (c *progress) lull(w judge.Window) (lull, bool) {
 	return l, len(l.faults) > 0 && c.Run.Spares(l.broken)
 }
 
-// InSync reports whether the ISR has enough healthy members during the whole lull. The members at
-// the beginning are all there are: no other replica may be elected.
-func (c *progress) inSync(l lull, states []judge.ISRAt) bool {
-	known := false
-	enough := func(s judge.ISRAt) bool { return c.takesWrites(s.Topic, s.ISR, l.broken) }
-	for i, s := range states {
-		switch {
-		case s.Time > l.To:
-		case s.Time > l.From:
-			if !enough(s) {
-				return false
-			}
-		case i+1 == len(states) || states[i+1].Time > l.From: // the state at the beginning of the lull
-			if known = true; !enough(s) {
-				return false
+// inSync are the parts of lulls in which a partition's ISR has enough healthy members, if they
+// outlast the bound.
+func (c *progress) inSync(p judge.Partition, lulls []lull) (parts []lull) {
+	for _, l := range lulls {
+		for _, w := range timesWith(c.hasMinISR, c.statesOf(p, c.Run.NodeIDs()), l.Window, l.broken) {
+			if w.Length() > int64(c.standstillBound()) {
+				parts = append(parts, lull{Window: w, broken: l.broken, faults: l.faults})
 			}
 		}
 	}
-	return known
+	return parts
 }
 
 // served is the result of a lull for one partition.
@@ -193,11 +185,9 @@ func (c *progress) triedIn(w judge.Window) (rest judge.Window, first *write) {
 
 // standstills judges a partition in all lulls. If a bound is missed only when time with stalls
 // counts, the result is inconclusive.
-func (c *progress) standstills(p judge.Partition, states []judge.ISRAt, calm, all []lull) {
+func (c *progress) standstills(p judge.Partition, calm, all []lull) {
+	calm, all = c.inSync(p, calm), c.inSync(p, all)
 	for _, l := range calm {
-		if !c.inSync(l, states) {
-			continue
-		}
 		switch gap, tried, result := c.standstill(p, l); result {
 		case notJudged:
 			c.cut++
@@ -213,7 +203,7 @@ func (c *progress) standstills(p judge.Partition, states []judge.ISRAt, calm, al
 		}
 	}
 	for _, l := range all {
-		if !c.inSync(l, states) || slices.ContainsFunc(calm, func(x lull) bool { return x.Window == l.Window }) {
+		if slices.ContainsFunc(calm, func(x lull) bool { return x.Window == l.Window }) {
 			continue
 		}
 		if gap, tried, result := c.standstill(p, l); result == stoodStill && !c.reported(gap) && c.Stalled(gap.From, gap.To) != nil {
@@ -229,7 +219,7 @@ func (c *progress) stoodStill(p judge.Partition, l lull, gap judge.Window, tried
 	facts := judge.About(p).Missed(bound, gap.To-gap.From)
 	facts.Unfinished = !c.ackedAt(gap.To)
 	v := judge.Violation{Kind: judge.KindStandstill, Time: gap.From + int64(bound), Nodes: l.broken, Facts: facts, Sentence: c.stillness(p, l, gap), Evidence: []string{c.line(*tried)}}
-	c.Suspect(judge.Anomaly{Violation: v, During: during}.Plead(c.waits.Explain(p, gap, bound)...))
+	c.Suspect(judge.Anomaly{Violation: v, During: during}.Plead(c.waits.Explain(p, gap, bound)...).Plead(c.changedClocks()...))
 }
 
 // reported reports whether a time without a write was already reported for a single fault
