@@ -81,6 +81,7 @@ const (
 	FirstTopicOnly
 	SequenceWhenDurable
 	PeerSendBlocks
+	NoElectionAfterHandover
 	ReadWithoutBarrier
 )
 
@@ -788,6 +789,14 @@ var Catalogue = []Entry{
 		Symptom:   "the healthy majority serves nobody until that node is back",
 		Checkers:  []string{"recovery", "progress"},
 		RealOnly:  true,
+	},
+	{
+		Bug: NoElectionAfterHandover, Name: "no-election-after-handover",
+		Source:    "derived: a guard against flapping leaders that never expires",
+		Mechanism: "if a broker dies within 2 s of being handed a partition, the controller elects nobody else",
+		Trigger:   "a node gets a partition, and is killed, paused or cut off a moment later",
+		Symptom:   "the partition has no working leader until that node is back",
+		Checkers:  []string{"recovery", "progress"},
 	},
 	{
 		Bug: ReadWithoutBarrier, Name: "read-without-barrier",

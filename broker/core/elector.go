@@ -2,6 +2,7 @@ package core
 
 import (
 	"slices"
+	"time"
 
 	"soak/broker/bugs"
 	"soak/broker/meta"
@@ -23,6 +24,7 @@ type elector struct {
 	stuck     map[PartitionID]int32 // partition epochs in which a planned change was called off: the next is made at once
 	replacing int                   // handovers to eligible replicas that are under way; elections wait for them
 	acted     bool                  // something was proposed since the last interval check
+	handedAt  map[PartitionID]int64 // when each leader was elected; only with bugs.NoElectionAfterHandover
 }
 
 // rebalanceAfter is the number of quiet interval checks after which leaderships go back to the preferred replicas.
@@ -32,6 +34,7 @@ func (n *Node) initElector() {
 	n.elector.under = map[PartitionID]bool{}
 	n.elector.shrink = map[PartitionID]bool{}
 	n.elector.stuck = map[PartitionID]int32{}
+	n.elector.handedAt = map[PartitionID]int64{}
 	n.armElector()
 }
 
@@ -168,6 +171,10 @@ func (n *Node) checkPartition(at meta.Place, p *meta.Partition, cause string) bo
 		}
 		return false
 	}
+	if n.cfg.Bugs.Has(bugs.NoElectionAfterHandover) && n.diedAfterHandover(at.ID(), p.Leader) {
+		n.bugHit(bugs.NoElectionAfterHandover)
+		return false
+	}
 	why := "elect"
 	if cause != history.CauseInterval {
 		why = cause
@@ -188,6 +195,17 @@ func (n *Node) checkPartition(at meta.Place, p *meta.Partition, cause string) bo
 	}
 	n.setLeader(at, leader, isr, ctlInfo{cause: why}, ignored)
 	return true
+}
+
+// diedAfterHandover reports whether a leader was last heard within 2 s of its election.
+func (n *Node) diedAfterHandover(id PartitionID, leader int32) bool {
+	const window = 2 * time.Second
+	handedAt, wasHanded := n.elector.handedAt[id]
+	if !wasHanded || leader == meta.NoLeader {
+		return false
+	}
+	session := n.sessionOf(leader)
+	return !session.leaving && session.heard-handedAt < int64(window)
 }
 
 // preference is the order in which replicas are asked to lead.
@@ -247,6 +265,9 @@ func (n *Node) controllerShrink(at meta.Place, p *meta.Partition, live []int32, 
 func (n *Node) electorApplied(cmd *meta.Command) {
 	if s, ok := cmd.Do.(*meta.SetLeader); ok {
 		delete(n.elector.under, s.PartitionID)
+		if n.cfg.Bugs.Has(bugs.NoElectionAfterHandover) {
+			n.elector.handedAt[s.PartitionID] = n.now
+		}
 	}
 }
 
