@@ -57,7 +57,7 @@ const (
 	Improved   Status = "improved"   // better, by more than the threshold, and not by chance
 	Regression Status = "regression" // worse, by more than the threshold, and not by chance
 	Shown      Status = "shown"      // not judged: neither direction is better, or too few values by the measure's nature
-	Undecided  Status = "undecided"  // worse by more than the threshold, but with too few samples to tell it from chance
+	Undecided  Status = "undecided"  // worse by more than the threshold, but too few samples show it to tell it from chance
 	Missing    Status = "missing"    // one side, or both, lack what such runs should have
 	Apart      Status = "not-applicable"
 )
@@ -73,6 +73,7 @@ type Row struct {
 	Why     string // of statuses that need words
 
 	beyond    bool    // the value has changed by more than the threshold
+	leap      string  // the worst values of both sides, if the measure has leapt (leaps.go)
 	corrected float64 // p after Holm's correction
 	least     float64 // the smallest p that so few samples could give at all, corrected in the same way
 }
@@ -164,6 +165,7 @@ func newRow(d measure.Definition, old, now []*Run) Row {
 			row.Test = &t
 		}
 		row.Change = change(row.Old.Value, row.New.Value)
+		row.leap = leap(d, old, now)
 	case row.Old.Apart && row.New.Apart:
 		row.Status, row.Why = Apart, row.New.Why
 	case d.Better == measure.Neither && (row.Old.Apart || row.New.Apart): // it is shown, not judged: runs of before it was measured are as good
@@ -179,11 +181,14 @@ func newRow(d measure.Definition, old, now []*Run) Row {
 }
 
 // side is the median of a measure over a side's runs, and its samples: of all runs together, or, where it has none, a value a run. A measure
-// that one run lacks is lacking: the others do not speak for it.
+// that one run lacks is lacking: the others do not speak for it. A run that cannot have it is left out.
 func side(d measure.Definition, runs []*Run) (measure.Value, []float64) {
 	var values, samples []float64
 	for _, r := range runs {
 		v := r.Measures.Value(d.Name)
+		if v.Apart && worstRun(d, runs) != nil {
+			continue
+		}
 		if !v.Known {
 			if len(runs) > 1 {
 				v.Why = r.Run.ID + ": " + v.Why
@@ -221,17 +226,20 @@ func (r *Row) decide(threshold float64) {
 	}
 	differs := r.Test != nil && r.corrected < significance
 	weak := r.Test == nil || r.least >= significance // not even two sides that overlap nowhere could be told apart
+	regressed := !weak && differs && worse > threshold && r.towards(worse)
 	switch {
 	case r.Measure.Better == measure.Neither:
 		r.Status = Shown
+	case regressed:
+		r.Status = Regression
+	case r.leap != "":
+		r.Status, r.Why = Undecided, "much worse in the worst run, but too few samples show it"
 	case weak && r.Measure.Sample == "":
 		r.Status, r.Why = Shown, "one value a run: only sets of runs can be tested"
 	case weak && worse > threshold:
 		r.Status, r.Why = Undecided, "too few samples for a test"
 	case weak:
 		r.Status = Same
-	case differs && worse > threshold && r.towards(worse):
-		r.Status = Regression
 	case differs && -worse > threshold && r.towards(worse):
 		r.Status = Improved
 	default:

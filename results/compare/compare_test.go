@@ -26,6 +26,7 @@ type shape struct {
 	noMemory bool
 	runner   int64 // its memory; 0: it does not tell
 	seconds  int
+	outage   int64 // seconds without a write, from second 10 on
 	change   func(*history.Run)
 	verdict  []checkers.Verdict
 }
@@ -54,6 +55,9 @@ func (s shape) make(t *testing.T, parent string) *Run {
 	r := rand.New(rand.NewPCG(s.seed, 1))
 	for i := range int64(s.seconds * 10) {
 		at := from + i*second/10
+		if i >= 100 && i < 100+10*s.outage {
+			continue
+		}
 		rec.Operation(&history.Operation{ID: fmt.Sprint(i), Invoke: at, Complete: at + int64(float64(s.latency)*(1+r.Float64())), Outcome: history.OK,
 			Produce: &history.ProduceOp{Topic: "orders", Producer: 1, FirstSeq: uint64(i), Count: 1, Offsets: []int64{i}, Acks: -1}})
 	}
@@ -138,6 +142,10 @@ func TestCompare(t *testing.T) {
 		{name: "a disk that was probed before", old: with(func(s *shape) { s.disk = 4e5 }), now: usual, want: Fine, status: map[string]Status{measure.DiskSyncMax: Apart}},
 		{name: "too short to tell", old: usual, now: with(func(s *shape) { s.latency, s.seconds = 3*time.Millisecond, 10 }), want: Inconclusive,
 			status: map[string]Status{measure.LatencyP50: Undecided}, sentence: "undecided"},
+		{name: "an outage triples and grows by 5 s", old: with(func(s *shape) { s.outage = 2 }), now: with(func(s *shape) { s.outage = 8 }), want: Inconclusive,
+			status: map[string]Status{measure.LongestOutage: Undecided}, sentence: "longest_outage 2.10 s → 8.10 s"},
+		{name: "an outage only triples", old: usual, now: with(func(s *shape) { s.outage = 4 }), want: Fine},
+		{name: "an outage only grows by 5 s", old: with(func(s *shape) { s.outage = 4 }), now: with(func(s *shape) { s.outage = 10 }), want: Fine},
 		{name: "violated now", old: usual, now: with(func(s *shape) { s.verdict = crashed("kill") }), want: Worse, sentence: "new: panic"},
 		{name: "violated before", old: with(func(s *shape) { s.verdict = crashed("kill") }), now: usual, want: Fine, sentence: "no regression"},
 		{name: "violated as before", old: with(func(s *shape) { s.verdict = crashed("kill") }), now: with(func(s *shape) { s.verdict = crashed("kill") }), want: Fine, sentence: "no regression"},
@@ -188,6 +196,40 @@ func TestSets(t *testing.T) {
 	now[5].Measures = with(func(s *shape) { s.noMemory = true }).make(t, dir).Measures
 	if r := Compare(old, now, Options{}); r.Count(Missing) != 5 {
 		t.Errorf("one run of a set lacks its memory, and %d measures are missing", r.Count(Missing))
+	}
+}
+
+func TestOneBadRunOfASetIsNotHidden(t *testing.T) {
+	dir := t.TempDir()
+	good, bad := usual.make(t, dir), with(func(s *shape) { s.outage = 8 }).make(t, dir)
+	old := slices.Repeat([]*Run{good}, 8)
+	if r := Compare(old, append(slices.Clone(old), bad), Options{Threshold: DefaultThreshold}); r.Outcome() != Inconclusive {
+		t.Error(r.Sentence())
+	}
+}
+
+func TestARunThatCannotHaveAMeasureDoesNotHideIt(t *testing.T) {
+	dir := t.TempDir()
+	simulated := with(func(s *shape) { s.noMemory, s.change = true, func(r *history.Run) { r.Driver = "sim" } }).make(t, dir)
+	old, now := usual.make(t, dir), with(func(s *shape) { s.memory = 150 << 20 }).make(t, dir)
+	if r := Compare([]*Run{simulated, old}, []*Run{simulated, now}, Options{Threshold: DefaultThreshold}); r.Outcome() != Worse {
+		t.Error(r.Sentence())
+	}
+}
+
+func TestAFailureThatShowsMoreOftenIsWorse(t *testing.T) {
+	ofTen := func(failed int) []*checkers.Report {
+		violated := slices.Repeat([]*checkers.Report{{Verdicts: crashed("kill")}}, failed)
+		return append(violated, slices.Repeat([]*checkers.Report{{}}, 10-failed)...)
+	}
+	for _, c := range []struct {
+		before, after int
+		want          Outcome
+	}{{1, 9, Worse}, {1, 3, Fine}, {9, 1, Fine}} {
+		v := Verdicts{Findings: Findings(ofTen(c.before), ofTen(c.after))}
+		if v.outcome() != c.want {
+			t.Errorf("%d, then %d of 10 runs: outcome %d, want %d", c.before, c.after, v.outcome(), c.want)
+		}
 	}
 }
 

@@ -16,8 +16,9 @@
 //	outcome      fine, inconclusive or worse; with sentence, exit and threshold
 //	old, new     runs (folders), verdicts (how many of each)
 //	differences  what, old, new
-//	findings     failure, checker, kind, place, status, old and new (runs), sentence, graver. A row
-//	             for each failure comes first. Its other signatures follow, marked further
+//	findings     failure, checker, kind, place, status, old and new (runs), sentence, graver,
+//	             more_often. A row for each failure comes first. Its other signatures follow,
+//	             marked further
 //	checkers     changed outcomes: checker, old, new, reason
 //	coverage     name, old, new (-1: not counted), needed
 //	logs         compared (both sides have logs), notes, and new: level, pattern, exception,

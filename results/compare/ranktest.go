@@ -36,6 +36,13 @@ func rankTest(first, second []float64) RankTest {
 	return r
 }
 
+// chanceOfRise is Fisher's exact test: how often chance alone puts so many of all failed runs on the
+// new side.
+func chanceOfRise(oldFailed, oldRuns, newFailed, newRuns int) float64 {
+	failedAmongNew := stats.HypergeometicDist{N: oldRuns + newRuns, K: oldFailed + newFailed, Draws: newRuns}
+	return 1 - failedAmongNew.CDF(float64(newFailed-1))
+}
+
 // leastP is the smallest p that samples of these sizes can give: that of the two arrangements in
 // which they overlap nowhere.
 func leastP(n1, n2 int) float64 { return min(1, 2/mathx.Choose(n1+n2, n1)) }

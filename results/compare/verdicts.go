@@ -38,6 +38,8 @@ type FindingChange struct {
 	Sentence string        `json:"sentence"`
 	// Graver says that an ongoing failure now loses or falsifies data, as it did not before.
 	Graver bool `json:"graver,omitempty"`
+	// MoreOften says that an ongoing failure shows in a larger share of the runs, and not by chance.
+	MoreOften bool `json:"more_often,omitempty"`
 	// Further marks a row of [Signatures] that is one more signature of a failure.
 	Further bool `json:"further,omitempty"`
 
@@ -160,6 +162,7 @@ func Findings(earlier, later []*checkers.Report) []FindingChange {
 		case f.New > 0 && f.Old > 0:
 			f.Status = Ongoing
 			f.Graver = f.harm[1] > max(f.harm[0], checkers.HarmCrash) || f.lost[0] == 0 && f.lost[1] > 0
+			f.MoreOften = chanceOfRise(f.Old, len(earlier), f.New, len(later)) < significance/float64(len(out))
 		case f.New > 0:
 			f.Status = New
 		case clean > 0 && clean == len(later) && (f.Old == tries || clean >= results.CleanRunsNeeded(f.Old, tries)):
@@ -232,7 +235,7 @@ func coverage(old, now []*Run) []CoverageChange {
 // proved too little is inconclusive.
 func (v *Verdicts) outcome() Outcome {
 	for _, f := range v.Findings {
-		if f.Status == New || f.Graver {
+		if f.Status == New || f.Graver || f.MoreOften {
 			return Worse
 		}
 	}

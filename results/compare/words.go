@@ -98,6 +98,8 @@ func (r *Result) Sentence() string {
 			parts = append(parts, "new: "+f.Failure)
 		} else if f.Graver {
 			parts = append(parts, f.Failure+" does more harm: "+f.harm[1].String())
+		} else if f.MoreOften {
+			parts = append(parts, fmt.Sprintf("%s shows more often: in %d of %d runs, up from %d of %d", f.Failure, f.New, len(r.New), f.Old, len(r.Old)))
 		}
 	}
 	if r.Verdicts.New["violated"] > 0 && r.Verdicts.Old["violated"] == 0 && len(parts) == 0 {
@@ -114,6 +116,11 @@ func (r *Result) Sentence() string {
 		}
 		if n := r.Count(Undecided); n > 0 {
 			why = append(why, words.Plural(int64(n), "measure")+" undecided")
+		}
+		for i := range r.Rows {
+			if row := &r.Rows[i]; row.leap != "" {
+				why = append(why, row.Measure.Name+" "+row.leap)
+			}
 		}
 		if w := r.Verdicts.New; w["inconclusive"]+w["harness-failed"]+w["not-judged"] > 0 {
 			why = append(why, "the new side is "+Words(w))
