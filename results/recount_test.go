@@ -134,6 +134,13 @@ func TestTheVerdictsFiguresAreThoseOfTheHistory(t *testing.T) {
 			if got := m.Value(measure.LongestOutage).Value; math.Abs(got*1e9-float64(n.outage)) > 1e3 {
 				t.Errorf("the measure is %v s, and the recount %d ns", got, n.outage)
 			}
+			if slowest := m.Value(measure.RecoveryMax); slowest.Known {
+				cell := ">" + words.Length(int64(math.Round(slowest.Value*1e9))) + "<"
+				_, section, _ := strings.Cut(readAll(t, filepath.Join(dir, ReportFile)), "time to recover")
+				if table, _, _ := strings.Cut(section, "</table>"); !strings.Contains(table, cell) {
+					t.Errorf("recovery_max is %s, and the page has %s", cell, table)
+				}
+			}
 		})
 	}
 }

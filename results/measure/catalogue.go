@@ -108,7 +108,7 @@ var catalogue = []Definition{
 	{FaultLatencyP99, Seconds, Lower, "the same, 99th percentile", window},
 	{FaultLatencyMax, Seconds, Lower, "the same, the slowest", window},
 	{LongestOutage, Seconds, Lower, "longest time in the load that one record partition went without an acknowledgement, without idle topics", ""},
-	{RecoveryMedian, Seconds, Lower, "median time from a fault's end until every record partition acknowledges a write", fault},
+	{RecoveryMedian, Seconds, Lower, "median time from a fault's end until every record partition acknowledges a new write", fault},
 	{RecoveryMax, Seconds, Lower, "the same, the slowest fault", ""},
 	{MetadataPerSecond, OpsPerSec, Higher, "metadata operations completed during the load, per second of it", window},
 	{MetadataErrors, Share, Lower, "share of the load's metadata operations that failed or have an unknown outcome", window},

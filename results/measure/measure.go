@@ -212,25 +212,26 @@ func (r *reading) recoveries(m *Measures, noFaults bool) {
 			partitions += int(t.Partitions)
 		}
 	}
+	recoveries := r.back.Recoveries(r.to)
 	switch {
 	case noFaults:
 		m.lack(false, history.FaultsFile+" is missing", ofRecovery...)
 		return
-	case len(r.ended) == 0:
+	case len(recoveries) == 0:
 		m.lack(r.run.Minimums.Faults == 0, "no confirmed fault ended during the load", ofRecovery...)
 		return
 	case partitions == 0:
 		m.lack(false, "the run names no record topic", ofRecovery...)
 		return
 	}
-	for _, e := range r.ended {
-		if e.back < partitions {
-			m.lack(false, fmt.Sprintf("after fault %d only %d of %d partitions were seen to acknowledge a write again", e.id, e.back, partitions), ofRecovery...)
+	for _, e := range recoveries {
+		if e.Missing > 0 {
+			m.lack(false, fmt.Sprintf("after fault %d only %d of %d partitions were seen to acknowledge a write again", e.Fault, partitions-e.Missing, partitions), ofRecovery...)
 			m.samples[RecoveryMedian] = nil
 			return
 		}
-		m.samples[RecoveryMedian] = append(m.samples[RecoveryMedian], inSeconds(e.slowest))
-		m.addPeriod(RecoveryMax, e.healed, e.healed+e.slowest, inSeconds(e.slowest))
+		m.samples[RecoveryMedian] = append(m.samples[RecoveryMedian], inSeconds(e.Length()))
+		m.addPeriod(RecoveryMax, e.From, e.To, inSeconds(e.Length()))
 	}
 	m.set(RecoveryMedian, Median(m.samples[RecoveryMedian]))
 	m.set(RecoveryMax, slices.Max(m.samples[RecoveryMedian]))

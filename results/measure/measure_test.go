@@ -93,7 +93,7 @@ func TestEveryMeasureHasItsDefinedValue(t *testing.T) {
 	for name, want := range map[string]float64{
 		AckedRecords: 2 * acks, AckedPerSecond: 2 * acks / 20, FailedRecords: 2, UnknownRecords: 2, ErrorShare: 4 / (2*acks + 4),
 		LatencyP50: 0.002, LatencyP99: 0.004, LatencyMax: 0.004, QuietLatencyP50: 0.002, QuietLatencyMax: 0.004, FaultLatencyP50: 0.004, FaultLatencyMax: 0.004,
-		LongestOutage: 3.4, RecoveryMedian: 0.3, RecoveryMax: 0.3, // 7.9 s to 11.3 s
+		LongestOutage: 3.4, RecoveryMedian: 0.5, RecoveryMax: 0.5, // 7.9 s to 11.3 s; partition 1 begins its next write at 11.5 s
 		MetadataPerSecond: 0.5, MetadataErrors: 0, Faults: 1, Intervals: 10, NodeMemoryMax: 119, NodeHeapMax: 60, NodeGoroutines: 7, NodeDescriptors: 9, NodeDisk: 1, NodeCores: 0.25,
 		RunnerMemoryMax: 319, RunnerHeapMax: 500, RunnerGoroutines: 30, RunnerDescriptors: 40, StallMax: 19e-9, DiskSyncMax: 400019e-9,
 	} {

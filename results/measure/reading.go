@@ -2,13 +2,13 @@ package measure
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	"soak/history"
 	"soak/internal/kafka/state"
 	"soak/results/internal/groupstats"
 	"soak/results/internal/histogram"
+	"soak/results/internal/recoverytime"
 )
 
 // Window is how long a sample's window is: long enough to hold a few hundred requests of a usual load, and several to a minute.
@@ -41,14 +41,6 @@ type tally struct {
 
 func (t *tally) sent() int64 { return t.acked + t.failed + t.unknown }
 
-// ending is the end of a proven fault, and what came after it.
-type ending struct {
-	id      int
-	healed  int64
-	back    int   // partitions that acknowledged a write after it
-	slowest int64 // the longest that one took, ns
-}
-
 // reading takes a folder's records. Faults come first, then operations, then metrics, as history.ReadFolder gives them.
 type reading struct {
 	run      *history.Run
@@ -59,15 +51,14 @@ type reading struct {
 	total   tally
 	per     map[int64]*tally // by the window's number
 	busy    state.Windows    // the proven faults' times, merged and in order
-	frozen  bool             // busy and ended are complete and sorted
-	ended   []*ending
-	waiting map[history.TopicPartition]int // how many of ended a partition has recovered from
+	faults  []history.Fault
+	back    *recoverytime.Tracker // nil until all faults are known
 	outages map[history.TopicPartition]*gaps
 	stats   groupstats.Stats // of the whole run: a stall may outlast the load
 }
 
 func newReading(run *history.Run) *reading {
-	r := &reading{run: run, per: map[int64]*tally{}, waiting: map[history.TopicPartition]int{}, outages: map[history.TopicPartition]*gaps{}}
+	r := &reading{run: run, per: map[int64]*tally{}, outages: map[history.TopicPartition]*gaps{}}
 	for _, p := range run.Phases {
 		switch p.Name {
 		case "steady":
@@ -113,19 +104,16 @@ func (r *reading) fault(f *history.Fault) error {
 	}
 	until := cmp.Or(f.Healed, 1<<63-1) // never seen healed
 	r.busy = append(r.busy, state.Window{From: f.Asked, To: until})
-	if f.Healed != 0 && r.inLoad(f.Healed) {
-		r.ended = append(r.ended, &ending{id: f.ID, healed: f.Healed})
-	}
+	r.faults = append(r.faults, *f)
 	return nil
 }
 
 // freeze sorts the faults once all of them are known.
 func (r *reading) freeze() {
-	if r.frozen {
+	if r.back != nil {
 		return
 	}
-	r.frozen = true
-	slices.SortFunc(r.ended, func(a, b *ending) int { return cmp.Compare(a.healed, b.healed) })
+	r.back = recoverytime.New(r.run, r.faults)
 	r.busy = state.Merge(r.busy)
 }
 
@@ -148,6 +136,9 @@ func (r *reading) operation(op *history.Operation) error {
 	r.seen, r.lastOp = max(r.seen, at), max(r.lastOp, at)
 	r.stats.Take(op)
 	txn, _ := op.Payload().(*history.TransactionOp)
+	if op.Produce != nil && op.Outcome == history.OK && !op.Sticky() {
+		r.back.Acked(history.TopicPartition{Topic: op.Produce.Topic, Partition: op.Produce.Partition}, op.Invoke, at)
+	}
 	if !r.inLoad(at) || op.Sticky() {
 		return nil
 	}
@@ -200,13 +191,6 @@ func (r *reading) acknowledged(p history.TopicPartition, at int64) {
 		r.outages[p] = g
 	}
 	g.see(at)
-	next := r.waiting[p]
-	for ; next < len(r.ended) && r.ended[next].healed <= at; next++ {
-		e := r.ended[next]
-		e.back++
-		e.slowest = max(e.slowest, at-e.healed)
-	}
-	r.waiting[p] = next
 }
 
 func (r *reading) metric(m *history.Metric) error {

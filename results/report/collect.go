@@ -17,6 +17,7 @@ import (
 	"soak/results/internal/groupstats"
 	"soak/results/internal/histogram"
 	"soak/results/internal/lineage"
+	"soak/results/internal/recoverytime"
 	"soak/results/internal/serverlog"
 	"soak/results/words"
 )
@@ -45,6 +46,7 @@ type collected struct {
 	statesOf map[int32][]stretch // of the nodes
 	outages  *outages            // of writes
 	reads    *outages            // of an attached cluster
+	back     *recoverytime.Tracker
 	stories  []*story
 	squeeze  int // 1, 2, 4, …: the page shows only so small a part of what the bounds allow
 	sends    []*sends
@@ -107,6 +109,7 @@ func begin(in Input) *collected {
 	c.windows = faultWindows(c.faults)
 	c.outages, c.reads = newOutages(c.faults), newOutages(c.faults)
 	c.outages.during(c.Run)
+	c.back = recoverytime.New(c.Run, c.faults)
 	return c
 }
 
@@ -244,7 +247,7 @@ func (c *collected) operation(h opHead, whole func() (*history.Operation, error)
 	}
 	if h.kind == "consume" && c.Run.Attached != nil && done {
 		if op, err := whole(); err == nil && op.Consume.To > op.Consume.From {
-			c.reads.acked(h.topic, h.partition, h.invoke, h.complete)
+			c.reads.acked(h.topic, h.partition, h.complete)
 		}
 	}
 	if h.kind != "produce" {
@@ -268,7 +271,8 @@ func (c *collected) operation(h opHead, whole func() (*history.Operation, error)
 	default:
 		c.acked += n
 		if !c.Run.Rests(string(h.topic)) {
-			c.outages.acked(h.topic, h.partition, h.invoke, h.complete)
+			c.outages.acked(h.topic, h.partition, h.complete)
+			c.back.Acked(history.TopicPartition{Topic: string(h.topic), Partition: h.partition}, h.invoke, h.complete)
 		}
 		if c.onlyFacts {
 			return

@@ -9,14 +9,13 @@ import (
 	"soak/history"
 )
 
-// A track follows the acknowledged requests to one partition through the file: how long none came,
-// and how soon after each fault's end one did. Operations stand in the file in the order in which
-// they ended, but for some that ended together: a short queue brings those in order.
+// A track follows the acknowledged requests to one partition through the file: how long none came.
+// Operations stand in the file in the order in which they ended, but for some that ended together:
+// a short queue brings those in order.
 type track struct {
 	queue []int64
-	last  int64         // of the acknowledgements so far
-	gaps  map[int]Gap   // the longest, by fault; 0 is none
-	first map[int]int64 // by fault: when the first request that was begun after its end was acknowledged
+	last  int64       // of the acknowledgements so far
+	gaps  map[int]Gap // the longest, by fault; 0 is none
 }
 
 // Gap is a time without an acknowledged request to a partition.
@@ -35,7 +34,6 @@ const inOrder = 512
 // outages follows all partitions.
 type outages struct {
 	faults []history.Fault // proven, in the order of their asking
-	healed []history.Fault // those that were seen healed, by that time
 	of     map[string][]*track
 	late   int // acknowledgements that stood too far from their place
 
@@ -53,12 +51,8 @@ func newOutages(faults []history.Fault) *outages {
 		if f.Proven() {
 			o.faults = append(o.faults, f)
 		}
-		if f.Proven() && f.Healed != 0 {
-			o.healed = append(o.healed, f)
-		}
 	}
 	slices.SortStableFunc(o.faults, func(a, b history.Fault) int { return cmp.Compare(a.Asked, b.Asked) })
-	slices.SortStableFunc(o.healed, func(a, b history.Fault) int { return cmp.Compare(a.Healed, b.Healed) })
 	return o
 }
 
@@ -87,24 +81,19 @@ func (o *outages) track(topic []byte, id int32) *track {
 		o.of[string(topic)] = list
 	}
 	if list[id] == nil {
-		list[id] = &track{last: o.from, gaps: map[int]Gap{}, first: map[int]int64{}}
+		list[id] = &track{last: o.from, gaps: map[int]Gap{}}
 	}
 	return list[id]
 }
 
 // acked takes a request that was acknowledged.
-func (o *outages) acked(topic []byte, id int32, invoke, complete int64) {
+func (o *outages) acked(topic []byte, id int32, complete int64) {
 	if len(o.topics) > 0 && o.of[string(topic)] == nil {
 		return
 	}
 	t := o.track(topic, id)
 	if t == nil {
 		return
-	}
-	// Only the last fault that had ended counts: this request ends those before it, too.
-	if i := sort.Search(len(o.healed), func(i int) bool { return o.healed[i].Healed > invoke }) - 1; i >= 0 {
-		f := o.healed[i].ID
-		t.first[f] = min(cmp.Or(t.first[f], complete), complete)
 	}
 	if !o.inLoad(complete) {
 		return
@@ -189,22 +178,5 @@ func (o *outages) longest() Gap {
 			out = g
 		}
 	}
-	return out
-}
-
-// regained are the times from the end of each fault until every partition that wrote again had a
-// write acknowledged, with the last of these partitions.
-func (o *outages) regained() map[int]Gap {
-	out := map[int]Gap{}
-	for _, f := range o.healed {
-		out[f.ID] = Gap{From: f.Healed, To: f.Healed, Fault: f.ID}
-	}
-	o.each(func(p history.TopicPartition, t *track) {
-		for f, at := range t.first {
-			if g := out[f]; at > g.To {
-				out[f] = Gap{p.String(), g.From, at, f}
-			}
-		}
-	})
 	return out
 }

@@ -96,7 +96,7 @@ func (c *collected) Matrix() matrix {
 // recovery is how long writes were not to be had during the faults of one kind, and after them.
 type recovery struct {
 	Kind          string
-	Outages, Back gaps // by length; of faults after which somebody wrote again
+	Outages, Back gaps // by length
 }
 
 type gaps []Gap
@@ -106,7 +106,12 @@ func (g gaps) Longest() Gap  { return g[len(g)-1] }
 
 func (c *collected) Recovery() []recovery {
 	var out []recovery
-	worst, back := c.outages.worst(), c.outages.regained()
+	worst, back := c.outages.worst(), map[int]Gap{}
+	for _, r := range c.back.Recoveries(cmp.Or(c.outages.to, c.outages.lastSeen)) {
+		if c.outages.sent {
+			back[r.Fault] = Gap{r.Slowest.String(), r.From, r.To, r.Fault}
+		}
+	}
 	for _, f := range c.outages.faults {
 		i := slices.IndexFunc(out, func(r recovery) bool { return r.Kind == f.Kind })
 		if i < 0 {
