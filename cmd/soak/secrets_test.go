@@ -112,10 +112,10 @@ func newLeakTest(t *testing.T) *leakTest {
 	}
 	variables, env := formsFor("Default", "default_"), formsFor("Env", "env_")
 	variables["login"], env["STORE_PASSWORD"] = "DummyUsed0x", "{{.Set.login}}"
-	variables["pin"], env["DISK_PASSWORD"] = "none", "{{.Set.pin}}" // only its use marks it
-	l.set = []string{"--set", "pin=DummyPin0x"}
+	variables["pin"], env["DISK_PASSWORD"] = "none", "{{.Set.pin}}" // only its use marks it, and it is a plain word
+	l.set = []string{"--set", "pin=DummyPin"}
 	gateSet := formsFor("Set", "")
-	gateSet["pin"] = "DummyPin0x"
+	gateSet["pin"] = "DummyPin"
 	for name, value := range formsFor("Set", "") {
 		variables[name] = "none"
 		var pair strings.Builder
@@ -300,6 +300,9 @@ func TestLongNoSecretIsStoredOrPrinted(t *testing.T) {
 			l.soak(`hint: --set \w+=VALUE`, "reproduce latest")
 			l.soak(`hint: --config FILE`, "reproduce latest", l.set...)
 			l.soak("(?m)^REPRODUCED", "reproduce latest --times 1", append(l.set, "--config", l.server[slices.Index(l.server, "--config")+1])...)
+		},
+		"upgrade": func(l *leakTest) {
+			l.soak("changes the secret pin", "run upgrade --duration 1s --to pin=DummyNext", l.server...)
 		},
 		"packed": func(l *leakTest) {
 			l.soak(refused, "run -v --records packed", append(l.server, l.path("short.yaml"))...)

@@ -87,7 +87,8 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	for _, name := range slices.Sorted(maps.Keys(called.To)) {
 		from, to := s.upgradedFrom(p, name), called.To[name]
 		note := fmt.Sprintf("the upgrade is from %s to %s", from, to)
-		if secret.Is(name, to) || secret.Find(profiles.Inputs(&p, nil)).HideRare(note) != note {
+		isSecret := secret.Is(name, to) || slices.Contains(s.Spec().SecretVariables(), name)
+		if isSecret || secret.Find(profiles.Inputs(&p, nil)).HideRare(note) != note {
 			note = "the upgrade changes the secret " + name
 		}
 		s.Notes = append(s.Notes, note)

@@ -125,7 +125,7 @@ func (s *Setup) Options(seed uint64) run.Options {
 	o := run.Options{
 		Seed: seed, Driver: s.Driver, Why: s.Why, Bugs: s.Bugs, Image: cmp.Or(s.Image, s.Within.Image),
 		Server: s.server, Called: s.called, Notes: slices.Clone(s.Notes), Obstacles: s.fixedCoordinators(),
-		SecretVariables: s.Within.Secrets,
+		SecretVariables: s.Spec().SecretVariables(),
 	}
 	s.draw(&o)
 	if s.second != nil {
