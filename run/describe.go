@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"soak/broker/bugs"
+	"soak/chaos/inspect"
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/secret"
@@ -31,6 +32,7 @@ func describe(o Options, secrets *secret.Set) *history.Run {
 	if o.Called != nil { // one description serves several runs, and each finds the version
 		called := *o.Called
 		d.Server = &called
+		d.Gaps = history.AddGaps(d.Gaps, inspect.GapsOfFiles(called.Rules)...)
 		makePortable(d, secrets, o.SecretVariables)
 	}
 	if o.Packed {

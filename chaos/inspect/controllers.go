@@ -14,6 +14,8 @@ import (
 
 const roles = "process.roles"
 
+const controllerFiles = "the settings file of each controller"
+
 // unmadeTopic has the prefix for which Soak's user usually has all rights.
 const unmadeTopic = "soak-inspect-never-created"
 
@@ -53,7 +55,7 @@ func (l *looker) separateControllers() {
 		why = "only the active controller tells its values of " + unclean + " and " + newReplicas
 	}
 	if len(apart) > 0 {
-		l.gap("the settings file of each controller ("+ids(apart)+")", why, "")
+		l.gap(controllerFiles+" ("+ids(apart)+")", why, "")
 	}
 }
 

@@ -147,14 +147,16 @@ func (l *looker) report() *Report {
 	slices.SortFunc(l.gaps, func(a, b Gap) int { return cmp.Compare(a.What, b.What) })
 	r.Gaps = append([]Gap{}, l.gaps...)
 	r.Rules = l.rules(r.Findings)
+	r.Unjudged = l.unjudged(r.Rules)
 	r.ACLWarning = c.aclWarning(r.Gaps)
 	return r
 }
 
-func (l *looker) gap(what, why, needs string) {
+func (l *looker) gap(what, why, needs string) { l.addGap(Gap{What: what, Why: why, Needs: needs}) }
+
+func (l *looker) addGap(g Gap) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	g := Gap{What: what, Why: why, Needs: needs}
 	if !slices.Contains(l.gaps, g) {
 		l.gaps = append(l.gaps, g)
 	}
@@ -167,9 +169,9 @@ func (l *looker) gapOf(what string, err error, needs string) {
 		errors.Is(err, kerr.GroupAuthorizationFailed):
 		l.gap(what, "permission is missing", needs)
 	case errors.Is(err, context.DeadlineExceeded):
-		l.gap(what, "no answer in time", "")
+		l.addGap(Gap{What: what, Why: "no answer in time", failed: true})
 	default:
-		l.gap(what, err.Error(), "")
+		l.addGap(Gap{What: what, Why: err.Error(), failed: true})
 	}
 }
 

@@ -26,6 +26,9 @@ type Report struct {
 	// Rules says of each rule whether it is safe, unsafe or not judged, and why.
 	Rules history.RuleOutcomes `json:"rules"`
 
+	// Unjudged are the gaps that keep the inspection from passing.
+	Unjudged []history.Gap `json:"-"`
+
 	// Domains are the racks, brokers and disks whose failure would do harm now.
 	Domains []Domain `json:"domains,omitempty"`
 
@@ -88,6 +91,8 @@ type Gap struct {
 	What  string `json:"what"`
 	Why   string `json:"why"`
 	Needs string `json:"needs,omitempty"` // the permission that is missing, as kafka-acls names it
+
+	failed bool // the request got an error, or no response
 }
 
 // Unseen are the gaps that topics may be in: those that the user may not see, or whose settings

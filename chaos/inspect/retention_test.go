@@ -147,7 +147,7 @@ func TestGroupsThatCannotBeReadAreNotSafe(t *testing.T) {
 	f.committed = map[string]map[history.TopicPartition]int64{"theirs": nil}
 	f.refused[kmsg.OffsetFetch] = kerr.GroupAuthorizationFailed
 	r := f.look(t)
-	if !slices.Contains(r.Gaps, Gap{offsetsGap, "permission is missing", seeGroups}) || !slices.Contains(r.Rules.Missing(), offsetsGap) {
+	if !slices.Contains(r.Gaps, Gap{What: offsetsGap, Why: "permission is missing", Needs: seeGroups}) || !slices.Contains(r.Rules.Missing(), offsetsGap) {
 		t.Errorf("%+v; not judged: %v", r.Gaps, r.Rules.Missing())
 	}
 }

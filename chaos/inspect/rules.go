@@ -90,7 +90,7 @@ func (l *looker) inputs() []ruleInput {
 		input(topicSettings, false, "", ofTopics),
 		input("the settings of the brokers", c.defaults == nil, unlisted, "unclean-default min-isr-default new-topics brokers-differ limits-differ few-brokers cleaner-off offsets-expire "+wrongAddress),
 		input(sharedAddressGap, false, "", wrongAddress),
-		input("the settings file of each controller", false, "", "unclean-default new-topics"),
+		input(controllerFiles, false, "", "unclean-default new-topics"),
 		setting(unclean, "unclean-default"),
 		setting(minISR, "min-isr-default"),
 		setting(newReplicas, "new-topics few-brokers"),

@@ -286,6 +286,10 @@ func (r *Result) Entries() string {
 		if f.Known != "" {
 			continue
 		}
+		if f.Rank == triage.UnsafeSetting { // it is the same in each scenario, and for soak inspect
+			text += fmt.Sprintf("  - {failure: %s, owner: YOU, expires: %s}\n", yamlWord(f.ID), expires)
+			continue
+		}
 		for _, scenario := range f.Scenarios {
 			text += fmt.Sprintf("  - {failure: %s, max_lost: %d, owner: YOU, expires: %s, scenario: %s}\n", yamlWord(f.ID), f.lossLimit(), expires, yamlWord(scenario))
 		}

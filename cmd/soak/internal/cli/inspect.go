@@ -19,8 +19,10 @@ import (
 
 	"soak/chaos/inspect"
 	"soak/cmd/soak/internal/show"
+	"soak/history"
 	"soak/internal/exitcode"
 	"soak/internal/shell"
+	"soak/results/gate"
 )
 
 // inspectWithin bounds an inspection. It takes seconds, even of thousands of topics.
@@ -28,15 +30,20 @@ const inspectWithin = time.Minute
 
 func inspectCommand(e *env) *cobra.Command {
 	b := bootstrapFlags{partial: true} // what is broken has to be found, too
-	var moves, config string
+	var moves, config, knownFile string
 	c := e.command("inspect --bootstrap HOST:PORT [FLAGS]", "find out where a Kafka cluster can lose records or stop taking writes",
 		"Find out where a Kafka cluster can lose acknowledged records, or stop taking writes. Nothing in the cluster is changed.\n"+
-			"Exit codes: 0 nothing to fix, 1 something to fix, 2 wrong usage, or the cluster cannot be reached.", 0, 0, func(fs *pflag.FlagSet) (int, error) {
+			"Exit codes: 0 nothing to fix, 1 something to fix, 2 wrong usage, or the cluster cannot be reached, 3 too little could be judged.", 0, 0, func(fs *pflag.FlagSet) (int, error) {
+			known, err := knownPlan(knownFile)
+			if err != nil {
+				return 0, err
+			}
 			if config != "" {
-				if fs.NFlag() > 2 || fs.NFlag() == 2 && !fs.Changed("json") {
-					return 0, usage("--config inspects files, and the other flags are for a running cluster", "leave out --config, or all others but --json")
+				forFiles := slices.DeleteFunc([]string{"config", "json", "known"}, func(name string) bool { return !fs.Changed(name) })
+				if fs.NFlag() > len(forFiles) {
+					return 0, usage("--config inspects files, and the other flags are for a running cluster", "leave out --config, or all others but --json and --known")
 				}
-				return e.inspectFiles(config)
+				return e.inspectFiles(config, known)
 			}
 			if err := cmp.Or(checkProtocol(b.release), b.check(fs)); err != nil {
 				return 0, err
@@ -44,7 +51,7 @@ func inspectCommand(e *env) *cobra.Command {
 			if !b.Given() {
 				return 0, usage("soak inspect needs to know which cluster", "add --bootstrap HOST:PORT, the address of one broker; or --kubernetes NAMESPACE/NAME")
 			}
-			return e.inspect(&b, moves)
+			return e.inspect(&b, moves, known)
 		})
 	c.Example = "examples:\n" +
 		"  soak inspect --bootstrap kafka-1:9092            one broker's address is enough\n" +
@@ -53,6 +60,7 @@ func inspectCommand(e *env) *cobra.Command {
 		"  soak inspect --config compose.yaml               a cluster's files, before it runs"
 	b.add(c.Flags(), "inspect", "inspect")
 	configFlag(c.Flags(), &config, "inspect the cluster that these files of settings describe; may be repeated")
+	c.Flags().StringVar(&knownFile, "known", "", "accept the findings and gaps that this file lists in known_failures")
 	protocolFlag(c.Flags(), &b.release)
 	e.jsonFlag(c, "print one JSON object; its lists of names are not shortened")
 	c.Flags().StringVar(&moves, "reassignment", "", "write a plan for kafka-reassign-partitions.sh that gives each partition three replicas")
@@ -60,7 +68,7 @@ func inspectCommand(e *env) *cobra.Command {
 }
 
 // inspect prints what is wrong with a cluster. moves is the file for a reassignment, "" for none.
-func (e *env) inspect(b *bootstrapFlags, moves string) (int, error) {
+func (e *env) inspect(b *bootstrapFlags, moves string, known *gate.Plan) (int, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), inspectWithin)
 	defer cancel()
 	say := e.printLine
@@ -81,18 +89,21 @@ func (e *env) inspect(b *bootstrapFlags, moves string) (int, error) {
 			return 0, err
 		}
 	}
+	var unsafe []history.UnsafeSetting
 	for i := range report.Findings {
 		f := &report.Findings[i]
+		unsafe = append(unsafe, f.Settings()...)
 		f.Commands = b.commands(f.Commands, moves, cluster.Brokers()[0].Advertised)
 	}
-	code := exitHolds
-	if len(report.Findings) > 0 {
-		code = exitViolated
-	}
+	in := known.Inspect(unsafe, report.Unjudged, time.Now())
 	if e.json {
-		return code, e.printJSON(report)
+		return inspectionExit(in), e.printJSON(struct {
+			*inspect.Report
+			gate.Inspection
+		}{report, in})
 	}
-	return code, e.printInspection(report)
+	e.printInspection(report)
+	return inspectionExit(in), e.concludeInspection(in, report.Verdict())
 }
 
 // writeMoves writes a new file.
@@ -147,8 +158,8 @@ var effectTitles = map[inspect.Effect]string{
 	inspect.Stop: "writes can stop",
 }
 
-// printInspection prints the report for people.
-func (e *env) printInspection(r *inspect.Report) error {
+// printInspection prints the report for people, without its verdict.
+func (e *env) printInspection(r *inspect.Report) {
 	st := e.style()
 	e.printBrokers(r)
 	for _, effect := range inspect.Effects() {
@@ -176,8 +187,6 @@ func (e *env) printInspection(r *inspect.Report) error {
 		e.print("\n")
 		e.printText("%s", r.ACLWarning)
 	}
-	e.print("\n")
-	return e.printText("%s", r.Verdict())
 }
 
 // domainsShown is how many racks, how many brokers and how many disks get a line.

@@ -5,24 +5,26 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"soak/chaos/inspect"
 	"soak/cmd/soak/internal/show"
+	"soak/results/gate"
 	"soak/run/launch"
 )
 
 // inspectFiles prints the cluster that files of settings describe, and what the rules make of it.
-func (e *env) inspectFiles(config string) (int, error) {
+func (e *env) inspectFiles(config string, known *gate.Plan) (int, error) {
 	r, err := launch.InspectFiles(config)
 	if err != nil {
 		return 0, err
 	}
-	code := exitHolds
-	if len(r.Unsafe) > 0 {
-		code = exitViolated
-	}
+	in := known.Inspect(r.Unsafe, inspect.GapsOfFiles(r.Rules), time.Now())
 	if e.json {
-		return code, e.printJSON(r)
+		return inspectionExit(in), e.printJSON(struct {
+			*launch.FileReport
+			gate.Inspection
+		}{r, in})
 	}
 	rows := [][]string{{"NODE", "COUNT", "ID", "ROLES", "RACK", "DATA"}}
 	for _, n := range r.Nodes {
@@ -43,8 +45,7 @@ func (e *env) inspectFiles(config string) (int, error) {
 	e.printSection("not judged", r.Rules.Gaps())
 	e.printSection("assumed", r.Assumed)
 	e.printSection("in a run", r.Differences.Lines())
-	e.print("\n")
-	return code, e.printText("%s", filesVerdict(r))
+	return inspectionExit(in), e.concludeInspection(in, filesVerdict(r))
 }
 
 // filesVerdict is the last line about files of settings.
