@@ -36,14 +36,16 @@ type Result struct {
 	Values   []history.TriedValue `json:"values,omitempty"` // of a trial of extremes
 	// LatePairs are the pairs of late message and transition that the run has had.
 	LatePairs []string `json:"late_pairs,omitempty"`
+	// Unsafe are the unsafe settings of the user's files. They are not among the failures.
+	Unsafe []history.UnsafeSetting `json:"unsafe,omitempty"`
 	campaign.Caveats
 }
 
 // judgedResult is the result of a run that has a report.
 func judgedResult(run *history.Run, report *checkers.Report, faults []history.Fault) Result {
-	report = report.WithoutSettings() // the survey has reported them
+	report = report.WithoutSettings() // they fail the campaign once, and no seed
 	r := Result{Seed: run.Seed, Outcome: Held, Faults: map[string]int{}, Caveats: campaign.Judged(run, report).Caveats}
-	r.Aimed = aimedFaults(run, faults)
+	r.Aimed, r.Unsafe = aimedFaults(run, faults), report.Unsafe
 	if run.Server != nil {
 		r.Release = run.Server.Version
 	}

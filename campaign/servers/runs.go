@@ -96,7 +96,7 @@ func (p *profileRuns) Survey() (none survey, err error) {
 		}
 		return none, made.Err
 	}
-	report, folder := made.Report, made.Folder
+	report, folder := made.Report.WithoutSettings(), made.Folder
 	run, err := folder.Run()
 	wouldVanish := p.child.Transient && report.Outcome == checkers.Violated
 	switch {
@@ -110,11 +110,7 @@ func (p *profileRuns) Survey() (none survey, err error) {
 	if err == nil {
 		found, err = p.readSurvey(p.ctx, folder, run, report)
 	}
-	var keep []string
-	if report.Outcome == checkers.Violated {
-		keep = []string{folder.Name()}
-	}
-	p.remove(file, keep)
+	p.remove(file, nil)
 	switch {
 	case p.stopped() && found.Violated != "" && wouldVanish:
 		return found, nil
@@ -369,7 +365,7 @@ func (p *profileRuns) remove(file string, keep []string) {
 	}
 }
 
-// hasOnlyUnsafeSettings reports whether a violated run shows no more than the survey does.
+// hasOnlyUnsafeSettings reports whether a violated run has nothing that is worth its folder.
 func hasOnlyUnsafeSettings(f *results.Folder) bool {
 	report, _ := f.Report() // a verdict that cannot be read may have more
 	return report != nil && report.WithoutSettings().Outcome != checkers.Violated

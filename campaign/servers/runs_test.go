@@ -5,6 +5,7 @@ import (
 
 	"soak/campaign"
 	"soak/campaign/child"
+	"soak/checkers"
 	"soak/history"
 	"soak/results"
 )
@@ -45,5 +46,15 @@ func TestAViolationCountsAlthoughItsRunWasKilled(t *testing.T) {
 	}
 	if report, _ := p.uncounted(job{Seed: 2}); report != nil {
 		t.Errorf("the run without a crash was counted: %s", report.Sentence)
+	}
+}
+
+func TestAnUnsafeSettingIsTalliedAndFailsNoSeed(t *testing.T) {
+	report := checkers.OfSettings([]history.UnsafeSetting{{Setting: "min.insync.replicas=1"}})
+	report.Verdicts = append(report.Verdicts, checkers.Verdict{Checker: checkers.Coverage, Outcome: checkers.Holds})
+	tally := newTally()
+	tally.add(new(judgedResult(&history.Run{}, report, nil)))
+	if len(tally.Unsafe) != 1 || tally.Runs[Held] != 1 {
+		t.Errorf("got %+v", tally)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"soak/campaign"
+	"soak/history"
 	"soak/internal/series"
 )
 
@@ -43,6 +44,8 @@ type Tally struct {
 	LatePairs     map[string]int  // late messages, by their type and transition
 	Groups        []*Group        // in the order in which they were found
 	Reasons       []*Reason       // likewise
+
+	Unsafe []history.UnsafeSetting // in the user's files
 
 	ViolatedSurvey string // the folder of the first start, if that broke a guarantee without faults
 
@@ -113,6 +116,9 @@ func (t *Tally) add(r *Result) {
 	t.bySeed[r.Seed] = append(before, r)
 	t.Runs[r.Outcome]++
 	t.Took += r.Took
+	if len(r.Unsafe) > len(t.Unsafe) { // all runs have the same files, but an upgrade may find more
+		t.Unsafe = r.Unsafe
+	}
 	if t.Extremes != nil {
 		t.Extremes.add(r.Values)
 	}

@@ -199,7 +199,7 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 
 func (s profileSummary) exit() int {
 	switch t := s.Tally; {
-	case t.Failed > 0 || t.ViolatedSurvey != "":
+	case t.Failed > 0 || t.ViolatedSurvey != "" || len(t.Unsafe) > 0:
 		return exitViolated
 	case t.Runs[servers.Broken] > 0:
 		return exitHarness

@@ -8,12 +8,10 @@ import (
 
 	"soak/campaign"
 	"soak/campaign/servers"
-	"soak/checkers"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
 	"soak/internal/shard"
 	"soak/internal/shell"
-	"soak/results"
 )
 
 // profileProgress prints a line for a run, or says what the journal held.
@@ -81,35 +79,19 @@ func (s profileSummary) folder(name string) string {
 	return filepath.Join(s.env.out, name)
 }
 
-// surveyFindings returns the unsafe settings that have failed the campaign's first run, and whether
-// anything else has.
-func (s profileSummary) surveyFindings() (unsafe []history.UnsafeSetting, failed bool) {
-	if s.ViolatedSurvey == "" {
-		return nil, false
-	}
-	folder, err := results.Open("", s.folder(s.ViolatedSurvey))
-	if err != nil {
-		return nil, true
-	}
-	report, err := folder.Report()
-	if err != nil {
-		return nil, true
-	}
-	return report.Unsafe, report.WithoutSettings().Outcome == checkers.Violated
-}
-
 func (s profileSummary) print() {
 	e := s.env
 	if e.json {
 		e.printJSON(s.object())
 		return
 	}
-	e.printLine("%s  %s on %s: %s; %s in %s, %s", s.head(), count(s.Seeds, "seed"), s.server(), s.Outcomes(),
-		count(s.AllRuns(), "run"), long(s.Took), findings(s.AllFaults(), s.Failed, len(s.Groups)))
-	unsafe, surveyFailed := s.surveyFindings()
-	for _, u := range unsafe {
-		e.printLine("unsafe setting: %s: %s", u.Brief(), u.Remedy())
+	head := s.head() + "  "
+	for _, u := range s.Unsafe {
+		e.printLine("%sunsafe setting: %s: %s", head, u.Brief(), u.Remedy())
+		head = ""
 	}
+	e.printLine("%s%s on %s: %s; %s in %s, %s", head, count(s.Seeds, "seed"), s.server(), s.Outcomes(),
+		count(s.AllRuns(), "run"), long(s.Took), findings(s.AllFaults(), s.Failed, len(s.Groups)))
 	e.printShard(s.shard, s.lacking)
 	if s.Swept != nil {
 		e.printLine("crash points: %s", sweptWords(s.Swept))
@@ -121,7 +103,7 @@ func (s profileSummary) print() {
 		e.printLine("runs: %s", byChecker(s.outcomes()))
 	}
 	e.campaignExcuses(s.Outcomes())
-	if surveyFailed {
+	if s.ViolatedSurvey != "" {
 		run := "the first start, without faults,"
 		if s.Swept != nil {
 			run = "the run that showed the calls"
@@ -216,6 +198,8 @@ type profileCampaignJSON struct {
 	Reasons      []reasonJSON   `json:"reasons"`
 	Failures     []groupJSON    `json:"failures"`
 
+	Unsafe []history.UnsafeSetting `json:"unsafe_settings,omitempty"`
+
 	Outcomes       campaign.Outcomes      `json:"outcomes"`                  // of the seeds
 	ViolatedSurvey string                 `json:"violated_survey,omitempty"` // its folder
 	CrashPoints    *sweptJSON             `json:"crash_points,omitempty"`
@@ -255,7 +239,7 @@ func (s profileSummary) object() profileCampaignJSON {
 		Type: "campaign", Server: s.server(), Seeds: s.Seeds, Failed: s.Failed, Runs: s.outcomes(), RunSeconds: s.Took.Seconds(), TookSeconds: s.took.Seconds(),
 		Faults: s.AllFaults(), FaultsByKind: s.Faults, Inconclusive: map[string]int{}, Reasons: []reasonJSON{}, Failures: []groupJSON{},
 		Outcomes: s.Outcomes(), ViolatedSurvey: s.folder(s.ViolatedSurvey), CrashPoints: s.sweptObject(),
-		Shard: s.shard.String(), MissingWhy: s.lacking, Extremes: s.Extremes, LatePairs: s.LatePairs,
+		Shard: s.shard.String(), MissingWhy: s.lacking, Extremes: s.Extremes, LatePairs: s.LatePairs, Unsafe: s.Unsafe,
 	}
 	for _, r := range s.Reasons {
 		o.Inconclusive[r.Checker] += r.Runs
