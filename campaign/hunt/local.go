@@ -31,7 +31,7 @@ func Run(ctx context.Context, s *Server, runs child.Runner, o Options) (*huntrep
 	p.room, p.busy = limits.Room, meter.percent
 	p.ownServer = testedServer{s.build, s.settings}
 	p.ownIdentity, p.baseline = s.identity, s.baselineInfo()
-	p.missingLibraries = s.missingLibraries(ctx)
+	p.missingLibraries = missingLibraries(ctx)
 	if _, err := s.upgradeRequest(); err != nil {
 		p.noUpgrade = err.Error()
 	}

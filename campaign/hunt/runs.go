@@ -64,9 +64,6 @@ func without(verdict huntreport.Verdict, why error) Outcome {
 }
 
 func (s *Server) run(ctx context.Context, runs child.Runner, t Task) Outcome {
-	if t.Part == clientsPart {
-		s.fetchJavaClient(ctx)
-	}
 	spec, expected, err := s.specOf(ctx, t, runs.Out)
 	if err != nil {
 		return without(Refused, err)

@@ -1,5 +1,6 @@
 // Package clientlib finds the Java client and librdkafka on this machine. The workload clients
-// runs them, and a hunt asks whether that is worth a cluster. It installs and fetches nothing.
+// runs them, and a hunt asks whether that is worth a cluster. It installs nothing, and only
+// FetchJava downloads anything.
 //
 //	library := clientlib.Find(ctx, clientlib.Java)
 //	if library.Missing != "" { … } // it says how to get it
@@ -37,7 +38,8 @@ var (
 )
 
 const (
-	getJava       = "install a JDK 17 or newer and Maven, and fetch the jars once: soak probe --release " + kafkarelease.Example
+	getJDK        = "install a JDK 17 or newer, and Maven"
+	getJars       = "install Maven, and fetch the jars once: soak probe --driver process --release " + kafkarelease.Example
 	getLibrdkafka = "pip install confluent-kafka==2.16.2"
 	leastJDK      = 17
 	// startWithin bounds a look at a runtime.
@@ -79,10 +81,25 @@ func HasJDK(ctx context.Context) bool {
 	return err == nil && versionErr == nil && feature >= leastJDK
 }
 
+// CanFetchJava reports whether the machine has the tools to fetch and to run the Java client.
+func CanFetchJava(ctx context.Context) bool { return kafkarelease.HasMaven() && HasJDK(ctx) }
+
+// FetchJava downloads the jars of a pinned Java client, if none is there and the tools are.
+func FetchJava(ctx context.Context, logf func(string, ...any)) error {
+	if slices.Contains(pinnedJava, javaRelease()) || !CanFetchJava(ctx) {
+		return nil
+	}
+	_, err := kafkarelease.Fetch(ctx, kafkarelease.Example, logf)
+	return err
+}
+
 func findJava(ctx context.Context) Library {
-	missing := Library{Name: Java, Missing: getJava}
+	if !HasJDK(ctx) {
+		return Library{Name: Java, Missing: getJDK}
+	}
+	missing := Library{Name: Java, Missing: getJars}
 	release := javaRelease()
-	if release == "" || !HasJDK(ctx) {
+	if release == "" {
 		return missing
 	}
 	home, err := kafkarelease.Fetch(ctx, release, func(string, ...any) {}) // it is in the cache
@@ -92,7 +109,11 @@ func findJava(ctx context.Context) Library {
 	jars := filepath.Join(home, kafkarelease.Libs, "*")
 	return Library{
 		Name: Java, Version: release, IsPinned: slices.Contains(pinnedJava, release), HasKIP848: true, HasShareGroups: true,
-		Command: []string{"java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dlog4j2.level=WARN", "-cp", jars},
+		Command: []string{
+			"java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dlog4j2.level=WARN",
+			"-Djava.net.preferIPv4Stack=true", // on ::1, a node's port may be a stranger's
+			"-cp", jars,
+		},
 	}
 }
 

@@ -63,6 +63,23 @@ func (s *Setup) Place(ctx context.Context) error {
 	if gaps := s.Scenario.LeftOut.Gaps; len(gaps) > 0 && len(asked.FaultKinds()) > 0 && len(s.Scenario.FaultKinds()) == 0 {
 		return problem("no fault of the scenario "+asked.Name+" is left: "+gaps[0].What, gaps[0].Advice)
 	}
+	return s.installClients(ctx)
+}
+
+// installClients fetches the client libraries of the workloads that the user has asked for.
+func (s *Setup) installClients(ctx context.Context) error {
+	if s.remote || s.Scenario.Optional {
+		return nil
+	}
+	for _, c := range s.Scenario.Workloads.Required().Active() {
+		settings, needsPrograms := c.Settings.(workload.Installing)
+		if !needsPrograms {
+			continue
+		}
+		if err := settings.Install(ctx, s.Logf); err != nil {
+			return err
+		}
+	}
 	return nil
 }
 

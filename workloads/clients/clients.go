@@ -10,6 +10,7 @@
 package clients
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,6 +18,7 @@ import (
 
 	"soak/history"
 	"soak/internal/clientlib"
+	"soak/internal/hinted"
 	"soak/internal/yamlfile"
 	"soak/workloads/gen"
 	"soak/workloads/workload"
@@ -95,6 +97,27 @@ func (s *settings) On() bool { return s.Members > 0 }
 func (s *settings) Explain() string {
 	return fmt.Sprintf("real clients (%s) copy a topic in groups of %d (%s); in each, a member closes about every %s",
 		joined(s.libraries()), s.Members, joined(s.modes()), s.ChangeEvery)
+}
+
+// Install implements workload.Installing.
+func (s *settings) Install(ctx context.Context, logf func(string, ...any)) error {
+	if slices.Contains(s.libraries(), clientlib.Java) {
+		if err := clientlib.FetchJava(ctx, logf); err != nil { // another version may be there
+			logf("the Java client could not be fetched: %v", err)
+		}
+	}
+	var remedies []string
+	for _, name := range s.libraries() {
+		library := clientlib.Find(ctx, name)
+		if library.Missing == "" {
+			return nil
+		}
+		remedies = append(remedies, "for "+name+", "+library.Missing)
+	}
+	return &hinted.Problem{
+		Msg:  "the workload clients has no library on this machine: it needs " + strings.Join(s.libraries(), " or "),
+		Hint: strings.Join(remedies, "; "),
+	}
 }
 
 // Payloads implements workload.Recording.

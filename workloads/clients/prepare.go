@@ -89,12 +89,10 @@ func (a *actor) leaveOut(g history.ClientGroup, why string) {
 }
 
 // findBootstrap also says why no library may connect. Unlike Soak's own clients, a library dials
-// whatever a broker advertises.
+// whatever a broker advertises. It needs no TLS and no login: the proxy at a node's address does
+// both for every client.
 func (a *actor) findBootstrap(ctx context.Context) (bootstrap, whyNot string, err error) {
 	byNode, access := a.env.Access()
-	if access.Login != nil || a.env.Security != nil {
-		return "", "the cluster needs TLS or a login", nil
-	}
 	addrs := slices.Compact(slices.Sorted(maps.Values(byNode)))
 	var described *kmsg.MetadataResponse
 	err = retry(ctx, func(ctx context.Context) (err error) {
@@ -106,9 +104,14 @@ func (a *actor) findBootstrap(ctx context.Context) (bootstrap, whyNot string, er
 	}
 	for _, b := range described.Brokers {
 		addr := net.JoinHostPort(b.Host, strconv.Itoa(int(b.Port)))
-		if !slices.Contains(addrs, addr) {
-			return "", fmt.Sprintf("a broker advertises %q, which is no address of the run", addr), nil
+		if slices.Contains(addrs, addr) {
+			continue
 		}
+		conn, err := access.Untapped(ctx, "tcp", addr) // it refuses addresses outside the cluster
+		if err != nil {
+			return "", fmt.Sprintf("a broker advertises %q, which Soak cannot reach: %v", addr, err), nil
+		}
+		conn.Close()
 	}
 	return strings.Join(addrs, ","), "", nil
 }

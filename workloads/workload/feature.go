@@ -1,5 +1,7 @@
 package workload
 
+import "context"
+
 // Feature is a part of Kafka's protocol that a server may lack.
 type Feature string
 
@@ -21,6 +23,12 @@ func (c Configured) Requires() []Feature {
 		return r.Requires()
 	}
 	return nil
+}
+
+// Installing is implemented by Settings whose clients are other programs on this machine.
+type Installing interface {
+	// Install fetches what Soak can fetch. It returns a *hinted.Problem if no client can run.
+	Install(ctx context.Context, logf func(format string, args ...any)) error
 }
 
 // Features that a workload may do without.

@@ -51,7 +51,12 @@ class Seat:
         say(f"soak copied {self.tag} " + " ".join(m.value().decode(errors="replace") for m in messages))
 
     def client_settings(self):
-        return {"bootstrap.servers": BOOTSTRAP, "client.id": f"librdkafka-{self.tag}-{self.seat}", "error_cb": self.report}
+        return {
+            "bootstrap.servers": BOOTSTRAP,
+            "broker.address.family": "v4",  # on ::1, a node's port may be a stranger's
+            "client.id": f"librdkafka-{self.tag}-{self.seat}",
+            "error_cb": self.report,
+        }
 
     def new_producer(self):
         settings = self.client_settings()
