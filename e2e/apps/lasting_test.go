@@ -22,9 +22,9 @@ func shaped(args ...string) command { return confluent(py+"shapes.py", args...) 
 var lasting = []row{
 	{"flush-only", copies, meets("flush_only"), lost + ".*reject: .*" + cause + "a write failed for good", "check the result of each write"},
 	{"flush-only-fixed", copies, meets("flush_only", "fixed"), holds + `(?s).*values and state`, ""},
-	{"parks", copies + " --topic parked", meets("parks"), holds, ""},
+	{"parks", copies + " --dead-letters parked", meets("parks"), holds, ""},
 	// A kill before its next commit would bring the parked order into the output after all.
-	{"parks-for-good", copies + " --topic parked --faults reject", meets("parks"), holds + `(?s).*in\s+parked`, ""},
+	{"parks-for-good", copies + " --topic parked --faults reject", meets("parks"), `(?ms)^INCONCLUSIVE.*in\s+parked`, ""},
 	{"thread-dies", copies, meets("thread_dies"), hung + ".*, errors: .*KafkaException", "exit when a thread"},
 	{"thread-dies-fixed", copies, meets("thread_dies", "fixed"), holds, ""},
 	{"thread-dies-probed", copies + " --liveness-probe --faults errors", meets("thread_dies"), holds + `(?s).*only after a restart`, ""},

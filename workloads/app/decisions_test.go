@@ -28,6 +28,9 @@ func TestThePlanHasTheFaultsThatThePromiseNeeds(t *testing.T) {
 	member := sends([]string{"invoices"}, history.RequestJoinGroup, history.RequestOffsetCommit)
 	acked := traffic.Facts{Writes: []string{"changelog", "invoices"}, Acks: []int16{-1}}
 	sink := func(c *Config) { c.Outputs, c.Read = nil, "cat bills" }
+	refusesEnds := func(c *Config) {
+		c.Errors = map[string]string{"EndTxn": "COORDINATOR_LOAD_IN_PROGRESS", "OffsetCommit": "COORDINATOR_LOAD_IN_PROGRESS"}
+	}
 	for name, c := range map[string]struct {
 		change     func(*Config)
 		facts      traffic.Facts
@@ -35,8 +38,11 @@ func TestThePlanHasTheFaultsThatThePromiseNeeds(t *testing.T) {
 	}{
 		"at-least-once":        {func(*Config) {}, member, "hold! hold-one! ahead rebalance! zombie", "hold-topic! dependency-kill!?"},
 		"exactly-once":         {func(c *Config) { c.Expect = history.ExactlyOnce }, member, "zombie!", ""},
-		"a container":          {func(c *Config) { c.Expect, c.Kill = history.ExactlyOnce, "true" }, member, "zombie?", ""},
+		"a container":          {func(c *Config) { c.Expect, c.Kill = history.ExactlyOnce, "true" }, member, "zombie!?", ""},
 		"chosen":               {func(c *Config) { c.Faults = []string{"zombie", "before-end"} }, member, "zombie! before-end!?", "hold!"},
+		"chosen in vain":       {func(c *Config) { c.Faults = []string{"ahead"} }, sends(nil), "ahead!?", ""},
+		"an unsent error":      {refusesEnds, member, "errors! errors(EndTxn)!?", ""},
+		"only unsent errors":   {refusesEnds, sends(nil), "errors!?", ""},
 		"two topics":           {func(*Config) {}, sends([]string{"b", "a"}), "hold-topic(a)! hold-topic(b)!", "zombie? rebalance!"},
 		"a streams group":      {func(*Config) {}, sends(nil, requestStreamsHeartbeat), "zombie", "rebalance!"},
 		"instances":            {func(c *Config) { c.Instances = 2 }, sends(nil, requestStreamsHeartbeat), "rebalance!", ""},
@@ -58,6 +64,26 @@ func TestThePlanHasTheFaultsThatThePromiseNeeds(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestAChosenFaultMustHitOnce(t *testing.T) {
+	r := idle(t, func(c *Config) { c.Faults = []string{"slow-offsets", "reject", "ahead", "hold-one"} })
+	r.app.Faults = []history.AppFault{
+		{Name: "slow-offsets", ID: 1, Missed: "no such request came"},
+		{Name: "reject", ID: 2, Missed: "no such request came"},
+		{Name: "reject", ID: 3},
+		{Name: "ahead", ID: 4, Missed: "no commit was ahead of the output"},
+	}
+	r.requireChosen()
+	var needed []string
+	for _, f := range r.app.Faults {
+		if f.Needed {
+			needed = append(needed, f.Name)
+		}
+	}
+	if got := strings.Join(needed, " "); got != "slow-offsets hold-one" {
+		t.Errorf("HOLDS needs %q", got)
 	}
 }
 

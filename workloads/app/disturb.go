@@ -101,6 +101,12 @@ func refusals(r *trial, f traffic.Facts) []turn {
 	if r.c.Ordered && r.refusals(f)[history.RequestProduce] != nil {
 		all = append(all, turn{target: "single writes", do: (*trial).refuseSingle})
 	}
+	for _, request := range slices.Sorted(maps.Keys(r.errors)) {
+		if !f.Sends(request) {
+			lack := "it sends no " + string(request) + ", which --error names"
+			all = append(all, turn{target: string(request), lack: lack})
+		}
+	}
 	return all
 }
 

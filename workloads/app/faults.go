@@ -166,7 +166,7 @@ func grouped(r *trial, f traffic.Facts) string {
 }
 
 func doubles(r *trial, f traffic.Facts) string {
-	return cmp.Or(unless(isMember(f), "it is no member of a group"), unless(r.c.Kill == "", "with --kill, Soak cannot freeze it"))
+	return cmp.Or(unless(isMember(f), "it is no member of a group"), unless(r.c.Kill == "", "with --kill, Soak cannot freeze it: run it outside a container"))
 }
 
 func isMember(f traffic.Facts) bool {

@@ -55,11 +55,12 @@ func (r *trial) plan(f traffic.Facts) (all []step) {
 		if len(r.c.Faults) > 0 && !chosen {
 			continue
 		}
+		chosen = chosen || (k.Name == faultErrors && len(r.errors) > 0)
 		s := step{AppFault: history.AppFault{Name: k.Name, Missed: k.needs(r, f), Needed: k.miss == ""}, kind: k}
 		listed := chosen
 		switch k.Name {
 		case faultZombie: // fencing is what keeps exactly-once
-			s.Needed = chosen || r.c.Expect == history.ExactlyOnce && s.Missed == ""
+			s.Needed = chosen || (r.c.Expect == history.ExactlyOnce && isMember(f))
 			listed = listed || isMember(f)
 		case faultDependencyKill:
 			// A sink with idle proxies may go around them, as a client does that learns its servers
@@ -68,6 +69,7 @@ func (r *trial) plan(f traffic.Facts) (all []step) {
 		}
 		if s.Missed != "" {
 			if listed {
+				s.Needed = s.Needed || chosen
 				all = append(all, s)
 			}
 			continue
@@ -127,6 +129,7 @@ func (r *trial) inject() (err error) {
 		}
 		r.app.Faults = append(r.app.Faults, s.AppFault)
 	}
+	r.requireChosen()
 	if err != nil || broken || r.counts != nil {
 		return err
 	}
@@ -139,6 +142,24 @@ func (r *trial) inject() (err error) {
 		return err
 	}
 	return r.conclude()
+}
+
+// requireChosen keeps the test from holding if a fault of --faults has never hit, even though none
+// of its turns had to. The fault ahead is exempt: it hits only a faulty application.
+func (r *trial) requireChosen() {
+	for _, name := range r.c.Faults {
+		isNamed := func(f history.AppFault) bool { return f.Name == name }
+		hasHit := func(f history.AppFault) bool { return isNamed(f) && f.Missed == "" }
+		first := slices.IndexFunc(r.app.Faults, isNamed)
+		switch {
+		case name == faultAhead || slices.ContainsFunc(r.app.Faults, hasHit):
+		case first >= 0:
+			r.app.Faults[first].Needed = true
+		default:
+			unaimed := history.AppFault{Name: name, Missed: "it has nothing to hit", Needed: true}
+			r.app.Faults = append(r.app.Faults, unaimed)
+		}
+	}
 }
 
 // brokenSoFar settles a suspicion before the next fault. That might have the application read the

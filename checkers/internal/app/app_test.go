@@ -284,7 +284,7 @@ func TestASlowOutputIsNoneForDeadLetters(t *testing.T) {
 	}{
 		"in the calm phase": {judge.Violated, "1 record was lost"},
 		"after it":          {judge.Inconclusive, "audit got its records only after the calm phase"},
-		"never":             {judge.Holds, "audit got none of them, so that path is untested"},
+		"never":             {judge.Inconclusive, "audit got no record"},
 	} {
 		s := newTrial(history.AtLeastOnce, 1)
 		s.Run.App.Outputs = []string{"invoices", "audit"}

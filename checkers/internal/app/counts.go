@@ -66,6 +66,8 @@ func (c *counts) Finish() judge.Verdict {
 			break
 		}
 	}
+	parked := slices.DeleteFunc(slices.Clone(c.ordered), func(t *token) bool { return t.parked == "" })
+	missing = append(missing, unnamedDeadLetters(parked)...)
 	verb := "reach"
 	if c.app.Promise == history.ExactlyOnce {
 		verb = "equal"

@@ -32,7 +32,7 @@ func TestErrorsThatReachTheApplicationHaveTheirCauses(t *testing.T) {
 }
 
 func TestOnlyTheParkedRecordIsNotLost(t *testing.T) {
-	for rejected, want := range map[int]judge.Outcome{1: judge.Holds, 2: judge.Violated} {
+	for rejected, want := range map[int]judge.Outcome{1: judge.Inconclusive, 2: judge.Violated} {
 		s := newTrial(history.AtLeastOnce, 1)
 		s.fault(faultReject, func() {
 			for range rejected {
@@ -41,7 +41,7 @@ func TestOnlyTheParkedRecordIsNotLost(t *testing.T) {
 			s.event(history.AppEventOp{Change: history.AppParked, Token: s.last, Detail: "parked"})
 		})
 		s.end()
-		if v := s.Verdict(NoLoss); v.Outcome != want || want == judge.Holds && !strings.Contains(v.Reason, "but for 1 in parked") {
+		if v := s.Verdict(NoLoss); v.Outcome != want || want == judge.Inconclusive && !strings.Contains(v.Reason, "but in parked") {
 			t.Errorf("%d rejected: %s, %s", rejected, v.Outcome, v.Reason)
 		}
 	}

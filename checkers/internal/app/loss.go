@@ -48,19 +48,28 @@ func (c *noLoss) Finish() judge.Verdict {
 		case 2*late > lacking:
 			missing = append(missing, fmt.Sprintf("%s got its records only after the calm phase, so a loss there would not show; raise --patience", place))
 		case len(has) == 0:
-			holds += fmt.Sprintf("; %s got none of them, so that path is untested", place)
+			missing = append(missing, place+" got no record, so a loss there would not show; give a --sample that reaches it, or name it with --topic")
 		case lacking > 0:
 			holds += fmt.Sprintf("; %s gets only some of them (%d), so one that it lacks is not counted", place, len(has))
 		}
 	}
-	if parked := slices.DeleteFunc(slices.Clone(owed), func(t *token) bool { return t.parked == "" || !c.missing(t) }); len(parked) > 0 {
-		holds += fmt.Sprintf(", but for %d in %s, which Soak takes for dead letters", len(parked), parked[0].parked)
-	}
+	parked := slices.DeleteFunc(slices.Clone(owed), func(t *token) bool { return t.parked == "" || !c.missing(t) })
+	missing = append(missing, unnamedDeadLetters(parked)...)
 	v := c.verdict(owed, convicted, "lost", holds, missing)
 	if v.Outcome == judge.Violated {
 		v.Reason += c.waited("; Soak waited %s for them (--patience)")
 	}
 	return v
+}
+
+// unnamedDeadLetters says that records have ended in a topic that is no output. Only the user knows
+// whether anybody reads them there.
+func unnamedDeadLetters(parked []*token) []string {
+	if len(parked) == 0 {
+		return nil
+	}
+	const format = "%s not in the output, but in %s; if that topic has dead letters, name it with --dead-letters"
+	return []string{fmt.Sprintf(format, were(int64(len(parked))), parked[0].parked)}
 }
 
 func within(tokens []*token, place string) []*token {
