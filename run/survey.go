@@ -61,9 +61,20 @@ func (r *Run) topicSettings() (sets []map[string]string) {
 	return sets
 }
 
+// topicReplicas are the replication factors of the record topics, each once.
+func (r *Run) topicReplicas() (factors []int16) {
+	for _, t := range r.o.Plan.Topics {
+		if !slices.Contains(factors, t.Replication) {
+			factors = append(factors, t.Replication)
+		}
+	}
+	return factors
+}
+
 // offerBy adds what the survey shows to an offer. It refuses topics that no run could be judged on.
 func offerBy(s *survey.Survey, offer *scenario.Offer, topics []scenario.Topic) error {
 	offer.NoDeletion = offer.NoDeletion || s.Deletion.Impossible()
+	offer.OtherReplicas = s.OtherReplicas
 	offer.NoCompaction = s.Has("log.cleaner.enable", "false")
 	for _, t := range topics {
 		if old := s.OldFormat(t.Configs()); old != "" {

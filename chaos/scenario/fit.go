@@ -19,6 +19,8 @@ type Offer struct {
 	NoCompaction  bool
 	NoMoves       bool   // of replicas
 	NoRetention   string // the NAME=VALUE of a topic's retention or segments that is refused
+	// OtherReplicas maps each replication factor that is refused to one that is taken.
+	OtherReplicas map[int16]int16
 }
 
 // Fitted is a scenario that asks no more than its server offers.
@@ -99,9 +101,14 @@ func (f *fitter) topics() {
 		what = fmt.Sprintf("more than %d replicas", most)
 	}
 	for i := range f.Topics {
-		if t := &f.Topics[i]; most > 0 && t.Replication > most {
+		t := &f.Topics[i]
+		if most > 0 && t.Replication > most {
 			t.Replication, t.MinInsyncReplicas = most, min(most, t.MinInsyncReplicas)
 			f.lacks(what, "topics have replication: %d", most)
+		}
+		if other, isRefused := f.OtherReplicas[t.Replication]; isRefused {
+			f.lacks(fmt.Sprintf("replication: %d", t.Replication), "the topic %s has %d replicas", t.Name, other)
+			t.Replication = other
 		}
 	}
 }

@@ -63,6 +63,26 @@ func TestAServerThatOffersAllChangesNoScenario(t *testing.T) {
 	}
 }
 
+func TestARefusedReplicationFactorIsReplaced(t *testing.T) {
+	s, err := Parse("mine.yaml", []byte(`
+nodes: 5
+intervals: 10
+topics: [{name: a, replication: 2}, {name: b, replication: 1}, {name: c, replication: 5}]
+workloads: {produce: {}}
+`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	f, err := s.Fit(Offer{Server: &history.Server{}, OtherReplicas: map[int16]int16{2: 3}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := []int16{f.Topics[0].Replication, f.Topics[1].Replication, f.Topics[2].Replication}
+	if !slices.Equal(got, []int16{3, 1, 5}) || !slices.Contains(f.NotOffered, "replication: 2") {
+		t.Errorf("replicas %v; not offered: %q", got, f.NotOffered)
+	}
+}
+
 func TestTakeoverBehindAGateway(t *testing.T) {
 	f, err := builtIn(t, "takeover").Fit(Offer{Server: &history.Server{Replicas: 1, Gateway: true}})
 	if err != nil {

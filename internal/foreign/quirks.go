@@ -70,6 +70,9 @@ func Replicas(most int16) Quirk {
 	return refusesTopics(kerr.InvalidReplicationFactor, func(t kmsg.CreateTopicsRequestTopic) bool { return t.ReplicationFactor > most })
 }
 
+// OddReplicas refuses to create topics if one of them has an even number, as Redpanda does.
+var OddReplicas = refusesTopics(kerr.InvalidReplicationFactor, func(t kmsg.CreateTopicsRequestTopic) bool { return t.ReplicationFactor%2 == 0 })
+
 // WithoutSetting refuses to create topics if one of them has this setting.
 func WithoutSetting(name string) Quirk {
 	return refusesTopics(kerr.InvalidConfig, func(t kmsg.CreateTopicsRequestTopic) bool {

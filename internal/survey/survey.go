@@ -36,6 +36,8 @@ type Survey struct {
 	Deletion Deletion          `json:"deletion,omitempty"`
 	Topic    map[string]string `json:"topic,omitempty"`   // what the controller gives a new topic
 	Refused  map[string]string `json:"refused,omitempty"` // why, by a topic's NAME=VALUE
+	// OtherReplicas maps each refused replication factor to the next higher one that is taken.
+	OtherReplicas map[int16]int16 `json:"other_replicas,omitempty"`
 
 	Unknown []string `json:"unknown,omitempty"` // the questions that failed, each with its error
 }

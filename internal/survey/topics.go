@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -111,9 +112,9 @@ func (s *Survey) SawTopic(t kmsg.CreateTopicsResponseTopic) {
 	}
 }
 
-func put(m *map[string]string, key, value string) {
+func put[K comparable, V any](m *map[K]V, key K, value V) {
 	if *m == nil {
-		*m = map[string]string{}
+		*m = map[K]V{}
 	}
 	(*m)[key] = value
 }
@@ -155,6 +156,33 @@ func (s *Survey) AskTopic(ctx context.Context, from Source, t Trial, settings ma
 			put(&s.Refused, name+"="+settings[name], why)
 		}
 	}
+}
+
+// AskReplicas adds a replication factor to OtherReplicas if the controller refuses it, as Redpanda
+// does even ones. The server must be known to take t.Replicas.
+func (s *Survey) AskReplicas(ctx context.Context, from Source, t Trial, wanted int16) {
+	taken := wanted
+	for taken < t.Replicas && s.refusesReplicas(ctx, from, t, taken) {
+		taken++
+	}
+	if taken != wanted {
+		put(&s.OtherReplicas, wanted, taken)
+	}
+}
+
+func (s *Survey) refusesReplicas(ctx context.Context, from Source, t Trial, replicas int16) bool {
+	req := request.CreateTopics(serverMillis, request.NewTopic(t.Name(), 1, replicas))
+	req.ValidateOnly = t.Validate
+	var refusal string
+	err := s.atController(ctx, from, func(controller int32) (err error) {
+		refusal, err = create(ctx, from, controller, req)
+		return err
+	})
+	if errors.Is(err, kerr.InvalidReplicationFactor) {
+		return true
+	}
+	s.failed("the replication factors", err)
+	return strings.HasPrefix(refusal, kerr.PolicyViolation.Message)
 }
 
 func create(ctx context.Context, from Source, controller int32, req *kmsg.CreateTopicsRequest) (refusal string, err error) {

@@ -50,6 +50,8 @@ type Server struct {
 	Nodes Nodes
 	// TopicSettings are tried on a topic each. The survey lists those that are refused.
 	TopicSettings []map[string]string
+	// TopicReplicas are replication factors to try. The survey has a substitute for a refused one.
+	TopicReplicas []int16
 	// Timeout is how long a response may take, and how long a retriable error may last. For a
 	// server that is slow at other requests, the probe waits up to six times as long.
 	Timeout time.Duration

@@ -265,6 +265,22 @@ func TestTheSurveyKnowsThatVersionZeroIsUnreadable(t *testing.T) {
 	}
 }
 
+func TestTheSurveyReplacesARefusedReplicationFactor(t *testing.T) {
+	t.Parallel()
+	c := start(t, 3, foreign.OddReplicas)
+	c.TopicReplicas = []int16{1, 2, 3}
+	r, err := Short(t.Context(), c.Server)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := r.Survey.OtherReplicas; len(got) != 1 || got[2] != 3 {
+		t.Errorf("the substitutes are %v", got)
+	}
+	if left := c.has(t); len(left) > 0 {
+		t.Errorf("%q are left", left)
+	}
+}
+
 func TestNodesAreFoundByTheirAddresses(t *testing.T) {
 	t.Parallel()
 	var shift atomic.Int32

@@ -123,8 +123,12 @@ func (p *prober) checkTopicSettings() {
 	if !p.short {
 		sets = append(slices.Clip(sets), usualSettings)
 	}
+	trial := survey.Trial{Name: p.newTopicName, Replicas: p.replication}
 	for _, settings := range sets {
-		p.survey.AskTopic(p.ctx, p.source, survey.Trial{Name: p.newTopicName, Replicas: p.replication}, settings)
+		p.survey.AskTopic(p.ctx, p.source, trial, settings)
+	}
+	for _, replicas := range p.TopicReplicas {
+		p.survey.AskReplicas(p.ctx, p.source, trial, replicas)
 	}
 	for _, setting := range slices.Sorted(maps.Keys(p.survey.Refused)) {
 		p.conclude(c, unoffered("it refuses %s: %s", setting, p.survey.Refused[setting]))
