@@ -57,6 +57,8 @@ type Run struct {
 	// Label is the user's name for what was tested, such as a commit.
 	Label string `json:"label,omitempty"`
 
+	// AskedWorkloads are those that the run must test in order to hold.
+	AskedWorkloads []string `json:"asked_workloads,omitempty"`
 	// Gaps are the parts that the user asked for, and that the run has left out.
 	Gaps []Gap `json:"gaps,omitempty"`
 	// NotOffered is what the scenario asks for and the server lacks. The run went without it.

@@ -34,8 +34,11 @@ func (r *Run) testApp(ctx context.Context, h Hooks) error {
 		stop()
 	}()
 	var err error
+	var gaps []history.Gap // the session owns the description until it is done
 	if s.Wait(func(now runloop.Status) bool { return now.Phase == runloop.PhaseFaults }) {
-		described, err = r.o.App.Run(steering, r.appEnv(s, h), described)
+		env := r.appEnv(s, h)
+		env.Gap = func(gap history.Gap) { gaps = append(gaps, gap) }
+		described, err = r.o.App.Run(steering, env, described)
 	}
 	if _, refused := errors.AsType[*app.StartError](err); refused {
 		r.began.Store(false)
@@ -46,7 +49,7 @@ func (r *Run) testApp(ctx context.Context, h Hooks) error {
 		s.Conclude()
 	}
 	<-s.Done()
-	r.Desc.App = &described
+	r.Desc.App, r.Desc.Gaps = &described, history.AddGaps(r.Desc.Gaps, gaps...)
 	return errors.Join(err, s.Err())
 }
 

@@ -29,6 +29,9 @@ func describe(o Options, secrets *secret.Set) *history.Run {
 		ClientProtocol: s.ClientProtocol, Steered: o.Steered, Schedule: s.Schedule(), Obstacles: o.Obstacles,
 		Image: o.Image, Gaps: s.LeftOut.Gaps,
 	}
+	if !o.Steered { // such a run ends when its user likes
+		d.AskedWorkloads = s.AskedWorkloads()
+	}
 	if o.Called != nil { // one description serves several runs, and each finds the version
 		called := *o.Called
 		d.Server = &called

@@ -111,7 +111,7 @@ func (r *Run) ask(ctx context.Context, brokers []connect.Broker) (*probe.Report,
 		Bootstrap: addresses(brokers), Access: connect.Access{Dial: r.fenced(nil)}, TopicSettings: r.topicSettings(),
 		Prefix: attached.Prefix(r.Desc.ID), Replicas: r.wantedReplicas(), Timeout: max(probe.DefaultTimeout, r.requestTimeout()),
 		TopicReplicas: r.topicReplicas(),
-		Logf: func(format string, args ...any) { wait.Failed(fmt.Errorf(format, args...)) },
+		Logf:          func(format string, args ...any) { wait.Failed(fmt.Errorf(format, args...)) },
 	}
 	return probe.Short(ctx, s)
 }

@@ -122,7 +122,7 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 		Readers: load.Consume.Readers, Minimums: plan.Minimums, Payloads: load.Payloads(), ClientProtocol: plan.ClientProtocol,
 		Contract: history.Contract{Acks: -1, Idempotent: produce.Idempotent, ValueBytes: produce.ValueBytes},
 		Attached: &history.Attached{Software: attached.Software(g.To), Metadata: load.Metadata.Rate > 0, Risks: g.Risks, RequestFaults: plan.HasRequestFaults()},
-		Schedule: plan.Schedule(), Gaps: plan.LeftOut.Gaps,
+		Schedule: plan.Schedule(), Gaps: plan.LeftOut.Gaps, AskedWorkloads: plan.AskedWorkloads(),
 	}}
 	r.identify()
 	if g.Packed {
@@ -184,7 +184,7 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 	}
 	tap := tapFor(plan, g.Seed)
 	r.parts = parts{
-		loop: loop, load: load, length: plan.Duration,
+		loop: loop, load: load, length: plan.Duration, gaps: loop.Gaps,
 		obstacles: func(ctx context.Context) []history.Obstacle {
 			since := r.Desc.Phase(runloop.PhaseStart).Start // the connection may have served other runs
 			lockouts := slices.DeleteFunc(g.To.Lockouts(), func(o history.Obstacle) bool { return o.To < since })

@@ -212,6 +212,7 @@ func (r *Run) drive(ctx context.Context, h Hooks) (err error) {
 	}
 	if r.loop == nil {
 		r.Desc.Obstacles = append(of.obstacles(ctx), r.Desc.Obstacles...)
+		r.Desc.Gaps = history.AddGaps(r.Desc.Gaps, of.gaps()...)
 		if r.host != nil {
 			r.Desc.Attached.Differs, r.Desc.Attached.Compared = r.host.Differs()
 			r.Desc.Attached.Added = r.host.Added()

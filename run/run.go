@@ -79,6 +79,7 @@ type parts struct {
 	length  time.Duration // of the load on an attached cluster
 
 	obstacles func(context.Context) []history.Obstacle // that an attached run has met; for its end
+	gaps      func() []history.Gap                     // that it has left; for its end
 }
 
 // New prepares a run, and leaves no trace of it. An error says what is wrong with the scenario.

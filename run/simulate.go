@@ -113,6 +113,9 @@ func (r *Run) blackBox(logs *nodeLogs) *sim.BlackBox {
 func TakeSimulated(d *history.Run, o Options, res *sim.Result) {
 	d.Phases, d.RecordTopics, d.SimHash, d.Liveness = res.Phases, res.Topics, res.Hash, res.Liveness
 	d.Notes = append(d.Notes, res.Notes...)
+	for _, omission := range res.Omissions {
+		d.AddOmission(omission)
+	}
 	d.Interrupted = res.Status.CutShort
 	d.Unrecovered = unrecovered(cmp.Or(res.Problem, res.Unrecovered), o.Plan, Simulated)
 }

@@ -332,8 +332,9 @@ func (l *Loop) settled() {
 func (l *Loop) unbroken() {
 	switch b := l.breaking; {
 	case b == nil || b.over != "":
-	case b.fault.ID == 0:
-		l.endBreaking(cmp.Or(l.objection(), "the run was over too soon"))
+	case b.fault.ID == 0: // coverage reports that gap
+		b.over = cmp.Or(l.objection(), "the run was over too soon")
+		l.run.Note("nothing was broken: %s", b.over)
 	default:
 		l.await("")
 	}
@@ -341,7 +342,9 @@ func (l *Loop) unbroken() {
 
 func (l *Loop) endBreaking(why string) {
 	l.breaking.over = why
-	l.run.Note("nothing else was broken: %s", why)
+	l.gaps = history.AddGaps(l.gaps, history.Gap{
+		Name: "further-faults", What: "nothing else was broken: " + why, Advice: "remove that cause, and run again",
+	})
 }
 
 // breaks reports whether a fault of the run's own is under way.

@@ -124,8 +124,11 @@ func TestAFaultThatHarmsAnUnnamedTopicIsHealedAtOnce(t *testing.T) {
 			t.Errorf("fault %d lasted %s", f.ID, time.Duration(f.Lasted()))
 		}
 	}
-	if notes := strings.Join(b.l.Notes(), "\n"); !strings.Contains(notes, "audit-0") || !strings.Contains(notes, "nothing else was broken") {
+	if notes := strings.Join(b.l.Notes(), "\n"); !strings.Contains(notes, "audit-0") {
 		t.Errorf("notes: %s", notes)
+	}
+	if gaps := b.l.Gaps(); len(gaps) != 1 || !strings.Contains(gaps[0].What, "nothing else was broken") {
+		t.Errorf("gaps: %+v", gaps)
 	}
 }
 
@@ -185,8 +188,8 @@ func TestAFaultThatHitSomebodyElseIsTheLast(t *testing.T) {
 		b.l.Step(b.now, runloop.FaultInjected{ID: s.ID, Err: fmt.Errorf("%w: broker 0 still answers", chaos.ErrElsewhere)})
 	}
 	b.pass(2 * time.Minute)
-	if len(b.injects) != 1 || b.heals != 1 || !strings.Contains(strings.Join(b.l.Notes(), "\n"), "somebody else") {
-		t.Errorf("%d faults, %d healed, notes %q", len(b.injects), b.heals, b.l.Notes())
+	if len(b.injects) != 1 || b.heals != 1 || !strings.Contains(fmt.Sprint(b.l.Gaps()), "somebody else") {
+		t.Errorf("%d faults, %d healed, gaps %+v", len(b.injects), b.heals, b.l.Gaps())
 	}
 }
 

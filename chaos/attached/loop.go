@@ -64,6 +64,7 @@ type Loop struct {
 	loadFrom  int64
 	concluded bool
 	ended     string
+	gaps      []history.Gap
 
 	launched bool
 	lacked   int64 // when the cluster was last seen not to be ready
@@ -251,7 +252,8 @@ func (l *Loop) advanceRecover() {
 		if l.now < l.run.Phase.Since+recoverLimit {
 			return
 		}
-		l.run.Note("the cluster was not healthy %s after the load was to end: %s", time.Duration(recoverLimit), why)
+		what := fmt.Sprintf("the cluster was not healthy %s after the load was to end: %s", time.Duration(recoverLimit), why)
+		l.gaps = history.AddGaps(l.gaps, history.Gap{Name: "recovery", What: what, Advice: "soak inspect shows what is wrong with it"})
 	}
 	l.unbroken()
 	l.finalRead, l.unread, l.failed, l.away = true, l.view.unreadable(l.now), failed, map[int32]bool{}
@@ -279,6 +281,9 @@ func (l *Loop) Problem() string { return l.run.Problem }
 
 // Notes says what the run could not do.
 func (l *Loop) Notes() []string { return l.run.Notes() }
+
+// Gaps say why the faults ended early, or the cluster did not recover. It is for after the run.
+func (l *Loop) Gaps() []history.Gap { return l.gaps }
 
 // Phases is the phases so far.
 func (l *Loop) Phases() []history.Phase { return l.run.Phase.All() }

@@ -199,13 +199,13 @@ func TestTheLoadGoesOnUntilTheClusterIsWhole(t *testing.T) {
 	}
 }
 
-func TestABrokerThatStaysAwayEndsTheRunWithANote(t *testing.T) {
+func TestABrokerThatStaysAwayEndsTheRunWithAGap(t *testing.T) {
 	r := newRun(t, 10*time.Second)
 	r.pass(5 * time.Second)
 	r.see(&history.BrokerSeen{Of: 5, Error: "refused"})
 	r.pass(10 * time.Minute)
-	if notes := strings.Join(r.l.Notes(), "\n"); !r.done || !strings.Contains(notes, "broker 5 does not answer") {
-		t.Errorf("ended %t with the notes %q", r.done, notes)
+	if gaps := r.l.Gaps(); !r.done || len(gaps) != 1 || !strings.Contains(gaps[0].What, "broker 5 does not answer") {
+		t.Errorf("ended %t with the gaps %+v", r.done, gaps)
 	}
 	if len(r.faults) != 1 || r.faults[0].Healed != 0 {
 		t.Errorf("the disturbance that did not end: %+v", r.faults)

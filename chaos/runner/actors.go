@@ -124,6 +124,9 @@ func (s *shell) env(c workload.Configured) *workload.Env {
 	env.Security = s.o.Security
 	env.Connector, _ = s.clients.(workload.Connector)
 	env.Note = func(format string, args ...any) { s.in.put(noted(fmt.Sprintf(format, args...))) }
+	env.LeaveOut = func(part, format string, args ...any) {
+		s.in.put(history.Omission{Workload: c.Name, Part: part, Why: fmt.Sprintf(format, args...)})
+	}
 	var count atomic.Int64
 	declared := c.Payloads()
 	env.Record = func(op *history.Operation) {

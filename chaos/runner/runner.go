@@ -313,6 +313,8 @@ func (s *shell) take(x any) {
 		}
 	case noted:
 		s.note("%s", x)
+	case history.Omission:
+		s.o.Run.AddOmission(x)
 	case acted: // the loop did not ask for it
 		s.win.add(opDone{x.op, x.op.Invoke})
 		s.o.Recorder.Operation(x.op)

@@ -103,16 +103,25 @@ func (s *Scenario) Attached(f AttachedFlags) (*Scenario, []string, error) {
 	return c, notes, nil
 }
 
-// addAttachedGaps compares what an attached cluster takes of a scenario: its faults of requests,
-// and its load. The workloads that a built-in scenario has for started clusters do not count.
+// addAttachedGaps compares a scenario with what an attached cluster takes of it. The outages that
+// Soak or the user causes there stand in for the scenario's own.
 func (s *Scenario) addAttachedGaps(own *Scenario) {
 	asked := s.clone()
 	asked.Faults = slices.DeleteFunc(slices.Clone(own.Faults), func(f Fault) bool { return !f.OfRequests() })
 	s.AddGaps(asked, tooShort)
-	if _, isBuiltIn := Source(own.Name); !isBuiltIn {
-		asked.Workloads = own.Workloads
-		s.AddGaps(asked, Cause{Why: "it would strain an attached cluster", Advice: "remove it from the scenario, or have Soak start the cluster"})
-	}
+	asked.Faults = slices.DeleteFunc(own.withMainFaults().Faults, func(f Fault) bool { return isOutage(f.Kind) })
+	asked.Mix.Kinds = slices.DeleteFunc(slices.Clone(own.Mix.Kinds), isOutage)
+	asked.Workloads = own.Workloads
+	s.AddGaps(asked, Cause{
+		Why:    "Soak does not do that to an attached cluster",
+		Advice: "have Soak start a cluster with your settings (--config FILE), or choose another scenario",
+	})
+}
+
+// isOutage reports whether a kind of fault only makes nodes unavailable, and spares their data.
+func isOutage(kind string) bool {
+	isAway := chaos.Does(kind, chaos.Ending, chaos.Cycling, chaos.Freezing, chaos.Cutting, chaos.Resetting)
+	return isAway && !chaos.Needs(kind, chaos.DataFolder|chaos.PowerSwitch)
 }
 
 // attachRequestFaults keeps the faults of requests, which touch only Soak's own clients. They come

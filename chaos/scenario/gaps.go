@@ -7,6 +7,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/workloads/workload"
 )
 
 // This file compares a scenario with what has become of it. Each stage that adapts a scenario ends
@@ -17,6 +18,8 @@ type part struct {
 	name  string // of the gap that it leaves
 	words string
 	kind  string // of a fault; "" for other parts
+	// needsPrograms is set for a workload that the machine must allow. No scenario adapts to that.
+	needsPrograms bool
 }
 
 // partOf is the same for faults that can stand in for each other. A power loss of one node cannot
@@ -31,7 +34,22 @@ func partOf(f Fault) part {
 	case f.Target == TargetAll && chaos.Needs(f.Kind, chaos.PowerSwitch):
 		words += " of all nodes"
 	}
-	return part{"fault:" + strings.ReplaceAll(words, " ", "-"), "the fault " + words, f.Kind}
+	return part{name: "fault:" + strings.ReplaceAll(words, " ", "-"), words: "the fault " + words, kind: f.Kind}
+}
+
+func partOfWorkload(w workload.Configured) part {
+	_, needsPrograms := w.Settings.(workload.Installing)
+	return part{name: "workload:" + w.Name, words: "the workload " + w.Name, needsPrograms: needsPrograms}
+}
+
+// AskedWorkloads names those without which the scenario does not test what was asked.
+func (s *Scenario) AskedWorkloads() (names []string) {
+	for _, w := range s.Workloads.Required().Active() {
+		if !s.mayLack(partOfWorkload(w)) {
+			names = append(names, w.Name)
+		}
+	}
+	return names
 }
 
 // parts lists all that the scenario has, unless it is marked as optional.
@@ -47,7 +65,7 @@ func (s *Scenario) parts() (all []part) {
 		}
 	}
 	for _, w := range s.Workloads.Required().Active() {
-		all = append(all, part{name: "workload:" + w.Name, words: "the workload " + w.Name})
+		all = append(all, partOfWorkload(w))
 	}
 	for _, situation := range s.Situations {
 		all = append(all, part{name: "situation:" + string(situation), words: "the situation " + string(situation)})
@@ -77,7 +95,7 @@ func (s *Scenario) mayLack(p part) bool {
 	switch {
 	case strings.HasPrefix(p.name, clientPart): // only a user names one
 		return false
-	case s.Optional, s.Adapt:
+	case s.Optional, s.Adapt && !p.needsPrograms:
 		return true
 	case p.name == "workload:autocreate": // it only serves the reference broker's audit events
 		return true

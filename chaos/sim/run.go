@@ -63,6 +63,8 @@ type Result struct {
 	Notes    []string
 	Problem  string
 	Executed *scenario.Scenario
+	// Omissions are the parts that the workloads have left out.
+	Omissions []history.Omission
 	// Unrecovered says what was not healthy at the end, after all faults had been healed and the
 	// bounds had passed; "" if all was. It is a finding: a cluster that never recovers.
 	Unrecovered string
@@ -174,7 +176,8 @@ func Run(o Options) (*Result, error) {
 	}
 	return &Result{
 		Phases: loop.Phases(), Topics: loop.Topics(), Notes: append(loop.Notes(), s.clients.Notes()...), Problem: loop.Problem(), Executed: loop.Executed(), Unrecovered: loop.Unrecovered(), Liveness: loop.Liveness(), Status: loop.Status(),
-		Virtual: time.Duration(s.now - Epoch), Events: s.count, Hash: s.hash.sum,
+		Omissions: s.clients.Omissions(),
+		Virtual:   time.Duration(s.now - Epoch), Events: s.count, Hash: s.hash.sum,
 	}, nil
 }
 

@@ -85,6 +85,7 @@ func Draw(seed uint64, o SwarmOptions) *scenario.Scenario {
 		Name:        fmt.Sprintf("swarm-%d", seed),
 		Description: fmt.Sprintf("drawn from seed %d", seed),
 		Nodes:       pick(d, 3, 3, 3, 5, 3, 3, 3, 3), // five cost three times as much
+		Optional:    true,
 	}
 	if o.Nodes != 0 {
 		d.s.Nodes = o.Nodes

@@ -52,7 +52,7 @@ type group struct {
 
 func (c *adminClient) keepGroups() {
 	if !c.Serves(kmsg.FindCoordinator, kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.DescribeGroups) {
-		c.Note("the workload admin has no groups: the server does not know their requests")
+		c.LeaveOut("groups", "the workload admin has no groups: the server does not know their requests")
 		return
 	}
 	if !c.EnsureTopic(c.base, basePartitions) {

@@ -49,7 +49,7 @@ func (s *settings) Lanes(site lane.Site) (lanes []lane.Lane) {
 		lanes = append(lanes, team.Lane("admin-"+job, func(v *client.Client) {
 			c := &adminClient{Client: v, every: s.Every, base: site.Prefix + "admin.base", object: object, noMembers: noMembers}
 			if run(c); c.Foreign && c.objects > 0 && !c.changed {
-				c.Note("the workload admin has not tested changes of a %s: none was acknowledged", object)
+				c.LeaveOut(job, "the workload admin has not tested changes of a %s: none was acknowledged", object)
 			}
 		}))
 	}

@@ -28,6 +28,8 @@ func (s *stubborn) Note(format string, args ...any) {
 	s.notes = append(s.notes, fmt.Sprintf(format, args...))
 }
 
+func (s *stubborn) LeaveOut(_, format string, args ...any) { s.Note(format, args...) }
+
 func (s *stubborn) Now() int64                   { return s.now }
 func (s *stubborn) Sleep(d time.Duration)        { s.now += int64(d) }
 func (s *stubborn) LoadOver() bool               { return s.now > int64(3*time.Minute) }

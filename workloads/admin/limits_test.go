@@ -26,6 +26,8 @@ func (s *strict) Note(format string, args ...any) {
 	s.notes = append(s.notes, fmt.Sprintf(format, args...))
 }
 
+func (s *strict) LeaveOut(_, format string, args ...any) { s.Note(format, args...) }
+
 func (s *strict) code(millis int32, shortest time.Duration, refusal *kerr.Error) int16 {
 	if asked := time.Duration(millis) * time.Millisecond; asked < shortest || asked > s.longest {
 		s.refused++

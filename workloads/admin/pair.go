@@ -58,7 +58,7 @@ func (c *adminClient) subscribe(static bool) {
 		}
 	}
 	if len(s.sessions) == 0 {
-		c.Note("%s is left out: the server refuses all usual sessions (group.min.session.timeout.ms, group.max.session.timeout.ms)", c.Name)
+		c.LeaveOut("groups", "%s is left out: the server refuses all usual sessions (group.min.session.timeout.ms, group.max.session.timeout.ms)", c.Name)
 	}
 	if s.member != "" && s.Known { // or the other would wait for it
 		_, _ = s.Ask(s.Node, s.leaveRequest(), s.ShortTimeout())

@@ -36,7 +36,7 @@ type transactional struct {
 
 func (c *adminClient) keepTransactions() {
 	if !c.Transacts() || !c.Serves(kmsg.DescribeTransactions) {
-		c.Note("the workload admin has no transactions: the server does not know their requests")
+		c.LeaveOut("transactions", "the workload admin has no transactions: the server does not know their requests")
 		return
 	}
 	if !c.EnsureTopic(c.base, basePartitions) {
@@ -51,7 +51,7 @@ func (c *adminClient) keepTransactions() {
 				going = going && n < idChanges && c.doubts == 0
 				t.ready = t.ready && going // the last change aborts what is open
 				if err := t.change(); client.Is(err, kerr.InvalidTransactionTimeout) {
-					c.Note("the workload admin has no transactions: the server refuses a timeout of %s (transaction.max.timeout.ms)", longTimeout)
+					c.LeaveOut("transactions", "the workload admin has no transactions: the server refuses a timeout of %s (transaction.max.timeout.ms)", longTimeout)
 					return
 				}
 			}

@@ -99,3 +99,15 @@ func TestPreloadedLinesAreRecords(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyALivenessProbeAllowsAStall(t *testing.T) {
+	for _, hasProbe := range []bool{false, true} {
+		r := idle(t, func(c *Config) { c.LivenessProbe = hasProbe })
+		hasGap := false
+		r.env.Gap = func(history.Gap) { hasGap = true }
+		r.reportStall("after fault 1")
+		if hasGap == hasProbe {
+			t.Errorf("with a probe: %t; a gap: %t", hasProbe, hasGap)
+		}
+	}
+}

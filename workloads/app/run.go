@@ -33,6 +33,8 @@ type Env struct {
 	// connections to the target. FreePort finds a port for an instance to listen on.
 	Proxy    func(port int, target string, wrap func(tap.Socket) tap.Socket) (Link, error)
 	FreePort func() (int, error)
+	// Gap reports what keeps the test from holding, although no checker sees it.
+	Gap func(history.Gap)
 
 	// These are called from any goroutine.
 	Record func(*history.Operation)

@@ -54,9 +54,22 @@ func (r *trial) orRestart(when string, since time.Time, wait func(since time.Tim
 		r.hung = true
 		r.record(&history.Operation{Invoke: since.UnixNano(), Outcome: history.OK, Tagged: history.Tag(&hang)})
 	default:
-		r.app.Warnings = append(r.app.Warnings, fmt.Sprintf("it stalled for %s %s, and went on only after a restart", r.c.Patience, when))
+		r.reportStall(when)
 	}
 	return nil
+}
+
+// reportStall is for a stall that the user allows, or that may not have been the application's own.
+func (r *trial) reportStall(when string) {
+	what := fmt.Sprintf("stalled for %s %s, and went on only after a restart", r.c.Patience, when)
+	if r.c.LivenessProbe {
+		r.app.Warnings = append(r.app.Warnings, "it "+what)
+		return
+	}
+	r.env.Gap(history.Gap{
+		Name: "app:stall", What: "the application " + what,
+		Advice: "if it is only slow, raise --patience; if a liveness probe restarts it, give --liveness-probe",
+	})
 }
 
 // silentLanes returns the first token above mark of each lane that has given nothing for the whole

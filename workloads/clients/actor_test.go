@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -14,6 +15,7 @@ import (
 
 	"soak/history"
 	"soak/internal/clientlib"
+	"soak/internal/hinted"
 	"soak/workloads/connect"
 	"soak/workloads/workload"
 )
@@ -34,18 +36,17 @@ func (c refusingCluster) NewClient(...kgo.Opt) (*kgo.Client, error) {
 
 func (refusingCluster) Access() (map[int32]string, connect.Access) { return nil, connect.Access{} }
 
+type securedCluster struct{ workload.Security }
+
 func TestARefusedPreparationIsRecorded(t *testing.T) {
-	python := filepath.Join(t.TempDir(), "python")
-	if err := os.WriteFile(python, []byte("#!/bin/sh\necho 2.16.0 True\n"), 0o700); err != nil {
-		t.Fatal(err)
-	}
-	t.Setenv("PYTHON", python)
+	withLibrdkafka(t, true)
 	load, endLoad := context.WithCancel(t.Context())
 	defer endLoad()
 	var recorded []*history.ClientCopyOp
 	env := &workload.Env{
 		Topics: []history.TopicInfo{{Name: "orders"}}, Connector: refusingCluster{endLoad}, Now: func() int64 { return 1 },
-		Record: func(op *history.Operation) { recorded = append(recorded, op.Payload().(*history.ClientCopyOp)) },
+		Security: securedCluster{}, // as with any file of settings that has listeners
+		Record:   func(op *history.Operation) { recorded = append(recorded, op.Payload().(*history.ClientCopyOp)) },
 	}
 	a, err := (&settings{Libraries: []string{clientlib.Librdkafka}, Members: 2}).Actor(env)
 	if err != nil {
@@ -62,6 +63,8 @@ func TestARefusedPreparationIsRecorded(t *testing.T) {
 func TestAProgramThatEndsByItselfIsNotedAndRestartedAFewTimes(t *testing.T) {
 	var notes []string
 	env := &workload.Env{Note: func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }}
+	var leftOut []string
+	env.LeaveOut = func(part, _ string, _ ...any) { leftOut = append(leftOut, part) }
 	g := javaGroup()
 	a := &actor{settings: &settings{Members: 2}, env: env, groups: []*copyGroup{g}}
 	broken := clientlib.Library{Name: clientlib.Java, Command: []string{"sh", "-c", "echo it does not compile"}}
@@ -81,5 +84,65 @@ func TestAProgramThatEndsByItselfIsNotedAndRestartedAFewTimes(t *testing.T) {
 	}
 	if len(notes) != mostRestarts+1 || !strings.HasSuffix(notes[0], "it does not compile") {
 		t.Errorf("%d starts gave the notes %q", p.starts, notes)
+	}
+	if !slices.Equal(leftOut, []string{clientlib.Java}) {
+		t.Errorf("it has left out %q", leftOut)
+	}
+}
+
+// withLibrdkafka leaves the machine only that library, or none.
+func withLibrdkafka(t *testing.T, isThere bool) {
+	t.Helper()
+	python := filepath.Join(t.TempDir(), "python")
+	t.Setenv("PYTHON", python)
+	t.Setenv("PATH", filepath.Dir(python))
+	if !isThere {
+		return
+	}
+	if err := os.WriteFile(python, []byte("#!/bin/sh\necho 2.16.0 True\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestWithoutAnyLibraryTheWorkloadIsRefused(t *testing.T) {
+	withLibrdkafka(t, false)
+	err := new(settings).Install(t.Context(), t.Logf)
+	if hint := hinted.Hint(err); !strings.Contains(hint, "JDK") || !strings.Contains(hint, "pip install") {
+		t.Errorf("%v: %s", err, hint)
+	}
+	withLibrdkafka(t, true)
+	if err := new(settings).Install(t.Context(), t.Logf); err != nil {
+		t.Errorf("with one library: %v", err)
+	}
+}
+
+func TestWhatTheScenarioNamesIsReportedIfItCannotRun(t *testing.T) {
+	withLibrdkafka(t, true)
+	only := []string{clientlib.Librdkafka}
+	noShares := map[history.ClientMode]string{history.ModeShare: "no share groups"}
+	noGroups := map[history.ClientMode]string{}
+	for _, mode := range history.ClientModes() {
+		noGroups[mode] = "no groups"
+	}
+	for name, c := range map[string]struct {
+		settings settings
+		whyNot   map[history.ClientMode]string
+		want     []string
+	}{
+		"a missing library": {settings{}, nil, []string{clientlib.Java}},
+		"an unnamed mode":   {settings{Libraries: only}, noShares, nil},
+		"a named mode":      {settings{Libraries: only, Modes: history.ClientModes()}, noShares, []string{"share"}},
+		"all modes":         {settings{Libraries: only}, noGroups, []string{""}},
+	} {
+		var leftOut []string
+		env := &workload.Env{
+			Now: func() int64 { return 1 }, Record: func(*history.Operation) {},
+			LeaveOut: func(part, _ string, _ ...any) { leftOut = append(leftOut, part) },
+		}
+		a := &actor{settings: &c.settings, env: env, offer: serverOffer{whyNot: c.whyNot}}
+		a.planGroups(a.findLibraries(t.Context()))
+		if !slices.Equal(leftOut, c.want) {
+			t.Errorf("%s: it has left out %q", name, leftOut)
+		}
 	}
 }

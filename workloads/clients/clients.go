@@ -55,6 +55,8 @@ type settings struct {
 	Modes       []history.ClientMode // none: all
 	Members     int                  // of each group; 0: the workload is off
 	ChangeEvery time.Duration        // the mean time until a group's next member closes
+
+	lacksTransactions bool // the profile says so
 }
 
 // Fields implements workload.Settings.
@@ -128,11 +130,11 @@ func (*settings) Payloads() []history.PayloadUse {
 // Without implements coordinator.Sparing.
 func (s *settings) Without(f workload.Feature) workload.Settings {
 	c := *s
-	c.Modes = slices.DeleteFunc(s.modes(), func(m history.ClientMode) bool {
-		return f == workload.Groups || (f == workload.Transactions && m == history.ModeTransactions)
-	})
-	if len(c.Modes) == 0 {
+	if f == workload.Groups {
 		c.Members = 0
+	}
+	if f == workload.Transactions {
+		c.lacksTransactions = true
 	}
 	return &c
 }

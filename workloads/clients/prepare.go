@@ -46,7 +46,7 @@ func (a *actor) prepare(ctx context.Context) (err error) {
 	}
 	if whyNot != "" {
 		for _, l := range libraries {
-			a.leaveOut(history.ClientGroup{Library: l.Name, Version: l.Version}, whyNot)
+			a.leaveLibraryOut(l, whyNot)
 		}
 		return nil
 	}
@@ -77,14 +77,22 @@ func (a *actor) findLibraries(ctx context.Context) (found []clientlib.Library) {
 			found = append(found, l)
 			continue
 		}
-		absence := l.Absence()
-		a.env.Note("the library %s is left out: %s", name, absence.Why)
-		a.leaveOut(absence.ClientGroup, absence.Why)
+		a.leaveLibraryOut(l, l.Absence().Why)
 	}
 	return found
 }
 
-func (a *actor) leaveOut(g history.ClientGroup, why string) {
+func (a *actor) leaveLibraryOut(l clientlib.Library, why string) {
+	a.env.LeaveOut(l.Name, "the library %s is left out: %s", l.Name, why)
+	a.record(&history.ClientCopyOp{ClientGroup: history.ClientGroup{Library: l.Name, Version: l.Version}, Absent: why})
+}
+
+// leaveModeOut reports a mode only if the scenario names it. The default is all modes that the
+// server and the library have.
+func (a *actor) leaveModeOut(g history.ClientGroup, why string) {
+	if len(a.Modes) > 0 {
+		a.env.LeaveOut(string(g.Mode), "%s is left out: %s", g.Name(), why)
+	}
 	a.record(&history.ClientCopyOp{ClientGroup: g, Absent: why})
 }
 
@@ -133,7 +141,7 @@ func (a *actor) askOffer(ctx context.Context) (offer serverOffer, err error) {
 	}
 	offer = serverOffer{whyNot: map[history.ClientMode]string{}, hasIdempotence: has(kmsg.InitProducerID)}
 	offer.hasOlderTransactions = levels["transaction.version"] < 2
-	if !has(kmsg.EndTxn) || !has(kmsg.TxnOffsetCommit) {
+	if a.lacksTransactions || !has(kmsg.EndTxn) || !has(kmsg.TxnOffsetCommit) {
 		offer.whyNot[history.ModeTransactions] = "the server has no transactions"
 	}
 	if !has(kmsg.ShareFetch) || levels["share.version"] < 1 {
@@ -166,7 +174,7 @@ func (a *actor) planGroups(libraries []clientlib.Library) {
 		for _, l := range libraries {
 			g := newCopyGroup(mode, l)
 			if why := a.whyNot(l, mode); why != "" {
-				a.leaveOut(g.ClientGroup, why)
+				a.leaveModeOut(g.ClientGroup, why)
 				continue
 			}
 			// librdkafka sends an old EndTxn to every server.
@@ -174,6 +182,9 @@ func (a *actor) planGroups(libraries []clientlib.Library) {
 			g.hasOlderTransactions = mode == history.ModeTransactions && isOlder
 			a.groups = append(a.groups, g)
 		}
+	}
+	if len(a.groups) == 0 && len(a.Modes) == 0 {
+		a.env.LeaveOut("", "no client library has run: %s", a.offer.whyNot[history.ModeClassic])
 	}
 }
 

@@ -59,6 +59,9 @@ func (p *libraryProcess) keepRunning() error {
 		select {
 		case lastLine := <-p.ended:
 			p.env.Note("the program of %s has ended by itself: %s", p.library.Name, lastLine)
+			if p.starts > mostRestarts { // in a mixed group, the other library would hide that
+				p.env.LeaveOut(p.library.Name, "the program of %s keeps ending: %s", p.library.Name, lastLine)
+			}
 			p.forget()
 		default:
 			return nil

@@ -120,7 +120,7 @@ func (a *actor) sessionOfClassic(ctx context.Context) (time.Duration, error) {
 	switch {
 	case err != nil:
 	case taken == 0:
-		a.env.Note("the classic groups are left out: %s", groupinfo.AllSessionsRefused(script.LongestSession))
+		a.env.LeaveOut("classic", "the classic groups are left out: %s", groupinfo.AllSessionsRefused(script.LongestSession))
 	case taken != wanted:
 		a.env.Note("members of classic groups have sessions of %s: the cluster refuses %s", taken, wanted)
 	}
@@ -137,7 +137,7 @@ func (a *actor) sessionOfKIP848(ctx context.Context, group string) (time.Duratio
 		}
 	}
 	if why != "" {
-		a.env.Note("the group %s is left out: %s", flavourKIP848, why)
+		a.settings.leaveKIP848Out(a.env.Note, a.env.LeaveOut, why)
 		return 0, nil
 	}
 	length, known := serverSession(ctx, a.admin, group)

@@ -76,6 +76,8 @@ type settings struct {
 	Members     int           // of each group
 	ChangeEvery time.Duration // the mean rest between two changes in a group; 0: no changes
 	Session     time.Duration // that classic members ask for
+
+	hasDefaultFlavours bool // Flavours has what is left of them
 }
 
 // Fields implements workload.Settings.
@@ -113,9 +115,12 @@ func (s *settings) group(f flavour, topics []history.TopicInfo) script.Group {
 	}
 }
 
+func (s *settings) namesFlavours() bool { return len(s.Flavours) > 0 && !s.hasDefaultFlavours }
+
 // WithoutKafkaGo returns a copy for a server that this library cannot talk to.
 func (s *settings) WithoutKafkaGo() workload.Settings {
 	c := *s
+	c.hasDefaultFlavours = !s.namesFlavours()
 	c.Flavours = slices.DeleteFunc(slices.Clone(s.chosen()), func(f flavour) bool { return f == flavourKafkaGo })
 	if len(c.Flavours) == 0 {
 		c.Flavours = []flavour{flavourEager}
@@ -163,7 +168,22 @@ func (s *settings) Names(prefix string) (n workload.Names) {
 func (s *settings) Simulate(env *simactor.Env) simactor.Actor {
 	var groups []script.Group
 	for _, f := range s.chosen() {
+		if f == flavourKIP848 { // the reference broker lacks it
+			s.leaveKIP848Out(env.Note, env.LeaveOut, "the server lacks this protocol, which came with Kafka 4.0")
+			continue
+		}
 		groups = append(groups, s.group(f, env.Topics))
 	}
 	return script.Simulate(env, groups)
+}
+
+// leaveKIP848Out gives only a note unless the scenario names that flavour. The default is all
+// flavours that the server has.
+func (s *settings) leaveKIP848Out(note func(string, ...any), leaveOut func(string, string, ...any), why string) {
+	const format = "the group %s is left out: %s"
+	if s.namesFlavours() {
+		leaveOut(string(flavourKIP848), format, flavourKIP848, why)
+	} else {
+		note(format, flavourKIP848, why)
+	}
 }

@@ -197,7 +197,7 @@ const (
 // writeTransactions gets a new epoch after each error, and in the end.
 func (c *keyedClient) writeTransactions() {
 	if !c.Transacts() {
-		c.Note("the workload keyed has no transactions: the server does not know their requests")
+		c.LeaveOut("transactions", "the workload keyed has no transactions: the server does not know their requests")
 		return
 	}
 	p := client.NewProducer(c.Client, c.name)

@@ -104,8 +104,10 @@ type Client interface {
 	AwaitLastWrite()
 	// Record adds a completed operation to the history, and gives it an id if it has none.
 	Record(*history.Operation)
-	// Note adds to the run's notes what the workload had to leave out.
+	// Note adds to the run's notes what the workload had to work around.
 	Note(format string, args ...any)
+	// LeaveOut reports a part that is not tested, as workload.Env.LeaveOut does.
+	LeaveOut(part, format string, args ...any)
 }
 
 // NotSent is an error of Ask after which the request surely has no effect.

@@ -119,7 +119,7 @@ func (a *actor) carry(ctx context.Context, configs request.Configs) {
 	_, noGroup := insist(ctx, a.commitOffset(0))
 	_, noTransaction := insist(ctx, a.begin)
 	if a.old.offset = noGroup == nil; noGroup != nil || noTransaction != nil {
-		a.env.Note("the operator carries no offset or no transaction: %v", cmp.Or(noGroup, noTransaction))
+		a.env.LeaveOut("carry", "the operator carries no offset or no transaction: %v", cmp.Or(noGroup, noTransaction))
 	}
 }
 

@@ -94,7 +94,7 @@ func (k *keeper) givesTopicIDs() bool {
 
 func (k *keeper) leaveOut(why string) {
 	if k.first {
-		k.Note("the workload recreate is left out: %s", why)
+		k.LeaveOut("", "the workload recreate is left out: %s", why)
 	}
 }
 

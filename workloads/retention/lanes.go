@@ -95,7 +95,7 @@ func (t *topic) write(c *client.Client, to client.Leader, every time.Duration) {
 		}
 		switch to.Known = err == nil; {
 		case client.Is(err, kerr.InvalidTimestamp), err == nil && a.LogAppendTime > 0:
-			c.Note("%s is left out: the server takes no old timestamps", c.Name)
+			c.LeaveOut("old-timestamps", "%s is left out: the server takes no old timestamps", c.Name)
 			return
 		case err == nil:
 			written++

@@ -56,7 +56,7 @@ func (s *settings) Lanes(site lane.Site) []lane.Lane {
 	partitions := int32(len(site.Nodes))
 	lanes := []lane.Lane{team.Lane("retries-stray", func(c *client.Client) {
 		if !c.Serves(kmsg.InitProducerID) {
-			c.Note("the workload retries is left out: the server gives no producer ids")
+			c.LeaveOut("", "the workload retries is left out: the server gives no producer ids")
 			return
 		}
 		for ready = c.EnsureTopic(topic, partitions, c.SafeConfigs()...); ready && c.Rest(2*s.Every); {

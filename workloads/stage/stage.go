@@ -106,5 +106,8 @@ func (s *Stage) Finish(now int64, done func()) { s.actors.Finish(now, done) }
 // when a run ends, and may be called again.
 func (s *Stage) End(now int64) { s.actors.End(now) }
 
-// Notes say what the clients had to leave out.
+// Notes say what the clients had to work around.
 func (s *Stage) Notes() []string { return s.actors.Notes() }
+
+// Omissions are the parts that the workloads have left out.
+func (s *Stage) Omissions() []history.Omission { return s.actors.Omissions() }

@@ -58,8 +58,11 @@ type Env struct {
 	// Record adds an actor's completed operation to the history, and gives it an id if it has none.
 	// The actor must not touch it afterwards.
 	Record func(*history.Operation)
-	// Note adds to the run's notes what the workload had to leave out or work around.
+	// Note adds to the run's notes what the workload had to work around.
 	Note func(format string, args ...any)
+	// LeaveOut reports a part of the workload that is not tested, such as its "transactions". That is
+	// a gap if the user has asked for the workload, and else a note.
+	LeaveOut func(part, format string, args ...any)
 }
 
 // Clients are the run's own producers and consumers: *workloads.Clients.

@@ -52,7 +52,15 @@ func (c *Clients) EndActors(now int64) {
 	}
 }
 
-// Notes say what the actors had to leave out.
+// Omissions are the parts that the actors have left out.
+func (c *Clients) Omissions() []history.Omission {
+	if c.stage == nil {
+		return nil
+	}
+	return c.stage.Omissions()
+}
+
+// Notes say what the actors had to work around.
 func (c *Clients) Notes() []string {
 	if c.stage == nil {
 		return nil

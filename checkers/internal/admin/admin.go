@@ -253,7 +253,7 @@ func (c *adminState) Finish() judge.Verdict {
 	c.EarliestFirst()
 	v := c.Verdict(c.facts, "described properties", fmt.Sprintf("all descriptions agreed with %s", judge.Plural(c.changes, "acknowledged change")), nil)
 	if v.Outcome == judge.Holds && (c.changes == 0 || c.facts == 0) {
-		v.Outcome, v.Reason = judge.NotApplicable, "not enough data: nothing was changed and described"
+		v = c.TooLittle(v, "admin", "not enough data: nothing was changed and described")
 	}
 	if v.Outcome != judge.Holds || c.Traits().NodeEvents {
 		return v

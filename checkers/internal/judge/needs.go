@@ -2,6 +2,7 @@ package judge
 
 import (
 	"slices"
+	"strings"
 
 	"soak/history"
 )
@@ -121,4 +122,14 @@ type unseen struct {
 
 func (c *unseen) Finish() Verdict {
 	return Verdict{Checker: c.ID(), Outcome: NotApplicable, Reason: c.why}
+}
+
+// TooLittle is the verdict of a checker whose workload has given it nothing to judge. It is
+// inconclusive if the user has asked for that workload.
+func (l *Base) TooLittle(v Verdict, workload, reason string) Verdict {
+	v.Outcome, v.Reason = NotApplicable, reason
+	if slices.Contains(l.Run.AskedWorkloads, workload) {
+		v.Outcome, v.Reason = Inconclusive, "the workload "+workload+" has done too little: "+strings.TrimPrefix(reason, "not enough data: ")
+	}
+	return v
 }

@@ -157,7 +157,7 @@ func (c *keyedLogs) Finish() judge.Verdict {
 		judge.Plural(records, "record"), c.compacted, judge.Plural(c.deletions, "deletion"))
 	v := c.Verdict(c.responses, "responses", holds, missing)
 	if v.Outcome == judge.Holds && records == 0 {
-		v.Outcome, v.Reason = judge.NotApplicable, "not enough data: no record with a key was acknowledged or read"
+		v = c.TooLittle(v, "keyed", "not enough data: no record with a key was acknowledged or read")
 	}
 	if gaps := c.gaps(); v.Outcome == judge.Holds && len(gaps) > 0 {
 		v.Reason += "; not judged: " + strings.Join(gaps, "; ")

@@ -150,7 +150,7 @@ func (c *logRetention) Finish() judge.Verdict {
 	c.EarliestFirst()
 	v := c.Verdict(c.ranges, "log ranges", holds, nil)
 	if v.Outcome == judge.Holds && c.advances == 0 {
-		v.Outcome, v.Reason = judge.NotApplicable, "not enough data: retention deleted nothing during the run"
+		v = c.TooLittle(v, "retention", "not enough data: retention deleted nothing during the run")
 	}
 	return v
 }

@@ -225,7 +225,7 @@ func (c *phantomRead) Finish() judge.Verdict {
 	case c.Run.Contract.Unclean:
 		v.Outcome, v.Reason = judge.NotApplicable, "unclean elections were allowed: records that were read may be lost"
 	case len(c.given) == 0:
-		v.Outcome, v.Reason = judge.NotApplicable, "no consumer read a record during the run"
+		v = c.TooLittle(v, "consume", "no consumer read a record during the run")
 	case v.Outcome == judge.Holds && c.records == c.retired:
 		v.Outcome, v.Reason = judge.NotApplicable, "all that consumers read was deleted by retention, or above the high watermark"
 	}

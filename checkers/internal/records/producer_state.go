@@ -206,7 +206,7 @@ func (c *producerState) Finish() judge.Verdict {
 	v := c.Verdict(c.attempts, "attempts", fmt.Sprintf("%s kept their sequences, with %d retried at another leader and %s",
 		judge.Plural(c.acks, "acknowledged attempt"), c.moved, judge.Plural(c.epochs, "raised epoch")), nil)
 	if v.Outcome == judge.Holds && c.acks < 2 {
-		v.Outcome, v.Reason = judge.NotApplicable, "not enough data: fewer than two attempts were acknowledged"
+		v = c.TooLittle(v, "retries", "not enough data: fewer than two attempts were acknowledged")
 	}
 	return v
 }

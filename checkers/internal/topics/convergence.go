@@ -72,7 +72,7 @@ func (c *convergence) Finish() judge.Verdict {
 	}
 	v := c.Verdict(views, "descriptions", holds, missing)
 	if v.Outcome != judge.Violated && views == 0 {
-		return judge.Verdict{Checker: c.ID(), Outcome: judge.NotApplicable, Reason: "not enough data: no topic was created and described"}
+		return c.TooLittle(judge.Verdict{Checker: c.ID()}, "census", "not enough data: no topic was created and described")
 	}
 	return v
 }

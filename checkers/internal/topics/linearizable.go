@@ -135,9 +135,9 @@ func (c *linearizable) Finish() judge.Verdict {
 	switch {
 	case v.Outcome != judge.Holds:
 	case !couldFail:
-		v.Outcome, v.Reason = judge.NotApplicable, "too few topic operations succeeded to contradict each other"
+		v = c.TooLittle(v, "metadata", "too few topic operations succeeded to contradict each other")
 	case !existed:
-		v.Outcome, v.Reason = judge.NotApplicable, "no topic ever existed"+c.refusal()
+		v = c.TooLittle(v, "metadata", "no topic ever existed"+c.refusal())
 	}
 	v.Measures = append(v.Measures,
 		judge.Measure{Name: "topic names", Seen: int64(len(names))}, judge.Measure{Name: "overlapping pairs", Seen: overlapping},

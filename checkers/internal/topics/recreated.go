@@ -286,7 +286,7 @@ func (c *recreatedTopics) Finish() judge.Verdict {
 	holds := fmt.Sprintf("%s began afresh, and kept %s", judge.Plural(c.recreations, "recreated topic"), judge.Plural(c.records, "acknowledged record"))
 	v := c.Verdict(c.recreations, "recreated topics", holds, nil)
 	if v.Outcome == judge.Holds && (c.recreations == 0 || c.records == 0) {
-		v.Outcome, v.Reason = judge.NotApplicable, "not enough data: no topic with records was deleted and created again"
+		v = c.TooLittle(v, "recreate", "not enough data: no topic with records was deleted and created again")
 	}
 	return v
 }

@@ -77,6 +77,8 @@ type Stage struct {
 	out    Outlet
 	notes  []string
 
+	omissions []history.Omission
+
 	loadOver, mayFinish Event
 	actors              []*Task
 
@@ -143,6 +145,9 @@ func (s *Stage) stopAll() {
 // Notes are for the run's notes.
 func (s *Stage) Notes() []string { return s.notes }
 
+// Omissions are the parts that the workloads have left out.
+func (s *Stage) Omissions() []history.Omission { return s.omissions }
+
 // Env is what one workload's clients have of their run.
 type Env struct {
 	*scheduler
@@ -197,7 +202,13 @@ func (e *Env) Did(client string, invoke int64, p history.Payload) {
 	e.Record(&history.Operation{Client: client, Node: -1, Invoke: invoke, Complete: e.now, Outcome: history.OK, Tagged: history.Tag(p)})
 }
 
-// Note adds to the run's notes what the workload had to leave out.
+// Note adds to the run's notes what the workload had to work around.
 func (e *Env) Note(format string, args ...any) {
 	e.stage.notes = append(e.stage.notes, fmt.Sprintf(format, args...))
+}
+
+// LeaveOut reports a part that is not tested, as workload.Env.LeaveOut does.
+func (e *Env) LeaveOut(part, format string, args ...any) {
+	omission := history.Omission{Workload: e.name, Part: part, Why: fmt.Sprintf(format, args...)}
+	e.stage.omissions = append(e.stage.omissions, omission)
 }

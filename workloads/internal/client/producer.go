@@ -97,7 +97,7 @@ func (p *Producer) InitUpTo(wanted time.Duration) error {
 	switch {
 	case Is(err, kerr.InvalidTransactionTimeout):
 		p.noted = true
-		p.Note("the transactions of %s are not tested: the server refuses a timeout of %s (transaction.max.timeout.ms)", p.Name, p.timeout)
+		p.LeaveOut("transactions", "the transactions of %s are not tested: the server refuses a timeout of %s (transaction.max.timeout.ms)", p.Name, p.timeout)
 	case err == nil && p.timeout < wanted:
 		p.noted = true
 		p.Note("the transactions of %s have a timeout of %s: the server refuses %s (transaction.max.timeout.ms)", p.Name, p.timeout, wanted)

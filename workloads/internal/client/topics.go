@@ -30,7 +30,7 @@ func (c *Client) EnsureTopic(name string, partitions int32, configs ...string) b
 		}
 		if Is(err, kerr.InvalidConfig) || !c.Rest(setupPause) {
 			why := cmp.Or(err, protocol.ErrNotAnswered)
-			c.Note("%s is left out: the topic %s could not be created: %v", c.Name, name, why)
+			c.LeaveOut("topics", "%s is left out: the topic %s could not be created: %v", c.Name, name, why)
 			return false
 		}
 	}

@@ -170,3 +170,5 @@ func (c *client) LoadOver() bool { return c.loadOver.Load() }
 func (c *client) Record(op *history.Operation) { c.env.Record(op) }
 
 func (c *client) Note(format string, args ...any) { c.env.Note(format, args...) }
+
+func (c *client) LeaveOut(part, format string, args ...any) { c.env.LeaveOut(part, format, args...) }

@@ -18,15 +18,10 @@ type groups struct {
 	all []*group
 }
 
-// Simulate makes the simulated clients. The reference broker lacks KIP-848, so such a group is left
-// out.
+// Simulate makes the simulated clients. They speak only the classic protocol.
 func Simulate(env *actor.Env, scripts []Group) actor.Actor {
 	a := &groups{env: env}
 	for _, s := range scripts {
-		if s.Protocol == history.ProtocolConsumer {
-			env.Note("the group %s is left out: the server lacks this protocol, which came with Kafka 4.0", s.Flavour)
-			continue
-		}
 		a.all = append(a.all, &group{
 			Group: s, env: env, name: actor.Prefix + s.Flavour, partitions: workload.Partitions(s.Topics...),
 			seats: make([]*process, s.Members), highest: client.Offsets{},

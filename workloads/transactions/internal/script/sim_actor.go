@@ -41,7 +41,7 @@ func (c *cast) Run() {
 		return
 	}
 	if c.Aged > 0 {
-		c.env.Note("the simulator ages no transactional ids; use a real cluster")
+		c.env.LeaveOut("aged", "the simulator ages no transactional ids; use a real cluster")
 	}
 	c.env.Go(c.learnAbortInterval)
 	c.env.Go(c.watchStable)

@@ -35,7 +35,7 @@ func newPipeline(c *cast) *pipeline {
 		return nil
 	}
 	if c.admin.VersionOf(kmsg.OffsetFetch) < stableFetch {
-		c.env.Note("the pipeline was left out: it needs the client protocol 2.5 or a newer one")
+		c.env.LeaveOut("pipeline", "the pipeline was left out: it needs the client protocol 2.5 or a newer one")
 		return nil
 	}
 	input := c.env.Topics[0]
