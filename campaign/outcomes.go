@@ -50,6 +50,10 @@ func (o *Outcomes) Note(c Caveats) {
 	}
 }
 
+// MostlyInconclusive reports whether too few seeds were judged for the campaign to pass. A random
+// scenario is inconclusive now and then, but most must not be.
+func (o Outcomes) MostlyInconclusive() bool { return o.Inconclusive > o.Holds+o.Violated }
+
 // String is "48 hold, 0 violated, 52 inconclusive", with the caveats.
 func (o Outcomes) String() string {
 	hold := "hold"

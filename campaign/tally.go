@@ -26,7 +26,6 @@ type Tally struct {
 	Met                      map[string]int
 	Snapshots                map[string]int // raft snapshots: "taken", "restored", "installed"
 	Inconclusive             map[string]int // by checker: runs that it could not judge
-	Judged                   int            // runs that every checker could judge, but for coverage
 	groups                   map[string]*Group
 	broken                   map[string]*Broken // by identity
 	reasons                  map[Gap]*Shortfall // by the sort of gap
@@ -56,9 +55,6 @@ func (t *Tally) Add(a *Answer) {
 	for _, c := range a.Inconclusive {
 		t.Inconclusive[c]++
 	}
-	if len(a.Inconclusive) == 0 {
-		t.Judged++
-	}
 	if a.inconclusive() {
 		t.explain(a)
 	}
@@ -77,9 +73,6 @@ func (t *Tally) addFailures(a *Answer) {
 	}
 	t.groupByIdentity(a)
 }
-
-// Unjudged reports whether each run had a checker that could not judge it: they prove nothing together.
-func (t *Tally) Unjudged() bool { return t.Seeds > 0 && t.Judged == 0 }
 
 // group keeps the shortest run of a signature: the fewest faults, then the earliest failure, then the lowest seed.
 func (t *Tally) group(f Failure, a *Answer) {

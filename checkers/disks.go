@@ -13,14 +13,18 @@ func diskGaps(untested []string) (gaps []history.Gap) {
 		gaps = append(gaps, history.Gap{
 			Name:   "disk:" + strings.ReplaceAll(what, " ", "-"),
 			What:   "the disk faults could not reach " + what,
-			Advice: "have the server write its files by plain system calls",
+			Advice: `see "Disks of another server" in docs/faults.md`,
 		})
 	}
 	return gaps
 }
 
-// nameDisks adds to a violated run what a power loss had undone before.
+// nameDisks adds to a violated run what a power loss had undone before, and to a run that holds
+// what its disk faults could not reach.
 func (r *Report) nameDisks(s *judge.Shared) {
+	if r.Outcome == Holds && len(r.Untested) > 0 {
+		r.Sentence += "; not tested: " + strings.Join(r.Untested, ", ")
+	}
 	if r.Outcome != Violated {
 		return
 	}

@@ -71,7 +71,10 @@ func newReport(s *judge.Shared, verdicts []Verdict, notes history.Notes) *Report
 	r := &Report{Format: ReportFormat, Run: run.ID, HarnessError: run.HarnessError, Verdicts: verdicts}
 	r.Notes = append(append(r.Notes, run.Notes...), notes.Lines()...)
 	r.Untested = judge.UntestedOnDisk(s.Faults())
-	r.Gaps = history.AddGaps(run.Gaps, diskGaps(r.Untested)...)
+	r.Gaps = run.Gaps
+	if !run.Adapts {
+		r.Gaps = history.AddGaps(r.Gaps, diskGaps(r.Untested)...)
+	}
 	r.conclude()
 	if name, named := judge.Software(run); named && r.Outcome == Holds {
 		r.Sentence = attachedSentence(run, name, r.Verdicts) + coverage.SettingsCaveat(run)

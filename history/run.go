@@ -59,6 +59,8 @@ type Run struct {
 
 	// AskedWorkloads are those that the run must test in order to hold.
 	AskedWorkloads []string `json:"asked_workloads,omitempty"`
+	// Adapts says that the scenario may go without what the server cannot have.
+	Adapts bool `json:"adapts,omitempty"`
 	// Gaps are the parts that the user asked for, and that the run has left out.
 	Gaps []Gap `json:"gaps,omitempty"`
 	// NotOffered is what the scenario asks for and the server lacks. The run went without it.

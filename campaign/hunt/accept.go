@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"soak/campaign/internal/journal"
+	"soak/checkers"
 	"soak/results/huntreport"
 )
 
@@ -28,10 +29,22 @@ func (p *Plan) accept(o *Outcome) {
 	for i := range o.Anomalies {
 		o.Anomalies[i].Accepted = owners[o.Anomalies[i].ID]
 	}
+	if o.Verdict == huntreport.Inconclusive && p.hasOnlyAcceptedGaps(o.Folder) {
+		o.Verdict, o.Why = huntreport.Holds, ""
+	}
 	isUnaccepted := func(f huntreport.Finding) bool { return f.Accepted == "" }
 	if o.Verdict == huntreport.Violated && o.Blocked && !slices.ContainsFunc(o.Findings, isUnaccepted) {
 		o.Verdict, o.Why = huntreport.Inconclusive, "it ended early, with only accepted failures"
 	}
+}
+
+// hasOnlyAcceptedGaps reports whether a run would hold without the gaps that entries accept.
+func (p *Plan) hasOnlyAcceptedGaps(folder string) bool {
+	run, report := p.stored(folder)
+	if report == nil || len(report.Gaps) == 0 {
+		return false
+	}
+	return p.Known.Single(run.Scenario, run, report.WithoutSettings(), p.now()).Outcome == checkers.Holds
 }
 
 // acceptOld holds the runs of earlier hunts against today's entries, if they are still there.

@@ -45,7 +45,7 @@ settings: {a: b}
 topics: [{name: orders}]
 workloads: {produce: {idempotent: true}, metadata: {}, keyed: {}, autocreate: {}, groups: {optional: true}}
 search: {for: 10s}
-faults: [{kind: kill, at: 3}, {kind: answer-drop, request: Produce, at: 8}]
+faults: [{kind: kill, target: any, at: 3}, {kind: answer-drop, request: Produce, at: 8}]
 situations: [failover]`)
 	left := parsed(t, "topics: [{name: orders}]\nworkloads: {produce: {}}")
 	left.AddGaps(asked, Cause{})
@@ -66,7 +66,7 @@ func TestAShorterRunKeepsEachKindOfFault(t *testing.T) {
 	if len(short.Faults) != 6 || gapNames(short) != "" {
 		t.Errorf("it has %d faults, and the gaps %q", len(short.Faults), gapNames(short))
 	}
-	late := parsed(t, "intervals: 100\ntopics: [{name: orders}]\nworkloads: {produce: {}}\nmix: {kinds: [kill]}\nfaults: [{kind: pause, at: 90}]")
+	late := parsed(t, "intervals: 100\ntopics: [{name: orders}]\nworkloads: {produce: {}}\nmix: {kinds: [kill]}\nfaults: [{kind: pause, target: any, at: 90}]")
 	if short, err = late.Resolve(Flags{Duration: 5 * time.Minute}); err != nil || gapNames(short) != "fault:pause" {
 		t.Errorf("a fault after the end gives the gaps %q: %v", gapNames(short), err)
 	}

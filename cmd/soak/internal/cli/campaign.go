@@ -178,7 +178,7 @@ func (f *campaignFlags) exit(t *campaign.Tally) int {
 	switch {
 	case t.Failed > 0:
 		return exitViolated
-	case t.Unjudged() || f.missing.Seeds > 0 || f.lacking != "":
+	case t.Outcomes().MostlyInconclusive() || f.missing.Seeds > 0 || f.lacking != "":
 		return exitInconclusive
 	}
 	return exitHolds
@@ -217,9 +217,6 @@ func (e *env) campaignEnd(f *campaignFlags, t *campaign.Tally, kept []campaign.K
 		return
 	}
 	head := campaignHead(f.exit(t), early, f.Shard)
-	if head == holdsHead && t.Outcomes().Holds == 0 { // the exit code is 0 all the same
-		head = "NO VIOLATION"
-	}
 	e.printLine("%s  %s: %s; %s simulated in %s, %s, %s simulated twice",
 		head, show.Plural(int64(t.Seeds), "seed"), t.Outcomes(), long(t.Virtual), took.Round(time.Second), findings(t.Faults, t.Failed, len(kept)), thousands(t.Rechecked))
 	e.printShard(f.Shard, f.lacking)

@@ -205,6 +205,8 @@ func (s profileSummary) exit() int {
 		return exitHarness
 	case t.Swept != nil && t.Swept.Unreached:
 		return exitInconclusive
+	case t.Swept == nil && t.Outcomes().MostlyInconclusive():
+		return exitInconclusive
 	case !t.Judged(), s.lacking != "", t.Swept != nil && (t.Swept.Hit <= len(t.Swept.Missed) || len(t.Swept.Unjudged) > 0):
 		return exitInconclusive
 	}
