@@ -7,7 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"soak/checkers/internal/coverage"
+	"soak/checkers/internal/judge"
 	"soak/history"
 )
 
@@ -54,7 +54,7 @@ func TestTheSentenceBeginsWithWhatWasLeftOut(t *testing.T) {
 }
 
 func TestAnAvoidedLossIsAFailureOfItsKnownBug(t *testing.T) {
-	r := Report{Verdicts: []Verdict{coverage.AvoidedVerdict([]string{"KAFKA-17754"})}}
+	r := Report{Verdicts: []Verdict{judge.AvoidedVerdict([]string{"KAFKA-17754"})}}
 	r.conclude()
 	failures := r.Failures()
 	if r.ExitCode() != 1 || len(failures) != 1 || !strings.Contains(r.Sentence, "a late EndTxn") {

@@ -49,6 +49,10 @@ func TestManualSaysWhereEachCheckerApplies(t *testing.T) {
 				cell = "yes"
 			} else if (e.ID == "tiered-logs" || e.ID == "operations") && i > 0 { // the reference broker refuses its workload
 				cell = "no"
+			} else if e.Needs == judge.OfSettings && runs[0].Server != nil {
+				cell = "with `--config`"
+			} else if e.Needs == judge.OfAvoidedBugs && runs[0].Server != nil {
+				cell = "with `avoid_known_bugs`"
 			} else if e.Needs == judge.OfSearch && runs[0].Attached == nil {
 				cell = "with `search`"
 			} else if e.Needs.In(runs[1]) || e.Needs.Records != nil && (runs[1].Attached == nil || e.Needs.Attached != nil) {

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"soak/checkers/internal/coverage"
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/records"
 	"soak/checkers/internal/resources"
@@ -52,7 +51,7 @@ func judgeNight(dir string, run *history.Run) (*Report, error) {
 		r.Verdicts = append(r.Verdicts, v)
 	}
 	if len(avoidedBugs) > 0 {
-		r.Verdicts = append(r.Verdicts, coverage.AvoidedVerdict(avoidedBugs))
+		r.Verdicts = append(r.Verdicts, judge.AvoidedVerdict(avoidedBugs))
 	}
 	if r.conclude(); r.Outcome == Holds {
 		r.Sentence = r.Rounds + judge.ExcusedWords(r.Verdicts)

@@ -3,7 +3,6 @@ package checkers
 import (
 	"slices"
 
-	"soak/checkers/internal/coverage"
 	"soak/checkers/internal/judge"
 	"soak/history"
 )
@@ -12,7 +11,7 @@ import (
 const SafeSettings = judge.SafeSettingsID
 
 // KnownBugs is the id of the checker that reports the faults which a run had to leave out.
-const KnownBugs = coverage.KnownBugsID
+const KnownBugs = judge.KnownBugsID
 
 // OfSettings is a report with no other verdict than that on a user's settings. It is for commands
 // that know these without a run.

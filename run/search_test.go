@@ -204,8 +204,8 @@ func TestASteeredRunHasNoSearch(t *testing.T) {
 		if refused != (err != nil) {
 			t.Fatalf("%q gives %v", yaml, err)
 		}
-		if !refused && (r.Desc.Search != nil || !strings.Contains(strings.Join(r.Desc.Notes, " "), "search is left out")) {
-			t.Errorf("the search is %+v, and the notes are %q", r.Desc.Search, r.Desc.Notes)
+		if !refused && (r.Desc.Search != nil || len(r.Desc.Gaps) != 1 || r.Desc.Gaps[0].Name != "search") {
+			t.Errorf("the search is %+v, and the gaps are %q", r.Desc.Search, r.Desc.Gaps)
 		}
 	}
 }

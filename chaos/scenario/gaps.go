@@ -85,7 +85,7 @@ func (s *Scenario) parts() (all []part) {
 
 const clientPart = "client:"
 
-// background is what built-in scenarios have beside their subject. Who names one does not ask for it.
+// background is what built-in scenarios have beside their subject. Nobody names one for that.
 var background = []string{"workload:metadata", history.Idempotence, "settings"}
 
 // mayLack reports whether the scenario still tests what was asked without a part.

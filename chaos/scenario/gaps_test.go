@@ -66,7 +66,7 @@ func TestAShorterRunKeepsEachKindOfFault(t *testing.T) {
 	if len(short.Faults) != 6 || gapNames(short) != "" {
 		t.Errorf("it has %d faults, and the gaps %q", len(short.Faults), gapNames(short))
 	}
-	late := parsed(t, "intervals: 100\ntopics: [{name: orders}]\nworkloads: {produce: {}}\nmix: {kinds: [kill]}\nfaults: [{kind: pause, target: any, at: 90}]")
+	late := parsed(t, "intervals: 100\ntopics: [{name: orders}]\nworkloads: {produce: {}}\nmix: {period: 5 intervals, kinds: [kill]}\nfaults: [{kind: pause, target: any, at: 90}]")
 	if short, err = late.Resolve(Flags{Duration: 5 * time.Minute}); err != nil || gapNames(short) != "fault:pause" {
 		t.Errorf("a fault after the end gives the gaps %q: %v", gapNames(short), err)
 	}

@@ -96,7 +96,7 @@ func TestSettingsOfProfileScenarioAndUserCountInThisOrder(t *testing.T) {
 func TestSettingsThatAScenarioCannotHave(t *testing.T) {
 	for settings, want := range map[string]string{
 		"{log.dirs: /etc}":                       "(folders)",
-		"{my.password: hunter2}":                 "(secrets)",
+		"{my.password: hunter2}":                 "has a secret",
 		"{unclean.leader.election.enable: true}": "cannot set unclean.leader.election.enable",
 		"{broker.session.timeout.ms: 1}":         "cannot set broker.session.timeout.ms",
 	} {
