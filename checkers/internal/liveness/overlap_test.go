@@ -44,12 +44,15 @@ func TestAnotherFaultExtendsTheBoundOfAFailover(t *testing.T) {
 		nodes  int
 		others []otherFault
 		isr    []int32 // from second 11 on
+		handed bool    // n1 becomes the leader only in second 11
 		moved  int64
 		want   string
 	}{
 		{name: "in time in spite of it", others: []otherFault{{chaos.Stop, 1, 5, 8}}, moved: 15},
 		{name: "soon after it, within the longer bound", others: []otherFault{{chaos.Stop, 1, 5, 8}}, moved: 19, want: excused},
 		{name: "soon after it, late", others: []otherFault{{chaos.Stop, 1, 5, 8}}, moved: 22, want: "violated"},
+		{name: "elected while it dies, in time", handed: true, moved: 17},
+		{name: "elected while it dies, late", handed: true, moved: 19, want: "violated"},
 		{name: "it interrupts, within the longer bound", others: []otherFault{{chaos.Pause, 3, 11, 20}}, moved: 22, want: excused},
 		{name: "it interrupts, late", others: []otherFault{{chaos.Pause, 3, 11, 20}}, moved: 34, want: "violated"},
 		{name: "it leaves no majority", others: []otherFault{{chaos.Pause, 3, 11, 49}}, moved: 52, want: excused},
@@ -72,7 +75,12 @@ func TestAnotherFaultExtendsTheBoundOfAFailover(t *testing.T) {
 					}
 				}
 				s.Index = 0
-				names(1, 1, 1, 2)
+				if c.handed {
+					names(1, 2, 1, 2)
+					names(11, 1, 1, 2)
+				} else {
+					names(1, 1, 1, 2)
+				}
 				if c.isr != nil {
 					names(11, -1, c.isr...)
 				}
@@ -132,6 +140,7 @@ func TestAnOutageAcrossShortFaultsIsNotIgnored(t *testing.T) {
 func TestAReplicaMustReturnWhileAnotherNodeIsAway(t *testing.T) {
 	for inSync, want := range map[int64]judge.Outcome{22: judge.Holds, 30: judge.Violated} {
 		s := judgetest.LastingFault()
+		s.Run.RecordTopics[0].Partitions = 1
 		otherFault{chaos.Kill, 3, 5, 9}.addTo(s)
 		begin := s.Run.Phases[0].Start
 		s.ISR(begin+6e9, "orders", "change_isr", 1, 1, 2)

@@ -239,6 +239,9 @@ func (c *recovery) splitVotes(from, to int64) int {
 // withElections adds to a bound the time for raft elections without a winner that began within it.
 // The longer bound may include more of them. They count from since, and the bound begins at from.
 func (c *recovery) withElections(since, from int64, bound time.Duration) time.Duration {
+	if !c.Traits().NodeEvents { // a profile's bound includes its elections
+		return bound
+	}
 	for splits := 0; ; {
 		longer := bound + time.Duration(splits)*judge.RaftElections
 		n := c.splitVotes(since, from+int64(longer))
@@ -282,6 +285,7 @@ func (c *recovery) failover(f *history.Fault, p judge.Partition, replicas []int3
 		}
 	}
 	if last == nil || !slices.Contains(f.Nodes, last.node) {
+		c.loggedFailover(f, p, c.Timeline().Log(p)) // a node that dies does not report its election
 		return
 	}
 	led := last.told.Event()

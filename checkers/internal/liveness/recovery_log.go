@@ -13,19 +13,25 @@ import (
 // loggedFailover judges a failover by a server's metadata log. A fault may end as soon as the
 // leader has moved, so only a late failover needs a fault that outlasts the bound.
 func (c *recovery) loggedFailover(f *history.Fault, p judge.Partition, states []judge.ISRAt) {
-	before, after := splitAt(states, f.Asked)
-	if !c.leavesMajority(f) || before == nil || !slices.Contains(f.Nodes, before.Leader) || !before.Survives(f) {
+	if !c.leavesMajority(f) {
+		return
+	}
+	since := c.ledSince(f, states)
+	before, after := splitAt(states, since)
+	if before == nil || !slices.Contains(f.Nodes, before.Leader) || !before.Survives(f) {
 		return
 	}
 	o, bound := c.overlapOf(f, history.PlainWrite()...), c.failoverBound()
-	limit := f.Effective + int64(bound)
+	from := max(f.Effective, since)
+	o.active.From = from
+	limit := from + int64(c.withElections(f.Asked, from, bound))
 	// A leader that is cut off from its followers may shrink the ISR to itself.
 	heirless := slices.ContainsFunc(after, func(s judge.ISRAt) bool {
 		return s.Time <= limit && s.Leader == before.Leader && !s.Survives(f)
 	})
-	switch took := c.takenOver(f, after); {
+	switch took := c.takenOver(f, from, after); {
 	case took != 0 && took <= min(limit, cmp.Or(f.Healed, limit)):
-		c.slowFailover = max(c.slowFailover, time.Duration(took-f.Effective))
+		c.slowFailover = max(c.slowFailover, time.Duration(took-from))
 		c.countFailover(nil)
 	case heirless:
 	case o.active.To < limit:
@@ -33,21 +39,37 @@ func (c *recovery) loggedFailover(f *history.Fault, p judge.Partition, states []
 	default:
 		bound, pleas := c.extendFailover(o, p, bound, took)
 		c.countFailover(pleas)
-		c.late(judge.KindFailoverLate, f.Effective, lateAfter(f, p, bound, f.Effective, took), []int32{before.Leader},
+		c.late(judge.KindFailoverLate, from, lateAfter(f, p, bound, from, took), []int32{before.Leader},
 			fmt.Sprintf("%s: no healthy node of %s took over from %s within %s of %s", p, judge.NodeNames(before.ISR), judge.NodeName(before.Leader), bound, theFault(f)),
 			[]string{judge.EventLine(c.Entries().First(before.Index))}, pleas...)
 	}
 }
 
+// ledSince is when a fault's node got a partition that it did not lead when the fault was asked for.
+// A node may be elected until its session expires. In all other cases it is the time of asking.
+func (c *recovery) ledSince(f *history.Fault, states []judge.ISRAt) int64 {
+	before, after := splitAt(states, f.Asked)
+	if before != nil && slices.Contains(f.Nodes, before.Leader) {
+		return f.Asked
+	}
+	until := f.Effective + min(f.Lasted(), int64(c.failoverBound()))
+	for _, s := range after {
+		if s.Time < until && slices.Contains(f.Nodes, s.Leader) {
+			return s.Time
+		}
+	}
+	return f.Asked
+}
+
 // takenOver finds when a healthy node led, 0 if never. An entry bears the time at which Soak
 // read it, which is seconds late if the fault hit the controller. So a write that a healthy node
 // acknowledged counts as well.
-func (c *recovery) takenOver(f *history.Fault, after []judge.ISRAt) (at int64) {
+func (c *recovery) takenOver(f *history.Fault, from int64, after []judge.ISRAt) (at int64) {
 	healthy := func(id int32) bool { return c.Run.IsNode(id) && !slices.Contains(f.Nodes, id) }
 	if i := slices.IndexFunc(after, func(s judge.ISRAt) bool { return healthy(s.Leader) }); i >= 0 {
 		at = after[i].Time
 	}
-	for _, w := range c.from(f.Effective) {
+	for _, w := range c.from(from) {
 		if at != 0 && w.invoke > at {
 			break
 		}

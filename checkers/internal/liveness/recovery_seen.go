@@ -51,8 +51,12 @@ func (c *recovery) owesWrites(f *history.Fault, p judge.Partition) bool {
 // healthy node is named as its leader, or a write is acknowledged that began during the fault.
 // Behind a gateway any partition may have been the node's, and only writes show its return.
 func (c *recovery) seenFailover(f *history.Fault, p judge.Partition) {
-	last, later := c.namedAt(p, f.Asked)
-	if !c.leavesMajority(f) || last == nil {
+	if !c.leavesMajority(f) {
+		return
+	}
+	since := c.ledSince(f, c.statesOf(p, c.Run.NodeIDs()))
+	last, later := c.namedAt(p, since)
+	if last == nil {
 		return
 	}
 	before := state.Polled(last.Body.(*history.PartitionSeen), last.Time).AsListed()
@@ -65,10 +69,12 @@ func (c *recovery) seenFailover(f *history.Fault, p judge.Partition) {
 	} else if !slices.Contains(f.Nodes, leader) {
 		return
 	}
-	o, limit := c.overlapOf(f, history.PlainWrite()...), f.Effective+int64(bound)
-	back, tried := c.servedAgain(f, later)
+	o, from := c.overlapOf(f, history.PlainWrite()...), max(f.Effective, since)
+	o.active.From = from
+	limit := from + int64(bound)
+	back, tried := c.servedAgain(f, from, later)
 	if back != 0 && back <= min(limit, o.active.To) {
-		c.slowFailover = max(c.slowFailover, time.Duration(back-f.Effective))
+		c.slowFailover = max(c.slowFailover, time.Duration(back-from))
 		c.countFailover(nil)
 		return
 	}
@@ -80,26 +86,26 @@ func (c *recovery) seenFailover(f *history.Fault, p judge.Partition) {
 	bound, pleas := c.extendFailover(o, p, bound, back)
 	c.countFailover(pleas)
 	if c.Traits().OneAddress {
-		pleas = append(pleas, c.waits.Explain(p, judge.Window{From: f.Effective, To: cmp.Or(back, o.active.To)}, bound)...)
-		c.late(judge.KindWriteLate, f.Effective, lateAfter(f, p, bound, f.Effective, back), f.Nodes,
+		pleas = append(pleas, c.waits.Explain(p, judge.Window{From: from, To: cmp.Or(back, o.active.To)}, bound)...)
+		c.late(judge.KindWriteLate, from, lateAfter(f, p, bound, from, back), f.Nodes,
 			fmt.Sprintf("%s: no write was acknowledged within %s of %s", p, bound, theFault(f)), []string{c.line(*tried)}, pleas...)
 		return
 	}
-	c.late(judge.KindFailoverLate, f.Effective, lateAfter(f, p, bound, f.Effective, back), []int32{leader},
+	c.late(judge.KindFailoverLate, from, lateAfter(f, p, bound, from, back), []int32{leader},
 		fmt.Sprintf("%s: no healthy node took over from %s within %s of %s, and no write was acknowledged", p, judge.NodeName(leader), bound, theFault(f)),
 		[]string{judge.EventLine(last)}, pleas...)
 }
 
 // servedAgain is when clients first saw that a partition does without the nodes of a fault, 0 if
 // never. tried is the first write that began during the fault.
-func (c *recovery) servedAgain(f *history.Fault, later []*history.Event) (at int64, tried *write) {
+func (c *recovery) servedAgain(f *history.Fault, from int64, later []*history.Event) (at int64, tried *write) {
 	for _, e := range later {
 		if to := e.Body.(*history.PartitionSeen).Leader; to > 0 && int(to) <= c.Run.Nodes && !slices.Contains(f.Nodes, to) {
-			at = max(e.Time, f.Effective)
+			at = max(e.Time, from)
 			break
 		}
 	}
-	writes := c.from(f.Effective)
+	writes := c.from(from)
 	for i := range writes {
 		w := &writes[i]
 		if at != 0 && w.invoke > at {
