@@ -797,6 +797,7 @@ var Catalogue = []Entry{
 		Trigger:   "a node gets a partition, and is killed, paused or cut off a moment later",
 		Symptom:   "the partition has no working leader until that node is back",
 		Checkers:  []string{"recovery", "progress"},
+		Scenario:  "partition",
 	},
 	{
 		Bug: ReadWithoutBarrier, Name: "read-without-barrier",
