@@ -56,7 +56,7 @@ type settings struct {
 	Members     int                  // of each group; 0: the workload is off
 	ChangeEvery time.Duration        // the mean time until a group's next member closes
 
-	lacksTransactions bool // the profile says so
+	LacksTransactions bool // the profile says so
 }
 
 // Fields implements workload.Settings.
@@ -134,7 +134,7 @@ func (s *settings) Without(f workload.Feature) workload.Settings {
 		c.Members = 0
 	}
 	if f == workload.Transactions {
-		c.lacksTransactions = true
+		c.LacksTransactions = true
 	}
 	return &c
 }

@@ -141,7 +141,7 @@ func (a *actor) askOffer(ctx context.Context) (offer serverOffer, err error) {
 	}
 	offer = serverOffer{whyNot: map[history.ClientMode]string{}, hasIdempotence: has(kmsg.InitProducerID)}
 	offer.hasOlderTransactions = levels["transaction.version"] < 2
-	if a.lacksTransactions || !has(kmsg.EndTxn) || !has(kmsg.TxnOffsetCommit) {
+	if a.LacksTransactions || !has(kmsg.EndTxn) || !has(kmsg.TxnOffsetCommit) {
 		offer.whyNot[history.ModeTransactions] = "the server has no transactions"
 	}
 	if !has(kmsg.ShareFetch) || levels["share.version"] < 1 {

@@ -77,7 +77,7 @@ type settings struct {
 	ChangeEvery time.Duration // the mean rest between two changes in a group; 0: no changes
 	Session     time.Duration // that classic members ask for
 
-	hasDefaultFlavours bool // Flavours has what is left of them
+	HasDefaultFlavours bool // Flavours has what is left of them
 }
 
 // Fields implements workload.Settings.
@@ -115,12 +115,12 @@ func (s *settings) group(f flavour, topics []history.TopicInfo) script.Group {
 	}
 }
 
-func (s *settings) namesFlavours() bool { return len(s.Flavours) > 0 && !s.hasDefaultFlavours }
+func (s *settings) namesFlavours() bool { return len(s.Flavours) > 0 && !s.HasDefaultFlavours }
 
 // WithoutKafkaGo returns a copy for a server that this library cannot talk to.
 func (s *settings) WithoutKafkaGo() workload.Settings {
 	c := *s
-	c.hasDefaultFlavours = !s.namesFlavours()
+	c.HasDefaultFlavours = !s.namesFlavours()
 	c.Flavours = slices.DeleteFunc(slices.Clone(s.chosen()), func(f flavour) bool { return f == flavourKafkaGo })
 	if len(c.Flavours) == 0 {
 		c.Flavours = []flavour{flavourEager}
