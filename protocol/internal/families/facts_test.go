@@ -139,3 +139,16 @@ func TestNoSmallQuotaHasANameThatMayMeanTheDefault(t *testing.T) {
 		}
 	})
 }
+
+func TestNoCompressionMayBeDescribedAsNone(t *testing.T) {
+	s := open(t, "topic-settings", new(forgetful), 1)
+	s.Client = changing(func(r *kmsg.DescribeConfigsResponse) {
+		r.Resources = []kmsg.DescribeConfigsResponseResource{{ResourceName: s.Topic, Configs: []kmsg.DescribeConfigsResponseResourceConfig{
+			{Name: "compression.type", Value: new("none"), Source: kmsg.ConfigSourceDynamicTopicConfig},
+		}}}
+	})
+	described, err := topicSettings(s).describe(t.Context(), 1)
+	if err != nil || described[settingKey(s.Topic, "compression.type")] != "uncompressed" {
+		t.Error(described, err)
+	}
+}

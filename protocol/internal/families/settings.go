@@ -198,9 +198,17 @@ func (of settingsOf) describe(ctx context.Context, s *Session, broker int32) (fa
 	for _, resource := range resp.Resources {
 		for _, c := range resource.Configs {
 			if c.Source == of.source && (of.values[c.Name] != nil || s.ledger[settingKey(resource.ResourceName, c.Name)] != nil) {
-				described[settingKey(resource.ResourceName, c.Name)] = request.Text(c.Value)
+				described[settingKey(resource.ResourceName, c.Name)] = kafkaSpelling(c.Name, request.Text(c.Value))
 			}
 		}
 	}
 	return described, nil
+}
+
+// kafkaSpelling undoes a respelling: Redpanda describes the compression type "uncompressed" as "none".
+func kafkaSpelling(name, value string) string {
+	if name == "compression.type" && value == "none" {
+		return "uncompressed"
+	}
+	return value
 }
