@@ -112,6 +112,8 @@ type Profile struct {
 	SharedStorage *bool
 	// Exact: the server promises Kafka's error codes and fields, also where clients cope with others.
 	Exact bool
+	// NoCommitMetadata says that the server stores a committed offset without its metadata.
+	NoCommitMetadata bool
 	// PromptCompaction: the server compacts a closed segment within seconds.
 	PromptCompaction bool
 	// SideBySide: two clusters share no port, file or store, so a campaign may run several at once.

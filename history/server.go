@@ -92,6 +92,8 @@ type Server struct {
 	SharedStorage *bool `json:"shared_storage,omitempty"`
 	// Exact: it promises Kafka's error codes and fields, also where clients cope with others.
 	Exact bool `json:"exact,omitempty"`
+	// NoCommitMetadata says that it stores a committed offset without its metadata.
+	NoCommitMetadata bool `json:"no_commit_metadata,omitempty"`
 	// Synced: it promises to sync what it acknowledges.
 	Synced bool `json:"synced,omitempty"`
 	// MemoryGrowth is how many bytes a node may grow by in the workload rounds. 0: it promises

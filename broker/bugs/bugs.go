@@ -83,6 +83,8 @@ const (
 	PeerSendBlocks
 	NoElectionAfterHandover
 	ReadWithoutBarrier
+	CommitMetadataDropped
+	CompactionIgnoresLag
 )
 
 // Name is the bug's name for --bug.
@@ -809,6 +811,25 @@ var Catalogue = []Entry{
 		May:       []string{"admin-state", "recreated-topics", "raft-safety"},
 		Scenario:  "quick",
 		Hidden:    "Kafka describes topics from copies that lag, too; only the reference broker promises more",
+	},
+	{
+		Bug: CommitMetadataDropped, Name: "commit-metadata-dropped",
+		Source:    "derived: a coordinator that stores only the number of a committed offset",
+		Mechanism: "OffsetCommit is acknowledged, and its metadata is not stored",
+		Trigger:   "a client commits an offset with metadata, as Kafka Streams does with its stream time",
+		Symptom:   "OffsetFetch returns the offset with empty metadata",
+		Checkers:  []string{"committed-offsets"},
+		May:       []string{"admin-state"},
+		Workload:  Groups,
+	},
+	{
+		Bug: CompactionIgnoresLag, Name: "compaction-ignores-lag",
+		Source:    "derived: a config that is accepted, and that the cleaner never reads",
+		Mechanism: "compaction removes replaced records that are younger than min.compaction.lag.ms",
+		Trigger:   "a key of a topic with that config is written twice",
+		Symptom:   "a consumer that keeps within the lag misses a value",
+		Checkers:  []string{"keyed-logs"},
+		Workload:  Keyed,
 	},
 }
 

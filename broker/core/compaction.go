@@ -86,6 +86,10 @@ func (n *Node) cleaningPlan(r *replica) *compact.Plan {
 		p.Aborted = nil
 	}
 	p.DeleteRetention, p.MinLag, p.MaxLag = number("delete.retention.ms"), number("min.compaction.lag.ms"), number("max.compaction.lag.ms")
+	if p.MinLag > 0 && n.cfg.Bugs.Has(bugs.CompactionIgnoresLag) {
+		n.bugHit(bugs.CompactionIgnoresLag)
+		p.MinLag = 0
+	}
 	ratio, set := r.topic.Config("min.cleanable.dirty.ratio")
 	if !set {
 		ratio = defaultOf("min.cleanable.dirty.ratio")

@@ -17,6 +17,7 @@ func abilities(o *yamlfile.Object, p *chaos.Profile) {
 	p.Idempotence, p.Groups, p.Transactions = stated(o, "idempotence"), stated(o, "groups"), stated(o, "transactions")
 	p.SharedStorage = stated(o, "shared_storage")
 	o.Flag("exact", &p.Exact)
+	o.Flag("no_commit_metadata", &p.NoCommitMetadata)
 	o.Flag("prompt_compaction", &p.PromptCompaction)
 	o.Flag("side_by_side", &p.SideBySide)
 	o.Flag("in_memory", &p.InMemory)

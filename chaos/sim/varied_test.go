@@ -104,6 +104,8 @@ func TestTheVariedClientsFindTheirBugs(t *testing.T) {
 		{bugs.AbortedRecordsCompact, keyedClients, checkers.KeyedLogs, "key-lost"},
 		{bugs.DeleteRecordsInclusive, keyedClients, checkers.KeyedLogs, "key-lost"},
 		{bugs.RetentionIgnoresPolicy, compactOnly, checkers.KeyedLogs, "key-lost"},
+		{bugs.CompactionIgnoresLag, "keyed: {lag: 5s, segment: 1s, every: 200ms}", checkers.KeyedLogs, "key-lost"},
+		{bugs.CommitMetadataDropped, "groups: {}", checkers.CommittedOffsets, "offset-not-committed"},
 		{bugs.OffsetDeletionUnwritten, adminClients, checkers.AdminState, "coordinator-stale"},
 	} {
 		t.Run(c.bug.Name(), func(t *testing.T) {

@@ -166,6 +166,7 @@ func (s *Setup) describe(p chaos.Profile) *history.Server {
 		HeldMoves: p.MetadataLog,
 		Profile:   s.Profile, Release: s.Release, Set: map[string]string{}, Logged: p.Logged(), Levels: p.Levels, Software: p.Software, MetadataLog: p.MetadataLog, Failover: int64(p.Failover), InSync: int64(p.InSync),
 		Retention: int64(p.Retention), BadDisk: int64(p.BadDisk), Exact: p.Exact, Synced: p.Syncs(), MemoryGrowth: p.MemoryGrowthMiB << 20,
+		NoCommitMetadata: p.NoCommitMetadata,
 	}
 	called.RequestTimeout, called.Replicas = int64(cmp.Or(p.RequestTimeout, workloads.DefaultTimeout)), p.Replication
 	for _, c := range p.Companions {

@@ -116,8 +116,12 @@ func (c *Coordinator) Commit(req *kmsg.OffsetCommitRequest, done func(*kmsg.Offs
 	}
 	for _, t := range req.Topics {
 		for _, p := range t.Partitions {
+			metadata := orEmpty(p.Metadata)
+			if metadata != "" && c.bug(bugs.CommitMetadataDropped) {
+				metadata = ""
+			}
 			q.offsets = append(q.offsets, &offset{
-				topic: t.Topic, partition: p.Partition, offset: p.Offset, leaderEpoch: p.LeaderEpoch, metadata: orEmpty(p.Metadata), retention: retention,
+				topic: t.Topic, partition: p.Partition, offset: p.Offset, leaderEpoch: p.LeaderEpoch, metadata: metadata, retention: retention,
 			})
 		}
 	}

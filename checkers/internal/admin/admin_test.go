@@ -134,6 +134,8 @@ func TestAnOffsetIsJudgedWithoutItsMetadataAndEpoch(t *testing.T) {
 	s.sets(1, ofEpoch, "1")
 	saw := []history.AdminFact{{Property: ofOffset, Value: "70 ()"}, {Property: ofEpoch}}
 	s.add(1, history.AdminOp{Saw: saw})
+	judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "= 70 ", kindInvented)
+	s.Run.Server.NoCommitMetadata = true
 	judgetest.Wants(t, s.Verdict(AdminState), judge.Holds, "metadata; OffsetFetch does not return a commit's leader epoch")
 	saw[0].Value = "7 ()"
 	judgetest.Wants(t, s.Verdict(AdminState), judge.Violated, "= 7 ", judge.KindCoordinatorStale)

@@ -24,7 +24,8 @@ func (c *adminState) completed(f history.AdminFact, r *register) history.AdminFa
 		}
 	case strings.HasPrefix(f.Property, ofOffset) && f.Value != "":
 		offset, bare := strings.CutSuffix(f.Value, "()")
-		if c.keepsMetadata = c.keepsMetadata || !bare; c.keepsMetadata || c.Traits().Exact {
+		c.keepsMetadata = c.keepsMetadata || !bare
+		if c.keepsMetadata || !c.Traits().MayDropCommitMetadata {
 			break
 		}
 		for _, value := range slices.Concat([]string{r.value}, r.pending, r.past) {

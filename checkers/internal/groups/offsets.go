@@ -147,7 +147,8 @@ func (g *groupOffsets) survey() {
 	}
 	g.dropsMetadata = shortestGot < shortestSent && shortestSent < math.MaxInt
 	// A server that has once returned it all does not differ from Kafka: it has lost something.
-	if g.bare = g.dropsMetadata && longestGot < shortestSent && !g.checker.Traits().Exact; g.bare {
+	g.bare = g.checker.Traits().MayDropCommitMetadata && g.dropsMetadata && longestGot < shortestSent
+	if g.bare {
 		g.checker.Differ("OffsetFetch does not return all of a commit's metadata, so only offsets were compared")
 	}
 	g.horizons = append(g.horizons, math.MaxInt64)

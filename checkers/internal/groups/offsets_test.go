@@ -425,10 +425,10 @@ func TestTheRegisterAgreesWithASearchOfTheWholeHistory(t *testing.T) {
 	}
 }
 
-func TestOffsetsAreJudgedWithoutTheirMetadata(t *testing.T) {
-	fetching := func(offset int64, metadata string, exact bool) judge.Verdict {
+func TestOnlyAProfileCanExcuseDroppedMetadata(t *testing.T) {
+	fetching := func(offset int64, metadata string, storesMetadata bool) judge.Verdict {
 		s := newGroupStory()
-		s.Run.Server = &history.Server{Exact: exact}
+		s.Run.Server = &history.Server{NoCommitMetadata: !storesMetadata}
 		commitIn(s.commits(1, 1, 10, history.OK)).Offsets[0].Metadata = "first"
 		commitIn(s.commits(2, 1, 20, history.OK)).Offsets[0].Metadata = "second"
 		fetchIn(s.fetchesLast(1, offset)).Offsets[0].Metadata = metadata
@@ -443,7 +443,7 @@ func TestOffsetsAreJudgedWithoutTheirMetadata(t *testing.T) {
 
 func TestMetadataThatWasKeptMustStay(t *testing.T) {
 	s := newGroupStory()
-	s.Run.Server = &history.Server{}
+	s.Run.Server = &history.Server{NoCommitMetadata: true}
 	commitIn(s.commits(1, 1, 10, history.OK)).Offsets[0].Metadata = "first"
 	fetchIn(s.fetchesLast(1, 10)).Offsets[0].Metadata = "first"
 	s.fetchesLast(2, 10)

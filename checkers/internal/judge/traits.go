@@ -49,6 +49,7 @@ type Traits struct {
 	MayRefuseBatches       bool // call a batch invalid for its size, its timestamp or its ended transaction
 	MayBufferRecords       bool // lose its own copy of a record when its process ends
 	MayLimitReplicas       bool // keep one copy of each partition
+	MayDropCommitMetadata  bool // store a committed offset without its metadata
 	MayRefuseFollowerReads bool
 	SharedStorage          bool     // a record is durable without other nodes
 	MayShareStorage        bool     // its release of Soak had no key to say so
@@ -177,6 +178,7 @@ func (t *Traits) ofProfile(s *history.Server, session time.Duration) {
 	t.Rules, t.Assumed = s.Rules, s.Assumed
 	t.settings, t.SharedStorage = [2]map[string]string{s.Settings, s.Tuned}, s.SharesStorage()
 	t.reported, t.MayLag, t.MemoryGrowth = s.Effective, s.InSync == 0, s.MemoryGrowth
+	t.MayDropCommitMetadata = s.NoCommitMetadata
 	t.MayBufferRecords = !s.MetadataLog && !s.Synced
 	t.BoundsResident = s.MemoryGrowth > 0 && !slices.Contains(s.Logged, "heap")
 	t.MayResend = t.MayResend || s.MetadataLog || strings.EqualFold(s.Software, "Kafka")

@@ -407,12 +407,15 @@ func TestHarmlessDifferencesHideNoLoss(t *testing.T) {
 		s.again(4, -1, codeInvalidRecord) // so it has the rule
 		judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, flaw, kindAccepted, kindCorrupt)
 	}
+}
+
+func TestNoServerMayCompactBeforeTheLag(t *testing.T) {
 	s := newStory()
-	s.Run.Server, s.topic.Lag = new(history.Server), time.Minute
+	s.Run.Server = new(history.Server)
 	s.read(2, 3)
-	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Holds, "does not wait for min.compaction.lag.ms")
-	s.read(3)
-	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "lacks the record of key 1", judge.KindKeyLost)
+	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Holds, "all responses agreed")
+	s.topic.Lag = time.Minute
+	judgetest.Wants(t, s.Verdict(KeyedLogs), judge.Violated, "before the topic's configs allow that", judge.KindKeyLost, judge.KindKeyLost)
 }
 
 func TestALoneLeaderMayTakeAwayOnlyARecordThatWasNotAcknowledged(t *testing.T) {

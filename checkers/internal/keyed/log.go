@@ -256,7 +256,7 @@ func (l *log) mayLack(e *entry, m moment) bool {
 	switch {
 	case e.offset < l.deletable(m.at), !l.committed(e.batch) && (t.Compact || m.committed):
 		return true
-	case !t.Compact || l.c.traits.Exact && l.young(e, m):
+	case !t.Compact || l.young(e, m):
 		return false
 	}
 	expired := func(x *entry) bool { return x.Tombstone && l.over(t.Tombstones, x.batch.op.Invoke, m.at) }
@@ -266,7 +266,7 @@ func (l *log) mayLack(e *entry, m moment) bool {
 		slices.ContainsFunc(k.loose, func(x *entry) bool { return l.mayCount(x.batch, m.at) && (!m.final || expired(x)) })
 }
 
-// young reports whether min.compaction.lag.ms protects a record. Not every server has that setting.
+// young reports whether min.compaction.lag.ms protects a record.
 func (l *log) young(e *entry, m moment) bool {
 	return !l.over(l.c.topic.Lag, e.Time*int64(time.Millisecond), m.at)
 }

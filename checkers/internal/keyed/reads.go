@@ -101,8 +101,6 @@ func (l *log) judgeRecords(r read) {
 		case got[e.offset]:
 		case !l.mayLack(e, m):
 			l.lost(e, r.op, "lacks")
-		case l.young(e, m) && l.committed(e.batch) && e.offset >= l.deletable(m.at):
-			l.c.Differ("compaction does not wait for min.compaction.lag.ms")
 		case r.Pass > 0 && !r.Replica && l.committed(e.batch):
 			l.c.compacted++
 		}
