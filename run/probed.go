@@ -39,6 +39,13 @@ func Probe(ctx context.Context, o Options, dir string, s probe.Server) (report *
 	if p := o.Server; p != nil {
 		s.Stated = probe.Stated{Client: p.Client, Replication: p.Replication, NoIdempotence: withoutIdempotence(*p), RequestTimeout: p.RequestTimeout}
 		s.Stated.GroupsOpen, s.Stated.TransactionsOpen = p.Groups == nil, p.Transactions == nil
+		s.Stated.NoCommitMetadata = p.NoCommitMetadata
+		stated := map[probe.Area]*bool{probe.Idempotence: p.Idempotence, probe.Groups: p.Groups, probe.Transactions: p.Transactions}
+		for area, offers := range stated {
+			if offers != nil && *offers {
+				s.Promised = append(s.Promised, area)
+			}
+		}
 	}
 	report, err = probe.Full(ctx, s)
 	if refusal := foreignAddress(ctx); refusal != nil {

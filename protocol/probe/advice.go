@@ -23,6 +23,19 @@ type Stated struct {
 	RequestTimeout time.Duration
 	// These are set if there is a profile, and it lacks the key.
 	GroupsOpen, TransactionsOpen bool
+	// NoCommitMetadata makes a commit's dropped metadata a harmless difference.
+	NoCommitMetadata bool
+}
+
+// requirePromised reports an area as not tested if the profile promises it, and the server declines.
+func (p *prober) requirePromised() {
+	a := &p.report.Abilities
+	abilities := map[Area]Ability{Idempotence: a.Idempotence, Groups: a.Groups, Transactions: a.Transactions}
+	for _, area := range p.Promised {
+		if abilities[area].Outcome == NotOffered {
+			p.skip("the profile promises them, but "+abilities[area].Why, "", area)
+		}
+	}
 }
 
 // advise finds the lines of a profile with which runs fit the server.

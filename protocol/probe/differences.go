@@ -9,7 +9,7 @@ import (
 	"soak/internal/clientharm"
 )
 
-// These checks find where a server differs from Kafka, and harms no record and no offset.
+// These checks find where a server differs from Kafka in what only some clients rely on.
 
 // firstWithEpochs is the version of Metadata from which it gives leader epochs.
 const firstWithEpochs = 7
@@ -35,14 +35,17 @@ func (p *prober) checkCommitMetadata(m *member, offset int64) {
 		}
 		commit, err := t.committed(m, 0, offset)
 		got := *cmp.Or(commit.Metadata, new(""))
+		deviation := clientharm.Other
 		switch {
 		case err != nil || got == commitMetadata:
 			return err
-		case got == "":
+		case got == "" && t.Stated.NoCommitMetadata:
 			return differs("it keeps the offset, and drops the string")
+		case got == "":
+			deviation = clientharm.Empty
 		}
 		return wrong("OffsetFetch gives the string %.40q instead of %q", got, commitMetadata).
-			inField(kmsg.OffsetFetch, "Metadata", clientharm.Other).
+			inField(kmsg.OffsetFetch, "Metadata", deviation).
 			whereKafka(equals(t.committedField("Metadata"), commitMetadata))
 	})
 }

@@ -183,3 +183,34 @@ func TestLongTheGoTestsFailOnlyOnTheFaultyServer(t *testing.T) {
 		c.honest.Store(true)
 	}
 }
+
+func TestDroppedMetadataIsWrongUnlessTheProfileSaysSo(t *testing.T) {
+	t.Parallel()
+	c := start(t, 1, foreign.OnRequest(func(r *kmsg.OffsetCommitRequest) { r.Topics[0].Partitions[0].Metadata = nil }))
+	c.Only = "commit-metadata"
+	wantFlawed(t, c.full(t), "commit-metadata wrong data")
+	c.Prefix, c.Stated.NoCommitMetadata = "soak-again-", true
+	if r := c.full(t); r.Count(Differs) != len(r.Results) {
+		t.Errorf("%+v", r.Results)
+	}
+}
+
+func TestAChosenCheckHidesNoHarm(t *testing.T) {
+	r := &Report{Results: []Result{
+		{Name: "commit-offset", Outcome: Wrong}, {Name: "brokers", Outcome: Works}, {Name: "commit-metadata", Outcome: NotOffered},
+	}}
+	r.keepOnly("commit-metadata")
+	if len(r.Results) != 2 || r.Count(Wrong) != 1 {
+		t.Errorf("%+v", r.Results)
+	}
+}
+
+func TestAPromisedAreaThatIsNotOfferedIsNotTested(t *testing.T) {
+	p := &prober{ctx: t.Context()}
+	p.Promised = []Area{Groups, Idempotence}
+	p.report.Abilities = Abilities{Idempotence: Ability{Outcome: Works}, Groups: Ability{Outcome: NotOffered}, Transactions: Ability{Outcome: NotOffered}}
+	p.requirePromised()
+	if got := p.report.Results; len(got) != 1 || got[0].Area != Groups || got[0].Outcome != NotTested {
+		t.Errorf("%+v", got)
+	}
+}

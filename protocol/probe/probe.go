@@ -57,6 +57,8 @@ type Server struct {
 	Timeout time.Duration
 	// Stated is what the server's profile says already. No line is suggested for it.
 	Stated Stated
+	// Promised are the areas that the profile says the server offers.
+	Promised []Area
 	// Exact keeps a result wrong, although it harms no client.
 	Exact bool
 	// Only is the name of the one check to report; "": all. Those that it builds on run too.
@@ -213,6 +215,7 @@ func (p *prober) run(ctx context.Context) (*crash, error) {
 	p.report.Abilities.APIVersions = p.newestAPIVersions()
 	if ctx.Err() == nil {
 		p.advise()
+		p.requirePromised()
 	}
 	if c != nil { // another broker must take the removals
 		p.seed = cmp.Or(append(slices.DeleteFunc(p.flights.nodes.all(), func(addr string) bool { return addr == c.addr }), p.seed)...)

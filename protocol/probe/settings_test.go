@@ -176,7 +176,6 @@ func TestOnlyWhatNoSettingExplainsIsWrong(t *testing.T) {
 		"a refused setting": {quirks: quirks{recordsOnly, foreign.WithoutSetting("segment.bytes")}, says: "it refuses segment.bytes=1048576: INVALID_CONFIG"},
 		"harmless differences": {
 			quirks: quirks{
-				foreign.OnRequest(func(r *kmsg.OffsetCommitRequest) { r.Topics[0].Partitions[0].Metadata = nil }),
 				foreign.OnRequest(func(r *kmsg.CreateTopicsRequest) { r.Topics[0].Configs = r.Topics[0].Configs[:1] }),
 				foreign.OnResponse(func(resp *kmsg.MetadataResponse) {
 					for _, t := range resp.Topics {
@@ -186,7 +185,7 @@ func TestOnlyWhatNoSettingExplainsIsWrong(t *testing.T) {
 					}
 				}),
 			},
-			differs: []string{"leader epochs", "no key, on a compacted topic", "a commit's metadata"},
+			differs: []string{"leader epochs", "no key, on a compacted topic"},
 		},
 		"wrong offsets say nothing of ListOffsets": {
 			quirks:   quirks{recordsOnly, showing("max.connections=2"), produced(func(p *kmsg.ProduceResponseTopicPartition) { p.BaseOffset = 0 })},

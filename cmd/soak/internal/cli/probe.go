@@ -160,7 +160,7 @@ func (e *env) probe(f *probeFlags) (int, error) {
 	code := exitHolds
 	if acceptKnown(report, known) < report.Count(probe.Wrong) {
 		code = exitViolated
-	} else if untested(report)+len(report.Left) > 0 {
+	} else if untested(report)+len(report.Left) > 0 || lacksChosen(report, f.only) {
 		code = exitInconclusive
 	}
 	switch {

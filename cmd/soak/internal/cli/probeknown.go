@@ -49,6 +49,12 @@ func untested(r *probe.Report) (n int) {
 	return n
 }
 
+// lacksChosen reports whether the server offers the check of --check in no version.
+func lacksChosen(r *probe.Report, name string) bool {
+	isOffered := func(x probe.Result) bool { return x.Name == name && x.Outcome != probe.NotOffered }
+	return name != "" && !slices.ContainsFunc(r.Results, isOffered)
+}
+
 // behindKnown reports whether known results have the request that blocked x, in each such version.
 func behindKnown(x probe.Result, all []probe.Result) bool {
 	found := false

@@ -18,3 +18,14 @@ func TestAKnownResultExcusesOnlyWhatItsVersionsBlock(t *testing.T) {
 		}
 	}
 }
+
+func TestAChosenCheckMustBeOffered(t *testing.T) {
+	r := &probe.Report{Results: []probe.Result{{Name: "old-format", Outcome: probe.NotOffered}}}
+	if !lacksChosen(r, "old-format") || lacksChosen(r, "") {
+		t.Error("only --check makes a result that is not offered a gap")
+	}
+	r.Results = append(r.Results, probe.Result{Name: "old-format", Outcome: probe.Works})
+	if lacksChosen(r, "old-format") {
+		t.Error("one version that works tests the check")
+	}
+}
