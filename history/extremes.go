@@ -6,8 +6,8 @@ type ExtremesTrial struct {
 	Values []TriedValue `json:"values,omitempty"`
 	// Starts counts how often fresh nodes were started.
 	Starts int `json:"starts"`
-	// Unrepeated counts missed deadlines that did not come again.
-	Unrepeated int `json:"unrepeated,omitempty"`
+	// Named says that the user has chosen the values, so each family among them must be tested.
+	Named bool `json:"named,omitempty"`
 	// Unjudged are the parts of the load that fail with ordinary settings too.
 	Unjudged []string `json:"unjudged,omitempty"`
 }

@@ -16,8 +16,8 @@ type Search struct {
 	Given bool `json:"given,omitempty"`
 	// Against names the second server: "the reference broker", "Kafka 4.4.0".
 	Against string `json:"against"`
-	// Lenient says why the second server is no standard; "" if it is one. Only crashes and what a
-	// restart changes are violations then.
+	// Lenient says why the second server is no standard; "" if it is one. A difference is then a
+	// violation only if its steps also differ from the reference broker.
 	Lenient Leniency `json:"lenient,omitempty"`
 
 	// Start and End are Unix ns on the runner's clock. End is 0 if the runner ended before.
@@ -40,8 +40,6 @@ type Search struct {
 	// SituationSums has a checksum of four bytes for each, so that a hunt can tell the new ones.
 	SituationSums []byte `json:"situation_sums,omitempty"`
 
-	// UnconfirmedData are differences that would harm data, and did not repeat or had no time to.
-	UnconfirmedData []string `json:"unconfirmed_data,omitempty"`
 	// UnconfirmedHangs are requests without a response, which the search had no time to repeat.
 	UnconfirmedHangs []string `json:"unconfirmed_hangs,omitempty"`
 
@@ -71,7 +69,7 @@ const (
 	OtherSettings Leniency = "other-settings" // it lacks the user's settings
 )
 
-// SearchFinding is a difference that has repeated on fresh objects.
+// SearchFinding is a difference between the two servers, with the steps that have shown it.
 type SearchFinding struct {
 	Harm      string  `json:"harm"` // a kind of the checker sequences, or "harmless"
 	Request   string  `json:"request,omitempty"`
@@ -100,6 +98,8 @@ type SearchFinding struct {
 
 	// Starved says that it depends on a wait, and that a node or Soak lacked a processor.
 	Starved bool `json:"starved,omitempty"`
+	// Unconfirmed says that it did not repeat, and that the responses alone do not prove it.
+	Unconfirmed bool `json:"unconfirmed,omitempty"`
 	// Change says that it is only listed: see Search.Lenient.
 	Change bool `json:"change,omitempty"`
 
@@ -116,7 +116,12 @@ type SearchFinding struct {
 func (f *SearchFinding) Harmless() bool { return f.Harm == "harmless" }
 
 // Violates reports whether the finding fails its run.
-func (f *SearchFinding) Violates() bool { return !f.Harmless() && !f.Change && !f.Starved }
+func (f *SearchFinding) Violates() bool { return !f.Harmless() && !f.Change && !f.Undecided() }
+
+// Undecided reports whether the finding would fail its run, if Soak could tell that it is real.
+func (f *SearchFinding) Undecided() bool {
+	return !f.Harmless() && !f.Change && (f.Starved || f.Unconfirmed)
+}
 
 // SearchTally counts the search's requests of one kind and version that the server advertises.
 type SearchTally struct {

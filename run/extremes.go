@@ -137,6 +137,7 @@ func (r *Run) tryExtremes(ctx context.Context, callbacks search.Options, logf fu
 	}
 	report, err := extremes.Run(ctx, o)
 	r.keepSearch(&search.Report{Requests: report.Requests, Tallies: report.Tallies, Findings: report.Findings, Notes: report.Notes})
+	report.Named = len(plan.Search.Steps) > 0 && plan.Search.Finding == ""
 	r.Desc.Search.Extremes = r.withoutSecrets(report.ExtremesTrial)
 	return errors.Join(err, r.storeCatalogue(report.Catalogue))
 }

@@ -35,6 +35,8 @@ type Options struct {
 	Server *chaos.Profile
 	Called *history.Server
 	Laid   []byte // the settings of the user's file that the nodes have, without secrets; nil: none
+	// Untuned is Server without the settings of the user and of the plan.
+	Untuned *chaos.Profile
 	// SecretVariables are those of the profile that are secret whatever their names and values.
 	SecretVariables []string
 

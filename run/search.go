@@ -67,10 +67,18 @@ func (o Options) describeSearch() *history.Search {
 	switch {
 	case second != nil && second.Server.Source != "":
 		s.Against, s.Lenient = second.Called.Profile, history.AnotherBuild
-	case o.Laid != nil && (second == nil || second.Laid == nil), o.Server != nil && len(o.Plan.Settings) > 0 && second == nil:
+	case o.secondLacksSettings():
 		s.Lenient = history.OtherSettings
 	}
 	return s
+}
+
+// secondLacksSettings reports whether only the server under test has the user's or the plan's.
+func (o Options) secondLacksSettings() bool {
+	if o.Second != nil {
+		return o.Laid != nil && o.Second.Laid == nil
+	}
+	return o.Laid != nil || (o.Server != nil && len(o.Plan.Settings) > 0)
 }
 
 // searchStatus puts the search into the statuses of a run.
@@ -159,7 +167,7 @@ func (r *Run) search(ctx context.Context, h Hooks, status *searchStatus, loadErr
 	remove := func() error { return nil }
 	if d.Extremes != nil {
 		err = r.tryExtremes(ctx, o, h.Logf)
-	} else if remove, err = r.startServers(ctx, &o, h.Logf); err == nil {
+	} else if remove, err = r.startServers(ctx, &o, r.o, r.searchLogs(), h.Logf); err == nil {
 		r.began.Store(true)
 		searching = time.Now()
 		var report *search.Report
@@ -168,6 +176,11 @@ func (r *Run) search(ctx context.Context, h Hooks, status *searchStatus, loadErr
 			nodes.addTo(report, r.Desc.Server)
 		}
 		tests = r.keepSearch(report)
+		if err == nil && slices.ContainsFunc(d.Findings, needsRepeat) {
+			err = remove() // not every server can run twice on one machine
+			remove = func() error { return nil }
+			err = errors.Join(err, r.judgeChanges(ctx, o, h))
+		}
 	}
 	if ctx.Err() != nil {
 		why := cmp.Or(h.Signal(), context.Cause(ctx).Error())
@@ -217,7 +230,7 @@ func (r *Run) searchOptions() search.Options {
 	}
 	if d.Server != nil { // the load's probe may have found fewer than the profile says
 		o.Replicas = min(o.Replicas, cmp.Or(d.Server.Replicas, o.Replicas))
-		o.SharedStorage = d.Server.SharesStorage()
+		o.SharedStorage, o.NoCommitMetadata = d.Server.SharesStorage(), d.Server.NoCommitMetadata
 	}
 	o.Outages, o.Releases = o.Replicas >= 3 && o.Restarts, []string{plan.ClientProtocol}
 	// Only the profile can spare a server the versions that it has wrong. The limit that the load has

@@ -110,8 +110,18 @@ func (n *searchedNodes) limit(o *search.Options) {
 	o.Replicas, o.Restarts, o.Outages = min(o.Replicas, n.Replicas()), o.Restarts && n.Restarts(), o.Outages && n.Outages()
 }
 
-// startServers gives the options their two clusters. remove is for after an error, too.
-func (r *Run) startServers(ctx context.Context, o *search.Options, logf func(string, ...any)) (remove func() error, err error) {
+// searchLogs names the folder, within the run's logs, for the nodes of the search.
+func (r *Run) searchLogs() string {
+	if r.Desc.OnlySearches() {
+		return ""
+	}
+	return phaseSearch
+}
+
+// startServers gives the options the two clusters of servers. remove is for after an error, too.
+func (r *Run) startServers(
+	ctx context.Context, o *search.Options, servers Options, logs string, logf func(string, ...any),
+) (remove func() error, err error) {
 	var started []*searchedNodes
 	remove = func() (err error) {
 		for _, n := range started {
@@ -130,11 +140,7 @@ func (r *Run) startServers(ctx context.Context, o *search.Options, logf func(str
 			return remove, err
 		}
 	} else {
-		logs := phaseSearch
-		if r.Desc.OnlySearches() {
-			logs = ""
-		}
-		nodes, err := r.startNodes(ctx, r.o.withSearchedSettings(), logs, logf)
+		nodes, err := r.startNodes(ctx, servers.withSearchedSettings(), logs, logf)
 		if err != nil {
 			return remove, fmt.Errorf("starting its nodes: %w", err)
 		}
@@ -143,12 +149,12 @@ func (r *Run) startServers(ctx context.Context, o *search.Options, logf func(str
 		nodes.limit(o)
 		shape.Brokers, shape.Now = len(nodes.Brokers()), time.Now()
 	}
-	if r.o.Second == nil {
+	if servers.Second == nil {
 		o.Avoid = r.avoided(nil)
 		o.Second, err = searched.Embedded(shape)
 		return remove, err
 	}
-	nodes, err := r.startNodes(ctx, r.o.Second.withSearchedSettings(), "second", logf)
+	nodes, err := r.startNodes(ctx, servers.Second.withSearchedSettings(), "second", logf)
 	if err != nil {
 		return remove, fmt.Errorf("starting the nodes of %s: %w", r.Desc.Search.Against, err)
 	}
@@ -156,7 +162,7 @@ func (r *Run) startServers(ctx context.Context, o *search.Options, logf func(str
 	if have := len(nodes.Brokers()); have != shape.Brokers {
 		return remove, fmt.Errorf("%s shows %d brokers to clients, and the server under test %d", r.Desc.Search.Against, have, shape.Brokers)
 	}
-	second := *r.o.Second.Called
+	second := *servers.Second.Called
 	nodes.describe(&second)
 	nodes.limit(o)
 	o.Avoid = r.avoided(&second)

@@ -29,7 +29,7 @@ func (r *Run) recorded(f search.Finding) history.SearchFinding {
 		Harm: string(f.Harm), Request: f.Request, Field: f.Field, Versions: f.Versions, Signature: f.Signature,
 		Sentence: f.Sentence, Seen: f.Seen, Starved: f.Starved, Steps: f.Steps, Got: f.Got, Wanted: f.Wanted,
 		Impact: string(f.Impact), Consequence: f.Consequence, Also: f.Also, Aliases: f.Aliases, Sent: f.Sent, Minimal: f.Minimal,
-		Details: f.Details, Facts: f.Facts,
+		Details: f.Details, Facts: f.Facts, Unconfirmed: f.Unconfirmed,
 	}
 	if found.Harmless() {
 		found.Why, found.Consequence = f.Consequence, ""
@@ -40,9 +40,9 @@ func (r *Run) recorded(f search.Finding) history.SearchFinding {
 	found.Sentence = words.Shorten(found.Sentence, sentenceChars)
 	found.Got, found.Wanted = words.Cut(found.Got, responseChars), words.Cut(found.Wanted, responseChars)
 	found.Facts.Sent = words.Shorten(found.Facts.Sent, sentenceChars)
-	// No setting and no other build explains these.
+	// No setting and no other build explains these, nor a difference that comes only now and then.
 	isFailure := f.Harm == search.Crash || f.Harm == search.Forgotten || f.Harm == search.Unanswered || f.Harm == search.StoppedServing
-	ofItself := isFailure || f.ByRule
+	ofItself := isFailure || f.ByRule || f.Unconfirmed
 	found.Change = r.Desc.Search.Lenient != "" && !ofItself && !found.Harmless()
 	return found
 }
@@ -69,8 +69,7 @@ func (r *Run) keepSearch(report *search.Report) (tests map[string]string) {
 		d.Findings = append(d.Findings, r.recorded(f))
 		tests[f.Signature] = r.hideKnown(f.GoTest)
 	}
-	// A finding's place is its failure's number, so those that are no failures come last.
-	slices.SortStableFunc(d.Findings, func(a, b history.SearchFinding) int { return cmp.Compare(standing(a), standing(b)) })
+	sortFindings(d.Findings)
 	if d.Unkept = max(0, len(d.Findings)-findingsKept); d.Unkept > 0 {
 		d.Findings = d.Findings[:findingsKept]
 	}
@@ -83,13 +82,15 @@ func (r *Run) keepSearch(report *search.Report) (tests map[string]string) {
 	for _, sentence := range report.UnconfirmedHangs[:min(len(report.UnconfirmedHangs), findingsKept)] {
 		d.UnconfirmedHangs = append(d.UnconfirmedHangs, words.Shorten(r.hideKnown(sentence), sentenceChars))
 	}
-	for _, sentence := range report.UnconfirmedData[:min(len(report.UnconfirmedData), findingsKept)] {
-		d.UnconfirmedData = append(d.UnconfirmedData, words.Shorten(r.hideKnown(sentence), sentenceChars))
-	}
 	for _, note := range report.Notes {
 		r.Desc.Notes = append(r.Desc.Notes, "search: "+words.Shorten(r.hideKnown(note), sentenceChars))
 	}
 	return tests
+}
+
+// sortFindings puts those that are no failures last, as a finding's place is its failure's number.
+func sortFindings(all []history.SearchFinding) {
+	slices.SortStableFunc(all, func(a, b history.SearchFinding) int { return cmp.Compare(standing(a), standing(b)) })
 }
 
 func standing(f history.SearchFinding) int {

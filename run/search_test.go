@@ -13,6 +13,7 @@ import (
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
 	"soak/checkers"
+	"soak/history"
 	"soak/internal/clientharm"
 	"soak/protocol/search"
 	"soak/results"
@@ -121,6 +122,8 @@ func TestASearchThatProvesNothingDoesNotHold(t *testing.T) {
 	starved.Starved = true
 	open := searchReport()
 	open.Open = 1
+	unwritten := searchReport()
+	unwritten.Tallies = append(unwritten.Tallies, search.Tally{Request: "Produce", Version: 9, Sent: 9, Refused: 9})
 	for name, c := range map[string]struct {
 		report *search.Report
 		err    error
@@ -129,6 +132,7 @@ func TestASearchThatProvesNothingDoesNotHold(t *testing.T) {
 		"harmless":         {searchReport(findingOf(search.Harmless, "Fetch.Rack")), nil, checkers.Holds},
 		"nothing compared": {&search.Report{Sequences: 5, Requests: 200}, nil, checkers.Inconclusive},
 		"starved":          {searchReport(starved), nil, checkers.Inconclusive},
+		"nothing written":  {unwritten, nil, checkers.Inconclusive},
 		"not repeated":     {open, nil, checkers.Inconclusive},
 		"failed":           {searchReport(), errors.New("no node serves"), checkers.Inconclusive},
 		"failed later":     {searchReport(findingOf(search.Crash, "Fetch")), errors.New("no node serves"), checkers.Violated},
@@ -148,17 +152,59 @@ func TestASearchThatProvesNothingDoesNotHold(t *testing.T) {
 	}
 }
 
-func TestWithTheUsersSettingsOnlyWhatNeedsNoSecondServerIsAViolation(t *testing.T) {
-	for harm, want := range map[search.Harm]checkers.Outcome{search.Refused: checkers.Holds, search.Forgotten: checkers.Violated, search.Crash: checkers.Violated} {
+func TestWithTheUsersSettingsADifferenceIsRepeatedWithoutThem(t *testing.T) {
+	refused, lost, stamped := findingOf(search.Refused, "Fetch"), findingOf(search.WrongValue, "Fetch.Records"), findingOf(search.WrongValue, "Fetch.Time")
+	lost.Impact, stamped.Impact, stamped.Field = clientharm.Data, clientharm.Data, "Records.Time"
+	lostOnce := lost
+	lostOnce.Unconfirmed = true
+	for name, c := range map[string]struct {
+		found  search.Finding
+		repeat *search.Report
+		want   checkers.Outcome
+	}{
+		"the settings refuse it":      {refused, searchReport(), checkers.Holds},
+		"the settings set timestamps": {stamped, searchReport(), checkers.Holds},
+		"the server refuses it":       {refused, searchReport(refused), checkers.Violated},
+		"the server loses data":       {lost, searchReport(lost), checkers.Violated},
+		"the settings lose data":      {lost, searchReport(), checkers.Violated},
+		"the repeat is undecided":     {lost, &search.Report{Open: 1}, checkers.Inconclusive},
+		"data is lost once":           {lostOnce, nil, checkers.Inconclusive},
+		"a restart changes it":        {findingOf(search.Forgotten, "Fetch"), nil, checkers.Violated},
+		"a crash":                     {findingOf(search.Crash, "Fetch"), nil, checkers.Violated},
+	} {
 		_, report := searchedBy(t.Context(), t, onlySearch, Options{Laid: []byte("a=b\n"), FailFast: true}, Hooks{}, func(o search.Options) (*search.Report, error) {
 			if o.FailFast {
 				t.Error("a difference that is no violation would end the search")
 			}
-			return searchReport(findingOf(harm, "Fetch")), nil
+			if o.Steps != nil {
+				return c.repeat, nil
+			}
+			return searchReport(c.found), nil
 		})
-		if report.Outcome != want || want == checkers.Holds && !strings.Contains(report.Sentence, "1 difference") {
-			t.Errorf("%s: %s, want %s: %s", harm, report.Outcome, want, report.Sentence)
+		if report.Outcome != c.want || c.want == checkers.Holds && !strings.Contains(report.Sentence, "1 difference") {
+			t.Errorf("%s: %s, want %s: %s", name, report.Outcome, c.want, report.Sentence)
 		}
+	}
+}
+
+func TestAChangeFromAnotherBuildIsAViolationUnlessItIsAFix(t *testing.T) {
+	r := &Run{Desc: &history.Run{Search: &history.Search{Lenient: history.AnotherBuild}}}
+	lost := findingOf(search.WrongValue, "Fetch.Records")
+	for violates, repeat := range map[bool]*search.Report{true: searchReport(lost), false: searchReport()} {
+		f := history.SearchFinding{Harm: string(lost.Harm), Signature: lost.Signature, Impact: string(clientharm.Data), Change: true}
+		if r.judgeChange(&f, repeat); f.Violates() != violates || f.Undecided() {
+			t.Errorf("the reference broker differs too: %v; got %+v", violates, f)
+		}
+	}
+}
+
+func TestAnUnconfirmedFindingKeepsItsStepsAndTheRunFromHolding(t *testing.T) {
+	once := findingOf(search.WrongValue, "Fetch.Offset")
+	once.Unconfirmed = true
+	r, report := searchedBy(t.Context(), t, onlySearch, Options{}, Hooks{}, func(search.Options) (*search.Report, error) { return searchReport(once), nil })
+	stored, err := scenario.Load(filepath.Join(r.Folder.Path(), "finding-1.yaml"))
+	if report.Outcome != checkers.Inconclusive || err != nil || !slices.Equal(stored.Search.Steps, once.Steps) {
+		t.Errorf("%s, with the scenario %+v, %v", report.Sentence, stored, err)
 	}
 }
 

@@ -60,15 +60,15 @@ func anomaliesOf(run *history.Run, r *checkers.Report) *checkers.Report {
 	return suspected
 }
 
-// unconfirmedFindings are those of a search that has lacked a processor, or the time to repeat
-// them.
+// unconfirmedFindings are those of a search that has lacked a processor, or has not seen them
+// again.
 func unconfirmedFindings(search *history.Search) (all []checkers.Violation) {
 	for _, sentence := range search.UnconfirmedHangs {
 		hang := &history.SearchFinding{Sentence: sentence, Impact: string(clientharm.Hang)}
 		all = append(all, checkers.Violation{Kind: unansweredKind, Sentence: sentence, Facts: checkers.Facts{Sequence: hang}})
 	}
 	for i := range search.Findings {
-		if f := &search.Findings[i]; f.Starved && !f.Harmless() && !f.Change {
+		if f := &search.Findings[i]; f.Undecided() {
 			all = append(all, checkers.Violation{Kind: f.Harm, Sentence: f.Sentence, Facts: checkers.Facts{Symptom: f.Signature, Sequence: f}})
 		}
 	}

@@ -154,13 +154,17 @@ func TestOrdinarySettingsExcuseOnlyAMissingFeatureOrAStarvedNode(t *testing.T) {
 		findings int
 	}{
 		"an idle node ignores its stop signal": {defects{hangsAtEnd: always}, 1},
-		"a starved node is late":               {defects{hangsAtEnd: always, starved: true}, 0},
+		"a starved node is late":               {defects{hangsAtEnd: always, starved: true}, 1},
 		"offsets never work":                   {onResponse(always, refuseCommits), 0},
 		"offsets work until a restart":         {onResponse(func(n *fakeNodes) bool { return n.boots > 0 }, loadForEver), 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if report := tryOn(t, c.defects); len(report.Findings) != c.findings || len(report.Findings)+len(report.Notes) == 0 {
+			report := tryOn(t, c.defects)
+			if len(report.Findings) > 0 && report.Findings[0].Unconfirmed != c.defects.starved {
+				t.Errorf("only a starved node leaves it unconfirmed: %+v", report.Findings)
+			}
+			if len(report.Findings) != c.findings || len(report.Findings)+len(report.Notes) == 0 {
 				t.Errorf("findings: %+v; notes: %q", report.Findings, report.Notes)
 			}
 		})

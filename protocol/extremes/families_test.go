@@ -90,8 +90,8 @@ func TestWhatASlowMachineMayCauseMustComeAgain(t *testing.T) {
 			return result
 		}
 		tr.run(t.Context())
-		if report := tr.finishedReport(); len(report.Findings) != c.findings || report.Unrepeated != 1-c.findings {
-			t.Errorf("%s: findings %q, and %d unrepeated", name, signatures(report), report.Unrepeated)
+		if report := tr.finishedReport(); len(report.Findings) != 1 || report.Findings[0].Unconfirmed != (c.findings == 0) {
+			t.Errorf("%s: %+v", name, report.Findings)
 		}
 	}
 }
@@ -112,16 +112,16 @@ func TestStepsOfFamilies(t *testing.T) {
 	}
 }
 
-func TestARepeatExcusesOnlyIfItWasWhole(t *testing.T) {
+func TestARepeatSettlesAFamilyOnlyIfItWasWhole(t *testing.T) {
 	for name, c := range map[string]struct {
 		repeat   attemptResult
 		findings int
 		outcome  history.ValueOutcome
 	}{
-		"is clean":            {attemptResult{}, 0, history.ValueHeld},
+		"is clean":            {attemptResult{}, 1, history.ValueHeld},
 		"does not start":      {attemptResult{unserved: errors.New("no start")}, 0, history.ValueUntried},
-		"misses another time": {showing(noResponse), 0, history.ValueUntried},
-		"loses data":          {showing(lostData), 1, history.ValueHeld},
+		"misses another time": {showing(noResponse), 1, history.ValueUntried},
+		"loses data":          {showing(lostData), 2, history.ValueHeld},
 	} {
 		tr := newTrial(optionsFor(t, "family quotas=1"))
 		results := []attemptResult{showing(unfinished), c.repeat}

@@ -72,8 +72,7 @@ func (t *trial) repeatDoubtful(ctx context.Context, first attemptResult, doubtfu
 		case again.shows(s.symptomKind):
 			t.accuseFamily(ctx, again, again.plainest(s.symptomKind))
 		case wasRepeated && ctx.Err() == nil && again.unserved == nil:
-			t.report.Notes = append(t.report.Notes, "seen once, and not again: "+s.sentence)
-			t.report.Unrepeated++
+			t.keepUnconfirmed(first.suspectsOf(s), first.logs, s)
 		default:
 			t.settle(first.suspectsOf(s), history.ValueUntried, "this could not be looked into: "+s.sentence)
 		}

@@ -9,6 +9,7 @@ import (
 
 	"soak/history"
 	"soak/internal/english"
+	"soak/internal/extreme"
 	"soak/protocol/search"
 )
 
@@ -65,6 +66,19 @@ func (t *trial) accuse(result attemptResult, symptoms []*symptom, minimal bool) 
 	t.Found(f)
 }
 
+// keepUnconfirmed lists a missed deadline that the machine may have caused. The trial cannot hold
+// then, and its values can be tried again.
+func (t *trial) keepUnconfirmed(suspects []*candidateValue, logs string, s *symptom) {
+	isListed := func(f search.Finding) bool { return f.Signature == s.name() }
+	if slices.ContainsFunc(t.report.Findings, isListed) {
+		return
+	}
+	t.report.Findings = append(t.report.Findings, search.Finding{
+		Harm: s.rule.harm, Impact: s.rule.impact, Signature: s.name(), Sentence: s.sentence, Facts: s.shortFacts(),
+		Seen: 1, Unconfirmed: true, Steps: extreme.Steps(valuesOf(suspects)), Got: "the nodes' logs are in " + logs,
+	})
+}
+
 func (k symptomKind) name() string {
 	return k.rule.name + "." + strings.ReplaceAll(k.subject, " ", "-")
 }
@@ -79,6 +93,9 @@ func (t *trial) reportOrdinary(result attemptResult) {
 		if !s.rule.timed || !mayLackFeature && !result.starved {
 			certain = append(certain, s)
 			continue
+		}
+		if !mayLackFeature {
+			t.keepUnconfirmed(nil, result.logs, s)
 		}
 		t.report.Notes = append(t.report.Notes, "not judged, as it happens with ordinary settings too: "+s.sentence)
 		t.report.Unjudged = append(t.report.Unjudged, s.subject)
@@ -132,8 +149,7 @@ func (t *trial) explain(ctx context.Context, first attemptResult, s *symptom) {
 	case isOpen && s.rule.timed && t.timesSeen(s.symptomKind, first.candidates) < 2:
 		t.settle(first.candidates, history.ValueUntried, "there was no time to look into this: "+s.sentence)
 	case !isOpen && s.rule.timed:
-		t.report.Notes = append(t.report.Notes, "seen once, and not again: "+s.sentence)
-		t.report.Unrepeated++
+		t.keepUnconfirmed(first.candidates, first.logs, s)
 	default:
 		t.accuse(first, []*symptom{s}, false)
 	}

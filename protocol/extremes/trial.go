@@ -176,7 +176,11 @@ func (t *trial) run(ctx context.Context) {
 		t.tryFamilies(ctx)
 		return
 	case t.repeatsFinding():
-		t.judgeAlone(ctx, t.try(ctx, t.pending))
+		result := t.try(ctx, t.pending)
+		t.judgeAlone(ctx, result)
+		if len(t.report.Findings) == 0 && len(result.symptoms) > 0 {
+			t.keepUnconfirmed(result.candidates, result.logs, result.symptoms[0])
+		}
 		return
 	}
 	for len(t.pending) > 0 && t.mayGoOn(ctx) {
@@ -251,7 +255,11 @@ func (t *trial) tryOrdinary(ctx context.Context) {
 		// One missed deadline must not leave a part of the load unjudged.
 		again := t.attempt(ctx, nil, wholeAttempt)
 		result.symptoms = slices.DeleteFunc(result.symptoms, func(s *symptom) bool {
-			return s.rule.timed && !again.shows(s.symptomKind)
+			cameOnce := s.rule.timed && !again.shows(s.symptomKind)
+			if cameOnce {
+				t.keepUnconfirmed(nil, result.logs, s)
+			}
+			return cameOnce
 		})
 		result.unserved, result.starved = again.unserved, result.starved && again.starved
 	}

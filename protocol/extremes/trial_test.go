@@ -116,7 +116,7 @@ func TestAPairThatStopsTheStartCostsOneBisection(t *testing.T) {
 // A slow machine can miss a deadline, but it cannot lose data.
 func TestOnlyAMissedDeadlineMustRepeat(t *testing.T) {
 	for _, values := range []int{1, 8} {
-		for rule, findings := range map[*brokenRule]int{hangingStop: 0, lostData: 1} {
+		for rule, unconfirmed := range map[*brokenRule]bool{hangingStop: true, lostData: false} {
 			first := true
 			report, _ := scriptedTrial(t, values, func(func(...int) bool) attemptResult {
 				defer func() { first = false }()
@@ -125,8 +125,8 @@ func TestOnlyAMissedDeadlineMustRepeat(t *testing.T) {
 				}
 				return attemptResult{}
 			})
-			if len(report.Findings) != findings || report.Unrepeated != 1-findings {
-				t.Errorf("%s once with %d values: %+v, unrepeated %d", rule.name, values, report.Findings, report.Unrepeated)
+			if got := report.Findings; len(got) != 1 || got[0].Unconfirmed != unconfirmed || len(got[0].Steps) == 0 {
+				t.Errorf("%s once with %d values: %+v", rule.name, values, got)
 			}
 		}
 	}
@@ -199,7 +199,7 @@ func TestTheValueThatAnErrorQuotesIsTriedFirst(t *testing.T) {
 	}
 }
 
-func TestAFailedRestartThatOnlyAProbeShowsIsNoted(t *testing.T) {
+func TestAFailedRestartThatOnlyAProbeShowsIsKept(t *testing.T) {
 	attempts := 0
 	report, _ := scriptedTrial(t, 8, func(has func(...int) bool) attemptResult {
 		attempts++
@@ -213,8 +213,8 @@ func TestAFailedRestartThatOnlyAProbeShowsIsNoted(t *testing.T) {
 		}
 		return attemptResult{}
 	})
-	if report.Unrepeated != 1 {
-		t.Errorf("unrepeated %d, notes %q", report.Unrepeated, report.Notes)
+	if len(report.Findings) != 1 || !report.Findings[0].Unconfirmed {
+		t.Errorf("%+v", report.Findings)
 	}
 }
 

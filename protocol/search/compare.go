@@ -52,6 +52,7 @@ type difference struct {
 	withItself     bool // the server is compared with its own response before a restart
 	oldVersion     bool // no supported client sends the step's version to this server
 	rollsByDefault bool // topics get short segments, on either server
+	dropsMetadata  bool // the profile says that commits lose their metadata
 	strict         bool // it is a violation even without a consequence
 
 	// breach is nil unless a rule has found it. It then has no path, and no second response.
@@ -153,7 +154,7 @@ func (c *comparison) add(d *difference) {
 	d.amidDeletions = c.of.stage.deletedWithin(3*time.Second + c.of.waited)
 	d.path, d.keys = slices.Clone(d.path), slices.Clone(d.keys)
 	d.oldVersion = !c.of.stage.clientsSend(c.step.kind.key, c.step.version)
-	d.rollsByDefault = c.of.stage.rollsByDefault
+	d.rollsByDefault, d.dropsMetadata = c.of.stage.rollsByDefault, c.of.stage.dropsMetadata
 	d.strict = c.of.stage.exact || d.signature() == c.of.stage.tested
 	if judge(d) {
 		c.found = append(c.found, d)

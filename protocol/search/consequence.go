@@ -117,6 +117,10 @@ func (d *difference) deviation() clientharm.Deviation {
 		return clientharm.Missing
 	case d.want == absent, d.got == pastLimit, d.field() == "Progress" && d.got == true:
 		return clientharm.Extra
+	case d.field() == "Metadata" && isBlank(d.got) && isBlank(d.want):
+		return clientharm.Unset
+	case d.field() == "Metadata" && isBlank(d.got):
+		return clientharm.Empty
 	case slices.Contains([]any{nil, int64(-1), false}, d.got):
 		return clientharm.Unset
 	case d.want == int64(-1):
@@ -132,6 +136,8 @@ func (d *difference) deviation() clientharm.Deviation {
 	}
 	return clientharm.Other
 }
+
+func isBlank(text any) bool { return text == nil || text == "" }
 
 // isPlaceholder is true for an item that has only errors, or says that no offset is committed.
 func isPlaceholder(item object) bool {

@@ -99,6 +99,8 @@ var lawful = []rule{
 	{requests: in(kmsg.CreateTopics), fields: of("Configs"), when: func(d *difference) bool { return d.got == absent }, why: "a server need not return a new topic's configs"},
 	{requests: in(kmsg.ListOffsets), fields: of("Timestamp"), when: sameOffsetWithoutTime, why: "clients read no time with the first or the last offset"},
 	{requests: in(kmsg.ListOffsets), fields: of("LeaderEpoch"), when: findsNothing, why: "clients read no epoch without an offset; the offset is judged"},
+	{requests: in(kmsg.OffsetFetch), fields: of("Metadata"), when: func(d *difference) bool { return d.dropsMetadata && isBlank(d.got) },
+		why: "the profile says that the server stores no metadata"},
 	{requests: in(kmsg.DescribeProducers), fields: of("ActiveProducers"), when: enlistedOnly, why: "a server may list a producer as soon as its transaction has the partition"},
 	{requests: in(kmsg.DescribeGroups), fields: of("MemberAssignment", "ProtocolMetadata", "Protocol"), when: unsettledGroup, effect: unjudged, why: "they have a meaning only in a stable group"},
 	{fields: of("ProtocolType"), when: withoutMembers, effect: unjudged, why: "it has a meaning only in a group with members"},
@@ -137,7 +139,7 @@ var lawful = []rule{
 		why: "with read_committed, Kafka finds nothing if the maximum timestamp is in an open transaction"},
 	{fields: of("LastStableOffset", "Offset", "CurrentTxnStartOffset"), when: stableBelowStart, why: "an open transaction may hold the stable offset below the log's start"},
 	{fields: of("CurrentTxnStartOffset"), when: keepsDeletedTxnStart, after: failover,
-		why: "Kafka remembers where a transaction began; the second server finds only its records that DeleteRecords has left"},
+		why: "Kafka remembers where a transaction began; another server finds only its records that DeleteRecords has left"},
 	{when: func(d *difference) bool { return len(d.path) == 0 && d.step.namesNothing() }, why: "Kafka may never respond to a request with an empty list"},
 	{when: repeatsItem, why: "servers treat an item that is named twice in many ways; Kafka may never respond"},
 

@@ -361,9 +361,31 @@ func forgetsProducer(d *difference) bool {
 			(isCode && checks.has(got) && checks.has(want) || retried && d.field() == "BaseOffset")
 	case d.field() == "ActiveProducers":
 		return len(forgotten) > 0 && (d.got == absent || d.want == absent)
+	case within("ActiveProducers")(d):
+		return resetsProducerField(d)
 	}
 	stable := d.field() == "LastStableOffset" || d.field() == "Offset" && d.step.is(kmsg.ListOffsets) && asks("IsolationLevel", 1)(d)
 	return stable && slices.ContainsFunc(forgotten, func(p *producer) bool { return p.open })
+}
+
+// resetsProducerField covers what a log cannot rebuild of a producer from the entries that it has
+// left: a marker has no sequence, and a batch has no coordinator epoch. A new batch ends the excuse.
+func resetsProducerField(d *difference) bool {
+	log := d.world.partition(d.place())
+	isReset := d.got == int64(-1) || d.want == int64(-1)
+	if d.field() == "CoordinatorEpoch" {
+		return isReset && log.start > 0
+	}
+	id, isGranted := d.gotItem.get("ProducerID").(grantedID)
+	hasNoBatch := func(p *producer) bool { return p.id == d.world.granted[id].id && log.written[p] <= log.start }
+	if !isGranted || !slices.ContainsFunc(log.forgotten, hasNoBatch) {
+		return false
+	}
+	switch d.field() {
+	case "LastSequence", "CurrentTxnStartOffset":
+		return isReset
+	}
+	return d.field() == "LastTimestamp" // it may be that of a marker
 }
 
 func stableBelowStart(d *difference) bool {
@@ -374,13 +396,13 @@ func stableBelowStart(d *difference) bool {
 	return stable && d.world.marked[d.place()] > 0 && min(got, want) >= 0 && min(got, want) < start && max(got, want) <= start
 }
 
-// keepsDeletedTxnStart reports whether both servers have an open transaction, and only the one
-// under test lets it begin below the log's start.
+// keepsDeletedTxnStart reports whether both servers have an open transaction, and only one of
+// them lets it begin below the log's start.
 func keepsDeletedTxnStart(d *difference) bool {
 	got, _ := d.got.(int64)
 	want, _ := d.want.(int64)
 	start := d.world.partition(d.place()).start
-	return 0 <= got && got < start && start < want
+	return 0 <= min(got, want) && min(got, want) < start && start < max(got, want)
 }
 
 func afterRefusedWrite(d *difference) bool {

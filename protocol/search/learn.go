@@ -269,7 +269,7 @@ func (w *world) learnProducers(p *producer, sent kmsg.Request, response kmsg.Res
 			for _, n := range t.Partitions {
 				at := place{w.short(t.Topic), n}
 				if !p.open || !slices.Contains(p.partitions, at) {
-					w.partition(at).noteWrite(p, w.partition(at).end+1) // its marker, at the earliest
+					w.partition(at).noteWrite(p, 0) // a marker makes the log know a producer without a batch
 				}
 				w.enlist(p, at)
 			}

@@ -241,7 +241,7 @@ func (p *play) do(ctx context.Context, i int) {
 		r.text = p.world.literalText(s)
 	}
 	began := p.stage.cluster.Now()
-	for again := p.retries(p.pace.lag); again(ctx); {
+	for again := p.retries(max(p.pace.lag, confirming.lag)); again(ctx); {
 		var held *flight
 		r.outcome, held = p.exchange(ctx, s, want, p.waitFor(s, i, want))
 		r.unusual = unusual
@@ -318,11 +318,19 @@ func (p *play) isNew(d *difference) bool {
 }
 
 // worthWaiting is true if differences may be a lag. One that only ends the sequence gets less time.
+// The first sight of harm to data gets more, as it counts even if it never repeats.
 func (p *play) worthWaiting(found []*difference, since time.Time) bool {
+	elapsed := p.stage.cluster.Now().Sub(since)
 	if slices.ContainsFunc(found, func(d *difference) bool { return d.parts }) {
-		return p.stage.cluster.Now().Sub(since) < p.pace.lag/8
+		return elapsed < p.pace.lag/8
 	}
-	return slices.ContainsFunc(found, func(d *difference) bool { return p.isNew(d) && !p.met.has(d) })
+	if slices.ContainsFunc(found, func(d *difference) bool { return p.isNew(d) && d.damagesRecord() }) {
+		return false
+	}
+	return slices.ContainsFunc(found, func(d *difference) bool {
+		waitsLonger := p.sought == nil && d.consequence.Harm == clientharm.Data
+		return p.isNew(d) && !p.met.has(d) && (elapsed < p.pace.lag || waitsLonger)
+	})
 }
 
 func (p *play) differences(s *step, got outcome, want *result) []*difference {

@@ -17,6 +17,8 @@
 //     clientharm says what clients do (consequence.go).
 //  5. A difference that harms them is repeated on fresh objects, shrunk, and confirmed twice with
 //     patience (inquire.go). Findings of one defect are joined (symptoms.go).
+//  6. One that does not come again is a finding if the server's own responses prove it. Otherwise
+//     it is kept as unconfirmed (unrepeated.go).
 //
 // A play whose request fails has the service checked (service.go). If that has stopped, the search
 // reports only the stop, looks for its cause on new nodes, and goes on without it (stopped.go).
@@ -58,6 +60,8 @@ type Options struct {
 	Avoid []string
 	// Without are features that the server is known to lack: "idempotence", "groups", "transactions".
 	Without []string
+	// NoCommitMetadata makes it harmless that OffsetFetch lacks the metadata of a commit.
+	NoCommitMetadata bool
 
 	Seed      uint64
 	For       time.Duration // after this time no sequence begins; 0: no limit
@@ -101,7 +105,7 @@ const (
 	Harmless   Harm = "harmless"    // no violation
 )
 
-// Finding is a difference that has repeated on fresh objects.
+// Finding is a difference between the two servers, with the steps that have shown it.
 type Finding struct {
 	Harm     Harm
 	Request  string  // kmsg's name of the request whose response differs; "" for some crashes
@@ -113,6 +117,8 @@ type Finding struct {
 	Seen      int    // in how many sequences
 	ByRule    bool   // it breaks a rule of the protocol, whatever a second server does
 	Starved   bool   // it depends on a wait, and a node or Soak lacked a processor when it was repeated
+	// Unconfirmed says that it did not repeat, and that the responses alone do not prove it.
+	Unconfirmed bool
 
 	Impact      clientharm.Harm
 	Consequence string   // what clients do; of a Harmless one, the reason why it is so
@@ -150,7 +156,6 @@ type Report struct {
 	Situations, NewInLastMinute   int       // pairs of a choice and its response that the server has shown
 	SituationSums                 []byte    // see history.Search
 	Findings                      []Finding // the worst first
-	UnconfirmedData               []string  // sentences of differences that would harm data, and are no findings
 	UnconfirmedHangs              []string  // sentences of requests without a response, which there was no time to repeat
 	Tallies                       []Tally
 	Notes                         []string

@@ -54,8 +54,8 @@ type searcher struct {
 	unconfirmed []string  // signatures for which the time ran out
 	lastEnd     time.Time // of a sequence
 
-	unconfirmedData map[string]string // by signature: sentences of differences that would harm data
-	unconfirmedHang map[string]string // the same for requests that have got no response
+	sighted         map[string]*Finding // by signature: each suspect as it was first seen
+	unconfirmedHang map[string]string   // by signature: sentences of requests that have got no response
 
 	stop         *Finding // nil while service has never stopped
 	stopHasCause bool
@@ -79,7 +79,7 @@ func newSearcher(o Options) *searcher {
 		tried: experience{map[string]int{}, map[string]int{}, map[string]int{}},
 		known: knownRanks{}, findings: map[string]*Finding{}, covered: map[string]*Finding{}, harmless: map[string]*Finding{}, fickle: map[string]int{},
 		onlyInOld: map[string]int{}, novelty: newNovelty(), suspects: map[string]*inquiry{},
-		unconfirmedData: map[string]string{}, unconfirmedHang: map[string]string{}, blamedBefore: map[kmsg.Key]bool{},
+		sighted: map[string]*Finding{}, unconfirmedHang: map[string]string{}, blamedBefore: map[kmsg.Key]bool{},
 	}
 	if !o.Server.Virtual() { // the embedded broker gets new nodes every few sequences
 		s.server.cluster.journal, s.server.cluster.separation = new(journal), newSeparation()
@@ -258,9 +258,6 @@ func (s *searcher) examineWorst(ctx context.Context) error {
 	}
 	for _, q := range open {
 		delete(s.suspects, q.signature)
-		if q.harmsData() && !q.first.moved {
-			s.unconfirmedData[q.signature] = q.first.sentence()
-		}
 	}
 	defer s.doing("")
 	defer s.stream.limitTo(s.streamBeside(open))()
@@ -320,6 +317,9 @@ func (s *searcher) sortOut(p *play, suspects map[string]*inquiry) {
 		}
 		// A play does not wait for a lag behind a difference that is already suspected.
 		isNew := seen.harm != Harmless && !s.known.has(seen.difference) && !p.known.has(seen.difference)
+		if isNew && !suspected[played] {
+			s.keepSighting(seen, first)
+		}
 		if isNew && !suspected[played] && s.deservesTry(seen) { // the others of that response go with it
 			suspected[played] = true
 			suspects[signature] = suspects[signature].with(seen, first)
@@ -469,15 +469,11 @@ func (s *searcher) finish() *Report {
 	for _, f := range joinSymptoms(slices.SortedFunc(maps.Values(s.findings), byImpact)) {
 		r.Findings = append(r.Findings, *f)
 	}
+	r.Findings = append(r.Findings, s.unrepeatedFindings()...)
 	for _, f := range slices.SortedFunc(slices.Values(s.repeatedHarmless()), byImpact) {
 		listed := *f
 		listed.Signature += ":harmless"
 		r.Findings = append(r.Findings, listed)
-	}
-	for _, signature := range slices.Sorted(maps.Keys(s.unconfirmedData)) {
-		if s.covered[signature] == nil {
-			r.UnconfirmedData = append(r.UnconfirmedData, s.unconfirmedData[signature])
-		}
 	}
 	for _, signature := range slices.Sorted(maps.Keys(s.unconfirmedHang)) {
 		if s.covered[signature] == nil { // no limit on notes may drop these

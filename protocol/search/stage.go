@@ -24,6 +24,7 @@ type stage struct {
 	replicas       int
 	sharesStorage  bool
 	exact          bool
+	dropsMetadata  bool     // as Options.NoCommitMetadata
 	rollsByDefault bool     // as in difference
 	tested         string   // the signature of Options.Finding
 	without        []string // as in Options
@@ -68,7 +69,7 @@ type tallyKey struct {
 func newStage(c Cluster, o Options) *stage {
 	return &stage{
 		cluster: &stageNodes{Cluster: c}, replicas: o.Replicas, sharesStorage: o.SharedStorage, exact: o.Exact, tested: o.Finding,
-		without: o.Without, releases: o.Releases,
+		without: o.Without, releases: o.Releases, dropsMetadata: o.NoCommitMetadata,
 		fallbacks: map[kmsg.Key]int16{}, idle: map[int32][]Conn{}, tallies: map[tallyKey]*Tally{},
 		firstPatience: searching.response, places: make(chan struct{}, atOnce),
 		avoided: map[tallyKey]bool{}, stuckAt: map[int]readiness{}, service: service{turn: make(chan struct{}, 1)},

@@ -103,7 +103,7 @@ func losing(key kmsg.Key, err error) defect {
 
 func harmful(r *search.Report) (all []search.Finding) {
 	for _, f := range r.Findings {
-		if f.Harm != search.Harmless {
+		if f.Harm != search.Harmless && !f.Unconfirmed {
 			all = append(all, f)
 		}
 	}

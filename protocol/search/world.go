@@ -238,12 +238,12 @@ func (w *world) forgetOlderBatches() {
 	}
 }
 
-// forgetProducers notes those that a partition cannot find in its log after a restart.
+// forgetProducers notes those of which a partition finds no batch in its log after a restart.
 func (w *world) forgetProducers() {
 	for _, t := range w.topics {
 		for _, p := range t.partitions {
 			for by, end := range p.written {
-				if by.started && end <= p.start {
+				if by.started && p.start > 0 && end <= p.start {
 					p.forgotten = append(p.forgotten, by)
 				}
 			}

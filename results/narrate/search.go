@@ -46,7 +46,11 @@ func (n Narrator) Sequence(f *history.SearchFinding) (lines []Line) {
 			label = "drawn by"
 		}
 	}
-	for _, step := range SentSteps(f) {
+	steps := SentSteps(f)
+	if f.Unconfirmed && !n.triedExtremes() { // they were not shrunk, and its file has them all
+		steps = lastStep(steps)
+	}
+	for _, step := range steps {
 		lines, label = append(lines, Line{label, step}), ""
 	}
 	wanted := "expected"
@@ -69,12 +73,19 @@ func SentSteps(f *history.SearchFinding) []string {
 	return f.Steps
 }
 
+func lastStep(steps []string) []string {
+	if len(steps) <= 1 {
+		return steps
+	}
+	return []string{fmt.Sprintf("%d steps, the last: %s", len(steps), steps[len(steps)-1])}
+}
+
 // tellFinding has room only for the request whose response differs.
 func (n Narrator) tellFinding(s *Summary, f history.SearchFinding) {
 	s.add(Main, "first", join("; ", f.Sentence, f.Consequence))
 	f.Also, f.Consequence = nil, ""
-	if steps := SentSteps(&f); len(steps) > 1 && !n.triedExtremes() {
-		f.Sent = []string{fmt.Sprintf("%d steps, the last: %s", len(steps), steps[len(steps)-1])}
+	if !n.triedExtremes() {
+		f.Sent = lastStep(SentSteps(&f))
 	}
 	for _, l := range n.Sequence(&f) {
 		s.add(Main, l.Label, l.Text)
@@ -88,7 +99,7 @@ func (n Narrator) FindingLabel(f *history.SearchFinding) string {
 		return "change"
 	case f.Change:
 		return "difference"
-	case f.Starved && !f.Harmless():
+	case f.Undecided():
 		return "unsure"
 	case f.Harmless() || f.Impact == "":
 		return f.Harm
@@ -168,9 +179,13 @@ var mainRequests = []string{"Produce", "Fetch", "ListOffsets", "OffsetCommit", "
 func (n Narrator) addBlindSpots(s *Summary) {
 	const enough, mostNamed = 20, 2
 	search := n.Run.Search
-	if len(search.UnconfirmedData) > 0 {
-		s.add(Caveat, "unsure", "not confirmed, but it would harm data: "+strings.Join(english.Abridge(search.UnconfirmedData, mostNamed), "; "))
+	var undecided []string
+	for _, f := range search.Findings {
+		if f.Undecided() {
+			undecided = append(undecided, join(", see ", f.Sentence, f.File))
+		}
 	}
+	s.add(Caveat, "unsure", strings.Join(english.Abridge(undecided, mostNamed), "; "))
 	var rare []string
 	for _, request := range mainRequests {
 		judged, isSendable := 0, false

@@ -97,6 +97,7 @@ func (s *Setup) useProfile(ctx context.Context) error {
 		return err
 	}
 	s.lowerCopies(&p)
+	s.untuned = new(p)
 	if err := s.tune(&p); err != nil {
 		return err
 	}

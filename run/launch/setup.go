@@ -35,6 +35,7 @@ type Setup struct {
 
 	server   *chaos.Profile  // nil: the reference broker
 	plain    chaos.Profile   // the same without extras and settings
+	untuned  *chaos.Profile  // the same with extras, and without settings
 	called   *history.Server // the same in the run's description
 	settings *profiles.Laid  // nil: the user has none
 	app      *app.Test       // nil: the cluster is tested
@@ -142,7 +143,7 @@ func (s *Setup) Options(seed uint64) run.Options {
 	o := run.Options{
 		Seed: seed, Driver: s.Driver, Why: s.Why, Bugs: s.Bugs, Image: cmp.Or(s.Image, s.Within.Image),
 		Server: s.server, Called: s.called, Notes: slices.Clone(s.Notes), Obstacles: s.fixedCoordinators(),
-		SecretVariables: s.Spec().SecretVariables(),
+		SecretVariables: s.Spec().SecretVariables(), Untuned: s.untuned,
 	}
 	s.draw(&o)
 	if s.second != nil {

@@ -11,9 +11,6 @@ import (
 // trialHolds says what a trial of extreme settings has covered, and what it has excused.
 func trialHolds(s *history.Search) string {
 	parts := []string{extreme.Summary(s.Extremes)}
-	if n := s.Extremes.Unrepeated; n > 0 {
-		parts = append(parts, judge.Plural(int64(n), "missed deadline")+" did not come again")
-	}
 	if lacking := refusedFamilies(s.Extremes); len(lacking) > 0 {
 		parts = append(parts, "not tested: "+strings.Join(lacking, ", "))
 	}
@@ -45,6 +42,8 @@ func trialGaps(s *history.Search) []string {
 		return []string{"the trial has left " + extreme.CountFamilies(int(untried)) + " undecided"}
 	case extreme.OfFamilies(s.Extremes) && s.Extremes.Count(history.ValueRefused) == len(s.Extremes.Values):
 		return []string{"no request family could be tested: " + s.Extremes.Values[0].Why}
+	case s.Extremes.Named && len(refusedFamilies(s.Extremes)) > 0:
+		return []string{"the server lacks request families that the steps name: " + strings.Join(refusedFamilies(s.Extremes), ", ")}
 	case untried > 0:
 		return []string{"the trial's time was over before it had tried " + judge.Plural(untried, "value")}
 	}

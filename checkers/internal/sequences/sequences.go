@@ -57,12 +57,14 @@ func (c *sequences) Finish() judge.Verdict {
 		switch f := &s.Findings[i]; {
 		case f.Violates():
 			c.Violate(judge.Violation{Kind: f.Harm, Sentence: f.Sentence, Facts: judge.Facts{Symptom: f.Signature, Sequence: f}})
-		case f.Starved && !f.Harmless() && !f.Change:
+		case f.Undecided() && f.Unconfirmed:
+			missing = append(missing, "this was seen, and could not be confirmed: "+f.Sentence)
+		case f.Undecided():
 			missing = append(missing, "a node or Soak lacked a processor, which may explain this: "+f.Sentence)
 		}
 	}
 	if s.Extremes != nil {
-		return c.Verdict(int64(s.Requests), "requests", trialHolds(s), trialGaps(s))
+		return c.Verdict(int64(s.Requests), "requests", trialHolds(s), slices.Concat(trialGaps(s), missing))
 	}
 	compared := judge.Measure{Name: MeasureCompared, Needed: leastCompared}
 	for _, t := range s.Tallies {
@@ -89,8 +91,21 @@ func gaps(s *history.Search, compared judge.Measure) []string {
 		return []string{fmt.Sprintf("the search compared only %d of %d responses", compared.Seen, compared.Needed)}
 	case s.Open > 0:
 		return []string{fmt.Sprintf("the search left %s undecided", judge.Plural(int64(s.Open), "sequence"))}
+	case s.Alone && !s.Given && wroteNothing(s.Tallies):
+		return []string{"no write of the search succeeded, so it tested no records; soak probe says why"}
 	}
 	return nil
+}
+
+// wroteNothing is true for a server that offers Produce, and has acknowledged none.
+func wroteNothing(tallies []history.SearchTally) bool {
+	offered, succeeded := false, 0
+	for _, t := range tallies {
+		if t.Request == "Produce" {
+			offered, succeeded = true, succeeded+t.Succeeded
+		}
+	}
+	return offered && succeeded == 0
 }
 
 func holds(s *history.Search) string {

@@ -17,6 +17,8 @@ func (w *Watch) tellFinding(f *history.SearchFinding) {
 		w.printLine(w.clock() + "  " + w.c.Style.Violation(checkers.Sequences) + ": " + w.c.Style.Text(f.Harm+": "+f.Sentence))
 	case f.Change:
 		w.print(w.clock() + "  differs: " + f.Sentence)
+	case f.Unconfirmed:
+		w.print(w.clock() + "  unsure, as it is not confirmed: " + f.Sentence)
 	case !f.Harmless():
 		w.print(w.clock() + "  unsure, as the machine is busy: " + f.Sentence)
 	}
