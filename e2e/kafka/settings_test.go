@@ -47,7 +47,7 @@ func TestImagesAndSettingsOfOtherVendors(t *testing.T) {
 				t.Fatal(err)
 			}
 			run := fresh(t, dir, briefly, "--image", imageLike(t, layout), "--config", "settings")
-			if code := run.end(t); code != 3 {
+			if code := run.end(t); code != 1 {
 				t.Fatalf("exit code %d", code)
 			}
 			if _, of := run.verdict(t); of["acked-records"] != "holds" {
@@ -57,7 +57,7 @@ func TestImagesAndSettingsOfOtherVendors(t *testing.T) {
 				"the start": run.err.String(), "the end": run.out.String(),
 				"the verdict": run.read("verdict.json"), "the summary": run.read("summary.md"), "the report": run.read("report.html"),
 			} {
-				if !strings.Contains(text, "did you mean unclean.leader.election.enable?") {
+				if !strings.Contains(text, "write unclean.leader.election.enable") {
 					t.Errorf("%s does not name the misspelt key", where)
 				}
 			}
