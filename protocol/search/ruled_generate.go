@@ -52,7 +52,8 @@ func newRuledGenerator(o *offer, tried *experience, seed uint64, of area, plot [
 	g.queue = drawNames(r)
 	g.beginsWithTopic = !r.OneIn(4) && o.has(kmsg.CreateTopics)
 	if of == ofConsumerGroups {
-		g.static, g.mixed = r.OneIn(2), r.OneIn(3)
+		g.static = r.OneIn(2)
+		g.mixed = r.OneIn(3) && !slices.Contains(g.avoid, "early-conversion")
 	}
 	if of == ofConsumerGroups && slow && g.newest(kmsg.ConsumerGroupHeartbeat) >= heartbeatWithRegex {
 		g.regexes = r.Between(1, 2)
