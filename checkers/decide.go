@@ -73,8 +73,11 @@ func (r *Report) AllGaps() (gaps []Gap) {
 
 // missingOf is the evidence that a checker lacks. A violated one can lack some, too.
 func missingOf(v Verdict) []string {
-	if len(v.Missing) == 0 && v.Outcome == Inconclusive {
+	switch {
+	case v.Outcome == Inconclusive && len(v.Missing) == 0:
 		return []string{v.Reason}
+	case v.Outcome == Inconclusive, v.Outcome == Violated:
+		return v.Missing
 	}
-	return v.Missing
+	return nil
 }

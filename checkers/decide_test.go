@@ -16,6 +16,7 @@ func drawVerdict(t *rapid.T, outcomes ...Outcome) Verdict {
 		Checker: rapid.SampledFrom([]string{Coverage, AckedRecords, NoCrash}).Draw(t, "checker"),
 		Outcome: rapid.SampledFrom(outcomes).Draw(t, "outcome"),
 		Reason:  rapid.SampledFrom([]string{"", "unread", "short"}).Draw(t, "reason"),
+		Missing: rapid.SliceOfN(rapid.Just("unread"), 0, 1).Draw(t, "missing"),
 	}
 }
 

@@ -74,8 +74,8 @@ func union(all, more []string) []string {
 
 // nightSum is what the rounds add up to.
 type nightSum struct {
-	of                              map[string]*checkerSum
-	held, violated, faults, records int64
+	of                                      map[string]*checkerSum
+	held, violated, judged, faults, records int64
 }
 
 // checkerSum is one checker in all rounds.
@@ -104,6 +104,7 @@ func (s *nightSum) order() (ids []string) {
 func (s *nightSum) add(r *night.Round) error {
 	s.held += int64(judge.Btoi(r.Outcome == night.Holds))
 	s.violated += int64(judge.Btoi(r.Outcome == night.Violated))
+	s.judged += int64(judge.Btoi(r.IsJudged()))
 	s.records += r.Records
 	for _, n := range r.Faults {
 		s.faults += int64(n)
@@ -211,13 +212,13 @@ func (s *nightSum) words(j *night.Journal) string {
 // coverage wants all rounds run, and nine in ten judged. The end must be judged too: a cluster that
 // is stuck fails each later round's set-up.
 func (s *nightSum) coverage(run *history.Run, j *night.Journal, rounds string) Verdict {
-	planned, done, judged := int64(j.Rounds), len(j.Done), s.held+s.violated
+	planned, done, judged := int64(j.Rounds), len(j.Done), s.judged
 	needed := planned - planned/10
 	v := Verdict{Checker: Coverage, Reason: rounds, Checked: int64(done), CheckedWhat: "rounds", Measures: []Measure{
 		{Name: "rounds", Seen: int64(done), Needed: planned}, {Name: "judged rounds", Seen: judged, Needed: needed},
 		{Name: RowDisturbances, Seen: s.faults}, {Name: RowAcked, Seen: s.records},
 	}}
-	open := func(r night.Round) bool { return r.Outcome != night.Holds && r.Outcome != night.Violated }
+	open := func(r night.Round) bool { return !r.IsJudged() }
 	// Only the last round may restart the old node, so no other can stand in for its look at old data.
 	unverified := done > 0 && open(j.Done[done-1]) && !slices.Contains(j.Done[done-1].Held, records.OldData.ID)
 	switch {

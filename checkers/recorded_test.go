@@ -79,6 +79,10 @@ func TestEveryCheckerCanFailOnKafka(t *testing.T) {
 				proveSequences(t, filepath.Join(recordedDir, "profile"))
 				return
 			}
+			if e.ID == SafeSettings || e.ID == KnownBugs {
+				proveKnownHarm(t, filepath.Join(recordedDir, "profile"), e.ID)
+				return
+			}
 			if e.ID == app.CountsID {
 				proveCounts(t)
 				return
@@ -122,6 +126,16 @@ func proveSequences(t *testing.T, dir string) {
 		if v := verdictIn(reportOf(s), Sequences); v.Outcome != want {
 			t.Errorf("with a finding that is %s, it is %s: %s", harm, v.Outcome, v.Reason)
 		}
+	}
+}
+
+// proveKnownHarm adds what is known before the load, since these checkers read nothing else.
+func proveKnownHarm(t *testing.T, dir, checker string) {
+	s := recorded(t, dir)
+	s.Run.AvoidedBugs = []string{"KAFKA-17754"}
+	s.Run.Server.Unsafe = []history.UnsafeSetting{{Setting: "min.insync.replicas=1", Harm: "can lose acknowledged records"}}
+	if v := verdictIn(reportOf(s), checker); v.Outcome != Violated {
+		t.Errorf("it is %s: %s", v.Outcome, v.Reason)
 	}
 }
 

@@ -40,6 +40,8 @@ type Search struct {
 	// SituationSums has a checksum of four bytes for each, so that a hunt can tell the new ones.
 	SituationSums []byte `json:"situation_sums,omitempty"`
 
+	// UnconfirmedData are the unconfirmed findings of 0.9.0 and earlier, which kept only a sentence.
+	UnconfirmedData []string `json:"unconfirmed_data,omitempty"`
 	// UnconfirmedHangs are requests without a response, which the search had no time to repeat.
 	UnconfirmedHangs []string `json:"unconfirmed_hangs,omitempty"`
 

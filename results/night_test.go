@@ -19,7 +19,7 @@ import (
 )
 
 // addRound adds one by a letter: h holds, ? is inconclusive, ! has no verdict, L loses records, D
-// has them out of order, and B has both.
+// has them out of order, and B has both. M loses records, and lacks evidence too.
 func addRound(t *testing.T, f *Folder, n int, letter rune) {
 	t.Helper()
 	r := night.Round{Number: n, Outcome: night.Holds, Held: []string{checkers.AckedRecords, checkers.Coverage}}
@@ -39,10 +39,12 @@ func addRound(t *testing.T, f *Folder, n int, letter rune) {
 		r.Outcome, r.Why = night.Inconclusive, "it has not recovered, so nothing old was read"
 	case 'o':
 		r.Outcome, r.Why, r.Open = night.Inconclusive, "the old topic has no leader", []string{"old-data"}
+	case 'M':
+		r.Open = []string{checkers.Coverage}
 	case '!':
 		r.Outcome, r.Why, r.Held = night.Unjudged, "its set-up failed", nil
 	}
-	if letter == 'L' || letter == 'B' {
+	if letter == 'L' || letter == 'B' || letter == 'M' {
 		violate(checkers.AckedRecords, "lost-tail", "7")
 	}
 	if letter == 'D' || letter == 'B' {
@@ -101,6 +103,15 @@ func TestANightPassesOnlyIfItIsWholeAndJudged(t *testing.T) {
 			if says := strings.ReplaceAll(c.says, "the night's ", ""); err != nil || !bytes.Contains(text, []byte(says)) || name == ReportFile && bytes.Contains(text, []byte("<b>it")) {
 				t.Errorf("%s: %s lacks %q, or has markup of the server (%v):\n%s", c.letters, name, says, err, text)
 			}
+		}
+	}
+}
+
+// Who accepts the loss must still learn that the rounds have tested too little.
+func TestAViolationDoesNotJudgeARoundThatLacksEvidence(t *testing.T) {
+	for letters, want := range map[string]bool{"LLL": false, "MMM": true} {
+		if _, r := judgedNight(t, 3, letters); (len(r.AllGaps()) > 0) != want {
+			t.Errorf("%s has the gaps %v", letters, r.AllGaps())
 		}
 	}
 }

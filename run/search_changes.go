@@ -58,7 +58,8 @@ func (r *Run) judgeChanges(ctx context.Context, o search.Options, h Hooks) (err 
 	return nil
 }
 
-// judgeChange leaves a difference a mere change, unless its repeat shows that the server is at fault.
+// judgeChange leaves a difference a mere change, unless its repeat shows that the server is at
+// fault.
 func (r *Run) judgeChange(f *history.SearchFinding, repeat *search.Report) {
 	isSame := func(again search.Finding) bool {
 		isSymptom := slices.Contains(again.Aliases, f.Harm+":"+f.Signature)
@@ -74,10 +75,12 @@ func (r *Run) judgeChange(f *history.SearchFinding, repeat *search.Report) {
 		detail = "it also comes without the settings"
 	case stays:
 		detail = "it also differs from the reference broker"
-	case harmsData(f) && undecided:
+	case undecided:
 		detail, f.Unconfirmed = "its repeat against the reference broker was not decided", true
 	case harmsData(f) && bySettings:
 		detail = "it comes only with the settings"
+	case harmsData(f) && r.o.secondLacksSettings():
+		detail, f.Unconfirmed = "the settings or the second server may cause it", true
 	default:
 		return
 	}

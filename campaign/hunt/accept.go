@@ -9,6 +9,7 @@ import (
 	"soak/campaign/internal/journal"
 	"soak/checkers"
 	"soak/results/huntreport"
+	"soak/results/words"
 )
 
 // This file holds findings against the entries of known_failures.
@@ -29,22 +30,31 @@ func (p *Plan) accept(o *Outcome) {
 	for i := range o.Anomalies {
 		o.Anomalies[i].Accepted = owners[o.Anomalies[i].ID]
 	}
-	if o.Verdict == huntreport.Inconclusive && p.hasOnlyAcceptedGaps(o.Folder) {
-		o.Verdict, o.Why = huntreport.Holds, ""
-	}
 	isUnaccepted := func(f huntreport.Finding) bool { return f.Accepted == "" }
-	if o.Verdict == huntreport.Violated && o.Blocked && !slices.ContainsFunc(o.Findings, isUnaccepted) {
+	if slices.ContainsFunc(o.Findings, isUnaccepted) {
+		return
+	}
+	open, hasAcceptedGaps := p.gapsIn(o.Folder)
+	switch {
+	case o.Verdict == huntreport.Violated && o.Blocked:
 		o.Verdict, o.Why = huntreport.Inconclusive, "it ended early, with only accepted failures"
+	case o.Verdict == huntreport.Violated && len(open) > 0:
+		o.Verdict, o.Why = huntreport.Inconclusive, words.Shorten(open[0].String(), sentenceLength)
+	case o.Verdict == huntreport.Inconclusive && hasAcceptedGaps && len(open) == 0:
+		o.Verdict, o.Why = huntreport.Holds, ""
 	}
 }
 
-// hasOnlyAcceptedGaps reports whether a run would hold without the gaps that entries accept.
-func (p *Plan) hasOnlyAcceptedGaps(folder string) bool {
+// gapsIn lists the gaps of a run that no entry accepts, and reports whether it has others.
+func (p *Plan) gapsIn(folder string) (open []checkers.Gap, hasAccepted bool) {
 	run, report := p.stored(folder)
-	if report == nil || len(report.Gaps) == 0 {
-		return false
+	if report == nil {
+		return nil, false
 	}
-	return p.Known.Single(run.Scenario, run, report.WithoutSettings(), p.now()).Outcome == checkers.Holds
+	all := report.AllGaps()
+	isAccepted := func(g checkers.Gap) bool { return p.Known.AcceptedGap(g.Name, run.Scenario, p.now()) != "" }
+	open = slices.DeleteFunc(slices.Clone(all), isAccepted)
+	return open, len(open) < len(all)
 }
 
 // acceptOld holds the runs of earlier hunts against today's entries, if they are still there.

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"soak/history"
+	"soak/internal/consent"
 	"soak/internal/runfiles"
 )
 
@@ -35,7 +36,7 @@ func checkInside(dir string) error {
 // replay must go on taking. The files are the user's, and the kernel's times of change show that
 // the folder grew while its run went on. No archive can set those times.
 func recordedInPlace(dir string, r *history.Run) bool {
-	notedNone := r.Version >= "0.1." && r.Version < "0.5."
+	notedNone := consent.NotedNoRuns(r.Version)
 	if !notedNone || len(r.Phases) == 0 || runfiles.Imported(dir) {
 		return false
 	}

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"soak/internal/nearest"
@@ -27,6 +28,10 @@ var foreign = []string{"full", "takeover", "last-replica", "stale-replica", "upg
 	"tiered", "tiered-aborts", "log-dirs", "share-groups", "share-added", "share-idle", "clocks", "clock-stall", "half-rolled", "zombie-commit", "search",
 	"controllers", "operations", "old-age", "all-requests", "clients", "leaderless-markers",
 }
+
+// general are the embedded scenarios that test no feature in particular, so they are optional.
+// Their files do not say so, because users copy them and add what they want to test.
+var general = []string{"quick", "mixed", "nightly", "takeover"}
 
 // Names lists the embedded scenarios, the default first.
 func Names() []string { return append([]string(nil), names...) }
@@ -65,7 +70,11 @@ func Load(nameOrPath string) (*Scenario, error) { return LoadBy(nameOrPath, Defa
 // LoadBy does so for a server with other defaults.
 func LoadBy(nameOrPath string, d Defaults) (*Scenario, error) {
 	if src, ok := Source(nameOrPath); ok {
-		return parse(nameOrPath+".yaml", src, d)
+		s, err := parse(nameOrPath+".yaml", src, d)
+		if err == nil {
+			s.Optional = slices.Contains(general, nameOrPath)
+		}
+		return s, err
 	}
 	info, err := os.Stat(nameOrPath)
 	switch {

@@ -38,6 +38,14 @@ func TestAFaultThatAServerCannotHaveIsAGap(t *testing.T) {
 	}
 }
 
+func TestACopyOfAGeneralScenarioAsksForAllItsParts(t *testing.T) {
+	src, _ := Source("mixed")
+	adapted, _ := parsed(t, string(src)).ForProfile(chaos.Profile{}, chaos.Offering(^chaos.Need(0)))
+	if got := gapNames(adapted); !strings.Contains(got, "fault:power-loss") {
+		t.Errorf("it has the gaps %q", got)
+	}
+}
+
 func TestEachPartOfAUsersScenarioLeavesAGap(t *testing.T) {
 	asked := parsed(t, `
 client: kafka-go

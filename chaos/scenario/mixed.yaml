@@ -6,7 +6,6 @@ election_interval: 2s
 session_timeout: 1s
 intervals: 70
 steady: 3
-optional: true
 retention_check: 200ms
 # One seed in four runs without fsync. Its last power loss hits the raft leader alone.
 draw: [thresholds, flush]

@@ -7,7 +7,6 @@ session_timeout: 6s
 intervals: 1600
 duration: 8h
 steady: 3
-optional: true
 draw: [thresholds, extremes]   # not flush: one power loss would exempt a partition for the whole night
 topics:
   - name: orders

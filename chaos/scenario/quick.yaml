@@ -10,7 +10,6 @@ election_interval: 2s
 session_timeout: 1s
 intervals: 30
 steady: 3              # by the third quiet check the rebalance has spread the leaders
-optional: true
 retention_check: 200ms
 draw: [thresholds]     # so small that nodes take snapshots all the time, and install one when they return
 topics:

@@ -8,7 +8,6 @@ election_interval: 2s
 session_timeout: 3s
 intervals: 54
 steady: 11   # errors-quiet leaves out the first 10 s, and then needs 100 writes of each producer
-optional: true
 topics:
   - {name: orders, partitions: 6}
   - {name: payments, partitions: 6}

@@ -76,8 +76,10 @@ func TestOnlyRecreatedTopicsFindsAnOldLog(t *testing.T) {
 
 func TestRecreateIsLeftOutWithoutTopicIDs(t *testing.T) {
 	r, report, _ := judged(t, cutOff(t, `client_protocol: "2.8"`), 1)
-	noted := slices.ContainsFunc(r.Notes, func(note string) bool { return strings.Contains(note, "the workload recreate is left out: Fetch v12") })
+	noted := slices.ContainsFunc(r.Omissions, func(o history.Omission) bool {
+		return strings.Contains(o.Why, "the workload recreate is left out: Fetch v12")
+	})
 	if v := verdictOf(report, checkers.RecreatedTopics); !noted || v.Outcome != checkers.NotApplicable {
-		t.Errorf("%s: %s; notes: %q", v.Outcome, v.Reason, r.Notes)
+		t.Errorf("%s: %s; it left out %q", v.Outcome, v.Reason, r.Omissions)
 	}
 }

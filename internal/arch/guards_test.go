@@ -138,6 +138,7 @@ func TestWhoMayJudgeAResponse(t *testing.T) {
 		"protocol/extremes":               "by what no setting excuses, and the rules of package families",
 		"results/gate":                    "it only ranks findings",
 		"campaign/hunt":                   "it only ranks findings",
+		"run":                             "it only ranks findings",
 		"results/narrate":                 "it only labels findings",
 	}, "add a rule to a package of protocol/ instead; if that cannot be, explain it in docs/architecture.md")
 }

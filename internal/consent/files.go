@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"soak/history"
@@ -142,6 +143,10 @@ func isOwnRun(dir string) bool {
 	if err != nil {
 		return false
 	}
-	notedNothing := r.Version >= "0.1." && r.Version < "0.5."
-	return Known(RunKey(dir, r)) || notedNothing && MadeInPlace(dir)
+	return Known(RunKey(dir, r)) || (NotedNoRuns(r.Version) && MadeInPlace(dir))
 }
+
+var beforeNotes = regexp.MustCompile(`^0\.[1-4]\.`)
+
+// NotedNoRuns is true for the releases of Soak that did not note which runs were the user's own.
+func NotedNoRuns(version string) bool { return beforeNotes.MatchString(version) }

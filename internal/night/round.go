@@ -36,7 +36,7 @@ type Round struct {
 	Why     string  `json:"why,omitempty"` // it does not hold
 
 	Held []string `json:"held,omitempty"` // ids of checkers
-	Open []string `json:"open,omitempty"` // those that are inconclusive
+	Open []string `json:"open,omitempty"` // those that lack evidence
 	// Broken are the violated checkers, and Noted the others that have excuses or differences.
 	Broken []Verdict `json:"broken,omitempty"`
 	Noted  []Verdict `json:"noted,omitempty"`
@@ -64,6 +64,12 @@ type Verdict struct {
 	Totals      json.RawMessage   `json:"totals,omitempty"`
 	Excused     []json.RawMessage `json:"excused,omitempty"`
 	Differences []string          `json:"differences,omitempty"`
+	Missing     []string          `json:"missing,omitempty"`
+}
+
+// IsJudged reports whether no evidence is missing. A user may accept a violation, but not that.
+func (r *Round) IsJudged() bool {
+	return r.Outcome == Holds || (r.Outcome == Violated && len(r.Open) == 0)
 }
 
 // RoundOf sums up the folder of a finished round, which lies directly in the night's folder.
@@ -111,6 +117,9 @@ func (r *Round) readVerdict(dir string) error {
 		case Violated:
 			v.Violations = firstOfEach(v.Violations)
 			r.Broken = append(r.Broken, v)
+			if len(v.Missing) > 0 {
+				r.Open = append(r.Open, v.Checker)
+			}
 		case Inconclusive:
 			r.Open = append(r.Open, v.Checker)
 		}

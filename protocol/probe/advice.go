@@ -27,7 +27,8 @@ type Stated struct {
 	NoCommitMetadata bool
 }
 
-// requirePromised reports an area as not tested if the profile promises it, and the server declines.
+// requirePromised reports an area as not tested if the profile promises it, and the server
+// declines.
 func (p *prober) requirePromised() {
 	a := &p.report.Abilities
 	abilities := map[Area]Ability{Idempotence: a.Idempotence, Groups: a.Groups, Transactions: a.Transactions}

@@ -369,7 +369,8 @@ func forgetsProducer(d *difference) bool {
 }
 
 // resetsProducerField covers what a log cannot rebuild of a producer from the entries that it has
-// left: a marker has no sequence, and a batch has no coordinator epoch. A new batch ends the excuse.
+// left: a marker has no sequence, and a batch has no coordinator epoch. A new batch ends the
+// excuse.
 func resetsProducerField(d *difference) bool {
 	log := d.world.partition(d.place())
 	isReset := d.got == int64(-1) || d.want == int64(-1)

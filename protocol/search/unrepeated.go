@@ -3,6 +3,7 @@ package search
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -36,12 +37,11 @@ func (s *searcher) keepSighting(seen sighting, firstInSequence bool) {
 	kept.count(seen.step.version, firstInSequence)
 }
 
-// mayBeRace is true for what a correct server shows now and then: a retriable error, a brief lag, or
-// a write with acks=0 that is overtaken. Such a difference counts only if it repeats. A read that
-// harms data has had the longest wait already, so no lag excuses it.
+// mayBeRace is true for what a correct server shows now and then: a retriable error, a brief lag,
+// or a write with acks=0 that is overtaken. Such a difference counts only if it repeats. A read
+// that harms data has had the longest wait already, so no lag excuses it.
 func (seen sighting) mayBeRace() bool {
-	isUnacknowledged := func(s *step) bool { return s.has("Acks", func(acks any) bool { return show(acks) == "0" }) }
-	if seen.step.kind.route == toLeader && slices.ContainsFunc(seen.steps, isUnacknowledged) {
+	if seen.step.kind.route == toLeader && slices.ContainsFunc(seen.steps, seen.mayBeOvertaken) {
 		return true
 	}
 	if seen.consequence.Harm == clientharm.Data {
@@ -49,10 +49,20 @@ func (seen sighting) mayBeRace() bool {
 	}
 	got, _, _ := seen.codes()
 	isRetriable := seen.dependsOnWait() || kerr.IsRetriable(kerr.ErrorForCode(int16(got)))
-	return isRetriable || !seen.step.changes() || seen.steps[:len(seen.steps)-1].endsWithLaggingChange()
+	mayLag := !seen.step.changes() && int16(got) != kerr.UnknownServerError.Code
+	return isRetriable || mayLag || seen.steps[:len(seen.steps)-1].endsWithLaggingChange()
 }
 
-// endsWithLaggingChange is true if brokers may learn of the last change some time after its response.
+// mayBeOvertaken is true for a write with acks=0, unless it is surely to another topic.
+func (seen sighting) mayBeOvertaken(write *step) bool {
+	topic := seen.key("Topics")
+	isNamed := topic != "" && !seen.step.has("TopicID", isAny) && !write.has("TopicID", isAny)
+	isToTopic := write.has("Topic", func(name any) bool { return strings.Trim(show(name), `$"`) == topic })
+	return write.has("Acks", func(acks any) bool { return show(acks) == "0" }) && (isToTopic || !isNamed)
+}
+
+// endsWithLaggingChange is true if brokers may learn of the last change some time after its
+// response.
 func (q sequence) endsWithLaggingChange() bool {
 	for _, s := range slices.Backward(q) {
 		if s.changes() {
@@ -101,8 +111,8 @@ func (s *step) mayTakeEffectLater() bool {
 	return weakAcks || expires || inTransaction
 }
 
-// damagesRecord is true for a Fetch that changes a record, or skips one. No lag explains that, unless
-// the broker still has an earlier topic of that name.
+// damagesRecord is true for a Fetch that changes a record, or skips one. No lag explains that,
+// unless the broker still has an earlier topic of that name.
 func (d *difference) damagesRecord() bool {
 	if !d.step.is(kmsg.Fetch) || d.harm == Harmless || d.world.topic(d.key("Topics")).deleted {
 		return false

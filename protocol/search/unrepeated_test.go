@@ -52,6 +52,7 @@ func TestHarmThatDoesNotRepeatIsKeptWithItsSteps(t *testing.T) {
 		"a hole in the log":            {responseNumber(1, kmsg.Fetch, withoutBatch(1)), of(create, write, write, write, read), true},
 		"a commit is lost":             {inFirstPlay(field(kmsg.OffsetFetch, "Offset", always(-1))), of(create, commit, fetchOffset), true},
 		"an end that is too high":      {inFirstPlay(field(kmsg.ListOffsets, "Offset", plus(1))), of(create, write, strings.Replace(maximum, "-3", "-1", 1)), false},
+		"a read fails":                 {inFirstPlay(instead(kmsg.Fetch, success, kerr.UnknownServerError)), of(create, write, read), false},
 		"a valid write is refused":     {responseNumber(2, kmsg.Produce, instead(kmsg.Produce, success, kerr.InvalidRecord)), of(create, write, write), false},
 	} {
 		found := run(t, inexact(t, c.defect, c.steps...)).Findings

@@ -181,7 +181,8 @@ func newRow(d measure.Definition, old, now []*Run) Row {
 }
 
 // side is the median of a measure over a side's runs, and its samples: of all runs together, or, where it has none, a value a run. A measure
-// that one run lacks is lacking: the others do not speak for it. A run that cannot have it is left out.
+// that one run lacks is lacking: the others do not speak for it. A run that cannot have it is left
+// out.
 func side(d measure.Definition, runs []*Run) (measure.Value, []float64) {
 	var values, samples []float64
 	for _, r := range runs {

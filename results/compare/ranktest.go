@@ -36,8 +36,8 @@ func rankTest(first, second []float64) RankTest {
 	return r
 }
 
-// chanceOfRise is Fisher's exact test: how often chance alone puts so many of all failed runs on the
-// new side.
+// chanceOfRise is Fisher's exact test: how often chance alone puts so many of all failed runs on
+// the new side.
 func chanceOfRise(oldFailed, oldRuns, newFailed, newRuns int) float64 {
 	failedAmongNew := stats.HypergeometicDist{N: oldRuns + newRuns, K: oldFailed + newFailed, Draws: newRuns}
 	return 1 - failedAmongNew.CDF(float64(newFailed-1))

@@ -17,4 +17,3 @@ var KnownBugs = &judge.Entry{
 type knownBugs struct{ judge.Base }
 
 func (c *knownBugs) Finish() judge.Verdict { return judge.AvoidedVerdict(c.Run.AvoidedBugs) }
-

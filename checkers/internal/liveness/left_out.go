@@ -19,8 +19,8 @@ type absence struct {
 
 // leftOut judges the replicas of a partition: each must get in sync while it and the leader are
 // healthy, whatever happens to other nodes. On Kafka this covers every topic. The topics of the
-// metadata load are deleted and created while nodes are down, and a node that comes back must follow
-// the new ones.
+// metadata load are deleted and created while nodes are down, and a node that comes back must
+// follow the new ones.
 func (c *recovery) leftOut(p judge.Partition, states []judge.ISRAt) {
 	var away []absence
 	for i, st := range states {
@@ -49,6 +49,9 @@ func (c *recovery) leftOut(p judge.Partition, states []judge.ISRAt) {
 
 // absent judges an absence that ended at a time.
 func (c *recovery) absent(x absence, until int64) {
+	if len(c.Run.Noise) > 0 { // a simulated machine that is slow or lossy has no fault-free time
+		return
+	}
 	calm := c.Calm(judge.ForBounds).Besides(c.Timeline().Down(x.replica, x.leader)...)
 	for _, f := range c.Faults() {
 		if f.Healed != 0 && slices.Contains(f.Nodes, x.replica) && c.refillTime(f) > 0 {

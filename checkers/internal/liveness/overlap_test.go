@@ -111,7 +111,8 @@ func TestAnEarlierFaultExtendsTheBoundOfTheReferenceBroker(t *testing.T) {
 	}
 }
 
-// n1 is dead from second 10 to second 50, and another fault ended at second 9. The plain bound is 16 s.
+// n1 is dead from second 10 to second 50, and another fault ended at second 9. The plain bound is
+// 16 s.
 func TestAnEarlierFaultExtendsTheBoundOfWrites(t *testing.T) {
 	verdict := func(back int64) judge.Verdict {
 		s := judgetest.LastingFault()

@@ -422,7 +422,8 @@ func (c *recovery) fullISR(f *history.Fault, p judge.Partition, states []judge.I
 	}
 }
 
-// firstWrites judges only what clients have timed. It is for runs in which the nodes' times are wrong.
+// firstWrites judges only what clients have timed. It is for runs in which the nodes' times are
+// wrong.
 func (c *recovery) firstWrites() {
 	for p := range c.Partitions() {
 		c.load(p)

@@ -45,8 +45,9 @@ func (c *recovery) loggedFailover(f *history.Fault, p judge.Partition, states []
 	}
 }
 
-// ledSince is when a fault's node got a partition that it did not lead when the fault was asked for.
-// A node may be elected until its session expires. In all other cases it is the time of asking.
+// ledSince is when a fault's node got a partition that it did not lead when the fault was asked
+// for. A node may be elected until its session expires. In all other cases it is the time of
+// asking.
 func (c *recovery) ledSince(f *history.Fault, states []judge.ISRAt) int64 {
 	before, after := splitAt(states, f.Asked)
 	if before != nil && slices.Contains(f.Nodes, before.Leader) {

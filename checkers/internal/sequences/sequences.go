@@ -63,6 +63,9 @@ func (c *sequences) Finish() judge.Verdict {
 			missing = append(missing, "a node or Soak lacked a processor, which may explain this: "+f.Sentence)
 		}
 	}
+	for _, sentence := range s.UnconfirmedData {
+		missing = append(missing, "this did not repeat, and would harm data: "+sentence)
+	}
 	if s.Extremes != nil {
 		return c.Verdict(int64(s.Requests), "requests", trialHolds(s), slices.Concat(trialGaps(s), missing))
 	}

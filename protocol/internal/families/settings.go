@@ -205,7 +205,8 @@ func (of settingsOf) describe(ctx context.Context, s *Session, broker int32) (fa
 	return described, nil
 }
 
-// kafkaSpelling undoes a respelling: Redpanda describes the compression type "uncompressed" as "none".
+// kafkaSpelling undoes a respelling: Redpanda describes the compression type "uncompressed" as
+// "none".
 func kafkaSpelling(name, value string) string {
 	if name == "compression.type" && value == "none" {
 		return "uncompressed"

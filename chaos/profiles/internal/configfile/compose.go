@@ -175,6 +175,9 @@ func (p *project) node(s service, written map[string]bool) (Node, error) {
 	n.sourced = sourcedFile(s.command, nil)
 	n.useImage(img, file != nil, s.vars, s.mounts)
 	n.Refusals = img.refusalsOf(n, s.vars)
+	if s.Build != nil {
+		n.forgetImage()
+	}
 	if folderName.MatchString(s.command) { // it may move the data
 		n.defaultFolder = value{}
 	}

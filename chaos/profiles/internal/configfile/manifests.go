@@ -35,6 +35,7 @@ func (r Reader) manifestNodes(files []inputFile) ([]Node, error) {
 	}
 	m := manifest{path: pathsOf(files), byKind: map[string][]yamlfile.Node{}, fileOf: map[yamlfile.Node]string{}}
 	read := []string{r.Kind, "KafkaNodePool", "KafkaTopic", "ConfigMap", "StatefulSet", "Deployment", "Pod"}
+	replacesImages := false
 	for _, f := range files {
 		earlier := m.byKind
 		m.byKind = map[string][]yamlfile.Node{}
@@ -43,6 +44,7 @@ func (r Reader) manifestNodes(files []inputFile) ([]Node, error) {
 			if kind == "Kustomization" && changesResources(resource) {
 				return nil, problem(f.path, kustomizeHint, "this Kustomization changes resources, which --config does not do")
 			}
+			replacesImages = replacesImages || (kind == "Kustomization" && resource.Has("images"))
 			at := slices.IndexFunc(earlier[kind], func(old yamlfile.Node) bool { return sameResource(old, resource) })
 			if at >= 0 && slices.Contains(read, kind) {
 				if old := earlier[kind][at]; !covers(resource.At("spec"), old.At("spec")) || !covers(resource.At("data"), old.At("data")) {
@@ -63,6 +65,12 @@ func (r Reader) manifestNodes(files []inputFile) ([]Node, error) {
 	for _, f := range files {
 		if f.remark != "" {
 			nodes[0].assume("%s", f.remark)
+		}
+	}
+	if replacesImages {
+		nodes[0].assume("the images that the Kustomization names start with these settings")
+		for i := range nodes {
+			nodes[i].forgetImage()
 		}
 	}
 	return nodes, plausible(m.path, nodes)

@@ -34,6 +34,12 @@ func (img image) release() string {
 	return kafkarelease.OfTag(name)
 }
 
+// forgetImage is for a node whose image is built or replaced, so that its name shows neither the
+// release nor what the start script gets.
+func (n *Node) forgetImage() {
+	n.Release, n.Refusals = "", nil
+}
+
 func isLatest(image string) bool {
 	name := path.Base(image)
 	return strings.HasSuffix(name, ":latest") || !strings.ContainsAny(name, ":@")
