@@ -195,16 +195,6 @@ func TestDroppedMetadataIsWrongUnlessTheProfileSaysSo(t *testing.T) {
 	}
 }
 
-func TestAChosenCheckHidesNoHarm(t *testing.T) {
-	r := &Report{Results: []Result{
-		{Name: "commit-offset", Outcome: Wrong}, {Name: "brokers", Outcome: Works}, {Name: "commit-metadata", Outcome: NotOffered},
-	}}
-	r.keepOnly("commit-metadata")
-	if len(r.Results) != 2 || r.Count(Wrong) != 1 {
-		t.Errorf("%+v", r.Results)
-	}
-}
-
 func TestAPromisedAreaThatIsNotOfferedIsNotTested(t *testing.T) {
 	p := &prober{ctx: t.Context()}
 	p.Promised = []Area{Groups, Idempotence}

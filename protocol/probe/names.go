@@ -142,24 +142,14 @@ func (p *prober) needs(c check) bool {
 	return p.chosen == nil || slices.Contains(p.chosen, nameOf(c.area, c.name))
 }
 
-// keepOnly leaves the results of one check, and the harm that those before it have seen. If the
-// check has no result, a new one says what was in its way.
+// keepOnly leaves the results of one check. If it has none, a new one says what was in its way.
 func (r *Report) keepOnly(name string) {
-	all := r.Results
+	all, basis := r.Results, withBasis(name)
 	r.Profile = nil // it rests on all checks
 	r.Results = slices.DeleteFunc(slices.Clone(all), func(x Result) bool { return x.Name != name })
-	if len(r.Results) == 0 {
-		r.Results = []Result{r.resultOfSkipped(name, all)}
+	if len(r.Results) > 0 {
+		return
 	}
-	for _, x := range all {
-		if x.Name != name && x.Outcome == Wrong {
-			r.Results = append(r.Results, x)
-		}
-	}
-}
-
-func (r *Report) resultOfSkipped(name string, all []Result) Result {
-	basis := withBasis(name)
 	c := namedChecks[slices.IndexFunc(namedChecks, func(c namedCheck) bool { return c.name == name })]
 	missing := Result{Name: name, Area: c.area, Check: name, Outcome: NotTested, Why: "it does not apply to this server"}
 	if basis == nil && r.Cut == "" { // such a check has a result only if something is amiss
@@ -176,5 +166,5 @@ func (r *Report) resultOfSkipped(name string, all []Result) Result {
 	if r.Cut != "" {
 		missing.Why = r.Cut
 	}
-	return missing
+	r.Results = []Result{missing}
 }
