@@ -110,13 +110,14 @@ faults:
 			t.Errorf("not offered are %q, without %q", run.NotOffered, want)
 		}
 	}
-	if r.exit != 0 || r.outcomeOf("no-duplicates") != "not-applicable" || r.outcomeOf("linearizable-metadata") != "holds" {
-		r.fail(t, "the run does not hold as it should")
+	if len(run.Gaps) != 1 || run.Gaps[0].Name != history.Idempotence {
+		t.Errorf("the scenario asks for idempotence, and its gaps are %q", run.Gaps)
 	}
-	for _, want := range []string{"; not offered: several replicas, idempotence", "the server does not offer idempotence"} {
-		if !strings.Contains(r.stdout, want) {
-			t.Errorf("the verdict lacks %q:\n%s", want, tail(r.stdout, 1))
-		}
+	if r.exit != 3 || r.outcomeOf("coverage") != "holds" || r.outcomeOf("no-duplicates") != "not-applicable" || r.outcomeOf("linearizable-metadata") != "holds" {
+		r.fail(t, "the rest of the run does not hold as it should")
+	}
+	if want := "idempotence was left out: the server does not offer several replicas, idempotence"; !strings.Contains(r.stdout, want) {
+		t.Errorf("the verdict lacks %q:\n%s", want, tail(r.stdout, 1))
 	}
 	if strings.Contains(r.stderr, "no leader") {
 		t.Errorf("nobody knows who leads raft:\n%s", r.stderr)
