@@ -39,7 +39,7 @@ func (f *runFlags) appCommand(e *env, test func(*runFlags) (int, error)) *cobra.
 			config.Dependencies, errDependencies = byName("dependency", "db=localhost:5432", dependencies)
 			config.Break, errBreak = byName("break", "db=./read-only.sh", breaks)
 			config.Heal, errHeal = byName("heal", "db=./writable.sh", heals)
-			if err := cmp.Or(errHeaders, errDependencies, errBreak, errHeal); err != nil {
+			if err := cmp.Or(errHeaders, errDependencies, errBreak, errHeal, f.readKnown()); err != nil {
 				return 0, err
 			}
 			return test(f)
@@ -100,6 +100,7 @@ func (f *runFlags) appCommand(e *env, test func(*runFlags) (int, error)) *cobra.
 	e.quietFlag(c, "print the verdict only")
 	e.verboseFlag(c)
 	labelFlag(c, &f.Label)
+	f.knownFlag(c.Flags())
 	return c
 }
 

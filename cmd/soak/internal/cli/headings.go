@@ -56,7 +56,7 @@ var helpSections = map[string][]section{
 		under("how the application runs", "dependency instances kill patience liveness-probe"),
 		under("faults", "faults error error-for outage break heal"),
 		under("cluster", "topic partitions port profile release set config driver image"),
-		under("output", "out label json quiet verbose"),
+		under("output", "known out label json quiet verbose"),
 	},
 	"soak campaign": {
 		under("seeds", "seeds from time shard"),

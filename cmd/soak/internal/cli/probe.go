@@ -18,6 +18,7 @@ import (
 	"soak/chaos/owner"
 	"soak/chaos/profiles"
 	"soak/cmd/soak/internal/show"
+	"soak/history"
 	"soak/internal/clientprotocol"
 	"soak/protocol/probe"
 	"soak/results"
@@ -39,6 +40,8 @@ type probeFlags struct {
 	only     string
 	known    string
 	markdown bool
+
+	unsafe []history.UnsafeSetting // in the files of --config, once the nodes have started
 }
 
 // probeNodes is the default of --nodes.
@@ -158,7 +161,7 @@ func (e *env) probe(f *probeFlags) (int, error) {
 		return 0, err
 	}
 	code := exitHolds
-	if acceptKnown(report, known) < report.Count(probe.Wrong) {
+	if acceptKnown(report, known.KnownOfProbe) < report.Count(probe.Wrong) {
 		code = exitViolated
 	} else if untested(report)+len(report.Left) > 0 || lacksChosen(report, f.only) {
 		code = exitInconclusive
@@ -170,6 +173,14 @@ func (e *env) probe(f *probeFlags) (int, error) {
 		e.print("%s", show.ProbeReport(report, f.subject(), f.serverFlags()))
 	default:
 		e.printProbe(report, f.known != "")
+	}
+	settings := known.Inspect(f.unsafe, nil, time.Now())
+	for _, entry := range settings.Accepted {
+		e.note("%s", entry)
+	}
+	for _, entry := range settings.ToAccept {
+		fmt.Fprintf(e.stderr, "VIOLATED  a setting is unsafe. Fix it, or accept it with --known: %s\n", e.style().Text(entry))
+		code = exitViolated
 	}
 	return code, err
 }
@@ -266,7 +277,11 @@ func (e *env) probeStarted(f *probeFlags, s probe.Server) (*probe.Report, error)
 	defer done()
 	e.cleanBefore(e.stop.ctx, setup.Driver, e.say)
 	e.say("starting %s of %s on %s", show.Plural(int64(f.nodes), "node"), cmp.Or(f.start.Profile, "the reference broker"), setup.Driver)
-	report, err := run.Probe(e.stop.ctx, setup.Options(newSeed()), dir, s)
+	o := setup.Options(newSeed())
+	if o.Called != nil && f.only == "" {
+		f.unsafe = o.Called.Unsafe
+	}
+	report, err := run.Probe(e.stop.ctx, o, dir, s)
 	if report != nil || err == nil {
 		return report, err
 	}

@@ -9,12 +9,9 @@ import (
 	"soak/results/gate"
 )
 
-// knownOfProbe reads the probe's entries from a gate file; none if file is "".
-func knownOfProbe(file string) ([]gate.Known, error) {
-	if file == "" {
-		return nil, nil
-	}
-	plan, err := gate.LoadKnown(file, time.Now())
+// knownOfProbe reads the file of --known, and checks the names in the probe's entries.
+func knownOfProbe(file string) (*gate.Plan, error) {
+	plan, err := knownPlan(file)
 	if err != nil {
 		return nil, err
 	}
@@ -23,7 +20,7 @@ func knownOfProbe(file string) ([]gate.Known, error) {
 			return nil, fmt.Errorf("%s: %w", file, err)
 		}
 	}
-	return plan.KnownOfProbe, nil
+	return plan, nil
 }
 
 // acceptKnown marks the wrong results that an entry accepts, and counts them.

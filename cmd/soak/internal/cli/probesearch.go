@@ -27,7 +27,7 @@ type searchFlags struct {
 // These flags of the probe mean something only with --search, or only without it.
 var (
 	onlySearching = []string{"against", "seed", "fail-fast", "out", "label", "quiet", "verbose"}
-	notSearching  = []string{"logs", "client-protocol", "timeout", "check", "known", "markdown"}
+	notSearching  = []string{"logs", "client-protocol", "timeout", "check", "markdown"}
 )
 
 func (f *searchFlags) add(e *env, c *cobra.Command) {
@@ -80,7 +80,10 @@ func (e *env) probeSearch(f *probeFlags, fs *pflag.FlagSet) (int, error) {
 		return 0, err
 	}
 	plan.Search = scenario.Search{For: f.search.length, Against: f.search.against}
-	r := &runFlags{Spec: f.request().Spec(), repeat: 1}
+	r := &runFlags{Spec: f.request().Spec(), repeat: 1, knownFile: f.known}
+	if err := r.readKnown(); err != nil {
+		return 0, err
+	}
 	r.Scenario, r.YAML, r.Records = searchScenario, string(plan.YAML()), recordsAuto
 	r.FailFast, r.Label = f.search.failFast, f.search.label
 	if fs.Changed("nodes") {

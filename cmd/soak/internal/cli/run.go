@@ -91,7 +91,7 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	fs.Uint64Var(&f.seed, "seed", 0, "random seed; it also chooses the faults in a running cluster (default: a new one, printed)")
 	bugFlag(c, &f.Bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
 	fs.BoolVar(&f.FailFast, "fail-fast", false, "end at the first violation that a live checker finds (soak checkers); lost records are found only at the end of the run or round")
-	fs.StringVar(&f.knownFile, "known", "", "accept the failures and gaps that this file lists in known_failures")
+	f.knownFlag(fs)
 	fs.StringVar(&f.FailOn, "fail-on", "", "") // soak reproduce gives it to each try
 	fs.Lookup("fail-on").Hidden = true
 	fs.IntVar(&f.repeat, "repeat", 1, "number of runs, one after the other; with --fail-fast, until one is violated")

@@ -3,11 +3,17 @@ package cli
 import (
 	"time"
 
+	"github.com/spf13/pflag"
+
 	"soak/checkers"
 	"soak/history"
 	"soak/results"
 	"soak/results/gate"
 )
+
+func (f *runFlags) knownFlag(fs *pflag.FlagSet) {
+	fs.StringVar(&f.knownFile, "known", "", "accept the failures and gaps that this file lists in known_failures")
+}
 
 // readKnown reads the file of --known, so that a bad one costs no run.
 func (f *runFlags) readKnown() (err error) {
