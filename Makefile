@@ -197,7 +197,7 @@ kafka4: ## the bugs of tiered storage, share groups and failed log directories, 
 variants: ## the tests with Apache Kafka that repeat, in another setting, what one of CI shows
 	cd e2e/kafka && go test -count=1 -v -timeout 2h -p 1 -parallel 1 -run 'RollingRestartHolds|KafkaLoses|ClusterOfKafkaInContainers|NothingDisturbed|ACLsAllow|UpgradeOfKafkaAndBack|AFreshClusterLoses|AGoTestStartsKafka|OutlivesItsBrokers|ATeamWithOAuth|Obstacle|BrokersByCommands|OfOtherVendors' ./... -variants
 
-fresh: ## the default run on Apache Kafka, N times each: processes, containers, unsafe settings and their controls with three sessions (35 minutes for each N; N=3, VERSION=3.9.2, OUT=DIR)
+fresh: ## the default run on Apache Kafka, N times each: processes, containers, unsafe settings and their controls with three sessions (35 minutes for each N; N=3, VERSION=4.3.1, OUT=DIR)
 	cd e2e/kafka && go test -count=1 -v -timeout 0 -run TheDefaultRun . -fresh -runs $(or $(N),3) -kafka $(or $(VERSION),4.4.0) -keep $(abspath $(or $(OUT),results/fresh))
 
 drawn: ## the probe and all workloads on Apache Kafka with drawn settings, without faults (SEEDS=1-30 or 4,17; JOBS=2, BROKERS=1, TIME=10s, PROGRAM=a built soak, OUT=DIR)

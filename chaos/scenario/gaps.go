@@ -30,7 +30,7 @@ func partOf(f Fault) part {
 	case f.OfRequests() && f.Request != "":
 		words += " of " + string(f.Request)
 	case f.Kind == chaos.BitRot && f.Files != "":
-		words += " of " + string(f.Files)
+		words += " of " + f.Files
 	case f.Target == TargetAll && chaos.Needs(f.Kind, chaos.PowerSwitch):
 		words += " of all nodes"
 	}
