@@ -32,7 +32,7 @@ func placed(t *testing.T, r Request, settings, config string) (*Setup, error) {
 		return scenario.Parse("tuned.yaml", []byte("topics: [{name: orders}]\nsettings: "+settings))
 	})
 	if err != nil {
-		t.Fatal(err)
+		return nil, err
 	}
 	return s, s.Place(t.Context())
 }
