@@ -62,7 +62,8 @@ func readHeader(path string, line []byte) (h Header, err error) {
 }
 
 // Admit returns a *scenario.Error unless a campaign with the header now may continue the one in
-// dir, which has the header h.
+// dir, which has the header h. A hunt names no profile, and goes on whichever one is stored: older
+// hunts stored their folder's name there, and a download changes that name.
 func (h Header) Admit(dir string, now Header) error {
 	switch {
 	case h.Shard != now.Shard:
@@ -77,7 +78,7 @@ func (h Header) Admit(dir string, now Header) error {
 		return Refuse(dir, h.otherBuild(now, "and this is"))
 	case h.Build != now.Build:
 		return Refuse(dir, rebuilt)
-	case h.Profile != now.Profile:
+	case now.Profile != "" && h.Profile != now.Profile:
 		return Refuse(dir, "ran the profile "+h.Profile)
 	case h.Driver != now.Driver:
 		return Refuse(dir, "ran on the driver "+h.Driver)

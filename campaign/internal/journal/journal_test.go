@@ -133,3 +133,13 @@ func TestTheLockLastsAsLongAsItsProcess(t *testing.T) {
 		t.Errorf("after the kill the journal has %v", got)
 	}
 }
+
+func TestAHeaderWithoutAProfileOpensAJournalWithOne(t *testing.T) {
+	dir := t.TempDir()
+	add(t, dir, Header{Profile: "hunt-before-it-was-renamed", Driver: "hunt"}, 1)
+	if got := add(t, dir, Header{Driver: "hunt"}); !slices.Equal(got, []int{1}) {
+		t.Errorf("the journal has %v", got)
+	}
+	wantRefused(t, dir, Header{Profile: "kafka", Driver: "hunt"}, "ran the profile hunt-before", "--out DIR")
+	wantRefused(t, dir, Header{Driver: "process"}, "ran on the driver hunt", "--out DIR")
+}
