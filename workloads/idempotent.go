@@ -144,8 +144,10 @@ func (p *producers) deliver(ctx context.Context, k producerKey, op *history.Oper
 		if p.attempts.end(d.records, op.Produce); op.Outcome == history.OK {
 			op.Produce.TrimWire()
 		}
-		if leader, _, err := c.PartitionLeader(op.Produce.Topic, op.Produce.Partition); err == nil {
-			op.Throttle = int64(waited(leader))
+		// franz-go may have the response to its first write before it names any leader.
+		led := knownLeader(c, op.Produce)
+		if led != unknownLeader || op.Outcome == history.OK {
+			op.Throttle = int64(waited(led.node))
 		}
 	}()
 	op.Node = p.clients.recorded(unknownLeader.node)

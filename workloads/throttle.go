@@ -83,7 +83,8 @@ func (t *throttles) of(node int32) throttle {
 	return t.nodes[node]
 }
 
-// meter returns a function that says how much of a node's waits lies after this call.
+// meter returns a function that says how much of a node's waits lies after this call. For an
+// unknown leader, it gives the longest wait of all nodes.
 func (t *throttles) meter() func(node int32) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -91,7 +92,16 @@ func (t *throttles) meter() func(node int32) time.Duration {
 	for node, x := range t.nodes {
 		past[node] = x.total - x.remaining()
 	}
-	return func(node int32) time.Duration { return t.of(node).total - past[node] }
+	return func(asked int32) (longest time.Duration) {
+		t.mu.Lock()
+		defer t.mu.Unlock()
+		for node, x := range t.nodes {
+			if asked == node || asked == unknownLeader.node {
+				longest = max(longest, x.total-past[node])
+			}
+		}
+		return longest
+	}
 }
 
 // maxHalvings takes a fetch of 1 MiB down to 4 KiB. Brokers return the first batch even if it is

@@ -41,14 +41,7 @@ func TestAPlainProducerSendsNothingDuringAWait(t *testing.T) {
 
 func TestIdempotentProducersRecordTheirWaits(t *testing.T) {
 	for name, producer := range map[string]uint32{"franz-go's": 10, "pipelined": 2} {
-		b, _ := newLeader(t, always(0))
-		leader := b.handle
-		b.handle = func(req kmsg.Request) kmsg.Response {
-			if _, ok := req.(*kmsg.InitProducerIDRequest); ok {
-				return &kmsg.InitProducerIDResponse{ProducerID: 7}
-			}
-			return leader(req)
-		}
+		b, _ := newIdempotentLeader(t, always(0))
 		b.throttleWrites()
 		op := produceOp("p1", producer, 0, 0, 1)
 		op.Produce.Idempotent = true
@@ -56,6 +49,16 @@ func TestIdempotentProducersRecordTheirWaits(t *testing.T) {
 		if op.Outcome != history.OK || op.Throttle != int64(time.Hour) || op.Library != history.FranzGo {
 			t.Errorf("%s: %+v", name, op)
 		}
+	}
+}
+
+func TestAMeterGivesTheLongestWaitForAnUnknownLeader(t *testing.T) {
+	var waits throttles
+	waited := waits.meter()
+	waits.add(1, time.Minute)
+	waits.add(2, time.Hour)
+	if waited(unknownLeader.node) != time.Hour || waited(3) != 0 {
+		t.Errorf("%s and %s, want 1h and none", waited(unknownLeader.node), waited(3))
 	}
 }
 
