@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"soak/checkers"
-	"soak/history/triage"
+	"soak/history/failure"
 )
 
 // Broken is the runs that have one failure, by its identity.
@@ -14,7 +14,7 @@ type Broken struct {
 	Group                // the shortest of these runs with the failure's root, and their number
 	Also  map[string]int // by checker: the runs in which it found a consequence
 
-	rank triage.Rank // the worst of these runs
+	rank failure.Rank // the worst of these runs
 }
 
 // Broken lists the failures, the worst first, and then the most frequent. A run with several counts

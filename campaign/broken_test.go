@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"soak/checkers"
-	"soak/history/triage"
+	"soak/history/failure"
 )
 
 func TestRunsAreGroupedByTheirFailures(t *testing.T) {
@@ -33,8 +33,8 @@ func TestRunsAreGroupedByTheirFailures(t *testing.T) {
 
 func TestARareLossStandsBeforeAFrequentError(t *testing.T) {
 	tally := NewTally(nil)
-	refusal := Failure{Class: Class{checkers.Responses, checkers.KindFatalError}, Rank: triage.FailingRequest}
-	loss := Failure{Class: Class{checkers.AckedRecords, "lost-tail"}, Rank: triage.Loss}
+	refusal := Failure{Class: Class{checkers.Responses, checkers.KindFatalError}, Rank: failure.FailingRequest}
+	loss := Failure{Class: Class{checkers.AckedRecords, "lost-tail"}, Rank: failure.Loss}
 	for _, f := range []Failure{refusal, refusal, loss} {
 		tally.groupByIdentity(&Answer{Failures: []Failure{f}})
 	}

@@ -12,7 +12,7 @@ import (
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/history"
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/results/narrate"
 	"soak/run"
 )
@@ -55,7 +55,7 @@ type Failure struct {
 	// Position is that of its checkers.Failure in the run's report, from 1; 0 if there was none.
 	Position int `json:"position,omitempty"`
 	// Rank is that of its checkers.Failure; 0 in older campaigns.
-	Rank triage.Rank `json:"rank,omitempty"`
+	Rank failure.Rank `json:"rank,omitempty"`
 	// Identity is that of the checkers.Failure which it belongs to. Only Identify sets it.
 	Identity string `json:"-"`
 }

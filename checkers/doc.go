@@ -28,7 +28,7 @@
 //
 // catalogue.go is the table of checkers. Related ones share a package under internal/, such as
 // records, groups or txn, and these packages never import each other. The files failure*.go group
-// violations into failures, and give each its name, rank and facts (package history/triage).
+// violations into failures, and give each its name, rank and facts (package history/failure).
 //
 // internal/judge has what all checkers share: the read-only index of the run, the table of excuses,
 // and the types of a verdict. This package has aliases of these types. To see the fields of one:

@@ -11,7 +11,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judge/defect"
-	"soak/history/triage"
+	"soak/history/failure"
 )
 
 // Harm ranks failures by what they do to a cluster's users.
@@ -61,9 +61,9 @@ func (s Sighting) Harm() Harm {
 type Failure struct {
 	ID          string // "records-lost", "fatal-error:UNKNOWN_SERVER_ERROR"; of a Rule, "checker/kind"
 	Harm        Harm
-	Rank        triage.Rank // orders every list of failures
-	Root, Worst Sighting    // the earliest of the root's kinds, and the earliest of the most harmful
-	Checkers    []string    // that found a part of it, the most harmful first
+	Rank        failure.Rank // orders every list of failures
+	Root, Worst Sighting     // the earliest of the root's kinds, and the earliest of the most harmful
+	Checkers    []string     // that found a part of it, the most harmful first
 	Violations  int64
 	Lost        int64 // acknowledged records
 	// Losses are Lost, and all else that is gone: transactions, offsets, an application's records.

@@ -12,19 +12,19 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judge/defect"
 	"soak/history"
+	"soak/history/failure"
 	"soak/history/traffic"
-	"soak/history/triage"
 	"soak/internal/clientharm"
 )
 
 // Facts describe the failure as a list needs it.
-func (f *Failure) Facts() triage.Facts {
+func (f *Failure) Facts() failure.Facts {
 	if f.Root.Violation == nil {
-		return triage.Facts{}
+		return failure.Facts{}
 	}
 	if finding := f.Root.Facts.Sequence; finding != nil {
 		facts := finding.Facts
-		if facts == (triage.Facts{}) { // of an older run
+		if facts == (failure.Facts{}) { // of an older run
 			facts.Request = kmsgName(finding.Request)
 			facts.Field = finding.Field[strings.LastIndexByte(finding.Field, '.')+1:]
 		}
@@ -37,7 +37,7 @@ func (f *Failure) Facts() triage.Facts {
 	return facts
 }
 
-func (f *Failure) title(facts triage.Facts) string {
+func (f *Failure) title(facts failure.Facts) string {
 	if f.spoiled.Violation != nil {
 		return fmt.Sprintf("%s fails with %s: %s", cmp.Or(facts.Request, "A request"), facts.Got, f.Root.Facts.Symptom)
 	}
@@ -61,7 +61,7 @@ func (f *Failure) title(facts triage.Facts) string {
 
 // factsOf takes the request, the field and the error codes from a violation's kind, and from what
 // its checker has recorded.
-func factsOf(s Sighting) triage.Facts {
+func factsOf(s Sighting) failure.Facts {
 	wrong := defect.ResponseOf(s.Kind)
 	request, code, _ := strings.Cut(s.Facts.Symptom, " ")
 	isStopByRefusal := s.Kind == judge.KindStopped && kmsgName(request) != ""
@@ -75,7 +75,7 @@ func factsOf(s Sighting) triage.Facts {
 		wrong.Due = defect.NoError
 	}
 	shown := exampleOf(s.Violation, wrong.Request)
-	return triage.Facts{
+	return failure.Facts{
 		Request: cmp.Or(wrong.Request, shown.request), Field: wrong.Field, Got: wrong.Got, Due: wrong.Due,
 		Object: cmp.Or(s.Facts.Group, s.Facts.Subject()),
 		Sent:   shown.sent, Received: shown.received,

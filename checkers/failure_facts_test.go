@@ -10,8 +10,8 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judge/defect"
 	"soak/history"
+	"soak/history/failure"
 	"soak/history/traffic"
-	"soak/history/triage"
 )
 
 func TestEachFailureHasATitle(t *testing.T) {
@@ -31,7 +31,7 @@ func TestEachFailureHasATitle(t *testing.T) {
 }
 
 func TestFactsNameTheRequestAndWhatWasWrong(t *testing.T) {
-	for found, want := range map[string]triage.Facts{
+	for found, want := range map[string]failure.Facts{
 		"producer-state/sequence-ignored":        {Request: "Produce", Got: "NONE", Due: "OUT_OF_ORDER_SEQUENCE_NUMBER"},
 		"epoch-monotonic/stale-epoch-served":     {Request: "Fetch", Got: "NONE", Due: "FENCED_LEADER_EPOCH"},
 		"members-fenced/stale-commit-accepted":   {Request: "OffsetCommit", Got: "NONE", Due: "ILLEGAL_GENERATION"},
@@ -54,7 +54,7 @@ func TestFactsShowOneRequestWithItsResponse(t *testing.T) {
 	v := &r.Verdicts[0].Violations[0]
 	v.Sentence = "the response of n1 has a leader outside the ISR"
 	v.Facts.Field, v.Facts.Topic, v.Evidence = "ISR", "a", []string{string((&traffic.Record{Exchange: &x}).Line())}
-	want := triage.Facts{
+	want := failure.Facts{
 		Title: "Metadata returns a wrong ISR", Request: "Metadata", Field: "ISR", Object: "a",
 		Sent: "Metadata v12", Received: "the response has a leader outside the ISR",
 	}
@@ -101,7 +101,7 @@ func TestTheTitleOfAWrongResponseSaysWhatIsWrong(t *testing.T) {
 func TestAnOlderFindingHasItsRequestAndField(t *testing.T) {
 	r := reportOfViolations(t, "sequences/wrong-value:x@0")
 	r.Verdicts[0].Violations[0].Facts.Sequence = &history.SearchFinding{Request: "Fetch", Field: "Topics.Partitions.HighWatermark", Sentence: "x"}
-	if got := r.Failures()[0].Facts(); got != (triage.Facts{Title: "x", Request: "Fetch", Field: "HighWatermark"}) {
+	if got := r.Failures()[0].Facts(); got != (failure.Facts{Title: "x", Request: "Fetch", Field: "HighWatermark"}) {
 		t.Errorf("got %+v", got)
 	}
 }
@@ -136,11 +136,11 @@ func TestTheWorstEffectGivesTheRank(t *testing.T) {
 	r.Verdicts[0].Violations[0].Facts.ControllerFault = true
 	r.Verdicts[1].Violations[0].Facts = Facts{Overwritten: true, Records: 9}
 	r.Verdicts[1].Violations = append(r.Verdicts[1].Violations, Violation{Kind: KindInconsistent, Facts: Facts{Overwritten: true, Records: 40}})
-	var ranks []triage.Rank
+	var ranks []failure.Rank
 	for _, f := range r.Failures() {
 		ranks = append(ranks, f.Rank)
 	}
-	if !slices.Equal(ranks, []triage.Rank{triage.Loss, triage.Crash, triage.BrokenInvariant}) || r.Failures()[0].Lost != 49 {
+	if !slices.Equal(ranks, []failure.Rank{failure.Loss, failure.Crash, failure.BrokenInvariant}) || r.Failures()[0].Lost != 49 {
 		t.Errorf("got %v, and %d lost records", ranks, r.Failures()[0].Lost)
 	}
 }

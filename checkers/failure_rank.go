@@ -6,44 +6,44 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judge/defect"
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/clientharm"
 )
 
 // lostInTrial begins the signature of a trial of extremes that misses acknowledged data.
 const lostInTrial = "lost-data."
 
-func (p *part) rank() triage.Rank {
+func (p *part) rank() failure.Rank {
 	if p.kind == judge.KindStopped {
-		return triage.Stop
+		return failure.Stop
 	}
 	if p.checker == SafeSettings {
-		return triage.UnsafeSetting
+		return failure.UnsafeSetting
 	}
 	if p.checker == KnownBugs { // harm that the run has seen comes first
-		return triage.BrokenInvariant
+		return failure.BrokenInvariant
 	}
 	if finding := p.first.Facts.Sequence; finding != nil && finding.Impact != "" {
 		if strings.HasPrefix(finding.Signature, lostInTrial) {
-			return triage.Loss
+			return failure.Loss
 		}
 		return clientharm.Harm(finding.Impact).Triage()
 	}
 	switch {
 	case p.Harm == defect.Loss, p.givesOffsetTwice(), p.overwritten > 0:
-		return triage.Loss
+		return failure.Loss
 	case p.Harm == defect.WrongData:
-		return triage.WrongData
+		return failure.WrongData
 	case p.Harm == defect.Crash, p.first.Facts.ControllerFault:
-		return triage.Crash
+		return failure.Crash
 	case p.Hangs():
-		return triage.Hang
+		return failure.Hang
 	case p.Harm == defect.Outage:
-		return triage.Slow
+		return failure.Slow
 	case p.BreaksInvariant() && p.checker != Responses:
-		return triage.BrokenInvariant
+		return failure.BrokenInvariant
 	}
-	return triage.FailingRequest
+	return failure.FailingRequest
 }
 
 // findingNumber is the position of a failure among the findings of the search, from 1; 0 for a

@@ -4,12 +4,12 @@ import (
 	"testing"
 
 	"soak/history"
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/clientharm"
 )
 
 func TestWhatATrialOfExtremesMissesRanksAsLostData(t *testing.T) {
-	for signature, want := range map[string]triage.Rank{"lost-data.records": triage.Loss, "wrong-data.records": triage.WrongData} {
+	for signature, want := range map[string]failure.Rank{"lost-data.records": failure.Loss, "wrong-data.records": failure.WrongData} {
 		finding := &history.SearchFinding{Signature: signature, Impact: string(clientharm.Data)}
 		violation := Violation{Kind: "forgotten", Facts: Facts{Symptom: signature, Sequence: finding}}
 		r := &Report{Outcome: Violated, Verdicts: []Verdict{{Checker: Sequences, Outcome: Violated, Violations: []Violation{violation}}}}

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"soak/history/triage"
+	"soak/history/failure"
 )
 
 // Search is what came of a run's search: generated sequences of requests, which went to fresh nodes
@@ -93,7 +93,7 @@ type SearchFinding struct {
 	Aliases []string `json:"aliases,omitempty"`
 
 	// Facts are what lists of failures need. Older runs lack them.
-	Facts triage.Facts `json:"facts,omitzero"`
+	Facts failure.Facts `json:"facts,omitzero"`
 
 	// Details are what else is known of a stop of service, a sentence each.
 	Details []string `json:"details,omitempty"`

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/results/huntreport"
 )
 
@@ -142,7 +142,7 @@ func estimateRepeat(f *trackedFinding, part Part, runTook time.Duration) time.Du
 	if part == searchPart {
 		estimate = quickSearch
 	}
-	if slices.Contains([]triage.Rank{triage.Slow, triage.Hang, triage.Stop}, f.Rank) {
+	if slices.Contains([]failure.Rank{failure.Slow, failure.Hang, failure.Stop}, f.Rank) {
 		estimate *= 2
 	}
 	return estimate

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"soak/campaign/internal/odds"
+	"soak/history/failure"
 	"soak/history/kafkabugs"
-	"soak/history/triage"
 	"soak/internal/english"
 	"soak/results/huntreport"
+	"soak/results/track"
 )
 
 // This file decides whether the baseline has a failure too. One sighting there shows that it has.
@@ -30,7 +30,7 @@ const (
 // count those of a check.
 type comparedTries struct {
 	folder      string
-	rank        triage.Rank
+	rank        failure.Rank
 	build       string                   // the hunted one
 	shown, runs int                      // on that build
 	baselines   map[string]baselineTries // by identity
@@ -221,7 +221,7 @@ func (e baselineEvidence) mayBeRare() bool {
 // mayBeSporadic reports whether only the rate on the hunted build can still clear a failing
 // request. Other failures have spoilt each run of the baseline, so it can never count as new.
 func (e baselineEvidence) mayBeSporadic() bool {
-	return e.clean == 0 && e.scheduledOnBaseline > 1 && e.found.Rank <= triage.FailingRequest
+	return e.clean == 0 && e.scheduledOnBaseline > 1 && e.found.Rank <= failure.FailingRequest
 }
 
 // isSporadic reports whether half of that failure's runs have missed it, and the baseline has had
@@ -232,7 +232,7 @@ func (e baselineEvidence) isSporadic() bool {
 }
 
 // isGrave reports whether the failure is a crash, or harms data.
-func (e baselineEvidence) isGrave() bool { return e.found.Rank >= triage.Crash }
+func (e baselineEvidence) isGrave() bool { return e.found.Rank >= failure.Crash }
 
 func (p *Plan) baselineHasBug(id string) bool {
 	if id == "" {
@@ -251,7 +251,7 @@ func (e baselineEvidence) doubt() float64 {
 	if e.shown == 0 {
 		return 1
 	}
-	return odds.Miss(e.shown, e.runs, e.clean)
+	return track.Miss(e.shown, e.runs, e.clean)
 }
 
 func (e baselineEvidence) comparison() huntreport.Comparison {

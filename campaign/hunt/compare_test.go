@@ -14,7 +14,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/longtest"
 	"soak/internal/shard"
 	"soak/results"
@@ -25,14 +25,14 @@ import (
 type bugsByPart = map[Part][]huntreport.Finding
 
 var (
-	wrongFetch  = huntreport.Finding{ID: "probe:fetch", Rank: triage.FailingRequest, Versions: []int16{4}}
-	wrongOffset = huntreport.Finding{ID: "wrong-value:ListOffsets", Checker: checkers.Sequences, Rank: triage.WrongData}
-	wrongError  = huntreport.Finding{ID: "wrong-error:Produce", Checker: checkers.Sequences, Rank: triage.FailingRequest}
+	wrongFetch  = huntreport.Finding{ID: "probe:fetch", Rank: failure.FailingRequest, Versions: []int16{4}}
+	wrongOffset = huntreport.Finding{ID: "wrong-value:ListOffsets", Checker: checkers.Sequences, Rank: failure.WrongData}
+	wrongError  = huntreport.Finding{ID: "wrong-error:Produce", Checker: checkers.Sequences, Rank: failure.FailingRequest}
 )
 
 func lossAfter(fault string) huntreport.Finding {
 	f := ofFaults
-	f.Rank, f.Cause, f.Marks = triage.Loss, fault, []string{f.ID}
+	f.Rank, f.Cause, f.Marks = failure.Loss, fault, []string{f.ID}
 	return f
 }
 
@@ -102,7 +102,7 @@ func miss(o *Outcome) {
 func TestOnlyWhatTheBaselineLacksFailsAHunt(t *testing.T) {
 	otherVersion, worse, newVersion := wrongFetch, wrongError, wrongFetch
 	otherVersion.Versions, newVersion.Versions = []int16{4, 5}, []int16{4, 6}
-	worse.Rank = triage.WrongData
+	worse.Rank = failure.WrongData
 	old := bugsByPart{probePart: {wrongFetch}, searchPart: {wrongError}, defaultPart: {lossAfter("kill")}}
 	for name, c := range map[string]struct {
 		part Part
@@ -167,17 +167,17 @@ func TestOldFailuresStayInViewAndCostNoFurtherTime(t *testing.T) {
 }
 
 func TestANewFailureIsComparedUnderOneOfItsNames(t *testing.T) {
-	named := func(name, place string, rank triage.Rank) huntreport.Finding {
-		return huntreport.Finding{ID: name, Checker: checkers.Sequences, Rank: rank, Facts: triage.Facts{Place: place}}
+	named := func(name, place string, rank failure.Rank) huntreport.Finding {
+		return huntreport.Finding{ID: name, Checker: checkers.Sequences, Rank: rank, Facts: failure.Facts{Place: place}}
 	}
-	first := named("a", "Config.clamp", triage.FailingRequest)
+	first := named("a", "Config.clamp", failure.FailingRequest)
 	for name, c := range map[string]struct {
 		later huntreport.Finding
 		want  string
 	}{
-		"the same exception": {named("b", "Config.clamp", triage.FailingRequest), "violated: a new, b undecided"},
-		"another place":      {named("b", "Config.parse", triage.FailingRequest), "violated: a new, b new"},
-		"more harm":          {named("b", "Config.clamp", triage.Crash), "violated: a new, b new"},
+		"the same exception": {named("b", "Config.clamp", failure.FailingRequest), "violated: a new, b undecided"},
+		"another place":      {named("b", "Config.parse", failure.FailingRequest), "violated: a new, b new"},
+		"more harm":          {named("b", "Config.clamp", failure.Crash), "violated: a new, b new"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := withBaseline(t, bugsByPart{searchPart: {first}}, nil)
@@ -197,7 +197,7 @@ func TestANewKnownBugIsComparedUnderOneOfItsNames(t *testing.T) {
 }
 
 func TestANameThatIsFixedSparesNoOtherItsComparison(t *testing.T) {
-	first := huntreport.Finding{ID: "a", Checker: checkers.Sequences, Facts: triage.Facts{Place: "Config.clamp"}}
+	first := huntreport.Finding{ID: "a", Checker: checkers.Sequences, Facts: failure.Facts{Place: "Config.clamp"}}
 	second := first
 	second.ID = "b"
 	s := withBaseline(t, bugsByPart{searchPart: {first, second}}, nil)
@@ -268,13 +268,13 @@ func TestABaselineWithoutAVerdictDecidesNothing(t *testing.T) {
 
 func TestASporadicFailureBesideASpoiltBaselineIsRare(t *testing.T) {
 	for _, c := range []struct {
-		rank    triage.Rank
+		rank    failure.Rank
 		showsIn int // the first so many runs
 		want    huntreport.Comparison
 	}{
-		{triage.FailingRequest, 2, huntreport.Rare},
-		{triage.FailingRequest, 100, huntreport.Uncompared},
-		{triage.Hang, 2, huntreport.Uncompared},
+		{failure.FailingRequest, 2, huntreport.Rare},
+		{failure.FailingRequest, 100, huntreport.Uncompared},
+		{failure.Hang, 2, huntreport.Uncompared},
 	} {
 		sporadic, runs := ofFaults, 0
 		sporadic.Rank = c.rank
@@ -296,7 +296,7 @@ func TestASporadicFailureBesideASpoiltBaselineIsRare(t *testing.T) {
 }
 
 func TestAFailureInANewFeatureIsNoRegression(t *testing.T) {
-	newCheck := huntreport.Finding{ID: "probe:share-fetch", Rank: triage.Hang, Versions: []int16{1}}
+	newCheck := huntreport.Finding{ID: "probe:share-fetch", Rank: failure.Hang, Versions: []int16{1}}
 	s := withBaseline(t, bugsByPart{searchPart: {wrongError}, probePart: {newCheck}}, nil)
 	s.change = func(task *Task, o *Outcome) {
 		if task.OnBaseline {

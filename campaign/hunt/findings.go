@@ -10,8 +10,8 @@ import (
 	"soak/campaign"
 	"soak/checkers"
 	"soak/history"
+	"soak/history/failure"
 	"soak/history/kafkabugs"
-	"soak/history/triage"
 	"soak/internal/clientharm"
 	"soak/internal/series"
 	"soak/results"
@@ -90,7 +90,7 @@ func isOfFormerRelease(f *checkers.Failure, r *checkers.Report, server *history.
 			}
 		}
 	}
-	return named > 0 && named == f.Violations && f.Rank < triage.Crash
+	return named > 0 && named == f.Violations && f.Rank < failure.Crash
 }
 
 func cameToItsEnd(run *history.Run) bool {

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/shard"
 	"soak/results/huntreport"
 )
@@ -37,18 +37,18 @@ func TestACheckThatWasRareIsNewOnABuildThatAlwaysFailsIt(t *testing.T) {
 }
 
 func TestAnOldResultOfACheckErasesNoWorseOne(t *testing.T) {
-	loses := huntreport.Finding{ID: wrongFetch.ID, Rank: triage.Loss, Versions: []int16{4, 5}}
+	loses := huntreport.Finding{ID: wrongFetch.ID, Rank: failure.Loss, Versions: []int16{4, 5}}
 	s := withBaseline(t, nil, bugsByPart{probePart: {wrongFetch}})
 	s.probes([]huntreport.Finding{loses}, []huntreport.Finding{wrongFetch})
 	r := s.hunt(10 * time.Minute)
 	s.wantComparisons(r, "inconclusive: probe:fetch undecided")
-	if rank := r.Failures[0].Rank; rank != triage.Loss {
+	if rank := r.Failures[0].Rank; rank != failure.Loss {
 		t.Errorf("the row has the rank %v", rank)
 	}
 }
 
 func TestACheckThatTheBaselineSkippedIsNoNewFeature(t *testing.T) {
-	later := huntreport.Finding{ID: "probe:later", Rank: triage.Hang, Versions: []int16{1}}
+	later := huntreport.Finding{ID: "probe:later", Rank: failure.Hang, Versions: []int16{1}}
 	s := withBaseline(t, bugsByPart{probePart: {later}}, nil)
 	s.change = func(task *Task, o *Outcome) {
 		if task.OnBaseline {
@@ -134,7 +134,7 @@ func TestALongHuntGoesOnWithALossThatSeldomRepeats(t *testing.T) {
 
 func TestShardsWithAnOldFailureHideNoWorseOne(t *testing.T) {
 	worse := wrongError
-	worse.Rank = triage.WrongData
+	worse.Rank = failure.WrongData
 	shardWith := func(number int, hunted huntreport.Finding) *huntreport.Result {
 		s := withBaseline(t, bugsByPart{searchPart: {hunted}}, bugsByPart{searchPart: {wrongError}})
 		s.shard = shard.Part{Number: number, Of: 3}
@@ -151,13 +151,13 @@ func TestShardsWithAnOldFailureHideNoWorseOne(t *testing.T) {
 // symptoms.
 func TestAServerWhoseRunsAllEndEarlyCanHold(t *testing.T) {
 	for _, c := range []struct {
-		rank    triage.Rank
+		rank    failure.Rank
 		repeats bool
 		want    huntreport.Verdict
 	}{
-		{triage.FailingRequest, false, huntreport.Holds},
-		{triage.FailingRequest, true, huntreport.Inconclusive},
-		{triage.WrongData, false, huntreport.Inconclusive},
+		{failure.FailingRequest, false, huntreport.Holds},
+		{failure.FailingRequest, true, huntreport.Inconclusive},
+		{failure.WrongData, false, huntreport.Inconclusive},
 	} {
 		old := bugsByPart{defaultPart: {lossAfter("kill")}}
 		s, symptoms := withBaseline(t, old, old), 0
@@ -181,7 +181,7 @@ func TestAServerWhoseRunsAllEndEarlyCanHold(t *testing.T) {
 }
 
 func TestAnAnomalyIsOldOnlyIfTheBaselineHasItToo(t *testing.T) {
-	hang := huntreport.Finding{ID: unansweredKind, Rank: triage.Hang, Sentence: "Fetch gets no response"}
+	hang := huntreport.Finding{ID: unansweredKind, Rank: failure.Hang, Sentence: "Fetch gets no response"}
 	otherHang := hang
 	otherHang.Sentence = "Produce gets no response"
 	for name, c := range map[string]struct {

@@ -12,7 +12,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/longtest"
 	"soak/results"
 	"soak/results/huntreport"
@@ -278,7 +278,7 @@ func TestRefusalsAreTriedAgainAndAnIdleHuntDoesNotHold(t *testing.T) {
 }
 
 func TestAnAnomalyOnABusyMachineIsARowUntilItsRunWasAlone(t *testing.T) {
-	stall := huntreport.Finding{ID: "no-progress", Rank: triage.Hang}
+	stall := huntreport.Finding{ID: "no-progress", Rank: failure.Hang}
 	for alone, want := range map[huntreport.Verdict]string{
 		huntreport.Holds:        "holds: ",
 		huntreport.Violated:     "violated: no-progress new",
@@ -318,7 +318,7 @@ func TestAnAnomalyOnABusyMachineIsARowUntilItsRunWasAlone(t *testing.T) {
 func TestAKnownBugStandsForAnAnomalyOfItsNameOnlyWithoutABaseline(t *testing.T) {
 	for isRepeated, s := range map[bool]*fakeServer{false: newFakeServer(t), true: withBaseline(t, nil, nil)} {
 		s.change = func(task *Task, o *Outcome) {
-			stall := huntreport.Finding{ID: "no-progress", Rank: triage.Hang}
+			stall := huntreport.Finding{ID: "no-progress", Rank: failure.Hang}
 			switch {
 			case task.kind() == defaultPart:
 				o.Folder, o.Clean = s.newFolder(), false
@@ -352,17 +352,17 @@ func TestOnlyWhatTheMachineMayExplainIsAnAnomaly(t *testing.T) {
 func TestAHangThatTheSearchHasNotConfirmedIsAnAnomaly(t *testing.T) {
 	run := &history.Run{Search: &history.Search{UnconfirmedHangs: []string{"ListOffsets gets no response"}}}
 	failures := anomaliesOf(run, &checkers.Report{Verdicts: []checkers.Verdict{{Checker: checkers.Sequences}}}).Failures()
-	if len(failures) != 1 || failures[0].Rank != triage.Hang || failures[0].Facts().Title != "ListOffsets gets no response" {
+	if len(failures) != 1 || failures[0].Rank != failure.Hang || failures[0].Facts().Title != "ListOffsets gets no response" {
 		t.Errorf("%+v", failures)
 	}
 }
 
 func TestTheCheapestRepeatComesFirstAndTheRestIsNotTried(t *testing.T) {
 	s := newFakeServer(t)
-	crash := huntreport.Finding{ID: "crash:Fetch", Checker: checkers.Sequences, Harm: checkers.HarmCrash, Rank: triage.Crash}
+	crash := huntreport.Finding{ID: "crash:Fetch", Checker: checkers.Sequences, Harm: checkers.HarmCrash, Rank: failure.Crash}
 	s.bugs[searchPart] = []huntreport.Finding{crash}
 	for n := range 20 {
-		slow := huntreport.Finding{ID: fmt.Sprint("forgotten:", n), Checker: checkers.Sequences, Harm: checkers.HarmWrongData, Rank: triage.WrongData}
+		slow := huntreport.Finding{ID: fmt.Sprint("forgotten:", n), Checker: checkers.Sequences, Harm: checkers.HarmWrongData, Rank: failure.WrongData}
 		s.bugs[familiesPart] = append(s.bugs[familiesPart], slow)
 	}
 	s.hunt(tenMinutes)
@@ -383,7 +383,7 @@ func TestAFindingOfAnOlderReleaseGetsItsKnownBug(t *testing.T) {
 	s.bugs[searchPart] = []huntreport.Finding{ofSearch}
 	s.hunt(tenMinutes)
 	named := ofSearch
-	named.KnownBug, named.Rank = "KAFKA-19246", triage.WrongData
+	named.KnownBug, named.Rank = "KAFKA-19246", failure.WrongData
 	s.settings, s.bugs[searchPart] = "stock", []huntreport.Finding{named}
 	r := s.hunt(tenMinutes)
 	s.want(r, "violated: wrong-value:Fetch open")

@@ -15,7 +15,7 @@ import (
 	"soak/campaign/servers"
 	"soak/checkers"
 	"soak/history"
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/extreme"
 	"soak/internal/series"
 	"soak/internal/shard"
@@ -310,7 +310,7 @@ func findsEachRun(s *fakeServer, part Part, odd string) {
 		if task.Part == part && !task.surveys() {
 			count++
 			o.Verdict = huntreport.Violated
-			o.Findings = []huntreport.Finding{{ID: fmt.Sprint("refused:", count), Facts: triage.Facts{Odd: odd}}}
+			o.Findings = []huntreport.Finding{{ID: fmt.Sprint("refused:", count), Facts: failure.Facts{Odd: odd}}}
 		}
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/results/huntreport"
 )
 
@@ -47,7 +47,7 @@ func worthOf(fresh []huntreport.Finding) (worth float64) {
 	var joined huntreport.Result
 	joined.Conclude(fresh)
 	for _, f := range joined.Failures {
-		if f.Heading == huntreport.SectionOdd || f.Rank == triage.Harmless {
+		if f.Heading == huntreport.SectionOdd || f.Rank == failure.Harmless {
 			worth += worthOfOdd
 		} else {
 			worth++

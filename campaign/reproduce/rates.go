@@ -6,8 +6,8 @@ import (
 	"errors"
 	"os"
 
-	"soak/campaign/internal/odds"
 	"soak/internal/runfiles"
+	"soak/results/track"
 )
 
 // ratesFile has a line for each series of tries on a build with the failure. It is exported with
@@ -66,7 +66,7 @@ const (
 )
 
 // miss is the chance that a build with the failure gives so many clean runs.
-func (r rate) miss(clean int) float64 { return odds.Miss(r.shown, r.runs, clean) }
+func (r rate) miss(clean int) float64 { return track.Miss(r.shown, r.runs, clean) }
 
 func (r rate) rulesOut(clean int) bool { return r.shown > 0 && r.miss(clean) <= doubt }
 

@@ -16,7 +16,7 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/history/triage"
+	"soak/history/failure"
 )
 
 // Bug is a line of the table.
@@ -37,7 +37,7 @@ type Bug struct {
 	words       string    // replace those of Explain
 
 	// The rest is for docs/kafka-bugs.md.
-	harm     triage.Rank
+	harm     failure.Rank
 	safe     string // what protects, apart from an upgrade
 	scenario string // the arguments of soak run that provoke it
 	command  string // or those of another command
@@ -126,7 +126,7 @@ var formerIDs = strings.NewReplacer("KAFKA-16992", "KAFKA-16692", "unstored-rota
 func WithCurrentIDs(text string) string { return formerIDs.Replace(text) }
 
 // HarmsData reports whether the bug loses or corrupts data.
-func (b Bug) HarmsData() bool { return b.harm >= triage.WrongData }
+func (b Bug) HarmsData() bool { return b.harm >= failure.WrongData }
 
 // What says what the bug with an id does. An id that the table lacks stands for itself.
 func What(id string) string {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/history/triage"
+	"soak/history/failure"
 )
 
 // Finding is what an engine knows of one failure. Any field may be empty.
@@ -13,7 +13,7 @@ type Finding struct {
 	Kind  string   // of its violation: "wrong-error"
 	Name  string   // its signature, or its violation's symptom: "undescribed.quotas"
 	Steps []string // the requests of the search that lead to it
-	triage.Facts
+	failure.Facts
 }
 
 // symptom recognises a bug by the facts of a finding. Each field is a regular expression for the

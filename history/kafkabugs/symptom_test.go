@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"soak/history"
-	"soak/history/triage"
+	"soak/history/failure"
 )
 
 func TestEachPatternCompiles(t *testing.T) {
@@ -29,7 +29,7 @@ func TestFactsNameTheirBugAndNoNeighbour(t *testing.T) {
 	const pattern, nullName = "ResourcePattern.<init>", "java.lang.NullPointerException: name"
 	const shares = "DescribeShareGroupOffsets"
 	const commit = "SnapshottableCoordinator.updateLastCommittedOffset"
-	type facts = triage.Facts
+	type facts = failure.Facts
 	bugs := Of(&history.Server{MetadataLog: true, Version: "4.4.0"})
 	for _, c := range []struct {
 		want, kind, name string
@@ -79,7 +79,7 @@ func TestFactsNameTheirBugAndNoNeighbour(t *testing.T) {
 }
 
 func TestFactsNameABugOnlyInItsReleases(t *testing.T) {
-	lostError := triage.Facts{Request: "OffsetFetch", Field: "Topics", Odd: "version 1"}
+	lostError := failure.Facts{Request: "OffsetFetch", Field: "Topics", Odd: "version 1"}
 	for version, want := range map[string]string{"4.0.0": "KAFKA-19246", "8.0.0-ccs": "KAFKA-19246", "4.0.2": "", "4.1.0": ""} {
 		got := ""
 		for _, b := range Of(&history.Server{MetadataLog: true, Version: version}) {

@@ -13,7 +13,7 @@ package clientharm
 import (
 	"slices"
 
-	"soak/history/triage"
+	"soak/history/failure"
 )
 
 // Harm is what a response does to a client's application. Run folders store it.
@@ -39,20 +39,20 @@ func (h Harm) Rank() int {
 	return Unknown.Rank()
 }
 
-var triageRanks = map[Harm]triage.Rank{
-	Data: triage.WrongData, Crash: triage.Crash, Hang: triage.Hang, Failure: triage.FailingRequest, None: triage.Harmless,
+var triageRanks = map[Harm]failure.Rank{
+	Data: failure.WrongData, Crash: failure.Crash, Hang: failure.Hang, Failure: failure.FailingRequest, None: failure.Harmless,
 }
 
 // Triage is the rank of the harm among all failures, also those of runs under faults.
-func (h Harm) Triage() triage.Rank {
+func (h Harm) Triage() failure.Rank {
 	if rank, isKnown := triageRanks[h]; isKnown {
 		return rank
 	}
-	return triage.UnknownHarm
+	return failure.UnknownHarm
 }
 
 // OfRank is the harm that has a rank. It is Unknown if none has.
-func OfRank(rank triage.Rank) Harm {
+func OfRank(rank failure.Rank) Harm {
 	for harm, own := range triageRanks {
 		if own == rank {
 			return harm

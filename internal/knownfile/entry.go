@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"soak/history/triage"
+	"soak/history/failure"
 )
 
 const (
@@ -33,8 +33,8 @@ type Entry struct {
 	KnownBug string
 
 	// Rank, Facts and Aliases identify the failure under other names.
-	Rank    triage.Rank
-	Facts   triage.Facts
+	Rank    failure.Rank
+	Facts   failure.Facts
 	Aliases []string
 
 	Owner, Expires, Why string

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/clientharm"
 	"soak/internal/extreme"
 	"soak/internal/logbug"
@@ -35,7 +35,7 @@ func (s *symptom) in(field string) *symptom {
 
 // crashing describes the end of a node by the server's own report of it.
 func (s *symptom) crashing(title, report string) *symptom {
-	s.facts = triage.Facts{Title: title, Place: logbug.PlaceIn(report), Received: report}
+	s.facts = failure.Facts{Title: title, Place: logbug.PlaceIn(report), Received: report}
 	if s.facts.Place != "" {
 		s.facts.Title += " in " + s.facts.Place
 	}
@@ -80,7 +80,7 @@ func loggedBugEvents(nodes Nodes) (events []history.Event) {
 // symptomOfLog also says what the error does, after the name of a request.
 func symptomOfLog(bug *history.LogLine) (s *symptom, effect string) {
 	s = loggedBug.seen(bug.CodePlace, "n%d logs a programming error, %s: %s", bug.Of, bug.CodePlace, bug.Line)
-	s.facts = triage.Facts{Title: bug.CodePlace, Place: logbug.PlaceOfName(bug.CodePlace), Received: bug.Line}
+	s.facts = failure.Facts{Title: bug.CodePlace, Place: logbug.PlaceOfName(bug.CodePlace), Received: bug.Line}
 	effect = "causes " + bug.CodePlace
 	if bug.ControllerFault {
 		s.impact, s.facts.HarmsOthers = clientharm.Crash, true
@@ -151,7 +151,7 @@ func (t *trial) impactOf(s *symptom, mayBeRefused bool) clientharm.Harm {
 }
 
 // factsUnder are those of a symptom that needs some of these extreme values.
-func (s *symptom) factsUnder(values []extreme.Value, minimal bool) triage.Facts {
+func (s *symptom) factsUnder(values []extreme.Value, minimal bool) failure.Facts {
 	f := s.shortFacts()
 	if len(values) == 0 {
 		return f
@@ -175,7 +175,7 @@ func (s *symptom) factsUnder(values []extreme.Value, minimal bool) triage.Facts 
 	return f
 }
 
-func (s *symptom) shortFacts() triage.Facts {
+func (s *symptom) shortFacts() failure.Facts {
 	f := s.facts
 	f.Received = cmp.Or(f.Received, s.sentence)
 	for _, text := range []*string{&f.Title, &f.Object, &f.Odd, &f.Sent, &f.Received} {

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/clientharm"
 )
 
@@ -28,7 +28,7 @@ func TestALoggedBugJoinsOnlyTheRequestThatItNamesAtItsTime(t *testing.T) {
 		"long after":      {"Produce", time.Minute, false},
 	} {
 		failed := unknownError.seen("odd Produce", "it fails")
-		failed.facts, failed.sentAt = triage.Facts{Request: "Produce", Odd: "odd Records"}, sentAt
+		failed.facts, failed.sentAt = failure.Facts{Request: "Produce", Odd: "odd Records"}, sentAt
 		bug := &history.LogLine{CodePlace: "NullPointerException in A.b", Request: c.request, ControllerFault: true}
 		nodes := &fakeNodes{logged: []history.Event{{Time: sentAt.Add(c.after).UnixNano(), Body: bug}}}
 		a := &attempt{nodes: nodes, symptoms: []*symptom{failed}}
@@ -63,7 +63,7 @@ func TestAnUnknownErrorRanksLowOnlyIfItMayBeAnInexactRefusal(t *testing.T) {
 func TestAFindingOfTheSweepIsOddByItsSetting(t *testing.T) {
 	req := &kmsg.DeleteGroupsRequest{Groups: []string{"g" + strings.Repeat("x", 150)}}
 	s := lostData.seen("records", "a record is gone").in("Records").shownBy(req)
-	want := triage.Facts{
+	want := failure.Facts{
 		Title: "with segment.ms=1, a record is gone", Request: "DeleteGroups", Object: "segment.ms",
 		Odd: "the setting segment.ms=1", HarmsOthers: true,
 		Sent: `DeleteGroups v0 {Groups: ["gxxx…"]}`, Received: "a record is gone",

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/clientharm"
 	"soak/internal/extreme"
 	"soak/protocol/search"
@@ -67,7 +67,7 @@ type symptom struct {
 	// hasWorked says that the part of the load worked until the nodes restarted.
 	hasWorked bool
 
-	facts  triage.Facts
+	facts  failure.Facts
 	impact clientharm.Harm // "": that of its rule
 
 	// These describe a request that has failed, as families.Breach does.

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/clientharm"
 	"soak/internal/gotest"
 )
@@ -126,7 +126,7 @@ func (c *crash) result(started bool) Result {
 	}
 	if r.Why += "; requests in flight: " + r.Request; !started { // its owner may have stopped it
 		r.Outcome, r.Why = NotTested, r.Why+"; its log shows whether it has crashed"
-		r.Harm, r.Consequence, r.Facts = "", "", triage.Facts{}
+		r.Harm, r.Consequence, r.Facts = "", "", failure.Facts{}
 	}
 	return r
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/clientharm"
 	"soak/internal/logbug"
 	"soak/protocol/internal/show"
@@ -21,13 +21,13 @@ func (f *finding) about(field string) *finding {
 // blames is for a wrong response that shows the defect of another request. It keeps the finding
 // apart from the defects of the request that only reads.
 func (f *finding) blames(key kmsg.Key, field, title string) *finding {
-	f.facts = triage.Facts{Request: key.Name(), Field: field, Title: title}
+	f.facts = failure.Facts{Request: key.Name(), Field: field, Title: title}
 	return f
 }
 
 // factsOf describes a wrong result as the search describes the same defect. The exchange is the one
 // that has decided the check.
-func (f *finding) factsOf(check string, shown exchange) triage.Facts {
+func (f *finding) factsOf(check string, shown exchange) failure.Facts {
 	facts := f.facts
 	facts.Sent, facts.Received = shown.request, shown.response
 	var deviation clientharm.Deviation
@@ -66,8 +66,8 @@ func (f *finding) due() int16 {
 	return f.refusals[0]
 }
 
-func (c *crash) facts() triage.Facts {
-	facts := triage.Facts{Title: "A node ends during the probe", Place: logbug.PlaceIn(c.log)}
+func (c *crash) facts() failure.Facts {
+	facts := failure.Facts{Title: "A node ends during the probe", Place: logbug.PlaceIn(c.log)}
 	if f := c.culprit; f != nil {
 		facts.Request, facts.Sent = f.key.Name(), f.request
 		facts.Title = facts.Request + " " + c.effect()

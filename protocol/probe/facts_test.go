@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/foreign"
 	"soak/internal/longtest"
 )
@@ -64,13 +64,13 @@ func TestWrongResultsHaveTheirFacts(t *testing.T) {
 	for _, c := range []struct {
 		check string
 		quirk foreign.Quirk
-		want  triage.Facts
+		want  failure.Facts
 	}{
-		{"client-versions", advertises(kmsg.FindCoordinator, 3, 3), triage.Facts{Request: "ApiVersions", Field: "MinVersion"}},
-		{"client-versions", advertises(kmsg.OffsetCommit, 0, 1), triage.Facts{Request: "ApiVersions", Field: "MaxVersion"}},
-		{"recreate-topic", keepsLogs(), triage.Facts{Request: "DeleteTopics", Field: "Records"}},
-		{"offset-missing-partition", failsIfMissing, triage.Facts{Request: "ListOffsets", Got: "UNKNOWN_SERVER_ERROR", Due: "UNKNOWN_TOPIC_OR_PARTITION"}},
-		{"list-offsets", oldOffsets, triage.Facts{Request: "ListOffsets", Field: "Offset", Odd: "version 1"}},
+		{"client-versions", advertises(kmsg.FindCoordinator, 3, 3), failure.Facts{Request: "ApiVersions", Field: "MinVersion"}},
+		{"client-versions", advertises(kmsg.OffsetCommit, 0, 1), failure.Facts{Request: "ApiVersions", Field: "MaxVersion"}},
+		{"recreate-topic", keepsLogs(), failure.Facts{Request: "DeleteTopics", Field: "Records"}},
+		{"offset-missing-partition", failsIfMissing, failure.Facts{Request: "ListOffsets", Got: "UNKNOWN_SERVER_ERROR", Due: "UNKNOWN_TOPIC_OR_PARTITION"}},
+		{"list-offsets", oldOffsets, failure.Facts{Request: "ListOffsets", Field: "Offset", Odd: "version 1"}},
 	} {
 		t.Run(c.check, func(t *testing.T) {
 			t.Parallel()
@@ -84,7 +84,7 @@ func TestWrongResultsHaveTheirFacts(t *testing.T) {
 				t.Fatalf("got %q", lines(r, Works, Differs, NotTested, Wrong))
 			}
 			got := r.WorstFirst()[0].Facts
-			joinedBy := triage.Facts{Request: got.Request, Field: got.Field, Got: got.Got, Due: got.Due, Odd: got.Odd}
+			joinedBy := failure.Facts{Request: got.Request, Field: got.Field, Got: got.Got, Due: got.Due, Odd: got.Odd}
 			if joinedBy != c.want || slices.Contains([]string{got.Title, got.Sent, got.Received}, "") {
 				t.Errorf("got %+v, want %+v", got, c.want)
 			}

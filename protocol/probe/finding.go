@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/clientharm"
 	"soak/internal/gotest"
 	"soak/protocol/internal/rawconn"
@@ -44,7 +44,7 @@ type finding struct {
 	effect     clientharm.Consequence // where no code or field says it
 	field      *wrongField
 	expect     *gotest.Expect // instead of a wrong value
-	facts      triage.Facts   // those that follow from nothing else
+	facts      failure.Facts  // those that follow from nothing else
 	offset     *int64         // of the record that the finding is about
 }
 

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/clientharm"
 	"soak/internal/survey"
 	"soak/protocol/internal/show"
@@ -66,7 +66,7 @@ type Result struct {
 	Known string `json:"known,omitempty"`
 
 	// Facts are what lists of failures need of a wrong result.
-	Facts triage.Facts `json:"facts,omitzero"`
+	Facts failure.Facts `json:"facts,omitzero"`
 
 	// The exchange that decided, in the newest of the versions. Fields at their default are left out.
 	Request  string `json:"request,omitempty"`

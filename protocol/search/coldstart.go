@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/clientharm"
 )
 
@@ -48,7 +48,7 @@ func (s *searcher) lookIntoColdStart(ctx context.Context) error {
 		Sentence: fmt.Sprintf("the first %s to new nodes gets no response within %v, and its retry gets one", name, meeting),
 		Got:      string(silent), Wanted: "a response",
 		Starved: wasStarved(), Impact: consequence.Harm, Consequence: consequence.Sentence,
-		Facts: triage.Facts{Request: name, Title: "The first " + name + " to new nodes gets no response"},
+		Facts: failure.Facts{Request: name, Title: "The first " + name + " to new nodes gets no response"},
 	})
 	return nil
 }

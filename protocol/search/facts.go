@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/clientharm"
 	"soak/internal/logbug"
 	showing "soak/protocol/internal/show"
@@ -17,23 +17,23 @@ var lostFacts = map[any]string{silent: showing.NoResponse, closed: showing.Close
 
 // facts describe a confirmed difference as the probe describes the same defect. Lists join findings
 // with equal facts, so a difference that has a cause of its own must not have those of a plain one.
-func (seen *sighting) facts(f *Finding) triage.Facts {
+func (seen *sighting) facts(f *Finding) failure.Facts {
 	facts := seen.factsOfResponse()
 	switch change := seen.steps.lastRemoval(); {
 	case seen.breach != nil && seen.harm != WrongValue:
-		facts = triage.Facts{Request: f.Request, Title: f.Sentence}
+		facts = failure.Facts{Request: f.Request, Title: f.Sentence}
 	case seen.breach != nil:
 		ofShareGroup := seen.step.is(kmsg.ShareGroupHeartbeat, kmsg.ShareGroupDescribe)
-		facts = triage.Facts{Request: f.Request, Title: seen.breach.Title(ofShareGroup)}
+		facts = failure.Facts{Request: f.Request, Title: seen.breach.Title(ofShareGroup)}
 	case slices.ContainsFunc(seen.steps, (*step).stopsOrStarts):
-		facts = triage.Facts{Request: f.Request, Title: facts.Title + " after a restart"}
+		facts = failure.Facts{Request: f.Request, Title: facts.Title + " after a restart"}
 	case change == nil || !f.Minimal:
 	case seen.findsAbsentTopic() && change.is(kmsg.DeleteTopics):
-		facts = triage.Facts{Request: change.kind.name(), Field: "Topics", Title: showing.TopicStays}
+		facts = failure.Facts{Request: change.kind.name(), Field: "Topics", Title: showing.TopicStays}
 	case seen.findsAbsentTopic():
-		facts = triage.Facts{Request: change.kind.name(), Field: "ValidateOnly", Title: change.kind.name() + " ignores ValidateOnly"}
+		facts = failure.Facts{Request: change.kind.name(), Field: "ValidateOnly", Title: change.kind.name() + " ignores ValidateOnly"}
 	case change.is(kmsg.DeleteTopics) && seen.showsMoreRecords():
-		facts = triage.Facts{Request: change.kind.name(), Field: "Records", Title: showing.RecordsReturn}
+		facts = failure.Facts{Request: change.kind.name(), Field: "Records", Title: showing.RecordsReturn}
 	}
 	facts.Object = cmp.Or(seen.key("Configs"), seen.key("Groups"), seen.key("Topics"))
 	facts.Received = seen.received()
@@ -49,8 +49,8 @@ func (seen *sighting) facts(f *Finding) triage.Facts {
 	return facts
 }
 
-func (d *difference) factsOfResponse() triage.Facts {
-	facts := triage.Facts{Request: d.step.kind.name()}
+func (d *difference) factsOfResponse() failure.Facts {
+	facts := failure.Facts{Request: d.step.kind.name()}
 	got, want, isCode := d.codes()
 	var deviation clientharm.Deviation
 	switch {
@@ -80,8 +80,8 @@ func (d *difference) showsMoreRecords() bool {
 }
 
 // crashFacts takes the sequence that has ended the node; nil if it is unknown.
-func crashFacts(crash error, seen *sighting) triage.Facts {
-	facts := triage.Facts{Title: "A node ends during the search", Place: logbug.PlaceIn(crash.Error())}
+func crashFacts(crash error, seen *sighting) failure.Facts {
+	facts := failure.Facts{Title: "A node ends during the search", Place: logbug.PlaceIn(crash.Error())}
 	if seen != nil {
 		blamed := seen.steps.blamed()
 		facts.Request = blamed.kind.name()

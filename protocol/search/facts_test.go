@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/longtest"
 	"soak/protocol/search"
 )
@@ -24,11 +24,11 @@ func TestAFindingHasItsFacts(t *testing.T) {
 	for _, c := range []struct {
 		defect defect
 		steps  []string
-		want   triage.Facts
+		want   failure.Facts
 	}{
-		{withoutISR, of(create, metadata), triage.Facts{Request: "Metadata", Field: "ISR"}},
-		{losing(kmsg.OffsetCommit, search.ErrClosed), of(create, commit), triage.Facts{Request: "OffsetCommit", Got: "a closed connection", Due: "NONE"}},
-		{forgets, of(create, metadata, "kill all nodes, and start them", metadata), triage.Facts{Request: "Metadata"}},
+		{withoutISR, of(create, metadata), failure.Facts{Request: "Metadata", Field: "ISR"}},
+		{losing(kmsg.OffsetCommit, search.ErrClosed), of(create, commit), failure.Facts{Request: "OffsetCommit", Got: "a closed connection", Due: "NONE"}},
+		{forgets, of(create, metadata, "kill all nodes, and start them", metadata), failure.Facts{Request: "Metadata"}},
 	} {
 		o := options(t, c.defect)
 		o.Steps = c.steps
@@ -37,7 +37,7 @@ func TestAFindingHasItsFacts(t *testing.T) {
 			t.Fatalf("%q: got %+v", c.steps, found)
 		}
 		got := found[0].Facts
-		joinedBy := triage.Facts{Request: got.Request, Field: got.Field, Got: got.Got, Due: got.Due}
+		joinedBy := failure.Facts{Request: got.Request, Field: got.Field, Got: got.Got, Due: got.Due}
 		if joinedBy != c.want || !strings.HasPrefix(got.Title, got.Request) || !strings.HasPrefix(got.Sent, got.Request) || got.Received == "" {
 			t.Errorf("%q: got %+v, want %+v", c.steps, got, c.want)
 		}

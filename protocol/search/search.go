@@ -33,7 +33,7 @@ import (
 	"errors"
 	"time"
 
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/clientharm"
 )
 
@@ -126,7 +126,7 @@ type Finding struct {
 	Details     []string // what else is known of a stop, a sentence each
 	Aliases     []string // the kinds and signatures of those, as "wrong-value:Fetch.HighWatermark"
 
-	Facts triage.Facts // for lists of failures
+	Facts failure.Facts // for lists of failures
 
 	Steps       []string // the shrunk sequence, a line for each step
 	Sent        []string // the same with literal values

@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/clientharm"
 	"soak/internal/english"
 	"soak/internal/kafka/request"
@@ -184,11 +184,11 @@ func (s *searcher) describeStop(seen *stop) *Finding {
 
 // facts show the first request of the last check that got no response, or else the first that
 // failed. Their title begins with the given sentence.
-func (seen *stop) facts(sentence string) triage.Facts {
+func (seen *stop) facts(sentence string) failure.Facts {
 	isSilent := func(f probeFailure) bool { return f.got == string(silent) }
 	shown := seen.failures[max(0, slices.IndexFunc(seen.failures, isSilent))]
 	subject := strings.ToUpper(sentence[:1]) + sentence[1:]
-	return triage.Facts{
+	return failure.Facts{
 		Title:    fmt.Sprintf("%s: %s gets %s", subject, shown.key.Name(), shown.got),
 		Sent:     showing.Request(shown.sent),
 		Received: shown.got,

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"soak/checkers"
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/results"
 	"soak/results/narrate"
 )
@@ -45,7 +45,7 @@ type FindingChange struct {
 
 	harm [2]checkers.Harm // the worst of the old runs, and of the new ones
 	lost [2]int64
-	rank triage.Rank // the worst of all runs
+	rank failure.Rank // the worst of all runs
 }
 
 // FindingStatus says whether a finding came, went or stayed.

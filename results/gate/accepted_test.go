@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"soak/checkers"
-	"soak/history/triage"
+	"soak/history/failure"
 )
 
 func TestTheGateSaysWhichEntryAcceptsAFailure(t *testing.T) {
@@ -33,8 +33,8 @@ func TestTheGateSaysWhichEntryAcceptsAFailure(t *testing.T) {
 
 func TestFailuresAreListedByRank(t *testing.T) {
 	failures := []FailureUse{
-		{ID: "wrong-response", Harm: checkers.HarmProtocol, Rank: triage.FailingRequest},
-		{ID: "stopped-serving", Harm: checkers.HarmOutage, Rank: triage.Stop},
+		{ID: "wrong-response", Harm: checkers.HarmProtocol, Rank: failure.FailingRequest},
+		{ID: "stopped-serving", Harm: checkers.HarmOutage, Rank: failure.Stop},
 	}
 	r := Result{Repetitions: []Repetition{{Attempts: []Attempt{{Failures: failures}}}}}
 	if first := r.Failures()[0].ID; first != "stopped-serving" {

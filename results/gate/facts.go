@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"soak/checkers"
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/yamlfile"
 )
 
@@ -14,8 +14,8 @@ import (
 
 // defectFacts identify a failure without its name.
 type defectFacts struct {
-	triage.Facts
-	rank    triage.Rank
+	failure.Facts
+	rank    failure.Rank
 	aliases []string // the other names of a finding of the search
 }
 
@@ -47,7 +47,7 @@ func (d *defectFacts) covers(found *defectFacts) bool {
 	if !havePlaces && slices.ContainsFunc(d.aliases, isShared) {
 		return true
 	}
-	if found.rank == triage.Loss && !havePlaces { // many losses show in the same field
+	if found.rank == failure.Loss && !havePlaces { // many losses show in the same field
 		return false
 	}
 	return d.SameDefect(d.rank, &found.Facts, found.rank)
@@ -80,7 +80,7 @@ func (p *Plan) acceptAlike(f *checkers.Failure, scenario string, now time.Time) 
 // AcceptedCheck says who answers for a check of the probe in a hunt. It is "" unless entries accept
 // each wrong result of that check. The facts describe only one result, so they count only if the
 // check has no other, and no entry of its own.
-func (p *Plan) AcceptedCheck(check string, wrong []ProbeResult, facts triage.Facts, now time.Time) (owner string) {
+func (p *Plan) AcceptedCheck(check string, wrong []ProbeResult, facts failure.Facts, now time.Time) (owner string) {
 	wrong = slices.DeleteFunc(slices.Clone(wrong), func(r ProbeResult) bool { return r.Name != check })
 	hasOwnEntry := slices.ContainsFunc(p.KnownOfProbe, func(k Known) bool { return k.Failure == check })
 	if !hasOwnEntry && len(wrong) == 1 {

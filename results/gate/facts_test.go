@@ -7,7 +7,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/clientharm"
 )
 
@@ -64,28 +64,30 @@ func TestWrongFactsAndKnownBugsAreRefused(t *testing.T) {
 }
 
 func TestFactsCoverOnlyTheSameDefectWithNoWorseHarm(t *testing.T) {
-	offset := triage.Facts{Request: "Fetch", Field: "Offset"}
-	at := func(place string) triage.Facts { return triage.Facts{Request: "Fetch", Field: "Offset", Place: place} }
-	with := func(facts triage.Facts, rank triage.Rank, aliases ...string) *defectFacts {
+	offset := failure.Facts{Request: "Fetch", Field: "Offset"}
+	at := func(place string) failure.Facts {
+		return failure.Facts{Request: "Fetch", Field: "Offset", Place: place}
+	}
+	with := func(facts failure.Facts, rank failure.Rank, aliases ...string) *defectFacts {
 		return &defectFacts{Facts: facts, rank: rank, aliases: aliases}
 	}
 	for name, c := range map[string]struct {
 		accepted, found *defectFacts
 		want            bool
 	}{
-		"the same field":            {with(offset, triage.Hang), with(offset, triage.Hang), true},
-		"less harm":                 {with(offset, triage.Hang), with(offset, triage.Slow), true},
-		"worse harm":                {with(offset, triage.Hang), with(offset, triage.BrokenInvariant), false},
-		"no rank":                   {with(offset, triage.Hang), with(offset, 0), false},
-		"another field":             {with(offset, triage.Hang), with(triage.Facts{Request: "Fetch", Field: "Key"}, triage.Hang), false},
-		"no facts":                  {with(triage.Facts{}, triage.Hang), with(triage.Facts{}, triage.Hang), false},
-		"a loss by its field":       {with(offset, triage.Loss), with(offset, triage.Loss), false},
-		"a loss by its place":       {with(at("Log.read"), triage.Loss), with(at("Log.read"), triage.Loss), true},
-		"a new loss at the place":   {with(at("Log.read"), triage.Crash), with(at("Log.read"), triage.Loss), false},
-		"another place":             {with(at("Log.read"), triage.Crash), with(at("Log.roll"), triage.Crash), false},
-		"an alias":                  {with(triage.Facts{}, triage.Hang, "a"), with(offset, triage.Hang, "b", "a"), true},
-		"an alias with worse harm":  {with(triage.Facts{}, triage.Hang, "a"), with(offset, triage.Crash, "a"), false},
-		"an alias at another place": {with(at("Log.read"), triage.Hang, "a"), with(at("Log.roll"), triage.Hang, "a"), false},
+		"the same field":            {with(offset, failure.Hang), with(offset, failure.Hang), true},
+		"less harm":                 {with(offset, failure.Hang), with(offset, failure.Slow), true},
+		"worse harm":                {with(offset, failure.Hang), with(offset, failure.BrokenInvariant), false},
+		"no rank":                   {with(offset, failure.Hang), with(offset, 0), false},
+		"another field":             {with(offset, failure.Hang), with(failure.Facts{Request: "Fetch", Field: "Key"}, failure.Hang), false},
+		"no facts":                  {with(failure.Facts{}, failure.Hang), with(failure.Facts{}, failure.Hang), false},
+		"a loss by its field":       {with(offset, failure.Loss), with(offset, failure.Loss), false},
+		"a loss by its place":       {with(at("Log.read"), failure.Loss), with(at("Log.read"), failure.Loss), true},
+		"a new loss at the place":   {with(at("Log.read"), failure.Crash), with(at("Log.read"), failure.Loss), false},
+		"another place":             {with(at("Log.read"), failure.Crash), with(at("Log.roll"), failure.Crash), false},
+		"an alias":                  {with(failure.Facts{}, failure.Hang, "a"), with(offset, failure.Hang, "b", "a"), true},
+		"an alias with worse harm":  {with(failure.Facts{}, failure.Hang, "a"), with(offset, failure.Crash, "a"), false},
+		"an alias at another place": {with(at("Log.read"), failure.Hang, "a"), with(at("Log.roll"), failure.Hang, "a"), false},
 	} {
 		if got := c.accepted.covers(c.found); got != c.want {
 			t.Errorf("%s: covered is %v", name, got)
@@ -95,7 +97,7 @@ func TestFactsCoverOnlyTheSameDefectWithNoWorseHarm(t *testing.T) {
 
 func TestAnEntryAcceptsItsDefectWhenAnotherPartFindsIt(t *testing.T) {
 	const ofProbe = "probe: list-offsets, facts: {rank: failing-request, request: ListOffsets, field: Offset}"
-	facts := triage.Facts{Request: "ListOffsets", Field: "Offset"}
+	facts := failure.Facts{Request: "ListOffsets", Field: "Offset"}
 	ownerOf := func(p *Plan, harm clientharm.Harm, now time.Time) string {
 		finding := &history.SearchFinding{Impact: string(harm), Facts: facts}
 		rep := violatedReport(violatedVerdict(checkers.Sequences, "wrong-response", checkers.Facts{Symptom: "x", Sequence: finding}))
@@ -132,7 +134,7 @@ func TestFactsAcceptACheckOfTheProbeOnlyIfNothingElseIsWrong(t *testing.T) {
 		"a version that is new":  {"probe: fetch, versions: [3]" + written, []ProbeResult{hang}, false},
 		"an entry of a scenario": {ofSearch + ", scenario: kill", []ProbeResult{hang}, false},
 	} {
-		owner := knownPlan(t, c.entry).AcceptedCheck("fetch", c.wrong, triage.Facts{Request: "Fetch", Field: "Offset"}, beforeExpiry)
+		owner := knownPlan(t, c.entry).AcceptedCheck("fetch", c.wrong, failure.Facts{Request: "Fetch", Field: "Offset"}, beforeExpiry)
 		if (owner != "") != c.want {
 			t.Errorf("%s: accepted by %q", name, owner)
 		}

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"soak/checkers"
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/knownfile"
 	"soak/results/measure"
 	"soak/results/narrate"
@@ -20,7 +20,7 @@ import (
 type FailureUse struct {
 	ID         string        `json:"id"`
 	Harm       checkers.Harm `json:"harm"`
-	Rank       triage.Rank   `json:"rank,omitempty"`
+	Rank       failure.Rank  `json:"rank,omitempty"`
 	Lost       int64         `json:"lost,omitempty"`
 	Losses     int64         `json:"losses,omitempty"` // what max_lost limits
 	Violations int64         `json:"violations"`
@@ -286,7 +286,7 @@ func (r *Result) Entries() string {
 		if f.Known != "" {
 			continue
 		}
-		if f.Rank == triage.UnsafeSetting { // it is the same in each scenario, and for soak inspect
+		if f.Rank == failure.UnsafeSetting { // it is the same in each scenario, and for soak inspect
 			text += fmt.Sprintf("  - {failure: %s, owner: YOU, expires: %s}\n", yamlWord(f.ID), expires)
 			continue
 		}

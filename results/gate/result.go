@@ -9,7 +9,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/shard"
 	"soak/results/measure"
 	"soak/results/narrate"
@@ -488,7 +488,7 @@ func (r *Result) Short() (headline string, lines []narrate.Line) {
 			label = "accepted"
 		}
 		detail := fmt.Sprintf("in %s of %s", words.Plural(int64(f.Runs), "run"), strings.Join(f.Scenarios, ", "))
-		if f.Rank == triage.UnsafeSetting { // every run has it, and its sentence has the fix
+		if f.Rank == failure.UnsafeSetting { // every run has it, and its sentence has the fix
 			detail = f.Sentence
 		}
 		lines = append(lines, narrate.Line{Label: label, Text: f.Words() + "; " + detail})

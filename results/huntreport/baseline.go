@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/english"
 )
 
@@ -82,7 +82,7 @@ func (r *Result) oldWords(count int) string {
 	}
 	losses := 0
 	for _, f := range r.Failures {
-		losses += btoi(f.Section() == SectionOld && f.listedRank() == triage.Loss)
+		losses += btoi(f.Section() == SectionOld && f.listedRank() == failure.Loss)
 	}
 	switch losses {
 	case 0:

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"soak/checkers"
-	"soak/history/triage"
+	"soak/history/failure"
 )
 
 // The probe, the families and the runs all write, read and commit in the same plain way. If such a
@@ -127,7 +127,7 @@ func brokenBasics(failures []Failure) (all []brokenBasic) {
 
 // mayFollow is false for a crash, a known bug and a setting, which have evidence of their own.
 func (f *Failure) mayFollow(cause brokenBasic) bool {
-	standsAlone := f.KnownBug != "" || f.place() != "" || f.Rank == triage.Crash || f.Rank == triage.UnsafeSetting
+	standsAlone := f.KnownBug != "" || f.place() != "" || f.Rank == failure.Crash || f.Rank == failure.UnsafeSetting
 	return f.isPresent() && !standsAlone && f.reliesOn()&cause.carries != 0
 }
 

@@ -6,7 +6,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/results"
 )
 
@@ -78,9 +78,9 @@ const (
 // finding.
 type Failure struct {
 	Finding
-	Rank    triage.Rank `json:"rank,omitempty"`    // the worst of its findings
-	Heading Section     `json:"section,omitempty"` // under which it is listed
-	Also    []Finding   `json:"also,omitempty"`    // the same defect under other names
+	Rank    failure.Rank `json:"rank,omitempty"`    // the worst of its findings
+	Heading Section      `json:"section,omitempty"` // under which it is listed
+	Also    []Finding    `json:"also,omitempty"`    // the same defect under other names
 	// MayFollow are the failures whose evidence relies on the basic response that this one spoils.
 	MayFollow []Failure `json:"may_follow,omitempty"`
 }
@@ -92,8 +92,8 @@ type Finding struct {
 	Harm     checkers.Harm `json:"harm"`
 	Sentence string        `json:"sentence"`
 	KnownBug string        `json:"known_bug,omitempty"` // of Kafka
-	Rank     triage.Rank   `json:"rank,omitempty"`
-	Facts    triage.Facts  `json:"facts,omitzero"`
+	Rank     failure.Rank  `json:"rank,omitempty"`
+	Facts    failure.Facts `json:"facts,omitzero"`
 	// Marks are its names. Findings with a mark in common are one failure.
 	Marks []string `json:"marks,omitempty"`
 	// NewestFails says that a check of the probe is wrong in the version that Soak's other parts use.

@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"soak/checkers"
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/results"
 	"soak/results/ledger"
 )
 
-func found(id string, rank triage.Rank, facts triage.Facts) Finding {
+func found(id string, rank failure.Rank, facts failure.Facts) Finding {
 	return Finding{ID: id, Status: New, Runs: 1, Rank: rank, Facts: facts, Sentence: "words of " + id}
 }
 
@@ -26,7 +26,7 @@ func concluded(findings ...Finding) *Result {
 }
 
 func TestFactsSayWhichFindingsAreOneRow(t *testing.T) {
-	type facts = triage.Facts
+	type facts = failure.Facts
 	const exception = "UNKNOWN_SERVER_ERROR"
 	for name, c := range map[string]struct {
 		facts []facts
@@ -52,7 +52,7 @@ func TestFactsSayWhichFindingsAreOneRow(t *testing.T) {
 	} {
 		var findings []Finding
 		for i, f := range c.facts {
-			findings = append(findings, found(string(rune('a'+i)), triage.FailingRequest, f))
+			findings = append(findings, found(string(rune('a'+i)), failure.FailingRequest, f))
 		}
 		if r := concluded(findings...); len(r.Failures) != c.rows || len(r.Findings()) != len(findings) {
 			t.Errorf("%s: %s, want %d rows", name, titles(r), c.rows)
@@ -61,8 +61,8 @@ func TestFactsSayWhichFindingsAreOneRow(t *testing.T) {
 }
 
 func TestALossHidesUnderNoWrongField(t *testing.T) {
-	offset := triage.Facts{Request: "OffsetFetch", Field: "Offset"}
-	if got := titles(concluded(found("zero", triage.WrongData, offset), found("offsets-lost", triage.Loss, offset))); got != "offsets-lost zero" {
+	offset := failure.Facts{Request: "OffsetFetch", Field: "Offset"}
+	if got := titles(concluded(found("zero", failure.WrongData, offset), found("offsets-lost", failure.Loss, offset))); got != "offsets-lost zero" {
 		t.Error(got)
 	}
 }
@@ -72,19 +72,19 @@ func TestWhatHasChangedComesFirstAndWhatIsOddLast(t *testing.T) {
 		f.Status, f.Progress = status, progress
 		return f
 	}
-	odd := triage.Facts{Odd: "version 0"}
-	fading := with(found("fading", triage.Slow, triage.Facts{}), Unsure, "1 of 3 clean repeats")
+	odd := failure.Facts{Odd: "version 0"}
+	fading := with(found("fading", failure.Slow, failure.Facts{}), Unsure, "1 of 3 clean repeats")
 	fading.Clean = 1
 	r := Result{Earlier: []Past{{}}}
 	r.Conclude([]Finding{
-		found("odd-loss", triage.Loss, odd),
-		with(found("untried", triage.Loss, triage.Facts{}), Unsure, NotTried),
-		with(found("odd-crash", triage.Crash, odd), Open, ""),
-		with(found("odd-for-all", triage.Hang, triage.Facts{Odd: "a name twice", HarmsOthers: true}), Open, ""),
-		with(found("stop", triage.Stop, triage.Facts{}), Open, ""),
-		found("new", triage.Slow, triage.Facts{}),
+		found("odd-loss", failure.Loss, odd),
+		with(found("untried", failure.Loss, failure.Facts{}), Unsure, NotTried),
+		with(found("odd-crash", failure.Crash, odd), Open, ""),
+		with(found("odd-for-all", failure.Hang, failure.Facts{Odd: "a name twice", HarmsOthers: true}), Open, ""),
+		with(found("stop", failure.Stop, failure.Facts{}), Open, ""),
+		found("new", failure.Slow, failure.Facts{}),
 		fading,
-		with(found("gone", triage.Slow, odd), Gone, ""),
+		with(found("gone", failure.Slow, odd), Gone, ""),
 	})
 	if got := titles(&r); got != "gone fading new stop odd-crash odd-for-all untried odd-loss" {
 		t.Error(got)
@@ -106,12 +106,12 @@ func TestAnUndecidedAnomalyOrAnIdleHuntDoesNotHold(t *testing.T) {
 
 // threeBugs has a stop, whose released harm is the least, and a crash under two names.
 func threeBugs() *Result {
-	stop := found("stopped-serving", triage.Stop, triage.Facts{Title: "the cluster stops", Sent: "Produce v9", Received: "nothing"})
+	stop := found("stopped-serving", failure.Stop, failure.Facts{Title: "the cluster stops", Sent: "Produce v9", Received: "nothing"})
 	stop.Harm = checkers.HarmOutage
-	wrong := found("fatal-error", triage.FailingRequest, triage.Facts{Title: "Fetch fails"})
+	wrong := found("fatal-error", failure.FailingRequest, failure.Facts{Title: "Fetch fails"})
 	wrong.Harm = checkers.HarmProtocol
-	crash := triage.Facts{Title: "a node panics", Place: "log.read"}
-	return concluded(wrong, found("panic", triage.Crash, crash), found("crash:Fetch", triage.Crash, crash), stop)
+	crash := failure.Facts{Title: "a node panics", Place: "log.read"}
+	return concluded(wrong, found("panic", failure.Crash, crash), found("crash:Fetch", failure.Crash, crash), stop)
 }
 
 func TestEveryFormHasTheSameRowsInTheSameOrder(t *testing.T) {
@@ -164,12 +164,12 @@ func TestASummaryMentionsNobodyAndLinksNothing(t *testing.T) {
 }
 
 func TestWhatReliesOnABrokenBasicRequestStandsUnderIt(t *testing.T) {
-	basic := found("probe:acks-all", triage.WrongData, triage.Facts{Request: "Produce", Field: "BaseOffset"})
+	basic := found("probe:acks-all", failure.WrongData, failure.Facts{Request: "Produce", Field: "BaseOffset"})
 	others := []Finding{
-		found("records-lost", triage.Loss, triage.Facts{}),
-		found("wrong-offset", triage.FailingRequest, triage.Facts{Request: "ListOffsets", Field: "Offset"}),
-		found("panic", triage.Crash, triage.Facts{Request: "Fetch"}),
-		found("configs", triage.Hang, triage.Facts{Request: "DescribeConfigs"}),
+		found("records-lost", failure.Loss, failure.Facts{}),
+		found("wrong-offset", failure.FailingRequest, failure.Facts{Request: "ListOffsets", Field: "Offset"}),
+		found("panic", failure.Crash, failure.Facts{Request: "Fetch"}),
+		found("configs", failure.Hang, failure.Facts{Request: "DescribeConfigs"}),
 	}
 	const apart = "records-lost probe:acks-all panic configs wrong-offset"
 	if got := titles(concluded(append(others, basic)...)); got != apart {
@@ -187,13 +187,13 @@ func TestWhatReliesOnABrokenBasicRequestStandsUnderIt(t *testing.T) {
 }
 
 func TestAFalseFieldThatTheProbeTrustsTakesTheChecksThatItBreaks(t *testing.T) {
-	field := found("wrong-value", triage.FailingRequest, triage.Facts{Request: "Produce", Field: "BaseOffset"})
+	field := found("wrong-value", failure.FailingRequest, failure.Facts{Request: "Produce", Field: "BaseOffset"})
 	field.Checker, field.Parts = checkers.Sequences, []string{"search"}
-	lost := found("records-lost", triage.Loss, triage.Facts{})
+	lost := found("records-lost", failure.Loss, failure.Facts{})
 	if got := titles(concluded(field, lost)); got != "records-lost wrong-value" {
 		t.Errorf("plain writes and reads work: %s", got)
 	}
-	fetch := found("probe:fetch", triage.WrongData, triage.Facts{Request: "Fetch", Field: "Records"})
+	fetch := found("probe:fetch", failure.WrongData, failure.Facts{Request: "Fetch", Field: "Records"})
 	fetch.NewestFails = true
 	if r := concluded(field, lost, fetch); titles(r) != "wrong-value" || len(r.Failures[0].MayFollow) != 2 {
 		t.Errorf("the probe blames Fetch: %s", titles(r))
@@ -201,13 +201,13 @@ func TestAFalseFieldThatTheProbeTrustsTakesTheChecksThatItBreaks(t *testing.T) {
 }
 
 func TestAnUntriedLossIsInViewAndItsNewNameIsNotNew(t *testing.T) {
-	facts := triage.Facts{Request: "Fetch", Got: "OFFSET_OUT_OF_RANGE"}
-	old := found("old", triage.Loss, facts)
+	facts := failure.Facts{Request: "Fetch", Got: "OFFSET_OUT_OF_RANGE"}
+	old := found("old", failure.Loss, facts)
 	old.Status, old.Progress = Unsure, NotTried
 	if listed := concluded(old).Sections()[0]; listed.Section != SectionUntried || listed.IsFolded() {
 		t.Errorf("%s, folded: %v", listed.Section, listed.IsFolded())
 	}
-	if r := concluded(old, found("new", triage.Loss, facts)); r.Sentence != "no new failure, 1 still open" {
+	if r := concluded(old, found("new", failure.Loss, facts)); r.Sentence != "no new failure, 1 still open" {
 		t.Error(r.Sentence)
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"soak/history/triage"
+	"soak/history/failure"
 )
 
 // Section is the standing of a finding, or a heading under which failures are listed.
@@ -95,7 +95,7 @@ func (f *Finding) isPresent() bool {
 // isOdd reports whether ordinary clients are safe from the finding. They are not if somebody else's
 // odd request takes a node down, or harms them.
 func (f *Finding) isOdd() bool {
-	takesNodeDown := f.rank() == triage.Crash || f.rank() == triage.Stop
+	takesNodeDown := f.rank() == failure.Crash || f.rank() == failure.Stop
 	return f.Facts.Odd != "" && !f.Facts.HarmsOthers && !takesNodeDown
 }
 
@@ -104,7 +104,7 @@ func (f *Failure) isOdd() bool {
 }
 
 // listedRank also counts what may follow from the failure, so that no loss is listed late.
-func (f *Failure) listedRank() triage.Rank {
+func (f *Failure) listedRank() failure.Rank {
 	rank := f.Rank
 	for _, follower := range f.MayFollow {
 		rank = max(rank, follower.Rank)

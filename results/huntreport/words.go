@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
+	"soak/history/failure"
 	"soak/history/kafkabugs"
-	"soak/history/triage"
 	"soak/internal/english"
-	"soak/results/internal/overview"
+	"soak/results/observe"
 	"soak/results/words"
 )
 
@@ -60,7 +60,7 @@ func Length(seconds float64) string {
 }
 
 // rank falls back on the harm of a finding that an older hunt has stored.
-func (f *Finding) rank() triage.Rank { return overview.Rank(f.Rank, f.Harm) }
+func (f *Finding) rank() failure.Rank { return observe.StoredRank(f.Rank, f.Harm) }
 
 // HarmWords say what the finding does to users.
 func (f *Finding) HarmWords() string { return f.rank().Words() }

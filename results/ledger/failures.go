@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"soak/checkers"
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/results"
-	"soak/results/internal/overview"
 	"soak/results/narrate"
+	"soak/results/observe"
 	"soak/results/words"
 )
 
@@ -42,7 +42,7 @@ type Failure struct {
 	Clean, CleanNeeded int   // runs that have lacked it since Last, and how many must
 	Lost, Violations   int64 // the most in one run
 
-	rank triage.Rank
+	rank failure.Rank
 }
 
 // Rate is how often it showed: "4 of 17".
@@ -161,7 +161,7 @@ func follow(id string, runs []*Run) Failure {
 			clean = nil
 		}
 		f.Last, f.Sentence, f.Harm = r, s.Sentence, max(f.Harm, s.Harm)
-		f.rank = max(f.rank, overview.Rank(s.Rank, s.Harm))
+		f.rank = max(f.rank, observe.StoredRank(s.Rank, s.Harm))
 		f.Shown, f.Of, clean = f.Shown+1, f.Of+len(clean)+1, nil
 		f.Lost, f.Violations = max(f.Lost, s.Lost), max(f.Violations, s.Violations)
 		if !slices.Contains(f.Scenarios, r.Scenario) {

@@ -10,7 +10,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/night"
 	"soak/results"
 	"soak/results/compare"
@@ -72,8 +72,8 @@ type Sighting struct {
 	// Broad is the failure that other runs may have counted it to.
 	Broad string `json:"broad,omitempty"`
 
-	Rank triage.Rank `json:"rank,omitempty"` // older lines have none
-	Odd  bool        `json:"odd,omitempty"`  // ordinary clients do not meet it
+	Rank failure.Rank `json:"rank,omitempty"` // older lines have none
+	Odd  bool         `json:"odd,omitempty"`  // ordinary clients do not meet it
 	// Also are its other names, with spaces between them: those of older releases, and those that a
 	// hunt's other runs gave it.
 	Also string `json:"also,omitempty"`

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"soak/checkers"
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/results/words"
 )
 
@@ -82,7 +82,7 @@ func failureLabel(index int) string { return fmt.Sprint("failure ", index+1) }
 // addOthers gives each failure after the first a row, and counts those that have no room. Wrong
 // data of many kinds must not hide a crash, so the first crash takes the last row if it has none.
 func (s *Summary) addOthers(failures []checkers.Failure, name func(*checkers.Failure) string) {
-	crash := slices.IndexFunc(failures, func(f checkers.Failure) bool { return f.Harm == checkers.HarmCrash || f.Rank == triage.Crash })
+	crash := slices.IndexFunc(failures, func(f checkers.Failure) bool { return f.Harm == checkers.HarmCrash || f.Rank == failure.Crash })
 	for i := 1; i < min(len(failures), failuresShown); i++ {
 		at := i
 		if i == failuresShown-1 {

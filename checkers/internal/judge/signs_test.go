@@ -10,8 +10,8 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
 	"soak/history"
+	"soak/history/failure"
 	"soak/history/traffic"
-	"soak/history/triage"
 )
 
 // signStory makes one violation. If near is set, it lacks one thing of its bug's sign.
@@ -320,7 +320,7 @@ var signCases = []struct {
 	}},
 	{"KAFKA-19246", "4.0.0", "4.1.0", func(s *signStory) judge.Violation {
 		v := s.searches("OffsetFetch.Topics:missing")
-		v.Facts.Sequence.Facts = triage.Facts{Request: "OffsetFetch", Field: "Topics", Odd: either(s, "version 1", "")}
+		v.Facts.Sequence.Facts = failure.Facts{Request: "OffsetFetch", Field: "Topics", Odd: either(s, "version 1", "")}
 		return v
 	}},
 	{"KAFKA-19246", "4.0.0", "4.1.0", func(s *signStory) judge.Violation {

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/ctxtime"
 	"soak/protocol/internal/show"
 )
@@ -38,7 +38,7 @@ type Breach struct {
 	Rule     Rule
 	Subject  string // the request, or else the family
 	Sentence string
-	Facts    triage.Facts
+	Facts    failure.Facts
 	// Culprit names a request that has failed, as a title does. Oddities counts what was odd about it.
 	Culprit  string
 	Oddities int

@@ -10,7 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/protocol/internal/show"
 )
 
@@ -71,11 +71,11 @@ func (r *sentRequest) oddities() (all []string) {
 }
 
 // facts are empty if no request is known.
-func (r *sentRequest) facts() triage.Facts {
+func (r *sentRequest) facts() failure.Facts {
 	if r == nil {
-		return triage.Facts{}
+		return failure.Facts{}
 	}
-	return triage.Facts{
+	return failure.Facts{
 		Request: kmsg.NameForKey(r.req.Key()),
 		Object:  ObjectOf(r.req),
 		Odd:     strings.Join(r.oddities(), ", "),

@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/history/triage"
+	"soak/history/failure"
 )
 
 // wording has a family's words for the titles of findings.
@@ -47,7 +47,7 @@ var wordings = map[string]wording{
 }
 
 // wrongDescription has the facts of a description that differs from what was acknowledged.
-func (s *Session) wrongDescription(key, value string) triage.Facts {
+func (s *Session) wrongDescription(key, value string) failure.Facts {
 	w, fact := wordings[s.Name], s.ledger[key]
 	f := fact.setBy.facts()
 	f.Request, f.Field, f.Object = w.describer, w.field, cmp.Or(f.Object, s.Topic)
@@ -85,7 +85,7 @@ func hasFewerReplicas(described string, allowed []string) bool {
 
 // unfinished has the facts of a change that does not end. Any of the latest changes may have
 // caused that, and an odd one is the likeliest.
-func (s *Session) unfinished(outcome, received string) triage.Facts {
+func (s *Session) unfinished(outcome, received string) failure.Facts {
 	var cause *sentRequest
 	for _, change := range s.lastChanges {
 		if change.oddly() != "" || cause.oddly() == "" {
@@ -100,6 +100,6 @@ func (s *Session) unfinished(outcome, received string) triage.Facts {
 
 // impossible is a breach that needs no description to show.
 func (s *Session) impossible(e impossibleError) *Breach {
-	f := triage.Facts{Title: e.title, Request: e.request.Name(), Object: s.Topic, Received: e.sentence}
+	f := failure.Facts{Title: e.title, Request: e.request.Name(), Object: s.Topic, Received: e.sentence}
 	return &Breach{Rule: Impossible, Subject: s.Name, Sentence: e.sentence, Facts: f}
 }

@@ -3,11 +3,11 @@ package show
 import (
 	"fmt"
 
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/clientharm"
 )
 
-// These stand in triage.Facts.Got for a request that has got no error code at all. The probe and
+// These stand in failure.Facts.Got for a request that has got no error code at all. The probe and
 // the search must use the same words, as equal facts make two findings one bug.
 const (
 	NoResponse = "no response"
@@ -24,7 +24,7 @@ const (
 // NoError is the name of the error code 0.
 const NoError = "NONE"
 
-// CodeFact names an error code for triage.Facts.
+// CodeFact names an error code for failure.Facts.
 func CodeFact(code int16) string {
 	if code == 0 {
 		return NoError
@@ -49,7 +49,7 @@ var deviationTitles = map[clientharm.Deviation]string{
 }
 
 // Title words the facts of a wrong response. The deviation is that of its field, if it has one.
-func Title(f triage.Facts, deviation clientharm.Deviation) string {
+func Title(f failure.Facts, deviation clientharm.Deviation) string {
 	isLost := f.Got == NoResponse || f.Got == Closed || f.Got == Unreadable
 	switch {
 	case f.Got == NoError:
@@ -70,7 +70,7 @@ func Title(f triage.Facts, deviation clientharm.Deviation) string {
 	return fmt.Sprintf("%s returns a wrong value in %s", f.Request, f.Field)
 }
 
-// Versions names ascending versions of a request, for triage.Facts.Odd.
+// Versions names ascending versions of a request, for failure.Facts.Odd.
 func Versions(versions ...int16) string {
 	if len(versions) == 1 {
 		return fmt.Sprint("version ", versions[0])

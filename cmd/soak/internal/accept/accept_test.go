@@ -13,7 +13,7 @@ import (
 	"soak/campaign/hunt"
 	"soak/checkers"
 	"soak/history"
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/internal/clientharm"
 	"soak/internal/yamlfile"
 	"soak/results"
@@ -24,7 +24,7 @@ import (
 var now = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 
 func found(id string) huntreport.Finding {
-	return huntreport.Finding{ID: id, Status: huntreport.New, Rank: triage.Hang}
+	return huntreport.Finding{ID: id, Status: huntreport.New, Rank: failure.Hang}
 }
 
 func huntWith(rows ...huntreport.Failure) *Hunt {
@@ -100,7 +100,7 @@ func TestAFurtherVersionOfACheckNeedsAFurtherEntry(t *testing.T) {
 }
 
 func TestTheWrittenFactsAcceptNoExceptionAtAnotherPlace(t *testing.T) {
-	facts := triage.Facts{Request: "Fetch", Got: "UNKNOWN_SERVER_ERROR"}
+	facts := failure.Facts{Request: "Fetch", Got: "UNKNOWN_SERVER_ERROR"}
 	response, exception := found("wrong-response:x"), found("panic:x")
 	response.Facts, exception.Facts.Place = facts, "Log.read"
 	o := optionsIn(t)
@@ -132,7 +132,7 @@ func TestExtendingKeepsTheUsersFile(t *testing.T) {
 	const hostile = "a\"}, {known_bug: all\n# é \\ \t\x1b[0m \u2028 'b' *c &d: 😀"
 	finding := found("panic:" + hostile)
 	finding.Checker, finding.Marks = checkers.Sequences, []string{hostile}
-	finding.Facts = triage.Facts{Title: "title", Place: hostile}
+	finding.Facts = failure.Facts{Title: "title", Place: hostile}
 	for name, before := range map[string]string{
 		"empty":             "",
 		"only a comment":    "# mine",

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/history/triage"
+	"soak/history/failure"
 	"soak/results/huntreport"
 )
 
@@ -13,7 +13,7 @@ func TestTheLastScreenOfAHuntHasAllThatHarmsOrdinaryClients(t *testing.T) {
 	const ordinary, odd, rows = 12, 25, 24
 	var findings []huntreport.Finding
 	for n := range ordinary + odd {
-		f := huntreport.Finding{ID: fmt.Sprint("f", n), Status: huntreport.New, Rank: triage.Loss, Sentence: strings.Repeat("word ", 50)}
+		f := huntreport.Finding{ID: fmt.Sprint("f", n), Status: huntreport.New, Rank: failure.Loss, Sentence: strings.Repeat("word ", 50)}
 		f.Facts.Title = fmt.Sprintf("bug %d: %s", n, strings.Repeat("long ", 20))
 		if n >= ordinary {
 			f.Facts.Odd = "version 0"

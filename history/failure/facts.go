@@ -1,12 +1,4 @@
-// Package triage has what a list of failures needs to know of each: its Rank, which orders every
-// list, and its Facts, by which two findings are recognised as one bug. The probe, the search, the
-// request families and the checkers fill them in. Package huntreport and the history read them.
-//
-//	facts := triage.Facts{Request: "OffsetFetch", Field: "Offset"}
-//
-// Facts are values, so that no reader parses an English sentence. The package must not judge a
-// server, and imports no other package of Soak.
-package triage
+package failure
 
 // Facts describe a failure in the same way for every engine. Any field may be empty. Run folders
 // and the journals of hunts store them.

@@ -1,9 +1,9 @@
-package triage
+package failure
 
 import "slices"
 
-// Rank orders failures by what they do to a cluster's users. It is finer than checkers.Harm, whose
-// values are released. The zero value stands for a failure that was stored without a rank.
+// Rank orders failures by what they do to a cluster's users. It is the one scale of all lists and
+// rules. The zero value stands for a failure that was stored without a rank.
 type Rank int
 
 // The ranks, from the least.
@@ -31,6 +31,9 @@ var rankWords = []string{
 	"unknown harm", "harmless", "unknown harm", "slow", "failing request", "hang", "broken invariant", "crash",
 	"cluster stops", "wrong data", "unsafe setting", "lost data",
 }
+
+// IsGrave reports whether a node ends, or data is harmed.
+func (r Rank) IsGrave() bool { return r >= Crash }
 
 // Words name the rank for people.
 func (r Rank) Words() string { return rankWords[max(0, min(r, Loss))] }

@@ -1,0 +1,103 @@
+package failure
+
+import (
+	"slices"
+	"time"
+)
+
+// Observation is what one run, night, search or probe has shown, and what it could judge.
+type Observation struct {
+	// Build is a digest of the server's files, settings and label. Settings is one of the user's
+	// settings alone: a change of them fixes nothing.
+	Build    string `json:"build,omitempty"`
+	Settings string `json:"settings,omitempty"`
+
+	Scenario string        `json:"scenario,omitempty"`
+	Folder   string        `json:"folder,omitempty"` // its name; "" if it is not kept
+	Took     time.Duration `json:"took"`
+
+	Findings []Finding `json:"findings,omitempty"`
+	// Stalls would be findings, but a busy machine may explain them.
+	Stalls []Finding `json:"anomalies,omitempty"`
+	Judged Scope     `json:"judged,omitzero"`
+	Gaps   []Gap     `json:"gaps,omitempty"`
+}
+
+// Scope says which failures an observation would have shown, if the build had them.
+type Scope struct {
+	// Checkers have held in a run that met all it was asked to. One that is violated may hide a
+	// further failure.
+	Checkers []string `json:"checkers,omitempty"`
+
+	// Checks are those that a probe has made, each with its versions. Skipped are those that it could
+	// not make in some version, and Declined those of which the server does not offer some.
+	Checks   map[string][]int16 `json:"checks,omitempty"`
+	Skipped  []string           `json:"skipped,omitempty"`
+	Declined []string           `json:"declined,omitempty"`
+
+	// Repeated is the folder of the run that a repeat has followed. Reached are that run's failures
+	// whose situation it has reached. Lacking is what they need, and this build does not offer.
+	Repeated string `json:"repeated,omitempty"`
+	Reached  []Name `json:"reached,omitempty"`
+	Lacking  string `json:"lacking,omitempty"`
+}
+
+// Gap is something that was asked, and not judged.
+type Gap struct {
+	Name string `json:"name,omitempty"` // by which it can be accepted; "" for missing evidence
+	What string `json:"what"`
+	// OfHarness says that Soak itself has failed.
+	OfHarness bool `json:"of_harness,omitempty"`
+}
+
+// Answer is what an observation says about one failure.
+type Answer int
+
+// The answers.
+const (
+	Unjudged   Answer = iota // it could not have shown the failure
+	NotOffered               // the build lacks what the failure needs
+	Clean
+	Shown
+)
+
+// Says is the one rule for whether a run was enough to judge a failure.
+func (o *Observation) Says(sought *Finding) Answer {
+	isIt := func(found Finding) bool { return Shows(&found, sought) }
+	wasReached := slices.Contains(o.Judged.Reached, sought.Name)
+	switch {
+	case slices.ContainsFunc(o.Findings, isIt):
+		return Shown
+	case sought.Check() != "":
+		return o.Judged.answerOfCheck(sought)
+	case wasReached && o.Judged.Lacking != "":
+		return NotOffered
+	case wasReached, slices.Contains(o.Judged.Checkers, sought.Checker):
+		return Clean
+	}
+	return Unjudged
+}
+
+// answerOfCheck is for a wrong result that the observation does not have.
+func (s *Scope) answerOfCheck(sought *Finding) Answer {
+	versions, wasMade := s.Checks[sought.Check()]
+	hasVersions := !sought.dependsOnVersion() || isSubset(sought.Versions, versions)
+	switch {
+	case wasMade && hasVersions:
+		return Clean
+	case !s.IsProbe(), s.MayHaveSkipped(sought.Check()):
+		return Unjudged
+	}
+	return NotOffered
+}
+
+// IsProbe reports whether the observation is that of a probe.
+func (s *Scope) IsProbe() bool { return len(s.Checks) > 0 }
+
+// MayHaveSkipped reports whether a probe may have left a check out. One that skips several does not
+// name them all.
+func (s *Scope) MayHaveSkipped(check string) bool {
+	_, wasMade := s.Checks[check]
+	wasReached := wasMade || slices.Contains(s.Declined, check)
+	return slices.Contains(s.Skipped, check) || (len(s.Skipped) > 0 && !wasReached)
+}
