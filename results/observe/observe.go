@@ -24,16 +24,25 @@ const sentenceLength = 600
 // Run observes a run whose records are in dir. Without them, no loss has a known cause. run may be
 // nil. The caller fills in the build.
 func Run(dir string, run *history.Run, r *checkers.Report) failure.Observation {
+	return observationOf(faultsIn(dir), run, r)
+}
+
+// InMemory observes a run that has written no records. Its faults give each loss its cause.
+func InMemory(faults []history.Fault, run *history.Run, r *checkers.Report) failure.Observation {
+	return observationOf(faultsByRound{read: map[int][]history.Fault{0: faults}}, run, r)
+}
+
+func observationOf(faults faultsByRound, run *history.Run, r *checkers.Report) failure.Observation {
 	run = cmp.Or(run, &history.Run{})
 	o := failure.Observation{Scenario: run.Scenario, Stalls: stallsOf(run, r), Gaps: gapsOf(r)}
 	o.Judged.Checkers = judgedCheckers(r)
 	for _, f := range r.Failures() {
-		o.Findings = append(o.Findings, Failure(dir, r, &f)...)
+		o.Findings = append(o.Findings, findingsOf(faults, r, &f)...)
 	}
-	if dir == "" {
+	if faults.dir == "" {
 		return o
 	}
-	o.Folder = filepath.Base(dir)
+	o.Folder = filepath.Base(faults.dir)
 	for _, findings := range [][]failure.Finding{o.Findings, o.Stalls} {
 		for i := range findings {
 			findings[i].Folder = o.Folder
@@ -71,6 +80,10 @@ func judgedCheckers(r *checkers.Report) (ids []string) {
 // Failure has the findings of one failure of a report: one for each cause of a loss, one for each
 // request that gets an error, and otherwise just one.
 func Failure(dir string, r *checkers.Report, f *checkers.Failure) []failure.Finding {
+	return findingsOf(faultsIn(dir), r, f)
+}
+
+func findingsOf(faults faultsByRound, r *checkers.Report, f *checkers.Failure) []failure.Finding {
 	whole := findingOf(r, f)
 	if f.Broad != nil {
 		whole.Broad = new(findingOf(r, f.Broad))
@@ -79,7 +92,7 @@ func Failure(dir string, r *checkers.Report, f *checkers.Failure) []failure.Find
 	case whole.KnownBug != "" || f.Root.Facts.Sequence != nil: // these names are exact
 		return []failure.Finding{whole}
 	case f.Harm == checkers.HarmLoss:
-		return split(whole, byCause(dir, r, f))
+		return split(whole, byCause(faults, r, f))
 	}
 	return split(whole, byRequest(r, f))
 }

@@ -60,8 +60,7 @@ func byRequest(r *checkers.Report, f *checkers.Failure) (shares []share) {
 }
 
 // byCause has a share for each kind of fault that is blamed for a loss.
-func byCause(dir string, r *checkers.Report, f *checkers.Failure) (shares []share) {
-	faults := faultsByRound{dir: dir, read: map[int][]history.Fault{}}
+func byCause(faults faultsByRound, r *checkers.Report, f *checkers.Failure) (shares []share) {
 	var blamed []share
 	for _, v := range violationsOf(r, f) {
 		if cause := faults.causeOf(v.Violation); cause != "" {
@@ -88,6 +87,10 @@ func byCause(dir string, r *checkers.Report, f *checkers.Failure) (shares []shar
 type faultsByRound struct {
 	dir  string
 	read map[int][]history.Fault
+}
+
+func faultsIn(dir string) faultsByRound {
+	return faultsByRound{dir: dir, read: map[int][]history.Fault{}}
 }
 
 // causeOf is "" if the violation blames no fault.
