@@ -137,6 +137,7 @@ func TestWhoMayJudgeAResponse(t *testing.T) {
 		"protocol/internal/protocolrules": "by the rules of groups and ACLs",
 		"protocol/extremes":               "by what no setting excuses, and the rules of package families",
 		"results/gate":                    "it only ranks findings",
+		"results/known":                   "it only ranks findings",
 		"campaign/hunt":                   "it only ranks findings",
 		"run":                             "it only ranks findings",
 		"results/narrate":                 "it only labels findings",

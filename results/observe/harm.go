@@ -25,4 +25,6 @@ func StoredRank(stored failure.Rank, harm checkers.Harm) failure.Rank {
 }
 
 // HarmOf is the harm that stored forms have beside a rank.
-func HarmOf(rank failure.Rank) checkers.Harm { return cmp.Or(harmsOfRanks[rank], checkers.HarmProtocol) }
+func HarmOf(rank failure.Rank) checkers.Harm {
+	return cmp.Or(harmsOfRanks[rank], checkers.HarmProtocol)
+}

@@ -106,7 +106,8 @@ func findingOf(r *checkers.Report, f *checkers.Failure) failure.Finding {
 		Rank:       f.Rank,
 		Sentence:   sentenceOf(f),
 		Facts:      f.Facts(),
-		Damage:     failure.Damage{Violations: f.Violations, Lost: f.Lost, Losses: f.Losses},
+		Damage:     failure.Damage{Violations: f.Violations, Lost: f.Lost, Losses: f.Losses, Acked: ackedRecords(r)},
+		Signatures: signaturesOf(r, f),
 		Incomplete: f.Unsure,
 	}
 }

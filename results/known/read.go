@@ -1,0 +1,270 @@
+package known
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"soak/chaos"
+	"soak/checkers"
+	"soak/history"
+	"soak/history/failure"
+	"soak/history/kafkabugs"
+	"soak/internal/clientharm"
+	"soak/internal/hinted"
+	"soak/internal/nearest"
+	"soak/internal/userfile"
+	"soak/internal/yamlfile"
+)
+
+const (
+	// MaxFile is the size of the largest known file or gate file.
+	MaxFile  = 1 << 20
+	maxLimit = 1 << 40
+	manual   = "docs/gate.md shows a gate file"
+)
+
+// GateFields are the other fields of a gate file, which Parse skips.
+var GateFields = []string{
+	"name", "drivers", "repetitions", "seeds", "profile", "release", "image", "set", "config", "client",
+	"client_protocol", "thresholds", "time_budget", "retry_inconclusive", "scenarios",
+}
+
+// Load reads a known file, or the known_failures of a gate file. It refuses an expired entry.
+func Load(path string, now time.Time) (*File, error) {
+	src, err := ReadText(path)
+	if err != nil {
+		return nil, err
+	}
+	return Parse(path, src, now)
+}
+
+// ReadText returns the bytes of a known file or a gate file.
+func ReadText(path string) ([]byte, error) {
+	info, err := os.Stat(path)
+	if err == nil && (!info.Mode().IsRegular() || info.Size() > MaxFile) {
+		return nil, &hinted.Problem{Msg: fmt.Sprintf("%s is no gate file: want a regular file of at most %d MiB", path, MaxFile>>20), Hint: manual}
+	}
+	src, err := userfile.ReadFile(path, MaxFile)
+	if err != nil {
+		return nil, &hinted.Problem{Msg: "reading the gate file", Err: err, Hint: manual}
+	}
+	return src, nil
+}
+
+// Parse is Load for a file's text.
+func Parse(name string, src []byte, now time.Time) (*File, error) {
+	f := &File{}
+	if isBlank(src) {
+		return f, nil
+	}
+	err := yamlfile.Read(name, "the gate", src, func(o *yamlfile.Object) {
+		f = Read(o, name, nil, now)
+		o.Names(GateFields)
+	})
+	if e, isOfFile := errors.AsType[*yamlfile.Error](err); isOfFile {
+		return nil, &hinted.Problem{Msg: e.Error(), Hint: cmp.Or(e.Hint, manual)}
+	}
+	return f, err
+}
+
+// noContent matches the markers of YAML documents, and comments.
+var noContent = regexp.MustCompile(`(?m)^(---|\.\.\.)|#.*$`)
+
+func isBlank(src []byte) bool {
+	text, err := yamlfile.Decode(src)
+	return err == nil && strings.TrimSpace(noContent.ReplaceAllString(text, "")) == ""
+}
+
+// Read reads the field known_failures of a file. scenarios are those that entries may name; nil
+// allows any.
+func Read(o *yamlfile.Object, file string, scenarios []string, now time.Time) *File {
+	f := &File{}
+	yamlfile.List(o, "known_failures", "known failure", &f.Entries, func(o *yamlfile.Object, e *Entry) {
+		e.read(o, now)
+		if e.Scenario != "" && scenarios != nil && !slices.Contains(scenarios, e.Scenario) {
+			o.Fail("scenario", "the gate has "+strings.Join(scenarios, ", "), "the gate has no scenario %q", e.Scenario)
+		}
+		// Released files with such a signature were taken, so they still are.
+		if kinds := checkers.KindsOf(e.Checker); len(kinds) > 0 && !slices.Contains(kinds, e.Kind) {
+			f.Warnings = append(f.Warnings, fmt.Sprintf("%s:%d: %s has no kind %q, so this entry accepts nothing; it has %s",
+				file, o.Line("signature"), e.Checker, e.Kind, strings.Join(kinds, ", ")))
+		}
+	})
+	return f
+}
+
+func (e *Entry) read(o *yamlfile.Object, now time.Time) {
+	var signature, expires string
+	var maxLost int64
+	o.Text("failure", &e.Failure, "")
+	o.Text("signature", &signature, "")
+	yamlfile.Value(o, "after", &e.After, "", parseCause)
+	o.Text("request", &e.Request, "")
+	o.Text("scenario", &e.Scenario, "")
+	yamlfile.Number(o, "max_lost", &maxLost, 0, 0, maxLimit)
+	if o.Has("max_lost") {
+		e.MaxLost = &maxLost
+	}
+	yamlfile.Number(o, "max_violations", &e.MaxViolations, 0, 1, maxLimit)
+	o.Text("owner", &e.Owner, "")
+	o.Text("expires", &expires, "")
+	o.Text("why", &e.Why, "")
+	o.Object("facts", false, e.readDefect)
+	o.Text("probe", &e.Probe, "")
+	o.Word("harm", (*string)(&e.Harm), probeHarms...)
+	yamlfile.Values(o, "versions", &e.Versions, parseVersion)
+	o.Text("known_bug", &e.KnownBug, "")
+	o.Text("gap", &e.Gap, "")
+
+	e.checkSort(o, signature)
+	if e.Owner == "" {
+		o.Fail("", "owner: who answers for it", "it has no owner")
+	}
+	day, err := time.Parse(time.DateOnly, expires)
+	e.Until = day.AddDate(0, 0, 1)
+	switch {
+	case err != nil:
+		o.Fail("expires", "expires: 2026-12-31", "expires: want a day")
+	case !now.Before(e.Until):
+		o.Fail("expires", "fix the failure, or let its owner set another day", "%s expired on %s (owner: %s)", e.Name(), expires, e.Owner)
+	}
+}
+
+// checkSort checks that the entry names one thing, and has only the fields that go with it.
+func (e *Entry) checkSort(o *yamlfile.Object, signature string) {
+	refuse := func(sort, hint string, fields ...string) {
+		for _, field := range fields {
+			if o.Has(field) {
+				o.Fail(field, hint, "%s does not go with %s", field, sort)
+			}
+		}
+	}
+	if e.Probe == "" && (o.Has("harm") || o.Has("versions")) {
+		o.Fail("", "probe: fetch-beyond-end", "harm and versions need probe")
+	}
+	switch {
+	case e.Gap != "":
+		refuse("gap", "make two entries", "failure", "signature", "probe", "known_bug", "facts", "max_lost", "max_violations", "after", "request")
+	case e.KnownBug != "":
+		refuse("known_bug", "make two entries", "failure", "signature", "probe", "facts", "after", "request")
+		e.readKnownBug(o)
+	case e.Probe != "":
+		refuse("probe", "copy the entry from soak probe --known", "failure", "signature", "scenario", "max_lost", "max_violations", "after", "request")
+	case e.Failure == "":
+		e.readSignature(o, signature)
+	case signature != "":
+		o.Fail("signature", "keep failure, which covers the signatures of its consequences too", "it has both a failure and a signature")
+	default:
+		e.checkFailure(o)
+	}
+}
+
+// readKnownBug gives the bug its current id.
+func (e *Entry) readKnownBug(o *yamlfile.Object) {
+	e.KnownBug = kafkabugs.WithCurrentIDs(e.KnownBug)
+	isListed := kafkabugs.Explain(e.KnownBug) != e.KnownBug
+	if !isListed && e.KnownBug != AllBugs {
+		o.Fail("known_bug", "write all, or a name from docs/kafka-bugs.md", "%q is no known bug of Kafka", e.KnownBug)
+	}
+}
+
+// readSignature reads "no-crash/panic @ kill", or "no-crash/panic" for any place.
+func (e *Entry) readSignature(o *yamlfile.Object, signature string) {
+	class, place, hasPlace := strings.Cut(signature, " @ ")
+	e.Checker, e.Kind, _ = strings.Cut(strings.TrimSpace(class), "/")
+	e.Place = strings.TrimSpace(place)
+	lacksPlace := hasPlace && e.Place == ""
+	if e.Checker == "" || e.Kind == "" || lacksPlace {
+		o.Fail("signature", "failure: records-lost, as a failed gate prints it; or signature: no-crash/panic @ kill", "%q is no signature", signature)
+	}
+	var ids []string
+	for _, c := range checkers.List() {
+		ids = append(ids, c.ID)
+	}
+	if !slices.Contains(ids, e.Checker) {
+		o.Fail("signature", didYouMean(e.Checker, ids, "soak checkers lists them"), "unknown checker %q", e.Checker)
+	}
+}
+
+func (e *Entry) checkFailure(o *yamlfile.Object) {
+	name, _, _ := strings.Cut(e.Failure, ":")
+	names := checkers.FailureNames()
+	checker, _, hasChecker := strings.Cut(name, "/")
+	isOfRule := hasChecker && len(checkers.KindsOf(checker)) == 0
+	if slices.Contains(names, name) || isOfRule {
+		return
+	}
+	hint := didYouMean(name, names, "copy it from the failed gate, or from soak list --failures")
+	if hasChecker {
+		hint = "that is a signature: write signature instead of failure"
+	}
+	o.Fail("failure", hint, "unknown failure %q", name)
+}
+
+func didYouMean(word string, known []string, otherwise string) string {
+	if near := nearest.Word(word, known); near != "" {
+		return fmt.Sprintf("did you mean %q?", near)
+	}
+	return otherwise
+}
+
+// AppFaults are the kinds of fault of `soak app`, whose package this one must not import.
+var AppFaults = []string{
+	"hold", "hold-topic", "hold-one", "dependency-hold", "dependency-kill", "dependency-delay",
+	"dependency-outage", "dependency-errors", "dependency-start", "dependency-lost-response", "reject",
+	"before-commit", "before-end", "after-end", "ahead", "after-commit", "sigkill", "lost-response",
+	"lost-responses", "errors", "slow-offsets", "rebalance", "sigterm", "kill-coordinator", "kill-leader",
+	"zombie",
+}
+
+// parseCause reads "kill", "kill or pause" or "unknown".
+func parseCause(text string) (failure.Cause, error) {
+	others := []string{string(failure.UnknownCause), history.BrokerAway, history.LeadersMoved}
+	kinds := slices.Concat(chaos.KindNames(), AppFaults, others)
+	faults := failure.Cause(text).Faults()
+	for _, kind := range faults {
+		if !slices.Contains(kinds, kind) {
+			hint := didYouMean(kind, kinds, "copy the entry from the failed gate, or let soak accept write it")
+			return "", &yamlfile.Error{Msg: fmt.Sprintf("%q is no kind of fault", kind), Hint: hint}
+		}
+	}
+	return failure.CauseOf(faults), nil
+}
+
+var probeHarms = []string{
+	string(clientharm.Data), string(clientharm.Crash), string(clientharm.Hang),
+	string(clientharm.Failure), string(clientharm.Unknown), string(clientharm.None),
+}
+
+func parseVersion(text string) (int16, error) {
+	v, err := strconv.ParseUint(text, 10, 15)
+	if err != nil {
+		return 0, &yamlfile.Error{Msg: fmt.Sprintf("%q is no version of a request", text), Hint: "versions: [0, 1]"}
+	}
+	return int16(v), nil
+}
+
+func (e *Entry) readDefect(o *yamlfile.Object) {
+	d := &failure.Finding{}
+	var rank string
+	o.Text("rank", &rank, "")
+	o.Text("request", &d.Facts.Request, "")
+	o.Text("field", &d.Facts.Field, "")
+	o.Text("got", &d.Facts.Got, "")
+	o.Text("due", &d.Facts.Due, "")
+	o.Text("place", &d.Facts.Place, "")
+	o.Text("odd", &d.Facts.Odd, "")
+	yamlfile.Values(o, "aliases", &d.Aliases, func(name string) (string, error) { return name, nil })
+	_ = d.Rank.UnmarshalText([]byte(rank)) // an unknown name gives no rank
+	if d.Rank == 0 {
+		o.Fail("rank", "soak accept writes the facts", "want the rank of the worst harm to accept, such as failing-request")
+	}
+	e.Defect = d
+}
