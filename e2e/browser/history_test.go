@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"soak/checkers"
+	"soak/history/failure"
 	"soak/results"
 	"soak/results/ledger"
 )
@@ -27,7 +28,7 @@ func historyPage(t *testing.T, label string) string {
 			Measures: map[string]float64{"latency_p50": 0.0045 * math.Pow(1.04, float64(night))},
 		}
 		if night >= 11 {
-			r.Verdict, r.Failures = "violated", []ledger.Sighting{{ID: "panic:" + label, Checker: "acked-records", Harm: checkers.HarmLoss, Lost: 56, Sentence: label}}
+			r.Verdict, r.Failures = "violated", []ledger.Sighting{{Name: failure.Name{ID: "panic:" + label}, Checker: "acked-records", Harm: checkers.HarmLoss, Lost: 56, Sentence: label}}
 		}
 		line, err := json.Marshal(r)
 		if err != nil {

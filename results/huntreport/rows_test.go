@@ -130,7 +130,7 @@ func TestEveryFormHasTheSameRowsInTheSameOrder(t *testing.T) {
 		}
 	}
 	older := r.HistoryLine("hunt") // it has a line for each name
-	older.Failures = []ledger.Sighting{{ID: "panic"}, {ID: "crash:Fetch"}}
+	older.Failures = []ledger.Sighting{{Name: failure.Name{ID: "panic"}}, {Name: failure.Name{ID: "crash:Fetch"}}}
 	r.Started = r.Started.Add(time.Hour)
 	book := ledger.Book{Runs: []*ledger.Run{older, r.HistoryLine("hunt")}}
 	var ids []string

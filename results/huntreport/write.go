@@ -10,12 +10,12 @@ import (
 	"html/template"
 	"net/url"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 	"unicode"
 
 	"soak/history"
+	"soak/history/failure"
 	"soak/results"
 	"soak/results/internal/overview"
 	"soak/results/ledger"
@@ -171,12 +171,18 @@ func (r *Result) HistoryLine(folder string) *ledger.Run {
 		Build:   ledger.Build{Label: r.Label, Version: r.Version, Checksum: r.Build[:min(len(r.Build), checksumDigits)]},
 		Verdict: string(r.Verdict), Seconds: int64(r.Seconds),
 	}
-	line.Gone = slices.Clone(r.Forgotten)
+	var gone, remaining []failure.Name
+	for _, id := range r.Forgotten {
+		gone = append(gone, failure.Name{ID: id})
+	}
 	for _, f := range r.Findings() {
-		if f.Status == Gone {
-			line.Gone = append(line.Gone, f.ID)
+		if name := (failure.Name{ID: f.ID, KnownBug: f.KnownBug, Cause: failure.Cause(f.Cause)}); f.Status == Gone {
+			gone = append(gone, name)
+		} else {
+			remaining = append(remaining, name)
 		}
 	}
+	line.SetGone(gone, remaining)
 	for _, f := range r.Failures {
 		if sighting := f.sighting(); sighting.Violations > 0 {
 			line.Failures = append(line.Failures, sighting)
@@ -188,7 +194,8 @@ func (r *Result) HistoryLine(folder string) *ledger.Run {
 // sighting is the row as the history has it. Its violations are the runs that have shown it.
 func (f *Failure) sighting() ledger.Sighting {
 	const sentenceLength = 200
-	s := ledger.Sighting{ID: f.ID, Checker: f.Checker, Harm: f.Harm, Rank: f.listedRank(), Odd: f.isOdd()}
+	name := failure.Name{ID: f.ID, KnownBug: f.KnownBug, Cause: failure.Cause(f.Cause)}
+	s := ledger.Sighting{Name: name, Checker: f.Checker, Harm: f.Harm, Rank: f.listedRank(), Odd: f.isOdd()}
 	s.Sentence = words.Shorten(f.Sentence, sentenceLength)
 	row := Result{Failures: []Failure{*f}}
 	for _, found := range row.Findings() {

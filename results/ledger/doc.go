@@ -7,6 +7,7 @@
 //		fmt.Println(f.ID, f.Status, f.First.Time)
 //	}
 //
-// Files: run.go (a line), file.go (runs.jsonl), renew.go (from folders to lines), failures.go (one
-// failure over time), trend.go (steps and drifts), page.go and chart.go (index.html).
+// Files: run.go (a line), file.go (runs.jsonl), renew.go (from folders to lines), follow.go (one
+// failure over time), failures.go (the list), trend.go (steps and drifts), page.go and chart.go
+// (index.html).
 package ledger

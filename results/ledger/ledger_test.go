@@ -15,8 +15,10 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/history/failure"
 	"soak/results"
 	"soak/results/measure"
+	"soak/results/track"
 )
 
 var firstNight = time.Date(2026, 3, 1, 2, 0, 0, 0, time.UTC)
@@ -31,9 +33,9 @@ func nights(verdicts string) *Book {
 		switch letter {
 		case 'V', 'o':
 			r.Verdict, r.Held = "violated", checkers.Coverage
-			r.Failures = []Sighting{{ID: map[rune]string{'V': "records-lost", 'o': "zz-other"}[letter], Checker: checkers.AckedRecords, Harm: checkers.HarmLoss, Lost: int64(i)}}
+			r.Failures = []Sighting{{Name: failure.Name{ID: map[rune]string{'V': "records-lost", 'o': "zz-other"}[letter]}, Checker: checkers.AckedRecords, Harm: checkers.HarmLoss, Lost: int64(i)}}
 		case '?':
-			r.Verdict = "inconclusive"
+			r.Verdict, r.Held = "inconclusive", ""
 		}
 		b.Runs = append(b.Runs, r)
 	}
@@ -66,7 +68,7 @@ func TestABuildThatFailedIsNoGoodBuild(t *testing.T) {
 	for _, r := range b.Runs[2:] {
 		r.Build.Label = "bad"
 	}
-	if f := b.Failures()[0]; f.GoodBuild() != "b2" || f.CleanNeeded <= results.CleanRunsNeeded(1, 1) {
+	if f := b.Failures()[0]; f.GoodBuild() != "b2" || f.CleanNeeded <= track.ByChance.CleanNeeded(track.Evidence{Shown: 1}) {
 		t.Errorf("the last good build is %q, and %d clean runs suffice for a failure that its build showed once in three", f.GoodBuild(), f.CleanNeeded)
 	}
 }
@@ -82,7 +84,7 @@ func TestCleanRunsThatProveNothingDoNotCount(t *testing.T) {
 		for _, r := range b.Runs[10:] {
 			spoil(r)
 		}
-		if b.Runs[10].Build.Label = "b11"; b.Failures()[0].Status != Open {
+		if b.Runs[10].Build.Label = "b11"; b.Failures()[0].Status != track.Open {
 			t.Errorf("%s: it is %s", name, b.Failures()[0].Status)
 		}
 	}
@@ -282,10 +284,10 @@ func BenchmarkRenew(b *testing.B) {
 }
 
 func TestWhatSplitsOffFromAStoredFailureIsNotNew(t *testing.T) {
-	for held, want := range map[string]Status{"coverage": Open, "coverage record-order": New} {
+	for held, want := range map[string]track.Presence{"coverage": track.Open, "coverage record-order": track.FirstSeen} {
 		b := nights("VV")
 		b.Runs[0].Held = held
-		b.Runs[1].Failures = append(b.Runs[1].Failures, Sighting{ID: "records-disordered", Checker: checkers.RecordOrder, Broad: "records-lost"})
+		b.Runs[1].Failures = append(b.Runs[1].Failures, Sighting{Name: failure.Name{ID: "records-disordered"}, Checker: checkers.RecordOrder, Broad: "records-lost"})
 		if f := b.Failures()[1]; f.ID != "records-disordered" || f.Status != want {
 			t.Errorf("after a run in which %s held, %s is %s", held, f.ID, f.Status)
 		}

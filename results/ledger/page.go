@@ -10,6 +10,7 @@ import (
 
 	"soak/results"
 	"soak/results/internal/overview"
+	"soak/results/track"
 	"soak/results/words"
 )
 
@@ -76,7 +77,7 @@ func head[T any](list []T, most int) (_ []T, more int) {
 func (b *Book) page() ([]byte, error) {
 	v, failures := view{Book: b}, b.Failures()
 	for _, f := range failures {
-		if f.Status != Gone {
+		if f.Status != track.Gone {
 			v.Open++
 		}
 	}

@@ -15,12 +15,13 @@ import (
 	"soak/results"
 	"soak/results/compare"
 	"soak/results/measure"
-	"soak/results/narrate"
+	"soak/results/observe"
 	"soak/results/words"
 )
 
-// format is the version of a line.
-const format = 1
+// format is the version of a line. In the first, a failure has only its ID, and Held also has the
+// checkers of a run that has tested too little.
+const format, firstFormat = 2, 1
 
 // Run is what stays of a run: a line of runs.jsonl.
 type Run struct {
@@ -37,14 +38,31 @@ type Run struct {
 	Seconds  int64           `json:"seconds"`
 	Partial  bool            `json:"partial,omitempty"` // it had only some of its scenario's faults
 	Round    int64           `json:"round,omitempty"`   // seconds of each round, if it was a night in rounds
-	// Held are the checkers that hold, with spaces between them. Only they show a failure absent.
+	// Held are the checkers that hold in a run that has tested enough, with spaces between them. Only
+	// they show a failure absent.
 	Held     string     `json:"held,omitempty"`
 	Failures []Sighting `json:"failures,omitempty"`
-	// Only of a hunt: the failures that it has repeated and found gone, and the folder of its page.
-	Gone []string `json:"gone,omitempty"`
-	Hunt string   `json:"hunt,omitempty"`
+	// Only of a hunt: the failures that it has repeated and found gone, those of their IDs that no
+	// other failure still has, and the folder of its page.
+	Gone    []failure.Name `json:"gone_names,omitempty"`
+	GoneIDs []string       `json:"gone,omitempty"`
+	Hunt    string         `json:"hunt,omitempty"`
 	// Measures is nil while the run's records have not been read.
 	Measures map[string]float64 `json:"measures"`
+}
+
+// SetGone notes the failures that a hunt has found gone. remaining are all others that it knows,
+// also those that it has not repeated yet.
+func (r *Run) SetGone(gone, remaining []failure.Name) {
+	for _, name := range gone {
+		if slices.Contains(remaining, name) { // as in another version of a request
+			continue
+		}
+		r.Gone = append(r.Gone, name)
+		if !slices.ContainsFunc(remaining, func(other failure.Name) bool { return other.ID == name.ID }) {
+			r.GoneIDs = append(r.GoneIDs, name.ID)
+		}
+	}
 }
 
 // Build tells which build of its server a run tested.
@@ -59,11 +77,13 @@ func (b Build) String() string {
 	return cmp.Or(b.Label, strings.TrimSpace(b.Version+" "+b.Checksum))
 }
 
+func (b Build) isKnownToBe(other Build) bool { return b == other && b != Build{} }
+
 const checksumDigits = 12
 
 // Sighting is a failure in one run.
 type Sighting struct {
-	ID         string        `json:"id"`
+	failure.Name
 	Checker    string        `json:"checker"` // of its root
 	Harm       checkers.Harm `json:"harm"`
 	Lost       int64         `json:"lost,omitempty"`
@@ -82,6 +102,18 @@ type Sighting struct {
 // sentenceLength keeps the file small.
 const sentenceLength = 200
 
+// SightingOf is what a line keeps of a finding.
+func SightingOf(f *failure.Finding) Sighting {
+	s := Sighting{
+		Name: f.Name, Checker: f.Checker, Harm: observe.HarmOf(f.Rank), Rank: f.Rank, Lost: f.Damage.Lost, Violations: f.Damage.Violations,
+		Sentence: words.Shorten(f.Sentence, sentenceLength), Also: strings.Join(f.Aliases, " "),
+	}
+	if f.Broad != nil && f.Broad.ID != f.ID {
+		s.Broad = f.Broad.ID
+	}
+	return s
+}
+
 func runOf(f *results.Folder, run *history.Run, rep *checkers.Report) Run {
 	r := Run{
 		Format: format, ID: cmp.Or(run.ID, f.Name()), Folder: f.Name(), Time: f.Began(), Scenario: run.Scenario, Driver: run.Driver,
@@ -97,22 +129,13 @@ func runOf(f *results.Folder, run *history.Run, rep *checkers.Report) Run {
 	} else if run.Attached != nil {
 		r.Build.Version = run.Attached.Software
 	}
-	var held []string
-	for _, v := range narrate.With(rep, checkers.Holds) {
-		held = append(held, v.Checker)
-	}
-	r.Held, r.Partial = strings.Join(held, " "), rep.LeftOut != ""
+	seen := observe.Run(f.Path(), run, rep)
+	r.Held, r.Partial = strings.Join(seen.Judged.Checkers, " "), rep.LeftOut != ""
 	if j, err := night.Read(f.Path()); err == nil { // else it is no night, or measure says what is wrong
 		r.Round, r.Seconds = int64(j.Length.Seconds()), int64(j.Took().Seconds())
 	}
-	for _, x := range rep.Failures() {
-		s := Sighting{ID: x.ID, Checker: x.Root.Checker, Harm: x.Harm, Rank: x.Rank, Lost: x.Lost, Violations: x.Violations}
-		s.Also = strings.Join(x.Aliases(), " ")
-		s.Sentence = words.Shorten(narrate.Deed(x.Worst.Violation), sentenceLength)
-		if x.Broad != nil && x.Broad.ID != x.ID {
-			s.Broad = x.Broad.ID
-		}
-		r.Failures = append(r.Failures, s)
+	for _, found := range seen.Findings {
+		r.Failures = append(r.Failures, SightingOf(&found))
 	}
 	if run.Interrupted != "" || run.HarnessError != "" { // a part of a run would bend the curves
 		r.Measures = map[string]float64{}
@@ -162,23 +185,59 @@ func (r *Run) Subject() string {
 	return name
 }
 
-func (r *Run) sighting(id string) *Sighting {
-	hasName := func(s Sighting) bool { return s.ID == id || slices.Contains(strings.Fields(s.Also), id) }
-	if i := slices.IndexFunc(r.Failures, hasName); i >= 0 {
-		return &r.Failures[i]
+// observe converts a line of any release. It has a finding for each sighting, and also returns the
+// failures that a hunt has found gone. whole is as wholeNames returns it.
+func (r *Run) observe(whole map[string]failure.Name) (seen failure.Observation, gone []failure.Name) {
+	complete := func(name failure.Name) failure.Name {
+		if r.Format == firstFormat {
+			return cmp.Or(whole[name.ID], name)
+		}
+		return name
 	}
-	return nil
+	if r.Format != firstFormat || r.testedEnough() {
+		seen.Judged.Checkers = strings.Fields(r.Held)
+	}
+	seen.Findings = make([]failure.Finding, len(r.Failures))
+	for i, s := range r.Failures {
+		found := &seen.Findings[i]
+		found.Name, found.Aliases = complete(s.Name), strings.Fields(s.Also)
+		found.Checker, found.Rank = s.Checker, observe.StoredRank(s.Rank, s.Harm)
+		if s.Broad != "" {
+			found.Broad = &failure.Finding{Name: failure.Name{ID: s.Broad}}
+		}
+	}
+	gone = slices.Clone(r.Gone)
+	for _, id := range r.GoneIDs {
+		gone = append(gone, complete(failure.Name{ID: id}))
+	}
+	return seen, gone
 }
 
-// mayHide reports whether the run may have counted a failure to a broader one.
-func (r *Run) mayHide(s *Sighting) bool {
-	return s.Broad != "" && r.sighting(s.Broad) != nil && !slices.Contains(strings.Fields(r.Held), s.Checker)
+// wholeNames has the first whole name that the runs give each ID. Lines of the first format get
+// that name, so that an old failure does not become new with a new release of Soak.
+func wholeNames(runs []*Run) map[string]failure.Name {
+	whole := map[string]failure.Name{}
+	for _, r := range runs {
+		if r.Format == firstFormat {
+			continue
+		}
+		for _, s := range r.Failures {
+			whole[s.ID] = cmp.Or(whole[s.ID], s.Name)
+		}
+	}
+	return whole
 }
 
-// clears reports whether the run could have shown what this checker found in another, and did not.
-func (r *Run) clears(checker string, failed *Run) bool {
-	held := func(checker string) bool { return strings.Contains(" "+r.Held+" ", " "+checker+" ") }
-	complete := r.Verdict == "holds" || r.Verdict == "violated" && (held(checkers.Coverage) || held(checkers.AppCoverage))
-	// An hour of an eight-hour scenario is as good as another hour, and a minute is not.
-	return complete && held(checker) && (!r.Partial && r.Round == 0 || 5*r.Seconds >= 4*failed.Seconds)
+// testedEnough is for a line of the first format.
+func (r *Run) testedEnough() bool {
+	held := strings.Fields(r.Held)
+	hasCoverage := slices.Contains(held, checkers.Coverage) || slices.Contains(held, checkers.AppCoverage)
+	return r.Verdict == "holds" || (r.Verdict == "violated" && hasCoverage)
+}
+
+// isTooShortFor reports whether a part of a scenario was much shorter than a failed run. An hour of
+// an eight-hour scenario is as good as another hour, and a minute is not.
+func (r *Run) isTooShortFor(failed *Run) bool {
+	isPart := r.Partial || r.Round > 0
+	return isPart && 5*r.Seconds < 4*failed.Seconds
 }

@@ -46,23 +46,15 @@ type Series struct {
 const seriesLength = 180
 
 // Series lists all series, the one with the newest run first.
-func (b *Book) Series() []Series {
-	var out []Series
-	at := map[string]int{}
-	for _, r := range slices.Backward(b.Runs) {
-		key := r.series()
-		i, known := at[key]
-		if !known {
-			i, at[key], out = len(out), len(out), append(out, Series{})
-		}
-		if out[i].All++; out[i].All <= seriesLength {
-			out[i].Runs = append(out[i].Runs, r)
-		}
+func (b *Book) Series() (all []Series) {
+	newestFirst := slices.Clone(b.Runs)
+	slices.Reverse(newestFirst)
+	for _, runs := range groupBy(newestFirst, (*Run).series) {
+		drawn, _ := head(runs, seriesLength)
+		slices.Reverse(drawn)
+		all = append(all, Series{Runs: drawn, All: len(runs)})
 	}
-	for _, s := range out {
-		slices.Reverse(s.Runs)
-	}
-	return out
+	return all
 }
 
 // Name is the scenario with its driver and server.

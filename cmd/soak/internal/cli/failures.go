@@ -12,9 +12,12 @@ import (
 	"soak/chaos/owner"
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
+	"soak/history/failure"
 	"soak/results"
 	"soak/results/gate"
 	"soak/results/ledger"
+	"soak/results/observe"
+	"soak/results/track"
 )
 
 // How long commands read older runs for the history's measures.
@@ -127,7 +130,7 @@ func failureRow(f ledger.Failure) []string {
 	if f.Progress() != "" {
 		status += fmt.Sprintf(", %d/%d clean", f.Clean, f.CleanNeeded)
 	}
-	return []string{f.ID, status, f.Rate(), f.First.Day(), f.Last.Day(), good, f.Damage()}
+	return []string{f.Label(), status, f.Rate(), f.First.Day(), f.Last.Day(), good, f.Damage()}
 }
 
 func (e *env) printChanges(book *ledger.Book) {
@@ -143,22 +146,22 @@ func (e *env) printChanges(book *ledger.Book) {
 
 // failureJSON is a line of soak list --failures --json.
 type failureJSON struct {
-	Type        string        `json:"type"`
-	ID          string        `json:"id"`
-	Status      ledger.Status `json:"status"`
-	Harm        checkers.Harm `json:"harm"`
-	Server      string        `json:"server"`
-	Scenarios   []string      `json:"scenarios"`
-	Sentence    string        `json:"sentence"`
-	First       *seenJSON     `json:"first_seen"`
-	Last        *seenJSON     `json:"last_seen"`
-	LastGood    *seenJSON     `json:"last_good"`
-	Shown       int           `json:"shown"`
-	Of          int           `json:"of"`
-	Clean       int           `json:"clean"`
-	CleanNeeded int           `json:"clean_needed"`
-	Lost        int64         `json:"lost"`
-	Violations  int64         `json:"violations"`
+	Type string `json:"type"`
+	failure.Name
+	Status      track.Presence `json:"status"`
+	Harm        checkers.Harm  `json:"harm"`
+	Server      string         `json:"server"`
+	Scenarios   []string       `json:"scenarios"`
+	Sentence    string         `json:"sentence"`
+	First       *seenJSON      `json:"first_seen"`
+	Last        *seenJSON      `json:"last_seen"`
+	LastGood    *seenJSON      `json:"last_good"`
+	Shown       int            `json:"shown"`
+	Of          int            `json:"of"`
+	Clean       int            `json:"clean"`
+	CleanNeeded int            `json:"clean_needed"`
+	Lost        int64          `json:"lost"`
+	Violations  int64          `json:"violations"`
 }
 
 type seenJSON struct {
@@ -180,7 +183,7 @@ func (e *env) failureLine(book *ledger.Book, f *ledger.Failure) failureJSON {
 		return s
 	}
 	return failureJSON{
-		Type: "failure", ID: f.ID, Status: f.Status, Harm: f.Harm, Server: f.Last.Subject(), Scenarios: f.Scenarios, Sentence: f.Sentence,
+		Type: "failure", Name: f.Name, Status: f.Status, Harm: observe.HarmOf(f.Rank), Server: f.Last.Subject(), Scenarios: f.Scenarios, Sentence: f.Sentence,
 		First: seen(f.First), Last: seen(f.Last), LastGood: seen(f.LastGood),
 		Shown: f.Shown, Of: f.Of, Clean: f.Clean, CleanNeeded: f.CleanNeeded, Lost: f.Lost, Violations: f.Violations,
 	}
