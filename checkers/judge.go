@@ -18,11 +18,23 @@ import (
 // temporary folder if the run folder is read-only. The file has no name, and disappears with this
 // call or with the process.
 func Judge(dir string, run *history.Run) (*Report, Pictures, error) {
+	if run.DiskFull {
+		return reportOfFullDisk(run), nil, nil
+	}
 	if night.In(dir) {
 		r, err := judgeNight(dir, run)
 		return r, nil, err
 	}
 	return judgeOn(dir, judge.NewIntake(run, index.NewBuilder(run, storageFor(dir, inMemoryUpTo))))
+}
+
+// reportOfFullDisk judges nothing. Each record ends at another point, and nodes that could not
+// write may have failed, so a healthy server would be accused.
+func reportOfFullDisk(run *history.Run) *Report {
+	unjudged := Verdict{Checker: Coverage, Outcome: Inconclusive, Reason: "a disk of this machine was full, so nothing is judged"}
+	r := &Report{Format: ReportFormat, Run: run.ID, HarnessError: run.HarnessError, Verdicts: []Verdict{unjudged}}
+	r.conclude()
+	return r
 }
 
 func judgeOn(dir string, in judge.Intake) (*Report, Pictures, error) {

@@ -49,6 +49,9 @@ type Run struct {
 	Server           *Server      `json:"server,omitempty"`          // what its nodes run; nil: the reference broker
 	Payloads         []PayloadUse `json:"payloads,omitempty"`        // the kinds in Operation.Tagged
 
+	// DiskFull says that a disk of the machine was full during the run. DiskFullFile stores it.
+	DiskFull bool `json:"-"`
+
 	// Image is that of the nodes; "" without containers, and for the one that Soak builds.
 	Image string `json:"image,omitempty"`
 	// Checksum is the SHA-256 of what the nodes ran: the image, or the program with the files that it

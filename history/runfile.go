@@ -18,6 +18,11 @@ var ErrNotARun = errors.New("run.json does not describe a run")
 // WriteRun writes run.json into dir, whole or not at all: a reader sees the old one or the new one. A Format of 0
 // is written as FormatVersion. A run with Payloads is written as PayloadFormat.
 func WriteRun(dir string, run *Run) error {
+	if run.DiskFull {
+		if err := MarkDiskFull(dir); err != nil {
+			return err
+		}
+	}
 	out := *run
 	if out.Format == 0 {
 		out.Format = FormatVersion
@@ -88,6 +93,7 @@ func ReadRun(dir string) (*Run, error) {
 		return nil, fmt.Errorf("reading %s: %w: %w", filepath.Join(dir, RunFile), ErrNotARun, err)
 	}
 	run.upgradeHistoryCut()
+	run.readDiskFull(dir)
 	if run.Version == "0.4.0" { // it has this only in its scenario; older ones have no use for it
 		run.Contract.SmallQueue = strings.Contains(run.ScenarioYAML, "queued_bytes:")
 	}

@@ -17,7 +17,7 @@ import (
 
 // Probe starts the nodes of a run without load, faults or a run folder, probes them in full, and
 // removes them. Their logs go to dir/logs. Of s, it fills in what says where the nodes are. The
-// report is nil if they did not start, or advertise an address that is not theirs.
+// report is nil if they did not start, advertise an address that is not theirs, or had a full disk.
 func Probe(ctx context.Context, o Options, dir string, s probe.Server) (report *probe.Report, err error) {
 	id := results.NewID()
 	lock, err := owner.Acquire(id)
@@ -48,6 +48,9 @@ func Probe(ctx context.Context, o Options, dir string, s probe.Server) (report *
 		}
 	}
 	report, err = probe.Full(ctx, s)
+	if full := o.checkRoom(dir); full != nil {
+		return nil, full
+	}
 	if refusal := foreignAddress(ctx); refusal != nil {
 		return nil, secret.Error(refusal, secrets.HideKnown)
 	}

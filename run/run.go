@@ -182,6 +182,29 @@ func (r *Run) Do(ctx context.Context, h Hooks) error {
 	if r.home != "" {
 		return secret.Error(r.drive(ctx, h), r.secrets.HideKnown)
 	}
+	watched, stopWatching := r.o.watchRoom(ctx, r.Folder.Path())
+	err := r.loadAndSearch(watched, h)
+	full := stopWatching()
+	if full != nil { // it explains any other error, such as a node that did not start
+		if err != nil {
+			h.Logf("%v", err)
+		}
+		err = full
+	}
+	if full != nil || results.DiskFull(err) {
+		r.dropFindings()
+	}
+	if err != nil {
+		r.Desc.HarnessError, r.Desc.HistoryCut = OneLine(err), errors.Is(err, history.ErrHistoryCut)
+	}
+	if err := history.WriteRun(r.Folder.Path(), r.Desc); err != nil { // for the case that nobody comes to judge
+		h.Logf("%v", err)
+	}
+	return err
+}
+
+// loadAndSearch does the run's load, closes its records, and then does its search.
+func (r *Run) loadAndSearch(ctx context.Context, h Hooks) error {
 	status := &searchStatus{report: h.Status, follows: r.Desc.Search != nil}
 	if h.Status = status.ofLoad; status.follows && r.o.Driver != Simulated {
 		status.after = r.o.Plan.Search.Expected()
@@ -201,12 +224,6 @@ func (r *Run) Do(ctx context.Context, h Hooks) error {
 	}
 	if r.Desc.Search != nil {
 		err = errors.Join(err, r.search(ctx, h, status, err))
-	}
-	if err != nil {
-		r.Desc.HarnessError, r.Desc.HistoryCut = OneLine(err), errors.Is(err, history.ErrHistoryCut)
-	}
-	if err := history.WriteRun(r.Folder.Path(), r.Desc); err != nil { // for the case that nobody comes to judge
-		h.Logf("%v", err)
 	}
 	return err
 }

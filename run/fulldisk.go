@@ -1,0 +1,80 @@
+package run
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"sync"
+	"syscall"
+	"time"
+
+	"soak/history"
+)
+
+const (
+	// leastRoom is how many bytes must stay free. A disk with fewer counts as full, because writes
+	// may have failed on it between two checks.
+	leastRoom = 1 << 20
+	// roomCheckEvery is short, because another run may free space soon after the disk was full.
+	roomCheckEvery = 100 * time.Millisecond
+)
+
+// isFull reports whether the disk of a folder lacks bytes or inodes. Some file systems count
+// neither, and are never full. Tests replace it.
+var isFull = func(dir string) bool {
+	var disk syscall.Statfs_t
+	if syscall.Statfs(dir, &disk) != nil {
+		return false
+	}
+	lacksBytes := disk.Blocks > 0 && disk.Bavail*uint64(disk.Bsize) < leastRoom
+	lacksInodes := disk.Files > 0 && disk.Ffree == 0
+	return lacksBytes || lacksInodes
+}
+
+// checkRoom fails if a disk is full on which nodes write: that of their logs in dir, or that of
+// their data. A node that cannot write there may crash, and cannot even log why.
+func (o Options) checkRoom(dir string) error {
+	if isFull(dir) {
+		return fmt.Errorf("the disk with %s is full: %w", dir, syscall.ENOSPC)
+	}
+	if o.Driver == "process" && isFull(os.TempDir()) {
+		return fmt.Errorf("the disk with the nodes' data, %s, is full", os.TempDir())
+	}
+	return nil
+}
+
+// watchRoom returns a context that ends when checkRoom fails. It then marks dir at once, in case
+// this process is killed. stop checks a last time, and returns the first failure.
+func (o Options) watchRoom(ctx context.Context, dir string) (_ context.Context, stop func() error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	stopped := make(chan struct{})
+	var full error
+	var watching sync.WaitGroup
+	watching.Go(func() {
+		defer func() { cancel(full) }()
+		for isLast := false; full == nil && !isLast; full = o.checkRoom(dir) {
+			select {
+			case <-stopped:
+				isLast = true
+			case <-time.After(roomCheckEvery):
+			}
+		}
+		if full != nil {
+			_ = history.MarkDiskFull(dir) // WriteRun tries again, and reports an error
+		}
+	})
+	return ctx, func() error {
+		close(stopped)
+		watching.Wait()
+		return full
+	}
+}
+
+// dropFindings takes out of the description all that a full disk may have caused.
+func (r *Run) dropFindings() {
+	r.Desc.DiskFull = true
+	r.Desc.Stopped, r.Desc.Unrecovered = nil, nil
+	if s := r.Desc.Search; s != nil {
+		s.Findings, s.UnconfirmedHangs, s.UnconfirmedData = nil, nil, nil
+	}
+}
