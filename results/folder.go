@@ -103,10 +103,8 @@ func (f *Folder) Name() string { return filepath.Base(f.path) }
 
 // RealName is the folder's own name, also where its path is a link to it, as latest is.
 func (f *Folder) RealName() string {
-	if real, err := filepath.EvalSymlinks(f.path); err == nil {
-		if abs, err := filepath.Abs(real); err == nil {
-			return filepath.Base(abs)
-		}
+	if abs, err := filepath.Abs(RealPath(f.path)); err == nil {
+		return filepath.Base(abs)
 	}
 	return f.Name()
 }

@@ -1,22 +1,37 @@
 package results
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+
+	"soak/history"
+	"soak/internal/runfiles"
 )
+
+// GateFile has the result of a gate, in the gate's folder.
+const GateFile = "gate.json"
 
 // MakeLatest points latest at this folder, as if its run had just begun on this machine.
 func (f *Folder) MakeLatest() error { return PointLatest(filepath.Dir(f.path), f.Name()) }
 
-// PointLatest points latest at a folder beside it, unless the user has taken that name. It makes
-// the link under another name first: a reader finds the old one or the new one, never none. The
-// link is relative, so that the whole tree can be moved.
+// PointLatest points latest at a folder beside it, unless the user has taken that name.
 func PointLatest(parent, name string) error {
+	if err := relinkLatest(parent); err != nil {
+		return err
+	}
 	if LatestIsTaken(parent) {
 		return nil
 	}
+	return linkLatest(parent, name)
+}
+
+// linkLatest makes the link under another name first: a reader finds the old one or the new one,
+// never none. The link is relative, so that the whole tree can be moved.
+func linkLatest(parent, name string) error {
 	tmp := filepath.Join(parent, "."+Latest+"-"+name)
 	if err := os.Symlink(name, tmp); err != nil {
 		return fmt.Errorf("linking %s: %w", Latest, err)
@@ -27,8 +42,58 @@ func PointLatest(parent, name string) error {
 	return nil
 }
 
-// LatestIsTaken reports whether latest is the user's own file, folder or link. Soak's link points
-// at a run or gate beside it, which may have been removed since.
+// relinkLatest turns a copy of the latest run or gate back into a link. A CI artifact follows
+// links, and so makes such copies. If the original is gone, the copy stays under a hidden name.
+func relinkLatest(parent string) error {
+	isCopy, original := copiedLatest(parent)
+	if !isCopy {
+		return nil
+	}
+	aside := filepath.Join(parent, "."+Latest+"-"+NewID())
+	if err := os.Rename(filepath.Join(parent, Latest), aside); err != nil {
+		if isCopy, _ = copiedLatest(parent); !isCopy { // a run beside this one was faster
+			return nil
+		}
+		return fmt.Errorf("replacing the copy of the latest run by a link: %w", err)
+	}
+	if original == "" {
+		return nil
+	}
+	return errors.Join(linkLatest(parent, original), os.RemoveAll(aside))
+}
+
+// copiedLatest reports whether latest is itself a folder with a run or a gate. original names the
+// folder beside it that has the same one; it is "" if there is none.
+func copiedLatest(parent string) (isCopy bool, original string) {
+	if info, err := os.Lstat(filepath.Join(parent, Latest)); err != nil || !info.IsDir() {
+		return false, ""
+	}
+	copied := descriptionIn(filepath.Join(parent, Latest))
+	if copied == nil {
+		return false, ""
+	}
+	names, _ := runNames(parent) // a folder that cannot be read has no original
+	i := slices.IndexFunc(names, func(name string) bool {
+		return bytes.Equal(copied, descriptionIn(filepath.Join(parent, name)))
+	})
+	if i < 0 {
+		return true, ""
+	}
+	return true, names[i]
+}
+
+// descriptionIn reads the file that describes a folder's run or gate. It is nil if there is none.
+func descriptionIn(dir string) []byte {
+	for _, name := range []string{history.RunFile, GateFile} {
+		if text, err := runfiles.Read(filepath.Join(dir, name)); err == nil {
+			return text
+		}
+	}
+	return nil
+}
+
+// LatestIsTaken reports whether latest is anything but Soak's link. That link points at a run or
+// gate beside it, which may have been removed since.
 func LatestIsTaken(parent string) bool {
 	link := filepath.Join(parent, Latest)
 	target, err := os.Readlink(link)
@@ -41,4 +106,38 @@ func LatestIsTaken(parent string) bool {
 	path := filepath.Join(parent, target)
 	_, notRun := openPath(path) // an imported run can have any name
 	return timeOf(target).IsZero() && notRun != nil && exists(path)
+}
+
+// LatestIn returns the folder of the run or gate that the word latest means under parent, or "".
+// That is the target of Soak's link. A copy may lack the link, and then it is the newest folder.
+func LatestIn(parent string) string {
+	if target, err := os.Readlink(filepath.Join(parent, Latest)); err == nil && !LatestIsTaken(parent) {
+		return filepath.Join(parent, filepath.Base(target))
+	}
+	isCopy, original := copiedLatest(parent)
+	names, _ := runNames(parent) // a folder that cannot be read has no runs
+	switch {
+	case len(names) == 0 && isCopy:
+		return filepath.Join(parent, Latest)
+	case len(names) == 0:
+		return ""
+	case original != "" && !timeOf(original).Before(timeOf(names[0])): // names have only seconds
+		return filepath.Join(parent, original)
+	}
+	return filepath.Join(parent, names[0])
+}
+
+// RealPath follows the links in the path of a run or gate. From a copy of latest, it goes on to
+// the original.
+func RealPath(path string) string {
+	if real, err := filepath.EvalSymlinks(path); err == nil {
+		path = real
+	}
+	if filepath.Base(path) != Latest {
+		return path
+	}
+	if _, original := copiedLatest(filepath.Dir(path)); original != "" {
+		return filepath.Join(filepath.Dir(path), original)
+	}
+	return path
 }

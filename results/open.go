@@ -13,6 +13,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/runfiles"
 	"soak/internal/shell"
 )
 
@@ -60,28 +61,17 @@ func Open(parent, ref string) (*Folder, error) {
 }
 
 func openLatest(parent string) (*Folder, error) {
-	if LatestIsTaken(parent) {
-		names, _ := runNames(parent) // without any, the link is all there is
-		if len(names) > 0 {
-			return openPath(filepath.Join(parent, names[0]))
-		}
+	path := LatestIn(parent)
+	if path != "" && !exists(path) {
+		return nil, &Problem{Msg: fmt.Sprintf("%s points at %s, which is gone", filepath.Join(parent, Latest), path), Hint: "soak list shows the runs that there are"}
 	}
-	link := filepath.Join(parent, Latest)
-	to, err := os.Readlink(link)
-	if errors.Is(err, fs.ErrNotExist) {
+	// An import that has not made the link was refused, or is a baseline.
+	onlyImported := !exists(filepath.Join(parent, Latest)) && runfiles.Imported(path)
+	if path == "" || onlyImported {
 		return nil, &Problem{Msg: fmt.Sprintf("there is no latest run under %s", parent),
 			Hint: "soak run makes one; --out DIR names another place"}
 	}
-	if err != nil {
-		return nil, &Problem{Msg: "reading the link " + link, Err: err, Hint: "name the run's folder instead"}
-	}
-	if !filepath.IsAbs(to) {
-		to = filepath.Join(parent, to)
-	}
-	if _, err := os.Stat(to); err != nil {
-		return nil, &Problem{Msg: fmt.Sprintf("%s points at %s, which is gone", link, to), Hint: "soak list shows the runs that there are"}
-	}
-	return openPath(to)
+	return openPath(path)
 }
 
 // openPath takes a folder with at least one file of a run: a runner killed early leaves few.

@@ -125,6 +125,9 @@ func Remove(f *Folder) error {
 
 // remove takes a run folder away: first its name, then what it holds.
 func remove(f *Folder) error {
+	if err := relinkLatest(filepath.Dir(f.path)); err != nil { // or a copy would outlive the run
+		return err
+	}
 	gone := filepath.Join(filepath.Dir(f.path), pruning+f.Name())
 	err := os.Rename(f.path, gone)
 	if err == nil {

@@ -17,10 +17,7 @@ func OpenSet(parent, ref string) ([]*Folder, error) {
 			return nil, err
 		}
 		for _, f := range found {
-			path, err := filepath.EvalSymlinks(f.path) // latest is a link
-			if err != nil {
-				path = f.path
-			}
+			path := RealPath(f.path)
 			if !seen[path] {
 				seen[path] = true
 				out = append(out, f)

@@ -151,6 +151,7 @@ func (c *Case) try(ctx context.Context, p *scenario.Scenario, seed uint64, o Opt
 		spec.FailOn = "" // its first violation may lack the harm or the cause that counts
 	}
 	made := o.Runner.Do(ctx, spec, expected, io.Discard)
+	_ = os.Remove(c.file(again.Tries, results.Latest)) // it would dangle once the try is moved
 	t = Try{Outcome: Undecided, Seed: seed, Took: made.Took}
 	folder := made.Folder
 	switch {

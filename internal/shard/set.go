@@ -82,7 +82,7 @@ func (s *Set) search(dir string, depth int) error {
 	}
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
-		if err == nil && e.IsDir() {
+		if err == nil && e.IsDir() && e.Name() != "latest" { // a download makes a copy of that link
 			err = s.search(filepath.Join(dir, e.Name()), depth-1)
 		}
 	}

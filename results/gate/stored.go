@@ -1,12 +1,14 @@
 package gate
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"soak/internal/runfiles"
 	"soak/results"
@@ -28,6 +30,9 @@ func Open(parent, ref string) (*Stored, error) {
 		ref = filepath.Dir(ref)
 	}
 	for _, dir := range []string{ref, filepath.Join(parent, ref)} {
+		if filepath.Base(dir) == results.Latest && filepath.Base(filepath.Dir(dir)) == foldersDir {
+			dir = cmp.Or(results.LatestIn(filepath.Dir(dir)), dir)
+		}
 		text, err := runfiles.Read(filepath.Join(dir, ResultFile))
 		if damage, is := errors.AsType[*results.Problem](err); is && ref != "" {
 			return nil, damage
@@ -35,10 +40,7 @@ func Open(parent, ref string) (*Stored, error) {
 		if err != nil || ref == "" {
 			continue
 		}
-		s := &Stored{Result: new(Result), Dir: dir}
-		if real, err := filepath.EvalSymlinks(dir); err == nil {
-			s.Dir = real
-		}
+		s := &Stored{Result: new(Result), Dir: results.RealPath(dir)}
 		if err := json.Unmarshal(text, s.Result); err != nil {
 			return nil, &results.Problem{Msg: "reading " + filepath.Join(dir, ResultFile), Err: err, Hint: "restore the file, or name the gate's runs instead"}
 		}
@@ -151,11 +153,25 @@ func (r *Repetition) among(jobs []Job) int {
 
 // LastPassed is the newest gate under parent that passed as a whole; nil if none did.
 func LastPassed(parent string) *Stored {
-	all, _ := os.ReadDir(filepath.Join(parent, foldersDir)) // without the folder there is no gate
-	for _, dir := range slices.Backward(all) {
-		if s, err := Open(parent, filepath.Join(parent, foldersDir, dir.Name())); err == nil && dir.IsDir() && s.Exit == exitHolds && s.Part == "" {
+	for _, s := range slices.Backward(storedIn(filepath.Join(parent, foldersDir))) {
+		if s.Exit == exitHolds && s.Part == "" {
 			return s
 		}
 	}
 	return nil
+}
+
+// storedIn reads the gates in the folder of gates, the oldest first. It skips a damaged one, and
+// latest, which may be a copy of another.
+func storedIn(gates string) (all []*Stored) {
+	entries, _ := os.ReadDir(gates) // without the folder there is no gate
+	for _, entry := range entries {
+		if !entry.IsDir() || entry.Name() == results.Latest || strings.HasPrefix(entry.Name(), ".") {
+			continue
+		}
+		if s, err := Open(gates, filepath.Join(gates, entry.Name())); err == nil {
+			all = append(all, s)
+		}
+	}
+	return all
 }

@@ -2,7 +2,6 @@ package gate
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -94,12 +93,7 @@ func (c Crossing) Crossed() []ThresholdUse {
 
 // Crossings reads those of all gates under parent, the oldest first. It skips a damaged gate.
 func Crossings(parent string) (all []Crossing) {
-	dirs, _ := os.ReadDir(filepath.Join(parent, foldersDir)) // without the folder there is no gate
-	for _, dir := range dirs {
-		stored, err := Open(parent, filepath.Join(parent, foldersDir, dir.Name()))
-		if err != nil || !dir.IsDir() {
-			continue
-		}
+	for _, stored := range storedIn(filepath.Join(parent, foldersDir)) {
 		for _, x := range stored.rows() {
 			c := Crossing{stored.Name, x.Attempt}
 			if x.Attempt != nil && len(c.Crossed()) > 0 {

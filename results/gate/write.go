@@ -15,7 +15,7 @@ import (
 
 // Names in a gate's folder.
 const (
-	ResultFile = "gate.json"
+	ResultFile = results.GateFile
 	PageFile   = "index.html"
 	foldersDir = "gates" // under the parent of run folders
 )
