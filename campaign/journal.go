@@ -5,6 +5,9 @@ import "soak/campaign/internal/journal"
 // JournalFile is the name of a campaign's journal in its folder.
 const JournalFile = journal.File
 
+// UnderWay reports whether a campaign or hunt is running in a folder.
+func UnderWay(dir string) bool { return journal.InUse(dir) }
+
 // Header is the first line of a journal: what its seeds were run with. Only a campaign with the
 // same header may continue it.
 type Header struct {

@@ -40,7 +40,7 @@ jobs:
           path: results
           key: soak-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: soak-
-      - name: Remove the last verdict # a hunt that cannot start writes none
+      - name: Remove the last verdict # a hunt that is killed while it starts writes none
         run: rm -f results/hunt-*/summary.md results/hunt-*/junit.xml
       - name: Hunt for an hour
         # exec: a cancelled job sends its signals to this process alone.

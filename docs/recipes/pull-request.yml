@@ -43,7 +43,7 @@ jobs:
           path: results
           key: pr-soak-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: pr-soak- # the nightly workflow restores any key that begins with soak-
-      - name: Remove the last verdict # a hunt that cannot start writes none
+      - name: Remove the last verdict # a hunt that is killed while it starts writes none
         run: rm -f results/hunt-*/summary.md results/hunt-*/junit.xml
       - name: Hunt, unless the server is unchanged
         run: |

@@ -57,3 +57,13 @@ func (f *lockedFile) Close() error {
 	_ = syscall.Flock(int(f.Fd()), syscall.LOCK_UN) // fails only where there was no lock
 	return f.File.Close()
 }
+
+// InUse reports whether a campaign or hunt has the journal in dir open.
+func InUse(dir string) bool {
+	f, err := os.Open(filepath.Join(dir, File))
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	return errors.Is(syscall.Flock(int(f.Fd()), syscall.LOCK_SH|syscall.LOCK_NB), syscall.EWOULDBLOCK)
+}

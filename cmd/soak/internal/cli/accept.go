@@ -2,8 +2,6 @@ package cli
 
 import (
 	"cmp"
-	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -66,18 +64,12 @@ func (e *env) completeAcceptance(o *accept.Options, fs *pflag.FlagSet, now time.
 	return nil
 }
 
-// newestHunt is the folder below parent whose result was written last; "" if there is none.
-func newestHunt(parent string) (dir string) {
-	var newest time.Time
-	entries, _ := os.ReadDir(cmp.Or(parent, ".")) // a missing folder has no hunt
-	for _, entry := range entries {
-		folder := filepath.Join(parent, entry.Name())
-		info, err := os.Stat(filepath.Join(folder, huntreport.File))
-		if err == nil && info.ModTime().After(newest) {
-			dir, newest = folder, info.ModTime()
-		}
+// newestHunt is the folder below parent whose hunt has ended last; "" if there is none.
+func newestHunt(parent string) string {
+	if hunts := huntreport.List(parent); len(hunts) > 0 {
+		return hunts[0].Dir
 	}
-	return dir
+	return ""
 }
 
 func (e *env) acceptFailures(dir string, o accept.Options) error {

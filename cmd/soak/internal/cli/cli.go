@@ -11,6 +11,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -121,7 +122,13 @@ func Main(args []string, stdout, stderr io.Writer, getenv func(string) string) i
 	root := e.commands()
 	e.words = commandFirst(root, args[min(1, len(args)):])
 	root.SetArgs(e.words)
-	err := root.Execute()
+	called := time.Now()
+	command, err := root.ExecuteC()
+	if err != nil {
+		defer e.withdrawVerdicts(command.CommandPath(), called, err)
+	} else if e.stop != nil && e.stop.asked() {
+		defer e.withdrawVerdicts(command.CommandPath(), called, errors.New("it was interrupted"))
+	}
 	if err == nil {
 		err = e.broken
 	}

@@ -22,8 +22,8 @@ import (
 
 func explainCommand(e *env) *cobra.Command {
 	failure, markdown := "", false
-	c := e.command("explain RUN|GATE [FLAGS]", "show a run's worst failure step by step",
-		"Tell the worst failure of a stored run or gate step by step, with what the nodes logged. For a run without one, list what is missing, "+
+	c := e.command("explain RUN|GATE|HUNT [FLAGS]", "show a run's worst failure step by step",
+		"Tell the worst failure of a stored run, gate or hunt step by step, with what the nodes logged. For a run without one, list what is missing, "+
 			"the faults, and what each checker saw. No file changes. The exit code is 0 for any verdict, but --markdown needs a failure.",
 		1, 1, func(fs *pflag.FlagSet) (int, error) {
 			if g, err := gate.Open(e.out, fs.Arg(0)); !errors.Is(err, gate.ErrNoGate) {
@@ -31,6 +31,13 @@ func explainCommand(e *env) *cobra.Command {
 					return 0, err
 				}
 				return exitHolds, e.explainGate(g, failure, markdown)
+			}
+			hunt, err := e.openHunt(fs.Arg(0))
+			if err != nil {
+				return 0, err
+			}
+			if hunt != nil {
+				return exitHolds, e.explainHunt(hunt, failure, markdown)
 			}
 			f, err := results.Open(e.out, fs.Arg(0))
 			if err != nil {

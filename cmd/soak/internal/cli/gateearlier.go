@@ -26,6 +26,7 @@ func (f *baselineFlags) load(e *env) (*gate.Baseline, error) {
 	if f.baseline == "" {
 		return nil, nil
 	}
+	f.baseline = gate.LastBegun(e.out, f.baseline)
 	sets, isGate, err := loadSets(e.out, f.baseline)
 	if err != nil {
 		return nil, err
@@ -61,7 +62,7 @@ func (f *earlierGate) apply(e *env, plan *gate.Plan) (err error) {
 	if f.failed == "" {
 		return nil
 	}
-	earlier, err := gate.Open(e.out, f.failed)
+	earlier, err := gate.Open(e.out, gate.LastBegun(e.out, f.failed))
 	if errors.Is(err, gate.ErrNoGate) {
 		return usage("--failed "+f.failed+" is no gate's folder", "name one below "+e.out+"/gates, or gates/latest")
 	}

@@ -101,11 +101,7 @@ func (f *huntFlags) check(fs *pflag.FlagSet) (err error) {
 	if length := f.options.Time; length < shortestHunt || length > longestHunt {
 		return usage("--time "+length.String()+": want between 10 s and 90 days", "leave it out for ten minutes")
 	}
-	usual := profiles.BlackBox
-	if f.Config != "" || f.Image != "" {
-		usual = kafkarelease.Profile
-	}
-	f.Profile, f.Program = cmp.Or(impliedProfile(f.Profile, f.Release), usual), self()
+	f.Profile, f.Program = huntedProfile(f.Profile, f.Release, f.Config, f.Image), self()
 	if f.options.Shard, err = shardOf(fs, &f.on); err != nil {
 		return err
 	}
@@ -120,6 +116,15 @@ func (f *huntFlags) check(fs *pflag.FlagSet) (err error) {
 	return f.Check()
 }
 
+// huntedProfile is the profile that a hunt with these flags tests.
+func huntedProfile(profile, release, config, image string) string {
+	usual := profiles.BlackBox
+	if config != "" || image != "" {
+		usual = kafkarelease.Profile
+	}
+	return cmp.Or(impliedProfile(profile, release), usual)
+}
+
 func (e *env) hunt(f *huntFlags) (int, error) {
 	e.stoppable("stopping: the clusters are removed, and the next hunt goes on from here (a second signal stops at once)")
 	if f.on.dryRun {
@@ -130,7 +135,7 @@ func (e *env) hunt(f *huntFlags) (int, error) {
 		return 0, err
 	}
 	o := f.options
-	o.Dir = filepath.Join(e.out, "hunt-"+filepath.Base(profile.Name))
+	o.Dir = huntFolder(e.out, profile.Name)
 	o.Software, o.Label, o.Program = hunt.Software(profile), f.Label, e.program()
 	if o.Coverage, err = e.beginCoverage(profile, o.Dir); err != nil {
 		return 0, err

@@ -14,6 +14,7 @@ import (
 	"soak/cmd/soak/internal/show"
 	"soak/results"
 	"soak/results/compare"
+	"soak/results/huntreport"
 )
 
 // stripWidth is how many runs a strip shows.
@@ -65,6 +66,14 @@ func (e *env) listRuns(f *listFlags) error {
 	all, err := results.List(e.out)
 	if err != nil {
 		return err
+	}
+	if hunts := huntreport.List(e.out); len(hunts) > 0 && *f == (listFlags{}) {
+		if err := e.listHunts(hunts); err != nil || len(all) == 0 {
+			return err
+		}
+		if !e.json {
+			e.print("\n")
+		}
 	}
 	runs := f.filter.Take(all)
 	strips := results.Strips(runs)

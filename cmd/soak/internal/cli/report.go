@@ -14,6 +14,13 @@ func reportCommand(e *env) *cobra.Command {
 		"Write report.html into each run's folder: one file that any browser opens. For a run that is incomplete, damaged or not judged, the report "+
 			"says what is missing and shows the rest. Nothing is judged (soak check does that): the exit code says only whether reports were written.",
 		1, -1, func(fs *pflag.FlagSet) (int, error) {
+			hunt, err := e.openHunt(fs.Arg(0))
+			if err != nil {
+				return 0, err
+			}
+			if hunt != nil && fs.NArg() == 1 { // it has written its page itself
+				return exitHolds, e.print("%s\n", filepath.Join(hunt.Dir, results.ReportFile))
+			}
 			folders, err := e.open(fs.Args())
 			if err != nil {
 				return 0, err

@@ -66,14 +66,23 @@ func (f *caseFlags) words() (words []string) {
 	return append(words, changed.Hidden().Flags()...)
 }
 
-// openOrImport finds a run. It imports an archive, unless that has been done. Of a gate it takes
-// the worst run.
+// openOrImport finds a run. It imports an archive, unless that has been done. Of a gate or a
+// hunt it takes the worst run.
 func (e *env) openOrImport(ref string, flags *caseFlags) (*results.Folder, error) {
 	if !isFile(ref) {
 		if g, err := gate.Open(e.out, ref); err == nil && g.Worst() != "" {
 			return g.Run(g.Worst())
 		}
-		return results.Open(e.out, ref)
+		hunt, err := e.openHunt(ref)
+		if err != nil {
+			return nil, err
+		}
+		if hunt == nil {
+			return results.Open(e.out, ref)
+		}
+		var folder *results.Folder
+		folder, flags.failure, err = huntedRun(hunt, flags.failure)
+		return folder, err
 	}
 	if strings.HasSuffix(ref, ".yaml") || strings.HasSuffix(ref, ".json") {
 		return nil, usage(ref+" is a file, not a run", "name the run's folder; soak run makes a run of a scenario")

@@ -1,0 +1,122 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"soak/cmd/soak/internal/show"
+	"soak/results"
+	"soak/results/huntreport"
+)
+
+// This file has what explain, list, report and reproduce do with the folder of a hunt.
+
+const huntPrefix = "hunt-"
+
+func huntFolder(out, profile string) string {
+	return filepath.Join(out, huntPrefix+filepath.Base(profile))
+}
+
+// openHunt reads the hunt that ref names, or returns nil if it names none. The word latest means
+// the newest hunt, unless a run has begun since.
+func (e *env) openHunt(ref string) (*huntreport.Stored, error) {
+	if ref == results.Latest {
+		return e.latestHunt(), nil
+	}
+	ref = strings.TrimSuffix(ref, huntreport.File)
+	for _, dir := range []string{ref, filepath.Join(e.out, ref)} {
+		if isFile(filepath.Join(dir, huntreport.File)) {
+			return huntreport.Read(filepath.Clean(dir))
+		}
+	}
+	return nil, nil
+}
+
+func (e *env) latestHunt() *huntreport.Stored {
+	hunts := huntreport.List(e.out)
+	if len(hunts) == 0 {
+		return nil
+	}
+	ended := hunts[0].Ended().Truncate(time.Second) // as the time in a run's name is
+	if run, err := results.Open(e.out, results.Latest); err == nil && !run.Began().Before(ended) {
+		return nil
+	}
+	return hunts[0]
+}
+
+// huntedRun opens the run of the named failure of a hunt, or else of the worst one that has a run.
+// It also returns the failure's name in that run, or "" if the run has it under another.
+func huntedRun(h *huntreport.Stored, which string) (*results.Folder, string, error) {
+	rows := h.Failures
+	if which != "" {
+		var ids []string
+		for _, row := range rows {
+			ids = append(ids, row.ID)
+		}
+		i, err := failureIndex("hunt", ids, which)
+		if err != nil {
+			return nil, "", err
+		}
+		rows = rows[i : i+1]
+	}
+	name, id := huntreport.FirstRun(rows)
+	if name == "" {
+		return nil, "", &results.Problem{
+			Msg:  fmt.Sprintf("the hunt in %s has kept no run with %s", h.Dir, cmp.Or(which, "a failure")),
+			Hint: filepath.Join(h.Dir, results.ReportFile) + " has the command that repeats each failure",
+		}
+	}
+	folder, err := h.Run(name)
+	if err != nil || !hasFailure(folder, id) {
+		return folder, "", err
+	}
+	return folder, id, nil
+}
+
+func hasFailure(f *results.Folder, id string) bool {
+	report, err := f.Report()
+	if err == nil {
+		_, err = chooseFailure(report, id)
+	}
+	return err == nil
+}
+
+// explainHunt sums a hunt up, and explains the run that matters most, if the folder still has it.
+func (e *env) explainHunt(h *huntreport.Stored, which string, markdown bool) error {
+	folder, failure, noRun := huntedRun(h, which)
+	if noRun != nil && (markdown || which != "") {
+		return noRun
+	}
+	if markdown {
+		return e.bugReport(folder, failure)
+	}
+	lines := show.Hunt(e.style(), h.Result, filepath.Join(h.Dir, results.ReportFile))
+	if err := e.print("%s\n", strings.Join(lines, "\n")); err != nil || len(h.Failures) == 0 {
+		return err
+	}
+	if noRun != nil {
+		e.note("%v", noRun)
+		return nil
+	}
+	e.print("\n%s\n", e.heading("The run "+folder.Path()))
+	return e.explainRun(folder, failure)
+}
+
+// listHunts prints the last hunt of each folder.
+func (e *env) listHunts(hunts []*huntreport.Stored) error {
+	rows := [][]string{{"HUNT ON", "TIME (UTC)", "VERDICT", "FOLDER"}}
+	for _, h := range hunts {
+		started := h.Started.UTC()
+		rows = append(rows, []string{h.Server, started.Format(time.DateTime), h.Head(), h.Dir})
+		if e.json {
+			e.printJSON(map[string]any{"type": "hunt", "server": h.Server, "time": started.Format(time.RFC3339), "verdict": h.Verdict, "folder": h.Dir})
+		}
+	}
+	if e.json {
+		return e.broken
+	}
+	return e.table(rows)
+}

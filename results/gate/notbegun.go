@@ -1,0 +1,50 @@
+package gate
+
+import (
+	"encoding/json"
+	"errors"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"soak/history"
+	"soak/results"
+)
+
+// MarkNotBegun points gates/latest at a new folder, which says why a gate did not begin. Otherwise
+// CI would show the verdict of the gate before. It does nothing if there is no such gate, or if
+// one has begun since the command was called.
+func MarkNotBegun(parent string, called time.Time, exit int, why string) error {
+	last, err := Open(parent, filepath.Join(parent, foldersDir, results.Latest))
+	if errors.Is(err, ErrNoGate) || (err == nil && last.Started.After(called)) {
+		return nil
+	}
+	dir, err := MakeFolder(parent, "not-begun", time.Now())
+	if err != nil {
+		return err
+	}
+	sentence := "this gate did not begin: " + why
+	text, err := json.MarshalIndent(&Result{
+		Format: Format, Started: called, Ended: called, Exit: exit, Outcome: NotRun, Sentence: sentence,
+		Missing: sentence, Repetitions: []Repetition{},
+	}, "", "  ")
+	if err == nil {
+		err = history.WriteFileAtomic(filepath.Join(dir, ResultFile), text)
+	}
+	return errors.Join(err, results.WriteNotBegun(dir, PageFile, sentence))
+}
+
+// LastBegun returns ref, unless that names gates/latest and the latest gate did not begin. Then it
+// returns the folder of the newest gate that did, so that a corrected command still finds it.
+func LastBegun(parent, ref string) string {
+	named, err := Open(parent, ref)
+	if err != nil || named.Outcome != NotRun || filepath.Base(ref) != results.Latest {
+		return ref
+	}
+	for _, s := range slices.Backward(storedIn(filepath.Dir(named.Dir))) {
+		if s.Outcome != NotRun {
+			return s.Dir
+		}
+	}
+	return ref
+}

@@ -1,0 +1,105 @@
+package huntreport
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"soak/history"
+	"soak/history/kafkabugs"
+	"soak/internal/runfiles"
+	"soak/internal/shard"
+	"soak/results"
+)
+
+// Stored is the last hunt that has run in a folder.
+type Stored struct {
+	*Result
+	Dir string
+}
+
+// Read reads the hunt in a folder.
+func Read(dir string) (*Stored, error) {
+	s := &Stored{Result: new(Result), Dir: dir}
+	text, err := runfiles.Read(filepath.Join(dir, File))
+	if err == nil {
+		err = json.Unmarshal([]byte(kafkabugs.WithCurrentIDs(string(text))), s.Result)
+	}
+	if err != nil {
+		return nil, &results.Problem{Msg: "reading the hunt in " + dir, Err: err, Hint: "name the folder of a hunt, such as results/hunt-kafka"}
+	}
+	return s, nil
+}
+
+// List returns the readable hunts under parent, the newest first. It goes by their own times,
+// because a copy loses those of the files.
+func List(parent string) (all []*Stored) {
+	entries, _ := os.ReadDir(filepath.Clean(parent)) // a missing folder has no hunt
+	for _, entry := range entries {
+		if s, err := Read(filepath.Join(parent, entry.Name())); err == nil {
+			all = append(all, s)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *Stored) int { return b.Ended().Compare(a.Ended()) })
+	return all
+}
+
+// Ended is when the hunt last wrote its result.
+func (s *Stored) Ended() time.Time {
+	return s.Started.Add(time.Duration(s.Seconds * float64(time.Second)))
+}
+
+// FirstRun names the first run folder that these rows have, and the failure in it. Both are "" if
+// they have none, as the probe makes no folder.
+func FirstRun(rows []Failure) (folder, id string) {
+	for _, row := range rows {
+		for _, f := range row.findings() {
+			if f.Folder != "" {
+				return f.Folder, f.ID
+			}
+		}
+	}
+	return "", ""
+}
+
+// Run opens one of the hunt's run folders by its name.
+func (s *Stored) Run(folder string) (*results.Folder, error) {
+	name := filepath.Base(folder)
+	f, err := results.Open("", filepath.Join(s.Dir, name))
+	if err != nil {
+		return nil, &results.Problem{Msg: fmt.Sprintf("the hunt's run %s is not in %s", name, s.Dir), Hint: "it was removed, or not copied with the hunt"}
+	}
+	return f, nil
+}
+
+// MarkNotBegun replaces the verdict in a hunt's folder by why the next hunt did not begin.
+// hunt.json keeps its failures, for soak accept. A shard's result goes, or a merge would count it.
+func MarkNotBegun(dir, why string) error {
+	sentence := "this hunt did not begin: " + why
+	err := os.Remove(filepath.Join(dir, shard.File))
+	if errors.Is(err, fs.ErrNotExist) {
+		err = nil
+	}
+	return errors.Join(err, results.WriteNotBegun(dir, results.ReportFile, sentence), withdrawVerdict(dir, sentence))
+}
+
+// withdrawVerdict changes two keys of hunt.json, and leaves the others as any release wrote them.
+func withdrawVerdict(dir, sentence string) error {
+	path := filepath.Join(dir, File)
+	text, err := runfiles.Read(path)
+	var keys map[string]json.RawMessage
+	if err != nil || json.Unmarshal(text, &keys) != nil || keys == nil {
+		return nil //nolint:nilerr // a missing or damaged file has no verdict
+	}
+	keys["verdict"], _ = json.Marshal(Inconclusive) // strings cannot fail
+	keys["sentence"], _ = json.Marshal(sentence + "; any failures here are those of the hunt before")
+	if text, err = json.MarshalIndent(keys, "", "  "); err != nil {
+		return err
+	}
+	return history.WriteFileAtomic(path, text)
+}
