@@ -201,9 +201,13 @@ func addUnkept(v *Verdict, parts []*part, kept map[string]int64) (more []*part) 
 // it, and that has the same partition, group, producer or node. Any other is a root.
 func (r *Report) Failures() []Failure {
 	stop, parts := takeStop(r.parts())
+	deadlocks, stop, parts := takeDeadlocks(stop, parts)
 	linkExceptions(parts)
 	slices.SortStableFunc(parts, func(a, b *part) int { return cmp.Or(cmp.Compare(a.Depth, b.Depth), cmp.Compare(a.began(), b.began())) })
 	var out []Failure
+	for _, deadlock := range deadlocks {
+		out = append(out, r.failureOfDeadlock(deadlock))
+	}
 	if stop != nil {
 		out = append(out, r.failureOfStop(stop))
 	}

@@ -13,8 +13,8 @@ const earlyConsequence = int64(5 * time.Second)
 
 func (p *part) isStop() bool { return p.kind == judge.KindStopped && p.checker != Sequences }
 
-// takeStop splits a cluster's stop and its consequences off the other parts. The stop is always a
-// failure of its own: a server with many defects has many kinds that could cause it.
+// takeStop splits a cluster's stop and its consequences off the other parts. Only a deadlock
+// explains a stop: a server with many defects has many other kinds that could cause it.
 func takeStop(parts []*part) (stop, rest []*part) {
 	at := slices.IndexFunc(parts, (*part).isStop)
 	if at < 0 {

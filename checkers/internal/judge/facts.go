@@ -81,6 +81,9 @@ type Facts struct {
 	App *AppFacts `json:"app,omitempty"`
 	// Stop is set if the cluster stopped serving under the load.
 	Stop *StopFacts `json:"stop,omitempty"`
+	// Deadlock is set if a thread dump has shown one. The violation's time is then that of the
+	// node's silence, and Logged has that of the dump.
+	Deadlock *DeadlockFacts `json:"deadlock,omitempty"`
 	// Sequence is set if the run's search found the violation.
 	Sequence *history.SearchFinding `json:"sequence,omitempty"`
 }
@@ -97,6 +100,12 @@ type StopFacts struct {
 	Restart string   `json:"restart"`           // whether one helped
 	Threads []string `json:"threads,omitempty"` // where those of each node were blocked
 	Logged  string   `json:"logged,omitempty"`  // the first new line in the logs; package results reads it
+}
+
+// DeadlockFacts say what a deadlocked node may have held up.
+type DeadlockFacts struct {
+	// Led are its partitions whose ISR was short, as "orders-0".
+	Led []string `json:"led,omitempty"`
 }
 
 // GivenTwice is the symptom of different records that were acknowledged at one offset, if no fault

@@ -32,6 +32,9 @@ func (c *noCrash) judgeLoggedBugs() {
 		facts.Logged, facts.ControllerFault = logged[line.CodePlace], faulted[line.CodePlace]
 		sentence := fmt.Sprintf("n%d logged a programming error, %s: %s", line.Of, line.CodePlace, line.Line)
 		anomaly := judge.Anomaly{Violation: judge.ShownBy(judge.KindLoggedBug, []int32{line.Of}, facts, sentence, e)}
+		if isDeadlock(line) {
+			c.dateDeadlock(&anomaly.Violation)
+		}
 		anomaly = anomaly.Plead(c.lawfulCauses(line, e.Time)...)
 		stands := c.Unexcused(anomaly)
 		if stands && reported[line.CodePlace] {

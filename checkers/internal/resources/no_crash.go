@@ -48,6 +48,8 @@ type noCrash struct {
 
 	// These wait for the faults, which are recorded when they end.
 	hungStops, loggedBugs []*history.Event
+
+	responses map[int32]*responsiveness // of each node (deadlock.go)
 }
 
 type crash struct {
@@ -56,7 +58,9 @@ type crash struct {
 	node           int32
 }
 
-func newNoCrash(b judge.Base) judge.Checker { return &noCrash{Base: b} }
+func newNoCrash(b judge.Base) judge.Checker {
+	return &noCrash{Base: b, responses: map[int32]*responsiveness{}}
+}
 
 func (c *noCrash) Event(e *history.Event) {
 	switch b := e.Body.(type) {
