@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"soak/history/failure"
 	"soak/internal/ctxtime"
 	"soak/protocol/internal/show"
@@ -46,8 +48,9 @@ type Breach struct {
 	// AfterOdd says that an ordinary request has failed on an object that an odd one had changed.
 	AfterOdd bool
 
-	failed     *sentRequest // nil unless the breach is in its response
-	earlierOdd *sentRequest // has changed the object since such a request last succeeded on it
+	failed     *sentRequest   // nil unless the breach is in its response
+	earlierOdd []*sentRequest // have changed the object since such a request last succeeded on it
+	change     *sentRequest   // that is described wrongly; nil if none is known
 }
 
 const retryPause = 100 * time.Millisecond
@@ -77,7 +80,13 @@ func (s *Session) Check(ctx context.Context, patience time.Duration) {
 	}
 }
 
-func (s *Session) end(b Breach) { s.breaches, s.hasEnded = append(s.breaches, b), true }
+func (s *Session) end(b Breach) {
+	if b.Rule == Unfinished {
+		b.change = s.likeliestCause()
+	}
+	b.blame(s.oddChangesBefore(b.change, s.clearedByCheck))
+	s.breaches, s.hasEnded = append(s.breaches, b), true
+}
 
 func (s *Session) checkAll(ctx context.Context) *Breach {
 	var first facts
@@ -97,11 +106,12 @@ func (s *Session) checkAll(ctx context.Context) *Breach {
 				f := s.wrongDescription(key, described[key])
 				f.Title = "brokers disagree after " + wordings[s.Name].change + s.ledger[key].setBy.oddly()
 				f.Received = sentence
-				return &Breach{Rule: Undescribed, Subject: s.Name, Sentence: sentence, Facts: f}
+				return &Breach{Rule: Undescribed, Subject: s.Name, Sentence: sentence, Facts: f, change: s.ledger[key].setBy}
 			}
 		}
 	}
 	s.ledger.narrow(first)
+	maps.Copy(s.clearedByCheck, s.clearedByResponse)
 	return nil
 }
 
@@ -139,6 +149,7 @@ func (s *Session) judge(broker int32, described facts, err error) *Breach {
 	seen := fmt.Sprintf("%s describes %.200s as %s", who, key, quoted(value))
 	if refusal, wasRefused := fact.refusals[value]; wasRefused {
 		breach.Rule, breach.Facts = ChangedByRefusal, refusal.facts()
+		breach.change = refusal
 		breach.Sentence = seen + ", which was refused"
 		breach.Facts.Title = wordings[s.Name].change + refusal.oddly() + " is refused, but takes effect"
 		breach.Facts.Got, breach.Facts.Due = show.Code(refusal.code), show.Code(0)
@@ -146,6 +157,9 @@ func (s *Session) judge(broker int32, described facts, err error) *Breach {
 		return breach
 	}
 	breach.Rule, breach.Facts = Undescribed, s.wrongDescription(key, value)
+	if breach.Facts.Request != kmsg.Produce.Name() { // a wrong timestamp needs nothing odd
+		breach.change = fact.setBy
+	}
 	breach.Sentence = fmt.Sprintf("%s, and by its responses that is %s", seen, quoted(fact.allowed...))
 	return breach
 }

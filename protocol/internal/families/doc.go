@@ -17,5 +17,6 @@
 //
 // Files: table.go (the families), family.go (a row), draw.go and free.go (one request), step.go
 // (sending it), outcome.go (reading its response), session.go (many requests), ledger.go and
-// check.go (the rules). Each other file has some families.
+// check.go (the rules), earlier.go (odd requests that spoil an object). Each other file has some
+// families.
 package families

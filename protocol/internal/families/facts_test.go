@@ -1,6 +1,7 @@
 package families
 
 import (
+	"context"
 	"maps"
 	"math/rand/v2"
 	"slices"
@@ -63,9 +64,76 @@ func TestAPlainRequestIsOddOnlyIfAnOddOneHasSpoiledItsObject(t *testing.T) {
 			time.Sleep(time.Second)
 			s.accuse(new(drawing).sent(&kmsg.DeleteGroupsRequest{Version: 2, Groups: []string{"g"}}), nil, nil)
 			if c.worksAgain {
-				s.lastSuccess[requestOn{kmsg.DeleteGroups.Int16(), "g"}] = time.Now()
+				s.record(nil, accepted, new(drawing).sent(&kmsg.DeleteGroupsRequest{Groups: []string{"g"}}))
 			}
 			if b := s.Breaches()[0]; (b.Facts.Odd != "") != c.isOdd || b.Subject != "DeleteGroups" {
+				t.Errorf("%+v", b)
+			}
+		})
+	}
+}
+
+func TestAPlainJoinThatHangsIsOddOnlyAfterAnOddOne(t *testing.T) {
+	const afterOdd = "an earlier JoinGroup with odd Metadata, odd Reason"
+	for name, c := range map[string]struct {
+		oddCame                  outcome
+		worksBetween, worksLater bool
+		want                     string
+	}{
+		"the odd one hangs":       {unanswered, false, false, afterOdd},
+		"the odd one is accepted": {accepted, false, false, afterOdd},
+		"its member leaves later": {unanswered, false, true, afterOdd},
+		"the odd one is refused":  {refused, false, false, "an earlier JoinGroup with odd Reason"},
+		"a join works in between": {unanswered, true, false, ""},
+	} {
+		inBubble(t, name, func(t *testing.T) {
+			s := open(t, "stray-members", &forgetful{}, 1)
+			join := func(odd ...string) *sentRequest {
+				return (&drawing{oddFields: odd}).sent(&kmsg.JoinGroupRequest{Version: 9, Group: "g"})
+			}
+			s.record(nil, c.oddCame, join("Metadata"))
+			s.record(nil, unanswered, join("Reason"))
+			if c.worksBetween {
+				s.record(nil, accepted, join())
+			}
+			s.accuse(join(), nil, context.DeadlineExceeded)
+			if c.worksLater {
+				s.record(nil, accepted, join())
+			}
+			if got := s.Breaches()[0].Facts.Odd; got != c.want {
+				t.Errorf("odd is %q, want %q", got, c.want)
+			}
+		})
+	}
+}
+
+func TestAWrongDescriptionIsOddOnlyIfItsChangeHasNotWorkedSinceAnOddOne(t *testing.T) {
+	const afterOdd = "an earlier AlterShareGroupOffsets with odd Partition"
+	for name, c := range map[string]struct {
+		oddGroup string
+		between  facts // before a deletion that works; nil if there is none
+		want     string
+	}{
+		"the same group":          {"g", nil, afterOdd},
+		"another group":           {"h", nil, ""},
+		"a deletion of nothing":   {"g", facts{}, afterOdd},
+		"a deletion of an offset": {"g", facts{"offset": "1"}, ""},
+	} {
+		inBubble(t, name, func(t *testing.T) {
+			s := open(t, "share-offsets", &forgetful{}, 1)
+			deleteAndCheck := func(before, after facts) {
+				s.ledger = ledgerOf(before)
+				s.family.describe = func(context.Context, int32) (facts, error) { return after, nil }
+				s.record([]effect{{"offset", absent}}, accepted, new(drawing).sent(&kmsg.DeleteShareGroupOffsetsRequest{GroupID: "g"}))
+				s.Check(t.Context(), patience)
+			}
+			odd := &drawing{oddFields: []string{"Partition"}}
+			s.record([]effect{{"k", "v"}}, unclear, odd.sent(&kmsg.AlterShareGroupOffsetsRequest{GroupID: c.oddGroup}))
+			if c.between != nil {
+				deleteAndCheck(c.between, facts{})
+			}
+			deleteAndCheck(facts{"offset": "1"}, facts{"offset": "1"})
+			if b := s.Breaches()[0]; b.Rule != Undescribed || b.Facts.Odd != c.want {
 				t.Errorf("%+v", b)
 			}
 		})

@@ -56,6 +56,13 @@ func (l ledger) record(effects []effect, came outcome, by *sentRequest) {
 	}
 }
 
+// hasAll reports whether a request has effects, and all of them hold already. Its success then
+// shows nothing.
+func (l ledger) hasAll(effects []effect) bool {
+	isNew := func(e effect) bool { return !slices.Contains(l.entry(e.key).allowed, e.value) }
+	return len(effects) > 0 && !slices.ContainsFunc(effects, isNew)
+}
+
 // allow adds a value that a fact may have taken without a request, as by expiry.
 func (l ledger) allow(key, value string) {
 	l.entry(key).allowed = append(l.entry(key).allowed, value)

@@ -53,10 +53,10 @@ type Session struct {
 	tallies     []search.Tally
 	hasEnded    bool // its ledger is wrong, so nothing further can be judged
 
-	// oddChanges has the last odd request that has changed each object.
-	oddChanges map[string]*sentRequest
-	// lastSuccess has the time at which a kind of request was last accepted for an object.
-	lastSuccess map[requestOn]time.Time
+	// oddChanges has the odd requests that may have changed each object, in their order.
+	oddChanges map[string][]*sentRequest
+	// A response clears them for the failure of a request. A wrong description also needs a check.
+	clearedByResponse, clearedByCheck cleared
 
 	hasChanged   bool
 	firstRefusal error // of an ordinary change
@@ -65,7 +65,8 @@ type Session struct {
 // Open returns a session whose brokers agree on all of its facts.
 func Open(ctx context.Context, o Options) (*Session, error) {
 	s := &Session{Options: o, ledger: ledger{}}
-	s.oddChanges, s.lastSuccess = map[string]*sentRequest{}, map[requestOn]time.Time{}
+	s.oddChanges = map[string][]*sentRequest{}
+	s.clearedByResponse, s.clearedByCheck = cleared{}, cleared{}
 	s.reseed("names")
 	style := pick(s.random, nameStyles)
 	s.names = []string{o.Topic + "-a" + style, o.Topic + "-b" + style}
@@ -124,7 +125,7 @@ func (s *Session) MovesController() bool { return s.family.movesController }
 func (s *Session) Breaches() []Breach {
 	breaches := slices.Clone(s.breaches)
 	for i := range breaches {
-		if b := &breaches[i]; b.failed != nil && b.Oddities == 0 {
+		if b := &breaches[i]; b.failed != nil {
 			s.findHiddenOddity(b)
 		}
 	}

@@ -62,10 +62,10 @@ func (s *Session) step(ctx context.Context, brokers []int32, isDisturbed bool) {
 	if resp != nil {
 		sent.code = request.Code(resp)
 	}
-	if came == accepted {
-		s.lastSuccess[requestOn{x.req.Key(), ObjectOf(x.req)}] = sent.at
-	}
 	if r.effects == nil {
+		if came == accepted {
+			s.noteSuccess(sent)
+		}
 		return
 	}
 	switch {
@@ -80,9 +80,17 @@ func (s *Session) step(ctx context.Context, brokers []int32, isDisturbed bool) {
 }
 
 func (s *Session) record(effects []effect, came outcome, by *sentRequest) {
-	if by != nil && !setsAFactTwice(effects) { // the repeat then does not explain a wrong fact
+	setsEachOnce := len(effects) > 0 && !setsAFactTwice(effects)
+	if by != nil && setsEachOnce { // the repeat then does not explain a wrong fact
 		by = new(*by)
 		by.twice = ""
+	}
+	if by != nil && came == accepted && !s.ledger.hasAll(effects) {
+		s.noteSuccess(by)
+	}
+	if by.oddly() != "" && came != refused {
+		object := ObjectOf(by.req)
+		s.oddChanges[object] = append(s.oddChanges[object], by)
 	}
 	s.ledger.record(effects, came, by)
 	if came == refused || len(effects) == 0 {
@@ -90,9 +98,6 @@ func (s *Session) record(effects []effect, came outcome, by *sentRequest) {
 	}
 	s.hasChanged = s.hasChanged || came == accepted
 	s.lastChanges = append(s.lastChanges[max(0, len(s.lastChanges)+1-longestBurst):], by)
-	if by != nil && len(by.oddValues) > 0 {
-		s.oddChanges[ObjectOf(by.req)] = by
-	}
 }
 
 func setsAFactTwice(effects []effect) bool {
@@ -109,7 +114,7 @@ func (s *Session) accuse(sent *sentRequest, oddFields []string, lost error) {
 	const mostNamed = 3
 	f := sent.facts()
 	b := Breach{Rule: UnknownError, Subject: f.Request, Oddities: len(sent.oddities()), SentAt: sent.at}
-	b.failed, b.earlierOdd = sent, s.oddChanges[f.Object]
+	b.failed, b.earlierOdd = sent, s.oddChangesBefore(sent, s.clearedByResponse)
 	b.Culprit = f.Request + sent.oddly()
 	what := "gets " + kerr.UnknownServerError.Message
 	f.Title = b.Culprit + " " + what
@@ -131,15 +136,8 @@ func (s *Session) accuse(sent *sentRequest, oddFields []string, lost error) {
 	s.breaches = append(s.breaches, b)
 }
 
-// requestOn is a kind of request for one object.
-type requestOn struct {
-	key    int16
-	object string
-}
-
-// findHiddenOddity marks the failure of a plain request that ordinary clients would not meet.
-// Either an odd request has spoiled its object for good, or only a version that they do not send
-// fails.
+// findHiddenOddity marks the failure of a request that ordinary clients would not meet. Either an
+// odd request has spoiled its object, or only a version that they do not send fails.
 func (s *Session) findHiddenOddity(b *Breach) {
 	req := b.failed.req
 	key := kmsg.Key(req.Key())
@@ -148,16 +146,20 @@ func (s *Session) findHiddenOddity(b *Breach) {
 	worksForClients := slices.ContainsFunc(s.tallies, func(t search.Tally) bool {
 		return t.Request == key.Name() && t.Succeeded > 0 && !isUnused(t.Version)
 	})
-	switch odd := b.earlierOdd; {
-	case odd != nil && s.lastSuccess[requestOn{req.Key(), b.Facts.Object}].Before(odd.at):
-		cause := odd.facts()
-		b.Facts.Title += " after " + cause.Request + odd.oddly()
-		b.Facts.Odd = "an earlier " + cause.Request + " with " + cause.Odd
-		b.Oddities, b.AfterOdd = 1, true
-	case isUnused(req.GetVersion()) && worksForClients:
+	isSpoiledForGood := b.Oddities == 0 && s.hasNotWorkedSince(b)
+	if isSpoiledForGood || b.Rule == Unanswered { // a hang may end, as when the odd member leaves
+		b.blame(b.earlierOdd)
+	}
+	if b.Oddities == 0 && isUnused(req.GetVersion()) && worksForClients {
 		b.Facts.Odd = fmt.Sprint("version ", req.GetVersion())
 		b.Oddities = 1
 	}
+}
+
+// hasNotWorkedSince reports whether an earlier odd change has spoiled a failed request for good.
+func (s *Session) hasNotWorkedSince(b *Breach) bool {
+	uncleared := s.oddChangesBefore(b.failed, s.clearedByResponse)
+	return slices.ContainsFunc(b.earlierOdd, func(odd *sentRequest) bool { return slices.Contains(uncleared, odd) })
 }
 
 // Tallies count the drawn requests.

@@ -83,15 +83,20 @@ func hasFewerReplicas(described string, allowed []string) bool {
 	})
 }
 
-// unfinished has the facts of a change that does not end. Any of the latest changes may have
-// caused that, and an odd one is the likeliest.
-func (s *Session) unfinished(outcome, received string) failure.Facts {
-	var cause *sentRequest
+// likeliestCause chooses among the latest changes, any of which may be the one that does not end.
+// It prefers an odd one.
+func (s *Session) likeliestCause() (cause *sentRequest) {
 	for _, change := range s.lastChanges {
 		if change.oddly() != "" || cause.oddly() == "" {
 			cause = change
 		}
 	}
+	return cause
+}
+
+// unfinished has the facts of a change that does not end.
+func (s *Session) unfinished(outcome, received string) failure.Facts {
+	cause := s.likeliestCause()
 	w, f := wordings[s.Name], cause.facts()
 	f.Title = w.change + cause.oddly() + " " + outcome
 	f.Request, f.Object, f.Received = cmp.Or(f.Request, w.describer), cmp.Or(f.Object, s.Topic), received
