@@ -70,6 +70,7 @@ const (
 	ReturnedLeaderUnlocks  Sign = "a lock is broken by a leader that lost the partition within the last minute"
 	StopHangsWithoutDelay  Sign = "a stop hangs, and segments are deleted without a delay"
 	OldFetchBlank          Sign = "OffsetFetch v1 succeeds without any offset"
+	LateInBacklog          Sign = "a recovery is late by no more than a broker's backlog of deleted topics"
 	StepStallsBroker       Sign = "a replica stays out of sync after a `clock-jump` of minutes on its node"
 )
 
@@ -331,10 +332,11 @@ var table = []Bug{
 	},
 	{
 		// The metadata loader waits for the group coordinator's write, which waits for an ISR that only
-		// newer metadata can restore. Its thread dump shows that, and no violation does.
-		ID: "blocking-deletion", from: release{4, 2, 0},
+		// newer metadata can restore. This is the oldest release whose source was read.
+		ID: "blocking-deletion", from: release{4, 0, 0},
 		What: "while the offsets log cannot commit, each deleted topic holds up a broker's metadata for 5 s, so replicas may never rejoin",
-		harm: failure.Stop, seen: "4.2.0", command: "hunt", note: "rarely, and unnamed", safe: "delete no topics during an outage",
+		Sign: LateInBacklog,
+		harm: failure.Stop, seen: "4.2.0", command: "hunt", note: rare, safe: "delete no topics during an outage",
 	},
 	{
 		// The checkpoint of high watermarks knows partitions by name, and is written every 5 s.

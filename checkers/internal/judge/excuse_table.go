@@ -233,7 +233,7 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseDeletion, Means: "while a replica is away, each deleted topic can keep a Kafka broker from applying metadata for 10 s",
 			Place: "that node", Until: "it has cleaned up",
-			Refuted:   "no topic was deleted during the fault, or it is later still. ISRs may be late only if one replica of `__consumer_offsets` was left in sync",
+			Refuted:   "no topic was deleted during the fault, or it is later still. ISRs may be late only if one replica of `__consumer_offsets` was left in sync. If a partition is never seen to recover, nothing in that backlog is excused",
 			Tolerated: kinds{KindAnswerLate, KindISRLate, KindLeftOut, KindWriteLate},
 		},
 		{

@@ -82,6 +82,7 @@ var signs = map[kafkabugs.Sign]func(exhibit) bool{
 	kafkabugs.ReturnedLeaderUnlocks:  exhibit.returnedLeaderUnlocks,
 	kafkabugs.StopHangsWithoutDelay:  exhibit.stopHangsWithoutDelay,
 	kafkabugs.OldFetchBlank:          exhibit.oldFetchBlank,
+	kafkabugs.LateInBacklog:          exhibit.lateInBacklog,
 	kafkabugs.StepStallsBroker:       exhibit.stepStallsBroker,
 
 	kafkabugs.AddedSkipped:    func(x exhibit) bool { return x.skipsFirst() && x.cites(history.ShareAdded) },

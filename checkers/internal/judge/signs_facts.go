@@ -72,6 +72,14 @@ func (x exhibit) stepStallsBroker() bool {
 	return slices.ContainsFunc(x.Nodes, func(node int32) bool { return slices.Contains(step.Fault.Nodes, node) })
 }
 
+// lateInBacklog needs a wait that began during a backlog of deleted topics, and has not outlasted
+// it by more than its bound. Deletions during the wait prolong the backlog.
+func (x exhibit) lateInBacklog() bool {
+	began := x.Time - int64(x.Facts.Bound)
+	explains := func(b Backlog) bool { return b.Explains(began, x.Facts) }
+	return x.is(KindsOfBacklog...) && slices.ContainsFunc(x.in.Timeline().Backlogs(Never), explains)
+}
+
 var noDeleteDelay = regexp.MustCompile(`(?:log\.segment|file)\.delete\.delay\.ms\W+0\b`)
 
 func (x exhibit) stopHangsWithoutDelay() bool {

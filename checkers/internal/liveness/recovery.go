@@ -83,6 +83,8 @@ type recovery struct {
 
 	majorityLosses []*history.Event // of controllers that led on (recovery_quorum.go)
 
+	backlogged []backlogged // they wait for their common ruling (recovery_deletions.go)
+
 	stuckAtEnd bool // a reassignment was overdue, and never completed (recovery_moves.go)
 	growth     growth
 
@@ -208,12 +210,14 @@ func theFault(f *history.Fault) string { return fmt.Sprintf("fault %d (%s)", f.I
 
 // late reports a missed bound.
 func (c *recovery) late(kind string, from int64, facts judge.Facts, nodes []int32, sentence string, evidence []string, pleas ...judge.Grounds) {
-	if kind == judge.KindISRLate || kind == judge.KindLeftOut || kind == judge.KindWriteLate {
-		pleas = slices.Concat(pleas, c.behindOnDeletions(from, facts))
-	}
 	due := from + int64(facts.Bound)
 	v := judge.Violation{Kind: kind, Time: due, Nodes: nodes, Facts: facts, Sentence: sentence, Evidence: evidence}
-	c.Suspect(judge.Anomaly{Violation: v, During: judge.Window{From: from, To: due}}.Plead(pleas...).Plead(c.changedClocks()...))
+	found := judge.Anomaly{Violation: v, During: judge.Window{From: from, To: due}}.Plead(pleas...).Plead(c.changedClocks()...)
+	if backlog, isBehind := c.backlogBehind(found); isBehind {
+		c.backlogged = append(c.backlogged, backlogged{found, backlog})
+		return
+	}
+	c.Suspect(found)
 }
 
 // outage reports whether a fault separates whole nodes from the others, in a way that failover can
@@ -363,7 +367,12 @@ func (c *recovery) firstWrite(f *history.Fault, p judge.Partition) {
 
 // writeLate reports that no write was acknowledged in time after a fault.
 func (c *recovery) writeLate(f *history.Fault, p judge.Partition, bound time.Duration, shown *write, pleas ...judge.Grounds) {
-	c.late(judge.KindWriteLate, f.Healed, lateAfter(f, p, bound, f.Healed, c.nextAck(f.Healed)), nil,
+	acked := c.nextAck(f.Healed)
+	facts := lateAfter(f, p, bound, f.Healed, acked)
+	if acked == 0 {
+		facts.Took = max(bound, time.Duration(c.writes[len(c.writes)-1].complete-f.Healed))
+	}
+	c.late(judge.KindWriteLate, f.Healed, facts, nil,
 		fmt.Sprintf("%s: no write was acknowledged within %s after the end of %s", p, bound, theFault(f)), []string{c.line(*shown)}, pleas...)
 }
 
@@ -417,7 +426,11 @@ func (c *recovery) fullISR(f *history.Fault, p judge.Partition, states []judge.I
 		c.cut++
 	default:
 		c.judged++
-		c.late(judge.KindISRLate, f.Healed, lateAfter(f, p, bound, f.Healed, full), nil,
+		facts := lateAfter(f, p, bound, f.Healed, full)
+		if full < 0 {
+			facts.Took = time.Duration(until - f.Healed)
+		}
+		c.late(judge.KindISRLate, f.Healed, facts, nil,
 			fmt.Sprintf("%s: the ISR was not full within %s after the end of %s", p, bound, theFault(f)), []string{judge.EventLine(c.shownIn(p, at))})
 	}
 }
@@ -495,6 +508,7 @@ func (c *recovery) Finish() judge.Verdict {
 		c.reassignments()
 		c.resignations()
 	}
+	c.ruleOnBacklogs()
 	c.liveness()
 	c.atTheEnd()
 	c.SortViolations(func(a, b judge.Violation) int {

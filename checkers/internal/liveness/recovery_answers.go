@@ -120,7 +120,7 @@ func (c *recovery) heldUpByDeletions(w *slowWrite, cause *history.Fault, over ti
 	if !c.Traits().MetadataLog {
 		return nil
 	}
-	deleted := int64(len(c.deletionsBetween(cause.Asked, w.freed)))
+	deleted := int64(len(c.Timeline().Deletions(judge.Window{From: cause.Asked, To: w.freed})))
 	if over > time.Duration(deleted)*deletionHoldsUp {
 		return nil
 	}

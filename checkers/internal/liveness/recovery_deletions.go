@@ -8,48 +8,52 @@ import (
 	"soak/checkers/internal/judge"
 )
 
-// cleanUpTakes is Kafka's offsets.commit.timeout.ms. For so long, a group coordinator waits for the
-// write that removes a deleted topic's offsets, and its broker applies no other metadata.
-const cleanUpTakes = 5 * time.Second
-
-// behindOnDeletions has grounds if a broker of Kafka was late by no more than its backlog of
-// deleted topics at the beginning of a bound. Such a backlog grows while the broker alone is in
-// sync with a log of offsets, so that its writes time out. It cannot let a replica join an ISR
-// before it has applied that one's registration. Later deletions excuse nothing: if they keep it
-// behind for ever, the cluster does not recover.
-func (c *recovery) behindOnDeletions(from int64, facts judge.Facts) []judge.Grounds {
-	if !c.Traits().MetadataLog || facts.Took <= facts.Bound {
-		return nil
-	}
-	deletions := c.deletionsBetween(0, from)
-	for number := range c.Timeline().PartitionCount(judge.OffsetsLog) {
-		var node int32
-		var busyUntil int64
-		for _, at := range deletions {
-			if s := c.Timeline().LastSeen(judge.Partition{Topic: judge.OffsetsLog, Partition: number}, at); s.Exists() && len(s.ISR) == 1 && !s.Full() {
-				node, busyUntil = s.Leader, max(busyUntil, at)+int64(cleanUpTakes)
-			}
-		}
-		if backlog := time.Duration(busyUntil - from); busyUntil > from && facts.Took-backlog <= facts.Bound {
-			return []judge.Grounds{{
-				Excuse: judge.ExcuseDeletion, Place: judge.NodeName(node), Window: judge.Window{From: from, To: busyUntil},
-				Why: fmt.Sprintf("it was %s behind with deleted topics, as it alone had been in sync with %s", backlog.Round(time.Second), judge.OffsetsLog),
-			}}
-		}
-	}
-	return nil
+// backlogged is a missed bound that a broker's backlog of deleted topics explains.
+type backlogged struct {
+	judge.Anomaly
+	backlog judge.Backlog
 }
 
-// deletionsBetween lists when topics were deleted, in order. Both ends count.
-func (c *recovery) deletionsBetween(from, to int64) (times []int64) {
-	for p, states := range c.Timeline().Logs() {
-		for _, s := range states {
-			inWindow := from <= s.Time && s.Time <= to
-			if s.Gone && p.Partition == 0 && inWindow {
-				times = append(times, s.Time)
-			}
+// backlogBehind finds the backlog of deleted topics that explains a missed bound. Later deletions
+// excuse nothing: if they keep a broker behind for ever, the cluster does not recover.
+func (c *recovery) backlogBehind(a judge.Anomaly) (judge.Backlog, bool) {
+	if !c.Traits().MetadataLog || !slices.Contains(judge.KindsOfBacklog, a.Kind) {
+		return judge.Backlog{}, false
+	}
+	for _, backlog := range c.Timeline().Backlogs(a.During.From) {
+		if backlog.Explains(a.During.From, a.Facts) {
+			return backlog, true
 		}
 	}
-	slices.Sort(times)
-	return times
+	return judge.Backlog{}, false
+}
+
+// ruleOnBacklogs gives one ruling to all bounds that were missed in one backlog. They are excused,
+// unless some partition was never seen to recover. Then all are violations of a known bug.
+func (c *recovery) ruleOnBacklogs() {
+	var unended []judge.Window
+	for _, late := range c.backlogged {
+		// The facts of left-out do not say whether it has ended.
+		neverEnded := late.Facts.Unfinished && late.Kind != judge.KindLeftOut
+		if neverEnded && c.Unexcused(late.Anomaly) {
+			unended = append(unended, late.backlog.Window)
+		}
+	}
+	for _, late := range c.backlogged {
+		overlaps := func(w judge.Window) bool { return w.From < late.backlog.To && late.backlog.From < w.To }
+		if slices.ContainsFunc(unended, overlaps) {
+			c.Suspect(late.Anomaly)
+		} else {
+			c.Suspect(late.Plead(late.grounds()))
+		}
+	}
+}
+
+func (b backlogged) grounds() judge.Grounds {
+	rest := judge.Window{From: b.During.From, To: b.backlog.To}
+	behind := time.Duration(rest.Length()).Round(time.Second)
+	return judge.Grounds{
+		Excuse: judge.ExcuseDeletion, Place: judge.NodeName(b.backlog.Node), Window: rest,
+		Why: fmt.Sprintf("it was %s behind with deleted topics, as it alone had been in sync with %s", behind, judge.OffsetsLog),
+	}
 }
