@@ -112,7 +112,8 @@ func (c *Collector) patternOf(meaning string, line []byte) *LogPattern {
 	return &c.patterns[i]
 }
 
-// endEntry reports the open entry, if it is a programming error that the profile does not accept.
+// endEntry reports the open entry if it is a programming error, or an exception that has failed a
+// request, unless the profile accepts it.
 func (c *Collector) endEntry() {
 	e := c.bugs.open
 	c.bugs.open = nil
@@ -123,7 +124,11 @@ func (c *Collector) endEntry() {
 	if e.reported {
 		return
 	}
-	bug, found := c.bugIn(e.Entry)
+	bug, isBug := c.bugIn(e.Entry)
+	found := isBug
+	if !isBug {
+		bug, found = e.RequestFailure()
+	}
 	accepted := func(text string) bool { return c.patternOf(logAccepted, []byte(text)) != nil }
 	isAcceptedName := func(name string) bool { return accepted(name) || accepted(strings.ReplaceAll(name, " ", "-")) }
 	if !found || slices.ContainsFunc(e.Lines, accepted) || isAcceptedName(bug.Name) || isAcceptedName(logbug.StableName(bug.Name, bug.Line)) {
@@ -131,6 +136,8 @@ func (c *Collector) endEntry() {
 	}
 	key := bugKey{history.LoggedBug, Quote(c.hidden([]byte(bug.Name)))}
 	switch {
+	case !isBug:
+		key.what = history.LoggedException
 	case e.inStop && bug.NeedsCause:
 		return
 	case e.inStop:

@@ -39,6 +39,12 @@ func TestProgrammingErrorsInALog(t *testing.T) {
 			write(c, "Caused by: java.io.IOException\n")
 		}, nil},
 		"the next entry has an exception": {nil, func(c *Collector) { write(c, invalid+head+"java.io.IOException\n") }, loggedBugs{found}},
+		"an exception that fails a request": {nil, func(c *Collector) {
+			const refusal = "java.lang.IllegalArgumentException\n\tat a.Acl.<init>(Acl.java:1)\n"
+			write(c, head+refusal)
+			write(c, "[2026-03-14 15:09:27,000] WARN Failed CREATE_ACLS\n"+refusal)
+			write(c, "[2026-03-14 15:09:27,000] ERROR Failed CREATE_ACLS\n"+refusal)
+		}, loggedBugs{"logged_exception: IllegalArgumentException in Acl.<init> +0"}},
 		"a flood": {nil, func(c *Collector) {
 			write(c, invalid+invalid+invalid)
 			time.Sleep(bugEvery)

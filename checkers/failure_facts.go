@@ -37,6 +37,15 @@ func (f *Failure) Facts() failure.Facts {
 	return facts
 }
 
+// KnownBug is the id of the bug of Kafka whose sign the failure shows; "" if there is none. If a
+// logged error has a place in the code, that decides, whatever its consequences look like.
+func (f *Failure) KnownBug() string {
+	if f.Root.Kind == judge.KindLoggedBug && f.Root.Facts.CodePlace != "" {
+		return f.Root.Facts.KnownFlaw
+	}
+	return cmp.Or(f.Root.Facts.KnownFlaw, f.Worst.Facts.KnownFlaw)
+}
+
 func (f *Failure) title(facts failure.Facts) string {
 	if f.spoiled.Violation != nil {
 		return fmt.Sprintf("%s fails with %s: %s", cmp.Or(facts.Request, "A request"), facts.Got, f.Root.Facts.Symptom)

@@ -189,3 +189,15 @@ func TestARenamedFailureKeepsItsOldName(t *testing.T) {
 		t.Errorf("got %v", aliases)
 	}
 }
+
+func TestAnExceptionElsewhereTakesNoKnownBugFromItsResponses(t *testing.T) {
+	for place, want := range map[string]string{"": "KAFKA-15653", "Other.place": ""} {
+		f := Failure{
+			Root:  Sighting{Violation: &Violation{Kind: judge.KindLoggedBug, Facts: Facts{CodePlace: place}}},
+			Worst: Sighting{Violation: &Violation{Facts: Facts{KnownFlaw: "KAFKA-15653"}}},
+		}
+		if got := f.KnownBug(); got != want {
+			t.Errorf("in %q it is named %q", place, got)
+		}
+	}
+}

@@ -267,6 +267,8 @@ const (
 	LoggedBugInStop = "logged_bug_in_stop" // the node had got SIGTERM
 	// LoggedState is an illegal state that a correct server logs, but only around a disturbance.
 	LoggedState = "logged_state"
+	// LoggedException is no programming error by itself. It only says where a request has failed.
+	LoggedException = "logged_exception"
 )
 
 // LogLine is the runner's observation of a line in a node's log that is no event and that matters:

@@ -27,7 +27,8 @@ type bugSink struct {
 func (b *loggedBugs) watch(sink chaos.Sink) chaos.Sink { return bugSink{sink, b} }
 
 func (s bugSink) Event(e history.Event) {
-	if line, isLine := e.Body.(*history.LogLine); isLine && line.What == history.LoggedBug {
+	line, isLine := e.Body.(*history.LogLine)
+	if isLine && (line.What == history.LoggedBug || line.What == history.LoggedException) {
 		s.bugs.mu.Lock()
 		s.bugs.events = append(s.bugs.events, e)
 		s.bugs.mu.Unlock()
@@ -35,7 +36,8 @@ func (s bugSink) Event(e history.Event) {
 	s.Sink.Event(e)
 }
 
-// LoggedBugEvents have their times, by which a trial finds the request that failed.
+// LoggedBugEvents have their times, by which a trial finds the request that failed. They include
+// the exceptions that are no programming errors.
 func (b *loggedBugs) LoggedBugEvents() []history.Event {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -45,7 +47,9 @@ func (b *loggedBugs) LoggedBugEvents() []history.Event {
 // LoggedBugs implements extremes.Nodes.
 func (b *loggedBugs) LoggedBugs() (lines []history.LogLine) {
 	for _, event := range b.LoggedBugEvents() {
-		lines = append(lines, *event.Body.(*history.LogLine))
+		if line := event.Body.(*history.LogLine); line.What == history.LoggedBug {
+			lines = append(lines, *line)
+		}
 	}
 	return lines
 }

@@ -17,20 +17,27 @@ type Finding struct {
 }
 
 // symptom recognises a bug by the facts of a finding. Each field is a regular expression for the
-// fact of its name, and all that are set must match.
+// fact of its name, and all that are set must match. If the server has named a place in its code,
+// only a symptom with a place can match: many bugs share their request and their odd fields.
 type symptom struct {
 	// These match a whole fact.
 	kind, name, request, field, got, place string
 	// These match any part of one.
 	object, odd, title, sent, received, steps string
+	// after matches any part of what was odd about earlier requests, which odd does not see.
+	after string
 }
 
 func (s symptom) matches(f Finding) bool {
+	if f.Place != "" && s.place == "" {
+		return false
+	}
+	odd, after, _ := strings.Cut(f.Odd, "an earlier ")
 	is := func(pattern, fact string) bool { return pattern == "" || contains("^(?:"+pattern+")$", fact) }
 	return is(s.request, f.Request) && is(s.place, f.Place) && is(s.name, f.Name) &&
 		is(s.kind, f.Kind) && is(s.field, f.Field) && is(s.got, f.Got) &&
-		contains(s.object, f.Object) && contains(s.odd, f.Odd) && contains(s.title, f.Title) &&
-		contains(s.sent, f.Sent) && contains(s.received, f.Received) &&
+		contains(s.object, f.Object) && contains(s.odd, odd) && contains(s.title, f.Title) &&
+		contains(s.sent, f.Sent) && contains(s.received, f.Received) && contains(s.after, after) &&
 		contains(s.steps, strings.Join(f.Steps, " "))
 }
 
@@ -39,8 +46,8 @@ func contains(pattern, fact string) bool {
 	return pattern == "" || regexp.MustCompile(pattern).MatchString(fact)
 }
 
-// none is the pattern of a fact that is not known.
-const none = "^$"
+// anywhere is the place of a bug that can strike in any function.
+const anywhere = ".*"
 
 // ShownBy reports whether a finding has the facts of the bug.
 func (b Bug) ShownBy(f Finding) bool {

@@ -125,6 +125,8 @@ const (
 	allRequests = "all-requests"
 	timedOut    = "wait until the time-outs" // a step of the search
 	sweep       = "campaign --extremes --extreme-keys "
+
+	oddSharePartition = `AlterShareGroupOffsets with [^;]*odd Partitions?\b`
 )
 
 // table is searched in its order, and the first bug with a violation's sign names it.
@@ -328,7 +330,7 @@ var table = []Bug{
 		ID: "KAFKA-20505", from: release{4, 2, 0}, fixed: release{4, 3, 0}, spared: []patches{since(release{4, 2, 1})},
 		What: "share consumers deadlock a broker, which then serves nobody",
 		harm: failure.Stop, seen: "4.2.0", command: "hunt", unshown: true,
-		symptoms: []symptom{thrown("wait for each other's locks.*SharePartition", "")},
+		symptoms: []symptom{thrown("wait for each other's locks.*SharePartition", anywhere)},
 	},
 	{
 		// The metadata loader waits for the group coordinator's write, which waits for an ISR that only
@@ -592,7 +594,10 @@ var table = []Bug{
 		ID: "KAFKA-19427", from: release{4, 0, 0}, fixed: release{4, 0, 1},
 		What: "with `message.max.bytes=2147483647`, the group coordinator runs out of memory",
 		harm: failure.FailingRequest, seen: "4.0.0", command: sweep + "message.max.bytes",
-		symptoms: []symptom{under(`message\.max\.bytes=2147483647`, "wrong-error|crash")},
+		symptoms: []symptom{
+			under(`message\.max\.bytes=2147483647`, "wrong-error|crash"),
+			{odd: `^the setting message\.max\.bytes=2147483647$`, place: anywhere, received: "OutOfMemoryError"},
+		},
 	},
 	{
 		// 3.9 is the oldest branch that got the fix. Older releases may have the bug too.
@@ -636,7 +641,10 @@ var table = []Bug{
 		ID: "tiny-index", from: release{4, 0, 0},
 		What: "with `segment.index.bytes=4`, Produce gets UNKNOWN_SERVER_ERROR, and the broker may not start again",
 		harm: failure.Crash, seen: "4.4.0", command: sweep + "segment.index.bytes", safe: ownValue,
-		symptoms: []symptom{under(`(segment\.index|log\.index\.size\.max)\.bytes=4`, "wrong-error|crash")},
+		symptoms: []symptom{
+			under(`(segment\.index|log\.index\.size\.max)\.bytes=4`, "wrong-error|crash"),
+			{odd: `^the setting (segment\.index|log\.index\.size\.max)\.bytes=4$`, place: `\w+Index\..*`},
+		},
 	},
 
 	// The request families find these.
@@ -670,6 +678,8 @@ var table = []Bug{
 		symptoms: []symptom{
 			unknownError("AlterShareGroupOffsets", "Partition|Partitions"),
 			{request: "DeleteGroups|DeleteShareGroupOffsets", got: "UNKNOWN_SERVER_ERROR", object: "^soak-share-offsets"},
+			{request: "AlterShareGroupOffsets", got: "UNKNOWN_SERVER_ERROR", after: oddSharePartition},
+			{name: `undescribed\.share-offsets`, title: "still shows", after: oddSharePartition},
 		},
 	},
 	{
@@ -678,7 +688,7 @@ var table = []Bug{
 		harm: failure.FailingRequest, seen: "4.4.0", safe: nameOnce,
 		symptoms: []symptom{
 			thrown("Duplicate key", `StreamsTopology\.from\w+`),
-			{request: "StreamsGroupHeartbeat", got: "UNKNOWN_SERVER_ERROR", odd: "a subtopology that is named twice", place: none},
+			{request: "StreamsGroupHeartbeat", got: "UNKNOWN_SERVER_ERROR", odd: "a subtopology that is named twice"},
 		},
 	},
 	{
@@ -687,7 +697,7 @@ var table = []Bug{
 		harm: failure.FailingRequest, seen: "4.4.0", safe: fixClient,
 		symptoms: []symptom{
 			thrown("IndexOutOfBounds", `InternalTopicManager\.copartitionGroups\w+`),
-			{request: "StreamsGroupHeartbeat", got: "UNKNOWN_SERVER_ERROR", sent: `CopartitionGroups: \[\{`, place: none},
+			{request: "StreamsGroupHeartbeat", got: "UNKNOWN_SERVER_ERROR", sent: `CopartitionGroups: \[\{`},
 		},
 	},
 	{
@@ -722,6 +732,13 @@ var table = []Bug{
 		},
 	},
 	{
+		// A look-up in a Scala map throws, where the code expects null.
+		ID: "appended-rate", from: release{3, 9, 2}, scenario: allRequests,
+		What: "APPEND or SUBTRACT for a broker's setting such as `follower.replication.throttled.rate` gets UNKNOWN_SERVER_ERROR",
+		harm: failure.Harmless, seen: "4.2.0", safe: fixClient,
+		symptoms: []symptom{thrown("NoSuchElementException", `ConfigAdminManager\.listType`)},
+	},
+	{
 		ID: "removed-dir-move", from: release{3, 9, 2}, scenario: allRequests,
 		What: "a broker logs a NullPointerException for a move between log directories that was just removed",
 		harm: failure.UnknownHarm, seen: "4.4.0",
@@ -731,7 +748,10 @@ var table = []Bug{
 		ID: "odd-isolation", from: release{3, 9, 2}, scenario: allRequests,
 		What: "an unknown isolation level gets UNKNOWN_SERVER_ERROR",
 		harm: failure.Harmless, seen: "4.4.0", safe: fixClient,
-		symptoms: []symptom{unknownError("Fetch|ListOffsets", "IsolationLevel")},
+		symptoms: []symptom{
+			thrown("IllegalArgumentException", `IsolationLevel\.forId`),
+			unknownError("Fetch|ListOffsets", "IsolationLevel"),
+		},
 	},
 	{
 		ID: "odd-fetch", from: release{3, 9, 2}, scenario: allRequests,
@@ -740,13 +760,17 @@ var table = []Bug{
 		symptoms: []symptom{
 			unknownError("Fetch", "MaxBytes|PartitionMaxBytes|SessionID"),
 			thrown("IndexOutOfBounds", `.*FetchSessionCache\.getCacheShard`),
+			thrown("Invalid max size -", `LogSegment\.read`),
 		},
 	},
 	{
 		ID: "odd-share-fetch", from: release{4, 2, 0}, scenario: allRequests,
 		What: "ShareFetch with an unknown acquire mode, or a size below 1, gets UNKNOWN_SERVER_ERROR",
 		harm: failure.Harmless, seen: "4.4.0", safe: fixClient,
-		symptoms: []symptom{unknownError("ShareFetch", "ShareAcquireMode|MaxBytes")},
+		symptoms: []symptom{
+			thrown("IllegalArgumentException", `ShareAcquireMode\.forId|PartitionMaxBytesStrategy\.\w+`),
+			unknownError("ShareFetch", "ShareAcquireMode|MaxBytes"),
+		},
 	},
 	{
 		// DefaultStatePersister.validate throws an IllegalArgumentException, which has no error code.
@@ -769,16 +793,18 @@ var table = []Bug{
 		What: "Metadata with a null topic name gets UNKNOWN_SERVER_ERROR",
 		harm: failure.FailingRequest, seen: "4.4.0", safe: fixClient,
 		symptoms: []symptom{
-			{request: "Metadata|", place: `ResourcePattern\.<init>`, received: "NullPointerException"},
-			{request: "Metadata", place: `Topic\.detectInvalidTopic`, sent: `Topics: \[(.*, )?\{\}`},
-			{request: "Metadata", got: "UNKNOWN_SERVER_ERROR", sent: `Topics: \[(.*, )?\{\}`, place: none},
+			{request: "Metadata|", place: `ResourcePattern\.<init>|Topic\.detectInvalidTopic`, received: "NullPointerException"},
+			{request: "Metadata", got: "UNKNOWN_SERVER_ERROR", sent: `Topics: \[(.*, )?\{\}`},
 		},
 	},
 	{
 		ID: "odd-acl-pattern", from: release{3, 9, 2}, scenario: allRequests,
-		What: "CreateACLs with the pattern MATCH or the resource type ANY gets UNKNOWN_SERVER_ERROR",
+		What: "CreateACLs with the pattern MATCH, or with ANY in a field, gets UNKNOWN_SERVER_ERROR",
 		harm: failure.Harmless, seen: "4.4.0", safe: fixClient,
-		symptoms: []symptom{unknownError("CreateACLs", "ResourcePatternType|ResourceType")},
+		symptoms: []symptom{
+			{request: "CreateACLs", place: `(ResourcePattern|AccessControlEntry)\.<init>`, received: "IllegalArgumentException"},
+			unknownError("CreateACLs", "ResourcePatternType|ResourceType|PermissionType|Operation"),
+		},
 	},
 	{
 		ID: "empty-password", from: release{3, 9, 2}, scenario: allRequests,
@@ -790,7 +816,11 @@ var table = []Bug{
 		ID: "odd-batch", from: release{3, 9, 2}, scenario: allRequests,
 		What: "a batch whose records cannot be read gets UNKNOWN_SERVER_ERROR",
 		harm: failure.Harmless, seen: "4.4.0", safe: fixClient,
-		symptoms: []symptom{unknownError("Produce", `batch\.(Records|Attributes)`)},
+		symptoms: []symptom{
+			// For a batch that can be read, an exception in the same places is another bug.
+			{request: "Produce", odd: `odd batch\.(Records|Attributes)\b`, place: `(DefaultRecord|\w*Compression|\w+InputStream)\w*\..*`},
+			unknownError("Produce", `batch\.(Records|Attributes)`),
+		},
 	},
 	{
 		ID: "null-records", from: release{3, 9, 2}, scenario: allRequests,
@@ -806,7 +836,10 @@ var table = []Bug{
 		ID: "odd-join", from: release{3, 9, 2}, scenario: allRequests,
 		What: "JoinGroup gets no response if its subscription cannot be read, or if it names a protocol twice",
 		harm: failure.FailingRequest, seen: "4.0.0", safe: fixClient,
-		symptoms: []symptom{noResponse("JoinGroup", "odd Metadata|a protocol that is named twice")},
+		symptoms: []symptom{
+			noResponse("JoinGroup", "odd Metadata|a protocol that is named twice"),
+			{name: `no-response\..*`, request: "JoinGroup", after: "JoinGroup with [^;]*(odd Metadata|a protocol that is named twice)"},
+		},
 	},
 	{
 		// The response has no error code, and counting its errors throws.
@@ -820,11 +853,13 @@ var table = []Bug{
 		},
 	},
 	{
-		// MemoryRecordsBuilder.appendEndTxnMarker throws an IllegalArgumentException.
 		ID: "odd-marker", from: release{3, 9, 2}, scenario: allRequests,
 		What: "WriteTxnMarkers with a negative producer id or epoch gets UNKNOWN_SERVER_ERROR",
 		harm: failure.Harmless, seen: "4.4.0", safe: fixClient,
-		symptoms: []symptom{unknownError("WriteTxnMarkers", "ProducerID|ProducerEpoch")},
+		symptoms: []symptom{
+			{request: "WriteTxnMarkers", place: `MemoryRecordsBuilder\.(appendEndTxnMarker|validateProducerState)`},
+			unknownError("WriteTxnMarkers", "ProducerID|ProducerEpoch"),
+		},
 	},
 	{
 		ID: "invited-static", from: release{4, 0, 0}, scenario: allRequests,
@@ -832,7 +867,7 @@ var table = []Bug{
 		harm: failure.Harmless, seen: "4.0.0", safe: fixClient,
 		symptoms: []symptom{
 			thrown("JoinGroup with groupInstanceId", `GroupMetadataManager\.\w+`),
-			{request: "JoinGroup", got: "UNKNOWN_SERVER_ERROR", sent: `MemberID: "[^"].*InstanceID: "`, place: none},
+			{request: "JoinGroup", got: "UNKNOWN_SERVER_ERROR", sent: `MemberID: "[^"].*InstanceID: "`},
 		},
 	},
 

@@ -7,6 +7,8 @@ import (
 	"sync"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/loglevel"
 )
 
 var (
@@ -52,6 +54,20 @@ func (e Entry) Request() string {
 		}
 	}
 	return ""
+}
+
+// RequestFailure returns the Java exception of an error whose message names a request. A correct
+// server may refuse bad input with it, so it only says where that request has failed.
+func (e Entry) RequestFailure() (Bug, bool) {
+	e = e.unpacked()
+	chain := exceptionsOf(e.Lines)
+	message := Entry{Lines: e.Lines[:1]}
+	if e.Level != loglevel.Error || len(chain) == 0 || message.Request() == "" {
+		return Bug{}, false
+	}
+	cause := chain[len(chain)-1]
+	found := cause.bug(e)
+	return found, found.Place != "" && !outsideCause.MatchString(cause.class)
 }
 
 // FaultsController reports whether the error has made the active controller resign.

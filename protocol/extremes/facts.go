@@ -112,21 +112,27 @@ func (a *attempt) noteLoggedBugs(ctx context.Context) {
 
 // linkLoggedBugs adds each logged programming error to the symptom of the request that it has
 // failed. It returns a symptom for each error too. Both have the same facts, so lists show them as
-// one bug.
+// one bug. Any other exception only gives a family's failed request its place.
 func (a *attempt) linkLoggedBugs() (all []*symptom) {
 	for _, event := range loggedBugEvents(a.nodes) {
 		bug, isLine := event.Body.(*history.LogLine)
 		if !isLine {
 			continue
 		}
+		failed := a.failedBy(bug, time.Unix(0, event.Time))
+		if bug.What == history.LoggedException {
+			if failed != nil && failed.facts.Place == "" && areFamilies(a.values) {
+				failed.placeAt(bug)
+			}
+			continue
+		}
 		s, effect := symptomOfLog(bug)
 		all = append(all, s)
-		failed := a.failedBy(bug, time.Unix(0, event.Time))
 		if failed == nil || failed.isLogged {
 			continue
 		}
-		failed.isLogged, failed.facts.Place = true, s.facts.Place
-		failed.facts.Received += "; the log has " + bug.Line
+		failed.isLogged = true
+		failed.placeAt(bug)
 		if bug.ControllerFault {
 			failed.impact, failed.facts.HarmsOthers = clientharm.Crash, true
 		}
@@ -134,6 +140,12 @@ func (a *attempt) linkLoggedBugs() (all []*symptom) {
 		s.facts, s.suspect, s.oddities, s.isLogged = failed.facts, failed.suspect, failed.oddities, true
 	}
 	return all
+}
+
+// placeAt records where the server has thrown for the symptom's request.
+func (s *symptom) placeAt(logged *history.LogLine) {
+	s.facts.Place = logbug.PlaceOfName(logged.CodePlace)
+	s.facts.Received += "; the log has " + logged.Line
 }
 
 // impactOf ranks UNKNOWN_SERVER_ERROR low if it may stand for a lawful refusal. Only a profile with

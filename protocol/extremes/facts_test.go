@@ -42,6 +42,18 @@ func TestALoggedBugJoinsOnlyTheRequestThatItNamesAtItsTime(t *testing.T) {
 	}
 }
 
+func TestAnExceptionThatIsNoBugOnlyGivesItsRequestAPlace(t *testing.T) {
+	sentAt := time.Unix(100, 0)
+	failed := unknownError.seen("odd CreateACLs", "it fails")
+	failed.facts.Request, failed.sentAt = "CreateACLs", sentAt
+	line := &history.LogLine{What: history.LoggedException, CodePlace: "IllegalArgumentException in A.b", Request: "CreateACLs"}
+	nodes := &fakeNodes{logged: []history.Event{{Time: sentAt.UnixNano(), Body: line}}}
+	a := &attempt{nodes: nodes, symptoms: []*symptom{failed}, values: optionsFor(t, "family acls=1").Values}
+	if logged := a.linkLoggedBugs(); len(logged) > 0 || failed.facts.Place != "A.b" || failed.isLogged {
+		t.Errorf("%d logged bugs, and %+v", len(logged), failed)
+	}
+}
+
 func TestAnUnknownErrorRanksLowOnlyIfItMayBeAnInexactRefusal(t *testing.T) {
 	for name, c := range map[string]struct {
 		exact, isLogged, mayBeRefused bool

@@ -124,6 +124,8 @@ func (s *symptom) isPlainerThan(other *symptom) bool {
 		return s.facts.Odd == ""
 	case s.isLogged != other.isLogged:
 		return s.isLogged
+	case (s.facts.Place == "") != (other.facts.Place == ""):
+		return s.facts.Place != ""
 	}
 	return cmp.Or(s.oddities-other.oddities, len(s.facts.Sent)-len(other.facts.Sent)) < 0
 }

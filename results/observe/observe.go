@@ -98,7 +98,7 @@ func findingsOf(faults faultsByRound, r *checkers.Report, f *checkers.Failure) [
 }
 
 func findingOf(r *checkers.Report, f *checkers.Failure) failure.Finding {
-	bug := kafkabugs.WithCurrentIDs(cmp.Or(f.Root.Facts.KnownFlaw, f.Worst.Facts.KnownFlaw))
+	bug := kafkabugs.WithCurrentIDs(f.KnownBug())
 	return failure.Finding{
 		Name:       failure.Name{ID: f.ID, KnownBug: bug},
 		Aliases:    f.Aliases(),

@@ -87,7 +87,11 @@ func (x exhibit) shows(sign kafkabugs.Sign) bool {
 	f := x.Facts.Sequence
 	inAlias := slices.ContainsFunc(f.Aliases, func(alias string) bool { return strings.Contains(alias, ":"+s.signature) })
 	named := inAlias || strings.HasPrefix(f.Signature, s.signature)
-	return has && named && s.steps(strings.Join(f.Steps, "\n"))
+	isUnplaced := f.Facts.Place == "" // only a symptom of the table knows places
+	if !has || !isUnplaced {
+		return false
+	}
+	return named && s.steps(strings.Join(f.Steps, "\n"))
 }
 
 func (x exhibit) is(kinds ...string) bool { return slices.Contains(kinds, x.Kind) }
