@@ -64,6 +64,10 @@ func JudgeRun(f *Folder, run *history.Run) (*Judged, error) {
 
 // judge has the checkers read the folder. The text is that of verdict.json.
 func (f *Folder) judge(run *history.Run) (*checkers.Report, []byte, checkers.Pictures, error) {
+	if f.hasLostFaults(run) {
+		return nil, nil, nil, &Problem{Msg: f.path + " has no " + history.FaultsFile,
+			Hint: "without it, what the faults have caused would be blamed on the cluster; restore the file, or run again"}
+	}
 	rep, pictures, err := checkers.Judge(f.path, run)
 	if err != nil {
 		return nil, nil, nil, &Problem{Msg: "reading the records of " + f.path, Err: err,
@@ -72,6 +76,16 @@ func (f *Folder) judge(run *history.Run) (*checkers.Report, []byte, checkers.Pic
 	f.quoteLogAtStop(run, rep)
 	text, err := encodeReport(rep)
 	return rep, text, pictures, err
+}
+
+// hasLostFaults reports whether a run with faults was copied without their record. A night keeps
+// its records in the folders of its rounds.
+func (f *Folder) hasLostFaults(run *history.Run) bool {
+	if run.Schedule == nil || run.Schedule.Faults == 0 || night.In(f.path) {
+		return false
+	}
+	record := filepath.Join(f.path, history.FaultsFile)
+	return !exists(record) && !exists(record+history.Compressed)
 }
 
 // Checked is what judging a stored folder again gave.

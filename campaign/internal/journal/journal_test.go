@@ -124,6 +124,9 @@ func TestTheLockLastsAsLongAsItsProcess(t *testing.T) {
 		t.Fatalf("the holder says %q, %v", said, err)
 	}
 	wantRefused(t, dir, simulated, "a campaign is under way in "+dir, "wait for its end")
+	if !InUse(dir) {
+		t.Error("the journal of a running campaign is not in use")
+	}
 
 	if err := holder.Process.Kill(); err != nil {
 		t.Fatal(err)
