@@ -35,7 +35,7 @@ func (e *env) renewHistory(patience time.Duration) {
 }
 
 func (e *env) listFailures(fs *pflag.FlagSet, filter results.Filter) error {
-	for _, name := range []string{"verdict", "last", "strips", "findings"} {
+	for _, name := range []string{"verdict", "last", "strips"} {
 		if fs.Changed(name) {
 			return usage("--"+name+" and --failures exclude each other", "leave out one of them")
 		}

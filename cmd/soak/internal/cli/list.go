@@ -10,10 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/chaos/scenario"
-	"soak/checkers"
 	"soak/cmd/soak/internal/show"
 	"soak/results"
-	"soak/results/compare"
 	"soak/results/huntreport"
 )
 
@@ -26,7 +24,6 @@ type listFlags struct {
 	bugs     bool
 	strips   bool
 	failures bool
-	findings int // against how many earlier runs; 0: not asked for
 }
 
 func listCommand(e *env) *cobra.Command {
@@ -56,8 +53,7 @@ func listCommand(e *env) *cobra.Command {
 	fs.IntVar(&f.filter.Last, "last", 0, "only the newest N runs")
 	fs.BoolVar(&f.strips, "strips", false, "print only the summary line of each scenario")
 	fs.BoolVar(&f.failures, "failures", false, "list failures instead of runs: since when, how often, how harmful; and measures that have changed")
-	fs.IntVar(&f.findings, "findings", 0, "compare the failures of each scenario's newest run with the N runs before it: new, ongoing, resolved or unclear")
-	positive(fs, "last", "findings")
+	positive(fs, "last")
 	e.jsonFlag(c, "print one JSON object a line")
 	return c
 }
@@ -85,14 +81,11 @@ func (e *env) listRuns(f *listFlags) error {
 	case len(runs) == 0:
 		return e.print("none of the %s under %s matches\n", show.Plural(int64(len(all)), "run"), e.out)
 	}
-	if !f.strips && f.findings == 0 {
+	if !f.strips {
 		e.runTable(runs)
 		e.print("\n")
 	}
 	e.stripTable(strips)
-	if f.findings > 0 {
-		e.findings(strips, f.findings)
-	}
 	return nil
 }
 
@@ -141,13 +134,6 @@ func withServers(rows [][]string, at int, of func(i int) string) [][]string {
 	return rows
 }
 
-func ofServer(name string) string {
-	if name == "" {
-		return ""
-	}
-	return " of " + name
-}
-
 // flakeWords says how often a scenario was violated, and how often it may be in truth.
 func flakeWords(s *results.Strip) string {
 	k, n := s.Flakes()
@@ -162,38 +148,9 @@ func flakeWords(s *results.Strip) string {
 	return words
 }
 
-// sidesOf gives the verdicts of a scenario's newest run, and of those before it.
-func sidesOf(s *results.Strip, before int) (earlier, newest []*checkers.Report) {
-	report := func(entries []results.Entry) []*checkers.Report {
-		var out []*checkers.Report
-		for i := range entries {
-			rep, _ := entries[i].Folder.Report() // nil where it was not judged: it says nothing
-			out = append(out, rep)
-		}
-		return out
-	}
-	return report(s.Entries[1:min(len(s.Entries), 1+before)]), report(s.Entries[:1])
-}
-
-func (e *env) findings(strips []results.Strip, before int) {
-	st := e.style()
-	for i := range strips {
-		s := &strips[i]
-		words := fmt.Sprintf("%s on %s%s: %s against %s before it", s.Scenario, s.Driver, ofServer(s.Server), s.Entries[0].ID, show.Plural(int64(min(before, len(s.Entries)-1)), "run"))
-		e.print("\n%s\n", st.Text(words))
-		changes := compare.Findings(sidesOf(s, before))
-		if len(changes) == 0 {
-			e.print("  no findings\n")
-		}
-		for _, c := range changes {
-			e.print("  %s\n", st.Text(show.Cut(c.Said(), 240)))
-		}
-	}
-}
-
 func (e *env) listJSON(f *listFlags, runs []results.Entry, strips []results.Strip) error {
 	for _, r := range runs {
-		if f.strips || f.findings > 0 {
+		if f.strips {
 			break
 		}
 		e.printJSON(map[string]any{"type": "run", "id": r.ID, "time": r.Time.Format(time.RFC3339), "scenario": r.Scenario, "driver": r.Driver,
@@ -205,14 +162,6 @@ func (e *env) listJSON(f *listFlags, runs []results.Entry, strips []results.Stri
 		rate := results.Wilson(k, n)
 		line := map[string]any{"type": "scenario", "scenario": s.Scenario, "driver": s.Driver, "bugs": s.Bugs, "server": s.Server, "runs": len(s.Entries), "violated": k, "judged": n,
 			"low": rate.Low, "high": rate.High, "strip": s.Marks(stripWidth)}
-		if f.findings > 0 {
-			var found []map[string]any
-			for _, c := range compare.Signatures(sidesOf(s, f.findings)) {
-				found = append(found, map[string]any{"failure": c.Failure, "checker": c.Signature.Checker, "kind": c.Signature.Kind, "place": c.Signature.Place, "status": c.Status,
-					"before": c.Old, "sentence": c.Sentence, "further": c.Further})
-			}
-			line["newest"], line["findings"] = s.Entries[0].ID, found
-		}
 		e.printJSON(line)
 	}
 	return e.broken
