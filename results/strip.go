@@ -114,20 +114,6 @@ func Wilson(k, n int) Rate {
 	return r
 }
 
-// CleanRunsNeeded is how many runs in a row must lack a failure before it counts as gone, if it has
-// shown in so many of the runs before. A failure that is still there stays away for that long with
-// a chance below 5 %. The rate is uncertain too, so one seen once takes 20 runs, and one seen 9
-// times of 9 takes 2.
-func CleanRunsNeeded(shown, of int) int {
-	// The rate has a beta distribution. The first sighting only began the count, so it is left out.
-	hits, misses := float64(max(shown, 1)), float64(max(of-shown, 0)+1)
-	clean := 0
-	for chance := 1.0; chance >= 0.05-1e-12; clean++ {
-		chance *= (misses + float64(clean)) / (hits + misses + float64(clean))
-	}
-	return clean
-}
-
 // Flaky reports whether the runs went from holding to violated and back, in either order. One
 // change is a regression or a fix.
 func (s *Strip) Flaky() bool {

@@ -265,15 +265,21 @@ func TestDifferencesComeInTheOrderOfTheirWeight(t *testing.T) {
 	}
 }
 
-// Gone is only what was looked for.
-func TestResolvedNeedsAVerdict(t *testing.T) {
+// Gone is only what was looked for, and often enough.
+func TestResolvedNeedsEnoughCleanRuns(t *testing.T) {
+	with := func(noCrash, coverage checkers.Outcome) []*checkers.Report {
+		return []*checkers.Report{{Verdicts: []checkers.Verdict{{Checker: checkers.NoCrash, Outcome: noCrash}, {Checker: checkers.Coverage, Outcome: coverage}}}}
+	}
 	before := []*checkers.Report{{Verdicts: crashed("kill")}}
 	for _, c := range []struct {
 		later []*checkers.Report
 		want  FindingStatus
 	}{
-		{[]*checkers.Report{{Verdicts: []checkers.Verdict{{Checker: checkers.NoCrash, Outcome: checkers.Holds}}}}, Resolved},
-		{[]*checkers.Report{{Verdicts: []checkers.Verdict{{Checker: checkers.NoCrash, Outcome: checkers.Inconclusive}}}}, Unclear},
+		{slices.Repeat(with(checkers.Holds, checkers.Holds), 20), Resolved},
+		{slices.Repeat(with(checkers.Holds, checkers.Holds), 19), Unclear},
+		{with(checkers.Holds, checkers.Holds), Unclear},
+		{slices.Repeat(with(checkers.Inconclusive, checkers.Holds), 20), Unclear},
+		{slices.Repeat(with(checkers.Holds, checkers.Inconclusive), 20), Unclear},
 		{[]*checkers.Report{{}}, Unclear},
 		{[]*checkers.Report{nil}, Unclear},
 		{before, Ongoing},

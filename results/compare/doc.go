@@ -6,7 +6,7 @@
 // the other has not is missing, and missing data never passes. Differences of machine, driver or configuration come first in every
 // form of the result, since they explain more than any change of the program.
 //
-// A violation is resolved if its checker could judge every new run, and otherwise unclear.
+// A failure is resolved once results/track calls it gone, and otherwise unclear.
 //
 // # JSON
 //
@@ -17,8 +17,8 @@
 //	old, new     runs (folders), verdicts (how many of each)
 //	differences  what, old, new
 //	findings     failure, checker, kind, place, status, old and new (runs), sentence, graver,
-//	             more_often. A row for each failure comes first. Its other signatures follow,
-//	             marked further
+//	             more_often. A row for each failure comes first. Its parts that no old run has
+//	             follow, named in variant, and then its other signatures, marked further
 //	checkers     changed outcomes: checker, old, new, reason
 //	coverage     name, old, new (-1: not counted), needed
 //	logs         compared (both sides have logs), notes, and new: level, pattern, exception,

@@ -2,6 +2,7 @@ package compare
 
 import (
 	"math"
+	"slices"
 )
 
 // JSON is the result as an object for machines: the package's doc lists its fields.
@@ -44,10 +45,11 @@ type jsonRow struct {
 
 // JSON gives the result for machines. exit is the command's exit code.
 func (r *Result) JSON(exit int) JSON {
+	further := furtherRows(r.Verdicts.Findings, reports(r.Old), reports(r.New))
 	out := JSON{
 		Type: "comparison", Sentence: r.Sentence(), Exit: exit, Threshold: r.Threshold, Outcome: map[Outcome]string{Fine: "fine", Inconclusive: "inconclusive", Worse: "worse"}[r.Outcome()],
 		Old: jsonSide{paths(r.Old), r.Verdicts.Old}, New: jsonSide{paths(r.New), r.Verdicts.New}, Differences: r.Differences,
-		Findings: Signatures(reports(r.Old), reports(r.New)), Checkers: r.Verdicts.Checkers, Coverage: r.Verdicts.Coverage, Logs: r.Logs,
+		Findings: slices.Concat(r.Verdicts.Findings, further), Checkers: r.Verdicts.Checkers, Coverage: r.Verdicts.Coverage, Logs: r.Logs,
 	}
 	for i := range r.Rows {
 		row := &r.Rows[i]

@@ -29,7 +29,8 @@ func TestEachSignatureHasARowAfterThoseOfTheFailures(t *testing.T) {
 			[]string{root + " ongoing 1 1", loss + "kill ongoing 0 1", loss + "pause unclear 1 0"}},
 	} {
 		var got []string
-		for _, row := range Signatures(c.earlier, c.later) {
+		rows := Findings(c.earlier, c.later)
+		for _, row := range append(rows, furtherRows(rows, c.earlier, c.later)...) {
 			text := fmt.Sprintf("%s: %s %s %d %d", row.Failure, row.Signature, row.Status, row.Old, row.New)
 			if row.Further {
 				text = "further " + text

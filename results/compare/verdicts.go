@@ -1,14 +1,10 @@
 package compare
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"soak/checkers"
-	"soak/history/failure"
-	"soak/results"
-	"soak/results/narrate"
 )
 
 // Verdicts compares what the checkers said.
@@ -26,37 +22,6 @@ type CheckerChange struct {
 	New     checkers.Outcome `json:"new"`
 	Reason  string           `json:"reason"` // of the new side
 }
-
-// FindingChange is a failure and whether it is there on the sides.
-type FindingChange struct {
-	checkers.Signature // of its root, in the first run that has it
-
-	Failure  string        `json:"failure"` // its identity
-	Status   FindingStatus `json:"status"`
-	Old      int           `json:"old"` // runs that have it
-	New      int           `json:"new"`
-	Sentence string        `json:"sentence"`
-	// Graver says that an ongoing failure now loses or falsifies data, as it did not before.
-	Graver bool `json:"graver,omitempty"`
-	// MoreOften says that an ongoing failure shows in a larger share of the runs, and not by chance.
-	MoreOften bool `json:"more_often,omitempty"`
-	// Further marks a row of [Signatures] that is one more signature of a failure.
-	Further bool `json:"further,omitempty"`
-
-	harm [2]checkers.Harm // the worst of the old runs, and of the new ones
-	lost [2]int64
-	rank failure.Rank // the worst of all runs
-}
-
-// FindingStatus says whether a finding came, went or stayed.
-type FindingStatus string
-
-const (
-	New      FindingStatus = "new"
-	Ongoing  FindingStatus = "ongoing"
-	Resolved FindingStatus = "resolved"
-	Unclear  FindingStatus = "unclear" // not seen again, by too few runs or by runs that could not have told
-)
 
 // CoverageChange is one count of coverage on both sides: of several runs, the lowest.
 type CoverageChange struct {
@@ -94,6 +59,7 @@ func verdicts(old, now []*Run) Verdicts {
 		}
 	}
 	v.Findings = Findings(reports(old), reports(now))
+	v.Findings = append(v.Findings, variantRows(v.Findings, old, now)...)
 	v.Coverage = coverage(old, now)
 	return v
 }
@@ -124,81 +90,6 @@ func worst(checker string, runs []*Run) (o checkers.Outcome, why string, known b
 		}
 	}
 	return o, why, known
-}
-
-// Findings compares the failures of earlier and later runs: new ones first, then those that stayed,
-// then those that are gone. Gone is only what later runs looked for and did not find. If some
-// earlier runs lacked it too, that takes enough runs for its rate. nil reports are of runs that
-// were not judged.
-func Findings(earlier, later []*checkers.Report) []FindingChange {
-	var out []FindingChange
-	count := func(reps []*checkers.Report, side int) {
-		for _, rep := range reps {
-			if rep == nil {
-				continue
-			}
-			for _, f := range broadFailures(rep) {
-				i := slices.IndexFunc(out, func(c FindingChange) bool { return c.Failure == f.ID })
-				if i < 0 {
-					i, out = len(out), append(out, FindingChange{Signature: f.Root.Signature(), Failure: f.ID, Sentence: narrate.Deed(f.Worst.Violation)})
-				}
-				c := &out[i]
-				c.harm[side], c.lost[side] = max(c.harm[side], f.Harm), max(c.lost[side], f.Lost)
-				c.rank = max(c.rank, f.Rank)
-				if side == 0 {
-					c.Old++
-				} else {
-					c.New++
-				}
-			}
-		}
-	}
-	count(later, 1)
-	count(earlier, 0)
-	for i := range out {
-		f := &out[i]
-		tries := f.Old + holding(f.Checker, earlier)
-		switch clean := holding(f.Checker, later); {
-		case f.New > 0 && f.Old > 0:
-			f.Status = Ongoing
-			f.Graver = f.harm[1] > max(f.harm[0], checkers.HarmCrash) || f.lost[0] == 0 && f.lost[1] > 0
-			f.MoreOften = chanceOfRise(f.Old, len(earlier), f.New, len(later)) < significance/float64(len(out))
-		case f.New > 0:
-			f.Status = New
-		case clean > 0 && clean == len(later) && (f.Old == tries || clean >= results.CleanRunsNeeded(f.Old, tries)):
-			f.Status = Resolved
-		default:
-			f.Status = Unclear
-		}
-	}
-	rank := []FindingStatus{New, Ongoing, Unclear, Resolved}
-	slices.SortStableFunc(out, func(a, b FindingChange) int {
-		return cmp.Or(slices.Index(rank, a.Status)-slices.Index(rank, b.Status), cmp.Compare(b.rank, a.rank))
-	})
-	return out
-}
-
-// broadFailures are a report's failures before they are split by object. What splits off varies
-// with the seed, and would pass for a regression.
-func broadFailures(rep *checkers.Report) (all []checkers.Failure) {
-	for _, f := range rep.Failures() {
-		broad := cmp.Or(f.Broad, &f)
-		if !slices.ContainsFunc(all, func(o checkers.Failure) bool { return o.ID == broad.ID }) {
-			all = append(all, *broad)
-		}
-	}
-	return all
-}
-
-// holding counts the runs in which a checker holds. Where it is violated for another reason, that
-// failure may hide the one in question.
-func holding(checker string, reps []*checkers.Report) (runs int) {
-	for _, rep := range reps {
-		if rep != nil && slices.ContainsFunc(rep.Verdicts, func(v checkers.Verdict) bool { return v.Checker == checker && v.Outcome == checkers.Holds }) {
-			runs++
-		}
-	}
-	return runs
 }
 
 func coverage(old, now []*Run) []CoverageChange {
@@ -242,10 +133,20 @@ func (v *Verdicts) outcome() Outcome {
 	if v.New["violated"] > 0 && v.Old["violated"] == 0 {
 		return Worse
 	}
-	if v.New["inconclusive"]+v.New["harness-failed"]+v.New["not-judged"] > 0 {
+	if v.New["inconclusive"]+v.New["harness-failed"]+v.New["not-judged"] > 0 || v.notCompared() != nil {
 		return Inconclusive
 	}
 	return Fine
+}
+
+// notCompared names the variants that only new runs have, and too few of them for a regression.
+func (v *Verdicts) notCompared() (names []string) {
+	for _, f := range v.Findings {
+		if f.Variant != "" && f.Status == Unclear {
+			names = append(names, f.Variant)
+		}
+	}
+	return names
 }
 
 // Words puts outcomes and their counts into a phrase: "holds 2 of 3, violated 1 of 3".

@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"strings"
@@ -95,9 +96,9 @@ func (r *Result) Sentence() string {
 	}
 	for _, f := range r.Verdicts.Findings {
 		if f.Status == New {
-			parts = append(parts, "new: "+f.Failure)
+			parts = append(parts, "new: "+f.name())
 		} else if f.Graver {
-			parts = append(parts, f.Failure+" does more harm: "+f.harm[1].String())
+			parts = append(parts, f.Failure+" does more harm: "+f.rank.Words())
 		} else if f.MoreOften {
 			parts = append(parts, fmt.Sprintf("%s shows more often: in %d of %d runs, up from %d of %d", f.Failure, f.New, len(r.New), f.Old, len(r.Old)))
 		}
@@ -121,6 +122,9 @@ func (r *Result) Sentence() string {
 			if row := &r.Rows[i]; row.leap != "" {
 				why = append(why, row.Measure.Name+" "+row.leap)
 			}
+		}
+		if names := r.Verdicts.notCompared(); names != nil {
+			why = append(why, "too few runs to compare "+strings.Join(names, ", "))
 		}
 		if w := r.Verdicts.New; w["inconclusive"]+w["harness-failed"]+w["not-judged"] > 0 {
 			why = append(why, "the new side is "+Words(w))
@@ -148,5 +152,7 @@ func (r *Result) Sides() (old, now string) { return sideWords(r.Old), sideWords(
 
 // Said is a finding in a line.
 func (f *FindingChange) Said() string {
-	return fmt.Sprintf("%s  %s  (%d old, %d new): %s", f.Status, f.Failure, f.Old, f.New, f.Sentence)
+	return fmt.Sprintf("%s  %s  (%d old, %d new): %s", f.Status, f.name(), f.Old, f.New, f.Sentence)
 }
+
+func (f *FindingChange) name() string { return cmp.Or(f.Variant, f.Failure) }

@@ -21,3 +21,12 @@ func TestMissFollowsTheRuleOfSuccession(t *testing.T) {
 		}
 	}
 }
+
+// The manual has the first two rows.
+func TestARarerFailureNeedsMoreCleanRuns(t *testing.T) {
+	for before, want := range map[Evidence]int{{Shown: 1}: 20, {Shown: 9}: 2, {Shown: 2}: 5, {Shown: 1, Clean: 1}: 39} {
+		if got := ByChance.CleanNeeded(before); got != want {
+			t.Errorf("after %+v it takes %d clean runs, want %d", before, got, want)
+		}
+	}
+}
