@@ -10,7 +10,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/results/again"
-	"soak/results/narrate"
+	"soak/results/observe"
 )
 
 // Comparison makes tries that compare two builds, each of which may have many other defects. Their
@@ -43,49 +43,27 @@ func (c *Case) judgeSiblings(t judged, all []SiblingFailure) {
 		}
 		other := &Case{run: c.run, report: c.report, faults: c.faults, failure: &failures[at]}
 		if other.notOffered(t) == "" {
-			outcome, _ := other.judgeBeside(t, &Comparison{Counts: sibling.Counts})
+			outcome, _ := other.judge(t, &Comparison{Counts: sibling.Counts})
 			sibling.Judged(outcome)
 		}
 	}
 }
 
-// judgeBeside calls a try clean in spite of other failures, unless they may have hidden the stored
-// one. Without that, nothing could be decided on a build with bugs.
-func (c *Case) judgeBeside(t judged, compare *Comparison) (Outcome, string) {
-	var others []string
-	mayHide := false
-	for _, f := range t.report.Failures() {
-		isNamesake := c.isSought(&f)
-		if isNamesake && compare.Counts(&f, t.report, t.faults) {
-			return Shown, narrate.Deed(f.Root.Violation)
-		}
-		others = append(others, f.ID)
-		mayHide = mayHide || (!isNamesake && c.mayHide(&f))
-	}
-	why := cmp.Or(t.report.HarnessError, c.unreached(t))
-	switch {
-	case mayHide, why != "" && others != nil:
-		return Other, strings.Join(others, ", ")
-	case why != "":
-		return Undecided, why
-	}
-	return Clean, strings.Join(others, ", ")
-}
-
-// mayHide reports whether another failure has taken the stored root as its consequence, or may have
-// ended the steps. Steps go past any other difference, and so does a search that has met it.
-func (c *Case) mayHide(other *checkers.Failure) bool {
+// mayHideInComparison reports whether another failure has taken the stored root as its consequence,
+// or may have ended the steps. Steps go past any other difference, and so does a search that has met
+// it.
+func (c *Case) mayHideInComparison(t judged, other *checkers.Failure) bool {
 	finding := other.Root.Facts.Sequence
 	if finding == nil || c.finding() == nil {
 		return other.Has(c.failure.Root.Checker, c.failure.Root.Violation)
 	}
 	endsSteps := other.Harm == checkers.HarmCrash || other.Harm == checkers.HarmOutage
-	return endsSteps || c.isNew(other.ID)
+	return endsSteps || c.isNew(t, other)
 }
 
-// unreached says why a try could not have shown the failure. A try on a build without the failure's
-// feature only has to come to its end.
-func (c *Case) unreached(t judged) string {
+// unreachedInComparison says why a try could not have shown the failure. A try on a build without
+// the failure's feature only has to come to its end.
+func (c *Case) unreachedInComparison(t judged) string {
 	if s := t.run.Search; t.run.OnlySearches() {
 		if s.Cut != "" || s.End == 0 {
 			return cmp.Or(s.Cut, "the run ended early")
@@ -101,15 +79,7 @@ func (c *Case) unreached(t judged) string {
 	if c.notOffered(t) != "" {
 		return ""
 	}
-	return cmp.Or(c.uncovered(t), c.unchecked(t), c.unstruck(t))
-}
-
-// unchecked is unjudged for a checker that may have found other violations.
-func (c *Case) unchecked(t judged) string {
-	if verdictOf(t.report, c.failure.Root.Checker).Outcome == checkers.Violated {
-		return ""
-	}
-	return c.unjudged(t)
+	return cmp.Or(c.uncovered(t), observe.WhyUnjudged(t.report, c.failure), c.unstruck(t))
 }
 
 // notOffered names the request, the setting or the workload that the failure needs, and that the
@@ -117,7 +87,7 @@ func (c *Case) unchecked(t judged) string {
 func (c *Case) notOffered(t judged) string {
 	finding, tried := c.finding(), t.run.Search
 	switch {
-	case finding == nil && verdictOf(t.report, c.failure.Root.Checker).Outcome == checkers.NotApplicable:
+	case finding == nil && observe.VerdictOf(t.report, c.failure.Root.Checker).Outcome == checkers.NotApplicable:
 		return strings.Join(c.newlyMissing(t), ", ")
 	case finding == nil || tried == nil:
 		return ""

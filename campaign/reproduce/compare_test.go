@@ -46,7 +46,7 @@ func TestAComparisonIsDecidedOnABuildWithOtherBugs(t *testing.T) {
 			}},
 		}
 		x.change(&j)
-		if got, why := c.judgeBeside(j, x.compare); got != x.want || c.notOffered(j) != x.notOffered {
+		if got, why := c.judge(j, x.compare); got != x.want || c.notOffered(j) != x.notOffered {
 			t.Errorf("%s: %s (%s) without %q, want %s without %q", name, got, why, c.notOffered(j), x.want, x.notOffered)
 		}
 	}

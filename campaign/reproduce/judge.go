@@ -9,8 +9,10 @@ import (
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
+	"soak/history/failure"
 	"soak/results/again"
 	"soak/results/narrate"
+	"soak/results/observe"
 )
 
 // judged is what a try has left.
@@ -22,21 +24,28 @@ type judged struct {
 }
 
 func (t judged) reached(s history.Situation) bool {
-	return slices.ContainsFunc(verdictOf(t.report, checkers.Coverage).Measures, func(m checkers.Measure) bool { return m.Name == string(s) && m.Seen > 0 })
+	return slices.ContainsFunc(observe.VerdictOf(t.report, checkers.Coverage).Measures, func(m checkers.Measure) bool { return m.Name == string(s) && m.Seen > 0 })
 }
 
-func (c *Case) judge(t judged) (Outcome, string) {
+// judge gives a try its outcome. compare is nil unless two builds are compared. Then other failures
+// count only if they may hide the stored one, or nothing could be decided on a build with bugs.
+func (c *Case) judge(t judged, compare *Comparison) (Outcome, string) {
+	mayHide, unreached := c.mayHide, c.unreached
+	if compare != nil {
+		mayHide, unreached = c.mayHideInComparison, c.unreachedInComparison
+	}
+	failures := t.report.Failures()
 	var others []string
-	for _, f := range t.report.Failures() {
-		if c.isSought(&f) {
+	for _, f := range failures {
+		if c.isSought(t, &f) && (compare == nil || compare.Counts(&f, t.report, t.faults)) {
 			return Shown, narrate.Deed(f.Root.Violation)
 		}
 		others = append(others, f.ID)
 	}
-	if slices.ContainsFunc(t.report.Failures(), func(f checkers.Failure) bool { return c.isNew(f.ID) && c.isNew(broadID(&f)) }) {
+	if slices.ContainsFunc(failures, func(f checkers.Failure) bool { return !c.isSought(t, &f) && mayHide(t, &f) }) {
 		return Other, strings.Join(others, ", ")
 	}
-	switch why := cmp.Or(t.report.HarnessError, c.uncovered(t), c.unjudged(t), c.unstruck(t), c.unloaded(t)); {
+	switch why := cmp.Or(t.report.HarnessError, unreached(t)); {
 	case why != "" && others != nil:
 		return Other, strings.Join(others, ", ")
 	case why != "":
@@ -47,25 +56,34 @@ func (c *Case) judge(t judged) (Outcome, string) {
 
 // isSought reports whether a try's failure is the stored one. How failures split varies with the
 // seed, so the stored root may also lie in another part of the failure that it split off from.
-func (c *Case) isSought(f *checkers.Failure) bool {
-	if f.ID == c.failure.ID || slices.Contains(c.roots, f.ID) || slices.Contains(f.Aliases(), c.failure.ID) {
+func (c *Case) isSought(t judged, f *checkers.Failure) bool {
+	if slices.Contains(c.roots, f.ID) || failure.Shows(observe.AnyForm(t.report, f), observe.AnyForm(c.report, c.failure)) {
 		return true
 	}
 	root := c.failure.Root
-	return broadID(f) == broadID(c.failure) && f.Has(root.Checker, root.Violation)
+	return broad(f).ID == broad(c.failure).ID && f.Has(root.Checker, root.Violation)
 }
 
-// broadID names a failure before it is split by objects.
-func broadID(f *checkers.Failure) string {
-	if f.Broad != nil {
-		return f.Broad.ID
-	}
-	return f.ID
+// broad is a failure before it is split by objects.
+func broad(f *checkers.Failure) *checkers.Failure { return cmp.Or(f.Broad, f) }
+
+// isNew reports whether the stored run lacked a try's failure.
+func (c *Case) isNew(t judged, f *checkers.Failure) bool {
+	sought := observe.AnyForm(t.report, f)
+	return !slices.ContainsFunc(c.report.Failures(), func(stored checkers.Failure) bool {
+		return failure.Shows(observe.AnyForm(c.report, &stored), sought) || failure.Shows(observe.AnyForm(c.report, broad(&stored)), sought)
+	})
 }
 
-// isNew reports whether the stored run lacked a failure. Those that it had hid nothing.
-func (c *Case) isNew(id string) bool {
-	return !slices.ContainsFunc(c.report.Failures(), func(f checkers.Failure) bool { return f.ID == id || broadID(&f) == id })
+// mayHide reports whether another failure is new, or has violated the stored root's checker. The
+// others were in the stored run too, and hid nothing there.
+func (c *Case) mayHide(t judged, other *checkers.Failure) bool {
+	return slices.Contains(other.Checkers, c.failure.Root.Checker) || (c.isNew(t, other) && c.isNew(t, broad(other)))
+}
+
+// unreached says why a try could not have shown the failure.
+func (c *Case) unreached(t judged) string {
+	return cmp.Or(c.uncovered(t), observe.WhyUnjudged(t.report, c.failure), c.unstruck(t), c.unloaded(t))
 }
 
 // deeper is a failure of a try that would have the stored run's root among its consequences; nil if
@@ -78,34 +96,11 @@ func (c *Case) deeper(t judged) *checkers.Failure {
 		both = *t.report
 	}
 	for _, f := range both.Failures() {
-		if c.isNew(f.ID) && f.Has(root.Checker, root.Violation) {
+		if f.Has(root.Checker, root.Violation) && c.isNew(t, &f) {
 			return &f
 		}
 	}
 	return nil
-}
-
-func verdictOf(r *checkers.Report, checker string) checkers.Verdict {
-	if i := slices.IndexFunc(r.Verdicts, func(v checkers.Verdict) bool { return v.Checker == checker }); i >= 0 {
-		return r.Verdicts[i]
-	}
-	return checkers.Verdict{Checker: checker, Outcome: checkers.NotApplicable, Reason: "the run did not have its workload"}
-}
-
-// unjudged says which checker of the failure could not have found it.
-func (c *Case) unjudged(t judged) string {
-	for _, checker := range c.failure.Checkers {
-		v := verdictOf(t.report, checker)
-		if v.Outcome == checkers.Inconclusive || v.Outcome != checkers.Holds && checker == c.failure.Root.Checker {
-			return checker + ": " + v.Reason
-		}
-		for _, x := range v.Excused {
-			if x.Kind == c.failure.Root.Kind && x.Ruling == checkers.RulingInconclusive {
-				return checker + ": " + x.Why
-			}
-		}
-	}
-	return ""
 }
 
 // uncovered says what a try has missed. A minimum that the failed run missed too does not count, if
@@ -115,7 +110,7 @@ func (c *Case) uncovered(t judged) string {
 	if t.report.Outcome != checkers.Violated && !lacksEvidence { // unstruck and unloaded judge what was left out
 		return ""
 	}
-	now, then := verdictOf(t.report, checkers.Coverage), verdictOf(c.report, checkers.Coverage)
+	now, then := observe.VerdictOf(t.report, checkers.Coverage), observe.VerdictOf(c.report, checkers.Coverage)
 	whole := t.run.App == nil && again.Whole(t.run)
 	if whole && now.Outcome == checkers.Holds && t.report.Outcome == checkers.Violated { // by another failure
 		return ""
@@ -173,8 +168,8 @@ func (c *Case) lacks(t judged) string {
 	if !again.Whole(t.run) || t.plan == nil {
 		return ""
 	}
-	then := verdictOf(c.report, checkers.Coverage)
-	for _, m := range verdictOf(t.report, checkers.Coverage).Measures {
+	then := observe.VerdictOf(c.report, checkers.Coverage)
+	for _, m := range observe.VerdictOf(t.report, checkers.Coverage).Measures {
 		if m.Name == string(history.Failover) && !slices.ContainsFunc(t.plan.Faults, func(f scenario.Fault) bool { return f.Until == history.Failover }) {
 			continue // see cluster.Do
 		}
@@ -183,7 +178,7 @@ func (c *Case) lacks(t judged) string {
 		}
 	}
 	for _, v := range t.report.Verdicts {
-		if v.Checker != checkers.Coverage && v.Outcome == checkers.Inconclusive && verdictOf(c.report, v.Checker).Outcome == checkers.Holds {
+		if v.Checker != checkers.Coverage && v.Outcome == checkers.Inconclusive && observe.VerdictOf(c.report, v.Checker).Outcome == checkers.Holds {
 			return v.Checker + ": " + v.Reason
 		}
 	}

@@ -49,7 +49,7 @@ func TestOnlyATryThatCouldHaveFailedIsClean(t *testing.T) {
 			report: &checkers.Report{Outcome: checkers.Holds, Verdicts: []checkers.Verdict{{Checker: "acked-records", Outcome: checkers.Holds}, {Checker: checkers.Coverage, Outcome: checkers.Holds}}},
 		}
 		x.change(&j)
-		if got, why := c.judge(j); got != x.want {
+		if got, why := c.judge(j, nil); got != x.want {
 			t.Errorf("%s: %s (%s), want %s", name, got, why, x.want)
 		}
 	}
@@ -76,9 +76,24 @@ func TestOneOfTwoBugsCanBeFixed(t *testing.T) {
 		got, why := c.judge(judged{
 			plan: &scenario.Scenario{Faults: []scenario.Fault{{Kind: "kill"}}}, faults: kill, run: &history.Run{Phases: []history.Phase{{Name: "drain", End: x.ended}}},
 			report: &checkers.Report{Outcome: checkers.Violated, Verdicts: verdicts},
-		})
+		}, nil)
 		if got != x.want {
 			t.Errorf("%s: %s (%s), want %s", name, got, why, x.want)
+		}
+	}
+}
+
+func TestAKnownBugIsTheSameUnderAnyID(t *testing.T) {
+	reportOf := func(checker, kind, bug string) *checkers.Report {
+		verdict := violated(checker, kind)
+		verdict.Violations[0].Facts.KnownFlaw = bug
+		return &checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{verdict}}
+	}
+	stored := reportOf(checkers.AckedRecords, "lost-tail", "one")
+	c := &Case{report: stored, failure: &stored.Failures()[0]}
+	for bug, want := range map[string]Outcome{"one": Shown, "another": Other} {
+		if got, why := c.judge(judged{report: reportOf(checkers.NoCrash, "panic", bug)}, nil); got != want {
+			t.Errorf("a panic of the known bug %s: %s (%s), want %s", bug, got, why, want)
 		}
 	}
 }
@@ -128,11 +143,11 @@ func TestADeeperRootCountsOnlyOnceShrinkingHasSeenIt(t *testing.T) {
 	c := &Case{report: lossReport(), failure: &lossReport().Failures()[0]}
 	try := judged{report: lossReport()}
 	try.report.Verdicts[1] = checkers.Verdict{Checker: checkers.Responses, Violations: []checkers.Violation{{Kind: "unreplicated-ack"}}}
-	if got, _ := c.judge(try); got != Other || c.deeper(try) == nil {
+	if got, _ := c.judge(try, nil); got != Other || c.deeper(try) == nil {
 		t.Fatalf("%s, caused by %v", got, c.deeper(try))
 	}
 	c.roots = []string{c.deeper(try).ID}
-	if got, _ := c.judge(try); got != Shown {
+	if got, _ := c.judge(try, nil); got != Shown {
 		t.Errorf("%s, although %v causes it", got, c.roots)
 	}
 	if try.report.Verdicts[0].Violations = nil; c.deeper(try) == nil {

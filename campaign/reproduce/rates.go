@@ -60,7 +60,6 @@ func (c *Case) rateOf(scenario string) (sum rate, roots []string) {
 const MostTimes = 1000
 
 const (
-	doubt           = 0.05 // the chance of a miss that the default number of tries leaves
 	unmeasuredTries = 5
 	mostTries       = 20
 )
@@ -68,16 +67,17 @@ const (
 // miss is the chance that a build with the failure gives so many clean runs.
 func (r rate) miss(clean int) float64 { return track.Miss(r.shown, r.runs, clean) }
 
-func (r rate) rulesOut(clean int) bool { return r.shown > 0 && r.miss(clean) <= doubt }
+// cleanNeeded also counts the stored run, which is the first sighting.
+func (r rate) cleanNeeded() int {
+	return track.ByChance.CleanNeeded(track.Evidence{Shown: r.shown + 1, Clean: r.runs - r.shown})
+}
+
+func (r rate) rulesOut(clean int) bool { return r.shown > 0 && clean >= r.cleanNeeded() }
 
 // tries is how many clean runs make a miss unlikely.
 func (r rate) tries() int {
 	if r.runs == 0 {
 		return unmeasuredTries
 	}
-	n := 1
-	for n < mostTries && r.miss(n) > doubt {
-		n++
-	}
-	return n
+	return min(r.cleanNeeded(), mostTries)
 }

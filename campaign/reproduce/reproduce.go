@@ -13,6 +13,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/internal/night"
 	"soak/internal/runfiles"
+	"soak/results/track"
 	"soak/results/words"
 )
 
@@ -266,7 +267,7 @@ func (s *search) proof(clean int) string {
 		return "no fix, as the server has the checksum of the build that failed. If it is another build, name its files in the profile's needs"
 	case s.known.runs == 0:
 		return fmt.Sprintf("with 95 %% confidence, that it shows in less than %d %% of all runs. Its rate was never measured: use --times 5 on the build that failed",
-			percent(1-math.Pow(doubt, 1/float64(clean))))
+			percent(1-math.Pow(track.Doubt, 1/float64(clean))))
 	}
 	return fmt.Sprintf("a build with the failure would give %s with a chance of %d %%, as it has shown in %d of %d runs", runs, percent(s.known.miss(clean)), s.known.shown, s.known.runs)
 }

@@ -169,10 +169,8 @@ func (c *Case) try(ctx context.Context, p *scenario.Scenario, seed uint64, o Opt
 	if now.run, err = folder.Run(); err != nil {
 		return t, err
 	}
-	if o.Compare == nil {
-		t.Outcome, t.Why = c.judge(now)
-	} else {
-		t.Outcome, t.Why = c.judgeBeside(now, o.Compare)
+	t.Outcome, t.Why = c.judge(now, o.Compare)
+	if o.Compare != nil {
 		t.NotOffered = c.notOffered(now)
 		c.judgeSiblings(now, o.Compare.Beside)
 	}
