@@ -75,6 +75,22 @@ lane() {
   done
 }
 
+# excerpts prints the last lines of each failed test, as a CI system may keep only the end of a log.
+# It leaves out a test that has only failed subtests to show.
+excerpts() {
+  "$work/gotestsum" --format none --hide-summary skipped --raw-command -- cat "$work/all" 2>/dev/null |
+    awk -v keep=15 '
+      function flush() {
+        if (title && n) print title
+        if (title) for (i = n > keep ? n - keep : 0; i < n; i++) print lines[i % keep]
+        title = ""; n = 0
+      }
+      /^=== FAIL: / { flush(); title = $0; next }
+      /^(=== Errors|DONE )/ { flush() }
+      NF && !/^ *--- FAIL: / { lines[n++ % keep] = $0 }' |
+    cut -c -300 | head -n 100
+}
+
 summary() {
   local name failed
   failed=$(awk '/FAILED/ { print $1 }' "$work/table" | xargs)
@@ -91,6 +107,7 @@ summary() {
   sort -k 3n "$work/table"
   echo "all steps took $SECONDS s${CHECK_AFTER:+, after $CHECK_AFTER}"
   if [ -s "$work/all" ]; then
+    excerpts
     sed -n 's/.*"Action":"fail","Package":"\([^"]*\)","Test":"\([^"]*\)".*/FAIL \1 \2/p' "$work/all"
     count() { grep -c "\"Action\":\"$1\".*\"Test\":" "$work/all"; }
     echo "$(count pass) passed, $(count fail) failed, $(count skip) skipped"
