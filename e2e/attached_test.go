@@ -18,8 +18,8 @@ import (
 )
 
 // Soak watches a cluster that it was not told more of than an address, while somebody else kills a node.
-func TestWatchingAClusterThatRuns(t *testing.T) {
-	longtest.Medium(t)
+func TestLongWatchingAClusterThatRuns(t *testing.T) {
+	longtest.Mark(t)
 	t.Parallel()
 	b := newByHand(t)
 	i := b.up("process")

@@ -178,11 +178,18 @@ func soakUnlessStalled(t *testing.T, args ...string) result {
 	t.Helper()
 	for try := 1; ; try++ {
 		r := soak(t, args...)
-		if r.exit != 3 || try == 3 || !strings.Contains(r.stdout, "stall") && !strings.Contains(r.stdout, "starved") && !stalled(t, r.dir) {
+		if try == 3 || !r.isStarved(t) {
 			return r
 		}
 		t.Logf("inconclusive with a stall of the machine, try %d", try)
 	}
+}
+
+// isStarved reports whether a run was inconclusive on a machine that stalled or was starved.
+func (r result) isStarved(t *testing.T) bool {
+	t.Helper()
+	saysSo := strings.Contains(r.stdout, "stall") || strings.Contains(r.stdout, "starved")
+	return r.exit == 3 && (saysSo || stalled(t, r.dir))
 }
 
 // stalled reports whether the runner, or a disk, stood still for a second in a run.
@@ -225,17 +232,21 @@ func tail(s string, n int) string {
 	return strings.Join(lines[max(0, len(lines)-n):], "\n")
 }
 
-func TestACleanRunHoldsOnEachDriver(t *testing.T) {
+// This test runs beside the compiler and other packages. They may keep it from a verdict, but must
+// never cause a violation.
+func TestOnlyStarvationKeepsACleanRunFromHolding(t *testing.T) {
 	t.Parallel()
-	eachDriver(t, cleanRunHolds)
+	r := soak(t, append([]string{"run", "--driver", "process", "--seed", nextSeed(t)}, small...)...)
+	if r.exit != 0 && !r.isStarved(t) {
+		r.fail(t, "the clean broker does not hold")
+	}
 }
 
-// The default run is on containers, so one such run is always made.
-func TestTheDefaultDriverHolds(t *testing.T) {
-	longtest.Medium(t)
-	t.Parallel()
-	needDocker(t)
-	cleanRunHolds(t, "docker")
+// This test needs the machine for itself. The topic logs drops its records several times a second,
+// so a starved follower finds its offset deleted at each fetch, and rejoins the ISR too late.
+func TestLongACleanRunHoldsOnEachDriver(t *testing.T) {
+	longtest.Mark(t)
+	eachDriver(t, cleanRunHolds)
 }
 
 func cleanRunHolds(t *testing.T, driver string) {

@@ -93,9 +93,8 @@ step_simulations() { tests . -timeout 60m -run "$long" -skip "$weekly" $(long_pa
 # test that does not call t.Parallel.
 step_long() { tests . -p 1 -parallel 3 -timeout 20m -run "$long" $(long_packages | grep -vE "$simulating"); }
 
-# The step test has the clean run on containers, and the story's bugs on processes. make accept has
-# both on both.
-step_containers() { tests . -parallel 3 -timeout 20m ./e2e -run OnEachDriver -skip 'ACleanRunHolds|TheStorysBugs' -drivers docker; }
+# The step test has the story's bugs on processes. make accept has them on containers too.
+step_containers() { tests . -parallel 3 -timeout 20m ./e2e -run OnEachDriver -skip TheStorysBugs -drivers docker; }
 
 # The four applications of examples/app mostly wait.
 step_examples() {
