@@ -186,6 +186,9 @@ func (l *Loop) advanceBreaking(more bool) {
 			l.inject()
 		}
 	case injecting, broken:
+		if b.patient && len(l.view.active()) > 0 {
+			b.judged = 0 // progress cannot judge a disturbed fault, so the next one is long too
+		}
 		// A shutdown cannot be taken back, and after a kill the broker would take longer to return.
 		stopping := b.stage == injecting && chaos.KindOf(b.fault.Kind).Asked
 		switch {

@@ -109,6 +109,25 @@ func TestBrokersAreBrokenOneAtATimeWhileAllIsWell(t *testing.T) {
 	}
 }
 
+// The checker progress cannot judge a long fault during which another broker was silent.
+func TestALongFaultIsRepeatedAfterADisturbance(t *testing.T) {
+	b := newBreaker(t, 5*time.Minute, everything)
+	b.see(&history.TopicsSeen{})
+	b.pass(20 * time.Second)
+	b.see(&history.BrokerSeen{Of: 1001, Error: "no answer within 2s"})
+	b.see(&history.BrokerSeen{Of: 1001, Answers: true})
+	b.pass(6 * time.Minute)
+	var long []bool
+	for _, f := range b.faults {
+		if !f.Observed {
+			long = append(long, f.Lasted() >= 45*second)
+		}
+	}
+	if len(long) < 3 || !slices.Equal(long[:3], []bool{true, true, false}) {
+		t.Errorf("these faults were long: %v, want only the first two", long)
+	}
+}
+
 // A topic of which nobody was told that it might suffer ends the fault, and its brokers are spared
 // from then on.
 func TestAFaultThatHarmsAnUnnamedTopicIsHealedAtOnce(t *testing.T) {

@@ -111,8 +111,28 @@ func (p *running) isSpared(t *testing.T) {
 	p.isAsBefore(t)
 }
 
+// breaks starts a run, and returns once it has had a fault that the checker progress can judge. On
+// a busy machine a healthy broker may answer late, which spoils that fault.
+func (p *running) breaks(t *testing.T, seed string) *soakRun {
+	t.Helper()
+	run := p.run(t, "--yes", p.ID(), "--seed", seed, "--duration", "10m")
+	run.until(t, "a long fault is over that nothing else disturbed", func() bool { return hasLongFault(run.faults(t)) })
+	return run
+}
+
+// hasLongFault reports whether a long fault has overlapped no other. With shortSession, ordinary
+// faults last 15 s at most, and long ones 35 s.
+func hasLongFault(faults []history.Fault) bool {
+	return slices.ContainsFunc(faults, func(f history.Fault) bool {
+		overlaps := func(other history.Fault) bool {
+			return other.ID != f.ID && other.Asked < f.HealAsked && other.Healed > f.Asked
+		}
+		return !f.Observed && f.Lasted() > int64(30*time.Second) && !slices.ContainsFunc(faults, overlaps)
+	})
+}
+
 func (p *running) isBroken(t *testing.T, seed int) {
-	run := p.run(t, "--yes", p.ID(), "--seed", strconv.Itoa(seed))
+	run := p.breaks(t, strconv.Itoa(seed))
 	for _, kind := range p.kinds {
 		run.await(t, "faults.jsonl", `"kind":"`+kind+`"`, 1)
 	}
@@ -121,7 +141,7 @@ func (p *running) isBroken(t *testing.T, seed int) {
 }
 
 func (p *running) isBrokenWithCare(t *testing.T) {
-	run := p.run(t, "--yes", p.ID(), "--seed", p.first[p.kinds[0]])
+	run := p.breaks(t, p.first[p.kinds[0]])
 	run.await(t, "faults.jsonl", wholeAgain, len(p.kinds)-1)
 	p.create(t, "strict", 1, 3, 3) // nobody was told that it would suffer
 	run.await(t, "faults.jsonl", "strict-0 takes no writes: healed at once", 1)
@@ -261,14 +281,24 @@ func same(t *testing.T, before, after string) {
 // healed reports whether a fault of a kind was confirmed, and over in the end.
 func (r *soakRun) healed(t *testing.T, kind string) bool {
 	t.Helper()
+	return slices.ContainsFunc(r.faults(t), func(f history.Fault) bool {
+		isOver := f.Healed > 0 && f.Error == ""
+		return f.Kind == kind && f.Proven() && isOver
+	})
+}
+
+// faults are those that the run has recorded so far.
+func (r *soakRun) faults(t *testing.T) (faults []history.Fault) {
+	t.Helper()
 	for line := range strings.Lines(r.read("faults.jsonl")) {
+		if !strings.HasSuffix(line, "\n") { // it is still being written
+			break
+		}
 		var f history.Fault
 		if err := json.Unmarshal([]byte(line), &f); err != nil {
 			t.Fatal(err)
 		}
-		if f.Kind == kind && f.Proven() && f.Healed > 0 && f.Error == "" {
-			return true
-		}
+		faults = append(faults, f)
 	}
-	return false
+	return faults
 }
