@@ -19,6 +19,11 @@ type Options struct {
 	Dir   string        // of the journal
 	Shard shard.Part    // of the seeds
 	Header
+	Known Known
+	// Whole lets a random scenario go on after its first violation. If that one is accepted, it must
+	// not hide the next.
+	Whole bool
+
 	Kinds    []string // of faults that can come, for the coverage
 	Workers  int      // jobs at a time
 	Doer     Doer
@@ -57,10 +62,15 @@ func (o *Options) seedRange() series.SeedRange {
 	return series.SeedRange{From: o.From, Count: o.Seeds, Shard: o.Shard}
 }
 
+// needsWholeRun reports whether an answer's run ended at its first violation, and must be made again.
+func (o *Options) needsWholeRun(a *Answer) bool {
+	return o.Whole && a.Outcome == "violated" && a.Hash == 0
+}
+
 // simulate has the Doer run one seed.
 func (o *Options) simulate(seed uint64) (*Answer, error) {
-	j := Job{Seed: seed, Scenario: o.Scenario, Bugs: o.Bugs, Twice: Again(seed)}
-	if j.Scenario == "" { // the rest of a failed run would only show what came of the violation
+	j := Job{Seed: seed, Scenario: o.Scenario, Bugs: o.Bugs, Twice: Again(seed), Observe: true}
+	if j.Scenario == "" && !o.Whole { // the rest of a failed run would only show what came of the violation
 		j.Until = []Class{{}}
 	}
 	a, err := o.Doer.Do(j)
@@ -103,24 +113,4 @@ func (p *seedPlan) Record(_ uint64, a *Answer, _ series.Crowd) error {
 		p.o.Progress(p.merger.tally, p.done, p.resumed, p.o.Now().Sub(p.began))
 	}
 	return nil
-}
-
-// doneSet is the seeds that a journal holds. They are dense but for the last few, so that it stays small.
-type doneSet struct {
-	next  uint64 // all from the first to before this one are in it
-	above map[uint64]bool
-}
-
-func (d *doneSet) has(seed uint64) bool { return seed < d.next || d.above[seed] }
-
-func (d *doneSet) add(seed uint64) bool {
-	if d.has(seed) {
-		return false
-	}
-	d.above[seed] = true
-	for d.above[d.next] {
-		delete(d.above, d.next)
-		d.next++
-	}
-	return true
 }

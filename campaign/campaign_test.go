@@ -6,13 +6,12 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
-
-	"github.com/google/go-cmp/cmp"
 
 	"soak/campaign/internal/journal"
 	"soak/chaos/scenario"
@@ -73,13 +72,13 @@ func TestACampaignGoesOnWhereItWasInterrupted(t *testing.T) {
 	if got := len(first.asked) - 1 + len(second.asked); got != 20 || tally.Seeds != 20 || tally.Virtual != 20*time.Minute || tally.Met["kill/steady"] != 40 {
 		t.Errorf("%d done in all, tally %+v", got, tally)
 	}
-	g := tally.Groups()
-	if len(g) != 1 || g[0].Count != 6 || g[0].Seed != 27 || tally.Failed != 6 {
+	g := tally.Rows()
+	if len(g) != 1 || len(g[0].Seeds) != 6 || g[0].Seed != 27 || tally.Failed != 6 {
 		t.Errorf("groups: %+v", g)
 	}
 	third := &fake{}
 	again, err := Run(options(dir, third))
-	if err != nil || len(third.asked) != 0 || cmp.Diff(tally.Groups(), again.Groups()) != "" {
+	if err != nil || len(third.asked) != 0 || !reflect.DeepEqual(g, again.Rows()) {
 		t.Errorf("%v: a campaign that was done asked for %v", err, third.asked)
 	}
 }
@@ -155,14 +154,14 @@ func (f *full) Close() error { return nil }
 
 func TestAFullDiskEndsACampaignAndLosesNothing(t *testing.T) {
 	o := options(t.TempDir(), &fake{})
-	c := &seedPlan{o: o, began: o.Now(), lowest: o.From, merger: &Merger{o: o, tally: NewTally(Kinds()), done: &doneSet{above: map[uint64]bool{}, next: o.From}, failed: map[uint64]bool{}, open: map[uint64]*Shortfall{}, journal: &Journal{journal.New[Answer](&full{left: 3}, journal.Header{})}}}
+	c := &seedPlan{o: o, began: o.Now(), lowest: o.From, merger: &Merger{o: o, tally: NewTally(Kinds()), failed: map[uint64]bool{}, journal: journal.New[Answer](&full{left: 3}, journal.Header{})}}
 	err := series.Local(c, series.Limits{}, o.simulate)
 	if err == nil || !strings.Contains(err.Error(), "journal: no space left") || c.merger.tally.Seeds != 3 {
 		t.Errorf("%v after %d seeds", err, c.merger.tally.Seeds)
 	}
 }
 
-func TestTheShortestOfASignatureIsKept(t *testing.T) {
+func TestTheShortestOfAFailureIsKept(t *testing.T) {
 	tally := NewTally(Kinds())
 	f := func(kind, place string, at int64) Failure {
 		return Failure{Class: Class{"c", kind}, Place: place, At: at}
@@ -170,12 +169,12 @@ func TestTheShortestOfASignatureIsKept(t *testing.T) {
 	tally.Add(&Answer{Seed: 1, Faults: 5, Failures: []Failure{f("a", "kill", 9), f("b", "kill", 9)}})
 	tally.Add(&Answer{Seed: 2, Faults: 4, Failures: []Failure{f("a", "kill", 99)}})
 	tally.Add(&Answer{Seed: 3, Faults: 4, Failures: []Failure{f("a", "kill", 98)}})
-	tally.Add(&Answer{Seed: 4, Faults: 4, Failures: []Failure{f("a", "kill", 98), f("a", "pause", 1)}})
+	tally.Add(&Answer{Seed: 4, Faults: 4, Failures: []Failure{f("a", "kill", 98)}})
 	var got []string
-	for _, g := range tally.Groups() {
-		got = append(got, g.Signature()+strings.Repeat("+", g.Count)+string(rune('0'+g.Seed)))
+	for _, g := range tally.Rows() {
+		got = append(got, g.Signature()+strings.Repeat("+", len(g.Seeds))+string(rune('0'+g.Seed)))
 	}
-	want := []string{"c/a @ kill++++3", "c/a @ pause+4", "c/b @ kill+1"}
+	want := []string{"c/a @ kill++++3", "c/b @ kill+1"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -12,9 +12,11 @@
 // seed in twenty is simulated twice, and the hashes must be equal. A random scenario ends at the
 // first violation that a live checker finds, so it has no hash; its run folder has the whole run.
 //
-// Files: campaign.go (Run), journal.go (its progress on disk), tally.go (sums and groups), job.go
+// Files: campaign.go (Run), journal.go (its progress on disk), tally.go (its sums), job.go
 // (one run), met.go (faults by state), worker.go (worker processes), shrink.go and passes.go
 // (Shrink), realshrink.go and realpasses.go (Shrink on a real cluster),
 // story.go (a shrunk run as text), selftest.go (RunSelftest), detection.go (Detect),
 // trace.go (Trace), merge.go (answers into the journal, each seed once), keep.go (Keep).
+// Campaigns on servers share observed.go (a run's record, and --known), convert.go (older records)
+// and seedtally.go (rows, reasons and the verdict).
 package campaign

@@ -14,12 +14,12 @@ func TestLongMostDrawnSeedsCanBeJudged(t *testing.T) {
 	const seeds = 50
 	tally := NewTally(nil)
 	for seed := range uint64(seeds) {
-		tally.Add(Simulate(Job{Seed: seed + 1}))
+		tally.Add(Simulate(Job{Seed: seed + 1, Observe: true}))
 	}
 	if o := tally.Outcomes(); o.Violated > 0 || o.Inconclusive > seeds/5 || tally.Faults < 22*seeds {
 		t.Errorf("%s; %d faults", o, tally.Faults)
-		for _, s := range tally.Shortfalls() {
-			t.Logf("%d seeds, as %d: %s", s.Seeds, s.Seed, s.What)
+		for _, s := range tally.Reasons() {
+			t.Logf("%d seeds, as %d: %s", s.Runs, s.Seed, s.What)
 		}
 	}
 }
@@ -31,11 +31,11 @@ func TestADrawnSeedOfACampaignEndsAtItsFirstViolation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	groups := tally.Groups()
+	groups := tally.Rows()
 	if len(groups) == 0 || tally.Virtual > 10*time.Second {
 		t.Fatalf("%d groups in %s", len(groups), tally.Virtual)
 	}
-	if g := tally.Broken()[0]; g.Checker != checkers.SingleLeaderProposing || g.Place != "start" || g.Hash != 0 {
+	if g := groups[0]; g.Checker != checkers.SingleLeaderProposing || g.Place != "start" || g.Hash != 0 {
 		t.Errorf("%+v", g)
 	}
 }

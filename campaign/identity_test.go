@@ -13,6 +13,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/longtest"
+	"soak/results/observe"
 )
 
 var (
@@ -23,13 +24,12 @@ var (
 // identities are the failures that each bug gave, with the number of runs that had each.
 type identities map[string]map[string]int
 
-func (all identities) add(bug string, found []Failure) {
-	roots, _ := Identify(found)
-	for _, f := range roots {
+func (all identities) add(bug string, found []Finding) {
+	for _, f := range found {
 		if all[bug] == nil {
 			all[bug] = map[string]int{}
 		}
-		all[bug][f.Identity]++
+		all[bug][f.ID]++
 	}
 }
 
@@ -43,11 +43,12 @@ func (all identities) simulated(t *testing.T, bug string, seeds int) {
 			if (what == "quick") != (pass == 1) {
 				continue
 			}
+			j.Observe = true
 			a := Simulate(j)
 			if a.Error != "" {
 				t.Fatal(a.Error)
 			}
-			if all.add(bug, a.Failures); len(a.Failures) > 0 {
+			if all.add(bug, a.observed().Findings); a.Outcome == "violated" {
 				seeds--
 			}
 		}
@@ -126,7 +127,7 @@ func TestOneBugIsOneFailureFromOutside(t *testing.T) {
 			t.Fatalf("%s is no readable run of a profile (%v)", path, err)
 		}
 		if bug := run.Server.Set["bug"]; bug != "" {
-			all.add(bug, Judged(run, &report).Failures)
+			all.add(bug, Condense(observe.Run("", run, &report), &report, 0).Findings)
 		}
 	}
 	all.judge(t)

@@ -14,6 +14,7 @@ import (
 	"soak/history"
 	"soak/history/failure"
 	"soak/results/narrate"
+	"soak/results/observe"
 	"soak/run"
 )
 
@@ -25,6 +26,7 @@ type Job struct {
 	Twice    bool     `json:"twice,omitempty"`    // simulate it a second time and compare the hashes
 	Until    []Class  `json:"until,omitempty"`    // end it at the first violation of one of these that is found while it runs
 	Executed bool     `json:"executed,omitempty"` // give back the executed schedule
+	Observe  bool     `json:"observe,omitempty"`  // give back findings instead of violations
 }
 
 // Class is what kind of violation it is: a different one is another failure.
@@ -43,7 +45,7 @@ const (
 	Harness     = "harness"     // a run on a real cluster did not go as planned
 )
 
-// Failure is a violation, as a campaign keeps it.
+// Failure is the earliest violation of a class, by which a selftest or a shrink knows its run.
 type Failure struct {
 	Class
 	Place    string `json:"place"`            // the kind of the last fault that it touches, or the phase it came in
@@ -52,12 +54,9 @@ type Failure struct {
 	At       int64  `json:"at,omitempty"`     // ns from the beginning of the run, 0 if it has no instant
 
 	Symptom string `json:"symptom,omitempty"` // as in checkers.Facts
-	// Position is that of its checkers.Failure in the run's report, from 1; 0 if there was none.
-	Position int `json:"position,omitempty"`
-	// Rank is that of its checkers.Failure; 0 in older campaigns.
-	Rank failure.Rank `json:"rank,omitempty"`
-	// Identity is that of the checkers.Failure which it belongs to. Only Identify sets it.
-	Identity string `json:"-"`
+	// Only older journals have the place of its failure in the run's report, from 1, and its rank.
+	Position int          `json:"position,omitempty"`
+	Rank     failure.Rank `json:"rank,omitempty"`
 }
 
 // Signature is its class and place.
@@ -82,8 +81,7 @@ type Answer struct {
 	Executed     string         `json:"executed,omitempty"`     // YAML
 	Error        string         `json:"error,omitempty"`        // why the job could not be done at all
 	Folder       string         `json:"folder,omitempty"`       // of a run on a real cluster
-	Gap          Gap            `json:"gap,omitzero"`           // of an inconclusive run
-	Caveats
+	Observed
 }
 
 // Has reports whether the run failed with this class.
@@ -206,12 +204,16 @@ func simulate(j Job, watch func(record any), stop func() string) (*Answer, error
 	}
 	if search.found {
 		a.takeFound(judge)
-		if slices.Contains(j.Until, Class{}) {
-			a.ofCampaign(judge.Report())
+		if j.Observe {
+			a.observeCutShort(desc, judge.Report(), met.faults)
 		}
 		return a, nil
 	}
-	a.take(judge.Report(), sim.Epoch)
+	report := judge.Report()
+	a.take(report, sim.Epoch)
+	if j.Observe {
+		a.observe(desc, report, met.faults)
+	}
 	if j.Twice {
 		a.again(func() (uint64, error) {
 			r, err := sim.Run(plain)
@@ -277,17 +279,30 @@ func (a *Answer) takeFound(judge *checkers.Feeder) {
 	})
 }
 
-// ofCampaign fits the answer of such a run to a campaign. Its groups need the places, which only a
-// report has. And the hash is not that of the whole run, which the campaign keeps.
-func (a *Answer) ofCampaign(r *checkers.Report) {
-	a.Hash = 0
-	a.number(r)
+// observe replaces the violations by the report's findings.
+func (a *Answer) observe(run *history.Run, r *checkers.Report, faults []history.Fault) {
+	a.Observed = Condense(observe.InMemory(faults, run, r), r, sim.Epoch)
+	if len(a.Findings) > 0 {
+		a.Failures = nil
+	}
+}
+
+// observeCutShort is observe for such a run. It takes from the report only the classes that were
+// found before the end. The run's hash is not that of the whole run, so it goes.
+func (a *Answer) observeCutShort(run *history.Run, r *checkers.Report, faults []history.Fault) {
+	found := &checkers.Report{Outcome: checkers.Violated}
 	for _, v := range r.Verdicts {
-		for _, x := range v.Violations {
-			if f := a.of(Class{v.Checker, x.Kind}); f != nil && f.Place == "" {
-				f.Place = x.Place
-			}
+		own := slices.DeleteFunc(v.Violations, func(x checkers.Violation) bool { return !a.Has(Class{v.Checker, x.Kind}) })
+		if len(own) > 0 {
+			found.Verdicts = append(found.Verdicts, checkers.Verdict{Checker: v.Checker, Outcome: checkers.Violated, Violations: own})
 		}
+	}
+	a.observe(run, found, faults)
+	a.Hash = 0
+	for i := range a.Findings {
+		f := &a.Findings[i]
+		f.Partial = true
+		f.Signatures, f.Broad, f.Facts = nil, nil, failure.Facts{} // only an acceptance needs these
 	}
 }
 
@@ -325,7 +340,7 @@ func (a *Answer) take(r *checkers.Report, began int64) {
 	if err == nil {
 		a.Outcome = string(text)
 	}
-	a.Gap, a.Caveats = gapOf(r), caveatsOf(r)
+	a.Caveats = caveatsOf(r)
 	for i := range r.Verdicts {
 		v := &r.Verdicts[i]
 		a.Lacks = append(a.Lacks, v.Lacks...)
@@ -336,7 +351,6 @@ func (a *Answer) take(r *checkers.Report, began int64) {
 			a.add(v.Checker, &v.Violations[k], began)
 		}
 	}
-	a.number(r)
 }
 
 // add keeps a violation, if it is the earliest of its class. Responses, crashes, findings and

@@ -19,24 +19,25 @@ import (
 	"soak/run"
 )
 
-// Kept is a group of failures with the folder of its shortest run.
+// Kept is a failure with the folder of its shortest run.
 type Kept struct {
-	*Broken
+	*Row
 	Folder  string // its path; "" if the run was not repeated
 	Differs string // how the repeated run differed from the campaign's; "" if it did not
 	Err     error  // why the run could not be repeated
 }
 
-// mostKept bounds the run folders that one campaign writes.
-const mostKept = 12
+// MostKept bounds the example runs that a campaign keeps of its failures, or of its reasons.
+const MostKept = 12
 
-// Keep repeats the shortest run of each of the first groups with a run folder, and compares the
-// hashes. runs.Out is o.Dir. When ctx ends, the remaining groups get no folder.
+// Keep repeats the shortest run of each of the worst failures with a run folder, and compares the
+// hashes. runs.Out is o.Dir. When ctx ends, the others get no folder. Accepted ones need none.
 func Keep(ctx context.Context, o Options, t *Tally, runs child.Runner) []Kept {
 	var out []Kept
-	for i, g := range t.Broken() {
-		k := Kept{Broken: g}
-		if i < mostKept && g.Checker != Simulation && ctx.Err() == nil {
+	for i, row := range t.Rows() {
+		k := Kept{Row: row}
+		needsFolder := row.By == "" && row.Checker != Simulation
+		if needsFolder && i < MostKept && ctx.Err() == nil {
 			k.Err = k.repeat(ctx, o, runs)
 		}
 		out = append(out, k)

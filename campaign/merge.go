@@ -1,72 +1,91 @@
 package campaign
 
+import (
+	"maps"
+	"slices"
+
+	"soak/campaign/internal/journal"
+	"soak/results/listing"
+)
+
 // Merger takes answers into a campaign's journal, in any order and from any machine, and counts
 // each seed once. It is not safe for concurrent use.
 type Merger struct {
 	o       Options
-	journal *Journal
+	journal *journal.Journal[Answer]
 	tally   *Tally
-	done    *doneSet
-	failed  map[uint64]bool
-	open    map[uint64]*Shortfall // of the inconclusive seeds: another run of one may yet fail
+	failed  map[uint64]bool // accepted or not
+	// cutShort are the answers that wait for a whole run of their seed. Close counts those that no
+	// run with a failure has replaced.
+	cutShort map[uint64]*Answer
 }
 
-// Merge opens the journal in o.Dir, and counts what it holds of o's seeds.
-func Merge(o Options) (*Merger, error) {
-	m := &Merger{o: o, tally: NewTally(o.Kinds), done: &doneSet{above: map[uint64]bool{}, next: o.From}, failed: map[uint64]bool{}, open: map[uint64]*Shortfall{}}
-	var err error
-	m.journal, err = openJournal(o.Dir, o.stored(), func(a *Answer) {
-		if m.news(a) {
-			m.count(a)
+// Merge opens the journal in o.Dir, and counts what it holds of o's seeds. A *scenario.Error says
+// that the journal is damaged, is another campaign's, or is open already.
+func Merge(o Options) (m *Merger, err error) {
+	m = &Merger{o: o, tally: NewTally(o.Kinds), failed: map[uint64]bool{}, cutShort: map[uint64]*Answer{}}
+	m.tally.Known = o.Known
+	m.journal, err = journal.Open(o.Dir, o.stored(), func(a *Answer) error {
+		if m.isNews(a) {
+			m.take(a)
 		}
+		return nil
 	})
 	return m, err
 }
 
-// news reports whether an answer counts. A failure does even if another run of its seed held.
-func (m *Merger) news(a *Answer) bool {
-	newFailure := len(a.Failures) > 0 && !m.failed[a.Seed]
-	return m.o.seedRange().Contains(a.Seed) && (!m.done.has(a.Seed) || newFailure)
+// isNews reports whether an answer counts. A violation does even if another run of its seed held.
+func (m *Merger) isNews(a *Answer) bool {
+	switch {
+	case !m.o.seedRange().Contains(a.Seed):
+		return false
+	case m.o.needsWholeRun(a):
+		return m.cutShort[a.Seed] == nil
+	case !m.Has(a.Seed):
+		return true
+	}
+	isViolated := m.o.Known.Judge(a.observed()).Verdict == listing.Violated
+	return isViolated && m.tally.VerdictOf(a.Seed) != listing.Violated
 }
 
-func (m *Merger) count(a *Answer) {
-	if m.done.add(a.Seed) {
-		m.tally.Add(a)
-	} else {
-		m.tally.addFailures(a)
+func (m *Merger) take(a *Answer) {
+	if m.o.needsWholeRun(a) {
+		m.cutShort[a.Seed] = a
+		return
 	}
-	if r := m.open[a.Seed]; r != nil {
-		r.Seeds--
-		delete(m.open, a.Seed)
-	}
-	if a.inconclusive() {
-		m.open[a.Seed] = m.tally.reasons[a.gap().sort()]
-	}
-	if len(a.Failures) > 0 {
+	m.tally.Add(a)
+	if len(a.Findings) > 0 || len(a.Failures) > 0 {
 		m.failed[a.Seed] = true
 	}
 }
 
 // Add writes an answer to the journal and counts it, unless it says nothing new.
 func (m *Merger) Add(a *Answer) (added bool, err error) {
-	if !m.news(a) {
+	if !m.isNews(a) {
 		return false, nil
 	}
 	if err := m.journal.Add(a); err != nil {
 		return false, err
 	}
-	m.count(a)
+	m.take(a)
 	return true, nil
 }
 
-// Has reports whether the journal has an answer for a seed of the campaign.
-func (m *Merger) Has(seed uint64) bool { return m.done.has(seed) }
+// Has reports whether a seed of the campaign needs no further run.
+func (m *Merger) Has(seed uint64) bool { return m.tally.VerdictOf(seed) != "" }
 
-// Failed reports whether that answer has a failure.
+// Failed reports whether a seed has a failure, accepted or not.
 func (m *Merger) Failed(seed uint64) bool { return m.failed[seed] }
 
-// Tally is the sum so far.
+// Tally is the sum so far. Close completes it.
 func (m *Merger) Tally() *Tally { return m.tally }
 
 // Close closes the journal.
-func (m *Merger) Close() error { return m.journal.Close() }
+func (m *Merger) Close() error {
+	for _, seed := range slices.Sorted(maps.Keys(m.cutShort)) {
+		if !m.failed[seed] {
+			m.tally.Add(m.cutShort[seed])
+		}
+	}
+	return m.journal.Close()
+}

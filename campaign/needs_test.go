@@ -23,13 +23,13 @@ func TestLongAMissingFsyncIsFoundWithoutALossOfPower(t *testing.T) {
 		{nil, "holds"},
 		{[]string{"ack-before-fsync"}, "violated"},
 	} {
-		a, err := workers(t, 1).Do(Job{Seed: 1, Scenario: string(src), Bugs: c.bugs})
+		a, err := workers(t, 1).Do(Job{Seed: 1, Scenario: string(src), Bugs: c.bugs, Observe: true})
 		if err != nil {
 			t.Fatal(err)
 		}
-		roots, _ := Identify(a.Failures)
+		roots := a.Findings
 		if a.Outcome != c.outcome || len(roots) != len(c.bugs) || len(roots) > 0 && roots[0].Checker != "replication" {
-			t.Errorf("%v: %s, want %s: %+v", c.bugs, a.Outcome, c.outcome, a.Failures)
+			t.Errorf("%v: %s, want %s: %+v", c.bugs, a.Outcome, c.outcome, roots)
 		}
 		for _, b := range c.bugs {
 			if a.Decisions[b] == 0 {

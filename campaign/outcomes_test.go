@@ -10,7 +10,7 @@ import (
 
 func TestEachSeedIsCountedByItsOutcome(t *testing.T) {
 	short := func(seed uint64) *Answer {
-		return &Answer{Seed: seed, Outcome: "inconclusive", Gap: Gap{"coverage", fmt.Sprintf("intervals %d of 10", seed)}}
+		return &Answer{Seed: seed, Outcome: "inconclusive", Observed: Observed{Gap: Gap{"coverage", fmt.Sprintf("intervals %d of 10", seed)}}}
 	}
 	o := Options{From: 1, Dir: t.TempDir()}
 	m, err := Merge(o)
@@ -18,7 +18,7 @@ func TestEachSeedIsCountedByItsOutcome(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, a := range []*Answer{
-		{Seed: 1, Outcome: "holds", Caveats: Caveats{LeftOut: true, Excused: []checkers.Excuse{"quota", "stall"}}}, short(3), short(2), short(4), short(3),
+		{Seed: 1, Outcome: "holds", Observed: Observed{Caveats: Caveats{LeftOut: true, Excused: []checkers.Excuse{"quota", "stall"}}}}, short(3), short(2), short(4), short(3),
 		// As older journals have them.
 		{Seed: 5, Outcome: "inconclusive"}, {Seed: 6, Outcome: "inconclusive", Inconclusive: []string{"recovery"}},
 		// Another pod's run of a seed.
@@ -39,14 +39,14 @@ func TestEachSeedIsCountedByItsOutcome(t *testing.T) {
 	want := []string{
 		"1 holds, 1 violated, 4 inconclusive; 1 left out faults of the scenario; 1 had anomalies excused",
 		"map[quota:1 stall:1]",
-		"2, as 2: coverage: intervals 2 of 10",
+		"3, as 2: coverage: intervals 2 of 10", // these are runs, so the first of seed 4 counts
 		"1, as 5: coverage: the journal does not say what is missing",
 		"1, as 6: recovery: the journal does not say what is missing",
 	}
 	for _, tally := range []*Tally{m.Tally(), resumed.Tally()} {
 		got := []string{tally.Outcomes().String(), fmt.Sprint(tally.Outcomes().ByExcuse)}
-		for _, r := range tally.Shortfalls() {
-			got = append(got, fmt.Sprintf("%d, as %d: %s: %s", r.Seeds, r.Seed, r.Checker, r.What))
+		for _, r := range tally.Reasons() {
+			got = append(got, fmt.Sprintf("%d, as %d: %s: %s", r.Runs, r.Seed, r.Checker, r.What))
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)

@@ -11,12 +11,6 @@ import (
 	"soak/internal/shard"
 )
 
-func (o *Options) stored() journal.Header {
-	h := o.Header.stored()
-	h.Shard = o.Shard.String()
-	return h
-}
-
 // shardDetails are those of a simulated campaign's manifest.
 type shardDetails struct {
 	Header Header `json:"header"`
@@ -41,12 +35,12 @@ func (o *Options) manifest() series.Shard {
 
 // MergeShards joins the shards of a simulated campaign in dir, where the whole campaign's command
 // can then go on. It returns that campaign's options.
-func MergeShards(set *shard.Set, dir string) (o Options, t *Tally, err error) {
+func MergeShards(set *shard.Set, dir string, k Known) (o Options, t *Tally, err error) {
 	var asked shardDetails
 	if err := set.Shards[0].ReadDetails(&asked); err != nil {
 		return o, nil, err
 	}
-	o = Options{Header: asked.Header, From: asked.From, Seeds: asked.Seeds, Dir: dir, Kinds: Kinds()}
+	o = Options{Header: asked.Header, From: asked.From, Seeds: asked.Seeds, Dir: dir, Kinds: Kinds(), Known: k, Whole: k.File != nil}
 	if o.Scenario != "" {
 		plan, err := scenario.Parse(filepath.Join(set.Shards[0].Dir, shard.File), []byte(o.Scenario))
 		if err != nil {

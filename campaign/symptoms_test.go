@@ -16,8 +16,8 @@ func TestAnEarlierInconsistentOffsetDoesNotHideOneThatWasGivenTwice(t *testing.T
 	report := &checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{
 		{Checker: "acked-records", Outcome: checkers.Violated, Violations: violations},
 	}}
-	roots, _ := Identify(Judged(&history.Run{}, report).Failures)
-	if !slices.ContainsFunc(roots, func(f Failure) bool { return f.Identity == "offset-given-twice" }) {
+	roots := Judged(&history.Run{}, report).observed().Findings
+	if !slices.ContainsFunc(roots, func(f Finding) bool { return f.ID == "offset-given-twice" }) {
 		t.Errorf("the failures are %+v", roots)
 	}
 }

@@ -23,6 +23,7 @@ const (
 type seedsSpec struct {
 	From, Seeds, PerPod uint64
 	Time                time.Duration
+	Whole               bool `json:",omitempty"`
 	campaign.Header
 }
 
@@ -68,7 +69,7 @@ func splitSeeds(o campaign.Options, perPod uint64, parallelism int) (*seedRanges
 	case perPod == 0:
 		perPod = min(usualPerPod, (o.Seeds-1)/uint64(parallelism)+1)
 	}
-	c := &seedRanges{o: o, spec: seedsSpec{o.From, o.Seeds, perPod, o.Time, o.Header}}
+	c := &seedRanges{o: o, spec: seedsSpec{o.From, o.Seeds, perPod, o.Time, o.Whole, o.Header}}
 	c.spec.Build = "" // pods have a program for their own platform, which the probe compares
 	if n := c.spec.units(); n > jobs.MostUnits {
 		return nil, jobs.Refuse(fmt.Sprintf("the seeds need %d pods, and a Job has %d at most", n, jobs.MostUnits), "raise --seeds-per-pod, or ask for fewer seeds")
@@ -83,12 +84,12 @@ func splitSeeds(o campaign.Options, perPod uint64, parallelism int) (*seedRanges
 
 // units are those of which the journal lacks a seed.
 func (c *seedRanges) units() (units []int, err error) {
-	has, err := campaign.Done(c.o)
+	done, err := campaign.Done(c.o)
 	if err != nil {
 		return nil, err
 	}
 	for unit := range int(c.spec.units()) {
-		if n, _ := c.count(unit, func(seed uint64) bool { return !has(seed) }); n > 0 {
+		if n, _ := c.count(unit, func(seed uint64) bool { return !done[seed] }); n > 0 {
 			units = append(units, unit)
 		}
 	}
@@ -205,7 +206,7 @@ func doSeeds(ctx context.Context, p *jobs.Pod, t tools) (jobs.Outcome, error) {
 		return "", err
 	}
 	pool := t.pool(p.Workers)
-	o := campaign.Options{Dir: campaignKind, Header: s.Header, Workers: p.Workers, Doer: reporter{pool, p}, Stop: ctx.Done(), Now: time.Now}
+	o := campaign.Options{Dir: campaignKind, Header: s.Header, Whole: s.Whole, Workers: p.Workers, Doer: reporter{pool, p}, Stop: ctx.Done(), Now: time.Now}
 	o.From, o.Seeds = s.of(p.Unit)
 	if s.Time > 0 {
 		if o.Time = time.Until(p.Started.Add(s.Time)); o.Time <= 0 {

@@ -178,7 +178,7 @@ func TestACampaignWithoutASeedInItsTimeProvesNothing(t *testing.T) {
 func BenchmarkMerge(b *testing.B) {
 	var real []campaign.Answer
 	for seed := range uint64(4) {
-		real = append(real, *campaign.Simulate(campaign.Job{Seed: seed + 1}))
+		real = append(real, *campaign.Simulate(campaign.Job{Seed: seed + 1, Observe: true}))
 	}
 	for b.Loop() {
 		b.StopTimer()

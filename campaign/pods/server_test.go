@@ -63,7 +63,7 @@ func (play seedPlay) made(t *testing.T, task servers.Task, out string) *servers.
 		if err != nil {
 			t.Fatal(err)
 		}
-		lost := campaign.Failure{Class: campaign.Class{Checker: "acked-records", Kind: "lost"}, Identity: "records-lost"}
+		lost := campaign.Failure{Class: campaign.Class{Checker: "acked-records", Kind: "lost"}}
 		m.Entry.Result = &servers.Result{Seed: task.Seed, Outcome: servers.Violated, Failures: []campaign.Failure{lost}}
 	default:
 		m.Entry.Result = &servers.Result{Seed: task.Seed, Outcome: servers.Held}

@@ -1,9 +1,9 @@
 package servers
 
 import (
-	"cmp"
 	"time"
 
+	"soak/campaign"
 	"soak/campaign/internal/journal"
 	"soak/campaign/internal/swarm"
 	"soak/chaos/scenario"
@@ -57,6 +57,7 @@ type Options struct {
 	// allows several.
 	Jobs  int
 	Shard shard.Part // of the seeds, or of a sweep's points
+	Known campaign.Known
 
 	Progress func(t *Tally, last *Result) // after each run; at first with what the journal held, and nil
 }
@@ -89,7 +90,7 @@ func (s *schedule) sweepPoints(asked *CrashPoints) {
 	if asked == nil {
 		return
 	}
-	s.sweep = newSweep(*asked, s.Shard)
+	s.sweep = newSweep(*asked, s.Shard, s.Known)
 	s.Options.From = 1
 	s.Options.Seeds = 0
 	s.Options.Repeat = 0
@@ -116,7 +117,7 @@ type running struct {
 }
 
 func newRunning(s schedule) *running {
-	c := &running{schedule: s, Ending: Ending{Tally: newTally()}, kind: s.sweep}
+	c := &running{schedule: s, Ending: Ending{Tally: newTally(s.Known)}, kind: s.sweep}
 	if c.kind == nil {
 		onePass := s.Seeds == 0 && (s.Time == 0 || s.runner == nil) // pods get all their runs at once
 		c.kind = &seedCampaign{seeds: s.seedRange(), done: map[uint64]bool{}, onePass: onePass}
@@ -142,11 +143,7 @@ func (c *running) openJournal() (err error) {
 func (c *running) take(e entry) {
 	if e.Survey != nil {
 		c.survey = e.Survey
-		c.Release = cmp.Or(c.Release, e.Survey.Release)
-		c.ViolatedSurvey = e.Survey.Violated
-		if c.Extremes == nil {
-			c.Extremes = newSweptExtremes(e.Survey.catalogue())
-		}
+		c.addSurvey(e.Survey)
 	}
 	if r := e.Result; r != nil {
 		c.estimate.learn(r)

@@ -20,6 +20,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/series"
+	"soak/results/track"
 )
 
 // fake is a server and a clock. Each run is expected to take 2 minutes.
@@ -106,7 +107,7 @@ func violated(checkers ...string) Result {
 }
 
 func inconclusive(what string) Result {
-	return Result{Outcome: Inconclusive, Gap: campaign.Gap{Checker: "coverage", What: what}}
+	return Result{Outcome: Inconclusive, Observed: campaign.Observed{Gap: campaign.Gap{Checker: "coverage", What: what}}}
 }
 
 func TestANewFailureIsRepeatedAndAKnownOneIsNot(t *testing.T) {
@@ -114,10 +115,10 @@ func TestANewFailureIsRepeatedAndAKnownOneIsNot(t *testing.T) {
 	f := newFake(map[uint64][]Result{2: {loss, inconclusive("faults 1 of 2"), loss, loss}, 3: {loss}, 4: {violated("recovery/isr-late", "acked-records/lost-middle")}})
 	end := f.campaign(t, t.TempDir(), 5, 0)
 	f.want(t, 1, 2, 2, 2, 2, 3, 4, 5)
-	if len(end.Groups) != 1 || end.Seeds != 5 || end.Failed != 3 || end.AllFaults() != 16 {
+	if len(end.Rows()) != 1 || end.Seeds != 5 || end.Failed != 3 || end.Faults != 16 {
 		t.Fatalf("%+v", end.Tally)
 	}
-	if g := end.Groups[0]; g.Shown != 3 || g.Runs != 4 || g.Unjudged != 1 || !slices.Equal(g.Seeds, []uint64{2, 3, 4}) || g.Also["recovery"] != 3 || g.Folder != "run-2" {
+	if g := end.Rows()[0]; end.Repeats(g) != (track.Evidence{Shown: 3, Unjudged: 1}) || !slices.Equal(g.Seeds, []uint64{2, 3, 4}) || g.Also["recovery"] != 3 || g.Folder != "run-2" {
 		t.Errorf("%+v", g)
 	}
 	if len(f.folders[1]) != 0 || len(f.folders[2]) != 4 || len(f.folders[3]) != 1 {
@@ -129,14 +130,14 @@ func TestAFrequentFailureDoesNotHideANewOne(t *testing.T) {
 	f := newFake(map[uint64][]Result{1: {violated("recovery")}, 2: {violated("recovery", "acked-records"), violated("recovery")}})
 	end := f.campaign(t, t.TempDir(), 2, 0)
 	f.want(t, 1, 1, 1, 1, 2, 2, 2, 2)
-	if g := end.Groups[1]; g.Checker != "acked-records" || g.Shown != 1 || g.Runs != 4 {
+	if g := end.Rows()[1]; g.Checker != "acked-records" || end.Repeats(g) != (track.Evidence{Shown: 1, Clean: 3}) {
 		t.Errorf("%+v", g)
 	}
 }
 
 func TestASeedThatFailsInNewWaysIsRepeatedNoMoreOften(t *testing.T) {
 	f := newFake(map[uint64][]Result{1: {violated("a"), violated("b"), violated("c"), violated("d")}})
-	if end := f.campaign(t, t.TempDir(), 1, 0); len(end.Groups) != 4 || end.Failed != 1 {
+	if end := f.campaign(t, t.TempDir(), 1, 0); len(end.Rows()) != 4 || end.Failed != 1 {
 		t.Errorf("%+v", end.Tally)
 	}
 	f.want(t, 1, 1, 1, 1)
@@ -201,7 +202,7 @@ func TestACampaignGoesOnWhereItStopped(t *testing.T) {
 	f.offers = swarm.Offers{}
 	end := f.campaign(t, dir, 3, 0)
 	f.want(t, 1, 2, 2, 2, 2, 2, 3)
-	if g := end.Groups[0]; g.Shown != 3 || g.Runs != 4 || f.surveys != 1 || !f.offers.Tearable || end.Release != "3.9.2" {
+	if g := end.Rows()[0]; end.Repeats(g) != (track.Evidence{Shown: 3, Clean: 1}) || f.surveys != 1 || !f.offers.Tearable || end.Release != "3.9.2" {
 		t.Errorf("%+v after %d surveys, for %+v", g, f.surveys, f.offers)
 	}
 	if end = f.campaign(t, dir, 1, 0); end.Seeds != 1 || end.Failed != 0 || len(f.ran) != 7 {
@@ -231,7 +232,7 @@ func TestAJournalRefusesAnotherCampaign(t *testing.T) {
 			t.Errorf("want %q: %v", want, err)
 		}
 	}
-	if _, err := campaign.OpenJournal(dir, campaign.Header{Version: "1"}, func(*campaign.Answer) {}); err == nil {
+	if _, err := campaign.Merge(campaign.Options{Dir: dir, Header: campaign.Header{Version: "1"}}); err == nil {
 		t.Error("the simulator's campaign takes the journal")
 	}
 	f.want(t, 1)
@@ -255,7 +256,7 @@ func TestTwoCampaignsDoNotShareAFolder(t *testing.T) {
 func TestRunsWithoutAVerdictAreTalliedByReason(t *testing.T) {
 	f := newFake(map[uint64][]Result{1: {inconclusive("faults 1 of 5")}, 2: {inconclusive("faults 3 of 12")}, 3: {inconclusive("a stall")}})
 	end := f.campaign(t, t.TempDir(), 3, 0)
-	if end.Judged() || len(end.Reasons) != 2 || end.Reasons[0].Runs != 2 {
+	if end.Verdict(nil) != Inconclusive || len(end.Reasons()) != 2 || end.Reasons()[0].Runs != 2 {
 		t.Errorf("%+v", end.Tally)
 	}
 	if len(f.folders[1]) != 1 || len(f.folders[2]) != 0 || len(f.folders[3]) != 1 {
@@ -302,14 +303,14 @@ func TestOnlyAReportThatHoldsIsHeld(t *testing.T) {
 	}
 	for want, report := range map[string]checkers.Report{
 		"holds { } []": {Outcome: checkers.Holds},
-		"inconclusive {coverage faults 0 of 1} []":       {Outcome: checkers.Inconclusive, Verdicts: []checkers.Verdict{lacking}},
-		"harness-failed {harness no port} []":            {Outcome: checkers.Inconclusive, HarnessError: "no port"},
-		"violated { } [early/k late/k without-a-time/k]": {Outcome: checkers.Violated, HarnessError: "no port", Verdicts: []checkers.Verdict{at("without-a-time", 0), at("late", 9), at("early", 5)}},
+		"inconclusive {coverage faults 0 of 1} []":                     {Outcome: checkers.Inconclusive, Verdicts: []checkers.Verdict{lacking}},
+		"harness-failed {harness no port} []":                          {Outcome: checkers.Inconclusive, HarnessError: "no port"},
+		"violated {harness no port} [early/k late/k without-a-time/k]": {Outcome: checkers.Violated, HarnessError: "no port", Verdicts: []checkers.Verdict{at("without-a-time", 0), at("late", 9), at("early", 5)}},
 	} {
-		r := judgedResult(&history.Run{}, &report, nil)
-		var classes []campaign.Class
-		for _, f := range r.Failures {
-			classes = append(classes, f.Class)
+		r := judgedResult("", &history.Run{}, &report, nil)
+		var classes []string
+		for _, f := range r.Findings {
+			classes = append(classes, f.ID)
 		}
 		if got := fmt.Sprint(r.Outcome, " ", r.Gap, " ", classes); got != want {
 			t.Errorf("got %s, want %s", got, want)
@@ -335,7 +336,7 @@ func FuzzJournal(f *testing.F) {
 }
 
 func TestSeedsAreCountedByTheirStrongestRun(t *testing.T) {
-	cut := Result{Outcome: Held, Caveats: campaign.Caveats{LeftOut: true}}
+	cut := Result{Outcome: Held, Observed: campaign.Observed{Caveats: campaign.Caveats{LeftOut: true}}}
 	f, dir := newFake(map[uint64][]Result{1: {violated("a")}, 2: {inconclusive("faults 1 of 2")}, 3: {cut}}), t.TempDir()
 	for range 2 { // the second time from the journal
 		const want = "2 hold, 1 violated, 1 inconclusive; 1 left out faults of the scenario"
@@ -361,7 +362,7 @@ func TestAJournalOfAReleaseGoesOn(t *testing.T) {
 		t.Errorf("the header was read as %+v", h)
 	}
 	end, err := runSeeds(o)
-	if err != nil || len(end.Groups) != 1 || end.Groups[0].Shown != 2 || end.Release != "0.3.0" {
+	if err != nil || len(end.Rows()) != 1 || end.Repeats(end.Rows()[0]).Shown != 2 || end.Release != "0.3.0" {
 		t.Fatalf("%v, %+v", err, end)
 	}
 	f.want(t, 2)

@@ -6,7 +6,7 @@
 //
 //	c, err := servers.Prepare(ctx, request) // starts nothing
 //	end, err := c.Run(ctx, runs, servers.Options{Time: time.Hour, …})
-//	for _, g := range end.Groups { … }
+//	for _, row := range end.Rows() { … }
 //
 // With Request.CrashPoints it is a sweep: one run shows the server's calls on its files, and each
 // seed tries faults at some of them. With Request.Extremes, one run lists the server's settings,

@@ -35,8 +35,19 @@ type survey struct {
 	Unreached  bool     `json:"unreached,omitempty"`
 	// Violated is the run's folder, if even this start without faults broke a guarantee.
 	Violated string `json:"violated,omitempty"`
-	// Failures are those of that run. A sweep blames no point for them.
-	Failures []campaign.Failure `json:"failures,omitempty"`
+	// Findings are those of that run. A sweep blames no point for them.
+	Findings []campaign.Finding `json:"findings,omitempty"`
+	Scenario string             `json:"scenario,omitempty"` // the name of that run's
+	Failures []campaign.Failure `json:"failures,omitempty"` // only in older journals
+}
+
+// seen has the findings of the survey's run. Its gaps do not count, as it is not meant to judge.
+func (s *survey) seen() *campaign.Observed {
+	outcome := Held
+	if s.Violated != "" {
+		outcome = Violated
+	}
+	return new(campaign.Observed{Scenario: s.Scenario, Findings: s.Findings}.Converted(outcome, s.Failures))
 }
 
 // offers are none without a survey.

@@ -96,9 +96,9 @@ func (c *localPlan) Next() (j job, due bool, err error) {
 
 // choose picks a run. Repeats come first: a finding without its frequency is hard to act on.
 func (c *localPlan) choose() (j job, found bool) {
-	for _, g := range c.Groups {
-		if g.Runs <= c.Repeat {
-			return job{Seed: g.Seed, Repeat: g.Runs}, true
+	for _, seed := range c.toRepeat() {
+		if runs := c.RunsOf(seed); runs <= c.Repeat {
+			return job{Seed: seed, Repeat: runs}, true
 		}
 	}
 	j, found = c.kind.nextRun(c.From, func(seed uint64) bool { return c.underWay[seed] })

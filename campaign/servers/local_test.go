@@ -193,7 +193,7 @@ func TestAViolationCountsAlthoughStarvedAndIsRepeatedAlone(t *testing.T) {
 		return r
 	}
 	end, err := h.campaign(t, Options{Seeds: 12})
-	if err != nil || end.Seeds != 12 || end.Groups[0].Shown != 4 || !slices.Equal(crowds, []int{5, 1, 1, 1}) || h.notes != 1 {
+	if err != nil || end.Seeds != 12 || end.Repeats(end.Rows()[0]).Shown != 4 || !slices.Equal(crowds, []int{5, 1, 1, 1}) || h.notes != 1 {
 		t.Errorf("seed 2 ran as one of %v, with %d notes; %+v: %v", crowds, h.notes, end.Tally, err)
 	}
 }

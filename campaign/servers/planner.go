@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"soak/campaign"
 	"soak/campaign/internal/swarm"
 	"soak/history"
 	"soak/internal/extreme"
@@ -123,7 +124,7 @@ func (p *Planner) End(s Step, learned *Learned, interrupted bool) {
 func (p *Planner) takeSurvey(learned *Learned) {
 	p.survey = learned.Entry.Survey
 	if learned.Kinds != nil {
-		p.points = newSweep(CrashPoints{Kinds: learned.Kinds}, p.part)
+		p.points = newSweep(CrashPoints{Kinds: learned.Kinds}, p.part, campaign.Known{})
 		p.points.take(learned.Entry)
 	}
 }

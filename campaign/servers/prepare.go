@@ -189,9 +189,9 @@ func (c *Campaign) room(jobs int) (*series.Room, error) {
 	return &series.Room{Read: machine.NewMeter().Read}, nil
 }
 
-// Reproduce is the command that repeats a group's first run, with the settings as its folder has
+// Reproduce is the command that repeats a failure's first run, with the settings as its folder has
 // kept them. dir is the campaign's folder.
-func (c *Campaign) Reproduce(program []string, dir string, g *Group) []string {
+func (c *Campaign) Reproduce(program []string, dir string, g *campaign.Row) []string {
 	s := c.spec(campaign.SeedFile(dir, g.Seed), g.Seed)
 	if s.Config != "" && g.Folder != "" {
 		s.Config = filepath.Join(dir, g.Folder, again.Settings)

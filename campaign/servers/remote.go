@@ -187,7 +187,7 @@ func (w *remotePlan) begin(back Returned) (err error) {
 	if err := w.openJournal(); err != nil {
 		return err
 	}
-	if found := back.Entry.Survey; found != nil && (w.survey == nil || w.ViolatedSurvey == "" && found.Violated != "") {
+	if found := back.Entry.Survey; found != nil && (w.survey == nil || w.isNewViolation(found)) {
 		err = w.record(back.Entry)
 	}
 	if err == nil {
@@ -198,6 +198,9 @@ func (w *remotePlan) begin(back Returned) (err error) {
 	}
 	return nil
 }
+
+// isNewViolation reports whether a further survey may change the verdict.
+func (w *remotePlan) isNewViolation(s *survey) bool { return s.Violated != "" && !w.SurveyFails }
 
 func (w *remotePlan) trouble(m *Made) error {
 	t := *m.Trouble
@@ -233,9 +236,9 @@ func (w *remotePlan) nextRepeat() (t Task, due bool) {
 	if w.firstRuns {
 		return Task{}, false
 	}
-	for _, g := range w.Groups {
-		for repeat := g.Runs; repeat <= w.Repeat; repeat++ {
-			if t := (Task{Seed: g.Seed, Repeat: repeat}); !w.sent[t] {
+	for _, seed := range w.toRepeat() {
+		for repeat := w.RunsOf(seed); repeat <= w.Repeat; repeat++ {
+			if t := (Task{Seed: seed, Repeat: repeat}); !w.sent[t] {
 				w.sent[t] = true
 				return t, true
 			}
@@ -269,7 +272,7 @@ func (w *remotePlan) Record(t Task, back Returned, _ series.Crowd) error {
 		why = back.Trouble.Msg
 	case back.Entry.Survey != nil && back.Violated():
 		why = "its machine's survey of the server was violated"
-		if w.ViolatedSurvey == "" {
+		if w.isNewViolation(back.Entry.Survey) {
 			if err := w.record(back.Entry); err != nil {
 				return err
 			}

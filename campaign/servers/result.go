@@ -1,32 +1,28 @@
 package servers
 
 import (
-	"cmp"
-	"slices"
 	"time"
 
 	"soak/campaign"
 	"soak/checkers"
 	"soak/history"
+	"soak/results/listing"
+	"soak/results/observe"
 )
 
-// Outcome is how a run ended.
-type Outcome string
-
-// The outcomes. A run is Broken if the harness failed and nothing was violated.
+// The outcomes of a run, before anything is accepted.
 const (
-	Held         Outcome = "holds"
-	Violated     Outcome = "violated"
-	Inconclusive Outcome = "inconclusive"
-	Broken       Outcome = "harness-failed"
+	Held         = listing.Holds
+	Violated     = listing.Violated
+	Inconclusive = listing.Inconclusive
+	Broken       = listing.HarnessFailed // and nothing was violated
 )
 
 // Result is what the journal keeps of one run.
 type Result struct {
 	Seed     uint64               `json:"seed"`
-	Outcome  Outcome              `json:"outcome"`
-	Failures []campaign.Failure   `json:"failures,omitempty"` // the first of each class, by time
-	Gap      campaign.Gap         `json:"gap,omitzero"`       // of a run without a verdict
+	Outcome  listing.Verdict      `json:"outcome"`
+	Failures []campaign.Failure   `json:"failures,omitempty"` // only in older journals
 	Faults   map[string]int       `json:"faults,omitempty"`   // confirmed ones, by kind
 	Release  string               `json:"release,omitempty"`  // as the server's log says
 	Folder   string               `json:"folder,omitempty"`   // its name; "": it was not kept
@@ -38,13 +34,18 @@ type Result struct {
 	LatePairs []string `json:"late_pairs,omitempty"`
 	// Unsafe are the unsafe settings of the user's files. They are not among the failures.
 	Unsafe []history.UnsafeSetting `json:"unsafe,omitempty"`
-	campaign.Caveats
+	campaign.Observed
 }
 
-// judgedResult is the result of a run that has a report.
-func judgedResult(run *history.Run, report *checkers.Report, faults []history.Fault) Result {
+// judgedResult is the result of a run that has a report. dir has its records.
+func judgedResult(dir string, run *history.Run, report *checkers.Report, faults []history.Fault) Result {
 	report = report.WithoutSettings() // they fail the campaign once, and no seed
-	r := Result{Seed: run.Seed, Outcome: Held, Faults: map[string]int{}, Caveats: campaign.Judged(run, report).Caveats}
+	var began int64
+	if len(run.Phases) > 0 {
+		began = run.Phases[0].Start
+	}
+	r := Result{Seed: run.Seed, Outcome: Held, Faults: map[string]int{}}
+	r.Observed = campaign.Condense(observe.Run(dir, run, report), report, began)
 	r.Aimed, r.Unsafe = aimedFaults(run, faults), report.Unsafe
 	if run.Server != nil {
 		r.Release = run.Server.Version
@@ -62,35 +63,22 @@ func judgedResult(run *history.Run, report *checkers.Report, faults []history.Fa
 	}
 	switch {
 	case report.Outcome == checkers.Violated:
-		r.Outcome, r.Failures = Violated, failures(run, report)
+		r.Outcome = Violated
 	case report.HarnessError != "":
-		r.Outcome, r.Gap = Broken, campaign.Gap{Checker: campaign.Harness, What: report.HarnessError}
+		r.Outcome = Broken
 	case report.Outcome != checkers.Holds:
-		r.Outcome, r.Gap = Inconclusive, campaign.Judged(run, report).Gap
+		r.Outcome = Inconclusive
 	}
 	return r
 }
 
 // unjudgedResult is the result of a run that ended without a report.
 func unjudgedResult(seed uint64, why error) Result {
-	return Result{Seed: seed, Outcome: Broken, Gap: campaign.Gap{Checker: campaign.Harness, What: why.Error()}}
+	gap := campaign.Gap{Checker: campaign.Harness, What: why.Error()}
+	return Result{Seed: seed, Outcome: Broken, Observed: campaign.Observed{Gap: gap}}
 }
 
-// failures are the first violation of each class. Those without an instant come last.
-func failures(run *history.Run, report *checkers.Report) []campaign.Failure {
-	found := slices.DeleteFunc(campaign.Judged(run, report).Failures, func(f campaign.Failure) bool { return f.Checker == campaign.Harness })
-	slices.SortStableFunc(found, func(a, b campaign.Failure) int {
-		if a.At == 0 || b.At == 0 {
-			return cmp.Compare(b.At, a.At)
-		}
-		return cmp.Compare(a.At, b.At)
-	})
-	return found
-}
-
-func (r *Result) has(identity string) bool {
-	roots, _ := campaign.Identify(r.Failures)
-	return slices.ContainsFunc(roots, func(f campaign.Failure) bool { return f.Identity == identity })
-}
+// Seen is what the run has shown, also if an older release has stored it.
+func (r *Result) Seen() *campaign.Observed { return new(r.Converted(r.Outcome, r.Failures)) }
 
 func (r *Result) judged() bool { return r.Outcome == Held || r.Outcome == Violated }

@@ -140,10 +140,11 @@ func (c *Campaign) readSurvey(ctx context.Context, folder *results.Folder, run *
 	found = survey{Release: run.Server.Version, Offers: swarm.OffersOf(run)}
 	if report.Outcome == checkers.Violated {
 		found.Violated = folder.Name()
+		found.Findings = judgedResult(folder.Path(), run, report, nil).Findings
+		found.Scenario = run.Scenario
 	}
 	if c.request.CrashPoints != nil {
 		found.Calls, err = callsIn(folder)
-		found.Failures = judgedResult(run, report, nil).Failures
 		found.noteDisk(c.server.Profile, report.Untested)
 		return found, err
 	}
@@ -305,7 +306,7 @@ func (p *profileRuns) result(j job, report *checkers.Report, folder *results.Fol
 	if err != nil {
 		return none, err
 	}
-	r := judgedResult(run, report, faults)
+	r := judgedResult(folder.Path(), run, report, faults)
 	r.Folder = folder.Name()
 	// A profile need not name its server's files, so the digest may have missed a new release.
 	another := len(p.request.To) == 0 && r.Release != "" && j.Release != "" && r.Release != j.Release

@@ -52,8 +52,8 @@ func TestAViolationCountsAlthoughItsRunWasKilled(t *testing.T) {
 func TestAnUnsafeSettingIsTalliedAndFailsNoSeed(t *testing.T) {
 	report := checkers.OfSettings([]history.UnsafeSetting{{Setting: "min.insync.replicas=1"}})
 	report.Verdicts = append(report.Verdicts, checkers.Verdict{Checker: checkers.Coverage, Outcome: checkers.Holds})
-	tally := newTally()
-	tally.add(new(judgedResult(&history.Run{}, report, nil)))
+	tally := newTally(campaign.Known{})
+	tally.add(new(judgedResult("", &history.Run{}, report, nil)))
 	if len(tally.Unsafe) != 1 || tally.Runs[Held] != 1 {
 		t.Errorf("got %+v", tally)
 	}

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"soak/campaign"
 	"soak/campaign/internal/journal"
 	"soak/internal/series"
 	"soak/internal/shard"
@@ -53,8 +54,8 @@ type Merged struct {
 }
 
 // MergeShards joins the shards of a campaign on a profile in dir, with the runs that they kept.
-func MergeShards(set *shard.Set, dir string) (*Merged, error) {
-	m := &merging{dir: dir}
+func MergeShards(set *shard.Set, dir string, k campaign.Known) (*Merged, error) {
+	m := &merging{dir: dir, known: k}
 	if err := set.Shards[0].ReadDetails(&m.shardDetails); err != nil {
 		return nil, err
 	}
@@ -69,6 +70,7 @@ func MergeShards(set *shard.Set, dir string) (*Merged, error) {
 type merging struct {
 	shardDetails
 	dir      string
+	known    campaign.Known
 	survey   *survey
 	surveyor shard.Stored // that made it
 	runs     []entry      // each has a result, and in a sweep its batch
@@ -105,7 +107,7 @@ func (m *merging) take(s shard.Stored) error {
 		}
 	}
 	if m.CrashPoints != nil {
-		m.sweeps = append(m.sweeps, replayedSweep(*m.CrashPoints, s.Part, entries))
+		m.sweeps = append(m.sweeps, replayed(newSweep(*m.CrashPoints, s.Part, m.known), entries))
 	}
 	return nil
 }
@@ -130,6 +132,8 @@ func (m *merging) takeSurvey(s shard.Stored, found survey) error {
 		return shard.Differ(m.surveyor, s, "the settings that the server describes")
 	}
 	m.survey.Violated = cmp.Or(m.survey.Violated, found.Violated)
+	m.survey.Scenario = cmp.Or(m.survey.Scenario, found.Scenario)
+	m.survey.Findings = append(m.survey.Findings, found.seen().Findings...)
 	m.survey.Untested = union(m.survey.Untested, found.Untested)
 	m.survey.Unreached = m.survey.Unreached || found.Unreached
 	for _, call := range found.Calls {
@@ -140,8 +144,7 @@ func (m *merging) takeSurvey(s shard.Stored, found survey) error {
 	return m.bring(s, found.Violated)
 }
 
-func replayedSweep(asked CrashPoints, part shard.Part, entries []entry) *sweep {
-	s := newSweep(asked, part)
+func replayed(s *sweep, entries []entry) *sweep {
 	for i, e := range entries {
 		madeAgain := func(later entry) bool { return later.Result != nil && later.Result.Seed == e.Result.Seed }
 		if e.Result == nil || e.Result.Outcome != Broken || !slices.ContainsFunc(entries[i+1:], madeAgain) {
@@ -174,10 +177,9 @@ func (m *merging) order() {
 }
 
 func (m *merging) tally() *Tally {
-	t := newTally()
+	t := newTally(m.known)
 	if m.survey != nil {
-		t.Release, t.ViolatedSurvey = m.survey.Release, m.survey.Violated
-		t.Extremes = newSweptExtremes(m.survey.catalogue())
+		t.addSurvey(m.survey)
 	}
 	for _, e := range m.runs {
 		t.addInRange(e.Result, series.SeedRange{From: m.From, Count: m.Seeds})
@@ -227,7 +229,7 @@ func sweptTogether(sweeps []*sweep) *Swept {
 			}
 		}
 		for _, p := range s.failed {
-			if !slices.ContainsFunc(sum.Failed, func(q FailedPoint) bool { return p.Point == q.Point && p.Identity == q.Identity }) {
+			if !slices.ContainsFunc(sum.Failed, func(q FailedPoint) bool { return p.Point == q.Point && p.Name == q.Name }) {
 				sum.Failed = append(sum.Failed, p)
 			}
 		}

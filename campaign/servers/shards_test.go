@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"soak/campaign"
 	"soak/chaos"
 	"soak/history"
 	"soak/internal/series"
@@ -64,11 +65,11 @@ func merge(t *testing.T, dirs ...string) (_ *Merged, lacking string) {
 		t.Fatal(err)
 	}
 	out := t.TempDir()
-	m, err := MergeShards(set, out)
+	m, err := MergeShards(set, out, campaign.Known{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, g := range m.Groups {
+	for _, g := range m.Rows() {
 		if _, err := os.Stat(filepath.Join(out, g.Folder, history.RunFile)); err != nil {
 			t.Error(err)
 		}
@@ -88,8 +89,8 @@ func TestMergedShardsOfSeedsEqualTheWhole(t *testing.T) {
 	c, _ := run(3)
 	for _, dirs := range [][]string{{a, b, c}, {c, a, b, a}} {
 		m, lacking := merge(t, dirs...)
-		got, want := m.Groups[0], whole.Groups[0]
-		if lacking != "" || !reflect.DeepEqual(m.Outcomes(), whole.Outcomes()) || len(m.Groups) != 1 || !slices.Equal(got.Seeds, want.Seeds) || got.Shown != want.Shown {
+		got, want := m.Rows()[0], whole.Rows()[0]
+		if lacking != "" || !reflect.DeepEqual(m.Outcomes(), whole.Outcomes()) || len(m.Rows()) != 1 || !slices.Equal(got.Seeds, want.Seeds) || m.Repeats(got) != whole.Repeats(want) {
 			t.Errorf("merged: %v, %+v, %q; whole: %v, %+v", m.Outcomes(), got, lacking, whole.Outcomes(), want)
 		}
 	}

@@ -40,7 +40,7 @@ func (c *Campaign) Learn(ctx context.Context, s Step, folder *results.Folder, re
 	}
 	if !s.Survey {
 		faults, err := faultsIn(folder)
-		return &Learned{Entry: entry{Result: new(judgedResult(run, report, faults))}}, err
+		return &Learned{Entry: entry{Result: new(judgedResult(folder.Path(), run, report, faults))}}, err
 	}
 	if !hasSurveyed(run) {
 		return nil, errors.New(cmp.Or(report.HarnessError, report.Sentence))

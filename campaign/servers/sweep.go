@@ -13,9 +13,11 @@ import (
 	"soak/campaign"
 	"soak/chaos"
 	"soak/history"
+	"soak/history/failure"
 	"soak/internal/hinted"
 	"soak/internal/nodedisk"
 	"soak/internal/shard"
+	"soak/results/listing"
 )
 
 // CrashPoints asks for a sweep: faults at each call that the server makes on each class of files.
@@ -91,16 +93,18 @@ const (
 // progress is how far a trial is.
 type progress struct {
 	hit     bool
-	outcome Outcome // Held or Violated, once that is known
-	tries   int     // without an answer
-	misses  int     // of a call that another trial has hit
-	company int     // it shares a run with fewer than so many; 0: see mostTrials
+	outcome listing.Verdict // once that is known
+	tries   int             // without an answer
+	misses  int             // of a call that another trial has hit
+	company int             // it shares a run with fewer than so many; 0: see mostTrials
+
+	failsAlone bool // also if that is accepted
 
 	suspect *progress // of the last violated run that it was in
 }
 
 // cleared reports whether another trial alone explains the violation that this one has met.
-func (p *progress) cleared() bool { return p.suspect != nil && p.suspect.outcome == Violated }
+func (p *progress) cleared() bool { return p.suspect != nil && p.suspect.failsAlone }
 
 // room is the most trials of a run that has this one.
 func (p *progress) room() int {
@@ -126,6 +130,7 @@ func (p *progress) turn() int {
 type sweep struct {
 	CrashPoints
 	part   shard.Part
+	known  campaign.Known
 	trials []trial                     // that are asked for, without During
 	others []trial                     // that belong to other shards
 	parts  map[nodedisk.Point][]string // of a boot, in which a call may still be met
@@ -136,16 +141,16 @@ type sweep struct {
 	failed []FailedPoint
 
 	surveyed bool
-	ofSurvey []campaign.Failure // that the server has without any trial
+	ofSurvey []campaign.Finding // that the server has without any trial
 
 	syncedLogs []string // see survey
 	untested   []string
 	unreached  bool
 }
 
-func newSweep(asked CrashPoints, part shard.Part) *sweep {
+func newSweep(asked CrashPoints, part shard.Part, k campaign.Known) *sweep {
 	return &sweep{
-		CrashPoints: asked, part: part, parts: map[nodedisk.Point][]string{}, met: map[nodedisk.Point]string{},
+		CrashPoints: asked, part: part, known: k, parts: map[nodedisk.Point][]string{}, met: map[nodedisk.Point]string{},
 		of: map[trial]*progress{}, open: map[uint64][]trial{},
 	}
 }
@@ -177,15 +182,15 @@ func (s *sweep) refuseEmpty(dir string) error {
 // take counts an entry of the journal in.
 func (s *sweep) take(e entry) {
 	switch {
-	case e.Survey != nil:
+	case e.Survey != nil && !s.surveyed: // a further one would list each trial again
 		s.syncedLogs, s.untested, s.unreached = e.Survey.SyncedLogs, e.Survey.Untested, e.Survey.Unreached
 		s.learn(e.Survey.Calls)
 		s.surveyed = true
-		s.ofSurvey = e.Survey.Failures
+		s.ofSurvey = e.Survey.seen().Findings
 	case e.Batch != nil:
 		s.begin(e.Batch)
 	case e.Result != nil:
-		s.count(s.beyondSurvey(*e.Result))
+		s.count(e.Result)
 	}
 }
 
@@ -289,18 +294,12 @@ func (s *sweep) next(underWay func(seed uint64) bool) batch {
 
 func (s *sweep) begin(b *batch) { s.open[b.Seed], s.last = b.Trials, max(s.last, b.Seed) }
 
-// beyondSurvey leaves out the failures that need no trial. The campaign still reports them.
-func (s *sweep) beyondSurvey(r Result) *Result {
-	all := len(r.Failures)
-	r.Failures = slices.DeleteFunc(slices.Clone(r.Failures), func(f campaign.Failure) bool {
-		return slices.ContainsFunc(s.ofSurvey, func(old campaign.Failure) bool {
-			return old.Checker == f.Checker && old.Kind == f.Kind && old.Symptom == f.Symptom
-		})
-	})
-	if all > 0 && len(r.Failures) == 0 {
-		r.Outcome = Held
-	}
-	return &r
+// judge leaves out the failures that need no trial, as the survey had them. The campaign still
+// reports them. Like accepted failures, they close none of the run's gaps.
+func (s *sweep) judge(r *Result) (*campaign.Observed, listing.Verdict) {
+	seen := r.Seen()
+	seen.Findings = slices.DeleteFunc(slices.Clone(seen.Findings), func(f campaign.Finding) bool { return hasFinding(s.ofSurvey, &f) })
+	return seen, s.known.Judge(seen).Verdict
 }
 
 // count takes a run's result. After a violation, the last trial before it gets a run of its own,
@@ -308,7 +307,9 @@ func (s *sweep) beyondSurvey(r Result) *Result {
 func (s *sweep) count(r *Result) {
 	trials := s.open[r.Seed]
 	delete(s.open, r.Seed)
-	suspect := r.suspect()
+	seen, verdict := s.judge(r)
+	failed := len(seen.Findings) > 0 && verdict != Held
+	suspect := suspectOf(r.Aimed, seen.Findings)
 	for i, t := range trials {
 		if s.During != "" && t.During != s.During { // of an earlier command in this folder
 			continue
@@ -327,22 +328,22 @@ func (s *sweep) count(r *Result) {
 		}
 		metIn, met := s.met[t.call()]
 		switch {
-		case came.Hit && r.Outcome == Held:
+		case came.Hit && verdict == Held:
 			p.outcome = Held
-		case came.Hit && r.Outcome == Violated && len(trials) == 1:
-			p.outcome = Violated
-			roots, _ := campaign.Identify(r.Failures)
-			for _, root := range roots {
-				s.failed = append(s.failed, FailedPoint{t.words(), Group{Failure: root, Seed: r.Seed, Folder: r.Folder}})
+		case came.Hit && failed && len(trials) == 1:
+			p.outcome, p.failsAlone = verdict, true
+			for _, f := range seen.Findings {
+				row := campaign.Row{Finding: f, Example: campaign.Example{Seed: r.Seed, Folder: r.Folder}}
+				s.failed = append(s.failed, FailedPoint{t.words(), row})
 			}
-		case came.Hit && r.Outcome == Violated && came.Fault == suspect:
+		case came.Hit && failed && came.Fault == suspect:
 			p.company, p.suspect = 1, p
-		case came.Hit && r.Outcome == Violated:
+		case came.Hit && failed:
 			p.company, p.suspect = (len(trials)+1)/2, s.progress(trials[min(suspect, len(trials))-1])
-		case r.Outcome == Violated && suspect != 0: // the run may have been cut short
-		case came.Missed && r.Outcome != Violated && met && metIn == t.During: // the call is only rare
+		case failed && suspect != 0: // the run may have been cut short
+		case came.Missed && !failed && met && metIn == t.During: // the call is only rare
 			p.misses++
-		case came.Missed && r.Outcome != Violated:
+		case came.Missed && !failed:
 			s.parts[t.call()] = slices.DeleteFunc(s.parts[t.call()], func(during string) bool { return during == t.During })
 		default:
 			p.tries++
@@ -351,11 +352,12 @@ func (s *sweep) count(r *Result) {
 	}
 }
 
-// suspect is the id of the last fault that hit its call before the first violation, or else of the
+// suspectOf is the id of the last fault that hit its call before the first violation, or else of the
 // first that hit; 0 if none did.
-func (r *Result) suspect() (fault int) {
-	for _, a := range r.Aimed {
-		if a.Hit && (fault == 0 || len(r.Failures) == 0 || r.Failures[0].At == 0 || a.Asked <= r.Failures[0].At) {
+func suspectOf(aimed []Aimed, findings []campaign.Finding) (fault int) {
+	for _, a := range aimed {
+		cameEarlier := func(f campaign.Finding) bool { return f.At != 0 && f.At < a.Asked }
+		if a.Hit && (fault == 0 || !slices.ContainsFunc(findings, cameEarlier)) {
 			fault = a.Fault
 		}
 	}
@@ -375,10 +377,22 @@ type Swept struct {
 	Unreached bool     `json:"unreached,omitempty"`
 }
 
+// gaps are why the sweep cannot hold.
+func (sum *Swept) gaps() []failure.Gap {
+	gaps := listing.TooFewJudged("points", sum.Hit, max(1, sum.Hit+len(sum.Missed)))
+	if len(sum.Unjudged) > 0 {
+		gaps = append(gaps, failure.Gap{What: "the runs of some points had no verdict"})
+	}
+	if sum.Unreached {
+		gaps = append(gaps, failure.Gap{What: "no fault can hit the writes of records"})
+	}
+	return gaps
+}
+
 // FailedPoint is a point whose fault alone has brought a failure about.
 type FailedPoint struct {
 	Point string // "disk-crash before rename of log/<topic>-<n>/partition.metadata"
-	Group
+	campaign.Row
 }
 
 // trialStage is how far a trial has got. A later one says more.
@@ -401,7 +415,7 @@ func (s *sweep) standing(t trial) standing {
 	switch p := s.progress(t); {
 	case !s.done(t):
 		return standing{stillToRun, p.hit}
-	case p.outcome != "":
+	case p.outcome == Held || p.outcome == Violated:
 		return standing{judged, p.hit}
 	case p.hit || p.tries >= mostTries:
 		return standing{unjudged, p.hit}

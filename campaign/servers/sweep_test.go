@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"soak/campaign"
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
@@ -98,7 +99,7 @@ func TestEveryTrialSurvivesItsFile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := newSweep(CrashPoints{Kinds: SweptKinds()}, shard.Part{})
+	s := newSweep(CrashPoints{Kinds: SweptKinds()}, shard.Part{}, campaign.Known{})
 	var calls []history.DiskCallSeen
 	for _, call := range nodedisk.Calls() {
 		calls = append(calls, history.DiskCallSeen{Call: string(call), File: "log/<topic>-<n>.<id>-delete/<n>.log", During: chaos.DuringRecovery})
@@ -123,7 +124,7 @@ func TestEveryTrialSurvivesItsFile(t *testing.T) {
 }
 
 func TestNewPointsComeBeforeThoseThatAFailedPointHasSpoilt(t *testing.T) {
-	s := newSweep(CrashPoints{Kinds: []string{chaos.WriteError, chaos.PowerLoss}}, shard.Part{})
+	s := newSweep(CrashPoints{Kinds: []string{chaos.WriteError, chaos.PowerLoss}}, shard.Part{}, campaign.Known{})
 	var calls []history.DiskCallSeen
 	for i := range mostTrials {
 		calls = append(calls, history.DiskCallSeen{Call: "rename", File: fmt.Sprint(i)})
@@ -158,7 +159,7 @@ func TestASweepOfOnePartOfABoot(t *testing.T) {
 
 func TestNoPointIsBlamedForAFailureThatTheSurveyHad(t *testing.T) {
 	old, fresh := violated("keyed-logs").Failures, violated("no-crash").Failures
-	s := newSweep(CrashPoints{Kinds: []string{chaos.DiskCrash}}, shard.Part{})
+	s := newSweep(CrashPoints{Kinds: []string{chaos.DiskCrash}}, shard.Part{}, campaign.Known{})
 	s.take(entry{Survey: &survey{Calls: []history.DiskCallSeen{{Call: "rename", File: "x"}}, Failures: old}})
 	for i, r := range []Result{{Seed: 1, Failures: old}, {Seed: 2, Failures: slices.Concat(old, fresh)}} {
 		r.Outcome, r.Aimed = Violated, []Aimed{{Fault: 1, Hit: true}}
@@ -171,7 +172,7 @@ func TestNoPointIsBlamedForAFailureThatTheSurveyHad(t *testing.T) {
 }
 
 func TestAPowerLossAloneIsNamedByAnyOfItsRepeats(t *testing.T) {
-	s := newSweep(CrashPoints{Kinds: []string{chaos.PowerLoss}}, shard.Part{})
+	s := newSweep(CrashPoints{Kinds: []string{chaos.PowerLoss}}, shard.Part{}, campaign.Known{})
 	s.learn([]history.DiskCallSeen{{Call: "rename", File: "x"}})
 	s.begin(&batch{1, s.trials})
 	r := violated("no-crash")
@@ -183,7 +184,7 @@ func TestAPowerLossAloneIsNamedByAnyOfItsRepeats(t *testing.T) {
 }
 
 func TestAPointOfAServerThatSyncsGetsTheOutcomesThatDiffer(t *testing.T) {
-	s := newSweep(CrashPoints{Kinds: []string{chaos.PowerLoss}}, shard.Part{})
+	s := newSweep(CrashPoints{Kinds: []string{chaos.PowerLoss}}, shard.Part{}, campaign.Known{})
 	s.take(entry{Survey: &survey{Calls: []history.DiskCallSeen{{Call: "rename", File: "x"}}, SyncedLogs: []string{"*.log"}}})
 	var tried []string
 	for range 5 {
@@ -206,7 +207,7 @@ func TestASweepThatMeetsOnlySideFilesSaysSo(t *testing.T) {
 	for written, unreached := range map[string]bool{"pid": true, "<topic>-<n>/<n>.log": false} {
 		found := survey{Calls: []history.DiskCallSeen{{Call: "write", File: written}}}
 		found.noteDisk(server, []string{"writes through io_uring"})
-		s := newSweep(CrashPoints{Kinds: SweptKinds()}, shard.Part{})
+		s := newSweep(CrashPoints{Kinds: SweptKinds()}, shard.Part{}, campaign.Known{})
 		s.take(entry{Survey: &found})
 		if sum := s.summary(); sum.Unreached != unreached || len(sum.Untested) != 1 {
 			t.Errorf("with writes to %s: %+v", written, sum)

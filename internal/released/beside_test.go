@@ -95,16 +95,20 @@ func TestTheJournalHasAllItsSeeds(t *testing.T) {
 		t.Fatal(err)
 	}
 	isWhole(t, lines[0], header)
-	seeds := 0
-	journal, err := campaign.OpenJournal(dir, header, func(a *campaign.Answer) {
-		seeds++
-		isWhole(t, lines[seeds], a)
-	})
+	for _, line := range lines[1:] {
+		var a campaign.Answer
+		if err := json.Unmarshal(line, &a); err != nil {
+			t.Fatal(err)
+		}
+		isWhole(t, line, a)
+	}
+	m, err := campaign.Merge(campaign.Options{Dir: dir, Header: header})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := journal.Close(); err != nil || seeds != 3 {
-		t.Errorf("%d seeds, %v", seeds, err)
+	rows := m.Tally().Rows()
+	if err := m.Close(); err != nil || len(rows) != 1 || rows[0].ID != "non-leader-checks" || len(rows[0].Seeds) != 3 {
+		t.Errorf("%+v, %v", rows, err)
 	}
 }
 

@@ -60,7 +60,7 @@ func TestTheShardsOfAGateMerge(t *testing.T) {
 }
 
 func TestTheShardsOfACampaignMerge(t *testing.T) {
-	_, tally, err := campaign.MergeShards(shardsIn(t, unzip(t, sixth, "shards.zip"), "campaign"), t.TempDir())
+	_, tally, err := campaign.MergeShards(shardsIn(t, unzip(t, sixth, "shards.zip"), "campaign"), t.TempDir(), campaign.Known{})
 	if err != nil || tally.Seeds != 3 || tally.Failed != 0 {
 		t.Errorf("%+v, %v", tally, err)
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -22,6 +23,7 @@ import (
 	"soak/internal/shell"
 	"soak/internal/version"
 	"soak/results/again"
+	"soak/results/listing"
 	"soak/run"
 	"soak/run/launch"
 )
@@ -54,7 +56,10 @@ func campaignCommand(e *env) *cobra.Command {
 			if err := e.checkCoverage(f.real.Request, &f.real.Driver, f.on.pods()); err != nil {
 				return 0, err
 			}
-			f.Shard = part
+			if f.Known, err = readKnown(fs); err != nil {
+				return 0, err
+			}
+			f.Shard, f.Whole = part, f.Known.File != nil
 			if f.real.Profile != "" {
 				if !fs.Changed("jobs") {
 					f.Workers = 0
@@ -94,6 +99,7 @@ func campaignCommand(e *env) *cobra.Command {
 	positive(fs, "seeds", "time")
 	bugFlag(c, &f.Bugs, "inject a historical bug into the reference broker (soak bugs lists them)")
 	fs.StringVar(&f.Dir, "out", defaultCampaignOut, "folder of the campaign: its journal, and the runs that it keeps; with --profile, the default ends in -NAME")
+	fs.String("known", "", "accept the failures and gaps that this file lists in known_failures; soak accept writes it")
 	metricsFlag(fs, &f.metrics, "campaign")
 	e.jsonFlag(c, "print one JSON object at the end")
 	e.quietFlag(c, "print no progress")
@@ -139,7 +145,7 @@ func (e *env) campaign(f *campaignFlags) (int, error) {
 		}
 		e.say("%s  %d%s seeds, %.1f/s, %s simulated, %s, %s, %s failed in %s",
 			took.Round(time.Second), t.Seeds, of, float64(done)/took.Seconds(), long(t.Virtual), show.Plural(int64(t.Faults), "fault"), show.Plural(int64(len(t.Holes())), "coverage hole"),
-			show.Plural(int64(t.Failed), "seed"), show.Plural(int64(len(t.Broken())), "group"))
+			show.Plural(int64(t.Failed), "seed"), show.Plural(int64(len(t.Rows())), "group"))
 	}
 	began := time.Now()
 	t, err := simulate()
@@ -165,23 +171,15 @@ func (e *env) campaign(f *campaignFlags) (int, error) {
 // returns the exit code.
 func (e *env) concludeCampaign(ctx context.Context, f *campaignFlags, t *campaign.Tally, took time.Duration) int {
 	kept := campaign.Keep(ctx, f.Options, t, e.childRuns(f.Dir))
-	e.campaignEnd(f, t, kept, took, e.stop.asked())
-	code := f.exit(t)
+	gaps := slices.Concat(t.TooFewJudged(), gapsOf(f.lacking), gapsOf(f.missing.Why))
+	s := campaignSummary{
+		env: e, seeds: &t.SeedTally, verdict: t.Decide(gaps), dir: f.Dir, shard: f.Shard, lacking: f.lacking, took: took, early: e.stop.asked(),
+	}
 	if slices.ContainsFunc(kept, func(k campaign.Kept) bool { return k.Differs != "" }) {
-		code = exitViolated
+		s.verdict = listing.Violated
 	}
-	return e.stop.or(shardExit(f.Shard, code))
-}
-
-// exit is the exit code that a simulated campaign's seeds call for.
-func (f *campaignFlags) exit(t *campaign.Tally) int {
-	switch {
-	case t.Failed > 0:
-		return exitViolated
-	case t.Outcomes().MostlyInconclusive() || f.missing.Seeds > 0 || f.lacking != "":
-		return exitInconclusive
-	}
-	return exitHolds
+	e.campaignEnd(s, f, t, kept)
+	return s.exit()
 }
 
 // progressEvery is how often a line of progress is printed.
@@ -211,17 +209,14 @@ func long(d time.Duration) string {
 }
 
 // campaignEnd prints what came of it.
-func (e *env) campaignEnd(f *campaignFlags, t *campaign.Tally, kept []campaign.Kept, took time.Duration, early bool) {
+func (e *env) campaignEnd(s campaignSummary, f *campaignFlags, t *campaign.Tally, kept []campaign.Kept) {
 	if e.json {
-		e.campaignJSON(f, t, kept, took)
+		e.printJSON(simulatedObject(s, f.missing, t, kept))
 		return
 	}
-	head := campaignHead(f.exit(t), early, f.Shard)
 	e.printLine("%s  %s: %s; %s simulated in %s, %s, %s simulated twice",
-		head, show.Plural(int64(t.Seeds), "seed"), t.Outcomes(), long(t.Virtual), took.Round(time.Second), findings(t.Faults, t.Failed, len(kept)), thousands(t.Rechecked))
-	e.printShard(f.Shard, f.lacking)
-	e.campaignReasons(t.Shortfalls())
-	e.campaignExcuses(t.Outcomes())
+		s.head(), count(t.Seeds, "seed"), t.Outcomes(), long(t.Virtual), s.took.Round(time.Second), findings(s.seeds), thousands(t.Rechecked))
+	s.printGaps()
 	if s := t.Snapshots; len(s) > 0 {
 		e.print("raft snapshots: %d taken, %d restored at a start, %d sent and installed\n", s[history.SnapshotTaken], s[history.SnapshotRestored], s[history.SnapshotInstalled])
 	}
@@ -234,36 +229,19 @@ func (e *env) campaignEnd(f *campaignFlags, t *campaign.Tally, kept []campaign.K
 		e.printLine("no result for %s, the first is seed %d: %s; the same command continues", show.Plural(int64(m.Seeds), "seed"), m.First, m.Why)
 	}
 	for _, k := range kept {
-		e.campaignFailure(f, k)
+		e.campaignFailure(s, f, k)
+	}
+	if slices.ContainsFunc(kept, func(k campaign.Kept) bool { return k.Folder != "" }) { // soak accept reads them
+		s.printAcceptHint()
 	}
 }
 
-// reasonsShown bounds the reasons of inconclusive seeds. --json has all.
-const reasonsShown = 6
-
-func (e *env) campaignReasons(reasons []*campaign.Shortfall) {
-	others := 0
-	for i, r := range reasons {
-		if i >= reasonsShown {
-			others += r.Seeds
-			continue
-		}
-		e.printLine("  %s inconclusive, as seed %d: %s: %s", thousands(r.Seeds), r.Seed, r.Checker, r.What)
-	}
-	if others > 0 {
-		e.printLine("  %s inconclusive for rarer reasons, which --json lists", thousands(others))
-	}
-}
-
-func (e *env) campaignFailure(f *campaignFlags, k campaign.Kept) {
-	at := ""
+func (e *env) campaignFailure(s campaignSummary, f *campaignFlags, k campaign.Kept) {
+	example := fmt.Sprintf("shortest: seed %d, %s", k.Seed, count(k.Faults, "fault"))
 	if k.At > 0 {
-		at = fmt.Sprintf(", %s after the start", show.Seconds(time.Duration(k.At)))
+		example += fmt.Sprintf(", %s after the start", show.Seconds(time.Duration(k.At)))
 	}
-	e.print("\n%s in %s\n", e.style().Text(k.Identity), show.Plural(int64(k.Count), "seed"))
-	e.alsoBroke(k.Also)
-	e.printLine("  shortest: seed %d, %s%s: %s", k.Seed, show.Plural(int64(k.Faults), "fault"), at, k.Signature())
-	e.failureWords(k.Failure)
+	s.printRow(k.Row, "", example)
 	line := shell.Command(again.Run(e.program(), []string{campaign.SeedFile(f.Dir, k.Seed)}, run.Simulated, k.Seed, f.Bugs)...)
 	switch {
 	case k.Err != nil:
@@ -271,7 +249,7 @@ func (e *env) campaignFailure(f *campaignFlags, k campaign.Kept) {
 	case k.Differs != "":
 		e.print("  nondeterminism: %s\n  reproduce: %s\n", k.Differs, line)
 	case k.Folder != "":
-		e.print("  reproduce: %s\n  shrink: %s\n", cmp.Or(e.reproducing(k.Folder, k.Class), line), shell.Command(append(e.program(), "shrink", k.Folder)...))
+		e.print("  reproduce: %s\n  shrink: %s\n", cmp.Or(e.reproducing(k.Folder, k.ID), line), shell.Command(append(e.program(), "shrink", k.Folder)...))
 	default:
 		words := append(e.program(), "campaign")
 		if f.named != "" {
@@ -341,26 +319,18 @@ func hyphenated(head []string) [][]string {
 	return [][]string{upper, lower}
 }
 
-func (e *env) campaignJSON(f *campaignFlags, t *campaign.Tally, kept []campaign.Kept, took time.Duration) {
+func simulatedObject(s campaignSummary, missing pods.Missing, t *campaign.Tally, kept []campaign.Kept) map[string]any {
 	failures := []map[string]any{}
 	for _, k := range kept {
-		failures = append(failures, map[string]any{"failure": k.Identity, "checker": k.Checker, "kind": k.Kind, "place": k.Place, "sentence": k.Sentence, "sequel": k.Sequel, "seed": k.Seed, "seed_text": seedText(k.Seed), "count": k.Count,
-			"also": k.Also, "folder": k.Folder, "nondeterminism": k.Differs})
+		row := rowObject(k.Row, k.Folder)
+		row["nondeterminism"] = k.Differs
+		failures = append(failures, row)
 	}
-	reasons := []map[string]any{}
-	for _, r := range t.Shortfalls() {
-		reasons = append(reasons, map[string]any{"checker": r.Checker, "what": r.What, "count": r.Seeds, "seed_text": seedText(r.Seed)})
-	}
-	object := map[string]any{"type": "campaign", "seeds": t.Seeds, "failed": t.Failed, "outcomes": t.Outcomes(), "reasons": reasons, "simulated_seconds": t.Virtual.Seconds(),
-		"took_seconds": took.Seconds(), "faults": t.Faults, "met": t.Met, "holes": t.Holes(), "snapshots": t.Snapshots, "inconclusive": t.Inconclusive, "failures": failures}
-	if f.missing.Seeds > 0 {
-		object["missing"], object["missing_why"] = f.missing.Seeds, f.missing.Why
-	}
-	if f.lacking != "" {
-		object["missing_why"] = f.lacking
-	}
-	if !f.Shard.Whole() {
-		object["shard"] = f.Shard.String()
-	}
-	e.printJSON(object)
+	object := s.object(failures)
+	maps.Copy(object, map[string]any{
+		"simulated_seconds": t.Virtual.Seconds(), "met": t.Met, "holes": t.Holes(), "snapshots": t.Snapshots, "inconclusive": t.Inconclusive,
+	})
+	setIfAny(object, "missing", missing.Seeds)
+	setIfAny(object, "missing_why", missing.Why)
+	return object
 }

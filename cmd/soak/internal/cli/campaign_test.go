@@ -26,7 +26,8 @@ func TestTheCoverageTableFits80Columns(t *testing.T) {
 func TestTheHeadlineSetsAllThousandsApart(t *testing.T) {
 	tally := campaign.NewTally(nil)
 	for seed := range uint64(30_000) {
-		a := campaign.Answer{Seed: seed, Outcome: "holds", Faults: 2, Caveats: campaign.Caveats{LeftOut: seed < 1164}}
+		a := campaign.Answer{Seed: seed, Outcome: "holds", Faults: 2}
+		a.LeftOut = seed < 1164
 		if seed%3 == 0 {
 			a.Outcome = "inconclusive"
 		}
@@ -35,7 +36,7 @@ func TestTheHeadlineSetsAllThousandsApart(t *testing.T) {
 	tally.Rechecked = 1500
 	var out strings.Builder
 	e := &env{stdout: &out, getenv: noEnv}
-	e.campaignEnd(&campaignFlags{}, tally, nil, 0, false)
+	e.campaignEnd(campaignSummary{env: e, seeds: &tally.SeedTally, verdict: tally.Decide(tally.TooFewJudged())}, &campaignFlags{}, tally, nil)
 	const want = "HOLDS  30,000 seeds: 20,000 hold, 0 violated, 10,000 inconclusive; 1,164 left out faults of the scenario; " +
 		"0s simulated in 0s, 60,000 faults, 0 seeds failed in 0 groups, 1,500 simulated twice\n  10,000 inconclusive, as seed 0"
 	if !strings.HasPrefix(out.String(), want) {

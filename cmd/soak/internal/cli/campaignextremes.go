@@ -68,11 +68,7 @@ func triedWords(s *servers.SweptExtremes) string {
 func (s profileSummary) printExtremes() {
 	const mostNamed = 3
 	e, x := s.env, s.Extremes
-	outcomes := map[string]int{}
-	for outcome, n := range x.Outcomes {
-		outcomes[string(outcome)] = n
-	}
-	e.printLine("extremes: %s", strings.TrimSuffix(triedWords(x)+": "+byChecker(outcomes), ": "))
+	e.printLine("extremes: %s", strings.TrimSuffix(triedWords(x)+": "+byChecker(x.Outcomes), ": "))
 	if len(x.WithoutService) > 0 {
 		e.printLine("%s, which is lawful: %s", history.ValueStopsService, english.Some(x.WithoutService, mostNamed))
 	}

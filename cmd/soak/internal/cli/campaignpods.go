@@ -41,7 +41,7 @@ func (e *env) serverCampaignInPods(r servers.Request, o servers.Options, on *onF
 		defer e.closeJobs(session)
 		return work.Run(e.stop.ctx, session, e.out, progress)
 	}
-	again := func(g *servers.Group) []string {
+	again := func(g *campaign.Row) []string {
 		words := slices.Concat(e.program(), secret.HideAll(e.words), []string{"--out", "DIR"})
 		if r.CrashPoints == nil {
 			words = append(words, "--from", seedText(g.Seed), "--seeds", "1")

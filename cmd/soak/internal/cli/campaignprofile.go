@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"soak/campaign"
 	"soak/campaign/pods"
 	"soak/campaign/servers"
 	"soak/chaos"
@@ -102,7 +103,7 @@ type realCampaign struct {
 	profile, software, scenario string
 	server                      chaos.Profile // of a campaign on this machine
 	run                         func(progress func(*servers.Tally, *servers.Result)) (*servers.Ending, error)
-	again                       func(*servers.Group) []string
+	again                       func(*campaign.Row) []string
 }
 
 func (e *env) campaignHere(r servers.Request, o servers.Options) (*realCampaign, error) {
@@ -116,7 +117,7 @@ func (e *env) campaignHere(r servers.Request, o servers.Options) (*realCampaign,
 			o.Progress = progress
 			return c.Run(e.stop.ctx, e.childRuns(e.out), o)
 		},
-		again: func(g *servers.Group) []string { return c.Reproduce(e.program(), e.out, g) },
+		again: func(g *campaign.Row) []string { return c.Reproduce(e.program(), e.out, g) },
 	}, nil
 }
 
@@ -128,7 +129,7 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 		f.Seeds = defaultRealSeeds
 	}
 	r := servers.Request{Request: f.real.Request, Scenario: f.named, CrashPoints: f.real.sweep.asked(), Getenv: e.getenv, Say: e.say, Note: e.note}
-	o := servers.Options{From: f.From, Seeds: f.Seeds, Time: f.Time, Repeat: f.real.repeat, Jobs: f.Workers, Shard: f.Shard}
+	o := servers.Options{From: f.From, Seeds: f.Seeds, Time: f.Time, Repeat: f.real.repeat, Jobs: f.Workers, Shard: f.Shard, Known: f.Known}
 	r.Extremes = f.real.extremes.asked()
 	if r.Extremes != nil { // a trial repeats its findings itself
 		o.Repeat = 0
@@ -182,33 +183,15 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 	if end == nil || err != nil && end.AllRuns() == 0 {
 		return 0, err
 	}
-	summary := profileSummary{
-		env: e, Ending: end, software: c.software, shard: f.Shard, took: time.Since(began), early: e.stop.asked() || err != nil, again: c.again,
-	}
+	summary := profileSummary{Ending: end, software: c.software, again: c.again}
+	summary.campaignSummary = campaignSummary{env: e, shard: f.Shard, took: time.Since(began), early: e.stop.asked() || err != nil}
 	if end.Missing > 0 {
 		summary.lacking = fmt.Sprintf("no result for %s; the first is %s; the same command continues", count(end.Missing, "seed"), end.MissingWhy)
 	}
-	code := e.stop.or(shardExit(f.Shard, summary.exit()))
-	summary.print()
+	code := summary.conclude()
 	if err != nil {
 		failed, _, _ := explain(err)
 		code = stronger(code, e.fail(exitcode.Wrap(failed, "the campaign stopped early", err, resumeHint(e.out, err))))
 	}
 	return code, nil
-}
-
-func (s profileSummary) exit() int {
-	switch t := s.Tally; {
-	case t.Failed > 0 || t.ViolatedSurvey != "" || len(t.Unsafe) > 0:
-		return exitViolated
-	case t.Runs[servers.Broken] > 0:
-		return exitHarness
-	case t.Swept != nil && t.Swept.Unreached:
-		return exitInconclusive
-	case t.Swept == nil && t.Outcomes().MostlyInconclusive():
-		return exitInconclusive
-	case !t.Judged(), s.lacking != "", t.Swept != nil && (t.Swept.Hit <= len(t.Swept.Missed) || len(t.Swept.Unjudged) > 0):
-		return exitInconclusive
-	}
-	return exitHolds
 }

@@ -77,6 +77,9 @@ const mostPointsNamed = 12
 
 // printUntested names the points that a sweep says nothing about.
 func (s profileSummary) printUntested() {
+	if s.Swept == nil {
+		return
+	}
 	e := s.env
 	list := func(title string, points []string) {
 		if len(points) > 0 {
@@ -93,12 +96,15 @@ func (s profileSummary) printUntested() {
 }
 
 func (s profileSummary) printFailedPoints() {
+	if s.Swept == nil {
+		return
+	}
 	e := s.env
 	for _, p := range s.Swept.Failed {
 		e.print("\n")
-		e.printLine("%s, alone: %s", p.Point, p.Identity)
-		e.failureWords(p.Failure)
-		s.printCommands(&p.Group)
+		e.printLine("%s, alone: %s", p.Point, p.Words())
+		e.failureWords(&p.Finding)
+		s.printCommands(&p.Row)
 	}
 }
 
@@ -121,7 +127,7 @@ func (s profileSummary) sweptObject() *sweptJSON {
 	}
 	o := &sweptJSON{Swept: s.Swept, Failures: []failedPointJSON{}}
 	for _, p := range s.Swept.Failed {
-		o.Failures = append(o.Failures, failedPointJSON{p.Point, p.Identity, p.Sentence, s.folder(p.Folder), s.reproducing(&p.Group)})
+		o.Failures = append(o.Failures, failedPointJSON{p.Point, p.ID, p.Sentence, s.folder(p.Folder), s.reproducing(&p.Row)})
 	}
 	return o
 }

@@ -7,11 +7,18 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
+
+	"github.com/spf13/pflag"
 
 	"soak/campaign"
 	"soak/cmd/soak/internal/show"
+	"soak/history/failure"
 	"soak/internal/hinted"
 	"soak/internal/shard"
+	"soak/internal/shell"
+	"soak/results/known"
+	"soak/results/listing"
 	"soak/results/words"
 )
 
@@ -23,43 +30,165 @@ func thousands(n int) string { return words.Count(int64(n)) }
 
 const holdsHead = "HOLDS"
 
-// campaignHead is the first word of a campaign's summary.
-func campaignHead(exit int, endedEarly bool, part shard.Part) string {
+// campaignSummary is what came of any campaign.
+type campaignSummary struct {
+	env     *env
+	seeds   *campaign.SeedTally
+	verdict listing.Verdict
+	dir     string
+	shard   shard.Part
+	lacking string        // why merged shards or pods have not given all results
+	took    time.Duration // this call
+	early   bool
+}
+
+// gapsOf turns the reason why results are lacking into a gap.
+func gapsOf(lacking string) []failure.Gap {
+	if lacking == "" {
+		return nil
+	}
+	return []failure.Gap{{What: lacking}}
+}
+
+// head is the first word of the summary.
+func (s campaignSummary) head() string {
 	switch {
-	case exit == exitViolated:
+	case s.verdict == listing.Violated:
 		return "VIOLATED"
-	case exit != exitHolds:
+	case s.verdict != listing.Holds:
 		return "INCONCLUSIVE"
-	case endedEarly:
+	case s.early:
 		return "ENDED EARLY, holds so far"
-	case !part.Whole(): // it must not read as a pass
+	case !s.shard.Whole(): // it must not read as a pass
 		return "NOTHING FOUND"
 	}
 	return holdsHead
 }
 
-// findings are what a campaign's headline says of its faults and failures.
-func findings(faults, failed, groups int) string {
-	return fmt.Sprintf("%s faults, %s failed in %s", thousands(faults), count(failed, "seed"), count(groups, "group"))
+func (s campaignSummary) exit() int { return s.env.stop.or(shardExit(s.shard, s.verdict.ExitCode())) }
+
+// folder is the path of a kept run; "" if it has none.
+func (s campaignSummary) folder(name string) string {
+	if name == "" {
+		return ""
+	}
+	return filepath.Join(s.dir, name)
 }
 
-func (e *env) campaignExcuses(o campaign.Outcomes) {
-	if o.Excused > 0 {
+// findings are what a campaign's headline says of its faults and failures.
+func findings(t *campaign.SeedTally) string {
+	failing := slices.DeleteFunc(t.Rows(), func(row *campaign.Row) bool { return row.By != "" })
+	return fmt.Sprintf("%s faults, %s failed in %s", thousands(t.Faults), count(t.Failed, "seed"), count(len(failing), "group"))
+}
+
+// printGaps follows the headline with all that was not judged.
+func (s campaignSummary) printGaps() {
+	e := s.env
+	e.printShard(s.shard, s.lacking)
+	others := 0
+	for i, r := range s.seeds.Reasons() {
+		if i >= campaign.MostKept {
+			others += r.Runs
+			continue
+		}
+		e.printLine("  %s inconclusive, as seed %d: %s: %s", thousands(r.Runs), r.Seed, r.Checker, show.Cut(r.What, 400))
+		if r.Folder != "" {
+			e.printLine("    folder: %s", s.folder(r.Folder))
+		}
+	}
+	if others > 0 {
+		e.printLine("  %s inconclusive for rarer reasons, which --json lists", thousands(others))
+	}
+	if o := s.seeds.Outcomes(); o.Excused > 0 {
 		e.printLine("seeds by excuse: %s", byChecker(o.ByExcuse))
 	}
 }
 
-func (e *env) alsoBroke(seeds map[string]int) {
-	if len(seeds) > 0 {
-		e.printLine("  seeds that also broke: %s", byChecker(seeds))
+// printRow prints a failure. seeds continues its title, and example says how its example ran.
+func (s campaignSummary) printRow(row *campaign.Row, seeds, example string) {
+	e := s.env
+	e.print("\n")
+	e.printLine("%s in %s%s", row.Words(), count(len(row.Seeds), "seed"), seeds)
+	if row.KnownBug != "" {
+		e.printLine("  known bug: %s", row.KnownBug)
 	}
+	if row.By != "" {
+		e.printLine("  accepted: %s", row.By)
+	} else if row.Refused != "" {
+		e.printLine("  not accepted: %s", row.Refused)
+	}
+	if len(row.Places) > 1 {
+		e.printLine("  seeds by place: %s", byChecker(row.Places))
+	}
+	if len(row.Also) > 0 {
+		e.printLine("  seeds that also broke: %s", byChecker(row.Also))
+	}
+	e.printLine("  %s: %s", example, row.Signature())
+	e.failureWords(&row.Finding)
 }
 
-func (e *env) failureWords(f campaign.Failure) {
+func (e *env) failureWords(f *campaign.Finding) {
 	e.printLine("  %s", f.Sentence)
 	if f.Sequel != "" {
 		e.printLine("  then %s", f.Sequel)
 	}
+}
+
+// printAcceptHint ends the summary of a campaign that has failed.
+func (s campaignSummary) printAcceptHint() {
+	if s.verdict == listing.Violated {
+		s.env.print("\nto accept these failures: %s, then add --known %s\n", shell.Command(append(s.env.program(), "accept", s.dir)...), defaultKnownFile)
+	}
+}
+
+// object has the keys of --json that every campaign has. failures come from rowObject.
+func (s campaignSummary) object(failures []map[string]any) map[string]any {
+	reasons := []map[string]any{}
+	for _, r := range s.seeds.Reasons() {
+		reasons = append(reasons, map[string]any{"checker": r.Checker, "what": r.What, "count": r.Runs, "seed_text": seedText(r.Seed), "folder": s.folder(r.Folder)})
+	}
+	object := map[string]any{
+		"type": "campaign", "seeds": s.seeds.Seeds, "failed": s.seeds.Failed, "outcomes": s.seeds.Outcomes(), "faults": s.seeds.Faults,
+		"took_seconds": s.took.Seconds(), "reasons": reasons, "failures": failures,
+	}
+	setIfAny(object, "shard", s.shard.String())
+	setIfAny(object, "missing_why", s.lacking)
+	return object
+}
+
+func rowObject(row *campaign.Row, folder string) map[string]any {
+	object := map[string]any{
+		"failure": row.ID, "checker": row.Checker, "kind": row.Kind, "place": row.Place, "sentence": row.Sentence, "sequel": row.Sequel,
+		"seed": row.Seed, "seed_text": seedText(row.Seed), "count": len(row.Seeds), "also": row.Also, "folder": folder,
+	}
+	setIfAny(object, "cause", row.Cause)
+	setIfAny(object, "request", row.Request)
+	setIfAny(object, "known_bug", row.KnownBug)
+	setIfAny(object, "accepted", row.By)
+	setIfAny(object, "refused", row.Refused)
+	return object
+}
+
+// setIfAny leaves out the key of a zero value.
+func setIfAny[T comparable](object map[string]any, key string, value T) {
+	var zero T
+	if value != zero {
+		object[key] = value
+	}
+}
+
+// readKnown reads the file of --known for a campaign. Without that flag, nothing is accepted.
+func readKnown(fs *pflag.FlagSet) (k campaign.Known, err error) {
+	if !fs.Changed("known") {
+		return k, nil
+	}
+	path := fs.Lookup("known").Value.String()
+	if path == "" {
+		return k, usage("--known has an empty value", "add it; a variable that is not set gives nothing")
+	}
+	k.Now = time.Now()
+	k.File, err = known.Load(path, k.Now)
+	return k, err
 }
 
 // resumeHint is the hint of a campaign in dir that an error has stopped.

@@ -59,7 +59,7 @@ var helpSections = map[string][]section{
 		under("output", "known out label json quiet verbose"),
 	},
 	"soak campaign": {
-		under("seeds", "seeds from time shard"),
+		under("seeds", "seeds from time shard known"),
 		under("in the simulator (the default)", "jobs bug"),
 		under("on Kafka, or another server", "profile release set image config driver nodes duration session-timeout client client-protocol to back finalize repeat coverage crash-points crash-files crash-faults crash-during extremes extreme-keys"),
 		under("in pods on Kubernetes", "on runner-image parallelism seeds-per-pod pod-cpu pod-memory pod-user pod-secret pull-secret context namespace dry-run"),

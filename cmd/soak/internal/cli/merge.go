@@ -35,6 +35,9 @@ func mergeCommand(e *env) *cobra.Command {
 				e.note("%s has no shard", folder)
 			}
 			kind := set.Shards[0].Kind
+			if fs.Changed("known") && (kind == shard.Gate || kind == shard.Hunt) {
+				return 0, usage("--known is for campaigns, and these are shards of a "+string(kind), "leave it out: the shards have accepted their failures")
+			}
 			if kind == shard.Gate {
 				return e.mergeGate(set, &baseline)
 			}
@@ -50,16 +53,21 @@ func mergeCommand(e *env) *cobra.Command {
 			if err := shard.CheckTarget(e.out); err != nil {
 				return 0, err
 			}
-			if kind == shard.Simulated {
-				return e.mergeSimulated(set)
+			accepted, err := readKnown(fs)
+			if err != nil {
+				return 0, err
 			}
-			return e.mergeReal(set)
+			if kind == shard.Simulated {
+				return e.mergeSimulated(set, accepted)
+			}
+			return e.mergeReal(set, accepted)
 		})
 	c.Example = "examples:\n" +
 		"  soak gate release.yaml --shard 2/8 --out part-2  on each of eight machines\n" +
 		"  soak merge part-* --out results                  on one, with all eight folders"
 	c.Flags().StringVar(&e.out, "out", defaultOut, "folder for the merged result and its runs; without this flag, a campaign goes into its subfolder campaign")
 	baseline.add(c)
+	c.Flags().String("known", "", "for a campaign: accept the failures and gaps that this file lists in known_failures")
 	e.jsonFlag(c, "print one JSON object, as the whole gate or campaign would")
 	e.quietFlag(c, "print the result only")
 	return c
@@ -79,9 +87,9 @@ func (e *env) mergeGate(set *shard.Set, flags *baselineFlags) (int, error) {
 	return g.end(merged.Result, beside, err)
 }
 
-func (e *env) mergeSimulated(set *shard.Set) (int, error) {
+func (e *env) mergeSimulated(set *shard.Set, accepted campaign.Known) (int, error) {
 	began := time.Now()
-	o, t, err := campaign.MergeShards(set, e.out)
+	o, t, err := campaign.MergeShards(set, e.out, accepted)
 	if err != nil {
 		return 0, err
 	}
@@ -98,24 +106,24 @@ func (e *env) mergeSimulated(set *shard.Set) (int, error) {
 	return e.concludeCampaign(repeats, f, t, time.Since(began)), nil
 }
 
-func (e *env) mergeReal(set *shard.Set) (int, error) {
+func (e *env) mergeReal(set *shard.Set, accepted campaign.Known) (int, error) {
 	began := time.Now()
-	merged, err := servers.MergeShards(set, e.out)
+	merged, err := servers.MergeShards(set, e.out, accepted)
 	if err != nil {
 		return 0, err
 	}
 	e.renewHistory(afterGate)
 	s := profileSummary{
-		env: e, Ending: &servers.Ending{Tally: merged.Tally}, software: merged.Software, took: time.Since(began),
-		lacking: lackingSeeds(set, merged.Seeds, merged.Tally.Seeds),
-		again:   func(g *servers.Group) []string { return append(e.program(), "explain", filepath.Join(e.out, g.Folder)) },
+		campaignSummary: campaignSummary{env: e, took: time.Since(began), lacking: lackingSeeds(set, merged.Seeds, merged.Tally.Seeds)},
+		Ending:          &servers.Ending{Tally: merged.Tally}, software: merged.Software,
+		again: func(g *campaign.Row) []string { return append(e.program(), "explain", filepath.Join(e.out, g.Folder)) },
 	}
 	if swept := merged.Swept; s.lacking == "" && swept != nil && swept.Left > 0 {
 		s.lacking = count(swept.Left, "point") + " without a run"
 	}
-	s.print()
+	code := s.conclude()
 	e.mergeCoverage(set, e.out)
-	return e.stop.or(s.exit()), nil
+	return code, nil
 }
 
 // lackingSeeds says why merged shards are not the whole campaign; "" if they are. A shard whose

@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"soak/campaign"
 	"soak/campaign/reproduce"
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
@@ -132,9 +131,11 @@ func (e *env) printReproduced(word string, r *reproduce.Result) error {
 	return e.broken
 }
 
-// reproducing is the command for the failure that has violations of a class; "" if the folder has
-// none.
-func (e *env) reproducing(path string, class campaign.Class) string {
+// reproducing is the command for one failure of a run; "" if the folder does not have it.
+func (e *env) reproducing(path, id string) string {
+	if path == "" {
+		return ""
+	}
 	folder, err := results.Open("", path)
 	if err != nil {
 		return ""
@@ -144,16 +145,12 @@ func (e *env) reproducing(path string, class campaign.Class) string {
 		return ""
 	}
 	words := append(e.program(), "reproduce", path)
-	for i, f := range report.Failures() {
-		for _, v := range report.Verdicts {
-			if v.Checker != class.Checker || !slices.ContainsFunc(v.Violations, func(x checkers.Violation) bool { return x.Kind == class.Kind && f.Has(v.Checker, &x) }) {
-				continue
-			}
-			if i > 0 {
-				words = append(words, "--failure", f.ID)
-			}
-			return shell.Command(words...)
-		}
+	at := slices.IndexFunc(report.Failures(), func(f checkers.Failure) bool { return f.ID == id })
+	if at < 0 {
+		return ""
 	}
-	return ""
+	if at > 0 {
+		words = append(words, "--failure", id)
+	}
+	return shell.Command(words...)
 }

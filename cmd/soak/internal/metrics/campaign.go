@@ -8,6 +8,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"soak/campaign"
+	"soak/campaign/servers"
+	"soak/results/listing"
 )
 
 // Campaign is the endpoint of a campaign. Its methods may be called from any goroutine. One that
@@ -34,11 +36,7 @@ func (c *Campaign) Progress(t *campaign.Tally, done uint64, took time.Duration) 
 	if c.http == nil {
 		return
 	}
-	groups, failures := t.Groups(), map[string]int{}
-	for _, g := range groups {
-		failures[g.Checker] += g.Count
-	}
-	c.show(append(seedMetrics(t.Seeds, t.Failed, len(t.Broken()), t.Faults, failures),
+	c.show(append(seedMetrics(&t.SeedTally),
 		counter("soak_campaign_seeds_rechecked_total", "Seeds that were simulated twice, and had to come out the same.", t.Rechecked),
 		counter("soak_campaign_simulated_seconds_total", "Virtual time of all runs.", t.Virtual.Seconds()),
 		counter("soak_campaign_events_total", "Events of all runs.", t.Events),
@@ -47,13 +45,29 @@ func (c *Campaign) Progress(t *campaign.Tally, done uint64, took time.Duration) 
 	))
 }
 
-// seedMetrics are those of every campaign. failures are by checker.
-func seedMetrics(seeds, failed, groups, faults int, failures map[string]int) []prometheus.Metric {
+// RealProgress takes how far a campaign on a profile has come.
+func (c *Campaign) RealProgress(t *servers.Tally) {
+	now := append(seedMetrics(&t.SeedTally), counter("soak_campaign_run_seconds_total", "Time of all runs on real clusters.", t.Took.Seconds()))
+	for _, outcome := range []listing.Verdict{servers.Held, servers.Violated, servers.Inconclusive, servers.Broken} {
+		now = append(now, counter("soak_campaign_runs_total", "Runs on real clusters, with repeats, by how they ended.", t.Runs[outcome], "outcome", string(outcome)))
+	}
+	c.show(now)
+}
+
+// seedMetrics are those of every campaign.
+func seedMetrics(t *campaign.SeedTally) []prometheus.Metric {
+	rows, failures := t.Rows(), map[string]int{}
+	for _, row := range rows {
+		failures[row.Checker] += len(row.Seeds)
+		for checker, n := range row.Also {
+			failures[checker] += n
+		}
+	}
 	now := []prometheus.Metric{
-		counter("soak_campaign_seeds_total", "Seeds done, with those that an earlier call had done.", seeds),
-		counter("soak_campaign_seeds_failed_total", "Seeds whose run violated something.", failed),
-		gauge("soak_campaign_failure_kinds", "Different failures, by their identity.", groups),
-		counter("soak_campaign_faults_total", "Faults injected in all runs.", faults),
+		counter("soak_campaign_seeds_total", "Seeds done, with those that an earlier call had done.", t.Seeds),
+		counter("soak_campaign_seeds_failed_total", "Seeds whose run violated something.", t.Failed),
+		gauge("soak_campaign_failure_kinds", "Different failures, by their identity.", len(rows)),
+		counter("soak_campaign_faults_total", "Faults injected in all runs.", t.Faults),
 	}
 	for checker, n := range failures {
 		now = append(now, counter("soak_campaign_failures_total", "Failures by the checker that saw them. A seed may have several.", n, "checker", checker))

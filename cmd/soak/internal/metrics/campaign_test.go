@@ -24,8 +24,8 @@ func TestWhatTheCampaignKnows(t *testing.T) {
 	tally := campaign.NewTally([]string{"kill"})
 	recovery, records := campaign.Class{Checker: "recovery", Kind: "late"}, campaign.Class{Checker: "acked-records", Kind: "lost"}
 	tally.Add(&campaign.Answer{Failures: []campaign.Failure{{Class: recovery}, {Class: records}}})
-	tally.Add(&campaign.Answer{Failures: []campaign.Failure{{Class: recovery}}})
-	tally.Add(&campaign.Answer{Failures: []campaign.Failure{{Class: recovery}}})
+	tally.Add(&campaign.Answer{Seed: 1, Failures: []campaign.Failure{{Class: recovery}}})
+	tally.Add(&campaign.Answer{Seed: 2, Failures: []campaign.Failure{{Class: recovery}}})
 	tally.Seeds, tally.Rechecked, tally.Faults, tally.Virtual, tally.Events = 40, 2, 90, 90*time.Minute, 12345
 	for _, state := range campaign.States()[5:] {
 		tally.Met["kill/"+state] = 1

@@ -22,8 +22,8 @@ func TestRunsAreGroupedByTheirFailures(t *testing.T) {
 		tally.Add(a)
 	}
 	var got []string
-	for _, b := range tally.Broken() {
-		got = append(got, fmt.Sprintf("%s: %d, seed %d, %v", b.Identity, b.Count, b.Seed, b.Also))
+	for _, b := range tally.Rows() {
+		got = append(got, fmt.Sprintf("%s: %d, seed %d, %v", b.ID, len(b.Seeds), b.Seed, b.Also))
 	}
 	want := []string{"records-lost: 3, seed 2, map[record-order:3]", Determinism + "/a: 1, seed 3, map[]", "placement: 1, seed 2, map[]"}
 	if !slices.Equal(got, want) {
@@ -35,10 +35,10 @@ func TestARareLossStandsBeforeAFrequentError(t *testing.T) {
 	tally := NewTally(nil)
 	refusal := Failure{Class: Class{checkers.Responses, checkers.KindFatalError}, Rank: failure.FailingRequest}
 	loss := Failure{Class: Class{checkers.AckedRecords, "lost-tail"}, Rank: failure.Loss}
-	for _, f := range []Failure{refusal, refusal, loss} {
-		tally.groupByIdentity(&Answer{Failures: []Failure{f}})
+	for seed, f := range []Failure{refusal, refusal, loss} {
+		tally.Add(&Answer{Seed: uint64(seed), Failures: []Failure{f}})
 	}
-	if first := tally.Broken()[0].Identity; first != "records-lost" {
+	if first := tally.Rows()[0].ID; first != "records-lost" {
 		t.Errorf("%s is first", first)
 	}
 }

@@ -1,0 +1,247 @@
+package campaign
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"time"
+
+	"soak/checkers"
+	"soak/history/failure"
+	"soak/results/known"
+	"soak/results/listing"
+	"soak/results/words"
+)
+
+// SeedTally sums up what the runs of any campaign have shown, simulated or on a server.
+type SeedTally struct {
+	Known         Known
+	Seeds, Failed int                     // done; those with a failure that is not accepted
+	Runs          map[listing.Verdict]int // with repeats
+	Faults        int                     // confirmed
+
+	verdicts map[uint64]listing.Verdict // by seed: that of its most telling run
+	caveats  map[uint64]Caveats         // of that run, if it has any
+	accepted map[uint64]bool            // seeds with an accepted failure
+	rows     map[rowKey]*Row
+	reasons  map[Gap]*Shortfall // by the gap without its numbers
+}
+
+// NewSeedTally is an empty one.
+func NewSeedTally(k Known) SeedTally {
+	return SeedTally{
+		Known: k, Runs: map[listing.Verdict]int{}, verdicts: map[uint64]listing.Verdict{}, caveats: map[uint64]Caveats{},
+		accepted: map[uint64]bool{}, rows: map[rowKey]*Row{}, reasons: map[Gap]*Shortfall{},
+	}
+}
+
+// Example is the run that a summary names for a failure or a gap.
+type Example struct {
+	Seed   uint64
+	Folder string // its name; "" if it is not kept
+	Faults int    // confirmed
+
+	// Only of a simulated run.
+	Simulated bool
+	Hash      uint64 // 0 if the run ended at its first violation
+	Virtual   time.Duration
+}
+
+// Row is the seeds that have a failure of one name. It is only for display.
+type Row struct {
+	Finding // as the example has shown it
+	Example // the shortest simulated run, or the first run on a server
+	known.Decision
+	Seeds  []uint64       // sorted
+	Places map[string]int // seeds by the fault or phase in which they failed
+	Also   map[string]int // seeds by the other checkers that found a part of it
+
+	worst failure.Rank
+}
+
+// rowKey keeps the runs in which a failure is accepted apart from those in which it is not.
+type rowKey struct {
+	failure.Name
+	isAccepted bool
+}
+
+// Shortfall is the runs that lack a verdict for the same reason, numbers aside.
+type Shortfall struct {
+	Gap // as the example has it
+	Example
+	Runs int
+}
+
+// mostTelling orders the verdicts of one seed's runs.
+var mostTelling = []listing.Verdict{listing.Violated, listing.Holds, listing.Inconclusive, listing.HarnessFailed, ""}
+
+// AddRun counts a run. A seed may have several.
+func (t *SeedTally) AddRun(run Example, o *Observed) {
+	judged := t.Known.Judge(o)
+	t.Runs[judged.Verdict]++
+	t.Faults += run.Faults
+	if slices.Index(mostTelling, judged.Verdict) < slices.Index(mostTelling, t.verdicts[run.Seed]) {
+		t.setVerdict(run.Seed, judged.Verdict, o.Caveats)
+	}
+	for i, decision := range judged.Decisions {
+		t.addFinding(run, &o.Findings[i], decision)
+	}
+	if judged.Verdict == listing.Inconclusive || judged.Verdict == listing.HarnessFailed {
+		t.addReason(run, judged.Gap)
+	}
+}
+
+func (t *SeedTally) setVerdict(seed uint64, verdict listing.Verdict, c Caveats) {
+	t.verdicts[seed] = verdict
+	t.Seeds = len(t.verdicts)
+	if verdict == listing.Violated {
+		t.Failed++
+	}
+	delete(t.caveats, seed)
+	if c.LeftOut || len(c.Excused) > 0 {
+		t.caveats[seed] = c
+	}
+}
+
+// VerdictOf is that of a seed; "" if it has had no run.
+func (t *SeedTally) VerdictOf(seed uint64) listing.Verdict { return t.verdicts[seed] }
+
+func (t *SeedTally) addFinding(run Example, f *Finding, decision known.Decision) {
+	key := rowKey{f.Name, decision.By != ""}
+	if key.isAccepted {
+		t.accepted[run.Seed] = true
+	}
+	row := t.rows[key]
+	if row == nil {
+		row = &Row{Places: map[string]int{}, Also: map[string]int{}}
+		t.rows[key] = row
+	}
+	isShorter := run.Simulated && slices.Compare(run.length(f), row.length(&row.Finding)) < 0
+	if len(row.Seeds) == 0 || isShorter {
+		row.Finding, row.Example, row.Decision = *f, run, decision
+	}
+	row.worst = max(row.worst, f.Rank)
+	at, isListed := slices.BinarySearch(row.Seeds, run.Seed)
+	if isListed {
+		return
+	}
+	row.Seeds = slices.Insert(row.Seeds, at, run.Seed)
+	row.Places[f.Place]++
+	for _, checker := range f.Also {
+		row.Also[checker]++
+	}
+}
+
+// length orders simulated runs: by their faults, then by the time until the failure, then by seed.
+func (e Example) length(f *Finding) []uint64 {
+	return []uint64{uint64(e.Faults), uint64(cmp.Or(f.At, int64(e.Virtual))), e.Seed}
+}
+
+// Rows lists the failures: the worst first, then the most frequent, and the accepted ones last.
+func (t *SeedTally) Rows() []*Row {
+	acceptedLast := func(r *Row) int { return min(len(r.By), 1) }
+	return slices.SortedFunc(maps.Values(t.rows), func(a, b *Row) int {
+		return cmp.Or(acceptedLast(a)-acceptedLast(b), cmp.Compare(b.worst, a.worst), len(b.Seeds)-len(a.Seeds),
+			cmp.Compare(a.Words(), b.Words()), cmp.Compare(a.KnownBug, b.KnownBug))
+	})
+}
+
+var numbers = regexp.MustCompile(`[0-9][0-9.,]*`)
+
+func (g Gap) withoutNumbers() Gap { return Gap{g.Checker, numbers.ReplaceAllString(g.What, "N")} }
+
+// addReason takes the lowest seed as the example, unless an earlier one has kept its folder.
+func (t *SeedTally) addReason(run Example, gap Gap) {
+	key := gap.withoutNumbers()
+	reason := t.reasons[key]
+	if reason == nil {
+		reason = &Shortfall{Gap: gap, Example: run}
+		t.reasons[key] = reason
+	}
+	if reason.Folder == "" && run.Seed < reason.Seed {
+		reason.Gap, reason.Example = gap, run
+	}
+	reason.Runs++
+}
+
+// HasReason reports whether an earlier run has lacked its verdict for this reason.
+func (t *SeedTally) HasReason(gap Gap) bool { return t.reasons[gap.withoutNumbers()] != nil }
+
+// Reasons are listed with the most frequent first.
+func (t *SeedTally) Reasons() []*Shortfall {
+	return slices.SortedFunc(maps.Values(t.reasons), func(a, b *Shortfall) int {
+		return cmp.Or(b.Runs-a.Runs, cmp.Compare(a.Seed, b.Seed), cmp.Compare(a.What, b.What))
+	})
+}
+
+// Decide gives the campaign its verdict. gaps are what it lacks as a whole.
+func (t *SeedTally) Decide(gaps []failure.Gap) listing.Verdict {
+	var standings []listing.Standing
+	for _, row := range t.rows {
+		standings = append(standings, listing.Standing{Accepted: row.By})
+	}
+	if t.Runs[listing.HarnessFailed] > 0 {
+		gaps = append(gaps, failure.Gap{What: "Soak has failed in a run", OfHarness: true})
+	}
+	return listing.Decide(standings, gaps)
+}
+
+// TooFewJudged is the gap of a campaign in which most seeds lack a verdict.
+func (t *SeedTally) TooFewJudged() []failure.Gap {
+	return listing.TooFewJudged("seeds", t.Seeds-t.Outcomes().Inconclusive, t.Seeds)
+}
+
+// Outcomes count the seeds of a campaign. Each seed is in one of the first three.
+type Outcomes struct {
+	Holds        int `json:"holds"`
+	Violated     int `json:"violated"`
+	Inconclusive int `json:"inconclusive"`
+
+	Accepted int                     `json:"accepted,omitempty"` // seeds that had a failure accepted
+	LeftOut  int                     `json:"left_out"`
+	Excused  int                     `json:"excused"` // seeds that had an anomaly excused
+	ByExcuse map[checkers.Excuse]int `json:"by_excuse,omitempty"`
+}
+
+// Outcomes count the seeds so far.
+func (t *SeedTally) Outcomes() Outcomes {
+	o := Outcomes{Violated: t.Failed, Accepted: len(t.accepted), ByExcuse: map[checkers.Excuse]int{}}
+	for _, verdict := range t.verdicts {
+		if verdict == listing.Holds {
+			o.Holds++
+		}
+	}
+	o.Inconclusive = t.Seeds - o.Holds - o.Violated
+	for _, c := range t.caveats {
+		if c.LeftOut {
+			o.LeftOut++
+		}
+		o.Excused += min(len(c.Excused), 1)
+		for _, excuse := range c.Excused {
+			o.ByExcuse[excuse]++
+		}
+	}
+	return o
+}
+
+// String is "48 hold, 0 violated, 52 inconclusive", with the caveats.
+func (o Outcomes) String() string {
+	hold := "hold"
+	if o.Holds == 1 {
+		hold = "holds"
+	}
+	n := func(seeds int) string { return words.Count(int64(seeds)) }
+	text := fmt.Sprintf("%s %s, %s violated, %s inconclusive", n(o.Holds), hold, n(o.Violated), n(o.Inconclusive))
+	if o.Accepted > 0 {
+		text += fmt.Sprintf("; %s had failures accepted", n(o.Accepted))
+	}
+	if o.LeftOut > 0 {
+		text += fmt.Sprintf("; %s left out faults of the scenario", n(o.LeftOut))
+	}
+	if o.Excused > 0 {
+		text += fmt.Sprintf("; %s had anomalies excused", n(o.Excused))
+	}
+	return text
+}
