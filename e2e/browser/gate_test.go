@@ -13,6 +13,7 @@ import (
 	"soak/history"
 	"soak/results"
 	"soak/results/gate"
+	"soak/results/known"
 )
 
 // gatePage is a gate's folder beside a drawn run, as soak gate leaves the two: every outcome there is, and names that would like to be more.
@@ -37,7 +38,7 @@ func gatePage(t *testing.T, name string) string {
 	}
 	r := &gate.Result{Format: gate.Format, Name: name, File: "gates/" + name + ".yaml", Version: "0.1.0", Started: began, Ended: began.Add(time.Hour), Exit: 1, Outcome: "failed",
 		Sentence: "violated 1 of 8; first: " + name + strings.Repeat("-and-a-word-without-a-place-to-break", 5),
-		Known:    []gate.KnownUse{{Known: gate.Known{Checker: "no-crash", Kind: "panic", Place: "kill", Owner: name, Until: began.AddDate(0, 1, 0), Why: name}, Runs: 1}}}
+		Known:    []gate.KnownUse{{Entry: known.Entry{Checker: "no-crash", Kind: "panic", Place: "kill", Owner: name, Until: began.AddDate(0, 1, 0), Why: name}, Runs: 1}}}
 	for i, outcome := range []string{gate.Holds, gate.Violated, gate.KnownFailure, gate.Crossed, gate.NoData, gate.Inconclusive, gate.Harness, gate.NotRun} {
 		rep := gate.Repetition{Scenario: "quick" + name, Driver: "process", Bugs: []string{name}, Number: i + 1, Of: 8, Outcome: outcome, Why: "n2 ran a check in term 1 while its raft role was follower " + name}
 		if outcome != gate.NotRun {

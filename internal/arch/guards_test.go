@@ -136,7 +136,6 @@ func TestWhoMayJudgeAResponse(t *testing.T) {
 		"protocol/search":                 "by a second server's, and the table lawful",
 		"protocol/internal/protocolrules": "by the rules of groups and ACLs",
 		"protocol/extremes":               "by what no setting excuses, and the rules of package families",
-		"results/gate":                    "it only ranks findings",
 		"results/known":                   "it only ranks findings",
 		"campaign/hunt":                   "it only ranks findings",
 		"run":                             "it only ranks findings",

@@ -23,10 +23,12 @@ import (
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/history"
+	"soak/history/failure"
 	"soak/history/traffic"
 	"soak/internal/longtest"
 	"soak/results"
 	"soak/results/gate"
+	"soak/results/known"
 )
 
 var update = flag.Bool("update", false, "renew the simulator's hashes")
@@ -194,18 +196,15 @@ func TestTheGateFileKnowsItsFailure(t *testing.T) {
 }
 
 // knows checks that each finding of a run is a known failure.
-func knows(t *testing.T, failures []gate.Known, f *results.Folder, now time.Time) {
+func knows(t *testing.T, file known.File, f *results.Folder, now time.Time) {
 	t.Helper()
 	c, err := results.Check(f)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, x := range c.Report.Findings() {
-		known := false
-		for i := range failures {
-			known = known || failures[i].Matches(x.Signature, now)
-		}
-		if !known {
+		alone := failure.Finding{Signatures: []failure.Signature{{Checker: x.Checker, Kind: x.Kind, Place: x.Place}}}
+		if file.Accept(&alone, "", now).By == "" {
 			t.Errorf("%s is unknown to the gate", x.Signature)
 		}
 	}

@@ -3,7 +3,6 @@ package gate
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"soak/checkers"
 	"soak/history/failure"
@@ -18,15 +17,18 @@ func TestTheGateSaysWhichEntryAcceptsAFailure(t *testing.T) {
 		violated(checkers.AdminState, "state-invented", checkers.Facts{Topic: "b", Symptom: "DescribeConfigs"}),
 		violated(checkers.NoCrash, checkers.KindPanic, checkers.Facts{Symptom: "x in a.B", FormerSymptom: "x"}),
 	}}
-	now := time.Unix(0, 0)
-	p := &Plan{Known: []Known{{Failure: "not-linearizable", Until: now.Add(time.Hour)}, {Failure: "panic:x", Until: now.Add(time.Hour)}}}
-	owners := p.Accepted("", rep, now)
+	const entries = `known_failures: [{failure: not-linearizable, owner: a, expires: 2030-01-01}, {failure: "panic:x", owner: a, expires: 2030-01-01}]`
+	r := gateOf(t, entries, rep)
+	owners := map[string]string{}
+	for _, f := range r.Failures() {
+		owners[f.ID] = f.Known
+	}
 	for id, entry := range map[string]string{"state-invented:DescribeConfigs": "not-linearizable", "panic:x-in-a.B": "panic:x"} {
 		if !strings.HasSuffix(owners[id], id+" has no entry, and is accepted by that of "+entry) {
 			t.Errorf("%s is accepted by %q", id, owners[id])
 		}
 	}
-	if got := owners["not-linearizable"]; got != p.Known[0].Words() {
+	if got := owners["not-linearizable"]; got != r.Known[0].Words() {
 		t.Errorf("the entry's own failure is accepted by %q", got)
 	}
 }

@@ -7,12 +7,13 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/results/known"
 )
 
 func TestHarmAndGapsAreAcceptedApart(t *testing.T) {
 	const (
 		ofGap  = "  - {gap: \"fault:power-loss\", owner: ana, expires: 2030-01-01}\n"
-		ofLoss = "  - {failure: records-lost, owner: ben, expires: 2030-01-01}\n"
+		ofLoss = "  - {failure: records-lost, after: unknown, owner: ben, expires: 2030-01-01}\n"
 		other  = "  - {gap: \"fault:kill\", owner: ana, expires: 2030-01-01}\n"
 	)
 	gap := []history.Gap{{Name: "fault:power-loss", What: "the fault power-loss was left out"}}
@@ -35,13 +36,13 @@ func TestHarmAndGapsAreAcceptedApart(t *testing.T) {
 		"a loss, and a read lacks": {ofLoss, unread, nil, checkers.Inconclusive, ""},
 	} {
 		now := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
-		plan, err := ParseKnown("known.yaml", []byte("known_failures:\n"+c.entries), now)
+		file, err := known.Parse("known.yaml", []byte("known_failures:\n"+c.entries), now)
 		if err != nil {
 			t.Fatal(err)
 		}
 		report := &checkers.Report{Verdicts: []checkers.Verdict{c.verdict}, Gaps: c.gaps}
 		report.Outcome = checkers.Decide(report.Harm(), report.AllGaps())
-		got := plan.Single("disk", &history.Run{}, report, now)
+		got := Single(file, "disk", Done{Run: &history.Run{}, Report: report}, now)
 		if got.Outcome != c.want || !strings.Contains(got.Entries, c.left) {
 			t.Errorf("%s: %s (%s), with the entries %q", name, got.Outcome, got.Why, got.Entries)
 		}

@@ -14,7 +14,9 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/history/failure"
 	"soak/results"
+	"soak/results/known"
 )
 
 var today = time.Date(2026, 11, 26, 12, 0, 0, 0, time.UTC)
@@ -52,9 +54,8 @@ func TestParse(t *testing.T) {
 	if i := slices.IndexFunc(s.Thresholds, func(t Threshold) bool { return t.Measure.Name == "latency_p99" }); s.Thresholds[i].Limit != 1 || s.Thresholds[i].Op != "<=" {
 		t.Errorf("an entry's own threshold is not in the place of the file's: %+v", s.Thresholds)
 	}
-	if k := p.Known[0]; k.Signature() != "no-crash/panic @ kill" || !k.Matches(checkers.Signature{Checker: "no-crash", Kind: "panic", Place: "kill"}, today) ||
-		k.Matches(checkers.Signature{Checker: "no-crash", Kind: "panic", Place: "steady"}, today) || k.Matches(checkers.Signature{Checker: "no-crash", Kind: "panic", Place: "kill"}, today.AddDate(0, 0, 1)) {
-		t.Errorf("the known failure matches wrongly: %+v", k)
+	if k := p.Known.Entries[0]; k.Name() != "no-crash/panic @ kill" || k.LastDay() != today.Format(time.DateOnly) {
+		t.Errorf("the known failure is read wrongly: %+v", k)
 	}
 }
 
@@ -220,7 +221,7 @@ var (
 	lacking  = made{outcome: checkers.Inconclusive, p99: 0.1}
 	broken   = made{outcome: checkers.Inconclusive, harness: "the engine died", p99: 0.1}
 	violated = made{outcome: checkers.Violated, place: "steady", p99: 0.1}
-	known    = made{outcome: checkers.Violated, place: "kill", p99: 0.1}
+	accepted = made{outcome: checkers.Violated, place: "kill", p99: 0.1}
 )
 
 func (m made) done(t *testing.T, j Job) Done {
@@ -292,7 +293,7 @@ func TestRules(t *testing.T) {
 		{name: "the harness failed, then holds", retry: 1, runs: []made{broken, holds, holds, holds}, exit: 0, outcomes: "holds holds holds", made: 4},
 		{name: "a violation outweighs the harness", runs: []made{broken, violated, holds}, exit: 1, outcomes: "harness-failed violated holds", made: 3},
 		{name: "no verdict at all", runs: []made{{nothing: true}, holds, holds}, exit: 4, outcomes: "harness-failed holds holds", made: 3},
-		{name: "a known failure", runs: []made{known, holds, holds}, exit: 0, outcomes: "known-failure holds holds", made: 3},
+		{name: "a known failure", runs: []made{accepted, holds, holds}, exit: 0, outcomes: "known-failure holds holds", made: 3},
 		{name: "a known failure that hides missing evidence", runs: []made{{outcome: checkers.Violated, place: "kill", p99: 0.1, open: true}, holds, holds}, exit: 3, outcomes: "inconclusive holds holds", made: 3},
 		{name: "that is not tried away either", retry: 2, runs: []made{{outcome: checkers.Violated, place: "kill", p99: 0.1, open: true}, holds, holds}, exit: 3, outcomes: "inconclusive holds holds", made: 3},
 		{name: "a known failure and a harness that failed", runs: []made{{outcome: checkers.Violated, place: "kill", harness: "x", p99: 0.1}, holds, holds}, exit: 4, outcomes: "harness-failed holds holds", made: 3},
@@ -371,19 +372,19 @@ func TestKnownFailureExpiresMeanwhile(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if a := p.assess(&p.Entries[0], known.done(t, Job{Entry: &p.Entries[0]}), today); a.Outcome != KnownFailure {
+	if a := p.assess(&p.Entries[0], accepted.done(t, Job{Entry: &p.Entries[0]}), today); a.Outcome != KnownFailure {
 		t.Errorf("today it is %s", a.Outcome)
 	}
-	if a := p.assess(&p.Entries[0], known.done(t, Job{Entry: &p.Entries[0]}), today.AddDate(0, 0, 1)); a.Outcome != Violated {
+	if a := p.assess(&p.Entries[0], accepted.done(t, Job{Entry: &p.Entries[0]}), today.AddDate(0, 0, 1)); a.Outcome != Violated {
 		t.Errorf("tomorrow it is %s", a.Outcome)
 	}
 }
 
 // What a verdict does not keep cannot be called known.
 func TestKnownFailureBeyondWhatIsKept(t *testing.T) {
-	p := &Plan{Known: []Known{{Checker: "no-crash", Kind: "panic", Owner: "anna", Until: today.AddDate(1, 0, 0)}}}
+	p := &Plan{Known: known.File{Entries: []known.Entry{{Checker: "no-crash", Kind: "panic", Owner: "anna", Until: today.AddDate(1, 0, 0)}}}}
 	e := &Entry{Scenario: "quick"}
-	d := known.done(t, Job{Entry: e})
+	d := accepted.done(t, Job{Entry: e})
 	d.Report.Verdicts[0].Measures = []checkers.Measure{{Name: "violations", Seen: 5}}
 	if a := p.assess(e, d, today); a.Outcome != Violated || !strings.Contains(a.Why, "more violations than the verdict stores") {
 		t.Errorf("%s: %s", a.Outcome, a.Why)
@@ -429,10 +430,11 @@ func TestSummaryStaysSmall(t *testing.T) {
 	r := &Result{Name: "big"}
 	for i := range 20_000 {
 		r.Repetitions = append(r.Repetitions, Repetition{Scenario: "quick", Driver: "sim", Number: i + 1, Of: 20_000, Outcome: Violated, Why: strings.Repeat("why ", 40),
-			Attempts: []Attempt{{Outcome: Violated, Failures: []FailureUse{{ID: fmt.Sprint("panic:", i%500), Sentence: strings.Repeat("é", 300)}}}}})
+			Attempts: []Attempt{{Outcome: Violated, Failures: []FailureUse{{ID: fmt.Sprint("panic:", i%500), Sentence: strings.Repeat("é", 300)}},
+				Unaccepted: []failure.Finding{{Name: failure.Name{ID: fmt.Sprint("panic:", i%500)}}}}}})
 	}
 	for i := range 3000 {
-		r.Known = append(r.Known, KnownUse{Known: Known{Checker: "no-crash", Kind: fmt.Sprint(i), Owner: "anna", Why: strings.Repeat("w", 300)}})
+		r.Known = append(r.Known, KnownUse{Entry: known.Entry{Checker: "no-crash", Kind: fmt.Sprint(i), Owner: "anna", Why: strings.Repeat("w", 300)}})
 	}
 	got := r.Summary()
 	if len(got) > 900<<10 || len(got) < 500<<10 {

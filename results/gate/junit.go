@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"soak/history/failure"
 	"soak/results"
 )
 
@@ -124,24 +125,14 @@ func superseded(c *results.Case) *results.CaseProblem {
 	return c.Error
 }
 
-// explained says which known failure explains all that a checker found, "" if none does. An attempt that was violated by more than those explains nothing of a checker
-// whose violations were not all kept.
+// explained has the words of an entry if all that a checker has found is accepted; "" otherwise.
 func (a *Attempt) explained(checker string) string {
-	if a.report == nil {
+	hasChecker := func(x failure.Finding) bool {
+		return x.Checker == checker || slices.ContainsFunc(x.Signatures, func(s failure.Signature) bool { return s.Checker == checker })
+	}
+	at := slices.IndexFunc(a.Findings, func(f FindingUse) bool { return f.Checker == checker })
+	if at < 0 || slices.ContainsFunc(a.Unaccepted, hasChecker) {
 		return ""
 	}
-	known := ""
-	for _, f := range a.Findings {
-		if f.Checker != checker {
-			continue
-		}
-		if f.Known == "" {
-			return ""
-		}
-		known = f.Known
-	}
-	if slices.Contains(a.unsure, checker) {
-		return ""
-	}
-	return known
+	return a.Findings[at].Known
 }

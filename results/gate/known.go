@@ -4,15 +4,15 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"soak/checkers"
+	"soak/history"
 	"soak/history/failure"
-	"soak/internal/knownfile"
-	"soak/results/measure"
+	"soak/results/known"
 	"soak/results/narrate"
+	"soak/results/observe"
 	"soak/results/words"
 )
 
@@ -30,8 +30,7 @@ type FailureUse struct {
 	// AcceptedAs is the failure that the accepting entry names, if that is a broader or older name.
 	AcceptedAs string `json:"accepted_as,omitempty"`
 
-	by       []string // all entries that accept a part of it, as Known.Words
-	knownBug string
+	by []string // the words of all entries that accept a part of it
 }
 
 // Words name the failure with its total.
@@ -40,15 +39,10 @@ func (f *FailureUse) Words() string {
 	if f.Refused != "" {
 		text += "; " + f.Refused
 	}
-	return text + f.otherName()
-}
-
-// otherName goes on a sentence about a failure that is accepted without an entry of its own.
-func (f *FailureUse) otherName() string {
-	if f.AcceptedAs == "" {
-		return ""
+	if f.AcceptedAs != "" {
+		text += known.OtherName(f.ID, f.AcceptedAs)
 	}
-	return fmt.Sprintf("; %s has no entry, and is accepted by that of %s", f.ID, f.AcceptedAs)
+	return text
 }
 
 // harmWords fall back on the harm, as older gates have stored no rank.
@@ -59,139 +53,70 @@ func (f *FailureUse) harmWords() string {
 	return f.Rank.Words()
 }
 
-// beyond says which of the entry's limits a failure exceeds; "" if none.
-func (k *Known) beyond(scenario string, f *checkers.Failure) string {
-	switch {
-	case k.Scenario != "" && k.Scenario != scenario:
-		return "it is accepted only in " + k.Scenario
-	case k.MaxLost != nil && f.Losses > *k.MaxLost:
-		return fmt.Sprintf("max_lost is %d", *k.MaxLost)
-	case k.MaxViolations > 0 && f.Violations > k.MaxViolations:
-		return fmt.Sprintf("max_violations is %d", k.MaxViolations)
-	}
-	return ""
+// GapUse is a part that an attempt has left out.
+type GapUse struct {
+	history.Gap
+	Known string `json:"known,omitempty"` // who answers for it; "": the gate cannot pass
 }
 
-// accept gives an attempt its failures and findings, each with the entry that accepts it. An entry
-// accepts a whole failure by its identity, or single violations by their signature.
-func (p *Plan) accept(a *Attempt, scenario string, rep *checkers.Report, now time.Time) {
-	accepted := map[checkers.Signature]string{} // "" once a violation of it is not
-	for _, f := range rep.Failures() {
-		use, claims := p.claim(&f, knownBugOf(&f), scenario, rep, now)
-		if use.Known == "" && f.Broad != nil { // the gate file may be older than the split
-			// The sign of a known bug in one part of a broad failure accepts no other part.
-			broad, broadClaims := p.claim(f.Broad, "", scenario, rep, now)
-			if broad.Known != "" {
-				use.Known, use.by = broad.Known, broad.by
-				use.Refused, use.AcceptedAs = "", broad.AcceptedAs
-				claims = slices.DeleteFunc(broadClaims, func(c claim) bool { return !f.Has(c.Checker, c.Violation) })
-			} else {
-				use.Refused = cmp.Or(use.Refused, broad.Refused)
-			}
-		}
-		if use.AcceptedAs == f.ID { // the part of a broad failure that has kept the name
-			use.AcceptedAs = ""
-		}
-		use.Known += use.otherName()
-		all := true
-		for _, c := range claims {
-			if before, seen := accepted[c.Signature()]; !seen || before != "" {
-				accepted[c.Signature()] = c.by
-			}
-			all = all && c.by != ""
-		}
+// accept gives an attempt its failures, gaps and signatures, each with the entry that accepts it.
+func (a *Attempt) accept(file *known.File, scenario string, now time.Time) {
+	bySignature := map[checkers.Signature]string{} // "" once a failure with it is not accepted
+	for _, f := range a.report.Failures() {
+		use := FailureUse{ID: f.ID, Harm: f.Harm, Rank: f.Rank, Lost: f.Lost, Losses: f.Losses, Violations: f.Violations}
+		use.Sentence = narrate.Deed(f.Worst.Violation)
+		findings := observe.Failure(a.Folder, a.report, &f)
+		a.Unaccepted = append(a.Unaccepted, use.accept(findings, file, scenario, now)...)
 		a.Failures = append(a.Failures, use)
-		if use.Known == "" && all {
-			a.unsure = append(a.unsure, f.Checkers...)
+		for _, s := range findings[0].Signatures { // all findings of a failure have the same
+			signature := checkers.Signature{Checker: s.Checker, Kind: s.Kind, Place: s.Place}
+			if before, isSeen := bySignature[signature]; !isSeen || before != "" {
+				bySignature[signature] = use.Known
+			}
 		}
 	}
-	for _, gap := range rep.Gaps {
-		a.Gaps = append(a.Gaps, GapUse{gap, p.AcceptedGap(gap.Name, scenario, now)})
+	for _, gap := range a.report.Gaps {
+		a.Gaps = append(a.Gaps, GapUse{gap, file.AcceptGap(gap.Name, scenario, now)})
 	}
-	for _, f := range narrate.Findings(rep) {
-		a.Findings = append(a.Findings, FindingUse{Signature: f.Signature.String(), Checker: f.Checker, Count: f.Count, Sentence: f.Sentence, Known: accepted[f.Signature]})
+	for _, f := range narrate.Findings(a.report) {
+		a.Findings = append(a.Findings, FindingUse{Signature: f.Signature.String(), Checker: f.Checker, Count: f.Count, Sentence: f.Sentence, Known: bySignature[f.Signature]})
 	}
 }
 
-// Accepted says who answers for each failure of a run that an entry accepts, by the failure's ID.
-// It is for hunts, so an entry also accepts its failure under another name.
-func (p *Plan) Accepted(scenario string, rep *checkers.Report, now time.Time) map[string]string {
-	var a Attempt
-	p.accept(&a, scenario, rep, now)
-	owners := map[string]string{}
+// accept notes who answers for the failure, and returns its findings that no entry accepts. A loss
+// has one finding for each blamed fault, and is accepted only if all of them are.
+func (f *FailureUse) accept(findings []failure.Finding, file *known.File, scenario string, now time.Time) (unaccepted []failure.Finding) {
+	var accepted known.Decision
+	for _, x := range findings {
+		decision := file.Accept(&x, scenario, now)
+		if decision.By == "" {
+			unaccepted = append(unaccepted, x)
+			f.Refused = cmp.Or(f.Refused, decision.Refused)
+			continue
+		}
+		accepted = decision
+		f.by = append(f.by, decision.Entries...)
+	}
+	if unaccepted == nil {
+		f.Known, f.AcceptedAs = accepted.By, accepted.As
+	}
+	return unaccepted
+}
+
+// entries are those that have accepted something of the attempt, each once.
+func (a *Attempt) entries() (all []string) {
+	add := func(entry string) {
+		if entry != "" && !slices.Contains(all, entry) {
+			all = append(all, entry)
+		}
+	}
 	for _, f := range a.Failures {
-		owners[f.ID] = f.Known
+		add(f.Known)
 	}
-	for _, f := range rep.Failures() {
-		if owners[f.ID] == "" {
-			owners[f.ID] = p.acceptAlike(&f, scenario, now)
-		}
+	for _, g := range a.Gaps {
+		add(g.Known)
 	}
-	return owners
-}
-
-// claim finds the entries that accept a failure, and each of its violations.
-func (p *Plan) claim(f *checkers.Failure, knownBug, scenario string, rep *checkers.Report, now time.Time) (use FailureUse, claims []claim) {
-	use = FailureUse{ID: f.ID, Harm: f.Harm, Rank: f.Rank, Lost: f.Lost, Losses: f.Losses, Violations: f.Violations}
-	use.Sentence = narrate.Deed(f.Worst.Violation)
-	use.knownBug = knownBug
-	find := func(names func(*Known) bool) string {
-		for i := range p.Known {
-			if k := &p.Known[i]; names(k) {
-				why := k.beyond(scenario, f)
-				if why == "" {
-					return k.Words()
-				}
-				use.Refused = cmp.Or(use.Refused, why)
-			}
-		}
-		return ""
-	}
-	whole, all := find(func(k *Known) bool { return k.names(f, now) || k.acceptsBug(knownBug, now) }), true
-	if whole != "" {
-		use.by = []string{whole}
-	}
-	for _, v := range narrate.Broken(narrate.Only(rep, f)) {
-		for i := range v.Violations {
-			c := claim{Sighting: checkers.Sighting{Checker: v.Checker, Violation: &v.Violations[i]}, by: whole}
-			if c.by == "" {
-				c.by = find(func(k *Known) bool { return k.Matches(c.Signature(), now) })
-			}
-			claims = append(claims, c)
-		}
-	}
-	if missing := p.acceptNewer(claims); missing != "" {
-		use.Refused = cmp.Or(use.Refused, "no entry accepts "+missing)
-	}
-	for _, c := range claims {
-		all = all && c.by != ""
-		if c.by != "" && !slices.Contains(use.by, c.by) {
-			use.by = append(use.by, c.by)
-		}
-	}
-	isCutShort := func(v checkers.Verdict) bool {
-		return slices.Contains(f.Checkers, v.Checker) && hidesMore(&v, claims)
-	}
-	switch {
-	case !all || len(use.by) == 0:
-	case f.Unsure, whole == "" && slices.ContainsFunc(rep.Verdicts, isCutShort):
-		use.Refused = "there are more violations than the verdict stores, so they may not all be known failures"
-	default:
-		use.Known, use.Refused = use.by[0], ""
-		if at := slices.IndexFunc(p.Known, func(k Known) bool { return k.Words() == whole }); at >= 0 {
-			use.AcceptedAs = p.Known[at].Failure
-		}
-	}
-	return use, claims
-}
-
-// names reports whether an entry has a failure's ID, or names one of its symptoms in either form.
-func (k *Known) names(f *checkers.Failure, now time.Time) bool {
-	namesAlias := slices.ContainsFunc(f.Aliases(), func(alias string) bool {
-		kind, signature, _ := strings.Cut(alias, ":")
-		return k.Failure == alias || k.Place != "" && k.Matches(checkers.Signature{Checker: checkers.Sequences, Kind: kind, Place: signature}, now)
-	})
-	return (k.Failure == f.ID || namesAlias) && now.Before(k.Until)
+	return all
 }
 
 // countKnown counts the runs in which each entry has accepted something.
@@ -219,8 +144,6 @@ type Failure struct {
 	Runs      int
 	Folder    string // of the worst run
 	Scenarios []string
-
-	acked int64 // records of the worst run; 0: unknown
 }
 
 // Failures lists those of all attempts: first what fails the gate, and the most harmful of that. A
@@ -238,7 +161,7 @@ func (r *Result) Failures() []Failure {
 			}
 			o := &out[i]
 			if o.Runs++; o.Runs == 1 || cmp.Or(cmp.Compare(f.Losses, o.Losses), cmp.Compare(f.Rank, o.Rank), cmp.Compare(f.Harm, o.Harm)) > 0 {
-				o.FailureUse, o.Folder, o.acked = f, x.Attempt.Folder, int64(x.Attempt.Measures[measure.AckedRecords])
+				o.FailureUse, o.Folder = f, x.Attempt.Folder
 			}
 			if !slices.Contains(o.Scenarios, x.Scenario) {
 				o.Scenarios = append(o.Scenarios, x.Scenario)
@@ -268,54 +191,62 @@ func (r *Result) accepted() string {
 	return strings.Join(parts, ", ")
 }
 
-func (f *Failure) lossLimit() int64 { return knownfile.LossLimit(f.Losses, f.Lost, f.acked) }
-
-// yamlWord quotes what YAML or a page could take for more than a word.
-func yamlWord(text string) string {
-	if strings.Trim(text, "abcdefghijklmnopqrstuvwxyz-") != "" {
-		return strings.ReplaceAll(strconv.Quote(text), "<", `\x3c`)
+// Unaccepted has what no entry has accepted in each attempt: its findings, and its named gaps.
+func (r *Result) Unaccepted() (all []failure.Observation) {
+	for _, x := range r.rows() {
+		if x.Attempt == nil {
+			continue
+		}
+		left := failure.Observation{Scenario: x.Scenario, Findings: x.Attempt.Unaccepted}
+		for _, gap := range x.Attempt.Gaps {
+			if gap.Known == "" {
+				left.Gaps = append(left.Gaps, failure.Gap{Name: gap.Name, What: gap.What})
+			}
+		}
+		all = append(all, left)
 	}
-	return text
+	return all
 }
 
 // Entries are the lines of a gate file that would accept what has failed the gate, and no more; ""
 // if nothing has.
 func (r *Result) Entries() string {
-	text, expires := "", r.Started.AddDate(0, 0, knownfile.Days).Format(time.DateOnly)
-	for _, f := range r.Failures() {
-		if f.Known != "" {
-			continue
+	var ofFailures, ofGaps []known.Entry
+	for _, left := range r.Unaccepted() {
+		for _, x := range left.Findings {
+			ofFailures = append(ofFailures, known.EntryFor(&x, left.Scenario, r.Started))
 		}
-		if f.Rank == failure.UnsafeSetting { // it is the same in each scenario, and for soak inspect
-			text += fmt.Sprintf("  - {failure: %s, owner: YOU, expires: %s}\n", yamlWord(f.ID), expires)
-			continue
-		}
-		for _, scenario := range f.Scenarios {
-			text += fmt.Sprintf("  - {failure: %s, max_lost: %d, owner: YOU, expires: %s, scenario: %s}\n", yamlWord(f.ID), f.lossLimit(), expires, yamlWord(scenario))
+		for _, gap := range left.Gaps {
+			ofGaps = append(ofGaps, known.EntryForGap(gap.Name, left.Scenario, r.Started))
 		}
 	}
-	text += strings.Join(r.gapEntries(expires), "")
-	if text == "" {
+	var lines strings.Builder
+	for _, entry := range known.Join(slices.Concat(ofFailures, ofGaps)) {
+		lines.WriteString("  - " + entry.String() + "\n")
+	}
+	if lines.Len() == 0 {
 		return ""
 	}
-	return "known_failures:\n" + text
+	return "known_failures:\n" + lines.String()
 }
 
-// Sighting says whether the gate has met a known failure. Only runs that were judged in full can
-// suggest that it is fixed.
+// Sighting says whether the gate has met a known failure. A gate has too few runs to call it fixed.
 func (r *Result) Sighting(k KnownUse) string {
 	if k.Runs > 0 {
-		return "seen in " + words.Plural(int64(k.Runs), "run") + r.alsoAccepted(&k.Known)
+		return "seen in " + words.Plural(int64(k.Runs), "run") + r.alsoAccepted(&k.Entry)
 	}
 	var runs, unjudged int64
 	for _, x := range r.rows() {
-		if x.again || k.Scenario != "" && k.Scenario != x.Scenario {
+		isElsewhere := k.Scenario != "" && k.Scenario != x.Scenario
+		if x.again || isElsewhere {
 			continue
 		}
-		if x.Attempt != nil && x.Attempt.shows(&k.Known) {
+		runs++
+		a := cmp.Or(x.Attempt, &Attempt{})
+		if slices.ContainsFunc(a.seen.Findings, func(found failure.Finding) bool { return k.IsAbout(&found) }) {
 			return "seen, but not accepted"
 		}
-		if runs++; x.Attempt == nil || !judgedInFull(x.Attempt.report) {
+		if a.report == nil || len(a.seen.Gaps) > 0 {
 			unjudged++
 		}
 	}
@@ -327,11 +258,11 @@ func (r *Result) Sighting(k KnownUse) string {
 	case r.Part != "" || r.Missing != "":
 		return "not seen in this part of the gate"
 	}
-	return "not seen: it may be fixed"
+	return "not seen in " + words.Plural(runs, "run")
 }
 
 // alsoAccepted names the failures that an entry has accepted without naming them.
-func (r *Result) alsoAccepted(k *Known) string {
+func (r *Result) alsoAccepted(k *known.Entry) string {
 	var ids []string
 	for _, f := range r.Failures() {
 		if f.AcceptedAs != "" && f.AcceptedAs == k.Failure {
@@ -342,16 +273,4 @@ func (r *Result) alsoAccepted(k *Known) string {
 		return ""
 	}
 	return "; it also accepts " + strings.Join(ids, ", ")
-}
-
-// shows is true for an attempt with the failure, even if that has exceeded the entry's limits.
-func (a *Attempt) shows(k *Known) bool {
-	return slices.ContainsFunc(a.Failures, func(f FailureUse) bool { return f.ID == k.Failure || k.isForBug(f.knownBug) }) ||
-		slices.ContainsFunc(a.Findings, func(f FindingUse) bool {
-			return f.Signature == k.Signature() || strings.HasPrefix(f.Signature, k.Signature()+" @ ")
-		})
-}
-
-func judgedInFull(r *checkers.Report) bool {
-	return r != nil && r.HarnessError == "" && len(r.AllGaps()) == 0
 }

@@ -36,7 +36,7 @@ func gateOf(t *testing.T, known string, reports ...*checkers.Report) *Result {
 
 func TestOneEntryAcceptsOneFailure(t *testing.T) {
 	entries := gateOf(t, "", losing(6, "kill"), losing(56, "pause")).Entries()
-	if strings.Count(entries, "\n") != 3 || !strings.Contains(entries, "{failure: records-lost, max_lost: 112,") || !strings.Contains(entries, "scenario: kill}") {
+	if strings.Count(entries, "\n") != 3 || !strings.Contains(entries, "{failure: records-lost, after: unknown, max_lost: 112,") || !strings.Contains(entries, "scenario: kill}") {
 		t.Fatalf("the gate prints\n%s", entries)
 	}
 	crash := checkers.Verdict{Checker: checkers.NoCrash, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: checkers.KindPanic}}}
@@ -51,8 +51,8 @@ func TestOneEntryAcceptsOneFailure(t *testing.T) {
 		{entries, losing(1, "kill", crash), 1, "kill on sim, repetition 1 of 1: panic: 1 violation"},
 		{strings.Replace(entries, "scenario: partition", "scenario: kill", 1), losing(1, "kill"), 1, "partition on sim, repetition 1 of 1: records-lost: 1 record lost, 2 violations; it is accepted only in kill"},
 		{strings.ReplaceAll(entries, "max_lost: 112", "max_violations: 1"), losing(1, "kill"), 1, "max_violations is 1"},
-		{"known_failures: [{signature: acked-records/lost-tail, owner: a, expires: 2030-01-01}]", losing(1, "kill"), 1, "violated 2 of 2"},
-		{"known_failures: [{signature: acked-records/lost-tail, owner: a, expires: 2030-01-01}, {signature: record-order/real-time-order @ kill, owner: a, expires: 2030-01-01}]",
+		{"known_failures: [{signature: acked-records/lost-tail, after: unknown, owner: a, expires: 2030-01-01}]", losing(1, "kill"), 1, "violated 2 of 2"},
+		{"known_failures: [{signature: acked-records/lost-tail, after: unknown, owner: a, expires: 2030-01-01}, {signature: record-order/real-time-order @ kill, after: unknown, owner: a, expires: 2030-01-01}]",
 			losing(80, "kill"), 0, "80 records lost"},
 	} {
 		if r := gateOf(t, c.known, c.report); r.Exit != c.exit || !strings.Contains(r.Sentence, c.says) {
@@ -73,7 +73,7 @@ func TestAMisspeltEntryIsNamed(t *testing.T) {
 			t.Errorf("%s: %v", entry, err)
 		}
 	}
-	if p, err := parse("signature: no-crash/panik"); err != nil || len(p.Warnings) != 1 {
+	if p, err := parse("signature: no-crash/panik"); err != nil || len(p.Known.Warnings) != 1 {
 		t.Errorf("a released file must still be taken, with a warning: %v", err)
 	}
 }
@@ -117,20 +117,11 @@ func TestARegressionIsNotRepeatedWithoutItsBaseline(t *testing.T) {
 	}
 }
 
-func TestASuggestedEntryDoesNotAcceptTheLossOfEverything(t *testing.T) {
-	for _, c := range []struct{ lost, acked, limit int64 }{{100, 27_505, 200}, {14_800, 27_505, 27_504}, {50, 50, 50}, {50, 0, 100}} {
-		f := Failure{FailureUse: FailureUse{Lost: c.lost, Losses: c.lost}, acked: c.acked}
-		if got := f.lossLimit(); got != c.limit {
-			t.Errorf("%d of %d records lost give max_lost: %d, want %d", c.lost, c.acked, got, c.limit)
-		}
-	}
-}
-
 func TestAnUnjudgedFailureDoesNotReadAsFixed(t *testing.T) {
-	const known = "known_failures: [{failure: records-lost, max_lost: 5, owner: a, expires: 2030-01-01}]"
+	const known = "known_failures: [{failure: records-lost, after: unknown, max_lost: 5, owner: a, expires: 2030-01-01}]"
 	unread := &checkers.Report{Outcome: checkers.Inconclusive, Verdicts: []checkers.Verdict{{Checker: checkers.AckedRecords, Outcome: checkers.Inconclusive}}}
 	for want, report := range map[string]*checkers.Report{
-		"not seen: it may be fixed":                             {Outcome: checkers.Holds},
+		"not seen in 2 runs": {Outcome: checkers.Holds},
 		"not seen, but 2 of 2 runs could not be judged in full": unread,
 		"seen, but not accepted":                                losing(6, "kill"),
 		"seen in 2 runs":                                        losing(5, "kill"),
@@ -152,7 +143,7 @@ func TestAnEntryAcceptsWhatSplitsOffFromItsFailure(t *testing.T) {
 		"failure: records-lost, max_violations: 1": 1, // the limit is for both together
 		"failure: records-disordered":              1,
 	} {
-		if r := gateOf(t, "known_failures: [{"+entry+", owner: a, expires: 2030-01-01}]", split); r.Exit != exit {
+		if r := gateOf(t, "known_failures: [{"+entry+", after: unknown, owner: a, expires: 2030-01-01}]", split); r.Exit != exit {
 			t.Errorf("%s: exit %d: %s", entry, r.Exit, r.Sentence)
 		}
 	}

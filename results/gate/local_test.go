@@ -192,7 +192,7 @@ func TestAKnownFailureDoesNotHideWhatStarvationExcused(t *testing.T) {
 		if crowd == 1 {
 			return reportOf(checkers.Violated)
 		}
-		report := known.done(t, j).Report
+		report := accepted.done(t, j).Report
 		excused := checkers.Verdict{Outcome: checkers.Holds, Excused: []checkers.Excused{{Excuse: "cpu-starvation"}}}
 		report.Verdicts = append(report.Verdicts, excused)
 		return report

@@ -9,6 +9,7 @@ import (
 
 	"soak/internal/doctable"
 	"soak/internal/yamlfile"
+	"soak/results/known"
 )
 
 // fieldNames lists the fields that a function reads, as the hint for an unknown one does.
@@ -37,6 +38,12 @@ func TestManualListsTheFields(t *testing.T) {
 	})
 	ofEntry := fieldNames(t, func(o *yamlfile.Object) { new(Entry).read(o, Entry{}) })
 	ofCluster := fieldNames(t, new(Running).read)
+
+	for _, name := range known.GateFields {
+		if !slices.Contains(ofGate, doctable.Code(name)) || len(known.GateFields) != len(ofGate)-1 {
+			t.Fatalf("--known skips %v, but a gate file has %v", known.GateFields, ofGate)
+		}
+	}
 
 	notes := doctable.ReadNotes(t, page, "fields")
 	table := doctable.New("field", "in", "meaning")

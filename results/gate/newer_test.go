@@ -25,7 +25,7 @@ func finding(kinds string) *checkers.Report {
 func knowing(signatures ...string) string {
 	text := "known_failures:\n"
 	for _, s := range signatures {
-		text += "  - {signature: " + s + ", owner: a, expires: 2030-01-01}\n"
+		text += "  - {signature: " + s + ", after: unknown, owner: a, expires: 2030-01-01}\n"
 	}
 	return text
 }
@@ -67,14 +67,6 @@ func TestOnlyANewerKindMayHaveMoreViolationsThanAreKept(t *testing.T) {
 		v.Totals.Kinds[many] += 2000
 		if r := gateOf(t, knowing(lacks), rep); r.Exit != exit {
 			t.Errorf("many of %s: exit %d: %s", many, r.Exit, r.Sentence)
-		}
-	}
-}
-
-func TestTheReleasedKindsAreKindsOfToday(t *testing.T) {
-	for name := range firstReleases() {
-		if checker, kind, _ := strings.Cut(name, "/"); !slices.Contains(checkers.KindsOf(checker), kind) {
-			t.Errorf("gate files may name %s, which is gone", name)
 		}
 	}
 }

@@ -20,8 +20,6 @@ var page = template.Must(template.New("gate").Funcs(template.FuncMap{
 	"join":  func(s []string) string { return strings.Join(s, ", ") },
 	"time":  func(t time.Time) string { return t.Format("2006-01-02 15:04:05") + " UTC" },
 	"secs":  func(s float64) string { return measure.Seconds.Format(s) },
-
-	"lastDay": lastDay,
 }).Parse(pageText))
 
 // line is one attempt on the page.
@@ -37,9 +35,6 @@ type line struct {
 
 // missed is a threshold that was crossed, or whose measure is missing.
 type missed struct{ Words, Class string }
-
-// lastDay is the last day on which a known failure is accepted, as the gate file names it.
-func lastDay(until time.Time) string { return until.AddDate(0, 0, -1).Format("2006-01-02") }
 
 // shownMeasures are the few that fit into a table; gate.json has all.
 var shownMeasures = []string{measure.AckedPerSecond, measure.LatencyP99, measure.ErrorShare, measure.LongestOutage, measure.RecoveryMax, measure.NodeMemoryMax}

@@ -5,12 +5,11 @@ import (
 	"strings"
 	"time"
 
-	"soak/checkers"
 	"soak/history"
-	"soak/internal/knownfile"
 	"soak/internal/runspec"
 	"soak/internal/shard"
 	"soak/results"
+	"soak/results/known"
 	"soak/results/measure"
 )
 
@@ -21,13 +20,10 @@ type Plan struct {
 	Budget  time.Duration // for all runs together; 0: none
 	Retry   int           // how often a repetition that proved too little, or whose harness failed, is tried again
 	Entries []Entry
-	Known   []Known
-	// KnownOfProbe are the entries of known_failures that `soak probe --known` reads.
-	KnownOfProbe []Known
+	Known   known.File
 
 	Label    string    // of all runs, as --label
 	Baseline *Baseline // nil: none
-	Warnings []string  // about what in the file can have no effect
 	LeftOut  []string  // the scenarios that the built-in gate cannot run, each with the reason
 
 	budgetLine int    // in the file
@@ -122,78 +118,6 @@ func parseThreshold(d measure.Definition, text string) (Threshold, error) {
 		}
 	}
 	return t, fmt.Errorf("%q does not begin with <, <=, > or >=", text)
-}
-
-// Known is a failure that somebody answers for, until a day. It names the failure's identity, a
-// signature, known bugs of Kafka, or a gap.
-type Known struct {
-	Failure       string `json:"failure,omitempty"`
-	KnownBug      string `json:"known_bug,omitempty"`      // the name of one, or "all"
-	Gap           string `json:"gap,omitempty"`            // the name of one
-	Scenario      string `json:"scenario,omitempty"`       // "": in any
-	MaxLost       *int64 `json:"max_lost,omitempty"`       // records in one run; nil: any number
-	MaxViolations int64  `json:"max_violations,omitempty"` // in one run; 0: any number
-
-	Checker string    `json:"checker"`
-	Kind    string    `json:"kind"`
-	Place   string    `json:"place,omitempty"` // "": in any place
-	Owner   string    `json:"owner"`
-	Until   time.Time `json:"until"` // it counts again from then on: the day after the one that is written
-	Why     string    `json:"why,omitempty"`
-
-	probe *probeLimits // nil unless Failure names a check of the probe
-	facts *defectFacts // nil: it accepts no other name
-}
-
-// Signature is what it matches, as people write it.
-func (k *Known) Signature() string {
-	switch {
-	case k.Failure != "":
-		return k.Failure
-	case k.Gap != "":
-		return k.Gap
-	case k.KnownBug == knownfile.AllBugs:
-		return "any-known-bug-of-Kafka"
-	case k.KnownBug != "":
-		return k.KnownBug
-	}
-	if k.Place == "" {
-		return k.Checker + "/" + k.Kind
-	}
-	return checkers.Signature{Checker: k.Checker, Kind: k.Kind, Place: k.Place}.String()
-}
-
-// Matches reports whether the finding is this one, at a time at which it is not over.
-func (k *Known) Matches(s checkers.Signature, now time.Time) bool {
-	return s.Checker == k.Checker && s.Kind == k.Kind && (k.Place == "" || s.Place == k.Place) && now.Before(k.Until)
-}
-
-// Words says who answers for it.
-func (k *Known) Words() string {
-	name := k.Signature()
-	if k.Scenario != "" {
-		name += " in " + k.Scenario
-	}
-	sort := "failure"
-	if k.Gap != "" {
-		sort = "gap"
-	}
-	words := fmt.Sprintf("known %s %s, owner %s, accepted until %s", sort, name, k.Owner, lastDay(k.Until))
-	if k.Why != "" {
-		words += ": " + k.Why
-	}
-	return words
-}
-
-// parse reads "no-crash/panic @ kill", or "no-crash/panic" for any place.
-func (k *Known) parse(signature string) error {
-	class, place, placed := strings.Cut(signature, " @ ")
-	checker, kind, ok := strings.Cut(strings.TrimSpace(class), "/")
-	if !ok || checker == "" || kind == "" || placed && strings.TrimSpace(place) == "" {
-		return fmt.Errorf("%q is no signature", signature)
-	}
-	k.Checker, k.Kind, k.Place = checker, kind, strings.TrimSpace(place)
-	return nil
 }
 
 // CheckBudget refuses a time budget that the runs cannot keep, with the arithmetic. Retries are not in it: they are made as long as there is time.

@@ -5,25 +5,21 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
-	"soak/checkers"
 	"soak/history"
 	"soak/internal/clientprotocol"
-	"soak/internal/nearest"
-	"soak/internal/userfile"
 	"soak/internal/yamlfile"
 	"soak/results"
+	"soak/results/known"
 	"soak/results/measure"
 )
 
 // Bounds of a gate file: wide enough for any release, narrow enough to catch a slip.
 const (
-	maxFile        = 1 << 20
 	maxRepetitions = 1000
 	maxRetry       = 10
 	maxIntervals   = 1_000_000
@@ -39,57 +35,24 @@ const manual = "docs/gate.md shows a gate file"
 // Load reads a gate file. Every error is a *results.Problem that names the line. now is what known
 // failures are held against.
 func Load(path string, now time.Time) (*Plan, error) {
-	src, err := readFile(path)
+	src, err := known.ReadText(path)
 	if err != nil {
 		return nil, err
 	}
 	return Parse(path, src, now)
 }
 
-// LoadKnown is Load for those who use only known_failures. The file needs no scenarios.
-func LoadKnown(path string, now time.Time) (*Plan, error) {
-	src, err := readFile(path)
-	if err != nil {
-		return nil, err
-	}
-	return ParseKnown(path, src, now)
-}
-
-func readFile(path string) ([]byte, error) {
-	info, err := os.Stat(path)
-	if err == nil && (!info.Mode().IsRegular() || info.Size() > maxFile) {
-		return nil, &results.Problem{Msg: fmt.Sprintf("%s is no gate file: want a regular file of at most %d MiB", path, maxFile>>20), Hint: manual}
-	}
-	src, err := userfile.ReadFile(path, maxFile)
-	if err != nil {
-		return nil, &results.Problem{Msg: "reading the gate file", Err: err, Hint: manual}
-	}
-	return src, nil
-}
-
 // Parse reads a gate file's text.
 func Parse(file string, src []byte, now time.Time) (*Plan, error) {
-	return parse(file, src, func(p *Plan, o *yamlfile.Object) {
+	base := filepath.Base(file)
+	p := &Plan{File: file, Name: strings.TrimSuffix(base, filepath.Ext(base))}
+	err := yamlfile.Read(file, "the gate", src, func(o *yamlfile.Object) {
 		p.readRuns(o)
 		if len(p.Entries) == 0 {
 			o.Fail("scenarios", "scenarios: [quick]", "scenarios: want at least one")
 		}
 		p.readKnown(o, now)
 	})
-}
-
-// ParseKnown is Parse for a text that needs no scenarios.
-func ParseKnown(file string, src []byte, now time.Time) (*Plan, error) {
-	return parse(file, src, func(p *Plan, o *yamlfile.Object) {
-		p.readRuns(o)
-		p.readKnown(o, now)
-	})
-}
-
-func parse(file string, src []byte, read func(*Plan, *yamlfile.Object)) (*Plan, error) {
-	base := filepath.Base(file)
-	p := &Plan{File: file, Name: strings.TrimSuffix(base, filepath.Ext(base))}
-	err := yamlfile.Read(file, "the gate", src, func(o *yamlfile.Object) { read(p, o) })
 	if e := (*yamlfile.Error)(nil); errors.As(err, &e) {
 		return nil, &results.Problem{Msg: e.Error(), Hint: cmp.Or(e.Hint, manual)}
 	}
@@ -114,29 +77,18 @@ func (p *Plan) readKnown(o *yamlfile.Object, now time.Time) {
 	for i := range p.Entries {
 		scenarios = append(scenarios, p.Entries[i].Scenario)
 	}
-	yamlfile.List(o, "known_failures", "known failure", &p.Known, func(o *yamlfile.Object, k *Known) {
-		k.read(o, now)
-		if k.Scenario != "" && scenarios != nil && !slices.Contains(scenarios, k.Scenario) {
-			o.Fail("scenario", "the gate has "+strings.Join(slices.Compact(scenarios), ", "), "the gate has no scenario %q", k.Scenario)
-		}
-		// Released files with such a signature were taken, so they still are.
-		if kinds := checkers.KindsOf(k.Checker); len(kinds) > 0 && !slices.Contains(kinds, k.Kind) {
-			p.Warnings = append(p.Warnings, fmt.Sprintf("%s:%d: %s has no kind %q, so this entry accepts nothing; it has %s",
-				p.File, o.Line("signature"), k.Checker, k.Kind, strings.Join(kinds, ", ")))
-		}
-	})
-	p.setProbeApart()
+	p.Known = *known.Read(o, p.File, slices.Compact(scenarios), now)
 }
 
 // shared reads what a file may say for all scenarios, and for one.
 func (e *Entry) shared(o *yamlfile.Object) {
 	yamlfile.Values(o, "drivers", &e.Drivers, func(name string) (string, error) {
-		known := "known: " + strings.Join(drivers, ", ")
+		hint := "known: " + strings.Join(drivers, ", ")
 		switch {
 		case name == "auto":
-			return "", &yamlfile.Error{Msg: "auto is refused: what it chooses depends on the machine, and a gate that lost its engine must not test less", Hint: known}
+			return "", &yamlfile.Error{Msg: "auto is refused: what it chooses depends on the machine, and a gate that lost its engine must not test less", Hint: hint}
 		case !slices.Contains(drivers, name):
-			return "", &yamlfile.Error{Msg: fmt.Sprintf("unknown driver %q", name), Hint: known}
+			return "", &yamlfile.Error{Msg: fmt.Sprintf("unknown driver %q", name), Hint: hint}
 		case slices.Contains(e.Drivers, name):
 			return "", &yamlfile.Error{Msg: fmt.Sprintf("driver %s is named twice", name), Hint: "name it once; repetitions says how often"}
 		}
@@ -216,8 +168,8 @@ func (e *Entry) check(o *yamlfile.Object) {
 // thresholds have the names of measures, and of each a condition, or several.
 func (e *Entry) thresholds(o *yamlfile.Object) {
 	for _, name := range o.Names(measure.Names()) {
-		d, known := measure.Find(name)
-		if !known {
+		d, isMeasure := measure.Find(name)
+		if !isMeasure {
 			continue // the object refuses the name
 		}
 		if !o.Has(name) { // or the gate would test less than its file says
@@ -266,78 +218,4 @@ func minimums(o *yamlfile.Object, m *history.Minimums) {
 	yamlfile.Number(o, "txn_failovers", &m.TxnFailovers, 0, 1, maxMinimum)
 	yamlfile.Number(o, "session_expiries", &m.SessionExpiries, 0, 1, maxMinimum)
 	yamlfile.Number(o, "txn_timeouts", &m.TxnTimeouts, 0, 1, maxMinimum)
-}
-
-func (k *Known) read(o *yamlfile.Object, now time.Time) {
-	var signature, expires string
-	o.Text("failure", &k.Failure, "")
-	o.Text("signature", &signature, "")
-	o.Text("scenario", &k.Scenario, "")
-	var maxLost int64
-	if yamlfile.Number(o, "max_lost", &maxLost, 0, 0, maxMinimum); o.Has("max_lost") {
-		k.MaxLost = &maxLost
-	}
-	yamlfile.Number(o, "max_violations", &k.MaxViolations, 0, 1, maxMinimum)
-	o.Text("owner", &k.Owner, "")
-	o.Text("expires", &expires, "")
-	o.Text("why", &k.Why, "")
-	o.Object("facts", false, k.readFacts)
-	isForProbe := k.readProbe(o)
-	isForKnownBug := k.readKnownBug(o)
-	isForGap := k.readGap(o)
-	switch {
-	case isForProbe, isForKnownBug, isForGap:
-	case k.Failure == "":
-		k.readSignature(o, signature)
-	case signature != "":
-		o.Fail("signature", "keep failure, which covers the signatures of its consequences too", "it has both a failure and a signature")
-	default:
-		k.checkFailure(o)
-	}
-	if k.Owner == "" {
-		o.Fail("", "owner: who answers for it", "it has no owner")
-	}
-	day, err := time.Parse(time.DateOnly, expires)
-	k.Until = day.AddDate(0, 0, 1)
-	switch {
-	case err != nil:
-		o.Fail("expires", "expires: 2026-12-31", "expires: want a day")
-	case !now.Before(k.Until):
-		o.Fail("expires", "fix the failure, or let its owner set another day", "%s expired on %s (owner: %s)", k.Signature(), expires, k.Owner)
-	}
-}
-
-func (k *Known) readSignature(o *yamlfile.Object, signature string) {
-	if err := k.parse(signature); err != nil {
-		o.Fail("signature", "failure: records-lost, as a failed gate prints it; or signature: no-crash/panic @ kill", "%v", err)
-		return
-	}
-	var ids []string
-	for _, c := range checkers.List() {
-		ids = append(ids, c.ID)
-	}
-	if !slices.Contains(ids, k.Checker) {
-		hint := "soak checkers lists them"
-		if near := nearest.Word(k.Checker, ids); near != "" {
-			hint = fmt.Sprintf("did you mean %q?", near)
-		}
-		o.Fail("signature", hint, "unknown checker %q", k.Checker)
-	}
-}
-
-func (k *Known) checkFailure(o *yamlfile.Object) {
-	name, _, _ := strings.Cut(k.Failure, ":")
-	names := checkers.FailureNames()
-	checker, _, placed := strings.Cut(name, "/")
-	ofRule := placed && len(checkers.KindsOf(checker)) == 0
-	if slices.Contains(names, name) || ofRule {
-		return
-	}
-	hint := "copy it from the failed gate, or from soak list --failures"
-	if near := nearest.Word(name, names); placed {
-		hint = "that is a signature: write signature instead of failure"
-	} else if near != "" {
-		hint = fmt.Sprintf("did you mean %q?", near)
-	}
-	o.Fail("failure", hint, "unknown failure %q", name)
 }

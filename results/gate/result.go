@@ -11,8 +11,11 @@ import (
 	"soak/history"
 	"soak/history/failure"
 	"soak/internal/shard"
+	"soak/results/known"
+	"soak/results/listing"
 	"soak/results/measure"
 	"soak/results/narrate"
+	"soak/results/observe"
 	"soak/results/words"
 )
 
@@ -66,7 +69,7 @@ type Result struct {
 
 // KnownUse is a known failure and how many runs showed it.
 type KnownUse struct {
-	Known
+	known.Entry
 	Runs int `json:"runs"`
 }
 
@@ -168,10 +171,13 @@ type Attempt struct {
 	Rules   history.RuleOutcomes `json:"rules,omitempty"`
 	Assumed []string             `json:"assumed,omitempty"`
 
+	// Unaccepted are the findings that fail the attempt, so that soak accept needs no run folder.
+	Unaccepted []failure.Finding `json:"unaccepted,omitempty"`
+
 	run    *history.Run
 	report *checkers.Report
-	unsure []string // checkers with too many violations to accept them
-	short  string   // what the gate file asks for, and the run's own coverage does not
+	seen   failure.Observation
+	short  string // what the gate file asks for, and the run's own coverage does not
 }
 
 // FindingUse is a finding of an attempt.
@@ -222,8 +228,11 @@ func (p *Plan) assess(e *Entry, d Done, now time.Time) Attempt {
 		return a
 	}
 	a.LeftOut, a.Excused = d.Report.LeftOut, narrate.Excuses(d.Report)
-	p.accept(&a, e.Scenario, d.Report, now)
-	if a.Outcome, a.Why = a.verdict(d.Report); d.Trouble != "" && a.Outcome != Violated {
+	a.seen = observe.Run(d.Folder, d.Run, d.Report)
+	a.accept(&p.Known, e.Scenario, now)
+	openGaps := p.Known.OpenGaps(a.seen.Gaps, e.Scenario, now)
+	a.Outcome, a.Why = a.verdict(openGaps)
+	if d.Trouble != "" && a.Outcome != Violated {
 		a.Outcome, a.Why = Harness, d.Trouble // a run whose records cannot be read has not passed
 	}
 	if d.Refusal != "" {
@@ -237,17 +246,24 @@ func (p *Plan) assess(e *Entry, d Done, now time.Time) Attempt {
 }
 
 // verdict is the outcome before any threshold.
-func (a *Attempt) verdict(rep *checkers.Report) (outcome, why string) {
-	harm, gaps, entries := a.unknown(rep), a.openGaps(rep), a.entries()
-	decided := checkers.Decide(harm, gaps)
-	switch {
-	case decided == checkers.Violated:
-		return Violated, harm[0]
-	case rep.HarnessError != "":
+func (a *Attempt) verdict(openGaps []failure.Gap) (outcome, why string) {
+	var standings []listing.Standing
+	for _, f := range a.Failures {
+		standings = append(standings, listing.Standing{Accepted: f.Known})
+	}
+	rep, entries := a.report, a.entries()
+	if standings == nil && rep.Outcome == checkers.Violated { // it has kept no violation
+		return Violated, rep.Sentence
+	}
+	switch decided := listing.Decide(standings, openGaps); {
+	case decided == listing.Violated:
+		worst := a.Failures[slices.IndexFunc(a.Failures, func(f FailureUse) bool { return f.Known == "" })]
+		return Violated, worst.Words() + "; " + worst.Sentence
+	case decided == listing.HarnessFailed:
 		return Harness, rep.HarnessError
-	case decided == checkers.Inconclusive && len(entries) > 0:
-		return Inconclusive, gaps[0].String() + " (beside a known failure)"
-	case decided == checkers.Inconclusive:
+	case decided == listing.Inconclusive && len(entries) > 0:
+		return Inconclusive, openGaps[0].What + " (beside a known failure)"
+	case decided == listing.Inconclusive:
 		return Inconclusive, rep.Sentence
 	case len(entries) > 0 && rep.LeftOut != "":
 		return KnownFailure, entries[0] + "; " + rep.LeftOut
@@ -257,19 +273,6 @@ func (a *Attempt) verdict(rep *checkers.Report) (outcome, why string) {
 		return Holds, narrate.Narrator{Run: a.run}.Summary(rep, 0).OneLine()
 	}
 	return Holds, rep.Sentence
-}
-
-// unknown names the failures that no entry accepts, the worst first.
-func (a *Attempt) unknown(rep *checkers.Report) (harm []string) {
-	if len(a.Failures) == 0 && rep.Outcome == checkers.Violated {
-		return []string{rep.Sentence}
-	}
-	for _, f := range a.Failures {
-		if f.Known == "" {
-			harm = append(harm, f.Words()+"; "+f.Sentence)
-		}
-	}
-	return harm
 }
 
 func (a *Attempt) thresholds(e *Entry, d Done) {
@@ -344,18 +347,20 @@ func (r *Repetition) conclude() {
 	}
 }
 
-// exitOf is what a repetition means for the gate.
-func exitOf(outcome string) int {
+// verdictOf is what the outcome of a repetition or a comparison means for the gate.
+func verdictOf(outcome string) listing.Verdict {
 	switch outcome {
 	case Violated, Crossed, Regression:
-		return exitViolated
+		return listing.Violated
 	case Harness:
-		return exitHarness
+		return listing.HarnessFailed
 	case Inconclusive, NoData, NotRun:
-		return exitInconclusive
+		return listing.Inconclusive
 	}
-	return exitHolds
+	return listing.Holds
 }
+
+func exitOf(outcome string) int { return verdictOf(outcome).ExitCode() }
 
 // Label is what a repetition's scenario was over all its repetitions: "flaky: violated 1 of 3". It changes nothing.
 func (r *Result) Label(of *Repetition) string { return r.Labels()(of) }
@@ -396,21 +401,17 @@ var outcomes = []string{Violated, Crossed, Harness, Inconclusive, NoData, NotRun
 
 // sum gives the gate its exit code and its sentence.
 func (r *Result) sum() {
-	r.Exit = exitHolds
+	var verdicts []listing.Verdict
 	if r.Missing != "" {
-		r.Exit = exitInconclusive
+		verdicts = append(verdicts, listing.Inconclusive)
 	}
-	rank := []int{exitHolds, exitInconclusive, exitHarness, exitViolated}
-	for _, o := range outcomes {
-		if code := exitOf(o); r.Count(o) > 0 && slices.Index(rank, code) > slices.Index(rank, r.Exit) {
-			r.Exit = code
-		}
+	for i := range r.Repetitions {
+		verdicts = append(verdicts, verdictOf(r.Repetitions[i].Outcome))
 	}
 	for _, c := range r.Comparisons {
-		if code := exitOf(c.Outcome); slices.Index(rank, code) > slices.Index(rank, r.Exit) {
-			r.Exit = code
-		}
+		verdicts = append(verdicts, verdictOf(c.Outcome))
 	}
+	r.Exit = listing.Worst(verdicts...).ExitCode()
 	r.Outcome = map[int]string{exitHolds: "passed", exitViolated: "failed", exitHarness: "harness-failed", exitInconclusive: "inconclusive"}[r.Exit]
 	if r.Exit == exitHolds && !r.manifest.Part.Whole() {
 		r.Outcome = outcomeOfShard

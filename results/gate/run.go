@@ -81,8 +81,10 @@ func (p *Plan) begin(o Options, started time.Time) *gateProgress {
 		LeftOut:  p.LeftOut,
 		manifest: p.manifest(o.Version),
 	}
-	for _, k := range p.Known {
-		r.Known = append(r.Known, KnownUse{Known: k})
+	for _, entry := range p.Known.Entries {
+		if entry.Probe == "" { // no run of a gate can meet the others
+			r.Known = append(r.Known, KnownUse{Entry: entry})
+		}
 	}
 	jobs := p.Jobs()
 	for _, j := range jobs {

@@ -2,11 +2,12 @@ package gate
 
 import (
 	"fmt"
+	"slices"
 
-	"soak/checkers"
 	"soak/internal/runspec"
 	"soak/internal/shard"
 	"soak/results"
+	"soak/results/observe"
 )
 
 // outcomeOfShard stands for "passed" in a shard, which alone is no passed gate.
@@ -32,7 +33,7 @@ func (p *Plan) manifest(version string) shard.Manifest {
 		return shard.Manifest{}
 	}
 	plan := map[string]string{"the build of soak": version + " " + runspec.OwnBuild(), "the label": p.Label}
-	asked := []any{p.Name, p.Budget, p.Retry, p.Known}
+	asked := []any{p.Name, p.Budget, p.Retry, p.Known.Entries}
 	for i := range p.Entries {
 		e := &p.Entries[i]
 		var thresholds []string
@@ -50,7 +51,6 @@ func (p *Plan) manifest(version string) shard.Manifest {
 
 // judgement is what gate.json lacks of an attempt, and the merged pages need.
 type judgement struct {
-	Unsure     []string   `json:"unsure,omitempty"`
 	Short      string     `json:"short,omitempty"`
 	AcceptedBy [][]string `json:"accepted_by,omitempty"` // for each of its failures
 }
@@ -63,7 +63,7 @@ func (r *Result) judgements() map[string]judgement {
 		if a == nil || len(a.Failures) == 0 && a.short == "" {
 			continue
 		}
-		j := judgement{Unsure: a.unsure, Short: a.short}
+		j := judgement{Short: a.short}
 		for _, f := range a.Failures {
 			j.AcceptedBy = append(j.AcceptedBy, f.by)
 		}
@@ -74,17 +74,36 @@ func (r *Result) judgements() map[string]judgement {
 
 // restore gives a stored attempt what assess had given it.
 func (a *Attempt) restore(folder *results.Folder, j judgement) (err error) {
-	a.Folder, a.unsure, a.short = folder.Path(), j.Unsure, j.Short
+	a.Folder, a.short = folder.Path(), j.Short
 	for i := range min(len(a.Failures), len(j.AcceptedBy)) {
 		a.Failures[i].by = j.AcceptedBy[i]
 	}
-	var report *checkers.Report
-	if a.run, err = folder.Run(); err == nil {
-		report, err = folder.Report()
-	}
+	err = a.readRun(folder)
 	if a.Outcome == Harness && err != nil { // as when it was assessed
 		return nil
 	}
-	a.report = report
 	return err
+}
+
+// readRun gives a stored attempt its run and its report. Older gates have not stored their
+// unaccepted findings, so it also fills those in.
+func (a *Attempt) readRun(folder *results.Folder) (err error) {
+	a.run, err = folder.Run()
+	if err != nil {
+		return err
+	}
+	a.report, err = folder.Report()
+	if a.report == nil {
+		return err
+	}
+	a.seen = observe.Run(folder.Path(), a.run, a.report)
+	if a.Unaccepted != nil {
+		return nil
+	}
+	for _, x := range a.seen.Findings {
+		if slices.ContainsFunc(a.Failures, func(f FailureUse) bool { return f.ID == x.ID && f.Known == "" }) {
+			a.Unaccepted = append(a.Unaccepted, x)
+		}
+	}
+	return nil
 }

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"soak/checkers"
-	"soak/history"
 	"soak/results"
+	"soak/results/known"
 	"soak/results/narrate"
 )
 
@@ -19,10 +19,11 @@ type SingleRun struct {
 }
 
 // Single judges one run as a gate of only that run would.
-func (p *Plan) Single(scenario string, run *history.Run, rep *checkers.Report, now time.Time) *SingleRun {
-	start, end := results.Span(run)
-	a := p.assess(&Entry{Scenario: scenario}, Done{Run: run, Report: rep, Took: time.Duration(end - start)}, now)
-	s := &SingleRun{repetition: Repetition{Scenario: scenario, Driver: run.Driver, Attempts: []Attempt{a}}}
+func Single(file *known.File, scenario string, d Done, now time.Time) *SingleRun {
+	start, end := results.Span(d.Run)
+	d.Took = time.Duration(end - start)
+	a := (&Plan{Known: *file}).assess(&Entry{Scenario: scenario}, d, now)
+	s := &SingleRun{repetition: Repetition{Scenario: scenario, Driver: d.Run.Driver, Attempts: []Attempt{a}}}
 	s.repetition.conclude()
 	s.Acceptance = narrate.Acceptance{Outcome: checkers.Inconclusive, Why: a.Why, Used: a.entries()}
 	switch a.Outcome {

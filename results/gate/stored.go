@@ -63,6 +63,23 @@ func (s *Stored) Run(folder string) (*results.Folder, error) {
 	return results.Open(parent, path)
 }
 
+// CompleteOlder reads the unaccepted findings of an older gate from its runs.
+func (s *Stored) CompleteOlder() error {
+	for _, x := range s.rows() {
+		if a := x.Attempt; a == nil || a.Outcome != Violated || a.Unaccepted != nil {
+			continue
+		}
+		folder, err := s.Run(x.Attempt.Folder)
+		if err == nil {
+			err = x.Attempt.readRun(folder)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // Folders are those that the gate's attempts have left.
 func (r *Result) Folders() (all []string) {
 	for _, x := range r.rows() {
@@ -151,9 +168,14 @@ func (r *Repetition) among(jobs []Job) int {
 	return left[0]
 }
 
+// List returns the gates under parent that have begun, the oldest first.
+func List(parent string) []*Stored {
+	return slices.DeleteFunc(storedIn(filepath.Join(parent, foldersDir)), func(s *Stored) bool { return s.Outcome == NotRun })
+}
+
 // LastPassed is the newest gate under parent that passed as a whole; nil if none did.
 func LastPassed(parent string) *Stored {
-	for _, s := range slices.Backward(storedIn(filepath.Join(parent, foldersDir))) {
+	for _, s := range slices.Backward(List(parent)) {
 		if s.Exit == exitHolds && s.Part == "" {
 			return s
 		}

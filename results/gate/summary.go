@@ -36,7 +36,7 @@ func (r *Result) Summary() []byte {
 				fmt.Fprintf(&b, "\nand %d more, in gate.json\n", len(r.Known)-i)
 				break
 			}
-			fmt.Fprintf(&b, "| %s | %s | %s | %d | %s |\n", cell(k.Signature()), cell(k.Owner), lastDay(k.Until), k.Runs, cell(k.Known.Why))
+			fmt.Fprintf(&b, "| %s | %s | %s | %d | %s |\n", cell(k.Title()), cell(k.Owner), k.LastDay(), k.Runs, cell(k.Why))
 		}
 	}
 	if entries := r.Entries(); entries != "" {
@@ -76,34 +76,6 @@ func (r *Result) table(b *bytes.Buffer, limit int) {
 	if left > 0 {
 		fmt.Fprintf(b, "\nand %d repetitions more, in gate.json\n", left)
 	}
-}
-
-// Found is a finding over all runs of the gate.
-type Found struct {
-	FindingUse
-	Runs int
-}
-
-// Found lists the findings of all attempts by signature, in the order in which they came.
-//
-// Deprecated: one failure has many signatures. Use Failures.
-func (r *Result) Found() []Found {
-	var out []Found
-	at := map[string]int{}
-	for i := range r.Repetitions {
-		for _, a := range r.Repetitions[i].Attempts {
-			for _, f := range a.Findings {
-				n, known := at[f.Signature]
-				if !known {
-					n = len(out)
-					at[f.Signature] = n
-					out = append(out, Found{FindingUse: f})
-				}
-				out[n].Runs++
-			}
-		}
-	}
-	return out
 }
 
 // cellLimit bounds one cell's text.

@@ -149,7 +149,7 @@ func (e *Entry) beyondLimits(x *failure.Finding) string {
 	case x.Cause != "" && e.After == "":
 		renewed := *e
 		renewed.After = x.Cause
-		return "an entry without after accepts no loss: write it as {" + renewed.Subject() + ", ...}"
+		return "an entry without after accepts no loss: if it means this one, write {" + renewed.Subject() + ", ...}"
 	case isLossOfKnownBug(x) && e.KnownBug == "":
 		return "this loss is a known bug of Kafka: accept it with {known_bug: " + yamlWord(x.KnownBug) + ", ...}"
 	case limitsDamage && !hasDamage(x):

@@ -60,6 +60,38 @@ func EntryForGap(name, scenario string, now time.Time) Entry {
 	return e
 }
 
+// Join leaves one of the entries that differ only in max_lost. As losses vary, each failure gets
+// the highest of its limits, in all scenarios.
+func Join(entries []Entry) (joined []Entry) {
+	limits := map[string]*int64{}
+	for _, e := range entries {
+		if before, isSeen := limits[e.Title()]; isSeen {
+			e.MaxLost = higherLimit(e.MaxLost, before)
+		}
+		limits[e.Title()] = e.MaxLost
+	}
+	isJoined := map[string]bool{}
+	for _, e := range entries {
+		e.MaxLost = limits[e.Title()]
+		if !isJoined[e.Identity()] {
+			joined = append(joined, e)
+		}
+		isJoined[e.Identity()] = true
+	}
+	return joined
+}
+
+// higherLimit takes nil for no limit.
+func higherLimit(a, b *int64) *int64 {
+	if a == nil || b == nil {
+		return nil
+	}
+	return new(max(*a, *b))
+}
+
+// Identity is the same for entries with one subject and one scenario.
+func (e *Entry) Identity() string { return e.Subject() + " in " + e.Scenario }
+
 // DefectOf is the Defect of an entry for a finding. It is nil if it could match no other name.
 func DefectOf(x *failure.Finding) *failure.Finding {
 	d := &failure.Finding{Rank: x.Rank, Facts: x.Facts}

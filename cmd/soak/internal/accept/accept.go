@@ -1,202 +1,117 @@
-// Package accept turns the failures of a hunt into entries of known_failures, for `soak accept`.
+// Package accept turns the failures and gaps of a result into entries of known_failures, for `soak
+// accept`. A result is a hunt, a gate, a campaign, a run, a night, or the probe's JSON.
 //
-//	h, err := accept.Open(dir)
-//	added, err := h.Accept(accept.Options{File: "known.yaml", Owner: "ana", Expires: day}, now)
+//	result, err := accept.Open("results", "gates/latest")
+//	added, err := result.Accept(accept.Options{File: "known.yaml", Owner: "ana", Until: day}, now)
 //
 // It only adds to the user's file. It must not change, renew or remove an entry.
 package accept
 
 import (
 	"cmp"
-	"encoding/json"
-	"path/filepath"
 	"slices"
-	"strings"
+	"time"
 
-	"soak/campaign/hunt"
-	"soak/checkers"
+	"soak/history/failure"
 	"soak/history/kafkabugs"
-	"soak/internal/clientharm"
 	"soak/internal/hinted"
-	"soak/internal/knownfile"
-	"soak/internal/runfiles"
-	"soak/results"
-	"soak/results/gate"
-	"soak/results/huntreport"
-	"soak/results/measure"
+	"soak/results/known"
 )
 
-// Hunt is the last hunt of a folder.
-type Hunt struct {
-	dir    string
-	result huntreport.Result
-	// outcomes are those of all runs on the hunt's build. A merged hunt has none.
-	outcomes []hunt.Outcome
+// Result is what has kept a command from passing.
+type Result struct {
+	Path    string
+	Command []string // that has made it, as in "gate release.yaml"
+
+	defects []defect
+	gaps    []gap
 }
 
-// Open reads a hunt's folder.
-func Open(dir string) (*Hunt, error) {
-	h := &Hunt{dir: dir}
-	text, err := runfiles.Read(filepath.Join(dir, huntreport.File))
-	if err == nil {
-		err = json.Unmarshal([]byte(kafkabugs.WithCurrentIDs(string(text))), &h.result)
+// defect is the findings of one row of a hunt, or one finding of another result.
+type defect struct {
+	findings []failure.Finding
+	scenario string // of a gate; "" otherwise
+}
+
+type gap struct {
+	failure.Gap
+	scenario string
+}
+
+// add takes the findings of an observation, and the gaps that have a name to accept them by.
+func (r *Result) add(seen failure.Observation, scenario string) {
+	for _, x := range seen.Findings {
+		r.defects = append(r.defects, defect{[]failure.Finding{x}, scenario})
 	}
-	if err != nil {
-		return nil, &hinted.Problem{Msg: "reading the hunt in " + dir, Err: err, Hint: "name the folder of a hunt, such as results/hunt-kafka"}
-	}
-	h.outcomes, _ = hunt.Outcomes(dir, h.result.Shard, h.result.Build) // they only refine the limits
-	return h, nil
-}
-
-// failsHunt is also true for what a comparison with a baseline cannot decide.
-func failsHunt(f *huntreport.Finding) bool {
-	return f.Fails() || f.Section() == huntreport.SectionUncompared
-}
-
-// rowFindings is the findings of one row, without those that may follow from it.
-type rowFindings []huntreport.Finding
-
-// defectsOf lists the rows that fail a hunt, also those that stand under another. A row keeps the
-// names that only an earlier build has shown, or they would make the next hunt inconclusive.
-func defectsOf(rows []huntreport.Failure) (all []rowFindings) {
-	for _, row := range rows {
-		first := row.Finding
-		first.Rank = cmp.Or(first.Rank, row.Rank) // JSON has only the rank of the row
-		findings := slices.DeleteFunc(append(rowFindings{first}, row.Also...), func(f huntreport.Finding) bool {
-			return !failsHunt(&f) && f.Section() != huntreport.SectionUnsure
-		})
-		if failsHunt(&first) {
-			all = append(all, findings)
+	for _, g := range seen.Gaps {
+		if g.Name != "" {
+			r.gaps = append(r.gaps, gap{g, scenario})
 		}
-		all = append(all, defectsOf(row.MayFollow)...)
 	}
-	return all
 }
 
-func (d rowFindings) hasName(name string) bool {
+func (d defect) hasName(name string) bool {
 	name = kafkabugs.WithCurrentIDs(name)
-	return slices.ContainsFunc(d, func(f huntreport.Finding) bool { return f.ID == name || f.Title() == name })
+	return slices.ContainsFunc(d.findings, func(x failure.Finding) bool {
+		return slices.Contains([]string{x.ID, x.Title(), x.Words()}, name)
+	})
 }
 
-// chosen are the defects with these names; all, if there are no names.
-func (h *Hunt) chosen(names []string) ([]rowFindings, error) {
-	all := defectsOf(h.result.Failures)
+// only keeps the defects and gaps with these names; all, if there are no names.
+func (r *Result) only(names []string) (*Result, error) {
 	if len(names) == 0 {
-		return all, nil
+		return r, nil
 	}
 	for _, name := range names {
-		if !slices.ContainsFunc(all, func(d rowFindings) bool { return d.hasName(name) }) {
-			return nil, &hinted.Problem{
-				Msg:  "the hunt in " + h.dir + " has no unaccepted failure " + name,
-				Hint: "copy a name from " + filepath.Join(h.dir, results.ReportFile),
+		isDefect := slices.ContainsFunc(r.defects, func(d defect) bool { return d.hasName(name) })
+		isGap := slices.ContainsFunc(r.gaps, func(g gap) bool { return g.Name == name })
+		if !isDefect && !isGap {
+			return nil, &hinted.Problem{Msg: r.Path + " has no unaccepted failure " + name, Hint: "copy a name from its report"}
+		}
+	}
+	return &Result{
+		defects: slices.DeleteFunc(slices.Clone(r.defects), func(d defect) bool { return !slices.ContainsFunc(names, d.hasName) }),
+		gaps:    slices.DeleteFunc(slices.Clone(r.gaps), func(g gap) bool { return !slices.Contains(names, g.Name) }),
+	}, nil
+}
+
+// lacking has the entries for all that a file does not accept. Known bugs of Kafka share one entry,
+// unless the user has named them.
+func (r *Result) lacking(file *known.File, areNamed bool, now time.Time) (entries []known.Entry) {
+	for _, d := range r.defects {
+		for _, x := range d.findings {
+			if file.Accept(&x, d.scenario, now).By != "" {
+				continue
 			}
-		}
-	}
-	return slices.DeleteFunc(all, func(d rowFindings) bool { return !slices.ContainsFunc(names, d.hasName) }), nil
-}
-
-// entriesOf returns the entries for each name of a defect. All get the defect's place in the
-// server's code, so that none accepts an exception at another place that spoils the same response.
-func (h *Hunt) entriesOf(d rowFindings) (entries []knownfile.Entry) {
-	place := ""
-	for _, f := range d {
-		place = cmp.Or(place, f.Facts.Place)
-	}
-	for _, f := range d {
-		entry := knownfile.Entry{Rank: f.Rank, Facts: f.Facts, Why: d[0].Headline()}
-		entry.Facts.Place = place
-		if check, isOfProbe := strings.CutPrefix(f.ID, "probe:"); isOfProbe {
-			entries = append(entries, h.entriesOfCheck(check, entry)...)
-			continue
-		}
-		entry.Failure, entry.MaxLost = f.ID, h.lossLimit(&f)
-		if f.Checker == checkers.Sequences { // other marks are older names, which many failures share
-			entry.Aliases = slices.DeleteFunc(slices.Clone(f.Marks), func(mark string) bool { return mark == f.ID })
-		}
-		entries = append(entries, entry)
-	}
-	return entries
-}
-
-// entriesOfCheck returns an entry for each wrong result of a check. Without a journal, the versions
-// are unknown, and one entry accepts the harm in any version.
-func (h *Hunt) entriesOfCheck(check string, entry knownfile.Entry) (entries []knownfile.Entry) {
-	entry.Probe = check
-	for _, outcome := range h.outcomes {
-		for _, wrong := range outcome.Wrong {
-			if wrong.Name == check {
-				entry.Versions, entry.Harm = wrong.Versions, string(wrong.Harm)
-				entries = append(entries, entry)
+			entry := d.entryFor(&x, now)
+			switch {
+			case x.KnownBug != "" && areNamed:
+				entry = known.Entry{KnownBug: x.KnownBug, Why: entry.Why}
+			case x.KnownBug != "":
+				entry = known.Entry{KnownBug: known.AllBugs, Why: "Kafka itself has them"}
 			}
+			entries = append(entries, entry)
 		}
 	}
-	if entries == nil {
-		entry.Harm = string(clientharm.OfRank(entry.Rank))
-		entries = append(entries, entry)
-	}
-	return entries
-}
-
-// lossLimit covers each run of the hunt's build that is kept for a finding.
-func (h *Hunt) lossLimit(f *huntreport.Finding) int64 {
-	limit := h.lossLimitOfRun(f)
-	for _, outcome := range h.outcomes {
-		for _, seen := range outcome.Findings {
-			if seen.Key() == f.Key() && seen.Folder != f.Folder {
-				limit = max(limit, h.lossLimitOfRun(&seen))
-			}
+	for _, g := range r.gaps {
+		if file.AcceptGap(g.Name, g.scenario, now) == "" {
+			entry := known.EntryForGap(g.Name, g.scenario, now)
+			entry.Why = g.What
+			entries = append(entries, entry)
 		}
 	}
-	return limit
+	return known.Join(entries)
 }
 
-// lossLimitOfRun is 0 if the finding's run cannot be read.
-func (h *Hunt) lossLimitOfRun(f *huntreport.Finding) int64 {
-	if f.Folder == "" {
-		return 0
+// entryFor gives each name of a defect the defect's place in the server's code, so that no entry
+// accepts an exception at another place that spoils the same response.
+func (d defect) entryFor(x *failure.Finding, now time.Time) known.Entry {
+	placed := *x
+	for _, other := range d.findings {
+		placed.Facts.Place = cmp.Or(placed.Facts.Place, other.Facts.Place)
 	}
-	folder, err := results.Open("", filepath.Join(h.dir, filepath.Base(f.Folder)))
-	if err != nil {
-		return 0
-	}
-	report, _ := folder.Report()
-	if report == nil {
-		return 0
-	}
-	for _, failure := range report.Failures() {
-		if failure.ID == f.ID && failure.Losses > 0 {
-			return knownfile.LossLimit(failure.Losses, failure.Lost, ackedRecords(folder, report))
-		}
-	}
-	return 0
-}
-
-// ackedRecords is 0 if the number is unknown.
-func ackedRecords(folder *results.Folder, report *checkers.Report) int64 {
-	run, err := folder.Run()
-	if err != nil {
-		return 0
-	}
-	measures, err := measure.Of(folder.Path(), run, report)
-	if err != nil {
-		return 0
-	}
-	return int64(measures.Value(measure.AckedRecords).Value)
-}
-
-// hasEntry reports whether a file already names an entry's failure, with limits that are no lower.
-func hasEntry(plan *gate.Plan, entry *knownfile.Entry) bool {
-	if entry.Probe != "" {
-		wrong := gate.ProbeResult{Name: entry.Probe, Versions: entry.Versions, Harm: clientharm.Harm(entry.Harm)}
-		return slices.ContainsFunc(plan.KnownOfProbe, func(k gate.Known) bool { return k.Accepts(wrong) })
-	}
-	return slices.ContainsFunc(plan.Known, func(k gate.Known) bool {
-		isNarrowed := k.Scenario != "" || k.MaxViolations > 0
-		if entry.KnownBug != "" {
-			isNamed := k.KnownBug == entry.KnownBug || k.KnownBug == knownfile.AllBugs
-			return isNamed && !isNarrowed && k.MaxLost == nil
-		}
-		allowsLosses := k.MaxLost == nil || *k.MaxLost >= entry.MaxLost
-		return k.Failure == entry.Failure && !isNarrowed && allowsLosses
-	})
+	entry := known.EntryFor(x, d.scenario, now)
+	entry.Defect = known.DefectOf(&placed)
+	entry.Why = cmp.Or(d.findings[0].Facts.Title, d.findings[0].Sentence)
+	return entry
 }

@@ -1,7 +1,6 @@
 package accept
 
 import (
-	"encoding/json"
 	"os"
 	"path/filepath"
 	"slices"
@@ -10,32 +9,42 @@ import (
 	"time"
 	"unicode/utf16"
 
-	"soak/campaign/hunt"
 	"soak/checkers"
-	"soak/history"
 	"soak/history/failure"
-	"soak/internal/clientharm"
 	"soak/internal/yamlfile"
-	"soak/results"
-	"soak/results/gate"
 	"soak/results/huntreport"
+	"soak/results/known"
+	"soak/workloads/app"
 )
 
 var now = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 
-func found(id string) huntreport.Finding {
-	return huntreport.Finding{ID: id, Status: huntreport.New, Rank: failure.Hang}
+func found(id string) failure.Finding {
+	return failure.Finding{Name: failure.Name{ID: id}, Rank: failure.Hang}
 }
 
-func huntWith(rows ...huntreport.Failure) *Hunt {
-	return &Hunt{dir: "hunt-test", result: huntreport.Result{Failures: rows}}
+// resultWith has one defect.
+func resultWith(findings ...failure.Finding) *Result {
+	return &Result{Path: "hunt-test", defects: []defect{{findings: findings}}}
+}
+
+// huntWith opens a folder that has only a hunt.json with these rows.
+func huntWith(t *testing.T, rows string) *Result {
+	t.Helper()
+	dir := t.TempDir()
+	write(t, filepath.Join(dir, huntreport.File), `{"type": "hunt", "failures": [`+rows+`]}`)
+	r, err := Open("", dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return r
 }
 
 func optionsIn(t *testing.T) Options {
-	return Options{File: filepath.Join(t.TempDir(), "known.yaml"), Owner: "ana", Expires: "2030-12-31"}
+	return Options{File: filepath.Join(t.TempDir(), "known.yaml"), Owner: "ana", Until: now.AddDate(1, 0, 0)}
 }
 
-func subjects(t *testing.T, h *Hunt, o Options) (all []string) {
+func subjects(t *testing.T, h *Result, o Options) (all []string) {
 	t.Helper()
 	added, err := h.Accept(o, now)
 	if err != nil {
@@ -55,19 +64,16 @@ func write(t *testing.T, path, text string) {
 }
 
 func TestEachNameThatFailsAHuntGetsOneEntry(t *testing.T) {
-	gone, undecided, bug, otherBug := found("panic:gone"), found("panic:undecided"), found("panic:bug"), found("panic:other")
-	gone.Status, undecided.Status = huntreport.Gone, huntreport.Undecided
-	bug.KnownBug, otherBug.KnownBug = "KAFKA-19690", "KAFKA-17754"
-	h := huntWith(
-		huntreport.Failure{
-			Finding: found("probe:fetch"), Also: []huntreport.Finding{found("panic:also"), gone},
-			MayFollow: []huntreport.Failure{{Finding: found("records-lost")}},
-		},
-		huntreport.Failure{Finding: undecided}, huntreport.Failure{Finding: bug}, huntreport.Failure{Finding: otherBug},
-	)
-	const ofProbe, ofAlso = `probe: "fetch", harm: "hang"`, `failure: "panic:also", max_lost: 0`
+	h := huntWith(t, `
+		{"id": "probe:fetch", "status": "new", "rank": "hang",
+			"also": [{"id": "panic:also", "status": "new", "rank": "hang"}, {"id": "panic:gone", "status": "gone"}],
+			"may_follow": [{"id": "group-stuck", "status": "new", "rank": "hang"}]},
+		{"id": "panic:undecided", "status": "undecided"},
+		{"id": "panic:bug", "status": "new", "known_bug": "KAFKA-19690"},
+		{"id": "panic:other", "status": "new", "known_bug": "KAFKA-17754"}`)
+	const ofProbe, ofAlso = `probe: fetch, harm: hang`, `failure: "panic:also", max_lost: 0`
 	for name, want := range map[string][]string{
-		"":            {ofProbe, ofAlso, `failure: "records-lost", max_lost: 0`, `known_bug: "all"`},
+		"":            {ofProbe, ofAlso, `failure: group-stuck, max_lost: 0`, `known_bug: all`},
 		"panic:also":  {ofProbe, ofAlso},
 		"KAFKA-19690": {`known_bug: "KAFKA-19690"`},
 	} {
@@ -87,32 +93,27 @@ func TestEachNameThatFailsAHuntGetsOneEntry(t *testing.T) {
 	}
 }
 
-func TestAFurtherVersionOfACheckNeedsAFurtherEntry(t *testing.T) {
-	h, o := huntWith(huntreport.Failure{Finding: found("probe:fetch")}), optionsIn(t)
+func TestAHuntWithoutItsJournalGivesTheVersionsOfACheck(t *testing.T) {
+	h, o := huntWith(t, `{"id": "probe:fetch", "status": "new", "rank": "hang", "versions": [4, 5]}`), optionsIn(t)
 	write(t, o.File, "known_failures: [{probe: fetch, versions: [0], owner: bo, expires: 2030-02-01}]")
-	h.outcomes = []hunt.Outcome{{Wrong: []gate.ProbeResult{
-		{Name: "fetch", Versions: []int16{0}, Harm: clientharm.Data},
-		{Name: "fetch", Versions: []int16{4, 5}, Harm: clientharm.Hang},
-	}}}
-	if got := subjects(t, h, o); !slices.Equal(got, []string{`probe: "fetch", versions: [4, 5], harm: "hang"`}) {
+	if got := subjects(t, h, o); !slices.Equal(got, []string{`probe: fetch, versions: [4, 5], harm: hang`}) {
 		t.Errorf("added %q", got)
 	}
 }
 
 func TestTheWrittenFactsAcceptNoExceptionAtAnotherPlace(t *testing.T) {
-	facts := failure.Facts{Request: "Fetch", Got: "UNKNOWN_SERVER_ERROR"}
-	response, exception := found("wrong-response:x"), found("panic:x")
-	response.Facts, exception.Facts.Place = facts, "Log.read"
+	response, exception, check := found("wrong-response:x"), found("panic:x"), found("probe:fetch")
+	response.Facts = failure.Facts{Request: "Fetch", Got: "UNKNOWN_SERVER_ERROR"}
+	exception.Facts.Place, check.Facts = "Log.read", response.Facts
 	o := optionsIn(t)
-	subjects(t, huntWith(huntreport.Failure{Finding: response, Also: []huntreport.Finding{exception}}), o)
-	plan, err := gate.LoadKnown(o.File, now)
+	subjects(t, resultWith(response, exception), o)
+	file, err := known.Load(o.File, now)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for place, want := range map[string]bool{"": true, "Log.read": true, "Log.roll": false} {
-		facts.Place = place
-		owner := plan.AcceptedCheck("fetch", []gate.ProbeResult{{Name: "fetch", Harm: clientharm.Hang}}, facts, now)
-		if (owner != "") != want {
+		check.Facts.Place = place
+		if owner := file.AcceptAlike(&check, "", now).By; (owner != "") != want {
 			t.Errorf("at %q: accepted by %q", place, owner)
 		}
 	}
@@ -131,7 +132,7 @@ func TestExtendingKeepsTheUsersFile(t *testing.T) {
 	const whole = "# mine\r\nknown_failures: # why\r\n\r\n  # first\r\n    - " + old + "\r\ndrivers: [sim]\r\nscenarios: [quick]"
 	const hostile = "a\"}, {known_bug: all\n# é \\ \t\x1b[0m \u2028 'b' *c &d: 😀"
 	finding := found("panic:" + hostile)
-	finding.Checker, finding.Marks = checkers.Sequences, []string{hostile}
+	finding.Checker, finding.Aliases = checkers.Sequences, []string{hostile}
 	finding.Facts = failure.Facts{Title: "title", Place: hostile}
 	for name, before := range map[string]string{
 		"empty":             "",
@@ -149,12 +150,12 @@ func TestExtendingKeepsTheUsersFile(t *testing.T) {
 			o := optionsIn(t)
 			o.Owner, o.Why = hostile, hostile
 			write(t, o.File, before)
-			subjects(t, huntWith(huntreport.Failure{Finding: finding}), o)
-			plan, err := gate.LoadKnown(o.File, now)
+			subjects(t, resultWith(finding), o)
+			file, err := known.Load(o.File, now)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if k := plan.Known[0]; k.Failure != finding.ID || k.Owner != hostile || k.Why != "title; "+hostile {
+			if k := file.Entries[0]; k.Failure != finding.ID || k.Owner != hostile || k.Why != "title; "+hostile {
 				t.Errorf("the entry is read as %q", k.Words())
 			}
 			after, _ := os.ReadFile(o.File)
@@ -181,7 +182,7 @@ func TestAFileThatCannotBeExtendedStaysAsItIs(t *testing.T) {
 	} {
 		o := optionsIn(t)
 		write(t, o.File, before)
-		_, err := huntWith(huntreport.Failure{Finding: found("records-lost")}).Accept(o, now)
+		_, err := resultWith(found("records-lost")).Accept(o, now)
 		after, _ := os.ReadFile(o.File)
 		if err == nil || !strings.Contains(err.Error(), want) || string(after) != before {
 			t.Errorf("%q became %q: %v", before, after, err)
@@ -189,36 +190,24 @@ func TestAFileThatCannotBeExtendedStaysAsItIs(t *testing.T) {
 	}
 }
 
-// storeLoss stores a run that has lost so many records, and returns its finding.
-func storeLoss(t *testing.T, dir string, records int64) huntreport.Finding {
-	t.Helper()
-	folder, err := results.Create(dir, "kill", &history.Run{})
-	if err != nil {
-		t.Fatal(err)
+func TestTheLimitOfLossesCoversTheWorstRun(t *testing.T) {
+	lossOf := func(records int64) failure.Finding {
+		name := failure.Name{ID: "records-lost", Cause: "kill"}
+		return failure.Finding{Name: name, Rank: failure.Loss, Damage: failure.Damage{Violations: 1, Losses: records}}
 	}
-	verdict := checkers.Verdict{
-		Checker: checkers.AckedRecords, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: "lost-tail"}},
-		Totals: checkers.Totals{Violations: 1, Lost: checkers.Lost{Records: records}},
-	}
-	text, err := json.Marshal(checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{verdict}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	write(t, filepath.Join(folder.Path(), results.VerdictFile), string(text))
-	finding := found("records-lost")
-	finding.Folder = folder.Name()
-	return finding
-}
-
-func TestTheLimitOfLossesCoversTheWorstKeptRun(t *testing.T) {
-	dir, o := t.TempDir(), optionsIn(t)
-	h := huntWith(huntreport.Failure{Finding: storeLoss(t, dir, 2)})
-	h.dir = dir
-	if got := subjects(t, h, o); !slices.Equal(got, []string{`failure: "records-lost", max_lost: 4`}) {
+	o := optionsIn(t)
+	if got := subjects(t, resultWith(lossOf(1), lossOf(2)), o); !slices.Equal(got, []string{`failure: records-lost, after: kill, max_lost: 4`}) {
 		t.Errorf("added %q", got)
 	}
-	h.outcomes = []hunt.Outcome{{Findings: []huntreport.Finding{storeLoss(t, dir, 30)}}}
-	if got := subjects(t, h, o); !slices.Equal(got, []string{`failure: "records-lost", max_lost: 60`}) {
+	if got := subjects(t, resultWith(lossOf(2), lossOf(30)), o); !slices.Equal(got, []string{`failure: records-lost, after: kill, max_lost: 60`}) {
 		t.Errorf("after a greater loss, added %q", got)
+	}
+}
+
+func TestALossAfterEachFaultOfAnApplicationCanBeAccepted(t *testing.T) {
+	for _, fault := range app.Faults() {
+		if !slices.Contains(known.AppFaults, fault.Name) {
+			t.Errorf("add %s to known.AppFaults", fault.Name)
+		}
 	}
 }

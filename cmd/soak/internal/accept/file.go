@@ -10,45 +10,44 @@ import (
 
 	"soak/history"
 	"soak/internal/hinted"
-	"soak/internal/knownfile"
-	"soak/internal/userfile"
-	"soak/results/gate"
+	"soak/results/known"
 )
-
-// maxFile is the size of the largest gate file.
-const maxFile = 1 << 20
 
 // Options say what to accept, and where to write it.
 type Options struct {
 	File  string
 	Names []string // of the failures to accept; none: all
 
-	Owner, Expires, Why string
+	Owner, Why string
+	Until      time.Time // the day after the last one
 }
 
 // Accept adds the entries that a file lacks, and returns them. It leaves an invalid file alone,
 // also one with an expired entry.
-func (h *Hunt) Accept(o Options, now time.Time) (added []knownfile.Entry, err error) {
-	wanted, err := h.entries(o)
+func (r *Result) Accept(o Options, now time.Time) (added []known.Entry, err error) {
+	chosen, err := r.only(o.Names)
 	if err != nil {
 		return nil, err
 	}
-	src, plan, err := read(o.File, now)
+	src, file, err := read(o.File, now)
 	if err != nil {
 		return nil, err
 	}
-	for _, entry := range wanted {
-		isAdded := slices.ContainsFunc(added, func(other knownfile.Entry) bool { return other.Subject() == entry.Subject() })
-		if !isAdded && !hasEntry(plan, &entry) {
+	for _, entry := range chosen.lacking(file, len(o.Names) > 0, now) {
+		entry.Owner, entry.Until = o.Owner, o.Until
+		if o.Why != "" {
+			entry.Why += "; " + o.Why
+		}
+		if !slices.ContainsFunc(file.Entries, func(old known.Entry) bool { return old.Identity() == entry.Identity() }) {
 			added = append(added, entry)
 		}
 	}
 	if added == nil {
 		return nil, nil
 	}
-	extended, err := knownfile.Extend(src, added)
+	extended, err := known.Extend(src, added)
 	if err == nil {
-		err = checkExtended(o.File, extended, countEntries(plan)+len(added), now)
+		err = checkExtended(o.File, extended, len(file.Entries)+len(added), now)
 	}
 	if err != nil {
 		hint := "write known_failures at the start of a line, with a dash before each entry; or name a new file with --known"
@@ -60,59 +59,23 @@ func (h *Hunt) Accept(o Options, now time.Time) (added []knownfile.Entry, err er
 	return added, nil
 }
 
-// entries would accept the chosen failures. Known bugs of Kafka share one, unless they are named.
-func (h *Hunt) entries(o Options) (entries []knownfile.Entry, err error) {
-	defects, err := h.chosen(o.Names)
-	for _, d := range defects {
-		switch bug := d[0].KnownBug; {
-		case bug == "":
-			entries = append(entries, h.entriesOf(d)...)
-		case len(o.Names) > 0:
-			entries = append(entries, knownfile.Entry{KnownBug: bug, Why: d[0].Headline()})
-		default:
-			entries = append(entries, knownfile.Entry{KnownBug: knownfile.AllBugs, Why: "Kafka itself has them"})
-		}
-	}
-	for i := range entries {
-		entry := &entries[i]
-		entry.Owner, entry.Expires = o.Owner, o.Expires
-		if o.Why != "" {
-			entry.Why += "; " + o.Why
-		}
-	}
-	return entries, err
-}
-
-// read returns a file's text and its entries. A file that is missing, or has only comments, has no
-// entries.
-func read(path string, now time.Time) ([]byte, *gate.Plan, error) {
-	info, err := os.Stat(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, &gate.Plan{}, nil
-	}
-	if err == nil && !info.Mode().IsRegular() {
-		return nil, nil, &hinted.Problem{Msg: path + " is no regular file", Hint: "name another file with --known"}
-	}
-	src, err := userfile.ReadFile(path, maxFile)
-	if err != nil {
+// read returns a file's text and its entries. A missing file has none.
+func read(path string, now time.Time) ([]byte, *known.File, error) {
+	src, err := known.ReadText(path)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, nil, &hinted.Problem{Msg: "reading the known failures", Err: err, Hint: "name another file with --known"}
 	}
-	if knownfile.IsBlank(src) {
-		return src, &gate.Plan{}, nil
-	}
-	plan, err := gate.ParseKnown(path, src, now)
-	return src, plan, err
+	file, err := known.Parse(path, src, now)
+	return src, file, err
 }
 
-func countEntries(plan *gate.Plan) int { return len(plan.Known) + len(plan.KnownOfProbe) }
-
-// checkExtended refuses a text that a hunt would not read as so many entries.
+// checkExtended refuses a text that would not be read as so many entries.
 func checkExtended(path string, text []byte, entries int, now time.Time) error {
-	if len(text) > maxFile {
+	if len(text) > known.MaxFile {
 		return errors.New("the file would be too large")
 	}
-	plan, err := gate.ParseKnown(path, text, now)
-	if err == nil && countEntries(plan) != entries {
+	file, err := known.Parse(path, text, now)
+	if err == nil && len(file.Entries) != entries {
 		return errors.New("its list has an unusual form")
 	}
 	return err

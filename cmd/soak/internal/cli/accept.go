@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -9,87 +10,86 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/cmd/soak/internal/accept"
-	"soak/internal/knownfile"
 	"soak/internal/shell"
-	"soak/results/huntreport"
+	"soak/results/known"
 )
 
 const defaultKnownFile = "known.yaml"
 
 func acceptCommand(e *env) *cobra.Command {
 	var o accept.Options
-	c := e.command("accept [HUNT] [FLAGS]", "accept the failures of a hunt, so that only other ones fail the next",
-		"Add each failure of a hunt to known_failures in a file, for soak hunt --known. HUNT is the hunt's folder (default: the newest).\n"+
+	var expires string
+	c := e.command("accept [RESULT] [FLAGS]", "accept the failures of a result, so that only other ones fail the next",
+		"Add each failure and gap of a result to known_failures in a file, for --known. RESULT is the folder of a hunt, a gate, a campaign "+
+			"or a run, or the output of soak probe --json (default: the newest folder).\n"+
 			"The file may be new, or a gate file. Its entries and comments stay as they are (docs/gate.md).",
 		0, 1, func(fs *pflag.FlagSet) (int, error) {
-			if err := e.completeAcceptance(&o, fs, time.Now()); err != nil {
+			if err := e.completeAcceptance(&o, expires, fs, time.Now()); err != nil {
 				return 0, err
 			}
-			dir := fs.Arg(0)
+			ref := fs.Arg(0)
 			if fs.NArg() == 0 {
-				dir = newestHunt(e.out)
+				ref = accept.Newest(e.out)
 			}
-			if dir == "" {
-				return 0, usage("there is no hunt in "+cmp.Or(e.out, "."), "run soak hunt first, or name the hunt's folder")
+			if ref == "" {
+				return 0, usage("there is no hunt in "+cmp.Or(e.out, ".")+", and no gate, campaign or run", "run one first, or name its folder")
 			}
-			return exitHolds, e.acceptFailures(dir, o)
+			return exitHolds, e.acceptFailures(ref, o)
 		})
 	c.Example = "examples:\n" +
-		"  soak accept                                      all failures of the last hunt, into " + defaultKnownFile + "\n" +
+		"  soak accept                                      all failures of the last result, into " + defaultKnownFile + "\n" +
 		"  soak accept --failure records-lost --why KS-41   only this one\n" +
+		"  soak accept gates/latest --known release.yaml    those of a gate, into its own file\n" +
 		"  soak hunt --known " + defaultKnownFile + "                     fails only for other failures"
 	fs := c.Flags()
 	fs.StringVar(&o.File, "known", defaultKnownFile, "the file to write or extend")
-	fs.StringArrayVar(&o.Names, "failure", nil, "accept only this failure, or this known bug of Kafka; may be repeated")
+	fs.StringArrayVar(&o.Names, "failure", nil, "accept only this failure, gap, or known bug of Kafka; may be repeated")
 	fs.StringVar(&o.Owner, "owner", "", "who answers for the failures (default: your user name)")
 	fs.StringVar(&o.Why, "why", "", "a remark for each entry, such as a ticket")
-	fs.StringVar(&o.Expires, "expires", "", "the last day of the entries, as 2030-12-31 (default: in "+count(knownfile.Days, "day")+")")
-	fs.StringVar(&e.out, "out", defaultOut, "folder in which to look for the newest hunt")
+	fs.StringVar(&expires, "expires", "", "the last day of the entries, as 2030-12-31 (default: in "+count(known.Days, "day")+")")
+	fs.StringVar(&e.out, "out", defaultOut, "folder in which to look for the newest result")
 	return c
 }
 
 // completeAcceptance checks the flags, and fills in their defaults.
-func (e *env) completeAcceptance(o *accept.Options, fs *pflag.FlagSet, now time.Time) error {
+func (e *env) completeAcceptance(o *accept.Options, expires string, fs *pflag.FlagSet, now time.Time) error {
 	for _, name := range []string{"known", "owner", "expires"} {
 		if fs.Changed(name) && strings.TrimSpace(fs.Lookup(name).Value.String()) == "" {
 			return usage("--"+name+" has an empty value", "add it; a variable that is not set gives nothing")
 		}
 	}
 	o.Owner = cmp.Or(o.Owner, e.getenv("USER"), e.getenv("USERNAME"), "unassigned")
-	o.Expires = cmp.Or(o.Expires, now.AddDate(0, 0, knownfile.Days).Format(time.DateOnly))
-	day, err := time.Parse(time.DateOnly, o.Expires)
-	if err != nil || !now.Before(day.AddDate(0, 0, 1)) {
-		return usage("--expires "+quoted(o.Expires)+": want a day that is not over", "write it as YYYY-MM-DD, or leave it out")
+	expires = cmp.Or(expires, now.AddDate(0, 0, known.Days).Format(time.DateOnly))
+	day, err := time.Parse(time.DateOnly, expires)
+	o.Until = day.AddDate(0, 0, 1)
+	if err != nil || !now.Before(o.Until) {
+		return usage("--expires "+quoted(expires)+": want a day that is not over", "write it as YYYY-MM-DD, or leave it out")
 	}
 	return nil
 }
 
-// newestHunt is the folder below parent whose hunt has ended last; "" if there is none.
-func newestHunt(parent string) string {
-	if hunts := huntreport.List(parent); len(hunts) > 0 {
-		return hunts[0].Dir
-	}
-	return ""
-}
-
-func (e *env) acceptFailures(dir string, o accept.Options) error {
-	h, err := accept.Open(dir)
+func (e *env) acceptFailures(ref string, o accept.Options) error {
+	result, err := accept.Open(e.out, ref)
 	if err != nil {
 		return err
 	}
-	added, err := h.Accept(o, time.Now())
+	added, err := result.Accept(o, time.Now())
 	if err != nil {
 		return err
 	}
 	if len(added) == 0 {
-		return e.printText("nothing to add: no failure of %s needs a new entry in %s", dir, o.File)
+		return e.printText("nothing to add: no failure of %s needs a new entry in %s", result.Path, o.File)
 	}
 	for _, entry := range added {
 		e.printLine("%s", entry.Why)
 		e.printLine("  %s", entry.Subject())
 	}
-	e.printLine("accepted these failures of %s in %s, until %s (owner: %s)", dir, o.File, o.Expires, o.Owner)
-	return e.printText("next, with your other flags: %s", shell.Command(append(e.program(), "hunt", "--known", o.File)...))
+	e.printLine("accepted these failures of %s in %s, until %s (owner: %s)", result.Path, o.File, added[0].LastDay(), o.Owner)
+	next := append(e.program(), result.Command...)
+	if !slices.Contains(result.Command, o.File) { // a gate reads its own file
+		next = append(next, "--known", o.File)
+	}
+	return e.printText("next, with your other flags: %s", shell.Command(next...))
 }
 
 // acceptHint names the command that accepts a hunt's failures. known is the hunt's file, or "".

@@ -43,6 +43,8 @@ type gateTask struct {
 	shard shard.Part
 	jobs  int // the most runs at a time on this machine
 
+	knownFile string // of --known; "" without it
+
 	printing sync.Mutex // runs at a time print their lines in turn
 
 	on      *onFlags                     // nil for a merged gate
@@ -53,6 +55,7 @@ type gateTask struct {
 func gateCommand(e *env) *cobra.Command {
 	on, builtIn, earlier := &onFlags{}, &settingsGate{}, &earlierGate{}
 	var jobs int
+	var knownFile string
 	c := e.command("gate [FILE] [FLAGS]", "run the scenarios of a gate file, and decide: passed or failed",
 		"Run the scenarios that a gate file lists, on this machine or in pods on Kubernetes, and decide. Exit code: 0 passed, 1 violated or a threshold crossed, 3 inconclusive, "+
 			"4 the harness failed. Runs go into DIR; gate.json, index.html, junit.xml and summary.md into DIR/gates/TIME-ID-NAME, and DIR/gates/latest points there.\n"+
@@ -74,16 +77,19 @@ func gateCommand(e *env) *cobra.Command {
 			if err == nil {
 				err = earlier.apply(e, plan)
 			}
+			if err == nil {
+				err = addKnown(plan, knownFile)
+			}
 			if err == nil && !part.Whole() {
 				err = plan.Shard(part)
 			}
 			if err != nil {
 				return 0, err
 			}
-			for _, warning := range plan.Warnings {
+			for _, warning := range plan.Known.Warnings {
 				e.note("%s", warning)
 			}
-			g := &gateTask{env: e, plan: plan, files: map[*gate.Entry]string{}, shard: part, jobs: jobs, on: on}
+			g := &gateTask{env: e, plan: plan, files: map[*gate.Entry]string{}, shard: part, jobs: jobs, on: on, knownFile: knownFile}
 			g.servers, g.here = map[*gate.Entry]*pods.Server{}, map[*gate.Entry]error{}
 			scenarios, err := g.prepare()
 			if g.stop.asked() { // then err only says that questions were cut off
@@ -106,11 +112,23 @@ func gateCommand(e *env) *cobra.Command {
 	e.quietFlag(c, "print the result only")
 	c.Flags().IntVar(&jobs, "jobs", 1, "make up to this many runs at a time, if the machine has room; a real run with thresholds or a baseline runs alone")
 	positive(c.Flags(), "jobs")
+	c.Flags().StringVar(&knownFile, "known", "", "also accept the failures and gaps that this file lists in known_failures")
 	shardFlag(c.Flags(), "run")
 	earlier.add(c)
 	builtIn.add(c)
 	on.add(c, 2, false)
 	return c
+}
+
+// addKnown gives a gate the entries of --known, after its own.
+func addKnown(plan *gate.Plan, path string) error {
+	file, err := loadKnown(path)
+	if err != nil {
+		return err
+	}
+	plan.Known.Entries = append(plan.Known.Entries, file.Entries...)
+	plan.Known.Warnings = append(plan.Known.Warnings, file.Warnings...)
+	return nil
 }
 
 // prepare checks all that can be checked before the first run: a gate must not stop in its middle
@@ -467,7 +485,7 @@ func (g *gateTask) printResult(r *gate.Result) error {
 	for line := range strings.Lines(r.Entries()) {
 		switch isKey := !strings.HasPrefix(line, " "); {
 		case isKey && len(r.Known) > 0: // YAML allows no second key of that name
-			g.printText("to accept the failures below, add to known_failures in %s:", g.plan.File)
+			g.printText("to accept the failures below, add to known_failures in %s:", cmp.Or(g.knownFile, g.plan.File))
 			continue
 		case isKey:
 			g.printText("to accept the failures below, add to %s:", g.plan.File)
@@ -485,6 +503,9 @@ func (g *gateTask) printResult(r *gate.Result) error {
 		words := []string{"gate", g.plan.File, "--failed", g.dir}
 		if b := g.plan.Baseline; b != nil {
 			words = append(words, "--baseline", b.Name, "--threshold", fmt.Sprint(b.Threshold))
+		}
+		if g.knownFile != "" {
+			words = append(words, "--known", g.knownFile)
 		}
 		if g.out != defaultOut {
 			words = append(words, "--out", g.out)

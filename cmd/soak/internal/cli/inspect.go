@@ -22,7 +22,7 @@ import (
 	"soak/history"
 	"soak/internal/exitcode"
 	"soak/internal/shell"
-	"soak/results/gate"
+	"soak/results/known"
 )
 
 // inspectWithin bounds an inspection. It takes seconds, even of thousands of topics.
@@ -34,7 +34,7 @@ func inspectCommand(e *env) *cobra.Command {
 	c := e.command("inspect --bootstrap HOST:PORT [FLAGS]", "find out where a Kafka cluster can lose records or stop taking writes",
 		"Find out where a Kafka cluster can lose acknowledged records, or stop taking writes. Nothing in the cluster is changed.\n"+
 			"Exit codes: 0 nothing to fix, 1 something to fix, 2 wrong usage, or the cluster cannot be reached, 3 too little could be judged.", 0, 0, func(fs *pflag.FlagSet) (int, error) {
-			known, err := knownPlan(knownFile)
+			file, err := loadKnown(knownFile)
 			if err != nil {
 				return 0, err
 			}
@@ -43,7 +43,7 @@ func inspectCommand(e *env) *cobra.Command {
 				if fs.NFlag() > len(forFiles) {
 					return 0, usage("--config inspects files, and the other flags are for a running cluster", "leave out --config, or all others but --json and --known")
 				}
-				return e.inspectFiles(config, known)
+				return e.inspectFiles(config, file)
 			}
 			if err := cmp.Or(checkProtocol(b.release), b.check(fs)); err != nil {
 				return 0, err
@@ -51,7 +51,7 @@ func inspectCommand(e *env) *cobra.Command {
 			if !b.Given() {
 				return 0, usage("soak inspect needs to know which cluster", "add --bootstrap HOST:PORT, the address of one broker; or --kubernetes NAMESPACE/NAME")
 			}
-			return e.inspect(&b, moves, known)
+			return e.inspect(&b, moves, file)
 		})
 	c.Example = "examples:\n" +
 		"  soak inspect --bootstrap kafka-1:9092            one broker's address is enough\n" +
@@ -68,7 +68,7 @@ func inspectCommand(e *env) *cobra.Command {
 }
 
 // inspect prints what is wrong with a cluster. moves is the file for a reassignment, "" for none.
-func (e *env) inspect(b *bootstrapFlags, moves string, known *gate.Plan) (int, error) {
+func (e *env) inspect(b *bootstrapFlags, moves string, file *known.File) (int, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), inspectWithin)
 	defer cancel()
 	say := e.printLine
@@ -95,15 +95,15 @@ func (e *env) inspect(b *bootstrapFlags, moves string, known *gate.Plan) (int, e
 		unsafe = append(unsafe, f.Settings()...)
 		f.Commands = b.commands(f.Commands, moves, cluster.Brokers()[0].Advertised)
 	}
-	in := known.Inspect(unsafe, report.Unjudged, time.Now())
+	in := judgeInspection(file, unsafe, report.Unjudged)
 	if e.json {
-		return inspectionExit(in), e.printJSON(struct {
+		return in.Outcome.ExitCode(), e.printJSON(struct {
 			*inspect.Report
-			gate.Inspection
+			inspection
 		}{report, in})
 	}
 	e.printInspection(report)
-	return inspectionExit(in), e.concludeInspection(in, report.Verdict())
+	return in.Outcome.ExitCode(), e.concludeInspection(in, report.Verdict())
 }
 
 // writeMoves writes a new file.

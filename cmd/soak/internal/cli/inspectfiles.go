@@ -5,25 +5,24 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"soak/chaos/inspect"
 	"soak/cmd/soak/internal/show"
-	"soak/results/gate"
+	"soak/results/known"
 	"soak/run/launch"
 )
 
 // inspectFiles prints the cluster that files of settings describe, and what the rules make of it.
-func (e *env) inspectFiles(config string, known *gate.Plan) (int, error) {
+func (e *env) inspectFiles(config string, file *known.File) (int, error) {
 	r, err := launch.InspectFiles(config)
 	if err != nil {
 		return 0, err
 	}
-	in := known.Inspect(r.Unsafe, inspect.GapsOfFiles(r.Rules), time.Now())
+	in := judgeInspection(file, r.Unsafe, inspect.GapsOfFiles(r.Rules))
 	if e.json {
-		return inspectionExit(in), e.printJSON(struct {
+		return in.Outcome.ExitCode(), e.printJSON(struct {
 			*launch.FileReport
-			gate.Inspection
+			inspection
 		}{r, in})
 	}
 	rows := [][]string{{"NODE", "COUNT", "ID", "ROLES", "RACK", "DATA"}}
@@ -45,7 +44,7 @@ func (e *env) inspectFiles(config string, known *gate.Plan) (int, error) {
 	e.printSection("not judged", r.Rules.Gaps())
 	e.printSection("assumed", r.Assumed)
 	e.printSection("in a run", r.Differences.Lines())
-	return inspectionExit(in), e.concludeInspection(in, filesVerdict(r))
+	return in.Outcome.ExitCode(), e.concludeInspection(in, filesVerdict(r))
 }
 
 // filesVerdict is the last line about files of settings.

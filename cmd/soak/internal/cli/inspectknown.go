@@ -1,31 +1,75 @@
 package cli
 
 import (
+	"slices"
 	"time"
 
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
-	"soak/results/gate"
+	"soak/history"
+	"soak/history/failure"
+	"soak/results/known"
+	"soak/results/listing"
+	"soak/results/observe"
 )
 
 // entriesShown bounds the entries that an inspection suggests.
 const entriesShown = 20
 
-// knownPlan reads the file of --known. Without one, the plan accepts nothing.
-func knownPlan(path string) (*gate.Plan, error) {
+// loadKnown reads the file of --known. Without one, nothing is accepted.
+func loadKnown(path string) (*known.File, error) {
 	if path == "" {
-		return new(gate.Plan), nil
+		return &known.File{}, nil
 	}
-	return gate.LoadKnown(path, time.Now())
+	return known.Load(path, time.Now())
 }
 
-func inspectionExit(in gate.Inspection) int {
-	return (&checkers.Report{Outcome: in.Outcome}).ExitCode()
+// inspection is what `soak inspect` has found, held against the entries of a known file.
+type inspection struct {
+	Outcome listing.Verdict `json:"outcome"`
+	// Accepted are the entries that were used. ToAccept are those that would accept the rest.
+	Accepted []string `json:"accepted,omitempty"`
+	ToAccept []string `json:"to_accept,omitempty"`
+	// Unjudged are the gaps that no entry accepts.
+	Unjudged []history.Gap `json:"unjudged,omitempty"`
+}
+
+// judgeInspection has no scenario, so it uses no entry that names one.
+func judgeInspection(file *known.File, unsafe []history.UnsafeSetting, gaps []history.Gap) (in inspection) {
+	now := time.Now()
+	var standings []listing.Standing
+	for _, setting := range unsafe { // one by one, as a cluster may have thousands
+		x := observe.Run("", nil, checkers.OfSettings([]history.UnsafeSetting{setting})).Findings[0]
+		by := file.Accept(&x, "", now).By
+		in.note(by, known.EntryFor(&x, "", now))
+		standings = append(standings, listing.Standing{Accepted: by})
+	}
+	var open []failure.Gap
+	for _, gap := range gaps {
+		by := file.AcceptGap(gap.Name, "", now)
+		in.note(by, known.EntryForGap(gap.Name, "", now))
+		if by == "" {
+			in.Unjudged = append(in.Unjudged, gap)
+			open = append(open, failure.Gap{Name: gap.Name, What: gap.What})
+		}
+	}
+	in.Outcome = listing.Decide(standings, open)
+	return in
+}
+
+// note lists the words of an accepting entry once. If there is none, it lists the lacking entry.
+func (in *inspection) note(by string, lacking known.Entry) {
+	switch {
+	case by != "" && !slices.Contains(in.Accepted, by):
+		in.Accepted = append(in.Accepted, by)
+	case by == "" && !slices.Contains(in.ToAccept, lacking.String()):
+		in.ToAccept = append(in.ToAccept, lacking.String())
+	}
 }
 
 // concludeInspection prints the gaps, the entries that were used and those that are lacking, and
 // then the verdict.
-func (e *env) concludeInspection(in gate.Inspection, verdict string) error {
+func (e *env) concludeInspection(in inspection, verdict string) error {
 	var gaps []string
 	for _, gap := range in.Unjudged {
 		gaps = append(gaps, gap.What+". Fix: "+gap.Advice)
@@ -41,9 +85,9 @@ func (e *env) concludeInspection(in gate.Inspection, verdict string) error {
 	if more := len(in.ToAccept) - entriesShown; more > 0 {
 		e.print("  # and %d more, which --json lists\n", more)
 	}
-	if in.Outcome == checkers.Inconclusive {
+	if in.Outcome == listing.Inconclusive {
 		verdict += "; INCONCLUSIVE, with " + show.Plural(int64(len(in.Unjudged)), "gap")
-	} else if in.Outcome == checkers.Holds && len(in.Accepted) > 0 {
+	} else if in.Outcome == listing.Holds && len(in.Accepted) > 0 {
 		verdict += "; all is accepted"
 	}
 	e.print("\n")

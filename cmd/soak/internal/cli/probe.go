@@ -161,7 +161,7 @@ func (e *env) probe(f *probeFlags) (int, error) {
 		return 0, err
 	}
 	code := exitHolds
-	if acceptKnown(report, known.KnownOfProbe) < report.Count(probe.Wrong) {
+	if acceptKnown(report, known) < report.Count(probe.Wrong) {
 		code = exitViolated
 	} else if untested(report)+len(report.Left) > 0 || lacksChosen(report, f.only) {
 		code = exitInconclusive
@@ -174,7 +174,7 @@ func (e *env) probe(f *probeFlags) (int, error) {
 	default:
 		e.printProbe(report, f.known != "")
 	}
-	settings := known.Inspect(f.unsafe, nil, time.Now())
+	settings := judgeInspection(known, f.unsafe, nil)
 	for _, entry := range settings.Accepted {
 		e.note("%s", entry)
 	}

@@ -6,30 +6,33 @@ import (
 	"time"
 
 	"soak/protocol/probe"
-	"soak/results/gate"
+	"soak/results/known"
 )
 
 // knownOfProbe reads the file of --known, and checks the names in the probe's entries.
-func knownOfProbe(file string) (*gate.Plan, error) {
-	plan, err := knownPlan(file)
+func knownOfProbe(path string) (*known.File, error) {
+	file, err := loadKnown(path)
 	if err != nil {
 		return nil, err
 	}
-	for _, k := range plan.KnownOfProbe {
-		if err := probe.CheckName(k.Failure); err != nil {
-			return nil, fmt.Errorf("%s: %w", file, err)
+	for _, entry := range file.Entries {
+		if entry.Probe == "" {
+			continue
+		}
+		if err := probe.CheckName(entry.Probe); err != nil {
+			return nil, fmt.Errorf("%s: %w", path, err)
 		}
 	}
-	return plan, nil
+	return file, nil
 }
 
 // acceptKnown marks the wrong results that an entry accepts, and counts them.
-func acceptKnown(r *probe.Report, known []gate.Known) (accepted int) {
+func acceptKnown(r *probe.Report, file *known.File) (accepted int) {
 	for i, x := range r.Results {
-		result := gate.ProbeResult{Name: x.Name, Versions: x.Versions, Harm: x.Harm}
-		at := slices.IndexFunc(known, func(k gate.Known) bool { return k.Accepts(result) })
-		if x.Outcome == probe.Wrong && at >= 0 {
-			r.Results[i].Known = known[at].Words()
+		if x.Outcome == probe.Wrong {
+			r.Results[i].Known = file.Accept(new(r.FindingOf(x)), "", time.Now()).By
+		}
+		if r.Results[i].Known != "" {
 			accepted++
 		}
 	}
@@ -68,12 +71,8 @@ func behindKnown(x probe.Result, all []probe.Result) bool {
 // knownEntries would accept the wrong results that are not known yet.
 func knownEntries(r *probe.Report) (lines string) {
 	for _, x := range r.WorstFirst() {
-		result := gate.ProbeResult{Name: x.Name, Versions: x.Versions, Harm: x.Harm}
-		if x.AnyVersion { // the entry should outlast a new version of the request
-			result.Versions = nil
-		}
 		if x.Known == "" {
-			lines += result.Entry(time.Now())
+			lines += "  - " + known.EntryFor(new(r.FindingOf(x)), "", time.Now()).String() + "\n"
 		}
 	}
 	return lines

@@ -20,7 +20,7 @@ import (
 	"soak/cmd/soak/internal/show"
 	"soak/history"
 	"soak/internal/runspec"
-	"soak/results/gate"
+	"soak/results/known"
 	"soak/run/launch"
 )
 
@@ -36,8 +36,8 @@ type runFlags struct {
 	attach       attachFlags
 
 	knownFile string
-	known     *gate.Plan // nil without that file
-	began     time.Time  // an entry that expires during the run still counts
+	known     *known.File // nil without that file
+	began     time.Time   // an entry that expires during the run still counts
 }
 
 func runCommand(e *env) *cobra.Command { return new(runFlags).command(e) }

@@ -9,6 +9,7 @@ import (
 	"soak/history"
 	"soak/results"
 	"soak/results/gate"
+	"soak/results/known"
 )
 
 func (f *runFlags) knownFlag(fs *pflag.FlagSet) {
@@ -18,7 +19,7 @@ func (f *runFlags) knownFlag(fs *pflag.FlagSet) {
 // readKnown reads the file of --known, so that a bad one costs no run.
 func (f *runFlags) readKnown() (err error) {
 	if f.knownFile != "" {
-		f.known, err = gate.LoadKnown(f.knownFile, time.Now())
+		f.known, err = known.Load(f.knownFile, time.Now())
 	}
 	f.began = time.Now()
 	return err
@@ -30,7 +31,7 @@ func (t *task) accept(f *results.Folder, run *history.Run, r *checkers.Report) (
 	if t.flags.known == nil {
 		return nil, exitOf(run, r)
 	}
-	single := t.flags.known.Single(t.flags.Scenario, run, r, t.flags.began)
+	single := gate.Single(t.flags.known, t.flags.Scenario, gate.Done{Folder: f.Path(), Run: run, Report: r}, t.flags.began)
 	left := *r
 	left.Outcome = single.Outcome
 	code := exitOf(run, &left)

@@ -98,7 +98,7 @@ func (t *task) ready(o run.Options, notes []string) error {
 		t.note("%s", n)
 	}
 	for _, gap := range o.Plan.LeftOut.Gaps {
-		if t.flags.known == nil || t.flags.known.AcceptedGap(gap.Name, t.flags.Scenario, t.flags.began) == "" {
+		if t.flags.known.AcceptGap(gap.Name, t.flags.Scenario, t.flags.began) == "" {
 			t.note("this run cannot hold, as %s", gap.What)
 		}
 	}

@@ -1,4 +1,4 @@
-package knownfile
+package known
 
 import (
 	"bytes"
@@ -79,12 +79,4 @@ func encodeLike(src []byte, text string) []byte {
 		encoded = order.AppendUint16(encoded, unit)
 	}
 	return encoded
-}
-
-var comment = regexp.MustCompile(`(?m)^\s*#.*$`)
-
-// IsBlank reports whether a file has nothing but comments.
-func IsBlank(src []byte) bool {
-	text, err := yamlfile.Decode(src)
-	return err == nil && strings.TrimSpace(comment.ReplaceAllString(text, "")) == ""
 }

@@ -1,0 +1,119 @@
+package accept
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"path/filepath"
+
+	"soak/internal/hinted"
+	"soak/internal/runfiles"
+	"soak/protocol/probe"
+	"soak/results"
+	"soak/results/gate"
+	"soak/results/huntreport"
+	"soak/results/observe"
+)
+
+// campaignFile is the journal in a campaign's folder.
+const campaignFile = "campaign.jsonl"
+
+// Open reads the result that ref names: a path, also one below parent, or the id of a run.
+func Open(parent, ref string) (*Result, error) {
+	path := ref
+	if !exists(path) && ref != "" {
+		path = filepath.Join(parent, ref)
+	}
+	if name := filepath.Base(path); name == huntreport.File || name == gate.ResultFile {
+		path = filepath.Dir(path)
+	}
+	info, err := os.Stat(path)
+	switch {
+	case err == nil && info.Mode().IsRegular():
+		return openProbe(path)
+	case exists(filepath.Join(path, huntreport.File)):
+		return openHunt(path)
+	case exists(filepath.Join(path, gate.ResultFile)):
+		return openGate(path)
+	case exists(filepath.Join(path, campaignFile)):
+		return openCampaign(path)
+	}
+	folder, err := results.Open(parent, ref)
+	if err != nil {
+		return nil, &hinted.Problem{Msg: "reading the result", Err: err, Hint: "name the folder of a hunt, a gate, a campaign or a run, such as results/hunt-kafka"}
+	}
+	r := &Result{Path: folder.Path(), Command: []string{"run"}}
+	return r, r.addRun(folder)
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
+
+func (r *Result) addRun(folder *results.Folder) error {
+	run, err := folder.Run()
+	if err != nil {
+		return err
+	}
+	report, err := folder.Report()
+	if err != nil {
+		return err
+	}
+	r.add(observe.Run(folder.Path(), run, report), "")
+	return nil
+}
+
+func openGate(dir string) (*Result, error) {
+	stored, err := gate.Open("", gate.LastBegun("", dir))
+	if err == nil {
+		err = stored.CompleteOlder()
+	}
+	if err != nil {
+		return nil, err
+	}
+	r := &Result{Path: dir, Command: []string{"gate", stored.File}}
+	if !exists(stored.File) { // the built-in gate has none
+		r.Command = r.Command[:1]
+	}
+	for _, left := range stored.Unaccepted() {
+		r.add(left, left.Scenario)
+	}
+	return r, nil
+}
+
+// openCampaign reads the runs that a campaign has kept.
+func openCampaign(dir string) (*Result, error) {
+	r := &Result{Path: dir, Command: []string{"campaign"}}
+	for _, path := range foldersIn(dir) {
+		if !exists(filepath.Join(path, results.VerdictFile)) {
+			continue
+		}
+		folder, err := results.Open("", path)
+		if err == nil {
+			err = r.addRun(folder)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	return r, nil
+}
+
+// openProbe reads the output of soak probe --json.
+func openProbe(path string) (*Result, error) {
+	var report probe.Report
+	text, err := runfiles.Read(path)
+	if err == nil {
+		err = json.Unmarshal(text, &report)
+	}
+	if err == nil && len(report.Results) == 0 {
+		err = errors.New("it has no results")
+	}
+	if err != nil {
+		return nil, &hinted.Problem{Msg: "reading " + path, Err: err, Hint: "name the output of soak probe --json, or the folder of a result"}
+	}
+	r := &Result{Path: path, Command: []string{"probe"}}
+	r.add(report.Observe(), "")
+	return r, nil
+}
