@@ -15,6 +15,7 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"soak/history"
+	"soak/history/failure"
 	"soak/internal/longtest"
 	"soak/results/ledger"
 )
@@ -78,17 +79,22 @@ func TestLongTwoBugsInTwentyNightsAreTwoFailures(t *testing.T) {
 	var got []string
 	for line := range strings.Lines(soakIn(t, dir, "list", "--failures", "--json")) {
 		var f struct {
-			ID, Status string
-			Shown, Of  int
-			First      ledger.Build `json:"first_seen"`
-			Good       ledger.Build `json:"last_good"`
+			failure.Name
+			Status    string
+			Shown, Of int
+			First     ledger.Build `json:"first_seen"`
+			Good      ledger.Build `json:"last_good"`
 		}
 		if err := json.Unmarshal([]byte(line), &f); err != nil {
 			t.Fatal(err)
 		}
-		got = append(got, fmt.Sprintf("%s %s since %s, after %s, %d of %d", f.ID, f.Status, f.First, f.Good, f.Shown, f.Of))
+		got = append(got, fmt.Sprintf("%s %s since %s, after %s, %d of %d", f.Words(), f.Status, f.First, f.Good, f.Shown, f.Of))
 	}
-	want := []string{"isr-lacks-committed:while-leaving open since build-12, after build-11, 9 of 9", "stale-epoch-served open since build-4, after build-3, 4 of 17"}
+	want := []string{ // the loss has a row for each fault that is blamed
+		"isr-lacks-committed:while-leaving after partition open since build-12, after build-11, 9 of 9",
+		"isr-lacks-committed:while-leaving after bridge open since build-13, after build-11, 3 of 3",
+		"stale-epoch-served open since build-4, after build-3, 4 of 17",
+	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q,\nwant %q", got, want)
 	}
