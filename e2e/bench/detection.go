@@ -129,13 +129,13 @@ func searchFor(ctx context.Context, soak, bug string, from, most int, out string
 func seedsUntilFailure(journal []byte) (seeds int, found bool) {
 	for line := range bytes.Lines(journal) {
 		var answer struct {
-			Seed     *uint64
-			Failures []json.RawMessage
+			Seed               *uint64
+			Failures, Findings []json.RawMessage
 		}
 		if json.Unmarshal(line, &answer) != nil || answer.Seed == nil { // half written, or the header
 			continue
 		}
-		if seeds++; len(answer.Failures) > 0 {
+		if seeds++; len(answer.Failures)+len(answer.Findings) > 0 {
 			return seeds, true
 		}
 	}

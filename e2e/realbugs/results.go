@@ -130,7 +130,10 @@ func readJournal(folder string) (runs []judgedRun) {
 			Run *struct {
 				Outcome, Release, Folder string
 				Took                     time.Duration
-				Failures                 []struct{ Checker, Kind, Sentence string }
+				Failures, Findings       []struct { // older journals have the former
+					Checker, Kind, Sentence string
+					KnownBug                string `json:"known_bug"`
+				}
 			}
 		}
 		if json.Unmarshal([]byte(line), &entry) != nil || entry.Run == nil {
@@ -143,8 +146,8 @@ func readJournal(folder string) (runs []judgedRun) {
 			conclusive: isConclusive(entry.Run.Outcome),
 			after:      spent,
 		}
-		for _, f := range entry.Run.Failures {
-			run.violations = append(run.violations, violationLine(f.Checker, f.Kind, "", f.Sentence))
+		for _, f := range append(entry.Run.Failures, entry.Run.Findings...) {
+			run.violations = append(run.violations, violationLine(f.Checker, f.Kind, f.KnownBug, f.Sentence))
 		}
 		runs = append(runs, run)
 	}
