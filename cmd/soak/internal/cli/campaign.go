@@ -56,7 +56,7 @@ func campaignCommand(e *env) *cobra.Command {
 			if err := e.checkCoverage(f.real.Request, &f.real.Driver, f.on.pods()); err != nil {
 				return 0, err
 			}
-			if f.Known, err = readKnown(fs); err != nil {
+			if f.Known, err = e.campaignKnown(fs); err != nil {
 				return 0, err
 			}
 			f.Shard, f.Whole = part, f.Known.File != nil

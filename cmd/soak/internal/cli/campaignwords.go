@@ -177,8 +177,8 @@ func setIfAny[T comparable](object map[string]any, key string, value T) {
 	}
 }
 
-// readKnown reads the file of --known for a campaign. Without that flag, nothing is accepted.
-func readKnown(fs *pflag.FlagSet) (k campaign.Known, err error) {
+// campaignKnown reads the file of --known for a campaign. Without that flag, nothing is accepted.
+func (e *env) campaignKnown(fs *pflag.FlagSet) (k campaign.Known, err error) {
 	if !fs.Changed("known") {
 		return k, nil
 	}
@@ -188,7 +188,13 @@ func readKnown(fs *pflag.FlagSet) (k campaign.Known, err error) {
 	}
 	k.Now = time.Now()
 	k.File, err = known.Load(path, k.Now)
-	return k, err
+	if err != nil {
+		return k, err
+	}
+	for _, warning := range k.File.Warnings {
+		e.note("%s", warning)
+	}
+	return k, nil
 }
 
 // resumeHint is the hint of a campaign in dir that an error has stopped.

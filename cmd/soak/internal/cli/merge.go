@@ -53,7 +53,7 @@ func mergeCommand(e *env) *cobra.Command {
 			if err := shard.CheckTarget(e.out); err != nil {
 				return 0, err
 			}
-			accepted, err := readKnown(fs)
+			accepted, err := e.campaignKnown(fs)
 			if err != nil {
 				return 0, err
 			}
