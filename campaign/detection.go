@@ -130,10 +130,8 @@ func (d *BugRuns) Median() time.Duration {
 	return (at[(len(at)-1)/2] + at[len(at)/2]) / 2
 }
 
-// Classify says what a run tells of the bug that was injected into it. An entry without a name
+// classify says what a run tells of the bug that was injected into it. An entry without a name
 // stands for the unmodified broker.
-func Classify(b bugs.Entry, a *Answer) BugRun { return classify(b, a, false) }
-
 func classify(b bugs.Entry, a *Answer, anyChecker bool) BugRun {
 	d := BugRun{Seed: a.Seed, Result: ResultOther, Violated: a.Outcome == "violated", Folder: a.Folder}
 	for _, f := range a.byTime() {

@@ -44,7 +44,7 @@ func TestARunIsClassifiedByItsBug(t *testing.T) {
 		{"the unmodified broker holds", bugs.Entry{}, Answer{Outcome: "holds"}, BugRun{Result: ResultHeld}},
 		{"the unmodified broker is accused", bugs.Entry{}, Answer{Outcome: "violated", Failures: []Failure{failure("must", 1)}}, BugRun{Result: ResultOther, Violated: true, Why: "must/k"}},
 	} {
-		if diff := cmp.Diff(c.want, Classify(c.bug, &c.answer)); diff != "" {
+		if diff := cmp.Diff(c.want, classify(c.bug, &c.answer, false)); diff != "" {
 			t.Errorf("%s: %s", c.name, diff)
 		}
 	}
