@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"soak/campaign/internal/journal"
 	"soak/checkers"
 	"soak/history"
 	"soak/history/failure"
@@ -111,6 +112,31 @@ func firstUnnamedGap(r *checkers.Report) Gap {
 		}
 	}
 	return Gap{}
+}
+
+// ReadObservations has what the runs in a campaign's journal have shown, for soak accept. It leaves
+// out partial findings, as no entry can accept them.
+func ReadObservations(dir string) (all []failure.Observation, err error) {
+	type line struct {
+		Observed          // of the simulator
+		Run      Observed `json:"run"` // of a real server
+		Survey   Observed `json:"survey"`
+	}
+	err = journal.ReadAny(dir, func(l *line) error {
+		for _, o := range []Observed{l.Observed, l.Run, l.Survey} {
+			seen := failure.Observation{Gaps: o.NamedGaps}
+			for _, f := range o.Findings {
+				if !f.Partial {
+					seen.Findings = append(seen.Findings, f.Finding)
+				}
+			}
+			if seen.Findings != nil || seen.Gaps != nil {
+				all = append(all, seen)
+			}
+		}
+		return nil
+	})
+	return all, err
 }
 
 // Known is the file of --known at the start of a command. The zero value accepts nothing. Journals

@@ -129,8 +129,9 @@ func TestLongAGateAcceptsOneBugAndNoOther(t *testing.T) {
 	const known = "isr-shrink-before-commit"
 	out := gate("1, 2, 3", known, "")
 	entry := regexp.MustCompile(`(?m)^known_failures:\n(  - .*\n)+`).FindString(out)
-	if strings.Count(entry, "failure:") != 1 {
-		t.Fatalf("want one entry in\n%s", out)
+	names := regexp.MustCompile(`failure: [^,]+`).FindAllString(entry, -1) // one for each blamed fault
+	if len(slices.Compact(names)) != 1 {
+		t.Fatalf("want the entries of one failure in\n%s", out)
 	}
 	if out := gate("4, 5, 6, 7, 8, 9, 10", known, entry); !regexp.MustCompile(`(?m)^PASSED .*accepted: .* records lost`).MatchString(out) {
 		t.Errorf("new seeds do not pass with\n%s%s", entry, out)

@@ -52,7 +52,7 @@ func Open[E any](dir string, h Header, each func(*E) error) (*Journal[E], error)
 	if err != nil {
 		return nil, err
 	}
-	size, err := scan(f.File, h, each)
+	size, err := scan(f.File, &h, each)
 	if err == nil {
 		err = f.Truncate(size)
 	}
@@ -68,7 +68,12 @@ func Open[E any](dir string, h Header, each func(*E) error) (*Journal[E], error)
 
 // Read passes each stored entry to each, as Open does. It locks and changes nothing, so a campaign
 // may be under way. A folder without a journal has no entries.
-func Read[E any](dir string, h Header, each func(*E) error) error {
+func Read[E any](dir string, h Header, each func(*E) error) error { return read(dir, &h, each) }
+
+// ReadAny is Read for the journal of any campaign, whichever build has written it.
+func ReadAny[E any](dir string, each func(*E) error) error { return read(dir, nil, each) }
+
+func read[E any](dir string, h *Header, each func(*E) error) error {
 	f, err := os.Open(filepath.Join(dir, File))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -80,8 +85,9 @@ func Read[E any](dir string, h Header, each func(*E) error) error {
 	return errors.Join(err, f.Close())
 }
 
-// scan checks the header, passes each entry on, and returns the size of the complete lines.
-func scan[E any](f *os.File, h Header, each func(*E) error) (size int64, err error) {
+// scan checks the header unless h is nil, passes each entry on, and returns the size of the
+// complete lines.
+func scan[E any](f *os.File, h *Header, each func(*E) error) (size int64, err error) {
 	lines := bufio.NewScanner(f)
 	lines.Buffer(make([]byte, 1<<16), runfiles.MaxLine)
 	lines.Split(completeLines)
@@ -94,8 +100,9 @@ func scan[E any](f *os.File, h Header, each func(*E) error) (size int64, err err
 		case err != nil:
 		case !more:
 			return size, nil
+		case n == 1 && h == nil:
 		case n == 1:
-			err = admit(f.Name(), line, h)
+			err = admit(f.Name(), line, *h)
 		default:
 			var e E
 			if err = json.Unmarshal(line, &e); err == nil {

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"soak/campaign"
 	"soak/internal/hinted"
 	"soak/internal/runfiles"
 	"soak/protocol/probe"
@@ -82,9 +83,17 @@ func openGate(dir string) (*Result, error) {
 	return r, nil
 }
 
-// openCampaign reads the runs that a campaign has kept.
+// openCampaign reads the journal, as a campaign keeps few of its runs. It also reads those runs, as
+// the journal lacks the findings of older releases, and of seeds that have ended early.
 func openCampaign(dir string) (*Result, error) {
 	r := &Result{Path: dir, Command: []string{"campaign"}}
+	observations, err := campaign.ReadObservations(dir)
+	if err != nil {
+		return nil, err
+	}
+	for _, seen := range observations {
+		r.add(seen, "")
+	}
 	for _, path := range foldersIn(dir) {
 		if !exists(filepath.Join(path, results.VerdictFile)) {
 			continue
