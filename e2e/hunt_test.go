@@ -9,6 +9,7 @@ import (
 
 	"soak/internal/longtest"
 	"soak/results/huntreport"
+	"soak/results/track"
 )
 
 // The second hunt has a build without the bug, and the folder of the first.
@@ -37,7 +38,7 @@ func TestLongAHuntFindsABugAndTheNextSaysThatItIsGone(t *testing.T) {
 	second, exit := hunt()
 	isGone := false
 	for _, f := range second.Findings() {
-		isGone = isGone || f.ID == "probe:sequence-gap" && f.Status == huntreport.Gone
+		isGone = isGone || f.ID == "probe:sequence-gap" && f.Presence == track.Gone
 	}
 	if exit != 3 || !isGone || len(second.Earlier) != 1 { // so short a hunt has no run under faults
 		t.Errorf("exit code %d: %+v", exit, second)
@@ -69,7 +70,7 @@ func TestLongAHuntFailsOnlyForWhatItsBaselineLacks(t *testing.T) {
 	if err := json.Unmarshal(out, &r); err != nil || exit != 1 {
 		t.Fatalf("exit code %d, %v: %s", exit, err, out)
 	}
-	isOldGap := func(f huntreport.Finding) bool { return f.ID == "probe:sequence-gap" && f.Comparison == huntreport.Old }
+	isOldGap := func(f huntreport.Finding) bool { return f.ID == "probe:sequence-gap" && f.Comparison == track.Old }
 	if !slices.ContainsFunc(r.Findings(), isOldGap) {
 		t.Errorf("the bug of both builds is not old: %s", out)
 	}

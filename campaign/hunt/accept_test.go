@@ -1,65 +1,93 @@
 package hunt
 
 import (
-	"encoding/json"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
-	"time"
 
-	"soak/checkers"
-	"soak/history"
-	"soak/results"
-	"soak/results/gate"
+	"soak/history/failure"
 	"soak/results/huntreport"
+	"soak/results/known"
+	"soak/results/listing"
 )
+
+func (s *fakeServer) accepts(entries string) {
+	s.t.Helper()
+	text := "known_failures: [" + strings.ReplaceAll(entries, "}", ", owner: ana, expires: 2030-01-01}") + "]"
+	s.known = must[*known.File](s.t)(known.Parse("known.yaml", []byte(text), s.now))
+}
 
 func TestANewEntryAcceptsACheckThatTheNextProbeMisses(t *testing.T) {
 	for versions, want := range map[string]huntreport.Section{"[4]": huntreport.SectionAccepted, "[3]": huntreport.SectionOpen} {
 		s := newFakeServer(t)
-		s.bugs[probePart] = []huntreport.Finding{ofProbe}
-		s.change = func(_ *Task, o *Outcome) {
-			if len(o.Findings) > 0 {
-				o.Wrong = []gate.ProbeResult{{Name: "fetch", Versions: []int16{4}}}
-			}
-		}
-		s.hunt(10 * time.Minute)
-		file := "known_failures: [{probe: fetch, versions: " + versions + ", owner: ana, expires: 2026-04-01}]"
-		s.known = must[*gate.Plan](t)(gate.ParseKnown("known.yaml", []byte(file), s.now))
+		s.bugs[probePart] = []failure.Finding{wrongFetch}
+		s.hunt(tenMinutes)
+		s.accepts("{probe: fetch, versions: " + versions + "}")
 		s.bugs[probePart] = nil
-		if got := s.hunt(10 * time.Minute).Failures[0].Section(); got != want {
+		if got := s.hunt(tenMinutes).Failures[0].Section(); got != want {
 			t.Errorf("with the versions %s, the check is %s", versions, got)
 		}
 	}
 }
 
-func TestAHuntAcceptsFailuresAndGapsApart(t *testing.T) {
-	const file = "known_failures: [{failure: records-lost, owner: ana, expires: 2030-01-01}, {gap: search, owner: ana, expires: 2030-01-01}]"
-	loss := checkers.Verdict{Checker: checkers.AckedRecords, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: "lost-tail"}}}
-	holds := checkers.Verdict{Checker: checkers.Coverage, Outcome: checkers.Holds}
-	short := checkers.Verdict{Checker: checkers.Coverage, Reason: "faults 1 of 9"}
-	now := time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC)
-	for name, c := range map[string]struct {
-		report checkers.Report
-		want   huntreport.Verdict
+func lossOf(records int64) failure.Finding {
+	loss := lossAfter("kill")
+	loss.Damage = failure.Damage{Violations: 1, Lost: records, Losses: records}
+	return loss
+}
+
+func TestAnAcceptedFailureNeedsNoRunFolder(t *testing.T) {
+	s := newFakeServer(t)
+	s.bugs[defaultPart] = []failure.Finding{lossOf(3)}
+	if err := os.RemoveAll(filepath.Join(s.dir, s.hunt(tenMinutes).Failures[0].Folder)); err != nil {
+		t.Fatal(err)
+	}
+	s.bugs = nil
+	s.accepts("{failure: records-lost, after: kill, max_lost: 5}")
+	s.want(s.hunt(tenMinutes), "holds: records-lost open")
+}
+
+func TestEachRunOfTheHuntedBuildMustKeepTheLimitsOfItsEntry(t *testing.T) {
+	s := newFakeServer(t)
+	s.accepts("{failure: records-lost, after: kill, max_lost: 5}")
+	for _, night := range []struct {
+		build string
+		lost  int64
+		want  listing.Verdict
 	}{
-		"a loss":                  {checkers.Report{Verdicts: []checkers.Verdict{loss, holds}}, huntreport.Violated},
-		"a loss, too few faults":  {checkers.Report{Verdicts: []checkers.Verdict{loss, short}}, huntreport.Inconclusive},
-		"the accepted gap":        {checkers.Report{Verdicts: []checkers.Verdict{holds}, Gaps: []history.Gap{{Name: "search"}}}, huntreport.Holds},
-		"a gap that has no entry": {checkers.Report{Verdicts: []checkers.Verdict{holds}, Gaps: []history.Gap{{Name: "settings"}}}, huntreport.Inconclusive},
+		{"first", 3, listing.Holds}, {"first", 500, listing.Violated}, {"second", 2, listing.Holds}, {"first", 3, listing.Violated},
 	} {
-		p := &Plan{Options: Options{Dir: t.TempDir(), Known: must[*gate.Plan](t)(gate.ParseKnown("known.yaml", []byte(file), now))}}
-		p.now = func() time.Time { return now }
-		folder := must[*results.Folder](t)(results.Create(p.Dir, "fake", &history.Run{ID: results.NewID()}))
-		c.report.Outcome = checkers.Decide(c.report.Harm(), c.report.AllGaps())
-		text := must[[]byte](t)(json.Marshal(c.report))
-		if err := os.WriteFile(filepath.Join(folder.Path(), results.VerdictFile), text, 0o600); err != nil {
-			t.Fatal(err)
+		s.build, s.bugs[defaultPart] = night.build, []failure.Finding{lossOf(night.lost)}
+		r := s.hunt(tenMinutes)
+		if r.Verdict != night.want || (r.Verdict == listing.Violated && r.Failures[0].Damage.Lost != 500) {
+			t.Errorf("%+v: %s, with %+v", night, r.Verdict, r.Failures[0].Damage)
 		}
-		o := outcomeOf(folder, &c.report, false)
-		o.Blocked = false
-		if p.accept(&o); o.Verdict != c.want {
-			t.Errorf("%s: %s: %s", name, o.Verdict, o.Why)
+	}
+}
+
+func TestAHuntAcceptsFailuresAndGapsApart(t *testing.T) {
+	for name, c := range map[string]struct {
+		findings []failure.Finding
+		gap      *failure.Gap
+		want     listing.Verdict
+	}{
+		"a loss":                  {[]failure.Finding{lossOf(1)}, nil, listing.Holds},
+		"a loss, too few faults":  {[]failure.Finding{lossOf(1)}, &failure.Gap{What: "faults 1 of 9"}, listing.Inconclusive},
+		"the accepted gap":        {nil, &failure.Gap{Name: "search"}, listing.Holds},
+		"a gap that has no entry": {nil, &failure.Gap{Name: "settings"}, listing.Inconclusive},
+	} {
+		s := newFakeServer(t)
+		s.accepts("{failure: records-lost, after: kill}, {gap: search}")
+		s.bugs[defaultPart] = c.findings
+		s.change = func(task *Task, o *Outcome) {
+			if task.Part == defaultPart && c.gap != nil {
+				o.Gaps = []failure.Gap{*c.gap}
+				o.Verdict = listing.Worst(o.Verdict, listing.Inconclusive)
+			}
+		}
+		if r := s.hunt(tenMinutes); r.Verdict != c.want {
+			t.Errorf("%s: %s: %s", name, r.Verdict, r.Sentence)
 		}
 	}
 }

@@ -13,15 +13,15 @@ import (
 
 	"soak/campaign/child"
 	"soak/campaign/internal/swarm"
-	"soak/campaign/reproduce"
 	"soak/chaos/profiles"
 	"soak/chaos/scenario"
-	"soak/checkers"
 	"soak/history"
+	"soak/history/failure"
+	"soak/history/kafkabugs"
 	"soak/internal/exitcode"
 	"soak/internal/hinted"
 	"soak/internal/runspec"
-	"soak/results/huntreport"
+	"soak/results/listing"
 	"soak/run"
 	"soak/run/launch"
 )
@@ -43,7 +43,8 @@ type baselineInfo struct {
 	release history.Server
 	// hasSameFiles says that only its settings differ.
 	hasSameFiles bool
-	unsafe       []history.UnsafeSetting
+	// bugs are the known bugs of its release, if a shard has worked them out.
+	bugs []string
 }
 
 func (s *Server) baselineInfo() *baselineInfo {
@@ -54,8 +55,26 @@ func (s *Server) baselineInfo() *baselineInfo {
 	return &baselineInfo{
 		identity: b.identity, name: baselineName(s.request.Profile, s.request.Baseline), hasSameFiles: b.digests.Release == s.digests.Release,
 		release: history.Server{Software: b.profile.Software, Version: b.request.Release, MetadataLog: b.profile.MetadataLog},
-		unsafe:  b.unsafe,
 	}
+}
+
+// bugsOfBaseline are the ids of its release's known bugs. A run may have to show which release that
+// is.
+func (p *Plan) bugsOfBaseline() []string {
+	if p.baseline == nil {
+		return nil
+	}
+	release := p.baseline.release
+	for _, run := range p.runs {
+		if run.Task.OnBaseline || p.baseline.hasSameFiles {
+			release.Version = cmp.Or(release.Version, run.Outcome.Version)
+		}
+	}
+	ids := slices.Clone(p.baseline.bugs)
+	for _, bug := range kafkabugs.Of(&release) {
+		ids = append(ids, bug.ID)
+	}
+	return ids
 }
 
 func baselineName(profile string, values map[string]string) string {
@@ -89,7 +108,6 @@ func (s *Server) prepareBaseline(ctx context.Context, say func(format string, ar
 			Hint: "name an earlier one; if they differ in other files, list those in the profile's needs",
 		}
 	}
-	s.splitsLosses, s.baseline.splitsLosses = true, true
 	s.baseline.adapt, err = settingsAdapter(s.request.Request, r)
 	return err
 }
@@ -174,47 +192,25 @@ func replaceDefaults(t *scenario.Topic, nodes int, was, now scenario.Defaults) {
 	t.MinInsyncReplicas = min(t.MinInsyncReplicas, t.Replication)
 }
 
-// comparisonOf looks for a finding, and notes in shown what its try says about those beside it.
-func (s *Server) comparisonOf(sought *huntreport.Finding, beside []*huntreport.Finding, shown map[string]bool) *reproduce.Comparison {
-	comparison := &reproduce.Comparison{Counts: countsAs(sought), Adapt: s.adapt}
-	for _, f := range beside {
-		note := func(outcome reproduce.Outcome) {
-			if outcome == reproduce.Shown || outcome == reproduce.Clean {
-				shown[f.Key()] = outcome == reproduce.Shown
-			}
-		}
-		comparison.Beside = append(comparison.Beside, reproduce.SiblingFailure{ID: f.ID, Counts: countsAs(f), Judged: note})
-	}
-	return comparison
-}
-
-// countsAs wants a finding's cause, and no less harm.
-func countsAs(sought *huntreport.Finding) func(*checkers.Failure, *checkers.Report, []history.Fault) bool {
-	return func(f *checkers.Failure, r *checkers.Report, faults []history.Fault) bool {
-		hasCause := func(c blamedCause) bool { return shareFault(c.faults, sought.Cause) }
-		return f.Rank >= sought.Rank && (sought.Cause == "" || slices.ContainsFunc(causesOf(f, r, faults), hasCause))
-	}
-}
-
 // doAsBaseline keeps only the folder of a run in which Soak itself has failed.
 func (s *Server) doAsBaseline(ctx context.Context, runs child.Runner, t Task) Outcome {
 	dir := runs.Out
 	runs.Out = filepath.Join(dir, baselineFolder)
 	if err := os.MkdirAll(runs.Out, 0o755); err != nil {
-		return without(huntreport.HarnessFailed, err)
+		return without(listing.HarnessFailed, err)
 	}
 	o := s.do(ctx, runs, t, dir)
 	if o.Trouble != nil {
 		o.Trouble.Code = exitcode.Usage
 		o.Trouble.Msg = "--baseline: " + o.Trouble.Msg
 	}
-	if folder := filepath.Join(runs.Out, o.Folder); o.Verdict == huntreport.HarnessFailed {
-		o.Verdict, o.Why = huntreport.Inconclusive, run.OneLine(fmt.Errorf("%s; see %s", o.Why, folder))
+	if folder := filepath.Join(runs.Out, o.Folder); o.Verdict == listing.HarnessFailed {
+		o.Verdict, o.Why = listing.Inconclusive, run.OneLine(fmt.Errorf("%s; see %s", o.Why, folder))
 	} else if o.Folder != "" {
 		_ = os.RemoveAll(folder) // the next hunt tries again
 	}
-	o.Folder, o.Situations, o.Wrong, o.Clients = "", nil, nil, nil
-	for _, findings := range [][]huntreport.Finding{o.Findings, o.Anomalies} {
+	o.Folder, o.Situations, o.Clients = "", nil, nil
+	for _, findings := range [][]failure.Finding{o.Findings, o.Stalls} {
 		for i := range findings {
 			findings[i].Folder = ""
 		}

@@ -8,6 +8,7 @@ import (
 	"soak/campaign/servers"
 	"soak/internal/clientlib"
 	"soak/results/huntreport"
+	"soak/results/listing"
 )
 
 // windDown is how long a run takes to end once it is interrupted.
@@ -17,7 +18,7 @@ const windDown = 5 * time.Second
 const quickRepeat = 3 * quickSearch
 
 // Deadline is when the runs under way must be interrupted, for the hunt to end in time.
-func (p *Plan) Deadline() time.Time { return p.began.Add(p.Time - min(windDown, p.Time/20)) }
+func (p *Plan) Deadline() time.Time { return p.series.Began.Add(p.Time - min(windDown, p.Time/20)) }
 
 func (p *Plan) timeLeft() time.Duration { return p.Deadline().Sub(p.now()) }
 
@@ -25,7 +26,7 @@ func (p *Plan) timeLeft() time.Duration { return p.Deadline().Sub(p.now()) }
 // for that part's next try.
 func (p *Plan) Next() (t *Task, due bool, err error) {
 	isFull := p.width > 0 && len(p.underWay) >= p.width
-	awaitsBuild := p.server.build == "" && len(p.underWay) > 0
+	awaitsBuild := p.series.Build == "" && len(p.underWay) > 0
 	if p.stopped() || p.timeLeft() <= 0 || isFull || awaitsBuild {
 		return nil, false, nil
 	}
@@ -51,7 +52,7 @@ func (p *Plan) Next() (t *Task, due bool, err error) {
 }
 
 // choose takes the probe, the quick comparisons and repeats, and a quick search first, as somebody
-// may wait for them. Then come the other comparisons and repeats, the undecided runs, and the part
+// may wait for them. Then come the other comparisons and repeats, the stalled runs, and the part
 // that is most behind. It changes nothing.
 func (p *Plan) choose() *Task {
 	if probe := p.part(probePart); probe.today.begun == 0 && !p.isResting(probe) {
@@ -81,57 +82,6 @@ func (p *Plan) hasRoomFor(t *Task) bool {
 	return !t.Alone && !p.underWay[0].Alone
 }
 
-// nextRepeat chooses an open failure, the quickest first. None begins after half of a hunt, and
-// none goes on after two thirds.
-func (p *Plan) nextRepeat() *Task {
-	if p.width > 0 || p.timeLeft() < p.Time/2 || p.isResting(p.part(repeatPart)) { // a pod lacks the stored runs
-		return nil
-	}
-	var chosen *trackedFinding
-	for _, f := range p.failures.all {
-		// One repeat of a run under faults shows all of its failures.
-		isTaken := func(t *Task) bool {
-			return t.Repeat != nil && (t.Repeat.Key() == f.Key() || !f.hasSteps() && t.Repeat.Folder == f.Folder)
-		}
-		if !p.wantsRepeat(f) || slices.ContainsFunc(p.underWay, isTaken) {
-			continue
-		}
-		if chosen == nil || p.repeatsEarlier(f, chosen) {
-			chosen = f
-		}
-	}
-	if chosen == nil {
-		return nil
-	}
-	return &Task{Part: repeatPart, Repeat: chosen.sought(), Length: p.timeLeft() - p.Time/3, needs: chosen.repeatTakes}
-}
-
-// sought is what a repeat needs of a finding.
-func (f *trackedFinding) sought() *huntreport.Finding {
-	return &huntreport.Finding{ID: f.ID, KnownBug: f.KnownBug, Cause: f.Cause, Checker: f.Checker, Folder: f.Folder, Harm: f.Harm, Rank: f.Rank}
-}
-
-// costClass grows by one for each factor of three in a run's length.
-func costClass(takes time.Duration) (class int) {
-	for limit := quickRepeat; takes >= limit; limit *= 3 {
-		class++
-	}
-	return class
-}
-
-// repeatsEarlier compares costs roughly, so that the worse of two failures comes first unless it
-// takes about three times as long.
-func (p *Plan) repeatsEarlier(a, b *trackedFinding) bool {
-	// One that a repeat has missed may be fixed, which is what the user waits for.
-	mayBeFixed := func(f *trackedFinding) int { return btoi(f.absenceOn(p.server).clean > 0) }
-	return cmp.Or(
-		cmp.Compare(costClass(a.repeatTakes), costClass(b.repeatTakes)),
-		cmp.Compare(mayBeFixed(b), mayBeFixed(a)),
-		cmp.Compare(b.Rank, a.Rank),
-		cmp.Compare(b.Harm, a.Harm),
-	) < 0
-}
-
 // nextOfParts gives each part one run, and from then on time by its weight.
 func (p *Plan) nextOfParts() *Task {
 	candidates := slices.Clone(p.parts)
@@ -151,8 +101,12 @@ func (p *Plan) nextOfParts() *Task {
 }
 
 // turns counts a part's runs. The families have half of their features in each seed, so a hunt that
-// has the time gives them two in their first turn.
+// has the time gives them two in their first turn. A first run without a verdict gets a second at
+// once, as the hunt cannot hold otherwise.
 func (p *Plan) turns(part *progress) int {
+	if part.today.begun == 1 && part.today.Runs[listing.Inconclusive] == 1 {
+		return 0
+	}
 	if part.name == familiesPart && p.Time >= bothFamilySeedsFrom {
 		return part.today.begun / 2
 	}
@@ -233,7 +187,7 @@ func (p *Plan) whyUnfit(part *progress) string {
 		return "cannot run: a pod has no client library"
 	case part.name == clientsPart && len(p.missingLibraries) == len(clientlib.Names):
 		return "cannot run: the machine has no client library"
-	case part.name == oldAgePart && random.surveyed == p.server.build && !random.planner.HasTransactions():
+	case part.name == oldAgePart && random.surveyed == p.series.Build && !random.planner.HasTransactions():
 		return "cannot run: the server has no transactions"
 	}
 	return ""
@@ -257,10 +211,10 @@ func (p *Plan) addStep(part *progress, t *Task) bool {
 	}
 	left, finite := part.planner.Left()
 	isOver := finite && left == 0
-	t.Anew = isOver && part.lastBuild != p.server.build && p.began.Sub(part.lastRun) > sweepsRest
+	t.Anew = isOver && part.lastBuild != p.series.Build && p.series.Began.Sub(part.lastRun) > sweepsRest
 	// A new build may have new settings and features. Its calls on files seldom change, and a sweep
 	// of crash points cannot take a second list.
-	isStale := part.surveyed != p.server.build && part.name != pointsPart
+	isStale := part.surveyed != p.series.Build && part.name != pointsPart
 	if part.surveyed == "" || isStale || t.Anew {
 		t.Step = &servers.Step{Survey: true}
 		t.Seed, t.needs = 0, part.survey+part.usual

@@ -2,7 +2,6 @@ package hunt
 
 import (
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -16,23 +15,24 @@ import (
 	"soak/history"
 	"soak/history/failure"
 	"soak/internal/longtest"
-	"soak/internal/shard"
 	"soak/results"
 	"soak/results/huntreport"
+	"soak/results/listing"
+	"soak/results/track"
 	"soak/run/launch"
 )
 
-type bugsByPart = map[Part][]huntreport.Finding
+type bugsByPart = map[Part][]failure.Finding
 
 var (
-	wrongFetch  = huntreport.Finding{ID: "probe:fetch", Rank: failure.FailingRequest, Versions: []int16{4}}
-	wrongOffset = huntreport.Finding{ID: "wrong-value:ListOffsets", Checker: checkers.Sequences, Rank: failure.WrongData}
-	wrongError  = huntreport.Finding{ID: "wrong-error:Produce", Checker: checkers.Sequences, Rank: failure.FailingRequest}
+	wrongFetch  = failure.Finding{Name: named("probe:fetch"), Rank: failure.FailingRequest, Versions: []int16{4}}
+	wrongOffset = failure.Finding{Name: named("wrong-value:ListOffsets"), Checker: checkers.Sequences, Rank: failure.WrongData}
+	wrongError  = failure.Finding{Name: named("wrong-error:Produce"), Checker: checkers.Sequences, Rank: failure.FailingRequest}
 )
 
-func lossAfter(fault string) huntreport.Finding {
+func lossAfter(fault string) failure.Finding {
 	f := ofFaults
-	f.Rank, f.Cause, f.Marks = failure.Loss, fault, []string{f.ID}
+	f.Cause = failure.Cause(fault)
 	return f
 }
 
@@ -43,43 +43,15 @@ func withBaseline(t *testing.T, hunted, baseline bugsByPart) *fakeServer {
 	return s
 }
 
-// compare answers a comparison as the hunted server would answer its kind of run.
-func (s *fakeServer) compare(t *Task) Outcome {
-	tried := *s
-	tried.change = func(*Task, *Outcome) {}
-	if t.OnBaseline {
-		tried.bugs, tried.build = s.baselineBugs, "base"
-		tried.dir = filepath.Join(s.dir, baselineFolder)
-	}
-	plain := *t
-	plain.Part = t.Like
-	o := tried.do(&plain)
-	o.Took, o.ShownBeside = s.lengthOf(t), map[string]bool{}
-	for _, f := range t.failuresBeside() {
-		o.ShownBeside[f.Key()] = slices.ContainsFunc(slices.Concat(slices.Collect(maps.Values(tried.bugs))...), func(bug huntreport.Finding) bool {
-			return bug.Key() == f.Key()
-		})
-	}
-	s.change(t, &o)
-	return o
-}
-
-func versionsThatPass(findings []huntreport.Finding) map[string][]int16 {
-	isFailed := func(version int16) bool {
-		return slices.ContainsFunc(findings, func(f huntreport.Finding) bool { return slices.Contains(f.Versions, version) })
-	}
-	return map[string][]int16{"fetch": slices.DeleteFunc([]int16{4, 5}, isFailed)}
-}
-
 func (s *fakeServer) wantComparisons(r *huntreport.Result, want string) {
 	s.t.Helper()
 	var words []string
 	for _, f := range r.Findings() {
 		standing := string(f.Comparison)
-		if f.Status == huntreport.Gone {
+		if f.Presence == track.Gone {
 			standing += " and gone"
 		}
-		words = append(words, f.Name()+" "+standing)
+		words = append(words, f.Words()+" "+standing)
 	}
 	slices.Sort(words)
 	if got := string(r.Verdict) + ": " + strings.Join(words, ", "); got != want {
@@ -96,7 +68,7 @@ func (s *fakeServer) tasksOf(parts ...Part) int {
 }
 
 func miss(o *Outcome) {
-	o.Findings, o.Verdict, o.Clean, o.ShownBeside = nil, huntreport.Holds, true, nil
+	o.Findings, o.Verdict, o.Clean = nil, listing.Holds, true
 }
 
 func TestOnlyWhatTheBaselineLacksFailsAHunt(t *testing.T) {
@@ -106,38 +78,35 @@ func TestOnlyWhatTheBaselineLacksFailsAHunt(t *testing.T) {
 	old := bugsByPart{probePart: {wrongFetch}, searchPart: {wrongError}, defaultPart: {lossAfter("kill")}}
 	for name, c := range map[string]struct {
 		part Part
-		has  []huntreport.Finding
+		has  []failure.Finding
 		want string
 	}{
 		"the same bugs": {searchPart, old[searchPart], "holds: probe:fetch old, records-lost after kill old, wrong-error:Produce old"},
 		"a further finding of the search": {
-			searchPart, []huntreport.Finding{wrongError, wrongOffset},
+			searchPart, []failure.Finding{wrongError, wrongOffset},
 			"violated: probe:fetch old, records-lost after kill old, wrong-error:Produce old, wrong-value:ListOffsets new",
 		},
 		"a loss beside a loss": {
-			defaultPart, []huntreport.Finding{lossAfter("kill"), lossAfter("pause")},
+			defaultPart, []failure.Finding{lossAfter("kill"), lossAfter("pause")},
 			"violated: probe:fetch old, records-lost after kill old, records-lost after pause new, wrong-error:Produce old",
 		},
 		"a version that worked": {
-			probePart, []huntreport.Finding{otherVersion}, "violated: probe:fetch new, records-lost after kill old, wrong-error:Produce old",
+			probePart, []failure.Finding{otherVersion}, "violated: probe:fetch new, probe:fetch old, records-lost after kill old, wrong-error:Produce old",
 		},
 		"an old bug in a new version": {
-			probePart, []huntreport.Finding{newVersion}, "holds: probe:fetch old, records-lost after kill old, wrong-error:Produce old",
+			probePart, []failure.Finding{newVersion}, "holds: probe:fetch old, records-lost after kill old, wrong-error:Produce old",
 		},
 		"more harm": {
-			searchPart, []huntreport.Finding{worse}, "violated: probe:fetch old, records-lost after kill old, wrong-error:Produce new",
+			searchPart, []failure.Finding{worse}, "violated: probe:fetch old, records-lost after kill old, wrong-error:Produce new",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			hunted := bugsByPart{probePart: old[probePart], searchPart: old[searchPart], defaultPart: old[defaultPart]}
 			hunted[c.part] = c.has
 			s := withBaseline(t, hunted, old)
-			s.change = func(task *Task, o *Outcome) { // a repeat looks for no less harm
-				o.Clean = o.Clean || (task.Repeat != nil && len(o.Findings) > 0 && o.Findings[0].Rank < task.Repeat.Rank)
-			}
 			r := s.hunt(time.Hour)
 			s.wantComparisons(r, c.want)
-			if r.Verdict == huntreport.Violated && (r.Failures[0].Heading != huntreport.SectionWorse || len(r.Failures[0].Also) > 0) {
+			if r.Verdict == listing.Violated && (r.Failures[0].Heading != huntreport.SectionWorse || len(r.Failures[0].Also) > 0) {
 				t.Errorf("the first row is %+v", r.Failures[0])
 			}
 		})
@@ -157,39 +126,39 @@ func TestOldFailuresStayInViewAndCostNoFurtherTime(t *testing.T) {
 	}
 	s.build = "second"
 	s.wantComparisons(s.hunt(time.Hour), "holds: probe:fetch old, records-lost after kill old, wrong-error:Produce old")
-	if n := s.tasksOf(comparePart, repeatPart); n > 0 {
-		t.Errorf("the next build had %d comparisons and repeats", n)
+	if n := s.tasksOf(comparePart, repeatPart); n != 1 {
+		t.Errorf("the next build had %d comparisons and repeats, want only the probe of the baseline", n)
 	}
 	s.baseline = nil
-	if r := s.hunt(time.Hour); r.Verdict != huntreport.Violated || r.Failures[0].Comparison != "" {
+	if r := s.hunt(time.Hour); r.Verdict != listing.Violated || r.Failures[0].Comparison != "" {
 		t.Errorf("without a baseline: %s", statuses(r))
 	}
 }
 
 func TestANewFailureIsComparedUnderOneOfItsNames(t *testing.T) {
-	named := func(name, place string, rank failure.Rank) huntreport.Finding {
-		return huntreport.Finding{ID: name, Checker: checkers.Sequences, Rank: rank, Facts: failure.Facts{Place: place}}
+	thrown := func(name, place string, rank failure.Rank) failure.Finding {
+		return failure.Finding{Name: named(name), Checker: checkers.Sequences, Rank: rank, Facts: failure.Facts{Place: place}}
 	}
-	first := named("a", "Config.clamp", failure.FailingRequest)
+	first := thrown("a", "Config.clamp", failure.FailingRequest)
 	for name, c := range map[string]struct {
-		later huntreport.Finding
+		later failure.Finding
 		want  string
 	}{
-		"the same exception": {named("b", "Config.clamp", failure.FailingRequest), "violated: a new, b undecided"},
-		"another place":      {named("b", "Config.parse", failure.FailingRequest), "violated: a new, b new"},
-		"more harm":          {named("b", "Config.clamp", failure.Crash), "violated: a new, b new"},
+		"the same exception": {thrown("b", "Config.clamp", failure.FailingRequest), "violated: a new, b undecided"},
+		"another place":      {thrown("b", "Config.parse", failure.FailingRequest), "violated: a new, b new"},
+		"more harm":          {thrown("b", "Config.clamp", failure.Crash), "violated: a new, b new"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := withBaseline(t, bugsByPart{searchPart: {first}}, nil)
 			s.hunt(time.Hour)
-			s.bugs[searchPart] = []huntreport.Finding{first, c.later}
+			s.bugs[searchPart] = []failure.Finding{first, c.later}
 			s.wantComparisons(s.hunt(time.Hour), c.want)
 		})
 	}
 }
 
 func TestANewKnownBugIsComparedUnderOneOfItsNames(t *testing.T) {
-	first := huntreport.Finding{ID: "a", Checker: checkers.Sequences, KnownBug: "KAFKA-20734"}
+	first := failure.Finding{Name: failure.Name{ID: "a", KnownBug: "KAFKA-20734"}, Checker: checkers.Sequences}
 	second, unnamed := first, first
 	second.ID, unnamed.ID, unnamed.KnownBug = "b", "c", ""
 	s := withBaseline(t, bugsByPart{searchPart: {first, second, unnamed}}, nil)
@@ -197,13 +166,13 @@ func TestANewKnownBugIsComparedUnderOneOfItsNames(t *testing.T) {
 }
 
 func TestANameThatIsFixedSparesNoOtherItsComparison(t *testing.T) {
-	first := huntreport.Finding{ID: "a", Checker: checkers.Sequences, Facts: failure.Facts{Place: "Config.clamp"}}
+	first := failure.Finding{Name: named("a"), Checker: checkers.Sequences, Facts: failure.Facts{Place: "Config.clamp"}}
 	second := first
 	second.ID = "b"
 	s := withBaseline(t, bugsByPart{searchPart: {first, second}}, nil)
 	s.wantComparisons(s.hunt(time.Hour), "violated: a new, b undecided")
 	s.build, s.bugs = "second", bugsByPart{searchPart: {second}}
-	s.wantComparisons(s.hunt(time.Hour), "violated: a new and gone, b new")
+	s.wantComparisons(s.hunt(time.Hour), "violated: b new")
 }
 
 func TestAShortHuntDecidesAnOldFailureUnderFaults(t *testing.T) {
@@ -218,7 +187,7 @@ func TestCleanRunsOnTheBaselineDoNotMakeARegressionGone(t *testing.T) {
 	s.build, s.bugs = "second", nil
 	s.change = func(task *Task, o *Outcome) {
 		if task.Part == repeatPart {
-			o.Verdict, o.Clean = huntreport.Inconclusive, false
+			o.Verdict, o.Clean = listing.Inconclusive, false
 		}
 	}
 	s.want(s.hunt(time.Hour), "inconclusive: records-lost unsure")
@@ -229,7 +198,7 @@ func TestTriesAddUpAndASightingMakesANewFailureOld(t *testing.T) {
 	s.wantComparisons(s.hunt(10*time.Minute), "inconclusive: records-lost after kill undecided")
 	var r *huntreport.Result
 	for range 3 {
-		if r = s.hunt(10 * time.Minute); r.Verdict == huntreport.Violated {
+		if r = s.hunt(10 * time.Minute); r.Verdict == listing.Violated {
 			break
 		}
 	}
@@ -239,7 +208,7 @@ func TestTriesAddUpAndASightingMakesANewFailureOld(t *testing.T) {
 }
 
 func TestWhatDoesNotRepeatIsRareOnlyIfItHarmsNoData(t *testing.T) {
-	for want, f := range map[string]huntreport.Finding{
+	for want, f := range map[string]failure.Finding{
 		"holds: wrong-error:Produce rare": wrongError, "inconclusive: wrong-value:ListOffsets undecided": wrongOffset,
 	} {
 		s := withBaseline(t, bugsByPart{searchPart: {f}}, nil)
@@ -256,7 +225,7 @@ func TestABaselineWithoutAVerdictDecidesNothing(t *testing.T) {
 	s := withBaseline(t, bugsByPart{searchPart: {wrongError}}, nil)
 	s.change = func(task *Task, o *Outcome) {
 		if task.OnBaseline && task.Repeat != nil {
-			o.Verdict, o.Clean, o.Why = huntreport.Violated, false, "another failure: panic"
+			o.Verdict, o.Clean, o.Why = listing.Violated, false, "another failure: panic"
 		}
 	}
 	r := s.hunt(10 * time.Minute)
@@ -266,53 +235,32 @@ func TestABaselineWithoutAVerdictDecidesNothing(t *testing.T) {
 	}
 }
 
-func TestASporadicFailureBesideASpoiltBaselineIsRare(t *testing.T) {
-	for _, c := range []struct {
-		rank    failure.Rank
-		showsIn int // the first so many runs
-		want    huntreport.Comparison
-	}{
-		{failure.FailingRequest, 2, huntreport.Rare},
-		{failure.FailingRequest, 100, huntreport.Uncompared},
-		{failure.Hang, 2, huntreport.Uncompared},
-	} {
-		sporadic, runs := ofFaults, 0
-		sporadic.Rank = c.rank
-		s := withBaseline(t, bugsByPart{defaultPart: {sporadic}}, nil)
-		s.change = func(task *Task, o *Outcome) {
-			if task.kind() != defaultPart && task.Repeat == nil {
-				return
-			}
-			runs += btoi(!task.OnBaseline)
-			if task.OnBaseline || runs > c.showsIn {
-				miss(o)
-				o.Verdict, o.Clean, o.Why = huntreport.Violated, false, "another failure: two-owners"
-			}
-		}
-		if got := s.hunt(2 * time.Hour).Findings()[0]; got.Comparison != c.want {
-			t.Errorf("%+v: it is %s: %s", c, got.Comparison, got.Evidence)
-		}
-	}
-}
-
 func TestAFailureInANewFeatureIsNoRegression(t *testing.T) {
-	newCheck := huntreport.Finding{ID: "probe:share-fetch", Rank: failure.Hang, Versions: []int16{1}}
+	newCheck := failure.Finding{Name: named("probe:share-fetch"), Rank: failure.Hang, Versions: []int16{1}}
 	s := withBaseline(t, bugsByPart{searchPart: {wrongError}, probePart: {newCheck}}, nil)
 	s.change = func(task *Task, o *Outcome) {
 		if task.OnBaseline {
-			o.NotOffered = "Produce v13"
+			o.Judged.Lacking = "Produce v13"
 		}
 	}
 	s.wantComparisons(s.hunt(10*time.Minute), "violated: probe:share-fetch new-feature, wrong-error:Produce new-feature")
 }
 
-func TestAKnownBugIsOldOnlyIfTheBaselinesReleaseHasIt(t *testing.T) {
-	known := wrongError
-	known.KnownBug = "KAFKA-20322"
-	for version, want := range map[string]string{"4.1.2 to 4.2.0": "holds: wrong-error:Produce old", "4.2.1": "violated: wrong-error:Produce new"} {
-		s := withBaseline(t, bugsByPart{searchPart: {known}}, nil)
-		s.baseline.release = history.Server{Software: "Kafka", Version: version, MetadataLog: true}
-		s.wantComparisons(s.hunt(10*time.Minute), want)
+func TestAKnownBugIsOldOnlyIfTheBaselinesReleaseHasItAndItIsNotGrave(t *testing.T) {
+	for _, c := range []struct {
+		version string
+		rank    failure.Rank
+		want    string
+	}{
+		{"4.1.2 to 4.2.0", failure.Hang, "holds: wrong-error:Produce old"},
+		{"4.1.2 to 4.2.0", failure.Crash, "violated: wrong-error:Produce new"},
+		{"4.2.1", failure.Hang, "violated: wrong-error:Produce new"},
+	} {
+		bug := wrongError
+		bug.KnownBug, bug.Rank = "KAFKA-20322", c.rank
+		s := withBaseline(t, bugsByPart{searchPart: {bug}}, nil)
+		s.baseline.release = history.Server{Software: "Kafka", Version: c.version, MetadataLog: true}
+		s.wantComparisons(s.hunt(10*time.Minute), c.want)
 	}
 }
 
@@ -350,23 +298,11 @@ func TestTheSameFlakyBugsOnBothBuildsAreHardlyEverNew(t *testing.T) {
 				miss(o)
 			}
 		}
-		red += btoi(s.hunt(30*time.Minute).Verdict == huntreport.Violated)
+		red += btoi(s.hunt(30*time.Minute).Verdict == listing.Violated)
 	}
 	if red > mostRed {
 		t.Errorf("%d of %d hunts are red", red, hunts)
 	}
-}
-
-func TestOneShardsSightingOnTheBaselineCountsForAll(t *testing.T) {
-	shardWith := func(number int, baseline bugsByPart) *huntreport.Result {
-		s := withBaseline(t, bugsByPart{searchPart: {wrongError}}, baseline)
-		s.shard = shard.Part{Number: number, Of: 2}
-		return s.hunt(10 * time.Minute)
-	}
-	missed, seen := shardWith(1, nil), shardWith(2, bugsByPart{searchPart: {wrongError}})
-	s := newFakeServer(t)
-	s.wantComparisons(huntreport.Merge([]*huntreport.Result{missed, seen}, ""), "holds: wrong-error:Produce old")
-	s.wantComparisons(huntreport.Merge([]*huntreport.Result{missed, missed}, ""), "violated: wrong-error:Produce new")
 }
 
 func TestTheBaselineGetsNoneOfTheUsersUnsafeValues(t *testing.T) {
@@ -388,38 +324,15 @@ func TestTheBaselineGetsNoneOfTheUsersUnsafeValues(t *testing.T) {
 	}
 }
 
-func TestALossHasOneCauseForEachKindOfFault(t *testing.T) {
-	faults := []history.Fault{{ID: 1, Kind: "kill"}, {ID: 2, Kind: "pause"}, {ID: 3, Kind: "kill"}, {ID: 4, Kind: "partition"}}
-	for want, blames := range map[string][]checkers.Facts{
-		"kill, pause":              {{Cause: new(1)}, {Cause: new(2)}, {Cause: new(3)}},
-		"kill":                     {{PossibleCauses: []int{1, 2}}, {Cause: new(3)}, {}},
-		"kill, partition or pause": {{PossibleCauses: []int{1, 3}}, {PossibleCauses: []int{2, 4}}},
-		huntreport.UnknownCause:    {{}},
-	} {
-		verdict := checkers.Verdict{Checker: checkers.AckedRecords, Outcome: checkers.Violated}
-		for _, facts := range blames {
-			verdict.Violations = append(verdict.Violations, checkers.Violation{Kind: "lost-tail", Facts: facts})
-		}
-		r := &checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{verdict}}
-		var got []string
-		for _, cause := range causesOf(&r.Failures()[0], r, faults) {
-			got = append(got, cause.faults)
-		}
-		if strings.Join(got, ", ") != want {
-			t.Errorf("the causes are %q, want %s", got, want)
-		}
-	}
-}
-
 func TestAHuntKeepsTimeForFailuresThatNeedSeveralTries(t *testing.T) {
 	s := withBaseline(t, nil, nil)
-	tries := map[string]int{}
+	tries := map[failure.Cause]int{}
 	s.change = func(task *Task, o *Outcome) { // each run under faults finds a further old loss
 		found := lossAfter(fmt.Sprint("fault-", len(tries)))
 		switch {
 		case task.Repeat != nil:
-			found = lossAfter(task.Repeat.Cause)
-			if tries[found.Cause] += btoi(task.OnBaseline); !task.OnBaseline || tries[found.Cause] < rareAfter {
+			found = lossAfter(string(task.Repeat.Cause))
+			if tries[found.Cause] += btoi(task.OnBaseline); !task.OnBaseline || tries[found.Cause] < track.RareAfter {
 				return
 			}
 		case task.Part != defaultPart && (task.Part != randomPart || task.surveys()):
@@ -428,10 +341,10 @@ func TestAHuntKeepsTimeForFailuresThatNeedSeveralTries(t *testing.T) {
 			tries[found.Cause], o.Folder = 0, s.newFolder()
 		}
 		found.Folder = o.Folder
-		o.Findings, o.Verdict, o.Clean = []huntreport.Finding{found}, huntreport.Violated, false
+		o.Findings, o.Verdict, o.Clean = []failure.Finding{found}, listing.Violated, false
 	}
 	for _, length := range []time.Duration{60 * time.Minute, 70 * time.Minute, 80 * time.Minute} {
-		if r := s.hunt(length); r.Verdict != huntreport.Holds {
+		if r := s.hunt(length); r.Verdict != listing.Holds {
 			t.Errorf("after %v: %s", length, r.Sentence)
 		}
 	}
@@ -443,31 +356,21 @@ func TestOneRepeatCountsForAllFailuresOfItsRun(t *testing.T) {
 }
 
 func TestABaselineWithManyFailuresUnderFaultsNeedsMoreCleanRuns(t *testing.T) {
-	old := []huntreport.Finding{lossAfter("pause"), lossAfter("partition"), lossAfter("power-loss")}
-	runsUntilNew := func(old []huntreport.Finding) (runs int) {
+	old := []failure.Finding{lossAfter("pause"), lossAfter("partition"), lossAfter("power-loss")}
+	runsUntilNew := func(old []failure.Finding) (runs int) {
 		s := withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill")}}, nil)
 		s.change = func(task *Task, o *Outcome) {
 			if task.OnBaseline && task.Repeat != nil {
 				o.Findings = slices.Clone(old)
 			}
 		}
-		for s.hunt(10*time.Minute).Verdict != huntreport.Violated && runs < mostTries {
+		for s.hunt(10*time.Minute).Verdict != listing.Violated && runs < mostTries {
 			runs += s.tasksOf(comparePart)
 		}
 		return runs
 	}
 	if clean, noisy := runsUntilNew(nil), runsUntilNew(old); noisy <= clean {
 		t.Errorf("it is new after %d runs with a clean baseline, and after %d with a noisy one", clean, noisy)
-	}
-}
-
-func TestEachCauseOfALossShowsItsOwnPartition(t *testing.T) {
-	lossIn := func(topic string) checkers.Sighting {
-		return checkers.Sighting{Checker: checkers.AckedRecords, Violation: &checkers.Violation{Kind: "lost-tail", Facts: checkers.Facts{Topic: topic}}}
-	}
-	split := byCause(ofFaults, []blamedCause{{"kill", lossIn("orders")}, {"pause", lossIn("payments")}})
-	if got := split[1].Facts.Object; !strings.HasPrefix(got, "payments") {
-		t.Errorf("the loss after a pause is shown by %q", got)
 	}
 }
 
@@ -486,7 +389,7 @@ func TestARepeatAloneLeavesTimeToCompareWhatItFinds(t *testing.T) {
 	s := withBaseline(t, nil, nil)
 	s.change = func(task *Task, o *Outcome) {
 		if task.Part == searchPart {
-			o.Verdict, o.Anomalies = huntreport.Inconclusive, []huntreport.Finding{{ID: fmt.Sprint("stall-", task.Seed)}}
+			o.Verdict, o.Stalls = listing.Inconclusive, []failure.Finding{{Name: named(fmt.Sprint("stall-", task.Seed))}}
 		}
 	}
 	for length := 6 * time.Minute; length <= 8*time.Minute; length += 10 * time.Second {
@@ -500,14 +403,17 @@ func TestARepeatAloneLeavesTimeToCompareWhatItFinds(t *testing.T) {
 }
 
 func TestTheBaselineGoesOnWhileFailingStepsAwaitTheirDeadline(t *testing.T) {
-	f := &trackedFinding{Finding: wrongError}
-	f.Folder = "run"
-	p := newPlan(Options{Time: time.Hour}, time.Now)
-	p.underWay = []*Task{p.taskOfTry(f, false)}
-	for shown, wantsTry := range map[int]bool{1: true, 0: false} {
-		e := baselineEvidence{shown: shown, runs: 1, baselineTries: baselineTries{clean: 3}, found: &f.Finding, allowedDoubt: settledDoubt}
-		if try := p.tryOf(f, e); (try != nil) != wantsTry {
-			t.Errorf("after %d of 1 repeat, the next try is %+v", shown, try)
+	for here, wantsTry := range map[track.Evidence]bool{{Shown: 1}: true, {Clean: 1}: false} {
+		s := withBaseline(t, bugsByPart{searchPart: {wrongError}}, nil)
+		s.killAfter = 3
+		s.hunt(time.Hour)
+		p := must[*Plan](t)(s.open(time.Hour))
+		f := p.failures()[0]
+		p.underWay = []*Task{p.taskOfTry(f, false)}
+		f.trial.Here, f.trial.Baseline = here, track.Evidence{Clean: 3}
+		if try := p.tryOf(f); (try != nil) != wantsTry {
+			t.Errorf("after the repeats %+v, the next try is %+v", here, try)
 		}
+		s.close(p, nil)
 	}
 }

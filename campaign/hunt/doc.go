@@ -10,20 +10,21 @@
 //
 // It must not judge a run, and starts only clusters of its own.
 //
-// Its memory keeps these invariants, whatever is killed, refused or not written:
+// Its memory has only observations. Package track says from them what is gone or a regression, and
+// package listing gives the verdict. These invariants hold whatever is killed, refused or not
+// written:
 //
 //   - A build that has shown a failure is VIOLATED in each later hunt, until 20 repeats miss it.
 //   - A hunt holds only if repeats with its own settings have cleared each failure of other builds,
 //     or if that is gone with all settings that have shown it.
-//   - A hunt does not hold with an undecided anomaly, or if it was idle for a tenth of its time.
+//   - A hunt does not hold with an open stall, or if it was idle for a tenth of its time.
 //   - Each open failure has the run that its repeats follow, and nobody else's run is removed.
 //   - A run on the baseline changes nothing of what is known about the hunted server.
 //
-// Files: parts.go (the table of parts), task.go (what the halves exchange); server.go, runs.go,
-// probe.go, families.go and findings.go (one run); plan.go (its bookkeeping), choose.go (what
-// comes next), weights.go (each part's time), progress.go (what a part has done), refusals.go,
-// undecided.go (runs on a busy machine), failures.go (one failure over many hunts), examples.go
-// (its runs), book.go (all failures), forget.go, accept.go, result.go, folders.go; baseline.go
-// (the other server), causes.go (losses by their faults), builds.go (what each build has shown),
-// compare.go (old or new), comparisons.go (their runs); local.go (Run), shards.go (Merge).
+// Files: parts.go (the table of parts), task.go (what the halves exchange); server.go, baseline.go,
+// runs.go, probe.go, reproduce.go, families.go and findings.go (one run); plan.go (the journal),
+// older.go (that of older releases), memory.go (its observations), standing.go (one failure in this
+// hunt), stalls.go, forget.go, folders.go; choose.go, repeats.go and comparisons.go (what comes
+// next), weights.go (each part's time), progress.go (what a part has done), refusals.go; listed.go
+// and result.go (the result); local.go (Run), shards.go (Merge).
 package hunt

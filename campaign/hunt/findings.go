@@ -1,23 +1,21 @@
 package hunt
 
 import (
-	"cmp"
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
 	"slices"
 
-	"soak/campaign"
 	"soak/checkers"
 	"soak/history"
 	"soak/history/failure"
 	"soak/history/kafkabugs"
-	"soak/internal/clientharm"
 	"soak/internal/series"
 	"soak/results"
 	"soak/results/again"
-	"soak/results/huntreport"
+	"soak/results/listing"
 	"soak/results/narrate"
+	"soak/results/observe"
 	"soak/results/report"
 	"soak/results/words"
 )
@@ -25,55 +23,53 @@ import (
 // sentenceLength keeps the journal small. The run's folder has all.
 const sentenceLength = 600
 
-// outcomeOf reads a run that has a report. splitsLosses gives a loss one finding for each cause.
-func outcomeOf(folder *results.Folder, r *checkers.Report, splitsLosses bool) Outcome {
+// outcomeOf reads a run that has a report.
+func outcomeOf(folder *results.Folder, r *checkers.Report) Outcome {
 	run, err := folder.Run()
 	if err != nil {
-		return without(huntreport.HarnessFailed, err)
+		return without(listing.HarnessFailed, err)
 	}
-	o := Outcome{Verdict: huntreport.Holds, Folder: folder.Name(), Subject: results.SubjectOf(run), Unsafe: r.Unsafe}
+	o := Outcome{Verdict: listing.Holds, Subject: results.SubjectOf(run), Unsafe: r.Unsafe, isWhole: cameToItsEnd(run)}
 	r = r.WithoutSettings()
-	o.Starved = series.BlamesMachine(campaign.Judged(run, r).Excused)
-	faults := report.ReadFaults(folder.Path())
-	o.Situations = situationsOf(run, r, faults)
+	o.Observation = observe.Run(folder.Path(), run, r)
+	o.Judged.Checkers = nil // in a hunt, only repeats show that a failure is absent
+	o.Starved = series.BlamesMachine(narrate.Excuses(r))
+	o.Situations = situationsOf(run, r, report.ReadFaults(folder.Path()))
 	if run.Server != nil && len(run.Server.To) == 0 {
 		o.Version = run.Server.Version
-	}
-	switch {
-	case r.Outcome == checkers.Violated:
-		o.Verdict, o.Blocked = huntreport.Violated, !cameToItsEnd(run)
-		o.LossUnjudged = slices.ContainsFunc(r.Verdicts, func(v checkers.Verdict) bool {
-			return v.Checker == checkers.AckedRecords && v.Outcome == checkers.Inconclusive
-		})
-	case r.HarnessError != "":
-		o.Verdict, o.Why = huntreport.HarnessFailed, r.HarnessError
-	case r.Outcome != checkers.Holds:
-		o.Verdict, o.Why = huntreport.Inconclusive, r.Sentence
-	}
-	o.Why = words.Shorten(o.Why, sentenceLength)
-	formerBug := ""
-	for _, f := range r.Failures() {
-		if isOfFormerRelease(&f, r, run.Server) {
-			formerBug = f.Root.Facts.KnownFlaw
-			continue
-		}
-		found := []huntreport.Finding{findingOf(&f, folder.Name())}
-		if splitsLosses {
-			found = byCause(found[0], causesOf(&f, r, faults))
-		}
-		o.Findings = append(o.Findings, found...)
-	}
-	if formerBug != "" && len(o.Findings) == 0 {
-		o.Verdict, o.Why = huntreport.Inconclusive, "before its upgrade, a node has shown the former release's bug "+formerBug
-	}
-	for _, f := range anomaliesOf(run, r).Failures() {
-		o.Anomalies = append(o.Anomalies, findingOf(&f, folder.Name()))
 	}
 	for _, v := range r.Verdicts {
 		o.Clients = append(o.Clients, v.Clients...)
 	}
-	o.isWhole = cameToItsEnd(run)
+	switch {
+	case r.Outcome == checkers.Violated:
+		o.Verdict = listing.Violated
+		o.dropBugsOfFormerRelease(r, run.Server)
+		if !o.isWhole {
+			o.Blocked, o.Gaps = true, append(o.Gaps, failure.Gap{What: "it ended early"})
+		}
+	case r.HarnessError != "":
+		o.Verdict, o.Why = listing.HarnessFailed, r.HarnessError
+	case r.Outcome != checkers.Holds:
+		o.Verdict, o.Why = listing.Inconclusive, r.Sentence
+	}
+	o.Why = words.Shorten(o.Why, sentenceLength)
 	return o
+}
+
+// dropBugsOfFormerRelease takes out what an upgrade has met before it reached the hunted build. A
+// run that has shown only that has no verdict.
+func (o *Outcome) dropBugsOfFormerRelease(r *checkers.Report, server *history.Server) {
+	for _, f := range r.Failures() {
+		if !isOfFormerRelease(&f, r, server) {
+			continue
+		}
+		o.Findings = slices.DeleteFunc(o.Findings, func(found failure.Finding) bool { return found.ID == f.ID })
+		if len(o.Findings) == 0 {
+			o.Verdict, o.Why = listing.Inconclusive, "before its upgrade, a node has shown the former release's bug "+f.Root.Facts.KnownFlaw
+			o.Gaps = append(o.Gaps, failure.Gap{What: o.Why})
+		}
+	}
 }
 
 // isOfFormerRelease reports whether each violation of a failure is a known bug that a node has
@@ -90,7 +86,7 @@ func isOfFormerRelease(f *checkers.Failure, r *checkers.Report, server *history.
 			}
 		}
 	}
-	return named > 0 && named == f.Violations && f.Rank < failure.Crash
+	return named > 0 && named == f.Violations && !f.Rank.IsGrave()
 }
 
 func cameToItsEnd(run *history.Run) bool {
@@ -98,31 +94,6 @@ func cameToItsEnd(run *history.Run) bool {
 		return run.Search.Cut == ""
 	}
 	return again.Whole(run)
-}
-
-// harmsOfImpacts rank a wrong response by what it does to clients, if that is worse than an error.
-var harmsOfImpacts = map[clientharm.Harm]checkers.Harm{clientharm.Data: checkers.HarmWrongData, clientharm.Crash: checkers.HarmCrash}
-
-func findingOf(f *checkers.Failure, folder string) huntreport.Finding {
-	harm := f.Harm
-	if sequence := f.Root.Facts.Sequence; sequence != nil {
-		harm = max(harm, harmsOfImpacts[clientharm.Harm(sequence.Impact)])
-	}
-	return huntreport.Finding{
-		ID: f.ID, Checker: f.Root.Checker, Harm: harm, Rank: f.Rank, Facts: f.Facts(), Folder: folder,
-		Sentence: sentenceOf(f),
-		KnownBug: kafkabugs.WithCurrentIDs(cmp.Or(f.Root.Facts.KnownFlaw, f.Worst.Facts.KnownFlaw)),
-		Marks:    append([]string{f.ID}, f.Aliases()...),
-	}
-}
-
-// sentenceOf begins with a failure's root, as its title and its request are those of the root.
-func sentenceOf(f *checkers.Failure) string {
-	if f.Root.Violation == f.Worst.Violation {
-		return words.Shorten(narrate.Sentence(f), sentenceLength)
-	}
-	const half = sentenceLength / 2
-	return words.Shorten(narrate.Deed(f.Root.Violation), half) + "; as a result, " + words.Shorten(narrate.Sentence(f), half)
 }
 
 // situationsOf lists what a run has met. For a search, those are its choices with their responses.

@@ -1,33 +1,25 @@
 package hunt
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"soak/chaos/owner"
 	"soak/checkers"
-	"soak/history"
+	"soak/history/failure"
 	"soak/results"
-	"soak/results/huntreport"
+	"soak/results/listing"
+	"soak/results/track"
 )
 
-// This file decides which run folders stay.
+// This file decides which run folders stay. On another build, or with other settings, the same name
+// may stand for another bug, so each keeps an example of its own.
 
-// stored is nil unless a folder of the hunt has a run with a verdict.
-func (p *Plan) stored(name string) (*history.Run, *checkers.Report) {
-	folder := p.folder(name)
-	if folder == nil {
-		return nil, nil
-	}
-	run, err := folder.Run()
-	if err != nil {
-		return nil, nil
-	}
-	report, _ := folder.Report()
-	return run, report
-}
+// mostExamples bounds those of a failure for one set of settings, as a nightly hunt has a new build
+// each time. They are the very first one, which somebody may have shrunk, and the newest.
+const mostExamples = 7
 
 // folder is nil if there is none. Its name comes from a journal or a pod, so only its end counts.
 func (p *Plan) folder(name string) *results.Folder {
@@ -39,56 +31,119 @@ func (p *Plan) folder(name string) *results.Folder {
 	return folder
 }
 
-// chooseExamples keeps a run that shows news, and each part's first run without a verdict. Of any
-// other run, it takes the folder out of the outcome.
+// hasFolder looks only once for each name.
+func (p *Plan) hasFolder(name string) bool {
+	if _, isKnown := p.existing[name]; !isKnown {
+		p.existing[name] = p.folder(name) != nil
+	}
+	return p.existing[name]
+}
+
+// chooseExamples takes the folder out of each finding that has an example already. It takes it out
+// of the outcome too, unless the run has news, or is its part's first without a verdict.
 func (p *Plan) chooseExamples(t *Task, o *Outcome) {
-	for _, f := range o.Findings {
-		if f.Folder != "" && p.failures.isNews(&f, t, o.server()) {
-			o.Examples = append(o.Examples, f.Key())
+	run := p.entryOf(t, o)
+	for i := range o.Findings {
+		if p.hasExampleFor(&track.Sighting{Finding: o.Findings[i], Run: run}) {
+			o.Findings[i].Folder = ""
 		}
 	}
 	hasSurveyed := t.surveys() && o.Learned != nil // that needs no verdict
-	lacksVerdict := (o.Verdict == huntreport.HarnessFailed || o.Verdict == huntreport.Inconclusive) && !hasSurveyed
+	lacksVerdict := (o.Verdict == listing.HarnessFailed || o.Verdict == listing.Inconclusive) && !hasSurveyed
 	isFirstWithoutVerdict := lacksVerdict && !t.Alone && p.part(t.Part).today.Example == ""
-	if o.Examples != nil || len(o.Anomalies) > 0 || isFirstWithoutVerdict {
-		return
-	}
-	o.Folder = ""
-	for i := range o.Findings {
-		o.Findings[i].Folder = ""
+	if !o.isExample() && len(o.Stalls) == 0 && !isFirstWithoutVerdict {
+		o.Folder = ""
 	}
 }
 
-// removeRun spares a folder that the list still names.
-func (p *Plan) removeRun(name string) {
-	isUndecided := slices.ContainsFunc(p.undecided, func(run *undecidedRun) bool { return run.keeps(name) })
-	isExample := slices.ContainsFunc(p.parts, func(part *progress) bool { return part.today.Example == name })
-	if folder := p.folder(name); folder != nil && !p.failures.keeps(name) && !isUndecided && !isExample {
-		_ = results.Remove(folder) // the next hunt tries again
-	}
+func (o *Outcome) isExample() bool {
+	return slices.ContainsFunc(o.Findings, func(f failure.Finding) bool { return f.Folder != "" })
 }
 
-// removeExamples removes the runs without a verdict that the last hunt has kept.
-func (p *Plan) removeExamples() {
+// hasExampleFor reports whether a kept run of the same build shows all that a new sighting does. A
+// build's first repeat shows the old bug, so it cannot stand for another run.
+func (p *Plan) hasExampleFor(fresh *track.Sighting) bool {
+	isRepeat := func(s *track.Sighting) bool { return s.Run.Source == string(repeatPart) }
+	serves := func(kept track.Sighting) bool {
+		isAsFresh := isRepeat(fresh) || !isRepeat(&kept)
+		isAsBad := p.whoAccepts(&kept) == "" || p.whoAccepts(fresh) != ""
+		return kept.Run.Build == fresh.Run.Build && p.hasFolder(kept.Folder) && isAsFresh && isAsBad
+	}
+	return slices.ContainsFunc(p.failures(), func(f *trackedFailure) bool {
+		return f.IsLike(&fresh.Finding) && slices.ContainsFunc(f.Own, serves)
+	})
+}
+
+// examples lists the folders that the failures need, and those beyond mostExamples.
+func (p *Plan) examples() (needed, spare []string) {
+	for _, f := range p.failures() {
+		bySettings := map[string][]string{}
+		for _, s := range f.Own {
+			if p.hasFolder(s.Folder) {
+				bySettings[s.Run.Settings] = append(bySettings[s.Run.Settings], s.Folder)
+			}
+		}
+		needed = append(needed, f.example.Folder)
+		for _, folders := range bySettings {
+			newest := max(1, len(folders)-(mostExamples-1))
+			needed = slices.Concat(needed, folders[:1], folders[newest:])
+			spare = append(spare, folders[1:newest]...)
+		}
+	}
+	return needed, spare
+}
+
+// removeRuns removes these folders and the spare examples, but none that the list still needs.
+func (p *Plan) removeRuns(names ...string) {
+	needed, spare := p.examples()
+	for _, run := range p.stalls {
+		needed = append(needed, run.folders()...)
+	}
 	for _, part := range p.parts {
-		example := part.today.Example
-		part.today.Example = ""
-		p.removeRun(example)
+		needed = append(needed, part.today.Example)
+	}
+	for _, name := range slices.Concat(names, spare) {
+		if folder := p.folder(name); folder != nil && !slices.Contains(needed, name) {
+			_ = results.Remove(folder) // the next hunt tries again
+			p.existing[name] = false
+		}
 	}
 }
 
-// ownMark is an empty file in the folder of each run that a hunt has begun on this machine. The
-// journal names a run only at its end, and a user may put other runs into the hunt's folder.
+// removeRunsWithoutVerdict removes those that the last hunt has kept for its parts.
+func (p *Plan) removeRunsWithoutVerdict() {
+	var names []string
+	for _, part := range p.parts {
+		names = append(names, part.today.Example)
+		part.today.Example = ""
+	}
+	p.removeRuns(names...)
+}
+
+// ownMark is a file in the folder of each run that a hunt has begun on this machine. It has the
+// testedServer. The journal names a run only at its end, and a user may put other runs into the
+// hunt's folder.
 const ownMark = "made-by-hunt"
 
-func markAsOwn(dir, runID string) {
+func markAsOwn(dir, runID string, server testedServer) {
 	const inName = 8 // a folder's name has so many digits of the id
-	if folder, err := results.Open(dir, runID[:min(len(runID), inName)]); err == nil {
-		_ = os.WriteFile(filepath.Join(folder.Path(), ownMark), nil, 0o644) // without it, the folder only stays
+	folder, err := results.Open(dir, runID[:min(len(runID), inName)])
+	if err != nil {
+		return
 	}
+	text, _ := json.Marshal(server)                                      // it has only strings
+	_ = os.WriteFile(filepath.Join(folder.Path(), ownMark), text, 0o644) // without it, the folder only stays
 }
 
-// adoptOrphans looks at the runs that a killed hunt has left. Their violations count.
+// markedServer is zero if no hunt has marked the folder.
+func markedServer(folder *results.Folder) (server testedServer) {
+	text, _ := os.ReadFile(filepath.Join(folder.Path(), ownMark))
+	_ = json.Unmarshal(text, &server) // a run whose build is unknown counts for none
+	return server
+}
+
+// adoptOrphans looks at the runs that the journal lacks, as a hunt was killed, or an older journal
+// was restored. Their violations count for the build that made them.
 func (p *Plan) adoptOrphans() error {
 	folders, err := results.Folders(p.Dir)
 	if err != nil {
@@ -98,50 +153,30 @@ func (p *Plan) adoptOrphans() error {
 		if p.journaled[folder.Name()] {
 			continue
 		}
-		if err := p.adopt(folder); err != nil {
+		if err := p.adopt(folder, markedServer(folder)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (p *Plan) adopt(folder *results.Folder) error {
-	run, report := p.stored(folder.Name())
-	if run == nil || owner.Alive(run.ID) {
+func (p *Plan) adopt(folder *results.Folder, server testedServer) error {
+	run, err := folder.Run()
+	if server.Build == "" || err != nil || owner.Alive(run.ID) {
 		return nil
 	}
-	_, err := os.Stat(filepath.Join(folder.Path(), ownMark))
-	isOwn := err == nil
-	if !isOwn && !p.mayHaveMade(folder, run) {
-		return nil
-	}
+	report, _ := folder.Report()
 	if report == nil { // it was killed too
 		if judged, _ := results.Judge(folder); judged != nil {
 			report = judged.Report
 		}
 	}
 	if report == nil || report.WithoutSettings().Outcome != checkers.Violated {
-		if isOwn {
-			p.removeRun(folder.Name())
-		}
+		p.removeRuns(folder.Name())
 		return nil
 	}
-	t := Task{Part: repeatPart}
-	o := Outcome{Verdict: Interrupted, Folder: folder.Name(), Findings: outcomeOf(folder, report, p.baseline != nil).Findings}
-	o.Build, o.Settings = p.server.build, p.server.settings
-	if isOwn {
-		return p.recordRun(&t, &o)
-	}
-	for _, f := range o.Findings { // so it stays
-		o.Examples = append(o.Examples, f.Key())
-	}
-	return p.record(entry{Run: &taskRun{Task: t, Outcome: o}})
-}
-
-// mayHaveMade reports whether a run without a mark looks like one of the last hunt. Pods and older
-// releases leave no marks.
-func (p *Plan) mayHaveMade(folder *results.Folder, run *history.Run) bool {
-	wasKilled := !p.began.IsZero() && !p.hasEnded
-	isChild := slices.Index(run.Command, "--json") == len(run.Command)-1
-	return wasKilled && isChild && !folder.Began().Before(p.began.Truncate(time.Second))
+	o := Outcome{Verdict: Interrupted}
+	o.Observation = failure.Observation{Build: server.Build, Settings: server.Settings, Scenario: run.Scenario, Folder: folder.Name()}
+	o.Findings = outcomeOf(folder, report).Findings
+	return p.recordRun(&Task{Part: repeatPart}, &o)
 }

@@ -2,57 +2,72 @@ package hunt
 
 import (
 	"slices"
-	"strings"
 
+	"soak/history/failure"
 	"soak/history/kafkabugs"
 	"soak/internal/hinted"
 	"soak/internal/nearest"
 	"soak/internal/shell"
 	"soak/results/huntreport"
+	"soak/results/track"
 )
 
-func forgetHint(f *huntreport.Finding) string {
-	return shell.Command("--forget", f.Title()) + " drops it"
+func forgetHint(name failure.Name) string {
+	return shell.Command("--forget", name.Title()) + " drops it"
 }
 
-// keysToForget turns the names of Options.Forget into the keys of all findings in their rows. The
-// flag may stay in a script: a second time, it is no error, and spares what this build has shown.
-func (p *Plan) keysToForget() (keys []string, err error) {
+// namesToForget turns the titles of Options.Forget into the names of all findings in their rows.
+// The flag may stay in a script: a second time, it is no error, and spares what this build has
+// shown.
+func (p *Plan) namesToForget() (names []failure.Name, err error) {
 	var listed huntreport.Result
 	listed.Conclude(p.findings())
-	for _, name := range p.Forget {
-		name = kafkabugs.WithCurrentIDs(name)
-		named := findingsOfRows(listed.Failures, name)
-		if named == nil && !p.everForgotten[name] {
-			return nil, unknownFailure(name, listed.Findings())
+	for _, title := range p.Forget {
+		title = kafkabugs.WithCurrentIDs(title)
+		named := findingsOfRows(listed.Failures, title)
+		if named == nil && !p.forgottenTitles[title] {
+			return nil, unknownFailure(title, listed.Findings())
 		}
 		for _, found := range named {
-			f := p.failures.byKey[found.Key()]
-			isBack := p.everForgotten[name] && f != nil && f.wasShownBy(p.ownServer)
-			if !isBack {
-				keys = append(keys, found.Key())
+			isBack := p.forgottenTitles[title] && p.hasShown(p.ownServer.Build, found.Name)
+			if !isBack && !slices.Contains(names, found.Name) {
+				names = append(names, found.Name)
 			}
 		}
 	}
-	return slices.Compact(slices.Sorted(slices.Values(keys))), nil
+	return names, nil
 }
 
-// findingOfKey has the names that a key is made of.
-func findingOfKey(key string) *huntreport.Finding {
-	space := max(0, strings.LastIndexByte(key, ' '))
-	id, _, _ := strings.Cut(key[:space], " ") // a cause may follow it
-	return &huntreport.Finding{ID: id, KnownBug: strings.TrimSpace(key[space:])}
+func (p *Plan) hasShown(build string, name failure.Name) bool {
+	return slices.ContainsFunc(p.failures(), func(f *trackedFailure) bool { return f.Sought.Name == name && f.IsShownBy(build) })
 }
 
-// findingsOfRows lists those of each row in which one has a name. What may follow from a row is not
-// forgotten with it.
-func findingsOfRows(rows []huntreport.Failure, name string) (named []huntreport.Finding) {
+// forget drops failures and stalls. Their runs stay, as they are evidence.
+func (m *memory) forget(names []failure.Name) {
+	isNamed := func(f failure.Finding) bool {
+		withoutRequest := failure.Name{ID: f.ID, KnownBug: f.KnownBug, Cause: f.Cause} // as older journals have it
+		return slices.Contains(names, f.Name) || slices.Contains(names, withoutRequest)
+	}
+	for _, name := range names {
+		m.forgottenTitles[name.Title()] = true
+	}
+	m.forgotten = names
+	m.book.Forget(func(s *track.Sighting) bool { return isNamed(s.Finding) })
+	for _, run := range m.stalls {
+		run.found = slices.DeleteFunc(slices.Clone(run.found), isNamed)
+	}
+	m.stalls = slices.DeleteFunc(m.stalls, func(run *stalledRun) bool { return len(run.found) == 0 })
+}
+
+// findingsOfRows lists those of each row in which one has a title. What may follow from a row is
+// not forgotten with it.
+func findingsOfRows(rows []huntreport.Failure, title string) (named []huntreport.Finding) {
 	for _, row := range rows {
 		own := append([]huntreport.Finding{row.Finding}, row.Also...)
-		if slices.ContainsFunc(own, func(f huntreport.Finding) bool { return f.Title() == name }) {
+		if slices.ContainsFunc(own, func(f huntreport.Finding) bool { return f.Title() == title }) {
 			named = append(named, own...)
 		}
-		named = append(named, findingsOfRows(row.MayFollow, name)...)
+		named = append(named, findingsOfRows(row.MayFollow, title)...)
 	}
 	return named
 }

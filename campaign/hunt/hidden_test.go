@@ -1,27 +1,26 @@
 package hunt
 
 import (
-	"fmt"
 	"slices"
 	"testing"
 	"time"
 
 	"soak/history/failure"
-	"soak/internal/shard"
-	"soak/results/huntreport"
+	"soak/results/listing"
+	"soak/results/track"
 )
 
 // These tests try to hide a regression from the comparison with a baseline, or to feign one.
 
 // probes makes the probes of the hunted build give these results, and the last one from then on.
-func (s *fakeServer) probes(results ...[]huntreport.Finding) {
+func (s *fakeServer) probes(results ...[]failure.Finding) {
 	s.change = func(task *Task, o *Outcome) {
 		if task.kind() != probePart || task.OnBaseline {
 			return
 		}
-		o.Findings, o.Passed = slices.Clone(results[0]), versionsThatPass(results[0])
-		if o.Verdict = huntreport.Holds; len(o.Findings) > 0 {
-			o.Verdict, o.Working = huntreport.Violated, nil
+		o.Findings = slices.Clone(results[0])
+		if o.Verdict = listing.Holds; len(o.Findings) > 0 {
+			o.Verdict = listing.Violated
 		}
 		results = results[min(1, len(results)-1):]
 	}
@@ -29,30 +28,30 @@ func (s *fakeServer) probes(results ...[]huntreport.Finding) {
 
 func TestACheckThatWasRareIsNewOnABuildThatAlwaysFailsIt(t *testing.T) {
 	s := withBaseline(t, nil, nil)
-	s.probes([]huntreport.Finding{wrongFetch}, nil)
+	s.probes([]failure.Finding{wrongFetch}, nil)
 	s.wantComparisons(s.hunt(10*time.Minute), "holds: probe:fetch rare")
 	s.build = "second"
-	s.probes([]huntreport.Finding{wrongFetch})
+	s.probes([]failure.Finding{wrongFetch})
 	s.wantComparisons(s.hunt(10*time.Minute), "violated: probe:fetch new")
 }
 
 func TestAnOldResultOfACheckErasesNoWorseOne(t *testing.T) {
-	loses := huntreport.Finding{ID: wrongFetch.ID, Rank: failure.Loss, Versions: []int16{4, 5}}
+	loses := failure.Finding{Name: named(wrongFetch.ID), Rank: failure.Loss, Versions: []int16{4, 5}}
 	s := withBaseline(t, nil, bugsByPart{probePart: {wrongFetch}})
-	s.probes([]huntreport.Finding{loses}, []huntreport.Finding{wrongFetch})
+	s.probes([]failure.Finding{loses}, []failure.Finding{wrongFetch})
 	r := s.hunt(10 * time.Minute)
-	s.wantComparisons(r, "inconclusive: probe:fetch undecided")
+	s.wantComparisons(r, "inconclusive: probe:fetch old, probe:fetch undecided")
 	if rank := r.Failures[0].Rank; rank != failure.Loss {
 		t.Errorf("the row has the rank %v", rank)
 	}
 }
 
 func TestACheckThatTheBaselineSkippedIsNoNewFeature(t *testing.T) {
-	later := huntreport.Finding{ID: "probe:later", Rank: failure.Hang, Versions: []int16{1}}
+	later := failure.Finding{Name: named("probe:later"), Rank: failure.Hang, Versions: []int16{1}}
 	s := withBaseline(t, bugsByPart{probePart: {later}}, nil)
 	s.change = func(task *Task, o *Outcome) {
 		if task.OnBaseline {
-			o.Untested = []string{"further-checks"}
+			o.Judged.Skipped = []string{"further-checks"}
 		}
 	}
 	s.wantComparisons(s.hunt(10*time.Minute), "inconclusive: probe:later undecided")
@@ -62,16 +61,17 @@ func TestAnOldFailureMakesNoProofOfWhatWasNotJudged(t *testing.T) {
 	old := bugsByPart{probePart: {wrongFetch}, defaultPart: {lossAfter("kill")}, randomPart: {lossAfter("kill")}}
 	for name, change := range map[string]func(*Task, *Outcome){
 		"checks": func(task *Task, o *Outcome) {
-			if o.Untested = []string{"further-checks"}; task.OnBaseline {
-				o.Untested, o.Working = nil, []string{"commit"}
+			if task.kind() == probePart && task.OnBaseline {
+				o.Judged.Checks["commit"] = nil
+			} else if task.kind() == probePart {
+				o.Judged.Skipped = []string{"further-checks"}
 			}
 		},
 		"a feature that is no longer offered": func(task *Task, o *Outcome) {
-			if o.Working = []string{"produce"}; task.OnBaseline {
-				o.Working = []string{"commit"}
+			if task.kind() == probePart && task.OnBaseline {
+				o.Judged.Checks["commit"] = nil
 			}
 		},
-		"losses": func(_ *Task, o *Outcome) { o.LossUnjudged = true },
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := withBaseline(t, old, old)
@@ -122,74 +122,26 @@ func TestALongHuntGoesOnWithALossThatSeldomRepeats(t *testing.T) {
 	tries := 0
 	s.change = func(task *Task, o *Outcome) {
 		tries += btoi(task.OnBaseline && task.Repeat != nil)
-		if !task.Quick && (!task.OnBaseline || tries <= rareAfter+1) {
+		if !task.Quick && (!task.OnBaseline || tries <= track.RareAfter+1) {
 			miss(o)
 		}
 	}
 	s.wantComparisons(s.hunt(time.Hour), "holds: wrong-value:ListOffsets old")
-	if tries <= rareAfter+1 {
+	if tries <= track.RareAfter+1 {
 		t.Errorf("the baseline had %d tries", tries)
 	}
 }
 
-func TestShardsWithAnOldFailureHideNoWorseOne(t *testing.T) {
-	worse := wrongError
-	worse.Rank = failure.WrongData
-	shardWith := func(number int, hunted huntreport.Finding) *huntreport.Result {
-		s := withBaseline(t, bugsByPart{searchPart: {hunted}}, bugsByPart{searchPart: {wrongError}})
-		s.shard = shard.Part{Number: number, Of: 3}
-		s.change = func(task *Task, o *Outcome) {
-			o.Clean = o.Clean || (task.Repeat != nil && o.Findings[0].Rank < task.Repeat.Rank)
-		}
-		return s.hunt(10 * time.Minute)
-	}
-	whole := huntreport.Merge([]*huntreport.Result{shardWith(1, wrongError), shardWith(2, worse), shardWith(3, wrongError)}, "")
-	newFakeServer(t).wantComparisons(whole, "violated: wrong-error:Produce new")
-}
-
-// On such a server, an old failure ends each run at another time, and each run shows other
-// symptoms.
-func TestAServerWhoseRunsAllEndEarlyCanHold(t *testing.T) {
-	for _, c := range []struct {
-		rank    failure.Rank
-		repeats bool
-		want    huntreport.Verdict
-	}{
-		{failure.FailingRequest, false, huntreport.Holds},
-		{failure.FailingRequest, true, huntreport.Inconclusive},
-		{failure.WrongData, false, huntreport.Inconclusive},
-	} {
-		old := bugsByPart{defaultPart: {lossAfter("kill")}}
-		s, symptoms := withBaseline(t, old, old), 0
-		s.change = func(task *Task, o *Outcome) {
-			if task.Repeat == nil && task.Part != defaultPart {
-				return
-			}
-			o.Verdict, o.Clean, o.ShownBeside, o.Folder = huntreport.Violated, false, nil, s.newFolder()
-			o.Findings = []huntreport.Finding{lossAfter("kill")}
-			if symptoms += btoi(!c.repeats); !task.OnBaseline {
-				o.Findings = append(o.Findings, huntreport.Finding{ID: fmt.Sprint("symptom-", symptoms), Rank: c.rank})
-			}
-			for i := range o.Findings {
-				o.Findings[i].Folder = o.Folder
-			}
-		}
-		if r := s.hunt(30 * time.Minute); r.Verdict != c.want {
-			t.Errorf("%+v: %s: %s", c, r.Verdict, r.Sentence)
-		}
-	}
-}
-
 func TestAnAnomalyIsOldOnlyIfTheBaselineHasItToo(t *testing.T) {
-	hang := huntreport.Finding{ID: unansweredKind, Rank: failure.Hang, Sentence: "Fetch gets no response"}
+	hang := failure.Finding{Name: named("unanswered"), Rank: failure.Hang, Sentence: "Fetch gets no response"}
 	otherHang := hang
 	otherHang.Sentence = "Produce gets no response"
 	for name, c := range map[string]struct {
-		ofBaseline []huntreport.Finding
+		ofBaseline []failure.Finding
 		want       string
 	}{
-		"the same":        {[]huntreport.Finding{hang}, "holds: unanswered old"},
-		"another request": {[]huntreport.Finding{otherHang}, "inconclusive: unanswered "},
+		"the same":        {[]failure.Finding{hang}, "holds: unanswered old"},
+		"another request": {[]failure.Finding{otherHang}, "inconclusive: unanswered "},
 		"none":            {nil, "inconclusive: unanswered "},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -198,11 +150,11 @@ func TestAnAnomalyIsOldOnlyIfTheBaselineHasItToo(t *testing.T) {
 				switch {
 				case task.kind() != randomPart || task.Seed != 1:
 				case task.OnBaseline:
-					o.Anomalies = c.ofBaseline
+					o.Stalls = c.ofBaseline
 				default:
-					o.Folder, o.Clean, o.Verdict = s.newFolder(), false, huntreport.Inconclusive
-					o.Anomalies = []huntreport.Finding{hang}
-					o.Anomalies[0].Folder = o.Folder
+					o.Folder, o.Clean, o.Verdict = s.newFolder(), false, listing.Inconclusive
+					o.Stalls = []failure.Finding{hang}
+					o.Stalls[0].Folder = o.Folder
 				}
 			}
 			s.wantComparisons(s.hunt(time.Hour), c.want)

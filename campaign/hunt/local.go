@@ -50,7 +50,7 @@ func Run(ctx context.Context, s *Server, runs child.Runner, o Options) (*huntrep
 		watched := runs
 		watched.Watch = func(line child.Progress) {
 			if line.Type == "start" {
-				markAsOwn(o.Dir, line.ID)
+				markAsOwn(o.Dir, line.ID, p.ownServer)
 			}
 			live.pass(t, line)
 		}

@@ -16,6 +16,8 @@ import (
 	"soak/internal/longtest"
 	"soak/results"
 	"soak/results/huntreport"
+	"soak/results/listing"
+	"soak/results/track"
 )
 
 const tenMinutes = 10 * time.Minute
@@ -34,7 +36,8 @@ func (s *fakeServer) want(r *huntreport.Result, want string) {
 
 // refuse turns an outcome into the refusal of a replaced program.
 func refuse(o *Outcome) {
-	*o = Outcome{Verdict: Refused, Why: "the program soak was replaced", Build: o.Build, Settings: o.Settings, Folder: o.Folder}
+	seen := failure.Observation{Build: o.Build, Settings: o.Settings, Folder: o.Folder}
+	*o = Outcome{Verdict: Refused, Why: "the program soak was replaced", Observation: seen}
 }
 
 // observedHistory is what an observer of all runs knows, without the hunt's memory.
@@ -66,13 +69,13 @@ func (h *observedHistory) observe(s *fakeServer, task *Task, o *Outcome) {
 // brokenInvariant is "" if a result keeps those of the package's doc.
 func (h *observedHistory) brokenInvariant(s *fakeServer, r *huntreport.Result) string {
 	clean, hasShown := h.cleanRepeats[s.settings]
-	holds := r.Verdict == huntreport.Holds
+	holds := r.Verdict == listing.Holds
 	switch {
-	case h.failedBuilds[s.build] && r.Verdict != huntreport.Violated:
+	case h.failedBuilds[s.build] && r.Verdict != listing.Violated:
 		return "this build has failed"
-	case !h.failedBuilds[s.build] && r.Verdict == huntreport.Violated:
+	case !h.failedBuilds[s.build] && r.Verdict == listing.Violated:
 		return "this build has never failed"
-	case holds && hasShown && clean < cleanRuns:
+	case holds && hasShown && clean < int(track.BySchedule):
 		return fmt.Sprintf("these settings have had only %d clean repeats", clean)
 	case holds && h.lastTested.Sub(r.Started) < tenMinutes/2:
 		return "it has stopped testing early"
@@ -101,9 +104,9 @@ func drawHunt(s *fakeServer, h *observedHistory, random *rand.Rand) {
 		case refuseFrom > 0 && outcomes >= refuseFrom:
 			refuse(o)
 		case isBuggy && hasFaults && random.IntN(3) == 0:
-			o.Verdict, o.Clean = huntreport.Violated, false
+			o.Verdict, o.Clean = listing.Violated, false
 			o.Folder = s.newFolder()
-			o.Findings = []huntreport.Finding{ofFaults}
+			o.Findings = []failure.Finding{ofFaults}
 			o.Findings[0].Folder = o.Folder
 		}
 		h.observe(s, task, o)
@@ -113,7 +116,7 @@ func drawHunt(s *fakeServer, h *observedHistory, random *rand.Rand) {
 func TestRandomHistoriesKeepTheInvariantsOfTheMemory(t *testing.T) {
 	longtest.Medium(t)
 	const histories, hunts = 12, 10
-	verdicts := map[huntreport.Verdict]int{}
+	verdicts := map[listing.Verdict]int{}
 	for seed := range uint64(histories) {
 		s, random := newFakeServer(t), rand.New(rand.NewPCG(seed, 1))
 		h := &observedHistory{failedBuilds: map[string]bool{}, cleanRepeats: map[string]int{}}
@@ -140,7 +143,7 @@ func TestRandomHistoriesKeepTheInvariantsOfTheMemory(t *testing.T) {
 
 func TestABuildThatHasFailedStaysViolatedAfterAnotherIsClean(t *testing.T) {
 	s := newFakeServer(t)
-	s.bugs[defaultPart] = []huntreport.Finding{ofFaults}
+	s.bugs[defaultPart] = []failure.Finding{ofFaults}
 	s.hunt(tenMinutes)
 	s.build, s.bugs = "second", nil
 	s.want(s.hunt(tenMinutes), "holds: records-lost gone")
@@ -150,7 +153,7 @@ func TestABuildThatHasFailedStaysViolatedAfterAnotherIsClean(t *testing.T) {
 
 func TestOtherSettingsSayNothingAboutAFix(t *testing.T) {
 	s := newFakeServer(t)
-	s.settings, s.bugs[defaultPart] = "production", []huntreport.Finding{ofFaults}
+	s.settings, s.bugs[defaultPart] = "production", []failure.Finding{ofFaults}
 	s.hunt(tenMinutes)
 	s.build, s.settings, s.bugs = "stock", "stock", nil
 	s.want(s.hunt(tenMinutes), "holds: records-lost other-settings")
@@ -165,7 +168,7 @@ func TestOtherSettingsSayNothingAboutAFix(t *testing.T) {
 
 func TestEachBuildKeepsARunAndTheNewestWithTheSameSettingsIsRepeated(t *testing.T) {
 	s := newFakeServer(t)
-	s.bugs[defaultPart] = []huntreport.Finding{ofFaults}
+	s.bugs[defaultPart] = []failure.Finding{ofFaults}
 	var examples []string
 	for n := range mostExamples {
 		s.build = fmt.Sprint("build ", n)
@@ -180,27 +183,15 @@ func TestEachBuildKeepsARunAndTheNewestWithTheSameSettingsIsRepeated(t *testing.
 	s.hunt(tenMinutes)
 	s.build, s.settings, s.bugs = "fixed", "", nil
 	s.hunt(tenMinutes)
-	if repeat := s.tasks[2].Repeat; repeat == nil || repeat.Folder != newest {
+	first := slices.IndexFunc(s.tasks, func(task *Task) bool { return task.Repeat != nil })
+	if repeat := s.tasks[first].Repeat; repeat.Folder != newest {
 		t.Errorf("it has repeated %+v, and not %s", repeat, newest)
-	}
-}
-
-func TestAnAcceptedRunOfAnotherBuildAcceptsNothingHere(t *testing.T) {
-	f := &trackedFinding{}
-	first, second := testedServer{build: "first"}, testedServer{build: "second"}
-	f.addExample(keptRun{found: huntreport.Finding{Folder: "500 lost"}, server: first})
-	f.addExample(keptRun{found: huntreport.Finding{Folder: "2 lost", Accepted: "ana"}, server: second})
-	f.addExample(keptRun{found: huntreport.Finding{Folder: "3 lost", Accepted: "ana"}, server: first})
-	for server, want := range map[testedServer]string{first: "", second: "ana"} {
-		if f.chooseExample(server); f.Accepted != want {
-			t.Errorf("%s: accepted by %q", server.build, f.Accepted)
-		}
 	}
 }
 
 func TestARepeatThatNeedsMoreTimeSaysSo(t *testing.T) {
 	s := newFakeServer(t)
-	s.bugs[defaultPart] = []huntreport.Finding{ofFaults}
+	s.bugs[defaultPart] = []failure.Finding{ofFaults}
 	s.hunt(tenMinutes)
 	s.build, s.bugs = "second", nil
 	s.change = func(task *Task, o *Outcome) {
@@ -215,7 +206,7 @@ func TestARepeatThatNeedsMoreTimeSaysSo(t *testing.T) {
 
 func TestAFailedWriteLosesNoFinding(t *testing.T) {
 	s := newFakeServer(t)
-	s.bugs[searchPart], s.failWriteAt = []huntreport.Finding{ofSearch}, 2
+	s.bugs[searchPart], s.failWriteAt = []failure.Finding{ofSearch}, 2
 	s.want(s.hunt(tenMinutes), "violated: wrong-value:Fetch new")
 	s.bugs, s.failWriteAt = nil, 0
 	s.want(s.hunt(tenMinutes), "violated: wrong-value:Fetch open")
@@ -223,7 +214,7 @@ func TestAFailedWriteLosesNoFinding(t *testing.T) {
 
 func TestAFailureThatCannotBeRepeatedSaysWhyAndCanBeForgotten(t *testing.T) {
 	s := newFakeServer(t)
-	s.bugs[defaultPart] = []huntreport.Finding{ofFaults}
+	s.bugs[defaultPart] = []failure.Finding{ofFaults}
 	if err := os.RemoveAll(filepath.Join(s.dir, s.hunt(tenMinutes).Failures[0].Folder)); err != nil {
 		t.Fatal(err)
 	}
@@ -239,7 +230,7 @@ func TestAFailureThatCannotBeRepeatedSaysWhyAndCanBeForgotten(t *testing.T) {
 	if r := s.hunt(tenMinutes); statuses(r) != "holds: " || !strings.Contains(r.Sentence, "forgotten on request: records-lost") {
 		t.Errorf("%s: %s", statuses(r), r.Sentence)
 	}
-	s.bugs = map[Part][]huntreport.Finding{defaultPart: {ofFaults}} // with the flag left in a script
+	s.bugs = map[Part][]failure.Finding{defaultPart: {ofFaults}} // with the flag left in a script
 	s.want(s.hunt(tenMinutes), "violated: records-lost new")
 	s.bugs = nil
 	s.want(s.hunt(tenMinutes), "violated: records-lost open")
@@ -251,7 +242,7 @@ func TestAHuntRemovesOnlyItsOwnOrphans(t *testing.T) {
 	s.hunt(tenMinutes)
 	id := results.NewID()
 	own := must[*results.Folder](t)(results.Create(s.dir, "fake", &history.Run{ID: id})).Name()
-	markAsOwn(s.dir, id)
+	markAsOwn(s.dir, id, testedServer{Build: s.build})
 	users := s.newFolder()
 	s.killAfter = 0
 	s.hunt(tenMinutes)
@@ -261,7 +252,7 @@ func TestAHuntRemovesOnlyItsOwnOrphans(t *testing.T) {
 }
 
 func TestRefusalsAreTriedAgainAndAnIdleHuntDoesNotHold(t *testing.T) {
-	for lasts, want := range map[time.Duration]huntreport.Verdict{4 * time.Minute: huntreport.Holds, 2 * time.Hour: huntreport.Inconclusive} {
+	for lasts, want := range map[time.Duration]listing.Verdict{4 * time.Minute: listing.Holds, 2 * time.Hour: listing.Inconclusive} {
 		s := newFakeServer(t)
 		from := s.now.Add(24*time.Hour + 20*time.Minute)
 		s.change = func(_ *Task, o *Outcome) {
@@ -271,30 +262,30 @@ func TestRefusalsAreTriedAgainAndAnIdleHuntDoesNotHold(t *testing.T) {
 		}
 		r := s.hunt(100 * time.Minute)
 		saysWhy := strings.Contains(r.Sentence, "of 1.7 h, as even the search cannot run: the program soak was replaced")
-		if r.Verdict != want || saysWhy != (want == huntreport.Inconclusive) {
+		if r.Verdict != want || saysWhy != (want == listing.Inconclusive) {
 			t.Errorf("refused for %s: %s after %.0f s: %s", lasts, r.Verdict, r.Seconds, r.Sentence)
 		}
 	}
 }
 
 func TestAnAnomalyOnABusyMachineIsARowUntilItsRunWasAlone(t *testing.T) {
-	stall := huntreport.Finding{ID: "no-progress", Rank: failure.Hang}
-	for alone, want := range map[huntreport.Verdict]string{
-		huntreport.Holds:        "holds: ",
-		huntreport.Violated:     "violated: no-progress new",
-		huntreport.Inconclusive: "inconclusive: no-progress undecided",
+	stall := failure.Finding{Name: named("no-progress"), Rank: failure.Hang}
+	for alone, want := range map[listing.Verdict]string{
+		listing.Holds:        "holds: ",
+		listing.Violated:     "violated: no-progress new",
+		listing.Inconclusive: "inconclusive: no-progress undecided",
 	} {
 		s := newFakeServer(t)
 		s.change = func(task *Task, o *Outcome) {
-			if task.Part != upgradePart || task.Seed != 1 || (task.Alone && alone == huntreport.Holds) {
+			if task.Part != upgradePart || task.Seed != 1 || (task.Alone && alone == listing.Holds) {
 				return
 			}
 			o.Folder, o.Clean = s.newFolder(), false
 			stall.Folder = o.Folder
-			if task.Alone && alone == huntreport.Violated {
-				o.Verdict, o.Findings = alone, []huntreport.Finding{stall}
+			if task.Alone && alone == listing.Violated {
+				o.Verdict, o.Findings = alone, []failure.Finding{stall}
 			} else {
-				o.Verdict, o.Anomalies = huntreport.Inconclusive, []huntreport.Finding{stall}
+				o.Verdict, o.Stalls = listing.Inconclusive, []failure.Finding{stall}
 			}
 		}
 		r := s.hunt(time.Hour)
@@ -303,7 +294,7 @@ func TestAnAnomalyOnABusyMachineIsARowUntilItsRunWasAlone(t *testing.T) {
 		if len(repeats) != 1 || repeats[0].Part != upgradePart || s.company[repeats[0]] != 0 {
 			t.Errorf("%s: the repeats were %+v", alone, repeats)
 		}
-		if alone == huntreport.Inconclusive { // the next hunt has an idle machine
+		if alone == listing.Inconclusive { // the next hunt has an idle machine
 			s.change = func(*Task, *Outcome) {}
 			s.want(s.hunt(time.Minute), want)
 			s.build = "second" // its repeat says nothing of the first
@@ -318,16 +309,16 @@ func TestAnAnomalyOnABusyMachineIsARowUntilItsRunWasAlone(t *testing.T) {
 func TestAKnownBugStandsForAnAnomalyOfItsNameOnlyWithoutABaseline(t *testing.T) {
 	for isRepeated, s := range map[bool]*fakeServer{false: newFakeServer(t), true: withBaseline(t, nil, nil)} {
 		s.change = func(task *Task, o *Outcome) {
-			stall := huntreport.Finding{ID: "no-progress", Rank: failure.Hang}
+			stall := failure.Finding{Name: named("no-progress"), Rank: failure.Hang}
 			switch {
 			case task.kind() == defaultPart:
 				o.Folder, o.Clean = s.newFolder(), false
 				stall.Folder, stall.KnownBug = o.Folder, "KAFKA-14392"
-				o.Verdict, o.Findings = huntreport.Violated, []huntreport.Finding{stall}
+				o.Verdict, o.Findings = listing.Violated, []failure.Finding{stall}
 			case task.Part == randomPart && task.Seed == 1 && !task.surveys():
 				o.Folder, o.Clean = s.newFolder(), false
 				stall.Folder = o.Folder
-				o.Verdict, o.Anomalies = huntreport.Inconclusive, []huntreport.Finding{stall}
+				o.Verdict, o.Stalls = listing.Inconclusive, []failure.Finding{stall}
 			}
 		}
 		r := s.hunt(time.Hour)
@@ -337,37 +328,17 @@ func TestAKnownBugStandsForAnAnomalyOfItsNameOnlyWithoutABaseline(t *testing.T) 
 	}
 }
 
-func TestOnlyWhatTheMachineMayExplainIsAnAnomaly(t *testing.T) {
-	report := &checkers.Report{Verdicts: []checkers.Verdict{{Checker: checkers.AckedRecords, Excused: []checkers.Excused{
-		{Kind: "no-progress", Excuse: "cpu-starvation", Ruling: checkers.RulingInconclusive, Example: "nothing was committed"},
-		{Kind: "write-late", Excuse: "cpu-starvation", Ruling: checkers.RulingTolerated},
-		{Kind: "lost-tail", Excuse: "history-cut", Ruling: checkers.RulingInconclusive},
-	}}}}
-	failures := anomaliesOf(&history.Run{}, report).Failures()
-	if len(failures) != 1 || failures[0].ID != "no-progress" || failures[0].Root.Sentence != "nothing was committed" {
-		t.Errorf("%+v", failures)
-	}
-}
-
-func TestAHangThatTheSearchHasNotConfirmedIsAnAnomaly(t *testing.T) {
-	run := &history.Run{Search: &history.Search{UnconfirmedHangs: []string{"ListOffsets gets no response"}}}
-	failures := anomaliesOf(run, &checkers.Report{Verdicts: []checkers.Verdict{{Checker: checkers.Sequences}}}).Failures()
-	if len(failures) != 1 || failures[0].Rank != failure.Hang || failures[0].Facts().Title != "ListOffsets gets no response" {
-		t.Errorf("%+v", failures)
-	}
-}
-
 func TestTheCheapestRepeatComesFirstAndTheRestIsNotTried(t *testing.T) {
 	s := newFakeServer(t)
-	crash := huntreport.Finding{ID: "crash:Fetch", Checker: checkers.Sequences, Harm: checkers.HarmCrash, Rank: failure.Crash}
-	s.bugs[searchPart] = []huntreport.Finding{crash}
+	crash := failure.Finding{Name: named("crash:Fetch"), Checker: checkers.Sequences, Rank: failure.Crash}
+	s.bugs[searchPart] = []failure.Finding{crash}
 	for n := range 20 {
-		slow := huntreport.Finding{ID: fmt.Sprint("forgotten:", n), Checker: checkers.Sequences, Harm: checkers.HarmWrongData, Rank: failure.WrongData}
+		slow := failure.Finding{Name: named(fmt.Sprint("forgotten:", n)), Checker: checkers.Sequences, Rank: failure.WrongData}
 		s.bugs[familiesPart] = append(s.bugs[familiesPart], slow)
 	}
 	s.hunt(tenMinutes)
 	s.build = "fixed"
-	s.bugs = map[Part][]huntreport.Finding{repeatPart: nil, oldAgePart: s.bugs[familiesPart]}
+	s.bugs = map[Part][]failure.Finding{repeatPart: nil, oldAgePart: s.bugs[familiesPart]}
 	sections := s.hunt(3 * time.Minute).Sections()
 	if second := s.tasks[1]; second.Repeat == nil || second.Repeat.ID != crash.ID {
 		t.Errorf("after the probe came %s: %s", second.Part, second.Words())
@@ -380,14 +351,14 @@ func TestTheCheapestRepeatComesFirstAndTheRestIsNotTried(t *testing.T) {
 
 func TestAFindingOfAnOlderReleaseGetsItsKnownBug(t *testing.T) {
 	s := newFakeServer(t)
-	s.bugs[searchPart] = []huntreport.Finding{ofSearch}
+	s.bugs[searchPart] = []failure.Finding{ofSearch}
 	s.hunt(tenMinutes)
-	named := ofSearch
-	named.KnownBug, named.Rank = "KAFKA-19246", failure.WrongData
-	s.settings, s.bugs[searchPart] = "stock", []huntreport.Finding{named}
+	withBug := ofSearch
+	withBug.KnownBug, withBug.Rank = "KAFKA-19246", failure.WrongData
+	s.settings, s.bugs[searchPart] = "stock", []failure.Finding{withBug}
 	r := s.hunt(tenMinutes)
-	s.want(r, "violated: wrong-value:Fetch open")
-	if r.Failures[0].KnownBug != named.KnownBug {
+	s.want(r, "violated: wrong-value:Fetch new")
+	if r.Failures[0].KnownBug != withBug.KnownBug {
 		t.Errorf("%+v", r.Failures[0])
 	}
 	s.build, s.bugs = "second", nil

@@ -1,6 +1,10 @@
 package hunt
 
-import "time"
+import (
+	"time"
+
+	"soak/results/huntreport"
+)
 
 // Part names a kind of run.
 type Part string
@@ -53,8 +57,8 @@ var parts = []partInfo{
 	{name: oldAgePart, unit: "seed", share: 0.5, usual: 8 * time.Minute},
 	{name: upgradePart, unit: "seed", share: 0.5, usual: 5 * time.Minute},
 	{name: nightPart, unit: "seed", usual: 30 * time.Minute},
-	{name: repeatPart, unit: "failure"},
-	{name: comparePart, unit: "failure"},
+	{name: repeatPart, unit: huntreport.UnitOfRepeats},
+	{name: comparePart, unit: huntreport.UnitOfRepeats},
 }
 
 const (

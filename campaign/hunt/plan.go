@@ -2,22 +2,21 @@ package hunt
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"soak/campaign/internal/journal"
 	"soak/campaign/servers"
 	"soak/history"
-	"soak/history/kafkabugs"
+	"soak/history/failure"
 	"soak/internal/coverage"
 	"soak/internal/series"
 	"soak/internal/shard"
 	"soak/results"
-	"soak/results/gate"
 	"soak/results/huntreport"
+	"soak/results/known"
+	"soak/results/listing"
 )
 
 // Options of a hunt.
@@ -26,7 +25,7 @@ type Options struct {
 	Time  time.Duration
 	Jobs  int // runs at a time; 0: as many as the machine has room for
 	Shard shard.Part
-	Known *gate.Plan // has the accepted failures; may be nil
+	Known *known.File // may be nil
 	// Forget names the failures that the folder's memory loses before this hunt.
 	Forget []string
 	// Coverage has the counters of the server's code; nil: it is not counted.
@@ -48,16 +47,16 @@ type Observer interface {
 	Doing(t *Task, what string)
 	Suspected(t *Task, sentence string)
 	// Ended also has the findings that this hunt had not seen before, and the result so far.
-	Ended(t *Task, o *Outcome, first []huntreport.Finding, soFar *huntreport.Result)
+	Ended(t *Task, o *Outcome, first []failure.Finding, soFar *huntreport.Result)
 }
 
 // entry is a line of the journal. It has Began, Run or Ended.
 type entry struct {
 	Began *time.Time `json:"began,omitempty"`
 	// These go with Began. Pods and older releases name the server only with each run.
-	Build    string   `json:"build,omitempty"`
-	Settings string   `json:"settings,omitempty"`
-	Forgot   []string `json:"forgot,omitempty"` // the keys of findings
+	Build     string         `json:"build,omitempty"`
+	Settings  string         `json:"settings,omitempty"`
+	Forgotten []failure.Name `json:"forgotten,omitempty"`
 	// Identity and Baseline are the identities of the two servers.
 	Identity string `json:"identity,omitempty"`
 	Baseline string `json:"baseline,omitempty"`
@@ -66,13 +65,14 @@ type entry struct {
 	Ended *huntreport.Past `json:"ended,omitempty"`
 }
 
-// UnmarshalJSON gives known bugs their current ids, also in the keys and marks of findings.
-func (e *entry) UnmarshalJSON(line []byte) error {
-	type plain entry // has no UnmarshalJSON
-	return json.Unmarshal([]byte(kafkabugs.WithCurrentIDs(string(line))), (*plain)(e))
+// testedServer is what a run has tested. Two with the same build also have the same settings.
+type testedServer struct {
+	Build    string `json:"build"`
+	Settings string `json:"settings"`
 }
 
 type taskRun struct {
+	Format  int     `json:"format,omitempty"`
 	Task    Task    `json:"task"`
 	Outcome Outcome `json:"outcome"`
 	Met     int     `json:"met,omitempty"` // situations, with the old ones
@@ -104,23 +104,20 @@ type Plan struct {
 	ownIdentity string
 	baseline    *baselineInfo
 
-	parts         []*progress // as the table has them
-	failures      failureBook
-	builds        buildBook
-	undecided     []*undecidedRun
-	everForgotten map[string]bool
-	situations    map[uint32]bool
-	earlier       []huntreport.Past
-	journaled     map[string]bool // the folders of all runs
+	memory
+	// tracked is nil until failures has worked it out, and existing is what hasFolder has found.
+	tracked  []*trackedFailure
+	existing map[string]bool
+	// acceptedByShards takes the place of Known in a merge.
+	acceptedByShards map[failure.Name]string
 
-	// unsafe are the user's unsafe settings in this hunt, and formerUnsafe those in the one before.
-	unsafe, formerUnsafe []history.UnsafeSetting
+	parts      []*progress // as the table has them
+	situations map[uint32]bool
+	earlier    []huntreport.Past
+	journaled  map[string]bool // the folders of all runs
+	spareRuns  []string        // the folders that the last run has made needless
 
-	began     time.Time
-	hasEnded  bool          // the hunt that began last was not killed
 	ownServer testedServer  // on this machine; zero for pods
-	server    testedServer  // of this hunt; zero until a pod has said it
-	forgotten []string      // by this hunt
 	waited    time.Duration // for refused parts
 	whyWaited string
 	version   string
@@ -139,9 +136,8 @@ func Open(o Options, width int, stopped func() bool) (*Plan, error) {
 }
 
 func newPlan(o Options, now func() time.Time) *Plan {
-	p := &Plan{Options: o, now: now, situations: map[uint32]bool{}, journaled: map[string]bool{}, everForgotten: map[string]bool{}}
-	p.failures.byKey = map[string]*trackedFinding{}
-	p.builds.beginHunt("", "")
+	p := &Plan{Options: o, now: now, situations: map[uint32]bool{}, journaled: map[string]bool{}, existing: map[string]bool{}}
+	p.forgottenTitles = map[string]bool{}
 	for _, info := range parts {
 		part := &progress{partInfo: info}
 		if info.survey > 0 {
@@ -153,10 +149,13 @@ func newPlan(o Options, now func() time.Time) *Plan {
 	return p
 }
 
+// journalHeader names no build, so the journal outlasts those of Soak and of the server.
+func (p *Plan) journalHeader() journal.Header {
+	return journal.Header{Driver: "hunt", Shard: p.Shard.String()}
+}
+
 func (p *Plan) open() (err error) {
-	// The header names no build, so the journal outlasts those of Soak and of the server.
-	header := journal.Header{Profile: filepath.Base(p.Dir), Driver: "hunt", Shard: p.Shard.String()}
-	if p.journal, err = journal.Open(p.Dir, header, p.replay); err != nil {
+	if p.journal, err = journal.Open(p.Dir, p.journalHeader(), p.replay); err != nil {
 		return err
 	}
 	if err := p.begin(); err != nil {
@@ -170,19 +169,18 @@ func (p *Plan) begin() error {
 	if err := p.adoptOrphans(); err != nil {
 		return err
 	}
-	forgot, err := p.keysToForget()
+	forgotten, err := p.namesToForget()
 	if err != nil {
 		return err
 	}
-	p.removeExamples()
-	beginning := entry{Began: new(p.now()), Build: p.ownServer.build, Settings: p.ownServer.settings, Forgot: forgot, Identity: p.ownIdentity}
+	p.removeRunsWithoutVerdict()
+	beginning := entry{Began: new(p.now()), Build: p.ownServer.Build, Settings: p.ownServer.Settings, Forgotten: forgotten, Identity: p.ownIdentity}
 	if p.baseline != nil {
 		beginning.Baseline = p.baseline.identity
 	}
 	if err := p.record(beginning); err != nil {
 		return err
 	}
-	p.acceptOld()
 	_, err = p.save(underWay)
 	return err
 }
@@ -209,7 +207,6 @@ func (p *Plan) replay(e *entry) error {
 		p.beginStep(part, &r.Task)
 	}
 	p.take(e)
-	p.failures.dropped = nil // their hunt has removed them
 	return nil
 }
 
@@ -235,67 +232,40 @@ func (p *Plan) record(e entry) error {
 }
 
 func (p *Plan) take(e *entry) {
+	p.tracked = nil
 	switch {
 	case e.Began != nil:
-		p.takeBeginning(e)
+		p.beginHunt(e)
+		p.version, p.subject = "", results.Subject{}
+		for _, part := range p.parts {
+			part.beginHunt()
+		}
 	case e.Ended != nil:
 		p.earlier = append(p.earlier, *e.Ended)
-		p.hasEnded = true
 	default:
-		p.takeRun(&e.Run.Task, &e.Run.Outcome, e.Run.Met)
+		p.takeRun(e.Run)
 	}
 }
 
-func (p *Plan) takeBeginning(e *entry) {
-	p.began, p.hasEnded = *e.Began, false
-	p.server = testedServer{e.Build, e.Settings}
-	p.version, p.subject = "", results.Subject{}
-	p.forgotten = nil
-	p.formerUnsafe, p.unsafe = p.unsafe, nil
-	for _, key := range e.Forgot {
-		f := findingOfKey(key)
-		p.forgotten = append(p.forgotten, f.ID)
-		p.everForgotten[f.Title()] = true
-	}
-	p.failures.forget(e.Forgot)
-	p.forgetAnomalies(e.Forgot)
-	p.failures.beginHunt(p.server)
-	p.builds.beginHunt(e.Identity, e.Baseline)
-	for _, run := range p.undecided {
-		run.whyAgain, run.wasTriedOnBaseline = "", false
-	}
-	for _, part := range p.parts {
-		part.beginHunt()
-	}
-}
-
-func (p *Plan) takeRun(t *Task, o *Outcome, met int) {
-	schedule := p.scheduleOf(t)
-	if t.OnBaseline { // it says nothing about the hunted server
-		p.builds.baseline.take(t, o, schedule)
-		p.countTry(t, o)
-		p.takeTryOnBaseline(t)
-		p.part(t.Part).count(t, o, firstSeenCounts{})
+func (p *Plan) takeRun(r *taskRun) {
+	t, o := &r.Task, &r.Outcome
+	fresh := firstSeenCounts{situations: len(o.Situations), of: r.Met, failures: p.remember(r)}
+	part := p.part(t.Part)
+	part.count(t, o, fresh)
+	if t.OnBaseline {
 		return
 	}
-	p.builds.hunted.take(t, o, schedule)
-	p.countTry(t, o)
 	p.journaled[o.Folder] = true
-	p.unsafe = unionOfSettings(p.unsafe, o.Unsafe)
-	p.server, p.version = cmp.Or(p.server, o.server()), cmp.Or(p.version, o.Version)
+	p.spareRuns = p.rememberStalls(t, o)
+	p.version = cmp.Or(p.version, o.Version)
 	if t.Part == searchPart { // the other parts add settings of their own
 		p.subject = cmp.Or(p.subject, o.Subject)
 	}
 	for _, sum := range o.Situations {
 		p.situations[sum] = true
 	}
-	fresh := firstSeenCounts{situations: len(o.Situations), of: met, failures: p.failures.take(t, o, p.began)}
-	p.noteSchedule(o, schedule)
-	p.takeUndecided(t, o)
-	part := p.part(t.Part)
-	part.count(t, o, fresh)
 	if o.Verdict != Interrupted && o.Verdict != Refused && !t.surveys() {
-		part.lastRun = p.began
+		part.lastRun = p.series.Began
 	}
 }
 
@@ -303,7 +273,7 @@ func (p *Plan) takeRun(t *Task, o *Outcome, met int) {
 func (p *Plan) Record(t *Task, o Outcome, crowd series.Crowd) error {
 	p.underWay = slices.DeleteFunc(p.underWay, func(other *Task) bool { return other == t })
 	if o.Trouble != nil {
-		p.removeRun(o.Folder)
+		p.removeRuns(o.Folder)
 		return o.Trouble.Err()
 	}
 	if !t.surveys() && o.Verdict != Refused && o.Verdict != Interrupted {
@@ -311,9 +281,9 @@ func (p *Plan) Record(t *Task, o Outcome, crowd series.Crowd) error {
 		p.room.Suffered(crowd, o.isJudged() || crowd.Peak <= leastAtOnce, o.Starved)
 	}
 	o.Starved = o.Starved || crowd.Starved && !o.isJudged()
-	var first []huntreport.Finding
+	var first []failure.Finding
 	if !t.OnBaseline {
-		p.accept(&o)
+		p.acceptGaps(&o)
 		first = p.unseenToday(o.Findings)
 	}
 	if err := p.recordRun(t, &o); err != nil {
@@ -327,35 +297,36 @@ func (p *Plan) Record(t *Task, o Outcome, crowd series.Crowd) error {
 	return err
 }
 
-func (p *Plan) unseenToday(findings []huntreport.Finding) (unseen []huntreport.Finding) {
-	for _, f := range findings {
-		if known := p.failures.byKey[f.Key()]; known == nil || known.Runs == 0 {
-			unseen = append(unseen, f)
-		}
+// acceptGaps leaves a run the gaps that no entry of known_failures accepts. One that had only
+// accepted gaps holds.
+func (p *Plan) acceptGaps(o *Outcome) {
+	open := p.Known.OpenGaps(o.Gaps, o.Scenario, p.now())
+	if o.Verdict == listing.Inconclusive && len(o.Gaps) > 0 && len(open) == 0 {
+		o.Verdict, o.Why = listing.Holds, ""
 	}
-	return unseen
+	o.Gaps = open
 }
 
-// recordRun removes no folder before the journal has what the run has shown.
+func (p *Plan) unseenToday(findings []failure.Finding) []failure.Finding {
+	return slices.DeleteFunc(slices.Clone(findings), func(found failure.Finding) bool {
+		return slices.ContainsFunc(p.failures(), func(f *trackedFailure) bool { return f.Sought.Name == found.Name && f.IsSeen })
+	})
+}
+
+// recordRun removes no folder before the journal has what the run has shown. The baseline's server
+// has removed its own.
 func (p *Plan) recordRun(t *Task, o *Outcome) error {
-	if t.OnBaseline { // its server has removed the folder
-		return p.record(entry{Run: &taskRun{Task: *t, Outcome: *o}})
+	folder, met := o.Folder, len(o.Situations)
+	if !t.OnBaseline {
+		o.Stalls = p.stallsWorthARepeat(t, o)
+		p.chooseExamples(t, o)
+		o.Situations = slices.DeleteFunc(o.Situations, func(sum uint32) bool { return p.situations[sum] })
 	}
-	o.Anomalies = p.newAnomalies(t, o)
-	folder := o.Folder
-	p.chooseExamples(t, o)
-	met := len(o.Situations)
-	o.Situations = slices.DeleteFunc(o.Situations, func(sum uint32) bool { return p.situations[sum] })
-	if err := p.record(entry{Run: &taskRun{*t, *o, met}}); err != nil {
+	p.spareRuns = nil
+	if err := p.record(entry{Run: &taskRun{runFormat, *t, *o, met}}); err != nil {
 		return err
 	}
-	if o.Folder == "" {
-		p.removeRun(folder)
-	}
-	for _, dropped := range p.failures.dropped {
-		p.removeRun(dropped)
-	}
-	p.failures.dropped = nil
+	p.removeRuns(append(p.spareRuns, folder)...)
 	return nil
 }
 

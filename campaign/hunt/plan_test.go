@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -20,8 +21,10 @@ import (
 	"soak/internal/series"
 	"soak/internal/shard"
 	"soak/results"
-	"soak/results/gate"
 	"soak/results/huntreport"
+	"soak/results/known"
+	"soak/results/listing"
+	"soak/results/track"
 )
 
 // fakeServer answers tasks in virtual time, two at a time.
@@ -31,9 +34,9 @@ type fakeServer struct {
 	now   time.Time
 	build string
 	shard shard.Part
-	known *gate.Plan
+	known *known.File
 	// bugs are the findings that each part shows. change alters an outcome before it is recorded.
-	bugs   map[Part][]huntreport.Finding
+	bugs   map[Part][]failure.Finding
 	change func(*Task, *Outcome)
 	// killAfter ends the hunt without a word after so many outcomes; 0: never.
 	killAfter int
@@ -48,20 +51,22 @@ type fakeServer struct {
 	company map[*Task]int
 	// baseline may be nil. baselineBugs are to it what bugs are to the hunted server.
 	baseline     *baselineInfo
-	baselineBugs map[Part][]huntreport.Finding
+	baselineBugs map[Part][]failure.Finding
+	// stored has the findings of each run under faults, by its folder.
+	stored map[string][]failure.Finding
 }
 
 func newFakeServer(t *testing.T) *fakeServer {
 	return &fakeServer{
-		t: t, dir: filepath.Join(t.TempDir(), "hunt-fake"), build: "first", bugs: map[Part][]huntreport.Finding{},
-		now: time.Date(2026, 3, 14, 2, 0, 0, 0, time.UTC), change: func(*Task, *Outcome) {},
+		t: t, dir: filepath.Join(t.TempDir(), "hunt-fake"), build: "first", bugs: map[Part][]failure.Finding{},
+		now: time.Date(2026, 3, 14, 2, 0, 0, 0, time.UTC), change: func(*Task, *Outcome) {}, stored: map[string][]failure.Finding{},
 	}
 }
 
-func (s *fakeServer) Began(t *Task)                                                 { s.tasks = append(s.tasks, t) }
-func (*fakeServer) Doing(*Task, string)                                             {}
-func (*fakeServer) Suspected(*Task, string)                                         {}
-func (*fakeServer) Ended(*Task, *Outcome, []huntreport.Finding, *huntreport.Result) {}
+func (s *fakeServer) Began(t *Task)                                              { s.tasks = append(s.tasks, t) }
+func (*fakeServer) Doing(*Task, string)                                          {}
+func (*fakeServer) Suspected(*Task, string)                                      {}
+func (*fakeServer) Ended(*Task, *Outcome, []failure.Finding, *huntreport.Result) {}
 
 func must[T any](t *testing.T) func(T, error) T {
 	return func(value T, err error) T {
@@ -117,7 +122,7 @@ func (s *fakeServer) hunt(length time.Duration) *huntreport.Result {
 			return s.close(p, failed)
 		}
 		first := slices.MinFunc(p.underWay, func(a, b *Task) int { return endOf(a).Compare(endOf(b)) })
-		outcome := Outcome{Verdict: Interrupted, CutShort: true, Build: s.build, Settings: s.settings}
+		outcome := Outcome{Verdict: Interrupted, CutShort: true, Observation: failure.Observation{Build: s.build, Settings: s.settings}}
 		if s.now = p.Deadline(); !endOf(first).After(p.Deadline()) {
 			s.now, outcome = endOf(first), s.do(first)
 		}
@@ -154,32 +159,62 @@ func (s *fakeServer) lengthOf(t *Task) time.Duration {
 
 const fakeSettings = 300
 
+func named(id string) failure.Name { return failure.Name{ID: id} }
+
+// do makes a run, lets the test change it, and then says what that run could judge.
 func (s *fakeServer) do(t *Task) Outcome {
-	if t.Part == comparePart {
-		return s.compare(t)
+	tried := *s
+	if t.OnBaseline {
+		tried.bugs, tried.build, tried.dir = s.baselineBugs, "base", filepath.Join(s.dir, baselineFolder)
 	}
-	o := Outcome{Verdict: huntreport.Holds, Took: s.lengthOf(t), Build: s.build, Settings: s.settings, Findings: slices.Clone(s.bugs[t.Part])}
+	plain := *t
+	plain.Part = t.kind()
+	o := tried.run(&plain)
+	o.Took = s.lengthOf(t)
+	s.change(t, &o)
+	s.stored[o.Folder] = slices.Clone(o.Findings)
+	if o.Blocked {
+		o.Gaps = []failure.Gap{{What: "it ended early"}}
+	}
+	if t.Repeat != nil && (o.Clean || o.Says(t.Repeat) == failure.Shown) {
+		o.Judged.Reached = s.soughtBy(t)
+	}
+	return o
+}
+
+// soughtBy names the failures that a repeat looks for.
+func (s *fakeServer) soughtBy(t *Task) []failure.Name {
+	names := []failure.Name{t.Repeat.Name}
+	for _, f := range s.stored[t.Repeat.Folder] {
+		if !hasSteps(&f) && !hasSteps(t.Repeat) {
+			names = append(names, f.Name)
+		}
+	}
+	return names
+}
+
+func (s *fakeServer) run(t *Task) Outcome {
+	o := Outcome{Verdict: listing.Holds}
+	o.Observation = failure.Observation{Build: s.build, Settings: s.settings, Findings: slices.Clone(s.bugs[t.Part])}
 	for i := range uint32(10) { // each run of a part meets the same
 		o.Situations = append(o.Situations, uint32(len(t.Part))*100+i)
 	}
-	if t.Part == probePart && len(o.Findings) == 0 {
-		o.Working = []string{"fetch"}
-	}
 	if t.Part == probePart {
-		o.Passed = versionsThatPass(o.Findings)
+		o.Judged.Checks = checksWith(o.Findings)
 	}
 	if t.Repeat != nil {
-		for _, found := range s.bugs {
-			o.Findings = append(o.Findings, slices.DeleteFunc(slices.Clone(found), func(f huntreport.Finding) bool { return f.Key() != t.Repeat.Key() })...)
+		for _, part := range slices.Sorted(maps.Keys(s.bugs)) {
+			isOther := func(f failure.Finding) bool { return !slices.Contains(s.soughtBy(t), f.Name) }
+			o.Findings = append(o.Findings, slices.DeleteFunc(slices.Clone(s.bugs[part]), isOther)...)
 		}
-		o.Clean = len(o.Findings) == 0
+		o.Clean = o.Says(t.Repeat) != failure.Shown
 	}
 	o.Clean = o.Clean || (t.Alone && len(o.Findings) == 0)
 	if t.Step != nil && !t.Alone {
 		o.Learned = s.learned(t)
 	}
 	if len(o.Findings) > 0 {
-		o.Verdict = huntreport.Violated
+		o.Verdict = listing.Violated
 	}
 	if len(o.Findings) > 0 && t.Part != probePart {
 		o.Folder = s.newFolder()
@@ -187,8 +222,16 @@ func (s *fakeServer) do(t *Task) Outcome {
 	for i := range o.Findings {
 		o.Findings[i].Folder = o.Folder
 	}
-	s.change(t, &o)
 	return o
+}
+
+// checksWith are those of a probe with these wrong results. Any server has fetch, in two versions.
+func checksWith(findings []failure.Finding) map[string][]int16 {
+	checks := map[string][]int16{"fetch": {4, 5}}
+	for _, f := range findings {
+		checks[f.Check()] = append(checks[f.Check()], f.Versions...)
+	}
+	return checks
 }
 
 func (s *fakeServer) newFolder() string {
@@ -256,23 +299,23 @@ func partOf(r *huntreport.Result, name Part) *huntreport.Part {
 func statuses(r *huntreport.Result) string {
 	var words []string
 	for _, f := range r.Findings() {
-		words = append(words, f.ID+" "+string(f.Status))
+		words = append(words, f.ID+" "+string(f.Presence))
 	}
 	slices.Sort(words)
 	return string(r.Verdict) + ": " + strings.Join(words, ", ")
 }
 
 var (
-	ofProbe  = huntreport.Finding{ID: "probe:fetch"}
-	ofSearch = huntreport.Finding{ID: "wrong-value:Fetch", Checker: checkers.Sequences}
-	ofFaults = huntreport.Finding{ID: "records-lost", Checker: checkers.AckedRecords, Harm: checkers.HarmLoss}
+	ofProbe  = failure.Finding{Name: named("probe:fetch")}
+	ofSearch = failure.Finding{Name: named("wrong-value:Fetch"), Checker: checkers.Sequences}
+	ofFaults = failure.Finding{Name: named("records-lost"), Checker: checkers.AckedRecords, Rank: failure.Loss}
 )
 
 func TestEachPartRunsAndTheHuntEndsInTime(t *testing.T) {
 	for _, length := range []time.Duration{10 * time.Minute, time.Hour, 3 * time.Hour} {
 		s := newFakeServer(t)
 		r := s.hunt(length)
-		if off := length.Seconds() - r.Seconds; r.Verdict != huntreport.Holds || off < 0 || off > length.Seconds()/20 {
+		if off := length.Seconds() - r.Seconds; r.Verdict != listing.Holds || off < 0 || off > length.Seconds()/20 {
 			t.Errorf("%s: %s after %.0f s: %s", length, r.Verdict, r.Seconds, r.Sentence)
 		}
 		if first := []Part{s.tasks[0].Part, s.tasks[1].Part, s.tasks[2].Part}; !slices.Equal(first, []Part{probePart, searchPart, defaultPart}) {
@@ -309,8 +352,8 @@ func findsEachRun(s *fakeServer, part Part, odd string) {
 	s.change = func(task *Task, o *Outcome) {
 		if task.Part == part && !task.surveys() {
 			count++
-			o.Verdict = huntreport.Violated
-			o.Findings = []huntreport.Finding{{ID: fmt.Sprint("refused:", count), Facts: failure.Facts{Odd: odd}}}
+			o.Verdict = listing.Violated
+			o.Findings = []failure.Finding{{Name: named(fmt.Sprint("refused:", count)), Facts: failure.Facts{Odd: odd}}}
 		}
 	}
 }
@@ -377,16 +420,16 @@ func TestLaterHuntsRepeatNoSeedValueOrPoint(t *testing.T) {
 
 func TestFailuresOverSeveralBuilds(t *testing.T) {
 	s := newFakeServer(t)
-	all := map[Part][]huntreport.Finding{probePart: {ofProbe}, searchPart: {ofSearch}, defaultPart: {ofFaults}}
+	all := map[Part][]failure.Finding{probePart: {ofProbe}, searchPart: {ofSearch}, defaultPart: {ofFaults}}
 	for _, night := range []struct {
 		build string
-		bugs  map[Part][]huntreport.Finding
+		bugs  map[Part][]failure.Finding
 		want  string
 	}{
 		{"a", all, "violated: probe:fetch new, records-lost new, wrong-value:Fetch new"},
 		// A rare failure is not gone because the same build has missed it.
 		{"a", nil, "violated: probe:fetch open, records-lost open, wrong-value:Fetch open"},
-		{"b", map[Part][]huntreport.Finding{searchPart: {ofSearch}}, "violated: probe:fetch unsure, records-lost gone, wrong-value:Fetch open"},
+		{"b", map[Part][]failure.Finding{searchPart: {ofSearch}}, "violated: probe:fetch unsure, records-lost gone, wrong-value:Fetch open"},
 		{"c", nil, "holds: probe:fetch gone, wrong-value:Fetch gone"},
 		{"c", nil, "holds: "},
 		{"d", all, "violated: probe:fetch back, records-lost back, wrong-value:Fetch back"},
@@ -403,7 +446,7 @@ func TestFailuresOverSeveralBuilds(t *testing.T) {
 
 func TestRepeatsComeFirstAndUndecidedOnesDoNotHold(t *testing.T) {
 	s := newFakeServer(t)
-	s.bugs[defaultPart] = []huntreport.Finding{ofFaults}
+	s.bugs[defaultPart] = []failure.Finding{ofFaults}
 	s.hunt(10 * time.Minute)
 	s.build, s.bugs = "second", nil
 	s.change = func(_ *Task, o *Outcome) { o.Clean = false }
@@ -417,10 +460,10 @@ func TestNoHuntHoldsWithoutFaultsSearchAndProbe(t *testing.T) {
 		s := newFakeServer(t)
 		s.change = func(task *Task, o *Outcome) {
 			if slices.Contains(lacking, task.Part) {
-				o.Verdict = huntreport.Inconclusive
+				o.Verdict = listing.Inconclusive
 			}
 		}
-		if r := s.hunt(time.Hour); r.Verdict != huntreport.Inconclusive {
+		if r := s.hunt(time.Hour); r.Verdict != listing.Inconclusive {
 			t.Errorf("without %v: %s: %s", lacking, r.Verdict, r.Sentence)
 		}
 	}
@@ -428,8 +471,8 @@ func TestNoHuntHoldsWithoutFaultsSearchAndProbe(t *testing.T) {
 
 func TestABlockedPartRestsOrAvoidsItsBug(t *testing.T) {
 	s := newFakeServer(t)
-	s.bugs[randomPart] = []huntreport.Finding{ofFaults}
-	s.bugs[searchPart] = []huntreport.Finding{{ID: "wrong-error:Fetch", KnownBug: "KAFKA-19233"}}
+	s.bugs[randomPart] = []failure.Finding{ofFaults}
+	s.bugs[searchPart] = []failure.Finding{{Name: failure.Name{ID: "wrong-error:Fetch", KnownBug: "KAFKA-19233"}}}
 	s.change = func(task *Task, o *Outcome) { o.Blocked = task.Part == randomPart }
 	r := s.hunt(time.Hour)
 	if p := partOf(r, randomPart); p.AllRuns() > 1+mostFruitless || !strings.Contains(p.Note, "end early, at records-lost") {
@@ -443,10 +486,10 @@ func TestABlockedPartRestsOrAvoidsItsBug(t *testing.T) {
 
 func TestAKilledHuntKeepsItsFailuresAndDoesNotLookFinished(t *testing.T) {
 	s := newFakeServer(t)
-	s.bugs[searchPart], s.killAfter = []huntreport.Finding{ofSearch}, 1
+	s.bugs[searchPart], s.killAfter = []failure.Finding{ofSearch}, 1
 	s.hunt(time.Hour)
 	var left huntreport.Result
-	if err := json.Unmarshal(must[[]byte](t)(os.ReadFile(filepath.Join(s.dir, huntreport.File))), &left); err != nil || left.Verdict != huntreport.Inconclusive {
+	if err := json.Unmarshal(must[[]byte](t)(os.ReadFile(filepath.Join(s.dir, huntreport.File))), &left); err != nil || left.Verdict != listing.Inconclusive {
 		t.Errorf("%v: it has left the verdict %s", err, left.Verdict)
 	}
 	s.killAfter = 2
@@ -462,9 +505,9 @@ func TestShardsShareNothingAndMergeIntoOneVerdict(t *testing.T) {
 	for number := 1; number <= 2; number++ {
 		s := newFakeServer(t)
 		s.shard = shard.Part{Number: number, Of: 2}
-		s.bugs[searchPart] = []huntreport.Finding{ofSearch}
+		s.bugs[searchPart] = []failure.Finding{ofSearch}
 		if number == 2 {
-			s.bugs[defaultPart] = []huntreport.Finding{ofFaults}
+			s.bugs[defaultPart] = []failure.Finding{ofFaults}
 		}
 		tried = append(tried, s.tried(s.hunt(time.Hour))...)
 		dirs = append(dirs, s.dir)
@@ -490,27 +533,27 @@ func TestAMissingShardDoesNotHold(t *testing.T) {
 	s.shard = shard.Part{Number: 1, Of: 2}
 	s.hunt(time.Hour)
 	merged, _, err := Merge(must[*shard.Set](t)(shard.Find([]string{s.dir})), t.TempDir(), nil)
-	if err != nil || merged.Verdict != huntreport.Inconclusive || !strings.Contains(merged.Sentence, "shard 2 of 2 is missing") {
+	if err != nil || merged.Verdict != listing.Inconclusive || !strings.Contains(merged.Sentence, "shard 2 of 2 is missing") {
 		t.Errorf("%v: %+v", err, merged)
 	}
 }
 
 func TestMissesOfTheFailingBuildDoNotCountForTheNext(t *testing.T) {
 	s := newFakeServer(t)
-	s.bugs[defaultPart] = []huntreport.Finding{ofFaults}
+	s.bugs[defaultPart] = []failure.Finding{ofFaults}
 	s.hunt(10 * time.Minute)
 	s.bugs = nil
 	s.hunt(10 * time.Minute)
 	s.hunt(10 * time.Minute)
 	s.build = "second"
-	if r := s.hunt(10 * time.Minute); statuses(r) != "holds: records-lost gone" || partOf(r, repeatPart).AllRuns() != cleanRuns+2 {
+	if r := s.hunt(10 * time.Minute); statuses(r) != "holds: records-lost gone" || partOf(r, repeatPart).AllRuns() != int(track.BySchedule)+2 {
 		t.Errorf("%s after %d repeats", statuses(r), partOf(r, repeatPart).AllRuns())
 	}
 }
 
 func TestARemovedExampleIsReplacedForGood(t *testing.T) {
 	s := newFakeServer(t)
-	s.bugs[searchPart] = []huntreport.Finding{ofSearch}
+	s.bugs[searchPart] = []failure.Finding{ofSearch}
 	removed := s.hunt(10 * time.Minute).Failures[0].Folder
 	if err := os.RemoveAll(filepath.Join(s.dir, removed)); err != nil {
 		t.Fatal(err)
@@ -523,13 +566,13 @@ func TestARemovedExampleIsReplacedForGood(t *testing.T) {
 
 func TestARunThatAnAcceptedFailureEndsProvesNothing(t *testing.T) {
 	const file = "drivers: [sim]\nscenarios: [quick]\nknown_failures: [{probe: fetch, owner: ana, expires: 2026-04-01}]"
-	for blocked, want := range map[bool]huntreport.Verdict{false: huntreport.Holds, true: huntreport.Inconclusive} {
+	for blocked, want := range map[bool]listing.Verdict{false: listing.Holds, true: listing.Inconclusive} {
 		s := newFakeServer(t)
-		s.known = must[*gate.Plan](t)(gate.Parse("gate.yaml", []byte(file), s.now))
-		s.bugs[probePart] = []huntreport.Finding{ofProbe}
+		s.known = must[*known.File](t)(known.Parse("gate.yaml", []byte(file), s.now))
+		s.bugs[probePart] = []failure.Finding{ofProbe}
 		s.change = func(task *Task, o *Outcome) {
 			if task.Part == probePart {
-				o.Blocked, o.Wrong = blocked, []gate.ProbeResult{{Name: "fetch"}}
+				o.Blocked = blocked
 			}
 		}
 		if r := s.hunt(10 * time.Minute); r.Verdict != want || r.Failures[0].Section() != huntreport.SectionAccepted {
@@ -540,7 +583,7 @@ func TestARunThatAnAcceptedFailureEndsProvesNothing(t *testing.T) {
 
 func TestAFindingOfTheSearchIsNotGoneByItsStepsAlone(t *testing.T) {
 	s := newFakeServer(t)
-	s.bugs[searchPart] = []huntreport.Finding{ofSearch}
+	s.bugs[searchPart] = []failure.Finding{ofSearch}
 	s.hunt(10 * time.Minute)
 	s.build, s.bugs = "second", nil
 	s.change = func(task *Task, o *Outcome) { o.CutShort = task.Part == searchPart }

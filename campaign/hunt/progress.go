@@ -7,7 +7,9 @@ import (
 
 	"soak/campaign/servers"
 	"soak/history"
+	"soak/history/failure"
 	"soak/results/huntreport"
+	"soak/results/listing"
 )
 
 // progress is how far one part is.
@@ -41,7 +43,7 @@ type partTally struct {
 }
 
 func (p *progress) beginHunt() {
-	p.today = partTally{Part: huntreport.Part{Name: string(p.name), Unit: p.unit, Proof: p.proof, Runs: map[huntreport.Verdict]int{}}}
+	p.today = partTally{Part: huntreport.Part{Name: string(p.name), Unit: p.unit, Proof: p.proof, Runs: map[listing.Verdict]int{}}}
 }
 
 // needs estimates a run by the slowest of the last ones, so that none begins that cannot end. One
@@ -57,7 +59,7 @@ func (p *progress) needs() time.Duration {
 // firstSeenCounts are what a run has shown for the first time.
 type firstSeenCounts struct {
 	situations, of int
-	failures       []huntreport.Finding
+	failures       []failure.Finding
 }
 
 // count takes the outcome of one of the part's runs.
@@ -92,10 +94,10 @@ func (p *progress) count(t *Task, o *Outcome, fresh firstSeenCounts) {
 		return
 	case t.surveys(): // whatever it has found, it has not shown what to try
 		p.countFruitless(true, "its survey of the server did not come to an end")
-		if o.Verdict != huntreport.Violated {
+		if o.Verdict != listing.Violated {
 			today.Example = cmp.Or(today.Example, o.Folder)
 		}
-		today.Runs[huntreport.HarnessFailed] += btoi(o.Verdict == huntreport.HarnessFailed)
+		today.Runs[listing.HarnessFailed] += btoi(o.Verdict == listing.HarnessFailed)
 		return
 	}
 	p.countRun(t, o, fresh)
@@ -114,33 +116,36 @@ func (p *progress) countRun(t *Task, o *Outcome, fresh firstSeenCounts) {
 	today := &p.today
 	today.Runs[o.Verdict]++
 	today.Starved += btoi(o.Starved)
-	today.EndedEarly += btoi(o.Verdict == huntreport.Violated && (o.Blocked || o.LossUnjudged))
+	if o.Verdict == listing.Violated && len(o.Gaps) > 0 && !p.isSweep() { // a sweep tries the rest again
+		today.EndedEarly++
+		today.Note = cmp.Or(today.Note, "a violated run was not judged in full: "+o.Gaps[0].What)
+	}
 	today.NewSituations += fresh.situations
 	today.foundNew = len(fresh.failures) > 0
 	p.yield.add(o, fresh)
 	if !o.isJudged() {
 		today.Note = cmp.Or(today.Note, "a run had no verdict: "+o.Why)
 	}
-	if !o.isJudged() && o.Examples == nil { // those stay longer than a hunt
+	if !o.isJudged() && !o.isExample() { // those stay longer than a hunt
 		today.Example = cmp.Or(today.Example, o.Folder)
 	}
-	if !o.CutShort && o.Verdict != huntreport.HarnessFailed {
+	if !o.CutShort && o.Verdict != listing.HarnessFailed {
 		p.took = append(p.took[max(0, len(p.took)+1-remembered):], o.Took)
 	}
 	switch p.unit {
 	case "check":
-		today.Tried = len(o.Working) + len(o.Findings)
+		today.Tried = len(o.Judged.Checks)
 	case "seed":
 		today.Tried++
 		today.Seeds = append(today.Seeds, t.Seed)
 	}
-	isKnownBug := func(f huntreport.Finding) bool { return f.KnownBug != "" }
+	isKnownBug := func(f failure.Finding) bool { return f.KnownBug != "" }
 	showsOldKnownBugs := slices.ContainsFunc(o.Findings, isKnownBug) && !today.foundNew
 	if showsOldKnownBugs && !today.avoids && !t.Quick && p.name != comparePart {
 		today.avoids = true
 		return
 	}
-	if o.Verdict == huntreport.HarnessFailed {
+	if o.Verdict == listing.HarnessFailed {
 		p.countFruitless(true, "Soak itself failed: "+o.Why)
 		return
 	}

@@ -6,7 +6,10 @@ import (
 	"path/filepath"
 	"testing"
 
-	"soak/results/huntreport"
+	"soak/history/failure"
+	"soak/internal/series"
+	"soak/results/listing"
+	"soak/results/track"
 )
 
 func TestAHuntOfAReleaseIsContinued(t *testing.T) {
@@ -17,7 +20,7 @@ func TestAHuntOfAReleaseIsContinued(t *testing.T) {
 	}
 	s.build, s.settings = "1390f5465f23e20bce65e451", "stock"
 	r := s.hunt(tenMinutes)
-	if r.Verdict != huntreport.Violated || len(r.Earlier) != 1 || len(r.Failures) != 1 || len(r.Findings()) != 3 {
+	if r.Verdict != listing.Violated || len(r.Earlier) != 1 || len(r.Failures) != 1 || len(r.Findings()) != 3 {
 		t.Fatalf("the same build: %s", statuses(r))
 	}
 	if harm := r.Failures[0].HarmWords(); harm != "wrong data" || s.tasks[1].Seed != 2 {
@@ -37,6 +40,11 @@ func TestAHuntOfAReleaseKeepsWhatItsBaselineHasShown(t *testing.T) {
 	s.dir, s.baseline.identity = filepath.Join(dir, "baseline", "hunt-black-box"), "a45734c32c3330b20642095a"
 	s.build, s.settings, s.identity = "b23ba9130f68495e52b6e962", "96e91884d6899379bba3333c", "344b077fb0e2c0a2718efcef"
 	p := must[*Plan](t)(s.open(tenMinutes))
+	remembered := ofPart(p.book.Entries(func(e *track.Entry) bool { return e.Build == "" }), probePart)[0]
+	probe := Outcome{Observation: remembered.Observation, Verdict: listing.Holds}
+	if err := p.Record(&Task{Part: comparePart, Like: probePart, OnBaseline: true}, probe, series.Crowd{}); err != nil {
+		t.Fatal(err)
+	}
 	// A new failure is compared under only one of its names.
 	s.wantComparisons(s.close(p, nil), "violated: probe:sequence-gap new, refused:Fetch:OFFSET_OUT_OF_RANGE-for-NONE old, "+
 		"unguarded:Produce:NONE-for-OUT_OF_ORDER_SEQUENCE_NUMBER undecided, wrong-value:ListOffsets.Offset old")
@@ -46,7 +54,7 @@ func TestABugsFormerIDInTheJournalIsTheSameFailure(t *testing.T) {
 	s, found := newFakeServer(t), wrongError
 	for _, id := range []string{"unstored-rotation", "KAFKA-20310"} {
 		found.KnownBug = id
-		s.bugs[searchPart] = []huntreport.Finding{found}
+		s.bugs[searchPart] = []failure.Finding{found}
 		if all := s.hunt(tenMinutes).Findings(); len(all) != 1 || all[0].KnownBug != id {
 			t.Fatalf("with %s, the findings are %+v", id, all)
 		}

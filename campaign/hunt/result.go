@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/english"
 	"soak/internal/shell"
 	"soak/results"
 	"soak/results/huntreport"
+	"soak/results/track"
 )
 
 // underWay is why a result is unfinished until the hunt ends. It stays if the hunt is killed.
@@ -33,12 +33,17 @@ func (p *Plan) save(unfinished string) (*huntreport.Result, error) {
 func (p *Plan) result(unfinished string) *huntreport.Result {
 	r := &huntreport.Result{
 		Server: strings.TrimSpace(p.Software + " " + p.version), Subject: cmp.Or(p.subject, results.Subject{Name: p.Software}),
-		Version: p.version, Build: p.server.build, Label: p.Label, Started: p.began, Seconds: p.now().Sub(p.began).Seconds(),
+		Version: p.version, Build: p.series.Build, Label: p.Label, Started: p.series.Began, Seconds: p.now().Sub(p.series.Began).Seconds(),
 		Shard: p.Shard.String(), Unfinished: unfinished, HasCoverage: p.Coverage != nil && unfinished == "",
 		Earlier: append([]huntreport.Past{}, p.earlier[max(0, len(p.earlier)-mostEarlier):]...),
 	}
 	slices.Reverse(r.Earlier)
-	r.Forgotten, r.Clients = p.forgotten, p.clientResults()
+	r.ForgottenNames, r.Clients = p.forgotten, p.clientResults()
+	for _, name := range p.forgotten {
+		if !slices.Contains(r.Forgotten, name.ID) {
+			r.Forgotten = append(r.Forgotten, name.ID)
+		}
+	}
 	if p.baseline != nil {
 		r.Baseline = p.baseline.name
 	}
@@ -57,27 +62,6 @@ func (p *Plan) result(unfinished string) *huntreport.Result {
 	return r
 }
 
-// findings are all that the hunt lists.
-func (p *Plan) findings() (all []huntreport.Finding) {
-	for _, f := range p.failures.all {
-		found, isListed := f.reported(p.server)
-		if p.baseline != nil {
-			p.compare(f, &found)
-		}
-		if isListed || found.Comparison == huntreport.Old { // the latter is fixed since the baseline
-			all = append(all, found)
-		}
-	}
-	all = append(all, p.fixedChecks()...)
-	for _, run := range p.undecided {
-		all = append(all, p.openAnomalies(run)...)
-	}
-	for i := range all {
-		all[i].Reproduce = p.reproduce(&all[i])
-	}
-	return append(all, p.settingFindings()...)
-}
-
 func (p *Plan) rowOf(part *progress) (row huntreport.Part, isListed bool) {
 	row = part.today.Part
 	row.Runs = maps.Clone(row.Runs)
@@ -89,9 +73,8 @@ func (p *Plan) rowOf(part *progress) (row huntreport.Part, isListed bool) {
 	}
 	if part.name == probePart && row.Judged() > 0 {
 		row.Left = new(0)
-		if checks := p.checksLeftOut(); checks != nil {
-			row.EndedEarly = row.Judged()
-			row.Note = "it could not make " + english.Plural(len(checks), "check") + " that the baseline passes, such as " + checks[0]
+		if leftOut := p.checksLeftOut(); leftOut != "" {
+			row.EndedEarly, row.Note = row.Judged(), leftOut
 		}
 	}
 	if part.planner != nil {
@@ -115,33 +98,19 @@ func (p *Plan) rowOf(part *progress) (row huntreport.Part, isListed bool) {
 	return row, true
 }
 
-func (p *Plan) rowOfRepeats(row huntreport.Part) (_ huntreport.Part, isListed bool) {
-	left := 0
-	for _, f := range p.failures.all {
-		row.Tried += btoi(f.today.repeats > 0)
-		left += btoi(p.wantsRepeat(f))
-	}
-	row.Left = &left
-	if left > 0 && p.width > 0 {
-		row.Note = "cannot run: a pod lacks the stored runs; hunt on this machine, or use soak reproduce"
-	}
-	return row, row.Tried+left > 0
-}
-
+// reproduce is the command that shows a finding again.
 func (p *Plan) reproduce(f *huntreport.Finding) string {
-	if check, isOfProbe := strings.CutPrefix(f.ID, probePrefix); isOfProbe {
-		return shell.Command(slices.Concat(p.Program, []string{"probe"}, p.ProbeFlags, []string{"--check", check})...)
-	}
-	return reproduceIn(p.Dir, p.Program, f)
-}
-
-// reproduceIn is the command for a finding whose folder lies in dir.
-func reproduceIn(dir string, program []string, f *huntreport.Finding) string {
-	if f.Folder == "" {
+	folder := filepath.Join(p.Dir, f.Folder)
+	var words []string
+	switch {
+	case f.Check() != "":
+		words = slices.Concat([]string{"probe"}, p.ProbeFlags, []string{"--check", f.Check()})
+	case f.Folder == "":
 		return "# its run's folder is gone"
+	case f.Presence == track.Stall: // its run has no such failure to reproduce
+		words = []string{"explain", folder}
+	default:
+		words = []string{"reproduce", folder, "--failure", f.ID}
 	}
-	if f.Status == huntreport.Undecided { // its run has no such failure to reproduce
-		return shell.Command(slices.Concat(program, []string{"explain", filepath.Join(dir, f.Folder)})...)
-	}
-	return shell.Command(slices.Concat(program, []string{"reproduce", filepath.Join(dir, f.Folder), "--failure", f.ID})...)
+	return shell.Command(slices.Concat(p.Program, words)...)
 }

@@ -4,19 +4,14 @@ import (
 	"cmp"
 	"context"
 	"io"
-	"os"
-	"path/filepath"
-	"slices"
 	"time"
 
 	"soak/campaign/child"
 	"soak/campaign/internal/swarm"
-	"soak/campaign/reproduce"
 	"soak/chaos/scenario"
-	"soak/checkers"
+	"soak/history/failure"
 	"soak/internal/runspec"
-	"soak/results"
-	"soak/results/huntreport"
+	"soak/results/listing"
 	"soak/run"
 	"soak/run/launch"
 )
@@ -59,7 +54,7 @@ func (s *Server) do(ctx context.Context, runs child.Runner, t Task, dir string) 
 	return o
 }
 
-func without(verdict huntreport.Verdict, why error) Outcome {
+func without(verdict listing.Verdict, why error) Outcome {
 	return Outcome{Verdict: verdict, Why: run.OneLine(why)}
 }
 
@@ -73,23 +68,23 @@ func (s *Server) run(ctx context.Context, runs child.Runner, t Task) Outcome {
 	if made.Ending == child.Refused {
 		o := without(Refused, made.Err)
 		if t.Step != nil && !t.surveys() { // the server may refuse only what this step has drawn
-			o.Verdict, o.Blocked = huntreport.Inconclusive, true
+			o.Verdict, o.Blocked = listing.Inconclusive, true
 		}
 		return o
 	}
 	if made.Folder == nil || made.Report == nil {
-		o := without(huntreport.HarnessFailed, made.Err)
+		o := without(listing.HarnessFailed, made.Err)
 		if made.Folder != nil { // only its logs can say why
 			o.Folder = made.Folder.Name()
 		}
 		return o
 	}
-	o := outcomeOf(made.Folder, made.Report, s.splitsLosses)
+	o := outcomeOf(made.Folder, made.Report)
 	if made.Ending == child.Lost {
-		o.Verdict, o.Why = huntreport.HarnessFailed, run.OneLine(made.Err)
+		o.Verdict, o.Why = listing.HarnessFailed, run.OneLine(made.Err)
 	}
 	if t.Alone {
-		o.Clean = o.isWhole && o.Verdict != huntreport.HarnessFailed && len(o.Findings)+len(o.Anomalies) == 0
+		o.Clean = o.isWhole && o.Verdict != listing.HarnessFailed && len(o.Findings)+len(o.Stalls) == 0
 	} else if t.Step != nil {
 		s.learn(ctx, t, made, &o)
 	}
@@ -102,8 +97,9 @@ func (s *Server) learn(ctx context.Context, t Task, made child.Result, o *Outcom
 	if err == nil {
 		o.Learned, err = c.Learn(ctx, *t.Step, made.Folder, made.Report)
 	}
-	if err != nil && o.Verdict != huntreport.Violated && o.Verdict != huntreport.HarnessFailed {
-		o.Verdict, o.Why = huntreport.Inconclusive, run.OneLine(err)
+	if err != nil && o.Verdict != listing.Violated && o.Verdict != listing.HarnessFailed {
+		o.Verdict, o.Why = listing.Inconclusive, run.OneLine(err)
+		o.Gaps = append(o.Gaps, failure.Gap{What: o.Why})
 	}
 }
 
@@ -193,109 +189,4 @@ func (s *Server) finalizedIfPossible(ctx context.Context, request launch.Request
 		return request
 	}
 	return finalized
-}
-
-// repeat looks once for the failure of an earlier hunt, as `soak reproduce` does.
-func (s *Server) repeat(ctx context.Context, runs child.Runner, t Task, dir string) Outcome {
-	sought := t.Repeat
-	options := reproduce.Options{Runner: runs, Times: 1, Say: func(string, ...any) {}}
-	shownBeside := map[string]bool{}
-	if t.Part == comparePart || sought.Cause != "" {
-		options.Compare = s.comparisonOf(sought, t.failuresBeside(), shownBeside)
-	}
-	c, err := s.caseOf(filepath.Join(dir, filepath.Base(sought.Folder)), sought.ID)
-	var result *reproduce.Result
-	if err == nil {
-		result, err = c.Reproduce(ctx, options)
-	}
-	if err != nil {
-		return without(huntreport.Inconclusive, err)
-	}
-	if len(result.Tries) == 0 {
-		return Outcome{Verdict: huntreport.Inconclusive, Why: result.Sentence}
-	}
-	try := result.Tries[0]
-	o := Outcome{Verdict: huntreport.Inconclusive, Why: try.String()}
-	if folder, report := takeTry(try.Folder, runs.Out); report != nil {
-		o = outcomeOf(folder, report, s.splitsLosses || sought.Cause != "")
-	}
-	o.Situations, o.Blocked, o.Clean = nil, false, result.Outcome == reproduce.Clean || try.Outcome == reproduce.Clean && result.Proves == ""
-	if t.Part == comparePart { // the repeats on the other build show what a clean one proves
-		o.Clean, o.NotOffered = try.Outcome == reproduce.Clean, try.NotOffered
-		o.ShownBeside = shownBeside
-	}
-	isSought := func(f huntreport.Finding) bool {
-		mayBeNamedNow := sought.Rank == 0 && sought.KnownBug == "" && sought.Checker == checkers.Sequences // see entryOf
-		isOnBaseline := t.OnBaseline && mayBeSame(&f, sought)                                              // which must be remembered only for what it has shown
-		isNamedNow := mayBeNamedNow && f.ID == sought.ID
-		return f.Key() == sought.Key() || isOnBaseline || isNamedNow
-	}
-	switch {
-	case try.Outcome == reproduce.Shown && !slices.ContainsFunc(o.Findings, isSought): // under another name
-		again := *sought
-		again.Folder = "" // this run has no such name, so it cannot be an example
-		o.Findings = append(o.Findings, again)
-	case o.Clean && len(o.Findings) == 0: // a part of a run need not cover enough to hold
-		o.Verdict, o.Why = huntreport.Holds, ""
-	case try.Outcome == reproduce.Clean && !o.Clean:
-		o.Why = "a clean repeat proves " + result.Proves
-	case !o.Clean:
-		o.Why = try.String()
-	}
-	return o
-}
-
-// caseOf is a failure of a stored run, on the server of this hunt.
-func (s *Server) caseOf(path, id string) (*reproduce.Case, error) {
-	folder, err := results.Open("", path)
-	if err != nil {
-		return nil, err
-	}
-	report, err := folder.Report()
-	if err != nil {
-		return nil, err
-	}
-	failures := report.Failures()
-	at := slices.IndexFunc(failures, func(f checkers.Failure) bool { return f.ID == id })
-	if at < 0 {
-		return nil, &results.Problem{Msg: path + " has no failure " + id}
-	}
-	folder, failure, err := reproduce.Round(folder, &failures[at])
-	if err != nil {
-		return nil, err
-	}
-	stored, err := folder.Run()
-	if err != nil {
-		return nil, err
-	}
-	r := s.request.Request
-	if stored.Server != nil && len(stored.Server.To) > 0 {
-		if r, err = s.upgradeRequest(); err != nil {
-			return nil, err
-		}
-	}
-	if stored.Server != nil && filepath.Base(stored.Server.Config) == loginFile {
-		if r, err = s.withLogin(filepath.Dir(path)); err != nil {
-			return nil, err
-		}
-	}
-	return reproduce.Open(folder, failure, reproduce.Changes{
-		Profile: r.Profile, Config: r.Config, Image: r.Image, Release: r.Release, Driver: r.Driver,
-		Set: r.Set, To: r.To, Bugs: append([]string{}, r.Bugs...), Complete: true,
-	})
-}
-
-// takeTry moves the folder of a try among those of the hunt, where it stays only if it shows
-// something new. The report is nil if there is no such folder.
-func takeTry(path, dir string) (*results.Folder, *checkers.Report) {
-	target := filepath.Join(dir, filepath.Base(path))
-	if path == "" || os.Rename(path, target) != nil {
-		return nil, nil
-	}
-	folder, err := results.Open("", target)
-	if err != nil {
-		return nil, nil
-	}
-	report, _ := folder.Report() // without one, the try has said what it can
-	return folder, report
 }

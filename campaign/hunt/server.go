@@ -46,8 +46,6 @@ type Server struct {
 	unsafe   []history.UnsafeSetting // in the user's files
 
 	baseline *Server // may be nil
-	// splitsLosses gives a loss one finding for each kind of fault that is blamed.
-	splitsLosses bool
 	// adapt takes the settings of the hunted server out of its stored scenarios. It may be nil.
 	adapt func(*scenario.Scenario)
 

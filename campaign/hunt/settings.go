@@ -5,8 +5,11 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/history/failure"
 	"soak/internal/shell"
 	"soak/results/huntreport"
+	"soak/results/observe"
+	"soak/results/track"
 )
 
 // This file lists the unsafe settings of the user's files. Each hunt judges these files again, so
@@ -22,31 +25,28 @@ func unionOfSettings(all, more []history.UnsafeSetting) []history.UnsafeSetting 
 	return all
 }
 
-func hasSetting(unsafe []history.UnsafeSetting, id string) bool {
-	failures := checkers.OfSettings(unsafe).Failures()
-	return slices.ContainsFunc(failures, func(f checkers.Failure) bool { return f.ID == id })
+// findingsOfSettings has one for each unsafe setting.
+func findingsOfSettings(unsafe []history.UnsafeSetting) []failure.Finding {
+	return observe.Run("", nil, checkers.OfSettings(unsafe)).Findings
 }
 
 // settingFindings has a finding for each setting that this hunt has found unsafe.
 func (p *Plan) settingFindings() (all []huntreport.Finding) {
-	report := checkers.OfSettings(p.unsafe)
-	var owners map[string]string
-	if p.Known != nil {
-		owners = p.Known.Accepted("", report, p.now())
-	}
-	for _, f := range report.Failures() {
-		found := findingOf(&f, "")
-		found.Status, found.Accepted = huntreport.New, owners[f.ID]
-		found.Parts, found.Runs = []string{"your settings"}, 1
-		if hasSetting(p.formerUnsafe, f.ID) {
-			found.Status = huntreport.Open
+	for _, setting := range findingsOfSettings(p.unsafe) {
+		found := huntreport.Finding{Finding: setting, Parts: []string{"your settings"}, Runs: 1}
+		found.Presence = track.FirstSeen
+		found.Accepted = p.whoAccepts(&track.Sighting{Finding: setting, Run: &track.Entry{}})
+		if hasName(findingsOfSettings(p.formerUnsafe), setting.Name) {
+			found.Presence = track.Open
 		}
 		switch {
 		case p.baseline == nil:
-		case hasSetting(p.baseline.unsafe, f.ID):
-			found.Comparison, found.Evidence = huntreport.Old, "the baseline has this setting too"
+		case p.awaitsBaselineProbe():
+			found.Comparison = track.NotCompared
+		case hasName(findingsOfSettings(p.baselineUnsafe), setting.Name):
+			found.Comparison, found.Evidence = track.Old, "the baseline has this setting too"
 		default:
-			found.Comparison, found.Evidence = huntreport.Worse, "it is not unsafe in the baseline's settings"
+			found.Comparison, found.Evidence = track.Regression, "it is not unsafe in the baseline's settings"
 		}
 		if at := slices.Index(p.ProbeFlags, "--config"); at >= 0 {
 			found.Reproduce = shell.Command(slices.Concat(p.Program, []string{"inspect"}, p.ProbeFlags[at:at+2])...)

@@ -4,7 +4,8 @@ import (
 	"testing"
 
 	"soak/history"
-	"soak/results/huntreport"
+	"soak/results/listing"
+	"soak/results/track"
 )
 
 func TestAnUnsafeSettingFailsAHuntWithoutARepeat(t *testing.T) {
@@ -16,14 +17,14 @@ func TestAnUnsafeSettingFailsAHuntWithoutARepeat(t *testing.T) {
 		}
 		o.Unsafe = unsafe
 	}
-	for _, want := range []huntreport.Status{huntreport.New, huntreport.Open} {
+	for _, want := range []track.Presence{track.FirstSeen, track.Open} {
 		r := s.hunt(tenMinutes)
-		if r.Verdict != huntreport.Violated || r.Failures[0].ID != "unsafe-setting:min.insync.replicas=1" || r.Failures[0].Status != want {
+		if r.Verdict != listing.Violated || r.Failures[0].ID != "unsafe-setting:min.insync.replicas=1" || r.Failures[0].Presence != want {
 			t.Fatalf("%s: %s", r.Sentence, statuses(r))
 		}
 	}
 	unsafe = nil
-	if r := s.hunt(tenMinutes); r.Verdict != huntreport.Holds {
+	if r := s.hunt(tenMinutes); r.Verdict != listing.Holds {
 		t.Errorf("after the fix: %s", r.Sentence)
 	}
 }

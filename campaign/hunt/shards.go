@@ -5,26 +5,32 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"time"
 
 	"soak/campaign/internal/journal"
+	"soak/history/failure"
 	"soak/internal/hinted"
 	"soak/internal/runspec"
 	"soak/internal/series"
 	"soak/internal/shard"
 	"soak/results/huntreport"
+	"soak/results/listing"
+	"soak/results/track"
 )
 
 // shardDetails are those of a hunt's manifest.
 type shardDetails struct {
 	Folder string             `json:"folder"` // the name of the hunt's
 	Result *huntreport.Result `json:"result"`
+	// BaselineBugs are the known bugs of the baseline's release.
+	BaselineBugs []string `json:"baseline_bugs,omitempty"`
+	ProbeFlags   []string `json:"probe_flags,omitempty"`
 }
 
-// manifest has the shard's result. Each shard keeps its own journal, which no merge reads.
 func (p *Plan) manifest(r *huntreport.Result) series.Shard {
 	plan := map[string]string{
 		"the build of soak":                     runspec.OwnBuild(),
-		"the server, its build or its settings": p.server.build,
+		"the server, its build or its settings": p.series.Build,
 	}
 	if p.baseline != nil {
 		plan["the baseline"] = p.baseline.identity
@@ -32,12 +38,13 @@ func (p *Plan) manifest(r *huntreport.Result) series.Shard {
 	return series.Shard{
 		Manifest: shard.Manifest{Kind: shard.Hunt, Part: p.Shard, Plan: plan, Journal: journal.File},
 		Dir:      p.Dir,
-		Details:  shardDetails{filepath.Base(p.Dir), r},
+		Details:  shardDetails{filepath.Base(p.Dir), r, p.bugsOfBaseline(), p.ProbeFlags},
 	}
 }
 
-// Merge joins the shards of a hunt in a folder below parent, with the runs that they kept. program
-// begins each printed command.
+// Merge joins the shards of a hunt in a folder below parent, with the runs that they kept. It
+// judges the observations of all their journals as one hunt would. program begins each printed
+// command.
 func Merge(set *shard.Set, parent string, program []string) (merged *huntreport.Result, dir string, err error) {
 	var first shardDetails
 	if err := set.Shards[0].ReadDetails(&first); err != nil {
@@ -50,49 +57,94 @@ func Merge(set *shard.Set, parent string, program []string) (merged *huntreport.
 	if _, err := os.Lstat(filepath.Join(dir, journal.File)); err == nil {
 		return nil, "", &hinted.Problem{Msg: dir + " is the folder of another hunt", Hint: "name another with --out DIR"}
 	}
-	byNumber := map[int]int{} // a shard that is there twice counts once, but with all its findings
-	var shards []*huntreport.Result
-	err = series.Merge(set, dir, func(s shard.Stored) error {
-		own := shardDetails{Result: &huntreport.Result{}}
-		if err := s.ReadDetails(&own); err != nil || own.Result == nil {
-			return shard.Damaged(filepath.Join(s.Dir, shard.File), cmp.Or(err, errors.New("it has no result")))
-		}
-		if byNumber[s.Part.Number]++; byNumber[s.Part.Number] > 1 {
-			own.Result.Parts = nil
-		}
-		shards = append(shards, own.Result)
-		return bringRuns(own.Result, s.Dir, dir, program)
-	})
-	if err != nil {
+	m := &shardMerge{whole: newPlan(Options{Dir: dir, Program: program, ProbeFlags: first.ProbeFlags}, time.Now), joined: map[huntOfShard]bool{}}
+	if err := series.Merge(set, dir, m.take); err != nil {
 		return nil, "", err
 	}
-	merged = huntreport.Merge(shards, set.Lacking())
+	merged = m.whole.merged(m.results, set.Lacking())
 	return merged, dir, merged.Write(dir)
 }
 
-// bringRuns puts the folders that a shard's result names into the merged one.
-func bringRuns(r *huntreport.Result, from, to string, program []string) (err error) {
-	bring := func(f *huntreport.Finding) {
-		if f.Folder != "" && err == nil {
-			f.Folder = filepath.Base(f.Folder)
-			f.Reproduce = reproduceIn(to, program, f)
-			_, err = shard.Bring(from, f.Folder, to)
-		}
-	}
-	eachFinding(r.Failures, bring)
-	for _, part := range r.Parts {
-		bring(&huntreport.Finding{Folder: part.Example})
-	}
-	return err
+// merged is the result of a plan that has joined the memories of these shards. lacking says which
+// shards are missing.
+func (p *Plan) merged(shards []*huntreport.Result, lacking string) *huntreport.Result {
+	p.acceptedByShards = acceptedByAll(shards)
+	whole := huntreport.Sum(shards, lacking)
+	whole.Conclude(p.findings())
+	return whole
 }
 
-func eachFinding(failures []huntreport.Failure, visit func(*huntreport.Finding)) {
-	for i := range failures {
-		failure := &failures[i]
-		visit(&failure.Finding)
-		for k := range failure.Also {
-			visit(&failure.Also[k])
-		}
-		eachFinding(failure.MayFollow, visit)
+// shardMerge collects the shards of a hunt.
+type shardMerge struct {
+	whole   *Plan // only its memory and its baseline are used
+	results []*huntreport.Result
+	// joined keeps a shard that is there twice from counting its runs twice.
+	joined map[huntOfShard]bool
+}
+
+type huntOfShard struct {
+	shard int
+	began int64
+}
+
+func (m *shardMerge) take(s shard.Stored) error {
+	var details shardDetails
+	if err := s.ReadDetails(&details); err != nil || details.Result == nil {
+		return shard.Damaged(filepath.Join(s.Dir, shard.File), cmp.Or(err, errors.New("it has no result")))
 	}
+	own := newPlan(Options{Dir: s.Dir, Shard: s.Part}, time.Now)
+	if err := journal.Read(s.Dir, own.journalHeader(), own.replay); err != nil {
+		return err
+	}
+	if own.series.Began.Before(details.Result.Started) {
+		return shard.Damaged(filepath.Join(s.Dir, journal.File), errors.New("it lacks the shard's last hunt"))
+	}
+	m.whole.join(&own.memory, func(began time.Time) bool { return m.joined[huntOfShard{s.Part.Number, began.UnixNano()}] })
+	for _, e := range own.book.Entries(func(*track.Entry) bool { return true }) {
+		m.joined[huntOfShard{s.Part.Number, e.Began.UnixNano()}] = true
+	}
+	if details.Result.Baseline != "" {
+		m.whole.baseline = &baselineInfo{bugs: details.BaselineBugs}
+	}
+	m.results = append(m.results, details.Result)
+	return bringRuns(details.Result, s.Dir, m.whole.Dir)
+}
+
+// acceptedByAll says who answers for each name that no shard has left unaccepted. Only the shards
+// have read the file of known failures.
+func acceptedByAll(shards []*huntreport.Result) map[failure.Name]string {
+	owners, refused := map[failure.Name]string{}, map[failure.Name]bool{}
+	for _, r := range shards {
+		for _, f := range r.Findings() {
+			owners[f.Name] = cmp.Or(owners[f.Name], f.Accepted)
+			isThere := listing.Standing{Presence: f.Presence}.Verdict() != listing.Holds
+			refused[f.Name] = refused[f.Name] || (isThere && f.Accepted == "")
+		}
+	}
+	for name, isRefused := range refused {
+		if isRefused {
+			delete(owners, name)
+		}
+	}
+	return owners
+}
+
+// bringRuns puts the folders that a shard's result names into the merged one.
+func bringRuns(r *huntreport.Result, from, to string) error {
+	var names []string
+	for _, f := range r.Findings() {
+		names = append(names, f.Folder)
+	}
+	for _, part := range r.Parts {
+		names = append(names, part.Example)
+	}
+	for _, name := range names {
+		if name == "" {
+			continue
+		}
+		if _, err := shard.Bring(from, filepath.Base(name), to); err != nil {
+			return err
+		}
+	}
+	return nil
 }

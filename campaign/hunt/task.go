@@ -7,10 +7,10 @@ import (
 
 	"soak/campaign/servers"
 	"soak/history"
+	"soak/history/failure"
 	"soak/internal/english"
 	"soak/results"
-	"soak/results/gate"
-	"soak/results/huntreport"
+	"soak/results/listing"
 )
 
 // Task is one run of a hunt. It travels as JSON.
@@ -26,8 +26,8 @@ type Task struct {
 	// Quick is the first search of a hunt, which restarts no node.
 	Quick bool `json:"quick,omitempty"`
 	// Anew begins a finished sweep again.
-	Anew   bool                `json:"anew,omitempty"`
-	Repeat *huntreport.Finding `json:"repeat,omitempty"`
+	Anew   bool             `json:"anew,omitempty"`
+	Repeat *failure.Finding `json:"repeat,omitempty"`
 	// Alone repeats a run that a busy machine has left undecided, with no other run beside it.
 	Alone bool `json:"alone,omitempty"`
 	// Like is the part whose run a comparison makes: the probe, the search, the default run or a
@@ -35,22 +35,12 @@ type Task struct {
 	Like       Part `json:"like,omitempty"`
 	OnBaseline bool `json:"on_baseline,omitempty"`
 
-	// beside is a pointer, as released programs may compare tasks.
-	beside *[]*huntreport.Finding
-	needs  time.Duration // an estimate
-	began  time.Time
+	needs time.Duration // an estimate
+	began time.Time
 }
 
 // kind is the part whose run the task makes.
 func (t *Task) kind() Part { return cmp.Or(t.Like, t.Part) }
-
-// failuresBeside are the other unsettled failures of the run that a comparison repeats.
-func (t *Task) failuresBeside() []*huntreport.Finding {
-	if t.beside == nil {
-		return nil
-	}
-	return *t.beside
-}
 
 func (t *Task) surveys() bool { return t.Step != nil && t.Step.Survey }
 
@@ -66,7 +56,7 @@ func (t *Task) Words() string {
 	case t.Part == comparePart:
 		return t.comparisonWords()
 	case t.Repeat != nil:
-		return t.Repeat.Name()
+		return t.Repeat.Words()
 	case t.Alone:
 		return fmt.Sprintf("seed %d again, alone", t.Seed)
 	case t.Part == probePart:
@@ -86,7 +76,7 @@ func (t *Task) Words() string {
 func (t *Task) comparisonWords() string {
 	what := "the " + string(t.Like)
 	if t.Repeat != nil {
-		what = t.Repeat.Name()
+		what = t.Repeat.Words()
 	}
 	if t.OnBaseline {
 		return what + " on the baseline"
@@ -97,66 +87,42 @@ func (t *Task) comparisonWords() string {
 // Endings of a task without a verdict.
 const (
 	// Refused says that the server cannot have this part, at least for now.
-	Refused huntreport.Verdict = "refused"
+	Refused listing.Verdict = "refused"
 	// Interrupted says that the hunt has ended first, and nothing was violated.
-	Interrupted huntreport.Verdict = "interrupted"
+	Interrupted listing.Verdict = "interrupted"
 )
 
 // Outcome is what came of a task. It travels as JSON.
 type Outcome struct {
-	Verdict huntreport.Verdict `json:"verdict"`
-	Why     string             `json:"why,omitempty"` // it has no verdict
-	// Trouble says that no part can test this server.
-	Trouble *servers.Trouble `json:"trouble,omitempty"`
-	Folder  string           `json:"folder,omitempty"` // its name; "" if it is not kept
-	Took    time.Duration    `json:"took"`
+	failure.Observation
 
-	Findings []huntreport.Finding `json:"findings,omitempty"`
-	// Anomalies would be findings, but a busy machine may explain them.
-	Anomalies []huntreport.Finding `json:"anomalies,omitempty"`
-	// Examples are the keys of the findings for which this run's folder is kept.
-	Examples []string `json:"examples,omitempty"`
+	Verdict listing.Verdict `json:"verdict"`
+	Why     string          `json:"why,omitempty"` // it has no verdict
+	// Trouble says that no part can test this server.
+	Trouble  *servers.Trouble `json:"trouble,omitempty"`
+	Starved  bool             `json:"starved,omitempty"`
+	CutShort bool             `json:"cut_short,omitempty"` // by the hunt's end
+	Blocked  bool             `json:"blocked,omitempty"`   // a failure or a refusal has ended it early
+	// Clean says that a repeat has come as far as the run that it follows, and has not shown what it
+	// was made for.
+	Clean bool `json:"clean,omitempty"`
+
 	// Situations are checksums of what the run has met. The journal has only the new ones.
 	Situations []uint32         `json:"situations,omitempty"`
 	Learned    *servers.Learned `json:"learned,omitempty"`
-	Starved    bool             `json:"starved,omitempty"`
-	CutShort   bool             `json:"cut_short,omitempty"` // by the hunt's end
-	Blocked    bool             `json:"blocked,omitempty"`   // a failure or a refusal has ended it early
-
-	// Clients say which library has worked in which mode.
-	Clients []history.ClientResult `json:"clients,omitempty"`
-
 	// NewLines of the server's code are those that no earlier run has executed.
 	NewLines int `json:"new_lines,omitempty"`
-
-	// Of the probe: the checks that worked in all versions, and the wrong results.
-	Working []string           `json:"working,omitempty"`
-	Wrong   []gate.ProbeResult `json:"wrong,omitempty"`
+	// Clients say which library has worked in which mode.
+	Clients []history.ClientResult `json:"clients,omitempty"`
 	// Unsafe are the unsafe settings of the user's files. They are not among the findings.
 	Unsafe []history.UnsafeSetting `json:"unsafe,omitempty"`
-	// Clean says that a repeat has reached its failure's situation, and not the failure.
-	Clean bool `json:"clean,omitempty"`
-	// NotOffered is what that failure needs, and the baseline lacks.
-	NotOffered string `json:"not_offered,omitempty"`
-	// ShownBeside says by key whether that run has shown the other failures that it could judge.
-	ShownBeside map[string]bool `json:"shown_beside,omitempty"`
-	// LossUnjudged says that a violated run could not tell whether records were lost.
-	LossUnjudged bool `json:"loss_unjudged,omitempty"`
-	// Of the probe: the versions that each check has passed in, and the checks that could not be
-	// made.
-	Passed   map[string][]int16 `json:"passed,omitempty"`
-	Untested []string           `json:"untested,omitempty"`
 
-	Build    string          `json:"build,omitempty"`
-	Settings string          `json:"settings,omitempty"` // a digest of the user's
-	Version  string          `json:"version,omitempty"`
-	Subject  results.Subject `json:"subject,omitzero"`
+	Version string          `json:"version,omitempty"`
+	Subject results.Subject `json:"subject,omitzero"`
 
 	isWhole bool // the run came to its end
 }
 
-func (o *Outcome) server() testedServer { return testedServer{o.Build, o.Settings} }
-
 func (o *Outcome) isJudged() bool {
-	return o.Verdict == huntreport.Holds || o.Verdict == huntreport.Violated
+	return o.Verdict == listing.Holds || o.Verdict == listing.Violated
 }

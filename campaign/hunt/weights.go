@@ -43,9 +43,13 @@ func (y *recentYield) add(o *Outcome, fresh firstSeenCounts) {
 }
 
 // worthOf counts defects, and not their names.
-func worthOf(fresh []huntreport.Finding) (worth float64) {
+func worthOf(fresh []failure.Finding) (worth float64) {
+	var findings []huntreport.Finding
+	for _, f := range fresh {
+		findings = append(findings, huntreport.Finding{Finding: f})
+	}
 	var joined huntreport.Result
-	joined.Conclude(fresh)
+	joined.Conclude(findings)
 	for _, f := range joined.Failures {
 		if f.Heading == huntreport.SectionOdd || f.Rank == failure.Harmless {
 			worth += worthOfOdd
@@ -92,6 +96,6 @@ func (p *Plan) isBehindItsRuns(part *progress) bool {
 	}
 	// One search with its repeat alone can fill the last third.
 	lastBeginning := max(min(p.Time-3*part.needs(), p.Time*2/3), p.Time/2)
-	passed := min(1, p.now().Sub(p.began).Seconds()/lastBeginning.Seconds())
+	passed := min(1, p.now().Sub(p.series.Began).Seconds()/lastBeginning.Seconds())
 	return float64(part.today.begun) < randomPerHour*p.Time.Hours()*passed
 }

@@ -17,6 +17,7 @@ import (
 	"soak/internal/series"
 	"soak/results"
 	"soak/results/huntreport"
+	"soak/results/listing"
 	"soak/run/launch"
 )
 
@@ -133,10 +134,10 @@ func (h *huntRuns) Ended(unit int, end jobs.End) error {
 	outcome := rec.Outcome
 	switch {
 	case rec.OutOfMemory:
-		outcome = hunt.Outcome{Verdict: huntreport.HarnessFailed, Why: "no result from its pod: " + jobs.OutOfMemory}
+		outcome = hunt.Outcome{Verdict: listing.HarnessFailed, Why: "no result from its pod: " + jobs.OutOfMemory}
 	case len(rec.Findings) > 0, came && end == (jobs.End{}):
 	case end.Missing != "":
-		outcome = hunt.Outcome{Verdict: huntreport.HarnessFailed, Why: end.Missing}
+		outcome = hunt.Outcome{Verdict: listing.HarnessFailed, Why: end.Missing}
 	default:
 		outcome = hunt.Outcome{Verdict: hunt.Interrupted}
 	}
@@ -161,7 +162,7 @@ func doHuntTask(ctx context.Context, p *jobs.Pod, runs child.Runner) (jobs.Outco
 		rec = huntRecord{OutOfMemory: true}
 	case ctx.Err() != nil && len(rec.Findings) == 0:
 		return jobs.Stopped, nil
-	case rec.Verdict == huntreport.Holds, rec.Verdict == hunt.Interrupted:
+	case rec.Verdict == listing.Holds, rec.Verdict == hunt.Interrupted:
 		rec.Folder = ""
 	}
 	var folder *results.Folder
@@ -186,7 +187,7 @@ func huntInPod(ctx context.Context, p *jobs.Pod, spec *huntSpec, t *hunt.Task, r
 	case ctx.Err() != nil:
 		return hunt.Outcome{Verdict: hunt.Interrupted}
 	case err != nil:
-		return hunt.Outcome{Verdict: huntreport.HarnessFailed, Trouble: servers.TroubleOf(err)}
+		return hunt.Outcome{Verdict: listing.HarnessFailed, Trouble: servers.TroubleOf(err)}
 	}
 	return server.Do(ctx, runs, *t)
 }

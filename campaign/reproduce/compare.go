@@ -50,8 +50,8 @@ func (c *Case) judgeSiblings(t judged, all []SiblingFailure) {
 }
 
 // mayHideInComparison reports whether another failure has taken the stored root as its consequence,
-// or may have ended the steps. Steps go past any other difference, and so does a search that has met
-// it.
+// or may have ended the steps. Steps go past any other difference, and so does a search that has
+// met it.
 func (c *Case) mayHideInComparison(t judged, other *checkers.Failure) bool {
 	finding := other.Root.Facts.Sequence
 	if finding == nil || c.finding() == nil {

@@ -137,7 +137,7 @@ func TestWhoMayJudgeAResponse(t *testing.T) {
 		"protocol/internal/protocolrules": "by the rules of groups and ACLs",
 		"protocol/extremes":               "by what no setting excuses, and the rules of package families",
 		"results/known":                   "it only ranks findings",
-		"campaign/hunt":                   "it only ranks findings",
+		"results/observe":                 "it only ranks findings",
 		"run":                             "it only ranks findings",
 		"results/narrate":                 "it only labels findings",
 	}, "add a rule to a package of protocol/ instead; if that cannot be, explain it in docs/architecture.md")

@@ -14,8 +14,8 @@ import (
 	"soak/results/ledger"
 )
 
-// testdata/failures.txt has the verdicts, IDs, ranks and aliases that 0.9.0 put into the history, in
-// its order. One rule has changed: a loss now has a sighting for each cause.
+// testdata/failures.txt has the verdicts, IDs, ranks and aliases that 0.9.0 put into the history,
+// in its order. One rule has changed: a loss now has a sighting for each cause.
 func TestStoredRunsKeepTheirFailuresInTheHistory(t *testing.T) {
 	archives, _ := filepath.Glob("testdata/*/runs/*.tar.zst") // the comparison shows a lack
 	recorded := string(contents(t, "testdata/failures.txt"))

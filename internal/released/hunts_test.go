@@ -8,8 +8,10 @@ import (
 
 	"soak/campaign/hunt"
 	"soak/results"
-	"soak/results/gate"
 	"soak/results/huntreport"
+	"soak/results/known"
+	"soak/results/listing"
+	"soak/results/track"
 )
 
 // huntWithBaseline returns the result of that hunt, and its folder.
@@ -40,29 +42,26 @@ func TestTheHuntWithABaselineOpensWhole(t *testing.T) {
 
 func TestTheKnownFileAcceptsOnlyTheNewFailureOfItsHunt(t *testing.T) {
 	now := time.Date(2027, 1, 5, 0, 0, 0, 0, time.UTC)
-	known, err := gate.LoadKnown(filepath.Join(ninth, "known.yaml"), now)
+	file, err := known.Load(filepath.Join(ninth, "known.yaml"), now)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, dir := huntWithBaseline(t)
-	failure := r.Failures[0]
-	outcomes, err := hunt.Outcomes(dir, "", r.Build)
-	if err != nil || len(outcomes) == 0 {
-		t.Fatalf("%d outcomes, %v", len(outcomes), err)
+	_, dir := huntWithBaseline(t)
+	stored, err := huntreport.Read(dir)
+	if err != nil {
+		t.Fatal(err)
 	}
-	if known.AcceptedCheck("sequence-gap", outcomes[0].Wrong, failure.Facts, now) == "" {
-		t.Error("the check of the probe is not accepted")
-	}
-	owners := known.Accepted("search", opensWhole(t, searchOf(t, dir, failure)), now)
-	if owners[failure.Also[0].ID] == "" || owners[r.Failures[1].ID] != "" {
-		t.Errorf("it accepts %q", owners)
+	for _, f := range stored.Findings() {
+		if isAccepted := file.AcceptAlike(&f.Finding, "search", now).By != ""; isAccepted == (f.Comparison == track.Old) {
+			t.Errorf("%s is %s, and accepted: %v", f.ID, f.Comparison, isAccepted)
+		}
 	}
 }
 
 func TestTheShardsOfAHuntMerge(t *testing.T) {
 	set := shardsIn(t, unzip(t, ninth, "hunts.zip"), "shard")
 	merged, dir, err := hunt.Merge(set, t.TempDir(), []string{"soak"})
-	if err != nil || merged.Verdict != huntreport.Violated || len(merged.Failures) != 1 {
+	if err != nil || merged.Verdict != listing.Violated || len(merged.Failures) != 1 {
 		t.Fatalf("%+v, %v", merged, err)
 	}
 	opensWhole(t, searchOf(t, dir, merged.Failures[0]))

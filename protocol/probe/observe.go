@@ -15,6 +15,7 @@ func (r *Report) Observe() failure.Observation {
 	for _, x := range r.WorstFirst() {
 		o.Findings = append(o.Findings, r.FindingOf(x))
 	}
+	unexplained := 0 // a check behind a wrong response is a part of that finding
 	o.Judged.Checks = map[string][]int16{}
 	for _, x := range r.Results {
 		switch x.Outcome {
@@ -22,12 +23,15 @@ func (r *Report) Observe() failure.Observation {
 			o.Judged.Checks[x.Name] = append(o.Judged.Checks[x.Name], x.Versions...)
 		case NotTested:
 			o.Judged.Skipped = append(o.Judged.Skipped, x.Name)
+			if x.Behind == "" || len(o.Findings) == 0 {
+				unexplained++
+			}
 		case NotOffered:
 			o.Judged.Declined = append(o.Judged.Declined, x.Name)
 		}
 	}
-	if skipped := len(o.Judged.Skipped); skipped > 0 {
-		o.Gaps = []failure.Gap{{What: cmp.Or(r.Cut, fmt.Sprintf("%d results were not tested; soak probe lists them", skipped))}}
+	if unexplained > 0 || r.Cut != "" {
+		o.Gaps = []failure.Gap{{What: cmp.Or(r.Cut, fmt.Sprintf("%d results were not tested; soak probe lists them", unexplained))}}
 	}
 	return o
 }

@@ -66,8 +66,8 @@ func (all observations) worst(sought *failure.Finding) *failure.Finding {
 	return &worst
 }
 
-// observeBroadly has a run's failures as they were before they were split by object. What splits off
-// varies with the seed, and would pass for a regression. A run without a report says nothing.
+// observeBroadly has a run's failures as they were before they were split by object. What splits
+// off varies with the seed, and would pass for a regression. A run without a report says nothing.
 func observeBroadly(dir string, rep *checkers.Report) (seen failure.Observation) {
 	if rep == nil {
 		return seen
@@ -157,8 +157,8 @@ func (row *FindingChange) decide(old, now observations, level float64) {
 }
 
 // variantRows has a row for each part of an ongoing failure that no old run has shown. It may be
-// another bug with the same ID, or the same bug with another seed. So it is new only if too many new
-// runs have it for chance.
+// another bug with the same ID, or the same bug with another seed. So it is new only if too many
+// new runs have it for chance.
 func variantRows(rows []FindingChange, earlier, later []*Run) (variants []FindingChange) {
 	var old, now observations
 	for _, r := range earlier {

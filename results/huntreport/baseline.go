@@ -2,54 +2,21 @@ package huntreport
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"soak/history/failure"
 	"soak/internal/english"
+	"soak/results/track"
 )
 
-// Comparison says how a finding stands against the baseline.
-type Comparison string
-
-// The comparisons. Only Worse and InNewFeature fail a hunt.
-const (
-	Old          Comparison = "old"         // the baseline has shown it, with no less harm
-	Worse        Comparison = "new"         // it repeats, and the baseline is clean too often for its rate
-	InNewFeature Comparison = "new-feature" // it repeats, and the baseline lacks what it needs
-	Rare         Comparison = "rare"        // it repeats on neither build, is no crash, and harms no data
-	Uncompared   Comparison = "undecided"
-)
-
-var sectionsOfComparisons = map[Comparison]Section{
-	Old: SectionOld, Worse: SectionWorse, InNewFeature: SectionNewFeature, Rare: SectionRare,
-}
-
-// byEvidence orders what shards have concluded of one finding. One sighting on the baseline settles
-// it.
-var byEvidence = []Comparison{Rare, Uncompared, InNewFeature, Worse, Old}
-
-// outweighs reports whether a shard's comparison holds for the finding as another shard has it.
-// That it is old says nothing about a worse harm, or about other versions.
-func (f *Finding) outweighs(other *Finding) bool {
-	switch {
-	case f.Comparison == Old && !f.covers(other):
-		return false
-	case other.Comparison == Old && !other.covers(f):
-		return true
-	}
-	return slices.Index(byEvidence, f.Comparison) > slices.Index(byEvidence, other.Comparison)
-}
-
-func (f *Finding) covers(other *Finding) bool {
-	isFurther := func(version int16) bool { return !slices.Contains(f.Versions, version) }
-	return f.rank() >= other.rank() && !slices.ContainsFunc(other.Versions, isFurther)
+var sectionsOfComparisons = map[track.Comparison]Section{
+	track.Old: SectionOld, track.Regression: SectionWorse, track.InNewFeature: SectionNewFeature, track.Rare: SectionRare,
 }
 
 // mayStandUnder keeps a row from being listed under one that counts less for the verdict, and an
 // old row from looking new.
 func (f *Failure) mayStandUnder(cause *Failure) bool {
-	isOld, isCauseOld := f.Comparison == Old, cause.Comparison == Old
+	isOld, isCauseOld := f.Comparison == track.Old, cause.Comparison == track.Old
 	return isOld == isCauseOld && (cause.Fails() || !f.Fails())
 }
 

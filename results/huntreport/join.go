@@ -3,38 +3,17 @@ package huntreport
 import (
 	"cmp"
 	"slices"
+
+	"soak/history/failure"
+	"soak/results/track"
 )
 
-// UnknownCause is the cause of a loss for which no fault is blamed.
-const UnknownCause = "unknown"
+// This file joins findings into rows. They are only for display: the verdict is given before.
 
-// Key tells findings apart. A name such as records-lost may stand for a known bug and for another.
-func (f *Finding) Key() string { return f.Name() + " " + f.KnownBug }
-
-// Name is the ID with the blamed fault, as in "records-lost after kill".
-func (f *Finding) Name() string { return f.ID + f.causeWords() }
-
-func (f *Finding) causeWords() string {
-	switch f.Cause {
-	case "":
-		return ""
-	case UnknownCause:
-		return " for an unknown reason"
-	}
-	return " after " + f.Cause
-}
-
-// joins reports whether two findings show one defect. A known bug takes in no finding that lacks
-// its sign, and no finding hides under one that is accepted, old or undecided.
+// joins reports whether two findings show one defect. No finding hides under one that is accepted,
+// old or undecided.
 func (f *Finding) joins(other *Finding) bool {
-	if f.standsApart() != other.standsApart() || f.KnownBug != other.KnownBug {
-		return false
-	}
-	isShared := func(mark string) bool { return slices.Contains(other.Marks, mark) }
-	if f.KnownBug != "" || slices.ContainsFunc(f.Marks, isShared) {
-		return true
-	}
-	return f.Facts.SameDefect(f.rank(), &other.Facts, other.rank())
+	return f.standsApart() == other.standsApart() && failure.Resembles(&f.Finding, &other.Finding)
 }
 
 // standsApart is the finding's standing if that keeps it from the others, and "" otherwise.
@@ -70,24 +49,38 @@ func (f *Failure) place() (place string) {
 
 // join groups findings into failures.
 func join(findings []Finding) []Failure {
-	findings = slices.Clone(findings)
+	findings = joinVersions(findings)
 	slices.SortStableFunc(findings, func(a, b Finding) int { return slices.Compare(a.precedence(), b.precedence()) })
 	failures := []Failure{}
 	for _, f := range findings {
-		f.Rank = f.rank()
 		failures = addFinding(failures, f)
 	}
 	return failures
 }
 
+// joinVersions makes one finding of the versions in which a check is wrong in the same way.
+func joinVersions(findings []Finding) (joined []Finding) {
+	for _, f := range findings {
+		at := slices.IndexFunc(joined, func(other Finding) bool {
+			return other.Name == f.Name && other.Rank == f.Rank && other.Standing == f.Standing
+		})
+		if at < 0 || f.Check() == "" {
+			joined = append(joined, f)
+			continue
+		}
+		joined[at].Versions = slices.Compact(slices.Sorted(slices.Values(slices.Concat(joined[at].Versions, f.Versions))))
+		joined[at].NewestFails = joined[at].NewestFails || f.NewestFails
+	}
+	return joined
+}
+
 // byPresence has first the statuses that say most about the tested build. An old finding comes
 // before a new one, as a new name of an old defect is not new.
-var byPresence = []Status{Open, Back, New, Unsure, Gone}
+var byPresence = []track.Presence{track.Open, track.Back, track.FirstSeen, track.Unsure, track.Gone}
 
 // precedence is lowest for the finding that names a failure, and tells it.
 func (f *Finding) precedence() []int {
-	isNoWorse := f.Comparison == "" || !f.Fails()
-	return []int{btoi(isNoWorse), slices.Index(byPresence, f.Status), btoi(f.isOdd()), -int(f.rank()), btoi(f.Facts.Sent == "")}
+	return []int{btoi(!f.Fails()), slices.Index(byPresence, f.Presence), btoi(f.isOdd()), -int(f.Rank), btoi(f.Facts.Sent == "")}
 }
 
 // addFinding gives a finding to the first failure that it joins. It may link later ones to that.
@@ -113,11 +106,14 @@ func addFinding(failures []Failure, found Finding) []Failure {
 // take adds the findings of another row. What is gone no longer counts for the rank of an open row.
 func (f *Failure) take(other *Failure) {
 	f.Also = append(f.Also, other.findings()...)
-	if f.Status == New && other.Status == Unsure { // an earlier build has shown it under another name
-		f.Status, f.FirstSeen = Open, other.FirstSeen
+	if f.Presence == track.FirstSeen && other.Presence == track.Unsure { // an earlier build has shown it under another name
+		f.Presence, f.FirstSeen = track.Open, other.FirstSeen
 	}
-	if other.Status != Gone || f.Status == Gone {
+	if other.Presence != track.Gone || f.Presence == track.Gone {
 		f.Rank = max(f.Rank, other.Rank)
+	}
+	if f.Rank != f.Finding.Rank {
+		f.OwnRank = f.Finding.Rank
 	}
 }
 

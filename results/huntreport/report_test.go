@@ -6,8 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"soak/checkers"
+	"soak/history/failure"
 	"soak/results"
+	"soak/results/listing"
+	"soak/results/track"
 )
 
 func titles(r *Result) string {
@@ -19,39 +21,33 @@ func titles(r *Result) string {
 }
 
 func TestFindingsJoinAndSort(t *testing.T) {
-	mark := []string{"Fetch UNKNOWN_SERVER_ERROR"}
+	const alias = "Fetch UNKNOWN_SERVER_ERROR"
+	finding := func(id string, presence track.Presence, aliases ...string) Finding {
+		f := found(id, failure.Slow, failure.Facts{})
+		f.Presence, f.Aliases = presence, aliases
+		return f
+	}
+	fresh := func(id string, aliases ...string) Finding { return finding(id, track.FirstSeen, aliases...) }
+	accepted := func(f Finding) Finding { f.Accepted = "ana"; return f }
+	bug := func(f Finding) Finding { f.KnownBug = "KAFKA-1"; return f }
+	loss := func(f Finding) Finding { f.Rank = failure.Loss; return f }
 	for name, c := range map[string]struct {
 		findings []Finding
 		want     string
-		verdict  Verdict
+		verdict  listing.Verdict
 	}{
 		"what is gone, then by harm, and the rest apart": {[]Finding{
-			{ID: "gone", Status: Gone}, {ID: "accepted", Status: New, Accepted: "ana"}, {ID: "x", Status: New, KnownBug: "KAFKA-1"},
-			{ID: "old", Status: Open, Harm: checkers.HarmLoss}, {ID: "slow", Status: New}, {ID: "lost", Status: New, Harm: checkers.HarmLoss},
-		}, "gone old lost slow KAFKA-1 accepted", Violated},
-		"a new name of an old defect": {[]Finding{{ID: "new", Status: New, Marks: mark}, {ID: "old", Status: Open, Marks: mark}}, "old+", Violated},
-		"a third finding links two":   {[]Finding{{ID: "a", Status: New, Marks: []string{"a"}}, {ID: "b", Status: New, Marks: mark}, {ID: "c", Status: New, Marks: append(mark, "a")}}, "a++", Violated},
-		"one known bug":               {[]Finding{{ID: "a", Status: New, KnownBug: "KAFKA-1"}, {ID: "b", Status: New, KnownBug: "KAFKA-1"}}, "KAFKA-1+", Violated},
-		"a known bug hides no other":  {[]Finding{{ID: "a", Status: New, KnownBug: "KAFKA-1", Marks: mark}, {ID: "a", Status: New, Marks: mark}}, "a KAFKA-1", Violated},
-		"an accepted one hides none":  {[]Finding{{ID: "a", Status: Open, Accepted: "ana", Marks: mark}, {ID: "b", Status: New, Marks: mark}}, "b a", Violated},
-		"only accepted and gone":      {[]Finding{{ID: "a", Status: Open, Accepted: "ana"}, {ID: "b", Status: Gone}}, "b a", Holds},
+			finding("gone", track.Gone), accepted(fresh("accepted")), bug(fresh("x")), loss(finding("old", track.Open)), fresh("slow"), loss(fresh("lost")),
+		}, "gone old lost slow KAFKA-1 accepted", listing.Violated},
+		"a new name of an old defect": {[]Finding{fresh("new", alias), finding("old", track.Open, alias)}, "old+", listing.Violated},
+		"a third finding links two":   {[]Finding{fresh("a"), fresh("b", alias), fresh("c", alias, "a")}, "a++", listing.Violated},
+		"one known bug":               {[]Finding{bug(fresh("a")), bug(fresh("b"))}, "KAFKA-1+", listing.Violated},
+		"a known bug hides no other":  {[]Finding{bug(fresh("a", alias)), fresh("a", alias)}, "a KAFKA-1", listing.Violated},
+		"an accepted one hides none":  {[]Finding{accepted(finding("a", track.Open, alias)), fresh("b", alias)}, "b a", listing.Violated},
+		"only accepted and gone":      {[]Finding{accepted(finding("a", track.Open)), finding("b", track.Gone)}, "b a", listing.Holds},
 	} {
-		var r Result
-		r.Conclude(c.findings)
-		if got := titles(&r); got != c.want || r.Verdict != c.verdict {
-			t.Errorf("%s: %s, %s; want %s, %s", name, got, r.Verdict, c.want, c.verdict)
-		}
-	}
-}
-
-func TestAShardThatHasSeenAFailureIsBelieved(t *testing.T) {
-	shardWith := func(f Finding) *Result { return &Result{Failures: []Failure{{Finding: f}}} }
-	seen := shardWith(Finding{ID: "a", Status: Open})
-	for _, other := range []Finding{{ID: "a", Status: Gone}, {ID: "a", Status: Back, Accepted: "ana"}} {
-		for _, shards := range [][]*Result{{seen, shardWith(other)}, {shardWith(other), seen}} {
-			if merged := Merge(shards, ""); merged.Verdict != Violated || len(merged.Failures) != 1 {
-				t.Errorf("beside %+v: %s", other, merged.Sentence)
-			}
+		if r := concluded(c.findings...); titles(r) != c.want || r.Verdict != c.verdict {
+			t.Errorf("%s: %s, %s; want %s, %s", name, titles(r), r.Verdict, c.want, c.verdict)
 		}
 	}
 }
@@ -59,7 +55,9 @@ func TestAShardThatHasSeenAFailureIsBelieved(t *testing.T) {
 func TestAServersTextStaysText(t *testing.T) {
 	const text = "<img src=x>"
 	r := Result{Server: text, Label: text, Parts: []Part{{Name: "search", Note: text}}}
-	r.Conclude([]Finding{{ID: text, Status: New, Sentence: text, Folder: text, Reproduce: "soak\n" + text}})
+	f := found(text, failure.Slow, failure.Facts{})
+	f.Folder, f.Reproduce = text, "soak\n"+text
+	r.Conclude([]Finding{f})
 	dir := t.TempDir()
 	if err := r.Write(dir); err != nil {
 		t.Fatal(err)

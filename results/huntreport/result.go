@@ -1,20 +1,21 @@
 package huntreport
 
 import (
-	"cmp"
 	"time"
 
 	"soak/checkers"
 	"soak/history"
 	"soak/history/failure"
 	"soak/results"
+	"soak/results/listing"
+	"soak/results/track"
 )
 
 // Result is what one hunt has shown, with what is left of earlier ones.
 type Result struct {
-	Type     string  `json:"type"` // "hunt"
-	Verdict  Verdict `json:"verdict"`
-	Sentence string  `json:"sentence"`
+	Type     string          `json:"type"` // "hunt"
+	Verdict  listing.Verdict `json:"verdict"`
+	Sentence string          `json:"sentence"`
 
 	Server  string          `json:"server"` // as in "Kafka 4.4.0"
 	Subject results.Subject `json:"subject"`
@@ -39,95 +40,53 @@ type Result struct {
 	// Clients say which library has worked in which mode.
 	Clients []history.ClientResult `json:"clients,omitempty"`
 	// Forgotten are the findings that the user has removed from the folder's memory in this hunt.
-	Forgotten []string `json:"forgotten,omitempty"`
+	Forgotten      []string       `json:"forgotten,omitempty"` // their IDs
+	ForgottenNames []failure.Name `json:"forgotten_names,omitempty"`
 
 	Failures []Failure `json:"failures"` // in the order of Sections, and then by rank
 	Parts    []Part    `json:"parts"`
 	Earlier  []Past    `json:"earlier"` // the newest first
 }
 
-// Verdict is that of a whole hunt.
-type Verdict string
-
-// The verdicts, which are also the outcomes of a hunt's runs.
-const (
-	Holds         Verdict = "holds"
-	Violated      Verdict = "violated"
-	Inconclusive  Verdict = "inconclusive"
-	HarnessFailed Verdict = "harness-failed"
-)
-
-// Status says whether the server still has a failure.
-type Status string
-
-// The statuses.
-const (
-	New    Status = "new"    // no earlier hunt has seen it
-	Back   Status = "back"   // it was gone
-	Open   Status = "open"   // this build has shown it
-	Unsure Status = "unsure" // an earlier build has shown it, and too few repeats say that it is gone
-	Gone   Status = "gone"
-
-	// Undecided is an anomaly that a busy machine may explain, or a hang that is not confirmed.
-	Undecided Status = "undecided"
-	// Elsewhere is a failure of other settings, which the repeats have not shown with these.
-	Elsewhere Status = "other-settings"
-)
-
 // Failure is one defect, and one row of every list. It has the name and the words of its first
 // finding.
 type Failure struct {
 	Finding
-	Rank    failure.Rank `json:"rank,omitempty"`    // the worst of its findings
-	Heading Section      `json:"section,omitempty"` // under which it is listed
-	Also    []Finding    `json:"also,omitempty"`    // the same defect under other names
+	Rank    failure.Rank `json:"rank,omitempty"`     // the worst of its findings
+	OwnRank failure.Rank `json:"own_rank,omitempty"` // of its first finding, if that is a lesser one
+	Heading Section      `json:"section,omitempty"`  // under which it is listed
+	Also    []Finding    `json:"also,omitempty"`     // the same defect under other names
 	// MayFollow are the failures whose evidence relies on the basic response that this one spoils.
 	MayFollow []Failure `json:"may_follow,omitempty"`
 }
 
-// Finding is a failure under the name that one kind of run gives it.
+// Finding is a failure under the name that one kind of run gives it, with its standing in the hunt.
 type Finding struct {
-	ID       string        `json:"id"`                // as gate files name it
-	Checker  string        `json:"checker,omitempty"` // that found its root; "" for the probe
-	Harm     checkers.Harm `json:"harm"`
-	Sentence string        `json:"sentence"`
-	KnownBug string        `json:"known_bug,omitempty"` // of Kafka
-	Rank     failure.Rank  `json:"rank,omitempty"`
-	Facts    failure.Facts `json:"facts,omitzero"`
-	// Marks are its names. Findings with a mark in common are one failure.
-	Marks []string `json:"marks,omitempty"`
-	// NewestFails says that a check of the probe is wrong in the version that Soak's other parts use.
-	NewestFails bool `json:"newest_fails,omitempty"`
-	// Versions are those of the request in which a check of the probe is wrong.
-	Versions []int16 `json:"versions,omitempty"`
-	// Cause is the kind of fault that is blamed for a loss, or several with " or " between them. Only
-	// a hunt with a baseline tells losses apart by it.
-	Cause string `json:"cause,omitempty"`
-	// Folder is the name of a run's that shows it. It is "" for a check of the probe.
-	Folder string `json:"folder,omitempty"`
+	failure.Finding
+	listing.Standing
+	Harm checkers.Harm `json:"harm"` // follows from the rank
 
-	Status    Status    `json:"status,omitempty"`
 	Progress  string    `json:"progress,omitempty"` // of the repeats, if this hunt has not seen it
-	Clean     int       `json:"clean,omitempty"`    // repeats that have missed it, while it is Unsure
-	Accepted  string    `json:"accepted,omitempty"` // who answers for it
+	Clean     int       `json:"clean,omitempty"`    // repeats that have missed it, while it is unsure
+	Evidence  string    `json:"evidence,omitempty"` // the counts of both builds, beside a baseline
 	Parts     []string  `json:"parts,omitempty"`    // that have found it
 	Runs      int       `json:"runs,omitempty"`     // of this hunt that showed it
 	FirstSeen time.Time `json:"first_seen,omitzero"`
 	Reproduce string    `json:"reproduce,omitempty"`
-
-	// Comparison is "" without a baseline. Evidence has the counts of both builds.
-	Comparison Comparison `json:"comparison,omitempty"`
-	Evidence   string     `json:"evidence,omitempty"`
 }
+
+// UnitOfRepeats is that of the parts which look for failures that were seen before.
+const UnitOfRepeats = "failure"
 
 // Part is what one part of the hunt has done.
 type Part struct {
-	Name    string          `json:"name"`
-	Runs    map[Verdict]int `json:"runs"`
-	Cut     int             `json:"cut,omitempty"` // further runs that the hunt's end interrupted
-	Starved int             `json:"starved,omitempty"`
-	Seconds float64         `json:"seconds"`
-	// EndedEarly counts the violated runs that their failure has kept from their end.
+	Name    string                  `json:"name"`
+	Runs    map[listing.Verdict]int `json:"runs"`
+	Cut     int                     `json:"cut,omitempty"` // further runs that the hunt's end interrupted
+	Starved int                     `json:"starved,omitempty"`
+	Seconds float64                 `json:"seconds"`
+	// EndedEarly counts the violated runs with a gap, as when their failure has kept them from their
+	// end.
 	EndedEarly int `json:"ended_early,omitempty"`
 
 	Unit  string   `json:"unit"` // of Tried and Left: "check", "seed", "value"
@@ -147,34 +106,39 @@ type Part struct {
 }
 
 // Judged counts the runs with a verdict.
-func (p *Part) Judged() int { return p.Runs[Holds] + p.Runs[Violated] }
+func (p *Part) Judged() int { return p.Runs[listing.Holds] + p.Runs[listing.Violated] }
+
+// JudgedInFull counts those that could have shown any further failure too.
+func (p *Part) JudgedInFull() int { return p.Judged() - p.EndedEarly }
 
 // AllRuns counts the runs that came to their end.
-func (p *Part) AllRuns() int { return p.Judged() + p.Runs[Inconclusive] + p.Runs[HarnessFailed] }
+func (p *Part) AllRuns() int {
+	return p.Judged() + p.Runs[listing.Inconclusive] + p.Runs[listing.HarnessFailed]
+}
 
 // Past is an earlier hunt.
 type Past struct {
-	Started time.Time `json:"started"`
-	Seconds float64   `json:"seconds"`
-	Build   string    `json:"build"` // for people
-	Verdict Verdict   `json:"verdict"`
-	New     int       `json:"new"`
-	Open    int       `json:"open"`
-	Gone    int       `json:"gone"`
+	Started time.Time       `json:"started"`
+	Seconds float64         `json:"seconds"`
+	Build   string          `json:"build"` // for people
+	Verdict listing.Verdict `json:"verdict"`
+	New     int             `json:"new"`
+	Open    int             `json:"open"`
+	Gone    int             `json:"gone"`
 }
 
 // AsPast is the result as later hunts list it.
 func (r *Result) AsPast() Past {
 	p := Past{Started: r.Started, Seconds: r.Seconds, Build: r.BuildWords(), Verdict: r.Verdict}
 	for _, f := range r.Failures {
-		switch f.Status {
-		case New, Back:
+		switch f.Presence {
+		case track.FirstSeen, track.Back:
 			p.New++
-		case Open, Unsure:
+		case track.Open, track.Unsure:
 			p.Open++
-		case Gone:
+		case track.Gone:
 			p.Gone++
-		case Undecided, Elsewhere:
+		case track.Stall, track.Elsewhere:
 		}
 	}
 	return p
@@ -192,8 +156,4 @@ func (r *Result) Findings() (all []Finding) {
 }
 
 // findings are those of the defect itself.
-func (f *Failure) findings() []Finding {
-	first := f.Finding
-	first.Rank = cmp.Or(first.Rank, f.Rank) // JSON has only the rank of the row
-	return append([]Finding{first}, f.Also...)
-}
+func (f *Failure) findings() []Finding { return append([]Finding{f.Finding}, f.Also...) }

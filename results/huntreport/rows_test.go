@@ -1,7 +1,6 @@
 package huntreport
 
 import (
-	"encoding/json"
 	"os"
 	"path/filepath"
 	"slices"
@@ -13,10 +12,13 @@ import (
 	"soak/history/failure"
 	"soak/results"
 	"soak/results/ledger"
+	"soak/results/listing"
+	"soak/results/track"
 )
 
 func found(id string, rank failure.Rank, facts failure.Facts) Finding {
-	return Finding{ID: id, Status: New, Runs: 1, Rank: rank, Facts: facts, Sentence: "words of " + id}
+	seen := failure.Finding{Name: failure.Name{ID: id}, Rank: rank, Facts: facts, Sentence: "words of " + id}
+	return Finding{Finding: seen, Standing: listing.Standing{Presence: track.FirstSeen}, Runs: 1}
 }
 
 func concluded(findings ...Finding) *Result {
@@ -68,23 +70,23 @@ func TestALossHidesUnderNoWrongField(t *testing.T) {
 }
 
 func TestWhatHasChangedComesFirstAndWhatIsOddLast(t *testing.T) {
-	with := func(f Finding, status Status, progress string) Finding {
-		f.Status, f.Progress = status, progress
+	with := func(f Finding, status track.Presence, progress string) Finding {
+		f.Presence, f.Progress = status, progress
 		return f
 	}
 	odd := failure.Facts{Odd: "version 0"}
-	fading := with(found("fading", failure.Slow, failure.Facts{}), Unsure, "1 of 3 clean repeats")
+	fading := with(found("fading", failure.Slow, failure.Facts{}), track.Unsure, "1 of 3 clean repeats")
 	fading.Clean = 1
 	r := Result{Earlier: []Past{{}}}
 	r.Conclude([]Finding{
 		found("odd-loss", failure.Loss, odd),
-		with(found("untried", failure.Loss, failure.Facts{}), Unsure, NotTried),
-		with(found("odd-crash", failure.Crash, odd), Open, ""),
-		with(found("odd-for-all", failure.Hang, failure.Facts{Odd: "a name twice", HarmsOthers: true}), Open, ""),
-		with(found("stop", failure.Stop, failure.Facts{}), Open, ""),
+		with(found("untried", failure.Loss, failure.Facts{}), track.Unsure, NotTried),
+		with(found("odd-crash", failure.Crash, odd), track.Open, ""),
+		with(found("odd-for-all", failure.Hang, failure.Facts{Odd: "a name twice", HarmsOthers: true}), track.Open, ""),
+		with(found("stop", failure.Stop, failure.Facts{}), track.Open, ""),
 		found("new", failure.Slow, failure.Facts{}),
 		fading,
-		with(found("gone", failure.Slow, odd), Gone, ""),
+		with(found("gone", failure.Slow, odd), track.Gone, ""),
 	})
 	if got := titles(&r); got != "gone fading new stop odd-crash odd-for-all untried odd-loss" {
 		t.Error(got)
@@ -97,9 +99,11 @@ func TestWhatHasChangedComesFirstAndWhatIsOddLast(t *testing.T) {
 func TestAnUndecidedAnomalyOrAnIdleHuntDoesNotHold(t *testing.T) {
 	idle := &Result{Idle: "it was idle"}
 	idle.Conclude(nil)
-	for _, r := range []*Result{concluded(Finding{ID: "no-progress", Status: Undecided}), idle} {
-		if merged := Merge([]*Result{concluded(), r}, ""); r.Verdict != Inconclusive || merged.Verdict != Inconclusive {
-			t.Errorf("%s, merged %s: %s", r.Verdict, merged.Verdict, r.Sentence)
+	merged := Sum([]*Result{concluded(), idle}, "")
+	merged.Conclude(nil)
+	for _, r := range []*Result{concluded(Finding{Standing: listing.Standing{Presence: track.Stall}}), idle, merged} {
+		if r.Verdict != listing.Inconclusive {
+			t.Errorf("%s: %s", r.Verdict, r.Sentence)
 		}
 	}
 }
@@ -107,9 +111,7 @@ func TestAnUndecidedAnomalyOrAnIdleHuntDoesNotHold(t *testing.T) {
 // threeBugs has a stop, whose released harm is the least, and a crash under two names.
 func threeBugs() *Result {
 	stop := found("stopped-serving", failure.Stop, failure.Facts{Title: "the cluster stops", Sent: "Produce v9", Received: "nothing"})
-	stop.Harm = checkers.HarmOutage
 	wrong := found("fatal-error", failure.FailingRequest, failure.Facts{Title: "Fetch fails"})
-	wrong.Harm = checkers.HarmProtocol
 	crash := failure.Facts{Title: "a node panics", Place: "log.read"}
 	return concluded(wrong, found("panic", failure.Crash, crash), found("crash:Fetch", failure.Crash, crash), stop)
 }
@@ -142,20 +144,28 @@ func TestEveryFormHasTheSameRowsInTheSameOrder(t *testing.T) {
 	}
 }
 
-func TestAShardsResultKeepsItsRanks(t *testing.T) {
-	text, err := json.Marshal(threeBugs())
-	var read Result
-	if err != nil || json.Unmarshal(text, &read) != nil {
-		t.Fatalf("%v: %s", err, text)
+func TestAStoredRowKeepsTheRankOfEachFinding(t *testing.T) {
+	thrown := failure.Facts{Place: "log.read"}
+	lesser := found("fatal-error", failure.FailingRequest, thrown)
+	lesser.Presence = track.Open
+	dir := t.TempDir()
+	if err := concluded(lesser, found("panic", failure.Crash, thrown)).Write(dir); err != nil {
+		t.Fatal(err)
 	}
-	if got := titles(Merge([]*Result{&read}, "")); got != "stopped-serving panic+ fatal-error" {
-		t.Error(got)
+	stored, err := Read(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if all := stored.Findings(); stored.Failures[0].Rank != failure.Crash || all[0].Rank != failure.FailingRequest {
+		t.Errorf("%+v", stored.Failures)
 	}
 }
 
 func TestASummaryMentionsNobodyAndLinksNothing(t *testing.T) {
 	const text = "ask @name about #12 at https://example.com or www.example.com \x1b[31m"
-	summary, err := concluded(Finding{ID: "a", Status: New, Sentence: text, Reproduce: "soak \x1b[31m"}).summary()
+	f := found("a", failure.Slow, failure.Facts{})
+	f.Sentence, f.Reproduce = text, "soak \x1b[31m"
+	summary, err := concluded(f).summary()
 	for _, active := range []string{"@name", "#12", "://", "www.e", "\x1b"} {
 		if err != nil || strings.Contains(string(summary), active) {
 			t.Errorf("%v: %q stays active:\n%s", err, active, summary)
@@ -203,7 +213,7 @@ func TestAFalseFieldThatTheProbeTrustsTakesTheChecksThatItBreaks(t *testing.T) {
 func TestAnUntriedLossIsInViewAndItsNewNameIsNotNew(t *testing.T) {
 	facts := failure.Facts{Request: "Fetch", Got: "OFFSET_OUT_OF_RANGE"}
 	old := found("old", failure.Loss, facts)
-	old.Status, old.Progress = Unsure, NotTried
+	old.Presence, old.Progress = track.Unsure, NotTried
 	if listed := concluded(old).Sections()[0]; listed.Section != SectionUntried || listed.IsFolded() {
 		t.Errorf("%s, folded: %v", listed.Section, listed.IsFolded())
 	}

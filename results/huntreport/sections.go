@@ -5,12 +5,14 @@ import (
 	"slices"
 
 	"soak/history/failure"
+	"soak/results/listing"
+	"soak/results/track"
 )
 
 // Section is the standing of a finding, or a heading under which failures are listed.
 type Section string
 
-// The standings, which the verdict counts. The last five are headings too.
+// The standings, which the sentence of the verdict counts. The last five are headings too.
 const (
 	SectionNew       Section = "new"
 	SectionOpen      Section = "still open"
@@ -58,44 +60,41 @@ const NotTried = "not tried"
 // Section is the finding's standing.
 func (f *Finding) Section() Section {
 	switch {
-	case f.Status == Gone && f.Comparison == Old:
+	case f.Presence == track.Gone && f.Comparison == track.Old:
 		return SectionBetter
-	case f.Status == Gone:
+	case f.Presence == track.Gone:
 		return SectionGone
-	case f.Status == Elsewhere:
+	case f.Presence == track.Elsewhere:
 		return SectionElsewhere
 	case f.Accepted != "":
 		return SectionAccepted
-	case f.Status == Unsure && f.Comparison != Old && f.Comparison != Rare:
+	case f.Presence == track.Unsure && f.Comparison != track.Old && f.Comparison != track.Rare:
 		return SectionUnsure
-	case f.Status == Undecided && f.Comparison != Old:
+	case f.Presence == track.Stall && f.Comparison != track.Old:
 		return SectionUndecided
 	case f.Comparison != "":
 		return cmp.Or(sectionsOfComparisons[f.Comparison], SectionUncompared)
 	case f.KnownBug != "":
 		return SectionKnown
-	case f.Status == Open:
+	case f.Presence == track.Open:
 		return SectionOpen
 	}
 	return SectionNew
 }
 
-// failing are the standings that make a hunt VIOLATED.
-var failing = []Section{SectionNew, SectionOpen, SectionKnown, SectionWorse, SectionNewFeature}
-
 // Fails reports whether the finding makes its hunt VIOLATED.
-func (f *Finding) Fails() bool { return slices.Contains(failing, f.Section()) }
+func (f *Finding) Fails() bool { return f.Verdict() == listing.Violated }
 
 // isPresent reports whether the tested build has the finding, and nobody has accepted it.
 func (f *Finding) isPresent() bool {
-	isStillThere := f.Section() == SectionOld && f.Status != Unsure
+	isStillThere := f.Section() == SectionOld && f.Presence != track.Unsure
 	return f.Fails() || f.Section() == SectionUncompared || isStillThere
 }
 
 // isOdd reports whether ordinary clients are safe from the finding. They are not if somebody else's
 // odd request takes a node down, or harms them.
 func (f *Finding) isOdd() bool {
-	takesNodeDown := f.rank() == failure.Crash || f.rank() == failure.Stop
+	takesNodeDown := f.Rank == failure.Crash || f.Rank == failure.Stop
 	return f.Facts.Odd != "" && !f.Facts.HarmsOthers && !takesNodeDown
 }
 
@@ -113,7 +112,7 @@ func (f *Failure) listedRank() failure.Rank {
 }
 
 func (r *Result) headingOf(f *Failure) Section {
-	isClean := func(found Finding) bool { return found.Clean > 0 || found.Status == Gone }
+	isClean := func(found Finding) bool { return found.Clean > 0 || found.Presence == track.Gone }
 	switch standing := f.Section(); {
 	case standing == SectionUnsure && slices.ContainsFunc(f.findings(), isClean):
 		return SectionFading
@@ -125,7 +124,7 @@ func (r *Result) headingOf(f *Failure) Section {
 		return standing
 	case f.isOdd():
 		return SectionOdd
-	case f.Status == Back, standing == SectionNew && len(r.Earlier) > 0:
+	case f.Presence == track.Back, standing == SectionNew && len(r.Earlier) > 0:
 		return SectionChanged
 	}
 	return SectionOrdinary

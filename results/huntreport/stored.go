@@ -1,6 +1,7 @@
 package huntreport
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -15,6 +16,8 @@ import (
 	"soak/internal/runfiles"
 	"soak/internal/shard"
 	"soak/results"
+	"soak/results/listing"
+	"soak/results/observe"
 )
 
 // Stored is the last hunt that has run in a folder.
@@ -33,7 +36,29 @@ func Read(dir string) (*Stored, error) {
 	if err != nil {
 		return nil, &results.Problem{Msg: "reading the hunt in " + dir, Err: err, Hint: "name the folder of a hunt, such as results/hunt-kafka"}
 	}
+	convertRows(s.Failures)
 	return s, nil
+}
+
+// convertRows gives each finding its rank. Older releases have stored only a harm, and the version
+// -1 for a check that tries only one.
+func convertRows(rows []Failure) {
+	convert := func(f *Finding) {
+		f.Rank = observe.StoredRank(f.Rank, f.Harm)
+		if slices.Contains(f.Versions, -1) {
+			f.Versions, f.AnyVersion = nil, true
+		}
+	}
+	for i := range rows {
+		row := &rows[i]
+		row.Rank = observe.StoredRank(row.Rank, row.Harm)
+		row.Finding.Rank = cmp.Or(row.OwnRank, row.Rank)
+		convert(&row.Finding)
+		for k := range row.Also {
+			convert(&row.Also[k])
+		}
+		convertRows(row.MayFollow)
+	}
 }
 
 // List returns the readable hunts under parent, the newest first. It goes by their own times,
@@ -96,7 +121,7 @@ func withdrawVerdict(dir, sentence string) error {
 	if err != nil || json.Unmarshal(text, &keys) != nil || keys == nil {
 		return nil //nolint:nilerr // a missing or damaged file has no verdict
 	}
-	keys["verdict"], _ = json.Marshal(Inconclusive) // strings cannot fail
+	keys["verdict"], _ = json.Marshal(listing.Inconclusive) // strings cannot fail
 	keys["sentence"], _ = json.Marshal(sentence + "; any failures here are those of the hunt before")
 	if text, err = json.MarshalIndent(keys, "", "  "); err != nil {
 		return err

@@ -5,17 +5,61 @@ import (
 	"slices"
 	"strings"
 
+	"soak/history/failure"
 	"soak/internal/english"
+	"soak/results/listing"
+	"soak/results/observe"
 )
 
-// Conclude joins the findings into failures, and gives the verdict. The parts must be filled in.
+// Conclude gives the verdict, and then joins the findings into rows. The parts must be filled in.
 func (r *Result) Conclude(findings []Finding) {
-	r.Type = "hunt"
+	var standings []listing.Standing
+	for i := range findings {
+		findings[i].Harm = observe.HarmOf(findings[i].Rank)
+		standings = append(standings, findings[i].Standing)
+	}
+	gaps := r.gaps()
+	r.Type, r.Verdict = "hunt", listing.Decide(standings, gaps)
 	r.Failures = r.list(join(findings))
-	r.Verdict, r.Sentence = r.decide()
+	r.Sentence = r.sentence(gaps)
 }
 
-func (r *Result) decide() (Verdict, string) {
+// gaps are all that the hunt was asked, and has not judged. The weightiest comes first.
+func (r *Result) gaps() (gaps []failure.Gap) {
+	for _, p := range r.Parts {
+		if p.Runs[listing.HarnessFailed] > 0 {
+			gaps = append(gaps, failure.Gap{What: "Soak itself failed in the part " + p.Name, OfHarness: true})
+		}
+	}
+	for _, why := range []string{r.Unfinished, r.Idle} {
+		if why != "" {
+			gaps = append(gaps, failure.Gap{What: why})
+		}
+	}
+	if missing := r.missingProofs(); missing != nil {
+		gaps = append(gaps, failure.Gap{What: "no verdict from " + strings.Join(missing, ", nor from ")})
+	}
+	for _, p := range r.Parts {
+		if p.Unit != UnitOfRepeats { // what those leave open is in the standings
+			gaps = append(gaps, listing.TooFewJudged("runs of the part "+p.Name, p.JudgedInFull(), p.AllRuns())...)
+		}
+	}
+	return gaps
+}
+
+// missingProofs names what a hunt needs to hold, and no part has given.
+func (r *Result) missingProofs() (missing []string) {
+	for _, p := range r.Parts {
+		gives := func(other Part) bool { return other.Proof == p.Proof && other.JudgedInFull() > 0 }
+		if p.Proof != "" && !slices.ContainsFunc(r.Parts, gives) && !slices.Contains(missing, p.Proof) {
+			missing = append(missing, p.Proof)
+		}
+	}
+	return missing
+}
+
+// sentence gives the reason for the verdict, and counts the rows.
+func (r *Result) sentence(gaps []failure.Gap) string {
 	counts := map[Section]int{}
 	for _, f := range r.Failures {
 		counts[f.Section()]++
@@ -24,37 +68,31 @@ func (r *Result) decide() (Verdict, string) {
 	if r.Baseline != "" {
 		found = r.comparisonWords(counts) + r.remarks()
 	}
-	if slices.ContainsFunc(failing, func(standing Section) bool { return counts[standing] > 0 }) {
-		return Violated, strings.TrimSuffix(found+"; "+r.Idle, "; ")
-	}
-	for _, p := range r.Parts {
-		if p.Runs[HarnessFailed] > 0 {
-			return HarnessFailed, fmt.Sprintf("Soak itself failed in the part %s; %s", p.Name, found)
-		}
-	}
-	switch missing := r.missingProofs(); {
-	case r.Unfinished != "":
-		return Inconclusive, r.Unfinished + "; " + found
-	case r.Idle != "":
-		return Inconclusive, r.Idle + "; " + found
-	case counts[SectionUnsure]+counts[SectionUndecided]+counts[SectionUncompared] > 0:
-		return Inconclusive, found
-	case len(missing) > 0:
-		return Inconclusive, fmt.Sprintf("no verdict from %s; %s", strings.Join(missing, ", nor from "), found)
-	}
-	var untested []string
-	for _, p := range r.Parts {
-		if p.Judged() == 0 && (p.Left == nil || *p.Left > 0) {
-			untested = append(untested, p.Name)
-		}
-	}
-	if untested != nil {
-		found += "; no verdict from " + strings.Join(untested, ", ")
-	}
-	if r.Baseline != "" {
+	switch {
+	case r.Verdict == listing.Violated:
+		return strings.TrimSuffix(found+"; "+r.Idle, "; ")
+	case len(gaps) > 0:
+		return gaps[0].What + "; " + found
+	case r.Verdict == listing.Inconclusive:
+		return found
+	case r.Baseline != "":
 		found = "no worse than " + r.Baseline + strings.TrimPrefix(found, noNewFailure)
 	}
-	return Holds, found
+	return found + r.untriedWords()
+}
+
+// untriedWords name the parts that had no run, and have something left to try.
+func (r *Result) untriedWords() string {
+	var names []string
+	for _, p := range r.Parts {
+		if p.Judged() == 0 && (p.Left == nil || *p.Left > 0) {
+			names = append(names, p.Name)
+		}
+	}
+	if names == nil {
+		return ""
+	}
+	return "; no verdict from " + strings.Join(names, ", ")
 }
 
 // remarks add to the counts of failures what a reader of the verdict alone must know.
@@ -72,26 +110,6 @@ func (r *Result) remarks() (text string) {
 		text += "; forgotten on request: " + strings.Join(r.Forgotten, ", ")
 	}
 	return text
-}
-
-// missingProofs names what a hunt needs to hold, and no part has given.
-func (r *Result) missingProofs() (missing []string) {
-	for _, p := range r.Parts {
-		gives := func(other Part) bool { return other.Proof == p.Proof && r.isProof(&other) }
-		if p.Proof != "" && !slices.ContainsFunc(r.Parts, gives) && !slices.Contains(missing, p.Proof) {
-			missing = append(missing, p.Proof)
-		}
-	}
-	return missing
-}
-
-// isProof reports whether a part's runs have tested enough. One that an old failure has ended early
-// has not looked for new ones.
-func (r *Result) isProof(p *Part) bool {
-	if r.Baseline != "" {
-		return p.Judged() > p.EndedEarly
-	}
-	return p.Judged() > 0
 }
 
 const noNewFailure = "no new failure"

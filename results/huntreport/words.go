@@ -10,16 +10,17 @@ import (
 	"soak/history/failure"
 	"soak/history/kafkabugs"
 	"soak/internal/english"
-	"soak/results/observe"
+	"soak/results/listing"
+	"soak/results/track"
 	"soak/results/words"
 )
 
 // Head is the verdict as a terminal or a page begins with it.
 func (r *Result) Head() string {
 	switch {
-	case r.Verdict == HarnessFailed:
+	case r.Verdict == listing.HarnessFailed:
 		return "HARNESS FAILED"
-	case r.Shard != "" && r.Verdict != Violated: // only the merge can tell
+	case r.Shard != "" && r.Verdict != listing.Violated: // only the merge can tell
 		return "NO VIOLATION"
 	}
 	return strings.ToUpper(string(r.Verdict))
@@ -59,26 +60,20 @@ func Length(seconds float64) string {
 	return fmt.Sprintf("%.1f h", seconds/3600)
 }
 
-// rank falls back on the harm of a finding that an older hunt has stored.
-func (f *Finding) rank() failure.Rank { return observe.StoredRank(f.Rank, f.Harm) }
-
 // HarmWords say what the finding does to users.
-func (f *Finding) HarmWords() string { return f.rank().Words() }
+func (f *Finding) HarmWords() string { return f.Rank.Words() }
 
 // HarmWords say the worst that the defect does to users.
-func (f *Failure) HarmWords() string { return max(f.Rank, f.rank()).Words() }
-
-// Title is the name of a known bug, or else the finding's.
-func (f *Finding) Title() string { return cmp.Or(f.KnownBug, f.ID) }
+func (f *Failure) HarmWords() string { return f.Rank.Words() }
 
 // Headline is the finding as the title of a ticket.
 func (f *Finding) Headline() string {
 	const longest = 120
 	title := words.Shorten(cmp.Or(f.Facts.Title, f.Sentence, f.ID), longest)
-	if f.Cause == UnknownCause {
+	if f.Cause == failure.UnknownCause {
 		return title
 	}
-	return title + f.causeWords()
+	return title + f.Cause.Words()
 }
 
 // Tag is a word or two beside the headline: the known bug, or what has changed. It may be "".
@@ -86,14 +81,14 @@ func (f *Failure) Tag() string {
 	switch {
 	case f.KnownBug != "":
 		return "known: " + f.KnownBug
-	case f.Comparison != "" && f.Status != Unsure:
+	case f.Comparison != "" && f.Presence != track.Unsure:
 		return ""
-	case f.Status == Back:
+	case f.Presence == track.Back:
 		return "back"
-	case f.Status == Unsure:
+	case f.Presence == track.Unsure:
 		progress, _, _ := strings.Cut(f.Progress, ";")
 		return progress
-	case f.Status == Open:
+	case f.Presence == track.Open:
 		return "still open"
 	}
 	return ""
@@ -118,8 +113,8 @@ func (f *Failure) Exchange() (lines []string) {
 	return nil
 }
 
-// Standing says who found the failure, since when it is known, and who answers for it.
-func (f *Failure) Standing() string {
+// Remarks say who found the failure, since when it is known, and who answers for it.
+func (f *Failure) Remarks() string {
 	var parts []string
 	for _, found := range f.findings() {
 		parts = append(parts, found.Parts...)
@@ -132,14 +127,14 @@ func (f *Failure) Standing() string {
 	if f.Facts.Place != "" {
 		clauses = append(clauses, "in "+f.Facts.Place)
 	}
-	switch f.Status {
-	case Back:
+	switch f.Presence {
+	case track.Back:
 		clauses = append(clauses, "it was gone, and is back")
-	case Open, Unsure, Gone, Elsewhere:
+	case track.Open, track.Unsure, track.Gone, track.Elsewhere:
 		if !f.FirstSeen.IsZero() { // only the baseline has shown it
 			clauses = append(clauses, "first seen on "+f.FirstSeen.UTC().Format(time.DateOnly))
 		}
-	case New, Undecided:
+	case track.FirstSeen, track.Stall:
 	}
 	if f.Progress != "" {
 		clauses = append(clauses, f.Progress)
@@ -169,10 +164,10 @@ func (p *Part) RunWords() string {
 			counts = append(counts, fmt.Sprintf("%d %s", n, what))
 		}
 	}
-	add(p.Runs[Holds], "held")
-	add(p.Runs[Violated], "violated")
-	add(p.Runs[Inconclusive], "inconclusive")
-	add(p.Runs[HarnessFailed], "broke down")
+	add(p.Runs[listing.Holds], "held")
+	add(p.Runs[listing.Violated], "violated")
+	add(p.Runs[listing.Inconclusive], "inconclusive")
+	add(p.Runs[listing.HarnessFailed], "broke down")
 	add(p.Cut, "cut short")
 	return cmp.Or(strings.Join(counts, ", "), "none")
 }

@@ -10,6 +10,7 @@ import (
 	"html/template"
 	"net/url"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -19,6 +20,8 @@ import (
 	"soak/results"
 	"soak/results/internal/overview"
 	"soak/results/ledger"
+	"soak/results/listing"
+	"soak/results/track"
 	"soak/results/words"
 )
 
@@ -56,7 +59,7 @@ var pageTemplate = template.Must(template.New("hunt").Funcs(template.FuncMap{
 // anchor names a row's place on the page. An ID may have any characters, and two rows may share
 // one.
 func anchor(f Failure) string {
-	return fmt.Sprintf("f%08x", crc32.ChecksumIEEE([]byte(f.Key()+string(f.Heading))))
+	return fmt.Sprintf("f%08x", crc32.ChecksumIEEE([]byte(f.Words()+" "+f.KnownBug+string(f.Heading))))
 }
 
 func (r *Result) page() ([]byte, error) {
@@ -71,19 +74,19 @@ func (r *Result) junit() ([]byte, error) {
 	verdict := results.Case{Name: "verdict", Class: "soak.hunt"}
 	problem := &results.CaseProblem{Type: string(r.Verdict), Message: r.Sentence}
 	switch {
-	case r.Verdict == HarnessFailed:
+	case r.Verdict == listing.HarnessFailed:
 		verdict.Error = problem
-	case r.Verdict == Violated, r.Verdict == Inconclusive && r.Shard == "":
+	case r.Verdict == listing.Violated, r.Verdict == listing.Inconclusive && r.Shard == "":
 		verdict.Failure = problem
 	}
 	s.Cases = append(s.Cases, verdict)
 	for _, f := range r.Failures {
-		c := results.Case{Name: strings.TrimSpace(f.Key()), Class: "soak.hunt.failures"}
+		c := results.Case{Name: strings.TrimSpace(f.Words() + " " + f.KnownBug), Class: "soak.hunt.failures"}
 		problem := &results.CaseProblem{Type: string(f.Section()), Message: f.Sentence, Text: strings.Join(f.details(), "\n")}
 		switch {
 		case f.Fails():
 			c.Failure = problem
-		case f.Status != Gone:
+		case f.Presence != track.Gone:
 			c.Skipped = problem
 		}
 		s.Cases = append(s.Cases, c)
@@ -101,7 +104,7 @@ func (r *Result) junit() ([]byte, error) {
 
 // details are all that a form without links says of a failure beside its sentence.
 func (f *Failure) details() []string {
-	lines := []string{f.HarmWords() + ": " + f.Headline(), f.Standing()}
+	lines := []string{f.HarmWords() + ": " + f.Headline(), f.Remarks()}
 	lines = append(lines, f.Exchange()...)
 	for _, follower := range f.MayFollow {
 		lines = append(lines, "may follow from it: "+follower.ID+": "+follower.Headline())
@@ -171,40 +174,45 @@ func (r *Result) HistoryLine(folder string) *ledger.Run {
 		Build:   ledger.Build{Label: r.Label, Version: r.Version, Checksum: r.Build[:min(len(r.Build), checksumDigits)]},
 		Verdict: string(r.Verdict), Seconds: int64(r.Seconds),
 	}
-	var gone, remaining []failure.Name
-	for _, id := range r.Forgotten {
-		gone = append(gone, failure.Name{ID: id})
-	}
+	gone := slices.Clone(r.ForgottenNames)
+	var remaining []failure.Name
 	for _, f := range r.Findings() {
-		if name := (failure.Name{ID: f.ID, KnownBug: f.KnownBug, Cause: failure.Cause(f.Cause)}); f.Status == Gone {
-			gone = append(gone, name)
+		if f.Presence == track.Gone {
+			gone = append(gone, f.Name)
 		} else {
-			remaining = append(remaining, name)
+			remaining = append(remaining, f.Name)
 		}
 	}
 	line.SetGone(gone, remaining)
 	for _, f := range r.Failures {
-		if sighting := f.sighting(); sighting.Violations > 0 {
-			line.Failures = append(line.Failures, sighting)
-		}
+		line.Failures = append(line.Failures, f.sightings()...)
 	}
 	return line
 }
 
-// sighting is the row as the history has it. Its violations are the runs that have shown it.
-func (f *Failure) sighting() ledger.Sighting {
-	const sentenceLength = 200
-	name := failure.Name{ID: f.ID, KnownBug: f.KnownBug, Cause: failure.Cause(f.Cause)}
-	s := ledger.Sighting{Name: name, Checker: f.Checker, Harm: f.Harm, Rank: f.listedRank(), Odd: f.isOdd()}
-	s.Sentence = words.Shorten(f.Sentence, sentenceLength)
-	row := Result{Failures: []Failure{*f}}
-	for _, found := range row.Findings() {
-		if found.Status != Undecided {
-			s.Violations = max(s.Violations, int64(found.Runs))
+// sightings are the row as the history has it, if this hunt has seen it. Each cause of a loss is
+// followed on its own. The violations of a sighting are the runs that have shown it.
+func (f *Failure) sightings() (all []ledger.Sighting) {
+	row := (&Result{Failures: []Failure{*f}}).Findings()
+	var otherIDs []string
+	var runs int
+	for _, found := range row {
+		if found.Presence != track.Stall {
+			runs = max(runs, found.Runs)
 		}
-		if found.ID != f.ID && found.Status != Gone {
-			s.Also = strings.TrimSpace(s.Also + " " + found.ID)
+		if found.ID != f.ID && found.Presence != track.Gone {
+			otherIDs = append(otherIDs, found.ID)
 		}
 	}
-	return s
+	for i, found := range row {
+		isListed := slices.ContainsFunc(all, func(s ledger.Sighting) bool { return s.Name == found.Name })
+		isSeen := found.Runs > 0 || (i == 0 && runs > 0)
+		if found.ID == f.ID && isSeen && !isListed {
+			s := ledger.SightingOf(&found.Finding)
+			s.Rank, s.Odd = f.listedRank(), f.isOdd()
+			s.Violations, s.Also = int64(runs), strings.Join(otherIDs, " ")
+			all = append(all, s)
+		}
+	}
+	return all
 }

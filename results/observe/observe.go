@@ -2,7 +2,8 @@
 //
 //	seen := observe.Run(folder.Path(), run, report)
 //
-// It names failures, and says what the run could judge. It must not compare runs, or accept anything.
+// It names failures, and says what the run could judge. It must not compare runs, or accept
+// anything.
 package observe
 
 import (
@@ -81,6 +82,11 @@ func judgedCheckers(r *checkers.Report) (ids []string) {
 // request that gets an error, and otherwise just one.
 func Failure(dir string, r *checkers.Report, f *checkers.Failure) []failure.Finding {
 	return findingsOf(faultsIn(dir), r, f)
+}
+
+// FailureUnder is Failure for a run whose faults are at hand.
+func FailureUnder(faults []history.Fault, r *checkers.Report, f *checkers.Failure) []failure.Finding {
+	return findingsOf(faultsByRound{read: map[int][]history.Fault{0: faults}}, r, f)
 }
 
 func findingsOf(faults faultsByRound, r *checkers.Report, f *checkers.Failure) []failure.Finding {

@@ -1,9 +1,6 @@
 package accept
 
 import (
-	"cmp"
-
-	"soak/history/failure"
 	"soak/results/huntreport"
 )
 
@@ -20,15 +17,13 @@ func openHunt(dir string) (*Result, error) {
 // names that only an earlier build has shown, or they would make the next hunt inconclusive.
 func defectsOf(rows []huntreport.Failure) (all []defect) {
 	for _, row := range rows {
-		first := row.Finding
-		first.Rank = cmp.Or(first.Rank, row.Rank) // JSON has only the rank of the row
 		var d defect
-		for _, f := range append([]huntreport.Finding{first}, row.Also...) {
+		for _, f := range append([]huntreport.Finding{row.Finding}, row.Also...) {
 			if failsHunt(&f) || f.Section() == huntreport.SectionUnsure {
-				d.findings = append(d.findings, findingOf(&f))
+				d.findings = append(d.findings, f.Finding)
 			}
 		}
-		if failsHunt(&first) {
+		if failsHunt(&row.Finding) {
 			all = append(all, d)
 		}
 		all = append(all, defectsOf(row.MayFollow)...)
@@ -39,11 +34,4 @@ func defectsOf(rows []huntreport.Failure) (all []defect) {
 // failsHunt is also true for what a comparison with a baseline cannot decide.
 func failsHunt(f *huntreport.Finding) bool {
 	return f.Fails() || f.Section() == huntreport.SectionUncompared
-}
-
-func findingOf(f *huntreport.Finding) failure.Finding {
-	return failure.Finding{
-		Name: failure.Name{ID: f.ID, KnownBug: f.KnownBug, Cause: failure.Cause(f.Cause)}, Aliases: f.Marks,
-		Checker: f.Checker, Rank: f.Rank, Sentence: f.Sentence, Facts: f.Facts, Versions: f.Versions,
-	}
 }

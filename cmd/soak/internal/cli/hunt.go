@@ -21,9 +21,10 @@ import (
 	"soak/internal/shard"
 	"soak/internal/shell"
 	"soak/results"
-	"soak/results/gate"
 	"soak/results/huntreport"
+	"soak/results/known"
 	"soak/results/ledger"
+	"soak/results/listing"
 )
 
 // huntFlags are what `soak hunt` was asked for.
@@ -106,7 +107,7 @@ func (f *huntFlags) check(fs *pflag.FlagSet) (err error) {
 		return err
 	}
 	if f.known != "" {
-		if f.options.Known, err = gate.LoadKnown(f.known, time.Now()); err != nil {
+		if f.options.Known, err = known.Load(f.known, time.Now()); err != nil {
 			return err
 		}
 	}
@@ -192,13 +193,8 @@ func (e *env) prepareHunt(f *huntFlags) (chaos.Profile, func(hunt.Options) (*hun
 	}, nil
 }
 
-var huntExits = map[huntreport.Verdict]int{
-	huntreport.Holds: exitHolds, huntreport.Violated: exitViolated,
-	huntreport.Inconclusive: exitInconclusive, huntreport.HarnessFailed: exitHarness,
-}
-
 // concludeHunt prints a result, adds it to the history, and returns its exit code.
-func (e *env) concludeHunt(r *huntreport.Result, dir, known string) int {
+func (e *env) concludeHunt(r *huntreport.Result, dir, knownFile string) int {
 	if r.Shard == "" { // the merge adds the whole
 		line := r.HistoryLine(filepath.Base(dir))
 		if _, err := ledger.Renew(e.out, ledger.Options{Patience: afterGate, UnderWay: owner.Alive, Hunt: line}); err != nil {
@@ -207,16 +203,16 @@ func (e *env) concludeHunt(r *huntreport.Result, dir, known string) int {
 	}
 	if e.json {
 		_ = e.printJSON(r) // the command ends with that error
-		return huntExits[r.Verdict]
+		return r.Verdict.ExitCode()
 	}
 	lines := show.Hunt(e.style(), r, filepath.Join(dir, results.ReportFile))
 	if r.Shard != "" {
 		lines = append(lines, "this is shard "+r.Shard+"; for the verdict: "+shell.Command(append(e.program(), "merge")...)+" FOLDER...")
-	} else if r.Verdict == huntreport.Violated {
-		lines = append(lines, e.acceptHint(dir, known))
+	} else if r.Verdict == listing.Violated {
+		lines = append(lines, e.acceptHint(dir, knownFile))
 	}
 	_ = e.print("%s\n", strings.Join(lines, "\n"))
-	return huntExits[r.Verdict]
+	return r.Verdict.ExitCode()
 }
 
 func (e *env) mergeHunt(set *shard.Set) (int, error) {

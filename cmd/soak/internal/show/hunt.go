@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"soak/results/huntreport"
+	"soak/results/listing"
+	"soak/results/track"
 )
 
 // huntSentence bounds what the terminal says of a failure. The page has more.
@@ -43,7 +45,7 @@ func Hunt(s Style, r *huntreport.Result, page string) []string {
 		lines = slices.Concat(lines, details, []string{""}, overview)
 	}
 	head := s.Bold(r.Head())
-	if r.Verdict == huntreport.Violated {
+	if r.Verdict == listing.Violated {
 		head = s.Bad(r.Head())
 	}
 	verdict := s.folded(r.Head() + "  " + r.Sentence)
@@ -75,11 +77,11 @@ func huntRows(s Style, listed huntreport.Listed) []string {
 }
 
 func huntDetails(s Style, f *huntreport.Failure) []string {
-	if f.Status == huntreport.Gone {
+	if f.Presence == track.Gone {
 		return nil
 	}
 	lines := []string{"", s.Bold(s.Text(f.Headline())) + " (" + f.HarmWords() + ")"}
-	texts := slices.Concat([]string{f.Sentence}, f.Exchange(), []string{namesOf(f) + "; " + f.Standing()})
+	texts := slices.Concat([]string{f.Sentence}, f.Exchange(), []string{namesOf(f) + "; " + f.Remarks()})
 	for _, follower := range f.MayFollow {
 		texts = append(texts, "may follow from it: "+follower.Headline())
 	}

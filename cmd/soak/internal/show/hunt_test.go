@@ -7,13 +7,16 @@ import (
 
 	"soak/history/failure"
 	"soak/results/huntreport"
+	"soak/results/track"
 )
 
 func TestTheLastScreenOfAHuntHasAllThatHarmsOrdinaryClients(t *testing.T) {
 	const ordinary, odd, rows = 12, 25, 24
 	var findings []huntreport.Finding
 	for n := range ordinary + odd {
-		f := huntreport.Finding{ID: fmt.Sprint("f", n), Status: huntreport.New, Rank: failure.Loss, Sentence: strings.Repeat("word ", 50)}
+		var f huntreport.Finding
+		f.ID, f.Presence = fmt.Sprint("f", n), track.FirstSeen
+		f.Rank, f.Sentence = failure.Loss, strings.Repeat("word ", 50)
 		f.Facts.Title = fmt.Sprintf("bug %d: %s", n, strings.Repeat("long ", 20))
 		if n >= ordinary {
 			f.Facts.Odd = "version 0"

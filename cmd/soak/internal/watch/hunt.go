@@ -8,7 +8,9 @@ import (
 
 	"soak/campaign/hunt"
 	"soak/cmd/soak/internal/show"
+	"soak/history/failure"
 	"soak/results/huntreport"
+	"soak/results/listing"
 )
 
 // Hunt is the live view of a hunt. It prints findings as they come. On a terminal, it also keeps a
@@ -22,8 +24,8 @@ type Hunt struct {
 	ended    int
 	failures string
 	found    int // failures that make the hunt VIOLATED
-	// announced has the label under which each finding of this hunt was printed, by its key.
-	announced map[string]string
+	// announced has the label under which each finding of this hunt was printed.
+	announced map[failure.Name]string
 }
 
 type huntRun struct {
@@ -34,7 +36,7 @@ type huntRun struct {
 
 // NewHunt begins the view of a hunt of some length. Of c, it takes where and how to print.
 func NewHunt(c Config, length time.Duration) *Hunt {
-	h := &Hunt{screen: New(c), length: length, closed: make(chan struct{}), failures: "no failure so far", announced: map[string]string{}}
+	h := &Hunt{screen: New(c), length: length, closed: make(chan struct{}), failures: "no failure so far", announced: map[failure.Name]string{}}
 	if c.Style.Terminal && !c.Quiet {
 		go h.redrawEverySecond()
 	}
@@ -135,7 +137,7 @@ func (h *Hunt) Suspected(t *hunt.Task, sentence string) {
 }
 
 // Ended implements hunt.Observer.
-func (h *Hunt) Ended(t *hunt.Task, o *hunt.Outcome, first []huntreport.Finding, soFar *huntreport.Result) {
+func (h *Hunt) Ended(t *hunt.Task, o *hunt.Outcome, first []failure.Finding, soFar *huntreport.Result) {
 	h.update(func() {
 		h.runs = slices.DeleteFunc(h.runs, func(r *huntRun) bool { return r.task == t })
 		h.ended++
@@ -144,7 +146,7 @@ func (h *Hunt) Ended(t *hunt.Task, o *hunt.Outcome, first []huntreport.Finding, 
 			h.announce(&soFar.Failures[i], first)
 		}
 		h.found = 0
-		if soFar.Verdict == huntreport.Violated {
+		if soFar.Verdict == listing.Violated {
 			h.failures, h.found = soFar.Sentence, len(soFar.Failures)
 		} else if soFar.Baseline != "" {
 			_, h.failures, _ = strings.Cut(soFar.Sentence, "; ") // after "the hunt has not ended"
@@ -153,15 +155,15 @@ func (h *Hunt) Ended(t *hunt.Task, o *hunt.Outcome, first []huntreport.Finding, 
 }
 
 // announce prints a row when this hunt first meets it, and again when its comparison is decided.
-func (h *Hunt) announce(row *huntreport.Failure, first []huntreport.Finding) {
+func (h *Hunt) announce(row *huntreport.Failure, first []failure.Finding) {
 	label := huntLabels[row.Section()]
 	isMet, isSaid := false, false
 	for _, f := range append([]huntreport.Finding{row.Finding}, row.Also...) {
-		isFirst := slices.ContainsFunc(first, func(other huntreport.Finding) bool { return other.Key() == f.Key() })
-		before, wasMet := h.announced[f.Key()]
+		isFirst := slices.ContainsFunc(first, func(other failure.Finding) bool { return other.Name == f.Name })
+		before, wasMet := h.announced[f.Name]
 		if isFirst || wasMet {
 			isMet, isSaid = true, isSaid || before == label
-			h.announced[f.Key()] = label
+			h.announced[f.Name] = label
 		}
 	}
 	if isMet && !isSaid {

@@ -1,0 +1,130 @@
+package hunt
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"soak/history"
+	"soak/history/failure"
+	"soak/results/track"
+)
+
+// memory is all that the journal says of failures. It has only observations, so the memories of
+// shards can be joined.
+type memory struct {
+	book   track.Book
+	stalls []*stalledRun
+	// forgottenTitles are those that --forget has ever dropped.
+	forgottenTitles map[string]bool
+
+	// The rest is of the hunt that began last.
+	series track.Series // a hunt in pods learns its build only from its first run
+	// ownFiles and baselineFiles are the digests by which builds are known as baselines.
+	ownFiles, baselineFiles string
+	// isBaselineProbed says that a probe has confirmed what is remembered of the baseline.
+	isBaselineProbed bool
+	runs             []*taskRun
+	forgotten        []failure.Name
+	// unsafe are the user's unsafe settings, and formerUnsafe those in the hunt before.
+	unsafe, formerUnsafe, baselineUnsafe []history.UnsafeSetting
+}
+
+func (m *memory) beginHunt(e *entry) {
+	*m = memory{
+		book: m.book, stalls: m.stalls, forgottenTitles: m.forgottenTitles, formerUnsafe: m.unsafe,
+		series:   track.Series{Build: e.Build, Settings: e.Settings, Began: *e.Began},
+		ownFiles: e.Identity, baselineFiles: e.Baseline,
+	}
+	m.forget(e.Forgotten)
+	for _, run := range m.stalls {
+		run.whyAgain, run.wasTriedOnBaseline = "", false
+	}
+}
+
+// remember takes a run. It returns the findings that no run had shown before.
+func (m *memory) remember(r *taskRun) (fresh []failure.Finding) {
+	t, o := &r.Task, &r.Outcome
+	if o.Verdict == Refused {
+		return nil
+	}
+	m.runs = append(m.runs, r)
+	e := m.entryOf(t, o)
+	if t.OnBaseline { // it says nothing about the hunted server
+		m.rememberOfBaseline(t, o, e)
+		return nil
+	}
+	if m.series.Build == "" {
+		m.series.Build, m.series.Settings = o.Build, o.Settings
+	}
+	m.nameKnownBugs(o.Findings)
+	fresh = slices.DeleteFunc(slices.Clone(o.Findings), func(f failure.Finding) bool { return m.book.HasSeen(f.Name) })
+	m.book.Add(e)
+	m.unsafe = unionOfSettings(m.unsafe, o.Unsafe)
+	return fresh
+}
+
+func (m *memory) rememberOfBaseline(t *Task, o *Outcome, e *track.Entry) {
+	if e.Judged.IsProbe() && !m.isBaselineProbed {
+		m.book.Verify(e)
+		m.isBaselineProbed = true
+	}
+	m.book.Add(e)
+	m.baselineUnsafe = unionOfSettings(m.baselineUnsafe, o.Unsafe)
+	for _, run := range m.stalls {
+		run.wasTriedOnBaseline = run.wasTriedOnBaseline || t.repeatsOnBaseline(run)
+	}
+}
+
+func (m *memory) entryOf(t *Task, o *Outcome) *track.Entry {
+	e := &track.Entry{Observation: o.Observation, Began: m.series.Began, Source: string(t.kind()), IsSearch: t.kind() == searchPart}
+	e.IsWhole = o.isJudged() && !t.Quick && !o.Blocked && !o.CutShort
+	switch {
+	case t.OnBaseline:
+		e.Build, e.Files = "", m.baselineFiles
+	case o.Build == m.series.Build: // an orphan may be of another
+		e.Files = m.ownFiles
+	}
+	if t.Repeat != nil {
+		e.Judged.Repeated = t.Repeat.Folder
+		if hasSteps(t.Repeat) {
+			e.Steps = t.Repeat.Name
+		}
+	}
+	return e
+}
+
+// join adds the memory of another shard. isKnown says which of its hunts are there already.
+func (m *memory) join(other *memory, isKnown func(began time.Time) bool) {
+	m.book.Join(&other.book, func(e *track.Entry) bool { return isKnown(e.Began) })
+	m.stalls = append(m.stalls, other.stalls...)
+	m.runs = append(m.runs, other.runs...)
+	if m.series.Began.IsZero() || other.series.Began.Before(m.series.Began) {
+		m.series.Began = other.series.Began
+	}
+	m.series.Build = cmp.Or(m.series.Build, other.series.Build)
+	m.series.Settings = cmp.Or(m.series.Settings, other.series.Settings)
+	m.baselineFiles = other.baselineFiles
+	m.isBaselineProbed = m.isBaselineProbed || other.isBaselineProbed
+	m.unsafe = unionOfSettings(m.unsafe, other.unsafe)
+	m.formerUnsafe = unionOfSettings(m.formerUnsafe, other.formerUnsafe)
+	m.baselineUnsafe = unionOfSettings(m.baselineUnsafe, other.baselineUnsafe)
+}
+
+// ofBaseline lists the baseline's runs that count. None does until this hunt has probed it.
+func (m *memory) ofBaseline() []*track.Entry {
+	return m.book.Entries(func(e *track.Entry) bool { return m.isBaselineProbed && e.Files == m.baselineFiles })
+}
+
+// ofHuntedBuild lists that build's runs in all hunts.
+func (m *memory) ofHuntedBuild() []*track.Entry {
+	return m.book.Entries(func(e *track.Entry) bool { return e.Build == m.series.Build })
+}
+
+// ofPart keeps the runs of one part.
+func ofPart(runs []*track.Entry, part Part) []*track.Entry {
+	return slices.DeleteFunc(runs, func(e *track.Entry) bool { return e.Source != string(part) })
+}
+
+// hasSteps reports whether a few requests or settings repeat a finding.
+func hasSteps(f *failure.Finding) bool { return track.PolicyOf(f) == track.BySteps }

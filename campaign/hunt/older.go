@@ -1,0 +1,168 @@
+package hunt
+
+import (
+	"cmp"
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"soak/checkers"
+	"soak/history/failure"
+	"soak/history/kafkabugs"
+	"soak/internal/clientharm"
+	"soak/results/observe"
+	"soak/results/track"
+)
+
+// This file converts the journals of 0.8.0 and 0.9.0 when they are read. No other file knows them.
+
+// runFormat is that of a line with a run. Older lines have none.
+const runFormat = 2
+
+// olderEntry has what only older lines have.
+type olderEntry struct {
+	Forgot []string `json:"forgot"` // the keys of findings
+	Run    struct {
+		Outcome olderOutcome `json:"outcome"`
+	} `json:"run"`
+}
+
+type olderFinding struct {
+	Harm checkers.Harm `json:"harm"`
+}
+
+type olderOutcome struct {
+	Findings     []olderFinding  `json:"findings"`
+	Examples     []string        `json:"examples"` // the keys of the findings for which the run was kept
+	NotOffered   string          `json:"not_offered"`
+	ShownBeside  map[string]bool `json:"shown_beside"`
+	LossUnjudged bool            `json:"loss_unjudged"`
+
+	Working  []string           `json:"working"`
+	Passed   map[string][]int16 `json:"passed"` // a check that is not offered has no version
+	Untested []string           `json:"untested"`
+	Wrong    []olderWrongResult `json:"wrong"`
+}
+
+type olderWrongResult struct {
+	Name     string
+	Versions []int16
+	Harm     clientharm.Harm
+}
+
+// olderAnyVersion stood for the version of a check that tries only one.
+const olderAnyVersion = -1
+
+// UnmarshalJSON reads a line of any release, and gives known bugs their current ids.
+func (e *entry) UnmarshalJSON(line []byte) error {
+	type plain entry // has no UnmarshalJSON
+	line = []byte(kafkabugs.WithCurrentIDs(string(line)))
+	err := json.Unmarshal(line, (*plain)(e))
+	if err != nil || (e.Run != nil && e.Run.Format == runFormat) {
+		return err
+	}
+	var older olderEntry
+	if err := json.Unmarshal(line, &older); err != nil {
+		return err
+	}
+	for _, key := range older.Forgot {
+		e.Forgotten = append(e.Forgotten, nameOfKey(key))
+	}
+	if e.Run != nil {
+		older.Run.Outcome.convertFindings(&e.Run.Outcome)
+		older.Run.Outcome.convertProbe(&e.Run.Outcome)
+		older.Run.Outcome.convertRepeat(&e.Run.Task, &e.Run.Outcome)
+	}
+	return nil
+}
+
+// nameOfKey reads a key such as "records-lost after kill ", whose last word is the known bug.
+func nameOfKey(key string) failure.Name {
+	space := max(0, strings.LastIndexByte(key, ' '))
+	id, causeWords, _ := strings.Cut(key[:space], " ")
+	name := failure.Name{ID: id, KnownBug: strings.TrimSpace(key[space:])}
+	if cause, isBlamed := strings.CutPrefix(causeWords, "after "); isBlamed {
+		name.Cause = failure.Cause(cause)
+	} else if causeWords != "" {
+		name.Cause = failure.UnknownCause
+	}
+	return name
+}
+
+func (older *olderOutcome) convertFindings(o *Outcome) {
+	for i := range o.Findings {
+		f := &o.Findings[i]
+		if !slices.ContainsFunc(older.Examples, func(key string) bool { return nameOfKey(key) == f.Name }) {
+			f.Folder = ""
+		}
+		f.Rank = observe.StoredRank(f.Rank, older.Findings[i].Harm)
+	}
+	if older.LossUnjudged || o.Blocked {
+		o.Gaps = []failure.Gap{{What: "it was not judged in full"}}
+	}
+}
+
+// convertProbe gives each wrong result its own finding. Older lines have one for each check.
+func (older *olderOutcome) convertProbe(o *Outcome) {
+	checks := map[string][]int16{}
+	for _, check := range older.Working {
+		checks[check] = nil
+	}
+	for check, versions := range older.Passed {
+		if len(versions) == 0 {
+			o.Judged.Declined = append(o.Judged.Declined, check)
+		} else {
+			checks[check] = versions
+		}
+	}
+	var findings []failure.Finding
+	for _, whole := range o.Findings {
+		for _, f := range older.resultsOf(whole) {
+			findings = append(findings, f)
+			if f.Check() != "" {
+				checks[f.Check()] = append(checks[f.Check()], f.Versions...)
+			}
+		}
+	}
+	o.Findings, o.Judged.Checks, o.Judged.Skipped = findings, checks, older.Untested
+}
+
+// resultsOf returns any other finding as it is. So it does for a baseline, whose lines lack them.
+func (older *olderOutcome) resultsOf(whole failure.Finding) (results []failure.Finding) {
+	whole.AnyVersion = whole.Check() != "" && (whole.Versions == nil || slices.Contains(whole.Versions, olderAnyVersion))
+	for _, wrong := range older.Wrong {
+		if wrong.Name == whole.Check() {
+			one := whole
+			one.Versions, one.Rank = wrong.Versions, wrong.Harm.Triage()
+			results = append(results, one)
+		}
+	}
+	if results == nil {
+		return []failure.Finding{whole}
+	}
+	return results
+}
+
+func (older *olderOutcome) convertRepeat(t *Task, o *Outcome) {
+	if t.Repeat == nil {
+		return
+	}
+	if o.Clean {
+		o.Judged.Reached, o.Judged.Lacking = []failure.Name{t.Repeat.Name}, older.NotOffered
+	}
+	for key, isShown := range older.ShownBeside {
+		if !isShown {
+			o.Judged.Reached = append(o.Judged.Reached, nameOfKey(key))
+		}
+	}
+}
+
+// nameKnownBugs drops what 0.8.0 has stored without the known bug that a run now names. Only the
+// name of a few steps is exact enough to tell. That release stored no settings.
+func (m *memory) nameKnownBugs(findings []failure.Finding) {
+	for _, named := range findings {
+		if named.KnownBug != "" && hasSteps(&named) {
+			m.book.Forget(func(s *track.Sighting) bool { return s.ID == named.ID && cmp.Or(s.KnownBug, s.Run.Settings) == "" })
+		}
+	}
+}

@@ -1,0 +1,159 @@
+package hunt
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"soak/campaign/child"
+	"soak/campaign/reproduce"
+	"soak/checkers"
+	"soak/history"
+	"soak/history/failure"
+	"soak/results"
+	"soak/results/listing"
+	"soak/results/observe"
+)
+
+// This file makes the run of a repeat.
+
+// repeat looks once for a failure of a stored run, as `soak reproduce` does.
+func (s *Server) repeat(ctx context.Context, runs child.Runner, t Task, dir string) Outcome {
+	attempt := &repeatAttempt{sought: t.Repeat}
+	result, err := s.reproduceOnce(ctx, runs, attempt, filepath.Join(dir, filepath.Base(t.Repeat.Folder)))
+	if err != nil {
+		return without(listing.Inconclusive, err)
+	}
+	if len(result.Tries) == 0 {
+		return Outcome{Verdict: listing.Inconclusive, Why: result.Sentence}
+	}
+	try := result.Tries[0]
+	o := Outcome{Verdict: listing.Inconclusive}
+	if folder, report := takeTry(try.Folder, runs.Out); report != nil {
+		o = outcomeOf(folder, report)
+	}
+	o.Situations, o.Blocked, o.Judged.Reached = nil, false, attempt.missed
+	// In a comparison, the repeats on the other build show what a clean one proves.
+	provesLittle := t.Part != comparePart && result.Outcome != reproduce.Clean && result.Proves != ""
+	switch {
+	case try.Outcome == reproduce.Shown && o.Says(t.Repeat) != failure.Shown:
+		o.Findings = append(o.Findings, attempt.renamed)
+	case try.Outcome == reproduce.Shown:
+	case try.Outcome != reproduce.Clean:
+		o.Why = try.String()
+	case provesLittle:
+		o.Judged.Reached, o.Why = nil, "a clean repeat proves "+result.Proves
+	default:
+		o.Clean, o.Judged.Lacking = true, try.NotOffered
+		o.Judged.Reached = append(o.Judged.Reached, t.Repeat.Name)
+	}
+	if o.Clean && len(o.Findings) == 0 { // a part of a run need not cover enough to hold
+		o.Verdict, o.Why = listing.Holds, ""
+	}
+	return o
+}
+
+// repeatAttempt collects what package reproduce finds out in one try.
+type repeatAttempt struct {
+	sought *failure.Finding
+	// renamed is the sought failure as the try has shown it, but under the sought name. How failures
+	// split varies with the seed, so the try may have given it another.
+	renamed failure.Finding
+	// missed are the stored run's other failures that the try could have shown, and has not.
+	missed []failure.Name
+}
+
+func (s *Server) reproduceOnce(ctx context.Context, runs child.Runner, attempt *repeatAttempt, path string) (*reproduce.Result, error) {
+	folder, err := results.Open("", path)
+	if err != nil {
+		return nil, err
+	}
+	report, err := folder.Report()
+	if err != nil {
+		return nil, err
+	}
+	c, err := s.caseOf(folder, report, attempt.sought.ID)
+	if err != nil {
+		return nil, err
+	}
+	comparison := &reproduce.Comparison{Counts: attempt.isSought, Adapt: s.adapt}
+	for _, other := range observe.Run(path, nil, report).Findings {
+		isUnderFaults := !hasSteps(&other) && !hasSteps(attempt.sought) // steps repeat only their own failure
+		if isUnderFaults && other.Name != attempt.sought.Name {
+			comparison.Beside = append(comparison.Beside, attempt.sibling(&other))
+		}
+	}
+	return c.Reproduce(ctx, reproduce.Options{Runner: runs, Times: 1, Compare: comparison, Say: func(string, ...any) {}})
+}
+
+// isSought decides on a try's failure that package reproduce has taken for a namesake of the sought
+// one. It must have the cause or the request too, and do no less harm.
+func (a *repeatAttempt) isSought(namesake *checkers.Failure, r *checkers.Report, faults []history.Fault) bool {
+	for _, found := range observe.FailureUnder(faults, r, namesake) {
+		found.ID, found.KnownBug = a.sought.ID, a.sought.KnownBug
+		if failure.Shows(&found, a.sought) {
+			a.renamed = found
+			return true
+		}
+	}
+	return false
+}
+
+// sibling has the try judged for another failure of the stored run too, as it takes minutes.
+func (a *repeatAttempt) sibling(other *failure.Finding) reproduce.SiblingFailure {
+	noteMiss := func(outcome reproduce.Outcome) {
+		if outcome == reproduce.Clean {
+			a.missed = append(a.missed, other.Name)
+		}
+	}
+	return reproduce.SiblingFailure{ID: other.ID, Counts: (&repeatAttempt{sought: other}).isSought, Judged: noteMiss}
+}
+
+// caseOf is a failure of a stored run, on the server of this hunt.
+func (s *Server) caseOf(folder *results.Folder, report *checkers.Report, id string) (*reproduce.Case, error) {
+	path := folder.Path()
+	failures := report.Failures()
+	at := slices.IndexFunc(failures, func(f checkers.Failure) bool { return f.ID == id })
+	if at < 0 {
+		return nil, &results.Problem{Msg: path + " has no failure " + id}
+	}
+	folder, sought, err := reproduce.Round(folder, &failures[at])
+	if err != nil {
+		return nil, err
+	}
+	stored, err := folder.Run()
+	if err != nil {
+		return nil, err
+	}
+	r := s.request.Request
+	if stored.Server != nil && len(stored.Server.To) > 0 {
+		if r, err = s.upgradeRequest(); err != nil {
+			return nil, err
+		}
+	}
+	if stored.Server != nil && filepath.Base(stored.Server.Config) == loginFile {
+		if r, err = s.withLogin(filepath.Dir(path)); err != nil {
+			return nil, err
+		}
+	}
+	return reproduce.Open(folder, sought, reproduce.Changes{
+		Profile: r.Profile, Config: r.Config, Image: r.Image, Release: r.Release, Driver: r.Driver,
+		Set: r.Set, To: r.To, Bugs: append([]string{}, r.Bugs...), Complete: true,
+	})
+}
+
+// takeTry moves the folder of a try among those of the hunt, where it stays only if it shows
+// something new. The report is nil if there is no such folder.
+func takeTry(path, dir string) (*results.Folder, *checkers.Report) {
+	target := filepath.Join(dir, filepath.Base(path))
+	if path == "" || os.Rename(path, target) != nil {
+		return nil, nil
+	}
+	folder, err := results.Open("", target)
+	if err != nil {
+		return nil, nil
+	}
+	report, _ := folder.Report() // without one, the try has said what it can
+	return folder, report
+}

@@ -1,0 +1,206 @@
+package hunt
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"soak/history/failure"
+	"soak/results/listing"
+	"soak/results/track"
+)
+
+// trackedFailure is a failure of the folder's memory, as this hunt's build stands to it.
+type trackedFailure struct {
+	*track.Record
+	track.Status
+	// example is the sighting that tells the failure, and whose run its repeats follow.
+	example track.Sighting
+	// canRepeat is false if the example's folder is gone.
+	canRepeat bool
+	trial     track.Trial // zero without a baseline
+	standing  listing.Standing
+}
+
+// failures are all that the hunt remembers. They are worked out once for each line of the journal.
+func (p *Plan) failures() []*trackedFailure {
+	if p.tracked != nil {
+		return p.tracked
+	}
+	baseline := track.Baseline{Files: "not probed yet", Bugs: p.bugsOfBaseline()}
+	if p.isBaselineProbed {
+		baseline.Files = p.baselineFiles
+	}
+	p.tracked = []*trackedFailure{}
+	for _, record := range p.book.Records() {
+		p.tracked = append(p.tracked, p.assess(record, baseline))
+	}
+	return p.tracked
+}
+
+func (p *Plan) assess(record *track.Record, baseline track.Baseline) *trackedFailure {
+	var candidates []*trackedFailure
+	for _, seen := range p.possibleExamples(record) {
+		f := &trackedFailure{Record: record, example: seen}
+		f.canRepeat = record.Policy() == track.ByProbe || p.hasFolder(seen.Folder)
+		f.standing.Accepted = p.whoAccepts(&seen)
+		if p.baseline != nil {
+			f.trial = record.Trial(&seen, baseline, func(s *track.Sighting) bool { return p.whoAccepts(s) != "" })
+			f.standing.Comparison = f.trial.Comparison()
+		}
+		candidates = append(candidates, f)
+	}
+	f := slices.MinFunc(candidates, p.byFitness)
+	f.Status = record.Status(p.series)
+	f.standing.Presence = f.Presence
+	if slices.ContainsFunc(p.onHuntedBuild(record.Own), func(s track.Sighting) bool { return p.whoAccepts(&s) == "" }) {
+		f.standing.Accepted = ""
+	}
+	return f
+}
+
+// possibleExamples are the sightings on this build, if it has any, the newest first. Of those whose
+// runs were not kept, only the newest counts.
+func (p *Plan) possibleExamples(record *track.Record) (examples []track.Sighting) {
+	sightings := p.onHuntedBuild(record.Own)
+	if len(sightings) == 0 {
+		sightings = record.Own
+	}
+	for _, seen := range slices.Backward(sightings) {
+		if seen.Folder != "" || examples == nil {
+			examples = append(examples, seen)
+		}
+	}
+	return examples
+}
+
+func (p *Plan) onHuntedBuild(sightings []track.Sighting) []track.Sighting {
+	return slices.DeleteFunc(slices.Clone(sightings), func(s track.Sighting) bool { return s.Run.Build != p.series.Build })
+}
+
+// byFitness orders the possible examples of a failure. On the hunted build, one that proves a
+// regression comes first, and one whose repeats have begun stays.
+func (p *Plan) byFitness(a, b *trackedFailure) int {
+	isOwn := btoi(a.example.Run.Build == p.series.Build) // then both are
+	hasSettings := func(f *trackedFailure) int { return btoi(f.example.Run.Settings == p.series.Settings) }
+	return cmp.Or(
+		isOwn*cmp.Compare(btoi(b.trial.IsNew()), btoi(a.trial.IsNew())),
+		cmp.Compare(btoi(b.canRepeat), btoi(a.canRepeat)),
+		isOwn*cmp.Compare(btoi(a.standing.Accepted != ""), btoi(b.standing.Accepted != "")),
+		cmp.Compare(hasSettings(b), hasSettings(a)),
+		isOwn*cmp.Compare(a.trial.Doubt(), b.trial.Doubt()),
+	)
+}
+
+// whoAccepts holds a sighting against today's entries of known_failures. It is "" if none accepts
+// it.
+func (p *Plan) whoAccepts(s *track.Sighting) string {
+	if p.acceptedByShards != nil {
+		return p.acceptedByShards[s.Name]
+	}
+	return p.Known.AcceptAlike(&s.Finding, s.Run.Scenario, p.now()).By
+}
+
+// isOnHuntedBuild reports whether the build has shown the failure, and still has it.
+func (f *trackedFailure) isOnHuntedBuild() bool {
+	return slices.Contains([]track.Presence{track.FirstSeen, track.Back, track.Open}, f.Presence)
+}
+
+// sought is what a repeat needs of the failure.
+func (f *trackedFailure) sought() *failure.Finding {
+	place := failure.Facts{Place: f.Sought.Facts.Place}
+	return &failure.Finding{Name: f.Sought.Name, Checker: f.Sought.Checker, Rank: f.Sought.Rank, Facts: place, Folder: f.example.Folder}
+}
+
+// parts are those that have found the failure. A repeat counts only if nothing else has.
+func (f *trackedFailure) parts() (names []string) {
+	for _, s := range f.Own {
+		isRepeat := s.Run.Source == string(repeatPart)
+		if !slices.Contains(names, s.Run.Source) && (!isRepeat || names == nil) {
+			names = append(names, s.Run.Source)
+		}
+	}
+	return names
+}
+
+// repeatTakes is as long as the last repeat took, or else an estimate. One that has no verdict may
+// have ended early.
+func (f *trackedFailure) repeatTakes() time.Duration {
+	takes := f.estimateRepeat()
+	for _, repeat := range f.Repeats(f.example.Folder) {
+		if repeat.Says(&f.Sought) != failure.Unjudged || repeat.Took > takes {
+			takes = repeat.Took
+		}
+	}
+	return takes
+}
+
+// estimateRepeat knows that steps are quicker than the run that found them, unless they wait for a
+// deadline.
+func (f *trackedFailure) estimateRepeat() time.Duration {
+	if f.Policy() != track.BySteps {
+		return f.example.Run.Took
+	}
+	estimate := time.Minute
+	if f.example.Run.IsSearch {
+		estimate = quickSearch
+	}
+	if slices.Contains([]failure.Rank{failure.Slow, failure.Hang, failure.Stop}, f.Sought.Rank) {
+		estimate *= 2
+	}
+	return estimate
+}
+
+// Bounds of one hunt's repeats of a failure that say nothing, on each build.
+const (
+	mostUnjudged = 2
+	// mostHidden is for runs under faults that another failure has spoilt. The next may still show it.
+	mostHidden = 6
+)
+
+// repeatsToday are one hunt's repeats of a failure on one build.
+type repeatsToday struct {
+	judged, unjudged, hidden int
+	isCutShort               bool
+	why                      string // the last one without an answer had none
+}
+
+func (r repeatsToday) count() int { return r.judged + r.unjudged + r.hidden }
+
+func (r repeatsToday) areFruitless() bool {
+	return r.isCutShort || r.unjudged >= mostUnjudged || r.hidden >= mostHidden
+}
+
+func (p *Plan) repeatsToday(f *trackedFailure, onBaseline bool) (today repeatsToday) {
+	for _, run := range p.runs {
+		t, o := &run.Task, &run.Outcome
+		if t.OnBaseline != onBaseline || !t.looksFor(f) {
+			continue
+		}
+		switch answer := o.Says(&f.Sought); {
+		case o.Verdict == Interrupted:
+			today.isCutShort, today.why = true, "its repeat was cut short, so it needs more --time"
+		case answer != failure.Unjudged && (onBaseline || answer != failure.NotOffered):
+			today.judged++
+		case t.Part == comparePart && o.Verdict == listing.Violated && f.Policy() == track.BySchedule:
+			today.hidden, today.why = today.hidden+1, o.Why
+		default:
+			today.unjudged, today.why = today.unjudged+1, o.Why
+		}
+	}
+	return today
+}
+
+// looksFor reports whether the task repeats a failure. One probe repeats all checks, and one run
+// under faults all failures of its schedule.
+func (t *Task) looksFor(f *trackedFailure) bool {
+	switch {
+	case f.Policy() == track.ByProbe:
+		return t.kind() == probePart
+	case t.Repeat == nil || t.Repeat.Folder != f.example.Folder:
+		return false
+	case f.Policy() == track.BySteps:
+		return t.Repeat.Name == f.Sought.Name
+	}
+	return !hasSteps(t.Repeat)
+}

@@ -1,0 +1,64 @@
+package observe
+
+import (
+	"strings"
+	"testing"
+
+	"soak/checkers"
+	"soak/history"
+	"soak/history/failure"
+)
+
+func TestALossHasOneFindingForEachKindOfFault(t *testing.T) {
+	faults := []history.Fault{{ID: 1, Kind: "kill"}, {ID: 2, Kind: "pause"}, {ID: 3, Kind: "kill"}, {ID: 4, Kind: "partition"}}
+	for want, blames := range map[string][]checkers.Facts{
+		"kill, pause":              {{Cause: new(1)}, {Cause: new(2)}, {Cause: new(3)}},
+		"kill":                     {{PossibleCauses: []int{1, 2}}, {Cause: new(3)}, {}},
+		"kill, partition or pause": {{PossibleCauses: []int{1, 3}}, {PossibleCauses: []int{2, 4}}},
+		"unknown":                  {{}},
+	} {
+		var got []string
+		for _, f := range InMemory(faults, nil, losses(blames...)).Findings {
+			got = append(got, string(f.Cause))
+		}
+		if strings.Join(got, ", ") != want {
+			t.Errorf("the causes are %q, want %s", got, want)
+		}
+	}
+}
+
+func losses(blames ...checkers.Facts) *checkers.Report {
+	verdict := checkers.Verdict{Checker: checkers.AckedRecords, Outcome: checkers.Violated}
+	for _, facts := range blames {
+		verdict.Violations = append(verdict.Violations, checkers.Violation{Kind: "lost-tail", Facts: facts})
+	}
+	return &checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{verdict}}
+}
+
+func TestEachCauseOfALossShowsItsOwnPartition(t *testing.T) {
+	faults := []history.Fault{{ID: 1, Kind: "kill"}, {ID: 2, Kind: "pause"}}
+	r := losses(checkers.Facts{Cause: new(1), Topic: "orders"}, checkers.Facts{Cause: new(2), Topic: "payments"})
+	if got := InMemory(faults, nil, r).Findings[1].Facts.Object; !strings.HasPrefix(got, "payments") {
+		t.Errorf("the loss after a pause is shown by %q", got)
+	}
+}
+
+func TestOnlyWhatTheMachineMayExplainIsAStall(t *testing.T) {
+	report := &checkers.Report{Verdicts: []checkers.Verdict{{Checker: checkers.AckedRecords, Excused: []checkers.Excused{
+		{Kind: "no-progress", Excuse: "cpu-starvation", Ruling: checkers.RulingInconclusive, Example: "nothing was committed"},
+		{Kind: "write-late", Excuse: "cpu-starvation", Ruling: checkers.RulingTolerated},
+		{Kind: "lost-tail", Excuse: "history-cut", Ruling: checkers.RulingInconclusive},
+	}}}}
+	stalls := Run("", nil, report).Stalls
+	if len(stalls) != 1 || stalls[0].ID != "no-progress" || stalls[0].Sentence != "nothing was committed" {
+		t.Errorf("%+v", stalls)
+	}
+}
+
+func TestAHangThatTheSearchHasNotConfirmedIsAStall(t *testing.T) {
+	run := &history.Run{Search: &history.Search{UnconfirmedHangs: []string{"ListOffsets gets no response"}}}
+	stalls := Run("", run, &checkers.Report{Verdicts: []checkers.Verdict{{Checker: checkers.Sequences}}}).Stalls
+	if len(stalls) != 1 || stalls[0].Rank != failure.Hang || stalls[0].Facts.Title != "ListOffsets gets no response" {
+		t.Errorf("%+v", stalls)
+	}
+}
