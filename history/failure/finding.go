@@ -127,7 +127,8 @@ func (f *Finding) HasName(id string) bool { return f.ID == id || slices.Contains
 
 func (f *Finding) dependsOnVersion() bool { return len(f.Versions) > 0 && !f.AnyVersion }
 
-// PerVersion splits a wrong result of the probe, as each version may be old, new or fixed on its own.
+// PerVersion splits a wrong result of the probe, as each version may be old, new or fixed on its
+// own.
 func (f *Finding) PerVersion() (all []Finding) {
 	if !f.dependsOnVersion() {
 		return []Finding{*f}

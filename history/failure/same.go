@@ -62,11 +62,6 @@ func Resembles(a, b *Finding) bool {
 	return !isOneLoss && sameResponse(&a.Facts, &b.Facts)
 }
 
-// SameDefect is Resembles for findings that have only facts and a rank.
-func (f *Facts) SameDefect(rank Rank, other *Facts, otherRank Rank) bool {
-	return Resembles(&Finding{Name: Name{ID: "a"}, Facts: *f, Rank: rank}, &Finding{Name: Name{ID: "b"}, Facts: *other, Rank: otherRank})
-}
-
 // sameResponse reports whether the same request was answered wrongly in the same way.
 func sameResponse(a, b *Facts) bool {
 	if a.Request == "" || !strings.EqualFold(a.Request, b.Request) || a.Got != b.Got {

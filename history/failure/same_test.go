@@ -2,24 +2,51 @@ package failure
 
 import "testing"
 
-func TestOnlyThePlaceOrTheSameWrongResponseMakesOneDefect(t *testing.T) {
+func TestWhichFindingsAreTheSameFailure(t *testing.T) {
+	named := func(id string, change func(*Finding)) *Finding {
+		f := &Finding{Name: Name{ID: id}, Rank: Hang}
+		change(f)
+		return f
+	}
+	plain := func(id string) *Finding { return named(id, func(*Finding) {}) }
+	ranked := func(rank Rank) *Finding { return named("a", func(f *Finding) { f.Rank = rank }) }
+	after := func(cause Cause) *Finding { return named("a", func(f *Finding) { f.Cause = cause }) }
+	failing := func(request string) *Finding { return named("a", func(f *Finding) { f.Request = request }) }
+	thrown := func(id, place string) *Finding { return named(id, func(f *Finding) { f.Facts.Place = place }) }
+	bug := func(id, bug string) *Finding { return named(id, func(f *Finding) { f.KnownBug = bug }) }
+	in := func(versions ...int16) *Finding { return named("a", func(f *Finding) { f.Versions = versions }) }
+	wrong := func(id string, rank Rank, facts Facts) *Finding {
+		return named(id, func(f *Finding) { f.Rank, f.Facts = rank, facts })
+	}
 	offset := Facts{Request: "OffsetFetch", Field: "Offset"}
-	thrownAt := func(place string) Facts { return Facts{Request: "Metadata", Got: "UNKNOWN_SERVER_ERROR", Place: place} }
+	type answers struct{ covers, shows, resembles bool }
+	same, possible, alike, other := answers{true, true, true}, answers{false, true, true}, answers{resembles: true}, answers{}
 	for name, c := range map[string]struct {
-		a, b    Facts
-		rankOfB Rank
-		want    bool
+		found, sought *Finding
+		want          answers
 	}{
-		"the same field":     {offset, offset, WrongData, true},
-		"another field":      {offset, Facts{Request: "OffsetFetch", Field: "Metadata"}, WrongData, false},
-		"only one is a loss": {offset, offset, Loss, false},
-		"only one is odd":    {offset, Facts{Request: "OffsetFetch", Field: "Offset", Odd: "v1"}, WrongData, false},
-		"the same place":     {thrownAt("A.b"), Facts{Place: "A.b"}, Crash, true},
-		"another place":      {thrownAt("A.b"), thrownAt("A.c"), WrongData, false},
-		"no facts":           {Facts{}, Facts{}, WrongData, false},
+		"one name":             {plain("a"), plain("a"), same},
+		"two names":            {plain("a"), plain("b"), other},
+		"a former name":        {named("b", func(f *Finding) { f.Aliases = []string{"a"} }), plain("a"), same},
+		"more harm":            {ranked(Crash), ranked(Hang), same},
+		"less harm":            {ranked(Hang), ranked(Crash), alike},
+		"another fault":        {after("kill"), after("pause"), alike},
+		"a certain fault":      {after("kill"), after("kill or pause"), same},
+		"an open fault":        {after("kill or pause"), after("kill"), possible},
+		"another request":      {failing("Fetch"), failing("Produce"), alike},
+		"one place":            {thrown("a", "A.b"), thrown("b", "A.b"), same},
+		"another place":        {thrown("a", "A.b"), thrown("a", "A.c"), other},
+		"one known bug":        {bug("a", "KAFKA-1"), bug("b", "KAFKA-1"), same},
+		"a known bug's name":   {bug("a", "KAFKA-1"), plain("a"), other},
+		"some of the versions": {in(4), in(4, 5), possible},
+		"another version":      {in(4), in(5), alike},
+		"one wrong field":      {wrong("a", Hang, offset), wrong("b", Hang, offset), alike},
+		"another field":        {wrong("a", Hang, offset), wrong("b", Hang, Facts{Request: "OffsetFetch", Field: "Metadata"}), other},
+		"only one is a loss":   {wrong("a", Loss, offset), wrong("b", Hang, offset), other},
+		"only one is odd":      {wrong("a", Hang, offset), wrong("b", Hang, Facts{Request: "OffsetFetch", Field: "Offset", Odd: "v1"}), other},
 	} {
-		if got := c.a.SameDefect(WrongData, &c.b, c.rankOfB); got != c.want {
-			t.Errorf("%s: got %v", name, got)
+		if got := (answers{Covers(c.found, c.sought), Shows(c.found, c.sought), Resembles(c.found, c.sought)}); got != c.want {
+			t.Errorf("%s: %+v, want %+v", name, got, c.want)
 		}
 	}
 }

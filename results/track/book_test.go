@@ -1,0 +1,84 @@
+package track
+
+import (
+	"testing"
+	"time"
+
+	"soak/checkers"
+	"soak/history/failure"
+)
+
+var (
+	ofProbe  = failure.Finding{Name: failure.OfCheck("fetch"), Rank: failure.Hang}
+	ofSteps  = failure.Finding{Name: failure.Name{ID: "wrong-error"}, Checker: checkers.Sequences, Rank: failure.Hang, Folder: "run"}
+	ofFaults = failure.Finding{Name: failure.Name{ID: "no-progress"}, Rank: failure.Hang, Folder: "run"}
+)
+
+func night(number int) time.Time { return time.Date(2026, 3, number, 2, 0, 0, 0, time.UTC) }
+
+// repeatOf has looked for a failure on a build. That of a baseline is "".
+func repeatOf(f failure.Finding, build string, began time.Time, isShown bool) *Entry {
+	e := &Entry{Began: began, Files: "files of " + build}
+	e.Build, e.Judged = build, failure.Scope{Repeated: f.Folder, Reached: []failure.Name{f.Name}}
+	if f.Check() != "" {
+		e.Judged.Checks = map[string][]int16{f.Check(): nil}
+	}
+	if isShown {
+		e.Findings = []failure.Finding{f}
+	}
+	return e
+}
+
+// bookWith has a failure's first sighting, in the first night.
+func bookWith(f failure.Finding) *Book {
+	first := repeatOf(f, "bad", night(1), true)
+	first.Judged.Repeated = ""
+	book := new(Book)
+	book.Add(first)
+	return book
+}
+
+func TestAFailureIsGoneAfterExactlyItsCleanRepeats(t *testing.T) {
+	for _, c := range []struct {
+		finding failure.Finding
+		build   string
+		want    int
+	}{
+		{ofProbe, "fixed", 1}, {ofSteps, "fixed", 2}, {ofFaults, "fixed", 3}, {ofFaults, "bad", 20},
+	} {
+		book, series := bookWith(c.finding), Series{Build: c.build, Began: night(2)}
+		repeats := 0
+		for ; repeats < 100 && book.Records()[0].Status(series).Presence != Gone; repeats++ {
+			book.Add(repeatOf(c.finding, c.build, series.Began, false))
+		}
+		if repeats != c.want {
+			t.Errorf("%s is gone from the %s build after %d repeats, want %d", c.finding.ID, c.build, repeats, c.want)
+		}
+	}
+}
+
+func TestAComparisonNeedsExactlyItsRepeats(t *testing.T) {
+	for _, c := range []struct {
+		finding failure.Finding
+		repeats bool
+		want    Comparison
+		after   int // on each build
+	}{
+		{ofProbe, true, Regression, 4}, {ofSteps, true, Regression, 4}, {ofFaults, true, Regression, 3}, {ofFaults, false, Rare, 3},
+	} {
+		book := bookWith(c.finding)
+		comparison := func() Comparison {
+			record := book.Records()[0]
+			trial := record.Trial(&record.Own[0], Baseline{Files: "files of "}, func(*Sighting) bool { return false })
+			return trial.Comparison()
+		}
+		pairs := 0
+		for ; pairs < 100 && comparison() == NotCompared; pairs++ {
+			book.Add(repeatOf(c.finding, "bad", night(1), c.repeats))
+			book.Add(repeatOf(c.finding, "", night(1), false))
+		}
+		if comparison() != c.want || pairs != c.after {
+			t.Errorf("%s is %s after %d repeats on each build, want %+v", c.finding.ID, comparison(), pairs, c)
+		}
+	}
+}
