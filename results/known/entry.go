@@ -1,5 +1,5 @@
 // Package known reads and writes known_failures, and decides which findings and gaps they accept.
-// Every command with --known uses it, and so do gates and `soak accept`. docs/gate.md has the rules.
+// Gates, `soak accept` and every command with --known use it. docs/gate.md has the rules.
 //
 //	file, err := known.Load("known.yaml", now)
 //	if file.Accept(&finding, scenario, now).By == "" {
