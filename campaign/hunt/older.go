@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"soak/campaign/internal/journal"
 	"soak/checkers"
 	"soak/history/failure"
 	"soak/history/kafkabugs"
@@ -165,4 +166,16 @@ func (m *memory) nameKnownBugs(findings []failure.Finding) {
 			m.book.Forget(func(s *track.Sighting) bool { return s.ID == named.ID && cmp.Or(s.KnownBug, s.Run.Settings) == "" })
 		}
 	}
+}
+
+// WrongResults reads what the probes of one build have found from the journal in a hunt's folder.
+// An older hunt.json lacks their versions.
+func WrongResults(dir, build string) (all []failure.Finding, err error) {
+	err = journal.ReadAny(dir, func(e *entry) error {
+		if e.Run != nil && e.Run.Outcome.Build == build && e.Run.Outcome.Judged.IsProbe() {
+			all = append(all, e.Run.Outcome.Findings...)
+		}
+		return nil
+	})
+	return all, err
 }

@@ -115,6 +115,7 @@ func (p *progress) countRun(t *Task, o *Outcome, fresh firstSeenCounts) {
 	const remembered = 5
 	today := &p.today
 	today.Runs[o.Verdict]++
+	today.AddGaps(o.Gaps)
 	today.Starved += btoi(o.Starved)
 	if o.Verdict == listing.Violated && len(o.Gaps) > 0 && !p.isSweep() { // a sweep tries the rest again
 		today.EndedEarly++

@@ -53,6 +53,7 @@ func (r *Result) addPart(p Part) {
 	for verdict, n := range p.Runs {
 		sum.Runs[verdict] += n
 	}
+	sum.AddGaps(p.Gaps)
 	sum.Cut += p.Cut
 	sum.EndedEarly += p.EndedEarly
 	sum.Starved += p.Starved

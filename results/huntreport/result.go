@@ -1,6 +1,7 @@
 package huntreport
 
 import (
+	"slices"
 	"time"
 
 	"soak/checkers"
@@ -103,6 +104,18 @@ type Part struct {
 	Example string `json:"example,omitempty"`
 	// Proof names what the part's runs show, if a hunt cannot hold without that: "the search".
 	Proof string `json:"proof,omitempty"`
+	// Gaps are those of its runs that an entry of known_failures could accept, each name once.
+	Gaps []failure.Gap `json:"gaps,omitempty"`
+}
+
+// AddGaps keeps those that have a name, unless the part has that name already.
+func (p *Part) AddGaps(gaps []failure.Gap) {
+	for _, gap := range gaps {
+		isListed := slices.ContainsFunc(p.Gaps, func(other failure.Gap) bool { return other.Name == gap.Name })
+		if gap.Name != "" && !isListed {
+			p.Gaps = append(p.Gaps, gap)
+		}
+	}
 }
 
 // Judged counts the runs with a verdict.

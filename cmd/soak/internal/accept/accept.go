@@ -22,6 +22,7 @@ import (
 type Result struct {
 	Path    string
 	Command []string // that has made it, as in "gate release.yaml"
+	Notes   []string // about entries that cannot be exact
 
 	defects []defect
 	gaps    []gap
@@ -111,6 +112,7 @@ func (d defect) entryFor(x *failure.Finding, now time.Time) known.Entry {
 		placed.Facts.Place = cmp.Or(placed.Facts.Place, other.Facts.Place)
 	}
 	entry := known.EntryFor(x, d.scenario, now)
+	entry.Versions = x.Versions // also if the check tries only one, as a further version is new code
 	entry.Defect = known.DefectOf(&placed)
 	entry.Why = cmp.Or(d.findings[0].Facts.Title, d.findings[0].Sentence)
 	return entry

@@ -101,6 +101,34 @@ func TestAHuntWithoutItsJournalGivesTheVersionsOfACheck(t *testing.T) {
 	}
 }
 
+func TestAnOlderHuntHasTheVersionsOfACheckInItsJournal(t *testing.T) {
+	h := huntWith(t, `{"id": "probe:fetch", "status": "new", "rank": "hang"}`)
+	if len(h.Notes) != 1 {
+		t.Errorf("without a journal, the notes are %q", h.Notes)
+	}
+	const line = `{"run": {"outcome": {"findings": [{"id": "probe:fetch"}], "wrong": [{"Name": "fetch", "Versions": [12], "Harm": "hang"}]}}}`
+	write(t, filepath.Join(h.Path, campaignFile), "{}\n"+line+"\n")
+	h, err := Open("", h.Path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := subjects(t, h, optionsIn(t)); !slices.Equal(got, []string{`probe: fetch, versions: [12], harm: hang`}) || h.Notes != nil {
+		t.Errorf("added %q, with the notes %q", got, h.Notes)
+	}
+}
+
+func TestTheGapsOfAHuntGetEntries(t *testing.T) {
+	dir := t.TempDir()
+	write(t, filepath.Join(dir, huntreport.File), `{"verdict": "inconclusive", "parts": [{"gaps": [{"name": "search"}]}, {"gaps": [{"name": "search"}]}]}`)
+	h, err := Open("", dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := subjects(t, h, optionsIn(t)); !slices.Equal(got, []string{"gap: search"}) {
+		t.Errorf("added %q", got)
+	}
+}
+
 func TestTheWrittenFactsAcceptNoExceptionAtAnotherPlace(t *testing.T) {
 	response, exception, check := found("wrong-response:x"), found("panic:x"), found("probe:fetch")
 	response.Facts = failure.Facts{Request: "Fetch", Got: "UNKNOWN_SERVER_ERROR"}

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"soak/campaign"
+	"soak/history/failure"
 	"soak/internal/hinted"
 	"soak/internal/runfiles"
 	"soak/protocol/probe"
@@ -52,17 +53,22 @@ func exists(path string) bool {
 	return err == nil
 }
 
-func (r *Result) addRun(folder *results.Folder) error {
+func observeRun(folder *results.Folder) (failure.Observation, error) {
 	run, err := folder.Run()
 	if err != nil {
-		return err
+		return failure.Observation{}, err
 	}
 	report, err := folder.Report()
 	if err != nil {
-		return err
+		return failure.Observation{}, err
 	}
-	r.add(observe.Run(folder.Path(), run, report), "")
-	return nil
+	return observe.Run(folder.Path(), run, report), nil
+}
+
+func (r *Result) addRun(folder *results.Folder) error {
+	seen, err := observeRun(folder)
+	r.add(seen, "")
+	return err
 }
 
 func openGate(dir string) (*Result, error) {

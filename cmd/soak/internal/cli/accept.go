@@ -80,6 +80,9 @@ func (e *env) acceptFailures(ref string, o accept.Options) error {
 	if len(added) == 0 {
 		return e.printText("nothing to add: no failure of %s needs a new entry in %s", result.Path, o.File)
 	}
+	for _, note := range result.Notes {
+		e.note("%s", note)
+	}
 	for _, entry := range added {
 		e.printLine("%s", entry.Why)
 		e.printLine("  %s", entry.Subject())
