@@ -62,7 +62,8 @@ func (o *Options) seedRange() series.SeedRange {
 	return series.SeedRange{From: o.From, Count: o.Seeds, Shard: o.Shard}
 }
 
-// needsWholeRun reports whether an answer's run ended at its first violation, and must be made again.
+// needsWholeRun reports whether an answer's run ended at its first violation, and must be made
+// again.
 func (o *Options) needsWholeRun(a *Answer) bool {
 	return o.Whole && a.Outcome == "violated" && a.Hash == 0
 }

@@ -12,8 +12,8 @@ import (
 )
 
 // Converted completes a journal's line. Older releases have stored violations instead of findings,
-// and a failure of the simulator has no report to observe. An outcome that the line does not explain
-// gets a finding or a gap, so that it never reads as a run that holds.
+// and a failure of the simulator has no report to observe. An outcome that the line does not
+// explain gets a finding or a gap, so that it never reads as a run that holds.
 func (o Observed) Converted(outcome listing.Verdict, violations []Failure) Observed {
 	o.Findings = slices.Clip(o.Findings)
 	byPosition := map[uint][]Failure{}

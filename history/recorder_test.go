@@ -153,7 +153,8 @@ func roundTrip[T any](t *testing.T) {
 		if err := json.Unmarshal(data, &got); err != nil {
 			t.Fatal(err)
 		}
-		if d := cmp.Diff(want, got, cmpopts.EquateEmpty()); d != "" {
+		storedApart := cmpopts.IgnoreFields(Run{}, "DiskFull") // see DiskFullFile
+		if d := cmp.Diff(want, got, cmpopts.EquateEmpty(), storedApart); d != "" {
 			t.Fatalf("%s\n%s", data, d)
 		}
 	})

@@ -66,7 +66,7 @@ func (p *Plan) hasExampleFor(fresh *track.Sighting) bool {
 	isRepeat := func(s *track.Sighting) bool { return s.Run.Source == string(repeatPart) }
 	serves := func(kept track.Sighting) bool {
 		isAsFresh := isRepeat(fresh) || !isRepeat(&kept)
-		isAsBad := p.whoAccepts(&kept) == "" || p.whoAccepts(fresh) != ""
+		isAsBad := !p.isAccepted(&kept) || p.isAccepted(fresh)
 		return kept.Run.Build == fresh.Run.Build && p.hasFolder(kept.Folder) && isAsFresh && isAsBad
 	}
 	return slices.ContainsFunc(p.failures(), func(f *trackedFailure) bool {
@@ -97,7 +97,9 @@ func (p *Plan) examples() (needed, spare []string) {
 func (p *Plan) removeRuns(names ...string) {
 	needed, spare := p.examples()
 	for _, run := range p.stalls {
-		needed = append(needed, run.folders()...)
+		if !run.isCleanElsewhere {
+			needed = append(needed, run.folders()...)
+		}
 	}
 	for _, part := range p.parts {
 		needed = append(needed, part.today.Example)

@@ -81,6 +81,8 @@ func (p *Plan) progressWords(f *trackedFailure) string {
 	return counted
 }
 
+const evidenceOfList = "the baseline's release has this known bug"
+
 // evidenceWords have the counts of both builds.
 func (p *Plan) evidenceWords(f *trackedFailure) string {
 	t := &f.trial
@@ -89,7 +91,7 @@ func (p *Plan) evidenceWords(f *trackedFailure) string {
 	case t.Baseline.Shown > 0:
 		return fmt.Sprintf("this build has shown it in %s, the baseline in %d", english.Plural(t.Sightings, "run"), t.Baseline.Shown)
 	case t.Comparison() == track.Old:
-		return "the baseline's release has this known bug"
+		return evidenceOfList
 	case repeats+t.Baseline.Clean == 0:
 		return "no repeat has had a verdict; " + p.whyNotCompared(f)
 	}

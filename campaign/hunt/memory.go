@@ -17,6 +17,7 @@ type memory struct {
 	stalls []*stalledRun
 	// forgottenTitles are those that --forget has ever dropped.
 	forgottenTitles map[string]bool
+	unnamed         []string // see nameKnownBugs
 
 	// The rest is of the hunt that began last.
 	series track.Series // a hunt in pods learns its build only from its first run
@@ -32,9 +33,9 @@ type memory struct {
 
 func (m *memory) beginHunt(e *entry) {
 	*m = memory{
-		book: m.book, stalls: m.stalls, forgottenTitles: m.forgottenTitles, formerUnsafe: m.unsafe,
+		book: m.book, stalls: m.stalls, forgottenTitles: m.forgottenTitles, unnamed: m.unnamed, formerUnsafe: m.unsafe,
 		series:   track.Series{Build: e.Build, Settings: e.Settings, Began: *e.Began},
-		ownFiles: e.Identity, baselineFiles: e.Baseline,
+		ownFiles: e.Identity, baselineFiles: e.Baseline, isBaselineProbed: e.trustsBaseline,
 	}
 	m.forget(e.Forgotten)
 	for _, run := range m.stalls {
@@ -57,7 +58,7 @@ func (m *memory) remember(r *taskRun) (fresh []failure.Finding) {
 	if m.series.Build == "" {
 		m.series.Build, m.series.Settings = o.Build, o.Settings
 	}
-	m.nameKnownBugs(o.Findings)
+	m.nameKnownBugs(o)
 	fresh = slices.DeleteFunc(slices.Clone(o.Findings), func(f failure.Finding) bool { return m.book.HasSeen(f.Name) })
 	m.book.Add(e)
 	m.unsafe = unionOfSettings(m.unsafe, o.Unsafe)
@@ -86,6 +87,7 @@ func (m *memory) entryOf(t *Task, o *Outcome) *track.Entry {
 		e.Files = m.ownFiles
 	}
 	if t.Repeat != nil {
+		e.IsComparison = t.Part == comparePart
 		e.Judged.Repeated = t.Repeat.Folder
 		if hasSteps(t.Repeat) {
 			e.Steps = t.Repeat.Name

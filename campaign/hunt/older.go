@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"cmp"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -17,8 +16,8 @@ import (
 
 // This file converts the journals of 0.8.0 and 0.9.0 when they are read. No other file knows them.
 
-// runFormat is that of a line with a run. Older lines have none.
-const runFormat = 2
+// lineFormat is that of the journal's lines. Older ones have none.
+const lineFormat = 2
 
 // olderEntry has what only older lines have.
 type olderEntry struct {
@@ -59,13 +58,14 @@ func (e *entry) UnmarshalJSON(line []byte) error {
 	type plain entry // has no UnmarshalJSON
 	line = []byte(kafkabugs.WithCurrentIDs(string(line)))
 	err := json.Unmarshal(line, (*plain)(e))
-	if err != nil || (e.Run != nil && e.Run.Format == runFormat) {
+	if err != nil || e.Format >= lineFormat {
 		return err
 	}
 	var older olderEntry
 	if err := json.Unmarshal(line, &older); err != nil {
 		return err
 	}
+	e.trustsBaseline = e.Baseline != ""
 	for _, key := range older.Forgot {
 		e.Forgotten = append(e.Forgotten, nameOfKey(key))
 	}
@@ -158,12 +158,45 @@ func (older *olderOutcome) convertRepeat(t *Task, o *Outcome) {
 	}
 }
 
+// addDamage reads from an older run's folder what entries of known_failures need.
+func (p *Plan) addDamage(o *Outcome) {
+	folder := p.folder(o.Folder)
+	if folder == nil {
+		return
+	}
+	report, err := folder.Report()
+	if err != nil {
+		return
+	}
+	run, _ := folder.Run() // only its scenario is needed
+	today := observe.Run(folder.Path(), run, report)
+	o.Scenario = today.Scenario
+	for i := range o.Findings {
+		stored := &o.Findings[i]
+		if at := slices.IndexFunc(today.Findings, func(f failure.Finding) bool { return f.HasName(stored.ID) }); at >= 0 {
+			whole := today.Findings[at]
+			stored.Damage, stored.Signatures, stored.Broad = whole.Damage, whole.Signatures, whole.Broad
+		}
+	}
+}
+
+// lacksDamage reports whether a sighting is an older one whose run was not kept. Its hunt has held
+// it against the entries, and has kept the run if they refused it.
+func lacksDamage(s track.Sighting) bool {
+	return s.Check() == "" && s.Damage.Violations == 0 && s.Folder == ""
+}
+
 // nameKnownBugs drops what 0.8.0 has stored without the known bug that a run now names. Only the
 // name of a few steps is exact enough to tell. That release stored no settings.
-func (m *memory) nameKnownBugs(findings []failure.Finding) {
-	for _, named := range findings {
-		if named.KnownBug != "" && hasSteps(&named) {
-			m.book.Forget(func(s *track.Sighting) bool { return s.ID == named.ID && cmp.Or(s.KnownBug, s.Run.Settings) == "" })
+func (m *memory) nameKnownBugs(o *Outcome) {
+	for _, f := range o.Findings {
+		switch {
+		case !hasSteps(&f):
+		case f.KnownBug == "" && o.Settings == "":
+			m.unnamed = append(m.unnamed, f.ID)
+		case f.KnownBug != "" && slices.Contains(m.unnamed, f.ID):
+			m.unnamed = slices.DeleteFunc(m.unnamed, func(id string) bool { return id == f.ID })
+			m.book.Forget(func(s *track.Sighting) bool { return s.Name == failure.Name{ID: f.ID} && s.Run.Settings == "" })
 		}
 	}
 }

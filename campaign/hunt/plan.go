@@ -52,6 +52,8 @@ type Observer interface {
 
 // entry is a line of the journal. It has Began, Run or Ended.
 type entry struct {
+	Format int `json:"format,omitempty"`
+
 	Began *time.Time `json:"began,omitempty"`
 	// These go with Began. Pods and older releases name the server only with each run.
 	Build     string         `json:"build,omitempty"`
@@ -60,6 +62,8 @@ type entry struct {
 	// Identity and Baseline are the identities of the two servers.
 	Identity string `json:"identity,omitempty"`
 	Baseline string `json:"baseline,omitempty"`
+	// trustsBaseline is set for the hunts of older releases, which probed a baseline only once.
+	trustsBaseline bool
 
 	Run   *taskRun         `json:"run,omitempty"`
 	Ended *huntreport.Past `json:"ended,omitempty"`
@@ -72,7 +76,6 @@ type testedServer struct {
 }
 
 type taskRun struct {
-	Format  int     `json:"format,omitempty"`
 	Task    Task    `json:"task"`
 	Outcome Outcome `json:"outcome"`
 	Met     int     `json:"met,omitempty"` // situations, with the old ones
@@ -108,8 +111,8 @@ type Plan struct {
 	// tracked is nil until failures has worked it out, and existing is what hasFolder has found.
 	tracked  []*trackedFailure
 	existing map[string]bool
-	// acceptedByShards takes the place of Known in a merge.
-	acceptedByShards map[failure.Name]string
+	// shardFindings are those that the shards of a merge have listed. They take the place of Known.
+	shardFindings []huntreport.Finding
 
 	parts      []*progress // as the table has them
 	situations map[uint32]bool
@@ -205,6 +208,9 @@ func (p *Plan) replay(e *entry) error {
 			return errors.New("this version of soak has no such part")
 		}
 		p.beginStep(part, &r.Task)
+		if e.Format < lineFormat && p.Known != nil {
+			p.addDamage(&r.Outcome)
+		}
 	}
 	p.take(e)
 	return nil
@@ -222,6 +228,7 @@ func (p *Plan) beginStep(part *progress, t *Task) {
 
 // record takes an entry even if it cannot be written, so that this hunt's result has it.
 func (p *Plan) record(e entry) error {
+	e.Format = lineFormat
 	p.take(&e)
 	p.unwritten = append(p.unwritten, &e)
 	if err := p.journal.Add(p.unwritten...); err != nil {
@@ -323,7 +330,7 @@ func (p *Plan) recordRun(t *Task, o *Outcome) error {
 		o.Situations = slices.DeleteFunc(o.Situations, func(sum uint32) bool { return p.situations[sum] })
 	}
 	p.spareRuns = nil
-	if err := p.record(entry{Run: &taskRun{runFormat, *t, *o, met}}); err != nil {
+	if err := p.record(entry{Run: &taskRun{*t, *o, met}}); err != nil {
 		return err
 	}
 	p.removeRuns(append(p.spareRuns, folder)...)

@@ -83,11 +83,11 @@ func (p *progress) count(t *Task, o *Outcome, fresh firstSeenCounts) {
 	}
 	today.refusals = 0
 	switch {
-	case t.Alone && o.Verdict != Interrupted:
-		today.Runs[o.Verdict]++
-		return
-	case o.Verdict == Interrupted:
+	case o.Verdict == Interrupted, o.CutShort && o.Blocked:
 		today.Cut++
+		return
+	case t.Alone:
+		p.countVerdict(t, o)
 		return
 	case t.surveys() && o.Learned != nil:
 		p.surveyed, today.fruitless = o.Build, 0
@@ -114,13 +114,8 @@ func (p *progress) triedBy(o *Outcome) int {
 func (p *progress) countRun(t *Task, o *Outcome, fresh firstSeenCounts) {
 	const remembered = 5
 	today := &p.today
-	today.Runs[o.Verdict]++
-	today.AddGaps(o.Gaps)
+	p.countVerdict(t, o)
 	today.Starved += btoi(o.Starved)
-	if o.Verdict == listing.Violated && len(o.Gaps) > 0 && !p.isSweep() { // a sweep tries the rest again
-		today.EndedEarly++
-		today.Note = cmp.Or(today.Note, "a violated run was not judged in full: "+o.Gaps[0].What)
-	}
 	today.NewSituations += fresh.situations
 	today.foundNew = len(fresh.failures) > 0
 	p.yield.add(o, fresh)
@@ -156,6 +151,24 @@ func (p *progress) countRun(t *Task, o *Outcome, fresh firstSeenCounts) {
 		why = "its runs end early, at " + o.Findings[0].ID
 	}
 	p.countFruitless(isBlocked, why)
+}
+
+// countVerdict lets no failure hide a gap of its run, as that failure may be old or accepted. A
+// sweep tries again what a failure has kept it from.
+func (p *progress) countVerdict(t *Task, o *Outcome) {
+	today := &p.today
+	today.AddGaps(o.Gaps)
+	hasBrokenDown := slices.ContainsFunc(o.Gaps, func(gap failure.Gap) bool { return gap.OfHarness })
+	if hasBrokenDown && !t.OnBaseline {
+		today.Runs[listing.HarnessFailed]++
+		today.Note = cmp.Or(today.Note, "Soak itself failed: "+o.Gaps[0].What)
+		return
+	}
+	today.Runs[o.Verdict]++
+	if o.Verdict == listing.Violated && len(o.Gaps) > 0 && !p.isSweep() {
+		today.EndedEarly++
+		today.Note = cmp.Or(today.Note, "a violated run was not judged in full: "+o.Gaps[0].What)
+	}
 }
 
 func (p *progress) countFruitless(fruitless bool, why string) {

@@ -57,7 +57,6 @@ func replayed(t *testing.T, p *Plan, line string) *huntreport.Result {
 	if err := p.replay(&e); err != nil {
 		t.Fatal(err)
 	}
-	p.isBaselineProbed = p.baseline != nil // those hunts probed it only once
 	return p.result(unfinished)
 }
 

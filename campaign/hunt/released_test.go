@@ -2,12 +2,15 @@ package hunt
 
 import (
 	"archive/zip"
+	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"soak/history/failure"
 	"soak/internal/series"
+	"soak/results/huntreport"
 	"soak/results/listing"
 	"soak/results/track"
 )
@@ -30,7 +33,9 @@ func TestAHuntOfAReleaseIsContinued(t *testing.T) {
 	s.want(s.hunt(tenMinutes), "holds: ")
 }
 
-func TestAHuntOfAReleaseKeepsWhatItsBaselineHasShown(t *testing.T) {
+// releasedWithBaseline continues the hunt of 0.9.0, on its two builds.
+func releasedWithBaseline(t *testing.T) *fakeServer {
+	t.Helper()
 	hunts := must[*zip.ReadCloser](t)(zip.OpenReader("../../internal/released/testdata/0.9.0/hunts.zip"))
 	defer hunts.Close()
 	s, dir := withBaseline(t, nil, nil), t.TempDir()
@@ -39,6 +44,11 @@ func TestAHuntOfAReleaseKeepsWhatItsBaselineHasShown(t *testing.T) {
 	}
 	s.dir, s.baseline.identity = filepath.Join(dir, "baseline", "hunt-black-box"), "a45734c32c3330b20642095a"
 	s.build, s.settings, s.identity = "b23ba9130f68495e52b6e962", "96e91884d6899379bba3333c", "344b077fb0e2c0a2718efcef"
+	return s
+}
+
+func TestAHuntOfAReleaseKeepsWhatItsBaselineHasShown(t *testing.T) {
+	s := releasedWithBaseline(t)
 	p := must[*Plan](t)(s.open(tenMinutes))
 	remembered := ofPart(p.book.Entries(func(e *track.Entry) bool { return e.Build == "" }), probePart)[0]
 	probe := Outcome{Observation: remembered.Observation, Verdict: listing.Holds}
@@ -61,4 +71,16 @@ func TestABugsFormerIDInTheJournalIsTheSameFailure(t *testing.T) {
 	}
 	s.build, s.bugs, s.forget = "fixed", nil, []string{"unstored-rotation"}
 	s.want(s.hunt(tenMinutes), "holds: ")
+}
+
+func TestAnEntrysLimitsAreHeldAgainstTheRunsOfARelease(t *testing.T) {
+	const id = "wrong-value:ListOffsets.Offset"
+	for limit, want := range map[string]bool{"max_violations: 100, scenario: search": true, "scenario: full": false} {
+		s := releasedWithBaseline(t)
+		s.accepts(fmt.Sprintf("{failure: %q, %s}", id, limit))
+		isAccepted := func(f huntreport.Finding) bool { return f.ID == id && f.Accepted != "" }
+		if got := slices.ContainsFunc(s.close(must[*Plan](t)(s.open(tenMinutes)), nil).Findings(), isAccepted); got != want {
+			t.Errorf("with %s, it is accepted: %v", limit, got)
+		}
+	}
 }

@@ -35,7 +35,7 @@ func (p *Plan) nextRepeat() *Task {
 func byTurnOfRepeat(a, b *trackedFailure) int {
 	return cmp.Or(
 		cmp.Compare(costClass(a.repeatTakes()), costClass(b.repeatTakes())),
-		cmp.Compare(btoi(b.Clean > 0), btoi(a.Clean > 0)),
+		trueFirst(a.Clean > 0, b.Clean > 0),
 		cmp.Compare(b.Sought.Rank, a.Sought.Rank),
 	)
 }

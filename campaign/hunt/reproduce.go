@@ -20,7 +20,7 @@ import (
 
 // repeat looks once for a failure of a stored run, as `soak reproduce` does.
 func (s *Server) repeat(ctx context.Context, runs child.Runner, t Task, dir string) Outcome {
-	attempt := &repeatAttempt{sought: t.Repeat}
+	attempt := &repeatAttempt{sought: t.Repeat, isComparison: t.Part == comparePart}
 	result, err := s.reproduceOnce(ctx, runs, attempt, filepath.Join(dir, filepath.Base(t.Repeat.Folder)))
 	if err != nil {
 		return without(listing.Inconclusive, err)
@@ -35,13 +35,15 @@ func (s *Server) repeat(ctx context.Context, runs child.Runner, t Task, dir stri
 	}
 	o.Situations, o.Blocked, o.Judged.Reached = nil, false, attempt.missed
 	// In a comparison, the repeats on the other build show what a clean one proves.
-	provesLittle := t.Part != comparePart && result.Outcome != reproduce.Clean && result.Proves != ""
+	provesLittle := !attempt.isComparison && result.Outcome != reproduce.Clean && result.Proves != ""
 	switch {
 	case try.Outcome == reproduce.Shown && o.Says(t.Repeat) != failure.Shown:
 		o.Findings = append(o.Findings, attempt.renamed)
 	case try.Outcome == reproduce.Shown:
 	case try.Outcome != reproduce.Clean:
 		o.Why = try.String()
+	case slices.ContainsFunc(o.Findings, attempt.differsOnlyInKnownBug):
+		o.Why = "it has shown a failure of this name, but only one of the two has the sign of a known bug"
 	case provesLittle:
 		o.Judged.Reached, o.Why = nil, "a clean repeat proves "+result.Proves
 	default:
@@ -56,7 +58,8 @@ func (s *Server) repeat(ctx context.Context, runs child.Runner, t Task, dir stri
 
 // repeatAttempt collects what package reproduce finds out in one try.
 type repeatAttempt struct {
-	sought *failure.Finding
+	sought       *failure.Finding
+	isComparison bool
 	// renamed is the sought failure as the try has shown it, but under the sought name. How failures
 	// split varies with the seed, so the try may have given it another.
 	renamed failure.Finding
@@ -77,7 +80,7 @@ func (s *Server) reproduceOnce(ctx context.Context, runs child.Runner, attempt *
 	if err != nil {
 		return nil, err
 	}
-	comparison := &reproduce.Comparison{Counts: attempt.isSought, Adapt: s.adapt}
+	comparison := &reproduce.Comparison{Counts: attempt.isSought, MayShrink: !attempt.isComparison, Adapt: s.adapt}
 	for _, other := range observe.Run(path, nil, report).Findings {
 		isUnderFaults := !hasSteps(&other) && !hasSteps(attempt.sought) // steps repeat only their own failure
 		if isUnderFaults && other.Name != attempt.sought.Name {
@@ -91,13 +94,19 @@ func (s *Server) reproduceOnce(ctx context.Context, runs child.Runner, attempt *
 // one. It must have the cause or the request too, and do no less harm.
 func (a *repeatAttempt) isSought(namesake *checkers.Failure, r *checkers.Report, faults []history.Fault) bool {
 	for _, found := range observe.FailureUnder(faults, r, namesake) {
-		found.ID, found.KnownBug = a.sought.ID, a.sought.KnownBug
+		found.ID = a.sought.ID
 		if failure.Shows(&found, a.sought) {
 			a.renamed = found
 			return true
 		}
 	}
 	return false
+}
+
+// differsOnlyInKnownBug reports whether a finding leaves it open if it is the sought one, as a
+// known bug does not always show its sign.
+func (a *repeatAttempt) differsOnlyInKnownBug(found failure.Finding) bool {
+	return found.ID == a.sought.ID && found.KnownBug != a.sought.KnownBug
 }
 
 // sibling has the try judged for another failure of the stored run too, as it takes minutes.

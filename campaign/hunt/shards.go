@@ -14,17 +14,14 @@ import (
 	"soak/internal/series"
 	"soak/internal/shard"
 	"soak/results/huntreport"
-	"soak/results/listing"
 	"soak/results/track"
 )
 
 // shardDetails are those of a hunt's manifest.
 type shardDetails struct {
-	Folder string             `json:"folder"` // the name of the hunt's
-	Result *huntreport.Result `json:"result"`
-	// BaselineBugs are the known bugs of the baseline's release.
-	BaselineBugs []string `json:"baseline_bugs,omitempty"`
-	ProbeFlags   []string `json:"probe_flags,omitempty"`
+	Folder     string             `json:"folder"` // the name of the hunt's
+	Result     *huntreport.Result `json:"result"`
+	ProbeFlags []string           `json:"probe_flags,omitempty"`
 }
 
 func (p *Plan) manifest(r *huntreport.Result) series.Shard {
@@ -38,7 +35,7 @@ func (p *Plan) manifest(r *huntreport.Result) series.Shard {
 	return series.Shard{
 		Manifest: shard.Manifest{Kind: shard.Hunt, Part: p.Shard, Plan: plan, Journal: journal.File},
 		Dir:      p.Dir,
-		Details:  shardDetails{filepath.Base(p.Dir), r, p.bugsOfBaseline(), p.ProbeFlags},
+		Details:  shardDetails{filepath.Base(p.Dir), r, p.ProbeFlags},
 	}
 }
 
@@ -68,8 +65,14 @@ func Merge(set *shard.Set, parent string, program []string) (merged *huntreport.
 // merged is the result of a plan that has joined the memories of these shards. lacking says which
 // shards are missing.
 func (p *Plan) merged(shards []*huntreport.Result, lacking string) *huntreport.Result {
-	p.acceptedByShards = acceptedByAll(shards)
 	whole := huntreport.Sum(shards, lacking)
+	p.shardFindings = []huntreport.Finding{}
+	for _, r := range shards {
+		p.shardFindings = append(p.shardFindings, r.Findings()...)
+	}
+	if whole.Baseline != "" {
+		p.baseline = &baselineInfo{bugs: listedBugs(p.shardFindings)}
+	}
 	whole.Conclude(p.findings())
 	return whole
 }
@@ -92,6 +95,7 @@ func (m *shardMerge) take(s shard.Stored) error {
 	if err := s.ReadDetails(&details); err != nil || details.Result == nil {
 		return shard.Damaged(filepath.Join(s.Dir, shard.File), cmp.Or(err, errors.New("it has no result")))
 	}
+	details.Result.Convert()
 	own := newPlan(Options{Dir: s.Dir, Shard: s.Part}, time.Now)
 	if err := journal.Read(s.Dir, own.journalHeader(), own.replay); err != nil {
 		return err
@@ -103,30 +107,35 @@ func (m *shardMerge) take(s shard.Stored) error {
 	for _, e := range own.book.Entries(func(*track.Entry) bool { return true }) {
 		m.joined[huntOfShard{s.Part.Number, e.Began.UnixNano()}] = true
 	}
-	if details.Result.Baseline != "" {
-		m.whole.baseline = &baselineInfo{bugs: details.BaselineBugs}
-	}
 	m.results = append(m.results, details.Result)
 	return bringRuns(details.Result, s.Dir, m.whole.Dir)
 }
 
-// acceptedByAll says who answers for each name that no shard has left unaccepted. Only the shards
-// have read the file of known failures.
-func acceptedByAll(shards []*huntreport.Result) map[failure.Name]string {
-	owners, refused := map[failure.Name]string{}, map[failure.Name]bool{}
-	for _, r := range shards {
-		for _, f := range r.Findings() {
-			owners[f.Name] = cmp.Or(owners[f.Name], f.Accepted)
-			isThere := listing.Standing{Presence: f.Presence}.Verdict() != listing.Holds
-			refused[f.Name] = refused[f.Name] || (isThere && f.Accepted == "")
+// acceptedByShards says who answers for a finding; "" unless each shard that has it has accepted
+// it. Only the shards have read the file of known failures.
+func acceptedByShards(listed []huntreport.Finding, found *failure.Finding) (owner string) {
+	for _, f := range listed {
+		isIt := f.Name == found.Name && f.Rank == found.Rank && failure.Shows(&f.Finding, found)
+		switch {
+		case !isIt || f.Presence == track.Gone || f.Presence == track.Elsewhere:
+		case f.Accepted == "":
+			return ""
+		default:
+			owner = f.Accepted
 		}
 	}
-	for name, isRefused := range refused {
-		if isRefused {
-			delete(owners, name)
+	return owner
+}
+
+// listedBugs are the known bugs that shards have found in the list of the baseline's release. Only
+// they know that release.
+func listedBugs(listed []huntreport.Finding) (ids []string) {
+	for _, f := range listed {
+		if f.Evidence == evidenceOfList {
+			ids = append(ids, f.KnownBug)
 		}
 	}
-	return owners
+	return ids
 }
 
 // bringRuns puts the folders that a shard's result names into the merged one.

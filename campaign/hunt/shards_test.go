@@ -94,3 +94,16 @@ func TestAShardWithoutItsJournalIsRefused(t *testing.T) {
 		t.Error("it is merged without its observations")
 	}
 }
+
+func TestAMergeKeepsWhatIsAcceptedInOneVersionAndOldInAnother(t *testing.T) {
+	both, old := wrongFetch, wrongFetch
+	both.Versions, old.Versions = []int16{4, 5}, []int16{5}
+	server := func() *fakeServer {
+		s := withBaseline(t, bugsByPart{probePart: {both}}, bugsByPart{probePart: {old}})
+		s.accepts("{probe: fetch, versions: [4]}")
+		return s
+	}
+	if r := merged(t, tenMinutes, server(), server()); r.Verdict != listing.Holds {
+		t.Errorf("%s: %s", r.Verdict, r.Sentence)
+	}
+}

@@ -84,7 +84,7 @@ func (m *memory) rememberStalls(t *Task, o *Outcome) (spare []string) {
 		return nil
 	}
 	first := m.stalls[at]
-	hasFailedWhole := o.Verdict == listing.Violated && !o.Blocked
+	hasFailedWhole := o.Verdict == listing.Violated && len(o.Gaps) == 0
 	switch {
 	case len(o.Stalls) > 0:
 		first.stallsAgain(o.Stalls)
@@ -93,6 +93,7 @@ func (m *memory) rememberStalls(t *Task, o *Outcome) (spare []string) {
 		first.staysUndecided, first.whyAgain = true, "its repeat alone had no verdict"
 	case o.Build != first.run.Build:
 		first.isCleanElsewhere = true
+		return first.folders()
 	default:
 		m.stalls = slices.Delete(m.stalls, at, at+1)
 		return first.folders()
@@ -129,6 +130,9 @@ func (p *Plan) openStalls(run *stalledRun) (open []huntreport.Finding) {
 		}
 		f := huntreport.Finding{Finding: stall, Parts: []string{string(run.task.Part)}}
 		f.Presence = track.Stall
+		if !p.hasFolder(f.Folder) {
+			f.Folder = ""
+		}
 		f.Accepted = p.whoAccepts(&track.Sighting{Finding: stall, Run: &track.Entry{Observation: run.run}})
 		f.Evidence = p.whyStallIsOld(run, &stall)
 		switch {

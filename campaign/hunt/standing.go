@@ -38,68 +38,83 @@ func (p *Plan) failures() []*trackedFailure {
 	return p.tracked
 }
 
+// assess tells a failure by its fittest example. It is accepted only if each sighting on the hunted
+// build is.
 func (p *Plan) assess(record *track.Record, baseline track.Baseline) *trackedFailure {
 	var candidates []*trackedFailure
-	for _, seen := range p.possibleExamples(record) {
-		f := &trackedFailure{Record: record, example: seen}
-		f.canRepeat = record.Policy() == track.ByProbe || p.hasFolder(seen.Folder)
-		f.standing.Accepted = p.whoAccepts(&seen)
-		if p.baseline != nil {
-			f.trial = record.Trial(&seen, baseline, func(s *track.Sighting) bool { return p.whoAccepts(s) != "" })
-			f.standing.Comparison = f.trial.Comparison()
-		}
-		candidates = append(candidates, f)
+	for _, example := range p.possibleExamples(record) {
+		candidates = append(candidates, p.withExample(record, example, baseline))
 	}
 	f := slices.MinFunc(candidates, p.byFitness)
 	f.Status = record.Status(p.series)
 	f.standing.Presence = f.Presence
-	if slices.ContainsFunc(p.onHuntedBuild(record.Own), func(s track.Sighting) bool { return p.whoAccepts(&s) == "" }) {
-		f.standing.Accepted = ""
+	for _, seen := range p.onHuntedBuild(record.Own) {
+		if !lacksDamage(seen) && !p.isAccepted(&seen) {
+			f.standing.Accepted = ""
+		}
 	}
 	return f
 }
 
-// possibleExamples are the sightings on this build, if it has any, the newest first. Of those whose
-// runs were not kept, only the newest counts.
-func (p *Plan) possibleExamples(record *track.Record) (examples []track.Sighting) {
+func (p *Plan) withExample(record *track.Record, example track.Sighting, baseline track.Baseline) *trackedFailure {
+	f := &trackedFailure{Record: record, example: example}
+	f.canRepeat = record.Policy() == track.ByProbe || p.hasFolder(example.Folder)
+	f.standing.Accepted = p.whoAccepts(&example)
+	if p.baseline != nil {
+		f.trial = record.Trial(&example, baseline, p.isAccepted)
+		f.standing.Comparison = f.trial.Comparison()
+	}
+	return f
+}
+
+// possibleExamples are the sightings whose runs were kept, the newest first. Those of the hunted
+// build count even if their folders are gone, as their repeats still do. Without any, it is the
+// newest sighting.
+func (p *Plan) possibleExamples(record *track.Record) []track.Sighting {
 	sightings := p.onHuntedBuild(record.Own)
+	isUseless := func(s track.Sighting) bool { return s.Folder == "" }
 	if len(sightings) == 0 {
-		sightings = record.Own
+		sightings = slices.Clone(record.Own)
+		isUseless = func(s track.Sighting) bool { return !p.hasFolder(s.Folder) }
 	}
-	for _, seen := range slices.Backward(sightings) {
-		if seen.Folder != "" || examples == nil {
-			examples = append(examples, seen)
-		}
+	slices.Reverse(sightings)
+	if examples := slices.DeleteFunc(slices.Clone(sightings), isUseless); len(examples) > 0 {
+		return examples
 	}
-	return examples
+	return sightings[:1]
 }
 
 func (p *Plan) onHuntedBuild(sightings []track.Sighting) []track.Sighting {
 	return slices.DeleteFunc(slices.Clone(sightings), func(s track.Sighting) bool { return s.Run.Build != p.series.Build })
 }
 
-// byFitness orders the possible examples of a failure. On the hunted build, one that proves a
-// regression comes first, and one whose repeats have begun stays.
+// byFitness orders the possible examples of a failure, the fittest first. Of another build, the run
+// with the hunt's settings is repeated. Of the hunted build, a run that proves a regression comes
+// first, then one that no entry accepts, and then one whose repeats have begun.
 func (p *Plan) byFitness(a, b *trackedFailure) int {
-	isOwn := btoi(a.example.Run.Build == p.series.Build) // then both are
-	hasSettings := func(f *trackedFailure) int { return btoi(f.example.Run.Settings == p.series.Settings) }
+	if a.example.Run.Build != p.series.Build {
+		return trueFirst(a.example.Run.Settings == p.series.Settings, b.example.Run.Settings == p.series.Settings)
+	}
 	return cmp.Or(
-		isOwn*cmp.Compare(btoi(b.trial.IsNew()), btoi(a.trial.IsNew())),
-		cmp.Compare(btoi(b.canRepeat), btoi(a.canRepeat)),
-		isOwn*cmp.Compare(btoi(a.standing.Accepted != ""), btoi(b.standing.Accepted != "")),
-		cmp.Compare(hasSettings(b), hasSettings(a)),
-		isOwn*cmp.Compare(a.trial.Doubt(), b.trial.Doubt()),
+		trueFirst(a.trial.IsNew(), b.trial.IsNew()),
+		trueFirst(a.canRepeat, b.canRepeat),
+		trueFirst(a.standing.Accepted == "", b.standing.Accepted == ""),
+		cmp.Compare(a.trial.Doubt(), b.trial.Doubt()),
 	)
 }
+
+func trueFirst(a, b bool) int { return cmp.Compare(btoi(b), btoi(a)) }
 
 // whoAccepts holds a sighting against today's entries of known_failures. It is "" if none accepts
 // it.
 func (p *Plan) whoAccepts(s *track.Sighting) string {
-	if p.acceptedByShards != nil {
-		return p.acceptedByShards[s.Name]
+	if p.shardFindings != nil {
+		return acceptedByShards(p.shardFindings, &s.Finding)
 	}
 	return p.Known.AcceptAlike(&s.Finding, s.Run.Scenario, p.now()).By
 }
+
+func (p *Plan) isAccepted(s *track.Sighting) bool { return p.whoAccepts(s) != "" }
 
 // isOnHuntedBuild reports whether the build has shown the failure, and still has it.
 func (f *trackedFailure) isOnHuntedBuild() bool {

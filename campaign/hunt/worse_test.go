@@ -168,3 +168,39 @@ func TestTheHistoryCallsOnlyTheRepeatedCauseOfALossGone(t *testing.T) {
 		t.Errorf("the open failures are %q", open)
 	}
 }
+
+func TestAnOldFailureHidesNothingThatItsRunLacked(t *testing.T) {
+	stall := failure.Finding{Name: named("no-progress"), Rank: failure.Hang}
+	for want, change := range map[listing.Verdict]func(*Task, *Outcome){
+		listing.HarnessFailed: func(task *Task, o *Outcome) {
+			if task.Part == defaultPart && task.Seed == 1 {
+				o.Gaps = []failure.Gap{{What: "a fault was not healed", OfHarness: true}}
+			}
+		},
+		listing.Inconclusive: func(task *Task, o *Outcome) {
+			if task.Part == defaultPart && task.Seed == 1 {
+				o.Gaps = []failure.Gap{{What: "progress lacks evidence"}}
+			}
+			if task.Part == defaultPart && task.Seed == 1 && !task.Alone {
+				o.Stalls = []failure.Finding{stall}
+			}
+		},
+	} {
+		old := bugsByPart{defaultPart: {lossAfter("kill")}}
+		s := withBaseline(t, old, old)
+		s.change = change
+		if r := s.hunt(3 * time.Hour); r.Verdict != want {
+			t.Errorf("%s, want %s: %s", r.Verdict, want, r.Sentence)
+		}
+	}
+}
+
+func TestARunThatTheHuntsEndCutsAfterAnOldFailureIsNoGap(t *testing.T) {
+	part := &progress{partInfo: parts[0]}
+	part.beginHunt()
+	cut := Outcome{Verdict: listing.Violated, Blocked: true, CutShort: true}
+	part.count(&Task{}, &cut, firstSeenCounts{})
+	if part.today.AllRuns() != 0 || part.today.Cut != 1 {
+		t.Error(part.today.RunWords())
+	}
+}

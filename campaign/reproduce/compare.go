@@ -18,6 +18,8 @@ import (
 type Comparison struct {
 	// Counts reports whether a failure with the stored one's name is the one that is looked for.
 	Counts func(f *checkers.Failure, r *checkers.Report, faults []history.Fault) bool
+	// MayShrink lets a try follow the shrunk scenario. That of one build may not suit another.
+	MayShrink bool
 	// Adapt changes the stored scenario for the build that is tried. It may be nil.
 	Adapt func(*scenario.Scenario)
 	// Beside are further failures of the stored run. A try of its whole schedule is judged for them

@@ -72,7 +72,8 @@ func (c *Case) choose(o Options) (choice, error) {
 	if f := c.finding(); f != nil {
 		return c.chooseSteps(f, o)
 	}
-	if text, err := runfiles.Read(c.shrunkFile()); err == nil && !o.Whole && o.Compare == nil {
+	mayShrink := !o.Whole && (o.Compare == nil || o.Compare.MayShrink)
+	if text, err := runfiles.Read(c.shrunkFile()); err == nil && mayShrink {
 		key := digest(string(text))
 		if known, _ := c.rateOf(key); known.shown > 0 {
 			p, err := scenario.Parse(c.shrunkFile(), text)

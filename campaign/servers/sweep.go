@@ -352,8 +352,8 @@ func (s *sweep) count(r *Result) {
 	}
 }
 
-// suspectOf is the id of the last fault that hit its call before the first violation, or else of the
-// first that hit; 0 if none did.
+// suspectOf is the id of the last fault that hit its call before the first violation, or else of
+// the first that hit; 0 if none did.
 func suspectOf(aimed []Aimed, findings []campaign.Finding) (fault int) {
 	for _, a := range aimed {
 		cameEarlier := func(f campaign.Finding) bool { return f.At != 0 && f.At < a.Asked }

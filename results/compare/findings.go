@@ -89,6 +89,9 @@ func observeIDs(reports []*checkers.Report) (all observations) {
 		for i := range seen.Findings {
 			found := &seen.Findings[i]
 			found.Name, found.Facts = failure.Name{ID: found.ID}, failure.Facts{}
+			if found.Checker != checkers.Sequences { // many failures share a former name
+				found.Aliases = nil
+			}
 		}
 		all = append(all, seen)
 	}

@@ -36,9 +36,12 @@ func Read(dir string) (*Stored, error) {
 	if err != nil {
 		return nil, &results.Problem{Msg: "reading the hunt in " + dir, Err: err, Hint: "name the folder of a hunt, such as results/hunt-kafka"}
 	}
-	convertRows(s.Failures)
+	s.Convert()
 	return s, nil
 }
+
+// Convert completes a result that was read from JSON, of any release.
+func (r *Result) Convert() { convertRows(r.Failures) }
 
 // convertRows gives each finding its rank. Older releases have stored only a harm, and the version
 // -1 for a check that tries only one.

@@ -13,7 +13,8 @@ func TestALossHasOneFindingForEachKindOfFault(t *testing.T) {
 	faults := []history.Fault{{ID: 1, Kind: "kill"}, {ID: 2, Kind: "pause"}, {ID: 3, Kind: "kill"}, {ID: 4, Kind: "partition"}}
 	for want, blames := range map[string][]checkers.Facts{
 		"kill, pause":              {{Cause: new(1)}, {Cause: new(2)}, {Cause: new(3)}},
-		"kill":                     {{PossibleCauses: []int{1, 2}}, {Cause: new(3)}, {}},
+		"kill":                     {{PossibleCauses: []int{1, 2}}, {Cause: new(3)}},
+		"kill, unknown":            {{Cause: new(3)}, {}},
 		"kill, partition or pause": {{PossibleCauses: []int{1, 3}}, {PossibleCauses: []int{2, 4}}},
 		"unknown":                  {{}},
 	} {
@@ -60,5 +61,13 @@ func TestAHangThatTheSearchHasNotConfirmedIsAStall(t *testing.T) {
 	stalls := Run("", run, &checkers.Report{Verdicts: []checkers.Verdict{{Checker: checkers.Sequences}}}).Stalls
 	if len(stalls) != 1 || stalls[0].Rank != failure.Hang || stalls[0].Facts.Title != "ListOffsets gets no response" {
 		t.Errorf("%+v", stalls)
+	}
+}
+
+func TestLossesThatTheVerdictHasOnlyCountedHaveNoKnownCause(t *testing.T) {
+	r := losses(checkers.Facts{Cause: new(1)})
+	r.Verdicts[0].Totals = checkers.Totals{Violations: 2, Kinds: map[string]int64{"lost-tail": 2}}
+	if all := InMemory([]history.Fault{{ID: 1, Kind: "kill"}}, nil, r).Findings; len(all) != 2 || all[1].Cause != failure.UnknownCause {
+		t.Errorf("%+v", all)
 	}
 }

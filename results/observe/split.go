@@ -59,16 +59,29 @@ func byRequest(r *checkers.Report, f *checkers.Failure) (shares []share) {
 	return shares
 }
 
-// byCause has a share for each kind of fault that is blamed for a loss.
+// byCause has a share for each kind of fault that is blamed for a loss, and one for the losses
+// without a blame.
 func byCause(faults faultsByRound, r *checkers.Report, f *checkers.Failure) (shares []share) {
-	var blamed []share
+	var blamed, unblamed []share
 	for _, v := range violationsOf(r, f) {
 		if cause := faults.causeOf(v.Violation); cause != "" {
 			blamed = append(blamed, share{cause: cause, first: v})
+		} else if v.Harm() == checkers.HarmLoss {
+			unblamed = append(unblamed, share{cause: failure.UnknownCause, first: v})
 		}
 	}
+	unknown := share{cause: failure.UnknownCause, first: f.Worst}
 	if blamed == nil {
-		return []share{{cause: failure.UnknownCause, first: f.Worst}}
+		return []share{unknown}
+	}
+	for _, s := range unblamed {
+		// A checker that blames no fault has only seen a consequence.
+		if slices.ContainsFunc(blamed, func(other share) bool { return other.first.Checker == s.first.Checker }) {
+			blamed = append(blamed, s)
+		}
+	}
+	if hasUnkeptLosses(r, f) {
+		blamed = append(blamed, unknown)
 	}
 	// A fault that is certain in one violation explains those that leave it open.
 	slices.SortStableFunc(blamed, func(a, b share) int { return cmp.Compare(len(a.cause.Faults()), len(b.cause.Faults())) })
@@ -80,6 +93,12 @@ func byCause(faults faultsByRound, r *checkers.Report, f *checkers.Failure) (sha
 		}
 	}
 	return shares
+}
+
+// hasUnkeptLosses reports whether the verdict has only counted some, so that their causes are
+// unknown.
+func hasUnkeptLosses(r *checkers.Report, f *checkers.Failure) bool {
+	return slices.ContainsFunc(signaturesOf(r, f), func(s failure.Signature) bool { return s.HasMore && s.Rank == failure.Loss })
 }
 
 // faultsByRound reads the faults of a run, or those of a night's rounds, when they are needed. A

@@ -146,9 +146,10 @@ func (r *Record) runsUnderAnyName(build string, ofBaseline []Sighting, isAccepte
 
 func runsThatCover(sightings []Sighting, sought *failure.Finding) map[*Entry]bool {
 	runs := map[*Entry]bool{}
-	for i := range sightings {
-		if failure.Covers(&sightings[i].Finding, sought) {
-			runs[sightings[i].Run] = true
+	for _, s := range sightings {
+		s.Aliases = nil // many failures share a former name
+		if failure.Covers(&s.Finding, sought) {
+			runs[s.Run] = true
 		}
 	}
 	return runs

@@ -21,6 +21,9 @@ type Entry struct {
 	// IsSearch says that the run has generated sequences of requests. IsWhole says that it had its
 	// full length, and a verdict.
 	IsSearch, IsWhole bool
+	// IsComparison says that the run was made for the failure's rate. It may be only a part of the
+	// failed run, so it does not show that the failure is gone.
+	IsComparison bool
 	// Steps names the failure whose steps a repeat has sent. It is zero for any other run.
 	Steps failure.Name
 }
@@ -144,7 +147,7 @@ func (x *index) addEntry(e *Entry) {
 		x.probes = append(x.probes, e)
 	case e.Judged.Repeated != "":
 		x.repeats[e.Judged.Repeated] = append(x.repeats[e.Judged.Repeated], e)
-	case e.IsSearch && e.IsWhole:
+	case e.IsSearch && e.IsWhole && e.Build != "":
 		x.searches = append(x.searches, e)
 	}
 }

@@ -49,6 +49,7 @@ func TestAFailureIsGoneAfterExactlyItsCleanRepeats(t *testing.T) {
 		book, series := bookWith(c.finding), Series{Build: c.build, Began: night(2)}
 		repeats := 0
 		for ; repeats < 100 && book.Records()[0].Status(series).Presence != Gone; repeats++ {
+			series.Began = night(2 + repeats)
 			book.Add(repeatOf(c.finding, c.build, series.Began, false))
 		}
 		if repeats != c.want {
@@ -80,5 +81,26 @@ func TestAComparisonNeedsExactlyItsRepeats(t *testing.T) {
 		if comparison() != c.want || pairs != c.after {
 			t.Errorf("%s is %s after %d repeats on each build, want %+v", c.finding.ID, comparison(), pairs, c)
 		}
+	}
+}
+
+func TestOneSeriesDoesNotClearTheBuildThatHasFailed(t *testing.T) {
+	book := bookWith(ofFaults)
+	for range 2 * CleanOnSameBuild {
+		book.Add(repeatOf(ofFaults, "bad", night(2), false))
+	}
+	if got := book.Records()[0].Status(Series{Build: "bad", Began: night(2)}).Presence; got != Open {
+		t.Errorf("it is %s", got)
+	}
+}
+
+func TestAFormerNameOnTheBaselineMakesNoFailureOld(t *testing.T) {
+	other := ofFaults
+	other.ID, other.Aliases = "another", []string{ofFaults.ID}
+	book := bookWith(ofFaults)
+	book.Add(&Entry{Files: "base", Observation: failure.Observation{Findings: []failure.Finding{other}}})
+	record := book.Records()[0]
+	if trial := record.Trial(&record.Own[0], Baseline{Files: "base"}, func(*Sighting) bool { return false }); trial.Comparison() == Old {
+		t.Errorf("%+v", trial)
 	}
 }

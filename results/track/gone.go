@@ -31,8 +31,8 @@ const (
 	BySchedule Policy = 3
 )
 
-// CleanOnSameBuild is how many repeats must miss a failure on a build that has shown it. The
-// build's digest may have missed a fix.
+// CleanOnSameBuild is in how many series a repeat must miss a failure on a build that has shown it.
+// The build's digest may have missed a fix.
 const CleanOnSameBuild = 20
 
 // Doubt is the chance that a failure which counts as gone is still there.

@@ -25,8 +25,8 @@ type Status struct {
 
 // Absence is the evidence against a failure, with one set of settings.
 type Absence struct {
-	// Missed counts the clean repeats on builds that have shown it, since they last did. They only
-	// show that it is rare.
+	// Missed counts the series with a clean repeat on a build that has shown it, since it last did.
+	// They only show that it is rare.
 	Missed int
 	// Clean counts those on other builds, since a build that has shown it was last tested. The next
 	// build may descend from that one.
@@ -72,7 +72,7 @@ func (r *Record) cleanRepeats() (cleans []*Entry) {
 			answer := e.Says(&r.Sought)
 			_, hasOtherVersions := e.Judged.Checks[r.Sought.Check()]
 			isClean := answer == failure.Clean || (answer == failure.NotOffered && hasOtherVersions)
-			if isClean && e.Build != "" {
+			if isClean && e.Build != "" && !e.IsComparison {
 				cleans = append(cleans, e)
 			}
 		}
@@ -126,50 +126,55 @@ func (k knowledge) presenceIn(s Series) Presence {
 	return Elsewhere
 }
 
-// missesOn counts the clean repeats on a build, in the series after its last sighting.
-func (k knowledge) missesOn(build string) (misses int) {
+// missesOn counts the series after its last sighting in which a build had a clean repeat.
+func (k knowledge) missesOn(build string) int {
 	var lastSeen time.Time
 	for _, s := range k.sightings {
 		if s.Run.Build == build {
 			lastSeen = s.Run.Began
 		}
 	}
-	for _, e := range k.cleans {
-		if e.Build == build && e.Began.After(lastSeen) {
-			misses++
-		}
-	}
-	return misses
+	return k.seriesWithACleanRepeat(func(e *Entry) bool { return e.Build == build && e.Began.After(lastSeen) })
 }
 
-func (k knowledge) absenceWith(settings string) (a Absence) {
-	failing := map[string]bool{}
-	lastSeen := k.record.Sightings[0].Run.Began // no run counts from before any build had it
-	lastTested := lastSeen
-	for _, s := range k.sightings {
-		failing[s.Run.Build] = true
-		a.AwaitsSearch = a.AwaitsSearch || s.Run.IsSearch
-		if s.Run.Settings == settings {
-			lastSeen, lastTested = s.Run.Began, later(lastTested, k.lastSeriesOf(s.Run.Build))
+func (k knowledge) seriesWithACleanRepeat(counts func(*Entry) bool) int {
+	series := map[int64]bool{}
+	for _, e := range k.cleans {
+		if counts(e) {
+			series[e.Began.UnixNano()] = true
 		}
 	}
-	isOnFixedBuild := func(e *Entry) bool {
-		return e.Settings == settings && !failing[e.Build] && e.Began.After(lastTested)
+	return len(series)
+}
+
+// absenceWith counts the clean repeats with one set of settings. None counts from before any build
+// had the failure.
+func (k knowledge) absenceWith(settings string) (a Absence) {
+	hasFailed := map[string]bool{} // by build
+	lastSeen := k.record.Sightings[0].Run.Began
+	lastTested := lastSeen // a build that has failed
+	for _, s := range k.sightings {
+		hasFailed[s.Run.Build] = true
+		a.AwaitsSearch = a.AwaitsSearch || s.Run.IsSearch
+		if s.Run.Settings == settings {
+			lastSeen = s.Run.Began
+			lastTested = later(lastTested, k.lastSeriesOf(s.Run.Build))
+		}
 	}
+	isOnFailedBuild := func(e *Entry) bool { return e.Settings == settings && hasFailed[e.Build] && e.Began.After(lastSeen) }
+	isOnLaterBuild := func(e *Entry) bool { return e.Settings == settings && !hasFailed[e.Build] && e.Began.After(lastTested) }
+	a.Missed = k.seriesWithACleanRepeat(isOnFailedBuild)
+	a.CleanNeeded = k.record.Policy().CleanNeeded(Evidence{Clean: a.Missed})
 	for _, e := range k.cleans {
-		switch {
-		case isOnFixedBuild(e):
+		if isOnLaterBuild(e) {
 			a.Clean++
-		case e.Settings == settings && failing[e.Build] && e.Began.After(lastSeen):
-			a.Missed++
 		}
 	}
 	for _, search := range k.record.index.searches {
-		if search.Build != "" && k.has(search) && isOnFixedBuild(search) {
+		if k.has(search) && isOnLaterBuild(search) {
 			a.AwaitsSearch = false
 		}
 	}
-	a.CleanNeeded = k.record.Policy().CleanNeeded(Evidence{Clean: a.Missed})
 	return a
 }
 
