@@ -12,20 +12,20 @@ import (
 )
 
 // MarkNotBegun points gates/latest at a new folder, which says why a gate did not begin. Otherwise
-// CI would show the verdict of the gate before. It does nothing if there is no such gate, or if
-// one has begun since the command was called.
-func MarkNotBegun(parent string, called time.Time, exit int, why string) error {
-	last, err := Open(parent, filepath.Join(parent, foldersDir, results.Latest))
-	if errors.Is(err, ErrNoGate) || (err == nil && last.Started.After(called)) {
+// CI would show the verdict of the gate before. It does nothing if there is no such gate.
+func MarkNotBegun(parent string, exit int, why string) error {
+	_, err := Open(parent, filepath.Join(parent, foldersDir, results.Latest))
+	if errors.Is(err, ErrNoGate) {
 		return nil
 	}
-	dir, err := MakeFolder(parent, "not-begun", time.Now())
+	now := time.Now()
+	dir, err := MakeFolder(parent, "not-begun", now)
 	if err != nil {
 		return err
 	}
 	sentence := "this gate did not begin: " + why
 	text, err := json.MarshalIndent(&Result{
-		Format: Format, Started: called, Ended: called, Exit: exit, Outcome: NotRun, Sentence: sentence,
+		Format: Format, Started: now, Ended: now, Exit: exit, Outcome: NotRun, Sentence: sentence,
 		Missing: sentence, Repetitions: []Repetition{},
 	}, "", "  ")
 	if err == nil {

@@ -11,7 +11,6 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -58,6 +57,10 @@ type env struct {
 
 	isChild        bool     // a gate or a campaign has started this process for one run
 	saidOfSettings []string // the lines that sayOfSetup has printed
+
+	// markNotBegun withdraws the earlier verdict that the command is to replace. It is nil until the
+	// command knows which one that is, and again once the command has replaced it.
+	markNotBegun func(exit int, why string) error
 }
 
 // commands makes the whole command line. helpSections has the order of the help.
@@ -122,12 +125,11 @@ func Main(args []string, stdout, stderr io.Writer, getenv func(string) string) i
 	root := e.commands()
 	e.words = commandFirst(root, args[min(1, len(args)):])
 	root.SetArgs(e.words)
-	called := time.Now()
-	command, err := root.ExecuteC()
+	err := root.Execute()
 	if err != nil {
-		defer e.withdrawVerdicts(command.CommandPath(), called, err)
+		defer e.withdrawVerdict(err)
 	} else if e.stop != nil && e.stop.asked() {
-		defer e.withdrawVerdicts(command.CommandPath(), called, errors.New("it was interrupted"))
+		defer e.withdrawVerdict(errors.New("it was interrupted"))
 	}
 	if err == nil {
 		err = e.broken

@@ -61,6 +61,9 @@ func gateCommand(e *env) *cobra.Command {
 			"4 the harness failed. Runs go into DIR; gate.json, index.html, junit.xml and summary.md into DIR/gates/TIME-ID-NAME, and DIR/gates/latest points there.\n"+
 			"With --config instead of a file, a built-in gate decides whether your broker settings are safe.",
 		0, 1, func(fs *pflag.FlagSet) (int, error) {
+			if !on.dryRun {
+				e.expectGate()
+			}
 			part, err := shardOf(fs, on)
 			if err := cmp.Or(err, exclusive(fs, "json", "quiet")); err != nil {
 				return 0, err
@@ -317,6 +320,7 @@ func (g *gateTask) makeFolder(scenarios []*scenario.Scenario) (err error) {
 	if g.dir, err = gate.MakeFolder(g.out, g.plan.Name, time.Now()); err != nil {
 		return err
 	}
+	g.markNotBegun = nil
 	for i, s := range scenarios {
 		if s == nil {
 			continue

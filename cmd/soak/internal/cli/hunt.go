@@ -2,6 +2,7 @@ package cli
 
 import (
 	"cmp"
+	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -48,6 +49,9 @@ func huntCommand(e *env) *cobra.Command {
 			"The parts are the probe, the search, the default run, request families, real clients, extreme settings, random scenarios, crash points, old age, "+
 			"an upgrade and a long-lived cluster.\n"+
 			"The next hunt repeats the open failures, says which are gone, and goes on with what is untried (docs/hunt.md).", 0, 0, func(fs *pflag.FlagSet) (int, error) {
+			if !f.on.dryRun {
+				e.expectHunt(fs)
+			}
 			if err := f.check(fs); err != nil {
 				return 0, err
 			}
@@ -151,6 +155,11 @@ func (e *env) hunt(f *huntFlags) (int, error) {
 	o.Observer = view
 	result, err := run(o)
 	view.Close()
+	if result != nil {
+		e.markNotBegun = nil
+		// Without this file, only a refused hunt whose profile cannot be read misses its folder.
+		_ = os.WriteFile(filepath.Join(o.Dir, originFile), []byte(origin(f.Profile, o.Dir)), 0o644)
+	}
 	if result == nil || err != nil && len(result.Failures) == 0 {
 		return 0, err
 	}
@@ -220,6 +229,7 @@ func (e *env) mergeHunt(set *shard.Set) (int, error) {
 	if err != nil {
 		return 0, err
 	}
+	e.markNotBegun = nil
 	defer e.mergeCoverage(set, dir)
 	return e.stop.or(e.concludeHunt(merged, dir, "")), nil
 }

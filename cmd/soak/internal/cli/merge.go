@@ -34,6 +34,7 @@ func mergeCommand(e *env) *cobra.Command {
 			for _, folder := range set.Empty {
 				e.note("%s has no shard", folder)
 			}
+			e.expectMerge(set.Shards[0])
 			kind := set.Shards[0].Kind
 			if fs.Changed("known") && (kind == shard.Gate || kind == shard.Hunt) {
 				return 0, usage("--known is for campaigns, and these are shards of a "+string(kind), "leave it out: the shards have accepted their failures")
@@ -82,6 +83,7 @@ func (e *env) mergeGate(set *shard.Set, flags *baselineFlags) (int, error) {
 	if err != nil {
 		return 0, err
 	}
+	e.markNotBegun = nil
 	beside, err := gate.Write(merged.Dir, merged.Result)
 	g := &gateTask{env: e, plan: &gate.Plan{File: merged.File, Baseline: baseline}, dir: merged.Dir}
 	return g.end(merged.Result, beside, err)
