@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -43,7 +44,8 @@ func linkLatest(parent, name string) error {
 }
 
 // relinkLatest turns a copy of the latest run or gate back into a link. A CI artifact follows
-// links, and so makes such copies. If the original is gone, the copy stays under a hidden name.
+// links, and so makes such copies. Unless the original has all its files, the copy stays under a
+// hidden name.
 func relinkLatest(parent string) error {
 	isCopy, original := copiedLatest(parent)
 	if !isCopy {
@@ -59,7 +61,26 @@ func relinkLatest(parent string) error {
 	if original == "" {
 		return nil
 	}
+	if !hasAllFiles(filepath.Join(parent, original), aside) {
+		return linkLatest(parent, original)
+	}
 	return errors.Join(linkLatest(parent, original), os.RemoveAll(aside))
+}
+
+// hasAllFiles reports whether the original has each file of a copy, with the same size.
+func hasAllFiles(original, copied string) bool {
+	err := fs.WalkDir(os.DirFS(copied), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || entry.IsDir() {
+			return err
+		}
+		have, errOfOriginal := os.Stat(filepath.Join(original, name))
+		want, errOfCopy := entry.Info()
+		if errOfOriginal != nil || errOfCopy != nil || have.Size() != want.Size() {
+			return fs.ErrNotExist
+		}
+		return nil
+	})
+	return err == nil
 }
 
 // copiedLatest reports whether latest is itself a folder with a run or a gate. original names the

@@ -85,3 +85,18 @@ func TestWithoutItsLinkLatestIsTheNewestRun(t *testing.T) {
 		t.Errorf("latest is %v, %v", f, err)
 	}
 }
+
+func TestACopyOfLatestStaysIfItHasMoreThanItsRun(t *testing.T) {
+	for _, name := range []string{"notes.txt", VerdictFile} {
+		parent := t.TempDir()
+		link := copyLatest(t, parent, stored(t, parent, "aaaaaaaaaaaaaaaa", "quick", "holds", noon))
+		if err := os.WriteFile(filepath.Join(link, name), []byte("mine"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		next := stored(t, parent, "bbbbbbbbbbbbbbbb", "quick", "holds", noon.Add(time.Hour))
+		kept, _ := filepath.Glob(filepath.Join(parent, ".latest-*", name))
+		if target, _ := os.Readlink(link); len(kept) != 1 || target != next.Name() {
+			t.Errorf("%s: kept %v, and latest points at %q", name, kept, target)
+		}
+	}
+}
