@@ -12,6 +12,7 @@ import (
 	"soak/results/known"
 	"soak/results/listing"
 	"soak/results/narrate"
+	"soak/results/observe"
 	"soak/results/words"
 )
 
@@ -119,11 +120,17 @@ func firstUnnamedGap(r *checkers.Report) Gap {
 func ReadObservations(dir string) (all []failure.Observation, err error) {
 	type line struct {
 		Observed          // of the simulator
-		Run      Observed `json:"run"` // of a real server
-		Survey   Observed `json:"survey"`
+		Run      struct { // of a real server
+			Observed
+			Unsafe []history.UnsafeSetting `json:"unsafe"`
+		} `json:"run"`
+		Survey Observed `json:"survey"`
 	}
 	err = journal.ReadAny(dir, func(l *line) error {
-		for _, o := range []Observed{l.Observed, l.Run, l.Survey} {
+		if len(l.Run.Unsafe) > 0 {
+			all = append(all, observe.Run("", nil, checkers.OfSettings(l.Run.Unsafe)))
+		}
+		for _, o := range []Observed{l.Observed, l.Run.Observed, l.Survey} {
 			seen := failure.Observation{Gaps: o.NamedGaps}
 			for _, f := range o.Findings {
 				if !f.Partial {
