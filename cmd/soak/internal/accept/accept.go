@@ -77,8 +77,9 @@ func (r *Result) only(names []string) (*Result, error) {
 }
 
 // lacking has the entries for all that a file does not accept. Known bugs of Kafka share one entry,
-// unless the user has named them.
+// unless the user has named them, or one of them needs a limit.
 func (r *Result) lacking(file *known.File, areNamed bool, now time.Time) (entries []known.Entry) {
+	shareEntry := !areNamed && !r.limitsKnownBug(file)
 	for _, d := range r.defects {
 		for _, x := range d.findings {
 			if file.Accept(&x, d.scenario, now).By != "" {
@@ -86,10 +87,10 @@ func (r *Result) lacking(file *known.File, areNamed bool, now time.Time) (entrie
 			}
 			entry := d.entryFor(&x, now)
 			switch {
-			case x.KnownBug != "" && areNamed:
-				entry = known.Entry{KnownBug: x.KnownBug, Why: entry.Why}
-			case x.KnownBug != "":
+			case x.KnownBug != "" && shareEntry:
 				entry = known.Entry{KnownBug: known.AllBugs, Why: "Kafka itself has them"}
+			case x.KnownBug != "" && entry.Probe == "":
+				entry.KnownBug, entry.Failure, entry.Defect = x.KnownBug, "", nil
 			}
 			entries = append(entries, entry)
 		}
@@ -102,6 +103,28 @@ func (r *Result) lacking(file *known.File, areNamed bool, now time.Time) (entrie
 		}
 	}
 	return known.Join(entries)
+}
+
+// limitsKnownBug reports whether a known bug loses data, or has a limit in the file. An entry for
+// all known bugs would lift that limit.
+func (r *Result) limitsKnownBug(file *known.File) bool {
+	limited := slices.DeleteFunc(slices.Clone(file.All()), func(e known.Entry) bool { return !hasLimit(&e) })
+	for _, d := range r.defects {
+		for _, x := range d.findings {
+			losesData := x.Damage.Losses > 0 || x.Rank == failure.Loss
+			isLimited := slices.ContainsFunc(limited, func(e known.Entry) bool { return e.KnownBug != "" || e.IsAbout(&x) })
+			if x.KnownBug != "" && (losesData || isLimited) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func hasLimit(e *known.Entry) bool {
+	limitsDamage := e.MaxLost != nil || e.MaxViolations > 0 || e.Harm != ""
+	limitsScope := e.Scenario != "" || e.Request != "" || len(e.Versions) > 0
+	return limitsDamage || limitsScope
 }
 
 // entryFor gives each name of a defect the defect's place in the server's code, so that no entry

@@ -75,7 +75,7 @@ func TestEachNameThatFailsAHuntGetsOneEntry(t *testing.T) {
 	for name, want := range map[string][]string{
 		"":            {ofProbe, ofAlso, `failure: group-stuck, max_lost: 0`, `known_bug: all`},
 		"panic:also":  {ofProbe, ofAlso},
-		"KAFKA-19690": {`known_bug: "KAFKA-19690"`},
+		"KAFKA-19690": {`known_bug: "KAFKA-19690", max_lost: 0`},
 	} {
 		o := optionsIn(t)
 		o.Names = strings.Fields(name)
@@ -237,5 +237,36 @@ func TestALossAfterEachFaultOfAnApplicationCanBeAccepted(t *testing.T) {
 		if !slices.Contains(known.AppFaults, fault.Name) {
 			t.Errorf("add %s to known.AppFaults", fault.Name)
 		}
+	}
+}
+
+func TestAnEntryForAllKnownBugsLiftsNoLimit(t *testing.T) {
+	hang, loss := found("panic:bug"), found("records-lost")
+	hang.KnownBug, loss.KnownBug = "KAFKA-19690", "KAFKA-17754"
+	loss.Rank, loss.Damage = failure.Loss, failure.Damage{Violations: 1, Losses: 3}
+	const ofHang = `known_bug: "KAFKA-19690", max_lost: 0`
+	got := subjects(t, resultWith(hang, loss), optionsIn(t))
+	if !slices.Equal(got, []string{ofHang, `known_bug: "KAFKA-17754", max_lost: 6`}) {
+		t.Errorf("with a loss, it adds %q", got)
+	}
+	o := optionsIn(t)
+	write(t, o.File, "known_failures: [{known_bug: KAFKA-17754, max_lost: 1, owner: bo, expires: 2030-02-01}]")
+	if got := subjects(t, resultWith(hang), o); !slices.Equal(got, []string{ofHang}) {
+		t.Errorf("beside a limit, it adds %q", got)
+	}
+}
+
+func TestACampaignsUnsafeSettingIsAcceptedWithoutARunFolder(t *testing.T) {
+	dir := t.TempDir()
+	write(t, filepath.Join(dir, campaignFile), `{"format":1}
+{"run":{"seed":1,"outcome":"holds","unsafe":[{"setting":"min.insync.replicas=1"}]}}
+`)
+	r, err := Open("", dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	got := subjects(t, r, optionsIn(t))
+	if !slices.Equal(got, []string{`failure: "unsafe-setting:min.insync.replicas=1"`}) {
+		t.Errorf("it adds %q", got)
 	}
 }
