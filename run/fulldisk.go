@@ -26,7 +26,15 @@ var isFull = func(dir string) bool {
 	if syscall.Statfs(dir, &disk) != nil {
 		return false
 	}
-	lacksBytes := disk.Blocks > 0 && disk.Bavail*uint64(disk.Bsize) < leastRoom
+	return lacksRoom(&disk, os.Geteuid() == 0)
+}
+
+func lacksRoom(disk *syscall.Statfs_t, isRoot bool) bool {
+	free := disk.Bavail
+	if isRoot { // it may also use the reserved blocks
+		free = disk.Bfree
+	}
+	lacksBytes := disk.Blocks > 0 && free*uint64(disk.Bsize) < leastRoom
 	lacksInodes := disk.Files > 0 && disk.Ffree == 0
 	return lacksBytes || lacksInodes
 }

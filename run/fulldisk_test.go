@@ -64,3 +64,10 @@ func TestACrashBesideAFullDiskIsNoFailure(t *testing.T) {
 		t.Errorf("judged again: %+v, %v", checked, err)
 	}
 }
+
+func TestReservedBlocksAreRoomOnlyForRoot(t *testing.T) {
+	disk := &syscall.Statfs_t{Bsize: 4096, Blocks: 100_000, Bfree: 5000}
+	if lacksRoom(disk, true) || !lacksRoom(disk, false) {
+		t.Errorf("full for root: %t, for others: %t", lacksRoom(disk, true), lacksRoom(disk, false))
+	}
+}
