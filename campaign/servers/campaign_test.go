@@ -127,10 +127,12 @@ func TestANewFailureIsRepeatedAndAKnownOneIsNot(t *testing.T) {
 }
 
 func TestAFrequentFailureDoesNotHideANewOne(t *testing.T) {
-	f := newFake(map[uint64][]Result{1: {violated("recovery")}, 2: {violated("recovery", "acked-records"), violated("recovery")}})
+	unjudged, clean := violated("recovery"), violated("recovery")
+	clean.Judged = []string{"acked-records"}
+	f := newFake(map[uint64][]Result{1: {clean}, 2: {violated("recovery", "acked-records"), unjudged, clean, clean}})
 	end := f.campaign(t, t.TempDir(), 2, 0)
 	f.want(t, 1, 1, 1, 1, 2, 2, 2, 2)
-	if g := end.Rows()[1]; g.Checker != "acked-records" || end.Repeats(g) != (track.Evidence{Shown: 1, Clean: 3}) {
+	if g := end.Rows()[1]; g.Checker != "acked-records" || end.Repeats(g) != (track.Evidence{Shown: 1, Clean: 2, Unjudged: 1}) {
 		t.Errorf("%+v", g)
 	}
 }

@@ -34,6 +34,8 @@ type Result struct {
 	LatePairs []string `json:"late_pairs,omitempty"`
 	// Unsafe are the unsafe settings of the user's files. They are not among the failures.
 	Unsafe []history.UnsafeSetting `json:"unsafe,omitempty"`
+	// Judged are the checkers that have held in a violated run.
+	Judged []string `json:"judged_checkers,omitempty"`
 	campaign.Observed
 }
 
@@ -45,7 +47,8 @@ func judgedResult(dir string, run *history.Run, report *checkers.Report, faults 
 		began = run.Phases[0].Start
 	}
 	r := Result{Seed: run.Seed, Outcome: Held, Faults: map[string]int{}}
-	r.Observed = campaign.Condense(observe.Run(dir, run, report), report, began)
+	seen := observe.Run(dir, run, report)
+	r.Observed = campaign.Condense(seen, report, began)
 	r.Aimed, r.Unsafe = aimedFaults(run, faults), report.Unsafe
 	if run.Server != nil {
 		r.Release = run.Server.Version
@@ -63,7 +66,7 @@ func judgedResult(dir string, run *history.Run, report *checkers.Report, faults 
 	}
 	switch {
 	case report.Outcome == checkers.Violated:
-		r.Outcome = Violated
+		r.Outcome, r.Judged = Violated, seen.Judged.Checkers
 	case report.HarnessError != "":
 		r.Outcome = Broken
 	case report.Outcome != checkers.Holds:

@@ -117,10 +117,11 @@ func (t *Tally) RunsOf(seed uint64) int { return len(t.bySeed[seed]) }
 // Repeats says what the runs of a row's first seed have shown of its failure.
 func (t *Tally) Repeats(row *campaign.Row) (e track.Evidence) {
 	for _, r := range t.bySeed[row.Seed] {
+		seen := failure.Observation{Judged: failure.Scope{Checkers: r.Judged}}
 		switch {
 		case hasFinding(r.Seen().Findings, &row.Finding):
 			e.Shown++
-		case r.judged():
+		case r.Outcome == Held, seen.Says(&row.Finding.Finding) == failure.Clean:
 			e.Clean++
 		default:
 			e.Unjudged++
