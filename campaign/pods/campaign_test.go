@@ -230,3 +230,15 @@ func TestAnAnswerForAnotherPodsSeedIsRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestALogThatOverflowsLeavesItsFirstSeedsMissing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		tally, missing := inPods(t, options(t, 60), func(p *jobstest.Pod, c *seedRanges) {
+			answer(p, c, everySeventhFails, mostPerPod, jobs.Found)
+			p.Log.Next(p.Log.Len() / 2) // the kubelet serves only the newest file
+		})
+		if tally.Seeds == 0 || missing.Why == "" || uint64(tally.Seeds)+missing.Seeds != 60 {
+			t.Errorf("%d seeds, and %+v", tally.Seeds, missing)
+		}
+	})
+}
