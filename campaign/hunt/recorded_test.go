@@ -28,12 +28,20 @@ var recordedHistories = flag.String("histories", "testdata/histories.txt.gz", "t
 // recordedFinding is the standing of a finding after one line of a journal.
 type recordedFinding struct{ presence, comparison, next, example string }
 
+// withoutStalledRun drops the example of a stall, as several runs may have one of the same name.
+func (f recordedFinding) withoutStalledRun() recordedFinding {
+	if f.presence == string(track.Stall) {
+		f.example = ""
+	}
+	return f
+}
+
 func parseRecorded(text string) (listing.Verdict, map[string]recordedFinding) {
 	parts := strings.Split(text, ";")
 	findings := map[string]recordedFinding{}
 	for _, part := range parts[1:] {
 		fields := strings.Split(part, "|")
-		findings[fields[0]] = recordedFinding{fields[1], fields[2], fields[3], fields[4]}
+		findings[fields[0]] = recordedFinding{fields[1], fields[2], fields[3], fields[4]}.withoutStalledRun()
 	}
 	return listing.Verdict(parts[0]), findings
 }
@@ -73,7 +81,7 @@ func standingsOf(p *Plan, r *huntreport.Result) map[string]recordedFinding {
 				next = "compare"
 			}
 		}
-		findings[f.Words()] = recordedFinding{string(f.Presence), string(f.Comparison), next, f.Folder}
+		findings[f.Words()] = recordedFinding{string(f.Presence), string(f.Comparison), next, f.Folder}.withoutStalledRun()
 	}
 	return findings
 }
@@ -92,6 +100,8 @@ func changedRule(p *Plan, name string, was, now recordedFinding) string {
 	switch {
 	case was.presence == string(track.FirstSeen) && now.presence == string(track.Open), was.presence == string(track.Back) && now.presence == string(track.Open):
 		return "a failure is first seen, or back, only by what earlier hunts have shown"
+	case was.presence == string(track.Gone) && now.presence == "" && f.Presence == track.Gone:
+		return "a failure is listed as gone only once"
 	case was.presence != now.presence, hasOldChanged:
 		return ""
 	case was.comparison != now.comparison && hasOtherRepeats:
@@ -154,6 +164,8 @@ func TestRecordedHuntsAreJudgedAsBefore(t *testing.T) {
 			met["the same verdict"]++
 		case verdict == listing.Holds && r.Verdict == listing.Inconclusive && lacksVerdicts(r):
 			met["half of each part's runs must be judged in full"]++
+		case verdict == listing.Inconclusive && p.whyIdle() != "":
+			met["it was idle, which no journal says"]++
 		case hasOtherComparison:
 			met[fmt.Sprintf("%s, and now %s, by another comparison", verdict, r.Verdict)]++
 		default:
