@@ -62,10 +62,11 @@ func (o *Options) seedRange() series.SeedRange {
 	return series.SeedRange{From: o.From, Count: o.Seeds, Shard: o.Shard}
 }
 
-// needsWholeRun reports whether an answer's run ended at its first violation, and must be made
-// again.
+// needsWholeRun reports whether a seed must run again, because the campaign wants whole runs and
+// this one was stopped at its first violation.
 func (o *Options) needsWholeRun(a *Answer) bool {
-	return o.Whole && a.Outcome == "violated" && a.Hash == 0
+	wasCutShort := a.Outcome == "violated" && a.Hash == 0 // only a whole run keeps its hash
+	return o.Whole && wasCutShort
 }
 
 // simulate has the Doer run one seed.

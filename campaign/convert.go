@@ -3,6 +3,7 @@ package campaign
 import (
 	"cmp"
 	"maps"
+	"math"
 	"slices"
 
 	"soak/checkers"
@@ -11,53 +12,67 @@ import (
 	"soak/results/observe"
 )
 
-// Converted completes a journal's line. Older releases have stored violations instead of findings,
-// and a failure of the simulator has no report to observe. An outcome that the line does not
-// explain gets a finding or a gap, so that it never reads as a run that holds.
+// Converted returns o with the violations of a journal's line added as findings. Older releases
+// stored only violations, and so does a crash of the simulator. If the run did not hold and nothing
+// says why, it adds a placeholder finding or gap, so that the run never reads as one that holds.
 func (o Observed) Converted(outcome listing.Verdict, violations []Failure) Observed {
-	o.Findings = slices.Clip(o.Findings)
-	byPosition := map[uint][]Failure{}
-	for _, v := range violations {
-		at := uint(v.Position - 1) // those without one come last
-		byPosition[at] = append(byPosition[at], v)
+	o.Findings = slices.Concat(o.Findings, findingsByPosition(violations))
+	if len(o.Findings) > 0 || outcome == listing.Holds {
+		return o
 	}
-	for _, at := range slices.Sorted(maps.Keys(byPosition)) {
-		o.Findings = append(o.Findings, findingsOfViolations(byPosition[at])...)
-	}
-	isExplained := o.Gap != (Gap{}) || len(o.NamedGaps) > 0
-	switch {
-	case len(o.Findings) > 0 || outcome == listing.Holds:
-	case outcome == listing.Violated:
+	hasGap := o.Gap != (Gap{}) || len(o.NamedGaps) > 0
+	if outcome == listing.Violated {
 		o.Findings = []Finding{{Finding: failure.Finding{Name: failure.Name{ID: "violation"}}, Partial: true}}
-	case !isExplained:
+	} else if !hasGap {
 		o.Gap = Gap{checkers.Coverage, "the journal does not say what is missing"}
 	}
 	return o
 }
 
-// observed is the converted answer. The oldest journals name at most a checker as the gap.
+// findingsByPosition converts stored violations in the order of their run's report. Those with the
+// same Position were one failure there, so they are converted together.
+func findingsByPosition(violations []Failure) (findings []Finding) {
+	groups := map[int][]Failure{}
+	for _, v := range violations {
+		position := cmp.Or(v.Position, math.MaxInt) // those without one come last
+		groups[position] = append(groups[position], v)
+	}
+	for _, position := range slices.Sorted(maps.Keys(groups)) {
+		findings = append(findings, findingsOfViolations(groups[position])...)
+	}
+	return findings
+}
+
+// observed returns the findings and gaps of an answer, whichever release has stored it. Where
+// Converted had to add a placeholder gap, the answer's own checker and error make it more precise.
 func (a *Answer) observed() *Observed {
 	o := a.Converted(listing.Verdict(a.Outcome), a.Failures)
-	if o.Gap != a.Gap {
-		lackers := append(slices.Clip(a.Inconclusive), o.Gap.Checker)
-		o.Gap = Gap{lackers[0], cmp.Or(a.Error, o.Gap.What)}
+	hasPlaceholderGap := o.Gap != a.Gap
+	if hasPlaceholderGap {
+		o.Gap.What = cmp.Or(a.Error, o.Gap.What)
+		if len(a.Inconclusive) > 0 {
+			o.Gap.Checker = a.Inconclusive[0]
+		}
 	}
 	return &o
 }
 
-// findingsOfViolations groups and names violations as a report would.
+// findingsOfViolations rebuilds a report from stored violations, so that they are grouped and
+// named as those of a new run are. The findings are partial and have no cause, as the journal has
+// kept too little of the run.
 func findingsOfViolations(violations []Failure) []Finding {
 	report := &checkers.Report{}
-	var rank failure.Rank
+	var worstRank failure.Rank
 	for _, f := range violations {
 		v := checkers.Violation{Kind: f.Kind, Place: f.Place, Time: f.At, Sentence: f.Sentence, Facts: checkers.Facts{Symptom: f.Symptom}}
 		report.Verdicts = append(report.Verdicts, checkers.Verdict{Checker: f.Checker, Outcome: checkers.Violated, Violations: []checkers.Violation{v}})
-		rank = max(rank, f.Rank)
+		worstRank = max(worstRank, f.Rank)
 	}
 	findings := findingsOf(observe.Run("", nil, report).Findings, report, 0)
 	for i := range findings {
 		f := &findings[i]
-		f.Rank, f.Cause, f.Partial = max(f.Rank, rank), "", true
+		f.Rank = max(f.Rank, worstRank)
+		f.Cause, f.Partial = "", true
 		root := slices.IndexFunc(violations, func(v Failure) bool { return v.Class == Class{f.Checker, f.Kind} })
 		f.Sequel = violations[root].Sequel
 	}

@@ -29,7 +29,9 @@ type Job struct {
 	Observe  bool     `json:"observe,omitempty"`  // give back findings instead of violations
 }
 
-// Class is what kind of violation it is: a different one is another failure.
+// Class is the checker and the kind of a violation. It serves to find the same violation again
+// within the tries of one run, as a shrink does. Package failure decides whether different runs
+// have the same failure.
 type Class struct {
 	Checker string `json:"checker"` // of a Job.Until: "" for any
 	Kind    string `json:"kind"`    // of a Job.Until: "" for any
@@ -87,7 +89,8 @@ type Answer struct {
 // Has reports whether the run failed with this class.
 func (a *Answer) Has(c Class) bool { return a.of(c) != nil }
 
-// of is the first failure of a class; nil if there is none, or no answer.
+// of finds a violation again in a try of the same run: it returns the first one of the class, or
+// nil if there is none or no answer. Sameness across runs is left to package failure.
 func (a *Answer) of(c Class) *Failure {
 	if a == nil {
 		return nil
@@ -205,14 +208,14 @@ func simulate(j Job, watch func(record any), stop func() string) (*Answer, error
 	if search.found {
 		a.takeFound(judge)
 		if j.Observe {
-			a.observeCutShort(desc, judge.Report(), met.faults)
+			a.storePartialFindings(desc, judge.Report(), met.faults)
 		}
 		return a, nil
 	}
 	report := judge.Report()
 	a.take(report, sim.Epoch)
 	if j.Observe {
-		a.observe(desc, report, met.faults)
+		a.storeFindings(desc, report, met.faults)
 	}
 	if j.Twice {
 		a.again(func() (uint64, error) {
@@ -279,31 +282,40 @@ func (a *Answer) takeFound(judge *checkers.Feeder) {
 	})
 }
 
-// observe replaces the violations by the report's findings.
-func (a *Answer) observe(run *history.Run, r *checkers.Report, faults []history.Fault) {
-	a.Observed = Condense(observe.InMemory(faults, run, r), r, sim.Epoch)
+// storeFindings puts the findings and gaps of a report into the answer. A finding groups the
+// violations of one failure, so the plain list of violations, a.Failures, is then dropped.
+func (a *Answer) storeFindings(run *history.Run, report *checkers.Report, faults []history.Fault) {
+	observation := observe.InMemory(faults, run, report)
+	a.Observed = Condense(observation, report, sim.Epoch)
 	if len(a.Findings) > 0 {
 		a.Failures = nil
 	}
 }
 
-// observeCutShort is observe for such a run. It takes from the report only the classes that were
-// found before the end. The run's hash is not that of the whole run, so it goes.
-func (a *Answer) observeCutShort(run *history.Run, r *checkers.Report, faults []history.Fault) {
-	found := &checkers.Report{Outcome: checkers.Violated}
-	for _, v := range r.Verdicts {
-		own := slices.DeleteFunc(v.Violations, func(x checkers.Violation) bool { return !a.Has(Class{v.Checker, x.Kind}) })
-		if len(own) > 0 {
-			found.Verdicts = append(found.Verdicts, checkers.Verdict{Checker: v.Checker, Outcome: checkers.Violated, Violations: own})
-		}
-	}
-	a.observe(run, found, faults)
-	a.Hash = 0
+// storePartialFindings is storeFindings for a run that was stopped at its first violation. It
+// marks the findings as partial, because the rest of the run might have shown more damage.
+func (a *Answer) storePartialFindings(run *history.Run, report *checkers.Report, faults []history.Fault) {
+	a.storeFindings(run, a.foundBeforeStop(report), faults)
+	a.Hash = 0 // it is not the hash of the seed's whole run
 	for i := range a.Findings {
 		f := &a.Findings[i]
 		f.Partial = true
 		f.Signatures, f.Broad, f.Facts = nil, nil, failure.Facts{} // only an acceptance needs these
 	}
+}
+
+// foundBeforeStop reduces the report of a stopped run to the classes of violations that the answer
+// already has. The others came up only at the end, so the early stop itself may have caused them.
+func (a *Answer) foundBeforeStop(report *checkers.Report) *checkers.Report {
+	found := &checkers.Report{Outcome: checkers.Violated}
+	for _, verdict := range report.Verdicts {
+		cameAfterStop := func(v checkers.Violation) bool { return !a.Has(Class{verdict.Checker, v.Kind}) }
+		kept := slices.DeleteFunc(verdict.Violations, cameAfterStop)
+		if len(kept) > 0 {
+			found.Verdicts = append(found.Verdicts, checkers.Verdict{Checker: verdict.Checker, Outcome: checkers.Violated, Violations: kept})
+		}
+	}
+	return found
 }
 
 // decisions notes how many decisions an injected bug has changed.

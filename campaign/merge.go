@@ -34,7 +34,9 @@ func Merge(o Options) (m *Merger, err error) {
 	return m, err
 }
 
-// isNews reports whether an answer counts. A violation does even if another run of its seed held.
+// isNews reports whether an answer adds to what is known of a seed of this campaign. The seed's
+// first answer does, and so does its first violation, even if an earlier run held. Of the runs
+// that were cut short, only the first is kept.
 func (m *Merger) isNews(a *Answer) bool {
 	switch {
 	case !m.o.seedRange().Contains(a.Seed):
@@ -48,6 +50,8 @@ func (m *Merger) isNews(a *Answer) bool {
 	return isViolated && m.tally.VerdictOf(a.Seed) != listing.Violated
 }
 
+// take counts an answer in the tally. One that was cut short is set aside instead, because a whole
+// run of its seed is to replace it.
 func (m *Merger) take(a *Answer) {
 	if m.o.needsWholeRun(a) {
 		m.cutShort[a.Seed] = a

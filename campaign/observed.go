@@ -1,7 +1,6 @@
 package campaign
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -40,7 +39,8 @@ type Finding struct {
 	Partial bool `json:"partial,omitempty"`
 }
 
-// Signature is that of the root violation, as in "no-crash/panic @ kill".
+// Signature returns the checker, kind and place of the finding's root violation, as in
+// "no-crash/panic @ kill".
 func (f *Finding) Signature() string {
 	return checkers.Signature{Checker: f.Checker, Kind: f.Kind, Place: f.Place}.String()
 }
@@ -61,7 +61,8 @@ func caveatsOf(r *checkers.Report) Caveats {
 	return Caveats{LeftOut: r.LeftOut != "" && r.Outcome != checkers.Violated, Excused: narrate.Excuses(r)}
 }
 
-// Condense makes a journal's record from the observation of a report. began is the run's start.
+// Condense reduces a run's observation and report to what a journal keeps: the findings, the gaps
+// that have a name, and the first gap that has none. began is the run's start, in ns.
 func Condense(seen failure.Observation, r *checkers.Report, began int64) Observed {
 	o := Observed{Findings: findingsOf(seen.Findings, r, began), Gap: firstUnnamedGap(r), Caveats: caveatsOf(r)}
 	o.NamedGaps = slices.DeleteFunc(seen.Gaps, func(gap failure.Gap) bool { return gap.Name == "" })
@@ -71,28 +72,35 @@ func Condense(seen failure.Observation, r *checkers.Report, began int64) Observe
 	return o
 }
 
+// findingsOf adds to each finding the details that a summary prints. They come from the report's
+// failure with the same ID, which must exist. began is the run's start, in ns.
 func findingsOf(seen []failure.Finding, r *checkers.Report, began int64) (all []Finding) {
 	narrator := narrate.Narrator{Run: &history.Run{Phases: []history.Phase{{Start: began}}}}
 	failures := r.Failures()
 	for _, found := range seen {
-		whole := &failures[slices.IndexFunc(failures, func(f checkers.Failure) bool { return f.ID == found.ID })]
-		root := whole.Root
+		at := slices.IndexFunc(failures, func(f checkers.Failure) bool { return f.ID == found.ID })
+		reported := &failures[at]
+		root := reported.Root
+		otherCheckers := slices.DeleteFunc(slices.Clone(reported.Checkers), func(id string) bool { return id == root.Checker })
 		all = append(all, Finding{
 			Finding: found, Kind: root.Kind, Place: root.Place, Sequel: narrator.Sequel(root.Violation),
-			Also: slices.DeleteFunc(slices.Clone(whole.Checkers), func(id string) bool { return id == root.Checker }),
-			At:   earliestViolation(narrate.Only(r, whole), began),
+			Also: otherCheckers,
+			At:   earliestViolation(narrate.Only(r, reported), began),
 		})
 	}
 	return all
 }
 
-// earliestViolation is in ns from began. It is 0 if no violation has a time.
+// earliestViolation returns the time from began to the report's first violation, in ns. It returns
+// 0 if no violation has a time.
 func earliestViolation(r *checkers.Report, began int64) (earliest int64) {
 	for _, verdict := range r.Verdicts {
 		for _, v := range verdict.Violations {
 			if v.Time != 0 {
-				at := max(1, v.Time-began)
-				earliest = min(cmp.Or(earliest, at), at)
+				at := max(1, v.Time-began) // 0 would mean that the time is unknown
+				if earliest == 0 || at < earliest {
+					earliest = at
+				}
 			}
 		}
 	}
@@ -102,21 +110,27 @@ func earliestViolation(r *checkers.Report, began int64) (earliest int64) {
 // gapLength keeps the answers of a pod within its log.
 const gapLength = 200
 
+// firstUnnamedGap returns the first reason for an incomplete verdict that no user can accept: an
+// error of Soak itself, or else a gap without a name. It returns the zero Gap if there is none.
 func firstUnnamedGap(r *checkers.Report) Gap {
 	if r.HarnessError != "" {
 		return Gap{Harness, r.HarnessError}
 	}
 	for _, gap := range r.AllGaps() {
 		if gap.Name == "" {
-			lackers := append(gap.Checkers, checkers.Coverage)
-			return Gap{lackers[0], words.Shorten(gap.What, gapLength)}
+			checker := checkers.Coverage
+			if len(gap.Checkers) > 0 {
+				checker = gap.Checkers[0]
+			}
+			return Gap{checker, words.Shorten(gap.What, gapLength)}
 		}
 	}
 	return Gap{}
 }
 
-// ReadObservations has what the runs in a campaign's journal have shown, for soak accept. It leaves
-// out partial findings, as no entry can accept them.
+// ReadObservations reads from a campaign's journal all that soak accept could accept: unsafe
+// settings, named gaps and findings. A line is of a simulated run, of a run on a real server, or
+// of the survey, which is that server's first start without faults.
 func ReadObservations(dir string) (all []failure.Observation, err error) {
 	type line struct {
 		Observed          // of the simulator
@@ -131,12 +145,7 @@ func ReadObservations(dir string) (all []failure.Observation, err error) {
 			all = append(all, observe.Run("", nil, checkers.OfSettings(l.Run.Unsafe)))
 		}
 		for _, o := range []Observed{l.Observed, l.Run.Observed, l.Survey} {
-			seen := failure.Observation{Gaps: o.NamedGaps}
-			for _, f := range o.Findings {
-				if !f.Partial {
-					seen.Findings = append(seen.Findings, f.Finding)
-				}
-			}
+			seen := o.acceptable()
 			if seen.Findings != nil || seen.Gaps != nil {
 				all = append(all, seen)
 			}
@@ -144,6 +153,17 @@ func ReadObservations(dir string) (all []failure.Observation, err error) {
 		return nil
 	})
 	return all, err
+}
+
+// acceptable returns the named gaps and the complete findings, as only those can be accepted.
+func (o Observed) acceptable() failure.Observation {
+	seen := failure.Observation{Gaps: o.NamedGaps}
+	for _, f := range o.Findings {
+		if !f.Partial {
+			seen.Findings = append(seen.Findings, f.Finding)
+		}
+	}
+	return seen
 }
 
 // Known is the file of --known at the start of a command. The zero value accepts nothing. Journals
@@ -160,27 +180,45 @@ type Judgement struct {
 	Gap       Gap              // the first that is not accepted
 }
 
-// Judge holds a run against the file. An accepted finding closes none of the run's gaps.
+// Judge gives a run its verdict, from those of its findings and gaps that the file of known
+// failures does not accept.
 func (k Known) Judge(o *Observed) Judgement {
-	j := Judgement{Gap: o.Gap}
+	var decisions []known.Decision
 	var standings []listing.Standing
 	for _, f := range o.Findings {
-		decision := k.File.Accept(&f.Finding, o.Scenario, k.Now)
-		hasEntry := decision.By != "" || decision.Refused != ""
-		if f.Partial && hasEntry {
-			decision = known.Decision{Refused: "its run was not recorded in full; make it again with soak campaign --known"}
-		}
-		j.Decisions = append(j.Decisions, decision)
+		decision := k.accept(&f, o.Scenario)
+		decisions = append(decisions, decision)
 		standings = append(standings, listing.Standing{Accepted: decision.By})
 	}
-	gaps := k.File.OpenGaps(o.NamedGaps, o.Scenario, k.Now)
-	ofHarness := o.Gap.Checker == Harness
-	if len(gaps) > 0 && !ofHarness { // what a run has left out often explains its other gaps
-		j.Gap = Gap{checkers.Coverage, gaps[0].What}
+	openNamedGaps := k.File.OpenGaps(o.NamedGaps, o.Scenario, k.Now)
+	verdict := listing.Decide(standings, append(openNamedGaps, o.Gap.asList()...))
+	return Judgement{Verdict: verdict, Decisions: decisions, Gap: gapToShow(openNamedGaps, o.Gap)}
+}
+
+// accept asks the file of known failures whether it accepts a finding. An entry that matches a
+// partial finding is refused, because the whole damage may be more than the entry allows.
+func (k Known) accept(f *Finding, scenario string) known.Decision {
+	decision := k.File.Accept(&f.Finding, scenario, k.Now)
+	hasEntry := decision.By != "" || decision.Refused != ""
+	if f.Partial && hasEntry {
+		return known.Decision{Refused: "its run was not recorded in full; make it again with soak campaign --known"}
 	}
-	if o.Gap != (Gap{}) {
-		gaps = append(gaps, failure.Gap{What: o.Gap.What, OfHarness: ofHarness})
+	return decision
+}
+
+// asList converts the gap for listing.Decide. The zero Gap means none, so it gives an empty list.
+func (g Gap) asList() []failure.Gap {
+	if g == (Gap{}) {
+		return nil
 	}
-	j.Verdict = listing.Decide(standings, gaps)
-	return j
+	return []failure.Gap{{What: g.What, OfHarness: g.Checker == Harness}}
+}
+
+// gapToShow picks the one gap of a run that a summary prints. An error of Soak itself comes first.
+// Next is a named gap: a part that the run has left out often explains why evidence is missing.
+func gapToShow(named []failure.Gap, unnamed Gap) Gap {
+	if unnamed.Checker == Harness || len(named) == 0 {
+		return unnamed
+	}
+	return Gap{checkers.Coverage, named[0].What}
 }

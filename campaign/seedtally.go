@@ -29,7 +29,7 @@ type SeedTally struct {
 	reasons  map[Gap]*Shortfall // by the gap without its numbers
 }
 
-// NewSeedTally is an empty one.
+// NewSeedTally returns an empty tally, which judges its runs against the known failures k.
 func NewSeedTally(k Known) SeedTally {
 	return SeedTally{
 		Known: k, Runs: map[listing.Verdict]int{}, verdicts: map[uint64]listing.Verdict{}, caveats: map[uint64]Caveats{},
@@ -77,12 +77,14 @@ type Shortfall struct {
 // mostTelling orders the verdicts of one seed's runs.
 var mostTelling = []listing.Verdict{listing.Violated, listing.Holds, listing.Inconclusive, listing.HarnessFailed, ""}
 
-// AddRun counts a run. A seed may have several.
+// AddRun judges a run, and counts its verdict, its findings and its reason for lacking a verdict.
+// A seed may have several runs. It keeps the verdict that comes first in mostTelling.
 func (t *SeedTally) AddRun(run Example, o *Observed) {
 	judged := t.Known.Judge(o)
 	t.Runs[judged.Verdict]++
 	t.Faults += run.Faults
-	if slices.Index(mostTelling, judged.Verdict) < slices.Index(mostTelling, t.verdicts[run.Seed]) {
+	tellsMore := slices.Index(mostTelling, judged.Verdict) < slices.Index(mostTelling, t.verdicts[run.Seed])
+	if tellsMore {
 		t.setVerdict(run.Seed, judged.Verdict, o.Caveats)
 	}
 	for i, decision := range judged.Decisions {
@@ -93,6 +95,8 @@ func (t *SeedTally) AddRun(run Example, o *Observed) {
 	}
 }
 
+// setVerdict replaces a seed's verdict and caveats, and updates the counts of seeds. AddRun never
+// replaces Violated, so a failed seed is counted once.
 func (t *SeedTally) setVerdict(seed uint64, verdict listing.Verdict, c Caveats) {
 	t.verdicts[seed] = verdict
 	t.Seeds = len(t.verdicts)
@@ -105,9 +109,11 @@ func (t *SeedTally) setVerdict(seed uint64, verdict listing.Verdict, c Caveats) 
 	}
 }
 
-// VerdictOf is that of a seed; "" if it has had no run.
+// VerdictOf returns the verdict of a seed, or "" if the seed has had no run.
 func (t *SeedTally) VerdictOf(seed uint64) listing.Verdict { return t.verdicts[seed] }
 
+// addFinding counts a run's finding in the summary's row for that failure. The row's example is
+// its first run, until a shorter simulated run comes, which is easier to debug.
 func (t *SeedTally) addFinding(run Example, f *Finding, decision known.Decision) {
 	key := rowKey{f.Name, decision.By != ""}
 	if key.isAccepted {
@@ -118,30 +124,43 @@ func (t *SeedTally) addFinding(run Example, f *Finding, decision known.Decision)
 		row = &Row{Places: map[string]int{}, Also: map[string]int{}}
 		t.rows[key] = row
 	}
-	isShorter := run.Simulated && slices.Compare(run.length(f), row.length(&row.Finding)) < 0
+	isShorter := run.Simulated && slices.Compare(run.lengthKey(f), row.lengthKey(&row.Finding)) < 0
 	if len(row.Seeds) == 0 || isShorter {
 		row.Finding, row.Example, row.Decision = *f, run, decision
 	}
 	row.worst = max(row.worst, f.Rank)
-	at, isListed := slices.BinarySearch(row.Seeds, run.Seed)
+	row.addSeed(run.Seed, f)
+}
+
+// addSeed lists a seed in the row, and counts the place and the other checkers of its finding. A
+// seed that is listed already is not counted again.
+func (row *Row) addSeed(seed uint64, f *Finding) {
+	at, isListed := slices.BinarySearch(row.Seeds, seed)
 	if isListed {
 		return
 	}
-	row.Seeds = slices.Insert(row.Seeds, at, run.Seed)
+	row.Seeds = slices.Insert(row.Seeds, at, seed)
 	row.Places[f.Place]++
 	for _, checker := range f.Also {
 		row.Also[checker]++
 	}
 }
 
-// length orders simulated runs: by their faults, then by the time until the failure, then by seed.
-func (e Example) length(f *Finding) []uint64 {
-	return []uint64{uint64(e.Faults), uint64(cmp.Or(f.At, int64(e.Virtual))), e.Seed}
+// lengthKey is a key for slices.Compare that puts the shorter of two simulated runs first: the one
+// with fewer faults, then the one that shows its finding f earlier, then the lower seed.
+func (e Example) lengthKey(f *Finding) []uint64 {
+	untilFailure := cmp.Or(f.At, int64(e.Virtual)) // the whole run, if the finding has no time
+	return []uint64{uint64(e.Faults), uint64(untilFailure), e.Seed}
 }
 
 // Rows lists the failures: the worst first, then the most frequent, and the accepted ones last.
 func (t *SeedTally) Rows() []*Row {
-	acceptedLast := func(r *Row) int { return min(len(r.By), 1) }
+	acceptedLast := func(r *Row) int {
+		if r.Decision.By != "" { // an entry of the known failures accepts it
+			return 1
+		}
+		return 0
+	}
 	return slices.SortedFunc(maps.Values(t.rows), func(a, b *Row) int {
 		return cmp.Or(acceptedLast(a)-acceptedLast(b), cmp.Compare(b.worst, a.worst), len(b.Seeds)-len(a.Seeds),
 			cmp.Compare(a.Words(), b.Words()), cmp.Compare(a.KnownBug, b.KnownBug))
@@ -150,9 +169,11 @@ func (t *SeedTally) Rows() []*Row {
 
 var numbers = regexp.MustCompile(`[0-9][0-9.,]*`)
 
+// withoutNumbers replaces each number by N, so that gaps which differ only in counts are equal.
 func (g Gap) withoutNumbers() Gap { return Gap{g.Checker, numbers.ReplaceAllString(g.What, "N")} }
 
-// addReason takes the lowest seed as the example, unless an earlier one has kept its folder.
+// addReason counts a run that lacks a verdict, under its gap. The example of that gap is the run
+// with the lowest seed, but an example whose folder is kept stays, as the user can inspect it.
 func (t *SeedTally) addReason(run Example, gap Gap) {
 	key := gap.withoutNumbers()
 	reason := t.reasons[key]
@@ -169,16 +190,17 @@ func (t *SeedTally) addReason(run Example, gap Gap) {
 // HasReason reports whether an earlier run has lacked its verdict for this reason.
 func (t *SeedTally) HasReason(gap Gap) bool { return t.reasons[gap.withoutNumbers()] != nil }
 
-// Reasons are listed with the most frequent first.
+// Reasons lists why runs have lacked a verdict, with the most frequent reason first.
 func (t *SeedTally) Reasons() []*Shortfall {
 	return slices.SortedFunc(maps.Values(t.reasons), func(a, b *Shortfall) int {
 		return cmp.Or(b.Runs-a.Runs, cmp.Compare(a.Seed, b.Seed), cmp.Compare(a.What, b.What))
 	})
 }
 
-// Decide gives the campaign its verdict. gaps are what it lacks as a whole.
-func (t *SeedTally) Decide(gaps []failure.Gap) listing.Verdict {
-	var standings []listing.Standing
+// Decide gives the campaign its verdict, from the failures of its runs. gaps are what it lacks as
+// a whole, and outsideRuns are the findings that belong to no seed, such as an unsafe setting.
+func (t *SeedTally) Decide(gaps []failure.Gap, outsideRuns ...listing.Standing) listing.Verdict {
+	standings := slices.Clone(outsideRuns)
 	for _, row := range t.rows {
 		standings = append(standings, listing.Standing{Accepted: row.By})
 	}
@@ -188,7 +210,7 @@ func (t *SeedTally) Decide(gaps []failure.Gap) listing.Verdict {
 	return listing.Decide(standings, gaps)
 }
 
-// TooFewJudged is the gap of a campaign in which most seeds lack a verdict.
+// TooFewJudged returns a gap if more than half of the seeds lack a verdict, and nil otherwise.
 func (t *SeedTally) TooFewJudged() []failure.Gap {
 	return listing.TooFewJudged("seeds", t.Seeds-t.Outcomes().Inconclusive, t.Seeds)
 }
@@ -205,7 +227,7 @@ type Outcomes struct {
 	ByExcuse map[checkers.Excuse]int `json:"by_excuse,omitempty"`
 }
 
-// Outcomes count the seeds so far.
+// Outcomes counts the seeds so far by their verdict, and by their caveats.
 func (t *SeedTally) Outcomes() Outcomes {
 	o := Outcomes{Violated: t.Failed, Accepted: len(t.accepted), ByExcuse: map[checkers.Excuse]int{}}
 	for _, verdict := range t.verdicts {
@@ -218,7 +240,9 @@ func (t *SeedTally) Outcomes() Outcomes {
 		if c.LeftOut {
 			o.LeftOut++
 		}
-		o.Excused += min(len(c.Excused), 1)
+		if len(c.Excused) > 0 {
+			o.Excused++
+		}
 		for _, excuse := range c.Excused {
 			o.ByExcuse[excuse]++
 		}

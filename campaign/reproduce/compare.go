@@ -1,7 +1,6 @@
 package reproduce
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,7 +8,6 @@ import (
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
-	"soak/results/again"
 	"soak/results/observe"
 )
 
@@ -51,37 +49,18 @@ func (c *Case) judgeSiblings(t judged, all []SiblingFailure) {
 	}
 }
 
-// mayHideInComparison reports whether another failure has taken the stored root as its consequence,
-// or may have ended the steps. Steps go past any other difference, and so does a search that has
-// met it.
+// mayHideInComparison reports whether another failure of a try may have kept the stored one from
+// showing, so that the try proves nothing.
 func (c *Case) mayHideInComparison(t judged, other *checkers.Failure) bool {
-	finding := other.Root.Facts.Sequence
-	if finding == nil || c.finding() == nil {
+	bothFromSearch := other.Root.Facts.Sequence != nil && c.finding() != nil
+	if !bothFromSearch {
+		// The report may have filed the stored violation as a consequence of the other failure.
 		return other.Has(c.failure.Root.Checker, c.failure.Root.Violation)
 	}
-	endsSteps := other.Harm == checkers.HarmCrash || other.Harm == checkers.HarmOutage
-	return endsSteps || c.isNew(t, other)
-}
-
-// unreachedInComparison says why a try could not have shown the failure. A try on a build without
-// the failure's feature only has to come to its end.
-func (c *Case) unreachedInComparison(t judged) string {
-	if s := t.run.Search; t.run.OnlySearches() {
-		if s.Cut != "" || s.End == 0 {
-			return cmp.Or(s.Cut, "the run ended early")
-		}
-		if t.report.Outcome == checkers.Inconclusive && c.notOffered(t) == "" {
-			return t.report.Sentence
-		}
-		return ""
-	}
-	if !again.Whole(t.run) {
-		return cmp.Or(t.report.Sentence, "the run ended early")
-	}
-	if c.notOffered(t) != "" {
-		return ""
-	}
-	return cmp.Or(c.uncovered(t), observe.WhyUnjudged(t.report, c.failure), c.unstruck(t))
+	// A search sends a sequence of requests. It cannot go on after a crash or an outage, and it is
+	// known to get past another failure only if the stored run had that one too.
+	stopsSequence := other.Harm == checkers.HarmCrash || other.Harm == checkers.HarmOutage
+	return stopsSequence || c.isNew(t, other)
 }
 
 // notOffered names the request, the setting or the workload that the failure needs, and that the

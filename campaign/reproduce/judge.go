@@ -54,8 +54,10 @@ func (c *Case) judge(t judged, compare *Comparison) (Outcome, string) {
 	return Clean, strings.Join(others, ", ")
 }
 
-// isSought reports whether a try's failure is the stored one. How failures split varies with the
-// seed, so the stored root may also lie in another part of the failure that it split off from.
+// isSought reports whether a try's failure has the stored run's violation again. It serves only
+// the tries of that one run, and leaves sameness across runs to package failure. How failures
+// split varies with the seed, so the stored root may also lie in another part of the failure that
+// it split off from.
 func (c *Case) isSought(t judged, f *checkers.Failure) bool {
 	if slices.Contains(c.roots, f.ID) || failure.Shows(observe.AnyForm(t.report, f), observe.AnyForm(c.report, c.failure)) {
 		return true
@@ -64,7 +66,8 @@ func (c *Case) isSought(t judged, f *checkers.Failure) bool {
 	return broad(f).ID == broad(c.failure).ID && f.Has(root.Checker, root.Violation)
 }
 
-// broad is a failure before it is split by objects.
+// broad returns the failure from which f was split off, when a report made one failure for each
+// affected object, such as a topic. It returns f itself if there was no such split.
 func broad(f *checkers.Failure) *checkers.Failure { return cmp.Or(f.Broad, f) }
 
 // isNew reports whether the stored run lacked a try's failure.
@@ -79,11 +82,6 @@ func (c *Case) isNew(t judged, f *checkers.Failure) bool {
 // others were in the stored run too, and hid nothing there.
 func (c *Case) mayHide(t judged, other *checkers.Failure) bool {
 	return slices.Contains(other.Checkers, c.failure.Root.Checker) || (c.isNew(t, other) && c.isNew(t, broad(other)))
-}
-
-// unreached says why a try could not have shown the failure.
-func (c *Case) unreached(t judged) string {
-	return cmp.Or(c.uncovered(t), observe.WhyUnjudged(t.report, c.failure), c.unstruck(t), c.unloaded(t))
 }
 
 // deeper is a failure of a try that would have the stored run's root among its consequences; nil if
@@ -101,65 +99,6 @@ func (c *Case) deeper(t judged) *checkers.Failure {
 		}
 	}
 	return nil
-}
-
-// uncovered says what a try has missed. A minimum that the failed run missed too does not count, if
-// the try got nearly as far: the failure did not need it.
-func (c *Case) uncovered(t judged) string {
-	lacksEvidence := slices.ContainsFunc(t.report.AllGaps(), func(g checkers.Gap) bool { return g.Name == "" })
-	if t.report.Outcome != checkers.Violated && !lacksEvidence { // unstruck and unloaded judge what was left out
-		return ""
-	}
-	now, then := observe.VerdictOf(t.report, checkers.Coverage), observe.VerdictOf(c.report, checkers.Coverage)
-	whole := t.run.App == nil && again.Whole(t.run)
-	if whole && now.Outcome == checkers.Holds && t.report.Outcome == checkers.Violated { // by another failure
-		return ""
-	}
-	if !whole || now.Outcome == checkers.Holds {
-		return cmp.Or(t.report.Sentence, "the run ended early")
-	}
-	missing := slices.Clone(now.Missing)
-	if missing == nil {
-		missing = []string{now.Reason}
-	}
-	for _, m := range now.Measures {
-		if slices.ContainsFunc(then.Measures, func(o checkers.Measure) bool { return o.Name == m.Name && o.Seen < o.Needed && 10*m.Seen >= 9*o.Seen }) {
-			missing = slices.DeleteFunc(missing, func(text string) bool {
-				return text == fmt.Sprintf("%s %d of %d", m.Name, m.Seen, m.Needed) || m.Name == "disturbances" && text == "nothing was disturbed"
-			})
-		}
-	}
-	return strings.Join(missing, "; ")
-}
-
-// unstruck names a fault that the try should have had. A run holds without those that its server or
-// driver cannot have, and without an optional one.
-func (c *Case) unstruck(t judged) string {
-	if s := t.run.Schedule; s != nil && t.plan != nil && s.LeftOut > t.plan.LeftOut.Faults {
-		return "the run had " + t.report.LeftOut
-	}
-	root := c.failure.Root
-	for _, f := range c.faults {
-		named := slices.Contains(root.Faults, f.ID) || root.Facts.Blames(f.ID)
-		planned := t.plan == nil || slices.Contains(t.plan.FaultKinds(), f.Kind)
-		if named && planned && f.Proven() && !slices.ContainsFunc(t.faults, func(o history.Fault) bool { return o.Kind == f.Kind && o.Proven() }) {
-			return "the failure came with a " + f.Kind + ", and the run had none"
-		}
-	}
-	return ""
-}
-
-// unloaded names what the server no longer offers. A run holds without that, too.
-func (c *Case) unloaded(t judged) string {
-	if missing := c.newlyMissing(t); len(missing) > 0 {
-		return "this server does not offer " + missing[0]
-	}
-	return ""
-}
-
-func (c *Case) newlyMissing(t judged) []string {
-	wasMissing := func(what string) bool { return slices.Contains(c.run.NotOffered, what) }
-	return slices.DeleteFunc(slices.Clone(t.run.NotOffered), wasMissing)
 }
 
 // lacks says what would keep a try from holding without the failure. What the failed run lacked too

@@ -67,7 +67,8 @@ const (
 // miss is the chance that a build with the failure gives so many clean runs.
 func (r rate) miss(clean int) float64 { return track.Miss(r.shown, r.runs, clean) }
 
-// cleanNeeded also counts the stored run, which is the first sighting.
+// cleanNeeded returns how many clean runs it takes to rule out that the failure was missed by
+// chance. It adds 1 for the stored run, which showed the failure but is not part of the rate.
 func (r rate) cleanNeeded() int {
 	return track.ByChance.CleanNeeded(track.Evidence{Shown: r.shown + 1, Clean: r.runs - r.shown})
 }

@@ -41,7 +41,8 @@ type survey struct {
 	Failures []campaign.Failure `json:"failures,omitempty"` // only in older journals
 }
 
-// seen has the findings of the survey's run. Its gaps do not count, as it is not meant to judge.
+// seen returns the findings of the survey's run, also if an older release has stored them as
+// violations. It has no gaps, because this start without faults is not meant to cover anything.
 func (s *survey) seen() *campaign.Observed {
 	outcome := Held
 	if s.Violated != "" {

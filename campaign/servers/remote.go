@@ -187,7 +187,7 @@ func (w *remotePlan) begin(back Returned) (err error) {
 	if err := w.openJournal(); err != nil {
 		return err
 	}
-	if found := back.Entry.Survey; found != nil && (w.survey == nil || w.isNewViolation(found)) {
+	if found := back.Entry.Survey; found != nil && (w.survey == nil || w.mayChangeVerdict(found)) {
 		err = w.record(back.Entry)
 	}
 	if err == nil {
@@ -199,8 +199,12 @@ func (w *remotePlan) begin(back Returned) (err error) {
 	return nil
 }
 
-// isNewViolation reports whether a further survey may change the verdict.
-func (w *remotePlan) isNewViolation(s *survey) bool { return s.Violated != "" && !w.SurveyFails }
+// mayChangeVerdict reports whether another machine's survey (its start of the server without
+// faults) is worth recording. It is if it was violated, and no survey has failed the campaign yet.
+func (w *remotePlan) mayChangeVerdict(s *survey) bool {
+	wasViolated := s.Violated != "" // the field names the folder of a violated run
+	return wasViolated && !w.Tally.SurveyFails
+}
 
 func (w *remotePlan) trouble(m *Made) error {
 	t := *m.Trouble
@@ -272,7 +276,7 @@ func (w *remotePlan) Record(t Task, back Returned, _ series.Crowd) error {
 		why = back.Trouble.Msg
 	case back.Entry.Survey != nil && back.Violated():
 		why = "its machine's survey of the server was violated"
-		if w.isNewViolation(back.Entry.Survey) {
+		if w.mayChangeVerdict(back.Entry.Survey) {
 			if err := w.record(back.Entry); err != nil {
 				return err
 			}

@@ -81,7 +81,7 @@ func unjudgedResult(seed uint64, why error) Result {
 	return Result{Seed: seed, Outcome: Broken, Observed: campaign.Observed{Gap: gap}}
 }
 
-// Seen is what the run has shown, also if an older release has stored it.
+// Seen returns the findings and gaps of the run, also if an older release has stored it.
 func (r *Result) Seen() *campaign.Observed { return new(r.Converted(r.Outcome, r.Failures)) }
 
 func (r *Result) judged() bool { return r.Outcome == Held || r.Outcome == Violated }

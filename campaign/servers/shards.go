@@ -144,12 +144,16 @@ func (m *merging) takeSurvey(s shard.Stored, found survey) error {
 	return m.bring(s, found.Violated)
 }
 
+// replayed feeds the entries of a journal into s, and returns s. It skips a run in which Soak
+// itself failed, if a later entry has another run of that seed.
 func replayed(s *sweep, entries []entry) *sweep {
 	for i, e := range entries {
-		madeAgain := func(later entry) bool { return later.Result != nil && later.Result.Seed == e.Result.Seed }
-		if e.Result == nil || e.Result.Outcome != Broken || !slices.ContainsFunc(entries[i+1:], madeAgain) {
-			s.take(e)
+		isBroken := e.Result != nil && e.Result.Outcome == Broken
+		hasSameSeed := func(later entry) bool { return later.Result != nil && later.Result.Seed == e.Result.Seed }
+		if isBroken && slices.ContainsFunc(entries[i+1:], hasSameSeed) {
+			continue
 		}
+		s.take(e)
 	}
 	return s
 }

@@ -294,11 +294,13 @@ func (s *sweep) next(underWay func(seed uint64) bool) batch {
 
 func (s *sweep) begin(b *batch) { s.open[b.Seed], s.last = b.Trials, max(s.last, b.Seed) }
 
-// judge leaves out the failures that need no trial, as the survey had them. The campaign still
-// reports them. Like accepted failures, they close none of the run's gaps.
+// judge returns a run's findings and verdict without the failures that the survey had too. The
+// survey ran without faults, so no fault of the sweep is to blame for those. The campaign still
+// reports them.
 func (s *sweep) judge(r *Result) (*campaign.Observed, listing.Verdict) {
 	seen := r.Seen()
-	seen.Findings = slices.DeleteFunc(slices.Clone(seen.Findings), func(f campaign.Finding) bool { return hasFinding(s.ofSurvey, &f) })
+	wasInSurvey := func(f campaign.Finding) bool { return hasFinding(s.ofSurvey, &f) }
+	seen.Findings = slices.DeleteFunc(slices.Clone(seen.Findings), wasInSurvey)
 	return seen, s.known.Judge(seen).Verdict
 }
 
@@ -352,16 +354,20 @@ func (s *sweep) count(r *Result) {
 	}
 }
 
-// suspectOf is the id of the last fault that hit its call before the first violation, or else of
-// the first that hit; 0 if none did.
-func suspectOf(aimed []Aimed, findings []campaign.Finding) (fault int) {
-	for _, a := range aimed {
-		cameEarlier := func(f campaign.Finding) bool { return f.At != 0 && f.At < a.Asked }
-		if a.Hit && (fault == 0 || !slices.ContainsFunc(findings, cameEarlier)) {
-			fault = a.Fault
+// suspectOf returns the id of the fault that has most likely caused the findings: the last one
+// that hit its system call before any finding. If all hits came later, it is the first of them.
+// It is 0 if no fault hit. aimed is in the order of time.
+func suspectOf(aimed []Aimed, findings []campaign.Finding) (suspect int) {
+	for _, fault := range aimed {
+		if !fault.Hit {
+			continue
+		}
+		precedesFault := func(f campaign.Finding) bool { return f.At != 0 && f.At < fault.Asked }
+		if suspect == 0 || !slices.ContainsFunc(findings, precedesFault) {
+			suspect = fault.Fault
 		}
 	}
-	return fault
+	return suspect
 }
 
 // Swept sums up a sweep. Each fault at a call on a class of files is one point.
@@ -377,9 +383,11 @@ type Swept struct {
 	Unreached bool     `json:"unreached,omitempty"`
 }
 
-// gaps are why the sweep cannot hold.
+// gaps lists the reasons why the sweep has tested too little to hold. A point is one fault at one
+// system call, and it is tested only if the fault has hit that call.
 func (sum *Swept) gaps() []failure.Gap {
-	gaps := listing.TooFewJudged("points", sum.Hit, max(1, sum.Hit+len(sum.Missed)))
+	tried := max(1, sum.Hit+len(sum.Missed)) // at least 1, so that a sweep of nothing has a gap
+	gaps := listing.TooFewJudged("points", sum.Hit, tried)
 	if len(sum.Unjudged) > 0 {
 		gaps = append(gaps, failure.Gap{What: "the runs of some points had no verdict"})
 	}

@@ -46,29 +46,44 @@ func (t *Tally) AllRuns() int {
 	return t.Runs[Held] + t.Runs[Violated] + t.Runs[Inconclusive] + t.Runs[Broken]
 }
 
-// Verdict is that of the campaign. gaps are the results that it lacks.
+// Verdict gives the campaign its verdict. To the given gaps, which are the results that it lacks,
+// it adds those that say that too little was judged.
 func (t *Tally) Verdict(gaps []failure.Gap) listing.Verdict {
-	isOpen := func(u history.UnsafeSetting) bool { return t.AcceptedSetting(u) == "" }
-	if t.SurveyFails || slices.ContainsFunc(t.Unsafe, isOpen) {
-		return listing.Violated
-	}
 	if t.Runs[Held]+t.Runs[Violated] == 0 {
 		gaps = append(gaps, failure.Gap{What: "no run has a verdict"})
 	}
 	if t.Swept != nil {
-		return t.Decide(append(gaps, t.Swept.gaps()...))
+		gaps = append(gaps, t.Swept.gaps()...)
+	} else {
+		gaps = append(gaps, t.TooFewJudged()...)
 	}
-	return t.Decide(append(gaps, t.TooFewJudged()...))
+	return t.Decide(gaps, t.standingsOutsideRuns()...)
 }
 
-// AcceptedSetting says who answers for an unsafe setting; "" if nobody does.
-func (t *Tally) AcceptedSetting(u history.UnsafeSetting) (by string) {
-	for _, f := range observe.Run("", nil, checkers.OfSettings([]history.UnsafeSetting{u})).Findings {
-		by = t.Known.File.Accept(&f, "", t.Known.Now).By
+// standingsOutsideRuns says for each finding that belongs to no seed whether it is accepted. These
+// are the unsafe settings, and a violation in the survey, the server's first start without faults.
+func (t *Tally) standingsOutsideRuns() (standings []listing.Standing) {
+	for _, setting := range t.Unsafe {
+		standings = append(standings, listing.Standing{Accepted: t.AcceptedSetting(setting)})
 	}
-	return by
+	if t.SurveyFails {
+		standings = append(standings, listing.Standing{}) // the zero value is not accepted
+	}
+	return standings
 }
 
+// AcceptedSetting returns the words of the entry in the known failures that accepts an unsafe
+// setting, or "" if none does. Entries match findings, so the setting is first turned into one.
+func (t *Tally) AcceptedSetting(setting history.UnsafeSetting) (entry string) {
+	report := checkers.OfSettings([]history.UnsafeSetting{setting})
+	for _, finding := range observe.Run("", nil, report).Findings {
+		entry = t.Known.File.Accept(&finding, "", t.Known.Now).By
+	}
+	return entry
+}
+
+// addSurvey takes in a survey, which is a first start of the server without faults. Each machine
+// makes its own. Once one has a violation that is not accepted, later ones do not replace it.
 func (t *Tally) addSurvey(s *survey) {
 	t.Release = cmp.Or(t.Release, s.Release)
 	if s.Violated != "" && !t.SurveyFails {
@@ -114,14 +129,16 @@ func (t *Tally) add(r *Result) {
 // RunsOf counts the runs of a seed.
 func (t *Tally) RunsOf(seed uint64) int { return len(t.bySeed[seed]) }
 
-// Repeats says what the runs of a row's first seed have shown of its failure.
+// Repeats counts the runs of a row's example seed: those that have shown the row's failure, those
+// that could have and did not, and those that could not judge it.
 func (t *Tally) Repeats(row *campaign.Row) (e track.Evidence) {
 	for _, r := range t.bySeed[row.Seed] {
 		seen := failure.Observation{Judged: failure.Scope{Checkers: r.Judged}}
+		itsCheckerHeld := seen.Says(&row.Finding.Finding) == failure.Clean
 		switch {
 		case hasFinding(r.Seen().Findings, &row.Finding):
 			e.Shown++
-		case r.Outcome == Held, seen.Says(&row.Finding.Finding) == failure.Clean:
+		case r.Outcome == Held, itsCheckerHeld:
 			e.Clean++
 		default:
 			e.Unjudged++
@@ -130,14 +147,17 @@ func (t *Tally) Repeats(row *campaign.Row) (e track.Evidence) {
 	return e
 }
 
+// hasFinding reports whether one of the findings is the same failure as the sought one.
 func hasFinding(all []campaign.Finding, sought *campaign.Finding) bool {
 	return slices.ContainsFunc(all, func(f campaign.Finding) bool { return failure.Shows(&f.Finding, &sought.Finding) })
 }
 
-// toRepeat lists the first seed of each failure that is not accepted.
+// toRepeat lists the seeds to run again, to learn how often a failure comes back: the example seed
+// of each failure that is not accepted.
 func (t *Tally) toRepeat() (seeds []uint64) {
 	for _, row := range t.Rows() {
-		if row.By == "" {
+		isAccepted := row.Decision.By != ""
+		if !isAccepted {
 			seeds = append(seeds, row.Seed)
 		}
 	}

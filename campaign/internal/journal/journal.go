@@ -73,6 +73,8 @@ func Read[E any](dir string, h Header, each func(*E) error) error { return read(
 // ReadAny is Read for the journal of any campaign, whichever build has written it.
 func ReadAny[E any](dir string, each func(*E) error) error { return read(dir, nil, each) }
 
+// read passes each entry of the journal in dir to each. The journal's header must match h, unless
+// h is nil. A missing journal has no entries.
 func read[E any](dir string, h *Header, each func(*E) error) error {
 	f, err := os.Open(filepath.Join(dir, File))
 	if errors.Is(err, fs.ErrNotExist) {

@@ -58,7 +58,8 @@ func (f *lockedFile) Close() error {
 	return f.File.Close()
 }
 
-// InUse reports whether a campaign or hunt has the journal in dir open.
+// InUse reports whether a campaign or hunt has the journal in dir open. Such a writer holds an
+// exclusive lock, so an attempt to take a shared one would block.
 func InUse(dir string) bool {
 	f, err := os.Open(filepath.Join(dir, File))
 	if err != nil {
