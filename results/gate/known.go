@@ -59,19 +59,23 @@ type GapUse struct {
 	Known string `json:"known,omitempty"` // who answers for it; "": the gate cannot pass
 }
 
-// accept gives an attempt its failures, gaps and signatures, each with the entry that accepts it.
-func (a *Attempt) accept(file *known.File, scenario string, now time.Time) {
-	bySignature := map[checkers.Signature]string{} // "" once a failure with it is not accepted
+// recordAcceptance fills the attempt's Failures, Gaps and Findings from its report, each with the
+// entry of the file that accepts it. Findings that no entry accepts go into Unaccepted.
+func (a *Attempt) recordAcceptance(file *known.File, scenario string, now time.Time) {
+	// Failures can share a signature. It is accepted only if all of them are, and has "" otherwise.
+	acceptedBy := map[checkers.Signature]string{}
 	for _, f := range a.report.Failures() {
 		use := FailureUse{ID: f.ID, Harm: f.Harm, Rank: f.Rank, Lost: f.Lost, Losses: f.Losses, Violations: f.Violations}
 		use.Sentence = narrate.Deed(f.Worst.Violation)
 		findings := observe.Failure(a.Folder, a.report, &f)
-		a.Unaccepted = append(a.Unaccepted, use.accept(findings, file, scenario, now)...)
+		a.Unaccepted = append(a.Unaccepted, use.recordAcceptance(findings, file, scenario, now)...)
 		a.Failures = append(a.Failures, use)
 		for _, s := range findings[0].Signatures { // all findings of a failure have the same
 			signature := checkers.Signature{Checker: s.Checker, Kind: s.Kind, Place: s.Place}
-			if before, isSeen := bySignature[signature]; !isSeen || before != "" {
-				bySignature[signature] = use.Known
+			earlier, isSeen := acceptedBy[signature]
+			isRefused := isSeen && earlier == ""
+			if !isRefused {
+				acceptedBy[signature] = use.Known
 			}
 		}
 	}
@@ -79,13 +83,14 @@ func (a *Attempt) accept(file *known.File, scenario string, now time.Time) {
 		a.Gaps = append(a.Gaps, GapUse{gap, file.AcceptGap(gap.Name, scenario, now)})
 	}
 	for _, f := range narrate.Findings(a.report) {
-		a.Findings = append(a.Findings, FindingUse{Signature: f.Signature.String(), Checker: f.Checker, Count: f.Count, Sentence: f.Sentence, Known: bySignature[f.Signature]})
+		a.Findings = append(a.Findings, FindingUse{Signature: f.Signature.String(), Checker: f.Checker, Count: f.Count, Sentence: f.Sentence, Known: acceptedBy[f.Signature]})
 	}
 }
 
-// accept notes who answers for the failure, and returns its findings that no entry accepts. A loss
-// has one finding for each blamed fault, and is accepted only if all of them are.
-func (f *FailureUse) accept(findings []failure.Finding, file *known.File, scenario string, now time.Time) (unaccepted []failure.Finding) {
+// recordAcceptance stores in f which entries accept the failure, or why they refuse it. It returns
+// the findings that no entry accepts. A loss has one finding for each fault that is blamed for it,
+// and is accepted only if all of them are.
+func (f *FailureUse) recordAcceptance(findings []failure.Finding, file *known.File, scenario string, now time.Time) (unaccepted []failure.Finding) {
 	var accepted known.Decision
 	for _, x := range findings {
 		decision := file.Accept(&x, scenario, now)
@@ -191,7 +196,8 @@ func (r *Result) accepted() string {
 	return strings.Join(parts, ", ")
 }
 
-// Unaccepted has what no entry has accepted in each attempt: its findings, and its named gaps.
+// Unaccepted lists, for each attempt, the findings and the gaps that no entry of known_failures has
+// accepted.
 func (r *Result) Unaccepted() (all []failure.Observation) {
 	for _, x := range r.rows() {
 		if x.Attempt == nil {

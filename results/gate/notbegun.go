@@ -12,7 +12,7 @@ import (
 )
 
 // MarkNotBegun points gates/latest at a new folder, which says why a gate did not begin. Otherwise
-// CI would show the verdict of the gate before. It does nothing if there is no such gate.
+// CI would show the verdict of the gate before. It does nothing if there is no earlier gate.
 func MarkNotBegun(parent string, exit int, why string) error {
 	_, err := Open(parent, filepath.Join(parent, foldersDir, results.Latest))
 	if errors.Is(err, ErrNoGate) {

@@ -229,7 +229,7 @@ func (p *Plan) assess(e *Entry, d Done, now time.Time) Attempt {
 	}
 	a.LeftOut, a.Excused = d.Report.LeftOut, narrate.Excuses(d.Report)
 	a.seen = observe.Run(d.Folder, d.Run, d.Report)
-	a.accept(&p.Known, e.Scenario, now)
+	a.recordAcceptance(&p.Known, e.Scenario, now)
 	openGaps := p.Known.OpenGaps(a.seen.Gaps, e.Scenario, now)
 	a.Outcome, a.Why = a.verdict(openGaps)
 	if d.Trouble != "" && a.Outcome != Violated {

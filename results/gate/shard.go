@@ -85,8 +85,8 @@ func (a *Attempt) restore(folder *results.Folder, j judgement) (err error) {
 	return err
 }
 
-// readRun gives a stored attempt its run and its report. Older gates have not stored their
-// unaccepted findings, so it also fills those in.
+// readRun loads the run and the report of a stored attempt from its folder. Older releases did not
+// store Unaccepted, so it is rebuilt from the failures that no entry has accepted.
 func (a *Attempt) readRun(folder *results.Folder) (err error) {
 	a.run, err = folder.Run()
 	if err != nil {
@@ -101,7 +101,8 @@ func (a *Attempt) readRun(folder *results.Folder) (err error) {
 		return nil
 	}
 	for _, x := range a.seen.Findings {
-		if slices.ContainsFunc(a.Failures, func(f FailureUse) bool { return f.ID == x.ID && f.Known == "" }) {
+		isUnaccepted := slices.ContainsFunc(a.Failures, func(f FailureUse) bool { return f.ID == x.ID && f.Known == "" })
+		if isUnaccepted {
 			a.Unaccepted = append(a.Unaccepted, x)
 		}
 	}

@@ -18,11 +18,13 @@ type SingleRun struct {
 	repetition Repetition
 }
 
-// Single judges one run as a gate of only that run would.
+// Single judges one finished run against a known file. It builds a gate with one attempt, so that
+// commands with --known follow exactly the rules of a gate.
 func Single(file *known.File, scenario string, d Done, now time.Time) *SingleRun {
 	start, end := results.Span(d.Run)
 	d.Took = time.Duration(end - start)
-	a := (&Plan{Known: *file}).assess(&Entry{Scenario: scenario}, d, now)
+	plan := &Plan{Known: *file}
+	a := plan.assess(&Entry{Scenario: scenario}, d, now)
 	s := &SingleRun{repetition: Repetition{Scenario: scenario, Driver: d.Run.Driver, Attempts: []Attempt{a}}}
 	s.repetition.conclude()
 	s.Acceptance = narrate.Acceptance{Outcome: checkers.Inconclusive, Why: a.Why, Used: a.entries()}
@@ -32,7 +34,8 @@ func Single(file *known.File, scenario string, d Done, now time.Time) *SingleRun
 	case Violated:
 		s.Outcome = checkers.Violated
 	}
-	s.Entries = (&Result{Started: now, Repetitions: []Repetition{s.repetition}}).Entries()
+	result := &Result{Started: now, Repetitions: []Repetition{s.repetition}}
+	s.Entries = result.Entries()
 	return s
 }
 

@@ -63,10 +63,12 @@ func (s *Stored) Run(folder string) (*results.Folder, error) {
 	return results.Open(parent, path)
 }
 
-// CompleteOlder reads the unaccepted findings of an older gate from its runs.
-func (s *Stored) CompleteOlder() error {
+// RestoreUnaccepted fills in the unaccepted findings of violated attempts from their runs' folders,
+// as older releases did not store them in gate.json.
+func (s *Stored) RestoreUnaccepted() error {
 	for _, x := range s.rows() {
-		if a := x.Attempt; a == nil || a.Outcome != Violated || a.Unaccepted != nil {
+		lacksFindings := x.Attempt != nil && x.Attempt.Outcome == Violated && x.Attempt.Unaccepted == nil
+		if !lacksFindings {
 			continue
 		}
 		folder, err := s.Run(x.Attempt.Folder)

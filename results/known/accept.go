@@ -23,12 +23,13 @@ type Decision struct {
 
 const tooManyViolations = "there are more violations than the verdict stores, so they may not all be known failures"
 
-// Accept decides on a finding by its names, its known bug and its signatures. An entry for the
-// broad failure that it has split off from accepts it too.
+// Accept decides whether the file accepts a finding. If no entry accepts the finding itself, an
+// entry for x.Broad may: that is the more general failure from which the finding was split off. A
+// loss by a known bug of Kafka always needs an entry for that bug.
 func (f *File) Accept(x *failure.Finding, scenario string, now time.Time) Decision {
 	own := f.decide(x, scenario, now)
 	if own.By != "" || x.Broad == nil || isLossOfKnownBug(x) {
-		return own.under(x.ID)
+		return own.notingOtherName(x.ID)
 	}
 	broad := *x.Broad
 	broad.Cause, broad.Request = x.Cause, x.Request
@@ -37,11 +38,12 @@ func (f *File) Accept(x *failure.Finding, scenario string, now time.Time) Decisi
 	if ofBroad.By == "" {
 		return Decision{Refused: cmp.Or(own.Refused, ofBroad.Refused)}
 	}
-	return ofBroad.under(x.ID)
+	return ofBroad.notingOtherName(x.ID)
 }
 
-// under adds to the words of a decision that the entry has another name than the finding.
-func (d Decision) under(id string) Decision {
+// notingOtherName returns the decision on the finding with this id. If the accepting entry has
+// another name, By says so. Otherwise As is cleared.
+func (d Decision) notingOtherName(id string) Decision {
 	if d.As == id {
 		d.As = ""
 	}
@@ -51,31 +53,34 @@ func (d Decision) under(id string) Decision {
 	return d
 }
 
-// OtherName continues a sentence about a failure that is accepted without an entry of its own.
+// OtherName is the clause that tells the user that failure id is accepted by the entry of another.
 func OtherName(id, acceptedAs string) string {
 	return fmt.Sprintf("; %s has no entry, and is accepted by that of %s", id, acceptedAs)
 }
 
-// decide looks for an entry that accepts the whole finding, and then for entries of its signatures.
+// decide looks for one entry that accepts the whole finding, and then for entries that accept its
+// signatures. It refuses an incomplete finding, as its unstored violations may be of a new failure.
 func (f *File) decide(x *failure.Finding, scenario string, now time.Time) Decision {
-	whole, refused := firstWithin(f.valid(now, func(e *Entry) bool { return e.names(x) }), x, scenario)
+	naming := f.unexpired(now, func(e *Entry) bool { return e.namesFinding(x) })
+	entry, refusedByName := firstAccepting(naming, x, scenario)
 	var d Decision
-	if whole != nil {
-		d = Decision{By: whole.Words(), As: whole.Failure, Entries: []string{whole.Words()}}
+	if entry != nil {
+		d = Decision{By: entry.Words(), As: entry.Failure, Entries: []string{entry.Words()}}
 	} else {
 		d = f.decideBySignatures(x, scenario, now)
 	}
+	isAccepted := d.By != ""
 	switch {
-	case d.By == "":
-		return Decision{Refused: cmp.Or(refused, d.Refused)}
+	case !isAccepted:
+		return Decision{Refused: cmp.Or(refusedByName, d.Refused)}
 	case x.Incomplete:
 		return Decision{Refused: tooManyViolations}
 	}
 	return d
 }
 
-// valid lists the chosen entries that have not expired.
-func (f *File) valid(now time.Time, isChosen func(*Entry) bool) (chosen []*Entry) {
+// unexpired lists the entries that have not expired, and for which isChosen is true.
+func (f *File) unexpired(now time.Time, isChosen func(*Entry) bool) (chosen []*Entry) {
 	all := f.All()
 	for i := range all {
 		if now.Before(all[i].Until) && isChosen(&all[i]) {
@@ -85,31 +90,32 @@ func (f *File) valid(now time.Time, isChosen func(*Entry) bool) (chosen []*Entry
 	return chosen
 }
 
-// firstWithin returns the first entry whose scope and limits allow a finding. If none does, it
-// gives the reason of the entry that comes closest.
-func firstWithin(entries []*Entry, x *failure.Finding, scenario string) (accepting *Entry, refused string) {
-	var outOfScope, beyondLimits string
+// firstAccepting returns the first entry whose scope and limits allow a finding. If none does, it
+// says why. An exceeded limit is the better reason, as that entry was meant for this finding.
+func firstAccepting(entries []*Entry, x *failure.Finding, scenario string) (accepting *Entry, refused string) {
+	var firstScopeReason, firstLimitReason string
 	for _, e := range entries {
-		scope, limit := e.outOfScope(x, scenario), e.beyondLimits(x)
-		switch {
-		case scope != "":
-			outOfScope = cmp.Or(outOfScope, scope)
-		case limit != "":
-			beyondLimits = cmp.Or(beyondLimits, limit)
-		default:
-			return e, ""
+		if why := e.whyOutOfScope(x, scenario); why != "" {
+			firstScopeReason = cmp.Or(firstScopeReason, why)
+			continue
 		}
+		if why := e.whyBeyondLimits(x); why != "" {
+			firstLimitReason = cmp.Or(firstLimitReason, why)
+			continue
+		}
+		return e, ""
 	}
-	return nil, cmp.Or(beyondLimits, outOfScope)
+	return nil, cmp.Or(firstLimitReason, firstScopeReason)
 }
 
 // IsAbout reports whether the entry is for a finding, even if its limits refuse that finding.
 func (e *Entry) IsAbout(x *failure.Finding) bool {
-	return e.names(x) || slices.ContainsFunc(x.Signatures, e.matches)
+	return e.namesFinding(x) || slices.ContainsFunc(x.Signatures, e.matches)
 }
 
-// names reports whether the entry has one of a finding's names, or its known bug.
-func (e *Entry) names(x *failure.Finding) bool {
+// namesFinding reports whether the entry names a finding: by its check of the probe, by its known
+// bug of Kafka, or by its ID or an alias.
+func (e *Entry) namesFinding(x *failure.Finding) bool {
 	switch {
 	case e.Probe != "":
 		return e.Probe == x.Check()
@@ -118,12 +124,13 @@ func (e *Entry) names(x *failure.Finding) bool {
 	case e.Failure != "":
 		return x.HasName(e.Failure)
 	}
-	// Older files name a symptom of the search as "sequences/KIND @ SYMPTOM".
-	return e.Checker == checkers.Sequences && e.Place != "" && slices.Contains(x.Aliases, e.Kind+":"+e.Place)
+	// Older files have the signature "sequences/KIND @ PLACE" for what is now the alias KIND:PLACE.
+	isOlderName := e.Checker == checkers.Sequences && e.Place != ""
+	return isOlderName && slices.Contains(x.Aliases, e.Kind+":"+e.Place)
 }
 
-// outOfScope says why the entry is for another scenario, fault or request; "" if it is not.
-func (e *Entry) outOfScope(x *failure.Finding, scenario string) string {
+// whyOutOfScope says why the entry is for another scenario, fault or request; "" if it is not.
+func (e *Entry) whyOutOfScope(x *failure.Finding, scenario string) string {
 	switch {
 	case e.Scenario != "" && e.Scenario != scenario:
 		return "it is accepted only in " + e.Scenario
@@ -135,24 +142,27 @@ func (e *Entry) outOfScope(x *failure.Finding, scenario string) string {
 	return ""
 }
 
+// covers is failure.Covers for two bare names, so that only their causes and requests are compared.
 func covers(have, sought failure.Name) bool {
 	return failure.Covers(&failure.Finding{Name: have}, &failure.Finding{Name: sought})
 }
 
-// beyondLimits says which of the entry's limits a finding exceeds; "" if none.
-func (e *Entry) beyondLimits(x *failure.Finding) string {
-	if e.names(x) && e.Probe != "" {
-		return e.beyondCheck(x)
+// whyBeyondLimits says which of the entry's limits a finding exceeds; "" if none. A loss of data is
+// also refused unless the entry names what is blamed for it: the fault, or the known bug of Kafka.
+func (e *Entry) whyBeyondLimits(x *failure.Finding) string {
+	if e.namesFinding(x) && e.Probe != "" {
+		return e.whyBeyondProbeLimits(x)
 	}
 	limitsDamage := e.MaxViolations > 0 || (e.MaxLost != nil && x.Rank == failure.Loss)
+	omitsBlamedFault := x.Cause != "" && e.After == "" // only a loss has a cause
 	switch {
-	case x.Cause != "" && e.After == "":
-		renewed := *e
-		renewed.After = x.Cause
-		return "an entry without after accepts no loss: if it means this one, write {" + renewed.Subject() + ", ...}"
+	case omitsBlamedFault:
+		suggested := *e
+		suggested.After = x.Cause
+		return "an entry without after accepts no loss: if it means this one, write {" + suggested.Subject() + ", ...}"
 	case isLossOfKnownBug(x) && e.KnownBug == "":
 		return "this loss is a known bug of Kafka: accept it with {known_bug: " + yamlWord(x.KnownBug) + ", ...}"
-	case limitsDamage && !hasDamage(x):
+	case limitsDamage && !hasStoredDamage(x):
 		return "its entry has a limit, and the damage of this run is not stored"
 	case e.MaxLost != nil && x.Damage.Losses > *e.MaxLost:
 		return fmt.Sprintf("max_lost is %d", *e.MaxLost)
@@ -162,17 +172,19 @@ func (e *Entry) beyondLimits(x *failure.Finding) string {
 	return ""
 }
 
-// isLossOfKnownBug is true for a loss under faults that has a known bug instead of a cause. The
-// entry for another loss with the same ID must not accept it.
+// isLossOfKnownBug reports whether a finding is a loss under faults that is blamed on a known bug
+// of Kafka. The checker of request sequences is left out, as its findings need no fault.
 func isLossOfKnownBug(x *failure.Finding) bool {
 	return x.KnownBug != "" && x.Damage.Losses > 0 && x.Checker != checkers.Sequences
 }
 
-// hasDamage is false for the findings of the probe, and for those of older journals.
-func hasDamage(x *failure.Finding) bool { return x.Damage.Violations > 0 }
+// hasStoredDamage reports whether a finding's violations and losses were counted. Findings of the
+// probe and of older journals have no counts.
+func hasStoredDamage(x *failure.Finding) bool { return x.Damage.Violations > 0 }
 
-// beyondCheck is beyondLimits for an entry of the probe.
-func (e *Entry) beyondCheck(x *failure.Finding) string {
+// whyBeyondProbeLimits says why a failed check of the probe is worse than the entry allows: it does
+// more harm, or fails in further versions of the request. It returns "" if it is not.
+func (e *Entry) whyBeyondProbeLimits(x *failure.Finding) string {
 	switch {
 	case e.Harm != "" && x.Rank > e.Harm.Triage():
 		return "harm is " + string(e.Harm)
@@ -182,52 +194,59 @@ func (e *Entry) beyondCheck(x *failure.Finding) string {
 	return ""
 }
 
+// versionList writes versions as a list in YAML, such as [0, 1].
 func versionList(versions []int16) string { return strings.ReplaceAll(fmt.Sprint(versions), " ", ", ") }
 
-// AcceptAlike is Accept for hunts, whose parts give one defect different names. It also accepts a
-// finding that resembles the facts of an entry, unless the finding has an entry of its own.
+// AcceptAlike is Accept for hunts, which can find one defect under several names. It also accepts a
+// finding that resembles an entry's defect. Resemblance must not bypass the limits of the finding's
+// own entry, or the stricter rules for incomplete findings and known bugs of Kafka.
 func (f *File) AcceptAlike(x *failure.Finding, scenario string, now time.Time) Decision {
 	d := f.Accept(x, scenario, now)
-	hasOwnEntry := f.valid(now, func(e *Entry) bool { return e.names(x) }) != nil
-	needsItsName := hasOwnEntry || x.Incomplete || x.KnownBug != ""
-	if d.By != "" || needsItsName {
+	hasOwnEntry := f.unexpired(now, func(e *Entry) bool { return e.namesFinding(x) }) != nil
+	needsExactEntry := hasOwnEntry || x.Incomplete || x.KnownBug != ""
+	if d.By != "" || needsExactEntry {
 		return d
 	}
-	if x.Check() != "" { // the probe has no scenario
+	if x.Check() != "" { // it is a check of the probe, which runs in no scenario
 		scenario = ""
 	}
-	alike, refused := firstWithin(f.valid(now, func(e *Entry) bool { return e.resembles(x) }), x, scenario)
+	resembling := f.unexpired(now, func(e *Entry) bool { return e.resembles(x) })
+	alike, refused := firstAccepting(resembling, x, scenario)
 	if alike == nil {
 		return Decision{Refused: cmp.Or(d.Refused, refused)}
 	}
 	d = Decision{By: alike.Words(), As: alike.Name(), Entries: []string{alike.Words()}}
-	return d.under(cmp.Or(x.Check(), x.ID))
+	return d.notingOtherName(cmp.Or(x.Check(), x.ID))
 }
 
-// resembles reports whether a finding may be the entry's defect, and does no worse harm.
+// resembles reports whether a finding may be the entry's defect, and does no worse harm. It adds a
+// rule for losses to failure.Resembles, which only narrows what an entry accepts: a loss must share
+// a name or a place in the server's code, as many different losses spoil the same response.
 func (e *Entry) resembles(x *failure.Finding) bool {
-	if e.Defect == nil || x.Rank == 0 || x.Rank > e.Defect.Rank {
+	isHarmUnknown := x.Rank == 0
+	if e.Defect == nil || isHarmUnknown || x.Rank > e.Defect.Rank {
 		return false
 	}
 	found := *x
-	if x.Rank == failure.Loss { // many losses show in the same field
+	if x.Rank == failure.Loss {
 		found.Facts = failure.Facts{Place: x.Facts.Place}
 	}
 	return failure.Resembles(e.Defect, &found)
 }
 
-// AcceptGap has the words of the entry that accepts a gap; "" if none does. Missing evidence has
-// no name, so nothing accepts it.
+// AcceptGap describes the entry that accepts a gap, which is a part of a run that was not judged.
+// It returns "" if none does. A gap without a name is missing evidence, which no entry can accept.
 func (f *File) AcceptGap(name, scenario string, now time.Time) string {
-	entries := f.valid(now, func(e *Entry) bool { return name != "" && e.Gap == name })
-	accepting, _ := firstWithin(entries, &failure.Finding{}, scenario)
+	entries := f.unexpired(now, func(e *Entry) bool { return name != "" && e.Gap == name })
+	noFinding := &failure.Finding{} // it exceeds no limit, so only the scenario decides
+	accepting, _ := firstAccepting(entries, noFinding, scenario)
 	if accepting == nil {
 		return ""
 	}
 	return accepting.Words()
 }
 
-// OpenGaps are those that no entry accepts.
+// OpenGaps returns the gaps that no entry accepts.
 func (f *File) OpenGaps(gaps []failure.Gap, scenario string, now time.Time) (open []failure.Gap) {
 	for _, gap := range gaps {
 		if f.AcceptGap(gap.Name, scenario, now) == "" {

@@ -81,7 +81,7 @@ func (e *Entry) Title() string {
 	return failure.Name{ID: e.Name(), Cause: e.After, Request: e.Request}.Words()
 }
 
-// signature is "" for an entry of another sort.
+// signature returns the entry's "checker/kind @ place"; "" if the entry names no signature.
 func (e *Entry) signature() string {
 	if e.Checker == "" {
 		return ""
@@ -89,6 +89,7 @@ func (e *Entry) signature() string {
 	return signatureWords(failure.Signature{Checker: e.Checker, Kind: e.Kind, Place: e.Place})
 }
 
+// signatureWords writes a signature as users do: "checker/kind", and " @ place" if it has one.
 func signatureWords(s failure.Signature) string {
 	if s.Place == "" {
 		return s.Checker + "/" + s.Kind
@@ -96,10 +97,10 @@ func signatureWords(s failure.Signature) string {
 	return s.Checker + "/" + s.Kind + " @ " + s.Place
 }
 
-// LastDay is the value of expires.
+// LastDay is the last day on which the entry applies, as written in its field expires.
 func (e *Entry) LastDay() string { return e.Until.AddDate(0, 0, -1).Format(time.DateOnly) }
 
-// Words say who answers for the entry.
+// Words describes the entry for reports: what it accepts, its owner, its last day and its reason.
 func (e *Entry) Words() string {
 	name := e.Title()
 	if e.Scenario != "" {

@@ -34,7 +34,7 @@ func Extend(src []byte, entries []Entry) ([]byte, error) {
 	if text != "" && !strings.HasSuffix(text, "\n") {
 		text += newline
 	}
-	text = emptyList.ReplaceAllString(text, "$1")
+	text = emptyList.ReplaceAllString(text, "$1") // drops the [] after the key
 	if !blockList.MatchString(text) {
 		text += "known_failures:" + newline
 	}
@@ -46,18 +46,23 @@ func Extend(src []byte, entries []Entry) ([]byte, error) {
 	return encodeLike(src, text[:at]+added.String()+text[at:]), nil
 }
 
-// insertionIn returns where new entries go, and the text around each of them.
+// insertionIn returns the offset at which new entries go into known_failures, and the text before
+// and after each. The list is either in brackets (flow style) or has a dash on each line (block
+// style).
 func insertionIn(text, newline string) (at int, before, after string) {
-	if list := flowList.FindStringIndex(text); list != nil {
-		return list[1], newline + "  ", ", "
+	if opening := flowList.FindStringIndex(text); opening != nil {
+		afterBracket := opening[1]
+		return afterBracket, newline + "  ", ", "
 	}
-	list := blockList.FindStringSubmatchIndex(text)
+	match := blockList.FindStringSubmatchIndex(text)
+	keyStart, indentStart, indentEnd := match[0], match[2], match[3]
 	indentation := "  "
-	if hasItem := list[2] >= 0; hasItem {
-		indentation = text[list[2]:list[3]]
+	if hasItem := indentStart >= 0; hasItem {
+		indentation = text[indentStart:indentEnd]
 	}
-	keyLine, _, _ := strings.Cut(text[list[0]:], "\n")
-	return list[0] + len(keyLine) + 1, indentation + "- ", newline
+	keyLine, _, _ := strings.Cut(text[keyStart:], "\n")
+	nextLine := keyStart + len(keyLine) + 1
+	return nextLine, indentation + "- ", newline
 }
 
 // encodeLike gives a text the encoding and the byte order mark of src.

@@ -77,6 +77,7 @@ func Parse(name string, src []byte, now time.Time) (*File, error) {
 // noContent matches the markers of YAML documents, and comments.
 var noContent = regexp.MustCompile(`(?m)^(---|\.\.\.)|#.*$`)
 
+// isBlank reports whether a YAML file has nothing but comments, document markers and white space.
 func isBlank(src []byte) bool {
 	text, err := yamlfile.Decode(src)
 	return err == nil && strings.TrimSpace(noContent.ReplaceAllString(text, "")) == ""
@@ -100,6 +101,8 @@ func Read(o *yamlfile.Object, file string, scenarios []string, now time.Time) *F
 	return f
 }
 
+// read fills the entry from one item of known_failures. It reports each invalid field to o, and
+// also an entry that has expired.
 func (e *Entry) read(o *yamlfile.Object, now time.Time) {
 	var signature, expires string
 	var maxLost int64
@@ -123,7 +126,7 @@ func (e *Entry) read(o *yamlfile.Object, now time.Time) {
 	o.Text("known_bug", &e.KnownBug, "")
 	o.Text("gap", &e.Gap, "")
 
-	e.checkSort(o, signature)
+	e.readSubject(o, signature)
 	if e.Owner == "" {
 		o.Fail("", "owner: who answers for it", "it has no owner")
 	}
@@ -137,12 +140,13 @@ func (e *Entry) read(o *yamlfile.Object, now time.Time) {
 	}
 }
 
-// checkSort checks that the entry names one thing, and has only the fields that go with it.
-func (e *Entry) checkSort(o *yamlfile.Object, signature string) {
-	refuse := func(sort, hint string, fields ...string) {
+// readSubject completes and checks what the entry accepts: one gap, known bug, check of the probe,
+// signature or failure. It reports to o each field that does not go with that subject.
+func (e *Entry) readSubject(o *yamlfile.Object, signature string) {
+	refuse := func(subject, hint string, fields ...string) {
 		for _, field := range fields {
 			if o.Has(field) {
-				o.Fail(field, hint, "%s does not go with %s", field, sort)
+				o.Fail(field, hint, "%s does not go with %s", field, subject)
 			}
 		}
 	}
@@ -157,7 +161,7 @@ func (e *Entry) checkSort(o *yamlfile.Object, signature string) {
 		e.readKnownBug(o)
 	case e.Probe != "":
 		refuse("probe", "copy the entry from soak probe --known", "failure", "signature", "scenario", "max_lost", "max_violations", "after", "request")
-	case e.Failure == "":
+	case e.Failure == "": // only a signature is left
 		e.readSignature(o, signature)
 	case signature != "":
 		o.Fail("signature", "keep failure, which covers the signatures of its consequences too", "it has both a failure and a signature")
@@ -166,10 +170,11 @@ func (e *Entry) checkSort(o *yamlfile.Object, signature string) {
 	}
 }
 
-// readKnownBug gives the bug its current id.
+// readKnownBug replaces an older id in KnownBug with the current one, and reports an unknown bug to
+// o.
 func (e *Entry) readKnownBug(o *yamlfile.Object) {
 	e.KnownBug = kafkabugs.WithCurrentIDs(e.KnownBug)
-	isListed := kafkabugs.Explain(e.KnownBug) != e.KnownBug
+	isListed := kafkabugs.Explain(e.KnownBug) != e.KnownBug // Explain returns an unknown id as it is
 	if !isListed && e.KnownBug != AllBugs {
 		o.Fail("known_bug", "write all, or a name from docs/kafka-bugs.md", "%q is no known bug of Kafka", e.KnownBug)
 	}
@@ -193,12 +198,14 @@ func (e *Entry) readSignature(o *yamlfile.Object, signature string) {
 	}
 }
 
+// checkFailure reports to o if Soak has no failure with the entry's name, ignoring a detail after
+// ":". A checker without a fixed list of kinds may have any failure "checker/NAME".
 func (e *Entry) checkFailure(o *yamlfile.Object) {
 	name, _, _ := strings.Cut(e.Failure, ":")
 	names := checkers.FailureNames()
 	checker, _, hasChecker := strings.Cut(name, "/")
-	isOfRule := hasChecker && len(checkers.KindsOf(checker)) == 0
-	if slices.Contains(names, name) || isOfRule {
+	allowsAnyName := hasChecker && len(checkers.KindsOf(checker)) == 0
+	if slices.Contains(names, name) || allowsAnyName {
 		return
 	}
 	hint := didYouMean(name, names, "copy it from the failed gate, or from soak list --failures")
@@ -208,6 +215,7 @@ func (e *Entry) checkFailure(o *yamlfile.Object) {
 	o.Fail("failure", hint, "unknown failure %q", name)
 }
 
+// didYouMean suggests the known word that is nearest to a misspelled one, or returns otherwise.
 func didYouMean(word string, known []string, otherwise string) string {
 	if near := nearest.Word(word, known); near != "" {
 		return fmt.Sprintf("did you mean %q?", near)
@@ -251,6 +259,8 @@ func parseVersion(text string) (int16, error) {
 	return int16(v), nil
 }
 
+// readDefect reads the entry's field facts into Defect, by which a hunt recognizes the failure
+// under other names. The rank is required, as it limits the harm that the entry accepts.
 func (e *Entry) readDefect(o *yamlfile.Object) {
 	d := &failure.Finding{}
 	var rank string

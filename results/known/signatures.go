@@ -29,7 +29,8 @@ var firstReleases = sync.OnceValue(func() map[string]int {
 	return first
 })
 
-// releaseOf is higher for a kind that came later.
+// releaseOf numbers the release of Soak that introduced a signature's kind of violation. A later
+// release has a higher number, and a kind that is not released yet has the highest.
 func releaseOf(s failure.Signature) int {
 	if release, isListed := firstReleases()[s.Checker+"/"+s.Kind]; isListed {
 		return release
@@ -39,52 +40,59 @@ func releaseOf(s failure.Signature) int {
 
 func (e *Entry) hasKind(s failure.Signature) bool { return e.Checker == s.Checker && e.Kind == s.Kind }
 
+// matches reports whether the entry names a signature. An entry without a place matches any place.
 func (e *Entry) matches(s failure.Signature) bool {
 	return e.hasKind(s) && (e.Place == "" || e.Place == s.Place)
 }
 
-// decideBySignatures accepts a finding if entries accept each of its signatures.
+// decideBySignatures looks for an entry for each signature (checker, kind and place) of a finding.
+// It accepts the finding if some signatures are accepted, and whyUncovered objects to none of the
+// rest.
 func (f *File) decideBySignatures(x *failure.Finding, scenario string, now time.Time) Decision {
-	var entries []string
+	var entryWords []string
 	var accepted, rest []failure.Signature
-	refused := ""
+	firstRefusal := ""
 	for _, s := range x.Signatures {
-		entry, why := firstWithin(f.valid(now, func(e *Entry) bool { return e.matches(s) }), x, scenario)
+		matching := f.unexpired(now, func(e *Entry) bool { return e.matches(s) })
+		entry, why := firstAccepting(matching, x, scenario)
 		if entry == nil {
 			rest = append(rest, s)
-			refused = cmp.Or(refused, why)
+			firstRefusal = cmp.Or(firstRefusal, why)
 			continue
 		}
 		accepted = append(accepted, s)
-		if !slices.Contains(entries, entry.Words()) {
-			entries = append(entries, entry.Words())
+		if !slices.Contains(entryWords, entry.Words()) {
+			entryWords = append(entryWords, entry.Words())
 		}
 	}
 	if accepted == nil {
-		return Decision{Refused: refused}
+		return Decision{Refused: firstRefusal}
 	}
-	if why := f.uncovered(accepted, rest); why != "" {
-		return Decision{Refused: cmp.Or(refused, why)}
+	if why := f.whyUncovered(accepted, rest); why != "" {
+		return Decision{Refused: cmp.Or(firstRefusal, why)}
 	}
-	return Decision{By: entries[0], Entries: entries}
+	return Decision{By: entryWords[0], Entries: entryWords}
 }
 
-// uncovered says why the accepted signatures of a failure do not stand for all of it; "" if they
-// do. They also stand for kinds that their author could not know, if those do no worse harm.
-func (f *File) uncovered(accepted, rest []failure.Signature) string {
-	newest, worst := 0, failure.Rank(0)
+// whyUncovered says why the accepted signatures of a failure do not cover all of it; "" if they do.
+// So that an upgrade of Soak does not break a file, they also cover a kind of violation from a
+// later release, if it does no worse harm and the file does not name it.
+func (f *File) whyUncovered(accepted, rest []failure.Signature) string {
+	newestRelease, worstRank := 0, failure.Rank(0)
 	for _, s := range accepted {
 		if s.HasMore {
 			return tooManyViolations
 		}
-		newest, worst = max(newest, releaseOf(s)), max(worst, s.Rank)
+		newestRelease = max(newestRelease, releaseOf(s))
+		worstRank = max(worstRank, s.Rank)
 	}
 	for _, s := range rest {
-		isNamed := slices.ContainsFunc(f.All(), func(e Entry) bool { return e.hasKind(s) })
-		switch {
-		case s.Kind == "":
+		if s.Kind == "" { // it stands for violations that were not stored
 			return tooManyViolations
-		case isNamed, releaseOf(s) <= newest, s.Rank > worst:
+		}
+		isInFile := slices.ContainsFunc(f.All(), func(e Entry) bool { return e.hasKind(s) })
+		authorCouldKnow := isInFile || releaseOf(s) <= newestRelease
+		if authorCouldKnow || s.Rank > worstRank {
 			return "no entry accepts " + signatureWords(s)
 		}
 	}

@@ -14,18 +14,19 @@ import (
 // Days is how long a new entry lasts, unless the user chooses a day.
 const Days = 30
 
-// newEntry has a placeholder for its owner.
+// newEntry returns an entry that lasts for Days days after today, with a placeholder for its owner.
 func newEntry(scenario string, now time.Time) Entry {
 	year, month, day := now.Date()
 	return Entry{Scenario: scenario, Owner: "YOU", Until: time.Date(year, month, day+Days+1, 0, 0, 0, 0, time.UTC)}
 }
 
-// EntryFor accepts a finding, and no more. With the scenario "", it accepts it in any.
+// EntryFor returns the narrowest entry that accepts a finding. With the scenario "", the entry
+// applies in every scenario.
 func EntryFor(x *failure.Finding, scenario string, now time.Time) Entry {
-	if x.Check() != "" {
+	if x.Check() != "" { // it is a failed check of the probe
 		e := newEntry("", now)
 		e.Probe, e.Harm = x.Check(), clientharm.OfRank(x.Rank)
-		if !x.AnyVersion { // else the entry should outlast a new version of the request
+		if !x.AnyVersion { // a failure in any version needs no list, which a new one would outdate
 			e.Versions = x.Versions
 		}
 		return e
@@ -35,44 +36,48 @@ func EntryFor(x *failure.Finding, scenario string, now time.Time) Entry {
 	if isLossOfKnownBug(x) {
 		e.Failure, e.KnownBug = "", x.KnownBug
 	}
+	isLossOfUnknownSize := x.Rank == failure.Loss && !hasStoredDamage(x)
 	switch {
 	case x.Rank == failure.UnsafeSetting: // it is the same in each scenario, and for soak inspect
 		e.Scenario = ""
-	case hasDamage(x) || x.Rank != failure.Loss:
+	case !isLossOfUnknownSize: // a finding without losses gets the limit 0
 		e.MaxLost = new(lossLimit(x.Damage))
 	}
 	return e
 }
 
-// lossLimit leaves room for chance, as losses vary from run to run. It stays below the loss of all
-// acknowledged records, unless that is what happened.
+// lossLimit is the max_lost of a new entry: twice the losses seen, as they vary from run to run. It
+// stays below the loss of all acknowledged records, unless that is what happened.
 func lossLimit(d failure.Damage) int64 {
-	if d.Lost > 0 && d.Acked > 0 {
-		return max(d.Losses, min(2*d.Losses, d.Acked-1))
+	doubled := 2 * d.Losses
+	lostRecords := d.Lost > 0 && d.Acked > 0 // Losses also counts transactions and offsets
+	if !lostRecords {
+		return doubled
 	}
-	return 2 * d.Losses
+	allButOne := d.Acked - 1
+	return max(d.Losses, min(doubled, allButOne))
 }
 
-// EntryForGap accepts the gap with this name.
+// EntryForGap returns an entry that accepts the gap with this name.
 func EntryForGap(name, scenario string, now time.Time) Entry {
 	e := newEntry(scenario, now)
 	e.Gap = name
 	return e
 }
 
-// Join leaves one of the entries that differ only in max_lost. As losses vary, each failure gets
-// the highest of its limits, in all scenarios.
+// Join gives all entries for one failure the highest of their limits max_lost, in every scenario,
+// as losses vary from run to run. It then drops the duplicates.
 func Join(entries []Entry) (joined []Entry) {
-	limits := map[string]*int64{}
+	highestLimit := map[string]*int64{}
 	for _, e := range entries {
-		if before, isSeen := limits[e.Title()]; isSeen {
+		if before, isSeen := highestLimit[e.Title()]; isSeen {
 			e.MaxLost = higherLimit(e.MaxLost, before)
 		}
-		limits[e.Title()] = e.MaxLost
+		highestLimit[e.Title()] = e.MaxLost
 	}
 	isJoined := map[string]bool{}
 	for _, e := range entries {
-		e.MaxLost = limits[e.Title()]
+		e.MaxLost = highestLimit[e.Title()]
 		if !isJoined[e.Identity()] {
 			joined = append(joined, e)
 		}
@@ -81,7 +86,7 @@ func Join(entries []Entry) (joined []Entry) {
 	return joined
 }
 
-// higherLimit takes nil for no limit.
+// higherLimit returns the higher of two limits. nil means no limit, and so is the highest.
 func higherLimit(a, b *int64) *int64 {
 	if a == nil || b == nil {
 		return nil
@@ -89,14 +94,17 @@ func higherLimit(a, b *int64) *int64 {
 	return new(max(*a, *b))
 }
 
-// Identity is the same for entries with one subject and one scenario.
+// Identity is a key to find duplicates: entries that accept the same, within the same limits and
+// scenario, whatever their owner, day and reason.
 func (e *Entry) Identity() string { return e.Subject() + " in " + e.Scenario }
 
-// DefectOf is the Defect of an entry for a finding. It is nil if it could match no other name.
+// DefectOf returns the part of a finding by which an entry recognizes the same defect under another
+// name. It returns nil if nothing identifies the defect, or if its harm is unknown.
 func DefectOf(x *failure.Finding) *failure.Finding {
 	d := &failure.Finding{Rank: x.Rank, Facts: x.Facts}
 	for _, alias := range x.Aliases {
-		// The aliases of other checkers are older names, which many failures share.
+		// Only the aliases of Sequences identify a defect. Other checkers have older names there,
+		// which many failures share.
 		if x.Checker == checkers.Sequences && alias != x.ID {
 			d.Aliases = append(d.Aliases, alias)
 		}
@@ -111,13 +119,13 @@ func DefectOf(x *failure.Finding) *failure.Finding {
 // Subject is the part of the entry's text that names what it accepts, and its limits.
 func (e *Entry) Subject() string {
 	var f fields
-	f.text("failure", e.Failure)
-	f.text("signature", e.signature())
-	f.text("known_bug", e.KnownBug)
-	f.text("probe", e.Probe)
-	f.text("gap", e.Gap)
-	f.text("after", string(e.After))
-	f.text("request", e.Request)
+	f.addText("failure", e.Failure)
+	f.addText("signature", e.signature())
+	f.addText("known_bug", e.KnownBug)
+	f.addText("probe", e.Probe)
+	f.addText("gap", e.Gap)
+	f.addText("after", string(e.After))
+	f.addText("request", e.Request)
 	if e.MaxLost != nil {
 		f.add("max_lost", strconv.FormatInt(*e.MaxLost, 10))
 	}
@@ -127,33 +135,34 @@ func (e *Entry) Subject() string {
 	if len(e.Versions) > 0 {
 		f.add("versions", versionList(e.Versions))
 	}
-	f.text("harm", string(e.Harm))
+	f.addText("harm", string(e.Harm))
 	return f.String()
 }
 
 // String is the entry as one line of YAML, without the dash of a list.
 func (e Entry) String() string {
 	f := fields{e.Subject()}
-	f.text("why", e.Why)
-	f.text("owner", e.Owner)
+	f.addText("why", e.Why)
+	f.addText("owner", e.Owner)
 	f.add("expires", e.LastDay())
-	f.text("scenario", e.Scenario)
+	f.addText("scenario", e.Scenario)
 	if e.Defect != nil {
 		f.add("facts", "{"+factsText(e.Defect)+"}")
 	}
 	return "{" + f.String() + "}"
 }
 
+// factsText writes an entry's Defect as the YAML inside the braces of its field facts.
 func factsText(d *failure.Finding) string {
 	var f fields
 	rank, _ := d.Rank.MarshalText() // it never fails
 	f.add("rank", string(rank))
-	f.text("request", d.Facts.Request)
-	f.text("field", d.Facts.Field)
-	f.text("got", d.Facts.Got)
-	f.text("due", d.Facts.Due)
-	f.text("place", d.Facts.Place)
-	f.text("odd", d.Facts.Odd)
+	f.addText("request", d.Facts.Request)
+	f.addText("field", d.Facts.Field)
+	f.addText("got", d.Facts.Got)
+	f.addText("due", d.Facts.Due)
+	f.addText("place", d.Facts.Place)
+	f.addText("odd", d.Facts.Odd)
 	var aliases fields
 	for _, alias := range d.Aliases {
 		aliases = append(aliases, yamlWord(alias))
@@ -169,8 +178,8 @@ type fields []string
 
 func (f *fields) add(name, value string) { *f = append(*f, name+": "+value) }
 
-// text adds a field unless it is empty.
-func (f *fields) text(name, value string) {
+// addText adds a field, quoted if YAML needs that. It skips an empty value.
+func (f *fields) addText(name, value string) {
 	if value != "" {
 		f.add(name, yamlWord(value))
 	}
@@ -180,7 +189,8 @@ func (f *fields) String() string { return strings.Join(*f, ", ") }
 
 var plainWord = regexp.MustCompile(`^[A-Za-z][A-Za-z-]*$`)
 
-// yamlWord quotes what YAML or a page could take for more than a word.
+// yamlWord writes a text as a YAML string, and quotes all but plain words. It escapes "<", so that
+// a Markdown or HTML page that shows the entry finds no tag in it.
 func yamlWord(text string) string {
 	if plainWord.MatchString(text) && !strings.EqualFold(text, "null") {
 		return text

@@ -39,7 +39,8 @@ type gap struct {
 	scenario string
 }
 
-// add takes the findings of an observation, and the gaps that have a name to accept them by.
+// add appends the findings and gaps of an observation to the result. It skips a gap without a name,
+// which no entry can accept.
 func (r *Result) add(seen failure.Observation, scenario string) {
 	for _, x := range seen.Findings {
 		r.defects = append(r.defects, defect{[]failure.Finding{x}, scenario})
@@ -51,6 +52,8 @@ func (r *Result) add(seen failure.Observation, scenario string) {
 	}
 }
 
+// hasName reports whether a name that the user gave means one of the defect's findings, in any of
+// the forms that reports print.
 func (d defect) hasName(name string) bool {
 	name = kafkabugs.WithCurrentIDs(name)
 	return slices.ContainsFunc(d.findings, func(x failure.Finding) bool {
@@ -58,7 +61,8 @@ func (d defect) hasName(name string) bool {
 	})
 }
 
-// only keeps the defects and gaps with these names; all, if there are no names.
+// only returns a result with just the named defects and gaps, or r itself if there are no names. A
+// name that matches nothing is an error.
 func (r *Result) only(names []string) (*Result, error) {
 	if len(names) == 0 {
 		return r, nil
@@ -76,10 +80,11 @@ func (r *Result) only(names []string) (*Result, error) {
 	}, nil
 }
 
-// lacking has the entries for all that a file does not accept. Known bugs of Kafka share one entry,
-// unless the user has named them, or one of them needs a limit.
-func (r *Result) lacking(file *known.File, areNamed bool, now time.Time) (entries []known.Entry) {
-	shareEntry := !areNamed && !r.limitsKnownBug(file)
+// missingEntries returns new entries for the findings and gaps that the file does not accept. Known
+// bugs of Kafka share the entry `known_bug: all`, unless the user chose failures by name, or one of
+// those bugs needs a limit.
+func (r *Result) missingEntries(file *known.File, chosenByName bool, now time.Time) (entries []known.Entry) {
+	acceptAllBugs := !chosenByName && !r.knownBugNeedsLimit(file)
 	for _, d := range r.defects {
 		for _, x := range d.findings {
 			if file.Accept(&x, d.scenario, now).By != "" {
@@ -87,9 +92,9 @@ func (r *Result) lacking(file *known.File, areNamed bool, now time.Time) (entrie
 			}
 			entry := d.entryFor(&x, now)
 			switch {
-			case x.KnownBug != "" && shareEntry:
+			case x.KnownBug != "" && acceptAllBugs:
 				entry = known.Entry{KnownBug: known.AllBugs, Why: "Kafka itself has them"}
-			case x.KnownBug != "" && entry.Probe == "":
+			case x.KnownBug != "" && entry.Probe == "": // name the bug instead of the failure
 				entry.KnownBug, entry.Failure, entry.Defect = x.KnownBug, "", nil
 			}
 			entries = append(entries, entry)
@@ -105,15 +110,19 @@ func (r *Result) lacking(file *known.File, areNamed bool, now time.Time) (entrie
 	return known.Join(entries)
 }
 
-// limitsKnownBug reports whether a known bug loses data, or has a limit in the file. An entry for
-// all known bugs would lift that limit.
-func (r *Result) limitsKnownBug(file *known.File) bool {
-	limited := slices.DeleteFunc(slices.Clone(file.All()), func(e known.Entry) bool { return !hasLimit(&e) })
+// knownBugNeedsLimit reports whether a known bug of Kafka in the result loses data, or the file
+// already limits it or any known bug. An entry for all known bugs would accept it without limit.
+func (r *Result) knownBugNeedsLimit(file *known.File) bool {
 	for _, d := range r.defects {
 		for _, x := range d.findings {
+			if x.KnownBug == "" {
+				continue
+			}
 			losesData := x.Damage.Losses > 0 || x.Rank == failure.Loss
-			isLimited := slices.ContainsFunc(limited, func(e known.Entry) bool { return e.KnownBug != "" || e.IsAbout(&x) })
-			if x.KnownBug != "" && (losesData || isLimited) {
+			isLimited := slices.ContainsFunc(file.All(), func(e known.Entry) bool {
+				return hasLimit(&e) && (e.KnownBug != "" || e.IsAbout(&x))
+			})
+			if losesData || isLimited {
 				return true
 			}
 		}
@@ -127,15 +136,17 @@ func hasLimit(e *known.Entry) bool {
 	return limitsDamage || limitsScope
 }
 
-// entryFor gives each name of a defect the defect's place in the server's code, so that no entry
-// accepts an exception at another place that spoils the same response.
+// entryFor returns the entry for x, one of the defect's findings. If x has no place in the server's
+// code, it borrows that of another finding. Otherwise the entry would also accept an exception
+// elsewhere that spoils the same response.
 func (d defect) entryFor(x *failure.Finding, now time.Time) known.Entry {
 	placed := *x
 	for _, other := range d.findings {
 		placed.Facts.Place = cmp.Or(placed.Facts.Place, other.Facts.Place)
 	}
 	entry := known.EntryFor(x, d.scenario, now)
-	entry.Versions = x.Versions // also if the check tries only one, as a further version is new code
+	// Unlike EntryFor, always list the versions of the request: a further one runs new server code.
+	entry.Versions = x.Versions
 	entry.Defect = known.DefectOf(&placed)
 	entry.Why = cmp.Or(d.findings[0].Facts.Title, d.findings[0].Sentence)
 	return entry

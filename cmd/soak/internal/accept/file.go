@@ -22,8 +22,8 @@ type Options struct {
 	Until      time.Time // the day after the last one
 }
 
-// Accept adds the entries that a file lacks, and returns them. It leaves an invalid file alone,
-// also one with an expired entry.
+// Accept writes into o.File the entries that it lacks to accept the result, and returns them. It
+// leaves an invalid file alone, also one with an expired entry.
 func (r *Result) Accept(o Options, now time.Time) (added []known.Entry, err error) {
 	chosen, err := r.only(o.Names)
 	if err != nil {
@@ -33,12 +33,13 @@ func (r *Result) Accept(o Options, now time.Time) (added []known.Entry, err erro
 	if err != nil {
 		return nil, err
 	}
-	for _, entry := range chosen.lacking(file, len(o.Names) > 0, now) {
+	for _, entry := range chosen.missingEntries(file, len(o.Names) > 0, now) {
 		entry.Owner, entry.Until = o.Owner, o.Until
 		if o.Why != "" {
 			entry.Why += "; " + o.Why
 		}
-		if !slices.ContainsFunc(file.Entries, func(old known.Entry) bool { return old.Identity() == entry.Identity() }) {
+		isInFile := slices.ContainsFunc(file.Entries, func(old known.Entry) bool { return old.Identity() == entry.Identity() })
+		if !isInFile {
 			added = append(added, entry)
 		}
 	}

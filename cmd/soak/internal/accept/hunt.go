@@ -9,7 +9,8 @@ import (
 	"soak/results/listing"
 )
 
-// openHunt needs only hunt.json, as the folder may be a renamed or pruned download.
+// openHunt reads the failures of the hunt in dir, and its gaps unless it has passed. It needs only
+// hunt.json, as the folder may be a renamed or pruned download.
 func openHunt(dir string) (*Result, error) {
 	stored, err := huntreport.Read(dir)
 	if err != nil {
@@ -19,7 +20,7 @@ func openHunt(dir string) (*Result, error) {
 	for _, d := range defectsOf(stored.Failures) {
 		var findings []failure.Finding
 		for _, x := range d.findings {
-			findings = append(findings, r.completeOlder(stored, x)...)
+			findings = append(findings, r.restoreDetails(stored, x)...)
 		}
 		r.defects = append(r.defects, defect{findings: findings})
 	}
@@ -31,26 +32,29 @@ func openHunt(dir string) (*Result, error) {
 	return r, nil
 }
 
-// completeOlder looks up what an older hunt.json lacks: the versions of a check in the journal, and
-// the cause and the damage of a loss in its run. If those are gone, it leaves a note.
-func (r *Result) completeOlder(stored *huntreport.Stored, x failure.Finding) (found []failure.Finding) {
-	lacking := ""
+// restoreDetails returns x with the details that older releases did not store in hunt.json: the
+// request versions of a check of the probe, or the size and cause of a loss. A loss may become
+// several findings, one for each cause. If the details are gone, it returns x and adds to r.Notes.
+func (r *Result) restoreDetails(stored *huntreport.Stored, x failure.Finding) (found []failure.Finding) {
+	lacksVersions := x.Check() != "" && len(x.Versions) == 0
+	lacksSizeOfLoss := x.Rank == failure.Loss && x.Damage.Violations == 0
+	var noteIfGone string // it also covers the errors that are ignored below
 	switch {
-	case x.Check() != "" && len(x.Versions) == 0:
-		found, _ = hunt.WrongResults(stored.Dir, stored.Build) // the note is for a damaged journal too
-		lacking = "the hunt's journal does not have its versions, so its entry accepts any"
-	case x.Rank == failure.Loss && x.Damage.Violations == 0:
+	case lacksVersions:
+		found, _ = hunt.WrongResults(stored.Dir, stored.Build)
+		noteIfGone = "the hunt's journal does not have its versions, so its entry accepts any"
+	case lacksSizeOfLoss:
 		if folder, err := stored.Run(x.Folder); err == nil {
 			seen, _ := observeRun(folder)
 			found = seen.Findings
 		}
-		lacking = "its run is gone, so the size and the cause of the loss are unknown; hunt again, and accept that hunt"
+		noteIfGone = "its run is gone, so the size and the cause of the loss are unknown; hunt again, and accept that hunt"
 	default:
 		return []failure.Finding{x}
 	}
 	found = slices.DeleteFunc(found, func(other failure.Finding) bool { return other.ID != x.ID })
 	if len(found) == 0 {
-		r.Notes = append(r.Notes, x.ID+": "+lacking)
+		r.Notes = append(r.Notes, x.ID+": "+noteIfGone)
 		return []failure.Finding{x}
 	}
 	return found

@@ -20,27 +20,29 @@ type stored struct {
 	written time.Time // by its file, which a copy changes
 }
 
-// Newest is the folder of the last result below parent; "" if there is none.
+// Newest returns the folder of the newest hunt, gate, run or campaign below parent; "" if there is
+// none. It goes by the time that each result records. The time of its file only breaks a tie.
 func Newest(parent string) string {
 	var all []stored
-	add := func(dir, file string, made time.Time) {
+	addIfExists := func(dir, file string, made time.Time) {
 		info, err := os.Stat(filepath.Join(dir, file))
 		if err == nil {
 			all = append(all, stored{dir, made.Truncate(time.Second), info.ModTime()})
 		}
 	}
 	for _, hunt := range huntreport.List(parent) {
-		add(hunt.Dir, huntreport.File, hunt.Ended())
+		addIfExists(hunt.Dir, huntreport.File, hunt.Ended())
 	}
 	for _, g := range gate.List(parent) {
-		add(g.Dir, gate.ResultFile, g.Ended)
+		addIfExists(g.Dir, gate.ResultFile, g.Ended)
 	}
 	for _, dir := range foldersIn(parent) {
-		add(dir, results.VerdictFile, timeOfRun(dir))
+		addIfExists(dir, results.VerdictFile, timeOfRun(dir))
 		info, err := os.Stat(filepath.Join(dir, campaignFile))
-		if err == nil && !exists(filepath.Join(dir, huntreport.File)) {
-			lastKept := timeOfRun(results.LatestIn(dir))
-			add(dir, campaignFile, cmp.Or(lastKept, info.ModTime()))
+		isCampaign := err == nil && !exists(filepath.Join(dir, huntreport.File)) // hunts have a journal too
+		if isCampaign {
+			lastRunTime := timeOfRun(results.LatestIn(dir))
+			addIfExists(dir, campaignFile, cmp.Or(lastRunTime, info.ModTime()))
 		}
 	}
 	if all == nil {
@@ -56,7 +58,8 @@ func timeOfRun(dir string) time.Time {
 	return made
 }
 
-// foldersIn leaves out latest, which is a link to another of them, or a copy.
+// foldersIn lists the paths of all that parent contains, except latest, which is a link to another
+// result or a copy of it.
 func foldersIn(parent string) (all []string) {
 	entries, _ := os.ReadDir(filepath.Clean(parent)) // a missing folder has no result
 	for _, entry := range entries {

@@ -53,6 +53,7 @@ func exists(path string) bool {
 	return err == nil
 }
 
+// observeRun reads the findings and gaps of the run in a folder.
 func observeRun(folder *results.Folder) (failure.Observation, error) {
 	run, err := folder.Run()
 	if err != nil {
@@ -71,17 +72,19 @@ func (r *Result) addRun(folder *results.Folder) error {
 	return err
 }
 
+// openGate reads what the gate in dir has not accepted. If dir is latest and that gate did not
+// begin, it reads the last one that did.
 func openGate(dir string) (*Result, error) {
 	stored, err := gate.Open("", gate.LastBegun("", dir))
 	if err == nil {
-		err = stored.CompleteOlder()
+		err = stored.RestoreUnaccepted()
 	}
 	if err != nil {
 		return nil, err
 	}
 	r := &Result{Path: dir, Command: []string{"gate", stored.File}}
-	if !exists(stored.File) { // the built-in gate has none
-		r.Command = r.Command[:1]
+	if !exists(stored.File) { // the built-in gate has no file
+		r.Command = []string{"gate"}
 	}
 	for _, left := range stored.Unaccepted() {
 		r.add(left, left.Scenario)
@@ -89,8 +92,9 @@ func openGate(dir string) (*Result, error) {
 	return r, nil
 }
 
-// openCampaign reads the journal, as a campaign keeps few of its runs. It also reads those runs, as
-// the journal lacks the findings of older releases, and of seeds that have ended early.
+// openCampaign collects a campaign's findings and gaps from its journal and from the runs that it
+// has kept. It needs both: few runs are kept, and the journal lacks the findings of older releases
+// and of seeds that have ended early.
 func openCampaign(dir string) (*Result, error) {
 	r := &Result{Path: dir, Command: []string{"campaign"}}
 	observations, err := campaign.ReadObservations(dir)

@@ -179,7 +179,7 @@ func (e *env) concludeCampaign(ctx context.Context, f *campaignFlags, t *campaig
 		s.verdict = listing.Violated
 	}
 	e.campaignEnd(s, f, t, kept)
-	return s.exit()
+	return s.exitCode()
 }
 
 // progressEvery is how often a line of progress is printed.
@@ -319,6 +319,8 @@ func hyphenated(head []string) [][]string {
 	return [][]string{upper, lower}
 }
 
+// simulatedObject is the --json output of a simulated campaign. kept has one run for each failure,
+// and missing has the seeds whose pods gave no result.
 func simulatedObject(s campaignSummary, missing pods.Missing, t *campaign.Tally, kept []campaign.Kept) map[string]any {
 	failures := []map[string]any{}
 	for _, k := range kept {
@@ -326,7 +328,7 @@ func simulatedObject(s campaignSummary, missing pods.Missing, t *campaign.Tally,
 		row["nondeterminism"] = k.Differs
 		failures = append(failures, row)
 	}
-	object := s.object(failures)
+	object := s.commonObject(failures)
 	maps.Copy(object, map[string]any{
 		"simulated_seconds": t.Virtual.Seconds(), "met": t.Met, "holes": t.Holes(), "snapshots": t.Snapshots, "inconclusive": t.Inconclusive,
 	})

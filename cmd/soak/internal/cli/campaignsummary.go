@@ -61,18 +61,21 @@ type profileSummary struct {
 	again    func(*campaign.Row) []string // the command for a failure that no folder has
 }
 
-// conclude decides, prints the summary, and returns the exit code.
+// conclude decides the campaign's verdict, prints the summary, and returns the exit code. A
+// campaign counts as ended early if crash points or extreme values are left to try.
 func (s profileSummary) conclude() int {
 	pointsLeft := s.Swept != nil && s.Swept.Left > 0
+	// A single shard tries only its share of the values.
 	valuesLeft := s.Extremes != nil && s.Extremes.Tried() < s.Extremes.Values && s.shard.Whole()
 	s.early = s.early || pointsLeft || valuesLeft
-	s.seeds, s.dir, s.verdict = &s.SeedTally, s.env.out, s.Verdict(gapsOf(s.lacking))
+	s.seeds, s.dir = &s.SeedTally, s.env.out
+	s.verdict = s.Verdict(gapsOf(s.lacking))
 	if s.env.json {
 		s.env.printJSON(s.profileObject())
 	} else {
 		s.print()
 	}
-	return s.exit()
+	return s.exitCode()
 }
 
 func (s profileSummary) server() string {
@@ -120,12 +123,14 @@ func (s profileSummary) print() {
 	s.printAcceptHint()
 }
 
+// printSurvey tells the user if the survey broke a guarantee, and how to explain that run. The
+// survey is the run without faults with which a campaign begins.
 func (s profileSummary) printSurvey() {
 	if s.ViolatedSurvey == "" {
 		return
 	}
 	run, what := "the first start, without faults,", "had accepted failures"
-	if s.Swept != nil {
+	if s.Swept != nil { // in a sweep of crash points, the survey records the calls to crash at
 		run = "the run that showed the calls"
 	}
 	if s.SurveyFails {
@@ -137,6 +142,8 @@ func (s profileSummary) printSurvey() {
 // mostSeedsNamed keeps a frequent failure's line short.
 const mostSeedsNamed = 10
 
+// printFailure prints a failure with its seeds, how often the runs of its example seed showed it,
+// and the commands that explain and reproduce it.
 func (s profileSummary) printFailure(row *campaign.Row) {
 	var seeds []string
 	for _, seed := range row.Seeds {
@@ -162,6 +169,7 @@ func (s profileSummary) printCommands(row *campaign.Row) {
 	e.print("  reproduce: %s\n", s.reproducing(row))
 }
 
+// profileObject is the --json output of a campaign on a profile.
 func (s profileSummary) profileObject() map[string]any {
 	failures, inconclusive := []map[string]any{}, map[string]int{}
 	for _, row := range s.Rows() {
@@ -172,7 +180,7 @@ func (s profileSummary) profileObject() map[string]any {
 	for _, r := range s.Reasons() {
 		inconclusive[r.Checker] += r.Runs
 	}
-	object := s.object(failures)
+	object := s.commonObject(failures)
 	maps.Copy(object, map[string]any{
 		"server": s.server(), "runs": s.Runs, "run_seconds": s.Took.Seconds(), "faults_by_kind": s.FaultsByKind, "inconclusive": inconclusive,
 	})

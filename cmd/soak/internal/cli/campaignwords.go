@@ -42,7 +42,8 @@ type campaignSummary struct {
 	early   bool
 }
 
-// gapsOf turns the reason why results are lacking into a gap.
+// gapsOf turns the reason why some results are lacking into a gap, which keeps a campaign from
+// passing. The reason "" means that nothing is lacking.
 func gapsOf(lacking string) []failure.Gap {
 	if lacking == "" {
 		return nil
@@ -50,7 +51,7 @@ func gapsOf(lacking string) []failure.Gap {
 	return []failure.Gap{{What: lacking}}
 }
 
-// head is the first word of the summary.
+// head is the verdict with which the summary begins.
 func (s campaignSummary) head() string {
 	switch {
 	case s.verdict == listing.Violated:
@@ -59,15 +60,19 @@ func (s campaignSummary) head() string {
 		return "INCONCLUSIVE"
 	case s.early:
 		return "ENDED EARLY, holds so far"
-	case !s.shard.Whole(): // it must not read as a pass
+	case !s.shard.Whole(): // one shard alone must not read as a pass
 		return "NOTHING FOUND"
 	}
 	return holdsHead
 }
 
-func (s campaignSummary) exit() int { return s.env.stop.or(shardExit(s.shard, s.verdict.ExitCode())) }
+// exitCode is that of the verdict, adjusted for a single shard and for a stop by a signal.
+func (s campaignSummary) exitCode() int {
+	code := shardExit(s.shard, s.verdict.ExitCode())
+	return s.env.stop.or(code)
+}
 
-// folder is the path of a kept run; "" if it has none.
+// folder is the path of the run with this folder name. It is "" for "", a run that was not kept.
 func (s campaignSummary) folder(name string) string {
 	if name == "" {
 		return ""
@@ -81,14 +86,15 @@ func findings(t *campaign.SeedTally) string {
 	return fmt.Sprintf("%s faults, %s failed in %s", thousands(t.Faults), count(t.Failed, "seed"), count(len(failing), "group"))
 }
 
-// printGaps follows the headline with all that was not judged.
+// printGaps prints what the campaign did not judge: lacking shards, the most frequent reasons for
+// inconclusive runs, and the seeds that were excused.
 func (s campaignSummary) printGaps() {
 	e := s.env
 	e.printShard(s.shard, s.lacking)
-	others := 0
+	runsOfRarerReasons := 0
 	for i, r := range s.seeds.Reasons() {
 		if i >= campaign.MostKept {
-			others += r.Runs
+			runsOfRarerReasons += r.Runs
 			continue
 		}
 		e.printLine("  %s inconclusive, as seed %d: %s: %s", thousands(r.Runs), r.Seed, r.Checker, show.Cut(r.What, 400))
@@ -96,19 +102,20 @@ func (s campaignSummary) printGaps() {
 			e.printLine("    folder: %s", s.folder(r.Folder))
 		}
 	}
-	if others > 0 {
-		e.printLine("  %s inconclusive for rarer reasons, which --json lists", thousands(others))
+	if runsOfRarerReasons > 0 {
+		e.printLine("  %s inconclusive for rarer reasons, which --json lists", thousands(runsOfRarerReasons))
 	}
 	if o := s.seeds.Outcomes(); o.Excused > 0 {
 		e.printLine("seeds by excuse: %s", byChecker(o.ByExcuse))
 	}
 }
 
-// printRow prints a failure. seeds continues its title, and example says how its example ran.
-func (s campaignSummary) printRow(row *campaign.Row, seeds, example string) {
+// printRow prints one failure of the campaign. titleSuffix is appended to its first line.
+// exampleLabel introduces the violation that is shown as an example, and says which seed had it.
+func (s campaignSummary) printRow(row *campaign.Row, titleSuffix, exampleLabel string) {
 	e := s.env
 	e.print("\n")
-	e.printLine("%s in %s%s", row.Words(), count(len(row.Seeds), "seed"), seeds)
+	e.printLine("%s in %s%s", row.Words(), count(len(row.Seeds), "seed"), titleSuffix)
 	if row.KnownBug != "" {
 		e.printLine("  known bug: %s", row.KnownBug)
 	}
@@ -123,7 +130,7 @@ func (s campaignSummary) printRow(row *campaign.Row, seeds, example string) {
 	if len(row.Also) > 0 {
 		e.printLine("  seeds that also broke: %s", byChecker(row.Also))
 	}
-	e.printLine("  %s: %s", example, row.Signature())
+	e.printLine("  %s: %s", exampleLabel, row.Signature())
 	e.failureWords(&row.Finding)
 }
 
@@ -134,15 +141,16 @@ func (e *env) failureWords(f *campaign.Finding) {
 	}
 }
 
-// printAcceptHint ends the summary of a campaign that has failed.
+// printAcceptHint prints the command that accepts the failures, if the campaign was violated.
 func (s campaignSummary) printAcceptHint() {
 	if s.verdict == listing.Violated {
 		s.env.print("\nto accept these failures: %s, then add --known %s\n", shell.Command(append(s.env.program(), "accept", s.dir)...), defaultKnownFile)
 	}
 }
 
-// object has the keys of --json that every campaign has. failures come from rowObject.
-func (s campaignSummary) object(failures []map[string]any) map[string]any {
+// commonObject returns the part of the --json output that all kinds of campaign share. Each of
+// failures is made by rowObject.
+func (s campaignSummary) commonObject(failures []map[string]any) map[string]any {
 	reasons := []map[string]any{}
 	for _, r := range s.seeds.Reasons() {
 		reasons = append(reasons, map[string]any{"checker": r.Checker, "what": r.What, "count": r.Runs, "seed_text": seedText(r.Seed), "folder": s.folder(r.Folder)})
@@ -156,6 +164,7 @@ func (s campaignSummary) object(failures []map[string]any) map[string]any {
 	return object
 }
 
+// rowObject is one failure in the --json output. folder is that of the run that shows it.
 func rowObject(row *campaign.Row, folder string) map[string]any {
 	object := map[string]any{
 		"failure": row.ID, "checker": row.Checker, "kind": row.Kind, "place": row.Place, "sentence": row.Sentence, "sequel": row.Sequel,
@@ -169,7 +178,7 @@ func rowObject(row *campaign.Row, folder string) map[string]any {
 	return object
 }
 
-// setIfAny leaves out the key of a zero value.
+// setIfAny sets the key, unless the value is the zero of its type.
 func setIfAny[T comparable](object map[string]any, key string, value T) {
 	var zero T
 	if value != zero {

@@ -62,7 +62,7 @@ func gateCommand(e *env) *cobra.Command {
 			"With --config instead of a file, a built-in gate decides whether your broker settings are safe.",
 		0, 1, func(fs *pflag.FlagSet) (int, error) {
 			if !on.dryRun {
-				e.expectGate()
+				e.withdrawGateOnError()
 			}
 			part, err := shardOf(fs, on)
 			if err := cmp.Or(err, exclusive(fs, "json", "quiet")); err != nil {

@@ -50,7 +50,7 @@ func huntCommand(e *env) *cobra.Command {
 			"an upgrade and a long-lived cluster.\n"+
 			"The next hunt repeats the open failures, says which are gone, and goes on with what is untried (docs/hunt.md).", 0, 0, func(fs *pflag.FlagSet) (int, error) {
 			if !f.on.dryRun {
-				e.expectHunt(fs)
+				e.withdrawHuntOnError(fs)
 			}
 			if err := f.check(fs); err != nil {
 				return 0, err
@@ -121,13 +121,14 @@ func (f *huntFlags) check(fs *pflag.FlagSet) (err error) {
 	return f.Check()
 }
 
-// huntedProfile is the profile that a hunt with these flags tests.
+// huntedProfile is the profile that a hunt with these flags tests; "" is a flag that is not given.
+// Without --profile, any of --release, --config and --image means Apache Kafka.
 func huntedProfile(profile, release, config, image string) string {
-	usual := profiles.BlackBox
+	fallback := profiles.BlackBox
 	if config != "" || image != "" {
-		usual = kafkarelease.Profile
+		fallback = kafkarelease.Profile
 	}
-	return cmp.Or(impliedProfile(profile, release), usual)
+	return cmp.Or(impliedProfile(profile, release), fallback)
 }
 
 func (e *env) hunt(f *huntFlags) (int, error) {
@@ -158,7 +159,7 @@ func (e *env) hunt(f *huntFlags) (int, error) {
 	if result != nil {
 		e.markNotBegun = nil
 		// Without this file, only a refused hunt whose profile cannot be read misses its folder.
-		_ = os.WriteFile(filepath.Join(o.Dir, originFile), []byte(origin(f.Profile, o.Dir)), 0o644)
+		_ = os.WriteFile(filepath.Join(o.Dir, originFile), []byte(originText(f.Profile, o.Dir)), 0o644)
 	}
 	if result == nil || err != nil && len(result.Failures) == 0 {
 		return 0, err

@@ -35,6 +35,8 @@ func (e *env) openHunt(ref string) (*huntreport.Stored, error) {
 	return nil, nil
 }
 
+// latestHunt returns the newest hunt under --out. It returns nil if there is none, or if a run has
+// begun since it ended, because latest then means that run.
 func (e *env) latestHunt() *huntreport.Stored {
 	hunts := huntreport.List(e.out)
 	if len(hunts) == 0 {
@@ -47,8 +49,9 @@ func (e *env) latestHunt() *huntreport.Stored {
 	return hunts[0]
 }
 
-// huntedRun opens the run of the named failure of a hunt, or else of the worst one that has a run.
-// It also returns the failure's name in that run, or "" if the run has it under another.
+// huntedRun opens the run that shows a failure of a hunt. which is the failure's ID or number, or
+// "" for the worst one that has a run. It also returns the failure's ID, or "" if the run's own
+// report does not have that ID.
 func huntedRun(h *huntreport.Stored, which string) (*results.Folder, string, error) {
 	rows := h.Failures
 	if which != "" {
@@ -62,20 +65,21 @@ func huntedRun(h *huntreport.Stored, which string) (*results.Folder, string, err
 		}
 		rows = rows[i : i+1]
 	}
-	name, id := huntreport.FirstRun(rows)
-	if name == "" {
+	runName, id := huntreport.FirstRun(rows)
+	if runName == "" {
 		return nil, "", &results.Problem{
 			Msg:  fmt.Sprintf("the hunt in %s has kept no run with %s", h.Dir, cmp.Or(which, "a failure")),
 			Hint: filepath.Join(h.Dir, results.ReportFile) + " has the command that repeats each failure",
 		}
 	}
-	folder, err := h.Run(name)
+	folder, err := h.Run(runName)
 	if err != nil || !hasFailure(folder, id) {
 		return folder, "", err
 	}
 	return folder, id, nil
 }
 
+// hasFailure reports whether a run's report can be read, and has a failure with this ID.
 func hasFailure(f *results.Folder, id string) bool {
 	report, err := f.Report()
 	if err == nil {
@@ -84,11 +88,14 @@ func hasFailure(f *results.Folder, id string) bool {
 	return err == nil
 }
 
-// explainHunt sums a hunt up, and explains the run that matters most, if the folder still has it.
+// explainHunt prints a hunt's summary, and explains the run that huntedRun chooses for which. With
+// markdown, it prints only that run's bug report. A missing run is an error only if the user has
+// asked for a certain failure or for the bug report.
 func (e *env) explainHunt(h *huntreport.Stored, which string, markdown bool) error {
-	folder, failure, noRun := huntedRun(h, which)
-	if noRun != nil && (markdown || which != "") {
-		return noRun
+	folder, failure, runErr := huntedRun(h, which)
+	needsRun := markdown || which != ""
+	if runErr != nil && needsRun {
+		return runErr
 	}
 	if markdown {
 		return e.bugReport(folder, failure)
@@ -97,15 +104,15 @@ func (e *env) explainHunt(h *huntreport.Stored, which string, markdown bool) err
 	if err := e.print("%s\n", strings.Join(lines, "\n")); err != nil || len(h.Failures) == 0 {
 		return err
 	}
-	if noRun != nil {
-		e.note("%v", noRun)
+	if runErr != nil {
+		e.note("%v", runErr)
 		return nil
 	}
 	e.print("\n%s\n", e.heading("The run "+folder.Path()))
 	return e.explainRun(folder, failure)
 }
 
-// listHunts prints the last hunt of each folder.
+// listHunts prints the hunts as a table, or with --json as one object each.
 func (e *env) listHunts(hunts []*huntreport.Stored) error {
 	rows := [][]string{{"HUNT ON", "TIME (UTC)", "VERDICT", "FOLDER"}}
 	for _, h := range hunts {

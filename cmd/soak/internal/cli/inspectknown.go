@@ -34,21 +34,23 @@ type inspection struct {
 	Unjudged []history.Gap `json:"unjudged,omitempty"`
 }
 
-// judgeInspection has no scenario, so it uses no entry that names one.
+// judgeInspection holds unsafe settings and gaps against a known file, and decides the outcome. An
+// inspection has no scenario, so entries that name one do not apply.
 func judgeInspection(file *known.File, unsafe []history.UnsafeSetting, gaps []history.Gap) (in inspection) {
 	now := time.Now()
 	var standings []listing.Standing
 	for _, setting := range unsafe { // one by one, as a cluster may have thousands
-		x := observe.Run("", nil, checkers.OfSettings([]history.UnsafeSetting{setting})).Findings[0]
-		by := file.Accept(&x, "", now).By
-		in.note(by, known.EntryFor(&x, "", now))
-		standings = append(standings, listing.Standing{Accepted: by})
+		report := checkers.OfSettings([]history.UnsafeSetting{setting})
+		x := observe.Run("", nil, report).Findings[0] // one setting gives one finding
+		acceptedBy := file.Accept(&x, "", now).By
+		in.note(acceptedBy, known.EntryFor(&x, "", now))
+		standings = append(standings, listing.Standing{Accepted: acceptedBy})
 	}
 	var open []failure.Gap
 	for _, gap := range gaps {
-		by := file.AcceptGap(gap.Name, "", now)
-		in.note(by, known.EntryForGap(gap.Name, "", now))
-		if by == "" {
+		acceptedBy := file.AcceptGap(gap.Name, "", now)
+		in.note(acceptedBy, known.EntryForGap(gap.Name, "", now))
+		if acceptedBy == "" {
 			in.Unjudged = append(in.Unjudged, gap)
 			open = append(open, failure.Gap{Name: gap.Name, What: gap.What})
 		}
@@ -57,13 +59,16 @@ func judgeInspection(file *known.File, unsafe []history.UnsafeSetting, gaps []hi
 	return in
 }
 
-// note lists the words of an accepting entry once. If there is none, it lists the lacking entry.
-func (in *inspection) note(by string, lacking known.Entry) {
+// note records how one setting or gap is accepted. acceptedBy describes the accepting entry, and
+// goes into Accepted. If it is "", the suggested entry goes into ToAccept. Neither list has
+// duplicates.
+func (in *inspection) note(acceptedBy string, suggested known.Entry) {
+	isAccepted := acceptedBy != ""
 	switch {
-	case by != "" && !slices.Contains(in.Accepted, by):
-		in.Accepted = append(in.Accepted, by)
-	case by == "" && !slices.Contains(in.ToAccept, lacking.String()):
-		in.ToAccept = append(in.ToAccept, lacking.String())
+	case isAccepted && !slices.Contains(in.Accepted, acceptedBy):
+		in.Accepted = append(in.Accepted, acceptedBy)
+	case !isAccepted && !slices.Contains(in.ToAccept, suggested.String()):
+		in.ToAccept = append(in.ToAccept, suggested.String())
 	}
 }
 

@@ -34,7 +34,7 @@ func mergeCommand(e *env) *cobra.Command {
 			for _, folder := range set.Empty {
 				e.note("%s has no shard", folder)
 			}
-			e.expectMerge(set.Shards[0])
+			e.withdrawMergedOnError(set.Shards[0])
 			kind := set.Shards[0].Kind
 			if fs.Changed("known") && (kind == shard.Gate || kind == shard.Hunt) {
 				return 0, usage("--known is for campaigns, and these are shards of a "+string(kind), "leave it out: the shards have accepted their failures")

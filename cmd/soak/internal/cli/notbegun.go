@@ -16,8 +16,9 @@ import (
 	"soak/results/huntreport"
 )
 
-// withdrawVerdict follows a command that has ended with an error. CI reads the verdict of a hunt
-// or gate from a fixed path, where it would otherwise find that of the one before.
+// withdrawVerdict replaces the stored verdict of an earlier hunt or gate with the error that has
+// ended this command. CI reads the verdict from a fixed path, and would take the old one for this
+// command's. It does nothing unless the command has set e.markNotBegun.
 func (e *env) withdrawVerdict(cause error) {
 	if e.markNotBegun == nil {
 		return
@@ -29,40 +30,46 @@ func (e *env) withdrawVerdict(cause error) {
 	}
 }
 
-// expectGate notes that the command is to replace gates/latest.
-func (e *env) expectGate() {
+// withdrawGateOnError arranges that, if the command ends with an error, gates/latest says so
+// instead of showing the verdict of an earlier gate.
+func (e *env) withdrawGateOnError() {
 	e.markNotBegun = func(exit int, why string) error { return gate.MarkNotBegun(e.out, exit, why) }
 }
 
-// expectHunt notes that the command is to replace the verdict in its profile's folder.
-func (e *env) expectHunt(fs *pflag.FlagSet) {
+// withdrawHuntOnError arranges that, if the command ends with an error, the hunt's folder says so
+// instead of showing an earlier verdict. The flags tell which profile's folder that is.
+func (e *env) withdrawHuntOnError(fs *pflag.FlagSet) {
 	value := func(name string) string { return fs.Lookup(name).Value.String() }
 	isBlank := func(name string) bool { return fs.Changed(name) && value(name) == "" }
 	if slices.ContainsFunc([]string{"profile", "release", "config", "image"}, isBlank) {
-		return // a variable that is not set names no profile
+		return // an empty value, as from an unset shell variable, leaves the folder unknown
 	}
 	profile := huntedProfile(value("profile"), value("release"), value("config"), value("image"))
-	e.markNotBegun = func(_ int, why string) error { return markHunt(folderOfProfile(e.out, profile), why) }
+	e.markNotBegun = func(_ int, why string) error { return markHuntNotBegun(folderOfProfile(e.out, profile), why) }
 }
 
-// expectMerge notes which verdict the merge of a shard is to replace. A campaign has none, and a
-// merge never writes into the folder of a hunt that has run here.
-func (e *env) expectMerge(first shard.Stored) {
-	if first.Kind == shard.Gate {
-		e.expectGate()
-	}
-	var details struct{ Folder string }
-	if first.Kind != shard.Hunt || first.ReadDetails(&details) != nil {
-		return
-	}
-	dir := filepath.Join(e.out, filepath.Base(details.Folder))
-	if shard.CheckTarget(dir) == nil && !isFile(filepath.Join(dir, campaign.JournalFile)) {
-		e.markNotBegun = func(_ int, why string) error { return markHunt(dir, why) }
+// withdrawMergedOnError arranges that a merge that ends with an error withdraws the earlier verdict
+// which it would have replaced. The first shard tells which one that is. A campaign stores none.
+func (e *env) withdrawMergedOnError(first shard.Stored) {
+	switch first.Kind {
+	case shard.Gate:
+		e.withdrawGateOnError()
+	case shard.Hunt:
+		var details struct{ Folder string }
+		if first.ReadDetails(&details) != nil {
+			return // the folder is unknown
+		}
+		dir := filepath.Join(e.out, filepath.Base(details.Folder))
+		hasLocalHunt := isFile(filepath.Join(dir, campaign.JournalFile)) // a merge never overwrites one
+		if shard.CheckTarget(dir) == nil && !hasLocalHunt {
+			e.markNotBegun = func(_ int, why string) error { return markHuntNotBegun(dir, why) }
+		}
 	}
 }
 
-// markHunt withdraws the verdict in a folder, if it has one and no hunt is under way there.
-func markHunt(dir, why string) error {
+// markHuntNotBegun withdraws the verdict in dir, if it has one and no hunt is under way there. dir
+// is "" if the folder is unknown.
+func markHuntNotBegun(dir, why string) error {
 	if dir == "" || !isFile(filepath.Join(dir, huntreport.File)) || campaign.UnderWay(dir) {
 		return nil
 	}
@@ -72,26 +79,31 @@ func markHunt(dir, why string) error {
 // originFile says which --profile has led to a hunt's folder, for the day that it cannot be read.
 const originFile = "origin.txt"
 
-// origin includes the folder's name, so that it does not fit a copy under another name.
-func origin(profile, dir string) string {
+// originText is the content of originFile: which --profile has led to the hunt's folder dir. It
+// includes the folder's name, so that a copy under another name does not match.
+func originText(profile, dir string) string {
 	return "--profile " + filepath.Clean(profile) + " leads to " + filepath.Base(dir) + "\n"
 }
 
-// folderOfProfile is where a hunt on this profile writes, or "" if that is unknown. A file that
-// cannot be read means the folder that it has last led to, or else the one that has its name.
+// folderOfProfile returns the folder into which a hunt on this profile writes; "" if that is
+// unknown. The folder has the name that is set inside the profile. If the profile cannot be read,
+// it is the folder whose originFile names the profile, or else the one named like the profile's
+// file.
 func folderOfProfile(out, profile string) string {
 	if read, err := profiles.Read(profile, nil); err == nil {
 		return huntFolder(out, read.Name)
 	}
 	for _, h := range huntreport.List(out) {
 		stored, _ := os.ReadFile(filepath.Join(h.Dir, originFile)) // older hunts have none
-		if string(stored) == origin(profile, h.Dir) {
+		if string(stored) == originText(profile, h.Dir) {
 			return h.Dir
 		}
 	}
 	name := strings.TrimSuffix(filepath.Base(profile), filepath.Ext(profile))
 	dir := huntFolder(out, name)
-	if slices.Contains(profiles.Names(), name) || isFile(filepath.Join(dir, originFile)) {
+	isBuiltInName := slices.Contains(profiles.Names(), name)
+	hasOtherOrigin := isFile(filepath.Join(dir, originFile))
+	if isBuiltInName || hasOtherOrigin {
 		return "" // that folder is another profile's
 	}
 	return dir
