@@ -1,7 +1,6 @@
 package hunt
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -34,24 +33,29 @@ func (p *Plan) nextBeforeComparisons() *Task {
 	return p.defaultRunOnBaseline()
 }
 
-// defaultRunOnBaseline goes beside that of the hunted build, in a hunt that lacks the time to
-// repeat it later.
+// defaultRunOnBaseline makes the default run on the baseline while it is under way on the hunted
+// build. A short hunt could not repeat its failures there afterwards. It is nil if that is not due.
 func (p *Plan) defaultRunOnBaseline() *Task {
 	at := slices.IndexFunc(p.underWay, func(t *Task) bool { return t.Part == defaultPart })
-	isTaken := slices.ContainsFunc(p.underWay, func(t *Task) bool { return t.Like == defaultPart })
-	isMade := len(ofPart(p.ofBaseline(), defaultPart)) > 0
-	if at < 0 || isTaken || isMade {
+	isUnderWay := slices.ContainsFunc(p.underWay, func(t *Task) bool { return t.Like == defaultPart })
+	wasMade := len(ofPart(p.ofBaseline(), defaultPart)) > 0
+	if at < 0 || isUnderWay || wasMade {
 		return nil
 	}
 	own := p.underWay[at]
 	canRepeatLater := 2*own.needs <= p.Deadline().Sub(own.began)
-	quickSearchFits := !p.part(searchPart).today.hadQuick && p.timeLeft() > own.needs+quickRepeat
-	mustWait := quickSearchFits || p.awaitsBaselineProbe() || p.hasQuickSuspect()
 	isTooLate := p.timeLeft() < own.needs*3/4
-	if canRepeatLater || mustWait || isTooLate {
+	if canRepeatLater || isTooLate || p.hasQuickerWork(own.needs) {
 		return nil
 	}
 	return &Task{Part: comparePart, Like: defaultPart, OnBaseline: true, Seed: own.Seed, Avoid: own.Avoid, needs: own.needs}
+}
+
+// hasQuickerWork reports whether something quick should come before a run of this length on the
+// baseline.
+func (p *Plan) hasQuickerWork(length time.Duration) bool {
+	quickSearchFits := !p.part(searchPart).today.hadQuick && p.timeLeft() > length+quickRepeat
+	return quickSearchFits || p.awaitsBaselineProbe() || p.hasQuickSuspect()
 }
 
 // awaitsBaselineProbe reports whether it is not known yet which failures are old.
@@ -97,11 +101,12 @@ func (p *Plan) needsComparison(f *trackedFailure) bool {
 // could not change the verdict.
 func (p *Plan) isNewUnderAnotherName(f *trackedFailure) bool {
 	return slices.ContainsFunc(p.failures(), func(other *trackedFailure) bool {
-		isProven := other.trial.IsNew() && other.trial.IsSettled() && p.needsComparison(other)
+		isProven := other.trial.IsRegression() && other.trial.IsSettled() && p.needsComparison(other)
 		return isProven && other != f && failure.Covers(&other.Sought, &f.Sought)
 	})
 }
 
+// needsTries reports whether further repeats on the two builds could change the verdict.
 func (p *Plan) needsTries(f *trackedFailure) bool {
 	return p.needsComparison(f) && !f.trial.IsSettled() && !p.isNewUnderAnotherName(f)
 }
@@ -128,12 +133,18 @@ func (p *Plan) nextComparison(longest time.Duration) *Task {
 	return chosen
 }
 
-// orderOfTry puts the failures that seldom repeat last. Of the others, the cheapest come first, and
-// then the nearest to its end.
+// orderOfTry is a key to sort tries by, the lowest first.
 func orderOfTry(t *track.Trial, needs time.Duration) []int {
 	repeats := t.Here.Shown + t.Here.Clean
-	isSeldom := repeats >= track.RareAfter && track.RareAfter*t.Here.Shown < repeats
-	return []int{btoi(t.IsNew()), btoi(isSeldom), costClass(needs), -t.Baseline.Clean, -t.Here.Shown, -int(t.Rank)}
+	seldomRepeats := repeats >= track.RareAfter && track.RareAfter*t.Here.Shown < repeats
+	return []int{
+		btoi(t.IsRegression()), // further tries only confirm it
+		btoi(seldomRepeats),    // it needs many tries
+		costClass(needs),
+		-t.Baseline.Clean, // these two say how near it is to its end
+		-t.Here.Shown,
+		-int(t.Rank),
+	}
 }
 
 // searchOnBaseline looks for the findings of a search whose steps alone decide nothing. The
@@ -196,7 +207,10 @@ func (p *Plan) mostTriesOf(f *trackedFailure) int {
 	if f.trial.Here.Shown > 0 || f.trial.Here.Clean == 0 {
 		return mostTries
 	}
-	least := track.RareAfter + btoi(f.Policy() == track.ByProbe) // the probe that found it counts too
+	least := track.RareAfter
+	if f.Policy() == track.ByProbe {
+		least++ // the probe that found it counts as a try
+	}
 	if !f.Sought.Rank.IsGrave() {
 		return least
 	}
@@ -218,34 +232,41 @@ func (p *Plan) rowOfComparisons(row huntreport.Part) huntreport.Part {
 	}
 	for _, f := range p.failures() {
 		row.Tried += btoi(f.isOnHuntedBuild() && p.repeatsToday(f, true).count() > 0)
-		*row.Left += btoi(p.needsTries(f) && !f.trial.IsNew())
+		*row.Left += btoi(p.needsTries(f) && !f.trial.IsRegression())
 	}
 	return row
 }
 
-// checksLeftOut says which checks the baseline passes, and no probe could make on this build; "" if
-// there is none. They may have become worse. Settings may switch a feature off, but a build may
-// have lost it.
+// checksLeftOut is a note on the checks that the baseline passes, and that no probe could make on
+// this build, as they may have become worse. It is "" if there are none.
 func (p *Plan) checksLeftOut() string {
-	ofBaseline, own := ofPart(p.ofBaseline(), probePart), ofPart(p.ofHuntedBuild(), probePart)
-	if len(ofBaseline) == 0 {
+	baselineProbes := ofPart(p.ofBaseline(), probePart)
+	if len(baselineProbes) == 0 {
 		return ""
 	}
-	baseline := ofBaseline[len(ofBaseline)-1]
+	baseline, ownProbes := baselineProbes[len(baselineProbes)-1], ofPart(p.ofHuntedBuild(), probePart)
 	var missing []string
 	for _, check := range slices.Sorted(maps.Keys(baseline.Judged.Checks)) {
-		anyWrongResult := failure.Finding{Name: failure.OfCheck(check)}
-		best := failure.Unjudged
-		for _, probe := range own {
-			best = max(best, probe.Says(&anyWrongResult))
-		}
-		isMissing := best == failure.Unjudged || (best == failure.NotOffered && !p.baseline.hasSameFiles)
-		if isMissing && baseline.Says(&anyWrongResult) == failure.Clean {
+		anyWrongResult := &failure.Finding{Name: failure.OfCheck(check)}
+		if baseline.Says(anyWrongResult) == failure.Clean && !p.hasJudged(ownProbes, anyWrongResult) {
 			missing = append(missing, check)
 		}
 	}
 	if missing == nil {
 		return ""
 	}
-	return "it could not make " + english.Plural(len(missing), "check") + " that the baseline passes, such as " + cmp.Or(missing...)
+	return "it could not make " + english.Plural(len(missing), "check") + " that the baseline passes, such as " + missing[0]
+}
+
+// hasJudged reports whether any of these probes has made a check. One that is not offered counts
+// only if the builds differ in nothing but settings: those may switch a feature off, but another
+// build may have lost it.
+func (p *Plan) hasJudged(probes []*track.Entry, anyWrongResult *failure.Finding) bool {
+	return slices.ContainsFunc(probes, func(probe *track.Entry) bool {
+		answer := probe.Says(anyWrongResult)
+		if answer == failure.NotOffered {
+			return p.baseline.hasSameFiles
+		}
+		return answer != failure.Unjudged
+	})
 }

@@ -31,7 +31,7 @@ func (p *Plan) folder(name string) *results.Folder {
 	return folder
 }
 
-// hasFolder looks only once for each name.
+// hasFolder reports whether a run's folder exists. It asks the disk only once for each name.
 func (p *Plan) hasFolder(name string) bool {
 	if _, isKnown := p.existing[name]; !isKnown {
 		p.existing[name] = p.folder(name) != nil
@@ -56,41 +56,49 @@ func (p *Plan) chooseExamples(t *Task, o *Outcome) {
 	}
 }
 
+// isExample reports whether the run is kept for any of its findings.
 func (o *Outcome) isExample() bool {
 	return slices.ContainsFunc(o.Findings, func(f failure.Finding) bool { return f.Folder != "" })
 }
 
-// hasExampleFor reports whether a kept run of the same build shows all that a new sighting does. A
-// build's first repeat shows the old bug, so it cannot stand for another run.
+// hasExampleFor reports whether a kept run of the same build makes a new sighting's run needless. A
+// repeat follows an earlier build's run, so it can only stand for another repeat. An accepted
+// sighting can only stand for another accepted one.
 func (p *Plan) hasExampleFor(fresh *track.Sighting) bool {
 	isRepeat := func(s *track.Sighting) bool { return s.Run.Source == string(repeatPart) }
 	serves := func(kept track.Sighting) bool {
-		isAsFresh := isRepeat(fresh) || !isRepeat(&kept)
-		isAsBad := !p.isAccepted(&kept) || p.isAccepted(fresh)
-		return kept.Run.Build == fresh.Run.Build && p.hasFolder(kept.Folder) && isAsFresh && isAsBad
+		fitsRepeat := isRepeat(fresh) || !isRepeat(&kept)
+		fitsAcceptance := !p.isAccepted(&kept) || p.isAccepted(fresh)
+		return kept.Run.Build == fresh.Run.Build && p.hasFolder(kept.Folder) && fitsRepeat && fitsAcceptance
 	}
 	return slices.ContainsFunc(p.failures(), func(f *trackedFailure) bool {
 		return f.IsLike(&fresh.Finding) && slices.ContainsFunc(f.Own, serves)
 	})
 }
 
-// examples lists the folders that the failures need, and those beyond mostExamples.
+// examples lists the run folders that the failures need, and those that they can spare.
 func (p *Plan) examples() (needed, spare []string) {
 	for _, f := range p.failures() {
-		bySettings := map[string][]string{}
-		for _, s := range f.Own {
-			if p.hasFolder(s.Folder) {
-				bySettings[s.Run.Settings] = append(bySettings[s.Run.Settings], s.Folder)
-			}
-		}
 		needed = append(needed, f.example.Folder)
-		for _, folders := range bySettings {
-			newest := max(1, len(folders)-(mostExamples-1))
-			needed = slices.Concat(needed, folders[:1], folders[newest:])
-			spare = append(spare, folders[1:newest]...)
+		for _, folders := range p.examplesBySettings(f) {
+			firstOfNewest := max(1, len(folders)-(mostExamples-1))
+			oldest, between, newest := folders[:1], folders[1:firstOfNewest], folders[firstOfNewest:]
+			needed = slices.Concat(needed, oldest, newest)
+			spare = append(spare, between...)
 		}
 	}
 	return needed, spare
+}
+
+// examplesBySettings has a failure's run folders that still exist, the oldest first.
+func (p *Plan) examplesBySettings(f *trackedFailure) map[string][]string {
+	folders := map[string][]string{}
+	for _, s := range f.Own {
+		if p.hasFolder(s.Folder) {
+			folders[s.Run.Settings] = append(folders[s.Run.Settings], s.Folder)
+		}
+	}
+	return folders
 }
 
 // removeRuns removes these folders and the spare examples, but none that the list still needs.

@@ -34,14 +34,16 @@ func (p *Plan) findings() (all []huntreport.Finding) {
 	return append(all, p.settingFindings()...)
 }
 
-// listed has the worst damage on the hunted build, so that `soak accept` can cover all of it.
+// listed is a failure as the result has it. Its damage is the worst on the hunted build, so that an
+// entry of `soak accept` covers all of it.
 func (p *Plan) listed(f *trackedFailure) huntreport.Finding {
 	found := huntreport.Finding{Finding: f.example.Finding, Standing: f.standing, Parts: f.parts(), FirstSeen: f.Own[0].Run.Began}
 	if !f.canRepeat {
 		found.Folder = ""
 	}
 	for _, s := range p.onHuntedBuild(f.Own) {
-		found.Runs += btoi(!s.Run.Began.Before(p.series.Began))
+		isOfThisHunt := !s.Run.Began.Before(p.series.Began)
+		found.Runs += btoi(isOfThisHunt)
 		if s.Damage.Losses > found.Damage.Losses {
 			found.Damage = s.Damage
 		}
@@ -106,6 +108,7 @@ func (p *Plan) evidenceWords(f *trackedFailure) string {
 	return strings.Join(clauses, "; ")
 }
 
+// whyNotCompared tells the user what has kept a failure from being found old or new.
 func (p *Plan) whyNotCompared(f *trackedFailure) string {
 	here, onBaseline := p.repeatsToday(f, false), p.repeatsToday(f, true)
 	switch {

@@ -31,6 +31,7 @@ type memory struct {
 	unsafe, formerUnsafe, baselineUnsafe []history.UnsafeSetting
 }
 
+// beginHunt keeps what lasts over all hunts, and drops what was of the last one.
 func (m *memory) beginHunt(e *entry) {
 	*m = memory{
 		book: m.book, stalls: m.stalls, forgottenTitles: m.forgottenTitles, unnamed: m.unnamed, formerUnsafe: m.unsafe,
@@ -55,7 +56,7 @@ func (m *memory) remember(r *taskRun) (fresh []failure.Finding) {
 		m.rememberOfBaseline(t, o, e)
 		return nil
 	}
-	if m.series.Build == "" {
+	if m.series.Build == "" { // the first pod has now said it
 		m.series.Build, m.series.Settings = o.Build, o.Settings
 	}
 	m.nameKnownBugs(o)
@@ -65,9 +66,11 @@ func (m *memory) remember(r *taskRun) (fresh []failure.Finding) {
 	return fresh
 }
 
+// rememberOfBaseline takes a run on the baseline. The hunt's first probe there decides whether what
+// earlier hunts know of the baseline still holds.
 func (m *memory) rememberOfBaseline(t *Task, o *Outcome, e *track.Entry) {
 	if e.Judged.IsProbe() && !m.isBaselineProbed {
-		m.book.Verify(e)
+		m.book.ForgetIfContradicted(e)
 		m.isBaselineProbed = true
 	}
 	m.book.Add(e)
@@ -77,13 +80,14 @@ func (m *memory) rememberOfBaseline(t *Task, o *Outcome, e *track.Entry) {
 	}
 }
 
+// entryOf is a run as the book keeps it: its observation, with its build, and what it has repeated.
 func (m *memory) entryOf(t *Task, o *Outcome) *track.Entry {
 	e := &track.Entry{Observation: o.Observation, Began: m.series.Began, Source: string(t.kind()), IsSearch: t.kind() == searchPart}
 	e.IsWhole = o.isJudged() && !t.Quick && !o.Blocked && !o.CutShort
 	switch {
-	case t.OnBaseline:
+	case t.OnBaseline: // the book knows a baseline only by its files
 		e.Build, e.Files = "", m.baselineFiles
-	case o.Build == m.series.Build: // an orphan may be of another
+	case o.Build == m.series.Build: // a run that a killed hunt has left may be of another
 		e.Files = m.ownFiles
 	}
 	if t.Repeat != nil {

@@ -90,6 +90,8 @@ func nameOfKey(key string) failure.Name {
 	return name
 }
 
+// convertFindings gives each finding a rank, and leaves it the run's folder only if that was kept
+// for it. The flags of a run that was not judged in full become a gap.
 func (older *olderOutcome) convertFindings(o *Outcome) {
 	for i := range o.Findings {
 		f := &o.Findings[i]
@@ -103,34 +105,44 @@ func (older *olderOutcome) convertFindings(o *Outcome) {
 	}
 }
 
-// convertProbe gives each wrong result its own finding. Older lines have one for each check.
+// convertProbe gives each wrong result of a probe its own finding, where older lines have one for
+// each check. It also says which checks the probe has made.
 func (older *olderOutcome) convertProbe(o *Outcome) {
-	checks := map[string][]int16{}
-	for _, check := range older.Working {
-		checks[check] = nil
+	o.Judged = older.passedChecks()
+	var findings []failure.Finding
+	for _, f := range o.Findings {
+		if f.Check() == "" {
+			findings = append(findings, f)
+			continue
+		}
+		for _, wrong := range older.wrongResultsOf(f) {
+			findings = append(findings, wrong)
+			o.Judged.Checks[f.Check()] = append(o.Judged.Checks[f.Check()], wrong.Versions...)
+		}
+	}
+	o.Findings = findings
+}
+
+// passedChecks is the scope of an older probe, so far without its wrong results.
+func (older *olderOutcome) passedChecks() failure.Scope {
+	scope := failure.Scope{Checks: map[string][]int16{}, Skipped: older.Untested}
+	for _, check := range older.Working { // 0.8.0 has only these, without versions
+		scope.Checks[check] = nil
 	}
 	for check, versions := range older.Passed {
 		if len(versions) == 0 {
-			o.Judged.Declined = append(o.Judged.Declined, check)
+			scope.Declined = append(scope.Declined, check)
 		} else {
-			checks[check] = versions
+			scope.Checks[check] = versions
 		}
 	}
-	var findings []failure.Finding
-	for _, whole := range o.Findings {
-		for _, f := range older.resultsOf(whole) {
-			findings = append(findings, f)
-			if f.Check() != "" {
-				checks[f.Check()] = append(checks[f.Check()], f.Versions...)
-			}
-		}
-	}
-	o.Findings, o.Judged.Checks, o.Judged.Skipped = findings, checks, older.Untested
+	return scope
 }
 
-// resultsOf returns any other finding as it is. So it does for a baseline, whose lines lack them.
-func (older *olderOutcome) resultsOf(whole failure.Finding) (results []failure.Finding) {
-	whole.AnyVersion = whole.Check() != "" && (whole.Versions == nil || slices.Contains(whole.Versions, olderAnyVersion))
+// wrongResultsOf splits the one finding of a check by the line's list of wrong results. A
+// baseline's lines lack that list, so their finding stays whole.
+func (older *olderOutcome) wrongResultsOf(whole failure.Finding) (results []failure.Finding) {
+	whole.AnyVersion = whole.Versions == nil || slices.Contains(whole.Versions, olderAnyVersion)
 	for _, wrong := range older.Wrong {
 		if wrong.Name == whole.Check() {
 			one := whole
@@ -144,6 +156,8 @@ func (older *olderOutcome) resultsOf(whole failure.Finding) (results []failure.F
 	return results
 }
 
+// convertRepeat says which failures a repeat has reached: the one that it was made for, if it was
+// clean, and the others of that run which it did not show.
 func (older *olderOutcome) convertRepeat(t *Task, o *Outcome) {
 	if t.Repeat == nil {
 		return
@@ -186,8 +200,9 @@ func lacksDamage(s track.Sighting) bool {
 	return s.Check() == "" && s.Damage.Violations == 0 && s.Folder == ""
 }
 
-// nameKnownBugs drops what 0.8.0 has stored without the known bug that a run now names. Only the
-// name of a few steps is exact enough to tell. That release stored no settings.
+// nameKnownBugs keeps one failure from being listed twice. 0.8.0 stored a search's findings without
+// their known bugs, and without settings. So this notes the IDs of such findings, and drops one as
+// soon as a later run shows its ID with a known bug.
 func (m *memory) nameKnownBugs(o *Outcome) {
 	for _, f := range o.Findings {
 		switch {

@@ -153,8 +153,8 @@ func (p *progress) countRun(t *Task, o *Outcome, fresh firstSeenCounts) {
 	p.countFruitless(isBlocked, why)
 }
 
-// countVerdict lets no failure hide a gap of its run, as that failure may be old or accepted. A
-// sweep tries again what a failure has kept it from.
+// countVerdict counts a run by its verdict. A violated run's gaps count too, as its failure may be
+// old or accepted. Those of a sweep do not, as it tries again what a failure has kept it from.
 func (p *progress) countVerdict(t *Task, o *Outcome) {
 	today := &p.today
 	today.AddGaps(o.Gaps)

@@ -58,17 +58,18 @@ func (p *Plan) wantsRepeat(f *trackedFailure) bool {
 	switch today := p.repeatsToday(f, false); {
 	case today.areFruitless(), f.IsOutdoneOn(p.series.Build), f.standing.Comparison == track.Rare:
 		return false
-	case f.Presence == track.Open: // that is worth one run, unless the comparisons make it
+	case f.Presence == track.Open:
+		// This build has shown it, so it is hardly fixed. That is worth one repeat, but none for a
+		// known bug. Beside a baseline, the comparisons repeat it.
 		return p.baseline == nil && today.count() == 0 && f.Sought.KnownBug == ""
-	case f.standing.Comparison == track.Old:
-		return f.Clean < f.CleanNeeded && p.hasMissed(f)
+	case f.standing.Comparison == track.Old: // it fails no hunt, so its repeats can wait for a hint
+		return f.Clean < f.CleanNeeded && p.mayBeFixed(f)
 	}
 	return f.Clean < f.CleanNeeded
 }
 
-// hasMissed reports whether a part that has once found a failure has now run without it, so that it
-// may be fixed.
-func (p *Plan) hasMissed(f *trackedFailure) bool {
+// mayBeFixed reports whether a part that has once found a failure has now run without showing it.
+func (p *Plan) mayBeFixed(f *trackedFailure) bool {
 	return slices.ContainsFunc(f.parts(), func(name string) bool {
 		if Part(name) == searchPart {
 			return !f.AwaitsSearch

@@ -28,32 +28,41 @@ func (s *Server) repeat(ctx context.Context, runs child.Runner, t Task, dir stri
 	if len(result.Tries) == 0 {
 		return Outcome{Verdict: listing.Inconclusive, Why: result.Sentence}
 	}
-	try := result.Tries[0]
 	o := Outcome{Verdict: listing.Inconclusive}
-	if folder, report := takeTry(try.Folder, runs.Out); report != nil {
+	if folder, report := takeTry(result.Tries[0].Folder, runs.Out); report != nil {
 		o = outcomeOf(folder, report)
 	}
-	o.Situations, o.Blocked, o.Judged.Reached = nil, false, attempt.missed
-	// In a comparison, the repeats on the other build show what a clean one proves.
-	provesLittle := !attempt.isComparison && result.Outcome != reproduce.Clean && result.Proves != ""
+	o.Situations, o.Blocked = nil, false // it meets nothing new, and may end at its failure
+	attempt.addAnswer(&o, result)
+	if o.Clean && len(o.Findings) == 0 { // a part of a run need not cover enough to hold
+		o.Verdict, o.Why = listing.Holds, ""
+	}
+	return o
+}
+
+// addAnswer writes into the outcome of a try whether it has shown the sought failure, was clean of
+// it, or else why it could not tell.
+func (a *repeatAttempt) addAnswer(o *Outcome, result *reproduce.Result) {
+	try := result.Tries[0]
+	o.Judged.Reached = a.missed
+	// A part of a run may never have shown the failure. In a comparison, the other build's repeats
+	// say whether it does.
+	provesLittle := !a.isComparison && result.Outcome != reproduce.Clean && result.Proves != ""
 	switch {
-	case try.Outcome == reproduce.Shown && o.Says(t.Repeat) != failure.Shown:
-		o.Findings = append(o.Findings, attempt.renamed)
 	case try.Outcome == reproduce.Shown:
+		if o.Says(a.sought) != failure.Shown {
+			o.Findings = append(o.Findings, a.renamed)
+		}
 	case try.Outcome != reproduce.Clean:
 		o.Why = try.String()
-	case slices.ContainsFunc(o.Findings, attempt.differsOnlyInKnownBug):
+	case slices.ContainsFunc(o.Findings, a.differsOnlyInKnownBug):
 		o.Why = "it has shown a failure of this name, but only one of the two has the sign of a known bug"
 	case provesLittle:
 		o.Judged.Reached, o.Why = nil, "a clean repeat proves "+result.Proves
 	default:
 		o.Clean, o.Judged.Lacking = true, try.NotOffered
-		o.Judged.Reached = append(o.Judged.Reached, t.Repeat.Name)
+		o.Judged.Reached = append(o.Judged.Reached, a.sought.Name)
 	}
-	if o.Clean && len(o.Findings) == 0 { // a part of a run need not cover enough to hold
-		o.Verdict, o.Why = listing.Holds, ""
-	}
-	return o
 }
 
 // repeatAttempt collects what package reproduce finds out in one try.
@@ -67,6 +76,8 @@ type repeatAttempt struct {
 	missed []failure.Name
 }
 
+// reproduceOnce makes one try of the run that is stored at path. A try under faults is judged for
+// that run's other failures too.
 func (s *Server) reproduceOnce(ctx context.Context, runs child.Runner, attempt *repeatAttempt, path string) (*reproduce.Result, error) {
 	folder, err := results.Open("", path)
 	if err != nil {
@@ -90,8 +101,9 @@ func (s *Server) reproduceOnce(ctx context.Context, runs child.Runner, attempt *
 	return c.Reproduce(ctx, reproduce.Options{Runner: runs, Times: 1, Compare: comparison, Say: func(string, ...any) {}})
 }
 
-// isSought decides on a try's failure that package reproduce has taken for a namesake of the sought
-// one. It must have the cause or the request too, and do no less harm.
+// isSought has the last word on a failure that package reproduce takes for the sought one, perhaps
+// under another ID. It must also have the same cause or request, and do no less harm. If so, the
+// attempt keeps it as renamed.
 func (a *repeatAttempt) isSought(namesake *checkers.Failure, r *checkers.Report, faults []history.Fault) bool {
 	for _, found := range observe.FailureUnder(faults, r, namesake) {
 		found.ID = a.sought.ID

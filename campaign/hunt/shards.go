@@ -90,6 +90,7 @@ type huntOfShard struct {
 	began int64
 }
 
+// take replays one shard's journal, joins its memory to the others, and brings its runs.
 func (m *shardMerge) take(s shard.Stored) error {
 	var details shardDetails
 	if err := s.ReadDetails(&details); err != nil || details.Result == nil {
@@ -103,12 +104,18 @@ func (m *shardMerge) take(s shard.Stored) error {
 	if own.series.Began.Before(details.Result.Started) {
 		return shard.Damaged(filepath.Join(s.Dir, journal.File), errors.New("it lacks the shard's last hunt"))
 	}
-	m.whole.join(&own.memory, func(began time.Time) bool { return m.joined[huntOfShard{s.Part.Number, began.UnixNano()}] })
-	for _, e := range own.book.Entries(func(*track.Entry) bool { return true }) {
-		m.joined[huntOfShard{s.Part.Number, e.Began.UnixNano()}] = true
-	}
+	m.joinOnce(s.Part.Number, &own.memory)
 	m.results = append(m.results, details.Result)
 	return bringRuns(details.Result, s.Dir, m.whole.Dir)
+}
+
+// joinOnce leaves out the hunts that another copy of the same shard has brought already.
+func (m *shardMerge) joinOnce(number int, own *memory) {
+	hunt := func(began time.Time) huntOfShard { return huntOfShard{number, began.UnixNano()} }
+	m.whole.join(own, func(began time.Time) bool { return m.joined[hunt(began)] })
+	for _, run := range own.book.Entries(func(*track.Entry) bool { return true }) {
+		m.joined[hunt(run.Began)] = true
+	}
 }
 
 // acceptedByShards says who answers for a finding; "" unless each shard that has it has accepted
@@ -116,13 +123,13 @@ func (m *shardMerge) take(s shard.Stored) error {
 func acceptedByShards(listed []huntreport.Finding, found *failure.Finding) (owner string) {
 	for _, f := range listed {
 		isIt := f.Name == found.Name && f.Rank == found.Rank && failure.Shows(&f.Finding, found)
-		switch {
-		case !isIt || f.Presence == track.Gone || f.Presence == track.Elsewhere:
-		case f.Accepted == "":
-			return ""
-		default:
-			owner = f.Accepted
+		if !isIt || f.Presence == track.Gone || f.Presence == track.Elsewhere {
+			continue
 		}
+		if f.Accepted == "" {
+			return ""
+		}
+		owner = f.Accepted
 	}
 	return owner
 }

@@ -36,20 +36,25 @@ type stalledRun struct {
 	wasTriedOnBaseline bool   // in this hunt
 }
 
-// stallsWorthARepeat leaves out those of a run that are failures already, or have enough runs.
+// stallsWorthARepeat are the stalls of a run that the list keeps. It needs none that is a failure
+// already, or that enough other runs await a repeat for.
 func (p *Plan) stallsWorthARepeat(t *Task, o *Outcome) []failure.Finding {
 	if !t.looksForNews() || t.surveys() { // their own failures stay open, or they need no verdict
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(o.Stalls), func(stall failure.Finding) bool {
-		pending := 0
-		for _, run := range p.stalls {
-			hasIt := slices.ContainsFunc(p.openStalls(run), func(f huntreport.Finding) bool { return f.Name == stall.Name })
-			pending += btoi(run.task.Part == t.Part && hasIt)
-		}
-		isShown := p.isFailureAlready(&stall) || hasName(o.Findings, stall.Name)
-		return isShown || (pending >= mostPending && !t.Alone)
+		isFailure := p.isFailureAlready(&stall) || hasName(o.Findings, stall.Name)
+		hasEnoughRuns := !t.Alone && p.runsWithOpenStall(t.Part, stall.Name) >= mostPending
+		return isFailure || hasEnoughRuns
 	})
+}
+
+func (p *Plan) runsWithOpenStall(part Part, name failure.Name) (count int) {
+	for _, run := range p.stalls {
+		hasIt := slices.ContainsFunc(p.openStalls(run), func(f huntreport.Finding) bool { return f.Name == name })
+		count += btoi(run.task.Part == part && hasIt)
+	}
+	return count
 }
 
 func hasName(findings []failure.Finding, name failure.Name) bool {
@@ -57,7 +62,8 @@ func hasName(findings []failure.Finding, name failure.Name) bool {
 }
 
 // isFailureAlready reports whether the hunted build has an unaccepted failure with a stall's name.
-// A stall never names a known bug, so a known bug of that name counts too, if it fails the hunt.
+// A stall never names a known bug, so a known bug of that name counts too. Beside a baseline it
+// does not, as it may be old there.
 func (p *Plan) isFailureAlready(stall *failure.Finding) bool {
 	return slices.ContainsFunc(p.failures(), func(f *trackedFailure) bool {
 		isAlike := f.Sought.Name == stall.Name || (f.Sought.ID == stall.ID && p.baseline == nil)
@@ -73,34 +79,38 @@ func (t *Task) repeatsOnBaseline(run *stalledRun) bool {
 	return t.Alone && t.Like == run.task.Part && t.Seed == run.task.Seed
 }
 
-// rememberStalls notes those of a run, or settles the run that it has repeated alone. It returns
-// the folders that may no longer be needed.
+// rememberStalls notes the stalls of a run. If the run has repeated a stalled one alone, it settles
+// that instead. It returns the folders that may no longer be needed.
 func (m *memory) rememberStalls(t *Task, o *Outcome) (spare []string) {
-	at := slices.IndexFunc(m.stalls, t.repeats)
-	if at < 0 {
-		if len(o.Stalls) > 0 {
-			m.stalls = append(m.stalls, &stalledRun{task: *t, run: o.Observation, found: slices.Clone(o.Stalls)})
-		}
-		return nil
+	if at := slices.IndexFunc(m.stalls, t.repeats); at >= 0 {
+		return m.settle(m.stalls[at], o)
 	}
-	first := m.stalls[at]
-	hasFailedWhole := o.Verdict == listing.Violated && len(o.Gaps) == 0
-	switch {
-	case len(o.Stalls) > 0:
-		first.stallsAgain(o.Stalls)
-		return []string{o.Folder}
-	case !o.Clean && !hasFailedWhole:
-		first.staysUndecided, first.whyAgain = true, "its repeat alone had no verdict"
-	case o.Build != first.run.Build:
-		first.isCleanElsewhere = true
-		return first.folders()
-	default:
-		m.stalls = slices.Delete(m.stalls, at, at+1)
-		return first.folders()
+	if len(o.Stalls) > 0 {
+		m.stalls = append(m.stalls, &stalledRun{task: *t, run: o.Observation, found: slices.Clone(o.Stalls)})
 	}
 	return nil
 }
 
+// settle takes the repeat of a stalled run on an idle machine. Only one that was judged in full,
+// and had no stall, clears it. It returns the folders that may no longer be needed.
+func (m *memory) settle(stalled *stalledRun, repeat *Outcome) (spare []string) {
+	isJudgedInFull := repeat.Clean || (repeat.Verdict == listing.Violated && len(repeat.Gaps) == 0)
+	switch {
+	case len(repeat.Stalls) > 0:
+		stalled.stallsAgain(repeat.Stalls)
+		return []string{repeat.Folder}
+	case !isJudgedInFull:
+		stalled.staysUndecided, stalled.whyAgain = true, "its repeat alone had no verdict"
+		return nil
+	case repeat.Build != stalled.run.Build:
+		stalled.isCleanElsewhere = true
+	default:
+		m.stalls = slices.DeleteFunc(m.stalls, func(run *stalledRun) bool { return run == stalled })
+	}
+	return stalled.folders()
+}
+
+// stallsAgain notes that the run has stalled on an idle machine too.
 func (r *stalledRun) stallsAgain(stalls []failure.Finding) {
 	r.staysUndecided = true
 	r.whyAgain = "it was undecided alone too; stop other work on the machine, or use more cores"
@@ -183,15 +193,16 @@ func (p *Plan) nextAlone() *Task {
 	return nil
 }
 
-// repeatOfStalled is nil if none is due. A run that its repeat has not decided is then made on the
-// baseline. kept is the time that must be left after it.
+// repeatOfStalled is the next run for a stalled one: first its repeat alone, and if that decides
+// nothing, the same on the baseline. It is nil if neither is due. kept is the time that must be
+// left afterwards, to compare what it finds.
 func (p *Plan) repeatOfStalled(run *stalledRun) (t *Task, kept time.Duration) {
 	isOpen := slices.ContainsFunc(p.openStalls(run), func(f huntreport.Finding) bool { return f.Verdict() != listing.Holds })
 	t = run.repeat()
 	switch {
 	case !isOpen:
 		return nil, 0
-	case run.whyAgain == "":
+	case run.whyAgain == "": // this hunt has not repeated it yet
 		return t, p.keptForComparisons(p.part(t.Part), t.needs)
 	case p.baseline == nil || run.wasTriedOnBaseline:
 		return nil, 0

@@ -27,9 +27,9 @@ func (p *Plan) failures() []*trackedFailure {
 	if p.tracked != nil {
 		return p.tracked
 	}
-	baseline := track.Baseline{Files: "not probed yet", Bugs: p.bugsOfBaseline()}
-	if p.isBaselineProbed {
-		baseline.Files = p.baselineFiles
+	baseline := track.Baseline{Files: p.baselineFiles, Bugs: p.bugsOfBaseline()}
+	if !p.isBaselineProbed {
+		baseline.Files = "none" // so no run of the baseline counts yet
 	}
 	p.tracked = []*trackedFailure{}
 	for _, record := range p.book.Records() {
@@ -56,6 +56,7 @@ func (p *Plan) assess(record *track.Record, baseline track.Baseline) *trackedFai
 	return f
 }
 
+// withExample is the failure as it would stand if this sighting were its example.
 func (p *Plan) withExample(record *track.Record, example track.Sighting, baseline track.Baseline) *trackedFailure {
 	f := &trackedFailure{Record: record, example: example}
 	f.canRepeat = record.Policy() == track.ByProbe || p.hasFolder(example.Folder)
@@ -96,7 +97,7 @@ func (p *Plan) byFitness(a, b *trackedFailure) int {
 		return trueFirst(a.example.Run.Settings == p.series.Settings, b.example.Run.Settings == p.series.Settings)
 	}
 	return cmp.Or(
-		trueFirst(a.trial.IsNew(), b.trial.IsNew()),
+		trueFirst(a.trial.IsRegression(), b.trial.IsRegression()),
 		trueFirst(a.canRepeat, b.canRepeat),
 		trueFirst(a.standing.Accepted == "", b.standing.Accepted == ""),
 		cmp.Compare(a.trial.Doubt(), b.trial.Doubt()),
@@ -127,7 +128,8 @@ func (f *trackedFailure) sought() *failure.Finding {
 	return &failure.Finding{Name: f.Sought.Name, Checker: f.Sought.Checker, Rank: f.Sought.Rank, Facts: place, Folder: f.example.Folder}
 }
 
-// parts are those that have found the failure. A repeat counts only if nothing else has.
+// parts names the hunt's parts that have found the failure. Repeats are named only if one was
+// first.
 func (f *trackedFailure) parts() (names []string) {
 	for _, s := range f.Own {
 		isRepeat := s.Run.Source == string(repeatPart)
@@ -138,12 +140,14 @@ func (f *trackedFailure) parts() (names []string) {
 	return names
 }
 
-// repeatTakes is as long as the last repeat took, or else an estimate. One that has no verdict may
-// have ended early.
+// repeatTakes is how long the failure's last repeat took, or else an estimate. A repeat without an
+// answer may have ended early, so it can only raise the time.
 func (f *trackedFailure) repeatTakes() time.Duration {
 	takes := f.estimateRepeat()
 	for _, repeat := range f.Repeats(f.example.Folder) {
-		if repeat.Says(&f.Sought) != failure.Unjudged || repeat.Took > takes {
+		if repeat.Says(&f.Sought) == failure.Unjudged {
+			takes = max(takes, repeat.Took)
+		} else {
 			takes = repeat.Took
 		}
 	}
@@ -177,27 +181,33 @@ const (
 type repeatsToday struct {
 	judged, unjudged, hidden int
 	isCutShort               bool
-	why                      string // the last one without an answer had none
+	why                      string // the last of them could not answer
 }
 
 func (r repeatsToday) count() int { return r.judged + r.unjudged + r.hidden }
 
+// areFruitless reports whether a further repeat in this hunt would hardly have an answer either.
 func (r repeatsToday) areFruitless() bool {
 	return r.isCutShort || r.unjudged >= mostUnjudged || r.hidden >= mostHidden
 }
 
+// repeatsToday counts this hunt's repeats of a failure on one of the two builds, by what they could
+// say. A missing feature is an answer only on the baseline.
 func (p *Plan) repeatsToday(f *trackedFailure, onBaseline bool) (today repeatsToday) {
 	for _, run := range p.runs {
 		t, o := &run.Task, &run.Outcome
 		if t.OnBaseline != onBaseline || !t.looksFor(f) {
 			continue
 		}
-		switch answer := o.Says(&f.Sought); {
+		answer := o.Says(&f.Sought)
+		hasAnswer := answer == failure.Shown || answer == failure.Clean || (answer == failure.NotOffered && onBaseline)
+		isHiddenByAnother := t.Part == comparePart && o.Verdict == listing.Violated && f.Policy() == track.BySchedule
+		switch {
 		case o.Verdict == Interrupted:
 			today.isCutShort, today.why = true, "its repeat was cut short, so it needs more --time"
-		case answer != failure.Unjudged && (onBaseline || answer != failure.NotOffered):
+		case hasAnswer:
 			today.judged++
-		case t.Part == comparePart && o.Verdict == listing.Violated && f.Policy() == track.BySchedule:
+		case isHiddenByAnother:
 			today.hidden, today.why = today.hidden+1, o.Why
 		default:
 			today.unjudged, today.why = today.unjudged+1, o.Why

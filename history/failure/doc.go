@@ -9,9 +9,12 @@
 //
 //	is it the same failure?          same.go
 //	could this run have shown it?    Observation.Says
-//	is it gone? is it a regression?  package results/track
+//	is it gone?                      results/track/gone.go
+//	is it a regression?              results/track/baseline.go
 //	is it accepted?                  package results/known
 //	was enough judged to hold?       package results/listing
+//
+// Before any of these, checkers.Report.Failures groups the violations of one run into failures.
 //
 // It must not judge a server, and imports no other package of Soak.
 package failure

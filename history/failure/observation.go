@@ -78,7 +78,8 @@ func (o *Observation) Says(sought *Finding) Answer {
 	return Unjudged
 }
 
-// answerOfCheck is for a wrong result that the observation does not have.
+// answerOfCheck says why a probe lacks a wrong result: the check has passed, could not be made, or
+// is not offered in that version.
 func (s *Scope) answerOfCheck(sought *Finding) Answer {
 	versions, wasMade := s.Checks[sought.Check()]
 	hasVersions := !sought.dependsOnVersion() || isSubset(sought.Versions, versions)

@@ -190,23 +190,13 @@ func (r *Result) HistoryLine(folder string) *ledger.Run {
 	return line
 }
 
-// sightings are the row as the history has it, if this hunt has seen it. Each cause of a loss is
-// followed on its own. The violations of a sighting are the runs that have shown it.
+// sightings are the row as the history has it. Each cause of a loss is followed on its own there,
+// so each that this hunt has seen gets a sighting. The row's other IDs go with all of them.
 func (f *Failure) sightings() (all []ledger.Sighting) {
-	row := (&Result{Failures: []Failure{*f}}).Findings()
-	var otherIDs []string
-	var runs int
-	for _, found := range row {
-		if found.Presence != track.Stall {
-			runs = max(runs, found.Runs)
-		}
-		if found.ID != f.ID && found.Presence != track.Gone {
-			otherIDs = append(otherIDs, found.ID)
-		}
-	}
-	for i, found := range row {
+	runs, otherIDs := f.runsAndOtherIDs()
+	for i, found := range f.findings() {
 		isListed := slices.ContainsFunc(all, func(s ledger.Sighting) bool { return s.Name == found.Name })
-		isSeen := found.Runs > 0 || (i == 0 && runs > 0)
+		isSeen := found.Runs > 0 || (i == 0 && runs > 0) // the first one stands for the other IDs
 		if found.ID == f.ID && isSeen && !isListed {
 			s := ledger.SightingOf(&found.Finding)
 			s.Rank, s.Odd = f.listedRank(), f.isOdd()
@@ -215,4 +205,19 @@ func (f *Failure) sightings() (all []ledger.Sighting) {
 		}
 	}
 	return all
+}
+
+// runsAndOtherIDs goes through the row and its followers. It returns the most runs that have shown
+// any of them, and their IDs beside the row's own.
+func (f *Failure) runsAndOtherIDs() (runs int, otherIDs []string) {
+	row := Result{Failures: []Failure{*f}}
+	for _, found := range row.Findings() {
+		if found.Presence != track.Stall {
+			runs = max(runs, found.Runs)
+		}
+		if found.ID != f.ID && found.Presence != track.Gone {
+			otherIDs = append(otherIDs, found.ID)
+		}
+	}
+	return runs, otherIDs
 }

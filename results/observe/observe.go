@@ -33,6 +33,7 @@ func InMemory(faults []history.Fault, run *history.Run, r *checkers.Report) fail
 	return observationOf(faultsByRound{read: map[int][]history.Fault{0: faults}}, run, r)
 }
 
+// observationOf has all that Run and InMemory share. Only a run with records has a folder.
 func observationOf(faults faultsByRound, run *history.Run, r *checkers.Report) failure.Observation {
 	run = cmp.Or(run, &history.Run{})
 	o := failure.Observation{Scenario: run.Scenario, Stalls: stallsOf(run, r), Gaps: gapsOf(r)}
@@ -89,6 +90,7 @@ func FailureUnder(faults []history.Fault, r *checkers.Report, f *checkers.Failur
 	return findingsOf(faultsByRound{read: map[int][]history.Fault{0: faults}}, r, f)
 }
 
+// findingsOf splits a loss by its causes, and an error by its requests.
 func findingsOf(faults faultsByRound, r *checkers.Report, f *checkers.Failure) []failure.Finding {
 	whole := findingOf(r, f)
 	if f.Broad != nil {

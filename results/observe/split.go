@@ -24,7 +24,8 @@ type share struct {
 	first   checkers.Sighting
 }
 
-// split gives each share a finding. If there are several, each tells its own first violation.
+// split makes a copy of a finding for each share. If there are several, each copy takes its words
+// and facts from its share's first violation.
 func split(whole failure.Finding, shares []share) (all []failure.Finding) {
 	if len(shares) == 0 {
 		return []failure.Finding{whole}
@@ -59,40 +60,50 @@ func byRequest(r *checkers.Report, f *checkers.Failure) (shares []share) {
 	return shares
 }
 
-// byCause has a share for each kind of fault that is blamed for a loss, and one for the losses
-// without a blame.
-func byCause(faults faultsByRound, r *checkers.Report, f *checkers.Failure) (shares []share) {
-	var blamed, unblamed []share
-	for _, v := range violationsOf(r, f) {
+// byCause has a share for each kind of fault that is blamed for a loss. Losses without a blame have
+// the cause "unknown".
+func byCause(faults faultsByRound, r *checkers.Report, f *checkers.Failure) []share {
+	shares := causesOfViolations(faults, violationsOf(r, f))
+	if len(shares) == 0 || hasUnkeptLosses(r, f) {
+		shares = append(shares, share{cause: failure.UnknownCause, first: f.Worst})
+	}
+	return distinctCauses(shares)
+}
+
+// causesOfViolations has a share for each violation that blames a fault. It adds each loss that
+// does not, if its checker has blamed others. Any other checker has only seen a consequence.
+func causesOfViolations(faults faultsByRound, violations []checkers.Sighting) (shares []share) {
+	hasBlamed := map[string]bool{} // by checker
+	var unblamed []checkers.Sighting
+	for _, v := range violations {
 		if cause := faults.causeOf(v.Violation); cause != "" {
-			blamed = append(blamed, share{cause: cause, first: v})
-		} else if v.Harm() == checkers.HarmLoss {
-			unblamed = append(unblamed, share{cause: failure.UnknownCause, first: v})
+			shares = append(shares, share{cause: cause, first: v})
+			hasBlamed[v.Checker] = true
+		} else {
+			unblamed = append(unblamed, v)
 		}
 	}
-	unknown := share{cause: failure.UnknownCause, first: f.Worst}
-	if blamed == nil {
-		return []share{unknown}
-	}
-	for _, s := range unblamed {
-		// A checker that blames no fault has only seen a consequence.
-		if slices.ContainsFunc(blamed, func(other share) bool { return other.first.Checker == s.first.Checker }) {
-			blamed = append(blamed, s)
-		}
-	}
-	if hasUnkeptLosses(r, f) {
-		blamed = append(blamed, unknown)
-	}
-	// A fault that is certain in one violation explains those that leave it open.
-	slices.SortStableFunc(blamed, func(a, b share) int { return cmp.Compare(len(a.cause.Faults()), len(b.cause.Faults())) })
-	var explained []string
-	for _, s := range blamed {
-		if !slices.ContainsFunc(s.cause.Faults(), func(kind string) bool { return slices.Contains(explained, kind) }) {
-			shares = append(shares, s)
-			explained = append(explained, s.cause.Faults()...)
+	for _, v := range unblamed {
+		if hasBlamed[v.Checker] && v.Harm() == checkers.HarmLoss {
+			shares = append(shares, share{cause: failure.UnknownCause, first: v})
 		}
 	}
 	return shares
+}
+
+// distinctCauses keeps one share for each kind of fault. A fault that is certain in one violation
+// explains those that leave it open, so "kill" takes the place of "kill or pause".
+func distinctCauses(shares []share) (distinct []share) {
+	slices.SortStableFunc(shares, func(a, b share) int { return cmp.Compare(len(a.cause.Faults()), len(b.cause.Faults())) })
+	var explained []string
+	for _, s := range shares {
+		isExplained := slices.ContainsFunc(s.cause.Faults(), func(kind string) bool { return slices.Contains(explained, kind) })
+		if !isExplained {
+			distinct = append(distinct, s)
+			explained = append(explained, s.cause.Faults()...)
+		}
+	}
+	return distinct
 }
 
 // hasUnkeptLosses reports whether the verdict has only counted some, so that their causes are

@@ -1,6 +1,7 @@
 package track
 
 import (
+	"cmp"
 	"slices"
 
 	"soak/history/failure"
@@ -67,76 +68,78 @@ func (t *Trial) Comparison() Comparison {
 	return NotCompared
 }
 
-// IsNew reports whether the baseline lacks the failure.
-func (t *Trial) IsNew() bool { return t.Comparison() == Regression || t.Comparison() == InNewFeature }
+// IsRegression reports whether the baseline lacks the failure, or its whole feature.
+func (t *Trial) IsRegression() bool {
+	return t.Comparison() == Regression || t.Comparison() == InNewFeature
+}
 
-// IsSettled reports whether further repeats would be a waste.
+// IsSettled reports whether further repeats would be a waste. A failure under faults counts as a
+// regression early, so its repeats go on until the doubt is as small as for any other.
 func (t *Trial) IsSettled() bool {
-	if t.IsNew() {
+	if t.IsRegression() {
 		return t.Doubt() <= settledDoubt
 	}
 	return t.Comparison() != NotCompared
 }
 
-// Trial counts the repeats of one sighting's run: another run may show the failure at another rate.
-// isAccepted says which sightings somebody answers for.
+// Trial collects the evidence for the failure on the example's build, and on the baseline. Only
+// repeats of the example's run count for the rate, as another run may show the failure at another.
 func (r *Record) Trial(example *Sighting, baseline Baseline, isAccepted func(*Sighting) bool) Trial {
-	build, ofBaseline := example.Run.Build, r.index.byFiles[baseline.Files]
-	t := Trial{Rank: r.Sought.Rank, AllowedDoubt: settledDoubt}
-	t.IsListed = slices.Contains(baseline.Bugs, r.Sought.KnownBug)
-	if r.Policy() == BySchedule { // any of these might have looked new by chance, so they share it
-		t.AllowedDoubt = fairDoubt / float64(1+countUnderFaults(ofBaseline))
+	build := example.Run.Build
+	baselineSightings := r.index.byFiles[baseline.Files]
+	failedHere := r.runsUnderAnyName(build, baselineSightings, isAccepted)
+	failedOnBaseline := runsThatCover(baselineSightings, &r.Sought)
+	t := Trial{
+		Rank:         r.Sought.Rank,
+		Sightings:    len(failedHere),
+		Baseline:     Evidence{Shown: len(failedOnBaseline)},
+		IsListed:     slices.Contains(baseline.Bugs, r.Sought.KnownBug),
+		AllowedDoubt: allowedDoubt(r.Policy(), baselineSightings),
 	}
-	shownHere := r.runsUnderAnyName(build, ofBaseline, isAccepted)
-	shownThere := runsThatCover(ofBaseline, &r.Sought)
-	for _, e := range r.Repeats(example.Folder) {
+	for _, repeat := range r.Repeats(example.Folder) {
 		switch {
-		case shownHere[e]:
+		case failedHere[repeat]:
 			t.Here.Shown++
-		case e.Build == build:
-			t.Here.Count(e.Says(&r.Sought))
-		case e.Files == baseline.Files && !shownThere[e]:
-			t.countOnBaseline(e, r.Sought)
+		case repeat.Build == build:
+			t.Here.Count(repeat.Says(&r.Sought))
+		case repeat.Files == baseline.Files && !failedOnBaseline[repeat]:
+			t.countOnBaseline(repeat, r.Sought)
 		}
 	}
-	t.Sightings = len(shownHere)
-	t.Here.Shown = min(t.Here.Shown, t.Sightings-1) // the first sighting only began the count
-	t.Baseline.Shown += len(shownThere)
+	t.Here.Shown = min(t.Here.Shown, t.Sightings-1) // the run that found it is no repeat
 	return t
 }
 
-// countOnBaseline takes a repeat that has no finding which covers the failure.
-func (t *Trial) countOnBaseline(e *Entry, sought failure.Finding) {
-	answer := e.Says(&sought)
-	if answer != failure.NotOffered {
+// allowedDoubt is smaller the more failures the baseline has under faults, as each of them might
+// have looked like a regression by chance.
+func allowedDoubt(policy Policy, baselineSightings []Sighting) float64 {
+	if policy != BySchedule {
+		return settledDoubt
+	}
+	return fairDoubt / float64(1+countUnderFaults(baselineSightings))
+}
+
+// countOnBaseline counts one repeat there. A baseline that lacks the failure's feature is clean of
+// it, unless it has the same wrong result in an older version of the request.
+func (t *Trial) countOnBaseline(repeat *Entry, sought failure.Finding) {
+	inAnyVersion := sought
+	inAnyVersion.AnyVersion = true
+	switch answer := repeat.Says(&sought); {
+	case answer != failure.NotOffered:
 		t.Baseline.Count(answer)
-		return
-	}
-	sought.AnyVersion = true // an old bug may be in a new version too
-	if e.Says(&sought) == failure.Shown {
+	case repeat.Says(&inAnyVersion) == failure.Shown:
 		t.Baseline.Shown++
-		return
-	}
-	t.Baseline.Clean++
-	t.Lacking = e.Judged.Lacking
-	if e.Judged.IsProbe() {
-		t.Lacking = "the request of this check, in this version"
+	default:
+		t.Baseline.Clean++
+		t.Lacking = cmp.Or(repeat.Judged.Lacking, "the request of this check, in this version")
 	}
 }
 
 // runsUnderAnyName are those of a build that have shown the failure, or another name of the same
-// defect. Which check a defect trips may depend on timing. A name that is old or accepted says
-// nothing about this one.
-func (r *Record) runsUnderAnyName(build string, ofBaseline []Sighting, isAccepted func(*Sighting) bool) map[*Entry]bool {
-	sightings := slices.Clone(r.Sightings)
-	for _, other := range r.index.records {
-		isOtherName := other.Sought.ID != r.Sought.ID && failure.Resembles(&other.Sought, &r.Sought)
-		if isOtherName && len(runsThatCover(ofBaseline, &other.Sought)) == 0 {
-			sightings = append(sightings, slices.DeleteFunc(slices.Clone(other.Own), func(s Sighting) bool { return isAccepted(&s) })...)
-		}
-	}
+// defect. Which check a defect trips may depend on timing.
+func (r *Record) runsUnderAnyName(build string, baselineSightings []Sighting, isAccepted func(*Sighting) bool) map[*Entry]bool {
 	runs := map[*Entry]bool{}
-	for _, s := range sightings {
+	for _, s := range slices.Concat(r.Sightings, r.underOtherNames(baselineSightings, isAccepted)) {
 		if s.Run.Build == build {
 			runs[s.Run] = true
 		}
@@ -144,6 +147,23 @@ func (r *Record) runsUnderAnyName(build string, ofBaseline []Sighting, isAccepte
 	return runs
 }
 
+// underOtherNames lists the sightings of failures that resemble this one. Those that are old or
+// accepted say nothing about it, so they are left out.
+func (r *Record) underOtherNames(baselineSightings []Sighting, isAccepted func(*Sighting) bool) (all []Sighting) {
+	for _, other := range r.index.records {
+		if other.Sought.ID == r.Sought.ID || !failure.Resembles(&other.Sought, &r.Sought) {
+			continue
+		}
+		isOld := len(runsThatCover(baselineSightings, &other.Sought)) > 0
+		if !isOld {
+			all = append(all, other.Own...)
+		}
+	}
+	return slices.DeleteFunc(all, func(s Sighting) bool { return isAccepted(&s) })
+}
+
+// runsThatCover are the runs of those sightings that leave no doubt that they are the sought
+// failure.
 func runsThatCover(sightings []Sighting, sought *failure.Finding) map[*Entry]bool {
 	runs := map[*Entry]bool{}
 	for _, s := range sightings {
@@ -166,21 +186,20 @@ func countUnderFaults(sightings []Sighting) int {
 	return len(keys)
 }
 
-// Verify holds a baseline's new probe against its earlier ones. If it contradicts what they all
-// have said, the same files now start another build, as a launcher's may. The earlier series then
-// no longer count for that baseline.
-func (b *Book) Verify(probe *Entry) {
+// ForgetIfContradicted drops what earlier series know of a baseline, if its new probe contradicts
+// their probes. The same files then start another build, as a launcher's may.
+func (b *Book) ForgetIfContradicted(probe *Entry) {
 	earlier := b.Entries(func(e *Entry) bool { return e.Files == probe.Files && e.Began.Before(probe.Began) })
-	probes := slices.DeleteFunc(slices.Clone(earlier), func(e *Entry) bool { return !e.Judged.IsProbe() })
-	if len(probes) == 0 {
+	earlierProbes := slices.DeleteFunc(slices.Clone(earlier), func(e *Entry) bool { return !e.Judged.IsProbe() })
+	if len(earlierProbes) == 0 {
 		return
 	}
-	wrongResults := slices.Concat(probe.Findings, probes[0].Findings)
-	if !slices.ContainsFunc(wrongResults, func(f failure.Finding) bool { return contradicts(probe, probes, &f) }) {
+	wrongNowOrThen := slices.Concat(probe.Findings, earlierProbes[0].Findings)
+	if !slices.ContainsFunc(wrongNowOrThen, func(f failure.Finding) bool { return contradicts(probe, earlierProbes, &f) }) {
 		return
 	}
 	for _, e := range earlier {
-		e.Files = ""
+		e.Files = "" // it no longer belongs to any baseline
 	}
 }
 

@@ -28,6 +28,9 @@ type Entry struct {
 	Steps failure.Name
 }
 
+// IsOnBaseline reports whether the run was made on a baseline, and not on a tested build.
+func (e *Entry) IsOnBaseline() bool { return e.Build == "" }
+
 // Sighting is a finding, in one version, with the run that has shown it.
 type Sighting struct {
 	failure.Finding
@@ -64,12 +67,12 @@ func (b *Book) Join(other *Book, isKnown func(*Entry) bool) {
 
 // Forget drops the chosen sightings. Those of a baseline stay.
 func (b *Book) Forget(isChosen func(*Sighting) bool) {
-	b.sightings = slices.DeleteFunc(b.sightings, func(s Sighting) bool { return s.Run.Build != "" && isChosen(&s) })
+	b.sightings = slices.DeleteFunc(b.sightings, func(s Sighting) bool { return !s.Run.IsOnBaseline() && isChosen(&s) })
 }
 
 // HasSeen reports whether any tested build has shown a failure of this name.
 func (b *Book) HasSeen(name failure.Name) bool {
-	return slices.ContainsFunc(b.sightings, func(s Sighting) bool { return s.Run.Build != "" && s.Name == name })
+	return slices.ContainsFunc(b.sightings, func(s Sighting) bool { return !s.Run.IsOnBaseline() && s.Name == name })
 }
 
 // Entries lists the chosen ones, the oldest first.
@@ -101,6 +104,8 @@ type recordKey struct {
 	place   string
 }
 
+// keyOf says which record a finding of one version belongs to. It only files sightings: package
+// failure decides which of them show a failure.
 func keyOf(f *failure.Finding) recordKey {
 	key := recordKey{name: f.Name, rank: f.Rank, place: f.Facts.Place}
 	if len(f.Versions) > 0 && !f.AnyVersion {
@@ -130,16 +135,23 @@ func (b *Book) Records() []*Record {
 	}
 	x.addSightings(b.sightings)
 	for _, r := range x.records {
-		for _, other := range x.records {
-			if failure.Shows(&other.Sought, &r.Sought) {
-				r.Sightings = append(r.Sightings, other.Own...)
-			}
-		}
-		slices.SortStableFunc(r.Sightings, func(a, b Sighting) int { return a.Run.Began.Compare(b.Run.Began) })
+		r.Sightings = x.sightingsThatShow(&r.Sought)
 	}
 	return x.records
 }
 
+// sightingsThatShow collects those of every record that shows a failure, the oldest first.
+func (x *index) sightingsThatShow(sought *failure.Finding) (all []Sighting) {
+	for _, r := range x.records {
+		if failure.Shows(&r.Sought, sought) {
+			all = append(all, r.Own...)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b Sighting) int { return a.Run.Began.Compare(b.Run.Began) })
+	return all
+}
+
+// addEntry files a run by its build, and by what it can clear.
 func (x *index) addEntry(e *Entry) {
 	x.byBuild[e.Build] = append(x.byBuild[e.Build], e)
 	switch {
@@ -147,16 +159,18 @@ func (x *index) addEntry(e *Entry) {
 		x.probes = append(x.probes, e)
 	case e.Judged.Repeated != "":
 		x.repeats[e.Judged.Repeated] = append(x.repeats[e.Judged.Repeated], e)
-	case e.IsSearch && e.IsWhole && e.Build != "":
+	case e.IsSearch && e.IsWhole && !e.IsOnBaseline():
 		x.searches = append(x.searches, e)
 	}
 }
 
+// addSightings gives each sighting on a tested build to its record, which it makes at the first
+// one.
 func (x *index) addSightings(all []Sighting) {
 	byKey := map[recordKey]*Record{}
 	for _, s := range all {
 		x.byFiles[s.Run.Files] = append(x.byFiles[s.Run.Files], s)
-		if s.Run.Build == "" {
+		if s.Run.IsOnBaseline() {
 			continue
 		}
 		key := keyOf(&s.Finding)
@@ -183,13 +197,14 @@ func PolicyOf(f *failure.Finding) Policy {
 }
 
 // Repeats lists the runs, on any build, that have looked for the failure as one folder has it. Each
-// probe repeats all checks, and a run under faults all failures of its schedule.
+// probe repeats all checks, and a run under faults all failures of its schedule. A search's folder
+// has several failures, each with steps of its own.
 func (r *Record) Repeats(folder string) []*Entry {
 	if r.Policy() == ByProbe {
 		return r.index.probes
 	}
-	isForAnother := func(e *Entry) bool { return e.Steps != failure.Name{} && e.Steps != r.Sought.Name }
-	return slices.DeleteFunc(slices.Clone(r.index.repeats[folder]), isForAnother)
+	hasOtherSteps := func(e *Entry) bool { return e.Steps != failure.Name{} && e.Steps != r.Sought.Name }
+	return slices.DeleteFunc(slices.Clone(r.index.repeats[folder]), hasOtherSteps)
 }
 
 // IsShownBy reports whether a build has ever shown the failure.

@@ -2,7 +2,7 @@ package track
 
 import "soak/history/failure"
 
-// This file decides how many clean runs show that a failure is gone.
+// This file decides whether a failure is gone. Its callers only count the runs.
 
 // Evidence counts what runs have said about one failure.
 type Evidence struct{ Shown, Clean, Unjudged int }
@@ -38,18 +38,26 @@ const CleanOnSameBuild = 20
 // Doubt is the chance that a failure which counts as gone is still there.
 const Doubt = 0.05
 
-// CleanNeeded is the one rule for "gone": so many clean runs must follow the last sighting. before
-// has the runs of the builds with the failure. By chance, one that was seen once takes 20 runs, and
-// one that was seen 9 times of 9 takes 2.
+// IsGone is the one rule for "gone". before counts the runs of the builds that have the failure,
+// and clean the clean runs of later builds.
+func (p Policy) IsGone(before Evidence, clean int) bool {
+	wasFixedUnnoticed := p != ByChance && before.Clean >= CleanOnSameBuild
+	return wasFixedUnnoticed || clean >= p.CleanNeeded(before)
+}
+
+// CleanNeeded is how many clean runs must follow the last sighting. Repeats need one more for each
+// that has missed the failure on a build which has it. Runs by chance go on until so many misses
+// are unlikely: 20 after one sighting, and 2 after 9 of 9.
 func (p Policy) CleanNeeded(before Evidence) int {
 	if p != ByChance {
 		return int(p) + before.Clean
 	}
 	const rounding = 1e-12
-	repeats := max(before.Shown-1, 0) // the first sighting only began the count
+	shown := max(before.Shown-1, 0) // the first sighting only began the count
+	runs := shown + before.Clean
 	clean := 0
-	for chance := 1.0; chance >= Doubt-rounding; clean++ {
-		chance *= nextMiss(repeats, repeats+before.Clean+clean)
+	for chanceOfMisses := 1.0; chanceOfMisses >= Doubt-rounding; clean++ {
+		chanceOfMisses *= nextMiss(shown, runs+clean)
 	}
 	return clean
 }

@@ -1,6 +1,7 @@
 package track
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -36,23 +37,29 @@ type Absence struct {
 	AwaitsSearch bool
 }
 
-func (a Absence) isGone() bool {
-	return a.Missed >= CleanOnSameBuild || (a.Clean >= a.CleanNeeded && !a.AwaitsSearch)
+// isGone counts no clean repeat of a later build while a whole search is still due.
+func (a Absence) isGone(policy Policy) bool {
+	clean := a.Clean
+	if a.AwaitsSearch {
+		clean = 0
+	}
+	return policy.IsGone(Evidence{Clean: a.Missed}, clean)
 }
 
-// Status says whether the build of a series has the failure.
+// Status says whether the build of a series has the failure, and what has changed since that series
+// began.
 func (r *Record) Status(s Series) Status {
 	now := knowledge{record: r, sightings: r.Sightings, cleans: r.cleanRepeats()}
 	before := now.before(s.Began)
-	status := Status{Absence: now.absenceWith(s.Settings)}
+	presenceBefore := before.presenceIn(s)
+	status := Status{Presence: now.presenceIn(s), Absence: now.absenceWith(s.Settings)}
 	status.IsSeen = len(now.sightings) > len(before.sightings) && r.IsShownBy(s.Build)
-	was, is := before.presenceIn(s), now.presenceIn(s)
 	switch {
 	case !status.IsSeen:
-		status.Presence, status.HasGone = is, is == Gone && was != Gone
-	case len(before.sightings) == 0, was == Elsewhere:
+		status.HasGone = status.Presence == Gone && presenceBefore != Gone
+	case len(before.sightings) == 0, presenceBefore == Elsewhere:
 		status.Presence = FirstSeen
-	case was == Gone:
+	case presenceBefore == Gone:
 		status.Presence = Back
 	default:
 		status.Presence = Open
@@ -60,24 +67,31 @@ func (r *Record) Status(s Series) Status {
 	return status
 }
 
-// cleanRepeats lists those on tested builds. A check that has lost only the failing version counts,
-// but a feature that is switched off fixes nothing.
+// cleanRepeats lists the repeats of any of the failure's runs that count towards "gone".
 func (r *Record) cleanRepeats() (cleans []*Entry) {
 	folders := map[string]bool{}
 	for _, s := range r.Own {
 		folders[s.Folder] = true
 	}
 	for folder := range folders {
-		for _, e := range r.Repeats(folder) {
-			answer := e.Says(&r.Sought)
-			_, hasOtherVersions := e.Judged.Checks[r.Sought.Check()]
-			isClean := answer == failure.Clean || (answer == failure.NotOffered && hasOtherVersions)
-			if isClean && e.Build != "" && !e.IsComparison {
-				cleans = append(cleans, e)
+		for _, repeat := range r.Repeats(folder) {
+			if r.countsAsClean(repeat) {
+				cleans = append(cleans, repeat)
 			}
 		}
 	}
 	return cleans
+}
+
+// countsAsClean reports whether a repeat suggests that the failure is fixed. Dropping the failing
+// version of a request is a fix, but switching a whole feature off is none.
+func (r *Record) countsAsClean(repeat *Entry) bool {
+	if repeat.IsOnBaseline() || repeat.IsComparison {
+		return false
+	}
+	answer := repeat.Says(&r.Sought)
+	_, hasOtherVersions := repeat.Judged.Checks[r.Sought.Check()]
+	return answer == failure.Clean || (answer == failure.NotOffered && hasOtherVersions)
 }
 
 // knowledge is what was known of a failure at some time.
@@ -88,6 +102,7 @@ type knowledge struct {
 	until     time.Time // zero: now
 }
 
+// before leaves out the series from a time on.
 func (k knowledge) before(until time.Time) knowledge {
 	k.until = until
 	k.sightings = slices.DeleteFunc(slices.Clone(k.sightings), func(s Sighting) bool { return !k.has(s.Run) })
@@ -95,35 +110,43 @@ func (k knowledge) before(until time.Time) knowledge {
 	return k
 }
 
+// has reports whether a run was known by then.
 func (k knowledge) has(e *Entry) bool { return k.until.IsZero() || e.Began.Before(k.until) }
 
-// presenceIn is Open, Unsure, Elsewhere or Gone.
+// presenceIn says whether the build of a series has the failure. If that build has shown it, only
+// its own clean repeats can clear it.
 func (k knowledge) presenceIn(s Series) Presence {
-	if hasBuild(k.sightings, s.Build) {
-		if k.missesOn(s.Build) < CleanOnSameBuild {
-			return Open
-		}
+	if !hasBuild(k.sightings, s.Build) {
+		return k.presenceOnLaterBuild(s.Settings)
+	}
+	if k.record.Policy().IsGone(Evidence{Clean: k.missesOn(s.Build)}, 0) {
 		return Gone
 	}
+	return Open
+}
+
+// presenceOnLaterBuild is for a build that has never shown the failure. Repeats count only for
+// their own settings, so a failure may be cleared with these, and stay open with others.
+func (k knowledge) presenceOnLaterBuild(settings string) Presence {
 	shownWith := map[string]bool{}
 	for _, seen := range k.sightings {
 		shownWith[seen.Run.Settings] = true
 	}
-	var openWith []string
-	for settings := range shownWith {
-		if !k.absenceWith(settings).isGone() {
-			openWith = append(openWith, settings)
-		}
-	}
+	openWith := slices.DeleteFunc(slices.Collect(maps.Keys(shownWith)), k.isGoneWith)
+	mayBeTheseSettings := slices.Equal(openWith, []string{""}) // the run did not store them
 	switch {
 	case len(openWith) == 0:
 		return Gone
-	case !k.absenceWith(s.Settings).isGone():
+	case !k.isGoneWith(settings):
 		return Unsure
-	case shownWith[s.Settings], slices.Equal(openWith, []string{""}): // unknown settings may be these
+	case shownWith[settings], mayBeTheseSettings:
 		return Gone
 	}
 	return Elsewhere
+}
+
+func (k knowledge) isGoneWith(settings string) bool {
+	return k.absenceWith(settings).isGone(k.record.Policy())
 }
 
 // missesOn counts the series after its last sighting in which a build had a clean repeat.
@@ -137,45 +160,58 @@ func (k knowledge) missesOn(build string) int {
 	return k.seriesWithACleanRepeat(func(e *Entry) bool { return e.Build == build && e.Began.After(lastSeen) })
 }
 
-func (k knowledge) seriesWithACleanRepeat(counts func(*Entry) bool) int {
+// seriesWithACleanRepeat counts the series in which one of the chosen repeats was clean.
+func (k knowledge) seriesWithACleanRepeat(isChosen func(*Entry) bool) int {
 	series := map[int64]bool{}
 	for _, e := range k.cleans {
-		if counts(e) {
+		if isChosen(e) {
 			series[e.Began.UnixNano()] = true
 		}
 	}
 	return len(series)
 }
 
-// absenceWith counts the clean repeats with one set of settings. None counts from before any build
-// had the failure.
-func (k knowledge) absenceWith(settings string) (a Absence) {
-	hasFailed := map[string]bool{} // by build
-	lastSeen := k.record.Sightings[0].Run.Began
-	lastTested := lastSeen // a build that has failed
-	for _, s := range k.sightings {
-		hasFailed[s.Run.Build] = true
-		a.AwaitsSearch = a.AwaitsSearch || s.Run.IsSearch
-		if s.Run.Settings == settings {
-			lastSeen = s.Run.Began
-			lastTested = later(lastTested, k.lastSeriesOf(s.Run.Build))
-		}
+// absenceWith counts the clean repeats with one set of settings.
+func (k knowledge) absenceWith(settings string) Absence {
+	failed := k.failedBuilds(settings)
+	isOnFailedBuild := func(e *Entry) bool {
+		return e.Settings == settings && failed.builds[e.Build] && e.Began.After(failed.lastSeen)
 	}
-	isOnFailedBuild := func(e *Entry) bool { return e.Settings == settings && hasFailed[e.Build] && e.Began.After(lastSeen) }
-	isOnLaterBuild := func(e *Entry) bool { return e.Settings == settings && !hasFailed[e.Build] && e.Began.After(lastTested) }
-	a.Missed = k.seriesWithACleanRepeat(isOnFailedBuild)
+	isOnLaterBuild := func(e *Entry) bool {
+		return e.Settings == settings && !failed.builds[e.Build] && e.Began.After(failed.lastTested) && k.has(e)
+	}
+	a := Absence{Missed: k.seriesWithACleanRepeat(isOnFailedBuild)}
 	a.CleanNeeded = k.record.Policy().CleanNeeded(Evidence{Clean: a.Missed})
-	for _, e := range k.cleans {
-		if isOnLaterBuild(e) {
+	for _, repeat := range k.cleans {
+		if isOnLaterBuild(repeat) {
 			a.Clean++
 		}
 	}
-	for _, search := range k.record.index.searches {
-		if k.has(search) && isOnLaterBuild(search) {
-			a.AwaitsSearch = false
+	wasFoundBySearch := slices.ContainsFunc(k.sightings, func(s Sighting) bool { return s.Run.IsSearch })
+	a.AwaitsSearch = wasFoundBySearch && !slices.ContainsFunc(k.record.index.searches, isOnLaterBuild)
+	return a
+}
+
+// failedBuilds are those that have shown a failure.
+type failedBuilds struct {
+	builds map[string]bool
+	// lastSeen is when one of them last showed it, and lastTested when one was last tested at all.
+	lastSeen, lastTested time.Time
+}
+
+// failedBuilds takes the times only from runs with these settings. If none has shown the failure,
+// both are that of its first sighting, as no run from before can clear it.
+func (k knowledge) failedBuilds(settings string) failedBuilds {
+	first := k.record.Sightings[0].Run.Began
+	failed := failedBuilds{builds: map[string]bool{}, lastSeen: first, lastTested: first}
+	for _, s := range k.sightings {
+		failed.builds[s.Run.Build] = true
+		if s.Run.Settings == settings {
+			failed.lastSeen = s.Run.Began
+			failed.lastTested = later(failed.lastTested, k.lastSeriesOf(s.Run.Build))
 		}
 	}
-	return a
+	return failed
 }
 
 // lastSeriesOf is when the last series on a build began.
