@@ -37,8 +37,9 @@ func (f *Failure) Facts() failure.Facts {
 	return facts
 }
 
-// KnownBug is the id of the bug of Kafka whose sign the failure shows; "" if there is none. If a
-// logged error has a place in the code, that decides, whatever its consequences look like.
+// KnownBug returns the ID of the known Kafka bug that the failure matches, or "". The root
+// violation decides, and else the worst one. A logged error with a place in the code identifies its
+// bug exactly, so then a match of a mere consequence does not count.
 func (f *Failure) KnownBug() string {
 	if f.Root.Kind == judge.KindLoggedBug && f.Root.Facts.CodePlace != "" {
 		return f.Root.Facts.KnownFlaw

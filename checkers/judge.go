@@ -28,8 +28,9 @@ func Judge(dir string, run *history.Run) (*Report, Pictures, error) {
 	return judgeOn(dir, judge.NewIntake(run, index.NewBuilder(run, storageFor(dir, inMemoryUpTo))))
 }
 
-// reportOfFullDisk judges nothing. Each record ends at another point, and nodes that could not
-// write may have failed, so a healthy server would be accused.
+// reportOfFullDisk returns the inconclusive report of a run that met a full disk. No checker runs:
+// the run's files are cut off at different points, and nodes that could not write may have failed,
+// so a healthy server would be accused.
 func reportOfFullDisk(run *history.Run) *Report {
 	unjudged := Verdict{Checker: Coverage, Outcome: Inconclusive, Reason: "a disk of this machine was full, so nothing is judged"}
 	r := &Report{Format: ReportFormat, Run: run.ID, HarnessError: run.HarnessError, Verdicts: []Verdict{unjudged}}

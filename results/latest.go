@@ -30,8 +30,8 @@ func PointLatest(parent, name string) error {
 	return linkLatest(parent, name)
 }
 
-// linkLatest makes the link under another name first: a reader finds the old one or the new one,
-// never none. The link is relative, so that the whole tree can be moved.
+// linkLatest points the link latest in parent at the folder name. It renames a new link over the
+// old one, so a reader always finds one. The link is relative, so that the whole tree can be moved.
 func linkLatest(parent, name string) error {
 	tmp := filepath.Join(parent, "."+Latest+"-"+name)
 	if err := os.Symlink(name, tmp); err != nil {
@@ -43,9 +43,9 @@ func linkLatest(parent, name string) error {
 	return nil
 }
 
-// relinkLatest turns a copy of the latest run or gate back into a link. A CI artifact follows
-// links, and so makes such copies. Unless the original has all its files, the copy stays under a
-// hidden name.
+// relinkLatest makes latest a link again if it has become a copy of a run or gate, as it does in a
+// CI artifact. The copy is moved to a hidden name. It is deleted only if the original has all its
+// files, so that nothing is lost.
 func relinkLatest(parent string) error {
 	isCopy, original := copiedLatest(parent)
 	if !isCopy {
@@ -53,12 +53,12 @@ func relinkLatest(parent string) error {
 	}
 	aside := filepath.Join(parent, "."+Latest+"-"+NewID())
 	if err := os.Rename(filepath.Join(parent, Latest), aside); err != nil {
-		if isCopy, _ = copiedLatest(parent); !isCopy { // a run beside this one was faster
+		if isStillCopy, _ := copiedLatest(parent); !isStillCopy { // a parallel run has replaced it
 			return nil
 		}
 		return fmt.Errorf("replacing the copy of the latest run by a link: %w", err)
 	}
-	if original == "" {
+	if original == "" { // there is nothing to link to
 		return nil
 	}
 	if !hasAllFiles(filepath.Join(parent, original), aside) {
@@ -83,8 +83,8 @@ func hasAllFiles(original, copied string) bool {
 	return err == nil
 }
 
-// copiedLatest reports whether latest is itself a folder with a run or a gate. original names the
-// folder beside it that has the same one; it is "" if there is none.
+// copiedLatest reports whether latest is not a link, but a copied folder of a run or gate. original
+// is the name of the sibling folder with an identical description file, or "" if there is none.
 func copiedLatest(parent string) (isCopy bool, original string) {
 	if info, err := os.Lstat(filepath.Join(parent, Latest)); err != nil || !info.IsDir() {
 		return false, ""
@@ -129,27 +129,31 @@ func LatestIsTaken(parent string) bool {
 	return timeOf(target).IsZero() && notRun != nil && exists(path)
 }
 
-// LatestIn returns the folder of the run or gate that the word latest means under parent, or "".
-// That is the target of Soak's link. A copy may lack the link, and then it is the newest folder.
+// LatestIn returns the folder of the run or gate that the word latest means under parent, or "" if
+// there is none. Normally that is the target of Soak's link. In a copied tree, the link may be
+// missing or have become a folder, and then the newest run counts.
 func LatestIn(parent string) string {
 	if target, err := os.Readlink(filepath.Join(parent, Latest)); err == nil && !LatestIsTaken(parent) {
 		return filepath.Join(parent, filepath.Base(target))
 	}
 	isCopy, original := copiedLatest(parent)
-	names, _ := runNames(parent) // a folder that cannot be read has no runs
-	switch {
-	case len(names) == 0 && isCopy:
-		return filepath.Join(parent, Latest)
-	case len(names) == 0:
+	newestFirst, _ := runNames(parent) // a folder that cannot be read has no runs
+	if len(newestFirst) == 0 {
+		if isCopy {
+			return filepath.Join(parent, Latest)
+		}
 		return ""
-	case original != "" && !timeOf(original).Before(timeOf(names[0])): // names have only seconds
-		return filepath.Join(parent, original)
 	}
-	return filepath.Join(parent, names[0])
+	newest := newestFirst[0]
+	// Names have only seconds. Among runs of the same second, the copy shows which was the latest.
+	if original != "" && !timeOf(original).Before(timeOf(newest)) {
+		newest = original
+	}
+	return filepath.Join(parent, newest)
 }
 
-// RealPath follows the links in the path of a run or gate. From a copy of latest, it goes on to
-// the original.
+// RealPath resolves the symbolic links in the path of a run or gate. If the path is a folder named
+// latest that is a copy of a run beside it, it returns the path of that run.
 func RealPath(path string) string {
 	if real, err := filepath.EvalSymlinks(path); err == nil {
 		path = real

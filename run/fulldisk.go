@@ -29,6 +29,8 @@ var isFull = func(dir string) bool {
 	return lacksRoom(&disk, os.Geteuid() == 0)
 }
 
+// lacksRoom reports whether a disk is out of bytes or inodes for this user. A total of 0 means that
+// the file system does not count them.
 func lacksRoom(disk *syscall.Statfs_t, isRoot bool) bool {
 	free := disk.Bavail
 	if isRoot { // it may also use the reserved blocks
@@ -51,25 +53,20 @@ func (o Options) checkRoom(dir string) error {
 	return nil
 }
 
-// watchRoom returns a context that ends when checkRoom fails. It then marks dir at once, in case
-// this process is killed. stop checks a last time, and returns the first failure.
+// watchRoom checks for a full disk in the background, until stop is called. If a disk is full, it
+// marks dir at once, in case this process is killed, and cancels the returned context. stop checks
+// a last time, and returns the error of a full disk, or nil.
 func (o Options) watchRoom(ctx context.Context, dir string) (_ context.Context, stop func() error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	stopped := make(chan struct{})
 	var full error
 	var watching sync.WaitGroup
 	watching.Go(func() {
-		defer func() { cancel(full) }()
-		for isLast := false; full == nil && !isLast; full = o.checkRoom(dir) {
-			select {
-			case <-stopped:
-				isLast = true
-			case <-time.After(roomCheckEvery):
-			}
-		}
+		full = o.waitUntilFull(dir, stopped)
 		if full != nil {
 			_ = history.MarkDiskFull(dir) // WriteRun tries again, and reports an error
 		}
+		cancel(full)
 	})
 	return ctx, func() error {
 		close(stopped)
@@ -78,7 +75,22 @@ func (o Options) watchRoom(ctx context.Context, dir string) (_ context.Context, 
 	}
 }
 
-// dropFindings takes out of the description all that a full disk may have caused.
+// waitUntilFull repeats checkRoom until it fails. When stopped is closed, it checks a last time.
+func (o Options) waitUntilFull(dir string, stopped <-chan struct{}) error {
+	for {
+		select {
+		case <-stopped:
+			return o.checkRoom(dir)
+		case <-time.After(roomCheckEvery):
+			if err := o.checkRoom(dir); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+// dropFindings marks the run's description as having met a full disk, and removes the failures that
+// it records. The full disk may have caused them, so they must not accuse the server.
 func (r *Run) dropFindings() {
 	r.Desc.DiskFull = true
 	r.Desc.Stopped, r.Desc.Unrecovered = nil, nil

@@ -203,15 +203,17 @@ func (r *Run) Do(ctx context.Context, h Hooks) error {
 	return err
 }
 
-// loadAndSearch does the run's load, closes its records, and then does its search.
+// loadAndSearch runs the two phases of a run: the client load, and then the request search, if the
+// run has one. Between them, it closes the files that record the load.
 func (r *Run) loadAndSearch(ctx context.Context, h Hooks) error {
 	status := &searchStatus{report: h.Status, follows: r.Desc.Search != nil}
-	if h.Status = status.ofLoad; status.follows && r.o.Driver != Simulated {
+	h.Status = status.ofLoad // the load's progress reports include the time of the search
+	if status.follows && r.o.Driver != Simulated {
 		status.after = r.o.Plan.Search.Expected()
 	}
 	var err error
 	switch {
-	case r.Desc.OnlySearches():
+	case r.Desc.OnlySearches(): // there is no load
 	case r.o.Driver == Simulated:
 		err = r.simulate(ctx, h)
 	case r.o.App != nil:
@@ -219,7 +221,9 @@ func (r *Run) loadAndSearch(ctx context.Context, h Hooks) error {
 	default:
 		err = r.drive(ctx, h)
 	}
-	if err = errors.Join(secret.Error(err, r.secrets.HideKnown), r.rec.Close()); err == nil && r.o.BothForms {
+	err = secret.Error(err, r.secrets.HideKnown)
+	err = errors.Join(err, r.rec.Close())
+	if err == nil && r.o.BothForms { // the records are wanted both plain and compressed
 		err = compressCopies(r.Folder.Path(), history.EventsFile, history.TrafficFile)
 	}
 	if r.Desc.Search != nil {

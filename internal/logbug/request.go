@@ -56,8 +56,8 @@ func (e Entry) Request() string {
 	return ""
 }
 
-// RequestFailure returns the Java exception of an error whose message names a request. A correct
-// server may refuse bad input with it, so it only says where that request has failed.
+// RequestFailure returns the root exception of a logged error that names a request, unless it has
+// no place in the code or an outside cause. It need not be a bug: the request may be invalid.
 func (e Entry) RequestFailure() (Bug, bool) {
 	e = e.unpacked()
 	chain := exceptionsOf(e.Lines)

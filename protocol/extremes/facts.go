@@ -142,7 +142,8 @@ func (a *attempt) linkLoggedBugs() (all []*symptom) {
 	return all
 }
 
-// placeAt records where the server has thrown for the symptom's request.
+// placeAt adds to the symptom's facts the exception that the server logged for its request: the
+// place in the server's code, and the log line.
 func (s *symptom) placeAt(logged *history.LogLine) {
 	s.facts.Place = logbug.PlaceOfName(logged.CodePlace)
 	s.facts.Received += "; the log has " + logged.Line

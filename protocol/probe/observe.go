@@ -1,7 +1,6 @@
 package probe
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,13 +8,14 @@ import (
 	"soak/history/failure"
 )
 
-// Observe has a finding for each wrong result, the worst first. The caller fills in the build.
+// Observe converts the report to an observation: a finding for each wrong result, the worst first,
+// the checks that were judged, and a gap if some were not. The caller fills in the build.
 func (r *Report) Observe() failure.Observation {
 	var o failure.Observation
 	for _, x := range r.WorstFirst() {
 		o.Findings = append(o.Findings, r.FindingOf(x))
 	}
-	unexplained := 0 // a check behind a wrong response is a part of that finding
+	unexplained := 0 // counts the untested results that no finding accounts for
 	o.Judged.Checks = map[string][]int16{}
 	for _, x := range r.Results {
 		switch x.Outcome {
@@ -23,20 +23,24 @@ func (r *Report) Observe() failure.Observation {
 			o.Judged.Checks[x.Name] = append(o.Judged.Checks[x.Name], x.Versions...)
 		case NotTested:
 			o.Judged.Skipped = append(o.Judged.Skipped, x.Name)
-			if x.Behind == "" || len(o.Findings) == 0 {
+			isBlockedByFinding := x.Behind != "" && len(o.Findings) > 0
+			if !isBlockedByFinding {
 				unexplained++
 			}
 		case NotOffered:
 			o.Judged.Declined = append(o.Judged.Declined, x.Name)
 		}
 	}
-	if unexplained > 0 || r.Cut != "" {
-		o.Gaps = []failure.Gap{{What: cmp.Or(r.Cut, fmt.Sprintf("%d results were not tested; soak probe lists them", unexplained))}}
+	if whyCutShort := r.Cut; whyCutShort != "" {
+		o.Gaps = []failure.Gap{{What: whyCutShort}}
+	} else if unexplained > 0 {
+		o.Gaps = []failure.Gap{{What: fmt.Sprintf("%d results were not tested; soak probe lists them", unexplained)}}
 	}
 	return o
 }
 
-// FindingOf names a wrong result of the report.
+// FindingOf converts a wrong result of the report to a finding. The finding also says whether the
+// check fails in the newest request version that was tested.
 func (r *Report) FindingOf(x Result) failure.Finding {
 	worksInNewerVersion := slices.ContainsFunc(r.Results, func(other Result) bool {
 		return other.Name == x.Name && other.Outcome == Works && newestVersion(other) > newestVersion(x)
@@ -52,5 +56,5 @@ func (r *Report) FindingOf(x Result) failure.Finding {
 	}
 }
 
-// newestVersion is -1 for a check that tests no single request.
+// newestVersion returns the highest request version that a result covers, or -1 if it has none.
 func newestVersion(x Result) int16 { return slices.Max(append([]int16{-1}, x.Versions...)) }

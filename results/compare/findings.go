@@ -46,6 +46,7 @@ const (
 // observations are those of a side's runs.
 type observations []failure.Observation
 
+// evidence counts the runs that show a failure, that are clean of it, and that cannot tell.
 func (all observations) evidence(sought *failure.Finding) (e track.Evidence) {
 	for i := range all {
 		e.Count(all[i].Says(sought))
@@ -53,7 +54,8 @@ func (all observations) evidence(sought *failure.Finding) (e track.Evidence) {
 	return e
 }
 
-// worst is the sought failure with the most harm that any of the runs has shown.
+// worst returns a copy of the sought failure with the highest rank and the most lost records that
+// any of the runs has shown for it.
 func (all observations) worst(sought *failure.Finding) *failure.Finding {
 	worst := *sought
 	for _, seen := range all {
@@ -66,8 +68,9 @@ func (all observations) worst(sought *failure.Finding) *failure.Finding {
 	return &worst
 }
 
-// observeBroadly has a run's failures as they were before they were split by object. What splits
-// off varies with the seed, and would pass for a regression. A run without a report says nothing.
+// observeBroadly returns a run's findings, but replaces each one that is specific to a partition or
+// group by the broad failure that it was split from. The splits vary with the seed, and would pass
+// for a regression. A nil report gives an empty observation.
 func observeBroadly(dir string, rep *checkers.Report) (seen failure.Observation) {
 	if rep == nil {
 		return seen
@@ -82,14 +85,17 @@ func observeBroadly(dir string, rep *checkers.Report) (seen failure.Observation)
 	return seen
 }
 
-// observeIDs leaves out all that tells the variants of a failure apart.
+// observeIDs returns an observation of each report, with its findings reduced to their IDs. Thus
+// two findings with one ID compare as the same failure, whatever their causes and facts.
 func observeIDs(reports []*checkers.Report) (all observations) {
 	for _, rep := range reports {
 		seen := observeBroadly("", rep)
 		for i := range seen.Findings {
 			found := &seen.Findings[i]
 			found.Name, found.Facts = failure.Name{ID: found.ID}, failure.Facts{}
-			if found.Checker != checkers.Sequences { // many failures share a former name
+			// Aliases are the IDs of older releases. Except in the request search, many failures
+			// share one, so it would join different failures.
+			if found.Checker != checkers.Sequences {
 				found.Aliases = nil
 			}
 		}
@@ -138,49 +144,48 @@ func Findings(earlier, later []*checkers.Report) (rows []FindingChange) {
 	return rows
 }
 
-// decide gives a row its status. A rise counts if its chance is below level.
-func (row *FindingChange) decide(old, now observations, level float64) {
+// decide compares the row's failure in the old and the new runs, and fills in the row's counts and
+// status. It shows more often only if the chance of such a rise by luck is below maxChance.
+func (row *FindingChange) decide(old, now observations, maxChance float64) {
 	sought := &failure.Finding{Name: failure.Name{ID: row.Failure}, Checker: row.Checker}
-	before, after := old.evidence(sought), now.evidence(sought)
-	was, is := old.worst(sought), now.worst(sought)
-	row.Old, row.New, row.rank = before.Shown, after.Shown, max(was.Rank, is.Rank)
+	oldEvidence, newEvidence := old.evidence(sought), now.evidence(sought)
+	oldWorst, newWorst := old.worst(sought), now.worst(sought)
+	row.Old, row.New = oldEvidence.Shown, newEvidence.Shown
+	row.rank = max(oldWorst.Rank, newWorst.Rank)
 	switch {
 	case row.Old == 0:
 		row.Status = New
 	case row.New > 0:
 		row.Status = Ongoing
-		nowLosesRecords := was.Damage.Lost == 0 && is.Damage.Lost > 0
-		row.Graver = !failure.Covers(was, is) || nowLosesRecords
-		row.MoreOften = chanceOfRise(row.Old, len(old), row.New, len(now)) < level
-	case after.Clean >= track.ByChance.CleanNeeded(before):
+		nowLosesRecords := oldWorst.Damage.Lost == 0 && newWorst.Damage.Lost > 0
+		row.Graver = !failure.Covers(oldWorst, newWorst) || nowLosesRecords
+		row.MoreOften = chanceOfRise(row.Old, len(old), row.New, len(now)) < maxChance
+	case track.ByChance.IsGone(oldEvidence, newEvidence.Clean):
 		row.Status = Resolved
 	default:
 		row.Status = Unclear
 	}
 }
 
-// variantRows has a row for each part of an ongoing failure that no old run has shown. It may be
-// another bug with the same ID, or the same bug with another seed. So it is new only if too many
-// new runs have it for chance.
+// variantRows returns a row for each variant of an ongoing failure that only new runs show. A
+// variant has the failure's ID, but another cause, request or place in the code. It may be another
+// bug, or an effect of the seed, so it is New only if too many runs have it for chance.
 func variantRows(rows []FindingChange, earlier, later []*Run) (variants []FindingChange) {
-	var old, now observations
-	for _, r := range earlier {
-		old = append(old, observeBroadly(r.Folder, r.Report))
-	}
-	for _, r := range later {
-		now = append(now, observeBroadly(r.Folder, r.Report))
-	}
+	old, now := observeRuns(earlier), observeRuns(later)
+	maxChance := significance / float64(len(rows)) // each row is one more try at a false alarm
 	for _, seen := range now {
 		for _, found := range seen.Findings {
-			whole := rows[rowOf(rows, found.ID)]
-			isWorseAnyway := whole.Status == New || whole.Graver
+			parent := rows[rowOf(rows, found.ID)]
+			isWorseAnyway := parent.Status == New || parent.Graver
 			isListed := slices.ContainsFunc(variants, func(row FindingChange) bool { return row.Variant == found.Words() })
 			if isWorseAnyway || isListed || old.evidence(&found).Shown > 0 {
 				continue
 			}
-			row := FindingChange{Signature: whole.Signature, Failure: found.ID, Variant: found.Words(), Status: Unclear, Sentence: found.Sentence}
-			row.New = now.evidence(&found).Shown
-			if chanceOfRise(0, len(old), row.New, len(now)) < significance/float64(len(rows)) {
+			row := FindingChange{
+				Signature: parent.Signature, Failure: found.ID, Variant: found.Words(),
+				Status: Unclear, Sentence: found.Sentence, New: now.evidence(&found).Shown,
+			}
+			if chanceOfRise(0, len(old), row.New, len(now)) < maxChance {
 				row.Status = New
 			}
 			variants = append(variants, row)
@@ -189,36 +194,59 @@ func variantRows(rows []FindingChange, earlier, later []*Run) (variants []Findin
 	return variants
 }
 
-// furtherRows has a row for each further signature of the failures, as scripts may select by
-// checker and kind.
+// observeRuns returns an observation of each run, with the details that tell variants apart.
+func observeRuns(runs []*Run) (all observations) {
+	for _, r := range runs {
+		all = append(all, observeBroadly(r.Folder, r.Report))
+	}
+	return all
+}
+
+// furtherRows returns extra rows for the JSON, where scripts may select by signature (checker and
+// kind). A failure's row has only the signature of its root, so each of its other signatures gets a
+// row here, with the number of old and new runs that have it.
 func furtherRows(rows []FindingChange, earlier, later []*checkers.Report) (further []FindingChange) {
 	for i, rep := range slices.Concat(later, earlier) {
-		for _, f := range broadFailures(rep) {
-			whole := rows[rowOf(rows, f.ID)]
-			for _, x := range narrate.Findings(narrate.Only(rep, &f)) {
-				if x.Signature == whole.Signature {
-					continue
-				}
-				at := slices.IndexFunc(further, func(c FindingChange) bool { return c.Failure == f.ID && c.Signature == x.Signature })
-				if at < 0 {
-					row := FindingChange{Signature: x.Signature, Failure: f.ID, Status: whole.Status, Sentence: x.Sentence, Graver: whole.Graver, Further: true}
-					at, further = len(further), append(further, row)
-				}
-				if i < len(later) {
-					further[at].New++
-				} else {
-					further[at].Old++
-				}
+		isNewRun := i < len(later)
+		for _, row := range otherSignatures(rows, rep) {
+			at := slices.IndexFunc(further, func(listed FindingChange) bool {
+				return listed.Failure == row.Failure && listed.Signature == row.Signature
+			})
+			if at < 0 {
+				at = len(further)
+				further = append(further, row)
+			}
+			if isNewRun {
+				further[at].New++
+			} else {
+				further[at].Old++
 			}
 		}
 	}
 	// Signatures come and go with the seed, so one is new only with a failure that is new or graver.
-	for i := range further {
-		if row := &further[i]; row.Graver && row.Old == 0 {
-			row.Status = New
+	for i, row := range further {
+		if row.Graver && row.Old == 0 {
+			further[i].Status = New
 		} else if row.Status == Ongoing && row.New == 0 {
-			row.Status = Unclear
+			further[i].Status = Unclear
 		}
 	}
 	return further
+}
+
+// otherSignatures returns a row for each signature in a report that differs from the one in its
+// failure's row. It inherits the status of that row, and has no counts yet.
+func otherSignatures(rows []FindingChange, rep *checkers.Report) (others []FindingChange) {
+	for _, f := range broadFailures(rep) {
+		parent := rows[rowOf(rows, f.ID)]
+		for _, found := range narrate.Findings(narrate.Only(rep, &f)) {
+			if found.Signature != parent.Signature {
+				others = append(others, FindingChange{
+					Signature: found.Signature, Failure: f.ID, Sentence: found.Sentence,
+					Status: parent.Status, Graver: parent.Graver, Further: true,
+				})
+			}
+		}
+	}
+	return others
 }

@@ -32,7 +32,7 @@ type Failure struct {
 	listedAs failure.Name // by Last, which may have it among the names of another failure
 }
 
-// Label tells it from all other failures of its server.
+// Label names the failure for a reader, with the ID of its known bug if it has one.
 func (f *Failure) Label() string {
 	if f.KnownBug != "" {
 		return f.Words() + " (" + f.KnownBug + ")"
@@ -79,8 +79,9 @@ func (b *Book) Failures() (all []Failure) {
 	return all
 }
 
-// failuresOfServer follows each series on its own, as clean runs of one scenario say nothing about
-// another.
+// failuresOfServer returns a row for each failure in the runs of one server. It follows each series
+// (the runs of one scenario) on its own, as clean runs of one say nothing about another, and then
+// joins the rows with the same name.
 func failuresOfServer(runs []*Run) (rows []Failure) {
 	var ofSeries []Failure
 	for _, series := range groupBy(runs, (*Run).series) {
@@ -92,24 +93,29 @@ func failuresOfServer(runs []*Run) (rows []Failure) {
 	return rows
 }
 
-// failuresOfSeries leaves out a failure that its last run lists under another one, unless that one
-// is gone.
+// failuresOfSeries returns a row for each failure in the runs of one scenario. One failure can have
+// had several names. To list it once, a row is dropped if its last sighting was under another name,
+// unless the failure of that name is gone.
 func failuresOfSeries(runs []*Run) (rows []Failure) {
-	x := indexOf(runs)
+	series := indexOf(runs)
 	status := map[failure.Name]track.Presence{}
-	for _, run := range x.runs {
+	for _, run := range series.runs {
 		for _, found := range run.seen.Findings {
-			if status[found.Name] == "" {
-				row := x.follow(found.Name)
-				status[found.Name], rows = row.Status, append(rows, row)
+			if _, isFollowed := status[found.Name]; !isFollowed {
+				row := series.follow(found.Name)
+				status[found.Name] = row.Status
+				rows = append(rows, row)
 			}
 		}
 	}
-	return slices.DeleteFunc(rows, func(f Failure) bool { return f.listedAs != f.Name && status[f.listedAs] != track.Gone })
+	return slices.DeleteFunc(rows, func(f Failure) bool {
+		isRenamed := f.listedAs != f.Name
+		return isRenamed && status[f.listedAs] != track.Gone
+	})
 }
 
-// joinSeries gives one row to a failure that several series have shown. It is gone only if it is
-// gone from each. Until then, only the series that still have it count for its rate.
+// joinSeries merges the rows that one failure has in several series (scenarios). It is gone only if
+// it is gone from each. Until then, only the series that still have it count for its rate.
 func joinSeries(all []Failure) Failure {
 	counted := slices.DeleteFunc(slices.Clone(all), func(f Failure) bool { return f.Status == track.Gone })
 	if len(counted) == 0 {
@@ -122,13 +128,15 @@ func joinSeries(all []Failure) Failure {
 	}
 	newest := slices.MaxFunc(all, func(x, y Failure) int { return x.Last.Time.Compare(y.Last.Time) })
 	row.Last, row.Sentence, row.odd = newest.Last, newest.Sentence, newest.odd
-	if row.Status == track.FirstSeen && len(counted) < len(all) {
+	isGoneElsewhere := len(counted) < len(all)
+	if row.Status == track.FirstSeen && isGoneElsewhere { // so this is not its first sighting
 		row.Status = track.Back
 	}
 	return row
 }
 
-// add takes the same failure of a series that has shown it later.
+// add merges into f the row of the same failure from a series that first showed it later. The
+// progress towards gone is that of the series which still lacks more clean runs.
 func (f *Failure) add(later *Failure) {
 	f.Shown, f.Of = f.Shown+later.Shown, f.Of+later.Of
 	f.Rank, f.Lost, f.Violations = max(f.Rank, later.Rank), max(f.Lost, later.Lost), max(f.Violations, later.Violations)
@@ -138,7 +146,7 @@ func (f *Failure) add(later *Failure) {
 	if later.CleanNeeded-later.Clean > f.CleanNeeded-f.Clean {
 		f.Clean, f.CleanNeeded = later.Clean, later.CleanNeeded
 	}
-	if f.Status == track.FirstSeen {
+	if f.Status == track.FirstSeen { // it has now been seen twice
 		f.Status = track.Open
 	}
 }
@@ -155,13 +163,15 @@ func (f *Failure) section() int {
 	return ordinary
 }
 
-// groupBy keeps the order of the items, and has the groups in the order of their first items.
+// groupBy groups the items with equal keys. Items keep their order, and groups are in the order of
+// their first items.
 func groupBy[T any, K comparable](items []T, keyOf func(T) K) (groups [][]T) {
 	position := map[K]int{}
 	for _, item := range items {
 		key := keyOf(item)
 		if _, isKnown := position[key]; !isKnown {
-			position[key], groups = len(groups), append(groups, nil)
+			position[key] = len(groups)
+			groups = append(groups, nil)
 		}
 		groups[position[key]] = append(groups[position[key]], item)
 	}

@@ -18,7 +18,8 @@ type entry struct {
 	seen failure.Observation
 }
 
-// sighting is the first of the run's that shows a failure. The run must have one.
+// sighting returns the run's first finding that shows the sought failure, both as it is stored and
+// as it is compared. The two lists are parallel. The run must show the failure.
 func (e *entry) sighting(sought *failure.Finding) (*Sighting, *failure.Finding) {
 	i := slices.IndexFunc(e.seen.Findings, func(found failure.Finding) bool { return failure.Shows(&found, sought) })
 	return &e.Failures[i], &e.seen.Findings[i]
@@ -26,27 +27,30 @@ func (e *entry) sighting(sought *failure.Finding) (*Sighting, *failure.Finding) 
 
 // index has the runs of a series, by what they can say. All its lists begin with the oldest run.
 type index struct {
-	runs       []*entry
-	naming     map[string][]*entry       // by the IDs, aliases and known bugs of their findings
-	judging    map[string][]*entry       // by the checkers that have held
-	ending     map[failure.Name][]*entry // hunts, by the failures that they have found gone
-	buildSince map[Build]int             // the position of each build's first run
+	runs          []*entry
+	byName        map[string][]*entry       // by the IDs, aliases and known bugs of their findings
+	byHeldChecker map[string][]*entry       // by the checkers that have held
+	byGoneFailure map[failure.Name][]*entry // hunts, by the failures that they have found gone
+	buildSince    map[Build]int             // the position of each build's first run
 }
 
+// indexOf indexes the runs of a series, oldest first, by the failures that they show, the checkers
+// that held in them, and the failures that they found gone.
 func indexOf(runs []*Run) *index {
 	x := &index{
-		naming: map[string][]*entry{}, judging: map[string][]*entry{}, ending: map[failure.Name][]*entry{}, buildSince: map[Build]int{},
+		byName: map[string][]*entry{}, byHeldChecker: map[string][]*entry{},
+		byGoneFailure: map[failure.Name][]*entry{}, buildSince: map[Build]int{},
 	}
-	whole := wholeNames(runs)
+	fullNames := wholeNames(runs)
 	for at, r := range runs {
-		seen, gone := r.observe(whole)
+		seen, gone := r.observe(fullNames)
 		e := &entry{r, at, seen}
 		x.runs = append(x.runs, e)
 		for _, found := range seen.Findings {
-			addUnder(x.naming, append(found.Aliases, found.Title()), e)
+			addUnder(x.byName, append(found.Aliases, found.Title()), e)
 		}
-		addUnder(x.judging, seen.Judged.Checkers, e)
-		addUnder(x.ending, gone, e)
+		addUnder(x.byHeldChecker, seen.Judged.Checkers, e)
+		addUnder(x.byGoneFailure, gone, e)
 		if _, isKnown := x.buildSince[r.Build]; !isKnown {
 			x.buildSince[r.Build] = at
 		}
@@ -81,10 +85,11 @@ type trail struct {
 	rate      track.Evidence // of the runs that give CleanNeeded
 }
 
-// follow gives a failure that the series has shown its status and its rate.
+// follow goes through the runs that show the named failure, oldest first, and returns its row with
+// its status and its rate.
 func (x *index) follow(name failure.Name) Failure {
 	t := &trail{index: x, sought: failure.Finding{Name: name}, lastAt: -1, badBuilds: map[Build]bool{}}
-	for _, run := range x.naming[name.Title()] {
+	for _, run := range x.byName[name.Title()] {
 		if run.seen.Says(&t.sought) == failure.Shown {
 			t.see(run)
 		}
@@ -93,10 +98,12 @@ func (x *index) follow(name failure.Name) Failure {
 	return t.row
 }
 
-// see takes the next run that shows the failure.
+// see advances the trail to the next run that shows the failure. The counts start anew if this is
+// the first sighting, or if the failure was gone. Otherwise the clean runs since the last sighting
+// count as misses.
 func (t *trail) see(run *entry) {
-	sighting, found := run.sighting(&t.sought)
 	if t.first == nil {
+		_, found := run.sighting(&t.sought)
 		t.first, t.sought.Checker = run, found.Checker
 	}
 	switch {
@@ -105,12 +112,20 @@ func (t *trail) see(run *entry) {
 	case run == t.first:
 		t.begin(track.Open, run)
 	default:
-		misses := t.countClean(t.judgingUntil(run.at), len(t.runs))
+		misses := len(t.cleanRunsBefore(run.at))
 		t.row.Of += misses
 		t.rate.Clean += misses
 	}
-	t.lastAt, t.badBuilds[run.Build] = run.at, true
+	t.lastAt = run.at
+	t.badBuilds[run.Build] = true
 	t.rate.Shown++
+	t.addToRow(run)
+}
+
+// addToRow counts a run that shows the failure. The row keeps the words of the newest sighting, and
+// the worst damage of all. If the run's finding is surely this failure, the row notes its name.
+func (t *trail) addToRow(run *entry) {
+	sighting, found := run.sighting(&t.sought)
 	t.row.Shown++
 	t.row.Of++
 	t.row.Last, t.row.Sentence, t.row.odd = run.Run, sighting.Sentence, sighting.Odd
@@ -122,8 +137,9 @@ func (t *trail) see(run *entry) {
 	}
 }
 
-// begin starts the counts at a run, and finds the last good run before it. Clean runs
-// of the failed build itself show that the failure is rare, so they count for its rate.
+// begin starts a fresh row at a run that shows the failure, and looks back for LastGood: the newest
+// clean run of another build, or else the newest clean run. Clean runs of the failed build itself
+// show that the failure is rare, so they count for its rate.
 func (t *trail) begin(status track.Presence, run *entry) {
 	t.row = Failure{Name: t.sought.Name, Status: status, First: run.Run, Scenarios: []string{run.Scenario}}
 	t.rate = track.Evidence{}
@@ -142,8 +158,9 @@ func (t *trail) begin(status track.Presence, run *entry) {
 	}
 }
 
-// wasGoneBefore reports whether the failure was gone when a run showed it again. If the clean runs
-// ended on the build that had shown it, it was only rare.
+// wasGoneBefore reports whether the failure counted as gone before a run showed it again. Either a
+// hunt found it gone, or enough clean runs came between. If the last of those was still on the
+// build that had shown it, nothing was fixed, and the failure was only rare.
 func (t *trail) wasGoneBefore(run *entry) bool {
 	if t.huntEndedIt(run.at) {
 		return true
@@ -151,55 +168,61 @@ func (t *trail) wasGoneBefore(run *entry) bool {
 	if run == t.first {
 		return false
 	}
-	since := t.judgingUntil(run.at)
-	for _, e := range slices.Backward(since) {
-		if t.isClean(e) {
-			needed := track.ByChance.CleanNeeded(t.rate)
-			return e.Build != t.row.Last.Build && t.countClean(since, needed) == needed
-		}
+	clean := t.cleanRunsBefore(run.at)
+	if len(clean) == 0 {
+		return false
 	}
-	return false
+	buildHasChanged := clean[len(clean)-1].Build != t.row.Last.Build
+	return buildHasChanged && track.ByChance.IsGone(t.rate, len(clean))
 }
 
-// conclude looks at the runs after the last sighting.
+// conclude gives the row its final status, from the runs after the failure's last sighting. It is
+// Gone after enough clean runs or a hunt that found it gone, and FirstSeen if only the newest run
+// has it.
 func (t *trail) conclude() {
 	row, end := &t.row, len(t.runs)
 	row.CleanNeeded = track.ByChance.CleanNeeded(t.rate)
 	row.Clean = t.countClean(t.judgingUntil(end), row.CleanNeeded)
-	if row.Clean == row.CleanNeeded || t.huntEndedIt(end) {
+	if track.ByChance.IsGone(t.rate, row.Clean) || t.huntEndedIt(end) {
 		row.Status = track.Gone
 		return // later runs say nothing about its rate
 	}
 	row.Of += row.Clean
-	if row.Status == track.Open && t.first.at == end-1 && !t.wasPartOfBroader() {
+	beganInNewestRun := t.first.at == end-1
+	if row.Status == track.Open && beganInNewestRun && !t.wasPartOfBroader() {
 		row.Status = track.FirstSeen
 	}
 }
 
-// wasPartOfBroader reports whether the run before the first sighting may have counted the failure
-// to the one from which it has split off.
+// wasPartOfBroader reports whether the failure may be older than its first sighting. A failure of
+// one partition or group can be split from a broad one. If the previous run showed the broad one,
+// and did not rule out this one, it may have included it.
 func (t *trail) wasPartOfBroader() bool {
 	_, found := t.first.sighting(&t.sought)
 	if found.Broad == nil || t.first.at == 0 {
 		return false
 	}
-	before := &t.runs[t.first.at-1].seen
-	return before.Says(found.Broad) == failure.Shown && before.Says(&t.sought) != failure.Clean
+	previous := &t.runs[t.first.at-1].seen
+	return previous.Says(found.Broad) == failure.Shown && previous.Says(&t.sought) != failure.Clean
 }
 
-// huntEndedIt reports whether a hunt has found it gone since its last sighting.
+// huntEndedIt reports whether a hunt, which repeats known failures on purpose, found this one gone
+// between its last sighting and the run at position before.
 func (t *trail) huntEndedIt(before int) bool {
-	return len(between(t.ending[t.sought.Name], t.lastAt, before)) > 0
+	return len(between(t.byGoneFailure[t.sought.Name], t.lastAt, before)) > 0
 }
 
-// judgingUntil lists the runs since the last sighting in which the failure's checker has held.
+// judgingUntil lists the runs between the failure's last sighting and position before in which its
+// checker found nothing wrong. Only those can show that the failure is absent.
 func (t *trail) judgingUntil(before int) []*entry {
-	return between(t.judging[t.sought.Checker], t.lastAt, before)
+	return between(t.byHeldChecker[t.sought.Checker], t.lastAt, before)
 }
 
-func (t *trail) countClean(runs []*entry, most int) (clean int) {
+// countClean counts the runs that are clean of the failure. It stops at limit, so that a failure
+// that has long been gone does not visit the whole history.
+func (t *trail) countClean(runs []*entry, limit int) (clean int) {
 	for _, e := range runs {
-		if clean == most {
+		if clean == limit {
 			break
 		}
 		if t.isClean(e) {
@@ -209,14 +232,22 @@ func (t *trail) countClean(runs []*entry, most int) (clean int) {
 	return clean
 }
 
-// isClean reports whether a run counts against the failure.
+// cleanRunsBefore lists the clean runs between the failure's last sighting and a position.
+func (t *trail) cleanRunsBefore(position int) []*entry {
+	return slices.DeleteFunc(slices.Clone(t.judgingUntil(position)), func(e *entry) bool { return !t.isClean(e) })
+}
+
+// isClean reports whether a run is evidence that the failure is absent. It must have checked for
+// the failure without finding it, have been long enough, and not have tested an older build.
 func (t *trail) isClean(e *entry) bool {
 	return e.seen.Says(&t.sought) == failure.Clean && !e.isTooShortFor(t.first.Run) && !t.isBisecting(e)
 }
 
-// isBisecting reports whether a run went back to a build from before the failure. That build has
-// not fixed it.
+// isBisecting reports whether a run after the first sighting went back to an older build that has
+// never shown the failure. Such a run is no evidence of a fix.
 func (t *trail) isBisecting(e *entry) bool {
-	isOlder := e.Build != Build{} && t.buildSince[e.Build] < t.first.at
-	return isOlder && e.at > t.first.at && !t.badBuilds[e.Build]
+	isBuildKnown := e.Build != Build{}
+	buildPredatesFailure := isBuildKnown && t.buildSince[e.Build] < t.first.at
+	ranAfterFailure := e.at > t.first.at
+	return buildPredatesFailure && ranAfterFailure && !t.badBuilds[e.Build]
 }

@@ -51,11 +51,11 @@ type Run struct {
 	Measures map[string]float64 `json:"measures"`
 }
 
-// SetGone notes the failures that a hunt has found gone. remaining are all others that it knows,
-// also those that it has not repeated yet.
+// SetGone records the failures that a hunt has found gone. remaining are all other failures that
+// the hunt knows. A name, or an ID, is recorded as gone only if no remaining failure shares it.
 func (r *Run) SetGone(gone, remaining []failure.Name) {
 	for _, name := range gone {
-		if slices.Contains(remaining, name) { // as in another version of a request
+		if slices.Contains(remaining, name) { // it may still fail in another request version
 			continue
 		}
 		r.Gone = append(r.Gone, name)
@@ -77,6 +77,7 @@ func (b Build) String() string {
 	return cmp.Or(b.Label, strings.TrimSpace(b.Version+" "+b.Checksum))
 }
 
+// isKnownToBe reports whether two builds are surely the same. Two unidentified builds are not.
 func (b Build) isKnownToBe(other Build) bool { return b == other && b != Build{} }
 
 const checksumDigits = 12
@@ -102,7 +103,7 @@ type Sighting struct {
 // sentenceLength keeps the file small.
 const sentenceLength = 200
 
-// SightingOf is what a line keeps of a finding.
+// SightingOf reduces a finding to what the ledger stores of it in a run's line.
 func SightingOf(f *failure.Finding) Sighting {
 	s := Sighting{
 		Name: f.Name, Checker: f.Checker, Harm: observe.HarmOf(f.Rank), Rank: f.Rank, Lost: f.Damage.Lost, Violations: f.Damage.Violations,
@@ -185,15 +186,17 @@ func (r *Run) Subject() string {
 	return name
 }
 
-// observe converts a line of any release. It has a finding for each sighting, and also returns the
-// failures that a hunt has found gone. whole is as wholeNames returns it.
-func (r *Run) observe(whole map[string]failure.Name) (seen failure.Observation, gone []failure.Name) {
+// observe converts a stored run to an observation, with one finding for each of r.Failures, in
+// their order. gone has the failures that the run, if it is a hunt, found gone. Lines of the first
+// format store only IDs, so their names are looked up by ID in fullNames.
+func (r *Run) observe(fullNames map[string]failure.Name) (seen failure.Observation, gone []failure.Name) {
 	complete := func(name failure.Name) failure.Name {
 		if r.Format == firstFormat {
-			return cmp.Or(whole[name.ID], name)
+			return cmp.Or(fullNames[name.ID], name)
 		}
 		return name
 	}
+	// The first format also lists the checkers of a run that tested too little to prove anything.
 	if r.Format != firstFormat || r.testedEnough() {
 		seen.Judged.Checkers = strings.Fields(r.Held)
 	}
@@ -213,8 +216,9 @@ func (r *Run) observe(whole map[string]failure.Name) (seen failure.Observation, 
 	return seen, gone
 }
 
-// wholeNames has the first whole name that the runs give each ID. Lines of the first format get
-// that name, so that an old failure does not become new with a new release of Soak.
+// wholeNames maps each failure ID to the first full name that a run gives it. Lines of the first
+// format have only IDs and borrow these names, so that an old failure does not become new with a
+// new release of Soak.
 func wholeNames(runs []*Run) map[string]failure.Name {
 	whole := map[string]failure.Name{}
 	for _, r := range runs {
@@ -228,16 +232,20 @@ func wholeNames(runs []*Run) map[string]failure.Name {
 	return whole
 }
 
-// testedEnough is for a line of the first format.
+// testedEnough reports whether the run did enough work that its passed checkers prove something.
+// The verdict holds implies that. A violated run must have passed a coverage checker, which checks
+// the amount of work.
 func (r *Run) testedEnough() bool {
-	held := strings.Fields(r.Held)
-	hasCoverage := slices.Contains(held, checkers.Coverage) || slices.Contains(held, checkers.AppCoverage)
-	return r.Verdict == "holds" || (r.Verdict == "violated" && hasCoverage)
+	passed := strings.Fields(r.Held)
+	passedCoverage := slices.Contains(passed, checkers.Coverage) || slices.Contains(passed, checkers.AppCoverage)
+	return r.Verdict == "holds" || (r.Verdict == "violated" && passedCoverage)
 }
 
-// isTooShortFor reports whether a part of a scenario was much shorter than a failed run. An hour of
-// an eight-hour scenario is as good as another hour, and a minute is not.
+// isTooShortFor reports whether r is too short to show that the failure of another run is absent. A
+// complete scenario is always long enough. One that was run in part or in rounds must last about as
+// long as the failed run: four fifths of it, as durations vary.
 func (r *Run) isTooShortFor(failed *Run) bool {
-	isPart := r.Partial || r.Round > 0
-	return isPart && 5*r.Seconds < 4*failed.Seconds
+	isPartOfScenario := r.Partial || r.Round > 0
+	isMuchShorter := 5*r.Seconds < 4*failed.Seconds
+	return isPartOfScenario && isMuchShorter
 }

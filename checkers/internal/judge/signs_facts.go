@@ -72,11 +72,11 @@ func (x exhibit) stepStallsBroker() bool {
 	return slices.ContainsFunc(x.Nodes, func(node int32) bool { return slices.Contains(step.Fault.Nodes, node) })
 }
 
-// lateInBacklog needs a wait that began during a backlog of deleted topics, and has not outlasted
-// it by more than its bound. Deletions during the wait prolong the backlog.
+// lateInBacklog reports whether the violation is a late recovery that a broker's Backlog of deleted
+// topics explains. All deletions of the run count, also those during the wait for the recovery.
 func (x exhibit) lateInBacklog() bool {
-	began := x.Time - int64(x.Facts.Bound)
-	explains := func(b Backlog) bool { return b.Explains(began, x.Facts) }
+	waitBegan := x.Time - int64(x.Facts.Bound) // the violation is dated when its bound ran out
+	explains := func(b Backlog) bool { return b.Explains(waitBegan, x.Facts) }
 	return x.is(KindsOfBacklog...) && slices.ContainsFunc(x.in.Timeline().Backlogs(Never), explains)
 }
 

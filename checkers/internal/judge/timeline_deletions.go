@@ -19,18 +19,21 @@ type Backlog struct {
 	Window
 }
 
-// Backlogs lists those of the topics that were deleted until a time. One grows while its broker
-// alone is in sync with a log of offsets, so that its writes time out.
+// Backlogs estimates when brokers were busy with the topics that were deleted until a time. Each
+// deletion needs a write to each partition of the offsets topic. If its leader alone is in sync,
+// that write times out, which adds cleanUpTakes to the leader's backlog.
 func (t *Timeline) Backlogs(until int64) (all []Backlog) {
 	deletions := t.Deletions(Window{To: until})
 	for number := range t.PartitionCount(OffsetsLog) {
 		var backlogs []Backlog
 		for _, at := range deletions {
 			offsets := t.LastSeen(Partition{Topic: OffsetsLog, Partition: number}, at)
-			if !offsets.Exists() || len(offsets.ISR) != 1 || offsets.Full() {
+			writeTimesOut := offsets.Exists() && len(offsets.ISR) == 1 && !offsets.Full()
+			if !writeTimesOut {
 				continue
 			}
-			if len(backlogs) == 0 || backlogs[len(backlogs)-1].To < at {
+			hasCaughtUp := len(backlogs) == 0 || backlogs[len(backlogs)-1].To < at
+			if hasCaughtUp {
 				backlogs = append(backlogs, Backlog{Window: Window{From: at, To: at}})
 			}
 			last := &backlogs[len(backlogs)-1]
@@ -42,11 +45,12 @@ func (t *Timeline) Backlogs(until int64) (all []Backlog) {
 	return all
 }
 
-// Explains reports whether a wait began during the backlog, and would have kept its bound without
-// the rest of it.
-func (b Backlog) Explains(from int64, wait Facts) bool {
-	beganDuring := b.From <= from && from < b.To
-	return beganDuring && wait.Took-time.Duration(b.To-from) <= wait.Bound
+// Explains reports whether the backlog is why a wait took longer than its bound. The wait must have
+// begun during the backlog, and must keep its bound if only the time after the backlog counts.
+func (b Backlog) Explains(waitBegan int64, wait Facts) bool {
+	beganDuring := b.From <= waitBegan && waitBegan < b.To
+	tookAfterBacklog := wait.Took - time.Duration(b.To-waitBegan)
+	return beganDuring && tookAfterBacklog <= wait.Bound
 }
 
 // Deletions lists when topics were deleted, in order. Both ends of the window count.
@@ -54,7 +58,7 @@ func (t *Timeline) Deletions(w Window) (times []int64) {
 	for p, states := range t.Logs() {
 		for _, s := range states {
 			inWindow := w.From <= s.Time && s.Time <= w.To
-			if s.Gone && p.Partition == 0 && inWindow {
+			if s.Gone && p.Partition == 0 && inWindow { // partition 0 stands for its topic
 				times = append(times, s.Time)
 			}
 		}

@@ -14,8 +14,9 @@ type backlogged struct {
 	backlog judge.Backlog
 }
 
-// backlogBehind finds the backlog of deleted topics that explains a missed bound. Later deletions
-// excuse nothing: if they keep a broker behind for ever, the cluster does not recover.
+// backlogBehind finds the broker's backlog of deleted topics that explains a late recovery. Only
+// deletions before the wait count: if later ones keep a broker behind for ever, the cluster does
+// not recover. Only servers with a metadata log have such backlogs.
 func (c *recovery) backlogBehind(a judge.Anomaly) (judge.Backlog, bool) {
 	if !c.Traits().MetadataLog || !slices.Contains(judge.KindsOfBacklog, a.Kind) {
 		return judge.Backlog{}, false
@@ -28,8 +29,9 @@ func (c *recovery) backlogBehind(a judge.Anomaly) (judge.Backlog, bool) {
 	return judge.Backlog{}, false
 }
 
-// ruleOnBacklogs gives one ruling to all bounds that were missed in one backlog. They are excused,
-// unless some partition was never seen to recover. Then all are violations of a known bug.
+// ruleOnBacklogs reports the late recoveries that a backlog of deleted topics explains. Each gets
+// that backlog as its excuse, unless a recovery in an overlapping backlog never ended. Then the
+// delay was not temporary, and they are reported without the excuse.
 func (c *recovery) ruleOnBacklogs() {
 	var unended []judge.Window
 	for _, late := range c.backlogged {
@@ -44,11 +46,14 @@ func (c *recovery) ruleOnBacklogs() {
 		if slices.ContainsFunc(unended, overlaps) {
 			c.Suspect(late.Anomaly)
 		} else {
-			c.Suspect(late.Plead(late.grounds()))
+			excused := late.Plead(late.grounds())
+			c.Suspect(excused)
 		}
 	}
 }
 
+// grounds is the evidence for excusing the late recovery: which broker was behind, and for how long
+// after the wait began.
 func (b backlogged) grounds() judge.Grounds {
 	rest := judge.Window{From: b.During.From, To: b.backlog.To}
 	behind := time.Duration(rest.Length()).Round(time.Second)

@@ -21,6 +21,8 @@ type responsiveness struct {
 	silences    []judge.Window // that a success has ended
 }
 
+// Operation tracks when each node was silent to clients. A silence begins with an operation whose
+// outcome is unknown, and ends with the next success.
 func (c *noCrash) Operation(op *history.Operation) {
 	node := c.responses[op.Node]
 	if node == nil {
@@ -38,7 +40,8 @@ func (c *noCrash) Operation(op *history.Operation) {
 	}
 }
 
-// silenceAt is the beginning of the silence that lasts at a time, or that time if there is none.
+// silenceAt returns when the node's silence began, if it was silent at the given time. Otherwise it
+// returns that time itself. r is nil for a node that no client has used.
 func (r *responsiveness) silenceAt(at int64) int64 {
 	if r == nil {
 		return at
@@ -56,7 +59,9 @@ func (r *responsiveness) silenceAt(at int64) int64 {
 
 func isDeadlock(line *history.LogLine) bool { return strings.HasPrefix(line.CodePlace, "deadlock") }
 
-// dateDeadlock moves a deadlock back to the earliest silence of the nodes that have it.
+// dateDeadlock moves the time of a deadlock's violation back from the thread dumps to when the
+// first of their nodes fell silent. It also records which partitions those nodes led with a short
+// ISR, as the deadlock may have kept their followers out.
 func (c *noCrash) dateDeadlock(v *judge.Violation) {
 	v.Facts.Deadlock = &judge.DeadlockFacts{}
 	for _, dump := range v.Facts.Logged {
@@ -70,8 +75,9 @@ func (c *noCrash) dateDeadlock(v *judge.Violation) {
 	}
 }
 
-// silentSince is when a node ceased to serve clients or to replicate, in the process that was
-// dumped.
+// silentSince estimates when a node's deadlock began, given the time of its thread dump. It takes
+// the earliest sign: the node stopped answering clients, it left an ISR, or the whole cluster
+// stopped. The result is never before the node's last restart, as no deadlock survives one.
 func (c *noCrash) silentSince(node int32, dumped int64) int64 {
 	since := c.responses[node].silenceAt(dumped)
 	if left := c.lastLeftISR(node, dumped); left != 0 {
@@ -88,11 +94,12 @@ func (c *noCrash) silentSince(node int32, dumped int64) int64 {
 	return since
 }
 
-// lastLeftISR is the latest time at which a node left the ISR of a record partition, and stayed out
-// until the dump; 0 if it is in all. An earlier absence may have another cause.
+// lastLeftISR returns when a node last dropped out of an ISR that it had not rejoined by the time
+// of its thread dump, or 0 if there is none. It takes the latest of all partitions, because an
+// earlier absence may have another cause than the deadlock.
 func (c *noCrash) lastLeftISR(node int32, dumped int64) (last int64) {
 	for p := range c.Partitions() {
-		var left int64
+		var left int64 // 0 while the node is in this ISR
 		for _, state := range c.Timeline().Log(p) {
 			if state.Time > dumped {
 				break

@@ -23,46 +23,55 @@ func kindAndObject(r *sentRequest) requestOn { return requestOn{r.req.Key(), Obj
 // are not to blame if it fails later.
 type cleared map[requestOn]int
 
-// noteSuccess clears the odd changes that came before an accepted request.
+// noteSuccess records that a request was accepted. The odd changes (requests with unusual values)
+// of its object so far have thus not broken this kind of request, and are cleared of that.
 func (s *Session) noteSuccess(r *sentRequest) {
 	on := kindAndObject(r)
 	s.clearedByResponse[on] = len(s.oddChanges[on.object])
 }
 
-// oddChangesBefore lists the odd changes of a request's object that are not cleared for it.
-func (s *Session) oddChangesBefore(r *sentRequest, by cleared) []*sentRequest {
+// oddChangesBefore lists the requests with unusual values that may have made r fail. They have
+// changed r's object since r's kind of request last worked on it. r itself is left out.
+func (s *Session) oddChangesBefore(r *sentRequest, clearedCounts cleared) []*sentRequest {
 	if r == nil {
 		return nil
 	}
 	on := kindAndObject(r)
-	suspects := slices.Clone(s.oddChanges[on.object][by[on]:])
+	firstSuspect := clearedCounts[on]
+	suspects := slices.Clone(s.oddChanges[on.object][firstSuspect:])
 	return slices.DeleteFunc(suspects, func(odd *sentRequest) bool { return odd.req == r.req })
 }
 
-// blame adds earlier odd changes to the facts of a breach. It names all their odd fields, as it is
-// not known which one has done the harm.
+// blame records that earlier requests with unusual (odd) values may have caused the breach. If the
+// failed request was itself ordinary, the breach now counts as odd, and its title says so.
 func (b *Breach) blame(earlier []*sentRequest) {
 	if len(earlier) == 0 {
 		return
 	}
-	oddities := map[string][]string{} // by request
-	for _, odd := range earlier {
-		name := kmsg.NameForKey(odd.req.Key())
-		for _, oddity := range odd.oddities() {
-			withoutValue, _, _ := strings.Cut(oddity, " (")
-			oddities[name] = append(oddities[name], withoutValue)
-		}
-	}
-	var causes []string
-	if b.Facts.Odd == "" {
+	if wasOrdinary := b.Facts.Odd == ""; wasOrdinary {
 		b.Facts.Title += " after an odd request"
 		b.Oddities, b.AfterOdd = 1, true
 	} else {
-		causes = append(causes, b.Facts.Odd)
+		b.Facts.Odd += "; "
 	}
+	b.Facts.Odd += describeEarlier(earlier)
+}
+
+// describeEarlier has a phrase "an earlier REQUEST with ODDITIES" for each kind of request. It
+// names all their oddities, as it is not known which one has done the harm.
+func describeEarlier(requests []*sentRequest) string {
+	oddities := map[string][]string{} // by the request's name
+	for _, odd := range requests {
+		name := kmsg.NameForKey(odd.req.Key())
+		for _, oddity := range odd.oddities() {
+			withoutValue, _, _ := strings.Cut(oddity, " (") // the value follows in brackets
+			oddities[name] = append(oddities[name], withoutValue)
+		}
+	}
+	var phrases []string
 	for _, name := range slices.Sorted(maps.Keys(oddities)) {
 		distinct := slices.Compact(slices.Sorted(slices.Values(oddities[name])))
-		causes = append(causes, "an earlier "+name+" with "+strings.Join(distinct, ", "))
+		phrases = append(phrases, "an earlier "+name+" with "+strings.Join(distinct, ", "))
 	}
-	b.Facts.Odd = strings.Join(causes, "; ")
+	return strings.Join(phrases, "; ")
 }

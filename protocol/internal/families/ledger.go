@@ -56,8 +56,8 @@ func (l ledger) record(effects []effect, came outcome, by *sentRequest) {
 	}
 }
 
-// hasAll reports whether a request has effects, and all of them hold already. Its success then
-// shows nothing.
+// hasAll reports whether a request has effects, and the ledger already allows each value that they
+// set. Such a request may change nothing, so its success does not prove that changes still work.
 func (l ledger) hasAll(effects []effect) bool {
 	isNew := func(e effect) bool { return !slices.Contains(l.entry(e.key).allowed, e.value) }
 	return len(effects) > 0 && !slices.ContainsFunc(effects, isNew)

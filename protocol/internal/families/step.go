@@ -156,7 +156,8 @@ func (s *Session) findHiddenOddity(b *Breach) {
 	}
 }
 
-// hasNotWorkedSince reports whether an earlier odd change has spoiled a failed request for good.
+// hasNotWorkedSince reports whether the breach's kind of request has never succeeded on its object
+// since one of the odd changes (requests with unusual values) that came before the breach.
 func (s *Session) hasNotWorkedSince(b *Breach) bool {
 	uncleared := s.oddChangesBefore(b.failed, s.clearedByResponse)
 	return slices.ContainsFunc(b.earlierOdd, func(odd *sentRequest) bool { return slices.Contains(uncleared, odd) })

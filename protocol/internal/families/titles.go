@@ -83,11 +83,12 @@ func hasFewerReplicas(described string, allowed []string) bool {
 	})
 }
 
-// likeliestCause chooses among the latest changes, any of which may be the one that does not end.
-// It prefers an odd one.
+// likeliestCause guesses which of the latest changes is the one that never finished. It takes the
+// last one with unusual (odd) values, or else the last one. It is nil if there are none.
 func (s *Session) likeliestCause() (cause *sentRequest) {
+	isOdd := func(r *sentRequest) bool { return r.oddly() != "" }
 	for _, change := range s.lastChanges {
-		if change.oddly() != "" || cause.oddly() == "" {
+		if isOdd(change) || !isOdd(cause) {
 			cause = change
 		}
 	}
