@@ -51,8 +51,8 @@ func (p *Plan) defaultRunOnBaseline() *Task {
 	return &Task{Part: comparePart, Like: defaultPart, OnBaseline: true, Seed: own.Seed, Avoid: own.Avoid, needs: own.needs}
 }
 
-// hasQuickerWork reports whether something quick should come before a run of this length on the
-// baseline.
+// hasQuickerWork reports whether the baseline's default run, which has this length, should wait for
+// something quick that may find or prove a regression.
 func (p *Plan) hasQuickerWork(length time.Duration) bool {
 	quickSearchFits := !p.part(searchPart).today.hadQuick && p.timeLeft() > length+quickRepeat
 	return quickSearchFits || p.awaitsBaselineProbe() || p.hasQuickSuspect()
@@ -61,8 +61,8 @@ func (p *Plan) hasQuickerWork(length time.Duration) bool {
 // awaitsBaselineProbe reports whether it is not known yet which failures are old.
 func (p *Plan) awaitsBaselineProbe() bool { return p.baseline != nil && !p.isBaselineProbed }
 
-// hasQuickSuspect reports whether a few quick tries may prove a regression. They then come before
-// the baseline's default run, which can only show that other failures are old.
+// hasQuickSuspect reports whether a failure with quick repeats looks like a regression: the
+// baseline was clean, and this build never. A few quick tries may then decide the verdict.
 func (p *Plan) hasQuickSuspect() bool {
 	return slices.ContainsFunc(p.failures(), func(f *trackedFailure) bool {
 		isSuspect := f.trial.Baseline.Clean > 0 && f.trial.Here.Clean == 0
@@ -92,23 +92,25 @@ func (p *Plan) keptForComparisons(part *progress, needs time.Duration) time.Dura
 	return max(kept, min(taken, 2*track.RareAfter*needs, p.Time/3))
 }
 
-// needsComparison reports whether the failure's comparison can decide the verdict.
-func (p *Plan) needsComparison(f *trackedFailure) bool {
+// countsForVerdict reports whether the hunted build has the failure in this very form, and nobody
+// has accepted it.
+func (p *Plan) countsForVerdict(f *trackedFailure) bool {
 	return f.isOnHuntedBuild() && !f.IsOutdoneOn(p.series.Build) && f.standing.Accepted == ""
 }
 
-// isNewUnderAnotherName reports whether the same failure is a regression for certain. Its own tries
-// could not change the verdict.
+// isNewUnderAnotherName reports whether another failure of the hunted build covers f, and is a
+// proven regression. The hunt fails anyway then, so f needs no tries of its own.
 func (p *Plan) isNewUnderAnotherName(f *trackedFailure) bool {
 	return slices.ContainsFunc(p.failures(), func(other *trackedFailure) bool {
-		isProven := other.trial.IsRegression() && other.trial.IsSettled() && p.needsComparison(other)
-		return isProven && other != f && failure.Covers(&other.Sought, &f.Sought)
+		isProven := other.trial.IsRegression() && other.trial.IsSettled()
+		failsHunt := isProven && p.countsForVerdict(other)
+		return failsHunt && other != f && failure.Covers(&other.Sought, &f.Sought)
 	})
 }
 
 // needsTries reports whether further repeats on the two builds could change the verdict.
 func (p *Plan) needsTries(f *trackedFailure) bool {
-	return p.needsComparison(f) && !f.trial.IsSettled() && !p.isNewUnderAnotherName(f)
+	return p.countsForVerdict(f) && !f.trial.IsSettled() && !p.isNewUnderAnotherName(f)
 }
 
 // nextComparison is a try of an unsettled failure that takes no longer than longest.
@@ -190,11 +192,12 @@ func (p *Plan) tryOf(f *trackedFailure) *Task {
 	return nil
 }
 
-// mayTry reports whether a failure has a try left on one of the builds, and none under way there.
-// The baseline's default run may show any failure under faults.
+// mayTry reports whether a further try of a failure may begin on one of the two builds: none is
+// under way there, and the earlier ones were neither fruitless nor too many.
 func (p *Plan) mayTry(f *trackedFailure, onBaseline bool) bool {
 	isTaken := slices.ContainsFunc(p.underWay, func(t *Task) bool {
-		mayShowIt := t.looksFor(f) || (t.Like == defaultPart && f.Policy() == track.BySchedule)
+		isDefaultRun := t.Like == defaultPart // it may show any failure under faults
+		mayShowIt := t.looksFor(f) || (isDefaultRun && f.Policy() == track.BySchedule)
 		return t.Part == comparePart && t.OnBaseline == onBaseline && mayShowIt
 	})
 	today := p.repeatsToday(f, onBaseline)
@@ -258,9 +261,8 @@ func (p *Plan) checksLeftOut() string {
 	return "it could not make " + english.Plural(len(missing), "check") + " that the baseline passes, such as " + missing[0]
 }
 
-// hasJudged reports whether any of these probes has made a check. One that is not offered counts
-// only if the builds differ in nothing but settings: those may switch a feature off, but another
-// build may have lost it.
+// hasJudged reports whether any of these probes has made a check. If only the settings differ from
+// the baseline's, a check that is not offered needs none: they may switch a feature off.
 func (p *Plan) hasJudged(probes []*track.Entry, anyWrongResult *failure.Finding) bool {
 	return slices.ContainsFunc(probes, func(probe *track.Entry) bool {
 		answer := probe.Says(anyWrongResult)

@@ -170,6 +170,9 @@ func (p *Plan) adoptOrphans() error {
 	return nil
 }
 
+// adopt judges a run that the journal lacks. If it is violated, the journal gets its findings, for
+// the build in its mark; otherwise it is removed. A run without a mark is a user's, and is left
+// alone, as is one that is still under way.
 func (p *Plan) adopt(folder *results.Folder, server testedServer) error {
 	run, err := folder.Run()
 	if server.Build == "" || err != nil || owner.Alive(run.ID) {

@@ -38,6 +38,7 @@ func (p *Plan) namesToForget() (names []failure.Name, err error) {
 	return names, nil
 }
 
+// hasShown reports whether a build has shown a failure of this name.
 func (p *Plan) hasShown(build string, name failure.Name) bool {
 	return slices.ContainsFunc(p.failures(), func(f *trackedFailure) bool { return f.Sought.Name == name && f.IsShownBy(build) })
 }

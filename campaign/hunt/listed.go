@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"soak/history/failure"
 	"soak/internal/english"
 	"soak/results/huntreport"
 	"soak/results/listing"
@@ -126,15 +125,18 @@ func (p *Plan) whyNotCompared(f *trackedFailure) string {
 	return cmp.Or(here.why, "the next hunt goes on")
 }
 
-// fixedChecks are those that the baseline fails, and that the hunted server passes and has never
-// failed.
+// fixedChecks are the baseline's wrong results that are gone from the hunted build. Those that a
+// hunted build has had too are listed with the other failures.
 func (p *Plan) fixedChecks() (fixed []huntreport.Finding) {
-	probes := ofPart(p.ofHuntedBuild(), probePart)
+	ownProbes := ofPart(p.ofHuntedBuild(), probePart)
 	for _, probe := range ofPart(p.ofBaseline(), probePart) {
 		for _, wrong := range probe.Findings {
+			var here track.Evidence
+			for _, own := range ownProbes {
+				here.Count(own.Says(&wrong))
+			}
 			isListed := p.book.HasSeen(wrong.Name) || slices.ContainsFunc(fixed, func(f huntreport.Finding) bool { return f.Name == wrong.Name })
-			isPassed := slices.ContainsFunc(probes, func(e *track.Entry) bool { return e.Says(&wrong) == failure.Clean })
-			if isPassed && !isListed {
+			if !isListed && track.ByProbe.IsGone(track.Evidence{}, here.Clean) {
 				standing := listing.Standing{Presence: track.Gone, Comparison: track.Old}
 				fixed = append(fixed, huntreport.Finding{Finding: wrong, Standing: standing, Parts: []string{"the probe on the baseline"}})
 			}

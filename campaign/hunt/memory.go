@@ -100,7 +100,8 @@ func (m *memory) entryOf(t *Task, o *Outcome) *track.Entry {
 	return e
 }
 
-// join adds the memory of another shard. isKnown says which of its hunts are there already.
+// join adds the memory of another shard. isKnown says, by their beginnings, which of its hunts
+// another copy of that shard has brought already.
 func (m *memory) join(other *memory, isKnown func(began time.Time) bool) {
 	m.book.Join(&other.book, func(e *track.Entry) bool { return isKnown(e.Began) })
 	m.stalls = append(m.stalls, other.stalls...)
@@ -117,7 +118,8 @@ func (m *memory) join(other *memory, isKnown func(began time.Time) bool) {
 	m.baselineUnsafe = unionOfSettings(m.baselineUnsafe, other.baselineUnsafe)
 }
 
-// ofBaseline lists the baseline's runs that count. None does until this hunt has probed it.
+// ofBaseline lists the baseline's runs in all hunts. It is empty until this hunt's probe has
+// confirmed that the baseline is still the same build.
 func (m *memory) ofBaseline() []*track.Entry {
 	return m.book.Entries(func(e *track.Entry) bool { return m.isBaselineProbed && e.Files == m.baselineFiles })
 }

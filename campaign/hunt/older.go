@@ -194,8 +194,9 @@ func (p *Plan) addDamage(o *Outcome) {
 	}
 }
 
-// lacksDamage reports whether a sighting is an older one whose run was not kept. Its hunt has held
-// it against the entries, and has kept the run if they refused it.
+// lacksDamage reports whether a sighting is from an older journal, and has neither its damage nor
+// its run. Older hunts kept the run of any sighting that an entry refused, so this one was within
+// the limits.
 func lacksDamage(s track.Sighting) bool {
 	return s.Check() == "" && s.Damage.Violations == 0 && s.Folder == ""
 }

@@ -29,13 +29,12 @@ func (p *Plan) nextRepeat() *Task {
 	return &Task{Part: repeatPart, Repeat: chosen.sought(), Length: p.timeLeft() - p.Time/3, needs: chosen.repeatTakes()}
 }
 
-// byTurnOfRepeat compares costs roughly, so that the worse of two failures comes first unless it
-// takes about three times as long. One that a repeat has missed may be fixed, which is what the
-// user waits for.
+// byTurnOfRepeat orders the repeats that are due. Costs are compared only roughly, so that harm
+// decides among repeats of similar length.
 func byTurnOfRepeat(a, b *trackedFailure) int {
 	return cmp.Or(
 		cmp.Compare(costClass(a.repeatTakes()), costClass(b.repeatTakes())),
-		trueFirst(a.Clean > 0, b.Clean > 0),
+		trueFirst(a.Clean > 0, b.Clean > 0), // it may be fixed, which is what the user waits for
 		cmp.Compare(b.Sought.Rank, a.Sought.Rank),
 	)
 }

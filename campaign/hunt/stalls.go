@@ -49,6 +49,7 @@ func (p *Plan) stallsWorthARepeat(t *Task, o *Outcome) []failure.Finding {
 	})
 }
 
+// runsWithOpenStall counts a part's runs that await a repeat for a stall of this name.
 func (p *Plan) runsWithOpenStall(part Part, name failure.Name) (count int) {
 	for _, run := range p.stalls {
 		hasIt := slices.ContainsFunc(p.openStalls(run), func(f huntreport.Finding) bool { return f.Name == name })
@@ -61,13 +62,16 @@ func hasName(findings []failure.Finding, name failure.Name) bool {
 	return slices.ContainsFunc(findings, func(f failure.Finding) bool { return f.Name == name })
 }
 
-// isFailureAlready reports whether the hunted build has an unaccepted failure with a stall's name.
-// A stall never names a known bug, so a known bug of that name counts too. Beside a baseline it
-// does not, as it may be old there.
+// isFailureAlready reports whether a stall needs no repeat, as the hunted build has shown the same
+// as a failure that is neither accepted nor rare.
 func (p *Plan) isFailureAlready(stall *failure.Finding) bool {
 	return slices.ContainsFunc(p.failures(), func(f *trackedFailure) bool {
-		isAlike := f.Sought.Name == stall.Name || (f.Sought.ID == stall.ID && p.baseline == nil)
-		return isAlike && f.isOnHuntedBuild() && f.standing.Accepted == "" && f.standing.Comparison != track.Rare
+		shown := f.Sought
+		if p.baseline == nil { // no stall names a known bug, and the hunt fails for one anyway
+			shown.KnownBug = ""
+		}
+		counts := f.isOnHuntedBuild() && f.standing.Accepted == "" && f.standing.Comparison != track.Rare
+		return counts && observe.IsSameStall(&shown, stall)
 	})
 }
 
@@ -158,9 +162,9 @@ func (p *Plan) openStalls(run *stalledRun) (open []huntreport.Finding) {
 	return open
 }
 
-// whyStallIsOld is "" unless the stall would be no regression, even if it were a failure. The
-// machine may have stalled both builds, so a stall of the baseline counts only once a repeat alone
-// has failed to decide this one.
+// whyStallIsOld says why a stall would be no regression even if it were a failure; "" if it might
+// be one. A failure of the baseline makes it old. A stall of the baseline does so only once a
+// repeat alone has stalled too, as a busy machine may explain both.
 func (p *Plan) whyStallIsOld(run *stalledRun, stall *failure.Finding) (why string) {
 	isSame := func(found failure.Finding) bool { return observe.IsSameStall(&found, stall) }
 	for _, e := range p.ofBaseline() {

@@ -22,7 +22,8 @@ type trackedFailure struct {
 	standing  listing.Standing
 }
 
-// failures are all that the hunt remembers. They are worked out once for each line of the journal.
+// failures lists all that the hunt remembers, each with its standing. The list is kept until the
+// journal gets another line.
 func (p *Plan) failures() []*trackedFailure {
 	if p.tracked != nil {
 		return p.tracked
@@ -38,25 +39,62 @@ func (p *Plan) failures() []*trackedFailure {
 	return p.tracked
 }
 
-// assess tells a failure by its fittest example. It is accepted only if each sighting on the hunted
-// build is.
+// assess works out how the hunted build stands to a failure: whether it has it, whether the
+// baseline has it too, and whether it is accepted.
 func (p *Plan) assess(record *track.Record, baseline track.Baseline) *trackedFailure {
-	var candidates []*trackedFailure
-	for _, example := range p.possibleExamples(record) {
-		candidates = append(candidates, p.withExample(record, example, baseline))
+	var f *trackedFailure
+	if own := p.onHuntedBuild(record.Own); len(own) > 0 {
+		f = p.withOwnExample(record, own, baseline)
+	} else {
+		f = p.withExample(record, p.exampleOfEarlierBuild(record), baseline)
 	}
-	f := slices.MinFunc(candidates, p.byFitness)
 	f.Status = record.Status(p.series)
 	f.standing.Presence = f.Presence
-	for _, seen := range p.onHuntedBuild(record.Own) {
-		if !lacksDamage(seen) && !p.isAccepted(&seen) {
-			f.standing.Accepted = ""
+	return f
+}
+
+// withOwnExample chooses the best example among the hunted build's sightings. The failure is
+// accepted only if all of them are, as one may exceed an entry's limits.
+func (p *Plan) withOwnExample(record *track.Record, own []track.Sighting, baseline track.Baseline) *trackedFailure {
+	var candidates []*trackedFailure
+	for _, seen := range slices.Backward(own) {
+		isNewest := candidates == nil
+		if seen.Folder != "" || isNewest {
+			candidates = append(candidates, p.withExample(record, seen, baseline))
 		}
+	}
+	f := slices.MinFunc(candidates, bestExampleFirst)
+	isRefused := func(seen track.Sighting) bool { return !lacksDamage(seen) && !p.isAccepted(&seen) }
+	if slices.ContainsFunc(own, isRefused) {
+		f.standing.Accepted = ""
 	}
 	return f
 }
 
-// withExample is the failure as it would stand if this sighting were its example.
+// bestExampleFirst orders one failure's examples.
+func bestExampleFirst(a, b *trackedFailure) int {
+	return cmp.Or(
+		trueFirst(a.trial.IsRegression(), b.trial.IsRegression()), // its repeats have proven that
+		trueFirst(a.canRepeat, b.canRepeat),
+		trueFirst(a.example.Folder != "", b.example.Folder != ""),       // its folder is gone, but its repeats count
+		trueFirst(a.standing.Accepted == "", b.standing.Accepted == ""), // it shows why the hunt fails
+		cmp.Compare(a.trial.Doubt(), b.trial.Doubt()),                   // its repeats have come furthest
+	)
+}
+
+func trueFirst(a, b bool) int { return cmp.Compare(btoi(b), btoi(a)) }
+
+// exampleOfEarlierBuild is the newest sighting whose run can be repeated, if possible one with the
+// hunt's settings. If no run is left, it is the newest sighting.
+func (p *Plan) exampleOfEarlierBuild(record *track.Record) track.Sighting {
+	kept := slices.DeleteFunc(slices.Clone(record.Own), func(s track.Sighting) bool { return !p.hasFolder(s.Folder) })
+	withSettings := slices.DeleteFunc(slices.Clone(kept), func(s track.Sighting) bool { return s.Run.Settings != p.series.Settings })
+	leastFitFirst := slices.Concat(record.Own, kept, withSettings)
+	return leastFitFirst[len(leastFitFirst)-1]
+}
+
+// withExample is the failure as it stands if one sighting is its example: the one whose run is
+// repeated, and whose words are listed.
 func (p *Plan) withExample(record *track.Record, example track.Sighting, baseline track.Baseline) *trackedFailure {
 	f := &trackedFailure{Record: record, example: example}
 	f.canRepeat = record.Policy() == track.ByProbe || p.hasFolder(example.Folder)
@@ -68,43 +106,9 @@ func (p *Plan) withExample(record *track.Record, example track.Sighting, baselin
 	return f
 }
 
-// possibleExamples are the sightings whose runs were kept, the newest first. Those of the hunted
-// build count even if their folders are gone, as their repeats still do. Without any, it is the
-// newest sighting.
-func (p *Plan) possibleExamples(record *track.Record) []track.Sighting {
-	sightings := p.onHuntedBuild(record.Own)
-	isUseless := func(s track.Sighting) bool { return s.Folder == "" }
-	if len(sightings) == 0 {
-		sightings = slices.Clone(record.Own)
-		isUseless = func(s track.Sighting) bool { return !p.hasFolder(s.Folder) }
-	}
-	slices.Reverse(sightings)
-	if examples := slices.DeleteFunc(slices.Clone(sightings), isUseless); len(examples) > 0 {
-		return examples
-	}
-	return sightings[:1]
-}
-
 func (p *Plan) onHuntedBuild(sightings []track.Sighting) []track.Sighting {
 	return slices.DeleteFunc(slices.Clone(sightings), func(s track.Sighting) bool { return s.Run.Build != p.series.Build })
 }
-
-// byFitness orders the possible examples of a failure, the fittest first. Of another build, the run
-// with the hunt's settings is repeated. Of the hunted build, a run that proves a regression comes
-// first, then one that no entry accepts, and then one whose repeats have begun.
-func (p *Plan) byFitness(a, b *trackedFailure) int {
-	if a.example.Run.Build != p.series.Build {
-		return trueFirst(a.example.Run.Settings == p.series.Settings, b.example.Run.Settings == p.series.Settings)
-	}
-	return cmp.Or(
-		trueFirst(a.trial.IsRegression(), b.trial.IsRegression()),
-		trueFirst(a.canRepeat, b.canRepeat),
-		trueFirst(a.standing.Accepted == "", b.standing.Accepted == ""),
-		cmp.Compare(a.trial.Doubt(), b.trial.Doubt()),
-	)
-}
-
-func trueFirst(a, b bool) int { return cmp.Compare(btoi(b), btoi(a)) }
 
 // whoAccepts holds a sighting against today's entries of known_failures. It is "" if none accepts
 // it.
@@ -122,18 +126,18 @@ func (f *trackedFailure) isOnHuntedBuild() bool {
 	return slices.Contains([]track.Presence{track.FirstSeen, track.Back, track.Open}, f.Presence)
 }
 
-// sought is what a repeat needs of the failure.
+// sought is the failure as a repeat's task has it: only what is needed to find it again.
 func (f *trackedFailure) sought() *failure.Finding {
 	place := failure.Facts{Place: f.Sought.Facts.Place}
 	return &failure.Finding{Name: f.Sought.Name, Checker: f.Sought.Checker, Rank: f.Sought.Rank, Facts: place, Folder: f.example.Folder}
 }
 
-// parts names the hunt's parts that have found the failure. Repeats are named only if one was
-// first.
+// parts names the hunt's parts that have found the failure. A repeat only confirms a failure, so it
+// is named only if it has found it first.
 func (f *trackedFailure) parts() (names []string) {
-	for _, s := range f.Own {
-		isRepeat := s.Run.Source == string(repeatPart)
-		if !slices.Contains(names, s.Run.Source) && (!isRepeat || names == nil) {
+	for i, s := range f.Own {
+		onlyConfirms := s.Run.Source == string(repeatPart) && i > 0
+		if !onlyConfirms && !slices.Contains(names, s.Run.Source) {
 			names = append(names, s.Run.Source)
 		}
 	}
@@ -154,8 +158,8 @@ func (f *trackedFailure) repeatTakes() time.Duration {
 	return takes
 }
 
-// estimateRepeat knows that steps are quicker than the run that found them, unless they wait for a
-// deadline.
+// estimateRepeat guesses how long a first repeat takes. One under faults takes as long as its run
+// did. A few steps are quicker, but take twice as long if they wait for a deadline.
 func (f *trackedFailure) estimateRepeat() time.Duration {
 	if f.Policy() != track.BySteps {
 		return f.example.Run.Took
@@ -186,7 +190,8 @@ type repeatsToday struct {
 
 func (r repeatsToday) count() int { return r.judged + r.unjudged + r.hidden }
 
-// areFruitless reports whether a further repeat in this hunt would hardly have an answer either.
+// areFruitless reports whether so many repeats had no answer, or the time was so short, that this
+// hunt should make no more.
 func (r repeatsToday) areFruitless() bool {
 	return r.isCutShort || r.unjudged >= mostUnjudged || r.hidden >= mostHidden
 }

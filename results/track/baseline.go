@@ -41,7 +41,8 @@ type Trial struct {
 	AllowedDoubt float64
 }
 
-// Doubt is the chance that a baseline with the failure would have been clean so often.
+// Doubt is the chance that a baseline which has the failure too would have been clean so often, if
+// it showed there as often as here. A failure that has never repeated proves nothing.
 func (t *Trial) Doubt() float64 {
 	if t.Here.Shown == 0 {
 		return 1
@@ -119,8 +120,9 @@ func allowedDoubt(policy Policy, baselineSightings []Sighting) float64 {
 	return fairDoubt / float64(1+countUnderFaults(baselineSightings))
 }
 
-// countOnBaseline counts one repeat there. A baseline that lacks the failure's feature is clean of
-// it, unless it has the same wrong result in an older version of the request.
+// countOnBaseline counts one repeat on the baseline. If the baseline does not offer what the
+// failure needs, the repeat counts as clean. But if it has the same wrong result in another version
+// of the request, the bug is an old one in a new version.
 func (t *Trial) countOnBaseline(repeat *Entry, sought failure.Finding) {
 	inAnyVersion := sought
 	inAnyVersion.AnyVersion = true

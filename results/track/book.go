@@ -43,7 +43,7 @@ type Book struct {
 	sightings []Sighting
 }
 
-// Add takes an observation.
+// Add takes an observation, and makes a sighting of each of its findings in each version.
 func (b *Book) Add(e *Entry) {
 	b.entries = append(b.entries, e)
 	for i := range e.Findings {
@@ -114,7 +114,8 @@ func keyOf(f *failure.Finding) recordKey {
 	return key
 }
 
-// IsLike reports whether a finding would be among the record's own.
+// IsLike reports whether a finding has the record's name, harm, version and place, and so belongs
+// to it.
 func (r *Record) IsLike(f *failure.Finding) bool { return keyOf(f) == keyOf(&r.Sought) }
 
 // index finds the entries of a book that matter for a record.
@@ -196,13 +197,13 @@ func PolicyOf(f *failure.Finding) Policy {
 	return BySchedule
 }
 
-// Repeats lists the runs, on any build, that have looked for the failure as one folder has it. Each
-// probe repeats all checks, and a run under faults all failures of its schedule. A search's folder
-// has several failures, each with steps of its own.
+// Repeats lists the repeats, on any build, of the run in a folder. A check of the probe has no
+// folder: every probe repeats it.
 func (r *Record) Repeats(folder string) []*Entry {
 	if r.Policy() == ByProbe {
 		return r.index.probes
 	}
+	// A search's folder has several failures, and a repeat sends the steps of only one.
 	hasOtherSteps := func(e *Entry) bool { return e.Steps != failure.Name{} && e.Steps != r.Sought.Name }
 	return slices.DeleteFunc(slices.Clone(r.index.repeats[folder]), hasOtherSteps)
 }
@@ -210,8 +211,8 @@ func (r *Record) Repeats(folder string) []*Entry {
 // IsShownBy reports whether a build has ever shown the failure.
 func (r *Record) IsShownBy(build string) bool { return hasBuild(r.Sightings, build) }
 
-// IsOutdoneOn reports whether a build has shown the failure only in a worse or more exact form,
-// whose record speaks for it.
+// IsOutdoneOn reports whether a build has shown the failure only with more harm, or under another
+// name. That form has a record of its own, so this one need not be listed or repeated.
 func (r *Record) IsOutdoneOn(build string) bool { return r.IsShownBy(build) && !hasBuild(r.Own, build) }
 
 func hasBuild(sightings []Sighting, build string) bool {

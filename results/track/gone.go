@@ -38,8 +38,9 @@ const CleanOnSameBuild = 20
 // Doubt is the chance that a failure which counts as gone is still there.
 const Doubt = 0.05
 
-// IsGone is the one rule for "gone". before counts the runs of the builds that have the failure,
-// and clean the clean runs of later builds.
+// IsGone is the one rule for "gone": enough runs of later builds must be clean. before counts the
+// runs of the builds that have shown the failure. Very many clean repeats there are enough too, as
+// a fix may have left the build's digest as it was.
 func (p Policy) IsGone(before Evidence, clean int) bool {
 	wasFixedUnnoticed := p != ByChance && before.Clean >= CleanOnSameBuild
 	return wasFixedUnnoticed || clean >= p.CleanNeeded(before)

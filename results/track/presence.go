@@ -37,7 +37,8 @@ type Absence struct {
 	AwaitsSearch bool
 }
 
-// isGone counts no clean repeat of a later build while a whole search is still due.
+// isGone applies the policy to the counts. While a whole search is still due, the clean repeats of
+// later builds do not count yet.
 func (a Absence) isGone(policy Policy) bool {
 	clean := a.Clean
 	if a.AwaitsSearch {
@@ -171,7 +172,9 @@ func (k knowledge) seriesWithACleanRepeat(isChosen func(*Entry) bool) int {
 	return len(series)
 }
 
-// absenceWith counts the clean repeats with one set of settings.
+// absenceWith counts the clean repeats with one set of settings: those on builds that have shown
+// the failure, and those on later builds. A failure that a search has found also awaits a whole
+// search on a later build.
 func (k knowledge) absenceWith(settings string) Absence {
 	failed := k.failedBuilds(settings)
 	isOnFailedBuild := func(e *Entry) bool {
@@ -199,8 +202,9 @@ type failedBuilds struct {
 	lastSeen, lastTested time.Time
 }
 
-// failedBuilds takes the times only from runs with these settings. If none has shown the failure,
-// both are that of its first sighting, as no run from before can clear it.
+// failedBuilds collects the builds that have shown the failure, and when they last did so and were
+// last tested with these settings. Only clean repeats after those times count. With settings that
+// have never shown it, they count from its first sighting on.
 func (k knowledge) failedBuilds(settings string) failedBuilds {
 	first := k.record.Sightings[0].Run.Began
 	failed := failedBuilds{builds: map[string]bool{}, lastSeen: first, lastTested: first}
