@@ -59,51 +59,67 @@ type GapUse struct {
 	Known string `json:"known,omitempty"` // who answers for it; "": the gate cannot pass
 }
 
-// recordAcceptance fills the attempt's Failures, Gaps and Findings from its report, each with the
-// entry of the file that accepts it. Findings that no entry accepts go into Unaccepted.
+// recordAcceptance records which entry of the file accepts each failure and gap of the attempt's
+// report. The parts of failures that no entry accepts go into Unaccepted.
 func (a *Attempt) recordAcceptance(file *known.File, scenario string, now time.Time) {
-	// Failures can share a signature. It is accepted only if all of them are, and has "" otherwise.
-	acceptedBy := map[checkers.Signature]string{}
+	accepting := entryBySignature{}
 	for _, f := range a.report.Failures() {
 		use := FailureUse{ID: f.ID, Harm: f.Harm, Rank: f.Rank, Lost: f.Lost, Losses: f.Losses, Violations: f.Violations}
 		use.Sentence = narrate.Deed(f.Worst.Violation)
-		findings := observe.Failure(a.Folder, a.report, &f)
-		a.Unaccepted = append(a.Unaccepted, use.recordAcceptance(findings, file, scenario, now)...)
+		parts := observe.Failure(a.Folder, a.report, &f)
+		unaccepted := use.applyKnownFile(parts, file, scenario, now)
+		a.Unaccepted = append(a.Unaccepted, unaccepted...)
 		a.Failures = append(a.Failures, use)
-		for _, s := range findings[0].Signatures { // all findings of a failure have the same
-			signature := checkers.Signature{Checker: s.Checker, Kind: s.Kind, Place: s.Place}
-			earlier, isSeen := acceptedBy[signature]
-			isRefused := isSeen && earlier == ""
-			if !isRefused {
-				acceptedBy[signature] = use.Known
-			}
-		}
+		accepting.record(parts[0].Signatures, use.Known) // all parts have the same signatures
 	}
 	for _, gap := range a.report.Gaps {
 		a.Gaps = append(a.Gaps, GapUse{gap, file.AcceptGap(gap.Name, scenario, now)})
 	}
-	for _, f := range narrate.Findings(a.report) {
-		a.Findings = append(a.Findings, FindingUse{Signature: f.Signature.String(), Checker: f.Checker, Count: f.Count, Sentence: f.Sentence, Known: acceptedBy[f.Signature]})
+	a.Findings = append(a.Findings, signatureRows(a.report, accepting)...)
+}
+
+// entryBySignature describes the entry that accepts each signature (checker, kind and place) of a
+// violation. The value "" means that the signature is refused.
+type entryBySignature map[checkers.Signature]string
+
+// record stores the entry that accepts one failure, or "" for none, under each of its signatures.
+// Failures can share a signature, which stays refused once any of them is refused.
+func (m entryBySignature) record(signatures []failure.Signature, entry string) {
+	for _, s := range signatures {
+		key := checkers.Signature{Checker: s.Checker, Kind: s.Kind, Place: s.Place}
+		earlier, isSeen := m[key]
+		isRefused := isSeen && earlier == ""
+		if !isRefused {
+			m[key] = entry
+		}
 	}
 }
 
-// recordAcceptance stores in f which entries accept the failure, or why they refuse it. It returns
-// the findings that no entry accepts. A loss has one finding for each fault that is blamed for it,
-// and is accepted only if all of them are.
-func (f *FailureUse) recordAcceptance(findings []failure.Finding, file *known.File, scenario string, now time.Time) (unaccepted []failure.Finding) {
-	var accepted known.Decision
-	for _, x := range findings {
+// signatureRows lists a report's violations grouped by signature, each with its accepting entry.
+func signatureRows(report *checkers.Report, accepting entryBySignature) (rows []FindingUse) {
+	for _, f := range narrate.Findings(report) {
+		rows = append(rows, FindingUse{Signature: f.Signature.String(), Checker: f.Checker, Count: f.Count, Sentence: f.Sentence, Known: accepting[f.Signature]})
+	}
+	return rows
+}
+
+// applyKnownFile stores in f which entries accept the failure, or why they refuse it. A failure has
+// a part for each cause or request, and is accepted only if all parts are. It returns the parts
+// that no entry accepts.
+func (f *FailureUse) applyKnownFile(parts []failure.Finding, file *known.File, scenario string, now time.Time) (unaccepted []failure.Finding) {
+	var lastAccepted known.Decision
+	for _, x := range parts {
 		decision := file.Accept(&x, scenario, now)
 		if decision.By == "" {
 			unaccepted = append(unaccepted, x)
 			f.Refused = cmp.Or(f.Refused, decision.Refused)
 			continue
 		}
-		accepted = decision
+		lastAccepted = decision
 		f.by = append(f.by, decision.Entries...)
 	}
 	if unaccepted == nil {
-		f.Known, f.AcceptedAs = accepted.By, accepted.As
+		f.Known, f.AcceptedAs = lastAccepted.By, lastAccepted.As
 	}
 	return unaccepted
 }

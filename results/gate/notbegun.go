@@ -34,8 +34,9 @@ func MarkNotBegun(parent string, exit int, why string) error {
 	return errors.Join(err, results.WriteNotBegun(dir, PageFile, sentence))
 }
 
-// LastBegun returns ref, unless that names gates/latest and the latest gate did not begin. Then it
-// returns the folder of the newest gate that did, so that a corrected command still finds it.
+// LastBegun resolves a reference to a gate. If ref is gates/latest, and that only records a command
+// that failed to begin, it returns the folder of the newest gate that did begin. In every other
+// case it returns ref unchanged.
 func LastBegun(parent, ref string) string {
 	named, err := Open(parent, ref)
 	if err != nil || named.Outcome != NotRun || filepath.Base(ref) != results.Latest {

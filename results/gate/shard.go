@@ -97,7 +97,7 @@ func (a *Attempt) readRun(folder *results.Folder) (err error) {
 		return err
 	}
 	a.seen = observe.Run(folder.Path(), a.run, a.report)
-	if a.Unaccepted != nil {
+	if a.Unaccepted != nil { // it was stored
 		return nil
 	}
 	for _, x := range a.seen.Findings {

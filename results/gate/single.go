@@ -24,19 +24,18 @@ func Single(file *known.File, scenario string, d Done, now time.Time) *SingleRun
 	start, end := results.Span(d.Run)
 	d.Took = time.Duration(end - start)
 	plan := &Plan{Known: *file}
-	a := plan.assess(&Entry{Scenario: scenario}, d, now)
-	s := &SingleRun{repetition: Repetition{Scenario: scenario, Driver: d.Run.Driver, Attempts: []Attempt{a}}}
-	s.repetition.conclude()
-	s.Acceptance = narrate.Acceptance{Outcome: checkers.Inconclusive, Why: a.Why, Used: a.entries()}
-	switch a.Outcome {
+	attempt := plan.assess(&Entry{Scenario: scenario}, d, now)
+	repetition := Repetition{Scenario: scenario, Driver: d.Run.Driver, Attempts: []Attempt{attempt}}
+	repetition.conclude()
+	acceptance := narrate.Acceptance{Outcome: checkers.Inconclusive, Why: attempt.Why, Used: attempt.entries()}
+	switch attempt.Outcome {
 	case Holds, KnownFailure:
-		s.Outcome = checkers.Holds
+		acceptance.Outcome = checkers.Holds
 	case Violated:
-		s.Outcome = checkers.Violated
+		acceptance.Outcome = checkers.Violated
 	}
-	result := &Result{Started: now, Repetitions: []Repetition{s.repetition}}
-	s.Entries = result.Entries()
-	return s
+	result := &Result{Started: now, Repetitions: []Repetition{repetition}}
+	return &SingleRun{Acceptance: acceptance, Entries: result.Entries(), repetition: repetition}
 }
 
 // JUnit has what is accepted as skipped cases.

@@ -28,12 +28,14 @@ const tooManyViolations = "there are more violations than the verdict stores, so
 // loss by a known bug of Kafka always needs an entry for that bug.
 func (f *File) Accept(x *failure.Finding, scenario string, now time.Time) Decision {
 	own := f.decide(x, scenario, now)
-	if own.By != "" || x.Broad == nil || isLossOfKnownBug(x) {
+	isAccepted := own.By != ""
+	mayUseBroad := x.Broad != nil && !isLossOfKnownBug(x)
+	if isAccepted || !mayUseBroad {
 		return own.notingOtherName(x.ID)
 	}
 	broad := *x.Broad
 	broad.Cause, broad.Request = x.Cause, x.Request
-	broad.KnownBug = "" // the sign of a known bug in one part accepts no other part
+	broad.KnownBug = "" // it may stem from another part, whose entry must not accept x
 	ofBroad := f.decide(&broad, scenario, now)
 	if ofBroad.By == "" {
 		return Decision{Refused: cmp.Or(own.Refused, ofBroad.Refused)}
@@ -41,8 +43,8 @@ func (f *File) Accept(x *failure.Finding, scenario string, now time.Time) Decisi
 	return ofBroad.notingOtherName(x.ID)
 }
 
-// notingOtherName returns the decision on the finding with this id. If the accepting entry has
-// another name, By says so. Otherwise As is cleared.
+// notingOtherName returns d with a note added to By, if the accepting entry has another name (As)
+// than the finding's id. If the two are equal, there is nothing to note, and it clears As.
 func (d Decision) notingOtherName(id string) Decision {
 	if d.As == id {
 		d.As = ""
@@ -58,11 +60,11 @@ func OtherName(id, acceptedAs string) string {
 	return fmt.Sprintf("; %s has no entry, and is accepted by that of %s", id, acceptedAs)
 }
 
-// decide looks for one entry that accepts the whole finding, and then for entries that accept its
-// signatures. It refuses an incomplete finding, as its unstored violations may be of a new failure.
+// decide accepts a finding by one entry that names it, or else by entries for its signatures. It
+// refuses an incomplete finding, as its unstored violations may be of a new failure.
 func (f *File) decide(x *failure.Finding, scenario string, now time.Time) Decision {
-	naming := f.unexpired(now, func(e *Entry) bool { return e.namesFinding(x) })
-	entry, refusedByName := firstAccepting(naming, x, scenario)
+	ownEntries := f.unexpired(now, func(e *Entry) bool { return e.namesFinding(x) })
+	entry, whyOwnRefuse := firstAccepting(ownEntries, x, scenario)
 	var d Decision
 	if entry != nil {
 		d = Decision{By: entry.Words(), As: entry.Failure, Entries: []string{entry.Words()}}
@@ -72,7 +74,7 @@ func (f *File) decide(x *failure.Finding, scenario string, now time.Time) Decisi
 	isAccepted := d.By != ""
 	switch {
 	case !isAccepted:
-		return Decision{Refused: cmp.Or(refusedByName, d.Refused)}
+		return Decision{Refused: cmp.Or(whyOwnRefuse, d.Refused)}
 	case x.Incomplete:
 		return Decision{Refused: tooManyViolations}
 	}
@@ -124,7 +126,8 @@ func (e *Entry) namesFinding(x *failure.Finding) bool {
 	case e.Failure != "":
 		return x.HasName(e.Failure)
 	}
-	// Older files have the signature "sequences/KIND @ PLACE" for what is now the alias KIND:PLACE.
+	// The entry is a signature. That names a finding only in the form "sequences/KIND @ PLACE",
+	// which older files have for what is now the alias KIND:PLACE.
 	isOlderName := e.Checker == checkers.Sequences && e.Place != ""
 	return isOlderName && slices.Contains(x.Aliases, e.Kind+":"+e.Place)
 }
@@ -134,17 +137,18 @@ func (e *Entry) whyOutOfScope(x *failure.Finding, scenario string) string {
 	switch {
 	case e.Scenario != "" && e.Scenario != scenario:
 		return "it is accepted only in " + e.Scenario
-	case e.After != "" && !covers(failure.Name{Cause: e.After}, failure.Name{Cause: x.Cause}):
+	case e.After != "" && !coversName(failure.Name{Cause: e.After}, failure.Name{Cause: x.Cause}):
 		return "it is accepted only" + e.After.Words()
-	case e.Request != "" && !covers(failure.Name{Request: e.Request}, failure.Name{Request: x.Request}):
+	case e.Request != "" && !coversName(failure.Name{Request: e.Request}, failure.Name{Request: x.Request}):
 		return "it is accepted only for " + e.Request
 	}
 	return ""
 }
 
-// covers is failure.Covers for two bare names, so that only their causes and requests are compared.
-func covers(have, sought failure.Name) bool {
-	return failure.Covers(&failure.Finding{Name: have}, &failure.Finding{Name: sought})
+// coversName reports whether the cause and the request that an entry allows cover those that were
+// found. It wraps both in empty findings, so that failure.Covers compares nothing else.
+func coversName(allowed, found failure.Name) bool {
+	return failure.Covers(&failure.Finding{Name: allowed}, &failure.Finding{Name: found})
 }
 
 // whyBeyondLimits says which of the entry's limits a finding exceeds; "" if none. A loss of data is
@@ -185,10 +189,12 @@ func hasStoredDamage(x *failure.Finding) bool { return x.Damage.Violations > 0 }
 // whyBeyondProbeLimits says why a failed check of the probe is worse than the entry allows: it does
 // more harm, or fails in further versions of the request. It returns "" if it is not.
 func (e *Entry) whyBeyondProbeLimits(x *failure.Finding) string {
+	doesMoreHarm := e.Harm != "" && x.Rank > e.Harm.Triage()
+	allowsVersions := failure.Covers(&failure.Finding{Versions: e.Versions}, &failure.Finding{Versions: x.Versions})
 	switch {
-	case e.Harm != "" && x.Rank > e.Harm.Triage():
+	case doesMoreHarm:
 		return "harm is " + string(e.Harm)
-	case !failure.Covers(&failure.Finding{Versions: e.Versions}, &failure.Finding{Versions: x.Versions}):
+	case !allowsVersions:
 		return "versions is " + versionList(e.Versions)
 	}
 	return ""
@@ -201,11 +207,11 @@ func versionList(versions []int16) string { return strings.ReplaceAll(fmt.Sprint
 // finding that resembles an entry's defect. Resemblance must not bypass the limits of the finding's
 // own entry, or the stricter rules for incomplete findings and known bugs of Kafka.
 func (f *File) AcceptAlike(x *failure.Finding, scenario string, now time.Time) Decision {
-	d := f.Accept(x, scenario, now)
+	exact := f.Accept(x, scenario, now)
 	hasOwnEntry := f.unexpired(now, func(e *Entry) bool { return e.namesFinding(x) }) != nil
 	needsExactEntry := hasOwnEntry || x.Incomplete || x.KnownBug != ""
-	if d.By != "" || needsExactEntry {
-		return d
+	if exact.By != "" || needsExactEntry {
+		return exact
 	}
 	if x.Check() != "" { // it is a check of the probe, which runs in no scenario
 		scenario = ""
@@ -213,25 +219,27 @@ func (f *File) AcceptAlike(x *failure.Finding, scenario string, now time.Time) D
 	resembling := f.unexpired(now, func(e *Entry) bool { return e.resembles(x) })
 	alike, refused := firstAccepting(resembling, x, scenario)
 	if alike == nil {
-		return Decision{Refused: cmp.Or(d.Refused, refused)}
+		return Decision{Refused: cmp.Or(exact.Refused, refused)}
 	}
-	d = Decision{By: alike.Words(), As: alike.Name(), Entries: []string{alike.Words()}}
-	return d.notingOtherName(cmp.Or(x.Check(), x.ID))
+	accepted := Decision{By: alike.Words(), As: alike.Name(), Entries: []string{alike.Words()}}
+	findingName := cmp.Or(x.Check(), x.ID)
+	return accepted.notingOtherName(findingName)
 }
 
-// resembles reports whether a finding may be the entry's defect, and does no worse harm. It adds a
-// rule for losses to failure.Resembles, which only narrows what an entry accepts: a loss must share
-// a name or a place in the server's code, as many different losses spoil the same response.
+// resembles reports whether a finding may be the entry's defect under another name, and does no
+// worse harm.
 func (e *Entry) resembles(x *failure.Finding) bool {
 	isHarmUnknown := x.Rank == 0
 	if e.Defect == nil || isHarmUnknown || x.Rank > e.Defect.Rank {
 		return false
 	}
-	found := *x
+	compared := *x
 	if x.Rank == failure.Loss {
-		found.Facts = failure.Facts{Place: x.Facts.Place}
+		// Many different losses spoil the same response, so drop the facts about it. A loss then
+		// matches only by a name, or by its place in the server's code.
+		compared.Facts = failure.Facts{Place: x.Facts.Place}
 	}
-	return failure.Resembles(e.Defect, &found)
+	return failure.Resembles(e.Defect, &compared)
 }
 
 // AcceptGap describes the entry that accepts a gap, which is a part of a run that was not judged.

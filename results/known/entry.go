@@ -106,11 +106,11 @@ func (e *Entry) Words() string {
 	if e.Scenario != "" {
 		name += " in " + e.Scenario
 	}
-	sort := "failure"
+	noun := "failure"
 	if e.Gap != "" {
-		sort = "gap"
+		noun = "gap"
 	}
-	words := fmt.Sprintf("known %s %s, owner %s, accepted until %s", sort, name, e.Owner, e.LastDay())
+	words := fmt.Sprintf("known %s %s, owner %s, accepted until %s", noun, name, e.Owner, e.LastDay())
 	if e.Why != "" {
 		words += ": " + e.Why
 	}

@@ -35,29 +35,31 @@ func Extend(src []byte, entries []Entry) ([]byte, error) {
 		text += newline
 	}
 	text = emptyList.ReplaceAllString(text, "$1") // drops the [] after the key
-	if !blockList.MatchString(text) {
+	hasKey := blockList.MatchString(text)
+	if !hasKey {
 		text += "known_failures:" + newline
 	}
-	at, before, after := insertionIn(text, newline)
+	offset, prefix, suffix := insertionPoint(text, newline)
 	var added strings.Builder
 	for _, entry := range entries {
-		added.WriteString(before + entry.String() + after)
+		added.WriteString(prefix + entry.String() + suffix)
 	}
-	return encodeLike(src, text[:at]+added.String()+text[at:]), nil
+	return encodeLike(src, text[:offset]+added.String()+text[offset:]), nil
 }
 
-// insertionIn returns the offset at which new entries go into known_failures, and the text before
-// and after each. The list is either in brackets (flow style) or has a dash on each line (block
-// style).
-func insertionIn(text, newline string) (at int, before, after string) {
+// insertionPoint returns the offset at which new entries go into known_failures, and the text to
+// put before and after each. The list is either in brackets (flow style), or has a dash on each
+// line (block style). In that case new entries get the indentation of the first item.
+func insertionPoint(text, newline string) (offset int, prefix, suffix string) {
 	if opening := flowList.FindStringIndex(text); opening != nil {
 		afterBracket := opening[1]
 		return afterBracket, newline + "  ", ", "
 	}
 	match := blockList.FindStringSubmatchIndex(text)
-	keyStart, indentStart, indentEnd := match[0], match[2], match[3]
+	keyStart := match[0]
+	indentStart, indentEnd := match[2], match[3] // of the first item; -1 if the list is empty
 	indentation := "  "
-	if hasItem := indentStart >= 0; hasItem {
+	if indentStart >= 0 {
 		indentation = text[indentStart:indentEnd]
 	}
 	keyLine, _, _ := strings.Cut(text[keyStart:], "\n")

@@ -58,7 +58,8 @@ func ReadText(path string) ([]byte, error) {
 	return src, nil
 }
 
-// Parse is Load for a file's text.
+// Parse reads known_failures from the text of a known file or a gate file. name is the file's name
+// for messages. A blank file has no entries.
 func Parse(name string, src []byte, now time.Time) (*File, error) {
 	f := &File{}
 	if isBlank(src) {
@@ -66,7 +67,7 @@ func Parse(name string, src []byte, now time.Time) (*File, error) {
 	}
 	err := yamlfile.Read(name, "the gate", src, func(o *yamlfile.Object) {
 		f = Read(o, name, nil, now)
-		o.Names(GateFields)
+		o.Names(GateFields) // allows these fields, without reading them
 	})
 	if e, isOfFile := errors.AsType[*yamlfile.Error](err); isOfFile {
 		return nil, &hinted.Problem{Msg: e.Error(), Hint: cmp.Or(e.Hint, manual)}
@@ -92,8 +93,9 @@ func Read(o *yamlfile.Object, file string, scenarios []string, now time.Time) *F
 		if e.Scenario != "" && scenarios != nil && !slices.Contains(scenarios, e.Scenario) {
 			o.Fail("scenario", "the gate has "+strings.Join(scenarios, ", "), "the gate has no scenario %q", e.Scenario)
 		}
-		// Released files with such a signature were taken, so they still are.
-		if kinds := checkers.KindsOf(e.Checker); len(kinds) > 0 && !slices.Contains(kinds, e.Kind) {
+		kinds := checkers.KindsOf(e.Checker)
+		hasUnknownKind := len(kinds) > 0 && !slices.Contains(kinds, e.Kind)
+		if hasUnknownKind { // only a warning, as earlier releases allowed such a signature
 			f.Warnings = append(f.Warnings, fmt.Sprintf("%s:%d: %s has no kind %q, so this entry accepts nothing; it has %s",
 				file, o.Line("signature"), e.Checker, e.Kind, strings.Join(kinds, ", ")))
 		}
@@ -143,7 +145,7 @@ func (e *Entry) read(o *yamlfile.Object, now time.Time) {
 // readSubject completes and checks what the entry accepts: one gap, known bug, check of the probe,
 // signature or failure. It reports to o each field that does not go with that subject.
 func (e *Entry) readSubject(o *yamlfile.Object, signature string) {
-	refuse := func(subject, hint string, fields ...string) {
+	forbidFields := func(subject, hint string, fields ...string) {
 		for _, field := range fields {
 			if o.Has(field) {
 				o.Fail(field, hint, "%s does not go with %s", field, subject)
@@ -155,12 +157,12 @@ func (e *Entry) readSubject(o *yamlfile.Object, signature string) {
 	}
 	switch {
 	case e.Gap != "":
-		refuse("gap", "make two entries", "failure", "signature", "probe", "known_bug", "facts", "max_lost", "max_violations", "after", "request")
+		forbidFields("gap", "make two entries", "failure", "signature", "probe", "known_bug", "facts", "max_lost", "max_violations", "after", "request")
 	case e.KnownBug != "":
-		refuse("known_bug", "make two entries", "failure", "signature", "probe", "facts", "after", "request")
+		forbidFields("known_bug", "make two entries", "failure", "signature", "probe", "facts", "after", "request")
 		e.readKnownBug(o)
 	case e.Probe != "":
-		refuse("probe", "copy the entry from soak probe --known", "failure", "signature", "scenario", "max_lost", "max_violations", "after", "request")
+		forbidFields("probe", "copy the entry from soak probe --known", "failure", "signature", "scenario", "max_lost", "max_violations", "after", "request")
 	case e.Failure == "": // only a signature is left
 		e.readSignature(o, signature)
 	case signature != "":
@@ -180,10 +182,11 @@ func (e *Entry) readKnownBug(o *yamlfile.Object) {
 	}
 }
 
-// readSignature reads "no-crash/panic @ kill", or "no-crash/panic" for any place.
+// readSignature fills Checker, Kind and Place from a text such as "no-crash/panic @ kill", in which
+// the place is optional. It reports a malformed text or an unknown checker to o.
 func (e *Entry) readSignature(o *yamlfile.Object, signature string) {
-	class, place, hasPlace := strings.Cut(signature, " @ ")
-	e.Checker, e.Kind, _ = strings.Cut(strings.TrimSpace(class), "/")
+	checkerAndKind, place, hasPlace := strings.Cut(signature, " @ ")
+	e.Checker, e.Kind, _ = strings.Cut(strings.TrimSpace(checkerAndKind), "/")
 	e.Place = strings.TrimSpace(place)
 	lacksPlace := hasPlace && e.Place == ""
 	if e.Checker == "" || e.Kind == "" || lacksPlace {
@@ -232,7 +235,8 @@ var AppFaults = []string{
 	"zombie",
 }
 
-// parseCause reads "kill", "kill or pause" or "unknown".
+// parseCause reads the field after, such as "kill", "kill or pause" or "unknown". It refuses a word
+// that is no kind of fault.
 func parseCause(text string) (failure.Cause, error) {
 	others := []string{string(failure.UnknownCause), history.BrokerAway, history.LeadersMoved}
 	kinds := slices.Concat(chaos.KindNames(), AppFaults, others)
@@ -252,7 +256,7 @@ var probeHarms = []string{
 }
 
 func parseVersion(text string) (int16, error) {
-	v, err := strconv.ParseUint(text, 10, 15)
+	v, err := strconv.ParseUint(text, 10, 15) // 15 bits hold every int16 that is not negative
 	if err != nil {
 		return 0, &yamlfile.Error{Msg: fmt.Sprintf("%q is no version of a request", text), Hint: "versions: [0, 1]"}
 	}

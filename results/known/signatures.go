@@ -45,54 +45,55 @@ func (e *Entry) matches(s failure.Signature) bool {
 	return e.hasKind(s) && (e.Place == "" || e.Place == s.Place)
 }
 
-// decideBySignatures looks for an entry for each signature (checker, kind and place) of a finding.
-// It accepts the finding if some signatures are accepted, and whyUncovered objects to none of the
-// rest.
+// decideBySignatures decides on a finding by the entries for its signatures (checker, kind and
+// place). At least one signature needs an entry. whyUncovered decides whether the rest may go
+// without.
 func (f *File) decideBySignatures(x *failure.Finding, scenario string, now time.Time) Decision {
-	var entryWords []string
-	var accepted, rest []failure.Signature
+	var accepted, unaccepted []failure.Signature
+	var usedEntries []string
 	firstRefusal := ""
 	for _, s := range x.Signatures {
 		matching := f.unexpired(now, func(e *Entry) bool { return e.matches(s) })
-		entry, why := firstAccepting(matching, x, scenario)
+		entry, refusal := firstAccepting(matching, x, scenario)
 		if entry == nil {
-			rest = append(rest, s)
-			firstRefusal = cmp.Or(firstRefusal, why)
+			unaccepted = append(unaccepted, s)
+			firstRefusal = cmp.Or(firstRefusal, refusal)
 			continue
 		}
 		accepted = append(accepted, s)
-		if !slices.Contains(entryWords, entry.Words()) {
-			entryWords = append(entryWords, entry.Words())
+		if !slices.Contains(usedEntries, entry.Words()) {
+			usedEntries = append(usedEntries, entry.Words())
 		}
 	}
 	if accepted == nil {
 		return Decision{Refused: firstRefusal}
 	}
-	if why := f.whyUncovered(accepted, rest); why != "" {
+	if why := f.whyUncovered(accepted, unaccepted); why != "" {
 		return Decision{Refused: cmp.Or(firstRefusal, why)}
 	}
-	return Decision{By: entryWords[0], Entries: entryWords}
+	return Decision{By: usedEntries[0], Entries: usedEntries}
 }
 
-// whyUncovered says why the accepted signatures of a failure do not cover all of it; "" if they do.
-// So that an upgrade of Soak does not break a file, they also cover a kind of violation from a
-// later release, if it does no worse harm and the file does not name it.
-func (f *File) whyUncovered(accepted, rest []failure.Signature) string {
-	newestRelease, worstRank := 0, failure.Rank(0)
+// whyUncovered says why a failure is refused although some of its signatures are accepted; "" if it
+// is not. An upgrade of Soak must not break a file. So an unaccepted signature is tolerated if its
+// kind is too new for the file's author to have known it, and it does no worse harm than the
+// accepted ones. Violations that were not stored are never tolerated.
+func (f *File) whyUncovered(accepted, unaccepted []failure.Signature) string {
+	newestAcceptedRelease, worstAcceptedRank := 0, failure.Rank(0)
 	for _, s := range accepted {
-		if s.HasMore {
+		if s.HasMore { // more violations of this kind were counted than stored
 			return tooManyViolations
 		}
-		newestRelease = max(newestRelease, releaseOf(s))
-		worstRank = max(worstRank, s.Rank)
+		newestAcceptedRelease = max(newestAcceptedRelease, releaseOf(s))
+		worstAcceptedRank = max(worstAcceptedRank, s.Rank)
 	}
-	for _, s := range rest {
+	for _, s := range unaccepted {
 		if s.Kind == "" { // it stands for violations that were not stored
 			return tooManyViolations
 		}
-		isInFile := slices.ContainsFunc(f.All(), func(e Entry) bool { return e.hasKind(s) })
-		authorCouldKnow := isInFile || releaseOf(s) <= newestRelease
-		if authorCouldKnow || s.Rank > worstRank {
+		isKindInFile := slices.ContainsFunc(f.All(), func(e Entry) bool { return e.hasKind(s) })
+		authorCouldKnow := isKindInFile || releaseOf(s) <= newestAcceptedRelease
+		if authorCouldKnow || s.Rank > worstAcceptedRank {
 			return "no entry accepts " + signatureWords(s)
 		}
 	}

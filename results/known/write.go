@@ -26,7 +26,7 @@ func EntryFor(x *failure.Finding, scenario string, now time.Time) Entry {
 	if x.Check() != "" { // it is a failed check of the probe
 		e := newEntry("", now)
 		e.Probe, e.Harm = x.Check(), clientharm.OfRank(x.Rank)
-		if !x.AnyVersion { // a failure in any version needs no list, which a new one would outdate
+		if !x.AnyVersion { // without a list, the entry accepts every version of the request
 			e.Versions = x.Versions
 		}
 		return e
@@ -36,12 +36,13 @@ func EntryFor(x *failure.Finding, scenario string, now time.Time) Entry {
 	if isLossOfKnownBug(x) {
 		e.Failure, e.KnownBug = "", x.KnownBug
 	}
+	if x.Rank == failure.UnsafeSetting {
+		e.Scenario = "" // a setting of the server does not depend on the scenario
+		return e
+	}
 	isLossOfUnknownSize := x.Rank == failure.Loss && !hasStoredDamage(x)
-	switch {
-	case x.Rank == failure.UnsafeSetting: // it is the same in each scenario, and for soak inspect
-		e.Scenario = ""
-	case !isLossOfUnknownSize: // a finding without losses gets the limit 0
-		e.MaxLost = new(lossLimit(x.Damage))
+	if !isLossOfUnknownSize {
+		e.MaxLost = new(lossLimit(x.Damage)) // 0 if nothing was lost, so a later loss is refused
 	}
 	return e
 }
@@ -50,8 +51,9 @@ func EntryFor(x *failure.Finding, scenario string, now time.Time) Entry {
 // stays below the loss of all acknowledged records, unless that is what happened.
 func lossLimit(d failure.Damage) int64 {
 	doubled := 2 * d.Losses
-	lostRecords := d.Lost > 0 && d.Acked > 0 // Losses also counts transactions and offsets
-	if !lostRecords {
+	// Lost counts only records. Losses also counts transactions and offsets, which have no cap.
+	hasLostRecords := d.Lost > 0 && d.Acked > 0
+	if !hasLostRecords {
 		return doubled
 	}
 	allButOne := d.Acked - 1
@@ -70,10 +72,11 @@ func EntryForGap(name, scenario string, now time.Time) Entry {
 func Join(entries []Entry) (joined []Entry) {
 	highestLimit := map[string]*int64{}
 	for _, e := range entries {
-		if before, isSeen := highestLimit[e.Title()]; isSeen {
-			e.MaxLost = higherLimit(e.MaxLost, before)
+		limit := e.MaxLost
+		if earlier, isSeen := highestLimit[e.Title()]; isSeen {
+			limit = higherLimit(limit, earlier)
 		}
-		highestLimit[e.Title()] = e.MaxLost
+		highestLimit[e.Title()] = limit
 	}
 	isJoined := map[string]bool{}
 	for _, e := range entries {

@@ -19,12 +19,13 @@ var harmsOfRanks = map[failure.Rank]checkers.Harm{
 	failure.Stop: checkers.HarmOutage, failure.Hang: checkers.HarmOutage, failure.Slow: checkers.HarmOutage,
 }
 
-// StoredRank is that of a stored failure. Older releases have stored only its harm.
+// StoredRank returns the rank of a stored failure. Older releases stored no rank, so it is then
+// derived from the harm, which is a coarser scale.
 func StoredRank(stored failure.Rank, harm checkers.Harm) failure.Rank {
 	return cmp.Or(stored, ranksOfHarms[harm], failure.UnknownHarm)
 }
 
-// HarmOf is the harm that stored forms have beside a rank.
+// HarmOf converts a rank to the coarser scale of harms, which result files store beside it.
 func HarmOf(rank failure.Rank) checkers.Harm {
 	return cmp.Or(harmsOfRanks[rank], checkers.HarmProtocol)
 }

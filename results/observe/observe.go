@@ -22,18 +22,21 @@ import (
 // sentenceLength keeps journals small. The run's folder has all.
 const sentenceLength = 600
 
-// Run observes a run whose records are in dir. Without them, no loss has a known cause. run may be
-// nil. The caller fills in the build.
+// Run returns the failures, stalls and gaps of a run. It reads the faults that caused each loss
+// from the run's folder dir; with "", the causes are unknown. run may be nil. The result does not
+// name the server's build, which the caller must add.
 func Run(dir string, run *history.Run, r *checkers.Report) failure.Observation {
 	return observationOf(faultsIn(dir), run, r)
 }
 
-// InMemory observes a run that has written no records. Its faults give each loss its cause.
+// InMemory is Run for a run without a folder. The caller passes the faults that were injected.
 func InMemory(faults []history.Fault, run *history.Run, r *checkers.Report) failure.Observation {
-	return observationOf(faultsByRound{read: map[int][]history.Fault{0: faults}}, run, r)
+	return observationOf(givenFaults(faults), run, r)
 }
 
-// observationOf has all that Run and InMemory share. Only a run with records has a folder.
+// observationOf collects a report's findings, stalls and gaps, and the checkers that have judged
+// the run. If the faults come from a folder, the observation and its findings get that folder's
+// name.
 func observationOf(faults faultsByRound, run *history.Run, r *checkers.Report) failure.Observation {
 	run = cmp.Or(run, &history.Run{})
 	o := failure.Observation{Scenario: run.Scenario, Stalls: stallsOf(run, r), Gaps: gapsOf(r)}
@@ -53,6 +56,7 @@ func observationOf(faults faultsByRound, run *history.Run, r *checkers.Report) f
 	return o
 }
 
+// gapsOf lists what a run has left unjudged: an error of Soak itself, and the report's own gaps.
 func gapsOf(r *checkers.Report) (gaps []failure.Gap) {
 	if r.HarnessError != "" {
 		gaps = append(gaps, failure.Gap{What: words.Shorten(r.HarnessError, sentenceLength), OfHarness: true})
@@ -63,8 +67,8 @@ func gapsOf(r *checkers.Report) (gaps []failure.Gap) {
 	return gaps
 }
 
-// judgedCheckers has none for a run that has not met all it was asked to, as a failure may need
-// just what was missing.
+// judgedCheckers lists the checkers that hold, and so are evidence that a failure is absent. An
+// incomplete run has none, as the failure may need just the load or the fault that was missing.
 func judgedCheckers(r *checkers.Report) (ids []string) {
 	lacksCoverage := slices.ContainsFunc(r.Verdicts, func(v checkers.Verdict) bool {
 		isCoverage := v.Checker == checkers.Coverage || v.Checker == checkers.AppCoverage
@@ -79,32 +83,35 @@ func judgedCheckers(r *checkers.Report) (ids []string) {
 	return ids
 }
 
-// Failure has the findings of one failure of a report: one for each cause of a loss, one for each
-// request that gets an error, and otherwise just one.
+// Failure returns the findings of one failure of the run in dir: one for each cause of a loss, one
+// for each request that gets an error, and otherwise just one.
 func Failure(dir string, r *checkers.Report, f *checkers.Failure) []failure.Finding {
 	return findingsOf(faultsIn(dir), r, f)
 }
 
-// FailureUnder is Failure for a run whose faults are at hand.
+// FailureUnder is like Failure, but takes the run's faults instead of reading them from a folder.
 func FailureUnder(faults []history.Fault, r *checkers.Report, f *checkers.Failure) []failure.Finding {
-	return findingsOf(faultsByRound{read: map[int][]history.Fault{0: faults}}, r, f)
+	return findingsOf(givenFaults(faults), r, f)
 }
 
-// findingsOf splits a loss by its causes, and an error by its requests.
+// findingsOf converts a failure to findings. Different bugs can share one failure ID, so it makes a
+// finding for each fault that caused a loss, or for each request that got an error.
 func findingsOf(faults faultsByRound, r *checkers.Report, f *checkers.Failure) []failure.Finding {
 	whole := findingOf(r, f)
-	if f.Broad != nil {
+	if f.Broad != nil { // f is a part of this more general failure
 		whole.Broad = new(findingOf(r, f.Broad))
 	}
+	isFromSequenceSearch := f.Root.Facts.Sequence != nil
 	switch {
-	case whole.KnownBug != "" || f.Root.Facts.Sequence != nil: // these names are exact
+	case whole.KnownBug != "" || isFromSequenceSearch: // its name already means a single bug
 		return []failure.Finding{whole}
 	case f.Harm == checkers.HarmLoss:
-		return split(whole, byCause(faults, r, f))
+		return split(whole, sharesByCause(faults, r, f))
 	}
-	return split(whole, byRequest(r, f))
+	return split(whole, sharesByRequest(r, f))
 }
 
+// findingOf converts a whole failure to one finding, which has no cause and no request yet.
 func findingOf(r *checkers.Report, f *checkers.Failure) failure.Finding {
 	bug := kafkabugs.WithCurrentIDs(f.KnownBug())
 	return failure.Finding{
@@ -120,7 +127,8 @@ func findingOf(r *checkers.Report, f *checkers.Failure) failure.Finding {
 	}
 }
 
-// sentenceOf begins with a failure's root, as its title and its request are those of the root.
+// sentenceOf describes a failure by its worst violation. If that is only a result of another, the
+// root, it describes the root first, as the failure is named after it.
 func sentenceOf(f *checkers.Failure) string {
 	if f.Root.Violation == f.Worst.Violation {
 		return words.Shorten(narrate.Sentence(f), sentenceLength)
@@ -129,7 +137,7 @@ func sentenceOf(f *checkers.Failure) string {
 	return words.Shorten(narrate.Deed(f.Root.Violation), half) + "; as a result, " + words.Shorten(narrate.Sentence(f), half)
 }
 
-// violationsOf lists those that the verdict has kept of a failure.
+// violationsOf lists those violations of a failure that the report has kept, each with its checker.
 func violationsOf(r *checkers.Report, f *checkers.Failure) (all []checkers.Sighting) {
 	for _, verdict := range narrate.Only(r, f).Verdicts {
 		for i := range verdict.Violations {

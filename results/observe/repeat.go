@@ -9,40 +9,41 @@ import (
 
 // This file is for runs that repeat a stored failure.
 
-// AnyForm is a failure whatever its cause, request and harm. These vary between the repeats of a
-// run, and while its faults are removed.
+// AnyForm returns a failure as a finding without a cause, a request or a rank, so that comparisons
+// ignore these. They vary between the repeats of a run.
 func AnyForm(r *checkers.Report, f *checkers.Failure) *failure.Finding {
 	whole := findingOf(r, f)
 	whole.Rank = 0
 	return &whole
 }
 
-// WhyUnjudged names a checker that could not have found a failure in a repeat, and its reason. Only
-// a repeat for which it is "" can have reached the failure. If the root's checker has found other
-// violations, it has judged.
+// WhyUnjudged says why a repeat of a run could not have detected the sought failure, in the form
+// "checker: reason". It returns "" if the failure's checkers have judged the repeat. The root is
+// the violation from which the rest of the failure follows.
 func WhyUnjudged(repeat *checkers.Report, sought *checkers.Failure) string {
-	root := VerdictOf(repeat, sought.Root.Checker)
-	if root.Outcome == checkers.Violated && len(root.Violations) > 0 {
-		return ""
+	rootVerdict := VerdictOf(repeat, sought.Root.Checker)
+	if rootVerdict.Outcome == checkers.Violated && len(rootVerdict.Violations) > 0 {
+		return "" // a checker that has found any violation was able to judge
 	}
-	if root.Outcome != checkers.Holds {
-		return root.Checker + ": " + root.Reason
+	if rootVerdict.Outcome != checkers.Holds {
+		return rootVerdict.Checker + ": " + rootVerdict.Reason
 	}
 	for _, checker := range sought.Checkers {
 		v := VerdictOf(repeat, checker)
 		if v.Outcome == checkers.Inconclusive {
 			return checker + ": " + v.Reason
 		}
-		for _, x := range v.Excused {
-			if x.Kind == sought.Root.Kind && x.Ruling == checkers.RulingInconclusive {
-				return checker + ": " + x.Why
+		for _, excused := range v.Excused {
+			mayHideFailure := excused.Kind == sought.Root.Kind && excused.Ruling == checkers.RulingInconclusive
+			if mayHideFailure {
+				return checker + ": " + excused.Why
 			}
 		}
 	}
 	return ""
 }
 
-// VerdictOf is that of one checker. One that the report lacks is not applicable.
+// VerdictOf returns one checker's verdict, or the verdict NotApplicable if the report has none.
 func VerdictOf(r *checkers.Report, checker string) checkers.Verdict {
 	if i := slices.IndexFunc(r.Verdicts, func(v checkers.Verdict) bool { return v.Checker == checker }); i >= 0 {
 		return r.Verdicts[i]

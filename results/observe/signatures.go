@@ -8,8 +8,9 @@ import (
 	"soak/history/failure"
 )
 
-// signaturesOf lists a failure's signatures. A checker that has dropped violations of other kinds
-// gets one more, without a kind: those violations may belong to the failure too.
+// signaturesOf lists the signatures (checker, kind and place) of a failure's violations. A verdict
+// keeps only some violations, and drops the rest. If it has dropped some of a kind that is not
+// listed, they may belong to the failure too, so a signature without a kind stands for them.
 func signaturesOf(r *checkers.Report, f *checkers.Failure) (all []failure.Signature) {
 	for i := range r.Verdicts {
 		verdict := &r.Verdicts[i]
@@ -17,23 +18,24 @@ func signaturesOf(r *checkers.Report, f *checkers.Failure) (all []failure.Signat
 			continue
 		}
 		dropped := droppedByKind(verdict)
-		unexplained := verdict.Unkept()
+		droppedOfOtherKinds := verdict.Unkept()
+		isSubtracted := map[string]bool{} // signatures can share a kind, which is subtracted once
 		for _, s := range keptSignatures(verdict, f) {
-			isNewKind := !slices.ContainsFunc(all, func(o failure.Signature) bool { return o.Checker == s.Checker && o.Kind == s.Kind })
 			s.HasMore = dropped[s.Kind] > 0
-			if isNewKind && s.HasMore {
-				unexplained -= dropped[s.Kind]
+			if s.HasMore && !isSubtracted[s.Kind] {
+				droppedOfOtherKinds -= dropped[s.Kind]
+				isSubtracted[s.Kind] = true
 			}
 			all = append(all, s)
 		}
-		if unexplained > 0 {
+		if droppedOfOtherKinds > 0 {
 			all = append(all, failure.Signature{Checker: verdict.Checker, HasMore: true})
 		}
 	}
 	return all
 }
 
-// droppedByKind counts the violations that a verdict has only in its totals.
+// droppedByKind returns, for each kind, how many violations a verdict has counted but not kept.
 func droppedByKind(verdict *checkers.Verdict) map[string]int64 {
 	dropped := map[string]int64{}
 	maps.Copy(dropped, verdict.Totals.Kinds)
@@ -43,7 +45,7 @@ func droppedByKind(verdict *checkers.Verdict) map[string]int64 {
 	return dropped
 }
 
-// keptSignatures has each signature of a failure in one verdict once.
+// keptSignatures lists the distinct signatures of those violations in a verdict that belong to f.
 func keptSignatures(verdict *checkers.Verdict, f *checkers.Failure) (all []failure.Signature) {
 	for i := range verdict.Violations {
 		v := checkers.Sighting{Checker: verdict.Checker, Violation: &verdict.Violations[i]}
@@ -58,7 +60,8 @@ func keptSignatures(verdict *checkers.Verdict, f *checkers.Failure) (all []failu
 	return all
 }
 
-// ackedRecords is 0 if the report does not count them.
+// ackedRecords returns how many records the server acknowledged in the run; 0 if the report does
+// not count them.
 func ackedRecords(r *checkers.Report) int64 {
 	for _, verdict := range r.Verdicts {
 		for _, m := range verdict.Measures {

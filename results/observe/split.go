@@ -24,45 +24,53 @@ type share struct {
 	first   checkers.Sighting
 }
 
-// split makes a copy of a finding for each share. If there are several, each copy takes its words
-// and facts from its share's first violation.
+// split makes a copy of a finding for each share, with that share's cause or request. If there are
+// several, each copy describes the first violation of its own share.
 func split(whole failure.Finding, shares []share) (all []failure.Finding) {
 	if len(shares) == 0 {
 		return []failure.Finding{whole}
 	}
 	for _, s := range shares {
-		found := whole
-		found.Cause, found.Request = s.cause, s.request
+		part := whole
+		part.Cause, part.Request = s.cause, s.request
 		if len(shares) > 1 {
-			own := (&checkers.Failure{ID: whole.ID, Root: s.first}).Facts()
-			found.Sentence = words.Shorten(narrate.Deed(s.first.Violation), sentenceLength)
-			found.Facts.Object, found.Facts.Sent, found.Facts.Received = own.Object, own.Sent, own.Received
-			if s.request != "" {
-				found.Facts = own
-			}
+			s.describeIn(&part)
 		}
-		all = append(all, found)
+		all = append(all, part)
 	}
 	return all
 }
 
-// byRequest has a share for each request that gets the error in a failure's ID. It has none if the
-// ID names no error, or names the request too.
-func byRequest(r *checkers.Report, f *checkers.Failure) (shares []share) {
+// describeIn overwrites a finding's sentence and facts with those of the share's first violation.
+// Another request has wholly other facts. Another cause of a loss differs only in the example.
+func (s share) describeIn(x *failure.Finding) {
+	x.Sentence = words.Shorten(narrate.Deed(s.first.Violation), sentenceLength)
+	firstAlone := checkers.Failure{ID: x.ID, Root: s.first}
+	facts := firstAlone.Facts()
+	if s.request != "" {
+		x.Facts = facts
+		return
+	}
+	x.Facts.Object, x.Facts.Sent, x.Facts.Received = facts.Object, facts.Sent, facts.Received
+}
+
+// sharesByRequest groups a failure's violations by the request that got an error. It does so only
+// for a failure whose ID ends in ":ERROR_CODE", and so does not tell the requests apart.
+func sharesByRequest(r *checkers.Report, f *checkers.Failure) (shares []share) {
 	for _, v := range violationsOf(r, f) {
-		request, code, isError := strings.Cut(v.Facts.Symptom, " ")
-		isInID := isError && v.Checker == checkers.Responses && strings.HasSuffix(f.ID, ":"+code)
+		request, code, hasCode := strings.Cut(v.Facts.Symptom, " ") // "REQUEST ERROR_CODE"
+		isErrorOfID := hasCode && v.Checker == checkers.Responses && strings.HasSuffix(f.ID, ":"+code)
 		isListed := slices.ContainsFunc(shares, func(s share) bool { return s.request == request })
-		if isInID && !isListed {
+		if isErrorOfID && !isListed {
 			shares = append(shares, share{request: request, first: v})
 		}
 	}
 	return shares
 }
 
-// byCause has a share for each kind of fault that is blamed for a loss. Losses without a blame have
-// the cause "unknown".
-func byCause(faults faultsByRound, r *checkers.Report, f *checkers.Failure) []share {
+// sharesByCause groups the violations of a loss by the kind of fault that is blamed for them. It
+// adds the cause "unknown" if no fault is blamed, or if some losses were only counted.
+func sharesByCause(faults faultsByRound, r *checkers.Report, f *checkers.Failure) []share {
 	shares := causesOfViolations(faults, violationsOf(r, f))
 	if len(shares) == 0 || hasUnkeptLosses(r, f) {
 		shares = append(shares, share{cause: failure.UnknownCause, first: f.Worst})
@@ -70,8 +78,9 @@ func byCause(faults faultsByRound, r *checkers.Report, f *checkers.Failure) []sh
 	return distinctCauses(shares)
 }
 
-// causesOfViolations has a share for each violation that blames a fault. It adds each loss that
-// does not, if its checker has blamed others. Any other checker has only seen a consequence.
+// causesOfViolations returns a share for each violation that blames a fault. A loss that blames
+// none gets the cause "unknown", but only if its checker blames faults elsewhere. A checker that
+// never does has only seen a consequence of another checker's loss.
 func causesOfViolations(faults faultsByRound, violations []checkers.Sighting) (shares []share) {
 	hasBlamed := map[string]bool{} // by checker
 	var unblamed []checkers.Sighting
@@ -91,23 +100,25 @@ func causesOfViolations(faults faultsByRound, violations []checkers.Sighting) (s
 	return shares
 }
 
-// distinctCauses keeps one share for each kind of fault. A fault that is certain in one violation
-// explains those that leave it open, so "kill" takes the place of "kill or pause".
+// distinctCauses drops each share whose cause has a kind of fault in common with one that is kept.
+// It prefers precise causes, so it keeps "kill" and drops "kill or pause". It reorders shares.
 func distinctCauses(shares []share) (distinct []share) {
-	slices.SortStableFunc(shares, func(a, b share) int { return cmp.Compare(len(a.cause.Faults()), len(b.cause.Faults())) })
-	var explained []string
+	fewestFaultsFirst := func(a, b share) int { return cmp.Compare(len(a.cause.Faults()), len(b.cause.Faults())) }
+	slices.SortStableFunc(shares, fewestFaultsFirst)
+	var keptKinds []string
+	isKept := func(kind string) bool { return slices.Contains(keptKinds, kind) }
 	for _, s := range shares {
-		isExplained := slices.ContainsFunc(s.cause.Faults(), func(kind string) bool { return slices.Contains(explained, kind) })
-		if !isExplained {
+		kinds := s.cause.Faults()
+		if !slices.ContainsFunc(kinds, isKept) {
 			distinct = append(distinct, s)
-			explained = append(explained, s.cause.Faults()...)
+			keptKinds = append(keptKinds, kinds...)
 		}
 	}
 	return distinct
 }
 
-// hasUnkeptLosses reports whether the verdict has only counted some, so that their causes are
-// unknown.
+// hasUnkeptLosses reports whether the report has counted more losses of a failure than it has kept.
+// The causes of those are unknown.
 func hasUnkeptLosses(r *checkers.Report, f *checkers.Failure) bool {
 	return slices.ContainsFunc(signaturesOf(r, f), func(s failure.Signature) bool { return s.HasMore && s.Rank == failure.Loss })
 }
@@ -119,11 +130,18 @@ type faultsByRound struct {
 	read map[int][]history.Fault
 }
 
+// faultsIn returns the faults of the run or night in dir. They are read on first use.
 func faultsIn(dir string) faultsByRound {
 	return faultsByRound{dir: dir, read: map[int][]history.Fault{}}
 }
 
-// causeOf is "" if the violation blames no fault.
+// givenFaults holds the faults of a plain run, which is round 0, so that no folder is read.
+func givenFaults(faults []history.Fault) faultsByRound {
+	return faultsByRound{read: map[int][]history.Fault{0: faults}}
+}
+
+// causeOf returns the kinds of the faults that a violation blames; "" if it blames none. It reads
+// and caches the faults of the violation's round.
 func (f faultsByRound) causeOf(v *checkers.Violation) failure.Cause {
 	round := v.Facts.Round
 	if _, isRead := f.read[round]; !isRead {
@@ -138,7 +156,9 @@ func (f faultsByRound) causeOf(v *checkers.Violation) failure.Cause {
 	return failure.CauseOf(kinds)
 }
 
-// readFaults has none if the records are gone.
+// readFaults reads the faults of the plain run in dir, if round is 0. Otherwise dir has a night,
+// which is a series of runs, and it reads those of that round. It returns nil if the files are
+// gone.
 func readFaults(dir string, round int) []history.Fault {
 	if dir == "" {
 		return nil
@@ -151,8 +171,12 @@ func readFaults(dir string, round int) []history.Fault {
 		return nil
 	}
 	for i := range journal.Done {
-		if kept := &journal.Done[i]; kept.Number == round && kept.Kept(dir) != "" {
-			return report.ReadFaults(filepath.Join(dir, kept.Kept(dir)))
+		done := &journal.Done[i]
+		if done.Number != round {
+			continue
+		}
+		if keptFolder := done.Kept(dir); keptFolder != "" {
+			return report.ReadFaults(filepath.Join(dir, keptFolder))
 		}
 	}
 	return nil

@@ -11,20 +11,17 @@ import (
 // unansweredKind names all unconfirmed hangs of a search, whatever their request.
 const unansweredKind = "unanswered"
 
-// stallsOf names and ranks what a run has put down to a busy machine, as if it were violations.
+// stallsOf returns a run's stalls: suspected failures that a busy machine may explain. To name and
+// rank them like real failures, it builds a report in which they are violations.
 func stallsOf(run *history.Run, r *checkers.Report) (stalls []failure.Finding) {
 	suspected := &checkers.Report{Outcome: checkers.Violated}
 	for _, v := range r.Verdicts {
-		verdict := checkers.Verdict{Checker: v.Checker, Outcome: checkers.Violated}
-		for _, x := range v.Excused {
-			if x.Ruling == checkers.RulingInconclusive && series.BlamesMachine([]checkers.Excuse{x.Excuse}) {
-				verdict.Violations = append(verdict.Violations, checkers.Violation{Kind: x.Kind, Sentence: x.Example, Time: x.From})
-			}
-		}
+		violations := excusedByMachine(&v)
 		if v.Checker == checkers.Sequences && run.Search != nil {
-			verdict.Violations = append(verdict.Violations, unconfirmedFindings(run.Search)...)
+			violations = append(violations, unconfirmedViolations(run.Search)...)
 		}
-		if verdict.Violations != nil {
+		if violations != nil {
+			verdict := checkers.Verdict{Checker: v.Checker, Outcome: checkers.Violated, Violations: violations}
 			suspected.Verdicts = append(suspected.Verdicts, verdict)
 		}
 	}
@@ -34,9 +31,19 @@ func stallsOf(run *history.Run, r *checkers.Report) (stalls []failure.Finding) {
 	return stalls
 }
 
-// unconfirmedFindings are those of a search that has lacked a processor, or has not seen them
-// again.
-func unconfirmedFindings(search *history.Search) (all []checkers.Violation) {
+// excusedByMachine returns, as violations, what a checker left undecided as the machine was slow.
+func excusedByMachine(verdict *checkers.Verdict) (all []checkers.Violation) {
+	for _, x := range verdict.Excused {
+		if x.Ruling == checkers.RulingInconclusive && series.BlamesMachine([]checkers.Excuse{x.Excuse}) {
+			all = append(all, checkers.Violation{Kind: x.Kind, Sentence: x.Example, Time: x.From})
+		}
+	}
+	return all
+}
+
+// unconfirmedViolations returns, as violations, what a search of request sequences saw but could
+// not confirm, because the processor was overloaded or because it did not happen again.
+func unconfirmedViolations(search *history.Search) (all []checkers.Violation) {
 	for _, sentence := range search.UnconfirmedHangs {
 		hang := &history.SearchFinding{Sentence: sentence, Impact: string(clientharm.Hang)}
 		all = append(all, checkers.Violation{Kind: unansweredKind, Sentence: sentence, Facts: checkers.Facts{Sequence: hang}})
@@ -49,8 +56,9 @@ func unconfirmedFindings(search *history.Search) (all []checkers.Violation) {
 	return all
 }
 
-// IsSameStall reports whether a finding may be what a stall would have been. Unconfirmed hangs
-// share one ID, so only their sentences tell them apart.
+// IsSameStall reports whether found is the failure that an earlier run only suspected as a stall.
+// All unconfirmed hangs have the ID unansweredKind, so their sentences must be equal too.
 func IsSameStall(found, stall *failure.Finding) bool {
-	return failure.Shows(found, stall) && (stall.ID != unansweredKind || found.Sentence == stall.Sentence)
+	isOtherHang := stall.ID == unansweredKind && found.Sentence != stall.Sentence
+	return failure.Shows(found, stall) && !isOtherHang
 }

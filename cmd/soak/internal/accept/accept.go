@@ -91,11 +91,8 @@ func (r *Result) missingEntries(file *known.File, chosenByName bool, now time.Ti
 				continue
 			}
 			entry := d.entryFor(&x, now)
-			switch {
-			case x.KnownBug != "" && acceptAllBugs:
-				entry = known.Entry{KnownBug: known.AllBugs, Why: "Kafka itself has them"}
-			case x.KnownBug != "" && entry.Probe == "": // name the bug instead of the failure
-				entry.KnownBug, entry.Failure, entry.Defect = x.KnownBug, "", nil
+			if x.KnownBug != "" {
+				entry = forKnownBug(entry, x.KnownBug, acceptAllBugs)
 			}
 			entries = append(entries, entry)
 		}
@@ -110,8 +107,22 @@ func (r *Result) missingEntries(file *known.File, chosenByName bool, now time.Ti
 	return known.Join(entries)
 }
 
-// knownBugNeedsLimit reports whether a known bug of Kafka in the result loses data, or the file
-// already limits it or any known bug. An entry for all known bugs would accept it without limit.
+// forKnownBug turns the entry for a failure into one for the known bug of Kafka behind it, or for
+// all known bugs. An entry for a check of the probe cannot name a single bug, and stays as it is.
+func forKnownBug(entry known.Entry, bug string, acceptAllBugs bool) known.Entry {
+	if acceptAllBugs {
+		return known.Entry{KnownBug: known.AllBugs, Why: "Kafka itself has them"}
+	}
+	if entry.Probe == "" {
+		entry.KnownBug = bug
+		entry.Failure, entry.Defect = "", nil
+	}
+	return entry
+}
+
+// knownBugNeedsLimit reports whether `known_bug: all`, which has no limits, would accept too much.
+// That is so if a known bug of Kafka in the result loses data, or if that entry would override a
+// limit which the file already has.
 func (r *Result) knownBugNeedsLimit(file *known.File) bool {
 	for _, d := range r.defects {
 		for _, x := range d.findings {
@@ -120,7 +131,8 @@ func (r *Result) knownBugNeedsLimit(file *known.File) bool {
 			}
 			losesData := x.Damage.Losses > 0 || x.Rank == failure.Loss
 			isLimited := slices.ContainsFunc(file.All(), func(e known.Entry) bool {
-				return hasLimit(&e) && (e.KnownBug != "" || e.IsAbout(&x))
+				wouldBeOverridden := e.KnownBug != "" || e.IsAbout(&x)
+				return wouldBeOverridden && hasLimit(&e)
 			})
 			if losesData || isLimited {
 				return true
@@ -130,24 +142,27 @@ func (r *Result) knownBugNeedsLimit(file *known.File) bool {
 	return false
 }
 
+// hasLimit reports whether an entry restricts the damage that it accepts, or where it applies.
 func hasLimit(e *known.Entry) bool {
 	limitsDamage := e.MaxLost != nil || e.MaxViolations > 0 || e.Harm != ""
 	limitsScope := e.Scenario != "" || e.Request != "" || len(e.Versions) > 0
 	return limitsDamage || limitsScope
 }
 
-// entryFor returns the entry for x, one of the defect's findings. If x has no place in the server's
-// code, it borrows that of another finding. Otherwise the entry would also accept an exception
-// elsewhere that spoils the same response.
+// entryFor returns the entry that accepts x, one of the defect's findings. The entry also has the
+// facts by which a hunt recognizes the defect under another name.
 func (d defect) entryFor(x *failure.Finding, now time.Time) known.Entry {
-	placed := *x
-	for _, other := range d.findings {
-		placed.Facts.Place = cmp.Or(placed.Facts.Place, other.Facts.Place)
-	}
 	entry := known.EntryFor(x, d.scenario, now)
-	// Unlike EntryFor, always list the versions of the request: a further one runs new server code.
+	// Always list the failing versions of the request, as a further one runs new server code.
 	entry.Versions = x.Versions
-	entry.Defect = known.DefectOf(&placed)
 	entry.Why = cmp.Or(d.findings[0].Facts.Title, d.findings[0].Sentence)
+
+	// If x has no place in the server's code, it borrows that of another finding. Without a place,
+	// the entry would also accept an exception elsewhere that spoils the same response.
+	withPlace := *x
+	for _, other := range d.findings {
+		withPlace.Facts.Place = cmp.Or(withPlace.Facts.Place, other.Facts.Place)
+	}
+	entry.Defect = known.DefectOf(&withPlace)
 	return entry
 }

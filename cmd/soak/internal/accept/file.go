@@ -33,7 +33,8 @@ func (r *Result) Accept(o Options, now time.Time) (added []known.Entry, err erro
 	if err != nil {
 		return nil, err
 	}
-	for _, entry := range chosen.missingEntries(file, len(o.Names) > 0, now) {
+	chosenByName := len(o.Names) > 0
+	for _, entry := range chosen.missingEntries(file, chosenByName, now) {
 		entry.Owner, entry.Until = o.Owner, o.Until
 		if o.Why != "" {
 			entry.Why += "; " + o.Why

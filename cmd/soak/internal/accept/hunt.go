@@ -24,10 +24,11 @@ func openHunt(dir string) (*Result, error) {
 		}
 		r.defects = append(r.defects, defect{findings: findings})
 	}
+	if stored.Verdict == listing.Holds {
+		return r, nil
+	}
 	for _, part := range stored.Parts {
-		if stored.Verdict != listing.Holds {
-			r.add(failure.Observation{Gaps: part.Gaps}, "")
-		}
+		r.add(failure.Observation{Gaps: part.Gaps}, "")
 	}
 	return r, nil
 }
@@ -35,29 +36,30 @@ func openHunt(dir string) (*Result, error) {
 // restoreDetails returns x with the details that older releases did not store in hunt.json: the
 // request versions of a check of the probe, or the size and cause of a loss. A loss may become
 // several findings, one for each cause. If the details are gone, it returns x and adds to r.Notes.
-func (r *Result) restoreDetails(stored *huntreport.Stored, x failure.Finding) (found []failure.Finding) {
+func (r *Result) restoreDetails(stored *huntreport.Stored, x failure.Finding) []failure.Finding {
 	lacksVersions := x.Check() != "" && len(x.Versions) == 0
 	lacksSizeOfLoss := x.Rank == failure.Loss && x.Damage.Violations == 0
-	var noteIfGone string // it also covers the errors that are ignored below
+	var detailed []failure.Finding // it stays empty if its source cannot be read
+	var noteIfGone string
 	switch {
 	case lacksVersions:
-		found, _ = hunt.WrongResults(stored.Dir, stored.Build)
+		detailed, _ = hunt.WrongResults(stored.Dir, stored.Build) // the probe's failed checks
 		noteIfGone = "the hunt's journal does not have its versions, so its entry accepts any"
 	case lacksSizeOfLoss:
 		if folder, err := stored.Run(x.Folder); err == nil {
 			seen, _ := observeRun(folder)
-			found = seen.Findings
+			detailed = seen.Findings
 		}
 		noteIfGone = "its run is gone, so the size and the cause of the loss are unknown; hunt again, and accept that hunt"
 	default:
 		return []failure.Finding{x}
 	}
-	found = slices.DeleteFunc(found, func(other failure.Finding) bool { return other.ID != x.ID })
-	if len(found) == 0 {
+	detailed = slices.DeleteFunc(detailed, func(other failure.Finding) bool { return other.ID != x.ID })
+	if len(detailed) == 0 {
 		r.Notes = append(r.Notes, x.ID+": "+noteIfGone)
 		return []failure.Finding{x}
 	}
-	return found
+	return detailed
 }
 
 // defectsOf lists the rows that fail a hunt, also those that stand under another. A row keeps the

@@ -36,19 +36,20 @@ func Newest(parent string) string {
 	for _, g := range gate.List(parent) {
 		addIfExists(g.Dir, gate.ResultFile, g.Ended)
 	}
-	for _, dir := range foldersIn(parent) {
-		addIfExists(dir, results.VerdictFile, timeOfRun(dir))
-		info, err := os.Stat(filepath.Join(dir, campaignFile))
+	for _, dir := range pathsIn(parent) {
+		addIfExists(dir, results.VerdictFile, timeOfRun(dir)) // only a run has this file
+		journal, err := os.Stat(filepath.Join(dir, campaignFile))
 		isCampaign := err == nil && !exists(filepath.Join(dir, huntreport.File)) // hunts have a journal too
 		if isCampaign {
 			lastRunTime := timeOfRun(results.LatestIn(dir))
-			addIfExists(dir, campaignFile, cmp.Or(lastRunTime, info.ModTime()))
+			addIfExists(dir, campaignFile, cmp.Or(lastRunTime, journal.ModTime())) // it may have kept no run
 		}
 	}
 	if all == nil {
 		return ""
 	}
-	return slices.MaxFunc(all, func(a, b stored) int { return cmp.Or(a.made.Compare(b.made), a.written.Compare(b.written)) }).dir
+	byTime := func(a, b stored) int { return cmp.Or(a.made.Compare(b.made), a.written.Compare(b.written)) }
+	return slices.MaxFunc(all, byTime).dir
 }
 
 // timeOfRun is the time in the name of a run's folder; zero if it has none.
@@ -58,9 +59,9 @@ func timeOfRun(dir string) time.Time {
 	return made
 }
 
-// foldersIn lists the paths of all that parent contains, except latest, which is a link to another
+// pathsIn lists the paths of all that parent contains, except latest, which is a link to another
 // result or a copy of it.
-func foldersIn(parent string) (all []string) {
+func pathsIn(parent string) (all []string) {
 	entries, _ := os.ReadDir(filepath.Clean(parent)) // a missing folder has no result
 	for _, entry := range entries {
 		if entry.Name() != results.Latest {

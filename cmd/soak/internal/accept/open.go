@@ -66,6 +66,7 @@ func observeRun(folder *results.Folder) (failure.Observation, error) {
 	return observe.Run(folder.Path(), run, report), nil
 }
 
+// addRun appends the findings and gaps of the run in a folder to the result.
 func (r *Result) addRun(folder *results.Folder) error {
 	seen, err := observeRun(folder)
 	r.add(seen, "")
@@ -104,7 +105,7 @@ func openCampaign(dir string) (*Result, error) {
 	for _, seen := range observations {
 		r.add(seen, "")
 	}
-	for _, path := range foldersIn(dir) {
+	for _, path := range pathsIn(dir) {
 		if !exists(filepath.Join(path, results.VerdictFile)) {
 			continue
 		}

@@ -68,6 +68,7 @@ func (s profileSummary) conclude() int {
 	// A single shard tries only its share of the values.
 	valuesLeft := s.Extremes != nil && s.Extremes.Tried() < s.Extremes.Values && s.shard.Whole()
 	s.early = s.early || pointsLeft || valuesLeft
+	// The summary that all kinds of campaign share needs the tally and the folder of the runs.
 	s.seeds, s.dir = &s.SeedTally, s.env.out
 	s.verdict = s.Verdict(gapsOf(s.lacking))
 	if s.env.json {
@@ -129,14 +130,15 @@ func (s profileSummary) printSurvey() {
 	if s.ViolatedSurvey == "" {
 		return
 	}
-	run, what := "the first start, without faults,", "had accepted failures"
+	run := "the first start, without faults,"
 	if s.Swept != nil { // in a sweep of crash points, the survey records the calls to crash at
 		run = "the run that showed the calls"
 	}
-	if s.SurveyFails {
-		what = "was violated"
+	outcome := "had accepted failures"
+	if s.SurveyFails { // some of its failures are not accepted
+		outcome = "was violated"
 	}
-	s.env.printLine("%s %s: %s", run, what, shell.Command(append(s.env.program(), "explain", s.folder(s.ViolatedSurvey))...))
+	s.env.printLine("%s %s: %s", run, outcome, shell.Command(append(s.env.program(), "explain", s.folder(s.ViolatedSurvey))...))
 }
 
 // mostSeedsNamed keeps a frequent failure's line short.
@@ -171,12 +173,14 @@ func (s profileSummary) printCommands(row *campaign.Row) {
 
 // profileObject is the --json output of a campaign on a profile.
 func (s profileSummary) profileObject() map[string]any {
-	failures, inconclusive := []map[string]any{}, map[string]int{}
+	failures := []map[string]any{}
 	for _, row := range s.Rows() {
-		object, repeats := rowObject(row, s.folder(row.Folder)), s.Repeats(row)
-		maps.Copy(object, map[string]any{"runs": s.RunsOf(row.Seed), "shown": repeats.Shown, "unjudged": repeats.Unjudged, "reproduce": s.reproducing(row)})
-		failures = append(failures, object)
+		rowJSON := rowObject(row, s.folder(row.Folder))
+		repeats := s.Repeats(row)
+		maps.Copy(rowJSON, map[string]any{"runs": s.RunsOf(row.Seed), "shown": repeats.Shown, "unjudged": repeats.Unjudged, "reproduce": s.reproducing(row)})
+		failures = append(failures, rowJSON)
 	}
+	inconclusive := map[string]int{} // runs by checker
 	for _, r := range s.Reasons() {
 		inconclusive[r.Checker] += r.Runs
 	}

@@ -42,11 +42,14 @@ func (e *env) latestHunt() *huntreport.Stored {
 	if len(hunts) == 0 {
 		return nil
 	}
-	ended := hunts[0].Ended().Truncate(time.Second) // as the time in a run's name is
-	if run, err := results.Open(e.out, results.Latest); err == nil && !run.Began().Before(ended) {
+	newest := hunts[0]
+	ended := newest.Ended().Truncate(time.Second) // a run's start is known only in whole seconds
+	run, err := results.Open(e.out, results.Latest)
+	hasLaterRun := err == nil && !run.Began().Before(ended)
+	if hasLaterRun {
 		return nil
 	}
-	return hunts[0]
+	return newest
 }
 
 // huntedRun opens the run that shows a failure of a hunt. which is the failure's ID or number, or
@@ -92,24 +95,27 @@ func hasFailure(f *results.Folder, id string) bool {
 // markdown, it prints only that run's bug report. A missing run is an error only if the user has
 // asked for a certain failure or for the bug report.
 func (e *env) explainHunt(h *huntreport.Stored, which string, markdown bool) error {
-	folder, failure, runErr := huntedRun(h, which)
+	folder, failureID, runErr := huntedRun(h, which)
 	needsRun := markdown || which != ""
 	if runErr != nil && needsRun {
 		return runErr
 	}
 	if markdown {
-		return e.bugReport(folder, failure)
+		return e.bugReport(folder, failureID)
 	}
 	lines := show.Hunt(e.style(), h.Result, filepath.Join(h.Dir, results.ReportFile))
-	if err := e.print("%s\n", strings.Join(lines, "\n")); err != nil || len(h.Failures) == 0 {
+	if err := e.print("%s\n", strings.Join(lines, "\n")); err != nil {
 		return err
+	}
+	if len(h.Failures) == 0 {
+		return nil
 	}
 	if runErr != nil {
 		e.note("%v", runErr)
 		return nil
 	}
 	e.print("\n%s\n", e.heading("The run "+folder.Path()))
-	return e.explainRun(folder, failure)
+	return e.explainRun(folder, failureID)
 }
 
 // listHunts prints the hunts as a table, or with --json as one object each.
@@ -123,7 +129,7 @@ func (e *env) listHunts(hunts []*huntreport.Stored) error {
 		}
 	}
 	if e.json {
-		return e.broken
+		return e.broken // the error of a failed write to the output, if any
 	}
 	return e.table(rows)
 }

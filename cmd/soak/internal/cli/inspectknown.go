@@ -34,22 +34,23 @@ type inspection struct {
 	Unjudged []history.Gap `json:"unjudged,omitempty"`
 }
 
-// judgeInspection holds unsafe settings and gaps against a known file, and decides the outcome. An
-// inspection has no scenario, so entries that name one do not apply.
+// judgeInspection finds out which unsafe settings and gaps a known file accepts, and decides the
+// outcome. Entries that name a scenario do not apply, as an inspection has none.
 func judgeInspection(file *known.File, unsafe []history.UnsafeSetting, gaps []history.Gap) (in inspection) {
+	const noFolder, noScenario = "", ""
 	now := time.Now()
 	var standings []listing.Standing
 	for _, setting := range unsafe { // one by one, as a cluster may have thousands
 		report := checkers.OfSettings([]history.UnsafeSetting{setting})
-		x := observe.Run("", nil, report).Findings[0] // one setting gives one finding
-		acceptedBy := file.Accept(&x, "", now).By
-		in.note(acceptedBy, known.EntryFor(&x, "", now))
+		x := observe.Run(noFolder, nil, report).Findings[0] // one setting gives one finding
+		acceptedBy := file.Accept(&x, noScenario, now).By
+		in.recordEntry(acceptedBy, known.EntryFor(&x, noScenario, now))
 		standings = append(standings, listing.Standing{Accepted: acceptedBy})
 	}
 	var open []failure.Gap
 	for _, gap := range gaps {
-		acceptedBy := file.AcceptGap(gap.Name, "", now)
-		in.note(acceptedBy, known.EntryForGap(gap.Name, "", now))
+		acceptedBy := file.AcceptGap(gap.Name, noScenario, now)
+		in.recordEntry(acceptedBy, known.EntryForGap(gap.Name, noScenario, now))
 		if acceptedBy == "" {
 			in.Unjudged = append(in.Unjudged, gap)
 			open = append(open, failure.Gap{Name: gap.Name, What: gap.What})
@@ -59,10 +60,9 @@ func judgeInspection(file *known.File, unsafe []history.UnsafeSetting, gaps []hi
 	return in
 }
 
-// note records how one setting or gap is accepted. acceptedBy describes the accepting entry, and
-// goes into Accepted. If it is "", the suggested entry goes into ToAccept. Neither list has
-// duplicates.
-func (in *inspection) note(acceptedBy string, suggested known.Entry) {
+// recordEntry adds acceptedBy, the entry that accepts a setting or a gap, to Accepted. If there is
+// none (""), it adds the suggested entry to ToAccept instead. Neither list gets duplicates.
+func (in *inspection) recordEntry(acceptedBy string, suggested known.Entry) {
 	isAccepted := acceptedBy != ""
 	switch {
 	case isAccepted && !slices.Contains(in.Accepted, acceptedBy):

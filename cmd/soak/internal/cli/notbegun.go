@@ -55,13 +55,14 @@ func (e *env) withdrawMergedOnError(first shard.Stored) {
 	case shard.Gate:
 		e.withdrawGateOnError()
 	case shard.Hunt:
-		var details struct{ Folder string }
+		var details struct{ Folder string } // of the hunt, where the shard ran
 		if first.ReadDetails(&details) != nil {
 			return // the folder is unknown
 		}
 		dir := filepath.Join(e.out, filepath.Base(details.Folder))
 		hasLocalHunt := isFile(filepath.Join(dir, campaign.JournalFile)) // a merge never overwrites one
-		if shard.CheckTarget(dir) == nil && !hasLocalHunt {
+		mergeMayWrite := shard.CheckTarget(dir) == nil && !hasLocalHunt
+		if mergeMayWrite {
 			e.markNotBegun = func(_ int, why string) error { return markHuntNotBegun(dir, why) }
 		}
 	}
@@ -79,8 +80,8 @@ func markHuntNotBegun(dir, why string) error {
 // originFile says which --profile has led to a hunt's folder, for the day that it cannot be read.
 const originFile = "origin.txt"
 
-// originText is the content of originFile: which --profile has led to the hunt's folder dir. It
-// includes the folder's name, so that a copy under another name does not match.
+// originText is the content of originFile, which records the --profile for which the hunt's folder
+// dir was made. It includes the folder's name, so that a copy under another name does not match.
 func originText(profile, dir string) string {
 	return "--profile " + filepath.Clean(profile) + " leads to " + filepath.Base(dir) + "\n"
 }
