@@ -12,9 +12,9 @@ import (
 	"soak/results/observe"
 )
 
-// Converted returns o with the violations of a journal's line added as findings. Older releases
-// stored only violations, and so does a crash of the simulator. If the run did not hold and nothing
-// says why, it adds a placeholder finding or gap, so that the run never reads as one that holds.
+// Converted returns o with stored violations added as findings. A journal has plain violations if
+// an older release wrote it, or if the simulator crashed. If the run did not hold and nothing says
+// why, Converted adds a placeholder finding or gap, so that the run never reads as one that holds.
 func (o Observed) Converted(outcome listing.Verdict, violations []Failure) Observed {
 	o.Findings = slices.Concat(o.Findings, findingsByPosition(violations))
 	if len(o.Findings) > 0 || outcome == listing.Holds {
@@ -29,8 +29,8 @@ func (o Observed) Converted(outcome listing.Verdict, violations []Failure) Obser
 	return o
 }
 
-// findingsByPosition converts stored violations in the order of their run's report. Those with the
-// same Position were one failure there, so they are converted together.
+// findingsByPosition converts stored violations to findings. A violation's Position is the number
+// of its failure in the run's report, so those with the same Position are converted together.
 func findingsByPosition(violations []Failure) (findings []Finding) {
 	groups := map[int][]Failure{}
 	for _, v := range violations {
@@ -47,7 +47,7 @@ func findingsByPosition(violations []Failure) (findings []Finding) {
 // Converted had to add a placeholder gap, the answer's own checker and error make it more precise.
 func (a *Answer) observed() *Observed {
 	o := a.Converted(listing.Verdict(a.Outcome), a.Failures)
-	hasPlaceholderGap := o.Gap != a.Gap
+	hasPlaceholderGap := o.Gap != a.Gap // Converted changes the gap for no other reason
 	if hasPlaceholderGap {
 		o.Gap.What = cmp.Or(a.Error, o.Gap.What)
 		if len(a.Inconclusive) > 0 {
@@ -57,24 +57,34 @@ func (a *Answer) observed() *Observed {
 	return &o
 }
 
-// findingsOfViolations rebuilds a report from stored violations, so that they are grouped and
-// named as those of a new run are. The findings are partial and have no cause, as the journal has
-// kept too little of the run.
+// findingsOfViolations groups and names stored violations as those of a new run would be. The
+// findings are partial and have no cause, as the journal has kept too little of the run.
 func findingsOfViolations(violations []Failure) []Finding {
-	report := &checkers.Report{}
-	var worstRank failure.Rank
-	for _, f := range violations {
-		v := checkers.Violation{Kind: f.Kind, Place: f.Place, Time: f.At, Sentence: f.Sentence, Facts: checkers.Facts{Symptom: f.Symptom}}
-		report.Verdicts = append(report.Verdicts, checkers.Verdict{Checker: f.Checker, Outcome: checkers.Violated, Violations: []checkers.Violation{v}})
-		worstRank = max(worstRank, f.Rank)
-	}
-	findings := findingsOf(observe.Run("", nil, report).Findings, report, 0)
+	report := reportOfViolations(violations)
+	worst := slices.MaxFunc(violations, func(a, b Failure) int { return cmp.Compare(a.Rank, b.Rank) })
+	const began = 0 // stored times already count from the run's start
+	findings := findingsOf(observe.Run("", nil, report).Findings, report, began)
 	for i := range findings {
 		f := &findings[i]
-		f.Rank = max(f.Rank, worstRank)
 		f.Cause, f.Partial = "", true
-		root := slices.IndexFunc(violations, func(v Failure) bool { return v.Class == Class{f.Checker, f.Kind} })
-		f.Sequel = violations[root].Sequel
+		// The rebuilt report lacks the stored rank, and what became of lost records (the sequel).
+		f.Rank = max(f.Rank, worst.Rank)
+		isRoot := func(v Failure) bool { return v.Checker == f.Checker && v.Kind == f.Kind }
+		f.Sequel = violations[slices.IndexFunc(violations, isRoot)].Sequel
 	}
 	return findings
+}
+
+// reportOfViolations builds a report with one violated verdict for each stored violation.
+func reportOfViolations(violations []Failure) *checkers.Report {
+	report := &checkers.Report{}
+	for _, stored := range violations {
+		v := checkers.Violation{
+			Kind: stored.Kind, Place: stored.Place, Time: stored.At, Sentence: stored.Sentence,
+			Facts: checkers.Facts{Symptom: stored.Symptom},
+		}
+		verdict := checkers.Verdict{Checker: stored.Checker, Outcome: checkers.Violated, Violations: []checkers.Violation{v}}
+		report.Verdicts = append(report.Verdicts, verdict)
+	}
+	return report
 }

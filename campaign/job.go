@@ -292,15 +292,18 @@ func (a *Answer) storeFindings(run *history.Run, report *checkers.Report, faults
 	}
 }
 
-// storePartialFindings is storeFindings for a run that was stopped at its first violation. It
-// marks the findings as partial, because the rest of the run might have shown more damage.
+// storePartialFindings stores the findings of a simulated run that was stopped at its first
+// violation, and marks them as partial. The rest of the run might have shown more damage, so the
+// file of known failures never accepts them. Nor are they compared by their place in the server's
+// code, as a simulated campaign groups findings by name alone. The fields that serve those two
+// purposes are dropped, to keep the journal short.
 func (a *Answer) storePartialFindings(run *history.Run, report *checkers.Report, faults []history.Fault) {
 	a.storeFindings(run, a.foundBeforeStop(report), faults)
-	a.Hash = 0 // it is not the hash of the seed's whole run
+	a.Hash = 0 // only a whole run has a hash that a replay can be checked against
 	for i := range a.Findings {
 		f := &a.Findings[i]
 		f.Partial = true
-		f.Signatures, f.Broad, f.Facts = nil, nil, failure.Facts{} // only an acceptance needs these
+		f.Signatures, f.Broad, f.Facts = nil, nil, failure.Facts{}
 	}
 }
 

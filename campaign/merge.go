@@ -35,15 +35,15 @@ func Merge(o Options) (m *Merger, err error) {
 }
 
 // isNews reports whether an answer adds to what is known of a seed of this campaign. The seed's
-// first answer does, and so does its first violation, even if an earlier run held. Of the runs
-// that were cut short, only the first is kept.
+// first answer does, and so does its first violation, even if an earlier run held. Answers that
+// were cut short and wait for a whole run are kept apart, and only a seed's first one is news.
 func (m *Merger) isNews(a *Answer) bool {
 	switch {
 	case !m.o.seedRange().Contains(a.Seed):
 		return false
 	case m.o.needsWholeRun(a):
 		return m.cutShort[a.Seed] == nil
-	case !m.Has(a.Seed):
+	case !m.Has(a.Seed): // this is its first answer
 		return true
 	}
 	isViolated := m.o.Known.Judge(a.observed()).Verdict == listing.Violated

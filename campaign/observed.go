@@ -75,6 +75,7 @@ func Condense(seen failure.Observation, r *checkers.Report, began int64) Observe
 // findingsOf adds to each finding the details that a summary prints. They come from the report's
 // failure with the same ID, which must exist. began is the run's start, in ns.
 func findingsOf(seen []failure.Finding, r *checkers.Report, began int64) (all []Finding) {
+	// Of the run, the narrator needs only the start, to put times into words.
 	narrator := narrate.Narrator{Run: &history.Run{Phases: []history.Phase{{Start: began}}}}
 	failures := r.Failures()
 	for _, found := range seen {
@@ -82,10 +83,11 @@ func findingsOf(seen []failure.Finding, r *checkers.Report, began int64) (all []
 		reported := &failures[at]
 		root := reported.Root
 		otherCheckers := slices.DeleteFunc(slices.Clone(reported.Checkers), func(id string) bool { return id == root.Checker })
+		itsViolations := narrate.Only(r, reported)
 		all = append(all, Finding{
 			Finding: found, Kind: root.Kind, Place: root.Place, Sequel: narrator.Sequel(root.Violation),
 			Also: otherCheckers,
-			At:   earliestViolation(narrate.Only(r, reported), began),
+			At:   earliestViolation(itsViolations, began),
 		})
 	}
 	return all
@@ -142,8 +144,10 @@ func ReadObservations(dir string) (all []failure.Observation, err error) {
 	}
 	err = journal.ReadAny(dir, func(l *line) error {
 		if len(l.Run.Unsafe) > 0 {
-			all = append(all, observe.Run("", nil, checkers.OfSettings(l.Run.Unsafe)))
+			reportOfSettings := checkers.OfSettings(l.Run.Unsafe)
+			all = append(all, observe.Run("", nil, reportOfSettings))
 		}
+		// A line fills only one of these three, and the empty ones add nothing.
 		for _, o := range []Observed{l.Observed, l.Run.Observed, l.Survey} {
 			seen := o.acceptable()
 			if seen.Findings != nil || seen.Gaps != nil {
@@ -191,7 +195,8 @@ func (k Known) Judge(o *Observed) Judgement {
 		standings = append(standings, listing.Standing{Accepted: decision.By})
 	}
 	openNamedGaps := k.File.OpenGaps(o.NamedGaps, o.Scenario, k.Now)
-	verdict := listing.Decide(standings, append(openNamedGaps, o.Gap.asList()...))
+	unnamedGaps := o.Gap.asList() // no entry can accept a gap without a name
+	verdict := listing.Decide(standings, slices.Concat(openNamedGaps, unnamedGaps))
 	return Judgement{Verdict: verdict, Decisions: decisions, Gap: gapToShow(openNamedGaps, o.Gap)}
 }
 
@@ -199,8 +204,9 @@ func (k Known) Judge(o *Observed) Judgement {
 // partial finding is refused, because the whole damage may be more than the entry allows.
 func (k Known) accept(f *Finding, scenario string) known.Decision {
 	decision := k.File.Accept(&f.Finding, scenario, k.Now)
-	hasEntry := decision.By != "" || decision.Refused != ""
-	if f.Partial && hasEntry {
+	isAccepted, isRefused := decision.By != "", decision.Refused != ""
+	matchesEntry := isAccepted || isRefused
+	if f.Partial && matchesEntry {
 		return known.Decision{Refused: "its run was not recorded in full; make it again with soak campaign --known"}
 	}
 	return decision

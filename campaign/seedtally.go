@@ -78,7 +78,7 @@ type Shortfall struct {
 var mostTelling = []listing.Verdict{listing.Violated, listing.Holds, listing.Inconclusive, listing.HarnessFailed, ""}
 
 // AddRun judges a run, and counts its verdict, its findings and its reason for lacking a verdict.
-// A seed may have several runs. It keeps the verdict that comes first in mostTelling.
+// A seed with several runs keeps the most telling verdict: violated, then holds, then the others.
 func (t *SeedTally) AddRun(run Example, o *Observed) {
 	judged := t.Known.Judge(o)
 	t.Runs[judged.Verdict]++
@@ -115,17 +115,20 @@ func (t *SeedTally) VerdictOf(seed uint64) listing.Verdict { return t.verdicts[s
 // addFinding counts a run's finding in the summary's row for that failure. The row's example is
 // its first run, until a shorter simulated run comes, which is easier to debug.
 func (t *SeedTally) addFinding(run Example, f *Finding, decision known.Decision) {
-	key := rowKey{f.Name, decision.By != ""}
-	if key.isAccepted {
+	isAccepted := decision.By != "" // By names the entry of the known failures that accepts it
+	if isAccepted {
 		t.accepted[run.Seed] = true
 	}
+	key := rowKey{f.Name, isAccepted}
 	row := t.rows[key]
 	if row == nil {
 		row = &Row{Places: map[string]int{}, Also: map[string]int{}}
 		t.rows[key] = row
 	}
-	isShorter := run.Simulated && slices.Compare(run.lengthKey(f), row.lengthKey(&row.Finding)) < 0
-	if len(row.Seeds) == 0 || isShorter {
+	isFirstRun := len(row.Seeds) == 0
+	runLength, exampleLength := run.lengthKey(f), row.Example.lengthKey(&row.Finding)
+	isShorter := run.Simulated && slices.Compare(runLength, exampleLength) < 0
+	if isFirstRun || isShorter {
 		row.Finding, row.Example, row.Decision = *f, run, decision
 	}
 	row.worst = max(row.worst, f.Rank)
@@ -162,8 +165,13 @@ func (t *SeedTally) Rows() []*Row {
 		return 0
 	}
 	return slices.SortedFunc(maps.Values(t.rows), func(a, b *Row) int {
-		return cmp.Or(acceptedLast(a)-acceptedLast(b), cmp.Compare(b.worst, a.worst), len(b.Seeds)-len(a.Seeds),
-			cmp.Compare(a.Words(), b.Words()), cmp.Compare(a.KnownBug, b.KnownBug))
+		return cmp.Or(
+			cmp.Compare(acceptedLast(a), acceptedLast(b)),
+			cmp.Compare(b.worst, a.worst),
+			cmp.Compare(len(b.Seeds), len(a.Seeds)),
+			cmp.Compare(a.Words(), b.Words()), // names only make the order stable
+			cmp.Compare(a.KnownBug, b.KnownBug),
+		)
 	})
 }
 
@@ -181,7 +189,8 @@ func (t *SeedTally) addReason(run Example, gap Gap) {
 		reason = &Shortfall{Gap: gap, Example: run}
 		t.reasons[key] = reason
 	}
-	if reason.Folder == "" && run.Seed < reason.Seed {
+	hasKeptFolder := reason.Example.Folder != ""
+	if !hasKeptFolder && run.Seed < reason.Example.Seed {
 		reason.Gap, reason.Example = gap, run
 	}
 	reason.Runs++
@@ -202,7 +211,7 @@ func (t *SeedTally) Reasons() []*Shortfall {
 func (t *SeedTally) Decide(gaps []failure.Gap, outsideRuns ...listing.Standing) listing.Verdict {
 	standings := slices.Clone(outsideRuns)
 	for _, row := range t.rows {
-		standings = append(standings, listing.Standing{Accepted: row.By})
+		standings = append(standings, listing.Standing{Accepted: row.Decision.By})
 	}
 	if t.Runs[listing.HarnessFailed] > 0 {
 		gaps = append(gaps, failure.Gap{What: "Soak has failed in a run", OfHarness: true})

@@ -52,15 +52,17 @@ func (c *Case) judgeSiblings(t judged, all []SiblingFailure) {
 // mayHideInComparison reports whether another failure of a try may have kept the stored one from
 // showing, so that the try proves nothing.
 func (c *Case) mayHideInComparison(t judged, other *checkers.Failure) bool {
-	bothFromSearch := other.Root.Facts.Sequence != nil && c.finding() != nil
-	if !bothFromSearch {
+	otherIsFromSearch := other.Root.Facts.Sequence != nil
+	storedIsFromSearch := c.finding() != nil
+	if !otherIsFromSearch || !storedIsFromSearch {
 		// The report may have filed the stored violation as a consequence of the other failure.
 		return other.Has(c.failure.Root.Checker, c.failure.Root.Violation)
 	}
 	// A search sends a sequence of requests. It cannot go on after a crash or an outage, and it is
 	// known to get past another failure only if the stored run had that one too.
 	stopsSequence := other.Harm == checkers.HarmCrash || other.Harm == checkers.HarmOutage
-	return stopsSequence || c.isNew(t, other)
+	storedRunLackedIt := c.isNew(t, other)
+	return stopsSequence || storedRunLackedIt
 }
 
 // notOffered names the request, the setting or the workload that the failure needs, and that the

@@ -54,10 +54,10 @@ func (c *Case) judge(t judged, compare *Comparison) (Outcome, string) {
 	return Clean, strings.Join(others, ", ")
 }
 
-// isSought reports whether a try's failure has the stored run's violation again. It serves only
-// the tries of that one run, and leaves sameness across runs to package failure. How failures
-// split varies with the seed, so the stored root may also lie in another part of the failure that
-// it split off from.
+// isSought reports whether a try's failure is the stored one again. It widens failure.Shows, and
+// may do so only for tries of one stored run. How a report splits failures varies with the seed,
+// so another part of the same broad failure counts too, if it has the stored root's violation. So
+// do c.roots, the failures that shrinking has found to cause the stored one.
 func (c *Case) isSought(t judged, f *checkers.Failure) bool {
 	if slices.Contains(c.roots, f.ID) || failure.Shows(observe.AnyForm(t.report, f), observe.AnyForm(c.report, c.failure)) {
 		return true

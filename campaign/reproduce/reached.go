@@ -13,28 +13,31 @@ import (
 )
 
 // This file decides whether a try has reached a stored failure, which means that it could have
-// shown it. That is no second rule for judging a failure: it only supplies failure.Scope.Reached,
-// where a hunt lists the failure of a Clean try, and Observation.Says decides from that.
+// shown it. Plain soak reproduce takes its answer directly from these functions. Only a hunt turns
+// that answer into failure.Scope.Reached, from which Observation.Says then decides.
 
 // unreached says why a try could not have shown the failure. It returns "" if the try reached it.
 func (c *Case) unreached(t judged) string {
 	return cmp.Or(c.uncovered(t), observe.WhyUnjudged(t.report, c.failure), c.unstruck(t), c.unloaded(t))
 }
 
-// unreachedInComparison is unreached for a try that compares two builds. It returns "" if the try
-// reached the failure. A build that lacks the failure's feature cannot get any nearer, so there a
-// try that came to its end counts as reached.
+// unreachedInComparison says why a try that compares two builds could not have shown the failure.
+// It returns "" if the try reached it. A build that lacks the failure's feature cannot get any
+// nearer, so there a try that came to its end counts as reached.
 func (c *Case) unreachedInComparison(t judged) string {
 	lacksFeature := c.notOffered(t) != ""
 	switch {
 	case t.run.OnlySearches():
 		return unreachedBySearch(t, lacksFeature)
-	case !again.Whole(t.run):
+	case !again.Whole(t.run): // it did not come to its end
 		return cmp.Or(t.report.Sentence, "the run ended early")
 	case lacksFeature:
 		return ""
 	}
-	return cmp.Or(c.uncovered(t), observe.WhyUnjudged(t.report, c.failure), c.unstruck(t))
+	missedCoverage := c.uncovered(t)
+	unjudgedChecker := observe.WhyUnjudged(t.report, c.failure)
+	missedFault := c.unstruck(t)
+	return cmp.Or(missedCoverage, unjudgedChecker, missedFault)
 }
 
 // unreachedBySearch says why a try that only searched, without load or faults, could not have shown

@@ -362,8 +362,11 @@ func suspectOf(aimed []Aimed, findings []campaign.Finding) (suspect int) {
 		if !fault.Hit {
 			continue
 		}
+		// At is 0 if the finding's time is unknown. Asked is when the fault was set up.
 		precedesFault := func(f campaign.Finding) bool { return f.At != 0 && f.At < fault.Asked }
-		if suspect == 0 || !slices.ContainsFunc(findings, precedesFault) {
+		hadFailedAlready := slices.ContainsFunc(findings, precedesFault)
+		isFirstHit := suspect == 0
+		if isFirstHit || !hadFailedAlready {
 			suspect = fault.Fault
 		}
 	}

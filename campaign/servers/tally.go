@@ -46,8 +46,8 @@ func (t *Tally) AllRuns() int {
 	return t.Runs[Held] + t.Runs[Violated] + t.Runs[Inconclusive] + t.Runs[Broken]
 }
 
-// Verdict gives the campaign its verdict. To the given gaps, which are the results that it lacks,
-// it adds those that say that too little was judged.
+// Verdict gives the campaign its verdict. The caller passes a gap for each result that is missing.
+// Verdict adds gaps if too few seeds were judged, or, in a sweep of disk faults, too few points.
 func (t *Tally) Verdict(gaps []failure.Gap) listing.Verdict {
 	if t.Runs[Held]+t.Runs[Violated] == 0 {
 		gaps = append(gaps, failure.Gap{What: "no run has a verdict"})
@@ -76,17 +76,21 @@ func (t *Tally) standingsOutsideRuns() (standings []listing.Standing) {
 // setting, or "" if none does. Entries match findings, so the setting is first turned into one.
 func (t *Tally) AcceptedSetting(setting history.UnsafeSetting) (entry string) {
 	report := checkers.OfSettings([]history.UnsafeSetting{setting})
+	const noScenario = "" // a setting belongs to the server, not to a run
+	// One setting gives at most one finding.
 	for _, finding := range observe.Run("", nil, report).Findings {
-		entry = t.Known.File.Accept(&finding, "", t.Known.Now).By
+		entry = t.Known.File.Accept(&finding, noScenario, t.Known.Now).By
 	}
 	return entry
 }
 
-// addSurvey takes in a survey, which is a first start of the server without faults. Each machine
-// makes its own. Once one has a violation that is not accepted, later ones do not replace it.
+// addSurvey notes what a survey, the server's first start without faults, has shown: the release,
+// a violation, and the extreme values to try. Each machine makes its own survey. Once one has a
+// violation that is not accepted, later ones do not replace it.
 func (t *Tally) addSurvey(s *survey) {
 	t.Release = cmp.Or(t.Release, s.Release)
-	if s.Violated != "" && !t.SurveyFails {
+	wasViolated := s.Violated != "" // the field names the folder of a violated run
+	if wasViolated && !t.SurveyFails {
 		t.ViolatedSurvey = s.Violated
 		t.SurveyFails = t.Known.Judge(s.seen()).Verdict == Violated
 	}
@@ -132,11 +136,13 @@ func (t *Tally) RunsOf(seed uint64) int { return len(t.bySeed[seed]) }
 // Repeats counts the runs of a row's example seed: those that have shown the row's failure, those
 // that could have and did not, and those that could not judge it.
 func (t *Tally) Repeats(row *campaign.Row) (e track.Evidence) {
-	for _, r := range t.bySeed[row.Seed] {
-		seen := failure.Observation{Judged: failure.Scope{Checkers: r.Judged}}
-		itsCheckerHeld := seen.Says(&row.Finding.Finding) == failure.Clean
+	sought := &row.Finding
+	for _, r := range t.bySeed[row.Example.Seed] {
+		// A run that failed in another way is still clean of this failure if its checker held.
+		heldCheckers := failure.Observation{Judged: failure.Scope{Checkers: r.Judged}}
+		itsCheckerHeld := heldCheckers.Says(&sought.Finding) == failure.Clean
 		switch {
-		case hasFinding(r.Seen().Findings, &row.Finding):
+		case hasFinding(r.Seen().Findings, sought):
 			e.Shown++
 		case r.Outcome == Held, itsCheckerHeld:
 			e.Clean++

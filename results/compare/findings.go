@@ -78,8 +78,9 @@ func observeBroadly(dir string, rep *checkers.Report) (seen failure.Observation)
 	seen = observe.Run(dir, nil, rep)
 	for i, part := range seen.Findings {
 		if part.Broad != nil {
-			seen.Findings[i] = *part.Broad
-			seen.Findings[i].Cause, seen.Findings[i].Request = part.Cause, part.Request
+			broad := *part.Broad
+			broad.Cause, broad.Request = part.Cause, part.Request // these tell variants apart
+			seen.Findings[i] = broad
 		}
 	}
 	return seen
@@ -93,8 +94,9 @@ func observeIDs(reports []*checkers.Report) (all observations) {
 		for i := range seen.Findings {
 			found := &seen.Findings[i]
 			found.Name, found.Facts = failure.Name{ID: found.ID}, failure.Facts{}
-			// Aliases are the IDs of older releases. Except in the request search, many failures
-			// share one, so it would join different failures.
+			// Aliases are other IDs of a failure. Those from a search of request sequences name
+			// its other symptoms, and stay. Elsewhere they are the coarser IDs of older releases,
+			// which would join different failures.
 			if found.Checker != checkers.Sequences {
 				found.Aliases = nil
 			}
@@ -118,7 +120,7 @@ func broadFailures(rep *checkers.Report) (all []checkers.Failure) {
 	return all
 }
 
-// rowOf is the position of a failure's first row, or -1.
+// rowOf returns the index of the first row for the failure with this ID, or -1 if there is none.
 func rowOf(rows []FindingChange, id string) int {
 	return slices.IndexFunc(rows, func(row FindingChange) bool { return row.Failure == id })
 }
@@ -145,7 +147,8 @@ func Findings(earlier, later []*checkers.Report) (rows []FindingChange) {
 }
 
 // decide compares the row's failure in the old and the new runs, and fills in the row's counts and
-// status. It shows more often only if the chance of such a rise by luck is below maxChance.
+// status. An ongoing failure is Graver if it now has a higher rank or has begun to lose records. It
+// shows MoreOften only if the chance of such a rise by luck is below maxChance.
 func (row *FindingChange) decide(old, now observations, maxChance float64) {
 	sought := &failure.Finding{Name: failure.Name{ID: row.Failure}, Checker: row.Checker}
 	oldEvidence, newEvidence := old.evidence(sought), now.evidence(sought)
@@ -158,7 +161,8 @@ func (row *FindingChange) decide(old, now observations, maxChance float64) {
 	case row.New > 0:
 		row.Status = Ongoing
 		nowLosesRecords := oldWorst.Damage.Lost == 0 && newWorst.Damage.Lost > 0
-		row.Graver = !failure.Covers(oldWorst, newWorst) || nowLosesRecords
+		hasHigherRank := !failure.Covers(oldWorst, newWorst) // the two differ only in their harm
+		row.Graver = hasHigherRank || nowLosesRecords
 		row.MoreOften = chanceOfRise(row.Old, len(old), row.New, len(now)) < maxChance
 	case track.ByChance.IsGone(oldEvidence, newEvidence.Clean):
 		row.Status = Resolved
@@ -172,13 +176,15 @@ func (row *FindingChange) decide(old, now observations, maxChance float64) {
 // bug, or an effect of the seed, so it is New only if too many runs have it for chance.
 func variantRows(rows []FindingChange, earlier, later []*Run) (variants []FindingChange) {
 	old, now := observeRuns(earlier), observeRuns(later)
-	maxChance := significance / float64(len(rows)) // each row is one more try at a false alarm
+	// Each row is one more chance of a false alarm, so the rows share the allowed risk.
+	maxChance := significance / float64(len(rows))
 	for _, seen := range now {
 		for _, found := range seen.Findings {
 			parent := rows[rowOf(rows, found.ID)]
 			isWorseAnyway := parent.Status == New || parent.Graver
 			isListed := slices.ContainsFunc(variants, func(row FindingChange) bool { return row.Variant == found.Words() })
-			if isWorseAnyway || isListed || old.evidence(&found).Shown > 0 {
+			wasInOldRun := old.evidence(&found).Shown > 0
+			if isWorseAnyway || isListed || wasInOldRun {
 				continue
 			}
 			row := FindingChange{
@@ -223,15 +229,23 @@ func furtherRows(rows []FindingChange, earlier, later []*checkers.Report) (furth
 			}
 		}
 	}
-	// Signatures come and go with the seed, so one is new only with a failure that is new or graver.
-	for i, row := range further {
-		if row.Graver && row.Old == 0 {
-			further[i].Status = New
-		} else if row.Status == Ongoing && row.New == 0 {
-			further[i].Status = Unclear
-		}
+	for i := range further {
+		further[i].Status = further[i].signatureStatus()
 	}
 	return further
+}
+
+// signatureStatus returns the status of a further row, which has inherited Status and Graver from
+// its failure. Signatures come and go with the seed. So one that no old run has is new only if its
+// failure is new or graver, and one that no new run has is not resolved while its failure goes on.
+func (row *FindingChange) signatureStatus() FindingStatus {
+	switch {
+	case row.Graver && row.Old == 0:
+		return New
+	case row.Status == Ongoing && row.New == 0:
+		return Unclear
+	}
+	return row.Status
 }
 
 // otherSignatures returns a row for each signature in a report that differs from the one in its

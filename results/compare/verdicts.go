@@ -139,7 +139,8 @@ func (v *Verdicts) outcome() Outcome {
 	return Fine
 }
 
-// notCompared names the variants that only new runs have, and too few of them for a regression.
+// notCompared names the variants (an old failure with another cause, request or place) that the
+// comparison leaves undecided: only new runs have them, but too few to call it a regression.
 func (v *Verdicts) notCompared() (names []string) {
 	for _, f := range v.Findings {
 		if f.Variant != "" && f.Status == Unclear {

@@ -155,4 +155,5 @@ func (f *FindingChange) Said() string {
 	return fmt.Sprintf("%s  %s  (%d old, %d new): %s", f.Status, f.name(), f.Old, f.New, f.Sentence)
 }
 
+// name returns the words of the row's variant if it has one, and otherwise its failure's ID.
 func (f *FindingChange) name() string { return cmp.Or(f.Variant, f.Failure) }

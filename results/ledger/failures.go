@@ -28,8 +28,8 @@ type Failure struct {
 	Clean, CleanNeeded int   // runs that have lacked it since Last, up to as many as must
 	Lost, Violations   int64 // the most in one run
 
-	odd      bool         // ordinary clients do not meet it
-	listedAs failure.Name // by Last, which may have it among the names of another failure
+	odd        bool         // ordinary clients do not meet it
+	newestName failure.Name // in Last, which may have it among the names of another failure
 }
 
 // Label names the failure for a reader, with the ID of its known bug if it has one.
@@ -93,9 +93,9 @@ func failuresOfServer(runs []*Run) (rows []Failure) {
 	return rows
 }
 
-// failuresOfSeries returns a row for each failure in the runs of one scenario. One failure can have
-// had several names. To list it once, a row is dropped if its last sighting was under another name,
-// unless the failure of that name is gone.
+// failuresOfSeries returns a row for each failure in the runs of one scenario. It follows each name
+// that a run has reported. One failure can have had several names, so it then drops the rows that
+// a row under a newer name replaces. A row that is gone replaces none.
 func failuresOfSeries(runs []*Run) (rows []Failure) {
 	series := indexOf(runs)
 	status := map[failure.Name]track.Presence{}
@@ -109,8 +109,8 @@ func failuresOfSeries(runs []*Run) (rows []Failure) {
 		}
 	}
 	return slices.DeleteFunc(rows, func(f Failure) bool {
-		isRenamed := f.listedAs != f.Name
-		return isRenamed && status[f.listedAs] != track.Gone
+		isRenamed := f.newestName != f.Name
+		return isRenamed && status[f.newestName] != track.Gone
 	})
 }
 
@@ -118,14 +118,15 @@ func failuresOfSeries(runs []*Run) (rows []Failure) {
 // it is gone from each. Until then, only the series that still have it count for its rate.
 func joinSeries(all []Failure) Failure {
 	counted := slices.DeleteFunc(slices.Clone(all), func(f Failure) bool { return f.Status == track.Gone })
-	if len(counted) == 0 {
+	if len(counted) == 0 { // it is gone from every series
 		counted = all
 	}
 	slices.SortStableFunc(counted, func(x, y Failure) int { return x.First.Time.Compare(y.First.Time) })
 	row := counted[0]
 	for _, f := range counted[1:] {
-		row.add(&f)
+		row.mergeLater(&f)
 	}
+	// The last sighting may be in any series, also in one from which the failure is gone.
 	newest := slices.MaxFunc(all, func(x, y Failure) int { return x.Last.Time.Compare(y.Last.Time) })
 	row.Last, row.Sentence, row.odd = newest.Last, newest.Sentence, newest.odd
 	isGoneElsewhere := len(counted) < len(all)
@@ -135,15 +136,16 @@ func joinSeries(all []Failure) Failure {
 	return row
 }
 
-// add merges into f the row of the same failure from a series that first showed it later. The
-// progress towards gone is that of the series which still lacks more clean runs.
-func (f *Failure) add(later *Failure) {
+// mergeLater merges into f the row of the same failure from a series that first showed it later.
+// The progress towards gone is that of the series which still lacks more clean runs.
+func (f *Failure) mergeLater(later *Failure) {
 	f.Shown, f.Of = f.Shown+later.Shown, f.Of+later.Of
 	f.Rank, f.Lost, f.Violations = max(f.Rank, later.Rank), max(f.Lost, later.Lost), max(f.Violations, later.Violations)
 	if !slices.Contains(f.Scenarios, later.Last.Scenario) {
 		f.Scenarios = append(f.Scenarios, later.Last.Scenario)
 	}
-	if later.CleanNeeded-later.Clean > f.CleanNeeded-f.Clean {
+	lacking, lackingInLater := f.CleanNeeded-f.Clean, later.CleanNeeded-later.Clean
+	if lackingInLater > lacking {
 		f.Clean, f.CleanNeeded = later.Clean, later.CleanNeeded
 	}
 	if f.Status == track.FirstSeen { // it has now been seen twice

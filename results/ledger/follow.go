@@ -41,7 +41,7 @@ func indexOf(runs []*Run) *index {
 		byName: map[string][]*entry{}, byHeldChecker: map[string][]*entry{},
 		byGoneFailure: map[failure.Name][]*entry{}, buildSince: map[Build]int{},
 	}
-	fullNames := wholeNames(runs)
+	fullNames := fullNamesByID(runs)
 	for at, r := range runs {
 		seen, gone := r.observe(fullNames)
 		e := &entry{r, at, seen}
@@ -58,16 +58,20 @@ func indexOf(runs []*Run) *index {
 	return x
 }
 
-// addUnder appends a run to the list of each key, unless it is there already.
+// addUnder appends a run to the list of each key, unless it is there already. Runs are added in
+// their order, so it can only be at the list's end.
 func addUnder[K comparable](lists map[K][]*entry, keys []K, e *entry) {
 	for _, key := range keys {
-		if list := lists[key]; len(list) == 0 || list[len(list)-1] != e {
+		list := lists[key]
+		isListed := len(list) > 0 && list[len(list)-1] == e
+		if !isListed {
 			lists[key] = append(list, e)
 		}
 	}
 }
 
-// between is the part of a list that lies after one position, and before another.
+// between returns the runs whose positions in the series lie strictly between after and before.
+// The runs must be sorted by position.
 func between(runs []*entry, after, before int) []*entry {
 	from := sort.Search(len(runs), func(i int) bool { return runs[i].at > after })
 	to := sort.Search(len(runs), func(i int) bool { return runs[i].at >= before })
@@ -91,26 +95,27 @@ func (x *index) follow(name failure.Name) Failure {
 	t := &trail{index: x, sought: failure.Finding{Name: name}, lastAt: -1, badBuilds: map[Build]bool{}}
 	for _, run := range x.byName[name.Title()] {
 		if run.seen.Says(&t.sought) == failure.Shown {
-			t.see(run)
+			t.addSighting(run)
 		}
 	}
 	t.conclude()
 	return t.row
 }
 
-// see advances the trail to the next run that shows the failure. The counts start anew if this is
-// the first sighting, or if the failure was gone. Otherwise the clean runs since the last sighting
-// count as misses.
-func (t *trail) see(run *entry) {
+// addSighting advances the trail to the next run that shows the failure. The counts start anew if
+// this is the first sighting, or if the failure was gone. Otherwise the clean runs since the last
+// sighting count as misses. The row's counts are for display, and t.rate decides when it is gone.
+func (t *trail) addSighting(run *entry) {
 	if t.first == nil {
 		_, found := run.sighting(&t.sought)
-		t.first, t.sought.Checker = run, found.Checker
+		t.first = run
+		t.sought.Checker = found.Checker // only runs in which this checker held can be clean
 	}
 	switch {
 	case t.wasGoneBefore(run):
-		t.begin(track.Back, run)
+		t.beginRow(track.Back, run)
 	case run == t.first:
-		t.begin(track.Open, run)
+		t.beginRow(track.Open, run)
 	default:
 		misses := len(t.cleanRunsBefore(run.at))
 		t.row.Of += misses
@@ -123,7 +128,8 @@ func (t *trail) see(run *entry) {
 }
 
 // addToRow counts a run that shows the failure. The row keeps the words of the newest sighting, and
-// the worst damage of all. If the run's finding is surely this failure, the row notes its name.
+// the worst damage of all. It also notes the name that this run gave the failure, so that
+// failuresOfSeries can list a renamed failure once.
 func (t *trail) addToRow(run *entry) {
 	sighting, found := run.sighting(&t.sought)
 	t.row.Shown++
@@ -131,27 +137,28 @@ func (t *trail) addToRow(run *entry) {
 	t.row.Last, t.row.Sentence, t.row.odd = run.Run, sighting.Sentence, sighting.Odd
 	t.row.Rank = max(t.row.Rank, found.Rank)
 	t.row.Lost, t.row.Violations = max(t.row.Lost, sighting.Lost), max(t.row.Violations, sighting.Violations)
-	t.row.listedAs = t.sought.Name
-	if failure.Covers(found, &t.sought) {
-		t.row.listedAs = found.Name
+	t.row.newestName = t.sought.Name
+	if failure.Covers(found, &t.sought) { // only then is the finding surely all of this failure
+		t.row.newestName = found.Name
 	}
 }
 
-// begin starts a fresh row at a run that shows the failure, and looks back for LastGood: the newest
-// clean run of another build, or else the newest clean run. Clean runs of the failed build itself
-// show that the failure is rare, so they count for its rate.
-func (t *trail) begin(status track.Presence, run *entry) {
+// beginRow starts a fresh row at a run that shows the failure, and looks back for LastGood: the
+// newest clean run of another build, or else the newest clean run. Clean runs of the failed build
+// itself show that the failure is rare, so they count for its rate.
+func (t *trail) beginRow(status track.Presence, run *entry) {
 	t.row = Failure{Name: t.sought.Name, Status: status, First: run.Run, Scenarios: []string{run.Scenario}}
 	t.rate = track.Evidence{}
-	for _, e := range slices.Backward(t.judgingUntil(run.at)) {
+	for _, e := range slices.Backward(t.checkerHeldBefore(run.at)) {
 		if !t.isClean(e) {
 			continue
 		}
-		if !e.Build.isKnownToBe(run.Build) {
+		mayBeOtherBuild := !e.Build.isKnownToBe(run.Build)
+		if mayBeOtherBuild {
 			t.row.LastGood = e.Run
 			return
 		}
-		if t.row.LastGood == nil {
+		if t.row.LastGood == nil { // it stays only if no other build is found
 			t.row.LastGood = e.Run
 		}
 		t.rate.Clean++
@@ -162,7 +169,7 @@ func (t *trail) begin(status track.Presence, run *entry) {
 // hunt found it gone, or enough clean runs came between. If the last of those was still on the
 // build that had shown it, nothing was fixed, and the failure was only rare.
 func (t *trail) wasGoneBefore(run *entry) bool {
-	if t.huntEndedIt(run.at) {
+	if t.huntFoundGoneBefore(run.at) {
 		return true
 	}
 	if run == t.first {
@@ -182,12 +189,12 @@ func (t *trail) wasGoneBefore(run *entry) bool {
 func (t *trail) conclude() {
 	row, end := &t.row, len(t.runs)
 	row.CleanNeeded = track.ByChance.CleanNeeded(t.rate)
-	row.Clean = t.countClean(t.judgingUntil(end), row.CleanNeeded)
-	if track.ByChance.IsGone(t.rate, row.Clean) || t.huntEndedIt(end) {
+	row.Clean = t.countClean(t.checkerHeldBefore(end), row.CleanNeeded)
+	if track.ByChance.IsGone(t.rate, row.Clean) || t.huntFoundGoneBefore(end) {
 		row.Status = track.Gone
 		return // later runs say nothing about its rate
 	}
-	row.Of += row.Clean
+	row.Of += row.Clean // these runs could have shown it, so they lower its rate
 	beganInNewestRun := t.first.at == end-1
 	if row.Status == track.Open && beganInNewestRun && !t.wasPartOfBroader() {
 		row.Status = track.FirstSeen
@@ -206,16 +213,16 @@ func (t *trail) wasPartOfBroader() bool {
 	return previous.Says(found.Broad) == failure.Shown && previous.Says(&t.sought) != failure.Clean
 }
 
-// huntEndedIt reports whether a hunt, which repeats known failures on purpose, found this one gone
-// between its last sighting and the run at position before.
-func (t *trail) huntEndedIt(before int) bool {
-	return len(between(t.byGoneFailure[t.sought.Name], t.lastAt, before)) > 0
+// huntFoundGoneBefore reports whether a hunt, which repeats known failures on purpose, found this
+// one gone between its last sighting and a position in the series.
+func (t *trail) huntFoundGoneBefore(position int) bool {
+	return len(between(t.byGoneFailure[t.sought.Name], t.lastAt, position)) > 0
 }
 
-// judgingUntil lists the runs between the failure's last sighting and position before in which its
+// checkerHeldBefore lists the runs between the failure's last sighting and a position in which its
 // checker found nothing wrong. Only those can show that the failure is absent.
-func (t *trail) judgingUntil(before int) []*entry {
-	return between(t.byHeldChecker[t.sought.Checker], t.lastAt, before)
+func (t *trail) checkerHeldBefore(position int) []*entry {
+	return between(t.byHeldChecker[t.sought.Checker], t.lastAt, position)
 }
 
 // countClean counts the runs that are clean of the failure. It stops at limit, so that a failure
@@ -234,7 +241,7 @@ func (t *trail) countClean(runs []*entry, limit int) (clean int) {
 
 // cleanRunsBefore lists the clean runs between the failure's last sighting and a position.
 func (t *trail) cleanRunsBefore(position int) []*entry {
-	return slices.DeleteFunc(slices.Clone(t.judgingUntil(position)), func(e *entry) bool { return !t.isClean(e) })
+	return slices.DeleteFunc(slices.Clone(t.checkerHeldBefore(position)), func(e *entry) bool { return !t.isClean(e) })
 }
 
 // isClean reports whether a run is evidence that the failure is absent. It must have checked for

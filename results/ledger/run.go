@@ -55,7 +55,7 @@ type Run struct {
 // the hunt knows. A name, or an ID, is recorded as gone only if no remaining failure shares it.
 func (r *Run) SetGone(gone, remaining []failure.Name) {
 	for _, name := range gone {
-		if slices.Contains(remaining, name) { // it may still fail in another request version
+		if slices.Contains(remaining, name) { // failures in two versions of a request share a name
 			continue
 		}
 		r.Gone = append(r.Gone, name)
@@ -190,36 +190,38 @@ func (r *Run) Subject() string {
 // their order. gone has the failures that the run, if it is a hunt, found gone. Lines of the first
 // format store only IDs, so their names are looked up by ID in fullNames.
 func (r *Run) observe(fullNames map[string]failure.Name) (seen failure.Observation, gone []failure.Name) {
-	complete := func(name failure.Name) failure.Name {
+	fullName := func(name failure.Name) failure.Name {
 		if r.Format == firstFormat {
 			return cmp.Or(fullNames[name.ID], name)
 		}
 		return name
 	}
 	// The first format also lists the checkers of a run that tested too little to prove anything.
-	if r.Format != firstFormat || r.testedEnough() {
+	canTrustHeld := r.Format != firstFormat || r.testedEnough()
+	if canTrustHeld {
 		seen.Judged.Checkers = strings.Fields(r.Held)
 	}
 	seen.Findings = make([]failure.Finding, len(r.Failures))
 	for i, s := range r.Failures {
 		found := &seen.Findings[i]
-		found.Name, found.Aliases = complete(s.Name), strings.Fields(s.Also)
+		found.Name, found.Aliases = fullName(s.Name), strings.Fields(s.Also)
 		found.Checker, found.Rank = s.Checker, observe.StoredRank(s.Rank, s.Harm)
 		if s.Broad != "" {
 			found.Broad = &failure.Finding{Name: failure.Name{ID: s.Broad}}
 		}
 	}
 	gone = slices.Clone(r.Gone)
+	// The first format has only GoneIDs. In later ones, they repeat a part of Gone.
 	for _, id := range r.GoneIDs {
-		gone = append(gone, complete(failure.Name{ID: id}))
+		gone = append(gone, fullName(failure.Name{ID: id}))
 	}
 	return seen, gone
 }
 
-// wholeNames maps each failure ID to the first full name that a run gives it. Lines of the first
-// format have only IDs and borrow these names, so that an old failure does not become new with a
-// new release of Soak.
-func wholeNames(runs []*Run) map[string]failure.Name {
+// fullNamesByID maps each failure ID to the first full name that a run gives it. Lines of the
+// first format have only IDs and borrow these names, so that an old failure does not become new
+// with a new release of Soak.
+func fullNamesByID(runs []*Run) map[string]failure.Name {
 	whole := map[string]failure.Name{}
 	for _, r := range runs {
 		if r.Format == firstFormat {
