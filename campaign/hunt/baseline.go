@@ -58,8 +58,9 @@ func (s *Server) baselineInfo() *baselineInfo {
 	}
 }
 
-// bugsOfBaseline are the ids of its release's known bugs. A run may have to show which release that
-// is.
+// bugsOfBaseline lists the ids of the known bugs in the baseline's release. If its version was not
+// given, it comes from the first run that reports one, on the baseline or on a build with the same
+// files.
 func (p *Plan) bugsOfBaseline() []string {
 	if p.baseline == nil {
 		return nil

@@ -33,18 +33,19 @@ func (p *Plan) nextBeforeComparisons() *Task {
 	return p.defaultRunOnBaseline()
 }
 
-// defaultRunOnBaseline makes the default run on the baseline while it is under way on the hunted
-// build. A short hunt could not repeat its failures there afterwards. It is nil if that is not due.
+// defaultRunOnBaseline returns a task that copies the hunted build's default run, which is under
+// way, to the baseline. That is only for a hunt too short to repeat the run's failures there
+// afterwards. It is nil if no such task is due.
 func (p *Plan) defaultRunOnBaseline() *Task {
 	at := slices.IndexFunc(p.underWay, func(t *Task) bool { return t.Part == defaultPart })
-	isUnderWay := slices.ContainsFunc(p.underWay, func(t *Task) bool { return t.Like == defaultPart })
-	wasMade := len(ofPart(p.ofBaseline(), defaultPart)) > 0
-	if at < 0 || isUnderWay || wasMade {
+	isCopyUnderWay := slices.ContainsFunc(p.underWay, func(t *Task) bool { return t.Like == defaultPart })
+	wasCopied := len(ofPart(p.ofBaseline(), defaultPart)) > 0
+	if at < 0 || isCopyUnderWay || wasCopied {
 		return nil
 	}
 	own := p.underWay[at]
-	canRepeatLater := 2*own.needs <= p.Deadline().Sub(own.began)
-	isTooLate := p.timeLeft() < own.needs*3/4
+	canRepeatLater := 2*own.needs <= p.Deadline().Sub(own.began) // the run and one repeat fit
+	isTooLate := p.timeLeft() < own.needs*3/4                    // the copy would miss over a quarter of the run
 	if canRepeatLater || isTooLate || p.hasQuickerWork(own.needs) {
 		return nil
 	}
@@ -135,17 +136,19 @@ func (p *Plan) nextComparison(longest time.Duration) *Task {
 	return chosen
 }
 
-// orderOfTry is a key to sort tries by, the lowest first.
+// orderOfTry is the sort key of a failure's next repeat for the comparison, which takes needs. The
+// lowest key runs first, so that the hunt decides as many failures as its time allows.
 func orderOfTry(t *track.Trial, needs time.Duration) []int {
 	repeats := t.Here.Shown + t.Here.Clean
-	seldomRepeats := repeats >= track.RareAfter && track.RareAfter*t.Here.Shown < repeats
+	isRateLow := track.RareAfter*t.Here.Shown < repeats // below one in RareAfter
+	seldomRepeats := repeats >= track.RareAfter && isRateLow
 	return []int{
-		btoi(t.IsRegression()), // further tries only confirm it
-		btoi(seldomRepeats),    // it needs many tries
-		costClass(needs),
-		-t.Baseline.Clean, // these two say how near it is to its end
-		-t.Here.Shown,
-		-int(t.Rank),
+		btoi(t.IsRegression()), // last, as further tries only confirm it
+		btoi(seldomRepeats),    // late, as it needs many tries
+		costClass(needs),       // quick ones first
+		-t.Baseline.Clean,      // then those with the most evidence on the baseline,
+		-t.Here.Shown,          // and on this build
+		-int(t.Rank),           // then the most harmful
 	}
 }
 
@@ -261,8 +264,9 @@ func (p *Plan) checksLeftOut() string {
 	return "it could not make " + english.Plural(len(missing), "check") + " that the baseline passes, such as " + missing[0]
 }
 
-// hasJudged reports whether any of these probes has made a check. If only the settings differ from
-// the baseline's, a check that is not offered needs none: they may switch a feature off.
+// hasJudged reports whether any of these probes has passed or failed the check that anyWrongResult
+// names. "Not offered" counts too if the baseline is the same build with other settings, as
+// settings may switch a feature off on purpose.
 func (p *Plan) hasJudged(probes []*track.Entry, anyWrongResult *failure.Finding) bool {
 	return slices.ContainsFunc(probes, func(probe *track.Entry) bool {
 		answer := probe.Says(anyWrongResult)

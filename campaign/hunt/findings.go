@@ -57,8 +57,9 @@ func outcomeOf(folder *results.Folder, r *checkers.Report) Outcome {
 	return o
 }
 
-// dropBugsOfFormerRelease takes out what an upgrade has met before it reached the hunted build. A
-// run that has shown only that has no verdict.
+// dropBugsOfFormerRelease removes the findings of an upgrade run that are known bugs of the release
+// it began with, as they say nothing about the hunted build. If no finding is left then, the run is
+// inconclusive.
 func (o *Outcome) dropBugsOfFormerRelease(r *checkers.Report, server *history.Server) {
 	for _, f := range r.Failures() {
 		if !isOfFormerRelease(&f, r, server) {

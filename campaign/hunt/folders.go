@@ -61,27 +61,33 @@ func (o *Outcome) isExample() bool {
 	return slices.ContainsFunc(o.Findings, func(f failure.Finding) bool { return f.Folder != "" })
 }
 
-// hasExampleFor reports whether a kept run of the same build makes a new sighting's run needless. A
-// repeat follows an earlier build's run, so it can only stand for another repeat. An accepted
-// sighting can only stand for another accepted one.
+// hasExampleFor reports whether a kept run of the same build shows the same failure as a fresh
+// sighting, so that the fresh run need not be kept. A kept repeat follows an earlier build's run,
+// so it serves only for another repeat. An accepted run serves only for another accepted one.
 func (p *Plan) hasExampleFor(fresh *track.Sighting) bool {
 	isRepeat := func(s *track.Sighting) bool { return s.Run.Source == string(repeatPart) }
 	serves := func(kept track.Sighting) bool {
-		fitsRepeat := isRepeat(fresh) || !isRepeat(&kept)
-		fitsAcceptance := !p.isAccepted(&kept) || p.isAccepted(fresh)
-		return kept.Run.Build == fresh.Run.Build && p.hasFolder(kept.Folder) && fitsRepeat && fitsAcceptance
+		onlyKeptIsRepeat := isRepeat(&kept) && !isRepeat(fresh)
+		onlyKeptIsAccepted := p.isAccepted(&kept) && !p.isAccepted(fresh)
+		if onlyKeptIsRepeat || onlyKeptIsAccepted {
+			return false
+		}
+		return kept.Run.Build == fresh.Run.Build && p.hasFolder(kept.Folder)
 	}
 	return slices.ContainsFunc(p.failures(), func(f *trackedFailure) bool {
 		return f.IsLike(&fresh.Finding) && slices.ContainsFunc(f.Own, serves)
 	})
 }
 
-// examples lists the run folders that the failures need, and those that they can spare.
+// examples sorts the failures' run folders into needed and spare ones. Each failure needs its
+// current example, and for each set of settings its oldest and its newest folders, mostExamples in
+// all. A folder may be in both lists, as failures share runs.
 func (p *Plan) examples() (needed, spare []string) {
 	for _, f := range p.failures() {
 		needed = append(needed, f.example.Folder)
 		for _, folders := range p.examplesBySettings(f) {
-			firstOfNewest := max(1, len(folders)-(mostExamples-1))
+			const mostNewest = mostExamples - 1
+			firstOfNewest := max(1, len(folders)-mostNewest)
 			oldest, between, newest := folders[:1], folders[1:firstOfNewest], folders[firstOfNewest:]
 			needed = slices.Concat(needed, oldest, newest)
 			spare = append(spare, between...)
@@ -101,7 +107,8 @@ func (p *Plan) examplesBySettings(f *trackedFailure) map[string][]string {
 	return folders
 }
 
-// removeRuns removes these folders and the spare examples, but none that the list still needs.
+// removeRuns removes these run folders and the spare examples. It keeps any that is still the
+// example of a failure, of a stall, or of a part's run without a verdict.
 func (p *Plan) removeRuns(names ...string) {
 	needed, spare := p.examples()
 	for _, run := range p.stalls {
@@ -120,7 +127,8 @@ func (p *Plan) removeRuns(names ...string) {
 	}
 }
 
-// removeRunsWithoutVerdict removes those that the last hunt has kept for its parts.
+// removeRunsWithoutVerdict removes the folder that the last hunt has kept for each part, as its
+// example of a run without a verdict.
 func (p *Plan) removeRunsWithoutVerdict() {
 	var names []string
 	for _, part := range p.parts {
@@ -145,7 +153,8 @@ func markAsOwn(dir, runID string, server testedServer) {
 	_ = os.WriteFile(filepath.Join(folder.Path(), ownMark), text, 0o644) // without it, the folder only stays
 }
 
-// markedServer is zero if no hunt has marked the folder.
+// markedServer reads which build and settings a run has tested, from the mark that a hunt has left
+// in its folder. It is zero if there is no readable mark.
 func markedServer(folder *results.Folder) (server testedServer) {
 	text, _ := os.ReadFile(filepath.Join(folder.Path(), ownMark))
 	_ = json.Unmarshal(text, &server) // a run whose build is unknown counts for none

@@ -16,20 +16,21 @@ func forgetHint(name failure.Name) string {
 	return shell.Command("--forget", name.Title()) + " drops it"
 }
 
-// namesToForget turns the titles of Options.Forget into the names of all findings in their rows.
-// The flag may stay in a script: a second time, it is no error, and spares what this build has
-// shown.
+// namesToForget turns each title that --forget gives into the names of all findings in its row. The
+// flag may stay in a script. So a title that was forgotten before is no error if it is unknown, and
+// does not drop a failure that this build has shown since.
 func (p *Plan) namesToForget() (names []failure.Name, err error) {
 	var listed huntreport.Result
-	listed.Conclude(p.findings())
+	listed.Conclude(p.findings()) // this joins them into the rows that the user has seen
 	for _, title := range p.Forget {
 		title = kafkabugs.WithCurrentIDs(title)
+		wasForgotten := p.forgottenTitles[title]
 		named := findingsOfRows(listed.Failures, title)
-		if named == nil && !p.forgottenTitles[title] {
+		if named == nil && !wasForgotten {
 			return nil, unknownFailure(title, listed.Findings())
 		}
 		for _, found := range named {
-			isBack := p.forgottenTitles[title] && p.hasShown(p.ownServer.Build, found.Name)
+			isBack := wasForgotten && p.hasShown(p.ownServer.Build, found.Name)
 			if !isBack && !slices.Contains(names, found.Name) {
 				names = append(names, found.Name)
 			}

@@ -33,8 +33,8 @@ func (p *Plan) findings() (all []huntreport.Finding) {
 	return append(all, p.settingFindings()...)
 }
 
-// listed is a failure as the result has it. Its damage is the worst on the hunted build, so that an
-// entry of `soak accept` covers all of it.
+// listed describes a failure for the hunt's result, in the words of its example. Its damage is the
+// worst on the hunted build, so that an entry of `soak accept` covers all of it.
 func (p *Plan) listed(f *trackedFailure) huntreport.Finding {
 	found := huntreport.Finding{Finding: f.example.Finding, Standing: f.standing, Parts: f.parts(), FirstSeen: f.Own[0].Run.Began}
 	if !f.canRepeat {
@@ -61,19 +61,21 @@ func (p *Plan) listed(f *trackedFailure) huntreport.Finding {
 	return found
 }
 
-// progressWords say how far the repeats are, or why they get no further.
+// progressWords tell the user how many clean repeats a failure has on its way to "gone", or why it
+// gets no further.
 func (p *Plan) progressWords(f *trackedFailure) string {
 	counted := fmt.Sprintf("%d of %d clean repeats", f.Clean, f.CleanNeeded)
 	hint := forgetHint(f.Sought.Name)
-	switch why := p.repeatsToday(f, false).why; {
+	whyUnjudged := p.repeatsToday(f, false).why // "" if each repeat on the hunted build had an answer
+	switch {
 	case f.Policy() == track.ByProbe && f.Clean == 0:
 		return "the probe could not make this check; " + hint
 	case f.Policy() == track.ByProbe:
 		return counted
 	case !f.canRepeat && f.Clean < f.CleanNeeded:
 		return "cannot be repeated; its run's folder is gone; " + hint
-	case why != "":
-		return counted + "; " + why + "; " + hint
+	case whyUnjudged != "":
+		return counted + "; " + whyUnjudged + "; " + hint
 	case f.Clean == 0:
 		return huntreport.NotTried
 	case f.AwaitsSearch:
@@ -84,7 +86,8 @@ func (p *Plan) progressWords(f *trackedFailure) string {
 
 const evidenceOfList = "the baseline's release has this known bug"
 
-// evidenceWords have the counts of both builds.
+// evidenceWords tell the user why a failure counts as old, new or not compared, mostly by how often
+// each of the two builds has shown it.
 func (p *Plan) evidenceWords(f *trackedFailure) string {
 	t := &f.trial
 	repeats := t.Here.Shown + t.Here.Clean

@@ -17,7 +17,8 @@ type memory struct {
 	stalls []*stalledRun
 	// forgottenTitles are those that --forget has ever dropped.
 	forgottenTitles map[string]bool
-	unnamed         []string // see nameKnownBugs
+	// idsWithoutBug are those of findings that 0.8.0 may have stored without their known bug.
+	idsWithoutBug []string
 
 	// The rest is of the hunt that began last.
 	series track.Series // a hunt in pods learns its build only from its first run
@@ -31,20 +32,24 @@ type memory struct {
 	unsafe, formerUnsafe, baselineUnsafe []history.UnsafeSetting
 }
 
-// beginHunt keeps what lasts over all hunts, and drops what was of the last one.
+// beginHunt resets the memory for the hunt that this line of the journal begins. It keeps only what
+// lasts over all hunts, and drops the failures that the user has asked to forget.
 func (m *memory) beginHunt(e *entry) {
 	*m = memory{
-		book: m.book, stalls: m.stalls, forgottenTitles: m.forgottenTitles, unnamed: m.unnamed, formerUnsafe: m.unsafe,
+		book: m.book, stalls: m.stalls, forgottenTitles: m.forgottenTitles, idsWithoutBug: m.idsWithoutBug,
+		formerUnsafe: m.unsafe,
+
 		series:   track.Series{Build: e.Build, Settings: e.Settings, Began: *e.Began},
 		ownFiles: e.Identity, baselineFiles: e.Baseline, isBaselineProbed: e.trustsBaseline,
 	}
 	m.forget(e.Forgotten)
 	for _, run := range m.stalls {
-		run.whyAgain, run.wasTriedOnBaseline = "", false
+		run.whyUndecided, run.wasTriedOnBaseline = "", false
 	}
 }
 
-// remember takes a run. It returns the findings that no run had shown before.
+// remember adds a finished run to the memory. It returns the findings that no hunted build had
+// shown before; a run on the baseline has none.
 func (m *memory) remember(r *taskRun) (fresh []failure.Finding) {
 	t, o := &r.Task, &r.Outcome
 	if o.Verdict == Refused {
@@ -56,10 +61,10 @@ func (m *memory) remember(r *taskRun) (fresh []failure.Finding) {
 		m.rememberOfBaseline(t, o, e)
 		return nil
 	}
-	if m.series.Build == "" { // the first pod has now said it
+	if m.series.Build == "" { // a hunt in pods learns its build only from its first run
 		m.series.Build, m.series.Settings = o.Build, o.Settings
 	}
-	m.nameKnownBugs(o)
+	m.dropOlderDuplicates(o)
 	fresh = slices.DeleteFunc(slices.Clone(o.Findings), func(f failure.Finding) bool { return m.book.HasSeen(f.Name) })
 	m.book.Add(e)
 	m.unsafe = unionOfSettings(m.unsafe, o.Unsafe)
@@ -87,7 +92,7 @@ func (m *memory) entryOf(t *Task, o *Outcome) *track.Entry {
 	switch {
 	case t.OnBaseline: // the book knows a baseline only by its files
 		e.Build, e.Files = "", m.baselineFiles
-	case o.Build == m.series.Build: // a run that a killed hunt has left may be of another
+	case o.Build == m.series.Build: // a run that a killed hunt has left may be of another build
 		e.Files = m.ownFiles
 	}
 	if t.Repeat != nil {
@@ -100,8 +105,8 @@ func (m *memory) entryOf(t *Task, o *Outcome) *track.Entry {
 	return e
 }
 
-// join adds the memory of another shard. isKnown says, by their beginnings, which of its hunts
-// another copy of that shard has brought already.
+// join adds the memory of another shard. A shard may be given twice, so isKnown says whether the
+// hunt that began at some time is in the book already.
 func (m *memory) join(other *memory, isKnown func(began time.Time) bool) {
 	m.book.Join(&other.book, func(e *track.Entry) bool { return isKnown(e.Began) })
 	m.stalls = append(m.stalls, other.stalls...)

@@ -77,11 +77,13 @@ func (e *entry) UnmarshalJSON(line []byte) error {
 	return nil
 }
 
-// nameOfKey reads a key such as "records-lost after kill ", whose last word is the known bug.
+// nameOfKey parses the key by which older journals name a finding: "ID CAUSE BUG". The cause is
+// optional, and reads like "after kill". Without a known bug, the key ends with its space.
 func nameOfKey(key string) failure.Name {
-	space := max(0, strings.LastIndexByte(key, ' '))
-	id, causeWords, _ := strings.Cut(key[:space], " ")
-	name := failure.Name{ID: id, KnownBug: strings.TrimSpace(key[space:])}
+	lastSpace := max(0, strings.LastIndexByte(key, ' '))
+	idAndCause, bug := key[:lastSpace], strings.TrimSpace(key[lastSpace:])
+	id, causeWords, _ := strings.Cut(idAndCause, " ")
+	name := failure.Name{ID: id, KnownBug: bug}
 	if cause, isBlamed := strings.CutPrefix(causeWords, "after "); isBlamed {
 		name.Cause = failure.Cause(cause)
 	} else if causeWords != "" {
@@ -105,25 +107,27 @@ func (older *olderOutcome) convertFindings(o *Outcome) {
 	}
 }
 
-// convertProbe gives each wrong result of a probe its own finding, where older lines have one for
-// each check. It also says which checks the probe has made.
+// convertProbe fills in which checks an older probe has made, in which versions. Older lines have
+// one finding for each failed check, which it splits into one for each wrong result.
 func (older *olderOutcome) convertProbe(o *Outcome) {
 	o.Judged = older.passedChecks()
 	var findings []failure.Finding
 	for _, f := range o.Findings {
-		if f.Check() == "" {
+		check := f.Check()
+		if check == "" { // it is no finding of a probe
 			findings = append(findings, f)
 			continue
 		}
 		for _, wrong := range older.wrongResultsOf(f) {
 			findings = append(findings, wrong)
-			o.Judged.Checks[f.Check()] = append(o.Judged.Checks[f.Check()], wrong.Versions...)
+			o.Judged.Checks[check] = append(o.Judged.Checks[check], wrong.Versions...)
 		}
 	}
 	o.Findings = findings
 }
 
-// passedChecks is the scope of an older probe, so far without its wrong results.
+// passedChecks lists the checks that an older probe has passed or skipped, and those that the
+// server has declined. The caller adds the failed ones.
 func (older *olderOutcome) passedChecks() failure.Scope {
 	scope := failure.Scope{Checks: map[string][]int16{}, Skipped: older.Untested}
 	for _, check := range older.Working { // 0.8.0 has only these, without versions
@@ -156,8 +160,9 @@ func (older *olderOutcome) wrongResultsOf(whole failure.Finding) (results []fail
 	return results
 }
 
-// convertRepeat says which failures a repeat has reached: the one that it was made for, if it was
-// clean, and the others of that run which it did not show.
+// convertRepeat fills in Judged.Reached for an older repeat: the failures that it has looked for
+// and not found. They are the one that it was made for, if it was clean, and those other failures
+// of the repeated run that it did not show.
 func (older *olderOutcome) convertRepeat(t *Task, o *Outcome) {
 	if t.Repeat == nil {
 		return
@@ -172,7 +177,9 @@ func (older *olderOutcome) convertRepeat(t *Task, o *Outcome) {
 	}
 }
 
-// addDamage reads from an older run's folder what entries of known_failures need.
+// addDamage completes the outcome of an older journal line from the run's folder, if that is still
+// readable. Such lines lack the scenario, damage and signatures, by which known_failures accepts a
+// finding.
 func (p *Plan) addDamage(o *Outcome) {
 	folder := p.folder(o.Folder)
 	if folder == nil {
@@ -183,36 +190,41 @@ func (p *Plan) addDamage(o *Outcome) {
 		return
 	}
 	run, _ := folder.Run() // only its scenario is needed
-	today := observe.Run(folder.Path(), run, report)
-	o.Scenario = today.Scenario
+	reread := observe.Run(folder.Path(), run, report)
+	o.Scenario = reread.Scenario
 	for i := range o.Findings {
 		stored := &o.Findings[i]
-		if at := slices.IndexFunc(today.Findings, func(f failure.Finding) bool { return f.HasName(stored.ID) }); at >= 0 {
-			whole := today.Findings[at]
+		if at := slices.IndexFunc(reread.Findings, func(f failure.Finding) bool { return f.HasName(stored.ID) }); at >= 0 {
+			whole := reread.Findings[at]
 			stored.Damage, stored.Signatures, stored.Broad = whole.Damage, whole.Signatures, whole.Broad
 		}
 	}
 }
 
-// lacksDamage reports whether a sighting is from an older journal, and has neither its damage nor
-// its run. Older hunts kept the run of any sighting that an entry refused, so this one was within
-// the limits.
+// lacksDamage reports whether a sighting from an older journal has neither a record of its damage,
+// nor a folder to read that from. The probe's findings never have either, so they do not count.
 func lacksDamage(s track.Sighting) bool {
-	return s.Check() == "" && s.Damage.Violations == 0 && s.Folder == ""
+	isOfProbe := s.Check() != ""
+	return !isOfProbe && s.Damage.Violations == 0 && s.Folder == ""
 }
 
-// nameKnownBugs keeps one failure from being listed twice. 0.8.0 stored a search's findings without
-// their known bugs, and without settings. So this notes the IDs of such findings, and drops one as
-// soon as a later run shows its ID with a known bug.
-func (m *memory) nameKnownBugs(o *Outcome) {
+// dropOlderDuplicates keeps one failure from being listed twice. 0.8.0 stored a search's findings
+// without their known bugs, and without settings. This notes the IDs of such findings, and forgets
+// one as soon as a later run shows its ID with a known bug.
+func (m *memory) dropOlderDuplicates(o *Outcome) {
 	for _, f := range o.Findings {
+		if !hasSteps(&f) {
+			continue
+		}
+		isOlder := f.KnownBug == "" && o.Settings == ""
+		replacesOlder := f.KnownBug != "" && slices.Contains(m.idsWithoutBug, f.ID)
 		switch {
-		case !hasSteps(&f):
-		case f.KnownBug == "" && o.Settings == "":
-			m.unnamed = append(m.unnamed, f.ID)
-		case f.KnownBug != "" && slices.Contains(m.unnamed, f.ID):
-			m.unnamed = slices.DeleteFunc(m.unnamed, func(id string) bool { return id == f.ID })
-			m.book.Forget(func(s *track.Sighting) bool { return s.Name == failure.Name{ID: f.ID} && s.Run.Settings == "" })
+		case isOlder:
+			m.idsWithoutBug = append(m.idsWithoutBug, f.ID)
+		case replacesOlder:
+			m.idsWithoutBug = slices.DeleteFunc(m.idsWithoutBug, func(id string) bool { return id == f.ID })
+			olderName := failure.Name{ID: f.ID}
+			m.book.Forget(func(s *track.Sighting) bool { return s.Name == olderName && s.Run.Settings == "" })
 		}
 	}
 }

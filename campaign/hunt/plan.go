@@ -152,7 +152,8 @@ func newPlan(o Options, now func() time.Time) *Plan {
 	return p
 }
 
-// journalHeader names no build, so the journal outlasts those of Soak and of the server.
+// journalHeader is the header that the hunt's journal must have. It names no build, so the journal
+// stays valid when Soak or the server changes.
 func (p *Plan) journalHeader() journal.Header {
 	return journal.Header{Driver: "hunt", Shard: p.Shard.String()}
 }
@@ -304,8 +305,8 @@ func (p *Plan) Record(t *Task, o Outcome, crowd series.Crowd) error {
 	return err
 }
 
-// acceptGaps leaves a run the gaps that no entry of known_failures accepts. One that had only
-// accepted gaps holds.
+// acceptGaps removes from an outcome the gaps (what the run could not judge) that an entry of
+// known_failures accepts. An inconclusive run holds if all its gaps are accepted.
 func (p *Plan) acceptGaps(o *Outcome) {
 	open := p.Known.OpenGaps(o.Gaps, o.Scenario, p.now())
 	if o.Verdict == listing.Inconclusive && len(o.Gaps) > 0 && len(open) == 0 {

@@ -153,13 +153,14 @@ func (p *progress) countRun(t *Task, o *Outcome, fresh firstSeenCounts) {
 	p.countFruitless(isBlocked, why)
 }
 
-// countVerdict counts a run by its verdict. A violated run's gaps count too, as its failure may be
-// old or accepted. Those of a sweep do not, as it tries again what a failure has kept it from.
+// countVerdict adds a run to its part's counts. A violated run with gaps also counts as ended
+// early: its failure may be excused, and must not hide what was left unjudged. A sweep is exempt,
+// as it tries again what a failure has kept it from.
 func (p *progress) countVerdict(t *Task, o *Outcome) {
 	today := &p.today
 	today.AddGaps(o.Gaps)
-	hasBrokenDown := slices.ContainsFunc(o.Gaps, func(gap failure.Gap) bool { return gap.OfHarness })
-	if hasBrokenDown && !t.OnBaseline {
+	hasSoakFailed := slices.ContainsFunc(o.Gaps, func(gap failure.Gap) bool { return gap.OfHarness })
+	if hasSoakFailed && !t.OnBaseline {
 		today.Runs[listing.HarnessFailed]++
 		today.Note = cmp.Or(today.Note, "Soak itself failed: "+o.Gaps[0].What)
 		return

@@ -67,11 +67,12 @@ func (p *Plan) wantsRepeat(f *trackedFailure) bool {
 	return f.Clean < f.CleanNeeded
 }
 
-// mayBeFixed reports whether a part that has once found a failure has now run without showing it.
+// mayBeFixed reports whether a part that once found a failure has since been judged in full. The
+// caller asks only about failures that this hunt has not seen, so such a run hints at a fix.
 func (p *Plan) mayBeFixed(f *trackedFailure) bool {
 	return slices.ContainsFunc(f.parts(), func(name string) bool {
 		if Part(name) == searchPart {
-			return !f.AwaitsSearch
+			return !f.AwaitsSearch // a whole search on a later build has missed it
 		}
 		return p.part(Part(name)).today.JudgedInFull() > 0
 	})

@@ -45,12 +45,13 @@ func (s *Server) repeat(ctx context.Context, runs child.Runner, t Task, dir stri
 func (a *repeatAttempt) addAnswer(o *Outcome, result *reproduce.Result) {
 	try := result.Tries[0]
 	o.Judged.Reached = a.missed
-	// A part of a run may never have shown the failure. In a comparison, the other build's repeats
-	// say whether it does.
-	provesLittle := !a.isComparison && result.Outcome != reproduce.Clean && result.Proves != ""
+	// A try may be only a part of the run, and too little to show the failure. Proves then says what
+	// a clean one is worth. A comparison need not care, as it makes the same try on both builds.
+	hasCaveat := result.Outcome != reproduce.Clean && result.Proves != ""
+	provesLittle := hasCaveat && !a.isComparison
 	switch {
 	case try.Outcome == reproduce.Shown:
-		if o.Says(a.sought) != failure.Shown {
+		if o.Says(a.sought) != failure.Shown { // the try has given it another name
 			o.Findings = append(o.Findings, a.renamed)
 		}
 	case try.Outcome != reproduce.Clean:
@@ -91,7 +92,7 @@ func (s *Server) reproduceOnce(ctx context.Context, runs child.Runner, attempt *
 	if err != nil {
 		return nil, err
 	}
-	comparison := &reproduce.Comparison{Counts: attempt.isSought, MayShrink: !attempt.isComparison, Adapt: s.adapt}
+	comparison := &reproduce.Comparison{Counts: attempt.keepIfSought, MayShrink: !attempt.isComparison, Adapt: s.adapt}
 	for _, other := range observe.Run(path, nil, report).Findings {
 		isUnderFaults := !hasSteps(&other) && !hasSteps(attempt.sought) // steps repeat only their own failure
 		if isUnderFaults && other.Name != attempt.sought.Name {
@@ -101,12 +102,12 @@ func (s *Server) reproduceOnce(ctx context.Context, runs child.Runner, attempt *
 	return c.Reproduce(ctx, reproduce.Options{Runner: runs, Times: 1, Compare: comparison, Say: func(string, ...any) {}})
 }
 
-// isSought has the last word on a failure that package reproduce takes for the sought one, perhaps
-// under another ID. It must also have the same cause or request, and do no less harm. If so, the
-// attempt keeps it as renamed.
-func (a *repeatAttempt) isSought(namesake *checkers.Failure, r *checkers.Report, faults []history.Fault) bool {
-	for _, found := range observe.FailureUnder(faults, r, namesake) {
-		found.ID = a.sought.ID
+// keepIfSought reports whether a failure of the try is the sought one, and if so stores it in
+// a.renamed. Package reproduce has matched it already, perhaps under another ID. Here it must also
+// have the same cause or request, and do no less harm.
+func (a *repeatAttempt) keepIfSought(candidate *checkers.Failure, r *checkers.Report, faults []history.Fault) bool {
+	for _, found := range observe.FailureUnder(faults, r, candidate) {
+		found.ID = a.sought.ID // the IDs may differ, so only the rest is compared
 		if failure.Shows(&found, a.sought) {
 			a.renamed = found
 			return true
@@ -115,20 +116,22 @@ func (a *repeatAttempt) isSought(namesake *checkers.Failure, r *checkers.Report,
 	return false
 }
 
-// differsOnlyInKnownBug reports whether a finding leaves it open if it is the sought one, as a
-// known bug does not always show its sign.
+// differsOnlyInKnownBug reports whether a finding has the sought ID, but not the same known bug. It
+// may still be the sought failure, as a known bug is not always recognised.
 func (a *repeatAttempt) differsOnlyInKnownBug(found failure.Finding) bool {
 	return found.ID == a.sought.ID && found.KnownBug != a.sought.KnownBug
 }
 
-// sibling has the try judged for another failure of the stored run too, as it takes minutes.
+// sibling builds the request to judge the try for another failure of the stored run too, which
+// saves a repeat of minutes. If the try is clean of that failure, its name is added to a.missed.
 func (a *repeatAttempt) sibling(other *failure.Finding) reproduce.SiblingFailure {
 	noteMiss := func(outcome reproduce.Outcome) {
 		if outcome == reproduce.Clean {
 			a.missed = append(a.missed, other.Name)
 		}
 	}
-	return reproduce.SiblingFailure{ID: other.ID, Counts: (&repeatAttempt{sought: other}).isSought, Judged: noteMiss}
+	attemptOfOther := &repeatAttempt{sought: other}
+	return reproduce.SiblingFailure{ID: other.ID, Counts: attemptOfOther.keepIfSought, Judged: noteMiss}
 }
 
 // caseOf is a failure of a stored run, on the server of this hunt.

@@ -66,7 +66,7 @@ func Merge(set *shard.Set, parent string, program []string) (merged *huntreport.
 // shards are missing.
 func (p *Plan) merged(shards []*huntreport.Result, lacking string) *huntreport.Result {
 	whole := huntreport.Sum(shards, lacking)
-	p.shardFindings = []huntreport.Finding{}
+	p.shardFindings = []huntreport.Finding{} // not nil, which tells whoAccepts that this is a merge
 	for _, r := range shards {
 		p.shardFindings = append(p.shardFindings, r.Findings()...)
 	}
@@ -109,11 +109,13 @@ func (m *shardMerge) take(s shard.Stored) error {
 	return bringRuns(details.Result, s.Dir, m.whole.Dir)
 }
 
-// joinOnce leaves out the hunts that another copy of the same shard has brought already.
+// joinOnce adds the memory of the shard with this number to the whole, and notes its hunts as
+// joined. It leaves out those that another copy of the same shard has brought already.
 func (m *shardMerge) joinOnce(number int, own *memory) {
 	hunt := func(began time.Time) huntOfShard { return huntOfShard{number, began.UnixNano()} }
 	m.whole.join(own, func(began time.Time) bool { return m.joined[hunt(began)] })
-	for _, run := range own.book.Entries(func(*track.Entry) bool { return true }) {
+	allRuns := own.book.Entries(func(*track.Entry) bool { return true })
+	for _, run := range allRuns {
 		m.joined[hunt(run.Began)] = true
 	}
 }
@@ -134,8 +136,8 @@ func acceptedByShards(listed []huntreport.Finding, found *failure.Finding) (owne
 	return owner
 }
 
-// listedBugs are the known bugs that shards have found in the list of the baseline's release. Only
-// they know that release.
+// listedBugs recovers the known bugs of the baseline's release from the shards' findings that were
+// excused as such. The merge cannot look them up, as it does not know that release.
 func listedBugs(listed []huntreport.Finding) (ids []string) {
 	for _, f := range listed {
 		if f.Evidence == evidenceOfList {

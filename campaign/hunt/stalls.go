@@ -25,21 +25,24 @@ const (
 // stalledRun is a run with stalls that a busy machine may explain.
 type stalledRun struct {
 	task  Task
-	run   failure.Observation
-	found []failure.Finding // its stalls, and those of its repeats
-	// isCleanElsewhere says that its repeat on another build was clean. That clears all but its own.
+	seen  failure.Observation // what the run has shown, on which build and with which settings
+	found []failure.Finding   // its stalls, and those of its repeats
+	// isCleanElsewhere says that its repeat on another build was clean. That clears every build
+	// except the one that has stalled.
 	isCleanElsewhere bool
 	// staysUndecided says that its repeat alone has not decided it either.
 	staysUndecided bool
 
-	whyAgain           string // its repeat in this hunt has not decided it
+	whyUndecided       string // why its repeat in this hunt has not decided it; "" if it had none
 	wasTriedOnBaseline bool   // in this hunt
 }
 
-// stallsWorthARepeat are the stalls of a run that the list keeps. It needs none that is a failure
-// already, or that enough other runs await a repeat for.
+// stallsWorthARepeat picks the stalls of a run that call for repeating it alone, on an idle
+// machine. It leaves out those that are confirmed failures already, and those for which enough
+// other runs await a repeat.
 func (p *Plan) stallsWorthARepeat(t *Task, o *Outcome) []failure.Finding {
-	if !t.looksForNews() || t.surveys() { // their own failures stay open, or they need no verdict
+	// A repeat or comparison that stalls leaves its own failure open, and a survey needs no verdict.
+	if !t.looksForNews() || t.surveys() {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(o.Stalls), func(stall failure.Finding) bool {
@@ -67,7 +70,9 @@ func hasName(findings []failure.Finding, name failure.Name) bool {
 func (p *Plan) isFailureAlready(stall *failure.Finding) bool {
 	return slices.ContainsFunc(p.failures(), func(f *trackedFailure) bool {
 		shown := f.Sought
-		if p.baseline == nil { // no stall names a known bug, and the hunt fails for one anyway
+		// A stall never names a known bug. Without a baseline a known bug fails the hunt too, so
+		// the match may ignore it.
+		if p.baseline == nil {
 			shown.KnownBug = ""
 		}
 		counts := f.isOnHuntedBuild() && f.standing.Accepted == "" && f.standing.Comparison != track.Rare
@@ -90,13 +95,14 @@ func (m *memory) rememberStalls(t *Task, o *Outcome) (spare []string) {
 		return m.settle(m.stalls[at], o)
 	}
 	if len(o.Stalls) > 0 {
-		m.stalls = append(m.stalls, &stalledRun{task: *t, run: o.Observation, found: slices.Clone(o.Stalls)})
+		m.stalls = append(m.stalls, &stalledRun{task: *t, seen: o.Observation, found: slices.Clone(o.Stalls)})
 	}
 	return nil
 }
 
-// settle takes the repeat of a stalled run on an idle machine. Only one that was judged in full,
-// and had no stall, clears it. It returns the folders that may no longer be needed.
+// settle updates a stalled run with the outcome of its repeat on an idle machine. Only a repeat
+// that was judged in full, and had no stall, clears it. It returns the folders that may no longer
+// be needed.
 func (m *memory) settle(stalled *stalledRun, repeat *Outcome) (spare []string) {
 	isJudgedInFull := repeat.Clean || (repeat.Verdict == listing.Violated && len(repeat.Gaps) == 0)
 	switch {
@@ -104,9 +110,9 @@ func (m *memory) settle(stalled *stalledRun, repeat *Outcome) (spare []string) {
 		stalled.stallsAgain(repeat.Stalls)
 		return []string{repeat.Folder}
 	case !isJudgedInFull:
-		stalled.staysUndecided, stalled.whyAgain = true, "its repeat alone had no verdict"
+		stalled.staysUndecided, stalled.whyUndecided = true, "its repeat alone had no verdict"
 		return nil
-	case repeat.Build != stalled.run.Build:
+	case repeat.Build != stalled.seen.Build: // the build that has stalled is not cleared
 		stalled.isCleanElsewhere = true
 	default:
 		m.stalls = slices.DeleteFunc(m.stalls, func(run *stalledRun) bool { return run == stalled })
@@ -117,7 +123,7 @@ func (m *memory) settle(stalled *stalledRun, repeat *Outcome) (spare []string) {
 // stallsAgain notes that the run has stalled on an idle machine too.
 func (r *stalledRun) stallsAgain(stalls []failure.Finding) {
 	r.staysUndecided = true
-	r.whyAgain = "it was undecided alone too; stop other work on the machine, or use more cores"
+	r.whyUndecided = "it was undecided alone too; stop other work on the machine, or use more cores"
 	for _, stall := range stalls {
 		if !hasName(r.found, stall.Name) {
 			r.found = append(r.found, stall)
@@ -132,34 +138,39 @@ func (r *stalledRun) folders() (names []string) {
 	return names
 }
 
-// openStalls are those of a run that the hunted server has neither shown nor been cleared of.
+// openStalls lists the stalls of a run that are not yet confirmed as a failure, nor cleared. A run
+// with other settings than this hunt's has none.
 func (p *Plan) openStalls(run *stalledRun) (open []huntreport.Finding) {
-	isCleared := run.isCleanElsewhere && run.run.Build != p.series.Build
-	if isCleared || run.run.Settings != p.series.Settings {
+	isCleared := run.isCleanElsewhere && run.seen.Build != p.series.Build
+	if isCleared || run.seen.Settings != p.series.Settings {
 		return nil
 	}
 	for _, stall := range run.found {
-		if p.isFailureAlready(&stall) {
-			continue
+		if !p.isFailureAlready(&stall) {
+			open = append(open, p.listedStall(run, stall))
 		}
-		f := huntreport.Finding{Finding: stall, Parts: []string{string(run.task.Part)}}
-		f.Presence = track.Stall
-		if !p.hasFolder(f.Folder) {
-			f.Folder = ""
-		}
-		f.Accepted = p.whoAccepts(&track.Sighting{Finding: stall, Run: &track.Entry{Observation: run.run}})
-		f.Evidence = p.whyStallIsOld(run, &stall)
-		switch {
-		case f.Evidence != "":
-			f.Comparison = track.Old
-		case run.whyAgain != "":
-			f.Progress = run.whyAgain + "; " + forgetHint(f.Name)
-		default:
-			f.Progress = "the next hunt repeats its run alone, if it has the time; " + forgetHint(f.Name)
-		}
-		open = append(open, f)
 	}
 	return open
+}
+
+// listedStall describes an open stall for the hunt's result. It says why the stall is no
+// regression, or else what happens to it next.
+func (p *Plan) listedStall(run *stalledRun, stall failure.Finding) huntreport.Finding {
+	f := huntreport.Finding{Finding: stall, Parts: []string{string(run.task.Part)}}
+	f.Presence = track.Stall
+	if !p.hasFolder(f.Folder) {
+		f.Folder = ""
+	}
+	f.Accepted = p.whoAccepts(&track.Sighting{Finding: stall, Run: &track.Entry{Observation: run.seen}})
+	switch whyOld := p.whyStallIsOld(run, &stall); {
+	case whyOld != "":
+		f.Comparison, f.Evidence = track.Old, whyOld
+	case run.whyUndecided != "":
+		f.Progress = run.whyUndecided + "; " + forgetHint(f.Name)
+	default:
+		f.Progress = "the next hunt repeats its run alone, if it has the time; " + forgetHint(f.Name)
+	}
+	return f
 }
 
 // whyStallIsOld says why a stall would be no regression even if it were a failure; "" if it might
@@ -201,25 +212,28 @@ func (p *Plan) nextAlone() *Task {
 // nothing, the same on the baseline. It is nil if neither is due. kept is the time that must be
 // left afterwards, to compare what it finds.
 func (p *Plan) repeatOfStalled(run *stalledRun) (t *Task, kept time.Duration) {
-	isOpen := slices.ContainsFunc(p.openStalls(run), func(f huntreport.Finding) bool { return f.Verdict() != listing.Holds })
+	affectsVerdict := slices.ContainsFunc(p.openStalls(run), func(f huntreport.Finding) bool { return f.Verdict() != listing.Holds })
 	t = run.repeat()
 	switch {
-	case !isOpen:
+	case !affectsVerdict:
 		return nil, 0
-	case run.whyAgain == "": // this hunt has not repeated it yet
+	case run.whyUndecided == "": // this hunt has not repeated it yet
 		return t, p.keptForComparisons(p.part(t.Part), t.needs)
 	case p.baseline == nil || run.wasTriedOnBaseline:
 		return nil, 0
 	}
-	t.Part, t.Like, t.OnBaseline = comparePart, t.Part, true
+	t.Like = t.Part // it is the same kind of run, but counts among the comparisons
+	t.Part, t.OnBaseline = comparePart, true
 	return t, 0
 }
 
-// repeat gives a search a minute more, to confirm what it has met at its end.
+// repeat returns the task that makes the stalled run again, with no other run beside it. A search
+// gets a minute more, to confirm what it has met at its end.
 func (r *stalledRun) repeat() *Task {
 	t := r.task
-	t.Alone, t.Anew = true, false
-	t.needs = r.run.Took
+	t.Alone = true
+	t.Anew = false // a repeat must not restart its part's plan
+	t.needs = r.seen.Took
 	if t.Part == searchPart {
 		t.Length += time.Minute
 		t.needs += time.Minute

@@ -30,7 +30,7 @@ func (p *Plan) failures() []*trackedFailure {
 	}
 	baseline := track.Baseline{Files: p.baselineFiles, Bugs: p.bugsOfBaseline()}
 	if !p.isBaselineProbed {
-		baseline.Files = "none" // so no run of the baseline counts yet
+		baseline.Files = "none" // no run has this digest, so none counts before the baseline's probe
 	}
 	p.tracked = []*trackedFailure{}
 	for _, record := range p.book.Records() {
@@ -53,17 +53,20 @@ func (p *Plan) assess(record *track.Record, baseline track.Baseline) *trackedFai
 	return f
 }
 
-// withOwnExample chooses the best example among the hunted build's sightings. The failure is
-// accepted only if all of them are, as one may exceed an entry's limits.
+// withOwnExample assesses a failure that the hunted build has shown, with the best of that build's
+// sightings (own) as its example. The failure is accepted only if all of them are, as any one may
+// exceed the limits in known_failures.
 func (p *Plan) withOwnExample(record *track.Record, own []track.Sighting, baseline track.Baseline) *trackedFailure {
 	var candidates []*trackedFailure
 	for _, seen := range slices.Backward(own) {
-		isNewest := candidates == nil
-		if seen.Folder != "" || isNewest {
+		wasKept := seen.Folder != ""
+		isNewest := candidates == nil // it serves if no run was kept
+		if wasKept || isNewest {
 			candidates = append(candidates, p.withExample(record, seen, baseline))
 		}
 	}
 	f := slices.MinFunc(candidates, bestExampleFirst)
+	// Older hunts kept each run that exceeded the limits, so one that lacks its damage did not.
 	isRefused := func(seen track.Sighting) bool { return !lacksDamage(seen) && !p.isAccepted(&seen) }
 	if slices.ContainsFunc(own, isRefused) {
 		f.standing.Accepted = ""
@@ -71,17 +74,21 @@ func (p *Plan) withOwnExample(record *track.Record, own []track.Sighting, baseli
 	return f
 }
 
-// bestExampleFirst orders one failure's examples.
+// bestExampleFirst compares two candidates for the example of one failure, whose run its repeats
+// will follow. The first difference decides.
 func bestExampleFirst(a, b *trackedFailure) int {
+	wasKept := func(f *trackedFailure) bool { return f.example.Folder != "" }
+	isUnaccepted := func(f *trackedFailure) bool { return f.standing.Accepted == "" }
 	return cmp.Or(
-		trueFirst(a.trial.IsRegression(), b.trial.IsRegression()), // its repeats have proven that
+		trueFirst(a.trial.IsRegression(), b.trial.IsRegression()), // a proof must not be lost
 		trueFirst(a.canRepeat, b.canRepeat),
-		trueFirst(a.example.Folder != "", b.example.Folder != ""),       // its folder is gone, but its repeats count
-		trueFirst(a.standing.Accepted == "", b.standing.Accepted == ""), // it shows why the hunt fails
-		cmp.Compare(a.trial.Doubt(), b.trial.Doubt()),                   // its repeats have come furthest
+		trueFirst(wasKept(a), wasKept(b)),             // its repeats count even if its folder is gone by now
+		trueFirst(isUnaccepted(a), isUnaccepted(b)),   // it shows why the hunt fails
+		cmp.Compare(a.trial.Doubt(), b.trial.Doubt()), // its repeats have come furthest
 	)
 }
 
+// trueFirst is a comparison for sorting that puts true before false.
 func trueFirst(a, b bool) int { return cmp.Compare(btoi(b), btoi(a)) }
 
 // exampleOfEarlierBuild is the newest sighting whose run can be repeated, if possible one with the
@@ -89,8 +96,13 @@ func trueFirst(a, b bool) int { return cmp.Compare(btoi(b), btoi(a)) }
 func (p *Plan) exampleOfEarlierBuild(record *track.Record) track.Sighting {
 	kept := slices.DeleteFunc(slices.Clone(record.Own), func(s track.Sighting) bool { return !p.hasFolder(s.Folder) })
 	withSettings := slices.DeleteFunc(slices.Clone(kept), func(s track.Sighting) bool { return s.Run.Settings != p.series.Settings })
-	leastFitFirst := slices.Concat(record.Own, kept, withSettings)
-	return leastFitFirst[len(leastFitFirst)-1]
+	switch {
+	case len(withSettings) > 0:
+		return withSettings[len(withSettings)-1]
+	case len(kept) > 0:
+		return kept[len(kept)-1]
+	}
+	return record.Own[len(record.Own)-1]
 }
 
 // withExample is the failure as it stands if one sighting is its example: the one whose run is
@@ -110,8 +122,9 @@ func (p *Plan) onHuntedBuild(sightings []track.Sighting) []track.Sighting {
 	return slices.DeleteFunc(slices.Clone(sightings), func(s track.Sighting) bool { return s.Run.Build != p.series.Build })
 }
 
-// whoAccepts holds a sighting against today's entries of known_failures. It is "" if none accepts
-// it.
+// whoAccepts names who answers for a sighting, by the entry of known_failures that accepts it
+// today. It is "" if none does. A merge of shards lacks that file, so it goes by the shards'
+// results.
 func (p *Plan) whoAccepts(s *track.Sighting) string {
 	if p.shardFindings != nil {
 		return acceptedByShards(p.shardFindings, &s.Finding)
@@ -144,8 +157,9 @@ func (f *trackedFailure) parts() (names []string) {
 	return names
 }
 
-// repeatTakes is how long the failure's last repeat took, or else an estimate. A repeat without an
-// answer may have ended early, so it can only raise the time.
+// repeatTakes predicts how long the failure's next repeat takes: as long as the last one, or an
+// estimate if there was none. A repeat without an answer may have ended early, so it can only raise
+// the time.
 func (f *trackedFailure) repeatTakes() time.Duration {
 	takes := f.estimateRepeat()
 	for _, repeat := range f.Repeats(f.example.Folder) {
@@ -158,8 +172,9 @@ func (f *trackedFailure) repeatTakes() time.Duration {
 	return takes
 }
 
-// estimateRepeat guesses how long a first repeat takes. One under faults takes as long as its run
-// did. A few steps are quicker, but take twice as long if they wait for a deadline.
+// estimateRepeat guesses how long a first repeat takes. A probe, or a run under faults, takes as
+// long as it did before. A few steps are quicker, but take twice as long if they wait for a
+// deadline.
 func (f *trackedFailure) estimateRepeat() time.Duration {
 	if f.Policy() != track.BySteps {
 		return f.example.Run.Took
@@ -168,7 +183,8 @@ func (f *trackedFailure) estimateRepeat() time.Duration {
 	if f.example.Run.IsSearch {
 		estimate = quickSearch
 	}
-	if slices.Contains([]failure.Rank{failure.Slow, failure.Hang, failure.Stop}, f.Sought.Rank) {
+	waitsForDeadline := slices.Contains([]failure.Rank{failure.Slow, failure.Hang, failure.Stop}, f.Sought.Rank)
+	if waitsForDeadline {
 		estimate *= 2
 	}
 	return estimate
@@ -196,8 +212,9 @@ func (r repeatsToday) areFruitless() bool {
 	return r.isCutShort || r.unjudged >= mostUnjudged || r.hidden >= mostHidden
 }
 
-// repeatsToday counts this hunt's repeats of a failure on one of the two builds, by what they could
-// say. A missing feature is an answer only on the baseline.
+// repeatsToday counts this hunt's repeats of a failure, on the baseline or on the hunted build, by
+// whether they could tell if it is there. That a feature is not offered is an answer only on the
+// baseline, where it shows that the failure is new.
 func (p *Plan) repeatsToday(f *trackedFailure, onBaseline bool) (today repeatsToday) {
 	for _, run := range p.runs {
 		t, o := &run.Task, &run.Outcome
@@ -232,5 +249,6 @@ func (t *Task) looksFor(f *trackedFailure) bool {
 	case f.Policy() == track.BySteps:
 		return t.Repeat.Name == f.Sought.Name
 	}
-	return !hasSteps(t.Repeat)
+	isRunUnderFaults := !hasSteps(t.Repeat)
+	return isRunUnderFaults
 }

@@ -58,17 +58,21 @@ func join(findings []Finding) []Failure {
 	return failures
 }
 
-// joinVersions makes one finding of the versions in which a check is wrong in the same way.
+// joinVersions joins the findings of a probe's check that differ only in the request's version into
+// one, which lists all those versions. Other findings stay as they are.
 func joinVersions(findings []Finding) (joined []Finding) {
 	for _, f := range findings {
 		at := slices.IndexFunc(joined, func(other Finding) bool {
 			return other.Name == f.Name && other.Rank == f.Rank && other.Standing == f.Standing
 		})
-		if at < 0 || f.Check() == "" {
+		isOfProbe := f.Check() != ""
+		if at < 0 || !isOfProbe {
 			joined = append(joined, f)
 			continue
 		}
-		joined[at].Versions = slices.Compact(slices.Sorted(slices.Values(slices.Concat(joined[at].Versions, f.Versions))))
+		versions := slices.Concat(joined[at].Versions, f.Versions)
+		slices.Sort(versions)
+		joined[at].Versions = slices.Compact(versions)
 		joined[at].NewestFails = joined[at].NewestFails || f.NewestFails
 	}
 	return joined

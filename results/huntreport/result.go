@@ -108,7 +108,8 @@ type Part struct {
 	Gaps []failure.Gap `json:"gaps,omitempty"`
 }
 
-// AddGaps keeps those that have a name, unless the part has that name already.
+// AddGaps adds the gaps that the part does not list yet. It skips those without a name, as no entry
+// of known_failures could accept them.
 func (p *Part) AddGaps(gaps []failure.Gap) {
 	for _, gap := range gaps {
 		isListed := slices.ContainsFunc(p.Gaps, func(other failure.Gap) bool { return other.Name == gap.Name })
@@ -121,7 +122,7 @@ func (p *Part) AddGaps(gaps []failure.Gap) {
 // Judged counts the runs with a verdict.
 func (p *Part) Judged() int { return p.Runs[listing.Holds] + p.Runs[listing.Violated] }
 
-// JudgedInFull counts those that could have shown any further failure too.
+// JudgedInFull counts the runs with a verdict, except those that a failure has ended early.
 func (p *Part) JudgedInFull() int { return p.Judged() - p.EndedEarly }
 
 // AllRuns counts the runs that came to their end.

@@ -43,18 +43,20 @@ func Read(dir string) (*Stored, error) {
 // Convert completes a result that was read from JSON, of any release.
 func (r *Result) Convert() { convertRows(r.Failures) }
 
-// convertRows gives each finding its rank. Older releases have stored only a harm, and the version
-// -1 for a check that tries only one.
+// convertRows completes the rows of a stored result. Older releases have stored a harm instead of
+// each rank, and a special number for "any version".
 func convertRows(rows []Failure) {
+	const olderAnyVersion = -1
 	convert := func(f *Finding) {
 		f.Rank = observe.StoredRank(f.Rank, f.Harm)
-		if slices.Contains(f.Versions, -1) {
+		if slices.Contains(f.Versions, olderAnyVersion) {
 			f.Versions, f.AnyVersion = nil, true
 		}
 	}
 	for i := range rows {
 		row := &rows[i]
 		row.Rank = observe.StoredRank(row.Rank, row.Harm)
+		// The JSON has the rank of the row's first finding only if it differs from the row's.
 		row.Finding.Rank = cmp.Or(row.OwnRank, row.Rank)
 		convert(&row.Finding)
 		for k := range row.Also {
@@ -105,8 +107,9 @@ func (s *Stored) Run(folder string) (*results.Folder, error) {
 	return f, nil
 }
 
-// MarkNotBegun replaces the verdict in a hunt's folder by why the next hunt did not begin.
-// hunt.json keeps its failures, for soak accept. A shard's result goes, or a merge would count it.
+// MarkNotBegun notes in a hunt's folder that a new hunt could not begin, and why, so that nobody
+// takes the former verdict for its result. hunt.json keeps its failures, for soak accept. A shard's
+// manifest is removed, or a merge would count the former result.
 func MarkNotBegun(dir, why string) error {
 	sentence := "this hunt did not begin: " + why
 	err := os.Remove(filepath.Join(dir, shard.File))
@@ -116,7 +119,8 @@ func MarkNotBegun(dir, why string) error {
 	return errors.Join(err, results.WriteNotBegun(dir, results.ReportFile, sentence), withdrawVerdict(dir, sentence))
 }
 
-// withdrawVerdict changes two keys of hunt.json, and leaves the others as any release wrote them.
+// withdrawVerdict makes the verdict in hunt.json inconclusive, with this sentence. It leaves all
+// other keys as they are, since any release may have written them.
 func withdrawVerdict(dir, sentence string) error {
 	path := filepath.Join(dir, File)
 	text, err := runfiles.Read(path)

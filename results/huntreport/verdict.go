@@ -24,7 +24,8 @@ func (r *Result) Conclude(findings []Finding) {
 	r.Sentence = r.sentence(gaps)
 }
 
-// gaps are all that the hunt was asked, and has not judged. The weightiest comes first.
+// gaps lists what the hunt should have judged, and has not. Each keeps it from holding. The most
+// serious comes first, as the verdict's sentence names only that one.
 func (r *Result) gaps() (gaps []failure.Gap) {
 	for _, p := range r.Parts {
 		if p.Runs[listing.HarnessFailed] > 0 {
@@ -40,7 +41,7 @@ func (r *Result) gaps() (gaps []failure.Gap) {
 		gaps = append(gaps, failure.Gap{What: "no verdict from " + strings.Join(missing, ", nor from ")})
 	}
 	for _, p := range r.Parts {
-		if p.Unit != UnitOfRepeats { // what those leave open is in the standings
+		if p.Unit != UnitOfRepeats { // a repeat without a verdict leaves its failure undecided instead
 			gaps = append(gaps, listing.TooFewJudged("runs of the part "+p.Name, p.JudgedInFull(), p.AllRuns())...)
 		}
 	}
@@ -58,7 +59,7 @@ func (r *Result) missingProofs() (missing []string) {
 	return missing
 }
 
-// sentence gives the reason for the verdict, and counts the rows.
+// sentence is the summary beside the verdict. It counts the failures, and says what was not judged.
 func (r *Result) sentence(gaps []failure.Gap) string {
 	counts := map[Section]int{}
 	for _, f := range r.Failures {
@@ -69,23 +70,27 @@ func (r *Result) sentence(gaps []failure.Gap) string {
 		found = r.comparisonWords(counts) + r.remarks()
 	}
 	switch {
+	case r.Verdict == listing.Violated && r.Idle != "":
+		return found + "; " + r.Idle
 	case r.Verdict == listing.Violated:
-		return strings.TrimSuffix(found+"; "+r.Idle, "; ")
+		return found
 	case len(gaps) > 0:
 		return gaps[0].What + "; " + found
 	case r.Verdict == listing.Inconclusive:
 		return found
-	case r.Baseline != "":
+	case r.Baseline != "": // the hunt holds, so "no worse than" replaces "no new failure"
 		found = "no worse than " + r.Baseline + strings.TrimPrefix(found, noNewFailure)
 	}
 	return found + r.untriedWords()
 }
 
-// untriedWords name the parts that had no run, and have something left to try.
+// untriedWords is a clause that names the parts which have no run with a verdict, and may have
+// something left to try. It is "" if there are none.
 func (r *Result) untriedWords() string {
 	var names []string
 	for _, p := range r.Parts {
-		if p.Judged() == 0 && (p.Left == nil || *p.Left > 0) {
+		hasTriedAll := p.Left != nil && *p.Left <= 0
+		if p.Judged() == 0 && !hasTriedAll {
 			names = append(names, p.Name)
 		}
 	}

@@ -131,7 +131,7 @@ func (f *Failure) Remarks() string {
 	case track.Back:
 		clauses = append(clauses, "it was gone, and is back")
 	case track.Open, track.Unsure, track.Gone, track.Elsewhere:
-		if !f.FirstSeen.IsZero() { // only the baseline has shown it
+		if !f.FirstSeen.IsZero() { // it is zero if only the baseline has shown the failure
 			clauses = append(clauses, "first seen on "+f.FirstSeen.UTC().Format(time.DateOnly))
 		}
 	case track.FirstSeen, track.Stall:

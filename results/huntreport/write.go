@@ -190,25 +190,32 @@ func (r *Result) HistoryLine(folder string) *ledger.Run {
 	return line
 }
 
-// sightings are the row as the history has it. Each cause of a loss is followed on its own there,
-// so each that this hunt has seen gets a sighting. The row's other IDs go with all of them.
+// sightings turns a row into entries of the history, one for each name that this hunt has seen
+// under the row's ID. The history follows each cause of a loss on its own, so they are not joined.
+// Findings with other IDs are only named, in each entry's Also.
 func (f *Failure) sightings() (all []ledger.Sighting) {
 	runs, otherIDs := f.runsAndOtherIDs()
 	for i, found := range f.findings() {
+		// The row needs an entry even if this hunt has seen it only under its other IDs.
+		standsForOtherIDs := i == 0 && runs > 0
+		isSeen := found.Runs > 0 || standsForOtherIDs
 		isListed := slices.ContainsFunc(all, func(s ledger.Sighting) bool { return s.Name == found.Name })
-		isSeen := found.Runs > 0 || (i == 0 && runs > 0) // the first one stands for the other IDs
-		if found.ID == f.ID && isSeen && !isListed {
-			s := ledger.SightingOf(&found.Finding)
-			s.Rank, s.Odd = f.listedRank(), f.isOdd()
-			s.Violations, s.Also = int64(runs), strings.Join(otherIDs, " ")
-			all = append(all, s)
+		if found.ID != f.ID || !isSeen || isListed {
+			continue
 		}
+		s := ledger.SightingOf(&found.Finding)
+		s.Rank, s.Odd = f.listedRank(), f.isOdd()
+		s.Also = strings.Join(otherIDs, " ")
+		// The history has a whole hunt as one run, so each run that has shown it is one violation.
+		s.Violations = int64(runs)
+		all = append(all, s)
 	}
 	return all
 }
 
-// runsAndOtherIDs goes through the row and its followers. It returns the most runs that have shown
-// any of them, and their IDs beside the row's own.
+// runsAndOtherIDs sums up the findings of a row, and of the rows that may follow from it. runs is
+// the most runs that have shown any one of them, not counting unconfirmed stalls. otherIDs are
+// those that differ from the row's ID, and are not gone.
 func (f *Failure) runsAndOtherIDs() (runs int, otherIDs []string) {
 	row := Result{Failures: []Failure{*f}}
 	for _, found := range row.Findings() {

@@ -51,7 +51,9 @@ type Standing struct {
 	Accepted   string           `json:"accepted,omitempty"` // who answers for it
 }
 
-// Verdict is that of a series with only this finding.
+// Verdict is the verdict that a series would get if this were its only finding. A finding does not
+// count if it is absent, accepted, or no worse than on the baseline. An undecided one makes the
+// series inconclusive.
 func (s Standing) Verdict() Verdict {
 	isAbsent := s.Presence == track.Gone || s.Presence == track.Elsewhere
 	isNoWorse := s.Comparison == track.Old || s.Comparison == track.Rare
@@ -64,8 +66,8 @@ func (s Standing) Verdict() Verdict {
 	return Violated
 }
 
-// Decide is the one rule for the verdict of a series. gaps are those that nobody has accepted. An
-// accepted or old failure closes none of them.
+// Decide gives a series the worst verdict that any of its findings or gaps calls for. A gap is
+// something that was not judged; the caller leaves out those that the user has accepted.
 func Decide(findings []Standing, gaps []failure.Gap) Verdict {
 	verdict := Holds
 	for _, standing := range findings {
@@ -80,8 +82,8 @@ func Decide(findings []Standing, gaps []failure.Gap) Verdict {
 	return verdict
 }
 
-// TooFewJudged is the one rule for runs that are drawn, as seeds are: at least half of them must be
-// judged in full. It returns the gap if they are not. what names the runs, as in "seeds".
+// TooFewJudged returns one gap if fewer than half of all runs were judged in full, as a series then
+// says too little to hold. what names the runs in the gap's text, as in "seeds".
 func TooFewJudged(what string, judged, all int) []failure.Gap {
 	if 2*judged >= all {
 		return nil

@@ -37,12 +37,13 @@ type Trial struct {
 	IsListed bool
 	// Lacking is what the failure needs, and the baseline does not offer.
 	Lacking string
-	// AllowedDoubt is the one from which it is a regression.
+	// AllowedDoubt is the greatest Doubt at which it counts as a regression.
 	AllowedDoubt float64
 }
 
-// Doubt is the chance that a baseline which has the failure too would have been clean so often, if
-// it showed there as often as here. A failure that has never repeated proves nothing.
+// Doubt is the chance that the baseline has the failure too, at the tested build's rate, and that
+// its repeats were all clean by luck. It is 1 while no repeat has shown the failure, as there is no
+// rate then.
 func (t *Trial) Doubt() float64 {
 	if t.Here.Shown == 0 {
 		return 1
@@ -50,18 +51,20 @@ func (t *Trial) Doubt() float64 {
 	return Miss(t.Here.Shown, t.Here.Shown+t.Here.Clean, t.Baseline.Clean)
 }
 
-// Comparison is the one rule for "old" and "regression".
+// Comparison says whether the failure is old, new or too rare to compare. It is new once luck can
+// no longer explain the baseline's clean repeats. A grave failure is never excused as rare, nor by
+// the list of known bugs, as it may only look like one of those.
 func (t *Trial) Comparison() Comparison {
-	isRuledOut := t.Doubt() <= t.AllowedDoubt
+	baselineLacksIt := t.Doubt() <= t.AllowedDoubt
 	isFluke := t.Sightings == 1 && t.Here.Clean >= RareAfter && t.Baseline.Clean > 0
 	switch {
 	case t.Baseline.Shown > 0:
 		return Old
-	case t.IsListed && !t.Rank.IsGrave(): // a sign can mislead, so the baseline must show a grave one
+	case t.IsListed && !t.Rank.IsGrave():
 		return Old
-	case isRuledOut && t.Lacking != "":
+	case baselineLacksIt && t.Lacking != "":
 		return InNewFeature
-	case isRuledOut:
+	case baselineLacksIt:
 		return Regression
 	case isFluke && !t.Rank.IsGrave():
 		return Rare
@@ -83,8 +86,9 @@ func (t *Trial) IsSettled() bool {
 	return t.Comparison() != NotCompared
 }
 
-// Trial collects the evidence for the failure on the example's build, and on the baseline. Only
-// repeats of the example's run count for the rate, as another run may show the failure at another.
+// Trial counts how often the failure has shown and stayed away, on the example's build and on the
+// baseline. Only repeats of the example's run count for the rate, as other runs may provoke the
+// failure more or less often.
 func (r *Record) Trial(example *Sighting, baseline Baseline, isAccepted func(*Sighting) bool) Trial {
 	build := example.Run.Build
 	baselineSightings := r.index.byFiles[baseline.Files]
@@ -107,12 +111,14 @@ func (r *Record) Trial(example *Sighting, baseline Baseline, isAccepted func(*Si
 			t.countOnBaseline(repeat, r.Sought)
 		}
 	}
-	t.Here.Shown = min(t.Here.Shown, t.Sightings-1) // the run that found it is no repeat
+	// The run that first found the failure may be among the repeats, but must not count as one.
+	t.Here.Shown = min(t.Here.Shown, t.Sightings-1)
 	return t
 }
 
-// allowedDoubt is smaller the more failures the baseline has under faults, as each of them might
-// have looked like a regression by chance.
+// allowedDoubt is the greatest Trial.Doubt at which a failure counts as a regression. Failures
+// under faults (BySchedule) are slow to repeat, so they get a laxer limit. It is divided among this
+// failure and those of the baseline, as each might look like a regression by chance.
 func allowedDoubt(policy Policy, baselineSightings []Sighting) float64 {
 	if policy != BySchedule {
 		return settledDoubt
@@ -137,8 +143,8 @@ func (t *Trial) countOnBaseline(repeat *Entry, sought failure.Finding) {
 	}
 }
 
-// runsUnderAnyName are those of a build that have shown the failure, or another name of the same
-// defect. Which check a defect trips may depend on timing.
+// runsUnderAnyName is the set of a build's runs that have shown the failure, or one that resembles
+// it. One defect may get several names, as timing decides which check it trips.
 func (r *Record) runsUnderAnyName(build string, baselineSightings []Sighting, isAccepted func(*Sighting) bool) map[*Entry]bool {
 	runs := map[*Entry]bool{}
 	for _, s := range slices.Concat(r.Sightings, r.underOtherNames(baselineSightings, isAccepted)) {
@@ -164,12 +170,11 @@ func (r *Record) underOtherNames(baselineSightings []Sighting, isAccepted func(*
 	return slices.DeleteFunc(all, func(s Sighting) bool { return isAccepted(&s) })
 }
 
-// runsThatCover are the runs of those sightings that leave no doubt that they are the sought
-// failure.
+// runsThatCover is the set of runs in which one of these sightings is surely the sought failure.
 func runsThatCover(sightings []Sighting, sought *failure.Finding) map[*Entry]bool {
 	runs := map[*Entry]bool{}
 	for _, s := range sightings {
-		s.Aliases = nil // many failures share a former name
+		s.Aliases = nil // many failures share an alias, so it must not make a match
 		if failure.Covers(&s.Finding, sought) {
 			runs[s.Run] = true
 		}
@@ -177,7 +182,8 @@ func runsThatCover(sightings []Sighting, sought *failure.Finding) map[*Entry]boo
 	return runs
 }
 
-// countUnderFaults counts the failures that only a whole schedule repeats.
+// countUnderFaults counts the distinct failures among these sightings that need a run under faults
+// to be repeated.
 func countUnderFaults(sightings []Sighting) int {
 	keys := map[recordKey]bool{}
 	for i := range sightings {
@@ -188,16 +194,19 @@ func countUnderFaults(sightings []Sighting) int {
 	return len(keys)
 }
 
-// ForgetIfContradicted drops what earlier series know of a baseline, if its new probe contradicts
-// their probes. The same files then start another build, as a launcher's may.
+// ForgetIfContradicted detaches the earlier runs of a baseline from it, if its new probe
+// contradicts the earlier probes. A baseline is known by the digest of its files, and those may be
+// only a launcher that now starts another build.
 func (b *Book) ForgetIfContradicted(probe *Entry) {
 	earlier := b.Entries(func(e *Entry) bool { return e.Files == probe.Files && e.Began.Before(probe.Began) })
 	earlierProbes := slices.DeleteFunc(slices.Clone(earlier), func(e *Entry) bool { return !e.Judged.IsProbe() })
 	if len(earlierProbes) == 0 {
 		return
 	}
+	// A check that all earlier probes have failed is among the findings of the first one.
 	wrongNowOrThen := slices.Concat(probe.Findings, earlierProbes[0].Findings)
-	if !slices.ContainsFunc(wrongNowOrThen, func(f failure.Finding) bool { return contradicts(probe, earlierProbes, &f) }) {
+	hasChanged := func(wrong failure.Finding) bool { return contradicts(probe, earlierProbes, &wrong) }
+	if !slices.ContainsFunc(wrongNowOrThen, hasChanged) {
 		return
 	}
 	for _, e := range earlier {

@@ -65,7 +65,7 @@ func (b *Book) Join(other *Book, isKnown func(*Entry) bool) {
 	slices.SortStableFunc(b.sightings, func(x, y Sighting) int { return x.Run.Began.Compare(y.Run.Began) })
 }
 
-// Forget drops the chosen sightings. Those of a baseline stay.
+// Forget drops the chosen sightings, except those on a baseline.
 func (b *Book) Forget(isChosen func(*Sighting) bool) {
 	b.sightings = slices.DeleteFunc(b.sightings, func(s Sighting) bool { return !s.Run.IsOnBaseline() && isChosen(&s) })
 }
@@ -141,7 +141,8 @@ func (b *Book) Records() []*Record {
 	return x.records
 }
 
-// sightingsThatShow collects those of every record that shows a failure, the oldest first.
+// sightingsThatShow collects the sightings of all records that are the sought failure, with the
+// same or more harm. The oldest comes first.
 func (x *index) sightingsThatShow(sought *failure.Finding) (all []Sighting) {
 	for _, r := range x.records {
 		if failure.Shows(&r.Sought, sought) {
@@ -152,7 +153,8 @@ func (x *index) sightingsThatShow(sought *failure.Finding) (all []Sighting) {
 	return all
 }
 
-// addEntry files a run by its build, and by what it can clear.
+// addEntry files a run under its build. Probes, repeats and whole searches are filed as such too,
+// as they can show that a failure is gone.
 func (x *index) addEntry(e *Entry) {
 	x.byBuild[e.Build] = append(x.byBuild[e.Build], e)
 	switch {
@@ -165,8 +167,8 @@ func (x *index) addEntry(e *Entry) {
 	}
 }
 
-// addSightings gives each sighting on a tested build to its record, which it makes at the first
-// one.
+// addSightings files each sighting under its server's digest. One on a tested build also goes to
+// the record of its failure, which is created if there is none yet.
 func (x *index) addSightings(all []Sighting) {
 	byKey := map[recordKey]*Record{}
 	for _, s := range all {

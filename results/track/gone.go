@@ -2,7 +2,8 @@ package track
 
 import "soak/history/failure"
 
-// This file decides whether a failure is gone. Its callers only count the runs.
+// This file decides whether so many clean runs show that a failure is gone. Its callers choose
+// which runs count, by their build and settings.
 
 // Evidence counts what runs have said about one failure.
 type Evidence struct{ Shown, Clean, Unjudged int }
@@ -38,22 +39,29 @@ const CleanOnSameBuild = 20
 // Doubt is the chance that a failure which counts as gone is still there.
 const Doubt = 0.05
 
-// IsGone is the one rule for "gone": enough runs of later builds must be clean. before counts the
-// runs of the builds that have shown the failure. Very many clean repeats there are enough too, as
-// a fix may have left the build's digest as it was.
+// IsGone reports whether a failure counts as gone. clean counts the clean runs of later builds, and
+// before all runs of the builds that have shown it. Very many clean repeats on those are enough
+// too, as a fix may have left the build's digest as it was.
 func (p Policy) IsGone(before Evidence, clean int) bool {
 	wasFixedUnnoticed := p != ByChance && before.Clean >= CleanOnSameBuild
 	return wasFixedUnnoticed || clean >= p.CleanNeeded(before)
 }
 
-// CleanNeeded is how many clean runs must follow the last sighting. Repeats need one more for each
-// that has missed the failure on a build which has it. Runs by chance go on until so many misses
-// are unlikely: 20 after one sighting, and 2 after 9 of 9.
+// CleanNeeded is how many clean runs must follow the last sighting. before counts the runs of the
+// builds that have the failure. Repeats need the policy's least number, and one more for each of
+// those runs that was clean.
 func (p Policy) CleanNeeded(before Evidence) int {
-	if p != ByChance {
-		return int(p) + before.Clean
+	if p == ByChance {
+		return cleanNeededByChance(before)
 	}
-	const rounding = 1e-12
+	leastRepeats := int(p)
+	return leastRepeats + before.Clean
+}
+
+// cleanNeededByChance is the fewest clean runs in a row whose chance is below Doubt if the failure
+// is still there: 20 after one sighting, and 2 after 9 sightings in 9 runs.
+func cleanNeededByChance(before Evidence) int {
+	const rounding = 1e-12          // a chance that equals Doubt must not pass as a smaller one
 	shown := max(before.Shown-1, 0) // the first sighting only began the count
 	runs := shown + before.Clean
 	clean := 0
@@ -63,8 +71,8 @@ func (p Policy) CleanNeeded(before Evidence) int {
 	return clean
 }
 
-// Miss is the chance that a build with a failure gives so many clean runs, if the failure has shown
-// in some of its other runs.
+// Miss is the chance that a failure which is still there stays away for clean runs in a row. Its
+// rate is estimated from the earlier runs, of which shown have had it.
 func Miss(shown, runs, clean int) float64 {
 	chance := 1.0
 	for i := range clean {

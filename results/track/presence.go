@@ -47,14 +47,15 @@ func (a Absence) isGone(policy Policy) bool {
 	return policy.IsGone(Evidence{Clean: a.Missed}, clean)
 }
 
-// Status says whether the build of a series has the failure, and what has changed since that series
-// began.
+// Status says whether the build of a series has the failure. It compares that with what was known
+// when the series began, to tell whether the failure is new, back, still open, or has just gone.
 func (r *Record) Status(s Series) Status {
 	now := knowledge{record: r, sightings: r.Sightings, cleans: r.cleanRepeats()}
 	before := now.before(s.Began)
 	presenceBefore := before.presenceIn(s)
 	status := Status{Presence: now.presenceIn(s), Absence: now.absenceWith(s.Settings)}
-	status.IsSeen = len(now.sightings) > len(before.sightings) && r.IsShownBy(s.Build)
+	hasNewSighting := len(now.sightings) > len(before.sightings)
+	status.IsSeen = hasNewSighting && r.IsShownBy(s.Build)
 	switch {
 	case !status.IsSeen:
 		status.HasGone = status.Presence == Gone && presenceBefore != Gone
@@ -91,8 +92,9 @@ func (r *Record) countsAsClean(repeat *Entry) bool {
 		return false
 	}
 	answer := repeat.Says(&r.Sought)
-	_, hasOtherVersions := repeat.Judged.Checks[r.Sought.Check()]
-	return answer == failure.Clean || (answer == failure.NotOffered && hasOtherVersions)
+	_, wasCheckedInSomeVersion := repeat.Judged.Checks[r.Sought.Check()]
+	isVersionDropped := answer == failure.NotOffered && wasCheckedInSomeVersion
+	return answer == failure.Clean || isVersionDropped
 }
 
 // knowledge is what was known of a failure at some time.
@@ -103,7 +105,7 @@ type knowledge struct {
 	until     time.Time // zero: now
 }
 
-// before leaves out the series from a time on.
+// before returns what was known before a time: it leaves out the series that began then or later.
 func (k knowledge) before(until time.Time) knowledge {
 	k.until = until
 	k.sightings = slices.DeleteFunc(slices.Clone(k.sightings), func(s Sighting) bool { return !k.has(s.Run) })
@@ -111,7 +113,7 @@ func (k knowledge) before(until time.Time) knowledge {
 	return k
 }
 
-// has reports whether a run was known by then.
+// has reports whether a run is part of this knowledge, as its series began before k.until.
 func (k knowledge) has(e *Entry) bool { return k.until.IsZero() || e.Began.Before(k.until) }
 
 // presenceIn says whether the build of a series has the failure. If that build has shown it, only
@@ -120,21 +122,25 @@ func (k knowledge) presenceIn(s Series) Presence {
 	if !hasBuild(k.sightings, s.Build) {
 		return k.presenceOnLaterBuild(s.Settings)
 	}
-	if k.record.Policy().IsGone(Evidence{Clean: k.missesOn(s.Build)}, 0) {
+	const cleanOnLaterBuilds = 0
+	onThisBuild := Evidence{Clean: k.missesOn(s.Build)}
+	if k.record.Policy().IsGone(onThisBuild, cleanOnLaterBuilds) {
 		return Gone
 	}
 	return Open
 }
 
-// presenceOnLaterBuild is for a build that has never shown the failure. Repeats count only for
-// their own settings, so a failure may be cleared with these, and stay open with others.
+// presenceOnLaterBuild says whether a failure is gone from a build that has never shown it, and
+// that runs with these settings. Clean repeats count only for their own settings. If they clear
+// only settings that have never shown the failure, it is Elsewhere.
 func (k knowledge) presenceOnLaterBuild(settings string) Presence {
 	shownWith := map[string]bool{}
 	for _, seen := range k.sightings {
 		shownWith[seen.Run.Settings] = true
 	}
 	openWith := slices.DeleteFunc(slices.Collect(maps.Keys(shownWith)), k.isGoneWith)
-	mayBeTheseSettings := slices.Equal(openWith, []string{""}) // the run did not store them
+	const notStored = "" // older runs lack their settings, which may have been these
+	mayBeTheseSettings := slices.Equal(openWith, []string{notStored})
 	switch {
 	case len(openWith) == 0:
 		return Gone
@@ -146,11 +152,13 @@ func (k knowledge) presenceOnLaterBuild(settings string) Presence {
 	return Elsewhere
 }
 
+// isGoneWith reports whether the failure has had enough clean repeats with these settings.
 func (k knowledge) isGoneWith(settings string) bool {
 	return k.absenceWith(settings).isGone(k.record.Policy())
 }
 
-// missesOn counts the series after its last sighting in which a build had a clean repeat.
+// missesOn counts the series in which a build has had a clean repeat since it last showed the
+// failure.
 func (k knowledge) missesOn(build string) int {
 	var lastSeen time.Time
 	for _, s := range k.sightings {
@@ -202,9 +210,9 @@ type failedBuilds struct {
 	lastSeen, lastTested time.Time
 }
 
-// failedBuilds collects the builds that have shown the failure, and when they last did so and were
-// last tested with these settings. Only clean repeats after those times count. With settings that
-// have never shown it, they count from its first sighting on.
+// failedBuilds collects the builds that have shown the failure with any settings. The two times,
+// after which clean repeats count, come only from sightings with these settings. If there is none,
+// both are the time of the very first sighting.
 func (k knowledge) failedBuilds(settings string) failedBuilds {
 	first := k.record.Sightings[0].Run.Began
 	failed := failedBuilds{builds: map[string]bool{}, lastSeen: first, lastTested: first}
