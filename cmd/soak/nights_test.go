@@ -93,6 +93,7 @@ func TestLongTwoBugsInTwentyNightsAreTwoFailures(t *testing.T) {
 	want := []string{ // the loss has a row for each fault that is blamed
 		"isr-lacks-committed:while-leaving after partition open since build-12, after build-11, 9 of 9",
 		"isr-lacks-committed:while-leaving after bridge open since build-13, after build-11, 3 of 3",
+		"isr-lacks-committed:while-leaving for an unknown reason open since build-16, after build-11, 2 of 2",
 		"stale-epoch-served open since build-4, after build-3, 4 of 17",
 	}
 	if !slices.Equal(got, want) {

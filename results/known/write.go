@@ -67,20 +67,21 @@ func EntryForGap(name, scenario string, now time.Time) Entry {
 	return e
 }
 
-// Join gives all entries for one failure the highest of their limits max_lost, in every scenario,
-// as losses vary from run to run. It then drops the duplicates.
+// Join gives all entries for one failure the highest of their limits max_lost, in every scenario
+// and after every fault: losses vary from run to run, and a limit counts those of all causes
+// together. It then drops the duplicates.
 func Join(entries []Entry) (joined []Entry) {
 	highestLimit := map[string]*int64{}
 	for _, e := range entries {
 		limit := e.MaxLost
-		if earlier, isSeen := highestLimit[e.Title()]; isSeen {
+		if earlier, isSeen := highestLimit[e.Name()]; isSeen {
 			limit = higherLimit(limit, earlier)
 		}
-		highestLimit[e.Title()] = limit
+		highestLimit[e.Name()] = limit
 	}
 	isJoined := map[string]bool{}
 	for _, e := range entries {
-		e.MaxLost = highestLimit[e.Title()]
+		e.MaxLost = highestLimit[e.Name()]
 		if !isJoined[e.Identity()] {
 			joined = append(joined, e)
 		}
