@@ -65,7 +65,7 @@ func caveatsOf(r *checkers.Report) Caveats {
 // that have a name, and the first gap that has none. began is the run's start, in ns.
 func Condense(seen failure.Observation, r *checkers.Report, began int64) Observed {
 	o := Observed{Findings: findingsOf(seen.Findings, r, began), Gap: firstUnnamedGap(r), Caveats: caveatsOf(r)}
-	o.NamedGaps = slices.DeleteFunc(seen.Gaps, func(gap failure.Gap) bool { return gap.Name == "" })
+	o.NamedGaps = slices.DeleteFunc(slices.Clone(seen.Gaps), func(gap failure.Gap) bool { return gap.Name == "" })
 	if len(o.Findings) > 0 || len(o.NamedGaps) > 0 {
 		o.Scenario = seen.Scenario
 	}

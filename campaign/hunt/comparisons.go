@@ -253,8 +253,7 @@ func (p *Plan) checksLeftOut() string {
 	baseline, ownProbes := baselineProbes[len(baselineProbes)-1], ofPart(p.ofHuntedBuild(), probePart)
 	var missing []string
 	for _, check := range slices.Sorted(maps.Keys(baseline.Judged.Checks)) {
-		anyWrongResult := &failure.Finding{Name: failure.OfCheck(check)}
-		if baseline.Says(anyWrongResult) == failure.Clean && !p.hasJudged(ownProbes, anyWrongResult) {
+		if answerOfCheck(baseline, check) == failure.Clean && !p.hasMadeCheck(ownProbes, check) {
 			missing = append(missing, check)
 		}
 	}
@@ -264,15 +263,20 @@ func (p *Plan) checksLeftOut() string {
 	return "it could not make " + english.Plural(len(missing), "check") + " that the baseline passes, such as " + missing[0]
 }
 
-// hasJudged reports whether any of these probes has passed or failed the check that anyWrongResult
-// names. "Not offered" counts too if the baseline is the same build with other settings, as
-// settings may switch a feature off on purpose.
-func (p *Plan) hasJudged(probes []*track.Entry, anyWrongResult *failure.Finding) bool {
+// hasMadeCheck reports whether any of these probes has passed or failed a check. "Not offered"
+// counts too if the baseline is the same build with other settings, as settings may switch a
+// feature off on purpose.
+func (p *Plan) hasMadeCheck(probes []*track.Entry, check string) bool {
 	return slices.ContainsFunc(probes, func(probe *track.Entry) bool {
-		answer := probe.Says(anyWrongResult)
+		answer := answerOfCheck(probe, check)
 		if answer == failure.NotOffered {
 			return p.baseline.hasSameFiles
 		}
 		return answer != failure.Unjudged
 	})
+}
+
+// answerOfCheck is Shown if a probe has any wrong result for a check, and Clean if it has passed.
+func answerOfCheck(probe *track.Entry, check string) failure.Answer {
+	return probe.Says(&failure.Finding{Name: failure.OfCheck(check)})
 }

@@ -43,7 +43,7 @@ func (m *memory) beginHunt(e *entry) {
 		ownFiles: e.Identity, baselineFiles: e.Baseline, isBaselineProbed: e.trustsBaseline,
 	}
 	m.forget(e.Forgotten)
-	for _, run := range m.stalls {
+	for _, run := range m.stalls { // they stay, but each hunt may repeat them anew
 		run.whyUndecided, run.wasTriedOnBaseline = "", false
 	}
 }
@@ -109,6 +109,7 @@ func (m *memory) entryOf(t *Task, o *Outcome) *track.Entry {
 // hunt that began at some time is in the book already.
 func (m *memory) join(other *memory, isKnown func(began time.Time) bool) {
 	m.book.Join(&other.book, func(e *track.Entry) bool { return isKnown(e.Began) })
+	// No rule counts the stalls or this list of runs, so duplicates do no harm there.
 	m.stalls = append(m.stalls, other.stalls...)
 	m.runs = append(m.runs, other.runs...)
 	if m.series.Began.IsZero() || other.series.Began.Before(m.series.Began) {

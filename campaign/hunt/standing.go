@@ -223,6 +223,8 @@ func (p *Plan) repeatsToday(f *trackedFailure, onBaseline bool) (today repeatsTo
 		}
 		answer := o.Says(&f.Sought)
 		hasAnswer := answer == failure.Shown || answer == failure.Clean || (answer == failure.NotOffered && onBaseline)
+		// In a comparison, another failure often spoils one run under faults, and spares the next.
+		// Such repeats are counted apart, as more of them are worth making.
 		isHiddenByAnother := t.Part == comparePart && o.Verdict == listing.Violated && f.Policy() == track.BySchedule
 		switch {
 		case o.Verdict == Interrupted:

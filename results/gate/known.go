@@ -60,14 +60,15 @@ type GapUse struct {
 }
 
 // recordAcceptance records which entry of the file accepts each failure and gap of the attempt's
-// report. The parts of failures that no entry accepts go into Unaccepted.
+// report. A failure has a part for each cause or request, and those that no entry accepts go into
+// Unaccepted.
 func (a *Attempt) recordAcceptance(file *known.File, scenario string, now time.Time) {
 	accepting := entryBySignature{}
 	for _, f := range a.report.Failures() {
 		use := FailureUse{ID: f.ID, Harm: f.Harm, Rank: f.Rank, Lost: f.Lost, Losses: f.Losses, Violations: f.Violations}
 		use.Sentence = narrate.Deed(f.Worst.Violation)
 		parts := observe.Failure(a.Folder, a.report, &f)
-		unaccepted := use.applyKnownFile(parts, file, scenario, now)
+		unaccepted := use.applyKnownFile(parts, file, scenario, now) // it sets use.Known
 		a.Unaccepted = append(a.Unaccepted, unaccepted...)
 		a.Failures = append(a.Failures, use)
 		accepting.record(parts[0].Signatures, use.Known) // all parts have the same signatures
