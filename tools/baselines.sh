@@ -17,10 +17,10 @@ hunt() {
 }
 
 mkdir "$out" || exit 2
-hunt probe 2m 1 commit-metadata-dropped
-hunt search 4m 1 delete-records-inclusive
-hunt faults 20m 1 stale-commit-loaded
+hunt probe 90s 1 commit-metadata-dropped
+hunt search 3m 1 delete-records-inclusive
+hunt faults 18m 1 stale-commit-loaded
 for number in 1 2 3 4; do
-  hunt "same-$number" 5m "0 3" "" --shard "$number/4" # each shard has other seeds
+  hunt "same-$number" 4m "0 3" "" --shard "$number/4" # each shard has other seeds
 done
 exit "$failed"
