@@ -157,7 +157,7 @@ stalls: ## a broker that stands still for 25 s without a fault, in each of six k
 stops: ## stand-ins that stop serving, wholly and in each function, must get that failure first, in the default run and the search (12 minutes; JOBS=3)
 	go test ./e2e -v -timeout 1h -count=1 -parallel $(or $(JOBS),3) -run LongEveryStop -every-stop
 
-baselines: build ## hunts with a baseline must pass the same three bugs four times, and fail for each of three further ones (39 minutes; OUT=DIR)
+baselines: build ## hunts with a baseline must pass the same three bugs four times, and fail for each of three further ones (51 minutes; OUT=DIR)
 	mkdir -p results && tools/baselines.sh bin/soak $(or $(OUT),results/baselines)
 
 leaks: ## the default run must find a black-box broker that keeps sockets, memory, files or threads, and pass an unchanged one (8 minutes; N=1, JOBS=2, OUT=DIR)

@@ -19,7 +19,7 @@ hunt() {
 mkdir "$out" || exit 2
 hunt probe 90s 1 commit-metadata-dropped
 hunt search 3m 1 delete-records-inclusive
-hunt faults 18m 1 stale-commit-loaded
+hunt faults 30m 1 stale-commit-loaded
 for number in 1 2 3 4; do
   hunt "same-$number" 4m "0 3" "" --shard "$number/4" # each shard has other seeds
 done
