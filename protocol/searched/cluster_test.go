@@ -80,6 +80,26 @@ func leader(t testing.TB, c search.Cluster, topic string, records int64) search.
 	return nil
 }
 
+// awaitFullISR waits until each broker lists all replicas of a topic's partition as in sync.
+func awaitFullISR(t *testing.T, c search.Cluster, topic string) {
+	t.Helper()
+	request := &kmsg.MetadataRequest{Version: 4, Topics: []kmsg.MetadataRequestTopic{{Topic: &topic}}}
+	limit := c.Now().Add(4 * patience)
+	for _, id := range c.Brokers() {
+		conn := dial(t, c, id)
+		for {
+			partitions := ask[*kmsg.MetadataResponse](t, conn, request).Topics[0].Partitions
+			if len(partitions) == 1 && len(partitions[0].ISR) == len(partitions[0].Replicas) {
+				break
+			}
+			if c.Now().After(limit) {
+				t.Fatalf("broker %d lists %+v", id, partitions)
+			}
+			c.Sleep(t.Context(), 50*time.Millisecond)
+		}
+	}
+}
+
 func wantError(t *testing.T, conn search.Conn, within time.Duration, want error) {
 	t.Helper()
 	if resp, err := conn.Await(t.Context(), within); !errors.Is(err, want) {
@@ -117,6 +137,7 @@ func keepsTheContract(t *testing.T, c search.Cluster) {
 		conn = leader(t, c, "t", 2)
 	}
 	if len(brokers) > 2 {
+		awaitFullISR(t, c, "t") // or the broker that is killed may be the only one that can lead
 		last := dial(t, c, brokers[len(brokers)-1])
 		must(t, c.Stop(ctx, true, brokers[len(brokers)-1]))
 		wantError(t, last, patience, search.ErrClosed)
