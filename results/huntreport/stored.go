@@ -124,9 +124,16 @@ func MarkNotBegun(dir, why string) error {
 func withdrawVerdict(dir, sentence string) error {
 	path := filepath.Join(dir, File)
 	text, err := runfiles.Read(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
 	var keys map[string]json.RawMessage
-	if err != nil || json.Unmarshal(text, &keys) != nil || keys == nil {
-		return nil //nolint:nilerr // a missing or damaged file has no verdict
+	_ = json.Unmarshal(text, &keys) // a damaged file has no keys, and so no verdict
+	if keys == nil {
+		return nil
 	}
 	keys["verdict"], _ = json.Marshal(listing.Inconclusive) // strings cannot fail
 	keys["sentence"], _ = json.Marshal(sentence + "; any failures here are those of the hunt before")
