@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/chaos/ports"
+	"soak/drivers/ports"
 )
 
 // franz-go with its defaults puts what waits for all partitions of a broker into one request.

@@ -3,8 +3,8 @@ package campaign
 import (
 	"slices"
 
+	"soak/chaos/transition"
 	"soak/history"
-	"soak/internal/transition"
 )
 
 // struckKey names, in Met, the faults of a kind that have met a transition.

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/chaos/owner"
+	"soak/drivers/owner"
 	"soak/internal/longtest"
 )
 

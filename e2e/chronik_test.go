@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"soak/broker/cli"
-	"soak/chaos/profiles"
 	"soak/history"
 	"soak/internal/longtest"
+	"soak/servers/profiles"
 )
 
 // chronik stands in for chronik-server, the broker of docs/story.md. It takes that server's command line and file, and

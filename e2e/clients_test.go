@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
-	"soak/chaos/process"
+	"soak/drivers/process"
 	"soak/history"
 	"soak/internal/longtest"
 )

@@ -20,7 +20,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"soak/chaos/ports"
+	"soak/drivers/ports"
 	"soak/internal/longtest"
 )
 

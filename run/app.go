@@ -7,10 +7,10 @@ import (
 	"path/filepath"
 
 	"soak/chaos"
-	"soak/chaos/ports"
-	"soak/chaos/process/proxy"
 	"soak/chaos/runloop"
 	"soak/chaos/runner"
+	"soak/drivers/ports"
+	"soak/drivers/process/proxy"
 	"soak/history"
 	"soak/internal/tap"
 	"soak/workloads/app"

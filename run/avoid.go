@@ -7,8 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"soak/chaos/outside"
 	"soak/chaos/scenario"
+	"soak/servers/outside"
 	"soak/workloads/connect"
 	"soak/workloads/coordinator"
 )

@@ -12,9 +12,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/chaos"
-	"soak/chaos/attached"
-	"soak/chaos/guard"
-	"soak/chaos/undo"
+	"soak/drivers/attached"
+	"soak/drivers/guard"
+	"soak/drivers/undo"
 	"soak/history"
 	"soak/internal/kafka/request"
 	"soak/run/platform"

@@ -11,8 +11,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"soak/chaos/attached"
-	"soak/chaos/outside"
+	"soak/drivers/attached"
+	"soak/servers/outside"
 	"soak/workloads/connect"
 	"soak/workloads/coordinator"
 	"soak/workloads/workload"

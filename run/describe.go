@@ -4,13 +4,13 @@ import (
 	"fmt"
 
 	"soak/broker/bugs"
-	"soak/chaos/inspect"
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/secret"
 	"soak/internal/usage"
 	"soak/internal/version"
 	"soak/run/internal/footprint"
+	"soak/servers/inspect"
 )
 
 // Describe returns what is known of a run before it begins. A simulated run has no id of its own in

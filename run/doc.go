@@ -22,24 +22,24 @@
 //
 // # A run on a profile
 //
-//  1. chaos/profiles reads how the server is started, and adds the user's settings.
+//  1. servers/profiles reads how the server is started, and adds the user's settings.
 //  2. Scenario.Outside leaves out the load and faults that this server cannot have. The run's
 //     notes name those faults, and the minimums that were lowered.
 //  3. The driver starts the companions, the nodes and the gateway. A survey and a short probe ask
 //     what the server offers, and Scenario.Fit adapts the plan. internal/readback asks which
 //     settings took effect. workloads/coordinator waits for the coordinators that the workloads
 //     need; an optional workload is left out if the server has none.
-//  4. chaos/runloop chooses its targets by what chaos/outside and chaos/kraft observe.
+//  4. chaos/runloop chooses its targets by what servers/outside and servers/kraft observe.
 //
 // # An attached run
 //
 //  1. Flags, a gate entry or a Go caller fill a Target. Target.Resolve has the rules for options.
 //  2. Prepare has the target's platform find and dial the brokers, and list their faults. The
-//     guards of chaos/attached narrow that list, or refuse.
+//     guards of drivers/attached narrow that list, or refuse.
 //  3. The command line prints the plan and asks. Plan.Attach needs the consent.
 //  4. Before the first fault, undo.json lists each broker, and the watchdog process waits.
 //  5. The run loads a topic of its own. It shares phases, load and final read with every run
-//     (chaos/internal/loop), but has its own policy for faults: a scenario's overdue fault begins
+//     (chaos/loop), but has its own policy for faults: a scenario's overdue fault begins
 //     even in an unhealthy cluster, and here none does.
 //  6. The run aborts its transactions, and removes its groups and topics. If it broke brokers, it
 //     compares the cluster with its state before.

@@ -9,12 +9,12 @@ import (
 	"slices"
 	"time"
 
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/extreme"
 	"soak/protocol/extremes"
 	"soak/protocol/search"
+	"soak/servers/profiles"
 )
 
 // trialPatience is the least time that a server gets for a step, unless its profile asks for more.

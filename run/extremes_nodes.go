@@ -10,9 +10,9 @@ import (
 	"sync/atomic"
 
 	"soak/chaos"
-	"soak/chaos/profiles"
 	"soak/history"
 	"soak/protocol/extremes"
+	"soak/servers/profiles"
 )
 
 // What one node of a trial may use of the machine. A value may make it grow without end.

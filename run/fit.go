@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
-	"soak/chaos/attached"
 	"soak/chaos/scenario"
+	"soak/drivers/attached"
 	"soak/history"
 	"soak/internal/survey"
 	"soak/protocol/probe"

@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/chaos/attached"
 	"soak/chaos/scenario"
+	"soak/drivers/attached"
 	"soak/internal/hinted"
 )
 

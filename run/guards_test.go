@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
-	"soak/chaos/attached"
-	"soak/chaos/commands"
+	"soak/drivers/attached"
+	"soak/drivers/commands"
 	"soak/history"
 	"soak/internal/longtest"
 	"soak/workloads/connect"

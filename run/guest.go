@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/chaos/attached"
 	"soak/chaos/runloop"
 	"soak/chaos/runner"
 	"soak/chaos/scenario"
 	"soak/chaos/situation"
+	"soak/drivers/attached"
 	"soak/history"
 	"soak/internal/clientprotocol"
 	"soak/internal/secret"

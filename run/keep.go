@@ -3,8 +3,8 @@ package run
 import (
 	"context"
 
-	"soak/chaos/owner"
 	"soak/chaos/runner"
+	"soak/drivers/owner"
 	"soak/history"
 )
 

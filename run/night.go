@@ -12,8 +12,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"soak/chaos/owner"
 	"soak/chaos/scenario"
+	"soak/drivers/owner"
 	"soak/history"
 	"soak/internal/night"
 	"soak/protocol/probe"

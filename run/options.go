@@ -2,10 +2,10 @@ package run
 
 import (
 	"soak/chaos"
-	"soak/chaos/docker"
-	"soak/chaos/process"
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
+	"soak/drivers/docker"
+	"soak/drivers/process"
 	"soak/history"
 	"soak/workloads/app"
 )

@@ -8,12 +8,12 @@ import (
 	"os"
 	"slices"
 
-	"soak/chaos/attached"
-	"soak/chaos/guard"
-	"soak/chaos/inspect"
-	"soak/chaos/undo"
+	"soak/drivers/attached"
+	"soak/drivers/guard"
+	"soak/drivers/undo"
 	"soak/results"
 	"soak/run/platform"
+	"soak/servers/inspect"
 	"soak/workloads/coordinator"
 )
 

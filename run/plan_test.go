@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"soak/chaos/attached"
 	"soak/chaos/scenario"
+	"soak/drivers/attached"
 	"soak/results/again"
 )
 

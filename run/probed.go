@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/chaos/attached"
-	"soak/chaos/owner"
+	"soak/drivers/attached"
+	"soak/drivers/owner"
 	"soak/internal/secret"
 	"soak/protocol/probe"
 	"soak/protocol/searched"

@@ -9,11 +9,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/chaos"
-	"soak/chaos/outside"
-	"soak/chaos/profiles"
 	"soak/history"
 	"soak/internal/secret"
 	"soak/run/internal/readback"
+	"soak/servers/outside"
+	"soak/servers/profiles"
 	"soak/workloads/connect"
 )
 

@@ -14,11 +14,11 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/chaos/attached"
-	"soak/chaos/owner"
 	"soak/chaos/runloop"
 	"soak/chaos/runner"
 	"soak/chaos/scenario"
+	"soak/drivers/attached"
+	"soak/drivers/owner"
 	"soak/history"
 	"soak/internal/exchange"
 	"soak/internal/roster"

@@ -14,10 +14,10 @@ import (
 
 	"soak/broker/bugs"
 	"soak/chaos"
-	"soak/chaos/profiles"
 	"soak/history"
 	"soak/protocol/search"
 	"soak/protocol/searched"
+	"soak/servers/profiles"
 )
 
 // searchedNodes are the real nodes of one server of a search.

@@ -3,10 +3,10 @@ package run
 import (
 	"os"
 
-	"soak/chaos/profiles"
 	"soak/chaos/runner"
 	"soak/history"
 	"soak/internal/secret"
+	"soak/servers/profiles"
 )
 
 // secrets are those that the nodes are given. They come back in logs and error messages.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"soak/chaos/attached"
 	"soak/chaos/scenario"
+	"soak/drivers/attached"
 	"soak/internal/hinted"
 	"soak/internal/survey"
 	"soak/workloads/connect"

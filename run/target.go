@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"soak/chaos/attached"
 	"soak/chaos/scenario"
+	"soak/drivers/attached"
 	"soak/history"
 	"soak/internal/shell"
 	"soak/results"

@@ -10,12 +10,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/chaos"
-	"soak/chaos/kraft"
-	"soak/chaos/outside"
 	"soak/history"
 	"soak/internal/nodeclock"
 	"soak/internal/tap"
 	"soak/run/internal/kafkaadmin"
+	"soak/servers/kraft"
+	"soak/servers/outside"
 )
 
 // watched is a cluster whose nodes report nothing: what their answers tell of the record topics is told

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	broker "soak/broker/cli"
-	"soak/chaos/docker"
-	"soak/chaos/guard"
+	"soak/drivers/docker"
+	"soak/drivers/guard"
 	soak "soak/run"
 )
 

@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"soak/chaos/docker"
-	"soak/chaos/process"
 	"soak/chaos/scenario"
+	"soak/drivers/docker"
+	"soak/drivers/process"
 	soak "soak/run"
 	"soak/run/control"
 	"soak/run/launch"

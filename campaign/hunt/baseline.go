@@ -13,7 +13,6 @@ import (
 
 	"soak/campaign/child"
 	"soak/campaign/internal/swarm"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/history/failure"
@@ -24,6 +23,7 @@ import (
 	"soak/results/listing"
 	"soak/run"
 	"soak/run/launch"
+	"soak/servers/profiles"
 )
 
 // This file starts the build that a hunt's failures are compared with.

@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"soak/chaos/owner"
 	"soak/checkers"
+	"soak/drivers/owner"
 	"soak/history/failure"
 	"soak/results"
 	"soak/results/listing"

@@ -11,13 +11,13 @@ import (
 	"soak/campaign/internal/swarm"
 	"soak/campaign/servers"
 	"soak/chaos"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/kafkarelease"
 	"soak/internal/runspec"
 	"soak/internal/shard"
 	"soak/run/launch"
+	"soak/servers/profiles"
 )
 
 // Request names the server of a hunt.

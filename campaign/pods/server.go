@@ -11,13 +11,13 @@ import (
 
 	"soak/campaign/internal/jobs"
 	"soak/chaos"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/internal/kafkarelease"
 	"soak/internal/machine"
 	"soak/internal/runspec"
 	"soak/internal/secret"
 	"soak/run/launch"
+	"soak/servers/profiles"
 )
 
 // Files in a pod's working directory.

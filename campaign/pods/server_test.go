@@ -18,7 +18,6 @@ import (
 	"soak/campaign/internal/jobs"
 	"soak/campaign/internal/jobs/jobstest"
 	"soak/campaign/servers"
-	"soak/chaos/profiles"
 	"soak/checkers"
 	"soak/internal/longtest"
 	"soak/internal/machine"
@@ -26,6 +25,7 @@ import (
 	"soak/results"
 	"soak/results/gate"
 	"soak/run/launch"
+	"soak/servers/profiles"
 )
 
 var threePods = Options{Image: "soak:1", Parallelism: 3, CPU: "1", Memory: "1Gi"}
@@ -284,7 +284,7 @@ func TestAPodGetsTheSettingsButNoSecret(t *testing.T) {
 }
 
 func TestAVariableThatServesAsAPasswordStaysOutOfTheJob(t *testing.T) {
-	text, err := os.ReadFile("../../chaos/profiles/" + profiles.BlackBox + ".yaml")
+	text, err := os.ReadFile("../../servers/profiles/" + profiles.BlackBox + ".yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

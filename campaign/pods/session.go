@@ -6,7 +6,7 @@ import (
 	"fmt"
 
 	"soak/campaign/internal/jobs"
-	"soak/internal/kubectl"
+	"soak/drivers/kubectl"
 )
 
 // Options say where and how the pods are made.

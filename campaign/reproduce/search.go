@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/kafkarelease"
@@ -16,6 +15,7 @@ import (
 	"soak/results"
 	"soak/results/again"
 	"soak/results/words"
+	"soak/servers/profiles"
 )
 
 // The search has repeated a finding before it reported it, so few tries must do.

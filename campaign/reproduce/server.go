@@ -11,7 +11,6 @@ import (
 
 	"soak/broker/bugs"
 	"soak/chaos"
-	"soak/chaos/profiles"
 	"soak/history"
 	"soak/internal/kafkarelease"
 	"soak/internal/runfiles"
@@ -20,6 +19,7 @@ import (
 	"soak/internal/shell"
 	"soak/results/again"
 	"soak/run"
+	"soak/servers/profiles"
 )
 
 // chooseServer lays the user's changes over the run's server.

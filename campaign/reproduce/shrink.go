@@ -10,7 +10,6 @@ import (
 
 	"soak/campaign"
 	"soak/campaign/internal/excerpt"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
@@ -18,6 +17,7 @@ import (
 	"soak/internal/night"
 	"soak/results/words"
 	"soak/run"
+	"soak/servers/profiles"
 )
 
 // Shrunk is the short scenario that Shrink has written.

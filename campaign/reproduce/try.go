@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"soak/campaign/child"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
@@ -23,6 +22,7 @@ import (
 	"soak/results/report"
 	"soak/run"
 	"soak/run/launch"
+	"soak/servers/profiles"
 )
 
 // Options say how tries are made.

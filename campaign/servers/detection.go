@@ -9,9 +9,9 @@ import (
 
 	"soak/campaign"
 	"soak/campaign/child"
-	"soak/chaos/profiles"
 	"soak/internal/runspec"
 	"soak/results"
+	"soak/servers/profiles"
 )
 
 // Detection says how Detect makes its runs.

@@ -8,8 +8,8 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/chaos/transition"
 	"soak/history"
-	"soak/internal/transition"
 	"soak/workloads/gen"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"soak/chaos/internal/loop"
+	"soak/chaos/loop"
 	"soak/chaos/scenario"
 	"soak/history"
 )

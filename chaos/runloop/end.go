@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/chaos/internal/loop"
+	"soak/chaos/loop"
 )
 
 // lateBy is how much each fault may delay the next one: the cluster must become healthy in between,

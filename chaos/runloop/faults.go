@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/chaos/internal/loop"
+	"soak/chaos/loop"
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/workloads/gen"

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/chaos/internal/loop"
+	"soak/chaos/loop"
 	"soak/chaos/scenario"
-	"soak/internal/transition"
+	"soak/chaos/transition"
 	"soak/workloads/gen"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"soak/chaos/internal/loop"
+	"soak/chaos/loop"
 	"soak/workloads/gen"
 	"soak/workloads/workload"
 )

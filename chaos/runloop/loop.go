@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"soak/chaos/internal/loop"
+	"soak/chaos/loop"
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/workloads/gen"

@@ -3,7 +3,7 @@ package runloop
 import (
 	"time"
 
-	"soak/chaos/internal/loop"
+	"soak/chaos/loop"
 	"soak/history"
 )
 

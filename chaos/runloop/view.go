@@ -3,11 +3,11 @@ package runloop
 import (
 	"slices"
 
-	"soak/chaos/internal/loop"
+	"soak/chaos/loop"
 	"soak/chaos/scenario"
+	"soak/chaos/transition"
 	"soak/history"
 	"soak/internal/kafka/state"
-	"soak/internal/transition"
 )
 
 // view is what the loop knows of the cluster, from events and from what actors were answered.

@@ -10,7 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"soak/chaos/internal/loop"
+	"soak/chaos/loop"
 	"soak/chaos/runloop"
 	"soak/history"
 	lanes "soak/workloads/lane"

@@ -5,13 +5,13 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/chaos/transition"
 	"soak/history"
-	"soak/internal/transition"
 	"soak/workloads/gen"
 )
 
 // This file pairs late messages with other faults. The run chooses their types: see the package
-// chaos/internal/late. Each is optional, as its message or its transition may never come.
+// chaos/late. Each is optional, as its message or its transition may never come.
 
 // lateSalt gives them a random stream of their own, so a seed's other faults do not depend on them.
 const lateSalt = 0x6c6174655f763100 // "late_v1"

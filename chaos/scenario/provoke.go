@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/chaos/transition"
 	"soak/history"
-	"soak/internal/transition"
 	"soak/workloads/gen"
 )
 

@@ -7,9 +7,9 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/situation"
+	"soak/chaos/transition"
 	"soak/history"
 	"soak/internal/nearest"
-	"soak/internal/transition"
 	"soak/internal/yamlfile"
 )
 

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/chaos/transition"
 	"soak/history"
-	"soak/internal/transition"
 	"soak/internal/yamlfile"
 	"soak/workloads/gen"
 )

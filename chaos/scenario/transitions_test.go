@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"soak/chaos/transition"
 	"soak/history"
-	"soak/internal/transition"
 	"soak/workloads/gen"
 )
 

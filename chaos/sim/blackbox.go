@@ -8,13 +8,13 @@ import (
 
 	"soak/broker/core"
 	"soak/chaos"
-	"soak/chaos/internal/sighting"
 	"soak/chaos/sim/simclient"
 	"soak/history"
 	"soak/history/traffic"
 	"soak/internal/exchange"
 	"soak/internal/kafka/request"
 	"soak/internal/plainlog"
+	"soak/servers/sighting"
 )
 
 // BlackBox has a simulation record only what a run on a profile can: the clients' traffic, the

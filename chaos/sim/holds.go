@@ -7,7 +7,7 @@ import (
 
 	"soak/broker/core"
 	"soak/chaos"
-	"soak/chaos/internal/late"
+	"soak/chaos/late"
 	"soak/chaos/scenario"
 	"soak/history"
 )

@@ -5,10 +5,10 @@ import (
 	"os"
 
 	"soak/broker/cli"
-	"soak/chaos/docker/hop"
-	"soak/chaos/docker/relay"
-	"soak/chaos/docker/sidecar"
-	"soak/internal/meter"
+	"soak/drivers/docker/hop"
+	"soak/drivers/docker/relay"
+	"soak/drivers/docker/sidecar"
+	"soak/drivers/meter"
 	"soak/internal/nodedisk"
 )
 

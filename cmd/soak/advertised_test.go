@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"soak/chaos/ports"
+	"soak/drivers/ports"
 	"soak/internal/longtest"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"soak/chaos/ports"
+	"soak/drivers/ports"
 )
 
 const nodes = 3

@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/chaos/attached"
+	"soak/drivers/attached"
 	"soak/history"
 	"soak/workloads/connect"
 )

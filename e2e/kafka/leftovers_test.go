@@ -17,7 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/chaos/attached"
+	"soak/drivers/attached"
 
 	"soakkafka/cluster"
 )

@@ -143,7 +143,7 @@ func TestProductionBugsAreFound(t *testing.T) {
 
 func TestProductionFilesStart(t *testing.T) {
 	needProduction(t)
-	root, err := filepath.Abs("../../chaos/profiles/testdata/production")
+	root, err := filepath.Abs("../../servers/profiles/testdata/production")
 	clusters, _ := os.ReadDir(root)
 	if len(clusters) == 0 {
 		t.Fatalf("no files in %s: %v", root, err)

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
-	"soak/chaos/attached"
+	"soak/drivers/attached"
 	"soak/history"
 	"soak/workloads/connect"
 )

@@ -68,7 +68,7 @@ func lightUser(t *testing.T) *jobsUser {
 		"name: black-box", "name: light\nimage: "+lightImage(t),
 		"soak: soak ", "licence: ''\n  soak: /opt/light/server ",
 		`command: ["{{.Set.soak}}",`, `command: [sh, -c, 'test ${#0} = `+fmt.Sprint(len(licence))+` && exec "$@"', "{{.Set.licence}}", "{{.Set.soak}}",`,
-	).Replace(textOf(t, "../../chaos/profiles/black-box.yaml"))
+	).Replace(textOf(t, "../../servers/profiles/black-box.yaml"))
 	putText(t, profile, u.dir, "server.yaml")
 	putText(t, lightScenario, u.dir, "light.yaml")
 	u.ns.Kubectl("create", "secret", "generic", "ours", "--from-literal=licence="+licence)

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"soak/chaos/ports"
+	"soak/drivers/ports"
 )
 
 const (

@@ -37,7 +37,7 @@ var limits = []limit{
 		why: "simulated clients have no real connections"},
 	{part: "chaos", only: []string{"history", "internal/…"},
 		why: "checkers and reports read the table of faults"},
-	{part: "chaos/runloop", only: []string{"history", "internal/…", "chaos", "chaos/internal/loop", "chaos/internal/service", "chaos/scenario", "chaos/situation", "workloads/gen", "workloads/workload"},
+	{part: "chaos/runloop", only: []string{"history", "internal/…", "chaos", "chaos/loop", "chaos/internal/service", "chaos/scenario", "chaos/situation", "workloads/gen", "workloads/workload"},
 		why: "it runs in real and in virtual time"},
 	{part: "chaos/sim/simclient/…", never: []string{"broker/…", "workloads"},
 		why: "simulated clients reach the broker by messages alone"},
@@ -104,7 +104,7 @@ func TestWrongImportsAreRefused(t *testing.T) {
 	for _, c := range [][2]string{
 		{"history", "checkers"}, {"internal/tap", "chaos"}, {"workloads/groups", "chaos/sim"}, {"checkers", "results/words"},
 		{"run", "campaign"}, {"checkers", "chaos/runloop"}, {"broker/core", "internal/vfs"}, {"broker/meta", "broker/core"},
-		{"broker", "workloads/protocol"}, {"chaos/process", "broker"}, {"chaos/runloop", "chaos/runner"},
+		{"broker", "workloads/protocol"}, {"drivers/process", "broker"}, {"chaos/runloop", "chaos/runner"},
 		{"workloads/gen", "workloads"}, {"results", "chaos/runloop"}, {"chaos", "workloads"}, {"workloads/protocol", "workloads"},
 		{"chaos/sim/simclient", "workloads"}, {"chaos/sim/simclient", "broker/core"}, {"nowhere", "history"},
 		{"checkers/internal/groups", "checkers/internal/records"}, {"checkers/internal/judge", "checkers/internal/txn"},

@@ -25,7 +25,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/broker"
-	"soak/chaos/ports"
+	"soak/drivers/ports"
 	"soak/internal/foreign"
 	"soak/internal/kafkarelease"
 )

@@ -10,11 +10,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"soak/chaos"
-	"soak/chaos/commands"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
-	"soak/chaos/undo"
+	"soak/drivers/commands"
+	"soak/drivers/undo"
 	"soak/results/gate"
+	"soak/servers/profiles"
 )
 
 func TestUndoFilesNameTheWayBack(t *testing.T) {

@@ -19,9 +19,9 @@ import (
 
 	"soak/broker"
 	"soak/campaign"
-	"soak/chaos/ports"
 	"soak/chaos/sim"
 	"soak/checkers"
+	"soak/drivers/ports"
 	"soak/history"
 	"soak/history/failure"
 	"soak/history/traffic"

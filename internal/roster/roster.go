@@ -1,5 +1,5 @@
 // Package roster finds out which broker each node of a started cluster is, and where a gateway
-// shows it. Runs, the search and chaos/outside call it. It sends only Metadata requests.
+// shows it. Runs, the search and servers/outside call it. It sends only Metadata requests.
 // Its Fence keeps clients to the addresses of that cluster.
 //
 //	ids, err := roster.Meet(ctx, roster.Asking(open), nodes, roster.MeetTime)

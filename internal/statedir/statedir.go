@@ -1,5 +1,5 @@
 // Package statedir finds the folder in which Soak keeps a user's state between runs. It is apart
-// from chaos/owner so that the layers below that can use it. It creates nothing.
+// from drivers/owner so that the layers below that can use it. It creates nothing.
 package statedir
 
 import (

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"soak/chaos"
-	"soak/chaos/process/proxy"
+	"soak/drivers/process/proxy"
 	"soak/history"
 )
 

@@ -21,7 +21,7 @@ import (
 
 	"soak/broker"
 	"soak/broker/api"
-	"soak/chaos/ports"
+	"soak/drivers/ports"
 	"soak/internal/foreign"
 	"soak/internal/hinted"
 	"soak/internal/kafka/request"

@@ -17,12 +17,12 @@ import (
 
 	"soak/broker/cli"
 	"soak/chaos"
-	"soak/chaos/process"
-	"soak/chaos/profiles"
+	"soak/drivers/process"
 	"soak/internal/foreign"
 	"soak/internal/longtest"
 	"soak/protocol/search"
 	"soak/results"
+	"soak/servers/profiles"
 )
 
 // TestMain is also the program of the nodes and of their gateway.

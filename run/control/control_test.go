@@ -15,9 +15,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
-	"soak/chaos/owner"
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
+	"soak/drivers/owner"
 	"soak/history"
 	"soak/internal/tap"
 	"soak/results"

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"soak/chaos/owner"
+	"soak/drivers/owner"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
-	"soak/chaos/ping"
+	"soak/drivers/ping"
 	"soak/history"
 	"soak/internal/kafka/request"
 )

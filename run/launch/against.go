@@ -7,12 +7,12 @@ import (
 	"time"
 	"unicode"
 
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/internal/hinted"
 	"soak/internal/kafkarelease"
 	"soak/results"
 	"soak/run"
+	"soak/servers/profiles"
 )
 
 // placeSecond places the server that the scenario's search compares with. It comes before the first

@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/longtest"
 	"soak/run"
+	"soak/servers/profiles"
 )
 
 // blackBox simulates a run on that profile, and shows each record to observe.

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"soak/chaos"
-	"soak/chaos/docker"
+	"soak/drivers/docker"
 	"soak/internal/runspec"
 )
 

@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"soak/chaos/profiles"
 	"soak/internal/consent"
+	"soak/servers/profiles"
 )
 
 // allowProfiles requires consent for profiles that may be somebody else's. Place calls it first,

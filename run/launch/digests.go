@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"os"
 
-	"soak/chaos/profiles"
+	"soak/servers/profiles"
 )
 
 // Digests tell whether two setups test the same.

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"soak/chaos"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/run"
+	"soak/servers/profiles"
 	"soak/workloads/gen"
 )
 

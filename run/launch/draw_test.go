@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"soak/chaos"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
+	"soak/servers/profiles"
 )
 
 func TestThresholdsOfAProfileGiveWayToScenarioAndUser(t *testing.T) {

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/chaos/docker"
 	"soak/chaos/scenario"
 	"soak/chaos/sim"
-	"soak/internal/nodeprogram"
+	"soak/drivers/docker"
+	"soak/drivers/nodeprogram"
 	"soak/results"
 	"soak/run"
 	"soak/workloads/coordinator"

@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/chaos/profiles"
 	"soak/history"
 	"soak/internal/hinted"
 	"soak/internal/kafkarelease"
 	"soak/run"
+	"soak/servers/profiles"
 )
 
 // This file gives the nodes the extras of their profile that a run needs.

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"soak/chaos"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/internal/kafkarelease"
+	"soak/servers/profiles"
 )
 
 // fakeReleases is fakeKafka with a Maven whose jars are named by their release.
@@ -134,7 +134,7 @@ func TestSettingsThatEnableTieringGetTheRunsOwnStore(t *testing.T) {
 }
 
 func TestAProfileWithoutTheExtraMustProveThatItTiers(t *testing.T) {
-	text, err := os.ReadFile("../../chaos/profiles/kafka.yaml")
+	text, err := os.ReadFile("../../servers/profiles/kafka.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}

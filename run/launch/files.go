@@ -7,10 +7,10 @@ import (
 	"strings"
 
 	"soak/chaos"
-	"soak/chaos/inspect"
-	"soak/chaos/profiles"
 	"soak/history"
 	"soak/internal/kafkarelease"
+	"soak/servers/inspect"
+	"soak/servers/profiles"
 )
 
 // This file applies the rules of `soak inspect` to the cluster that the user's files describe.

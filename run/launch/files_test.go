@@ -13,9 +13,9 @@ import (
 
 	"golang.org/x/tools/txtar"
 
-	"soak/chaos/profiles"
 	"soak/history"
 	"soak/internal/yamlfile"
+	"soak/servers/profiles"
 )
 
 // describeFiles prints all that Soak makes of some files.

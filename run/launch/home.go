@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"soak/chaos"
-	"soak/chaos/profiles"
 	"soak/internal/kafkarelease"
 	"soak/internal/yamlfile"
+	"soak/servers/profiles"
 )
 
 // This file finds the jars for Kafka's child processes.

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"soak/chaos"
-	"soak/chaos/profiles"
 	"soak/internal/hinted"
+	"soak/servers/profiles"
 )
 
 func TestAJavaThatIsTooNewForSASLIsNamed(t *testing.T) {

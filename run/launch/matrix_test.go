@@ -6,13 +6,13 @@ import (
 	"testing"
 
 	"soak/chaos"
-	"soak/chaos/commands"
-	"soak/chaos/docker"
-	"soak/chaos/kubernetes"
-	"soak/chaos/process"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/chaos/sim"
+	"soak/drivers/commands"
+	"soak/drivers/docker"
+	"soak/drivers/kubernetes"
+	"soak/drivers/process"
+	"soak/servers/profiles"
 )
 
 // clusters are what each kind of cluster can have, asked as a run asks it.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"soak/chaos"
-	"soak/chaos/profiles"
+	"soak/servers/profiles"
 )
 
 // resolve applies the flags to the scenario, with no more nodes than the profile's server has.

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
+	"soak/servers/profiles"
 )
 
 func TestAProfileLimitsItsNodes(t *testing.T) {

@@ -10,13 +10,13 @@ import (
 
 	"soak/broker/bugs"
 	"soak/chaos"
-	"soak/chaos/docker"
-	"soak/chaos/profiles"
+	"soak/drivers/docker"
+	"soak/drivers/nodeprogram"
 	"soak/internal/kafkarelease"
-	"soak/internal/nodeprogram"
 	"soak/internal/yamlfile"
 	"soak/results"
 	"soak/run"
+	"soak/servers/profiles"
 )
 
 // placeProfile chooses the driver, and reads the profile for it. What the user says decides: an

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/chaos/docker"
+	"soak/drivers/docker"
 	"soak/internal/hinted"
 )
 

@@ -9,15 +9,15 @@ import (
 	"strings"
 
 	"soak/chaos"
-	"soak/chaos/docker"
-	"soak/chaos/process"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
+	"soak/drivers/docker"
+	"soak/drivers/process"
 	"soak/history"
 	"soak/internal/kafkarelease"
 	"soak/internal/secret"
 	"soak/results"
 	"soak/run"
+	"soak/servers/profiles"
 	"soak/workloads"
 )
 

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"soak/chaos"
-	"soak/chaos/profiles"
 	"soak/history"
+	"soak/servers/profiles"
 )
 
 const (

@@ -10,12 +10,12 @@ import (
 	"strings"
 
 	"soak/chaos"
-	"soak/chaos/docker"
-	"soak/chaos/process"
-	"soak/chaos/profiles"
+	"soak/drivers/docker"
+	"soak/drivers/process"
 	"soak/internal/hinted"
 	"soak/internal/kafkarelease"
 	"soak/results"
+	"soak/servers/profiles"
 )
 
 // This file checks the releases of Kafka that a request names, and chooses where they run.

@@ -13,10 +13,10 @@ import (
 	"testing"
 
 	"soak/chaos"
-	"soak/chaos/docker"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
+	"soak/drivers/docker"
 	"soak/internal/hinted"
+	"soak/servers/profiles"
 )
 
 // fakeKafka gives the test an empty cache, a Java and a Maven. Its working folder has a release,

@@ -12,10 +12,10 @@ import (
 	"os"
 	"strings"
 
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/internal/runspec"
 	"soak/results"
+	"soak/servers/profiles"
 )
 
 // Request is what a user asks for. Errors call its fields by the flags of `soak run`.

@@ -11,12 +11,12 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/chaos/docker"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
+	"soak/drivers/docker"
 	"soak/internal/usage"
 	"soak/run"
 	"soak/run/internal/footprint"
+	"soak/servers/profiles"
 )
 
 const (

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/internal/longtest"
 	"soak/run"
+	"soak/servers/profiles"
 )
 
 const usualMappings = 65530

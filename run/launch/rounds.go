@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/chaos/docker"
 	"soak/chaos/scenario"
+	"soak/drivers/docker"
 	"soak/internal/usage"
 	"soak/run"
 )

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"soak/chaos"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/servers/profiles"
 )
 
 // readSettings reads the user's settings of the server, and returns how they have topics made.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
+	"soak/servers/profiles"
 )
 
 // placed is a setup of Kafka on processes, with a scenario's settings and a user's file.

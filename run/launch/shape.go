@@ -6,9 +6,9 @@ import (
 	"runtime"
 
 	"soak/chaos"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/internal/kafkarelease"
+	"soak/servers/profiles"
 )
 
 // Fewer brokers cannot spare one, and a scenario has no more.

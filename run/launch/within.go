@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	"soak/chaos"
-	"soak/chaos/profiles"
 	"soak/internal/hinted"
 	"soak/internal/yamlfile"
+	"soak/servers/profiles"
 )
 
 // This file places runs inside their server's image.

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"soak/chaos/attached"
-	"soak/chaos/commands"
-	"soak/chaos/undo"
+	"soak/drivers/attached"
+	"soak/drivers/commands"
+	"soak/drivers/undo"
 	"soak/internal/consent"
 	"soak/workloads/connect"
 )

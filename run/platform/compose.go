@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"soak/chaos/docker"
+	"soak/drivers/docker"
 	"soak/results"
 	"soak/workloads/connect"
 )

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"soak/chaos"
-	"soak/chaos/attached"
-	"soak/chaos/docker"
-	"soak/chaos/undo"
+	"soak/drivers/attached"
+	"soak/drivers/docker"
+	"soak/drivers/undo"
 	"soak/workloads/connect"
 )
 

@@ -11,8 +11,8 @@ import (
 	"strconv"
 	"strings"
 
-	"soak/chaos/kubernetes"
-	"soak/internal/kubectl"
+	"soak/drivers/kubectl"
+	"soak/drivers/kubernetes"
 	"soak/results"
 	"soak/workloads/connect"
 )

@@ -15,9 +15,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"soak/chaos"
-	"soak/chaos/attached"
-	"soak/chaos/kubernetes"
-	"soak/chaos/undo"
+	"soak/drivers/attached"
+	"soak/drivers/kubernetes"
+	"soak/drivers/undo"
 	"soak/history"
 	"soak/internal/english"
 	"soak/workloads/connect"

@@ -10,8 +10,8 @@ import (
 	"context"
 
 	"soak/chaos"
-	"soak/chaos/attached"
-	"soak/chaos/undo"
+	"soak/drivers/attached"
+	"soak/drivers/undo"
 	"soak/results"
 	"soak/workloads/connect"
 )

@@ -1,5 +1,5 @@
 // Package coordinator finds out, before a run's load begins, whether a server can coordinate the
-// consumer groups and transactions that the workloads need. Packages run and chaos/attached call
+// consumer groups and transactions that the workloads need. Packages run and drivers/attached call
 // it.
 //
 //	err := coordinator.Offered("the cluster", needs, knows)  // sends nothing

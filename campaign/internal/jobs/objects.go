@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"soak/internal/kubectl"
+	"soak/drivers/kubectl"
 )
 
 type condition struct {

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"soak/drivers/kubectl"
 	"soak/internal/hinted"
-	"soak/internal/kubectl"
 )
 
 // Options say how the pods are made.

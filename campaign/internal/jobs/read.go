@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"soak/internal/kubectl"
+	"soak/drivers/kubectl"
 )
 
 const (

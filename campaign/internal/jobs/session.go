@@ -17,8 +17,8 @@ import (
 	"strings"
 	"time"
 
+	"soak/drivers/kubectl"
 	"soak/internal/ctxtime"
-	"soak/internal/kubectl"
 )
 
 // Cluster is what a session needs of a kubectl.Client.

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"soak/campaign/internal/jobs/jobstest"
-	"soak/internal/kubectl"
+	"soak/drivers/kubectl"
 )
 
 var ours = Build{Version: "1.0.0", Commit: "abc", Probe: "p"}

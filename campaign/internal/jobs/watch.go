@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"soak/drivers/kubectl"
 	"soak/internal/ctxtime"
-	"soak/internal/kubectl"
 )
 
 const (

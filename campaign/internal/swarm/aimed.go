@@ -5,7 +5,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
-	"soak/internal/transition"
+	"soak/chaos/transition"
 )
 
 // aimed is the shape of faults that wait for a transition, such as a node that truncates its log. A

@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/longtest"
+	"soak/servers/profiles"
 	"soak/workloads/coordinator"
 	"soak/workloads/workload"
 )

@@ -16,7 +16,7 @@ import (
 	"syscall"
 	"time"
 
-	"soak/chaos/ports"
+	"soak/drivers/ports"
 )
 
 const (

@@ -15,7 +15,7 @@ import (
 	"sync"
 	"syscall"
 
-	"soak/chaos/ports"
+	"soak/drivers/ports"
 )
 
 // node is one Kafka process, or one that can be started again.

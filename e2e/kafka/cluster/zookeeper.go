@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kadm"
 
-	"soak/chaos/ports"
+	"soak/drivers/ports"
 )
 
 // startZooKeeper starts one server from Kafka's own jars. Brokers wait for it by themselves.

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/servers/profiles"
 	"soak/workloads/workload"
 )
 

@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
-	"soak/chaos/profiles"
 	"soak/history"
+	"soak/servers/profiles"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"strings"
 	"sync"
 
-	"soak/internal/kubectl"
+	"soak/drivers/kubectl"
 )
 
 // Cluster implements jobs.Cluster.

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"soak/chaos/attached"
 	"soak/chaos/runloop"
 	"soak/cmd/soak/internal/show"
+	"soak/drivers/attached"
 	"soak/internal/shell"
 	"soak/run"
 	"soak/workloads/workload"

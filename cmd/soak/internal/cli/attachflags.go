@@ -6,8 +6,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"soak/chaos/attached"
 	"soak/chaos/scenario"
+	"soak/drivers/attached"
 	"soak/run"
 )
 

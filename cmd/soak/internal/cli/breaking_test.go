@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/chaos/inspect"
+	"soak/servers/inspect"
 )
 
 func TestFlagsForBreakingAClusterThatRuns(t *testing.T) {

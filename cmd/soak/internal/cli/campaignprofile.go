@@ -13,12 +13,12 @@ import (
 	"soak/campaign/pods"
 	"soak/campaign/servers"
 	"soak/chaos"
-	"soak/chaos/profiles"
 	"soak/cmd/soak/internal/metrics"
 	"soak/history"
 	"soak/internal/exitcode"
 	"soak/internal/version"
 	"soak/run/launch"
+	"soak/servers/profiles"
 )
 
 // profileFlags are the flags that make a campaign one of real clusters.

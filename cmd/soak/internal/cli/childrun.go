@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/campaign/child"
-	"soak/chaos/attached"
 	"soak/chaos/scenario"
+	"soak/drivers/attached"
 	"soak/internal/runspec"
 	"soak/run"
 )

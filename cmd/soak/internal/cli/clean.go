@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"soak/chaos/docker"
-	"soak/chaos/process"
 	"soak/cmd/soak/internal/show"
+	"soak/drivers/docker"
+	"soak/drivers/process"
 	"soak/run/control"
 )
 

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"time"
 
-	"soak/chaos/attached"
-	"soak/chaos/owner"
+	"soak/drivers/attached"
+	"soak/drivers/owner"
 	"soak/run"
 )
 

@@ -15,13 +15,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"soak/broker/cli"
-	"soak/chaos/docker"
-	"soak/chaos/docker/hop"
-	"soak/chaos/docker/relay"
-	"soak/chaos/docker/sidecar"
-	"soak/chaos/undo"
+	"soak/drivers/docker"
+	"soak/drivers/docker/hop"
+	"soak/drivers/docker/relay"
+	"soak/drivers/docker/sidecar"
+	"soak/drivers/meter"
+	"soak/drivers/undo"
 	"soak/internal/exitcode"
-	"soak/internal/meter"
 	"soak/internal/nodedisk"
 )
 

@@ -9,9 +9,9 @@ import (
 	"syscall"
 	"testing"
 
-	"soak/chaos/attached"
 	"soak/chaos/scenario"
 	"soak/checkers"
+	"soak/drivers/attached"
 	"soak/history"
 	"soak/results"
 	"soak/run"

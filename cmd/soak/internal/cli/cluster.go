@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/chaos"
-	"soak/chaos/docker"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
+	"soak/drivers/docker"
 	"soak/internal/shell"
 	"soak/results"
 	"soak/run"

@@ -8,8 +8,8 @@ import (
 	"strconv"
 
 	"soak/broker/cli"
-	"soak/chaos/ports"
 	"soak/chaos/scenario"
+	"soak/drivers/ports"
 	"soak/run/control"
 )
 

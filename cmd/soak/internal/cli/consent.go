@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/term"
 
-	"soak/chaos/attached"
 	"soak/cmd/soak/internal/show"
+	"soak/drivers/attached"
 	"soak/internal/consent"
 	"soak/run"
 )

@@ -13,9 +13,9 @@ import (
 	"soak/broker/bugs"
 	"soak/campaign"
 	"soak/campaign/servers"
-	"soak/chaos/docker"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
+	"soak/drivers/docker"
 	"soak/run"
 	"soak/run/launch"
 )

@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/chaos"
-	"soak/chaos/docker"
 	"soak/cmd/soak/internal/show"
+	"soak/drivers/docker"
 	"soak/run"
 	"soak/run/launch"
 )

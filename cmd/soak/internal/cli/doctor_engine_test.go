@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/chaos/docker"
+	"soak/drivers/docker"
 )
 
 func TestTheDoctorWarnsOfASmallEngine(t *testing.T) {

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"soak/chaos/process"
-	"soak/chaos/profiles"
+	"soak/drivers/process"
 	"soak/internal/hinted"
 	"soak/internal/kafkarelease"
 	"soak/internal/nodeclock"
 	"soak/run"
+	"soak/servers/profiles"
 )
 
 // kafkaFindings say whether --release can start Kafka as child processes. That flag chooses its

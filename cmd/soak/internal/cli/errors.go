@@ -6,8 +6,8 @@ import (
 	"os"
 
 	"soak/campaign/child"
-	"soak/chaos/attached"
 	"soak/cmd/soak/internal/show"
+	"soak/drivers/attached"
 	"soak/internal/exitcode"
 	"soak/internal/hinted"
 	"soak/internal/secret"

@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"soak/chaos/owner"
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
+	"soak/drivers/owner"
 	"soak/history/failure"
 	"soak/results"
 	"soak/results/gate"

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"soak/chaos"
-	"soak/chaos/docker"
-	"soak/chaos/process"
 	"soak/chaos/sim"
+	"soak/drivers/docker"
+	"soak/drivers/process"
 )
 
 // TestEveryKindIsListed: what a scenario can ask for, soak faults shows, and some driver can do it.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"soak/chaos/owner"
+	"soak/drivers/owner"
 	"soak/history"
 	"soak/results"
 	"soak/results/ledger"

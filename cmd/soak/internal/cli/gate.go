@@ -16,7 +16,6 @@ import (
 
 	"soak/campaign/child"
 	"soak/campaign/pods"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/internal/hinted"
@@ -28,6 +27,7 @@ import (
 	"soak/results/narrate"
 	"soak/run"
 	"soak/run/launch"
+	"soak/servers/profiles"
 )
 
 // simulatedFaster is how much faster than a real cluster a simulated one is taken to be, for a gate's time budget: about half of what a busy machine with two

@@ -8,11 +8,11 @@ import (
 	"slices"
 
 	"soak/campaign/pods"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/results/gate"
 	"soak/results/narrate"
 	"soak/run/launch"
+	"soak/servers/profiles"
 )
 
 // pack is nil unless pods can run the entry's server on the request's driver. Without a release or

@@ -11,10 +11,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/campaign/pods"
-	"soak/chaos/profiles"
 	"soak/internal/consent"
 	"soak/results/gate"
 	"soak/run/launch"
+	"soak/servers/profiles"
 )
 
 // settingsGate are the flags of the built-in gate, which answers whether a user's settings are

@@ -6,8 +6,8 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"soak/chaos/undo"
 	"soak/cmd/soak/internal/show"
+	"soak/drivers/undo"
 )
 
 func healCommand(e *env) *cobra.Command {

@@ -13,10 +13,9 @@ import (
 	"soak/campaign/hunt"
 	"soak/campaign/pods"
 	"soak/chaos"
-	"soak/chaos/owner"
-	"soak/chaos/profiles"
 	"soak/cmd/soak/internal/show"
 	"soak/cmd/soak/internal/watch"
+	"soak/drivers/owner"
 	"soak/internal/exitcode"
 	"soak/internal/kafkarelease"
 	"soak/internal/shard"
@@ -26,6 +25,7 @@ import (
 	"soak/results/known"
 	"soak/results/ledger"
 	"soak/results/listing"
+	"soak/servers/profiles"
 )
 
 // huntFlags are what `soak hunt` was asked for.

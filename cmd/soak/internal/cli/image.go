@@ -7,7 +7,7 @@ import (
 
 	"github.com/containerd/errdefs"
 
-	"soak/chaos/docker"
+	"soak/drivers/docker"
 	"soak/internal/exitcode"
 	"soak/internal/version"
 )

@@ -8,7 +8,7 @@ import (
 
 	"github.com/containerd/errdefs"
 
-	"soak/chaos/docker"
+	"soak/drivers/docker"
 	"soak/internal/version"
 )
 

@@ -17,12 +17,12 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"soak/chaos/inspect"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
 	"soak/internal/exitcode"
 	"soak/internal/shell"
 	"soak/results/known"
+	"soak/servers/inspect"
 )
 
 // inspectWithin bounds an inspection. It takes seconds, even of thousands of topics.

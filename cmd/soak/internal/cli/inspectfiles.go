@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"soak/chaos/inspect"
 	"soak/cmd/soak/internal/show"
 	"soak/results/known"
 	"soak/run/launch"
+	"soak/servers/inspect"
 )
 
 // inspectFiles prints the cluster that files of settings describe, and what the rules make of it.

@@ -9,11 +9,11 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/campaign"
-	"soak/chaos/profiles"
 	"soak/internal/secret"
 	"soak/internal/shard"
 	"soak/results/gate"
 	"soak/results/huntreport"
+	"soak/servers/profiles"
 )
 
 // withdrawVerdict replaces the stored verdict of an earlier hunt or gate with the error that has

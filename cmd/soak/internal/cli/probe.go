@@ -15,15 +15,15 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"soak/chaos/owner"
-	"soak/chaos/profiles"
 	"soak/cmd/soak/internal/show"
+	"soak/drivers/owner"
 	"soak/history"
 	"soak/internal/clientprotocol"
 	"soak/protocol/probe"
 	"soak/results"
 	"soak/run"
 	"soak/run/launch"
+	"soak/servers/profiles"
 	"soak/workloads/connect"
 )
 

@@ -7,9 +7,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/run"
+	"soak/servers/profiles"
 )
 
 // searchScenario has a search, and neither load nor faults.

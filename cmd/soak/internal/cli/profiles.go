@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"soak/chaos/profiles"
 	"soak/internal/shell"
 	"soak/run/launch"
+	"soak/servers/profiles"
 )
 
 func profilesCommand(e *env) *cobra.Command {

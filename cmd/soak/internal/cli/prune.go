@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"soak/chaos/owner"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
+	"soak/drivers/owner"
 	"soak/results"
 	"soak/results/gate"
 	"soak/results/ledger"

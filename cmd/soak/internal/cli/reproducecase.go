@@ -9,12 +9,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"soak/campaign/reproduce"
-	"soak/chaos/profiles"
 	"soak/internal/runspec"
 	"soak/internal/shell"
 	"soak/results"
 	"soak/results/again"
 	"soak/results/gate"
+	"soak/servers/profiles"
 )
 
 // caseFlags say which failure reproduce and shrink look for, and where.

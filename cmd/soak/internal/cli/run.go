@@ -14,7 +14,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/broker/bugs"
-	"soak/chaos/profiles"
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
@@ -22,6 +21,7 @@ import (
 	"soak/internal/runspec"
 	"soak/results/known"
 	"soak/run/launch"
+	"soak/servers/profiles"
 )
 
 // drivers start clusters. What auto takes depends on the machine.
