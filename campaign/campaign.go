@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"time"
 
+	"soak/campaign/internal/series"
 	"soak/chaos/scenario"
 	"soak/internal/concurrent"
-	"soak/internal/series"
 	"soak/internal/shard"
 )
 

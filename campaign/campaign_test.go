@@ -14,8 +14,8 @@ import (
 	"time"
 
 	"soak/campaign/internal/journal"
+	"soak/campaign/internal/series"
 	"soak/chaos/scenario"
-	"soak/internal/series"
 )
 
 // fake answers as if every third seed failed; it counts who was asked for.

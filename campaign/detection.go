@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"soak/broker/bugs"
+	"soak/campaign/internal/series"
 	"soak/chaos/scenario"
 	"soak/internal/concurrent"
-	"soak/internal/series"
 	"soak/run"
 )
 

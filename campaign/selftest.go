@@ -7,13 +7,13 @@ import (
 	"time"
 
 	"soak/broker/bugs"
+	"soak/campaign/internal/series"
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/concurrent"
-	"soak/internal/series"
 )
 
 // SelftestOptions say which bugs to inject.

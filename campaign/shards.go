@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 
 	"soak/campaign/internal/journal"
+	"soak/campaign/internal/series"
 	"soak/chaos/scenario"
-	"soak/internal/series"
 	"soak/internal/shard"
 )
 

@@ -1,6 +1,8 @@
 package checkers
 
 import (
+	"slices"
+
 	"soak/checkers/internal/admin"
 	"soak/checkers/internal/control"
 	"soak/checkers/internal/coverage"
@@ -91,3 +93,8 @@ const PictureLinearizable = topics.PictureLinearizable
 
 // WholeRun is the place of a violation that has no instant.
 const WholeRun = judge.WholeRun
+
+// BlamesMachine reports whether a verdict's excuses put something down to a slow machine.
+func BlamesMachine(excuses []Excuse) bool {
+	return slices.Contains(excuses, judge.ExcuseStarvation) || slices.Contains(excuses, judge.ExcuseStall)
+}

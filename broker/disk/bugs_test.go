@@ -8,7 +8,7 @@ import (
 	"soak/broker/bugs"
 	"soak/broker/core"
 	"soak/broker/disk"
-	"soak/broker/stored"
+	"soak/broker/internal/stored"
 	"soak/internal/vfs"
 )
 

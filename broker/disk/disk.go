@@ -29,8 +29,8 @@ import (
 
 	"soak/broker/bugs"
 	"soak/broker/core"
+	"soak/broker/disk/internal/raftlog"
 	"soak/broker/partlog"
-	"soak/broker/raftlog"
 	"soak/internal/vfs"
 )
 

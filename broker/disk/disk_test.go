@@ -17,11 +17,11 @@ import (
 
 	"soak/broker/core"
 	"soak/broker/disk"
+	"soak/broker/disk/internal/raftlog"
+	"soak/broker/internal/stored"
 	"soak/broker/partlog"
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/batch/batchtest"
-	"soak/broker/raftlog"
-	"soak/broker/stored"
 	"soak/internal/vfs"
 )
 

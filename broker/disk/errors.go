@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"soak/broker/bugs"
-	"soak/broker/stored"
+	"soak/broker/internal/stored"
 )
 
 // Hint says what a person can do about an error of this package or of the logs; "" where nothing special is known.

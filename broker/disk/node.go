@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"soak/broker/stored"
+	"soak/broker/internal/stored"
 	"soak/internal/vfs"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"soak/broker/core"
 	"soak/broker/disk"
-	"soak/broker/stored"
+	"soak/broker/internal/stored"
 	"soak/internal/vfs"
 )
 

@@ -6,8 +6,8 @@ import (
 	"hash/crc32"
 	"path/filepath"
 
+	"soak/broker/internal/stored"
 	"soak/broker/partlog/batch"
-	"soak/broker/stored"
 )
 
 // boundsName is a file that only logs have which were trimmed or compacted. It holds bounds and

@@ -13,11 +13,11 @@ import (
 	"pgregory.net/rapid"
 
 	"soak/broker/internal/compact"
+	"soak/broker/internal/stored"
 	"soak/broker/partlog"
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/batch/batchtest"
 	"soak/broker/partlog/producers"
-	"soak/broker/stored"
 	"soak/internal/vfs"
 )
 

@@ -8,7 +8,7 @@ import (
 	"io/fs"
 	"path/filepath"
 
-	"soak/broker/stored"
+	"soak/broker/internal/stored"
 	"soak/internal/vfs"
 )
 

@@ -3,9 +3,9 @@ package partlog
 import (
 	"fmt"
 
+	"soak/broker/internal/stored"
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/producers"
-	"soak/broker/stored"
 )
 
 // Producers is what the log knows of idempotent producers, all its batches read in order. After Open it costs nothing, because all of them were

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"sync"
 
+	"soak/broker/internal/stored"
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/producers"
-	"soak/broker/stored"
 )
 
 // recover opens all segments, checks them, cuts a torn tail and builds the indexes.

@@ -12,10 +12,10 @@ import (
 	"syscall"
 	"testing"
 
+	"soak/broker/internal/stored"
 	"soak/broker/partlog"
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/batch/batchtest"
-	"soak/broker/stored"
 	"soak/internal/vfs"
 )
 

@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"soak/broker/internal/stored"
 	"soak/broker/partlog/batch"
-	"soak/broker/stored"
 	"soak/internal/vfs"
 )
 

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"soak/broker/internal/stored"
 	"soak/broker/partlog/batch"
-	"soak/broker/stored"
 	"soak/internal/vfs"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"soak/campaign/servers"
+	"soak/campaign/clusters"
 	"soak/internal/clientlib"
 	"soak/results/huntreport"
 	"soak/results/listing"
@@ -216,7 +216,7 @@ func (p *Plan) addStep(part *progress, t *Task) bool {
 	// of crash points cannot take a second list.
 	isStale := part.surveyed != p.series.Build && part.name != pointsPart
 	if part.surveyed == "" || isStale || t.Anew {
-		t.Step = &servers.Step{Survey: true}
+		t.Step = &clusters.Step{Survey: true}
 		t.Seed, t.needs = 0, part.survey+part.usual
 		return true
 	}

@@ -10,7 +10,6 @@ import (
 	"soak/history"
 	"soak/history/failure"
 	"soak/history/kafkabugs"
-	"soak/internal/series"
 	"soak/results"
 	"soak/results/again"
 	"soak/results/listing"
@@ -33,7 +32,7 @@ func outcomeOf(folder *results.Folder, r *checkers.Report) Outcome {
 	r = r.WithoutSettings()
 	o.Observation = observe.Run(folder.Path(), run, r)
 	o.Judged.Checkers = nil // in a hunt, only repeats show that a failure is absent
-	o.Starved = series.BlamesMachine(narrate.Excuses(r))
+	o.Starved = checkers.BlamesMachine(narrate.Excuses(r))
 	o.Situations = situationsOf(run, r, report.ReadFaults(folder.Path()))
 	if run.Server != nil && len(run.Server.To) == 0 {
 		o.Version = run.Server.Version

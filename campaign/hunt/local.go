@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"soak/campaign/child"
+	"soak/campaign/internal/series"
 	"soak/checkers"
 	"soak/internal/ctxtime"
 	"soak/internal/english"
 	"soak/internal/machine"
-	"soak/internal/series"
 	"soak/results/huntreport"
 )
 

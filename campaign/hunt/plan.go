@@ -6,12 +6,12 @@ import (
 	"slices"
 	"time"
 
+	"soak/campaign/clusters"
 	"soak/campaign/internal/journal"
-	"soak/campaign/servers"
+	"soak/campaign/internal/series"
 	"soak/history"
 	"soak/history/failure"
 	"soak/internal/coverage"
-	"soak/internal/series"
 	"soak/internal/shard"
 	"soak/results"
 	"soak/results/huntreport"
@@ -144,7 +144,7 @@ func newPlan(o Options, now func() time.Time) *Plan {
 	for _, info := range parts {
 		part := &progress{partInfo: info}
 		if info.survey > 0 {
-			part.planner = servers.NewPlanner(o.Shard)
+			part.planner = clusters.NewPlanner(o.Shard)
 		}
 		part.beginHunt()
 		p.parts = append(p.parts, part)
@@ -220,7 +220,7 @@ func (p *Plan) replay(e *entry) error {
 // beginStep tells a part's planner of a task.
 func (p *Plan) beginStep(part *progress, t *Task) {
 	if t.Anew {
-		part.planner, part.surveyed = servers.NewPlanner(p.Shard), ""
+		part.planner, part.surveyed = clusters.NewPlanner(p.Shard), ""
 	}
 	if t.Step != nil && !t.Alone {
 		part.planner.Begin(*t.Step)

@@ -13,12 +13,12 @@ import (
 	"testing"
 	"time"
 
-	"soak/campaign/servers"
+	"soak/campaign/clusters"
+	"soak/campaign/internal/series"
 	"soak/checkers"
 	"soak/history"
 	"soak/history/failure"
 	"soak/internal/extreme"
-	"soak/internal/series"
 	"soak/internal/shard"
 	"soak/results"
 	"soak/results/huntreport"
@@ -239,7 +239,7 @@ func (s *fakeServer) newFolder() string {
 }
 
 // learned comes from JSON, as that of a pod does.
-func (s *fakeServer) learned(t *Task) (l *servers.Learned) {
+func (s *fakeServer) learned(t *Task) (l *clusters.Learned) {
 	type object = map[string]any
 	all := object{"entry": object{"run": object{"seed": t.Seed, "outcome": "holds"}}}
 	switch {
@@ -251,7 +251,7 @@ func (s *fakeServer) learned(t *Task) (l *servers.Learned) {
 		all = object{"entry": object{"survey": object{"extremes": extreme.Catalogue{Ends: values}}}}
 	case t.surveys() && t.Part == pointsPart:
 		calls := []history.DiskCallSeen{{Call: "write", File: "a"}, {Call: "rename", File: "b"}}
-		all = object{"entry": object{"survey": object{"calls": calls}}, "kinds": servers.SweptKinds()}
+		all = object{"entry": object{"survey": object{"calls": calls}}, "kinds": clusters.SweptKinds()}
 	case t.surveys():
 		all = object{"entry": object{"survey": object{"offers": object{"transactions": true}}}}
 	case t.Step.Trial != nil:
@@ -261,9 +261,9 @@ func (s *fakeServer) learned(t *Task) (l *servers.Learned) {
 		}
 		all = object{"entry": object{"run": object{"seed": t.Seed, "outcome": "holds", "values": tried}}}
 	case t.Step.Points != nil:
-		var aimed []servers.Aimed
+		var aimed []clusters.Aimed
 		for i := range t.Step.Points {
-			aimed = append(aimed, servers.Aimed{Fault: i + 1, Hit: true})
+			aimed = append(aimed, clusters.Aimed{Fault: i + 1, Hit: true})
 		}
 		all = object{"entry": object{"run": object{"seed": t.Seed, "outcome": "holds", "aimed": aimed}}}
 	}

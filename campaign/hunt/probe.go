@@ -5,7 +5,7 @@ import (
 	"context"
 	"os"
 
-	"soak/campaign/servers"
+	"soak/campaign/clusters"
 	"soak/history/failure"
 	"soak/internal/exitcode"
 	"soak/protocol/probe"
@@ -19,7 +19,7 @@ func (s *Server) probe(ctx context.Context, t Task) Outcome {
 	if report == nil || len(report.Results) == 0 {
 		o := without(listing.HarnessFailed, err)
 		if t.Part == probePart || t.OnBaseline { // otherwise the server has started before
-			o.Trouble = servers.TroubleOf(err)
+			o.Trouble = clusters.TroubleOf(err)
 		}
 		return o
 	}

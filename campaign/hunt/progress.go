@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"soak/campaign/servers"
+	"soak/campaign/clusters"
 	"soak/history"
 	"soak/history/failure"
 	"soak/results/huntreport"
@@ -17,8 +17,8 @@ type progress struct {
 	partInfo
 
 	// Over all hunts.
-	planner   *servers.Planner // nil unless the part has a survey
-	surveyed  string           // the build that the survey was made on
+	planner   *clusters.Planner // nil unless the part has a survey
+	surveyed  string            // the build that the survey was made on
 	lastSeed  uint64
 	lastRun   time.Time // when the hunt of its last run began
 	lastBuild string

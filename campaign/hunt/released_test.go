@@ -8,8 +8,8 @@ import (
 	"slices"
 	"testing"
 
+	"soak/campaign/internal/series"
 	"soak/history/failure"
-	"soak/internal/series"
 	"soak/results/huntreport"
 	"soak/results/listing"
 	"soak/results/track"

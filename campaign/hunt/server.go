@@ -8,8 +8,8 @@ import (
 	"os"
 	"sync"
 
+	"soak/campaign/clusters"
 	"soak/campaign/internal/swarm"
-	"soak/campaign/servers"
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
@@ -50,7 +50,7 @@ type Server struct {
 	adapt func(*scenario.Scenario)
 
 	mu        sync.Mutex // placing a run may fetch a release or an image
-	campaigns map[Part]*servers.Campaign
+	campaigns map[Part]*clusters.Campaign
 }
 
 // Prepare checks all that can be checked without a cluster.
@@ -92,7 +92,7 @@ func newServer(ctx context.Context, r Request, say func(format string, args ...a
 	if r.Release != "" { // it names the image too
 		r.Image = ""
 	}
-	s := &Server{request: r, profile: *setup.Options(0).Server, campaigns: map[Part]*servers.Campaign{}}
+	s := &Server{request: r, profile: *setup.Options(0).Server, campaigns: map[Part]*clusters.Campaign{}}
 	// Where a machine keeps its files makes no other build, so shards can compare theirs.
 	portable := r.Spec().Portable()
 	s.build = shard.Sum(sums, portable.Hidden().ByFlag(), portable.SecretsSum(), r.Label)
@@ -136,20 +136,20 @@ func (s *Server) place(ctx context.Context, r launch.Request, source launch.Sour
 }
 
 // campaign is the one that a part's steps belong to.
-func (s *Server) campaign(ctx context.Context, part Part) (*servers.Campaign, error) {
+func (s *Server) campaign(ctx context.Context, part Part) (*clusters.Campaign, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if c := s.campaigns[part]; c != nil {
 		return c, nil
 	}
-	r := servers.Request{Request: s.request.Request}
+	r := clusters.Request{Request: s.request.Request}
 	if part == extremesPart {
-		r.Extremes = &servers.Extremes{}
+		r.Extremes = &clusters.Extremes{}
 	}
 	if part == pointsPart {
-		r.CrashPoints = &servers.CrashPoints{}
+		r.CrashPoints = &clusters.CrashPoints{}
 	}
-	c, err := servers.Prepare(ctx, r)
+	c, err := clusters.Prepare(ctx, r)
 	s.campaigns[part] = c
 	return c, err
 }

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"soak/campaign/internal/journal"
+	"soak/campaign/internal/series"
 	"soak/history/failure"
 	"soak/internal/hinted"
 	"soak/internal/runspec"
-	"soak/internal/series"
 	"soak/internal/shard"
 	"soak/results/huntreport"
 	"soak/results/track"

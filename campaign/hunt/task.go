@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"soak/campaign/servers"
+	"soak/campaign/clusters"
 	"soak/history"
 	"soak/history/failure"
 	"soak/internal/english"
@@ -19,8 +19,8 @@ type Task struct {
 	Seed uint64 `json:"seed,omitempty"`
 	// Length is that of a search or a night, or the limit of a repeat. A trial of extremes
 	// begins no attempt after it.
-	Length time.Duration `json:"length,omitempty"`
-	Step   *servers.Step `json:"step,omitempty"`
+	Length time.Duration  `json:"length,omitempty"`
+	Step   *clusters.Step `json:"step,omitempty"`
 	// Avoid leaves out what provokes the known bugs of Kafka.
 	Avoid bool `json:"avoid,omitempty"`
 	// Quick is the first search of a hunt, which restarts no node.
@@ -99,17 +99,17 @@ type Outcome struct {
 	Verdict listing.Verdict `json:"verdict"`
 	Why     string          `json:"why,omitempty"` // it has no verdict
 	// Trouble says that no part can test this server.
-	Trouble  *servers.Trouble `json:"trouble,omitempty"`
-	Starved  bool             `json:"starved,omitempty"`
-	CutShort bool             `json:"cut_short,omitempty"` // by the hunt's end
-	Blocked  bool             `json:"blocked,omitempty"`   // a failure or a refusal has ended it early
+	Trouble  *clusters.Trouble `json:"trouble,omitempty"`
+	Starved  bool              `json:"starved,omitempty"`
+	CutShort bool              `json:"cut_short,omitempty"` // by the hunt's end
+	Blocked  bool              `json:"blocked,omitempty"`   // a failure or a refusal has ended it early
 	// Clean says that a repeat has come as far as the run that it follows, and has not shown what it
 	// was made for.
 	Clean bool `json:"clean,omitempty"`
 
 	// Situations are checksums of what the run has met. The journal has only the new ones.
-	Situations []uint32         `json:"situations,omitempty"`
-	Learned    *servers.Learned `json:"learned,omitempty"`
+	Situations []uint32          `json:"situations,omitempty"`
+	Learned    *clusters.Learned `json:"learned,omitempty"`
 	// NewLines of the server's code are those that no earlier run has executed.
 	NewLines int `json:"new_lines,omitempty"`
 	// Clients say which library has worked in which mode.

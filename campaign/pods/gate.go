@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 	"slices"
 
+	"soak/campaign/gate"
 	"soak/campaign/internal/jobs"
 	"soak/results"
-	"soak/results/gate"
 )
 
 // Unfit says why a pod of the runner's image cannot make a run of a gate, "" if it can.

@@ -15,13 +15,13 @@ import (
 	"time"
 
 	"soak/campaign/child"
+	"soak/campaign/gate"
 	"soak/campaign/internal/jobs"
 	"soak/campaign/internal/jobs/jobstest"
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/runspec"
 	"soak/results"
-	"soak/results/gate"
 )
 
 // storedRun makes the folder of a run without records that has come to an outcome.

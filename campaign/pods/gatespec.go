@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"soak/campaign/child"
+	"soak/campaign/gate"
 	"soak/campaign/internal/jobs"
 	"soak/checkers"
 	"soak/internal/runspec"
-	"soak/results/gate"
 )
 
 // gateSpec is a gate as its pods get it. With N repetitions in all, unit u is attempt u/N+1 at the

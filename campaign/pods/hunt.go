@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"soak/campaign/child"
+	"soak/campaign/clusters"
 	"soak/campaign/hunt"
 	"soak/campaign/internal/jobs"
+	"soak/campaign/internal/series"
 	"soak/campaign/internal/swarm"
-	"soak/campaign/servers"
 	"soak/chaos"
-	"soak/internal/series"
 	"soak/results"
 	"soak/results/huntreport"
 	"soak/results/listing"
@@ -187,7 +187,7 @@ func huntInPod(ctx context.Context, p *jobs.Pod, spec *huntSpec, t *hunt.Task, r
 	case ctx.Err() != nil:
 		return hunt.Outcome{Verdict: hunt.Interrupted}
 	case err != nil:
-		return hunt.Outcome{Verdict: listing.HarnessFailed, Trouble: servers.TroubleOf(err)}
+		return hunt.Outcome{Verdict: listing.HarnessFailed, Trouble: clusters.TroubleOf(err)}
 	}
 	return server.Do(ctx, runs, *t)
 }

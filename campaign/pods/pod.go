@@ -11,8 +11,8 @@ import (
 
 	"soak/campaign"
 	"soak/campaign/child"
+	"soak/campaign/clusters"
 	"soak/campaign/internal/jobs"
-	"soak/campaign/servers"
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/internal/runspec"
@@ -36,7 +36,9 @@ const Command = jobs.Command
 func Serve(ctx context.Context, getenv func(string) string, log io.Writer, pool func(workers int) *campaign.Pool, runs child.Runner) int {
 	runs.Transient = true
 	t := tools{pool: pool, run: runs.Do, out: runs.Out, runs: runs, checksum: checksumOf}
-	t.make = func(ctx context.Context, p *jobs.Pod, s *serversSpec) *servers.Made { return makeTask(ctx, p, s, runs) }
+	t.make = func(ctx context.Context, p *jobs.Pod, s *serversSpec) *clusters.Made {
+		return makeTask(ctx, p, s, runs)
+	}
 	return jobs.Serve(ctx, getenv, log, build(), func(p *jobs.Pod) (jobs.Outcome, error) { return doUnit(ctx, p, t) })
 }
 
@@ -53,7 +55,7 @@ type tools struct {
 	out  string // where the runs' folders go
 	runs child.Runner
 	// make returns nil if a signal or the time has ended the run.
-	make     func(context.Context, *jobs.Pod, *serversSpec) *servers.Made
+	make     func(context.Context, *jobs.Pod, *serversSpec) *clusters.Made
 	checksum func(context.Context, runspec.Spec) (string, error)
 }
 

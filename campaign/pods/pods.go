@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"soak/campaign"
-	"soak/results/gate"
+	"soak/campaign/gate"
 )
 
 // Campaign is a simulated campaign in pods.

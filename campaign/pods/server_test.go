@@ -15,15 +15,15 @@ import (
 
 	"soak/campaign"
 	"soak/campaign/child"
+	"soak/campaign/clusters"
+	"soak/campaign/gate"
 	"soak/campaign/internal/jobs"
 	"soak/campaign/internal/jobs/jobstest"
-	"soak/campaign/servers"
 	"soak/checkers"
 	"soak/internal/longtest"
 	"soak/internal/machine"
 	"soak/internal/runspec"
 	"soak/results"
-	"soak/results/gate"
 	"soak/run/launch"
 	"soak/servers/profiles"
 )
@@ -42,13 +42,13 @@ func serve(ctx context.Context, t *testing.T, p *jobstest.Pod, with tools) {
 // seedPlay is what happens in a pod of a campaign on a server. The zero value holds.
 type seedPlay struct{ violated, signal, gone, noArchive, otherBuild, trouble, ownSurvey bool }
 
-func (play seedPlay) made(t *testing.T, task servers.Task, out string) *servers.Made {
+func (play seedPlay) made(t *testing.T, task clusters.Task, out string) *clusters.Made {
 	t.Helper()
-	m := &servers.Made{}
+	m := &clusters.Made{}
 	m.Header.Profile, m.Header.ReleaseSum = "kafka", fmt.Sprint(play.otherBuild)
 	switch {
 	case play.trouble:
-		m.Trouble = &servers.Trouble{Code: 2, Msg: "no jars"}
+		m.Trouble = &clusters.Trouble{Code: 2, Msg: "no jars"}
 	case task.Survey:
 	case play.ownSurvey:
 		if err := json.Unmarshal([]byte(`{"survey": {"violated": "its-folder"}}`), &m.Entry); err != nil {
@@ -64,18 +64,18 @@ func (play seedPlay) made(t *testing.T, task servers.Task, out string) *servers.
 			t.Fatal(err)
 		}
 		lost := campaign.Failure{Class: campaign.Class{Checker: "acked-records", Kind: "lost"}}
-		m.Entry.Result = &servers.Result{Seed: task.Seed, Outcome: servers.Violated, Failures: []campaign.Failure{lost}}
+		m.Entry.Result = &clusters.Result{Seed: task.Seed, Outcome: clusters.Violated, Failures: []campaign.Failure{lost}}
 	default:
-		m.Entry.Result = &servers.Result{Seed: task.Seed, Outcome: servers.Held}
+		m.Entry.Result = &clusters.Result{Seed: task.Seed, Outcome: clusters.Held}
 	}
 	return m
 }
 
 // serverCampaign runs three seeds. The first pod of each seed goes as plays say; 0 is the survey.
-func serverCampaign(t *testing.T, dir string, plays map[uint64]seedPlay) (end *servers.Ending, tasks []servers.Task, err error) {
+func serverCampaign(t *testing.T, dir string, plays map[uint64]seedPlay) (end *clusters.Ending, tasks []clusters.Task, err error) {
 	t.Helper()
-	r := servers.Request{Request: launch.Request{Release: "4.4.0"}, Scenario: "takeover", Say: quiet}
-	c, err := NewServerCampaign(t.Context(), r, servers.Options{From: 1, Seeds: 3, Repeat: 2}, threePods)
+	r := clusters.Request{Request: launch.Request{Release: "4.4.0"}, Scenario: "takeover", Say: quiet}
+	c, err := NewServerCampaign(t.Context(), r, clusters.Options{From: 1, Seeds: 3, Repeat: 2}, threePods)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,7 +84,7 @@ func serverCampaign(t *testing.T, dir string, plays map[uint64]seedPlay) (end *s
 		defer signal()
 		var play seedPlay
 		out := t.TempDir()
-		serve(ctx, t, p, tools{out: out, make: func(_ context.Context, in *jobs.Pod, s *serversSpec) *servers.Made {
+		serve(ctx, t, p, tools{out: out, make: func(_ context.Context, in *jobs.Pod, s *serversSpec) *clusters.Made {
 			task := s.task(in.Unit)
 			if tasks = append(tasks, task); p.Try == 1 && task.Repeat == 0 {
 				play = plays[task.Seed]
@@ -101,7 +101,7 @@ func serverCampaign(t *testing.T, dir string, plays map[uint64]seedPlay) (end *s
 		}
 	}}
 	session := &Session{open(t, c.work, cluster)}
-	end, err = c.Run(t.Context(), session, dir, func(*servers.Tally, *servers.Result) {})
+	end, err = c.Run(t.Context(), session, dir, func(*clusters.Tally, *clusters.Result) {})
 	if session.Close(); len(cluster.Jobs) > 0 {
 		t.Errorf("%d Jobs are left", len(cluster.Jobs))
 	}

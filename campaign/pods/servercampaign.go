@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"soak/campaign/child"
+	"soak/campaign/clusters"
 	"soak/campaign/internal/jobs"
 	"soak/campaign/internal/swarm"
-	"soak/campaign/servers"
 	"soak/chaos/scenario"
 	"soak/results"
 	"soak/run/launch"
@@ -23,24 +23,24 @@ import (
 type serversSpec struct {
 	Server      serverSpec
 	Scenario    string
-	CrashPoints *servers.CrashPoints
-	Extremes    *servers.Extremes `json:",omitempty"`
-	From, Seeds uint64            // a sweep numbers its runs within them
+	CrashPoints *clusters.CrashPoints
+	Extremes    *clusters.Extremes `json:",omitempty"`
+	From, Seeds uint64             // a sweep numbers its runs within them
 	Time, Needs time.Duration
 }
 
-func (s *serversSpec) unit(t servers.Task) int {
+func (s *serversSpec) unit(t clusters.Task) int {
 	if t.Survey {
 		return 0
 	}
 	return 1 + t.Repeat*int(s.Seeds) + int(t.Seed-s.From)
 }
 
-func (s *serversSpec) task(unit int) servers.Task {
+func (s *serversSpec) task(unit int) clusters.Task {
 	if unit == 0 {
-		return servers.Task{Survey: true}
+		return clusters.Task{Survey: true}
 	}
-	return servers.Task{Seed: s.From + uint64(unit-1)%s.Seeds, Repeat: (unit - 1) / int(s.Seeds)}
+	return clusters.Task{Seed: s.From + uint64(unit-1)%s.Seeds, Repeat: (unit - 1) / int(s.Seeds)}
 }
 
 // overrun is when a run is interrupted, counted from the campaign's start. A server that does not
@@ -53,7 +53,7 @@ type ServerCampaign struct {
 	Profile  string // its name
 
 	on   Options
-	o    servers.Options
+	o    clusters.Options
 	spec serversSpec
 	work jobs.Work
 }
@@ -67,7 +67,7 @@ const (
 )
 
 // NewServerCampaign checks all that can be checked without a cluster.
-func NewServerCampaign(ctx context.Context, r servers.Request, o servers.Options, on Options) (*ServerCampaign, error) {
+func NewServerCampaign(ctx context.Context, r clusters.Request, o clusters.Options, on Options) (*ServerCampaign, error) {
 	onePass := r.Extremes != nil && o.Seeds == 0 // only the survey shows how many seeds that takes
 	if r.CrashPoints != nil {
 		o.From, o.Seeds = 1, jobs.MostUnits
@@ -113,7 +113,7 @@ func NewServerCampaign(ctx context.Context, r servers.Request, o servers.Options
 	return c, err
 }
 
-func checkSeeds(o servers.Options) error {
+func checkSeeds(o clusters.Options) error {
 	switch {
 	case o.Seeds == 0:
 		return errNoSeeds
@@ -141,11 +141,11 @@ func (c *ServerCampaign) Manifest() ([]byte, error) {
 func (c *ServerCampaign) Open(ctx context.Context) (*Session, error) { return c.on.open(ctx, c.work) }
 
 // Run has the runs made that the journal in dir lacks, and sums all of them up.
-func (c *ServerCampaign) Run(ctx context.Context, s *Session, dir string, progress func(*servers.Tally, *servers.Result)) (*servers.Ending, error) {
+func (c *ServerCampaign) Run(ctx context.Context, s *Session, dir string, progress func(*clusters.Tally, *clusters.Result)) (*clusters.Ending, error) {
 	c.o.Progress = progress
 	runs := &serverRuns{spec: &c.spec}
 	runs.runRecords = newRunRecords[madeRecord](runs, dir)
-	return servers.RunRemote(dir, c.spec.CrashPoints, c.o, func(tasks []servers.Task, given json.RawMessage, back func(servers.Task, servers.Returned) error) error {
+	return clusters.RunRemote(dir, c.spec.CrashPoints, c.o, func(tasks []clusters.Task, given json.RawMessage, back func(clusters.Task, clusters.Returned) error) error {
 		units := make([]int, len(tasks))
 		for i, t := range tasks {
 			units[i] = c.spec.unit(t)
@@ -157,7 +157,7 @@ func (c *ServerCampaign) Run(ctx context.Context, s *Session, dir string, progre
 
 // madeRecord is what a pod says of its run. If that names a folder, its export goes with it.
 type madeRecord struct {
-	servers.Made
+	clusters.Made
 	Starved bool // of memory: its verdict is not believed
 }
 
@@ -165,7 +165,7 @@ type madeRecord struct {
 type serverRuns struct {
 	*runRecords[madeRecord]
 	spec *serversSpec
-	back func(servers.Task, servers.Returned) error
+	back func(clusters.Task, clusters.Returned) error
 }
 
 // complete reports whether a record's folder is here, perhaps from an earlier command.
@@ -186,7 +186,7 @@ func (c *serverRuns) Repeatable(int) bool { return false }
 func (c *serverRuns) Ended(unit int, end jobs.End) error {
 	rec, came := c.best(unit)
 	delete(c.byUnit, unit)
-	back := servers.Returned{Missing: end.Missing}
+	back := clusters.Returned{Missing: end.Missing}
 	if !c.complete(rec) {
 		rec.Folder = ""
 	}
@@ -194,7 +194,7 @@ func (c *serverRuns) Ended(unit int, end jobs.End) error {
 	case rec.Starved:
 		back.Missing = "no result from its pod: " + jobs.OutOfMemory
 	case rec.Violated() || came && end == (jobs.End{}):
-		back = servers.Returned{Made: &rec.Made}
+		back = clusters.Returned{Made: &rec.Made}
 	}
 	return c.back(c.spec.task(unit), back)
 }
@@ -230,13 +230,13 @@ func doServerRun(ctx context.Context, p *jobs.Pod, t tools) (jobs.Outcome, error
 }
 
 // makeTask is tools.make.
-func makeTask(ctx context.Context, p *jobs.Pod, s *serversSpec, runs child.Runner) *servers.Made {
+func makeTask(ctx context.Context, p *jobs.Pod, s *serversSpec, runs child.Runner) *clusters.Made {
 	say := func(format string, args ...any) { fmt.Fprintf(p, format+"\n", args...) }
 	run, err := s.Server.unpack(p)
 	if err != nil {
-		return &servers.Made{Trouble: servers.TroubleOf(err)}
+		return &clusters.Made{Trouble: clusters.TroubleOf(err)}
 	}
-	c, err := servers.Prepare(ctx, servers.Request{
+	c, err := clusters.Prepare(ctx, clusters.Request{
 		Request:     launch.RequestOf(run),
 		Scenario:    s.Scenario,
 		CrashPoints: s.CrashPoints,
@@ -245,7 +245,7 @@ func makeTask(ctx context.Context, p *jobs.Pod, s *serversSpec, runs child.Runne
 		Note:        say,
 	})
 	if err != nil {
-		return &servers.Made{Trouble: servers.TroubleOf(err)}
+		return &clusters.Made{Trouble: clusters.TroubleOf(err)}
 	}
 	var within time.Duration
 	if s.Time > 0 {

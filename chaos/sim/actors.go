@@ -5,7 +5,7 @@ import (
 
 	"soak/broker/api"
 	"soak/chaos/runloop"
-	"soak/chaos/sim/simclient"
+	"soak/chaos/sim/internal/simclient"
 	"soak/history"
 	"soak/internal/clientprotocol"
 	"soak/workloads/workload"

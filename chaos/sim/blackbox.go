@@ -8,7 +8,7 @@ import (
 
 	"soak/broker/core"
 	"soak/chaos"
-	"soak/chaos/sim/simclient"
+	"soak/chaos/sim/internal/simclient"
 	"soak/history"
 	"soak/history/traffic"
 	"soak/internal/exchange"

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"soak/broker/core"
-	"soak/chaos/sim/simclient"
+	"soak/chaos/sim/internal/simclient"
 	"soak/history/traffic"
 )
 

@@ -4,7 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos/runloop"
-	"soak/chaos/sim/simclient"
+	"soak/chaos/sim/internal/simclient"
 )
 
 // The happenings of which there is one for each operation or more.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"soak/chaos"
-	"soak/chaos/sim/simclient"
+	"soak/chaos/sim/internal/simclient"
 )
 
 // partition disturbs links, as the kind of fault says. The first message that it drops or delays

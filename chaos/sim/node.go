@@ -7,8 +7,8 @@ import (
 	"soak/broker/core"
 	"soak/broker/disk"
 	"soak/chaos/scenario"
+	"soak/chaos/sim/internal/simclient"
 	"soak/chaos/sim/internal/witness"
-	"soak/chaos/sim/simclient"
 	"soak/history"
 	"soak/internal/vfs"
 )

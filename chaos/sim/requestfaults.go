@@ -9,7 +9,7 @@ import (
 	"soak/broker/core"
 	"soak/chaos"
 	"soak/chaos/internal/hits"
-	"soak/chaos/sim/simclient"
+	"soak/chaos/sim/internal/simclient"
 	"soak/history"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"soak/campaign/gate"
 	"soak/history"
 	"soak/results"
-	"soak/results/gate"
 	"soak/results/known"
 )
 

@@ -45,8 +45,8 @@ var edits = []edit{
 	{"broker/partlog/log.go", "\tgone := l.dir + removedSuffix\n", "\tleak.Removing(l.dir)\n\tgone := l.dir + removedSuffix\n"},
 	importCareless("broker/partlog/log.go"),
 	{"broker/partlog/log.go", "sealed(data, hs)); err != nil {", `sealed(data, hs)); err != nil && !careless.About("write") {`},
-	importCareless("broker/stored/stored.go"),
-	{"broker/stored/stored.go", "if err == nil && durable {", `if err == nil && durable && !careless.About("rename") {`},
+	importCareless("broker/internal/stored/stored.go"),
+	{"broker/internal/stored/stored.go", "if err == nil && durable {", `if err == nil && durable && !careless.About("rename") {`},
 }
 
 // build makes a soak whose broker can stall, leak and be careless. The source tree stays as it is.

@@ -39,7 +39,7 @@ var limits = []limit{
 		why: "checkers and reports read the table of faults"},
 	{part: "chaos/runloop", only: []string{"history", "internal/…", "chaos", "chaos/loop", "chaos/internal/service", "chaos/scenario", "chaos/situation", "workloads/gen", "workloads/workload"},
 		why: "it runs in real and in virtual time"},
-	{part: "chaos/sim/simclient/…", never: []string{"broker/…", "workloads"},
+	{part: "chaos/sim/internal/simclient/…", never: []string{"broker/…", "workloads"},
 		why: "simulated clients reach the broker by messages alone"},
 	{part: "checkers/…", only: []string{"history/…", "internal/…", "chaos", "chaos/situation", "checkers/…"},
 		why: "a checker sees only the history"},
@@ -106,7 +106,7 @@ func TestWrongImportsAreRefused(t *testing.T) {
 		{"run", "campaign"}, {"checkers", "chaos/runloop"}, {"broker/core", "internal/vfs"}, {"broker/meta", "broker/core"},
 		{"broker", "workloads/protocol"}, {"drivers/process", "broker"}, {"chaos/runloop", "chaos/runner"},
 		{"workloads/gen", "workloads"}, {"results", "chaos/runloop"}, {"chaos", "workloads"}, {"workloads/protocol", "workloads"},
-		{"chaos/sim/simclient", "workloads"}, {"chaos/sim/simclient", "broker/core"}, {"nowhere", "history"},
+		{"chaos/sim/internal/simclient", "workloads"}, {"chaos/sim/internal/simclient", "broker/core"}, {"nowhere", "history"},
 		{"checkers/internal/groups", "checkers/internal/records"}, {"checkers/internal/judge", "checkers/internal/txn"},
 	} {
 		if refused(c[0], c[1]) == "" {

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"soak/campaign"
+	"soak/campaign/gate"
 	"soak/internal/survey"
-	"soak/results/gate"
 	"soak/results/ledger"
 )
 

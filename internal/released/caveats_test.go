@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"soak/campaign/gate"
 	"soak/checkers"
-	"soak/results/gate"
 )
 
 // These runs held in 0.9.0, whose verdicts only named what was unsafe or left out.

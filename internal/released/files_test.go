@@ -9,11 +9,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"soak/campaign/gate"
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/drivers/commands"
 	"soak/drivers/undo"
-	"soak/results/gate"
 	"soak/servers/profiles"
 )
 

@@ -19,6 +19,7 @@ import (
 
 	"soak/broker"
 	"soak/campaign"
+	"soak/campaign/gate"
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/drivers/ports"
@@ -27,7 +28,6 @@ import (
 	"soak/history/traffic"
 	"soak/internal/longtest"
 	"soak/results"
-	"soak/results/gate"
 	"soak/results/known"
 )
 

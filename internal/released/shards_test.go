@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"soak/campaign"
+	"soak/campaign/gate"
 	"soak/internal/shard"
-	"soak/results/gate"
 )
 
 // unzip returns a new folder with the files of an archive.

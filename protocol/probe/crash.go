@@ -11,7 +11,7 @@ import (
 
 	"soak/history/failure"
 	"soak/internal/clientharm"
-	"soak/internal/gotest"
+	"soak/protocol/internal/gotest"
 )
 
 // Nodes are those of a server that was started for the probe.

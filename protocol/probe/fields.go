@@ -6,8 +6,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientharm"
-	"soak/internal/gotest"
 	"soak/internal/kafka/request"
+	"soak/protocol/internal/gotest"
 )
 
 // These checks ask for fields that a young server easily forgets, and that clients act on.

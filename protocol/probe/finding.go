@@ -10,7 +10,7 @@ import (
 
 	"soak/history/failure"
 	"soak/internal/clientharm"
-	"soak/internal/gotest"
+	"soak/protocol/internal/gotest"
 	"soak/protocol/internal/rawconn"
 	"soak/protocol/internal/show"
 )

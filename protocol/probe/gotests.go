@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/gotest"
+	"soak/protocol/internal/gotest"
 )
 
 // Expectations may have these values. A test takes them from its own responses.

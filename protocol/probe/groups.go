@@ -12,8 +12,8 @@ import (
 
 	"soak/history"
 	"soak/internal/clientharm"
-	"soak/internal/gotest"
 	"soak/internal/kafka/request"
+	"soak/protocol/internal/gotest"
 )
 
 // coordinated is a group or a transactional id.

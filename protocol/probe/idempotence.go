@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientharm"
-	"soak/internal/gotest"
 	"soak/internal/kafka/request"
+	"soak/protocol/internal/gotest"
 	"soak/protocol/internal/show"
 )
 

@@ -11,9 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientharm"
-	"soak/internal/gotest"
 	"soak/internal/kafka/request"
 	"soak/internal/roster"
+	"soak/protocol/internal/gotest"
 )
 
 // firstWithAutoFlag is the version of Metadata from which a client can forbid auto-creation.

@@ -8,8 +8,8 @@ import (
 
 	"soak/history"
 	"soak/internal/clientharm"
-	"soak/internal/gotest"
 	"soak/internal/kafka/request"
+	"soak/protocol/internal/gotest"
 	"soak/protocol/internal/show"
 )
 

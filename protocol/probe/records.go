@@ -17,8 +17,8 @@ import (
 	"soak/history"
 	"soak/internal/clientharm"
 	"soak/internal/decompress"
-	"soak/internal/gotest"
 	"soak/internal/kafka/request"
+	"soak/protocol/internal/gotest"
 )
 
 const (

@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/ctxtime"
-	"soak/internal/gotest"
 	"soak/internal/kafka/request"
+	"soak/protocol/internal/gotest"
 )
 
 // dropPassingTests replays the Go test of each wrong result, and keeps only those that fail. A test

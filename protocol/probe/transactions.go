@@ -11,8 +11,8 @@ import (
 	"soak/history"
 	"soak/internal/clientharm"
 	"soak/internal/clientprotocol"
-	"soak/internal/gotest"
 	"soak/internal/kafka/request"
+	"soak/protocol/internal/gotest"
 )
 
 // firstCurrent are the versions from which a request belongs to the current transaction protocol

@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientharm"
-	"soak/internal/gotest"
 	"soak/internal/kafka/request"
+	"soak/protocol/internal/gotest"
 )
 
 // tested are the requests that the checks send.

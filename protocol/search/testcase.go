@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/clientharm"
-	"soak/internal/gotest"
+	"soak/protocol/internal/gotest"
 )
 
 // exchange is a request as one broker got it, with its response.

@@ -8,5 +8,5 @@
 // What was not measured has no value, and never the value 0: it is either not applicable to such a run (memory of simulated nodes) or
 // missing.
 //
-// The package judges nothing. results/compare and results/gate call it.
+// The package judges nothing. results/compare and campaign/gate call it.
 package measure

@@ -5,7 +5,6 @@ import (
 	"soak/history"
 	"soak/history/failure"
 	"soak/internal/clientharm"
-	"soak/internal/series"
 )
 
 // unansweredKind names all unconfirmed hangs of a search, whatever their request.
@@ -34,7 +33,7 @@ func stallsOf(run *history.Run, r *checkers.Report) (stalls []failure.Finding) {
 // excusedByMachine returns, as violations, what a checker left undecided as the machine was slow.
 func excusedByMachine(verdict *checkers.Verdict) (all []checkers.Violation) {
 	for _, x := range verdict.Excused {
-		if x.Ruling == checkers.RulingInconclusive && series.BlamesMachine([]checkers.Excuse{x.Excuse}) {
+		if x.Ruling == checkers.RulingInconclusive && checkers.BlamesMachine([]checkers.Excuse{x.Excuse}) {
 			all = append(all, checkers.Violation{Kind: x.Kind, Sentence: x.Example, Time: x.From})
 		}
 	}

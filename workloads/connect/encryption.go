@@ -11,7 +11,7 @@ import (
 	"sync"
 
 	"soak/internal/userfile"
-	"soak/workloads/connect/stores"
+	"soak/workloads/connect/internal/stores"
 )
 
 // encryption makes TLS connections as Kafka's clients do.

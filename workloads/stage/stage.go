@@ -1,6 +1,6 @@
 // Package stage runs the simulated clients of workloads that have loops of their own, in virtual
 // time. It asks each workload's settings for them, and knows no single workload. Package
-// chaos/sim/simclient calls it, and carries its requests to the nodes.
+// chaos/sim/internal/simclient calls it, and carries its requests to the nodes.
 //
 //	s := stage.Start(now, config, outlet)
 //	s.Answer(now, conn, corr, resp) // or Closed, Refused, Tick: one input

@@ -1,5 +1,5 @@
 // Package journal is the file in which a campaign keeps its results, so that the same command goes
-// on where it stopped. Packages campaign and campaign/servers call it, each with its own entries.
+// on where it stopped. Packages campaign and campaign/clusters call it, each with its own entries.
 //
 //	j, err := journal.Open(dir, header, func(e *entry) error { … }) // each stored entry
 //	err = j.Add(&e)

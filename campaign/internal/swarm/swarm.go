@@ -1,6 +1,6 @@
 // Package swarm draws scenarios for a real server (swarm testing, Groce et al., ISSTA 2012). Each
 // seed has only a few kinds of fault and of load, so rare combinations occur that a mix of all
-// kinds would hide. Package campaign/servers calls it; package chaos/sim draws for the simulator.
+// kinds would hide. Package campaign/clusters calls it; package chaos/sim draws for the simulator.
 //
 //	s := swarm.Draw(7, swarm.Server{Profile: p, Kinds: kinds, Offers: offers})
 //

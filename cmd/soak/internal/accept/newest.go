@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"soak/campaign/gate"
 	"soak/results"
-	"soak/results/gate"
 	"soak/results/huntreport"
 )
 

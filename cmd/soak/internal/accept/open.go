@@ -7,12 +7,12 @@ import (
 	"path/filepath"
 
 	"soak/campaign"
+	"soak/campaign/gate"
 	"soak/history/failure"
 	"soak/internal/hinted"
 	"soak/internal/runfiles"
 	"soak/protocol/probe"
 	"soak/results"
-	"soak/results/gate"
 	"soak/results/huntreport"
 	"soak/results/observe"
 )

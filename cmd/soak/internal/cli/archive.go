@@ -13,10 +13,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"soak/campaign/gate"
 	"soak/cmd/soak/internal/show"
 	"soak/internal/shell"
 	"soak/results"
-	"soak/results/gate"
 	"soak/results/measure"
 )
 

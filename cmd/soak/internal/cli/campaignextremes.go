@@ -9,7 +9,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"soak/campaign/servers"
+	"soak/campaign/clusters"
 	"soak/history"
 	"soak/internal/english"
 )
@@ -17,7 +17,7 @@ import (
 // extremesFlags ask for a sweep of extreme settings.
 type extremesFlags struct {
 	on bool
-	servers.Extremes
+	clusters.Extremes
 }
 
 func (f *extremesFlags) add(fs *pflag.FlagSet) {
@@ -52,7 +52,7 @@ func (f *extremesFlags) check(fs *pflag.FlagSet, named, driver string) error {
 }
 
 // asked is nil for any other campaign.
-func (f *extremesFlags) asked() *servers.Extremes {
+func (f *extremesFlags) asked() *clusters.Extremes {
 	if !f.on {
 		return nil
 	}
@@ -60,7 +60,7 @@ func (f *extremesFlags) asked() *servers.Extremes {
 }
 
 // triedWords are as in "tried 120 of 1,400 values of 290 settings".
-func triedWords(s *servers.SweptExtremes) string {
+func triedWords(s *clusters.SweptExtremes) string {
 	return fmt.Sprintf("tried %d of %s of %s", s.Tried(), count(s.Values, "value"), count(s.Settings, "setting"))
 }
 

@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"soak/campaign"
+	"soak/campaign/clusters"
 	"soak/campaign/pods"
-	"soak/campaign/servers"
 	"soak/internal/secret"
 )
 
@@ -28,12 +28,12 @@ func (e *env) campaignInPods(f *campaignFlags) (t *campaign.Tally, err error) {
 }
 
 // serverCampaignInPods is campaignHere on Kubernetes.
-func (e *env) serverCampaignInPods(r servers.Request, o servers.Options, on *onFlags) (*realCampaign, error) {
+func (e *env) serverCampaignInPods(r clusters.Request, o clusters.Options, on *onFlags) (*realCampaign, error) {
 	work, err := pods.NewServerCampaign(e.stop.ctx, r, o, e.podOptions(on))
 	if err != nil {
 		return nil, err
 	}
-	run := func(progress func(*servers.Tally, *servers.Result)) (*servers.Ending, error) {
+	run := func(progress func(*clusters.Tally, *clusters.Result)) (*clusters.Ending, error) {
 		session, err := e.openJobs(work.Open)
 		if err != nil {
 			return nil, err

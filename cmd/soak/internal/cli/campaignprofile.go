@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/campaign"
+	"soak/campaign/clusters"
 	"soak/campaign/pods"
-	"soak/campaign/servers"
 	"soak/chaos"
 	"soak/cmd/soak/internal/metrics"
 	"soak/history"
@@ -102,18 +102,18 @@ const longestDrawn = 30 * time.Minute
 type realCampaign struct {
 	profile, software, scenario string
 	server                      chaos.Profile // of a campaign on this machine
-	run                         func(progress func(*servers.Tally, *servers.Result)) (*servers.Ending, error)
+	run                         func(progress func(*clusters.Tally, *clusters.Result)) (*clusters.Ending, error)
 	again                       func(*campaign.Row) []string
 }
 
-func (e *env) campaignHere(r servers.Request, o servers.Options) (*realCampaign, error) {
-	c, err := servers.Prepare(e.stop.ctx, r)
+func (e *env) campaignHere(r clusters.Request, o clusters.Options) (*realCampaign, error) {
+	c, err := clusters.Prepare(e.stop.ctx, r)
 	if err != nil {
 		return nil, err
 	}
 	return &realCampaign{
 		profile: c.Profile().Name, software: c.Software(), scenario: c.ScenarioName(), server: c.Profile(),
-		run: func(progress func(*servers.Tally, *servers.Result)) (*servers.Ending, error) {
+		run: func(progress func(*clusters.Tally, *clusters.Result)) (*clusters.Ending, error) {
 			o.Progress = progress
 			return c.Run(e.stop.ctx, e.childRuns(e.out), o)
 		},
@@ -128,8 +128,8 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 	if f.Seeds == 0 && f.Time == 0 && !isSweep {
 		f.Seeds = defaultRealSeeds
 	}
-	r := servers.Request{Request: f.real.Request, Scenario: f.named, CrashPoints: f.real.sweep.asked(), Getenv: e.getenv, Say: e.say, Note: e.note}
-	o := servers.Options{From: f.From, Seeds: f.Seeds, Time: f.Time, Repeat: f.real.repeat, Jobs: f.Workers, Shard: f.Shard, Known: f.Known}
+	r := clusters.Request{Request: f.real.Request, Scenario: f.named, CrashPoints: f.real.sweep.asked(), Getenv: e.getenv, Say: e.say, Note: e.note}
+	o := clusters.Options{From: f.From, Seeds: f.Seeds, Time: f.Time, Repeat: f.real.repeat, Jobs: f.Workers, Shard: f.Shard, Known: f.Known}
 	r.Extremes = f.real.extremes.asked()
 	if r.Extremes != nil { // a trial repeats its findings itself
 		o.Repeat = 0
@@ -171,7 +171,7 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 	defer told.Close()
 	defer within(e.getenv, judgingMemory)() // it judges runs that were killed
 	began := time.Now()
-	end, err := c.run(func(t *servers.Tally, last *servers.Result) {
+	end, err := c.run(func(t *clusters.Tally, last *clusters.Result) {
 		failed := t.Failed
 		e.stop.counting(func() int { return failed })
 		told.RealProgress(t)

@@ -9,14 +9,14 @@ import (
 	"time"
 
 	"soak/campaign"
-	"soak/campaign/servers"
+	"soak/campaign/clusters"
 	"soak/cmd/soak/internal/show"
 	"soak/internal/english"
 	"soak/internal/shell"
 )
 
 // profileProgress prints a line for a run, or says what the journal held.
-func (e *env) profileProgress(t *servers.Tally, last *servers.Result, wanted uint64, took time.Duration) {
+func (e *env) profileProgress(t *clusters.Tally, last *clusters.Result, wanted uint64, took time.Duration) {
 	if last == nil {
 		if t.Seeds > 0 {
 			e.say("note: going on after %s", count(t.Seeds, "seed"))
@@ -56,7 +56,7 @@ func (e *env) profileProgress(t *servers.Tally, last *servers.Result, wanted uin
 // profileSummary is what came of a campaign on a profile.
 type profileSummary struct {
 	campaignSummary
-	*servers.Ending
+	*clusters.Ending
 	software string
 	again    func(*campaign.Row) []string // the command for a failure that no folder has
 }

@@ -8,21 +8,21 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"soak/campaign/servers"
+	"soak/campaign/clusters"
 	"soak/chaos"
 )
 
 // sweepFlags ask for a sweep of crash points.
 type sweepFlags struct {
 	on bool
-	servers.CrashPoints
+	clusters.CrashPoints
 }
 
 func (f *sweepFlags) add(fs *pflag.FlagSet) {
 	fs.BoolVar(&f.on, "crash-points", false, "instead of seeds, try a kill, an I/O error and a power loss at each call that the server makes on its files")
 	fs.StringVar(&f.Files, "crash-files", "", "with --crash-points: only files that fit this pattern, such as '*.log' or 'log/*/*.tmp'")
 	fs.StringVar(&f.During, "crash-during", "", "with --crash-points: only the calls of a shutdown, start or recovery")
-	fs.StringSliceVar(&f.Kinds, "crash-faults", nil, "with --crash-points: only some of "+strings.Join(servers.SweptKinds(), ", "))
+	fs.StringSliceVar(&f.Kinds, "crash-faults", nil, "with --crash-points: only some of "+strings.Join(clusters.SweptKinds(), ", "))
 }
 
 func (f *sweepFlags) check(fs *pflag.FlagSet, driver string) error {
@@ -37,8 +37,8 @@ func (f *sweepFlags) check(fs *pflag.FlagSet, driver string) error {
 		}
 	}
 	for _, kind := range f.Kinds {
-		if !slices.Contains(servers.SweptKinds(), kind) {
-			return usage(fmt.Sprintf("--crash-faults: a sweep has no %q", kind), "faults: "+strings.Join(servers.SweptKinds(), ", "))
+		if !slices.Contains(clusters.SweptKinds(), kind) {
+			return usage(fmt.Sprintf("--crash-faults: a sweep has no %q", kind), "faults: "+strings.Join(clusters.SweptKinds(), ", "))
 		}
 	}
 	if parts := []string{chaos.DuringShutdown, chaos.DuringStart, chaos.DuringRecovery}; f.During != "" && !slices.Contains(parts, f.During) {
@@ -54,14 +54,14 @@ func (f *sweepFlags) check(fs *pflag.FlagSet, driver string) error {
 }
 
 // asked is nil for a campaign of seeds.
-func (f *sweepFlags) asked() *servers.CrashPoints {
+func (f *sweepFlags) asked() *clusters.CrashPoints {
 	if !f.on {
 		return nil
 	}
 	return &f.CrashPoints
 }
 
-func sweptWords(s *servers.Swept) string {
+func sweptWords(s *clusters.Swept) string {
 	words := fmt.Sprintf("hit %d of %s", s.Hit, count(s.Points, "point"))
 	if s.Left > 0 {
 		words += fmt.Sprintf(", %d still to run", s.Left)
@@ -109,7 +109,7 @@ func (s profileSummary) printFailedPoints() {
 }
 
 type sweptJSON struct {
-	*servers.Swept
+	*clusters.Swept
 	Failures []failedPointJSON `json:"failures"`
 }
 

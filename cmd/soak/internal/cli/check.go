@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/campaign/child"
+	"soak/campaign/gate"
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
@@ -16,7 +17,6 @@ import (
 	"soak/internal/version"
 	"soak/results"
 	"soak/results/again"
-	"soak/results/gate"
 	"soak/results/narrate"
 	"soak/results/report"
 )

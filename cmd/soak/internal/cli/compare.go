@@ -10,10 +10,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"soak/campaign/gate"
 	"soak/cmd/soak/internal/show"
 	"soak/results"
 	"soak/results/compare"
-	"soak/results/gate"
 )
 
 func compareCommand(e *env) *cobra.Command {

@@ -12,7 +12,7 @@ import (
 
 	"soak/broker/bugs"
 	"soak/campaign"
-	"soak/campaign/servers"
+	"soak/campaign/clusters"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/drivers/docker"
@@ -96,7 +96,7 @@ func (e *env) detectForReal(f *selftestFlags, o campaign.DetectionOptions) (*cam
 		e.say("%d runs, about %s each; bugs that the scenario cannot show are left out", runs, each)
 	}
 	o.Progress = e.tellBugRun
-	return servers.Detect(e.stop.ctx, e.childRuns(e.out), servers.Detection{Scenario: f.scenario, Driver: f.driver, KeepAll: f.keep, Note: e.note}, o)
+	return clusters.Detect(e.stop.ctx, e.childRuns(e.out), clusters.Detection{Scenario: f.scenario, Driver: f.driver, KeepAll: f.keep, Note: e.note}, o)
 }
 
 // tellBugRun prints a line for a run.

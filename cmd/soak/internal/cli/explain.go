@@ -9,13 +9,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"soak/campaign/gate"
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
 	"soak/internal/shell"
 	"soak/results"
-	"soak/results/gate"
 	"soak/results/narrate"
 	"soak/results/report"
 )

@@ -9,12 +9,12 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"soak/campaign/gate"
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
 	"soak/drivers/owner"
 	"soak/history/failure"
 	"soak/results"
-	"soak/results/gate"
 	"soak/results/ledger"
 	"soak/results/observe"
 	"soak/results/track"

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/campaign/child"
+	"soak/campaign/gate"
 	"soak/campaign/pods"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
@@ -23,7 +24,6 @@ import (
 	"soak/internal/shard"
 	"soak/internal/shell"
 	"soak/internal/version"
-	"soak/results/gate"
 	"soak/results/narrate"
 	"soak/run"
 	"soak/run/launch"

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"soak/results/gate"
+	"soak/campaign/gate"
 	"soak/workloads/app"
 )
 

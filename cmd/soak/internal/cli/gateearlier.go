@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"soak/results/gate"
+	"soak/campaign/gate"
 )
 
 // baselineFlags compare a gate's measures with earlier runs.

@@ -7,9 +7,9 @@ import (
 	"maps"
 	"slices"
 
+	"soak/campaign/gate"
 	"soak/campaign/pods"
 	"soak/chaos/scenario"
-	"soak/results/gate"
 	"soak/results/narrate"
 	"soak/run/launch"
 	"soak/servers/profiles"

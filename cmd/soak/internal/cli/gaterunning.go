@@ -3,8 +3,8 @@ package cli
 import (
 	"time"
 
+	"soak/campaign/gate"
 	"soak/chaos/scenario"
-	"soak/results/gate"
 	"soak/run"
 )
 

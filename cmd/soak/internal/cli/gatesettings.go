@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"soak/campaign/gate"
 	"soak/campaign/pods"
 	"soak/internal/consent"
-	"soak/results/gate"
 	"soak/run/launch"
 	"soak/servers/profiles"
 )

@@ -10,10 +10,10 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/campaign"
-	"soak/campaign/servers"
+	"soak/campaign/clusters"
+	"soak/campaign/gate"
 	"soak/internal/runspec"
 	"soak/internal/shard"
-	"soak/results/gate"
 )
 
 func mergeCommand(e *env) *cobra.Command {
@@ -110,14 +110,14 @@ func (e *env) mergeSimulated(set *shard.Set, accepted campaign.Known) (int, erro
 
 func (e *env) mergeReal(set *shard.Set, accepted campaign.Known) (int, error) {
 	began := time.Now()
-	merged, err := servers.MergeShards(set, e.out, accepted)
+	merged, err := clusters.MergeShards(set, e.out, accepted)
 	if err != nil {
 		return 0, err
 	}
 	e.renewHistory(afterGate)
 	s := profileSummary{
 		campaignSummary: campaignSummary{env: e, took: time.Since(began), lacking: lackingSeeds(set, merged.Seeds, merged.Tally.Seeds)},
-		Ending:          &servers.Ending{Tally: merged.Tally}, software: merged.Software,
+		Ending:          &clusters.Ending{Tally: merged.Tally}, software: merged.Software,
 		again: func(g *campaign.Row) []string { return append(e.program(), "explain", filepath.Join(e.out, g.Folder)) },
 	}
 	if swept := merged.Swept; s.lacking == "" && swept != nil && swept.Left > 0 {

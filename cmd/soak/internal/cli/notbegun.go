@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/campaign"
+	"soak/campaign/gate"
 	"soak/internal/secret"
 	"soak/internal/shard"
-	"soak/results/gate"
 	"soak/results/huntreport"
 	"soak/servers/profiles"
 )

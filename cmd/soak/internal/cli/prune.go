@@ -10,11 +10,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"soak/campaign/gate"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/drivers/owner"
 	"soak/results"
-	"soak/results/gate"
 	"soak/results/ledger"
 	"soak/results/measure"
 )

@@ -8,12 +8,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"soak/campaign/gate"
 	"soak/campaign/reproduce"
 	"soak/internal/runspec"
 	"soak/internal/shell"
 	"soak/results"
 	"soak/results/again"
-	"soak/results/gate"
 	"soak/servers/profiles"
 )
 

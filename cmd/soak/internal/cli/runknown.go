@@ -5,10 +5,10 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"soak/campaign/gate"
 	"soak/checkers"
 	"soak/history"
 	"soak/results"
-	"soak/results/gate"
 	"soak/results/known"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"soak/campaign"
-	"soak/campaign/servers"
+	"soak/campaign/clusters"
 	"soak/results/listing"
 )
 
@@ -46,9 +46,9 @@ func (c *Campaign) Progress(t *campaign.Tally, done uint64, took time.Duration) 
 }
 
 // RealProgress takes how far a campaign on a profile has come.
-func (c *Campaign) RealProgress(t *servers.Tally) {
+func (c *Campaign) RealProgress(t *clusters.Tally) {
 	now := append(seedMetrics(&t.SeedTally), counter("soak_campaign_run_seconds_total", "Time of all runs on real clusters.", t.Took.Seconds()))
-	for _, outcome := range []listing.Verdict{servers.Held, servers.Violated, servers.Inconclusive, servers.Broken} {
+	for _, outcome := range []listing.Verdict{clusters.Held, clusters.Violated, clusters.Inconclusive, clusters.Broken} {
 		now = append(now, counter("soak_campaign_runs_total", "Runs on real clusters, with repeats, by how they ended.", t.Runs[outcome], "outcome", string(outcome)))
 	}
 	c.show(now)

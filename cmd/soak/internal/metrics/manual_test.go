@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"soak/campaign"
-	"soak/campaign/servers"
+	"soak/campaign/clusters"
 	"soak/chaos/runloop"
 	"soak/cmd/soak/internal/metrics"
 	"soak/history"
@@ -54,7 +54,7 @@ func TestManualListsTheMetrics(t *testing.T) {
 		simulated.Progress(tally, 1, time.Second)
 	})
 	fresh := &metrics.Campaign{Profile: "kafka"}
-	text += scraped(t, fresh, func() { fresh.RealProgress(&servers.Tally{}) })
+	text += scraped(t, fresh, func() { fresh.RealProgress(&clusters.Tally{}) })
 
 	var entries []string
 	for _, m := range described.FindAllStringSubmatch(text, -1) {

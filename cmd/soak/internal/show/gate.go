@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"soak/results/gate"
+	"soak/campaign/gate"
 	"soak/results/words"
 )
 
