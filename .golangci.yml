@@ -22,7 +22,7 @@ linters:
         - (*soak/cmd/soak/internal/cli.env).printText
         - (*soak/cmd/soak/internal/cli.env).table
         - (*soak/cmd/soak/internal/cli.env).wrote
-        - (*soak/internal/survey.Survey).failed
+        - (*soak/internal/kafka/survey.Survey).failed
     errorlint:
       errorf: false # %v is how an error hides its cause from errors.Is
     nolintlint:

@@ -37,7 +37,7 @@ vet: ## go vet
 	tools/check.sh $@
 
 docs: ## renew the manual's generated tables
-	go test -p 1 -run '^TestManual' $$(git grep -l --untracked '"soak/internal/doctable"' '*_test.go' | sed 's|^|./|; s|/[^/]*$$||' | sort -u) -update
+	go test -p 1 -run '^TestManual' $$(git grep -l --untracked '"soak/internal/testkit/doctable"' '*_test.go' | sed 's|^|./|; s|/[^/]*$$||' | sort -u) -update
 
 check: ## all that CI runs (about an hour on two cores)
 	tools/check.sh
@@ -77,7 +77,7 @@ clients: ## Java's client, librdkafka, franz-go, kafka-go and kcat, on Soak's br
 	tools/check.sh $@
 
 client-harm: ## Java's client and librdkafka get each wrong value that the table of harm calls harmless (two minutes; needs Java, Maven and confluent-kafka)
-	go test ./internal/clientharm -run 'ClientsBearOut|EachHarmlessRow' -v -parallel 6 -timeout 30m -clients
+	go test ./internal/kafka/clientharm -run 'ClientsBearOut|EachHarmlessRow' -v -parallel 6 -timeout 30m -clients
 
 suites: ## the tests of groups and transactions of franz-go and kafka-go themselves, on Soak's broker (a module of its own; needs port 9092)
 	tools/check.sh $@
@@ -164,7 +164,7 @@ leaks: ## the default run must find a black-box broker that keeps sockets, memor
 	go run ./e2e/stalls -leaks -n $(or $(N),1) -jobs $(or $(JOBS),2) -out $(or $(OUT),results/leaks)
 
 power-losses: ## a small server that lacks one sync must be VIOLATED, and hold with it, in each of 12 styles; SQLite must survive each outcome (N=1, DRIVERS=process,docker)
-	go test ./internal/nodedisk -run LongSQLite -every-outcome
+	go test ./internal/node/nodedisk -run LongSQLite -every-outcome
 	go test ./e2e -timeout 0 -run LongAMissingSync -count $(or $(N),1) -every-style -drivers $(or $(DRIVERS),process,docker)
 
 crash-points: ## sweeps must find a black-box broker that acknowledges a failed write and one that renames before it syncs, and pass an unchanged one (30 minutes; ONLY=write,rename, JOBS=2, OUT=DIR)

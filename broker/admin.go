@@ -12,7 +12,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"soak/broker/core"
-	"soak/internal/faultshim"
+	"soak/internal/node/faultshim"
 )
 
 // statsTimeout bounds how long an admin request waits for the loop.

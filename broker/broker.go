@@ -29,8 +29,8 @@ import (
 	"soak/broker/bugs"
 	"soak/broker/core"
 	"soak/broker/disk"
-	"soak/internal/faultshim"
-	"soak/internal/vfs"
+	"soak/internal/node/faultshim"
+	"soak/internal/node/vfs"
 )
 
 // parts are what Run puts together; tests put others in their place.

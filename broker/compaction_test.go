@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // runNodes runs a cluster until stop is called. The first node that ends calls cancel.

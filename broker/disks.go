@@ -5,7 +5,7 @@ import (
 
 	"soak/broker/core"
 	"soak/broker/disk"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // storage is an open data directory.

@@ -9,7 +9,7 @@ import (
 
 	"soak/broker/core"
 	"soak/broker/disk"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // fakeStorage holds each call of Do until the test lets it go.

@@ -10,7 +10,7 @@ import (
 	"soak/broker/core"
 	"soak/broker/wire"
 	"soak/history"
-	"soak/internal/plainlog"
+	"soak/internal/node/plainlog"
 )
 
 // node is the core as the loop drives it.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"soak/internal/usage"
+	"soak/internal/node/usage"
 )
 
 // Describe is of prometheus.Collector. It names nothing, because the core's gauges come and go with the loop's answer.

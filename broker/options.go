@@ -14,7 +14,7 @@ import (
 	"soak/broker/bugs"
 	"soak/broker/core"
 	"soak/broker/wire"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // Options of one node. Zero values mean the default where one is named.

@@ -3,7 +3,7 @@ package broker
 import (
 	"os"
 
-	"soak/internal/faultshim"
+	"soak/internal/node/faultshim"
 )
 
 // killedCode is how a shell, and a container engine, tell an end by SIGKILL.

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"soak/broker/core"
-	"soak/internal/machine"
-	"soak/internal/usage"
+	"soak/internal/node/machine"
+	"soak/internal/node/usage"
 )
 
 const (

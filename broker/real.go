@@ -3,7 +3,7 @@ package broker
 import (
 	"soak/broker/core"
 	"soak/broker/disk"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // realParts are those of a broker that is not under test.

@@ -19,7 +19,7 @@ import (
 	"soak/broker/core"
 	"soak/broker/disk"
 	"soak/history"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // output collects what a node writes, and lets a test wait for a line.

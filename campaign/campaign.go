@@ -8,7 +8,7 @@ import (
 	"soak/campaign/internal/series"
 	"soak/chaos/scenario"
 	"soak/internal/concurrent"
-	"soak/internal/shard"
+	"soak/internal/input/shard"
 )
 
 // Options of a campaign.

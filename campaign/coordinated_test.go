@@ -8,7 +8,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // shrunkBy shrinks a plan with groups and transactions, which fails as long as a condition holds.

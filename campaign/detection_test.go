@@ -11,7 +11,7 @@ import (
 	"soak/broker/bugs"
 	"soak/chaos/scenario"
 	"soak/checkers"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // A run tells of its bug: found, missed, lacking what the bug needs, or something else.

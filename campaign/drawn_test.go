@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"soak/checkers"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // The bounds leave room for chance: about one seed in 16 is inconclusive, and a seed has 28 faults.

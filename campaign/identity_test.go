@@ -12,7 +12,7 @@ import (
 	"soak/broker/bugs"
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/results/observe"
 )
 

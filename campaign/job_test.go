@@ -18,7 +18,7 @@ import (
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/run"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"soak/chaos/scenario"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/run"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"soak/chaos/scenario"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // TestLongEmbeddedScenariosHold: every built-in scenario except nightly holds in the simulator. It

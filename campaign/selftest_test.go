@@ -8,7 +8,7 @@ import (
 
 	"soak/broker/bugs"
 	"soak/chaos/scenario"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // scripted answers by the injected bug.

@@ -8,7 +8,7 @@ import (
 	"soak/campaign/internal/journal"
 	"soak/campaign/internal/series"
 	"soak/chaos/scenario"
-	"soak/internal/shard"
+	"soak/internal/input/shard"
 )
 
 // shardDetails are those of a simulated campaign's manifest.

@@ -8,7 +8,7 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/checkers"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // busy is a schedule of many faults, of which the pause of the raft leader is the one that matters.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"sync"
 
-	"soak/internal/usage"
+	"soak/internal/node/usage"
 	"soak/run"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"soak/history"
 	"soak/internal/ctxtime"
-	"soak/internal/loglevel"
+	"soak/internal/node/loglevel"
 )
 
 // Companion is a program that a server needs beside its nodes: etcd, an object store, a gateway.

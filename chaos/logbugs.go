@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/logbug"
-	"soak/internal/loglevel"
+	"soak/internal/node/logbug"
+	"soak/internal/node/loglevel"
 )
 
 // What a profile's patterns say of programming errors.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/doctable"
+	"soak/internal/testkit/doctable"
 )
 
 // family is the section of the manual that lists a kind.

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/prefilter"
-	"soak/internal/userfile"
+	"soak/internal/input/userfile"
+	"soak/internal/node/prefilter"
 )
 
 // Profile is all that a driver must know of the server that its nodes run. Texts of commands, files and

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // flood is a sink that counts.

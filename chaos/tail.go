@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/logbug"
+	"soak/internal/node/logbug"
 )
 
 // maxQuote is how much of a log a history.LogLine quotes.

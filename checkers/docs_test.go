@@ -15,8 +15,8 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
-	"soak/internal/doctable"
-	"soak/internal/manual"
+	"soak/internal/testkit/doctable"
+	"soak/internal/text/manual"
 )
 
 const manualPage = "docs/checkers.md"
@@ -111,7 +111,7 @@ func TestManualStatesEachGuaranteeAndKind(t *testing.T) {
 		}
 		doctable.Check(t, manualPage, e.ID, text)
 	}
-	doctable.CheckJSON(t, "internal/manual/generated/kinds.json", omitted)
+	doctable.CheckJSON(t, "internal/text/manual/generated/kinds.json", omitted)
 }
 
 // kindMeanings reads the comment of each constant that declares a kind of violation. It stands

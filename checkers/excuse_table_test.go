@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"soak/checkers/internal/judge"
-	"soak/internal/doctable"
-	"soak/internal/manual"
+	"soak/internal/testkit/doctable"
+	"soak/internal/text/manual"
 )
 
 func TestEachExcuseHasAPlaceAnEndAndKnownKinds(t *testing.T) {
@@ -67,5 +67,5 @@ func TestManualListsTheExcuses(t *testing.T) {
 	}
 	slices.Sort(ids)
 	doctable.Check(t, manualPage, "excuses", doctable.Code(ids...)+"\n")
-	doctable.CheckJSON(t, "internal/manual/generated/excuses.json", all)
+	doctable.CheckJSON(t, "internal/text/manual/generated/excuses.json", all)
 }

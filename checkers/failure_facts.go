@@ -14,7 +14,7 @@ import (
 	"soak/history"
 	"soak/history/failure"
 	"soak/history/traffic"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 )
 
 // Facts describe the failure as a list needs it.

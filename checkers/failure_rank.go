@@ -7,7 +7,7 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judge/defect"
 	"soak/history/failure"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 )
 
 // lostInTrial begins the signature of a trial of extremes that misses acknowledged data.

@@ -5,7 +5,7 @@ import (
 
 	"soak/history"
 	"soak/history/failure"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 )
 
 func TestWhatATrialOfExtremesMissesRanksAsLostData(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"soak/checkers/internal/judge/defect"
-	"soak/internal/doctable"
+	"soak/internal/testkit/doctable"
 )
 
 // reportOfViolations makes a report of "checker/kind[:symptom]@second".

@@ -6,7 +6,7 @@ import (
 	"soak/checkers/internal/index"
 	"soak/checkers/internal/judge"
 	"soak/history"
-	"soak/internal/night"
+	"soak/internal/input/night"
 )
 
 // Judge reads the run folder dir and feeds every checker of this version. The same folder gives the

@@ -12,7 +12,7 @@ import (
 	"soak/checkers/internal/responses"
 	"soak/history"
 	"soak/history/traffic"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 var mutationsOfResponses = []judgetest.Mutation{

@@ -13,7 +13,7 @@ import (
 	"soak/checkers/internal/records"
 	"soak/checkers/internal/resources"
 	"soak/history"
-	"soak/internal/night"
+	"soak/internal/input/night"
 )
 
 // judgeNight sums up the rounds of a night, and judges slow harm.

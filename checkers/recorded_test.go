@@ -14,7 +14,7 @@ import (
 	"soak/checkers/internal/resources"
 	"soak/history"
 	"soak/history/traffic"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 var (

@@ -11,7 +11,7 @@ import (
 	"soak/checkers/internal/judgetest"
 	"soak/history"
 	"soak/history/traffic"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // Each sign is a violation just before the shutdown, and no evidence just after it has begun.

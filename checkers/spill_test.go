@@ -16,7 +16,7 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // smallSpill uses its file after a few records, has small blocks, and compares a few offsets at a

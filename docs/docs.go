@@ -6,7 +6,7 @@ package docs
 import (
 	_ "embed" // for the page
 
-	"soak/internal/manual"
+	"soak/internal/text/manual"
 )
 
 //go:embed checkers.md

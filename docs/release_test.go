@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // Whoever has only a release archive must be able to follow a hint or a link of the README.

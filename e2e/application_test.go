@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/soaktest"
 )
 

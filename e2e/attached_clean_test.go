@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/drivers/owner"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // Topics of dead runs go. All others stay, whoever made them.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // A module that is not ours can use soaktest: its test passes, with what a stranger writes and no more. It is copied, because the go command

@@ -12,7 +12,7 @@ import (
 
 	"soak/broker/cli"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/servers/profiles"
 )
 

@@ -15,7 +15,7 @@ import (
 	"soak/chaos"
 	"soak/drivers/process"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // quiet takes what a cluster says of itself; these tests look at what clients see.

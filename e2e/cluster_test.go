@@ -21,7 +21,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/drivers/ports"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // byHand runs `soak cluster` commands with a state directory of their own. Its path is short: the owner's socket lies in it.

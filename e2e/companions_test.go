@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"soak/broker/cli"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // etcd sends a request to etcd's JSON gateway.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 func TestLongARunCountsTheCodeOfAServerInC(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // diskScenario is a short run with these faults.

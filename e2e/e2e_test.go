@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/soaktest"
 )
 

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // The survey learns the ranges from the broker's refusals, and one trial tries them on three nodes.

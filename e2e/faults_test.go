@@ -13,7 +13,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	soakrun "soak/run"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 var everyStyle = flag.Bool("every-style", false, "run each style of the forgetful server, and not only two")

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/results/huntreport"
 	"soak/results/track"
 )

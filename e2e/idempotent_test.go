@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // partitionLeader asks the cluster who leads partition 0 of a topic; 0 if it does not say.

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // A run whose runner is killed is judged as far as it got, plain or packed: what was found before stays found, and without that it is inconclusive

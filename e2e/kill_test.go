@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // A runner that is killed in the middle of a fault leaves nothing behind that `soak clean` does not remove, and a

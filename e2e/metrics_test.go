@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // A run serves what it knows while it goes on, and no longer.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // The second round gets nodes that have restarted, and a metadata log that the first has filled.

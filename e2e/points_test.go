@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"soak/history"
-	"soak/internal/longtest"
-	"soak/internal/nodedisk"
+	"soak/internal/node/nodedisk"
+	"soak/internal/testkit/longtest"
 )
 
 // The faults meet the calls of a server that does not help them, also while it stops and starts.

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // requestFaults is a short scenario whose idempotent producers ask for ids only at its start.

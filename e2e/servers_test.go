@@ -11,8 +11,8 @@ import (
 
 	"soak/broker/cli"
 	"soak/history"
-	"soak/internal/foreign"
-	"soak/internal/longtest"
+	"soak/internal/testkit/foreign"
+	"soak/internal/testkit/longtest"
 )
 
 // parts are the programs of somebody else's server, as which this binary can start.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/foreign"
-	"soak/internal/longtest"
+	"soak/internal/testkit/foreign"
+	"soak/internal/testkit/longtest"
 )
 
 // portProxy shows the first broker at the address that it is given, and the others at free ports.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // A signal ends a simulation in order, and nothing of it outlives the process that a person started,

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/soaktest"
 )
 

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // busyClients have requests open at any moment. The duration ends with the fault, so that

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"soak/checkers"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 var everyStop = flag.Bool("every-stop", false, "try each stand-in that stops serving, in the default run and in the search")

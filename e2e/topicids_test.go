@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 func TestLongAServerWithoutTopicIDsIsReadByName(t *testing.T) {

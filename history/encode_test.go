@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // bodies generates any value of each kind.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/doctable"
+	"soak/internal/testkit/doctable"
 )
 
 // The manual leads from a kind to its Go type, whose doc comment has the fields.

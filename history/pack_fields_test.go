@@ -5,7 +5,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"soak/internal/eachfield"
+	"soak/internal/testkit/eachfield"
 )
 
 // A pack must keep each field, or leave the operation to a line of its own.

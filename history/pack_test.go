@@ -15,7 +15,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // ordinary draws operations as a long run has them, in any order, and a few peculiar ones.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"soak/internal/eachfield"
+	"soak/internal/testkit/eachfield"
 )
 
 // ofEachKind has an operation of each kind.

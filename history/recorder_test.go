@@ -17,7 +17,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"pgregory.net/rapid"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // all is a folder's whole history in memory.

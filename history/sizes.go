@@ -9,7 +9,7 @@ import (
 
 // This file bounds what is read of a folder, which may come from somebody else.
 
-// These two are also in the table of internal/runfiles, which this package cannot import.
+// These two are also in the table of internal/input/runfiles, which this package cannot import.
 const (
 	maxRunFile    = 64 << 20
 	maxFaultsFile = 512 << 20

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 
-	"soak/internal/night"
+	"soak/internal/input/night"
 	"soak/results/internal/overview"
 	"soak/results/report"
 )

@@ -17,7 +17,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"soak/internal/runfiles"
+	"soak/internal/input/runfiles"
 )
 
 // importing is what a folder is called until all that it holds has been checked.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"soak/internal/hinted"
-	"soak/internal/runfiles"
+	"soak/internal/input/runfiles"
+	"soak/internal/text/hinted"
 )
 
 // announcing is an export that ends behind the header of its first file. So an import that reads

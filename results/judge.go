@@ -16,8 +16,8 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/night"
-	"soak/internal/runfiles"
+	"soak/internal/input/night"
+	"soak/internal/input/runfiles"
 	"soak/internal/version"
 	"soak/results/internal/serverlog"
 	"soak/results/report"

@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"soak/history"
-	"soak/internal/runfiles"
+	"soak/internal/input/runfiles"
 )
 
 // GateFile has the result of a gate, in the gate's folder.

@@ -13,7 +13,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/night"
+	"soak/internal/input/night"
 	"soak/results/measure"
 	"soak/results/narrate"
 )

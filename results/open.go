@@ -13,8 +13,8 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/runfiles"
-	"soak/internal/shell"
+	"soak/internal/input/runfiles"
+	"soak/internal/text/shell"
 )
 
 // Open finds the run that ref names under parent: "latest", a path, or the beginning of a run's id

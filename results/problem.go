@@ -4,7 +4,7 @@ import (
 	"errors"
 	"syscall"
 
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 )
 
 // Problem is an error with what to do about it. Msg says what is wrong, Hint what to do ("" if

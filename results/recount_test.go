@@ -13,7 +13,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/results/measure"
 	"soak/results/words"
 )

@@ -11,9 +11,9 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/manual"
-	"soak/internal/runfiles"
-	"soak/internal/shell"
+	"soak/internal/input/runfiles"
+	"soak/internal/text/manual"
+	"soak/internal/text/shell"
 	"soak/results/again"
 	"soak/results/internal/serverlog"
 	"soak/results/narrate"

@@ -8,7 +8,7 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/checkers"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // cost is what a piece of work allocates. Unlike its time, that is the same on every machine.

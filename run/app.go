@@ -12,7 +12,7 @@ import (
 	"soak/drivers/ports"
 	"soak/drivers/process/proxy"
 	"soak/history"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 	"soak/workloads/app"
 )
 

@@ -15,7 +15,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/drivers/attached"
 	"soak/history"
-	"soak/internal/clientprotocol"
+	"soak/internal/kafka/clientprotocol"
 	"soak/results"
 	"soak/workloads/coordinator"
 	"soak/workloads/workload"

@@ -11,7 +11,7 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/extreme"
+	"soak/internal/kafka/extreme"
 	"soak/protocol/extremes"
 	"soak/protocol/search"
 	"soak/servers/profiles"

@@ -9,7 +9,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 	"soak/workloads/coordinator"
 	"soak/workloads/workload"
 )

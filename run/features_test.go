@@ -12,7 +12,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 func TestOnlyAServerThatSaysSoLacksAFeature(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/drivers/attached"
 	"soak/history"
-	"soak/internal/survey"
+	"soak/internal/kafka/survey"
 	"soak/protocol/probe"
 	"soak/workloads/connect"
 )

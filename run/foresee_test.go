@@ -11,7 +11,7 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/drivers/attached"
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 )
 
 func TestAClusterIsAskedBeforeItIsLoaded(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 	"soak/drivers/attached"
 	"soak/drivers/commands"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/workloads/connect"
 )
 

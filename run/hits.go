@@ -10,7 +10,7 @@ import (
 	"soak/chaos/requests"
 	"soak/chaos/runloop"
 	"soak/history"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 )
 
 // This file has a session's faults of requests, which wait for the user's clients.

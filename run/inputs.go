@@ -9,8 +9,8 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/consent"
-	"soak/internal/secret"
+	"soak/internal/input/consent"
+	"soak/internal/input/secret"
 	"soak/results/again"
 )
 

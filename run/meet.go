@@ -9,8 +9,8 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/roster"
-	"soak/internal/tap"
+	"soak/internal/kafka/roster"
+	"soak/internal/kafka/tap"
 	"soak/run/internal/renumber"
 )
 

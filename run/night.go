@@ -15,7 +15,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/drivers/owner"
 	"soak/history"
-	"soak/internal/night"
+	"soak/internal/input/night"
 	"soak/protocol/probe"
 	"soak/results"
 	"soak/results/measure"

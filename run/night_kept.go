@@ -5,7 +5,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"soak/internal/night"
+	"soak/internal/input/night"
 )
 
 const (

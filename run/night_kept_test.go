@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"soak/internal/night"
+	"soak/internal/input/night"
 )
 
 func TestANightKeepsViolatedRoundsTheirPredecessorsAndTheNewest(t *testing.T) {

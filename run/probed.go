@@ -9,7 +9,7 @@ import (
 	"soak/chaos"
 	"soak/drivers/attached"
 	"soak/drivers/owner"
-	"soak/internal/secret"
+	"soak/internal/input/secret"
 	"soak/protocol/probe"
 	"soak/protocol/searched"
 	"soak/results"

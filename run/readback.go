@@ -10,7 +10,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/secret"
+	"soak/internal/input/secret"
 	"soak/run/internal/readback"
 	"soak/servers/outside"
 	"soak/servers/profiles"

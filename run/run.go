@@ -20,10 +20,10 @@ import (
 	"soak/drivers/attached"
 	"soak/drivers/owner"
 	"soak/history"
-	"soak/internal/exchange"
-	"soak/internal/roster"
-	"soak/internal/secret"
-	"soak/internal/survey"
+	"soak/internal/input/secret"
+	"soak/internal/kafka/exchange"
+	"soak/internal/kafka/roster"
+	"soak/internal/kafka/survey"
 	"soak/results"
 )
 

@@ -13,7 +13,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/history/kafkabugs"
-	"soak/internal/secret"
+	"soak/internal/input/secret"
 	"soak/protocol/search"
 	"soak/results/again"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 	"soak/protocol/search"
 )
 

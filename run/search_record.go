@@ -10,7 +10,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/secret"
+	"soak/internal/input/secret"
 	"soak/protocol/search"
 	"soak/results/narrate"
 	"soak/results/words"

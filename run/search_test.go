@@ -14,7 +14,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 	"soak/protocol/search"
 	"soak/results"
 )

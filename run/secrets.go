@@ -5,7 +5,7 @@ import (
 
 	"soak/chaos/runner"
 	"soak/history"
-	"soak/internal/secret"
+	"soak/internal/input/secret"
 	"soak/servers/profiles"
 )
 

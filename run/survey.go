@@ -14,8 +14,8 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/drivers/attached"
-	"soak/internal/hinted"
-	"soak/internal/survey"
+	"soak/internal/kafka/survey"
+	"soak/internal/text/hinted"
 	"soak/workloads/connect"
 	"soak/workloads/limits"
 	"soak/workloads/workload"

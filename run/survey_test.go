@@ -13,7 +13,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/survey"
+	"soak/internal/kafka/survey"
 )
 
 func TestARunOnAProfileFollowsTheSurvey(t *testing.T) {

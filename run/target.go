@@ -10,7 +10,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/drivers/attached"
 	"soak/history"
-	"soak/internal/shell"
+	"soak/internal/text/shell"
 	"soak/results"
 	"soak/run/platform"
 	"soak/workloads/connect"

@@ -11,8 +11,8 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/nodeclock"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
+	"soak/internal/node/nodeclock"
 	"soak/run/internal/kafkaadmin"
 	"soak/servers/kraft"
 	"soak/servers/outside"

@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"soak/internal/standin"
+	"soak/internal/testkit/standin"
 	"soak/soaktest"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"soak/internal/longtest"
-	"soak/internal/standin"
+	"soak/internal/testkit/longtest"
+	"soak/internal/testkit/standin"
 	"soak/soaktest"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/hinted"
-	"soak/internal/shell"
+	"soak/internal/text/hinted"
+	"soak/internal/text/shell"
 	"soak/results/again"
 	"soak/results/narrate"
 	"soak/results/report"

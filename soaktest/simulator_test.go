@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"soak/history"
-	"soak/internal/longtest"
-	"soak/internal/standin"
+	"soak/internal/testkit/longtest"
+	"soak/internal/testkit/standin"
 	"soak/soaktest"
 )
 

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"soak/internal/longtest"
-	"soak/internal/standin"
+	"soak/internal/testkit/longtest"
+	"soak/internal/testkit/standin"
 	"soak/run/control"
 	"soak/soaktest"
 )

@@ -5,7 +5,7 @@ set -uo pipefail
 cd "$(dirname "$0")/.."
 work=${CHECK_WORK:-}
 
-long='^TestLong[A-Z]' # see internal/longtest
+long='^TestLong[A-Z]' # see internal/testkit/longtest
 
 # The packages whose long tests only compute. Those of all others may start clusters.
 simulating='^soak/(campaign|run/launch|(checkers|chaos/sim|internal/released)(/.*)?)$'
@@ -86,7 +86,7 @@ step_platforms() {
     GOOS=linux GOARCH=arm64 "${vet[@]}" && GOOS=darwin GOARCH=arm64 "${vet[@]}"
 }
 
-step_test() { tests . -run . -skip "$long" ./...; } # -run adds the medium tests: see internal/longtest
+step_test() { tests . -run . -skip "$long" ./...; } # -run adds the medium tests: see internal/testkit/longtest
 step_simulations() { tests . -timeout 60m -run "$long" -skip "$weekly" $(long_packages | grep -E "$simulating"); }
 
 # Clusters of the reference broker mostly wait, so three run at once. -p 1 leaves the machine to a
@@ -136,7 +136,7 @@ step_weekly() {
   local module code=0
   race_tests $(go list ./... | grep -E "$seldom_racing") || code=1
   tests . -timeout 20m -run "$weekly" $(long_packages | grep -E "$simulating") || code=1
-  tests . -p 1 -run "$need_clang" ./internal/coverage ./e2e || code=1
+  tests . -p 1 -run "$need_clang" ./internal/node/coverage ./e2e || code=1
   for module in e2e/kafka e2e/clients; do tests "$module" -p 1 -parallel 2 -timeout 40m -run "$weekly" ./... || code=1; done
   return "$code"
 }

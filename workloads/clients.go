@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/operror"
+	"soak/internal/kafka/operror"
 	"soak/workloads/connect"
 	"soak/workloads/protocol"
 )

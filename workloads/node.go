@@ -14,9 +14,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/clientprotocol"
-	"soak/internal/operror"
-	"soak/internal/tap"
+	"soak/internal/kafka/clientprotocol"
+	"soak/internal/kafka/operror"
+	"soak/internal/kafka/tap"
 	"soak/workloads/internal/kafkago"
 	"soak/workloads/protocol"
 )

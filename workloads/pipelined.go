@@ -12,8 +12,8 @@ import (
 
 	"soak/history"
 	"soak/internal/ctxtime"
+	"soak/internal/kafka/operror"
 	"soak/internal/kafka/request"
-	"soak/internal/operror"
 	"soak/workloads/protocol"
 )
 

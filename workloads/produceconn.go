@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 )
 
 // produceConn shows attempts the Produce requests and responses that pass. It changes no byte.

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/operror"
+	"soak/internal/kafka/operror"
 	"soak/workloads/protocol"
 )
 

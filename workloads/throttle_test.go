@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // throttleWrites has every answer to a write ask for a wait that outlasts the test.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/doctable"
+	"soak/internal/testkit/doctable"
 )
 
 // The page is where users look up what the broker speaks. Its notes are written there.

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"soak/broker/partlog"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // realLogs stores the partitions of a testDisk in real logs, on a simulated file system.

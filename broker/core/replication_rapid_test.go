@@ -15,7 +15,7 @@ import (
 	"soak/broker/meta"
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/batch/batchtest"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // replicationWatch follows a cluster and checks what must hold at every moment.

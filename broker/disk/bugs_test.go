@@ -9,7 +9,7 @@ import (
 	"soak/broker/core"
 	"soak/broker/disk"
 	"soak/broker/internal/stored"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 func withBug(t *testing.T, fsys vfs.FS, b bugs.Bug) (*disk.Dir, core.Boot) {

@@ -6,7 +6,7 @@ import (
 
 	"soak/broker/core"
 	"soak/broker/disk"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // Which lives of a data directory the next one is told of as unclean.

@@ -16,7 +16,7 @@ import (
 	"soak/broker/disk"
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/batch/batchtest"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // logState is what a log may be found to hold after a crash: a prefix of data, not shorter than durable bytes.

@@ -31,7 +31,7 @@ import (
 	"soak/broker/core"
 	"soak/broker/disk/internal/raftlog"
 	"soak/broker/partlog"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // Options say whose directory it is to be. Sizes of 0 are the packages' defaults.

@@ -22,7 +22,7 @@ import (
 	"soak/broker/partlog"
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/batch/batchtest"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 var opts = disk.Options{Node: 1, Members: []int32{1, 2, 3}, SegmentBytes: 500, RaftSegmentBytes: 300}

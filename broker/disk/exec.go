@@ -9,7 +9,7 @@ import (
 	"soak/broker/bugs"
 	"soak/broker/core"
 	"soak/broker/partlog"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // target is a log as the group commit sees it.

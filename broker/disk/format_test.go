@@ -8,7 +8,7 @@ import (
 	"soak/broker/internal/compact"
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/batch/batchtest"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // Releases that open only format 3 would serve deleted or aborted records, or cut a compacted log.

@@ -5,7 +5,7 @@ import (
 
 	"soak/broker/core"
 	"soak/broker/disk"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // The second start finds a directory of logs again, and must still know that the first did not.

@@ -11,7 +11,7 @@ import (
 	"slices"
 
 	"soak/broker/internal/stored"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // Format is the version of a new data directory.

@@ -7,7 +7,7 @@ import (
 	"soak/broker/core"
 	"soak/broker/disk"
 	"soak/broker/partlog/batch/batchtest"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // What retention removed stays removed when the directory is opened again, and so does the place where a log was begun anew.

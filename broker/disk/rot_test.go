@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"soak/broker/disk"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // Whatever bit of node.json turns over, the directory is refused, or is the same node's in its next boot: a boot number that is

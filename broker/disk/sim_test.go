@@ -13,7 +13,7 @@ import (
 	"soak/broker/core"
 	"soak/broker/disk"
 	"soak/broker/internal/stored"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 func simDisk() *vfs.Sim {

@@ -18,7 +18,7 @@ import (
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/batch/batchtest"
 	"soak/broker/partlog/producers"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 const deleteRetention = 1000

@@ -33,7 +33,7 @@ import (
 	"soak/broker/internal/compact"
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/producers"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // Options of a log. The zero value gives the defaults.

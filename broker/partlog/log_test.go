@@ -15,7 +15,7 @@ import (
 	"soak/broker/partlog"
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/batch/batchtest"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // small makes many segments and a sparse index out of a few batches.

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 
 	"soak/broker/internal/stored"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // markName is the file of marks.

@@ -6,7 +6,7 @@ import (
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/batch/batchtest"
 	"soak/broker/partlog/producers"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // What a log knows of producers is the same whether it was found at Open, with everything else, or read from the headers later; and after a

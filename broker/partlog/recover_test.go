@@ -16,7 +16,7 @@ import (
 	"soak/broker/partlog"
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/batch/batchtest"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 func load(t testing.TB, fsys vfs.FS, name string) []byte {

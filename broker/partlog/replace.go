@@ -7,7 +7,7 @@ import (
 
 	"soak/broker/internal/stored"
 	"soak/broker/partlog/batch"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // replacement is a compacted copy of one or more segments in a row, with all their offsets.

@@ -10,7 +10,7 @@ import (
 
 	"soak/broker/partlog"
 	"soak/broker/partlog/batch/batchtest"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // timed appends n batches of two records, each ten seconds younger than the last, the first of 10 s, and answers them. The log is synced.

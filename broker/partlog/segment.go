@@ -10,7 +10,7 @@ import (
 
 	"soak/broker/internal/stored"
 	"soak/broker/partlog/batch"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // segment is one file of a log.

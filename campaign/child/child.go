@@ -23,7 +23,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/exitcode"
+	"soak/internal/text/exitcode"
 	"soak/results"
 )
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/exitcode"
+	"soak/internal/text/exitcode"
 )
 
 func TestAnErrorIsReadAloneOrAfterAVerdict(t *testing.T) {

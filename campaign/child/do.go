@@ -13,9 +13,9 @@ import (
 
 	"soak/chaos"
 	"soak/checkers"
-	"soak/internal/exitcode"
-	"soak/internal/hinted"
-	"soak/internal/runspec"
+	"soak/internal/input/runspec"
+	"soak/internal/text/exitcode"
+	"soak/internal/text/hinted"
 	"soak/results"
 )
 

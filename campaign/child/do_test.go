@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"soak/history"
-	"soak/internal/runspec"
+	"soak/internal/input/runspec"
 	"soak/results"
 )
 

@@ -8,8 +8,8 @@ import (
 	"soak/campaign/internal/series"
 	"soak/campaign/internal/swarm"
 	"soak/chaos/scenario"
-	"soak/internal/extreme"
-	"soak/internal/shard"
+	"soak/internal/input/shard"
+	"soak/internal/kafka/extreme"
 )
 
 // runner makes the runs. Calls of Run, for different seeds, may meet each other and the rest.

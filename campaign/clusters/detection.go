@@ -9,7 +9,7 @@ import (
 
 	"soak/campaign"
 	"soak/campaign/child"
-	"soak/internal/runspec"
+	"soak/internal/input/runspec"
 	"soak/results"
 	"soak/servers/profiles"
 )

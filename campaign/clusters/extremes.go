@@ -12,8 +12,8 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/extreme"
-	"soak/internal/runfiles"
+	"soak/internal/input/runfiles"
+	"soak/internal/kafka/extreme"
 	"soak/results"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/extreme"
-	"soak/internal/shard"
+	"soak/internal/input/shard"
+	"soak/internal/kafka/extreme"
 )
 
 // settingsServer has so many switches. Each value holds.

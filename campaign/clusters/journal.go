@@ -9,8 +9,8 @@ import (
 	"soak/campaign/internal/journal"
 	"soak/campaign/internal/swarm"
 	"soak/history"
-	"soak/internal/extreme"
-	"soak/internal/hinted"
+	"soak/internal/kafka/extreme"
+	"soak/internal/text/hinted"
 )
 
 // entry is a line after the header. It has one of its fields.

@@ -7,7 +7,7 @@ import (
 	"soak/campaign"
 	"soak/campaign/internal/series"
 	"soak/history"
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 )
 
 // campaignKind decides what the runs of a campaign try: a range of seeds, or a sweep. All that it

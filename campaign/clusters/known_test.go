@@ -8,7 +8,7 @@ import (
 	"soak/chaos"
 	"soak/history"
 	"soak/history/failure"
-	"soak/internal/shard"
+	"soak/internal/input/shard"
 	"soak/results/known"
 	"soak/results/listing"
 )

@@ -11,7 +11,7 @@ import (
 	"soak/campaign"
 	"soak/campaign/internal/series"
 	"soak/checkers"
-	"soak/internal/machine"
+	"soak/internal/node/machine"
 )
 
 // host is a machine and a server whose runs take two minutes of a bubble's time.

@@ -7,8 +7,8 @@ import (
 	"soak/campaign"
 	"soak/campaign/internal/swarm"
 	"soak/history"
-	"soak/internal/extreme"
-	"soak/internal/shard"
+	"soak/internal/input/shard"
+	"soak/internal/kafka/extreme"
 )
 
 // Step is one run of a campaign whose caller keeps the journal, as a hunt does. It has all that a

@@ -13,9 +13,9 @@ import (
 	"soak/campaign/child"
 	"soak/campaign/internal/journal"
 	"soak/campaign/internal/series"
-	"soak/internal/exitcode"
-	"soak/internal/hinted"
-	"soak/internal/shard"
+	"soak/internal/input/shard"
+	"soak/internal/text/exitcode"
+	"soak/internal/text/hinted"
 	"soak/results"
 )
 

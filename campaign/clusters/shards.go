@@ -10,7 +10,7 @@ import (
 	"soak/campaign"
 	"soak/campaign/internal/journal"
 	"soak/campaign/internal/series"
-	"soak/internal/shard"
+	"soak/internal/input/shard"
 )
 
 // shardDetails are those of the manifest of a campaign on a profile.

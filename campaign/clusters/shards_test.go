@@ -14,7 +14,7 @@ import (
 	"soak/campaign/internal/series"
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/shard"
+	"soak/internal/input/shard"
 )
 
 // filed gives each run a folder with a name of its own, as a real one has.

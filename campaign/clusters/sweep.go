@@ -14,9 +14,9 @@ import (
 	"soak/chaos"
 	"soak/history"
 	"soak/history/failure"
-	"soak/internal/hinted"
-	"soak/internal/nodedisk"
-	"soak/internal/shard"
+	"soak/internal/input/shard"
+	"soak/internal/node/nodedisk"
+	"soak/internal/text/hinted"
 	"soak/results/listing"
 )
 

@@ -10,8 +10,8 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/nodedisk"
-	"soak/internal/shard"
+	"soak/internal/input/shard"
+	"soak/internal/node/nodedisk"
 )
 
 // sweptServer makes ten renames while it serves. It makes an unlink in a start, although it was

@@ -10,7 +10,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/nodedisk"
+	"soak/internal/node/nodedisk"
 	"soak/run/launch"
 )
 

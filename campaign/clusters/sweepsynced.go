@@ -6,7 +6,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/nodedisk"
+	"soak/internal/node/nodedisk"
 )
 
 // This file has what a sweep adds for a server that promises to sync, and what it cannot reach.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/runspec"
-	"soak/internal/yamlfile"
+	"soak/internal/input/runspec"
+	"soak/internal/input/yamlfile"
 )
 
 // App is an application to test, as the flags of `soak app` say it. The zero value is none.

@@ -12,7 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"soak/internal/runfiles"
+	"soak/internal/input/runfiles"
 	"soak/results"
 )
 

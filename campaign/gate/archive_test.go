@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 )
 
 func TestAGateWithAHugeFileIsRefusedBeforeUnpacking(t *testing.T) {

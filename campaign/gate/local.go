@@ -7,7 +7,7 @@ import (
 
 	"soak/campaign/internal/series"
 	"soak/checkers"
-	"soak/internal/machine"
+	"soak/internal/node/machine"
 	"soak/results/measure"
 )
 

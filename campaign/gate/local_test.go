@@ -12,7 +12,7 @@ import (
 	"soak/campaign/internal/series"
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/machine"
+	"soak/internal/node/machine"
 	"soak/results/measure"
 )
 

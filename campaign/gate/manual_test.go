@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"soak/internal/doctable"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
+	"soak/internal/testkit/doctable"
 	"soak/results/known"
 )
 

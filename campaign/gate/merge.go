@@ -11,7 +11,7 @@ import (
 	"slices"
 
 	"soak/campaign/internal/series"
-	"soak/internal/shard"
+	"soak/internal/input/shard"
 	"soak/results"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"soak/checkers"
-	"soak/internal/shard"
+	"soak/internal/input/shard"
 )
 
 // storeShards makes each shard of a gate with one run for each. The runs have no folders.

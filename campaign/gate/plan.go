@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/runspec"
-	"soak/internal/shard"
+	"soak/internal/input/runspec"
+	"soak/internal/input/shard"
 	"soak/results"
 	"soak/results/known"
 	"soak/results/measure"

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/clientprotocol"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
+	"soak/internal/kafka/clientprotocol"
 	"soak/results"
 	"soak/results/known"
 	"soak/results/measure"

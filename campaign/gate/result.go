@@ -10,7 +10,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/history/failure"
-	"soak/internal/shard"
+	"soak/internal/input/shard"
 	"soak/results/known"
 	"soak/results/listing"
 	"soak/results/measure"

@@ -9,8 +9,8 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/runspec"
-	"soak/internal/yamlfile"
+	"soak/internal/input/runspec"
+	"soak/internal/input/yamlfile"
 	"soak/results/measure"
 )
 

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/hinted"
-	"soak/internal/kafkarelease"
-	"soak/internal/runspec"
-	"soak/internal/yamlfile"
+	"soak/internal/input/runspec"
+	"soak/internal/input/yamlfile"
+	"soak/internal/kafka/kafkarelease"
+	"soak/internal/text/hinted"
 )
 
 // Server is what the nodes run instead of the reference broker, as the flags of `soak run` say it.

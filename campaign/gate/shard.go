@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"soak/internal/runspec"
-	"soak/internal/shard"
+	"soak/internal/input/runspec"
+	"soak/internal/input/shard"
 	"soak/results"
 	"soak/results/observe"
 )

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/runfiles"
+	"soak/internal/input/runfiles"
 	"soak/results"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"soak/campaign/clusters"
-	"soak/internal/clientlib"
+	"soak/internal/kafka/clientlib"
 	"soak/results/huntreport"
 	"soak/results/listing"
 )

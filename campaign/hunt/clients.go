@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/internal/clientlib"
+	"soak/internal/kafka/clientlib"
 	"soak/results/huntreport"
 )
 

@@ -14,7 +14,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/history/failure"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/results"
 	"soak/results/huntreport"
 	"soak/results/listing"

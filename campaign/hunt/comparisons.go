@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"soak/history/failure"
-	"soak/internal/english"
+	"soak/internal/text/english"
 	"soak/results/huntreport"
 	"soak/results/track"
 )

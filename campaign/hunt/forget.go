@@ -5,9 +5,9 @@ import (
 
 	"soak/history/failure"
 	"soak/history/kafkabugs"
-	"soak/internal/hinted"
-	"soak/internal/nearest"
-	"soak/internal/shell"
+	"soak/internal/text/hinted"
+	"soak/internal/text/nearest"
+	"soak/internal/text/shell"
 	"soak/results/huntreport"
 	"soak/results/track"
 )

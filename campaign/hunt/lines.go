@@ -4,7 +4,7 @@ import (
 	"context"
 	"sync"
 
-	"soak/internal/coverage"
+	"soak/internal/node/coverage"
 )
 
 // linesOfANovelRun make a run worth as much as one whose situations are all new. It is about the

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/english"
+	"soak/internal/text/english"
 	"soak/results/huntreport"
 	"soak/results/listing"
 	"soak/results/track"

@@ -13,8 +13,8 @@ import (
 	"soak/campaign/internal/series"
 	"soak/checkers"
 	"soak/internal/ctxtime"
-	"soak/internal/english"
-	"soak/internal/machine"
+	"soak/internal/node/machine"
+	"soak/internal/text/english"
 	"soak/results/huntreport"
 )
 

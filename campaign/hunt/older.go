@@ -9,7 +9,7 @@ import (
 	"soak/checkers"
 	"soak/history/failure"
 	"soak/history/kafkabugs"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 	"soak/results/observe"
 	"soak/results/track"
 )

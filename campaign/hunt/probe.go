@@ -7,7 +7,7 @@ import (
 
 	"soak/campaign/clusters"
 	"soak/history/failure"
-	"soak/internal/exitcode"
+	"soak/internal/text/exitcode"
 	"soak/protocol/probe"
 	"soak/results/listing"
 	"soak/run"

@@ -9,7 +9,7 @@ import (
 
 	"soak/checkers"
 	"soak/history/failure"
-	"soak/internal/shard"
+	"soak/internal/input/shard"
 	"soak/results/huntreport"
 	"soak/results/known"
 	"soak/results/listing"

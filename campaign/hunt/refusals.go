@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"soak/campaign/internal/swarm"
-	"soak/internal/runspec"
+	"soak/internal/input/runspec"
 	"soak/results/huntreport"
 )
 

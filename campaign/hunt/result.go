@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/shell"
+	"soak/internal/text/shell"
 	"soak/results"
 	"soak/results/huntreport"
 	"soak/results/track"

@@ -10,7 +10,7 @@ import (
 	"soak/campaign/internal/swarm"
 	"soak/chaos/scenario"
 	"soak/history/failure"
-	"soak/internal/runspec"
+	"soak/internal/input/runspec"
 	"soak/results/listing"
 	"soak/run"
 	"soak/run/launch"

@@ -13,9 +13,9 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/kafkarelease"
-	"soak/internal/runspec"
-	"soak/internal/shard"
+	"soak/internal/input/runspec"
+	"soak/internal/input/shard"
+	"soak/internal/kafka/kafkarelease"
 	"soak/run/launch"
 	"soak/servers/profiles"
 )

@@ -6,7 +6,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/history/failure"
-	"soak/internal/shell"
+	"soak/internal/text/shell"
 	"soak/results/huntreport"
 	"soak/results/observe"
 	"soak/results/track"

@@ -10,9 +10,9 @@ import (
 	"soak/campaign/internal/journal"
 	"soak/campaign/internal/series"
 	"soak/history/failure"
-	"soak/internal/hinted"
-	"soak/internal/runspec"
-	"soak/internal/shard"
+	"soak/internal/input/runspec"
+	"soak/internal/input/shard"
+	"soak/internal/text/hinted"
 	"soak/results/huntreport"
 	"soak/results/track"
 )

@@ -8,7 +8,7 @@ import (
 	"soak/campaign/clusters"
 	"soak/history"
 	"soak/history/failure"
-	"soak/internal/english"
+	"soak/internal/text/english"
 	"soak/results"
 	"soak/results/listing"
 )

@@ -11,7 +11,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/history/failure"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 	"soak/protocol/probe"
 	"soak/results"
 	"soak/results/ledger"

@@ -20,7 +20,7 @@ import (
 	"soak/campaign/internal/jobs/jobstest"
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/runspec"
+	"soak/internal/input/runspec"
 	"soak/results"
 )
 

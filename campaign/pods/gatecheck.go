@@ -8,8 +8,8 @@ import (
 
 	"soak/campaign/internal/jobs"
 	"soak/chaos/scenario"
-	"soak/internal/hinted"
-	"soak/internal/runspec"
+	"soak/internal/input/runspec"
+	"soak/internal/text/hinted"
 	"soak/run/launch"
 )
 

@@ -14,7 +14,7 @@ import (
 	"soak/campaign/gate"
 	"soak/campaign/internal/jobs"
 	"soak/checkers"
-	"soak/internal/runspec"
+	"soak/internal/input/runspec"
 )
 
 // gateSpec is a gate as its pods get it. With N repetitions in all, unit u is attempt u/N+1 at the

@@ -15,7 +15,7 @@ import (
 	"soak/campaign/internal/jobs"
 	"soak/chaos/sim"
 	"soak/checkers"
-	"soak/internal/runspec"
+	"soak/internal/input/runspec"
 	"soak/internal/version"
 	"soak/results"
 )

@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/internal/runspec"
-	"soak/internal/secret"
-	"soak/internal/shell"
+	"soak/internal/input/runspec"
+	"soak/internal/input/secret"
+	"soak/internal/text/shell"
 	"soak/results/again"
 )
 

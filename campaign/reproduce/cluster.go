@@ -12,7 +12,7 @@ import (
 	"soak/campaign/internal/journal"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/runspec"
+	"soak/internal/input/runspec"
 	"soak/results/again"
 	"soak/results/narrate"
 	"soak/results/words"

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/internal/consent"
+	"soak/internal/input/consent"
 	"soak/results"
 	"soak/results/again"
 )

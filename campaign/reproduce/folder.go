@@ -8,8 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"soak/history"
-	"soak/internal/consent"
-	"soak/internal/runfiles"
+	"soak/internal/input/consent"
+	"soak/internal/input/runfiles"
 )
 
 // checkInside refuses a folder with a link that leads out of it, or with a pipe or a device. Soak's

@@ -9,7 +9,7 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/secret"
+	"soak/internal/input/secret"
 	"soak/results/again"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/checkers"
-	"soak/internal/night"
-	"soak/internal/runspec"
+	"soak/internal/input/night"
+	"soak/internal/input/runspec"
 	"soak/results"
 )
 

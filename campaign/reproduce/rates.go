@@ -6,7 +6,7 @@ import (
 	"errors"
 	"os"
 
-	"soak/internal/runfiles"
+	"soak/internal/input/runfiles"
 	"soak/results/track"
 )
 

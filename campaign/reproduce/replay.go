@@ -2,7 +2,7 @@ package reproduce
 
 import (
 	"soak/chaos/scenario"
-	"soak/internal/runspec"
+	"soak/internal/input/runspec"
 	"soak/results"
 	"soak/results/again"
 )

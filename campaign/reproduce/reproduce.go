@@ -11,8 +11,8 @@ import (
 
 	"soak/campaign/internal/excerpt"
 	"soak/chaos/scenario"
-	"soak/internal/night"
-	"soak/internal/runfiles"
+	"soak/internal/input/night"
+	"soak/internal/input/runfiles"
 	"soak/results/track"
 	"soak/results/words"
 )

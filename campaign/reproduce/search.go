@@ -9,9 +9,9 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/kafkarelease"
-	"soak/internal/runfiles"
-	"soak/internal/secret"
+	"soak/internal/input/runfiles"
+	"soak/internal/input/secret"
+	"soak/internal/kafka/kafkarelease"
 	"soak/results"
 	"soak/results/again"
 	"soak/results/words"

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"soak/history"
-	"soak/internal/hinted"
-	"soak/internal/secret"
+	"soak/internal/input/secret"
+	"soak/internal/text/hinted"
 	"soak/results"
 	"soak/results/again"
 )

@@ -13,7 +13,7 @@ import (
 	"soak/chaos"
 	"soak/history"
 	"soak/internal/ctxtime"
-	"soak/internal/nodedisk"
+	"soak/internal/node/nodedisk"
 )
 
 const (

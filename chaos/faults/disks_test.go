@@ -14,9 +14,9 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/faultshim"
-	"soak/internal/longtest"
-	"soak/internal/vfs"
+	"soak/internal/node/faultshim"
+	"soak/internal/node/vfs"
+	"soak/internal/testkit/longtest"
 )
 
 // diskNode is a broker as far as its disk goes: it writes and syncs, and stops at the first error

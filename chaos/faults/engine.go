@@ -26,7 +26,7 @@ import (
 //   - The admin API: implement the interface administrator of run/moves.go, as chaos/reassign does.
 //     Register it in Run.administrators.
 //   - Requests: name what happens to them with a Fate in history/attempt.go, and set that in the
-//     chaos.Kind. Carry it out in internal/tap/link.go. Add its wording for reports to
+//     chaos.Kind. Carry it out in internal/kafka/tap/link.go. Add its wording for reports to
 //     chaos/requests/words.go and results/narrate/requests.go.
 //
 // Every fault must give evidence for the phases "before", "during" and "after". It must heal even

@@ -9,7 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/nodedisk"
+	"soak/internal/node/nodedisk"
 )
 
 // failingDir makes the second log directory of running nodes unusable. A broker gives a failed

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"soak/chaos"
-	"soak/internal/nodedisk"
+	"soak/internal/node/nodedisk"
 )
 
 // twoDirsNode notes with each job whether it ran meanwhile.

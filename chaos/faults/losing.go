@@ -12,7 +12,7 @@ import (
 	"soak/chaos"
 	"soak/history"
 	"soak/internal/ctxtime"
-	"soak/internal/nodedisk"
+	"soak/internal/node/nodedisk"
 )
 
 // Stored is a node whose data folder the run has made itself. Only such a node ever loses data.

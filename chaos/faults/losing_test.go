@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"soak/chaos"
-	"soak/internal/nodedisk"
+	"soak/internal/node/nodedisk"
 )
 
 // storing is a driver that can do every fault, on a server without a fault shim.

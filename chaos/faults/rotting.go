@@ -9,7 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/nodedisk"
+	"soak/internal/node/nodedisk"
 )
 
 // damageable is a node that may be started on damaged data.

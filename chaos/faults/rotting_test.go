@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"soak/chaos"
-	"soak/internal/nodedisk"
+	"soak/internal/node/nodedisk"
 )
 
 // checkingNode has one file, which it checks when it starts.

@@ -10,7 +10,7 @@ import (
 	"soak/chaos"
 	"soak/history"
 	"soak/internal/ctxtime"
-	"soak/internal/nodeclock"
+	"soak/internal/node/nodeclock"
 )
 
 // clocked is a Node whose wall clock can be displaced.

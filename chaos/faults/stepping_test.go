@@ -10,7 +10,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/nodeclock"
+	"soak/internal/node/nodeclock"
 )
 
 // fakeClock is a node that stamps records a second ahead, as one in a virtual machine may.

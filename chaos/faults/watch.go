@@ -6,7 +6,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/nodedisk"
+	"soak/internal/node/nodedisk"
 )
 
 // Watch is the watch of the calls that one node of a profile makes on its files. It takes the

@@ -13,7 +13,7 @@ import (
 	"soak/chaos"
 	"soak/history"
 	"soak/internal/ctxtime"
-	"soak/internal/english"
+	"soak/internal/text/english"
 	"soak/workloads/gen"
 )
 

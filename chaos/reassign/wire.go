@@ -16,9 +16,9 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/english"
 	"soak/internal/kafka/request"
 	"soak/internal/kafka/state"
+	"soak/internal/text/english"
 	"soak/workloads/connect"
 )
 

@@ -8,8 +8,8 @@ import (
 	"soak/chaos"
 	"soak/chaos/internal/hits"
 	"soak/history"
-	"soak/internal/english"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
+	"soak/internal/text/english"
 )
 
 // Relay subjects a connection of anybody's client to the foreign faults. It is a

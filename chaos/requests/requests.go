@@ -26,7 +26,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/internal/hits"
 	"soak/history"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 )
 
 // Faults are a run's faults of requests.

@@ -14,7 +14,7 @@ import (
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 	"soak/workloads/catalogue"
 	"soak/workloads/workload"
 )

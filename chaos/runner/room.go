@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"soak/chaos"
-	"soak/internal/usage"
+	"soak/internal/node/usage"
 )
 
 // leastRoom is how little may be free on the disk with the nodes' data (bytes). Below that, the run ends: a node that

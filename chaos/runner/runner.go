@@ -11,8 +11,8 @@ import (
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/machine"
-	"soak/internal/usage"
+	"soak/internal/node/machine"
+	"soak/internal/node/usage"
 	"soak/workloads/workload"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // written is a scenario file with those lines beside what every one has.

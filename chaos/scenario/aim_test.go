@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"soak/chaos"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/workloads/gen"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 	"soak/workloads/gen"
 )
 

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/nearest"
-	"soak/internal/userfile"
+	"soak/internal/input/userfile"
+	"soak/internal/text/nearest"
 )
 
 //go:embed *.yaml

@@ -9,7 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // brokersRetentionCheck is the broker's default of retention_check.

@@ -6,7 +6,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // This file has what a fault by hand can say about the user's own clients.

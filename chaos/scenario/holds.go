@@ -7,8 +7,8 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/nearest"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
+	"soak/internal/text/nearest"
 )
 
 // This file has the fields of the faults that hold messages between nodes. A fault of requests with

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // LeftOut is what flags, a server or a driver have taken from a scenario. It is part of the

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/internal/english"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
+	"soak/internal/text/english"
 )
 
 // Liveness is the phase after the faults in which a core of nodes is healed and must serve while

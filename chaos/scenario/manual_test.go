@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/doctable"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
+	"soak/internal/testkit/doctable"
 )
 
 const manualPage = "docs/scenarios.md"

@@ -8,8 +8,8 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/nearest"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
+	"soak/internal/text/nearest"
 	"soak/workloads/gen"
 )
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 var (

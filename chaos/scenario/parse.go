@@ -12,9 +12,9 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/clientprotocol"
-	"soak/internal/nearest"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
+	"soak/internal/kafka/clientprotocol"
+	"soak/internal/text/nearest"
 	"soak/workloads/gen"
 	"soak/workloads/workload"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"soak/chaos"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // calls are those of package nodedisk, which the simulator must not import.

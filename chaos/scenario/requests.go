@@ -6,7 +6,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/clientprotocol"
+	"soak/internal/kafka/clientprotocol"
 	"soak/workloads/workload"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/clientprotocol"
+	"soak/internal/kafka/clientprotocol"
 )
 
 // Flags are what the command line changes. A zero value means not given.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"soak/internal/english"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
+	"soak/internal/text/english"
 )
 
 // Search asks for generated sequences of requests, on fresh nodes after the load. The first of its

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strconv"
 
-	"soak/internal/secret"
-	"soak/internal/yamlfile"
+	"soak/internal/input/secret"
+	"soak/internal/input/yamlfile"
 )
 
 // refuseSecrets keeps secrets out of the settings, because each run stores its whole scenario.

@@ -3,7 +3,7 @@ package scenario
 import (
 	"time"
 
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // Sim describes the machine and the network of a simulated run. The zero value means DefaultSim.

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"soak/chaos"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // kindsHint lists the kinds that a fault may have here.

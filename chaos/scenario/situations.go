@@ -9,8 +9,8 @@ import (
 	"soak/chaos/situation"
 	"soak/chaos/transition"
 	"soak/history"
-	"soak/internal/nearest"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
+	"soak/internal/text/nearest"
 )
 
 // Awaited is the situation that a fault waits for before it begins, "" if it waits for none.

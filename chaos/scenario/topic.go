@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // Topic is a record topic. The server places its replicas, and the final read takes each of them.

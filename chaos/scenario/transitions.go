@@ -9,7 +9,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/transition"
 	"soak/history"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 	"soak/workloads/gen"
 )
 

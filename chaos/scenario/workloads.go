@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"soak/history"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 	"soak/workloads/catalogue"
 	"soak/workloads/workload"
 )

@@ -7,7 +7,7 @@ import (
 	"soak/chaos/runloop"
 	"soak/chaos/sim/internal/simclient"
 	"soak/history"
-	"soak/internal/clientprotocol"
+	"soak/internal/kafka/clientprotocol"
 	"soak/workloads/workload"
 )
 

@@ -11,7 +11,7 @@ import (
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/workloads/gen"
 )
 

@@ -11,9 +11,9 @@ import (
 	"soak/chaos/sim/internal/simclient"
 	"soak/history"
 	"soak/history/traffic"
-	"soak/internal/exchange"
+	"soak/internal/kafka/exchange"
 	"soak/internal/kafka/request"
-	"soak/internal/plainlog"
+	"soak/internal/node/plainlog"
 	"soak/servers/sighting"
 )
 

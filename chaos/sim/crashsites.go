@@ -9,7 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 	"soak/workloads/gen"
 )
 

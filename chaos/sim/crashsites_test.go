@@ -7,7 +7,7 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 func TestCrashesMeetTheCallsThatChangeFiles(t *testing.T) {

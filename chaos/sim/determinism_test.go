@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // hashOf runs what a seed draws, on so many processors.

@@ -2,7 +2,7 @@ package sim
 
 import (
 	"soak/broker/core"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // diskQueue is one of a node's ordered queues: it takes everything that waits, writes it, syncs all touched files, and completes all.

@@ -6,7 +6,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // diskFault is a fault as it stands in one node's file system.

@@ -6,7 +6,7 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/checkers"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // The broker once took a missing directory of logs for empty logs. A node that was back before its

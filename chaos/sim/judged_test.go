@@ -15,7 +15,7 @@ import (
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // judged runs a scenario and has every checker judge it.

@@ -9,7 +9,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/chaos/sim"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // TestEachKindBitesAndHeals: every kind of fault, alone, is confirmed and ends. It leaves a healthy

@@ -10,7 +10,7 @@ import (
 	"soak/chaos/sim/internal/simclient"
 	"soak/chaos/sim/internal/witness"
 	"soak/history"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // node is one broker: its core while it is up, its disk always.

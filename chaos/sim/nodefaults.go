@@ -7,7 +7,7 @@ import (
 
 	"soak/broker/core"
 	"soak/history"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // kill ends a node as SIGKILL does: what its calls have written so far stays in the page cache.

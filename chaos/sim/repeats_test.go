@@ -11,7 +11,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/chaos/sim"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // TestRepeatsAreCountedAndTheVerdictIsTheSame: with a controller that elects a dead leader without end, nodes report a small part of it, and the checkers

@@ -13,7 +13,7 @@ import (
 	"soak/history"
 )
 
-// Faults of requests do here what internal/tap does to real clients.
+// Faults of requests do here what internal/kafka/tap does to real clients.
 
 const (
 	// firstRequest is how long such a fault waits for its first hit, as on real clusters.

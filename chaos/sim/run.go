@@ -14,8 +14,8 @@ import (
 	"soak/chaos/sim/internal/witness"
 	"soak/history"
 	"soak/history/traffic"
-	"soak/internal/exchange"
-	"soak/internal/vfs"
+	"soak/internal/kafka/exchange"
+	"soak/internal/node/vfs"
 	"soak/workloads/gen"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 func quick(t *testing.T) *scenario.Scenario {

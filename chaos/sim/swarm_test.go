@@ -10,7 +10,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/workloads/workload"
 )
 

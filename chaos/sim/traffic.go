@@ -7,7 +7,7 @@ import (
 
 	"soak/broker/core"
 	"soak/history/traffic"
-	"soak/internal/exchange"
+	"soak/internal/kafka/exchange"
 )
 
 // Requests are recorded where a node takes them, and responses where it gives them. So no client

@@ -13,7 +13,7 @@ import (
 	"soak/chaos/sim"
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // variedClients has each node killed in turn, so every leader and coordinator changes.

@@ -7,7 +7,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/english"
+	"soak/internal/text/english"
 )
 
 func (t *Timeline) failover(f *history.Fault) (string, bool) {

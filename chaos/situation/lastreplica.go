@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/english"
 	"soak/internal/kafka/state"
+	"soak/internal/text/english"
 )
 
 // electionGrace is how long a partition must stay without a leader, with a stale replica at hand,

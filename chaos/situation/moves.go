@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"soak/history"
-	"soak/internal/english"
+	"soak/internal/text/english"
 )
 
 // adding are the replicas that a partition has gained, until they are in sync for the first time.

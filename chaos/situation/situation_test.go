@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/doctable"
+	"soak/internal/testkit/doctable"
 )
 
 func at(seconds int64) int64 { return seconds * int64(time.Second) }

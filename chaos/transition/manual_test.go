@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"soak/history"
-	"soak/internal/doctable"
+	"soak/internal/testkit/doctable"
 )
 
 // The code says which servers show a transition. The other columns are written on the page.

@@ -9,7 +9,7 @@ import (
 	"soak/drivers/docker/relay"
 	"soak/drivers/docker/sidecar"
 	"soak/drivers/meter"
-	"soak/internal/nodedisk"
+	"soak/internal/node/nodedisk"
 )
 
 func main() {

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"soak/drivers/ports"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // advertising is a stand-in whose last node advertises --set last. The quirks' proxy listens at

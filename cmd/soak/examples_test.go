@@ -12,7 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 var update = flag.Bool("update", false, "write the output of the manual's examples into its pages")

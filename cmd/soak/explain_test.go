@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // soakIn runs soak in a folder and gives what it printed. A verdict is no error.

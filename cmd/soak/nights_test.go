@@ -16,7 +16,7 @@ import (
 
 	"soak/history"
 	"soak/history/failure"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/results/ledger"
 )
 

@@ -16,8 +16,8 @@ import (
 	broker "soak/broker/cli"
 	"soak/cmd/soak/internal/cli"
 	"soak/history"
-	"soak/internal/foreign"
-	"soak/internal/longtest"
+	"soak/internal/testkit/foreign"
+	"soak/internal/testkit/longtest"
 	"soak/internal/version"
 	"soak/results"
 )

@@ -21,7 +21,7 @@ import (
 
 	"github.com/klauspost/compress/zstd"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // secretForms are settings with a secret, by their names. It stands at %s.

@@ -9,7 +9,7 @@ import (
 
 	"soak/cmd/soak/internal/cli"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // Each case edits a copy of the user's own violated run.

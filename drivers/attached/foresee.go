@@ -15,11 +15,11 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/english"
-	"soak/internal/hinted"
 	"soak/internal/kafka/admin"
 	"soak/internal/kafka/request"
-	"soak/internal/survey"
+	"soak/internal/kafka/survey"
+	"soak/internal/text/english"
+	"soak/internal/text/hinted"
 	"soak/workloads/connect"
 	"soak/workloads/workload"
 )

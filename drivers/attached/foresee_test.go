@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"soak/internal/survey"
+	"soak/internal/kafka/survey"
 )
 
 func TestWhyTheDefaultsAreNotShown(t *testing.T) {

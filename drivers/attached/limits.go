@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"soak/internal/hinted"
-	"soak/internal/survey"
+	"soak/internal/kafka/survey"
+	"soak/internal/text/hinted"
 	"soak/workloads/limits"
 	"soak/workloads/workload"
 )

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 	"soak/workloads/catalogue"
 )
 

@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/english"
 	"soak/internal/kafka/request"
+	"soak/internal/text/english"
 	"soak/workloads/connect"
 )
 

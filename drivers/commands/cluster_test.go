@@ -14,7 +14,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // files are brokers that are up as long as a file of theirs is there, and answer as long as it is

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"text/template"
 
-	"soak/internal/userfile"
-	"soak/internal/yamlfile"
+	"soak/internal/input/userfile"
+	"soak/internal/input/yamlfile"
 )
 
 // File is a user's file of commands.

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"unicode/utf16"
 
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 func write(t *testing.T, text string) string {

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"soak/drivers/ping"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // A gateway shows one broker, and goes on responding while a node behind it is broken. So the file

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"syscall"
 
-	"soak/internal/secret"
+	"soak/internal/input/secret"
 )
 
 // Run runs a command by sh -c. If ctx ends first, it ends all processes of the command. An error

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/internal/longtest"
-	"soak/internal/shell"
+	"soak/internal/testkit/longtest"
+	"soak/internal/text/shell"
 )
 
 // socketOf names the socket at which this program is a broker, if it is started with it.

@@ -13,7 +13,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"soak/internal/secret"
+	"soak/internal/input/secret"
 )
 
 // host is the engine that somebody named, as the docker command finds it.

@@ -16,7 +16,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // brokenEngine is an engine that is restarted while a node's log is followed: its stream ends in the middle of a line, then nobody answers, then the log is

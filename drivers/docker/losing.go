@@ -15,7 +15,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/faults"
 	"soak/internal/ctxtime"
-	"soak/internal/nodedisk"
+	"soak/internal/node/nodedisk"
 )
 
 // partDisk labels the containers that take data from a node's volume.

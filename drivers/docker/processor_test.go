@@ -14,7 +14,7 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"soak/chaos"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // A slow node is one whose quota the kernel enforces, and not one whose engine has taken the order.

@@ -15,7 +15,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"soak/drivers/owner"
-	"soak/internal/nodeclock"
+	"soak/internal/node/nodeclock"
 )
 
 // clockFile is where a server's container has the offset of its clock.

@@ -21,7 +21,7 @@ import (
 	"syscall"
 	"time"
 
-	"soak/internal/shell"
+	"soak/internal/text/shell"
 )
 
 // Client runs kubectl for one namespace of one cluster.

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // A fake kubectl does what the file "now" says, once for each tunnel.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // sleeper is a broker whose pod is this machine.

@@ -14,8 +14,8 @@ import (
 
 	"soak/history"
 	"soak/internal/ctxtime"
-	"soak/internal/machine"
-	"soak/internal/usage"
+	"soak/internal/node/machine"
+	"soak/internal/node/usage"
 )
 
 // Command is the name under which cmd/soak and cmd/broker run Main.

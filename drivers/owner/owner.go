@@ -21,7 +21,7 @@ import (
 	"strings"
 	"time"
 
-	"soak/internal/statedir"
+	"soak/internal/input/statedir"
 )
 
 // ErrHeld is wrapped by Acquire when another owner holds the id.

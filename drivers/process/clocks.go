@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/internal/nodeclock"
+	"soak/internal/node/nodeclock"
 )
 
 // clocksFixed says why the clocks of a profile's nodes cannot be stepped here, "" if they may be.

@@ -18,7 +18,7 @@ import (
 	"soak/drivers/owner"
 	"soak/drivers/ports"
 	"soak/drivers/process/proxy"
-	"soak/internal/coverage"
+	"soak/internal/node/coverage"
 )
 
 // ExecutableVariable names the environment variable with the program whose "broker" command is a node, where

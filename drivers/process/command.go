@@ -10,7 +10,7 @@ import (
 	"strconv"
 
 	"soak/chaos"
-	"soak/internal/nodedisk"
+	"soak/internal/node/nodedisk"
 )
 
 // command makes what starts a node: its files, what has to run before the first start, and the process

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // kept is a writer that the test may look into.

@@ -9,7 +9,7 @@ import (
 	"soak/chaos/late"
 	"soak/drivers/process/proxy"
 	"soak/history"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 )
 
 // gates see all bytes between nodes, and hold back those that a fault takes.

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // guest is a server that is not Soak's own: its nodes tell each other one address for each port, and say

@@ -11,7 +11,7 @@ import (
 	"soak/drivers/process/proxy"
 	"soak/history"
 	"soak/internal/ctxtime"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // names are the links that evidence of a phase speaks of, sorted.

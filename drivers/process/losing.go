@@ -13,7 +13,7 @@ import (
 	"sync"
 
 	"soak/chaos/faults"
-	"soak/internal/nodedisk"
+	"soak/internal/node/nodedisk"
 )
 
 // filesFolder is where a node has the profile's files, in its data folder.

@@ -7,7 +7,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 func TestEachBootOfAProfilesNodeIsMeasured(t *testing.T) {

@@ -23,8 +23,8 @@ import (
 	"soak/drivers/process/proxy"
 	"soak/history"
 	"soak/internal/ctxtime"
-	"soak/internal/nodeclock"
-	"soak/internal/nodedisk"
+	"soak/internal/node/nodeclock"
+	"soak/internal/node/nodedisk"
 )
 
 // portTries is how often a node's ports are chosen anew when somebody else has taken one between choosing and listening.

@@ -23,7 +23,7 @@ import (
 	"soak/drivers/process/proxy"
 	"soak/history"
 	"soak/internal/ctxtime"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // sink remembers what the driver says of its nodes.

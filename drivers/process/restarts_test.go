@@ -10,7 +10,7 @@ import (
 	"soak/chaos"
 	"soak/history"
 	"soak/internal/ctxtime"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 func TestStopLetsTheNodeEndByItself(t *testing.T) {

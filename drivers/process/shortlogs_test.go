@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"soak/chaos"
-	"soak/internal/secret"
+	"soak/internal/input/secret"
 )
 
 func TestACopiedLogHasNoPartOfASecret(t *testing.T) {

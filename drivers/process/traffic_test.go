@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // awaitLogged waits until a node's log has a text.

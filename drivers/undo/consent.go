@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"soak/internal/consent"
+	"soak/internal/input/consent"
 )
 
 // Ask returns nil if the list is of the user's own run, or if the user agrees to its commands.

@@ -11,10 +11,10 @@ import (
 	"slices"
 
 	"soak/drivers/commands"
-	"soak/internal/consent"
-	"soak/internal/hinted"
-	"soak/internal/secret"
-	"soak/internal/statedir"
+	"soak/internal/input/consent"
+	"soak/internal/input/secret"
+	"soak/internal/input/statedir"
+	"soak/internal/text/hinted"
 )
 
 // Run folders are shared, so the list has its secrets masked. While a broker is broken, the real

@@ -11,7 +11,7 @@ import (
 	"soak/drivers/commands"
 	"soak/drivers/docker"
 	"soak/internal/concurrent"
-	"soak/internal/shell"
+	"soak/internal/text/shell"
 )
 
 // Target says by what means a broker is broken and healed.

@@ -21,8 +21,8 @@ import (
 	"soak/drivers/guard"
 	"soak/drivers/owner"
 	"soak/internal/concurrent"
-	"soak/internal/consent"
-	"soak/internal/runfiles"
+	"soak/internal/input/consent"
+	"soak/internal/input/runfiles"
 )
 
 // File is the list's name in a run folder.

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"soak/chaos"
-	"soak/internal/hinted"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
+	"soak/internal/text/hinted"
 )
 
 func TestABookIsReadByWhoeverHeals(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"soak/internal/hinted"
-	"soak/internal/kafkarelease"
+	"soak/internal/kafka/kafkarelease"
+	"soak/internal/text/hinted"
 )
 
 // Fetch returns the folder with the jars that a pom names for a release. A nil pom is the server's.

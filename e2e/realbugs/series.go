@@ -16,7 +16,7 @@ import (
 	"syscall"
 	"time"
 
-	"soak/internal/exitcode"
+	"soak/internal/text/exitcode"
 )
 
 // job is one command on one release, with its own folder.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // The placeholders of a command.

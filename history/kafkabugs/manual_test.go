@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/doctable"
+	"soak/internal/testkit/doctable"
 )
 
 // oldest names the oldest release that is known to have the bug.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"soak/history/internal/quickjson"
-	"soak/internal/eachfield"
+	"soak/internal/testkit/eachfield"
 )
 
 // A field that quickjson does not know would make every run slow, and no other test fail.

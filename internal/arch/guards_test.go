@@ -61,18 +61,18 @@ func TestCommandsFromFilesNeedConsent(t *testing.T) {
 		"workloads/app/internal/child":       "asked by cmd/soak/internal/cli campaign/reproduce",
 		"workloads/connect/internal/token":   "asked by workloads/connect",
 		"drivers/kubectl":                    "asked by drivers/undo",
-		"internal/nodeclock":                 "python3 or java, with a program of Soak's",
-		"internal/clientlib":                 "java and python3, or $PYTHON",
+		"internal/node/nodeclock":            "python3 or java, with a program of Soak's",
+		"internal/kafka/clientlib":           "java and python3, or $PYTHON",
 		"workloads/clients":                  "those, with a program of Soak's",
-		"internal/nodedisk":                  "the command of a node that is being started",
+		"internal/node/nodedisk":             "the command of a node that is being started",
 		"campaign/child":                     "soak itself",
 		"campaign":                           "soak itself",
 		"drivers/guard":                      "soak itself",
 		"cmd/soak/internal/cli":              "soak itself",
 		"drivers/process/internal/classdata": "the java of a node that is being started",
-		"internal/kafkarelease":              "java and Maven",
+		"internal/kafka/kafkarelease":        "java and Maven",
 		"drivers/nodeprogram":                "go, and the loader",
-		"internal/coverage":                  "Maven, go, the tools of LLVM, and the java of a placed profile",
+		"internal/node/coverage":             "Maven, go, the tools of LLVM, and the java of a placed profile",
 	}
 	checkUsers(t, uses, []string{"exec.Command", "exec.CommandContext", "exec.Cmd", "os.StartProcess", "syscall.Exec", "unix.Exec", "testcontainers.GenericContainer", "testcontainers.Run"},
 		starters, "if a file can choose that program, call package consent where the file is read")
@@ -96,8 +96,8 @@ func TestClientsOfAStartedClusterPassItsFence(t *testing.T) {
 	uses := callers(t)
 	const advice = "take the dialer from the run, so that it passes roster.Fence"
 	checkUsers(t, uses, []string{"net.Dial", "net.DialTCP", "net.DialTimeout", "net.Dialer", "tls.Dial", "tap.FranzDialer(nil)", "tap.OrPlain(nil)"}, map[string]string{
-		"internal/roster":                 "the fence itself",
-		"internal/tap":                    "a default, which a run replaces",
+		"internal/kafka/roster":           "the fence itself",
+		"internal/kafka/tap":              "a default, which a run replaces",
 		"workloads":                       "a default, which a run replaces",
 		"protocol/probe":                  "a default, which a run replaces",
 		"workloads/app":                   "a default, which a run replaces; the user's dependencies",
@@ -116,12 +116,12 @@ func TestClientsOfAStartedClusterPassItsFence(t *testing.T) {
 		"drivers/commands":                "attached clusters",
 		"drivers/kubernetes":              "attached clusters",
 		"broker":                          "a server",
-		"internal/foreign":                "a server",
+		"internal/testkit/foreign":        "a server",
 	}, advice)
 	for pkg, names := range uses {
 		hasDialer := slices.Contains(names, "tap.FranzDialer") || slices.Contains(names, "kgo.Dialer")
 		// decompress never connects, and transactions takes all options from its line.
-		exempt := pkg == "internal/decompress" || pkg == "workloads/transactions"
+		exempt := pkg == "internal/kafka/decompress" || pkg == "workloads/transactions"
 		if slices.Contains(names, "kgo.NewClient") && !hasDialer && !exempt {
 			t.Errorf("%s makes a client without a dialer: %s", pkg, advice)
 		}

@@ -102,8 +102,8 @@ func TestImportsGoOneWay(t *testing.T) {
 
 func TestWrongImportsAreRefused(t *testing.T) {
 	for _, c := range [][2]string{
-		{"history", "checkers"}, {"internal/tap", "chaos"}, {"workloads/groups", "chaos/sim"}, {"checkers", "results/words"},
-		{"run", "campaign"}, {"checkers", "chaos/runloop"}, {"broker/core", "internal/vfs"}, {"broker/meta", "broker/core"},
+		{"history", "checkers"}, {"internal/kafka/tap", "chaos"}, {"workloads/groups", "chaos/sim"}, {"checkers", "results/words"},
+		{"run", "campaign"}, {"checkers", "chaos/runloop"}, {"broker/core", "internal/node/vfs"}, {"broker/meta", "broker/core"},
 		{"broker", "workloads/protocol"}, {"drivers/process", "broker"}, {"chaos/runloop", "chaos/runner"},
 		{"workloads/gen", "workloads"}, {"results", "chaos/runloop"}, {"chaos", "workloads"}, {"workloads/protocol", "workloads"},
 		{"chaos/sim/internal/simclient", "workloads"}, {"chaos/sim/internal/simclient", "broker/core"}, {"nowhere", "history"},
@@ -113,7 +113,7 @@ func TestWrongImportsAreRefused(t *testing.T) {
 			t.Errorf("%s may import %s", c[0], c[1])
 		}
 	}
-	for _, c := range [][2]string{{"cmd/soak", "broker/cli"}, {"broker/disk", "internal/vfs"}, {"chaos/runner", "chaos/runloop"}, {"chaos/sim", "broker/core"}} {
+	for _, c := range [][2]string{{"cmd/soak", "broker/cli"}, {"broker/disk", "internal/node/vfs"}, {"chaos/runner", "chaos/runloop"}, {"chaos/sim", "broker/core"}} {
 		if why := refused(c[0], c[1]); why != "" {
 			t.Errorf("%s may not import %s: %s", c[0], c[1], why)
 		}

@@ -18,7 +18,7 @@ import (
 
 	"golang.org/x/tools/go/packages"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // purePackages run in virtual time as well as in real time, and must do the same in both.
@@ -26,7 +26,7 @@ var purePackages = []string{
 	"soak/broker/core", "soak/broker/meta", "soak/broker/bugs", "soak/broker/api", "soak/broker/partlog/batch", "soak/broker/partlog/producers", "soak/chaos/runloop", "soak/workloads/gen",
 	"soak/broker/internal/compact",
 	"soak/broker/internal/group", "soak/broker/internal/txn", "soak/broker/internal/journal",
-	"soak/workloads/protocol", "soak/chaos/sim/internal/simclient", "soak/chaos/situation", "soak/chaos/transition", "soak/internal/english", "soak/internal/kafka/state", "soak/chaos/loop",
+	"soak/workloads/protocol", "soak/chaos/sim/internal/simclient", "soak/chaos/situation", "soak/chaos/transition", "soak/internal/text/english", "soak/internal/kafka/state", "soak/chaos/loop",
 	"soak/workloads/lane", "soak/workloads/stage", "soak/workloads/internal/actor", "soak/workloads/internal/member", "soak/workloads/internal/client",
 	"soak/internal/kafka/request", "soak/chaos/late", "soak/chaos/internal/service",
 	"soak/workloads/.../internal/script", // of groups and transactions

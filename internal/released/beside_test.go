@@ -13,7 +13,7 @@ import (
 
 	"soak/campaign"
 	"soak/campaign/gate"
-	"soak/internal/survey"
+	"soak/internal/kafka/survey"
 	"soak/results/ledger"
 )
 

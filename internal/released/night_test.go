@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"soak/checkers"
-	"soak/internal/night"
+	"soak/internal/input/night"
 	"soak/results"
 )
 

@@ -26,7 +26,7 @@ import (
 	"soak/history"
 	"soak/history/failure"
 	"soak/history/traffic"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/results"
 	"soak/results/known"
 )

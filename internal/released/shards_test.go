@@ -8,7 +8,7 @@ import (
 
 	"soak/campaign"
 	"soak/campaign/gate"
-	"soak/internal/shard"
+	"soak/internal/input/shard"
 )
 
 // unzip returns a new folder with the files of an archive.

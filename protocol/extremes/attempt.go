@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/ctxtime"
-	"soak/internal/extreme"
+	"soak/internal/kafka/extreme"
 	"soak/internal/kafka/request"
 	"soak/protocol/search"
 )

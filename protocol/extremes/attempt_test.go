@@ -13,7 +13,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/extreme"
+	"soak/internal/kafka/extreme"
 	"soak/protocol/search"
 )
 

@@ -13,7 +13,7 @@ import (
 
 	"soak/history"
 	"soak/internal/ctxtime"
-	"soak/internal/extreme"
+	"soak/internal/kafka/extreme"
 	"soak/internal/kafka/request"
 	"soak/protocol/internal/show"
 	"soak/protocol/search"

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"soak/internal/decompress"
+	"soak/internal/kafka/decompress"
 	"soak/internal/kafka/request"
 )
 

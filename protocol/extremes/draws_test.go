@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/kafka/request"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 func TestTheReferenceBrokerHoldsUnderDrawnWriters(t *testing.T) {

@@ -13,9 +13,9 @@ import (
 
 	"soak/history"
 	"soak/history/failure"
-	"soak/internal/clientharm"
-	"soak/internal/extreme"
-	"soak/internal/logbug"
+	"soak/internal/kafka/clientharm"
+	"soak/internal/kafka/extreme"
+	"soak/internal/node/logbug"
 	"soak/protocol/internal/families"
 	"soak/protocol/internal/show"
 	"soak/protocol/search"

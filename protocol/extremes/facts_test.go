@@ -12,7 +12,7 @@ import (
 
 	"soak/history"
 	"soak/history/failure"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 )
 
 func TestALoggedBugJoinsOnlyTheRequestThatItNamesAtItsTime(t *testing.T) {

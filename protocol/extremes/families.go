@@ -14,7 +14,7 @@ import (
 
 	"soak/history"
 	"soak/internal/ctxtime"
-	"soak/internal/extreme"
+	"soak/internal/kafka/extreme"
 	"soak/internal/kafka/request"
 	"soak/protocol/internal/families"
 )

@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/extreme"
-	"soak/internal/longtest"
+	"soak/internal/kafka/extreme"
+	"soak/internal/testkit/longtest"
 )
 
 func TestTheReferenceBrokerKeepsTheRulesOfTheFamiliesThatItHas(t *testing.T) {

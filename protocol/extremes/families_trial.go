@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"soak/history"
-	"soak/internal/extreme"
+	"soak/internal/kafka/extreme"
 	"soak/protocol/search"
 )
 

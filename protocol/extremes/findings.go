@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/internal/english"
-	"soak/internal/extreme"
+	"soak/internal/kafka/extreme"
+	"soak/internal/text/english"
 	"soak/protocol/search"
 )
 

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/extreme"
+	"soak/internal/kafka/extreme"
 	"soak/internal/kafka/request"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/ctxtime"
-	"soak/internal/extreme"
+	"soak/internal/kafka/extreme"
 )
 
 // loadScript sends requests until it is done, or one has failed.

@@ -13,8 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/decompress"
-	"soak/internal/extreme"
+	"soak/internal/kafka/decompress"
+	"soak/internal/kafka/extreme"
 	"soak/internal/kafka/request"
 )
 

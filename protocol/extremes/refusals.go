@@ -11,7 +11,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/extreme"
+	"soak/internal/kafka/extreme"
 )
 
 // candidateValue is a value of the trial, as far as the server's refusals have changed it.

@@ -13,8 +13,8 @@ import (
 
 	"soak/history"
 	"soak/internal/ctxtime"
-	"soak/internal/decompress"
-	"soak/internal/extreme"
+	"soak/internal/kafka/decompress"
+	"soak/internal/kafka/extreme"
 	"soak/protocol/search"
 	"soak/protocol/searched"
 )

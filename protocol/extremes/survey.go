@@ -11,7 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/extreme"
+	"soak/internal/kafka/extreme"
 	"soak/internal/kafka/request"
 )
 

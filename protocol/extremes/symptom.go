@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"soak/history/failure"
-	"soak/internal/clientharm"
-	"soak/internal/extreme"
+	"soak/internal/kafka/clientharm"
+	"soak/internal/kafka/extreme"
 	"soak/protocol/search"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/english"
-	"soak/internal/extreme"
+	"soak/internal/kafka/extreme"
+	"soak/internal/text/english"
 	"soak/protocol/internal/families"
 	"soak/protocol/search"
 )

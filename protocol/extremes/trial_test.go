@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"soak/history"
-	"soak/internal/extreme"
+	"soak/internal/kafka/extreme"
 )
 
 // scriptedTrial tries so many values, "broker k0=0" and so on. shows decides on each attempt.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/clientprotocol"
+	"soak/internal/kafka/clientprotocol"
 )
 
 // runTimeout is how long a run's clients wait for a response, unless the profile says otherwise.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/clientharm"
 	"soak/internal/ctxtime"
+	"soak/internal/kafka/clientharm"
 	"soak/internal/kafka/request"
 )
 

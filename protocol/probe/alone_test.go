@@ -14,9 +14,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/foreign"
-	"soak/internal/longtest"
-	"soak/internal/roster"
+	"soak/internal/kafka/roster"
+	"soak/internal/testkit/foreign"
+	"soak/internal/testkit/longtest"
 )
 
 // flawed lists the results that are wrong or not tested.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/bounded"
+	"soak/internal/kafka/bounded"
 	"soak/internal/kafka/request"
 	"soak/protocol/internal/rawconn"
 	"soak/workloads/connect"

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"soak/history/failure"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 	"soak/protocol/internal/gotest"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/foreign"
-	"soak/internal/longtest"
+	"soak/internal/testkit/foreign"
+	"soak/internal/testkit/longtest"
 )
 
 // fragile is a node that Metadata v9 crashes.

@@ -7,8 +7,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history/failure"
-	"soak/internal/clientharm"
-	"soak/internal/logbug"
+	"soak/internal/kafka/clientharm"
+	"soak/internal/node/logbug"
 	"soak/protocol/internal/show"
 )
 

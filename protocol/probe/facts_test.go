@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history/failure"
-	"soak/internal/foreign"
-	"soak/internal/longtest"
+	"soak/internal/testkit/foreign"
+	"soak/internal/testkit/longtest"
 )
 
 func advertises(key kmsg.Key, oldest, newest int16) foreign.Quirk {

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history/failure"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 	"soak/protocol/internal/gotest"
 	"soak/protocol/internal/rawconn"
 	"soak/protocol/internal/show"

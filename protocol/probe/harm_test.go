@@ -14,9 +14,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/clientharm"
-	"soak/internal/foreign"
-	"soak/internal/longtest"
+	"soak/internal/kafka/clientharm"
+	"soak/internal/testkit/foreign"
+	"soak/internal/testkit/longtest"
 )
 
 func summaries(results []Result) (list []string) {

@@ -10,9 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 	"soak/internal/kafka/request"
-	"soak/internal/roster"
+	"soak/internal/kafka/roster"
 	"soak/protocol/internal/gotest"
 )
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/hinted"
-	"soak/internal/nearest"
+	"soak/internal/text/hinted"
+	"soak/internal/text/nearest"
 )
 
 // namedCheck gives a check its name. Users' gate files have the names, so they never change.

@@ -23,9 +23,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/clientprotocol"
-	"soak/internal/hinted"
-	"soak/internal/survey"
+	"soak/internal/kafka/clientprotocol"
+	"soak/internal/kafka/survey"
+	"soak/internal/text/hinted"
 	"soak/workloads/connect"
 )
 

@@ -22,11 +22,11 @@ import (
 	"soak/broker"
 	"soak/broker/api"
 	"soak/drivers/ports"
-	"soak/internal/foreign"
-	"soak/internal/hinted"
 	"soak/internal/kafka/request"
-	"soak/internal/longtest"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
+	"soak/internal/testkit/foreign"
+	"soak/internal/testkit/longtest"
+	"soak/internal/text/hinted"
 	"soak/workloads/connect"
 )
 

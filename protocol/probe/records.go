@@ -15,8 +15,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/clientharm"
-	"soak/internal/decompress"
+	"soak/internal/kafka/clientharm"
+	"soak/internal/kafka/decompress"
 	"soak/internal/kafka/request"
 	"soak/protocol/internal/gotest"
 )

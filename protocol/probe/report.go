@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"soak/history/failure"
-	"soak/internal/clientharm"
-	"soak/internal/survey"
+	"soak/internal/kafka/clientharm"
+	"soak/internal/kafka/survey"
 	"soak/protocol/internal/show"
 )
 

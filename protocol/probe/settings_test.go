@@ -11,9 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/foreign"
-	"soak/internal/hinted"
-	"soak/internal/longtest"
+	"soak/internal/testkit/foreign"
+	"soak/internal/testkit/longtest"
+	"soak/internal/text/hinted"
 )
 
 // showing has the brokers show these settings alone, each as NAME=VALUE.

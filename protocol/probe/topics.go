@@ -9,11 +9,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/clientharm"
 	"soak/internal/ctxtime"
-	"soak/internal/english"
+	"soak/internal/kafka/clientharm"
 	"soak/internal/kafka/request"
-	"soak/internal/survey"
+	"soak/internal/kafka/survey"
+	"soak/internal/text/english"
 	"soak/protocol/internal/show"
 )
 

@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/clientharm"
-	"soak/internal/clientprotocol"
+	"soak/internal/kafka/clientharm"
+	"soak/internal/kafka/clientprotocol"
 	"soak/internal/kafka/request"
 	"soak/protocol/internal/gotest"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 	"soak/protocol/internal/protocolrules"
 )
 

@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/clientharm"
-	"soak/internal/longtest"
+	"soak/internal/kafka/clientharm"
+	"soak/internal/testkit/longtest"
 	"soak/protocol/search"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 )
 
 // crashSignature is that of an inquiry into a crash, whose request is not known before its end.

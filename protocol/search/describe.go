@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 	showing "soak/protocol/internal/show"
 )
 

@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history/failure"
-	"soak/internal/clientharm"
-	"soak/internal/logbug"
+	"soak/internal/kafka/clientharm"
+	"soak/internal/node/logbug"
 	showing "soak/protocol/internal/show"
 )
 

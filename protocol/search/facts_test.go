@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history/failure"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/protocol/search"
 )
 

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 )
 
 // inquiry repeats, shrinks and confirms one difference.

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 )
 
 // These are the conditions of the rows of lawful. Each says where its excuse ends.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/english"
+	"soak/internal/text/english"
 )
 
 // meaning replaces a value that each server has of its own. Any other stays as it is.

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"soak/internal/decompress"
+	"soak/internal/kafka/decompress"
 )
 
 // The timestamps of ListOffsets that are none, with the versions that brought them.

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/protocol/search"
 )
 

@@ -34,7 +34,7 @@ import (
 	"time"
 
 	"soak/history/failure"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 )
 
 // ErrUnsearchable is for a server that does not say what it offers, or where its brokers are.

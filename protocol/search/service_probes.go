@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 	"soak/internal/kafka/request"
 )
 

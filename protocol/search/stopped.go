@@ -10,9 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history/failure"
-	"soak/internal/clientharm"
-	"soak/internal/english"
+	"soak/internal/kafka/clientharm"
 	"soak/internal/kafka/request"
+	"soak/internal/text/english"
 	showing "soak/protocol/internal/show"
 )
 

@@ -16,8 +16,8 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/machine"
-	"soak/internal/usage"
+	"soak/internal/node/machine"
+	"soak/internal/node/usage"
 	"soak/protocol/search"
 )
 

@@ -12,8 +12,8 @@ import (
 	"soak/broker/core"
 	"soak/broker/disk"
 	"soak/broker/wire"
+	"soak/internal/node/vfs"
 	"soak/internal/version"
-	"soak/internal/vfs"
 	"soak/protocol/internal/rawconn"
 )
 

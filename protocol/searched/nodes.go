@@ -13,8 +13,8 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/roster"
-	"soak/internal/tap"
+	"soak/internal/kafka/roster"
+	"soak/internal/kafka/tap"
 )
 
 // closeWithin is how long nodes have to end. Their data is of no use, so they may be killed.

@@ -13,8 +13,8 @@ import (
 	"soak/chaos"
 	"soak/internal/concurrent"
 	"soak/internal/ctxtime"
-	"soak/internal/roster"
-	"soak/internal/tap"
+	"soak/internal/kafka/roster"
+	"soak/internal/kafka/tap"
 	"soak/protocol/search"
 )
 

@@ -1,6 +1,6 @@
 package searched
 
-import "soak/internal/roster"
+import "soak/internal/kafka/roster"
 
 // Roster lists the present nodes with the addresses that they may advertise, as runs know them.
 func (n *Nodes) Roster() []roster.Node {

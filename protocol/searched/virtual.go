@@ -13,7 +13,7 @@ import (
 	"soak/broker/bugs"
 	"soak/broker/core"
 	"soak/internal/kafka/request"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 	"soak/protocol/internal/rawconn"
 	"soak/protocol/search"
 )

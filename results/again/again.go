@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"soak/history"
-	"soak/internal/runspec"
+	"soak/internal/input/runspec"
 )
 
 // Schedule is the file of a run folder that holds the executed schedule.

@@ -12,8 +12,8 @@ import (
 	"path/filepath"
 
 	"soak/history"
-	"soak/internal/coverage"
-	"soak/internal/english"
+	"soak/internal/node/coverage"
+	"soak/internal/text/english"
 	"soak/results"
 	"soak/results/internal/overview"
 )

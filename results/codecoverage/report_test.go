@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/coverage"
+	"soak/internal/node/coverage"
 )
 
 func TestThePageListsWhatWasMissedAsText(t *testing.T) {

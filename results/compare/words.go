@@ -6,7 +6,7 @@ import (
 	"math"
 	"strings"
 
-	"soak/internal/english"
+	"soak/internal/text/english"
 	"soak/results/measure"
 	"soak/results/words"
 )

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"soak/history/failure"
-	"soak/internal/english"
+	"soak/internal/text/english"
 	"soak/results/track"
 )
 

@@ -13,8 +13,8 @@ import (
 
 	"soak/history"
 	"soak/history/kafkabugs"
-	"soak/internal/runfiles"
-	"soak/internal/shard"
+	"soak/internal/input/runfiles"
+	"soak/internal/input/shard"
 	"soak/results"
 	"soak/results/listing"
 	"soak/results/observe"

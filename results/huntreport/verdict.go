@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"soak/history/failure"
-	"soak/internal/english"
+	"soak/internal/text/english"
 	"soak/results/listing"
 	"soak/results/observe"
 )

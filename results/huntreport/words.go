@@ -9,7 +9,7 @@ import (
 
 	"soak/history/failure"
 	"soak/history/kafkabugs"
-	"soak/internal/english"
+	"soak/internal/text/english"
 	"soak/results/listing"
 	"soak/results/track"
 	"soak/results/words"

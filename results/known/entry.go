@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"soak/history/failure"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 )
 
 // AllBugs is the value of known_bug that accepts every known bug of Kafka.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unicode/utf16"
 
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 const key = `(?m)^["']?known_failures["']?[ \t]*:`

@@ -16,11 +16,11 @@ import (
 	"soak/history"
 	"soak/history/failure"
 	"soak/history/kafkabugs"
-	"soak/internal/clientharm"
-	"soak/internal/hinted"
-	"soak/internal/nearest"
-	"soak/internal/userfile"
-	"soak/internal/yamlfile"
+	"soak/internal/input/userfile"
+	"soak/internal/input/yamlfile"
+	"soak/internal/kafka/clientharm"
+	"soak/internal/text/hinted"
+	"soak/internal/text/nearest"
 )
 
 const (

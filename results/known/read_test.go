@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"soak/checkers"
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 )
 
 var today = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)

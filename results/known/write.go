@@ -8,7 +8,7 @@ import (
 
 	"soak/checkers"
 	"soak/history/failure"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 )
 
 // Days is how long a new entry lasts, unless the user chooses a day.

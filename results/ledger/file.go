@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/runfiles"
-	"soak/internal/yamlfile"
+	"soak/internal/input/runfiles"
+	"soak/internal/input/yamlfile"
 )
 
 // Names of the files beside the run folders.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/night"
+	"soak/internal/input/night"
 	"soak/results"
 )
 

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/night"
+	"soak/internal/input/night"
 	"soak/results"
 )
 

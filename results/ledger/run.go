@@ -11,7 +11,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/history/failure"
-	"soak/internal/night"
+	"soak/internal/input/night"
 	"soak/results"
 	"soak/results/compare"
 	"soak/results/measure"

@@ -11,7 +11,7 @@ import (
 	"slices"
 
 	"soak/history/failure"
-	"soak/internal/exitcode"
+	"soak/internal/text/exitcode"
 	"soak/results/track"
 )
 

@@ -3,7 +3,7 @@ package measure
 import (
 	"testing"
 
-	"soak/internal/doctable"
+	"soak/internal/testkit/doctable"
 )
 
 func TestManualListsTheMeasures(t *testing.T) {

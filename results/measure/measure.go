@@ -9,7 +9,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/night"
+	"soak/internal/input/night"
 )
 
 // Value is one measure of one run.

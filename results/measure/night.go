@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"soak/internal/night"
+	"soak/internal/input/night"
 )
 
 // summed are the measures that count something. A night adds them up.

@@ -5,7 +5,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/manual"
+	"soak/internal/text/manual"
 )
 
 // remedies say what to do about a missed minimum, by the name of its measure, where a longer run

@@ -17,7 +17,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/night"
+	"soak/internal/input/night"
 	"soak/results/words"
 )
 

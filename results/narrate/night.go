@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"soak/checkers"
-	"soak/internal/english"
+	"soak/internal/text/english"
 	"soak/results/words"
 )
 

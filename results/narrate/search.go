@@ -8,9 +8,9 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/clientharm"
-	"soak/internal/english"
-	"soak/internal/extreme"
+	"soak/internal/kafka/clientharm"
+	"soak/internal/kafka/extreme"
+	"soak/internal/text/english"
 	"soak/results/words"
 )
 

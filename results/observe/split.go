@@ -9,7 +9,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/history/failure"
-	"soak/internal/night"
+	"soak/internal/input/night"
 	"soak/results/narrate"
 	"soak/results/report"
 	"soak/results/words"

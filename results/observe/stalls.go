@@ -4,7 +4,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/history/failure"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 )
 
 // unansweredKind names all unconfirmed hangs of a search, whatever their request.

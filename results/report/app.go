@@ -11,7 +11,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/shell"
+	"soak/internal/text/shell"
 	"soak/results/narrate"
 	"soak/results/words"
 )

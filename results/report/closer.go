@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/shell"
+	"soak/internal/text/shell"
 )
 
 // Closer is how to look closer at a story: the replay up to its instant on its node, or where a run

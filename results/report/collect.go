@@ -12,8 +12,8 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/kafka/operror"
 	"soak/internal/kafka/state"
-	"soak/internal/operror"
 	"soak/results/internal/groupstats"
 	"soak/results/internal/histogram"
 	"soak/results/internal/lineage"

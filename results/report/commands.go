@@ -2,7 +2,7 @@ package report
 
 import (
 	"soak/checkers"
-	"soak/internal/shell"
+	"soak/internal/text/shell"
 	"soak/results/again"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"soak/history"
-	"soak/internal/night"
+	"soak/internal/input/night"
 )
 
 // Facts are what a folder's records say of the run beside the verdict, for those who print it.

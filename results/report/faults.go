@@ -8,8 +8,8 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/english"
-	"soak/internal/manual"
+	"soak/internal/text/english"
+	"soak/internal/text/manual"
 	"soak/results/narrate"
 	"soak/results/words"
 )

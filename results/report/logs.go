@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/secret"
+	"soak/internal/input/secret"
 	"soak/results/internal/serverlog"
 	"soak/results/words"
 )

@@ -14,7 +14,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // long is a run of hours to be written: a fault every 20 s, leaders that follow, a check every 12 s.

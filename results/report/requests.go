@@ -8,7 +8,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/english"
+	"soak/internal/text/english"
 )
 
 // requestRow is a kind of request, with its versions by what came of them.

@@ -6,9 +6,9 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/extreme"
-	"soak/internal/runfiles"
-	"soak/internal/shell"
+	"soak/internal/input/runfiles"
+	"soak/internal/kafka/extreme"
+	"soak/internal/text/shell"
 	"soak/results/narrate"
 )
 

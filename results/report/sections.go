@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"soak/checkers"
-	"soak/internal/manual"
+	"soak/internal/text/manual"
 	"soak/results/internal/histogram"
 	"soak/results/words"
 )

@@ -8,7 +8,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/manual"
+	"soak/internal/text/manual"
 	"soak/results/internal/lineage"
 	"soak/results/narrate"
 	"soak/results/words"

@@ -6,7 +6,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"soak/internal/english"
+	"soak/internal/text/english"
 )
 
 // NodeOr is a node by its name, or another word where it is not known.

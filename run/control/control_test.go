@@ -19,7 +19,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/drivers/owner"
 	"soak/history"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 	"soak/results"
 	"soak/run"
 )

@@ -15,8 +15,8 @@ import (
 
 	"soak/chaos/runloop"
 	"soak/history"
-	"soak/internal/roster"
-	"soak/internal/tap"
+	"soak/internal/kafka/roster"
+	"soak/internal/kafka/tap"
 	"soak/run"
 )
 

@@ -13,8 +13,8 @@ import (
 	"soak/history"
 	"soak/internal/ctxtime"
 	"soak/internal/kafka/request"
-	"soak/internal/roster"
-	"soak/internal/tap"
+	"soak/internal/kafka/roster"
+	"soak/internal/kafka/tap"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 
 	"soak/history"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 )
 
 // GroupStatus is a consumer group as its coordinator has it.

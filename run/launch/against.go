@@ -8,8 +8,8 @@ import (
 	"unicode"
 
 	"soak/chaos/scenario"
-	"soak/internal/hinted"
-	"soak/internal/kafkarelease"
+	"soak/internal/kafka/kafkarelease"
+	"soak/internal/text/hinted"
 	"soak/results"
 	"soak/run"
 	"soak/servers/profiles"

@@ -9,7 +9,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/run"
 	"soak/servers/profiles"
 )

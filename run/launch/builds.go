@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"soak/chaos"
-	"soak/internal/kafkarelease"
+	"soak/internal/kafka/kafkarelease"
 )
 
 // This file finds out which release of Kafka the nodes will run, before they start.

@@ -13,7 +13,7 @@ import (
 
 	"soak/chaos"
 	"soak/drivers/docker"
-	"soak/internal/runspec"
+	"soak/internal/input/runspec"
 )
 
 // Checksum tells one build of the server from another: it is the id of the image, or the SHA-256 of

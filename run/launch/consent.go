@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"soak/internal/consent"
+	"soak/internal/input/consent"
 	"soak/servers/profiles"
 )
 

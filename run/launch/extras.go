@@ -13,8 +13,8 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/hinted"
-	"soak/internal/kafkarelease"
+	"soak/internal/kafka/kafkarelease"
+	"soak/internal/text/hinted"
 	"soak/run"
 	"soak/servers/profiles"
 )

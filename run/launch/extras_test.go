@@ -9,7 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
-	"soak/internal/kafkarelease"
+	"soak/internal/kafka/kafkarelease"
 	"soak/servers/profiles"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/kafkarelease"
+	"soak/internal/kafka/kafkarelease"
 	"soak/servers/inspect"
 	"soak/servers/profiles"
 )

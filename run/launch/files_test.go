@@ -14,7 +14,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"soak/history"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 	"soak/servers/profiles"
 )
 

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"soak/chaos"
-	"soak/internal/kafkarelease"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
+	"soak/internal/kafka/kafkarelease"
 	"soak/servers/profiles"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"soak/chaos"
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 	"soak/servers/profiles"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/checkers"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/workloads/gen"
 )
 

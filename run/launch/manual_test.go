@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"soak/chaos"
-	"soak/internal/doctable"
+	"soak/internal/testkit/doctable"
 )
 
 // cells are what the page says of a kind, for each kind of cluster.

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"soak/drivers/docker"
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 )
 
 // What an upgrade starts is an image or something on this machine, as the nodes are.

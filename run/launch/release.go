@@ -12,8 +12,8 @@ import (
 	"soak/chaos"
 	"soak/drivers/docker"
 	"soak/drivers/process"
-	"soak/internal/hinted"
-	"soak/internal/kafkarelease"
+	"soak/internal/kafka/kafkarelease"
+	"soak/internal/text/hinted"
 	"soak/results"
 	"soak/servers/profiles"
 )

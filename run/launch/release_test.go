@@ -15,7 +15,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/drivers/docker"
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 	"soak/servers/profiles"
 )
 

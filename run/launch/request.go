@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"soak/chaos/scenario"
-	"soak/internal/runspec"
+	"soak/internal/input/runspec"
 	"soak/results"
 	"soak/servers/profiles"
 )

@@ -13,7 +13,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/drivers/docker"
-	"soak/internal/usage"
+	"soak/internal/node/usage"
 	"soak/run"
 	"soak/run/internal/footprint"
 	"soak/servers/profiles"

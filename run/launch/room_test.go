@@ -11,7 +11,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/run"
 	"soak/servers/profiles"
 )

@@ -10,7 +10,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/drivers/docker"
-	"soak/internal/usage"
+	"soak/internal/node/usage"
 	"soak/run"
 )
 

@@ -9,7 +9,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/kafkarelease"
+	"soak/internal/kafka/kafkarelease"
 	"soak/run"
 	"soak/workloads/coordinator"
 	"soak/workloads/workload"

@@ -2,7 +2,7 @@ package launch
 
 import (
 	"soak/chaos/scenario"
-	"soak/internal/runspec"
+	"soak/internal/input/runspec"
 )
 
 // RequestOf is what a run's description says of the cluster that Soak starts.

@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"soak/chaos"
-	"soak/internal/hinted"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
+	"soak/internal/text/hinted"
 	"soak/servers/profiles"
 )
 

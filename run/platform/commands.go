@@ -13,7 +13,7 @@ import (
 	"soak/drivers/attached"
 	"soak/drivers/commands"
 	"soak/drivers/undo"
-	"soak/internal/consent"
+	"soak/internal/input/consent"
 	"soak/workloads/connect"
 )
 

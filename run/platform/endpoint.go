@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"soak/internal/shell"
+	"soak/internal/text/shell"
 	"soak/workloads/connect"
 )
 

@@ -19,7 +19,7 @@ import (
 	"soak/drivers/kubernetes"
 	"soak/drivers/undo"
 	"soak/history"
-	"soak/internal/english"
+	"soak/internal/text/english"
 	"soak/workloads/connect"
 )
 

@@ -14,9 +14,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/english"
 	"soak/internal/kafka/request"
 	"soak/internal/kafka/state"
+	"soak/internal/text/english"
 )
 
 // No transaction may last longer than this setting of the brokers.

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"soak/internal/english"
 	"soak/internal/kafka/request"
+	"soak/internal/text/english"
 )
 
 // These checks are about failures that need no fault: time or a reboot brings them.

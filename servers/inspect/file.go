@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/internal/english"
 	"soak/internal/kafka/admin"
+	"soak/internal/text/english"
 )
 
 // kafkaDefaults are those of the settings that are judged in a file.

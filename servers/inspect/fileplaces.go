@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/internal/english"
 	"soak/internal/kafka/admin"
+	"soak/internal/text/english"
 )
 
 // This file judges where a user's files put the nodes and their data.

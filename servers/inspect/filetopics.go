@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/internal/english"
+	"soak/internal/text/english"
 )
 
 const inTopicResource = " in the KafkaTopic "

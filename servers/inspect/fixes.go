@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/english"
+	"soak/internal/text/english"
 )
 
 // People paste printed commands unread. So a fix that would do harm now has none.

@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/english"
+	"soak/internal/text/english"
 	"soak/workloads/connect"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/english"
+	"soak/internal/text/english"
 )
 
 // These checks are about acknowledged records that can be lost.

@@ -3,7 +3,7 @@ package inspect
 import (
 	"testing"
 
-	"soak/internal/doctable"
+	"soak/internal/testkit/doctable"
 )
 
 // The conditions are written on the page: the code has them only as functions.

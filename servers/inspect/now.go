@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/english"
+	"soak/internal/text/english"
 	"soak/servers/internal/listeners"
 )
 

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"soak/internal/english"
+	"soak/internal/text/english"
 )
 
 // These checks are about writes that stop without one rack. They go by where replicas are

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/internal/english"
+	"soak/internal/text/english"
 )
 
 // Report is what was found.

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"soak/internal/english"
+	"soak/internal/text/english"
 )
 
 // These checks are about retention that deletes too early, or never.

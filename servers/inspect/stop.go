@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"soak/internal/english"
+	"soak/internal/text/english"
 )
 
 // These checks are about writes that can stop.

@@ -14,9 +14,9 @@ import (
 
 	"soak/history"
 	"soak/internal/ctxtime"
-	"soak/internal/decompress"
+	"soak/internal/kafka/decompress"
 	"soak/internal/kafka/request"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 )
 
 // Config says where to read, and who wants to know.

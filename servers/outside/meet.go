@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/internal/roster"
+	"soak/internal/kafka/roster"
 	"soak/workloads/connect"
 )
 

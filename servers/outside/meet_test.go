@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/workloads/connect"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // abilities reads what a run would otherwise ask the server, or assume.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/secret"
+	"soak/internal/input/secret"
 )
 
 // kafkaClass matches the name of a class in Kafka's own packages.

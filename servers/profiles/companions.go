@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"soak/chaos"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // mostCompanions leaves each an address in the run's network.

@@ -6,7 +6,7 @@ import (
 	"path"
 
 	"soak/chaos"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // disk reads what a node's data folder holds.

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/internal/secret"
-	"soak/internal/userfile"
-	"soak/internal/yamlfile"
+	"soak/internal/input/secret"
+	"soak/internal/input/userfile"
+	"soak/internal/input/yamlfile"
 )
 
 // Node is what a profile starts for one node, with examples for its ports and folders.

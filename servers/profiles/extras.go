@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"soak/chaos"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 var releaseNumber = regexp.MustCompile(`^\d+(\.\d+)*$`)

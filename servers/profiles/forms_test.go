@@ -15,8 +15,8 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"soak/chaos"
-	"soak/internal/longtest"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
+	"soak/internal/testkit/longtest"
 )
 
 func inUTF16(text []byte) []byte {

@@ -12,8 +12,8 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/secret"
-	"soak/internal/yamlfile"
+	"soak/internal/input/secret"
+	"soak/internal/input/yamlfile"
 	"soak/servers/profiles/internal/configfile"
 	"soak/servers/profiles/internal/shape"
 	"soak/workloads/connect/properties"

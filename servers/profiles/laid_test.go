@@ -12,7 +12,7 @@ import (
 	"unicode/utf16"
 
 	"soak/chaos"
-	"soak/internal/secret"
+	"soak/internal/input/secret"
 	"soak/workloads/connect/properties"
 )
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"soak/chaos"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 	"soak/workloads/connect/properties"
 )
 

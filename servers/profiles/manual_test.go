@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"soak/chaos"
-	"soak/internal/doctable"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
+	"soak/internal/testkit/doctable"
 )
 
 // The code gives the keys, and the page their meanings.

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 	"soak/servers/profiles/internal/configfile"
 )
 

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/internal/nearest"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
+	"soak/internal/text/nearest"
 	"soak/servers/profiles/internal/configfile"
 )
 

@@ -35,8 +35,8 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/userfile"
-	"soak/internal/yamlfile"
+	"soak/internal/input/userfile"
+	"soak/internal/input/yamlfile"
 )
 
 //go:embed *.yaml

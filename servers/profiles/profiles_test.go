@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"soak/chaos"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 func TestKafka(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"soak/chaos"
-	"soak/internal/secret"
+	"soak/internal/input/secret"
 )
 
 // Inputs are all that the nodes of a profile are given, and so where their secrets are: commands,

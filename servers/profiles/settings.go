@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // settings reads how a user's own settings are laid over the profile's.

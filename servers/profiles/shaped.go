@@ -9,8 +9,8 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/kafkarelease"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
+	"soak/internal/kafka/kafkarelease"
 	"soak/servers/profiles/internal/configfile"
 	"soak/servers/profiles/internal/shape"
 )

@@ -11,7 +11,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/secret"
+	"soak/internal/input/secret"
 )
 
 // rebuilt is a cluster of three brokers in the shape of some files.

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 
 	"soak/history"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 	"soak/servers/profiles/internal/configfile"
 )
 

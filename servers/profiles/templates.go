@@ -12,9 +12,9 @@ import (
 	"text/template"
 
 	"soak/chaos"
-	"soak/internal/nearest"
-	"soak/internal/userfile"
-	"soak/internal/yamlfile"
+	"soak/internal/input/userfile"
+	"soak/internal/input/yamlfile"
+	"soak/internal/text/nearest"
 )
 
 // failure is a template that could not be filled.

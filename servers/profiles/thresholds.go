@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"soak/chaos"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // thresholds reads the settings that a seed may draw, and those of a search.

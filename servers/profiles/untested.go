@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/internal/kafkarelease"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
+	"soak/internal/kafka/kafkarelease"
 	"soak/servers/profiles/internal/configfile"
 )
 

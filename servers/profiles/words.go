@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/internal/english"
+	"soak/internal/text/english"
 )
 
 // Most of a list that a line names.

@@ -18,7 +18,7 @@ import (
 	"soak/internal/ctxtime"
 	"soak/internal/kafka/request"
 	"soak/internal/kafka/state"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 	"soak/workloads/app/internal/traffic"
 )
 

@@ -14,8 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"soak/history"
-	"soak/internal/hinted"
-	"soak/internal/secret"
+	"soak/internal/input/secret"
+	"soak/internal/text/hinted"
 	"soak/workloads/app/internal/token"
 	"soak/workloads/app/internal/traffic"
 )

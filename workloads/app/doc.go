@@ -11,7 +11,7 @@
 // what happens, and the checkers of the family app judge that.
 //
 // Its cluster is steered, and has no load of Soak's own. The workload rules on each request of the
-// program in the proxy in front of the nodes (internal/tap), and so aims its faults.
+// program in the proxy in front of the nodes (internal/kafka/tap), and so aims its faults.
 //
 //	config.go        what the user asks for; input.go has the records, placeholders.go the commands
 //	run.go           the phases: ready, calm, faults, done

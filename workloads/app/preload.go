@@ -9,7 +9,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 	"soak/workloads/app/internal/token"
 )
 

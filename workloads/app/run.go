@@ -13,7 +13,7 @@ import (
 
 	"soak/history"
 	"soak/internal/ctxtime"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 	"soak/workloads/app/internal/child"
 	"soak/workloads/app/internal/ledger"
 	"soak/workloads/app/internal/token"

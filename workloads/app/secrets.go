@@ -11,7 +11,7 @@ import (
 	"slices"
 
 	"soak/history"
-	"soak/internal/secret"
+	"soak/internal/input/secret"
 	"soak/workloads/app/internal/token"
 )
 

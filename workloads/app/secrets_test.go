@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"soak/history"
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 )
 
 // As in soaktest.RunApp, no command line holds the configuration.

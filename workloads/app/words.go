@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 	"soak/workloads/app/internal/ledger"
 	"soak/workloads/app/internal/traffic"
 )

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"soak/history"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 	"soak/workloads/gen"
 	"soak/workloads/lane"
 	"soak/workloads/workload"

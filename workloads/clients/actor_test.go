@@ -14,8 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
-	"soak/internal/clientlib"
-	"soak/internal/hinted"
+	"soak/internal/kafka/clientlib"
+	"soak/internal/text/hinted"
 	"soak/workloads/connect"
 	"soak/workloads/workload"
 )

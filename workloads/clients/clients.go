@@ -17,9 +17,9 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/clientlib"
-	"soak/internal/hinted"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
+	"soak/internal/kafka/clientlib"
+	"soak/internal/text/hinted"
 	"soak/workloads/gen"
 	"soak/workloads/workload"
 )

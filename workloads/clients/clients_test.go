@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
-	"soak/internal/clientlib"
+	"soak/internal/kafka/clientlib"
 )
 
 func javaGroup() *copyGroup {

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"soak/history"
-	"soak/internal/clientlib"
+	"soak/internal/kafka/clientlib"
 )
 
 // recordCounts has how often each input record was seen, by its number.

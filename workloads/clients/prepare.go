@@ -17,7 +17,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/clientlib"
+	"soak/internal/kafka/clientlib"
 	"soak/internal/kafka/request"
 	"soak/workloads/internal/groupinfo"
 	"soak/workloads/workload"

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/clientlib"
+	"soak/internal/kafka/clientlib"
 )
 
 // Each program takes these arguments:

@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl"
 
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 )
 
 // Access is what any client library needs to reach a cluster. The zero value is plain TCP without

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl"
 	franzoauth "github.com/twmb/franz-go/pkg/sasl/oauth"
 
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 	"soak/workloads/connect/internal/token"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/runfiles"
+	"soak/internal/input/runfiles"
 )
 
 func TestAStrangersTokenCommandNeedsConsent(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"soak/internal/userfile"
+	"soak/internal/input/userfile"
 	"soak/workloads/connect/internal/stores"
 )
 

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/consent"
+	"soak/internal/input/consent"
 	"soak/workloads/connect/internal/token"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/foreign"
-	"soak/internal/hinted"
+	"soak/internal/testkit/foreign"
+	"soak/internal/text/hinted"
 )
 
 // Such a broker was once taken for one that wants TLS.

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
-	"soak/internal/clientprotocol"
+	"soak/internal/kafka/clientprotocol"
 	"soak/internal/kafka/request"
 )
 

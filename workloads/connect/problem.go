@@ -1,6 +1,6 @@
 package connect
 
-import "soak/internal/hinted"
+import "soak/internal/text/hinted"
 
 // Problem is an error that the user can do something about: an address, a file, a login.
 type Problem struct {

@@ -11,10 +11,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/clientprotocol"
+	"soak/internal/kafka/clientprotocol"
+	"soak/internal/kafka/operror"
 	"soak/internal/kafka/request"
-	"soak/internal/operror"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 )
 
 // clientID is how Soak's requests are called in the cluster's logs, metrics and quotas.

@@ -15,7 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
-	"soak/internal/nearest"
+	"soak/internal/text/nearest"
 	"soak/workloads/connect/internal/token"
 	"soak/workloads/connect/properties"
 )

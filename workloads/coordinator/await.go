@@ -10,9 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/ctxtime"
-	"soak/internal/hinted"
 	"soak/internal/kafka/request"
-	"soak/internal/survey"
+	"soak/internal/kafka/survey"
+	"soak/internal/text/hinted"
 	"soak/workloads/workload"
 )
 

@@ -17,7 +17,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 	"soak/workloads/workload"
 )
 

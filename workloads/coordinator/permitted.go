@@ -8,9 +8,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/clientprotocol"
-	"soak/internal/hinted"
+	"soak/internal/kafka/clientprotocol"
 	"soak/internal/kafka/request"
+	"soak/internal/text/hinted"
 	"soak/workloads/workload"
 )
 

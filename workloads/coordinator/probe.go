@@ -12,10 +12,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"soak/history"
-	"soak/internal/clientprotocol"
-	"soak/internal/hinted"
+	"soak/internal/kafka/clientprotocol"
 	"soak/internal/kafka/request"
-	"soak/internal/survey"
+	"soak/internal/kafka/survey"
+	"soak/internal/text/hinted"
 	"soak/workloads/workload"
 )
 

@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
 
-	"soak/internal/hinted"
 	"soak/internal/kafka/request"
+	"soak/internal/text/hinted"
 	"soak/workloads/workload"
 )
 

@@ -11,9 +11,9 @@ import (
 
 	"soak/history"
 	"soak/internal/ctxtime"
-	"soak/internal/hinted"
 	"soak/internal/kafka/request"
-	"soak/internal/survey"
+	"soak/internal/kafka/survey"
+	"soak/internal/text/hinted"
 	"soak/workloads/workload"
 )
 

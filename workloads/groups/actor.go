@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"golang.org/x/sync/errgroup"
 
-	"soak/internal/clientprotocol"
+	"soak/internal/kafka/clientprotocol"
 	"soak/workloads/groups/internal/script"
 	"soak/workloads/internal/groupinfo"
 	"soak/workloads/internal/wire"

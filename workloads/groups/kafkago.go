@@ -9,8 +9,8 @@ import (
 	"github.com/segmentio/kafka-go"
 
 	"soak/history"
-	"soak/internal/bounded"
-	"soak/internal/tap"
+	"soak/internal/kafka/bounded"
+	"soak/internal/kafka/tap"
 	"soak/workloads/workload"
 )
 

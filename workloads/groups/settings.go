@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 	"soak/workloads/groups/internal/script"
 	simactor "soak/workloads/internal/actor"
 	"soak/workloads/workload"

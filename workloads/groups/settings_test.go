@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 func TestSettingsAreReadAndWrittenAlike(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 
 	"soak/history"
 	"soak/history/kafkabugs"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 	"soak/workloads/gen"
 	"soak/workloads/lane"
 	"soak/workloads/workload"

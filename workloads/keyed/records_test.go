@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/decompress"
+	"soak/internal/kafka/decompress"
 	"soak/workloads/lane"
 )
 

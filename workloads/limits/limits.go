@@ -13,7 +13,7 @@ import (
 	"fmt"
 	"time"
 
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 	"soak/workloads/workload"
 )
 

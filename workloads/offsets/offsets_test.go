@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 	"soak/workloads/workload"
 )
 

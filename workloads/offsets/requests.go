@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/clientprotocol"
+	"soak/internal/kafka/clientprotocol"
 	"soak/internal/kafka/request"
 	"soak/workloads/workload"
 )

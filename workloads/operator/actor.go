@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 	"soak/workloads/connect"
 	"soak/workloads/gen"
 	"soak/workloads/workload"

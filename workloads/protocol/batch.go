@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/decompress"
-	"soak/internal/operror"
+	"soak/internal/kafka/decompress"
+	"soak/internal/kafka/operror"
 )
 
 // Layout of a record batch of magic 2 (KIP-98), in bytes from its start.

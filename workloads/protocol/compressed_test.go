@@ -10,8 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"soak/internal/decompress"
-	"soak/internal/longtest"
+	"soak/internal/kafka/decompress"
+	"soak/internal/testkit/longtest"
 )
 
 // codecs are those that a batch may be compressed with (KIP-110 brought the last).

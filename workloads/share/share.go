@@ -17,7 +17,7 @@ import (
 
 	"soak/history"
 	"soak/history/kafkabugs"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 	"soak/workloads/gen"
 	"soak/workloads/internal/client"
 	"soak/workloads/workload"

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 func parse(text string) (*settings, error) {

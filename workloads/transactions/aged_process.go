@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"soak/history"
-	"soak/internal/clientprotocol"
+	"soak/internal/kafka/clientprotocol"
 	"soak/internal/kafka/request"
 	"soak/workloads/internal/attempt"
 	"soak/workloads/internal/client"

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
-	"soak/internal/operror"
+	"soak/internal/kafka/operror"
 	"soak/workloads/transactions/internal/script"
 	"soak/workloads/workload"
 )

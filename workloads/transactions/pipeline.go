@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/clientprotocol"
+	"soak/internal/kafka/clientprotocol"
 	"soak/workloads/internal/client"
 	"soak/workloads/internal/groupinfo"
 	"soak/workloads/transactions/internal/script"

@@ -10,9 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
-	"soak/internal/clientprotocol"
+	"soak/internal/kafka/clientprotocol"
+	"soak/internal/kafka/operror"
 	"soak/internal/kafka/request"
-	"soak/internal/operror"
 	"soak/workloads/internal/attempt"
 	"soak/workloads/internal/wire"
 	"soak/workloads/transactions/internal/script"

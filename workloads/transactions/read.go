@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/clientprotocol"
-	"soak/internal/decompress"
+	"soak/internal/kafka/clientprotocol"
+	"soak/internal/kafka/decompress"
 	"soak/internal/kafka/request"
 	"soak/workloads/transactions/internal/script"
 )

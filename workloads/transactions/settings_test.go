@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"soak/history"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 	"soak/workloads/transactions/internal/script"
 	"soak/workloads/workload"
 )

@@ -1,6 +1,6 @@
 package workload
 
-import "soak/internal/yamlfile"
+import "soak/internal/input/yamlfile"
 
 // Fields is a workload's mapping in a scenario. Settings name each field once, and that serves both
 // for reading and for writing. A number comes with its default and its bounds, as does a duration:

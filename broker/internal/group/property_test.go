@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/broker/internal/journal"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // storm sends random requests to one group, and judges the answers as clients could.

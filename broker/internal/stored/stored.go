@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // temporary ends the names of files that are not in force yet.

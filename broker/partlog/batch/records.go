@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"soak/internal/decompress"
+	"soak/internal/kafka/decompress"
 )
 
 var errRecords = errors.New("the records cannot be read")

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"soak/internal/decompress"
+	"soak/internal/kafka/decompress"
 )
 
 // Compaction takes records out of a batch and leaves its offsets and sequences, as in Kafka. Unlike

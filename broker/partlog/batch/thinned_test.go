@@ -7,7 +7,7 @@ import (
 
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/batch/batchtest"
-	"soak/internal/decompress"
+	"soak/internal/kafka/decompress"
 )
 
 func TestReadableLeavesOutWhatHoldsNothing(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"soak/internal/english"
+	"soak/internal/text/english"
 )
 
 // MostUnits is how many indexes Kubernetes allows a Job that counts failures by index.

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"soak/drivers/kubectl"
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 )
 
 // Options say how the pods are made.

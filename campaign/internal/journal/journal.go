@@ -21,7 +21,7 @@ import (
 	"path/filepath"
 
 	"soak/chaos/scenario"
-	"soak/internal/runfiles"
+	"soak/internal/input/runfiles"
 )
 
 // File is the name of the journal in a campaign's folder.

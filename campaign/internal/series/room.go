@@ -1,6 +1,6 @@
 package series
 
-import "soak/internal/machine"
+import "soak/internal/node/machine"
 
 // The machine's load is read once a second while runs are under way, so the first four are seconds.
 const (

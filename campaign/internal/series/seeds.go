@@ -1,6 +1,6 @@
 package series
 
-import "soak/internal/shard"
+import "soak/internal/input/shard"
 
 // SeedRange is the seeds of a campaign.
 type SeedRange struct {

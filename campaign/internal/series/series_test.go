@@ -10,8 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"soak/internal/machine"
-	"soak/internal/shard"
+	"soak/internal/input/shard"
+	"soak/internal/node/machine"
 )
 
 // queuePlan makes the runs in its queue. Run 2 is tried again as run 20.

@@ -3,8 +3,8 @@ package series
 import (
 	"os"
 
-	"soak/internal/hinted"
-	"soak/internal/shard"
+	"soak/internal/input/shard"
+	"soak/internal/text/hinted"
 )
 
 // Shard is the manifest of a series that is one of several shards. The zero value is a whole

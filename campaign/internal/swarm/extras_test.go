@@ -7,7 +7,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 func TestExtrasAreDrawnOnlyWhereTheReleaseHasThem(t *testing.T) {

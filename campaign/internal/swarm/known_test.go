@@ -6,7 +6,7 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // A campaign hands a scenario to its run as a file, and the run writes what is left of it.

@@ -7,7 +7,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 func TestSmallClustersGetScenariosThatTheyCanRun(t *testing.T) {

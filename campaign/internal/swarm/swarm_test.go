@@ -11,7 +11,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 	"soak/servers/profiles"
 	"soak/workloads/coordinator"
 	"soak/workloads/workload"

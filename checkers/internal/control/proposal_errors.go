@@ -5,7 +5,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
-	"soak/internal/logbug"
+	"soak/internal/node/logbug"
 )
 
 // Kinds of violation of zero-proposal-errors.

@@ -7,7 +7,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
-	"soak/internal/english"
+	"soak/internal/text/english"
 )
 
 // untestedSettings lists the safety settings that the run did not test, each with what to do.

@@ -7,7 +7,7 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // groupNight is a run of one group with two members and six partitions. Each second has 50 commits,

@@ -13,7 +13,7 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // Each history is judged in one piece, and with a search after every operation.

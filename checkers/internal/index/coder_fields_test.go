@@ -6,7 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"soak/history"
-	"soak/internal/eachfield"
+	"soak/internal/testkit/eachfield"
 )
 
 // readerOf reads what a coder has written, by way of its bytes.

@@ -6,7 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"soak/history"
-	"soak/internal/eachfield"
+	"soak/internal/testkit/eachfield"
 )
 
 func TestEveryFieldOfCommitsSurvivesTheCoder(t *testing.T) {

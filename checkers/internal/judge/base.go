@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/internal/english"
+	"soak/internal/text/english"
 )
 
 // MaxViolations bounds the violations that a checker keeps with their evidence. It is far above

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"soak/history"
-	"soak/internal/operror"
+	"soak/internal/kafka/operror"
 )
 
 // CommonError is an error that most attempts of one kind got.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/english"
+	"soak/internal/text/english"
 )
 
 // Detect first, excuse afterwards. A checker reports every anomaly that it finds:

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"soak/history"
-	"soak/internal/english"
 	"soak/internal/kafka/state"
+	"soak/internal/text/english"
 )
 
 // Exemption says why the records of a partition are no longer guaranteed, in a cluster that does

@@ -7,7 +7,7 @@ import (
 	"soak/checkers/internal/index"
 	"soak/history"
 	"soak/history/traffic"
-	"soak/internal/english"
+	"soak/internal/text/english"
 )
 
 // CoordinatorName is a node as the subject of a sentence.

@@ -14,8 +14,8 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/history"
 	"soak/history/traffic"
-	"soak/internal/clientharm"
-	"soak/internal/english"
+	"soak/internal/kafka/clientharm"
+	"soak/internal/text/english"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // busy is a run without faults in which each kind of work is done five times a second. Its server

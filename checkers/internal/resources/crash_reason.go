@@ -8,7 +8,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
-	"soak/internal/logbug"
+	"soak/internal/node/logbug"
 )
 
 // tailWithin is how soon after a crash the driver reports the end of the node's log. The line of a

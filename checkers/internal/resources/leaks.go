@@ -10,7 +10,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
-	"soak/internal/night"
+	"soak/internal/input/night"
 )
 
 // KindLeak: faults or ordinary events left sockets, descriptors, threads or other resources behind

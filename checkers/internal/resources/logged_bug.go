@@ -8,7 +8,7 @@ import (
 	"soak/chaos"
 	"soak/checkers/internal/judge"
 	"soak/history"
-	"soak/internal/logbug"
+	"soak/internal/node/logbug"
 )
 
 const (

@@ -10,7 +10,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
-	"soak/internal/night"
+	"soak/internal/input/night"
 )
 
 // leastLevels is the fewest rounds that can show slow harm. The first quarter is left out as the

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/night"
+	"soak/internal/input/night"
 )
 
 var (

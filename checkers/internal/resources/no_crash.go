@@ -8,7 +8,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
-	"soak/internal/logbug"
+	"soak/internal/node/logbug"
 )
 
 // KindDataRace is a kind of violation of no-crash.

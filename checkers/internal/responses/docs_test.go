@@ -9,9 +9,9 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history/traffic"
-	"soak/internal/clientharm"
-	"soak/internal/doctable"
-	"soak/internal/manual"
+	"soak/internal/kafka/clientharm"
+	"soak/internal/testkit/doctable"
+	"soak/internal/text/manual"
 )
 
 func TestManualExplainsEachErrorCode(t *testing.T) {
@@ -26,7 +26,7 @@ func TestManualExplainsEachErrorCode(t *testing.T) {
 		}
 	}
 	slices.SortFunc(all, func(a, b manual.ErrorCode) int { return strings.Compare(a.ID, b.ID) })
-	doctable.CheckJSON(t, "internal/manual/generated/errors.json", all)
+	doctable.CheckJSON(t, "internal/text/manual/generated/errors.json", all)
 }
 
 // reasonsFor names each request once, because only its first row counts.

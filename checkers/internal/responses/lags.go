@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"soak/checkers/internal/judge"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 )
 
 // A node may not have known better for a while. But a lag ends, and so does the reign of a deposed

@@ -13,7 +13,7 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/history"
 	"soak/history/traffic"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 )
 
 // Whatever is advertised must work. Each failure alone may have a reason or an excuse, so this

@@ -11,7 +11,7 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/history"
 	"soak/history/traffic"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 )
 
 // What successes show of leaders and coordinators. That needs no event and no metadata, so it works

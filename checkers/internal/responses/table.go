@@ -12,7 +12,7 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/history"
 	"soak/history/traffic"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 )
 
 // The table follows Kafka's source: the classes of its responses, KafkaApis, ReplicaManager, both

@@ -9,7 +9,7 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/history"
 	"soak/history/traffic"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 )
 
 // What the requests of all workloads show of their topics.

@@ -5,7 +5,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
-	"soak/internal/extreme"
+	"soak/internal/kafka/extreme"
 )
 
 // trialHolds says what a trial of extreme settings has covered, and what it has excused.

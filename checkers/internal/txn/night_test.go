@@ -8,7 +8,7 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
 	"soak/history"
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 // judgeTransactions feeds so many transactions, 30 a second, and tears the one in the middle. It

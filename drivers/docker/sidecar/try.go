@@ -7,7 +7,7 @@ import (
 	"net/netip"
 	"time"
 
-	"soak/internal/nodedisk"
+	"soak/internal/node/nodedisk"
 )
 
 // TryCommand is the command line of a sidecar that sets each kind of rules once, takes them away, says what came of it, and ends. It is to run in a

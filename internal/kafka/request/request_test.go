@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/decompress"
+	"soak/internal/kafka/decompress"
 )
 
 func consume(raw []byte) kgo.FetchPartition {

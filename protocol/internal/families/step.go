@@ -12,9 +12,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/clientharm"
-	"soak/internal/english"
+	"soak/internal/kafka/clientharm"
 	"soak/internal/kafka/request"
+	"soak/internal/text/english"
 	"soak/protocol/internal/show"
 	"soak/protocol/search"
 )

@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/decompress"
+	"soak/internal/kafka/decompress"
 )
 
 // record has the fields of the helpers' type of that name.

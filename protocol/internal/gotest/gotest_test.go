@@ -10,9 +10,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/decompress"
+	"soak/internal/input/secret"
+	"soak/internal/kafka/decompress"
 	"soak/internal/kafka/request"
-	"soak/internal/secret"
 )
 
 // The transcripts are of a server whose ids no other has, so only links make them pass.

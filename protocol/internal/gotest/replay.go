@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/decompress"
+	"soak/internal/kafka/decompress"
 	"soak/internal/kafka/request"
 )
 

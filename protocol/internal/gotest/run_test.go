@@ -19,8 +19,8 @@ import (
 
 	"soak/broker"
 	"soak/drivers/ports"
-	"soak/internal/foreign"
-	"soak/internal/longtest"
+	"soak/internal/testkit/foreign"
+	"soak/internal/testkit/longtest"
 )
 
 // tamper has one defect for each sample.
@@ -118,7 +118,7 @@ func compile(t *testing.T) (program string) {
 	dir := t.TempDir()
 	files := map[string][]byte{"bug_test.go": []byte(source)}
 	for _, name := range []string{"go.mod", "go.sum"} {
-		if files[name], err = os.ReadFile(filepath.Join("..", "..", name)); err != nil {
+		if files[name], err = os.ReadFile(filepath.Join("..", "..", "..", name)); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -6,8 +6,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/english"
 	"soak/internal/kafka/request"
+	"soak/internal/text/english"
 )
 
 // ACLs are those that one sequence has created. Each of its filters must name a principal of its

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 )
 
 // BreachKind says in which way a rule is broken. Its values are kinds of the checker sequences.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"soak/history/failure"
-	"soak/internal/clientharm"
+	"soak/internal/kafka/clientharm"
 )
 
 // These stand in failure.Facts.Got for a request that has got no error code at all. The probe and

@@ -11,7 +11,7 @@ import (
 
 	"soak/history"
 	"soak/history/traffic"
-	"soak/internal/english"
+	"soak/internal/text/english"
 	"soak/results/words"
 )
 

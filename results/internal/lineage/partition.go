@@ -7,8 +7,8 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/english"
 	"soak/internal/kafka/state"
+	"soak/internal/text/english"
 	"soak/results/words"
 )
 

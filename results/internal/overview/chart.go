@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"soak/checkers"
-	"soak/internal/night"
+	"soak/internal/input/night"
 	"soak/results/measure"
 	"soak/results/narrate"
 )

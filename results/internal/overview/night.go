@@ -16,7 +16,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/night"
+	"soak/internal/input/night"
 	"soak/results/narrate"
 	"soak/results/words"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode"
 
-	"soak/internal/loglevel"
+	"soak/internal/node/loglevel"
 )
 
 // Bounds of an entry.

@@ -17,7 +17,7 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/internal/loglevel"
+	"soak/internal/node/loglevel"
 )
 
 // Level is how severe a line is.

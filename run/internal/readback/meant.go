@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"soak/internal/nearest"
+	"soak/internal/text/nearest"
 )
 
 var (

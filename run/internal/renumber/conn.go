@@ -10,8 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/bounded"
-	"soak/internal/tap"
+	"soak/internal/kafka/bounded"
+	"soak/internal/kafka/tap"
 )
 
 const (

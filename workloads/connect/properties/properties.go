@@ -18,7 +18,7 @@ import (
 
 	"github.com/magiconair/properties"
 
-	"soak/internal/userfile"
+	"soak/internal/input/userfile"
 )
 
 // maxSize refuses what is no property file, before it fills the memory.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/operror"
+	"soak/internal/kafka/operror"
 	"soak/workloads/gen"
 	"soak/workloads/internal/attempt"
 	"soak/workloads/internal/client"

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/decompress"
+	"soak/internal/kafka/decompress"
 	"soak/internal/kafka/request"
 	"soak/workloads/internal/client"
 	"soak/workloads/protocol"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/operror"
+	"soak/internal/kafka/operror"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )

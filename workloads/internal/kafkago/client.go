@@ -18,8 +18,8 @@ import (
 	"sync"
 	"time"
 
-	"soak/internal/bounded"
-	"soak/internal/tap"
+	"soak/internal/kafka/bounded"
+	"soak/internal/kafka/tap"
 	"soak/workloads/connect"
 )
 

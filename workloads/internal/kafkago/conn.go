@@ -13,7 +13,7 @@ import (
 	"github.com/segmentio/kafka-go/protocol/saslauthenticate"
 	"github.com/segmentio/kafka-go/protocol/saslhandshake"
 
-	"soak/internal/operror"
+	"soak/internal/kafka/operror"
 	"soak/workloads/connect"
 	"soak/workloads/internal/client"
 	"soak/workloads/protocol"

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 	"soak/workloads/internal/attempt"
 )
 

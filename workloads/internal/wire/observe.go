@@ -5,9 +5,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/bounded"
-	"soak/internal/clientprotocol"
-	"soak/internal/tap"
+	"soak/internal/kafka/bounded"
+	"soak/internal/kafka/clientprotocol"
+	"soak/internal/kafka/tap"
 	"soak/workloads/internal/attempt"
 )
 

@@ -15,7 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 	"soak/workloads/workload"

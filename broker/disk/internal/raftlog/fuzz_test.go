@@ -9,7 +9,7 @@ import (
 
 	"soak/broker/disk/internal/raftlog"
 	"soak/broker/internal/stored"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // FuzzRecover opens a segment of a good beginning, arbitrary bytes, and a body that is sealed with a good CRC, so that

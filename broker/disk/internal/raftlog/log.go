@@ -47,7 +47,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // Format is the version of the format on disk that this package writes, and the only one it reads.

@@ -19,7 +19,7 @@ import (
 
 	"soak/broker/disk/internal/raftlog"
 	"soak/broker/internal/stored"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // small begins a new segment every few saves.

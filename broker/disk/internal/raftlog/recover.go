@@ -13,7 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"soak/broker/internal/stored"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // recover reads the segments from the last compaction on, and its snapshot; the last segment is left open for appending.

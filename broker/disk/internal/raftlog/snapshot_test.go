@@ -15,7 +15,7 @@ import (
 
 	"soak/broker/disk/internal/raftlog"
 	"soak/broker/internal/stored"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 func snap(index, term uint64) *pb.Snapshot {

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"soak/broker/partlog/batch"
-	"soak/internal/decompress"
+	"soak/internal/kafka/decompress"
 )
 
 // Keyed builds a batch of records written as "key=value", "key" for a tombstone, or "=value" for

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"soak/history"
-	"soak/internal/operror"
+	"soak/internal/kafka/operror"
 	"soak/workloads/gen"
 	"soak/workloads/protocol"
 )

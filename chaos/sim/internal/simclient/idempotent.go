@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/operror"
 	"soak/internal/kafka/request"
-	"soak/internal/operror"
 	"soak/workloads/gen"
 	"soak/workloads/protocol"
 )

@@ -5,7 +5,7 @@ import (
 
 	"soak/broker/core"
 	"soak/history"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // raft is what a node's disk has of raft.

@@ -16,7 +16,7 @@ import (
 	"soak/broker/core"
 	"soak/broker/meta"
 	"soak/history"
-	"soak/internal/vfs"
+	"soak/internal/node/vfs"
 )
 
 // Witness watches one simulation.

@@ -14,7 +14,7 @@ import (
 
 	"soak/history/failure"
 	"soak/history/kafkabugs"
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 	"soak/results/known"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"soak/checkers"
 	"soak/history/failure"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 	"soak/results/huntreport"
 	"soak/results/known"
 	"soak/workloads/app"

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 	"soak/results/known"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/cmd/soak/internal/accept"
-	"soak/internal/shell"
+	"soak/internal/text/shell"
 	"soak/results/known"
 )
 

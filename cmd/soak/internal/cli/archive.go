@@ -15,7 +15,7 @@ import (
 
 	"soak/campaign/gate"
 	"soak/cmd/soak/internal/show"
-	"soak/internal/shell"
+	"soak/internal/text/shell"
 	"soak/results"
 	"soak/results/measure"
 )

@@ -8,7 +8,7 @@ import (
 	"soak/chaos/runloop"
 	"soak/cmd/soak/internal/show"
 	"soak/drivers/attached"
-	"soak/internal/shell"
+	"soak/internal/text/shell"
 	"soak/run"
 	"soak/workloads/workload"
 )

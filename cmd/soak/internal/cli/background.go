@@ -15,8 +15,8 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/watch"
-	"soak/internal/consent"
-	"soak/internal/exitcode"
+	"soak/internal/input/consent"
+	"soak/internal/text/exitcode"
 	"soak/results"
 	"soak/run/control"
 )

@@ -5,7 +5,7 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"soak/internal/runspec"
+	"soak/internal/input/runspec"
 	"soak/run"
 	"soak/run/platform"
 	"soak/workloads/connect"

@@ -11,7 +11,7 @@ import (
 
 	"soak/campaign/clusters"
 	"soak/history"
-	"soak/internal/english"
+	"soak/internal/text/english"
 )
 
 // extremesFlags ask for a sweep of extreme settings.

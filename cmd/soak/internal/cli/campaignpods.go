@@ -6,7 +6,7 @@ import (
 	"soak/campaign"
 	"soak/campaign/clusters"
 	"soak/campaign/pods"
-	"soak/internal/secret"
+	"soak/internal/input/secret"
 )
 
 // campaignInPods is campaign.Run on Kubernetes.

@@ -15,7 +15,7 @@ import (
 	"soak/chaos"
 	"soak/cmd/soak/internal/metrics"
 	"soak/history"
-	"soak/internal/exitcode"
+	"soak/internal/text/exitcode"
 	"soak/internal/version"
 	"soak/run/launch"
 	"soak/servers/profiles"

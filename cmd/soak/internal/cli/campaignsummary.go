@@ -11,8 +11,8 @@ import (
 	"soak/campaign"
 	"soak/campaign/clusters"
 	"soak/cmd/soak/internal/show"
-	"soak/internal/english"
-	"soak/internal/shell"
+	"soak/internal/text/english"
+	"soak/internal/text/shell"
 )
 
 // profileProgress prints a line for a run, or says what the journal held.

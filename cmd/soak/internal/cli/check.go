@@ -13,7 +13,7 @@ import (
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
-	"soak/internal/exitcode"
+	"soak/internal/text/exitcode"
 	"soak/internal/version"
 	"soak/results"
 	"soak/results/again"

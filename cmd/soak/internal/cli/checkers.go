@@ -10,7 +10,7 @@ import (
 
 	"soak/checkers"
 	_ "soak/docs" // sets manual.Checkers
-	"soak/internal/manual"
+	"soak/internal/text/manual"
 )
 
 func checkersCommand(e *env) *cobra.Command {

@@ -6,7 +6,7 @@ import (
 
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
-	"soak/internal/manual"
+	"soak/internal/text/manual"
 )
 
 func TestEachCheckerHasAReference(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"soak/campaign/child"
 	"soak/chaos/scenario"
 	"soak/drivers/attached"
-	"soak/internal/runspec"
+	"soak/internal/input/runspec"
 	"soak/run"
 )
 

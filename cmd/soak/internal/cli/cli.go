@@ -21,8 +21,8 @@ import (
 	"soak/drivers/docker/sidecar"
 	"soak/drivers/meter"
 	"soak/drivers/undo"
-	"soak/internal/exitcode"
-	"soak/internal/nodedisk"
+	"soak/internal/node/nodedisk"
+	"soak/internal/text/exitcode"
 )
 
 // Exit codes.

@@ -14,7 +14,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/drivers/docker"
-	"soak/internal/shell"
+	"soak/internal/text/shell"
 	"soak/results"
 	"soak/run"
 	"soak/run/control"

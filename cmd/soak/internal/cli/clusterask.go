@@ -14,8 +14,8 @@ import (
 
 	"soak/cmd/soak/internal/show"
 	"soak/history"
-	"soak/internal/english"
-	"soak/internal/exitcode"
+	"soak/internal/text/english"
+	"soak/internal/text/exitcode"
 	"soak/run/control"
 )
 

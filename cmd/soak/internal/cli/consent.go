@@ -12,7 +12,7 @@ import (
 
 	"soak/cmd/soak/internal/show"
 	"soak/drivers/attached"
-	"soak/internal/consent"
+	"soak/internal/input/consent"
 	"soak/run"
 )
 

@@ -8,9 +8,9 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/chaos"
-	"soak/internal/coverage"
-	"soak/internal/hinted"
-	"soak/internal/shard"
+	"soak/internal/input/shard"
+	"soak/internal/node/coverage"
+	"soak/internal/text/hinted"
 	"soak/results/codecoverage"
 	"soak/run/launch"
 )

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"soak/drivers/process"
-	"soak/internal/hinted"
-	"soak/internal/kafkarelease"
-	"soak/internal/nodeclock"
+	"soak/internal/kafka/kafkarelease"
+	"soak/internal/node/nodeclock"
+	"soak/internal/text/hinted"
 	"soak/run"
 	"soak/servers/profiles"
 )

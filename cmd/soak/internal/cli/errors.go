@@ -8,9 +8,9 @@ import (
 	"soak/campaign/child"
 	"soak/cmd/soak/internal/show"
 	"soak/drivers/attached"
-	"soak/internal/exitcode"
-	"soak/internal/hinted"
-	"soak/internal/secret"
+	"soak/internal/input/secret"
+	"soak/internal/text/exitcode"
+	"soak/internal/text/hinted"
 	"soak/results"
 	"soak/run"
 )

@@ -14,7 +14,7 @@ import (
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
-	"soak/internal/shell"
+	"soak/internal/text/shell"
 	"soak/results"
 	"soak/results/narrate"
 	"soak/results/report"

@@ -7,7 +7,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/night"
+	"soak/internal/input/night"
 	"soak/results"
 	"soak/results/narrate"
 )

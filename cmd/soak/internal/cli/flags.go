@@ -12,9 +12,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"soak/internal/exitcode"
-	"soak/internal/nearest"
-	"soak/internal/secret"
+	"soak/internal/input/secret"
+	"soak/internal/text/exitcode"
+	"soak/internal/text/nearest"
 )
 
 // valueWords are what help texts call the values of flags; those of other flags are called by their type.

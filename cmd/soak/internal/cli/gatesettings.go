@@ -12,7 +12,7 @@ import (
 
 	"soak/campaign/gate"
 	"soak/campaign/pods"
-	"soak/internal/consent"
+	"soak/internal/input/consent"
 	"soak/run/launch"
 	"soak/servers/profiles"
 )

@@ -8,7 +8,7 @@ import (
 	"github.com/containerd/errdefs"
 
 	"soak/drivers/docker"
-	"soak/internal/exitcode"
+	"soak/internal/text/exitcode"
 	"soak/internal/version"
 )
 

@@ -19,8 +19,8 @@ import (
 
 	"soak/cmd/soak/internal/show"
 	"soak/history"
-	"soak/internal/exitcode"
-	"soak/internal/shell"
+	"soak/internal/text/exitcode"
+	"soak/internal/text/shell"
 	"soak/results/known"
 	"soak/servers/inspect"
 )

@@ -3,7 +3,7 @@ package cli
 import (
 	"fmt"
 
-	machine "soak/internal/usage"
+	machine "soak/internal/node/usage"
 )
 
 // openFiles is the limit of open files of this process, which its nodes inherit; 0 if it cannot be known.

@@ -12,8 +12,8 @@ import (
 	"soak/campaign"
 	"soak/campaign/clusters"
 	"soak/campaign/gate"
-	"soak/internal/runspec"
-	"soak/internal/shard"
+	"soak/internal/input/runspec"
+	"soak/internal/input/shard"
 )
 
 func mergeCommand(e *env) *cobra.Command {

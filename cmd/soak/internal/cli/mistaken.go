@@ -6,7 +6,7 @@ import (
 	"regexp"
 
 	"soak/chaos/scenario"
-	"soak/internal/shell"
+	"soak/internal/text/shell"
 )
 
 // Keys that no scenario has at its top.

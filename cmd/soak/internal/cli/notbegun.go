@@ -10,8 +10,8 @@ import (
 
 	"soak/campaign"
 	"soak/campaign/gate"
-	"soak/internal/secret"
-	"soak/internal/shard"
+	"soak/internal/input/secret"
+	"soak/internal/input/shard"
 	"soak/results/huntreport"
 	"soak/servers/profiles"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/longtest"
+	"soak/internal/testkit/longtest"
 )
 
 func TestWorkInPodsIsRefusedOrPrintedWithoutACluster(t *testing.T) {

@@ -18,7 +18,7 @@ import (
 	"soak/cmd/soak/internal/show"
 	"soak/drivers/owner"
 	"soak/history"
-	"soak/internal/clientprotocol"
+	"soak/internal/kafka/clientprotocol"
 	"soak/protocol/probe"
 	"soak/results"
 	"soak/run"

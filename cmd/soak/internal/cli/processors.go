@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	ownusage "soak/internal/usage"
+	ownusage "soak/internal/node/usage"
 )
 
 // A runner's work comes in thousands of tiny pieces a second. With several processors, Go wakes

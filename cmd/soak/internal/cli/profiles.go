@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"soak/internal/shell"
+	"soak/internal/text/shell"
 	"soak/run/launch"
 	"soak/servers/profiles"
 )

@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"soak/internal/kafkarelease"
-	"soak/internal/runspec"
+	"soak/internal/input/runspec"
+	"soak/internal/kafka/kafkarelease"
 )
 
 // releaseFlag adds --release.

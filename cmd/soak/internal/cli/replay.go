@@ -11,9 +11,9 @@ import (
 
 	"soak/campaign"
 	"soak/campaign/reproduce"
-	"soak/internal/hinted"
-	"soak/internal/runspec"
-	"soak/internal/shell"
+	"soak/internal/input/runspec"
+	"soak/internal/text/hinted"
+	"soak/internal/text/shell"
 	"soak/results"
 	"soak/run"
 	"soak/run/launch"

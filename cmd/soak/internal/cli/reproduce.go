@@ -12,8 +12,8 @@ import (
 	"soak/campaign/reproduce"
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
-	"soak/internal/exitcode"
-	"soak/internal/shell"
+	"soak/internal/text/exitcode"
+	"soak/internal/text/shell"
 	"soak/results"
 )
 

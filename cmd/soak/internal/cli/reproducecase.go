@@ -10,8 +10,8 @@ import (
 
 	"soak/campaign/gate"
 	"soak/campaign/reproduce"
-	"soak/internal/runspec"
-	"soak/internal/shell"
+	"soak/internal/input/runspec"
+	"soak/internal/text/shell"
 	"soak/results"
 	"soak/results/again"
 	"soak/servers/profiles"

@@ -18,7 +18,7 @@ import (
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
-	"soak/internal/runspec"
+	"soak/internal/input/runspec"
 	"soak/results/known"
 	"soak/run/launch"
 	"soak/servers/profiles"

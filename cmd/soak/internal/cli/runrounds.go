@@ -12,7 +12,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
-	"soak/internal/shell"
+	"soak/internal/text/shell"
 	"soak/results"
 	"soak/run"
 	"soak/run/launch"

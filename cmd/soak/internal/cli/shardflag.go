@@ -3,8 +3,8 @@ package cli
 import (
 	"github.com/spf13/pflag"
 
-	"soak/internal/shard"
-	"soak/internal/shell"
+	"soak/internal/input/shard"
+	"soak/internal/text/shell"
 )
 
 func shardFlag(fs *pflag.FlagSet, what string) {

@@ -12,7 +12,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"soak/internal/runspec"
+	"soak/internal/input/runspec"
 	"soak/run/launch"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"soak/internal/consent"
+	"soak/internal/input/consent"
 )
 
 // stopWithin is what a signal leaves time for: the runner heals and collects within seven seconds of its context's end, then

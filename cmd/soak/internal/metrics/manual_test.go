@@ -12,7 +12,7 @@ import (
 	"soak/chaos/runloop"
 	"soak/cmd/soak/internal/metrics"
 	"soak/history"
-	"soak/internal/doctable"
+	"soak/internal/testkit/doctable"
 )
 
 type endpoint interface {

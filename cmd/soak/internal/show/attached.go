@@ -7,7 +7,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/english"
+	"soak/internal/text/english"
 	"soak/results/narrate"
 	"soak/results/report"
 )

@@ -10,8 +10,8 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/manual"
-	"soak/internal/shell"
+	"soak/internal/text/manual"
+	"soak/internal/text/shell"
 	"soak/results"
 	"soak/results/narrate"
 	"soak/results/report"

@@ -16,7 +16,7 @@ import (
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
-	"soak/internal/shell"
+	"soak/internal/text/shell"
 	"soak/results/report"
 )
 

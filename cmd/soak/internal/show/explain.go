@@ -9,7 +9,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/manual"
+	"soak/internal/text/manual"
 	"soak/results"
 	"soak/results/narrate"
 	"soak/results/report"

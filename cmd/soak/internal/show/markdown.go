@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/secret"
+	"soak/internal/input/secret"
 	"soak/results"
 	"soak/results/narrate"
 	"soak/results/report"

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/english"
-	"soak/internal/shell"
+	"soak/internal/text/english"
+	"soak/internal/text/shell"
 	"soak/internal/version"
 	"soak/protocol/probe"
 )

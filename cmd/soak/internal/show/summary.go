@@ -8,7 +8,7 @@ import (
 	"unicode/utf8"
 
 	"soak/checkers"
-	"soak/internal/shell"
+	"soak/internal/text/shell"
 	"soak/results"
 	"soak/results/narrate"
 	"soak/results/words"

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // This file makes one cluster of all files. Compose files and Kubernetes resources combine by the

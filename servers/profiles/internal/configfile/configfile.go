@@ -18,7 +18,7 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 	"soak/workloads/connect/properties"
 )
 

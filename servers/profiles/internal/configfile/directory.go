@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"soak/internal/english"
+	"soak/internal/text/english"
 	"soak/workloads/connect/properties"
 )
 

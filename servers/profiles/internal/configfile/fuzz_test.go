@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // The forms are tested in package profiles, from the file to what a run takes.

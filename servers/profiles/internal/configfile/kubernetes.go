@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"soak/internal/kafkarelease"
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
+	"soak/internal/kafka/kafkarelease"
 	"soak/workloads/connect/properties"
 )
 

@@ -3,7 +3,7 @@ package configfile
 import (
 	"slices"
 
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // This file combines the Kubernetes resources of several files, as kubectl apply does.

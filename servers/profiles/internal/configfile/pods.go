@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 var (

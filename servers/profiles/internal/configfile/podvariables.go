@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // This file has the variables that Kubernetes itself gives a pod.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/cli"
 
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // This file sorts Compose files into projects. Within one, they merge as with docker compose -f.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/kafkarelease"
+	"soak/internal/kafka/kafkarelease"
 )
 
 // This file checks a node against the release of Kafka that its files name.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // strimziSettings are those that Strimzi derives from a resource, without addresses and secrets.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // isYAML reports whether a file is YAML or JSON.

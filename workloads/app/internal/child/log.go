@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"soak/internal/secret"
+	"soak/internal/input/secret"
 )
 
 // Bounds of a log. The file has its beginning and its last lines.

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"testing/iotest"
 
-	"soak/internal/secret"
+	"soak/internal/input/secret"
 )
 
 func TestALogHasNoPartOfASecret(t *testing.T) {

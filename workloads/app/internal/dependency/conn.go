@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 	"soak/workloads/app/internal/token"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 )
 
 // server responds to whatever it is asked, and keeps what it got.

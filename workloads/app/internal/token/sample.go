@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"soak/internal/yamlfile"
+	"soak/internal/input/yamlfile"
 )
 
 // The placeholders of text.

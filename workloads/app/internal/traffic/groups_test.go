@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 )
 
 // events takes those that were recorded since the last call.

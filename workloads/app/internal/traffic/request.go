@@ -9,8 +9,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/decompress"
-	"soak/internal/tap"
+	"soak/internal/kafka/decompress"
+	"soak/internal/kafka/tap"
 )
 
 // Request is one of the application's. Of a type that is not decoded, it has only the name.

@@ -6,7 +6,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 )
 
 // Refusable are the requests to which a fault can respond with an error code.

@@ -5,7 +5,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 )
 
 // This file reads what the members of share groups acknowledge, and what they get again.

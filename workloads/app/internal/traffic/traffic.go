@@ -19,7 +19,7 @@ import (
 
 	"soak/history"
 	"soak/internal/concurrent"
-	"soak/internal/tap"
+	"soak/internal/kafka/tap"
 	"soak/workloads/app/internal/token"
 )
 

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"soak/internal/ctxtime"
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 )
 
 // Client is a client of a token endpoint, with the grant client_credentials (RFC 6749, 4.4).

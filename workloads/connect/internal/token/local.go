@@ -8,7 +8,7 @@ import (
 	"os/exec"
 	"time"
 
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 )
 
 // FromText is a token that is never renewed.

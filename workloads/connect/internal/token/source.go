@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"soak/internal/hinted"
+	"soak/internal/text/hinted"
 )
 
 // Fetch gets a new token.

@@ -6,8 +6,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/operror"
 	"soak/internal/kafka/request"
-	"soak/internal/operror"
 	"soak/workloads/internal/actor"
 	"soak/workloads/internal/attempt"
 )

@@ -8,8 +8,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"soak/history"
+	"soak/internal/kafka/operror"
 	"soak/internal/kafka/request"
-	"soak/internal/operror"
 	"soak/workloads/internal/actor"
 	"soak/workloads/internal/client"
 	"soak/workloads/protocol"
