@@ -15,7 +15,6 @@ import (
 
 	"soak/broker/wire"
 	"soak/internal/concurrent"
-	"soak/internal/ctxtime"
 )
 
 const (
@@ -171,7 +170,7 @@ func (s *sender) run(ctx context.Context) {
 			s.log.Info("peer not connected", "address", s.addr, "error", msg)
 			said = msg
 		}
-		_ = ctxtime.Sleep(ctx, backoff) // the loop looks at ctx
+		_ = concurrent.Sleep(ctx, backoff) // the loop looks at ctx
 		backoff = min(2*backoff, maxBackoff)
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/node/loglevel"
 )
 
@@ -229,7 +229,7 @@ func (c Config) repeat(ctx context.Context, name string, words []string, run fun
 			last = err
 			wait.Failed(err)
 		}
-		if ctxtime.Sleep(ctx, setupEvery) != nil {
+		if concurrent.Sleep(ctx, setupEvery) != nil {
 			return fmt.Errorf("it has not succeeded within %v: %w", within, last)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 const (
@@ -61,7 +61,7 @@ func (p Profile) HungStop(ctx context.Context, log *Collector, sendQuit func() e
 	if len(frames) == 0 {
 		return words
 	}
-	_ = ctxtime.Sleep(ctx, deadlocksWithin) // the frames are there in any case
+	_ = concurrent.Sleep(ctx, deadlocksWithin) // the frames are there in any case
 	return "its shutdown waits in " + strings.Join(frames, ", called by ") + "; " + words
 }
 
@@ -76,7 +76,7 @@ func (c *Collector) awaitHook(ctx context.Context) []string {
 		if hook.done {
 			return hook.frames
 		}
-		if ctxtime.Sleep(ctx, 20*time.Millisecond) != nil {
+		if concurrent.Sleep(ctx, 20*time.Millisecond) != nil {
 			return nil
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/threaddump"
 )
 
@@ -61,12 +61,12 @@ func (c *Collector) DumpThreads(ctx context.Context, sendQuit func() error, ende
 		}
 		summary, whole := read()
 		if whole {
-			_ = ctxtime.Sleep(ctx, deadlocksWithin) // the dump is there in any case
+			_ = concurrent.Sleep(ctx, deadlocksWithin) // the dump is there in any case
 		}
 		if whole || ctx.Err() != nil {
 			return summary
 		}
-		_ = ctxtime.Sleep(ctx, lookEvery) // the next turn sees its end
+		_ = concurrent.Sleep(ctx, lookEvery) // the next turn sees its end
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/workloads/protocol"
 )
 
@@ -136,7 +136,7 @@ func (l *fetchLane) run(ctx context.Context) {
 			wait = fetchSpacing - time.Since(begun)
 		}
 		if wait > 0 {
-			_ = ctxtime.Sleep(ctx, wait)
+			_ = concurrent.Sleep(ctx, wait)
 		}
 	}
 }
@@ -229,7 +229,7 @@ func (l *fetchLane) obey(ctx context.Context, wait time.Duration) bool {
 		return true
 	}
 	l.throttled = true
-	return ctxtime.Sleep(ctx, max(wait, fetchPause)) == nil
+	return concurrent.Sleep(ctx, max(wait, fetchPause)) == nil
 }
 
 // fetchStale asks the node for the old epochs of the partitions that it has just answered in a new

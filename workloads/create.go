@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/workloads/gen"
 	"soak/workloads/protocol"
 )
@@ -45,7 +45,7 @@ func (c *Clients) createByWriter(ctx context.Context, op *history.Operation) {
 		if lostOutcome(err) == history.Unknown {
 			outcome = history.Unknown // the Metadata may have reached the node
 		}
-		if ctxtime.Sleep(ctx, writerPause) != nil {
+		if concurrent.Sleep(ctx, writerPause) != nil {
 			protocol.Settle(op, outcome, fmt.Errorf("writing to %s at n%d: %w", op.Create.Topic, op.Node, err))
 			return
 		}

@@ -11,7 +11,6 @@ import (
 
 	"soak/history"
 	"soak/internal/concurrent"
-	"soak/internal/ctxtime"
 	"soak/internal/kafka/operror"
 	"soak/internal/kafka/request"
 	"soak/workloads/protocol"
@@ -128,7 +127,7 @@ func (l *leaders) follow(ctx context.Context, nodes []int32) {
 		if err != nil || asked >= refreshesANode {
 			turn, asked = (turn+1)%len(nodes), 0
 		}
-		if ctxtime.Sleep(ctx, refreshPause) != nil {
+		if concurrent.Sleep(ctx, refreshPause) != nil {
 			return
 		}
 		if err != nil || lacking {

@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/operror"
 	"soak/internal/kafka/request"
 	"soak/workloads/protocol"
@@ -191,7 +191,7 @@ func (b *pipelinedBatch) do(ctx context.Context) {
 	defer cancel()
 	defer context.AfterFunc(b.life, cancel)()
 	protocol.Settle(b.op, history.Failed, errNotInTime)
-	for !b.attempt(ctx) && ctxtime.Sleep(ctx, b.backoff()) == nil {
+	for !b.attempt(ctx) && concurrent.Sleep(ctx, b.backoff()) == nil {
 	}
 	if b.op.Outcome == history.OK {
 		b.acked(b.at, b.sequence)
@@ -220,7 +220,7 @@ func (b *pipelinedBatch) attempt(ctx context.Context) (last bool) {
 		return false
 	}
 	waits := &b.clients.producers.pipelinedWaits
-	if led, known := b.clients.leaders.of(b.at); known && ctxtime.Sleep(ctx, waits.of(led.node).remaining()) != nil {
+	if led, known := b.clients.leaders.of(b.at); known && concurrent.Sleep(ctx, waits.of(led.node).remaining()) != nil {
 		return false
 	}
 	ctx, cancel := context.WithTimeout(ctx, cfg.Timeout)

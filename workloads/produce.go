@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/workloads/gen"
 	"soak/workloads/protocol"
 )
@@ -127,7 +127,7 @@ func (l *lane) obey() {
 		return
 	}
 	l.holdUntil(wait.until)
-	for wait.remaining() > 0 && ctxtime.Sleep(clients.life, min(wait.remaining(), metadataAge)) == nil {
+	for wait.remaining() > 0 && concurrent.Sleep(clients.life, min(wait.remaining(), metadataAge)) == nil {
 		if now, known := clients.leaders.of(l.at); known && now.node != led.node {
 			l.holdUntil(time.Now())
 			return

@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 )
 
@@ -43,7 +43,7 @@ func (c *Clients) RecheckEnds(ctx context.Context, topics []history.TopicInfo) {
 	defer cancel()
 	for {
 		open = c.endingTooLow(ctx, client, open)
-		if len(open) == 0 || ctxtime.Sleep(ctx, recheckEvery) != nil {
+		if len(open) == 0 || concurrent.Sleep(ctx, recheckEvery) != nil {
 			return
 		}
 	}

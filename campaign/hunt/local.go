@@ -12,7 +12,7 @@ import (
 	"soak/campaign/child"
 	"soak/campaign/internal/series"
 	"soak/checkers"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/node/machine"
 	"soak/internal/text/english"
 	"soak/results/huntreport"
@@ -27,7 +27,7 @@ func Run(ctx context.Context, s *Server, runs child.Runner, o Options) (*huntrep
 	}
 	p := newPlan(o, time.Now)
 	p.stopped = func() bool { return ctx.Err() != nil }
-	p.sleep = func(pause time.Duration) { _ = ctxtime.Sleep(ctx, pause) } // the plan asks whether it was stopped
+	p.sleep = func(pause time.Duration) { _ = concurrent.Sleep(ctx, pause) } // the plan asks whether it was stopped
 	p.room, p.busy = limits.Room, meter.percent
 	p.ownServer = testedServer{s.build, s.settings}
 	p.ownIdentity, p.baseline = s.identity, s.baselineInfo()

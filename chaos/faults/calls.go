@@ -12,7 +12,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/node/nodedisk"
 )
 
@@ -323,7 +323,7 @@ func (f *calling) settle(ctx context.Context, p *callPart) error {
 			return err
 		}
 	}
-	if err := ctxtime.Sleep(ctx, lastWords); err != nil {
+	if err := concurrent.Sleep(ctx, lastWords); err != nil {
 		return err
 	}
 	p.refused = false

@@ -11,7 +11,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/node/nodedisk"
 )
 
@@ -59,7 +59,7 @@ func (f *losing) end(ctx context.Context) ([]history.Evidence, error) {
 			return untested([]string{"power losses, as " + err.Error()}), fmt.Errorf("no evidence: %w", err)
 		}
 	}
-	if err := ctxtime.Sleep(ctx, lastWrites); err != nil {
+	if err := concurrent.Sleep(ctx, lastWrites); err != nil {
 		return nil, err
 	}
 	return f.ending.Inject(ctx)

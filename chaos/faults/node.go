@@ -9,7 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // Driver is what the engine needs of a driver.
@@ -166,7 +166,7 @@ func (h hit) await(ctx context.Context, frozen bool) (State, error) {
 		if err != nil || s.Frozen == frozen {
 			return s, err
 		}
-		if ctxtime.Sleep(ctx, lookEvery) != nil {
+		if concurrent.Sleep(ctx, lookEvery) != nil {
 			return s, fmt.Errorf("no evidence: %s: %w", s.Words, ctx.Err())
 		}
 	}

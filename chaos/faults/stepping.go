@@ -9,7 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/node/nodeclock"
 )
 
@@ -122,7 +122,7 @@ func readLead(ctx context.Context, r clockReader, enough func(nodeclock.Lead) bo
 	for readings := 0; readings < mostReadings; {
 		next, err := r.Read(ctx)
 		if err != nil {
-			if !errors.Is(err, nodeclock.ErrUntold) && ctxtime.Sleep(ctx, 5*lookEvery) == nil {
+			if !errors.Is(err, nodeclock.ErrUntold) && concurrent.Sleep(ctx, 5*lookEvery) == nil {
 				continue
 			}
 			if readings == 0 {
@@ -166,7 +166,7 @@ func (f *stepping) step(ctx context.Context, offset time.Duration) error {
 }
 
 func (f *stepping) alternate() {
-	for next := time.Duration(0); ctxtime.Sleep(f.over, f.every) == nil; next = f.by - next {
+	for next := time.Duration(0); concurrent.Sleep(f.over, f.every) == nil; next = f.by - next {
 		if err := f.step(context.Background(), next); err != nil {
 			f.mu.Lock()
 			defer f.mu.Unlock()

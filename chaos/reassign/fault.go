@@ -12,7 +12,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/text/english"
 	"soak/workloads/gen"
 )
@@ -97,7 +97,7 @@ func (f *fault) run(ctx context.Context) {
 		if err := f.round(ctx); err != nil && ctx.Err() == nil {
 			f.note(func() { f.trouble = err })
 		}
-		if ctxtime.Sleep(ctx, lookEvery) != nil {
+		if concurrent.Sleep(ctx, lookEvery) != nil {
 			return
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 const (
@@ -42,7 +42,7 @@ func (f *fault) heal(ctx context.Context) ([]history.Evidence, error) {
 		if err != nil {
 			return evidence, fmt.Errorf("sending the replicas home: %w", err)
 		}
-		busy = busy && ctxtime.Sleep(ctx, lookEvery) == nil
+		busy = busy && concurrent.Sleep(ctx, lookEvery) == nil
 	}
 	return append(evidence, f.finish(ctx, s)), nil
 }

@@ -11,7 +11,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/workloads/connect"
 )
 
@@ -154,7 +154,7 @@ func (m *Mover) doubt(lists map[string]throttled) {
 
 // sweep keeps such topics free. Else a replica could not catch up, and the server would be blamed.
 func (m *Mover) sweep(ctx context.Context) {
-	for ctxtime.Sleep(ctx, sweepEvery) == nil {
+	for concurrent.Sleep(ctx, sweepEvery) == nil {
 		_ = m.admin.throttle(ctx, m.doubtful) // next time
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"soak/chaos"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // task is work in the background. The zero value has none.
@@ -36,7 +36,7 @@ func (t *task) stop() {
 func retry(ctx context.Context, try func(context.Context) error) error {
 	for {
 		err := try(ctx)
-		if err == nil || errors.Is(err, chaos.ErrNotOffered) || ctxtime.Sleep(ctx, lookEvery) != nil {
+		if err == nil || errors.Is(err, chaos.ErrNotOffered) || concurrent.Sleep(ctx, lookEvery) != nil {
 			return err
 		}
 	}

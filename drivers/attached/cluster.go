@@ -18,7 +18,7 @@ import (
 	"soak/chaos"
 	"soak/drivers/owner"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/servers/outside"
 	"soak/workloads/connect"
 	"soak/workloads/workload"
@@ -243,7 +243,7 @@ func (c *Cluster) create(ctx context.Context) error {
 	admin.SetTimeoutMillis(30_000)
 	made, err := admin.CreateTopic(ctx, c.topic.Partitions, c.topic.Replicas, c.topic.configs(), c.topic.Name)
 	// Validations count against controller_mutation_rate too. The client waits as it is asked to.
-	for errors.Is(err, kerr.ThrottlingQuotaExceeded) && ctxtime.Sleep(ctx, time.Second) == nil {
+	for errors.Is(err, kerr.ThrottlingQuotaExceeded) && concurrent.Sleep(ctx, time.Second) == nil {
 		made, err = admin.CreateTopic(ctx, c.topic.Partitions, c.topic.Replicas, c.topic.configs(), c.topic.Name)
 	}
 	switch {

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos/scenario"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/workloads/connect"
 	"soak/workloads/coordinator"
 	"soak/workloads/workload"
@@ -103,7 +103,7 @@ func (c *Cluster) awaitCoordinators(ctx context.Context) error {
 func created(ctx context.Context, missing []string, look func(context.Context) (missing, hidden []string, err error)) []string {
 	const looks, every = 8, 250 * time.Millisecond
 	still := missing
-	for i := 0; i < looks && len(still) > 0 && (i == 0 || ctxtime.Sleep(ctx, every) == nil); i++ {
+	for i := 0; i < looks && len(still) > 0 && (i == 0 || concurrent.Sleep(ctx, every) == nil); i++ {
 		if now, _, err := look(ctx); err == nil {
 			still = now
 		}

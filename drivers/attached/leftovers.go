@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/drivers/owner"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/workloads/connect"
 )
 
@@ -179,7 +179,7 @@ func unseen(ctx context.Context, client *kgo.Client, topic string) string {
 
 // lookAgain keeps what belongs to runs that have written since the first look.
 func lookAgain(ctx context.Context, client *kgo.Client, names naming, found []Leftover, firsts map[string]sight) ([]Leftover, error) {
-	if ctxtime.Sleep(ctx, listen) != nil {
+	if concurrent.Sleep(ctx, listen) != nil {
 		return nil, fmt.Errorf("watching the topics: %w", ctx.Err())
 	}
 	topics, err := names.listTopics(ctx, client)

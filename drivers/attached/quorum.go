@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/admin"
 	"soak/workloads/connect"
 )
@@ -94,7 +94,7 @@ func (w *quorumWatch) run(ctx context.Context, client *kgo.Client) {
 		} else {
 			w.found.Store(new(w.check(ctx, client)))
 		}
-		if ctxtime.Sleep(ctx, quorumEvery) != nil {
+		if concurrent.Sleep(ctx, quorumEvery) != nil {
 			return
 		}
 	}

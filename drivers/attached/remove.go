@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // removePause is the pause between two looks whether a topic is gone.
@@ -24,7 +24,7 @@ func Remove(ctx context.Context, admin *kgo.Client, topics ...string) error {
 		if refused, answered := errors.AsType[*kerr.Error](err); err == nil || answered && !refused.Retriable {
 			return err
 		}
-		if ctxtime.Sleep(ctx, removePause) != nil {
+		if concurrent.Sleep(ctx, removePause) != nil {
 			return err
 		}
 	}
@@ -77,7 +77,7 @@ func allowed(ctx context.Context, admin *kgo.Client, topic string, needs ...kmsg
 			}
 			return nil
 		}
-		if ctxtime.Sleep(ctx, removePause) != nil { // a broker may know of the topic later than the controller
+		if concurrent.Sleep(ctx, removePause) != nil { // a broker may know of the topic later than the controller
 			return ctx.Err()
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // Times of the wait until a cluster is as it was.
@@ -46,7 +46,7 @@ func restore(ctx context.Context, client *kgo.Client, before *State) (differs []
 				_, _ = kadm.NewClient(client).ElectLeaders(ctx, kadm.ElectPreferredReplica, led)
 			}
 		}
-		if ctxtime.Sleep(ctx, restoreEvery) != nil {
+		if concurrent.Sleep(ctx, restoreEvery) != nil {
 			return differs, compared
 		}
 	}

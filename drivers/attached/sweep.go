@@ -13,7 +13,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/concurrent"
-	"soak/internal/ctxtime"
 	"soak/workloads/connect"
 )
 
@@ -79,7 +78,7 @@ func (s sweep) coordinated(ctx context.Context) error {
 
 // untilGone repeats a round until it returns nil, ctx ends, or a permission is missing.
 func untilGone(ctx context.Context, round func(context.Context) error) error {
-	return ctxtime.Retry(ctx, removePause, func() error { return round(ctx) },
+	return concurrent.Retry(ctx, removePause, func() error { return round(ctx) },
 		kerr.GroupAuthorizationFailed, kerr.TransactionalIDAuthorizationFailed, kerr.ClusterAuthorizationFailed)
 }
 

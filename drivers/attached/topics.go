@@ -10,7 +10,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/workloads/connect"
 )
 
@@ -49,7 +49,7 @@ func (w *topicsWatch) run(ctx context.Context) {
 			w.said, w.spoken = now, true
 			w.sink.Event(history.Event{Body: &now})
 		}
-		if ctxtime.Sleep(ctx, min(max(topicsEvery, leastPause*w.took), longestPause)) != nil {
+		if concurrent.Sleep(ctx, min(max(topicsEvery, leastPause*w.took), longestPause)) != nil {
 			return
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 const (
@@ -18,7 +18,7 @@ const (
 func (c *Cluster) look(ctx context.Context, id int32) error {
 	for missed := 1; ; missed++ {
 		why := c.answers(ctx, id)
-		if why == nil || missed == misses || ctxtime.Sleep(ctx, askEvery) != nil {
+		if why == nil || missed == misses || concurrent.Sleep(ctx, askEvery) != nil {
 			return why
 		}
 	}
@@ -38,7 +38,7 @@ func (c *Cluster) awaitAway(ctx context.Context, id int32) (why, err error) {
 			missed++
 		}
 		if missed < misses {
-			_ = ctxtime.Sleep(ctx, askEvery)
+			_ = concurrent.Sleep(ctx, askEvery)
 		}
 	}
 	return why, nil
@@ -48,7 +48,7 @@ func (c *Cluster) awaitAway(ctx context.Context, id int32) (why, err error) {
 func (c *Cluster) awaitAnswer(ctx context.Context, id int32) error {
 	for {
 		why := c.answers(ctx, id)
-		if why == nil || ctxtime.Sleep(ctx, askEvery) != nil {
+		if why == nil || concurrent.Sleep(ctx, askEvery) != nil {
 			return why
 		}
 	}

@@ -7,7 +7,7 @@ import (
 
 	"soak/chaos/faults"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 const (
@@ -54,7 +54,7 @@ func (c *Cluster) revive(ctx context.Context, id int32, undo []string) error {
 			}
 		}
 		if failed != nil {
-			if ctxtime.Sleep(ctx, tryEvery) != nil {
+			if concurrent.Sleep(ctx, tryEvery) != nil {
 				return fmt.Errorf("broker %d cannot be started again: %w", id, failed)
 			}
 			continue

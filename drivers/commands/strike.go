@@ -9,7 +9,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/faults"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 const (
@@ -39,7 +39,7 @@ func (c *Cluster) strike(ctx context.Context, h *hit, kind string) ([]history.Ev
 	go func() {
 		defer close(ended)
 		if err := Run(run, h.command(kind)); err != nil && run.Err() == nil {
-			_ = ctxtime.Sleep(run, goneWithin)
+			_ = concurrent.Sleep(run, goneWithin)
 			giveUp(failure{fmt.Errorf("the command %s of broker %d: %w", kind, h.ID, err)})
 		}
 	}()

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"soak/drivers/ping"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 const repeatEvery = 2 * time.Second
@@ -36,7 +36,7 @@ func (b Broker) Undo(ctx context.Context, ended bool, late time.Duration, addr s
 			}
 			why = "does not listen at " + addr
 		}
-		if err := ctxtime.Sleep(ctx, repeatEvery); err != nil {
+		if err := concurrent.Sleep(ctx, repeatEvery); err != nil {
 			return fmt.Errorf("broker %d %s: %w", b.ID, why, err)
 		}
 		_ = once(ctx, command) // it may fail for a broker that runs
@@ -56,7 +56,7 @@ func listens(ctx context.Context, addr string) bool {
 // insist runs a command until it works or the broker answers. A paused broker may have been killed
 // by a watchdog: then it has to be started.
 func (b Broker) insist(ctx context.Context, command string, ended bool, addr string) error {
-	return ctxtime.Retry(ctx, tryEvery, func() error {
+	return concurrent.Retry(ctx, tryEvery, func() error {
 		err := once(ctx, command)
 		if !ended && b.Start != "" {
 			_ = once(ctx, b.Start)

@@ -22,7 +22,6 @@ import (
 	"soak/drivers/owner"
 	"soak/drivers/ports"
 	"soak/internal/concurrent"
-	"soak/internal/ctxtime"
 )
 
 // Labels of all that the driver makes.
@@ -348,7 +347,7 @@ func awaitForward(ctx context.Context, addr string, dial func(ctx context.Contex
 		if err == nil {
 			return conn.Close()
 		}
-		if ctxtime.Sleep(ctx, lookEvery) != nil {
+		if concurrent.Sleep(ctx, lookEvery) != nil {
 			return err
 		}
 	}

@@ -16,7 +16,7 @@ import (
 	"soak/chaos"
 	"soak/drivers/docker/sidecar"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // renewEvery is how often a lease of sidecar.LeaseTime is renewed: one that is lost now and then does no harm.
@@ -191,7 +191,7 @@ func (k *cut) fresh(ctx context.Context) (sidecar.Report, error) {
 		case r.State == sidecar.Dropping && heard.After(since):
 			return r, nil
 		}
-		if ctxtime.Sleep(ctx, lookEvery) != nil {
+		if concurrent.Sleep(ctx, lookEvery) != nil {
 			return r, fmt.Errorf("the sidecar of n%d says nothing: %w", k.node.id, ctx.Err())
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"soak/chaos/faults"
 	"soak/drivers/docker/sidecar"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // holdFault makes one connection between two nodes late. A sidecar of one target keeps the packets
@@ -51,7 +51,7 @@ func (f *holdFault) Inject(ctx context.Context) ([]history.Evidence, error) {
 		case held != nil:
 			return []history.Evidence{armed, {Time: held.Sent, Phase: "during", What: "held: " + held.Words(), Count: 1, Message: held}}, nil
 		}
-		if err := ctxtime.Sleep(ctx, lookEvery); err != nil {
+		if err := concurrent.Sleep(ctx, lookEvery); err != nil {
 			return nil, fmt.Errorf("no connection carried data: %w", err)
 		}
 	}

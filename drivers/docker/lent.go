@@ -8,7 +8,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"soak/chaos/faults"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // lentNode is a broker's container that somebody else made. Nobody reads its log: it runs when its
@@ -55,7 +55,7 @@ func (n *lentNode) await(l *life) {
 			n.of.unprepare(n.node)
 			return
 		}
-		if ctxtime.Sleep(n.of.ended, retryAfter) != nil {
+		if concurrent.Sleep(n.of.ended, retryAfter) != nil {
 			return
 		}
 	}
@@ -93,7 +93,7 @@ func (n *lentNode) Start(ctx context.Context) error {
 		if err == nil {
 			return nil
 		}
-		if ctxtime.Sleep(ctx, retryAfter) != nil {
+		if concurrent.Sleep(ctx, retryAfter) != nil {
 			return fmt.Errorf("%s was started, and its broker does not answer: %w", n.name(), err)
 		}
 	}

@@ -14,7 +14,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/faults"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/node/nodedisk"
 )
 
@@ -88,7 +88,7 @@ func (c *cluster) attachWatch(ctx context.Context, n *node, l *life) error {
 		if now, up := n.running(); err == nil || errors.Is(err, nodedisk.ErrNoWatch) || !up || now != l {
 			return nil
 		}
-		if ctxtime.Sleep(ctx, lookEvery) != nil { // it may not listen yet
+		if concurrent.Sleep(ctx, lookEvery) != nil { // it may not listen yet
 			return fmt.Errorf("reaching the watch of its disk: %w", err)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"soak/chaos"
 	"soak/drivers/meter"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // partMeter labels the containers that measure a profile's nodes.
@@ -26,7 +26,7 @@ func (c *cluster) measure(n *node, l *life) {
 	if err != nil {
 		return
 	}
-	if ctxtime.Sleep(ctx, spareAfter) != nil { // a node in a crash loop gets no meter
+	if concurrent.Sleep(ctx, spareAfter) != nil { // a node in a crash loop gets no meter
 		return
 	}
 	err = c.runMeter(ctx, n, func(m history.NodeMetric) {

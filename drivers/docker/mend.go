@@ -11,7 +11,7 @@ import (
 	cerrdefs "github.com/containerd/errdefs"
 
 	"soak/drivers/owner"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // engineNames are the environment variables that say which engine is meant.
@@ -82,7 +82,7 @@ func (e *engine) mend(ctx context.Context, id string, late time.Duration) error 
 		if time.Now().After(end) {
 			return nil
 		}
-		if ctxtime.Sleep(ctx, time.Second) != nil {
+		if concurrent.Sleep(ctx, time.Second) != nil {
 			return fmt.Errorf("container %.12s may still go away: %w", id, ctx.Err())
 		}
 	}

@@ -26,7 +26,6 @@ import (
 	"soak/drivers/ports"
 	"soak/history"
 	"soak/internal/concurrent"
-	"soak/internal/ctxtime"
 )
 
 // portTries is how often a node's host port is chosen anew when somebody else has taken it.
@@ -397,7 +396,7 @@ func (c *cluster) await(n *node, l *life) {
 			return
 		}
 		l.orphaned = l.orphaned || c.ended.Err() == nil
-		if ctxtime.Sleep(c.ended, retryAfter) != nil {
+		if concurrent.Sleep(c.ended, retryAfter) != nil {
 			return
 		}
 	}

@@ -19,7 +19,6 @@ import (
 	"soak/drivers/ping"
 	"soak/history"
 	"soak/internal/concurrent"
-	"soak/internal/ctxtime"
 )
 
 // cutsOf are the parts of a fault of links, one for each namespace that needs rules.
@@ -161,7 +160,7 @@ func (c *cluster) counted(ctx context.Context, k *cut, state string) error {
 		if err := k.failed(); err != nil {
 			return err
 		}
-		if ctxtime.Sleep(ctx, lookEvery) != nil {
+		if concurrent.Sleep(ctx, lookEvery) != nil {
 			return fmt.Errorf("no evidence: waiting at %s for %s: %w", k.node.name(), missing, ctx.Err())
 		}
 	}

@@ -15,7 +15,6 @@ import (
 	"soak/drivers/ping"
 	"soak/history"
 	"soak/internal/concurrent"
-	"soak/internal/ctxtime"
 )
 
 // A link is slowed down where its packets come in, at both of its ends. At the way out the sender's own stack would be in the way: it leaves
@@ -109,7 +108,7 @@ func (c *cluster) awaitSlow(ctx context.Context, f *linkFault, cuts []*cut, phas
 		if missing == "" || phase == "during" && f.spec.Kind == chaos.Bandwidth && len(evidence) > 0 {
 			return evidence, nil
 		}
-		if ctxtime.Sleep(ctx, lookEvery) != nil {
+		if concurrent.Sleep(ctx, lookEvery) != nil {
 			return evidence, fmt.Errorf("no evidence of phase %s of %s: waiting for %s: %w", phase, f.spec.Kind, missing, ctx.Err())
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/faults"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // Config is what an Injector works with.
@@ -274,7 +274,7 @@ func await(ctx context.Context, check func() error) error {
 		if ctx.Err() == nil || lacking == nil {
 			lacking = err
 		}
-		if ctxtime.Sleep(ctx, every) != nil {
+		if concurrent.Sleep(ctx, every) != nil {
 			return lacking
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"soak/drivers/kubectl"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // lease is a program in a pod that keeps a fault up while it gets input, and reports in lines.
@@ -79,7 +79,7 @@ func (l *lease) until(ctx context.Context, what string, shows func(line string) 
 		if line != "" && shows(line) {
 			return nil
 		}
-		if ctxtime.Sleep(ctx, every) != nil {
+		if concurrent.Sleep(ctx, every) != nil {
 			return fmt.Errorf("waiting until %s, last seen %q: %w", what, line, ctx.Err())
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/node/machine"
 	"soak/internal/node/usage"
 )
@@ -55,7 +55,7 @@ func Watch(ctx context.Context, pid, clientPort int, data string, take func(hist
 			CPUWait: wait.Percent(pid), CPUPressure: pressure.Percent(time.Since(measured)),
 		})
 		measured = time.Now()
-		if ctxtime.Sleep(ctx, time.Until(time.Now().Truncate(every).Add(every))) != nil {
+		if concurrent.Sleep(ctx, time.Until(time.Now().Truncate(every).Add(every))) != nil {
 			return nil
 		}
 	}

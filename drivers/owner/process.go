@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // Process names one process for good: a pid alone is used again, a pid with its start time is not.
@@ -76,7 +76,7 @@ func (p Process) Kill(ctx context.Context) (bool, error) {
 		return false, fmt.Errorf("killing process %d: %w", p.PID, err)
 	}
 	for p.Running() {
-		if ctxtime.Sleep(ctx, 10*time.Millisecond) != nil {
+		if concurrent.Sleep(ctx, 10*time.Millisecond) != nil {
 			return true, fmt.Errorf("waiting for process %d to end: %w", p.PID, ctx.Err())
 		}
 	}

@@ -14,7 +14,7 @@ import (
 	"soak/drivers/ping"
 	"soak/drivers/process/proxy"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // repeat has something done again and again until the fault is released.
@@ -99,7 +99,7 @@ func (l *link) severed(ctx context.Context, now func()) (history.Evidence, error
 				return faults.Seen("during", resets, "%s: a client's connection was reset; %d in all", l.name, resets), nil
 			}
 		}
-		if err := ctxtime.Sleep(ctx, lookEvery); err != nil {
+		if err := concurrent.Sleep(ctx, lookEvery); err != nil {
 			return history.Evidence{}, fmt.Errorf("no connection of clients to n%d was reset: %w", l.to.id, err)
 		}
 	}
@@ -180,7 +180,7 @@ func (c *cluster) slowed(ctx context.Context, f *linkFault, links []*link) (evid
 		if len(pending) == 0 || f.spec.Kind == chaos.Bandwidth && len(evidence) > 0 {
 			return evidence, nil
 		}
-		if err := ctxtime.Sleep(ctx, lookEvery); err != nil {
+		if err := concurrent.Sleep(ctx, lookEvery); err != nil {
 			return evidence, fmt.Errorf("no evidence of %s on %s: %w", f.spec.Kind, missing, err)
 		}
 	}
@@ -262,7 +262,7 @@ func (c *cluster) quick(ctx context.Context, f *linkFault) (evidence []history.E
 				evidence = append(evidence, faults.Seen("after", int64(dwell), "%s: bytes go through, the last in %s", l.name, dwell.Round(time.Microsecond)))
 				break
 			}
-			if sleepErr := ctxtime.Sleep(ctx, lookEvery); sleepErr != nil {
+			if sleepErr := concurrent.Sleep(ctx, lookEvery); sleepErr != nil {
 				err = fmt.Errorf("no evidence that %s is as quick as before: %w", l.name, sleepErr)
 			}
 		}

@@ -13,7 +13,7 @@ import (
 	"soak/chaos/faults"
 	"soak/drivers/owner"
 	"soak/drivers/ping"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // This file is what package faults can do with a node and its processes.
@@ -105,7 +105,7 @@ func (n *node) Limited(ctx context.Context, within time.Duration) (int64, error)
 	look, cancel := context.WithTimeout(ctx, within)
 	defer cancel()
 	for n.stops.Load() == 0 {
-		if err := ctxtime.Sleep(look, lookEvery); err != nil {
+		if err := concurrent.Sleep(look, lookEvery); err != nil {
 			return 0, errors.Join(ctx.Err(), fmt.Errorf("n%d is not held back: %w", n.id, chaos.ErrLapsed))
 		}
 	}

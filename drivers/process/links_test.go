@@ -10,7 +10,7 @@ import (
 	"soak/chaos"
 	"soak/drivers/process/proxy"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/testkit/longtest"
 )
 
@@ -85,7 +85,7 @@ func TestFaultsOfLinks(t *testing.T) {
 				if errors.Is(err, chaos.ErrLapsed) {
 					break
 				}
-				if err := ctxtime.Sleep(f.ctx, lookEvery); err != nil {
+				if err := concurrent.Sleep(f.ctx, lookEvery); err != nil {
 					t.Fatalf("nobody saw that it was let go: %v", err)
 				}
 			}

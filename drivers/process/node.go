@@ -22,7 +22,7 @@ import (
 	"soak/drivers/ports"
 	"soak/drivers/process/proxy"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/node/nodeclock"
 	"soak/internal/node/nodedisk"
 )
@@ -130,7 +130,7 @@ func (c *cluster) launch(ctx context.Context, n *node) error {
 			select {
 			case <-p.ended:
 				// The follower may be a little behind the process's last words.
-				_ = ctxtime.Sleep(boot, 5*pollEvery) // stop does nothing once boot has ended
+				_ = concurrent.Sleep(boot, 5*pollEvery) // stop does nothing once boot has ended
 				stop(errEnded)
 			case <-boot.Done():
 			}

@@ -12,7 +12,7 @@ import (
 	"soak/drivers/ping"
 	"soak/drivers/process/proxy"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // recent is how fresh traffic must be to show that a link works: peers send heartbeats at least every 500 ms.
@@ -120,7 +120,7 @@ func (c *cluster) partition(ctx context.Context, f *linkFault) (evidence []histo
 				asked = true
 				defer ask(ctx, &l.link)() // what is held of it is the evidence
 			}
-			if err := ctxtime.Sleep(ctx, lookEvery); err != nil {
+			if err := concurrent.Sleep(ctx, lookEvery); err != nil {
 				return evidence, fmt.Errorf("no evidence that %s is cut: nothing was sent on it: %w", l.name, err)
 			}
 		}
@@ -272,7 +272,7 @@ func (c *cluster) flowing(ctx context.Context, links []*link) (evidence []histor
 				evidence = append(evidence, faults.Seen("after", through, "%s: bytes go through", l.name))
 				break
 			}
-			if err := ctxtime.Sleep(ctx, lookEvery); err != nil {
+			if err := concurrent.Sleep(ctx, lookEvery); err != nil {
 				return evidence, fmt.Errorf("no evidence that bytes go through %s: %w", l.name, err)
 			}
 		}

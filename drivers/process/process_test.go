@@ -22,7 +22,7 @@ import (
 	"soak/drivers/ping"
 	"soak/drivers/process/proxy"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/testkit/longtest"
 )
 
@@ -330,7 +330,7 @@ func TestAFaultThatEndedByItselfIsSeen(t *testing.T) {
 				if errors.Is(err, chaos.ErrLapsed) {
 					break
 				}
-				if err := ctxtime.Sleep(f.ctx, lookEvery); err != nil {
+				if err := concurrent.Sleep(f.ctx, lookEvery); err != nil {
 					t.Fatalf("nobody saw it: %v", err)
 				}
 			}

@@ -9,7 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/testkit/longtest"
 )
 
@@ -84,7 +84,7 @@ func TestCrashLoop(t *testing.T) {
 			t.Fatal(err)
 		}
 		during = append(during, e...)
-		if err := ctxtime.Sleep(f.ctx, lookEvery); err != nil {
+		if err := concurrent.Sleep(f.ctx, lookEvery); err != nil {
 			t.Fatalf("%d pieces of evidence: %v", len(during), err)
 		}
 	}
@@ -101,7 +101,7 @@ func TestACycleThatCannotGoOnHasLapsed(t *testing.T) {
 	f := start(t)
 	f.inject(t, chaos.Spec{ID: 1, Kind: chaos.CrashLoop, Nodes: []int32{3}, Parameters: chaos.Parameters{Every: time.Hour}})
 	for f.node(3).collector.Boot() != 2 {
-		if err := ctxtime.Sleep(f.ctx, lookEvery); err != nil {
+		if err := concurrent.Sleep(f.ctx, lookEvery); err != nil {
 			t.Fatal("n3 did not come back")
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // A link carries only what its ends send to the address of its door. A server that tells its peers
@@ -35,7 +35,7 @@ func (c *cluster) awaitTraffic(ctx context.Context, links []*link) error {
 	ctx, cancel := context.WithTimeout(ctx, trafficWithin)
 	defer cancel()
 	for !slices.ContainsFunc(links, (*link).carried) && slices.ContainsFunc(links, (*link).expected) {
-		if ctxtime.Sleep(ctx, lookEvery) != nil {
+		if concurrent.Sleep(ctx, lookEvery) != nil {
 			return cmp.Or(c.bypassed(links), errUnused)
 		}
 	}

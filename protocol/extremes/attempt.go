@@ -13,7 +13,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/extreme"
 	"soak/internal/kafka/request"
 	"soak/protocol/search"
@@ -130,7 +130,7 @@ func (a *attempt) whileNodesRun(parent context.Context) (context.Context, contex
 	go func() {
 		defer cancel()
 		for a.nodes.Crashed() == nil && a.nodes.Excess() == nil {
-			if ctxtime.Sleep(ctx, retryPause) != nil {
+			if concurrent.Sleep(ctx, retryPause) != nil {
 				return
 			}
 		}
@@ -339,7 +339,7 @@ func scripted(name string, run loadScript) []loadPart { return []loadPart{{name:
 // restartInOrder stops one broker by its stop signal, and starts it again. The others run on, so it
 // has a controller to ask. It reports whether all nodes run again.
 func (a *attempt) restartInOrder(ctx context.Context) bool {
-	if ctxtime.Sleep(ctx, a.leastUptime(ctx)-time.Since(a.started)) != nil {
+	if concurrent.Sleep(ctx, a.leastUptime(ctx)-time.Since(a.started)) != nil {
 		return false
 	}
 	brokers := a.nodes.Brokers()

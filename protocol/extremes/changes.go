@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/extreme"
 	"soak/internal/kafka/request"
 )
@@ -65,7 +65,7 @@ func (a *attempt) forEach(ctx context.Context, changes []*configChange, do func(
 
 // changeCluster sets all values at the same time, while the load is under way.
 func (a *attempt) changeCluster(ctx context.Context, values []extreme.Value) error {
-	if err := ctxtime.Sleep(ctx, shortPeriod); err != nil {
+	if err := concurrent.Sleep(ctx, shortPeriod); err != nil {
 		return err
 	}
 	var changes []*configChange

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/extreme"
 	"soak/internal/kafka/request"
 	"soak/protocol/internal/show"
@@ -179,7 +179,7 @@ func (c *loadClient) retry(ctx context.Context, step func() error) error {
 		if !isRetriable(err) || time.Now().After(deadline) {
 			return err
 		}
-		if ctxtime.Sleep(ctx, pause) != nil {
+		if concurrent.Sleep(ctx, pause) != nil {
 			return err
 		}
 	}

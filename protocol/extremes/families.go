@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/extreme"
 	"soak/internal/kafka/request"
 	"soak/protocol/internal/families"
@@ -180,7 +180,7 @@ func (a *attempt) startWriters(parent context.Context, all []*drawnFamily) (stop
 			c := a.newClient()
 			defer c.close()
 			c.own = &f.value
-			for ctxtime.Sleep(ctx, every) == nil {
+			for concurrent.Sleep(ctx, every) == nil {
 				_ = c.noteSymptom(ctx, c.write(ctx, f.topic, smallBatch)) // a fault or a change may refuse it
 			}
 		})
@@ -234,7 +234,7 @@ func (a *attempt) disturbUnderFamilies(ctx context.Context, all []*drawnFamily, 
 	var drawing sync.WaitGroup
 	drawing.Go(func() { eachFamily(all, func(f *drawnFamily) { f.Disturb(ctx, broker, restarted) }) })
 	pause(ctx)
-	runs := disturb(a, ctx, broker) == nil && ctxtime.Sleep(ctx, downtime) == nil && a.startAgain(ctx)
+	runs := disturb(a, ctx, broker) == nil && concurrent.Sleep(ctx, downtime) == nil && a.startAgain(ctx)
 	close(restarted)
 	drawing.Wait()
 	return runs

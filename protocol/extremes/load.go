@@ -10,7 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/extreme"
 )
 
@@ -210,7 +210,7 @@ const (
 
 // pause lets the server's short periods pass between two steps.
 func pause(ctx context.Context) {
-	_ = ctxtime.Sleep(ctx, 2*shortPeriod+retryPause) // the next request sees the end of ctx
+	_ = concurrent.Sleep(ctx, 2*shortPeriod+retryPause) // the next request sees the end of ctx
 }
 
 // sizesAroundLimits are just below, at and just above each value that counts bytes. For a huge

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/decompress"
 	"soak/internal/kafka/extreme"
 	"soak/protocol/search"
@@ -68,7 +68,7 @@ func (d defects) start(_ context.Context, settings map[string]string) (Nodes, er
 	n.started = time.Now()
 	var clock sync.WaitGroup
 	clock.Go(func() {
-		for ctxtime.Sleep(ctx, tick) == nil {
+		for concurrent.Sleep(ctx, tick) == nil {
 			n.locked(func() { broker.Sleep(ctx, tick) })
 		}
 	})
@@ -154,7 +154,7 @@ func (c *fakeConn) Send(req kmsg.Request) (err error) {
 }
 
 func (c *fakeConn) Await(ctx context.Context, patience time.Duration) (resp kmsg.Response, err error) {
-	for waited := time.Duration(0); waited < patience && ctxtime.Sleep(ctx, tick) == nil; waited += tick {
+	for waited := time.Duration(0); waited < patience && concurrent.Sleep(ctx, tick) == nil; waited += tick {
 		c.nodes.locked(func() {
 			resp, err = c.inner.Await(ctx, 0)
 			if err == nil && c.nodes.responds != nil {

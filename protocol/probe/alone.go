@@ -7,7 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/clientharm"
 	"soak/internal/kafka/request"
 )
@@ -106,7 +106,7 @@ func (p *prober) forgive(v versionOf) {
 func (p *prober) awaitServing(c check, addr string, req kmsg.Request, versions []int16) {
 	t := p.begin(c, anyVersion)
 	for began := time.Now(); time.Since(began) < p.Timeout; {
-		if !t.stillStarts(addr, req, versions) || ctxtime.Sleep(p.ctx, stagger) != nil {
+		if !t.stillStarts(addr, req, versions) || concurrent.Sleep(p.ctx, stagger) != nil {
 			return
 		}
 		if time.Since(began) >= sayAfter {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 )
 
@@ -114,7 +114,7 @@ func (t *trial) fly(addr string, req kmsg.Request, send func() error) (err error
 func (t *trial) survives(addr string) bool {
 	t.conns.drop(addr)
 	t.prober.conns.drop(addr)
-	return ctxtime.Sleep(t.ctx, dying) == nil && t.responds(addr)
+	return concurrent.Sleep(t.ctx, dying) == nil && t.responds(addr)
 }
 
 // responds ends the probe if a node that has responded before takes no more requests.
@@ -130,7 +130,7 @@ func (t *trial) responds(addr string) bool {
 		if _, _, err := t.conns.exchange(t.ctx, addr, ping); !found(err).closed && !found(err).unsent {
 			return true
 		}
-		if ctxtime.Sleep(t.ctx, dying) != nil {
+		if concurrent.Sleep(t.ctx, dying) != nil {
 			return false
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // A timeout alone cannot tell a wrong server from a slow one, or from a busy machine. So the probe
@@ -74,7 +74,7 @@ func (p *patience) bound(ctx context.Context) (context.Context, context.CancelFu
 	go func() {
 		defer cancel()
 		for began := time.Now(); time.Since(began) < p.now() && ctx.Err() == nil; {
-			_ = ctxtime.Sleep(ctx, p.now()-time.Since(began)) // the loop looks at ctx
+			_ = concurrent.Sleep(ctx, p.now()-time.Since(began)) // the loop looks at ctx
 		}
 	}()
 	return ctx, cancel

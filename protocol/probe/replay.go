@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 	"soak/protocol/internal/gotest"
 )
@@ -38,7 +38,7 @@ func (p *prober) fails(test gotest.Test) bool {
 		return true // the repetition of the check has sent just these requests
 	}
 	r := &replayer{prober: p, names: map[string]string{}, topics: map[string]*topic{}, groups: map[string]*member{}}
-	sleep := func(d time.Duration) { _ = ctxtime.Sleep(p.ctx, d) } // the next request looks at ctx
+	sleep := func(d time.Duration) { _ = concurrent.Sleep(p.ctx, d) } // the next request looks at ctx
 	return gotest.Fails(test, gotest.Server{Rename: r.rename, TopicID: r.topicID, Sleep: sleep, Send: r.send})
 }
 

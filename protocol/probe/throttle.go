@@ -6,7 +6,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 )
 
@@ -32,7 +32,7 @@ func (t *trial) throttled(resp kmsg.Response) error {
 	if !empty && !exceeded {
 		return nil
 	}
-	if err := ctxtime.Sleep(t.ctx, min(time.Duration(millis)*time.Millisecond, t.Timeout)); err != nil {
+	if err := concurrent.Sleep(t.ctx, min(time.Duration(millis)*time.Millisecond, t.Timeout)); err != nil {
 		return err
 	}
 	return passing("it asks the client to wait").about("ThrottleMillis")

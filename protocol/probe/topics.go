@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/clientharm"
 	"soak/internal/kafka/request"
 	"soak/internal/kafka/survey"
@@ -215,7 +215,7 @@ func (p *prober) checkCreation(auto string) (main *topic) {
 // autoCreated is the way to a topic where CreateTopics gives none.
 func (p *prober) autoCreated(name string) *topic {
 	t := p.begin(check{}, anyVersion)
-	ctxtime.Sleep(p.ctx, stagger) // the server may create it after its response
+	concurrent.Sleep(p.ctx, stagger) // the server may create it after its response
 	if described, _ := t.lookUp(name); described == nil {
 		return nil
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 	"soak/protocol/internal/show"
 )
@@ -133,7 +133,7 @@ func (t *trial) poll(try func() error) error {
 			said = true
 			t.sayOnce("waiting: " + f.why)
 		}
-		if err := ctxtime.Sleep(t.ctx, pause); err != nil {
+		if err := concurrent.Sleep(t.ctx, pause); err != nil {
 			return err
 		}
 	}

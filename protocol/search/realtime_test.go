@@ -10,7 +10,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/protocol/search"
 	"soak/protocol/searched"
 )
@@ -66,7 +66,7 @@ func (n *standIn) Virtual() bool    { return false }
 func (n *standIn) Now() time.Time   { return time.Now() }
 func (n *standIn) Crashed() error   { return nil }
 
-func (n *standIn) Sleep(ctx context.Context, d time.Duration) { _ = ctxtime.Sleep(ctx, d) }
+func (n *standIn) Sleep(ctx context.Context, d time.Duration) { _ = concurrent.Sleep(ctx, d) }
 
 func (n *standIn) WatchStarvation() func() bool         { return func() bool { return n.starved } }
 func (n *standIn) FirstNewLine(time.Time) string        { return "n1: ERROR unknown topic" }
@@ -134,7 +134,7 @@ func (c *standInConn) Send(req kmsg.Request) (err error) {
 }
 
 func (c *standInConn) Await(ctx context.Context, patience time.Duration) (resp kmsg.Response, err error) {
-	for end := time.Now().Add(patience); ctxtime.Sleep(ctx, min(tick, patience)) == nil; {
+	for end := time.Now().Add(patience); concurrent.Sleep(ctx, min(tick, patience)) == nil; {
 		c.nodes.locked(func() {
 			resp, err = c.inner.Await(ctx, 0)
 			if offer, is := resp.(*kmsg.ApiVersionsResponse); is {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/workloads/gen"
 )
 
@@ -45,7 +45,7 @@ func (s *searcher) playStreaming(ctx context.Context) error {
 	}
 	s.startStream(ctx)
 	defer s.endStream()
-	for isDry := false; !s.over() && !isDry && ctxtime.Sleep(ctx, lookEvery) == nil; {
+	for isDry := false; !s.over() && !isDry && concurrent.Sleep(ctx, lookEvery) == nil; {
 		isDry = s.stream.isDry()
 		if err := s.learnFromStream(ctx); err != nil {
 			return err

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // sequenceStream plays sequences without disruptions on real nodes, all the time. Whatever stops or
@@ -55,7 +55,7 @@ func (s *searcher) startStream(ctx context.Context) {
 // watchService notices a stop while the plays still wait for their responses. A check counts as a
 // play, so that none runs during a pause.
 func (m *sequenceStream) watchService(ctx context.Context) {
-	for ctxtime.Sleep(ctx, time.Second) == nil {
+	for concurrent.Sleep(ctx, time.Second) == nil {
 		m.mu.Lock()
 		if m.pauses == 0 && !m.closed {
 			period := m.period

@@ -12,7 +12,6 @@ import (
 
 	"soak/chaos"
 	"soak/internal/concurrent"
-	"soak/internal/ctxtime"
 	"soak/internal/kafka/roster"
 	"soak/internal/kafka/tap"
 	"soak/protocol/search"
@@ -258,7 +257,7 @@ func (*Real) Now() time.Time { return time.Now() }
 
 // Sleep implements search.Cluster.
 func (*Real) Sleep(ctx context.Context, d time.Duration) {
-	_ = ctxtime.Sleep(ctx, d) // the caller sees the end of its context
+	_ = concurrent.Sleep(ctx, d) // the caller sees the end of its context
 }
 
 // Dial implements search.Cluster. Nodes that Soak starts ask for no login.

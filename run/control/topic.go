@@ -11,7 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 	"soak/internal/kafka/roster"
 	"soak/internal/kafka/tap"
@@ -49,7 +49,7 @@ func CreateTopic(ctx context.Context, bootstrap []string, name string, partition
 	_ = toController(ctx, client, request.ElectLeaders(request.DefaultTimeoutMillis, all...))
 	for _, b := range client.SeedBrokers() {
 		for err := led(ctx, b, name); err != nil; err = led(ctx, b, name) {
-			if ctxtime.Sleep(ctx, createAgain) != nil {
+			if concurrent.Sleep(ctx, createAgain) != nil {
 				return fmt.Errorf("waiting for its leaders: %w", err)
 			}
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/decompress"
 	"soak/internal/kafka/request"
 	"soak/internal/kafka/tap"
@@ -87,7 +87,7 @@ func Follow(ctx context.Context, c Config) {
 		case said == another, time.Since(heard) > commitTime:
 			i, pause, heard = (i+1)%len(clients), tryEvery, time.Now()
 		}
-		_ = ctxtime.Sleep(ctx, pause) // the loop checks ctx
+		_ = concurrent.Sleep(ctx, pause) // the loop checks ctx
 	}
 }
 

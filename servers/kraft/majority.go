@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 )
 
@@ -38,7 +38,7 @@ func pollQuorum(ctx context.Context, c Config, addr string) {
 	}
 	defer client.Close()
 	watch := majorityWatch{report: c.MajorityLost}
-	for ctxtime.Sleep(ctx, describeEvery) == nil {
+	for concurrent.Sleep(ctx, describeEvery) == nil {
 		asked := time.Now()
 		ask, cancel := context.WithTimeout(ctx, askTime)
 		resp, err := request.DescribeQuorum().RequestWith(ask, client.SeedBrokers()[0])

@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 	"soak/servers/sighting"
 	"soak/workloads/connect"
@@ -38,7 +38,7 @@ func Follow(ctx context.Context, polls *sync.WaitGroup, open Open, brokers []con
 			return // the polls meet the same, and report it
 		}
 		defer client.Close()
-		for ctxtime.Sleep(ctx, membersEvery) == nil {
+		for concurrent.Sleep(ctx, membersEvery) == nil {
 			for _, b := range m.look(ctx, client, func(id int32) kmsg.Requestor { return client.Broker(int(id)) }) {
 				watch(b)
 			}

@@ -9,7 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 	"soak/workloads/connect"
 )
@@ -39,7 +39,7 @@ func awaitListed(ctx context.Context, open Open, brokers []connect.Broker, topic
 		listed := err == nil && request.TopicMetadata(resp, topic) != nil
 		// Asking all the same is better than never seeing a topic that no list has.
 		overdue := time.Duration(turn)*pollEvery > listedWithin
-		if listed || overdue || ctxtime.Sleep(ctx, pollEvery) != nil {
+		if listed || overdue || concurrent.Sleep(ctx, pollEvery) != nil {
 			return
 		}
 	}

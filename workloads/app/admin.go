@@ -15,7 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 	"soak/internal/kafka/state"
 	"soak/internal/kafka/tap"
@@ -82,7 +82,7 @@ func (a *admin) retry(ctx context.Context, doing string, step func(context.Conte
 		if err == nil {
 			return nil
 		}
-		if ctxtime.Sleep(ctx, adminAgain) != nil {
+		if concurrent.Sleep(ctx, adminAgain) != nil {
 			return fmt.Errorf("%s: %w", doing, err)
 		}
 	}

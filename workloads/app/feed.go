@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/workloads/app/internal/child"
 	"soak/workloads/app/internal/token"
 )
@@ -149,7 +149,7 @@ func (f *feeder) interrupt() {
 
 func (f *feeder) run(ctx context.Context) {
 	last, pace := time.Now(), steadyPace
-	for ctxtime.Sleep(ctx, pace) == nil && f.ledger.Last() < maxTokens {
+	for concurrent.Sleep(ctx, pace) == nil && f.ledger.Last() < maxTokens {
 		f.catchUp(time.Now())
 		for range f.takeBurst() {
 			f.write(ctx, f.nextLane(), false)

@@ -16,7 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/workloads/app/internal/child"
 	"soak/workloads/app/internal/ledger"
 	"soak/workloads/app/internal/token"
@@ -58,7 +58,7 @@ func (r *trial) follow() (f *follower, err error) {
 		var running sync.WaitGroup
 		running.Go(func() {
 			// A slow command takes a third of the time at most.
-			for took := time.Duration(0); ctxtime.Sleep(ctx, max(readEvery, min(2*took, adminRound))) == nil; {
+			for took := time.Duration(0); concurrent.Sleep(ctx, max(readEvery, min(2*took, adminRound))) == nil; {
 				began := time.Now()
 				_ = f.readSink(ctx) // a table may be missing or locked for a while
 				took = time.Since(began)
@@ -80,7 +80,7 @@ func (f *follower) close() {
 func (f *follower) finish() (err error) {
 	if f.stopSink(); f.c.Read != "" {
 		for range lastReads {
-			if err = f.readSink(f.ctx); err == nil || ctxtime.Sleep(f.ctx, time.Second) != nil {
+			if err = f.readSink(f.ctx); err == nil || concurrent.Sleep(f.ctx, time.Second) != nil {
 				break
 			}
 		}

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/tap"
 	"soak/workloads/app/internal/child"
 	"soak/workloads/app/internal/ledger"
@@ -207,7 +207,7 @@ func (r *trial) await(within time.Duration, is func() bool) (bool, error) {
 		if time.Now().After(end) {
 			return false, nil
 		}
-		if err := ctxtime.Sleep(r.ctx, look); err != nil {
+		if err := concurrent.Sleep(r.ctx, look); err != nil {
 			return false, err
 		}
 	}

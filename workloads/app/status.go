@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // longestSilence leaves a busy machine some seconds until the 20 s that the manual promises.
@@ -70,7 +70,7 @@ func (r *trial) breakSilences() (stop func()) {
 	ctx, cancel := context.WithCancel(r.ctx)
 	var running sync.WaitGroup
 	running.Go(func() {
-		for ctxtime.Sleep(ctx, time.Second) == nil {
+		for concurrent.Sleep(ctx, time.Second) == nil {
 			if line := r.status.line(time.Now(), r.ledger.Progress(), r.ledger.Last()); line != "" {
 				r.env.Say("%s", line)
 			}

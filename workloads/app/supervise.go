@@ -12,7 +12,6 @@ import (
 
 	"soak/history"
 	"soak/internal/concurrent"
-	"soak/internal/ctxtime"
 	"soak/workloads/app/internal/child"
 )
 
@@ -183,7 +182,7 @@ func (r *trial) supervise() error {
 	if err := r.bury(); err != nil {
 		return err
 	}
-	if err := ctxtime.Sleep(r.ctx, pause); err != nil {
+	if err := concurrent.Sleep(r.ctx, pause); err != nil {
 		return err
 	}
 	return r.start(b.instance)
@@ -204,7 +203,7 @@ func (r *trial) until(within time.Duration, is func() bool) bool {
 	end := time.Now().Add(within)
 	defer r.status.waits(end)()
 	for !is() {
-		if time.Now().After(end) || ctxtime.Sleep(r.ctx, look) != nil {
+		if time.Now().After(end) || concurrent.Sleep(r.ctx, look) != nil {
 			return false
 		}
 	}
@@ -227,7 +226,7 @@ func (r *trial) end(ended []*boot, how history.AppChange, detail string) (connec
 	}
 	if len(r.running()) > 0 {
 		r.until(closeWithin, exited)
-		return 0, ctxtime.Sleep(r.ctx, 10*look) // for the proxy to see its connections close
+		return 0, concurrent.Sleep(r.ctx, 10*look) // for the proxy to see its connections close
 	}
 	gone := func() bool { return left() == 0 && exited() }
 	if !r.until(time.Second, gone) {

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // A lockout is a series of refusals. Fewer or shorter ones also come while a broker stops or
@@ -153,7 +153,7 @@ func (d *door) enter(ctx context.Context, dial func() (net.Conn, error)) (net.Co
 	pause := backoff(d.inARow)
 	d.mu.Unlock()
 	if pause = max(pause, d.lockouts.loginPause()); pause > 0 {
-		if err := ctxtime.Sleep(ctx, pause); err != nil {
+		if err := concurrent.Sleep(ctx, pause); err != nil {
 			return nil, &net.OpError{Op: "dial", Net: "tcp", Err: err}
 		}
 	}

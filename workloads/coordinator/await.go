@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 	"soak/internal/kafka/survey"
 	"soak/internal/text/hinted"
@@ -60,7 +60,7 @@ func (p Probe) await(ctx context.Context, need workload.Feature, within time.Dur
 		case answered || last == nil: // an answer says more than the end of the wait
 			last = err
 		}
-		_ = ctxtime.Sleep(wait, retryAfter) // the loop looks at wait
+		_ = concurrent.Sleep(wait, retryAfter) // the loop looks at wait
 	}
 	if ctx.Err() != nil {
 		return ctx.Err()

@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 )
 
@@ -47,7 +47,7 @@ func Locate(ctx context.Context, client *kgo.Client, key Key, usable func(node i
 		} else if ctx.Err() == nil {
 			why = err
 		}
-		if ctxtime.Sleep(ctx, locateAgain) != nil {
+		if concurrent.Sleep(ctx, locateAgain) != nil {
 			return 0, why
 		}
 	}

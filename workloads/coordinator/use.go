@@ -10,7 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 	"soak/internal/kafka/survey"
 	"soak/internal/text/hinted"
@@ -49,7 +49,7 @@ func (p Probe) Use(ctx context.Context, need workload.Feature, withGroups bool, 
 		if answered || last == nil { // an answer says more than the end of the wait
 			last = err
 		}
-		if ctxtime.Sleep(wait, retryAfter) != nil {
+		if concurrent.Sleep(wait, retryAfter) != nil {
 			break
 		}
 	}

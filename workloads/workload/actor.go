@@ -7,7 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/workloads/connect"
 	"soak/workloads/lane"
 )
@@ -80,4 +80,4 @@ type Connector interface {
 }
 
 // Sleep waits for d, and reports whether ctx has lasted.
-func Sleep(ctx context.Context, d time.Duration) bool { return ctxtime.Sleep(ctx, d) == nil }
+func Sleep(ctx context.Context, d time.Duration) bool { return concurrent.Sleep(ctx, d) == nil }

@@ -16,7 +16,7 @@ import (
 	"sync"
 	"time"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // Command is the hidden command of soak that a pod runs. It calls Serve, or with an argument Hand.
@@ -220,7 +220,7 @@ func (p *Pod) awaitRelease(ctx context.Context) bool {
 		return err == nil
 	}
 	for until := time.Now().Add(holdFor); exists(heldFile) && !exists(releasedFile) && time.Now().Before(until); {
-		if ctxtime.Sleep(ctx, time.Second/4) != nil {
+		if concurrent.Sleep(ctx, time.Second/4) != nil {
 			return exists(releasedFile)
 		}
 	}

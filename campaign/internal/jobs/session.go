@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"soak/drivers/kubectl"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // Cluster is what a session needs of a kubectl.Client.
@@ -335,7 +335,7 @@ func (s *Session) patiently(ctx context.Context, ask func() error) error {
 		case first:
 			s.options.Note("waiting for Kubernetes to answer: %v", err)
 		}
-		_ = ctxtime.Sleep(ctx, lookEvery)
+		_ = concurrent.Sleep(ctx, lookEvery)
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"soak/drivers/kubectl"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 const (
@@ -82,7 +82,7 @@ func (r *round) follow(ctx context.Context, j job) error {
 			return err
 		}
 		if len(w.open) > 0 && (!behind || len(w.open) == before) {
-			_ = ctxtime.Sleep(ctx, lookEvery)
+			_ = concurrent.Sleep(ctx, lookEvery)
 		}
 	}
 	if len(w.open) == 0 {

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // Port is where it listens in its container.
@@ -90,7 +90,7 @@ func Await(ctx context.Context, at string) error {
 		if err == nil {
 			return resp.Body.Close()
 		}
-		if ctxtime.Sleep(ctx, readyEvery) != nil {
+		if concurrent.Sleep(ctx, readyEvery) != nil {
 			return err
 		}
 	}

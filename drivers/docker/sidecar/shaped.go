@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"soak/internal/concurrent"
-	"soak/internal/ctxtime"
 )
 
 // packetQueue is where the kernel hands packets over that wait for a program's word; on Linux nfnetlink_queue.
@@ -232,7 +231,7 @@ func (s *shaped) goRound(ctx context.Context, name string, to netip.AddrPort) {
 		state, in, early := s.state, s.ctx, tripAfter-time.Since(s.began)
 		s.mu.Unlock()
 		if early > 0 {
-			if ctxtime.Sleep(ctx, early) != nil {
+			if concurrent.Sleep(ctx, early) != nil {
 				return
 			}
 			continue
@@ -253,7 +252,7 @@ func (s *shaped) goRound(ctx context.Context, name string, to netip.AddrPort) {
 			}
 			s.mu.Unlock()
 		}
-		if ctxtime.Sleep(ctx, tripEvery) != nil {
+		if concurrent.Sleep(ctx, tripEvery) != nil {
 			return
 		}
 	}

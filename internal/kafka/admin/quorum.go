@@ -9,7 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 )
 
@@ -41,7 +41,7 @@ func DescribeQuorum(ctx context.Context, of kmsg.Requestor) (*Quorum, error) {
 	if !unheard {
 		return q, nil
 	}
-	_ = ctxtime.Sleep(ctx, firstFetchAfter) // if ctx has ended, the request fails
+	_ = concurrent.Sleep(ctx, firstFetchAfter) // if ctx has ended, the request fails
 	if p, err = metadataPartition(ctx, of); err != nil {
 		return nil, err
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/node/vfs"
 	"soak/internal/text/hinted"
 )
@@ -85,7 +85,7 @@ func lock(ctx context.Context, root string, logf func(string, ...any)) (io.Close
 		case first:
 			logf("waiting for another soak that fetches Kafka into %s", root)
 		}
-		if ctxtime.Sleep(ctx, 100*time.Millisecond) != nil {
+		if concurrent.Sleep(ctx, 100*time.Millisecond) != nil {
 			return nil, ctx.Err()
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/tap"
 )
 
@@ -36,7 +36,7 @@ func Shows(ctx context.Context, ask Ask, gateway string, nodes []Node) bool {
 		case len(l) > 0 && !answered:
 			end, answered = time.Now().Add(showsWithin), true
 		}
-		if ctxtime.Sleep(ctx, askEvery) != nil {
+		if concurrent.Sleep(ctx, askEvery) != nil {
 			break
 		}
 	}
@@ -60,7 +60,7 @@ func AwaitPorts(ctx context.Context, ask Ask, gateway string, nodes []Node, ids 
 		if len(l) >= len(ids) || time.Now().After(end) {
 			return nil, fmt.Errorf("the nodes have the broker ids %v, and the gateway lists %s: it must show these brokers, or one address", ids, l)
 		}
-		if err := ctxtime.Sleep(ctx, askEvery); err != nil {
+		if err := concurrent.Sleep(ctx, askEvery); err != nil {
 			return nil, err
 		}
 	}

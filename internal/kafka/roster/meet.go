@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // MeetTime is how long nodes that have started may take to know each other. Kafka's take seconds.
@@ -140,7 +140,7 @@ func await(ctx context.Context, ask Ask, n Node, all []Node) (heard Listing) {
 			}
 			heard = now
 		}
-		if heard.Lacks(n, all) == nil || ctxtime.Sleep(ctx, askEvery) != nil {
+		if heard.Lacks(n, all) == nil || concurrent.Sleep(ctx, askEvery) != nil {
 			return heard
 		}
 	}

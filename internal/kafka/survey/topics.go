@@ -14,7 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 )
 
@@ -93,7 +93,7 @@ func (s *Survey) atController(ctx context.Context, from Source, send func(contro
 		if !slices.ContainsFunc(s.Brokers, func(b Broker) bool { return b.ID == to }) {
 			to = AnyBroker
 		}
-		if err = send(to); !errors.Is(err, kerr.NotController) || ctxtime.Sleep(ctx, controllerPause) != nil {
+		if err = send(to); !errors.Is(err, kerr.NotController) || concurrent.Sleep(ctx, controllerPause) != nil {
 			break
 		}
 		if meta, err := askBrokers(ctx, from); err == nil {

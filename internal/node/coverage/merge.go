@@ -12,7 +12,7 @@ import (
 	"sync"
 	"time"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 // This file replaces the counters of ended clusters by one file, so that a store does not grow.
@@ -35,7 +35,7 @@ func (s *Store) mergeInBackground(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	var merger sync.WaitGroup
 	merger.Go(func() {
-		for ctxtime.Sleep(ctx, mergeEvery) == nil {
+		for concurrent.Sleep(ctx, mergeEvery) == nil {
 			s.mu.Lock()
 			_ = s.merge(ctx) // the files stay, and the summary says what is wrong with them
 			s.mu.Unlock()

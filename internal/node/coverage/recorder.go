@@ -16,7 +16,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 )
 
 const (
@@ -121,7 +121,7 @@ func (r *Recorder) Hurry() {
 
 func (r *Recorder) awaitTurn(ctx context.Context) error {
 	for range dumpEvery / hurriedDumpEvery {
-		if err := ctxtime.Sleep(ctx, hurriedDumpEvery); err != nil {
+		if err := concurrent.Sleep(ctx, hurriedDumpEvery); err != nil {
 			return err
 		}
 		if since := r.hurried.Load(); since != nil && time.Since(*since) < longestHurry {

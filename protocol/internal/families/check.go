@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history/failure"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/protocol/internal/show"
 )
 
@@ -76,7 +76,7 @@ func (s *Session) Check(ctx context.Context, patience time.Duration) {
 			s.end(*breach)
 			return
 		}
-		_ = ctxtime.Sleep(ctx, pause) // the next request sees the end of ctx
+		_ = concurrent.Sleep(ctx, pause) // the next request sees the end of ctx
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/protocol/search"
 )
 
@@ -85,7 +85,7 @@ func Open(ctx context.Context, o Options) (*Session, error) {
 			return nil, err
 		case hasCode && !code.Retriable:
 			return nil, fmt.Errorf("%w: %w", ErrNotOffered, err)
-		case time.Now().After(deadline) || ctxtime.Sleep(ctx, retryPause) != nil:
+		case time.Now().After(deadline) || concurrent.Sleep(ctx, retryPause) != nil:
 			return nil, err
 		}
 	}
@@ -166,7 +166,7 @@ func (s *Session) Disturb(ctx context.Context, down int32, stop <-chan struct{})
 	const pause = 300 * time.Millisecond
 	s.reseed("disturb")
 	running := slices.DeleteFunc(slices.Clone(s.Brokers()), func(b int32) bool { return b == down })
-	for !s.hasEnded && len(running) > 0 && ctxtime.Sleep(ctx, pause) == nil {
+	for !s.hasEnded && len(running) > 0 && concurrent.Sleep(ctx, pause) == nil {
 		select {
 		case <-stop:
 			return

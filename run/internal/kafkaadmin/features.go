@@ -15,7 +15,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/faults"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 )
 
@@ -56,7 +56,7 @@ func (r *Raiser) levelsOf(ctx context.Context, node int32) (supported, finalized
 func (r *Raiser) plan(ctx context.Context) (now, goal levels, err error) {
 	for _, b := range r.brokers.All {
 		var supported levels
-		if err := ctxtime.Retry(ctx, retryPause, func() (err error) { supported, now, err = r.levelsOf(ctx, b.ID); return err }); err != nil {
+		if err := concurrent.Retry(ctx, retryPause, func() (err error) { supported, now, err = r.levelsOf(ctx, b.ID); return err }); err != nil {
 			return nil, nil, err
 		}
 		if goal == nil {
@@ -73,7 +73,7 @@ func (r *Raiser) plan(ctx context.Context) (now, goal levels, err error) {
 // raise asks one broker after the other. A repeat does no harm, so a lost response does not matter.
 func (r *Raiser) raise(ctx context.Context, name string, level int16) error {
 	try := 0
-	return ctxtime.Retry(ctx, retryPause, func() error {
+	return concurrent.Retry(ctx, retryPause, func() error {
 		req := request.UpdateFeatures(int32(askTime.Milliseconds()), name, level)
 		try++
 		resp, err := ask[*kmsg.UpdateFeaturesResponse](ctx, r.brokers, r.brokers.All[try%len(r.brokers.All)].ID, req)
@@ -98,7 +98,7 @@ func refusal(code int16, message *string) error {
 
 // await waits until a broker shows the levels.
 func (r *Raiser) await(ctx context.Context, node int32, goal levels) error {
-	return ctxtime.Retry(ctx, retryPause, func() error {
+	return concurrent.Retry(ctx, retryPause, func() error {
 		_, now, err := r.levelsOf(ctx, node)
 		for _, name := range slices.Sorted(maps.Keys(goal)) {
 			if err == nil && now[name] < goal[name] {

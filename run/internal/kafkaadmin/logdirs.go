@@ -13,7 +13,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/faults"
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 )
 
@@ -62,7 +62,7 @@ func (l *LogDirs) describe(ctx context.Context, node int32) (d directory, err er
 
 // await asks until a broker says that the directory has failed, or that it works.
 func (l *LogDirs) await(ctx context.Context, node int32, failed bool) (d directory, err error) {
-	err = ctxtime.Retry(ctx, retryPause, func() (err error) {
+	err = concurrent.Retry(ctx, retryPause, func() (err error) {
 		if d, err = l.describe(ctx, node); err == nil && d.failed != failed {
 			err = fmt.Errorf("no evidence: n%d says that its log directory %s %s", node, l.Dir, map[bool]string{true: "has failed", false: "works"}[d.failed])
 		}

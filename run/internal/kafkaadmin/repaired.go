@@ -8,7 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 )
 
@@ -81,7 +81,7 @@ func (r *Repairs) Healed(id int) {
 	r.stop = stop
 	go func() {
 		defer stop()
-		for ctxtime.Sleep(ctx, electEvery) == nil {
+		for concurrent.Sleep(ctx, electEvery) == nil {
 			elect := request.ElectLeadersOfAll(request.DefaultTimeoutMillis)
 			resp, err := ask[*kmsg.ElectLeadersResponse](ctx, r.Brokers, node, elect)
 			if request.Err(resp, err) == nil {

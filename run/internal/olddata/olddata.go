@@ -24,7 +24,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/workloads"
 )
 
@@ -190,7 +190,7 @@ func persist(ctx context.Context, try func() error) error {
 		if err == nil || wrong && time.Since(doubted) >= doubtLimit {
 			return nil
 		}
-		if ctxtime.Sleep(ctx, retryPause) != nil {
+		if concurrent.Sleep(ctx, retryPause) != nil {
 			return err
 		}
 	}

@@ -16,7 +16,7 @@ import (
 	"syscall"
 	"time"
 
-	"soak/internal/ctxtime"
+	"soak/internal/concurrent"
 	"soak/internal/text/hinted"
 )
 
@@ -46,7 +46,7 @@ func FromEndpoint(c Client) Fetch {
 		status, body, err := c.post(ctx, web)
 		// Without a first token no run starts. A Source repeats later fetches by itself.
 		if !asked.Swap(true) {
-			for pause := firstRetry; passing(status, err) && pause <= lastRetry && ctxtime.Sleep(ctx, pause) == nil; pause *= 2 {
+			for pause := firstRetry; passing(status, err) && pause <= lastRetry && concurrent.Sleep(ctx, pause) == nil; pause *= 2 {
 				began = time.Now()
 				status, body, err = c.post(ctx, web)
 			}

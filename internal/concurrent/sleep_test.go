@@ -1,4 +1,4 @@
-package ctxtime
+package concurrent
 
 import (
 	"context"

@@ -1,12 +1,4 @@
-// Package ctxtime has the sleep and the retry loop that a context cuts short. Drivers, workloads
-// and campaigns call it between two attempts.
-//
-//	for !ready() {
-//		if err := ctxtime.Sleep(ctx, time.Second); err != nil {
-//			return err
-//		}
-//	}
-package ctxtime
+package concurrent
 
 import (
 	"context"
