@@ -7,6 +7,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/servers"
 )
 
 // change makes a copy of the best plan smaller.
@@ -279,7 +280,7 @@ func usualThresholds(s *shrinker) []change {
 		}
 	}
 	if len(out) > 1 {
-		out = slices.Insert(out, 0, func(c *scenario.Scenario) { c.Thresholds = chaos.Thresholds{} })
+		out = slices.Insert(out, 0, func(c *scenario.Scenario) { c.Thresholds = servers.Thresholds{} })
 	}
 	return out
 }

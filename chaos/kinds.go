@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/servers"
 )
 
 // Class is what faults of a kind do to their targets.
@@ -64,6 +65,14 @@ const (
 	NextRelease
 	FirstRelease
 )
+
+// Of returns the profile that a node of server p has in this release.
+func (r Release) Of(p servers.Profile) servers.Profile {
+	if r == NextRelease && p.Next != nil {
+		return *p.Next
+	}
+	return p
+}
 
 // Field is a parameter of a kind, under its name in a scenario.
 type Field struct {
@@ -277,3 +286,29 @@ func (s Spec) Disturbs(from, to int32) bool {
 	}
 	return links&ToOthers != 0
 }
+
+// HitsControllers reports whether a kind of fault can hit a dedicated controller. The others need
+// a node with clients or replicas.
+func HitsControllers(kind string) bool {
+	return slices.Contains([]string{Kill, Stop, Pause, Partition, OneWay, Bridge, Flapping, Delay, MessageDelay, ConnectionDelay}, kind)
+}
+
+// DisturbsIn is Disturbs in a cluster that may have companions. To a node, the gateway is a client.
+// Other companions are cut off with the nodes, but not slowed down.
+func (s Spec) DisturbsIn(c servers.Config, from, to int32) bool {
+	if s.Companion != "" {
+		return s.Disturbs(from, to)
+	}
+	for _, end := range []*int32{&from, &to} {
+		switch of := c.Companion(*end); {
+		case of.IsGateway():
+			*end = AnyClient
+		case of != nil && !Does(s.Kind, Cutting):
+			return false
+		}
+	}
+	return s.Disturbs(from, to)
+}
+
+// CompanionKinds are the kinds of fault that can hit a companion.
+func CompanionKinds() []string { return Simple() }

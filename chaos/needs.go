@@ -1,12 +1,14 @@
 package chaos
 
+import "soak/servers"
+
 // Need is a set of things that a fault takes from a cluster. A kind states its needs in the table
 // (Kind.Needs). A kind of cluster states what it offers (Offering), and why it lacks something in
 // one place or with one server (Capabilities.Without). No other code lists what can run where.
 //
 // A new need gets a constant below. Add it to the constant offer of the clusters that support it:
 // in faults/engine.go for real ones, and in sim/faults.go for simulated ones. If some servers lack
-// it, say so in Profile.Bears, or in ReferenceLacks for the reference broker.
+// it, say so in Capabilities.OnServer, or in ReferenceLacks for the reference broker.
 type Need uint32
 
 // Needs, which add up.
@@ -96,41 +98,41 @@ func (c Capabilities) Kinds() []string {
 	return names
 }
 
-// Bears is what can be done to nodes of the server, of all that a driver can do.
-func (p Profile) Bears(can Capabilities) Capabilities {
+// OnServer refuses the kinds that the server of p cannot take. It changes and returns c.
+func (c Capabilities) OnServer(p servers.Profile) Capabilities {
 	if p.Disk == nil {
-		can.Without(DataFolder, "the profile has no section disk, which says what a node may lose")
+		c.Without(DataFolder, "the profile has no section disk, which says what a node may lose")
 	}
 	if p.Silent {
-		can.Without(FaultShim, "only the reference broker has the fault shim that it takes")
+		c.Without(FaultShim, "only the reference broker has the fault shim that it takes")
 	} else {
-		can.Without(CrashPoints, noCrashPoints)
+		c.Without(CrashPoints, noCrashPoints)
 	}
-	if p.Silent && !p.losesTails() {
-		can.Without(PowerSwitch|LogFiles, "the profile does not name the server's logs (disk: logs)")
+	if p.Silent && !p.LosesTails() {
+		c.Without(PowerSwitch|LogFiles, "the profile does not name the server's logs (disk: logs)")
 	}
 	if !p.Silent {
-		can.Without(WallClock, noClock)
+		c.Without(WallClock, noClock)
 	}
 	if p.Gateway() != nil {
-		can.Without(ReplicaMoves, "the gateway hides the replicas")
+		c.Without(ReplicaMoves, "the gateway hides the replicas")
 	}
-	if alone := "the profile tells the nodes nothing of each other"; p.loners() {
-		can.Without(PeerLinks, alone)
-		if !p.hasStores() {
-			can.Without(Isolation, alone)
+	if alone := "the profile tells the nodes nothing of each other"; p.Loners() {
+		c.Without(PeerLinks, alone)
+		if !p.HasStores() {
+			c.Without(Isolation, alone)
 		}
 	}
-	if _, has := p.Extras[ExtraLogDir]; !has {
-		can.Without(SecondLogDir, "the nodes have no second log directory: a profile with extras: {log_dir: …} gives them one if the scenario has this fault")
+	if _, has := p.Extras[servers.ExtraLogDir]; !has {
+		c.Without(SecondLogDir, "the nodes have no second log directory: a profile with extras: {log_dir: …} gives them one if the scenario has this fault")
 	}
 	if !p.MetadataLog {
-		can.Without(FeatureLevels, "only Apache Kafka with KRaft has feature levels")
+		c.Without(FeatureLevels, "only Apache Kafka with KRaft has feature levels")
 	}
 	if p.Next == nil {
-		can.Without(OtherRelease, "no other release of the server is named")
+		c.Without(OtherRelease, "no other release of the server is named")
 	}
-	return can
+	return c
 }
 
 const noCrashPoints = "the reference broker can be killed at a call only in the simulator, or as the profile black-box"

@@ -1,7 +1,6 @@
 package chaos
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 )
@@ -56,12 +55,4 @@ func optional(names ...string) (fields []Field) {
 		fields = append(fields, Field{Name: name, Optional: true})
 	}
 	return fields
-}
-
-// watches reports whether the nodes' calls pass a seccomp watch.
-func (c Config) watches() bool { return c.WatchCalls || c.WatchesSyncs() }
-
-// interrupted reports whether a log speaks of EINTR, which a watch can cause.
-func interrupted(log []byte) bool {
-	return bytes.Contains(log, []byte("nterrupted system call")) || bytes.Contains(log, []byte("EINTR"))
 }

@@ -16,6 +16,7 @@ import (
 	"soak/drivers/process"
 	"soak/history"
 	"soak/internal/testkit/longtest"
+	"soak/servers"
 )
 
 // quiet takes what a cluster says of itself; these tests look at what clients see.
@@ -27,7 +28,7 @@ func (quiet) Stats(history.NodeMetric) {}
 // cluster starts three brokers as processes and returns where clients reach them.
 func cluster(t *testing.T) (chaos.Cluster, []string) {
 	t.Helper()
-	c, err := process.New(chaos.Config{
+	c, err := process.New(servers.Config{
 		RunID: fmt.Sprintf("clients%d", time.Now().UnixNano()), Nodes: 3, Dir: t.TempDir(), Work: t.TempDir(), Executable: binary,
 		ElectionInterval: time.Second, SessionTimeout: time.Second, Sink: quiet{}, Logf: t.Logf,
 	})

@@ -15,6 +15,7 @@ import (
 	"soak/history"
 	"soak/internal/testkit/longtest"
 	soakrun "soak/run"
+	"soak/servers"
 )
 
 // schedule is a scenario of brief faults, one every so many milliseconds.
@@ -73,7 +74,7 @@ func TestLongEveryKindOnEachDriver(t *testing.T) {
 	const elsewhere = chaos.FaultShim | chaos.DiskCalls | chaos.PowerSwitch | chaos.DataFolder | chaos.LogFiles | chaos.Tap | chaos.ForeignTap
 	eachDriver(t, func(t *testing.T, driver string) {
 		var all []string
-		can := chaos.Config{}.Profile().Bears(soakrun.Capabilities(driver))
+		can := soakrun.Capabilities(driver).OnServer(servers.Config{}.Profile())
 		for _, kind := range can.Without(elsewhere, "faults of disks and requests have tests of their own").Kinds() {
 			for _, v := range variants[kind] {
 				all = append(all, "kind: "+kind+", "+v+brief)

@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"soak/chaos"
 	"soak/chaos/runloop"
 	"soak/chaos/runner"
 	"soak/drivers/ports"
 	"soak/drivers/process/proxy"
 	"soak/history"
 	"soak/internal/kafka/tap"
+	"soak/servers"
 	"soak/workloads/app"
 )
 
@@ -86,7 +86,7 @@ func openLink(port int, target string, wrap func(tap.Socket) tap.Socket) (app.Li
 		l.port.Release()
 		return nil, err
 	}
-	l.Wrap(func(s chaos.Socket) chaos.Socket { return wrap(s) })
+	l.Wrap(func(s servers.Socket) servers.Socket { return wrap(s) })
 	if err := l.Serve(); err != nil {
 		return nil, errors.Join(err, l.Close())
 	}

@@ -7,6 +7,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/servers"
 )
 
 func TestARunThatAvoidsKnownBugsKeepsOlderTransactions(t *testing.T) {
@@ -20,7 +21,7 @@ faults: [{kind: pause, target: n1, at: 3}]
 		t.Fatal(err)
 	}
 	_, to := serveFake(t, answers{coordinates: true, olderLevel: true})
-	r, err := New(Options{Plan: plan, Driver: "process", Server: &chaos.Profile{MetadataLog: true}, Called: &history.Server{MetadataLog: true}})
+	r, err := New(Options{Plan: plan, Driver: "process", Server: &servers.Profile{MetadataLog: true}, Called: &history.Server{MetadataLog: true}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,6 +18,7 @@ import (
 	"soak/history"
 	"soak/internal/kafka/request"
 	"soak/run/platform"
+	"soak/servers"
 	"soak/workloads/connect"
 )
 
@@ -55,7 +56,7 @@ func (r *Run) assess(ctx context.Context, b *Breaking, to *connect.Cluster) erro
 
 // permit gives the run leave to break the cluster. Before that, the way back is written down, and a
 // guard waits.
-func (r *Run) permit(ctx context.Context, b *Breaking, to *connect.Cluster, sink chaos.Sink, logf func(string, ...any)) (*attached.Permit, error) {
+func (r *Run) permit(ctx context.Context, b *Breaking, to *connect.Cluster, sink servers.Sink, logf func(string, ...any)) (*attached.Permit, error) {
 	list := b.Undo
 	list.Run = r.Desc.ID
 	book, err := undo.Open(r.dir(), list)

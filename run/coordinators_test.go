@@ -11,12 +11,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/drivers/attached"
 	"soak/history"
 	"soak/internal/kafka/clientprotocol"
 	"soak/results"
+	"soak/servers"
 	"soak/workloads/coordinator"
 	"soak/workloads/workload"
 )
@@ -51,7 +51,7 @@ func TestAProfilesServerGetsOptionalWorkloadsIfItHasThem(t *testing.T) {
 	}
 	for _, has := range []bool{false, true} {
 		_, to := serveFake(t, answers{coordinates: has})
-		r, err := New(Options{Plan: plan, Driver: "process", Server: &chaos.Profile{Name: "mine"}})
+		r, err := New(Options{Plan: plan, Driver: "process", Server: &servers.Profile{Name: "mine"}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -78,7 +78,7 @@ func TestOptionalTransactionsAreLeftOutUnderTheOlderProtocol(t *testing.T) {
 	}
 	for plan, want := range map[*scenario.Scenario]bool{mixed: true, coordinatedLoad(t): false} {
 		_, to := serveFake(t, answers{coordinates: true})
-		r, err := New(Options{Plan: plan, Driver: "process", Server: &chaos.Profile{Name: "mine"}})
+		r, err := New(Options{Plan: plan, Driver: "process", Server: &servers.Profile{Name: "mine"}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -101,7 +101,7 @@ func TestOptionalTransactionsAreLeftOutBelowLevelTwo(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, to := serveFake(t, answers{coordinates: true, olderLevel: true})
-	r, err := New(Options{Plan: mixed, Driver: "process", Server: &chaos.Profile{Name: "mine"}})
+	r, err := New(Options{Plan: mixed, Driver: "process", Server: &servers.Profile{Name: "mine"}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -116,7 +116,7 @@ func TestOptionalTransactionsAreLeftOutBelowLevelTwo(t *testing.T) {
 func TestAProfilesServerIsRefusedWhatItLacks(t *testing.T) {
 	for _, has := range []bool{false, true} {
 		_, to := serveFake(t, answers{coordinates: has})
-		r, err := New(Options{Plan: coordinatedLoad(t), Driver: "process", Server: &chaos.Profile{Name: "mine"}})
+		r, err := New(Options{Plan: coordinatedLoad(t), Driver: "process", Server: &servers.Profile{Name: "mine"}})
 		if err != nil {
 			t.Fatal(err)
 		}

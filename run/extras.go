@@ -6,20 +6,21 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history/kafkabugs"
+	"soak/servers"
 )
 
-var extraWords = map[chaos.ExtraName]string{
-	chaos.ExtraTiered:    "tiered storage",
-	chaos.ExtraLogDir:    "the fault " + chaos.LogDirFailure,
-	chaos.ExtraOldLevels: "the fault " + chaos.RaiseFeatures + " without an upgrade",
-	chaos.ExtraFamilies:  "a trial of request families",
+var extraWords = map[servers.ExtraName]string{
+	servers.ExtraTiered:    "tiered storage",
+	servers.ExtraLogDir:    "the fault " + chaos.LogDirFailure,
+	servers.ExtraOldLevels: "the fault " + chaos.RaiseFeatures + " without an upgrade",
+	servers.ExtraFamilies:  "a trial of request families",
 
-	chaos.ExtraDynamicQuorum: "a dynamic quorum",
+	servers.ExtraDynamicQuorum: "a dynamic quorum",
 }
 
 // RefuseOlder returns a *scenario.Error if a release is too old for one of these extras of its
 // profile. An unknown release is "".
-func RefuseOlder(p chaos.Profile, version string, extras ...chaos.ExtraName) error {
+func RefuseOlder(p servers.Profile, version string, extras ...servers.ExtraName) error {
 	for _, name := range extras {
 		if since := p.Extras[name].Since; version != "" && before(kafkabugs.ApacheRelease(version), since) {
 			return &scenario.Error{

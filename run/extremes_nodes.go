@@ -9,9 +9,9 @@ import (
 	"path/filepath"
 	"sync/atomic"
 
-	"soak/chaos"
 	"soak/history"
 	"soak/protocol/extremes"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -44,7 +44,7 @@ func (r *Run) startTrialNodes(
 	o.Server = new(profiles.WithThresholds(ordinary, settings))
 	o.Server.Next = &ordinary
 	n := &trialNodes{run: r, logs: fmt.Sprint("start-", number)}
-	nodes, err := r.startNodes(ctx, o, n.logs, logf, func(sink chaos.Sink) chaos.Sink { return trialSink{sink, n} })
+	nodes, err := r.startNodes(ctx, o, n.logs, logf, func(sink servers.Sink) servers.Sink { return trialSink{sink, n} })
 	if err != nil {
 		if len(settings) > 0 { // otherwise the logs say why the run has failed
 			err = errors.Join(err, n.removeLogs())
@@ -102,7 +102,7 @@ func (n *trialNodes) loggedBytes() int64 {
 
 // trialSink watches the nodes' logs, and what they use.
 type trialSink struct {
-	chaos.Sink
+	servers.Sink
 	nodes *trialNodes
 }
 

@@ -6,17 +6,17 @@ import (
 	"fmt"
 	"slices"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/text/hinted"
+	"soak/servers"
 	"soak/workloads/coordinator"
 	"soak/workloads/workload"
 )
 
 // statedOf is the key by which a profile promises or disclaims a feature, and its value. That is
 // nil if the profile does not say.
-func statedOf(p *chaos.Profile, f workload.Feature) (key string, has *bool) {
+func statedOf(p *servers.Profile, f workload.Feature) (key string, has *bool) {
 	switch {
 	case p == nil:
 	case f == workload.Groups:
@@ -28,7 +28,7 @@ func statedOf(p *chaos.Profile, f workload.Feature) (key string, has *bool) {
 }
 
 // withoutDisclaimed takes what a profile disclaims from the workloads that can do without it.
-func withoutDisclaimed(load scenario.Workloads, p *chaos.Profile) scenario.Workloads {
+func withoutDisclaimed(load scenario.Workloads, p *servers.Profile) scenario.Workloads {
 	for _, f := range []workload.Feature{workload.Groups, workload.Transactions} {
 		if _, has := statedOf(p, f); has == nil || *has {
 			continue
@@ -44,7 +44,7 @@ func withoutDisclaimed(load scenario.Workloads, p *chaos.Profile) scenario.Workl
 
 // featureTrial decides which workloads a profile's server gets.
 type featureTrial struct {
-	profile    *chaos.Profile
+	profile    *servers.Profile
 	probe      coordinator.Probe // without its Needs
 	configured bool              // the user's settings may take away what the profile promises
 	avoids     bool              // the scenario avoids known bugs by itself

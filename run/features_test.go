@@ -9,10 +9,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/testkit/longtest"
+	"soak/servers"
 )
 
 func TestOnlyAServerThatSaysSoLacksAFeature(t *testing.T) {
@@ -22,7 +22,7 @@ func TestOnlyAServerThatSaysSoLacksAFeature(t *testing.T) {
 	for name, c := range map[string]struct {
 		silent     bool // it advertises neither feature
 		errors     failing
-		profile    chaos.Profile
+		profile    servers.Profile
 		notOffered []string
 		obstacle   string
 		err        string
@@ -33,9 +33,9 @@ func TestOnlyAServerThatSaysSoLacksAFeature(t *testing.T) {
 		"forbidden":                  {errors: failing{kmsg.InitProducerID: kerr.TransactionalIDAuthorizationFailed}, notOffered: []string{"transactions"}},
 		"joining fails":              {errors: failing{kmsg.JoinGroup: kerr.IllegalGeneration}, obstacle: "consumer groups, but they do not work: JoinGroup: ILLEGAL_GENERATION"},
 		"starting fails":             {errors: failing{kmsg.AddOffsetsToTxn: kerr.InvalidTxnState}, obstacle: "transactions, but they do not work: AddOffsetsToTxn"},
-		"disclaimed":                 {errors: failing{kmsg.InitProducerID: kerr.InvalidRequest}, profile: chaos.Profile{Transactions: no}, notOffered: []string{"transactions"}},
-		"promised, not advertised":   {silent: true, profile: chaos.Profile{Groups: yes}, err: "the profile says groups: true, and"},
-		"promised, unsupported":      {errors: failing{kmsg.InitProducerID: kerr.UnsupportedVersion}, profile: chaos.Profile{Transactions: yes}, err: "transactions: true, and the server refuses"},
+		"disclaimed":                 {errors: failing{kmsg.InitProducerID: kerr.InvalidRequest}, profile: servers.Profile{Transactions: no}, notOffered: []string{"transactions"}},
+		"promised, not advertised":   {silent: true, profile: servers.Profile{Groups: yes}, err: "the profile says groups: true, and"},
+		"promised, unsupported":      {errors: failing{kmsg.InitProducerID: kerr.UnsupportedVersion}, profile: servers.Profile{Transactions: yes}, err: "transactions: true, and the server refuses"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			plan, err := scenario.Load("full")
@@ -84,7 +84,7 @@ func TestATransactionIsStartedIfAnyWorkloadHasGroups(t *testing.T) {
 		t.Fatal(err)
 	}
 	f, to := serveFake(t, answers{coordinates: true})
-	r, err := New(Options{Plan: plan, Driver: "process", Server: &chaos.Profile{Name: "mine"}})
+	r, err := New(Options{Plan: plan, Driver: "process", Server: &servers.Profile{Name: "mine"}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,12 +12,12 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/drivers/attached"
 	"soak/history"
 	"soak/internal/kafka/survey"
 	"soak/protocol/probe"
+	"soak/servers"
 	"soak/workloads/connect"
 )
 
@@ -97,7 +97,7 @@ func (r *Run) fit(ctx context.Context, brokers []connect.Broker) error {
 	return nil
 }
 
-func withoutIdempotence(p chaos.Profile) bool { return p.Idempotence != nil && !*p.Idempotence }
+func withoutIdempotence(p servers.Profile) bool { return p.Idempotence != nil && !*p.Idempotence }
 
 // ask surveys the server. Unless that is Apache Kafka, a short probe also tries what it says.
 func (r *Run) ask(ctx context.Context, brokers []connect.Broker) (*probe.Report, error) {
@@ -123,7 +123,7 @@ func (r *Run) wantedReplicas() int {
 
 // learn adds what a probe has found. What the profile promises must be there: a gate would
 // otherwise go on holding after its server has lost an ability.
-func (f *fitting) learn(offer *scenario.Offer, report *probe.Report, p chaos.Profile, wanted int) error {
+func (f *fitting) learn(offer *scenario.Offer, report *probe.Report, p servers.Profile, wanted int) error {
 	a := report.Abilities
 	broken := func(line, why string) error {
 		return &scenario.Error{Msg: fmt.Sprintf("the profile says %s, and %s", line, why), Hint: "soak probe shows the request and the response"}

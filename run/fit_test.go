@@ -12,6 +12,7 @@ import (
 	"soak/drivers/attached"
 	"soak/history"
 	"soak/protocol/probe"
+	"soak/servers"
 )
 
 func TestWhichVersionIsOlder(t *testing.T) {
@@ -26,7 +27,7 @@ func TestWhichVersionIsOlder(t *testing.T) {
 func TestAServerWithoutProducerIDsGetsPlainProducers(t *testing.T) {
 	early := &probe.Report{Requests: map[string][2]int16{"Produce": {3, 9}}} // it has ended before that check
 	var offer scenario.Offer
-	if err := new(fitting).learn(&offer, early, chaos.Profile{}, 3); err != nil || !offer.NoIdempotence {
+	if err := new(fitting).learn(&offer, early, servers.Profile{}, 3); err != nil || !offer.NoIdempotence {
 		t.Errorf("on a profile: %+v, %v", offer, err)
 	}
 	for _, offers := range []bool{false, true} {

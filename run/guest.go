@@ -18,6 +18,7 @@ import (
 	"soak/internal/input/secret"
 	"soak/internal/kafka/clientprotocol"
 	"soak/internal/version"
+	"soak/servers"
 	"soak/workloads"
 	"soak/workloads/connect"
 	"soak/workloads/workload"
@@ -190,7 +191,7 @@ func Attach(ctx context.Context, g Guest) (*Run, attached.Topic, error) {
 			lockouts := slices.DeleteFunc(g.To.Lockouts(), func(o history.Obstacle) bool { return o.To < since })
 			return append(lockouts, loop.Obstacles(ctx, g.To)...)
 		},
-		cluster: func(sink chaos.Sink) (chaos.Cluster, error) {
+		cluster: func(sink servers.Sink) (chaos.Cluster, error) {
 			if g.Breaking == nil {
 				c, err := attached.New(g.To, topic, nil, sink)
 				return tap.cluster(c, g.To.Brokers), err

@@ -6,14 +6,14 @@ import (
 	"testing/synctest"
 	"time"
 
-	"soak/chaos"
 	"soak/chaos/runloop"
 	"soak/history"
+	"soak/servers"
 )
 
 // On a busy machine, a broker of Kafka takes more than a minute to start.
 func TestHealWaitsLongerForTheServerOfAProfile(t *testing.T) {
-	for _, server := range []*chaos.Profile{nil, {}} {
+	for _, server := range []*servers.Profile{nil, {}} {
 		synctest.Test(t, func(t *testing.T) {
 			s := &Session{r: &Run{o: Options{Server: server}}, inputs: make(chan runloop.Input, 1), changed: make(chan struct{})}
 			defer time.AfterFunc(90*time.Second, func() {

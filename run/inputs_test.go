@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/results/again"
+	"soak/servers"
 )
 
 func TestARunKeepsItsProfileWithoutSecrets(t *testing.T) {
@@ -23,7 +23,7 @@ func TestARunKeepsItsProfileWithoutSecrets(t *testing.T) {
 	called := &history.Server{Set: map[string]string{"binary": filepath.Join(here, "bin/broker"), "token": "hunter2", "site": "hunter2"}}
 	r, err := New(Options{
 		Plan: plan, Driver: "process", Command: []string{"soak", "run", "--set", "token=hunter2", "--set", "site=hunter2"}, SecretVariables: []string{"site"},
-		Server: &chaos.Profile{Name: "mine", Source: "name: mine\nenv: {S3_SECRET: hunter2}\n"}, Called: called,
+		Server: &servers.Profile{Name: "mine", Source: "name: mine\nenv: {S3_SECRET: hunter2}\n"}, Called: called,
 	})
 	if err == nil {
 		err = r.Create("results")

@@ -12,6 +12,7 @@ import (
 	"soak/internal/kafka/roster"
 	"soak/internal/kafka/tap"
 	"soak/run/internal/renumber"
+	"soak/servers"
 )
 
 // layout is how a profile's server shows its nodes to clients. The start finds it out. The zero
@@ -38,7 +39,7 @@ func (l layout) dial(next tap.Dial) tap.Dial {
 }
 
 // describe corrects what the profile alone has suggested, and returns notes on it.
-func (l layout) describe(s *history.Server, p *chaos.Profile) (notes []string) {
+func (l layout) describe(s *history.Server, p *servers.Profile) (notes []string) {
 	if l.ports != nil {
 		s.Gateway, s.Replicas = false, p.Replication
 		if s.SharedStorage == nil && len(p.Companions) == 1 { // such a gateway is no store
@@ -86,7 +87,7 @@ func (r *Run) meet(ctx context.Context, c chaos.Cluster) error {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case err != nil:
-		return &chaos.ProfileError{Err: err}
+		return &servers.ProfileError{Err: err}
 	}
 	r.met.Store(&l)
 	return r.fence.Load().Verify(ctx)
@@ -133,7 +134,7 @@ func (r *Run) stillHidden(ctx context.Context, c chaos.Cluster) error {
 		return nil
 	}
 	if listed, _ := r.asking()(ctx, c.Addr(1)); listed.Several() {
-		return &chaos.ProfileError{Err: fmt.Errorf("the gateway listed one address at first, and now %s: started must match only once a node has joined", listed)}
+		return &servers.ProfileError{Err: fmt.Errorf("the gateway listed one address at first, and now %s: started must match only once a node has joined", listed)}
 	}
 	return nil
 }
@@ -141,14 +142,14 @@ func (r *Run) stillHidden(ctx context.Context, c chaos.Cluster) error {
 // earlyEnds sees a node end that has just logged its start. Nothing has been asked of it yet, so
 // the profile is the likely cause, and waiting for the node is in vain.
 type earlyEnds struct {
-	chaos.Sink
+	servers.Sink
 
 	once  sync.Once
 	ended chan struct{} // closed with the first such end; then:
 	words string
 }
 
-func (e *earlyEnds) watch(sink chaos.Sink) chaos.Sink {
+func (e *earlyEnds) watch(sink servers.Sink) servers.Sink {
 	e.Sink, e.ended = sink, make(chan struct{})
 	return e
 }
@@ -170,7 +171,7 @@ func (e *earlyEnds) cut(ctx context.Context, wait func(context.Context) error) e
 	err := wait(ctx)
 	select {
 	case <-e.ended:
-		return &chaos.ProfileError{Err: errors.New(e.words)}
+		return &servers.ProfileError{Err: errors.New(e.words)}
 	default:
 		return err
 	}

@@ -8,10 +8,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"soak/chaos"
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/servers"
 	"soak/workloads/coordinator"
 )
 
@@ -34,7 +34,7 @@ func (s *Session) aimAtCoordinator(in *runloop.Break) error {
 	defer client.Close()
 	within := locateWithin
 	if s.r.o.Server != nil {
-		within *= chaos.Slower
+		within *= servers.Slower
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), within)
 	defer cancel()

@@ -15,6 +15,7 @@ import (
 	"soak/protocol/probe"
 	"soak/run/internal/lent"
 	"soak/run/internal/olddata"
+	"soak/servers"
 	"soak/workloads"
 	"soak/workloads/connect"
 	"soak/workloads/coordinator"
@@ -42,7 +43,7 @@ func (r *round) spared() int32 {
 }
 
 // newCluster makes the run's cluster, or borrows that of its night. driver is what lies below.
-func (r *Run) newCluster(cfg chaos.Config) (c, driver chaos.Cluster, err error) {
+func (r *Run) newCluster(cfg servers.Config) (c, driver chaos.Cluster, err error) {
 	if r.o.round == nil {
 		c, err = NewCluster(r.o.Driver, cfg)
 		return c, c, err
@@ -75,9 +76,9 @@ func (r *Run) askOnce(ctx context.Context, brokers []connect.Broker) (*probe.Rep
 
 // followLog watches until ctx ends. A night has one such watch for all its rounds, because a new
 // one would begin with the entries of earlier rounds.
-func (c *watched) followLog(ctx context.Context, watch func(context.Context, chaos.Sink, func(string, ...any))) {
+func (c *watched) followLog(ctx context.Context, watch func(context.Context, servers.Sink, func(string, ...any))) {
 	if round := c.run.o.round; round != nil {
-		round.night.cluster.Keep(func(ctx context.Context, sink chaos.Sink) { watch(ctx, sink, round.night.logf) })
+		round.night.cluster.Keep(func(ctx context.Context, sink servers.Sink) { watch(ctx, sink, round.night.logf) })
 		return
 	}
 	c.polls.Go(func() { watch(ctx, c.sink, c.logf) })

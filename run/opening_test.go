@@ -4,9 +4,9 @@ import (
 	"slices"
 	"testing"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/servers"
 )
 
 func TestTheOpeningSaysWhatAServerLacksInOneLine(t *testing.T) {
@@ -21,7 +21,7 @@ func TestTheOpeningSaysWhatAServerLacksInOneLine(t *testing.T) {
 	}
 	const avoided = noteAvoided + "delays (KAFKA-17754)"
 	fitted.Notes = append(fitted.Notes, avoided, "the probe has ended early", "the probe has ended early")
-	r := &Run{o: Options{Server: &chaos.Profile{}, Called: server}}
+	r := &Run{o: Options{Server: &servers.Profile{}, Called: server}}
 	r.o.Notes = []string{"shown before the start", "left out, as this server and driver cannot have them: link-delay, disk-loss"}
 	r.fitted.Store(&fitting{Fitted: fitted})
 	r.lacks.Store(&map[string]string{"groups": "it lacks JoinGroup"})

@@ -7,6 +7,7 @@ import (
 	"soak/drivers/docker"
 	"soak/drivers/process"
 	"soak/history"
+	"soak/servers"
 	"soak/workloads/app"
 )
 
@@ -32,11 +33,11 @@ type Options struct {
 
 	// Server is what the nodes run, and how it is called in the run's description; nil: the
 	// reference broker.
-	Server *chaos.Profile
+	Server *servers.Profile
 	Called *history.Server
 	Laid   []byte // the settings of the user's file that the nodes have, without secrets; nil: none
 	// Untuned is Server without the settings of the user and of the plan.
-	Untuned *chaos.Profile
+	Untuned *servers.Profile
 	// SecretVariables are those of the profile that are secret whatever their names and values.
 	SecretVariables []string
 
@@ -53,7 +54,7 @@ type Options struct {
 	// ID is the run's; "": a new one.
 	ID string
 	// Configure changes what the cluster is started with.
-	Configure func(*chaos.Config)
+	Configure func(*servers.Config)
 
 	round *round // nil: the run is no round of a night
 }
@@ -102,7 +103,7 @@ func Capabilities(driver string) chaos.Capabilities {
 func (r *Run) cannot(kind string) string {
 	can := Capabilities(r.o.Driver)
 	if p := r.o.Server; p != nil && r.o.Driver == "docker" {
-		can = p.Bears(can)
+		can = can.OnServer(*p)
 	} else if p != nil {
 		can = process.CapabilitiesOf(*p)
 	}
@@ -123,7 +124,7 @@ func (r *Run) cannot(kind string) string {
 }
 
 // NewCluster makes a driver's cluster on this machine.
-func NewCluster(driver string, cfg chaos.Config) (chaos.Cluster, error) {
+func NewCluster(driver string, cfg servers.Config) (chaos.Cluster, error) {
 	if driver == "docker" {
 		return docker.New(cfg)
 	}

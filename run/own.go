@@ -19,6 +19,7 @@ import (
 	"soak/internal/kafka/exchange"
 	"soak/internal/kafka/roster"
 	"soak/internal/kafka/tap"
+	"soak/servers"
 	"soak/workloads"
 	"soak/workloads/connect"
 	"soak/workloads/workload"
@@ -30,9 +31,9 @@ type dialer interface {
 }
 
 // config is what the run's cluster is started with.
-func (r *Run) config(logf func(format string, args ...any)) chaos.Config {
+func (r *Run) config(logf func(format string, args ...any)) servers.Config {
 	p, d := r.o.Plan, r.Desc
-	cfg := chaos.Config{
+	cfg := servers.Config{
 		RunID: d.ID, Nodes: p.Nodes, Controllers: p.Controllers, Dir: r.dir(), Work: Work(d.ID), Image: r.o.Image,
 		ElectionInterval: p.ElectionInterval, SessionTimeout: p.SessionTimeout, Flush: p.Flush, RetentionCheck: p.RetentionCheck,
 		Bugs: r.o.Bugs, Seed: d.Seed, ShortLogs: r.o.Packed, DiskFaults: r.o.Steered || len(DiskKinds(p)) > 0, Logf: logf,
@@ -61,7 +62,7 @@ func (r *Run) own(h Hooks, settings *settingsReader, refused func(error)) parts 
 	}
 	return parts{
 		loop: r.loop, load: p.Workloads,
-		cluster: func(sink chaos.Sink) (chaos.Cluster, error) {
+		cluster: func(sink servers.Sink) (chaos.Cluster, error) {
 			cfg.Sink = sink
 			var ends earlyEnds
 			if r.o.Server != nil {

@@ -13,6 +13,7 @@ import (
 	"soak/protocol/probe"
 	"soak/protocol/searched"
 	"soak/results"
+	"soak/servers"
 )
 
 // Probe starts the nodes of a run without load, faults or a run folder, probes them in full, and
@@ -81,14 +82,14 @@ func startSearched(ctx context.Context, o Options, newCluster searched.NewCluste
 }
 
 // unloaded configures nodes that get no load, and are not judged by their events.
-func (o Options) unloaded(id, dir string, logf func(string, ...any)) chaos.Config {
-	return chaos.Config{
+func (o Options) unloaded(id, dir string, logf func(string, ...any)) servers.Config {
+	return servers.Config{
 		RunID: id, Nodes: o.Plan.Nodes, Dir: dir, Work: Work(id), Image: o.Image, Server: o.Server, Seed: o.Seed, Bugs: o.Bugs,
 		ElectionInterval: o.Plan.ElectionInterval, SessionTimeout: o.Plan.SessionTimeout, InitialLeader: "balanced",
 		Untimed: true, Hide: hiding(o.secrets()), Logf: Hooks{Logf: logf}.withDefaults().Logf,
 	}
 }
 
-func (o Options) newCluster(cfg chaos.Config) (chaos.Cluster, error) {
+func (o Options) newCluster(cfg servers.Config) (chaos.Cluster, error) {
 	return NewCluster(o.Driver, cfg)
 }

@@ -8,10 +8,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"soak/chaos"
 	"soak/history"
 	"soak/internal/input/secret"
 	"soak/run/internal/readback"
+	"soak/servers"
 	"soak/servers/outside"
 	"soak/servers/profiles"
 	"soak/workloads/connect"
@@ -48,7 +48,7 @@ func newSettingsReader(o Options, secrets *secret.Set, logf func(string, ...any)
 	if e.KRaft = e.Given["process.roles"] != ""; !e.KRaft && e.Written == nil {
 		return nil
 	}
-	_, e.DynamicQuorum = p.Extras[chaos.ExtraDynamicQuorum]
+	_, e.DynamicQuorum = p.Extras[servers.ExtraDynamicQuorum]
 	for _, t := range o.Plan.Topics {
 		e.Topics = append(e.Topics, readback.Topic{Name: t.Name, Replication: int(t.Replication), Configs: t.Configs()})
 	}

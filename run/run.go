@@ -25,6 +25,7 @@ import (
 	"soak/internal/kafka/roster"
 	"soak/internal/kafka/survey"
 	"soak/results"
+	"soak/servers"
 )
 
 // Run is one run: New or Attach, Create, Do, Judge, Release.
@@ -60,7 +61,7 @@ type Run struct {
 	// failing are the features that it advertises, and that do not work. It is set before lacks.
 	failing atomic.Pointer[[]history.Obstacle]
 
-	waits  chaos.Waits                  // of the start
+	waits  servers.Waits                // of the start
 	fence  atomic.Pointer[roster.Fence] // of a cluster that the run has started
 	met    atomic.Pointer[layout]       // of a profile's server, once its nodes have met
 	fitted atomic.Pointer[fitting]      // to a profile's server, once it has started
@@ -73,7 +74,7 @@ type Run struct {
 // parts are what differs between a cluster that Soak starts and one that runs already.
 type parts struct {
 	loop    runner.Loop
-	cluster func(chaos.Sink) (chaos.Cluster, error)
+	cluster func(servers.Sink) (chaos.Cluster, error)
 	clients func(addr func(int32) string) (runner.Clients, error)
 	load    scenario.Workloads
 	length  time.Duration // of the load on an attached cluster

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"sync"
 
-	"soak/chaos"
 	"soak/history"
 	"soak/history/kafkabugs"
 	"soak/protocol/extremes"
 	"soak/protocol/search"
+	"soak/servers"
 )
 
 // loggedBugs collects the programming errors that nodes without a run folder log while they are to
@@ -20,11 +20,11 @@ type loggedBugs struct {
 }
 
 type bugSink struct {
-	chaos.Sink
+	servers.Sink
 	bugs *loggedBugs
 }
 
-func (b *loggedBugs) watch(sink chaos.Sink) chaos.Sink { return bugSink{sink, b} }
+func (b *loggedBugs) watch(sink servers.Sink) servers.Sink { return bugSink{sink, b} }
 
 func (s bugSink) Event(e history.Event) {
 	line, isLine := e.Body.(*history.LogLine)

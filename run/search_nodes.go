@@ -17,6 +17,7 @@ import (
 	"soak/history"
 	"soak/protocol/search"
 	"soak/protocol/searched"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -30,7 +31,7 @@ type searchedNodes struct {
 
 // versionSink takes note of the version that nodes report.
 type versionSink struct {
-	chaos.Sink
+	servers.Sink
 	version *atomic.Pointer[string]
 }
 
@@ -44,10 +45,10 @@ func (s versionSink) Event(e history.Event) {
 // startNodes puts their logs into a folder within the run's logs, or with "" into those. Each of
 // watches sees what the nodes report.
 func (r *Run) startNodes(
-	ctx context.Context, o Options, logs string, logf func(string, ...any), watches ...func(chaos.Sink) chaos.Sink,
+	ctx context.Context, o Options, logs string, logf func(string, ...any), watches ...func(servers.Sink) servers.Sink,
 ) (*searchedNodes, error) {
 	n, dir := &searchedNodes{}, filepath.Join(r.dir(), logs)
-	newCluster := func(cfg chaos.Config) (chaos.Cluster, error) {
+	newCluster := func(cfg servers.Config) (chaos.Cluster, error) {
 		cfg.Sink = n.watch(versionSink{cfg.Sink, &n.version})
 		for _, watch := range watches {
 			cfg.Sink = watch(cfg.Sink)
@@ -75,7 +76,7 @@ func (o Options) withoutTransitions() Options {
 		return o
 	}
 	server := *o.Server
-	server.Log = slices.DeleteFunc(slices.Clone(server.Log), func(p chaos.LogPattern) bool {
+	server.Log = slices.DeleteFunc(slices.Clone(server.Log), func(p servers.LogPattern) bool {
 		return slices.Contains(history.LoggedTransitions(), history.Transition(p.Is))
 	})
 	o.Server = &server
@@ -120,7 +121,7 @@ func (r *Run) searchLogs() string {
 
 // startServers gives the options the two clusters of servers. remove is for after an error, too.
 func (r *Run) startServers(
-	ctx context.Context, o *search.Options, servers Options, logs string, logf func(string, ...any),
+	ctx context.Context, o *search.Options, given Options, logs string, logf func(string, ...any),
 ) (remove func() error, err error) {
 	var started []*searchedNodes
 	remove = func() (err error) {
@@ -140,7 +141,7 @@ func (r *Run) startServers(
 			return remove, err
 		}
 	} else {
-		nodes, err := r.startNodes(ctx, servers.withSearchedSettings(), logs, logf)
+		nodes, err := r.startNodes(ctx, given.withSearchedSettings(), logs, logf)
 		if err != nil {
 			return remove, fmt.Errorf("starting its nodes: %w", err)
 		}
@@ -149,12 +150,12 @@ func (r *Run) startServers(
 		nodes.limit(o)
 		shape.Brokers, shape.Now = len(nodes.Brokers()), time.Now()
 	}
-	if servers.Second == nil {
+	if given.Second == nil {
 		o.Avoid = r.avoided(nil)
 		o.Second, err = searched.Embedded(shape)
 		return remove, err
 	}
-	nodes, err := r.startNodes(ctx, servers.Second.withSearchedSettings(), "second", logf)
+	nodes, err := r.startNodes(ctx, given.Second.withSearchedSettings(), "second", logf)
 	if err != nil {
 		return remove, fmt.Errorf("starting the nodes of %s: %w", r.Desc.Search.Against, err)
 	}
@@ -162,7 +163,7 @@ func (r *Run) startServers(
 	if have := len(nodes.Brokers()); have != shape.Brokers {
 		return remove, fmt.Errorf("%s shows %d brokers to clients, and the server under test %d", r.Desc.Search.Against, have, shape.Brokers)
 	}
-	second := *servers.Second.Called
+	second := *given.Second.Called
 	nodes.describe(&second)
 	nodes.limit(o)
 	o.Avoid = r.avoided(&second)

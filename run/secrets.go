@@ -24,7 +24,7 @@ func (o Options) secrets() *secret.Set {
 	return secret.Find(profiles.Inputs(o.Server, inherited)).Sparing(topics, nil)
 }
 
-// hiding is for chaos.Config.Hide.
+// hiding is for servers.Config.Hide.
 func hiding(secrets *secret.Set) func(string) string {
 	if secrets.Empty() {
 		return nil

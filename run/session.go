@@ -9,11 +9,11 @@ import (
 	"sync"
 	"time"
 
-	"soak/chaos"
 	"soak/chaos/faults"
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/servers"
 )
 
 // Session is a run under way, with somebody who watches it and breaks its cluster as they go. Its
@@ -260,7 +260,7 @@ func (s *Session) Heal(id int) (history.Fault, error) {
 	s.tell(runloop.Mend{ID: id})
 	within := healTime
 	if s.r.o.Server != nil {
-		within *= chaos.Slower // as the driver's own tries are
+		within *= servers.Slower // as the driver's own tries are
 	}
 	over := time.NewTimer(within)
 	defer over.Stop()

@@ -17,12 +17,13 @@ import (
 	"soak/chaos/runner"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/servers"
 )
 
 // fake is a cluster that does at once what it is asked. n2 leads.
 type fake struct {
 	chaos.Cluster
-	sink   chaos.Sink
+	sink   servers.Sink
 	mu     sync.Mutex
 	calls  []string
 	inject func(chaos.Spec) ([]history.Evidence, error)
@@ -103,7 +104,7 @@ func kept(t *testing.T, c *fake) *Session {
 	}
 	r.parts = parts{
 		loop:    r.loop,
-		cluster: func(sink chaos.Sink) (chaos.Cluster, error) { c.sink = sink; return c, nil },
+		cluster: func(sink servers.Sink) (chaos.Cluster, error) { c.sink = sink; return c, nil },
 		clients: func(func(int32) string) (runner.Clients, error) { return answering{}, nil },
 	}
 	s := r.Begin(Hooks{})

@@ -10,10 +10,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/kafka/survey"
+	"soak/servers"
 )
 
 func TestARunOnAProfileFollowsTheSurvey(t *testing.T) {
@@ -48,7 +48,7 @@ workloads: {produce: {}, keyed: {}, admin: {}, groups: {optional: true}}
 		{answers{settings: values{"log.message.format.version": "0.10.2"}}, "log.message.format.version=0.10.2", ""},
 	} {
 		f, to := serveFake(t, c.cluster)
-		r, err := New(Options{Plan: plan, Driver: "process", Server: &chaos.Profile{MetadataLog: true}, Called: &history.Server{MetadataLog: true}})
+		r, err := New(Options{Plan: plan, Driver: "process", Server: &servers.Profile{MetadataLog: true}, Called: &history.Server{MetadataLog: true}})
 		if err != nil {
 			t.Fatal(err)
 		}

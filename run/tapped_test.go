@@ -7,6 +7,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/servers"
 	"soak/workloads/connect"
 )
 
@@ -37,7 +38,7 @@ func TestALimitOfTheProtocolLeavesThePlainProducersTheirLibrary(t *testing.T) {
 	if got := r.library(); got != history.KafkaGo {
 		t.Errorf("%s writes", got)
 	}
-	if r.o.Server = (&chaos.Profile{Client: "3.5"}); r.library() != history.FranzGo {
+	if r.o.Server = (&servers.Profile{Client: "3.5"}); r.library() != history.FranzGo {
 		t.Errorf("%s writes to a server that has a limit of its own", r.library())
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"soak/internal/kafka/tap"
 	"soak/internal/node/nodeclock"
 	"soak/run/internal/kafkaadmin"
+	"soak/servers"
 	"soak/servers/kraft"
 	"soak/servers/outside"
 )
@@ -23,7 +24,7 @@ import (
 type watched struct {
 	chaos.Cluster
 	run  *Run
-	sink chaos.Sink
+	sink servers.Sink
 	logf func(string, ...any)
 
 	settings *settingsReader          // may be nil
@@ -40,7 +41,7 @@ type watched struct {
 
 // versions takes note of the version that nodes report.
 type versions struct {
-	chaos.Sink
+	servers.Sink
 	run      *Run
 	settings *settingsReader // may be nil
 }
@@ -118,7 +119,7 @@ func (c *watched) Start(ctx context.Context) error {
 		return nil
 	}
 	c.admins = c.run.administrators(open, brokers)
-	c.dirs = &kafkaadmin.LogDirs{Brokers: kafkaadmin.Brokers{Open: open, All: brokers}, Driver: c.Cluster, Dir: c.run.o.Server.Extras[chaos.ExtraLogDir].Dir}
+	c.dirs = &kafkaadmin.LogDirs{Brokers: kafkaadmin.Brokers{Open: open, All: brokers}, Driver: c.Cluster, Dir: c.run.o.Server.Extras[servers.ExtraLogDir].Dir}
 	c.repairs.Brokers = c.dirs.Brokers
 	ctx, c.stop = context.WithCancel(context.Background())
 	if c.settings != nil {
@@ -129,7 +130,7 @@ func (c *watched) Start(ctx context.Context) error {
 		if shape := c.run.o.Server.Shape; shape != nil {
 			dial = shape.DialController
 		}
-		c.followLog(ctx, func(ctx context.Context, sink chaos.Sink, logf func(string, ...any)) {
+		c.followLog(ctx, func(ctx context.Context, sink servers.Sink, logf func(string, ...any)) {
 			record := func(b history.Body) { sink.Event(history.Event{Time: time.Now().UnixNano(), Body: b}) }
 			kraft.Follow(ctx, kraft.Config{
 				Controllers: controllers,

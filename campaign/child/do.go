@@ -11,12 +11,12 @@ import (
 	"os"
 	"time"
 
-	"soak/chaos"
 	"soak/checkers"
 	"soak/internal/input/runspec"
 	"soak/internal/text/exitcode"
 	"soak/internal/text/hinted"
 	"soak/results"
+	"soak/servers"
 )
 
 // Ending is how a run has ended.
@@ -129,7 +129,7 @@ func ReadSpec(stdin io.Reader) (s runspec.Spec, err error) {
 
 // Admit refuses several clusters of a server at a time, unless its profile allows that. Only the
 // profile's author knows of a port or a store that its text does not show.
-func Admit(p chaos.Profile, atOnce int) error {
+func Admit(p servers.Profile, atOnce int) error {
 	if atOnce <= 1 || p.SideBySide {
 		return nil
 	}

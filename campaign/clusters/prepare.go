@@ -24,6 +24,7 @@ import (
 	"soak/results/again"
 	"soak/run"
 	"soak/run/launch"
+	"soak/servers"
 )
 
 // Request is what a campaign is asked to run.
@@ -125,7 +126,7 @@ func (c *Campaign) fitSweep() error {
 }
 
 // Profile is that of the server.
-func (c *Campaign) Profile() chaos.Profile { return c.server.Profile }
+func (c *Campaign) Profile() servers.Profile { return c.server.Profile }
 
 // Software names the server for people.
 func (c *Campaign) Software() string { return cmp.Or(c.server.Profile.Software, c.server.Profile.Name) }

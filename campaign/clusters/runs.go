@@ -32,6 +32,7 @@ import (
 	"soak/results"
 	"soak/results/again"
 	"soak/results/words"
+	"soak/servers"
 )
 
 // profileRuns makes the runs of one call of Campaign.Run, and looks after their folders.
@@ -152,7 +153,7 @@ func (c *Campaign) readSurvey(ctx context.Context, folder *results.Folder, run *
 	if err != nil {
 		return found, err
 	}
-	offers := func(name chaos.ExtraName) bool {
+	offers := func(name servers.ExtraName) bool {
 		has, why := setup.Offers(ctx, name, found.Release)
 		if why != nil {
 			c.request.Say("not drawn: %v", why)
@@ -161,14 +162,14 @@ func (c *Campaign) readSurvey(ctx context.Context, folder *results.Folder, run *
 	}
 	if asked := c.request.Extremes; asked != nil {
 		found.Extremes.values, err = asked.catalogueIn(folder)
-		if err == nil && !offers(chaos.ExtraTiered) {
+		if err == nil && !offers(servers.ExtraTiered) {
 			found.catalogue().LeaveOut("no tiered storage", extreme.Value.IsTiered)
 		}
 		return found, err
 	}
 	found.Offers.Administered = scenario.Administered(*setup.Options(0).Server)
-	found.Offers.Tiered, found.Offers.LogDirs, found.Offers.OldLevels = offers(chaos.ExtraTiered), offers(chaos.ExtraLogDir), offers(chaos.ExtraOldLevels)
-	found.Offers.DynamicQuorum = offers(chaos.ExtraDynamicQuorum)
+	found.Offers.Tiered, found.Offers.LogDirs, found.Offers.OldLevels = offers(servers.ExtraTiered), offers(servers.ExtraLogDir), offers(servers.ExtraOldLevels)
+	found.Offers.DynamicQuorum = offers(servers.ExtraDynamicQuorum)
 	c.request.Say("%s has %s", run.Server.Name(), found.Offers)
 	return found, nil
 }

@@ -12,6 +12,7 @@ import (
 	"soak/history"
 	"soak/internal/input/shard"
 	"soak/internal/node/nodedisk"
+	"soak/servers"
 )
 
 // sweptServer makes ten renames while it serves. It makes an unlink in a start, although it was
@@ -203,7 +204,7 @@ func TestAPointOfAServerThatSyncsGetsTheOutcomesThatDiffer(t *testing.T) {
 }
 
 func TestASweepThatMeetsOnlySideFilesSaysSo(t *testing.T) {
-	server := chaos.Profile{Disk: &chaos.Disk{Logs: []string{"*/*.log"}}}
+	server := servers.Profile{Disk: &servers.Disk{Logs: []string{"*/*.log"}}}
 	for written, unreached := range map[string]bool{"pid": true, "<topic>-<n>/<n>.log": false} {
 		found := survey{Calls: []history.DiskCallSeen{{Call: "write", File: written}}}
 		found.noteDisk(server, []string{"writes through io_uring"})

@@ -12,6 +12,7 @@ import (
 	"soak/history"
 	"soak/internal/node/nodedisk"
 	"soak/run/launch"
+	"soak/servers"
 )
 
 // sweptLoad makes a server create, roll, compact and delete files all the time, with little work.
@@ -75,7 +76,7 @@ const (
 
 // sweptScenario has faults one after the other, each on the next node: so a node has time for its
 // work in the background before it is hit again, and leads while the others are.
-func sweptScenario(load *scenario.Scenario, server chaos.Profile, faults []scenario.Fault, calm time.Duration) (*scenario.Scenario, time.Duration) {
+func sweptScenario(load *scenario.Scenario, server servers.Profile, faults []scenario.Fault, calm time.Duration) (*scenario.Scenario, time.Duration) {
 	s := load.WithFaults(faults)
 	at := time.Duration(s.Steady) * s.ElectionInterval
 	for i := range s.Faults {

@@ -7,12 +7,13 @@ import (
 	"soak/chaos"
 	"soak/history"
 	"soak/internal/node/nodedisk"
+	"soak/servers"
 )
 
 // This file has what a sweep adds for a server that promises to sync, and what it cannot reach.
 
 // noteDisk adds what the profile says of its disk, and what the survey's faults could not reach.
-func (s *survey) noteDisk(server chaos.Profile, untested []string) {
+func (s *survey) noteDisk(server servers.Profile, untested []string) {
 	var logs []string
 	if server.Disk != nil {
 		logs = server.Disk.Logs

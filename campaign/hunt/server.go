@@ -10,13 +10,13 @@ import (
 
 	"soak/campaign/clusters"
 	"soak/campaign/internal/swarm"
-	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/input/runspec"
 	"soak/internal/input/shard"
 	"soak/internal/kafka/kafkarelease"
 	"soak/run/launch"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -35,7 +35,7 @@ type Request struct {
 // Server makes the runs of a hunt. Several goroutines may use it.
 type Server struct {
 	request Request // with the chosen driver and image
-	profile chaos.Profile
+	profile servers.Profile
 	build   string
 	digests launch.Digests
 	// settings is a digest of what the user has chosen beside the build: a change of it fixes nothing.
@@ -115,10 +115,10 @@ func plainVariables(portable map[string]string) map[string]string {
 }
 
 // Profile is that of the server.
-func (s *Server) Profile() chaos.Profile { return s.profile }
+func (s *Server) Profile() servers.Profile { return s.profile }
 
 // Software names a profile's server for people.
-func Software(p chaos.Profile) string { return cmp.Or(p.Software, p.Name) }
+func Software(p servers.Profile) string { return cmp.Or(p.Software, p.Name) }
 
 // place refuses a scenario that the server cannot have.
 func (s *Server) place(ctx context.Context, r launch.Request, source launch.Source) (*launch.Setup, error) {
@@ -183,13 +183,13 @@ func (s *Server) upgradeRequest() (launch.Request, error) {
 }
 
 // namesPlace reports whether a name stands for a release or an image, and not for a variable.
-func namesPlace(name string, p chaos.Profile) bool {
+func namesPlace(name string, p servers.Profile) bool {
 	_, isVariable := p.Set[name]
 	return name == imageKey || (name == releaseKey && !isVariable)
 }
 
 // otherBuild is a request with the values of UpgradeFrom or Baseline.
-func otherBuild(now launch.Request, values map[string]string, p chaos.Profile) launch.Request {
+func otherBuild(now launch.Request, values map[string]string, p servers.Profile) launch.Request {
 	other := now
 	other.Set = map[string]string{}
 	maps.Copy(other.Set, now.Set)

@@ -14,11 +14,11 @@ import (
 	"soak/campaign/internal/jobs"
 	"soak/campaign/internal/series"
 	"soak/campaign/internal/swarm"
-	"soak/chaos"
 	"soak/results"
 	"soak/results/huntreport"
 	"soak/results/listing"
 	"soak/run/launch"
+	"soak/servers"
 )
 
 // huntSpec is a hunt as its pods get it. Each unit is one task, and the wave's brief has these.
@@ -38,7 +38,7 @@ type huntWave struct {
 
 // Hunt is a hunt in which each run has a pod.
 type Hunt struct {
-	Profile chaos.Profile
+	Profile servers.Profile
 
 	on   Options
 	work jobs.Work

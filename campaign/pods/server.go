@@ -10,13 +10,13 @@ import (
 	"strings"
 
 	"soak/campaign/internal/jobs"
-	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/internal/input/runspec"
 	"soak/internal/input/secret"
 	"soak/internal/kafka/kafkarelease"
 	"soak/internal/node/machine"
 	"soak/run/launch"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -87,7 +87,7 @@ type Packed struct {
 }
 
 // imageFor is "" for the black-box broker, which is part of Soak.
-func imageFor(r launch.Request, p chaos.Profile) (string, error) {
+func imageFor(r launch.Request, p servers.Profile) (string, error) {
 	const locally = "run it on this machine"
 	image := cmp.Or(r.Image, p.Image)
 	switch {
@@ -120,7 +120,7 @@ func imageFor(r launch.Request, p chaos.Profile) (string, error) {
 }
 
 // withStandIns has a value for each variable that only a Secret can fill.
-func withStandIns(set map[string]string, p chaos.Profile, on Options) map[string]string {
+func withStandIns(set map[string]string, p servers.Profile, on Options) map[string]string {
 	all := map[string]string{}
 	for name, value := range p.Set {
 		if value == "" && p.ImageSet[name] == "" && len(on.Secrets) > 0 {
@@ -132,7 +132,7 @@ func withStandIns(set map[string]string, p chaos.Profile, on Options) map[string
 }
 
 // refuseSecrets keeps them out of the Job, which all users of a namespace can read.
-func (s *Server) refuseSecrets(p *chaos.Profile, plan string) error {
+func (s *Server) refuseSecrets(p *servers.Profile, plan string) error {
 	const hint = "put the value into a Secret, under the name of a variable, and name that Secret with --pod-secret"
 	run := s.spec.Run
 	hidden, used := run.Hidden().Set, secret.Find(profiles.Inputs(p, nil))

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"soak/broker/bugs"
-	"soak/chaos"
 	"soak/history"
 	"soak/internal/input/runfiles"
 	"soak/internal/input/runspec"
@@ -19,6 +18,7 @@ import (
 	"soak/internal/text/shell"
 	"soak/results/again"
 	"soak/run"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -156,7 +156,7 @@ func isFile(path string) bool {
 
 // inheritProfile prefers the run's copy of a file, which cannot have changed since. A replay of the
 // user's own run takes the user's file as it is now.
-func (c *Case) inheritProfile(was *history.Server) (chaos.Profile, error) {
+func (c *Case) inheritProfile(was *history.Server) (servers.Profile, error) {
 	r := &c.spec
 	if _, builtIn := profiles.Source(was.Profile); builtIn || r.Profile != "" {
 		r.Profile = cmp.Or(r.Profile, was.Profile)
@@ -167,7 +167,7 @@ func (c *Case) inheritProfile(was *history.Server) (chaos.Profile, error) {
 		r.Profile = was.Profile
 	}
 	if !isFile(r.Profile) {
-		return chaos.Profile{}, problem("--profile FILE", "the run does not hold its profile, and %s is not on this machine", was.Profile)
+		return servers.Profile{}, problem("--profile FILE", "the run does not hold its profile, and %s is not on this machine", was.Profile)
 	}
 	p, err := profiles.Read(r.Profile, nil)
 	if err != nil {
@@ -236,7 +236,7 @@ func (c *Case) harmless(name, value string) bool {
 	return name == "release" && kafkarelease.Check(value) == nil
 }
 
-func (c *Case) inheritSettings(was *history.Server, p chaos.Profile) error {
+func (c *Case) inheritSettings(was *history.Server, p servers.Profile) error {
 	r := &c.spec
 	if r.Config != "" || was.Config == "" || p.Settings.File == "" {
 		return nil

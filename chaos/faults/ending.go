@@ -9,6 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 )
 
 // ending kills nodes, or stops them in order. Healing starts them.
@@ -55,7 +56,7 @@ func (f *ending) Inject(ctx context.Context) ([]history.Evidence, error) {
 
 // dumping is a life that can print its threads.
 type dumping interface {
-	// DumpThreads is chaos.Collector.DumpThreads.
+	// DumpThreads is servers.Collector.DumpThreads.
 	DumpThreads(ctx context.Context) string
 }
 
@@ -156,7 +157,7 @@ func (r stopReports) hung(ctx context.Context, n Node, l Life, began time.Time) 
 		seen += "; " + life.HungStop(ctx)
 	}
 	line := fmt.Sprintf("after %v; %s", time.Since(began).Truncate(time.Second), seen)
-	r.observe(&history.LogLine{Of: n.ID(), What: "no_stop", Line: chaos.Quote([]byte(line))})
+	r.observe(&history.LogLine{Of: n.ID(), What: "no_stop", Line: servers.Quote([]byte(line))})
 }
 
 // stopSignal names the signal of an orderly stop. A user's container may have its own.

@@ -11,6 +11,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 )
 
 // Effect is what a fault does to the cluster. Release, Heal and Abandon may come while another method is
@@ -52,12 +53,12 @@ type Config struct {
 	Driver
 	Seed  uint64 // chooses what a loss of power leaves
 	Disks bool   // the nodes were started with their fault shim
-	Slow  bool   // they run another server than the reference broker: see chaos.Slower
+	Slow  bool   // they run another server than the reference broker: see servers.Slower
 
-	Disk *chaos.Disk // of that server; may be nil
-	Undo bool        // the drivers record its unsynced changes: see chaos.Config.KeepsUndo
+	Disk *servers.Disk // of that server; may be nil
+	Undo bool          // the drivers record its unsynced changes: see servers.Config.KeepsUndo
 
-	PowerLosses int // see chaos.Config
+	PowerLosses int // see servers.Config
 	// LogDir is its second log directory, in the data folder; "": it has none.
 	LogDir string
 }
@@ -199,7 +200,7 @@ func (e *Engine) effect(s chaos.Spec, targets []Node) (Effect, error) {
 	case k.Class == chaos.Ending:
 		return e.newEnding(s, targets)
 	case k.Class == chaos.Cycling && e.c.Slow:
-		return newCycling(s, targets, chaos.Slower*stepLimit, e.c.Observe)
+		return newCycling(s, targets, servers.Slower*stepLimit, e.c.Observe)
 	case k.Class == chaos.Cycling:
 		return newCycling(s, targets, stepLimit, e.c.Observe)
 	case k.Class == chaos.Freezing:

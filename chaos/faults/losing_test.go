@@ -7,6 +7,7 @@ import (
 
 	"soak/chaos"
 	"soak/internal/node/nodedisk"
+	"soak/servers"
 )
 
 // storing is a driver that can do every fault, on a server without a fault shim.
@@ -64,7 +65,7 @@ func TestOnlyAServerThatSyncsLosesNamesUnasked(t *testing.T) {
 		{undo: true, asked: "names", want: nodedisk.LoseNames},
 	} {
 		_, f := newFake(1)
-		e := New(Config{Driver: storing{f}, Disk: &chaos.Disk{Synced: c.synced}, Undo: c.undo})
+		e := New(Config{Driver: storing{f}, Disk: &servers.Disk{Synced: c.synced}, Undo: c.undo})
 		s := chaos.Spec{Kind: chaos.PowerLoss, Parameters: chaos.Parameters{Lose: c.asked}}
 		if got := e.lossOf(s).Outcome; got != c.want {
 			t.Errorf("%+v: %q", c, got)
@@ -74,7 +75,7 @@ func TestOnlyAServerThatSyncsLosesNamesUnasked(t *testing.T) {
 
 func TestSyncedFilesKeepTheirNamesUntilTheLastPowerLoss(t *testing.T) {
 	_, f := newFake(1)
-	e := New(Config{Driver: storing{f}, Disk: &chaos.Disk{Synced: true}, Undo: true, PowerLosses: 3})
+	e := New(Config{Driver: storing{f}, Disk: &servers.Disk{Synced: true}, Undo: true, PowerLosses: 3})
 	for id, keeps := range []bool{true, true, false} {
 		job := e.lossOf(chaos.Spec{ID: id, Kind: chaos.PowerLoss})
 		if job.KeepSynced != keeps || !keeps && job.Outcome != nodedisk.LoseMost {

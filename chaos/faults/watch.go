@@ -7,6 +7,7 @@ import (
 	"soak/chaos"
 	"soak/history"
 	"soak/internal/node/nodedisk"
+	"soak/servers"
 )
 
 // Watch is the watch of the calls that one node of a profile makes on its files. It takes the
@@ -31,7 +32,7 @@ type watched interface {
 }
 
 // NewWatch makes the watch of a node. disk may be nil.
-func NewWatch(node int32, disk *chaos.Disk, observe func(history.Body)) *Watch {
+func NewWatch(node int32, disk *servers.Disk, observe func(history.Body)) *Watch {
 	w := &Watch{node: node, observe: observe, recorded: map[history.DiskCallSeen]bool{}}
 	if w.Seen = w.record; disk != nil {
 		w.Literal, w.Logs = disk.Votes, disk.Logs

@@ -10,11 +10,12 @@ import (
 	"soak/history"
 	"soak/internal/kafka/tap"
 	"soak/internal/text/english"
+	"soak/servers"
 )
 
 // Relay subjects a connection of anybody's client to the foreign faults. It is a
-// chaos.Config.Relay.
-func (f *Faults) Relay(node int32, to chaos.Socket) chaos.Socket {
+// servers.Config.Relay.
+func (f *Faults) Relay(node int32, to servers.Socket) servers.Socket {
 	return f.foreign.Relay(to, english.Node(node))
 }
 

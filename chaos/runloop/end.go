@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"soak/chaos"
 	"soak/chaos/loop"
+	"soak/servers"
 )
 
 // lateBy is how much each fault may delay the next one: the cluster must become healthy in between,
@@ -150,7 +150,7 @@ func (l *Loop) recoverBound() int64 {
 		bound += 6 * second
 	}
 	if l.c.Outside { // the checker judges by what the server promises
-		bound *= chaos.Slower
+		bound *= servers.Slower
 	}
 	return bound
 }

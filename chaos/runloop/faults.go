@@ -11,6 +11,7 @@ import (
 	"soak/chaos/loop"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/servers"
 	"soak/workloads/gen"
 )
 
@@ -408,7 +409,7 @@ func (l *Loop) advanceActive() {
 // within is a bound that holds for the reference broker, as it is for the run's server.
 func (l *Loop) within(limit int64) int64 {
 	if l.c.Outside {
-		return chaos.Slower * limit
+		return servers.Slower * limit
 	}
 	return limit
 }

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/servers"
 )
 
 // This file is the start of a server with a profile: what it waits for, and when that is in vain.
@@ -81,7 +81,7 @@ func (l *Loop) silentWords(silent []string) string {
 		who = "the gateway"
 	}
 	if f := l.polls.failure; f.times > 0 && l.c.Outside {
-		who += ": " + chaos.Repeated(f.text, f.times)
+		who += ": " + servers.Repeated(f.text, f.times)
 	}
 	return who
 }
@@ -90,7 +90,7 @@ func (l *Loop) setupWords() string {
 	if !l.c.Outside {
 		return l.setup.lastErr
 	}
-	return chaos.Repeated(l.setup.lastErr, l.setup.failure.times)
+	return servers.Repeated(l.setup.lastErr, l.setup.failure.times)
 }
 
 // leaderless names a record partition without a leader.

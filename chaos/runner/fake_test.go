@@ -13,6 +13,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/runloop"
 	"soak/history"
+	"soak/servers"
 )
 
 // script is a loop whose answers a test writes down.
@@ -70,7 +71,7 @@ func (s *script) Actions() []runloop.Action {
 
 // fakeCluster records what it is asked, and by default does it at once.
 type fakeCluster struct {
-	sink     chaos.Sink
+	sink     servers.Sink
 	watchers sync.WaitGroup // report to sink; Close waits for them, as that of a driver does
 
 	mu    sync.Mutex
@@ -219,7 +220,7 @@ func newHarness(loop *script) *harness {
 	h := &harness{loop: loop, cluster: &fakeCluster{}, clients: &fakeClients{}, recorder: &fakeRecorder{}}
 	h.o = Options{
 		Loop:       loop,
-		NewCluster: func(s chaos.Sink) (chaos.Cluster, error) { h.cluster.sink = s; return h.cluster, nil },
+		NewCluster: func(s servers.Sink) (chaos.Cluster, error) { h.cluster.sink = s; return h.cluster, nil },
 		NewClients: func(addr func(int32) string) (Clients, error) {
 			if addr(2) != "n2:1" {
 				return nil, errors.New("the address is not the cluster's")

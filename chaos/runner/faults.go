@@ -12,6 +12,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/runloop"
 	"soak/history"
+	"soak/servers"
 )
 
 // maxProbes bounds the evidence that probing adds to one fault: a minute's worth.
@@ -150,7 +151,7 @@ func (s *shell) heal(id int) {
 // patience is a bound that holds for the reference broker, as it is for the run's server.
 func (s *shell) patience(bound time.Duration) time.Duration {
 	if s.o.Run.Outside() {
-		return chaos.Slower * bound
+		return servers.Slower * bound
 	}
 	return bound
 }

@@ -6,6 +6,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 )
 
 // restartWatch keeps what decides whose failure it is if a node does not start again at the end.
@@ -60,7 +61,7 @@ func hindersStart(kind string) bool {
 }
 
 // onServer reports whether no-crash can be left to report a failed restart.
-func (b stateAtHealing) onServer(r *chaos.RestartError) bool {
+func (b stateAtHealing) onServer(r *servers.RestartError) bool {
 	switch {
 	case slices.Contains(b.hindered, r.Node):
 		return false
@@ -73,15 +74,15 @@ func (b stateAtHealing) onServer(r *chaos.RestartError) bool {
 // healAll leaves a node that does not start again to the checker no-crash, if that will report it.
 func (s *shell) healAll(budget time.Duration, b stateAtHealing) error {
 	err := bounded(budget, s.cluster.HealAll)
-	failed := chaos.FailedRestarts(err)
-	if failed == nil || slices.ContainsFunc(failed, func(r *chaos.RestartError) bool { return !b.onServer(r) }) {
+	failed := servers.FailedRestarts(err)
+	if failed == nil || slices.ContainsFunc(failed, func(r *servers.RestartError) bool { return !b.onServer(r) }) {
 		return err
 	}
-	if slices.ContainsFunc(failed, func(r *chaos.RestartError) bool { return r.Hang == "" }) {
+	if slices.ContainsFunc(failed, func(r *servers.RestartError) bool { return r.Hang == "" }) {
 		return nil // those that hang may wait for the one that has exited
 	}
 	for _, r := range failed {
-		sink{s}.Event(history.Event{Time: s.now(), Body: &history.LogLine{Of: r.Node, What: "no_start", Line: chaos.Quote([]byte(r.Hang))}})
+		sink{s}.Event(history.Event{Time: s.now(), Body: &history.LogLine{Of: r.Node, What: "no_start", Line: servers.Quote([]byte(r.Hang))}})
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"soak/history"
 	"soak/internal/node/machine"
 	"soak/internal/node/usage"
+	"soak/servers"
 	"soak/workloads/workload"
 )
 
@@ -64,7 +65,7 @@ type Recorder interface {
 // Options is what a run is made of. Loop, NewCluster, NewClients, Recorder and Run must be set.
 type Options struct {
 	Loop       Loop
-	NewCluster func(chaos.Sink) (chaos.Cluster, error)
+	NewCluster func(servers.Sink) (chaos.Cluster, error)
 	// NewClients is called once the cluster has started; addr answers HOST:PORT of a node.
 	NewClients func(addr func(node int32) string) (Clients, error)
 	Recorder   Recorder

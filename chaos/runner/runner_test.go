@@ -18,6 +18,7 @@ import (
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/servers"
 )
 
 func produce(id string, count int32) *history.Operation {
@@ -288,7 +289,7 @@ func TestAFullDiskIsNoCrash(t *testing.T) {
 					return nil
 				}
 				newCluster := h.o.NewCluster
-				h.o.NewCluster = func(s chaos.Sink) (chaos.Cluster, error) {
+				h.o.NewCluster = func(s servers.Sink) (chaos.Cluster, error) {
 					h.cluster.watchers.Go(func() {
 						time.Sleep(c.diesAt) // of the bubble
 						s.Event(history.Event{Body: &history.LogLine{Of: 2, What: "fatal"}})
@@ -446,7 +447,7 @@ func TestWhatCannotBeStartedIsSaidAndClosed(t *testing.T) {
 	}
 	t.Run("cluster", func(t *testing.T) {
 		h := newHarness(newScript(nil))
-		h.o.NewCluster = func(chaos.Sink) (chaos.Cluster, error) { return nil, broken }
+		h.o.NewCluster = func(servers.Sink) (chaos.Cluster, error) { return nil, broken }
 		if err := h.run(t.Context()); !errors.Is(err, broken) || !strings.Contains(err.Error(), "preparing the cluster") {
 			t.Errorf("error %v", err)
 		}
@@ -472,8 +473,8 @@ func TestWhatIsLeftBehindIsAnError(t *testing.T) {
 }
 
 func TestANodeThatDoesNotStartAgainIsLeftToNoCrashOnlyIfThatReportsIt(t *testing.T) {
-	exits := &chaos.RestartError{Err: errors.New("n1 has ended"), Node: 1}
-	hangs := &chaos.RestartError{Err: errors.New("n2 hangs"), Node: 2, Hang: "loading"}
+	exits := &servers.RestartError{Err: errors.New("n1 has ended"), Node: 1}
+	hangs := &servers.RestartError{Err: errors.New("n2 hangs"), Node: 2, Hang: "loading"}
 	const inTheRun, afterIt = 1, 2 // the script's only phase has the time 1
 	for name, c := range map[string]struct {
 		fault              string

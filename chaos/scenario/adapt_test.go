@@ -7,6 +7,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 )
 
 func TestFullAdaptsToAServerThatOffersLittle(t *testing.T) {
@@ -40,7 +41,7 @@ func TestOnlyAServerThatSyncsLosesAllItsPower(t *testing.T) {
 		can[kind] = ""
 	}
 	for _, synced := range []bool{false, true} {
-		s, _ := builtIn(t, "full").ForProfile(chaos.Profile{Disk: &chaos.Disk{Synced: synced}}, can)
+		s, _ := builtIn(t, "full").ForProfile(servers.Profile{Disk: &servers.Disk{Synced: synced}}, can)
 		if slices.Contains(s.FaultKinds(), chaos.PowerLoss) != synced {
 			t.Errorf("synced: %v gives %v", synced, s.FaultKinds())
 		}
@@ -48,7 +49,7 @@ func TestOnlyAServerThatSyncsLosesAllItsPower(t *testing.T) {
 }
 
 func TestAKillWaitsForAHealthyClusterIfItsDelayIsLeftOut(t *testing.T) {
-	s, _ := builtIn(t, "full").ForProfile(chaos.Profile{}, chaos.Capabilities{chaos.Kill: ""})
+	s, _ := builtIn(t, "full").ForProfile(servers.Profile{}, chaos.Capabilities{chaos.Kill: ""})
 	kills := slices.DeleteFunc(s.Faults, func(f Fault) bool { return f.Target != "n2" })
 	if len(kills) != 2 || kills[0].Overlap || kills[1].Overlap {
 		t.Errorf("the kills of n2 are %+v", kills)
@@ -58,7 +59,7 @@ func TestAKillWaitsForAHealthyClusterIfItsDelayIsLeftOut(t *testing.T) {
 func TestAMomentThatIsNotAwaitedIsNamed(t *testing.T) {
 	s := builtIn(t, "quick")
 	s.Faults[0].When = WhenLeaderCheck
-	outside, notes := s.ForProfile(chaos.Profile{}, chaos.Offering(^chaos.Need(0)))
+	outside, notes := s.ForProfile(servers.Profile{}, chaos.Offering(^chaos.Need(0)))
 	if outside.Faults[0].When != "" || len(notes) == 0 || !strings.Contains(notes[0], "do not wait for leader_check") {
 		t.Errorf("the fault waits for %q, and the notes are %q", outside.Faults[0].When, notes)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 	"soak/workloads/workload"
 )
 
@@ -67,7 +68,7 @@ func (s *Scenario) Attached(f AttachedFlags) (*Scenario, []string, error) {
 		return nil, nil, err
 	}
 	c.Faults, c.Mix, c.Liveness, c.Situations, c.Sim = nil, Mix{}, Liveness{}, nil, Sim{}
-	c.Settings, c.Draw, c.Thresholds, c.ProfileThresholds = nil, Draw{}, chaos.Thresholds{}, nil
+	c.Settings, c.Draw, c.Thresholds, c.ProfileThresholds = nil, Draw{}, servers.Thresholds{}, nil
 	c.Client, c.Duration = cmp.Or(f.Client, s.Client), cmp.Or(f.Duration, s.Duration)
 	if err := cmp.Or(c.Workloads.attach(f), c.limitClients(f.ClientProtocol)); err != nil {
 		return nil, nil, err
@@ -266,7 +267,7 @@ func (s *Scenario) notAttached() []string {
 		{s.Search.On(), "search"},
 		{s.Workloads.Autocreate.PerMinute > 0, "the workload autocreate"},
 		{s.Sim != Sim{}, "sim"},
-		{s.Thresholds != chaos.Thresholds{} || len(s.ProfileThresholds) > 0, "thresholds"},
+		{s.Thresholds != servers.Thresholds{} || len(s.ProfileThresholds) > 0, "thresholds"},
 		{len(s.Settings) > 0, "settings (" + SettingWords(s.Settings) + ")"},
 	} {
 		if part.has {

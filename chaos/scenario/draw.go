@@ -10,6 +10,7 @@ import (
 
 	"soak/chaos"
 	"soak/internal/input/yamlfile"
+	"soak/servers"
 	"soak/workloads/gen"
 )
 
@@ -66,7 +67,7 @@ func (s *Scenario) drawFields(o *yamlfile.Object) {
 		s.Draw = Draw{Thresholds: slices.Contains(words, drawThresholds), Flush: slices.Contains(words, drawFlush) && !o.Has("flush")}
 		s.Draw.Extremes = slices.Contains(words, drawExtremes)
 	}
-	o.Object("thresholds", s.Thresholds != chaos.Thresholds{}, func(o *yamlfile.Object) {
+	o.Object("thresholds", s.Thresholds != servers.Thresholds{}, func(o *yamlfile.Object) {
 		o.Flow = true
 		for _, t := range s.Thresholds.Each() {
 			yamlfile.Number(o, t.Name, t.Value, 0, t.Least, 1<<30)
@@ -88,7 +89,7 @@ func oneOf[T any](seed uint64, name string, from ...T) T {
 }
 
 // DrawnFor is Drawn for a profile's server, whose thresholds are drawn from the given choices.
-func (s *Scenario) DrawnFor(seed uint64, choices []chaos.Choice) *Scenario {
+func (s *Scenario) DrawnFor(seed uint64, choices []servers.Choice) *Scenario {
 	c := s.clone()
 	if c.Draw.Thresholds {
 		c.ProfileThresholds = map[string]string{}
@@ -136,7 +137,7 @@ func (s *Scenario) drawThresholds(seed uint64) {
 	record := int64(p.ValueBytes + 64)
 	batch := max(int64(p.Batch)*record, 1<<10)
 	written := int64(p.Rate) * record * int64(s.load()/time.Second)
-	drawn := chaos.Thresholds{
+	drawn := servers.Thresholds{
 		SnapshotEntries:  oneOf[int64](seed, "snapshots", 12, 20, 30, 50),
 		TrailingEntries:  oneOf[int64](seed, "trailing", 1, 2, 5, 10),
 		RaftSegmentBytes: oneOf[int64](seed, "raft segments", 2<<10, 8<<10, 32<<10),

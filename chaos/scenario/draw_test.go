@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"soak/chaos"
+	"soak/servers"
 )
 
 func parsed(t *testing.T, text string) *Scenario {
@@ -29,7 +29,7 @@ func TestTheScheduleHoldsWhatTheSeedDrew(t *testing.T) {
 	if diff := cmp.Diff(s, parsed(t, string(s.YAML()))); diff != "" {
 		t.Errorf("before the draw, it reads differently:\n%s", diff)
 	}
-	different, unsynced := map[chaos.Thresholds]bool{}, 0
+	different, unsynced := map[servers.Thresholds]bool{}, 0
 	for seed := range uint64(100) {
 		plan := s.Drawn(seed)
 		if diff := cmp.Diff(plan, s.Drawn(seed)); diff != "" {

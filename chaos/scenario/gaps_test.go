@@ -8,6 +8,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 )
 
 func gapNames(s *Scenario) string {
@@ -30,7 +31,7 @@ func loadBuiltIn(t *testing.T, name string) *Scenario {
 func TestAFaultThatAServerCannotHaveIsAGap(t *testing.T) {
 	can := chaos.Offering(^chaos.Need(0))
 	for name, want := range map[string]string{"disk": "fault:power-loss-of-all-nodes", "kill": "", "mixed": "", "full": ""} {
-		adapted, _ := loadBuiltIn(t, name).ForProfile(chaos.Profile{}, can)
+		adapted, _ := loadBuiltIn(t, name).ForProfile(servers.Profile{}, can)
 		handedOn := parsed(t, string(adapted.YAML())).Drawn(1)
 		if got := gapNames(handedOn); got != want {
 			t.Errorf("%s has the gaps %q, want %q", name, got, want)
@@ -40,7 +41,7 @@ func TestAFaultThatAServerCannotHaveIsAGap(t *testing.T) {
 
 func TestACopyOfAGeneralScenarioAsksForAllItsParts(t *testing.T) {
 	src, _ := Source("mixed")
-	adapted, _ := parsed(t, string(src)).ForProfile(chaos.Profile{}, chaos.Offering(^chaos.Need(0)))
+	adapted, _ := parsed(t, string(src)).ForProfile(servers.Profile{}, chaos.Offering(^chaos.Need(0)))
 	if got := gapNames(adapted); !strings.Contains(got, "fault:power-loss") {
 		t.Errorf("it has the gaps %q", got)
 	}

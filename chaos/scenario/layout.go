@@ -6,6 +6,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 	"soak/workloads/workload"
 )
 
@@ -19,7 +20,7 @@ const (
 // InLayout is the scenario with the targets controller and rack replaced by what they stand for. It
 // also drops an optional workload that needs Kafka's administration, if the server lacks that. The
 // zero profile stands for the reference broker.
-func (s *Scenario) InLayout(p chaos.Profile) *Scenario {
+func (s *Scenario) InLayout(p servers.Profile) *Scenario {
 	c := s.clone()
 	rack := largestRack(p.Racks, s.Nodes)
 	for i := range c.Faults {
@@ -44,7 +45,7 @@ func (s *Scenario) InLayout(p chaos.Profile) *Scenario {
 }
 
 // Administered reports whether a server can have the workloads that change its settings.
-func Administered(p chaos.Profile) bool { return p.MetadataLog && p.Gateway() == nil }
+func Administered(p servers.Profile) bool { return p.MetadataLog && p.Gateway() == nil }
 
 // Administers reports whether the scenario has such a workload.
 func (s *Scenario) Administers() bool {

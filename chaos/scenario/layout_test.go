@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 )
 
 func TestTheLayoutDecidesWhatARackAndAControllerAre(t *testing.T) {
@@ -18,10 +18,10 @@ minimums: {faults: 2}`
 	if err != nil {
 		t.Fatal(err)
 	}
-	if other := s.InLayout(chaos.Profile{}); len(other.Faults)+other.Minimums.Faults != 0 || other.Administers() {
+	if other := s.InLayout(servers.Profile{}); len(other.Faults)+other.Minimums.Faults != 0 || other.Administers() {
 		t.Errorf("another server gets\n%s", other.YAML())
 	}
-	kafka := chaos.Profile{MetadataLog: true, Command: []string{"{{.Broker}}"}, Log: []chaos.LogPattern{{Is: "leader"}}}
+	kafka := servers.Profile{MetadataLog: true, Command: []string{"{{.Broker}}"}, Log: []servers.LogPattern{{Is: "leader"}}}
 	for racks, want := range map[string]string{
 		"a b c a b c": "raft-leader n1+n4 " + string(history.LongOutage),
 		"a b b a b c": "raft-leader n2+n3+n5",

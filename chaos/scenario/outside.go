@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/servers"
 	"soak/workloads/workload"
 )
 
@@ -38,11 +39,11 @@ var unsynced = Cause{
 // brought about. A node's session is at least as long as the server bears. Faults that wait for an
 // event which such a server does not report come at their time.
 func (s *Scenario) Outside(session time.Duration, can chaos.Capabilities) (*Scenario, []string) {
-	return s.ForProfile(chaos.Profile{Session: session}, can)
+	return s.ForProfile(servers.Profile{Session: session}, can)
 }
 
 // ForProfile is Outside for a profile, which may promise to survive every power loss.
-func (s *Scenario) ForProfile(p chaos.Profile, can chaos.Capabilities) (*Scenario, []string) {
+func (s *Scenario) ForProfile(p servers.Profile, can chaos.Capabilities) (*Scenario, []string) {
 	s = s.InLayout(p)
 	c := s.clone()
 	c.SessionTimeout = max(c.SessionTimeout, p.Session)

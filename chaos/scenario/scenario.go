@@ -17,6 +17,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 	"soak/workloads/workload"
 )
 
@@ -54,7 +55,7 @@ type Scenario struct {
 	// Draw is what the seed chooses besides faults. Thresholds are those of the reference broker, and
 	// ProfileThresholds those of a profile's server, which give way to Settings and to the user's.
 	Draw              Draw
-	Thresholds        chaos.Thresholds
+	Thresholds        servers.Thresholds
 	ProfileThresholds map[string]string
 
 	// ClientProtocol is a release of Kafka, as "3.9": clients send no newer version of a request

@@ -6,6 +6,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 )
 
 func onNodes(t *testing.T, name string, nodes int, synced bool) (Fitted, error) {
@@ -17,7 +18,7 @@ func onNodes(t *testing.T, name string, nodes int, synced bool) (Fitted, error) 
 	if err != nil {
 		t.Fatalf("%s on %d: %v", name, nodes, err)
 	}
-	s, _ = s.ForProfile(chaos.Profile{Silent: true, Disk: &chaos.Disk{Synced: synced}}, chaos.Offering(^chaos.Need(0)))
+	s, _ = s.ForProfile(servers.Profile{Silent: true, Disk: &servers.Disk{Synced: synced}}, chaos.Offering(^chaos.Need(0)))
 	return s.Drawn(1).Fit(Offer{Server: &history.Server{MetadataLog: true}})
 }
 

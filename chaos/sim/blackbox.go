@@ -7,13 +7,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/broker/core"
-	"soak/chaos"
 	"soak/chaos/sim/internal/simclient"
 	"soak/history"
 	"soak/history/traffic"
 	"soak/internal/kafka/exchange"
 	"soak/internal/kafka/request"
 	"soak/internal/node/plainlog"
+	"soak/servers"
 	"soak/servers/sighting"
 )
 
@@ -21,14 +21,14 @@ import (
 // faults, the responses to Metadata, and the log lines that the profile has patterns for.
 type BlackBox struct {
 	Server   *history.Server
-	Patterns []chaos.LogPattern
+	Patterns []servers.LogPattern
 	Logs     func(node int32) io.Writer // may be nil
 }
 
 // outsideView is the state of such a simulation. A nil one records no traffic.
 type outsideView struct {
 	s          *sim
-	collectors []*chaos.Collector // by node id
+	collectors []*servers.Collector // by node id
 	line       []byte
 	topics     []*sighting.Topic
 	polls      []poll // by node id
@@ -53,9 +53,9 @@ func (s *sim) lookFromOutside() {
 	for _, t := range s.o.Scenario.Topics {
 		v.topics = append(v.topics, sighting.New(t.Name, v))
 	}
-	v.collectors = make([]*chaos.Collector, len(s.nodes))
+	v.collectors = make([]*servers.Collector, len(s.nodes))
 	for _, n := range s.nodes[1:] {
-		v.collectors[n.id] = chaos.NewCollector(n.id, s.o.BlackBox.Patterns, v)
+		v.collectors[n.id] = servers.NewCollector(n.id, s.o.BlackBox.Patterns, v)
 		s.at(s.now+2*int64(s.mix.StartTime), func() { v.poll(n) })
 	}
 }
@@ -78,7 +78,7 @@ func (v *outsideView) log(e *history.Event) {
 	}
 }
 
-// Event implements chaos.Sink.
+// Event implements servers.Sink.
 func (v *outsideView) Event(e history.Event) {
 	if e.Time = v.s.now; e.Node == 0 {
 		v.s.observation(e.Body)
@@ -87,7 +87,7 @@ func (v *outsideView) Event(e history.Event) {
 	v.s.event(&e)
 }
 
-// Stats implements chaos.Sink. Nobody measures simulated nodes.
+// Stats implements servers.Sink. Nobody measures simulated nodes.
 func (*outsideView) Stats(history.NodeMetric) {}
 
 func (v *outsideView) poll(n *node) {

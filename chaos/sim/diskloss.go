@@ -8,6 +8,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/servers"
 	"soak/workloads/gen"
 )
 
@@ -21,7 +22,7 @@ func (s *sim) loseDisks(f *fault) {
 			s.endStop(n, "killed", -1)
 		}
 		f.hold(n)
-		if files, bytes := n.fs.Erase("/data", chaos.Config{}.Kept(n.id)); bytes > 0 {
+		if files, bytes := n.fs.Erase("/data", servers.Config{}.Kept(n.id)); bytes > 0 {
 			s.prove(f, fmt.Sprintf("n%d: lost its disk: %d bytes in %d files are gone", n.id, bytes, files), bytes)
 		}
 	}

@@ -19,6 +19,7 @@ import (
 	"soak/drivers/owner"
 	"soak/history"
 	"soak/internal/concurrent"
+	"soak/servers"
 	"soak/servers/outside"
 	"soak/workloads/connect"
 	"soak/workloads/workload"
@@ -79,7 +80,7 @@ type Permit struct {
 type Cluster struct {
 	to      *connect.Cluster
 	topic   Topic
-	sink    chaos.Sink
+	sink    servers.Sink
 	permit  *Permit       // nil: nothing is broken
 	stopper chaos.Stopper // nil: the brokers have no grace periods
 
@@ -106,7 +107,7 @@ const inHaste = 30 * time.Second
 const createWithin = 40 * time.Second
 
 // New prepares the driver. It connects to nothing yet. Without a permit it breaks nothing.
-func New(to *connect.Cluster, topic Topic, permit *Permit, sink chaos.Sink) (*Cluster, error) {
+func New(to *connect.Cluster, topic Topic, permit *Permit, sink servers.Sink) (*Cluster, error) {
 	admin, err := to.Client()
 	if err != nil {
 		return nil, fmt.Errorf("making an admin client: %w", err)

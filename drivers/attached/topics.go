@@ -8,9 +8,9 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"soak/chaos"
 	"soak/history"
 	"soak/internal/concurrent"
+	"soak/servers"
 	"soak/workloads/connect"
 )
 
@@ -28,7 +28,7 @@ type topicsWatch struct {
 	client  *kgo.Client
 	brokers []connect.Broker
 	broken  *atomic.Pointer[[]int32] // brokers that are not asked: one that is cut off from the others tells old news
-	sink    chaos.Sink
+	sink    servers.Sink
 	breaks  *Breaks
 	sight   *topicsSight
 	harm    harmWatch

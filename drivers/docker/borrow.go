@@ -16,6 +16,7 @@ import (
 	"soak/drivers/docker/sidecar"
 	"soak/drivers/owner"
 	"soak/history"
+	"soak/servers"
 )
 
 // lentOffer is the most that a container offers which somebody else runs.
@@ -49,8 +50,8 @@ func Borrow(ctx context.Context, loan Loan) (*Borrowed, error) {
 		return nil, err
 	}
 	b := &Borrowed{cluster: &cluster{
-		cfg:    chaos.Config{RunID: loan.Run, Nodes: len(loan.Brokers), Seed: loan.Seed, Sink: unheard{}, Logf: loan.Logf},
-		domain: domain, profile: chaos.Profile{Silent: true, Ended: []int{0, 143}, StopWithin: stopWithin},
+		cfg:    servers.Config{RunID: loan.Run, Nodes: len(loan.Brokers), Seed: loan.Seed, Sink: unheard{}, Logf: loan.Logf},
+		domain: domain, profile: servers.Profile{Silent: true, Ended: []int{0, 143}, StopWithin: stopWithin},
 	}}
 	b.Engine = faults.New(faults.Config{Driver: b, Seed: loan.Seed, Slow: true})
 	b.ended, b.end = context.WithCancel(context.Background())
@@ -73,7 +74,7 @@ func Borrow(ctx context.Context, loan Loan) (*Borrowed, error) {
 }
 
 func (b *Borrowed) add(id int32, c *Container) *node {
-	n := &node{of: b.cluster, id: id, lent: c, containers: []*testcontainers.DockerContainer{{ID: c.ID}}, collector: chaos.NewCollector(id, nil, unheard{}), wake: make(chan struct{}, 1)}
+	n := &node{of: b.cluster, id: id, lent: c, containers: []*testcontainers.DockerContainer{{ID: c.ID}}, collector: servers.NewCollector(id, nil, unheard{}), wake: make(chan struct{}, 1)}
 	b.nodes = append(b.nodes, n)
 	return n
 }

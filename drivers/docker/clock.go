@@ -7,8 +7,8 @@ import (
 
 	"github.com/moby/moby/client"
 
-	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 )
 
 // An engine in a virtual machine has a clock of its own, and so have its nodes. After the machine has slept that may be seconds away from the runner's,
@@ -104,7 +104,7 @@ func (c *cluster) checkClock(ctx context.Context, limit time.Duration) error {
 
 // onOurClock takes the difference off what nodes say. What the driver observes itself has no node, and our time.
 type onOurClock struct {
-	chaos.Sink
+	servers.Sink
 	ahead time.Duration
 }
 

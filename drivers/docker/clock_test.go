@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 )
 
 // engineAhead is an engine whose clock is ahead by what ahead says.
@@ -38,7 +38,7 @@ func (s *timeKeeper) Event(e history.Event) { s.times = append(s.times, e.Time) 
 func TestTheEnginesClockIsTakenOffItsNodesTimes(t *testing.T) {
 	for _, ahead := range []time.Duration{0, 2 * time.Hour, -3 * time.Hour} { // no stall of the test's machine is as long
 		s := &timeKeeper{}
-		c := &cluster{cfg: chaos.Config{Sink: s, Logf: t.Logf}, engine: engineAhead(t, &ahead)}
+		c := &cluster{cfg: servers.Config{Sink: s, Logf: t.Logf}, engine: engineAhead(t, &ahead)}
 		c.setClock(t.Context(), time.Minute)
 		now := time.Now().UnixNano()
 		c.cfg.Sink.Event(history.Event{Node: 1, Time: now + int64(ahead)})

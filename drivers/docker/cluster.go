@@ -22,6 +22,7 @@ import (
 	"soak/drivers/owner"
 	"soak/drivers/ports"
 	"soak/internal/concurrent"
+	"soak/servers"
 )
 
 // Labels of all that the driver makes.
@@ -60,8 +61,8 @@ const endTime = 3 * time.Second
 // cluster implements chaos.Cluster.
 type cluster struct {
 	*faults.Engine
-	cfg     chaos.Config
-	profile chaos.Profile
+	cfg     servers.Config
+	profile servers.Profile
 	domain  string
 	lock    *owner.Lock // nil where the caller holds it
 
@@ -93,7 +94,7 @@ type cluster struct {
 
 // New prepares a cluster of containers. It starts nothing, and does not ask the engine: Start does. The lock of
 // cfg.RunID is taken unless the caller holds it.
-func New(cfg chaos.Config) (chaos.Cluster, error) {
+func New(cfg servers.Config) (chaos.Cluster, error) {
 	if cfg.Nodes < 1 || cfg.Nodes > 100 {
 		return nil, fmt.Errorf("a cluster of %d nodes: want 1 to 100", cfg.Nodes)
 	}
@@ -111,7 +112,7 @@ func New(cfg chaos.Config) (chaos.Cluster, error) {
 		return nil, err
 	}
 	c := &cluster{cfg: cfg, profile: cfg.Profile(), domain: domain}
-	c.Engine = faults.New(faults.Config{Driver: c, Seed: cfg.Seed, Disks: cfg.DiskFaults, Slow: c.profile.Silent, Disk: c.profile.Disk, Undo: c.cfg.KeepsUndo(), PowerLosses: cfg.PowerLosses, LogDir: c.profile.Extras[chaos.ExtraLogDir].Dir})
+	c.Engine = faults.New(faults.Config{Driver: c, Seed: cfg.Seed, Disks: cfg.DiskFaults, Slow: c.profile.Silent, Disk: c.profile.Disk, Undo: c.cfg.KeepsUndo(), PowerLosses: cfg.PowerLosses, LogDir: c.profile.Extras[servers.ExtraLogDir].Dir})
 	if !owner.Alive(cfg.RunID) {
 		if c.lock, err = owner.Acquire(cfg.RunID); err != nil {
 			return nil, err
@@ -124,7 +125,7 @@ func New(cfg chaos.Config) (chaos.Cluster, error) {
 
 func (c *cluster) Driver() string { return "docker" }
 
-func (c *cluster) Capabilities() chaos.Capabilities { return c.profile.Bears(Capabilities()) }
+func (c *cluster) Capabilities() chaos.Capabilities { return Capabilities().OnServer(c.profile) }
 
 // Capabilities says what the driver can do where an engine is there.
 func Capabilities() chaos.Capabilities {
@@ -141,7 +142,7 @@ func (c *cluster) Addr(id int32) string {
 // OwnAddrs are the published ports, and the addresses for clients inside the network.
 func (c *cluster) OwnAddrs() (addrs []string) {
 	for _, n := range c.nodes {
-		inside := netip.AddrPortFrom(c.address(n.id), uint16(c.profile.Ports[chaos.PortClient]))
+		inside := netip.AddrPortFrom(c.address(n.id), uint16(c.profile.Ports[servers.PortClient]))
 		addrs = append(addrs, n.clients(), n.port.Addr(), c.ControllerAddr(n.id), inside.String())
 	}
 	return addrs

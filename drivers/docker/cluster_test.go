@@ -13,19 +13,20 @@ import (
 	"soak/chaos/faults"
 	"soak/drivers/owner"
 	"soak/drivers/ports"
+	"soak/servers"
 )
 
 var chaosPartition = chaos.Spec{ID: 3, Kind: chaos.Partition, Nodes: []int32{1}}
 
 func TestNewChecksItsConfig(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	good := chaos.Config{RunID: "a", Nodes: 3, Dir: t.TempDir(), Sink: deaf{}}
-	for name, change := range map[string]func(*chaos.Config){
-		"no nodes":  func(c *chaos.Config) { c.Nodes = 0 },
-		"too many":  func(c *chaos.Config) { c.Nodes = 101 },
-		"no sink":   func(c *chaos.Config) { c.Sink = nil },
-		"no folder": func(c *chaos.Config) { c.Dir = "" },
-		"bad id":    func(c *chaos.Config) { c.RunID = "a/b" },
+	good := servers.Config{RunID: "a", Nodes: 3, Dir: t.TempDir(), Sink: deaf{}}
+	for name, change := range map[string]func(*servers.Config){
+		"no nodes":  func(c *servers.Config) { c.Nodes = 0 },
+		"too many":  func(c *servers.Config) { c.Nodes = 101 },
+		"no sink":   func(c *servers.Config) { c.Sink = nil },
+		"no folder": func(c *servers.Config) { c.Dir = "" },
+		"bad id":    func(c *servers.Config) { c.RunID = "a/b" },
 	} {
 		bad := good
 		change(&bad)
@@ -51,13 +52,13 @@ func TestNewChecksItsConfig(t *testing.T) {
 // laidOut is a cluster whose network is known, and which nothing runs in.
 func laidOut(nodes int) *cluster {
 	c := &cluster{
-		cfg:    chaos.Config{RunID: "a", Nodes: nodes, ElectionInterval: 2 * time.Second, SessionTimeout: time.Second, Bugs: []string{"x", "y"}, Seed: 9},
+		cfg:    servers.Config{RunID: "a", Nodes: nodes, ElectionInterval: 2 * time.Second, SessionTimeout: time.Second, Bugs: []string{"x", "y"}, Seed: 9},
 		subnet: netip.MustParsePrefix("172.30.0.0/16"),
 	}
 	c.profile = c.cfg.Profile()
 	c.Engine = faults.New(faults.Config{Driver: c})
 	for id := int32(1); id <= int32(nodes); id++ {
-		c.nodes = append(c.nodes, &node{of: c, id: id, port: ports.Port{Number: 20000 + int(id)}, collector: chaos.NewCollector(id, c.profile.Log, deaf{})})
+		c.nodes = append(c.nodes, &node{of: c, id: id, port: ports.Port{Number: 20000 + int(id)}, collector: servers.NewCollector(id, c.profile.Log, deaf{})})
 	}
 	return c
 }

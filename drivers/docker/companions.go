@@ -12,8 +12,8 @@ import (
 	"github.com/moby/moby/api/types/mount"
 	"github.com/moby/moby/client"
 
-	"soak/chaos"
 	"soak/chaos/faults"
+	"soak/servers"
 )
 
 // partShared labels the container that owns the shared folder. It never runs.
@@ -40,7 +40,9 @@ func (c *cluster) Companion(name string) faults.Node {
 }
 
 // profileOf says how a node is started next.
-func (c *cluster) profileOf(n *node) chaos.Profile { return c.profile.Of(n.Release()).For(n.companion) }
+func (c *cluster) profileOf(n *node) servers.Profile {
+	return n.Release().Of(c.profile).For(n.companion)
+}
 
 // dataOf is where a container has its own volume.
 func (c *cluster) dataOf(n *node) string { return c.profile.For(n.companion).Data }
@@ -51,7 +53,7 @@ func (c *cluster) told(n *node) string {
 	if c.cfg.Gateway() == 0 || n.companion != nil {
 		return n.clients()
 	}
-	return net.JoinHostPort(c.address(n.id).String(), strconv.Itoa(c.profile.Ports[chaos.PortClient]))
+	return net.JoinHostPort(c.address(n.id).String(), strconv.Itoa(c.profile.Ports[servers.PortClient]))
 }
 
 // makeShared makes the volume of the shared folder. It has no name of ours, but belongs to a

@@ -17,6 +17,7 @@ import (
 	"soak/drivers/docker/sidecar"
 	"soak/history"
 	"soak/internal/concurrent"
+	"soak/servers"
 )
 
 // renewEvery is how often a lease of sidecar.LeaseTime is renewed: one that is lost now and then does no harm.
@@ -90,7 +91,7 @@ func (k *cut) hear(f frames) error {
 			if !errors.Is(err, io.EOF) {
 				return err
 			}
-			return fmt.Errorf("it said %q", chaos.Quote(bytes.TrimSpace(complaint)))
+			return fmt.Errorf("it said %q", servers.Quote(bytes.TrimSpace(complaint)))
 		}
 		if stream == stderr {
 			complaint = append(complaint, content[:min(len(content), maxFrame-len(complaint))]...)
@@ -105,7 +106,7 @@ func (k *cut) hear(f frames) error {
 			line = rest
 			var r sidecar.Report
 			if err := json.Unmarshal(one, &r); err != nil {
-				return fmt.Errorf("reading its report %q: %w", chaos.Quote(one), err)
+				return fmt.Errorf("reading its report %q: %w", servers.Quote(one), err)
 			}
 			k.mu.Lock()
 			if r.State != k.last.State {

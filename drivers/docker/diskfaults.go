@@ -9,9 +9,9 @@ import (
 
 	"github.com/moby/moby/client"
 
-	"soak/chaos"
 	"soak/drivers/docker/relay"
 	"soak/drivers/nodeprogram"
+	"soak/servers"
 )
 
 // ErrForeign is wrapped by errors that say that the named image is none that this driver made, and that what is asked of it takes one.
@@ -22,7 +22,7 @@ const nodeProgram = nodeprogram.Path
 
 // Dial reaches the admin port by a relay inside of the container: the port is on its loopback address alone.
 func (l *life) Dial(ctx context.Context) (net.Conn, error) {
-	return l.relay(ctx, []string{nodeProgram}, l.of.of.profile.Ports[chaos.PortAdmin])
+	return l.relay(ctx, []string{nodeProgram}, l.of.of.profile.Ports[servers.PortAdmin])
 }
 
 // relay runs Soak's program in the container, to reach a port there.
@@ -57,7 +57,7 @@ func (c *relayConn) Read(p []byte) (int, error) {
 		case err != nil:
 			return 0, err
 		case stream == stderr:
-			return 0, fmt.Errorf("the relay says: %s", chaos.Quote(content))
+			return 0, fmt.Errorf("the relay says: %s", servers.Quote(content))
 		}
 		c.rest = content
 	}

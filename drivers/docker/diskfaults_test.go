@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/chaos"
+	"soak/servers"
 )
 
 // An image that somebody else made has no shim. That is said before anything starts.
@@ -27,7 +27,7 @@ func TestDiskFaultsNeedAnImageOfOurs(t *testing.T) {
 			}
 			json.NewEncoder(w).Encode(map[string]any{"Config": map[string]any{"Labels": labels}})
 		})
-		c := &cluster{cfg: chaos.Config{Image: "theirs:1", DiskFaults: tc.disks}, engine: api}
+		c := &cluster{cfg: servers.Config{Image: "theirs:1", DiskFaults: tc.disks}, engine: api}
 		if err := c.chooseImages(t.Context()); !errors.Is(err, tc.want) {
 			t.Errorf("%+v: %v", tc, err)
 		}
@@ -54,7 +54,7 @@ func TestARelayIsReadThroughItsFrames(t *testing.T) {
 
 func TestANodeHasAShimOnlyWhereDisksBreak(t *testing.T) {
 	for _, disks := range []bool{true, false} {
-		c := &cluster{profile: chaos.Config{DiskFaults: disks}.Profile()}
+		c := &cluster{profile: servers.Config{DiskFaults: disks}.Profile()}
 		_, args, _, err := c.command(&node{id: 1})
 		if has := slices.Contains(args, "127.0.0.1:9644") && slices.Contains(args, "--fault-shim"); has != disks || err != nil {
 			t.Errorf("disk faults %v: %s, %v", disks, args, err)

@@ -20,9 +20,9 @@ import (
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
 
-	"soak/chaos"
 	"soak/drivers/owner"
 	"soak/history"
+	"soak/servers"
 )
 
 func TestOnlyAnEngineOnThisMachineWillDo(t *testing.T) {
@@ -223,7 +223,7 @@ func TestCleanRemovesWhatTheEngineWasStillCreating(t *testing.T) {
 
 func TestCloseSaysWhatIsLeftWhenTheEngineIsGone(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	made, err := New(chaos.Config{RunID: "orphan", Nodes: 1, Dir: t.TempDir(), Sink: deaf{}})
+	made, err := New(servers.Config{RunID: "orphan", Nodes: 1, Dir: t.TempDir(), Sink: deaf{}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -289,7 +289,7 @@ func TestTheLastLinesOfALogAreLookedAt(t *testing.T) {
 	})
 	heard := &listener{}
 	n := &node{
-		id: 1, log: filepath.Join(t.TempDir(), "n1.log"), collector: chaos.NewCollector(1, chaos.Config{}.Profile().Log, heard),
+		id: 1, log: filepath.Join(t.TempDir(), "n1.log"), collector: servers.NewCollector(1, servers.Config{}.Profile().Log, heard),
 		containers: []*testcontainers.DockerContainer{{ID: "n1"}}, newest: begin.Add(time.Second),
 	}
 	if err := c.wholeLog(t.Context(), n); err != nil {

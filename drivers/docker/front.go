@@ -6,7 +6,7 @@ import (
 )
 
 // front is a proxy of the runner between clients and a node's published port. Nodes have one only
-// for chaos.Config.Relay or an escort, as the engine's way to a container has no place for them.
+// for servers.Config.Relay or an escort, as the engine's way to a container has no place for them.
 // The methods of nil do nothing.
 type front struct {
 	port ports.Port

@@ -14,9 +14,9 @@ import (
 
 	"github.com/testcontainers/testcontainers-go"
 
-	"soak/chaos"
 	"soak/history"
 	"soak/internal/testkit/longtest"
+	"soak/servers"
 )
 
 // brokenEngine is an engine that is restarted while a node's log is followed: its stream ends in the middle of a line, then nobody answers, then the log is
@@ -114,7 +114,7 @@ func TestALogIsFollowedOverARestartOfTheEngine(t *testing.T) {
 			c.engine = api
 			heard := &told{}
 			n := &node{
-				id: 1, log: filepath.Join(t.TempDir(), "n1.log"), collector: chaos.NewCollector(1, chaos.Config{}.Profile().Log, heard), wake: make(chan struct{}, 1),
+				id: 1, log: filepath.Join(t.TempDir(), "n1.log"), collector: servers.NewCollector(1, servers.Config{}.Profile().Log, heard), wake: make(chan struct{}, 1),
 				containers: []*testcontainers.DockerContainer{{ID: "n1"}}, current: &life{ended: make(chan struct{})},
 			}
 			var end context.CancelFunc
@@ -238,7 +238,7 @@ func TestALogGoesOnInTheNextContainer(t *testing.T) {
 	c.engine, c.cfg.Hide = api, strings.NewReplacer("new", "***").Replace
 	heard := &told{}
 	n := &node{
-		id: 1, log: filepath.Join(t.TempDir(), "n1.log"), collector: chaos.NewCollector(1, chaos.Config{}.Profile().Log, heard), wake: make(chan struct{}, 1),
+		id: 1, log: filepath.Join(t.TempDir(), "n1.log"), collector: servers.NewCollector(1, servers.Config{}.Profile().Log, heard), wake: make(chan struct{}, 1),
 		containers: []*testcontainers.DockerContainer{{ID: "old"}, {ID: "new"}, {ID: "back"}}, current: &life{ended: make(chan struct{})},
 	}
 	var end context.CancelFunc

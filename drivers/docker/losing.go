@@ -12,10 +12,10 @@ import (
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
-	"soak/chaos"
 	"soak/chaos/faults"
 	"soak/internal/concurrent"
 	"soak/internal/node/nodedisk"
+	"soak/servers"
 )
 
 // partDisk labels the containers that take data from a node's volume.
@@ -150,7 +150,7 @@ func (n *node) Lose(ctx context.Context, job nodedisk.Job) (loss nodedisk.Loss, 
 		return loss, explain(ctx, err)
 	}
 	if json.Unmarshal(said, &loss) != nil {
-		return loss, errors.New(chaos.Quote(bytes.TrimSpace(said)))
+		return loss, errors.New(servers.Quote(bytes.TrimSpace(said)))
 	}
 	return loss, nil
 }

@@ -13,6 +13,7 @@ import (
 	"soak/drivers/meter"
 	"soak/history"
 	"soak/internal/concurrent"
+	"soak/servers"
 )
 
 // partMeter labels the containers that measure a profile's nodes.
@@ -46,7 +47,7 @@ func (c *cluster) runMeter(ctx context.Context, n *node, take func(history.NodeM
 	labels[labelNode] = strconv.Itoa(int(n.id))
 	made, err := c.engine.ContainerCreate(call, client.ContainerCreateOptions{
 		Config: &container.Config{
-			Image: c.sidecar, Cmd: meter.Args(c.profile.Ports[chaos.PortClient]), Labels: labels, User: "0:0",
+			Image: c.sidecar, Cmd: meter.Args(c.profile.Ports[servers.PortClient]), Labels: labels, User: "0:0",
 			Env:       []string{meter.DataVariable + "=" + c.dataOf(n)},
 			OpenStdin: true, StdinOnce: true, AttachStdin: true, AttachStdout: true, AttachStderr: true,
 		},

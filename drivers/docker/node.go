@@ -26,6 +26,7 @@ import (
 	"soak/drivers/ports"
 	"soak/history"
 	"soak/internal/concurrent"
+	"soak/servers"
 )
 
 // portTries is how often a node's host port is chosen anew when somebody else has taken it.
@@ -38,9 +39,9 @@ type node struct {
 
 	of         *cluster
 	id         int32
-	companion  *chaos.Companion // nil for a node of the server
+	companion  *servers.Companion // nil for a node of the server
 	log        string
-	collector  *chaos.Collector
+	collector  *servers.Collector
 	watch      *faults.Watch // nil unless all its calls are watched
 	wake       chan struct{} // tells the follower that the container has been started, or has stopped
 	background sync.WaitGroup
@@ -147,7 +148,7 @@ func (c *cluster) create(ctx context.Context, n *node) error {
 	defer cancel()
 	program, arguments, env, err := c.command(n)
 	if err != nil {
-		return &chaos.ProfileError{Err: err}
+		return &servers.ProfileError{Err: err}
 	}
 	if err := c.preloadClock(ctx, n, env); err != nil {
 		return err
@@ -216,7 +217,7 @@ func (c *cluster) create(ctx context.Context, n *node) error {
 // published are the node's ports that can be reached from this machine.
 func (c *cluster) published(n *node) (exposed []string, bindings network.PortMap) {
 	bindings = network.PortMap{}
-	for name, at := range map[string]ports.Port{chaos.PortClient: n.port, chaos.PortController: n.observed} {
+	for name, at := range map[string]ports.Port{servers.PortClient: n.port, servers.PortController: n.observed} {
 		if at.Number == 0 || n.companion != nil && !n.companion.IsGateway() {
 			continue
 		}
@@ -301,7 +302,7 @@ func (c *cluster) awaitBoot(ctx context.Context, n *node, l *life) error {
 		if l.Expected() && l.Killed() {
 			return fmt.Errorf("starting %s: %w", n.name(), faults.ErrEndedByFault)
 		}
-		err = &chaos.ProfileError{Err: fmt.Errorf("it ended (%s) before it was up", l.Status())}
+		err = &servers.ProfileError{Err: fmt.Errorf("it ended (%s) before it was up", l.Status())}
 		crashed = l.crashed && l.boot > 0
 	default:
 	}
@@ -310,9 +311,9 @@ func (c *cluster) awaitBoot(ctx context.Context, n *node, l *life) error {
 	}
 	tail, tailErr := c.tail(ctx, n.container().ID)
 	lastWords := n.collector.LastWords(c.profile, c.cfg.Hidden(c.crashLog(ctx, n, tail)))
-	err = fmt.Errorf("starting %s: %w", n.name(), chaos.WithLastWords(err, lastWords))
+	err = fmt.Errorf("starting %s: %w", n.name(), servers.WithLastWords(err, lastWords))
 	if crashed {
-		return &chaos.RestartError{Err: err, Node: n.id}
+		return &servers.RestartError{Err: err, Node: n.id}
 	}
 	return errors.Join(err, tailErr)
 }
@@ -446,7 +447,7 @@ func (c *cluster) gone(n *node, l *life, code int) {
 	asked := l.byFault || c.endedByEngine(n, l) || endedAsAsked || l.dumped.Load()
 	// Flags that it does not know are the harness's fault: awaitBoot says so, and it is no crash.
 	usage := !asked && l.signal == "" && l.code == c.profile.Misused && n.collector.Boot() == l.boot && !bytes.Contains(tail, []byte("\ngoroutine "))
-	missing := !asked && n.collector.Boot() == l.boot && chaos.NoProgram(l.code)
+	missing := !asked && n.collector.Boot() == l.boot && servers.NoProgram(l.code)
 	if !usage && !missing {
 		exit := history.Exit{Of: n.id, Code: l.code, Signal: l.signal, Asked: asked || n.companion != nil && l.asked.Load()}
 		if !exit.Asked {

@@ -19,6 +19,7 @@ import (
 	"soak/drivers/ping"
 	"soak/history"
 	"soak/internal/concurrent"
+	"soak/servers"
 )
 
 // cutsOf are the parts of a fault of links, one for each namespace that needs rules.
@@ -26,7 +27,7 @@ func (c *cluster) cutsOf(s chaos.Spec, targets []*node) (cuts []*cut) {
 	for i, n := range targets {
 		var peers, spare []*node
 		for _, o := range c.nodes {
-			disturbed := c.cfg.Disturbs(s, n.id, o.id) || c.cfg.Disturbs(s, o.id, n.id)
+			disturbed := s.DisturbsIn(c.cfg, n.id, o.id) || s.DisturbsIn(c.cfg, o.id, n.id)
 			switch {
 			case o == n:
 			case o.companion.IsGateway() && s.Companion == "": // one of the clients
@@ -378,7 +379,7 @@ func (c *cluster) rules(k *cut) sidecar.Cut {
 		cut.Shape, cut.Queue = sidecar.Shape{OneConnection: true}, uint16(k.spec.ID)
 	}
 	if slows(k.spec.Kind) {
-		cut.Queue, cut.Port = uint16(k.spec.ID), uint16(c.profile.Ports[chaos.PortClient])
+		cut.Queue, cut.Port = uint16(k.spec.ID), uint16(c.profile.Ports[servers.PortClient])
 	}
 	return cut
 }

@@ -10,6 +10,7 @@ import (
 
 	"soak/chaos"
 	"soak/drivers/docker/sidecar"
+	"soak/servers"
 )
 
 // Two brokers of somebody else may never speak to each other: one link with packets shows that the
@@ -35,7 +36,7 @@ func TestALinkWithPacketsShowsTheCutOfAForeignBroker(t *testing.T) {
 }
 
 func TestDroppedQuestionsShowTheCutFromANodeThatOnlyAnswers(t *testing.T) {
-	c := &cluster{profile: chaos.Profile{Silent: true}, engine: answering(t, func(w http.ResponseWriter, _ *http.Request) {
+	c := &cluster{profile: servers.Profile{Silent: true}, engine: answering(t, func(w http.ResponseWriter, _ *http.Request) {
 		io.WriteString(w, `{"State": {"Running": true}}`)
 	})}
 	controller := &node{

@@ -15,8 +15,8 @@ import (
 
 	"github.com/testcontainers/testcontainers-go"
 
-	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 )
 
 // rotatingEngine keeps only the newest messages of a log.
@@ -72,7 +72,7 @@ func followed(t *testing.T, e *rotatingEngine) (c *cluster, n *node, heard *told
 	c.engine, c.ended = answering(t, e.ServeHTTP), t.Context()
 	n = c.nodes[0]
 	n.log = filepath.Join(t.TempDir(), "n1.log")
-	n.collector = chaos.NewCollector(1, nil, heard)
+	n.collector = servers.NewCollector(1, nil, heard)
 	n.containers = []*testcontainers.DockerContainer{{ID: "n1"}}
 	return c, n, heard
 }

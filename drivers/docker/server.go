@@ -13,19 +13,19 @@ import (
 	"github.com/moby/moby/api/types/container"
 	"github.com/moby/moby/client"
 
-	"soak/chaos"
+	"soak/servers"
 )
 
 // This file puts a profile's server into a container.
 
 // filesFolder is where a container has the profile's files.
-const filesFolder = chaos.FilesFolder
+const filesFolder = servers.FilesFolder
 
 // partPrepare labels the containers of what comes before a first start.
 const partPrepare = "prepare"
 
 // view is what the texts of the profile see of a node. Others reach its ports at its fixed address.
-func (c *cluster) view(n *node) chaos.NodeView {
+func (c *cluster) view(n *node) servers.NodeView {
 	v := c.cfg.View(n.id)
 	v.Data, v.Files, v.Clients, v.Shared = c.dataOf(n), filesFolder, c.told(n), c.profile.Shared
 	for _, to := range c.nodes {
@@ -40,7 +40,7 @@ func (c *cluster) view(n *node) chaos.NodeView {
 		// The reference broker keeps to a folder of its own on the volume, and its admin port to the container.
 		v.Data += "/node"
 		port := func(name string) string { return ":" + strconv.Itoa(c.profile.Ports[name]) }
-		v.Listen = map[string]string{chaos.PortClient: port(chaos.PortClient), chaos.PortPeer: port(chaos.PortPeer), chaos.PortAdmin: "127.0.0.1" + port(chaos.PortAdmin)}
+		v.Listen = map[string]string{servers.PortClient: port(servers.PortClient), servers.PortPeer: port(servers.PortPeer), servers.PortAdmin: "127.0.0.1" + port(servers.PortAdmin)}
 	}
 	return v
 }
@@ -69,7 +69,7 @@ func (c *cluster) equip(ctx context.Context, n *node) error {
 	profile := c.profileOf(n)
 	filled, err := profile.FillFiles(c.view(n))
 	if err != nil {
-		return &chaos.ProfileError{Err: err}
+		return &servers.ProfileError{Err: err}
 	}
 	for name, content := range filled {
 		files = append(files, imageFile{name: filesFolder[1:] + "/" + name, content: []byte(content)})
@@ -94,12 +94,12 @@ func (c *cluster) equip(ctx context.Context, n *node) error {
 			break
 		}
 		if words, err = c.profile.FillAll(words, c.view(n)); err != nil {
-			return &chaos.ProfileError{Err: err}
+			return &servers.ProfileError{Err: err}
 		}
 		wait := c.cfg.Waits.Begin("the command of prepare for %s", n.name())
 		err = c.runOnce(ctx, n, words, packed, "none")
 		if wait.End(); errors.Is(err, errExit) {
-			err = &chaos.ProfileError{Err: err}
+			err = &servers.ProfileError{Err: err}
 		}
 		if err != nil {
 			return fmt.Errorf("preparing it with %s: %w", words, err)
@@ -115,7 +115,7 @@ var errExit = errors.New("exit code")
 // noProgram puts it down to the profile if the engine finds no such program in the image.
 func noProgram(err error) error {
 	if err != nil && strings.Contains(err.Error(), "exec: ") {
-		return &chaos.ProfileError{Err: err}
+		return &servers.ProfileError{Err: err}
 	}
 	return err
 }
@@ -139,7 +139,7 @@ func (c *cluster) copyInto(ctx context.Context, n *node, id string, packed []byt
 func (c *cluster) runOnce(ctx context.Context, n *node, words []string, files []byte, network container.NetworkMode) error {
 	env, err := c.profile.For(n.companion).FillEnv(c.view(n))
 	if err != nil {
-		return &chaos.ProfileError{Err: err}
+		return &servers.ProfileError{Err: err}
 	}
 	labels := c.labels(partPrepare)
 	labels[labelNode] = strconv.Itoa(int(n.id))

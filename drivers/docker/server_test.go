@@ -8,16 +8,17 @@ import (
 
 	"soak/chaos"
 	"soak/drivers/ports"
+	"soak/servers"
 )
 
 // mine is a cluster of two brokers and a controller that run somebody else's server.
 func mine() *cluster {
-	server := &chaos.Profile{
-		Name: "mine", Silent: true, Data: "/var/mine", Ports: map[string]int{chaos.PortClient: 9092, "controller": 9094}, Ended: []int{0, 143}, Misused: -1,
+	server := &servers.Profile{
+		Name: "mine", Silent: true, Data: "/var/mine", Ports: map[string]int{servers.PortClient: 9092, "controller": 9094}, Ended: []int{0, 143}, Misused: -1,
 		Command: []string{"{{.Set.home}}/server", "--listen", "{{.Listen.client}}", "--tell", "{{.Clients}}", "--data", "{{.Data}}", "--config", "{{.Files}}/a.conf"},
 		Env:     map[string]string{"PEERS": "{{range .Controllers}}{{.ID}}@{{.Peer.controller}}{{end}}"}, Set: map[string]string{"home": "/opt"},
 	}
-	c := &cluster{cfg: chaos.Config{RunID: "a", Nodes: 2, Controllers: 1, Server: server}, profile: *server, subnet: netip.MustParsePrefix("10.1.2.8/29")}
+	c := &cluster{cfg: servers.Config{RunID: "a", Nodes: 2, Controllers: 1, Server: server}, profile: *server, subnet: netip.MustParsePrefix("10.1.2.8/29")}
 	for id := int32(1); id <= 3; id++ {
 		c.nodes = append(c.nodes, &node{of: c, id: id, port: ports.Port{Number: 20000 + int(id)}})
 	}
@@ -35,7 +36,7 @@ func TestTheServerOfAProfileReplacesTheImagesProgram(t *testing.T) {
 
 func TestTheReferenceBrokerGetsItsThresholds(t *testing.T) {
 	c := mine()
-	c.cfg.Server, c.cfg.Thresholds = nil, chaos.Thresholds{SnapshotEntries: 20}
+	c.cfg.Server, c.cfg.Thresholds = nil, servers.Thresholds{SnapshotEntries: 20}
 	c.profile = c.cfg.Profile()
 	if _, _, env, err := c.command(c.nodes[0]); err != nil || len(env) != 1 || env["SOAK_BROKER_SNAPSHOT_ENTRIES"] != "20" {
 		t.Errorf("its variables are %v, %v", env, err)

@@ -8,6 +8,7 @@ import (
 	"github.com/moby/moby/api/types/container"
 
 	"soak/chaos"
+	"soak/servers"
 )
 
 func TestAContainerIsStoppedByItsOwnRule(t *testing.T) {
@@ -28,7 +29,7 @@ func TestAContainerIsStoppedByItsOwnRule(t *testing.T) {
 			t.Errorf("%+v: %v", c, kinds)
 		}
 		for code, forced := range map[int]bool{c.exit: false, 137: true} {
-			n := &node{of: &cluster{profile: chaos.Profile{Ended: []int{0, 143}}}, lent: of}
+			n := &node{of: &cluster{profile: servers.Profile{Ended: []int{0, 143}}}, lent: of}
 			n.current = &life{of: n, ended: make(chan struct{})}
 			n.current.read(code, n.of.profile.Ended)
 			close(n.current.ended)

@@ -15,6 +15,7 @@ import (
 	"soak/chaos"
 	"soak/drivers/docker/sidecar"
 	"soak/drivers/owner"
+	"soak/servers"
 )
 
 // NeedsKernel reports whether a fault of this kind needs what not every engine or kernel has:
@@ -126,7 +127,7 @@ func (e *engine) tryRules(ctx context.Context, image string, labels map[string]s
 		return tried, err
 	}
 	if err := json.Unmarshal(said, &tried); err != nil {
-		return tried, fmt.Errorf("the sidecar says %q", chaos.Quote(said))
+		return tried, fmt.Errorf("the sidecar says %q", servers.Quote(said))
 	}
 	return tried, nil
 }

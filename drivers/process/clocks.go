@@ -9,16 +9,16 @@ import (
 	"strings"
 	"time"
 
-	"soak/chaos"
 	"soak/internal/node/nodeclock"
+	"soak/servers"
 )
 
 // clocksFixed says why the clocks of a profile's nodes cannot be stepped here, "" if they may be.
-func clocksFixed(p chaos.Profile) string {
+func clocksFixed(p servers.Profile) string {
 	_, err := nodeclock.Find()
 	if err == nil && len(p.Command) > 0 {
 		self, _ := os.Executable()
-		program, _ := p.Fill(p.Command[0], chaos.NodeView{Program: self}) // the start reports a wrong template
+		program, _ := p.Fill(p.Command[0], servers.NodeView{Program: self}) // the start reports a wrong template
 		err = nodeclock.Ignores(program)
 	}
 	if err != nil {
@@ -91,5 +91,5 @@ func (n *node) Clock() (*nodeclock.Reader, error) {
 	if n.of.profile.Secured() {
 		return nodeclock.NewReader(n.id, n.client.Addr())
 	}
-	return nodeclock.NewReader(n.id, n.addresses()[chaos.PortClient])
+	return nodeclock.NewReader(n.id, n.addresses()[servers.PortClient])
 }

@@ -19,10 +19,11 @@ import (
 	"soak/drivers/ports"
 	"soak/drivers/process/proxy"
 	"soak/internal/node/coverage"
+	"soak/servers"
 )
 
 // ExecutableVariable names the environment variable with the program whose "broker" command is a node, where
-// chaos.Config does not say.
+// servers.Config does not say.
 const ExecutableVariable = "SOAK_BROKER_BINARY"
 
 // termTime is how long nodes have at Close to end on SIGTERM.
@@ -34,8 +35,8 @@ type pair struct{ from, to int32 }
 // cluster implements chaos.Cluster.
 type cluster struct {
 	*faults.Engine
-	cfg         chaos.Config
-	profile     chaos.Profile
+	cfg         servers.Config
+	profile     servers.Profile
 	executable  string
 	environment []string
 	work        string // absolute
@@ -76,7 +77,7 @@ type cluster struct {
 }
 
 // New prepares a cluster of child processes. It starts nothing. The lock of cfg.RunID is taken unless the caller holds it.
-func New(cfg chaos.Config) (chaos.Cluster, error) {
+func New(cfg servers.Config) (chaos.Cluster, error) {
 	if cfg.Nodes < 1 {
 		return nil, fmt.Errorf("a cluster of %d nodes", cfg.Nodes)
 	}
@@ -110,7 +111,7 @@ func New(cfg chaos.Config) (chaos.Cluster, error) {
 		links: map[pair]*proxy.Proxy{}, gates: newGates(cfg.SessionTimeout),
 	}
 	c.open, c.shut = context.WithCancel(context.Background())
-	c.Engine = faults.New(faults.Config{Driver: c, Seed: cfg.Seed, Disks: cfg.DiskFaults, Slow: c.profile.Silent, Disk: c.profile.Disk, Undo: cfg.KeepsUndo(), PowerLosses: cfg.PowerLosses, LogDir: c.profile.Extras[chaos.ExtraLogDir].Dir})
+	c.Engine = faults.New(faults.Config{Driver: c, Seed: cfg.Seed, Disks: cfg.DiskFaults, Slow: c.profile.Silent, Disk: c.profile.Disk, Undo: cfg.KeepsUndo(), PowerLosses: cfg.PowerLosses, LogDir: c.profile.Extras[servers.ExtraLogDir].Dir})
 	if !owner.Alive(cfg.RunID) {
 		if c.lock, err = owner.Acquire(cfg.RunID); err != nil {
 			return nil, err
@@ -127,8 +128,8 @@ func (c *cluster) DataDir() string { return c.work }
 func (c *cluster) Capabilities() chaos.Capabilities { return CapabilitiesOf(c.profile) }
 
 // CapabilitiesOf says what the driver can do to nodes of a server.
-func CapabilitiesOf(p chaos.Profile) chaos.Capabilities {
-	can := p.Bears(Capabilities())
+func CapabilitiesOf(p servers.Profile) chaos.Capabilities {
+	can := Capabilities().OnServer(p)
 	if !p.Silent {
 		return can
 	}
@@ -167,7 +168,7 @@ func (c *cluster) Addr(id int32) string {
 // ControllerAddr implements chaos.Controlled.
 func (c *cluster) ControllerAddr(id int32) string {
 	if n := c.node(id); n != nil {
-		return n.addresses()[chaos.PortController]
+		return n.addresses()[servers.PortController]
 	}
 	return ""
 }
@@ -232,7 +233,7 @@ func (c *cluster) prepare() (err error) {
 		if err := c.choosePorts(n); err != nil {
 			return err
 		}
-		if n.client, err = proxy.On(entries[id-1].Number, n.ports[chaos.PortClient].Addr()); err != nil {
+		if n.client, err = proxy.On(entries[id-1].Number, n.ports[servers.PortClient].Addr()); err != nil {
 			n.releasePorts()
 			return err
 		}
@@ -276,7 +277,7 @@ func (c *cluster) openLinks() error {
 			if !c.profile.Silent && (from == stranger || from == to.id) {
 				continue
 			}
-			link, err := proxy.Listen(to.ports[chaos.PortPeer].Addr())
+			link, err := proxy.Listen(to.ports[servers.PortPeer].Addr())
 			if err != nil {
 				return err
 			}
@@ -293,7 +294,7 @@ func (c *cluster) openLinks() error {
 }
 
 // view is what the texts of the profile see of a node.
-func (c *cluster) view(n *node) chaos.NodeView {
+func (c *cluster) view(n *node) servers.NodeView {
 	v := c.cfg.View(n.id)
 	v.Program, v.Data, v.Files, v.Clients, v.Listen = c.executable, n.data, filepath.Join(n.data, filesFolder), n.client.Addr(), n.addresses()
 	v.Shared = c.shared()
@@ -303,7 +304,7 @@ func (c *cluster) view(n *node) chaos.NodeView {
 			peer[port] = d.listener.Addr().String()
 		}
 		if l := c.links[pair{n.id, to.id}]; l != nil && to.doors == nil {
-			peer[chaos.PortPeer] = l.Addr()
+			peer[servers.PortPeer] = l.Addr()
 		}
 		c.cfg.Show(&v, to.id, to.client.Addr(), peer)
 	}

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strconv"
 
-	"soak/chaos"
 	"soak/internal/node/nodedisk"
+	"soak/servers"
 )
 
 // command makes what starts a node: its files, what has to run before the first start, and the process
@@ -62,7 +62,7 @@ func (c *cluster) command(n *node, log *os.File) (*exec.Cmd, error) {
 }
 
 // run makes a process of one of the profile's commands. It is killed when ctx ends.
-func (c *cluster) run(ctx context.Context, profile chaos.Profile, words []string, view chaos.NodeView, log *os.File) (*exec.Cmd, error) {
+func (c *cluster) run(ctx context.Context, profile servers.Profile, words []string, view servers.NodeView, log *os.File) (*exec.Cmd, error) {
 	words, err := profile.FillAll(words, view)
 	if err != nil {
 		return nil, err
@@ -71,7 +71,7 @@ func (c *cluster) run(ctx context.Context, profile chaos.Profile, words []string
 }
 
 // process is run for words that are no templates.
-func (c *cluster) process(ctx context.Context, profile chaos.Profile, words []string, view chaos.NodeView, log *os.File) (*exec.Cmd, error) {
+func (c *cluster) process(ctx context.Context, profile servers.Profile, words []string, view servers.NodeView, log *os.File) (*exec.Cmd, error) {
 	cmd := exec.CommandContext(ctx, words[0], words[1:]...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = view.Data, log, log
 	cmd.Env = slices.Clone(c.environment)
@@ -86,7 +86,7 @@ func (c *cluster) process(ctx context.Context, profile chaos.Profile, words []st
 }
 
 // writeFiles writes the files of a node anew.
-func writeFiles(profile chaos.Profile, view chaos.NodeView) error {
+func writeFiles(profile servers.Profile, view servers.NodeView) error {
 	if len(profile.Files) == 0 {
 		return nil
 	}

@@ -8,8 +8,8 @@ import (
 	"os/exec"
 	"path/filepath"
 
-	"soak/chaos"
 	"soak/chaos/faults"
+	"soak/servers"
 )
 
 // servers are the nodes without the companions.
@@ -58,10 +58,10 @@ func (c *cluster) setUp(ctx context.Context, n *node) error {
 			err = c.begin(n, cmd)
 		}
 		if err != nil {
-			return &chaos.ProfileError{Err: err}
+			return &servers.ProfileError{Err: err}
 		}
 		if err := cmd.Wait(); err != nil {
-			return fmt.Errorf("%w: %s", err, chaos.Tail(c.cfg.Hidden(tailOf(path, 0))))
+			return fmt.Errorf("%w: %s", err, servers.Tail(c.cfg.Hidden(tailOf(path, 0))))
 		}
 		return nil
 	})

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"soak/chaos"
+	"soak/servers"
 )
 
 // dialTimeout is for an address that is no node's link.
@@ -27,10 +27,10 @@ func (c *cluster) DialContext(ctx context.Context, network, addr string) (net.Co
 // NodeAddrs are a node's link for clients and the port behind it, also if there is a gateway.
 func (c *cluster) NodeAddrs(id int32) []string {
 	n := c.node(id)
-	return []string{n.client.Addr(), n.addresses()[chaos.PortClient]}
+	return []string{n.client.Addr(), n.addresses()[servers.PortClient]}
 }
 
 // listensAt reports whether an address is that of the node's own port for clients.
 func (n *node) listensAt(addr string) bool {
-	return strings.Replace(addr, "localhost:", "127.0.0.1:", 1) == n.addresses()[chaos.PortClient]
+	return strings.Replace(addr, "localhost:", "127.0.0.1:", 1) == n.addresses()[servers.PortClient]
 }

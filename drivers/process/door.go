@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"soak/chaos"
+	"soak/servers"
 )
 
 // stranger is the id of a caller that is no node.
@@ -37,7 +37,7 @@ func (c *cluster) openDoors() error {
 	for _, to := range c.nodes {
 		to.doors = map[string]*door{}
 		for _, port := range slices.Sorted(maps.Keys(to.profile().Ports)) {
-			if port == chaos.PortClient && (to.companion == nil || to.companion.IsGateway()) {
+			if port == servers.PortClient && (to.companion == nil || to.companion.IsGateway()) {
 				if clients := (&door{of: c, to: to, port: port}); among {
 					to.client.Divert(clients.leadNode)
 				} else if c.cfg.Gateway() != 0 && to.companion == nil {

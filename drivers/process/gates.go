@@ -10,6 +10,7 @@ import (
 	"soak/drivers/process/proxy"
 	"soak/history"
 	"soak/internal/kafka/tap"
+	"soak/servers"
 )
 
 // gates see all bytes between nodes, and hold back those that a fault takes.
@@ -44,7 +45,7 @@ func (c *cluster) gateOf(link pair) func(proxy.Connection) proxy.Gate {
 			return nil
 		}
 		g := &gate{of: c.gates, conn: conn, link: link}
-		g.toController = conn.Taken() != "" && conn.Taken() == c.node(link.to).addresses()[chaos.PortController]
+		g.toController = conn.Taken() != "" && conn.Taken() == c.node(link.to).addresses()[servers.PortController]
 		return g.pass
 	}
 }

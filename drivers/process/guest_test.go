@@ -17,6 +17,7 @@ import (
 
 	"soak/chaos"
 	"soak/internal/testkit/longtest"
+	"soak/servers"
 )
 
 // guest is a server that is not Soak's own: its nodes tell each other one address for each port, and say
@@ -100,16 +101,16 @@ func buildGuests(t *testing.T) fixture {
 	}
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
 	f := build(t, "run-"+strings.ToLower(strings.ReplaceAll(t.Name(), "/", "-")))
-	f.profile = chaos.Profile{
+	f.profile = servers.Profile{
 		Env:  map[string]string{"RELEASE": "{{.Set.release}}", "AT": "{{range .Nodes}}{{port .Clients}} {{end}}"},
 		Set:  map[string]string{"release": "old"},
 		Name: "guest", Silent: true, Misused: -1, Ended: []int{0},
-		Ports: map[string]int{chaos.PortClient: 1, chaos.PortPeer: 2, "raft": 3},
+		Ports: map[string]int{servers.PortClient: 1, servers.PortPeer: 2, "raft": 3},
 		Command: []string{"{{.Program}}", "guest", "{{.ID}}", "{{.Listen.client}}", "{{.Listen.peer}}", "{{.Listen.raft}}",
 			"{{(index .Nodes 0).Clients}}", "{{(index .Nodes 0).Peer.peer}}", "{{(index .Nodes 0).Peer.raft}}",
 			"{{(index .Nodes 1).Clients}}", "{{(index .Nodes 1).Peer.peer}}", "{{(index .Nodes 1).Peer.raft}}",
 			"{{(index .Nodes 2).Clients}}", "{{(index .Nodes 2).Peer.peer}}", "{{(index .Nodes 2).Peer.raft}}"},
-		Log: []chaos.LogPattern{{Is: "started", Match: regexp.MustCompile("^ready")}},
+		Log: []servers.LogPattern{{Is: "started", Match: regexp.MustCompile("^ready")}},
 	}
 	next := f.profile
 	next.Set = map[string]string{"release": "new"}
@@ -136,7 +137,7 @@ func TestLongAStartThatTheLogDoesNotTell(t *testing.T) {
 		t.Run("deaf"+name, func(t *testing.T) {
 			f := buildGuests(t)
 			f.profile.Env["DEAF"] = name
-			f.profile.Log = []chaos.LogPattern{{Is: "started", Match: regexp.MustCompile("^steady")}}
+			f.profile.Log = []servers.LogPattern{{Is: "started", Match: regexp.MustCompile("^steady")}}
 			f.profile.StartWithin = 8 * time.Second
 			if err := f.Start(f.ctx); err == nil || !strings.HasPrefix(err.Error(), "starting n") || !strings.Contains(err.Error(), want) {
 				t.Errorf("got %v", err)

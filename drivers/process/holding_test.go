@@ -14,6 +14,7 @@ import (
 	"soak/chaos/faults"
 	"soak/drivers/process/proxy"
 	"soak/history"
+	"soak/servers"
 )
 
 // gatedLink is the link from n1 to n2, which responds to each request.
@@ -32,7 +33,7 @@ func newGatedLink(t *testing.T) *gatedLink {
 		t.Fatal(err)
 	}
 	l := &gatedLink{T: t, arrived: make(chan kmsg.Key, 100)}
-	l.cluster = &cluster{cfg: chaos.Config{Nodes: 2}, gates: newGates(time.Second)}
+	l.cluster = &cluster{cfg: servers.Config{Nodes: 2}, gates: newGates(time.Second)}
 	if l.proxy, err = proxy.Listen(listener.Addr().String()); err != nil {
 		t.Fatal(err)
 	}

@@ -25,6 +25,7 @@ import (
 	"soak/internal/concurrent"
 	"soak/internal/node/nodeclock"
 	"soak/internal/node/nodedisk"
+	"soak/servers"
 )
 
 // portTries is how often a node's ports are chosen anew when somebody else has taken one between choosing and listening.
@@ -36,12 +37,12 @@ type node struct {
 
 	of        *cluster
 	id        int32
-	companion *chaos.Companion // nil for a node of the server
+	companion *servers.Companion // nil for a node of the server
 	data      string
 	log       string
 	client    *proxy.Proxy     // clients → node
 	doors     map[string]*door // by port: where other nodes reach one that tells them all the same; nil for the reference broker
-	collector *chaos.Collector
+	collector *servers.Collector
 	starter   starter          // whose thread has the watch of its disk; nil: it has none
 	watch     *faults.Watch    // nil unless all its calls are watched
 	orders    *nodedisk.Orders // of that watch
@@ -85,7 +86,7 @@ type process struct {
 func (n *node) name() string { return n.of.cfg.Name(n.id) }
 
 // profile says how the node is started next.
-func (n *node) profile() chaos.Profile { return n.of.profile.Of(n.Release()).For(n.companion) }
+func (n *node) profile() servers.Profile { return n.Release().Of(n.of.profile).For(n.companion) }
 
 // running gives the node's process if it has not ended.
 func (n *node) running() (*process, bool) {
@@ -135,7 +136,7 @@ func (c *cluster) launch(ctx context.Context, n *node) error {
 			case <-boot.Done():
 			}
 		}()
-		client := n.addresses()[chaos.PortClient] // its own: clients are not let in yet
+		client := n.addresses()[servers.PortClient] // its own: clients are not let in yet
 		err := c.cfg.AwaitStart(boot, n.id, n.collector, p.boot, func(ctx context.Context) bool { return ping.Answered(ctx, client) == nil })
 		if err == nil {
 			err = n.admit(boot, p)
@@ -153,14 +154,14 @@ func (c *cluster) launch(ctx context.Context, n *node) error {
 		case errors.Is(cause, errEnded) && p.Expected() && p.Killed():
 			return fmt.Errorf("starting %s: %w", n.name(), faults.ErrEndedByFault)
 		case !errors.Is(cause, errEnded):
-			return fmt.Errorf("starting %s: %w", n.name(), chaos.WithLastWords(err, n.lastWords(p)))
+			return fmt.Errorf("starting %s: %w", n.name(), servers.WithLastWords(err, n.lastWords(p)))
 		}
 		if ran || !portTaken(tail) || try == portTries || c.profile.Silent && n.doors == nil { // whose ports the others know
 			err = fmt.Errorf("starting %s: it ended (%s) before it was up; %w", n.name(), p.Status(), n.lastWords(p))
 			if p.crashed && p.boot > 0 {
-				err = &chaos.RestartError{Err: err, Node: n.id}
+				err = &servers.RestartError{Err: err, Node: n.id}
 			}
-			return &chaos.ProfileError{Err: err}
+			return &servers.ProfileError{Err: err}
 		}
 		if err := c.movePorts(n); err != nil {
 			return fmt.Errorf("starting %s: %w", n.name(), err)
@@ -220,10 +221,10 @@ func (c *cluster) movePorts(n *node) error {
 	if err := c.choosePorts(n); err != nil {
 		return err
 	}
-	n.client.SetTarget(n.ports[chaos.PortClient].Addr())
+	n.client.SetTarget(n.ports[servers.PortClient].Addr())
 	for _, from := range c.nodes {
 		if l := c.links[pair{from.id, n.id}]; l != nil {
-			l.SetTarget(n.ports[chaos.PortPeer].Addr())
+			l.SetTarget(n.ports[servers.PortPeer].Addr())
 		}
 	}
 	return nil
@@ -270,11 +271,11 @@ func (c *cluster) spawn(n *node) (*process, error) {
 	}
 	cmd, err := c.command(n, log)
 	if err != nil {
-		return nil, &chaos.ProfileError{Err: fmt.Errorf("starting %s: %w", n.name(), err)}
+		return nil, &servers.ProfileError{Err: fmt.Errorf("starting %s: %w", n.name(), err)}
 	}
 	cmd.ExtraFiles = []*os.File{c.ownerRead} // lifelineFD
 	cmd.SysProcAttr = attributes()
-	p := &process{of: n, cmd: cmd, admin: n.ports[chaos.PortAdmin].Addr(), from: info.Size(), boot: n.collector.Boot(), ended: make(chan struct{})}
+	p := &process{of: n, cmd: cmd, admin: n.ports[servers.PortAdmin].Addr(), from: info.Size(), boot: n.collector.Boot(), ended: make(chan struct{})}
 
 	// Under the lock, so that Close either sees the process or keeps it from starting.
 	n.mu.Lock()
@@ -285,7 +286,7 @@ func (c *cluster) spawn(n *node) (*process, error) {
 	n.collector.Begin()
 	n.watch.Begin(p)
 	if err = n.start(cmd); err != nil {
-		return nil, &chaos.ProfileError{Err: fmt.Errorf("starting %s: %w", n.name(), err)}
+		return nil, &servers.ProfileError{Err: fmt.Errorf("starting %s: %w", n.name(), err)}
 	}
 	// It cannot be gone from the table of processes before it has been waited for.
 	p.ident, err = owner.Identify(cmd.Process.Pid)
@@ -304,7 +305,7 @@ func (c *cluster) spawn(n *node) (*process, error) {
 	go c.await(n, p)
 	go n.admitLate(p)
 	if c.profile.Silent && n.companion == nil {
-		go c.measure(n, p, n.ports[chaos.PortClient].Number)
+		go c.measure(n, p, n.ports[servers.PortClient].Number)
 	}
 	return p, nil
 }
@@ -336,7 +337,7 @@ func (c *cluster) await(n *node, p *process) {
 	// A taken port, a missing program or unknown flags are the harness's fault: launch says so, and
 	// it is no crash.
 	misused := p.signal == "" && p.code == c.profile.Misused && !panicked(tail)
-	couldNotStart := portTaken(tail) || chaos.NoProgram(p.code) || misused
+	couldNotStart := portTaken(tail) || servers.NoProgram(p.code) || misused
 	harness := !asked && n.collector.Boot() == p.boot && couldNotStart
 	if !harness {
 		exit := history.Exit{Of: n.id, Code: p.code, Signal: p.signal, Asked: asked || n.companion != nil && p.asked.Load()}

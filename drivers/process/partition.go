@@ -67,7 +67,7 @@ func (c *cluster) disturbed(s chaos.Spec) (links []*link) {
 	add := func(l link) { links = append(links, &l) }
 	for _, to := range c.nodes {
 		for _, from := range c.nodes {
-			if c.cfg.Disturbs(s, from.id, to.id) {
+			if s.DisturbsIn(c.cfg, from.id, to.id) {
 				add(c.between(from, to))
 			}
 		}

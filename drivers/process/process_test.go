@@ -24,6 +24,7 @@ import (
 	"soak/history"
 	"soak/internal/concurrent"
 	"soak/internal/testkit/longtest"
+	"soak/servers"
 )
 
 // sink remembers what the driver says of its nodes.
@@ -76,14 +77,14 @@ func (s *sink) logLines(what string) []string {
 type fixture struct {
 	*cluster
 	sink *sink
-	cfg  chaos.Config
+	cfg  servers.Config
 	ctx  context.Context
 }
 
 func build(t *testing.T, id string, bugs ...string) fixture {
 	t.Helper()
 	s := &sink{}
-	cfg := chaos.Config{
+	cfg := servers.Config{
 		RunID: id, Nodes: 3, Dir: t.TempDir(), Work: filepath.Join(t.TempDir(), "work"),
 		ElectionInterval: time.Second, SessionTimeout: time.Second, Bugs: bugs, Seed: 7, Sink: s, Logf: t.Logf,
 	}
@@ -544,7 +545,7 @@ func TestCloseLeavesAnotherFolderAlone(t *testing.T) {
 // runner is a run in a process of its own, paused in the middle of faults until it is killed.
 func runner() {
 	dir := os.Getenv("PROCESS_TEST_DIR")
-	c, err := New(chaos.Config{
+	c, err := New(servers.Config{
 		RunID: "killed", Nodes: 3, Dir: dir, Work: filepath.Join(dir, "work"), Sink: &sink{},
 		Logf: func(string, ...any) {},
 	})

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"soak/chaos"
+	"soak/servers"
 )
 
 func TestWhoIsAtFaultIfANodeDoesNotStartAgain(t *testing.T) {
@@ -32,7 +33,7 @@ func TestWhoIsAtFaultIfANodeDoesNotStartAgain(t *testing.T) {
 				t.Fatalf("got %v", err)
 			}
 			tails := f.sink.logLines("tail")
-			if (chaos.FailedRestarts(err) != nil) != c.ofServer || strings.Contains(strings.Join(tails, ""), c.reason) != c.ofServer {
+			if (servers.FailedRestarts(err) != nil) != c.ofServer || strings.Contains(strings.Join(tails, ""), c.reason) != c.ofServer {
 				t.Errorf("got %v, with the tails %q", err, tails)
 			}
 		})

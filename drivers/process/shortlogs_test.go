@@ -5,13 +5,13 @@ import (
 	"path/filepath"
 	"testing"
 
-	"soak/chaos"
 	"soak/internal/input/secret"
+	"soak/servers"
 )
 
 func TestACopiedLogHasNoPartOfASecret(t *testing.T) {
 	const log, want = "one\nlogin hunter22 refused\ncut at hunter22", "one\nlogin *** refused\ncut at ***"
-	config := chaos.Config{Hide: secret.Find(nil, []string{"PASSWORD=hunter22"}).HideKnown}
+	config := servers.Config{Hide: secret.Find(nil, []string{"PASSWORD=hunter22"}).HideKnown}
 	path := filepath.Join(t.TempDir(), "n1.log")
 	for cut := range len(log) { // wherever a read ends
 		file, err := os.Create(path)

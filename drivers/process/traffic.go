@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"soak/chaos"
 	"soak/internal/concurrent"
+	"soak/servers"
 )
 
 // A link carries only what its ends send to the address of its door. A server that tells its peers
@@ -73,7 +73,7 @@ func (c *cluster) bypassed(links []*link) error {
 
 // advertised is the template of the address at which others must reach a port.
 func advertised(n *node, port string) string {
-	if port == chaos.PortClient && n.companion == nil {
+	if port == servers.PortClient && n.companion == nil {
 		return "{{.Clients}}"
 	}
 	return "{{.Peer." + port + "}}"

@@ -9,8 +9,8 @@ import (
 
 // layers are the top-level folders. Each imports only itself and those before it.
 var layers = []string{
-	"history", "internal", "workloads", "broker", "chaos", "checkers", "results", "protocol", "run", "campaign",
-	"soaktest", "docs", "cmd", "e2e", "examples", "tools",
+	"history", "internal", "workloads", "broker", "servers", "chaos", "drivers", "checkers", "results", "protocol",
+	"run", "campaign", "soaktest", "docs", "cmd", "e2e", "examples", "tools",
 }
 
 // A limit narrows what a part may import of the project. A name that ends in /… stands for a
@@ -27,6 +27,8 @@ var limits = []limit{
 		why: "the broker shares no code with the clients that test it"},
 	{part: "broker/core", only: []string{"history", "broker/internal/…", "broker/meta", "broker/bugs", "broker/api", "broker/partlog/batch", "broker/partlog/producers"},
 		why: "the core does no I/O"},
+	{part: "broker/core", never: []string{"broker/internal/stored"},
+		why: "the core does no I/O"},
 	{part: "broker/meta", only: []string{"history", "broker/bugs"},
 		why: "the core is built on it"},
 	{part: "workloads/gen", only: []string{"history"},
@@ -35,9 +37,9 @@ var limits = []limit{
 		why: "real and simulated clients share it"},
 	{part: "workloads/stage/…", never: []string{"workloads", "workloads/lane/live"},
 		why: "simulated clients have no real connections"},
-	{part: "chaos", only: []string{"history", "internal/…"},
+	{part: "chaos", only: []string{"history", "internal/…", "servers"},
 		why: "checkers and reports read the table of faults"},
-	{part: "chaos/runloop", only: []string{"history", "internal/…", "chaos", "chaos/loop", "chaos/internal/service", "chaos/scenario", "chaos/situation", "workloads/gen", "workloads/workload"},
+	{part: "chaos/runloop", only: []string{"history", "internal/…", "servers", "chaos", "chaos/transition", "chaos/loop", "chaos/internal/service", "chaos/scenario", "chaos/situation", "workloads/gen", "workloads/workload"},
 		why: "it runs in real and in virtual time"},
 	{part: "chaos/sim/internal/simclient/…", never: []string{"broker/…", "workloads"},
 		why: "simulated clients reach the broker by messages alone"},
@@ -63,6 +65,12 @@ func layerOf(pkg string) int {
 	return slices.Index(layers, top)
 }
 
+// startsPrograms reports whether a package sees servers only from outside.
+func startsPrograms(part string) bool {
+	top, _, _ := strings.Cut(part, "/")
+	return slices.Contains([]string{"servers", "chaos", "drivers"}, top) && !matches("chaos/sim/…", part)
+}
+
 // refused says why part may not import pkg, or "". Both are without the module's name.
 func refused(part, pkg string) string {
 	is := func(pattern string) bool { return matches(pattern, pkg) }
@@ -71,7 +79,7 @@ func refused(part, pkg string) string {
 		return "its top-level folder is not one of the layers"
 	case layerOf(pkg) > layerOf(part):
 		return "the layers are " + strings.Join(layers, " < ")
-	case matches("chaos/…", part) && !matches("chaos/sim/…", part) && is("broker/…"):
+	case startsPrograms(part) && is("broker/…"):
 		return "only the simulator holds the broker; drivers start any server as a program"
 	}
 	for _, l := range limits {

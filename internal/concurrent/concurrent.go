@@ -1,5 +1,5 @@
-// Package concurrent has the small patterns of goroutines and channels that drivers, workloads and
-// campaigns share. It must import nothing of Soak.
+// Package concurrent has the small patterns of goroutines, channels and retries that drivers,
+// workloads and campaigns share. It must import nothing of Soak.
 //
 //	err := concurrent.Each(nodes, stop)
 package concurrent

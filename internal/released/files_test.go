@@ -10,10 +10,10 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"soak/campaign/gate"
-	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/drivers/commands"
 	"soak/drivers/undo"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -50,7 +50,7 @@ func TestTheProfileStartsItsServerWithTheUsersSettings(t *testing.T) {
 	if err := laid.On(&p, 3); err != nil {
 		t.Fatal(err)
 	}
-	command, err := p.FillAll(p.Command, chaos.NodeView{ID: 1})
+	command, err := p.FillAll(p.Command, servers.NodeView{ID: 1})
 	if err != nil || !strings.Contains(strings.Join(command, " "), "-cp /opt/kafka/libs/* kafka.Kafka") {
 		t.Errorf("its command is %q, %v", command, err)
 	}
@@ -158,7 +158,7 @@ func TestCopiesOfBuiltInProfilesStartTheProgramThatIsSet(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		command, err := p.FillAll(p.Command, chaos.NodeView{ID: 1})
+		command, err := p.FillAll(p.Command, servers.NodeView{ID: 1})
 		if err != nil || p.Name != name || command[0] != "/opt/program" {
 			t.Errorf("the command of %s is %q, %v", name, command, err)
 		}
@@ -187,7 +187,7 @@ func TestTheProfileKeepsItsCompanion(t *testing.T) {
 		t.Fatalf("%+v, %v", p, err)
 	}
 	store := p.Companions[0]
-	command, err := store.FillAll(store.Command, chaos.NodeView{Data: "/data", Listen: map[string]string{"client": "127.0.0.1:8000"}})
+	command, err := store.FillAll(store.Command, servers.NodeView{Data: "/data", Listen: map[string]string{"client": "127.0.0.1:8000"}})
 	if err != nil || store.Name != "store" || len(store.Setup) != 1 || !strings.HasSuffix(strings.Join(command, " "), "/data --bind 127.0.0.1 8000") {
 		t.Errorf("%+v has the command %q, %v", store, command, err)
 	}

@@ -11,10 +11,10 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/chaos"
 	"soak/history"
 	"soak/internal/kafka/extreme"
 	"soak/protocol/search"
+	"soak/servers"
 )
 
 // onResponse makes a defect that changes one kind of response while a condition holds.
@@ -93,7 +93,7 @@ func TestWhatAValueMayRightlyDoIsNoFinding(t *testing.T) {
 	const expiry = "offsets.retention.minutes"
 	refusal := defects{refuses: func(settings map[string]string) error {
 		if settings["a.ms"] != "" {
-			return &chaos.SettingsError{Why: "a.ms is no good"}
+			return &servers.SettingsError{Why: "a.ms is no good"}
 		}
 		return nil
 	}}

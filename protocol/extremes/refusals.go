@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"soak/chaos"
 	"soak/history"
 	"soak/internal/kafka/extreme"
+	"soak/servers"
 )
 
 // candidateValue is a value of the trial, as far as the server's refusals have changed it.
@@ -73,7 +73,7 @@ func (t *trial) start(ctx context.Context, candidates []*candidateValue) (*attem
 // reasonForEnd is the server's own reason for a failed start, without a stack frame; "" if it gave
 // none.
 func reasonForEnd(err error) string {
-	if refusal, isRefusal := errors.AsType[*chaos.SettingsError](err); isRefusal {
+	if refusal, isRefusal := errors.AsType[*servers.SettingsError](err); isRefusal {
 		return refusal.Why
 	}
 	if errors.Is(err, context.DeadlineExceeded) { // its last lines say nothing of the cause

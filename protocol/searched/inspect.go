@@ -19,6 +19,7 @@ import (
 	"soak/internal/node/machine"
 	"soak/internal/node/usage"
 	"soak/protocol/search"
+	"soak/servers"
 )
 
 var _ search.Inspectable = (*Real)(nil)
@@ -39,7 +40,7 @@ type sample struct {
 	logSize  int64
 }
 
-func newSamples(cfg chaos.Config) *samples {
+func newSamples(cfg servers.Config) *samples {
 	logOf := func(node int32) string { return filepath.Join(cfg.Dir, "logs", cfg.Name(node)+".log") }
 	return &samples{logOf: logOf, byNode: map[int32][]sample{}}
 }

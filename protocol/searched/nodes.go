@@ -15,20 +15,21 @@ import (
 	"soak/history"
 	"soak/internal/kafka/roster"
 	"soak/internal/kafka/tap"
+	"soak/servers"
 )
 
 // closeWithin is how long nodes have to end. Their data is of no use, so they may be killed.
 const closeWithin = 20 * time.Second
 
 // NewCluster is a driver's constructor.
-type NewCluster func(chaos.Config) (chaos.Cluster, error)
+type NewCluster func(servers.Config) (chaos.Cluster, error)
 
 // Nodes are processes or containers without load or a run folder, of which only a crash is noticed.
 // They implement probe.Nodes. Close removes them, also after Start has failed.
 type Nodes struct {
 	New     NewCluster
-	Config  chaos.Config // its Sink is replaced
-	Refused func(error)  // as in roster.Fence
+	Config  servers.Config // its Sink is replaced
+	Refused func(error)    // as in roster.Fence
 
 	fence    atomic.Pointer[roster.Fence]
 	cluster  chaos.Cluster // nil: none is to be removed

@@ -15,6 +15,7 @@ import (
 	"soak/internal/kafka/roster"
 	"soak/internal/kafka/tap"
 	"soak/protocol/search"
+	"soak/servers"
 )
 
 const (
@@ -54,7 +55,7 @@ type broker struct {
 
 // Start returns when each broker lists all brokers. The caller closes the result; after an error
 // nothing is left.
-func Start(ctx context.Context, newCluster NewCluster, cfg chaos.Config) (*Real, error) {
+func Start(ctx context.Context, newCluster NewCluster, cfg servers.Config) (*Real, error) {
 	r := &Real{nodes: Nodes{New: newCluster, Config: cfg}}
 	_, err := r.nodes.Start(ctx)
 	if err == nil {
@@ -107,7 +108,7 @@ func (r *Real) meet(ctx context.Context) error {
 	return nil
 }
 
-func (l *layout) find(ctx context.Context, c chaos.Cluster, cfg chaos.Config) error {
+func (l *layout) find(ctx context.Context, c chaos.Cluster, cfg servers.Config) error {
 	ask, gateway := roster.AskingUpTo(cfg.Profile().Client, l.dial), cfg.Gateway() != 0
 	nodes := roster.NodesOf(c, cfg.Nodes, gateway)
 	if gateway && !roster.Shows(ctx, ask, c.Addr(1), nodes) {

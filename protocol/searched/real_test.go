@@ -16,12 +16,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/broker/cli"
-	"soak/chaos"
 	"soak/drivers/process"
 	"soak/internal/testkit/foreign"
 	"soak/internal/testkit/longtest"
 	"soak/protocol/search"
 	"soak/results"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -55,7 +55,7 @@ func blackBoxes(t *testing.T, nodes int, more string) *Real {
 	must(t, os.WriteFile(file, []byte(text+more), 0o644))
 	p, err := profiles.Load(file, map[string]string{"soak": program})
 	must(t, err)
-	r, err := Start(t.Context(), process.New, chaos.Config{
+	r, err := Start(t.Context(), process.New, servers.Config{
 		RunID: results.NewID(), Nodes: nodes, Server: &p, SessionTimeout: 2 * time.Second,
 		Dir: t.TempDir(), Work: filepath.Join(t.TempDir(), "work"),
 	})

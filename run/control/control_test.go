@@ -14,7 +14,6 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/chaos"
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
 	"soak/drivers/owner"
@@ -22,6 +21,7 @@ import (
 	"soak/internal/kafka/tap"
 	"soak/results"
 	"soak/run"
+	"soak/servers"
 )
 
 // fake is a cluster of three nodes on addresses where nobody listens. n2 leads.
@@ -198,7 +198,7 @@ func TestAClusterThatDoesNotComeUpLeavesNothing(t *testing.T) {
 	id := results.NewID()
 	r, err := run.New(run.Options{
 		Plan: &scenario.Scenario{Name: "cluster", Nodes: 1, ElectionInterval: time.Second, SessionTimeout: time.Second}, Driver: "process", Seed: 1, Steered: true, ID: id,
-		Configure: func(c *chaos.Config) { c.Executable = filepath.Join(t.TempDir(), "none") },
+		Configure: func(c *servers.Config) { c.Executable = filepath.Join(t.TempDir(), "none") },
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"time"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/run"
+	"soak/servers"
 	"soak/workloads/app"
 )
 
@@ -42,7 +42,7 @@ func (r Request) LoadApp(test *app.Test) (*Setup, error) {
 func (s *Setup) forApp(o *run.Options) {
 	_, _, port := s.app.Cluster()
 	o.App, o.Steered = s.app, true
-	o.Configure = func(c *chaos.Config) {
+	o.Configure = func(c *servers.Config) {
 		c.Port, c.DiskFaults = port, false
 		c.InitialLeader = "balanced" // a leader that moves takes unreplicated records of acks=1 with it
 	}

@@ -6,15 +6,15 @@ import (
 	"path/filepath"
 	"strings"
 
-	"soak/chaos"
 	"soak/internal/kafka/kafkarelease"
+	"soak/servers"
 )
 
 // This file finds out which release of Kafka the nodes will run, before they start.
 
 // readImageReleases looks at the jars in the images of a run. Vendors number their tags in their
 // own ways, and a tag such as latest says nothing.
-func (s *Setup) readImageReleases(ctx context.Context, p chaos.Profile, find fileFinder) {
+func (s *Setup) readImageReleases(ctx context.Context, p servers.Profile, find fileFinder) {
 	if s.Driver != "docker" || s.remote || !isKafka(p) {
 		return
 	}
@@ -36,14 +36,14 @@ func (s *Setup) readImageReleases(ctx context.Context, p chaos.Profile, find fil
 type fileFinder = func(ctx context.Context, image string, folders []string, wanted func(name string) bool) string
 
 // releaseOf is the release of Kafka that the nodes will run; "" if only their start shows it.
-func (s *Setup) releaseOf(p chaos.Profile, image string) string {
+func (s *Setup) releaseOf(p servers.Profile, image string) string {
 	if s.Driver == "docker" || s.remote {
 		return cmp.Or(s.imageReleases[image], kafkarelease.OfTag(cmp.Or(s.Within.Image, image)))
 	}
 	return kafkarelease.VersionIn(jarFolders(p)...)
 }
 
-func jarFolders(p chaos.Profile) []string {
+func jarFolders(p servers.Profile) []string {
 	dirs := strings.Split(p.Set[setClasspath], ":")
 	for i, dir := range dirs {
 		if dirs[i] = strings.TrimSuffix(dir, "/*"); !filepath.IsAbs(dir) {

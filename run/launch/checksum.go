@@ -11,9 +11,9 @@ import (
 	"slices"
 	"strings"
 
-	"soak/chaos"
 	"soak/drivers/docker"
 	"soak/internal/input/runspec"
+	"soak/servers"
 )
 
 // Checksum tells one build of the server from another: it is the id of the image, or the SHA-256 of
@@ -30,7 +30,7 @@ func (s *Setup) Checksum(ctx context.Context) string {
 }
 
 // buildOf identifies one release by its content. server is nil for the reference broker.
-func (s *Setup) buildOf(ctx context.Context, server *chaos.Profile, image string) (string, error) {
+func (s *Setup) buildOf(ctx context.Context, server *servers.Profile, image string) (string, error) {
 	switch {
 	case s.Driver == "docker" && image != "":
 		id, err := docker.ImageID(ctx, image)
@@ -38,17 +38,17 @@ func (s *Setup) buildOf(ctx context.Context, server *chaos.Profile, image string
 	case server == nil, s.Driver == "docker": // the image that Soak makes has its own program
 		return runspec.OwnChecksum(), nil
 	}
-	needs, err := server.FillAll(server.Needs, chaos.NodeView{})
+	needs, err := server.FillAll(server.Needs, servers.NodeView{})
 	return checksumOf(slices.Concat(programsOf(*server), needs)), err
 }
 
 // programsOf is the file that starts a node, and then the code that its command names: a script
 // behind its interpreter, a jar, or a program behind a wrapper. Other files may be logs, which
 // change.
-func programsOf(p chaos.Profile) (files []string) {
+func programsOf(p servers.Profile) (files []string) {
 	wrapped := false
 	for i, template := range p.Command {
-		word, err := p.Fill(template, chaos.NodeView{})
+		word, err := p.Fill(template, servers.NodeView{})
 		switch {
 		case err != nil: // it needs a node's values, but may name a program beside them
 			word = template

@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"soak/chaos"
+	"soak/servers"
 )
 
 func TestABuildIsItsContent(t *testing.T) {
@@ -25,23 +25,23 @@ func TestABuildIsItsContent(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	plain := chaos.Profile{Command: []string{"./server.bin", "--log", "server.log"}, Needs: []string{"libs"}}
+	plain := servers.Profile{Command: []string{"./server.bin", "--log", "server.log"}, Needs: []string{"libs"}}
 	for _, c := range []struct {
-		server  chaos.Profile
+		server  servers.Profile
 		changed string
 		counts  bool
 	}{
 		{plain, "server.bin", true},
 		{plain, "libs/core.jar", true},
 		{plain, "server.log", false},
-		{chaos.Profile{Command: []string{"sh", "-cp", "libs/*:patches/*"}}, "patches/fix.jar", true},
-		{chaos.Profile{Command: []string{"env", "X=1", "mine.bin"}}, "tools/mine.bin", true},
-		{chaos.Profile{Command: []string{"sh", "start"}}, "start", true},
-		{chaos.Profile{Command: []string{"sh", "-c", "exec ./server.bin --id {{.ID}}"}}, "server.bin", true},
-		{chaos.Profile{Command: []string{"sh", "-cp", "a.jar:libs/core.jar"}}, "libs/core.jar", true},
-		{chaos.Profile{Command: []string{"sh"}, Next: &plain}, "server.bin", true},
-		{chaos.Profile{Command: []string{"sh", "start"}, Next: &plain}, "start", true},
-		{chaos.Profile{Command: []string{"sh"}, Companions: []chaos.Companion{{Profile: plain}}}, "server.bin", true},
+		{servers.Profile{Command: []string{"sh", "-cp", "libs/*:patches/*"}}, "patches/fix.jar", true},
+		{servers.Profile{Command: []string{"env", "X=1", "mine.bin"}}, "tools/mine.bin", true},
+		{servers.Profile{Command: []string{"sh", "start"}}, "start", true},
+		{servers.Profile{Command: []string{"sh", "-c", "exec ./server.bin --id {{.ID}}"}}, "server.bin", true},
+		{servers.Profile{Command: []string{"sh", "-cp", "a.jar:libs/core.jar"}}, "libs/core.jar", true},
+		{servers.Profile{Command: []string{"sh"}, Next: &plain}, "server.bin", true},
+		{servers.Profile{Command: []string{"sh", "start"}, Next: &plain}, "start", true},
+		{servers.Profile{Command: []string{"sh"}, Companions: []servers.Companion{{Profile: plain}}}, "server.bin", true},
 	} {
 		s := &Setup{Request: Request{Driver: "process", Profile: "kafka"}, server: &c.server}
 		with := func(text string) Digests {

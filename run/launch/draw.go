@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/run"
+	"soak/servers"
 	"soak/servers/profiles"
 	"soak/workloads/gen"
 )
@@ -52,8 +52,8 @@ func (s *Setup) drawsLimits() bool {
 const drawnExtremes = 3
 
 // drawFew replaces or adds some thresholds.
-func (s *Setup) drawFew(o *run.Options, choices []chaos.Choice) {
-	free := slices.DeleteFunc(slices.Clone(choices), func(c chaos.Choice) bool {
+func (s *Setup) drawFew(o *run.Options, choices []servers.Choice) {
+	free := slices.DeleteFunc(slices.Clone(choices), func(c servers.Choice) bool {
 		return !s.mayDraw(c.Key) || s.Scenario.ProfileThresholds[c.Key] != ""
 	})
 	if len(free) == 0 {
@@ -85,7 +85,7 @@ func (s *Setup) mayDraw(key string) bool {
 }
 
 // leaveThresholdsOut notes the thresholds of a scenario that are another server's.
-func (s *Setup) leaveThresholdsOut(of chaos.Settings) {
+func (s *Setup) leaveThresholdsOut(of servers.Settings) {
 	foreign := maps.Clone(s.Scenario.ProfileThresholds)
 	maps.DeleteFunc(foreign, func(key, _ string) bool { return of.Draws(key) })
 	words := []string{scenario.SettingWords(foreign)}

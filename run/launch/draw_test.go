@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -26,7 +26,7 @@ func TestThresholdsOfAProfileGiveWayToScenarioAndUser(t *testing.T) {
 		if given[free] == "" || given[free] != drawn[free] || !strings.Contains(strings.Join(o.Notes, "\n"), free+"="+given[free]) {
 			t.Errorf("seed %d: the nodes get %s=%q; drawn %v, notes %q", seed, free, given[free], drawn, o.Notes)
 		}
-		if o.Plan.Flush != "" || o.Plan.Thresholds != (chaos.Thresholds{}) {
+		if o.Plan.Flush != "" || o.Plan.Thresholds != (servers.Thresholds{}) {
 			t.Errorf("seed %d drew settings of the reference broker:\n%s", seed, o.Plan.YAML())
 		}
 		again, err := scenario.Parse("schedule.yaml", o.Plan.YAML())

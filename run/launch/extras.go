@@ -16,6 +16,7 @@ import (
 	"soak/internal/kafka/kafkarelease"
 	"soak/internal/text/hinted"
 	"soak/run"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -38,16 +39,16 @@ const tierLoading = 10 * time.Second
 const usualRead = 5 * time.Second
 
 // useExtras comes after the scenario has lost the faults that the server cannot have.
-func (s *Setup) useExtras(ctx context.Context, p *chaos.Profile) error {
-	var used []chaos.ExtraName
+func (s *Setup) useExtras(ctx context.Context, p *servers.Profile) error {
+	var used []servers.ExtraName
 	kinds := s.Scenario.FaultKinds()
 	if slices.Contains(kinds, chaos.LogDirFailure) {
-		used = append(used, chaos.ExtraLogDir)
+		used = append(used, servers.ExtraLogDir)
 	}
 	if slices.Contains(kinds, chaos.RaiseFeatures) && !s.Scenario.Upgrades() {
-		used = append(used, chaos.ExtraOldLevels)
+		used = append(used, servers.ExtraOldLevels)
 		if s.needsShareLevel(p) {
-			used = append(used, chaos.ExtraShareLevel)
+			used = append(used, servers.ExtraShareLevel)
 		}
 	}
 	dynamic, err := s.useDynamicQuorum(p)
@@ -55,7 +56,7 @@ func (s *Setup) useExtras(ctx context.Context, p *chaos.Profile) error {
 		return err
 	}
 	if dynamic {
-		used = append(used, chaos.ExtraDynamicQuorum)
+		used = append(used, servers.ExtraDynamicQuorum)
 	}
 	used = append(used, s.extrasForFamilies(p)...)
 	tiered, err := s.useTiers(ctx, p)
@@ -63,7 +64,7 @@ func (s *Setup) useExtras(ctx context.Context, p *chaos.Profile) error {
 		return err
 	}
 	if tiered {
-		used = append(used, chaos.ExtraTiered)
+		used = append(used, servers.ExtraTiered)
 		if s.called.InSync > 0 {
 			s.called.InSync += int64(tierLoading)
 		}
@@ -74,28 +75,28 @@ func (s *Setup) useExtras(ctx context.Context, p *chaos.Profile) error {
 }
 
 // needsShareLevel reports whether the load cannot do without share groups, which old levels lack.
-func (s *Setup) needsShareLevel(p *chaos.Profile) bool {
-	_, isOffered := p.Extras[chaos.ExtraShareLevel]
+func (s *Setup) needsShareLevel(p *servers.Profile) bool {
+	_, isOffered := p.Extras[servers.ExtraShareLevel]
 	return isOffered && slices.Contains(s.Scenario.Workloads.Required().Coordinators(), history.ShareCoordinator)
 }
 
 // extrasForFamilies switches on all that the release is known to have. A user's --config
 // decides for itself which features the nodes have, but it cannot pass on the secret of tokens.
-func (s *Setup) extrasForFamilies(p *chaos.Profile) (used []chaos.ExtraName) {
-	wanted := []chaos.ExtraName{chaos.ExtraFamilies, chaos.ExtraLogDir, chaos.ExtraDynamicQuorum}
+func (s *Setup) extrasForFamilies(p *servers.Profile) (used []servers.ExtraName) {
+	wanted := []servers.ExtraName{servers.ExtraFamilies, servers.ExtraLogDir, servers.ExtraDynamicQuorum}
 	if !s.Scenario.Search.Families {
 		if !s.Scenario.AllFeatures || s.settings != nil {
 			return nil
 		}
 		wanted = wanted[:1] // the others change what faults may do
 	}
-	if x, offered := p.Extras[chaos.ExtraFamilies]; s.settings != nil {
+	if x, offered := p.Extras[servers.ExtraFamilies]; s.settings != nil {
 		if !offered || x.Settings[tokenSecret] == "" {
 			return nil
 		}
 		p.Extras = maps.Clone(p.Extras)
-		p.Extras[chaos.ExtraFamilies] = chaos.Extra{Settings: map[string]string{tokenSecret: x.Settings[tokenSecret]}}
-		return []chaos.ExtraName{chaos.ExtraFamilies}
+		p.Extras[servers.ExtraFamilies] = servers.Extra{Settings: map[string]string{tokenSecret: x.Settings[tokenSecret]}}
+		return []servers.ExtraName{servers.ExtraFamilies}
 	}
 	release := s.releaseOf(*p, s.Image)
 	for _, name := range wanted {
@@ -109,8 +110,8 @@ func (s *Setup) extrasForFamilies(p *chaos.Profile) (used []chaos.ExtraName) {
 
 // useTiers reports whether the nodes get a remote store, and adapts the scenario to it. If only the
 // user's settings ask for one and there is none, the run goes without and says so.
-func (s *Setup) useTiers(ctx context.Context, p *chaos.Profile) (bool, error) {
-	_, offered := p.Extras[chaos.ExtraTiered]
+func (s *Setup) useTiers(ctx context.Context, p *servers.Profile) (bool, error) {
+	_, offered := p.Extras[servers.ExtraTiered]
 	wanted := s.settings != nil && strings.EqualFold(s.settings.Written()[tieredSwitch], "true")
 	asked := s.Scenario.ReadsTiers() && s.Scenario.Server != p.Name // a schedule has the readers that its run got
 	needed := asked || s.Scenario.Search.Tiered || offered && s.Scenario.Tiered()
@@ -138,20 +139,20 @@ func (s *Setup) useTiers(ctx context.Context, p *chaos.Profile) (bool, error) {
 
 // Offers reports whether scenarios can use an extra on a release of the server. If the profile has
 // the extra and they cannot, it says why. It is for after Place, and may fetch a plugin.
-func (s *Setup) Offers(ctx context.Context, name chaos.ExtraName, version string) (has bool, why error) {
+func (s *Setup) Offers(ctx context.Context, name servers.ExtraName, version string) (has bool, why error) {
 	p := s.plain
 	if _, has := p.Extras[name]; !has {
 		return false, nil
 	}
-	if why = run.RefuseOlder(p, s.levelsOr(version), name); why == nil && name == chaos.ExtraTiered {
+	if why = run.RefuseOlder(p, s.levelsOr(version), name); why == nil && name == servers.ExtraTiered {
 		why = s.addTierPlugin(ctx, &p)
 	}
 	return why == nil, why
 }
 
 // addTierPlugin puts Kafka's local plugin on each release's class path, if the profile uses it.
-func (s *Setup) addTierPlugin(ctx context.Context, p *chaos.Profile) error {
-	x, offered := p.Extras[chaos.ExtraTiered]
+func (s *Setup) addTierPlugin(ctx context.Context, p *servers.Profile) error {
+	x, offered := p.Extras[servers.ExtraTiered]
 	if !offered {
 		return problem("the profile "+p.Name+" has no tiered storage", "Apache Kafka has it: --release "+kafkarelease.Example+"; another server's profile needs extras: {tiered: …}")
 	}
@@ -164,7 +165,7 @@ func (s *Setup) addTierPlugin(ctx context.Context, p *chaos.Profile) error {
 	return s.addTierPluginTo(ctx, p, x, s.Image)
 }
 
-func (s *Setup) addTierPluginTo(ctx context.Context, p *chaos.Profile, x chaos.Extra, image string) error {
+func (s *Setup) addTierPluginTo(ctx context.Context, p *servers.Profile, x servers.Extra, image string) error {
 	if !isKafka(*p) || !slices.Contains(slices.Collect(maps.Values(x.Settings)), kafkarelease.TierClass) {
 		return nil
 	}
@@ -178,7 +179,7 @@ func (s *Setup) addTierPluginTo(ctx context.Context, p *chaos.Profile, x chaos.E
 		return problem("tiered storage needs the plugin of Kafka's release, and neither the image's tag nor the jars' names show a release",
 			"use --release; or add the test jar of kafka-storage with --set classpath=libs:JAR")
 	}
-	if err := run.RefuseOlder(*p, version, chaos.ExtraTiered); err != nil {
+	if err := run.RefuseOlder(*p, version, servers.ExtraTiered); err != nil {
 		return err
 	}
 	jar, err := kafkarelease.FetchTierPlugin(ctx, version, s.Logf)
@@ -186,7 +187,7 @@ func (s *Setup) addTierPluginTo(ctx context.Context, p *chaos.Profile, x chaos.E
 		return &hinted.Problem{Msg: "getting Kafka's plugin for tiered storage", Err: err, Hint: "it needs Maven and its repository once: " + kafkarelease.InstallMaven}
 	}
 	if s.Driver == "docker" {
-		p.Plugins, jar = []string{jar}, path.Join(chaos.FilesFolder, filepath.Base(jar))
+		p.Plugins, jar = []string{jar}, path.Join(servers.FilesFolder, filepath.Base(jar))
 	}
 	p.Set = maps.Clone(p.Set)
 	p.Set[setClasspath] += ":" + jar

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"soak/chaos"
 	"soak/history"
 	"soak/internal/kafka/kafkarelease"
+	"soak/servers"
 	"soak/servers/inspect"
 	"soak/servers/profiles"
 )
@@ -111,7 +111,7 @@ type kafkaBuild struct {
 }
 
 // buildsOf lists the Kafka of a run, and that of its upgrade.
-func (s *Setup) buildsOf(p *chaos.Profile) (builds []kafkaBuild) {
+func (s *Setup) buildsOf(p *servers.Profile) (builds []kafkaBuild) {
 	for image := s.Image; p != nil; p = p.Next {
 		if builds != nil {
 			image = p.Image

@@ -9,9 +9,9 @@ import (
 	"path/filepath"
 	"strings"
 
-	"soak/chaos"
 	"soak/internal/input/yamlfile"
 	"soak/internal/kafka/kafkarelease"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -25,7 +25,7 @@ const (
 )
 
 // isKafka reports whether a profile is the built-in one of Kafka, or made from it.
-func isKafka(p chaos.Profile) bool {
+func isKafka(p servers.Profile) bool {
 	_, hasHome := p.Set[setHome]
 	return hasHome && strings.EqualFold(p.Software, "Kafka")
 }
@@ -41,7 +41,7 @@ func (r Request) Values(ctx context.Context, logf func(string, ...any)) (map[str
 }
 
 // withJars is findJars for nodes that will start, so Java must be able to run the release.
-func (s *Setup) withJars(ctx context.Context, p chaos.Profile, release string, given map[string]string) (map[string]string, error) {
+func (s *Setup) withJars(ctx context.Context, p servers.Profile, release string, given map[string]string) (map[string]string, error) {
 	if isKafka(p) && release != "" {
 		if err := tryJava(ctx, p, given, release); err != nil {
 			return nil, err
@@ -52,7 +52,7 @@ func (s *Setup) withJars(ctx context.Context, p chaos.Profile, release string, g
 
 // findJars returns the user's values, with home as a folder that the profile can start. It fetches
 // the release if there is one, and unpacks an archive.
-func (s *Setup) findJars(ctx context.Context, p chaos.Profile, release string, given map[string]string) (set map[string]string, err error) {
+func (s *Setup) findJars(ctx context.Context, p servers.Profile, release string, given map[string]string) (set map[string]string, err error) {
 	if !isKafka(p) {
 		return given, nil
 	}
@@ -71,7 +71,7 @@ func (s *Setup) findJars(ctx context.Context, p chaos.Profile, release string, g
 
 // explainHome says what home takes, if Kafka's profile was refused and home has no jars. It takes
 // the flags that name a release and a value.
-func explainHome(p chaos.Profile, err error, releaseFlag, valuesFlag string) error {
+func explainHome(p servers.Profile, err error, releaseFlag, valuesFlag string) error {
 	refusal, is := errors.AsType[*yamlfile.Error](err)
 	if !is || !isKafka(p) || p.Set[setClasspath] != kafkarelease.Libs {
 		return err
@@ -84,7 +84,7 @@ func explainHome(p chaos.Profile, err error, releaseFlag, valuesFlag string) err
 
 // recorded is a user's value as a run's description has it. An archive is named itself, because
 // its folder in the cache means nothing on another machine.
-func recorded(p chaos.Profile, name, given string) string {
+func recorded(p servers.Profile, name, given string) string {
 	if name == setHome && isKafka(p) && isFile(given) {
 		if path, err := filepath.Abs(given); err == nil {
 			return path

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
-	"soak/chaos"
 	"soak/internal/text/hinted"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -16,7 +16,7 @@ func TestAJavaThatIsTooNewForSASLIsNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, why := range []string{"is supported only if a security manager is allowed", "is not supported"} {
-		log := chaos.NewCollector(1, p.Log, nil)
+		log := servers.NewCollector(1, p.Log, nil)
 		log.Line([]byte("[2026-03-14 15:09:26,057] WARN java.lang.UnsupportedOperationException: getSubject "+why), false)
 		log.Flush()
 		s := &Setup{server: &p}

@@ -12,6 +12,7 @@ import (
 	"soak/drivers/docker"
 	"soak/drivers/kubernetes"
 	"soak/drivers/process"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -30,7 +31,7 @@ func allClusters(t *testing.T) (c clusters) {
 				can[kind] = why
 			}
 		}
-		return chaos.Config{}.Profile().Bears(can)
+		return can.OnServer(servers.Config{}.Profile())
 	}
 	c.sim, c.process, c.docker = sim.Capabilities(), reference(process.Capabilities()), reference(docker.Capabilities())
 
@@ -38,9 +39,9 @@ func allClusters(t *testing.T) (c clusters) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.bare, c.kafka = chaos.Profile{Silent: true}.Bears(docker.Capabilities()), kafka.Bears(docker.Capabilities())
-	kafka.Next = &chaos.Profile{} // as with --to
-	c.upgraded = kafka.Bears(docker.Capabilities())
+	c.bare, c.kafka = docker.Capabilities().OnServer(servers.Profile{Silent: true}), docker.Capabilities().OnServer(kafka)
+	kafka.Next = &servers.Profile{} // as with --to
+	c.upgraded = docker.Capabilities().OnServer(kafka)
 
 	only := func(kinds []string) chaos.Capabilities {
 		can := chaos.Capabilities{}

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"soak/chaos"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -40,7 +40,7 @@ func (s *Setup) mostNodes() int {
 
 // lowerCopies lowers the counts of replicas in the profile's own settings to the number of nodes,
 // or to what the scenario asks. Kafka could not create the topics of its coordinators otherwise.
-func (s *Setup) lowerCopies(p *chaos.Profile) {
+func (s *Setup) lowerCopies(p *servers.Profile) {
 	asked := s.Scenario.CoordinatorReplication
 	lowerSettings(p, p.Settings.Copies, min(s.Scenario.Nodes, cmp.Or(asked, s.Scenario.Nodes)))
 	if asked > 0 && len(s.Scenario.Topics) > 0 {
@@ -50,7 +50,7 @@ func (s *Setup) lowerCopies(p *chaos.Profile) {
 	}
 }
 
-func lowerSettings(p *chaos.Profile, keys []string, most int) {
+func lowerSettings(p *servers.Profile, keys []string, most int) {
 	if p == nil || p.Files[p.Settings.File] == "" {
 		return
 	}

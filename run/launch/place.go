@@ -9,20 +9,20 @@ import (
 	"strings"
 
 	"soak/broker/bugs"
-	"soak/chaos"
 	"soak/drivers/docker"
 	"soak/drivers/nodeprogram"
 	"soak/internal/input/yamlfile"
 	"soak/internal/kafka/kafkarelease"
 	"soak/results"
 	"soak/run"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
 // placeProfile chooses the driver, and reads the profile for it. What the user says decides: an
 // image, a driver, or a value that names something on this machine. Else it is containers if the
 // engine has the image, and processes if this machine has what the server needs.
-func (s *Setup) placeProfile(ctx context.Context, has func(ctx context.Context, image string) error) (chaos.Profile, error) {
+func (s *Setup) placeProfile(ctx context.Context, has func(ctx context.Context, image string) error) (servers.Profile, error) {
 	if s.Within.Image != "" {
 		return s.placeWithin()
 	}
@@ -68,7 +68,7 @@ func (s *Setup) placeProfile(ctx context.Context, has func(ctx context.Context, 
 }
 
 // forProcesses reads the profile again, with the values that child processes need.
-func (s *Setup) forProcesses(ctx context.Context, p chaos.Profile) (chaos.Profile, error) {
+func (s *Setup) forProcesses(ctx context.Context, p servers.Profile) (servers.Profile, error) {
 	set, err := s.withJars(ctx, p, s.Release, s.Set)
 	if err != nil {
 		return p, err
@@ -79,7 +79,7 @@ func (s *Setup) forProcesses(ctx context.Context, p chaos.Profile) (chaos.Profil
 
 // placeImage takes containers if the engine has all images. If the driver is still open, it falls
 // back on processes.
-func (s *Setup) placeImage(ctx context.Context, p chaos.Profile, image string, has imageCheck) (chaos.Profile, error) {
+func (s *Setup) placeImage(ctx context.Context, p servers.Profile, image string, has imageCheck) (servers.Profile, error) {
 	if s.Driver == "docker" {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, engineTime) // nothing else will do, so a slow engine is waited for
@@ -116,7 +116,7 @@ func (s *Setup) placeImage(ctx context.Context, p chaos.Profile, image string, h
 }
 
 // placeBlackBox moves the bugs into a variable of the profile, so that the run does not know them.
-func (s *Setup) placeBlackBox(ctx context.Context) (chaos.Profile, error) {
+func (s *Setup) placeBlackBox(ctx context.Context) (servers.Profile, error) {
 	set := map[string]string{}
 	maps.Copy(set, s.Set)
 	if len(s.Bugs) > 0 {
@@ -124,7 +124,7 @@ func (s *Setup) placeBlackBox(ctx context.Context) (chaos.Profile, error) {
 	}
 	if names := set["bug"]; names != "" && names != "none" {
 		if _, err := bugs.Parse(strings.Split(names, ",")); err != nil {
-			return chaos.Profile{}, problem(err.Error(), "soak bugs lists them")
+			return servers.Profile{}, problem(err.Error(), "soak bugs lists them")
 		}
 	}
 	s.Set, s.Bugs, s.Why = set, nil, "as asked"
@@ -145,9 +145,9 @@ func (s *Setup) placeBlackBox(ctx context.Context) (chaos.Profile, error) {
 }
 
 // placeInOwnImage leaves Image empty, so the driver makes the image of this build of Soak.
-func (s *Setup) placeInOwnImage(ctx context.Context) (chaos.Profile, error) {
+func (s *Setup) placeInOwnImage(ctx context.Context) (servers.Profile, error) {
 	if s.Set["soak"] != "" || len(s.To) > 0 {
-		return chaos.Profile{}, problem("the image that soak makes has only this build of the reference broker", "name another with --image, or use --driver process")
+		return servers.Profile{}, problem("the image that soak makes has only this build of the reference broker", "name another with --image, or use --driver process")
 	}
 	p, err := profiles.ForImage(s.Profile, s.Set)
 	if err != nil {

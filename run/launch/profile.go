@@ -17,6 +17,7 @@ import (
 	"soak/internal/kafka/kafkarelease"
 	"soak/results"
 	"soak/run"
+	"soak/servers"
 	"soak/servers/profiles"
 	"soak/workloads"
 )
@@ -35,7 +36,7 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	s.readImageReleases(ctx, p, docker.FindFile)
 	can := process.CapabilitiesOf(p)
 	if s.Driver != "process" {
-		can = p.Bears(triedForProfile(ctx, s.Driver, s.Scenario.FaultKinds(), s.Logf))
+		can = triedForProfile(ctx, s.Driver, s.Scenario.FaultKinds(), s.Logf).OnServer(p)
 	}
 	if s.Driver == run.Simulated {
 		can.Without(chaos.DiskCalls, "a simulated black box has no watch of its calls")
@@ -126,7 +127,7 @@ func (s *Setup) clocksFixedInImage(ctx context.Context) string {
 }
 
 // upgradedFrom is what a value of --to replaces.
-func (s *Setup) upgradedFrom(p chaos.Profile, name string) string {
+func (s *Setup) upgradedFrom(p servers.Profile, name string) string {
 	_, variable := p.Set[name]
 	switch {
 	case s.Release != "" && (!variable || name == setHome):
@@ -138,7 +139,7 @@ func (s *Setup) upgradedFrom(p chaos.Profile, name string) string {
 }
 
 // otherServer notes that a schedule runs on something else than it was made on.
-func (s *Setup) otherServer(p chaos.Profile) (notes []string) {
+func (s *Setup) otherServer(p servers.Profile) (notes []string) {
 	if made := s.Scenario.Server; made != "" && made != p.Name {
 		notes = append(notes, fmt.Sprintf("this schedule was made on the server %q, and runs on %q", made, p.Name))
 	}
@@ -150,7 +151,7 @@ func (s *Setup) otherServer(p chaos.Profile) (notes []string) {
 
 // refuseUnfit refuses a scenario before anything starts, if the profile shows that it cannot test
 // the server. The run fits it once the server has said the rest.
-func (s *Setup) refuseUnfit(p chaos.Profile, called *history.Server, faults int) error {
+func (s *Setup) refuseUnfit(p servers.Profile, called *history.Server, faults int) error {
 	if faults > 0 && len(s.Scenario.Faults)+len(s.Scenario.Mix.Kinds) == 0 && (len(p.Companions) > 0 || p.SharesFolder() || s.Scenario.Small()) {
 		return problem(fmt.Sprintf("the scenario %s cannot test this server: %s", s.Scenario.Name, strings.Join(s.Notes, "; ")),
 			"soak run "+scenario.Foreign()[0]+" adapts to it")
@@ -162,7 +163,7 @@ func (s *Setup) refuseUnfit(p chaos.Profile, called *history.Server, faults int)
 }
 
 // describe is the server as the run's description has it.
-func (s *Setup) describe(p chaos.Profile) *history.Server {
+func (s *Setup) describe(p servers.Profile) *history.Server {
 	called := &history.Server{
 		HeldMoves: p.MetadataLog,
 		Profile:   s.Profile, Release: s.Release, Set: map[string]string{}, Logged: p.Logged(), Levels: p.Levels, Software: p.Software, MetadataLog: p.MetadataLog, Failover: int64(p.Failover), InSync: int64(p.InSync),
@@ -201,7 +202,7 @@ const toImage = "image"
 
 // upgrade takes the release that an upgrade starts: the same profile with other values, in
 // containers of another image.
-func (s *Setup) upgrade(ctx context.Context, p *chaos.Profile, has func(ctx context.Context, image string) error) error {
+func (s *Setup) upgrade(ctx context.Context, p *servers.Profile, has func(ctx context.Context, image string) error) error {
 	set := maps.Clone(s.Set)
 	if set == nil {
 		set = map[string]string{}

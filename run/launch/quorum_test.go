@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -32,7 +32,7 @@ func configOf(t *testing.T, texts ...string) string {
 	return strings.Join(names, ",")
 }
 
-func isDynamic(p *chaos.Profile) bool {
+func isDynamic(p *servers.Profile) bool {
 	given := profiles.Given(*p, 0)
 	return given["controller.quorum.voters"] == "" && given["controller.quorum.bootstrap.servers"] != ""
 }
@@ -73,12 +73,12 @@ func TestControllersAreFormattedWithTheSameVotersAndKeepTheirIds(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cluster := chaos.Config{Nodes: 1, Controllers: 2, Server: s.server}
+	cluster := servers.Config{Nodes: 1, Controllers: 2, Server: s.server}
 	var last []string
 	for id := int32(1); id <= 3; id++ {
 		view := cluster.View(id)
 		for i, address := range []string{"h:1", "h:2", "h:3"} {
-			cluster.Show(&view, int32(i+1), "", map[string]string{chaos.PortController: address})
+			cluster.Show(&view, int32(i+1), "", map[string]string{servers.PortController: address})
 		}
 		words, err := s.server.FillAll(s.server.Prepare[0], view)
 		if err != nil {

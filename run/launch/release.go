@@ -15,6 +15,7 @@ import (
 	"soak/internal/kafka/kafkarelease"
 	"soak/internal/text/hinted"
 	"soak/results"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -35,7 +36,7 @@ func (r Request) implied() Request {
 }
 
 // nextRelease is the release that --to names. A profile's own variable of that name comes first.
-func (r Request) nextRelease(p chaos.Profile) (version string, named bool) {
+func (r Request) nextRelease(p servers.Profile) (version string, named bool) {
 	if _, own := p.Set[toRelease]; own {
 		return "", false
 	}
@@ -59,7 +60,7 @@ func (r Request) checkRelease() error {
 }
 
 // checkVersion takes the flag that names the version, and the flag that gives the other values.
-func checkVersion(p chaos.Profile, flag, version, valuesFlag string, values map[string]string) error {
+func checkVersion(p servers.Profile, flag, version, valuesFlag string, values map[string]string) error {
 	if !isKafka(p) {
 		return problem(fmt.Sprintf("%s fetches Apache Kafka, and the profile %s starts another server", flag, p.Name),
 			"name its build with "+valuesFlag+" or an image; a profile of Kafka has software: Kafka, and the variable home")
@@ -83,7 +84,7 @@ func twoKafkas(a, b string) error {
 }
 
 // placeRelease completes the choice of a driver for --release, and pulls the image if it is needed.
-func (s *Setup) placeRelease(ctx context.Context, p chaos.Profile, has imageCheck) error {
+func (s *Setup) placeRelease(ctx context.Context, p servers.Profile, has imageCheck) error {
 	pull := func(version string) error { return s.pull(ctx, version, has) }
 	if s.Driver != "process" && noNodeProgram() != nil { // so no image is pulled in vain
 		if s.Driver == "docker" {
@@ -115,7 +116,7 @@ type platform struct {
 // chooseForRelease takes the driver that works, and that leaves out fewer of the scenario's faults.
 // Among equals it prefers images that the engine has, then processes, and pulls last: the jars are
 // a fraction of an image.
-func (s *Setup) chooseForRelease(ctx context.Context, p chaos.Profile, here platform) error {
+func (s *Setup) chooseForRelease(ctx context.Context, p servers.Profile, here platform) error {
 	for _, name := range slices.Sorted(maps.Keys(s.To)) {
 		if p.ImageSet[name] != "" {
 			s.Driver, s.Why = "process", "--to "+name+" is on this machine"
@@ -129,7 +130,7 @@ func (s *Setup) chooseForRelease(ctx context.Context, p chaos.Profile, here plat
 			noImage = here.has(ctx, kafkarelease.Image(next))
 		}
 	}
-	bearable := p.Bears(docker.Capabilities())
+	bearable := docker.Capabilities().OnServer(p)
 	kinds := slices.DeleteFunc(s.Scenario.FaultKinds(), func(kind string) bool { return !bearable.Has(kind) })
 	byProcesses := leftOut(kinds, here.processes)
 
@@ -175,7 +176,7 @@ func leftOut(kinds []string, can chaos.Capabilities) []string {
 }
 
 // tryProcesses says why child processes cannot run all these releases.
-func (s *Setup) tryProcesses(ctx context.Context, p chaos.Profile, versions []string) error {
+func (s *Setup) tryProcesses(ctx context.Context, p servers.Profile, versions []string) error {
 	for _, version := range versions {
 		if err := cmp.Or(tryJava(ctx, p, s.Set, version), kafkarelease.TryJars(version)); err != nil {
 			return err
@@ -184,7 +185,7 @@ func (s *Setup) tryProcesses(ctx context.Context, p chaos.Profile, versions []st
 	return nil
 }
 
-func tryJava(ctx context.Context, p chaos.Profile, set map[string]string, release string) error {
+func tryJava(ctx context.Context, p servers.Profile, set map[string]string, release string) error {
 	java := cmp.Or(set[setJava], p.Set[setJava])
 	if java == "" { // a copy of the profile names the program itself
 		return nil

@@ -11,6 +11,7 @@ import (
 	"soak/history"
 	"soak/internal/kafka/kafkarelease"
 	"soak/run"
+	"soak/servers"
 	"soak/workloads/coordinator"
 	"soak/workloads/workload"
 )
@@ -103,14 +104,14 @@ func (s *Setup) whyCannotRun(name string) string {
 		}
 		return ""
 	}
-	_, offered := s.plain.Extras[chaos.ExtraTiered]
+	_, offered := s.plain.Extras[servers.ExtraTiered]
 	_, ownJars := s.Set[setClasspath]
 	switch {
 	case strings.EqualFold(s.settings.Written()[tieredSwitch], "false"):
 		return "your files turn tiered storage off"
 	case s.Within.Image != "" && !ownJars:
 		return "a pod cannot fetch its plugin"
-	case !offered || run.RefuseOlder(s.plain, version, chaos.ExtraTiered) != nil:
+	case !offered || run.RefuseOlder(s.plain, version, servers.ExtraTiered) != nil:
 		return "Soak has no tiered storage for Kafka " + version
 	}
 	return ""
@@ -119,11 +120,11 @@ func (s *Setup) whyCannotRun(name string) string {
 const unknownRelease = "neither the jars nor the image's tag show the release"
 
 // hasRules reports whether the rules of `soak inspect` fit a server's settings: they are Kafka's.
-func hasRules(p *chaos.Profile) bool { return p.Settings.MinISR == "min.insync.replicas" }
+func hasRules(p *servers.Profile) bool { return p.Settings.MinISR == "min.insync.replicas" }
 
 // judgeSettings applies those rules to the user's file as it is written, before the run lowers
 // anything to its number of nodes.
-func (s *Setup) judgeSettings(p *chaos.Profile) {
+func (s *Setup) judgeSettings(p *servers.Profile) {
 	if !hasRules(p) {
 		return
 	}

@@ -6,9 +6,9 @@ import (
 	"os"
 	"strings"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -48,7 +48,7 @@ func (s *Setup) scaleTopics(source Source, d scenario.Defaults) error {
 }
 
 // tune puts the scenario's settings over those of the profile, except where the user has some.
-func (s *Setup) tune(p *chaos.Profile) error {
+func (s *Setup) tune(p *servers.Profile) error {
 	s.leaveThresholdsOut(p.Settings)
 	if p.Settings.File == "" {
 		s.leaveSettingsOut("the profile " + p.Name)
@@ -56,7 +56,7 @@ func (s *Setup) tune(p *chaos.Profile) error {
 	if len(s.Scenario.Settings) == 0 || p.Settings.File == "" {
 		return nil
 	}
-	for _, release := range []*chaos.Profile{p, p.Next} {
+	for _, release := range []*servers.Profile{p, p.Next} {
 		if release == nil {
 			continue
 		}
@@ -90,7 +90,7 @@ func (s *Setup) leaveSettingsOut(server string) {
 }
 
 // lay puts the user's settings over those of the profile, and says what became of them.
-func (s *Setup) lay(p *chaos.Profile) error {
+func (s *Setup) lay(p *servers.Profile) error {
 	if s.settings == nil {
 		return nil
 	}
@@ -140,7 +140,7 @@ func (s *Setup) lay(p *chaos.Profile) error {
 }
 
 // checkReleases refuses a run or an upgrade on a Kafka that cannot start with the user's files.
-func (s *Setup) checkReleases(p *chaos.Profile) error {
+func (s *Setup) checkReleases(p *servers.Profile) error {
 	if !isKafka(*p) {
 		return nil
 	}

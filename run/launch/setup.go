@@ -17,6 +17,7 @@ import (
 	"soak/internal/kafka/roster"
 	"soak/results"
 	"soak/run"
+	"soak/servers"
 	"soak/servers/profiles"
 	"soak/workloads/app"
 	"soak/workloads/coordinator"
@@ -33,14 +34,14 @@ type Setup struct {
 	Getenv func(string) string
 	Logf   func(format string, args ...any)
 
-	server   *chaos.Profile  // nil: the reference broker
-	plain    chaos.Profile   // the same without extras and settings
-	untuned  *chaos.Profile  // the same with extras, and without settings
-	called   *history.Server // the same in the run's description
-	settings *profiles.Laid  // nil: the user has none
-	app      *app.Test       // nil: the cluster is tested
-	remote   bool            // a pod will make the run, and the server's files are not here
-	second   *Setup          // that the search compares with; nil: the embedded reference broker
+	server   *servers.Profile // nil: the reference broker
+	plain    servers.Profile  // the same without extras and settings
+	untuned  *servers.Profile // the same with extras, and without settings
+	called   *history.Server  // the same in the run's description
+	settings *profiles.Laid   // nil: the user has none
+	app      *app.Test        // nil: the cluster is tested
+	remote   bool             // a pod will make the run, and the server's files are not here
+	second   *Setup           // that the search compares with; nil: the embedded reference broker
 
 	imageReleases map[string]string // of Kafka, as the jars in each image show it
 	leftOut       []string          // what CalledFor has to leave out, and why
@@ -107,8 +108,8 @@ func (s *Setup) place(ctx context.Context) (err error) {
 	if _, err := s.Scenario.Accompanied(nil); err != nil {
 		return err
 	}
-	s.Scenario = s.Scenario.InLayout(chaos.Profile{})
-	if err := s.refuseAdministration(chaos.Profile{}); err != nil {
+	s.Scenario = s.Scenario.InLayout(servers.Profile{})
+	if err := s.refuseAdministration(servers.Profile{}); err != nil {
 		return err
 	}
 	if s.Scenario.ReadsTiers() {
@@ -133,7 +134,7 @@ func (s *Setup) place(ctx context.Context) (err error) {
 			s.Scenario.LeftOut.Kinds = append(s.Scenario.LeftOut.Kinds, kind)
 		}
 	}
-	s.leaveThresholdsOut(chaos.Settings{})
+	s.leaveThresholdsOut(servers.Settings{})
 	runnable := func(driver string) error { return Runnable(ctx, driver, s.Scenario, s.Logf) }
 	return s.chooseForReference(ctx, docker.Available, runnable)
 }
@@ -168,7 +169,7 @@ func (s *Setup) Refused(err error) error {
 		}
 		return problem(run.OneLine(err), hint)
 	}
-	if refused, is := errors.AsType[*chaos.SettingsError](err); is {
+	if refused, is := errors.AsType[*servers.SettingsError](err); is {
 		hint := "the profile's files, or the values of --set, must fit this release"
 		if s.Config != "" {
 			hint = "change " + s.Config + ", or take a release that knows the setting"
@@ -197,7 +198,7 @@ func (s *Setup) Refused(err error) error {
 	if hint != "" && isKafka(*s.server) && strings.Contains(s.Image, "redpanda") {
 		hint = "--image takes an image of Apache Kafka; for Redpanda, add --profile redpanda"
 	}
-	if _, wrong := errors.AsType[*chaos.ProfileError](err); wrong && hint == "" {
+	if _, wrong := errors.AsType[*servers.ProfileError](err); wrong && hint == "" {
 		hint = "check the profile: soak profiles " + s.Profile + " shows how the nodes are started"
 		if s.second != nil {
 			hint += "; for the second server, see soak profiles " + s.second.Profile

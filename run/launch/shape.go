@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"runtime"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/internal/kafka/kafkarelease"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -34,7 +34,7 @@ func (s *Setup) takeLayout() {
 }
 
 // takeShape comes before the scenario is adapted to the server, which needs the racks.
-func (s *Setup) takeShape(p *chaos.Profile) (words []string) {
+func (s *Setup) takeShape(p *servers.Profile) (words []string) {
 	if s.settings == nil {
 		return nil
 	}
@@ -47,7 +47,7 @@ func (s *Setup) takeShape(p *chaos.Profile) (words []string) {
 }
 
 // refuseAdministration is for after optional workloads have been left out.
-func (s *Setup) refuseAdministration(p chaos.Profile) error {
+func (s *Setup) refuseAdministration(p servers.Profile) error {
 	if s.Scenario.Administers() && !scenario.Administered(p) {
 		return problem("the scenario "+s.Scenario.Name+" changes the settings of running brokers", "run it on Apache Kafka: --release "+kafkarelease.Example)
 	}

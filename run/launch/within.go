@@ -7,9 +7,9 @@ import (
 	"maps"
 	"slices"
 
-	"soak/chaos"
 	"soak/internal/input/yamlfile"
 	"soak/internal/text/hinted"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -42,7 +42,7 @@ func (s *Setup) recallSettings() {
 }
 
 // placeWithin reads the profile for processes, with the values that hold in an image.
-func (s *Setup) placeWithin() (chaos.Profile, error) {
+func (s *Setup) placeWithin() (servers.Profile, error) {
 	s.Driver, s.Why = "process", "in a pod of "+s.Within.Image
 	p, err := profiles.ForImage(s.Profile, s.Set)
 	if err != nil || s.remote {

@@ -20,6 +20,7 @@ import (
 	"soak/drivers/undo"
 	"soak/history"
 	"soak/internal/text/english"
+	"soak/servers"
 	"soak/workloads/connect"
 )
 
@@ -254,7 +255,7 @@ type podsHand struct {
 	forwards *kubernetes.Forwards
 }
 
-func (h *podsHand) ReportTo(sink chaos.Sink) {
+func (h *podsHand) ReportTo(sink servers.Sink) {
 	h.forwards.OnGap(func(length time.Duration) {
 		sink.Event(history.Event{Body: &history.Stall{What: history.StallForward, Nanos: int64(length)}})
 	})

@@ -9,10 +9,10 @@ package platform
 import (
 	"context"
 
-	"soak/chaos"
 	"soak/drivers/attached"
 	"soak/drivers/undo"
 	"soak/results"
+	"soak/servers"
 	"soak/workloads/connect"
 )
 
@@ -38,7 +38,7 @@ type Platform interface {
 // Reporter is an injector that also observes the way to the brokers.
 type Reporter interface {
 	// ReportTo has its events recorded, until it is closed.
-	ReportTo(chaos.Sink)
+	ReportTo(servers.Sink)
 }
 
 // Faults is what a platform supports.

@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"soak/chaos"
 	"soak/internal/kafka/roster"
+	"soak/servers"
 	"soak/workloads/connect"
 )
 
@@ -23,7 +23,7 @@ func meet(ctx context.Context, open Open, brokers []connect.Broker, within time.
 	}
 	_, err := roster.Meet(ctx, roster.Asking(open), nodes, within)
 	if err != nil && ctx.Err() == nil {
-		return &chaos.ProfileError{Err: err}
+		return &servers.ProfileError{Err: err}
 	}
 	return err
 }

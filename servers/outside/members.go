@@ -9,9 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/chaos"
 	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
+	"soak/servers"
 	"soak/servers/sighting"
 	"soak/workloads/connect"
 )
@@ -23,7 +23,7 @@ const (
 )
 
 // Follow is Watch for a cluster whose owner may add or retire brokers meanwhile.
-func Follow(ctx context.Context, polls *sync.WaitGroup, open Open, brokers []connect.Broker, topic string, sink chaos.Sink) {
+func Follow(ctx context.Context, polls *sync.WaitGroup, open Open, brokers []connect.Broker, topic string, sink servers.Sink) {
 	m := &members{topic: topic, seen: sighting.New(topic, sink)}
 	watch := func(b connect.Broker) {
 		m.ids = append(m.ids, b.ID)

@@ -7,8 +7,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 	"soak/servers/sighting"
 )
 
@@ -30,7 +30,7 @@ func (p placement) Request(_ context.Context, req kmsg.Request) (kmsg.Response, 
 }
 
 type lastSeen struct {
-	chaos.Sink
+	servers.Sink
 	broker *history.BrokerSeen
 }
 

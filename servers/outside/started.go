@@ -7,17 +7,17 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"soak/chaos"
 	"soak/history"
 	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
+	"soak/servers"
 	"soak/workloads/connect"
 )
 
 // WatchNew is Watch for a topic that the run is still to create. Some servers create any topic that
 // they are asked about, with their own number of partitions. So it names the topic only once a
 // broker lists it.
-func WatchNew(ctx context.Context, polls *sync.WaitGroup, open Open, brokers []connect.Broker, topic string, sink chaos.Sink) {
+func WatchNew(ctx context.Context, polls *sync.WaitGroup, open Open, brokers []connect.Broker, topic string, sink servers.Sink) {
 	polls.Go(func() {
 		awaitListed(ctx, open, brokers, topic)
 		Watch(ctx, polls, open, brokers, topic, sink)
@@ -50,9 +50,9 @@ const listedWithin = time.Minute
 
 // BehindGateway is a sink for the watching of a gateway. Whatever brokers it names, they are the
 // gateway.
-func BehindGateway(sink chaos.Sink) chaos.Sink { return gatewaySink{sink} }
+func BehindGateway(sink servers.Sink) servers.Sink { return gatewaySink{sink} }
 
-type gatewaySink struct{ chaos.Sink }
+type gatewaySink struct{ servers.Sink }
 
 func (s gatewaySink) Event(e history.Event) {
 	if p, is := e.Body.(*history.PartitionSeen); is {

@@ -11,8 +11,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/chaos"
 	"soak/internal/kafka/request"
+	"soak/servers"
 	"soak/servers/sighting"
 	"soak/workloads/connect"
 )
@@ -28,7 +28,7 @@ type Open func(...kgo.Opt) (*kgo.Client, error)
 
 // Watch tells the sink of each change that brokers answer of a topic, until ctx ends. It returns at
 // once; whoever waits for the end waits for polls.
-func Watch(ctx context.Context, polls *sync.WaitGroup, open Open, brokers []connect.Broker, topic string, sink chaos.Sink) {
+func Watch(ctx context.Context, polls *sync.WaitGroup, open Open, brokers []connect.Broker, topic string, sink servers.Sink) {
 	seen := sighting.New(topic, sink)
 	for _, b := range brokers {
 		polls.Go(func() { poll(ctx, open, b, topic, seen) })

@@ -5,12 +5,12 @@ import (
 	"slices"
 	"time"
 
-	"soak/chaos"
 	"soak/internal/input/yamlfile"
+	"soak/servers"
 )
 
 // abilities reads what a run would otherwise ask the server, or assume.
-func abilities(o *yamlfile.Object, p *chaos.Profile) {
+func abilities(o *yamlfile.Object, p *servers.Profile) {
 	const mostNodes = 9
 	yamlfile.Number(o, "nodes", &p.Nodes, 0, 1, mostNodes)
 	yamlfile.Number(o, "replication", &p.Replication, 0, 1, mostNodes)
@@ -42,7 +42,7 @@ var version = regexp.MustCompile(`^\d+(\.\d+)*$`)
 
 // older reads what holds only for older releases. Its patterns join the others, as they find
 // nothing in the logs of newer ones.
-func older(o *yamlfile.Object, p *chaos.Profile) {
+func older(o *yamlfile.Object, p *servers.Profile) {
 	always := p.Logged()
 	o.Text("than", &p.Older.Than, "")
 	o.Duration("interval", &p.Older.Interval, 0, 0, time.Hour)

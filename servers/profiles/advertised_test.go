@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"soak/chaos"
+	"soak/servers"
 	"soak/workloads/connect/properties"
 )
 
@@ -52,9 +52,9 @@ func TestControllersAdvertiseTheirProxyWhereKafkaAllowsIt(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		text, err := p.Fill(p.Files[p.Settings.File], chaos.NodeView{
+		text, err := p.Fill(p.Files[p.Settings.File], servers.NodeView{
 			ID: 1, Broker: c.broker, Controller: c.controller, Clients: "h:1", Listen: map[string]string{"client": "h:7", "peer": "h:8", "controller": c.listen},
-			Nodes: []chaos.PeerView{{ID: 1, Controller: true, Peer: map[string]string{"peer": "h:2", "controller": "h:3"}}},
+			Nodes: []servers.PeerView{{ID: 1, Controller: true, Peer: map[string]string{"peer": "h:2", "controller": "h:3"}}},
 		})
 		if err != nil {
 			t.Fatal(err)

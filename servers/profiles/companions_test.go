@@ -36,7 +36,7 @@ func TestNodesWithSharedStorageLackLinks(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if can := p.Bears(chaos.Offering(^chaos.Need(0))); !can.Has(chaos.Partition) || can.Has(chaos.Bridge) {
+	if can := chaos.Offering(^chaos.Need(0)).OnServer(p); !can.Has(chaos.Partition) || can.Has(chaos.Bridge) {
 		t.Errorf("it bears %v", can.Kinds())
 	}
 }

@@ -5,13 +5,13 @@ import (
 	"io/fs"
 	"path"
 
-	"soak/chaos"
 	"soak/internal/input/yamlfile"
+	"soak/servers"
 )
 
 // disk reads what a node's data folder holds.
-func disk(o *yamlfile.Object, p *chaos.Profile) {
-	p.Disk = &chaos.Disk{}
+func disk(o *yamlfile.Object, p *servers.Profile) {
+	p.Disk = &servers.Disk{}
 	yamlfile.Values(o, "logs", &p.Disk.Logs, patternInData)
 	yamlfile.Values(o, "votes", &p.Disk.Votes, insideData)
 	o.Flag("synced", &p.Disk.Synced)

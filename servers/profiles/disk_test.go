@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"soak/chaos"
+	"soak/servers"
 )
 
 func TestAProfileNamesOnlyPathsInsideTheDataFolder(t *testing.T) {
@@ -23,7 +24,7 @@ func TestAProfileNamesOnlyPathsInsideTheDataFolder(t *testing.T) {
 	}
 	for text, want := range map[string][2]bool{"": {}, "disk: {}": {true, false}, "disk: {logs: ['*/*.log']}": {true, true}} {
 		p, err := read("mine.yaml", []byte(mine+text))
-		can := p.Bears(chaos.Capabilities{chaos.DiskLoss: "", chaos.PowerLoss: ""})
+		can := chaos.Capabilities{chaos.DiskLoss: "", chaos.PowerLoss: ""}.OnServer(p)
 		if got := [2]bool{can[chaos.DiskLoss] == "", can[chaos.PowerLoss] == ""}; err != nil || got != want {
 			t.Errorf("%q: %q, %v", text, can, err)
 		}
@@ -35,10 +36,10 @@ func TestOnlyAVoterOfKafkaKeepsItsMetadataLog(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if kept := (chaos.Config{Nodes: 3, Server: &p}).Kept(1); !slices.Contains(kept, "log/__cluster_metadata-0") {
+	if kept := (servers.Config{Nodes: 3, Server: &p}).Kept(1); !slices.Contains(kept, "log/__cluster_metadata-0") {
 		t.Errorf("a node that is a controller too keeps %q", kept)
 	}
-	if kept := (chaos.Config{Nodes: 3, Controllers: 1, Server: &p}).Kept(1); len(kept) > 0 {
+	if kept := (servers.Config{Nodes: 3, Controllers: 1, Server: &p}).Kept(1); len(kept) > 0 {
 		t.Errorf("a broker keeps %q", kept)
 	}
 }

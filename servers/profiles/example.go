@@ -9,10 +9,10 @@ import (
 	"strconv"
 	"time"
 
-	"soak/chaos"
 	"soak/internal/input/secret"
 	"soak/internal/input/userfile"
 	"soak/internal/input/yamlfile"
+	"soak/servers"
 )
 
 // Node is what a profile starts for one node, with examples for its ports and folders.
@@ -65,12 +65,12 @@ func Example(name string, set map[string]string, nodes int) (list []Node, unset 
 const mostFilled = 64 << 20
 
 // fillAll goes on after a failure, so that one which needs more nodes hides no wrong name.
-func fillAll(p chaos.Profile, nodes int) (list []Node, failed []failure) {
+func fillAll(p servers.Profile, nodes int) (list []Node, failed []failure) {
 	p.Set = maps.Clone(p.Set)
 	for name, value := range p.Set {
 		p.Set[name] = cmp.Or(value, "<"+name+">")
 	}
-	cluster := chaos.Config{RunID: "0123456789abcdef", Nodes: nodes, Server: &p, SessionTimeout: time.Second}
+	cluster := servers.Config{RunID: "0123456789abcdef", Nodes: nodes, Server: &p, SessionTimeout: time.Second}
 	size, began, stopped := 0, time.Now(), false
 	for id := int32(1); int(id) <= cluster.Size(); id++ {
 		view, of := exampleView(cluster, id), cluster.Companion(id)
@@ -114,19 +114,19 @@ func fillAll(p chaos.Profile, nodes int) (list []Node, failed []failure) {
 }
 
 // section is the top-level key below which a text of a node or a companion stands.
-func section(of *chaos.Companion, key string) string {
+func section(of *servers.Companion, key string) string {
 	switch {
 	case of == nil:
 		return key
 	case of.IsGateway():
-		return chaos.GatewayName
+		return servers.GatewayName
 	}
 	return "companions"
 }
 
 // exampleView gives each node a hundred ports. As among processes, the addresses by which others
 // reach a node are not those that it binds.
-func exampleView(c chaos.Config, id int32) chaos.NodeView {
+func exampleView(c servers.Config, id int32) servers.NodeView {
 	const bound, proxied = 20000, 30000
 	addresses := func(base int, of int32) map[string]string {
 		all := map[string]string{}
@@ -137,17 +137,17 @@ func exampleView(c chaos.Config, id int32) chaos.NodeView {
 	}
 	v := c.View(id)
 	v.Data, v.Shared = "/tmp/soak-example/"+c.Name(id), "/tmp/soak-example/all-nodes/shared"
-	v.Files, v.Program, v.Listen, v.Clients = v.Data+"/files", "soak", addresses(bound, id), addresses(proxied, id)[chaos.PortClient]
+	v.Files, v.Program, v.Listen, v.Clients = v.Data+"/files", "soak", addresses(bound, id), addresses(proxied, id)[servers.PortClient]
 	for other := int32(1); int(other) <= c.Size(); other++ {
 		peer := addresses(proxied, other)
-		c.Show(&v, other, peer[chaos.PortClient], peer)
+		c.Show(&v, other, peer[servers.PortClient], peer)
 	}
 	return v
 }
 
 // checkNames refuses a template that no cluster can fill. Other failures may depend on the number
 // of nodes or on a value, so they are left to the start.
-func checkNames(name string, text []byte, p chaos.Profile) error {
+func checkNames(name string, text []byte, p servers.Profile) error {
 	_, failed := fillAll(p, 3)
 	for _, f := range failed {
 		if f.certain() {

@@ -6,18 +6,18 @@ import (
 	"slices"
 	"strings"
 
-	"soak/chaos"
 	"soak/internal/input/yamlfile"
+	"soak/servers"
 )
 
 var releaseNumber = regexp.MustCompile(`^\d+(\.\d+)*$`)
 
 // extras reads what the nodes get only in runs that need it.
-func extras(o *yamlfile.Object, p *chaos.Profile) {
-	p.Extras = map[chaos.ExtraName]chaos.Extra{}
-	read := func(name chaos.ExtraName, own func(*yamlfile.Object, *chaos.Extra)) {
+func extras(o *yamlfile.Object, p *servers.Profile) {
+	p.Extras = map[servers.ExtraName]servers.Extra{}
+	read := func(name servers.ExtraName, own func(*yamlfile.Object, *servers.Extra)) {
 		o.Object(string(name), false, func(o *yamlfile.Object) {
-			var x chaos.Extra
+			var x servers.Extra
 			if o.Text("since", &x.Since, ""); x.Since != "" && !releaseNumber.MatchString(x.Since) {
 				o.Fail("since", `since: "3.9"`, "since: %q is no release", x.Since)
 			}
@@ -25,21 +25,21 @@ func extras(o *yamlfile.Object, p *chaos.Profile) {
 			p.Extras[name] = x
 		})
 	}
-	settings := func(o *yamlfile.Object, x *chaos.Extra) {
+	settings := func(o *yamlfile.Object, x *servers.Extra) {
 		o.Texts("settings", &x.Settings)
 		if _, known := p.Files[p.Settings.File]; !known {
 			o.Fail("", "config: {file: server.properties}", "its settings need a file, and config names none of the profile's files")
 		}
 	}
-	prepare := func(o *yamlfile.Object, x *chaos.Extra) {
+	prepare := func(o *yamlfile.Object, x *servers.Extra) {
 		yamlfile.Values(o, "prepare", &x.Prepare, word)
 		if len(p.Prepare) == 0 {
 			o.Fail("prepare", "", "prepare: the profile has no such command to add these words to")
 		}
 	}
-	read(chaos.ExtraTiered, settings)
-	read(chaos.ExtraFamilies, settings)
-	read(chaos.ExtraLogDir, func(o *yamlfile.Object, x *chaos.Extra) {
+	read(servers.ExtraTiered, settings)
+	read(servers.ExtraFamilies, settings)
+	read(servers.ExtraLogDir, func(o *yamlfile.Object, x *servers.Extra) {
 		settings(o, x)
 		o.Text("dir", &x.Dir, "")
 		if _, err := insideData(x.Dir); err != nil {
@@ -51,9 +51,9 @@ func extras(o *yamlfile.Object, p *chaos.Profile) {
 			o.Fail("", "disk: {logs: [\"log/*/*.log\"]}", "a second log directory needs the section disk")
 		}
 	})
-	read(chaos.ExtraOldLevels, prepare)
-	read(chaos.ExtraShareLevel, prepare)
-	read(chaos.ExtraDynamicQuorum, func(o *yamlfile.Object, x *chaos.Extra) {
+	read(servers.ExtraOldLevels, prepare)
+	read(servers.ExtraShareLevel, prepare)
+	read(servers.ExtraDynamicQuorum, func(o *yamlfile.Object, x *servers.Extra) {
 		settings(o, x)
 		prepare(o, x)
 	})
@@ -61,9 +61,9 @@ func extras(o *yamlfile.Object, p *chaos.Profile) {
 
 // UseExtras gives the nodes these extras, also after an upgrade, and takes the others out of the
 // profile. Call it before [Tune], so that the scenario's and the user's settings count more.
-func UseExtras(p *chaos.Profile, used []chaos.ExtraName) {
+func UseExtras(p *servers.Profile, used []servers.ExtraName) {
 	p.Extras = maps.Clone(p.Extras)
-	maps.DeleteFunc(p.Extras, func(name chaos.ExtraName, _ chaos.Extra) bool { return !slices.Contains(used, name) })
+	maps.DeleteFunc(p.Extras, func(name servers.ExtraName, _ servers.Extra) bool { return !slices.Contains(used, name) })
 	for _, name := range used {
 		x := p.Extras[name]
 		for _, key := range slices.Sorted(maps.Keys(x.Settings)) {
@@ -74,7 +74,7 @@ func UseExtras(p *chaos.Profile, used []chaos.ExtraName) {
 			p.Prepare = append(slices.Clone(p.Prepare[:last]), slices.Concat(p.Prepare[last], x.Prepare))
 		}
 		if x.Dir != "" {
-			p.Disk = &chaos.Disk{Logs: union(p.Disk.Logs, x.Disk.Logs), Votes: union(p.Disk.Votes, x.Disk.Votes), Synced: p.Disk.Synced}
+			p.Disk = &servers.Disk{Logs: union(p.Disk.Logs, x.Disk.Logs), Votes: union(p.Disk.Votes, x.Disk.Votes), Synced: p.Disk.Synced}
 		}
 	}
 	if p.Next != nil {

@@ -14,9 +14,9 @@ import (
 
 	"golang.org/x/tools/txtar"
 
-	"soak/chaos"
 	"soak/internal/input/yamlfile"
 	"soak/internal/testkit/longtest"
+	"soak/servers"
 )
 
 func inUTF16(text []byte) []byte {
@@ -114,7 +114,7 @@ func TestClassPathAndDataFolderCanBeSet(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, command := range append(p.Prepare, p.Command) {
-		if words, err := p.FillAll(command, chaos.NodeView{}); !slices.Contains(words, "/opt/kafka/share/*:/a/*:/b/c.jar") || p.Data != "/mine" {
+		if words, err := p.FillAll(command, servers.NodeView{}); !slices.Contains(words, "/opt/kafka/share/*:/a/*:/b/c.jar") || p.Data != "/mine" {
 			t.Errorf("%q in %s, %v", words, p.Data, err)
 		}
 	}

@@ -4,22 +4,22 @@ import (
 	"strconv"
 	"time"
 
-	"soak/chaos"
+	"soak/servers"
 	"soak/workloads/connect/properties"
 )
 
 // Given returns the settings in the file that a broker of the profile starts with. Addresses and
 // folders are placeholders. It returns nil if the profile has no such file, or a faulty one, which
 // the driver reports when it starts a node.
-func Given(p chaos.Profile, session time.Duration) map[string]string {
+func Given(p servers.Profile, session time.Duration) map[string]string {
 	addresses := map[string]string{}
 	for name, port := range p.Ports {
 		addresses[name] = "localhost:" + strconv.Itoa(port)
 	}
-	clients := addresses[chaos.PortClient]
-	text, err := p.Fill(p.Files[p.Settings.File], chaos.NodeView{
+	clients := addresses[servers.PortClient]
+	text, err := p.Fill(p.Files[p.Settings.File], servers.NodeView{
 		ID: 1, Broker: true, Controller: true, Clients: clients, Listen: addresses, Session: session,
-		Nodes: []chaos.PeerView{{ID: 1, Controller: true, Clients: clients, Peer: addresses}},
+		Nodes: []servers.PeerView{{ID: 1, Controller: true, Clients: clients, Peer: addresses}},
 	})
 	if err != nil {
 		return nil
@@ -33,7 +33,7 @@ func Given(p chaos.Profile, session time.Duration) map[string]string {
 
 // ReplicaLag is how long a follower may lag before the profile's nodes drop it from the ISR, or 0
 // if their settings do not say. After [Laid.On], the user's value counts.
-func ReplicaLag(p chaos.Profile) time.Duration {
+func ReplicaLag(p servers.Profile) time.Duration {
 	ms, err := strconv.ParseInt(Given(p, p.Session)[p.Settings.ReplicaLag], 10, 32)
 	if err != nil || ms < 0 {
 		return 0

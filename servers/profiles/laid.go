@@ -10,10 +10,10 @@ import (
 	"strings"
 	"time"
 
-	"soak/chaos"
 	"soak/history"
 	"soak/internal/input/secret"
 	"soak/internal/input/yamlfile"
+	"soak/servers"
 	"soak/servers/profiles/internal/configfile"
 	"soak/servers/profiles/internal/shape"
 	"soak/workloads/connect/properties"
@@ -49,7 +49,7 @@ type Laid struct {
 	lacks     []shape.Lack // why the plan is without some parts
 	shaped    []string     // the settings that the plan takes as they are written
 	fitting   int          // brokers that would spare as many as the user's, if the run's do not
-	spec      chaos.Settings
+	spec      servers.Settings
 	providers map[string]string // who resolves references, without their own settings: these may be secret
 	values    map[string]string // of all that the nodes get, with what references stand for
 	resolved  map[string]string // what each of those references and hidden secrets stands for
@@ -73,7 +73,7 @@ const (
 // Lay reads a user's settings of the server, and sorts out which the profile takes. lookup finds
 // variables of the environment. path may name several files, with commas between them.
 // Each error is a *yamlfile.Error, and quotes no secret.
-func Lay(p chaos.Profile, path string, lookup func(string) (string, bool)) (*Laid, error) {
+func Lay(p servers.Profile, path string, lookup func(string) (string, bool)) (*Laid, error) {
 	if p.Settings.File == "" {
 		return nil, &yamlfile.Error{Msg: fmt.Sprintf("the profile %s takes no file of settings", p.Name), Hint: "its section config says which of its files has them: soak profiles kafka shows one"}
 	}
@@ -273,7 +273,7 @@ func (l *Laid) Session() time.Duration {
 }
 
 // On lays the settings over those of the profile, for a cluster of so many nodes.
-func (l *Laid) On(p *chaos.Profile, nodes int) error {
+func (l *Laid) On(p *servers.Profile, nodes int) error {
 	l.scale(nodes)
 	values := maps.Clone(l.values)
 	delete(values, l.spec.Session) // the profile has it from the run

@@ -11,8 +11,8 @@ import (
 	"time"
 	"unicode/utf16"
 
-	"soak/chaos"
 	"soak/internal/input/secret"
+	"soak/servers"
 	"soak/workloads/connect/properties"
 )
 
@@ -38,7 +38,7 @@ var taken = map[string]string{
 	"broker.session.timeout.ms": "18000", "compression.type": "{{.Data}}", "num.io.threads": "${env:THREADS}",
 }
 
-func kafkaProfile(t *testing.T) chaos.Profile {
+func kafkaProfile(t *testing.T) servers.Profile {
 	t.Helper()
 	p, err := Read("kafka", nil)
 	if err != nil {
@@ -69,7 +69,7 @@ func TestAUsersSettingsAreLaidOverTheProfiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	at := map[string]string{"client": "a:1", "peer": "a:2", "controller": "a:3"}
-	file, err := p.Fill(p.Files["server.properties"], chaos.NodeView{ID: 1, Broker: true, Data: "/d", Listen: at, Nodes: []chaos.PeerView{{ID: 1, Peer: at}}, Session: 18 * time.Second})
+	file, err := p.Fill(p.Files["server.properties"], servers.NodeView{ID: 1, Broker: true, Data: "/d", Listen: at, Nodes: []servers.PeerView{{ID: 1, Peer: at}}, Session: 18 * time.Second})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -179,7 +179,7 @@ func TestWhatIsWrongWithAFileOfSettings(t *testing.T) {
 	if _, err := Lay(kafkaProfile(t), filepath.Join(t.TempDir(), "none"), os.LookupEnv); err == nil || !strings.Contains(err.Error(), "reading the settings") {
 		t.Error(err)
 	}
-	if _, err := Lay(chaos.Profile{Name: "mine"}, "x", os.LookupEnv); err == nil || !strings.Contains(err.Error(), "takes no file of settings") {
+	if _, err := Lay(servers.Profile{Name: "mine"}, "x", os.LookupEnv); err == nil || !strings.Contains(err.Error(), "takes no file of settings") {
 		t.Error(err)
 	}
 }

@@ -7,14 +7,14 @@ import (
 	"strconv"
 	"strings"
 
-	"soak/chaos"
 	"soak/internal/input/yamlfile"
+	"soak/servers"
 	"soak/workloads/connect/properties"
 )
 
 // Tune lays a scenario's settings over those of the profile. Call it before [Laid.On], so that the
 // user's count more. Each error is a *yamlfile.Error, and quotes no value.
-func Tune(p *chaos.Profile, settings map[string]string) error {
+func Tune(p *servers.Profile, settings map[string]string) error {
 	spec := Laid{spec: p.Settings}
 	for _, key := range slices.Sorted(maps.Keys(settings)) {
 		if why := spec.refuses(key, settings[key]); why != "" && !p.Settings.Draws(key) {
@@ -43,7 +43,7 @@ func (l *Laid) Replaces(key string) bool {
 
 // overlay adds settings to the end of the profile's file, where they count most. It removes the
 // lines that are linked to one of them.
-func overlay(p *chaos.Profile, settings map[string]string) error {
+func overlay(p *servers.Profile, settings map[string]string) error {
 	text, known := p.Files[p.Settings.File]
 	if !known {
 		return &yamlfile.Error{Msg: fmt.Sprintf("the profile %s has no file %s for settings", p.Name, p.Settings.File)}

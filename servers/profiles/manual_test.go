@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"soak/chaos"
 	"soak/internal/input/yamlfile"
 	"soak/internal/testkit/doctable"
+	"soak/servers"
 )
 
 // The code gives the keys, and the page their meanings.
@@ -18,7 +18,7 @@ func TestManualListsTheKeys(t *testing.T) {
 		for _, f := range fields {
 			name := prefix + f.Name
 			// These two repeat the keys of a companion and of log.
-			if len(f.Fields) == 0 || name == chaos.GatewayName || name == "older.log" {
+			if len(f.Fields) == 0 || name == servers.GatewayName || name == "older.log" {
 				names = append(names, name)
 			} else {
 				names = append(names, list(name+".", f.Fields)...)
@@ -27,7 +27,7 @@ func TestManualListsTheKeys(t *testing.T) {
 		return names
 	}
 	blocks := map[string][]string{}
-	for _, name := range list("", yamlfile.Describe(profileKeys(&chaos.Profile{}))) {
+	for _, name := range list("", yamlfile.Describe(profileKeys(&servers.Profile{}))) {
 		block := "keys"
 		if first, _, _ := strings.Cut(name, "."); first == "config" || first == "companions" {
 			block = "keys of " + first
@@ -54,7 +54,7 @@ func TestTheGuidesProfileIsValidAtEachStep(t *testing.T) {
 		t.Fatal(err)
 	}
 	var text string
-	var p chaos.Profile
+	var p servers.Profile
 	for _, block := range strings.Split(string(page), "```yaml\n")[1:] {
 		block, _, _ = strings.Cut(block, "```")
 		if !strings.HasPrefix(block, "name: mine\n") && !strings.HasPrefix(block, "# append to mine.yaml\n") {

@@ -2,7 +2,7 @@
 // that says how to start a server, how to read its log, and what it promises. The built-in ones are
 // the YAML files of this folder, and docs/profiles.md describes the keys.
 //
-// The result is a [chaos.Profile], from which a driver starts the nodes. Package run/launch builds
+// The result is a [servers.Profile], from which a driver starts the nodes. Package run/launch builds
 // it in this order, so that later settings override earlier ones:
 //
 //	p, err := profiles.Load("kafka", set) // or ForImage, for containers
@@ -33,10 +33,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kversion"
 
-	"soak/chaos"
 	"soak/history"
 	"soak/internal/input/userfile"
 	"soak/internal/input/yamlfile"
+	"soak/servers"
 )
 
 //go:embed *.yaml
@@ -76,13 +76,13 @@ const maxFile = 1 << 20
 
 // Load reads a profile for processes, by its name or as a file, with the values that a user sets. Each
 // error is a *yamlfile.Error.
-func Load(name string, set map[string]string) (chaos.Profile, error) {
+func Load(name string, set map[string]string) (servers.Profile, error) {
 	return forProcesses(name, set, "--set")
 }
 
 // ForUpgrade reads the profile of the release that an upgrade starts: in containers of an image, or
 // without one as processes.
-func ForUpgrade(name string, set map[string]string, image string) (chaos.Profile, error) {
+func ForUpgrade(name string, set map[string]string, image string) (servers.Profile, error) {
 	read := forProcesses
 	if image != "" {
 		read = forImage
@@ -93,7 +93,7 @@ func ForUpgrade(name string, set map[string]string, image string) (chaos.Profile
 }
 
 // forProcesses names in its hints the flag that the values came from.
-func forProcesses(name string, set map[string]string, flag string) (chaos.Profile, error) {
+func forProcesses(name string, set map[string]string, flag string) (servers.Profile, error) {
 	p, err := Read(name, set)
 	if err != nil {
 		return p, err
@@ -108,7 +108,7 @@ func forProcesses(name string, set map[string]string, flag string) (chaos.Profil
 		return p, err
 	}
 	for _, text := range p.Needs {
-		path, err := p.Fill(text, chaos.NodeView{})
+		path, err := p.Fill(text, servers.NodeView{})
 		if err != nil {
 			return p, &yamlfile.Error{File: name, Msg: "needs: " + err.Error()}
 		}
@@ -120,11 +120,11 @@ func forProcesses(name string, set map[string]string, flag string) (chaos.Profil
 }
 
 // ForImage is Load for containers: paths are those in the image.
-func ForImage(name string, set map[string]string) (chaos.Profile, error) {
+func ForImage(name string, set map[string]string) (servers.Profile, error) {
 	return forImage(name, set, "--set")
 }
 
-func forImage(name string, set map[string]string, flag string) (chaos.Profile, error) {
+func forImage(name string, set map[string]string, flag string) (servers.Profile, error) {
 	p, err := Read(name, set)
 	if err != nil {
 		return p, err
@@ -135,17 +135,17 @@ func forImage(name string, set map[string]string, flag string) (chaos.Profile, e
 }
 
 // Read reads a profile as it stands, and refuses names to set that it does not have.
-func Read(name string, set map[string]string) (chaos.Profile, error) {
+func Read(name string, set map[string]string) (servers.Profile, error) {
 	builtIn, is := Source(name)
 	text := []byte(builtIn)
 	if !is {
 		var err error
 		text, err = userfile.ReadFile(name, maxFile)
 		if errors.Is(err, fs.ErrNotExist) {
-			return chaos.Profile{}, &yamlfile.Error{Msg: fmt.Sprintf("no profile and no file is called %q", name), Hint: "profiles: " + strings.Join(Names(), ", ") + "; or the path of a YAML file"}
+			return servers.Profile{}, &yamlfile.Error{Msg: fmt.Sprintf("no profile and no file is called %q", name), Hint: "profiles: " + strings.Join(Names(), ", ") + "; or the path of a YAML file"}
 		}
 		if err != nil {
-			return chaos.Profile{}, &yamlfile.Error{File: name, Msg: errors.Unwrap(err).Error()}
+			return servers.Profile{}, &yamlfile.Error{File: name, Msg: errors.Unwrap(err).Error()}
 		}
 	}
 	p, err := read(name, text)
@@ -165,11 +165,11 @@ func Read(name string, set map[string]string) (chaos.Profile, error) {
 }
 
 // dataFolder is where containers have their volume, with the values that a user sets.
-func dataFolder(p chaos.Profile, set map[string]string) (string, error) {
+func dataFolder(p servers.Profile, set map[string]string) (string, error) {
 	p.Set = maps.Clone(p.Set)
 	maps.Copy(p.Set, p.ImageSet)
 	maps.Copy(p.Set, set)
-	folder, err := p.Fill(p.Data, chaos.NodeView{})
+	folder, err := p.Fill(p.Data, servers.NodeView{})
 	switch {
 	case err != nil:
 		return "", &yamlfile.Error{Msg: "data: " + err.Error()}
@@ -180,8 +180,8 @@ func dataFolder(p chaos.Profile, set map[string]string) (string, error) {
 }
 
 // read takes a profile from its file.
-func read(name string, text []byte) (chaos.Profile, error) {
-	p := chaos.Profile{Silent: true, Misused: -1, Set: map[string]string{}}
+func read(name string, text []byte) (servers.Profile, error) {
+	p := servers.Profile{Silent: true, Misused: -1, Set: map[string]string{}}
 	err := yamlfile.Read(name, "the profile", text, profileKeys(&p))
 	if len(p.Ended) == 0 {
 		p.Ended = []int{0}
@@ -193,7 +193,7 @@ func read(name string, text []byte) (chaos.Profile, error) {
 }
 
 // profileKeys names the keys of a profile, for reading a file and for the manual's table.
-func profileKeys(p *chaos.Profile) func(*yamlfile.Object) {
+func profileKeys(p *servers.Profile) func(*yamlfile.Object) {
 	return func(o *yamlfile.Object) {
 		o.Text("name", &p.Name, "")
 		o.Text("description", &p.About, "")
@@ -203,7 +203,7 @@ func profileKeys(p *chaos.Profile) func(*yamlfile.Object) {
 		o.Text("data", &p.Data, "/data")
 		o.Texts("image_set", &p.ImageSet)
 		yamlfile.Values(o, "needs", &p.Needs, word)
-		p.Ports = map[string]int{chaos.PortClient: 9092, chaos.PortPeer: 9093}
+		p.Ports = map[string]int{servers.PortClient: 9092, servers.PortPeer: 9093}
 		ports(o, p)
 		o.Texts("files", &p.Files)
 		o.Lists("prepare", &p.Prepare)
@@ -264,7 +264,7 @@ func profileKeys(p *chaos.Profile) func(*yamlfile.Object) {
 
 func word(text string) (string, error) { return text, nil }
 
-func ports(o *yamlfile.Object, p *chaos.Profile) {
+func ports(o *yamlfile.Object, p *servers.Profile) {
 	texts := map[string]string{}
 	o.Texts("ports", &texts)
 	for name, text := range texts {
@@ -276,7 +276,7 @@ func ports(o *yamlfile.Object, p *chaos.Profile) {
 	}
 }
 
-func pattern(o *yamlfile.Object, l *chaos.LogPattern) {
+func pattern(o *yamlfile.Object, l *servers.LogPattern) {
 	compile := func(name string) *regexp.Regexp {
 		var text string
 		o.Text(name, &text, "")
@@ -319,7 +319,7 @@ func level(o *yamlfile.Object, name string, text *string) {
 	}
 }
 
-func hint(o *yamlfile.Object, h *chaos.StartHint) {
+func hint(o *yamlfile.Object, h *servers.StartHint) {
 	var match string
 	o.Text("match", &match, "")
 	o.Text("hint", &h.Hint, "")
@@ -333,7 +333,7 @@ func hint(o *yamlfile.Object, h *chaos.StartHint) {
 }
 
 // complete refuses a name without a value.
-func complete(p chaos.Profile, flag string) error {
+func complete(p servers.Profile, flag string) error {
 	for _, name := range slices.Sorted(maps.Keys(p.Set)) {
 		if p.Set[name] == "" {
 			return &yamlfile.Error{Msg: fmt.Sprintf("the profile %s needs a value for %s", p.Name, name), Hint: flag + " " + name + "=VALUE"}

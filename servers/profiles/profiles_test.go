@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"soak/chaos"
 	"soak/internal/input/yamlfile"
+	"soak/servers"
 )
 
 func TestKafka(t *testing.T) {
@@ -24,7 +24,7 @@ func TestKafka(t *testing.T) {
 		t.Fatal(err)
 	}
 	peers := map[string]string{"client": "127.0.0.1:1", "peer": "127.0.0.1:2", "controller": "127.0.0.1:3"}
-	view := chaos.NodeView{ID: 1, Broker: true, Controller: true, Files: "/f", Data: "/d", Clients: "127.0.0.1:9", Listen: peers, Nodes: []chaos.PeerView{{ID: 1, Controller: true, Peer: peers}, {ID: 2, Controller: true, Peer: peers}}, Session: 3e9}
+	view := servers.NodeView{ID: 1, Broker: true, Controller: true, Files: "/f", Data: "/d", Clients: "127.0.0.1:9", Listen: peers, Nodes: []servers.PeerView{{ID: 1, Controller: true, Peer: peers}, {ID: 2, Controller: true, Peer: peers}}, Session: 3e9}
 	words, err := p.FillAll(p.Command, view)
 	if got := strings.Join(words, " "); err != nil || !strings.Contains(got, "-Xmx256m") || !strings.Contains(got, "-cp "+home+"/libs/* kafka.Kafka /f/server.properties") {
 		t.Errorf("%s, %v", got, err)
@@ -88,7 +88,7 @@ func TestProfilesCanBeFilled(t *testing.T) {
 		for port := range p.Ports {
 			ports[port] = "127.0.0.1:1"
 		}
-		node := chaos.NodeView{ID: 1, Broker: true, Controller: true, Clients: "127.0.0.1:2", Listen: ports, Nodes: []chaos.PeerView{{ID: 1, Controller: true, Clients: "127.0.0.1:2", Peer: ports}}}
+		node := servers.NodeView{ID: 1, Broker: true, Controller: true, Clients: "127.0.0.1:2", Listen: ports, Nodes: []servers.PeerView{{ID: 1, Controller: true, Clients: "127.0.0.1:2", Peer: ports}}}
 		texts := p.Command
 		for _, words := range p.Prepare {
 			texts = append(texts, words...)

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 	"soak/servers/profiles/internal/configfile"
 )
 
@@ -25,18 +25,18 @@ func hasDynamicQuorum(nodes []configfile.Node) bool {
 	return anySets(kafkaBootstrap) && !anySets(kafkaVoters)
 }
 
-// DynamicQuorum reports whether the nodes of a profile need [chaos.ExtraDynamicQuorum] to be like
+// DynamicQuorum reports whether the nodes of a profile need [servers.ExtraDynamicQuorum] to be like
 // the user's. If the profile lacks that extra and lists its voters, it records the difference.
-func (l *Laid) DynamicQuorum(p chaos.Profile) bool {
+func (l *Laid) DynamicQuorum(p servers.Profile) bool {
 	if !l.plan.DynamicQuorum {
 		return false
 	}
-	_, offered := p.Extras[chaos.ExtraDynamicQuorum]
+	_, offered := p.Extras[servers.ExtraDynamicQuorum]
 	if !offered && Given(p, p.Session)[kafkaVoters] != "" {
 		l.differ(history.SettingDifference{
 			Kind:   history.SettingsLeftOut,
 			Key:    "dynamic quorum",
-			Detail: "the profile has no extras." + string(chaos.ExtraDynamicQuorum),
+			Detail: "the profile has no extras." + string(servers.ExtraDynamicQuorum),
 		})
 	}
 	return offered

@@ -5,7 +5,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"soak/chaos"
+	"soak/servers"
 )
 
 // Redpanda refuses all writes below this much free disk, and its default is 5 GiB.
@@ -14,7 +14,7 @@ func TestRedpandaNeedsLittleFreeDisk(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files, err := p.FillFiles(exampleView(chaos.Config{Nodes: 3, Server: &p}, 1))
+	files, err := p.FillFiles(exampleView(servers.Config{Nodes: 3, Server: &p}, 1))
 	if err != nil {
 		t.Fatal(err)
 	}

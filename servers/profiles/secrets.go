@@ -4,14 +4,14 @@ import (
 	"slices"
 	"strings"
 
-	"soak/chaos"
 	"soak/internal/input/secret"
+	"soak/servers"
 )
 
 // Inputs are all that the nodes of a profile are given, and so where their secrets are: commands,
 // variables as NAME=VALUE, and files. Variables begin with the inherited ones, and include what the
 // references in the user's settings stand for.
-func Inputs(p *chaos.Profile, inherited []string) (words, variables []string, files map[string]string) {
+func Inputs(p *servers.Profile, inherited []string) (words, variables []string, files map[string]string) {
 	variables, files = slices.Clone(inherited), map[string]string{}
 	for ; p != nil; p = p.Next {
 		variables = appendPairs(variables, p.Set)

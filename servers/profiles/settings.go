@@ -4,12 +4,12 @@ import (
 	"slices"
 	"time"
 
-	"soak/chaos"
 	"soak/internal/input/yamlfile"
+	"soak/servers"
 )
 
 // settings reads how a user's own settings are laid over the profile's.
-func settings(o *yamlfile.Object, s *chaos.Settings) {
+func settings(o *yamlfile.Object, s *servers.Settings) {
 	o.Text("file", &s.File, "")
 	o.Flag("shaped", &s.Shaped)
 	o.Text("kind", &s.Kind, "")
@@ -22,7 +22,7 @@ func settings(o *yamlfile.Object, s *chaos.Settings) {
 	yamlfile.Values(o, "copies", &s.Copies, word)
 	o.Texts("unsaid", &s.Unsaid)
 	o.Lists("linked", &s.Linked)
-	yamlfile.List(o, "kept", "kept", &s.Kept, func(o *yamlfile.Object, k *chaos.Kept) {
+	yamlfile.List(o, "kept", "kept", &s.Kept, func(o *yamlfile.Object, k *servers.Kept) {
 		o.Text("why", &k.Why, "")
 		yamlfile.Values(o, "keys", &k.Keys, word)
 		o.Text("unless", &k.Unless, "")
@@ -32,7 +32,7 @@ func settings(o *yamlfile.Object, s *chaos.Settings) {
 		}
 	})
 	thresholds(o, s)
-	o.Object("first_delay", s.FirstDelay != chaos.FirstDelay{}, func(o *yamlfile.Object) {
+	o.Object("first_delay", s.FirstDelay != servers.FirstDelay{}, func(o *yamlfile.Object) {
 		o.Text("key", &s.FirstDelay.Key, "")
 		o.Duration("otherwise", &s.FirstDelay.Otherwise, 0, 0, time.Hour)
 	})
@@ -46,6 +46,6 @@ func settings(o *yamlfile.Object, s *chaos.Settings) {
 }
 
 // judged are the settings that a run must know, in the order in which people are told of them.
-func judged(s chaos.Settings) []string {
+func judged(s servers.Settings) []string {
 	return slices.DeleteFunc([]string{s.MinISR, s.Unclean, s.Replication, s.Session}, func(key string) bool { return key == "" })
 }

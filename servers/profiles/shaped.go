@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"soak/chaos"
 	"soak/history"
 	"soak/internal/input/yamlfile"
 	"soak/internal/kafka/kafkarelease"
+	"soak/servers"
 	"soak/servers/profiles/internal/configfile"
 	"soak/servers/profiles/internal/shape"
 )
@@ -76,7 +76,7 @@ type Site struct {
 
 // Shape gives the nodes of a profile the user's listeners, logins, racks, folders and feature
 // levels, also after an upgrade. It returns what a person should know about that.
-func (l *Laid) Shape(p *chaos.Profile, s Site) (words []string) {
+func (l *Laid) Shape(p *servers.Profile, s Site) (words []string) {
 	if l.plan.String() == "" {
 		return nil
 	}
@@ -123,7 +123,7 @@ func (l *Laid) levelsOn(release string) string {
 	return l.plan.Levels
 }
 
-func reshape(p *chaos.Profile, cluster *shape.Cluster, format []string) {
+func reshape(p *servers.Profile, cluster *shape.Cluster, format []string) {
 	p.Shape, p.Racks, p.Ports = cluster, cluster.Racks, maps.Clone(p.Ports)
 	for _, name := range cluster.MorePorts() {
 		p.Ports[name] = slices.Max(slices.Collect(maps.Values(p.Ports))) + 1
@@ -134,7 +134,7 @@ func reshape(p *chaos.Profile, cluster *shape.Cluster, format []string) {
 	if p.Disk == nil {
 		return
 	}
-	p.Disk = &chaos.Disk{Logs: slices.Clone(p.Disk.Logs), Votes: slices.Clone(p.Disk.Votes), Synced: p.Disk.Synced}
+	p.Disk = &servers.Disk{Logs: slices.Clone(p.Disk.Logs), Votes: slices.Clone(p.Disk.Votes), Synced: p.Disk.Synced}
 	logs, metadata := cluster.MoreDirs()
 	for _, dir := range logs {
 		p.Disk.Logs, p.Disk.Votes = append(p.Disk.Logs, dir+"/*/*.log"), append(p.Disk.Votes, dir+"/meta.properties", dir+"/bootstrap.checkpoint")
@@ -145,7 +145,7 @@ func reshape(p *chaos.Profile, cluster *shape.Cluster, format []string) {
 }
 
 // WithOwnKeys is the profile for one run, which may replace its certificates.
-func WithOwnKeys(p chaos.Profile) chaos.Profile {
+func WithOwnKeys(p servers.Profile) servers.Profile {
 	if cluster, is := p.Shape.(*shape.Cluster); is {
 		if p.Shape = cluster.Renewed(); p.Next != nil {
 			p.Next = new(*p.Next)

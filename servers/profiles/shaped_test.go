@@ -9,15 +9,15 @@ import (
 	"strings"
 	"testing"
 
-	"soak/chaos"
 	"soak/history"
 	"soak/internal/input/secret"
+	"soak/servers"
 )
 
 // rebuilt is a cluster of three brokers in the shape of some files.
 type rebuilt struct {
 	*Laid
-	profile            chaos.Profile
+	profile            servers.Profile
 	words              []string
 	broker, controller string // their files of settings
 }
@@ -35,7 +35,7 @@ func rebuild(t *testing.T, controllers int, files ...string) (r rebuilt, err err
 		t.Fatal(err)
 	}
 	for id, into := range map[int]*string{1: &r.broker, 3 + controllers: &r.controller} {
-		filled, err := r.profile.FillFiles(exampleView(chaos.Config{Nodes: 3, Controllers: controllers, Server: &r.profile}, int32(id)))
+		filled, err := r.profile.FillFiles(exampleView(servers.Config{Nodes: 3, Controllers: controllers, Server: &r.profile}, int32(id)))
 		if err != nil {
 			t.Fatal(err)
 		}

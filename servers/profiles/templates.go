@@ -11,17 +11,17 @@ import (
 	"strings"
 	"text/template"
 
-	"soak/chaos"
 	"soak/internal/input/userfile"
 	"soak/internal/input/yamlfile"
 	"soak/internal/text/nearest"
+	"soak/servers"
 )
 
 // failure is a template that could not be filled.
 type failure struct {
 	key, text string // of the profile
 	err       error
-	of        *chaos.Companion // whose text it is; nil: the nodes'
+	of        *servers.Companion // whose text it is; nil: the nodes'
 }
 
 // text/template has its details only in the words of its errors.
@@ -49,11 +49,11 @@ func (f failure) parts() (line, expression, why string) {
 func (f failure) certain() bool {
 	_, expression, why := f.parts()
 	_, executing := errors.AsType[template.ExecError](f.err)
-	return !executing || errors.Is(f.err, userfile.ErrTemplate) || noField.MatchString(why) || noKey.MatchString(why) && keysOf(expression, chaos.Profile{}) != nil
+	return !executing || errors.Is(f.err, userfile.ErrTemplate) || noField.MatchString(why) || noKey.MatchString(why) && keysOf(expression, servers.Profile{}) != nil
 }
 
 // keysOf are the names that the map in an expression has; nil if it is none of the known maps.
-func keysOf(expression string, p chaos.Profile) []string {
+func keysOf(expression string, p servers.Profile) []string {
 	switch names := strings.Split(expression, "."); {
 	case slices.Contains(names, "Set"):
 		return append([]string{}, slices.Sorted(maps.Keys(p.Set))...)
@@ -86,7 +86,7 @@ func fieldsOf[View any]() (names []string) {
 }
 
 // explain says where the template stands in the profile's source, and which names it could use.
-func (f failure) explain(file, source string, p chaos.Profile) *yamlfile.Error {
+func (f failure) explain(file, source string, p servers.Profile) *yamlfile.Error {
 	line, expression, why := f.parts()
 	if f.of != nil {
 		p.Ports = f.of.Ports
@@ -102,12 +102,12 @@ func (f failure) explain(file, source string, p chaos.Profile) *yamlfile.Error {
 	}
 	if m := noField.FindStringSubmatch(why); m != nil {
 		switch m[2] {
-		case reflect.TypeFor[chaos.NodeView]().String():
-			unknown("name "+expression, m[1], "known names: ", fieldsOf[chaos.NodeView]())
-		case reflect.TypeFor[chaos.PeerView]().String():
-			unknown("name "+expression, m[1], "the node that is started is $, as in $.ID; each of .Nodes has only ", fieldsOf[chaos.PeerView]())
+		case reflect.TypeFor[servers.NodeView]().String():
+			unknown("name "+expression, m[1], "known names: ", fieldsOf[servers.NodeView]())
+		case reflect.TypeFor[servers.PeerView]().String():
+			unknown("name "+expression, m[1], "the node that is started is $, as in $.ID; each of .Nodes has only ", fieldsOf[servers.PeerView]())
 		default:
-			unknown("name "+expression, m[1], "what stands before ."+m[1]+" has no parts; known names: ", fieldsOf[chaos.NodeView]())
+			unknown("name "+expression, m[1], "what stands before ."+m[1]+" has no parts; known names: ", fieldsOf[servers.NodeView]())
 		}
 	} else if m := noKey.FindStringSubmatch(why); m != nil && keysOf(expression, p) != nil {
 		key := "ports"

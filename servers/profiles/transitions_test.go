@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 )
 
 // heard keeps the transitions that a collector tells of.
@@ -46,7 +46,7 @@ func TestKafkasLinesNameTransitions(t *testing.T) {
 		"Shutting down. (kafka.log.LogManager)":                                                                            {What: history.ClosingLogs},
 	} {
 		var got heard
-		chaos.NewCollector(0, p.Log, &got).Line([]byte("[2026-01-01 00:00:00,000] INFO "+line), false)
+		servers.NewCollector(0, p.Log, &got).Line([]byte("[2026-01-01 00:00:00,000] INFO "+line), false)
 		if want.What == "" && len(got) > 0 || want.What != "" && !slices.Equal(got, heard{want}) {
 			t.Errorf("%s: %+v, want %+v", line, got, want)
 		}
@@ -70,7 +70,7 @@ func TestKafkasHeapIsReadAfterFullCollections(t *testing.T) {
 		"[GC (Allocation Failure)  103040K->12345K(373312K), 0.0101 secs]":                     0,
 		"[1.522s][info][gc] GC(0) Pause Full (System.gc()) 38M->99999999999999999999M(1M) 7ms": 0,
 	} {
-		c := chaos.NewCollector(1, p.Log, new(heard))
+		c := servers.NewCollector(1, p.Log, new(heard))
 		c.Line([]byte(line), false)
 		if got := []int64{c.Heap(), c.Heap(), c.Heap(), c.Heap()}; !slices.Equal(got, []int64{want, want, want, 0}) {
 			t.Errorf("%s: %v, want %d three times", line, got, want)

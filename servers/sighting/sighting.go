@@ -10,8 +10,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 )
 
 // Times of the polls.
@@ -23,7 +23,7 @@ const (
 // Topic turns answers into events, one for each change.
 type Topic struct {
 	topic string
-	sink  chaos.Sink
+	sink  servers.Sink
 
 	mu      sync.Mutex
 	answers map[int32]bool
@@ -32,7 +32,7 @@ type Topic struct {
 }
 
 // New watches one topic.
-func New(topic string, sink chaos.Sink) *Topic {
+func New(topic string, sink servers.Sink) *Topic {
 	return &Topic{topic: topic, sink: sink, answers: map[int32]bool{}, retired: map[int32]bool{}, parts: map[int32]history.PartitionSeen{}}
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/servers"
 )
 
 // This file disturbs the services that a server's nodes depend on, such as etcd or an object store.
@@ -21,7 +22,7 @@ const (
 var outageKinds = []string{chaos.Pause, chaos.Partition}
 
 // storesOf names the companions without the gateway, which is a part of the server.
-func storesOf(p chaos.Profile) (names []string) {
+func storesOf(p servers.Profile) (names []string) {
 	for _, c := range p.Companions {
 		if !c.IsGateway() {
 			names = append(names, c.Name)
@@ -48,7 +49,7 @@ func (d *drawer) companionOutage(r dice) (f scenario.Fault, takes time.Duration)
 // WithCompanionPauses pauses each companion once, after the faults of a scenario. It cuts none off:
 // only traffic confirms that, so an idle store would cost the run its verdict. The calm at the end
 // keeps its length.
-func WithCompanionPauses(s *scenario.Scenario, p chaos.Profile) *scenario.Scenario {
+func WithCompanionPauses(s *scenario.Scenario, p servers.Profile) *scenario.Scenario {
 	stores := storesOf(p)
 	if len(stores) == 0 || len(s.Faults) == 0 {
 		return s

@@ -6,13 +6,13 @@ import (
 	"strings"
 	"testing"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/servers"
 )
 
 func withCompanions(server Server, names ...string) Server {
 	for _, name := range names {
-		server.Profile.Companions = append(server.Profile.Companions, chaos.Companion{Profile: chaos.Profile{Name: name}})
+		server.Profile.Companions = append(server.Profile.Companions, servers.Companion{Profile: servers.Profile{Name: name}})
 	}
 	return server
 }
@@ -37,7 +37,7 @@ func outagesIn(t *testing.T, s *scenario.Scenario) (outages []string) {
 }
 
 func TestStoresArePausedAndCutOffButNeverKilled(t *testing.T) {
-	server := withCompanions(kafka(t), "etcd", "minio", chaos.GatewayName)
+	server := withCompanions(kafka(t), "etcd", "minio", servers.GatewayName)
 	want := []string{"partition companion(etcd)", "partition companion(minio)", "pause companion(etcd)", "pause companion(minio)"}
 	var got []string
 	for seed := range uint64(30) {
@@ -58,7 +58,7 @@ func TestStoresArePausedAndCutOffButNeverKilled(t *testing.T) {
 
 func TestAGatewayAloneChangesNoSeed(t *testing.T) {
 	for seed := range uint64(30) {
-		if !reflect.DeepEqual(Draw(seed, kafka(t)), Draw(seed, withCompanions(kafka(t), chaos.GatewayName))) {
+		if !reflect.DeepEqual(Draw(seed, kafka(t)), Draw(seed, withCompanions(kafka(t), servers.GatewayName))) {
 			t.Errorf("seed %d differs", seed)
 		}
 	}

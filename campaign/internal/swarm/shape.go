@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"time"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/servers"
 )
 
 const (
@@ -130,7 +130,7 @@ func (d *drawer) cluster(r dice) {
 	// The server's own thresholds have paths of their own. Only small ones get a log compacted.
 	d.s.Draw.Thresholds = !r.one(3) || shape.cleanup == compacts
 	d.s.Draw.Extremes = len(d.Profile.Settings.Extremes) > 0 && d.stream("extremes").one(2)
-	_, hasMoreFeatures := d.Profile.Extras[chaos.ExtraFamilies]
+	_, hasMoreFeatures := d.Profile.Extras[servers.ExtraFamilies]
 	d.s.AllFeatures = hasMoreFeatures && d.stream("features").one(3)
 }
 

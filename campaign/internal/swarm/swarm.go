@@ -15,14 +15,14 @@ import (
 	"hash/fnv"
 	"time"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/servers"
 	"soak/workloads/gen"
 )
 
 // Server is what a scenario is drawn for.
 type Server struct {
-	Profile  chaos.Profile
+	Profile  servers.Profile
 	Kinds    []string          // of fault that it can have on its driver
 	Offers   Offers            // as a start has shown
 	Defaults scenario.Defaults // the user's settings for topics

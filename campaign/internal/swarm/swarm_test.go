@@ -12,6 +12,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/internal/testkit/longtest"
+	"soak/servers"
 	"soak/servers/profiles"
 	"soak/workloads/coordinator"
 	"soak/workloads/workload"
@@ -36,7 +37,7 @@ func servers(t *testing.T) map[string]Server {
 	configured.Asked = scenario.Flags{Nodes: 5, SessionTimeout: 18 * time.Second, Duration: 20 * time.Second, ClientProtocol: "3.5"}
 	return map[string]Server{
 		"kafka": kafka(t), "older": older, "configured": configured,
-		"plain": {Profile: chaos.Profile{Name: "plain", Silent: true, Interval: 12 * time.Second}, Kinds: []string{chaos.Kill, chaos.Pause, chaos.Reset}},
+		"plain": {Profile: servers.Profile{Name: "plain", Silent: true, Interval: 12 * time.Second}, Kinds: []string{chaos.Kill, chaos.Pause, chaos.Reset}},
 	}
 }
 

@@ -6,13 +6,13 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"soak/chaos"
+	"soak/servers"
 )
 
 // conn is one connection through a link: near is the side that connected, far the target.
 type conn struct {
 	proxy  *Proxy
-	near   chaos.Socket
+	near   servers.Socket
 	target string   // "": the proxy's
 	flows  [2]*flow // up (near to far), down (far to near)
 
@@ -22,12 +22,12 @@ type conn struct {
 	closeAfter atomic.Int64 // Unix ns; see Connection.Released
 
 	mu       sync.Mutex
-	far      chaos.Socket
+	far      servers.Socket
 	finished bool
 }
 
 // newConn is called with the proxy locked.
-func newConn(p *Proxy, near chaos.Socket, target string) *conn {
+func newConn(p *Proxy, near servers.Socket, target string) *conn {
 	c := &conn{proxy: p, near: near, target: target, connected: make(chan struct{}), ended: make(chan struct{})}
 	if p.openGate != nil {
 		c.gate = p.openGate(Connection{c})
@@ -62,7 +62,7 @@ func (c *conn) run() {
 	c.close()
 }
 
-func (c *conn) setFar(far chaos.Socket) bool {
+func (c *conn) setFar(far servers.Socket) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.finished {
@@ -84,9 +84,9 @@ func (c *conn) isFinished() bool {
 func (c *conn) abort() { c.finish(abort) }
 
 // close ends a connection whose two directions have ended in order. A reset here would overtake the last bytes.
-func (c *conn) close() { c.finish(func(s chaos.Socket) { s.Close() }) }
+func (c *conn) close() { c.finish(func(s servers.Socket) { s.Close() }) }
 
-func (c *conn) finish(end func(chaos.Socket)) {
+func (c *conn) finish(end func(servers.Socket)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.finished {
@@ -104,7 +104,7 @@ func (c *conn) finish(end func(chaos.Socket)) {
 }
 
 // read moves bytes from a socket into a flow until the socket ends.
-func (c *conn) read(from chaos.Socket, f *flow, way Way) {
+func (c *conn) read(from servers.Socket, f *flow, way Way) {
 	buf := make([]byte, firstChunk)
 	for {
 		n, err := from.Read(buf)
@@ -131,7 +131,7 @@ func (c *conn) read(from chaos.Socket, f *flow, way Way) {
 }
 
 // write moves bytes from a flow to a socket until the flow ends; an orderly end is passed on, a broken one breaks both sides.
-func (c *conn) write(to chaos.Socket, f *flow) {
+func (c *conn) write(to servers.Socket, f *flow) {
 	if err := f.drain(to); !errors.Is(err, io.EOF) {
 		c.abort()
 		return

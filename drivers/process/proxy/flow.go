@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"soak/chaos"
+	"soak/servers"
 )
 
 // flow is one direction of a connection: a bounded queue between the goroutine that reads one socket and the one that
@@ -21,13 +21,13 @@ type flow struct {
 	queue       []byte
 	arrivals    []arrival // of what is queued, in order
 	held        bool
-	full        bool         // a hold has reached its limit
-	to          chaos.Socket // where bytes go, once it is known
-	writing     chaos.Socket // a write is under way on it
-	interrupted bool         // and a hold has interrupted it
-	holders     int          // that wait for the end of that write
-	err         error        // why no more comes: io.EOF in order
-	abandoned   bool         // the connection has ended: nothing is delivered any more
+	full        bool           // a hold has reached its limit
+	to          servers.Socket // where bytes go, once it is known
+	writing     servers.Socket // a write is under way on it
+	interrupted bool           // and a hold has interrupted it
+	holders     int            // that wait for the end of that write
+	err         error          // why no more comes: io.EOF in order
+	abandoned   bool           // the connection has ended: nothing is delivered any more
 
 	shape effect
 }
@@ -110,7 +110,7 @@ func (f *flow) going(n int, dwell time.Duration) {
 func (f *flow) stayed(n int) { f.count.forwarded.Add(-int64(n)) }
 
 // write writes with the flow unlocked meanwhile. A hold that comes in between ends it early, which is no error.
-func (f *flow) write(to chaos.Socket, b []byte) (done int, err error) {
+func (f *flow) write(to servers.Socket, b []byte) (done int, err error) {
 	f.writing = to
 	f.mu.Unlock()
 	done, err = to.Write(b)
@@ -269,7 +269,7 @@ func (f *flow) await() (n int) {
 }
 
 // drain writes what is queued, in order, while the flow is not held. It returns io.EOF after an orderly end.
-func (f *flow) drain(to chaos.Socket) error {
+func (f *flow) drain(to servers.Socket) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.to = to

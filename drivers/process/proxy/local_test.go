@@ -9,13 +9,13 @@ import (
 	"testing"
 	"time"
 
-	"soak/chaos"
+	"soak/servers"
 )
 
 // entrance is a way into a link.
 type entrance func() (net.Conn, error)
 
-func (e entrance) open(t *testing.T) chaos.Socket {
+func (e entrance) open(t *testing.T) servers.Socket {
 	t.Helper()
 	c, err := e()
 	if err != nil {
@@ -24,7 +24,7 @@ func (e entrance) open(t *testing.T) chaos.Socket {
 	t.Cleanup(func() { c.Close() })
 	say(t, c, "hello")
 	hear(t, c, "hello")
-	return c.(chaos.Socket)
+	return c.(servers.Socket)
 }
 
 func readError(c net.Conn, within time.Duration) error {

@@ -22,7 +22,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"soak/chaos"
+	"soak/servers"
 )
 
 const (
@@ -93,8 +93,8 @@ type Proxy struct {
 	listener *net.TCPListener // nil while connections are refused
 	refusing bool
 	diverts  func(*net.TCPConn) bool
-	wrap     func(chaos.Socket) chaos.Socket
-	escort   func(client, target chaos.Socket)
+	wrap     func(servers.Socket) servers.Socket
+	escort   func(client, target servers.Socket)
 	openGate func(Connection) Gate
 	change   sync.Cond // hold or closed changed
 	holds    [2]int    // up, down
@@ -193,7 +193,7 @@ func (p *Proxy) SetTarget(target string) {
 }
 
 // Wrap has later connections use what wrap makes of their socket to the target. nil: the socket.
-func (p *Proxy) Wrap(wrap func(chaos.Socket) chaos.Socket) {
+func (p *Proxy) Wrap(wrap func(servers.Socket) servers.Socket) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.wrap = wrap
@@ -201,7 +201,7 @@ func (p *Proxy) Wrap(wrap func(chaos.Socket) chaos.Socket) {
 
 // Escort has the bytes of later connections carried by a function, on their last stretch to the
 // target. What Wrap adds comes before that. nil: they go straight there.
-func (p *Proxy) Escort(escort func(client, target chaos.Socket)) {
+func (p *Proxy) Escort(escort func(client, target servers.Socket)) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.escort = escort
@@ -334,7 +334,7 @@ func (p *Proxy) Take(near *net.TCPConn, target string) {
 }
 
 // admit starts a connection, in the state that the link is in. Without a target it goes to the link's.
-func (p *Proxy) admit(near chaos.Socket, target string) {
+func (p *Proxy) admit(near servers.Socket, target string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.closed {
@@ -354,7 +354,7 @@ func (p *Proxy) admit(near chaos.Socket, target string) {
 }
 
 // dial connects to the target, once the link is open.
-func (p *Proxy) dial(c *conn) (chaos.Socket, error) {
+func (p *Proxy) dial(c *conn) (servers.Socket, error) {
 	p.mu.Lock()
 	for p.holds[0] > 0 && !p.closed && !c.isFinished() {
 		p.change.Wait()
@@ -369,7 +369,7 @@ func (p *Proxy) dial(c *conn) (chaos.Socket, error) {
 	if err != nil {
 		return nil, err
 	}
-	var far chaos.Socket = tcp.(*net.TCPConn)
+	var far servers.Socket = tcp.(*net.TCPConn)
 	if escort != nil { // a hold interrupts writes, which TLS would not survive without a pipe before it
 		ours, theirs := localPair(tcp.RemoteAddr())
 		go escort(theirs, far)
@@ -382,7 +382,7 @@ func (p *Proxy) dial(c *conn) (chaos.Socket, error) {
 }
 
 // abort closes a connection with a reset.
-func abort(c chaos.Socket) {
+func abort(c servers.Socket) {
 	c.SetLinger(0) // an error means that it is closed already
 	c.Close()
 }

@@ -10,9 +10,9 @@ import (
 	"sync"
 	"testing"
 
-	"soak/chaos"
 	"soak/drivers/process/proxy"
 	"soak/history"
+	"soak/servers"
 )
 
 // relayed dials a broker through a driver's proxy with a relay in it.
@@ -23,7 +23,7 @@ func relayed(t *testing.T, tap *Tap, m *mock) (Dial, *proxy.Proxy) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { p.Close() })
-	p.Wrap(func(to chaos.Socket) chaos.Socket { return tap.Relay(to, "n1") })
+	p.Wrap(func(to servers.Socket) servers.Socket { return tap.Relay(to, "n1") })
 	return func(ctx context.Context, network, _ string) (net.Conn, error) { return tcp(ctx, network, p.Addr()) }, p
 }
 
@@ -231,7 +231,7 @@ func TestALinkCanBeHeldWhileTheBacklogIsFull(t *testing.T) {
 	tap, m := New(1), newMock(t)
 	dial, link := relayed(t, tap, m)
 	full := make(chan struct{})
-	link.Wrap(func(to chaos.Socket) chaos.Socket {
+	link.Wrap(func(to servers.Socket) servers.Socket {
 		return watched{tap.Relay(to, "n1").(*relay), sync.OnceFunc(func() { close(full) })}
 	})
 	c := connect(t, dial, m, "shop")

@@ -9,9 +9,9 @@ import (
 	"strconv"
 	"time"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/servers"
 	"soak/servers/profiles"
 	"soak/workloads/workload"
 )
@@ -40,7 +40,7 @@ type model struct {
 	values
 }
 
-func modelOf(plan *scenario.Scenario, server *chaos.Profile) model {
+func modelOf(plan *scenario.Scenario, server *servers.Profile) model {
 	m := model{plan: plan, values: values{segmentSize: cmp.Or(plan.Thresholds.SegmentBytes, unknownSegment)}}
 	if server == nil {
 		return m
@@ -72,12 +72,12 @@ func per(amount, unit int64) int64 {
 
 // Of estimates what the load adds to an idle node, if that has a replica of every partition. A nil
 // server is the reference broker.
-func Of(plan *scenario.Scenario, server *chaos.Profile) history.Footprint {
+func Of(plan *scenario.Scenario, server *servers.Profile) history.Footprint {
 	return modelOf(plan, server).footprint()
 }
 
 // Files is how many a node has open at the end of the run, at most.
-func Files(plan *scenario.Scenario, server *chaos.Profile) int64 {
+func Files(plan *scenario.Scenario, server *servers.Profile) int64 {
 	return modelOf(plan, server).files()
 }
 
@@ -125,7 +125,7 @@ type knob struct {
 	end   int64
 }
 
-func (v *values) knobs(names chaos.Holds) []knob {
+func (v *values) knobs(names servers.Holds) []knob {
 	const week = 7 * 24 * 3_600_000
 	return []knob{
 		{names.SegmentAge, &v.segmentAge, week}, {names.SegmentSize, &v.segmentSize, kafkaSegment},
@@ -135,7 +135,7 @@ func (v *values) knobs(names chaos.Holds) []knob {
 
 // Fit returns the plan's thresholds, changed so that a node holds at most so many files. It doubles
 // or halves the free setting that holds most, until they fit or no such setting holds any.
-func Fit(plan *scenario.Scenario, server chaos.Profile, free func(key string) bool, most int64) map[string]string {
+func Fit(plan *scenario.Scenario, server servers.Profile, free func(key string) bool, most int64) map[string]string {
 	fitted := map[string]string{}
 	maps.Copy(fitted, plan.ProfileThresholds)
 	m := modelOf(plan, new(profiles.WithThresholds(server, fitted)))

@@ -19,6 +19,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 )
 
 // idsOfRun keeps the faults of runs apart: a driver takes each id once.
@@ -45,13 +46,13 @@ type Cluster struct {
 // nodeLog is where a node's lines go at present.
 type nodeLog struct {
 	name      string
-	collector *chaos.Collector
+	collector *servers.Collector
 	file      *os.File
 }
 
 // New makes the driver's cluster, and does not start it. Its nodes log into the folder logs, until
 // a run takes the files.
-func New(cfg chaos.Config, logs string, driver func(chaos.Config) (chaos.Cluster, error)) (_ *Cluster, err error) {
+func New(cfg servers.Config, logs string, driver func(servers.Config) (chaos.Cluster, error)) (_ *Cluster, err error) {
 	c := &Cluster{relay: newRelay(), dir: logs}
 	cfg.Sink, cfg.ShortLogs, cfg.Collecting = c.relay, true, c.collect
 	if c.Driver, err = driver(cfg); err != nil {
@@ -61,7 +62,7 @@ func New(cfg chaos.Config, logs string, driver func(chaos.Config) (chaos.Cluster
 	return c, nil
 }
 
-func (c *Cluster) collect(name string, collector *chaos.Collector) {
+func (c *Cluster) collect(name string, collector *servers.Collector) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	l := &nodeLog{name: name + ".log", collector: collector}
@@ -96,7 +97,7 @@ func (c *Cluster) moveLogs(to string) error {
 
 // Keep calls watch at the first call only, and lets it go on until the cluster closes. What it
 // tells its sink reaches the run of that time.
-func (c *Cluster) Keep(watch func(context.Context, chaos.Sink)) {
+func (c *Cluster) Keep(watch func(context.Context, servers.Sink)) {
 	c.keep.Do(func() { c.kept.Go(func() { watch(c.life, c.relay) }) })
 }
 
@@ -149,7 +150,7 @@ type Terms struct {
 }
 
 // Lend is the cluster as the next run sees it. The run before must have closed its own.
-func (c *Cluster) Lend(sink chaos.Sink, t Terms) chaos.Cluster {
+func (c *Cluster) Lend(sink servers.Sink, t Terms) chaos.Cluster {
 	l := &lease{Cluster: c.Driver, of: c, sink: sink, terms: t, firstID: c.runs * idsOfRun}
 	c.runs++
 	return l
@@ -158,7 +159,7 @@ func (c *Cluster) Lend(sink chaos.Sink, t Terms) chaos.Cluster {
 type lease struct {
 	chaos.Cluster
 	of      *Cluster
-	sink    chaos.Sink
+	sink    servers.Sink
 	terms   Terms
 	firstID int
 

@@ -11,6 +11,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 )
 
 // heard is a run's sink.
@@ -88,7 +89,7 @@ func TestAnExitBetweenRunsGoesToTheNext(t *testing.T) {
 // driver has one node, and notes what it is asked.
 type driver struct {
 	chaos.Cluster
-	log   *chaos.Collector
+	log   *servers.Collector
 	asked []string
 }
 
@@ -102,7 +103,7 @@ func (d *driver) Inject(_ context.Context, s chaos.Spec) ([]history.Evidence, er
 
 func TestRunsShareTheNodesAndHaveTheirOwnLogsAndFaults(t *testing.T) {
 	d := &driver{}
-	c, err := New(chaos.Config{Nodes: 1}, t.TempDir(), func(cfg chaos.Config) (chaos.Cluster, error) {
+	c, err := New(servers.Config{Nodes: 1}, t.TempDir(), func(cfg servers.Config) (chaos.Cluster, error) {
 		d.log = cfg.Collector(1)
 		return d, nil
 	})

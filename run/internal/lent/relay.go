@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"soak/chaos"
 	"soak/history"
 	"soak/internal/kafka/state"
+	"soak/servers"
 )
 
 // mostHeld bounds the exits and alarming lines that wait for the next run.
@@ -23,7 +23,7 @@ const mostHeld = 1000
 // them. The events that follow are numbered anew, so that only real gaps show.
 type relay struct {
 	mu   sync.Mutex
-	sink chaos.Sink // nil between runs
+	sink servers.Sink // nil between runs
 	held []history.Event
 
 	boots      map[int32]*boot
@@ -51,7 +51,7 @@ func newRelay() *relay {
 	return &relay{boots: map[int32]*boot{}, partitions: map[history.TopicPartition]history.PartitionChange{}}
 }
 
-// Stats implements chaos.Sink.
+// Stats implements servers.Sink.
 func (r *relay) Stats(m history.NodeMetric) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -60,7 +60,7 @@ func (r *relay) Stats(m history.NodeMetric) {
 	}
 }
 
-// Event implements chaos.Sink.
+// Event implements servers.Sink.
 func (r *relay) Event(e history.Event) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -191,7 +191,7 @@ func entryOf(body history.Body) (index uint64, applies bool) {
 }
 
 // attach begins a run.
-func (r *relay) attach(sink chaos.Sink) {
+func (r *relay) attach(sink servers.Sink) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	now := time.Now().UnixNano()

@@ -7,13 +7,13 @@ import (
 	"strconv"
 	"strings"
 
-	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 )
 
 // Expected is what a run meant its brokers to have.
 type Expected struct {
-	Names chaos.Settings
+	Names servers.Settings
 	// KRaft says that the server is Apache Kafka without ZooKeeper. It lists each setting that it
 	// knows, which other servers need not.
 	KRaft bool
@@ -94,7 +94,7 @@ func (e Expected) ofBroker(a Answer) []history.SettingDifference {
 		s, known := a.Settings[key]
 		_, written := e.Written[key]
 		switch {
-		case s.Hidden, e.Drawn[key] != "", !written && slices.ContainsFunc(e.Names.Kept, func(k chaos.Kept) bool { return k.Keeps(key, e.Given[key]) }):
+		case s.Hidden, e.Drawn[key] != "", !written && slices.ContainsFunc(e.Names.Kept, func(k servers.Kept) bool { return k.Keeps(key, e.Given[key]) }):
 		case !known && !written && e.Names.Links(key, key): // the profile has it for newer releases
 		case !known && (written || e.KRaft):
 			out = append(out, e.unknown(key, a))

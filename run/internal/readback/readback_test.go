@@ -12,8 +12,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -46,7 +46,7 @@ func (b broker) Request(context.Context, kmsg.Request) (kmsg.Response, error) {
 
 func expecting(written map[string]string) Expected {
 	return Expected{
-		Names: chaos.Settings{MinISR: minISR, Unclean: unclean, Replication: replicas, Session: session}, KRaft: true,
+		Names: servers.Settings{MinISR: minISR, Unclean: unclean, Replication: replicas, Session: session}, KRaft: true,
 		Given: maps.Clone(written), Written: written, Topics: []Topic{{Name: "orders", Replication: 3}},
 	}
 }

@@ -12,12 +12,12 @@ import (
 	"soak/campaign"
 	"soak/campaign/clusters"
 	"soak/campaign/pods"
-	"soak/chaos"
 	"soak/cmd/soak/internal/metrics"
 	"soak/history"
 	"soak/internal/text/exitcode"
 	"soak/internal/version"
 	"soak/run/launch"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -101,7 +101,7 @@ const longestDrawn = 30 * time.Minute
 // realCampaign is a campaign on a profile that has been checked, for this machine or for pods.
 type realCampaign struct {
 	profile, software, scenario string
-	server                      chaos.Profile // of a campaign on this machine
+	server                      servers.Profile // of a campaign on this machine
 	run                         func(progress func(*clusters.Tally, *clusters.Result)) (*clusters.Ending, error)
 	again                       func(*campaign.Row) []string
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/drivers/docker"
@@ -19,6 +18,7 @@ import (
 	"soak/run"
 	"soak/run/control"
 	"soak/run/launch"
+	"soak/servers"
 )
 
 func clusterCommand(e *env) *cobra.Command {
@@ -166,7 +166,7 @@ func (e *env) raise(ctx context.Context, f *upFlags, shape *scenario.Scenario, i
 		return nil, err
 	}
 	o.Steered, o.ID = true, id
-	o.Configure = func(c *chaos.Config) {
+	o.Configure = func(c *servers.Config) {
 		c.Untimed = true
 		c.InitialLeader = "balanced" // a leader that moves takes unreplicated records of acks=1 with it
 		c.Port, c.Flags = f.port, f.broker

@@ -7,12 +7,12 @@ import (
 
 	"github.com/spf13/pflag"
 
-	"soak/chaos"
 	"soak/internal/input/shard"
 	"soak/internal/node/coverage"
 	"soak/internal/text/hinted"
 	"soak/results/codecoverage"
 	"soak/run/launch"
+	"soak/servers"
 )
 
 func (e *env) coverageFlag(fs *pflag.FlagSet) {
@@ -38,7 +38,7 @@ func (e *env) checkCoverage(r launch.Request, driver *string, isElsewhere bool) 
 
 // beginCoverage has all clusters of this command and of its child runs count into a folder within
 // dir. The store is nil without --coverage.
-func (e *env) beginCoverage(server chaos.Profile, dir string) (*coverage.Store, error) {
+func (e *env) beginCoverage(server servers.Profile, dir string) (*coverage.Store, error) {
 	if !e.countsCode {
 		return nil, nil
 	}
@@ -58,9 +58,9 @@ func (e *env) beginCoverage(server chaos.Profile, dir string) (*coverage.Store, 
 
 // countedCommand leaves empty the words that need a node. Only the program and the class path
 // matter.
-func countedCommand(p chaos.Profile) (command []string) {
+func countedCommand(p servers.Profile) (command []string) {
 	for _, template := range p.Command {
-		word, _ := p.Fill(template, chaos.NodeView{Program: self()})
+		word, _ := p.Fill(template, servers.NodeView{Program: self()})
 		command = append(command, word)
 	}
 	return command

@@ -66,7 +66,7 @@ func kafkaFaultsFinding() finding {
 		f.State, f.Value = "missing", err.Error()
 		return f
 	}
-	kinds := slices.DeleteFunc(p.Bears(run.Capabilities("docker")).Kinds(), process.CapabilitiesOf(p).Has)
+	kinds := slices.DeleteFunc(run.Capabilities("docker").OnServer(p).Kinds(), process.CapabilitiesOf(p).Has)
 	f.Value = "only in containers: " + cmp.Or(strings.Join(kinds, ", "), "none")
 	return f
 }

@@ -12,7 +12,6 @@ import (
 
 	"soak/campaign/hunt"
 	"soak/campaign/pods"
-	"soak/chaos"
 	"soak/cmd/soak/internal/show"
 	"soak/cmd/soak/internal/watch"
 	"soak/drivers/owner"
@@ -25,6 +24,7 @@ import (
 	"soak/results/known"
 	"soak/results/ledger"
 	"soak/results/listing"
+	"soak/servers"
 	"soak/servers/profiles"
 )
 
@@ -173,12 +173,12 @@ func (e *env) hunt(f *huntFlags) (int, error) {
 }
 
 // prepareHunt checks the server, and returns how the hunt runs: here, or in pods.
-func (e *env) prepareHunt(f *huntFlags) (chaos.Profile, func(hunt.Options) (*huntreport.Result, error), error) {
+func (e *env) prepareHunt(f *huntFlags) (servers.Profile, func(hunt.Options) (*huntreport.Result, error), error) {
 	ctx := e.stop.ctx
 	if !f.on.pods() {
 		server, err := hunt.Prepare(ctx, f.Request, e.sayOfSetup)
 		if err != nil {
-			return chaos.Profile{}, nil, err
+			return servers.Profile{}, nil, err
 		}
 		if !server.Profile().SideBySide && f.options.Jobs == 0 {
 			e.say("one run at a time; if two clusters share no port, file or store, add side_by_side: true to the profile")
@@ -191,7 +191,7 @@ func (e *env) prepareHunt(f *huntFlags) (chaos.Profile, func(hunt.Options) (*hun
 	on.Progress = nil // the live view has a line for each pod
 	work, err := pods.NewHunt(ctx, f.Request, f.options.Time, on, e.sayOfSetup)
 	if err != nil {
-		return chaos.Profile{}, nil, err
+		return servers.Profile{}, nil, err
 	}
 	return work.Profile, func(o hunt.Options) (*huntreport.Result, error) {
 		session, err := e.openJobs(work.Open)

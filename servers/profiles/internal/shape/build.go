@@ -16,7 +16,7 @@ type Run struct {
 	Logf                 func(format string, args ...any)
 }
 
-// Cluster implements chaos.Shape and workload.Security. It is safe for concurrent use.
+// Cluster implements servers.Shape and workload.Security. It is safe for concurrent use.
 type Cluster struct {
 	// Words tell the user what was built, and Lacks what was not.
 	Words []string

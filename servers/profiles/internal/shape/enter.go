@@ -137,7 +137,7 @@ func (s *session) logIn(next func() ([]byte, error)) error {
 	return err
 }
 
-// DialController implements chaos.Shape. It comes as a broker does, which may read the log.
+// DialController implements servers.Shape. It comes as a broker does, which may read the log.
 func (c *Cluster) DialController(ctx context.Context, network, addr string) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, enterWithin)
 	defer cancel()

@@ -10,17 +10,17 @@ import (
 	"net"
 	"time"
 
-	"soak/chaos"
+	"soak/servers"
 )
 
 // enterWithin outlasts most pauses of a node. A client has its own timeout.
 const enterWithin = 2 * time.Minute
 
-// Secured implements chaos.Shape.
+// Secured implements servers.Shape.
 func (c *Cluster) Secured() bool { return c.tester.protocol.encrypts() || c.tester.protocol.logsIn() }
 
-// Escort implements chaos.Shape.
-func (c *Cluster) Escort(node int32, client, broker chaos.Socket) {
+// Escort implements servers.Shape.
+func (c *Cluster) Escort(node int32, client, broker servers.Socket) {
 	if err := c.escort(node, client, broker); !errors.Is(err, io.EOF) {
 		_, _ = client.SetLinger(0), broker.SetLinger(0) // errors mean that they are closed
 	}
@@ -28,7 +28,7 @@ func (c *Cluster) Escort(node int32, client, broker chaos.Socket) {
 }
 
 // escort returns io.EOF after an orderly end.
-func (c *Cluster) escort(node int32, client, broker chaos.Socket) error {
+func (c *Cluster) escort(node int32, client, broker servers.Socket) error {
 	requests, id := bufio.NewReaderSize(client, 16<<10), c.tester // one record of TLS
 	if _, err := requests.Peek(1); err != nil {
 		return err

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/chaos"
+	"soak/servers"
 	"soak/workloads/connect/properties"
 )
 
@@ -35,20 +35,20 @@ func (c *Cluster) MorePorts() (names []string) {
 }
 
 func (c *Cluster) portOf(listener string) string {
-	usual := map[string]string{c.entry: chaos.PortClient, c.peer: chaos.PortPeer, c.quorum: chaos.PortController}
+	usual := map[string]string{c.entry: servers.PortClient, c.peer: servers.PortPeer, c.quorum: servers.PortController}
 	return cmp.Or(usual[listener], fmt.Sprint("listener", slices.Index(c.more, listener)+1))
 }
 
 // node is one whose files are being made.
 type node struct {
 	*Cluster
-	view  chaos.NodeView
+	view  servers.NodeView
 	out   settings
 	files map[string]string
 }
 
-// Files implements chaos.Shape.
-func (c *Cluster) Files(view chaos.NodeView, plain string) (files map[string]string, shaped string, err error) {
+// Files implements servers.Shape.
+func (c *Cluster) Files(view servers.NodeView, plain string) (files map[string]string, shaped string, err error) {
 	n := node{Cluster: c, view: view, files: map[string]string{}}
 	if n.out, err = properties.Parse([]byte(plain)); err != nil {
 		return nil, "", err
@@ -147,7 +147,7 @@ func (n node) listen(s settings) {
 		}
 	}
 	told := maps.Clone(n.view.Peer())
-	told[chaos.PortClient] = n.view.Clients
+	told[servers.PortClient] = n.view.Clients
 	at := func(names []string, addresses map[string]string) string {
 		for i, name := range names {
 			names[i] += "://" + addresses[n.portOf(name)]
@@ -179,7 +179,7 @@ func (n node) encrypt(s settings, listener string) error {
 	}
 	f = formatOf(s.of(listener, keyStoreType))
 	for authority := firstAuthority; authority <= secondAuthority; authority++ {
-		certificate, err := issuer.issue(authority, n.subjects[listener], n.view.Peer()[chaos.PortPeer])
+		certificate, err := issuer.issue(authority, n.subjects[listener], n.view.Peer()[servers.PortPeer])
 		if err == nil {
 			content, err = f.keyStore(issuer.key, certificate, n.storePassword)
 		}

@@ -13,7 +13,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	saslplain "github.com/twmb/franz-go/pkg/sasl/plain"
 
-	"soak/chaos"
+	"soak/servers"
 	"soak/servers/profiles/internal/configfile"
 	"soak/workloads/connect/properties"
 )
@@ -78,7 +78,7 @@ func FuzzPlan(f *testing.F) {
 		if _, err := Parse(plan.String()); err != nil {
 			t.Fatalf("%s: %v", plan, err)
 		}
-		view := chaos.NodeView{ID: 1, Broker: true, Controller: literal, Nodes: []chaos.PeerView{{ID: 1, Peer: map[string]string{}}}}
+		view := servers.NodeView{ID: 1, Broker: true, Controller: literal, Nodes: []servers.PeerView{{ID: 1, Peer: map[string]string{}}}}
 		_, _, _ = plan.Build(Run{Brokers: 3, Controllers: 3}).Files(view, "") // it must not panic
 	})
 }
