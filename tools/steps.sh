@@ -99,7 +99,7 @@ step_containers() { tests . -parallel 3 -timeout 20m ./e2e -run OnEachDriver -sk
 # The four applications of examples/app mostly wait.
 step_examples() {
   local module code=0
-  for module in $(modules | grep '^./examples/'); do tests "$module" -parallel 4 ./... || code=1; done
+  for module in $(modules | grep -E '^./(examples/|e2e/extension)'); do tests "$module" -parallel 4 ./... || code=1; done
   return "$code"
 }
 

@@ -15,7 +15,6 @@ import (
 
 func TestMain(m *testing.M) {
 	ends.Register()
-	registerVariants()
 	soaktest.Main(m)
 }
 
@@ -59,9 +58,11 @@ func TestItHoldsOnProcesses(t *testing.T) {
 func TestItFindsAHighWatermarkThatIsTooHigh(t *testing.T) {
 	for seed := range uint64(3) {
 		r := soaktest.Run(t, failover, soaktest.Options{Driver: "sim", Seed: seed + 1, Bugs: []string{"hw-is-leader-leo"}})
-		v := expect(t, r.Report, "end-offsets", checkers.Violated)
-		if !slices.ContainsFunc(v.Violations, func(v checkers.Violation) bool { return v.Kind == "end-went-back" }) {
-			t.Errorf("seed %d: it found only %+v", seed+1, v.Violations)
+		i := slices.IndexFunc(r.Report.Verdicts, func(v checkers.Verdict) bool { return v.Checker == "end-offsets" })
+		v := r.Report.Verdicts[i]
+		wentBack := slices.ContainsFunc(v.Violations, func(v checkers.Violation) bool { return v.Kind == "end-went-back" })
+		if v.Outcome != checkers.Violated || !wentBack {
+			t.Errorf("seed %d: it is %s, and found %+v", seed+1, v.Outcome, v.Violations)
 		}
 	}
 }

@@ -1,4 +1,6 @@
-package ends_test
+// Package extension tests what a workload of another module gets from Soak: reports, coverage, and
+// simulated and attached clusters. The workload is that of examples/workload.
+package extension
 
 import (
 	"context"
@@ -28,6 +30,12 @@ import (
 	"soak/workloads/lane/live"
 	"soak/workloads/workload"
 )
+
+func TestMain(m *testing.M) {
+	ends.Register()
+	registerVariants()
+	soaktest.Main(m)
+}
 
 // registerVariants adds two workloads that only these tests need.
 func registerVariants() {
