@@ -139,7 +139,7 @@ func TestTheMedianIsOfRunsThatFoundTheBug(t *testing.T) {
 func TestARunEndsAtItsFirstFinding(t *testing.T) {
 	longtest.Medium(t)
 	j := Job{Seed: 1, Scenario: string(small(t).YAML()), Bugs: []string{"startup-gate-has-leader"}}
-	proposed := Class{checkers.SingleLeaderProposing, checkers.KindProposalByOther}
+	proposed := Class{checkers.SingleLeaderProposing, "proposal-by-non-leader"}
 	for _, c := range []struct {
 		until []Class
 		early bool

@@ -137,7 +137,7 @@ func TestARunIsJudgedInMemoryAsFromItsFolder(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if answer.Hash != res.Hash || !answer.Has(Class{checkers.SingleLeaderProposing, checkers.KindCheckByOther}) || answer.Faults != 2 || answer.Decisions["cached-is-leader"] == 0 {
+	if answer.Hash != res.Hash || !answer.Has(Class{checkers.SingleLeaderProposing, "check-by-non-leader"}) || answer.Faults != 2 || answer.Decisions["cached-is-leader"] == 0 {
 		t.Errorf("a worker's answer, hash %x: %+v", res.Hash, answer)
 	}
 	if m := pool.Memory(); len(m) != 2 || max(m[0], m[1]) < 1<<20 || min(m[0], m[1]) != 0 {

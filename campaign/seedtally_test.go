@@ -33,7 +33,7 @@ func TestRunsAreGroupedByTheirFailures(t *testing.T) {
 
 func TestARareLossStandsBeforeAFrequentError(t *testing.T) {
 	tally := NewTally(nil)
-	refusal := Failure{Class: Class{checkers.Responses, checkers.KindFatalError}, Rank: failure.FailingRequest}
+	refusal := Failure{Class: Class{checkers.Responses, "fatal-error"}, Rank: failure.FailingRequest}
 	loss := Failure{Class: Class{checkers.AckedRecords, "lost-tail"}, Rank: failure.Loss}
 	for seed, f := range []Failure{refusal, refusal, loss} {
 		tally.Add(&Answer{Seed: uint64(seed), Failures: []Failure{f}})

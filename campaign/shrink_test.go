@@ -43,7 +43,7 @@ faults:
 	return s
 }
 
-var cachedLeader = Class{checkers.SingleLeaderProposing, checkers.KindCheckByOther}
+var cachedLeader = Class{checkers.SingleLeaderProposing, "check-by-non-leader"}
 
 func shrinkOptions(t *testing.T) ShrinkOptions {
 	return ShrinkOptions{
@@ -106,7 +106,7 @@ faults:
 		t.Fatal(err)
 	}
 	o := shrinkOptions(t)
-	o.Plans, o.Bugs, o.Class = []*scenario.Scenario{plan}, []string{"retention-by-first-record"}, Class{checkers.AckedRecords, checkers.KindRetainedTooShort}
+	o.Plans, o.Bugs, o.Class = []*scenario.Scenario{plan}, []string{"retention-by-first-record"}, Class{checkers.AckedRecords, "retained-too-short"}
 	got, err := Shrink(o)
 	if err != nil {
 		t.Fatal(err)

@@ -34,7 +34,7 @@ func factsOfKinds() judge.Kinds {
 func ownKinds(e *judge.Entry) judge.Kinds {
 	kinds := maps.Clone(e.Kinds)
 	if e.ID == Sequences {
-		delete(kinds, KindStopped)
+		delete(kinds, judge.KindStopped)
 	}
 	return kinds
 }

@@ -33,7 +33,7 @@ func TestEachExcuseHasAPlaceAnEndAndKnownKinds(t *testing.T) {
 
 // A slow machine explains that something is late or has timed out. It explains no wrong answer.
 func TestASlowMachineExcusesOnlyLateness(t *testing.T) {
-	timed := []string{KindFailingInQuiet, KindNotPreferred, judge.KindLeftEarly} // these follow from timeouts
+	timed := []string{judge.KindFailingInQuiet, judge.KindNotPreferred, judge.KindLeftEarly} // these follow from timeouts
 	for kind, facts := range factsOfKinds() {
 		if strings.Contains(facts, "bound") {
 			timed = append(timed, kind)

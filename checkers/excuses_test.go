@@ -34,7 +34,7 @@ func underEveryExcuse(s *judgetest.Story) *Report {
 
 // Quotas and starvation explain lateness. They explain no wrong answer, and no lost record.
 func TestNoExcuseHidesAWrongAnswer(t *testing.T) {
-	for _, checker := range []string{AckedRecords, NoDuplicates, RecordOrder, ReplicaAgreement, PhantomRead, HighWatermark, ErrorsQuiet} {
+	for _, checker := range []string{AckedRecords, NoDuplicates, RecordOrder, "replica-agreement", "phantom-read", "high-watermark", ErrorsQuiet} {
 		for _, m := range mutations[checker] {
 			if m.Kind == "" || m.Name == staleOnBrokerZero {
 				continue
@@ -44,7 +44,7 @@ func TestNoExcuseHidesAWrongAnswer(t *testing.T) {
 			m.Change(s)
 			got := verdictIn(underEveryExcuse(s), checker)
 			// Starvation may cause failures. Then the run proves nothing, so it must not hold.
-			starved := m.Kind == KindFailingInQuiet && got.Outcome == Inconclusive && strings.Contains(got.Reason, "starved")
+			starved := m.Kind == judge.KindFailingInQuiet && got.Outcome == Inconclusive && strings.Contains(got.Reason, "starved")
 			if !m.Noticed(got) && !starved {
 				t.Errorf("%s, %s: %s: %s", checker, m.Name, got.Outcome, got.Reason)
 			}
@@ -55,7 +55,7 @@ func TestNoExcuseHidesAWrongAnswer(t *testing.T) {
 // A quota slows clients, not the controller. Starvation may, but then nothing was proven.
 func TestNoExcuseLetsALateFailoverHold(t *testing.T) {
 	for _, m := range mutations[Recovery] {
-		if m.Kind == KindWriteLate {
+		if m.Kind == judge.KindWriteLate {
 			continue
 		}
 		s := recorded(t, filepath.Join(recordedDir, "profile"))
@@ -92,7 +92,7 @@ func TestTheReportSaysWhatWasExcused(t *testing.T) {
 	s.DrainAll()
 	r := reportOf(s.Story)
 	want := []Excused{{
-		Kind: KindDuplicate, Excuse: judge.ExcuseUnsynced, Ruling: RulingTolerated, Count: 1, Place: "orders-0", From: 1, To: back,
+		Kind: judge.KindDuplicate, Excuse: judge.ExcuseUnsynced, Ruling: RulingTolerated, Count: 1, Place: "orders-0", From: 1, To: back,
 		Why:     "records of orders-0 are exempt, because they were not synced: n2 was the last in-sync replica of orders-0 when it came back after fault 1, power-loss of n2",
 		Example: "orders-0 holds sequence 0 of the idempotent producer 1.1 twice: at 0, and again at 2 on n1",
 	}}

@@ -22,7 +22,7 @@ func TestAStopRanksAfterWrongDataAndTakesItsConsequences(t *testing.T) {
 	if got := identitiesOf(r); !slices.Equal(got, want) {
 		t.Errorf("the failures are %q, want %q", got, want)
 	}
-	if stop := r.Failures()[1]; stop.Worst.Kind != KindStopped {
+	if stop := r.Failures()[1]; stop.Worst.Kind != judge.KindStopped {
 		t.Errorf("the stop is told by its %s", stop.Worst.Kind)
 	}
 }
@@ -79,7 +79,7 @@ func TestADeadlockTakesTheStopThatItExplains(t *testing.T) {
 		)
 		facts := &r.Verdicts[0].Violations[0].Facts
 		facts.Deadlock, facts.Logged = &judge.DeadlockFacts{}, []judge.Logging{{Node: 1, Time: 90e9}}
-		if got := identitiesOf(r); !slices.Equal(got, want) || r.Failures()[0].Worst.Kind != KindStopped {
+		if got := identitiesOf(r); !slices.Equal(got, want) || r.Failures()[0].Worst.Kind != judge.KindStopped {
 			t.Errorf("the failures are %q, want %q", got, want)
 		}
 	}

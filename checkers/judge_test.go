@@ -16,6 +16,7 @@ import (
 	"soak/checkers/internal/control"
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
+	"soak/checkers/internal/topics"
 	"soak/history"
 )
 
@@ -73,7 +74,7 @@ func goodRun() *judgetest.Story {
 }
 
 // needMore are the checkers that need a longer run.
-var needMore = map[string]string{Progress: "not enough data", LatencyQuiet: "not enough data", ErrorsQuiet: "not enough data", Resources: "do not report",
+var needMore = map[string]string{"progress": "not enough data", "latency-quiet": "not enough data", ErrorsQuiet: "not enough data", Resources: "do not report",
 	Responses: "not recorded", "replication": "no disk", "raft-safety": "no disk", "coordinator-state": "no coordinator", "bounded-work": "do not report"}
 
 func TestJudgeASoundRun(t *testing.T) {
@@ -112,7 +113,7 @@ func TestTheSameFolderGivesTheSameBytes(t *testing.T) {
 	var first []byte
 	for range 3 {
 		r, pictures, err := Judge(dir, &s.Run)
-		if err != nil || len(pictures[PictureLinearizable]) == 0 {
+		if err != nil || len(pictures[topics.PictureLinearizable]) == 0 {
 			t.Fatal(err, len(pictures))
 		}
 		data, err := json.Marshal(r)

@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
 	"soak/checkers/internal/responses"
 	"soak/history"
@@ -16,18 +17,18 @@ import (
 )
 
 var mutationsOfResponses = []judgetest.Mutation{
-	{Name: "producers without a successor are fenced", Kind: KindFatalError, Change: refuseAll(kmsg.EndTxn, kerr.ProducerFenced)},
-	{Name: "writes in order are out of order", Kind: KindFatalError, Change: refuseAll(kmsg.Produce, kerr.OutOfOrderSequenceNumber)},
-	{Name: "writes time out at once", Kind: KindGroundlessError, Change: refuseAll(kmsg.Produce, kerr.RequestTimedOut)},
-	{Name: "offsets in the log are out of range", Kind: KindFatalError, Change: refuseAll(kmsg.Fetch, kerr.OffsetOutOfRange)},
-	{Name: "living members are unknown", Kind: KindFatalError, Change: refuseAll(kmsg.Heartbeat, kerr.UnknownMemberID)},
-	{Name: "heartbeats get an error of producers", Kind: KindUnlistedError, Change: refuseAll(kmsg.Heartbeat, kerr.InvalidTxnState)},
-	{Name: "sound batches are corrupt", Kind: KindGroundlessError, Change: refuseAll(kmsg.Produce, kerr.CorruptMessage)},
-	{Name: "known producers are unknown", Kind: KindFatalError, Change: refuseAll(kmsg.Produce, kerr.UnknownProducerID)},
-	{Name: "leaders deny that they lead", Kind: KindGroundlessError, Change: refuseAll(kmsg.Fetch, kerr.NotLeaderForPartition)},
-	{Name: "writes meet an exception", Kind: KindFatalError, Change: refuseAll(kmsg.Produce, kerr.UnknownServerError)},
-	{Name: "the coordinator denies its role", Kind: KindGroundlessError, Change: refuseAll(kmsg.OffsetCommit, kerr.NotCoordinator)},
-	{Name: "the coordinator loads for ever", Kind: KindGroundlessError, Change: refuseAll(kmsg.OffsetCommit, kerr.CoordinatorLoadInProgress)},
+	{Name: "producers without a successor are fenced", Kind: judge.KindFatalError, Change: refuseAll(kmsg.EndTxn, kerr.ProducerFenced)},
+	{Name: "writes in order are out of order", Kind: judge.KindFatalError, Change: refuseAll(kmsg.Produce, kerr.OutOfOrderSequenceNumber)},
+	{Name: "writes time out at once", Kind: judge.KindGroundless, Change: refuseAll(kmsg.Produce, kerr.RequestTimedOut)},
+	{Name: "offsets in the log are out of range", Kind: judge.KindFatalError, Change: refuseAll(kmsg.Fetch, kerr.OffsetOutOfRange)},
+	{Name: "living members are unknown", Kind: judge.KindFatalError, Change: refuseAll(kmsg.Heartbeat, kerr.UnknownMemberID)},
+	{Name: "heartbeats get an error of producers", Kind: judge.KindUnlisted, Change: refuseAll(kmsg.Heartbeat, kerr.InvalidTxnState)},
+	{Name: "sound batches are corrupt", Kind: judge.KindGroundless, Change: refuseAll(kmsg.Produce, kerr.CorruptMessage)},
+	{Name: "known producers are unknown", Kind: judge.KindFatalError, Change: refuseAll(kmsg.Produce, kerr.UnknownProducerID)},
+	{Name: "leaders deny that they lead", Kind: judge.KindGroundless, Change: refuseAll(kmsg.Fetch, kerr.NotLeaderForPartition)},
+	{Name: "writes meet an exception", Kind: judge.KindFatalError, Change: refuseAll(kmsg.Produce, kerr.UnknownServerError)},
+	{Name: "the coordinator denies its role", Kind: judge.KindGroundless, Change: refuseAll(kmsg.OffsetCommit, kerr.NotCoordinator)},
+	{Name: "the coordinator loads for ever", Kind: judge.KindGroundless, Change: refuseAll(kmsg.OffsetCommit, kerr.CoordinatorLoadInProgress)},
 }
 
 // Neither a user's settings nor the lack of a metadata log hides these mutations.

@@ -4,8 +4,12 @@ import (
 	"slices"
 
 	"soak/checkers/internal/app"
+	"soak/checkers/internal/control"
+	"soak/checkers/internal/groups"
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
+	"soak/checkers/internal/records"
+	"soak/checkers/internal/topics"
 	"soak/history"
 )
 
@@ -20,18 +24,18 @@ const serverError = "UNKNOWN_SERVER_ERROR (-1)"
 
 var mutations = map[string][]judgetest.Mutation{
 	LinearizableMetadata: {
-		{Name: "every creation and deletion succeeds", Kind: KindNotLinearizable, Change: eachOp(judge.OfMetadataWorkload, func(op *history.Operation) { op.Meta.Code = 0 })},
+		{Name: "every creation and deletion succeeds", Kind: judge.KindNotLinearizable, Change: eachOp(judge.OfMetadataWorkload, func(op *history.Operation) { op.Meta.Code = 0 })},
 	},
 	AckedRecords: {
 		{Name: "the logs lack records", Kind: "lost-", Change: eachOp(isFinalRead, func(op *history.Operation) { op.Drain.Spans = op.Drain.Spans[:len(op.Drain.Spans)/2] })},
 		{Name: "a replica refuses the final read", Kind: "", Change: oneOp(isFinalRead, judgetest.FailWith("NOT_LEADER_FOR_PARTITION (6)"))},
 	},
-	AppNoLoss:       {{Name: "a record does not come out", Kind: KindAppLost, Change: loseAnOutput}},
-	AppNoDuplicates: {{Name: "a record comes out twice", Kind: KindAppRepeated, Change: repeatAnOutput}},
-	app.OrderID:     {{Name: "the output is in reverse order", Kind: judge.KindAppReordered, Change: reverseTheOutput}},
-	app.ProgressID:  {{Name: "the application hangs", Kind: judge.KindAppHung, Change: hangAtTheEnd}},
-	AppCoverage:     {{Name: "a fault does not hit", Kind: "", Change: missAFault}},
-	NoDuplicates:    {{Name: "records are stored again", Kind: KindDuplicate, Change: eachOp(isFinalRead, storeAgain)}},
+	AppNoLoss:           {{Name: "a record does not come out", Kind: judge.KindAppLost, Change: loseAnOutput}},
+	"app-no-duplicates": {{Name: "a record comes out twice", Kind: judge.KindAppRepeated, Change: repeatAnOutput}},
+	app.OrderID:         {{Name: "the output is in reverse order", Kind: judge.KindAppReordered, Change: reverseTheOutput}},
+	app.ProgressID:      {{Name: "the application hangs", Kind: judge.KindAppHung, Change: hangAtTheEnd}},
+	AppCoverage:         {{Name: "a fault does not hit", Kind: "", Change: missAFault}},
+	NoDuplicates:        {{Name: "records are stored again", Kind: judge.KindDuplicate, Change: eachOp(isFinalRead, storeAgain)}},
 	"share-delivery": {
 		{Name: "an added partition's first records are skipped", Kind: judge.KindShareSkipped, Change: skipAddedPartition},
 		{Name: "released records do not come again", Kind: judge.KindShareDropped, Change: dropReleasedRecord},
@@ -54,36 +58,36 @@ var mutations = map[string][]judgetest.Mutation{
 			}
 		})},
 	},
-	ReplicaAgreement: {{Name: "a replica has other bytes", Kind: KindReplicasDiffer, Change: oneOp(isFinalRead, func(op *history.Operation) { op.Drain.Stretches[0].Hash++ })}},
-	PhantomRead: {
-		{Name: "a consumer gets another record", Kind: KindReadChanged, Change: oneOp(isRead, func(op *history.Operation) { op.Consume.Spans[0].Seq++ })},
-		{Name: "a consumer skips", Kind: KindReadSkipped, Change: oneOp(isRead, func(op *history.Operation) { op.Consume.Spans = op.Consume.Spans[1:] })},
-		{Name: "a consumer gets a corrupt batch", Kind: KindReadCorrupt, Change: oneOp(isRead, func(op *history.Operation) {
+	"replica-agreement": {{Name: "a replica has other bytes", Kind: judge.KindReplicasDiffer, Change: oneOp(isFinalRead, func(op *history.Operation) { op.Drain.Stretches[0].Hash++ })}},
+	"phantom-read": {
+		{Name: "a consumer gets another record", Kind: judge.KindReadChanged, Change: oneOp(isRead, func(op *history.Operation) { op.Consume.Spans[0].Seq++ })},
+		{Name: "a consumer skips", Kind: judge.KindReadSkipped, Change: oneOp(isRead, func(op *history.Operation) { op.Consume.Spans = op.Consume.Spans[1:] })},
+		{Name: "a consumer gets a corrupt batch", Kind: records.KindReadCorrupt, Change: oneOp(isRead, func(op *history.Operation) {
 			op.Consume.Spans, op.Consume.Bad = nil, []history.BadRecord{{Offset: op.Consume.From, Why: "corrupt"}}
 		})},
 		{Name: "consumers get only errors", Kind: "", Change: eachOp(isFetch, judgetest.FailWith(serverError))},
 		{Name: "one partition is never read", Kind: "", Change: judgetest.DropFetches(func(f *history.ConsumeOp) bool { return f.Partition == 0 })},
 		{Name: "consumers stop for good", Kind: "", Change: judgetest.DropFetches(func(f *history.ConsumeOp) bool { return f.From > 20 })},
 	},
-	HighWatermark: {
-		{Name: "a leader shows a lower high watermark", Kind: KindStaleRead, Change: eachOp(isRead, lowerHigh)},
-		{Name: staleOnBrokerZero, Kind: KindStaleRead, Change: eachOp(func(op *history.Operation) bool { return isRead(op) && op.Node == 0 }, lowerHigh)},
+	"high-watermark": {
+		{Name: "a leader shows a lower high watermark", Kind: records.KindStaleRead, Change: eachOp(isRead, lowerHigh)},
+		{Name: staleOnBrokerZero, Kind: records.KindStaleRead, Change: eachOp(func(op *history.Operation) bool { return isRead(op) && op.Node == 0 }, lowerHigh)},
 	},
 	EpochMonotonic: {
-		{Name: "a leader serves an old epoch", Kind: KindStaleEpochServed, Change: eachOp(
+		{Name: "a leader serves an old epoch", Kind: control.KindStaleEpochServed, Change: eachOp(
 			func(op *history.Operation) bool { return op.Consume != nil && op.Consume.StaleEpoch },
 			func(op *history.Operation) { op.Error = "" })},
-		{Name: twoLeadersSeen, Kind: KindEpochLeaders, Change: eachEvent(func(b *history.PartitionSeen) { b.LeaderEpoch = 1 })},
-		{Name: uncleanElection, Kind: KindLeaderOutside, Change: eachEvent(func(a *history.Apply) {
+		{Name: twoLeadersSeen, Kind: control.KindEpochLeaders, Change: eachEvent(func(b *history.PartitionSeen) { b.LeaderEpoch = 1 })},
+		{Name: uncleanElection, Kind: control.KindLeaderOutside, Change: eachEvent(func(a *history.Apply) {
 			for i := range a.Changes {
 				a.Changes[i].ISR, a.Changes[i].Eligible = []int32{a.Changes[i].Leader}, nil
 			}
 		})},
 	},
 	Recovery: {
-		{Name: "a failover takes two minutes", Kind: KindFailoverLate, Change: slowFailover},
-		{Name: "writes never come back", Kind: KindWriteLate, Change: stopWrites},
-		{Name: "replicas never get in sync again", Kind: KindISRLate, Change: eachEvent(func(a *history.Apply) {
+		{Name: "a failover takes two minutes", Kind: judge.KindFailoverLate, Change: slowFailover},
+		{Name: "writes never come back", Kind: judge.KindWriteLate, Change: stopWrites},
+		{Name: "replicas never get in sync again", Kind: judge.KindISRLate, Change: eachEvent(func(a *history.Apply) {
 			for i := range a.Changes {
 				if ch := &a.Changes[i]; ch.PartitionEpoch > 0 {
 					ch.ISR = []int32{ch.Leader}
@@ -91,28 +95,28 @@ var mutations = map[string][]judgetest.Mutation{
 			}
 		})},
 	},
-	Progress: {{Name: "writes stop with the first fault", Kind: KindNoWrites, Change: stopWrites}},
+	"progress": {{Name: "writes stop with the first fault", Kind: judge.KindNoWrites, Change: stopWrites}},
 	ErrorsQuiet: {
-		{Name: "writes are refused", Kind: KindFailingInQuiet, Change: eachOp(isAckedWrite, judgetest.FailWith("UNSUPPORTED_COMPRESSION_TYPE (76)"))},
-		{Name: "fetches are refused", Kind: KindFailingInQuiet, Change: eachOp(isRead, judgetest.FailWith("KAFKA_STORAGE_ERROR (56)"))},
-		{Name: "fetches meet an exception", Kind: KindUnexpected, Change: eachOp(isRead, judgetest.FailWith(serverError))},
+		{Name: "writes are refused", Kind: judge.KindFailingInQuiet, Change: eachOp(isAckedWrite, judgetest.FailWith("UNSUPPORTED_COMPRESSION_TYPE (76)"))},
+		{Name: "fetches are refused", Kind: judge.KindFailingInQuiet, Change: eachOp(isRead, judgetest.FailWith("KAFKA_STORAGE_ERROR (56)"))},
+		{Name: "fetches meet an exception", Kind: judge.KindUnexpected, Change: eachOp(isRead, judgetest.FailWith(serverError))},
 	},
-	NoCrash:  {{Name: "nobody asked a node to exit", Kind: KindExit, Change: exitsUnderLoad}},
+	NoCrash:  {{Name: "nobody asked a node to exit", Kind: judge.KindExit, Change: exitsUnderLoad}},
 	Coverage: {{Name: "nothing was disturbed", Kind: "", Change: func(s *judgetest.Story) { s.Faults = nil }}},
 
 	CommittedOffsets: {
-		{Name: "groups lose their offsets", Kind: KindOffsetLost, Change: forgetFinalOffsets},
-		{Name: "groups have offsets that nobody committed", Kind: KindOffsetUncommitted, Change: eachFinalOffset(func(o *history.GroupOffset) { o.Offset += 1000 })},
+		{Name: "groups lose their offsets", Kind: judge.KindOffsetLost, Change: forgetFinalOffsets},
+		{Name: "groups have offsets that nobody committed", Kind: judge.KindOffsetUncommitted, Change: eachFinalOffset(func(o *history.GroupOffset) { o.Offset += 1000 })},
 	},
-	OneOwner: {{Name: "every member gets one partition", Kind: KindTwoOwners, Change: assignToAll}},
+	OneOwner: {{Name: "every member gets one partition", Kind: judge.KindTwoOwners, Change: assignToAll}},
 	MembersFenced: {
-		{Name: "commits of old generations are accepted", Kind: KindStaleCommit, Change: acceptRefusedCommits},
-		{Name: "members join no generation", Kind: KindNoGeneration, Change: eachPayload(func(_ *history.Operation, r *history.GroupRequestOp) { r.Generation = -1 })},
+		{Name: "commits of old generations are accepted", Kind: judge.KindStaleCommit, Change: acceptRefusedCommits},
+		{Name: "members join no generation", Kind: groups.KindNoGeneration, Change: eachPayload(func(_ *history.Operation, r *history.GroupRequestOp) { r.Generation = -1 })},
 	},
 	GroupDelivery: {
-		{Name: "groups begin behind their first records", Kind: KindNotDelivered, Change: dropFirstDeliveries},
-		{Name: "a member gets records in the wrong order", Kind: KindDeliveryOrder, Change: swapDeliveries},
-		{Name: "members get other records under the right offsets", Kind: KindDeliveryWrong, Change: eachPayload(func(_ *history.Operation, d *history.DeliveryOp) {
+		{Name: "groups begin behind their first records", Kind: judge.KindNotDelivered, Change: dropFirstDeliveries},
+		{Name: "a member gets records in the wrong order", Kind: judge.KindDeliveryOrder, Change: swapDeliveries},
+		{Name: "members get other records under the right offsets", Kind: judge.KindDeliveryWrong, Change: eachPayload(func(_ *history.Operation, d *history.DeliveryOp) {
 			if d.Got == nil {
 				return
 			}
@@ -121,33 +125,33 @@ var mutations = map[string][]judgetest.Mutation{
 			}
 		})},
 	},
-	GroupProgress: {{Name: "groups never commit to the end", Kind: KindGroupStuck, Change: neverCatchUp}},
+	GroupProgress: {{Name: "groups never commit to the end", Kind: judge.KindGroupStuck, Change: neverCatchUp}},
 	TxnAtomic: {
-		{Name: "the logs lack committed transactions", Kind: KindCommitLost, Change: eachTxnRead(inFinalRead, func(r *history.TxnReadOp) { r.Spans = nil })},
-		{Name: "one partition lacks them", Kind: KindTorn, Change: emptyPartitionZero},
-		{Name: "aborted records are committed", Kind: KindAbortedVisible, Change: showAborted(inFinalRead)},
-		{Name: "a write is committed twice", Kind: KindTxnDuplicate, Change: eachTxnRead(inFinalRead, repeatFirstSpan)},
-		{Name: "the pipeline loses its offsets", Kind: KindTxnOffsetLost, Change: forgetFinalOffsets},
+		{Name: "the logs lack committed transactions", Kind: judge.KindCommitLost, Change: eachTxnRead(inFinalRead, func(r *history.TxnReadOp) { r.Spans = nil })},
+		{Name: "one partition lacks them", Kind: judge.KindTorn, Change: emptyPartitionZero},
+		{Name: "aborted records are committed", Kind: judge.KindAbortedVisible, Change: showAborted(inFinalRead)},
+		{Name: "a write is committed twice", Kind: judge.KindTxnDuplicate, Change: eachTxnRead(inFinalRead, repeatFirstSpan)},
+		{Name: "the pipeline loses its offsets", Kind: judge.KindTxnOffsetLost, Change: forgetFinalOffsets},
 	},
 	ReadCommitted: {
-		{Name: "a consumer gets aborted records", Kind: KindAbortedRead, Change: showAborted(inLiveReads)},
-		{Name: "a consumer skips a transaction", Kind: KindCommitSkipped, Change: skipFirstTxnRead},
-		{Name: "records that were read vanish", Kind: KindCommittedGone, Change: emptyPartitionZero},
+		{Name: "a consumer gets aborted records", Kind: judge.KindAbortedRead, Change: showAborted(inLiveReads)},
+		{Name: "a consumer skips a transaction", Kind: judge.KindCommitSkipped, Change: skipFirstTxnRead},
+		{Name: "records that were read vanish", Kind: judge.KindCommittedGone, Change: emptyPartitionZero},
 	},
 	ProducersFenced: {
-		{Name: "replaced producers commit", Kind: KindFencedCommit, Change: acceptRefusedEnds},
-		{Name: "epochs fall", Kind: KindProducerEpochBack, Change: eachFinalSpan(func(s *history.TxnSpan) { s.Producer.Epoch = 1<<14 - s.Producer.Epoch })},
+		{Name: "replaced producers commit", Kind: judge.KindFencedCommit, Change: acceptRefusedEnds},
+		{Name: "epochs fall", Kind: judge.KindProducerEpochBack, Change: eachFinalSpan(func(s *history.TxnSpan) { s.Producer.Epoch = 1<<14 - s.Producer.Epoch })},
 	},
 	TxnHanging: {
 		{Name: "the first transaction never ends", Kind: KindHanging, Change: neverStable},
 		{Name: "it ends only with the run", Kind: KindTxnOverdue, Change: stableAtTheEnd},
 	},
 	ExactlyOnce: {
-		{Name: "the output has the first records again and again", Kind: KindCopiedTwice, Change: eachFinalSpan(func(s *history.TxnSpan) { s.Source = min(s.Source, 0) })},
-		{Name: "the output lacks a partition's records", Kind: KindNotCopied, Change: emptyPartitionZero},
-		{Name: "records are committed without their offsets", Kind: KindCopiedAhead, Change: forgetFinalOffsets},
+		{Name: "the output has the first records again and again", Kind: judge.KindCopiedTwice, Change: eachFinalSpan(func(s *history.TxnSpan) { s.Source = min(s.Source, 0) })},
+		{Name: "the output lacks a partition's records", Kind: judge.KindNotCopied, Change: emptyPartitionZero},
+		{Name: "records are committed without their offsets", Kind: judge.KindCopiedAhead, Change: forgetFinalOffsets},
 	},
-	KeyedLogs: {
+	"keyed-logs": {
 		{Name: "compaction removes every record", Kind: judge.KindKeyLost, Change: eachPayload(func(_ *history.Operation, r *history.KeyedReadOp) { r.Records = nil })},
 		{Name: "deleted records come back", Kind: judge.KindDeletedBack, Change: eachPayload(func(_ *history.Operation, r *history.KeyedReadOp) { r.Start = 0 })},
 		{Name: "ListOffsets gives the next offset", Kind: judge.KindOffsetWrong, Change: eachPayload(func(_ *history.Operation, q *history.KeyedLookupOp) {
@@ -166,13 +170,13 @@ var mutations = map[string][]judgetest.Mutation{
 		}
 	})}},
 	"tiered-logs": {
-		{Name: "the remote store has other records", Kind: KindReadChanged, Change: eachRemoteRead(func(r *history.TierReadOp) { r.Spans[0].Seq++ })},
-		{Name: "it lacks records", Kind: KindReadSkipped, Change: eachRemoteRead(func(r *history.TierReadOp) { r.Spans = r.Spans[1:] })},
-		{Name: "it has corrupt ones", Kind: KindReadCorrupt, Change: eachRemoteRead(func(r *history.TierReadOp) {
+		{Name: "the remote store has other records", Kind: judge.KindReadChanged, Change: eachRemoteRead(func(r *history.TierReadOp) { r.Spans[0].Seq++ })},
+		{Name: "it lacks records", Kind: judge.KindReadSkipped, Change: eachRemoteRead(func(r *history.TierReadOp) { r.Spans = r.Spans[1:] })},
+		{Name: "it has corrupt ones", Kind: records.KindReadCorrupt, Change: eachRemoteRead(func(r *history.TierReadOp) {
 			r.Bad = []history.BadRecord{{Offset: r.From, Why: "corrupt"}}
 		})},
 		{Name: "nothing leaves the disks", Kind: "", Change: eachRemoteRead(func(r *history.TierReadOp) { r.Local = 0 })},
-		{Name: "logs start where their local segments do", Kind: KindRetainedTooShort,
+		{Name: "logs start where their local segments do", Kind: judge.KindRetainedTooShort,
 			Change: eachPayload(func(_ *history.Operation, r *history.TierRangeOp) { r.Start = r.Local })},
 	},
 	"convergence": {{Name: "a node has lost the idle topics", Kind: judge.KindTopicMissing,
@@ -192,10 +196,10 @@ var mutations = map[string][]judgetest.Mutation{
 		})},
 	},
 	Responses: mutationsOfResponses,
-	RecreatedTopics: {
-		{Name: "a new topic has a record of the old one", Kind: KindRecordSurvived, Change: keepFirstRecord},
-		{Name: "a new topic goes on with old offsets", Kind: KindNotFromZero, Change: eachStampedRecord(func(r *history.StampedRecord) { r.Offset += 10 })},
-		{Name: "other records have the acknowledged offsets", Kind: KindIncarnationLost, Change: eachStampedRecord(func(r *history.StampedRecord) { r.Number += 1000 })},
+	"recreated-topics": {
+		{Name: "a new topic has a record of the old one", Kind: topics.KindRecordSurvived, Change: keepFirstRecord},
+		{Name: "a new topic goes on with old offsets", Kind: topics.KindNotFromZero, Change: eachStampedRecord(func(r *history.StampedRecord) { r.Offset += 10 })},
+		{Name: "other records have the acknowledged offsets", Kind: judge.KindIncarnationLost, Change: eachStampedRecord(func(r *history.StampedRecord) { r.Number += 1000 })},
 	},
 }
 

@@ -73,10 +73,10 @@ func TestTimeBoundsStopOnlyWhileAQuotaHoldsWritesBack(t *testing.T) {
 		_, of := quotaReport(s)
 		late := false
 		for _, v := range of[Recovery].Violations {
-			late = late || v.Kind == KindWriteLate
+			late = late || v.Kind == judge.KindWriteLate
 		}
-		if (of[Progress].Outcome == Violated) != accused || late != accused {
-			t.Errorf("waits of %s: progress: %s; recovery: %s", wait, of[Progress].Reason, of[Recovery].Reason)
+		if (of["progress"].Outcome == Violated) != accused || late != accused {
+			t.Errorf("waits of %s: progress: %s; recovery: %s", wait, of["progress"].Reason, of[Recovery].Reason)
 		}
 	}
 }
@@ -89,8 +89,8 @@ func TestTheQuotaOfOnePartitionExcusesNoOther(t *testing.T) {
 			op.Throttle = 2e9
 		}
 	}
-	if _, of := quotaReport(s); of[Progress].Outcome != Violated {
-		t.Errorf("%s: %s", of[Progress].Outcome, of[Progress].Reason)
+	if _, of := quotaReport(s); of["progress"].Outcome != Violated {
+		t.Errorf("%s: %s", of["progress"].Outcome, of["progress"].Reason)
 	}
 }
 

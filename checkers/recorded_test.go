@@ -186,7 +186,7 @@ func proveResources(t *testing.T) {
 		return s.MeteredVerdict(resources.Resources, metrics)
 	}
 	judgetest.Wants(t, repeated(0), Holds, "faults left no sockets of ended connections")
-	if v := repeated(3); !(judgetest.Mutation{Kind: KindLeak}).Noticed(v) {
+	if v := repeated(3); !(judgetest.Mutation{Kind: resources.KindLeak}).Noticed(v) {
 		t.Errorf("sockets stay with each round: %s: %s", v.Outcome, v.Reason)
 	}
 }

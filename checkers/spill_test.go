@@ -15,6 +15,7 @@ import (
 	"soak/checkers/internal/index"
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
+	"soak/checkers/internal/records"
 	"soak/history"
 	"soak/internal/testkit/longtest"
 )
@@ -145,7 +146,7 @@ func TestASpilledRunIsJudgedAsOneInMemory(t *testing.T) {
 			}
 		}
 	})
-	for _, kind := range []string{KindInconsistent, KindHole, KindPhantom, KindCorrupt, KindDuplicate, KindRealTime, KindSendOrder, KindReadChanged, KindStaleRead, KindFailedVisible, KindRetainedTooShort} {
+	for _, kind := range []string{KindInconsistent, records.KindHole, judge.KindPhantom, records.KindCorrupt, judge.KindDuplicate, judge.KindRealTime, judge.KindSendOrder, judge.KindReadChanged, records.KindStaleRead, records.KindFailedVisible, judge.KindRetainedTooShort} {
 		if !kinds[kind] {
 			t.Errorf("no run was drawn in which %s was found", kind)
 		}

@@ -32,7 +32,7 @@ func TestTransactionsAreJudgedInTieredStorage(t *testing.T) {
 		t.Fatalf("unchanged, it is %s: %s", v.Outcome, v.Reason)
 	}
 	missed := proveChecker(t, dir, ReadCommitted, []judgetest.Mutation{
-		{Name: "the remote store gives aborted records", Kind: KindAbortedRead, Change: abortedIn},
+		{Name: "the remote store gives aborted records", Kind: judge.KindAbortedRead, Change: abortedIn},
 		{Name: "it gives none", Kind: "", Change: eachReread(func(r *history.TxnReadOp) { r.Spans, r.From, r.To = nil, 0, 0 })},
 		{Name: "it lists committed transactions as aborted", Kind: judge.KindCommitSkipped, Change: eachReread(func(r *history.TxnReadOp) {
 			r.From, r.To, r.Spans = r.Spans[0].Offset, r.Spans[len(r.Spans)-1].Offset+1, r.Spans[1:]

@@ -37,7 +37,7 @@ type Verdict = judge.Verdict
 
 // Violation is one thing that must not have happened:
 //
-//	Kind        one of the Kind constants, or a rule's own
+//	Kind        as docs/checkers.md lists them, or a rule's own
 //	Sentence    in plain words, without its time
 //	Time        Unix ns, 0 if it has no instant
 //	Nodes       the nodes that did it, or where it was seen
@@ -66,6 +66,9 @@ type Violation = judge.Violation
 //
 // The methods By, At, Span, SentBy, InEpoch, Missed and Overdue each return a copy with more facts.
 type Facts = judge.Facts
+
+// StopFacts are in Facts.Stop, if a cluster has stopped serving.
+type StopFacts = judge.StopFacts
 
 // Range is the offsets from First to Last, both included.
 type Range = judge.Range

@@ -39,7 +39,7 @@ func (r result) failures(t *testing.T) []checkers.Failure {
 func wantStopFirst(t *testing.T, r result) checkers.Failure {
 	t.Helper()
 	failures := r.failures(t)
-	if r.exit != 1 || len(failures) == 0 || failures[0].Root.Kind != checkers.KindStopped {
+	if r.exit != 1 || len(failures) == 0 || failures[0].Root.Kind != "stopped-serving" {
 		r.fail(t, "the stop is not the first failure")
 	}
 	t.Logf("%d failures; %s: %s", len(failures), failures[0].ID, failures[0].Root.Sentence)

@@ -48,7 +48,7 @@ func addRound(t *testing.T, f *Folder, n int, letter rune) {
 		violate(checkers.AckedRecords, "lost-tail", "7")
 	}
 	if letter == 'D' || letter == 'B' {
-		violate(checkers.RecordOrder, checkers.KindSendOrder, "0")
+		violate(checkers.RecordOrder, "nonmonotonic-send", "0")
 	}
 	if err := night.Append(f.Path(), r); err != nil {
 		t.Fatal(err)

@@ -13,9 +13,9 @@ func TestTheGateSaysWhichEntryAcceptsAFailure(t *testing.T) {
 		return checkers.Verdict{Checker: checker, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: kind, Facts: facts}}}
 	}
 	rep := &checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{
-		violated(checkers.LinearizableMetadata, checkers.KindNotLinearizable, checkers.Facts{Topic: "a"}),
+		violated(checkers.LinearizableMetadata, "not-linearizable", checkers.Facts{Topic: "a"}),
 		violated(checkers.AdminState, "state-invented", checkers.Facts{Topic: "b", Symptom: "DescribeConfigs"}),
-		violated(checkers.NoCrash, checkers.KindPanic, checkers.Facts{Symptom: "x in a.B", FormerSymptom: "x"}),
+		violated(checkers.NoCrash, "panic", checkers.Facts{Symptom: "x in a.B", FormerSymptom: "x"}),
 	}}
 	const entries = `known_failures: [{failure: not-linearizable, owner: a, expires: 2030-01-01}, {failure: "panic:x", owner: a, expires: 2030-01-01}]`
 	r := gateOf(t, entries, rep)

@@ -230,7 +230,7 @@ func (m made) done(t *testing.T, j Job) Done {
 	}
 	run := &history.Run{ID: "0123456789abcdef", Scenario: j.Entry.Scenario, Driver: j.Driver, HarnessError: m.harness}
 	rep := &checkers.Report{Outcome: m.outcome, Sentence: "as made up", HarnessError: m.harness, Verdicts: []checkers.Verdict{{Checker: checkers.NoCrash, Outcome: checkers.Holds},
-		{Checker: checkers.Coverage, Outcome: checkers.Holds}, {Checker: checkers.Progress, Outcome: checkers.NotApplicable, Reason: "not enough data"}}}
+		{Checker: checkers.Coverage, Outcome: checkers.Holds}, {Checker: "progress", Outcome: checkers.NotApplicable, Reason: "not enough data"}}}
 	switch {
 	case m.outcome == checkers.Violated:
 		rep.Verdicts[0] = checkers.Verdict{Checker: checkers.NoCrash, Outcome: checkers.Violated, Reason: "n1 panicked", Violations: []checkers.Violation{{Kind: "panic", Sentence: "n1 panicked", Place: m.place}}}

@@ -13,7 +13,7 @@ func losing(records int64, place string, more ...checkers.Verdict) *checkers.Rep
 	return &checkers.Report{Outcome: checkers.Violated, Verdicts: append([]checkers.Verdict{
 		{Checker: checkers.AckedRecords, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: "lost-tail", Place: place, Sentence: "gone"}},
 			Totals: checkers.Totals{Violations: 1, Lost: checkers.Lost{Records: records}}},
-		{Checker: checkers.RecordOrder, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: checkers.KindRealTime, Place: place}}},
+		{Checker: checkers.RecordOrder, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: "real-time-order", Place: place}}},
 	}, more...)}
 }
 
@@ -39,7 +39,7 @@ func TestOneEntryAcceptsOneFailure(t *testing.T) {
 	if strings.Count(entries, "\n") != 3 || !strings.Contains(entries, "{failure: records-lost, after: unknown, max_lost: 112,") || !strings.Contains(entries, "scenario: kill}") {
 		t.Fatalf("the gate prints\n%s", entries)
 	}
-	crash := checkers.Verdict{Checker: checkers.NoCrash, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: checkers.KindPanic}}}
+	crash := checkers.Verdict{Checker: checkers.NoCrash, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: "panic"}}}
 	for _, c := range []struct {
 		known  string
 		report *checkers.Report

@@ -103,15 +103,15 @@ func TestOneGroupIsEnoughToFindABrokenBroker(t *testing.T) {
 		scenario      string
 	}{
 		// These members commit no metadata, which would give the old offset away.
-		{bugs.StaleCommitLoaded, checkers.CommittedOffsets, checkers.KindOffsetLost, `
+		{bugs.StaleCommitLoaded, checkers.CommittedOffsets, "offset-commit-lost", `
 duration: 60s
 workloads: {produce: {rate: 20, producers: 1, batch: 1, idempotent: true}, groups: {flavours: [kafka-go]}}
 faults: [{kind: kill, target: group-coordinator, at: 20s, for: 10s}]`},
-		{bugs.JoinUnanswered, checkers.GroupProgress, checkers.KindGroupRefused, `
+		{bugs.JoinUnanswered, checkers.GroupProgress, "group-refused", `
 duration: 260s
 workloads: {produce: {rate: 2, producers: 1, batch: 1}, groups: {flavours: [cooperative], members: 2, change_every: 1m, session: 10s}}
 faults: [{kind: kill, target: group-coordinator, at: 20s, for: 4s}]`},
-		{bugs.PreviousBatchServed, checkers.GroupDelivery, checkers.KindDeliveryWrong, `
+		{bugs.PreviousBatchServed, checkers.GroupDelivery, "delivery-wrong", `
 duration: 10s
 workloads: {produce: {rate: 10, producers: 1, batch: 1}, groups: {flavours: [eager], members: 2}}
 sim: {readers: 0}`},

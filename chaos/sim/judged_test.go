@@ -173,7 +173,7 @@ func TestLongOperationsUnderWayAtTheEndAreRecorded(t *testing.T) {
 		shown = slices.ContainsFunc(r.Notes, func(n string) bool { return strings.Contains(n, "operations had not ended") })
 	}
 	for _, v := range report.Verdicts {
-		if v.Checker == checkers.AckedRecords && v.Outcome != checkers.Holds || v.Checker == checkers.LatencyQuiet && v.Outcome != checkers.Violated {
+		if v.Checker == checkers.AckedRecords && v.Outcome != checkers.Holds || v.Checker == "latency-quiet" && v.Outcome != checkers.Violated {
 			t.Errorf("%s: %s: %s", v.Checker, v.Outcome, v.Reason)
 		}
 	}
@@ -191,7 +191,7 @@ func TestLongOldEpochsAreRefused(t *testing.T) {
 		_, report, _ := judged(t, s, 5)
 		for _, v := range report.Verdicts {
 			for _, m := range v.Measures {
-				if m.Name == checkers.MeasureStaleRefused && (m.Seen >= 10) != on {
+				if m.Name == "stale fetches refused" && (m.Seen >= 10) != on {
 					t.Errorf("stale_epochs: %v: %d fetches were refused; %s: %s", on, m.Seen, v.Outcome, v.Reason)
 				}
 			}

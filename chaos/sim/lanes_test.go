@@ -40,7 +40,7 @@ func TestClientsMeetANodeThatIsCutOff(t *testing.T) {
 		}
 	}})
 	clean(t, s, 1, r, report)
-	if v := verdictOf(report, checkers.RecreatedTopics); v.Outcome != checkers.Holds {
+	if v := verdictOf(report, "recreated-topics"); v.Outcome != checkers.Holds {
 		t.Errorf("%s: %s", v.Outcome, v.Reason)
 	}
 	f := faults[len(faults)-1]
@@ -68,7 +68,7 @@ func TestClientsMeetANodeThatIsCutOff(t *testing.T) {
 func TestOnlyRecreatedTopicsFindsAnOldLog(t *testing.T) {
 	_, report, _ := judged(t, cutOff(t, ""), 1, bugs.Set(0).With(bugs.OldLogReopened))
 	for _, v := range report.Verdicts {
-		if found := v.Totals.Kinds[checkers.KindRecordSurvived] > 0; found != (v.Checker == checkers.RecreatedTopics) || !found && v.Outcome == checkers.Violated {
+		if found := v.Totals.Kinds["record-survived"] > 0; found != (v.Checker == "recreated-topics") || !found && v.Outcome == checkers.Violated {
 			t.Errorf("%s: %s: %s", v.Checker, v.Outcome, v.Reason)
 		}
 	}
@@ -79,7 +79,7 @@ func TestRecreateIsLeftOutWithoutTopicIDs(t *testing.T) {
 	noted := slices.ContainsFunc(r.Omissions, func(o history.Omission) bool {
 		return strings.Contains(o.Why, "the workload recreate is left out: Fetch v12")
 	})
-	if v := verdictOf(report, checkers.RecreatedTopics); !noted || v.Outcome != checkers.NotApplicable {
+	if v := verdictOf(report, "recreated-topics"); !noted || v.Outcome != checkers.NotApplicable {
 		t.Errorf("%s: %s; it left out %q", v.Outcome, v.Reason, r.Omissions)
 	}
 }

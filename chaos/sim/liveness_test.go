@@ -75,7 +75,7 @@ func TestABlindElectorLeavesACoreWithoutLeaders(t *testing.T) {
 		t.Errorf("%+v", l)
 	}
 	for _, v := range report.Verdicts {
-		if v.Checker == checkers.Recovery && slices.ContainsFunc(v.Violations, func(x checkers.Violation) bool { return x.Kind == checkers.KindCoreNotServing }) {
+		if v.Checker == checkers.Recovery && slices.ContainsFunc(v.Violations, func(x checkers.Violation) bool { return x.Kind == "core-not-serving" }) {
 			return
 		}
 	}

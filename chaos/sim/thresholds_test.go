@@ -49,7 +49,7 @@ faults: [{kind: kill, target: "leader(three-0)", at: 2s, for: 2s}], liveness: {c
 		t.Errorf("liveness: %+v", r.Liveness)
 	}
 	for _, v := range report.Verdicts {
-		if (v.Checker == checkers.AckedRecords || v.Checker == checkers.ReplicaAgreement) && v.Outcome != checkers.Holds {
+		if (v.Checker == checkers.AckedRecords || v.Checker == "replica-agreement") && v.Outcome != checkers.Holds {
 			t.Errorf("%s: %s: %s", v.Checker, v.Outcome, v.Reason)
 		}
 	}

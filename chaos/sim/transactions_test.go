@@ -65,7 +65,7 @@ faults: [{kind: request-late, request: EndTxn, by: 100ms, jitter: 500ms, every: 
 
 	_, report, _ = judged(t, transacting(t, settings, `client_protocol: "3.9"`+late), 1)
 	torn := verdictOf(report, checkers.TxnAtomic).Violations
-	if len(torn) == 0 || slices.ContainsFunc(torn, func(v checkers.Violation) bool { return v.Facts.KnownFlaw != checkers.FlawLateEndTxn }) {
+	if len(torn) == 0 || slices.ContainsFunc(torn, func(v checkers.Violation) bool { return v.Facts.KnownFlaw != "KAFKA-17754" }) {
 		t.Errorf("with the older protocol: %+v", torn)
 	}
 
@@ -99,7 +99,7 @@ minimums: {txn_timeouts: 1}`)
 	s = transacting(t, "producers: 1, pause: 400ms", `duration: 22s
 faults: [{kind: kill, target: transaction-coordinator, at: 2s, for: 3s, brief: true}]`)
 	_, report, _ = judged(t, s, 1, mustBugs(t, "committed-fetch-starved"))
-	if v := verdictOf(report, checkers.ReadCommitted); v.Outcome != checkers.Violated || v.Violations[0].Kind != checkers.KindReaderStuck {
+	if v := verdictOf(report, checkers.ReadCommitted); v.Outcome != checkers.Violated || v.Violations[0].Kind != "reader-stuck" {
 		t.Errorf("with starved fetches: %s", v.Reason)
 	}
 }

@@ -53,9 +53,9 @@ func judgedRequests(op *history.Operation) (requests []string, checker string) {
 			return []string{p.Request}, checkers.AdminState
 		}
 	case *history.KeyedWriteOp:
-		return []string{kmsg.Produce.Name()}, checkers.KeyedLogs
+		return []string{kmsg.Produce.Name()}, "keyed-logs"
 	case *history.KeyedReadOp:
-		return []string{kmsg.Fetch.Name()}, checkers.KeyedLogs
+		return []string{kmsg.Fetch.Name()}, "keyed-logs"
 	case *history.KeyedLookupOp:
 		key, known := map[history.Lookup]kmsg.Key{
 			history.LookupEpochEnd: kmsg.OffsetForLeaderEpoch, history.LookupDelete: kmsg.DeleteRecords, history.LookupProducers: kmsg.DescribeProducers,
@@ -63,7 +63,7 @@ func judgedRequests(op *history.Operation) (requests []string, checker string) {
 		if !known {
 			key = kmsg.ListOffsets
 		}
-		return []string{key.Name()}, checkers.KeyedLogs
+		return []string{key.Name()}, "keyed-logs"
 	case *history.TxnRequestOp:
 		return []string{string(p.Request)}, checkers.TxnAtomic
 	case *history.OffsetCommitOp:
@@ -101,10 +101,10 @@ func TestTheVariedClientsFindTheirBugs(t *testing.T) {
 		bug                      bugs.Bug
 		workloads, checker, kind string
 	}{
-		{bugs.AbortedRecordsCompact, keyedClients, checkers.KeyedLogs, "key-lost"},
-		{bugs.DeleteRecordsInclusive, keyedClients, checkers.KeyedLogs, "key-lost"},
-		{bugs.RetentionIgnoresPolicy, compactOnly, checkers.KeyedLogs, "key-lost"},
-		{bugs.CompactionIgnoresLag, "keyed: {lag: 5s, segment: 1s, every: 200ms}", checkers.KeyedLogs, "key-lost"},
+		{bugs.AbortedRecordsCompact, keyedClients, "keyed-logs", "key-lost"},
+		{bugs.DeleteRecordsInclusive, keyedClients, "keyed-logs", "key-lost"},
+		{bugs.RetentionIgnoresPolicy, compactOnly, "keyed-logs", "key-lost"},
+		{bugs.CompactionIgnoresLag, "keyed: {lag: 5s, segment: 1s, every: 200ms}", "keyed-logs", "key-lost"},
 		{bugs.CommitMetadataDropped, "groups: {}", checkers.CommittedOffsets, "offset-not-committed"},
 		{bugs.OffsetDeletionUnwritten, adminClients, checkers.AdminState, "coordinator-stale"},
 	} {
@@ -125,8 +125,8 @@ func TestATopicThatIsOnlyCompactedOutlastsItsRetention(t *testing.T) {
 	s := variedClients(t, compactOnly)
 	s.RetentionCheck = time.Second
 	r, report, _ := judged(t, s, 1)
-	if clean(t, s, 1, r, report); verdictOf(report, checkers.KeyedLogs).Outcome != checkers.Holds {
-		t.Errorf("%+v", verdictOf(report, checkers.KeyedLogs))
+	if clean(t, s, 1, r, report); verdictOf(report, "keyed-logs").Outcome != checkers.Holds {
+		t.Errorf("%+v", verdictOf(report, "keyed-logs"))
 	}
 }
 

@@ -22,7 +22,7 @@ func TestEachSignatureHasARowAfterThoseOfTheFailures(t *testing.T) {
 		earlier, later []*checkers.Report
 		want           []string
 	}{
-		"two new failures": {[]*checkers.Report{nil}, run(lost("kill"), broken(checkers.NoCrash, checkers.KindPanic, "kill")),
+		"two new failures": {[]*checkers.Report{nil}, run(lost("kill"), broken(checkers.NoCrash, "panic", "kill")),
 			[]string{root + " new 0 1", "panic: no-crash/panic @ kill new 0 1", loss + "kill new 0 1"}},
 		"it now loses records": {run(), run(lost("kill")), []string{root + " ongoing 1 1", loss + "kill new 0 1"}},
 		"only the place differs": {run(lost("pause")), run(lost("kill")),

@@ -14,7 +14,7 @@ import (
 
 func TestATornTransactionIsToldRequestByRequest(t *testing.T) {
 	n := Narrator{Run: &history.Run{Phases: []history.Phase{{Start: 1e9}}}}
-	v := &checkers.Violation{Sentence: "torn", Facts: checkers.Facts{Transaction: &history.TxnID{Producer: 1, Number: 2}, Request: "op3", KnownFlaw: checkers.FlawLateEndTxn}}
+	v := &checkers.Violation{Sentence: "torn", Facts: checkers.Facts{Transaction: &history.TxnID{Producer: 1, Number: 2}, Request: "op3", KnownFlaw: "KAFKA-17754"}}
 	add := func(at int64, number uint32, a history.Attempt, commit bool, to ...history.TopicPartition) {
 		op := history.Operation{ID: fmt.Sprint("op", len(v.Evidence)), Invoke: at, Complete: 9e9, Outcome: history.OK,
 			Tagged: history.Tag(&history.TxnRequestOp{Attempt: a, Txn: history.TxnID{Producer: 1, Number: number}, Commit: commit, Partitions: to})}

@@ -55,7 +55,7 @@ func TestTheExplanationQuotesTheLogOfACrash(t *testing.T) {
 	const reason = "panic: torn index, in main.load (main.go:7)"
 	at := in.Report.Verdicts[0].Violations[0].Time
 	tail := history.AppendEvent(nil, &history.Event{Time: at, Boot: 1, Seq: 999, Body: &history.LogLine{Of: 1, What: "tail", Line: reason}})
-	exit := checkers.Violation{Kind: checkers.KindExit, Time: at, Nodes: []int32{1}, Evidence: []string{string(tail)}}
+	exit := checkers.Violation{Kind: "unasked-exit", Time: at, Nodes: []int32{1}, Evidence: []string{string(tail)}}
 	in.Report.Verdicts = []checkers.Verdict{{Checker: checkers.NoCrash, Outcome: checkers.Violated, Violations: []checkers.Violation{exit}}}
 	if log := fmt.Sprint(Explain(in).Log); !strings.Contains(log, reason) {
 		t.Errorf("the log is %s", log)

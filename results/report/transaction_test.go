@@ -11,8 +11,8 @@ import (
 
 func TestALateRequestStandsWhereTheBrokerGotIt(t *testing.T) {
 	in := lose(t)
-	v := checkers.Violation{Kind: checkers.KindTorn, Sentence: "torn", Time: base + 44*second,
-		Facts: checkers.Facts{Transaction: &history.TxnID{Producer: 1, Number: 2}, Request: "late", KnownFlaw: checkers.FlawLateEndTxn}}
+	v := checkers.Violation{Kind: "torn-transaction", Sentence: "torn", Time: base + 44*second,
+		Facts: checkers.Facts{Transaction: &history.TxnID{Producer: 1, Number: 2}, Request: "late", KnownFlaw: "KAFKA-17754"}}
 	cite := func(id string, at int64, number uint32, a history.Attempt) {
 		op := &history.Operation{ID: id, Client: "txn-1", Node: 1, Invoke: base + at, Complete: base + 44*second, Outcome: history.OK,
 			Tagged: history.Tag(&history.TxnRequestOp{Attempt: a, Txn: history.TxnID{Producer: 1, Number: number}})}

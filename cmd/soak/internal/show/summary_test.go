@@ -75,7 +75,7 @@ func TestViolatedBeginsWithTheWorstAndFitsTwentyRows(t *testing.T) {
 
 func TestTheFirstScreenNamesFiveFailuresAndAlwaysACrash(t *testing.T) {
 	r := &checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{
-		{Checker: checkers.NoCrash, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: checkers.KindExit, Sentence: "n1 exited"}}},
+		{Checker: checkers.NoCrash, Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: "unasked-exit", Sentence: "n1 exited"}}},
 		{Checker: checkers.Sequences, Outcome: checkers.Violated},
 	}}
 	run := exampleRun()
