@@ -65,7 +65,7 @@ func TestAGatewayAloneChangesNoSeed(t *testing.T) {
 }
 
 func TestNoOutageTearsATransaction(t *testing.T) {
-	server := withCompanions(servers(t)["older"], "etcd")
+	server := withCompanions(testServers(t)["older"], "etcd")
 	for seed := range uint64(30) {
 		s := Draw(seed, server)
 		if (&drawer{Server: server, s: s}).tearable() && len(outagesIn(t, s)) > 0 {

@@ -12,7 +12,7 @@ import (
 // A campaign hands a scenario to its run as a file, and the run writes what is left of it.
 func TestDrawnScenariosStayValidWithoutWhatProvokesKnownBugs(t *testing.T) {
 	longtest.Medium(t)
-	server := servers(t)["older"]
+	server := testServers(t)["older"]
 	for seed := range uint64(60) {
 		drawn, err := scenario.Parse("drawn.yaml", Draw(seed, server).YAML())
 		if err != nil {
@@ -33,7 +33,7 @@ func TestDrawnMovesStayValidApartFromOtherFaults(t *testing.T) {
 	longtest.Medium(t)
 	moves := 0
 	for seed := range uint64(40) {
-		drawn, err := scenario.Parse("drawn.yaml", Draw(seed, servers(t)["older"]).YAML())
+		drawn, err := scenario.Parse("drawn.yaml", Draw(seed, testServers(t)["older"]).YAML())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -114,7 +114,7 @@ func TestOneCopyMeetsNoFaultThatMayLoseIt(t *testing.T) {
 
 func TestOtherServersKeepThreeNodesAndAMajority(t *testing.T) {
 	for seed := range uint64(seedsPerArray) {
-		s := Draw(seed, servers(t)["plain"])
+		s := Draw(seed, testServers(t)["plain"])
 		first := s.Topics[0]
 		if s.Nodes < 3 || first.MinInsyncReplicas < min(2, first.Replication) || s.CoordinatorReplication != 0 || s.Settings != nil {
 			t.Fatalf("seed %d:\n%s", seed, s.YAML())

@@ -30,7 +30,7 @@ func kafka(t *testing.T) Server {
 	return Server{Profile: p, Kinds: allKinds(), Offers: Offers{Groups: true, Transactions: true}, ReplicaLag: 5 * time.Second}
 }
 
-func servers(t *testing.T) map[string]Server {
+func testServers(t *testing.T) map[string]Server {
 	older, configured := kafka(t), kafka(t)
 	older.Offers.Tearable = true
 	configured.Defaults = scenario.Defaults{MinISR: 1, Replication: 2}
@@ -43,7 +43,7 @@ func servers(t *testing.T) map[string]Server {
 
 func TestEveryScenarioIsValidForItsServer(t *testing.T) {
 	longtest.Medium(t)
-	for name, server := range servers(t) {
+	for name, server := range testServers(t) {
 		can := chaos.Capabilities{}
 		for _, kind := range server.Kinds {
 			can[kind] = ""
