@@ -28,7 +28,7 @@ var purePackages = []string{
 	"soak/broker/internal/group", "soak/broker/internal/txn", "soak/broker/internal/journal",
 	"soak/workloads/protocol", "soak/chaos/sim/internal/simclient", "soak/chaos/situation", "soak/chaos/transition", "soak/internal/text/english", "soak/internal/kafka/state", "soak/chaos/loop",
 	"soak/workloads/lane", "soak/workloads/stage", "soak/workloads/internal/actor", "soak/workloads/internal/member", "soak/workloads/internal/client",
-	"soak/internal/kafka/request", "soak/chaos/late", "soak/chaos/internal/service",
+	"soak/internal/kafka/request", "soak/internal/kafka/router", "soak/chaos/late", "soak/chaos/internal/service",
 	"soak/workloads/.../internal/script", // of groups and transactions
 }
 

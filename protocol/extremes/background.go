@@ -118,7 +118,7 @@ func (c *loadClient) awaitMove(ctx context.Context, brokers []int32) error {
 		return err
 	}
 	moved := c.retry(ctx, func() error {
-		topic, err := c.describe(ctx, l.Topic)
+		topic, err := c.router(ctx).DescribeTopic(l.Topic)
 		if err == nil && !slices.Equal(topic.Partitions[0].Replicas, to) {
 			return notYet("the partition keeps its old replicas")
 		}

@@ -262,7 +262,7 @@ func (c *loadClient) tryOnNewTopic(ctx context.Context, busy map[string]string) 
 // awaitInSync waits until a partition has at least so many replicas, and all are in its ISR.
 func (c *loadClient) awaitInSync(ctx context.Context, l *writtenTopic, replicas int) error {
 	return c.retry(ctx, func() error {
-		topic, err := c.describe(ctx, l.Topic)
+		topic, err := c.router(ctx).DescribeTopic(l.Topic)
 		if err != nil {
 			return err
 		}

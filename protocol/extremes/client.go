@@ -15,6 +15,7 @@ import (
 	"soak/internal/concurrent"
 	"soak/internal/kafka/extreme"
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 	"soak/protocol/internal/show"
 	"soak/protocol/search"
 )
@@ -164,6 +165,9 @@ func isRetriable(err error) bool {
 	if _, mayPass := errors.AsType[notYetError](err); mayPass {
 		return true
 	}
+	if _, mayPass := errors.AsType[router.NotFound](err); mayPass {
+		return true
+	}
 	transient := []error{search.ErrClosed, search.ErrWaiting, kerr.ConcurrentTransactions}
 	if slices.ContainsFunc(transient, func(e error) bool { return errors.Is(err, e) }) {
 		return true
@@ -219,50 +223,19 @@ func onlyBroker(id int32) brokerFinder {
 	return func(context.Context) (int32, error) { return id, nil }
 }
 
-// describe returns a topic's metadata. It has at least one partition.
-func (c *loadClient) describe(ctx context.Context, topic string) (*kmsg.MetadataResponseTopic, error) {
-	broker, _ := c.anyBroker(ctx)
-	resp, err := request.As[*kmsg.MetadataResponse](c.send(ctx, broker, request.Metadata(topic)))
-	if err != nil {
-		return nil, err
+// router asks the brokers in turn.
+func (c *loadClient) router(ctx context.Context) *router.Router {
+	toAny := func(req kmsg.Request) (kmsg.Response, error) {
+		broker, _ := c.anyBroker(ctx)
+		return c.send(ctx, broker, req)
 	}
-	found := request.TopicMetadata(resp, topic)
-	if found == nil || len(found.Partitions) == 0 {
-		return nil, notYet("Metadata lacks the topic")
-	}
-	slices.SortFunc(found.Partitions, func(a, b kmsg.MetadataResponseTopicPartition) int {
-		return int(a.Partition - b.Partition)
-	})
-	return found, nil
+	return &router.Router{ToAny: toAny, Brokers: c.nodes.Brokers()}
 }
 
 func (c *loadClient) leaderOf(p history.TopicPartition) brokerFinder {
-	return func(ctx context.Context) (int32, error) {
-		topic, err := c.describe(ctx, p.Topic)
-		if err != nil {
-			return 0, err
-		}
-		if int(p.Partition) >= len(topic.Partitions) {
-			return 0, notYet("Metadata lacks the partition")
-		}
-		return c.knownBroker(topic.Partitions[p.Partition].Leader)
-	}
+	return func(ctx context.Context) (int32, error) { return c.router(ctx).LeaderOf(p) }
 }
 
 func (c *loadClient) coordinatorOf(keyType int8, key string) brokerFinder {
-	return func(ctx context.Context) (int32, error) {
-		broker, _ := c.anyBroker(ctx)
-		resp, err := c.send(ctx, broker, request.FindCoordinator(keyType, key))
-		if err != nil {
-			return 0, err
-		}
-		return c.knownBroker(request.Coordinator(resp).NodeID)
-	}
-}
-
-func (c *loadClient) knownBroker(id int32) (int32, error) {
-	if !slices.Contains(c.nodes.Brokers(), id) {
-		return 0, notYet("no broker is in charge")
-	}
-	return id, nil
+	return func(ctx context.Context) (int32, error) { return c.router(ctx).CoordinatorOf(keyType, key) }
 }

@@ -13,6 +13,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 	"soak/workloads/gen"
 	"soak/workloads/internal/client"
 	"soak/workloads/protocol"
@@ -41,7 +42,7 @@ const (
 // group is the client's group. It has one member at most.
 type group struct {
 	*adminClient
-	client.Coordinator
+	router.Coordinator
 	committed  bool   // the coordinator has acknowledged a commit, and nothing has failed since
 	member     string // "": it has none
 	instance   string // "": its member is a dynamic one
@@ -62,7 +63,7 @@ func (c *adminClient) keepGroups() {
 		// "Aa" and "BB" have the same hash in Java, so the twin of a group has the same coordinator.
 		c.next()
 		c.name += ".Aa"
-		g := &group{adminClient: c, Coordinator: client.Coordinator{Key: c.name}}
+		g := &group{adminClient: c, Coordinator: router.Coordinator{Key: c.name}}
 		if c.Rand.OneIn(2) {
 			g.instance = c.Name
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 	"soak/workloads/gen"
 	"soak/workloads/internal/client"
 )
@@ -37,7 +38,7 @@ func (c *adminClient) subscribe(static bool) {
 	}
 	c.name = c.Prefix + "admin.pair"
 	s := &subscriber{
-		group:        &group{adminClient: c, Coordinator: client.Coordinator{Key: c.name}},
+		group:        &group{adminClient: c, Coordinator: router.Coordinator{Key: c.name}},
 		subscription: kmsg.ConsumerMemberMetadata{Topics: []string{c.base}}, assignors: []string{"range"},
 		sessions: usualSessions,
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/workloads/internal/client"
+	"soak/internal/kafka/router"
 )
 
 // A quiet group gets one state of each sort: an offset that has replaced another, a deleted offset,
@@ -38,7 +38,7 @@ func (c *adminClient) keepQuietGroup(h habit, node int32) {
 	}
 	for n := 1; !c.LoadOver(); n++ {
 		c.name, c.doubts = fmt.Sprintf("%sadmin.%s.n%d.%d.Aa", c.Prefix, h.name, node, n), 0
-		g := &group{adminClient: c, Coordinator: client.Coordinator{Key: c.name}}
+		g := &group{adminClient: c, Coordinator: router.Coordinator{Key: c.name}}
 		elsewhere := h.visits == 0 && g.FindCoordinator(&g.Coordinator) && g.Node != node
 		if elsewhere && n < mostNames {
 			continue

@@ -255,8 +255,8 @@ func (t *topic) alter(validate bool) {
 
 // elect asks for the preferred leaders. After a success the next leader epoch must be theirs.
 func (t *topic) elect() {
-	before := t.DescribeTopic(t.name)
-	if before == nil {
+	before, err := t.DescribeTopic(t.name)
+	if err != nil {
 		return
 	}
 	var asked []history.TopicPartition

@@ -8,6 +8,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 	"soak/workloads/internal/client"
 )
 
@@ -52,7 +53,7 @@ var (
 
 func findCoordinator(kind string) func(*burstsClient) bool {
 	return func(c *burstsClient) bool {
-		coordinator := &client.Coordinator{Key: c.nameOf(kind), Transactional: kind == transactionalID}
+		coordinator := &router.Coordinator{Key: c.nameOf(kind), Transactional: kind == transactionalID}
 		if coordinator.Transactional && !c.Transacts() {
 			return false
 		}

@@ -9,6 +9,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 	"soak/workloads/gen"
 	"soak/workloads/internal/client"
 	"soak/workloads/protocol"
@@ -31,7 +32,7 @@ func (c *burstsClient) partition() history.TopicPartition {
 }
 
 func (c *burstsClient) findLeader() bool {
-	leader := &client.Leader{TopicPartition: c.partition()}
+	leader := &router.Leader{TopicPartition: c.partition()}
 	found := c.FindLeader(leader)
 	c.node = leader.Node
 	return found

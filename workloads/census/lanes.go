@@ -11,6 +11,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
@@ -38,7 +39,7 @@ func (s *settings) Lanes(site lane.Site) []lane.Lane {
 			c.create(try, int32(len(site.Nodes)), s.Partitions, 1)
 		}
 		if len(c.topics) > 0 && c.Serves(kmsg.DeleteRecords) {
-			for _, l := range client.Leaders(c.topics[0].Topic, c.topics[0].Partitions) {
+			for _, l := range router.Leaders(c.topics[0].Topic, c.topics[0].Partitions) {
 				c.trim(l)
 			}
 		}
@@ -63,7 +64,7 @@ func (c *censusClient) create(try int, partitions ...int32) {
 }
 
 // trim has a log start inside a batch. A replica that loses its disk must begin there.
-func (c *censusClient) trim(l *client.Leader) {
+func (c *censusClient) trim(l *router.Leader) {
 	for try := 0; try < 4*tries && c.Rest(pause); try++ {
 		l.Known = false
 		if !c.FindLeader(l) {

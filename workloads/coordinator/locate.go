@@ -8,9 +8,11 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 )
 
 // Key is a group, or a transactional id.
@@ -92,8 +94,9 @@ func find(ctx context.Context, b *kgo.Broker, key Key) (int32, error) {
 	if key.Transactional {
 		kind = request.OfTransaction
 	}
-	resp, err := b.Request(ctx, request.FindCoordinator(kind, key.Name))
-	return request.Coordinator(resp).NodeID, request.Err(resp, err)
+	var r router.Router
+	r.ToAny = func(req kmsg.Request) (kmsg.Response, error) { return b.Request(ctx, req) }
+	return r.CoordinatorOf(kind, key.Name)
 }
 
 // Describe says in a few words what a coordinator has of a key, so that a mistyped name shows:

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/kafka/router"
 	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
@@ -49,7 +50,7 @@ type keyedClient struct {
 	*client.Client
 	*topic
 	id      [16]byte         // of the topic; zero if the server has none
-	leaders []*client.Leader // by partition
+	leaders []*router.Leader // by partition
 	viewed  int64            // when; 0: it must ask
 }
 
@@ -61,8 +62,8 @@ func (s *settings) Lanes(site lane.Site) (lanes []lane.Lane) {
 	}
 	add := func(job string, run func(*keyedClient)) {
 		lanes = append(lanes, team.Lane("keyed-"+job, func(v *client.Client) {
-			v.StaleLimit = client.Unlimited
-			run(&keyedClient{Client: v, topic: t, leaders: client.Leaders(t.name, s.Partitions)})
+			v.StaleLimit = router.Unlimited
+			run(&keyedClient{Client: v, topic: t, leaders: router.Leaders(t.name, s.Partitions)})
 		}))
 	}
 	write := func(job string, run func(*keyedClient)) {
@@ -141,8 +142,8 @@ func (c *keyedClient) view() {
 	if c.viewed != 0 && c.Now()-c.viewed < int64(viewAge) {
 		return
 	}
-	t := c.DescribeTopic(c.name)
-	if t == nil {
+	t, err := c.DescribeTopic(c.name)
+	if err != nil {
 		return
 	}
 	c.id, c.viewed = t.TopicID, c.Now()

@@ -21,8 +21,9 @@ type actor struct {
 	env    *workload.Env
 	site   *wire.Site
 	topic  history.TopicInfo // each commit names all its partitions
-	finder *finder
 	groups []*group
+	// finder has the connections for look-ups, as those of a group are blocked while it commits.
+	finder *brokers
 }
 
 // Actor implements workload.Acting.
@@ -36,7 +37,7 @@ func (s *settings) Actor(env *workload.Env) (workload.Actor, error) {
 	if err != nil {
 		return nil, err
 	}
-	a.finder = &finder{brokers: lookups}
+	a.finder = lookups
 	for i := range s.Groups {
 		g := &group{actor: a, number: i + 1, roaming: i >= s.Groups-s.Roaming}
 		g.name = env.Prefix + g.client()
@@ -103,6 +104,6 @@ func (a *actor) Finish(ctx context.Context) error {
 
 // Close implements workload.Actor. The groups end with the cluster, which is the run's own.
 func (a *actor) Close(context.Context) error {
-	a.finder.brokers.close()
+	a.finder.close()
 	return nil
 }

@@ -1,14 +1,12 @@
 package offsets
 
 import (
-	"context"
 	"maps"
 	"slices"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"soak/internal/kafka/request"
 	"soak/workloads/workload"
 )
 
@@ -57,20 +55,3 @@ func (b *brokers) hangUp() {
 }
 
 func (b *brokers) close() { b.client.Close() }
-
-// finder asks brokers who coordinates a group. It has connections of its own, as those of a group
-// are blocked while its commit waits.
-type finder struct{ brokers *brokers }
-
-// ask returns whom one broker names, or nobody. A broker that is cut off names an old coordinator,
-// so each turn asks the next.
-func (f *finder) ask(ctx context.Context, group string, turn int) int32 {
-	ctx, cancel := context.WithTimeout(ctx, lookupTime)
-	defer cancel()
-	ids := f.brokers.ids
-	resp, err := f.brokers.node(ids[turn%len(ids)]).Request(ctx, request.FindCoordinator(request.OfGroup, group))
-	if node := request.Coordinator(resp).NodeID; request.Err(resp, err) == nil && slices.Contains(ids, node) {
-		return node
-	}
-	return nobody
-}

@@ -120,7 +120,10 @@ func (c *cluster) answer(id int32, req kmsg.Request) kmsg.Response {
 			{ApiKey: int16(kmsg.OffsetCommit), MaxVersion: c.newest}, {ApiKey: int16(kmsg.OffsetFetch), MaxVersion: c.newest},
 		}
 	case *kmsg.FindCoordinatorResponse:
-		resp.NodeID, resp.Coordinators = named, []kmsg.FindCoordinatorResponseCoordinator{{NodeID: named}}
+		resp.NodeID = named
+		for _, key := range req.(*kmsg.FindCoordinatorRequest).CoordinatorKeys {
+			resp.Coordinators = append(resp.Coordinators, kmsg.FindCoordinatorResponseCoordinator{Key: key, NodeID: named})
+		}
 	case *kmsg.OffsetCommitResponse:
 		c.commit(id, code, req.(*kmsg.OffsetCommitRequest), resp)
 	case *kmsg.OffsetFetchResponse:

@@ -9,6 +9,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 	"soak/workloads/workload"
 )
 
@@ -124,7 +126,19 @@ func (g *group) find(ctx context.Context) int32 {
 	}
 }
 
+// lookUp returns whom one broker names as the coordinator, or nobody. A broker that is cut off
+// names an old coordinator, so each call asks the next.
 func (g *group) lookUp(ctx context.Context) int32 {
+	ctx, cancel := context.WithTimeout(ctx, lookupTime)
+	defer cancel()
 	g.lookups++
-	return g.finder.ask(ctx, g.name, g.number+g.lookups)
+	ids := g.finder.ids
+	broker := g.finder.node(ids[(g.number+g.lookups)%len(ids)])
+	r := router.Router{Brokers: ids}
+	r.ToAny = func(req kmsg.Request) (kmsg.Response, error) { return broker.Request(ctx, req) }
+	node, err := r.CoordinatorOf(request.OfGroup, g.name)
+	if err != nil {
+		return nobody
+	}
+	return node
 }

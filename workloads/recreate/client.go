@@ -8,6 +8,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
@@ -80,12 +81,12 @@ func (c *topicClient) rest(d time.Duration) { c.Sleep(lane.Around(c.Rand, c.Stre
 
 // refresh takes an incarnation's leaders and replicas from any node that knows it.
 func (c *topicClient) refresh(in *incarnation) {
-	described := c.DescribeTopic(c.name)
-	if described == nil || described.TopicID != in.id {
+	described, err := c.DescribeTopic(c.name)
+	if err != nil || described.TopicID != in.id {
 		return
 	}
 	for n := len(in.parts); n < len(described.Partitions); n++ {
-		in.parts = append(in.parts, &part{Leader: client.NewLeader(c.name, int32(n)), read: map[int32]int64{}})
+		in.parts = append(in.parts, &part{Leader: router.NewLeader(c.name, int32(n)), read: map[int32]int64{}})
 	}
 	for _, p := range described.Partitions {
 		if p.Partition >= 0 && int(p.Partition) < len(in.parts) {

@@ -190,8 +190,8 @@ func (k *keeper) create() error {
 		return client.CodeError(code)
 	}
 	if code != protocol.CodeNone || id == [16]byte{} {
-		t := k.DescribeTopic(k.name)
-		if t == nil {
+		t, err := k.DescribeTopic(k.name)
+		if err != nil {
 			return fmt.Errorf("it is said to exist, but %w", errUndescribed)
 		}
 		id = t.TopicID

@@ -10,6 +10,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
@@ -41,7 +42,7 @@ func (l *segmentedLog) Ask(_ int32, req kmsg.Request, _ time.Duration) (kmsg.Res
 func TestOneTryReadsAllSegmentsAndNoticesAMissingRecord(t *testing.T) {
 	const acked = 100
 	verify := func(end int64) error {
-		leader := client.NewLeader("t", 0)
+		leader := router.NewLeader("t", 0)
 		leader.Known = true
 		name := &topic{
 			team: &client.Team{Site: lane.Site{Nodes: []int32{1}, Real: true}},

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"soak/internal/kafka/router"
 	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
@@ -43,7 +44,7 @@ func (in *incarnation) hex() string { return hex.EncodeToString(in.id[:]) }
 
 // part is what is known of one partition of an incarnation.
 type part struct {
-	*client.Leader
+	*router.Leader
 	acked   int64           // the offset behind the highest acknowledged record
 	read    map[int32]int64 // by node that has served it: how far, below its high watermark
 	problem string          // the last error of a write

@@ -5,7 +5,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
-	"soak/workloads/internal/client"
+	"soak/internal/kafka/router"
 	"soak/workloads/lane"
 )
 
@@ -15,7 +15,7 @@ import (
 
 // offsets asks which incarnation's offset the coordinator has, and then commits this one's.
 func (k *keeper) offsets() {
-	coordinator := &client.Coordinator{Key: k.name}
+	coordinator := &router.Coordinator{Key: k.name}
 	if !k.FindCoordinator(coordinator) {
 		return
 	}

@@ -11,6 +11,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
@@ -54,7 +55,7 @@ func (s *settings) Lanes(site lane.Site) (lanes []lane.Lane) {
 	for _, t := range topics {
 		label := cmp.Or(t.label, string(t.fate))
 		t.name = site.Prefix + "retention." + label
-		for _, leader := range client.Leaders(t.name, t.partitions) {
+		for _, leader := range router.Leaders(t.name, t.partitions) {
 			name := fmt.Sprintf("retention-%s-%d", label, leader.Partition)
 			lanes = append(lanes,
 				team.Lane(name, func(c *client.Client) { t.write(c, *leader, s.Every) }),
@@ -72,7 +73,7 @@ func (t *topic) configs() []string {
 	return configs
 }
 
-func (t *topic) write(c *client.Client, to client.Leader, every time.Duration) {
+func (t *topic) write(c *client.Client, to router.Leader, every time.Duration) {
 	if to.Partition == 0 {
 		t.ready = c.EnsureTopic(t.name, t.partitions, append(c.SafeConfigs(), t.configs()...)...)
 	}
@@ -104,7 +105,7 @@ func (t *topic) write(c *client.Client, to client.Leader, every time.Duration) {
 	}
 }
 
-func (t *topic) watch(c *client.Client, of client.Leader, every time.Duration) {
+func (t *topic) watch(c *client.Client, of router.Leader, every time.Duration) {
 	for c.Rest(every) {
 		if !t.ready || !c.FindLeader(&of) {
 			continue

@@ -13,6 +13,7 @@ import (
 	"soak/history"
 	"soak/history/traffic"
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
@@ -29,7 +30,7 @@ const (
 // producer is the only writer of a partition.
 type producer struct {
 	*client.Client
-	*client.Leader
+	*router.Leader
 	history.ProducerEpoch
 	aged          bool // each id begins near the highest epoch and the highest sequence
 	next          int32
@@ -64,7 +65,7 @@ func (s *settings) Lanes(site lane.Site) []lane.Lane {
 			stray(c, history.TopicPartition{Topic: topic, Partition: int32(c.Rand.Intn(int(partitions)))}, !s.Aged && !s.NoGroups)
 		}
 	})}
-	for _, leader := range client.Leaders(topic, partitions) {
+	for _, leader := range router.Leaders(topic, partitions) {
 		p := &producer{Leader: leader, ProducerEpoch: history.ProducerEpoch{ID: -1}, aged: s.Aged}
 		name := fmt.Sprint("retries-", leader.Partition)
 		lanes = append(lanes, team.Lane(name+"-twin", p.echo), team.Lane(name, func(c *client.Client) {

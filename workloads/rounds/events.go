@@ -11,6 +11,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
@@ -185,7 +186,7 @@ func (c *roundsClient) topics(count int) error {
 // write does not wait for followers, which take up to a second to find a new topic.
 func (c *roundsClient) write(topic string, by protocol.Sequence) error {
 	return c.Retry(func() error {
-		l := client.NewLeader(topic, 0)
+		l := router.NewLeader(topic, 0)
 		if !c.FindLeader(l) {
 			return errNoLeader
 		}
@@ -222,7 +223,7 @@ func (c *roundsClient) producers(count int) error {
 
 func (c *roundsClient) group() error {
 	const session, rebalance = 10 * time.Second, 3 * time.Second
-	k := &client.Coordinator{Key: c.newName()}
+	k := &router.Coordinator{Key: c.newName()}
 	if !c.FindCoordinator(k) {
 		return errors.New("the group has no coordinator")
 	}

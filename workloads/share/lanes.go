@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/kafka/router"
 	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
@@ -66,7 +67,7 @@ type group struct {
 
 // part is what the lanes know of a partition. It only guides their choices.
 type part struct {
-	*client.Leader
+	*router.Leader
 	epochs map[int32]int32 // the last in which each node has led
 
 	held    bool // its first records are still to come, from the keeper
@@ -84,7 +85,7 @@ type part struct {
 
 func (g *group) addPart() *part {
 	p := &part{
-		Leader: client.NewLeader(g.name, int32(len(g.parts))),
+		Leader: router.NewLeader(g.name, int32(len(g.parts))),
 		epochs: map[int32]int32{},
 		open:   map[uint32]bool{},
 	}
@@ -107,7 +108,7 @@ func newLanes(site lane.Site, config settings, started func()) (lanes []lane.Lan
 	}
 	add := func(job string, run func(shareClient)) {
 		lanes = append(lanes, team.Lane("share-"+job, func(v *client.Client) {
-			v.StaleLimit = client.Unlimited
+			v.StaleLimit = router.Unlimited
 			run(shareClient{v, g})
 		}))
 	}
@@ -162,8 +163,8 @@ func (c shareClient) scout() {
 
 // view asks any node for the leaders.
 func (c shareClient) view() {
-	described := c.DescribeTopic(c.name)
-	if described == nil {
+	described, err := c.DescribeTopic(c.name)
+	if err != nil {
 		return
 	}
 	c.topicID = described.TopicID

@@ -11,6 +11,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 )
@@ -37,7 +38,7 @@ func (c shareClient) beget(m *membership) {
 
 // keepMembership sends the heartbeats of one member, under each id that it has.
 func (c shareClient) keepMembership(m *membership) {
-	k := &client.Coordinator{Key: c.name}
+	k := &router.Coordinator{Key: c.name}
 	var next int64
 	for ; c.going(); c.Sleep(poll) {
 		for ; len(m.left) > 0; m.left = m.left[1:] {
@@ -78,7 +79,7 @@ func (m *membership) take(resp *kmsg.ShareGroupHeartbeatResponse, err error) {
 }
 
 // heartbeat always names the subscription, so the response to the one before may have been lost.
-func (c shareClient) heartbeat(k *client.Coordinator, id string, epoch int32) (*kmsg.ShareGroupHeartbeatResponse, error) {
+func (c shareClient) heartbeat(k *router.Coordinator, id string, epoch int32) (*kmsg.ShareGroupHeartbeatResponse, error) {
 	if !c.FindCoordinator(k) {
 		return nil, client.CodeError(kerr.CoordinatorNotAvailable.Code)
 	}
@@ -94,14 +95,14 @@ func (c shareClient) heartbeat(k *client.Coordinator, id string, epoch int32) (*
 }
 
 // leave tries once. If that fails, the member's session expires.
-func (c shareClient) leave(k *client.Coordinator, id string) {
+func (c shareClient) leave(k *router.Coordinator, id string) {
 	_, _ = c.heartbeat(k, id, request.LeaveEpoch)
 }
 
 // dismissDead spares the end of the run the wait for sessions, by default 45 s.
 func (c shareClient) dismissDead() {
 	const recent = 3 // earlier ones have expired
-	k := &client.Coordinator{Key: c.name}
+	k := &router.Coordinator{Key: c.name}
 	for _, id := range c.dead[max(0, len(c.dead)-recent):] {
 		c.leave(k, id)
 	}

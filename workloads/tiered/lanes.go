@@ -9,6 +9,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 	"soak/workloads/gen"
 	"soak/workloads/internal/client"
 	"soak/workloads/lane"
@@ -52,7 +53,7 @@ func (s *settings) Lanes(site lane.Site) (lanes []lane.Lane) {
 }
 
 func watch(c *client.Client, logs []*log) {
-	leaders := client.Leaders(logs[0].Topic, int32(len(logs)))
+	leaders := router.Leaders(logs[0].Topic, int32(len(logs)))
 	for going := true; going; { // the last look comes after the load
 		going = c.Rest(watchEvery)
 		for i, l := range logs {
@@ -66,7 +67,7 @@ func watch(c *client.Client, logs []*log) {
 }
 
 // look asks a partition's leader for the range of its log. It returns nil if that fails.
-func look(c *client.Client, of *client.Leader) *history.TierRangeOp {
+func look(c *client.Client, of *router.Leader) *history.TierRangeOp {
 	if !c.FindLeader(of) {
 		return nil
 	}
@@ -89,7 +90,7 @@ func read(c *client.Client, all []*log, every time.Duration) {
 		if len(from) == 0 || c.Rand.OneIn(4) {
 			from = all
 		}
-		leader := &client.Leader{TopicPartition: gen.Pick(c.Rand, from...).TopicPartition}
+		leader := &router.Leader{TopicPartition: gen.Pick(c.Rand, from...).TopicPartition}
 		seen := look(c, leader)
 		if seen == nil || seen.Start >= seen.High {
 			continue

@@ -15,6 +15,7 @@ import (
 	"soak/history"
 	"soak/internal/kafka/clientprotocol"
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 	"soak/workloads/internal/attempt"
 	"soak/workloads/internal/client"
 	"soak/workloads/internal/wire"
@@ -152,7 +153,7 @@ func (p *agedProcess) begin() *agedTransaction {
 		agedProcess: p,
 		op:          &history.TransactionOp{Txn: p.last, TransactionalID: p.transactionalID(), Timeout: int64(p.Timeout)},
 		seen:        p.line.Begin(p.last),
-		invoke:      p.Now(),
+		invoke:      p.env.Now(),
 		begunIn:     p.epoch,
 	}
 }
@@ -160,14 +161,14 @@ func (p *agedProcess) begin() *agedTransaction {
 // writeAll writes one batch each to some partitions.
 func (t *agedTransaction) writeAll() error {
 	for _, n := range t.rand.Perm(int(t.Partitions))[:t.Writes] {
-		if err := t.write(client.NewLeader(t.topics[0].Name, int32(n))); err != nil {
+		if err := t.write(router.NewLeader(t.topics[0].Name, int32(n))); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (t *agedTransaction) write(to *client.Leader) error {
+func (t *agedTransaction) write(to *router.Leader) error {
 	if t.older {
 		add := request.AddPartitionsToTxn(t.op.TransactionalID, t.begunIn, to.Topic, to.Partition)
 		if _, err := t.ask(request.InVersion(olderAddPartitions, add)); err != nil {
@@ -178,7 +179,7 @@ func (t *agedTransaction) write(to *client.Leader) error {
 		By:            t.begunIn,
 		Sequence:      t.sequences[to.TopicPartition],
 		Transactional: true,
-		Millis:        t.Now() / int64(time.Millisecond),
+		Millis:        t.env.Now() / int64(time.Millisecond),
 	}
 	sources := slices.Repeat([]int64{script.NoSource}, min(t.Batch, 2))
 	for _, r := range script.AddWrite(t.op, to.TopicPartition, sources, script.HeaderSize) {
@@ -195,7 +196,7 @@ func (t *agedTransaction) write(to *client.Leader) error {
 }
 
 // produce makes one attempt. The next one looks for the leader anew.
-func (t *agedTransaction) produce(to *client.Leader, req *kmsg.ProduceRequest) error {
+func (t *agedTransaction) produce(to *router.Leader, req *kmsg.ProduceRequest) error {
 	t.turn++
 	to.Known = false
 	if !t.FindLeader(to) {
@@ -234,6 +235,6 @@ func (t *agedTransaction) record(err error) {
 		t.op.Abandoned = t.op.Abandoned || t.link.life.Err() != nil
 	}
 	op := script.Settle(t.op, t.seen, err)
-	op.Client, op.Invoke, op.Complete = t.line.Name(), t.invoke, t.Now()
+	op.Client, op.Invoke, op.Complete = t.line.Name(), t.invoke, t.env.Now()
 	t.identity.env.Record(op)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/internal/kafka/router"
 	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/workload"
@@ -25,38 +26,33 @@ var errNoCoordinator = lane.Unsent(errors.New("no coordinator is known"))
 // link sends single requests for a transactional id, and knows the id's coordinator. A library
 // would not let its caller choose epochs, or repeat a request that has succeeded.
 type link struct {
-	client.Router
-	coordinator client.Coordinator
+	router.Router
+	coordinator router.Coordinator
 
 	env     *workload.Env
 	life    context.Context
 	options []kgo.Opt
 	conns   *kgo.Client // nil: none are open
-	nodes   []int32
-	turn    int // index of the node that is asked for leaders and coordinators
+	turn    int         // index of the node that is asked for leaders and coordinators
 }
 
 func newLink(life context.Context, env *workload.Env, id string, options ...kgo.Opt) *link {
 	addrs, _ := env.Access()
 	l := &link{
-		coordinator: client.Coordinator{Key: id, Transactional: true},
+		coordinator: router.Coordinator{Key: id, Transactional: true},
 		env:         env,
 		life:        life,
 		options:     options,
-		nodes:       slices.Sorted(maps.Keys(addrs)),
 	}
-	l.Router = client.NewRouter(l, l.nodes, client.Policy{
-		AnyNode:      func() int32 { return l.nodes[l.turn%len(l.nodes)] },
-		ShortTimeout: func() time.Duration { return time.Second },
-		Version:      func(_ kmsg.Key, _, newest int16) int16 { return newest },
-	})
+	l.Brokers = slices.Sorted(maps.Keys(addrs))
+	l.Version = func(_ kmsg.Key, _, newest int16) int16 { return newest }
+	l.ToAny = func(req kmsg.Request) (kmsg.Response, error) {
+		return l.Ask(l.Brokers[l.turn%len(l.Brokers)], req, time.Second)
+	}
 	return l
 }
 
-// Now implements client.Transport.
-func (l *link) Now() int64 { return l.env.Now() }
-
-// Ask implements client.Transport. After an error it hangs up, because a broker reads no other
+// Ask sends a request once. After an error it hangs up, because a broker reads no other
 // request from a connection before it has responded to this one.
 func (l *link) Ask(node int32, req kmsg.Request, timeout time.Duration) (kmsg.Response, error) {
 	if l.conns == nil {
@@ -109,7 +105,7 @@ func (l *link) toCoordinator(req kmsg.Request) (kmsg.Response, error) {
 // coordinatorStays asks the coordinator whether it still is the one.
 func (l *link) coordinatorStays() bool {
 	was := l.coordinator.Node
-	l.turn = max(0, slices.Index(l.nodes, was))
+	l.turn = max(0, slices.Index(l.Brokers, was))
 	l.coordinator.Known = false
 	return l.FindCoordinator(&l.coordinator) && l.coordinator.Node == was
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/kafka/operror"
+	"soak/internal/kafka/router"
 	"soak/workloads/gen"
 	"soak/workloads/internal/attempt"
-	"soak/workloads/internal/client"
 )
 
 // RequestTimeout is how long a client waits for an answer, beyond what the request lets its node
@@ -34,7 +34,7 @@ var (
 // recorded. Several tasks may use it at once.
 type Client struct {
 	*attempt.Log
-	client.Router
+	router.Router
 	env  *Env
 	rand *gen.Rand
 
@@ -45,7 +45,7 @@ type Client struct {
 
 	turn         int // index of the node that was asked last, if any will do
 	topics       map[string]*topicCache
-	coordinators map[Key]*client.Coordinator
+	coordinators map[Key]*router.Coordinator
 }
 
 // Client makes a client. Its name is Operation.Client, and must be unique in the run.
@@ -55,15 +55,14 @@ func (e *Env) Client(name string) *Client {
 		env:          e,
 		rand:         e.Rand("client " + name),
 		topics:       map[string]*topicCache{},
-		coordinators: map[Key]*client.Coordinator{},
+		coordinators: map[Key]*router.Coordinator{},
 	}
-	c.Router = client.NewRouter(c, e.Nodes, client.Policy{
-		AnyNode:      c.nextNode,
-		ShortTimeout: func() time.Duration { return RequestTimeout },
-		Version:      func(key kmsg.Key, _, _ int16) int16 { return c.VersionOf(key) },
-		Backoff:      c.pauseAndGoOn,
-		StaleLimit:   staleResponses,
-	})
+	c.Router = router.Router{
+		ToAny:      func(req kmsg.Request) (kmsg.Response, error) { return c.Send(c.nextNode(), req, 0) },
+		Brokers:    e.Nodes,
+		Version:    func(key kmsg.Key, _, _ int16) int16 { return c.VersionOf(key) },
+		StaleLimit: staleResponses,
+	}
 	c.turn = c.rand.Intn(len(e.Nodes))
 	c.thawed.Set()
 	e.stage.clients = append(e.stage.clients, c)
@@ -123,14 +122,6 @@ func (c *Client) VersionOf(key kmsg.Key) int16 {
 func (c *Client) Send(node int32, req kmsg.Request, wait time.Duration) (kmsg.Response, error) {
 	return c.sendWithin(RequestTimeout, node, req, wait)
 }
-
-// Ask implements client.Transport. It is Send for a request that its node does not hold.
-func (c *Client) Ask(node int32, req kmsg.Request, timeout time.Duration) (kmsg.Response, error) {
-	return c.sendWithin(timeout, node, req, 0)
-}
-
-// Now implements client.Transport.
-func (c *Client) Now() int64 { return c.env.now }
 
 func (c *Client) sendWithin(timeout time.Duration, node int32, req kmsg.Request, wait time.Duration) (kmsg.Response, error) {
 	late := errNoAnswer
@@ -201,12 +192,6 @@ func (c *Client) nextNode() int32 {
 func (c *Client) PauseAfter(try int) {
 	pause := min(firstPause<<min(try, 8), longestPause)
 	c.env.Sleep(pause + time.Duration(c.rand.Intn(int(pause/2))))
-}
-
-// pauseAndGoOn makes Retry go on for ever. Its caller bounds it with Within or Until.
-func (c *Client) pauseAndGoOn(try int, _ time.Duration) bool {
-	c.PauseAfter(try)
-	return true
 }
 
 type message interface {

@@ -10,6 +10,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 	"soak/workloads/internal/client"
 )
 
@@ -32,7 +33,7 @@ var errNoCoordinator = errors.New("no coordinator is known")
 func (c *Client) ToCoordinator(key Key, req kmsg.Request, wait time.Duration) (kmsg.Response, error) {
 	coordinator := c.coordinators[key]
 	if coordinator == nil {
-		coordinator = &client.Coordinator{Key: key.name, Transactional: key.transactional}
+		coordinator = &router.Coordinator{Key: key.name, Transactional: key.transactional}
 		c.coordinators[key] = coordinator
 	}
 	if !c.FindCoordinator(coordinator) {

@@ -5,6 +5,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 	"soak/workloads/internal/client"
 )
 
@@ -21,13 +22,13 @@ const (
 // topicCache is what a client knows of a topic.
 type topicCache struct {
 	id        [16]byte
-	leaders   []*client.Leader // by partition
+	leaders   []*router.Leader // by partition
 	askedAt   int64
 	refresher *Task // the last that has asked for metadata
 }
 
 // knownLeader returns nil if the client knows no leader of a partition.
-func (c *Client) knownLeader(p history.TopicPartition) *client.Leader {
+func (c *Client) knownLeader(p history.TopicPartition) *router.Leader {
 	t := c.topics[p.Topic]
 	if t == nil || int(p.Partition) >= len(t.leaders) || !t.leaders[p.Partition].Known {
 		return nil
@@ -35,13 +36,13 @@ func (c *Client) knownLeader(p history.TopicPartition) *client.Leader {
 	return t.leaders[p.Partition]
 }
 
-// Leader returns the node that is believed to lead a partition, or client.NoNode. It does not
+// Leader returns the node that is believed to lead a partition, or router.NoNode. It does not
 // block: if metadata is missing or old, a task of the client asks for it.
 func (c *Client) Leader(p history.TopicPartition) int32 {
 	leader := c.knownLeader(p)
 	if leader == nil {
 		c.refreshIfOlder(p.Topic, metadataPause)
-		return client.NoNode
+		return router.NoNode
 	}
 	c.refreshIfOlder(p.Topic, metadataAge)
 	return leader.Node
@@ -49,7 +50,7 @@ func (c *Client) Leader(p history.TopicPartition) int32 {
 
 // AwaitLeader is Leader, but waits for one response if no leader is known.
 func (c *Client) AwaitLeader(p history.TopicPartition) int32 {
-	if node := c.Leader(p); node != client.NoNode {
+	if node := c.Leader(p); node != router.NoNode {
 		return node
 	}
 	c.env.Wait(&c.topics[p.Topic].refresher.Done)
@@ -80,13 +81,13 @@ func (c *Client) refreshIfOlder(topic string, maxAge time.Duration) {
 
 // refresh asks any node for a topic's metadata, and updates the cache.
 func (c *Client) refresh(topic string, t *topicCache) {
-	described := c.DescribeTopic(topic)
-	if described == nil {
+	described, err := c.DescribeTopic(topic)
+	if err != nil {
 		return
 	}
 	for _, p := range described.Partitions {
 		for int(p.Partition) >= len(t.leaders) {
-			t.leaders = append(t.leaders, client.NewLeader(topic, int32(len(t.leaders))))
+			t.leaders = append(t.leaders, router.NewLeader(topic, int32(len(t.leaders))))
 		}
 		if c.UpdateLeader(t.leaders[p.Partition], p) {
 			t.id = described.TopicID
@@ -109,7 +110,7 @@ func (c *Client) EachLeader(partitions []history.TopicPartition, f func(node int
 			c.AwaitLeader(p)
 		}
 		node := c.Leader(p)
-		if node == client.NoNode {
+		if node == router.NoNode {
 			continue
 		}
 		if led[node] == nil {

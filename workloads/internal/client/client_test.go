@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/kafka/router"
 	"soak/workloads/lane"
 )
 
@@ -55,12 +56,12 @@ func start(f *fakeLane) (c *Client) {
 }
 
 func TestOnlyABrokerOfTheClusterIsALeader(t *testing.T) {
-	for node, wantNode := range map[int32]int32{2: 2, 9: NoNode, NoNode: NoNode} {
-		want := wantNode != NoNode
+	for node, wantNode := range map[int32]int32{2: 2, 9: router.NoNode, router.NoNode: router.NoNode} {
+		want := wantNode != router.NoNode
 		partitions := []kmsg.MetadataResponseTopicPartition{{Partition: 0, Leader: 1}, {Partition: 1, Leader: node}}
 		topics := []kmsg.MetadataResponseTopic{{Topic: new("orders"), Partitions: partitions}}
 		c := start(&fakeLane{responses: []kmsg.Response{&kmsg.MetadataResponse{Topics: topics}}})
-		leader := NewLeader("orders", 1)
+		leader := router.NewLeader("orders", 1)
 		if got := c.FindLeader(leader); got != want || leader.Node != wantNode {
 			t.Errorf("leader %d: found %v, %+v", node, got, leader)
 		}
@@ -71,7 +72,7 @@ func TestOnlyABrokerOfTheClusterIsALeader(t *testing.T) {
 }
 
 func TestAnOlderLeaderEpochIsIgnoredUpToTheLimit(t *testing.T) {
-	c, leader := start(new(fakeLane)), NewLeader("orders", 0)
+	c, leader := start(new(fakeLane)), router.NewLeader("orders", 0)
 	c.StaleLimit = 2
 	c.UpdateLeader(leader, kmsg.MetadataResponseTopicPartition{Leader: 1, LeaderEpoch: 5})
 	for i, want := range []int32{1, 1, 2} {
@@ -98,7 +99,7 @@ func TestTheCoordinatorIsReadFromTheFieldsOfTheVersion(t *testing.T) {
 		"refused":         {4, kmsg.FindCoordinatorResponse{Coordinators: []entry{decoy, {Key: "g", NodeID: 3, ErrorCode: refusal}}}, 0},
 		"left out":        {4, kmsg.FindCoordinatorResponse{NodeID: 2, Coordinators: []entry{decoy}}, 0},
 	} {
-		c, group := start(&fakeLane{responses: []kmsg.Response{&tc.resp}}), &Coordinator{Key: "g"}
+		c, group := start(&fakeLane{responses: []kmsg.Response{&tc.resp}}), &router.Coordinator{Key: "g"}
 		c.Version = func(kmsg.Key, int16, int16) int16 { return tc.version }
 		if found := c.FindCoordinator(group); found != (tc.want != 0) || group.Node != tc.want {
 			t.Errorf("%s: found %v, %+v", name, found, group)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/workload"
@@ -40,7 +41,7 @@ func (s *settings) Explain() string {
 func (s *settings) Lanes(site lane.Site) []lane.Lane {
 	team := &client.Team{Site: site, Patience: 5 * time.Second}
 	return []lane.Lane{team.Lane("trial", func(c *client.Client) {
-		leader := client.NewLeader(site.Topics[0].Name, 0)
+		leader := router.NewLeader(site.Topics[0].Name, 0)
 		for c.Rest(s.Every) {
 			if c.FindLeader(leader) {
 				_, err := c.ListOffset(leader.Node, leader.TopicPartition, request.Earliest)

@@ -8,6 +8,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 	"soak/workloads/gen"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
@@ -39,9 +40,14 @@ type versionRange struct{ oldest, newest int16 }
 type Client struct {
 	lane.Client
 	*Team
-	Router
+	router.Router
 	Name string
 	Rand *gen.Rand
+
+	// AnyNode chooses the node for a request that every node can answer.
+	AnyNode func() int32
+	// ShortTimeout is the timeout of such a request.
+	ShortTimeout func() time.Duration
 }
 
 // Lane makes a lane that waits until the server is warm and has listed its versions. Then it calls
@@ -60,7 +66,7 @@ func (t *Team) Lane(name string, run func(*Client)) lane.Lane {
 }
 
 // NewClient makes a client with random nodes and versions. Most workloads call Lane instead. One
-// that calls NewClient must replace the policy's Version, as nobody learns the server's versions.
+// that calls NewClient must replace Router.Version, as nobody learns the server's versions.
 func (t *Team) NewClient(name string, transport lane.Client) *Client {
 	c := &Client{
 		Client: transport,
@@ -68,13 +74,12 @@ func (t *Team) NewClient(name string, transport lane.Client) *Client {
 		Name:   name,
 		Rand:   t.Rand(name),
 	}
-	c.Router = NewRouter(c, t.Nodes, Policy{
-		AnyNode:      c.randomNode,
-		ShortTimeout: func() time.Duration { return t.Stretch(shortTimeout) },
-		Version:      c.randomVersion,
-		Backoff:      c.pauseWhilePatient,
-		DecoyKey:     true,
-	})
+	c.AnyNode = c.randomNode
+	c.ShortTimeout = func() time.Duration { return t.Stretch(shortTimeout) }
+	c.Router = router.Router{Brokers: t.Nodes, Version: c.randomVersion, DecoyKey: true}
+	c.ToAny = func(req kmsg.Request) (kmsg.Response, error) {
+		return c.Ask(c.AnyNode(), req, c.ShortTimeout())
+	}
 	return c
 }
 
@@ -154,9 +159,16 @@ func (c *Client) randomVersion(key kmsg.Key, oldest, newest int16) int16 {
 	return int16(c.Rand.Between(int(oldest), int(newest)))
 }
 
-// pauseWhilePatient lets Retry go on until the team's patience or the load ends.
-func (c *Client) pauseWhilePatient(_ int, elapsed time.Duration) bool {
-	return elapsed <= c.Patience && lane.Rest(c, retryPause)
+// Retry repeats a step until it succeeds, or the team's patience or the load ends. It returns the
+// last error.
+func (c *Client) Retry(step func() error) error {
+	deadline := c.Now() + int64(c.Patience)
+	for {
+		err := step()
+		if err == nil || c.Now() > deadline || !lane.Rest(c, retryPause) {
+			return err
+		}
+	}
 }
 
 // RandomTimeout draws the client's timeout of a request: every fourth is short.

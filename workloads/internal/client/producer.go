@@ -10,6 +10,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/request"
+	"soak/internal/kafka/router"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
 )
@@ -19,7 +20,7 @@ import (
 // Each method needs a known coordinator.
 type Producer struct {
 	*Client
-	Coordinator
+	router.Coordinator
 	history.ProducerEpoch
 	Sent kmsg.Request // the last request
 
@@ -31,7 +32,7 @@ type Producer struct {
 func NewProducer(c *Client, id string) *Producer {
 	return &Producer{
 		Client:        c,
-		Coordinator:   Coordinator{Key: id, Transactional: true},
+		Coordinator:   router.Coordinator{Key: id, Transactional: true},
 		ProducerEpoch: history.ProducerEpoch{ID: -1},
 	}
 }

@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"soak/history"
+	"soak/internal/kafka/router"
 	"soak/workloads/internal/actor"
-	"soak/workloads/internal/client"
 )
 
 // startReader starts a read_committed consumer of all partitions. It has a task for each node, so
@@ -69,7 +69,7 @@ func (c *cast) finalRead(ends []history.StableOffset) {
 // readPiece tries until it gets beyond from.
 func (c *cast) readPiece(reader *actor.Client, p history.TopicPartition, from int64) (next int64) {
 	for try := 0; ; try++ {
-		if node := reader.AwaitLeader(p); node != client.NoNode {
+		if node := reader.AwaitLeader(p); node != router.NoNode {
 			invoke := c.env.Now()
 			got := reader.Fetch(node, []history.PartitionOffset{{TopicPartition: p, Offset: from}}, actor.ReadCommitted, 0)
 			if len(got) == 1 && got[0].Next > from {

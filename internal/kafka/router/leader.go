@@ -1,6 +1,7 @@
-package client
+package router
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -42,21 +43,38 @@ func Leaders(topic string, partitions int32) []*Leader {
 	return all
 }
 
-// DescribeTopic asks any node for a topic's metadata, once. It returns nil if there is no
-// response, or if the node knows no partition of the topic.
-func (r *Router) DescribeTopic(name string) *kmsg.MetadataResponseTopic {
+// DescribeTopic asks any node for a topic's metadata, once. The topic has at least one partition,
+// and its partitions are sorted by number.
+func (r *Router) DescribeTopic(name string) (*kmsg.MetadataResponseTopic, error) {
 	const version = 12
-	resp, err := r.ToAny(request.InVersion(version, request.Metadata(name)))
+	req := request.InVersion(version, request.Metadata(name))
+	resp, err := request.As[*kmsg.MetadataResponse](r.ToAny(req))
 	if err != nil {
-		return nil
+		return nil, err
 	}
-	described := resp.(*kmsg.MetadataResponse)
-	r.learnRacks(described.Brokers)
-	topic := request.TopicMetadata(described, name)
+	r.learnRacks(resp.Brokers)
+	topic := request.TopicMetadata(resp, name)
 	if topic == nil || len(topic.Partitions) == 0 {
-		return nil
+		return nil, NotFound("Metadata lacks the topic")
 	}
-	return topic
+	slices.SortFunc(topic.Partitions, func(a, b kmsg.MetadataResponseTopicPartition) int {
+		return cmp.Compare(a.Partition, b.Partition)
+	})
+	return topic, nil
+}
+
+// LeaderOf asks any node for a partition's leader, once.
+func (r *Router) LeaderOf(at history.TopicPartition) (int32, error) {
+	topic, err := r.DescribeTopic(at.Topic)
+	if err != nil {
+		return NoNode, err
+	}
+	for _, p := range topic.Partitions {
+		if p.Partition == at.Partition {
+			return p.Leader, r.checkBroker(p.Leader)
+		}
+	}
+	return NoNode, NotFound("Metadata lacks the partition")
 }
 
 func (r *Router) learnRacks(brokers []kmsg.MetadataResponseBroker) {
@@ -80,8 +98,8 @@ func (r *Router) FindLeader(l *Leader) bool {
 	if l.Known {
 		return true
 	}
-	topic := r.DescribeTopic(l.Topic)
-	if topic == nil {
+	topic, err := r.DescribeTopic(l.Topic)
+	if err != nil {
 		return false
 	}
 	for _, p := range topic.Partitions {
@@ -102,7 +120,7 @@ func (r *Router) UpdateLeader(l *Leader, p kmsg.MetadataResponseTopicPartition) 
 	l.ignored = 0
 	l.Node, l.LeaderEpoch = p.Leader, p.LeaderEpoch
 	l.ReplicaNodes, l.ISR = p.Replicas, p.ISR
-	l.Known = slices.Contains(r.brokers, p.Leader)
+	l.Known = r.checkBroker(p.Leader) == nil
 	if !l.Known {
 		l.Node = NoNode
 	}
