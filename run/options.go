@@ -28,9 +28,6 @@ type Options struct {
 	Lean    bool // a simulation compresses only events and traffic, and omits logs that repeat them
 	Steered bool // a Session says what to break and when to end
 
-	// BothForms adds compressed copies of the events and the traffic, where these are plain.
-	BothForms bool
-
 	// Server is what the nodes run, and how it is called in the run's description; nil: the
 	// reference broker.
 	Server *servers.Profile

@@ -224,9 +224,6 @@ func (r *Run) loadAndSearch(ctx context.Context, h Hooks) error {
 	}
 	err = secret.Error(err, r.secrets.HideKnown)
 	err = errors.Join(err, r.rec.Close())
-	if err == nil && r.o.BothForms { // the records are wanted both plain and compressed
-		err = compressCopies(r.Folder.Path(), history.EventsFile, history.TrafficFile)
-	}
 	if r.Desc.Search != nil {
 		err = errors.Join(err, r.search(ctx, h, status, err))
 	}

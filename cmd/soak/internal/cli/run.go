@@ -219,10 +219,6 @@ const (
 // such as every tool reads them.
 const packedFrom = 15 * time.Minute
 
-// bothFormsFrom is the length from which scripts may expect a simulation's events and traffic in
-// either form: 0.4.0 wrote them plain, and 0.5.0 compressed.
-const bothFormsFrom = time.Minute
-
 // load reads a scenario, by name or file, and adapts it to what was asked for.
 func load(nameOrPath string, asked scenario.Flags) (*scenario.Scenario, error) {
 	plan, err := scenario.Load(nameOrPath)

@@ -45,11 +45,6 @@ func (t *task) packed() bool {
 	return t.flags.Records == recordsPacked || t.flags.Records == recordsAuto && t.expected() >= packedFrom
 }
 
-// bothForms reports whether the run's events and traffic get compressed copies.
-func (t *task) bothForms() bool {
-	return t.flags.Records == recordsAuto && t.driver == run.Simulated && !t.plan.OnlySearches() && t.expected() >= bothFormsFrom && !t.packed()
-}
-
 // expected is how long the run may take.
 func (t *task) expected() time.Duration {
 	if t.driver != attached.Driver {
@@ -73,7 +68,7 @@ func (t *task) once(nth int) (outcome, error) {
 	t.plan = o.Plan
 	notes := o.Notes
 	o.FailFast = t.flags.FailFast
-	o.Command, o.Packed, o.Lean, o.BothForms = t.args, t.packed(), t.flags.Records == recordsLean, t.bothForms()
+	o.Command, o.Packed, o.Lean = t.args, t.packed(), t.flags.Records == recordsLean
 	if t.flags.repeat > 1 {
 		o.Notes = append(o.Notes, fmt.Sprintf("run %d of %d of one command", nth, t.flags.repeat))
 	}
