@@ -25,7 +25,7 @@ type Target struct {
 
 	// One of these says how brokers are broken. With none, the cluster is only loaded and watched.
 	Compose     string // --attach: a project, or containers with commas between them
-	NodesFile   string // --nodes: shell commands that stop and start brokers
+	NodesFile   string // --commands: shell commands that stop and start brokers
 	Kubernetes  string // --kubernetes: NAMESPACE/NAME of a StatefulSet or a Strimzi cluster
 	KubeContext string // --context; "": kubectl's current one
 
@@ -98,7 +98,7 @@ func (t Target) Resolve() (_ Target, err error) {
 
 const (
 	addBootstrap = "add --bootstrap HOST:PORT, or leave it out"
-	addPlatform  = "add --attach PROJECT, --kubernetes NAMESPACE/NAME, or --nodes FILE"
+	addPlatform  = "add --attach PROJECT, --kubernetes NAMESPACE/NAME, or --commands FILE"
 	leaveOneOut  = "leave out one of them"
 )
 
@@ -111,7 +111,7 @@ func (t Target) checkKubernetes() error {
 	case t.Kubernetes == "":
 		return nil
 	case t.Compose != "" || t.NodesFile != "":
-		return problem("--kubernetes excludes --attach and --nodes FILE: each says who breaks brokers", leaveOneOut)
+		return problem("--kubernetes excludes --attach and --commands FILE: each says who breaks brokers", leaveOneOut)
 	}
 	_, _, err := platform.SplitKubernetes(t.Kubernetes)
 	return err
@@ -120,9 +120,9 @@ func (t Target) checkKubernetes() error {
 func (t Target) checkBreaking() error {
 	switch {
 	case t.NodesFile != "" && t.Compose != "":
-		return problem("--nodes FILE and --attach exclude each other: one says who kills brokers, and so does the other", leaveOneOut)
+		return problem("--commands FILE and --attach exclude each other: one says who kills brokers, and so does the other", leaveOneOut)
 	case t.NodesFile != "" && !t.Given():
-		return problem(fmt.Sprintf("--nodes %q is no number", t.NodesFile), "--nodes 5; or, for commands that kill and start the brokers of an attached cluster, --bootstrap HOST:PORT --nodes FILE")
+		return problem("--commands is for an attached cluster", addBootstrap)
 	case !t.Breaks() && len(t.Unguarded) > 0:
 		return problem("--unguarded is for runs that break an attached cluster", addPlatform)
 	case !t.Breaks() && (t.Consent != "" || t.Majority):

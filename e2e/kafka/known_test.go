@@ -110,7 +110,7 @@ func TestARunningClusterWhoseControllerFreezes(t *testing.T) {
 			}
 			t.Cleanup(func() { _ = c.Close() })
 			dir := folder(t)
-			run := soakIn(t, dir, "run", "--bootstrap", c.Addrs()[0], "--nodes", pausing(t, c, dir, controller(t, c)), "--yes", c.ID(), "--duration", "70s")
+			run := soakIn(t, dir, "run", "--bootstrap", c.Addrs()[0], "--commands", pausing(t, c, dir, controller(t, c)), "--yes", c.ID(), "--duration", "70s")
 			run.end(t)
 			if outcome, of := run.verdict(t); outcome != want || of["progress"] != want {
 				t.Errorf("%s %v", outcome, of)

@@ -17,7 +17,7 @@ func TestSoakBreaksBrokersByCommands(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := &running{
-		Cluster: c, where: []string{"--bootstrap", c.Addrs()[0]}, by: []string{"--nodes", file},
+		Cluster: c, where: []string{"--bootstrap", c.Addrs()[0]}, by: []string{"--commands", file},
 		kinds: []string{"kill", "stop", "pause"}, first: map[string]string{"kill": "1", "pause": "2"},
 		around:   func(*testing.T) string { return "" },
 		unhealed: func(*testing.T, string) []string { return c.Halted() },

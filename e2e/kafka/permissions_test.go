@@ -114,7 +114,7 @@ func blindGuardsRefuse(t *testing.T, c *cluster.Cluster) {
 		{"topics", "quorum", "warning: soak cannot see the controllers' quorum"},
 		{"inspector", "", "deleting a pod erases"},
 	} {
-		run := soakIn(t, dir, "run", "--bootstrap", c.Addrs()[0], "--nodes", "nodes.yaml", "--unguarded="+try.unguarded,
+		run := soakIn(t, dir, "run", "--bootstrap", c.Addrs()[0], "--commands", "nodes.yaml", "--unguarded="+try.unguarded,
 			"--keep-topic", // most of these users may not delete one
 			"--command-config", c.ClientConfig(try.user, "SCRAM-SHA-512", "JKS"))
 		if code := run.end(t); code != 2 || !strings.Contains(run.err.String(), try.want) {

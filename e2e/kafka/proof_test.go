@@ -130,7 +130,7 @@ func TestRecordHistories(t *testing.T) {
 			t.Fatal(err)
 		}
 		// The first fault of this seed is a pause that lasts long enough for progress.
-		run := soakIn(t, folder(t), "run", "--bootstrap", c.Addrs()[0], "--nodes", nodes, "--yes", c.ID(),
+		run := soakIn(t, folder(t), "run", "--bootstrap", c.Addrs()[0], "--commands", nodes, "--yes", c.ID(),
 			"--seed", "2", "--metadata", "--rate", "40", "--records", "plain")
 		run.await(t, "faults.jsonl", wholeAgain, 1)
 		if code := run.interrupt(t); code != 0 {

@@ -102,7 +102,7 @@ func controllerFailsOver(t *testing.T, c *cluster.Cluster, client *kgo.Client) {
 		return metadata.ControllerID
 	}
 	dir, before := folder(t), controller()
-	run := soakIn(t, dir, "run", "--bootstrap", c.Addrs()[0], "--nodes", pausing(t, c, dir, before), "--yes", c.ID(), "--records", "plain")
+	run := soakIn(t, dir, "run", "--bootstrap", c.Addrs()[0], "--commands", pausing(t, c, dir, before), "--yes", c.ID(), "--records", "plain")
 	run.await(t, "faults.jsonl", wholeAgain, 1)
 	run.awaitWrites(t, 300, 1, 2, 3)
 	if code := run.interrupt(t); code != 0 || strings.Contains(run.read("faults.jsonl"), "healed at once") {

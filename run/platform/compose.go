@@ -42,7 +42,7 @@ func (c *compose) Discover(ctx context.Context) (err error) {
 		return problem(err.Error(), "docker ps shows what runs; the daemon is the one that the docker command uses")
 	}
 	if err != nil {
-		return &results.Problem{Msg: "looking for the containers of " + c.name, Err: err, Hint: "soak doctor shows what this machine can do; --nodes FILE breaks brokers on other machines"}
+		return &results.Problem{Msg: "looking for the containers of " + c.name, Err: err, Hint: "soak doctor shows what this machine can do; --commands FILE breaks brokers on other machines"}
 	}
 	c.logf("Docker daemon: %s", c.project.Engine)
 	return nil

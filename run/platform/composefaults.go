@@ -58,7 +58,7 @@ func (c *compose) match(brokers []connect.Broker) error {
 		}
 		for id, other := range c.brokers {
 			if other == in {
-				return problem(fmt.Sprintf("brokers %d and %d both answer through the container %s: soak cannot tell who runs in which", id, b.ID, in.Name), "use --nodes FILE, with commands that kill and start each broker")
+				return problem(fmt.Sprintf("brokers %d and %d both answer through the container %s: soak cannot tell who runs in which", id, b.ID, in.Name), "use --commands FILE, with commands that kill and start each broker")
 			}
 		}
 		c.brokers[b.ID] = in

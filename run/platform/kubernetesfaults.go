@@ -100,7 +100,7 @@ func (k *onKubernetes) match(ctx context.Context, brokers []connect.Broker) erro
 			id, is = who.Node, who.Cluster == k.cluster.ID() && slices.ContainsFunc(brokers, func(b connect.Broker) bool { return b.ID == who.Node })
 		}
 		if other := k.brokers[id]; is && other != nil {
-			return problem(fmt.Sprintf("the pods %s and %s both hold broker %d", other.Pod.Name(), name, id), "use --nodes FILE, with commands that break each broker")
+			return problem(fmt.Sprintf("the pods %s and %s both hold broker %d", other.Pod.Name(), name, id), "use --commands FILE, with commands that break each broker")
 		}
 		if is {
 			k.brokers[id] = b

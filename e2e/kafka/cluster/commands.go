@@ -10,7 +10,7 @@ import (
 )
 
 // Commands hands the nodes over to shell commands, and gives the file of them that `soak run
-// --nodes` takes. From then on Kill, Stop and StartNode are not to be used. Close ends nodes that
+// --commands` takes. From then on Kill, Stop and StartNode are not to be used. Close ends nodes that
 // the commands have started; so does the end of this process.
 func (c *Cluster) Commands() (file string, err error) {
 	script := filepath.Join(c.dir, "node.sh")

@@ -16,13 +16,12 @@ type attachFlags struct {
 	bootstrapFlags
 	unguarded []string
 	configs   []string // KEY=VALUE
-	commands  string   // the same as NodesFile, under a name with one meaning
 }
 
 func (a *attachFlags) add(fs *pflag.FlagSet) {
 	a.bootstrapFlags.add(fs, "load and watch", "break")
 	fs.StringVar(&a.Compose, "attach", "", "break the Kafka cluster in this Compose project, or in these containers, separated by commas")
-	fs.StringVar(&a.commands, "commands", "", "with --bootstrap: break the brokers with the shell commands in this file, such as ssh commands; also --nodes FILE")
+	fs.StringVar(&a.NodesFile, "commands", "", "with --bootstrap: break the brokers with the shell commands in this file, such as ssh commands")
 	fs.StringVar(&a.Consent, "yes", "", "agree to break the cluster with this id; without the flag, soak asks you")
 	fs.BoolVar(&a.Majority, "majority", false, "break a majority of the brokers at once, instead of one at a time")
 	fs.StringSliceVar(&a.unguarded, "unguarded", nil, "break brokers even if these safety checks lack their data: quorum, topics, catch-up")
@@ -47,8 +46,8 @@ func (a *attachFlags) check(fs *pflag.FlagSet, shape scenario.Flags) (err error)
 	} else if err := run.CheckRate(a.Rate); err != nil { // in a target, 0 means the default
 		return err
 	}
-	if err := a.takeCommands(fs); err != nil {
-		return err
+	if fs.Changed("commands") && a.NodesFile == "" {
+		return usage("--commands names no file", "add it; a variable that is not set gives nothing")
 	}
 	if a.Rules.Configs, err = topicConfigs(a.configs); err != nil {
 		return err
@@ -72,27 +71,11 @@ func (a *attachFlags) check(fs *pflag.FlagSet, shape scenario.Flags) (err error)
 		with = "--kubernetes"
 	}
 	for _, n := range ownCluster {
-		shared := n == "nodes" && a.NodesFile != "" || n == "seed" && a.Breaks()
+		shared := n == "seed" && a.Breaks()
 		if fs.Changed(n) && !shared {
 			return usage("--"+n+" and "+with+" exclude each other: it is for clusters that soak starts itself", "leave out one of them")
 		}
 	}
-	return nil
-}
-
-// takeCommands reads --commands as --nodes FILE.
-func (a *attachFlags) takeCommands(fs *pflag.FlagSet) error {
-	switch {
-	case !fs.Changed("commands"):
-		return nil
-	case a.commands == "":
-		return usage("--commands names no file", "add it; a variable that is not set gives nothing")
-	case fs.Changed("nodes"), a.Compose != "", a.Kubernetes != "":
-		return usage("--commands excludes --nodes, --attach and --kubernetes", "use --bootstrap HOST:PORT --commands FILE")
-	case !a.Given():
-		return usage("--commands is for an attached cluster", "add --bootstrap HOST:PORT, or leave it out")
-	}
-	a.NodesFile = a.commands
 	return nil
 }
 

@@ -46,7 +46,7 @@ func TestAddressesAsKafkasToolsTakeThem(t *testing.T) {
 		"--bootstrap SASL_SSL://a:1,PLAINTEXT://[::1]:2": "a:1 [::1]:2",
 		"--bootstrap-server a:1":                         "a:1",
 		"--command-config with":                          "f:1 g:2",
-		"--command-config with --nodes nodes.yaml":       "f:1 g:2",
+		"--command-config with --commands nodes.yaml":    "f:1 g:2",
 		"--command-config with --bootstrap a:1":          "a:1",
 		"--command-config with --attach project":         "",
 	} {

@@ -54,8 +54,6 @@ func flagItems(fs *pflag.FlagSet) []item {
 			name += " VERSION|NAME=VALUE"
 		case f.Value.Type() == "stringToString" && !strings.Contains(word, "="): // soak run --to; others have a file there
 			name += " NAME=VALUE"
-		case f.Value.Type() == numberOrFile:
-			name += " " + numberOrFile
 		case f.Annotations[valueWord] != nil:
 			name += " " + f.Annotations[valueWord][0]
 		case known:

@@ -13,7 +13,7 @@ import (
 func healCommand(e *env) *cobra.Command {
 	var commandsFile string
 	c := e.command("heal RUN [FLAGS]", "undo what a run has broken in a cluster that soak did not start",
-		"Undo what a run with --attach, --kubernetes or --nodes FILE has broken. A run does that itself, and so does its guard when it is killed: this is for the case that both were stopped.\n"+
+		"Undo what a run with --attach, --kubernetes or --commands FILE has broken. A run does that itself, and so does its guard when it is killed: this is for the case that both were stopped.\n"+
 			"For a run from elsewhere, soak shows the commands and asks first.",
 		1, 1, func(fs *pflag.FlagSet) (int, error) {
 			f, err := e.open(fs.Args())

@@ -84,7 +84,7 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	fs.DurationVar(&f.Round, "round", 0, "judge the run in rounds of this length, each drawn anew, on one living cluster")
 	fs.DurationVar(&f.Shape.ElectionInterval, "election-interval", 0, "time between the controller's checks of partition leaders (default: the scenario's)")
 	fs.DurationVar(&f.Shape.SessionTimeout, "session-timeout", 0, "broker session timeout (default: the scenario's); when breaking a running cluster, give that cluster's value")
-	fs.Var(&nodesFlag{&f.Shape.Nodes, &f.attach.NodesFile}, "nodes", "number of nodes, 3 to 9, or from 1 with a profile (default: the scenario's); a FILE is the same as --commands FILE")
+	fs.IntVar(&f.Shape.Nodes, "nodes", 0, "number of nodes, 3 to 9, or from 1 with a profile (default: the scenario's)")
 	fs.StringVar((*string)(&f.Shape.Client), "client", "", "library of non-idempotent producers and auto-creating writers: kafka-go or franz-go; idempotent producers always use franz-go (default: the scenario's, else kafka-go)")
 	choice(c, "client", "client", history.LibraryNames())
 	fs.StringVar(&f.Shape.ClientProtocol, "client-protocol", "", "limit clients to the request versions of this Kafka release, such as 3.9 (default: the scenario's, else the newest)")
@@ -95,7 +95,7 @@ func (f *runFlags) command(e *env) *cobra.Command {
 	fs.StringVar(&f.FailOn, "fail-on", "", "") // soak reproduce gives it to each try
 	fs.Lookup("fail-on").Hidden = true
 	fs.IntVar(&f.repeat, "repeat", 1, "number of runs, one after the other; with --fail-fast, until one is violated")
-	positive(fs, "intervals", "duration", "round", "election-interval", "session-timeout", "repeat")
+	positive(fs, "nodes", "intervals", "duration", "round", "election-interval", "session-timeout", "repeat")
 	fs.StringVar(&f.Image, "image", "", "container image of the nodes (default: the profile's; soak builds the reference broker's)")
 	e.outFlag(c)
 	fs.StringVar(&f.Records, "records", recordsAuto, "format of the recorded operations: plain (JSON lines), packed (compressed), lean (a simulation without logs, its events compressed), auto (packed from 15 minutes on)")

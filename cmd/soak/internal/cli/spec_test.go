@@ -104,7 +104,7 @@ func TestAnAttachedClusterIsTheSameByFlagsAndBySpec(t *testing.T) {
 	for _, words := range []string{
 		"--bootstrap a:1,b:2 --commands n.yaml --yes id --majority --unguarded quorum --map 1=c:3 --like orders --rate 7 --metadata " +
 			"--prefix team. --topic-config a=1,2 --partitions 4 --replication-factor 2 --duration 1m --session-timeout 9s --client franz-go --client-protocol 3.9",
-		"--bootstrap-server a:1 --nodes n.yaml --keep-topic", "--attach shop --command-config c.properties", "--kubernetes ns/shop --context staging",
+		"--bootstrap-server a:1 --commands n.yaml --keep-topic", "--attach shop --command-config c.properties", "--kubernetes ns/shop --context staging",
 	} {
 		f, err := runFlagsOf(words)
 		if err != nil {
