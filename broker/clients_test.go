@@ -302,9 +302,9 @@ func TestEOFBusyLoop(t *testing.T) {
 		ask   kmsg.Request
 		spins bool
 	}{
-		{"a write without an answer", bugs.Set(0).With(bugs.EOFBusyLoop), produce, true},
-		{"another request without one", bugs.Set(0).With(bugs.EOFBusyLoop), apiVersions(), false},
-		{"the unmodified broker", 0, produce, false},
+		{"a write without an answer", bugs.Set{}.With(bugs.EOFBusyLoop), produce, true},
+		{"another request without one", bugs.Set{}.With(bugs.EOFBusyLoop), apiVersions(), false},
+		{"the unmodified broker", bugs.Set{}, produce, false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			n := &fakeNode{}

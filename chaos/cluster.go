@@ -43,7 +43,6 @@ type Capabilities map[string]string
 
 // Cluster is a running cluster. A driver's New returns one that has not been started.
 type Cluster interface {
-	Driver() string // "docker" or "process"
 	Capabilities() Capabilities
 
 	// Start creates and starts every node and returns once all are running (not necessarily ready to serve).

@@ -122,8 +122,7 @@ type DeliveryOp struct {
 	// Tenure changes whenever the member may have been given the partition anew. Within one tenure
 	// of one member, offsets must rise.
 	Tenure int64 `json:"tenure"`
-	// Got is nil if only markers were read, and in runs before 0.4.0. It is a pointer so that
-	// deliveries stay comparable.
+	// Got is nil if only markers were read, and in runs before 0.4.0.
 	Got *Delivered `json:"got,omitempty"`
 }
 

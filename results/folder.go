@@ -118,9 +118,6 @@ func (f *Folder) Schedule() string { return filepath.Join(f.path, ScheduleFile) 
 // WriteSchedule writes the executed schedule: a scenario that `soak run` takes.
 func (f *Folder) WriteSchedule(yaml []byte) error { return f.write(ScheduleFile, yaml) }
 
-// WriteSettings writes the user's settings of the server that the nodes had.
-func (f *Folder) WriteSettings(text []byte) error { return f.write(again.Settings, text) }
-
 // HasSchedule reports whether the executed schedule was written.
 func (f *Folder) HasSchedule() bool {
 	st, err := os.Stat(f.Schedule())

@@ -11,6 +11,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/results/report"
 )
 
 var update = flag.Bool("update", false, "write the forms of a verdict to testdata")
@@ -34,7 +35,7 @@ func TestForms(t *testing.T) {
 	run := exampleRun("0a00000000000000")
 	run.HarnessError = "closing the cluster: the engine stopped answering"
 	run.Bugs = []string{"elector-gate-has-leader"}
-	junit, err := JUnit(run, exampleReport())
+	junit, err := EncodeSuites(SuiteOf(run, exampleReport()))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +43,7 @@ func TestForms(t *testing.T) {
 		{ID: 1, Kind: "kill", Target: "raft-leader", Nodes: []int32{1}, Asked: 1003e9, Effective: 1003.1e9, Healed: 1006e9},
 		{ID: 2, Kind: "partition", Target: "n2", Nodes: []int32{2}, Clients: true, Asked: 1010e9, Error: "no packet was dropped"},
 	}
-	for name, got := range map[string][]byte{JUnitFile: junit, SummaryFile: Summary(run, exampleReport(), faults)} {
+	for name, got := range map[string][]byte{JUnitFile: junit, SummaryFile: summarise(run, exampleReport(), &report.Facts{Faults: faults}, nil)} {
 		path := filepath.Join("testdata", name)
 		if *update {
 			if err := os.WriteFile(path, got, 0o644); err != nil {

@@ -57,17 +57,12 @@ func (p CaseProblem) MarshalXML(enc *xml.Encoder, start xml.StartElement) error 
 // junitShown bounds the violations of a checker: build servers choke on large files.
 const junitShown = 20
 
-// JUnit gives a verdict in the form that build servers read: a test suite of the checkers. A
-// violation and missing evidence are failures (of types "violated" and "inconclusive"), a harness
-// that failed is an error, and a checker that does not apply is skipped.
-func JUnit(run *history.Run, rep *checkers.Report) ([]byte, error) {
-	return EncodeSuites(SuiteOf(run, rep))
-}
-
 // GapCase is the name of a gap's test case.
 func GapCase(gap history.Gap) string { return "gap " + gap.Name }
 
-// SuiteOf is the test suite of one verdict.
+// SuiteOf gives a verdict in the form that build servers read: a test suite of the checkers. A
+// violation and missing evidence are failures (of types "violated" and "inconclusive"), a harness
+// that failed is an error, and a checker that does not apply is skipped.
 func SuiteOf(run *history.Run, rep *checkers.Report) Suite { return suiteOf(run, rep, nil, 0) }
 
 func suiteOf(run *history.Run, rep *checkers.Report, faults []history.Fault, outage time.Duration) Suite {

@@ -14,6 +14,7 @@ import (
 	"soak/history"
 	"soak/internal/version"
 	"soak/results/internal/serverlog"
+	"soak/results/report"
 )
 
 func exampleRun(id string) *history.Run {
@@ -355,16 +356,18 @@ func TestFacts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	facts, err := f.Facts(run)
+	facts, err := report.ReadFacts(f.Path(), run)
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := Outage{Length: 3500 * time.Millisecond, Topic: "orders", Partition: 1, Fault: 1}
-	if facts.Outage != want || facts.Acked != 3 || len(facts.Faults) != 1 || !facts.Faults[0].Proven() {
-		t.Errorf("got %+v, want the outage %+v", facts, want)
+	if o := facts.Outage; o.Length() != 3.5e9 || o.Partition != "orders-1" || o.Fault != 1 {
+		t.Errorf("the outage is %+v, want 3.5 s of orders-1 in fault 1", o)
+	}
+	if facts.Acked != 3 || len(facts.Faults) != 1 || !facts.Faults[0].Proven() {
+		t.Errorf("got %+v", facts)
 	}
 	run.RecordTopics = []history.TopicInfo{{Name: "orders", Partitions: 2, Idle: int64(time.Second)}}
-	if facts, err = f.Facts(run); err != nil || facts.Outage.Length != 0 || facts.Acked != 3 {
+	if facts, err = report.ReadFacts(f.Path(), run); err != nil || facts.Outage.Length() != 0 || facts.Acked != 3 {
 		t.Errorf("%v; of an idle topic: got %+v", err, facts)
 	}
 }

@@ -44,23 +44,17 @@ func (b *loggedBugs) LoggedBugEvents() []history.Event {
 	return slices.Clone(b.events)
 }
 
-// LoggedBugs implements extremes.Nodes.
-func (b *loggedBugs) LoggedBugs() (lines []history.LogLine) {
-	for _, event := range b.LoggedBugEvents() {
-		if line := event.Body.(*history.LogLine); line.What == history.LoggedBug {
-			lines = append(lines, *line)
-		}
-	}
-	return lines
-}
-
 // addTo gives a search one finding for each place. A crash has its own, with the request. A known
 // bug of the server is a note: the search's model lets Kafka answer as it does, and the families
 // report such a bug with its request.
 func (b *loggedBugs) addTo(report *search.Report, server *history.Server) {
 	known := kafkabugs.Of(server)
-	for _, line := range b.LoggedBugs() {
-		found := extremes.LoggedBugFinding(line)
+	for _, event := range b.LoggedBugEvents() {
+		line := event.Body.(*history.LogLine)
+		if line.What != history.LoggedBug {
+			continue
+		}
+		found := extremes.LoggedBugFinding(*line)
 		isShown := func(bug kafkabugs.Bug) bool {
 			return bug.ShownBy(kafkabugs.Finding{Name: found.Signature, Facts: found.Facts})
 		}

@@ -48,7 +48,7 @@ func TestFlags(t *testing.T) {
 	want := broker.Options{
 		ID: 1, Data: "d", Listen: ":1", Advertise: "h:9092", Peers: map[int32]string{1: "a:1", 2: "b:2", 3: "c:3"}, PeerListen: ":7",
 		ElectionInterval: 2 * time.Second, SessionTimeout: time.Second, ReplicaLag: 1500 * time.Millisecond,
-		InitialLeader: "balanced", Flush: "none", Bugs: bugs.Set(0).With(bugs.ElectorGateHasLeader).With(bugs.ForwardHidesError), Seed: 9,
+		InitialLeader: "balanced", Flush: "none", Bugs: bugs.Set{}.With(bugs.ElectorGateHasLeader).With(bugs.ForwardHidesError), Seed: 9,
 		MaxConnections: 1000, MaxInFlightBytes: 128 << 20,
 	}
 	if d := cmp.Diff(want, o); d != "" {

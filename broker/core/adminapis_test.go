@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/broker/bugs"
 	"soak/history"
 )
 
@@ -37,7 +38,7 @@ func more(topic string, count int32, assignment ...[]int32) kmsg.CreatePartition
 }
 
 func TestCreatePartitionsThroughAnyNode(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	createTopic(c, 1, "orders", 2)
 	want := int32(2)
@@ -70,7 +71,7 @@ func TestCreatePartitionsThroughAnyNode(t *testing.T) {
 }
 
 func TestCreatePartitionsErrors(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	createTopic(c, 1, "orders", 2)
 	for _, tc := range []struct {
@@ -105,7 +106,7 @@ func TestCreatePartitionsErrors(t *testing.T) {
 
 // Of two requests at one instant for the same count one is carried out: the other finds the topic changed.
 func TestCreatePartitionsIsCompareAndSet(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	createTopic(c, 1, "orders", 1)
 	c.run(time.Second)
@@ -137,7 +138,7 @@ func electLeaders(c *testCluster, id int32, kind int8, topic string, partitions 
 }
 
 func TestElectLeadersElectsThePreferred(t *testing.T) {
-	c := newTestCluster(t, 0, func(x *Config) { x.ElectionInterval = time.Minute }) // no rebalance comes between
+	c := newTestCluster(t, bugs.Set{}, func(x *Config) { x.ElectionInterval = time.Minute }) // no rebalance comes between
 	c.waitReady()
 	createTopic(c, 1, "orders", 6) // the controller leads all of them
 	lead := c.leader()
@@ -206,7 +207,7 @@ func TestElectLeadersElectsThePreferred(t *testing.T) {
 }
 
 func TestElectLeadersNeedsTheReplica(t *testing.T) {
-	c := newTestCluster(t, 0, func(x *Config) { x.ElectionInterval, x.SessionTimeout = time.Minute, time.Second })
+	c := newTestCluster(t, bugs.Set{}, func(x *Config) { x.ElectionInterval, x.SessionTimeout = time.Minute, time.Second })
 	c.waitReady()
 	createTopic(c, 1, "orders", 3)
 	lead := c.leader()
@@ -226,7 +227,7 @@ func TestElectLeadersNeedsTheReplica(t *testing.T) {
 }
 
 func TestDescribeCluster(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	for id := int32(1); id <= 3; id++ {
 		req := kmsg.NewPtrDescribeClusterRequest()
@@ -251,7 +252,7 @@ func TestDescribeCluster(t *testing.T) {
 
 // AlterConfigs sets what it names, and takes everything else back to its default.
 func TestAlterConfigsReplaces(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	createTopic(c, 1, "orders", 1)
 	alter := func(topic string, pairs ...string) int16 {

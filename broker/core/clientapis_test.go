@@ -6,12 +6,14 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/broker/bugs"
 )
 
 // What clients of other people ask for, and stumble over if it is not as Kafka has it.
 
 func TestEveryNodeFindsTheSameCoordinator(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	for keyType := range int8(2) {
 		want := coordinatorOf(c, keyType, "x")
@@ -29,7 +31,7 @@ func TestEveryNodeFindsTheSameCoordinator(t *testing.T) {
 }
 
 func TestACoordinatorsTopicCannotBeCreated(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	for keyType, name := range []string{GroupsTopic, TransactionsTopic} {
 		before := createTopic(c, 1, name, 1).Topics[0].ErrorCode
@@ -41,7 +43,7 @@ func TestACoordinatorsTopicCannotBeCreated(t *testing.T) {
 }
 
 func TestANewTopicsConfigsAreAnswered(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	req := kmsg.NewPtrCreateTopicsRequest()
 	req.Version, req.TimeoutMillis = 7, 5000
@@ -81,7 +83,7 @@ func TestANewTopicsConfigsAreAnswered(t *testing.T) {
 }
 
 func TestConfigsOfABroker(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	ask := func(kind kmsg.ConfigResourceType, name string, keys []string) kmsg.DescribeConfigsResponseResource {
 		req := kmsg.NewPtrDescribeConfigsRequest()
@@ -110,7 +112,7 @@ func TestMinISRAboveTheNumberOfReplicas(t *testing.T) {
 }
 
 func TestPartitionsWithUnequalReplicasAreRefused(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	req := kmsg.NewPtrCreateTopicsRequest()
 	req.Version, req.TimeoutMillis = 7, 5000

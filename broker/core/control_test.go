@@ -24,7 +24,7 @@ func testBatchBounds(b []byte) (base, next int64, size int) {
 }
 
 func TestAClusterStarts(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.run(time.Second)
 	if c.leader() == 0 {
 		t.Fatal("no raft leader within a second")
@@ -80,7 +80,7 @@ func describe(c *testCluster, id int32, name string) *kmsg.MetadataResponse {
 }
 
 func TestAnyNodeTakesAnAdminRequest(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	for id := int32(1); id <= 3; id++ {
 		name := "t" + string(rune('0'+id))
@@ -100,7 +100,7 @@ func TestAnyNodeTakesAnAdminRequest(t *testing.T) {
 }
 
 func TestADeadLeaderIsReplacedAndLeadershipsComeBack(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	createTopic(c, 1, "orders", 6)
 	c.run(8 * time.Second) // three quiet checks: the leaders are spread
@@ -135,7 +135,7 @@ func TestADeadLeaderIsReplacedAndLeadershipsComeBack(t *testing.T) {
 }
 
 func TestFailoverOfTheController(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	createTopic(c, 2, "orders", 3)
 	old := c.leader()
@@ -158,7 +158,7 @@ func TestFailoverOfTheController(t *testing.T) {
 }
 
 func TestReadsOfAnIsolatedNodeAreNotAnswered(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	lonely := c.leader()
 	for id := int32(1); id <= 3; id++ {
@@ -192,10 +192,10 @@ func TestAProposalFromTheNetworkIsRefused(t *testing.T) {
 		}
 		return c, c.nodes[lead].core.Stats().RefusedProposals, applied
 	}
-	if _, refused, applied := send(0); refused != 1 || applied {
+	if _, refused, applied := send(bugs.Set{}); refused != 1 || applied {
 		t.Errorf("refused %d, committed %v: want one refusal and nothing committed", refused, applied)
 	}
-	if _, refused, applied := send(bugs.Set(0).With(bugs.ForwardHidesError)); refused != 0 || !applied {
+	if _, refused, applied := send(bugs.Set{}.With(bugs.ForwardHidesError)); refused != 0 || !applied {
 		t.Errorf("with forwarding left on: refused %d, committed %v: the test shows nothing", refused, applied)
 	}
 }
@@ -229,7 +229,7 @@ func TestTheStorysBugsShow(t *testing.T) {
 		{bugs.ForwardHidesError, "forward-hides-error", foreign},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			c := newTestCluster(t, bugs.Set(0).With(tc.bug), nil)
+			c := newTestCluster(t, bugs.Set{}.With(tc.bug), nil)
 			c.waitReady()
 			createTopic(c, 1, "orders", 6)
 			for id := int32(1); id <= 3; id++ {
@@ -262,7 +262,7 @@ func TestTheStorysBugsShow(t *testing.T) {
 
 // What an injected bug changes outside of the core is reported like the rest.
 func TestBugsOutsideOfTheCoreAreReported(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	for range 3 {
 		c.step(c.nodes[2], BugHit{bugs.EOFBusyLoop})
 	}

@@ -4,10 +4,12 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/broker/bugs"
 )
 
 func TestTopicsThatNameNoPartitionsGetTheConfiguredNumber(t *testing.T) {
-	c := newTestCluster(t, 0, func(x *Config) { x.AutoCreate, x.Partitions = true, 4 })
+	c := newTestCluster(t, bugs.Set{}, func(x *Config) { x.AutoCreate, x.Partitions = true, 4 })
 	c.waitReady()
 	call[*kmsg.CreateTopicsResponse](c, 1, &kmsg.CreateTopicsRequest{Version: 7, Topics: []kmsg.CreateTopicsRequestTopic{{Topic: "named", NumPartitions: -1, ReplicationFactor: -1}}})
 	req := &kmsg.MetadataRequest{Version: 12, AllowAutoTopicCreation: true, Topics: []kmsg.MetadataRequestTopic{{Topic: new("named")}, {Topic: new("automatic")}}}

@@ -46,7 +46,7 @@ func newProducerID(c *testCluster, node int32) int64 {
 }
 
 func TestProducerIDsAreNeverGivenTwice(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	given := map[int64]bool{}
 	take := func(node int32) {
@@ -81,7 +81,7 @@ func TestProducerIDsAreNeverGivenTwice(t *testing.T) {
 }
 
 func TestInitProducerIDIsRefusedSoThatClientsKnowWhatToDo(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	transactional, empty := "tx", ""
 	for _, tc := range []struct {
@@ -246,7 +246,7 @@ func TestNoSequenceIsJudgedWhileTheLogIsBeingCut(t *testing.T) {
 
 func TestPlantedIdempotenceBugs(t *testing.T) {
 	t.Run(bugs.NoProducerStateOnFollowers.Name(), func(t *testing.T) {
-		c := newTestCluster(t, bugs.Set(0).With(bugs.NoProducerStateOnFollowers), nil)
+		c := newTestCluster(t, bugs.Set{}.With(bugs.NoProducerStateOnFollowers), nil)
 		c.waitReady()
 		createTopic(c, 1, "orders", 1)
 		lead := leads(c, "orders")
@@ -260,7 +260,7 @@ func TestPlantedIdempotenceBugs(t *testing.T) {
 		}
 	})
 	t.Run(bugs.SequenceGapAccepted.Name(), func(t *testing.T) {
-		c := newTestCluster(t, bugs.Set(0).With(bugs.SequenceGapAccepted), nil)
+		c := newTestCluster(t, bugs.Set{}.With(bugs.SequenceGapAccepted), nil)
 		c.waitReady()
 		createTopic(c, 1, "orders", 1)
 		lead := leads(c, "orders")
@@ -269,7 +269,7 @@ func TestPlantedIdempotenceBugs(t *testing.T) {
 		wantProduced(t, "the third at last", produceAs(c, lead, 7, 2, "c"), errOutOfOrderSequence, -1)
 	})
 	t.Run(bugs.PIDCounterVolatile.Name(), func(t *testing.T) {
-		c := newTestCluster(t, bugs.Set(0).With(bugs.PIDCounterVolatile), nil)
+		c := newTestCluster(t, bugs.Set{}.With(bugs.PIDCounterVolatile), nil)
 		c.waitReady()
 		first := newProducerID(c, 1)
 		old := c.leader()
@@ -280,7 +280,7 @@ func TestPlantedIdempotenceBugs(t *testing.T) {
 		}
 	})
 	t.Run(bugs.PipelinedReorder.Name(), func(t *testing.T) {
-		c := newTestCluster(t, bugs.Set(0).With(bugs.PipelinedReorder), nil)
+		c := newTestCluster(t, bugs.Set{}.With(bugs.PipelinedReorder), nil)
 		c.waitReady()
 		createTopic(c, 1, "orders", 1)
 		n := c.nodes[leads(c, "orders")]
@@ -326,7 +326,7 @@ func TestABatchThatIsSentAgainWaitsForTheISRToo(t *testing.T) {
 // Retention and a restart have a producer forgotten. The log start in the error tells it that nothing was lost, so that it
 // begins anew at once (KIP-360).
 func TestAForgottenProducerLearnsTheLogStart(t *testing.T) {
-	c := newTestCluster(t, 0, quick)
+	c := newTestCluster(t, bugs.Set{}, quick)
 	c.waitReady()
 	lead := configured(c, "orders", "retention.bytes", "1")
 	id := newProducerID(c, lead)

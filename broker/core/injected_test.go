@@ -13,7 +13,7 @@ import (
 
 // withAndWithout runs a test on two clusters that have the topic orders. One has the bug.
 func withAndWithout(t *testing.T, b bugs.Bug, test func(t *testing.T, c *testCluster, injected bool)) {
-	for name, set := range map[string]bugs.Set{"unmodified": 0, "injected": bugs.Set(0).With(b)} {
+	for name, set := range map[string]bugs.Set{"unmodified": bugs.Set{}, "injected": bugs.Set{}.With(b)} {
 		t.Run(name, func(t *testing.T) {
 			c, _ := newTopicCluster(t, func(cfg *Config) { cfg.Bugs = set })
 			test(t, c, set.Has(b))

@@ -6,10 +6,12 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/broker/bugs"
 )
 
 func TestAFullCoordinatorWarnsOnceAMinuteAndCountsAll(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	id := coordinatorOf(c, 0, "g")
 	const groupMaxSize = 81

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/broker/bugs"
 )
 
 // listed are the brokers that a node tells clients of, by Metadata and by DescribeCluster, which must agree.
@@ -27,7 +29,7 @@ func (c *testCluster) listed(ask int32) []int32 {
 }
 
 func TestClientsAreToldOfLivingBrokersOnly(t *testing.T) {
-	c := newTestCluster(t, 0, func(x *Config) { x.ElectionInterval = 12 * time.Second }) // sessions of 6 s
+	c := newTestCluster(t, bugs.Set{}, func(x *Config) { x.ElectionInterval = 12 * time.Second }) // sessions of 6 s
 	c.waitReady()
 	createTopic(c, 1, "orders", 3)
 	dead := c.leader()%3 + 1
@@ -70,7 +72,7 @@ func TestClientsAreToldOfLivingBrokersOnly(t *testing.T) {
 
 // The controller decides who lives: a broker that another one cannot reach may lead partitions, and clients may reach it.
 func TestABrokerThatOnlySomeReachIsListed(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	a := c.leader()%3 + 1
 	b := a%3 + 1
@@ -86,7 +88,7 @@ func TestABrokerThatOnlySomeReachIsListed(t *testing.T) {
 
 // The records of a topic's only replica cannot be reached while it is dead: clients learn that, and not an address that nobody answers at.
 func TestAPartitionOfADeadBrokerHasNoLeader(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	dead := c.leader()%3 + 1
 	req := kmsg.NewPtrCreateTopicsRequest()
@@ -108,7 +110,7 @@ func TestAPartitionOfADeadBrokerHasNoLeader(t *testing.T) {
 
 // At a cluster's first start, a broker's session begins before it has registered its address.
 func TestALeaderThatHasNotRegisteredIsNotNamed(t *testing.T) {
-	c := newTestCluster(t, 0, func(x *Config) { x.ElectionInterval, x.InitialLeader = time.Minute, InitialLeaderBalanced })
+	c := newTestCluster(t, bugs.Set{}, func(x *Config) { x.ElectionInterval, x.InitialLeader = time.Minute, InitialLeaderBalanced })
 	c.kill(3)
 	c.waitReady()
 	if r := createTopic(c, 1, "orders", 3); r.Topics[0].ErrorCode != errNone {

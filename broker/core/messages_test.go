@@ -9,12 +9,13 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/broker/bugs"
 	"soak/broker/meta"
 )
 
 // Without a message, Kafka's tools print the code's own text, which blames the client library.
 func TestRefusedConfigsSayWhy(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	createTopic(c, 1, "orders", 1)
 	const topic, broker = kmsg.ConfigResourceTypeTopic, kmsg.ConfigResourceTypeBroker
@@ -58,7 +59,7 @@ func TestRefusedConfigsSayWhy(t *testing.T) {
 }
 
 func TestAnUncleanElectionSaysWhyItElectsNobody(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	lead := c.leader()
 	lone := lead%3 + 1

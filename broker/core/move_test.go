@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/broker/bugs"
 )
 
 // writer sends a record every few milliseconds, without waiting for answers, and sends what was refused to the leader that the refusal names.
@@ -50,7 +52,7 @@ func TestPlannedChangesOfLeaderLoseNothing(t *testing.T) {
 	for _, acks := range []int16{1, -1} {
 		for _, how := range []string{"election", "shutdown"} {
 			t.Run(fmt.Sprintf("%s, acks %d", how, acks), func(t *testing.T) {
-				c := newTestCluster(t, 0, func(x *Config) { x.ElectionInterval = time.Minute })
+				c := newTestCluster(t, bugs.Set{}, func(x *Config) { x.ElectionInterval = time.Minute })
 				c.waitReady()
 				lead := c.leader()
 				createTopic(c, 1, "orders", 3) // the controller leads all of them
@@ -88,7 +90,7 @@ func TestPlannedChangesOfLeaderLoseNothing(t *testing.T) {
 
 // Where a follower hangs, the leader stays, and goes on with what it was sent meanwhile.
 func TestAPlannedChangeToAReplicaThatHangs(t *testing.T) {
-	c := newTestCluster(t, 0, func(x *Config) { x.ElectionInterval = time.Minute })
+	c := newTestCluster(t, bugs.Set{}, func(x *Config) { x.ElectionInterval = time.Minute })
 	c.waitReady()
 	lead := c.leader()
 	createTopic(c, 1, "orders", 3)

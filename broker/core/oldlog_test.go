@@ -10,7 +10,7 @@ import (
 )
 
 func TestOldLogReopenedShows(t *testing.T) {
-	for set, want := range map[bugs.Set]int64{0: 0, bugs.Set(0).With(bugs.OldLogReopened): 1} {
+	for set, want := range map[bugs.Set]int64{bugs.Set{}: 0, bugs.Set{}.With(bugs.OldLogReopened): 1} {
 		c, lead := newTopicCluster(t, func(cfg *Config) { cfg.Bugs = set })
 		produce(c, lead, "orders", -1, "old")
 		remove := kmsg.NewPtrDeleteTopicsRequest()

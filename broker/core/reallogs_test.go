@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"soak/broker/bugs"
 	"soak/broker/partlog"
 	"soak/internal/node/vfs"
 )
@@ -19,7 +20,7 @@ type realLogs struct {
 
 // newStoringCluster is a cluster with real logs and the topic orders.
 func newStoringCluster(t testT, configs ...string) *testCluster {
-	c := newTestCluster(t, 0, quick)
+	c := newTestCluster(t, bugs.Set{}, quick)
 	for _, n := range c.nodes {
 		n.disk.real = &realLogs{t: t, fs: vfs.NewSim(nil), logs: map[PartitionID]*partlog.Log{}}
 	}

@@ -10,13 +10,14 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	pb "go.etcd.io/raft/v3/raftpb"
 
+	"soak/broker/bugs"
 	"soak/broker/meta"
 	"soak/history"
 )
 
 // A partition whose last member comes back leads again without waiting for the next interval check.
 func TestAReturningLastMemberLeadsAtOnce(t *testing.T) {
-	c := newTestCluster(t, 0, func(x *Config) { x.ElectionInterval = 12 * time.Second })
+	c := newTestCluster(t, bugs.Set{}, func(x *Config) { x.ElectionInterval = 12 * time.Second })
 	c.waitReady()
 	l := c.leader()
 	other := l%3 + 1
@@ -41,7 +42,7 @@ func TestAReturningLastMemberLeadsAtOnce(t *testing.T) {
 
 // An answer to an earlier boot's forwarded request answers no request of this boot.
 func TestAForwardsAnswerOfAnEarlierBootIsVoid(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	l := c.leader()
 	f := l%3 + 1
@@ -77,7 +78,7 @@ func TestAForwardsAnswerOfAnEarlierBootIsVoid(t *testing.T) {
 
 // A confirmation of a read that an earlier boot asked for says what was committed then, and confirms no read of this boot.
 func TestALateConfirmationOfAnEarlierBootsReadIsVoid(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	l := c.leader()
 	f := l%3 + 1
@@ -217,7 +218,7 @@ func TestADeletionByIDSparesTheSuccessor(t *testing.T) {
 // A duplicate of a forwarded request that arrives after the controller's term is not answered "surely no effect": the
 // original may take effect yet.
 func TestADuplicateForwardIsNotRefused(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	l := c.leader()
 	f := l%3 + 1
@@ -255,7 +256,7 @@ func TestADuplicateForwardIsNotRefused(t *testing.T) {
 
 // One AlterPartition names several partitions, and a change of the controller loses the change of one of them: that one is asked for again.
 func TestALostPartOfAnAlterPartitionIsAskedForAgain(t *testing.T) {
-	c := newTestCluster(t, 0, func(x *Config) { x.ElectionInterval = 12 * time.Second })
+	c := newTestCluster(t, bugs.Set{}, func(x *Config) { x.ElectionInterval = 12 * time.Second })
 	c.waitReady()
 	l := c.leader()
 	back, next := l%3+1, (l+1)%3+1 // the member that comes back, and another follower
@@ -313,10 +314,10 @@ func TestALostPartOfAnAlterPartitionIsAskedForAgain(t *testing.T) {
 // Nobody votes for a candidate whose own term is not on its disk. After a crash it could be elected in
 // the same term again.
 func TestACandidateMustRememberItsTerm(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	first := c.leader()
-	c = newTestCluster(t, 0, nil) // the same again, but the disk of who was elected first hangs
+	c = newTestCluster(t, bugs.Set{}, nil) // the same again, but the disk of who was elected first hangs
 	c.nodes[first].diskFree = c.now + int64(time.Hour)
 	c.until(10*time.Second, "another is elected", func() bool { return c.leader() != 0 })
 	if l := c.leader(); l == first {

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"pgregory.net/rapid"
 
+	"soak/broker/bugs"
 	"soak/broker/meta"
 	"soak/broker/partlog/batch"
 	"soak/broker/partlog/batch/batchtest"
@@ -167,7 +168,7 @@ func TestReplicationUnderFaults(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		noise := rapid.Uint64().Draw(t, "noise")
 		rand.Reader = mathrand.NewChaCha8([32]byte{byte(noise), byte(noise >> 8), byte(noise >> 16)})
-		c := newTestCluster(t, 0, nil)
+		c := newTestCluster(t, bugs.Set{}, nil)
 		c.waitReady()
 		createTopic(c, 1, watchTopic, watchPartitions)
 		c.run(300 * time.Millisecond)

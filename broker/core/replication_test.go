@@ -96,7 +96,7 @@ func waitISR(c *testCluster, topic string, want int) {
 
 // newTopicCluster is a cluster with one topic of one partition, which it waits for.
 func newTopicCluster(t *testing.T, cfg func(*Config), configs ...string) (*testCluster, int32) {
-	c := newTestCluster(t, 0, cfg)
+	c := newTestCluster(t, bugs.Set{}, cfg)
 	c.waitReady()
 	req := kmsg.NewPtrCreateTopicsRequest()
 	req.Version = 7
@@ -291,7 +291,7 @@ func TestProduceWithoutAcknowledgement(t *testing.T) {
 
 // As in Kafka, Metadata creates topics, and Produce does not.
 func TestMetadataCreatesTopicsThroughAnyNode(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	follower := c.leader()%3 + 1
 	if a := produce(c, follower, "fresh", -1, "v"); a.ErrorCode != errUnknownTopicOrPartition || part(c, "fresh") != nil {
@@ -565,7 +565,7 @@ func TestColdReads(t *testing.T) {
 
 // A follower that cannot reach its leader, though the controller hears both, leaves the ISR by the leader's own judgement, and comes back.
 func TestALaggingFollowerLeavesAndReturns(t *testing.T) {
-	c := newTestCluster(t, 0, func(cfg *Config) { cfg.InitialLeader = InitialLeaderBalanced })
+	c := newTestCluster(t, bugs.Set{}, func(cfg *Config) { cfg.InitialLeader = InitialLeaderBalanced })
 	c.waitReady()
 	createTopic(c, 1, "orders", 3)
 	c.run(time.Second)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"soak/broker/bugs"
 	"soak/broker/partlog/batch/batchtest"
 	"soak/history"
 )
@@ -67,7 +68,7 @@ func earliest(c *testCluster, id int32, topic string) int64 {
 func quick(x *Config) { x.RetentionCheck = time.Second }
 
 func TestRetentionByAge(t *testing.T) {
-	c := newTestCluster(t, 0, quick)
+	c := newTestCluster(t, bugs.Set{}, quick)
 	c.waitReady()
 	lead := configured(c, "orders", "retention.ms", "10000")
 	produceNow(c, lead, "orders", "a", "b")
@@ -115,7 +116,7 @@ func TestRetentionByAge(t *testing.T) {
 }
 
 func TestAReadOfASegmentThatIsBeingRemoved(t *testing.T) {
-	c := newTestCluster(t, 0, func(x *Config) { quick(x); x.CacheBytes = 1 })
+	c := newTestCluster(t, bugs.Set{}, func(x *Config) { quick(x); x.CacheBytes = 1 })
 	c.waitReady()
 	produceNow(c, configured(c, "orders", "retention.ms", "10000"), "orders", "a", "b")
 	c.run(6 * time.Second)
@@ -130,7 +131,7 @@ func TestAReadOfASegmentThatIsBeingRemoved(t *testing.T) {
 }
 
 func TestRetentionBySize(t *testing.T) {
-	c := newTestCluster(t, 0, quick)
+	c := newTestCluster(t, bugs.Set{}, quick)
 	c.waitReady()
 	configured(c, "orders", "retention.bytes", "300")
 	for range 20 {
@@ -152,7 +153,7 @@ func TestRetentionBySize(t *testing.T) {
 
 // Without a wish of the topic nothing ever goes.
 func TestRetentionIsOffByDefault(t *testing.T) {
-	c := newTestCluster(t, 0, quick)
+	c := newTestCluster(t, bugs.Set{}, quick)
 	c.waitReady()
 	lead := configured(c, "orders")
 	produceNow(c, lead, "orders", "a")
@@ -166,7 +167,7 @@ func TestRetentionIsOffByDefault(t *testing.T) {
 
 // A leader tells what it decides by before it has its disk do it, and every replica where its log begins once that is done: a checker judges by both.
 func TestLogStartsAreTold(t *testing.T) {
-	c := newTestCluster(t, 0, quick)
+	c := newTestCluster(t, bugs.Set{}, quick)
 	c.waitReady()
 	produceNow(c, configured(c, "orders", "retention.ms", "5000"), "orders", "a", "b")
 	c.run(3 * time.Second)
@@ -203,7 +204,7 @@ func TestLogStartsAreTold(t *testing.T) {
 
 // What a member of the ISR does not have stays, however old it is: it is above the high watermark.
 func TestRetentionStopsAtTheHighWatermark(t *testing.T) {
-	c := newTestCluster(t, 0, func(x *Config) { quick(x); x.SessionTimeout, x.ReplicaLag = time.Hour, time.Hour })
+	c := newTestCluster(t, bugs.Set{}, func(x *Config) { quick(x); x.SessionTimeout, x.ReplicaLag = time.Hour, time.Hour })
 	c.waitReady()
 	lead := configured(c, "orders", "retention.ms", "1000")
 	produceNow(c, lead, "orders", "a")
@@ -223,7 +224,7 @@ func TestRetentionStopsAtTheHighWatermark(t *testing.T) {
 
 // A follower whose log ends below its leader's start begins anew there, and comes back into the ISR.
 func TestAFollowerBelowTheLogStart(t *testing.T) {
-	c := newTestCluster(t, 0, quick)
+	c := newTestCluster(t, bugs.Set{}, quick)
 	c.waitReady()
 	lead := configured(c, "orders", "retention.ms", "5000")
 	produceNow(c, lead, "orders", "a", "b")
@@ -263,7 +264,7 @@ func TestAFollowerBelowTheLogStart(t *testing.T) {
 // A follower whose log ends just where its leader's begins, with records of its own before that, gives them up: the leader cannot tell any more that they are not
 // what was committed. Once in the ISR it would show them to consumers, and to whom it leads.
 func TestAFollowerThatEndsAtTheLogStart(t *testing.T) {
-	c := newTestCluster(t, 0, quick)
+	c := newTestCluster(t, bugs.Set{}, quick)
 	c.waitReady()
 	lead := configured(c, "orders", "retention.ms", "5000")
 	produceNow(c, lead, "orders", "shared")
@@ -295,7 +296,7 @@ func TestAFollowerThatEndsAtTheLogStart(t *testing.T) {
 // A follower whose log is empty, by retention, and begins beyond its leader's end begins anew as well: its leader, the last in-sync replica, has lost unsynced records
 // with its power, and gives their offsets to new ones. To wait until it reaches that far would leave the follower without those.
 func TestAnEmptyFollowerBeyondItsLeadersEnd(t *testing.T) {
-	c := newTestCluster(t, 0, quick)
+	c := newTestCluster(t, bugs.Set{}, quick)
 	c.waitReady()
 	produceNow(c, configured(c, "orders"), "orders", "a")
 	c.run(time.Second)

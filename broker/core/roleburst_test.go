@@ -43,13 +43,13 @@ func neverLed(t *testing.T, set bugs.Set) (moved, idle int) {
 }
 
 func TestEveryElectedReplicaLeads(t *testing.T) {
-	if moved, idle := neverLed(t, 0); moved != 80 || idle != 0 {
+	if moved, idle := neverLed(t, bugs.Set{}); moved != 80 || idle != 0 {
 		t.Errorf("%d partitions have a new leader, want 80; %d of them do not lead", moved, idle)
 	}
 }
 
 func TestRoleChangeDroppedShows(t *testing.T) {
-	if moved, idle := neverLed(t, bugs.Set(0).With(bugs.RoleChangeDropped)); moved != 80 || idle < 80-roleQueue || idle == 80 {
+	if moved, idle := neverLed(t, bugs.Set{}.With(bugs.RoleChangeDropped)); moved != 80 || idle < 80-roleQueue || idle == 80 {
 		t.Errorf("%d partitions have a new leader, want 80; %d of them do not lead, want %d or more", moved, idle, 80-roleQueue)
 	}
 }

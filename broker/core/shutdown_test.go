@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"soak/broker/bugs"
 	"soak/history"
 )
 
@@ -21,7 +22,7 @@ func (c *testCluster) stop(id int32) (kept string, took time.Duration) {
 func TestANodeThatEndsHandsOverWhatItLeads(t *testing.T) {
 	for _, role := range []string{"controller", "follower"} {
 		t.Run(role, func(t *testing.T) {
-			c := newTestCluster(t, 0, func(x *Config) { x.ElectionInterval = 12 * time.Second }) // sessions of 6 s: nothing here waits for one
+			c := newTestCluster(t, bugs.Set{}, func(x *Config) { x.ElectionInterval = 12 * time.Second }) // sessions of 6 s: nothing here waits for one
 			c.waitReady()
 			createTopic(c, 1, "orders", 6)
 			c.run(40 * time.Second) // three quiet checks: everybody leads two
@@ -67,7 +68,7 @@ func TestANodeThatEndsHandsOverWhatItLeads(t *testing.T) {
 
 // Nobody votes for a node that leaves, and it is let into no ISR: not even by a controller that was elected after it had asked the last one.
 func TestANodeThatLeavesIsNotTakenBack(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	createTopic(c, 1, "orders", 3)
 	id := c.leader()
@@ -84,7 +85,7 @@ func TestANodeThatLeavesIsNotTakenBack(t *testing.T) {
 
 // All that is promised to a node that is cut off is that it ends.
 func TestTheHandOverIsBounded(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	for id := int32(2); id <= 3; id++ {
 		c.cut[[2]int32{1, id}], c.cut[[2]int32{id, 1}] = true, true
@@ -96,7 +97,7 @@ func TestTheHandOverIsBounded(t *testing.T) {
 
 // A cluster that is stopped as a whole does not wait for anybody to take over.
 func TestAllNodesEndAtOnce(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	createTopic(c, 1, "orders", 3)
 	for id := int32(1); id <= 3; id++ {
@@ -129,7 +130,7 @@ func TestALoneNodeHandsNothingOver(t *testing.T) {
 
 // The proposals of a hand-over say what they are for.
 func TestAHandOverNamesItsCause(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	createTopic(c, 1, "orders", 3)
 	c.stop(c.leader())
@@ -147,7 +148,7 @@ func TestAHandOverNamesItsCause(t *testing.T) {
 // A controller that does not know a broker's boot has given it nothing; a registration that is still under way is waited for.
 func TestAHandOverThatTheControllerRefuses(t *testing.T) {
 	for _, registering := range []bool{false, true} {
-		c := newTestCluster(t, 0, nil)
+		c := newTestCluster(t, bugs.Set{}, nil)
 		c.waitReady()
 		c.run(10 * time.Second) // the registrations of the start are over
 		id := c.leader()%3 + 1
@@ -174,7 +175,7 @@ func TestAHandOverThatTheControllerRefuses(t *testing.T) {
 
 // Of each broker that leaves, a controller keeps one life.
 func TestBrokersThatLeaveAgainAndAgainAreKeptOnce(t *testing.T) {
-	c := newTestCluster(t, 0, nil)
+	c := newTestCluster(t, bugs.Set{}, nil)
 	c.waitReady()
 	createTopic(c, 1, "orders", 3)
 	lead := c.leader()

@@ -15,7 +15,7 @@ import (
 func withBug(t *testing.T, fsys vfs.FS, b bugs.Bug) (*disk.Dir, core.Boot) {
 	t.Helper()
 	o := opts
-	o.Bugs = bugs.Set(0).With(b)
+	o.Bugs = bugs.Set{}.With(b)
 	d, boot, _, err := disk.Open(fsys, "data/n1", o)
 	if err != nil {
 		t.Fatal(err)
@@ -27,7 +27,7 @@ func TestAckBeforeFsync(t *testing.T) {
 	m := vfs.NewSim(nil)
 	d, _ := withBug(t, m, bugs.AckBeforeFsync)
 	done := do(t, d, appendOp(1, part(1, 0), 0, 1, "a"), core.DiskOp{ID: 2, Kind: core.OpRaftSave, HardState: hard(3, 1, 0), Sync: true})
-	if !done[0].Bugs.Has(bugs.AckBeforeFsync) || done[1].Bugs != 0 || done[0].Err != nil {
+	if !done[0].Bugs.Has(bugs.AckBeforeFsync) || done[1].Bugs != (bugs.Set{}) || done[0].Err != nil {
 		t.Errorf("%+v: want the append, and it alone, to say that the bug changed it", done)
 	}
 	_, boot := withBug(t, afterPowerLoss(m), bugs.AckBeforeFsync)
@@ -59,7 +59,7 @@ func TestTornTailFatal(t *testing.T) {
 				return tail[:len(tail)-1]
 			})
 			o := opts
-			o.Bugs = bugs.Set(0).With(bugs.TornTailFatal)
+			o.Bugs = bugs.Set{}.With(bugs.TornTailFatal)
 			for range 2 { // it never starts again
 				_, _, _, err := disk.Open(m, "data/n1", o)
 				if bug, ok := disk.Planted(err); err == nil || !ok || bug != bugs.TornTailFatal {

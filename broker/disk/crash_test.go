@@ -388,7 +388,7 @@ func TestCrashAnywhere(t *testing.T) {
 					ops = mod.drawLogs(t)
 				}
 				failed := false
-				for _, c := range d.Do(ops, disk.SyncSerial) {
+				for _, c := range d.Do(ops, syncSerial) {
 					if failed = failed || c.Err != nil; c.Err != nil && !errors.Is(c.Err, errStopped) {
 						t.Fatal(c.Err)
 					}
@@ -412,7 +412,7 @@ func TestCrashAnywhere(t *testing.T) {
 		mod.check(t, d, boot)
 		for p := range maps.Keys(mod.logs) { // and it goes on
 			end, epoch := mod.log(p).next(t)
-			if c := d.Do([]core.DiskOp{appendOp(1, p, end, epoch, "more")}, disk.SyncSerial)[0]; c.Err != nil || c.End != end+1 {
+			if c := d.Do([]core.DiskOp{appendOp(1, p, end, epoch, "more")}, syncSerial)[0]; c.Err != nil || c.End != end+1 {
 				t.Fatalf("append after recovery: end %d, %v", c.End, c.Err)
 			}
 		}

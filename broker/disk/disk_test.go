@@ -54,7 +54,7 @@ func appendOp(id uint64, p core.PartitionID, offset int64, epoch int32, values .
 
 func do(t testing.TB, d *disk.Dir, ops ...core.DiskOp) []core.DiskDone {
 	t.Helper()
-	done := d.Do(ops, disk.SyncSerial)
+	done := d.Do(ops, syncSerial)
 	for i, c := range done {
 		if c.ID != ops[i].ID {
 			t.Fatalf("completion %d is of operation %d, want %d", i, c.ID, ops[i].ID)
@@ -318,7 +318,7 @@ func TestKillThenPowerLoss(t *testing.T) {
 		for _, c := range d.Do([]core.DiskOp{
 			{Kind: core.OpRaftSave, HardState: hard(1, 1, 0), Entries: []*pb.Entry{entry(1, 1)}, Sync: true},
 			appendOp(1, part(1, 0), 0, 1, "x"),
-		}, disk.SyncSerial) {
+		}, syncSerial) {
 			errs = append(errs, c.Err)
 		}
 		return errors.Join(errs...)
@@ -372,7 +372,7 @@ func TestGroupCommit(t *testing.T) {
 			names = append(names, filepath.Base(filepath.Dir(f.Name())))
 		}
 		synced = append(synced, names)
-		return disk.SyncSerial(files)
+		return syncSerial(files)
 	})
 	for i, c := range done {
 		if c.Err != nil || c.ID != uint64(i+1) {
@@ -547,7 +547,7 @@ func TestSyncs(t *testing.T) {
 		}
 		files = append(files, syncing{f, sync})
 	}
-	for name, f := range map[string]func([]vfs.File) error{"serial": disk.SyncSerial, "parallel": disk.SyncParallel} {
+	for name, f := range map[string]func([]vfs.File) error{"serial": syncSerial, "parallel": disk.SyncParallel} {
 		clear(synced)
 		if err := f(files); !errors.Is(err, broken) || !strings.Contains(err.Error(), "f7") {
 			t.Errorf("%s = %v, want the error of f7", name, err)
@@ -609,4 +609,13 @@ func TestQueuesSideBySide(t *testing.T) {
 	if err := d.Close(); err != nil {
 		t.Error(err)
 	}
+}
+
+// syncSerial syncs one file after the other, all of them even if one fails.
+func syncSerial(files []vfs.File) error {
+	errs := make([]error, len(files))
+	for i, f := range files {
+		errs[i] = disk.SyncParallel([]vfs.File{f})
+	}
+	return errors.Join(errs...)
 }

@@ -22,7 +22,7 @@ type target interface {
 }
 
 // Do executes everything that waits in one queue (the raft log's, or the partition logs'): it writes all of it in order, then
-// syncs all files that a synced operation touched with one call of sync (SyncSerial, SyncParallel, or the simulator's), and answers a
+// syncs all files that a synced operation touched with one call of sync (SyncParallel, or the simulator's), and answers a
 // completion for every operation, in the order given. The two queues may be in Do at the same time, each once; reads are executed too.
 //
 // After a failed write or sync the log concerned is poisoned: what it holds on disk is not known. Every operation of this call on it fails, and so does every later
@@ -188,15 +188,6 @@ func (d *Dir) Read(op core.DiskOp) core.DiskDone {
 		done.Err = fmt.Errorf("read %s at %d: %w: there is no such log", d.logDir(op.Part), op.Offset, partlog.ErrOutOfRange)
 	}
 	return done
-}
-
-// SyncSerial syncs one file after the other, all of them even if one fails.
-func SyncSerial(files []vfs.File) error {
-	errs := make([]error, len(files))
-	for i, f := range files {
-		errs[i] = syncFile(f)
-	}
-	return errors.Join(errs...)
 }
 
 // maxParallel bounds the threads that wait in fsync at a time.

@@ -53,7 +53,7 @@ func TestRetainByFirstRecord(t *testing.T) {
 	for _, c := range []struct {
 		bugs bugs.Set
 		want int64
-	}{{0, 0}, {bugs.Set(0).With(bugs.RetentionByFirstRecord), 2}} {
+	}{{bugs.Set{}, 0}, {bugs.Set{}.With(bugs.RetentionByFirstRecord), 2}} {
 		d, _, _, err := disk.Open(vfs.NewSim(nil), "/data", disk.Options{Node: 1, Bugs: c.bugs})
 		if err != nil {
 			t.Fatal(err)

@@ -361,7 +361,11 @@ func checkForms(t *testing.T, r *Result) {
 	if len(x.Suites) != attempts || (bad == 0) != (r.Exit == 0) {
 		t.Errorf("%d suites with %d failures and errors for %d attempts and exit %d:\n%s", len(x.Suites), bad, attempts, r.Exit, data)
 	}
-	if (failedOf[Violated] > 0) != (r.Count(Violated) > 0) || r.Count(Crossed) > 0 && failedOf[Crossed] == 0 || r.Exit == 4 && failedOf["harness"] == 0 || r.Exit == 3 && failedOf[Inconclusive] == 0 {
+	count := map[string]int{}
+	for _, repetition := range r.Repetitions {
+		count[repetition.Outcome]++
+	}
+	if (failedOf[Violated] > 0) != (count[Violated] > 0) || count[Crossed] > 0 && failedOf[Crossed] == 0 || r.Exit == 4 && failedOf["harness"] == 0 || r.Exit == 3 && failedOf[Inconclusive] == 0 {
 		t.Errorf("failures by type: %v, outcomes: %s", failedOf, r.Sentence)
 	}
 }

@@ -385,17 +385,6 @@ func (r *Result) Labels() func(*Repetition) string {
 	}
 }
 
-// Count is how many repetitions came to an outcome.
-func (r *Result) Count(outcome string) int {
-	n := 0
-	for i := range r.Repetitions {
-		if r.Repetitions[i].Outcome == outcome {
-			n++
-		}
-	}
-	return n
-}
-
 // outcomes in the order in which they are told: the strongest first.
 var outcomes = []string{Violated, Crossed, Harness, Inconclusive, NoData, NotRun, KnownFailure, Holds}
 

@@ -5,27 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"soak/history"
 	"soak/internal/input/consent"
-	"soak/results"
 	"soak/results/again"
 )
-
-// MadeHere notes that this user has started a run's commands, so that they need no consent.
-func MadeHere(folder *results.Folder, r *history.Run) error {
-	return consent.Remember(consent.RunKey(folder.Path(), r))
-}
-
-// Own refuses a run whose commands this user has neither started nor agreed to.
-//
-// Deprecated: use Replay, whose Case shows the commands and takes consent.
-func Own(folder *results.Folder, _ *history.Run) error {
-	c, err := Replay(folder, Changes{})
-	if err != nil {
-		return err
-	}
-	return c.needConsent()
-}
 
 // madeHere reports whether the user has chosen these commands, and the paths that they name.
 func (c *Case) madeHere() bool {

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"soak/history"
+	"soak/internal/input/consent"
 	"soak/internal/input/secret"
 	"soak/internal/text/hinted"
 	"soak/results"
@@ -106,7 +107,7 @@ func TestConsentCoversOnlyTheCommandsThatItWasFor(t *testing.T) {
 	if _, err := c.Reproduce(t.Context(), Options{}); err == nil {
 		t.Error("tries need no consent")
 	}
-	if err := MadeHere(folder, c.run); err != nil {
+	if err := consent.Remember(consent.RunKey(folder.Path(), c.run)); err != nil {
 		t.Fatal(err)
 	}
 	open(false)

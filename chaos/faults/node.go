@@ -75,15 +75,6 @@ func Nodes[N Node](own []N) []Node {
 	return all
 }
 
-// Own are nodes as their driver knows them.
-func Own[N Node](nodes []Node) []N {
-	var own []N
-	for _, n := range nodes {
-		own = append(own, n.(N))
-	}
-	return own
-}
-
 // Life is the time from one start of a node to its end. Equal lives are ==.
 type Life interface {
 	// Boot is the life's boot number.

@@ -62,7 +62,6 @@ func (s *shell) startWorkloads() (acting bool) {
 	if s.o.Fit != nil {
 		w = s.o.Fit(w)
 	}
-	w.Consume.Readers = cmp.Or(s.o.Readers, w.Consume.Readers)
 	for _, c := range w.Active() {
 		if s.o.Skips != nil && s.o.Skips(c.Name) {
 			continue

@@ -95,7 +95,6 @@ func evidence(phase string) []history.Evidence {
 	return []history.Evidence{{Time: time.Now().UnixNano(), Phase: phase, What: phase}}
 }
 
-func (c *fakeCluster) Driver() string                   { return "fake" }
 func (c *fakeCluster) Capabilities() chaos.Capabilities { return nil }
 func (c *fakeCluster) Addr(n int32) string              { return fmt.Sprintf("n%d:1", n) }
 

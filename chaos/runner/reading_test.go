@@ -63,7 +63,7 @@ func TestConsumersReadFromSteadyToDrain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		loop := phases(false, runloop.PhaseSteady, runloop.PhaseFaults, runloop.PhaseDrain)
 		h := newHarness(loop)
-		h.o.Readers = 3
+		h.o.Workloads.Consume.Readers = 3
 		var began, ended int64
 		reads := 0
 		h.clients.read = func(ctx context.Context, topics []history.TopicInfo, n int, now func() int64, sink func(*history.Operation)) {
@@ -122,7 +122,7 @@ func TestWithoutReadersNobodyReads(t *testing.T) {
 func TestAnEarlyEndStopsConsumers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHarness(phases(true, runloop.PhaseSteady))
-		h.o.Readers = 1
+		h.o.Workloads.Consume.Readers = 1
 		h.clients.read = func(ctx context.Context, _ []history.TopicInfo, _ int, now func() int64, sink func(*history.Operation)) {
 			<-ctx.Done()
 			time.Sleep(time.Second) // they take a while to end

@@ -71,8 +71,6 @@ type Options struct {
 	Recorder   Recorder
 	// Workloads are the loop's. The runner runs their actors, from the phase steady to the drain.
 	Workloads scenario.Workloads
-	// Readers overrides the number of consumers in Workloads, unless it is 0.
-	Readers int
 	// Run has Nodes set. Phases, RecordTopics, Notes, Interrupted and HarnessError are filled in; nobody else may touch it while Run runs.
 	Run *history.Run
 	// Skips is asked when the load begins whether to leave out a workload's actor. May be nil.

@@ -8,6 +8,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 )
 
 // Each built-in scenario asks a modest server for nothing that it lacks, or says why it cannot run.
@@ -22,7 +23,7 @@ func TestEveryScenarioFitsOrSaysWhy(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			s, _ = s.Outside(0, chaos.Offering(^chaos.Need(0)))
+			s, _ = s.ForProfile(servers.Profile{}, chaos.Offering(^chaos.Need(0)))
 			if _, err := s.Watching(server); err != nil {
 				t.Fatal(err)
 			}

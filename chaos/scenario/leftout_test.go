@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/servers"
 )
 
 func TestAnAdaptedScenarioKnowsWhatItLacks(t *testing.T) {
@@ -20,7 +21,7 @@ func TestAnAdaptedScenarioKnowsWhatItLacks(t *testing.T) {
 		return s
 	}
 	onlyKills := func(s *Scenario) *Scenario {
-		s, _ = s.Outside(0, chaos.Capabilities{chaos.Kill: ""})
+		s, _ = s.ForProfile(servers.Profile{}, chaos.Capabilities{chaos.Kill: ""})
 		return s
 	}
 	attached, _, err := resolved("kill", Flags{}).Attached(AttachedFlags{})

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/servers"
 )
 
 func TestAServerThatDoesNotSyncLosesPowerOnlyWhereAScenarioAimsAtIt(t *testing.T) {
@@ -19,7 +20,7 @@ func TestAServerThatDoesNotSyncLosesPowerOnlyWhereAScenarioAimsAtIt(t *testing.T
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, notes := own.Outside(3*time.Second, can)
+		s, notes := own.ForProfile(servers.Profile{Session: 3 * time.Second}, can)
 		losses := slices.DeleteFunc(s.Drawn(1).Faults, func(f Fault) bool { return f.Kind != chaos.PowerLoss })
 		if len(losses) != want || slices.Contains(notes, notePowerLosses) == (name == "last-replica") {
 			t.Errorf("%s has the power losses %+v, and notes %q", name, losses, notes)

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"soak/chaos"
+	"soak/servers"
 )
 
 func TestAnAttachedClusterRefusesMoves(t *testing.T) {
@@ -35,8 +36,8 @@ func TestAMixDrawsMovesBesideOtherFaults(t *testing.T) {
 	if diff := cmp.Diff(plain.Drawn(1), moving.Drawn(1)); diff != "" || slices.Contains(moving.FaultKinds(), chaos.Reassign) {
 		t.Errorf("the reference broker gets other faults:\n%s", diff)
 	}
-	plain, _ = plain.Outside(time.Second, can)
-	moving, _ = moving.Outside(time.Second, can)
+	plain, _ = plain.ForProfile(servers.Profile{Session: time.Second}, can)
+	moving, _ = moving.ForProfile(servers.Profile{Session: time.Second}, can)
 	first := map[bool]int{} // by whether the move begins before the fault
 	for seed := range uint64(5) {
 		d := moving.Drawn(seed)

@@ -34,15 +34,10 @@ var unsynced = Cause{
 	Advice: "if it does, write disk: {synced: true} into the profile",
 }
 
-// Outside is the scenario for a server that is only seen from outside, and notes of what it leaves
-// out: the load that only the reference broker's metadata is made for, and faults that cannot be
-// brought about. A node's session is at least as long as the server bears. Faults that wait for an
-// event which such a server does not report come at their time.
-func (s *Scenario) Outside(session time.Duration, can chaos.Capabilities) (*Scenario, []string) {
-	return s.ForProfile(servers.Profile{Session: session}, can)
-}
-
-// ForProfile is Outside for a profile, which may promise to survive every power loss.
+// ForProfile is the scenario for a server that is only seen from outside, and notes of what it
+// leaves out: the load that only the reference broker's metadata is made for, and faults that cannot
+// be brought about. A node's session is at least as long as the server bears. Faults that wait for
+// an event which such a server does not report come at their time.
 func (s *Scenario) ForProfile(p servers.Profile, can chaos.Capabilities) (*Scenario, []string) {
 	s = s.InLayout(p)
 	c := s.clone()

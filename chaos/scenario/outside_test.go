@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/servers"
 )
 
 func TestAScenarioForAServerFromOutside(t *testing.T) {
@@ -15,7 +16,7 @@ func TestAScenarioForAServerFromOutside(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, notes := quick.Outside(3*time.Second, chaos.Capabilities{chaos.Kill: "", chaos.Pause: "", chaos.Stop: "", chaos.Partition: "not here"})
+	s, notes := quick.ForProfile(servers.Profile{Session: 3 * time.Second}, chaos.Capabilities{chaos.Kill: "", chaos.Pause: "", chaos.Stop: "", chaos.Partition: "not here"})
 	if len(notes) != 2 || !strings.HasSuffix(notes[0], ": link-delay, partition") {
 		t.Errorf("it notes %q", notes)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 )
 
 const withCoordinators = "produce: {}, groups: {}, transactions: {}"
@@ -147,7 +148,7 @@ func TestAShorterRunKeepsWhatNothingStandsInFor(t *testing.T) {
 }
 
 func TestFailoversFallWithTheirFaultsButNotToNone(t *testing.T) {
-	s, notes := loaded(t, withCoordinators, busyCoordinators).Outside(time.Second, chaos.Capabilities{chaos.Kill: "", chaos.RequestLate: "", chaos.AnswerDrop: ""})
+	s, notes := loaded(t, withCoordinators, busyCoordinators).ForProfile(servers.Profile{Session: time.Second}, chaos.Capabilities{chaos.Kill: "", chaos.RequestLate: "", chaos.AnswerDrop: ""})
 	if m := s.Minimums; m.GroupFailovers != 1 || m.TxnFailovers != 1 || !strings.Contains(strings.Join(notes, " "), "group_failovers 1") {
 		t.Errorf("%+v, %q", m, notes)
 	}

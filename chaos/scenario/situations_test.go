@@ -8,6 +8,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/servers"
 )
 
 func TestWhatFaultsWaitForIsRequired(t *testing.T) {
@@ -62,8 +63,8 @@ func TestMinimumsOnAnotherServer(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, _ := own.OneByOne(false).Outside(3*time.Second, can)
-		again, notes := s.Outside(3*time.Second, can)
+		s, _ := own.OneByOne(false).ForProfile(servers.Profile{Session: 3 * time.Second}, can)
+		again, notes := s.ForProfile(servers.Profile{Session: 3 * time.Second}, can)
 		if s.Minimums != want || again.Minimums != want || notes != nil {
 			t.Errorf("%s: %+v, then %+v and %q; want %+v", name, s.Minimums, again.Minimums, notes, want)
 		}

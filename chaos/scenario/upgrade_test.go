@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/servers"
 )
 
 // An upgrade is one fault a node, in the order of their ids, and so is the way back.
@@ -51,7 +52,7 @@ func TestAShorterOrSmallerUpgradeStillHasEveryNode(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s, _ = s.OneByOne(false).Outside(3*time.Second, chaos.Capabilities{chaos.Upgrade: ""})
+		s, _ = s.OneByOne(false).ForProfile(servers.Profile{Session: 3 * time.Second}, chaos.Capabilities{chaos.Upgrade: ""})
 		var got []string
 		for _, f := range s.byTime() {
 			got = append(got, fmt.Sprint(f.Target, " ", f.At.In(s.ElectionInterval).Round(time.Second)))

@@ -57,7 +57,7 @@ faults:
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, report, _ := judged(t, s, 1, bugs.Set(0).With(bugs.RetryAppendedAfterRestart))
+	_, report, _ := judged(t, s, 1, bugs.Set{}.With(bugs.RetryAppendedAfterRestart))
 	for _, v := range report.Verdicts {
 		if v.Checker == checkers.AckedRecords && !strings.Contains(v.Reason, "records of orders-0 are exempt") ||
 			v.Checker == checkers.NoDuplicates && (v.Outcome != checkers.Violated || !strings.HasPrefix(v.Reason, "orders-0")) {

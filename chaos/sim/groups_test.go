@@ -121,7 +121,7 @@ sim: {readers: 0}`},
 			if err != nil {
 				t.Fatal(err)
 			}
-			_, report, _ := judgedWith(t, sim.Options{Scenario: s, Seed: 1, RunHash: 1, Bugs: bugs.Set(0).With(c.bug)})
+			_, report, _ := judgedWith(t, sim.Options{Scenario: s, Seed: 1, RunHash: 1, Bugs: bugs.Set{}.With(c.bug)})
 			if !slices.ContainsFunc(report.Findings(), func(f checkers.Finding) bool { return f.Checker == c.checker && f.Kind == c.kind }) {
 				t.Errorf("%s did not find %s: %s", c.checker, c.kind, report.Sentence)
 			}

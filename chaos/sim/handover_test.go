@@ -28,12 +28,12 @@ func TestNoElectionAfterHandoverShows(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, injected := range []bugs.Set{0, bugs.Set(0).With(bugs.NoElectionAfterHandover)} {
+	for _, injected := range []bugs.Set{bugs.Set{}, bugs.Set{}.With(bugs.NoElectionAfterHandover)} {
 		_, report, _ := judged(t, s, 1, injected)
 		late := slices.ContainsFunc(report.Verdicts, func(v checkers.Verdict) bool {
 			return v.Checker == checkers.Recovery && v.Outcome == checkers.Violated
 		})
-		if late != (injected != 0) {
+		if late != (injected != (bugs.Set{})) {
 			t.Errorf("with the bugs %v: %s", injected, report.Sentence)
 		}
 	}

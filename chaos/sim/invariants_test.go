@@ -36,7 +36,7 @@ faults:
 		bugs.ISRRetryWithoutPause:       "bounded-work/retry-storm",
 	} {
 		t.Run(bug.Name(), func(t *testing.T) {
-			_, report, _ := judged(t, s, 1, bugs.Set(0).With(bug))
+			_, report, _ := judged(t, s, 1, bugs.Set{}.With(bug))
 			found := report.Findings()
 			if !slices.ContainsFunc(found, func(f checkers.Finding) bool { return f.Checker+"/"+f.Kind == want }) {
 				t.Errorf("got %v, want %s", found, want)
@@ -70,7 +70,7 @@ faults:
 		bugs.RetentionNotResumed: "bounded-work/retention-stopped",
 		bugs.StartInsideBatch:    "replication/follower-stuck",
 	} {
-		_, report, _ := judged(t, s, 1, bugs.Set(0).With(bug))
+		_, report, _ := judged(t, s, 1, bugs.Set{}.With(bug))
 		found := report.Findings()
 		if !slices.ContainsFunc(found, func(f checkers.Finding) bool { return f.Checker+"/"+f.Kind == want }) {
 			t.Errorf("%s: got %v, want %s", bug.Name(), found, want)

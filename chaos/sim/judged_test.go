@@ -169,7 +169,7 @@ func TestLongOperationsUnderWayAtTheEndAreRecorded(t *testing.T) {
 			t.Fatal("all operations ended with every seed, so that this shows nothing")
 		}
 		var r *sim.Result
-		r, report, _ = judged(t, s, seed, bugs.Set(0).With(bugs.LostWakeup))
+		r, report, _ = judged(t, s, seed, bugs.Set{}.With(bugs.LostWakeup))
 		shown = slices.ContainsFunc(r.Notes, func(n string) bool { return strings.Contains(n, "operations had not ended") })
 	}
 	for _, v := range report.Verdicts {

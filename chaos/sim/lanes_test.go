@@ -66,7 +66,7 @@ func TestClientsMeetANodeThatIsCutOff(t *testing.T) {
 }
 
 func TestOnlyRecreatedTopicsFindsAnOldLog(t *testing.T) {
-	_, report, _ := judged(t, cutOff(t, ""), 1, bugs.Set(0).With(bugs.OldLogReopened))
+	_, report, _ := judged(t, cutOff(t, ""), 1, bugs.Set{}.With(bugs.OldLogReopened))
 	for _, v := range report.Verdicts {
 		if found := v.Totals.Kinds["record-survived"] > 0; found != (v.Checker == "recreated-topics") || !found && v.Outcome == checkers.Violated {
 			t.Errorf("%s: %s: %s", v.Checker, v.Outcome, v.Reason)

@@ -36,11 +36,11 @@ faults:
 		}})
 		return r.Hash, told, report.Findings()
 	}
-	plain, told, _ := simulate(0, false)
+	plain, told, _ := simulate(bugs.Set{}, false)
 	if told > 0 {
 		t.Errorf("the unmodified broker has %d steps that nobody asked for", told)
 	}
-	if hash, _, found := simulate(0, true); hash != plain || len(found) > 0 {
+	if hash, _, found := simulate(bugs.Set{}, true); hash != plain || len(found) > 0 {
 		t.Errorf("with steps, the unmodified broker has the hash %x instead of %x, and the findings %v", hash, plain, found)
 	}
 	for bug, want := range map[bugs.Bug]string{
@@ -50,7 +50,7 @@ faults:
 		bugs.ResumeOffByOne:        "coordinator-state/served-offset-wrong",
 		bugs.ReadWithoutBarrier:    "raft-safety/metadata-stale",
 	} {
-		_, _, found := simulate(bugs.Set(0).With(bug), false)
+		_, _, found := simulate(bugs.Set{}.With(bug), false)
 		if !slices.ContainsFunc(found, func(f checkers.Finding) bool { return f.Checker+"/"+f.Kind == want }) {
 			t.Errorf("%s: got %v, want %s", bug.Name(), found, want)
 		}

@@ -111,7 +111,7 @@ func TestTheVariedClientsFindTheirBugs(t *testing.T) {
 		t.Run(c.bug.Name(), func(t *testing.T) {
 			const seeds = 6 // a deleted offset must meet a failover
 			for seed := uint64(1); seed <= seeds; seed++ {
-				_, report, _ := judged(t, variedClients(t, c.workloads), seed, bugs.Set(0).With(c.bug))
+				_, report, _ := judged(t, variedClients(t, c.workloads), seed, bugs.Set{}.With(c.bug))
 				if verdictOf(report, c.checker).Totals.Kinds[c.kind] > 0 {
 					return
 				}

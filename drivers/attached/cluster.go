@@ -120,9 +120,6 @@ func New(to *connect.Cluster, topic Topic, permit *Permit, sink servers.Sink) (*
 	return c, nil
 }
 
-// Driver implements chaos.Cluster.
-func (c *Cluster) Driver() string { return Driver }
-
 // Capabilities is empty: the loop of this package knows what each broker bears.
 func (c *Cluster) Capabilities() chaos.Capabilities { return chaos.Capabilities{} }
 

@@ -33,13 +33,6 @@ type Uses struct {
 // Prefix begins the name of each topic, group and transactional id of a run.
 func Prefix(run string) string { return Rules{}.Names(run) }
 
-// PlanUses is [Rules.PlanUses] without rules.
-//
-// Deprecated: use Rules{}.PlanUses.
-func PlanUses(ctx context.Context, to *connect.Cluster, run string, load scenario.Workloads, keep bool) (Uses, error) {
-	return Rules{}.PlanUses(ctx, to, run, load, keep)
-}
-
 // PlanUses refuses a load that the cluster does not offer or permit, and changes nothing. With
 // keep, the user need not be able to delete groups.
 func (r Rules) PlanUses(ctx context.Context, to *connect.Cluster, run string, load scenario.Workloads, keep bool) (Uses, error) {

@@ -70,13 +70,6 @@ func (l *Leftover) Remove(ctx context.Context, to *connect.Cluster) error {
 	})
 }
 
-// Leftovers is [Rules.Leftovers] without rules.
-//
-// Deprecated: use Rules{}.Leftovers.
-func Leftovers(ctx context.Context, to *connect.Cluster) ([]Leftover, error) {
-	return Rules{}.Leftovers(ctx, to)
-}
-
 // Leftovers lists the topics, groups and open transactions of runs in a cluster, and finds out
 // which runs are dead. It changes nothing, and takes a few seconds if there are topics of another
 // machine's run. With ErrUnlisted it still returns what it has found.

@@ -19,15 +19,11 @@ type Config struct {
 	Topic      string
 	Partitions int32
 	Brokers    []int32       // ids, ascending
-	Rate       int           // records a second
-	Producers  int           // three of four are idempotent
-	Batch      int           // records of one operation
 	Duration   time.Duration // of the load; 0: until runloop.Conclude, LongestRun at most
 	Metadata   string        // prefix of topics to create and delete all the time; "": none
 	Start      int64         // Unix ns
 	Breaks     *Breaks       // nil: nothing
 
-	// Workloads replace Rate, Producers and Batch, unless they are zero.
 	Workloads scenario.Workloads
 	Seed      uint64 // of their choices; 0: Start
 
@@ -110,10 +106,6 @@ func (l *Loop) topics() []gen.Topic {
 // newLoad makes a load that begins now.
 func (l *Loop) newLoad() (loop.Load, error) {
 	w := l.c.Workloads
-	if w == (scenario.Workloads{}) {
-		w = scenario.AttachedLoad(l.c.Rate, l.c.Metadata != "")
-		w.Produce.Producers, w.Produce.Batch = l.c.Producers, l.c.Batch
-	}
 	if w.Produce.Rate < 1 {
 		return loop.Load{}, fmt.Errorf("%d records a second: want at least 1", w.Produce.Rate)
 	}

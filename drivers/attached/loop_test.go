@@ -8,6 +8,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/runloop"
+	"soak/chaos/scenario"
 	"soak/history"
 )
 
@@ -31,7 +32,7 @@ func newRun(t *testing.T, d time.Duration) *run {
 	t.Helper()
 	r := &run{t: t, now: int64(time.Hour), reads: map[int32]bool{}}
 	var err error
-	r.l, err = NewLoop(Config{Topic: "soak-1-records", Partitions: 2, Brokers: []int32{0, 5, 1001}, Rate: 100, Producers: 2, Batch: 1, Duration: d, Start: r.now})
+	r.l, err = NewLoop(Config{Topic: "soak-1-records", Partitions: 2, Brokers: []int32{0, 5, 1001}, Workloads: singleRecords(100, 2), Duration: d, Start: r.now})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -225,7 +226,7 @@ func TestPartitionsThatTheTopicDoesNotHave(t *testing.T) {
 }
 
 func TestATopicThatNeverGetsALeader(t *testing.T) {
-	l, err := NewLoop(Config{Topic: "soak-1-records", Partitions: 1, Brokers: []int32{1}, Rate: 1, Producers: 1, Batch: 1, Start: 1})
+	l, err := NewLoop(Config{Topic: "soak-1-records", Partitions: 1, Brokers: []int32{1}, Workloads: singleRecords(1, 1), Start: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -303,4 +304,11 @@ func TestABrokerIsReplacedDuringAWatch(t *testing.T) {
 			t.Errorf("%s: ended %t, read %v, obstacles %v, faults %v", name, r.done, r.reads, r.l.obstacles(nil), r.faults)
 		}
 	}
+}
+
+// singleRecords is a load with one record in each operation.
+func singleRecords(rate, producers int) scenario.Workloads {
+	w := scenario.AttachedLoad(rate, false)
+	w.Produce.Producers, w.Produce.Batch = producers, 1
+	return w
 }

@@ -42,18 +42,6 @@ func copied(name string) bool {
 	return !strings.Contains(name, "throttled.replicas") && !strings.HasPrefix(name, "local.retention.")
 }
 
-// Others begins the names of the topics that a run creates and deletes all the time, where it is asked to.
-//
-// Deprecated: use [Topic.Scratch], which knows the rules' prefix.
-func Others(run string) string { return Prefix(run) + scratch }
-
-// Plan is [Rules.Plan] without rules.
-//
-// Deprecated: use Rules{}.Plan.
-func Plan(ctx context.Context, to *connect.Cluster, run, like string) (Topic, error) {
-	return Rules{}.Plan(ctx, to, run, like)
-}
-
 // Plan says what the run's topic is made like: as the cluster's defaults have it, or with the
 // replicas and settings of a topic that exists. The rules count more than that topic.
 func (r Rules) Plan(ctx context.Context, to *connect.Cluster, run, like string) (Topic, error) {

@@ -40,32 +40,6 @@ type PartitionState struct {
 	Replicas, ISR []int32
 }
 
-// Look asks the cluster for the state of all its topics.
-func Look(ctx context.Context, to *connect.Cluster) (*State, error) {
-	client, err := to.Client()
-	if err != nil {
-		return nil, fmt.Errorf("making a client: %w", err)
-	}
-	defer client.Close()
-	s, err := listState(ctx, client)
-	if err != nil {
-		return nil, fmt.Errorf("listing the topics: %w", err)
-	}
-	s.noteRelease(to)
-	var names []string
-	for i := range s.Topics {
-		names = append(names, s.Topics[i].Name)
-	}
-	least, _, err := minISRs(ctx, client, names)
-	if err != nil {
-		return nil, fmt.Errorf("reading the topics' settings: %w", err)
-	}
-	for i := range s.Topics {
-		s.Topics[i].MinISR = least[s.Topics[i].Name]
-	}
-	return s, nil
-}
-
 // noteRelease takes a broker of an unknown release for a new one: that warns of more.
 func (s *State) noteRelease(to *connect.Cluster) {
 	holdsBack := !allBefore37(to)

@@ -123,8 +123,6 @@ func New(cfg servers.Config) (chaos.Cluster, error) {
 	return c, nil
 }
 
-func (c *cluster) Driver() string { return "docker" }
-
 func (c *cluster) Capabilities() chaos.Capabilities { return Capabilities().OnServer(c.profile) }
 
 // Capabilities says what the driver can do where an engine is there.

@@ -15,6 +15,8 @@ import (
 
 	cerrdefs "github.com/containerd/errdefs"
 	"github.com/moby/moby/client"
+
+	"soak/drivers/nodeprogram"
 )
 
 // ErrImage is wrapped by errors that say that no node image could be made: naming one with --image helps.
@@ -34,7 +36,7 @@ type imageFile struct {
 // ownImage makes sure that the engine has the image of the reference broker for its architecture, and names it. The
 // name says the content, so an image is made once and kept.
 func (e *engine) ownImage(ctx context.Context, domain string, logf func(string, ...any)) (string, error) {
-	p, err := findProgram(ctx, e.arch, logf)
+	p, err := nodeprogram.Find(ctx, e.arch, logf)
 	if err != nil {
 		return "", fmt.Errorf("%w: %w", ErrImage, err)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"soak/chaos/faults"
+	"soak/drivers/nodeprogram"
 	"soak/internal/concurrent"
 	"soak/internal/node/nodedisk"
 	"soak/servers"
@@ -35,7 +36,7 @@ func (c *cluster) findWatch(ctx context.Context) error {
 	if !c.cfg.WatchesSyncs() && !c.cfg.WatchCalls {
 		return nil
 	}
-	p, err := findProgram(ctx, c.engine.arch, func(string, ...any) {}) // its image has logged that
+	p, err := nodeprogram.Find(ctx, c.engine.arch, func(string, ...any) {}) // its image has logged that
 	if err != nil {
 		return err
 	}

@@ -120,8 +120,6 @@ func New(cfg servers.Config) (chaos.Cluster, error) {
 	return c, nil
 }
 
-func (c *cluster) Driver() string { return "process" }
-
 // DataDir implements chaos.OnDisk.
 func (c *cluster) DataDir() string { return c.work }
 

@@ -29,6 +29,7 @@ import (
 	"soak/internal/testkit/longtest"
 	"soak/results"
 	"soak/results/known"
+	"soak/results/report"
 )
 
 var update = flag.Bool("update", false, "renew the simulator's hashes")
@@ -140,7 +141,7 @@ func TestStoredRunsOpenWholeAndAreJudgedAlike(t *testing.T) {
 				t.Errorf("its stored verdict is not today's; if it was wrong, add it to corrections (-listed +got):\n%s", d)
 			}
 			keepsItsCheckers(t, f, c.Report)
-			if facts, err := f.Facts(run); err != nil || facts.Acked == 0 && run.App == nil || len(facts.Faults) != want.faults {
+			if facts, err := report.ReadFacts(f.Path(), run); err != nil || facts.Acked == 0 && run.App == nil || len(facts.Faults) != want.faults {
 				t.Errorf("its report would say %+v, %v", facts, err)
 			}
 			got.driver, got.format, got.outcome = run.Driver, run.Format, c.Report.Outcome

@@ -66,17 +66,6 @@ func (a *attempt) failedBy(bug *history.LogLine, at time.Time) (failed *symptom)
 	return failed
 }
 
-// loggedBugEvents have no time unless the nodes know it. Nodes is released, and gets no new method.
-func loggedBugEvents(nodes Nodes) (events []history.Event) {
-	if timed, hasTimes := nodes.(interface{ LoggedBugEvents() []history.Event }); hasTimes {
-		return timed.LoggedBugEvents()
-	}
-	for _, line := range nodes.LoggedBugs() {
-		events = append(events, history.Event{Body: &line})
-	}
-	return events
-}
-
 // symptomOfLog also says what the error does, after the name of a request.
 func symptomOfLog(bug *history.LogLine) (s *symptom, effect string) {
 	s = loggedBug.seen(bug.CodePlace, "n%d logs a programming error, %s: %s", bug.Of, bug.CodePlace, bug.Line)
@@ -114,7 +103,7 @@ func (a *attempt) noteLoggedBugs(ctx context.Context) {
 // failed. It returns a symptom for each error too. Both have the same facts, so lists show them as
 // one bug. Any other exception only gives a family's failed request its place.
 func (a *attempt) linkLoggedBugs() (all []*symptom) {
-	for _, event := range loggedBugEvents(a.nodes) {
+	for _, event := range a.nodes.LoggedBugEvents() {
 		bug, isLine := event.Body.(*history.LogLine)
 		if !isLine {
 			continue

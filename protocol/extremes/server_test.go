@@ -89,7 +89,6 @@ func (n *fakeNodes) locked(do func()) {
 func (n *fakeNodes) Brokers() []int32                 { return n.broker.Brokers() }
 func (n *fakeNodes) RestoreSettings()                 { n.restored = true }
 func (n *fakeNodes) FatalLine() string                { return "" }
-func (n *fakeNodes) LoggedBugs() []history.LogLine    { return nil }
 func (n *fakeNodes) LoggedBugEvents() []history.Event { return n.logged }
 func (n *fakeNodes) Excess() error                    { return nil }
 

@@ -29,8 +29,9 @@ type Nodes interface {
 	RestoreSettings()
 	// FatalLine is the first line of a node's log that the profile calls fatal; "" if there is none.
 	FatalLine() string
-	// LoggedBugs are the programming errors that the nodes have logged while they were to run.
-	LoggedBugs() []history.LogLine
+	// LoggedBugEvents are the programming errors and other exceptions that the nodes have logged
+	// while they were to run.
+	LoggedBugEvents() []history.Event
 	// WatchStarvation is that of search.Inspectable.
 	WatchStarvation() (wasStarved func() bool)
 	// Excess is nil unless a node uses more memory or disk than it may.

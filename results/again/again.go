@@ -44,9 +44,6 @@ func FileOf(flag string, use int) string {
 // Tries is the folder within a run's that holds the runs of soak reproduce and soak shrink.
 const Tries = "tries"
 
-// Imported is an empty folder that marks an imported run. No export has or removes it.
-const Imported = ".imported"
-
 // Reproduce is the command that a verdict prints. It is that of Words, unless soak reproduce can
 // look for the run's failure: it cannot bring an attached cluster, or the clients of a Go test.
 func Reproduce(program []string, r *history.Run, folder string, violated bool) []string {

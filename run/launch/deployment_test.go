@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -95,7 +96,9 @@ func TestAllNodesOfTheFilesAreJudged(t *testing.T) {
 		for _, u := range s.called.Unsafe {
 			kinds = append(kinds, u.Kind)
 		}
-		if strings.Join(kinds, " ") != c.kinds || len(s.settings.Unshown()) != c.unshown || !strings.Contains(said, "not judged") {
+		u := s.settings.Unknown()
+		unshown := slices.DeleteFunc([]string{u.Brokers, u.Controllers, u.Storage, u.BrokerRacks + u.ControllerRacks}, func(why string) bool { return why == "" })
+		if strings.Join(kinds, " ") != c.kinds || len(unshown) != c.unshown || !strings.Contains(said, "not judged") {
 			t.Errorf("%s: %v\n%s", name, kinds, said)
 		}
 	}

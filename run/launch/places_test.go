@@ -75,7 +75,7 @@ func TestFilesAreJudgedByWhereNodesAndDataLie(t *testing.T) {
 		for _, u := range s.called.Unsafe {
 			kinds = append(kinds, u.Kind)
 		}
-		if strings.Contains(fmt.Sprint(s.settings.Unshown()), "rack") {
+		if u := s.settings.Unknown(); u.BrokerRacks+u.ControllerRacks != "" {
 			kinds = append(kinds, "unshown")
 		}
 		if got := strings.Join(kinds, " "); got != c.want {

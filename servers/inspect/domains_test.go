@@ -89,7 +89,7 @@ func TestAFileIsJudgedAsItsClusterWouldBe(t *testing.T) {
 			key, value, _ := strings.Cut(pair, "=")
 			values[key] = value
 		}
-		for _, u := range JudgeFile(values, 3) {
+		for _, u := range (Deployment{Controllers: 3}).judgeFile(values) {
 			got += u.Setting + " " + u.Scenario + ","
 		}
 		if got != want {

@@ -56,12 +56,6 @@ var harms = []struct {
 
 const voters = "controller.quorum.voters"
 
-// JudgeFile applies the checks to a healthy cluster of Apache Kafka with these settings, whose
-// topics have none of their own. controllers is how many vote; 0 if that is unknown.
-func JudgeFile(file map[string]string, controllers int) (found []history.UnsafeSetting) {
-	return Deployment{Controllers: controllers}.judgeFile(file)
-}
-
 // topicSettingsOf are the settings that give a topic its replicas and its minimum.
 var topicSettingsOf = map[string][]string{
 	yourTopic:    {newReplicas, minISR},
@@ -126,7 +120,7 @@ type Deployment struct {
 	UnknownClasses string // why it is not known whether the release has the classes that are named
 }
 
-// Judge applies [JudgeFile] to each node, and adds what follows from their number, racks and
+// Judge applies the checks to each node, and adds what follows from their number, racks and
 // storage.
 func (d Deployment) Judge() (found []history.UnsafeSetting) {
 	add := func(u history.UnsafeSetting) {

@@ -95,14 +95,6 @@ type Gap struct {
 	failed bool // the request got an error, or no response
 }
 
-// Unseen are the gaps that topics may be in: those that the user may not see, or whose settings
-// could not be read.
-func (r *Report) Unseen() []Gap {
-	return slices.DeleteFunc(slices.Clone(r.Gaps), func(g Gap) bool {
-		return g.Needs != seeTopics && g.Needs != readTopics && g.What != hiddenTopics && g.What != topicSettings
-	})
-}
-
 // SpareControllers is how many KRaft controllers can go away before elections stop.
 func (r *Report) SpareControllers() int { return (len(r.Voters)-1)/2 - len(r.late) }
 

@@ -1,6 +1,7 @@
 package inspect
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -53,8 +54,9 @@ func TestAnUnlistedReassignmentIsNotOverridden(t *testing.T) {
 func TestUnansweredSettingsAreUnseen(t *testing.T) {
 	f := healthy()
 	f.open = map[kmsg.Key]bool{kmsg.DescribeConfigs: true}
-	if gaps := f.look(t).Unseen(); len(gaps) != 1 {
-		t.Errorf("unseen: %v", gaps)
+	gaps := f.look(t).Gaps
+	if !slices.ContainsFunc(gaps, func(g Gap) bool { return g.What == topicSettings }) {
+		t.Errorf("the gaps are %v", gaps)
 	}
 }
 

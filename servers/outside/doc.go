@@ -1,4 +1,3 @@
-// Package outside tells what brokers answer to anybody who asks: whether they know each other
-// (Meet), and who leads a topic's partitions and is in sync (Watch). It is for servers that report
-// nothing of themselves, whoever started them.
+// Package outside tells what brokers answer to anybody who asks: who leads a topic's partitions and
+// is in sync (Watch). It is for servers that report nothing of themselves, whoever started them.
 package outside

@@ -137,22 +137,6 @@ func (l *Laid) whyUncountable() string {
 	return l.Split
 }
 
-// Unshown lists what the files do not say about the size and the places of the user's cluster.
-//
-// Deprecated: use [Laid.Unknown], which has more, and the reasons.
-func (l *Laid) Unshown() (all []string) {
-	u := l.Unknown()
-	for _, gap := range [][2]string{
-		{"the number of brokers", u.Brokers}, {"the number of controllers", u.Controllers},
-		{"whether disks persist", u.Storage}, {"the rack of each node", u.BrokerRacks + u.ControllerRacks},
-	} {
-		if gap[1] != "" {
-			all = append(all, gap[0])
-		}
-	}
-	return all
-}
-
 // OfEachNode returns [Laid.Written], and the same with each node's own counts of replicas where
 // these differ. The lowest minimum is tested, but the highest may stop writes. It is for before On.
 func (l *Laid) OfEachNode() []map[string]string {

@@ -167,14 +167,6 @@ func readAtMost(path string, most int64) ([]byte, error) {
 	return data, err
 }
 
-// Sample is the content of the first sample's file; nil without one, or if it holds a secret.
-func (t *Test) Sample() []byte {
-	if valid, _ := t.Samples(); valid != nil {
-		return valid[0]
-	}
-	return nil
-}
-
 // Samples are the contents of all the files, in the order of their flags. One that holds a secret
 // is nil.
 func (t *Test) Samples() (valid, invalid [][]byte) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -44,7 +45,8 @@ func TestNothingThatLeavesATestHasItsSecrets(t *testing.T) {
 	env.Say("%s", text)
 	run.App.Warnings = []string{text}
 	refused, _ := errors.AsType[*StartError](test.hideError(errors.Join(&StartError{Problem: hinted.Problem{Msg: text}})))
-	left = append(left, test.withoutSecrets(*run.App), refused.Error(), test.hideError(errors.New(text)).Error(), string(test.Sample()))
+	samples, _ := test.Samples()
+	left = append(left, test.withoutSecrets(*run.App), refused.Error(), test.hideError(errors.New(text)).Error(), string(slices.Concat(samples...)))
 	for i, x := range left {
 		data, err := json.Marshal(x)
 		if err != nil || strings.Contains(string(data), "Dummy") || i < len(left)-1 && !strings.Contains(string(data), want) {

@@ -37,14 +37,14 @@ func TestEachInjectedBugShows(t *testing.T) {
 		},
 	} {
 		t.Run(bug.Name(), func(t *testing.T) {
-			for _, injected := range []bugs.Set{0, bugs.Set(0).With(bug)} {
+			for _, injected := range []bugs.Set{bugs.Set{}, bugs.Set{}.With(bug)} {
 				w := newWorld(t)
 				w.host.Bugs = injected
 				a, b := w.dynamic(), w.dynamic()
 				w.stable(a, b)
-				equal(t, "hits before its trigger", w.host.Hits, 0)
+				equal(t, "hits before its trigger", w.host.Hits, bugs.Set{})
 				old := w.host
-				equal(t, "shows", shows(w, a, b), injected != 0)
+				equal(t, "shows", shows(w, a, b), injected != (bugs.Set{}))
 				equal(t, "hits", old.Hits, injected)
 			}
 		})

@@ -55,7 +55,7 @@ func TestEveryScenarioIsValidForItsServer(t *testing.T) {
 					t.Fatalf("%s, seed %d: %v\n%s", name, seed, err, s.YAML())
 				}
 			}
-			adapted, notes := s.Outside(server.Profile.Session, can)
+			adapted, notes := s.ForProfile(servers.Profile{Session: server.Profile.Session}, can)
 			if !reflect.DeepEqual(adapted.Faults, s.Faults) || len(notes) > 0 || len(s.Faults) == 0 {
 				t.Fatalf("%s, seed %d does not run as it was drawn: %q\n%s", name, seed, notes, s.YAML())
 			}

@@ -8,6 +8,7 @@ import (
 	"github.com/containerd/errdefs"
 
 	"soak/drivers/docker"
+	"soak/drivers/nodeprogram"
 	"soak/internal/text/exitcode"
 	"soak/internal/version"
 )
@@ -16,11 +17,11 @@ import (
 // be made. It is nil for any other error.
 func noImage(err error, named string) *exitcode.Error {
 	f := exitcode.Wrap(exitUsage, "no image for the nodes", err, "")
-	var none *docker.NoProgramError
+	var none *nodeprogram.MissingError
 	switch {
 	case errors.As(err, &none):
 		f.Hint = fmt.Sprintf("the release archive soak-%s-%s-%s.tar.gz holds %s: keep it beside soak; or run in the source tree with Go installed, or with --driver process",
-			version.Version, runtime.GOOS, runtime.GOARCH, docker.ShippedBroker(none.Arch))
+			version.Version, runtime.GOOS, runtime.GOARCH, nodeprogram.ShippedBroker(none.Arch))
 	case errors.Is(err, docker.ErrImage):
 		f.Hint = "soak doctor shows what the daemon can do; --driver process needs no image"
 	case named != "" && errdefs.IsNotFound(err):

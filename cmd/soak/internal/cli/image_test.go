@@ -9,6 +9,7 @@ import (
 	"github.com/containerd/errdefs"
 
 	"soak/drivers/docker"
+	"soak/drivers/nodeprogram"
 	"soak/internal/version"
 )
 
@@ -17,9 +18,9 @@ func TestAMissingImageIsAUsageErrorWithAWayOut(t *testing.T) {
 		err         error
 		named, hint string // hint "": another error
 	}{
-		"after go install on macOS": {fmt.Errorf("starting: %w: %w", docker.ErrImage, &docker.NoProgramError{Arch: "arm64", Why: errors.New("soak is no linux program")}),
+		"after go install on macOS": {fmt.Errorf("starting: %w: %w", docker.ErrImage, &nodeprogram.MissingError{Arch: "arm64", Why: errors.New("soak is no linux program")}),
 			"", "soak-" + version.Version},
-		"the same, the broker named":     {&docker.NoProgramError{Arch: "arm64", Why: errors.New("x")}, "", "soak-broker-linux-arm64"},
+		"the same, the broker named":     {&nodeprogram.MissingError{Arch: "arm64", Why: errors.New("x")}, "", "soak-broker-linux-arm64"},
 		"the engine refuses it":          {docker.ErrImage, "", "soak doctor"},
 		"--image names none":             {fmt.Errorf("looking: %w", errdefs.ErrNotFound), "shop:1", "--image"},
 		"something else was not found":   {fmt.Errorf("looking: %w", errdefs.ErrNotFound), "", ""},

@@ -1,4 +1,4 @@
-package outside
+package roster
 
 import (
 	"encoding/binary"
@@ -13,12 +13,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kversion"
 
 	"soak/internal/testkit/longtest"
-	"soak/workloads/connect"
 )
 
 // lister is a broker that answers each request with the brokers that it knows: it is asked for
 // nothing else.
-func lister(t *testing.T, id int32, knows ...int32) connect.Broker {
+func lister(t *testing.T, id int32, knows ...int32) Node {
 	t.Helper()
 	l, err := net.Listen("tcp4", "127.0.0.1:0")
 	if err != nil {
@@ -54,7 +53,7 @@ func lister(t *testing.T, id int32, knows ...int32) connect.Broker {
 			}()
 		}
 	}()
-	return connect.Broker{ID: id, Address: l.Addr().String()}
+	return Node{Number: id, Addrs: []string{l.Addr().String()}}
 }
 
 // Three nodes with wrong peers are three clusters, and each serves clients.
@@ -72,11 +71,11 @@ func TestNodesThatNeverMet(t *testing.T) {
 		"one stays away": {[3][]int32{{1, 2}, {1, 2}, {1, 2, 3}}, "after 2s: n1 does not know n3, n2 does not know n3; "},
 	} {
 		t.Run(name, func(t *testing.T) {
-			var brokers []connect.Broker
+			var brokers []Node
 			for i, knows := range c.knows {
 				brokers = append(brokers, lister(t, int32(i+1), knows...))
 			}
-			err := meet(t.Context(), open, brokers, 2*time.Second)
+			_, err := Meet(t.Context(), Asking(open), brokers, 2*time.Second)
 			if c.want == "" && err != nil || c.want != "" && (err == nil || !strings.Contains(err.Error(), c.want)) {
 				t.Errorf("got %v, want %q", err, c.want)
 			}
