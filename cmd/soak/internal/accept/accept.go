@@ -121,32 +121,25 @@ func forKnownBug(entry known.Entry, bug string, acceptAllBugs bool) known.Entry 
 }
 
 // knownBugNeedsLimit reports whether `known_bug: all`, which has no limits, would accept too much.
-// That is so if a known bug of Kafka in the result loses data, or if that entry would override a
-// limit which the file already has.
+// That is so if a known bug of Kafka in the result loses data. It is also so if any entry of the
+// file has a limit, since a later run may show that a known bug is behind that entry's failure.
 func (r *Result) knownBugNeedsLimit(file *known.File) bool {
-	for _, d := range r.defects {
-		for _, x := range d.findings {
-			if x.KnownBug == "" {
-				continue
-			}
-			losesData := x.Damage.Losses > 0 || x.Rank == failure.Loss
-			isLimited := slices.ContainsFunc(file.All(), func(e known.Entry) bool {
-				wouldBeOverridden := e.KnownBug != "" || e.IsAbout(&x)
-				return wouldBeOverridden && hasLimit(&e)
-			})
-			if losesData || isLimited {
-				return true
-			}
-		}
+	isKnownLoss := func(x failure.Finding) bool {
+		losesData := x.Damage.Losses > 0 || x.Rank == failure.Loss
+		return x.KnownBug != "" && losesData
 	}
-	return false
+	hasKnownLoss := func(d defect) bool { return slices.ContainsFunc(d.findings, isKnownLoss) }
+	return slices.ContainsFunc(r.defects, hasKnownLoss) || slices.ContainsFunc(file.All(), hasLimit)
 }
 
-// hasLimit reports whether an entry restricts the damage that it accepts, or where it applies.
-func hasLimit(e *known.Entry) bool {
+// hasLimit reports whether an entry for a failure restricts the damage that it accepts, or where it
+// applies.
+func hasLimit(e known.Entry) bool {
 	limitsDamage := e.MaxLost != nil || e.MaxViolations > 0 || e.Harm != ""
-	limitsScope := e.Scenario != "" || e.Request != "" || len(e.Versions) > 0
-	return limitsDamage || limitsScope
+	limitsRequests := e.Request != "" || len(e.Versions) > 0
+	limitsRuns := e.Scenario != "" || e.After != ""
+	isLimited := limitsDamage || limitsRequests || limitsRuns
+	return e.Gap == "" && isLimited
 }
 
 // entryFor returns the entry that accepts x, one of the defect's findings. The entry also has the

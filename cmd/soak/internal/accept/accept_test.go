@@ -249,10 +249,13 @@ func TestAnEntryForAllKnownBugsLiftsNoLimit(t *testing.T) {
 	if !slices.Equal(got, []string{ofHang, `known_bug: "KAFKA-17754", max_lost: 6`}) {
 		t.Errorf("with a loss, it adds %q", got)
 	}
-	o := optionsIn(t)
-	write(t, o.File, "known_failures: [{known_bug: KAFKA-17754, max_lost: 1, owner: bo, expires: 2030-02-01}]")
-	if got := subjects(t, resultWith(hang), o); !slices.Equal(got, []string{ofHang}) {
-		t.Errorf("beside a limit, it adds %q", got)
+	// The result shows neither subject, but a later run may.
+	for _, subject := range []string{"known_bug: KAFKA-17754", `failure: "panic:other"`} {
+		o := optionsIn(t)
+		write(t, o.File, "known_failures: [{"+subject+", max_lost: 1, owner: bo, expires: 2030-02-01}]")
+		if got := subjects(t, resultWith(hang), o); !slices.Equal(got, []string{ofHang}) {
+			t.Errorf("beside a limit for %s, it adds %q", subject, got)
+		}
 	}
 }
 
