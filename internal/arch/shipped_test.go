@@ -33,6 +33,20 @@ func TestNoPackageOfResultsIsIgnored(t *testing.T) {
 	}
 }
 
+// .dockerignore lists what the Dockerfile may copy. Without one folder, the runner's image does not
+// build from the source.
+func TestTheImageGetsEveryFolderThatSoakNeeds(t *testing.T) {
+	allowed := strings.Fields(textAtRoot(t, ".dockerignore"))
+	for _, pkg := range fieldsOfOutput(t, "go", "list", "-deps", "soak/cmd/soak") {
+		folder, isOurs := strings.CutPrefix(pkg, "soak/")
+		top, _, _ := strings.Cut(folder, "/")
+		isListedByPart := top == "results" || top == "docs"
+		if isOurs && !isListedByPart && !slices.Contains(allowed, "!"+top) {
+			t.Errorf(".dockerignore lacks the line !%s, so it leaves out the package %s", top, pkg)
+		}
+	}
+}
+
 func TestOutputsInResultsAreIgnored(t *testing.T) {
 	outputs := []string{
 		"results/20260314T150926Z-kill-5eed0123/run.json", "results/gates/latest", "results/index.html",
