@@ -22,7 +22,7 @@ import (
 	"soak/soaktest"
 )
 
-// binary is the soak executable under test, static so that it serves in containers too.
+// binary is the soak executable under test.
 var binary string
 
 // whole is what `make accept` and `make companions` set.
@@ -55,7 +55,10 @@ func run(m *testing.M) int {
 	defer os.RemoveAll(dir)
 	binary = filepath.Join(dir, "soak")
 	build := exec.Command("go", "build", "-o", binary, "../cmd/soak")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")
+	if !longtest.Plain() {
+		// Only slower tests put it into images of their own. A static build compiles most packages again.
+		build.Env = append(os.Environ(), "CGO_ENABLED=0")
+	}
 	if *race {
 		build = exec.Command("go", "build", "-race", "-o", binary, "../cmd/soak")
 		build.Env = append(os.Environ(), "CGO_ENABLED=1")
