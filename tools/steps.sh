@@ -11,8 +11,8 @@ long='^TestLong[A-Z]' # see internal/testkit/longtest
 simulating='^soak/(campaign|run/launch|(checkers|chaos/sim|internal/released)(/.*)?)$'
 
 # The packages for the race detector. Most are named without their parents, so that they can move.
-concurrent='^soak/(broker|broker/disk|chaos|history)$|/(attached|commands|concurrent|docker|faults|faultshim|guard|inspect|kraft'
-concurrent+='|exchange|jobs|kafkarelease|kubectl|kubernetes|lent|metrics|olddata|outside|process|protocol|requests|roster|run|runner|series|servers|tap|undo|usage|watch|workloads)(/|$)'
+concurrent='^soak/(broker|broker/disk|chaos|history|servers)$|/(attached|commands|concurrent|docker|faults|faultshim|guard|inspect|kraft'
+concurrent+='|exchange|jobs|kafkarelease|kubectl|kubernetes|lent|metrics|olddata|outside|process|protocol|requests|roster|run|runner|series|clusters|tap|undo|usage|watch|workloads)(/|$)'
 
 # The step weekly has what takes minutes, and adds little to the other steps. It is no part of the
 # whole check. These packages mostly plan or compare, and the step test runs them without the detector.
@@ -22,11 +22,26 @@ weekly+='|TestClientsSeeWhatKafkaShows|TestLongMostDrawnSeedsCanBeJudged|TestLon
 weekly+='|TestLongGroupCheckersJudgeANightInLittleMemory|TestLongANightOfTransactionsNeedsLittleMemory)$'
 need_clang='^TestLong(ACServersShardsAddUp|ARunCountsTheCodeOfAServerInC)$'
 
-# tests MODULE ARGS...: go test, with what failed or was skipped at the end. -count=1, because many
-# tests build soak in a subprocess, of which Go's cache knows nothing. Vet is a step of its own.
-tests() {
+# go_test MODULE ARGS...: go test, with what failed or was skipped at the end. Vet is a step of its own.
+go_test() {
   (cd "$1" && thrifty "$work/gotestsum" --format standard-quiet --jsonfile "$(mktemp "$work/events.XXXXXX")" \
-    --raw-command -- go test -json -count=1 -vet=off -exec 'env -u GOGC' "${@:2}")
+    --raw-command -- go test -json -vet=off -exec 'env -u GOGC' "${@:2}")
+}
+
+# tests MODULE ARGS... runs the tests even if Go's cache has their results.
+tests() { go_test "$1" -count=1 "${@:2}"; }
+
+# cached_tests PACKAGES ARGS... skips the packages that no change has reached. Those that start
+# programs always run, since Go's cache does not know what another process reads.
+cached_tests() {
+  local package dir pure=() starting=() code=0
+  while read -r package dir; do
+    if grep -qsE '"os/exec"|/testscript"|"soak/soaktest"' "$dir"/*.go; then starting+=("$package"); else pure+=("$package"); fi
+  done < <(go list -f '{{.ImportPath}} {{.Dir}}' $1)
+  [ $((${#pure[@]} + ${#starting[@]})) != 0 ] || return 1
+  [ ${#pure[@]} = 0 ] || go_test . "${@:2}" "${pure[@]}" || code=1
+  [ ${#starting[@]} = 0 ] || tests . "${@:2}" "${starting[@]}" || code=1
+  return "$code"
 }
 
 # thrifty COMMAND...: Go's tools need less processor time with more memory. Tests must not inherit
@@ -86,8 +101,8 @@ step_platforms() {
     GOOS=linux GOARCH=arm64 "${vet[@]}" && GOOS=darwin GOARCH=arm64 "${vet[@]}"
 }
 
-step_test() { tests . -run . -skip "$long" ./...; } # -run adds the medium tests: see internal/testkit/longtest
-step_simulations() { tests . -timeout 60m -run "$long" -skip "$weekly" $(long_packages | grep -E "$simulating"); }
+step_test() { cached_tests ./... -run . -skip "$long"; } # -run adds the medium tests: see internal/testkit/longtest
+step_simulations() { cached_tests "$(long_packages | grep -E "$simulating")" -timeout 60m -run "$long" -skip "$weekly"; }
 
 # Clusters of the reference broker mostly wait, so three run at once. -p 1 leaves the machine to a
 # test that does not call t.Parallel.
@@ -111,7 +126,7 @@ race_tests() {
   searches+='|AStopIsOneFindingWithItsCause|WrongDataComesBeforeAStop|EachExcuseHasAnEnd'
   local simulated='TheScriptedWorkloadsFind|NoLossOfTheBlackBox'
   # By default, each of the many test programs sleeps for a second when it exits.
-  CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 tests . -race -run . -skip "$long|ALogWithoutEndIsCut|ADecompressionBomb|$searches|$simulated" "$@"
+  CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 cached_tests "$*" -race -run . -skip "$long|ALogWithoutEndIsCut|ADecompressionBomb|$searches|$simulated"
 }
 
 step_race() {
