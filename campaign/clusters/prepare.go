@@ -80,6 +80,7 @@ func Prepare(ctx context.Context, r Request) (*Campaign, error) {
 		return nil, err
 	}
 	c.request.Profile, c.request.Driver, c.request.Image = setup.Profile, setup.Driver, setup.Image
+	c.request.File = setup.File
 	o := setup.Options(0)
 	c.server.Profile, c.server.Kinds = *o.Server, setup.Scenario.FaultKinds()
 	c.server.Simulated = setup.Driver == run.Simulated
@@ -230,7 +231,9 @@ func orSilent(say func(string, ...any)) func(string, ...any) {
 
 // identify reads the server's files, the settings and the scenario as they are now.
 func (c *Campaign) identify(ctx context.Context) (h journal.Header, err error) {
-	setup, loaded, err := c.place(ctx, c.source, silent)
+	now := Campaign{request: c.request}
+	now.request.File = nil // each run reads the profile, so a change of it must show
+	setup, loaded, err := now.place(ctx, c.source, silent)
 	if err != nil {
 		return h, err
 	}
@@ -255,7 +258,7 @@ func (c *Campaign) identify(ctx context.Context) (h journal.Header, err error) {
 func shapeOf(s *launch.Setup) runspec.Spec {
 	spec := s.Spec()
 	called := s.Options(0).Called // its paths are absolute
-	spec.Set, spec.To, spec.Within.Secrets = called.Set, called.To, spec.SecretVariables()
+	spec.Set, spec.To, spec.Within.Secrets = called.Set, called.To, s.SecretVariables()
 	spec.Driver, spec.Profile, spec.Image, spec.Config, spec.Shape.Duration = "", "", "", "", 0
 	return spec
 }

@@ -115,10 +115,7 @@ func (s *Server) prepareBaseline(ctx context.Context, say func(format string, ar
 
 func (s *Server) baselineRequest() (launch.Request, error) {
 	now := s.request.Request
-	p, err := profiles.Read(now.Profile, now.Set)
-	if err != nil {
-		return now, err
-	}
+	p := now.File.Profile
 	values := maps.Clone(s.request.Baseline)
 	if _, isVariable := p.Set[configKey]; !isVariable {
 		if file, isNamed := values[configKey]; isNamed {

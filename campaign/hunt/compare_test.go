@@ -20,6 +20,7 @@ import (
 	"soak/results/listing"
 	"soak/results/track"
 	"soak/run/launch"
+	"soak/servers/profiles"
 )
 
 type bugsByPart = map[Part][]failure.Finding
@@ -311,7 +312,7 @@ func TestTheBaselineGetsNoneOfTheUsersUnsafeValues(t *testing.T) {
 	if err := os.WriteFile(config, []byte(settings), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	hunted := &Server{request: Request{Request: launch.Request{Profile: "kafka", Config: config}, Baseline: map[string]string{configKey: ""}}}
+	hunted := &Server{request: Request{Request: launch.Request{Profile: "kafka", Config: config, File: profiles.BuiltIn("kafka")}, Baseline: map[string]string{configKey: ""}}}
 	baseline := must[launch.Request](t)(hunted.baselineRequest())
 	plan := must[*launch.Setup](t)(hunted.request.Load(launch.Named("full"))).Scenario
 	stored := must[*scenario.Scenario](t)(scenario.Parse("stored.yaml", plan.YAML()))

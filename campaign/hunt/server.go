@@ -17,7 +17,6 @@ import (
 	"soak/internal/kafka/kafkarelease"
 	"soak/run/launch"
 	"soak/servers"
-	"soak/servers/profiles"
 )
 
 // Request names the server of a hunt.
@@ -87,7 +86,7 @@ func newServer(ctx context.Context, r Request, say func(format string, args ...a
 	if err != nil {
 		return nil, nil, err
 	}
-	r.Profile = setup.Profile
+	r.Profile, r.File = setup.Profile, setup.File
 	r.Driver, r.Image = setup.Driver, setup.Image
 	if r.Release != "" { // it names the image too
 		r.Image = ""
@@ -166,10 +165,7 @@ func (s *Server) upgradeRequest() (launch.Request, error) {
 	if from == nil {
 		return now, errors.New("no earlier release is known; --upgrade-from names one")
 	}
-	defaults, err := profiles.Read(now.Profile, now.Set)
-	if err != nil {
-		return now, err
-	}
+	defaults := now.File.Profile
 	old := otherBuild(now, from, defaults)
 	old.To = map[string]string{}
 	for name := range from {

@@ -41,10 +41,11 @@ type serverSpec struct {
 // Pack checks a request for pods, as far as that can be done without its image.
 func Pack(ctx context.Context, r launch.Request, source launch.Source, on Options, logf func(string, ...any)) (*Packed, error) {
 	r.Profile = cmp.Or(r.Profile, kafkarelease.Profile)
-	p, err := profiles.Read(r.Profile, r.Set)
+	r, err := r.ReadProfile()
 	if err != nil {
 		return nil, err
 	}
+	p := r.File.Profile
 	image, err := imageFor(r, p)
 	if err != nil {
 		return nil, err
@@ -161,7 +162,7 @@ func (s *serverSpec) unpack(p *jobs.Pod) (run runspec.Spec, err error) {
 			}
 		}
 	}
-	profile, err := profiles.Read(s.Run.Profile, nil)
+	profile, err := profiles.Read(s.Run.Profile)
 	if err != nil {
 		return run, err
 	}

@@ -34,6 +34,7 @@ import (
 	"soak/results/again"
 	"soak/results/report"
 	"soak/run"
+	"soak/servers/profiles"
 )
 
 // Changes replace parts of the stored run. Errors call them by their flags.
@@ -63,14 +64,15 @@ type Case struct {
 	changes Changes
 	replay  bool // the schedule is repeated, and no failure is looked for
 
-	spec     runspec.Spec // of the tries, without their scenario and seed
-	altered  bool         // something differs from the run that no checksum shows
-	settings string       // the digest of the user's, if they replace the run's
-	build    string       // the digest of the server's files, with both releases of an upgrade
-	against  string       // the second server, if the failure is a finding of the search
-	asStored bool         // no flag replaces anything
-	foreign  []string     // what will be started because the folder says so
-	unread   bool         // the profile lies outside the folder, so spec waits for consent
+	spec     runspec.Spec   // of the tries, without their scenario and seed
+	profile  *profiles.File // of spec; nil: the reference broker
+	altered  bool           // something differs from the run that no checksum shows
+	settings string         // the digest of the user's, if they replace the run's
+	build    string         // the digest of the server's files, with both releases of an upgrade
+	against  string         // the second server, if the failure is a finding of the search
+	asStored bool           // no flag replaces anything
+	foreign  []string       // what will be started because the folder says so
+	unread   bool           // the profile lies outside the folder, so spec waits for consent
 }
 
 // Open reads what repeats a run. It starts nothing.

@@ -75,7 +75,7 @@ func (c *Case) chooseSecond() error {
 		return nil
 	}
 	if c.madeHere() && isFile(named) {
-		if own, err := profiles.Read(named, nil); err == nil && isCopyOf(string(text), own.Source) {
+		if own, err := profiles.Read(named); err == nil && isCopyOf(string(text), own.Source) {
 			c.against = named
 			return nil
 		}

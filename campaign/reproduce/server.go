@@ -18,12 +18,11 @@ import (
 	"soak/internal/text/shell"
 	"soak/results/again"
 	"soak/run"
-	"soak/servers"
 	"soak/servers/profiles"
 )
 
 // chooseServer lays the user's changes over the run's server.
-func (c *Case) chooseServer(ch Changes) error {
+func (c *Case) chooseServer(ch Changes) (err error) {
 	r := &c.spec
 	*r = runspec.Spec{
 		Profile: ch.Profile, Config: ch.Config, Image: ch.Image, Release: ch.Release, Driver: ch.Driver,
@@ -40,6 +39,7 @@ func (c *Case) chooseServer(ch Changes) error {
 		return c.inherit(was, ch)
 	case ch.Profile != "" || ch.Release != "": // instead of the reference broker
 		r.Profile = cmp.Or(ch.Profile, kafkarelease.Profile)
+		c.profile, err = profiles.Read(r.Profile)
 	case ch.Image == "":
 		if ch.Bugs == nil {
 			r.Bugs = c.run.Bugs
@@ -49,7 +49,7 @@ func (c *Case) chooseServer(ch Changes) error {
 		}
 		return c.inheritPlace("")
 	}
-	return nil
+	return err
 }
 
 // inheritPlace takes the run's driver and image. Without an image of its own, any driver will do
@@ -88,6 +88,7 @@ func imageOf(r *history.Run) string {
 func (c *Case) inherit(was *history.Server, ch Changes) error {
 	r := &c.spec
 	p, err := c.inheritProfile(was)
+	c.profile = p
 	if err != nil || ch.Complete {
 		return err
 	}
@@ -120,7 +121,7 @@ func (c *Case) inherit(was *history.Server, ch Changes) error {
 			return err
 		}
 	}
-	return c.inheritSettings(was, p)
+	return c.inheritSettings(was)
 }
 
 // hasOutsideProfile reports whether the tries need a file that the run only names.
@@ -156,20 +157,20 @@ func isFile(path string) bool {
 
 // inheritProfile prefers the run's copy of a file, which cannot have changed since. A replay of the
 // user's own run takes the user's file as it is now.
-func (c *Case) inheritProfile(was *history.Server) (servers.Profile, error) {
+func (c *Case) inheritProfile(was *history.Server) (*profiles.File, error) {
 	r := &c.spec
 	if _, builtIn := profiles.Source(was.Profile); builtIn || r.Profile != "" {
 		r.Profile = cmp.Or(r.Profile, was.Profile)
-		return profiles.Read(r.Profile, nil)
+		return profiles.Read(r.Profile)
 	}
 	ownFile := c.madeHere() && isFile(was.Profile)
 	if r.Profile = c.file(again.Profile); !exists(r.Profile) || c.replay && ownFile && !runfiles.Imported(c.folder.Path()) {
 		r.Profile = was.Profile
 	}
 	if !isFile(r.Profile) {
-		return servers.Profile{}, problem("--profile FILE", "the run does not hold its profile, and %s is not on this machine", was.Profile)
+		return nil, problem("--profile FILE", "the run does not hold its profile, and %s is not on this machine", was.Profile)
 	}
-	p, err := profiles.Read(r.Profile, nil)
+	p, err := profiles.Read(r.Profile)
 	if err != nil {
 		return p, err
 	}
@@ -186,7 +187,7 @@ func (c *Case) inheritProfile(was *history.Server) (servers.Profile, error) {
 		return p, nil
 	}
 	if ownFile {
-		if own, err := profiles.Read(was.Profile, nil); err == nil && isCopyOf(p.Source, own.Source) {
+		if own, err := profiles.Read(was.Profile); err == nil && isCopyOf(p.Source, own.Source) {
 			r.Profile = was.Profile
 			return own, nil
 		}
@@ -236,9 +237,9 @@ func (c *Case) harmless(name, value string) bool {
 	return name == "release" && kafkarelease.Check(value) == nil
 }
 
-func (c *Case) inheritSettings(was *history.Server, p servers.Profile) error {
+func (c *Case) inheritSettings(was *history.Server) error {
 	r := &c.spec
-	if r.Config != "" || was.Config == "" || p.Settings.File == "" {
+	if r.Config != "" || was.Config == "" || c.profile.Settings.File == "" {
 		return nil
 	}
 	r.Config, r.Shape.SessionTimeout = c.file(again.Settings), time.Duration(c.run.SessionTimeout)

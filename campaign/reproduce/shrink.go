@@ -17,7 +17,6 @@ import (
 	"soak/internal/text/exitcode"
 	"soak/results/words"
 	"soak/run"
-	"soak/servers/profiles"
 )
 
 // Shrunk is the short scenario that Shrink has written.
@@ -96,12 +95,10 @@ func (c *Case) schedule() (*scenario.Scenario, error) {
 			p.Faults[i].Nodes = nil
 		}
 	}
-	if c.spec.Profile == "" {
-		return p, nil
+	if c.profile != nil {
+		p.Server, p.OwnSettings = c.profile.Name, c.spec.Config != ""
 	}
-	profile, err := profiles.Read(c.spec.Profile, nil)
-	p.Server, p.OwnSettings = profile.Name, c.spec.Config != ""
-	return p, err
+	return p, nil
 }
 
 func (c *Case) write(from *scenario.Scenario, small *campaign.Shrunk, folder string) (*Shrunk, error) {

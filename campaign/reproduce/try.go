@@ -22,7 +22,6 @@ import (
 	"soak/results/report"
 	"soak/run"
 	"soak/run/launch"
-	"soak/servers/profiles"
 )
 
 // Options say how tries are made.
@@ -82,19 +81,15 @@ func (c *Case) prepare(ctx context.Context, p *scenario.Scenario, o *Options) (c
 	if err := os.MkdirAll(c.file(again.Tries), 0o755); err != nil {
 		return "", problem("copy the run to a folder that you can write to", "%v", err)
 	}
-	if c.spec.Profile != "" && c.spec.Driver != run.Simulated {
-		profile, err := profiles.Read(c.spec.Profile, nil)
-		if err != nil {
-			return "", err
-		}
-		if crowded := child.Admit(profile, o.Jobs); crowded != nil {
+	if c.profile != nil && c.spec.Driver != run.Simulated {
+		if crowded := child.Admit(c.profile.Profile, o.Jobs); crowded != nil {
 			o.Jobs = 1
 			o.Say("one run at a time; %s", hinted.Hint(crowded))
 		}
 	}
 	if !c.spec.App.Given() {
 		r := launch.RequestOf(c.specOf(p, 0))
-		r.Program = o.Runner.Program
+		r.Program, r.File = o.Runner.Program, c.profile
 		setup, err := r.Load(func(scenario.Defaults) (*scenario.Scenario, error) { return p, nil })
 		if err != nil {
 			return "", err

@@ -25,7 +25,7 @@ func callers(t *testing.T) map[string][]string {
 		ast.Inspect(f.File, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.SelectorExpr:
-				uses[f.folder] = append(uses[f.folder], types.ExprString(n))
+				uses[f.folder] = append(uses[f.folder], types.ExprString(n), "."+n.Sel.Name)
 			case *ast.CallExpr:
 				if len(n.Args) == 1 && types.ExprString(n.Args[0]) == "nil" {
 					uses[f.folder] = append(uses[f.folder], types.ExprString(n))
@@ -79,17 +79,28 @@ func TestCommandsFromFilesNeedConsent(t *testing.T) {
 	for _, why := range starters {
 		askers, asks := strings.CutPrefix(why, "asked by ")
 		for _, pkg := range strings.Fields(askers) {
-			if asks && !slices.Contains(uses[pkg], "consent.Require") && !slices.Contains(uses[pkg], "consent.ForFile") {
+			isUsed := func(name string) bool { return slices.Contains(uses[pkg], name) }
+			if asks && !slices.ContainsFunc([]string{"consent.Require", "consent.ForFile", "consent.ForText"}, isUsed) {
 				t.Errorf("%s no longer asks for consent", pkg)
 			}
 		}
 	}
-	checkUsers(t, uses, []string{"profiles.Load", "profiles.ForImage", "profiles.ForUpgrade", "commands.Read", "gate.Load"}, map[string]string{
+	checkUsers(t, uses, []string{".ForProcesses", ".ForImage", "commands.Read", "gate.Load"}, map[string]string{
 		"run/launch":            "profiles, in Setup.Place",
+		"servers/profiles":      "an example, which starts nothing",
 		"run/platform":          "the file of --nodes",
 		"drivers/undo":          "the same, for soak heal",
 		"cmd/soak/internal/cli": "gate files",
 	}, "call consent.ForFile before that file's commands can start")
+}
+
+func TestAProfileIsReadOnce(t *testing.T) {
+	checkUsers(t, callers(t), []string{"profiles.Read"}, map[string]string{
+		"run/launch":            "in Request.ReadProfile",
+		"campaign/reproduce":    "a run's stored copy, which it hands to the request",
+		"campaign/pods":         "the copy in a pod",
+		"cmd/soak/internal/cli": "the folder of a hunt that was refused",
+	}, "take the profile from launch.Request.File")
 }
 
 func TestClientsOfAStartedClusterPassItsFence(t *testing.T) {

@@ -39,7 +39,7 @@ func TestUndoFilesNameTheWayBack(t *testing.T) {
 }
 
 func TestTheProfileStartsItsServerWithTheUsersSettings(t *testing.T) {
-	p, err := profiles.ForImage(filepath.Join(second, "profile.yaml"), map[string]string{"home": "/opt/kafka"})
+	p, err := forImage(filepath.Join(second, "profile.yaml"), map[string]string{"home": "/opt/kafka"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -154,7 +154,7 @@ func TestCopiesOfBuiltInScenariosKeepTheirFaultsAndWorkloads(t *testing.T) {
 
 func TestCopiesOfBuiltInProfilesStartTheProgramThatIsSet(t *testing.T) {
 	for name, field := range map[string]string{"kafka": "java", "redpanda": "binary", "chronik": "binary"} {
-		p, err := profiles.ForImage(filepath.Join(third, "profiles", name+".yaml"), map[string]string{field: "/opt/program"})
+		p, err := forImage(filepath.Join(third, "profiles", name+".yaml"), map[string]string{field: "/opt/program"})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -182,7 +182,7 @@ func TestTheGateFileAsksForAProfileAndAnApplication(t *testing.T) {
 }
 
 func TestTheProfileKeepsItsCompanion(t *testing.T) {
-	p, err := profiles.ForImage(filepath.Join(fourth, "profile.yaml"), nil)
+	p, err := forImage(filepath.Join(fourth, "profile.yaml"), nil)
 	if err != nil || len(p.Companions) != 1 || !p.SharesFolder() {
 		t.Fatalf("%+v, %v", p, err)
 	}
@@ -191,4 +191,12 @@ func TestTheProfileKeepsItsCompanion(t *testing.T) {
 	if err != nil || store.Name != "store" || len(store.Setup) != 1 || !strings.HasSuffix(strings.Join(command, " "), "/data --bind 127.0.0.1 8000") {
 		t.Errorf("%+v has the command %q, %v", store, command, err)
 	}
+}
+
+func forImage(path string, set map[string]string) (servers.Profile, error) {
+	file, err := profiles.Read(path)
+	if err != nil {
+		return servers.Profile{}, err
+	}
+	return file.ForImage(set, "--set")
 }

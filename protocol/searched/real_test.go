@@ -53,7 +53,9 @@ func blackBoxes(t *testing.T, nodes int, more string) *Real {
 	text = strings.NewReplacer("{{.ID}}", "1{{.ID}}", "{{$n.ID}}", "1{{$n.ID}}", "name: black-box", "name: other-ids").Replace(text)
 	file := filepath.Join(t.TempDir(), "profile.yaml")
 	must(t, os.WriteFile(file, []byte(text+more), 0o644))
-	p, err := profiles.Load(file, map[string]string{"soak": program})
+	loaded, err := profiles.Read(file)
+	must(t, err)
+	p, err := loaded.ForProcesses(map[string]string{"soak": program}, "--set")
 	must(t, err)
 	r, err := Start(t.Context(), process.New, servers.Config{
 		RunID: results.NewID(), Nodes: nodes, Server: &p, SessionTimeout: 2 * time.Second,

@@ -12,7 +12,6 @@ import (
 	"soak/internal/text/hinted"
 	"soak/results"
 	"soak/run"
-	"soak/servers/profiles"
 )
 
 // placeSecond places the server that the scenario's search compares with. It comes before the first
@@ -25,17 +24,7 @@ func (s *Setup) placeSecond(ctx context.Context) error {
 	if s.Driver == run.Simulated {
 		return problem("the search against "+against+" needs real nodes", "leave out --driver sim")
 	}
-	r := Request{Driver: s.Driver, Program: s.Program, Profile: against}
-	if unicode.IsDigit(rune(against[0])) && !isFile(against) {
-		r.Profile, r.Release = "", against
-	}
-	r.Shape.Nodes, r.Shape.SessionTimeout = s.Scenario.Nodes, s.Scenario.SessionTimeout
-	if s.sharesSettings(r.implied().Profile) {
-		r.Config = s.Config
-	}
-	plan := s.Scenario.OnlySteps(s.Scenario.Name, nil)
-	plan.Server, plan.OwnSettings, plan.Search = "", false, scenario.Search{For: time.Second}
-	second, err := r.Load(func(scenario.Defaults) (*scenario.Scenario, error) { return plan, nil })
+	second, err := s.loadSecond(against)
 	if err == nil {
 		second.Getenv, second.Logf = s.Getenv, s.Logf
 		err = second.Place(ctx)
@@ -44,7 +33,7 @@ func (s *Setup) placeSecond(ctx context.Context) error {
 		hint := cmp.Or(hinted.Hint(err), "name a release of Kafka, such as "+kafkarelease.Example+", or a profile")
 		return &results.Problem{Msg: fmt.Sprintf("the second server, %s, cannot be used", against), Err: err, Hint: hint}
 	}
-	if own, err := profiles.Read(s.Profile, s.Set); s.Profile != "" && err == nil && !own.SideBySide && !second.server.SideBySide {
+	if s.File != nil && !s.File.SideBySide && !second.server.SideBySide {
 		return problem(fmt.Sprintf("the search starts both servers at once, and the profiles %s and %s allow one cluster at a time", s.Profile, against),
 			"if the two share no port, file or store, add side_by_side: true to one of the profiles")
 	}
@@ -52,12 +41,21 @@ func (s *Setup) placeSecond(ctx context.Context) error {
 	return nil
 }
 
-// sharesSettings reports whether the user's settings also suit another profile's server.
-func (s *Setup) sharesSettings(other string) bool {
-	if s.Config == "" {
-		return false
+// loadSecond gives the second server the user's settings if it is the same software.
+func (s *Setup) loadSecond(against string) (*Setup, error) {
+	r := Request{Driver: s.Driver, Program: s.Program, Profile: against}
+	if unicode.IsDigit(rune(against[0])) && !isFile(against) {
+		r.Profile, r.Release = "", against
 	}
-	own, ownErr := profiles.Read(s.Profile, s.Set)
-	p, err := profiles.Read(other, nil) // Place reports both errors
-	return ownErr == nil && err == nil && p.Settings.File != "" && p.Software == own.Software
+	r.Shape.Nodes, r.Shape.SessionTimeout = s.Scenario.Nodes, s.Scenario.SessionTimeout
+	r, err := r.ReadProfile()
+	if err != nil {
+		return nil, err
+	}
+	if s.Config != "" && r.File.Settings.File != "" && r.File.Software == s.File.Software {
+		r.Config = s.Config
+	}
+	plan := s.Scenario.OnlySteps(s.Scenario.Name, nil)
+	plan.Server, plan.OwnSettings, plan.Search = "", false, scenario.Search{For: time.Second}
+	return r.Load(func(scenario.Defaults) (*scenario.Scenario, error) { return plan, nil })
 }

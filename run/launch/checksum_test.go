@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"soak/servers"
+	"soak/servers/profiles"
 )
 
 func TestABuildIsItsContent(t *testing.T) {
@@ -43,7 +44,7 @@ func TestABuildIsItsContent(t *testing.T) {
 		{servers.Profile{Command: []string{"sh", "start"}, Next: &plain}, "start", true},
 		{servers.Profile{Command: []string{"sh"}, Companions: []servers.Companion{{Profile: plain}}}, "server.bin", true},
 	} {
-		s := &Setup{Request: Request{Driver: "process", Profile: "kafka"}, server: &c.server}
+		s := &Setup{Request: Request{Driver: "process", Profile: "kafka", File: profiles.BuiltIn("kafka")}, server: &c.server}
 		with := func(text string) Digests {
 			write(c.changed, text)
 			d, err := s.Digests(t.Context())

@@ -13,7 +13,7 @@ import (
 // and only Place makes a profile the server of a run.
 func (s *Setup) allowProfiles(ctx context.Context) error {
 	if isProfileFile(s.Profile) {
-		if err := consent.ForFile(ctx, "profile", s.Profile); err != nil {
+		if err := consent.ForText(ctx, "profile", s.Profile, s.File.Source); err != nil {
 			return err
 		}
 	}

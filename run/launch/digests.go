@@ -5,9 +5,6 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"os"
-
-	"soak/servers/profiles"
 )
 
 // Digests tell whether two setups test the same.
@@ -19,15 +16,7 @@ type Digests struct {
 
 // Digests describes a placed setup with a profile.
 func (s *Setup) Digests(ctx context.Context) (d Digests, err error) {
-	text, builtIn := profiles.Source(s.Profile)
-	if !builtIn {
-		file, err := os.ReadFile(s.Profile)
-		if err != nil {
-			return d, fmt.Errorf("reading the profile: %w", err)
-		}
-		text = string(file)
-	}
-	d.Profile = digest(text)
+	d.Profile = digest(string(s.File.Text))
 	if s.settings != nil {
 		d.Settings = digest(fmt.Sprint(s.settings.Taken) + s.settings.ShapeText())
 	}

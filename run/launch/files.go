@@ -27,11 +27,7 @@ type FileReport struct {
 
 // InspectFiles judges the files of --config without starting anything.
 func InspectFiles(config string) (*FileReport, error) {
-	p, err := profiles.Read(kafkarelease.Profile, nil)
-	if err != nil {
-		return nil, err
-	}
-	l, err := profiles.Lay(p, config, os.LookupEnv)
+	l, err := profiles.Lay(profiles.BuiltIn(kafkarelease.Profile).Profile, config, os.LookupEnv)
 	if err != nil {
 		return nil, err
 	}

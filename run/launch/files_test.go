@@ -38,8 +38,7 @@ func describeFiles(config string) string {
 			lines = append(lines, key+"="+v.Value+" from "+v.From)
 		}
 	}
-	p, _ := profiles.Read("kafka", nil) // both have just worked
-	l, _ := profiles.Lay(p, config, os.LookupEnv)
+	l, _ := profiles.Lay(profiles.BuiltIn("kafka").Profile, config, os.LookupEnv) // it has just worked
 	_, listeners, _ := strings.Cut(l.ShapeText(), `"listeners":"`)
 	return " " + strings.Join(append(lines, "shape: "+listeners), "\n ")
 }

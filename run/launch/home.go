@@ -30,18 +30,30 @@ func isKafka(p servers.Profile) bool {
 	return hasHome && strings.EqualFold(p.Software, "Kafka")
 }
 
-// Values is Set as child processes get it. For that it fetches the release, or unpacks the archive.
-func (r Request) Values(ctx context.Context, logf func(string, ...any)) (map[string]string, error) {
-	s := &Setup{Request: r.implied(), Logf: logf}
-	p, err := profiles.Read(s.Profile, s.Set)
-	if err = cmp.Or(err, s.Check()); err != nil {
-		return nil, err
+// Example shows what the profile would start as child processes. For that it fetches the release,
+// or unpacks the archive.
+func (r Request) Example(ctx context.Context, nodes int, logf func(string, ...any)) (list []profiles.Node, unset []string, err error) {
+	r, err = r.ReadProfile()
+	if err = cmp.Or(err, r.Check()); err != nil {
+		return nil, nil, err
 	}
-	return s.findJars(ctx, p, s.Release, s.Set)
+	if _, err := r.File.Accept(r.Set); err != nil { // so nothing is fetched in vain
+		return nil, nil, err
+	}
+	s := &Setup{Request: r, Logf: logf}
+	set, err := s.findJars(ctx, r.File.Profile, r.Release, r.Set)
+	if err != nil {
+		return nil, nil, err
+	}
+	return r.File.Example(set, nodes)
 }
 
 // withJars is findJars for nodes that will start, so Java must be able to run the release.
-func (s *Setup) withJars(ctx context.Context, p servers.Profile, release string, given map[string]string) (map[string]string, error) {
+func (s *Setup) withJars(ctx context.Context, release string, given map[string]string) (map[string]string, error) {
+	p, err := s.File.Accept(given)
+	if err != nil {
+		return nil, err
+	}
 	if isKafka(p) && release != "" {
 		if err := tryJava(ctx, p, given, release); err != nil {
 			return nil, err

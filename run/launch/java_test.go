@@ -11,10 +11,7 @@ import (
 )
 
 func TestAJavaThatIsTooNewForSASLIsNamed(t *testing.T) {
-	p, err := profiles.Read("kafka", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	p := profiles.BuiltIn("kafka").Profile
 	for _, why := range []string{"is supported only if a security manager is allowed", "is not supported"} {
 		log := servers.NewCollector(1, p.Log, nil)
 		log.Line([]byte("[2026-03-14 15:09:26,057] WARN java.lang.UnsupportedOperationException: getSubject "+why), false)
@@ -27,10 +24,7 @@ func TestAJavaThatIsTooNewForSASLIsNamed(t *testing.T) {
 }
 
 func TestAnImageOfRedpandaIsSentToItsProfile(t *testing.T) {
-	p, err := profiles.Read("kafka", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	p := profiles.BuiltIn("kafka").Profile
 	for image, want := range map[string]string{"redpandadata/redpanda:v24.3.1": "--profile redpanda", "apache/kafka-native:4.0.0": "Java 17"} {
 		s := &Setup{server: &p, Request: Request{Image: image}}
 		if hint := hinted.Hint(s.Refused(errors.New("java: executable file not found"))); !strings.Contains(hint, want) {

@@ -35,7 +35,7 @@ func allClusters(t *testing.T) (c clusters) {
 	}
 	c.sim, c.process, c.docker = sim.Capabilities(), reference(process.Capabilities()), reference(docker.Capabilities())
 
-	kafka, err := profiles.ForImage("kafka", nil)
+	kafka, err := profiles.BuiltIn("kafka").ForImage(nil, "--set")
 	if err != nil {
 		t.Fatal(err)
 	}

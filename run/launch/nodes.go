@@ -14,7 +14,10 @@ import (
 
 // resolve applies the flags to the scenario, with no more nodes than the profile's server has.
 func (s *Setup) resolve() (err error) {
-	most := s.mostNodes()
+	most := 0 // any number
+	if s.File != nil {
+		most = s.File.Nodes
+	}
 	switch {
 	case most == 0:
 	case s.Shape.Nodes > most:
@@ -27,15 +30,6 @@ func (s *Setup) resolve() (err error) {
 			"a server with a profile may have fewer, such as --profile "+profiles.BlackBox)
 	}
 	return err
-}
-
-// mostNodes is 0 for any number. Place reports a profile that cannot be read.
-func (s *Setup) mostNodes() int {
-	if s.Profile == "" {
-		return 0
-	}
-	p, _ := profiles.Read(s.Profile, s.Set)
-	return p.Nodes
 }
 
 // lowerCopies lowers the counts of replicas in the profile's own settings to the number of nodes,

@@ -26,10 +26,7 @@ func TestAProfileLimitsItsNodes(t *testing.T) {
 }
 
 func TestOneBrokerOfKafkaHasCoordinators(t *testing.T) {
-	p, err := profiles.Read("kafka", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	p := profiles.BuiltIn("kafka").Profile
 	lowerSettings(&p, p.Settings.Copies, 1)
 	for _, want := range []string{"offsets.topic.replication.factor=1", "transaction.state.log.min.isr=1", "transaction.state.log.num.partitions=3"} {
 		if !strings.Contains(p.Files[p.Settings.File], want) {

@@ -19,7 +19,7 @@ import (
 	"soak/servers/profiles"
 )
 
-// placeProfile chooses the driver, and reads the profile for it. What the user says decides: an
+// placeProfile chooses the driver, and fills the profile for it. What the user says decides: an
 // image, a driver, or a value that names something on this machine. Else it is containers if the
 // engine has the image, and processes if this machine has what the server needs.
 func (s *Setup) placeProfile(ctx context.Context, has func(ctx context.Context, image string) error) (servers.Profile, error) {
@@ -29,12 +29,12 @@ func (s *Setup) placeProfile(ctx context.Context, has func(ctx context.Context, 
 	if s.Profile == profiles.BlackBox && s.Image == "" {
 		return s.placeBlackBox(ctx)
 	}
-	p, err := profiles.Read(s.Profile, s.Set)
+	p, err := s.File.Accept(s.Set)
 	if err != nil {
 		return p, err
 	}
 	if next, named := s.nextRelease(p); named {
-		if err := checkVersion(p, "--to release", next, "--to", s.To); err != nil {
+		if err := cmp.Or(requireKafka(p, "--to release", "--to"), checkVersion("--to release", next, "--to", s.To)); err != nil {
 			return p, err
 		}
 	}
@@ -59,7 +59,7 @@ func (s *Setup) placeProfile(ctx context.Context, has func(ctx context.Context, 
 		}
 	}
 	if s.Driver == "process" {
-		return s.forProcesses(ctx, p)
+		return s.forProcesses(ctx)
 	}
 	if s.Driver == "docker" && isKafka(p) && isFile(s.Set[setHome]) {
 		return p, problem("--set home="+s.Set[setHome]+" is a file on this machine, and the nodes are containers", "--driver process unpacks it; for containers, use --release or --image instead")
@@ -67,13 +67,13 @@ func (s *Setup) placeProfile(ctx context.Context, has func(ctx context.Context, 
 	return s.placeImage(ctx, p, image, has)
 }
 
-// forProcesses reads the profile again, with the values that child processes need.
-func (s *Setup) forProcesses(ctx context.Context, p servers.Profile) (servers.Profile, error) {
-	set, err := s.withJars(ctx, p, s.Release, s.Set)
+// forProcesses fills the profile with the values that child processes need.
+func (s *Setup) forProcesses(ctx context.Context) (servers.Profile, error) {
+	set, err := s.withJars(ctx, s.Release, s.Set)
 	if err != nil {
-		return p, err
+		return servers.Profile{}, err
 	}
-	p, err = profiles.Load(s.Profile, set)
+	p, err := s.File.ForProcesses(set, "--set")
 	return p, explainHome(p, err, "--release", "--set")
 }
 
@@ -98,12 +98,12 @@ func (s *Setup) placeImage(ctx context.Context, p servers.Profile, image string,
 	if missing == nil {
 		s.Image = image
 		s.Driver, s.Why = "docker", cmp.Or(s.Why, "the daemon has "+image)
-		return profiles.ForImage(s.Profile, s.Set)
+		return s.File.ForImage(s.Set, "--set")
 	}
 	if s.Driver == "docker" {
 		return p, &results.Problem{Msg: "no image for the nodes", Err: missing, Hint: imageHint(missing, lacking)}
 	}
-	p, err := s.forProcesses(ctx, p)
+	p, err := s.forProcesses(ctx)
 	if err != nil {
 		hint := imageHint(missing, lacking)
 		if wrong := (*yamlfile.Error)(nil); errors.As(err, &wrong) {
@@ -134,7 +134,7 @@ func (s *Setup) placeBlackBox(ctx context.Context) (servers.Profile, error) {
 	if s.Driver != run.Simulated && s.Driver != "process" {
 		s.Driver, s.Why = "process", errNoImage.Error()
 	}
-	p, err := profiles.Load(s.Profile, s.Set)
+	p, err := s.File.ForProcesses(s.Set, "--set")
 	if err == nil && set["bug"] != "" {
 		p.Set["bug"] = set["bug"] // no path, even if a folder has that name
 	}
@@ -149,7 +149,7 @@ func (s *Setup) placeInOwnImage(ctx context.Context) (servers.Profile, error) {
 	if s.Set["soak"] != "" || len(s.To) > 0 {
 		return servers.Profile{}, problem("the image that soak makes has only this build of the reference broker", "name another with --image, or use --driver process")
 	}
-	p, err := profiles.ForImage(s.Profile, s.Set)
+	p, err := s.File.ForImage(s.Set, "--set")
 	if err != nil {
 		return p, err
 	}

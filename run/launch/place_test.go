@@ -11,6 +11,7 @@ import (
 
 	"soak/drivers/docker"
 	"soak/internal/text/hinted"
+	"soak/servers/profiles"
 )
 
 // What an upgrade starts is an image or something on this machine, as the nodes are.
@@ -27,7 +28,7 @@ func TestWhatAnUpgradeStarts(t *testing.T) {
 		"a folder on the host": {to: map[string]string{"home": "/opt/new"}, problem: "--to home=/opt/new is on this machine, and the nodes are containers of kafka:1", hint: "--to image=IMAGE"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			setup := &Setup{Request: Request{Profile: "kafka", Driver: "auto", Image: "kafka:1", To: c.to}}
+			setup := &Setup{Request: Request{File: profiles.BuiltIn("kafka"), Profile: "kafka", Driver: "auto", Image: "kafka:1", To: c.to}}
 			has := func(_ context.Context, image string) error {
 				if image == "kafka:3" {
 					return fmt.Errorf("%w %s", docker.ErrNotThere, image)
@@ -80,7 +81,7 @@ func TestWhereTheNodesOfAProfileRun(t *testing.T) {
 			if c.driver == "" {
 				c.driver = "auto"
 			}
-			setup := &Setup{Request: Request{Profile: "kafka", Driver: c.driver, Image: c.image, Set: c.set}}
+			setup := &Setup{Request: Request{File: profiles.BuiltIn("kafka"), Profile: "kafka", Driver: c.driver, Image: c.image, Set: c.set}}
 			p, err := setup.placeProfile(t.Context(), func(_ context.Context, image string) error {
 				if c.engine == nil && image != "apache/kafka:4.3.1" {
 					return fmt.Errorf("%w %s", docker.ErrNotThere, image)

@@ -22,7 +22,7 @@ import (
 	"soak/workloads"
 )
 
-// useProfile reads the profile, chooses the driver, and adapts the scenario to both.
+// useProfile chooses the driver, and adapts the scenario to it and to the profile.
 func (s *Setup) useProfile(ctx context.Context) error {
 	p, err := s.placeProfile(ctx, docker.HasImage)
 	if err != nil {
@@ -88,7 +88,7 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	for _, name := range slices.Sorted(maps.Keys(called.To)) {
 		from, to := s.upgradedFrom(p, name), called.To[name]
 		note := fmt.Sprintf("the upgrade is from %s to %s", from, to)
-		isSecret := secret.Is(name, to) || slices.Contains(s.Spec().SecretVariables(), name)
+		isSecret := secret.Is(name, to) || slices.Contains(s.SecretVariables(), name)
 		if isSecret || secret.Find(profiles.Inputs(&p, nil)).HideRare(note) != note {
 			note = "the upgrade changes the secret " + name
 		}
@@ -216,7 +216,6 @@ func (s *Setup) upgrade(ctx context.Context, p *servers.Profile, has func(ctx co
 	} else if _, moves := s.To[setHome]; !moves {
 		release = s.Release
 	}
-	image := ""
 	if s.Driver == "process" && s.To[toImage] != "" {
 		return problem("--to image is for containers, and the nodes are child processes", "--to home=NEW; or containers: --image OLD --to image=NEW")
 	}
@@ -227,7 +226,7 @@ func (s *Setup) upgrade(ctx context.Context, p *servers.Profile, has func(ctx co
 					fmt.Sprintf("--to image=IMAGE; or child processes: --set %s=OLD --to %s=NEW", name, name))
 			}
 		}
-		image = cmp.Or(s.To[toImage], s.Image)
+		image := cmp.Or(s.To[toImage], s.Image)
 		if named {
 			image = kafkarelease.Image(release)
 			if err := s.pull(ctx, release, has); err != nil {
@@ -238,23 +237,18 @@ func (s *Setup) upgrade(ctx context.Context, p *servers.Profile, has func(ctx co
 			return &results.Problem{Msg: "no image to upgrade to", Err: err, Hint: imageHint(err, image)}
 		}
 		delete(set, toImage)
-	} else if s.Within.Image != "" {
+		next, err := s.File.ForImage(set, "--to")
+		next.Image, p.Next = image, &next
+		return err
+	}
+	if s.Within.Image != "" {
 		return problem("a pod has the image of one release, and an upgrade needs two", "run upgrades on this machine")
-	} else {
-		plain, err := profiles.Read(s.Profile, set) // p has the values of the first release
-		if err == nil {
-			set, err = s.withJars(ctx, plain, release, set)
-		}
-		if err != nil {
-			return err
-		}
 	}
-	next, err := profiles.ForUpgrade(s.Profile, set, image)
-	if err == nil {
-		p.Next = &next
+	set, err := s.withJars(ctx, release, set)
+	if err != nil {
+		return err
 	}
-	if image == "" {
-		return explainHome(next, err, "--to", "--to")
-	}
-	return err
+	next, err := s.File.ForProcesses(set, "--to")
+	next.Image, p.Next = "", &next
+	return explainHome(next, err, "--to", "--to")
 }

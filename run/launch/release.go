@@ -16,7 +16,6 @@ import (
 	"soak/internal/text/hinted"
 	"soak/results"
 	"soak/servers"
-	"soak/servers/profiles"
 )
 
 // This file checks the releases of Kafka that a request names, and chooses where they run.
@@ -52,19 +51,20 @@ func (r Request) checkRelease() error {
 	if r.Image != "" && r.Image != kafkarelease.Image(r.Release) { // a placed request has that one
 		return twoKafkas("--release", "--image")
 	}
-	p, err := profiles.Read(r.Profile, nil)
-	if err != nil {
-		return err
+	return checkVersion("--release", r.Release, "--set", r.Set)
+}
+
+// requireKafka refuses a release for the profile of another server.
+func requireKafka(p servers.Profile, flag, valuesFlag string) error {
+	if isKafka(p) {
+		return nil
 	}
-	return checkVersion(p, "--release", r.Release, "--set", r.Set)
+	return problem(fmt.Sprintf("%s fetches Apache Kafka, and the profile %s starts another server", flag, p.Name),
+		"name its build with "+valuesFlag+" or an image; a profile of Kafka has software: Kafka, and the variable home")
 }
 
 // checkVersion takes the flag that names the version, and the flag that gives the other values.
-func checkVersion(p servers.Profile, flag, version, valuesFlag string, values map[string]string) error {
-	if !isKafka(p) {
-		return problem(fmt.Sprintf("%s fetches Apache Kafka, and the profile %s starts another server", flag, p.Name),
-			"name its build with "+valuesFlag+" or an image; a profile of Kafka has software: Kafka, and the variable home")
-	}
+func checkVersion(flag, version, valuesFlag string, values map[string]string) error {
 	for _, name := range []string{setHome, setClasspath, toImage} {
 		if _, given := values[name]; given {
 			return twoKafkas(flag, valuesFlag+" "+name)

@@ -143,7 +143,7 @@ func TestTheDriverOfAReleaseIsOneThatWorks(t *testing.T) {
 				t.Fatal(err)
 			}
 			s := &Setup{Request: Request{Release: c.release, To: c.to}.implied(), Scenario: plan}
-			p, _ := profiles.Read(s.Profile, nil)
+			p := profiles.BuiltIn(s.Profile).Profile
 			err = s.chooseForRelease(t.Context(), p, here)
 			got := fmt.Sprintf("%s %v %s", s.Driver, pulled, s.Why)
 			if err != nil {

@@ -36,6 +36,24 @@ type Request struct {
 	Finalize bool
 
 	Within runspec.Within
+
+	// File is the profile once it has been read; nil for the reference broker.
+	File *profiles.File
+}
+
+// ReadProfile returns the request with its File. It reads nothing if the request has that already.
+func (r Request) ReadProfile() (_ Request, err error) {
+	r = r.implied()
+	switch {
+	case r.Profile == "":
+		r.File = nil
+	case r.File == nil || r.File.Path != r.Profile:
+		r.File, err = profiles.Read(r.Profile)
+	}
+	if err != nil || r.Release == "" {
+		return r, err
+	}
+	return r, requireKafka(r.File.Profile, "--release", "--set")
 }
 
 // Source reads a scenario. Topics that do not say otherwise are made as the defaults say.
@@ -49,10 +67,11 @@ func Named(nameOrPath string) Source {
 // Load checks the request and reads its files. Shape counts more than the user's settings, and
 // these more than the scenario.
 func (r Request) Load(source Source) (*Setup, error) {
-	if err := r.Check(); err != nil {
+	r, err := r.ReadProfile()
+	if err = cmp.Or(err, r.Check()); err != nil {
 		return nil, err
 	}
-	s := &Setup{Request: r.implied(), Getenv: os.Getenv, Logf: func(string, ...any) {}}
+	s := &Setup{Request: r, Getenv: os.Getenv, Logf: func(string, ...any) {}}
 	defaults, err := s.readSettings()
 	if err != nil {
 		return nil, err
@@ -79,7 +98,8 @@ func (r Request) Load(source Source) (*Setup, error) {
 	return s, s.checkUpgrade(s.Scenario)
 }
 
-// Check refuses options for the nodes' program that do not go together, or have no effect.
+// Check refuses options for the nodes' program that do not go together, or have no effect. It
+// reads no file.
 func (r Request) Check() error {
 	r = r.implied()
 	switch {

@@ -17,11 +17,7 @@ func (s *Setup) readSettings() (none scenario.Defaults, err error) {
 	if s.Config == "" {
 		return none, nil
 	}
-	p, err := profiles.Read(s.Profile, s.Set)
-	if err != nil {
-		return none, err
-	}
-	if s.settings, err = profiles.Lay(p, s.Config, os.LookupEnv); err != nil {
+	if s.settings, err = profiles.Lay(s.File.Profile, s.Config, os.LookupEnv); err != nil {
 		return none, err
 	}
 	s.recallSettings()

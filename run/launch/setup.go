@@ -13,6 +13,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/drivers/docker"
 	"soak/history"
+	"soak/internal/input/secret"
 	"soak/internal/kafka/kafkarelease"
 	"soak/internal/kafka/roster"
 	"soak/results"
@@ -144,7 +145,7 @@ func (s *Setup) Options(seed uint64) run.Options {
 	o := run.Options{
 		Seed: seed, Driver: s.Driver, Why: s.Why, Bugs: s.Bugs, Image: cmp.Or(s.Image, s.Within.Image),
 		Server: s.server, Called: s.called, Notes: slices.Clone(s.Notes), Obstacles: s.fixedCoordinators(),
-		SecretVariables: s.Spec().SecretVariables(), Untuned: s.untuned,
+		SecretVariables: s.SecretVariables(), Untuned: s.untuned,
 	}
 	s.draw(&o)
 	if s.second != nil {
@@ -157,6 +158,14 @@ func (s *Setup) Options(seed uint64) run.Options {
 		o.Laid = s.settings.Text()
 	}
 	return o
+}
+
+// SecretVariables lists the variables that are secret whatever their names, from the loaded text.
+func (s *Setup) SecretVariables() []string {
+	if s.File == nil {
+		return nil
+	}
+	return slices.Concat(s.Within.Secrets, secret.Variables(s.File.Source))
 }
 
 // Refused adds advice to the error of a server that did not start for a reason that the user can

@@ -41,17 +41,17 @@ func (s *Setup) recallSettings() {
 	}
 }
 
-// placeWithin reads the profile for processes, with the values that hold in an image.
+// placeWithin fills the profile for processes, with the values that hold in an image.
 func (s *Setup) placeWithin() (servers.Profile, error) {
 	s.Driver, s.Why = "process", "in a pod of "+s.Within.Image
-	p, err := profiles.ForImage(s.Profile, s.Set)
+	p, err := s.File.ForImage(s.Set, "--set")
 	if err != nil || s.remote {
 		return p, err
 	}
 	set := map[string]string{}
 	maps.Copy(set, p.ImageSet)
 	maps.Copy(set, s.Set)
-	p, err = profiles.Load(s.Profile, set)
+	p, err = s.File.ForProcesses(set, "--set")
 	if refusal, is := errors.AsType[*yamlfile.Error](err); is {
 		return p, &hinted.Problem{Msg: fmt.Sprintf("in the image %s, %s", s.Within.Image, refusal.Msg), Hint: refusal.Hint}
 	}

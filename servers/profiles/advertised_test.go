@@ -48,7 +48,7 @@ func TestControllersAdvertiseTheirProxyWhereKafkaAllowsIt(t *testing.T) {
 		"old controller":  {"RaftClient", "h:9", false, true, ""},
 		"no proxy":        {"Endpoints", "h:3", true, true, broker}, // the jars on this machine are not a container's
 	} {
-		p, err := Load("kafka", map[string]string{"home": release(t, c.class)})
+		p, err := BuiltIn("kafka").ForProcesses(map[string]string{"home": release(t, c.class)}, "--set")
 		if err != nil {
 			t.Fatal(err)
 		}

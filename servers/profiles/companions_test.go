@@ -42,7 +42,7 @@ func TestNodesWithSharedStorageLackLinks(t *testing.T) {
 }
 
 func TestOnlyOldReleasesOfChronikLogChecks(t *testing.T) {
-	p, err := Read("chronik", nil)
+	p, err := Read("chronik")
 	if err != nil || p.Interval != 0 || p.Older.Interval == 0 || !slices.Equal(p.Older.Logged, []string{"check"}) {
 		t.Errorf("%v: interval %v, older %+v", err, p.Interval, p.Older)
 	}

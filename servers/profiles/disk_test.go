@@ -32,10 +32,7 @@ func TestAProfileNamesOnlyPathsInsideTheDataFolder(t *testing.T) {
 }
 
 func TestOnlyAVoterOfKafkaKeepsItsMetadataLog(t *testing.T) {
-	p, err := Read("kafka", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	p := BuiltIn("kafka").Profile
 	if kept := (servers.Config{Nodes: 3, Server: &p}).Kept(1); !slices.Contains(kept, "log/__cluster_metadata-0") {
 		t.Errorf("a node that is a controller too keeps %q", kept)
 	}

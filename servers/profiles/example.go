@@ -28,8 +28,8 @@ type Node struct {
 // Example checks a profile, and fills its templates for a cluster of child processes. It starts
 // nothing. A value that must be set, and is not, shows as <NAME>, and is listed in unset.
 // Secrets are masked.
-func Example(name string, set map[string]string, nodes int) (list []Node, unset []string, err error) {
-	p, err := Read(name, set)
+func (f *File) Example(set map[string]string, nodes int) (list []Node, unset []string, err error) {
+	p, err := f.Accept(set)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -42,7 +42,7 @@ func Example(name string, set map[string]string, nodes int) (list []Node, unset 
 		}
 	}
 	if unset == nil {
-		if _, err := Load(name, set); err != nil && p.Image == "" { // what it needs may be in its image
+		if _, err := f.ForProcesses(set, "--set"); err != nil && p.Image == "" { // what it needs may be in its image
 			return nil, nil, err
 		}
 	}
@@ -54,7 +54,7 @@ func Example(name string, set map[string]string, nodes int) (list []Node, unset 
 		}
 		return list, unset, nil
 	}
-	wrong := failed[0].explain(name, sourceOf(name), p)
+	wrong := failed[0].explain(f.Path, cmp.Or(f.Source, string(f.Text)), p)
 	if unset != nil {
 		wrong.Hint = cmp.Or(wrong.Hint, "it may need --set "+unset[0]+"=VALUE")
 	}

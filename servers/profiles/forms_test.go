@@ -109,7 +109,7 @@ func TestTopicResourcesWithSafetySettingsAreNamed(t *testing.T) {
 }
 
 func TestClassPathAndDataFolderCanBeSet(t *testing.T) {
-	p, err := ForImage("kafka", map[string]string{"classpath": "share:/a/*:/b/c.jar", "data": "/mine"})
+	p, err := BuiltIn("kafka").ForImage(map[string]string{"classpath": "share:/a/*:/b/c.jar", "data": "/mine"}, "--set")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -118,10 +118,10 @@ func TestClassPathAndDataFolderCanBeSet(t *testing.T) {
 			t.Errorf("%q in %s, %v", words, p.Data, err)
 		}
 	}
-	if _, err := ForImage("kafka", map[string]string{"data": "mine"}); err == nil {
+	if _, err := BuiltIn("kafka").ForImage(map[string]string{"data": "mine"}, "--set"); err == nil {
 		t.Error("a relative data folder is taken")
 	}
-	if _, err := Load("kafka", map[string]string{"data": "/mine"}); err == nil || !strings.Contains(err.Error(), "only for containers") {
+	if _, err := BuiltIn("kafka").ForProcesses(map[string]string{"data": "/mine"}, "--set"); err == nil || !strings.Contains(err.Error(), "only for containers") {
 		t.Error(err)
 	}
 }

@@ -40,10 +40,7 @@ var taken = map[string]string{
 
 func kafkaProfile(t *testing.T) servers.Profile {
 	t.Helper()
-	p, err := Read("kafka", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	p := BuiltIn("kafka").Profile
 	return p
 }
 
@@ -226,8 +223,8 @@ func TestAReferenceToASecretIsTakenAndKnown(t *testing.T) {
 func TestNoBuiltInProfileHasASecret(t *testing.T) {
 	for _, name := range Names() {
 		text, _ := Source(name)
-		if p, err := Read(name, nil); err != nil || !secret.Find(Inputs(&p, nil)).Empty() || secret.HideInYAML(text) != text {
-			t.Errorf("%s: something is taken for a secret (%v)", name, err)
+		if p := BuiltIn(name).Profile; !secret.Find(Inputs(&p, nil)).Empty() || secret.HideInYAML(text) != text {
+			t.Errorf("%s: something is taken for a secret", name)
 		}
 	}
 }

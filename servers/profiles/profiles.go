@@ -2,14 +2,15 @@
 // that says how to start a server, how to read its log, and what it promises. The built-in ones are
 // the YAML files of this folder, and docs/profiles.md describes the keys.
 //
-// The result is a [servers.Profile], from which a driver starts the nodes. Package run/launch builds
-// it in this order, so that later settings override earlier ones:
+// The result is a [servers.Profile], from which a driver starts the nodes. Package run/launch
+// builds it in this order, so that later settings override earlier ones:
 //
-//	p, err := profiles.Load("kafka", set) // or ForImage, for containers
-//	profiles.UseExtras(&p, extras)        // optional features, such as tiered storage
-//	err = profiles.Tune(&p, settings)     // the scenario's settings
+//	file, err := profiles.Read("kafka")
+//	p, err := file.ForProcesses(set, "--set") // or ForImage, for containers
+//	profiles.UseExtras(&p, extras)            // optional features, such as tiered storage
+//	err = profiles.Tune(&p, settings)         // the scenario's settings
 //	laid, err := profiles.Lay(p, config, os.LookupEnv)
-//	err = laid.On(&p, nodes)              // the files of --config
+//	err = laid.On(&p, nodes)                  // the files of --config
 //
 // internal/configfile reads those files in their many forms, such as Compose or Kubernetes.
 // internal/shape rebuilds their listeners, logins and racks on one machine.
@@ -61,44 +62,68 @@ func Source(name string) (text string, known bool) {
 	return string(b), err == nil
 }
 
-// Describe says what a built-in profile starts, and which names of its own have values to set.
-func Describe(name string) (about string, set []string) {
-	text, _ := Source(name)
-	p, err := read(name, []byte(text))
-	if err != nil {
-		panic(fmt.Sprintf("profiles: %s: %v", name, err)) // a test reads them all
-	}
-	return p.About, slices.Sorted(maps.Keys(p.Set))
+// File is a profile that has been read and parsed. Its methods read it no more, and return copies
+// with a user's values. Each error is a *yamlfile.Error.
+type File struct {
+	servers.Profile        // as it is written
+	Path            string // the file, or the name of a built-in profile
+	Text            []byte // in the file's own encoding
 }
 
 // maxFile bounds a profile: it is a page or two.
 const maxFile = 1 << 20
 
-// Load reads a profile for processes, by its name or as a file, with the values that a user sets. Each
-// error is a *yamlfile.Error.
-func Load(name string, set map[string]string) (servers.Profile, error) {
-	return forProcesses(name, set, "--set")
+// Read reads a profile, by its name or as a file.
+func Read(name string) (*File, error) {
+	if _, isBuiltIn := Source(name); isBuiltIn {
+		return BuiltIn(name), nil
+	}
+	text, err := userfile.ReadFile(name, maxFile)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, &yamlfile.Error{Msg: fmt.Sprintf("no profile and no file is called %q", name), Hint: "profiles: " + strings.Join(Names(), ", ") + "; or the path of a YAML file"}
+	}
+	if err != nil {
+		return nil, &yamlfile.Error{File: name, Msg: errors.Unwrap(err).Error()}
+	}
+	p, err := read(name, text)
+	if err != nil {
+		return nil, err
+	}
+	p.Source, _ = yamlfile.Decode(text) // it has just been read
+	return &File{Profile: p, Path: name, Text: text}, nil
 }
 
-// ForUpgrade reads the profile of the release that an upgrade starts: in containers of an image, or
-// without one as processes.
-func ForUpgrade(name string, set map[string]string, image string) (servers.Profile, error) {
-	read := forProcesses
-	if image != "" {
-		read = forImage
+// BuiltIn is Read for one of Names.
+func BuiltIn(name string) *File {
+	text, _ := Source(name)
+	p, err := read(name, []byte(text))
+	if err != nil {
+		panic(fmt.Sprintf("profiles: %s: %v", name, err)) // a test reads them all
 	}
-	p, err := read(name, set, "--to")
-	p.Image = image
+	return &File{Profile: p, Path: name, Text: []byte(text)}
+}
+
+// Accept refuses names to set that the profile does not have. It returns the profile with its own
+// values still, and with the data folder that follows from set.
+func (f *File) Accept(set map[string]string) (p servers.Profile, err error) {
+	p = f.Profile
+	p.Set = maps.Clone(p.Set)
+	for _, name := range slices.Sorted(maps.Keys(set)) {
+		if _, known := p.Set[name]; !known {
+			return p, &yamlfile.Error{Msg: fmt.Sprintf("the profile %s has nothing to set that is called %q", p.Name, name), Hint: "it has " + strings.Join(slices.Sorted(maps.Keys(p.Set)), ", ")}
+		}
+	}
+	p.Data, err = dataFolder(p, set)
 	return p, err
 }
 
-// forProcesses names in its hints the flag that the values came from.
-func forProcesses(name string, set map[string]string, flag string) (servers.Profile, error) {
-	p, err := Read(name, set)
+// ForProcesses returns the profile for child processes. Hints name flag as the source of set.
+func (f *File) ForProcesses(set map[string]string, flag string) (servers.Profile, error) {
+	p, err := f.Accept(set)
 	if err != nil {
 		return p, err
 	}
-	if plain, err := Read(name, nil); err == nil && plain.Data != p.Data {
+	if usual, err := dataFolder(f.Profile, nil); err == nil && usual != p.Data {
 		return p, &yamlfile.Error{Msg: "the data folder can be set only for containers", Hint: "child processes keep their data under $TMPDIR"}
 	}
 	for name, value := range set {
@@ -110,7 +135,7 @@ func forProcesses(name string, set map[string]string, flag string) (servers.Prof
 	for _, text := range p.Needs {
 		path, err := p.Fill(text, servers.NodeView{})
 		if err != nil {
-			return p, &yamlfile.Error{File: name, Msg: "needs: " + err.Error()}
+			return p, &yamlfile.Error{File: f.Path, Msg: "needs: " + err.Error()}
 		}
 		if _, err := os.Stat(path); err != nil {
 			return p, &yamlfile.Error{Msg: fmt.Sprintf("the profile %s needs %s, which is not there", p.Name, path), Hint: "give another value with " + flag}
@@ -119,49 +144,15 @@ func forProcesses(name string, set map[string]string, flag string) (servers.Prof
 	return p, nil
 }
 
-// ForImage is Load for containers: paths are those in the image.
-func ForImage(name string, set map[string]string) (servers.Profile, error) {
-	return forImage(name, set, "--set")
-}
-
-func forImage(name string, set map[string]string, flag string) (servers.Profile, error) {
-	p, err := Read(name, set)
+// ForImage is ForProcesses for containers: paths are those in the image.
+func (f *File) ForImage(set map[string]string, flag string) (servers.Profile, error) {
+	p, err := f.Accept(set)
 	if err != nil {
 		return p, err
 	}
 	maps.Copy(p.Set, p.ImageSet)
 	maps.Copy(p.Set, set)
 	return p, complete(p, flag)
-}
-
-// Read reads a profile as it stands, and refuses names to set that it does not have.
-func Read(name string, set map[string]string) (servers.Profile, error) {
-	builtIn, is := Source(name)
-	text := []byte(builtIn)
-	if !is {
-		var err error
-		text, err = userfile.ReadFile(name, maxFile)
-		if errors.Is(err, fs.ErrNotExist) {
-			return servers.Profile{}, &yamlfile.Error{Msg: fmt.Sprintf("no profile and no file is called %q", name), Hint: "profiles: " + strings.Join(Names(), ", ") + "; or the path of a YAML file"}
-		}
-		if err != nil {
-			return servers.Profile{}, &yamlfile.Error{File: name, Msg: errors.Unwrap(err).Error()}
-		}
-	}
-	p, err := read(name, text)
-	if err != nil {
-		return p, err
-	}
-	for _, name := range slices.Sorted(maps.Keys(set)) {
-		if _, known := p.Set[name]; !known {
-			return p, &yamlfile.Error{Msg: fmt.Sprintf("the profile %s has nothing to set that is called %q", p.Name, name), Hint: "it has " + strings.Join(slices.Sorted(maps.Keys(p.Set)), ", ")}
-		}
-	}
-	if !is {
-		p.Source, _ = yamlfile.Decode(text) // it has just been read
-	}
-	p.Data, err = dataFolder(p, set)
-	return p, err
 }
 
 // dataFolder is where containers have their volume, with the values that a user sets.

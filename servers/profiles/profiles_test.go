@@ -13,13 +13,13 @@ import (
 
 func TestKafka(t *testing.T) {
 	home := t.TempDir()
-	if _, err := Load("kafka", map[string]string{"home": home}); err == nil || !strings.Contains(err.Error(), "libs, which is not there") {
+	if _, err := BuiltIn("kafka").ForProcesses(map[string]string{"home": home}, "--set"); err == nil || !strings.Contains(err.Error(), "libs, which is not there") {
 		t.Error(err)
 	}
 	if err := os.Mkdir(filepath.Join(home, "libs"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	p, err := Load("kafka", map[string]string{"home": home, "heap": "256m"})
+	p, err := BuiltIn("kafka").ForProcesses(map[string]string{"home": home, "heap": "256m"}, "--set")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,16 +53,19 @@ func TestWhatIsWrongWithAProfile(t *testing.T) {
 		if err := os.WriteFile(mine, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		_, err := Load(mine, nil)
+		file, err := Read(mine)
+		if err == nil {
+			_, err = file.ForProcesses(nil, "--set")
+		}
 		wrong := (*yamlfile.Error)(nil)
 		if !errors.As(err, &wrong) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", text, err, want)
 		}
 	}
-	if _, err := Load("kafak", nil); err == nil || !strings.Contains(err.Error(), "no profile and no file") {
+	if _, err := Read("kafak"); err == nil || !strings.Contains(err.Error(), "no profile and no file") {
 		t.Error(err)
 	}
-	if _, err := Load("kafka", map[string]string{"hoem": "x"}); err == nil || !strings.Contains(err.Error(), "nothing to set") {
+	if _, err := BuiltIn("kafka").ForProcesses(map[string]string{"hoem": "x"}, "--set"); err == nil || !strings.Contains(err.Error(), "nothing to set") {
 		t.Error(err)
 	}
 }
@@ -80,10 +83,11 @@ func TestProfilesCanBeFilled(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, name := range append(Names(), mine) {
-		p, err := Read(name, nil)
+		file, err := Read(name)
 		if err != nil {
 			t.Fatal(err)
 		}
+		p := file.Profile
 		ports := map[string]string{}
 		for port := range p.Ports {
 			ports[port] = "127.0.0.1:1"
@@ -103,7 +107,7 @@ func TestProfilesCanBeFilled(t *testing.T) {
 }
 
 func TestEndlessProfilesAreRefused(t *testing.T) {
-	if _, err := Read("/dev/zero", nil); err == nil || !strings.Contains(err.Error(), "more than 1048576 bytes") {
+	if _, err := Read("/dev/zero"); err == nil || !strings.Contains(err.Error(), "more than 1048576 bytes") {
 		t.Error(err)
 	}
 	large := `"{{range 3000}}` + strings.Repeat("x", 1000) + `{{end}}", `

@@ -10,7 +10,7 @@ import (
 
 // Redpanda refuses all writes below this much free disk, and its default is 5 GiB.
 func TestRedpandaNeedsLittleFreeDisk(t *testing.T) {
-	p, err := ForImage("redpanda", nil)
+	p, err := BuiltIn("redpanda").ForImage(nil, "--set")
 	if err != nil {
 		t.Fatal(err)
 	}

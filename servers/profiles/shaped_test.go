@@ -24,7 +24,7 @@ type rebuilt struct {
 
 func rebuild(t *testing.T, controllers int, files ...string) (r rebuilt, err error) {
 	t.Helper()
-	if r.profile, err = Read("kafka", map[string]string{"home": t.TempDir()}); err != nil {
+	if r.profile, err = BuiltIn("kafka").Accept(map[string]string{"home": t.TempDir()}); err != nil {
 		t.Fatal(err)
 	}
 	if r.Laid, err = Lay(r.profile, strings.Join(files, ","), func(string) (string, bool) { return "", false }); err != nil {

@@ -137,13 +137,3 @@ func locate(source, key string, texts ...string) (line, col int) {
 	}
 	return first + 1, 1
 }
-
-// sourceOf is the text of a profile that was read before.
-func sourceOf(name string) string {
-	if text, builtIn := Source(name); builtIn {
-		return text
-	}
-	raw, _ := userfile.ReadFile(name, maxFile) // without it, an error only lacks its line
-	text, _ := yamlfile.Decode(raw)
-	return text
-}

@@ -27,7 +27,7 @@ func TestKafkasLinesNameTransitions(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(home, "libs"), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	p, err := Load("kafka", map[string]string{"home": home, "java": os.Args[0]})
+	p, err := BuiltIn("kafka").ForProcesses(map[string]string{"home": home, "java": os.Args[0]}, "--set")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +59,7 @@ func TestKafkasHeapIsReadAfterFullCollections(t *testing.T) {
 	if err := os.Mkdir(filepath.Join(home, "libs"), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	p, err := Load("kafka", map[string]string{"home": home, "java": os.Args[0]})
+	p, err := BuiltIn("kafka").ForProcesses(map[string]string{"home": home, "java": os.Args[0]}, "--set")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,10 +10,7 @@ import (
 )
 
 func TestThePartsThatARunLacksAreNamed(t *testing.T) {
-	kafka, err := Read("kafka", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	kafka := BuiltIn("kafka").Profile
 	untested := func(text []byte) (string, *Laid) {
 		file := filepath.Join(t.TempDir(), "settings")
 		if err := os.WriteFile(file, text, 0o600); err != nil {

@@ -23,10 +23,7 @@ const seeds = 300
 // kafka is its newest release, on a driver that can do all.
 func kafka(t *testing.T) Server {
 	t.Helper()
-	p, err := profiles.Read("kafka", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	p := profiles.BuiltIn("kafka").Profile
 	return Server{Profile: p, Kinds: allKinds(), Offers: Offers{Groups: true, Transactions: true}, ReplicaLag: 5 * time.Second}
 }
 

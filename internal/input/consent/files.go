@@ -25,6 +25,15 @@ func ForFile(ctx context.Context, kind, path string) error {
 	return requireFile(ctx, kind, path, Request{})
 }
 
+// ForText is ForFile for a file that the caller has read. The consent is for that text, even if
+// the file has changed or gone since.
+func ForText(ctx context.Context, kind, path, text string) error {
+	if !AmongResults(path) || isOwnCopy(path) {
+		return nil
+	}
+	return requireText(ctx, kind, path, text, Request{})
+}
+
 // ForSecondServer is ForFile for the profile that a scenario names. A scenario looks harmless, so
 // if it lies among results, the profile needs consent wherever it lies. Users also copy findings
 // out of such folders, so a person at a terminal is asked about any finding. scenario is "" if it
@@ -62,6 +71,10 @@ func requireFile(ctx context.Context, kind, path string, r Request) error {
 	if err != nil {
 		return err
 	}
+	return requireText(ctx, kind, path, text, r)
+}
+
+func requireText(ctx context.Context, kind, path, text string, r Request) error {
 	r.Source = "the " + kind + " " + path
 	r.Lines = []string{strings.TrimSpace(text)}
 	r.Key = Key("file", text)

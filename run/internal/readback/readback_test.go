@@ -163,10 +163,7 @@ func TestLinkedKeysOfTheProfileMayBeUnknown(t *testing.T) {
 }
 
 func TestNoRunOnKafka3SaysThatTheProfilesNewerSettingsAreUnknown(t *testing.T) {
-	p, err := profiles.Read("kafka", nil)
-	if err != nil {
-		t.Fatal(err)
-	}
+	p := profiles.BuiltIn("kafka").Profile
 	e := Expected{Names: p.Settings, KRaft: true, Given: profiles.Given(p, time.Second)}
 	maps.DeleteFunc(e.Given, func(key, _ string) bool {
 		return !strings.Contains(key, "share.") && !strings.HasPrefix(key, "group.consumer.")

@@ -61,11 +61,7 @@ func releasesFinding() finding {
 // kafkaFaultsFinding names the faults that Kafka can have in containers, but not as processes here.
 func kafkaFaultsFinding() finding {
 	f := finding{What: "kafka faults", State: "info"}
-	p, err := profiles.Read(kafkarelease.Profile, nil)
-	if err != nil {
-		f.State, f.Value = "missing", err.Error()
-		return f
-	}
+	p := profiles.BuiltIn(kafkarelease.Profile).Profile
 	kinds := slices.DeleteFunc(run.Capabilities("docker").OnServer(p).Kinds(), process.CapabilitiesOf(p).Has)
 	f.Value = "only in containers: " + cmp.Or(strings.Join(kinds, ", "), "none")
 	return f

@@ -91,7 +91,7 @@ func originText(profile, dir string) string {
 // it is the folder whose originFile names the profile, or else the one named like the profile's
 // file.
 func folderOfProfile(out, profile string) string {
-	if read, err := profiles.Read(profile, nil); err == nil {
+	if read, err := profiles.Read(profile); err == nil {
 		return huntFolder(out, read.Name)
 	}
 	for _, h := range huntreport.List(out) {

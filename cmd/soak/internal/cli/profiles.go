@@ -51,7 +51,8 @@ func profilesCommand(e *env) *cobra.Command {
 func (e *env) listProfiles() (int, error) {
 	var entries []entry
 	for _, n := range profiles.Names() {
-		about, set := profiles.Describe(n)
+		p := profiles.BuiltIn(n)
+		about, set := p.About, slices.Sorted(maps.Keys(p.Set))
 		entries = append(entries, entry{map[string]any{"name": n, "description": about, "set": set}, []string{n, about, "--set " + strings.Join(set, ", ")}})
 	}
 	return e.list(entries)
@@ -70,11 +71,7 @@ func (e *env) checkProfile(r launch.Request, nodes int) error {
 		return err
 	}
 	e.stoppable("stopping")
-	set, err := r.Values(e.stop.ctx, e.say)
-	if err != nil {
-		return err
-	}
-	list, unset, err := profiles.Example(r.Profile, set, nodes)
+	list, unset, err := r.Example(e.stop.ctx, nodes, e.say)
 	if err != nil {
 		return err
 	}

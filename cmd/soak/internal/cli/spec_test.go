@@ -143,7 +143,7 @@ func TestARequestLosesNothingInASpec(t *testing.T) {
 	s.Within.Image = "mine:1"
 	request := launch.RequestOf(s)
 	for field, value := range reflect.ValueOf(request).Fields() {
-		if value.IsZero() && field.Name != "Program" { // each process knows its own
+		if value.IsZero() && field.Name != "Program" && field.Name != "File" { // each process knows its own
 			t.Errorf("no spec gives a request its %s", field.Name)
 		}
 	}
