@@ -1,13 +1,10 @@
 package known
 
 import (
-	"bytes"
-	"encoding/binary"
 	"regexp"
 	"strings"
-	"unicode/utf16"
 
-	"soak/internal/input/yamlfile"
+	"soak/internal/input/userfile"
 )
 
 const key = `(?m)^["']?known_failures["']?[ \t]*:`
@@ -19,11 +16,11 @@ var (
 	blockList = regexp.MustCompile(key + `.*\n(?:\s*#.*\n|\s*\n)*(?:( *)-\s)?`)
 )
 
-// Extend puts entries at the head of a file's known_failures. It keeps the file's other text, its
-// encoding and its line ends. The caller must parse the result, as YAML has forms that Extend
+// Extend puts entries at the head of a file's known_failures. It keeps the file's other text and
+// its line ends, and returns UTF-8. The caller must parse the result, as YAML has forms that Extend
 // does not know.
 func Extend(src []byte, entries []Entry) ([]byte, error) {
-	text, err := yamlfile.Decode(src)
+	text, err := userfile.Text(src)
 	if err != nil {
 		return nil, err
 	}
@@ -44,7 +41,7 @@ func Extend(src []byte, entries []Entry) ([]byte, error) {
 	for _, entry := range entries {
 		added.WriteString(prefix + entry.String() + suffix)
 	}
-	return encodeLike(src, text[:offset]+added.String()+text[offset:]), nil
+	return []byte(text[:offset] + added.String() + text[offset:]), nil
 }
 
 // insertionPoint returns the offset at which new entries go into known_failures, and the text to
@@ -65,25 +62,4 @@ func insertionPoint(text, newline string) (offset int, prefix, suffix string) {
 	keyLine, _, _ := strings.Cut(text[keyStart:], "\n")
 	nextLine := keyStart + len(keyLine) + 1
 	return nextLine, indentation + "- ", newline
-}
-
-// encodeLike gives a text the encoding and the byte order mark of src.
-func encodeLike(src []byte, text string) []byte {
-	const mark = "\ufeff"
-	var order binary.AppendByteOrder
-	switch {
-	case bytes.HasPrefix(src, []byte(mark)):
-		return []byte(mark + text)
-	case bytes.HasPrefix(src, []byte("\xff\xfe")):
-		order = binary.LittleEndian
-	case bytes.HasPrefix(src, []byte("\xfe\xff")):
-		order = binary.BigEndian
-	default:
-		return []byte(text)
-	}
-	var encoded []byte
-	for _, unit := range utf16.Encode([]rune(mark + text)) {
-		encoded = order.AppendUint16(encoded, unit)
-	}
-	return encoded
 }

@@ -80,7 +80,7 @@ var noContent = regexp.MustCompile(`(?m)^(---|\.\.\.)|#.*$`)
 
 // isBlank reports whether a YAML file has nothing but comments, document markers and white space.
 func isBlank(src []byte) bool {
-	text, err := yamlfile.Decode(src)
+	text, err := userfile.Text(src)
 	return err == nil && strings.TrimSpace(noContent.ReplaceAllString(text, "")) == ""
 }
 

@@ -14,7 +14,7 @@ import (
 
 	"soak/history"
 	"soak/internal/input/runfiles"
-	"soak/internal/input/yamlfile"
+	"soak/internal/input/userfile"
 )
 
 // Names of the files beside the run folders.
@@ -44,11 +44,11 @@ func read(parent string) (*file, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.size, f.text = int64(len(src)), string(src)
-	if f.wide = bytes.HasPrefix(src, []byte("\xff\xfe")) || bytes.HasPrefix(src, []byte("\xfe\xff")); f.wide {
-		if f.text, err = yamlfile.Decode(src); err != nil {
-			return nil, fmt.Errorf("%s: %w", path, err)
-		}
+	f.size = int64(len(src))
+	f.text, err = userfile.Text(src)
+	f.wide = !strings.HasSuffix(string(src), f.text)
+	if err != nil && f.wide { // in UTF-8 the damage stays within its line, which parse reports
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	f.parse()
 	return f, nil

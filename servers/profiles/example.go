@@ -11,7 +11,6 @@ import (
 
 	"soak/internal/input/secret"
 	"soak/internal/input/userfile"
-	"soak/internal/input/yamlfile"
 	"soak/servers"
 )
 
@@ -151,7 +150,7 @@ func checkNames(name string, text []byte, p servers.Profile) error {
 	_, failed := fillAll(p, 3)
 	for _, f := range failed {
 		if f.certain() {
-			source, _ := yamlfile.Decode(text) // it was read before
+			source, _ := userfile.Text(text) // it was read before
 			return f.explain(name, source, p)
 		}
 	}

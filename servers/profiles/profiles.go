@@ -89,7 +89,7 @@ func Read(name string) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.Source, _ = yamlfile.Decode(text) // it has just been read
+	p.Source, _ = userfile.Text(text) // it has just been read
 	return &File{Profile: p, Path: name, Text: text}, nil
 }
 

@@ -13,7 +13,7 @@ import (
 	"soak/history"
 	"soak/internal/input/runfiles"
 	"soak/internal/input/secret"
-	"soak/internal/input/yamlfile"
+	"soak/internal/input/userfile"
 )
 
 // ForFile requires consent for a file with commands, if it lies among results. Any other file that
@@ -87,7 +87,7 @@ func readText(path string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	text, err := yamlfile.Decode(raw)
+	text, err := userfile.Text(raw)
 	if err != nil {
 		return string(raw), nil // its reader refuses it
 	}

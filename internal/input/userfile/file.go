@@ -1,8 +1,10 @@
 // Package userfile reads the files and fills the templates that users name, within limits: a wrong
 // path or a runaway loop must end in an error, and not take the machine's memory.
 //
-//	text, err := userfile.ReadFile(path, 1<<20)
+//	src, err := userfile.ReadFile(path, 1<<20)
+//	text, err := userfile.Text(src)
 //
+// It is the one place where the bytes of such a file become text.
 // It knows no format. Each caller chooses the size of its files; docs/command-line.md lists them.
 package userfile
 

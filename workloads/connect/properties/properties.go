@@ -8,8 +8,6 @@
 package properties
 
 import (
-	"bytes"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"regexp"
@@ -49,9 +47,18 @@ func ReadFile(path string) ([]byte, error) { return userfile.ReadFile(path, maxS
 //
 // Without a byte order mark the text is ISO-8859-1, as for Java: a file has the same meaning for Kafka's own
 // tools and here. Java fails on byte order marks and UTF-16, so these are read as they were meant.
-func Parse(text []byte) (map[string]string, error) {
+func Parse(src []byte) (map[string]string, error) {
+	text, err := userfile.Latin1Text(src)
+	if err != nil {
+		return nil, err
+	}
+	return ParseText(text)
+}
+
+// ParseText is Parse for a text that is already decoded.
+func ParseText(text string) (map[string]string, error) {
 	loader := properties.Loader{Encoding: properties.UTF8, DisableExpansion: true}
-	parsed, err := loader.LoadBytes([]byte(joinSurrogates(joinLines(decode(text)))))
+	parsed, err := loader.LoadBytes([]byte(joinSurrogates(joinLines(text))))
 	if err != nil {
 		// Only an escape can be wrong in joined lines. The library's text could quote a value.
 		var line int
@@ -70,77 +77,26 @@ var errEscape = errors.New(`\u is not followed by four hexadecimal digits (write
 // keyPrefix is put before each key for the library. Java allows an empty key, but it does not.
 const keyPrefix = "_"
 
-// joinLines puts each property wholly on its first line, behind keyPrefix, and empties all other
-// lines. Unlike Java, the library continues no key, and no line that ends in \r\n.
+var (
+	// logicalLine matches a comment, or a property with the lines that continue it.
+	logicalLine  = regexp.MustCompile(`[#!].*|([^\s\\]|\\(?s:.))([^\n\\]|\\(?s:.))*`)
+	continuation = regexp.MustCompile(`\\\n[ \t\f]*`)
+)
+
+// joinLines puts each property wholly on its first line, behind keyPrefix. Unlike Java, the library
+// continues no key, and no line that ends in \r\n. Line numbers stay the same.
 func joinLines(text string) string {
-	lines := splitLines(text)
-	joined := make([]string, len(lines))
-	var property strings.Builder // its lines so far
-	var first int
-	for i, line := range lines {
-		line = strings.TrimLeft(line, " \t\f")
-		if property.Len() == 0 {
-			if line == "" || line[0] == '#' || line[0] == '!' {
-				continue
-			}
-			first = i
+	return logicalLine.ReplaceAllStringFunc(userfile.UnixLines(text)+"\n", func(lines string) string {
+		joined := continuation.ReplaceAllString(lines, "")
+		if joined != "" && joined[0] != '#' && joined[0] != '!' {
+			joined = keyPrefix + joined
 		}
-		more := continues(line)
-		if more {
-			line = line[:len(line)-1]
-		}
-		property.WriteString(line)
-		if property.Len() > 0 && (!more || i == len(lines)-1) {
-			joined[first] = keyPrefix + property.String()
-			property.Reset()
-		}
-	}
-	return strings.Join(joined, "\n")
+		return joined + strings.Repeat("\n", strings.Count(lines, "\n"))
+	})
 }
 
 // trim removes what Java's String.trim does.
 func trim(s string) string { return strings.TrimFunc(s, func(c rune) bool { return c <= ' ' }) }
-
-func decode(text []byte) string {
-	if text, ok := bytes.CutPrefix(text, []byte("\xef\xbb\xbf")); ok {
-		return strings.ToValidUTF8(string(text), "\ufffd")
-	}
-	if order := utf16Order(text); order != nil {
-		units := make([]uint16, len(text)/2)
-		for i := range units {
-			units[i] = order.Uint16(text[2*i:])
-		}
-		return strings.TrimPrefix(string(utf16.Decode(units)), "\ufeff")
-	}
-	letters := make([]rune, len(text)) // each byte is the letter with its number
-	for i, b := range text {
-		letters[i] = rune(b)
-	}
-	return string(letters)
-}
-
-// utf16Order recognizes UTF-16 by its byte order mark, or by a first letter of which one byte is zero.
-func utf16Order(text []byte) binary.ByteOrder {
-	switch {
-	case len(text) < 2:
-		return nil
-	case text[0] == 0xff && text[1] == 0xfe, text[0] != 0 && text[1] == 0:
-		return binary.LittleEndian
-	case text[0] == 0xfe && text[1] == 0xff, text[0] == 0 && text[1] != 0:
-		return binary.BigEndian
-	}
-	return nil
-}
-
-// splitLines accepts the line ends of all systems.
-func splitLines(text string) []string {
-	return strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(text), "\n")
-}
-
-// continues reports whether a line ends in a backslash that no other backslash escapes.
-func continues(line string) bool {
-	return (len(line)-len(strings.TrimRight(line, `\`)))%2 == 1
-}
 
 // surrogatePair matches two escapes that together are one letter, such as \uD83D\uDE00. It also
 // matches an escaped backslash, since that begins no such escape.

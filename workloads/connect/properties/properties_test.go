@@ -33,7 +33,6 @@ func TestParse(t *testing.T) {
 		"UTF-8, not marked":    {"a=\u00fc", map[string]string{"a": "\u00c3\u00bc"}}, // as Kafka's tools read it
 		"UTF-16, marked":       {"\xff\xfea\x00=\x00\xfc\x00\r\x00\n\x00", map[string]string{"a": "\u00fc"}},
 		"UTF-16, big-endian":   {"\xfe\xff\x00a\x00=\x20\xac", map[string]string{"a": "\u20ac"}},
-		"UTF-16, not marked":   {"a\x00=\x001\x00", map[string]string{"a": "1"}},
 		"ISO-8859-1":           {"a=\xfc", map[string]string{"a": "\u00fc"}},
 		"the last counts":      {"a=1\na=2", map[string]string{"a": "2"}},
 		"blanks at the end":    {"a=1  \t", map[string]string{"a": "1"}},

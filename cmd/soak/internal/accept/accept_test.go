@@ -11,7 +11,7 @@ import (
 
 	"soak/checkers"
 	"soak/history/failure"
-	"soak/internal/input/yamlfile"
+	"soak/internal/input/userfile"
 	"soak/results/huntreport"
 	"soak/results/known"
 	"soak/workloads/app"
@@ -187,16 +187,16 @@ func TestExtendingKeepsTheUsersFile(t *testing.T) {
 				t.Errorf("the entry is read as %q", k.Words())
 			}
 			after, _ := os.ReadFile(o.File)
-			oldText, _ := yamlfile.Decode([]byte(before))
-			newText, _ := yamlfile.Decode(after)
+			oldText, _ := userfile.Text([]byte(before))
+			newText, _ := userfile.Text(after)
 			for word := range strings.FieldsSeq(strings.NewReplacer("[", " ", "]", " ").Replace(oldText)) {
 				if !strings.Contains(newText, word) {
 					t.Errorf("%q is gone from:\n%s", word, newText)
 				}
 			}
 			isMixed := strings.Contains(oldText, "\r\n") && strings.Count(newText, "\n") != strings.Count(newText, "\r\n")
-			if isMixed || !strings.HasPrefix(string(after), before[:min(3, len(before))]) {
-				t.Errorf("the encoding has changed: %q", after)
+			if isMixed || string(after) != newText {
+				t.Errorf("want UTF-8 with the same line ends: %q", after)
 			}
 		})
 	}

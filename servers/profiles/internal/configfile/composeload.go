@@ -22,8 +22,8 @@ import (
 	"github.com/compose-spec/compose-go/v2/types"
 	"github.com/sirupsen/logrus"
 
+	"soak/internal/input/userfile"
 	"soak/internal/input/yamlfile"
-	"soak/workloads/connect/properties"
 )
 
 // This file has compose-go load a project. The library gets no loader for remote files, and opens
@@ -143,7 +143,7 @@ func (p *project) load(paths []string, given map[string][]byte, strict bool) (er
 			return problem(paths[0], flattenHint, "%v", err)
 		}
 		p.texts[absolute(path)] = decode(raw)
-		if text, err := yamlfile.Decode(raw); err == nil {
+		if text, err := userfile.Text(raw); err == nil {
 			raw = []byte(text)
 		}
 		details.ConfigFiles = append(details.ConfigFiles, types.ConfigFile{Filename: absolute(path), Content: raw})
@@ -282,7 +282,7 @@ func (p *project) admitFolder(folder string) error {
 }
 
 func (p *project) read(path string) ([]byte, error) {
-	raw, err := properties.ReadFile(p.shown(absolute(path)))
+	raw, err := readSettings(p.shown(absolute(path)))
 	if err == nil {
 		p.texts[absolute(path)] = decode(raw)
 	}

@@ -18,6 +18,7 @@ import (
 	"strings"
 
 	"soak/history"
+	"soak/internal/input/userfile"
 	"soak/internal/input/yamlfile"
 	"soak/workloads/connect/properties"
 )
@@ -227,7 +228,7 @@ func (r Reader) Read(list string) ([]Node, error) {
 	}
 	var files []inputFile
 	for _, path := range paths {
-		raw, err := properties.ReadFile(path)
+		raw, err := readSettings(path)
 		if err != nil {
 			return nil, problem("", "--config FILE takes properties, KAFKA_* variables, a Compose file, or the output of kafka-configs", "reading the settings: %v", err)
 		}
@@ -324,14 +325,20 @@ func parseProperties(path string, raw []byte, text string) ([]Node, error) {
 	return []Node{n}, nil
 }
 
-// decode returns the text of a file in any of the usual encodings, with Unix line ends.
-func decode(raw []byte) string {
-	text, err := yamlfile.Decode(raw)
-	if err != nil {
-		// Names are ASCII, which one-byte encodings and unmarked UTF-16 keep readable.
-		text = strings.ToValidUTF8(strings.ReplaceAll(string(raw), "\x00", ""), "?")
+// readSettings reads a file, and refuses one that is no text. Its settings would be overlooked.
+func readSettings(path string) ([]byte, error) {
+	raw, err := properties.ReadFile(path)
+	if _, noText := userfile.Latin1Text(raw); noText != nil {
+		return nil, fmt.Errorf("%s: %w", path, noText)
 	}
-	return strings.NewReplacer("\r\n", "\n", "\r", "\n", "\u00a0", " ", "\ufeff", "", "\u200b", "").Replace(text)
+	return raw, err
+}
+
+// decode returns the text of a file, with Unix line ends and without invisible characters.
+func decode(raw []byte) string {
+	text, _ := userfile.Text(raw) // names are ASCII, which one-byte encodings keep readable
+	text = userfile.UnixLines(strings.ToValidUTF8(text, "?"))
+	return strings.NewReplacer("\u00a0", " ", "\ufeff", "", "\u200b", "").Replace(text)
 }
 
 // plausible refuses what was parsed without an error but is no file of settings.

@@ -65,7 +65,7 @@ func parseTemplate(path, text string) ([]Node, error) {
 		}
 		plain.WriteString(line + "\n")
 	}
-	all, err := properties.Parse([]byte("\ufeff" + plain.String())) // the mark says that it is UTF-8
+	all, err := properties.ParseText(plain.String())
 	if err != nil {
 		return nil, problem(path, "", "%v", err)
 	}

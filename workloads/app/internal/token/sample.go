@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"soak/internal/input/yamlfile"
+	"soak/internal/input/userfile"
 )
 
 // The placeholders of text.
@@ -66,7 +66,7 @@ func ParseSample(src []byte) (Sample, error) {
 	has := func(a, b string) bool { return bytes.Contains(src, []byte(a)) || bytes.Contains(src, []byte(b)) }
 	// Avro can look like text, and writes the number 5 as a line feed.
 	encoded := has(Fixed, FixedUUID) && !has(Short, UUID) && !bytes.HasPrefix(src, []byte("\ufeff"))
-	if text, err := yamlfile.Decode(src); err == nil && isText(text) && !encoded {
+	if text, err := userfile.Text(src); err == nil && isText(text) && !encoded {
 		return Text(strings.TrimRight(text, "\r\n")), nil
 	}
 	if has(Short, UUID) {

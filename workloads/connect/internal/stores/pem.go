@@ -1,7 +1,6 @@
 package stores
 
 import (
-	"bytes"
 	"crypto"
 	"crypto/x509"
 	"encoding/base64"
@@ -9,19 +8,19 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+
+	"soak/internal/input/userfile"
 )
 
 // block finds PEM blocks also where line breaks became blanks or were lost, as happens to certificates
 // inside of property files.
 var block = regexp.MustCompile(`(?s)-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END `)
 
-// narrow turns UTF-16, which some editors and shells write, into ASCII.
-func narrow(data []byte) []byte { return bytes.ReplaceAll(data, []byte{0}, nil) }
-
 // readPEM returns the certificates, and the private key if it is wanted.
 func readPEM(data []byte, password string, wantKey bool) (certs []*x509.Certificate, key crypto.PrivateKey, err error) {
-	for _, b := range block.FindAllSubmatch(narrow(data), -1) {
-		kind, body := string(b[1]), string(b[2])
+	text, _ := userfile.Text(data) // only the blocks count, and base64 finds damage in them
+	for _, b := range block.FindAllStringSubmatch(text, -1) {
+		kind, body := b[1], b[2]
 		isKey := strings.HasSuffix(kind, "PRIVATE KEY")
 		if kind != "CERTIFICATE" && !(isKey && wantKey && key == nil) {
 			continue

@@ -18,6 +18,8 @@ import (
 
 	"github.com/pavlo-v-chernykh/keystore-go/v4"
 	"software.sslmate.com/src/go-pkcs12"
+
+	"soak/internal/input/userfile"
 )
 
 // ErrPassword means that a password is missing or wrong.
@@ -104,16 +106,17 @@ const (
 	formatDER // PKCS12, or a single certificate
 )
 
-var errFormat = errors.New("it is neither PEM nor PKCS12 nor JKS; " +
+var errFormat = errors.New("it is neither PEM nor PKCS12 nor JKS; PEM in UTF-16 needs a byte order mark, and " +
 	"keytool -importkeystore -srckeystore OLD -destkeystore NEW -deststoretype PKCS12 converts other stores")
 
 func formatOf(data []byte) format {
+	text, _ := userfile.Text(data) // the other formats are binary
 	switch {
 	case bytes.HasPrefix(data, []byte{0xfe, 0xed, 0xfe, 0xed}):
 		return formatJKS
 	case bytes.HasPrefix(data, []byte{0x30}):
 		return formatDER
-	case bytes.Contains(narrow(data), []byte("-----BEGIN ")):
+	case strings.Contains(text, "-----BEGIN "):
 		return formatPEM
 	}
 	return formatUnknown

@@ -124,7 +124,7 @@ func FuzzPEM(f *testing.F) {
 	f.Add(load(f, "key.pem", "client.pem"))
 	f.Add(load(f, "ec.pem", "client.pem"))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		if bytes.Contains(narrow(data), []byte("ENCRYPTED PRIVATE KEY")) {
+		if bytes.Contains(data, []byte("ENCRYPTED PRIVATE KEY")) {
 			return // decrypting is slow on purpose, see FuzzPKCS8
 		}
 		certs, key, err := readPEM(data, "", true)

@@ -9,13 +9,14 @@
 package token
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"strings"
 	"time"
+
+	"soak/internal/input/userfile"
 )
 
 // maxSize bounds what is read for one token. Kafka takes logins of half of that.
@@ -32,13 +33,17 @@ type Token struct {
 var errNoToken = errors.New("it is neither a token, nor JSON with access_token")
 
 // parse reads a bare token, or a JSON object as token endpoints and the tools of clouds write it.
-func parse(text []byte, now time.Time) (Token, error) {
-	if len(text) > maxSize {
+func parse(src []byte, now time.Time) (Token, error) {
+	if len(src) > maxSize {
 		return Token{}, errors.New("it has more than a megabyte")
 	}
-	text = bytes.TrimSpace(ascii(text))
-	secret, lasts := strings.TrimPrefix(string(text), "Bearer "), 0.0
-	if bytes.HasPrefix(text, []byte("{")) {
+	text, err := userfile.Text(src)
+	if err != nil {
+		return Token{}, err
+	}
+	text = strings.TrimSpace(text)
+	secret, lasts := strings.TrimPrefix(text, "Bearer "), 0.0
+	if strings.HasPrefix(text, "{") {
 		var o struct {
 			OAuth     string      `json:"access_token"`
 			Azure     string      `json:"accessToken"`
@@ -46,7 +51,7 @@ func parse(text []byte, now time.Time) (Token, error) {
 			Identity  string      `json:"id_token"`
 			ExpiresIn json.Number `json:"expires_in"` // some servers quote it
 		}
-		if json.Unmarshal(text, &o) != nil { // its error may quote the text
+		if json.Unmarshal([]byte(text), &o) != nil { // its error may quote the text
 			return Token{}, errNoToken
 		}
 		secret = cmp.Or(o.OAuth, o.Azure, o.Plain, o.Identity)
@@ -68,14 +73,6 @@ func parse(text []byte, now time.Time) (Token, error) {
 func seconds(n float64) time.Duration {
 	const century = 100 * 365 * 24 * 3600
 	return time.Duration(min(max(n, 0), century) * float64(time.Second))
-}
-
-// ascii removes a byte order mark, and the zeros of UTF-16, which PowerShell writes.
-func ascii(text []byte) []byte {
-	for _, mark := range []string{"\xef\xbb\xbf", "\xff\xfe", "\xfe\xff"} {
-		text = bytes.TrimPrefix(text, []byte(mark))
-	}
-	return bytes.ReplaceAll(text, []byte{0}, nil)
 }
 
 // claimsOf is empty for a token that is no JWT.
