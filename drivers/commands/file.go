@@ -94,8 +94,7 @@ func commands(o *yamlfile.Object) set {
 		if !o.Has(name) {
 			continue
 		}
-		// A shell would take the line ends of Windows for a part of the last word.
-		c := command{strings.ReplaceAll(text, "\r", ""), o.Mark(name)}
+		c := command{text, o.Mark(name)}
 		if _, err := c.fill(1); err != nil {
 			o.Fail(name, templateHint, "%s: %s", name, words(err))
 		}

@@ -3,14 +3,13 @@ package search
 import (
 	"errors"
 	"fmt"
-	"math"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/goccy/go-yaml"
 	"github.com/twmb/franz-go/pkg/kmsg"
+	"go.yaml.in/yaml/v3"
 )
 
 // disruption is a step that is no request: it stops or starts nodes, waits, or chooses names.
@@ -205,51 +204,53 @@ func parseFields(text string) (object, error) {
 	if strings.ContainsAny(bare, "&*!'") || strings.Count(bare, "{")+strings.Count(bare, "[") > deepest {
 		return nil, errors.New("its fields have too many brackets, or a character that needs double quotes")
 	}
-	var read yaml.MapSlice
-	if err := yaml.UnmarshalWithOptions([]byte(text), &read, yaml.UseOrderedMap()); err != nil {
-		first, _, _ := strings.Cut(err.Error(), "\n")
-		return nil, fmt.Errorf("its fields are no YAML: %s", first)
+	// Behind a key, the library also refuses what follows the closing brace.
+	var read struct{ Fields yaml.Node }
+	if err := yaml.Unmarshal([]byte("fields: "+text), &read); err != nil {
+		return nil, fmt.Errorf("its fields are no YAML: %w", err)
 	}
-	fields, err := fromYAML(read)
+	fields, err := fromYAML(&read.Fields)
 	if err != nil {
 		return nil, err
 	}
 	return fields.(object), nil
 }
 
-func fromYAML(value any) (any, error) {
-	switch v := value.(type) {
-	case nil, bool, int64:
-		return v, nil
-	case uint64:
-		if v <= math.MaxInt64 {
-			return int64(v), nil
+func fromYAML(n *yaml.Node) (any, error) {
+	items := list{}
+	for _, child := range n.Content {
+		item, err := fromYAML(child)
+		if err != nil {
+			return nil, err
 		}
-	case string:
-		if s, is := parseSymbol(v); is {
+		items = append(items, item)
+	}
+	switch n.Tag {
+	case "!!null":
+		return nil, nil
+	case "!!bool":
+		return strconv.ParseBool(n.Value)
+	case "!!int":
+		if number, err := strconv.ParseInt(n.Value, 0, 64); err == nil {
+			return number, nil
+		}
+	case "!!str", "!!timestamp":
+		if s, is := parseSymbol(n.Value); is {
 			return s, nil
 		}
-		return v, nil
-	case []any:
-		items := list{}
-		for _, item := range v {
-			converted, err := fromYAML(item)
-			if err != nil {
-				return nil, err
-			}
-			items = append(items, converted)
-		}
+		return n.Value, nil
+	case "!!seq":
 		return items, nil
-	case yaml.MapSlice:
+	case "!!map":
 		fields := object{}
-		for _, item := range v {
-			converted, err := fromYAML(item.Value)
-			if err != nil {
-				return nil, err
+		for i := 0; i < len(items); i += 2 {
+			name := n.Content[i].Value
+			if slices.ContainsFunc(fields, func(f *field) bool { return f.name == name }) {
+				return nil, fmt.Errorf("it has the field %s twice", name)
 			}
-			fields = append(fields, &field{fmt.Sprint(item.Key), converted})
+			fields = append(fields, &field{name, items[i+1]})
 		}
 		return fields, nil
 	}
-	return nil, fmt.Errorf("%v fits no field", value)
+	return nil, fmt.Errorf("%s fits no field", n.Value)
 }

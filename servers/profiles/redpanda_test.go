@@ -3,7 +3,7 @@ package profiles
 import (
 	"testing"
 
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v3"
 
 	"soak/servers"
 )

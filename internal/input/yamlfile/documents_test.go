@@ -20,13 +20,13 @@ func TestEmptyDocumentsHideNothing(t *testing.T) {
 
 func TestInvisibleCharactersAreNamed(t *testing.T) {
 	for text, want := range map[string]string{
-		"a:\u00a01\nb: 2\n":         "f:1:3: a no-break space (U+00A0)",
-		"a: 1\nb:\u00a02\n\nc: 3\n": "f:2:3: a no-break space (U+00A0)",
-		"a: 1\nb:\u00a02\n":         "f:2:3: a no-break space (U+00A0)",
-		"a\u00a0: 1\n":              "f:1:2: a no-break space (U+00A0)",
-		"a:\n\u00a0\u00a0b: 1\n":    "f:2:1: a no-break space (U+00A0)",
-		"a: {b: 1,\u202fc: 2}\n":    "f:1:10: a no-break space (U+202F)",
-		"a: 1\n\u200bb: 2\n":        "f:2:1: a zero-width character (U+200B)",
+		"a:\u00a01\nb: 2\n":         "f:1:3: an invisible character (U+00A0)",
+		"a: 1\nb:\u00a02\n\nc: 3\n": "f:2:3: an invisible character (U+00A0)",
+		"a: 1\nb:\u00a02\n":         "f:2:3: an invisible character (U+00A0)",
+		"a\u00a0: 1\n":              "f:1:2: an invisible character (U+00A0)",
+		"a:\n\u00a0\u00a0b: 1\n":    "f:2:1: an invisible character (U+00A0)",
+		"a: {b: 1,\u202fc: 2}\n":    "f:1:10: an invisible character (U+202F)",
+		"a: 1\n\u200bb: 2\n":        "f:2:1: an invisible character (U+200B)",
 	} {
 		if _, err := Documents("f", []byte(text)); err == nil || !strings.HasPrefix(err.Error(), want) {
 			t.Errorf("%q: %v, want %s", text, err, want)

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/goccy/go-yaml/ast"
+	"go.yaml.in/yaml/v3"
 )
 
 // Value is a field of one word, which parse reads. An *Error of parse may have a hint.
@@ -72,17 +72,17 @@ func (o *Object) Lines(name string, list *[]string) {
 }
 
 // word is the text of a node that is a single value.
-func word(n ast.Node) (text string, ok bool) {
-	switch v := n.(type) {
-	case *ast.LiteralNode:
-		return strings.TrimSpace(v.Value.Value), true
-	case *ast.StringNode, *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.InfinityNode, *ast.NanNode:
-		return n.GetToken().Value, true
+func word(n *yaml.Node) (text string, ok bool) {
+	if !is(n, yaml.ScalarNode) || (Node{n}).Null() {
+		return "", false
 	}
-	return "", false
+	if n.Style&(yaml.LiteralStyle|yaml.FoldedStyle) != 0 {
+		return strings.TrimSpace(n.Value), true
+	}
+	return n.Value, true
 }
 
-func read[T any](o *Object, name string, n ast.Node, parse func(string) (T, error)) (got T, ok bool) {
+func read[T any](o *Object, name string, n *yaml.Node, parse func(string) (T, error)) (got T, ok bool) {
 	text, ok := word(n)
 	if !ok {
 		o.file.failAt(n, "write one word or number; what has spaces or signs goes into quotes", fmt.Sprintf("%s: %s: want a single value", o.What, name))
@@ -100,18 +100,18 @@ func read[T any](o *Object, name string, n ast.Node, parse func(string) (T, erro
 }
 
 // items are those of a field that is a list. A word alone is a list of one.
-func (o *Object) items(name string) []ast.Node {
+func (o *Object) items(name string) []*yaml.Node {
 	n := o.get(name)
 	if n == nil {
 		return nil
 	}
-	if s, ok := n.(*ast.SequenceNode); ok {
-		return s.Values
+	if n.Kind == yaml.SequenceNode {
+		return n.Content
 	}
 	if _, ok := word(n); !ok {
 		o.file.failAt(n, "begin each item with a dash, or write [a, b]", fmt.Sprintf("%s: %s: want a list", o.What, name))
 	}
-	return []ast.Node{n}
+	return []*yaml.Node{n}
 }
 
 // Object is a field that is an object. It is written if it is there.
@@ -255,7 +255,7 @@ func (o *Object) Texts(name string, texts *map[string]string) {
 		for _, field := range slices.Sorted(maps.Keys(*texts)) {
 			text := (*texts)[field]
 			o.Text(field, &text, "")
-			if _, is := o.get(field).(*ast.IntegerNode); is && strings.ContainsAny(text, "_xob") {
+			if n := o.get(field); n != nil && n.Tag == "!!int" && strings.ContainsAny(text, "_xob") {
 				text = inDigits(text) // a server would not read 1_000
 			}
 			(*texts)[field] = text
@@ -267,13 +267,12 @@ func (o *Object) Texts(name string, texts *map[string]string) {
 func (o *Object) Lists(name string, lists *[][]string) {
 	o.declare(name)
 	for _, n := range o.items(name) {
-		s, ok := n.(*ast.SequenceNode)
-		if !ok {
+		if n.Kind != yaml.SequenceNode {
 			o.file.failAt(n, "write [a, b] after each dash", fmt.Sprintf("%s: %s: want a list of lists", o.What, name))
 			return
 		}
 		var words []string
-		for _, n := range s.Values {
+		for _, n := range n.Content {
 			if w, ok := read(o, name, n, func(text string) (string, error) { return text, nil }); ok {
 				words = append(words, w)
 			}

@@ -12,14 +12,20 @@ func TestSmallFilesThatWouldTakeMuchMemoryAreRefused(t *testing.T) {
 	for i := range 12 {
 		multiplying += fmt.Sprintf("a%d: &a%[1]d [%sx]\n", i+1, times(fmt.Sprintf("*a%d, ", i), 9))
 	}
+	var wide strings.Builder
+	for i := range mostFields + 1 {
+		fmt.Fprintf(&wide, "k%d: 1\n", i)
+	}
 	for _, c := range [][2]string{
-		{times("[", 200), "levels deep"},
+		{times("[", 200) + times("]", 200), "levels deep"},
+		{times("[", 20_000), "depth"},
 		{times("- ", 200) + "x", "levels deep"},
 		{times("1,", mostSigns+1), "commas"},
-		{times("k: 1\n", mostFields+1), "fields"},
-		{times("k", 100_000) + ":\n" + times("- 1\n", 2000), "keys are too long"},
+		{wide.String(), "fields"},
+		{times("k", 100_000) + ":\n" + times("- 1\n", 2000), "not allowed"},
 		{times("---\na\n", mostFields+1), "documents"},
 		{multiplying, "aliases"},
+		{"a: &a " + times("x", 1<<20) + "\nb: [" + times("*a, ", 17) + "]", "aliases"},
 		{"a:\n" + times("- b: {c: [1]}\n  d:\n    e: 1\n", 200), "<nil>"},
 	} {
 		if _, err := Documents("f", []byte(c[0])); !strings.Contains(fmt.Sprint(err), c[1]) {

@@ -3,31 +3,21 @@ package yamlfile
 import (
 	"strings"
 
-	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/parser"
+	"go.yaml.in/yaml/v3"
 )
 
 // Node is a place in a file of somebody else's making, whose other fields are of no interest. The
 // zero Node is one that the file lacks.
-type Node struct{ n ast.Node }
+type Node struct{ n *yaml.Node }
 
 // Documents gives the documents of a file, without those that are empty. An error is an *Error.
 func Documents(name string, src []byte) ([]Node, error) {
-	return (&file{name: name}).nodes(src)
+	return (&file{name: name, foreign: true}).documents(src)
 }
 
 // DocumentsWithRepeats is Documents for a file that may have a key twice. The last value counts.
 func DocumentsWithRepeats(name string, src []byte) ([]Node, error) {
-	return (&file{name: name, options: []parser.Option{parser.AllowDuplicateMapKey()}}).nodes(src)
-}
-
-func (f *file) nodes(src []byte) ([]Node, error) {
-	var out []Node
-	for _, body := range f.documents(src) {
-		r := resolver{file: f, anchors: map[string]ast.Node{}, untag: true}
-		out = append(out, Node{r.node(body)})
-	}
-	return out, f.err
+	return (&file{name: name, foreign: true, repeats: true}).documents(src)
 }
 
 // At is the node at a path of names with dots between them.
@@ -41,8 +31,8 @@ func (n Node) At(path string) Node {
 // Items are those of a list.
 func (n Node) Items() []Node {
 	var out []Node
-	if s, ok := n.n.(*ast.SequenceNode); ok {
-		for _, item := range s.Values {
+	if is(n.n, yaml.SequenceNode) {
+		for _, item := range n.n.Content {
 			out = append(out, Node{item})
 		}
 	}
@@ -60,7 +50,7 @@ func (n Node) Texts() (texts map[string]string, odd string) {
 	texts = map[string]string{}
 	for name, field := range n.Fields() {
 		text, ok := setting(field.n)
-		if _, empty := field.n.(*ast.NullNode); empty {
+		if field.Null() {
 			continue
 		}
 		if !ok {
@@ -72,10 +62,7 @@ func (n Node) Texts() (texts map[string]string, odd string) {
 }
 
 // Null reports whether the node is missing or has no value.
-func (n Node) Null() bool {
-	_, null := n.n.(*ast.NullNode)
-	return null || n.n == nil
-}
+func (n Node) Null() bool { return n.n == nil || n.n.ShortTag() == "!!null" }
 
 // Has reports whether there is a value at a path.
 func (n Node) Has(path string) bool { return !n.At(path).Null() }
@@ -83,15 +70,9 @@ func (n Node) Has(path string) bool { return !n.At(path).Null() }
 // Fields are those of a mapping.
 func (n Node) Fields() map[string]Node {
 	out := map[string]Node{}
-	if m, ok := n.n.(*ast.MappingNode); ok {
-		for _, field := range m.Values {
-			name := field.Key.GetToken().Value
-			switch tag := mergeTag(field.Value); {
-			case tag == nil:
-				out[name] = Node{field.Value}
-			case tag.GetToken().Value != "!reset": // Compose removes such a field
-				out[name] = Node{tag.Value}
-			}
+	for key, value := range pairs(n.n) {
+		if value.Tag != "!reset" { // Compose removes such a field
+			out[key.Value] = Node{value}
 		}
 	}
 	return out

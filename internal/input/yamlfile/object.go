@@ -7,8 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/token"
+	"go.yaml.in/yaml/v3"
 
 	"soak/internal/text/nearest"
 )
@@ -23,9 +22,8 @@ type Object struct {
 	Whole bool   // fields are written even where they are zero, and would be zero without the file
 
 	file   *file // that it is read from; nil: it is being written
-	node   ast.Node
-	alone  bool // the node is no mapping, but the value of the first field
-	fields []*ast.MappingValueNode
+	node   *yaml.Node
+	alone  bool     // the node is no mapping, but the value of the first field
 	within string   // goes before the names of objects in this one
 	known  []string // the fields so far
 	lines  []string // that are written so far
@@ -37,18 +35,32 @@ type Object struct {
 // Read reads the text of a file. The root is called what in errors, each of which is an *Error.
 func Read(name, what string, src []byte, fields func(*Object)) error {
 	f := &file{name: name}
-	if body := f.parse(src); f.err == nil {
-		f.object(body, &Object{What: what}, fields)
+	all, err := f.documents(src)
+	if err != nil {
+		return err
 	}
+	if len(all) != 1 {
+		return &Error{File: name, Line: 1, Col: 1, Msg: "want exactly one YAML document"}
+	}
+	root := all[0].n
+	var content []*yaml.Node
+	for key, value := range pairs(root) {
+		if !strings.HasPrefix(key.Value, "x-") { // as in Compose, x-NAME is a place for anchors
+			content = append(content, key, value)
+		}
+	}
+	root.Content = content
+	f.object(root, &Object{What: what}, fields)
 	return f.err
 }
 
 // Words reads an object whose fields are given one by one, as flags are.
 func Words(what string, words map[string]string, fields func(*Object)) error {
-	m := &ast.MappingNode{}
+	m := &yaml.Node{Kind: yaml.MappingNode}
 	for _, name := range slices.Sorted(maps.Keys(words)) {
-		key, value := ast.String(&token.Token{Value: name}), ast.String(&token.Token{Value: words[name]})
-		m.Values = append(m.Values, &ast.MappingValueNode{Key: key, Value: value})
+		for _, text := range []string{name, words[name]} {
+			m.Content = append(m.Content, &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: text})
+		}
 	}
 	f := &file{}
 	f.object(m, &Object{What: what}, fields)
@@ -67,39 +79,25 @@ func (o *Object) Reading() bool { return o.file != nil }
 
 // object reads n. What is wrong with its form or with a name comes before other errors in it, which
 // may follow from that.
-func (f *file) object(n ast.Node, o *Object, fields func(*Object)) {
+func (f *file) object(n *yaml.Node, o *Object, fields func(*Object)) {
 	before := f.err
 	o.file, o.node = f, n
-	m, ok := n.(*ast.MappingNode)
-	if ok {
-		o.fields = m.Values
-	}
 	fields(o)
 	inner := f.err
 	f.err = before
-	if !ok && !o.alone {
+	if n.Kind != yaml.MappingNode && !o.alone {
 		f.failAt(n, "fields: "+strings.Join(o.known, ", "), o.What+": want fields (name: value)")
 	}
-	for _, field := range o.fields {
-		name, plain := nameOf(field)
+	for key := range pairs(n) {
+		name := key.Value
+		plain := key.Tag == "!!str" || key.Tag == "!!int"
 		if !plain {
-			f.failAt(field.Key, "", o.What+": a field's name must be a plain word")
+			f.failAt(key, "", o.What+": a field's name must be a plain word")
 		} else if !slices.Contains(o.known, name) {
-			f.failAt(field.Key, oneOf("fields", name, o.known), fmt.Sprintf("%s: unknown field %q", o.What, name))
+			f.failAt(key, oneOf("fields", name, o.known), fmt.Sprintf("%s: unknown field %q", o.What, name))
 		}
 	}
 	f.err = cmp.Or(f.err, inner)
-}
-
-// nameOf is a field's name: a word, or a whole number as it is written.
-func nameOf(field *ast.MappingValueNode) (name string, plain bool) {
-	switch key := field.Key.(type) {
-	case *ast.StringNode:
-		return key.Value, true
-	case *ast.IntegerNode:
-		return key.GetToken().Value, true
-	}
-	return "", false
 }
 
 // oneOf is a hint for an unknown word.
@@ -110,21 +108,7 @@ func oneOf(what, word string, known []string) string {
 	return what + ": " + strings.Join(known, ", ")
 }
 
-func (f *file) failAt(n ast.Node, hint, msg string) {
-	line, col := place(n)
-	f.fail(line, col, hint, msg)
-}
-
-func place(n ast.Node) (line, col int) {
-	// A mapping's own token is its first colon; its first key is where a person looks.
-	if m, ok := n.(*ast.MappingNode); ok && !m.IsFlowStyle && len(m.Values) > 0 {
-		n = m.Values[0].Key
-	}
-	if t := n.GetToken(); t != nil && t.Position != nil {
-		return t.Position.Line, t.Position.Column
-	}
-	return 0, 0 // nobody wrote it into a file
-}
+func (f *file) failAt(n *yaml.Node, hint, msg string) { f.fail(n.Line, n.Column, hint, msg) }
 
 // Fail says what is wrong with a field; with the object, where it lacks the field.
 func (o *Object) Fail(name, hint, format string, args ...any) {
@@ -134,24 +118,20 @@ func (o *Object) Fail(name, hint, format string, args ...any) {
 }
 
 // Line is where the field begins; where the object does, if it lacks the field.
-func (o *Object) Line(name string) int {
-	line, _ := place(o.at(name))
-	return line
-}
+func (o *Object) Line(name string) int { return o.at(name).Line }
 
 // Mark is an error without words at the name of a field, for what turns out after the reading.
 func (o *Object) Mark(name string) Error {
-	e := Error{File: o.file.name}
-	e.Line, e.Col = place(o.node)
-	for _, field := range o.fields {
-		if key, plain := nameOf(field); plain && key == name {
-			e.Line, e.Col = place(field.Key)
+	at := o.node
+	for key := range pairs(o.node) {
+		if key.Value == name {
+			at = key
 		}
 	}
-	return e
+	return Error{File: o.file.name, Line: at.Line, Col: at.Column}
 }
 
-func (o *Object) at(name string) ast.Node {
+func (o *Object) at(name string) *yaml.Node {
 	if n := o.get(name); n != nil {
 		return n
 	}
@@ -163,8 +143,8 @@ func (o *Object) at(name string) ast.Node {
 func (o *Object) Names(known []string) []string {
 	o.known = append(o.known, known...)
 	var names []string
-	for _, field := range o.fields {
-		names = append(names, field.Key.GetToken().Value)
+	for key := range pairs(o.node) {
+		names = append(names, key.Value)
 	}
 	return names
 }
@@ -180,16 +160,13 @@ func (o *Object) Single(name string) bool {
 
 // get is the value of a field, nil if it is not there or empty: people comment out what stood
 // behind a name.
-func (o *Object) get(name string) ast.Node {
+func (o *Object) get(name string) *yaml.Node {
 	if o.alone && slices.Index(o.known, name) == 0 {
 		return o.node
 	}
-	for _, field := range o.fields {
-		if key, plain := nameOf(field); plain && key == name {
-			if _, empty := field.Value.(*ast.NullNode); empty {
-				return nil
-			}
-			return field.Value
+	for key, value := range pairs(o.node) {
+		if key.Value == name && !(Node{value}).Null() {
+			return value
 		}
 	}
 	return nil

@@ -2,129 +2,133 @@ package yamlfile
 
 import (
 	"fmt"
+	"iter"
 	"slices"
+	"strings"
 
-	"github.com/goccy/go-yaml/ast"
+	"go.yaml.in/yaml/v3"
 )
 
-// mostMerged bounds the fields that merge keys bring into a file. A few lines could ask for
-// millions.
-const mostMerged = 10_000
+const (
+	noAnchor     = "no anchor stands before this alias"
+	quoteTheStar = "put a value that begins with * in quotes"
+)
 
-// resolver puts what an alias names in its place.
+// resolver checks the nodes of one document, and follows its aliases and merge keys. The library
+// does that only while it decodes into values, which have no lines.
 type resolver struct {
 	*file
-	anchors map[string]ast.Node // in the order of the file: an alias names an earlier anchor
-	merged  int
-	untag   bool // also drop the tags of other tools, such as !override
+	sizes map[*yaml.Node]int // of the anchored nodes that are complete
 }
 
-func (r *resolver) node(n ast.Node) ast.Node {
-	switch n := n.(type) {
-	case *ast.AnchorNode:
-		value := r.node(n.Value)
-		r.anchors[n.Name.GetToken().Value] = value
-		return value
-	case *ast.AliasNode:
-		name := n.Value.GetToken().Value
-		value := r.anchors[name]
-		if value == nil { // the name is not quoted, as it may be a password that begins with *
-			r.failAt(n, "put a value that begins with * in quotes", "no anchor stands before this alias")
-			return n
-		}
-		if !r.charge(value) {
+// resolve returns the node that n stands for.
+func (r *resolver) resolve(n *yaml.Node, depth int) *yaml.Node {
+	if depth > mostDepth {
+		r.failAt(n, "", fmt.Sprintf("it is nested more than %d levels deep", mostDepth))
+	}
+	if r.err != nil {
+		return n
+	}
+	if n.Kind == yaml.AliasNode {
+		size, complete := r.sizes[n.Alias]
+		r.size += size
+		r.aliased += size
+		if !complete {
+			r.failAt(n, quoteTheStar, noAnchor)
+		} else if r.aliased > mostAliased {
 			r.failAt(n, "", fmt.Sprintf("aliases bring more than %d MiB into the file", mostAliased>>20))
-			return n
 		}
-		return value
-	case *ast.TagNode:
-		return r.tagged(n)
-	case *ast.MappingKeyNode: // ? KEY
-		return r.node(n.Value)
-	case *ast.SequenceNode:
-		for i := range n.Values {
-			n.Values[i] = r.node(n.Values[i])
-		}
-	case *ast.MappingNode:
+		return n.Alias
+	}
+	switch {
+	case !r.hasOwnTag(n):
+	case !r.foreign:
+		r.failAt(n, "put a value that begins with ! in quotes", "YAML takes this for a tag")
+	case n.Tag != "!reset": // that one stays, for Node.Fields
+		n.Tag = ""
+		n.Style &^= yaml.TaggedStyle
+	}
+	const perValue = 16 // an empty one costs its reader too
+	before := r.size
+	r.size += perValue + len(n.Value)
+	for i, child := range n.Content {
+		n.Content[i] = r.resolve(child, depth+1)
+	}
+	if n.Kind == yaml.MappingNode && r.err == nil {
 		r.mapping(n)
 	}
-	return n
-}
-
-// tagged drops YAML's own tags. The type of a value is that of its field.
-func (r *resolver) tagged(n *ast.TagNode) ast.Node {
-	switch tag := n.GetToken().Value; {
-	case n.Value == nil:
-		return ast.Null(n.GetToken())
-	case tag == "!!str":
-		return asText(r.node(n.Value))
-	case r.untag, slices.Contains([]string{"!!int", "!!float", "!!bool", "!!null", "!!seq", "!!map"}, tag):
-		return r.node(n.Value)
+	if n.Anchor != "" {
+		r.sizes[n] = r.size - before
 	}
 	return n
 }
 
-// mergeTag returns a value if it has one of the tags by which Compose drops an earlier file's.
-func mergeTag(n ast.Node) *ast.TagNode {
-	tag, is := n.(*ast.TagNode)
-	if is && slices.Contains([]string{"!reset", "!override"}, tag.GetToken().Value) {
-		return tag
+// hasOwnTag reports whether a node has a tag that is not YAML's. It looks at the text too, because
+// the library drops a lone "!", which would invert a shell command.
+func (f *file) hasOwnTag(n *yaml.Node) bool {
+	line := f.line(n.Line)
+	isTagged := n.Style&yaml.TaggedStyle != 0
+	if !isTagged && n.Kind == yaml.ScalarNode {
+		return n.Column <= len(line) && line[n.Column-1] == '!'
 	}
-	return nil
+	return !slices.Contains([]string{"!!str", "!!int", "!!float", "!!bool", "!!null", "!!seq", "!!map"}, n.Tag)
 }
 
-// mapping resolves the values, and puts the fields of merge keys (<<) behind the mapping's own.
-func (r *resolver) mapping(m *ast.MappingNode) {
-	var own []*ast.MappingValueNode
-	var bases []ast.Node
-	for _, field := range m.Values {
-		if key, ok := r.node(field.Key).(ast.MapKeyNode); ok {
-			field.Key = key
+// mapping checks the keys of a mapping, and puts the fields of merge keys (<<) behind its own.
+func (r *resolver) mapping(m *yaml.Node) {
+	var content, bases []*yaml.Node
+	lines := map[string]int{} // of the keys so far
+	for key, value := range pairs(m) {
+		first, twice := lines[key.Value]
+		switch {
+		case key.Kind != yaml.ScalarNode: // else {{ .Name }} of a template would pass for a mapping
+			r.failAt(key, "put a value that begins with {{ in quotes", "a key must be a single value")
+		case oddKey.MatchString(key.Value): // a line indented with them would leave its mapping
+			r.failAt(key, "", "a key has an invisible character")
+		case m.Style == yaml.FlowStyle && value.Tag == "!!null" && strings.Contains(key.Value, ":"):
+			r.failAt(key, "write {name: value}", "a space must follow the colon")
+		case twice && !r.repeats:
+			r.failAt(key, "", fmt.Sprintf("mapping key %q already defined at line %d", key.Value, first))
 		}
-		if key := field.Key.GetToken().Value; oddKey.MatchString(key) {
-			// Else a line that is indented with them would silently leave its mapping.
-			r.failAt(field.Key, "", "a key has an invisible character")
+		lines[key.Value] = key.Line
+		switch {
+		case key.Tag != "!!merge":
+			content = append(content, key, value)
+		case value.Kind == yaml.SequenceNode:
+			bases = append(bases, value.Content...)
+		default:
+			bases = append(bases, value)
 		}
-		if tag := mergeTag(field.Value); r.untag && tag != nil {
-			tag.Value = r.tagged(tag) // the tag stays, for Node.Fields
-		} else {
-			field.Value = r.node(field.Value)
-		}
-		if _, merge := field.Key.(*ast.MergeKeyNode); !merge {
-			own = append(own, field)
-			continue
-		}
-		if list, ok := field.Value.(*ast.SequenceNode); ok {
-			bases = append(bases, list.Values...)
-		} else {
-			bases = append(bases, field.Value)
-		}
-	}
-	if bases == nil {
-		m.Values = own
-		return
-	}
-	known := map[string]bool{}
-	for _, field := range own {
-		known[field.Key.GetToken().Value] = true
 	}
 	for _, base := range bases {
-		from, ok := base.(*ast.MappingNode)
-		if !ok {
+		if base.Kind != yaml.MappingNode {
 			r.failAt(base, "", "<< wants fields (name: value), or a list of such")
-			return
 		}
-		for _, field := range from.Values {
-			if name := field.Key.GetToken().Value; !known[name] {
-				known[name] = true
-				own = append(own, field)
-				r.merged++
+		for key, value := range pairs(base) {
+			if _, known := lines[key.Value]; !known {
+				lines[key.Value] = key.Line
+				content = append(content, key, value)
 			}
 		}
-		if r.merged > mostMerged {
-			r.failAt(m, "", fmt.Sprintf("<< brings more than %d fields into the file", mostMerged))
+	}
+	m.Content = content
+	if len(content) > 2*mostFields {
+		r.failAt(m, "", fmt.Sprintf("a mapping has more than %d fields", mostFields))
+	}
+}
+
+// pairs yields the keys and values of a mapping, and nothing for another node or nil.
+func pairs(n *yaml.Node) iter.Seq2[*yaml.Node, *yaml.Node] {
+	return func(yield func(key, value *yaml.Node) bool) {
+		if !is(n, yaml.MappingNode) {
 			return
 		}
+		for pair := range slices.Chunk(n.Content, 2) {
+			if !yield(pair[0], pair[1]) {
+				return
+			}
+		}
 	}
-	m.Values = own
 }
+
+func is(n *yaml.Node, kind yaml.Kind) bool { return n != nil && n.Kind == kind }

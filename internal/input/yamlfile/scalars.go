@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"math/big"
 	"regexp"
+	"slices"
 	"strings"
 
-	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/token"
+	"go.yaml.in/yaml/v3"
 )
 
 // Bool reads true and false as YAML 1.2 writes them, and as YAML 1.1 does, which Kubernetes reads.
@@ -43,34 +43,23 @@ func inDigits(text string) string {
 }
 
 // meant is a single value as Compose and Kubernetes pass it on: 0x10 as 16, and True as true.
-func meant(n ast.Node) (text string, ok bool) {
-	switch v := n.(type) {
-	case *ast.BoolNode:
-		return fmt.Sprint(v.Value), true
-	case *ast.IntegerNode:
-		if v.Value != nil {
-			return fmt.Sprint(v.Value), true
-		}
+func meant(n *yaml.Node) (text string, ok bool) {
+	text, ok = word(n)
+	if !ok || !slices.Contains([]string{"!!bool", "!!int"}, n.ShortTag()) {
+		return text, ok
 	}
-	return word(n)
+	var value any
+	if n.Decode(&value) != nil { // it has a tag that does not fit
+		return text, true
+	}
+	return fmt.Sprint(value), true
 }
 
 // setting is as meant, and also takes yes, no, on and off without quotes for true and false.
-func setting(n ast.Node) (text string, ok bool) {
+func setting(n *yaml.Node) (text string, ok bool) {
 	text, ok = meant(n)
-	if is, err := Bool(text); err == nil && len(text) > 1 && n.GetToken().Type == token.StringType {
+	if is, err := Bool(text); err == nil && len(text) > 1 && n.Style == 0 {
 		return fmt.Sprint(is), true
 	}
 	return text, ok
-}
-
-// asText is a single value that is tagged !!str.
-func asText(n ast.Node) ast.Node {
-	switch n.(type) {
-	case *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.StringNode:
-		t := *n.GetToken()
-		t.Type = token.DoubleQuoteType
-		return ast.String(&t)
-	}
-	return n
 }

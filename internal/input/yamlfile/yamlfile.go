@@ -2,19 +2,13 @@
 // files with a byte order mark, in UTF-16, with Windows line ends, with anchors and merge keys.
 // What a file may say is the caller's: see Object.
 //
-// The YAML library parses the text. Its decoder is not used: it knows no bounds, and takes 010 for
-// 8 and 1.7 for 1.
+// The YAML library parses the text. Its decoder is not used: it takes 010 for 8 and 1.7 for 1,
+// and its errors quote values, which may be passwords.
 package yamlfile
 
 import (
-	"errors"
 	"fmt"
-	"slices"
-	"strings"
-
-	"github.com/goccy/go-yaml"
-	"github.com/goccy/go-yaml/ast"
-	"github.com/goccy/go-yaml/parser"
+	"regexp"
 )
 
 // Error is what is wrong with a file, and where. Line and Col count from 1; Line is 0 where no line
@@ -42,59 +36,42 @@ func (e *Error) Advice() string { return e.Hint }
 // file is what is being read. It keeps the first error: whoever reads goes on after it, with fields
 // as if the file lacked them.
 type file struct {
-	name string
-	text []byte // decoded
-	err  error
+	name  string
+	lines [][]rune
+	err   error
 
-	aliased int // see charge
-	options []parser.Option
+	foreign bool // it is another tool's file, whose tags are ignored
+	repeats bool // it may have a key twice
+
+	size, aliased int // bytes of all values so far, and of those that aliases stand for
 }
 
+// invisible are characters that look like a space, or like nothing, and that YAML takes for
+// letters. They come with text that is copied from web pages and chats.
+const invisible = `[\x{a0}\x{2000}-\x{200d}\x{202f}\x{205f}\x{2060}\x{3000}\x{feff}]`
+
+var (
+	// misplaced matches up to such a character in the indentation, in a key, or around a word.
+	misplaced = regexp.MustCompile(`^[ \t-]*(?:[^#]*?[{,] *)??[\w.-]* *(?:: *[\w.-]*)?` + invisible)
+	oddKey    = regexp.MustCompile(`^` + invisible + `|:` + invisible + `|` + invisible + `$`)
+)
+
+// fail records an error. A misplaced invisible character in its line is named as the cause.
 func (f *file) fail(line, col int, hint, msg string) {
 	if f.err != nil {
 		return
 	}
-	f.err = &Error{File: f.name, Line: line, Col: col, Msg: msg, Hint: hint}
-	if cause := f.invisibleIn(line, line); cause != nil {
-		cause.Msg += ": " + msg
-		f.err = cause
+	if upTo := []rune(misplaced.FindString(string(f.line(line)))); len(upTo) > 0 {
+		col, hint = len(upTo), "replace it with an ordinary space, or delete it"
+		msg = fmt.Sprintf("an invisible character (%U) stands here, which YAML does not take for a space: %s", upTo[col-1], msg)
 	}
+	f.err = &Error{File: f.name, Line: line, Col: col, Msg: msg, Hint: hint}
 }
 
-// parse gives the one document of a file, without anchors, aliases and merge keys: each stands for
-// what it names.
-func (f *file) parse(src []byte) ast.Node {
-	all := f.documents(src)
-	if len(all) != 1 {
-		f.fail(1, 1, "", "want exactly one YAML document")
+// line returns the line with a number, or nil if the file has none.
+func (f *file) line(number int) []rune {
+	if number < 1 || number > len(f.lines) {
 		return nil
 	}
-	r := resolver{file: f, anchors: map[string]ast.Node{}}
-	root := r.node(all[0])
-	if m, ok := root.(*ast.MappingNode); ok { // as in Compose, x-NAME is a place for anchors
-		m.Values = slices.DeleteFunc(m.Values, func(field *ast.MappingValueNode) bool { return strings.HasPrefix(field.Key.GetToken().Value, "x-") })
-	}
-	return root
-}
-
-// syntax takes the place out of the YAML library's error. The library's own text has several lines.
-func (f *file) syntax(src []byte, err error) {
-	line, col, msg, hint := 1, 1, strings.SplitN(err.Error(), "\n", 2)[0], ""
-	if y, ok := errors.AsType[yaml.Error](err); ok {
-		msg, _, _ = strings.Cut(y.GetMessage(), `: "`) // the quoted text may be part of a password
-		if t := y.GetToken(); t != nil && t.Position != nil {
-			line, col = t.Position.Line, t.Position.Column
-		}
-	}
-	if lines := strings.Split(string(src), "\n"); line <= len(lines) {
-		text := lines[line-1]
-		if strings.Contains(text[:len(text)-len(strings.TrimLeft(text, " \t"))], "\t") {
-			hint = "the line is indented with a tab, and YAML takes spaces alone"
-		}
-	}
-	// The library may notice a key without its space only at the next one.
-	if cause := f.invisibleIn(line-1, line+1); cause != nil {
-		line = cause.Line
-	}
-	f.fail(line, col, hint, msg)
+	return f.lines[number-1]
 }

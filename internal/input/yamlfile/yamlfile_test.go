@@ -2,32 +2,30 @@ package yamlfile
 
 import (
 	"errors"
-	"fmt"
 	"strings"
 	"testing"
 	"time"
 	"unicode/utf16"
 
-	"github.com/goccy/go-yaml/ast"
+	"go.yaml.in/yaml/v3"
 )
 
 // flat writes a document in one line.
-func flat(n ast.Node) string {
-	switch n := n.(type) {
-	case *ast.MappingNode:
-		var out []string
-		for _, f := range n.Values {
-			out = append(out, f.Key.GetToken().Value+"="+flat(f.Value))
+func flat(n *yaml.Node) string {
+	var out []string
+	switch n.Kind {
+	case yaml.MappingNode:
+		for key, value := range pairs(n) {
+			out = append(out, key.Value+"="+flat(value))
 		}
 		return "{" + strings.Join(out, " ") + "}"
-	case *ast.SequenceNode:
-		var out []string
-		for _, v := range n.Values {
+	case yaml.SequenceNode:
+		for _, v := range n.Content {
 			out = append(out, flat(v))
 		}
 		return "[" + strings.Join(out, " ") + "]"
 	}
-	return n.GetToken().Value
+	return n.Value
 }
 
 func inUTF16(s string, little bool) string {
@@ -62,12 +60,11 @@ func TestParse(t *testing.T) {
 		{"aliases in a list", "a: &x [1, 2]\nb:\n  - *x\n  - &y 3\n  - *y\n", "{a=[1 2] b=[[1 2] 3 3]}"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			f := &file{}
-			n := f.parse([]byte(c.src))
-			if f.err != nil {
-				t.Fatal(f.err)
+			docs, err := Documents("f", []byte(c.src))
+			if len(docs) != 1 {
+				t.Fatal(len(docs), err)
 			}
-			if got := flat(n); got != c.want {
+			if got := flat(docs[0].n); got != c.want {
 				t.Errorf("got  %s\nwant %s", got, c.want)
 			}
 		})
@@ -75,24 +72,21 @@ func TestParse(t *testing.T) {
 }
 
 func TestParseRefuses(t *testing.T) {
-	var many strings.Builder // 200 fields, 200 times
-	many.WriteString("x: &x\n")
-	for i := range 200 {
-		fmt.Fprintf(&many, "  f%d: 1\n", i)
-	}
-	for i := range 200 {
-		fmt.Fprintf(&many, "m%d: {<<: *x}\n", i)
-	}
 	for _, c := range []struct{ name, src, want string }{
 		{"Windows-1252", "name: soak\ndescription: caf\xe9\n", "2:17: a character is not in UTF-8"},
 		{"UTF-16 without a mark", inUTF16("name: x\n", true)[2:], "1:1: this is no text in UTF-8"},
-		{"half a character", inUTF16("name: x\n", true) + "a", "1:1: the file is cut off"},
+		{"half a character", inUTF16("name: x\n", true) + "a", "2:1: the file is cut off"},
 		{"nothing", "", "1:1: want exactly one YAML document"},
 		{"two documents", "a: 1\n---\nb: 2\n", "1:1: want exactly one YAML document"},
 		{"an alias without an anchor", "a: 1\nb: *x\n", "2:4: no anchor stands before this alias"},
 		{"an alias within its own anchor", "a: &x\n  b: *x\n", "no anchor stands before this alias"},
 		{"a merge of a word", "a: {<<: 5}\n", "<< wants fields"},
-		{"merges without end", many.String(), "<< brings more than 10000 fields"},
+		{"a key twice", "a: 1\nb: 2\na: 3\n", `3:1: mapping key "a" already defined at line 1`},
+		{"a line with too little indentation", "# a\nb:\n  c: 1\n  d:\n    e: 1\n   f: 2\ng: 3\n", ":6:1: "},
+		{"an open quote", "a: \"b\nc: 1\nd: 2\n", ":1:1: "},
+		{"a template", "a: {{ .Values.b }}\n", "1:5: a key must be a single value"},
+		{"no space in braces", "a: {b:1}\n", "1:5: a space must follow the colon"},
+		{"a negated command", "a: 1\nb: ! pgrep java\n", "2:4: YAML takes this for a tag"},
 		{"a tab", "a:\n\tb: 1\n", "2:"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -172,9 +166,9 @@ func FuzzParse(f *testing.F) {
 		f.Add([]byte(s))
 	}
 	f.Fuzz(func(t *testing.T, src []byte) {
-		f := &file{}
-		if n := f.parse(src); f.err == nil && n == nil {
-			t.Error("neither a document nor an error")
+		err := Read("f", "it", src, new(thing).fields)
+		if _, placed := errors.AsType[*Error](err); err != nil && !placed {
+			t.Errorf("%v has no place", err)
 		}
 	})
 }

@@ -4,12 +4,13 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strings"
 	"syscall"
 	"time"
 
-	"github.com/goccy/go-yaml"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"go.yaml.in/yaml/v3"
 
 	"soak/campaign/pods"
 )
@@ -103,15 +104,24 @@ func (e *env) printManifest(work interface{ Manifest() ([]byte, error) }, err er
 		e.note("the journal has all seeds: there would be no Job")
 		return nil
 	}
-	if err == nil && !e.json {
-		text, err = yaml.JSONToYAML(text)
-	} else {
-		text = append(text, '\n')
-	}
 	if err != nil {
 		return err
 	}
-	return e.print("%s", text)
+	if e.json {
+		return e.print("%s\n", text)
+	}
+	var manifest any
+	if err := yaml.Unmarshal(text, &manifest); err != nil {
+		return err
+	}
+	var out strings.Builder
+	encoder := yaml.NewEncoder(&out)
+	encoder.SetIndent(2)
+	encoder.CompactSeqIndent() // as kubectl prints lists
+	if err := encoder.Encode(manifest); err != nil {
+		return err
+	}
+	return e.print("%s", out.String())
 }
 
 // openJobs reaches the cluster, and changes nothing there. Signals must be taken already.
