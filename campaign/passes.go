@@ -190,7 +190,7 @@ func oneInstead(s *shrinker) []change {
 	for _, replicas := range []int16{0, 1} {
 		for _, kind := range chaos.Simple() {
 			for _, target := range targets {
-				if kind == chaos.Partition && target == scenario.TargetAll {
+				if chaos.KindOf(kind).Targets == chaos.NotAll && target == scenario.TargetAll {
 					continue
 				}
 				for _, at := range []time.Duration{begin, 2 * c.ElectionInterval} {
@@ -378,13 +378,13 @@ func plain(s *shrinker) []change {
 	var out []change
 	simple := chaos.Simple()
 	for i, f := range s.best.Faults {
-		if f.Kind == chaos.RestartAll || slices.Contains(simple, f.Kind) {
+		if chaos.KindOf(f.Kind).RestartsAll() || slices.Contains(simple, f.Kind) {
 			continue
 		}
 		for _, kind := range simple {
 			out = append(out, func(c *scenario.Scenario) {
 				x := &c.Faults[i]
-				x.Kind, x.Parameters, x.Clients = kind, chaos.Parameters{}, x.Clients && kind == chaos.Partition
+				x.Kind, x.Parameters, x.Clients = kind, chaos.Parameters{}, x.Clients && chaos.KindOf(kind).TakesClients()
 			})
 		}
 	}
@@ -408,7 +408,7 @@ func softer(s *shrinker) []change {
 			fault(i, func(x *scenario.Fault) { x.Until = "" })
 		}
 		// Group targets, one node less.
-		if len(f.Nodes) > 1 && f.Kind != chaos.RestartAll && f.Kind != chaos.Bridge {
+		if k := chaos.KindOf(f.Kind); len(f.Nodes) > 1 && !k.RestartsAll() && k.Targets != chaos.Pair {
 			for n := range f.Nodes {
 				fault(i, func(x *scenario.Fault) {
 					x.Nodes = slices.Delete(slices.Clone(x.Nodes), n, n+1)

@@ -88,21 +88,8 @@ type Field struct {
 	Signs     []int
 }
 
-// Kind is a kind of fault. The table of all kinds (Kinds) is the only place that says what is special
-// about one, apart from how a driver brings it about.
-//
-// To add a kind, give its name a constant in table.go. Append a copy of the entry for Pause to the
-// table there, without its Turn. Then set:
-//
-//   - Class, which tells the run loop and the checkers what the fault does to its targets.
-//   - Needs, which decides where the fault can run (see Need). If it signals, pauses or isolates
-//     nodes, add OwnNodes to keep it off attached clusters. RealNodes keeps it out of the
-//     simulator, and VirtualTime keeps it off real clusters.
-//   - Fields, the parameters that a scenario can give it. Choose them from scenario/parameters.go,
-//     and give each an Example for the tests. The driver gets their values in a Spec.
-//
-// To include the finished fault in simulated campaigns, give it the next free Turn, in a separate
-// commit. Every seed then draws different faults, so renew the examples and tests that name a seed.
+// Kind is a kind of fault. Other packages ask its columns and methods, and name a kind only to
+// inject it. An unknown kind answers no to every question. CONTRIBUTING.md says how to add one.
 type Kind struct {
 	Name string
 	// What is done, in a few words, and Why: what the cluster must cope with then.
@@ -112,8 +99,8 @@ type Kind struct {
 	// Title is what texts call the fault where Name could be mistaken for something else.
 	Title string
 
-	Class   Class
-	Needs   Need // of a cluster, which decides where the kind can run
+	Class   Class // for the run loop, the checkers and the reports
+	Needs   Need  // of a cluster, which decides where the kind can run
 	Links   Links
 	Targets Targets
 	Fields  []Field
@@ -128,6 +115,18 @@ type Kind struct {
 	Fate history.Fate
 	// LosesUnsynced says that records may be lost which a node had not synced to its disk.
 	LosesUnsynced bool
+	// Outage says that its targets are surely gone from its confirmation until it is healed. The
+	// checkers judge failover then, and accuse a node that claims to have reached them.
+	Outage bool
+	// TearsFiles says that a profile's node may be left with incomplete files. The checkers excuse
+	// that, and the run makes the repaired node lead.
+	TearsFiles bool
+	// FailsReads tells the checkers that a Straining disk is more than slow.
+	FailsReads bool
+	// HealsSlowly has the runner wait longer for the healing.
+	HealsSlowly bool
+	// HitsControllers lets scenarios aim it at a dedicated controller, which has no clients.
+	HitsControllers bool
 	// Turn is the kind's place in the order from which the simulator's seeds draw their schedules:
 	// 0 if it has none. It stays as it is for good, or a seed would draw another run.
 	Turn int
@@ -136,26 +135,6 @@ type Kind struct {
 	// Low and High bound how long such faults of the simulator's seeds last, so that something
 	// meets them.
 	Low, High time.Duration
-
-	// The rest follows from Needs, and the table does not state it.
-
-	// Shimmed faults are made by the reference broker itself: see Config.DiskFaults.
-	Shimmed bool
-	// Simulated kinds are of the simulator alone.
-	Simulated bool
-	// ByHand kinds hit only a user's own clients, so no scenario has them.
-	ByHand bool
-}
-
-// completed fills in what follows from the needs.
-func completed(table []Kind) []Kind {
-	for i := range table {
-		k := &table[i]
-		k.Shimmed = k.Needs.Any(FaultShim | PowerSwitch | DiskCalls)
-		k.Simulated = k.Needs.Any(VirtualTime)
-		k.ByHand = k.Needs.Any(ForeignTap)
-	}
-	return table
 }
 
 // Example is a fault of this kind for a cluster of three nodes, without its times, as the fields of
@@ -214,7 +193,7 @@ func KindOf(name string) Kind {
 	return Kind{Name: name, State: name}
 }
 
-// Simple are the kinds that every driver can do, and that take nodes away as a whole.
+// Simple are the kinds that every driver can do, and that take nodes or companions away whole.
 func Simple() []string { return []string{Kill, Pause, Partition} }
 
 // Does reports whether a fault of this kind is of one of the classes.
@@ -223,12 +202,46 @@ func Does(kind string, classes ...Class) bool { return slices.Contains(classes, 
 // Lone reports whether a fault of this kind takes a node out of the game, or holds it, or cuts it off:
 // two of these on one node would heal each other on a real cluster. The others may come on top of
 // anything.
-func (k Kind) Lone() bool {
-	switch k.Class {
-	case Ending, Cycling, Freezing, Cutting, Failing, Rotting:
-		return true
-	}
-	return false
+func (k Kind) Lone() bool { return k.Restarts() || k.Silences() }
+
+// Silences reports whether its targets keep their memory and disk, but cannot be reached.
+func (k Kind) Silences() bool { return k.Class == Freezing || k.Class == Cutting }
+
+// SparesNodes reports whether it hits only messages, replicas or formats, and harms no node.
+func (k Kind) SparesNodes() bool {
+	return slices.Contains([]Class{Intercepting, Moving, Raising, Holding}, k.Class)
+}
+
+// OnlyKills reports whether it is a plain SIGKILL of its targets.
+func (k Kind) OnlyKills() bool { return k.Needs == KillSignal }
+
+// RestartsAll reports whether it takes all nodes down at once.
+func (k Kind) RestartsAll() bool { return k.Restarts() && k.Targets == OnlyAll }
+
+// Upgrades reports whether its targets come back with the next release.
+func (k Kind) Upgrades() bool { return k.Release == NextRelease }
+
+// ErasesDisk reports whether its targets come back without their records.
+func (k Kind) ErasesDisk() bool { return k.Needs.Any(DataFolder) }
+
+// CutsPower reports whether its targets die, and lose what they had not synced.
+func (k Kind) CutsPower() bool { return k.Needs.Any(PowerSwitch) }
+
+// LosesData reports whether it may take or change what its targets have stored.
+func (k Kind) LosesData() bool { return k.ErasesDisk() || k.LosesUnsynced || k.Class == Rotting }
+
+// Shimmed reports whether the reference broker injects it itself: see servers.Config.DiskFaults.
+func (k Kind) Shimmed() bool { return k.Needs.Any(FaultShim | PowerSwitch | DiskCalls) }
+
+// Simulated reports whether only the simulator has it.
+func (k Kind) Simulated() bool { return k.Needs.Any(VirtualTime) }
+
+// ByHand reports whether it hits only a user's own clients, so that no scenario has it.
+func (k Kind) ByHand() bool { return k.Needs.Any(ForeignTap) }
+
+// Takes reports whether a scenario can give it this field.
+func (k Kind) Takes(field string) bool {
+	return slices.ContainsFunc(k.Fields, func(f Field) bool { return f.Name == field })
 }
 
 // Restarts reports whether the targets of a fault of this kind may have to be started again.
@@ -287,12 +300,6 @@ func (s Spec) Disturbs(from, to int32) bool {
 	return links&ToOthers != 0
 }
 
-// HitsControllers reports whether a kind of fault can hit a dedicated controller. The others need
-// a node with clients or replicas.
-func HitsControllers(kind string) bool {
-	return slices.Contains([]string{Kill, Stop, Pause, Partition, OneWay, Bridge, Flapping, Delay, MessageDelay, ConnectionDelay}, kind)
-}
-
 // DisturbsIn is Disturbs in a cluster that may have companions. To a node, the gateway is a client.
 // Other companions are cut off with the nodes, but not slowed down.
 func (s Spec) DisturbsIn(c servers.Config, from, to int32) bool {
@@ -309,6 +316,3 @@ func (s Spec) DisturbsIn(c servers.Config, from, to int32) bool {
 	}
 	return s.Disturbs(from, to)
 }
-
-// CompanionKinds are the kinds of fault that can hit a companion.
-func CompanionKinds() []string { return Simple() }

@@ -21,7 +21,7 @@ func TestEveryKindIsDescribed(t *testing.T) {
 			t.Errorf("%s and %s have the same turn", k.Name, other)
 		}
 		turns[k.Turn] = k.Name
-		if k.Needs == 0 || k.Simulated && k.Needs.Any(RealNodes) {
+		if k.Needs == 0 || k.Simulated() && k.Needs.Any(RealNodes) {
 			t.Errorf("%s needs nothing, or what no cluster has", k.Name)
 		}
 		if k.Links&(ToOthers|ToTargets) != 0 != k.Needs.Any(Isolation|PeerLinks) {

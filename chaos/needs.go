@@ -87,6 +87,16 @@ func (c Capabilities) Has(kind string) bool {
 	return known && why == ""
 }
 
+// Refusal says why a kind that has this need is refused. It is "" if none is.
+func (c Capabilities) Refusal(need Need) string {
+	for _, k := range kinds {
+		if k.Needs.Any(need) && c[k.Name] != "" {
+			return c[k.Name]
+		}
+	}
+	return ""
+}
+
 // Kinds lists the kinds that can be injected, in the order of the table.
 func (c Capabilities) Kinds() []string {
 	var names []string
@@ -112,7 +122,7 @@ func (c Capabilities) OnServer(p servers.Profile) Capabilities {
 		c.Without(PowerSwitch|LogFiles, "the profile does not name the server's logs (disk: logs)")
 	}
 	if !p.Silent {
-		c.Without(WallClock, noClock)
+		c.Without(WallClock, NoClock)
 	}
 	if p.Gateway() != nil {
 		c.Without(ReplicaMoves, "the gateway hides the replicas")
@@ -140,7 +150,8 @@ const noCrashPoints = "the reference broker can be killed at a call only in the 
 // NoMoves says why the reference broker has no faults of the class Moving.
 const NoMoves = "the reference broker cannot move replicas"
 
-const noClock = "the reference broker's clock can be stepped only in the simulator"
+// NoClock says why the reference broker has no faults that need a WallClock.
+const NoClock = "the reference broker's clock can be stepped only in the simulator"
 
 // ReferenceLacks names what a kind of fault needs and the reference broker lacks as a real program,
 // "" if there is nothing. Other servers are asked during the run: see ErrNotOffered.
@@ -155,7 +166,7 @@ func ReferenceLacks(kind string) string {
 	case Needs(kind, FeatureLevels):
 		return "the reference broker has no feature levels"
 	case Needs(kind, WallClock):
-		return noClock
+		return NoClock
 	}
 	return ""
 }

@@ -152,13 +152,13 @@ const (
 	restart   = 2 * time.Second
 )
 
-var kinds = completed([]Kind{
+var kinds = []Kind{
 	{
-		Name: Kill, Class: Ending, Needs: KillSignal, State: "killed", Turn: 1,
+		Name: Kill, Class: Ending, Needs: KillSignal, State: "killed", Outage: true, HitsControllers: true, Turn: 1,
 		What: "SIGKILL; the node is started again on the same data",
 		Why:  "its session expires: others must take over its partitions, and it must come back with all that it acknowledged",
 	}, {
-		Name: Stop, Class: Ending, Needs: StopSignal, Asked: true, State: "stopped", Turn: 21,
+		Name: Stop, Class: Ending, Needs: StopSignal, Asked: true, State: "stopped", Outage: true, HitsControllers: true, Turn: 21,
 		What: "SIGTERM; the node shuts down and is started again",
 		Why:  "it shuts down in order: it must hand over its partitions, and nothing may be lost",
 	}, {
@@ -166,7 +166,7 @@ var kinds = completed([]Kind{
 		What: "SIGKILL of all brokers at once; all are started again",
 		Why:  "no node is left: only what the disks hold comes back",
 	}, {
-		Name: Rolling, Class: Cycling, Needs: StopSignal | OwnNodes, State: "restarting", Targets: UsuallyAll, Turn: 22,
+		Name: Rolling, Class: Cycling, Needs: StopSignal | OwnNodes, State: "restarting", HealsSlowly: true, Targets: UsuallyAll, Turn: 22,
 		What:   "each node is stopped and started, one after the other (every: 2s at the earliest)",
 		Why:    "an upgrade: the cluster must serve throughout",
 		Fields: every(restart, 50*time.Millisecond, 2*time.Second),
@@ -184,7 +184,7 @@ var kinds = completed([]Kind{
 		What: "the same with the release that the node had at first (--back)",
 		Why:  "the way back: the old nodes must understand what the new ones wrote",
 	}, {
-		Name: Pause, Class: Freezing, Needs: Freezer, State: "paused", Turn: 3,
+		Name: Pause, Class: Freezing, Needs: Freezer, State: "paused", Outage: true, HitsControllers: true, Turn: 3,
 		What: "the node is suspended (SIGSTOP, freezer) and resumed",
 		Why:  "it resumes with outdated state: it must not act on that",
 	}, {
@@ -199,16 +199,16 @@ var kinds = completed([]Kind{
 	},
 
 	{
-		Name: Partition, Title: "network partition", Class: Cutting, Needs: Isolation, State: "cut off", Links: ToOthers, Targets: NotAll, Turn: 4, Low: noticed, High: noticedAtMost,
+		Name: Partition, Title: "network partition", Class: Cutting, Needs: Isolation, State: "cut off", Outage: true, HitsControllers: true, Links: ToOthers, Targets: NotAll, Turn: 4, Low: noticed, High: noticedAtMost,
 		What: "network partition: the node is cut off from the others; with clients: true from clients too",
 		Why:  "it runs on in isolation: the others must go on without it, and it must notice",
 	}, {
-		Name: OneWay, Title: "one-way network partition", Class: Cutting, Needs: LinkCuts | PeerLinks, State: "cut off one way", Links: ToOthers, Turn: 5, Low: noticed, High: noticedAtMost,
+		Name: OneWay, Title: "one-way network partition", Class: Cutting, Needs: LinkCuts | PeerLinks, State: "cut off one way", HitsControllers: true, Links: ToOthers, Turn: 5, Low: noticed, High: noticedAtMost,
 		What:   "network partition in one direction: the node receives nothing (way: in), or nobody receives anything from it (way: out)",
 		Why:    "one direction still works: neither side may take the link for healthy",
 		Fields: []Field{{Name: "way", Example: WayIn}},
 	}, {
-		Name: Bridge, Class: Cutting, Needs: LinkCuts | PeerLinks, State: "one link cut", Links: ToTargets, Targets: Pair, Turn: 6, Low: noticed, High: noticedAtMost,
+		Name: Bridge, Class: Cutting, Needs: LinkCuts | PeerLinks, State: "one link cut", HitsControllers: true, Links: ToTargets, Targets: Pair, Turn: 6, Low: noticed, High: noticedAtMost,
 		What: "two nodes cannot reach each other; all others reach both",
 		Why:  "two nodes disagree about which nodes are up: there must still be one leader",
 	}, {
@@ -220,7 +220,7 @@ var kinds = completed([]Kind{
 		What: "clients cannot reach the node; all other nodes can",
 		Why:  "the cluster is healthy, but clients cannot reach the node: they must cope with that",
 	}, {
-		Name: Flapping, Title: "flapping network partition", Class: Cutting, Needs: LinkCuts | PeerLinks, State: "cut off repeatedly", Links: ToOthers, Turn: 7, Low: noticed, High: noticedAtMost,
+		Name: Flapping, Title: "flapping network partition", Class: Cutting, Needs: LinkCuts | PeerLinks, State: "cut off repeatedly", HitsControllers: true, Links: ToOthers, Turn: 7, Low: noticed, High: noticedAtMost,
 		What:   "a network partition that comes and goes (every: 300ms)",
 		Why:    "the network partition comes and goes: no partition may stay without a leader",
 		Fields: every(reconnect, 50*time.Millisecond, 2*time.Second),
@@ -230,7 +230,7 @@ var kinds = completed([]Kind{
 		Why:    "connections break during requests: what is sent again must not be stored twice",
 		Fields: every(reconnect, 20*time.Millisecond, time.Second),
 	}, {
-		Name: Delay, Class: Shaping, Needs: LinkDelays | PeerLinks, State: "slow links", Links: ToOthers | ToTargets, Turn: 26, Low: noticed, High: noticedAtMost,
+		Name: Delay, Class: Shaping, Needs: LinkDelays | PeerLinks, State: "slow links", HitsControllers: true, Links: ToOthers | ToTargets, Turn: 26, Low: noticed, High: noticedAtMost,
 		What:   "the node's links are slow (by: 50ms, jitter: 20ms)",
 		Why:    "messages are late: a slow node must not be taken for a dead one",
 		Fields: []Field{{Name: "by", Example: "50ms", Low: time.Millisecond, High: 300 * time.Millisecond}, {Name: "jitter", Optional: true}},
@@ -260,33 +260,33 @@ var kinds = completed([]Kind{
 			return "", "", ""
 		},
 	}, {
-		Name: MessageDelay, Class: Holding, Needs: OwnNodes | PeerLinks, State: "late message", Links: ToOthers | ToTargets, Targets: UsuallyAll,
+		Name: MessageDelay, Class: Holding, Needs: OwnNodes | PeerLinks, State: "late message", HitsControllers: true, Links: ToOthers | ToTargets, Targets: UsuallyAll,
 		What:   "one type of message between nodes is late, and all others pass (request: AlterPartition, by: 3s)",
 		Why:    "a message from the past arrives: its receiver must notice that it is outdated",
 		Fields: append(optional("request"), ofHolds("jitter", "count")...), Problem: delayProblem,
 	}, {
-		Name: ConnectionDelay, Class: Holding, Needs: OwnNodes | PeerLinks, State: "late connection", Links: ToOthers | ToTargets, Targets: UsuallyAll,
+		Name: ConnectionDelay, Class: Holding, Needs: OwnNodes | PeerLinks, State: "late connection", HitsControllers: true, Links: ToOthers | ToTargets, Targets: UsuallyAll,
 		What:   "one connection between two nodes is late, and all others pass (by: 3s)",
 		Why:    "other messages overtake it: no node may count on their order",
 		Fields: ofHolds("jitter"), Problem: delayProblem,
 	},
 
 	{
-		Name: PowerLoss, Class: Ending, Needs: KillSignal | PowerSwitch, State: "power lost", LosesUnsynced: true, HarderOnAll: true, Turn: 9,
+		Name: PowerLoss, Class: Ending, Needs: KillSignal | PowerSwitch, State: "power lost", Outage: true, LosesUnsynced: true, HarderOnAll: true, Turn: 9,
 		What:   "power failure: data that was not synced is lost; the nodes are started again",
 		Why:    "data that was not synced is lost: what was acknowledged must survive",
 		Fields: optional("files", "lose", "call", "file", "nth", "side", "during"),
 	}, {
-		Name: DiskLoss, Class: Ending, Needs: KillSignal | DataFolder, State: "disk lost",
+		Name: DiskLoss, Class: Ending, Needs: KillSignal | DataFolder, State: "disk lost", Outage: true,
 		What: "SIGKILL; the node is started again with an empty disk, but for what it needs as a raft voter",
 		Why:  "its records are gone: it must not lead before it has copied them again",
 	}, {
-		Name: DiskCrash, Class: Ending, Needs: KillSignal | CrashPoints, State: "killed while writing", HarderOnAll: true, Turn: 10, Low: called, High: calledAtMost,
+		Name: DiskCrash, Class: Ending, Needs: KillSignal | CrashPoints, State: "killed while writing", TearsFiles: true, HarderOnAll: true, Turn: 10, Low: called, High: calledAtMost,
 		What:   "SIGKILL in the middle of a disk operation; on a profile, at a call (call: rename, file: *.tmp, side: before)",
 		Why:    "it dies in the middle of a write: the torn end of the log must be found and truncated",
 		Fields: optional("call", "file", "nth", "side", "during"),
 	}, {
-		Name: DiskFull, Class: Failing, Needs: DiskCalls, State: "disk full", Turn: 11, Low: called, High: calledAtMost,
+		Name: DiskFull, Class: Failing, Needs: DiskCalls, State: "disk full", TearsFiles: true, Turn: 11, Low: called, High: calledAtMost,
 		What:   "nothing more can be written; the node must stop",
 		Why:    "nothing more can be written: it must stop, and acknowledge nothing",
 		Fields: optional("call", "file", "nth", "during"),
@@ -296,21 +296,21 @@ var kinds = completed([]Kind{
 		Why:    "it is slow, not dead: the others must wait for it or drop it from the ISR",
 		Fields: append(factor(), optional("call", "file")...),
 	}, {
-		Name: WriteError, Class: Failing, Needs: DiskCalls, State: "write error", Turn: 13, Low: called, High: calledAtMost,
+		Name: WriteError, Class: Failing, Needs: DiskCalls, State: "write error", TearsFiles: true, Turn: 13, Low: called, High: calledAtMost,
 		What:   "writes fail; the node must stop",
 		Why:    "a write failed: it must stop",
 		Fields: optional("call", "file", "nth", "during"),
 	}, {
-		Name: SyncError, Class: Failing, Needs: DiskCalls, State: "fsync error", LosesUnsynced: true, Turn: 14, Low: called, High: calledAtMost,
+		Name: SyncError, Class: Failing, Needs: DiskCalls, State: "fsync error", TearsFiles: true, LosesUnsynced: true, Turn: 14, Low: called, High: calledAtMost,
 		What:   "syncs fail; the node must stop",
 		Why:    "it cannot tell what is durable: it must stop",
 		Fields: optional("file", "nth", "during"),
 	}, {
-		Name: ReadError, Class: Straining, Needs: FaultShim, State: "read error", Turn: 15, Low: noticed, High: noticedAtMost,
+		Name: ReadError, Class: Straining, Needs: FaultShim, State: "read error", FailsReads: true, Turn: 15, Low: noticed, High: noticedAtMost,
 		What: "reads fail",
 		Why:  "a read failed: it must not take the log for empty",
 	}, {
-		Name: BitRot, Class: Rotting, Needs: KillSignal | LogFiles, State: "bit rot", Turn: 16,
+		Name: BitRot, Class: Rotting, Needs: KillSignal | LogFiles, State: "bit rot", HealsSlowly: true, Turn: 16,
 		What:   "a stored bit flips (files: segment, raft, snapshot, node); the node must notice",
 		Why:    "a stored bit has flipped: it must notice before a client gets wrong data",
 		Fields: []Field{{Name: "files", Example: FilesSegment}},
@@ -393,7 +393,7 @@ var kinds = completed([]Kind{
 		Why:    "if the client dies meanwhile, the request has taken effect and the client never knew",
 		Fields: ofDelays(), Problem: delayProblem,
 	},
-})
+}
 
 // SlowPeriod is the time of which a SlowNode gets a part, again and again.
 const SlowPeriod = 100 * time.Millisecond

@@ -16,5 +16,5 @@ func StrikesStopping(kind string) bool {
 // StrikesStarting reports whether an aimed fault of this kind can strike a node that is starting.
 // It must need no help from the node.
 func StrikesStarting(kind string) bool {
-	return StrikesStopping(kind) || kind == Pause || kind == Partition
+	return StrikesStopping(kind) || Needs(kind, Freezer|Isolation)
 }

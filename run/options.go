@@ -112,9 +112,9 @@ func (r *Run) cannot(kind string) string {
 		return chaos.ReferenceLacks(kind)
 	case why == "" && r.o.Server != nil && chaos.Needs(kind, chaos.DiskCalls|chaos.CrashPoints) && !r.o.Plan.WatchesCalls():
 		return "a profile's nodes get a watch of their disk only if their scenario has such a fault"
-	case why == "" && chaos.Needs(kind, chaos.WallClock) && !r.stepsClocks():
+	case why == "" && chaos.Needs(kind, chaos.WallClock) && !r.o.Plan.FaultsNeed(chaos.WallClock):
 		return "nodes get libfaketime only if their scenario has this fault"
-	case why == "" && r.home != "" && r.o.Image != "" && r.o.Server == nil && chaos.KindOf(kind).Shimmed:
+	case why == "" && r.home != "" && r.o.Image != "" && r.o.Server == nil && chaos.KindOf(kind).Shimmed():
 		return "the nodes were started with --image, and may lack what disk faults need"
 	}
 	return why

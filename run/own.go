@@ -37,12 +37,12 @@ func (r *Run) config(logf func(format string, args ...any)) servers.Config {
 		RunID: d.ID, Nodes: p.Nodes, Controllers: p.Controllers, Dir: r.dir(), Work: Work(d.ID), Image: r.o.Image,
 		ElectionInterval: p.ElectionInterval, SessionTimeout: p.SessionTimeout, Flush: p.Flush, RetentionCheck: p.RetentionCheck,
 		Bugs: r.o.Bugs, Seed: d.Seed, ShortLogs: r.o.Packed, DiskFaults: r.o.Steered || len(DiskKinds(p)) > 0, Logf: logf,
-		ClockFaults: r.stepsClocks(), Server: r.o.Server, Thresholds: p.Thresholds, Waits: &r.waits, Hide: hiding(r.secrets),
+		ClockFaults: p.FaultsNeed(chaos.WallClock), Server: r.o.Server, Thresholds: p.Thresholds, Waits: &r.waits, Hide: hiding(r.secrets),
 	}
 	cfg.WatchCalls = r.o.Server != nil && p.WatchesCalls()
 	cfg.UndoAsked = p.AsksForUndo()
 	for _, f := range p.Faults {
-		if f.Kind == chaos.PowerLoss && f.Lose == "" && !f.Optional {
+		if chaos.KindOf(f.Kind).CutsPower() && f.Lose == "" && !f.Optional {
 			cfg.PowerLosses++
 		}
 	}
@@ -147,11 +147,8 @@ func Work(id string) string { return filepath.Join(os.TempDir(), "soak-"+id[:8])
 
 // DiskKinds are the kinds of a schedule for which nodes must be started with their fault shim.
 func DiskKinds(s *scenario.Scenario) []string {
-	return slices.DeleteFunc(s.FaultKinds(), func(kind string) bool { return !chaos.KindOf(kind).Shimmed })
+	return slices.DeleteFunc(s.FaultKinds(), func(kind string) bool { return !chaos.KindOf(kind).Shimmed() })
 }
-
-// stepsClocks reports whether the nodes must be started so that their clocks can be stepped.
-func (r *Run) stepsClocks() bool { return slices.Contains(r.o.Plan.FaultKinds(), chaos.ClockJump) }
 
 func (r *Run) dir() string {
 	if r.home != "" {

@@ -63,7 +63,8 @@ func (p *profileRuns) Plan(j job, offers swarm.Offers) (*scenario.Scenario, time
 	}
 	p.server.Offers = offers
 	s := swarm.Draw(j.Seed, p.server)
-	if slices.Contains(s.FaultKinds(), chaos.MessageDelay) {
+	drawsType := func(kind string) bool { return chaos.Does(kind, chaos.Holding) && chaos.KindOf(kind).Takes("request") }
+	if slices.ContainsFunc(s.FaultKinds(), drawsType) {
 		s.TriedPairs = j.TriedPairs
 	}
 	if earlier, err := scenario.Load(p.seedFile(j.Seed)); err == nil { // a repeat has the same scenario

@@ -172,7 +172,7 @@ func (e *Engine) targets(s chaos.Spec) ([]Node, error) {
 }
 
 func (e *Engine) companion(s chaos.Spec) ([]Node, error) {
-	if !slices.Contains(chaos.CompanionKinds(), s.Kind) {
+	if !slices.Contains(chaos.Simple(), s.Kind) {
 		return nil, errors.New("it cannot hit a companion")
 	}
 	if of, has := e.c.Driver.(Accompanied); has && of.Companion(s.Companion) != nil {
@@ -192,7 +192,7 @@ func (e *Engine) effect(s chaos.Spec, targets []Node) (Effect, error) {
 		return e.newFailingDir(s, targets)
 	case k.Class == chaos.Rotting:
 		return e.newRotting(s, targets)
-	case k.Shimmed:
+	case k.Shimmed():
 		return e.newDisks(s, targets)
 	case k.Needs.Any(chaos.OtherRelease):
 		return newUpgrading(s, targets, e.c)

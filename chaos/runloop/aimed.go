@@ -87,7 +87,7 @@ func (l *Loop) advanceAimed(st *step) {
 	if !l.pinned(st) {
 		nodes = l.aimedNodes(st, *a.seen)
 	}
-	if len(nodes) == 0 && !l.spares(st) { // any later moment would not be the one that was aimed at
+	if len(nodes) == 0 && !st.hitsClients() { // any later moment would not be the one that was aimed at
 		a.seen = nil
 		l.awaitTransition(st)
 		return
@@ -98,9 +98,6 @@ func (l *Loop) advanceAimed(st *step) {
 	a.came = came
 	l.inject(st, nodes)
 }
-
-// spares reports whether a fault leaves all nodes alone.
-func (l *Loop) spares(st *step) bool { return st.plan.Kind == chaos.ClientCrash }
 
 // awaitTransition gives a fault up if its transition is overdue.
 func (l *Loop) awaitTransition(st *step) {
@@ -194,7 +191,7 @@ func (l *Loop) fits(st *step, s transition.Sighting) bool {
 	if l.pinned(st) {
 		return l.now == l.dueAt(st)+int64(st.plan.Waited) && (st.target.Role != scenario.TargetEventNode || s.Node == st.plan.Nodes[0])
 	}
-	return l.spares(st) || len(l.aimedNodes(st, s)) > 0
+	return st.hitsClients() || len(l.aimedNodes(st, s)) > 0
 }
 
 func (a *aims) followStart(e *history.Event) {
@@ -253,7 +250,7 @@ func (l *Loop) strikable(node int32, kind string) bool {
 	}
 	// A real node of the reference broker must run to bring such a fault about, and to confirm its
 	// end.
-	needsNode := func(kind string) bool { return chaos.KindOf(kind).Shimmed && !l.c.Simulated && !l.c.Outside }
+	needsNode := func(kind string) bool { return chaos.KindOf(kind).Shimmed() && !l.c.Simulated && !l.c.Outside }
 	strikesStart := l.aims.starting[node] && chaos.StrikesStarting(kind) && !needsNode(kind)
 	if l.view.IsDown(node) && !strikesStart {
 		return false
@@ -285,7 +282,7 @@ func (l *Loop) takeOver() {
 		}
 		for k := range open {
 			stop := &open[k]
-			if stop.fault.Kind != chaos.Stop || stop.state != active || !slices.Contains(stop.fault.Nodes, taker.fault.Nodes[0]) {
+			if chaos.KindOf(stop.fault.Kind).Needs != chaos.StopSignal || stop.state != active || !slices.Contains(stop.fault.Nodes, taker.fault.Nodes[0]) {
 				continue
 			}
 			if len(stop.fault.Nodes) == 1 {

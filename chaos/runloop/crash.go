@@ -56,9 +56,7 @@ func (l *Loop) checkCrashes() {
 	if len(l.crashes) == 0 || l.c.Steered || l.loadTo != 0 {
 		return
 	}
-	restarting := l.faults.hitBy(func(kind string) bool {
-		return chaos.Does(kind, chaos.Ending, chaos.Cycling, chaos.Failing, chaos.Rotting)
-	})
+	restarting := l.faults.hitBy(func(kind string) bool { return chaos.KindOf(kind).Restarts() })
 	for i := range l.crashes {
 		c := &l.crashes[i]
 		if slices.Contains(restarting, c.node) {

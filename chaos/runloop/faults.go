@@ -233,7 +233,7 @@ func (l *Loop) advancePending(st *step) {
 		l.run.WakeAt(limit)
 		return
 	}
-	if st.plan.Kind == chaos.ClientCrash {
+	if st.hitsClients() {
 		l.advanceClientCrash(st, limit)
 		return
 	}
@@ -329,7 +329,7 @@ func (l *Loop) resolve(st *step) []int32 {
 func (l *Loop) advanceClientCrash(st *step, limit int64) {
 	open := l.faults.open()
 	down := slices.ContainsFunc(open, func(o step) bool {
-		return o.fault.Kind == chaos.ClientCrash && o.underWay() &&
+		return o.hitsClients() && o.underWay() &&
 			(gen.Meant(o.target.Client, st.target.Client) || gen.Meant(st.target.Client, o.target.Client) || o.target.Client == st.target.Client)
 	})
 	switch {
@@ -367,7 +367,7 @@ func (l *Loop) inject(st *step, wanted []int32) {
 	f.Nodes = slices.Clone(nodes)
 	f.Clients = f.Clients && (len(nodes) == 0 || int(slices.Max(nodes)) <= l.s.Nodes) // a controller has none
 	f.Asked = l.now
-	f.OnRaftLeader = slices.Contains(nodes, l.view.leader) && !st.plan.OfRequests() && !chaos.Does(f.Kind, chaos.Moving, chaos.Raising, chaos.Holding)
+	f.OnRaftLeader = slices.Contains(nodes, l.view.leader) && !chaos.KindOf(f.Kind).SparesNodes()
 	switch role := st.target.Role; {
 	case role == scenario.TargetAll || role == scenario.TargetGroupCoordinator || role == scenario.TargetTransactionCoordinator || role == scenario.TargetShareCoordinator:
 		f.Role = role
@@ -434,7 +434,7 @@ func (l *Loop) over(st *step, why string) {
 	if !st.holds() {
 		l.faults.lastDisturbed = l.now
 	}
-	if st.fault.Kind == chaos.ClientCrash {
+	if st.hitsClients() {
 		l.run.Load.Restart(st.target.Client)
 	}
 	loop.AddError(&st.fault, why)
@@ -507,7 +507,7 @@ func (l *Loop) faultInjected(in FaultInjected) {
 		st.fault.Effective = l.now
 		st.deadline = l.now + int64(l.s.Window(st.plan, st.fault.OnRaftLeader))
 		l.status.FaultsProven++
-		if st.fault.Kind == chaos.ClientCrash {
+		if st.hitsClients() {
 			l.run.Load.Crash(st.target.Client)
 		}
 	}

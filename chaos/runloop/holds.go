@@ -17,6 +17,8 @@ import (
 
 func (st *step) holds() bool { return chaos.Does(st.plan.Kind, chaos.Holding) }
 
+func (st *step) hitsClients() bool { return chaos.Does(st.plan.Kind, chaos.Crashing) }
+
 // disturbed reports whether a fault is under way that is no hold.
 func (s *schedule) disturbed() bool {
 	return slices.ContainsFunc(s.open(), func(st step) bool { return st.underWay() && !st.holds() })

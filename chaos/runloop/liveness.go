@@ -55,7 +55,7 @@ func (l *Loop) endFaults() {
 	rest := l.s.Rest()
 	// It is over when the loop says so.
 	plan := scenario.Fault{
-		Kind: l.s.Liveness.Others, Target: scenario.NodesTarget(rest), Clients: l.s.Liveness.Others == chaos.Partition, Overlap: true, Brief: true,
+		Kind: l.s.Liveness.Others, Target: scenario.NodesTarget(rest), Clients: chaos.KindOf(l.s.Liveness.Others).TakesClients(), Overlap: true, Brief: true,
 		For: scenario.Fixed(24 * time.Hour),
 	}
 	id := len(l.faults.steps) + 1

@@ -87,5 +87,6 @@ func (l *Loop) lastCopy(kind string) int32 {
 
 // destroys reports whether a fault of this kind may take acknowledged records from its node.
 func (l *Loop) destroys(kind string) bool {
-	return kind == chaos.DiskLoss || l.s.Flush == scenario.FlushNone && chaos.KindOf(kind).LosesUnsynced
+	k := chaos.KindOf(kind)
+	return k.ErasesDisk() || (l.s.Flush == scenario.FlushNone && k.LosesUnsynced)
 }

@@ -45,13 +45,13 @@ func (v *view) choose(t scenario.Target, kind string, hit []int32, rand *gen.Ran
 	}
 	up := v.up()
 	for id := int32(v.nodes + 1); int(id) <= v.nodes+v.controllers; id++ {
-		if !v.IsDown(id) && chaos.HitsControllers(kind) {
+		if !v.IsDown(id) && chaos.KindOf(kind).HitsControllers {
 			up = append(up, id)
 		}
 	}
 	candidates = slices.DeleteFunc(candidates, func(id int32) bool { return !slices.Contains(up, id) || slices.Contains(hit, id) })
 	switch {
-	case len(candidates) == 0 || kind == chaos.Bridge && len(candidates) < 2:
+	case len(candidates) == 0 || (chaos.KindOf(kind).Targets == chaos.Pair && len(candidates) < 2):
 		return nil
 	case t.Role == "nodes": // those of them that are up and free
 		return candidates

@@ -127,7 +127,7 @@ func (s *shell) heal(id int) {
 	look, patience := false, faultTimeout
 	if a := s.faults.byID[id]; a != nil {
 		look, a.effective = a.effective && !s.ending, false
-		if a.kind == chaos.Rolling || chaos.Does(a.kind, chaos.Rotting) {
+		if chaos.KindOf(a.kind).HealsSlowly {
 			patience = rollTimeout
 		}
 	}

@@ -53,11 +53,8 @@ func (r *restartWatch) blame(phases []history.Phase, interrupted bool) stateAtHe
 
 // hindersStart reports whether a fault does more to a node than to end it.
 func hindersStart(kind string) bool {
-	if slices.Contains([]string{chaos.DiskLoss, chaos.Upgrade, chaos.Downgrade}, kind) {
-		return true
-	}
-	class := chaos.KindOf(kind).Class
-	return class != chaos.Ending && class != chaos.Cycling
+	k := chaos.KindOf(kind)
+	return !chaos.Does(kind, chaos.Ending, chaos.Cycling) || k.ErasesDisk() || k.Release != chaos.SameRelease
 }
 
 // onServer reports whether no-crash can be left to report a failed restart.

@@ -71,8 +71,8 @@ func (s *Scenario) followLoad() {
 // only one copy of something.
 func (s *Scenario) KeepingDisks() *Scenario {
 	c := s.clone()
-	c.dropFaults(func(f Fault) bool { return f.Kind == chaos.DiskLoss })
-	if c.Mix.Kinds = slices.DeleteFunc(c.Mix.Kinds, func(kind string) bool { return kind == chaos.DiskLoss }); len(c.Mix.Kinds) == 0 {
+	c.dropFaults(func(f Fault) bool { return chaos.KindOf(f.Kind).ErasesDisk() })
+	if c.Mix.Kinds = slices.DeleteFunc(c.Mix.Kinds, func(kind string) bool { return chaos.KindOf(kind).ErasesDisk() }); len(c.Mix.Kinds) == 0 {
 		c.Mix = Mix{}
 	}
 	c.LeftOut.Faults += len(s.Faults) - len(c.Faults)
@@ -96,7 +96,7 @@ func (f *fitter) adapt() {
 			}
 		}
 	}
-	if f.Server.OneCopy() && slices.Contains(f.FaultKinds(), chaos.DiskLoss) {
+	if f.Server.OneCopy() && f.FaultsNeed(chaos.DataFolder) {
 		f.Scenario = f.KeepingDisks()
 		f.lacks(lackReplicas, "no node loses its disk")
 	}

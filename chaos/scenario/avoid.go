@@ -98,15 +98,15 @@ func (s *Scenario) avoid(t kafkabugs.Trigger, older bool) {
 		}
 	case kafkabugs.LongSteps:
 		for i := range s.Faults {
-			if f := &s.Faults[i]; f.Kind == chaos.ClockJump && s.mayHitController(*f) {
+			if f := &s.Faults[i]; chaos.Needs(f.Kind, chaos.WallClock) && s.mayHitController(*f) {
 				f.By = min(max(f.By, -harmlessStep), harmlessStep)
 			}
 		}
 	case kafkabugs.FailedDirectories:
-		s.dropFaults(func(f Fault) bool { return f.Kind == chaos.LogDirFailure })
+		s.dropFaults(func(f Fault) bool { return chaos.Needs(f.Kind, chaos.SecondLogDir) })
 	case kafkabugs.KillsAtCreation:
 		s.dropFaults(func(f Fault) bool {
-			aimed := f.When == WhenTopicCreated || f.AimedAt() == history.CreatingReplicas || f.Kind == chaos.DiskCrash
+			aimed := f.When == WhenTopicCreated || f.AimedAt() == history.CreatingReplicas || chaos.Needs(f.Kind, chaos.CrashPoints)
 			return aimed && chaos.Does(f.Kind, chaos.Ending, chaos.Cycling)
 		})
 	}
@@ -120,7 +120,7 @@ func (s *Scenario) avoid(t kafkabugs.Trigger, older bool) {
 // separateMoves keeps reassignments apart from other faults. One that a fault would meet ends
 // before that fault. One that would begin during a fault is dropped.
 func (s *Scenario) separateMoves() {
-	if !slices.Contains(s.FaultKinds(), chaos.Reassign) {
+	if !s.FaultsNeed(chaos.ReplicaMoves) {
 		return
 	}
 	s.dropSituations(history.MoveDisturbed)

@@ -125,8 +125,8 @@ func (f *fitter) load() {
 }
 
 func (f *fitter) moves() {
-	if f.NoMoves && slices.Contains(f.FaultKinds(), chaos.Reassign) {
-		f.Faults = slices.DeleteFunc(f.Faults, func(x Fault) bool { return x.Kind == chaos.Reassign })
+	if f.NoMoves && f.FaultsNeed(chaos.ReplicaMoves) {
+		f.Faults = slices.DeleteFunc(f.Faults, func(x Fault) bool { return moves(x.Kind) })
 		f.lacks(lackMoves, "no partition is reassigned")
 	}
 }
@@ -227,7 +227,7 @@ func (f *fitter) hinders(name history.Situation) string {
 		if s.OneCopy() {
 			return lackReplicas
 		}
-		if name == history.MoveDisturbed && !slices.Contains(f.FaultKinds(), chaos.Reassign) {
+		if name == history.MoveDisturbed && !f.FaultsNeed(chaos.ReplicaMoves) {
 			return lackMoves
 		}
 	case history.Failover:

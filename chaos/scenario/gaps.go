@@ -29,7 +29,7 @@ func partOf(f Fault) part {
 	switch {
 	case f.OfRequests() && f.Request != "":
 		words += " of " + string(f.Request)
-	case f.Kind == chaos.BitRot && f.Files != "":
+	case chaos.Does(f.Kind, chaos.Rotting) && f.Files != "":
 		words += " of " + f.Files
 	case f.Target == TargetAll && chaos.Needs(f.Kind, chaos.PowerSwitch):
 		words += " of all nodes"
@@ -102,7 +102,7 @@ func (s *Scenario) mayLack(p part) bool {
 	case s.Small() && needsMajority(history.Situation(situation)): // the user has chosen the nodes
 		return true
 	}
-	needsPeers := p.kind != "" && (p.kind == chaos.Partition || !s.HasRoomFor(p.kind))
+	needsPeers := p.kind != "" && (chaos.Needs(p.kind, chaos.Isolation) || !s.HasRoomFor(p.kind))
 	isMoot := s.Nodes == 1 && needsPeers && p.kind != s.Name
 	return isBuiltIn && (isMoot || slices.Contains(background, p.name))
 }

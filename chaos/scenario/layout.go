@@ -93,7 +93,7 @@ func (t Target) highest() int { return int(slices.Max(append([]int32{t.Node}, t.
 // hitsController reports whether a fault is meant for a dedicated controller.
 func (s *Scenario) hitsController(f Fault) bool {
 	t, _ := ParseTarget(f.Target) // Parse has checked it
-	return s.Controllers > 0 && chaos.HitsControllers(f.Kind) && (t.Role == TargetRaftLeader || t.highest() > s.Nodes)
+	return s.Controllers > 0 && chaos.KindOf(f.Kind).HitsControllers && (t.Role == TargetRaftLeader || t.highest() > s.Nodes)
 }
 
 // refuseRenumbering keeps a fault from hitting a controller instead of a broker, or the other way.

@@ -28,7 +28,7 @@ func (s *Scenario) dropPowerLosses() bool {
 // was any.
 func (s *Scenario) dropUnnamedFiles() bool {
 	before := len(s.Faults)
-	s.Faults = slices.DeleteFunc(s.Faults, func(f Fault) bool { return f.Kind == chaos.BitRot && f.Files != chaos.FilesSegment })
+	s.Faults = slices.DeleteFunc(s.Faults, func(f Fault) bool { return chaos.Does(f.Kind, chaos.Rotting) && f.Files != chaos.FilesSegment })
 	return len(s.Faults) < before
 }
 
@@ -37,15 +37,14 @@ func (s *Scenario) dropUnnamedFiles() bool {
 // faults, as all faults of nodes.
 func (s *Scenario) refuseLosses() error {
 	kinds := s.FaultKinds()
-	if slices.Equal(kinds, []string{chaos.LogDirFailure}) || slices.Equal(kinds, []string{chaos.RaiseFeatures}) {
+	if len(kinds) == 1 && s.FaultsNeed(chaos.SecondLogDir|chaos.FeatureLevels) {
 		return &Error{
 			Msg:  fmt.Sprintf("the scenario %s exists for the fault %s, and Soak never does that to an attached cluster", s.Name, kinds[0]),
 			Hint: "have Soak start a cluster with your settings: --profile kafka --config FILE",
 		}
 	}
-	erases := func(kind string) bool { return chaos.Needs(kind, chaos.DataFolder) }
 	other := func(kind string) bool { return !chaos.Needs(kind, chaos.DataFolder|chaos.PowerSwitch) }
-	onlyLosses := slices.ContainsFunc(kinds, erases) && !slices.ContainsFunc(kinds, other)
+	onlyLosses := s.FaultsNeed(chaos.DataFolder) && !slices.ContainsFunc(kinds, other)
 	if !onlyLosses && !slices.Contains(s.Situations, history.LossyReplicaFirst) {
 		return nil
 	}

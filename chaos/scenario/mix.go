@@ -102,7 +102,7 @@ func (m *Mix) fields(o *yamlfile.Object) {
 // rates of clocks or releases, and it takes no extra of a profile.
 func mixable(kind string) bool {
 	k := chaos.KindOf(kind)
-	return k.Class != 0 && !k.ByHand && k.Release == chaos.SameRelease && !k.Needs.Any(chaos.SecondLogDir|chaos.FeatureLevels) &&
+	return k.Class != 0 && !k.ByHand() && k.Release == chaos.SameRelease && !k.Needs.Any(chaos.SecondLogDir|chaos.FeatureLevels) &&
 		!chaos.Does(kind, chaos.Crashing, chaos.Rotting) && kind != chaos.ClockRate
 }
 

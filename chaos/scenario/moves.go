@@ -20,9 +20,7 @@ const movesIn = 3
 func moves(kind string) bool { return chaos.Does(kind, chaos.Moving) }
 
 // harmsNodes reports whether a fault does anything to its targets themselves.
-func (f Fault) harmsNodes() bool {
-	return !f.OfRequests() && !chaos.Does(f.Kind, chaos.Moving, chaos.Raising, chaos.Holding)
-}
+func (f Fault) harmsNodes() bool { return !chaos.KindOf(f.Kind).SparesNodes() }
 
 // MovesBeside reports whether the mix has reassignments beside other faults. Only a server with a
 // profile gets them: see Outside.

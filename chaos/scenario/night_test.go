@@ -25,7 +25,7 @@ func nightOf(t *testing.T, length time.Duration, seed uint64) *Night {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s = s.WithAllFaults(func(kind string) bool { return !chaos.KindOf(kind).Simulated })
+	s = s.WithAllFaults(func(kind string) bool { return !chaos.KindOf(kind).Simulated() })
 	s.Draw, s.Mix.Moves = Draw{}, true
 	return &Night{From: s, Seed: seed, Rounds: min(rounds, 24), Varied: true}
 }

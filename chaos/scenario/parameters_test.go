@@ -38,7 +38,7 @@ const spellings = `
 func everyKind() string {
 	text := "\nfaults:" + spellings
 	for _, k := range chaos.Kinds() {
-		if !k.ByHand {
+		if !k.ByHand() {
 			text += "  - {" + k.Example() + ", at: 3s}\n"
 		}
 	}
@@ -74,7 +74,7 @@ func TestEveryKindIsReadAndWritten(t *testing.T) {
 // What a hint proposes is accepted when it is written down.
 func TestWhatIsMissingIsShownByAnExample(t *testing.T) {
 	for _, kind := range chaos.KindNames() {
-		if chaos.KindOf(kind).ByHand || !slices.ContainsFunc(chaos.KindOf(kind).Fields, func(f chaos.Field) bool { return !f.Optional }) {
+		if chaos.KindOf(kind).ByHand() || !slices.ContainsFunc(chaos.KindOf(kind).Fields, func(f chaos.Field) bool { return !f.Optional }) {
 			continue
 		}
 		fault := "{kind: " + kind + ", target: n2, at: 1"

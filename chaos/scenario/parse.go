@@ -217,10 +217,10 @@ func (s *Scenario) checkFault(o *yamlfile.Object, f *Fault, byHand bool) {
 	if f.Kind == "" {
 		o.Fail("kind", kindsHint(byHand), "kind is missing")
 	}
-	if byHand && simulated(f.Kind) {
+	if byHand && chaos.KindOf(f.Kind).Simulated() {
 		o.Fail("kind", kindsHint(byHand), "only the simulator can do %s", f.Kind)
 	}
-	if !byHand && chaos.KindOf(f.Kind).ByHand {
+	if !byHand && chaos.KindOf(f.Kind).ByHand() {
 		o.Fail("kind", "add from: nodes for the requests between nodes; for clients, a scenario has request-late, request-drop and answer-drop", "%s is for your own clients, with soak cluster fault or in a Go test", f.Kind)
 	}
 	if last := len(s.Faults) - 1; f.Follows && last >= 0 && f.At.In(s.ElectionInterval) < s.Faults[last].At.In(s.ElectionInterval) {
@@ -251,11 +251,11 @@ func (s *Scenario) checkFault(o *yamlfile.Object, f *Fault, byHand bool) {
 		o.Fail("target", "", "target %q: %s", f.Target, msg)
 	}
 	switch k := chaos.KindOf(f.Kind); {
-	case t.Companion != "" && (!slices.Contains(chaos.CompanionKinds(), f.Kind) || f.Clients):
-		o.Fail("target", "kinds: "+strings.Join(chaos.CompanionKinds(), ", ")+", without clients", "this %s cannot hit a companion", f.Kind)
+	case t.Companion != "" && (!slices.Contains(chaos.Simple(), f.Kind) || f.Clients):
+		o.Fail("target", "kinds: "+strings.Join(chaos.Simple(), ", ")+", without clients", "this %s cannot hit a companion", f.Kind)
 	case byHand && t.ofLayout():
 		o.Fail("target", targetsHint(byHand), "only a scenario has the target %s", f.Target)
-	case (t.ofLayout() || t.highest() > s.Nodes) && !chaos.HitsControllers(f.Kind):
+	case (t.ofLayout() || t.highest() > s.Nodes) && !chaos.KindOf(f.Kind).HitsControllers:
 		o.Fail("target", "kill, stop, pause and network partitions can", "%s cannot hit a dedicated controller", f.Kind)
 	case t.Companion == eachCompanion && byHand:
 		o.Fail("target", "name one, as in companion:etcd", "a fault by hand hits one companion")

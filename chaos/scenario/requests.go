@@ -76,7 +76,7 @@ func (s *Scenario) steadyRequests(kind string) []history.Request {
 		{history.RequestProduce, w.Produce.Rate > 0},
 		{history.RequestFetch, w.Consume.Readers > 0},
 		{history.RequestOffsetCommit, w.commits()},
-		{history.RequestEndTxn, w.uses(workload.Transactions) && !(kind == chaos.RequestLate && s.OlderTransactions())},
+		{history.RequestEndTxn, w.uses(workload.Transactions) && !(chaos.KindOf(kind).Fate == history.FateLate && s.OlderTransactions())},
 	} {
 		if r.steady {
 			out = append(out, r.Request)

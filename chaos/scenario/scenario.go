@@ -193,6 +193,11 @@ func (s *Scenario) FaultKinds() []string {
 	return slices.Compact(kinds)
 }
 
+// FaultsNeed reports whether one of the scenario's faults has one of these needs.
+func (s *Scenario) FaultsNeed(oneOf chaos.Need) bool {
+	return slices.ContainsFunc(s.FaultKinds(), func(kind string) bool { return chaos.Needs(kind, oneOf) })
+}
+
 // Expected estimates the whole run from start to the end of the drain, without judging. It
 // leaves out a search that follows: see ExpectedInAll.
 func (s *Scenario) Expected() time.Duration {

@@ -12,12 +12,10 @@ import (
 // kindsHint lists the kinds that a fault may have here.
 func kindsHint(byHand bool) string {
 	known := slices.DeleteFunc(chaos.KindNames(), func(kind string) bool {
-		return byHand && simulated(kind) || !byHand && chaos.KindOf(kind).ByHand
+		return byHand && chaos.KindOf(kind).Simulated() || !byHand && chaos.KindOf(kind).ByHand()
 	})
 	return "kinds: " + strings.Join(known, ", ")
 }
-
-func simulated(kind string) bool { return chaos.KindOf(kind).Simulated }
 
 // targetRoles lists the roles that a fault may name here. Only a scenario's load has coordinators.
 func targetRoles(byHand bool) []string {

@@ -132,7 +132,7 @@ func (f *Fault) onTheOnlyNode() {
 	default:
 		f.Target = "n1"
 	}
-	if f.Kind == chaos.Partition {
+	if chaos.Needs(f.Kind, chaos.Isolation) {
 		f.Kind, f.Clients = chaos.Kill, false
 	}
 }

@@ -136,7 +136,7 @@ func (f *Fault) checkAim(o *yamlfile.Object, byHand bool) {
 		o.Fail("target", hint, "target: %s needs a transition", f.Target)
 	case f.After != (Delay{}) && !aimed && !f.Follows:
 		o.Fail("after", hint, "after needs a transition")
-	case f.Optional && !aimed && !f.Follows && !f.holds() && !f.waitsForCall() && !f.OfRequests() && f.Kind != chaos.ClockJump:
+	case f.Optional && !aimed && !f.Follows && !f.holds() && !f.waitsForCall() && !f.OfRequests() && !chaos.Needs(f.Kind, chaos.WallClock):
 		o.Fail("optional", hint, "optional is for a fault that waits for a transition, a request or a call")
 	case f.Waited > 0 && !aimed:
 		o.Fail("waited", hint, "waited is for a fault that waits for a transition")

@@ -13,7 +13,7 @@ import (
 func (t *Timeline) lossyReplicaFirst(f *history.Fault) (string, bool) {
 	away, _ := t.away(f)
 	for _, loss := range t.Faults {
-		if loss.Kind != chaos.PowerLoss || loss.Healed == 0 || away.To-loss.Healed < int64(electionGrace) {
+		if !chaos.KindOf(loss.Kind).CutsPower() || loss.Healed == 0 || away.To-loss.Healed < int64(electionGrace) {
 			continue
 		}
 		sentence, ok := t.inEveryTopic(func(p Partition) (string, bool) {

@@ -183,9 +183,7 @@ var sortsOfFaults = []struct {
 	is   func(chaos.Kind) bool
 }{
 	{"crashes", func(k chaos.Kind) bool { return k.Class == chaos.Ending || k.Class == chaos.Cycling }},
-	{"network faults", func(k chaos.Kind) bool {
-		return slices.Contains([]chaos.Class{chaos.Cutting, chaos.Resetting, chaos.Losing, chaos.Shaping, chaos.Holding}, k.Class)
-	}},
+	{"network faults", func(k chaos.Kind) bool { return k.Links != 0 }},
 	{"disk faults", func(k chaos.Kind) bool {
 		return k.LosesUnsynced || slices.Contains([]chaos.Class{chaos.Failing, chaos.Straining, chaos.Rotting}, k.Class)
 	}},

@@ -194,7 +194,7 @@ func (c *collected) nodeStates(node int32) []stretch {
 	turned := len(out) > 0
 	for i := range c.faults {
 		f := &c.faults[i]
-		if !f.Proven() || !slices.Contains(f.Nodes, node) || f.Request != "" || chaos.Does(f.Kind, chaos.Moving, chaos.Raising, chaos.Holding) { // these harm no node
+		if !f.Proven() || !slices.Contains(f.Nodes, node) || f.Request != "" || chaos.KindOf(f.Kind).SparesNodes() {
 			continue
 		}
 		class, word := stateWords(f.Kind)

@@ -93,7 +93,7 @@ func (s *story) lateSteps(f *history.Fault) (out []step) {
 // erasesBeforeLoss reports whether a node has lost its disk between a lost record's write and its
 // loss. With late messages the harm comes long after, and the verdict blames the failover.
 func (s *story) erasesBeforeLoss(f *history.Fault) bool {
-	if f.Kind != chaos.DiskLoss || f.Effective <= s.V.Time {
+	if !chaos.KindOf(f.Kind).ErasesDisk() || f.Effective <= s.V.Time {
 		return false
 	}
 	loss := s.lineage.Loss

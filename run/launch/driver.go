@@ -121,7 +121,7 @@ func Runnable(ctx context.Context, driver string, plan *scenario.Scenario, say f
 	}
 	can := Tried(ctx, driver, plan.FaultKinds(), say)
 	if driver != run.Simulated {
-		can.Without(chaos.WallClock, chaos.ReferenceLacks(chaos.ClockJump))
+		can.Without(chaos.WallClock, chaos.NoClock)
 	}
 	return capable(driver, can, plan.FaultKinds())
 }

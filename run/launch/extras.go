@@ -41,11 +41,10 @@ const usualRead = 5 * time.Second
 // useExtras comes after the scenario has lost the faults that the server cannot have.
 func (s *Setup) useExtras(ctx context.Context, p *servers.Profile) error {
 	var used []servers.ExtraName
-	kinds := s.Scenario.FaultKinds()
-	if slices.Contains(kinds, chaos.LogDirFailure) {
+	if s.Scenario.FaultsNeed(chaos.SecondLogDir) {
 		used = append(used, servers.ExtraLogDir)
 	}
-	if slices.Contains(kinds, chaos.RaiseFeatures) && !s.Scenario.Upgrades() {
+	if s.Scenario.FaultsNeed(chaos.FeatureLevels) && !s.Scenario.Upgrades() {
 		used = append(used, servers.ExtraOldLevels)
 		if s.needsShareLevel(p) {
 			used = append(used, servers.ExtraShareLevel)
@@ -199,7 +198,7 @@ func (s *Setup) addTierPluginTo(ctx context.Context, p *servers.Profile, x serve
 func (s *Setup) refuseLackingExtra(can chaos.Capabilities) error {
 	kinds := s.Scenario.FaultKinds()
 	for _, kind := range kinds {
-		essential := len(kinds) == 1 && chaos.Needs(kind, chaos.SecondLogDir|chaos.FeatureLevels) || s.Finalize && kind == chaos.RaiseFeatures
+		essential := len(kinds) == 1 && chaos.Needs(kind, chaos.SecondLogDir|chaos.FeatureLevels) || s.Finalize && chaos.Does(kind, chaos.Raising)
 		if essential && !can.Has(kind) {
 			return problem(fmt.Sprintf("the scenario %s needs the fault %s, and %s", s.Scenario.Name, kind, can[kind]), "Apache Kafka can have it: --release "+kafkarelease.Example)
 		}

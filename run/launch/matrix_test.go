@@ -59,7 +59,7 @@ func allClusters(t *testing.T) (c clusters) {
 func keptWhenAttached(t *testing.T, kind string) bool {
 	t.Helper()
 	k := chaos.KindOf(kind)
-	if k.ByHand {
+	if k.ByHand() {
 		return false
 	}
 	s, err := scenario.Parse("s.yaml", []byte("topics: [{name: a}]\nworkloads: {produce: {}}\nfaults: [{"+k.Example()+", at: 3s}]"))

@@ -41,8 +41,8 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	if s.Driver == run.Simulated {
 		can.Without(chaos.DiskCalls, "a simulated black box has no watch of its calls")
 	}
-	stepsClocks := slices.Contains(s.Scenario.FaultKinds(), chaos.ClockJump)
-	if s.Driver == "process" && stepsClocks && can[chaos.ClockJump] == "" {
+	stepsClocks := s.Scenario.FaultsNeed(chaos.WallClock)
+	if s.Driver == "process" && stepsClocks && can.Refusal(chaos.WallClock) == "" {
 		can.Without(chaos.WallClock, process.ClocksBroken())
 	}
 	if s.Driver == "docker" && stepsClocks {
@@ -66,7 +66,7 @@ func (s *Setup) useProfile(ctx context.Context) error {
 	}
 	had := len(s.Scenario.Faults)
 	s.Scenario, s.Notes = s.Scenario.ForProfile(p, can)
-	if why := can[chaos.ClockJump]; stepsClocks && why != "" {
+	if why := can.Refusal(chaos.WallClock); stepsClocks && why != "" {
 		s.Notes = append(s.Notes, "clocks cannot be stepped: "+why)
 	}
 	if err := s.refuseUnfit(p, called, had); err != nil {
@@ -121,7 +121,7 @@ func (s *Setup) leaveUnsimulatedOut() {
 // clocksFixedInImage says why the clocks of the containers cannot be stepped. It is "" if they can.
 func (s *Setup) clocksFixedInImage(ctx context.Context) string {
 	if s.Image == "" {
-		return chaos.ReferenceLacks(chaos.ClockJump)
+		return chaos.NoClock
 	}
 	return docker.ClocksFixed(ctx, s.Image)
 }

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"math"
 	"os"
-	"slices"
 	"strconv"
 	"time"
 
@@ -73,7 +72,7 @@ func (s *Setup) fitThresholds(o *run.Options, l nodeLimits) {
 // partition for more than a minute. In a night, such moves would never end.
 func (s *Setup) fitFetches(o *run.Options) {
 	const fetchesOfAMinute = 600
-	if !slices.Contains(o.Plan.FaultKinds(), chaos.Reassign) {
+	if !o.Plan.FaultsNeed(chaos.ReplicaMoves) {
 		return
 	}
 	partition := footprint.Of(o.Plan, s.server).Bytes / int64(max(1, o.Plan.Partitions()))

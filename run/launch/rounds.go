@@ -29,7 +29,7 @@ func (s *Setup) PlaceRounds(ctx context.Context, length time.Duration, all bool)
 		}
 	}
 	if all && s.Profile != "" { // Place takes out what the server cannot have
-		s.Scenario = s.Scenario.WithAllFaults(func(kind string) bool { return !chaos.KindOf(kind).Simulated })
+		s.Scenario = s.Scenario.WithAllFaults(func(kind string) bool { return !chaos.KindOf(kind).Simulated() })
 	}
 	if err := s.Place(ctx); err != nil {
 		return n, err

@@ -37,11 +37,11 @@ var occasions = []occasion{
 	{"no streams groups", "", []string{"group.streams.*"}, never},
 	{"no consumer groups", "groups", []string{"group.*", "offsets.*", "offset.metadata.*"}, needing(workload.Groups)},
 	{"no transactions", "transactions", []string{"transaction.*", "transactional.*", "add.partitions.to.txn.*"}, needing(workload.Transactions)},
-	{"no power loss", powerLossScenario, []string{"log.flush.interval.*", "log.flush.scheduler.*"}, injecting(chaos.PowerLoss)},
-	{"no orderly shutdown", "rolling", []string{"controlled.shutdown.*"}, injecting(chaos.Stop, chaos.Rolling, chaos.Upgrade)},
-	{"no reassignment", "reassign", []string{"*.throttled.rate", "replication.quota.*"}, injecting(chaos.Reassign)},
+	{"no power loss", powerLossScenario, []string{"log.flush.interval.*", "log.flush.scheduler.*"}, injecting(chaos.PowerSwitch)},
+	{"no orderly shutdown", "rolling", []string{"controlled.shutdown.*"}, stopsInOrder},
+	{"no reassignment", "reassign", []string{"*.throttled.rate", "replication.quota.*"}, injecting(chaos.ReplicaMoves)},
 	{"no move between disks", "", []string{"*alter.log.dirs.*"}, never},
-	{"no failed log directory", "log-dirs", []string{"log.dir.failure.*"}, injecting(chaos.LogDirFailure)},
+	{"no failed log directory", "log-dirs", []string{"log.dir.failure.*"}, injecting(chaos.SecondLogDir)},
 	{"no consumer in a rack", "", []string{"replica.selector.*"}, never},
 	{"no tiered storage", tieredScenario, []string{"remote.*", "log.remote.*"}, (*scenario.Scenario).Tiered},
 	{"no login", "", []string{"connection.failed.authentication.*"}, never},
@@ -61,10 +61,14 @@ func needing(f workload.Feature) func(*scenario.Scenario) bool {
 	return func(s *scenario.Scenario) bool { return slices.Contains(coordinator.Needs(s.Workloads.Active()), f) }
 }
 
-func injecting(kinds ...string) func(*scenario.Scenario) bool {
-	return func(s *scenario.Scenario) bool {
-		return slices.ContainsFunc(s.FaultKinds(), func(kind string) bool { return slices.Contains(kinds, kind) })
-	}
+func injecting(need chaos.Need) func(*scenario.Scenario) bool {
+	return func(s *scenario.Scenario) bool { return s.FaultsNeed(need) }
+}
+
+func stopsInOrder(s *scenario.Scenario) bool {
+	return slices.ContainsFunc(s.FaultKinds(), func(kind string) bool {
+		return chaos.Needs(kind, chaos.StopSignal) && chaos.KindOf(kind).Release != chaos.FirstRelease
+	})
 }
 
 // unexercised lists the user's settings that can have no effect on the scenario.

@@ -168,7 +168,7 @@ func (d *drawer) target(r dice, kind string) string {
 	}
 	first := d.s.Topics[0]
 	targets := []string{node(r.Intn(d.s.Nodes)), fmt.Sprintf("leader(%s-%d)", first.Name, r.Intn(int(first.Partitions)))}
-	failsOver := d.s.Controllers == 0 || (d.s.Controllers >= fullNodes && chaos.HitsControllers(kind))
+	failsOver := d.s.Controllers == 0 || (d.s.Controllers >= fullNodes && chaos.KindOf(kind).HitsControllers)
 	if failsOver && d.seesRaft() {
 		targets = append(targets, scenario.TargetRaftLeader, scenario.TargetRaftLeader)
 	}

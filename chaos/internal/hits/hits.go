@@ -6,19 +6,20 @@ import (
 	"fmt"
 
 	"soak/chaos"
+	"soak/history"
 )
 
 // SoFar is the evidence of a fault in effect: "3 EndTxn requests held back".
 func SoFar(s chaos.Spec, n int64) string {
 	what, done := "request", "dropped"
-	switch s.Kind {
-	case chaos.RequestLate:
+	switch chaos.KindOf(s.Kind).Fate {
+	case history.FateLate:
 		done = "held back"
-	case chaos.AnswerDrop:
+	case history.FateAnswerDropped:
 		what = "answer"
-	case chaos.RequestDelay:
+	case history.FateDelayed:
 		done = "delayed"
-	case chaos.AnswerDelay:
+	case history.FateAnswerDelayed:
 		what, done = "answer", "delayed"
 	}
 	if n != 1 {
@@ -30,7 +31,7 @@ func SoFar(s chaos.Spec, n int64) string {
 // InAll is the evidence of a fault's end, with its count.
 func InAll(s chaos.Spec, hit, answered int64) (what string, count int64) {
 	what = "requests pass again; " + SoFar(s, hit) + " in all"
-	if s.Kind != chaos.RequestLate {
+	if chaos.KindOf(s.Kind).Fate != history.FateLate {
 		return what, hit
 	}
 	// Coverage asks for one answer: a request that no broker got was only dropped.

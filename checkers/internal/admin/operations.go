@@ -74,7 +74,7 @@ func (c *operations) Operation(op *history.Operation) {
 // Finish implements Checker.
 func (c *operations) Finish() judge.Verdict {
 	c.calm = c.Calm(judge.ForBounds).Until(judge.Never)
-	c.upgraded = slices.ContainsFunc(c.Faults(), func(f *history.Fault) bool { return f.Kind == chaos.Upgrade })
+	c.upgraded = slices.ContainsFunc(c.Faults(), func(f *history.Fault) bool { return chaos.KindOf(f.Kind).Upgrades() })
 	c.seen = map[string]bool{}
 	for _, node := range append([]int32{0}, c.Run.NodeIDs()...) {
 		c.judgeNode(node)

@@ -160,7 +160,7 @@ func (c *coverage) measures(started int64, ready bool) []judge.Measure {
 			continue
 		}
 		proven++
-		long += int64(judge.Btoi(f.Request == "" && !chaos.Does(f.Kind, chaos.Moving, chaos.Raising, chaos.Holding) && f.Lasted() > c.Run.SessionTimeout+c.Run.ElectionInterval))
+		long += int64(judge.Btoi(f.Request == "" && !chaos.KindOf(f.Kind).SparesNodes() && f.Lasted() > c.Run.SessionTimeout+c.Run.ElectionInterval))
 		onLeader += int64(judge.Btoi(f.OnRaftLeader))
 	}
 	drained, replicas := c.Drains().Counts()

@@ -82,7 +82,7 @@ func releaseIn(second int64, node int32, faults []*history.Fault) string {
 		case !slices.Contains(f.Nodes, node) || f.Asked >= to || f.Asked < since:
 		case f.Healed == 0 || f.Healed > from:
 			return ""
-		case f.Kind == chaos.Upgrade:
+		case chaos.KindOf(f.Kind).Upgrades():
 			release, since = newRelease, f.Asked
 		default:
 			release, since = oldRelease, f.Asked

@@ -140,7 +140,7 @@ func (c *replication) complete(e *history.Event, s *history.CopiesSeen) {
 		a.Facts.Symptom = c.howItLacks(s, at)
 		if kind == judge.KindLastCopyLost {
 			excuse := judge.ExcuseUnsynced
-			if x.Damage == chaos.DiskLoss {
+			if chaos.KindOf(x.Damage).ErasesDisk() {
 				excuse = judge.ExcuseDiskLoss
 			}
 			a = a.Plead(judge.Grounds{

@@ -1,8 +1,6 @@
 package judge
 
 import (
-	"slices"
-
 	"soak/chaos"
 	"soak/history"
 )
@@ -16,17 +14,18 @@ import (
 
 // HampersDisk reports whether a fault has refused or delayed the calls of a profile's real node.
 func (s *Shared) HampersDisk(f *history.Fault) bool {
-	return slices.Contains([]string{chaos.DiskFull, chaos.WriteError, chaos.SyncError, chaos.SlowDisk}, f.Kind) && f.Proven() && s.Traits().SoaksTimes
+	return chaos.Needs(f.Kind, chaos.DiskCalls) && f.Proven() && s.Traits().SoaksTimes
 }
 
 // DamagesFiles reports whether a fault may have left files of a profile's real node half made.
 func (s *Shared) DamagesFiles(f *history.Fault) bool {
-	interrupts := f.Kind == chaos.DiskCrash || f.Kind == chaos.PowerLoss && f.Point != ""
-	return interrupts && f.Proven() && s.Traits().SoaksTimes || s.HampersDisk(f) && f.Kind != chaos.SlowDisk
+	k := chaos.KindOf(f.Kind)
+	tears := k.TearsFiles || (k.CutsPower() && f.Point != "")
+	return tears && f.Proven() && s.Traits().SoaksTimes
 }
 
 // LosesUnsynced reports whether a fault may have cost its nodes what they had not synced. A watch
 // that refuses a sync takes nothing away, so it excuses no lost record.
 func (s *Shared) LosesUnsynced(f *history.Fault) bool {
-	return chaos.KindOf(f.Kind).LosesUnsynced && (f.Kind != chaos.SyncError || !s.Traits().SoaksTimes)
+	return chaos.KindOf(f.Kind).LosesUnsynced && !(chaos.Needs(f.Kind, chaos.DiskCalls) && s.Traits().SoaksTimes)
 }

@@ -22,7 +22,7 @@ import (
 func (s *Shared) Erases(f *history.Fault) bool {
 	t := s.Traits()
 	truncates := !t.NodeEvents || !t.VirtualTime && s.Run.Contract.Flush == "none"
-	return f.Proven() && (f.Kind == chaos.DiskLoss || f.Kind == chaos.BitRot && truncates)
+	return f.Proven() && (chaos.KindOf(f.Kind).ErasesDisk() || (chaos.Does(f.Kind, chaos.Rotting) && truncates))
 }
 
 // erased lists those partitions.

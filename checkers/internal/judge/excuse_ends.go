@@ -54,7 +54,7 @@ func ofNodes(_ *Shared, f *history.Fault) bool {
 }
 
 func ofStorage(s *Shared, f *history.Fault) bool {
-	return f.Kind == chaos.DiskLoss || chaos.KindOf(f.Kind).LosesUnsynced || s.DamagesFiles(f) || chaos.Does(f.Kind, chaos.Failing, chaos.Rotting)
+	return chaos.KindOf(f.Kind).LosesData() || s.DamagesFiles(f) || chaos.Does(f.Kind, chaos.Failing)
 }
 
 // onlyFound is for an excuse that no checker pleads: the table finds its evidence.

@@ -7,11 +7,7 @@ import (
 
 // Deposes reports whether a fault can be expected to end the leadership of its nodes.
 func Deposes(f *history.Fault) bool {
-	switch chaos.KindOf(f.Kind).Class {
-	case chaos.Ending, chaos.Cycling, chaos.Freezing, chaos.Cutting, chaos.Failing, chaos.Rotting:
-		return true
-	}
-	return f.Kind == history.BrokerAway
+	return chaos.Lone(f.Kind) || f.Kind == history.BrokerAway
 }
 
 // MovesReplicas reports whether a fault moves replicas. It harms none of its nodes.

@@ -41,7 +41,7 @@ func (x exhibit) precedesUpgrade() bool {
 	atFault := x.Facts.AtFault
 	return !slices.ContainsFunc(x.in.Faults(), func(f *history.Fault) bool {
 		mayBeAtFault := len(atFault) == 0 || len(Except(atFault, f.Nodes)) < len(atFault)
-		return f.Kind == chaos.Upgrade && mayBeAtFault && cmp.Or(f.Effective, f.Asked) <= x.Time
+		return chaos.KindOf(f.Kind).Upgrades() && mayBeAtFault && cmp.Or(f.Effective, f.Asked) <= x.Time
 	})
 }
 

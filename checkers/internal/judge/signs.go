@@ -149,7 +149,7 @@ func (x exhibit) stepStallsTopics() bool {
 func (x exhibit) mixedWritesFail() bool {
 	var upgraded []int32
 	for _, f := range x.in.Faults() {
-		if f.Kind == chaos.Upgrade && f.Healed != 0 && f.Healed <= x.Time {
+		if chaos.KindOf(f.Kind).Upgrades() && f.Healed != 0 && f.Healed <= x.Time {
 			upgraded = append(upgraded, f.Nodes...)
 		}
 	}
@@ -189,7 +189,7 @@ func (x exhibit) readAfterKill() bool {
 		_, isRead := op.Payload().(*history.IncarnationReadOp)
 		return isRead && x.after(func(f *history.Fault) bool {
 			hasJustEnded := f.Asked <= op.Invoke && op.Invoke <= f.Healed+briefly
-			return f.Kind == chaos.Kill && slices.Contains(f.Nodes, op.Node) && hasJustEnded
+			return chaos.KindOf(f.Kind).OnlyKills() && slices.Contains(f.Nodes, op.Node) && hasJustEnded
 		})
 	})
 }
@@ -207,12 +207,11 @@ func (x exhibit) dottedTopicFails() bool {
 	})
 }
 
-// silences reports whether a fault leaves its nodes alive, and without a word to the others.
-func silences(f *history.Fault) bool { return chaos.Does(f.Kind, chaos.Freezing, chaos.Cutting) }
-
 func (x exhibit) waitsForController() bool {
 	return x.is(KindNoWrites, KindStandstill, KindFailoverLate, KindLeftOut, KindLeaderless) &&
-		x.after(func(f *history.Fault) bool { return f.OnRaftLeader && silences(f) && Touches(f, x.Time) })
+		x.after(func(f *history.Fault) bool {
+			return f.OnRaftLeader && chaos.KindOf(f.Kind).Silences() && Touches(f, x.Time)
+		})
 }
 
 func (x exhibit) recreatedLeftOut() bool {
@@ -248,7 +247,9 @@ func (x exhibit) blames(r history.Request) bool {
 
 func (x exhibit) lateWriteStays() bool {
 	return x.blames(history.RequestProduce) || x.is(KindHanging, KindTxnOverdue, KindKeyHanging) &&
-		x.after(func(f *history.Fault) bool { return f.Kind == chaos.RequestLate && f.Request == history.RequestProduce })
+		x.after(func(f *history.Fault) bool {
+			return chaos.KindOf(f.Kind).Fate == history.FateLate && f.Request == history.RequestProduce
+		})
 }
 
 func (x exhibit) compressedFails() bool {
@@ -291,7 +292,7 @@ func (x exhibit) logManagerFails() bool {
 
 func (x exhibit) failsAfterPowerLoss() bool {
 	return x.logManagerFails() && x.after(func(f *history.Fault) bool {
-		return f.Kind == chaos.PowerLoss && slices.Contains(f.Nodes, x.Nodes[0]) && Touches(f, x.Time)
+		return chaos.KindOf(f.Kind).CutsPower() && slices.Contains(f.Nodes, x.Nodes[0]) && Touches(f, x.Time)
 	})
 }
 
@@ -302,7 +303,7 @@ func (x exhibit) renouncingFails() bool {
 func (x exhibit) duplicateDirectories() bool {
 	return strings.Contains(x.Sentence, "Error starting LogManager") && len(x.Nodes) == 1 &&
 		x.after(func(f *history.Fault) bool {
-			return f.Kind == chaos.LogDirFailure && slices.Contains(f.Nodes, x.Nodes[0])
+			return chaos.Needs(f.Kind, chaos.SecondLogDir) && slices.Contains(f.Nodes, x.Nodes[0])
 		})
 }
 
@@ -328,7 +329,7 @@ func (x exhibit) suspects(f *history.Fault) bool { return x.Facts.Blames(f.ID) }
 
 func (x exhibit) deposedAcknowledges() bool {
 	return x.is(KindOffsetLost) && x.after(func(f *history.Fault) bool {
-		return x.suspects(f) && silences(f) && x.operation(func(op *history.Operation) bool {
+		return x.suspects(f) && chaos.KindOf(f.Kind).Silences() && x.operation(func(op *history.Operation) bool {
 			return op.Attempt() != nil && op.Attempt().Request == history.RequestOffsetCommit && op.Complete >= f.Asked
 		})
 	})

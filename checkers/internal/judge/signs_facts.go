@@ -30,11 +30,11 @@ func (x exhibit) finding() kafkabugs.Finding {
 func (x exhibit) mixedMarkersFail() bool {
 	var upgraded []int32
 	for _, f := range x.in.Faults() {
-		if f.Kind == chaos.Upgrade && f.Healed != 0 && f.Healed <= x.Time-int64(x.Facts.Bound) {
+		if chaos.KindOf(f.Kind).Upgrades() && f.Healed != 0 && f.Healed <= x.Time-int64(x.Facts.Bound) {
 			upgraded = append(upgraded, f.Nodes...)
 		}
 	}
-	hasBegun := x.after(func(f *history.Fault) bool { return f.Kind == chaos.Upgrade })
+	hasBegun := x.after(func(f *history.Fault) bool { return chaos.KindOf(f.Kind).Upgrades() })
 	if !hasBegun || len(Except(x.in.Run.NodeIDs(), upgraded)) == 0 {
 		return false
 	}
@@ -48,7 +48,7 @@ func (x exhibit) mixedMarkersFail() bool {
 func (x exhibit) lostAfterLateISRChange() bool {
 	isLate := func(m *history.LateMessage) bool { return m.Request == "AlterPartition" }
 	return x.losesRecords() &&
-		x.after(func(f *history.Fault) bool { return f.Kind == chaos.DiskLoss }) &&
+		x.after(func(f *history.Fault) bool { return chaos.KindOf(f.Kind).ErasesDisk() }) &&
 		x.after(func(f *history.Fault) bool { return slices.ContainsFunc(f.LateMessages(), isLate) })
 }
 

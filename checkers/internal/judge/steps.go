@@ -42,7 +42,7 @@ func (s *Shared) Steps() (steps []Step) {
 
 // IsStep reports whether a fault is one of Steps.
 func (s *Shared) IsStep(f *history.Fault) bool {
-	return f.Kind == chaos.ClockJump && f.Asked != 0 && s.Traits().SoaksTimes
+	return chaos.Needs(f.Kind, chaos.WallClock) && f.Asked != 0 && s.Traits().SoaksTimes
 }
 
 // Felt is the time in which a timeout may end early or late. A deadline that was set by a clock

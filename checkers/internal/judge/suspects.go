@@ -29,15 +29,9 @@ func (s *Shared) Suspects(had, lacked Sighting) (ids []int) {
 	return ids
 }
 
-// onlyDeposes reports whether a fault leaves a node's memory and disk alone, and so does harm only
-// through a failover.
-func onlyDeposes(f *history.Fault) bool {
-	return chaos.Does(f.Kind, chaos.Freezing) || chaos.Does(f.Kind, chaos.Cutting)
-}
-
 // deposedFor is how long after a fault its node may act as a leader that it no longer is.
 func (s *Shared) deposedFor(f *history.Fault) int64 {
-	if onlyDeposes(f) {
+	if chaos.KindOf(f.Kind).Silences() {
 		return s.Run.SessionTimeout
 	}
 	return 0
@@ -45,7 +39,7 @@ func (s *Shared) deposedFor(f *history.Fault) int64 {
 
 // mayTakeData reports whether a fault of a leader can lose what that leader has.
 func (s *Shared) mayTakeData(f *history.Fault, leaderStayed bool) bool {
-	if !onlyDeposes(f) {
+	if !chaos.KindOf(f.Kind).Silences() {
 		return Deposes(f)
 	}
 	// Half, as a session runs from the last heartbeat, which came before the fault.

@@ -32,9 +32,12 @@ type outage struct {
 
 func (t *Timeline) readOutages() (out []outage) {
 	for _, f := range t.s.Faults() {
-		stops := slices.Contains([]string{chaos.Kill, chaos.Stop, chaos.Pause, chaos.PowerLoss, chaos.DiskLoss}, f.Kind)
-		cuts := (f.Kind == chaos.Partition || f.Kind == chaos.AllApart) && t.traits.cutsAllPorts
-		if !f.Proven() || f.Observed || !stops && !cuts {
+		k := chaos.KindOf(f.Kind)
+		surelyApart := k.Outage
+		if k.Class == chaos.Cutting {
+			surelyApart = (k.Outage || k.Targets == chaos.OnlyAll) && t.traits.cutsAllPorts
+		}
+		if !f.Proven() || f.Observed || !surelyApart {
 			continue
 		}
 		w := Window{From: f.Effective, To: f.Effective + f.Lasted()}
@@ -59,11 +62,9 @@ func (t *Timeline) Unreachable(peer, node int32, w Window) *history.Fault {
 			continue
 		}
 		hit := slices.Contains(o.fault.Nodes, peer)
-		switch o.fault.Kind {
-		case chaos.Partition:
-			hit = node >= 0 && hit != slices.Contains(o.fault.Nodes, node)
-		case chaos.AllApart:
-			hit = node >= 0
+		if k := chaos.KindOf(o.fault.Kind); k.Class == chaos.Cutting {
+			onOtherSide := k.Targets == chaos.OnlyAll || hit != slices.Contains(o.fault.Nodes, node)
+			hit = node >= 0 && onOtherSide
 		}
 		if hit {
 			return o.fault

@@ -220,7 +220,8 @@ func (c *recovery) blameOthers(o overlap, p judge.Partition, rule isrRule, outag
 
 // onlySlows reports whether a fault leaves all nodes running and connected.
 func onlySlows(f *history.Fault) bool {
-	return f.Kind == chaos.SlowDisk || chaos.Does(f.Kind, chaos.Shaping, chaos.Losing, chaos.Slowing, chaos.Resetting, chaos.Crashing)
+	return !chaos.KindOf(f.Kind).FailsReads &&
+		chaos.Does(f.Kind, chaos.Straining, chaos.Shaping, chaos.Losing, chaos.Slowing, chaos.Resetting, chaos.Crashing)
 }
 
 // countFailover counts a failover as judged, unless other faults excuse it.

@@ -222,10 +222,7 @@ func (c *recovery) late(kind string, from int64, facts judge.Facts, nodes []int3
 
 // outage reports whether a fault separates whole nodes from the others, in a way that failover can
 // judge.
-func outage(f *history.Fault) bool {
-	kinds := []string{chaos.Kill, chaos.Stop, chaos.PowerLoss, chaos.DiskLoss, chaos.Pause, chaos.Partition}
-	return slices.Contains(kinds, f.Kind) && len(f.Nodes) > 0
-}
+func outage(f *history.Fault) bool { return chaos.KindOf(f.Kind).Outage && len(f.Nodes) > 0 }
 
 // splitVotes counts the elections without a winner that began in a window. These are terms with a
 // candidate and no known leader, followed by another term with a candidate (which may be after the

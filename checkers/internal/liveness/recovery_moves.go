@@ -117,7 +117,7 @@ func (c *recovery) moveBound(until int64) time.Duration {
 // refillTime is what a node needs beside the usual bound after a fault: with a lost disk, a
 // profile's server copies all records again.
 func (c *recovery) refillTime(f *history.Fault) time.Duration {
-	if f.Kind != chaos.DiskLoss || !f.Proven() || !c.Traits().SoaksTimes {
+	if !chaos.KindOf(f.Kind).ErasesDisk() || !f.Proven() || !c.Traits().SoaksTimes {
 		return 0
 	}
 	return c.copyTime(f.Asked, 1)

@@ -19,7 +19,7 @@ func (a *audit) lossyLeader(op *history.Operation, offset int64) *history.Fault 
 	}
 	states, gone := a.checker.Timeline().Log(a.partition), a.replacedAt(offset)
 	for _, f := range a.checker.Faults() {
-		if f.Kind != chaos.PowerLoss && !a.checker.Erases(f) || !f.Proven() || f.Effective < op.Complete || f.Asked > gone {
+		if !chaos.KindOf(f.Kind).CutsPower() && !a.checker.Erases(f) || !f.Proven() || f.Effective < op.Complete || f.Asked > gone {
 			continue
 		}
 		alone := leftAlone(states, f)
@@ -70,7 +70,7 @@ func (a *audit) blameLossyLeader(v *judge.Violation, op *history.Operation, offs
 		judge.Blame(&v.Facts, f.ID)
 		a.checker.Observe(judge.LedAfterPowerLoss, *v)
 		lost, without := "its power", "what it had not synced"
-		if f.Kind != chaos.PowerLoss {
+		if !chaos.KindOf(f.Kind).CutsPower() {
 			lost, without = "stored records", "them"
 		}
 		v.Sentence += fmt.Sprintf(". The last replica in sync lost %s (fault %d, %s), and led again without %s", lost, f.ID, f.Plain(), without)

@@ -75,7 +75,7 @@ func (c *noCrash) stopHindered(node int32, stop judge.Window, limit time.Duratio
 	}
 	// Orderly stops are in the way only by the nodes that they take down.
 	faults := c.Calm(judge.ForBounds).Ignoring(func(f *history.Fault) bool {
-		return chaos.KindOf(f.Kind).Asked || f.Kind == chaos.Rolling || judge.MovesReplicas(f)
+		return chaos.Needs(f.Kind, chaos.StopSignal) || judge.MovesReplicas(f)
 	}).Disturbances()
 	missing := c.peersMissing(node)
 	switch {

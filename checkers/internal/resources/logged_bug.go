@@ -100,8 +100,8 @@ func (c *noCrash) lawfulCauses(line *history.LogLine, at int64) (all []judge.Gro
 		if f.Asked == 0 || at < w.From || at > w.To {
 			continue
 		}
-		losesData := f.Kind == chaos.DiskLoss || chaos.KindOf(f.Kind).LosesUnsynced || chaos.Does(f.Kind, chaos.Rotting)
-		failsDisk := f.Kind == chaos.ReadError || chaos.Does(f.Kind, chaos.Failing)
+		k := chaos.KindOf(f.Kind)
+		losesData, failsDisk := k.LosesData(), k.FailsReads || k.Class == chaos.Failing
 		if slices.Contains(f.Nodes, line.Of) && (losesData || failsDisk) || losesData && ofInvariant {
 			add(w, fmt.Sprintf("fault %d (%s) had hit the data of %s", f.ID, f.Kind, judge.NodeNames(f.Nodes)))
 		}

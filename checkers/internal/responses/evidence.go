@@ -190,7 +190,7 @@ func (q *inquiry) sameNode(node int32, at int64) bool {
 
 // destroys reports whether a fault may have cost a node records that it had shown.
 func (c *checker) destroys(f *history.Fault) bool {
-	return f.Kind == chaos.DiskLoss || c.Erases(f) || c.LosesUnsynced(f) || len(c.traits.UncleanTopics) > 0 && judge.Deposes(f) ||
+	return chaos.KindOf(f.Kind).ErasesDisk() || c.Erases(f) || c.LosesUnsynced(f) || len(c.traits.UncleanTopics) > 0 && judge.Deposes(f) ||
 		!c.logged && judge.MovesReplicas(f)
 }
 

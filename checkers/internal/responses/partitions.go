@@ -212,7 +212,9 @@ func (q *inquiry) newLeader() finding {
 }
 
 func (q *inquiry) diskFault() finding {
-	damages := func(f *history.Fault) bool { return f.Kind == chaos.DiskLoss || onNode(q.x.Node, chaos.Rotting)(f) }
+	damages := func(f *history.Fault) bool {
+		return chaos.KindOf(f.Kind).ErasesDisk() || onNode(q.x.Node, chaos.Rotting)(f)
+	}
 	if q.struck(q.during(), onNode(q.x.Node, chaos.Failing, chaos.Straining)) || q.struck(q.since(0), damages) {
 		return found
 	}

@@ -96,7 +96,7 @@ func (q *inquiry) timesOutAlone(w judge.Window) bool {
 	w.From = min(w.From, served)
 	mayHinder := func(f *history.Fault) bool {
 		ofOthers := len(f.Nodes) > 0 && !slices.Contains(f.Nodes, q.x.Node)
-		return judge.Overlapping(f, w) && (!ofOthers || f.Kind != chaos.Kill)
+		return judge.Overlapping(f, w) && (!ofOthers || !chaos.KindOf(f.Kind).OnlyKills())
 	}
 	plain := q.x.Is(kmsg.Produce) && q.x.TransactionalID == "" && q.x.Node > 0
 	return plain && q.traits.Exact && !q.traits.OneAddress && len(q.Run.Noise) == 0 &&

@@ -33,11 +33,11 @@ type Repairs struct {
 // Injecting ends the elections, which would take a leader from under the next fault.
 func (r *Repairs) Injecting(s chaos.Spec) {
 	r.Close()
-	refuses := chaos.Does(s.Kind, chaos.Failing) && s.Kind != chaos.LogDirFailure
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	mixed := r.noteRelease(s)
-	if len(s.Nodes) == 0 || !mixed && !refuses && s.Kind != chaos.DiskCrash && s.Point.Words() == "" {
+	torn := chaos.KindOf(s.Kind).TearsFiles || s.Point.Words() != ""
+	if len(s.Nodes) == 0 || (!mixed && !torn) {
 		return
 	}
 	if r.damaged == nil {

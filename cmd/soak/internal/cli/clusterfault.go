@@ -86,7 +86,7 @@ func faultArguments(_ *cobra.Command, before []string, _ string) ([]string, cobr
 	switch len(before) {
 	case 0:
 		for _, k := range chaos.Kinds() {
-			if !k.Simulated {
+			if !k.Simulated() {
 				known = append(known, k.Name)
 			}
 		}

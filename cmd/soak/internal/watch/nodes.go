@@ -131,7 +131,7 @@ func linkUnder(f *history.Fault, a, b int32) linkState {
 	switch both := disturbs(a, b) || disturbs(b, a); {
 	case !f.Proven() || !both:
 		return healthy
-	case f.Kind == chaos.OneWay:
+	case chaos.KindOf(f.Kind).Takes("way"):
 		return oneWay
 	case chaos.Does(f.Kind, chaos.Cutting):
 		return cut
