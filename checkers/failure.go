@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"soak/checkers/internal/judge"
-	"soak/checkers/internal/judge/defect"
 	"soak/history/failure"
 )
 
@@ -19,11 +18,11 @@ type Harm int
 
 // Harms, from the least.
 const (
-	HarmOutage    Harm = defect.Outage    // something is slow, or does not serve
-	HarmProtocol  Harm = defect.Protocol  // a wrong response, or a broken invariant
-	HarmCrash     Harm = defect.Crash     // a node ends
-	HarmWrongData Harm = defect.WrongData // duplicates, a wrong order, or what nobody may see
-	HarmLoss      Harm = defect.Loss      // something acknowledged is gone
+	HarmOutage    Harm = iota + 1 // something is slow, or does not serve
+	HarmProtocol                  // a wrong response, or a broken invariant
+	HarmCrash                     // a node ends
+	HarmWrongData                 // duplicates, a wrong order, or what nobody may see
+	HarmLoss                      // something acknowledged is gone
 )
 
 var harmNames = []string{"", "outage", "protocol", "crash", "wrong-data", "loss"}
@@ -53,7 +52,7 @@ func (s Sighting) Signature() Signature {
 
 // Harm of the violation itself, whatever follows from it.
 func (s Sighting) Harm() Harm {
-	return Harm(defectOf(partKey{s.Checker, s.Kind, s.Facts.Symptom}).Harm)
+	return defectOf(partKey{s.Checker, s.Kind, s.Facts.Symptom}).Harm
 }
 
 // Failure is a root violation with its consequences. Runs with the same defect have the same ID,
@@ -102,7 +101,7 @@ type partKey struct{ checker, kind, symptom string }
 // part is the violations of one kind and symptom.
 type part struct {
 	partKey
-	defect.Defect
+	defect
 	id          string
 	first       *Violation
 	kept        []*Violation
@@ -118,10 +117,10 @@ func (p *part) began() int64 { return cmp.Or(p.first.Time, math.MaxInt64) }
 
 // defectOf knows the kinds of the shipped checkers. A Rule's kind explains nothing, and nothing
 // explains it.
-func defectOf(key partKey) defect.Defect {
-	d, known := defect.Of(key.kind, key.symptom)
+func defectOf(key partKey) defect {
+	d, known := defectOfKind(key.kind, key.symptom)
 	if !known || !slices.ContainsFunc(shipped, func(e *judge.Entry) bool { return e.ID == key.checker }) {
-		return defect.Unknown(key.checker + "/" + key.kind)
+		return unknownDefect(key.checker + "/" + key.kind)
 	}
 	return d
 }
@@ -159,8 +158,8 @@ func (r *Report) parts() (all []*part) {
 }
 
 func newPart(key partKey, first *Violation) *part {
-	p := &part{partKey: key, Defect: defectOf(key), first: first}
-	if p.id = p.Name; key.symptom != "" && p.Symptoms != defect.Ignored {
+	p := &part{partKey: key, defect: defectOf(key), first: first}
+	if p.id = p.Name; key.symptom != "" && p.Symptoms != anySymptom {
 		symptom := key.symptom
 		if _, code, isError := strings.Cut(symptom, " "); isError && key.checker == Responses {
 			symptom = code // one wrong belief gives the same error to many requests
@@ -191,7 +190,7 @@ func addUnkept(v *Verdict, parts []*part, kept map[string]int64) (more []*part) 
 		}
 		// A night keeps each symptom that its rounds have kept.
 		allSymptoms := p.rounds != nil && v.Totals.Violations <= judge.MaxViolations
-		p.count, p.unsure = p.count+n, p.Symptoms == defect.Each && !allSymptoms
+		p.count, p.unsure = p.count+n, p.Symptoms == eachSymptom && !allSymptoms
 	}
 	return more
 }
@@ -254,12 +253,12 @@ func group(parts []*part, explained func(p *part, causes []*part) bool) (groups 
 }
 
 func (p *part) same(q *part) bool {
-	return q.exception == nil && (p.id == q.id || (p.Name == q.Name && p.Symptoms == defect.First))
+	return q.exception == nil && (p.id == q.id || (p.Name == q.Name && p.Symptoms == firstSymptom))
 }
 
 // sameOfAnyObject reports whether the parts are one defect if they have an object in common.
 func (p *part) sameOfAnyObject(q *part) bool {
-	return p.Name == q.Name && p.Symptoms == defect.FirstOfObject
+	return p.Name == q.Name && p.Symptoms == firstOfObject
 }
 
 // formerIDs are the names that the part had in earlier releases.
@@ -283,8 +282,8 @@ func (p *part) follows(q *part) bool {
 	if slices.ContainsFunc(p.rounds, func(n int) bool { return !slices.Contains(q.rounds, n) }) {
 		return false
 	}
-	timed := (p.Harm == defect.Outage || p.Harm == defect.Crash) && q.first.Time != 0
-	return q.Causes(p.Defect) && (!timed || q.began()-lateCause <= p.began())
+	timed := (p.Harm == HarmOutage || p.Harm == HarmCrash) && q.first.Time != 0
+	return q.Causes(p.defect) && (!timed || q.began()-lateCause <= p.began())
 }
 
 func (r *Report) failureOf(parts []*part) Failure {
@@ -296,7 +295,7 @@ func (r *Report) failureOf(parts []*part) Failure {
 	slices.SortStableFunc(parts, func(a, b *part) int {
 		return cmp.Or(cmp.Compare(b.Harm, a.Harm), cmp.Compare(order(a), order(b)), cmp.Compare(a.began(), b.began()))
 	})
-	f.Harm, f.Worst = Harm(parts[0].Harm), Sighting{parts[0].checker, parts[0].first}
+	f.Harm, f.Worst = parts[0].Harm, Sighting{parts[0].checker, parts[0].first}
 	if root.id == parts[0].id {
 		f.Root = f.Worst
 	}
@@ -307,7 +306,7 @@ func (r *Report) failureOf(parts []*part) Failure {
 			f.spoiled = Sighting{p.checker, p.first}
 		}
 		f.Violations, f.Lost, f.Unsure, f.parts = f.Violations+p.count, f.Lost+p.lost, f.Unsure || p.unsure, append(f.parts, p.partKey)
-		if f.Losses += p.lost; p.Harm == defect.Loss && !strings.HasPrefix(p.kind, "lost-") {
+		if f.Losses += p.lost; p.Harm == HarmLoss && !strings.HasPrefix(p.kind, "lost-") {
 			f.Losses += p.count + p.records
 		}
 		f.Rank = max(f.Rank, p.rank())

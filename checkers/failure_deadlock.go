@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"soak/checkers/internal/judge"
-	"soak/checkers/internal/judge/defect"
 )
 
 // takeDeadlocks makes a group of each deadlock and the outages that it explains, with the deadlock
@@ -41,7 +40,7 @@ func takeDeadlocks(stop, parts []*part) (deadlocks [][]*part, otherStop, rest []
 // followsDeadlock reports whether the part is an outage, and the deadlock explains each of its
 // violations. The request search has nodes of its own, so no deadlock of the load explains it.
 func (p *part) followsDeadlock(deadlock *part) bool {
-	isOutage := p.Harm == defect.Outage || p.kind == judge.KindStopHung
+	isOutage := p.Harm == HarmOutage || p.kind == judge.KindStopHung
 	if !isOutage || p.checker == Sequences || len(p.kept) == 0 {
 		return false
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/checkers/internal/judge"
-	"soak/checkers/internal/judge/defect"
 	"soak/history"
 	"soak/history/failure"
 	"soak/history/traffic"
@@ -52,7 +51,7 @@ func (f *Failure) title(facts failure.Facts) string {
 		return fmt.Sprintf("%s fails with %s: %s", cmp.Or(facts.Request, "A request"), facts.Got, f.Root.Facts.Symptom)
 	}
 	name, _, _ := strings.Cut(f.ID, ":")
-	title := cmp.Or(defect.Title(name), f.ID) // a Rule has only its name
+	title := cmp.Or(defectTitles[name], f.ID) // a Rule has only its name
 	if name == judge.KindWrongResponse && facts.Field != "" {
 		return fmt.Sprintf("%s returns a wrong %s", facts.Request, facts.Field)
 	}
@@ -72,17 +71,17 @@ func (f *Failure) title(facts failure.Facts) string {
 // factsOf takes the request, the field and the error codes from a violation's kind, and from what
 // its checker has recorded.
 func factsOf(s Sighting) failure.Facts {
-	wrong := defect.ResponseOf(s.Kind)
+	wrong := wrongResponses[s.Kind]
 	request, code, _ := strings.Cut(s.Facts.Symptom, " ")
 	isStopByRefusal := s.Kind == judge.KindStopped && kmsgName(request) != ""
 	if s.Checker == Responses || s.Checker == AdminState || isStopByRefusal {
-		wrong = defect.Response{Request: kmsgName(request), Field: s.Facts.Field, Got: code, Due: s.Facts.Due}
+		wrong = wrongResponse{Request: kmsgName(request), Field: s.Facts.Field, Got: code, Due: s.Facts.Due}
 	}
 	switch {
 	case wrong.Got == "" && wrong.Due != "":
-		wrong.Got = defect.NoError
+		wrong.Got = noError
 	case wrong.Due == "" && (s.Kind == judge.KindFatalError || s.Kind == judge.KindGroundless):
-		wrong.Due = defect.NoError
+		wrong.Due = noError
 	}
 	shown := exampleOf(s.Violation, wrong.Request)
 	return failure.Facts{

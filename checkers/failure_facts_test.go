@@ -8,7 +8,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/checkers/internal/judge"
-	"soak/checkers/internal/judge/defect"
 	"soak/history"
 	"soak/history/failure"
 	"soak/history/traffic"
@@ -16,8 +15,8 @@ import (
 
 func TestEachFailureHasATitle(t *testing.T) {
 	for _, name := range FailureNames() {
-		if name, _, _ = strings.Cut(name, ":"); defect.Title(name) == "" {
-			t.Errorf("give %s a title in internal/judge/defect/titles.go", name)
+		if name, _, _ = strings.Cut(name, ":"); defectTitles[name] == "" {
+			t.Errorf("give %s a title in defect_titles.go", name)
 		}
 	}
 	for _, e := range shipped {

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"soak/checkers/internal/judge"
-	"soak/checkers/internal/judge/defect"
 	"soak/history/failure"
 	"soak/internal/kafka/clientharm"
 )
@@ -30,15 +29,15 @@ func (p *part) rank() failure.Rank {
 		return clientharm.Harm(finding.Impact).Triage()
 	}
 	switch {
-	case p.Harm == defect.Loss, p.givesOffsetTwice(), p.overwritten > 0:
+	case p.Harm == HarmLoss, p.givesOffsetTwice(), p.overwritten > 0:
 		return failure.Loss
-	case p.Harm == defect.WrongData:
+	case p.Harm == HarmWrongData:
 		return failure.WrongData
-	case p.Harm == defect.Crash, p.first.Facts.ControllerFault:
+	case p.Harm == HarmCrash, p.first.Facts.ControllerFault:
 		return failure.Crash
 	case p.Hangs():
 		return failure.Hang
-	case p.Harm == defect.Outage:
+	case p.Harm == HarmOutage:
 		return failure.Slow
 	case p.BreaksInvariant() && p.checker != Responses:
 		return failure.BrokenInvariant

@@ -6,7 +6,6 @@ import (
 
 	"soak/checkers/internal/invariants"
 	"soak/checkers/internal/judge"
-	"soak/checkers/internal/judge/defect"
 )
 
 // The table of defects says which kinds of violation can cause which. A server with many defects
@@ -64,7 +63,7 @@ func (p *part) precedes(cause *part) bool {
 	if !p.SeenAtOnce() || p.first.Place != "steady" {
 		return false
 	}
-	if cause.Harm == defect.Loss { // it has the time of the write, and not of the loss
+	if cause.Harm == HarmLoss { // it has the time of the write, and not of the loss
 		return true
 	}
 	// The final read may find what has been there all along.
@@ -181,7 +180,7 @@ func (r touchedSubjects) includes(effect *part, v *Violation, objects []sharedSu
 		// On a small cluster everything shares a node. That does not tie a wrong description of the
 		// cluster to the defect of one topic or group.
 		isOfNode := effect.checker != AdminState || r.anyNode || r.nodes != nil
-		return effect.Harm == defect.Outage || (isOfNode && r.cause.sharesNode(v))
+		return effect.Harm == HarmOutage || (isOfNode && r.cause.sharesNode(v))
 	}
 	for _, o := range objects {
 		if r.objects[o] || r.holds(o, v.Facts.Topic) {
@@ -192,7 +191,7 @@ func (r touchedSubjects) includes(effect *part, v *Violation, objects []sharedSu
 	if r.cause.checker == Responses || !r.anyNode && r.nodes == nil {
 		return false
 	}
-	return effect.Harm == defect.Outage || r.cause.sharesNode(v)
+	return effect.Harm == HarmOutage || r.cause.sharesNode(v)
 }
 
 // holds reports whether the cause has hit what contains an object, or a part of it.

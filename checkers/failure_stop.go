@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"soak/checkers/internal/judge"
-	"soak/checkers/internal/judge/defect"
 )
 
 // earlyConsequence is how long before the recorded end of service another client may have met it.
@@ -37,7 +36,7 @@ func takeStop(parts []*part) (stop, rest []*part) {
 // followsStop is true for all that is late or fails from the stop on. A wrong response or a crash
 // is a defect of its own.
 func (p *part) followsStop(stop *part) bool {
-	isSilence := p.Harm == defect.Outage || p.kind == judge.KindStopHung
+	isSilence := p.Harm == HarmOutage || p.kind == judge.KindStopHung
 	isRefusal := slices.Contains([]string{judge.KindGroundless, judge.KindFatalError, judge.KindUnlisted, judge.KindUnexpected}, p.kind)
 	inItsRounds := !slices.ContainsFunc(p.rounds, func(n int) bool { return !slices.Contains(stop.rounds, n) })
 	return (isSilence || isRefusal) && p.checker != Sequences && inItsRounds && p.began() >= stop.began()-earlyConsequence

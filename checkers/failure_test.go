@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"soak/checkers/internal/judge/defect"
 	"soak/internal/testkit/doctable"
 )
 
@@ -121,9 +120,9 @@ func TestManualNamesTheFailures(t *testing.T) {
 	kinds := map[string][]string{}
 	for _, e := range shipped {
 		for _, kind := range KindsOf(e.ID) {
-			d, known := defect.Of(kind, "")
+			d, known := defectOfKind(kind, "")
 			if !known {
-				t.Errorf("give the kind %s a row in internal/judge/defect/table.go", kind)
+				t.Errorf("give the kind %s a row in defect_table.go", kind)
 			}
 			if !slices.Contains(kinds[d.Name], kind) { // checkers may share one
 				kinds[d.Name] = append(kinds[d.Name], kind)

@@ -1,11 +1,8 @@
-package defect
+package checkers
 
-// Title is what a Kafka engineer would call the ticket of a defect with this name; "" for a name
-// that the table lacks. The caller replaces {request}, {error} and {symptom}.
-func Title(name string) string { return titles[name] }
-
-// titles are in the order of the table.
-var titles = map[string]string{
+// defectTitles are what a Kafka engineer would call the tickets, in the order of defectTable. The
+// caller replaces {request}, {error} and {symptom}.
+var defectTitles = map[string]string{
 	"ahead-of-disk":       "A raft node votes or acknowledges before it has synced",
 	"led-without-quorum":  "A raft leader lacks the votes of a majority",
 	"raft-forgotten":      "A raft node forgets a synced term, vote or entry in a restart",
@@ -169,30 +166,28 @@ var titles = map[string]string{
 	"count-high":       "The application's counts are too high",
 }
 
-// Response is what a kind of violation shows to be wrong in a response, with the names of kmsg.
-type Response struct{ Request, Field, Got, Due string }
+// wrongResponse is what a kind of violation shows to be wrong, with the names of kmsg.
+type wrongResponse struct{ Request, Field, Got, Due string }
 
-// NoError is the name of the error code 0.
-const NoError = "NONE"
+// noError is the name of the error code 0.
+const noError = "NONE"
 
-// ResponseOf is empty if no single request is to blame, or if only the evidence can name it.
-func ResponseOf(kind string) Response { return responses[kind] }
-
-// responses has a field or an error code only where that alone is the defect. Findings that agree
-// in them count as one bug, and a loss of data must not hide behind a wrong field.
-var responses = map[string]Response{
-	"stale-epoch-served":        {Request: "Fetch", Got: NoError, Due: "FENCED_LEADER_EPOCH"},
-	"old-epoch-served":          {Got: NoError, Due: "FENCED_LEADER_EPOCH"},
-	"sequence-ignored":          {Request: "Produce", Got: NoError, Due: "OUT_OF_ORDER_SEQUENCE_NUMBER"},
-	"sequence-gap":              {Request: "Produce", Got: NoError, Due: "OUT_OF_ORDER_SEQUENCE_NUMBER"},
-	"appended-out-of-sequence":  {Request: "Produce", Got: NoError, Due: "OUT_OF_ORDER_SEQUENCE_NUMBER"},
-	"producer-epoch-back":       {Request: "Produce", Got: NoError, Due: "INVALID_PRODUCER_EPOCH"},
-	"fenced-commit":             {Request: "EndTxn", Got: NoError, Due: "PRODUCER_FENCED"},
-	"unknown-producer-accepted": {Got: NoError, Due: "INVALID_PRODUCER_ID_MAPPING"},
-	"stale-commit-accepted":     {Request: "OffsetCommit", Got: NoError, Due: "ILLEGAL_GENERATION"},
-	"unknown-member-accepted":   {Got: NoError, Due: "UNKNOWN_MEMBER_ID"},
-	"unstable-offset-served":    {Request: "OffsetFetch", Got: NoError, Due: "UNSTABLE_OFFSET_COMMIT"},
-	"unexpected-error":          {Got: "UNKNOWN_SERVER_ERROR", Due: NoError},
+// wrongResponses lacks a kind if no single request is to blame, or only the evidence can name it.
+// It has a field or an error code only where that alone is the defect. Findings that agree in them
+// count as one bug, and a loss of data must not hide behind a wrong field.
+var wrongResponses = map[string]wrongResponse{
+	"stale-epoch-served":        {Request: "Fetch", Got: noError, Due: "FENCED_LEADER_EPOCH"},
+	"old-epoch-served":          {Got: noError, Due: "FENCED_LEADER_EPOCH"},
+	"sequence-ignored":          {Request: "Produce", Got: noError, Due: "OUT_OF_ORDER_SEQUENCE_NUMBER"},
+	"sequence-gap":              {Request: "Produce", Got: noError, Due: "OUT_OF_ORDER_SEQUENCE_NUMBER"},
+	"appended-out-of-sequence":  {Request: "Produce", Got: noError, Due: "OUT_OF_ORDER_SEQUENCE_NUMBER"},
+	"producer-epoch-back":       {Request: "Produce", Got: noError, Due: "INVALID_PRODUCER_EPOCH"},
+	"fenced-commit":             {Request: "EndTxn", Got: noError, Due: "PRODUCER_FENCED"},
+	"unknown-producer-accepted": {Got: noError, Due: "INVALID_PRODUCER_ID_MAPPING"},
+	"stale-commit-accepted":     {Request: "OffsetCommit", Got: noError, Due: "ILLEGAL_GENERATION"},
+	"unknown-member-accepted":   {Got: noError, Due: "UNKNOWN_MEMBER_ID"},
+	"unstable-offset-served":    {Request: "OffsetFetch", Got: noError, Due: "UNSTABLE_OFFSET_COMMIT"},
+	"unexpected-error":          {Got: "UNKNOWN_SERVER_ERROR", Due: noError},
 
 	"joined-without-generation": {Request: "JoinGroup", Field: "Generation"},
 	"offset-not-committed":      {Request: "OffsetFetch", Field: "Offset"},

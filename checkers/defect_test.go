@@ -1,4 +1,4 @@
-package defect
+package checkers
 
 import (
 	"strings"
@@ -8,7 +8,7 @@ import (
 // A second row would silently replace the first.
 func TestEachKindHasOneRow(t *testing.T) {
 	seen := map[string]bool{}
-	for _, r := range table {
+	for _, r := range defectTable {
 		for kind := range strings.FieldsSeq(r.kinds) {
 			if seen[kind] {
 				t.Errorf("%s has two rows", kind)
@@ -19,9 +19,9 @@ func TestEachKindHasOneRow(t *testing.T) {
 }
 
 func TestASymptomDecidesWhatCanCauseAResponse(t *testing.T) {
-	of := func(text string) Defect {
+	of := func(text string) defect {
 		kind, symptom, _ := strings.Cut(text, ":")
-		d, known := Of(kind, symptom)
+		d, known := defectOfKind(kind, symptom)
 		if !known {
 			t.Fatalf("%s is unknown", text)
 		}

@@ -1,6 +1,4 @@
-// Package defect knows which kinds of violation are one defect, and what a defect can cause.
-// Package checkers groups a run's violations into failures by it.
-package defect
+package checkers
 
 import (
 	"math"
@@ -8,68 +6,61 @@ import (
 	"strings"
 )
 
-// Harms, from the least.
-const (
-	Outage = iota + 1
-	Protocol
-	Crash
-	WrongData
-	Loss
-)
-
-// Defect is what a violation shows.
-type Defect struct {
+// defect is what a violation shows. A report groups its violations into failures by it.
+type defect struct {
 	Name string // of a failure whose root it is
-	Harm int
+	Harm Harm
 	// Depth is its position in the table. A defect can only cause later ones.
 	Depth int
 	// Symptoms says how the symptoms of its violations count.
-	Symptoms Symptoms
+	Symptoms symptomUse
 
 	area, causes area
 }
 
-// Symptoms is what a violation's symptom means for its failure's identity.
-type Symptoms int
+// symptomUse is what a violation's symptom means for its failure's identity.
+type symptomUse int
 
 // Uses of symptoms.
 const (
-	Ignored Symptoms = iota
-	Each             // each symptom is another failure
-	First            // the first one names the failure, as the others follow from the damage
-	// FirstOfObject is First among the violations of one topic or group.
-	FirstOfObject
+	anySymptom   symptomUse = iota
+	eachSymptom             // each symptom is another failure
+	firstSymptom            // the first one names the failure, as the others follow from the damage
+	// firstOfObject is firstSymptom among the violations of one topic or group.
+	firstOfObject
 )
 
 // Causes reports whether the other defect may follow from this one.
-func (d Defect) Causes(other Defect) bool { return d.causes&other.area != 0 && d.Depth <= other.Depth }
+func (d defect) Causes(other defect) bool { return d.causes&other.area != 0 && d.Depth <= other.Depth }
 
 // OfCluster reports whether the defect is in the metadata, which all nodes and partitions share.
-func (d Defect) OfCluster() bool { return d.area == consensus }
+func (d defect) OfCluster() bool { return d.area == inConsensus }
 
 // OfNode reports whether the defect is in how a broker follows the metadata, for any partition.
-func (d Defect) OfNode() bool { return d.area == roles }
+func (d defect) OfNode() bool { return d.area == inRoles }
 
 // OfGroup reports whether the defect is in a group's members or offsets. The coordinator keeps
 // those, so no damage to a partition that the group reads can cause it. But it can make a member go
 // back.
-func (d Defect) OfGroup() bool {
-	return (d.area == groups || d.area == offsets) && d.Name != "delivery-order"
+func (d defect) OfGroup() bool {
+	return (d.area == inGroups || d.area == inOffsets) && d.Name != "delivery-order"
 }
 
 // OfReads reports whether the defect is in what consumers get. Its group is only the reader.
-func (d Defect) OfReads() bool { return d.area == reads }
+func (d defect) OfReads() bool { return d.area == inReads }
 
 // SeenAtOnce reports whether its violations have the time at which a client met them. Others may
 // have the time of a write that was destroyed much later.
-func (d Defect) SeenAtOnce() bool { return d.Harm <= Crash || d.Harm == Loss && d.area&reads != 0 }
+func (d defect) SeenAtOnce() bool {
+	return d.Harm <= HarmCrash || d.Harm == HarmLoss && d.area&inReads != 0
+}
 
 // Hangs reports whether something never ends, and is not just slow or wasteful.
-func (d Defect) Hangs() bool { return d.Harm == Outage && d.Depth < byKind[firstSlow].Depth }
+func (d defect) Hangs() bool { return d.Harm == HarmOutage && d.Depth < defectsByKind[firstSlow].Depth }
 
 // BreaksInvariant reports whether a server's state is wrong, and not just one response.
-func (d Defect) BreaksInvariant() bool {
-	return d.Harm == Protocol && d.Depth < byKind[firstFailingRequest].Depth
+func (d defect) BreaksInvariant() bool {
+	return d.Harm == HarmProtocol && d.Depth < defectsByKind[firstFailingRequest].Depth
 }
 
 // Kinds at which a section of the table begins.
@@ -78,19 +69,21 @@ const (
 	firstSlow           = "elected-too-often"
 )
 
-// Unknown is a defect that causes nothing, and follows from nothing.
-func Unknown(name string) Defect { return Defect{Name: name, Harm: Protocol, Depth: math.MaxInt} }
+// unknownDefect is a defect that causes nothing, and follows from nothing.
+func unknownDefect(name string) defect {
+	return defect{Name: name, Harm: HarmProtocol, Depth: math.MaxInt}
+}
 
-// Of a kind of violation with its symptom, which may be "".
-func Of(kind, symptom string) (d Defect, known bool) {
+// defectOfKind looks up a kind of violation with its symptom, which may be "".
+func defectOfKind(kind, symptom string) (d defect, known bool) {
 	request, _, _ := strings.Cut(symptom, " ")
 	for _, special := range []string{strings.ReplaceAll(symptom, " ", "-"), request} {
-		if d, known = byKind[kind+":"+special]; known {
+		if d, known = defectsByKind[kind+":"+special]; known {
 			return d, true
 		}
 	}
-	if d, known = byKind[kind]; !known {
-		return Unknown(kind), false
+	if d, known = defectsByKind[kind]; !known {
+		return unknownDefect(kind), false
 	}
 	if d.area == byRequest {
 		d.area = areaOf(request)
@@ -105,31 +98,31 @@ func areaOf(request string) area {
 	}
 	switch {
 	case request == "":
-		return lookups | producers | transactions | groups | topics
+		return inLookups | inProducers | inTransactions | inGroups | inTopics
 	case has("OffsetCommit", "OffsetFetch", "OffsetDelete"):
-		return offsets
+		return inOffsets
 	case has("Txn", "Transaction", "InitProducer"):
-		return transactions
+		return inTransactions
 	case has("Group", "Heartbeat", "Coordinator"):
-		return groups
+		return inGroups
 	case has("Produce"):
-		return producers
+		return inProducers
 	case has("Fetch", "Offset", "DeleteRecords"):
-		return lookups
+		return inLookups
 	}
-	return topics
+	return inTopics
 }
 
-var byKind = func() map[string]Defect {
-	all := map[string]Defect{}
-	for depth, r := range table {
+var defectsByKind = func() map[string]defect {
+	defects := map[string]defect{}
+	for depth, r := range defectTable {
 		for kind := range strings.FieldsSeq(r.kinds) {
 			name := r.name
 			if name == "" {
 				name, _, _ = strings.Cut(kind, ":")
 			}
-			all[kind] = Defect{name, r.harm, depth, r.symptoms, r.area, r.causes}
+			defects[kind] = defect{name, r.harm, depth, r.symptoms, r.area, r.causes}
 		}
 	}
-	return all
+	return defects
 }()
