@@ -158,6 +158,16 @@ func TestShrinkGivesWhatItHasWhenTheTimeIsOver(t *testing.T) {
 	}
 }
 
+func TestAMemoSurvivesAnEditor(t *testing.T) {
+	const memo = "#soak-sim format=1 seed=7 hash=0000000000000001 bugs=-"
+	inUTF16 := "\xff\xfe" + strings.Join(strings.Split(memo, ""), "\x00") + "\x00"
+	for _, saved := range []string{"\ufeff" + memo, "name: x\r" + memo + "\r", inUTF16} {
+		if m, err := ReadMemo([]byte(saved)); m == nil || m.Seed != 7 {
+			t.Errorf("%q: %v, %v", saved, m, err)
+		}
+	}
+}
+
 func TestAMemoThatWasEditedIsRefused(t *testing.T) {
 	for text, want := range map[string]string{
 		"#soak-sim format=9 seed=1": "the format 9", "#soak-sim seed=1": "lacks the format, the seed", "#soak-sim format=1 seed=x hash=1": "lacks the format, the seed",

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"soak/chaos/scenario"
+	"soak/internal/input/userfile"
 	"soak/internal/version"
 )
 
@@ -110,8 +111,12 @@ type Memo struct {
 // ReadMemo reads it from the scenario's text; nil if there is none. A *scenario.Error says what is
 // wrong with one.
 func ReadMemo(src []byte) (*Memo, error) {
+	text, err := userfile.Text(src)
+	if err != nil {
+		return nil, err
+	}
 	var line string
-	for l := range strings.Lines(string(src)) {
+	for l := range strings.Lines(userfile.UnixLines(text)) {
 		if rest, ok := strings.CutPrefix(l, memoMark); ok {
 			line = strings.TrimSpace(rest)
 		}
