@@ -67,7 +67,7 @@ race: ## the race detector on the concurrent packages and on one real run
 examples: ## the tests of the modules under examples/
 	tools/check.sh $@
 
-promise: ## the scripts of all releases work with today's program (needs the git history)
+promise: ## the last release's scripts and Go examples work with today's Soak (needs the git history)
 	tools/check.sh $@
 
 kafka: ## the tests with a real Apache Kafka (a module of its own; needs Java and Maven)

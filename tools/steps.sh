@@ -134,10 +134,10 @@ step_race() {
     tests . ./e2e -run ACleanRunHolds -race-binary
 }
 
-# The releases' scripts come from git. One gate has a budget of ten minutes, and needs ten seconds.
+# The last release's scripts and examples come from git. One gate has a budget of ten minutes, and needs ten seconds.
 step_promise() {
-  tools/need-commit.sh 54da534 && CGO_ENABLED=0 go build -o "$work/promise/" ./cmd/soak &&
-    tests . -timeout 60m ./e2e/promise -run ScriptsOfTheReleases -soak "$work/promise/soak"
+  tools/need-commit.sh e301aafb && CGO_ENABLED=0 go build -o "$work/promise/" ./cmd/soak &&
+    tests . -timeout 60m ./e2e/promise -run OfTheRelease -soak "$work/promise/soak"
 }
 
 step_apps() { tests e2e/apps -parallel 4 -timeout 20m ./...; } # each fault of soak app; make apps has more

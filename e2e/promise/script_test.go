@@ -1,7 +1,6 @@
 package promise
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"os"
@@ -20,10 +19,9 @@ import (
 
 // script is a testscript without its tests of wording.
 type script struct {
-	name     string
-	lines    []string
-	files    []txtar.File
-	versions []string // of the releases that have it, the newest first
+	name  string
+	lines []string
+	files []txtar.File
 }
 
 var (
@@ -47,20 +45,6 @@ func newScript(name string, a *txtar.Archive, d *differences) *script {
 		}
 	}
 	return s
-}
-
-// covers reports whether s has all lines of an older script, in their order, and all its files.
-func (s *script) covers(older *script) bool {
-	rest := older.lines
-	for _, line := range s.lines {
-		if len(rest) > 0 && line == rest[0] {
-			rest = rest[1:]
-		}
-	}
-	lacks := func(f txtar.File) bool {
-		return !slices.ContainsFunc(s.files, func(own txtar.File) bool { return own.Name == f.Name && bytes.Equal(own.Data, f.Data) })
-	}
-	return s.name == older.name && len(rest) == 0 && !slices.ContainsFunc(older.files, lacks)
 }
 
 // text is the script for package testscript, with "observe N" before each line that is observed.

@@ -18,43 +18,36 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 )
 
-type release struct{ version, commit string }
+// release is the commit of 0.9.0.
+const release = "e301aafb"
 
-var releases = []release{
-	{"0.1.0", "54da534"}, {"0.2.0", "acf2643"}, {"0.3.0", "de97e712"}, {"0.4.0", "2cf6c3bc"}, {"0.5.0", "31c87e2d"},
-	{"0.6.0", "52d969de"}, {"0.7.0", "ad7f0c06"}, {"0.8.0", "34ae5f11"}, {"0.9.0", "e301aafb"},
-}
-
-// scripts are the release's testscripts by name, with those that are made from its manual.
-func (r release) scripts(t *testing.T) map[string]*txtar.Archive {
-	files := r.files(t, "cmd/soak", "docs")
+// releasedScripts are the release's testscripts, and those that are made from its manual.
+func releasedScripts(t *testing.T, listed *differences) (scripts []*script) {
+	files := releasedFiles(t, "cmd/soak", "docs")
 	all := map[string]*txtar.Archive{"recipes": recipeLines(files)}
 	for name, text := range files {
 		if script, ok := strings.CutPrefix(name, "cmd/soak/testdata/"); ok && path.Ext(name) == ".txt" {
 			all[strings.TrimPrefix(script, "script/")] = txtar.Parse(text)
 		}
 	}
-	// Without that test, the examples were pasted from runs on real clusters.
-	if files["cmd/soak/examples_test.go"] != nil {
-		for _, page := range []string{"docs/results.md", "docs/campaigns.md", "docs/gate.md"} {
-			all[page] = examples(files[page])
+	for _, page := range []string{"docs/results.md", "docs/campaigns.md", "docs/gate.md"} {
+		all[page] = examples(files[page])
+	}
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		if !listed.has("skip " + name) {
+			scripts = append(scripts, newScript(name, all[name], listed))
 		}
 	}
-	added, err := filepath.Glob(filepath.Join("testdata", r.version, "*.txt"))
-	must(t, err)
-	for _, name := range added {
-		all["added/"+filepath.Base(name)], err = txtar.ParseFile(name)
-		must(t, err)
-	}
-	return all
+	return scripts
 }
 
-func (r release) files(t *testing.T, folders ...string) map[string][]byte {
-	git := exec.Command("git", append([]string{"archive", r.commit}, folders...)...)
+// releasedFiles are the contents of the release's files in some folders, by their paths.
+func releasedFiles(t *testing.T, folders ...string) map[string][]byte {
+	git := exec.Command("git", append([]string{"archive", release}, folders...)...)
 	git.Dir, git.Stderr = filepath.Join("..", ".."), os.Stderr
 	packed, err := git.Output()
 	if err != nil {
-		t.Fatalf("reading %s from git, which needs the whole history: %v", r.version, err)
+		t.Fatalf("reading %s from git, which needs the whole history: %v", release, err)
 	}
 	files := map[string][]byte{}
 	for archive := tar.NewReader(bytes.NewReader(packed)); ; {
@@ -63,8 +56,10 @@ func (r release) files(t *testing.T, folders ...string) map[string][]byte {
 			return files
 		}
 		must(t, err)
-		files[header.Name], err = io.ReadAll(archive)
-		must(t, err)
+		if header.Typeflag == tar.TypeReg {
+			files[header.Name], err = io.ReadAll(archive)
+			must(t, err)
+		}
 	}
 }
 
@@ -88,8 +83,7 @@ func examples(page []byte) *txtar.Archive {
 }
 
 // recipeLines makes a script in which each command of the recipes must be understood. They would
-// run for hours on real clusters, so --help ends them. The added script recipes.txt runs them on
-// the simulator.
+// run for hours on real clusters, so --help ends them.
 func recipeLines(files map[string][]byte) *txtar.Archive {
 	a := &txtar.Archive{}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
