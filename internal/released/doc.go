@@ -62,7 +62,7 @@
 //
 // A stored run keeps its outcomes and findings, except for those in corrected_test.go.
 //
-// e2e/promise runs the scripts of all releases.
+// e2e/promise runs the scripts of the last release.
 //
 // A hash changes when the broker, the load, a fault or the simulator behaves differently.
 // `go test ./internal/released -run Long -update` renews the hashes. The commit that does so says
