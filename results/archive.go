@@ -58,15 +58,6 @@ type ManifestItem struct {
 	SHA256 string `json:"sha256"`
 }
 
-// Bytes is what the files hold together.
-func (m *Manifest) Bytes() int64 {
-	var n int64
-	for _, f := range m.Files {
-		n += f.Size
-	}
-	return n
-}
-
 // Export writes a run as one file, and gives what it holds. The same folder gives the same bytes.
 func Export(f *Folder, w io.Writer) (*Manifest, error) {
 	m, err := f.manifest()

@@ -112,7 +112,7 @@ func New(o Options) (*Run, error) {
 
 func (r *Run) newLoop() (err error) {
 	c := runloop.Config{
-		Scenario: r.o.Plan, Seed: r.o.Seed, RunHash: r.Desc.RunHash, Start: time.Now().UnixNano(), Steered: r.o.Steered, Endless: r.home != "", Outside: r.o.Server != nil,
+		Scenario: r.o.Plan, Seed: r.o.Seed, Start: time.Now().UnixNano(), Steered: r.o.Steered, Endless: r.home != "", Outside: r.o.Server != nil,
 		Server: r.Desc.Server, PacketFilters: r.o.Driver == "docker", Spared: r.o.round.spared(),
 	}
 	if r.o.Server != nil {

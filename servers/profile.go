@@ -358,7 +358,7 @@ func (c Config) Profile() Profile {
 
 var (
 	givesUp  = regexp.MustCompile(`^\{"time":"[^"]*","level":"ERROR","msg":"fatal"`)
-	injected = regexp.MustCompile(`\[fault shim\]`) // faultshim.Mark
+	injected = regexp.MustCompile(`\[fault shim\]`) // vfs.ShimMark
 
 	referenceLog = []LogPattern{
 		{Is: "panic", Match: regexp.MustCompile(`^panic:`)},

@@ -24,7 +24,6 @@ import (
 
 	"soak/history"
 	"soak/internal/text/exitcode"
-	"soak/results"
 )
 
 // Grace is how long a run that took too long may take to end in order.
@@ -43,34 +42,18 @@ type Runner struct {
 	Watch func(Progress)
 }
 
-// Run makes a run by the words of its command line, and writes to progress what the run logs. When
-// ctx ends, the run gets this process's signal or SIGTERM, and is killed after grace. If the run
-// ends without a verdict, the error is an *exitcode.Error with the run's own code and hint.
-//
-// Soak itself calls Do.
-func (r Runner) Run(ctx context.Context, words []string, grace time.Duration, progress io.Writer) (verdict Verdict, folder *results.Folder, err error) {
-	out, err := r.start(ctx, words, nil, grace, progress)
-	if err != nil {
-		return Verdict{}, nil, err
-	}
-	folder, err = results.Open(r.Out, out.verdict.Folder)
-	return out.verdict, folder, err
-}
-
 // output is what a child has printed.
 type output struct {
 	id      string // of its run
 	verdict Verdict
 }
 
-// start runs the program to its end. The error is nil if it has printed a verdict.
+// start runs the program to its end, and writes to progress what it logs. When ctx ends, the program
+// gets this process's signal or SIGTERM, and is killed after grace. If it prints no verdict, the
+// error is an *exitcode.Error with the run's own code and hint.
 func (r Runner) start(ctx context.Context, words []string, input []byte, grace time.Duration, progress io.Writer) (output, error) {
 	var out, said bytes.Buffer
-	flagsEnd := len(words)
-	if i := slices.Index(words, "--"); i >= 0 { // an application's command follows
-		flagsEnd = i
-	}
-	cmd := exec.CommandContext(ctx, r.Program, slices.Insert(slices.Clone(words), flagsEnd, "--out", r.Out, "--json")...)
+	cmd := exec.CommandContext(ctx, r.Program, slices.Concat(words, []string{"--out", r.Out, "--json"})...)
 	cmd.Env = append(os.Environ(), Env+"=1")
 	cmd.Stdout, cmd.Stderr = &out, io.MultiWriter(progress, &said)
 	if r.Watch != nil {

@@ -26,7 +26,7 @@ func TestARunWithoutAVerdictGivesItsReason(t *testing.T) {
 		`echo starting >&2; echo "crash $SOAK_GATE_RUN" >&2; exit 2`:                      exitcode.Wrap(exitcode.Harness, "exit status 2: crash 1", nil, ""),
 	} {
 		want.Msg = "the run ended without a verdict: " + want.Msg
-		_, _, err := Runner{Program: "sh", Out: t.TempDir()}.Run(t.Context(), []string{"-c", script, "sh"}, Grace, io.Discard)
+		_, err := Runner{Program: "sh", Out: t.TempDir()}.start(t.Context(), []string{"-c", script, "sh"}, nil, Grace, io.Discard)
 		if got, is := errors.AsType[*exitcode.Error](err); !is || *got != *want {
 			t.Errorf("%s: got %#v, want %#v", script, err, want)
 		}

@@ -18,7 +18,7 @@ func steered(t *testing.T) *fake {
 	s := resolved(t, "healthy", scenario.Flags{Intervals: 12})
 	s.Steady = 0
 	f := newFake(t, s, 1)
-	loop, err := New(Config{Scenario: s, Seed: 1, RunHash: 7, Start: f.now, Steered: true})
+	loop, err := New(Config{Scenario: s, Seed: 1, Start: f.now, Steered: true})
 	if err != nil {
 		t.Fatal(err)
 	}

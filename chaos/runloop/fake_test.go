@@ -61,7 +61,7 @@ type due struct {
 func newFake(t *testing.T, s *scenario.Scenario, seed uint64) *fake {
 	t.Helper()
 	start := int64(1_700_000_000_000_000_000)
-	loop, err := New(Config{Scenario: s, Seed: seed, RunHash: 7, Start: start})
+	loop, err := New(Config{Scenario: s, Seed: seed, Start: start})
 	if err != nil {
 		t.Fatal(err)
 	}

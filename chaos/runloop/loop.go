@@ -16,7 +16,6 @@ import (
 type Config struct {
 	Scenario *scenario.Scenario // resolved
 	Seed     uint64             // every choice comes from it
-	RunHash  uint64             // run id carried in record headers
 	Start    int64              // Unix ns: when the run begins
 
 	// Exact injects the faults of an executed schedule on the nodes that it names, for the

@@ -118,7 +118,7 @@ type sim struct {
 func Run(o Options) (*Result, error) {
 	m := o.Scenario.Machine()
 	o.Limit = cmp.Or(o.Limit, o.Scenario.Duration+time.Hour)
-	config := runloop.Config{Scenario: o.Scenario, Seed: o.Seed, RunHash: o.RunHash, Start: Epoch, Exact: o.Exact, Simulated: true}
+	config := runloop.Config{Scenario: o.Scenario, Seed: o.Seed, Start: Epoch, Exact: o.Exact, Simulated: true}
 	if o.BlackBox != nil {
 		config.Outside, config.Server, o.Steps = true, o.BlackBox.Server, false
 	}

@@ -16,9 +16,6 @@ type Options struct {
 	Threshold float64 // by how much a measure may get worse, as a share of its old value: 0.1 is 10 %
 }
 
-// DefaultThreshold is 10 %: about what a busy machine does to a run by itself.
-const DefaultThreshold = 0.10
-
 // significance is the level of the rank tests of one comparison together: each p is corrected for their number.
 const significance = 0.05
 

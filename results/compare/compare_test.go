@@ -156,7 +156,7 @@ func TestCompare(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dir := t.TempDir()
-			r := Compare([]*Run{c.old.make(t, dir)}, []*Run{c.now.make(t, dir)}, Options{Threshold: DefaultThreshold})
+			r := Compare([]*Run{c.old.make(t, dir)}, []*Run{c.now.make(t, dir)}, Options{Threshold: 0.10})
 			if r.Outcome() != c.want || !strings.Contains(r.Sentence(), c.sentence) {
 				t.Errorf("outcome %d, %q; want %d, %q", r.Outcome(), r.Sentence(), c.want, c.sentence)
 			}
@@ -184,7 +184,7 @@ func TestSets(t *testing.T) {
 		now = append(now, with(func(s *shape) { s.seed = uint64(30 + i) }).make(t, dir))
 	}
 	now[3].Report.Verdicts, now[3].Report.Outcome = crashed("kill"), checkers.Violated
-	r := Compare(old, now, Options{Threshold: DefaultThreshold})
+	r := Compare(old, now, Options{Threshold: 0.10})
 	if got := Words(r.Verdicts.New); got != "violated 1 of 8, holds 7 of 8" || r.Outcome() != Worse {
 		t.Errorf("%q, outcome %d", got, r.Outcome())
 	}
@@ -203,7 +203,7 @@ func TestOneBadRunOfASetIsNotHidden(t *testing.T) {
 	dir := t.TempDir()
 	good, bad := usual.make(t, dir), with(func(s *shape) { s.outage = 8 }).make(t, dir)
 	old := slices.Repeat([]*Run{good}, 8)
-	if r := Compare(old, append(slices.Clone(old), bad), Options{Threshold: DefaultThreshold}); r.Outcome() != Inconclusive {
+	if r := Compare(old, append(slices.Clone(old), bad), Options{Threshold: 0.10}); r.Outcome() != Inconclusive {
 		t.Error(r.Sentence())
 	}
 }
@@ -212,7 +212,7 @@ func TestARunThatCannotHaveAMeasureDoesNotHideIt(t *testing.T) {
 	dir := t.TempDir()
 	simulated := with(func(s *shape) { s.noMemory, s.change = true, func(r *history.Run) { r.Driver = "sim" } }).make(t, dir)
 	old, now := usual.make(t, dir), with(func(s *shape) { s.memory = 150 << 20 }).make(t, dir)
-	if r := Compare([]*Run{simulated, old}, []*Run{simulated, now}, Options{Threshold: DefaultThreshold}); r.Outcome() != Worse {
+	if r := Compare([]*Run{simulated, old}, []*Run{simulated, now}, Options{Threshold: 0.10}); r.Outcome() != Worse {
 		t.Error(r.Sentence())
 	}
 }

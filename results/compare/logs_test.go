@@ -27,7 +27,7 @@ func logging(t *testing.T, memory int64, log string) *Run {
 func TestNewErrorsAreShownAndChangeNoOutcome(t *testing.T) {
 	old := []*Run{logging(t, 1, "WARN slow 1\n"), logging(t, 1, "ERROR rare\n")}
 	now := []*Run{logging(t, 1, "WARN slow 2\nERROR rare\nERROR <b>|lost 3\n"), logging(t, 1, "ERROR <b>|lost 4\nERROR <b>|lost 5\n")}
-	r := Compare(old, now, Options{Threshold: DefaultThreshold})
+	r := Compare(old, now, Options{Threshold: 0.10})
 	if l := r.JSON(0).Logs; len(l.New) != 1 || l.New[0].Example != "ERROR <b>|lost 3" || r.Outcome() != Fine {
 		t.Errorf("%s; logs %+v", r.Sentence(), l)
 	}
@@ -42,7 +42,7 @@ func TestNewErrorsAreShownAndChangeNoOutcome(t *testing.T) {
 
 func TestMemoryOfAProfileIsNoRegression(t *testing.T) {
 	for memory, want := range map[int64]Status{100 << 20: Shown, 0: Apart} { // 0: an older run
-		r := Compare([]*Run{logging(t, memory, "")}, []*Run{logging(t, 500<<20, "")}, Options{Threshold: DefaultThreshold})
+		r := Compare([]*Run{logging(t, memory, "")}, []*Run{logging(t, 500<<20, "")}, Options{Threshold: 0.10})
 		for _, row := range r.Rows {
 			if row.Measure.Name == measure.NodeMemoryMax && row.Status != want {
 				t.Errorf("from %d bytes: %s, want %s; %s", memory, row.Status, want, r.Sentence())

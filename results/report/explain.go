@@ -23,10 +23,7 @@ type Explanation struct {
 	Notes    []string // what could not be read
 	GoTest   string   // that shows a finding of the search without Soak
 
-	// These repeat parts of the above.
-	Origin     []narrate.Line // the step that went wrong, and the violation at the other end
-	Background []string       // sentences: who was in sync, what the node knew
-	Lineage    []Moment       // the steps that change the same partition, group or transaction
+	Background []string // sentences: who was in sync, what the node knew
 }
 
 // Moment is a step of an explanation, or a line of a log.
@@ -69,8 +66,8 @@ func Explain(in Input) *Explanation {
 	}
 	out := &Explanation{
 		Report: in.Report, Faults: c.faults, Notes: c.Notes, Expected: s.Expected(), Inferred: s.Inferred(),
-		Observed: slices.Concat(stated(labelled("first", narrate.Deed(s.V)), labelled("when", c.Narrator().When(s.V))), s.Observed(), origin),
-		Origin:   append(stated(s.wentWrong()), origin...), Background: s.background(),
+		Observed:   slices.Concat(stated(labelled("first", narrate.Deed(s.V)), labelled("when", c.Narrator().When(s.V))), s.Observed(), origin),
+		Background: s.background(),
 	}
 	if s.lineage.Knew != nil { // the page has a section for it
 		label := "background"
@@ -84,10 +81,7 @@ func Explain(in Input) *Explanation {
 	}
 	steps, _ := s.steps(room)
 	for _, st := range steps {
-		m := Moment{At: c.Clock(st.at), Text: st.Text, Evidence: st.Evidence, Doubted: st.Doubted}
-		if out.Steps = append(out.Steps, m); st.rank == traced {
-			out.Lineage = append(out.Lineage, m)
-		}
+		out.Steps = append(out.Steps, Moment{At: c.Clock(st.at), Text: st.Text, Evidence: st.Evidence, Doubted: st.Doubted})
 	}
 	lines := slices.DeleteFunc(s.Log.Lines, func(l logLine) bool { return l.event == "bug" })
 	for _, l := range s.closest(lines, explainedLines) {

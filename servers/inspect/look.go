@@ -136,7 +136,7 @@ func (l *looker) report() *Report {
 		r.Partitions += len(t.partitions)
 	}
 	if c.quorum != nil {
-		r.Controller, r.Voters, r.late = c.quorum.Leader, c.quorum.Voters, c.quorum.Late
+		r.Controller, r.Voters = c.quorum.Leader, c.quorum.Voters
 		l.separateControllers()
 	}
 	l.unknownRacks()

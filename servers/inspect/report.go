@@ -39,8 +39,6 @@ type Report struct {
 
 	// Moves gives each partition three replicas, in more than one rack if there are several.
 	Moves Reassignment `json:"-"`
-
-	late []int32 // voters that are away
 }
 
 // Broker is a broker that is up.
@@ -94,9 +92,6 @@ type Gap struct {
 
 	failed bool // the request got an error, or no response
 }
-
-// SpareControllers is how many KRaft controllers can go away before elections stop.
-func (r *Report) SpareControllers() int { return (len(r.Voters)-1)/2 - len(r.late) }
 
 // Risks are the titles of the findings by which acknowledged records can be lost. A verdict gives
 // them as reasons for a loss, so it leaves out those that seldom are.

@@ -34,7 +34,6 @@ const autocreateInFlight = 16
 type Autocreate struct {
 	c         AutocreateConfig
 	pace      pace
-	missed    Missed
 	followers []int32
 	made      int
 	underWay  map[string]bool
@@ -54,11 +53,9 @@ func (a *Autocreate) SetFollowers(nodes []int32) { a.followers = append(a.follow
 
 // Next is what is due now, and when to ask again.
 func (a *Autocreate) Next(now int64) (ops []*history.Operation, wake int64) {
-	serve, late := a.pace.due(now)
-	a.missed.add(late, a.pace.period)
+	serve, _ := a.pace.due(now)
 	for range serve {
 		if a.down || len(a.followers) == 0 || len(a.underWay) >= autocreateInFlight {
-			a.missed.add(1, a.pace.period)
 			continue
 		}
 		how := HowMetadata
@@ -106,6 +103,3 @@ func (a *Autocreate) Done(_ int64, op *history.Operation) { delete(a.underWay, o
 
 // InFlight is how many operations are under way.
 func (a *Autocreate) InFlight() int { return len(a.underWay) }
-
-// Missed is the load that was due and not sent.
-func (a *Autocreate) Missed() Missed { return a.missed }

@@ -40,7 +40,6 @@ type Metadata struct {
 	c        MetadataConfig
 	rand     *Rand
 	pace     pace
-	missed   Missed
 	clients  []metaClient
 	names    []metaName
 	made     int // names so far
@@ -96,12 +95,9 @@ func (m *Metadata) newName() metaName {
 
 // Next is what is due now, and when to ask again.
 func (m *Metadata) Next(now int64) (ops []*history.Operation, wake int64) {
-	serve, late := m.pace.due(now)
-	m.missed.add(2*late, m.pace.period/2)
+	serve, _ := m.pace.due(now)
 	for range serve {
-		pair := m.pair(now)
-		m.missed.add(int64(2-len(pair)), m.pace.period/2)
-		ops = append(ops, pair...)
+		ops = append(ops, m.pair(now)...)
 	}
 	return ops, m.pace.next
 }
@@ -267,6 +263,3 @@ func (m *Metadata) Done(_ int64, op *history.Operation) {
 
 // InFlight is how many operations are under way.
 func (m *Metadata) InFlight() int { return len(m.underWay) }
-
-// Missed is the load that was due and not sent.
-func (m *Metadata) Missed() Missed { return m.missed }

@@ -19,15 +19,3 @@ func (p *pace) due(now int64) (serve, missed int64) {
 	serve = min(n, max(1, catchUp/p.period))
 	return serve, n - serve
 }
-
-// Missed is load that an open loop was due to send and did not, because it had too much under way, was woken too late, or its client was
-// down.
-type Missed struct {
-	Ops   int64
-	Nanos int64 // that many slots' time
-}
-
-func (m *Missed) add(slots, period int64) {
-	m.Ops += slots
-	m.Nanos += slots * period
-}

@@ -42,13 +42,12 @@ const (
 )
 
 // Produce generates the produce workload: producers, each over all partitions in turn, with dense sequences from 0 per
-// producer and partition, at a fixed rate. When a bound of operations under way is reached, a slot is missed and
-// counted; no error stops it or is retried (a retried batch would be the same record twice);
+// producer and partition, at a fixed rate. When a bound of operations under way is reached, a slot is missed;
+// no error stops it or is retried (a retried batch would be the same record twice);
 // idempotent producers' clients may send again what is not answered.
 type Produce struct {
 	c          ProduceConfig
 	pace       pace
-	missed     Missed
 	partitions []producePartition // those that rest come last
 	busy       int                // how many do not
 	idle       []idleTopic
@@ -133,16 +132,13 @@ func (p *Produce) add(t Topic) {
 
 // Next is what is due now, and when to ask again.
 func (p *Produce) Next(now int64) (ops []*history.Operation, wake int64) {
-	serve, late := p.pace.due(now)
-	p.missed.add(late, p.pace.period)
+	serve, _ := p.pace.due(now)
 	for range serve {
 		if p.skipsSlot() {
 			continue
 		}
 		if op := p.one(now); op != nil {
 			ops = append(ops, op)
-		} else {
-			p.missed.add(1, p.pace.period)
 		}
 	}
 	wake = p.pace.next
@@ -272,9 +268,6 @@ func (p *Produce) Done(_ int64, op *history.Operation) {
 
 // InFlight is how many operations are under way.
 func (p *Produce) InFlight() int { return len(p.underWay) }
-
-// Missed is the load that was due and not sent.
-func (p *Produce) Missed() Missed { return p.missed }
 
 // Pipelined reports whether an incarnation of an idempotent producer sends the next batches while an
 // earlier one waits to be sent again. One in three does, so that each producer has its turn. A broker

@@ -79,8 +79,8 @@ func TestProduceIsDenseAtItsRate(t *testing.T) {
 		}
 		return ok(op)
 	})
-	if records := len(ops) * 5; records != 5000 || p.Missed() != (Missed{}) {
-		t.Errorf("%d records in 10 s at 500 a second, missed %+v", records, p.Missed())
+	if records := len(ops) * 5; records != 5000 {
+		t.Errorf("%d records in 10 s at 500 a second", records)
 	}
 	next := map[string]uint64{}
 	ids := map[string]bool{}
@@ -181,9 +181,8 @@ func TestProduceNeverStopsAndStaysBounded(t *testing.T) {
 				t.Fatalf("%d under way, says %d", len(flying), p.InFlight())
 			}
 		}
-		// Every slot since the start was either sent or counted as missed.
-		if want := (now-begin)/2_000_000 + 1; slots+p.Missed().Ops != want {
-			t.Fatalf("%d sent and %d missed of %d slots", slots, p.Missed().Ops, want)
+		if due := (now-begin)/2_000_000 + 1; slots > due {
+			t.Fatalf("%d sent in %d slots", slots, due)
 		}
 	})
 }
@@ -203,9 +202,6 @@ func TestDeadPartitionDoesNotStopTheOthers(t *testing.T) {
 	if want := 20 * 100 * 5 / 6; live < want-6 {
 		t.Errorf("%d operations to the living partitions, want %d", live, want)
 	}
-	if p.Missed().Ops == 0 {
-		t.Error("the dead partition's missed slots were not counted")
-	}
 }
 
 func mustMetadata(t testing.TB) *Metadata {
@@ -220,8 +216,8 @@ func mustMetadata(t testing.TB) *Metadata {
 func TestMetadataOverlapsAndSpreads(t *testing.T) {
 	m := mustMetadata(t)
 	ops := drive(m, 60*second, ok)
-	if len(ops) < 1190 || m.Missed().Ops != 0 {
-		t.Fatalf("%d operations in a minute at 20 a second, missed %+v", len(ops), m.Missed())
+	if len(ops) < 1190 {
+		t.Fatalf("%d operations in a minute at 20 a second", len(ops))
 	}
 	byName, byNode, byKind := map[string]int{}, map[int32]int{}, map[string]int{}
 	values := map[string]bool{}
@@ -285,8 +281,8 @@ func TestMetadataRetiresUnknownNames(t *testing.T) {
 			t.Errorf("%s has %d unknown outcomes", name, n)
 		}
 	}
-	if m.Missed().Ops == 0 || len(busy) != 6 {
-		t.Errorf("missed %+v, clients %v", m.Missed(), busy)
+	if len(busy) != 6 {
+		t.Errorf("clients %v", busy)
 	}
 }
 

@@ -14,9 +14,6 @@ import (
 	"soak/internal/node/vfs"
 )
 
-// Mark stands in every error that the shim made up, and so in what the broker says of it.
-const Mark = vfs.ShimMark
-
 const (
 	// LeaseTime is how long a fault lasts without a renewal, in the time in which the process runs: a process that is stopped for a
 	// minute does not lose a fault by that.

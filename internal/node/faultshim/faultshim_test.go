@@ -57,7 +57,7 @@ func TestAFaultIsSetLookedAtAndEnded(t *testing.T) {
 		t.Fatalf("a sound disk: %+v, %v", p, err)
 	}
 	p, err := f.client.Set(ctx, Fault{ID: 7, Kind: WriteError})
-	if err != nil || p.Step != "write" || !strings.Contains(p.Refused, Mark) {
+	if err != nil || p.Step != "write" || !strings.Contains(p.Refused, vfs.ShimMark) {
 		t.Fatalf("the probe of a fault: %+v, %v", p, err)
 	}
 	// The broker's calls meet it only after the answer has left.
