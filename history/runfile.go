@@ -4,9 +4,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/google/renameio/v2"
 )
 
 // ErrNewerFormat is returned for a run folder written by a newer version of Soak.
@@ -40,31 +41,11 @@ func WriteRun(dir string, run *Run) error {
 	return nil
 }
 
-// WriteFileAtomic replaces the file at path by data: a temporary file beside it is written, synced and renamed.
-func WriteFileAtomic(path string, data []byte) (err error) {
-	tmp, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".tmp-*")
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			tmp.Close()
-			os.Remove(tmp.Name())
-		}
-	}()
-	if _, err := tmp.Write(data); err != nil {
-		return err
-	}
-	if err := tmp.Chmod(0o644); err != nil {
-		return err
-	}
-	if err := tmp.Sync(); err != nil {
-		return err
-	}
-	if err := tmp.Close(); err != nil {
-		return err
-	}
-	return os.Rename(tmp.Name(), path)
+// WriteFileAtomic replaces the file at path by data: a hidden file beside it is written, synced and
+// renamed. An existing file keeps its permissions. A symbolic link is replaced, not followed.
+func WriteFileAtomic(path string, data []byte) error {
+	beside := renameio.WithTempDir(filepath.Dir(path))
+	return renameio.WriteFile(path, data, 0o644, beside, renameio.IgnoreUmask())
 }
 
 // ReadRun reads run.json of dir. A missing file wraps fs.ErrNotExist, one that is no run's ErrNotARun, one of

@@ -92,7 +92,7 @@ func TestAReportThatFailsNeverChangesAVerdict(t *testing.T) {
 						t.Errorf("%s: %s is not what it is with a report", c.name, name)
 					}
 				}
-				left, err := filepath.Glob(filepath.Join(f.path, "*.tmp-*"))
+				left, err := filepath.Glob(filepath.Join(f.path, ".*"))
 				if err != nil || len(left) > 0 {
 					t.Errorf("%s: left %v, %v", c.name, left, err)
 				}

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/google/renameio/v2"
+
 	"soak/history"
 	"soak/internal/input/runfiles"
 )
@@ -33,12 +35,8 @@ func PointLatest(parent, name string) error {
 // linkLatest points the link latest in parent at the folder name. It renames a new link over the
 // old one, so a reader always finds one. The link is relative, so that the whole tree can be moved.
 func linkLatest(parent, name string) error {
-	tmp := filepath.Join(parent, "."+Latest+"-"+name)
-	if err := os.Symlink(name, tmp); err != nil {
+	if err := renameio.Symlink(name, filepath.Join(parent, Latest)); err != nil {
 		return fmt.Errorf("linking %s: %w", Latest, err)
-	}
-	if err := os.Rename(tmp, filepath.Join(parent, Latest)); err != nil {
-		return errors.Join(fmt.Errorf("linking %s: %w", Latest, err), os.Remove(tmp))
 	}
 	return nil
 }

@@ -3,7 +3,6 @@ package accept
 import (
 	"errors"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -89,12 +88,5 @@ func replace(path string, text []byte) error {
 	if err != nil { // it is new
 		return history.WriteFileAtomic(path, text)
 	}
-	info, err := os.Stat(target)
-	if err != nil {
-		return err
-	}
-	if err := history.WriteFileAtomic(target, text); err != nil {
-		return err
-	}
-	return os.Chmod(target, info.Mode().Perm())
+	return history.WriteFileAtomic(target, text)
 }
