@@ -6,11 +6,10 @@ import (
 	"strconv"
 	"time"
 
-	"soak/history/internal/quickjson"
+	"github.com/goccy/go-json"
 )
 
-// AppendEvent appends e to buf as one flat JSON object, without a newline. Every broker does it for
-// every event, and encoding/json takes several times as long. Its output decodes with ParseEvent.
+// AppendEvent appends e to buf as one flat JSON object, without a newline. ParseEvent reads it.
 //
 // An event without a body, or with a body type of another package, is a broken invariant and panics.
 func AppendEvent(buf []byte, e *Event) []byte {
@@ -30,7 +29,7 @@ func AppendLogLine(buf []byte, e *Event) []byte {
 	buf = append(buf, `","level":"`...)
 	buf = append(buf, level...)
 	buf = append(buf, `","msg":`...)
-	buf = appendString(buf, msg)
+	buf = append(buf, readableJSON(msg)...)
 	buf = append(buf, ',')
 	buf = appendHead(buf, e)
 	buf = append(buf, `,"t":`...)
@@ -155,16 +154,21 @@ func appendHead(buf []byte, e *Event) []byte {
 
 // appendBody appends the fields of a body, and ends the object.
 func appendBody(buf []byte, b Body) []byte {
-	w, v := quickjson.Writer{Data: buf}, reflect.ValueOf(b).Elem()
-	if w.Fields(quickjson.FieldsOf(v.Type()), v); w.Failed || kinds[b.Kind()] != v.Type() {
-		panic(fmt.Sprintf("history: event body %s is of no known kind", v.Type()))
+	if kinds[b.Kind()] != reflect.TypeOf(b).Elem() {
+		panic(fmt.Sprintf("history: event body %T is of no known kind", b))
 	}
-	return append(w.Data, '}')
+	object := readableJSON(b)
+	if string(object) != "{}" {
+		buf = append(buf, ',')
+	}
+	return append(buf, object[1:]...)
 }
 
-// appendString appends s as a JSON string. People read these lines, so HTML is not escaped.
-func appendString(buf []byte, s string) []byte {
-	w := quickjson.Writer{Data: buf}
-	w.Text(s)
-	return w.Data
+// readableJSON encodes a part of an event. People read these lines, so HTML is not escaped.
+func readableJSON(v any) []byte {
+	text, err := json.MarshalWithOption(v, json.DisableHTMLEscape())
+	if err != nil { // events have only fields that JSON can encode
+		panic(fmt.Sprintf("history: encoding %T: %v", v, err))
+	}
+	return text
 }

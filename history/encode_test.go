@@ -99,7 +99,7 @@ func TestEventsRoundTrip(t *testing.T) {
 	}
 }
 
-// The hand-written encoding and the tags, which ParseEvent decodes by, must not drift apart.
+// Head and body share one object, so no field of a body may have the name of one in the head.
 func TestAppendEventNamesEveryFieldAsTheTags(t *testing.T) {
 	for kind, gen := range bodies {
 		t.Run(kind, func(t *testing.T) {

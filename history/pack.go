@@ -2,14 +2,12 @@ package history
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"reflect"
 	"slices"
 	"strconv"
 
-	"soak/history/internal/quickjson"
+	"github.com/goccy/go-json"
 )
 
 // pack is one line of a history that stands for many operations, in their order: produce and consume operations that were answered with ok and
@@ -295,11 +293,7 @@ func (k *packer) empty() bool { return len(k.kinds) == 0 }
 // line is the pack as its line.
 func (k *packer) line() ([]byte, error) {
 	k.Kinds = string(k.kinds)
-	w, v := quickjson.Writer{EscapeHTML: true}, reflect.ValueOf(&k.pack).Elem()
-	if w.Object(quickjson.FieldsOf(v.Type()), v); w.Failed {
-		return json.Marshal(&k.pack)
-	}
-	return w.Data, nil
+	return json.Marshal(&k.pack)
 }
 
 // packed begins each pack's line: Kinds is its first field.
@@ -315,7 +309,7 @@ var errPack = errors.New("its columns do not fit together")
 func unpack(line []byte, take func(*Operation) error) error {
 	k := newPacker()
 	k.reads = true
-	if err := quickjson.Unmarshal(line, &k.pack); err != nil {
+	if err := json.Unmarshal(line, &k.pack); err != nil {
 		return fmt.Errorf("reading a pack of operations: %w", err)
 	}
 	for i, kind := range k.Kinds {

@@ -2,10 +2,11 @@ package history
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
+
+	"github.com/goccy/go-json"
 )
 
 // kinds are the bodies of events, by their names. One that is not here is unknown to this version.
@@ -32,23 +33,7 @@ type head struct {
 	T     *int64          `json:"t"`
 }
 
-var (
-	eventKey  = []byte(`"event"`)
-	eventTime = []byte(`,"time":`)
-)
-
-// read decodes the head. AppendEvent writes it first, up to the time, and decoding no more than
-// that takes a third of the time.
-func (h *head) read(line []byte) error {
-	if at := bytes.Index(line, eventTime); at >= 0 {
-		at += len(eventTime)
-		if n := bytes.IndexByte(line[at:], ','); n >= 0 && json.Unmarshal(append(line[:at+n:at+n], '}'), h) == nil && h.Event != nil {
-			return nil
-		}
-		*h = head{}
-	}
-	return json.Unmarshal(line, h)
-}
+var eventKey = []byte(`"event"`)
 
 // ParseEvent reads one line that AppendEvent or AppendLogLine wrote. The bool is false where the line is no event: text,
 // a log line of another kind, or an event of a kind that this version does not know. It is an error where the line
@@ -56,19 +41,11 @@ func (h *head) read(line []byte) error {
 // Unknown fields are passed over, so that a newer broker can be read. The event keeps no reference to line.
 func ParseEvent(line []byte) (Event, bool, error) {
 	line = bytes.TrimSpace(line)
-	if e, ok := quickEvent(line); ok {
-		return e, true, nil
-	}
-	return parseAnyEvent(line)
-}
-
-// parseAnyEvent is ParseEvent for JSON in any form.
-func parseAnyEvent(line []byte) (Event, bool, error) {
 	if len(line) == 0 || line[0] != '{' || !bytes.Contains(line, eventKey) {
 		return Event{}, false, nil
 	}
 	var h head
-	if err := h.read(line); err != nil {
+	if err := json.Unmarshal(line, &h); err != nil {
 		return Event{}, false, fmt.Errorf("reading an event: %w", err)
 	}
 	if h.Event == nil {

@@ -1,10 +1,11 @@
 package history
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/goccy/go-json"
 )
 
 // PayloadKind names a kind of operation in run folders. It never changes once it is released.

@@ -3,7 +3,6 @@ package history
 import (
 	"bufio"
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -12,9 +11,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/goccy/go-json"
 	"github.com/klauspost/compress/zstd"
-
-	"soak/history/internal/quickjson"
 )
 
 // maxLine bounds a line's length in bytes. The longest that Soak writes, a piece of the drain of one-byte
@@ -92,7 +90,7 @@ func (e *handlerError) Error() string { return e.err.Error() }
 
 func parse[T any](line []byte) (*T, error) {
 	v := new(T)
-	if err := quickjson.Unmarshal(line, v); err != nil {
+	if err := json.Unmarshal(line, v); err != nil {
 		return nil, err
 	}
 	if c, ok := any(v).(interface{ check() error }); ok {
@@ -102,16 +100,7 @@ func parse[T any](line []byte) (*T, error) {
 }
 
 // ParseOperation reads one operation that stands alone in a line.
-func ParseOperation(line []byte) (*Operation, error) {
-	if op := quickOperation(line); op != nil {
-		return op, op.check()
-	}
-	op := new(Operation)
-	if err := json.Unmarshal(line, op); err != nil {
-		return nil, err
-	}
-	return op, op.check()
-}
+func ParseOperation(line []byte) (*Operation, error) { return parse[Operation](line) }
 
 // ParseFault reads one line of faults.jsonl.
 func ParseFault(line []byte) (*Fault, error) { return parse[Fault](line) }

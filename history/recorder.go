@@ -2,7 +2,6 @@ package history
 
 import (
 	"bufio"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -10,6 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/goccy/go-json"
 	"github.com/klauspost/compress/zstd"
 )
 
@@ -227,9 +227,7 @@ func (l *lines) operation(op *Operation) {
 		return
 	}
 	l.writePack()
-	var err error
-	l.buf, err = AppendOperation(l.buf[:0], op)
-	l.write(l.buf, err)
+	l.write(json.Marshal(op))
 }
 
 // writePack writes the operations that have been collected, as one line.

@@ -11,10 +11,10 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/goccy/go-json"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/history/internal/quickjson"
 )
 
 // Record is one line of history.TrafficFile. One of its fields is set.
@@ -232,7 +232,7 @@ type Clock struct {
 
 // Line is the record in JSON.
 func (r *Record) Line() []byte {
-	line, err := quickjson.Marshal(r)
+	line, err := json.Marshal(r)
 	if err != nil { // it has only fields that JSON can encode
 		panic(fmt.Sprintf("traffic: encoding a record: %v", err))
 	}
@@ -244,7 +244,7 @@ func (r *Record) Line() []byte {
 func Read(dir string, visit func(*Record)) (whole bool, err error) {
 	notes, err := history.ReadLines(dir, history.TrafficFile, func(line []byte) error {
 		r := new(Record)
-		if err := quickjson.Unmarshal(line, r); err != nil {
+		if err := json.Unmarshal(line, r); err != nil {
 			return err
 		}
 		if *r == (Record{}) {

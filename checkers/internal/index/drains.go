@@ -86,7 +86,7 @@ func (d *Drains) piece(op *history.Operation) *Piece {
 	}
 	head, drain := *op, *o
 	drain.Spans, head.Drain = nil, &drain
-	e := encoded{numbers: appendLine(d.buf[:0], &head)}
+	e := encoded{numbers: append(d.buf[:0], operationJSON(&head)...)}
 	x.head = int32(e.size())
 	d.spill.writer.spans(o.From, &o.Spans)
 	e.take(&d.spill.writer)

@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/goccy/go-json"
+
 	"soak/history"
 	"soak/internal/kafka/state"
 )
@@ -94,12 +96,12 @@ func (r *Operations) Records(o history.Outcome) int64 { return r.records[o] }
 func (r *Operations) Count() int { return r.count }
 
 // OperationLine is an operation as a line of JSON.
-func OperationLine(op *history.Operation) string { return string(appendLine(nil, op)) }
+func OperationLine(op *history.Operation) string { return string(operationJSON(op)) }
 
-func appendLine(buf []byte, op *history.Operation) []byte {
-	buf, err := history.AppendOperation(buf, op)
+func operationJSON(op *history.Operation) []byte {
+	line, err := json.Marshal(op)
 	if err != nil { // an operation has only fields that JSON can encode
 		panic(fmt.Sprintf("index: encoding operation %q: %v", op.ID, err))
 	}
-	return buf
+	return line
 }
