@@ -87,14 +87,11 @@ func violationKey(v *checkers.Violation) string {
 }
 
 func keyOfEvidence(line string) string {
-	if h, ok := scanOp([]byte(line)); ok {
-		return keyOf(h)
-	}
 	switch e, op := evidence(line); {
 	case e != nil:
 		return keyOfEvent(e)
 	case op != nil:
-		return keyOf(headOf(op))
+		return keyOf(op)
 	}
 	return ""
 }

@@ -18,18 +18,19 @@ type Written struct {
 // Writers says which client library wrote how much. It is empty for simulated runs.
 type Writers map[history.Library]Written
 
-func (w Writers) take(h opHead) {
-	if len(h.library) == 0 || h.tagged != nil {
+func (w Writers) take(op *history.Operation) {
+	if op.Library == "" || op.Tagged != nil {
 		return
 	}
-	sum := w[history.Library(h.library)]
-	if string(h.outcome) == string(history.OK) {
-		sum.Records += int64(h.count)
-		if h.kind == "create" {
-			sum.Topics++
-		}
+	sum := w[op.Library]
+	switch {
+	case op.Outcome != history.OK:
+	case op.Produce != nil:
+		sum.Records += int64(op.Produce.Count)
+	case op.Create != nil:
+		sum.Topics++
 	}
-	w[history.Library(h.library)] = sum
+	w[op.Library] = sum
 }
 
 // String is "kafka-go wrote 9,000 records and auto-created 40 topics; franz-go wrote …".

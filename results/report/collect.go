@@ -1,7 +1,6 @@
 package report
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
@@ -9,6 +8,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 
 	"soak/checkers"
 	"soak/history"
@@ -168,16 +168,22 @@ func (c *collected) span() {
 		look(c.faults[i].Asked)
 	}
 	// Enough of each file's beginning: a record is written when it is over.
-	for name, key := range map[string]string{history.EventsFile: `,"time":`, history.HistoryFile: `"invoke":`} {
+	readHead := func(name string, take func(line []byte)) {
 		n := 0
-		_, _ = history.ReadLines(c.Dir, name, func(line []byte) error {
-			look(field(line, key))
+		_, _ = history.ReadLines(c.Dir, name, func(line []byte) error { // collect notes the damage
+			take(line)
 			if n++; n == 200 {
 				return errEnough
 			}
 			return nil
 		})
 	}
+	readHead(history.EventsFile, func(line []byte) { look(lineage.LineOf(line).Time) })
+	readHead(history.HistoryFile, func(line []byte) {
+		if op, err := history.ParseOperation(line); err == nil {
+			look(op.Invoke)
+		}
+	})
 }
 
 var errEnough = errors.New("enough was read")
@@ -213,77 +219,71 @@ func (c *collected) topicsWanted() func(string) bool {
 }
 
 func (c *collected) operationLine(line []byte) error {
-	if h, ok := scanOp(line); ok {
-		c.operation(h, func() (*history.Operation, error) { return history.ParseOperation(line) })
-		return nil
-	}
 	return history.ParseOperations(line, func(op *history.Operation) error {
-		c.operation(headOf(op), func() (*history.Operation, error) { return op, nil })
+		c.operation(op)
 		return nil
 	})
 }
 
-// operation takes an operation by its head; whole reads all of it, for those few that need it.
-func (c *collected) operation(h opHead, whole func() (*history.Operation, error)) {
-	c.seenLast = max(c.seenLast, h.invoke, h.complete)
-	c.outages.lastSeen = max(c.outages.lastSeen, h.invoke, h.complete)
-	c.Writers.take(h)
-	done := string(h.outcome) == string(history.OK)
-	sticky := bytes.HasPrefix(h.id, []byte(history.StickyClient)) // its failures and delays are no outage
+func (c *collected) operation(op *history.Operation) {
+	c.seenLast = max(c.seenLast, op.Invoke, op.Complete)
+	c.outages.lastSeen = max(c.outages.lastSeen, op.Invoke, op.Complete)
+	c.Writers.take(op)
+	done := op.Outcome == history.OK
+	sticky := strings.HasPrefix(op.ID, history.StickyClient) // its failures and delays are no outage
 	if !done && !sticky {
-		c.failure(h)
+		c.failure(op)
 	}
-	if (h.tagged != nil || h.kind == "produce" && done) && groupstats.Wanted(c.Run) {
-		if op, err := whole(); err == nil {
-			c.groupOperation(op)
-			c.stats.Take(op)
-		}
+	acknowledgedWrite := op.Produce != nil && done
+	if (op.Tagged != nil || acknowledgedWrite) && groupstats.Wanted(c.Run) {
+		c.groupOperation(op)
+		c.stats.Take(op)
 	}
-	if h.tagged != nil && c.Run.App != nil {
-		c.appOperation(h.tagged)
+	if op.Tagged != nil && c.Run.App != nil {
+		c.appOperation(op)
 	}
 	for _, s := range c.stories {
-		s.operation(h, whole)
+		s.operation(op)
 	}
-	if h.kind == "consume" && c.Run.Attached != nil && done {
-		if op, err := whole(); err == nil && op.Consume.To > op.Consume.From {
-			c.reads.acked(h.topic, h.partition, h.complete)
-		}
+	gotRecords := op.Consume != nil && done && op.Consume.To > op.Consume.From
+	if gotRecords && c.Run.Attached != nil {
+		c.reads.acked(op.Consume.Topic, op.Consume.Partition, op.Complete)
 	}
-	if h.kind != "produce" {
+	if op.Produce == nil {
 		return
 	}
+	partition := history.TopicPartition{Topic: op.Produce.Topic, Partition: op.Produce.Partition}
 	for _, s := range c.sends {
-		if s.Partition.Partition == h.partition && s.Partition.Topic == string(h.topic) {
-			s.take(h, whole)
+		if s.Partition == partition {
+			s.take(op)
 		}
 	}
-	n := int64(h.count)
-	c.outages.sent = c.outages.sent || !sticky && c.outages.inLoad(cmp.Or(h.complete, h.invoke))
+	n := int64(op.Produce.Count)
+	c.outages.sent = c.outages.sent || !sticky && c.outages.inLoad(cmp.Or(op.Complete, op.Invoke))
 	switch {
 	case sticky && done:
 		c.acked += n
 	case sticky:
-	case string(h.outcome) == string(history.Failed):
+	case op.Outcome == history.Failed:
 		c.failed += n
-	case !done || h.complete == 0:
+	case !done || op.Complete == 0:
 		c.unknown += n
 	default:
 		c.acked += n
-		if !c.Run.Rests(string(h.topic)) {
-			c.outages.acked(h.topic, h.partition, h.complete)
-			c.back.Acked(history.TopicPartition{Topic: string(h.topic), Partition: h.partition}, h.invoke, h.complete)
+		if !c.Run.Rests(partition.Topic) {
+			c.outages.acked(partition.Topic, partition.Partition, op.Complete)
+			c.back.Acked(partition, op.Invoke, op.Complete)
 		}
 		if c.onlyFacts {
 			return
 		}
-		took := h.complete - h.invoke
-		if c.windows.Touch(h.invoke, h.complete) {
+		took := op.Complete - op.Invoke
+		if c.windows.Touch(op.Invoke, op.Complete) {
 			c.faulty.Add(took)
 		} else {
 			c.quiet.Add(took)
 		}
-		if x := c.cells.at(h.complete); x != nil {
+		if x := c.cells.at(op.Complete); x != nil {
 			x.acked += n
 			x.latency.Add(took)
 		}
@@ -292,51 +292,21 @@ func (c *collected) operation(h opHead, whole func() (*history.Operation, error)
 
 // failure counts an operation that did not succeed. Rebalances and fencing make attempts fail in a
 // healthy cluster, so these are counted apart; a transaction that was meant to fail is not counted.
-func (c *collected) failure(h opHead) {
-	x := c.cells.at(cmp.Or(h.complete, h.invoke))
-	switch op := h.tagged; {
-	case x == nil:
-	case op != nil && op.Attempt() != nil:
-		x.attempts[operror.Class(h.err)]++
-	case op == nil || op.Payload().Class(op) != "":
-		x.errors[operror.Class(h.err)]++
-	}
-}
-
-func headOf(op *history.Operation) opHead {
-	all := make([]byte, 0, 64) // one allocation for its texts, as a night has millions
-	text := func(s string) []byte {
-		all = append(all, s...)
-		return slices.Clip(all[len(all)-len(s):])
-	}
-	h := opHead{id: text(op.ID), invoke: op.Invoke, complete: op.Complete, outcome: text(string(op.Outcome)), err: text(op.Error), library: text(string(op.Library))}
+func (c *collected) failure(op *history.Operation) {
+	x := c.cells.at(cmp.Or(op.Complete, op.Invoke))
 	switch {
-	case op.Produce != nil:
-		h.kind, h.topic, h.partition, h.count = "produce", text(op.Produce.Topic), op.Produce.Partition, op.Produce.Count
-	case op.Consume != nil:
-		h.kind, h.topic, h.partition = "consume", text(op.Consume.Topic), op.Consume.Partition
-	case op.Drain != nil:
-		h.kind, h.topic, h.partition = "drain", text(op.Drain.Topic), op.Drain.Partition
-	case op.Create != nil:
-		h.kind, h.topic = "create", text(op.Create.Topic)
-	case op.Meta != nil:
-		h.kind, h.topic = "meta", text(op.Meta.Name)
-	case op.Tagged != nil:
-		h.tagged = op
+	case x == nil:
+	case op.Tagged != nil && op.Attempt() != nil:
+		x.attempts[operror.Class([]byte(op.Error))]++
+	case op.Tagged == nil || op.Payload().Class(op) != "":
+		x.errors[operror.Class([]byte(op.Error))]++
 	}
-	return h
 }
 
 func (c *collected) eventLine(text []byte) error {
-	line := lineage.EventLine{Text: text}
-	var ok bool
-	line.Kind, line.Time, ok = eventHead(text)
-	if !ok {
-		e := line.Event()
-		if e == nil {
-			return line.Err
-		}
-		line.Kind, line.Time = []byte(e.Body.Kind()), e.Time
+	line := lineage.LineOf(text)
+	if line.Kind == nil {
+		return line.Err
 	}
 	c.seenLast = max(c.seenLast, line.Time)
 	for _, s := range c.stories {

@@ -98,7 +98,7 @@ func (b busyGroups) collect(t *testing.T) *collected {
 	c.span()
 	at, node := base, int32(1)
 	take := func(op *history.Operation) {
-		c.operation(headOf(op), func() (*history.Operation, error) { return op, nil })
+		c.operation(op)
 	}
 	put := func(client string, outcome history.Outcome, p history.Payload) {
 		op := &history.Operation{Client: client, Node: node, Library: history.FranzGo, Invoke: at, Complete: at + 1000, Outcome: outcome, Tagged: history.Tag(p)}
@@ -187,7 +187,7 @@ func TestOnlyUnexpectedFailuresCountAsErrors(t *testing.T) {
 		t.Error("a rebalance or a fenced transaction counts as a failed operation")
 	}
 	c := b.collect(t)
-	c.failure(headOf(&history.Operation{Invoke: base, Outcome: history.Failed, Error: "CORRUPT_MESSAGE (2)", Tagged: history.Tag(&history.TransactionOp{})}))
+	c.failure(&history.Operation{Invoke: base, Outcome: history.Failed, Error: "CORRUPT_MESSAGE (2)", Tagged: history.Tag(&history.TransactionOp{})})
 	if got := c.cells.at(base).errors; !maps.Equal(got, map[string]int64{"CORRUPT_MESSAGE": 1}) {
 		t.Errorf("a transaction that should have committed gives the errors %v", got)
 	}

@@ -69,15 +69,13 @@ func (s *story) inSync() string {
 }
 
 // seekOverwrite offers an acknowledged write to the lineage of lost records.
-func (s *story) seekOverwrite(h opHead, whole func() (*history.Operation, error)) {
-	loss := s.lineage.Loss
-	if loss == nil || h.kind != "produce" || string(h.outcome) != string(history.OK) {
+func (s *story) seekOverwrite(op *history.Operation) {
+	loss, write := s.lineage.Loss, op.Produce
+	if loss == nil || write == nil || op.Outcome != history.OK {
 		return
 	}
-	if !loss.WantsWrite(history.TopicPartition{Topic: string(h.topic), Partition: h.partition}, h.complete) {
-		return
-	}
-	if op, err := whole(); err == nil {
+	partition := history.TopicPartition{Topic: write.Topic, Partition: write.Partition}
+	if loss.WantsWrite(partition, op.Complete) {
 		loss.TakeWrite(op)
 	}
 }

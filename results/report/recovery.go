@@ -61,7 +61,7 @@ func (o *outages) during(run *history.Run) {
 	o.from, o.to, o.topics = run.Phase("steady").Start, run.Phase("drain").Start, run.RecordTopics
 	for _, t := range o.topics {
 		for id := int32(0); id < t.Partitions && t.Idle == 0; id++ {
-			o.track([]byte(t.Name), id)
+			o.track(t.Name, id)
 		}
 	}
 }
@@ -71,14 +71,14 @@ func (o *outages) inLoad(at int64) bool { return at >= o.from && (o.to == 0 || a
 // maxTracked bounds the topics, and the partitions of each, that are followed.
 const maxTracked = 1 << 12
 
-func (o *outages) track(topic []byte, id int32) *track {
-	list := o.of[string(topic)]
+func (o *outages) track(topic string, id int32) *track {
+	list := o.of[topic]
 	if id < 0 || id >= maxTracked || len(o.of) >= maxTracked && list == nil {
 		return nil
 	}
 	if int(id) >= len(list) {
 		list = append(list, make([]*track, int(id)+1-len(list))...)
-		o.of[string(topic)] = list
+		o.of[topic] = list
 	}
 	if list[id] == nil {
 		list[id] = &track{last: o.from, gaps: map[int]Gap{}}
@@ -87,8 +87,8 @@ func (o *outages) track(topic []byte, id int32) *track {
 }
 
 // acked takes a request that was acknowledged.
-func (o *outages) acked(topic []byte, id int32, complete int64) {
-	if len(o.topics) > 0 && o.of[string(topic)] == nil {
+func (o *outages) acked(topic string, id int32, complete int64) {
+	if len(o.topics) > 0 && o.of[topic] == nil {
 		return
 	}
 	t := o.track(topic, id)

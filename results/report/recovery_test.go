@@ -21,7 +21,7 @@ func TestOutageBelongsToAProvenFault(t *testing.T) {
 	} {
 		o := newOutages([]history.Fault{c.fault})
 		for _, at := range []int64{20e9, 10e9, 30e9, 31e9} {
-			o.acked([]byte("orders"), 0, at)
+			o.acked("orders", 0, at)
 		}
 		if got := o.longest().Length(); got != 10e9 {
 			t.Errorf("%s: the longest gap is %d ns", c.name, got)

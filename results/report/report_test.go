@@ -279,35 +279,3 @@ func TestPackedRunsGiveTheSamePage(t *testing.T) {
 		t.Error("the pages differ")
 	}
 }
-
-// The reader by hand and the general one see the same in everything that the recorder writes.
-func TestScanOpAgreesWithTheGeneralReader(t *testing.T) {
-	dir, _, _ := record(t, "orders")
-	n := 0
-	if _, err := history.ReadLines(dir, history.HistoryFile, func(line []byte) error {
-		op, err := history.ParseOperation(line)
-		if err != nil {
-			return err
-		}
-		h, ok := scanOp(line)
-		if op.Meta == nil && !ok {
-			t.Errorf("not read: %s", line)
-		}
-		if want := headOf(op); ok && told(h) != told(want) {
-			t.Errorf("got %s\nwant %s", told(h), told(want))
-		}
-		n++
-		return nil
-	}); err != nil || n < 100 {
-		t.Fatalf("%d operations, %v", n, err)
-	}
-	for _, odd := range []string{``, `{}`, `{"id":"a\"b","node":1,"invoke":1,"outcome":"ok","produce":{}}`, `{"id":"a","node":1,"invoke":99999999999999999999,"outcome":"ok"}`} {
-		if _, ok := scanOp([]byte(odd)); ok {
-			t.Errorf("%q was read by hand", odd)
-		}
-	}
-}
-
-func told(h opHead) string {
-	return fmt.Sprintf("%s %d %d %s %s %s %s %d %d", h.id, h.invoke, h.complete, h.outcome, h.err, h.kind, h.topic, h.partition, h.count)
-}

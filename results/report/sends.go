@@ -92,16 +92,16 @@ func (c *collected) sendsTo(p history.TopicPartition) *sends {
 }
 
 // take takes a send to the partition.
-func (s *sends) take(h opHead, whole func() (*history.Operation, error)) {
+func (s *sends) take(op *history.Operation) {
 	s.Total++
-	p := sendPoint{at: max(h.complete, h.invoke), offset: -1}
-	if op, err := whole(); err == nil && op.Produce != nil && len(op.Produce.Offsets) > 0 {
+	p := sendPoint{at: max(op.Complete, op.Invoke), offset: -1}
+	if len(op.Produce.Offsets) > 0 {
 		p.offset = op.Produce.Offsets[0]
 	}
-	if class, lost := s.c.lost[string(h.id)]; lost {
-		p.class, p.id = class, string(h.id)
-	} else if string(h.outcome) != string(history.OK) {
-		p.class = classOf(string(h.outcome))
+	if class, lost := s.c.lost[op.ID]; lost {
+		p.class, p.id = class, op.ID
+	} else if op.Outcome != history.OK {
+		p.class = classOf(string(op.Outcome))
 	}
 	cell := [2]int64{(p.at - s.c.From) * sendColumns / max(s.c.To-s.c.From, 1), p.offset / sendSteps}
 	if p.class == 0 && s.grid[cell] || p.class != 0 && len(s.points)-len(s.grid) >= maxOdd {

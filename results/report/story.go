@@ -83,7 +83,7 @@ func (c *collected) newStory(first finding) *story {
 		if op != nil {
 			s.ids[op.ID], s.cited[op.ID] = true, true
 			s.operations = append(s.operations, op)
-			s.keys[keyOf(headOf(op))] = true
+			s.keys[keyOf(op)] = true
 			at = cmp.Or(at, op.Complete, op.Invoke)
 		}
 	}
@@ -108,12 +108,20 @@ func evidence(line string) (*history.Event, *history.Operation) {
 }
 
 // keyOf is what an operation is about: a partition, or a topic.
-func keyOf(h opHead) string {
-	switch h.kind {
-	case "produce", "consume", "drain":
-		return fmt.Sprintf("%s-%d", h.topic, h.partition)
+func keyOf(op *history.Operation) string {
+	switch {
+	case op.Produce != nil:
+		return fmt.Sprintf("%s-%d", op.Produce.Topic, op.Produce.Partition)
+	case op.Consume != nil:
+		return fmt.Sprintf("%s-%d", op.Consume.Topic, op.Consume.Partition)
+	case op.Drain != nil:
+		return fmt.Sprintf("%s-%d", op.Drain.Topic, op.Drain.Partition)
+	case op.Create != nil:
+		return op.Create.Topic
+	case op.Meta != nil:
+		return op.Meta.Name
 	}
-	return string(h.topic)
+	return ""
 }
 
 // keyOfEvent is what an event is about: a partition, or the key of a proposal; "" for others.
@@ -208,20 +216,17 @@ func (s *story) concerns(e *history.Event) bool {
 }
 
 // operation takes an operation that the violation names, or that is about the same at that time.
-func (s *story) operation(h opHead, whole func() (*history.Operation, error)) {
-	if h.tagged != nil && s.c.Run.Outside() {
-		s.lineage.Operation(h.tagged)
-	} else if h.kind == "meta" && string(h.outcome) != string(history.OK) {
-		if op, err := whole(); err == nil {
-			s.lineage.Operation(op)
-		}
+func (s *story) operation(op *history.Operation) {
+	failedMeta := op.Meta != nil && op.Outcome != history.OK
+	if failedMeta || (op.Tagged != nil && s.c.Run.Outside()) {
+		s.lineage.Operation(op)
 	}
 	if s.ofTransaction() {
 		return
 	}
-	if !s.ids[string(h.id)] {
-		s.seekOverwrite(h, whole)
-		if !s.takes(h) {
+	if !s.ids[op.ID] {
+		s.seekOverwrite(op)
+		if !s.takes(op) {
 			return
 		}
 		if len(s.operations) >= maxGathered {
@@ -229,17 +234,15 @@ func (s *story) operation(h opHead, whole func() (*history.Operation, error)) {
 			return
 		}
 	}
-	if op, err := whole(); err == nil { // an error is counted where the file is read
-		s.operations = append(s.operations, op)
-	}
+	s.operations = append(s.operations, op)
 }
 
 // takes reports whether an operation that the violation does not name belongs to the story.
-func (s *story) takes(h opHead) bool {
-	if s.coordinated() && h.tagged != nil {
-		return s.lineage.Requests.Take(h.tagged, state.Window{From: s.from, To: s.to}, s.at())
+func (s *story) takes(op *history.Operation) bool {
+	if s.coordinated() && op.Tagged != nil {
+		return s.lineage.Requests.Take(op, state.Window{From: s.from, To: s.to}, s.at())
 	}
-	return cmp.Or(h.complete, h.invoke) >= s.from && h.invoke <= s.to && h.kind != "drain" && s.keys[keyOf(h)]
+	return cmp.Or(op.Complete, op.Invoke) >= s.from && op.Invoke <= s.to && op.Drain == nil && s.keys[keyOf(op)]
 }
 
 // settle brings what was gathered into order, each record once.

@@ -19,6 +19,20 @@ type EventLine struct {
 	event   *history.Event
 }
 
+// LineOf finds the kind and the time of a line. It decodes only a line that does not begin as the
+// recorder's do. Kind is nil if such a line is no known event.
+func LineOf(text []byte) EventLine {
+	line := EventLine{Text: text}
+	rest, usual := bytes.CutPrefix(text, []byte(`{"event":"`))
+	line.Time = line.number(`,"time":`)
+	if usual && line.Time > 0 {
+		line.Kind, _, _ = bytes.Cut(rest, []byte(`"`))
+	} else if e := line.Event(); e != nil {
+		line.Kind, line.Time = []byte(e.Body.Kind()), e.Time
+	}
+	return line
+}
+
 // Event decodes the line. It returns nil for a damaged line, and for an unknown kind of event.
 func (line *EventLine) Event() *history.Event {
 	if !line.decoded {
