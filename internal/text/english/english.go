@@ -10,6 +10,8 @@ package english
 import (
 	"fmt"
 	"strings"
+
+	"github.com/dustin/go-humanize"
 )
 
 // Plural is a count with its noun: "1 record", "2000 records".
@@ -29,13 +31,7 @@ func Count[N int | int64](n N, noun string) string {
 }
 
 // Number writes a number with its thousands apart: "12,345".
-func Number[N int | int64](n N) string {
-	if -1000 < n && n < 1000 {
-		return fmt.Sprint(n)
-	}
-	lastThree := max(n%1000, -(n % 1000))
-	return fmt.Sprintf("%s,%03d", Number(n/1000), lastThree)
-}
+func Number[N int | int64](n N) string { return humanize.Comma(int64(n)) }
 
 // Node is a node's name: "n1".
 func Node(id int32) string { return fmt.Sprintf("n%d", id) }
