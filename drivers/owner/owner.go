@@ -21,6 +21,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gofrs/flock"
+
 	"soak/internal/input/statedir"
 )
 
@@ -30,8 +32,7 @@ var ErrHeld = errors.New("its lock is held by a run that is still alive")
 // Lock is an id held by this process. It ends with Release or with the process, however that ends.
 type Lock struct {
 	id   string
-	path string
-	file *os.File
+	file *flock.Flock
 }
 
 // ID is the id that is held.
@@ -61,15 +62,12 @@ func Acquire(id string) (*Lock, error) {
 
 // tryAcquire returns nil, ErrHeld when somebody else has the lock, or removed the file in the middle.
 func tryAcquire(id, path string) (*Lock, error) {
-	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
+	f := flock.New(path, flock.SetFlag(os.O_CREATE|os.O_RDWR)) // NFS locks only a writable file
+	locked, err := f.TryLock()
 	if err != nil {
-		return nil, fmt.Errorf("opening the lock of %s: %w", id, err)
+		return nil, fmt.Errorf("locking %s: %w", path, err)
 	}
-	if ok, err := flock(f); err != nil || !ok {
-		f.Close()
-		if err != nil {
-			return nil, fmt.Errorf("locking %s: %w", path, err)
-		}
+	if !locked {
 		return nil, ErrHeld
 	}
 	// Release unlinks the file before it unlocks: a lock on a file that is no longer in the folder is worth nothing.
@@ -82,7 +80,7 @@ func tryAcquire(id, path string) (*Lock, error) {
 		f.Close()
 		return nil, ErrHeld
 	}
-	return &Lock{id: id, path: path, file: f}, nil
+	return &Lock{id: id, file: f}, nil
 }
 
 // Release gives the id up. Releasing twice, or a nil lock, does nothing.
@@ -90,7 +88,7 @@ func (l *Lock) Release() error {
 	if l == nil || l.file == nil {
 		return nil
 	}
-	err := os.Remove(l.path)
+	err := os.Remove(l.file.Path())
 	if errors.Is(err, fs.ErrNotExist) {
 		err = nil
 	}
@@ -109,16 +107,10 @@ func Alive(id string) bool {
 	if err != nil {
 		return true
 	}
-	f, err := os.OpenFile(path, os.O_RDWR, 0)
-	if errors.Is(err, fs.ErrNotExist) {
-		return false
-	}
-	if err != nil {
-		return true
-	}
+	f := flock.New(path, flock.SetFlag(os.O_RDWR))
 	defer f.Close()
-	free, err := flock(f)
-	return err != nil || !free
+	free, err := f.TryLock()
+	return !free && !errors.Is(err, fs.ErrNotExist)
 }
 
 // Leftovers lists the ids that have left a lock file or a record behind and are no longer alive, in order.

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -9,8 +10,9 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"time"
+
+	"github.com/gofrs/flock"
 
 	"soak/history"
 	"soak/internal/input/runfiles"
@@ -134,17 +136,12 @@ const lockPatience = 20 * time.Second
 
 // lock takes the folder for this process, until unlock or the process's end.
 func lock(parent string) (unlock func(), err error) {
-	dir, err := os.Open(parent)
-	if err != nil {
-		return nil, err
+	ctx, cancel := context.WithTimeout(context.Background(), lockPatience)
+	defer cancel()
+	dir := flock.New(parent, flock.SetFlag(os.O_RDONLY))
+	// A file system without locks still appends whole lines, and replaces the page as a whole.
+	if _, err := dir.TryLockContext(ctx, 10*time.Millisecond); errors.Is(err, context.DeadlineExceeded) {
+		return nil, fmt.Errorf("another process has held the lock on %s for %s", parent, lockPatience)
 	}
-	for began := time.Now(); ; time.Sleep(10 * time.Millisecond) {
-		// A file system without locks still appends whole lines, and replaces the page as a whole.
-		if err := syscall.Flock(int(dir.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); !errors.Is(err, syscall.EWOULDBLOCK) {
-			return func() { _ = dir.Close() }, nil // nothing was written to it
-		}
-		if time.Since(began) > lockPatience {
-			return nil, errors.Join(fmt.Errorf("another process has held the lock on %s for %s", parent, lockPatience), dir.Close())
-		}
-	}
+	return func() { _ = dir.Close() }, nil // nothing was written to it
 }

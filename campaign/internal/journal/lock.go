@@ -6,7 +6,8 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"syscall"
+
+	"github.com/gofrs/flock"
 
 	"soak/chaos/scenario"
 )
@@ -15,6 +16,7 @@ import (
 // killed campaign leaves nothing that blocks the next.
 type lockedFile struct {
 	*os.File
+	lock *flock.Flock
 	sync bool  // after each write
 	torn error // why the rest of a failed write could not be removed; Open removes it
 }
@@ -24,12 +26,13 @@ func openLocked(path string, sync bool) (*lockedFile, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the campaign's journal: %w", err)
 	}
+	lock := flock.New(path, flock.SetFlag(os.O_RDWR))
 	// Where a file system has no locks, the campaign goes on without.
-	if err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); errors.Is(err, syscall.EWOULDBLOCK) {
+	if locked, err := lock.TryLock(); err == nil && !locked {
 		busy := &scenario.Error{Msg: "a campaign is under way in " + filepath.Dir(path), Hint: "wait for its end, or " + another}
 		return nil, errors.Join(busy, f.Close())
 	}
-	return &lockedFile{File: f, sync: sync}, nil
+	return &lockedFile{File: f, lock: lock, sync: sync}, nil
 }
 
 // Write writes all or nothing. A later line behind half a line would damage the journal for good.
@@ -52,19 +55,13 @@ func (f *lockedFile) Write(b []byte) (int, error) {
 	return 0, errors.Join(err, f.torn)
 }
 
-// Close unlocks first: a child process that is just starting shares the lock until its exec.
-func (f *lockedFile) Close() error {
-	_ = syscall.Flock(int(f.Fd()), syscall.LOCK_UN) // fails only where there was no lock
-	return f.File.Close()
-}
+func (f *lockedFile) Close() error { return errors.Join(f.File.Close(), f.lock.Close()) }
 
 // InUse reports whether a campaign or hunt has the journal in dir open. Such a writer holds an
 // exclusive lock, so an attempt to take a shared one would block.
 func InUse(dir string) bool {
-	f, err := os.Open(filepath.Join(dir, File))
-	if err != nil {
-		return false
-	}
-	defer f.Close()
-	return errors.Is(syscall.Flock(int(f.Fd()), syscall.LOCK_SH|syscall.LOCK_NB), syscall.EWOULDBLOCK)
+	lock := flock.New(filepath.Join(dir, File), flock.SetFlag(os.O_RDONLY))
+	defer lock.Close()
+	free, err := lock.TryRLock()
+	return err == nil && !free
 }

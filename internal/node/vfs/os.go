@@ -2,8 +2,11 @@ package vfs
 
 import (
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
+
+	"github.com/gofrs/flock"
 )
 
 // OS is the machine's own file system. Files are made with mode 0644 and directories with 0755, before the umask.
@@ -92,4 +95,18 @@ func (osFS) SyncDir(dir string) error {
 		err = cerr
 	}
 	return err
+}
+
+// Lock uses flock(2): it belongs to the open file, so a second opener in the same process is
+// refused too, and the kernel gives it back when the process dies, however it dies.
+func (osFS) Lock(path string) (io.Closer, error) {
+	lock := flock.New(path, flock.SetFlag(os.O_RDWR|os.O_CREATE), flock.SetPermissions(0o644))
+	locked, err := lock.TryLock()
+	if err != nil {
+		return nil, err
+	}
+	if !locked {
+		return nil, &fs.PathError{Op: "lock", Path: path, Err: ErrLocked}
+	}
+	return lock, nil
 }
