@@ -7,8 +7,8 @@ import (
 
 	"soak/campaign/clusters"
 	"soak/internal/kafka/clientlib"
-	"soak/results/huntreport"
 	"soak/results/listing"
+	"soak/results/words"
 )
 
 // windDown is how long a run takes to end once it is interrupted.
@@ -168,7 +168,7 @@ func (p *Plan) taskOf(part *progress) (t *Task, why string) {
 		return nil, ""
 	}
 	if t.needs+p.keptForComparisons(part, t.needs) > p.timeLeft() {
-		return nil, "no time was left for it: a run needs about " + huntreport.Length(t.needs.Seconds())
+		return nil, "no time was left for it: a run needs about " + words.Duration(t.needs)
 	}
 	return t, ""
 }

@@ -9,7 +9,7 @@ import (
 
 	"soak/campaign/internal/swarm"
 	"soak/internal/input/runspec"
-	"soak/results/huntreport"
+	"soak/results/words"
 )
 
 // A refusal may last, as when the server has no transactions, or pass, as when somebody rebuilds
@@ -91,6 +91,6 @@ func (p *Plan) idleWords() string {
 	if idle <= p.idleAllowed() || p.whyIdle() == "" {
 		return ""
 	}
-	used, planned := huntreport.Length((p.Time - idle).Seconds()), huntreport.Length(p.Time.Seconds())
+	used, planned := words.Duration(p.Time-idle), words.Duration(p.Time)
 	return fmt.Sprintf("the hunt tested for only %s of %s, as even the search %s", used, planned, p.whyIdle())
 }

@@ -39,7 +39,7 @@ func (r *Result) Effort() string {
 		runs += p.AllRuns()
 		starved += p.Starved
 	}
-	text := fmt.Sprintf("%s: %s in %s", r.Server, english.Plural(runs, "run"), Length(r.Seconds))
+	text := fmt.Sprintf("%s: %s in %s", r.Server, english.Plural(runs, "run"), length(r.Seconds))
 	if r.BusyPercent > 0 {
 		text += fmt.Sprintf("; the cores were %d %% busy", r.BusyPercent)
 	}
@@ -47,17 +47,6 @@ func (r *Result) Effort() string {
 		text += fmt.Sprintf("; %s lacked a processor", english.Plural(starved, "run"))
 	}
 	return text
-}
-
-// Length is as in "45 s", "12 min" or "8.0 h".
-func Length(seconds float64) string {
-	switch {
-	case seconds < 100:
-		return fmt.Sprintf("%.0f s", seconds)
-	case seconds < 100*60:
-		return fmt.Sprintf("%.0f min", seconds/60)
-	}
-	return fmt.Sprintf("%.1f h", seconds/3600)
 }
 
 // HarmWords say what the finding does to users.
@@ -204,7 +193,9 @@ func (p *Part) LeftWords() string {
 func (r *Result) PartRows() [][]string {
 	rows := [][]string{{"part", "time", "runs", "tried", "left"}}
 	for _, p := range r.Parts {
-		rows = append(rows, []string{p.Name, Length(p.Seconds), p.RunWords(), p.TriedWords(), p.LeftWords()})
+		rows = append(rows, []string{p.Name, length(p.Seconds), p.RunWords(), p.TriedWords(), p.LeftWords()})
 	}
 	return rows
 }
+
+func length(seconds float64) string { return words.Duration(time.Duration(seconds) * time.Second) }

@@ -52,7 +52,7 @@ func (r *Result) Write(dir string) (err error) {
 var pageText string
 
 var pageTemplate = template.Must(template.New("hunt").Funcs(template.FuncMap{
-	"style": overview.Style, "cut": words.Cut, "length": Length, "anchor": anchor,
+	"style": overview.Style, "cut": words.Cut, "length": length, "anchor": anchor,
 	"link": func(folder string) string { return "./" + url.PathEscape(folder) + "/" + results.ReportFile },
 }).Parse(pageText))
 

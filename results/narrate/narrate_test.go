@@ -19,8 +19,8 @@ func TestViolation(t *testing.T) {
 	for want, v := range map[string]checkers.Violation{
 		"n1 acknowledged 1 record of orders-0 (offset 7) that was lost; n2 became the leader without it at 5.000 s " +
 			"(2.000 s after the start, during fault 3 (link-delay of n1)). Cause: fault 4 (kill of n1) at 3.000 s": {Time: 3e9, Faults: []int{3}, Facts: lost},
-		"as stored (7.000 s after the start, on n2, 1.00 s after the end of fault 4 (kill of n1))": {Time: 8e9, Nodes: []int32{2}},
-		"as stored (29.000 s after the start, while no fault was active)":                          {Time: 30e9},
+		"as stored (7.000 s after the start, on n2, 1.0 s after the end of fault 4 (kill of n1))": {Time: 8e9, Nodes: []int32{2}},
+		"as stored (29.000 s after the start, while no fault was active)":                         {Time: 30e9},
 		"as stored (on n3)":          {Facts: checkers.Facts{AtFault: []int32{3}}},
 		"as stored (during fault 9)": {Faults: []int{9}},
 		"as stored":                  {},

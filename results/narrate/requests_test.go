@@ -37,7 +37,7 @@ func TestATornTransactionIsToldRequestByRequest(t *testing.T) {
 		{"first", "torn"},
 		{"requests", "2.000 s: EndTxn v4 to abort T1.1: ok"},
 		{"", "3.000 s: Produce v9 of T1.2 to out-0: ok"},
-		{"", "4.000 s: EndTxn v4 to abort T1.1, delivered 3.00 s late: ok. It ends T1.2 instead"},
+		{"", "4.000 s: EndTxn v4 to abort T1.1, delivered 3.0 s late: ok. It ends T1.2 instead"},
 		{"", "5.000 s: Produce v9 of T1.2 to out-1: ok"},
 		{"", "6.000 s: EndTxn v4 to commit T1.2: ok"},
 		{"known", Known(v)},

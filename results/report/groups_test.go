@@ -170,7 +170,7 @@ func TestGroupsAreDrawn(t *testing.T) {
 		"g0-m2, stalled: partitions 1 4 (28.500 s to 32.500 s", "g0-m2, stalled: no partitions (32.500 s to 36.500 s",
 		"rebalance: generation 2, 12.500 s",
 		"n1 is the coordinator, and acknowledges commits (0.500 s to 59.500 s", "n2 is the coordinator, and acknowledges commits (67.500 s to",
-		`<td class="num">12</td><td class="num">7.00 s</td><td class="num">0</td><td class="num">48</td><td>orders-0 from 60.5 s, fault 1</td>`,
+		`<td class="num">12</td><td class="num">7.0 s</td><td class="num">0</td><td class="num">48</td><td>orders-0 from 60.5 s, fault 1</td>`,
 		"120 committed, 12 aborted, 12 of unknown outcome", `data-unit="committed a second" data-values="1 1 1 `)
 	for _, not := range []string{"too close to be drawn", "left out, because"} {
 		if strings.Contains(page, not) {

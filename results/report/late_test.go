@@ -25,7 +25,7 @@ func TestALateMessageIsAmongTheStepsAndInTheTableOfPairs(t *testing.T) {
 			told = append(told, fmt.Sprint((st.at-base)/second, " ", st.Text))
 		}
 	}
-	const want = "4 fault 2 holds back: WriteTxnMarkers response from n3 to n1|7 fault 2 delivers, 3.00 s late: WriteTxnMarkers response from n3 to n1"
+	const want = "4 fault 2 holds back: WriteTxnMarkers response from n3 to n1|7 fault 2 delivers, 3.0 s late: WriteTxnMarkers response from n3 to n1"
 	if got := strings.Join(told, "|"); got != want {
 		t.Errorf("the steps are %q", got)
 	}

@@ -164,7 +164,7 @@ func TestEightHoursFitOnAPage(t *testing.T) {
 	if len(page) > maxPage {
 		t.Errorf("the page has %d bytes, want at most %d", len(page), maxPage)
 	}
-	for _, want := range []string{"one value every 8.00 s", "too close to be drawn one by one", `id="violation-1"`, `<td class="num">480</td>`} {
+	for _, want := range []string{"one value every 8.0 s", "too close to be drawn one by one", `id="violation-1"`, `<td class="num">480</td>`} {
 		if !strings.Contains(page, want) {
 			t.Errorf("the page does not say %q", want)
 		}

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize"
+
 	"soak/results/words"
 )
 
@@ -184,15 +186,7 @@ func (t *timeline) latency() {
 		of("line p99", func(x *cell) int64 { return x.p99 }), of("line p50", func(x *cell) int64 { return x.p50 }))
 }
 
-func bytesWords(n int64) string {
-	switch {
-	case n >= 1<<30:
-		return fmt.Sprintf("%.1f GiB", float64(n)/(1<<30))
-	case n >= 1<<20:
-		return fmt.Sprintf("%.0f MiB", float64(n)/(1<<20))
-	}
-	return fmt.Sprintf("%d KiB", n>>10)
-}
+func bytesWords(n int64) string { return humanize.IBytes(uint64(max(n, 0))) }
 
 // Hover is what the script shows under the pointer: the axis, and the cells' values. Times are µs.
 func (c *collected) Hover() (template.JS, error) {

@@ -2,6 +2,7 @@ package words
 
 import (
 	"fmt"
+	"math"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -26,27 +27,36 @@ func Plural(n int64, what string) string { return english.Count(n, what) }
 // Count is a number with its thousands apart.
 func Count(n int64) string { return english.Number(n) }
 
-// Length is a length of time as people say it: "12 ms", "3.2 s".
-func Length(ns int64) string {
-	d := time.Duration(ns)
-	switch {
+// Duration is a length of time as people say it: "12 ms", "3.2 s", "2 min 5 s", "8.5 h".
+func Duration(d time.Duration) string {
+	switch seconds := d.Round(time.Second); {
+	case d == 0:
+		return "0 s"
 	case d < 0:
-		return "−" + Length(-ns)
+		return "−" + Duration(-max(d, -math.MaxInt64))
 	case d < 10*time.Microsecond:
-		return fmt.Sprintf("%d ns", ns)
+		return fmt.Sprintf("%d ns", d)
 	case d < time.Millisecond:
 		return fmt.Sprintf("%d µs", d.Microseconds())
 	case d < 10*time.Millisecond:
-		return fmt.Sprintf("%.1f ms", float64(ns)/1e6)
+		return fmt.Sprintf("%.1f ms", float64(d)/1e6)
 	case d < time.Second:
 		return fmt.Sprintf("%d ms", d.Milliseconds())
 	case d < 10*time.Second:
-		return fmt.Sprintf("%.2f s", d.Seconds())
-	case d < 5*time.Minute:
+		return strings.TrimSuffix(fmt.Sprintf("%.2f", d.Seconds()), "0") + " s"
+	case d < 100*time.Second:
 		return fmt.Sprintf("%.1f s", d.Seconds())
+	case d >= 100*time.Minute:
+		return strings.TrimSuffix(fmt.Sprintf("%.1f", d.Hours()), ".0") + " h"
+	case seconds%time.Minute == 0:
+		return fmt.Sprintf("%d min", seconds/time.Minute)
+	default:
+		return fmt.Sprintf("%d min %d s", seconds/time.Minute, seconds%time.Minute/time.Second)
 	}
-	return d.Round(time.Second).String()
 }
+
+// Length is Duration for the nanoseconds that records hold.
+func Length(ns int64) string { return Duration(time.Duration(ns)) }
 
 // Cut shortens a text to at most n characters.
 func Cut(text string, n int) string {

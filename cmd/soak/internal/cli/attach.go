@@ -5,10 +5,13 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize"
+
 	"soak/chaos/runloop"
 	"soak/cmd/soak/internal/show"
 	"soak/drivers/attached"
 	"soak/internal/text/shell"
+	"soak/results/words"
 	"soak/run"
 	"soak/workloads/workload"
 )
@@ -67,9 +70,9 @@ func (t *task) sayPlan(r *run.Run, topic attached.Topic) {
 	desc := r.Desc
 	load, length := r.Load()
 	rate := load.Produce.Rate
-	until := "until Ctrl-C, for " + show.Seconds(attached.LongestRun) + " at most"
+	until := "until Ctrl-C, for " + words.Duration(attached.LongestRun) + " at most"
 	if length > 0 {
-		until = "for " + show.Seconds(length)
+		until = "for " + words.Duration(length)
 	}
 	most := int64(rate) * int64(load.Produce.ValueBytes+recordOverhead)
 	t.say("%s, %s: %s records a second to the topic %s, %s", desc.Attached.Software, show.Plural(int64(desc.Nodes), "broker"), show.Count(int64(rate)), topic.Name, until)
@@ -91,11 +94,11 @@ func (t *task) sayPlan(r *run.Run, topic attached.Topic) {
 		fate += ", and nothing else is changed"
 	}
 	t.say("each replica takes %s an hour, and at most %s in all; the topic %s",
-		show.Bytes(most*3600), show.Bytes(most*int64(attached.LongestLoad(length)/time.Second)), fate)
+		humanize.Bytes(uint64(most)*3600), humanize.Bytes(uint64(most)*uint64(attached.LongestLoad(length)/time.Second)), fate)
 	for _, c := range load.Active() {
 		if writer, ok := c.Settings.(workload.Writing); ok {
 			records, bytes := writer.MostPerSecond()
-			t.say("the producers of %s add up to %s an hour to each replica", c.Name, show.Bytes(int64(bytes+records*recordOverhead)*3600))
+			t.say("the producers of %s add up to %s an hour to each replica", c.Name, humanize.Bytes(uint64(bytes+records*recordOverhead)*3600))
 		}
 	}
 	for _, line := range more {

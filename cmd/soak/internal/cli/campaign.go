@@ -24,6 +24,7 @@ import (
 	"soak/internal/version"
 	"soak/results/again"
 	"soak/results/listing"
+	"soak/results/words"
 	"soak/run"
 	"soak/run/launch"
 )
@@ -144,7 +145,7 @@ func (e *env) campaign(f *campaignFlags) (int, error) {
 			of = fmt.Sprintf(" of %d", f.Shard.Count(f.Seeds))
 		}
 		e.say("%s  %d%s seeds, %.1f/s, %s simulated, %s, %s, %s failed in %s",
-			took.Round(time.Second), t.Seeds, of, float64(done)/took.Seconds(), long(t.Virtual), show.Plural(int64(t.Faults), "fault"), show.Plural(int64(len(t.Holes())), "coverage hole"),
+			took.Round(time.Second), t.Seeds, of, float64(done)/took.Seconds(), words.Duration(t.Virtual), show.Plural(int64(t.Faults), "fault"), show.Plural(int64(len(t.Holes())), "coverage hole"),
 			show.Plural(int64(t.Failed), "seed"), show.Plural(int64(len(t.Rows())), "group"))
 	}
 	began := time.Now()
@@ -197,17 +198,6 @@ func seldom() (due func(took time.Duration) bool) {
 	}
 }
 
-// long is a duration of hours or days in words.
-func long(d time.Duration) string {
-	switch {
-	case d >= 48*time.Hour:
-		return fmt.Sprintf("%.1f days", d.Hours()/24)
-	case d >= 2*time.Hour:
-		return fmt.Sprintf("%.1f h", d.Hours())
-	}
-	return d.Round(time.Second).String()
-}
-
 // campaignEnd prints what came of it.
 func (e *env) campaignEnd(s campaignSummary, f *campaignFlags, t *campaign.Tally, kept []campaign.Kept) {
 	if e.json {
@@ -215,7 +205,7 @@ func (e *env) campaignEnd(s campaignSummary, f *campaignFlags, t *campaign.Tally
 		return
 	}
 	e.printLine("%s  %s: %s; %s simulated in %s, %s, %s simulated twice",
-		s.head(), count(t.Seeds, "seed"), t.Outcomes(), long(t.Virtual), s.took.Round(time.Second), findings(s.seeds), thousands(t.Rechecked))
+		s.head(), count(t.Seeds, "seed"), t.Outcomes(), words.Duration(t.Virtual), s.took.Round(time.Second), findings(s.seeds), thousands(t.Rechecked))
 	s.printGaps()
 	if s := t.Snapshots; len(s) > 0 {
 		e.print("raft snapshots: %d taken, %d restored at a start, %d sent and installed\n", s[history.SnapshotTaken], s[history.SnapshotRestored], s[history.SnapshotInstalled])
@@ -239,7 +229,7 @@ func (e *env) campaignEnd(s campaignSummary, f *campaignFlags, t *campaign.Tally
 func (e *env) campaignFailure(s campaignSummary, f *campaignFlags, k campaign.Kept) {
 	example := fmt.Sprintf("shortest: seed %d, %s", k.Seed, count(k.Faults, "fault"))
 	if k.At > 0 {
-		example += fmt.Sprintf(", %s after the start", show.Seconds(time.Duration(k.At)))
+		example += fmt.Sprintf(", %s after the start", words.Duration(time.Duration(k.At)))
 	}
 	s.printRow(k.Row, "", example)
 	line := shell.Command(again.Run(e.program(), []string{campaign.SeedFile(f.Dir, k.Seed)}, run.Simulated, k.Seed, f.Bugs)...)

@@ -13,6 +13,7 @@ import (
 	"soak/cmd/soak/internal/show"
 	"soak/internal/text/english"
 	"soak/internal/text/shell"
+	"soak/results/words"
 )
 
 // profileProgress prints a line for a run, or says what the journal held.
@@ -95,7 +96,7 @@ func (s profileSummary) print() {
 		head = ""
 	}
 	e.printLine("%s%s on %s: %s; %s in %s, %s", head, count(s.Seeds, "seed"), s.server(), s.Outcomes(),
-		count(s.AllRuns(), "run"), long(s.Took), findings(s.seeds))
+		count(s.AllRuns(), "run"), words.Duration(s.Took), findings(s.seeds))
 	s.printGaps()
 	if s.Swept != nil {
 		e.printLine("crash points: %s", sweptWords(s.Swept))

@@ -97,7 +97,7 @@ func (e *env) commands() *cobra.Command {
 	// workers, and shells the completion.
 	root.AddCommand(e.inner("sidecar", sidecar.Main), e.inner(docker.ThawCommand, docker.Thaw), e.inner(undo.Command, undo.Main), e.inner("relay", relay.Main), e.inner("hop", func(args []string, stdin io.Reader, _, stderr io.Writer) int {
 		return hop.Main(args, e.getenv, stdin, stderr)
-	}), e.inner(meter.Command, meter.Main), e.inner(nodedisk.Command, nodedisk.Main), simWorkerCommand(e), childRunCommand(e), jobPodCommand(e), completeCommand(e))
+	}), e.inner(meter.Command, meter.Main), e.inner(nodedisk.Command, nodedisk.Main), simWorkerCommand(e), childRunCommand(e), jobPodCommand(e))
 	return root
 }
 

@@ -16,6 +16,7 @@ import (
 	"soak/history"
 	"soak/internal/text/english"
 	"soak/internal/text/exitcode"
+	"soak/results/words"
 	"soak/run/control"
 )
 
@@ -177,11 +178,11 @@ func (e *env) printFault(f control.FaultStatus, evidence []history.Evidence) {
 	case f.State == "waiting":
 		state = "waiting, not confirmed yet"
 	case f.Healed != 0:
-		state = fmt.Sprintf("healed after %s", show.Seconds(time.Duration(f.HealAsked-f.Effective)))
+		state = fmt.Sprintf("healed after %s", words.Duration(time.Duration(f.HealAsked-f.Effective)))
 	case f.Lapsed != 0:
 		state = "ended early: not in effect any more"
 	case f.Effective != 0:
-		state = fmt.Sprintf("%s, since %s ago", f.State, show.Seconds(time.Duration(time.Now().UnixNano()-f.Effective)))
+		state = fmt.Sprintf("%s, since %s ago", f.State, words.Duration(time.Duration(time.Now().UnixNano()-f.Effective)))
 	}
 	if f.Healed == 0 && f.Ends != 0 {
 		state += ", for " + endOf(f.Ends) + " more"

@@ -2,16 +2,26 @@ package cli
 
 import (
 	"bytes"
+	"io"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/spf13/cobra"
 
 	"soak/chaos/scenario"
 )
 
 func TestComplete(t *testing.T) {
 	t.Setenv("XDG_STATE_HOME", t.TempDir())
-	e := &env{stdout: &bytes.Buffer{}, stderr: &bytes.Buffer{}, getenv: noEnv}
+	complete := func(words []string) []string {
+		var out bytes.Buffer
+		Main(append([]string{"soak", cobra.ShellCompNoDescRequestCmd}, words...), &out, io.Discard, noEnv)
+		return slices.DeleteFunc(strings.Fields(out.String()), func(w string) bool {
+			// The shell drops these: the closing directive, and words that begin otherwise.
+			return strings.HasPrefix(w, ":") || !strings.HasPrefix(w, words[len(words)-1])
+		})
+	}
 	for line, want := range map[string]string{
 		"ru":                        "run",
 		"clus":                      "cluster",
@@ -23,7 +33,7 @@ func TestComplete(t *testing.T) {
 		"cluster up --dri":          "--driver",
 		"cluster up --own":          "",
 		"run --driver pro":          "process",
-		"run --driver = do":         "docker",
+		"run --driver do":           "docker",
 		"run --seed 7 sto":          "story",
 		"run quick ":                "",
 		"run --fail-fast ni":        "nightly",
@@ -40,12 +50,12 @@ func TestComplete(t *testing.T) {
 		"broker --":                 "--help",
 		"cluster fault power-loss ": "raft-leader partition-leader follower all n1 n2 n3",
 	} {
-		got := e.complete(strings.Split(line, " "))
+		got := complete(strings.Split(line, " "))
 		if strings.Join(got, " ") != want {
 			t.Errorf("%q is completed by %q, want %q", line, strings.Join(got, " "), want)
 		}
 	}
-	if got := e.complete([]string{"run", ""}); !slices.Equal(got, scenario.All()) {
+	if got := complete([]string{"run", ""}); !slices.Equal(got, scenario.All()) {
 		t.Errorf("the argument of run is one of %v", got)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
 	"soak/drivers/docker"
+	"soak/results/words"
 	"soak/run"
 	"soak/run/launch"
 )
@@ -86,7 +87,7 @@ func (e *env) detectForReal(f *selftestFlags, o campaign.DetectionOptions) (*cam
 		return nil, err
 	}
 	e.stop.calm("stopping: the current run is healed and judged (a second signal stops at once)")
-	runs, each := o.Seeds*(len(o.Bugs)+1), show.Seconds(o.Scenario.ExpectedInAll().Round(time.Second))
+	runs, each := o.Seeds*(len(o.Bugs)+1), words.Duration(o.Scenario.ExpectedInAll().Round(time.Second))
 	switch {
 	case o.BlackBox && o.Simulated:
 		e.say("%d simulated runs of the black-box broker, %d at a time", runs, o.Width)
@@ -107,7 +108,7 @@ func (e *env) tellBugRun(p campaign.Progress) {
 	}
 	why := ""
 	if r.Result == campaign.ResultFound {
-		why = fmt.Sprintf(" by %s after %s", r.By[0], show.Seconds(r.At))
+		why = fmt.Sprintf(" by %s after %s", r.By[0], words.Duration(r.At))
 	} else if r.Why != "" {
 		why = ", " + r.Why
 	}
@@ -165,7 +166,7 @@ func (t *detectionTable) entries(code int) []entry {
 		found, missed, lacking, other := x.Count(campaign.ResultFound), x.Count(campaign.ResultMissed), x.Count(campaign.ResultLacking), x.Count(campaign.ResultOther)
 		after := "-"
 		if at := x.Median(); at > 0 {
-			after = show.Seconds(at)
+			after = words.Duration(at)
 		}
 		entries = append(entries, entry{
 			map[string]any{"type": "bug", "name": x.Bug.Name, "found": found, "missed": missed, "lacking": lacking, "other": other,
@@ -233,7 +234,7 @@ func (t *detectionTable) sentence() string {
 		head = "ENDED EARLY  " + head
 	}
 	return fmt.Sprintf("%s  %s on %s, %s: %d found, %d missed, %d lacking, %d other; unmodified broker %s; took %s", head, t.name, t.driver,
-		show.Plural(int64(runs), "run"), sum[campaign.ResultFound], sum[campaign.ResultMissed], sum[campaign.ResultLacking], sum[campaign.ResultOther], t.held(), show.Seconds(t.took))
+		show.Plural(int64(runs), "run"), sum[campaign.ResultFound], sum[campaign.ResultMissed], sum[campaign.ResultLacking], sum[campaign.ResultOther], t.held(), words.Duration(t.took))
 }
 
 // markdown groups the bugs by how often they were found: what a page says of a scenario.

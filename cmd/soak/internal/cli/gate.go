@@ -25,6 +25,7 @@ import (
 	"soak/internal/text/shell"
 	"soak/internal/version"
 	"soak/results/narrate"
+	"soak/results/words"
 	"soak/run"
 	"soak/run/launch"
 	"soak/servers/profiles"
@@ -358,7 +359,7 @@ func (g *gateTask) onThisMachine(scenarios []*scenario.Scenario) (int, error) {
 
 func (g *gateTask) run(spread gate.Spread) (int, error) {
 	total := g.plan.Expected(spread)
-	g.say("gate %s: %s, about %s", g.plan.Name, show.Plural(int64(len(g.plan.Entries)), "scenario"), show.Seconds(total.Round(time.Second)))
+	g.say("gate %s: %s, about %s", g.plan.Name, show.Plural(int64(len(g.plan.Entries)), "scenario"), words.Duration(total.Round(time.Second)))
 	var beside error // of the page as it was written last
 	r, err := g.plan.RunSpread(gate.Options{
 		Do: g.once, Seed: newSeed, Now: time.Now, Stopped: g.stop.reason, Version: version.Get().Version,

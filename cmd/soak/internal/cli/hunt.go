@@ -24,6 +24,7 @@ import (
 	"soak/results/known"
 	"soak/results/ledger"
 	"soak/results/listing"
+	"soak/results/words"
 	"soak/servers"
 	"soak/servers/profiles"
 )
@@ -150,7 +151,7 @@ func (e *env) hunt(f *huntFlags) (int, error) {
 	server := f.Spec().Hidden()
 	server.Driver = strings.TrimPrefix(server.Driver, "auto")
 	o.ProbeFlags = server.Flags()
-	e.say("for %s; the page %s is renewed after each run", huntreport.Length(o.Time.Seconds()), filepath.Join(o.Dir, results.ReportFile))
+	e.say("for %s; the page %s is renewed after each run", words.Duration(o.Time), filepath.Join(o.Dir, results.ReportFile))
 	view := watch.NewHunt(watch.Config{Stderr: e.stderr, Style: show.StyleOf(e.stderr, e.getenv), Quiet: e.quiet}, o.Time)
 	e.stop.counting(view.Found)
 	o.Observer = view

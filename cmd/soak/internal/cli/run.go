@@ -20,6 +20,7 @@ import (
 	"soak/history"
 	"soak/internal/input/runspec"
 	"soak/results/known"
+	"soak/results/words"
 	"soak/run/launch"
 	"soak/servers/profiles"
 )
@@ -336,7 +337,7 @@ func (t *task) repeat(once func(nth int) (outcome, error)) (int, error) {
 
 // firstLine names the run: scenario, driver and why, seed, and how long it will take.
 func firstLine(plan *scenario.Scenario, driver, why string, seed uint64, injected []string) string {
-	s := fmt.Sprintf("%s on %s (%s), seed %d, about %s", plan.Name, driver, why, seed, show.Seconds(announced(plan, driver).Round(time.Second)))
+	s := fmt.Sprintf("%s on %s (%s), seed %d, about %s", plan.Name, driver, why, seed, words.Duration(announced(plan, driver).Round(time.Second)))
 	if driver == "sim" && !plan.OnlySearches() {
 		s += " of virtual time"
 		if plan.Search.On() {

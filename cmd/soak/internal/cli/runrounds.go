@@ -14,6 +14,7 @@ import (
 	"soak/cmd/soak/internal/show"
 	"soak/internal/text/shell"
 	"soak/results"
+	"soak/results/words"
 	"soak/run"
 	"soak/run/launch"
 )
@@ -134,7 +135,7 @@ func (t *task) endsNight(r *checkers.Report) bool {
 
 func (t *task) announceNight(n *run.Night, rounds int) {
 	d := n.Desc
-	line := fmt.Sprintf("%s on %s (%s), seed %d, %s of %s", d.Scenario, d.Driver, d.DriverWhy, d.Seed, show.Plural(int64(rounds), "round"), show.Seconds(t.flags.Round))
+	line := fmt.Sprintf("%s on %s (%s), seed %d, %s of %s", d.Scenario, d.Driver, d.DriverWhy, d.Seed, show.Plural(int64(rounds), "round"), words.Duration(t.flags.Round))
 	if node := n.Spared(); node != 0 {
 		line += fmt.Sprintf("; n%d is not restarted before the last", node)
 	}

@@ -15,6 +15,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
+	"soak/results/words"
 	"soak/run"
 )
 
@@ -206,7 +207,7 @@ func selftestEntries(t *campaign.Selftest, ids []string, code int) []entry {
 		}
 		at, by := "-", "-"
 		if x.At > 0 {
-			at = show.Seconds(x.At)
+			at = words.Duration(x.At)
 		}
 		if x.Right {
 			by = fmt.Sprintf("%s %d", x.Scenario, x.Seed)

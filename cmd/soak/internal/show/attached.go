@@ -10,6 +10,7 @@ import (
 	"soak/internal/text/english"
 	"soak/results/narrate"
 	"soak/results/report"
+	"soak/results/words"
 )
 
 // attachedLines say how an attached cluster was disturbed, and what became of the records.
@@ -99,7 +100,7 @@ func away(f *history.Fault) string {
 	if f.HealAsked == 0 {
 		return "not back"
 	}
-	return Seconds(time.Duration(f.HealAsked - f.Effective).Round(100 * time.Millisecond))
+	return words.Duration(time.Duration(f.HealAsked - f.Effective).Round(100 * time.Millisecond))
 }
 
 func times(n int) string {
@@ -119,7 +120,7 @@ func outages(f *report.Facts) string {
 		report.Gap
 	}{{"without a write ", f.Outage}, {"without a read ", f.ReadOutage}} {
 		if o.Length() > 0 {
-			text += between + o.without + Seconds(time.Duration(o.Length()).Round(100*time.Millisecond))
+			text += between + o.without + words.Duration(time.Duration(o.Length()).Round(100*time.Millisecond))
 			between = ", "
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"soak/history"
 	"soak/internal/text/shell"
 	"soak/results/report"
+	"soak/results/words"
 )
 
 var update = flag.Bool("update", false, "write what is printed to testdata")
@@ -243,8 +244,10 @@ func TestStyle(t *testing.T) {
 func TestWords(t *testing.T) {
 	for _, c := range []struct{ got, want string }{
 		{show.Count(0), "0"}, {show.Count(999), "999"}, {show.Count(1000), "1,000"}, {show.Count(-1234567), "-1,234,567"},
-		{show.Seconds(345 * time.Millisecond), "0.34 s"}, {show.Seconds(12340 * time.Millisecond), "12.3 s"},
-		{show.Seconds(125 * time.Second), "2 min 5 s"}, {show.Seconds(-1), "0 s"},
+		{words.Duration(345 * time.Millisecond), "345 ms"}, {words.Duration(12340 * time.Millisecond), "12.3 s"},
+		{words.Duration(125 * time.Second), "2 min 5 s"}, {words.Duration(0), "0 s"},
+		{words.Duration(3 * time.Second), "3.0 s"}, {words.Duration(3250 * time.Millisecond), "3.25 s"},
+		{words.Duration(8 * time.Hour), "8 h"}, {words.Duration(150 * time.Minute), "2.5 h"},
 		{show.Plural(1, "run"), "1 run"}, {show.Plural(2000, "run"), "2,000 runs"},
 		{shell.Command("soak", "run", "a b", "it's", ""), `soak run 'a b' 'it'\''s' ''`},
 		{show.Cut("abcdef", 5), "ab..."}, {show.Cut("abcde", 5), "abcde"},

@@ -131,7 +131,7 @@ func faultMoment(run *history.Run, f *history.Fault) report.Moment {
 	if !f.Proven() {
 		m.Text += ", not confirmed"
 	} else if f.Length() > 0 {
-		m.Text += ", for " + Seconds(f.Length())
+		m.Text += ", for " + words.Duration(f.Length())
 	}
 	return m
 }

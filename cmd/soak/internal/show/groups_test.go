@@ -17,11 +17,11 @@ func TestGroupsAreATableWhereItFits(t *testing.T) {
 	for columns, want := range map[int]string{
 		0: `
 groups               client             rebalances  longest stall  processed twice
-             reader  kafka-go, eager    12          6.20 s         1,047
+             reader  kafka-go, eager    12          6.2 s          1,047
              next    franz-go, KIP-848  1           unknown        0`,
 		70: `
 groups       reader (kafka-go, eager): 12 rebalances, longest stall
-             6.20 s, 1,047 processed twice
+             6.2 s, 1,047 processed twice
              next (franz-go, KIP-848): 1 rebalance, longest stall
              unknown, 0 processed twice`,
 	} {

@@ -5,7 +5,9 @@ package show
 import (
 	"io"
 	"os"
+	"regexp"
 	"strings"
+	"unicode/utf8"
 
 	"golang.org/x/term"
 )
@@ -104,18 +106,8 @@ func Size(w io.Writer) (columns, rows int) {
 	return 80, 24
 }
 
+// colourCode matches what paint puts around a text.
+var colourCode = regexp.MustCompile(`\x1b[^m]*m`)
+
 // Columns is how much of a line a text takes, colours left out.
-func Columns(t string) int {
-	n, in := 0, false
-	for _, r := range t {
-		switch {
-		case in:
-			in = r != 'm'
-		case r == '\x1b':
-			in = true
-		default:
-			n++
-		}
-	}
-	return n
-}
+func Columns(t string) int { return utf8.RuneCountInString(colourCode.ReplaceAllString(t, "")) }

@@ -1,10 +1,8 @@
 package show
 
 import (
-	"fmt"
 	"slices"
 	"strings"
-	"time"
 	"unicode/utf8"
 
 	"soak/results/words"
@@ -18,26 +16,6 @@ func Plural(n int64, one string) string { return words.Plural(n, one) }
 
 // Cut shortens a text to at most n characters.
 func Cut(t string, n int) string { return words.Cut(t, n) }
-
-// Seconds writes a duration as a person reads one: "0.35 s", "12.3 s", "2 min 5 s".
-func Seconds(d time.Duration) string {
-	switch {
-	case d < 0:
-		return "0 s"
-	case d < time.Second:
-		return fmt.Sprintf("%.2f s", d.Seconds())
-	case d < 100*time.Second:
-		return fmt.Sprintf("%.1f s", d.Seconds())
-	}
-	d = d.Round(time.Second)
-	if d >= 2*time.Hour && d%time.Hour == 0 {
-		return fmt.Sprintf("%d h", d/time.Hour)
-	}
-	if d%time.Minute == 0 {
-		return fmt.Sprintf("%d min", d/time.Minute)
-	}
-	return fmt.Sprintf("%d min %d s", d/time.Minute, d%time.Minute/time.Second)
-}
 
 const (
 	leastRoom = 28 // columns that a last cell is folded into at least; where there are fewer, it stands on lines of its own
@@ -120,19 +98,4 @@ func Fold(text string, n int) []string {
 		}
 	}
 	return append(lines, line)
-}
-
-// Bytes writes a size with two or three digits: 330 B, 2.6 GB.
-func Bytes(n int64) string {
-	size, unit := float64(n), ""
-	for _, unit = range []string{"B", "kB", "MB", "GB", "TB"} {
-		if size < 1000 || unit == "TB" {
-			break
-		}
-		size /= 1000
-	}
-	if size < 10 && unit != "B" {
-		return fmt.Sprintf("%.1f %s", size, unit)
-	}
-	return fmt.Sprintf("%.0f %s", size, unit)
 }

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"soak/chaos/runloop"
-	"soak/cmd/soak/internal/show"
 	"soak/history"
+	"soak/results/words"
 )
 
 // attachedPhases say what a run on an attached cluster does in its phases.
@@ -37,7 +37,7 @@ func attachedLine(s runloop.Status, m history.Metric, violations int) string {
 		}
 		parts = append(parts, state, throughput(m))
 		if m.LatencyMax > 0 {
-			parts = append(parts, "p99 "+millis(m.LatencyP99))
+			parts = append(parts, "p99 "+words.Length(m.LatencyP99))
 		}
 	}
 	return lineOf(parts, s, violations)
@@ -45,7 +45,7 @@ func attachedLine(s runloop.Status, m history.Metric, violations int) string {
 
 // observed says that a disturbance is over, and how long it was; "" if it was over at once.
 func observed(f *history.Fault) string {
-	length := show.Seconds(f.Length().Round(100 * time.Millisecond))
+	length := words.Duration(f.Length().Round(100 * time.Millisecond))
 	switch {
 	case f.Retired:
 		return f.Words()

@@ -11,6 +11,7 @@ import (
 	"soak/chaos/runloop"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
+	"soak/results/words"
 )
 
 // The least room that the board needs. Where there is less, one line of status is drawn.
@@ -93,9 +94,9 @@ func (b *board) head(s runloop.Status, elapsed time.Duration) string {
 	} else {
 		text += " " + show.Plural(int64(s.Intervals), "interval")
 	}
-	text += "   " + show.Seconds(elapsed.Truncate(100*time.Millisecond))
+	text += "   " + words.Duration(elapsed.Truncate(100*time.Millisecond))
 	if s.Left > 0 {
-		text += ", " + show.Seconds(s.Left.Round(time.Second)) + " left"
+		text += ", " + words.Duration(s.Left.Round(time.Second)) + " left"
 	}
 	return text
 }
@@ -128,7 +129,7 @@ func faultWords(f *history.Fault, now int64) string {
 		return text + ": not confirmed yet"
 	}
 	if now > f.Effective {
-		text += " for " + show.Seconds(time.Duration(now-f.Effective).Truncate(100*time.Millisecond))
+		text += " for " + words.Duration(time.Duration(now-f.Effective).Truncate(100*time.Millisecond))
 	}
 	for i := len(f.Evidence) - 1; i >= 0; i-- {
 		if f.Evidence[i].Phase != "before" {
@@ -168,7 +169,7 @@ func (b *board) latency(n int) string {
 	if m.LatencyMax == 0 {
 		return text + "  no responses"
 	}
-	return text + fmt.Sprintf("  p50 %s, p99 %s, max %s", millis(m.LatencyP50), millis(m.LatencyP99), millis(m.LatencyMax))
+	return text + fmt.Sprintf("  p50 %s, p99 %s, max %s", words.Length(m.LatencyP50), words.Length(m.LatencyP99), words.Length(m.LatencyMax))
 }
 
 // violated names the checkers that found something, with how much.
@@ -186,16 +187,4 @@ func perSecond(m history.Metric) int64 {
 		return 0
 	}
 	return int64(float64(m.Acked) * float64(time.Second) / float64(m.Interval))
-}
-
-// millis writes a latency with three digits or so: 0.85 ms, 12.3 ms, 450 ms.
-func millis(ns int64) string {
-	ms := float64(ns) / 1e6
-	switch {
-	case ms < 1:
-		return fmt.Sprintf("%.2f ms", ms)
-	case ms < 100:
-		return fmt.Sprintf("%.1f ms", ms)
-	}
-	return fmt.Sprintf("%.0f ms", ms)
 }

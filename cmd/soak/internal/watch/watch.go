@@ -16,6 +16,7 @@ import (
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
+	"soak/results/words"
 )
 
 // Every is the time between two lines of progress where lines cannot be redrawn.
@@ -361,7 +362,7 @@ func lineOf(parts []string, s runloop.Status, violations int) string {
 		parts = append(parts, show.Plural(int64(violations), "violation"))
 	}
 	if s.Left > 0 {
-		parts = append(parts, show.Seconds(s.Left.Round(time.Second))+" left")
+		parts = append(parts, words.Duration(s.Left.Round(time.Second))+" left")
 	}
 	return strings.Join(parts, "  ")
 }
