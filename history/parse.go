@@ -22,10 +22,19 @@ func init() {
 	}
 }
 
+// NewBody returns an empty body to decode into, or nil if this version does not know the kind.
+func NewBody(kind string) Body {
+	body, known := kinds[kind]
+	if !known {
+		return nil
+	}
+	return reflect.New(body).Interface().(Body)
+}
+
 // head is what events have in common. "time" is the event's nanoseconds in events.jsonl; in a log line it is the text
 // that log/slog writes, and "t" has the nanoseconds.
 type head struct {
-	Event *string         `json:"event"`
+	Event string          `json:"event"`
 	Node  int32           `json:"node"`
 	Boot  uint64          `json:"boot"`
 	Seq   uint64          `json:"seq"`
@@ -48,19 +57,15 @@ func ParseEvent(line []byte) (Event, bool, error) {
 	if err := json.Unmarshal(line, &h); err != nil {
 		return Event{}, false, fmt.Errorf("reading an event: %w", err)
 	}
-	if h.Event == nil {
+	e := Event{Node: h.Node, Boot: h.Boot, Seq: h.Seq, Body: NewBody(h.Event)}
+	if e.Body == nil {
 		return Event{}, false, nil
 	}
-	kind, ok := kinds[*h.Event]
-	if !ok {
-		return Event{}, false, nil
-	}
-	e := Event{Node: h.Node, Boot: h.Boot, Seq: h.Seq, Body: reflect.New(kind).Interface().(Body)}
 	if err := h.check(&e); err != nil {
-		return Event{}, false, fmt.Errorf("reading a %s event: %w", *h.Event, err)
+		return Event{}, false, fmt.Errorf("reading a %s event: %w", h.Event, err)
 	}
 	if err := json.Unmarshal(line, e.Body); err != nil {
-		return Event{}, false, fmt.Errorf("reading a %s event: %w", *h.Event, err)
+		return Event{}, false, fmt.Errorf("reading a %s event: %w", h.Event, err)
 	}
 	return e, true, nil
 }

@@ -5,6 +5,8 @@ import (
 	"math"
 	"strconv"
 
+	"github.com/goccy/go-json"
+
 	"soak/history"
 )
 
@@ -269,38 +271,36 @@ func (c *coder) badRecords(all *[]history.BadRecord) {
 }
 
 // event codes an event of one boot: the state of a replica, which is what most are, field by field,
-// and any other as the JSON line that was recorded. One that is read may be kept.
+// and any other body as JSON. One that is read may be kept.
 func (b Boot) event(c *coder, e *history.Event) *history.Event {
-	var state *history.Partition
-	var line string
+	var kind string
 	if !c.reads {
-		var ok bool
-		if state, ok = e.Body.(*history.Partition); !ok {
-			line = string(history.AppendEvent(nil, e))
-		}
+		kind = e.Body.Kind()
 	}
-	c.text(&line)
+	name(c, &kind)
 	switch {
-	case line != "" && c.reads:
-		read, ok, err := history.ParseEvent([]byte(line))
-		if err != nil || !ok {
-			panic(fmt.Sprintf("index: a spilled event cannot be read: %v", err))
-		}
-		return &read
-	case line != "":
-		return e
-	case c.reads:
+	case !c.reads:
+	case kind == new(history.Partition).Kind():
 		x := &struct { // one allocation for all
 			event history.Event
 			state history.Partition
 			isr   [4]int32
 		}{}
-		e, state, x.state.ISR = &x.event, &x.state, x.isr[:0]
-		e.Node, e.Boot, e.Body = b.Node, b.Number, state
+		e, x.state.ISR = &x.event, x.isr[:0]
+		e.Node, e.Boot, e.Body = b.Node, b.Number, &x.state
+	default:
+		e = &history.Event{Body: history.NewBody(kind)}
 	}
 	number(c, &e.Seq)
 	c.after(c.time, &e.Time)
 	c.time = e.Time
+	state, isState := e.Body.(*history.Partition)
+	if !isState {
+		number(c, &e.Node) // the tape of Entries has events of all boots
+		number(c, &e.Boot)
+		c.body(e.Body)
+		return e
+	}
 	name(c, &state.Topic)
 	number(c, &state.Partition)
 	name(c, &state.Role)
@@ -313,6 +313,23 @@ func (b Boot) event(c *coder, e *history.Event) *history.Event {
 	number(c, &state.LogStart)
 	name(c, &state.Cause)
 	return e
+}
+
+func (c *coder) body(body history.Body) {
+	var text []byte
+	var err error
+	if c.reads {
+		size := c.next()
+		text, c.texts = c.texts[:size], c.texts[size:]
+		err = json.Unmarshal(text, body)
+	} else {
+		text, err = json.Marshal(body)
+		c.put(int64(len(text)))
+		c.texts = append(c.texts, text...)
+	}
+	if err != nil {
+		panic(fmt.Sprintf("index: coding a %s event: %v", body.Kind(), err))
+	}
 }
 
 // Offsets is a range of offsets, excluding To.

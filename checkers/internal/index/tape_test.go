@@ -129,3 +129,14 @@ func TestAnEventTapeGivesBackWhatItTook(t *testing.T) {
 		}
 	})
 }
+
+func TestAnEntryKeepsItsNodeAndBoot(t *testing.T) {
+	s := newSpill(&Storage{Dirs: []string{t.TempDir()}, Limit: 200, Block: 100})
+	defer s.close()
+	tape := Tape[history.Event]{spill: s, code: Boot{}.event}
+	want := &history.Event{Node: 2, Boot: 3, Seq: 4, Time: 5, Body: &history.Apply{Index: 6}}
+	tape.add(want)
+	if d := cmp.Diff(want, tape.At(0)); d != "" {
+		t.Error(d)
+	}
+}
