@@ -13,6 +13,7 @@ import (
 	"soak/history"
 	"soak/protocol/probe"
 	"soak/servers"
+	"soak/workloads/connect"
 )
 
 func TestWhichVersionIsOlder(t *testing.T) {
@@ -32,7 +33,7 @@ func TestAServerWithoutProducerIDsGetsPlainProducers(t *testing.T) {
 	}
 	for _, offers := range []bool{false, true} {
 		_, to := serveFake(t, answers{coordinates: offers})
-		r, _, err := Attach(t.Context(), Guest{To: to, Rate: 1})
+		r, _, err := planOn(to, Target{Rate: 1}, nil).attach(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -48,7 +49,7 @@ func TestPlanningARunNamesNoMissingTopic(t *testing.T) {
 	if _, _, err := attachKilling(t, to, attached.Breaks{}); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err := Attach(t.Context(), Guest{To: to, Rate: 1, Like: "odrers"}); err == nil || !strings.Contains(err.Error(), kerr.UnknownTopicOrPartition.Message) {
+	if _, _, err := planOn(to, Target{Rate: 1, Like: "odrers"}, nil).attach(t.Context()); err == nil || !strings.Contains(err.Error(), kerr.UnknownTopicOrPartition.Message) {
 		t.Errorf("like a topic that is not there: %v", err)
 	}
 	server.Lock()
@@ -62,7 +63,7 @@ func TestBreakingNodesBehindAGatewayNeedsAWaiver(t *testing.T) {
 	_, to := serveFake(t, answers{brokers: 1})
 	attach := func(waived ...attached.Guard) (*Run, error) {
 		plan := attached.Breaks{Can: map[int32][]string{1: {chaos.Kill}, 2: {chaos.Kill}}, Unguarded: waived}
-		r, _, err := Attach(t.Context(), Guest{To: to, Rate: 1, Breaking: &Breaking{Breaks: plan}})
+		r, _, err := planOn(to, Target{Rate: 1}, &Breaking{Breaks: plan}).attach(t.Context())
 		return r, err
 	}
 	if _, err := attach(); err == nil || !strings.Contains(err.Error(), "--unguarded catch-up") {
@@ -75,4 +76,9 @@ func TestBreakingNodesBehindAGatewayNeedsAWaiver(t *testing.T) {
 	if !slices.Contains(r.Desc.NotOffered, "a view behind the gateway") {
 		t.Errorf("not offered: %q", r.Desc.NotOffered)
 	}
+}
+
+// planOn is a plan for a cluster that the test has opened. breaking is nil if nothing is broken.
+func planOn(to *connect.Cluster, t Target, breaking *Breaking) *Plan {
+	return &Plan{Connection: &Connection{Cluster: to, target: t}, breaking: breaking}
 }

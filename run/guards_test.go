@@ -33,7 +33,7 @@ func attachKilling(t *testing.T, to *connect.Cluster, plan attached.Breaks) (b *
 		plan.Can[broker.ID] = []string{chaos.Kill}
 	}
 	b = &Breaking{Breaks: plan}
-	r, _, err := Attach(t.Context(), Guest{To: to, Rate: 1, Breaking: b})
+	r, _, err := planOn(to, Target{Rate: 1}, b).attach(t.Context())
 	if err != nil {
 		return nil, "", err
 	}
@@ -115,13 +115,13 @@ func TestRedpandaNeedsMajorities(t *testing.T) {
 
 func TestLikeTakesTheTargetOfAReassignment(t *testing.T) {
 	_, to := serveFake(t, answers{moving: true})
-	if _, topic, err := Attach(t.Context(), Guest{To: to, Rate: 1, Like: "orders"}); err != nil || topic.Replicas != 1 {
+	if _, topic, err := planOn(to, Target{Rate: 1, Like: "orders"}, nil).attach(t.Context()); err != nil || topic.Replicas != 1 {
 		t.Errorf("%d replicas, %v", topic.Replicas, err)
 	}
 	denied := failing(kmsg.ListPartitionReassignments, kerr.ClusterAuthorizationFailed)
 	denied.moving = true
 	_, to = serveFake(t, denied)
-	if _, _, err := Attach(t.Context(), Guest{To: to, Rate: 1, Like: "orders"}); err == nil || !strings.Contains(err.Error(), "Describe on the cluster") {
+	if _, _, err := planOn(to, Target{Rate: 1, Like: "orders"}, nil).attach(t.Context()); err == nil || !strings.Contains(err.Error(), "Describe on the cluster") {
 		t.Errorf("without the permission: %v", err)
 	}
 }
@@ -187,7 +187,7 @@ func TestGuardsKeepLookingDuringARun(t *testing.T) {
 func TestKeepTopicRunsWhereNothingCanBeDeleted(t *testing.T) {
 	_, to := serveFake(t, failing(kmsg.DeleteTopics, kerr.TopicDeletionDisabled))
 	for keep, want := range map[bool]error{false: attached.ErrUndeletable, true: nil} {
-		r, _, err := Attach(t.Context(), Guest{To: to, Rate: 1, KeepTopic: keep})
+		r, _, err := planOn(to, Target{Rate: 1, KeepTopic: keep}, nil).attach(t.Context())
 		if !errors.Is(err, want) {
 			t.Fatalf("keep %t: %v", keep, err)
 		}

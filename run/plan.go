@@ -73,19 +73,17 @@ func ServeGuard() {
 // planLoad refuses a load that the cluster does not offer or permit, before anybody is asked for
 // consent.
 func (p *Plan) planLoad(ctx context.Context) error {
-	g := p.target.load()
-	load, notes, err := g.plan()
+	load, notes, err := p.target.load()
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, assessWithin)
 	defer cancel()
-	g.To = p.Cluster
-	topic, err := g.planTopic(ctx, results.NewID(), load)
+	topic, err := p.planTopic(ctx, results.NewID(), load)
 	if err != nil {
 		return unplanned("asking whether the cluster can take the load", err)
 	}
-	p.Notes, p.added, p.outlook = notes, topic.Uses.Missing, g.outlook
+	p.Notes, p.added = notes, topic.Uses.Missing
 	p.target.logf("%s", p.outlook.Topic)
 	for _, warning := range p.outlook.Warnings {
 		p.target.logf("warning: %s", warning)
@@ -173,13 +171,11 @@ func (p *Plan) Attach(ctx context.Context) (*Run, attached.Topic, error) {
 	if p.breaking != nil && p.consent != p.ClusterID {
 		return nil, attached.Topic{}, &ConsentError{ClusterID: p.ClusterID, Given: p.consent}
 	}
-	g := p.target.load()
-	g.To, g.Risks, g.Breaking, g.outlook = p.Cluster, p.Risks, p.breaking, p.outlook
-	r, topic, err := Attach(ctx, *g)
+	r, topic, err := p.attach(ctx)
 	if err != nil {
 		return nil, topic, unplanned("planning the run's topic", err)
 	}
-	r.loadFrom = g.Scenario
+	r.loadFrom = p.target.Scenario
 	return r, topic, nil
 }
 

@@ -73,7 +73,7 @@ workloads: {produce: {}, keyed: {}, admin: {}, groups: {optional: true}}
 func TestAnAttachedRunKeepsItsSurveyAndChoosesItsClients(t *testing.T) {
 	for _, garbles := range []bool{false, true} {
 		_, to := serveFake(t, answers{coordinates: true, garblesZero: garbles})
-		r, topic, err := Attach(t.Context(), Guest{To: to, Scenario: coordinatedLoad(t)})
+		r, topic, err := planOn(to, Target{Scenario: coordinatedLoad(t)}, nil).attach(t.Context())
 		if err == nil {
 			err = r.Create(t.TempDir())
 		}

@@ -80,7 +80,7 @@ func (t Target) Resolve() (_ Target, err error) {
 	if err := cmp.Or(t.checkKubernetes(), t.checkBreaking(), t.checkGiven(), t.checkLoad()); err != nil {
 		return t, err
 	}
-	load, _, err := t.load().plan()
+	load, _, err := t.load()
 	if err != nil {
 		return t, err
 	}
@@ -189,18 +189,6 @@ func (t Target) CleanCommand() string {
 		words = append(words, "--prefix", t.Rules.Prefix)
 	}
 	return shell.Command(append(words, t.endpoint().Flags()...)...)
-}
-
-// load is the part of the run that does not depend on the cluster.
-func (t Target) load() *Guest {
-	if t.Scenario == nil {
-		t.Rate = cmp.Or(t.Rate, DefaultRate)
-	}
-	return &Guest{
-		Scenario: t.Scenario, Duration: t.Duration, Rate: t.Rate, Metadata: t.Metadata, Client: t.Client,
-		Like: t.Like, KeepTopic: t.KeepTopic, Seed: t.Seed, Command: t.Command, Packed: t.Packed,
-		ClientProtocol: t.ClientProtocol, Rules: t.Rules, breaks: t.Breaks(),
-	}
 }
 
 func (t Target) endpoint() platform.Endpoint {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/chaos/scenario"
+	"soak/internal/input/runspec"
 	"soak/run/launch"
 	"soak/workloads/app"
 )
@@ -23,7 +23,10 @@ func RunApp(t testing.TB, c app.Config, o Options) *Result {
 	if err != nil {
 		t.Fatalf("soaktest: %s", words(err))
 	}
-	r := beginLoaded(t, o, func(r launch.Request) (*launch.Setup, error) { return r.LoadApp(test) }, scenario.Flags{}, false)
+	r := begin(t, o, func(r launch.Request) (*launch.Setup, error) {
+		r.Shape = runspec.Shape{}
+		return r.LoadApp(test)
+	}, false)
 	r.end()
 	if refused, is := errors.AsType[*app.StartError](r.session.Err()); is && len(refused.Lines) > 0 {
 		t.Logf("soaktest: the application's last lines:\n%s", strings.Join(refused.Lines, "\n"))

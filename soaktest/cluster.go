@@ -7,6 +7,8 @@ import (
 
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
+	"soak/internal/input/runspec"
+	"soak/run/launch"
 )
 
 // Cluster runs, under load and recorded, until it is judged or the test ends. Its methods are for the test's goroutine,
@@ -27,8 +29,12 @@ func Start(t testing.TB, o Options) *Cluster {
 		}
 		return s, nil
 	}
-	// The session is named again, so that it counts more than that of Options.Config.
-	c := &Cluster{r: begin(t, o, source, scenario.Flags{SessionTimeout: o.SessionTimeout}, true)}
+	load := func(r launch.Request) (*launch.Setup, error) {
+		// The session is named again, so that it counts more than that of Options.Config.
+		r.Shape = runspec.Shape{SessionTimeout: o.SessionTimeout}
+		return r.Load(source)
+	}
+	c := &Cluster{r: begin(t, o, load, true)}
 	if !c.r.session.Wait(func(s runloop.Status) bool { return s.Phase == runloop.PhaseFaults }) {
 		c.r.failIfRefused()
 		t.Fatalf("soaktest: the cluster did not start: %s", c.r.session.Why())
@@ -94,7 +100,7 @@ func (c *Cluster) Check(checkers ...string) {
 // and returns when that is gone and the run is judged. Options that are for Start alone are ignored. Check the result: Run itself fails the test only where there is none.
 func Run(t testing.TB, scenario string, o Options) *Result {
 	t.Helper()
-	r := begin(t, o, written(scenario), o.shape(), false)
+	r := begin(t, o, func(r launch.Request) (*launch.Setup, error) { return r.Load(written(scenario)) }, false)
 	r.end()
 	r.failIfRefused()
 	res, err := r.judge()

@@ -14,6 +14,7 @@ import (
 	"soak/broker/bugs"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/input/runspec"
 	soak "soak/run"
 	"soak/run/launch"
 )
@@ -140,21 +141,25 @@ func written(text string) launch.Source {
 	}
 }
 
-// shape is what the options change in a written scenario.
-func (o Options) shape() scenario.Flags {
-	return scenario.Flags{Nodes: o.Nodes, ElectionInterval: o.ElectionInterval, SessionTimeout: o.SessionTimeout, Intervals: o.Intervals, Client: history.Library(o.Client)}
+// spec describes the run of a written scenario with these options.
+func (o Options) spec() runspec.Spec {
+	s := runspec.Spec{Driver: o.Driver, Image: o.Image, Bugs: o.Bugs, Profile: o.Profile, Release: o.Release, Set: o.Set, Config: o.Config, To: o.To}
+	s.Shape = runspec.Shape{Nodes: o.Nodes, ElectionInterval: o.ElectionInterval, SessionTimeout: o.SessionTimeout, Intervals: o.Intervals, Client: history.Library(o.Client)}
+	if o.Profile == "" && o.Release == "" && o.Image == "" {
+		s.Driver = cmp.Or(s.Driver, "process")
+	}
+	return s
 }
 
+// loader reads the files of a request, and gives it its scenario.
+type loader func(launch.Request) (*launch.Setup, error)
+
 // setup decides what to start, as `soak run` does.
-func (o Options) setup(load func(launch.Request) (*launch.Setup, error), shape scenario.Flags, logf func(string, ...any)) (*launch.Setup, error) {
+func (o Options) setup(load loader, logf func(string, ...any)) (*launch.Setup, error) {
 	if err := o.check(); err != nil {
 		return nil, err
 	}
-	r := launch.Request{Shape: shape, Driver: o.Driver, Image: o.Image, Bugs: o.Bugs, Profile: o.Profile, Release: o.Release, Set: o.Set, Config: o.Config, To: o.To}
-	if o.Profile == "" && o.Release == "" && o.Image == "" {
-		r.Driver = cmp.Or(r.Driver, "process")
-	}
-	s, err := load(r)
+	s, err := load(launch.Request{Spec: o.spec()})
 	if err != nil {
 		return nil, err
 	}

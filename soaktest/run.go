@@ -36,12 +36,7 @@ type run struct {
 }
 
 // begin starts a run, and has it ended and its folder removed with the test. Errors end the test.
-func begin(t testing.TB, o Options, source launch.Source, shape scenario.Flags, steered bool) *run {
-	t.Helper()
-	return beginLoaded(t, o, func(r launch.Request) (*launch.Setup, error) { return r.Load(source) }, shape, steered)
-}
-
-func beginLoaded(t testing.TB, o Options, load func(launch.Request) (*launch.Setup, error), shape scenario.Flags, steered bool) *run {
+func begin(t testing.TB, o Options, load loader, steered bool) *run {
 	t.Helper()
 	r := &run{t: t, o: o}
 	if steered && o.Driver == soak.Simulated {
@@ -52,7 +47,7 @@ func beginLoaded(t testing.TB, o Options, load func(launch.Request) (*launch.Set
 		t.Fatalf("soaktest: %v", err)
 	}
 	t.Cleanup(r.release)
-	if r.setup, err = o.setup(load, shape, r.logf); err != nil {
+	if r.setup, err = o.setup(load, r.logf); err != nil {
 		t.Fatalf("soaktest: %s", words(err))
 	}
 	if err := r.prepare(steered); err != nil {

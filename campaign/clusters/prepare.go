@@ -69,7 +69,7 @@ func Prepare(ctx context.Context, r Request) (*Campaign, error) {
 		c.source = extremesSource
 		first = c.source
 	} else if r.Scenario == "" {
-		c.source, c.server.Asked, c.request.Shape.Duration = swarm.Survey, r.Shape, 0
+		c.source, c.server.Asked, c.request.Shape.Duration = swarm.Survey, scenario.Flags(r.Shape), 0
 		first = func(d scenario.Defaults) (*scenario.Scenario, error) {
 			c.server.Defaults = d
 			return swarm.Probe(d)
@@ -203,7 +203,7 @@ func (c *Campaign) Reproduce(program []string, dir string, g *campaign.Row) []st
 
 // spec describes the run of a scenario that the campaign has written to a file.
 func (c *Campaign) spec(file string, seed uint64) runspec.Spec {
-	s := c.request.Spec().Resolved(file)
+	s := c.request.Resolved(file)
 	s.Seed = &seed
 	if s.Release != "" { // it names the image too
 		s.Image = ""
@@ -256,7 +256,7 @@ func (c *Campaign) identify(ctx context.Context) (h journal.Header, err error) {
 
 // shapeOf has the options that change what is run, and that no digest covers.
 func shapeOf(s *launch.Setup) runspec.Spec {
-	spec := s.Spec()
+	spec := s.Spec
 	called := s.Options(0).Called // its paths are absolute
 	spec.Set, spec.To, spec.Within.Secrets = called.Set, called.To, s.SecretVariables()
 	spec.Driver, spec.Profile, spec.Image, spec.Config, spec.Shape.Duration = "", "", "", "", 0

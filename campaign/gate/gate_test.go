@@ -15,6 +15,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/history/failure"
+	"soak/internal/input/runspec"
 	"soak/results"
 	"soak/results/known"
 )
@@ -134,10 +135,10 @@ func TestClustersThatRunAlready(t *testing.T) {
 		{"shop", "--attach shop --yes a --map 1=a:1 --map 2=b:2 --like orders --unguarded quorum,topics --rate 50 --metadata --keep-topic --majority", "[7 8]"},
 	} {
 		e := &p.Entries[i]
-		if flags := strings.Join(e.Running.Flags(), " "); e.Scenario != want.name || flags != want.flags || fmt.Sprint(e.Seeds) != want.seeds || len(e.Thresholds) != 1 {
+		if flags := strings.Join(runspec.Spec{Cluster: e.Cluster}.Flags(), " "); e.Scenario != want.name || flags != want.flags || fmt.Sprint(e.Seeds) != want.seeds || len(e.Thresholds) != 1 {
 			t.Errorf("entry %d: %+v, want %+v", i+1, e, want)
 		}
-		if e.Running.Given() && (!slices.Equal(e.Drivers, []string{attached}) || e.Server.Profile != "") {
+		if e.Cluster.Given() && (!slices.Equal(e.Drivers, []string{attached}) || e.Profile != "") {
 			t.Errorf("entry %d takes nodes of soak's own from the file: %+v", i+1, e)
 		}
 	}
@@ -491,11 +492,11 @@ scenarios:
 		"--profile kafka --set heap=1g --set home=kafka-4.2.0 --config new.properties",
 		"--profile chronik --set binary=./chronik",
 	} {
-		if got := strings.Join(p.Entries[i].Server.Flags(), " "); got != want {
+		if got := strings.Join(p.Entries[i].Flags(), " "); got != want {
 			t.Errorf("%s, want %s", got, want)
 		}
 	}
-	if r := (Repetition{Scenario: "kill", Driver: "process", Server: p.Entries[1].Server.Words(), Number: 1, Of: 1}); r.Words() != "kill of kafka heap=1g home=kafka-4.2.0 new.properties on process, repetition 1 of 1" {
+	if r := (Repetition{Scenario: "kill", Driver: "process", Server: serverWords(p.Entries[1].Spec), Number: 1, Of: 1}); r.Words() != "kill of kafka heap=1g home=kafka-4.2.0 new.properties on process, repetition 1 of 1" {
 		t.Error(r.Words())
 	}
 }

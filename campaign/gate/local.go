@@ -55,7 +55,7 @@ func (p *Plan) needsMachine(j Job) bool {
 	}
 	dependsOnLoad := func(t Threshold) bool { return t.Measure.Name != measure.UnsafeSettings }
 	measured := p.Baseline != nil || slices.ContainsFunc(j.Entry.Thresholds, dependsOnLoad)
-	return measured || j.Entry.App.Given() || j.Entry.Running.Given()
+	return measured || j.Entry.App.Given() || j.Entry.Cluster.Given()
 }
 
 // Next takes the first due run. It drops those that a signal or the time budget rules out.

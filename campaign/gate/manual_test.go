@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"soak/internal/input/runspec"
 	"soak/internal/input/yamlfile"
 	"soak/internal/testkit/doctable"
 	"soak/results/known"
@@ -37,7 +38,7 @@ func TestManualListsTheFields(t *testing.T) {
 		new(Plan).readKnown(o, time.Time{})
 	})
 	ofEntry := fieldNames(t, func(o *yamlfile.Object) { new(Entry).read(o, Entry{}) })
-	ofCluster := fieldNames(t, new(Running).read)
+	ofCluster := fieldNames(t, func(o *yamlfile.Object) { readCluster(o, new(runspec.Cluster)) })
 
 	for _, name := range known.GateFields {
 		if !slices.Contains(ofGate, doctable.Code(name)) || len(known.GateFields) != len(ofGate)-1 {

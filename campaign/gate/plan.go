@@ -34,22 +34,15 @@ type Plan struct {
 // Entry is one scenario, on each of its drivers, as often as it is asked for; or a cluster that
 // runs already.
 type Entry struct {
+	runspec.Spec // of all its runs, without a scenario, a driver and a seed
+
 	Scenario    string // a name, or a path as it is written in the file; what a cluster that runs already is called
-	Running     Running
-	App         App
+	Load        string // the scenario that loads an attached cluster; "": the default load
 	Drivers     []string
 	Repetitions int
-	Seeds       []uint64 // one a repetition; none: a new one each
-	Bugs        []string // to plant
-	Server      Server
-	Client      history.Library // "": the scenario's
-	Intervals   int
-	Duration    time.Duration
-	Round       time.Duration    // 0: a run is judged once
+	Seeds       []uint64         // one a repetition; none: a new one each
 	Minimums    history.Minimums // that each run must have seen, where they are above the scenario's own
 	Thresholds  []Threshold      // the file's, and the entry's own
-
-	ClientProtocol string // a release of Kafka; "": the scenario's
 
 	Expected time.Duration // of one run; the caller fills it in
 	Line     int           // in the file
@@ -63,12 +56,10 @@ type Entry struct {
 // Runs is how many repetitions the entry asks for, over its drivers.
 func (e *Entry) Runs() int { return e.Repetitions * len(e.Drivers) }
 
-// Spec describes the entry's runs on a driver, so far without a scenario and a seed.
-func (e *Entry) Spec(driver string) runspec.Spec {
-	s := e.Server.spec()
-	s.Bugs, s.App, s.Cluster = e.Bugs, e.App.spec(), e.Running.spec()
-	s.Shape = runspec.Shape{Intervals: e.Intervals, Duration: e.Duration, Client: e.Client, ClientProtocol: e.ClientProtocol}
-	if s.Round = e.Round; driver != attached {
+// On describes the entry's runs on a driver, so far without a scenario and a seed.
+func (e *Entry) On(driver string) runspec.Spec {
+	s := e.Spec
+	if driver != attached {
 		s.Driver = driver
 	}
 	return s
@@ -79,7 +70,7 @@ func (e *Entry) clientOn(driver string) history.Library {
 	if driver == simulated {
 		return ""
 	}
-	return e.Client
+	return e.Shape.Client
 }
 
 // Threshold is a condition on a measure of every run: "<250ms".

@@ -96,10 +96,10 @@ func (e *Entry) shared(o *yamlfile.Object) {
 	})
 	yamlfile.Number(o, "repetitions", &e.Repetitions, 0, 1, maxRepetitions)
 	yamlfile.Values(o, "seeds", &e.Seeds, yamlfile.Seed)
-	e.Server.read(o)
-	o.Word("client", (*string)(&e.Client), history.LibraryNames()...)
-	o.Text("client_protocol", &e.ClientProtocol, "")
-	if err := clientprotocol.Check(e.ClientProtocol); err != nil {
+	readServer(o, &e.Spec)
+	o.Word("client", (*string)(&e.Shape.Client), history.LibraryNames()...)
+	o.Text("client_protocol", &e.Shape.ClientProtocol, "")
+	if err := clientprotocol.Check(e.Shape.ClientProtocol); err != nil {
 		o.Fail("client_protocol", `client_protocol: "3.9"`, "client_protocol: %v", err)
 	}
 	o.Object("thresholds", false, e.thresholds)
@@ -110,16 +110,16 @@ func (e *Entry) read(o *yamlfile.Object, common Entry) {
 	e.Line = o.Line("")
 	o.Text("scenario", &e.Scenario, "")
 	e.shared(o)
-	e.Server.readUpgrade(o)
+	readUpgrade(o, &e.Spec)
 	yamlfile.Values(o, "bugs", &e.Bugs, func(name string) (string, error) { return name, nil })
-	yamlfile.Number(o, "intervals", &e.Intervals, 0, 1, maxIntervals)
-	length(o, "duration", &e.Duration)
+	yamlfile.Number(o, "intervals", &e.Shape.Intervals, 0, 1, maxIntervals)
+	length(o, "duration", &e.Shape.Duration)
 	length(o, "round", &e.Round)
 	o.Object("minimums", false, func(o *yamlfile.Object) { minimums(o, &e.Minimums) })
-	e.Running.read(o)
-	o.Object("app", false, e.App.read)
-	e.Server.or(common.Server)
-	e.Client, e.ClientProtocol = cmp.Or(e.Client, common.Client), cmp.Or(e.ClientProtocol, common.ClientProtocol)
+	readCluster(o, &e.Cluster)
+	o.Object("app", false, func(o *yamlfile.Object) { readApp(o, &e.App) })
+	e.Shape.Client = cmp.Or(e.Shape.Client, common.Shape.Client)
+	e.Shape.ClientProtocol = cmp.Or(e.Shape.ClientProtocol, common.Shape.ClientProtocol)
 	if !o.Has("drivers") {
 		e.Drivers = common.Drivers
 	}
@@ -135,8 +135,10 @@ func (e *Entry) read(o *yamlfile.Object, common Entry) {
 		return slices.ContainsFunc(own, func(o Threshold) bool { return o.Measure.Name == t.Measure.Name })
 	})
 	e.Thresholds = append(e.Thresholds, own...)
-	if e.Running.Given() {
+	if e.Cluster.Given() {
 		e.runs(o)
+	} else {
+		inheritServer(&e.Spec, common.Spec)
 	}
 	if o.Has("app") {
 		e.tests(o)

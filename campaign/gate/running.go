@@ -17,80 +17,36 @@ import (
 // attached is the driver of runs on an attached cluster, as run.json names it.
 const attached = "attached"
 
-// Running is a cluster that soak did not start, as the flags of `soak run` say it. The zero value
-// is none.
-type Running struct {
-	Attach    string   // a Compose project, or containers with commas between them: their brokers are broken
-	Bootstrap []string // addresses of brokers
-	Nodes     string   // file of the commands that break the brokers
-	Yes       string   // id of the cluster that may be broken
-	Majority  bool     // break most of the brokers at once
-	Config    string   // client.properties, for encryption and login
-	Map       []string // ID=HOST:PORT: where to dial a broker
-	Like      string   // topic that the run's topic is made like
-	Rate      int      // records a second, 0: the default
-	Metadata  bool     // create and delete topics, too
-	KeepTopic bool     // leave the run's topic in the cluster
-	Unguarded []string // guards that may be blind
-	Scenario  string   // name or file of the scenario that gives the load; "": the default load
-
-	Kubernetes string // NAMESPACE/NAME of pods: their brokers are broken
-	Context    string // of the kubeconfig; "": the current one
-
-	// What the cluster's owner demands of names and topics.
-	Prefix      string
-	TopicConfig map[string]string
-	Partitions  int32
-	Replicas    int16
-}
-
-// Given reports whether there is such a cluster.
-func (r *Running) Given() bool {
-	return r.Attach != "" || r.Kubernetes != "" || len(r.Bootstrap) > 0 || r.Config != ""
-}
-
-// Breaks reports whether soak breaks the cluster, or only loads and watches it.
-func (r *Running) Breaks() bool { return r.Attach != "" || r.Kubernetes != "" || r.Nodes != "" }
-
-// name is what a gate's results call the cluster.
-func (r *Running) name() string {
+// clusterName is what a gate's results call an attached cluster.
+func clusterName(r runspec.Cluster) string {
 	switch {
-	case r.Attach != "":
-		return r.Attach
+	case r.Compose != "":
+		return r.Compose
 	case r.Kubernetes != "":
 		return r.Kubernetes
 	case len(r.Bootstrap) == 0: // the addresses are in this file
-		return filepath.Base(r.Config)
-	case r.Nodes != "":
-		return strings.Join(r.Bootstrap, ",") + " by " + filepath.Base(r.Nodes)
+		return filepath.Base(r.CommandConfig)
+	case r.NodesFile != "":
+		return strings.Join(r.Bootstrap, ",") + " by " + filepath.Base(r.NodesFile)
 	}
 	return strings.Join(r.Bootstrap, ",")
 }
 
-func (r *Running) spec() runspec.Cluster {
-	split := func(list []string) []string { // as the flags do
-		return strings.FieldsFunc(strings.Join(list, ","), func(c rune) bool { return c == ',' })
-	}
-	return runspec.Cluster{
-		Compose: r.Attach, Bootstrap: split(r.Bootstrap), NodesFile: r.Nodes, Consent: r.Yes, CommandConfig: r.Config, Map: r.Map, Like: r.Like,
-		Unguarded: split(r.Unguarded), Kubernetes: r.Kubernetes, KubeContext: r.Context, Prefix: r.Prefix, Rate: r.Rate,
-		TopicConfigs: r.TopicConfig, Partitions: r.Partitions, Replicas: r.Replicas, Metadata: r.Metadata, KeepTopic: r.KeepTopic, Majority: r.Majority,
-	}
+// splitCommas reads a list as the flags do.
+func splitCommas(list []string) []string {
+	return strings.FieldsFunc(strings.Join(list, ","), func(c rune) bool { return c == ',' })
 }
 
-// Flags are those of `soak run`.
-func (r *Running) Flags() []string { return runspec.Spec{Cluster: r.spec()}.Flags() }
-
-func (r *Running) read(o *yamlfile.Object) {
-	o.Text("attach", &r.Attach, "")
+func readCluster(o *yamlfile.Object, r *runspec.Cluster) {
+	o.Text("attach", &r.Compose, "")
 	o.Text("kubernetes", &r.Kubernetes, "")
-	o.Text("context", &r.Context, "")
+	o.Text("context", &r.KubeContext, "")
 	text := func(text string) (string, error) { return text, nil }
 	yamlfile.Values(o, "bootstrap", &r.Bootstrap, text)
-	o.Text("nodes", &r.Nodes, "")
-	o.Text("yes", &r.Yes, "")
+	o.Text("nodes", &r.NodesFile, "")
+	o.Text("yes", &r.Consent, "")
 	o.Flag("majority", &r.Majority)
-	o.Text("command_config", &r.Config, "")
+	o.Text("command_config", &r.CommandConfig, "")
 	yamlfile.Values(o, "map", &r.Map, text)
 	o.Text("like", &r.Like, "")
 	yamlfile.Number(o, "rate", &r.Rate, 0, 1, math.MaxInt)
@@ -98,9 +54,14 @@ func (r *Running) read(o *yamlfile.Object) {
 	o.Flag("keep_topic", &r.KeepTopic)
 	yamlfile.Values(o, "unguarded", &r.Unguarded, text)
 	o.Text("prefix", &r.Prefix, "")
-	o.Texts("topic_config", &r.TopicConfig)
+	o.Texts("topic_config", &r.TopicConfigs)
 	yamlfile.Number(o, "partitions", &r.Partitions, 0, 1, math.MaxInt32)
 	yamlfile.Number(o, "replication_factor", &r.Replicas, 0, 1, math.MaxInt16)
+	isNamed := r.Given()
+	r.Bootstrap, r.Unguarded = splitCommas(r.Bootstrap), splitCommas(r.Unguarded)
+	if isNamed && !r.Given() { // or the entry would test a cluster that Soak starts
+		o.Fail("bootstrap", "bootstrap: HOST:PORT", "bootstrap names no address")
+	}
 	for _, name := range []string{
 		"nodes", "yes", "majority", "map", "like", "rate", "metadata", "keep_topic", "unguarded", "context",
 		"prefix", "topic_config", "partitions", "replication_factor",
@@ -117,11 +78,10 @@ var ofOwnNodes = []string{"drivers", "profile", "release", "image", "set", "conf
 // runs makes an entry one for an attached cluster. What the file says of soak's own nodes
 // is not for it. Only what a gate needs is checked here: run.Target says which options go together.
 func (e *Entry) runs(o *yamlfile.Object) {
-	r := &e.Running
-	r.Scenario = e.Scenario
-	e.Scenario, e.Drivers, e.Server = r.name(), []string{attached}, Server{}
-	if r.Scenario != "" {
-		e.Scenario += " with " + r.Scenario
+	r := e.Cluster
+	e.Load, e.Scenario, e.Drivers = e.Scenario, clusterName(r), []string{attached}
+	if e.Load != "" {
+		e.Scenario += " with " + e.Load
 	}
 	for _, name := range ofOwnNodes {
 		if o.Has(name) {
@@ -129,9 +89,9 @@ func (e *Entry) runs(o *yamlfile.Object) {
 		}
 	}
 	switch {
-	case r.Breaks() && r.Yes == "":
+	case r.Breaks() && r.Consent == "":
 		o.Fail("", "yes: the cluster's id, which soak inspect --json prints as cluster", "yes is missing: a gate has nobody to ask whether the cluster may be broken")
-	case !r.Breaks() && e.Duration == 0 && r.Scenario == "":
+	case !r.Breaks() && e.Shape.Duration == 0 && e.Load == "":
 		o.Fail("", "duration: 10m, in which somebody restarts a broker", "duration is missing: where nothing is broken, a run would not end by itself")
 	case !r.Breaks() && o.Has("seeds"):
 		o.Fail("seeds", "leave them out, or add attach or nodes", "seeds choose faults, and nothing is broken here")
@@ -142,20 +102,20 @@ func (e *Entry) runs(o *yamlfile.Object) {
 }
 
 // outside reports whether the nodes run somebody else's server, which reports nothing.
-func (e *Entry) outside() bool { return e.Running.Given() || e.Server.Profile != "" }
+func (e *Entry) outside() bool { return e.Cluster.Given() || e.Profile != "" }
 
 // countable refuses thresholds and minimums of an entry on another server that nobody could judge.
 func (e *Entry) countable(o *yamlfile.Object) {
 	for _, t := range e.Thresholds {
 		name := t.Measure.Name
-		started := !e.Running.Given() && (name == measure.MetadataPerSecond || name == measure.MetadataErrors || measure.OfProfiles(name))
+		started := !e.Cluster.Given() && (name == measure.MetadataPerSecond || name == measure.MetadataErrors || measure.OfProfiles(name))
 		if !measure.FromOutside(name) && !started {
 			o.Fail("", "give it to scenarios of the reference broker alone", "threshold on %s: it is not measured on another server", name)
 		}
 	}
 	counted := e.Minimums
 	counted.Faults, counted.AckedRecords = 0, 0
-	if !e.Running.Given() { // the gate raises the scenario's own
+	if !e.Cluster.Given() { // the gate raises the scenario's own
 		counted.Rebalances, counted.GroupFailovers, counted.Aborts, counted.TxnFailovers = 0, 0, 0, 0
 		counted.SessionExpiries, counted.TxnTimeouts = 0, 0
 	}

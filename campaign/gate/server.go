@@ -12,21 +12,8 @@ import (
 	"soak/internal/text/hinted"
 )
 
-// Server is what the nodes run instead of the reference broker, as the flags of `soak run` say it.
-// The zero value is the reference broker.
-type Server struct {
-	Profile string
-	Release string // of Kafka
-	Image   string
-	Set     map[string]string
-	Config  string // the user's own settings of it
-
-	// Of an upgrade. Each entry has its own, as other scenarios refuse them.
-	To             map[string]string
-	Back, Finalize bool
-}
-
-func (s *Server) read(o *yamlfile.Object) {
+// readServer reads what the nodes run instead of the reference broker.
+func readServer(o *yamlfile.Object, s *runspec.Spec) {
 	o.Text("profile", &s.Profile, "")
 	o.Text("release", &s.Release, "")
 	if err := kafkarelease.Check(s.Release); o.Has("release") && err != nil {
@@ -44,7 +31,7 @@ func (s *Server) read(o *yamlfile.Object) {
 }
 
 // readUpgrade takes `to: 4.4.0`, or variables as `set` has them.
-func (s *Server) readUpgrade(o *yamlfile.Object) {
+func readUpgrade(o *yamlfile.Object, s *runspec.Spec) {
 	if o.Single("to") {
 		var text string
 		o.Text("to", &text, "")
@@ -62,8 +49,9 @@ func (s *Server) readUpgrade(o *yamlfile.Object) {
 	}
 }
 
-// or takes what s does not say from what holds for all. Another profile has nothing in common with it.
-func (s *Server) or(common Server) {
+// inheritServer takes what s does not say of its server from what holds for all entries. Another
+// profile has nothing in common with that.
+func inheritServer(s *runspec.Spec, common runspec.Spec) {
 	if common.Profile == "" && cmp.Or(s.Release, common.Release) != "" {
 		common.Profile = kafkarelease.Profile
 	}
@@ -94,19 +82,12 @@ func (s *Server) or(common Server) {
 	s.Set = set
 }
 
-func (s *Server) spec() runspec.Spec {
-	return runspec.Spec{Profile: s.Profile, Release: s.Release, Image: s.Image, Set: s.Set, Config: s.Config, To: s.To, Back: s.Back, Finalize: s.Finalize}
-}
-
-// Flags are those of `soak run`.
-func (s *Server) Flags() []string { return s.spec().Flags() }
-
-// Words tell it from other servers in the same gate. They have no secrets.
-func (s *Server) Words() string {
-	shown := s.spec().Hidden()
-	words := slices.Concat([]string{s.Profile, s.Release, s.Image}, pairs(shown.Set), []string{s.Config})
+// serverWords tell a server from others in the same gate. They have no secrets.
+func serverWords(s runspec.Spec) string {
+	s = s.Hidden()
+	words := slices.Concat([]string{s.Profile, s.Release, s.Image}, pairs(s.Set), []string{s.Config})
 	if len(s.To) > 0 {
-		words = append(words, "to", strings.TrimPrefix(strings.Join(pairs(shown.To), " "), "release="))
+		words = append(words, "to", strings.TrimPrefix(strings.Join(pairs(s.To), " "), "release="))
 	}
 	if s.Back {
 		words = append(words, "and back")

@@ -16,8 +16,8 @@ func TestAnEntryTestsAnUpgrade(t *testing.T) {
 			t.Fatal(err)
 		}
 		e := &p.Entries[0]
-		if got := strings.Join(e.Spec("docker").Flags(), " "); got != "--driver docker --profile kafka --release 3.9.2 "+want[0] || e.Server.Words() != "kafka 3.9.2 "+want[1] {
-			t.Errorf("%s: %s, called %s", fields, got, e.Server.Words())
+		if got := strings.Join(e.On("docker").Flags(), " "); got != "--driver docker --profile kafka --release 3.9.2 "+want[0] || serverWords(e.Spec) != "kafka 3.9.2 "+want[1] {
+			t.Errorf("%s: %s, called %s", fields, got, serverWords(e.Spec))
 		}
 	}
 }
@@ -36,7 +36,7 @@ func TestAnEntrysKafkaReplacesTheGates(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := strings.Join(p.Entries[0].Server.Flags(), " "); got != c[2] {
+		if got := strings.Join(p.Entries[0].Flags(), " "); got != c[2] {
 			t.Errorf("%q with %q: %s, want %s", c[0], c[1], got, c[2])
 		}
 	}

@@ -16,7 +16,7 @@ const outcomeOfShard = "nothing-found"
 // Shard leaves of the plan each nth repetition. Retries stay with their repetition.
 func (p *Plan) Shard(part shard.Part) error {
 	for i := range p.Entries {
-		if e := &p.Entries[i]; e.Running.Given() {
+		if e := &p.Entries[i]; e.Cluster.Given() {
 			return &results.Problem{
 				Msg:  fmt.Sprintf("%s:%d: --shard cannot split a gate with an attached cluster: two shards would break it together", p.File, e.Line),
 				Hint: "give that entry a gate of its own",
@@ -40,7 +40,7 @@ func (p *Plan) manifest(version string) shard.Manifest {
 		for _, t := range e.Thresholds {
 			thresholds = append(thresholds, t.Words())
 		}
-		asked = append(asked, e.Scenario, e.Drivers, e.Repetitions, e.Seeds, e.Minimums, thresholds, e.Spec("").Portable().Hidden())
+		asked = append(asked, e.Scenario, e.Drivers, e.Repetitions, e.Seeds, e.Minimums, thresholds, e.Portable().Hidden())
 		for what, sum := range e.Tests {
 			plan[fmt.Sprintf("%s of entry %d", what, i+1)] = sum
 		}

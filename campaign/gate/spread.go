@@ -55,7 +55,7 @@ func (p *Plan) Jobs() []Job {
 func (j Job) repetition() Repetition {
 	e := j.Entry
 	return Repetition{
-		Scenario: e.Scenario, Driver: j.Driver, Bugs: e.Bugs, Server: e.Server.Words(), Client: e.clientOn(j.Driver), ClientProtocol: e.ClientProtocol,
+		Scenario: e.Scenario, Driver: j.Driver, Bugs: e.Bugs, Server: serverWords(e.Spec), Client: e.clientOn(j.Driver), ClientProtocol: e.Shape.ClientProtocol,
 		Entry: e.position, Number: j.Number, Of: e.Repetitions, Outcome: NotRun, Why: "not started yet",
 	}
 }

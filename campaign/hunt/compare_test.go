@@ -14,6 +14,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/history/failure"
+	"soak/internal/input/runspec"
 	"soak/internal/testkit/longtest"
 	"soak/results"
 	"soak/results/huntreport"
@@ -312,7 +313,7 @@ func TestTheBaselineGetsNoneOfTheUsersUnsafeValues(t *testing.T) {
 	if err := os.WriteFile(config, []byte(settings), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	hunted := &Server{request: Request{Request: launch.Request{Profile: "kafka", Config: config, File: profiles.BuiltIn("kafka")}, Baseline: map[string]string{configKey: ""}}}
+	hunted := &Server{request: Request{Request: launch.Request{Spec: runspec.Spec{Profile: "kafka", Config: config}, File: profiles.BuiltIn("kafka")}, Baseline: map[string]string{configKey: ""}}}
 	baseline := must[launch.Request](t)(hunted.baselineRequest())
 	plan := must[*launch.Setup](t)(hunted.request.Load(launch.Named("full"))).Scenario
 	stored := must[*scenario.Scenario](t)(scenario.Parse("stored.yaml", plan.YAML()))

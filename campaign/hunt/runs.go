@@ -109,7 +109,7 @@ func (s *Server) specOf(ctx context.Context, t Task, dir string) (spec runspec.S
 	var plan *scenario.Scenario
 	switch t.Part {
 	case nightPart:
-		spec = request.Spec()
+		spec = request.Spec
 		spec.Scenario, spec.Round, spec.Shape.Duration = "nightly", nightRound, t.Length
 		return spec, t.Length, nil
 	case extremesPart, randomPart, pointsPart:
@@ -127,7 +127,7 @@ func (s *Server) specOf(ctx context.Context, t Task, dir string) (spec runspec.S
 	if s.profile.Software == "Kafka" && t.Part != extremesPart && t.Part != pointsPart {
 		plan.AvoidKnownBugs = t.Avoid
 	}
-	spec = request.Spec().Resolved(plan.Name)
+	spec = request.Resolved(plan.Name)
 	spec.YAML = string(plan.YAML())
 	return spec, cmp.Or(expected, plan.ExpectedInAll()), nil
 }

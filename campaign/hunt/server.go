@@ -93,7 +93,7 @@ func newServer(ctx context.Context, r Request, say func(format string, args ...a
 	}
 	s := &Server{request: r, profile: *setup.Options(0).Server, campaigns: map[Part]*clusters.Campaign{}}
 	// Where a machine keeps its files makes no other build, so shards can compare theirs.
-	portable := r.Spec().Portable()
+	portable := r.Portable()
 	s.build = shard.Sum(sums, portable.Hidden().ByFlag(), portable.SecretsSum(), r.Label)
 	s.digests, s.unsafe = sums, setup.Options(0).Called.Unsafe
 	s.settings = shard.Sum(sums.Settings, r.Shape.Nodes, plainVariables(portable.Hidden().Set))

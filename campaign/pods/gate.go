@@ -15,7 +15,7 @@ import (
 // Unfit says why a pod of the runner's image cannot make a run of a gate, "" if it can.
 func Unfit(j gate.Job) string {
 	switch {
-	case j.Entry.Running.Given():
+	case j.Entry.Cluster.Given():
 		return "its cluster is reached from here"
 	case j.Entry.App.Given():
 		return "the image does not have its application"
@@ -23,7 +23,7 @@ func Unfit(j gate.Job) string {
 		return "a pod makes no run in rounds"
 	case j.Driver == "docker":
 		return "a pod has no Docker engine"
-	case len(j.Entry.Server.Flags()) > 0:
+	case j.Entry.Profile != "" || j.Entry.Image != "":
 		return "the image does not have its server"
 	}
 	return ""

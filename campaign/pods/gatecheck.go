@@ -75,7 +75,7 @@ func doCheck(ctx context.Context, p *jobs.Pod, t tools, e *entrySpec) (jobs.Outc
 
 // checksumOf is tools.checksum.
 func checksumOf(ctx context.Context, run runspec.Spec) (string, error) {
-	setup, err := launch.RequestOf(run).Load(func(scenario.Defaults) (*scenario.Scenario, error) {
+	setup, err := launch.Request{Spec: run}.Load(func(scenario.Defaults) (*scenario.Scenario, error) {
 		return scenario.Parse(run.Scenario, []byte(run.YAML))
 	})
 	if err == nil {

@@ -179,7 +179,7 @@ func huntInPod(ctx context.Context, p *jobs.Pod, spec *huntSpec, t *hunt.Task, r
 	}
 	var server *hunt.Server
 	if err == nil {
-		request := hunt.Request{Request: launch.RequestOf(run), Label: spec.Label}
+		request := hunt.Request{Request: launch.Request{Spec: run}, Label: spec.Label}
 		request.Program = runs.Program
 		server, err = hunt.Prepare(ctx, request, func(format string, args ...any) { _, _ = fmt.Fprintf(p, format+"\n", args...) })
 	}

@@ -57,7 +57,7 @@ func Pack(ctx context.Context, r launch.Request, source launch.Source, on Option
 		return nil, err
 	}
 	r.Within.Image, r.Image, r.Driver = image, "", cmp.Or(r.Driver, "process")
-	s := &Server{spec: serverSpec{Run: r.Spec(), Files: map[string]string{}}}
+	s := &Server{spec: serverSpec{Run: r.Spec, Files: map[string]string{}}}
 	r.Set = withStandIns(r.Set, p, on)
 	setup, err := r.Load(source)
 	if err != nil {

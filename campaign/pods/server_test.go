@@ -74,7 +74,7 @@ func (play seedPlay) made(t *testing.T, task clusters.Task, out string) *cluster
 // serverCampaign runs three seeds. The first pod of each seed goes as plays say; 0 is the survey.
 func serverCampaign(t *testing.T, dir string, plays map[uint64]seedPlay) (end *clusters.Ending, tasks []clusters.Task, err error) {
 	t.Helper()
-	r := clusters.Request{Request: launch.Request{Release: "4.4.0"}, Scenario: "takeover", Say: quiet}
+	r := clusters.Request{Request: launch.Request{Spec: runspec.Spec{Release: "4.4.0"}}, Scenario: "takeover", Say: quiet}
 	c, err := NewServerCampaign(t.Context(), r, clusters.Options{From: 1, Seeds: 3, Repeat: 2}, threePods)
 	if err != nil {
 		t.Fatal(err)
@@ -187,7 +187,7 @@ func gateOfTwoReleases(t *testing.T) (*gate.Plan, *gateRuns) {
 	}
 	var scenarios []Scenario
 	for _, e := range plan.Entries {
-		packed, err := Pack(t.Context(), launch.RequestOf(e.Spec("process")), launch.Named("takeover"), threePods, quiet)
+		packed, err := Pack(t.Context(), launch.Request{Spec: e.On("process")}, launch.Named("takeover"), threePods, quiet)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -257,7 +257,7 @@ func TestAPodGetsTheSettingsButNoSecret(t *testing.T) {
 	if err := os.WriteFile("mine.properties", []byte(settings), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	packed, err := Pack(t.Context(), launch.Request{Release: "4.4.0", Config: "mine.properties"}, launch.Named("takeover"), threePods, quiet)
+	packed, err := Pack(t.Context(), launch.Request{Spec: runspec.Spec{Release: "4.4.0", Config: "mine.properties"}}, launch.Named("takeover"), threePods, quiet)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -290,7 +290,7 @@ func TestAVariableThatServesAsAPasswordStaysOutOfTheJob(t *testing.T) {
 	}
 	for variable, refused := range map[string]bool{"PASSWORD": true, "REGION": false} {
 		mine := strings.Replace(string(text), "\nset:\n", "\nenv: {"+variable+": '{{.Set.admin}}'}\nset:\n  admin: ''\n", 1)
-		r := launch.Request{Profile: filepath.Join(t.TempDir(), "mine.yaml"), Image: "mine:1", Set: map[string]string{"admin": "correcthorse"}}
+		r := launch.Request{Spec: runspec.Spec{Profile: filepath.Join(t.TempDir(), "mine.yaml"), Image: "mine:1", Set: map[string]string{"admin": "correcthorse"}}}
 		if err := os.WriteFile(r.Profile, []byte(mine), 0o600); err != nil {
 			t.Fatal(err)
 		}

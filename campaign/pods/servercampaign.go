@@ -237,7 +237,7 @@ func makeTask(ctx context.Context, p *jobs.Pod, s *serversSpec, runs child.Runne
 		return &clusters.Made{Trouble: clusters.TroubleOf(err)}
 	}
 	c, err := clusters.Prepare(ctx, clusters.Request{
-		Request:     launch.RequestOf(run),
+		Request:     launch.Request{Spec: run},
 		Scenario:    s.Scenario,
 		CrashPoints: s.CrashPoints,
 		Extremes:    s.Extremes,

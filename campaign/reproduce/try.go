@@ -88,8 +88,7 @@ func (c *Case) prepare(ctx context.Context, p *scenario.Scenario, o *Options) (c
 		}
 	}
 	if !c.spec.App.Given() {
-		r := launch.RequestOf(c.specOf(p, 0))
-		r.Program, r.File = o.Runner.Program, c.profile
+		r := launch.Request{Spec: c.specOf(p, 0), Program: o.Runner.Program, File: c.profile}
 		setup, err := r.Load(func(scenario.Defaults) (*scenario.Scenario, error) { return p, nil })
 		if err != nil {
 			return "", err

@@ -214,10 +214,14 @@ func TestOnAnAttachedCluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	both(t, func(s *scenario.Scenario, packed bool) (*run.Run, error) {
-		r, _, err := run.Attach(t.Context(), run.Guest{To: to, Scenario: s, Packed: packed})
+		p, err := run.Prepare(t.Context(), run.Target{Bootstrap: c.Bootstrap(), Scenario: s, Packed: packed})
+		if err != nil {
+			return nil, err
+		}
+		r, _, err := p.Attach(t.Context())
 		return r, err
 	})
-	_, _, err = run.Attach(t.Context(), run.Guest{To: to, Scenario: plan(t, "unsafe-ends: {}")})
+	_, err = run.Prepare(t.Context(), run.Target{Bootstrap: c.Bootstrap(), Scenario: plan(t, "unsafe-ends: {}")})
 	if err == nil || !strings.Contains(err.Error(), "unsafe-ends cannot run on an attached cluster") {
 		t.Errorf("a workload that is not meant for attached clusters: %v", err)
 	}

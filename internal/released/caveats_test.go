@@ -14,7 +14,7 @@ import (
 
 func TestTheGateThatPassedAnUnsafeSettingOpensWhole(t *testing.T) {
 	p, err := gate.Load(filepath.Join(ninth, "gate.yaml"), time.Date(2027, 1, 5, 0, 0, 0, 0, time.UTC))
-	if err != nil || len(p.Entries) != 1 || filepath.Base(p.Entries[0].Server.Config) != "server.properties" {
+	if err != nil || len(p.Entries) != 1 || filepath.Base(p.Entries[0].Config) != "server.properties" {
 		t.Fatalf("%+v, %v", p, err)
 	}
 	z, err := zip.OpenReader(filepath.Join(ninth, "gate.zip"))

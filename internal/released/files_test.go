@@ -13,6 +13,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/drivers/commands"
 	"soak/drivers/undo"
+	"soak/internal/input/runspec"
 	"soak/servers"
 	"soak/servers/profiles"
 )
@@ -79,13 +80,13 @@ func TestTheGateFileNamesItsClusters(t *testing.T) {
 	if err != nil || len(p.Entries) != 3 {
 		t.Fatalf("%+v, %v", p, err)
 	}
-	if e := p.Entries[0]; filepath.Base(e.Server.Profile) != "profile.yaml" || filepath.Base(e.Server.Config) != "server.properties" || e.Minimums.Faults != 1 {
+	if e := p.Entries[0]; filepath.Base(e.Profile) != "profile.yaml" || filepath.Base(e.Config) != "server.properties" || e.Minimums.Faults != 1 {
 		t.Errorf("the profile's entry is %+v", e)
 	}
-	if e := p.Entries[1]; e.Running.Attach != "shop" || e.Running.Like != "orders" || e.Runs() != 3 {
+	if e := p.Entries[1]; e.Cluster.Compose != "shop" || e.Cluster.Like != "orders" || e.Runs() != 3 {
 		t.Errorf("the project's entry is %+v", e)
 	}
-	if e := p.Entries[2]; filepath.Base(e.Running.Nodes) != "nodes.yaml" || e.Running.Rate != 50 || e.Duration != 10*time.Minute {
+	if e := p.Entries[2]; filepath.Base(e.Cluster.NodesFile) != "nodes.yaml" || e.Cluster.Rate != 50 || e.Shape.Duration != 10*time.Minute {
 		t.Errorf("the commands' entry is %+v", e)
 	}
 }
@@ -123,13 +124,13 @@ func TestTheGateFileAsksForGroupsTransactionsAndPods(t *testing.T) {
 	if err != nil || len(p.Entries) != 3 {
 		t.Fatalf("%+v, %v", p, err)
 	}
-	if e := p.Entries[0]; e.ClientProtocol != "3.9" || len(e.Thresholds) != 4 || e.Minimums.Rebalances != 5 || e.Minimums.GroupFailovers != 2 {
+	if e := p.Entries[0]; e.Shape.ClientProtocol != "3.9" || len(e.Thresholds) != 4 || e.Minimums.Rebalances != 5 || e.Minimums.GroupFailovers != 2 {
 		t.Errorf("the groups' entry is %+v", e)
 	}
 	if e := p.Entries[1]; len(e.Thresholds) != 1 || e.Minimums.Aborts != 30 || e.Minimums.TxnFailovers != 2 {
 		t.Errorf("the transactions' entry is %+v", e)
 	}
-	if r := p.Entries[2].Running; r.Kubernetes != "staging/shop" || r.Context != "shop-test" || len(r.Unguarded) != 1 {
+	if r := p.Entries[2].Cluster; r.Kubernetes != "staging/shop" || r.KubeContext != "shop-test" || len(r.Unguarded) != 1 {
 		t.Errorf("the pods' entry is %+v", r)
 	}
 	knows(t, p.Known, open(t, third, "unfenced"), now)
@@ -171,11 +172,11 @@ func TestTheGateFileAsksForAProfileAndAnApplication(t *testing.T) {
 	if err != nil || len(p.Entries) != 3 {
 		t.Fatalf("%+v, %v", p, err)
 	}
-	if e := p.Entries[1]; filepath.Base(e.Server.Profile) != "profile.yaml" {
+	if e := p.Entries[1]; filepath.Base(e.Profile) != "profile.yaml" {
 		t.Errorf("the profile's entry is %+v", e)
 	}
-	want := gate.App{Command: []string{"faulty"}, Inputs: []string{"orders"}, Outputs: []string{"invoices"}, Faults: []string{"hold"}, Expect: "exactly-once"}
-	if d := cmp.Diff(want.Words(), p.Entries[2].App.Words()); d != "" {
+	want := runspec.App{Command: []string{"faulty"}, Inputs: []string{"orders"}, Outputs: []string{"invoices"}, Faults: []string{"hold"}, Expect: "exactly-once"}
+	if d := cmp.Diff(want, p.Entries[2].App); d != "" {
 		t.Error(d)
 	}
 	knows(t, p.Known, open(t, fourth, "undeleted"), now)

@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"soak/chaos/scenario"
+	"soak/internal/input/runspec"
 	"soak/internal/kafka/kafkarelease"
 	"soak/internal/text/hinted"
 	"soak/results"
@@ -43,7 +44,7 @@ func (s *Setup) placeSecond(ctx context.Context) error {
 
 // loadSecond gives the second server the user's settings if it is the same software.
 func (s *Setup) loadSecond(against string) (*Setup, error) {
-	r := Request{Driver: s.Driver, Program: s.Program, Profile: against}
+	r := Request{Spec: runspec.Spec{Driver: s.Driver, Profile: against}, Program: s.Program}
 	if unicode.IsDigit(rune(against[0])) && !isFile(against) {
 		r.Profile, r.Release = "", against
 	}

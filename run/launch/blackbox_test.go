@@ -9,6 +9,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/input/runspec"
 	"soak/internal/testkit/longtest"
 	"soak/run"
 	"soak/servers/profiles"
@@ -17,7 +18,7 @@ import (
 // blackBox simulates a run on that profile, and shows each record to observe.
 func blackBox(t *testing.T, source Source, observe func(any), bugs ...string) (*run.Run, *checkers.Report) {
 	t.Helper()
-	return simulateAndJudge(t, Request{Profile: profiles.BlackBox, Bugs: bugs}, source, observe)
+	return simulateAndJudge(t, Request{Spec: runspec.Spec{Profile: profiles.BlackBox, Bugs: bugs}}, source, observe)
 }
 
 func simulateAndJudge(t *testing.T, request Request, source Source, observe func(any)) (*run.Run, *checkers.Report) {

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"soak/internal/input/runspec"
 )
 
 func TestTheGateGoesByTheJarsOfAnImage(t *testing.T) {
@@ -21,7 +23,7 @@ func TestTheGateGoesByTheJarsOfAnImage(t *testing.T) {
 		{"bitnami/kafka:3.9.0-debian-12-r5", "", "[last-replica]", "share-groups"},
 		{"localhost:5000/kafka:1.0.7", "", "[]", "last-replica (it is for Kafka before 4.1, and neither"},
 	} {
-		s, err := placed(t, Request{Profile: "kafka"}, "{}", settings)
+		s, err := placed(t, Request{Spec: runspec.Spec{Profile: "kafka"}}, "{}", settings)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"soak/internal/input/runspec"
 	"soak/servers"
 	"soak/servers/profiles"
 )
@@ -44,7 +45,7 @@ func TestABuildIsItsContent(t *testing.T) {
 		{servers.Profile{Command: []string{"sh", "start"}, Next: &plain}, "start", true},
 		{servers.Profile{Command: []string{"sh"}, Companions: []servers.Companion{{Profile: plain}}}, "server.bin", true},
 	} {
-		s := &Setup{Request: Request{Driver: "process", Profile: "kafka", File: profiles.BuiltIn("kafka")}, server: &c.server}
+		s := &Setup{Request: Request{Spec: runspec.Spec{Driver: "process", Profile: "kafka"}, File: profiles.BuiltIn("kafka")}, server: &c.server}
 		with := func(text string) Digests {
 			write(c.changed, text)
 			d, err := s.Digests(t.Context())

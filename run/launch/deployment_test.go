@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"soak/chaos/scenario"
+	"soak/internal/input/runspec"
 )
 
 // withFiles places Kafka with a user's files, and returns what was said. Of its two topics, the
@@ -26,7 +27,7 @@ func withFiles(t *testing.T, nodes int, files ...string) (s *Setup, said string)
 			t.Fatal(err)
 		}
 	}
-	r := Request{Profile: "kafka", Driver: "process", Set: map[string]string{"home": home}, Config: strings.Join(paths, ","), Shape: scenario.Flags{Nodes: nodes}}
+	r := Request{Spec: runspec.Spec{Profile: "kafka", Driver: "process", Set: map[string]string{"home": home}, Config: strings.Join(paths, ","), Shape: runspec.Shape{Nodes: nodes}}}
 	s, err := r.Load(func(d scenario.Defaults) (*scenario.Scenario, error) {
 		return scenario.ParseBy("two.yaml", []byte("topics: [{name: a}, {name: b, replication: 3, min_insync_replicas: 3}]"), d)
 	})

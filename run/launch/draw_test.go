@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"soak/chaos/scenario"
+	"soak/internal/input/runspec"
 	"soak/servers"
 	"soak/servers/profiles"
 )
 
 func TestThresholdsOfAProfileGiveWayToScenarioAndUser(t *testing.T) {
 	const users, scenarios, free = "log.roll.ms", "metadata.log.segment.ms", "metadata.log.max.record.bytes.between.snapshots"
-	s, err := placed(t, Request{Profile: "kafka"}, "{"+scenarios+": 77}\ndraw: [thresholds, flush]", users+"=99")
+	s, err := placed(t, Request{Spec: runspec.Spec{Profile: "kafka"}}, "{"+scenarios+": 77}\ndraw: [thresholds, flush]", users+"=99")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -41,7 +42,7 @@ func TestThresholdsOfAProfileGiveWayToScenarioAndUser(t *testing.T) {
 }
 
 func TestOnlyAScenarioThatAsksGetsThresholds(t *testing.T) {
-	s, err := placed(t, Request{Profile: "kafka"}, "{}\nprofile_thresholds: {log.dirs: /elsewhere}", "")
+	s, err := placed(t, Request{Spec: runspec.Spec{Profile: "kafka"}}, "{}\nprofile_thresholds: {log.dirs: /elsewhere}", "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +54,7 @@ func TestOnlyAScenarioThatAsksGetsThresholds(t *testing.T) {
 
 func TestAFewExtremesAreDrawnAndNeverReplaceTheUsers(t *testing.T) {
 	const users = "num.io.threads"
-	s, err := placed(t, Request{Profile: "kafka"}, "{}\ndraw: [extremes]", users+"=5")
+	s, err := placed(t, Request{Spec: runspec.Spec{Profile: "kafka"}}, "{}\ndraw: [extremes]", users+"=5")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/internal/input/runspec"
 	"soak/internal/kafka/kafkarelease"
 	"soak/servers/profiles"
 )
@@ -57,12 +58,12 @@ func TestOnlyTheRunsThatNeedAnExtraGetIt(t *testing.T) {
 		source Source
 		want   string
 	}{
-		{Request{Release: "4.4.0"}, Named("takeover"), ""},
-		{Request{Release: "4.4.0"}, Named("tiered"), "store kafka-storage-4.4.0-test-fixtures.jar"},
-		{Request{Release: "3.9.0"}, Named("tiered-aborts"), "store kafka-storage-3.9.0-test.jar"},
-		{Request{Release: "3.7.0"}, Named("log-dirs"), "log2"},
-		{Request{Release: "4.4.0"}, withFault(chaos.RaiseFeatures), "3.9"},
-		{Request{Release: "3.9.2", To: to, Finalize: true}, Named("upgrade"), ""},
+		{Request{Spec: runspec.Spec{Release: "4.4.0"}}, Named("takeover"), ""},
+		{Request{Spec: runspec.Spec{Release: "4.4.0"}}, Named("tiered"), "store kafka-storage-4.4.0-test-fixtures.jar"},
+		{Request{Spec: runspec.Spec{Release: "3.9.0"}}, Named("tiered-aborts"), "store kafka-storage-3.9.0-test.jar"},
+		{Request{Spec: runspec.Spec{Release: "3.7.0"}}, Named("log-dirs"), "log2"},
+		{Request{Spec: runspec.Spec{Release: "4.4.0"}}, withFault(chaos.RaiseFeatures), "3.9"},
+		{Request{Spec: runspec.Spec{Release: "3.9.2", To: to, Finalize: true}}, Named("upgrade"), ""},
 	} {
 		s, err := placeOnProcesses(t, c.Request, c.source)
 		if err != nil {
@@ -97,14 +98,14 @@ func TestAServerWithoutTheFeatureIsRefused(t *testing.T) {
 		{Request{}, Named("tiered"), "the reference broker has none"},
 		{Request{}, Named("log-dirs"), "the reference broker has one log directory"},
 		{Request{}, withFault(chaos.RaiseFeatures), "the reference broker has no feature levels"},
-		{Request{Profile: "black-box"}, Named("tiered"), "the profile black-box has no tiered storage"},
-		{Request{Profile: "black-box"}, Named("log-dirs"), "no second log directory"},
-		{Request{Release: "3.8.1"}, Named("tiered"), "tiered storage needs Kafka 3.9 or newer, and this is 3.8.1"},
-		{Request{Release: "3.6.2"}, Named("log-dirs"), "needs Kafka 3.7 or newer"},
-		{Request{Release: "3.9.2"}, withFault(chaos.RaiseFeatures), "without an upgrade needs Kafka 4.0"},
-		{Request{Profile: "kafka", Set: map[string]string{"home": "own"}}, Named("tiered"), "nor the jars' names show a release"},
-		{Request{Release: "4.4.0", Finalize: true}, Named("takeover"), "--finalize belongs to --to"},
-		{Request{Release: "3.9.2", To: to, Finalize: true, Back: true}, Named("upgrade"), "exclude each other"},
+		{Request{Spec: runspec.Spec{Profile: "black-box"}}, Named("tiered"), "the profile black-box has no tiered storage"},
+		{Request{Spec: runspec.Spec{Profile: "black-box"}}, Named("log-dirs"), "no second log directory"},
+		{Request{Spec: runspec.Spec{Release: "3.8.1"}}, Named("tiered"), "tiered storage needs Kafka 3.9 or newer, and this is 3.8.1"},
+		{Request{Spec: runspec.Spec{Release: "3.6.2"}}, Named("log-dirs"), "needs Kafka 3.7 or newer"},
+		{Request{Spec: runspec.Spec{Release: "3.9.2"}}, withFault(chaos.RaiseFeatures), "without an upgrade needs Kafka 4.0"},
+		{Request{Spec: runspec.Spec{Profile: "kafka", Set: map[string]string{"home": "own"}}}, Named("tiered"), "nor the jars' names show a release"},
+		{Request{Spec: runspec.Spec{Release: "4.4.0", Finalize: true}}, Named("takeover"), "--finalize belongs to --to"},
+		{Request{Spec: runspec.Spec{Release: "3.9.2", To: to, Finalize: true, Back: true}}, Named("upgrade"), "exclude each other"},
 	} {
 		if _, err := placeOnProcesses(t, c.Request, c.source); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%+v: got %v, want %q", c.Request, err, c.want)
@@ -115,7 +116,7 @@ func TestAServerWithoutTheFeatureIsRefused(t *testing.T) {
 func TestSettingsThatEnableTieringGetTheRunsOwnStore(t *testing.T) {
 	fakeReleases(t)
 	for release, tiered := range map[string]bool{"4.4.0": true, "3.8.1": false} {
-		s, err := placeOnProcesses(t, Request{Release: release, Config: "tiered.properties"}, Named("takeover"))
+		s, err := placeOnProcesses(t, Request{Spec: runspec.Spec{Release: release, Config: "tiered.properties"}}, Named("takeover"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -144,7 +145,7 @@ func TestAProfileWithoutTheExtraMustProveThatItTiers(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, schedule := range []string{"", "server: kafka\nworkloads: {tiered: {}}"} {
-		s, err := placeOnProcesses(t, Request{Profile: "kafka.yaml", Set: map[string]string{"home": "own"}}, func(d scenario.Defaults) (*scenario.Scenario, error) {
+		s, err := placeOnProcesses(t, Request{Spec: runspec.Spec{Profile: "kafka.yaml", Set: map[string]string{"home": "own"}}}, func(d scenario.Defaults) (*scenario.Scenario, error) {
 			return scenario.ParseBy("x.yaml", []byte("topics: [{name: a, configs: {remote.storage.enable: \"true\"}}]\n"+schedule), d)
 		})
 		if err != nil || !s.Scenario.ReadsTiers() || s.server.SharesFolder() {

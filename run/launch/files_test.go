@@ -14,6 +14,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"soak/history"
+	"soak/internal/input/runspec"
 	"soak/internal/input/yamlfile"
 	"soak/servers/profiles"
 )
@@ -136,7 +137,7 @@ func TestAClassThatTheReleaseLacksIsUnsafeInAnySetting(t *testing.T) {
 		if err := os.WriteFile(file, []byte(line), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		s, err := placeOnProcesses(t, Request{Profile: "kafka", Set: map[string]string{"home": home}, Config: file}, Named("takeover"))
+		s, err := placeOnProcesses(t, Request{Spec: runspec.Spec{Profile: "kafka", Set: map[string]string{"home": home}, Config: file}}, Named("takeover"))
 		if err != nil {
 			t.Fatal(err)
 		}

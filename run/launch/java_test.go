@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"soak/internal/input/runspec"
 	"soak/internal/text/hinted"
 	"soak/servers"
 	"soak/servers/profiles"
@@ -26,7 +27,7 @@ func TestAJavaThatIsTooNewForSASLIsNamed(t *testing.T) {
 func TestAnImageOfRedpandaIsSentToItsProfile(t *testing.T) {
 	p := profiles.BuiltIn("kafka").Profile
 	for image, want := range map[string]string{"redpandadata/redpanda:v24.3.1": "--profile redpanda", "apache/kafka-native:4.0.0": "Java 17"} {
-		s := &Setup{server: &p, Request: Request{Image: image}}
+		s := &Setup{server: &p, Request: Request{Spec: runspec.Spec{Image: image}}}
 		if hint := hinted.Hint(s.Refused(errors.New("java: executable file not found"))); !strings.Contains(hint, want) {
 			t.Errorf("%s: %q", image, hint)
 		}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"soak/chaos/scenario"
+	"soak/internal/input/runspec"
 	"soak/servers/profiles"
 )
 
@@ -15,11 +15,11 @@ func TestAProfileLimitsItsNodes(t *testing.T) {
 	if err := os.WriteFile(profile, []byte("{name: single, nodes: 1, command: [sh], log: [{is: started, match: up}]}"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if s, err := (Request{Profile: profile}).Load(Named("full")); err != nil || s.Scenario.Nodes != 1 {
+	if s, err := (Request{Spec: runspec.Spec{Profile: profile}}).Load(Named("full")); err != nil || s.Scenario.Nodes != 1 {
 		t.Errorf("without a flag: %v", err)
 	}
 	for profile, want := range map[string]string{profile: "the profile says nodes: 1", "": "3 to 9 nodes"} {
-		if _, err := (Request{Profile: profile, Shape: scenario.Flags{Nodes: 2}}).Load(Named("full")); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := (Request{Spec: runspec.Spec{Profile: profile, Shape: runspec.Shape{Nodes: 2}}}).Load(Named("full")); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"soak/drivers/docker"
+	"soak/internal/input/runspec"
 	"soak/internal/text/hinted"
 	"soak/servers/profiles"
 )
@@ -28,7 +29,7 @@ func TestWhatAnUpgradeStarts(t *testing.T) {
 		"a folder on the host": {to: map[string]string{"home": "/opt/new"}, problem: "--to home=/opt/new is on this machine, and the nodes are containers of kafka:1", hint: "--to image=IMAGE"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			setup := &Setup{Request: Request{File: profiles.BuiltIn("kafka"), Profile: "kafka", Driver: "auto", Image: "kafka:1", To: c.to}}
+			setup := &Setup{Request: Request{Spec: runspec.Spec{Profile: "kafka", Driver: "auto", Image: "kafka:1", To: c.to}, File: profiles.BuiltIn("kafka")}}
 			has := func(_ context.Context, image string) error {
 				if image == "kafka:3" {
 					return fmt.Errorf("%w %s", docker.ErrNotThere, image)
@@ -81,7 +82,7 @@ func TestWhereTheNodesOfAProfileRun(t *testing.T) {
 			if c.driver == "" {
 				c.driver = "auto"
 			}
-			setup := &Setup{Request: Request{File: profiles.BuiltIn("kafka"), Profile: "kafka", Driver: c.driver, Image: c.image, Set: c.set}}
+			setup := &Setup{Request: Request{Spec: runspec.Spec{Profile: "kafka", Driver: c.driver, Image: c.image, Set: c.set}, File: profiles.BuiltIn("kafka")}}
 			p, err := setup.placeProfile(t.Context(), func(_ context.Context, image string) error {
 				if c.engine == nil && image != "apache/kafka:4.3.1" {
 					return fmt.Errorf("%w %s", docker.ErrNotThere, image)
@@ -108,7 +109,7 @@ func TestWhereTheNodesOfAProfileRun(t *testing.T) {
 func explain(err error) (msg, hint string) { return err.Error(), hinted.Hint(err) }
 
 func TestTheImageOfSoakHasNoOtherBuildOfTheBroker(t *testing.T) {
-	for _, r := range []Request{{Set: map[string]string{"soak": "./covered"}}, {To: map[string]string{"soak": "./next"}}} {
+	for _, r := range []Request{{Spec: runspec.Spec{Set: map[string]string{"soak": "./covered"}}}, {Spec: runspec.Spec{To: map[string]string{"soak": "./next"}}}} {
 		r.Profile, r.Driver = "black-box", "docker"
 		_, err := (&Setup{Request: r}).placeProfile(t.Context(), nil)
 		if err == nil || !strings.Contains(hinted.Hint(err), "--image") {

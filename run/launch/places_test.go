@@ -5,6 +5,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"soak/internal/input/runspec"
 )
 
 // composeIn has a combined node for each letter, which is its rack.
@@ -67,7 +69,7 @@ func TestFilesAreJudgedByWhereNodesAndDataLie(t *testing.T) {
 		if err := os.WriteFile(c.file, []byte(c.text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		s, err := placeOnProcesses(t, Request{Release: "4.4.0", Config: c.file}, Named("takeover"))
+		s, err := placeOnProcesses(t, Request{Spec: runspec.Spec{Release: "4.4.0", Config: c.file}}, Named("takeover"))
 		if err != nil {
 			t.Fatal(err)
 		}

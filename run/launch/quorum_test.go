@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"soak/history"
+	"soak/internal/input/runspec"
 	"soak/servers"
 	"soak/servers/profiles"
 )
@@ -53,7 +54,7 @@ func TestTheQuorumIsOfTheKindThatTheFilesHave(t *testing.T) {
 		{[]string{combinedLines + bootstrapLine + votersLine}, false},
 		{[]string{"min.insync.replicas=2\n"}, false},
 	} {
-		r := Request{Release: "3.9.2", To: map[string]string{"release": "4.4.0"}, Config: configOf(t, c.files...)}
+		r := Request{Spec: runspec.Spec{Release: "3.9.2", To: map[string]string{"release": "4.4.0"}, Config: configOf(t, c.files...)}}
 		for _, from := range []string{"the user's files", "the run's stored settings"} {
 			s, err := placeOnProcesses(t, r, Named("upgrade"))
 			if err != nil {
@@ -69,7 +70,7 @@ func TestTheQuorumIsOfTheKindThatTheFilesHave(t *testing.T) {
 
 func TestControllersAreFormattedWithTheSameVotersAndKeepTheirIds(t *testing.T) {
 	fakeReleases(t)
-	s, err := placeOnProcesses(t, Request{Release: "4.4.0", Config: configOf(t, "process.roles=broker\n"+bootstrapLine)}, Named("controllers"))
+	s, err := placeOnProcesses(t, Request{Spec: runspec.Spec{Release: "4.4.0", Config: configOf(t, "process.roles=broker\n"+bootstrapLine)}}, Named("controllers"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,7 +104,7 @@ func TestAReleaseWithoutDynamicQuorumsIsRefused(t *testing.T) {
 	fakeReleases(t)
 	config := configOf(t, combinedLines+bootstrapLine)
 	for from, to := range map[string]string{"3.8.1": "4.4.0", "3.9.2": "3.8.1"} {
-		_, err := placeOnProcesses(t, Request{Release: from, To: map[string]string{"release": to}, Config: config}, Named("upgrade"))
+		_, err := placeOnProcesses(t, Request{Spec: runspec.Spec{Release: from, To: map[string]string{"release": to}, Config: config}}, Named("upgrade"))
 		if err == nil || !strings.Contains(err.Error(), "has a dynamic quorum, and Kafka 3.8.1 does not start with it") {
 			t.Errorf("from %s to %s: %v", from, to, err)
 		}
@@ -117,7 +118,7 @@ func TestAProfileWithOnlyAStaticQuorumSaysSo(t *testing.T) {
 	if err := os.WriteFile("own.yaml", []byte(own), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	r := Request{Profile: "own.yaml", Set: map[string]string{"home": "own"}, Config: configOf(t, combinedLines+bootstrapLine)}
+	r := Request{Spec: runspec.Spec{Profile: "own.yaml", Set: map[string]string{"home": "own"}, Config: configOf(t, combinedLines+bootstrapLine)}}
 	s, err := placeOnProcesses(t, r, Named("takeover"))
 	if err != nil {
 		t.Fatal(err)

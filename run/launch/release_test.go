@@ -15,6 +15,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/drivers/docker"
+	"soak/internal/input/runspec"
 	"soak/internal/text/hinted"
 	"soak/servers/profiles"
 )
@@ -46,11 +47,11 @@ func TestARunRecordsReleasesAndNotTheCache(t *testing.T) {
 		Request
 		from, to, recorded string
 	}{
-		{Request{Release: "4.3.1", To: values{"release": "4.4.0"}}, "/4.3.1-", "/4.4.0-", `"profile":"kafka","to":{"release":"4.4.0"},"release":"4.3.1"`},
-		{Request{Release: "4.3.1", Profile: "copy.yaml", To: values{"heap": "1g"}}, "/4.3.1-", "/4.3.1-", `"to":{"heap":"1g"}`},
-		{Request{Release: "4.3.1", To: values{"home": "own.tgz"}}, "/4.3.1-", "/tgz-", `"to":{"home":"DIR/own.tgz"}`},
-		{Request{Profile: "kafka", Set: values{"home": "own.tgz"}, To: values{"home": "own/libs"}}, "/tgz-", "/own/libs", `"set":{"home":"DIR/own.tgz"}`},
-		{Request{Profile: "kafka", Set: values{"home": "own", "classpath": "own/libs"}, To: values{"release": "4.4.0"}}, "/own", "/4.4.0-", `"to":{"release":"4.4.0"}`},
+		{Request{Spec: runspec.Spec{Release: "4.3.1", To: values{"release": "4.4.0"}}}, "/4.3.1-", "/4.4.0-", `"profile":"kafka","to":{"release":"4.4.0"},"release":"4.3.1"`},
+		{Request{Spec: runspec.Spec{Release: "4.3.1", Profile: "copy.yaml", To: values{"heap": "1g"}}}, "/4.3.1-", "/4.3.1-", `"to":{"heap":"1g"}`},
+		{Request{Spec: runspec.Spec{Release: "4.3.1", To: values{"home": "own.tgz"}}}, "/4.3.1-", "/tgz-", `"to":{"home":"DIR/own.tgz"}`},
+		{Request{Spec: runspec.Spec{Profile: "kafka", Set: values{"home": "own.tgz"}, To: values{"home": "own/libs"}}}, "/tgz-", "/own/libs", `"set":{"home":"DIR/own.tgz"}`},
+		{Request{Spec: runspec.Spec{Profile: "kafka", Set: values{"home": "own", "classpath": "own/libs"}, To: values{"release": "4.4.0"}}}, "/own", "/4.4.0-", `"to":{"release":"4.4.0"}`},
 	} {
 		c.Driver = "process"
 		s, err := c.Load(Named("upgrade"))
@@ -142,7 +143,7 @@ func TestTheDriverOfAReleaseIsOneThatWorks(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			s := &Setup{Request: Request{Release: c.release, To: c.to}.implied(), Scenario: plan}
+			s := &Setup{Request: Request{Spec: runspec.Spec{Release: c.release, To: c.to}}.implied(), Scenario: plan}
 			p := profiles.BuiltIn(s.Profile).Profile
 			err = s.chooseForRelease(t.Context(), p, here)
 			got := fmt.Sprintf("%s %v %s", s.Driver, pulled, s.Why)

@@ -2,7 +2,8 @@
 // user's settings, the driver, and the scenario that fits them. The command line, gates,
 // campaigns on real servers and soaktest call it. It starts no cluster.
 //
-//	setup, err := launch.Request{Profile: "kafka"}.Load(launch.Named("takeover"))
+//	request := launch.Request{Spec: runspec.Spec{Profile: "kafka"}}
+//	setup, err := request.Load(launch.Named("takeover"))
 //	err = setup.Place(ctx)
 //	r, err := run.New(setup.Options(seed))
 package launch
@@ -18,24 +19,11 @@ import (
 	"soak/servers/profiles"
 )
 
-// Request is what a user asks for. Errors call its fields by the flags of `soak run`.
+// Request is a run on a cluster that Soak starts. Errors call its fields by the flags of
+// `soak run`. The scenario comes from the Source that Load gets.
 type Request struct {
-	Shape  scenario.Flags
-	Driver string // "" or "auto": Place chooses
-	Image  string
-	Bugs   []string
-
-	Profile string            // name or file; "": the reference broker
-	Release string            // of Kafka, which Place fetches; it implies the profile kafka
-	Set     map[string]string // values of the profile
-	Config  string            // files with the user's settings of the server
-	To      map[string]string // values that an upgrade changes
-	Program string            // the file of soak, for the profile black-box; "": the one in PATH
-	Back    bool              // the upgrade is undone
-	// Finalize raises the feature levels after the upgrade.
-	Finalize bool
-
-	Within runspec.Within
+	runspec.Spec
+	Program string // the file of soak, for the profile black-box; "": the one in PATH
 
 	// File is the profile once it has been read; nil for the reference broker.
 	File *profiles.File

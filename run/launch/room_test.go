@@ -11,6 +11,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/internal/input/runspec"
 	"soak/internal/testkit/longtest"
 	"soak/run"
 	"soak/servers/profiles"
@@ -25,7 +26,7 @@ func nightOnKafka(t *testing.T, length time.Duration) *Setup {
 	if err := os.Mkdir(filepath.Join(home, "libs"), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	r := Request{Profile: "kafka", Driver: "process", Set: map[string]string{"home": home}}
+	r := Request{Spec: runspec.Spec{Profile: "kafka", Driver: "process", Set: map[string]string{"home": home}}}
 	s, err := r.Load(func(d scenario.Defaults) (*scenario.Scenario, error) {
 		night, err := scenario.LoadBy("nightly", d)
 		if err != nil {

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"soak/internal/input/runspec"
 )
 
 func TestWhatAFileOfSettingsCallsFor(t *testing.T) {
@@ -19,7 +21,7 @@ func TestWhatAFileOfSettingsCallsFor(t *testing.T) {
 		safe + "remote.fetch.max.wait.ms=9":                "[] [remote.fetch.max.wait.ms: the run had no tiered storage] 0",
 		safe + "replica.selector.class=org.apache.kafka.A": "[] [replica.selector.class: the run had no consumer in a rack] 0",
 	} {
-		s, err := placed(t, Request{Profile: "kafka"}, "{}", file)
+		s, err := placed(t, Request{Spec: runspec.Spec{Profile: "kafka"}}, "{}", file)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -45,7 +47,7 @@ func TestSettingsCallOnlyForScenariosThatTheReleaseCanRun(t *testing.T) {
 		if err := os.WriteFile("own.properties", []byte(settings+c.more), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		s, err := placeOnProcesses(t, Request{Release: c.release, Config: "own.properties"}, Named("takeover"))
+		s, err := placeOnProcesses(t, Request{Spec: runspec.Spec{Release: c.release, Config: "own.properties"}}, Named("takeover"))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -56,7 +58,7 @@ func TestSettingsCallOnlyForScenariosThatTheReleaseCanRun(t *testing.T) {
 }
 
 func TestSettingsWithoutRulesAreNotCalledSafe(t *testing.T) {
-	s, err := placed(t, Request{Profile: "kafka"}, "{}", "min.insync.replicas=1")
+	s, err := placed(t, Request{Spec: runspec.Spec{Profile: "kafka"}}, "{}", "min.insync.replicas=1")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -86,7 +88,7 @@ func TestBrokersAreNotAccusedOfObeyingTheUsersSettings(t *testing.T) {
 		{"transactions", "transaction.max.timeout.ms=5000", true, "transaction.max.timeout.ms is 5000"},
 		{"takeover", "message.max.bytes=500", true, "message.max.bytes is 500"},
 	} {
-		r := Request{Profile: "kafka", Driver: "process", Set: map[string]string{"home": home}, Config: filepath.Join(home, "server.properties")}
+		r := Request{Spec: runspec.Spec{Profile: "kafka", Driver: "process", Set: map[string]string{"home": home}, Config: filepath.Join(home, "server.properties")}}
 		if err := os.WriteFile(r.Config, []byte(c.file), 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"soak/chaos/scenario"
+	"soak/internal/input/runspec"
 	"soak/servers/profiles"
 )
 
@@ -72,7 +73,7 @@ func TestSettingsOfProfileScenarioAndUserCountInThisOrder(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s, err := placed(t, Request{Profile: "kafka"}, c.settings, c.config)
+			s, err := placed(t, Request{Spec: runspec.Spec{Profile: "kafka"}}, c.settings, c.config)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -100,7 +101,7 @@ func TestSettingsThatAScenarioCannotHave(t *testing.T) {
 		"{unclean.leader.election.enable: true}": "cannot set unclean.leader.election.enable",
 		"{broker.session.timeout.ms: 1}":         "cannot set broker.session.timeout.ms",
 	} {
-		if _, err := placed(t, Request{Profile: "kafka"}, settings, ""); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hunter2") {
+		if _, err := placed(t, Request{Spec: runspec.Spec{Profile: "kafka"}}, settings, ""); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%s: %v, want %q", settings, err, want)
 		}
 	}
@@ -112,7 +113,7 @@ func TestSettingsThatNoFileTakesAreNoted(t *testing.T) {
 		t.Fatal(err)
 	}
 	for profile, server := range map[string]string{"": "the reference broker", bare: "the profile bare"} {
-		s, err := placed(t, Request{Profile: profile}, "{a.b: 1}", "")
+		s, err := placed(t, Request{Spec: runspec.Spec{Profile: profile}}, "{a.b: 1}", "")
 		if want := "left out, as " + server + " takes no file of settings: a.b=1"; err != nil || !strings.Contains(strings.Join(s.Notes, "\n"), want) {
 			t.Errorf("%v, notes %q, want %q", err, s.Notes, want)
 		}
@@ -138,7 +139,7 @@ func TestZooKeeperModeOnKafka4IsRefused(t *testing.T) {
 		{"3.9.2", "zookeeper.connect=zk:2181", false},
 		{"4.4.0", "process.roles=broker,controller", false},
 	} {
-		r := Request{Profile: "kafka", Driver: "process", Config: filepath.Join(t.TempDir(), "server.properties")}
+		r := Request{Spec: runspec.Spec{Profile: "kafka", Driver: "process", Config: filepath.Join(t.TempDir(), "server.properties")}}
 		r.Set, r.To = map[string]string{"home": home("3.9.1")}, map[string]string{"home": home(c.to)}
 		if err := os.WriteFile(r.Config, []byte(c.config), 0o600); err != nil {
 			t.Fatal(err)
@@ -161,7 +162,7 @@ func TestZooKeeperModeOnKafka4IsRefused(t *testing.T) {
 }
 
 func TestTheSettingsOfControllersAloneCallForNoGate(t *testing.T) {
-	s, err := placed(t, Request{Profile: "kafka"}, "{}", "process.roles=controller\nmin.insync.replicas=2")
+	s, err := placed(t, Request{Spec: runspec.Spec{Profile: "kafka"}}, "{}", "process.roles=controller\nmin.insync.replicas=2")
 	if err != nil {
 		t.Fatal(err)
 	}

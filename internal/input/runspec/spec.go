@@ -108,6 +108,9 @@ func (c Cluster) Given() bool {
 	return c.Compose != "" || c.Kubernetes != "" || len(c.Bootstrap) > 0 || c.CommandConfig != ""
 }
 
+// Breaks reports whether Soak breaks the cluster, and does not only load and watch it.
+func (c Cluster) Breaks() bool { return c.Compose != "" || c.Kubernetes != "" || c.NodesFile != "" }
+
 // App is the test of an application. It converts to app.Config, which says what the fields mean.
 type App struct {
 	Command []string

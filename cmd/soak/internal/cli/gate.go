@@ -148,7 +148,7 @@ func (g *gateTask) prepare() ([]*scenario.Scenario, error) {
 		var s *scenario.Scenario
 		var err error
 		switch {
-		case entry.Running.Given():
+		case entry.Cluster.Given():
 			s, err = g.runs(entry)
 		case entry.App.Given():
 			err = g.testsApp(entry)
@@ -166,7 +166,7 @@ func (g *gateTask) prepare() ([]*scenario.Scenario, error) {
 // refuseJobsOnAttached refuses --jobs above 1 if an entry has an attached cluster.
 func (g *gateTask) refuseJobsOnAttached() error {
 	for _, entry := range g.plan.Entries {
-		if g.jobs > 1 && entry.Running.Given() {
+		if g.jobs > 1 && entry.Cluster.Given() {
 			msg := fmt.Sprintf("%s:%d: --jobs %d does not go with an attached cluster: two runs would load and break it together", g.plan.File, entry.Line, g.jobs)
 			return usage(msg, "leave out --jobs, or give that entry a gate of its own")
 		}
@@ -176,7 +176,7 @@ func (g *gateTask) refuseJobsOnAttached() error {
 
 // request is what the entry asks for, with paths from here. The entry has them from then on.
 func (g *gateTask) request(entry *gate.Entry) launch.Request {
-	s := &entry.Server
+	s := &entry.Spec
 	if s.Profile != "" && !slices.Contains(profiles.Names(), s.Profile) {
 		s.Profile = g.besideFile(s.Profile)
 	}
@@ -197,7 +197,7 @@ func (g *gateTask) request(entry *gate.Entry) launch.Request {
 			}
 		}
 	}
-	return launch.RequestOf(entry.Spec(""))
+	return launch.Request{Spec: entry.Spec}
 }
 
 // starts checks that the entry's cluster can be started on each of its drivers. It returns the
@@ -309,7 +309,7 @@ func (g *gateTask) besideFile(word string) string {
 func (g *gateTask) at(entry *gate.Entry, err error) error {
 	_, msg, hint := explain(err)
 	what := "scenario"
-	if entry.Running.Given() {
+	if entry.Cluster.Given() {
 		what = "cluster"
 	}
 	return usage(fmt.Sprintf("%s:%d: %s %s: %s", g.plan.File, entry.Line, what, entry.Scenario, msg), hint)
@@ -393,16 +393,16 @@ func (g *gateTask) end(r *gate.Result, beside, err error) (int, error) {
 
 // spec describes the run of a job.
 func (g *gateTask) spec(j gate.Job) runspec.Spec {
-	s, running := j.Entry.Spec(j.Driver), &j.Entry.Running
+	s := j.Entry.On(j.Driver)
 	switch {
-	case running.Given():
+	case s.Cluster.Given():
 		s.Scenario = g.files[j.Entry]
 	case j.Entry.Round > 0 && builtIn(j.Entry): // its rounds are drawn from more than its text says
 		s.Scenario = j.Entry.Scenario
 	default:
 		s = s.Resolved(g.files[j.Entry])
 	}
-	if s.Label = g.plan.Label; !running.Given() || running.Breaks() {
+	if s.Label = g.plan.Label; !s.Cluster.Given() || s.Cluster.Breaks() {
 		s.Seed = &j.Seed
 	}
 	return s

@@ -21,9 +21,6 @@ func (g *gateTask) testsApp(entry *gate.Entry) error {
 		}
 		return g.besideFile(word)
 	}
-	if a.Sample != "" {
-		a.Sample = beside(a.Sample)
-	}
 	for _, files := range [][]string{a.Samples, a.Invalid} {
 		for i := range files {
 			files[i] = beside(files[i])
@@ -34,7 +31,7 @@ func (g *gateTask) testsApp(entry *gate.Entry) error {
 			a.Preload[i] = topic + "=" + g.besideFile(file)
 		}
 	}
-	test, err := app.New(app.Config(entry.Spec("").App))
+	test, err := app.New(app.Config(entry.App))
 	if err != nil {
 		return err
 	}

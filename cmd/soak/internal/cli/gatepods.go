@@ -37,7 +37,7 @@ func (g *gateTask) pack(entry *gate.Entry, r launch.Request, source launch.Sourc
 // neither is the error of an entry that this machine cannot run. If it was meant for pods, their
 // reason is the one to act on.
 func (g *gateTask) neither(entry *gate.Entry, here error) error {
-	if why := g.here[entry]; why != nil && entry.Server.Release+entry.Server.Image != "" {
+	if why := g.here[entry]; why != nil && entry.Release+entry.Image != "" {
 		return why
 	}
 	return here

@@ -15,16 +15,16 @@ const runningEnds = 30 * time.Second
 // runs checks an entry on a cluster that runs already as its runs will: it looks at the cluster,
 // and changes nothing there. It returns the scenario of the load, if the entry names one.
 func (g *gateTask) runs(entry *gate.Entry) (_ *scenario.Scenario, err error) {
-	r := &entry.Running
-	if r.Nodes != "" {
-		r.Nodes = g.besideFile(r.Nodes)
+	r := &entry.Cluster
+	if r.NodesFile != "" {
+		r.NodesFile = g.besideFile(r.NodesFile)
 	}
-	if r.Config != "" {
-		r.Config = g.besideFile(r.Config)
+	if r.CommandConfig != "" {
+		r.CommandConfig = g.besideFile(r.CommandConfig)
 	}
-	s := entry.Spec("")
-	if r.Scenario != "" {
-		s.Scenario = g.besideFile(r.Scenario)
+	s := entry.Spec
+	if entry.Load != "" {
+		s.Scenario = g.besideFile(entry.Load)
 	}
 	target, err := targetOf(s)
 	if err != nil {
@@ -33,7 +33,7 @@ func (g *gateTask) runs(entry *gate.Entry) (_ *scenario.Scenario, err error) {
 	if target.Duration == 0 {
 		return nil, usage("duration is missing, in the scenario too: where nothing is broken, a run would not end by itself", "duration: 10m")
 	}
-	entry.Duration, entry.Expected = target.Duration, target.Duration+runningEnds
+	entry.Shape.Duration, entry.Expected = target.Duration, target.Duration+runningEnds
 	plan, err := run.Prepare(g.stop.ctx, target)
 	if err != nil {
 		return nil, err

@@ -148,7 +148,7 @@ func (e *env) hunt(f *huntFlags) (int, error) {
 		return 0, err
 	}
 	defer e.endCoverage(o.Coverage)
-	server := f.Spec().Hidden()
+	server := f.Hidden()
 	server.Driver = strings.TrimPrefix(server.Driver, "auto")
 	o.ProbeFlags = server.Flags()
 	e.say("for %s; the page %s is renewed after each run", words.Duration(o.Time), filepath.Join(o.Dir, results.ReportFile))

@@ -80,7 +80,7 @@ func (e *env) probeSearch(f *probeFlags, fs *pflag.FlagSet) (int, error) {
 		return 0, err
 	}
 	plan.Search = scenario.Search{For: f.search.length, Against: f.search.against}
-	r := &runFlags{Spec: f.request().Spec(), repeat: 1, knownFile: f.known}
+	r := &runFlags{Spec: f.request().Spec, repeat: 1, knownFile: f.known}
 	if err := r.readKnown(); err != nil {
 		return 0, err
 	}

@@ -97,7 +97,7 @@ func probeOf(r launch.Request, unset []string) []string {
 		words = append(words, "--release", r.Release)
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.Set)) {
-		words = append(words, "--set", name+"="+r.Spec().Hidden().Set[name])
+		words = append(words, "--set", name+"="+r.Hidden().Set[name])
 	}
 	for _, name := range unset {
 		words = append(words, "--set", name+"=VALUE")

@@ -195,7 +195,7 @@ func (f *runFlags) checkClient() error {
 
 // request is what the flags say of a cluster that Soak starts.
 func (f *runFlags) request() launch.Request {
-	r := launch.RequestOf(f.Spec)
+	r := launch.Request{Spec: f.Spec}
 	r.Program, _ = os.Executable() // without it, soak is looked for in PATH
 	return r
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/internal/input/runspec"
-	"soak/run/launch"
 )
 
 // awkward has what flags give a meaning to.
@@ -132,22 +131,6 @@ func TestEveryOptionOfAnApplicationSurvivesFlagsAndJSON(t *testing.T) {
 		t.Fatal(err)
 	}
 	if d := cmp.Diff(want, got); d != "" {
-		t.Error(d)
-	}
-}
-
-func TestARequestLosesNothingInASpec(t *testing.T) {
-	var s runspec.Spec
-	fillAll(reflect.ValueOf(&s).Elem())
-	fillAll(reflect.ValueOf(&s.Shape).Elem())
-	s.Within.Image = "mine:1"
-	request := launch.RequestOf(s)
-	for field, value := range reflect.ValueOf(request).Fields() {
-		if value.IsZero() && field.Name != "Program" && field.Name != "File" { // each process knows its own
-			t.Errorf("no spec gives a request its %s", field.Name)
-		}
-	}
-	if d := cmp.Diff(request, launch.RequestOf(request.Spec())); d != "" {
 		t.Error(d)
 	}
 }
