@@ -81,8 +81,8 @@ type Field struct {
 	// Optional fields may be left out. Usual is what "every" is then.
 	Optional bool
 	Usual    time.Duration
-	// The simulator's seeds draw a duration between Low and High, a number from Some, and their
-	// sign from Signs.
+	// Seeds draw a duration between Low and High, a number from Some, and their sign from Signs.
+	// On real nodes the range of a duration is that of the scenario.Policy.
 	Low, High time.Duration
 	Some      []int
 	Signs     []int
@@ -127,9 +127,6 @@ type Kind struct {
 	HealsSlowly bool
 	// HitsControllers lets scenarios aim it at a dedicated controller, which has no clients.
 	HitsControllers bool
-	// Turn is the kind's place in the order from which the simulator's seeds draw their schedules:
-	// 0 if it has none. It stays as it is for good, or a seed would draw another run.
-	Turn int
 	// HarderOnAll kinds are drawn for all nodes at once, too.
 	HarderOnAll bool
 	// Low and High bound how long such faults of the simulator's seeds last, so that something

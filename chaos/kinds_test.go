@@ -9,7 +9,6 @@ import (
 
 // What lists, reports and the simulator take from the table is there.
 func TestEveryKindIsDescribed(t *testing.T) {
-	turns := map[int]string{}
 	for _, k := range Kinds() {
 		if k.What == "" || k.Why == "" || k.Class == 0 || k.State == "" && k.Targets != Clients {
 			t.Errorf("%s lacks words or a class: %+v", k.Name, k)
@@ -17,10 +16,6 @@ func TestEveryKindIsDescribed(t *testing.T) {
 		if KindOf(k.Name).What != k.What {
 			t.Errorf("%s is in the table twice", k.Name)
 		}
-		if other := turns[k.Turn]; k.Turn != 0 && other != "" {
-			t.Errorf("%s and %s have the same turn", k.Name, other)
-		}
-		turns[k.Turn] = k.Name
 		if k.Needs == 0 || k.Simulated() && k.Needs.Any(RealNodes) {
 			t.Errorf("%s needs nothing, or what no cluster has", k.Name)
 		}

@@ -114,6 +114,8 @@ const (
 	noticed, noticedAtMost = 300 * time.Millisecond, 8 * time.Second
 	// The effect waits for the next operation of a disk.
 	called, calledAtMost = 100 * time.Millisecond, 4 * time.Second
+	// The effect waits for a request of one type.
+	requested = 500 * time.Millisecond
 )
 
 // every makes the field of what is done again and again.
@@ -125,7 +127,8 @@ func factor() []Field { return []Field{{Name: "factor", Example: "20"}} }
 
 // ofRequests makes the fields of a fault of requests. Without "every" it hits each of them.
 func ofRequests(more ...Field) []Field {
-	return append([]Field{{Name: "request", Example: string(history.RequestProduce)}, {Name: "every", Optional: true}}, more...)
+	every := Field{Name: "every", Optional: true, Low: 300 * time.Millisecond, High: 1500 * time.Millisecond}
+	return append([]Field{{Name: "request", Example: string(history.RequestProduce)}, every}, more...)
 }
 
 func ofDelays() []Field {
@@ -154,24 +157,24 @@ const (
 
 var kinds = []Kind{
 	{
-		Name: Kill, Class: Ending, Needs: KillSignal, State: "killed", Outage: true, HitsControllers: true, Turn: 1,
+		Name: Kill, Class: Ending, Needs: KillSignal, State: "killed", Outage: true, HitsControllers: true,
 		What: "SIGKILL; the node is started again on the same data",
 		Why:  "its session expires: others must take over its partitions, and it must come back with all that it acknowledged",
 	}, {
-		Name: Stop, Class: Ending, Needs: StopSignal, Asked: true, State: "stopped", Outage: true, HitsControllers: true, Turn: 21,
+		Name: Stop, Class: Ending, Needs: StopSignal, Asked: true, State: "stopped", Outage: true, HitsControllers: true,
 		What: "SIGTERM; the node shuts down and is started again",
 		Why:  "it shuts down in order: it must hand over its partitions, and nothing may be lost",
 	}, {
-		Name: RestartAll, Class: Ending, Needs: KillSignal | OwnNodes, State: "restarting", Targets: OnlyAll, Turn: 2,
+		Name: RestartAll, Class: Ending, Needs: KillSignal | OwnNodes, State: "restarting", Targets: OnlyAll,
 		What: "SIGKILL of all brokers at once; all are started again",
 		Why:  "no node is left: only what the disks hold comes back",
 	}, {
-		Name: Rolling, Class: Cycling, Needs: StopSignal | OwnNodes, State: "restarting", HealsSlowly: true, Targets: UsuallyAll, Turn: 22,
+		Name: Rolling, Class: Cycling, Needs: StopSignal | OwnNodes, State: "restarting", HealsSlowly: true, Targets: UsuallyAll,
 		What:   "each node is stopped and started, one after the other (every: 2s at the earliest)",
 		Why:    "an upgrade: the cluster must serve throughout",
 		Fields: every(restart, 50*time.Millisecond, 2*time.Second),
 	}, {
-		Name: CrashLoop, Class: Cycling, Needs: KillSignal | OwnNodes, State: "crash loop", Turn: 23,
+		Name: CrashLoop, Class: Cycling, Needs: KillSignal | OwnNodes, State: "crash loop",
 		What:   "the node is killed and started, again and again (every: 500ms)",
 		Why:    "it dies soon after each start: the others must not suffer from that",
 		Fields: every(restart, 20*time.Millisecond, time.Second),
@@ -184,7 +187,7 @@ var kinds = []Kind{
 		What: "the same with the release that the node had at first (--back)",
 		Why:  "the way back: the old nodes must understand what the new ones wrote",
 	}, {
-		Name: Pause, Class: Freezing, Needs: Freezer, State: "paused", Outage: true, HitsControllers: true, Turn: 3,
+		Name: Pause, Class: Freezing, Needs: Freezer, State: "paused", Outage: true, HitsControllers: true,
 		What: "the node is suspended (SIGSTOP, freezer) and resumed",
 		Why:  "it resumes with outdated state: it must not act on that",
 	}, {
@@ -199,38 +202,38 @@ var kinds = []Kind{
 	},
 
 	{
-		Name: Partition, Title: "network partition", Class: Cutting, Needs: Isolation, State: "cut off", Outage: true, HitsControllers: true, Links: ToOthers, Targets: NotAll, Turn: 4, Low: noticed, High: noticedAtMost,
+		Name: Partition, Title: "network partition", Class: Cutting, Needs: Isolation, State: "cut off", Outage: true, HitsControllers: true, Links: ToOthers, Targets: NotAll, Low: noticed, High: noticedAtMost,
 		What: "network partition: the node is cut off from the others; with clients: true from clients too",
 		Why:  "it runs on in isolation: the others must go on without it, and it must notice",
 	}, {
-		Name: OneWay, Title: "one-way network partition", Class: Cutting, Needs: LinkCuts | PeerLinks, State: "cut off one way", HitsControllers: true, Links: ToOthers, Turn: 5, Low: noticed, High: noticedAtMost,
+		Name: OneWay, Title: "one-way network partition", Class: Cutting, Needs: LinkCuts | PeerLinks, State: "cut off one way", HitsControllers: true, Links: ToOthers, Low: noticed, High: noticedAtMost,
 		What:   "network partition in one direction: the node receives nothing (way: in), or nobody receives anything from it (way: out)",
 		Why:    "one direction still works: neither side may take the link for healthy",
 		Fields: []Field{{Name: "way", Example: WayIn}},
 	}, {
-		Name: Bridge, Class: Cutting, Needs: LinkCuts | PeerLinks, State: "one link cut", HitsControllers: true, Links: ToTargets, Targets: Pair, Turn: 6, Low: noticed, High: noticedAtMost,
+		Name: Bridge, Class: Cutting, Needs: LinkCuts | PeerLinks, State: "one link cut", HitsControllers: true, Links: ToTargets, Targets: Pair, Low: noticed, High: noticedAtMost,
 		What: "two nodes cannot reach each other; all others reach both",
 		Why:  "two nodes disagree about which nodes are up: there must still be one leader",
 	}, {
-		Name: AllApart, Class: Cutting, Needs: LinkCuts | PeerLinks, State: "isolated", Links: ToTargets, Targets: OnlyAll, Turn: 24, Low: noticed, High: noticedAtMost,
+		Name: AllApart, Class: Cutting, Needs: LinkCuts | PeerLinks, State: "isolated", Links: ToTargets, Targets: OnlyAll, Low: noticed, High: noticedAtMost,
 		What: "no node reaches any other",
 		Why:  "there is no majority: nothing may be acknowledged, and the cluster must recover afterwards",
 	}, {
-		Name: ClientsCut, Title: "network partition (clients only)", Class: Cutting, Needs: LinkCuts, State: "cut off from clients", Links: ToClients, Turn: 25, Low: noticed, High: noticedAtMost,
+		Name: ClientsCut, Title: "network partition (clients only)", Class: Cutting, Needs: LinkCuts, State: "cut off from clients", Links: ToClients, Low: noticed, High: noticedAtMost,
 		What: "clients cannot reach the node; all other nodes can",
 		Why:  "the cluster is healthy, but clients cannot reach the node: they must cope with that",
 	}, {
-		Name: Flapping, Title: "flapping network partition", Class: Cutting, Needs: LinkCuts | PeerLinks, State: "cut off repeatedly", HitsControllers: true, Links: ToOthers, Turn: 7, Low: noticed, High: noticedAtMost,
+		Name: Flapping, Title: "flapping network partition", Class: Cutting, Needs: LinkCuts | PeerLinks, State: "cut off repeatedly", HitsControllers: true, Links: ToOthers, Low: noticed, High: noticedAtMost,
 		What:   "a network partition that comes and goes (every: 300ms)",
 		Why:    "the network partition comes and goes: no partition may stay without a leader",
 		Fields: every(reconnect, 50*time.Millisecond, 2*time.Second),
 	}, {
-		Name: Reset, Class: Resetting, Needs: LinkResets, State: "connections reset", Links: ToClients, HarderOnAll: true, Turn: 8,
+		Name: Reset, Class: Resetting, Needs: LinkResets, State: "connections reset", Links: ToClients, HarderOnAll: true,
 		What:   "clients' connections are reset, again and again (every: 100ms)",
 		Why:    "connections break during requests: what is sent again must not be stored twice",
 		Fields: every(reconnect, 20*time.Millisecond, time.Second),
 	}, {
-		Name: Delay, Class: Shaping, Needs: LinkDelays | PeerLinks, State: "slow links", HitsControllers: true, Links: ToOthers | ToTargets, Turn: 26, Low: noticed, High: noticedAtMost,
+		Name: Delay, Class: Shaping, Needs: LinkDelays | PeerLinks, State: "slow links", HitsControllers: true, Links: ToOthers | ToTargets, Low: noticed, High: noticedAtMost,
 		What:   "the node's links are slow (by: 50ms, jitter: 20ms)",
 		Why:    "messages are late: a slow node must not be taken for a dead one",
 		Fields: []Field{{Name: "by", Example: "50ms", Low: time.Millisecond, High: 300 * time.Millisecond}, {Name: "jitter", Optional: true}},
@@ -249,10 +252,10 @@ var kinds = []Kind{
 		Why:    "followers fall behind: the ISR must show it",
 		Fields: []Field{{Name: "bytes_per_second", Example: "20000"}},
 	}, {
-		Name: Loss, Class: Losing, Needs: PacketDrops | PeerLinks, State: "losing packets", Links: ToOthers | ToTargets, Turn: 27, Low: noticed, High: noticedAtMost,
+		Name: Loss, Class: Losing, Needs: PacketDrops | PeerLinks, State: "losing packets", Links: ToOthers | ToTargets, Low: noticed, High: noticedAtMost,
 		What:   "a share of the packets to the node is lost (ppm: 100000)",
 		Why:    "packets are sent again and arrive late: no node may be taken for dead too soon",
-		Fields: []Field{{Name: "ppm", Example: "100000", Some: []int{10_000, 50_000, 200_000}}},
+		Fields: []Field{{Name: "ppm", Example: "100000", Some: []int{100_000, 100_000, 200_000}}},
 		Problem: func(p Parameters) (field, why, hint string) {
 			if p.PPM <= 0 {
 				return "ppm", "ppm: nothing would be lost", "ppm: 100000 is 10 %"
@@ -272,7 +275,7 @@ var kinds = []Kind{
 	},
 
 	{
-		Name: PowerLoss, Class: Ending, Needs: KillSignal | PowerSwitch, State: "power lost", Outage: true, LosesUnsynced: true, HarderOnAll: true, Turn: 9,
+		Name: PowerLoss, Class: Ending, Needs: KillSignal | PowerSwitch, State: "power lost", Outage: true, LosesUnsynced: true, HarderOnAll: true,
 		What:   "power failure: data that was not synced is lost; the nodes are started again",
 		Why:    "data that was not synced is lost: what was acknowledged must survive",
 		Fields: optional("files", "lose", "call", "file", "nth", "side", "during"),
@@ -281,36 +284,36 @@ var kinds = []Kind{
 		What: "SIGKILL; the node is started again with an empty disk, but for what it needs as a raft voter",
 		Why:  "its records are gone: it must not lead before it has copied them again",
 	}, {
-		Name: DiskCrash, Class: Ending, Needs: KillSignal | CrashPoints, State: "killed while writing", TearsFiles: true, HarderOnAll: true, Turn: 10, Low: called, High: calledAtMost,
+		Name: DiskCrash, Class: Ending, Needs: KillSignal | CrashPoints, State: "killed while writing", TearsFiles: true, HarderOnAll: true, Low: called, High: calledAtMost,
 		What:   "SIGKILL in the middle of a disk operation; on a profile, at a call (call: rename, file: *.tmp, side: before)",
 		Why:    "it dies in the middle of a write: the torn end of the log must be found and truncated",
 		Fields: optional("call", "file", "nth", "side", "during"),
 	}, {
-		Name: DiskFull, Class: Failing, Needs: DiskCalls, State: "disk full", TearsFiles: true, Turn: 11, Low: called, High: calledAtMost,
+		Name: DiskFull, Class: Failing, Needs: DiskCalls, State: "disk full", TearsFiles: true, Low: called, High: calledAtMost,
 		What:   "nothing more can be written; the node must stop",
 		Why:    "nothing more can be written: it must stop, and acknowledge nothing",
 		Fields: optional("call", "file", "nth", "during"),
 	}, {
-		Name: SlowDisk, Class: Straining, Needs: DiskCalls, State: "slow disk", Turn: 12, Low: noticed, High: noticedAtMost,
+		Name: SlowDisk, Class: Straining, Needs: DiskCalls, State: "slow disk", Low: noticed, High: noticedAtMost,
 		What:   "the disk is slow (factor: 20)",
 		Why:    "it is slow, not dead: the others must wait for it or drop it from the ISR",
 		Fields: append(factor(), optional("call", "file")...),
 	}, {
-		Name: WriteError, Class: Failing, Needs: DiskCalls, State: "write error", TearsFiles: true, Turn: 13, Low: called, High: calledAtMost,
+		Name: WriteError, Class: Failing, Needs: DiskCalls, State: "write error", TearsFiles: true, Low: called, High: calledAtMost,
 		What:   "writes fail; the node must stop",
 		Why:    "a write failed: it must stop",
 		Fields: optional("call", "file", "nth", "during"),
 	}, {
-		Name: SyncError, Class: Failing, Needs: DiskCalls, State: "fsync error", TearsFiles: true, LosesUnsynced: true, Turn: 14, Low: called, High: calledAtMost,
+		Name: SyncError, Class: Failing, Needs: DiskCalls, State: "fsync error", TearsFiles: true, LosesUnsynced: true, Low: called, High: calledAtMost,
 		What:   "syncs fail; the node must stop",
 		Why:    "it cannot tell what is durable: it must stop",
 		Fields: optional("file", "nth", "during"),
 	}, {
-		Name: ReadError, Class: Straining, Needs: FaultShim, State: "read error", FailsReads: true, Turn: 15, Low: noticed, High: noticedAtMost,
+		Name: ReadError, Class: Straining, Needs: FaultShim, State: "read error", FailsReads: true, Low: noticed, High: noticedAtMost,
 		What: "reads fail",
 		Why:  "a read failed: it must not take the log for empty",
 	}, {
-		Name: BitRot, Class: Rotting, Needs: KillSignal | LogFiles, State: "bit rot", HealsSlowly: true, Turn: 16,
+		Name: BitRot, Class: Rotting, Needs: KillSignal | LogFiles, State: "bit rot", HealsSlowly: true,
 		What:   "a stored bit flips (files: segment, raft, snapshot, node); the node must notice",
 		Why:    "a stored bit has flipped: it must notice before a client gets wrong data",
 		Fields: []Field{{Name: "files", Example: FilesSegment}},
@@ -321,7 +324,7 @@ var kinds = []Kind{
 	},
 
 	{
-		Name: ClockJump, Class: Shifting, Needs: WallClock, State: "clock jumped", Turn: 17,
+		Name: ClockJump, Class: Shifting, Needs: WallClock, State: "clock jumped",
 		What: "the node's clock jumps (by: -2s), or back and forth (every: 1s)",
 		Why:  "no guarantee may depend on the clock",
 		Fields: []Field{
@@ -335,7 +338,7 @@ var kinds = []Kind{
 			return "", "", ""
 		},
 	}, {
-		Name: ClockRate, Class: Shifting, Needs: VirtualTime, State: "clock skew", Turn: 18, Low: noticed, High: noticedAtMost,
+		Name: ClockRate, Class: Shifting, Needs: VirtualTime, State: "clock skew", Low: noticed, High: noticedAtMost,
 		What:   "the node's clock is fast or slow (ppm: 20000)",
 		Why:    "no guarantee may depend on clocks that agree",
 		Fields: []Field{{Name: "ppm", Example: "20000", Some: []int{1000, 20_000, 100_000}, Signs: []int{-1, 1}}},
@@ -346,21 +349,21 @@ var kinds = []Kind{
 			return "", "", ""
 		},
 	}, {
-		Name: SlowNode, Class: Slowing, Needs: CPUQuota, State: "slow", Turn: 19, Low: noticed, High: noticedAtMost,
+		Name: SlowNode, Class: Slowing, Needs: CPUQuota, State: "slow", Low: noticed, High: noticedAtMost,
 		What:   "the node's CPU is slow (factor: 50)",
 		Why:    "it responds late: it may lose its role as leader, and nothing else",
 		Fields: factor(),
 	}, {
-		Name: ClientCrash, Class: Crashing, Needs: VirtualTime, Targets: Clients, Turn: 20,
+		Name: ClientCrash, Class: Crashing, Needs: VirtualTime, Targets: Clients,
 		What: "clients die and are replaced by new ones (target: produce-1, metadata-1, consume-1, autocreate, clients)",
 		Why:  "requests are left open: each must take full effect or none",
 	},
 
 	{
-		Name: RequestLate, Title: "late request", Class: Intercepting, Needs: Tap, Fate: history.FateLate, State: "late requests", Targets: UsuallyAll,
+		Name: RequestLate, Title: "late request", Class: Intercepting, Needs: Tap, Fate: history.FateLate, State: "late requests", Targets: UsuallyAll, Low: requested,
 		What:   "a request reaches the node after its client has given it up (request: EndTxn, by: 10ms, jitter: 1s, every: 1s)",
 		Why:    "the client has tried again and gone on: the old request must not undo or repeat anything",
-		Fields: ofRequests(Field{Name: "by", Example: "500ms"}, Field{Name: "jitter", Optional: true}),
+		Fields: ofRequests(Field{Name: "by", Example: "500ms", Low: 10 * time.Millisecond, High: 6 * time.Second}, Field{Name: "jitter", Optional: true}),
 		Problem: func(p Parameters) (field, why, hint string) {
 			switch {
 			case p.By <= 0:
@@ -373,12 +376,12 @@ var kinds = []Kind{
 			return "", "", ""
 		},
 	}, {
-		Name: RequestDrop, Title: "dropped request", Class: Intercepting, Needs: Tap, Fate: history.FateDropped, State: "requests dropped", Targets: UsuallyAll,
+		Name: RequestDrop, Title: "dropped request", Class: Intercepting, Needs: Tap, Fate: history.FateDropped, State: "requests dropped", Targets: UsuallyAll, Low: requested,
 		What:   "a request never reaches the node, and its connection breaks (request: OffsetCommit, every: 1s)",
 		Why:    "the client cannot tell whether it took effect: nothing may count on it",
 		Fields: ofRequests(),
 	}, {
-		Name: AnswerDrop, Title: "dropped answer", Class: Intercepting, Needs: Tap, Fate: history.FateAnswerDropped, State: "answers dropped", Targets: UsuallyAll,
+		Name: AnswerDrop, Title: "dropped answer", Class: Intercepting, Needs: Tap, Fate: history.FateAnswerDropped, State: "answers dropped", Targets: UsuallyAll, Low: requested,
 		What:   "the node carries a request out, and the connection breaks before the response (request: Produce, every: 1s)",
 		Why:    "the client sends it again: it must not take effect twice",
 		Fields: ofRequests(),

@@ -5,6 +5,7 @@ import (
 	"math"
 	"time"
 
+	"soak/workloads/gen"
 	"soak/workloads/workload"
 )
 
@@ -30,7 +31,7 @@ func (w Workloads) atLimitsWithin(preparation time.Duration) Workloads {
 // enough to prepare that. Its stream is its own, so all other choices stay.
 func (n *Night) chooseAge(s *Scenario) {
 	const slowdown = 10 // of a preparation that shares three replicas with a round's other workloads
-	if streamOf(n.Seed, fmt.Sprint("age of round ", n.drawn)).OneIn(4) {
+	if gen.Stream(n.Seed, fmt.Sprint("age of round ", n.drawn)).OneIn(4) {
 		s.Workloads = s.Workloads.atLimitsWithin(s.load() / 2 / slowdown)
 	}
 }

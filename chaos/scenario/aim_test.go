@@ -34,14 +34,16 @@ func TestAimsAreFaultsOfTheKindsAllowed(t *testing.T) {
 		t.Run(c.what, func(t *testing.T) {
 			s := mixedWith(t, "")
 			s.Workloads, s.Flush = c.load, c.flush
-			r := gen.NewRand(1)
+			d := s.NewDrawer(gen.NewRand(1), Policy{Kinds: c.kinds, Simulated: true})
 			var met []string
 			for range 1000 {
-				faults := s.Aim(r, c.kinds, 10*time.Second)
+				faults := d.Death()
 				if len(faults) == 0 {
 					continue
 				}
-				planned := s.WithFaults(faults)
+				planned := s.WithFaults(nil)
+				planned.NewDrawer(nil, Policy{}).Lay(10*time.Second, faults)
+				faults = planned.Faults
 				again, err := Parse("aimed.yaml", planned.YAML())
 				if err != nil {
 					t.Fatalf("%v\n%s", err, planned.YAML())

@@ -18,10 +18,10 @@ func (s *Scenario) mayHitController(f Fault) bool {
 	return s.Controllers == 0 && f.Target != TargetFollower
 }
 
-// DrawStep gives a clock-jump its shape, as Jepsen does: forward or back by 4 ms to 262 s, where
+// drawStep gives a clock-jump its shape, as Jepsen does: forward or back by 4 ms to 262 s, where
 // each power of two is as likely as the next. Two thirds go back and forth, because most bugs need
 // a step to meet a request.
-func (f *Fault) DrawStep(r *gen.Rand) {
+func (f *Fault) drawStep(r *gen.Rand) {
 	f.By = 4 * time.Millisecond << r.Intn(17)
 	f.Optional = f.By < surelySeen
 	if r.OneIn(2) {

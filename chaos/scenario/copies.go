@@ -71,20 +71,20 @@ func (s *Scenario) WithSafeCopies(older bool) *Scenario {
 }
 
 // mayCopyMarkers knows that the reference broker numbers its markers, and so bears any copy.
-func (p *Provoker) mayCopyMarkers() bool {
-	if !p.may(chaos.MessageDelay) || p.Tearable || !p.s.Workloads.uses(workload.Transactions) || p.s.OlderTransactions() {
+func (d *Drawer) mayCopyMarkers() bool {
+	if !d.may(chaos.MessageDelay) || d.Tearable || !d.s.Workloads.uses(workload.Transactions) || d.s.OlderTransactions() {
 		return false
 	}
-	return p.Simulated || p.s.onlyCurrentTransactions()
+	return d.Simulated || d.s.onlyCurrentTransactions()
 }
 
 // copyMarkers copies many, and each soon. A copy can do harm only while its producer's very next
 // transaction is open on that partition.
-func (p *Provoker) copyMarkers(at Span) Fault {
-	f := Fault{Kind: chaos.MessageDelay, Target: TargetAll, At: at, For: Fixed(p.pace().away), Overlap: true, Optional: true}
+func (d *Drawer) copyMarkers(at Span) Fault {
+	f := Fault{Kind: chaos.MessageDelay, Target: TargetAll, At: at, For: Fixed(d.pace().away), Overlap: true, Optional: true}
 	f.Message, f.Fate = chaos.Markers, history.FateLate
-	f.By, f.Jitter = 100*time.Millisecond, gen.Pick(p.Rand, 300*time.Millisecond, time.Second)
-	if p.Simulated {
+	f.By, f.Jitter = 100*time.Millisecond, gen.Pick(d.Rand, 300*time.Millisecond, time.Second)
+	if d.Simulated {
 		f.By += 2 * time.Second // its sender sees no broken connection, and waits so long
 	}
 	return f
@@ -94,7 +94,7 @@ func (p *Provoker) copyMarkers(at Span) Fault {
 // markers can be copied. Its stream is its own, so all other choices stay.
 func (n *Night) chooseCopies(s *Scenario) {
 	fits := s.Workloads.uses(workload.Transactions) && workload.PreparationOf(s.Workloads.Active()) == 0
-	if fits && slices.Contains(s.Mix.Kinds, chaos.MessageDelay) && streamOf(n.Seed, fmt.Sprint("copies of round ", n.drawn)).OneIn(3) {
+	if fits && slices.Contains(s.Mix.Kinds, chaos.MessageDelay) && gen.Stream(n.Seed, fmt.Sprint("copies of round ", n.drawn)).OneIn(3) {
 		s.Workloads = s.Workloads.WithoutOlderTransactions()
 	}
 }

@@ -22,10 +22,10 @@ func TestMarkersAreCopiedOnlyWhereAServerMustBearThat(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		p := s.AimAtTransitions(gen.NewRand(1), Aiming{Kinds: []string{chaos.MessageDelay}})
+		p := s.NewDrawer(gen.NewRand(1), Policy{Kinds: []string{chaos.MessageDelay}})
 		var faults []Fault
 		for range 20 {
-			faults = append(faults, p.LateMessagesAlone(0)...)
+			faults = append(faults, p.LateMessagesAlone()...)
 		}
 		drawn := s.WithFaults(faults)
 		others := slices.ContainsFunc(faults, func(f Fault) bool { return f.Fate == history.FateLate && f.Message == "" })

@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"fmt"
-	"hash/fnv"
 	"maps"
 	"slices"
 	"strings"
@@ -76,16 +75,8 @@ func (s *Scenario) drawFields(o *yamlfile.Object) {
 	o.Texts("profile_thresholds", &s.ProfileThresholds)
 }
 
-// streamOf is the random stream of one thing that is drawn. So a value depends neither on the
-// others, nor on which of them the user has set.
-func streamOf(seed uint64, name string) *gen.Rand {
-	h := fnv.New64a()
-	h.Write([]byte(name))
-	return gen.NewRand(seed ^ h.Sum64())
-}
-
 func oneOf[T any](seed uint64, name string, from ...T) T {
-	return from[streamOf(seed, name).Intn(len(from))]
+	return gen.Pick(gen.Stream(seed, name), from...)
 }
 
 // DrawnFor is Drawn for a profile's server, whose thresholds are drawn from the given choices.
@@ -116,7 +107,7 @@ func (s *Scenario) drawSettings(seed uint64) {
 	for i := range s.Topics {
 		if t := &s.Topics[i]; t.DrawRetention {
 			t.DrawRetention = false
-			t.Retention = millis(streamOf(seed, "retention of "+t.Name), leastDrawnRetained, mostDrawnRetained)
+			t.Retention = gen.Stream(seed, "retention of "+t.Name).Millis(leastDrawnRetained, mostDrawnRetained)
 		}
 	}
 }

@@ -63,8 +63,10 @@ func TestDrawnLateMessagesCanBeWrittenAndKeepTheirChains(t *testing.T) {
 	kinds := []string{chaos.Kill, chaos.Stop, chaos.Pause, chaos.DiskLoss, chaos.MessageDelay, chaos.ConnectionDelay}
 	for seed := range uint64(60) {
 		server := &history.Server{MetadataLog: seed%2 == 0, Logged: []string{"leader"}}
-		p := s.AimAtTransitions(gen.NewRand(seed), Aiming{Kinds: kinds, Server: server})
-		chain, _ := p.LateChain(time.Hour)
+		p := s.NewDrawer(gen.NewRand(seed), Policy{Kinds: kinds, Server: server})
+		later := s.WithFaults(nil)
+		later.NewDrawer(nil, Policy{}).Lay(time.Hour, p.LateChain())
+		chain := later.Faults
 		drawn := s.WithFaults(append(p.WithLateMessages(s.Faults), chain...))
 		again, err := Parse("drawn.yaml", drawn.YAML())
 		if err != nil {

@@ -21,14 +21,14 @@ type Mix struct {
 	Quiet  int      // one period in so many has no fault; 0: none is quiet
 	Most   int      // faults of one period, at most
 	Kinds  []string // what is drawn from
-	Aimed  int      // one busy period in so many kills a leader in a moment that matters (see Aim); 0: none
+	Aimed  int      // one busy period in so many kills a leader in a moment that matters (see Drawer.Death); 0: none
 
 	// Lasting is how long the only fault of every third busy period lasts: longer than what waits for a
 	// node that is away. 0: there are no such periods.
 	Lasting time.Duration
 
 	// Of the other busy periods, one in so many has faults that are aimed at transitions (see
-	// AimAtTransitions); 0: none. Only limits the transitions; nil: all that the server shows.
+	// Drawer.Transition); 0: none. Only limits the transitions; nil: all that the server shows.
 	Transitions int
 	Only        []history.Transition
 
@@ -51,12 +51,6 @@ const (
 	maxMixFaults = 8
 	maxMixSteps  = 100_000 // of a drawn schedule
 )
-
-// mixSalt keeps the draw apart from the run's other random choices.
-const mixSalt = 0x6d69785f76310000 // "mix_v1"
-
-// transitionSalt does so for the groups that are aimed at transitions.
-const transitionSalt = 0x7472616e735f7631 // "trans_v1"
 
 func (m *Mix) fields(o *yamlfile.Object) {
 	o.Flow = true
@@ -119,8 +113,6 @@ func (s *Scenario) checkMix(o *yamlfile.Object) {
 	}
 }
 
-func nodesTarget(a, b int) string { return fmt.Sprintf("n%d+n%d", a, b) }
-
 // Load is how long faults can be drawn for: the run's duration, or its intervals.
 func (s *Scenario) load() time.Duration {
 	if s.Duration > 0 {
@@ -138,50 +130,19 @@ func (s *Scenario) load() time.Duration {
 // once before any comes again, so that a short run meets them all. Every second period begins with
 // a fault on the raft leader, if its kind has a choice.
 //
-// Aimed periods are an exception to all this: they have the faults of one moment (see Aim), each of which has its turn as kinds have.
+// Aimed periods are an exception to all this: they have the faults of one moment (see Death).
 func (s *Scenario) Drawn(seed uint64) *Scenario {
 	c := s.clone()
 	c.drawSettings(seed)
 	m := c.Mix
 	c.Mix = Mix{}
-	if len(m.Kinds) == 0 {
+	if len(m.ownKinds()) == 0 { // there is no mix, or the server has only faults that come beside others
 		return c
 	}
-	moving := m.Moves && m.MovesBeside()
-	whole := m
-	m.Kinds = m.ownKinds()
-	if len(m.Kinds) == 0 { // the server has only faults that come beside others
-		return c
-	}
-	least := s.longFault() * 3 / 2
-	if m.Aimed > 0 {
-		least = s.longFault() * 7 / 2 // the death of a leader follows on another fault
-	}
-	d := &mixer{Rand: gen.NewRand(seed ^ mixSalt), s: c, m: m, period: max(m.Period.In(s.ElectionInterval), least)}
-	d.provoker = c.AimAtTransitions(gen.NewRand(seed^transitionSalt), Aiming{Kinds: m.Kinds, Server: m.Server, Only: m.Only})
-	quiet := 0 // which of the next periods, for each round of m.Quiet
-	first := time.Duration(s.Steady) * s.ElectionInterval
-	for i, at := 0, first+s.ElectionInterval/4; at+d.period <= s.drawnFor(m) && len(c.Faults) < maxMixSteps; i++ {
-		if m.Quiet > 1 && i%m.Quiet == 0 {
-			quiet = i + d.Intn(m.Quiet)
-		}
-		if m.Quiet > 1 && i == quiet {
-			at += d.period
-			continue
-		}
-		at += d.fill(at)
-	}
-	if written := len(s.Faults); moving {
-		c.Faults = slices.Concat(c.Faults[:written], c.withMoves(c.Faults[written:], seed))
-	}
-	if written := len(s.Faults); slices.ContainsFunc(whole.Kinds, holds) {
-		c.Faults = slices.Concat(c.Faults[:written], c.withLateMessages(c.Faults[written:], whole, seed))
-	}
+	c.newMixer(m, seed).layPeriods()
 	c.addLeakRounds(m)
 	c.LeftOut = s.lacking(seed, c)
-	slices.SortStableFunc(c.Faults, func(a, b Fault) int {
-		return int(a.At.In(s.ElectionInterval)/time.Millisecond - b.At.In(s.ElectionInterval)/time.Millisecond)
-	})
+	c.SortFaults()
 	return c
 }
 
@@ -190,164 +151,141 @@ func (s *Scenario) longFault() time.Duration {
 	return max(s.SessionTimeout+s.ElectionInterval+windowSlack, leaderWindow)
 }
 
-// mixer draws the periods of a mix one after the other.
+// mixer is the policy of a mix. It draws the periods one after the other.
 type mixer struct {
-	*gen.Rand
-	s      *Scenario
+	*Drawer
 	m      Mix
 	period time.Duration
-	bag    []string // kinds whose turn is still to come
-	aims   []aim    // moments whose turn is still to come
+	kinds  []string // whose turn is still to come
 	busy   int      // periods that have faults, so far
+	others int      // busy periods that were neither lasting nor aimed
 
-	provoker *Provoker
-	others   int // busy periods that were neither lasting nor aimed
+	// beside adds moves and late messages. Its stream is its own, so a server without them gets the
+	// same other faults from a seed.
+	beside   *Drawer
+	hasMoved bool
 }
 
-func (d *mixer) kind() string {
-	if len(d.bag) == 0 {
-		d.bag = slices.Clone(d.m.Kinds)
+func (s *Scenario) newMixer(m Mix, seed uint64) *mixer {
+	policy := Policy{
+		Kinds: m.ownKinds(), Server: m.Server, Only: m.Only, Watched: m.Watched,
+		// The run loop resolves roles to nodes that are free, and that a night does not spare.
+		Targets: []string{TargetRaftLeader, TargetPartitionLeader, TargetFollower, TargetFollower},
+		By:      Delay{20 * time.Millisecond, 400 * time.Millisecond},
+		Every:   Delay{200 * time.Millisecond, 2 * time.Second},
+		Factors: []int64{5, 10, 20, 30, 50},
 	}
-	i := d.Intn(len(d.bag))
-	kind := d.bag[i]
-	d.bag = slices.Delete(d.bag, i, i+1)
-	return kind
+	least := s.longFault() * 3 / 2
+	if m.Aimed > 0 {
+		least = s.longFault() * 7 / 2 // the death of a leader follows on another fault
+	}
+	return &mixer{
+		Drawer: s.NewDrawer(gen.Stream(seed, "mix"), policy),
+		beside: s.NewDrawer(gen.Stream(seed, "beside the mix"), Policy{Kinds: m.Kinds, Server: m.Server}),
+		m:      m, period: max(m.Period.In(s.ElectionInterval), least),
+	}
 }
 
-// millis draws a time between low and high in whole milliseconds.
-func (d *mixer) millis(low, high time.Duration) time.Duration {
-	return millis(d.Rand, low, high)
-}
-
-// fill draws the faults of the period that begins at an instant, and returns how long it is. They are
-// over by two thirds of it.
-func (d *mixer) fill(at time.Duration) time.Duration {
-	leader := d.busy%2 == 0
-	d.busy++
-	if whole := d.m.Lasting * 3 / 2; whole > 0 && d.busy%3 == 0 && at+whole <= d.s.drawnFor(d.m) {
-		if f, can := d.lasting(at); can {
-			d.s.Faults = append(d.s.Faults, f)
-			return whole
+func (d *mixer) layPeriods() {
+	quiet := -1 // which of the next periods, for each round of m.Quiet
+	at := time.Duration(d.s.Steady)*d.s.ElectionInterval + d.s.ElectionInterval/4
+	end := d.s.drawnFor(d.m)
+	for i := 0; at+d.period <= end && len(d.s.Faults) < maxMixSteps; i++ {
+		if d.m.Quiet > 1 && i%d.m.Quiet == 0 {
+			quiet = i + d.Intn(d.m.Quiet)
 		}
+		if i == quiet {
+			at += d.period
+			continue
+		}
+		at += d.layPeriod(at, end-at)
 	}
-	if d.m.Aimed > 0 && d.busy%d.m.Aimed == 0 {
-		d.s.Faults = append(d.s.Faults, d.strike(at+d.millis(0, time.Second))...)
+}
+
+// layPeriod draws the faults of the period that begins at an instant, and returns how long it is.
+func (d *mixer) layPeriod(at, left time.Duration) time.Duration {
+	d.busy++
+	away := KindsWhere(d.Kinds, func(k chaos.Kind) bool { return slices.Contains(chaos.Simple(), k.Name) })
+	whole := d.m.Lasting * 3 / 2
+	mayLast := whole > 0 && whole <= left && len(away) > 0
+	switch {
+	case mayLast && d.busy%3 == 0:
+		d.lay(at, []Fault{d.fault(gen.Pick(d, away...), d.m.Lasting, false, d.OneIn(2))})
+		return whole
+	case d.m.Aimed > 0 && d.busy%d.m.Aimed == 0:
+		d.lay(at+d.Millis(0, time.Second), d.Death())
 		return d.period
 	}
-	if d.others++; d.m.Transitions > 0 && d.others%d.m.Transitions == 0 {
-		if takes := d.provoke(at); takes > 0 {
-			return takes
+	d.others++
+	var filled time.Duration
+	if d.m.Transitions > 0 && d.others%d.m.Transitions == 0 {
+		for _, group := range d.Fill(d.period, left, d.Transition) {
+			d.lay(at+filled, group)
+			filled += d.Length(group)
 		}
 	}
-	long := d.s.longFault()
-	room := d.period * 2 / 3
-	count := min(1+d.Intn(d.m.Most), max(1, int(room/long))) // each may last long
-	overlap := count > 1 && d.Intn(3) == 0
-	share := room / time.Duration(count)
-	for i := range count {
-		f := Fault{Kind: d.kind(), At: Fixed(at + share*time.Duration(i) + d.millis(0, share/4)), Overlap: overlap && i > 0}
-		f.For = Fixed(d.millis(share/4, share*2/3))
-		if d.Intn(2) == 0 || i == 0 && leader {
-			f.For = Fixed(max(f.For.Fixed, long))
-		}
-		if f.For.Fixed < long {
-			f.Brief = true
-		}
-		f.Overlap = f.Overlap && !restartsAll(f.Kind) && !restartsAll(d.s.Faults[len(d.s.Faults)-1].Kind)
-		if f.Overlap {
-			// It begins in the middle of the one before it, and both are healed by the end of the period.
-			f.At = Fixed(d.s.Faults[len(d.s.Faults)-1].At.Fixed + d.millis(200*time.Millisecond, time.Second))
-			f.Brief, f.For = true, Fixed(d.millis(share/4, share*2/3))
-		}
-		d.aim(&f, leader && i == 0)
-		d.s.Faults = append(d.s.Faults, f)
+	if filled == 0 {
+		d.layPlain(at)
+	}
+	if d.Server != nil { // only a slow server makes a period longer than the others
+		return max(filled, d.period)
 	}
 	return d.period
 }
 
-// lasting draws a fault that takes one node away for long, if the mix has such a kind.
-func (d *mixer) lasting(at time.Duration) (f Fault, can bool) {
-	kinds := slices.DeleteFunc(slices.Clone(d.m.Kinds), func(kind string) bool {
-		return !slices.Contains(chaos.Simple(), kind)
-	})
-	if len(kinds) == 0 {
-		return f, false
+// layPlain draws faults that are over by two thirds of their period.
+func (d *mixer) layPlain(at time.Duration) {
+	long, room := d.s.longFault(), d.period*2/3
+	count := min(1+d.Intn(d.m.Most), max(1, int(room/long))) // each may last long
+	overlap := count > 1 && d.OneIn(3)
+	share := room / time.Duration(count)
+	var group []Fault
+	for i := range count {
+		kind := takeTurn(d.Rand, &d.kinds, d.Kinds)
+		lasts := d.Millis(share/4, share*2/3)
+		if overlap && i > 0 && !restartsAll(kind) && !restartsAll(group[len(group)-1].Kind) {
+			f := d.fault(kind, lasts, true, false)
+			f.At, f.Overlap = Fixed(group[len(group)-1].At.Fixed+d.Millis(200*time.Millisecond, time.Second)), true
+			group = append(group, f)
+			continue
+		}
+		d.lay(at, group)
+		onLeader := i == 0 && d.busy%2 == 1
+		if d.OneIn(2) || onLeader {
+			lasts = max(lasts, long)
+		}
+		group = []Fault{d.fault(kind, lasts, lasts < long, onLeader)}
+		group[0].At = Fixed(share*time.Duration(i) + d.Millis(0, share/4))
 	}
-	f = Fault{Kind: kinds[d.Intn(len(kinds))], At: Fixed(at), For: Fixed(d.m.Lasting)}
-	d.aim(&f, d.Intn(2) == 0)
-	return f, true
+	d.lay(at, group)
 }
 
-// restartsAll reports whether a fault restarts every node. Beside it others cannot be: a container loses its link faults with a restart, and a node that
-// is down has no connections to reset.
-func restartsAll(kind string) bool { return kind == chaos.RestartAll || kind == chaos.Rolling }
-
-// strike draws the faults of the next moment that the scenario has.
-func (d *mixer) strike(at time.Duration) []Fault {
-	a := &aimer{Rand: d.Rand, s: d.s, kinds: d.m.Kinds, at: at}
-	for range 2 * len(mixAims()) { // the rest of one round, and another one
-		if len(d.aims) == 0 {
-			d.aims = mixAims()
-		}
-		i := d.Intn(len(d.aims))
-		next := d.aims[i]
-		d.aims = slices.Delete(d.aims, i, i+1)
-		if faults := next.draw(a); len(faults) > 0 {
-			return faults
-		}
-	}
-	return nil
-}
-
-// aim gives a fault its target and what else its kind needs.
-func (d *mixer) aim(f *Fault, leader bool) {
-	roles := []string{TargetRaftLeader, TargetPartitionLeader, TargetFollower, TargetFollower}
-	f.Target = roles[d.Intn(len(roles))]
-	if leader {
+func (d *mixer) fault(kind string, lasts time.Duration, brief, onLeader bool) Fault {
+	f := d.Fault(kind, lasts, brief)
+	if onLeader && f.Target != TargetAll && OfSomeNodes(chaos.KindOf(kind)) {
 		f.Target = TargetRaftLeader
 	}
-	switch k := chaos.KindOf(f.Kind); {
-	case k.Targets == chaos.OnlyAll || k.Targets == chaos.UsuallyAll:
-		f.Target = TargetAll
-	case k.Targets == chaos.Pair:
-		a, b := 1+d.Intn(d.s.Nodes), 1+d.Intn(d.s.Nodes-1)
-		if b >= a {
-			b++
-		}
-		f.Target = nodesTarget(min(a, b), max(a, b))
-	case k.Class == chaos.Cutting && k.TakesClients():
-		f.Clients = d.Intn(3) == 0
-	}
-	if f.Kind == chaos.ClockJump {
-		if f.DrawStep(d.Rand); d.Intn(2) == 0 { // so that it meets every coordinator
-			f.Target = TargetAll
-		}
-		f.Optional = f.Optional || len(d.m.Kinds) > 1 // only the run shows whether the server ignores it
+	return f
+}
+
+// lay gives the first group a move, so that a short run has one too. Half of the groups get late
+// messages. The others still show how the cluster recovers from one fault alone.
+func (d *mixer) lay(at time.Duration, group []Fault) {
+	if len(group) == 0 {
 		return
 	}
-	// A profile's server need not make the call in time.
-	f.Optional = f.Optional || d.m.Watched && f.waitsForCall()
-	for _, field := range chaos.KindOf(f.Kind).Fields {
-		switch field.Name {
-		case "request":
-			from := d.s.steadyRequests(f.Kind)
-			f.Request = from[d.Intn(len(from))]
-		case "jitter":
-			if f.OfRequests() { // some come within the client's next transaction, or after a rebalance
-				f.Jitter = d.millis(0, 3*time.Second)
-			}
-		case "way":
-			f.Way = ways[d.Intn(len(ways))]
-		case "every":
-			f.Every = d.millis(200*time.Millisecond, max(300*time.Millisecond, min(2*time.Second, f.For.Fixed/3))) // it comes more than once
-		case "factor":
-			f.Factor = int64(5 * (1 + d.Intn(10)))
-		case "by":
-			f.By = d.millis(20*time.Millisecond, 400*time.Millisecond)
-		case "ppm":
-			f.PPM = int64(20_000 * (1 + d.Intn(10)))
-		case "bytes_per_second":
-			f.BytesPerSecond = int64(20_000 * (1 + d.Intn(10)))
-		}
+	if d.m.Moves && d.m.MovesBeside() && (!d.hasMoved || d.beside.OneIn(movesIn)) {
+		group, d.hasMoved = d.beside.withMove(group), true
 	}
+	if slices.ContainsFunc(d.m.Kinds, holds) && d.beside.OneIn(2) {
+		group = d.beside.WithLateMessages(group)
+	}
+	d.Lay(at, group)
+}
+
+// restartsAll reports whether a fault restarts every node. No other can be beside it: a container
+// loses its link faults with a restart, and a node that is down has no connections to reset.
+func restartsAll(kind string) bool {
+	k := chaos.KindOf(kind)
+	return k.Restarts() && !OfSomeNodes(k)
 }

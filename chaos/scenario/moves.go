@@ -11,9 +11,6 @@ import (
 // A mix draws reassignments beside its other faults, not instead of them. They come from a stream
 // of their own, so a server that cannot move replicas gets the same other faults from a seed.
 
-// movesSalt keeps that stream apart.
-const movesSalt = 0x6d6f7665735f7631 // "moves_v1"
-
 // movesIn is of how many drawn faults one meets a reassignment.
 const movesIn = 3
 
@@ -37,40 +34,26 @@ func (m Mix) ownKinds() []string {
 	return slices.DeleteFunc(own, moves)
 }
 
-// withMoves adds reassignments to drawn faults, which are in the order of their drawing. The first
-// fault gets one, so that a short run has it too.
-func (s *Scenario) withMoves(drawn []Fault, seed uint64) (out []Fault) {
-	rand := gen.NewRand(seed ^ movesSalt)
-	for _, group := range groupsOf(drawn) {
-		if out == nil || rand.Intn(movesIn) == 0 {
-			group = s.moveBeside(group, rand)
-		}
-		out = append(out, group...)
-	}
+// WhileMoving has replicas move during a group, and while its nodes come back. Half of the moves
+// are throttled, and so last some seconds.
+func (d *Drawer) WhileMoving(group []Fault) []Fault {
+	move := Fault{Kind: chaos.Reassign, Target: d.Node()}
+	move.BytesPerSecond = gen.Pick[int64](d, 0, 1000)
+	out := d.Beside(move, d.Millis(time.Second, 5*time.Second), group)
+	out[0].For = Fixed(out[0].For.Fixed + d.Millis(2*time.Second, 8*time.Second))
 	return out
 }
 
-// moveBeside lets faults strike while replicas move, or lets replicas move while faults last.
-func (s *Scenario) moveBeside(group []Fault, rand *gen.Rand) []Fault {
-	first := &group[0]
-	begin := first.At.In(s.ElectionInterval)
-	end := begin
-	for _, f := range group {
-		end = max(end, f.At.In(s.ElectionInterval)+s.Window(f, true))
-	}
-	// They go on while the nodes come back.
-	move := Fault{Kind: chaos.Reassign, Target: NodesTarget([]int32{int32(1 + rand.Intn(s.Nodes))}), For: Fixed(end - begin + millis(rand, 2*time.Second, 8*time.Second))}
+// withMove lets faults strike while replicas move, or lets replicas move while faults last.
+func (d *Drawer) withMove(group []Fault) []Fault {
+	out := d.WhileMoving(group)
 	// A fault that waits for something has its own time, which the move must not change.
-	if first.When != "" || first.Until != "" || rand.Intn(3) == 0 {
-		move.At, move.Overlap = Fixed(begin+millis(rand, time.Millisecond, time.Second)), true
+	if first := group[0]; first.When != "" || first.Until != "" || d.OneIn(3) {
+		move := out[0]
+		move.At, move.Overlap = Fixed(first.At.Fixed+d.Millis(time.Millisecond, time.Second)), true
 		return append(group, move)
 	}
-	lead := millis(rand, time.Second, 5*time.Second)
-	move.At, move.For = Fixed(begin), Fixed(move.For.Fixed+lead)
-	for i := range group {
-		group[i].At, group[i].Overlap = Fixed(group[i].At.In(s.ElectionInterval)+lead), true
-	}
-	return append([]Fault{move}, group...)
+	return out
 }
 
 // refuseMoves keeps written reassignments from an attached cluster.

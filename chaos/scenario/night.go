@@ -151,7 +151,7 @@ func (n *Night) Next() (_ *Scenario, seed uint64) {
 	if n.drawn++; n.tried == nil {
 		n.tried = map[string]int{}
 	}
-	r := streamOf(n.Seed, fmt.Sprint("round ", n.drawn))
+	r := gen.Stream(n.Seed, fmt.Sprint("round ", n.drawn))
 	seed, last := r.Uint64()>>11, n.drawn == n.Rounds
 	s := n.From.clone()
 	s.Name, s.Description = fmt.Sprint("round-", n.drawn), fmt.Sprintf("round %d of %d of %s with the seed %d", n.drawn, n.Rounds, n.From.Name, n.Seed)

@@ -49,6 +49,12 @@ func (f Fault) Delays() bool {
 	return late || chaos.Does(f.Kind, chaos.Freezing, chaos.Slowing, chaos.Shaping)
 }
 
+// Tears reports whether a late request would tear one of the load's transactions. older says that
+// the server has only the older protocol.
+func (s *Scenario) Tears(older bool) bool {
+	return s.OlderTransactions() || (older && s.Workloads.Sends(history.RequestEndTxn))
+}
+
 // MayTear reports whether the scenario's faults may tear a transaction on a correct broker.
 func (s *Scenario) MayTear() bool {
 	return s.OlderTransactions() && (slices.ContainsFunc(s.Faults, Fault.Delays) || Fault{Kind: s.Liveness.Others}.Delays())
@@ -68,6 +74,7 @@ func (w Workloads) Sends(r history.Request) bool {
 // steadyRequests are those that the load sends all the time, so that a drawn fault soon meets one.
 func (s *Scenario) steadyRequests(kind string) []history.Request {
 	w := s.Workloads.Required()
+	tears := Fault{Kind: kind}.Delays() && s.OlderTransactions()
 	var out []history.Request
 	for _, r := range []struct {
 		history.Request
@@ -76,7 +83,8 @@ func (s *Scenario) steadyRequests(kind string) []history.Request {
 		{history.RequestProduce, w.Produce.Rate > 0},
 		{history.RequestFetch, w.Consume.Readers > 0},
 		{history.RequestOffsetCommit, w.commits()},
-		{history.RequestEndTxn, w.uses(workload.Transactions) && !(chaos.KindOf(kind).Fate == history.FateLate && s.OlderTransactions())},
+		{history.RequestEndTxn, w.uses(workload.Transactions) && !tears},
+		{history.RequestTxnOffsetCommit, w.hasMembers(workload.Transactions) && !tears},
 	} {
 		if r.steady {
 			out = append(out, r.Request)

@@ -34,7 +34,7 @@ func (s *Scenario) shrink() {
 		switch targets, left := chaos.KindOf(f.Kind).Targets, slices.Compact(t.Nodes); {
 		case len(left) == 0:
 		case targets == chaos.Pair:
-			f.Target = nodesTarget(1, 2)
+			f.Target = NodesTarget([]int32{1, 2})
 		case targets == chaos.NotAll:
 			f.Target = NodesTarget(left[:1])
 		default:

@@ -130,10 +130,9 @@ thresholds: {trailing_entries: 1}`))
 	} {
 		met := false
 		for seed := uint64(0); seed < 4 && !met; seed++ {
-			p := base.AimAtTransitions(gen.NewRand(seed), scenario.Aiming{Kinds: kinds, Only: []history.Transition{name}, Simulated: true})
-			faults, takes := p.Next(3 * time.Second)
-			s := base.WithFaults(faults)
-			s.Duration, s.Intervals = 5*time.Second+takes, 0
+			s := base.WithFaults(nil)
+			p := s.NewDrawer(gen.NewRand(seed), scenario.Policy{Kinds: kinds, Only: []history.Transition{name}, Simulated: true})
+			s.Duration, s.Intervals = p.Lay(3*time.Second, p.Transition())+2*time.Second, 0
 			if name == history.CreatingReplicas || name == history.DeletingReplicas {
 				s.Sim.SnapshotEntries = 0 // or the backlog would come as a snapshot
 			}

@@ -1,13 +1,11 @@
 package sim
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/internal/node/vfs"
 	"soak/workloads/gen"
@@ -37,9 +35,9 @@ func (s *sim) drawSite(n *node) crashSite {
 	if !s.mix.CrashSites {
 		return crashSite{}
 	}
-	r := &draw{Rand: gen.NewRand(mix(s.seed, saltSites, uint64(n.id), uint64(s.now)))}
+	r := gen.NewRand(mix(s.seed, saltSites, uint64(n.id), uint64(s.now)))
 	create, rare := []vfs.Op{vfs.OpCreate, vfs.OpMkdir}, []vfs.Op{vfs.OpRename, vfs.OpRemove, vfs.OpTruncate}
-	return crashSite{calls: pick(r, create, rare), raft: r.one(2), skip: pick(r, 0, 0, 1, 2), until: s.now + int64(siteWithin)}
+	return crashSite{calls: gen.Pick(r, create, rare), raft: r.OneIn(2), skip: gen.Pick(r, 0, 0, 1, 2), until: s.now + int64(siteWithin)}
 }
 
 // see is shown each call of the node's file system.
@@ -56,9 +54,9 @@ func (c *crashSite) see(op vfs.Op, path string, at int64) {
 // Where every write is synced, half of these crashes are power losses.
 func (n *node) crashAtSite(f *fault, end int64) {
 	s, site, life := n.s, n.site, n.life
-	r := &draw{Rand: gen.NewRand(mix(s.seed, saltSites, uint64(n.id), uint64(site.met)))}
-	at := min(end, site.met+int64(r.scaled(10*time.Microsecond, max(20*time.Microsecond, time.Duration(end-site.met)))))
-	power := r.one(2) && s.o.Scenario.Flush != scenario.FlushNone
+	r := gen.NewRand(mix(s.seed, saltSites, uint64(n.id), uint64(site.met)))
+	at := min(end, site.met+int64(r.Scaled(10*time.Microsecond, max(20*time.Microsecond, time.Duration(end-site.met)))))
+	power := r.OneIn(2) && s.o.Scenario.Flush != scenario.FlushNone
 	s.at(at, func() {
 		if n.life != life || f.healed {
 			return
@@ -75,20 +73,4 @@ func (n *node) crashAtSite(f *fault, end int64) {
 		f.hold(n)
 		s.prove(f, fmt.Sprintf("n%d: %s %d µs after the %s", n.id, how, (at-site.met)/1000, site.what), 1)
 	})
-}
-
-// crashSites aims the crashes of a fifth of the seeds, and gives these more crashes and more files
-// that come and go. A random stream of its own keeps the other seeds as they are.
-func (d *draw) crashSites(seed uint64) {
-	r := &draw{Rand: gen.NewRand(mix(seed, saltSites)), o: d.o, s: d.s}
-	if len(d.s.Faults) == 0 || !r.one(5) {
-		return
-	}
-	d.s.Sim.CrashSites, d.s.Sim.SnapshotEntries, d.s.Thresholds.RaftSegmentBytes = true, pick(r, int64(20), 50), 1<<10
-	for at := 2 * time.Second; at < d.o.Length*4/5; at += siteWithin + r.part(time.Second) {
-		f := r.fault(chaos.DiskCrash, at)
-		f.For = scenario.Fixed(r.scaled(10*time.Millisecond, time.Second))
-		d.s.Faults = append(d.s.Faults, f)
-	}
-	slices.SortStableFunc(d.s.Faults, func(a, b scenario.Fault) int { return cmp.Compare(a.At.Fixed, b.At.Fixed) })
 }

@@ -44,14 +44,7 @@ const (
 	saltDelay
 	saltLoss
 	saltClient
-	saltFlush
-	saltSnapshot
-	saltRetention
-	saltIdle
-	saltAimed
-	saltCoordinated
-	saltRequests
-	saltLate
+	saltLate uint64 = 26
 )
 
 // noiseStep is how finely noise varies in time.

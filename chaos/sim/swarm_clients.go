@@ -4,41 +4,29 @@ import (
 	"slices"
 	"time"
 
+	"soak/history"
 	"soak/workloads/catalogue"
 	"soak/workloads/gen"
 	"soak/workloads/workload"
 )
 
-const saltClients = 0x636c69656e7473 // "clients"
-
 // drawing tells the workloads what they may and what they must draw. The topics are drawn by now.
-func (d *draw) drawing(seed uint64) *catalogue.Drawing {
+func (d *draw) drawing() *catalogue.Drawing {
 	first := d.s.Topics[0]
 	load := &catalogue.Drawing{
-		Seed: seed, Simulated: true, Asked: d.o.workloads(), NoExtras: d.o.Aimed,
+		Seed: d.seed, Simulated: true, Asked: slices.Clone(d.o.Workloads), NoExtras: d.o.Aimed,
 		Sketch: workload.Sketch{
 			Offered:   []workload.Feature{workload.Groups, workload.Transactions},
 			Retention: first.Retention > 0 || first.RetentionBytes > 0,
 		},
 	}
+	if d.o.Pipeline || d.o.OlderProtocol {
+		load.Asked = append(load.Asked, "transactions")
+	}
 	if d.o.Pipeline {
 		load.Sketch.Wanted = load.Sketch.Offered
 	}
 	return load
-}
-
-// workloads names those that every seed has.
-func (o SwarmOptions) workloads() []string {
-	names := slices.Clone(o.Workloads)
-	add := func(name string, asked bool) {
-		if asked {
-			names = append(names, name)
-		}
-	}
-	add("groups", o.Groups)
-	add("transactions", o.Transactions || o.Pipeline || o.OlderProtocol)
-	add("recreate", o.Recreate)
-	return names
 }
 
 func (d *draw) add(drawn []workload.Configured) {
@@ -48,9 +36,8 @@ func (d *draw) add(drawn []workload.Configured) {
 }
 
 // moreClients draws the extra workloads. Half of the seeds with coordinators get a client that
-// these do not know. A random stream of its own keeps the schedule as it is.
-func (d *draw) moreClients(seed uint64, load *catalogue.Drawing) {
-	r := gen.NewRand(mix(seed, saltClients))
+// these do not know.
+func (d *draw) moreClients(r *gen.Rand, load *catalogue.Drawing) {
 	d.add(load.Extras(r))
 	d.s.Sim.Forgotten = r.OneIn(2) && len(d.s.Workloads.Coordinators()) > 0
 	d.habits(r)
@@ -81,7 +68,38 @@ func (d *draw) habits(r *gen.Rand) {
 	if (has("groups") || has("transactions")) && r.OneIn(3) {
 		m.CoordinatorTimeout = 7 * time.Second // a coordinator gives up a write after 5 s
 	}
-	if has("keyed") { // each segment that comes or goes takes its syncs, behind which writes wait
+	if has("keyed") || d.s.RetentionCheck > 0 { // each segment that comes or goes takes its syncs, behind which writes wait
 		m.SyncMax = min(m.SyncMax, 2*time.Millisecond)
 	}
+}
+
+// olderProtocol is the last release whose transactions keep their epoch.
+const olderProtocol = "3.9"
+
+// coordinated draws the workloads that may need coordinators.
+func (d *draw) coordinated(r *gen.Rand, load *catalogue.Drawing) {
+	// On top of the workloads' own chances. Half of the broker is there for these two.
+	for _, name := range []string{"groups", "transactions"} {
+		if r.OneIn(3) && !d.o.Aimed {
+			load.Asked = append(load.Asked, name)
+		}
+	}
+	drawn, older := load.Coordinated(r)
+	d.add(append(drawn, load.Others()...))
+	transacts := slices.Contains(d.s.Workloads.Coordinators(), history.TransactionCoordinator)
+	if transacts && (older && d.o.Request == "" || d.o.OlderProtocol) {
+		d.s.ClientProtocol = olderProtocol
+	}
+}
+
+// requests lists what the seed's clients send. Those that change something stand twice.
+func (d *draw) requests() []history.Request {
+	if d.o.Request != "" {
+		return []history.Request{d.o.Request}
+	}
+	all := append(history.Requests(), history.RequestProduce, history.RequestOffsetCommit, history.RequestEndTxn, history.RequestTxnOffsetCommit)
+	return slices.DeleteFunc(all, func(r history.Request) bool {
+		olderOnly := r == history.RequestAddPartitions || r == history.RequestAddOffsets
+		return !d.s.Workloads.Sends(r) || r == history.RequestGroupHeartbeat || olderOnly && !d.s.OlderTransactions()
+	})
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/internal/testkit/longtest"
 	"soak/workloads/workload"
@@ -64,7 +63,7 @@ func TestDrawnScenariosAreScenarios(t *testing.T) {
 			}
 		}
 	}
-	drawn := slices.Concat(swarmKinds(), requestKinds(), []string{chaos.DiskLoss, chaos.MessageDelay, chaos.ConnectionDelay})
+	drawn := Capabilities().Kinds()
 	if len(kinds) != len(drawn) || len(nodes) != 2 || len(segments) < 4 || len(intervals) < 4 {
 		t.Errorf("too little varies: kinds %v, nodes %v, segments %v, intervals %v", kinds, nodes, segments, intervals)
 	}
@@ -175,7 +174,7 @@ func TestManyPartitionsOnlyAddATopic(t *testing.T) {
 	}
 }
 
-// death tells the faults of Scenario.Aim from those of Scenario.AimAtTransitions.
+// death tells the faults of Drawer.Death from those of Drawer.Transition.
 func death(f scenario.Fault) bool {
 	moments := []string{scenario.WhenCatchingUp, scenario.WhenISRShrunk, scenario.WhenTopicCreated, scenario.WhenTopicDeleted}
 	return slices.Contains(moments, f.When) && f.After == (scenario.Delay{}) && !strings.HasPrefix(f.Target, "event-")

@@ -1,11 +1,14 @@
 package swarm
 
-import "soak/workloads/catalogue"
+import (
+	"soak/workloads/catalogue"
+	"soak/workloads/gen"
+)
 
 // age has one seed in five work at the limits of counters. It comes after all other choices, so it
 // changes no fault, and no other seed.
-func (d *drawer) age(r dice) {
-	if !r.one(5) || d.Simulated { // simulated transactions do not age
+func (d *drawer) age(r *gen.Rand) {
+	if !r.OneIn(5) || d.Simulated { // simulated transactions do not age
 		return
 	}
 	if d.s.Workloads.Produce.Idempotent {

@@ -7,6 +7,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/scenario"
 	"soak/servers"
+	"soak/workloads/gen"
 )
 
 // This file disturbs the services that a server's nodes depend on, such as etcd or an object store.
@@ -35,15 +36,15 @@ func outageOf(companion, kind string, length time.Duration) scenario.Fault {
 	return scenario.Fault{Kind: kind, Target: "companion(" + companion + ")", For: scenario.Fixed(length)}
 }
 
-// companionOutage draws one for two thirds of the seeds, and the time that it takes from the other
-// faults. The nodes hold requests back meanwhile, which can tear a transaction.
-func (d *drawer) companionOutage(r dice) (f scenario.Fault, takes time.Duration) {
-	stores, kinds := storesOf(d.Profile), d.usable(outageKinds)
-	if len(stores) == 0 || len(kinds) == 0 || d.tearable() || r.one(3) {
-		return f, 0
+// companionOutage draws one, unless it could tear a transaction: the nodes hold requests back.
+func (p *faultPolicy) companionOutage() []scenario.Fault {
+	stores := storesOf(p.Profile)
+	kinds := scenario.KindsWhere(outageKinds, p.canHave)
+	if len(stores) == 0 || len(kinds) == 0 || p.tears() {
+		return nil
 	}
-	length := pick(r, leaseOutage, r.between(time.Second, leaseOutage))
-	return outageOf(pick(r, stores...), pick(r, kinds...), length), length + reconnectTime
+	length := gen.Pick(p, leaseOutage, p.Millis(time.Second, leaseOutage))
+	return []scenario.Fault{outageOf(gen.Pick(p, stores...), gen.Pick(p, kinds...), length)}
 }
 
 // WithCompanionPauses pauses each companion once, after the faults of a scenario. It cuts none off:

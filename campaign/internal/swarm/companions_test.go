@@ -68,7 +68,7 @@ func TestNoOutageTearsATransaction(t *testing.T) {
 	server := withCompanions(testServers(t)["older"], "etcd")
 	for seed := range uint64(30) {
 		s := Draw(seed, server)
-		if (&drawer{Server: server, s: s}).tearable() && len(outagesIn(t, s)) > 0 {
+		if (&drawer{Server: server, s: s}).tears() && len(outagesIn(t, s)) > 0 {
 			t.Errorf("seed %d:\n%s", seed, s.YAML())
 		}
 	}

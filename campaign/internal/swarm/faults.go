@@ -2,12 +2,14 @@ package swarm
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
 	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/chaos/transition"
+	"soak/history"
+	"soak/workloads/gen"
 )
 
 // role is the part that a kind of fault plays in a drawn scenario.
@@ -17,8 +19,7 @@ const (
 	undrawn role = iota
 	// Every seed has a kind that takes a node away: without a failover, the others find little.
 	takesAway
-	hitsNodes
-	hitsLinks
+	hitsNodesOrLinks
 	hitsDisks
 	// A server that does not sync what it acknowledges survives a loss only by its other replicas.
 	losesData
@@ -33,7 +34,7 @@ func roleOf(k chaos.Kind) role {
 	case k.Needs.Any(chaos.VirtualTime | chaos.FaultShim | chaos.OtherRelease | chaos.ForeignTap):
 		return undrawn // a campaign has one real server of one release, and only its own clients
 	case k.Needs.Any(chaos.SecondLogDir | chaos.FeatureLevels):
-		return undrawn // by role; they depend on the release: see extras.go
+		return undrawn // by role; they depend on the release: see specials
 	case k.Class == chaos.Rotting:
 		return undrawn // not every server promises to check its files
 	case k.Needs.Any(chaos.DiskCalls | chaos.CrashPoints):
@@ -50,33 +51,13 @@ func roleOf(k chaos.Kind) role {
 		return movesReplicas
 	case k.Away() && k.Targets != chaos.OnlyAll:
 		return takesAway
-	case k.Links != 0:
-		return hitsLinks
 	}
-	return hitsNodes
+	return hitsNodesOrLinks
 }
 
-// playing lists the kinds of these roles: role by role, and each in the order of the table.
-func playing(roles ...role) (kinds []string) {
-	for _, r := range roles {
-		for _, k := range chaos.Kinds() {
-			if roleOf(k) == r {
-				kinds = append(kinds, k.Name)
-			}
-		}
-	}
-	return kinds
-}
-
-var (
-	awayKinds    = playing(takesAway)
-	otherKinds   = playing(hitsNodes, hitsLinks)
-	lossKinds    = playing(losesData)
-	requestKinds = playing(hitsRequests)
-)
-
+// allKinds lists those that have a role, in the order of the table.
 func allKinds() []string {
-	return slices.Concat(awayKinds, otherKinds, lossKinds, requestKinds, playing(hitsDisks, movesReplicas, stepsClocks, holdsMessages))
+	return scenario.KindsWhere(chaos.KindNames(), func(k chaos.Kind) bool { return roleOf(k) != undrawn })
 }
 
 // Times of a server that is not made for tests.
@@ -89,12 +70,17 @@ const (
 	usualLag = 5 * time.Second
 )
 
-// usable are those of the kinds that the server can have, and that cannot tear its transactions.
-func (d *drawer) usable(kinds []string) []string {
-	return slices.DeleteFunc(slices.Clone(kinds), func(kind string) bool {
-		canHave := slices.Contains(d.Kinds, kind) && d.s.HasRoomFor(kind)
-		return !canHave || (scenario.Fault{Kind: kind}.HoldsRequests() && d.tearable())
-	})
+// canHave reports whether the server can have a kind, and whether its transactions survive it.
+func (d *drawer) canHave(k chaos.Kind) bool {
+	tears := scenario.Fault{Kind: k.Name}.HoldsRequests() && d.tears()
+	return slices.Contains(d.Kinds, k.Name) && d.s.HasRoomFor(k.Name) && !tears
+}
+
+func (d *drawer) tears() bool { return d.s.Tears(d.Offers.Tearable) }
+
+// usable lists the kinds of a role that the seed can have.
+func (d *drawer) usable(r role) []string {
+	return scenario.KindsWhere(chaos.KindNames(), func(k chaos.Kind) bool { return roleOf(k) == r && d.canHave(k) })
 }
 
 // noticed is the length from which on a node that is away has lost its session and left the ISRs.
@@ -102,55 +88,9 @@ func (d *drawer) noticed() time.Duration {
 	return max(d.s.SessionTimeout, cmp.Or(d.ReplicaLag, usualLag)*3/2) + interval
 }
 
-// fault draws one that begins at time 0, and lasts either too short to be noticed or long enough.
-func (d *drawer) fault(r dice, kind string) scenario.Fault {
-	f := scenario.Fault{Kind: kind, Target: d.target(r, kind), For: scenario.Fixed(d.noticed() + r.between(0, 4*time.Second))}
-	k := chaos.KindOf(kind)
-	if k.Away() && r.one(3) { // around the session, where the cluster may or may not have acted
-		f.Brief, f.For = true, scenario.Fixed(r.between(time.Second, d.s.SessionTimeout*3/2))
-	}
-	f.Clients = k.TakesClients() && r.one(3) && !d.tearable()
-	for _, field := range k.Fields {
-		d.parameter(r, &f, field.Name)
-	}
-	return f
-}
-
-// parameter draws the value of a field.
-func (d *drawer) parameter(r dice, f *scenario.Fault, field string) {
-	switch field {
-	case "every":
-		d.pace(r, f)
-	case "way":
-		f.Way = pick(r, chaos.WayIn, chaos.WayOut)
-	case "by":
-		f.By = r.between(20*time.Millisecond, 800*time.Millisecond)
-	case "jitter":
-		f.Jitter = pick(r, 0, f.By/2).Truncate(time.Millisecond)
-	case "bytes_per_second": // less than the load, so that data has to wait
-		p := d.s.Workloads.Produce
-		f.BytesPerSecond = int64(max(1000, p.Rate*p.ValueBytes/r.in(8, 16)))
-	case "ppm":
-		f.PPM = pick[int64](r, 20_000, 100_000, 200_000)
-	case "factor":
-		f.Factor = pick[int64](r, 5, 10, 30)
-	}
-}
-
-// pace draws how often a fault repeats its step, and has it last for several steps.
-func (d *drawer) pace(r dice, f *scenario.Fault) {
-	switch k := chaos.KindOf(f.Kind); {
-	case k.Class == chaos.Cycling && k.Needs.Any(chaos.KillSignal): // it dies while it starts, or soon after
-		f.Every = r.whileStarting()
-		f.For = scenario.Fixed(f.Every*2 + time.Second)
-	case k.Class == chaos.Cycling: // one node after the other
-		f.Every, f.For = 2*time.Second, scenario.Fixed(time.Duration(max(1, d.s.Nodes-1))*startTime)
-	case k.Class == chaos.Cutting:
-		f.Every = r.between(500*time.Millisecond, d.s.SessionTimeout+time.Second)
-		f.For = scenario.Fixed(max(f.For.Fixed, 3*f.Every))
-	default:
-		f.Every = r.between(200*time.Millisecond, 2*time.Second)
-	}
+// bearsLosses reports whether each acknowledged record has two copies, or the only node syncs it.
+func (d *drawer) bearsLosses() bool {
+	return d.keepsTwoCopies() || (d.s.Nodes == 1 && d.Profile.Syncs())
 }
 
 // seesRaft reports whether a run knows who leads raft.
@@ -158,25 +98,51 @@ func (d *drawer) seesRaft() bool {
 	return d.Profile.MetadataLog || slices.Contains(d.Profile.Logged(), "leader")
 }
 
-func (d *drawer) target(r dice, kind string) string {
-	switch chaos.KindOf(kind).Targets {
-	case chaos.OnlyAll, chaos.UsuallyAll:
-		return scenario.TargetAll
-	case chaos.Pair:
-		pair := r.order(d.s.Nodes)[:2]
-		return scenario.NodesTarget([]int32{int32(slices.Min(pair) + 1), int32(slices.Max(pair) + 1)})
+// policy lets aimed groups have the seed's kinds, and those that some transitions need. A seed aims
+// at only a few transitions, so that it meets each with several delays.
+func (d *drawer) policy(r *gen.Rand, kinds []string) scenario.Policy {
+	server := &history.Server{Logged: d.Profile.Logged(), MetadataLog: d.Profile.MetadataLog}
+	p := scenario.Policy{
+		Kinds:   slices.Concat(kinds, scenario.KindsWhere([]string{chaos.Kill, chaos.Stop, chaos.Partition}, d.canHave)),
+		Targets: []string{scenario.SomeNode, scenario.SomeLeader},
+		By:      scenario.Delay{Low: 20 * time.Millisecond, High: 800 * time.Millisecond},
+		Every:   scenario.Delay{Low: 500 * time.Millisecond, High: d.s.SessionTimeout + time.Second},
+		Factors: []int64{5, 10, 30},
+		Server:  server, Only: gen.Some(r, r.Between(3, 6), transition.ShownBy(server)),
+		Tearable: d.Offers.Tearable, Watched: true,
 	}
-	first := d.s.Topics[0]
-	targets := []string{node(r.Intn(d.s.Nodes)), fmt.Sprintf("leader(%s-%d)", first.Name, r.Intn(int(first.Partitions)))}
-	failsOver := d.s.Controllers == 0 || (d.s.Controllers >= fullNodes && chaos.KindOf(kind).HitsControllers)
-	if failsOver && d.seesRaft() {
-		targets = append(targets, scenario.TargetRaftLeader, scenario.TargetRaftLeader)
+	if d.seesRaft() {
+		p.Targets = append(p.Targets, scenario.TargetRaftLeader, scenario.TargetRaftLeader)
 	}
 	for _, role := range d.s.Workloads.Coordinators() {
-		targets = append(targets, string(role), string(role))
+		p.Targets = append(p.Targets, string(role), string(role))
 	}
-	return pick(r, targets...)
+	if d.lateMessages {
+		erasing := scenario.KindsWhere(d.usable(losesData), func(k chaos.Kind) bool { return k.ErasesDisk() && d.bearsLosses() })
+		p.Kinds = slices.Concat(p.Kinds, d.usable(holdsMessages), erasing)
+	}
+	return p
 }
 
-// node names a node by its index.
-func node(index int) string { return fmt.Sprintf("n%d", index+1) }
+// fault draws one of some kinds. It lasts either too short to be noticed or long enough, and has
+// time for the starts of its nodes.
+func (p *faultPolicy) fault(kinds ...string) scenario.Fault {
+	k := chaos.KindOf(gen.Pick(p, kinds...))
+	if k.Away() && p.OneIn(3) { // around the session, where the cluster may or may not have acted
+		return p.draw.Fault(k.Name, p.Millis(time.Second, p.s.SessionTimeout*3/2), true)
+	}
+	f := p.draw.Fault(k.Name, p.noticed()+p.Millis(0, 4*time.Second), false)
+	switch {
+	case k.Class == chaos.Cycling && k.Needs.Any(chaos.KillSignal): // it dies while it starts, or soon after
+		f.Every = p.whileStarting()
+		f.For = scenario.Fixed(f.Every*2 + time.Second)
+	case k.Class == chaos.Cycling: // one node after the other
+		f.Every, f.For = 2*time.Second, scenario.Fixed(time.Duration(max(1, p.s.Nodes-1))*startTime)
+	}
+	return f
+}
+
+// whileStarting is a time after a node's start at which it probably catches up.
+func (p *faultPolicy) whileStarting() time.Duration {
+	return p.Millis(startTime/2, startTime+2*time.Second)
+}

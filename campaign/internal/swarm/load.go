@@ -7,6 +7,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/history"
 	"soak/workloads/catalogue"
+	"soak/workloads/gen"
 	"soak/workloads/workload"
 )
 
@@ -14,26 +15,26 @@ import (
 const olderProtocol = "3.9"
 
 // load draws the workloads. It stays light: nodes and clients share one machine.
-func (d *drawer) load(r dice) {
+func (d *drawer) load(r *gen.Rand) {
 	w := &d.s.Workloads
-	producers, batch := r.in(2, 4), pick(r, 1, 3, 5)
+	producers, batch := r.Between(2, 4), gen.Pick(r, 1, 3, 5)
 	// Each producer makes the 100 writes that errors-quiet needs before the first fault.
-	w.Produce = scenario.Produce{Rate: 20 * producers * batch, Producers: producers, Batch: batch, ValueBytes: pick(r, 64, 256, 1024)}
-	if !r.one(3) {
-		w.Produce.Idempotent, w.Produce.Lifetime = true, pick(r, 0, 0, 3*time.Second, 10*time.Second)
+	w.Produce = scenario.Produce{Rate: 20 * producers * batch, Producers: producers, Batch: batch, ValueBytes: gen.Pick(r, 64, 256, 1024)}
+	if !r.OneIn(3) {
+		w.Produce.Idempotent, w.Produce.Lifetime = true, gen.Pick(r, 0, 0, 3*time.Second, 10*time.Second)
 	}
-	w.Consume = scenario.Consume{Readers: r.in(1, 2)}
+	w.Consume = scenario.Consume{Readers: r.Between(1, 2)}
 	if slices.Contains(d.planned.workloads, metadataWorkload) {
 		w.Metadata = scenario.Metadata{Rate: 1, Clients: 2, Names: 10}
 	}
-	if library := pick(r, history.LibraryNames()...); d.s.Client == "" && d.Profile.Client == "" {
+	if library := gen.Pick(r, history.LibraryNames()...); d.s.Client == "" && d.Profile.Client == "" {
 		d.s.Client = history.Library(library)
 	}
 	d.moreLoad(r)
 }
 
 // moreLoad has the workloads of the catalogue draw themselves.
-func (d *drawer) moreLoad(r dice) {
+func (d *drawer) moreLoad(r *gen.Rand) {
 	load := catalogue.Drawing{Seed: d.seed, Asked: d.planned.workloads, OnlyAsked: true}
 	load.Sketch = workload.Sketch{
 		Administered: d.Offers.Administered, Retention: d.planned.cleanup == expires, Compaction: d.planned.cleanup == compacts,
@@ -47,14 +48,13 @@ func (d *drawer) moreLoad(r dice) {
 	if d.Offers.Shares {
 		load.Sketch.Offered = append(load.Sketch.Offered, workload.ShareGroups)
 	}
-	extras := load.Extras(r.Rand)
-	coordinated, older := load.Coordinated(d.stream("coordinators").Rand)
+	extras := load.Extras(r)
+	coordinated, older := load.Coordinated(d.stream("coordinators"))
 	for _, c := range slices.Concat(extras, coordinated, load.Others()) {
 		if d.Simulated && !c.Simulated {
 			continue
 		}
 		d.s.Workloads = d.s.Workloads.With(c.Name, c.Settings)
-		d.commits = d.commits || slices.Equal(c.Requires(), []workload.Feature{workload.Groups})
 	}
 	transacts := slices.Contains(d.s.Workloads.Coordinators(), history.TransactionCoordinator)
 	shares := slices.Contains(d.s.Workloads.Coordinators(), history.ShareCoordinator) // the older protocol has none
@@ -63,9 +63,4 @@ func (d *drawer) moreLoad(r dice) {
 	if transacts && older && mayBeOlder {
 		d.s.ClientProtocol = olderProtocol // most applications still speak it
 	}
-}
-
-// tearable reports whether a late request would tear one of the run's transactions.
-func (d *drawer) tearable() bool {
-	return d.s.OlderTransactions() || d.Offers.Tearable && d.s.Workloads.Sends(history.RequestEndTxn)
 }

@@ -86,7 +86,7 @@ func Probe(d scenario.Defaults) (*scenario.Scenario, error) {
 		return nil, err
 	}
 	for _, kind := range allKinds() {
-		s.Faults = append(s.Faults, scenario.Fault{Kind: kind, Target: node(0)})
+		s.Faults = append(s.Faults, scenario.Fault{Kind: kind, Target: "n1"})
 	}
 	return s, nil
 }

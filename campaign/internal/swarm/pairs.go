@@ -2,10 +2,10 @@ package swarm
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"soak/workloads/catalogue"
+	"soak/workloads/gen"
 )
 
 // Many bugs need one workload on one kind of cluster. Independent draws leave such pairs out for
@@ -41,7 +41,7 @@ type pairCounts map[workloadPair]int
 // shapeWithLoadOf repeats the choices of the seeds before this one. Seeds begin at 1.
 func shapeWithLoadOf(seed uint64) shapeWithLoad {
 	array, position := (seed-1)/seedsPerArray, int((seed-1)%seedsPerArray)
-	r := streamOf(fmt.Sprint("array ", array))
+	r := gen.Stream(array, "array")
 	names, met := drawnWorkloads(), pairCounts{}
 	var chosen shapeWithLoad
 	for i := range position + 1 {
@@ -62,10 +62,10 @@ func drawnWorkloads() []string {
 	return names
 }
 
-func (met pairCounts) best(r dice, replicas int, names []string) (best shapeWithLoad) {
+func (met pairCounts) best(r *gen.Rand, replicas int, names []string) (best shapeWithLoad) {
 	highest := -1.0
 	for range candidatesPerSeed {
-		c, worth := met.withWorkloads(drawShape(r, replicas), some(r, len(names), names))
+		c, worth := met.withWorkloads(drawShape(r, replicas), gen.Some(r, len(names), names))
 		if worth > highest {
 			best, highest = c, worth
 		}

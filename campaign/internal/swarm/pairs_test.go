@@ -91,7 +91,7 @@ func TestSixtySeedsHaveEachPairOfAWorkloadAndAValue(t *testing.T) {
 }
 
 func TestOneCopyMeetsNoFaultThatMayLoseIt(t *testing.T) {
-	losing := append([]string{chaos.LogDirFailure, chaos.SyncError, chaos.DiskFull, chaos.ReadError}, lossKinds...)
+	losing := append([]string{chaos.LogDirFailure, chaos.SyncError, chaos.DiskFull, chaos.ReadError}, chaos.PowerLoss, chaos.DiskLoss)
 	withLosses := 0
 	for seed := range uint64(2 * seedsPerArray) {
 		s := Draw(seed, newestKafka(t))

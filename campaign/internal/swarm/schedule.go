@@ -7,148 +7,203 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/workloads/gen"
 )
 
-// episode is faults that belong together. Their times count from the first, which waits for a
-// healthy cluster. The others overlap it, or the recovery from it.
-type episode []scenario.Fault
+// faultPolicy decides which groups of faults a seed has. They come one after the other, each in a
+// healthy cluster, and hit at most two nodes or all of them.
+type faultPolicy struct {
+	*drawer
+	*gen.Rand
+	draw *scenario.Drawer
 
-// shape draws an episode from some kinds, or nil if it cannot with these.
-type shape func(d *drawer, r dice, kinds []string) episode
+	kinds    []string // of nodes and links
+	requests []string // kinds that come beside half of the groups
+	moves    bool     // replicas move beside most groups
+}
 
-var shapes = []shape{(*drawer).single, (*drawer).overlapping, (*drawer).inRecovery}
+// shape draws a group, or nil if it cannot with the seed's kinds.
+type shape func() []scenario.Fault
 
-// schedule draws episodes until the time for faults is used up, and returns when the last ends.
-func (d *drawer) schedule(r dice) (end time.Duration) {
-	away, others := some(r, r.in(1, 2), d.usable(awayKinds)), some(r, pick(r, 0, 1, 1, 2, 2), d.usable(otherKinds))
-	kinds := slices.Concat(away, others)
-	own := append(some(r, 2, shapes), (*drawer).single)
-	if aimed := d.aimed(d.stream("aims"), kinds); !r.one(3) {
-		own = append(own[1:], aimed, aimed, aimed, aimed)
+// schedule draws groups until the time for faults is used up, and returns when the last one ends.
+func (d *drawer) schedule(r *gen.Rand) time.Duration {
+	others := gen.Some(r, gen.Pick(r, 0, 1, 1, 2, 2), d.usable(hitsNodesOrLinks))
+	kinds := append(gen.Some(r, r.Between(1, 2), d.usable(takesAway)), others...)
+	p := &faultPolicy{drawer: d, Rand: r, draw: d.s.NewDrawer(r, d.policy(r, kinds)), kinds: kinds}
+	// A chain of late messages may erase a disk.
+	p.moves = r.OneIn(4) && len(d.usable(movesReplicas)) > 0 && !d.lateMessages
+	// Two thirds of the seeds with coordinators have faults of requests, and a third of the others.
+	if coordinated := len(d.s.Workloads.Coordinators()) > 0; r.OneIn(3) != coordinated {
+		p.requests = gen.Some(r, r.Between(1, 2), d.usable(hitsRequests))
 	}
-	at, limit := steady, steady+max(0, cmp.Or(d.Asked.Duration, defaultLength)-d.reserved)
-	end = limit
-	if len(kinds) == 0 {
-		return end
+
+	specials := p.specials()
+	var reserved time.Duration
+	for _, group := range specials {
+		reserved += p.draw.Length(group)
 	}
-	long, requests, moves := r.one(3), d.requestKinds(r), r.one(4) && len(d.usable([]string{chaos.Reassign})) > 0
-	moves = moves && !d.lateMessages // their chains may erase a disk
+	length := cmp.Or(d.Asked.Duration, defaultLength)
+	var groups [][]scenario.Fault
+	if len(kinds) > 0 {
+		groups = p.draw.Fill(length-reserved, max(length-reserved, defaultLength-reserved, 4*d.noticed()), p.groups(others))
+	}
+	for _, group := range specials {
+		groups = slices.Insert(groups, r.Between(min(1, len(groups)), len(groups)), group)
+	}
+	const mostSpared = 30 * time.Second // slow workloads need the rest, even if no group fits
+	return max(p.draw.Lay(steady, groups...), steady+length-mostSpared)
+}
+
+// groups chooses a few shapes for the seed. Aimed faults and late messages would crowd the other
+// kinds out, so one of these comes soon.
+func (p *faultPolicy) groups(others []string) shape {
+	single := func() []scenario.Fault { return []scenario.Fault{p.fault(p.kinds...)} }
+	shapes := []shape{gen.Pick[shape](p, single, p.pair, p.pair), p.pair, single}
+	if !p.OneIn(3) {
+		shapes = append(shapes[1:], slices.Repeat([]shape{p.draw.Transition}, 4)...)
+	}
 	// A move may leave a partition with fewer replicas than a loss needs.
-	if losing := d.losing(d.stream("losses")); r.one(2) && losing != nil && !moves {
-		own = append(own, losing, losing, losing)
+	bearsLosses := p.bearsLosses() && !p.moves && len(p.usable(losesData)) > 0
+	if bearsLosses && p.OneIn(2) {
+		shapes = append(shapes, p.losing, p.losing, p.losing)
 	}
-	late := d.late(d.stream("late messages"), kinds)
-	// An episode that does not fit is dropped, so a few more tries fill the end with short ones.
-	for misses := 0; misses < 12; {
-		var e episode
+	lasts := p.OneIn(3)
+	return func() (group []scenario.Fault) {
 		switch {
-		case len(others) > 0 && r.one(2): // aimed faults and late messages would crowd these kinds out
-			e, others = d.single(r, others), nil
-		case long && r.one(2):
-			e, long = late(d.lasting(r, kinds)), false
+		case len(others) > 0 && p.OneIn(2):
+			group, others = []scenario.Fault{p.fault(others...)}, nil
+		case lasts && p.OneIn(2):
+			group, lasts = p.late(p.lasting()), false
 		default:
-			e = late(pick(r, own...)(d, r, kinds))
+			group = p.late(gen.Pick(p, shapes...)())
 		}
-		switch {
-		case e == nil || slices.ContainsFunc(e, isHold) || e[0].When != "": // it has its own time
-		case moves && !r.one(3):
-			e = d.whileMoving(r, e)
-		case len(requests) > 0 && r.one(2):
-			e = d.amidRequests(r, pick(r, requests...), e)
-		}
-		if e == nil || len(d.s.Faults) > 0 && at+e.length() > limit {
-			misses++
-			continue
-		}
-		for _, f := range e {
-			f.At = scenario.Fixed(at + f.At.Fixed)
-			d.s.Faults = append(d.s.Faults, f)
-		}
-		at += e.length()
-		end = at
+		return p.accompany(group)
 	}
-	const mostSpared = 30 * time.Second // slow workloads need the rest, even if no episode fits
-	return max(end, limit-mostSpared)
 }
 
-// length is how long it takes until the cluster is probably healthy again. The run loop waits for
-// that, so a guess that is too short only makes the run longer than its scenario says.
-func (e episode) length() (length time.Duration) {
-	for _, f := range e {
-		if chaos.Does(f.Kind, chaos.Holding) { // most end within the other faults
-			length = max(length, f.At.Fixed+f.For.Fixed)
-			continue
-		}
-		recovery := 2 * time.Second
-		if chaos.Does(f.Kind, chaos.Ending, chaos.Cycling) {
-			recovery = startTime
-		}
-		begins := f.At.Fixed
-		if f.When != "" { // mostly in the recovery from the faults before it
-			begins = max(begins, length-startTime/2) + f.After.High
-		} else if f.Follows { // it waits for a message
-			begins = max(begins+2*interval, length-startTime/2)
-		}
-		length = max(length, begins+f.For.Fixed+recovery)
+// late gives a group late messages. Or it gives way to some in a healthy cluster, or to a chain of
+// faults that is built around one.
+func (p *faultPolicy) late(group []scenario.Fault) []scenario.Fault {
+	switch n := p.Intn(5); {
+	case !p.lateMessages:
+		return group
+	case n == 0:
+		return p.draw.LateMessagesAlone()
+	case n < 3 && group != nil:
+		return p.draw.WithLateMessages(group)
 	}
-	return length
+	return p.draw.LateChain()
 }
 
-func (d *drawer) single(r dice, kinds []string) episode {
-	return episode{d.fault(r, pick(r, kinds...))}
+// accompany has replicas move during a group, or requests of one type come late or get lost.
+func (p *faultPolicy) accompany(group []scenario.Fault) []scenario.Fault {
+	isHold := func(f scenario.Fault) bool { return chaos.Does(f.Kind, chaos.Holding) }
+	switch {
+	case group == nil || slices.ContainsFunc(group, isHold) || group[0].When != "": // it has its own time
+	case p.moves && !p.OneIn(3):
+		return p.draw.WhileMoving(group)
+	case len(p.requests) > 0 && p.OneIn(2):
+		f := p.fault(p.requests...)
+		f.For = scenario.Span{} // the group decides
+		// A late request counts only if a broker answers it.
+		return p.draw.Beside(f, f.By+f.Jitter+max(3*time.Second, f.Every), group)
+	}
+	return group
 }
 
 // lasting takes one node away for longer than anything in the server waits for it.
-func (d *drawer) lasting(r dice, kinds []string) episode {
-	if kinds = only(kinds, chaos.Kind.Away); len(kinds) == 0 {
+func (p *faultPolicy) lasting() []scenario.Fault {
+	kinds := scenario.KindsWhere(p.kinds, chaos.Kind.Away)
+	if len(kinds) == 0 {
 		return nil
 	}
-	f := d.fault(r, pick(r, kinds...))
-	f.Brief, f.For = false, scenario.Fixed(max(requestTimeout, d.noticed())+r.between(5*time.Second, 10*time.Second))
-	return episode{f}
+	lasts := max(requestTimeout, p.noticed()) + p.Millis(5*time.Second, 10*time.Second)
+	return []scenario.Fault{p.draw.Fault(gen.Pick(p, kinds...), lasts, false)}
 }
 
-// overlapping has a second node fail during the fault of the first: at once, or when the cluster
-// acts on the first.
-func (d *drawer) overlapping(r dice, kinds []string) episode {
-	e := d.pair(r, kinds)
-	if e != nil {
-		e[1].At = scenario.Fixed(min(e[0].For.Fixed, pick(r, 0, d.s.SessionTimeout)+r.soon(4*time.Second)))
-	}
-	return e
-}
-
-// inRecovery has a second node fail while the first comes back, and is not in sync yet.
-func (d *drawer) inRecovery(r dice, kinds []string) episode {
-	e := d.pair(r, kinds)
-	if e != nil {
-		back := r.soon(2 * time.Second)
-		if chaos.Does(e[0].Kind, chaos.Ending) {
-			back = r.whileStarting()
-		}
-		e[1].At = scenario.Fixed(e[0].For.Fixed + back)
-	}
-	return e
-}
-
-// whileStarting is a time after a node's start at which it probably catches up.
-func (r dice) whileStarting() time.Duration { return r.between(startTime/2, startTime+2*time.Second) }
-
-// pair draws faults of two nodes. Two roles may mean the same node, so the second is any follower
-// that is free, or both are named.
-func (d *drawer) pair(r dice, kinds []string) episode {
-	ofOneNode := func(k chaos.Kind) bool { return k.Targets == chaos.SomeNodes || k.Targets == chaos.NotAll }
-	if kinds = only(kinds, ofOneNode); len(kinds) == 0 || d.s.Small() {
+// pair has a second node fail: during the fault of the first, or while that comes back and is not
+// in sync yet. Two roles may mean the same node, so the second is any follower that is free, or
+// both are named.
+func (p *faultPolicy) pair() []scenario.Fault {
+	kinds := scenario.KindsWhere(p.kinds, scenario.OfSomeNodes)
+	if len(kinds) == 0 || p.s.Small() {
 		return nil
 	}
-	first, second := d.fault(r, pick(r, kinds...)), d.fault(r, pick(r, kinds...))
+	first, second := p.fault(kinds...), p.fault(kinds...)
 	second.Overlap, second.Target = true, scenario.TargetFollower
-	if nodes := r.order(d.s.Nodes); r.one(2) || !d.seesRaft() {
-		first.Target, second.Target = node(nodes[0]), node(nodes[1])
+	if nodes := gen.Some(p.Rand, 2, p.draw.Nodes(p.s.Nodes)); p.OneIn(2) || !p.seesRaft() {
+		first.Target, second.Target = scenario.NodesTarget(nodes[:1]), scenario.NodesTarget(nodes[1:])
 	}
-	return episode{first, second}
+	switch soon := p.Scaled(10*time.Millisecond, 4*time.Second); {
+	case p.OneIn(2): // at once, or when the cluster acts on the first
+		second.At = scenario.Fixed(min(first.For.Fixed, gen.Pick(p, 0, p.s.SessionTimeout)+soon))
+	case chaos.Does(first.Kind, chaos.Ending):
+		second.At = scenario.Fixed(first.For.Fixed + p.whileStarting())
+	default:
+		second.At = scenario.Fixed(first.For.Fixed + soon/2)
+	}
+	return []scenario.Fault{first, second}
 }
 
-func only(kinds []string, keep func(chaos.Kind) bool) []string {
-	return slices.DeleteFunc(slices.Clone(kinds), func(kind string) bool { return !keep(chaos.KindOf(kind)) })
+// losing has one node lose data, as the first fault in a healthy cluster. Another node may then
+// fail while it catches up, but keeps its data.
+func (p *faultPolicy) losing() []scenario.Fault {
+	loss := p.fault(p.usable(losesData)...)
+	// It must have something to lose, which a node without a busy replica has not.
+	if int(p.s.Topics[0].Replication) < p.s.Nodes {
+		loss.Target = p.draw.Leader()
+	}
+	group := p.pair()
+	if group == nil || p.OneIn(2) || !p.seesRaft() {
+		return []scenario.Fault{loss}
+	}
+	group[0], group[1].Target = loss, scenario.TargetFollower
+	group[1].At = scenario.Fixed(loss.For.Fixed + p.whileStarting())
+	return group
+}
+
+// specials are faults that stand alone, and that only some seeds have. Only those pay for the
+// library that steps clocks, or for the watch of their nodes' calls.
+func (p *faultPolicy) specials() (groups [][]scenario.Fault) {
+	add := func(f scenario.Fault) { groups = append(groups, []scenario.Fault{f}) }
+	disks := scenario.KindsWhere(p.usable(hitsDisks), func(k chaos.Kind) bool {
+		if k.Class == chaos.Straining {
+			return !p.tears() // it holds requests back, too
+		}
+		return k.Class == chaos.Ending || p.bearsLosses()
+	})
+	switch clocks := p.usable(stepsClocks); { // both would leave little time for others
+	case len(clocks) > 0 && p.OneIn(3):
+		for range 2 {
+			step := p.draw.Fault(gen.Pick(p, clocks...), 8*time.Second, false)
+			step.Optional = true // only the run shows whether the server ignores it
+			add(step)
+		}
+	case len(disks) > 0 && p.OneIn(2):
+		add(p.diskFault(disks))
+	}
+	if outage := p.companionOutage(); outage != nil && !p.OneIn(3) {
+		groups = append(groups, outage)
+	}
+	bearsFailure := p.keepsTwoCopies() && p.fillsTwoDirectories() && !p.moves
+	if p.OneIn(2) && p.Offers.LogDirs && bearsFailure {
+		lasts := p.noticed() + p.Millis(0, 8*time.Second)
+		add(scenario.Fault{Kind: chaos.LogDirFailure, Target: p.draw.Node(), For: scenario.Fixed(lasts)})
+	}
+	if p.planned.hasOldLevels {
+		add(scenario.Fault{Kind: chaos.RaiseFeatures, Target: scenario.TargetAll})
+	}
+	return groups
+}
+
+func (p *faultPolicy) diskFault(kinds []string) scenario.Fault {
+	f := p.fault(kinds...)
+	switch {
+	case chaos.Needs(f.Kind, chaos.CrashPoints):
+		f.Point.Call = gen.Pick(p, "write", "sync", "create", "rename")
+		f.Point.Side = gen.Pick(p, chaos.SideBefore, chaos.SideAfter)
+	case f.Factor > 0: // the last one hangs
+		f.Factor = gen.Pick[int64](p, 30, 300, 1_000_000)
+	}
+	return f
 }

@@ -7,6 +7,7 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/servers"
+	"soak/workloads/gen"
 )
 
 const (
@@ -64,19 +65,19 @@ func (s clusterShape) values() []shapeValue {
 }
 
 // drawShape draws each dimension by itself, within what the others leave room for.
-func drawShape(r dice, replicas int) clusterShape {
+func drawShape(r *gen.Rand, replicas int) clusterShape {
 	s := clusterShape{replicas: replicas}
-	s.nodes = max(replicas, pick(r, 1, 1, 2, 2, 3, 3, 3, 4, 5))
-	s.minISR = min(replicas, pick(r, 1, 2, 2, 3))
-	s.controllers = pick(r, 0, 0, 1, 1, 3)
+	s.nodes = max(replicas, gen.Pick(r, 1, 1, 2, 2, 3, 3, 3, 4, 5))
+	s.minISR = min(replicas, gen.Pick(r, 1, 2, 2, 3))
+	s.controllers = gen.Pick(r, 0, 0, 1, 1, 3)
 	if s.nodes+s.controllers > mostProcesses {
 		s.controllers = min(1, mostProcesses-s.nodes)
 	}
-	s.hasDynamicQuorum = r.one(3)
-	s.coordinatorPartitions = pick(r, 1, 5)
-	s.coordinatorReplicas = min(s.nodes, pick(r, 1, 2, 3, 3, 3))
-	s.cleanup = pick(r, keepsAll, keepsAll, expires, compacts)
-	s.hasOldLevels = r.one(5)
+	s.hasDynamicQuorum = r.OneIn(3)
+	s.coordinatorPartitions = gen.Pick(r, 1, 5)
+	s.coordinatorReplicas = min(s.nodes, gen.Pick(r, 1, 2, 3, 3, 3))
+	s.cleanup = gen.Pick(r, keepsAll, keepsAll, expires, compacts)
+	s.hasOldLevels = r.OneIn(5)
 	return s
 }
 
@@ -117,7 +118,7 @@ var coordinatorPartitionKeys = []string{
 }
 
 // cluster gives the scenario its nodes.
-func (d *drawer) cluster(r dice) {
+func (d *drawer) cluster(r *gen.Rand) {
 	shape := d.planned.clusterShape
 	d.s.Nodes, d.s.Controllers = shape.nodes, shape.controllers
 	d.s.CoordinatorReplication, d.s.DynamicQuorum = shape.coordinatorReplicas, shape.hasDynamicQuorum
@@ -128,29 +129,29 @@ func (d *drawer) cluster(r dice) {
 		}
 	}
 	// The server's own thresholds have paths of their own. Only small ones get a log compacted.
-	d.s.Draw.Thresholds = !r.one(3) || shape.cleanup == compacts
-	d.s.Draw.Extremes = len(d.Profile.Settings.Extremes) > 0 && d.stream("extremes").one(2)
+	d.s.Draw.Thresholds = !r.OneIn(3) || shape.cleanup == compacts
+	d.s.Draw.Extremes = len(d.Profile.Settings.Extremes) > 0 && d.stream("extremes").OneIn(2)
 	_, hasMoreFeatures := d.Profile.Extras[servers.ExtraFamilies]
-	d.s.AllFeatures = hasMoreFeatures && d.stream("features").one(3)
+	d.s.AllFeatures = hasMoreFeatures && d.stream("features").OneIn(3)
 }
 
 // topics draws the one that the workloads follow, and up to three of another sort.
-func (d *drawer) topics(r dice) {
+func (d *drawer) topics(r *gen.Rand) {
 	shape := d.planned.clusterShape
 	add := func(names []string, partitions int) *scenario.Topic {
-		t := scenario.Topic{Name: pick(r, names...), Partitions: int32(partitions), Replication: int16(shape.replicas)}
+		t := scenario.Topic{Name: gen.Pick(r, names...), Partitions: int32(partitions), Replication: int16(shape.replicas)}
 		if len(d.s.Topics) > 0 && d.Defaults.Replication == 0 && shape.replicas == mostReplicas {
-			t.Replication = int16(max(shape.minISR, pick(r, 2, 3, 3)))
+			t.Replication = int16(max(shape.minISR, gen.Pick(r, 2, 3, 3)))
 		}
 		t.MinInsyncReplicas = int16(shape.minISR)
 		d.s.Topics = append(d.s.Topics, t)
 		return &d.s.Topics[len(d.s.Topics)-1]
 	}
 	expire := func(t *scenario.Topic) {
-		t.Retention, t.SegmentBytes = r.between(4*time.Second, 15*time.Second), 1<<20
+		t.Retention, t.SegmentBytes = r.Millis(4*time.Second, 15*time.Second), 1<<20
 		d.s.RetentionCheck = time.Second
 	}
-	first := add([]string{"orders", "shop.orders", "shop_orders-v1.2"}, pick(r, 1, 3, 4, 6, 12))
+	first := add([]string{"orders", "shop.orders", "shop_orders-v1.2"}, gen.Pick(r, 1, 3, 4, 6, 12))
 	if shape.cleanup == expires { // groups read it, as the only other topic is idle
 		if expire(first); d.Profile.MetadataLog {
 			first.More = map[string]string{"segment.ms": "3000"}
@@ -158,18 +159,18 @@ func (d *drawer) topics(r dice) {
 		d.addIdleTopic()
 		return
 	}
-	if r.one(3) {
-		add([]string{"payments", "shop.payments"}, r.in(1, 3))
+	if r.OneIn(3) {
+		add([]string{"payments", "shop.payments"}, r.Between(1, 3))
 	}
-	if r.one(3) { // many partitions change their leader at once, and no later write helps a forgotten one
-		t := add([]string{"archive", "shop.archive"}, pick(r, 12, 60, 150))
-		t.Idle = r.between(6*time.Second, 15*time.Second)
+	if r.OneIn(3) { // many partitions change their leader at once, and no later write helps a forgotten one
+		t := add([]string{"archive", "shop.archive"}, gen.Pick(r, 12, 60, 150))
+		t.Idle = r.Millis(6*time.Second, 15*time.Second)
 		if d.s.Draw.Thresholds { // each write rolls a segment then: ten a second leave no time for a restart
 			t.Idle = max(t.Idle, time.Duration(t.Partitions)*400*time.Millisecond)
 		}
 	}
-	if r.one(4) {
-		expire(add([]string{"events", "shop.events"}, r.in(1, 3)))
+	if r.OneIn(4) {
+		expire(add([]string{"events", "shop.events"}, r.Between(1, 3)))
 	}
 }
 

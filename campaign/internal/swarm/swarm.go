@@ -12,7 +12,6 @@ package swarm
 import (
 	"cmp"
 	"fmt"
-	"hash/fnv"
 	"time"
 
 	"soak/chaos/scenario"
@@ -56,22 +55,8 @@ func Draw(seed uint64, server Server) *scenario.Scenario {
 	d.topics(d.stream("topics"))
 	d.load(d.stream("load"))
 	d.loadForLateMessages(d.stream("load of late messages"))
-	steps := d.steps(d.stream("clocks"))
-	disk, diskTime := d.diskFault(d.stream("disks"), len(steps) > 0)
-	outage, outageTime := d.companionOutage(d.stream("companions"))
-	d.reserved = time.Duration(len(steps))*stepTime + diskTime + outageTime
-	end := d.schedule(d.stream("faults"))
-	if end+d.reserved > steady+max(d.Asked.Duration, defaultLength)+stepTime { // one long episode has taken their time
-		steps, diskTime = nil, 0
-	}
-	end = d.extras(d.stream("extras"), end)
-	if diskTime > 0 {
-		end += d.insert(disk, d.stream("place of the disk's fault").Intn(100), end, diskTime)
-	}
-	if outageTime > 0 {
-		end += d.insert(outage, d.stream("place of the outage").Intn(100), end, outageTime)
-	}
-	end = max(d.insertSteps(d.stream("places of steps"), steps, end), leastRounds*server.Profile.Interval)
+	end := max(d.schedule(d.stream("faults")), leastRounds*server.Profile.Interval)
+	d.tiers(d.stream("tiers"), end)
 	d.s.Intervals = int((end + interval - 1) / interval)
 	d.s.Minimums.Intervals = d.s.Intervals
 	for _, f := range d.s.Faults {
@@ -99,53 +84,10 @@ type drawer struct {
 	Server
 	seed    uint64
 	planned shapeWithLoad
-	commits bool // the load commits offsets outside of transactions
 	s       *scenario.Scenario
 
 	lateMessages bool // its episodes have some
-
-	reserved time.Duration // of the time for faults, for those that are inserted later
 }
-
-// dice is a stream of random choices.
-type dice struct{ *gen.Rand }
 
 // stream gives each part its own choices, so that a change to one part leaves the others alone.
-func (d *drawer) stream(part string) dice { return streamOf(fmt.Sprint(part, d.seed)) }
-
-func streamOf(name string) dice {
-	h := fnv.New64a()
-	fmt.Fprint(h, name)
-	return dice{gen.NewRand(h.Sum64())}
-}
-
-// pick draws one of a few; what stands twice is drawn twice as often.
-func pick[T any](r dice, from ...T) T { return gen.Pick(r.Rand, from...) }
-
-// some draws up to n different elements.
-func some[T any](r dice, n int, from []T) []T {
-	var out []T
-	for _, i := range r.order(len(from))[:min(n, len(from))] {
-		out = append(out, from[i])
-	}
-	return out
-}
-
-// order shuffles the numbers below n.
-func (r dice) order(n int) []int { return r.Perm(n) }
-
-// one is true once in n.
-func (r dice) one(n int) bool { return r.OneIn(n) }
-
-// in draws a number within low..high.
-func (r dice) in(low, high int) int { return r.Between(low, high) }
-
-// between draws whole milliseconds within low..high.
-func (r dice) between(low, high time.Duration) time.Duration {
-	return time.Duration(r.in(int(low.Milliseconds()), int(max(low, high).Milliseconds()))) * time.Millisecond
-}
-
-// soon draws a time up to high. Each order of magnitude is about as likely as the next.
-func (r dice) soon(high time.Duration) time.Duration {
-	return r.between(time.Millisecond, high>>r.Intn(7))
-}
+func (d *drawer) stream(part string) *gen.Rand { return gen.Stream(d.seed, part) }

@@ -85,7 +85,7 @@ func unfit(s *scenario.Scenario, server Server) string {
 		}
 	}
 	for i, f := range s.Faults {
-		loses := slices.Contains(lossKinds, f.Kind)
+		loses := roleOf(chaos.KindOf(f.Kind)) == losesData
 		justBack := f.Follows && i >= 2 && s.Faults[i-2].Target == f.Target // so it is in no ISR alone
 		switch {
 		case loses && (f.Target == scenario.TargetAll || strings.Contains(f.Target, "+") || f.Overlap && !justBack && !s.Faults[i-1].OfRequests()):
