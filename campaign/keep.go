@@ -104,7 +104,8 @@ func isUsersFile(file string, plan *scenario.Scenario) bool {
 	})
 }
 
-// findSeed looks for a complete run of the same seed, scenario and bugs; nil if there is none.
+// findSeed looks for a complete run of the same build, seed, scenario and bugs; nil if there is
+// none.
 func findSeed(o Options, seed uint64, plan *scenario.Scenario) (*results.Folder, error) {
 	entries, err := results.List(o.Dir)
 	if err != nil {
@@ -114,7 +115,11 @@ func findSeed(o Options, seed uint64, plan *scenario.Scenario) (*results.Folder,
 		if x.Driver != run.Simulated || x.Seed != seed || !slices.Equal(x.Bugs, o.Bugs) || x.Problem != "" {
 			continue
 		}
-		if run, err := x.Folder.Run(); err == nil && run.ScenarioYAML == string(plan.YAML()) && again.Whole(run) && run.Interrupted == "" {
+		run, err := x.Folder.Run()
+		if err != nil || run.Checksum != runspec.OwnChecksum() {
+			continue
+		}
+		if run.ScenarioYAML == string(plan.YAML()) && again.Whole(run) && run.Interrupted == "" {
 			return x.Folder, nil
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"soak/chaos/scenario"
+	"soak/internal/input/runspec"
 	"soak/internal/input/userfile"
 	"soak/internal/version"
 )
@@ -92,12 +93,13 @@ const memoMark = "#soak-sim "
 // memoFormat is the version of that line, and memoLayout what it has.
 const (
 	memoFormat = 1
-	memoLayout = "format=%d seed=%d hash=%016x bugs=%s version=%s commit=%s"
+	memoLayout = "format=%d seed=%d hash=%016x bugs=%s version=%s commit=%s checksum=%s"
 )
 
 func memo(s *Shrunk) string {
 	v := version.Get()
-	return fmt.Sprintf(memoLayout, memoFormat, s.Seed, s.Hash, cmp.Or(strings.Join(s.Bugs, ","), "-"), v.Version, v.Commit)
+	bugs := cmp.Or(strings.Join(s.Bugs, ","), "-")
+	return fmt.Sprintf(memoLayout, memoFormat, s.Seed, s.Hash, bugs, v.Version, v.Commit, runspec.OwnChecksum())
 }
 
 // Memo is what a shrunk scenario says of how it is to be simulated.
@@ -106,6 +108,7 @@ type Memo struct {
 	Hash            uint64
 	Bugs            []string
 	Version, Commit string
+	Checksum        string // of the program that simulated it; version.Unknown if that was not recorded
 }
 
 // ReadMemo reads it from the scenario's text; nil if there is none. A *scenario.Error says what is
@@ -124,10 +127,10 @@ func ReadMemo(src []byte) (*Memo, error) {
 	if line == "" {
 		return nil, nil
 	}
-	m := &Memo{}
+	m := &Memo{Checksum: version.Unknown}
 	var format int
 	var bugs string
-	n, _ := fmt.Sscanf(line, memoLayout, &format, &m.Seed, &m.Hash, &bugs, &m.Version, &m.Commit) // a build may have no commit
+	n, _ := fmt.Sscanf(line, memoLayout, &format, &m.Seed, &m.Hash, &bugs, &m.Version, &m.Commit, &m.Checksum) // older lines end sooner
 	if format > memoFormat {
 		return nil, &scenario.Error{Msg: fmt.Sprintf("the seed of the file has the format %d; this version knows %d", format, memoFormat), Hint: fmt.Sprintf("use the version of soak that wrote it: %s, commit %s", m.Version, m.Commit)}
 	}

@@ -153,7 +153,7 @@ func contentOf(names string) string {
 	return digest(parts...)
 }
 
-// exact reports whether a try is the stored run itself, as long as the broker is the same.
+// exact reports whether a try is the stored run itself, as long as the build is the same.
 func (c *Case) exact() bool { return c.run.Driver == run.Simulated && c.spec.Driver == run.Simulated }
 
 // planned is the scenario before its faults had nodes and times.

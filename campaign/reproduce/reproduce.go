@@ -263,7 +263,7 @@ func (s *search) proof(clean int) string {
 	case s.key == steps && !s.sameBuild:
 		return "that these steps no longer show it. Other steps may: search again, or use --whole"
 	case s.exact && s.known.shown == 0:
-		return "that the violation is gone from " + words.Plural(int64(clean), "seed") + ". A changed broker has other timings, so a rare race needs more: use --times, or soak campaign"
+		return "that the violation is gone from " + words.Plural(int64(clean), "seed") + ". Another build has other timings, so a rare race needs more: use --times, or soak campaign"
 	case s.sameBuild:
 		return "no fix, as the server has the checksum of the build that failed. If it is another build, name its files in the profile's needs"
 	case s.known.runs == 0:

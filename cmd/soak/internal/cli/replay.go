@@ -21,11 +21,12 @@ import (
 
 // replayFlags are what `soak replay` was asked for.
 type replayFlags struct {
-	driver string
-	seed   uint64
-	bugs   []string
-	trace  campaign.TraceOptions
-	node   int
+	driver  string
+	seed    uint64
+	bugs    []string
+	trace   campaign.TraceOptions
+	node    int
+	altered bool // --seed or --bug asks for another run than the recorded one
 }
 
 func replayCommand(e *env) *cobra.Command {
@@ -44,10 +45,10 @@ func replayCommand(e *env) *cobra.Command {
 				e.note("a replay leaves out the search; soak reproduce sends a finding's steps again")
 			}
 			if fs.Changed("seed") {
-				s.Seed, s.Hash = f.seed, 0
+				s.Seed, f.altered = f.seed, true
 			}
 			if fs.Changed("bug") {
-				s.Bugs, s.Hash = f.bugs, 0
+				s.Bugs, f.altered = f.bugs, true
 			}
 			if f.driver != run.Simulated {
 				return e.replayReal(f, s)
@@ -92,11 +93,12 @@ func (e *env) replay(f *replayFlags, s *source) (int, error) {
 	if err := launch.Carries(run.Simulated, s.plan); err != nil {
 		return 0, s.other(err)
 	}
-	if s.older() {
+	if s.otherBuild() {
 		e.note("%s", s.words())
 	}
 	began := time.Now()
-	a, lines, err := campaign.Trace(campaign.Job{Seed: s.Seed, Scenario: string(s.plan.YAML()), Bugs: s.Bugs}, f.trace)
+	job := campaign.Job{Seed: s.Seed, Scenario: string(s.plan.YAML()), Bugs: s.Bugs}
+	a, lines, err := campaign.Trace(job, f.trace)
 	if err != nil {
 		return 0, usage(err.Error(), "the file was edited; soak run says what is wrong with a scenario")
 	}
@@ -112,27 +114,37 @@ func (e *env) replay(f *replayFlags, s *source) (int, error) {
 	}
 	how := fmt.Sprintf("(seed %d, in %s)", s.Seed, time.Since(began).Round(time.Millisecond))
 	length := a.Virtual.Round(time.Millisecond)
+	mayDiffer := !f.altered && s.otherBuild() && s.isRecorded()
+	if mayDiffer && f.trace.Until > 0 {
+		a = campaign.Simulate(job) // only the whole run has a hash to compare
+	}
+	if mayDiffer && s.Hash != a.Hash {
+		if code == exitViolated && s.failsAlike(a) {
+			return code, e.print("the same outcome, with all recorded findings: %s %s; but another build's run is not the same bit for bit\n", length, how)
+		}
+		return 0, e.notRepeated(s, a)
+	}
 	switch {
 	case f.trace.Until > 0:
 		return code, e.print("replayed up to %s %s\n", f.trace.Until, how)
-	case s.Hash == 0:
+	case f.altered || s.Hash == 0:
 		return code, e.print("simulated %s %s, hash %016x; there is no recorded hash to compare with\n", length, how, a.Hash)
 	case s.Hash == a.Hash:
 		return code, e.print("the same run, bit for bit: %s %s, hash %016x\n", length, how, a.Hash)
-	case s.older() && s.found(a):
-		return code, e.print("the same outcome, with all recorded findings: %s %s; but another version's run is not the same bit for bit\n", length, how)
-	}
-	if s.violated() && len(a.Failures) == 0 && len(s.Bugs) == 0 {
-		if a.Outcome != "holds" {
-			code = exitInconclusive
-		}
-		return code, e.print("the violation is gone from this seed: %s %s; %s says what that proves\n", length, how, shell.Command(append(e.program(), "reproduce", s.name)...))
 	}
 	what := fmt.Sprintf("not the same run: hash %016x, recorded %016x", a.Hash, s.Hash)
-	if s.older() {
-		return 0, usage(what+"; "+s.words(), s.checkout())
+	return 0, harness(what, fmt.Errorf("this build recorded it"), "the scenario or the seed in the file was edited, or the simulator is not deterministic: a second soak replay tells")
+}
+
+// notRepeated says that this build cannot repeat a run of another one, and what to do instead.
+func (e *env) notRepeated(s *source, a *campaign.Answer) error {
+	what := fmt.Sprintf("not the same run: hash %016x, recorded %016x; %s", a.Hash, s.Hash, s.words())
+	why := "A seed gives the same run only in one build, so this is no finding, and shows no fix"
+	instead := "with --seed, this build simulates it as a new run"
+	if s.folder != nil && s.hasFailed() {
+		instead = shell.Command(append(e.program(), "reproduce", s.name)...) + " looks for its failure with this build"
 	}
-	return 0, harness(what, fmt.Errorf("this version recorded it"), "the scenario or the seed in the file was edited, or the simulator is not deterministic: a second soak replay tells")
+	return usage(what+". "+why, s.checkout()+"; "+instead)
 }
 
 // replayReal does the schedule again on a real cluster.

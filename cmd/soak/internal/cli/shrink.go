@@ -170,7 +170,7 @@ func (e *env) shrinkSimulated(folder *results.Folder, f *shrinkFlags) error {
 	small, err := campaign.Shrink(o)
 	closed := pool.Close()
 	switch {
-	case errors.Is(err, campaign.ErrDoesNotFail) && s.older():
+	case errors.Is(err, campaign.ErrDoesNotFail) && s.otherBuild():
 		return exitcode.Wrap(exitUsage, s.words(), err, s.checkout())
 	case errors.Is(err, campaign.ErrDoesNotFail):
 		hint := "the failure needs something that only the driver " + s.run.Driver + " has; the run's schedule is " + s.folder.Schedule()

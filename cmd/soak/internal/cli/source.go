@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 	"soak/campaign"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/input/runspec"
 	"soak/internal/text/exitcode"
 	"soak/internal/text/shell"
 	"soak/internal/version"
@@ -59,7 +61,11 @@ func openSource(parent, ref string) (*source, error) {
 }
 
 func memoOf(run *history.Run) campaign.Memo {
-	return campaign.Memo{Seed: run.Seed, Bugs: run.Bugs, Version: run.Version, Commit: run.Commit}
+	m := campaign.Memo{Seed: run.Seed, Bugs: run.Bugs, Version: run.Version, Commit: run.Commit}
+	if run.Driver == "sim" { // that of a real cluster may be an image's
+		m.Checksum = cmp.Or(run.Checksum, version.Unknown)
+	}
+	return m
 }
 
 // simulable refuses a run whose server cannot be simulated.
@@ -101,14 +107,18 @@ func sourceFile(path string) (*source, error) {
 	return s, s.other(checkBugs(s.Bugs))
 }
 
-// older reports whether another version of soak recorded the run.
-func (s *source) older() bool {
+// otherBuild reports whether another build of soak recorded the run. Builds of one commit differ
+// if a checkout had changes, so the program's checksum counts too.
+func (s *source) otherBuild() bool {
 	v := version.Get()
-	return s.Version != "" && (s.Version != v.Version || s.Commit != v.Commit)
+	if s.Version != "" && (s.Version != v.Version || s.Commit != v.Commit) {
+		return true
+	}
+	return s.Checksum != "" && s.Checksum != runspec.OwnChecksum()
 }
 
-// found reports whether a simulation came out like the recorded run, and found at least what that did.
-func (s *source) found(a *campaign.Answer) bool {
+// failsAlike reports whether the recorded run has failures, and a simulation has them all too.
+func (s *source) failsAlike(a *campaign.Answer) bool {
 	if s.folder == nil {
 		return false
 	}
@@ -116,15 +126,16 @@ func (s *source) found(a *campaign.Answer) bool {
 	if err != nil {
 		return false
 	}
-	recorded := campaign.Judged(s.run, r)
-	return recorded.Outcome == a.Outcome && !slices.ContainsFunc(recorded.Failures, func(f campaign.Failure) bool { return !a.Has(f.Class) })
+	recorded := campaign.Judged(s.run, r).Failures
+	isMissing := func(f campaign.Failure) bool { return !a.Has(f.Class) }
+	return len(recorded) > 0 && !slices.ContainsFunc(recorded, isMissing)
 }
 
-// violated reports whether the recorded run has a failure.
-func (s *source) violated() bool {
-	if s.folder == nil {
-		return false
-	}
+// isRecorded is false for a mere scenario, which stands for no particular run.
+func (s *source) isRecorded() bool { return s.Hash != 0 || s.folder != nil }
+
+// hasFailed reports whether a run folder has a failure.
+func (s *source) hasFailed() bool {
 	r, err := s.folder.Report()
 	return err == nil && len(r.Failures()) > 0
 }
@@ -132,20 +143,20 @@ func (s *source) violated() bool {
 // words say which version it was.
 func (s *source) words() string {
 	v := version.Get()
-	return fmt.Sprintf("%s was recorded by soak %s (commit %s), this is %s (commit %s)", s.name, s.Version, s.Commit, v.Version, v.Commit)
+	return fmt.Sprintf("%s was recorded by soak %s (commit %s), this is another build: %s (commit %s)", s.name, s.Version, s.Commit, v.Version, v.Commit)
 }
 
 // checkout is how to get the version that recorded the run.
 func (s *source) checkout() string {
 	if s.Commit == "" || s.Commit == version.Unknown {
-		return "soak " + s.Version + " can replay it; its build does not say of which commit it was"
+		return "only the build of soak " + s.Version + " that recorded it can replay it"
 	}
-	return "git checkout " + s.Commit + " && make build gives the version that can replay it"
+	return "git checkout " + s.Commit + " && make build gives the build that can replay it, unless that had uncommitted changes"
 }
 
 // other adds to what is wrong with a run that another version recorded it.
 func (s *source) other(err error) error {
-	if err == nil || !s.older() {
+	if err == nil || !s.otherBuild() {
 		return err
 	}
 	return exitcode.Wrap(exitUsage, s.words(), err, s.checkout())
