@@ -18,7 +18,7 @@ concurrent+='|exchange|jobs|kafkarelease|kubectl|kubernetes|lent|metrics|olddata
 # whole check. These packages mostly plan or compare, and the step test runs them without the detector.
 seldom_racing='^soak/(history|run/launch|protocol/(search|probe|extremes|internal/.*))$'
 weekly='^(TestAUserWithTheLeastPermissions|TestAnUpgradeOfKafkaInContainersAndBack|TestImagesAndSettingsOfOtherVendors'
-weekly+='|TestClientsSeeWhatKafkaShows|TestLongMostDrawnSeedsCanBeJudged|TestLongAThousandStoredSeedsBehaveAsTheyDid'
+weekly+='|TestClientsSeeWhatKafkaShows|TestLongMostDrawnSeedsCanBeJudged'
 weekly+='|TestLongGroupCheckersJudgeANightInLittleMemory|TestLongANightOfTransactionsNeedsLittleMemory)$'
 need_clang='^TestLong(ACServersShardsAddUp|ARunCountsTheCodeOfAServerInC)$'
 

@@ -69,7 +69,7 @@ func (s *State) Handovers(pending []Change, r *Register) []*SetLeader {
 }
 
 // codeMarked codes the replicas for a snapshot: an eligible one has its id negated. That takes no
-// byte more, and the simulator's times and hashes depend on the size of a snapshot.
+// byte more.
 func (p *Partition) codeMarked(c *codec) {
 	ids := slices.Clone(p.Replicas)
 	for i, id := range ids {

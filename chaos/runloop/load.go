@@ -14,7 +14,6 @@ func (l *Loop) newLoad() (loop.Load, error) {
 	return loop.NewLoad(l.s.Workloads.Active(), workload.Site{
 		Seed: l.c.Seed, Start: l.now, Brokers: l.brokers(), Topics: l.recordTopics(), Followers: l.reachableFollowers,
 		ScratchPrefix: metadataPrefix(l.c), ScratchReplicas: l.scratchReplicas(), LaggingReads: l.c.Outside,
-		Real: !l.c.Simulated,
 	})
 }
 

@@ -336,9 +336,6 @@ func (l *Loop) eventSeen(e *history.Event) {
 		l.situations.Event(e)
 	}
 	seen := l.view.event(e)
-	if l.c.Simulated { // its stored runs did not wait for silent brokers, and must repeat
-		l.view.Silent = nil
-	}
 	// A line may be read after its phase has ended, so its own time decides. Coverage counts in the
 	// same way.
 	if seen.intervalCheck && l.loadFrom != 0 && e.Time > l.loadFrom && (l.loadTo == 0 || e.Time <= l.loadTo) {

@@ -113,7 +113,7 @@ func (l *Loop) driverLimit() (limit int64) {
 }
 
 // keepOutlookFresh asks for a tick each second. The loop learns the time only from its inputs, and
-// a wait may have none. Simulated runs must repeat with the ticks that they had.
+// a wait may have none. Nobody watches a simulation wait.
 func (l *Loop) keepOutlookFresh() {
 	if !l.c.Simulated {
 		l.run.WakeAt(l.now + second)

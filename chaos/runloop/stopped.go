@@ -40,8 +40,8 @@ type serving struct {
 	stop        *history.StoppedServing
 }
 
-// watchesService is false where somebody else breaks the cluster, and in simulations, whose stored
-// runs must repeat.
+// watchesService is false where somebody else breaks the cluster, and in simulations, which do not
+// call Witness.
 func (l *Loop) watchesService() bool {
 	return !l.c.Simulated && !l.c.Steered && l.loadFrom != 0
 }

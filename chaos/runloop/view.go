@@ -84,8 +84,7 @@ func (l *Loop) Concerns(e *history.Event) bool {
 	case *history.Started, *history.Exit, *history.RoleChange, *history.LeaderCheck, *history.Apply, *history.PartitionSeen:
 		return true
 	case *history.Partition:
-		// There are many. A run in which no fault waits for them must not depend on them: runs of
-		// older versions are replayed bit for bit.
+		// There are many, and only a fault that waits for them needs them.
 		return l.faults.catching
 	}
 	return false

@@ -46,9 +46,7 @@ func (s *sim) finishActors() {
 
 // acted takes an operation that an actor has recorded.
 func (s *sim) acted(op *history.Operation) {
-	if !unhashedOperation(op) {
-		s.hash.operation(op)
-	}
+	s.hash.operation(op)
 	s.observe(op)
 	if _, _, proves := op.Coordinated(); proves || s.loop.Awaits(op) {
 		s.tell(runloop.Acted{Op: op})

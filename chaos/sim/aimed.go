@@ -7,8 +7,7 @@ import (
 	"soak/history"
 )
 
-// transition reports a transition that only a driver sees. Runs without aimed faults have no such
-// events: they are replayed bit for bit from older releases.
+// transition reports a transition that only a driver sees. Only aimed faults need such events.
 func (s *sim) transition(n *node, what history.Transition) {
 	seen := &history.TransitionSeen{Of: n.id, What: what}
 	if s.loop.Concerns(&history.Event{Body: seen}) {

@@ -1,9 +1,15 @@
 package sim
 
 import (
+	"flag"
+	"fmt"
+	"os"
 	"runtime"
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/google/go-cmp/cmp"
 
 	"soak/internal/testkit/longtest"
 )
@@ -22,13 +28,16 @@ func hashOf(t *testing.T, seed uint64, processors int) uint64 {
 	return r.Hash
 }
 
-// determinismSeeds are run twice each.
-const determinismSeeds = 16
+var update = flag.Bool("update", false, "renew testdata/hashes.txt")
 
+// The stored hashes come from another process, and mostly from another machine. They also show
+// when a refactoring has changed what the simulator does.
 func TestOneSeedIsOneRun(t *testing.T) {
 	longtest.Medium(t)
+	const file, seeds = "testdata/hashes.txt", 20
+	var got strings.Builder
 	seen := map[uint64]uint64{}
-	for seed := range uint64(determinismSeeds) {
+	for seed := range uint64(seeds) {
 		one, two := hashOf(t, seed, 1), hashOf(t, seed, 2)
 		if one != two {
 			t.Errorf("seed %d gave %016x, then %016x", seed, one, two)
@@ -37,6 +46,19 @@ func TestOneSeedIsOneRun(t *testing.T) {
 			t.Errorf("seeds %d and %d are the same run", seed, other)
 		}
 		seen[one] = seed
+		fmt.Fprintf(&got, "%d %016x\n", seed, one)
+	}
+	if *update {
+		if err := os.WriteFile(file, []byte(got.String()), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if d := cmp.Diff(string(want), got.String()); d != "" {
+		t.Errorf("seeds behave differently. If you meant that, run this test with -update (-stored +got):\n%s", d)
 	}
 }
 

@@ -16,25 +16,25 @@ func TestEveryFieldIsHashed(t *testing.T) {
 	}
 	for _, b := range bodies {
 		e := &history.Event{Body: b}
-		fields(t, "event "+b.Kind(), reflect.ValueOf(e).Elem(), func() uint64 { h := hasher{}; h.event(e); return h.sum })
-		fields(t, "event "+b.Kind(), reflect.ValueOf(b).Elem(), func() uint64 { h := hasher{}; h.event(e); return h.sum })
+		fields(t, "event "+b.Kind(), reflect.ValueOf(e).Elem(), func() uint64 { h := newHasher(); h.event(e); return h.sum })
+		fields(t, "event "+b.Kind(), reflect.ValueOf(b).Elem(), func() uint64 { h := newHasher(); h.event(e); return h.sum })
 	}
 	for _, op := range []*history.Operation{
 		{Produce: &history.ProduceOp{}}, {Meta: &history.MetaOp{}}, {Create: &history.AutoCreateOp{}}, {Drain: &history.DrainOp{}}, {Consume: &history.ConsumeOp{}},
 	} {
-		fields(t, "operation", reflect.ValueOf(op).Elem(), func() uint64 { h := hasher{}; h.operation(op); return h.sum })
+		fields(t, "operation", reflect.ValueOf(op).Elem(), func() uint64 { h := newHasher(); h.operation(op); return h.sum })
 	}
 	payload := &history.AutoCreateOp{}
 	tagged := &history.Operation{Tagged: history.Tag(payload)}
-	fields(t, "tagged payload", reflect.ValueOf(payload).Elem(), func() uint64 { h := hasher{}; h.operation(tagged); return h.sum })
+	fields(t, "tagged payload", reflect.ValueOf(payload).Elem(), func() uint64 { h := newHasher(); h.operation(tagged); return h.sum })
 	f := &history.Fault{}
-	fields(t, "fault", reflect.ValueOf(f).Elem(), func() uint64 { h := hasher{}; h.fault(f); return h.sum })
+	fields(t, "fault", reflect.ValueOf(f).Elem(), func() uint64 { h := newHasher(); h.fault(f); return h.sum })
 }
 
-// Stored runs have no details, and must keep their hashes.
+// A campaign simulates without steps, and compares its hash with that of a run that has them.
 func TestDetailsLeaveTheHashAsItWas(t *testing.T) {
 	sum := func(bodies ...history.Body) uint64 {
-		var h hasher
+		h := newHasher()
 		for boot := range uint64(2) {
 			for i, b := range bodies {
 				h.event(&history.Event{Node: 1, Boot: boot + 1, Seq: uint64(i + 1), Body: b})
@@ -62,14 +62,16 @@ func fields(t *testing.T, at string, v reflect.Value, sum func() uint64) {
 	switch v.Kind() {
 	case reflect.Struct:
 		for i := range v.NumField() {
-			if name := v.Type().Field(i).Name; !unhashed[v.Type().Name()+"."+name] {
+			if name := v.Type().Field(i).Name; v.Type().Name()+"."+name != "Event.Seq" { // it counts details too
 				fields(t, at+"."+name, v.Field(i), sum)
 			}
 		}
 	case reflect.Pointer:
-		if !v.IsNil() {
-			fields(t, at, v.Elem(), sum)
+		if v.IsNil() {
+			v.Set(reflect.New(v.Type().Elem()))
+			changed()
 		}
+		fields(t, at, v.Elem(), sum)
 	case reflect.Interface: // the body, which has its own turn
 	case reflect.Slice:
 		v.Set(reflect.MakeSlice(v.Type(), 1, 1))

@@ -6,10 +6,10 @@ import "time"
 // server that syncs each write at once would otherwise almost never be met in the middle of one.
 const lastWrites = 300 * time.Millisecond
 
-// losePowerMidWrite lets a black box's syncs hang first. A fault without files strikes at once, as
-// stored runs have such faults and must replay bit for bit. So does one that is aimed at a moment.
+// losePowerMidWrite lets a black box's syncs hang first. A fault that is aimed at a moment strikes
+// at once.
 func (s *sim) losePowerMidWrite(f *fault) {
-	if s.outside == nil || f.spec.Files == "" || f.spec.Aimed {
+	if s.outside == nil || f.spec.Aimed {
 		s.losePower(f)
 		return
 	}

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// streamVersion is part of every key: a change of how streams are drawn must not silently give stored seeds another meaning.
+// streamVersion is part of every key. Another value gives every seed other noise.
 const streamVersion = 1
 
 // mix hashes a few words into one (splitmix64 steps). It is the source of all noise.

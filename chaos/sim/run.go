@@ -22,8 +22,8 @@ import (
 // Epoch is the instant at which every simulation begins: 2025-01-01 00:00:00 UTC, in Unix ns.
 const Epoch = int64(1_735_689_600_000_000_000)
 
-// nodeVersion is what simulated brokers call themselves in every release of Soak. It is part of a run's hash, and a release that changes no
-// behaviour must keep the hashes: `soak replay` compares with runs that earlier releases stored.
+// nodeVersion is what simulated brokers call themselves. It is not Soak's version, which would
+// change every hash with each release.
 const nodeVersion = "0.1.0"
 
 // Options of one simulation.
@@ -126,7 +126,7 @@ func Run(o Options) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &sim{o: o, mix: m, loop: loop, faults: map[int]*fault{}, spareInbox: []core.Input{}}
+	s := &sim{o: o, mix: m, loop: loop, faults: map[int]*fault{}, spareInbox: []core.Input{}, hash: newHasher()}
 	s.seed, s.now = o.Seed, Epoch
 	if o.Traffic != nil {
 		s.exchanges = exchange.New(sampleEvery, o.Traffic)

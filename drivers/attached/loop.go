@@ -117,7 +117,7 @@ func (l *Loop) newLoad() (loop.Load, error) {
 	}
 	return loop.NewLoad(w.Active(), workload.Site{
 		Seed: cmp.Or(l.c.Seed, uint64(l.c.Start)), Start: l.now, Brokers: l.c.Brokers, Topics: l.topics(),
-		ScratchPrefix: l.c.Metadata, ScratchReplicas: -1, LaggingReads: true, Real: true,
+		ScratchPrefix: l.c.Metadata, ScratchReplicas: -1, LaggingReads: true,
 	})
 }
 

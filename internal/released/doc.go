@@ -8,7 +8,7 @@
 //	schedule.yaml    the plain run's executed schedule
 //	gate.yaml        a gate over the scenario, with a known failure
 //	node/            the data directory of a broker; records.jsonl is what a client read from it then
-//	scenarios/       scenario files, and hashes.txt: what the simulator's runs of them hash to, a seed a line
+//	scenarios/       scenario files
 //
 // testdata/0.2.0 has a broker's data too, and from Apache Kafka 4.3.1:
 //
@@ -23,7 +23,7 @@
 //	node/            format 4: committed offsets; a committed, an aborted and an open transaction,
 //	                 whose names are their records' keys
 //	evicted/         the undo file of Kubernetes during an eviction
-//	scenarios/       those of the runs, built-in ones, and hashes.txt
+//	scenarios/       those of the runs, and built-in ones
 //	profiles/        the built-in ones
 //	*.yaml           a gate, and the executed schedule of groups
 //
@@ -31,7 +31,7 @@
 //
 //	runs/*.tar.zst   keyed and admin (sim) hold, and undeleted has an injected bug. companions ran
 //	                 under profile.yaml. app is an application that loses records
-//	scenarios/       those of the runs, and hashes.txt
+//	scenarios/       those of the runs
 //	gate.yaml        a gate with a known failure, that profile and an application
 //
 // testdata/0.5.0 has:
@@ -63,8 +63,4 @@
 // A stored run keeps its outcomes and findings, except for those in corrected_test.go.
 //
 // e2e/promise runs the scripts of the last release.
-//
-// A hash changes when the broker, the load, a fault or the simulator behaves differently.
-// `go test ./internal/released -run Long -update` renews the hashes. The commit that does so says
-// what behaves differently, and why.
 package released

@@ -34,7 +34,7 @@ import (
 	"soak/workloads/workload"
 )
 
-// kinds send in this order within one instant. The simulator's hashes depend on it: add at the end.
+// kinds send in this order within one instant.
 var kinds = []workload.Kind{
 	{Name: "produce", New: func() workload.Settings { return new(workload.Produce) }, Simulated: true, Attached: true},
 	{Name: "metadata", New: func() workload.Settings { return new(workload.Metadata) }, Simulated: true, Attached: true},

@@ -35,7 +35,7 @@ func TestWhatIsDeletedIsCreatedAgain(t *testing.T) {
 }
 
 func TestTheLoadLooksAtATopicBeforeItDeletesIt(t *testing.T) {
-	m, err := NewMetadata(MetadataConfig{Seed: 1, Nodes: 3, Rate: 1, Clients: 2, Names: 10, Replication: 3, Changes: true, Look: true})
+	m, err := NewMetadata(MetadataConfig{Seed: 1, Nodes: 3, Rate: 1, Clients: 2, Names: 10, Replication: 3, Changes: true})
 	if err != nil {
 		t.Fatal(err)
 	}

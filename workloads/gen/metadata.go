@@ -21,7 +21,6 @@ type MetadataConfig struct {
 	Prefix  string  // of the names; "": one made from the seed
 	Brokers []int32 // ids, instead of 1..Nodes
 	Changes bool    // only create and delete topics: reads may lag. What is deleted is created again at once
-	Look    bool    // with Changes: first ask for a creation, whose refusal shows that the topic is still there
 }
 
 const (
@@ -74,7 +73,7 @@ func NewMetadata(c MetadataConfig) (*Metadata, error) {
 		clients: make([]metaClient, c.Clients),
 		names:   make([]metaName, c.Names),
 	}
-	if c.Changes && c.Look { // looks come on top of the rate: scenarios count on the pace of changes
+	if c.Changes { // looks come on top of the rate: scenarios count on the pace of changes
 		m.pace.period = max(1, m.pace.period*2/3)
 	}
 	for i := range m.names {
@@ -123,14 +122,12 @@ func (m *Metadata) pair(now int64) []*history.Operation {
 
 // turns are those that a name has one after the other. Each says whether it only creates the topic.
 func (m *Metadata) turns() []bool {
-	switch {
-	case !m.c.Changes:
+	if !m.c.Changes {
 		return []bool{false}
-	case m.c.Look:
-		// A deletion cannot show that a topic was lost: "unknown topic" may be its own effect.
-		return []bool{true, false, true}
 	}
-	return []bool{false, true}
+	// A deletion cannot show that a topic was lost: "unknown topic" may be its own effect. So a
+	// creation comes first, whose refusal shows that the topic is still there.
+	return []bool{true, false, true}
 }
 
 // retire replaces a name that has had enough.

@@ -16,7 +16,6 @@ import (
 	"soak/history/kafkabugs"
 	"soak/internal/input/yamlfile"
 	"soak/workloads/gen"
-	"soak/workloads/lane"
 	"soak/workloads/workload"
 )
 
@@ -37,7 +36,6 @@ func drawSimulated(r *gen.Rand, _ workload.Sketch) workload.Settings {
 		Every: gen.Pick(r, 300*time.Millisecond, 500*time.Millisecond), Segment: gen.Pick(r, time.Second, 3*time.Second),
 		Tombstones: gen.Pick(r, 100*time.Millisecond, time.Second, 6*time.Second, kept), Lag: gen.Pick(r, 0, 0, 0, 5*time.Second),
 		Transactions: !r.OneIn(3), Patience: gen.Pick(r, 2*time.Second, 7*time.Second, 15*time.Second),
-		Portable: true,
 	}
 }
 
@@ -67,14 +65,7 @@ type settings struct {
 	Aged           bool // some timestamps are near their limits
 	// PromptCompaction holds another server to the reference broker's time for compaction.
 	PromptCompaction bool
-	// Portable batches are made without a compression library. Their sizes decide what a small
-	// fetch gets, so runs that were stored without it keep their hashes only without it.
-	// Real servers always get what real compressors make.
-	Portable bool
 }
-
-// portableAt reports whether a run's batches are made without a compression library.
-func (s *settings) portableAt(site lane.Site) bool { return s.Portable && !site.Real }
 
 // Fields implements workload.Settings.
 func (s *settings) Fields(o *workload.Fields) {
@@ -89,7 +80,7 @@ func (s *settings) Fields(o *workload.Fields) {
 	o.Flag("all_epochs", &s.AllEpochs)
 	o.Flag("prompt_compaction", &s.PromptCompaction)
 	o.Flag("no_max_timestamp", &s.NoMaxTimestamp)
-	o.Flag("portable", &s.Portable)
+	o.Flag("portable", new(bool)) // stored scenarios have it
 	o.Flag("aged", &s.Aged)
 	if s.Aged && s.Policy != policyDelete {
 		o.Fail("aged", "add policy: delete", "aged: timestamps far from now would confuse the rules of compaction")

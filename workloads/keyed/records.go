@@ -43,7 +43,8 @@ func valueOf(batch uint32, index int32) []byte {
 	return bytes.Repeat(idOf(batch, index), int((batch+uint32(index))%5))
 }
 
-// encode gives the same bytes for each attempt of a batch.
+// encode gives the same bytes for each attempt of a batch. Simulations need portable ones, made
+// without a compression library, whose output may depend on the processor.
 func encode(w *history.KeyedWriteOp, portable bool) []byte {
 	b := request.Batch{
 		By: w.Producer, Sequence: w.Sequence, Transactional: w.Txn != 0, Millis: w.Records[0].Time,

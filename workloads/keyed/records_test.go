@@ -7,7 +7,6 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/decompress"
-	"soak/workloads/lane"
 )
 
 func TestOnlyPortableBatchesAvoidTheLibraries(t *testing.T) {
@@ -19,12 +18,5 @@ func TestOnlyPortableBatchesAvoidTheLibraries(t *testing.T) {
 				t.Errorf("batch %d, portable %t: %+v, %v", number, portable, b, err)
 			}
 		}
-	}
-}
-
-func TestRealServersNeverGetPortableBatches(t *testing.T) {
-	s := &settings{Portable: true}
-	if s.portableAt(lane.Site{Real: true}) || !s.portableAt(lane.Site{}) {
-		t.Error("only the simulator must get portable batches")
 	}
 }

@@ -54,7 +54,7 @@ func (c *keyedClient) produce(node int32, id *string, batches []*history.KeyedWr
 	for _, b := range batches {
 		attempt, op := *b, lane.Begin(c, c.Name, node)
 		attempt.LeaderEpoch, op.Tagged = c.leaders[b.Partition].LeaderEpoch, history.Tag(&attempt)
-		request.AddToProduce(req, b.TopicPartition, encode(b, c.config.portableAt(c.Site)))
+		request.AddToProduce(req, b.TopicPartition, encode(b, !c.Real))
 		ops = append(ops, op)
 		defer lane.End(c, op)
 	}

@@ -49,7 +49,7 @@ type Site struct {
 	Topics  []history.TopicInfo // the record topics
 	Values  protocol.Values     // of their records
 	Foreign bool                // the server is not the reference broker; it may answer with old metadata
-	Real    bool                // the run is no simulation, whose stored hashes forbid further requests
+	Real    bool                // the run is no simulation
 }
 
 // Rand returns a stream of numbers that depends only on the seed and on the name.

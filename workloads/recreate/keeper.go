@@ -73,7 +73,7 @@ func (k *keeper) hasTopicIDs() bool {
 			return false
 		}
 	}
-	return !k.Real || k.givesTopicIDs()
+	return k.givesTopicIDs()
 }
 
 // givesTopicIDs looks at a record topic. A server may list the versions with ids, and give none.
@@ -282,8 +282,7 @@ func (k *keeper) readTo(in *incarnation, at *cursor, end int64) error {
 		if err := k.fetch(in, node, consumer, at); err != nil {
 			return err
 		}
-		goesOn := k.Real && at.next > from // stored simulations have one fetch in each try
-		if at.next < end && !goesOn {
+		if at.next <= from {
 			return fmt.Errorf("n%d serves %s below offset %d only, and offset %d was acknowledged", node, at.TopicPartition, at.next, end-1)
 		}
 	}

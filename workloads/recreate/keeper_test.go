@@ -45,7 +45,7 @@ func TestOneTryReadsAllSegmentsAndNoticesAMissingRecord(t *testing.T) {
 		leader := router.NewLeader("t", 0)
 		leader.Known = true
 		name := &topic{
-			team: &client.Team{Site: lane.Site{Nodes: []int32{1}, Real: true}},
+			team: &client.Team{Site: lane.Site{Nodes: []int32{1}}},
 			now:  &incarnation{parts: []*part{{Leader: leader, acked: acked, read: map[int32]int64{}}}},
 		}
 		k := &keeper{topicClient: name.newClient("keeper", &segmentedLog{end: end})}
@@ -61,7 +61,7 @@ func TestOneTryReadsAllSegmentsAndNoticesAMissingRecord(t *testing.T) {
 
 func TestAWriterReachesAllPartitionsOfAWideTopicInTime(t *testing.T) {
 	const widest, wellBelowTheCheckersBound = 64, 10 * time.Second
-	site := lane.Site{Real: true, Foreign: true}
+	site := lane.Site{Foreign: true}
 	name := &topic{team: &client.Team{Site: site}, now: &incarnation{parts: make([]*part, widest)}}
 	w := &writer{topicClient: name.newClient("writer", new(segmentedLog))}
 	if takes := widest * site.Stretch(w.pause()); takes > wellBelowTheCheckersBound {

@@ -60,10 +60,10 @@ func (w *writer) run() {
 }
 
 // pause lets a writer reach all partitions in a few seconds, however many there are. Otherwise its
-// own pace would make a wide topic look stuck. Simulations keep the pace of their stored hashes.
+// own pace would make a wide topic look stuck.
 func (w *writer) pause() time.Duration {
 	const few = 8
-	if w.now == nil || !w.Real {
+	if w.now == nil {
 		return tick
 	}
 	return tick * few / time.Duration(max(few, len(w.now.parts)))

@@ -68,10 +68,9 @@ func (s *settings) Lanes(site lane.Site) []lane.Lane {
 
 // createSingle tries once, since a server may forbid such topics.
 func createSingle(c *client.Client, name string) bool {
-	node := c.AnyNode() // before the version, as stored hashes have it
 	req := request.CreateTopics(protocol.TimeoutMillis(patience), request.NewTopic(name, int32(len(c.Nodes)), 1))
 	req.Version = c.Version(kmsg.CreateTopics, 0, 7)
-	resp, _ := client.Send[kmsg.CreateTopicsResponse](c, node, req, patience)
+	resp, _ := client.Send[kmsg.CreateTopicsResponse](c, c.AnyNode(), req, patience)
 	created := len(resp.Topics) == 1 && resp.Topics[0].ErrorCode == protocol.CodeNone
 	if !created {
 		c.Note("partitions with a single replica are not tested: the topic %s could not be created", name)

@@ -66,7 +66,7 @@ func (a *admin) change(c lane.Client) bool {
 		m.Kind, m.Config, m.Value = history.MetaWrite, configKey, strconv.Itoa(firstValue+a.ops)
 	}
 	outcome := history.OK
-	if m.Kind == history.MetaDelete && a.Foreign && a.Real {
+	if m.Kind == history.MetaDelete && a.Foreign {
 		// A deletion cannot show that the topic was lost: "unknown topic" may be its own effect.
 		outcome = a.ask(c, a.creation())
 	}

@@ -29,13 +29,11 @@ func (*agreeable) Ask(_ int32, req kmsg.Request, _ time.Duration) (kmsg.Response
 }
 
 // Each change is repeated once, to confirm it.
-func TestOnARealServerItLooksAtATopicBeforeItDeletesIt(t *testing.T) {
-	for isReal, want := range map[bool]string{true: "create create create delete delete", false: "create create delete delete"} {
-		a, c := &admin{client: client{Site: lane.Site{Nodes: []int32{1}, Foreign: true, Real: isReal}}}, &agreeable{}
-		a.change(c)
-		a.change(c)
-		if got := strings.Join(c.kinds, " "); got != want {
-			t.Errorf("real: %t: %s", isReal, got)
-		}
+func TestOnAnotherServerItLooksAtATopicBeforeItDeletesIt(t *testing.T) {
+	a, c := &admin{client: client{Site: lane.Site{Nodes: []int32{1}, Foreign: true}}}, &agreeable{}
+	a.change(c)
+	a.change(c)
+	if got := strings.Join(c.kinds, " "); got != "create create create delete delete" {
+		t.Errorf("it sent %s", got)
 	}
 }

@@ -32,6 +32,6 @@ func (m *Metadata) Explain() string {
 func (m *Metadata) Generator(s Site) (Generator, error) {
 	return gen.NewMetadata(gen.MetadataConfig{
 		Seed: s.Seed, Nodes: len(s.Brokers), Brokers: s.Brokers, Rate: m.Rate, Clients: m.Clients, Names: m.Names,
-		Replication: s.ScratchReplicas, Prefix: s.ScratchPrefix, Changes: s.LaggingReads, Look: s.Real, Start: s.Start,
+		Replication: s.ScratchReplicas, Prefix: s.ScratchPrefix, Changes: s.LaggingReads, Start: s.Start,
 	})
 }

@@ -126,7 +126,6 @@ type Site struct {
 	ScratchPrefix   string // of topics that are created and deleted under load; "": any
 	ScratchReplicas int16  // of these topics; -1: the cluster's default
 	LaggingReads    bool   // a broker may answer with old metadata
-	Real            bool   // the run is no simulation, whose stored hashes forbid further requests
 
 	// Followers lists the reachable followers of the raft leader. It is nil on attached clusters.
 	Followers func() []int32

@@ -158,7 +158,6 @@ type Env struct {
 	name     string
 	logs     *attempt.Site
 	recorded int
-	aside    int // counts those of RecordAside
 }
 
 // Env makes the Env of a workload.
@@ -179,18 +178,6 @@ func (e *Env) Record(op *history.Operation) {
 	if e.recorded++; op.ID == "" {
 		op.ID = fmt.Sprintf("%s.%d", e.name, e.recorded)
 	}
-	e.hand(op)
-}
-
-// RecordAside records an operation that the run's hash leaves out. It is numbered apart, because
-// the hash has the ids of the others.
-func (e *Env) RecordAside(op *history.Operation) {
-	e.aside++
-	op.ID = fmt.Sprintf("%s-aside.%d", e.name, e.aside)
-	e.hand(op)
-}
-
-func (e *Env) hand(op *history.Operation) {
 	if err := op.Validate(); err != nil {
 		panic(fmt.Sprintf("simclient: the workload %s: %v", e.name, err))
 	}

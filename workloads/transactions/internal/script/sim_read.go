@@ -38,7 +38,7 @@ func (c *cast) readAt(reader *actor.Client, node int32, next map[history.TopicPa
 	got, refused := reader.TryFetch(node, from, actor.ReadCommitted, FetchWait)
 	for _, r := range refused {
 		if op := refusals.Failed(reader.Name(), r.TopicPartition, invoke, c.env.Now(), r.Err); op != nil {
-			c.env.RecordAside(op)
+			c.env.Record(op)
 		}
 	}
 	for _, f := range got {
