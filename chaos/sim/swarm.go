@@ -79,10 +79,9 @@ func Draw(seed uint64, o SwarmOptions) *scenario.Scenario {
 	d.idle(gen.Stream(seed, "idle"))
 	d.thresholds(gen.Stream(seed, "thresholds"))
 	d.fewerReplicas(gen.Stream(seed, "replicas"))
-	load := d.drawing()
-	d.coordinated(gen.Stream(seed, "coordinators"), load)
+	d.coordinated(gen.Stream(seed, "coordinators"), d.drawing())
 	d.faults(gen.Stream(seed, "faults"))
-	d.moreClients(gen.Stream(seed, "clients"), load)
+	d.moreClients(gen.Stream(seed, "clients"))
 	return d.s
 }
 

@@ -29,16 +29,8 @@ func (d *draw) drawing() *catalogue.Drawing {
 	return load
 }
 
-func (d *draw) add(drawn []workload.Configured) {
-	for _, c := range drawn {
-		d.s.Workloads = d.s.Workloads.With(c.Name, c.Settings)
-	}
-}
-
-// moreClients draws the extra workloads. Half of the seeds with coordinators get a client that
-// these do not know.
-func (d *draw) moreClients(r *gen.Rand, load *catalogue.Drawing) {
-	d.add(load.Extras(r))
+// moreClients gives half of the seeds with coordinators a client that these do not know.
+func (d *draw) moreClients(r *gen.Rand) {
 	d.s.Sim.Forgotten = r.OneIn(2) && len(d.s.Workloads.Coordinators()) > 0
 	d.habits(r)
 }
@@ -76,7 +68,7 @@ func (d *draw) habits(r *gen.Rand) {
 // olderProtocol is the last release whose transactions keep their epoch.
 const olderProtocol = "3.9"
 
-// coordinated draws the workloads that may need coordinators.
+// coordinated draws the workloads of the catalogue, and the protocol of their transactions.
 func (d *draw) coordinated(r *gen.Rand, load *catalogue.Drawing) {
 	// On top of the workloads' own chances. Half of the broker is there for these two.
 	for _, name := range []string{"groups", "transactions"} {
@@ -84,8 +76,10 @@ func (d *draw) coordinated(r *gen.Rand, load *catalogue.Drawing) {
 			load.Asked = append(load.Asked, name)
 		}
 	}
-	drawn, older := load.Coordinated(r)
-	d.add(append(drawn, load.Others()...))
+	for _, c := range load.Draw() {
+		d.s.Workloads = d.s.Workloads.With(c.Name, c.Settings)
+	}
+	older := r.OneIn(4)
 	transacts := slices.Contains(d.s.Workloads.Coordinators(), history.TransactionCoordinator)
 	if transacts && (older && d.o.Request == "" || d.o.OlderProtocol) {
 		d.s.ClientProtocol = olderProtocol

@@ -59,15 +59,13 @@ func register(t *testing.T, k workload.Kind) {
 	Register(k)
 }
 
-// drawAll draws as the callers do. Next is what they would get from the shared stream afterwards.
-func drawAll(d Drawing) (drawn map[string]workload.Settings, next uint64) {
-	r := gen.NewRand(d.Seed)
-	first, _ := d.Coordinated(r)
-	drawn = map[string]workload.Settings{}
-	for _, c := range slices.Concat(first, d.Others(), d.Extras(r)) {
+// drawAll returns the settings of the drawn workloads, by name.
+func drawAll(d Drawing) map[string]workload.Settings {
+	drawn := map[string]workload.Settings{}
+	for _, c := range d.Draw() {
 		drawn[c.Name] = c.Settings
 	}
-	return drawn, r.Uint64()
+	return drawn
 }
 
 func TestEveryEntryHasItsClients(t *testing.T) {
@@ -105,13 +103,13 @@ func TestANewWorkloadLeavesOtherDrawsAlone(t *testing.T) {
 	for seed := range uint64(seeds) {
 		d := Drawing{Seed: seed, Simulated: seed%2 == 0, Sketch: workload.Sketch{Offered: everything}}
 		kinds = shipped
-		want, wantNext := drawAll(d)
+		want := drawAll(d)
 		kinds = more
-		got, next := drawAll(d)
+		got := drawAll(d)
 		if got["new"] != nil {
 			has++
 		}
-		if delete(got, "new"); !reflect.DeepEqual(got, want) || next != wantNext {
+		if delete(got, "new"); !reflect.DeepEqual(got, want) {
 			t.Fatalf("seed %d draws %v, and drew %v", seed, got, want)
 		}
 	}
@@ -136,7 +134,7 @@ func TestWhichWorkloadsASeedGets(t *testing.T) {
 		{Drawing{NoExtras: true, Asked: []string{"extra"}}, "extra"},
 		{Drawing{Sketch: workload.Sketch{Offered: everything}}, "extra members"},
 	} {
-		drawn, _ := drawAll(c.drawing)
+		drawn := drawAll(c.drawing)
 		got := slices.DeleteFunc([]string{"rare", "extra", "members"}, func(name string) bool { return drawn[name] == nil })
 		if strings.Join(got, " ") != c.want {
 			t.Errorf("%+v: got %v, want %q", c.drawing, got, c.want)

@@ -48,9 +48,8 @@ func (d *drawer) moreLoad(r *gen.Rand) {
 	if d.Offers.Shares {
 		load.Sketch.Offered = append(load.Sketch.Offered, workload.ShareGroups)
 	}
-	extras := load.Extras(r)
-	coordinated, older := load.Coordinated(d.stream("coordinators"))
-	for _, c := range slices.Concat(extras, coordinated, load.Others()) {
+	older := r.OneIn(4)
+	for _, c := range load.Draw() {
 		if d.Simulated && !c.Simulated {
 			continue
 		}
