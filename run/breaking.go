@@ -13,7 +13,7 @@ import (
 
 	"soak/chaos"
 	"soak/drivers/attached"
-	"soak/drivers/guard"
+	"soak/drivers/owner"
 	"soak/drivers/undo"
 	"soak/history"
 	"soak/internal/kafka/request"
@@ -72,7 +72,7 @@ func (r *Run) permit(ctx context.Context, b *Breaking, to *connect.Cluster, sink
 		ask.client.Close()
 		return nil, err
 	}
-	if h.guard, err = guard.Start(ctx, undo.Command, r.dir()); err != nil {
+	if h.guard, err = owner.StartGuard(ctx, undo.Command, r.dir()); err != nil {
 		err = errors.Join(err, h.Hand.Close(ctx))
 		ask.client.Close()
 		return nil, err
@@ -110,7 +110,7 @@ func (a *ask) answers(ctx context.Context, broker int32) error {
 type guarded struct {
 	attached.Hand
 	book  *undo.Book
-	guard *guard.Guard
+	guard *owner.Guard
 	ask   *ask
 
 	mu     sync.Mutex

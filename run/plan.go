@@ -9,7 +9,7 @@ import (
 	"slices"
 
 	"soak/drivers/attached"
-	"soak/drivers/guard"
+	"soak/drivers/owner"
 	"soak/drivers/undo"
 	"soak/results"
 	"soak/run/platform"
@@ -40,7 +40,7 @@ type Plan struct {
 // Prepare checks the target, inspects its cluster and applies the guards. It changes nothing in the
 // cluster, and needs no consent. If a guard refuses, the error is an *attached.Refusal.
 func Prepare(ctx context.Context, t Target) (*Plan, error) {
-	if guard.Is(os.Args, undo.Command) { // else each guard would start a run of its own
+	if owner.IsGuard(os.Args, undo.Command) { // else each guard would start a run of its own
 		return nil, errors.New("this process was started to guard a run: call run.ServeGuard first in main")
 	}
 	c, err := Connect(ctx, t)
@@ -65,7 +65,7 @@ func Prepare(ctx context.Context, t Target) (*Plan, error) {
 // starts the program again as its guard, which heals the cluster if the run is killed. In that
 // process ServeGuard does not return; in any other it does nothing.
 func ServeGuard() {
-	if guard.Is(os.Args, undo.Command) {
+	if owner.IsGuard(os.Args, undo.Command) {
 		os.Exit(undo.Main(os.Args[2:], os.Stdin, os.Stdout, os.Stderr))
 	}
 }

@@ -12,7 +12,7 @@ import (
 
 	"soak/history"
 	"soak/internal/concurrent"
-	"soak/internal/node/loglevel"
+	"soak/internal/node/logline"
 )
 
 // Companion is a program that a server needs beside its nodes: etcd, an object store, a gateway.
@@ -125,7 +125,7 @@ func (c Config) newCollector(id int32) *Collector {
 	}
 	ofNode := NewCollector(id, c.Profile().Log, c.Sink)
 	ofNode.limits, ofNode.hidden, ofNode.watched = map[history.Limit]time.Time{}, c.Hidden, c.watches()
-	ofNode.bugs.levels, _ = loglevel.Compile(c.Profile().Levels) // the profile's reader has checked them
+	ofNode.bugs.levels, _ = logline.CompileLevels(c.Profile().Levels) // the profile's reader has checked them
 	return ofNode
 }
 

@@ -9,6 +9,5 @@
 //
 //   - profiles reads profiles, and lays a user's settings over them.
 //   - outside and kraft find the leaders and replicas of servers that emit no audit events.
-//     sighting makes events of their Metadata responses.
 //   - inspect finds where a cluster can lose records or stop taking writes.
 package servers

@@ -9,7 +9,7 @@ import (
 
 	"soak/history"
 	"soak/internal/node/logbug"
-	"soak/internal/node/loglevel"
+	"soak/internal/node/logline"
 )
 
 // What a profile's patterns say of programming errors.
@@ -34,7 +34,7 @@ const (
 
 // bugFinder is what a Collector keeps to find programming errors.
 type bugFinder struct {
-	levels loglevel.Patterns
+	levels logline.LevelPatterns
 	open   *logEntry
 	places map[bugKey]*bugReports
 

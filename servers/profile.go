@@ -13,7 +13,7 @@ import (
 
 	"soak/history"
 	"soak/internal/input/userfile"
-	"soak/internal/node/prefilter"
+	"soak/internal/node/logline"
 )
 
 // Profile is all that a driver must know of the server that its nodes run. Texts of commands, files and
@@ -159,14 +159,14 @@ type LogPattern struct {
 	Is            string // history.LogLine.What
 	Match, Except *regexp.Regexp
 
-	quick *prefilter.Regexp // of Match; nil outside a Collector
+	quick *logline.Regexp // of Match; nil outside a Collector
 }
 
 // withPrefilters returns patterns that refuse most lines quickly.
 func withPrefilters(patterns []LogPattern) []LogPattern {
 	patterns = slices.Clone(patterns)
 	for i, p := range patterns {
-		patterns[i].quick = prefilter.Wrap(p.Match)
+		patterns[i].quick = logline.WithPrefilter(p.Match)
 	}
 	return patterns
 }

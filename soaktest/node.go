@@ -7,7 +7,7 @@ import (
 
 	broker "soak/broker/cli"
 	"soak/drivers/docker"
-	"soak/drivers/guard"
+	"soak/drivers/owner"
 	soak "soak/run"
 )
 
@@ -32,7 +32,7 @@ func Node() {
 	switch {
 	case len(os.Args) > 1 && os.Args[1] == "broker":
 		os.Exit(broker.Main(os.Args[2:], os.Stdout, os.Stderr))
-	case guard.Is(os.Args, docker.ThawCommand):
+	case owner.IsGuard(os.Args, docker.ThawCommand):
 		os.Exit(docker.Thaw(os.Args[3:], os.Stdin, os.Stdout, os.Stderr))
 	}
 	soak.ServeGuard()

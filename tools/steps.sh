@@ -11,7 +11,7 @@ long='^TestLong[A-Z]' # see internal/testkit/longtest
 simulating='^soak/(campaign|run/launch|(checkers|chaos/sim|internal/released)(/.*)?)$'
 
 # The packages for the race detector. Most are named without their parents, so that they can move.
-concurrent='^soak/(broker|broker/disk|chaos|history|servers)$|/(attached|commands|concurrent|docker|faults|faultshim|guard|inspect|kraft'
+concurrent='^soak/(broker|broker/disk|chaos|history|servers)$|/(attached|commands|concurrent|docker|faults|faultshim|owner|inspect|kraft'
 concurrent+='|exchange|jobs|kafkarelease|kubectl|kubernetes|lent|metrics|olddata|outside|process|protocol|requests|roster|run|runner|series|clusters|tap|undo|usage|watch|workloads)(/|$)'
 
 # The step weekly has what takes minutes, and adds little to the other steps. It is no part of the

@@ -28,7 +28,7 @@ import (
 //     Register it in Run.administrators.
 //   - Requests: name what happens to them with a Fate in history/attempt.go, and set that in the
 //     chaos.Kind. Carry it out in internal/kafka/tap/link.go. Add its wording for reports to
-//     chaos/internal/hits and results/narrate/requests.go.
+//     chaos/hits.go and results/narrate/requests.go.
 //
 // Every fault must give evidence for the phases "before", "during" and "after". It must heal even
 // if the runner gets SIGKILL; a pause uses Life.Guard for that.

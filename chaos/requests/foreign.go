@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/chaos/internal/hits"
 	"soak/history"
 	"soak/internal/kafka/tap"
 	"soak/internal/text/english"
@@ -44,7 +43,7 @@ func (f *fault) first() []history.Evidence {
 	if hit.Time.IsZero() {
 		return nil
 	}
-	what := fmt.Sprintf("%s, of the client %q at %s", hits.SoFar(f.spec, 1), hit.Client, hit.Addr)
+	what := fmt.Sprintf("%s, of the client %q at %s", chaos.HitsSoFar(f.spec, 1), hit.Client, hit.Addr)
 	return []history.Evidence{{Time: hit.Time.UnixNano(), Phase: "during", What: what, Count: 1}}
 }
 
@@ -76,7 +75,7 @@ func (w *Waiting) Evidence() []history.Evidence {
 	n := w.Hits()
 	all := w.fault.first()
 	if n > 1 {
-		all = append(all, history.Evidence{Time: time.Now().UnixNano(), Phase: "during", What: hits.SoFar(w.fault.spec, n) + " so far", Count: n})
+		all = append(all, history.Evidence{Time: time.Now().UnixNano(), Phase: "during", What: chaos.HitsSoFar(w.fault.spec, n) + " so far", Count: n})
 	}
 	return all
 }

@@ -24,7 +24,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/chaos"
-	"soak/chaos/internal/hits"
 	"soak/history"
 	"soak/internal/kafka/tap"
 )
@@ -118,7 +117,7 @@ func (f *fault) news() []history.Evidence {
 		return nil
 	}
 	f.shown = hit
-	return []history.Evidence{{Time: time.Now().UnixNano(), Phase: "during", What: hits.SoFar(f.spec, hit), Count: hit}}
+	return []history.Evidence{{Time: time.Now().UnixNano(), Phase: "during", What: chaos.HitsSoFar(f.spec, hit), Count: hit}}
 }
 
 func (f *fault) heal(ctx context.Context) ([]history.Evidence, error) {
@@ -126,7 +125,7 @@ func (f *fault) heal(ctx context.Context) ([]history.Evidence, error) {
 		return nil, fmt.Errorf("sending on the late requests of fault %d: %w", f.spec.ID, err)
 	}
 	n := f.Counts()
-	what, count := hits.InAll(f.spec, n.Hit, n.Answered)
+	what, count := chaos.HitsInAll(f.spec, n.Hit, n.Answered)
 	if n.Abandoned > 0 {
 		what += fmt.Sprintf(", and %d never arrived because the client had left", n.Abandoned)
 	}

@@ -14,7 +14,6 @@ import (
 	"soak/internal/kafka/request"
 	"soak/internal/node/plainlog"
 	"soak/servers"
-	"soak/servers/sighting"
 )
 
 // BlackBox has a simulation record only what a run on a profile can: the clients' traffic, the
@@ -30,7 +29,7 @@ type outsideView struct {
 	s          *sim
 	collectors []*servers.Collector // by node id
 	line       []byte
-	topics     []*sighting.Topic
+	topics     []*servers.SightedTopic
 	polls      []poll // by node id
 
 	exchanges *exchange.Log
@@ -51,7 +50,7 @@ func (s *sim) lookFromOutside() {
 	v := &outsideView{s: s, polls: make([]poll, len(s.nodes)), exchanges: s.exchanges, conns: map[simclient.Conn]*exchange.Conn{}}
 	s.outside, s.exchanges = v, nil
 	for _, t := range s.o.Scenario.Topics {
-		v.topics = append(v.topics, sighting.New(t.Name, v))
+		v.topics = append(v.topics, servers.NewSightedTopic(t.Name, v))
 	}
 	v.collectors = make([]*servers.Collector, len(s.nodes))
 	for _, n := range s.nodes[1:] {
@@ -99,7 +98,7 @@ func (v *outsideView) poll(n *node) {
 		topics = append(topics, t.Name)
 	}
 	req := request.InVersion(12, request.Metadata(topics...))
-	wait := sighting.Timeout
+	wait := servers.PollTimeout
 	if l := s.link(0, n.id); n.core == nil {
 		wait = 0 // the connection is refused
 	} else if !s.taken(l) {
@@ -124,7 +123,7 @@ func (v *outsideView) polled(conn simclient.Conn, resp *kmsg.MetadataResponse) {
 			}
 		}
 		v.s.closed(p.conn, 1)
-		v.s.at(v.s.now+int64(sighting.Every), func() { v.poll(p.conn.node) })
+		v.s.at(v.s.now+int64(servers.PollEvery), func() { v.poll(p.conn.node) })
 	}
 }
 

@@ -8,7 +8,6 @@ import (
 
 	"soak/broker/core"
 	"soak/chaos"
-	"soak/chaos/internal/hits"
 	"soak/chaos/sim/internal/simclient"
 	"soak/history"
 )
@@ -91,7 +90,7 @@ func (s *sim) proveByHits(f *fault) {
 	r := f.requests
 	awaitsAnswer := s.mix.Patient && arrivesLate(f.spec.Kind) && r.answered == 0
 	if !f.proven && !f.healed && !awaitsAnswer {
-		s.prove(f, hits.SoFar(f.spec, r.hit), r.hit)
+		s.prove(f, chaos.HitsSoFar(f.spec, r.hit), r.hit)
 	}
 }
 
@@ -185,7 +184,7 @@ func (s *sim) passRequests(f *fault) {
 		}
 	}
 	s.when(func() bool { return !slices.ContainsFunc(s.hit, of) }, 0, func() {
-		what, count := hits.InAll(f.spec, f.requests.hit, f.requests.answered)
+		what, count := chaos.HitsInAll(f.spec, f.requests.hit, f.requests.answered)
 		f.see("after", what, count, s.now)
 		s.over(f)
 	})

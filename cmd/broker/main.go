@@ -5,9 +5,8 @@ import (
 	"os"
 
 	"soak/broker/cli"
-	"soak/drivers/docker/hop"
-	"soak/drivers/docker/relay"
 	"soak/drivers/docker/sidecar"
+	"soak/drivers/docker/tunnel"
 	"soak/drivers/meter"
 	"soak/internal/node/nodedisk"
 )
@@ -25,13 +24,13 @@ func run(args []string) int {
 		case "sidecar": // a partition, set from inside the target's network namespace
 			return sidecar.Main(args[1:], os.Stdin, os.Stdout, os.Stderr)
 		case "relay": // the way of the run to the admin port
-			return relay.Main(args[1:], os.Stdin, os.Stdout, os.Stderr)
+			return tunnel.RelayMain(args[1:], os.Stdin, os.Stdout, os.Stderr)
 		case meter.Command: // what a profile's node uses, seen from its process namespace
 			return meter.Main(args[1:], os.Stdin, os.Stdout, os.Stderr)
 		case nodedisk.Command: // sees what a server syncs, and takes data from its volume
 			return nodedisk.Main(args[1:], os.Stdin, os.Stdout, os.Stderr)
 		case "hop": // the way of a run to brokers that only containers reach
-			return hop.Main(args[1:], os.Getenv, os.Stdin, os.Stderr)
+			return tunnel.HopMain(args[1:], os.Getenv, os.Stdin, os.Stderr)
 		}
 	}
 	return cli.Main(args, os.Stdout, os.Stderr)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/moby/moby/client"
 
-	"soak/drivers/docker/relay"
+	"soak/drivers/docker/tunnel"
 	"soak/drivers/nodeprogram"
 	"soak/servers"
 )
@@ -31,7 +31,7 @@ func (l *life) relay(ctx context.Context, program []string, port int) (net.Conn,
 		return nil, fmt.Errorf("that life of n%d is over", l.of.id)
 	}
 	made, err := l.of.of.engine.ExecCreate(ctx, l.of.container().ID, client.ExecCreateOptions{
-		Cmd: slices.Concat(program, relay.Args(port)), AttachStdin: true, AttachStdout: true, AttachStderr: true,
+		Cmd: slices.Concat(program, tunnel.RelayArgs(port)), AttachStdin: true, AttachStdout: true, AttachStderr: true,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("making a relay into n%d: %w", l.of.id, explain(ctx, err))

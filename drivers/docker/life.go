@@ -13,7 +13,7 @@ import (
 	"github.com/moby/moby/client"
 
 	"soak/chaos/faults"
-	"soak/drivers/guard"
+	"soak/drivers/owner"
 	"soak/drivers/ping"
 )
 
@@ -130,7 +130,7 @@ func dumpsCoreOnQuit(row []string) bool {
 }
 
 func (l *life) Guard(ctx context.Context) error {
-	g, err := guard.Start(ctx, ThawCommand, l.of.container().ID)
+	g, err := owner.StartGuard(ctx, ThawCommand, l.of.container().ID)
 	if err != nil {
 		return err
 	}

@@ -22,7 +22,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/faults"
-	"soak/drivers/guard"
+	"soak/drivers/owner"
 	"soak/drivers/ports"
 	"soak/history"
 	"soak/internal/concurrent"
@@ -72,7 +72,7 @@ type node struct {
 // life is the time from one start of a node's container to its end.
 type life struct {
 	of     *node
-	guard  atomic.Pointer[guard.Guard] // from before it is frozen until it is thawed
+	guard  atomic.Pointer[owner.Guard] // from before it is frozen until it is thawed
 	boot   uint64                      // of the life before
 	asked  atomic.Bool                 // a fault or the end of the run wants it to end
 	dumped atomic.Bool                 // it was asked for its threads, of which it may end in any way

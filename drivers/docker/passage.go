@@ -13,7 +13,7 @@ import (
 	"github.com/moby/moby/api/types/network"
 	"github.com/moby/moby/client"
 
-	"soak/drivers/docker/hop"
+	"soak/drivers/docker/tunnel"
 	"soak/drivers/owner"
 )
 
@@ -52,12 +52,12 @@ func NewPassage(ctx context.Context, p *Project, id string, logf func(string, ..
 	if err != nil {
 		return nil, err
 	}
-	inside := network.MustParsePort(strconv.Itoa(hop.Port) + "/tcp")
+	inside := network.MustParsePort(strconv.Itoa(tunnel.HopPort) + "/tcp")
 	call, cancel = bounded(ctx)
 	defer cancel()
 	made, err := w.engine.ContainerCreate(call, client.ContainerCreateOptions{
 		Config: &container.Config{
-			Image: image, Cmd: []string{"hop"}, Env: []string{hop.TokenVariable + "=" + w.token}, ExposedPorts: network.PortSet{inside: {}},
+			Image: image, Cmd: []string{"hop"}, Env: []string{tunnel.HopTokenVariable + "=" + w.token}, ExposedPorts: network.PortSet{inside: {}},
 			OpenStdin: true, StdinOnce: true, AttachStdin: true,
 			Labels: map[string]string{labelRun: id, labelOwner: domain, labelPart: partSidecar},
 		},
@@ -91,7 +91,7 @@ func NewPassage(ctx context.Context, p *Project, id string, logf func(string, ..
 	if w.at == "" {
 		return nil, errors.New("the engine has published no port for it")
 	}
-	if err := hop.Await(call, w.at); err != nil {
+	if err := tunnel.AwaitHop(call, w.at); err != nil {
 		return nil, fmt.Errorf("waiting for it: %w", explain(call, err))
 	}
 	return w, nil
@@ -112,7 +112,7 @@ func (p *Project) shared() map[string]bool {
 
 // Dial connects to an address as a container of the project does.
 func (w *Passage) Dial(ctx context.Context, addr string) (net.Conn, error) {
-	return hop.Dial(ctx, w.at, w.token, addr)
+	return tunnel.DialHop(ctx, w.at, w.token, addr)
 }
 
 // Close removes the container. nil has none.

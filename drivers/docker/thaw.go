@@ -13,7 +13,7 @@ import (
 	"github.com/moby/moby/client"
 	"github.com/testcontainers/testcontainers-go"
 
-	"soak/drivers/guard"
+	"soak/drivers/owner"
 )
 
 // A frozen container stays frozen when the runner is killed with SIGKILL: the freezer is the
@@ -30,7 +30,7 @@ const thawConnect = 12 * time.Second
 // standard input ends without the word that it is not needed. The exit code is 0, or 1 where it
 // could not be thawed.
 func Thaw(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
-	args = slices.DeleteFunc(slices.Clone(args), func(a string) bool { return a == guard.Flag })
+	args = slices.DeleteFunc(slices.Clone(args), func(a string) bool { return a == owner.GuardFlag })
 	if len(args) != 1 {
 		fmt.Fprintln(stderr, "error: thaw: want one container\nhint: the docker driver starts it; it is of no use by hand")
 		return 2
@@ -40,7 +40,7 @@ func Thaw(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	cancel()
 	if err == nil {
 		defer e.Close()
-		err = guard.Keep(stdin, stdout, func() error { return e.thaw(args[0]) })
+		err = owner.KeepGuard(stdin, stdout, func() error { return e.thaw(args[0]) })
 	}
 	if err != nil {
 		fmt.Fprintf(stderr, "error: thaw: %v\n", err)

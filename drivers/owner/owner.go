@@ -4,7 +4,7 @@
 // next run to know. Only leftovers are ever removed, so two runs side by side never meet.
 //
 // The drivers use it: drivers/process records its processes and folders here, drivers/docker puts the ids into labels. The
-// package starts nothing, and signals a process only after making sure that it is the one that was recorded.
+// package starts only guards, and signals a process only after making sure that it is the one that was recorded.
 //
 // The state directory is $XDG_STATE_HOME/soak, or ~/.local/state/soak.
 package owner
@@ -23,7 +23,7 @@ import (
 
 	"github.com/gofrs/flock"
 
-	"soak/internal/input/statedir"
+	"soak/internal/input/userfile"
 )
 
 // ErrHeld is wrapped by Acquire when another owner holds the id.
@@ -136,7 +136,7 @@ func Leftovers() ([]string, error) {
 }
 
 // StateDir is the user's state directory of Soak. It need not exist.
-func StateDir() (string, error) { return statedir.Path() }
+func StateDir() (string, error) { return userfile.StateDir() }
 
 // Domain names the state directory: a random word made at its first use. Things on an engine that several users or
 // machines share carry it, because a lock that is held in another state directory cannot be seen from here: what

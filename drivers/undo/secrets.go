@@ -13,7 +13,7 @@ import (
 	"soak/drivers/commands"
 	"soak/internal/input/consent"
 	"soak/internal/input/secret"
-	"soak/internal/input/statedir"
+	"soak/internal/input/userfile"
 	"soak/internal/text/hinted"
 )
 
@@ -43,7 +43,7 @@ func (l List) hasSecrets() bool { return slices.ContainsFunc(l.Brokers, isMasked
 
 // secretsFile is named by a digest of the list, so that a changed list gets no secrets.
 func (l List) secretsFile() (string, error) {
-	dir, err := statedir.Path()
+	dir, err := userfile.StateDir()
 	return filepath.Join(dir, "undo", l.consentKey()+".json"), err
 }
 

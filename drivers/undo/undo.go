@@ -18,7 +18,6 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/drivers/guard"
 	"soak/drivers/owner"
 	"soak/internal/concurrent"
 	"soak/internal/input/consent"
@@ -223,12 +222,12 @@ const Command = "undo"
 // Main is the guard of the run whose folder args name: it heals what is broken when the runner is
 // gone.
 func Main(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
-	args = slices.DeleteFunc(slices.Clone(args), func(a string) bool { return a == guard.Flag })
+	args = slices.DeleteFunc(slices.Clone(args), func(a string) bool { return a == owner.GuardFlag })
 	if len(args) != 1 {
 		fmt.Fprintln(stderr, "error: undo: want one run folder\nhint: a run starts it; use soak heal RUN")
 		return 2
 	}
-	if err := guard.Keep(stdin, stdout, func() error { return healAtLast(args[0]) }); err != nil {
+	if err := owner.KeepGuard(stdin, stdout, func() error { return healAtLast(args[0]) }); err != nil {
 		fmt.Fprintf(stderr, "error: undo: %v\n", err)
 		return 1
 	}

@@ -7,8 +7,7 @@ import (
 	"soak/history"
 	"soak/internal/kafka/state"
 	"soak/results/internal/groupstats"
-	"soak/results/internal/histogram"
-	"soak/results/internal/recoverytime"
+	"soak/results/internal/timing"
 )
 
 // Window is how long a sample's window is: long enough to hold a few hundred requests of a usual load, and several to a minute.
@@ -30,7 +29,7 @@ type tally struct {
 	acked, failed, unknown int64 // records
 	meta, metaBad          int64 // metadata operations, answered and not
 	transactions           groupstats.Transactions
-	latency                [classes]histogram.Histogram
+	latency                [classes]timing.Histogram
 	nodes                  [len(ofNodes)]int64 // the most of a node, as ofNodes names it; 0 where nothing was measured
 	cores                  float64             // of all nodes and seconds, added up
 	coresOf                int64               // how many these were
@@ -52,7 +51,7 @@ type reading struct {
 	per     map[int64]*tally // by the window's number
 	busy    state.Windows    // the proven faults' times, merged and in order
 	faults  []history.Fault
-	back    *recoverytime.Tracker // nil until all faults are known
+	back    *timing.RecoveryTracker // nil until all faults are known
 	outages map[history.TopicPartition]*gaps
 	stats   groupstats.Stats // of the whole run: a stall may outlast the load
 }
@@ -113,7 +112,7 @@ func (r *reading) freeze() {
 	if r.back != nil {
 		return
 	}
-	r.back = recoverytime.New(r.run, r.faults)
+	r.back = timing.NewRecoveryTracker(r.run, r.faults)
 	r.busy = state.Merge(r.busy)
 }
 

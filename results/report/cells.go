@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"soak/results/internal/groupstats"
-	"soak/results/internal/histogram"
+	"soak/results/internal/timing"
 )
 
 // maxCells bounds the cells of time that a run's measurements are kept in. A cell is as wide as
@@ -18,10 +18,10 @@ const firstWidth = 250 * time.Millisecond
 
 // cell is what was measured in one stretch of time.
 type cell struct {
-	acked    int64               // records
-	errors   map[string]int64    // operations, by kind of error
-	latency  histogram.Histogram // of acknowledged sends
-	p50, p99 int64               // of it, when all has been read
+	acked    int64            // records
+	errors   map[string]int64 // operations, by kind of error
+	latency  timing.Histogram // of acknowledged sends
+	p50, p99 int64            // of it, when all has been read
 	used     used
 
 	attempts     map[string]int64 // requests of groups and transactions that did not succeed, by error

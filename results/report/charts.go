@@ -5,7 +5,7 @@ import (
 	"math"
 	"strings"
 
-	"soak/results/internal/histogram"
+	"soak/results/internal/timing"
 )
 
 // powers is a logarithmic scale: the powers of ten, in ns, that it lies between.
@@ -43,7 +43,7 @@ type level struct {
 
 func (c *collected) Distribution() distribution {
 	lowest, highest := int64(math.MaxInt64), int64(0)
-	for _, h := range []*histogram.Histogram{&c.quiet, &c.faulty} {
+	for _, h := range []*timing.Histogram{&c.quiet, &c.faulty} {
 		if h.N > 0 {
 			lowest, highest = min(lowest, h.Quantile(0.01)), max(highest, h.Max)
 		}
@@ -56,7 +56,7 @@ func (c *collected) Distribution() distribution {
 	return out
 }
 
-func rarity(h *histogram.Histogram, scale powers) string {
+func rarity(h *timing.Histogram, scale powers) string {
 	path := ""
 	for x := 0; x <= 400; x += 2 {
 		rare := math.Pow(10, -float64(x)/100)

@@ -15,10 +15,9 @@ import (
 	"soak/internal/kafka/operror"
 	"soak/internal/kafka/state"
 	"soak/results/internal/groupstats"
-	"soak/results/internal/histogram"
 	"soak/results/internal/lineage"
-	"soak/results/internal/recoverytime"
 	"soak/results/internal/serverlog"
+	"soak/results/internal/timing"
 	"soak/results/words"
 )
 
@@ -46,7 +45,7 @@ type collected struct {
 	statesOf map[int32][]stretch // of the nodes
 	outages  *outages            // of writes
 	reads    *outages            // of an attached cluster
-	back     *recoverytime.Tracker
+	back     *timing.RecoveryTracker
 	stories  []*story
 	squeeze  int // 1, 2, 4, …: the page shows only so small a part of what the bounds allow
 	sends    []*sends
@@ -59,10 +58,10 @@ type collected struct {
 
 	lost map[string]int // operations that lost records, with what became of them
 
-	acked, failed, unknown int64               // records
-	quiet, faulty          histogram.Histogram // latency of acknowledged sends outside and inside of the faults' time
-	windows                state.Windows       // of the faults, merged
-	seenLast               int64               // the last instant that any record tells of
+	acked, failed, unknown int64            // records
+	quiet, faulty          timing.Histogram // latency of acknowledged sends outside and inside of the faults' time
+	windows                state.Windows    // of the faults, merged
+	seenLast               int64            // the last instant that any record tells of
 }
 
 // collect reads the folder. It does not fail: what cannot be read is noted.
@@ -109,7 +108,7 @@ func begin(in Input) *collected {
 	c.windows = faultWindows(c.faults)
 	c.outages, c.reads = newOutages(c.faults), newOutages(c.faults)
 	c.outages.during(c.Run)
-	c.back = recoverytime.New(c.Run, c.faults)
+	c.back = timing.NewRecoveryTracker(c.Run, c.faults)
 	return c
 }
 

@@ -7,7 +7,7 @@ import (
 
 	"soak/checkers"
 	"soak/internal/text/manual"
-	"soak/results/internal/histogram"
+	"soak/results/internal/timing"
 	"soak/results/words"
 )
 
@@ -153,7 +153,7 @@ func (c *collected) Latency() [][3]string {
 	return out
 }
 
-func quantile(h *histogram.Histogram, q float64) string {
+func quantile(h *timing.Histogram, q float64) string {
 	if h.N == 0 {
 		return "–"
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"soak/internal/text/english"
-	"soak/servers/internal/listeners"
+	"soak/servers"
 )
 
 // These checks are about what is broken at this moment.
@@ -101,7 +101,7 @@ func sharedAddress(c *cluster) *Finding {
 	users := map[string][]int32{}
 	for _, b := range c.brokers {
 		users[b.Address] = append(users[b.Address], b.ID)
-		host, port, _ := listeners.InterBroker(func(name string) string { return c.defaults[b.ID][name] })
+		host, port, _ := servers.InterBrokerAddress(func(name string) string { return c.defaults[b.ID][name] })
 		if host != "" {
 			address := net.JoinHostPort(host, port)
 			users[address] = append(users[address], b.ID)

@@ -12,7 +12,6 @@ import (
 	"soak/internal/concurrent"
 	"soak/internal/kafka/request"
 	"soak/servers"
-	"soak/servers/sighting"
 	"soak/workloads/connect"
 )
 
@@ -24,7 +23,7 @@ const (
 
 // Follow is Watch for a cluster whose owner may add or retire brokers meanwhile.
 func Follow(ctx context.Context, polls *sync.WaitGroup, open Open, brokers []connect.Broker, topic string, sink servers.Sink) {
-	m := &members{topic: topic, seen: sighting.New(topic, sink)}
+	m := &members{topic: topic, seen: servers.NewSightedTopic(topic, sink)}
 	watch := func(b connect.Broker) {
 		m.ids = append(m.ids, b.ID)
 		polls.Go(func() { poll(ctx, open, b, topic, m.seen) })
@@ -49,7 +48,7 @@ func Follow(ctx context.Context, polls *sync.WaitGroup, open Open, brokers []con
 // members are the brokers that are polled.
 type members struct {
 	topic  string
-	seen   *sighting.Topic
+	seen   *servers.SightedTopic
 	ids    []int32
 	listed time.Time // when all topics were last asked for
 }

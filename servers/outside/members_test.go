@@ -9,7 +9,6 @@ import (
 
 	"soak/history"
 	"soak/servers"
-	"soak/servers/sighting"
 )
 
 // placement is a cluster with the run's topic and another one. Without brokers it does not answer.
@@ -51,7 +50,7 @@ func TestWhoIsRetiredAndWhoHasJoined(t *testing.T) {
 		"3 is new, and 4 unreachable": {placement{[]int32{1, 3, 4}, both, both}, false, 1},
 	} {
 		last := &lastSeen{}
-		m := &members{ids: both, seen: sighting.New("own", last)}
+		m := &members{ids: both, seen: servers.NewSightedTopic("own", last)}
 		m.seen.Silent(2, "refused")
 		joined := m.look(t.Context(), c, func(id int32) kmsg.Requestor { return map[int32]placement{3: c.placement}[id] })
 		if last.broker.Retired != c.retired || len(joined) != c.joined {

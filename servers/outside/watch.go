@@ -13,14 +13,13 @@ import (
 
 	"soak/internal/kafka/request"
 	"soak/servers"
-	"soak/servers/sighting"
 	"soak/workloads/connect"
 )
 
 // Times of the watching.
 const (
-	pollEvery   = sighting.Every
-	pollTimeout = sighting.Timeout
+	pollEvery   = servers.PollEvery
+	pollTimeout = servers.PollTimeout
 )
 
 // Open makes a client with more options.
@@ -29,14 +28,14 @@ type Open func(...kgo.Opt) (*kgo.Client, error)
 // Watch tells the sink of each change that brokers answer of a topic, until ctx ends. It returns at
 // once; whoever waits for the end waits for polls.
 func Watch(ctx context.Context, polls *sync.WaitGroup, open Open, brokers []connect.Broker, topic string, sink servers.Sink) {
-	seen := sighting.New(topic, sink)
+	seen := servers.NewSightedTopic(topic, sink)
 	for _, b := range brokers {
 		polls.Go(func() { poll(ctx, open, b, topic, seen) })
 	}
 }
 
 // poll asks one broker four times a second what it knows of the run's topic, on a connection of its own.
-func poll(ctx context.Context, open Open, b connect.Broker, topic string, seen *sighting.Topic) {
+func poll(ctx context.Context, open Open, b connect.Broker, topic string, seen *servers.SightedTopic) {
 	client, err := open(kgo.SeedBrokers(b.Address), kgo.DisableClientMetrics(), kgo.RequestRetries(0), kgo.MetadataMinAge(time.Hour-time.Minute), kgo.MetadataMaxAge(time.Hour))
 	if err != nil {
 		seen.Silent(b.ID, why(err))

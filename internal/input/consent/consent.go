@@ -22,7 +22,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/input/statedir"
+	"soak/internal/input/userfile"
 	"soak/internal/text/hinted"
 )
 
@@ -100,7 +100,7 @@ func Key(parts ...string) string {
 }
 
 func pathOf(key string) (string, error) {
-	dir, err := statedir.Path()
+	dir, err := userfile.StateDir()
 	return filepath.Join(dir, "consented", key), err
 }
 

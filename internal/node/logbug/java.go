@@ -5,8 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/node/loglevel"
-	"soak/internal/node/prefilter"
+	"soak/internal/node/logline"
 )
 
 // mistakes are the exceptions that no correct program provokes. IllegalArgumentException and
@@ -17,11 +16,11 @@ const mistakes = `java\.lang\.(?:NullPointerException|(?:Array|String)?IndexOutO
 	`java\.util\.ConcurrentModificationException|java\.nio\.BufferOverflowException|scala\.MatchError`
 
 var (
-	mistake = prefilter.MustCompile(`\b(?:` + mistakes + `)\b`)
+	mistake = logline.MustCompile(`\b(?:` + mistakes + `)\b`)
 	// brokenInvariant counts only in an error. A server that warns of one has expected it.
 	brokenInvariant = regexp.MustCompile(`^java\.(?:lang\.IllegalState|util\.NoSuchElement)Exception$`)
 	// kafkaFault is what Kafka logs when it cannot apply or write metadata, and runs on.
-	kafkaFault = prefilter.MustCompile(`Encountered ((?:[a-z]+ ){1,4}fault): `)
+	kafkaFault = logline.MustCompile(`Encountered ((?:[a-z]+ ){1,4}fault): `)
 
 	// outsideCause comes from the disk, the network, a setting or a shutdown. What wraps it is no bug.
 	outsideCause = regexp.MustCompile(`^(?:java\.(?:io|net|nio\.file|nio\.channels)|javax\.net|org\.apache\.kafka\.common\.errors)\.|` +
@@ -89,7 +88,7 @@ func exceptionsOf(lines []string) (chain []thrown) {
 // inJava asks the innermost cause first, since all others only pass it on.
 func inJava(e Entry) (Bug, bool) {
 	chain := exceptionsOf(e.Lines)
-	isError := e.Level == loglevel.Error || e.Level == ""
+	isError := e.Level == logline.Error || e.Level == ""
 	for _, t := range slices.Backward(chain) {
 		broken := brokenInvariant.MatchString(t.class)
 		switch {
@@ -109,7 +108,7 @@ func inJava(e Entry) (Bug, bool) {
 		}
 		return Bug{Name: fault[1] + " " + plainWords(strings.SplitN(e.Lines[0], fault[0], 2)[1]), Line: e.Lines[0]}, true
 	}
-	if i, groups := e.match(mistake); i >= 0 && len(chain) == 0 && e.Level != loglevel.Harmless {
+	if i, groups := e.match(mistake); i >= 0 && len(chain) == 0 && e.Level != logline.Harmless {
 		return e.bug(simpleName(groups[0]), javaFrame(e.Lines[i:]), e.Lines[i]), true
 	}
 	return Bug{}, false

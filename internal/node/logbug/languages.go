@@ -5,17 +5,16 @@ import (
 	"slices"
 	"strings"
 
-	"soak/internal/node/loglevel"
-	"soak/internal/node/prefilter"
+	"soak/internal/node/logline"
 )
 
 var (
 	// goPanic is the message of a panic, or the usual words of a handler that has recovered from one.
-	goPanic = prefilter.MustCompile(`runtime error: |interface conversion: |assignment to entry in nil map|(?:close of|send on) closed channel|` +
+	goPanic = logline.MustCompile(`runtime error: |interface conversion: |assignment to entry in nil map|(?:close of|send on) closed channel|` +
 		`^panic: |(?i:(?:recovered|recovering|caught)(?: from)?(?: a)? panic|\bpanic(?::? recovered| serving| occurred)|\bpanicked\b)`)
-	goRace = prefilter.MustCompile(`^WARNING: DATA RACE`)
+	goRace = logline.MustCompile(`^WARNING: DATA RACE`)
 	// goPanicFrame shows a panic, whatever the message says. The frames above it have recovered.
-	goPanicFrame = prefilter.MustCompile(`^(?:panic\(|runtime\.gopanic\b)`)
+	goPanicFrame = logline.MustCompile(`^(?:panic\(|runtime\.gopanic\b)`)
 	goLocation   = regexp.MustCompile(`^\s+\S+\.go:\d+`)
 	goLibrary    = regexp.MustCompile(`^(?:panic\(|runtime[./]|internal/|sync[./]|reflect\.|log[./]|encoding/binary\.|bytes\.|slices\.|go\.uber\.org/zap)`)
 	// goDetail is the arguments, a receiver's marks, type parameters, or the number of a closure.
@@ -30,7 +29,7 @@ func inGo(e Entry) (Bug, bool) {
 	if frame, _ := e.match(goPanicFrame); frame >= 0 {
 		return e.bug("panic", goFrame(e.Lines[frame:]), e.Lines[max(message, 0)]), true
 	}
-	if message < 0 || e.Level == loglevel.Harmless {
+	if message < 0 || e.Level == logline.Harmless {
 		return Bug{}, false
 	}
 	return e.bug("panic", goFrame(e.Lines), e.Lines[message]), true
@@ -48,7 +47,7 @@ func goFrame(lines []string) string {
 }
 
 // rustPanic has the message before the location up to Rust 1.72, and below it since.
-var rustPanic = prefilter.MustCompile(`panicked at (?:'.*', )?(?:\S*/)?([^\s/]+/[^\s/]+\.rs:\d+)`)
+var rustPanic = logline.MustCompile(`panicked at (?:'.*', )?(?:\S*/)?([^\s/]+/[^\s/]+\.rs:\d+)`)
 
 func inRust(e Entry) (Bug, bool) {
 	i, groups := e.match(rustPanic)
@@ -64,9 +63,9 @@ func inRust(e Entry) (Bug, bool) {
 
 var (
 	// cAssertion is that of glibc, of musl and the BSDs, of Redpanda, or of glog.
-	cAssertion = prefilter.MustCompile("Assertion [`'].*' failed|Assertion failed: |Assert failure: |\\] Check failed: ")
-	sanitizer  = prefilter.MustCompile(`^SUMMARY: (\w+Sanitizer): `)
-	undefined  = prefilter.MustCompile(`\.(?:c|cc|cpp|cxx|h|hh|hpp):\d+:\d+: runtime error: `)
+	cAssertion = logline.MustCompile("Assertion [`'].*' failed|Assertion failed: |Assert failure: |\\] Check failed: ")
+	sanitizer  = logline.MustCompile(`^SUMMARY: (\w+Sanitizer): `)
+	undefined  = logline.MustCompile(`\.(?:c|cc|cpp|cxx|h|hh|hpp):\d+:\d+: runtime error: `)
 	cLocation  = regexp.MustCompile(`[\w.-]+\.(?:c|cc|cpp|cxx|h|hh|hpp|rs):\d+`)
 )
 
@@ -76,7 +75,7 @@ func inC(e Entry) (Bug, bool) {
 	if summary, groups := e.match(sanitizer); i < 0 && summary >= 0 {
 		what, i = groups[1], summary
 	}
-	if i < 0 && e.Level != loglevel.Harmless {
+	if i < 0 && e.Level != logline.Harmless {
 		what = "assertion"
 		i, _ = e.match(cAssertion)
 	}
@@ -89,7 +88,7 @@ func inC(e Entry) (Bug, bool) {
 
 // ignoredFuture is a warning of Seastar, on which Redpanda is built. Its group is the exception's
 // class without a namespace.
-var ignoredFuture = prefilter.MustCompile(`Exceptional future ignored: (?:\w+::)*(\w+)`)
+var ignoredFuture = logline.MustCompile(`Exceptional future ignored: (?:\w+::)*(\w+)`)
 
 // inSeastar finds an exception that no code has handled. Its backtrace has only addresses, so the
 // class names it.
@@ -102,7 +101,7 @@ func inSeastar(e Entry) (Bug, bool) {
 }
 
 var (
-	pythonMistake = prefilter.MustCompile(`^((?:Type|Attribute|Index|Key|Name|UnboundLocal|Assertion|ZeroDivision|Recursion)Error)(?:: |$)`)
+	pythonMistake = logline.MustCompile(`^((?:Type|Attribute|Index|Key|Name|UnboundLocal|Assertion|ZeroDivision|Recursion)Error)(?:: |$)`)
 	pythonFrame   = regexp.MustCompile(`^\s+File "(?:.*/)?([^/]+)\.py", line \d+, in (\S+)`)
 )
 
@@ -123,7 +122,7 @@ func inPython(e Entry) (Bug, bool) {
 }
 
 var (
-	nodeMistake = prefilter.MustCompile(`\b((?:Type|Reference|Range|Assertion)Error)(?: \[\w+\])?: `)
+	nodeMistake = logline.MustCompile(`\b((?:Type|Reference|Range|Assertion)Error)(?: \[\w+\])?: `)
 	nodeFrame   = regexp.MustCompile(`^\s+at (?:async |new )?(?:(\S+) .*?\()?(?:\S*/)?([^\s/(]+\.[cm]?[jt]s):\d+:\d+\)?(?: \{)?$`)
 )
 

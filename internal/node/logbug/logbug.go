@@ -19,13 +19,12 @@ import (
 	"strings"
 	"unicode"
 
-	"soak/internal/node/loglevel"
-	"soak/internal/node/prefilter"
+	"soak/internal/node/logline"
 )
 
 // Entry is a line of a log, with the lines that continue it, such as a stack trace.
 type Entry struct {
-	Level loglevel.Level // "" if the first line has none
+	Level logline.Level // "" if the first line has none
 	Lines []string
 }
 
@@ -44,8 +43,8 @@ type Bug struct {
 var timed = regexp.MustCompile(`^(?:time=|ts=)?["\[]?(?:\d{2,4}[-/:]\d\d[-/:]\d\d|[IWEF]\d{4,8} )`)
 
 // Begins reports whether a line with this level begins an entry.
-func Begins(line []byte, level loglevel.Level) bool {
-	return level != "" || loglevel.IsJSON(line) || timed.Match(line)
+func Begins(line []byte, level logline.Level) bool {
+	return level != "" || logline.IsJSON(line) || timed.Match(line)
 }
 
 // clues are the texts of which each bug's entry has one. Some lack their first letter, as its case
@@ -135,7 +134,7 @@ func textLines(fields map[string]any) (lines []string) {
 }
 
 // match finds the first line that a pattern matches, with its groups; -1 if there is none.
-func (e Entry) match(pattern *prefilter.Regexp) (index int, groups []string) {
+func (e Entry) match(pattern *logline.Regexp) (index int, groups []string) {
 	index = slices.IndexFunc(e.Lines, pattern.MatchString)
 	if index < 0 {
 		return -1, nil
@@ -148,7 +147,7 @@ const placeWords = 6
 
 // plainWords begins a line without its level, times, ids and other values.
 func plainWords(line string) string {
-	_, from, to := loglevel.Patterns{}.Of([]byte(line))
+	_, from, to := logline.LevelPatterns{}.Of([]byte(line))
 	words := strings.FieldsFunc(line[:from]+line[to:], func(r rune) bool {
 		return unicode.IsSpace(r) || strings.ContainsRune(`"',;:()[]{}`, r)
 	})

@@ -5,12 +5,12 @@ import (
 	"strings"
 	"testing"
 
-	"soak/internal/node/loglevel"
+	"soak/internal/node/logline"
 )
 
 func entryOf(text string) Entry {
 	lines := strings.Split(text, "\n")
-	level, _, _ := loglevel.Patterns{}.Of([]byte(lines[0]))
+	level, _, _ := logline.LevelPatterns{}.Of([]byte(lines[0]))
 	return Entry{Level: level, Lines: lines}
 }
 

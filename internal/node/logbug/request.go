@@ -8,7 +8,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"soak/internal/node/loglevel"
+	"soak/internal/node/logline"
 )
 
 var (
@@ -62,7 +62,7 @@ func (e Entry) RequestFailure() (Bug, bool) {
 	e = e.unpacked()
 	chain := exceptionsOf(e.Lines)
 	message := Entry{Lines: e.Lines[:1]}
-	if e.Level != loglevel.Error || len(chain) == 0 || message.Request() == "" {
+	if e.Level != logline.Error || len(chain) == 0 || message.Request() == "" {
 		return Bug{}, false
 	}
 	cause := chain[len(chain)-1]

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"unicode"
 
-	"soak/internal/node/loglevel"
+	"soak/internal/node/logline"
 )
 
 // Bounds of an entry.
@@ -32,7 +32,7 @@ type entry struct {
 
 // reader puts the lines of one log together to entries.
 type reader struct {
-	levels loglevel.Patterns
+	levels logline.LevelPatterns
 	clock  Clock
 	take   func(*entry)
 	open   *entry
@@ -50,10 +50,10 @@ func (r *reader) line(line []byte) {
 		r.last = at
 	}
 	switch {
-	case level == loglevel.Error || level == loglevel.Warning:
+	case level == logline.Error || level == logline.Warning:
 		r.flush()
 		r.open = &entry{Kind: Kind{Level: Level(level)}, at: r.last, message: string(Plain(text)), lines: []string{printable(line, exampleWidth)}}
-	case level == loglevel.Harmless || timed:
+	case level == logline.Harmless || timed:
 		r.flush()
 	case r.open != nil && !collection.Match(line):
 		r.open.follow(line)
@@ -61,9 +61,9 @@ func (r *reader) line(line []byte) {
 }
 
 // split takes the time and the level out of a line. Either may come first.
-func (r *reader) split(line []byte, level loglevel.Level, from, to int) (at int64, text []byte, timed bool) {
-	if loglevel.IsJSON(line) {
-		if level == loglevel.Harmless && r.clock.zoned {
+func (r *reader) split(line []byte, level logline.Level, from, to int) (at int64, text []byte, timed bool) {
+	if logline.IsJSON(line) {
+		if level == logline.Harmless && r.clock.zoned {
 			return 0, nil, false
 		}
 		time, message := jsonParts(line)

@@ -17,7 +17,7 @@ import (
 	"strings"
 
 	"soak/history"
-	"soak/internal/node/loglevel"
+	"soak/internal/node/logline"
 )
 
 // Level is how severe a line is.
@@ -109,10 +109,10 @@ func Read(dir string, run *history.Run) *Log {
 	for _, t := range run.RecordTopics {
 		g.topics[t.Name] = true
 	}
-	var levels loglevel.Patterns
+	var levels logline.LevelPatterns
 	if run.Server != nil {
 		var err error
-		if levels, err = loglevel.Compile(run.Server.Levels); err != nil {
+		if levels, err = logline.CompileLevels(run.Server.Levels); err != nil {
 			log.Notes = append(log.Notes, fmt.Sprintf("the profile's log levels were not used: %v", err))
 		}
 	}

@@ -16,9 +16,8 @@ import (
 
 	"soak/broker/cli"
 	"soak/drivers/docker"
-	"soak/drivers/docker/hop"
-	"soak/drivers/docker/relay"
 	"soak/drivers/docker/sidecar"
+	"soak/drivers/docker/tunnel"
 	"soak/drivers/meter"
 	"soak/drivers/undo"
 	"soak/internal/node/nodedisk"
@@ -95,8 +94,8 @@ func (e *env) commands() *cobra.Command {
 	root.AddCommand(broker, help)
 	// Soak itself starts the others: the docker driver those of its faults, the simulator its
 	// workers, and shells the completion.
-	root.AddCommand(e.inner("sidecar", sidecar.Main), e.inner(docker.ThawCommand, docker.Thaw), e.inner(undo.Command, undo.Main), e.inner("relay", relay.Main), e.inner("hop", func(args []string, stdin io.Reader, _, stderr io.Writer) int {
-		return hop.Main(args, e.getenv, stdin, stderr)
+	root.AddCommand(e.inner("sidecar", sidecar.Main), e.inner(docker.ThawCommand, docker.Thaw), e.inner(undo.Command, undo.Main), e.inner("relay", tunnel.RelayMain), e.inner("hop", func(args []string, stdin io.Reader, _, stderr io.Writer) int {
+		return tunnel.HopMain(args, e.getenv, stdin, stderr)
 	}), e.inner(meter.Command, meter.Main), e.inner(nodedisk.Command, nodedisk.Main), simWorkerCommand(e), childRunCommand(e), jobPodCommand(e))
 	return root
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"soak/servers/internal/listeners"
+	"soak/servers"
 )
 
 // This file checks that the nodes form one cluster. Each check returns the mistake that the files
@@ -148,7 +148,7 @@ func (n Node) peers(nodes []Node) []Node {
 
 // interBrokerAddress is not shown if a script or a variable has yet to fill it in.
 func (n Node) interBrokerAddress() (host, port string, shown bool) {
-	host, port, shown = listeners.InterBroker(n.Outline)
+	host, port, shown = servers.InterBrokerAddress(n.Outline)
 	if old := n.Outline("advertised.host.name"); old != "" && !n.has("advertised.listeners") {
 		host, port, shown = strings.ToLower(old), n.Outline("advertised.port"), true
 	}

@@ -1,4 +1,4 @@
-package histogram_test
+package timing_test
 
 import (
 	"math"
@@ -7,17 +7,15 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
-
-	"soak/results/internal/histogram"
 )
 
 func TestQuantilesAreWithinHalfAPercent(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		values := rapid.SliceOfN(rapid.Int64Range(1, int64(time.Hour)), 1, 200).Draw(t, "values")
 		q := rapid.Float64Range(0, 1).Draw(t, "q")
-		var h histogram.Histogram
+		var h Histogram
 		for i, v := range values {
-			var one histogram.Histogram
+			var one Histogram
 			one.Add(v)
 			if i%3 == 0 {
 				h.Merge(&one)

@@ -1,6 +1,4 @@
-// Package statedir finds the folder in which Soak keeps a user's state between runs. It is apart
-// from drivers/owner so that the layers below that can use it. It creates nothing.
-package statedir
+package userfile
 
 import (
 	"fmt"
@@ -8,8 +6,8 @@ import (
 	"path/filepath"
 )
 
-// Path is $XDG_STATE_HOME/soak, or ~/.local/state/soak.
-func Path() (string, error) {
+// StateDir is $XDG_STATE_HOME/soak, or ~/.local/state/soak.
+func StateDir() (string, error) {
 	if d := os.Getenv("XDG_STATE_HOME"); filepath.IsAbs(d) {
 		return filepath.Join(d, "soak"), nil
 	}

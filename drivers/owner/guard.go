@@ -1,7 +1,4 @@
-// Package guard has things undone when the runner is killed. A guard is this program with another
-// command, in a process of its own. It waits at a pipe. The runner says there when it needs no guard
-// any more. If the pipe closes without that, the guard does its work.
-package guard
+package owner
 
 import (
 	"bufio"
@@ -19,14 +16,14 @@ import (
 // whole has 15 s.
 const startTime = 12 * time.Second
 
-// Flag stands before the command, so that a program which is not Soak's, a test of somebody's above
+// GuardFlag stands before the command, so that a program which is not Soak's, a test of somebody's above
 // all, refuses to start.
-const Flag = "--guard"
+const GuardFlag = "--guard"
 
-// Is reports whether a command line, program first, is that of a guard of a program that is to be
+// IsGuard reports whether a command line, program first, is that of a guard of a program that is to be
 // one, and not cmd/soak.
-func Is(args []string, command string) bool {
-	return len(args) > 2 && args[1] == Flag && args[2] == command
+func IsGuard(args []string, command string) bool {
+	return len(args) > 2 && args[1] == GuardFlag && args[2] == command
 }
 
 // Words between a guard and its runner.
@@ -35,23 +32,25 @@ const (
 	done  = "done"
 )
 
-// Guard is the runner's end of one.
+// Guard is the runner's end of a guard, which has things undone when the runner is killed. A guard
+// is this program with another command, in a process of its own. It waits at a pipe, and does its
+// work if that closes before the runner has dismissed it.
 type Guard struct {
 	cmd   *exec.Cmd
 	stdin io.WriteCloser
 	once  sync.Once
 }
 
-// Start starts a guard with a command of this program, and returns once it is ready. Nothing may be
+// StartGuard starts a guard with a command of this program, and returns once it is ready. Nothing may be
 // broken before.
-func Start(ctx context.Context, command string, args ...string) (*Guard, error) {
+func StartGuard(ctx context.Context, command string, args ...string) (*Guard, error) {
 	program, err := os.Executable()
 	if err != nil {
 		return nil, fmt.Errorf("finding this program, to have a guard: %w", err)
 	}
 	ctx, cancel := context.WithTimeout(ctx, startTime)
 	defer cancel()
-	g := &Guard{cmd: exec.Command(program, append([]string{Flag, command}, args...)...)}
+	g := &Guard{cmd: exec.Command(program, append([]string{GuardFlag, command}, args...)...)}
 	g.cmd.SysProcAttr = ofItsOwn()
 	said, err := g.cmd.StdoutPipe()
 	if err == nil {
@@ -91,9 +90,9 @@ func (g *Guard) Dismiss() {
 	})
 }
 
-// Keep is what the guard itself does: it says that it is ready, and calls undo when the runner is
+// KeepGuard is what the guard itself does: it says that it is ready, and calls undo when the runner is
 // gone without the word that it is not needed.
-func Keep(stdin io.Reader, stdout io.Writer, undo func() error) error {
+func KeepGuard(stdin io.Reader, stdout io.Writer, undo func() error) error {
 	if _, err := fmt.Fprintln(stdout, ready); err != nil {
 		return fmt.Errorf("saying that it is ready: %w", err)
 	}

@@ -1,4 +1,4 @@
-package relay
+package tunnel
 
 import (
 	"bytes"
@@ -35,12 +35,12 @@ func echo(t *testing.T, closeAfter int) int {
 func TestBytesGoBothWays(t *testing.T) {
 	in, feed := io.Pipe()
 	out, sink := io.Pipe()
-	args := Args(echo(t, 5))
+	args := RelayArgs(echo(t, 5))
 	if args[0] != "relay" {
 		t.Fatal(args)
 	}
 	code := make(chan int)
-	go func() { code <- Main(args[1:], in, sink, io.Discard) }()
+	go func() { code <- RelayMain(args[1:], in, sink, io.Discard) }()
 	if _, err := feed.Write([]byte("hello")); err != nil {
 		t.Fatal(err)
 	}
@@ -54,7 +54,7 @@ func TestBytesGoBothWays(t *testing.T) {
 }
 
 func TestItEndsWithWhoStartedIt(t *testing.T) {
-	if c := Main(Args(echo(t, 0))[1:], strings.NewReader(""), io.Discard, io.Discard); c != 0 {
+	if c := RelayMain(RelayArgs(echo(t, 0))[1:], strings.NewReader(""), io.Discard, io.Discard); c != 0 {
 		t.Errorf("exit code %d", c)
 	}
 }
@@ -68,7 +68,7 @@ func TestWhatCannotBeReachedIsSaid(t *testing.T) {
 	ln.Close()
 	for args, want := range map[string]int{free: 1, "": 2, "http": 2, "0": 2, "70000": 2, "1 2": 2} {
 		var said bytes.Buffer
-		if c := Main(strings.Fields(args), strings.NewReader(""), io.Discard, &said); c != want || !strings.HasPrefix(said.String(), "error: relay: ") {
+		if c := RelayMain(strings.Fields(args), strings.NewReader(""), io.Discard, &said); c != want || !strings.HasPrefix(said.String(), "error: relay: ") {
 			t.Errorf("%q: exit code %d, want %d; %q", args, c, want, said.String())
 		}
 	}

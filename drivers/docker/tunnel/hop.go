@@ -1,8 +1,4 @@
-// Package hop lets a run reach brokers whose addresses only containers on their network can dial:
-// "kafka-1:9092". The docker driver starts it (command "hop" of cmd/soak) in a container on that
-// network, with one port that is published on loopback. It speaks HTTP's CONNECT, to whoever has
-// its token, and ends with its standard input: with the runner.
-package hop
+package tunnel
 
 import (
 	"bufio"
@@ -18,36 +14,36 @@ import (
 	"soak/internal/concurrent"
 )
 
-// Port is where it listens in its container.
-const Port = 7070
+// HopPort is where a hop listens in its container.
+const HopPort = 7070
 
-// TokenVariable is the environment variable that has the token.
-const TokenVariable = "SOAK_HOP_TOKEN"
+// HopTokenVariable is the environment variable that has the token.
+const HopTokenVariable = "SOAK_HOP_TOKEN"
 
 const (
 	dialTime = 3 * time.Second
 	header   = "Proxy-Authorization"
 )
 
-// Main serves until standard input ends.
-func Main(args []string, getenv func(string) string, stdin io.Reader, stderr io.Writer) int {
-	token := getenv(TokenVariable)
+// HopMain serves until standard input ends.
+func HopMain(args []string, getenv func(string) string, stdin io.Reader, stderr io.Writer) int {
+	token := getenv(HopTokenVariable)
 	if len(args) > 0 || token == "" {
 		fmt.Fprintln(stderr, "error: hop: want no arguments, and a token\nhint: the docker driver starts it; it is of no use by hand")
 		return 2
 	}
-	l, err := net.Listen("tcp", fmt.Sprintf(":%d", Port))
+	l, err := net.Listen("tcp", fmt.Sprintf(":%d", HopPort))
 	if err != nil {
 		fmt.Fprintf(stderr, "error: hop: %v\n", err)
 		return 1
 	}
-	go Serve(l, token)
+	go ServeHop(l, token)
 	io.Copy(io.Discard, stdin) // nothing comes; however it ends, the runner is gone
 	return 0
 }
 
-// Serve connects whoever has the token, until the listener is closed.
-func Serve(l net.Listener, token string) error {
+// ServeHop connects whoever has the token, until the listener is closed.
+func ServeHop(l net.Listener, token string) error {
 	s := &http.Server{ReadHeaderTimeout: dialTime, Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method != http.MethodConnect || r.Header.Get(header) != token {
 			http.Error(w, "want CONNECT, and the token", http.StatusForbidden)
@@ -78,9 +74,9 @@ func Serve(l net.Listener, token string) error {
 // readyEvery is the pause between two questions whether a hop is there.
 const readyEvery = 50 * time.Millisecond
 
-// Await waits until the hop at an address of this machine answers: an engine accepts connections
+// AwaitHop waits until the hop at an address of this machine answers: an engine accepts connections
 // before that.
-func Await(ctx context.Context, at string) error {
+func AwaitHop(ctx context.Context, at string) error {
 	for {
 		req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+at, nil)
 		if err != nil {
@@ -96,9 +92,9 @@ func Await(ctx context.Context, at string) error {
 	}
 }
 
-// Dial has the hop at an address of this machine connect to one that it can reach. Its errors are
+// DialHop has the hop at an address of this machine connect to one that it can reach. Its errors are
 // those of a dialler.
-func Dial(ctx context.Context, at, token, addr string) (net.Conn, error) {
+func DialHop(ctx context.Context, at, token, addr string) (net.Conn, error) {
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", at)
 	if err != nil {
 		return nil, err

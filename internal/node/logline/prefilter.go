@@ -1,7 +1,4 @@
-// Package prefilter spares a regular expression the lines that cannot match it. Go's engine takes
-// microseconds for a line unless the expression begins with a literal, and a busy server writes
-// thousands of lines a second, each of which meets dozens of patterns.
-package prefilter
+package logline
 
 import (
 	"bytes"
@@ -11,14 +8,16 @@ import (
 	"unicode/utf8"
 )
 
-// Regexp is a regular expression that first looks for the texts that a match needs.
+// Regexp is a regular expression that first looks for the texts that a match needs. Go's engine
+// takes microseconds for a line unless the expression begins with a literal. A busy server writes
+// thousands of lines a second, and each meets dozens of patterns.
 type Regexp struct {
 	*regexp.Regexp
 	needed []string // each match has one of them; nil if none is known
 }
 
-// Wrap works out the texts that an expression needs.
-func Wrap(pattern *regexp.Regexp) *Regexp {
+// WithPrefilter works out the texts that an expression needs.
+func WithPrefilter(pattern *regexp.Regexp) *Regexp {
 	wrapped := &Regexp{Regexp: pattern}
 	if tree, err := syntax.Parse(pattern.String(), syntax.Perl); err == nil {
 		wrapped.needed = neededBy(tree)
@@ -26,8 +25,8 @@ func Wrap(pattern *regexp.Regexp) *Regexp {
 	return wrapped
 }
 
-// MustCompile is Wrap for a constant.
-func MustCompile(pattern string) *Regexp { return Wrap(regexp.MustCompile(pattern)) }
+// MustCompile is WithPrefilter for a constant.
+func MustCompile(pattern string) *Regexp { return WithPrefilter(regexp.MustCompile(pattern)) }
 
 // MatchString answers as regexp does.
 func (r *Regexp) MatchString(line string) bool {

@@ -1,8 +1,4 @@
-// Package histogram counts lengths of time, to tell their quantiles.
-//
-// A run of hours has thousands of histograms, one for every few seconds. HdrHistogram would take 25
-// kB for each, whatever it holds. These hold only the buckets that something is in.
-package histogram
+package timing
 
 import (
 	"maps"
@@ -15,7 +11,8 @@ const ratio = 1.01
 
 var logRatio = math.Log(ratio)
 
-// Histogram is of lengths in nanoseconds. The zero value is empty.
+// Histogram is of lengths in nanoseconds. The zero value is empty. A run of hours has thousands of
+// histograms, so each holds only the buckets in use. HdrHistogram would take 25 kB for each.
 type Histogram struct {
 	N   int64 // how many there are
 	Max int64

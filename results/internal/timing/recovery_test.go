@@ -1,4 +1,4 @@
-package recoverytime
+package timing
 
 import (
 	"slices"
@@ -25,7 +25,7 @@ func TestRecoveries(t *testing.T) {
 			RecordTopics: []history.TopicInfo{{Name: "orders", Partitions: 1}, {Name: "archive", Partitions: 1, Idle: 1}},
 			Phases:       []history.Phase{{Name: "steady", Start: 1e9}, {Name: "drain", Start: 20e9}},
 		}
-		tracker := New(run, []history.Fault{
+		tracker := NewRecoveryTracker(run, []history.Fault{
 			{ID: 1, Effective: 5e9, Healed: 10e9}, {ID: 2, Effective: 11e9, Healed: 12e9},
 			{ID: 3, Healed: 13e9}, {ID: 4, Effective: 19e9, Healed: 19.9e9}, // not confirmed; too late to tell
 		})

@@ -1,7 +1,4 @@
-// Package recoverytime measures the time to recover from each fault: from its end until every
-// record partition has acknowledged a write that began after that end. The next fault does not
-// stop the clock. The report's page and package measure both call it, so that they show one number.
-package recoverytime
+package timing
 
 import (
 	"cmp"
@@ -17,8 +14,9 @@ import (
 // leastWatch is how long the load must go on after a fault for a missing write to mean anything.
 const leastWatch = time.Second
 
-// Recovery is the time after one fault. If a partition never came back, it lasts until the end of
-// the load.
+// Recovery lasts from a fault's end until every record partition has acknowledged a write that began
+// after that end. The next fault does not stop the clock. If a partition never came back, it lasts
+// until the end of the load.
 type Recovery struct {
 	state.Window
 	Fault   int
@@ -26,8 +24,8 @@ type Recovery struct {
 	Missing int // partitions that acknowledged no new write
 }
 
-// Tracker takes the acknowledged writes of a run, in any order.
-type Tracker struct {
+// RecoveryTracker takes the acknowledged writes of a run, in any order.
+type RecoveryTracker struct {
 	faults    []history.Fault // by the time of their end
 	knowsNone bool            // the run names no record topic, so every partition counts
 	// firstAck has, for each fault, the first acknowledgement of a write that began between its end
@@ -35,9 +33,9 @@ type Tracker struct {
 	firstAck map[history.TopicPartition][]int64
 }
 
-// New follows the confirmed faults that ended during the load. Idle topics do not count.
-func New(run *history.Run, faults []history.Fault) *Tracker {
-	t := &Tracker{knowsNone: len(run.RecordTopics) == 0, firstAck: map[history.TopicPartition][]int64{}}
+// NewRecoveryTracker follows the confirmed faults that ended during the load. Idle topics do not count.
+func NewRecoveryTracker(run *history.Run, faults []history.Fault) *RecoveryTracker {
+	t := &RecoveryTracker{knowsNone: len(run.RecordTopics) == 0, firstAck: map[history.TopicPartition][]int64{}}
 	from, to := run.Phase("steady").Start, run.Phase("drain").Start
 	for _, f := range faults {
 		inLoad := f.Healed >= from && (to == 0 || f.Healed < to)
@@ -55,7 +53,7 @@ func New(run *history.Run, faults []history.Fault) *Tracker {
 }
 
 // Acked takes a write that was acknowledged.
-func (t *Tracker) Acked(p history.TopicPartition, invoke, complete int64) {
+func (t *RecoveryTracker) Acked(p history.TopicPartition, invoke, complete int64) {
 	first := t.firstAck[p]
 	if first == nil && t.knowsNone {
 		first = make([]int64, len(t.faults))
@@ -68,7 +66,7 @@ func (t *Tracker) Acked(p history.TopicPartition, invoke, complete int64) {
 }
 
 // Recoveries lists them in the order of the faults' ends.
-func (t *Tracker) Recoveries(loadEnd int64) []Recovery {
+func (t *RecoveryTracker) Recoveries(loadEnd int64) []Recovery {
 	all := make([]Recovery, len(t.faults))
 	for i, f := range t.faults {
 		all[i] = Recovery{Window: state.Window{From: f.Healed, To: f.Healed}, Fault: f.ID}

@@ -1,4 +1,4 @@
-package guard
+package owner
 
 import (
 	"bytes"
@@ -18,7 +18,7 @@ func TestAGuardUndoesWhenTheRunnerIsGone(t *testing.T) {
 	} {
 		var out bytes.Buffer
 		undone := false
-		err := Keep(strings.NewReader(c.said), &out, func() error { undone = true; return errors.New("no engine") })
+		err := KeepGuard(strings.NewReader(c.said), &out, func() error { undone = true; return errors.New("no engine") })
 		if undone != c.undoes || (err != nil) != c.undoes || out.String() != "ready\n" {
 			t.Errorf("%s: undone %t, %v, said %q", name, undone, err, out.String())
 		}
@@ -27,7 +27,7 @@ func TestAGuardUndoesWhenTheRunnerIsGone(t *testing.T) {
 
 func TestAProgramThatIsNoGuardGuardsNothing(t *testing.T) {
 	// The test binary knows no such flag: it ends without the word, and runs no test.
-	g, err := Start(t.Context(), "thaw", "a")
+	g, err := StartGuard(t.Context(), "thaw", "a")
 	if err == nil {
 		g.Dismiss()
 		t.Fatal("it was taken for a guard")

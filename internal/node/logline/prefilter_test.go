@@ -1,4 +1,4 @@
-package prefilter
+package logline
 
 import (
 	"regexp"
@@ -33,7 +33,7 @@ func FuzzAnswersAreThoseOfRegexp(f *testing.F) {
 		if err != nil {
 			t.Skip()
 		}
-		wrapped := Wrap(plain)
+		wrapped := WithPrefilter(plain)
 		if got := wrapped.MatchString(line); got != plain.MatchString(line) {
 			t.Errorf("%q matches %q: %t", pattern, line, got)
 		}

@@ -1,4 +1,4 @@
-package hop
+package tunnel
 
 import (
 	"bytes"
@@ -23,7 +23,7 @@ func listen(t *testing.T) net.Listener {
 
 func TestAHopConnectsWhoHasTheToken(t *testing.T) {
 	echo, hop := listen(t), listen(t)
-	go Serve(hop, "secret")
+	go ServeHop(hop, "secret")
 	go func() {
 		for {
 			c, err := echo.Accept()
@@ -34,10 +34,10 @@ func TestAHopConnectsWhoHasTheToken(t *testing.T) {
 		}
 	}()
 	at := hop.Addr().String()
-	if err := Await(t.Context(), at); err != nil {
+	if err := AwaitHop(t.Context(), at); err != nil {
 		t.Fatal(err)
 	}
-	conn, err := Dial(t.Context(), at, "secret", echo.Addr().String())
+	conn, err := DialHop(t.Context(), at, "secret", echo.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,11 +50,11 @@ func TestAHopConnectsWhoHasTheToken(t *testing.T) {
 	if _, err := io.ReadFull(conn, said); err != nil || string(said) != "hello" {
 		t.Errorf("got %q, %v", said, err)
 	}
-	if _, err := Dial(t.Context(), at, "wrong", echo.Addr().String()); err == nil || !strings.Contains(err.Error(), "token") {
+	if _, err := DialHop(t.Context(), at, "wrong", echo.Addr().String()); err == nil || !strings.Contains(err.Error(), "token") {
 		t.Errorf("with a wrong token: %v", err)
 	}
 	echo.Close()
-	_, err = Dial(t.Context(), at, "secret", echo.Addr().String())
+	_, err = DialHop(t.Context(), at, "secret", echo.Addr().String())
 	if op, is := errors.AsType[*net.OpError](err); !is || op.Op != "dial" || !strings.Contains(err.Error(), "refused") {
 		t.Errorf("where nobody listens: %v", err)
 	}
@@ -64,14 +64,14 @@ func TestDialingEndsWithItsContext(t *testing.T) {
 	silent := listen(t) // it accepts, and says nothing
 	ctx, cancel := context.WithCancel(t.Context())
 	time.AfterFunc(10*time.Millisecond, cancel)
-	if _, err := Dial(ctx, silent.Addr().String(), "secret", "kafka-1:9092"); !errors.Is(err, context.Canceled) {
+	if _, err := DialHop(ctx, silent.Addr().String(), "secret", "kafka-1:9092"); !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v", err)
 	}
 }
 
 func TestAHopByHand(t *testing.T) {
 	var said bytes.Buffer
-	if code := Main(nil, func(string) string { return "" }, strings.NewReader(""), &said); code != 2 || !strings.Contains(said.String(), "hint:") {
+	if code := HopMain(nil, func(string) string { return "" }, strings.NewReader(""), &said); code != 2 || !strings.Contains(said.String(), "hint:") {
 		t.Errorf("exit code %d: %s", code, said.String())
 	}
 }

@@ -1,4 +1,4 @@
-package sighting
+package servers
 
 import (
 	"testing"
@@ -7,11 +7,6 @@ import (
 
 	"soak/history"
 )
-
-type events []history.Event
-
-func (e *events) Event(x history.Event)  { *e = append(*e, x) }
-func (*events) Stats(history.NodeMetric) {}
 
 func metadata(leader, epoch int32, isr ...int32) *kmsg.MetadataResponse {
 	r := kmsg.NewPtrMetadataResponse()
@@ -27,7 +22,7 @@ func metadata(leader, epoch int32, isr ...int32) *kmsg.MetadataResponse {
 // Each broker answers from its own copy of the metadata. One that lags must not look like a change back and forth.
 func TestOnlyChangesAreTold(t *testing.T) {
 	var seen events
-	s := New("soak-1-records", &seen)
+	s := NewSightedTopic("soak-1-records", &seen)
 	told := func(want int, what string) {
 		t.Helper()
 		if len(seen) != want {

@@ -1,6 +1,4 @@
-// Package loglevel finds the level of a line in a server's log. The drivers call it while a node
-// runs, and the reports afterwards. It knows the formats of log4j, slog, zap, tracing and Seastar.
-package loglevel
+package logline
 
 import (
 	"bytes"
@@ -30,11 +28,11 @@ var levelNames = map[string]Level{
 // crashes begin what the runtimes of Go, Java and Rust write without a level.
 var crashes = regexp.MustCompile(`^(panic: |fatal error: |Exception in thread "|thread '.*' .*panicked at )`)
 
-// Patterns are a profile's patterns. The zero value knows the common formats.
-type Patterns struct{ error, warning *regexp.Regexp }
+// LevelPatterns are a profile's patterns. The zero value knows the common formats.
+type LevelPatterns struct{ error, warning *regexp.Regexp }
 
-// Compile gives the zero value with its error.
-func Compile(l history.LogLevels) (Patterns, error) {
+// CompileLevels gives the zero value with its error.
+func CompileLevels(l history.LogLevels) (LevelPatterns, error) {
 	var failed error
 	compile := func(text string) *regexp.Regexp {
 		if text == "" {
@@ -44,14 +42,14 @@ func Compile(l history.LogLevels) (Patterns, error) {
 		failed = cmp.Or(failed, err)
 		return r
 	}
-	if out := (Patterns{compile(l.Error), compile(l.Warning)}); failed == nil {
+	if out := (LevelPatterns{compile(l.Error), compile(l.Warning)}); failed == nil {
 		return out, nil
 	}
-	return Patterns{}, failed
+	return LevelPatterns{}, failed
 }
 
 // Of is a line's level, and where it stands. The level is "" if the line begins no entry.
-func (l Patterns) Of(line []byte) (level Level, from, to int) {
+func (l LevelPatterns) Of(line []byte) (level Level, from, to int) {
 	for _, own := range []struct {
 		level   Level
 		pattern *regexp.Regexp

@@ -1,18 +1,15 @@
-// Package hits words the evidence of faults of requests, so that chaos/requests and the simulator
-// give the same.
-package hits
+package chaos
 
 import (
 	"fmt"
 
-	"soak/chaos"
 	"soak/history"
 )
 
-// SoFar is the evidence of a fault in effect: "3 EndTxn requests held back".
-func SoFar(s chaos.Spec, n int64) string {
+// HitsSoFar is the evidence of a request fault in effect: "3 EndTxn requests held back".
+func HitsSoFar(s Spec, n int64) string {
 	what, done := "request", "dropped"
-	switch chaos.KindOf(s.Kind).Fate {
+	switch KindOf(s.Kind).Fate {
 	case history.FateLate:
 		done = "held back"
 	case history.FateAnswerDropped:
@@ -28,10 +25,10 @@ func SoFar(s chaos.Spec, n int64) string {
 	return fmt.Sprintf("%d %s %s %s", n, s.Request, what, done)
 }
 
-// InAll is the evidence of a fault's end, with its count.
-func InAll(s chaos.Spec, hit, answered int64) (what string, count int64) {
-	what = "requests pass again; " + SoFar(s, hit) + " in all"
-	if chaos.KindOf(s.Kind).Fate != history.FateLate {
+// HitsInAll is the evidence of a request fault's end, with its count.
+func HitsInAll(s Spec, hit, answered int64) (what string, count int64) {
+	what = "requests pass again; " + HitsSoFar(s, hit) + " in all"
+	if KindOf(s.Kind).Fate != history.FateLate {
 		return what, hit
 	}
 	// Coverage asks for one answer: a request that no broker got was only dropped.

@@ -1,4 +1,4 @@
-package statedir
+package userfile
 
 import "testing"
 
@@ -10,7 +10,7 @@ func TestOnlyAnAbsoluteStateHomeCounts(t *testing.T) {
 		"relative": "/home/user/.local/state/soak",
 	} {
 		t.Setenv("XDG_STATE_HOME", stateHome)
-		got, err := Path()
+		got, err := StateDir()
 		if got != want || err != nil {
 			t.Errorf("with XDG_STATE_HOME=%q: %q, %v; want %q", stateHome, got, err, want)
 		}

@@ -1,6 +1,4 @@
-// Package sighting makes events of the Metadata responses of servers that log none. Package outside
-// polls real brokers for it, and the simulator polls its black box.
-package sighting
+package servers
 
 import (
 	"slices"
@@ -11,19 +9,19 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
-	"soak/servers"
 )
 
-// Times of the polls.
+// Times of the polls of a SightedTopic.
 const (
-	Every   = 250 * time.Millisecond
-	Timeout = 3 * time.Second // a broker that takes longer does not answer; a busy machine takes one
+	PollEvery   = 250 * time.Millisecond
+	PollTimeout = 3 * time.Second // a broker that takes longer does not answer; a busy machine takes one
 )
 
-// Topic turns answers into events, one for each change.
-type Topic struct {
+// SightedTopic turns a topic's Metadata responses into events, one for each change. Package outside
+// polls real brokers for it, and the simulator polls its black box.
+type SightedTopic struct {
 	topic string
-	sink  servers.Sink
+	sink  Sink
 
 	mu      sync.Mutex
 	answers map[int32]bool
@@ -31,13 +29,13 @@ type Topic struct {
 	parts   map[int32]history.PartitionSeen
 }
 
-// New watches one topic.
-func New(topic string, sink servers.Sink) *Topic {
-	return &Topic{topic: topic, sink: sink, answers: map[int32]bool{}, retired: map[int32]bool{}, parts: map[int32]history.PartitionSeen{}}
+// NewSightedTopic watches one topic.
+func NewSightedTopic(topic string, sink Sink) *SightedTopic {
+	return &SightedTopic{topic: topic, sink: sink, answers: map[int32]bool{}, retired: map[int32]bool{}, parts: map[int32]history.PartitionSeen{}}
 }
 
 // Silent takes a poll without a response.
-func (s *Topic) Silent(broker int32, why string) {
+func (s *SightedTopic) Silent(broker int32, why string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if was, known := s.answers[broker]; known && !was {
@@ -48,7 +46,7 @@ func (s *Topic) Silent(broker int32, why string) {
 }
 
 // Missed reports whether a broker is silent, and not known to be retired.
-func (s *Topic) Missed(broker int32) bool {
+func (s *SightedTopic) Missed(broker int32) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	answers, known := s.answers[broker]
@@ -56,7 +54,7 @@ func (s *Topic) Missed(broker int32) bool {
 }
 
 // Retire takes the news that the cluster no longer needs a broker, unless that has answered since.
-func (s *Topic) Retire(broker int32) {
+func (s *SightedTopic) Retire(broker int32) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.answers[broker] {
@@ -66,7 +64,7 @@ func (s *Topic) Retire(broker int32) {
 }
 
 // Answer takes the response to a poll.
-func (s *Topic) Answer(broker int32, resp *kmsg.MetadataResponse) {
+func (s *SightedTopic) Answer(broker int32, resp *kmsg.MetadataResponse) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.answers[broker] {
@@ -84,9 +82,9 @@ func (s *Topic) Answer(broker int32, resp *kmsg.MetadataResponse) {
 	}
 }
 
-// partition takes what a broker says of a partition. Every broker answers from its own copy of the metadata, which may lag. So a later epoch
+// partition takes what a broker says of a partition. PollEvery broker answers from its own copy of the metadata, which may lag. So a later epoch
 // counts, and of one epoch the leader's own word, or that of any broker while the leader says nothing.
-func (s *Topic) partition(broker int32, p *kmsg.MetadataResponseTopicPartition, up []kmsg.MetadataResponseBroker) {
+func (s *SightedTopic) partition(broker int32, p *kmsg.MetadataResponseTopicPartition, up []kmsg.MetadataResponseBroker) {
 	now := history.PartitionSeen{
 		Topic: s.topic, Partition: p.Partition, Leader: p.Leader, LeaderEpoch: p.LeaderEpoch,
 		ISR: slices.Sorted(slices.Values(p.ISR)), Replicas: slices.Clone(p.Replicas),
