@@ -118,7 +118,7 @@ func TestErrorsSayWhere(t *testing.T) {
 		{"a lifetime of plain producers", "faults:", "workloads: {produce: {lifetime: 5s}}\nfaults:", 6, 33, "only idempotent producers come and go", "idempotent: true"},
 		{"a lifetime too short", "faults:", "workloads: {produce: {idempotent: true, lifetime: 5ms}}\nfaults:", 6, 51, "lifetime: 5ms is not between 100ms", ""},
 		{"a value larger than a batch", "faults:", "workloads: {produce: {value_bytes: 1048505}}\nfaults:", 6, 36, "a client's batch holds 1048576 bytes", "1048504 is the most"},
-		{"not YAML", "nodes: 3", "nodes: [3", 2, 1, "expected ',' or ']'", ""},
+		{"not YAML", "nodes: 3", "nodes: [3", 2, 8, "expected ',' or ']'", ""},
 		{"an alias", "nodes: 3", "nodes: *n", 2, 8, "", ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 )
 
 // disruption is a step that is no request: it stops or starts nodes, waits, or chooses names.

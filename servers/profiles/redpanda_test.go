@@ -3,7 +3,7 @@ package profiles
 import (
 	"testing"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 
 	"soak/servers"
 )

@@ -6,11 +6,10 @@ import (
 	"io"
 	"regexp"
 	"slices"
-	"sort"
 	"strings"
 	"unicode/utf8"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 
 	"soak/internal/input/userfile"
 )
@@ -45,7 +44,7 @@ func (f *file) documents(src []byte) ([]Node, error) {
 	}
 	roots, err := parse(text)
 	if err != nil {
-		f.syntax(text)
+		f.syntax(err)
 		return nil, f.err
 	}
 	if len(roots) > mostFields {
@@ -86,33 +85,24 @@ func parse(text string) (roots []*yaml.Node, err error) {
 	}
 }
 
-var (
-	errorPrefix   = regexp.MustCompile(`^yaml: (line \d+: )?`)
-	unknownAnchor = regexp.MustCompile(`^unknown anchor '(.*)'`)
-)
-
-// syntax reports why the library refuses a text. The library names the line where the enclosing
-// mapping begins, or no line. So this searches the first line with which the same error appears.
-func (f *file) syntax(text string) {
-	lines := strings.SplitAfter(text, "\n")
-	errorUpTo := func(last int) string {
-		// Without the empty line, the words would differ for a mapping that begins in the first.
-		_, err := parse("\n" + strings.Join(lines[:last], ""))
-		return fmt.Sprint(err)
+// syntax reports why the library refuses a text.
+func (f *file) syntax(err error) {
+	refusal, hasPlace := errors.AsType[*yaml.LoadError](err)
+	if !hasPlace {
+		f.fail(1, 1, "", err.Error())
+		return
 	}
-	whole := errorUpTo(len(lines))
-	line := sort.Search(len(lines), func(last int) bool { return errorUpTo(last) == whole })
-	col, hint, msg := 1, "", errorPrefix.ReplaceAllString(whole, "")
-	content := string(f.line(line))
-	if m := unknownAnchor.FindStringSubmatch(msg); m != nil { // the name may be a password
-		before, _, _ := strings.Cut(content, "*"+m[1])
-		col, hint, msg = utf8.RuneCountInString(before)+1, quoteTheStar, noAnchor
-	}
-	if strings.HasPrefix(strings.TrimLeft(content, " "), "\t") {
+	at, hint, msg := refusal.Mark, "", refusal.Message
+	isUnclosed := refusal.Stage == yaml.ScannerStage || strings.Contains(msg, "expected ','")
+	switch {
+	case strings.HasPrefix(msg, "unknown anchor"):
+		hint, msg = quoteTheStar, noAnchor // The library's message quotes what may be a password.
+	case strings.HasPrefix(strings.TrimLeft(string(f.line(at.Line)), " "), "\t"):
 		hint = "the line is indented with a tab, and YAML takes spaces alone"
+	case isUnclosed && refusal.ContextMark.Line > 0:
+		at = refusal.ContextMark // A key, quote or bracket begins here, and never ends.
+	case misplaced.MatchString(string(f.line(at.Line - 1))):
+		at.Line-- // A key without its space shows only in the next line.
 	}
-	if misplaced.MatchString(string(f.line(line - 1))) { // a key without its space shows at the next
-		line--
-	}
-	f.fail(line, col, hint, msg)
+	f.fail(max(1, at.Line), max(1, at.Column), hint, msg)
 }

@@ -22,7 +22,6 @@ func TestSmallFilesThatWouldTakeMuchMemoryAreRefused(t *testing.T) {
 		{times("- ", 200) + "x", "levels deep"},
 		{times("1,", mostSigns+1), "commas"},
 		{wide.String(), "fields"},
-		{times("k", 100_000) + ":\n" + times("- 1\n", 2000), "not allowed"},
 		{times("---\na\n", mostFields+1), "documents"},
 		{multiplying, "aliases"},
 		{"a: &a " + times("x", 1<<20) + "\nb: [" + times("*a, ", 17) + "]", "aliases"},

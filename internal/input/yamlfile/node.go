@@ -3,7 +3,7 @@ package yamlfile
 import (
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 )
 
 // Node is a place in a file of somebody else's making, whose other fields are of no interest. The

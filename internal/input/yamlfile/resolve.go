@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 )
 
 const (
@@ -41,7 +41,7 @@ func (r *resolver) resolve(n *yaml.Node, depth int) *yaml.Node {
 		return n.Alias
 	}
 	switch {
-	case !r.hasOwnTag(n):
+	case !hasOwnTag(n):
 	case !r.foreign:
 		r.failAt(n, "put a value that begins with ! in quotes", "YAML takes this for a tag")
 	case n.Tag != "!reset": // that one stays, for Node.Fields
@@ -63,15 +63,11 @@ func (r *resolver) resolve(n *yaml.Node, depth int) *yaml.Node {
 	return n
 }
 
-// hasOwnTag reports whether a node has a tag that is not YAML's. It looks at the text too, because
-// the library drops a lone "!", which would invert a shell command.
-func (f *file) hasOwnTag(n *yaml.Node) bool {
-	line := f.line(n.Line)
-	isTagged := n.Style&yaml.TaggedStyle != 0
-	if !isTagged && n.Kind == yaml.ScalarNode {
-		return n.Column <= len(line) && line[n.Column-1] == '!'
-	}
-	return !slices.Contains([]string{"!!str", "!!int", "!!float", "!!bool", "!!null", "!!seq", "!!map"}, n.Tag)
+// hasOwnTag reports whether a node has a tag that is not YAML's. A lone "!" is one too: dropping it
+// would invert a shell command.
+func hasOwnTag(n *yaml.Node) bool {
+	isTagged := n.Tag == "!" || n.Style&yaml.TaggedStyle != 0
+	return isTagged && !slices.Contains([]string{"!!str", "!!int", "!!float", "!!bool", "!!null", "!!seq", "!!map"}, n.Tag)
 }
 
 // mapping checks the keys of a mapping, and puts the fields of merge keys (<<) behind its own.

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 )
 
 // Bool reads true and false as YAML 1.2 writes them, and as YAML 1.1 does, which Kubernetes reads.

@@ -7,7 +7,7 @@ import (
 	"time"
 	"unicode/utf16"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 )
 
 // flat writes a document in one line.
@@ -53,6 +53,7 @@ func TestParse(t *testing.T) {
 		{"UTF-16, big end first", inUTF16(plain, false), parsed},
 		{"marked as a document", "---\n" + plain + "...\n", parsed},
 		{"no last line end", strings.TrimSuffix(plain, "\n"), parsed},
+		{"addresses in brackets", "a: [:9092, postgres://h/d?ssl=off]\n", "{a=[:9092 postgres://h/d?ssl=off]}"},
 		{"anchor and alias", "a: &x 5\nb: *x\n", "{a=5 b=5}"},
 		{"alias of fields", "a: &x {p: 1, q: 2}\nb: *x\n", "{a={p=1 q=2} b={p=1 q=2}}"},
 		{"merge key", "a: &x {p: 1, q: 2}\nb:\n  <<: *x\n  q: 3\n", "{a={p=1 q=2} b={q=3 p=1}}"},
@@ -82,11 +83,13 @@ func TestParseRefuses(t *testing.T) {
 		{"an alias within its own anchor", "a: &x\n  b: *x\n", "no anchor stands before this alias"},
 		{"a merge of a word", "a: {<<: 5}\n", "<< wants fields"},
 		{"a key twice", "a: 1\nb: 2\na: 3\n", `3:1: mapping key "a" already defined at line 1`},
-		{"a line with too little indentation", "# a\nb:\n  c: 1\n  d:\n    e: 1\n   f: 2\ng: 3\n", ":6:1: "},
-		{"an open quote", "a: \"b\nc: 1\nd: 2\n", ":1:1: "},
+		{"a line with too little indentation", "# a\nb:\n  c: 1\n  d:\n    e: 1\n   f: 2\ng: 3\n", ":6:4: "},
+		{"an open quote", "a: \"b\nc: 1\nd: 2\n", ":1:4: "},
 		{"a template", "a: {{ .Values.b }}\n", "1:5: a key must be a single value"},
 		{"no space in braces", "a: {b:1}\n", "1:5: a space must follow the colon"},
 		{"a negated command", "a: 1\nb: ! pgrep java\n", "2:4: YAML takes this for a tag"},
+		{"a negated command with an anchor", "a: &c ! pgrep java\n", "1:4: YAML takes this for a tag"},
+		{"a key without a colon", "a: 1\nb 2\nc: 3\n", ":2:1: "},
 		{"a tab", "a:\n\tb: 1\n", "2:"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
