@@ -18,7 +18,7 @@ type Assessment struct {
 }
 
 // Assess applies the guards to a plan, and changes nothing in the cluster. If they refuse, the
-// error is a *Refusal. run.Attach calls it; call it before that to show users what they agree to.
+// error is a *Refusal. run.Prepare calls it, so that users see what they agree to.
 func Assess(ctx context.Context, to *connect.Cluster, plan Breaks) (*Assessment, error) {
 	client, err := to.Client()
 	if err != nil {

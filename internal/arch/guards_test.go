@@ -88,7 +88,7 @@ func TestCommandsFromFilesNeedConsent(t *testing.T) {
 	checkUsers(t, uses, []string{".ForProcesses", ".ForImage", "commands.Read", "gate.Load"}, map[string]string{
 		"run/launch":            "profiles, in Setup.Place",
 		"servers/profiles":      "an example, which starts nothing",
-		"run/platform":          "the file of --nodes",
+		"run/platform":          "the file of --commands",
 		"drivers/undo":          "the same, for soak heal",
 		"cmd/soak/internal/cli": "gate files",
 	}, "call consent.ForFile before that file's commands can start")
