@@ -55,8 +55,8 @@ const summaryShown = 10
 // summaryLogged bounds the groups of errors and warnings in a summary.
 const summaryLogged = 5
 
-// summarise gives a run in Markdown, for a build server's page: the verdict, what was violated, what
-// holds, the faults, groups and transactions, and what the nodes logged.
+// summarise gives a run in Markdown, for a build server's page: the verdict, what was violated,
+// what holds, the faults, groups and transactions, and what the nodes logged.
 func summarise(run *history.Run, rep *checkers.Report, facts *report.Facts, logged []serverlog.Group) []byte {
 	s := summary{Run: run, Report: rep, Faults: facts.Faults, Groups: facts.Groups, Transactions: facts.Transactions}
 	s.Excused = narrate.AllExcused(rep)

@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// InterBrokerAddress returns the advertised address of the inter-broker listener. An empty host stands for
-// the name of the broker's machine.
+// InterBrokerAddress returns the advertised address of the inter-broker listener. An empty host
+// stands for the name of the broker's machine.
 func InterBrokerAddress(setting func(name string) string) (host, port string, found bool) {
 	wanted := cmp.Or(setting("inter.broker.listener.name"), setting("security.inter.broker.protocol"), "PLAINTEXT")
 	for entry := range strings.SplitSeq(cmp.Or(setting("advertised.listeners"), setting("listeners")), ",") {

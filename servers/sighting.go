@@ -82,8 +82,9 @@ func (s *SightedTopic) Answer(broker int32, resp *kmsg.MetadataResponse) {
 	}
 }
 
-// partition takes what a broker says of a partition. PollEvery broker answers from its own copy of the metadata, which may lag. So a later epoch
-// counts, and of one epoch the leader's own word, or that of any broker while the leader says nothing.
+// partition takes what a broker says of a partition. Every broker answers from its own copy of
+// the metadata, which may lag. So a later epoch counts, and of one epoch the leader's own word, or
+// that of any broker while the leader says nothing.
 func (s *SightedTopic) partition(broker int32, p *kmsg.MetadataResponseTopicPartition, up []kmsg.MetadataResponseBroker) {
 	now := history.PartitionSeen{
 		Topic: s.topic, Partition: p.Partition, Leader: p.Leader, LeaderEpoch: p.LeaderEpoch,

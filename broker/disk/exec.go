@@ -22,8 +22,9 @@ type target interface {
 }
 
 // Do executes everything that waits in one queue (the raft log's, or the partition logs'): it writes all of it in order, then
-// syncs all files that a synced operation touched with one call of sync (SyncParallel, or the simulator's), and answers a
-// completion for every operation, in the order given. The two queues may be in Do at the same time, each once; reads are executed too.
+// syncs all files that a synced operation touched with one call of sync (SyncParallel, or the
+// simulator's), and answers a completion for every operation, in the order given. The two queues
+// may be in Do at the same time, each once; reads are executed too.
 //
 // After a failed write or sync the log concerned is poisoned: what it holds on disk is not known. Every operation of this call on it fails, and so does every later
 // one. When sync fails that is every log synced, for nobody says which file it was.

@@ -48,9 +48,9 @@ type output struct {
 	verdict Verdict
 }
 
-// start runs the program to its end, and writes to progress what it logs. When ctx ends, the program
-// gets this process's signal or SIGTERM, and is killed after grace. If it prints no verdict, the
-// error is an *exitcode.Error with the run's own code and hint.
+// start runs the program to its end, and writes to progress what it logs. When ctx ends, the
+// program gets this process's signal or SIGTERM, and is killed after grace. If it prints no
+// verdict, the error is an *exitcode.Error with the run's own code and hint.
 func (r Runner) start(ctx context.Context, words []string, input []byte, grace time.Duration, progress io.Writer) (output, error) {
 	var out, said bytes.Buffer
 	cmd := exec.CommandContext(ctx, r.Program, slices.Concat(words, []string{"--out", r.Out, "--json"})...)

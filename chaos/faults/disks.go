@@ -12,10 +12,10 @@ import (
 	"soak/internal/node/faultshim"
 )
 
-// Disk faults are made by the fault shim of the reference broker (internal/node/faultshim): a full, slow
-// or failing disk, and loss of power. This file keeps the leases, and looks at the effect in the
-// data path: a small file is written, synced and read back by the way that the broker's own calls
-// take, before, during and after. What the broker's own calls met is counted.
+// Disk faults are made by the fault shim of the reference broker (internal/node/faultshim): a full,
+// slow or failing disk, and loss of power. This file keeps the leases, and looks at the effect in
+// the data path: a small file is written, synced and read back by the way that the broker's own
+// calls take, before, during and after. What the broker's own calls met is counted.
 
 const (
 	// askTime bounds one question to a shim.

@@ -22,8 +22,8 @@ import (
 //   - Nodes or disks: implement Effect in a new file, modelled on freezing.go. Select it in a case
 //     at the top of Engine.effect.
 //   - Network links: no code is needed if the Class, Links and Targets of its chaos.Kind describe
-//     it. Otherwise extend both drivers: the proxies in drivers/process/links.go (linkFault.Inject),
-//     and the sidecar in drivers/docker/partition.go.
+//     it. Otherwise extend both drivers: the proxies in drivers/process/links.go, and the
+//     sidecar in drivers/docker/partition.go.
 //   - The admin API: implement the interface administrator of run/moves.go, as chaos/reassign does.
 //     Register it in Run.administrators.
 //   - Requests: name what happens to them with a Fate in history/attempt.go, and set that in the

@@ -1,6 +1,6 @@
 // Package loop is what all runs share: phases, load, final read, and the queue of actions.
-// chaos/runloop adds a scenario's schedule of faults, and drivers/attached a policy that never breaks
-// an unhealthy cluster. Each keeps a Run.
+// chaos/runloop adds a scenario's schedule of faults, and drivers/attached a policy that never
+// breaks an unhealthy cluster. Each keeps a Run.
 //
 // The simulator runs it too, so it has no clock and no goroutine. Times are Unix ns.
 package loop

@@ -35,9 +35,9 @@ var unsynced = Cause{
 }
 
 // ForProfile is the scenario for a server that is only seen from outside, and notes of what it
-// leaves out: the load that only the reference broker's metadata is made for, and faults that cannot
-// be brought about. A node's session is at least as long as the server bears. Faults that wait for
-// an event which such a server does not report come at their time.
+// leaves out: the load that only the reference broker's metadata is made for, and faults that
+// cannot be brought about. A node's session is at least as long as the server bears. Faults that
+// wait for an event which such a server does not report come at their time.
 func (s *Scenario) ForProfile(p servers.Profile, can chaos.Capabilities) (*Scenario, []string) {
 	s = s.InLayout(p)
 	c := s.clone()

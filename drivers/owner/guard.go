@@ -16,12 +16,12 @@ import (
 // whole has 15 s.
 const startTime = 12 * time.Second
 
-// GuardFlag stands before the command, so that a program which is not Soak's, a test of somebody's above
-// all, refuses to start.
+// GuardFlag stands before the command, so that a program which is not Soak's, a test of somebody's
+// above all, refuses to start.
 const GuardFlag = "--guard"
 
-// IsGuard reports whether a command line, program first, is that of a guard of a program that is to be
-// one, and not cmd/soak.
+// IsGuard reports whether a command line, program first, is that of a guard of a program that is to
+// be one, and not cmd/soak.
 func IsGuard(args []string, command string) bool {
 	return len(args) > 2 && args[1] == GuardFlag && args[2] == command
 }
@@ -41,8 +41,8 @@ type Guard struct {
 	once  sync.Once
 }
 
-// StartGuard starts a guard with a command of this program, and returns once it is ready. Nothing may be
-// broken before.
+// StartGuard starts a guard with a command of this program, and returns once it is ready. Nothing
+// may be broken before.
 func StartGuard(ctx context.Context, command string, args ...string) (*Guard, error) {
 	program, err := os.Executable()
 	if err != nil {
@@ -90,8 +90,8 @@ func (g *Guard) Dismiss() {
 	})
 }
 
-// KeepGuard is what the guard itself does: it says that it is ready, and calls undo when the runner is
-// gone without the word that it is not needed.
+// KeepGuard is what the guard itself does: it says that it is ready, and calls undo when the runner
+// is gone without the word that it is not needed.
 func KeepGuard(stdin io.Reader, stdout io.Writer, undo func() error) error {
 	if _, err := fmt.Fprintln(stdout, ready); err != nil {
 		return fmt.Errorf("saying that it is ready: %w", err)

@@ -3,8 +3,9 @@
 // holds its lock: a runner killed with SIGKILL loses it with its life, so nothing has to be written at the end for the
 // next run to know. Only leftovers are ever removed, so two runs side by side never meet.
 //
-// The drivers use it: drivers/process records its processes and folders here, drivers/docker puts the ids into labels. The
-// package starts only guards, and signals a process only after making sure that it is the one that was recorded.
+// The drivers use it: drivers/process records its processes and folders here, drivers/docker puts
+// the ids into labels. The package starts only guards, and signals a process only after making sure
+// that it is the one that was recorded.
 //
 // The state directory is $XDG_STATE_HOME/soak, or ~/.local/state/soak.
 package owner

@@ -42,8 +42,8 @@ const (
 )
 
 // Produce generates the produce workload: producers, each over all partitions in turn, with dense sequences from 0 per
-// producer and partition, at a fixed rate. When a bound of operations under way is reached, a slot is missed;
-// no error stops it or is retried (a retried batch would be the same record twice);
+// producer and partition, at a fixed rate. When a bound of operations under way is reached, a slot
+// is missed; no error stops it or is retried (a retried batch would be the same record twice);
 // idempotent producers' clients may send again what is not answered.
 type Produce struct {
 	c          ProduceConfig

@@ -105,8 +105,8 @@ func (r *Room) hasMemory(others int) bool {
 func (r *Room) began() { r.sinceLast = 0 }
 
 // Suffered reports whether the runs beside it have starved a run that has ended, and then admits
-// fewer at a time. unharmed says that its outcome rules that out. blamesMachine is checkers.BlamesMachine of
-// its verdict. Without a Room, no run suffers.
+// fewer at a time. unharmed says that its outcome rules that out. blamesMachine is
+// checkers.BlamesMachine of its verdict. Without a Room, no run suffers.
 func (r *Room) Suffered(crowd Crowd, unharmed, blamesMachine bool) bool {
 	if r == nil {
 		return false

@@ -9,8 +9,8 @@ import (
 // refuse to start. While its disk is slow, it may lag and leave ISRs. It must not acknowledge what
 // it failed to store, hold up partitions that it does not lead, or stay broken after the healing.
 //
-// The driver tells a lawful exit from a crash (servers.Collector.MayRefuse), so no-crash accuses any
-// other node, and this one before its first refused call.
+// The driver tells a lawful exit from a crash (servers.Collector.MayRefuse), so no-crash accuses
+// any other node, and this one before its first refused call.
 
 // HampersDisk reports whether a fault has refused or delayed the calls of a profile's real node.
 func (s *Shared) HampersDisk(f *history.Fault) bool {

@@ -92,8 +92,8 @@ func AwaitHop(ctx context.Context, at string) error {
 	}
 }
 
-// DialHop has the hop at an address of this machine connect to one that it can reach. Its errors are
-// those of a dialler.
+// DialHop has the hop at an address of this machine connect to one that it can reach. Its errors
+// are those of a dialler.
 func DialHop(ctx context.Context, at, token, addr string) (net.Conn, error) {
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", at)
 	if err != nil {

@@ -16,7 +16,8 @@ const relayDialTime = 2 * time.Second
 // RelayArgs is the command line of a relay to a port, with the command's name first.
 func RelayArgs(port int) []string { return []string{"relay", strconv.Itoa(port)} }
 
-// RelayMain relays until either side ends, and returns the exit code: 0, 1 when the port could not be reached or broke off, 2 for usage.
+// RelayMain relays until either side ends, and returns the exit code: 0, 1 when the port could not
+// be reached or broke off, 2 for usage.
 func RelayMain(args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	port := 0
 	if len(args) == 1 {

@@ -10,8 +10,8 @@ import (
 )
 
 // Commands hands the nodes over to shell commands, and gives the file of them that `soak run
-// --commands` takes. From then on Kill, Stop and StartNode are not to be used. Close ends nodes that
-// the commands have started; so does the end of this process.
+// --commands` takes. From then on Kill, Stop and StartNode are not to be used. Close ends nodes
+// that the commands have started; so does the end of this process.
 func (c *Cluster) Commands() (file string, err error) {
 	script := filepath.Join(c.dir, "node.sh")
 	if err := os.WriteFile(script, fmt.Appendf(nil, nodeScript, shellWord(c.dir), os.Getpid()), 0o644); err != nil {

@@ -16,8 +16,8 @@ var (
 )
 
 // PlaceIn finds the first frame of the server's own code in the report of a crash, in the form of
-// Bug.Place. The report is a stack trace, or any text that contains what servers.Tail quotes of one.
-// The result is "" if the report shows no frame.
+// Bug.Place. The report is a stack trace, or any text that contains what servers.Tail quotes of
+// one. The result is "" if the report shows no frame.
 func PlaceIn(report string) string {
 	lines := strings.Split(report, "\n")
 	if m := rustPanic.FindStringSubmatch(report); m != nil {

@@ -14,9 +14,9 @@ import (
 // leastWatch is how long the load must go on after a fault for a missing write to mean anything.
 const leastWatch = time.Second
 
-// Recovery lasts from a fault's end until every record partition has acknowledged a write that began
-// after that end. The next fault does not stop the clock. If a partition never came back, it lasts
-// until the end of the load.
+// Recovery lasts from a fault's end until every record partition has acknowledged a write that
+// began after that end. The next fault does not stop the clock. If a partition never came back, it
+// lasts until the end of the load.
 type Recovery struct {
 	state.Window
 	Fault   int
@@ -33,7 +33,8 @@ type RecoveryTracker struct {
 	firstAck map[history.TopicPartition][]int64
 }
 
-// NewRecoveryTracker follows the confirmed faults that ended during the load. Idle topics do not count.
+// NewRecoveryTracker follows the confirmed faults that ended during the load. Idle topics do not
+// count.
 func NewRecoveryTracker(run *history.Run, faults []history.Fault) *RecoveryTracker {
 	t := &RecoveryTracker{knowsNone: len(run.RecordTopics) == 0, firstAck: map[history.TopicPartition][]int64{}}
 	from, to := run.Phase("steady").Start, run.Phase("drain").Start
