@@ -53,7 +53,7 @@ func Round(folder *results.Folder, failure *checkers.Failure) (*results.Folder, 
 // isRound reports whether the stored run had a cluster that earlier rounds had aged.
 func (c *Case) isRound() bool { return night.In(filepath.Dir(c.folder.Path())) }
 
-// chooseNight has each try repeat the night: its seed draws the same rounds again.
+// chooseNight has each try repeat the night: in one build, its seed draws the same rounds again.
 func (c *Case) chooseNight() (choice, error) {
 	journal, err := night.Read(c.folder.Path())
 	if err != nil {

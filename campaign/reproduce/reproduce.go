@@ -13,6 +13,8 @@ import (
 	"soak/chaos/scenario"
 	"soak/internal/input/night"
 	"soak/internal/input/runfiles"
+	"soak/internal/input/runspec"
+	"soak/internal/version"
 	"soak/results/track"
 	"soak/results/words"
 )
@@ -114,6 +116,21 @@ type search struct {
 	wanted    int  // clean runs
 	exact     bool // the first try is the stored simulation
 	sameBuild bool
+	redrawn   bool // see Case.redraws
+}
+
+// redraws reports whether the tries draw from the seed of a run that another build of Soak made.
+// They may then get other rounds, or another search. A comparison counts its searches itself.
+func (c *Case) redraws(key string, o Options) bool {
+	searches := c.finding() != nil && key == whole && o.Compare == nil
+	if c.night == nil && !searches {
+		return false
+	}
+	if v := version.Get(); c.run.Version != v.Version || c.run.Commit != v.Commit {
+		return true
+	}
+	ranOwnProgram := c.run.Server == nil && c.run.Driver != "docker" // else it may be an image's checksum
+	return ranOwnProgram && c.run.Checksum != runspec.OwnChecksum()
 }
 
 // Reproduce tries until the failure is decided. When ctx ends, it returns what the tries so far
@@ -139,6 +156,7 @@ func (c *Case) Reproduce(ctx context.Context, o Options) (*Result, error) {
 	s := &search{Result: Result{Failure: c.failure.ID, Scenario: chosen.what}, o: o, key: chosen.key, wanted: o.Times}
 	s.known, c.roots = c.rateOf(s.key)
 	s.exact, s.sameBuild = c.exact() && s.key == whole, checksum != "" && checksum == c.run.Checksum && !c.altered && !c.exact()
+	s.redrawn = c.redraws(s.key, o)
 	if o.Times == 0 {
 		s.wanted = s.known.tries()
 	}
@@ -172,7 +190,7 @@ func (c *Case) Reproduce(ctx context.Context, o Options) (*Result, error) {
 // out.
 func (s *search) measured() series {
 	shown, clean := s.count(Shown), s.count(Clean)
-	if s.o.Compare != nil {
+	if s.o.Compare != nil || s.redrawn {
 		return series{}
 	}
 	if shown == 0 && (!s.sameBuild || s.o.First || s.known.rulesOut(clean)) {
@@ -243,6 +261,9 @@ func (s *search) conclude(stopped bool) {
 		s.Sentence = "stopped after " + words.Plural(int64(clean), "clean run")
 	case clean < enough:
 		s.Sentence = "no verdict in " + of(Undecided)
+	case s.redrawn:
+		s.Sentence = "no failure in " + of(Clean)
+		s.Proves = "nothing, as another build of Soak made the run, and this one may draw something else from its seed: use that build"
 	case s.key == window && s.known.shown == 0:
 		s.Sentence = "no failure in " + of(Clean)
 		s.Proves = "nothing, as this part of the run has never shown it: use soak shrink on the build that failed, or --whole"
