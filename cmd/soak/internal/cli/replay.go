@@ -119,8 +119,12 @@ func (e *env) replay(f *replayFlags, s *source) (int, error) {
 		a = campaign.Simulate(job) // only the whole run has a hash to compare
 	}
 	if mayDiffer && s.Hash != a.Hash {
-		if code == exitViolated && s.failsAlike(a) {
-			return code, e.print("the same outcome, with all recorded findings: %s %s; but another build's run is not the same bit for bit\n", length, how)
+		length = a.Virtual.Round(time.Millisecond)
+		switch {
+		case s.folder == nil && len(a.Failures) > 0: // a file records no failures to compare with
+			return exitViolated, e.print("another run than the recorded one, with a violation: %s %s\n", length, how)
+		case s.folder != nil && s.failsAlike(a):
+			return exitViolated, e.print("the same outcome, with all recorded findings: %s %s; but another build's run is not the same bit for bit\n", length, how)
 		}
 		return 0, e.notRepeated(s, a)
 	}

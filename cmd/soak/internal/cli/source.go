@@ -119,9 +119,6 @@ func (s *source) otherBuild() bool {
 
 // failsAlike reports whether the recorded run has failures, and a simulation has them all too.
 func (s *source) failsAlike(a *campaign.Answer) bool {
-	if s.folder == nil {
-		return false
-	}
 	r, err := s.folder.Report()
 	if err != nil {
 		return false
