@@ -139,6 +139,23 @@ func (p *faultPolicy) fault(kinds ...string) scenario.Fault {
 	case k.Class == chaos.Cycling: // one node after the other
 		f.Every, f.For = 2*time.Second, scenario.Fixed(time.Duration(max(1, p.s.Nodes-1))*startTime)
 	}
+	return p.widen(f)
+}
+
+// widen gives faults of a real server's links values that the common drawer does not reach.
+func (p *faultPolicy) widen(f scenario.Fault) scenario.Fault {
+	if p.Simulated {
+		return f
+	}
+	switch f.Kind {
+	case chaos.Flapping: // a step may outlast the session, and the fault has time for three
+		f.Every = p.Millis(p.draw.Every.Low, p.draw.Every.High)
+		f.For = scenario.Fixed(max(f.For.Fixed, 3*f.Every))
+	case chaos.Reset:
+		f.Every = p.Millis(200*time.Millisecond, 2*time.Second)
+	case chaos.Loss:
+		f.PPM = gen.Pick[int64](p, 20_000, 100_000, 200_000)
+	}
 	return f
 }
 
