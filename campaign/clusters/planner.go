@@ -37,6 +37,9 @@ type Planner struct {
 	underWay map[uint64]Step
 	// tries counts the trials that had a value. One with an outcome counts as mostTries.
 	tries map[string]int
+
+	trials    []extreme.Trial
+	dealtFrom *survey // the one that trials belong to
 }
 
 // NewPlanner plans for a shard. The survey that it learns decides what kind of campaign it plans.
@@ -67,14 +70,19 @@ func (p *Planner) Next(seed uint64, length time.Duration) (s Step, found bool) {
 // aroundPoints is how long a run of crash points takes without any: its start, and its last stops.
 const aroundPoints = 100 * time.Second
 
-// ownTrials are the shard's part of one pass over all values.
-func (p *Planner) ownTrials() (own []extreme.Trial) {
+// ownTrials returns the shard's part of one pass over all values. Dealing them is slow, and a hunt
+// asks after every run.
+func (p *Planner) ownTrials() []extreme.Trial {
+	if p.dealtFrom == p.survey {
+		return p.trials
+	}
+	p.dealtFrom, p.trials = p.survey, nil
 	for position, t := range p.survey.catalogue().Pass(0) {
 		if p.part.Takes(uint64(position)) {
-			own = append(own, t)
+			p.trials = append(p.trials, t)
 		}
 	}
-	return own
+	return p.trials
 }
 
 // nextTrial is the first one with values that are still to try, and has only those; nil if there
@@ -89,7 +97,7 @@ func (p *Planner) nextTrial() *extreme.Trial {
 		return p.tries[v.String()] >= mostTries
 	}
 	for _, t := range p.ownTrials() {
-		t.Values = slices.DeleteFunc(t.Values, isTaken)
+		t.Values = slices.DeleteFunc(slices.Clone(t.Values), isTaken)
 		if len(t.Values) > 0 {
 			return &t
 		}
