@@ -78,7 +78,7 @@ func TestOtherWorkflowsReachAPrivateCopyOfSoak(t *testing.T) {
 // The base gets a commit after the pull request has branched from it.
 func TestTheBaselineIsWhatThePullRequestWasMergedInto(t *testing.T) {
 	w := readWorkflow(t, "pull-request.yml")
-	if depth := w.step(t, "actions/checkout").With["fetch-depth"]; depth != uint64(2) {
+	if depth := w.step(t, "actions/checkout").With["fetch-depth"]; depth != 2 {
 		t.Errorf("the checkout has the depth %v", depth)
 	}
 	runScript(t, `git init -q; git config user.name a; git config user.email a@example.com

@@ -33,7 +33,7 @@ var unstable = []struct {
 	{regexp.MustCompile(`(Z-[\w-]+-)[0-9a-f]{8}\b`), "${1}5eed0123"},
 	{regexp.MustCompile(`(gates/\w+Z-)[0-9a-f]{8}\b`), "${1}5eed0123"},
 	{regexp.MustCompile(`(owner: YOU, expires: )[\d-]+`), "${1}2026-04-13"},
-	{regexp.MustCompile(`(simulated in|runs,) [\d.hmµ]+s\b`), "$1 …"},
+	{regexp.MustCompile(`(simulated in|runs,) [\d.hmµ]+ ?m?s\b`), "$1 …"},
 }
 
 // The manual shows what the commands print: go test ./cmd/soak -run Examples -update

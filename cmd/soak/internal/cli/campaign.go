@@ -205,7 +205,7 @@ func (e *env) campaignEnd(s campaignSummary, f *campaignFlags, t *campaign.Tally
 		return
 	}
 	e.printLine("%s  %s: %s; %s simulated in %s, %s, %s simulated twice",
-		s.head(), count(t.Seeds, "seed"), t.Outcomes(), words.Duration(t.Virtual), s.took.Round(time.Second), findings(s.seeds), thousands(t.Rechecked))
+		s.head(), count(t.Seeds, "seed"), t.Outcomes(), words.Duration(t.Virtual), words.Duration(s.took), findings(s.seeds), thousands(t.Rechecked))
 	s.printGaps()
 	if s := t.Snapshots; len(s) > 0 {
 		e.print("raft snapshots: %d taken, %d restored at a start, %d sent and installed\n", s[history.SnapshotTaken], s[history.SnapshotRestored], s[history.SnapshotInstalled])
