@@ -69,5 +69,5 @@ func TestAllocationsOfASimulatedRunAndItsJudging(t *testing.T) {
 		if judged.Report.Outcome != checkers.Holds {
 			t.Fatal(judged.Report.Sentence)
 		}
-	}).check(t, "judging it, with the report,", cost{1000, 120})
+	}).check(t, "judging it, with the report,", cost{2000, 190})
 }

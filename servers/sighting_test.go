@@ -4,8 +4,6 @@ import (
 	"testing"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
-
-	"soak/history"
 )
 
 func metadata(leader, epoch int32, isr ...int32) *kmsg.MetadataResponse {

@@ -269,12 +269,12 @@ func TestErrorsQuoteNoSecret(t *testing.T) {
 	address := listener.Addr().String()
 	for _, c := range []struct{ command, file, want string }{
 		{"inspect --config", compose + "KAFKA_SSL_KEY_PASSWORD: *Dummy0x", ":5:31: no anchor"},
-		{"inspect --config", compose + "KAFKA_SSL_KEY_PASSWORD: |Dummy0x", ":5:1: did not find expected comment or line break"},
+		{"inspect --config", compose + "KAFKA_SSL_KEY_PASSWORD: |Dummy0x", ":5:31: did not find expected comment or line break"},
 		{"inspect --config", compose + "A_PASSWORD=Dummy0x: a\n      A_PASSWORD=Dummy0x: a", "already defined"},
 		{"inspect --command-config", "bootstrap.servers=app:Dummy0x@" + address, "is not HOST:PORT"},
 		{"inspect --bootstrap " + address + " --command-config", "security.protocol=SSL password=Dummy0x", "security.protocol is"},
 		{"profiles", "name: mine\ncommand: [x]\nenv: {DB_PASSWORD=Dummy0x}", "cannot be a name"},
-		{"gate", "scenarios: [quick]\nset:\n  db_password: >Dummy0x", ":3:1: did not find expected comment or line break"},
+		{"gate", "scenarios: [quick]\nset:\n  db_password: >Dummy0x", ":3:16: did not find expected comment or line break"},
 		{"run --driver sim", "topics: [{name: a}]\nsettings: {store.dsn: 'app:Dummy0x@tcp(db)/x'}", "store.dsn has a secret"},
 		{"run --driver sim --label https://ci:Dummy0x@git.invalid/x", "topics: [{name: a}]", "--label"},
 	} {
