@@ -11,6 +11,7 @@ import (
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
 	"soak/history"
+	"soak/internal/testkit/longtest"
 )
 
 // underEveryExcuse judges a history as if a quota had throttled each operation, on a starved
@@ -34,6 +35,7 @@ func underEveryExcuse(s *judgetest.Story) *Report {
 
 // Quotas and starvation explain lateness. They explain no wrong answer, and no lost record.
 func TestNoExcuseHidesAWrongAnswer(t *testing.T) {
+	longtest.Medium(t)
 	for _, checker := range []string{AckedRecords, NoDuplicates, RecordOrder, "replica-agreement", "phantom-read", "high-watermark", ErrorsQuiet} {
 		for _, m := range mutations[checker] {
 			if m.Kind == "" || m.Name == staleOnBrokerZero {

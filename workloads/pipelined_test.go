@@ -134,6 +134,7 @@ func TestNoOperationOverlapsThoseOfAnOldID(t *testing.T) {
 }
 
 func TestAPipelinedProduceEndsInTime(t *testing.T) {
+	longtest.Medium(t)
 	b := newSequencedLeader(t, func(batchHead) int16 { return protocol.CodeNotLeader })
 	synctest.Test(t, func(t *testing.T) {
 		c := newClients(t, Config{Addrs: map[int32]string{1: b.addr()}, Access: b.piped(), RunHash: testRun, Timeout: 200 * time.Millisecond})

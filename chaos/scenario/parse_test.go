@@ -11,9 +11,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"soak/history"
+	"soak/internal/testkit/longtest"
 )
 
 func TestEmbeddedScenarios(t *testing.T) {
+	longtest.Medium(t)
 	for _, name := range Names() {
 		t.Run(name, func(t *testing.T) {
 			s, err := Load(name)

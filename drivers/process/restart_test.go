@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"soak/chaos"
+	"soak/internal/testkit/longtest"
 	"soak/servers"
 )
 
@@ -41,6 +42,7 @@ func TestWhoIsAtFaultIfANodeDoesNotStartAgain(t *testing.T) {
 }
 
 func TestAKillAlsoEndsALaunchersChild(t *testing.T) {
+	longtest.Medium(t)
 	f := buildGuests(t)
 	f.profile.Command = append([]string{"sh", "-c", `"$@"; exit $?`, "sh"}, f.profile.Command...)
 	if err := f.Start(f.ctx); err != nil {

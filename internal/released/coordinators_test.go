@@ -9,11 +9,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"soak/internal/testkit/longtest"
 )
 
 // The open transaction may have timed out by today's date, or not. Its producer's successor ends it
 // either way, so the test does not depend on the clock.
 func TestANodesOffsetsAndTransactionsAreKept(t *testing.T) {
+	longtest.Medium(t)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	at := serve(t, third)

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"soak/history"
+	"soak/internal/testkit/longtest"
 )
 
 type (
@@ -224,6 +225,7 @@ func (c drawnCluster) expected() map[string]bool {
 }
 
 func TestEveryFormOfAClusterGivesTheSameFindings(t *testing.T) {
+	longtest.Medium(t)
 	for seed := range uint64(30) {
 		dir, saved := t.TempDir(), 0
 		save := func(text string) string {

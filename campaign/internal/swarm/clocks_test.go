@@ -6,9 +6,11 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/internal/testkit/longtest"
 )
 
 func TestStepsOfClocksAreDrawnInEveryShape(t *testing.T) {
+	longtest.Medium(t)
 	const seeds = 300
 	var stepped, repeated int
 	var steps []time.Duration

@@ -7,6 +7,7 @@ import (
 
 	"soak/chaos"
 	"soak/chaos/scenario"
+	"soak/internal/testkit/longtest"
 	"soak/workloads/catalogue"
 )
 
@@ -91,6 +92,7 @@ func TestSixtySeedsHaveEachPairOfAWorkloadAndAValue(t *testing.T) {
 }
 
 func TestOneCopyMeetsNoFaultThatMayLoseIt(t *testing.T) {
+	longtest.Medium(t)
 	losing := append([]string{chaos.LogDirFailure, chaos.SyncError, chaos.DiskFull, chaos.ReadError}, chaos.PowerLoss, chaos.DiskLoss)
 	withLosses := 0
 	for seed := range uint64(2 * seedsPerArray) {
@@ -113,6 +115,7 @@ func TestOneCopyMeetsNoFaultThatMayLoseIt(t *testing.T) {
 }
 
 func TestOtherServersKeepThreeNodesAndAMajority(t *testing.T) {
+	longtest.Medium(t)
 	for seed := range uint64(seedsPerArray) {
 		s := Draw(seed, testServers(t)["plain"])
 		first := s.Topics[0]

@@ -6,9 +6,11 @@ import (
 	"testing"
 
 	"soak/chaos/scenario"
+	"soak/internal/testkit/longtest"
 )
 
 func TestShareGroupsAreDrawnWhereTheyAreOffered(t *testing.T) {
+	longtest.Medium(t)
 	plain, sharing := kafka(t), kafka(t)
 	sharing.Offers.Shares = true
 	drawn, aimed := 0, 0

@@ -139,6 +139,7 @@ func abilities(s *scenario.Scenario) []string {
 }
 
 func TestEveryAbilityOccursAndNoneAlways(t *testing.T) {
+	longtest.Medium(t)
 	server, seen := kafka(t), map[string]int{}
 	for seed := range uint64(seeds) {
 		s := Draw(seed, server)
