@@ -215,7 +215,8 @@ func (p *prober) checkCreation(auto string) (main *topic) {
 // autoCreated is the way to a topic where CreateTopics gives none.
 func (p *prober) autoCreated(name string) *topic {
 	t := p.begin(check{}, anyVersion)
-	concurrent.Sleep(p.ctx, stagger) // the server may create it after its response
+	// The server may create it after its response. If the context ends, the look-up fails.
+	_ = concurrent.Sleep(p.ctx, stagger)
 	if described, _ := t.lookUp(name); described == nil {
 		return nil
 	}

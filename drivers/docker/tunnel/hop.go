@@ -37,8 +37,8 @@ func HopMain(args []string, getenv func(string) string, stdin io.Reader, stderr 
 		fmt.Fprintf(stderr, "error: hop: %v\n", err)
 		return 1
 	}
-	go ServeHop(l, token)
-	io.Copy(io.Discard, stdin) // nothing comes; however it ends, the runner is gone
+	go func() { _ = ServeHop(l, token) }() // it serves until the program ends
+	io.Copy(io.Discard, stdin)             // nothing comes; however it ends, the runner is gone
 	return 0
 }
 

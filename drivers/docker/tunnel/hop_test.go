@@ -23,7 +23,7 @@ func listen(t *testing.T) net.Listener {
 
 func TestAHopConnectsWhoHasTheToken(t *testing.T) {
 	echo, hop := listen(t), listen(t)
-	go ServeHop(hop, "secret")
+	go func() { _ = ServeHop(hop, "secret") }() // it fails once the test closes the listener
 	go func() {
 		for {
 			c, err := echo.Accept()
