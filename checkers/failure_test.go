@@ -101,10 +101,15 @@ func TestFailuresDivideTheViolations(t *testing.T) {
 		r := reportOfViolations(t, found...)
 		all, names := r.Failures(), map[string]bool{}
 		for _, f := range all {
-			if name, _, _ := strings.Cut(f.ID, ":"); names[f.ID] || !slices.Contains(FailureNames(), name) {
+			name, _, _ := strings.Cut(f.ID, ":")
+			unique := f.ID
+			if name == "stopped-serving" && f.Root.Checker == Sequences {
+				unique += " in the search" // A stop under load never explains one of the search.
+			}
+			if names[unique] || !slices.Contains(FailureNames(), name) {
 				t.Fatalf("%v: %s is there twice, or unknown", found, f.ID)
 			}
-			names[f.ID] = true
+			names[unique] = true
 		}
 		for _, v := range r.Verdicts {
 			for i := range v.Violations {
