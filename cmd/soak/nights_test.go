@@ -91,9 +91,10 @@ func TestLongTwoBugsInTwentyNightsAreTwoFailures(t *testing.T) {
 		got = append(got, fmt.Sprintf("%s %s since %s, after %s, %d of %d", f.Words(), f.Status, f.First, f.Good, f.Shown, f.Of))
 	}
 	want := []string{ // the loss has a row for each fault that is blamed
-		"isr-lacks-committed:while-leaving after partition open since build-12, after build-11, 9 of 9",
-		"isr-lacks-committed:while-leaving after bridge open since build-13, after build-11, 3 of 3",
-		"isr-lacks-committed:while-leaving for an unknown reason open since build-16, after build-11, 2 of 2",
+		"isr-lacks-committed:while-leaving after partition open since build-12, after build-11, 8 of 8",
+		"isr-lacks-committed:while-leaving after bridge open since build-15, after build-11, 3 of 3",
+		"isr-lacks-committed:while-leaving after partition-one-way open since build-17, after build-11, 1 of 1",
+		"isr-lacks-committed:while-leaving for an unknown reason open since build-16, after build-11, 1 of 1",
 		"stale-epoch-served open since build-4, after build-3, 4 of 17",
 	}
 	if !slices.Equal(got, want) {
@@ -128,17 +129,17 @@ func TestLongAGateAcceptsOneBugAndNoOther(t *testing.T) {
 		return soakIn(t, dir, "gate", "gate.yaml")
 	}
 	const known = "isr-shrink-before-commit"
-	out := gate("1, 2, 3", known, "")
+	out := gate("1, 2, 3, 4", known, "") // these seeds show each cause of the loss
 	entry := regexp.MustCompile(`(?m)^known_failures:\n(  - .*\n)+`).FindString(out)
 	names := regexp.MustCompile(`failure: [^,]+`).FindAllString(entry, -1) // one for each blamed fault
 	if len(slices.Compact(names)) != 1 {
 		t.Fatalf("want the entries of one failure in\n%s", out)
 	}
-	if out := gate("4, 5, 6, 7, 8, 9, 10", known, entry); !regexp.MustCompile(`(?m)^PASSED .*accepted: .* records lost`).MatchString(out) {
+	if out := gate("5, 6, 7, 8, 9, 10, 11", known, entry); !regexp.MustCompile(`(?m)^PASSED .*accepted: .* records lost`).MatchString(out) {
 		t.Errorf("new seeds do not pass with\n%s%s", entry, out)
 	}
 	for _, bugs := range []string{"acks-before-replication", known + ", acks-before-replication"} {
-		if out := gate("4", bugs, entry); !strings.Contains(out, "\nFAILED  violated 1 of 1") {
+		if out := gate("5", bugs, entry); !strings.Contains(out, "\nFAILED  violated 1 of 1") {
 			t.Errorf("%s passes:\n%s", bugs, out)
 		}
 	}
