@@ -77,8 +77,7 @@ func TestLongAHuntFailsOnlyForWhatItsBaselineLacks(t *testing.T) {
 }
 
 func TestLongAHuntNeedsNoImageOnEachDriver(t *testing.T) {
-	longtest.Mark(t)
-	t.Parallel()
+	longtest.Mark(t) // It is not parallel: making the image and probing must fit into the hunt's time.
 	eachDriver(t, func(t *testing.T, driver string) {
 		if driver != "docker" {
 			t.Skip("the test above has processes")
