@@ -35,7 +35,7 @@ func (t *trial) settingBehind(f *finding) string {
 		return t.unseen(joinDelay)
 	case has(f, kerr.InvalidSessionTimeout):
 		return t.unseen(sessions.least, sessions.most)
-	case has(f, kerr.InvalidTransactionTimeout):
+	case has(f, kerr.InvalidTransactionTimeout) && t.check.area != Idempotence: // no setting bounds those
 		return t.unseen(transactionTimes.most)
 	case has(f, kerr.MessageTooLarge):
 		return t.mayBeBelow(leastBatch, "max.message.bytes")

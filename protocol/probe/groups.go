@@ -104,7 +104,8 @@ func (t *trial) join(tp *topic) (*member, error) {
 	m := t.newGroup(tp)
 	t.made.groups.add(m)
 	subscription := request.Subscribe(assignor, tp.name)
-	req := request.JoinGroup(m.membership(), 0, t.ample(), subscription)
+	const rebalance = 5 * time.Minute // the default of Java and librdkafka
+	req := request.JoinGroup(m.membership(), 0, rebalance, subscription)
 	var resp *kmsg.JoinGroupResponse
 	err := t.withTimeout(sessions, func(millis int32) (err error) {
 		req.SessionTimeoutMillis = millis

@@ -204,3 +204,16 @@ func TestAPromisedAreaThatIsNotOfferedIsNotTested(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 }
+
+func TestATimeoutOfClientLibrariesMustNotBeRefused(t *testing.T) {
+	c := start(t, 1, func(req kmsg.Request, next foreign.Handler) (kmsg.Response, error) {
+		if init, is := req.(*kmsg.InitProducerIDRequest); is && init.TransactionTimeoutMillis > 900_000 {
+			return &kmsg.InitProducerIDResponse{Version: init.Version, ErrorCode: kerr.InvalidTransactionTimeout.Code}, nil
+		}
+		return next(req)
+	})
+	c.Only = "producer-id-timeouts"
+	if got := lines(c.full(t), Wrong); len(got) != 1 || !strings.Contains(got[0], "that Java's producer sends") {
+		t.Errorf("%q", got)
+	}
+}

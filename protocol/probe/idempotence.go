@@ -2,6 +2,8 @@ package probe
 
 import (
 	"cmp"
+	"fmt"
+	"math"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -61,6 +63,7 @@ func (p *prober) checkIdempotence(main *topic) {
 		}
 		return
 	}
+	p.checkClientTimeouts()
 	var tp *topic
 	var by producer
 	remembered := p.producerLease()
@@ -92,6 +95,31 @@ func (p *prober) checkIdempotence(main *topic) {
 		return refusedWith(t.produce(tp, t.newWrite(by), allReplicas), "it acknowledges the write, so a lost one goes unnoticed", kerr.OutOfOrderSequenceNumber)
 	})
 	p.checkEpochs(tp, by, remembered)
+}
+
+// clientTimeouts are the transaction timeouts that producers without a transactional id send.
+var clientTimeouts = []struct {
+	client string
+	millis int32
+}{{"Java's producer", math.MaxInt32}, {"librdkafka", -1}, {"franz-go", 0}}
+
+// checkClientTimeouts is apart from the first check, so that the others still get a producer id.
+func (p *prober) checkClientTimeouts() {
+	c := check{
+		area: Idempotence, name: "the timeouts of client libraries", key: kmsg.InitProducerID,
+		kafka: "no error: without a transactional id, the timeout is ignored",
+	}
+	p.once(c, func(t *trial) error {
+		for _, sent := range clientTimeouts {
+			req := request.InitProducerID("", time.Duration(sent.millis)*time.Millisecond)
+			if _, err := ask[*kmsg.InitProducerIDResponse](t, to(t.seed), req); err != nil {
+				f := found(err)
+				f.why += fmt.Sprintf(", for the timeout of %d ms that %s sends", sent.millis, sent.client)
+				return f
+			}
+		}
+		return nil
+	})
 }
 
 // producerLease is the time from now on for which a partition knows a producer.

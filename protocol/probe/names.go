@@ -58,6 +58,7 @@ var namedChecks = []namedCheck{
 	{"offset-leader-epoch", Offsets, "the end's leader epoch", "list-offsets"},
 	{"offset-missing-partition", Offsets, missingPartition, "list-offsets"},
 	{"producer-id", Idempotence, "a producer id", ""},
+	{"producer-id-timeouts", Idempotence, "the timeouts of client", "producer-id"},
 	{"retried-write", Idempotence, "a retried write", "producer-id fetch"},
 	{"sequence-gap", Idempotence, "a gap", "retried-write"},
 	{"new-epoch", Idempotence, "a new epoch", "sequence-gap"},

@@ -170,8 +170,8 @@ func (t *trial) fetch(tp *topic, offset int64, isolation int8) (fetched, error) 
 }
 
 func (t *trial) fetchOnce(tp *topic, offset int64, isolation int8) (fetched, error) {
-	const maxBytes = 1 << 20
-	req := request.Fetch(maxBytes)
+	const maxBytes, maxOfResponse = 1 << 20, 50 << 20 // the defaults of Java, librdkafka and franz-go
+	req := request.Fetch(maxOfResponse)
 	req.MaxWaitMillis, req.MinBytes = 50, 1
 	req.IsolationLevel = isolation
 	request.AddToFetch(req, tp.first(), offset, maxBytes)

@@ -206,3 +206,13 @@ func TestKafkaMustTellAFencedWriterThatItIsFenced(t *testing.T) {
 	judgetest.WantsExcused(t, writes(kerr.InvalidTxnState, false, chaos.Pause), judge.Holds, "fatal-error by unsteady-cluster")
 	judgetest.Wants(t, writes(kerr.InvalidProducerEpoch, false, chaos.MessageDelay), judge.Holds, "")
 }
+
+func TestOnlyATransactionalIDHasATimeoutToRefuse(t *testing.T) {
+	for id, isViolation := range map[string]bool{"": true, "t": false} {
+		s := onKafka()
+		s.asks(kmsg.InitProducerID, kerr.InvalidTransactionTimeout, traffic.Exchange{TransactionalID: id})
+		if v := s.Verdict(Responses); (v.Outcome == judge.Violated) != isViolation {
+			t.Errorf("with the id %q: %s: %s", id, v.Outcome, v.Reason)
+		}
+	}
+}

@@ -315,6 +315,9 @@ func (q *inquiry) forbidden() finding {
 }
 
 func (q *inquiry) beyondLimits() finding {
+	if q.x.Is(kmsg.InitProducerID) && q.x.TransactionalID == "" {
+		return lacks("a producer without a transactional id has no transaction timeout")
+	}
 	_, _, m := q.asker()
 	// A member that was admitted, or an id that was served, has shown that its requests are in order.
 	served := m != nil && m.generation > 0 && !q.x.Is(kmsg.OffsetCommit, kmsg.TxnOffsetCommit)
