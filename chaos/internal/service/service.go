@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/kafka/operror"
 )
 
 const (
@@ -34,10 +35,11 @@ const (
 // wait is a time in which one kind of request has only failed.
 type wait struct {
 	attempt
-	from, to  int64 // the beginning of its first failure, and the end of its last
-	lastBegan int64
-	failures  int
-	lastError string
+	from, to    int64 // the beginning of its first failure, and the end of its last
+	lastBegan   int64
+	failures    int
+	lastError   string // one that began with the wait, if there is any
+	hasNewError bool
 }
 
 // Watch is not safe for concurrent use. The zero value has seen nothing.
@@ -46,9 +48,10 @@ type Watch struct {
 	Patience int64
 
 	served           [numWorks]int64 // when each work last succeeded
-	waits            []*wait         // each subject's also counts in one without a subject
-	readsPausedUntil int64           // by a quota
-	session          int64           // the longest of any group's member
+	errors           [numWorks]operror.Streaks
+	waits            []*wait // each subject's also counts in one without a subject
+	readsPausedUntil int64   // by a quota
+	session          int64   // the longest of any group's member
 }
 
 // See takes a completed operation.
@@ -89,6 +92,7 @@ func (w *Watch) fail(a attempt, op *history.Operation, why string) {
 		return
 	}
 	w.waits = slices.DeleteFunc(w.waits, func(x *wait) bool { return x.givenUp(op.Invoke) })
+	isNew := !w.errors[a.work].Add(codeOf(op), op.Invoke, op.Complete).Predates(w.served[a.work])
 	for _, subject := range slices.Compact([]string{"", a.subject}) {
 		key := attempt{a.work, a.request, subject}
 		i := slices.IndexFunc(w.waits, func(x *wait) bool { return x.attempt == key })
@@ -105,7 +109,9 @@ func (w *Watch) fail(a attempt, op *history.Operation, why string) {
 		x := w.waits[i]
 		x.to = max(x.to, op.Complete)
 		x.lastBegan = max(x.lastBegan, op.Invoke)
-		x.lastError = why
+		if isNew || !x.hasNewError {
+			x.lastError, x.hasNewError = why, isNew
+		}
 		x.failures++
 	}
 }

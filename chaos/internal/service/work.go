@@ -4,6 +4,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"soak/history"
+	"soak/internal/kafka/operror"
 )
 
 // work is a function, or a part of one that can stop alone.
@@ -106,4 +107,12 @@ func ofCoordinator(op *history.Operation) (attempt, result) {
 		return attempt{transactions, p.Request, "the transactions of " + p.TransactionalID}, resultOf(op, p.Request == history.RequestEndTxn)
 	}
 	return attempt{}, unrelated
+}
+
+// codeOf is the error code with which a server has refused an operation, or 0.
+func codeOf(op *history.Operation) int16 {
+	if a := op.Attempt(); a != nil {
+		return a.Code
+	}
+	return operror.Code(op.Error)
 }

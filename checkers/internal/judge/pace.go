@@ -2,12 +2,11 @@ package judge
 
 import (
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"soak/history"
+	"soak/internal/kafka/operror"
 )
 
 const (
@@ -26,11 +25,25 @@ type Pace struct {
 	succeeded, refused []Window // at once
 	outright           []Window // the part of refused that no slow node explains
 	slow               []Window
+
+	// codes has the times in which each error code came. Other clients may be slow meanwhile, as
+	// they retry the same error.
+	codes    []codeTimes
+	ofWrites bool
+}
+
+type codeTimes struct {
+	code  int16
+	times []Window
 }
 
 // Add takes an operation that has ended. They must come roughly in the order of their ends.
 func (p *Pace) Add(op *history.Operation) {
 	untilRetry := Window{From: op.Invoke, To: op.Complete + retryPause}
+	if code := ErrorCodeOf(op); Refused(op) || op.Outcome != history.OK && isFinal(code) {
+		p.addCode(code, untilRetry)
+	}
+	p.ofWrites = op.Produce != nil
 	switch {
 	case op.Complete == 0:
 		p.slow = extend(p.slow, Window{From: op.Invoke, To: Never})
@@ -43,6 +56,34 @@ func (p *Pace) Add(op *history.Operation) {
 	case Refused(op):
 		p.refused = extend(p.refused, untilRetry)
 	}
+}
+
+func (p *Pace) addCode(code int16, w Window) {
+	i := slices.IndexFunc(p.codes, func(c codeTimes) bool { return c.code == code })
+	if i < 0 {
+		i, p.codes = len(p.codes), append(p.codes, codeTimes{code: code})
+	}
+	p.codes[i].times = extend(p.codes[i].times, w)
+}
+
+// keptGetting reports whether one of some error codes came for most of a time.
+func (p *Pace) keptGetting(w Window, such func(code int16) bool) bool {
+	return p != nil && w.Length() > 0 && slices.ContainsFunc(p.codes, func(c codeTimes) bool {
+		without := LengthOf(Without([]Window{w}, c.times))
+		return such(c.code) && w.Length()-without >= w.Length()/100*mostOfTheTime
+	})
+}
+
+// KeptGetting reports whether the work got this error code for most of a time.
+func (p *Pace) KeptGetting(w Window, code int16) bool {
+	return p.keptGetting(w, func(got int16) bool { return got == code })
+}
+
+// HasConstantError reports whether the work kept getting one error code, which a lack of processors
+// or of time does not explain. A slow node can cause some codes, but then it is writes that are
+// slow. So any code counts if writes themselves get it at once, throughout a long stall.
+func (p *Pace) HasConstantError(w Window) bool {
+	return p.keptGetting(w, func(code int16) bool { return isFinal(code) || p.ofWrites && w.Length() >= longStall })
 }
 
 // extend adds a time to a list, and merges it with the last one if they overlap.
@@ -69,7 +110,9 @@ func (p *Pace) mostly(w Window, times []Window) bool {
 func (p *Pace) RefusedAtOnce(w Window) bool { return p != nil && p.mostly(w, p.refused) }
 
 // RefusedOutright reports whether it kept getting errors that no slow node explains.
-func (p *Pace) RefusedOutright(w Window) bool { return p != nil && p.mostly(w, p.outright) }
+func (p *Pace) RefusedOutright(w Window) bool {
+	return p != nil && p.mostly(w, p.outright) || p.keptGetting(w, isFinal)
+}
 
 // takeoverErrors come at once while a new leader or coordinator loads its state. That takes
 // processor time, so they count as a wait.
@@ -107,6 +150,11 @@ func RefusedOutright(op *history.Operation) bool {
 	if a := op.Attempt(); a != nil && a.Request == history.RequestJoinGroup && code == kerr.RebalanceInProgress.Code {
 		return true
 	}
+	return isFinal(code)
+}
+
+// isFinal reports whether an error code is one that no slow or cold node explains.
+func isFinal(code int16) bool {
 	err := kerr.ErrorForCode(code)
 	return err != nil && !kerr.IsRetriable(err) && !slices.Contains(errorsOfDelay, err)
 }
@@ -120,11 +168,5 @@ func ErrorCodeOf(op *history.Operation) int16 {
 	case op.Attempt() != nil:
 		return op.Attempt().Code
 	}
-	_, rest, _ := strings.Cut(op.Error, " (")
-	digits, _, _ := strings.Cut(rest, ")")
-	code, err := strconv.ParseInt(digits, 10, 16)
-	if err != nil {
-		return 0
-	}
-	return int16(code)
+	return operror.Code(op.Error)
 }

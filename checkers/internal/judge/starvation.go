@@ -144,6 +144,8 @@ func (s *Shared) findStarvation(a *Anomaly) (Grounds, bool) {
 		return g, starved && s.slowedDown(a.During, a.Pace)
 	case a.Kind == KindTxnOverdue, a.Kind == KindReaderStuck:
 		return s.StarvedWork(a.During, a.Pace)
+	case (a.Kind == KindNoWrites || a.Kind == KindStandstill) && s.writePace.keptGetting(a.During, isFinal):
+		return Grounds{}, false
 	case a.Kind == KindStopHung: // no client takes part in it
 		return s.starvationOf(a.During, func() bool { return s.CPUWait(a.During, a.Nodes...) >= starvedNode })
 	}
@@ -163,7 +165,7 @@ func (s *Shared) StarvedWork(w Window, work *Pace) (Grounds, bool) {
 func (s *Shared) slowedDown(w Window, work *Pace) bool {
 	writesWereQuick := s.writePace.mostly(w, s.writePace.succeeded)
 	switch {
-	case work.RefusedOutright(w), writesWereQuick && work.RefusedAtOnce(w):
+	case work.RefusedOutright(w), work.HasConstantError(w), writesWereQuick && work.RefusedAtOnce(w):
 		return false
 	case writesWereQuick, w.Length() >= longStall:
 		return s.waitedMore(w)

@@ -15,6 +15,7 @@ import (
 	"soak/history"
 	"soak/history/traffic"
 	"soak/internal/kafka/clientharm"
+	"soak/internal/kafka/operror"
 	"soak/internal/text/english"
 )
 
@@ -88,7 +89,11 @@ func nameRefusal(stop *judge.Anomaly, held []wait) bool {
 	var symptom string
 	var places []string
 	for _, w := range held {
-		if w.refusal == nil || !w.pace.RefusedAtOnce(w.Within(stop.During)) || judge.ErrorCodeOf(w.refusal) == 0 {
+		if w.refusal == nil {
+			continue
+		}
+		code, during := judge.ErrorCodeOf(w.refusal), w.Within(stop.During)
+		if code == 0 || !w.pace.RefusedAtOnce(during) && !w.pace.KeptGetting(during, code) {
 			continue
 		}
 		if symptom == "" {
@@ -119,6 +124,8 @@ func symptomOf(op *history.Operation) string {
 	switch {
 	case op.Attempt() != nil:
 		request = string(op.Attempt().Request)
+	case strings.HasSuffix(op.Error, operror.IDRefused):
+		request = string(history.RequestInitProducerID)
 	case op.Meta == nil:
 		request = kmsg.Produce.Name()
 	case op.Meta.Kind == history.MetaCreate:

@@ -1,6 +1,7 @@
 package liveness
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"testing"
@@ -90,6 +91,58 @@ func TestAWaitWithoutAnEndNeedsNoPromisedTimes(t *testing.T) {
 		s.Run.Server.Failover = 0
 		if v := s.Verdict(Progress); v.Outcome != want {
 			t.Errorf("until second %v: %s: %s", until, v.Outcome, v.Reason)
+		}
+	}
+}
+
+// refusedWrites has all writes get an error from second 30 on. Another producer has been refused
+// from the start, and a third one retries until it times out.
+func refusedWrites(text string) *busy {
+	s := newBusy(80, during("writes", 30, 81, 0))
+	s.failures(func(op *history.Operation) bool {
+		op.Error = text
+		return true
+	})
+	fail := func(producer uint32, from, to float64, why string) {
+		write := &history.ProduceOp{Topic: "orders", Producer: producer, Count: 1, Acks: -1}
+		s.Op(history.Operation{Node: 2, Invoke: s.at(from), Complete: s.at(to), Outcome: history.Unknown, Error: why, Produce: write})
+	}
+	for second := 0.0; second < 80; second++ {
+		fail(2, second, second+0.5, "TOPIC_AUTHORIZATION_FAILED (29)")
+		if second >= 30 {
+			fail(3, second, second+9, "i/o timeout")
+		}
+	}
+	slices.SortStableFunc(s.Ops, func(a, b *history.Operation) int { return cmp.Compare(a.Complete, b.Complete) })
+	return s
+}
+
+func TestAStopNamesTheErrorThatBeganWithIt(t *testing.T) {
+	s := refusedWrites("NOT_ENOUGH_REPLICAS_AFTER_APPEND (20)")
+	s.Run.Stopped = &history.StoppedServing{
+		Stopped: []history.Function{history.FunctionWrites}, Ended: s.at(30), From: s.at(30), Confirmed: s.at(75), Bound: 45e9,
+	}
+	v := s.Verdict(Progress)
+	at := slices.IndexFunc(v.Violations, func(x judge.Violation) bool { return x.Kind == judge.KindStopped })
+	if at < 0 || !strings.Contains(v.Violations[at].Sentence, "Produce got NOT_ENOUGH_REPLICAS_AFTER_APPEND at once") {
+		t.Errorf("%s: %+v", v.Outcome, v.Violations)
+	}
+}
+
+func TestStarvationExplainsNoConstantError(t *testing.T) {
+	for text, isExcused := range map[string]bool{
+		"INVALID_RECORD (87)":                   false,
+		"NOT_ENOUGH_REPLICAS_AFTER_APPEND (20)": false,
+		"NOT_LEADER_OR_FOLLOWER (6)":            true, // a new leader may be loading its log
+		"i/o timeout":                           true, // the other producer's old error proves nothing
+	} {
+		s := refusedWrites(text)
+		shared := judgetest.Alone(&s.Run)
+		s.starve(shared, 100, 400)
+		v := judgetest.Feed(Progress.Make(shared), s.Story)
+		ofPartition := func(x judge.Violation) bool { return strings.HasPrefix(x.Sentence, "orders-0") }
+		if slices.ContainsFunc(v.Violations, ofPartition) == isExcused {
+			t.Errorf("%s: %s: %s", text, v.Outcome, v.Reason)
 		}
 	}
 }

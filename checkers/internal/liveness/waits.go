@@ -7,6 +7,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/kafka/operror"
 )
 
 // This file finds the times in which work waited in vain. waits_work.go says what each operation
@@ -31,6 +32,7 @@ type lane struct {
 	narrow bool
 
 	served int64 // when it last made progress; 0: never
+	errors operror.Streaks
 	open   wait
 }
 
@@ -48,6 +50,11 @@ type wait struct {
 	refusal     *history.Operation // the last of the most telling failures
 	least       time.Duration      // what the clients' own settings may make it last
 	pace        judge.Pace
+
+	// An old error came already while the lane made progress, so it did not stop the lane. Such
+	// errors stand for the wait only if it has no others.
+	oldRefusal *history.Operation
+	oldPace    judge.Pace
 }
 
 // waits follows all lanes through the history. It keeps only the waits that may miss a bound.
@@ -74,11 +81,15 @@ func (ws *waits) try(l *lane, op *history.Operation, during judge.Window) {
 		w.Window, w.lane, w.after, w.first = during, l, l.served, op
 	}
 	w.Window, w.last, w.count = w.Span(during), op, w.count+1
-	if op.Outcome != history.OK || op.Complete-op.Invoke >= slowSuccess {
-		w.pace.Add(op)
+	pace, refusal := &w.pace, &w.refusal
+	if op.Error != "" && l.errors.Add(judge.ErrorCodeOf(op), during.From, during.To).Predates(l.served) {
+		pace, refusal = &w.oldPace, &w.oldRefusal
 	}
-	if op.Error != "" && (w.refusal == nil || telling(op) >= telling(w.refusal)) {
-		w.refusal = op
+	if op.Outcome != history.OK || op.Complete-op.Invoke >= slowSuccess {
+		pace.Add(op)
+	}
+	if op.Error != "" && (*refusal == nil || telling(op) >= telling(*refusal)) {
+		*refusal = op
 	}
 	if !slices.Contains(w.nodes, op.Node) {
 		w.nodes = append(w.nodes, op.Node)
@@ -96,7 +107,7 @@ func (ws *waits) try(l *lane, op *history.Operation, during judge.Window) {
 // telling ranks a failure: an error code says more than a missing answer. An order to rejoin says
 // the least, as every rebalance has some. An error that no slow node explains says the most.
 func telling(op *history.Operation) int {
-	switch code := codeOf(op); {
+	switch code := judge.ErrorCodeOf(op); {
 	case judge.RefusedOutright(op):
 		return 3
 	case slices.Contains(rejoinCodes, code):
@@ -137,6 +148,9 @@ func (ws *waits) attempt(l *lane, op *history.Operation, during judge.Window, pr
 func (ws *waits) end(l *lane) {
 	w := l.open
 	w.From = max(w.From, w.after)
+	if w.refusal == nil && w.oldRefusal != nil {
+		w.refusal, w.pace = w.oldRefusal, w.oldPace
+	}
 	l.open = wait{tries: w.tries[:0], nodes: w.nodes[:0]}
 	switch {
 	case w.Length() <= shortWait || ws.withinFault(w.Window):

@@ -234,6 +234,9 @@ func (c *progress) ownTimes(w wait, lost []judge.Window, bound time.Duration) []
 		return grounds(judge.ExcuseWarmUp, "the server was cold")
 	}
 	for _, stall := range c.Stalls() {
+		if w.pace.HasConstantError(span) { // the server answered, so it did not stand still
+			break
+		}
 		g := c.StallGrounds(stall)
 		backlog := min(g.Length(), judge.NanosOfSecond) // what piled up meanwhile is worked off
 		if g.Within(span).Length() > 0 && c.Stalled(g.From, g.To) != nil && keepsBound(judge.Window{From: g.From, To: g.To + backlog}) {
@@ -273,7 +276,7 @@ func (c *progress) unknowns(w wait, span judge.Window) (pleas []judge.Grounds) {
 		plead(judge.ExcuseOtherClients, "other clients may have held the group up")
 	case !t.OtherClients && !t.OwnCluster:
 		plead(judge.ExcuseUnknownCause, unseenCause)
-	case !judge.OutageBounds.In(c.Run) && !c.neverEnds(w, span):
+	case !judge.OutageBounds.In(c.Run) && !c.neverEnds(w, span) && !w.pace.HasConstantError(span):
 		plead(judge.ExcuseUnknownCause, "how fast this cluster must be is not known")
 	}
 	if w.refusal != nil {

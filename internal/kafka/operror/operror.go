@@ -17,6 +17,7 @@ const (
 	ClientCrashed = "crashed"
 	Throttled     = "throttled"
 	IDAbandoned   = "given up"
+	IDRefused     = "instead of a producer id" // ends the text, after the error code
 	Unreadable    = "unreadable response"
 	ClientLimit   = "a limit of Soak's client"
 )
