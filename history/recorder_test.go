@@ -153,7 +153,8 @@ func roundTrip[T any](t *testing.T) {
 		if err := json.Unmarshal(data, &got); err != nil {
 			t.Fatal(err)
 		}
-		storedApart := cmpopts.IgnoreFields(Run{}, "DiskFull") // see DiskFullFile
+		// DiskFull is in DiskFullFile, and the configs of topics are in the scenario.
+		storedApart := cmp.Options{cmpopts.IgnoreFields(Run{}, "DiskFull"), cmpopts.IgnoreFields(TopicInfo{}, "Configs")}
 		if d := cmp.Diff(want, got, cmpopts.EquateEmpty(), storedApart); d != "" {
 			t.Fatalf("%s\n%s", data, d)
 		}

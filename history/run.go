@@ -168,6 +168,9 @@ type TopicInfo struct {
 	SegmentMillis int64 `json:"segment_ms,omitempty"`
 
 	Idle int64 `json:"idle,omitempty"` // ns that each partition rests between writes; 0: it is written to all the time
+
+	// Configs are those that it was created with. Workloads copy them for their own topics.
+	Configs map[string]string `json:"-"`
 }
 
 // ReplicasOf is the broker ids that the drain must read a partition from.

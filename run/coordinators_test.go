@@ -140,7 +140,7 @@ func TestAnAttachedClusterIsRefusedBeforeAnythingIsMade(t *testing.T) {
 			false, "lacks: Read on groups, Write on transactional ids"},
 		{answers{coordinates: true, olderLevel: true, errors: denied{kmsg.EndTxn: kerr.TransactionalIDAuthorizationFailed}},
 			false, "lacks: Write on transactional ids"},
-		{answers{coordinates: true, errors: denied{kmsg.DescribeConfigs: kerr.TopicAuthorizationFailed}}, false, "lacks: DescribeConfigs on topics"},
+		{answers{coordinates: true, errors: denied{kmsg.DescribeConfigs: kerr.TopicAuthorizationFailed}}, false, ""},
 		{answers{coordinates: true, errors: denied{kmsg.DeleteGroups: kerr.GroupAuthorizationFailed}}, false, "lacks: Delete on groups"},
 		{answers{coordinates: true, errors: denied{kmsg.DeleteGroups: kerr.GroupAuthorizationFailed}}, true, ""},
 	} {

@@ -149,6 +149,7 @@ func (p *Plan) attach(ctx context.Context) (*Run, attached.Topic, error) {
 	loop, err := attached.NewLoop(attached.Config{
 		Topic: topic.Name, Partitions: topic.Partitions, Brokers: r.Desc.NodeIDs(), Workloads: load, Seed: t.Seed,
 		Duration: plan.Duration, Metadata: others, Start: time.Now().UnixNano(), Breaks: breaks, Plan: plan,
+		Configs: topic.Configs,
 	})
 	if err != nil {
 		return nil, topic, err

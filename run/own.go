@@ -222,6 +222,7 @@ func (r *Run) drive(ctx context.Context, h Hooks) (err error) {
 	}
 	r.Desc.Interrupted = cmp.Or(h.Signal(), r.Desc.Interrupted)
 	r.describeRound()
+	r.Desc.Gaps = history.AddGaps(r.Desc.Gaps, r.loop.Gaps()...)
 	r.Desc.Unrecovered = unrecovered(r.loop.Unrecovered(), r.o.Plan, r.o.Driver)
 	if notes := r.threadNotes.Load(); notes != nil {
 		r.Desc.Notes = append(r.Desc.Notes, *notes...)

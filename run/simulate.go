@@ -113,6 +113,7 @@ func (r *Run) blackBox(logs *nodeLogs) *sim.BlackBox {
 func TakeSimulated(d *history.Run, o Options, res *sim.Result) {
 	d.Phases, d.RecordTopics, d.SimHash, d.Liveness = res.Phases, res.Topics, res.Hash, res.Liveness
 	d.Notes = append(d.Notes, res.Notes...)
+	d.Gaps = history.AddGaps(d.Gaps, res.Gaps...)
 	for _, omission := range res.Omissions {
 		d.AddOmission(omission)
 	}

@@ -159,6 +159,11 @@ func (p *producers) deliver(ctx context.Context, k producerKey, op *history.Oper
 	}
 	// A batch goes to the partition's leader as the client knows it. Where that was one and the same all the time, the records went there.
 	op.Node = p.clients.recorded(d.led.node)
+	if code := refusalOfID(ctx, c, d.err); code != protocol.CodeNone {
+		p.broken(k, c) // it would never ask again
+		protocol.Settle(op, history.Unknown, protocol.IDRefused(code))
+		return
+	}
 	if d.err != nil {
 		if fatal(d.err) {
 			p.broken(k, c)
@@ -168,6 +173,19 @@ func (p *producers) deliver(ctx context.Context, k producerKey, op *history.Oper
 	}
 	op.Produce.Offsets = d.offsets
 	protocol.Settle(op, history.OK, nil)
+}
+
+// refusalOfID returns the error code of a record if the client got it from InitProducerId, else 0.
+// franz-go fails records with that code as if Produce had returned it.
+func refusalOfID(ctx context.Context, c *kgo.Client, ofRecord error) int16 {
+	refusal, hasCode := errors.AsType[*kerr.Error](ofRecord)
+	if !hasCode || refusal.Retriable || fatal(ofRecord) {
+		return protocol.CodeNone
+	}
+	if id, _, err := c.ProducerID(ctx); id >= 0 || !errors.Is(err, refusal) {
+		return protocol.CodeNone
+	}
+	return refusal.Code
 }
 
 // send gives an operation's records to its producer's client when it is their turn, all or none.

@@ -283,3 +283,25 @@ func TestIdempotentProducersSendLargeValues(t *testing.T) {
 		}
 	}
 }
+
+func TestARefusedIDIsToldFromARefusedWrite(t *testing.T) {
+	const franzGo, pipelined = 1, 2
+	for _, refusesID := range []bool{true, false} {
+		b, _ := newIdempotentLeader(t, func(int) int16 { return protocol.CodeInvalidRequest })
+		givesIDs := b.handle
+		b.handle = func(r kmsg.Request) kmsg.Response {
+			if refusesID && r.Key() == int16(kmsg.InitProducerID) {
+				return &kmsg.InitProducerIDResponse{ErrorCode: protocol.CodeInvalidRequest}
+			}
+			return givesIDs(r)
+		}
+		c := newClients(t, Config{Addrs: map[int32]string{1: b.addr()}, RunHash: testRun})
+		for _, producer := range []uint32{franzGo, pipelined} {
+			op := idempotentOp("p", producer, 1, 0, 0, 1)
+			c.Do(t.Context(), op)
+			if blamesID := op.Error == protocol.IDRefused(protocol.CodeInvalidRequest).Error(); blamesID != refusesID {
+				t.Errorf("the id is refused: %v; producer %d has the error %q", refusesID, producer, op.Error)
+			}
+		}
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
@@ -135,7 +136,7 @@ func (x *pipeline) producerID(ctx context.Context, from *kgo.Client) (int64, err
 	if x.id >= 0 {
 		return x.id, nil
 	}
-	resp, err := request.InitProducerID("", 0).RequestWith(ctx, from)
+	resp, err := request.InitIdempotent().RequestWith(ctx, from)
 	if err != nil {
 		return -1, err
 	}
@@ -226,6 +227,10 @@ func (b *pipelinedBatch) attempt(ctx context.Context) (last bool) {
 	ctx, cancel := context.WithTimeout(ctx, cfg.Timeout)
 	defer cancel()
 	id, err := b.producerID(ctx, b.clients.shared)
+	if refused, is := errors.AsType[*protocol.BrokerError](err); is {
+		protocol.Settle(b.op, history.Failed, protocol.IDRefused(refused.Code))
+		return !kerr.IsRetriable(kerr.ErrorForCode(refused.Code))
+	}
 	if err != nil {
 		return false
 	}

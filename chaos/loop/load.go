@@ -96,6 +96,32 @@ func (l *Load) Ease(eased bool) {
 	}
 }
 
+// fallingBack is a generator whose clients can do without something that the server refuses.
+type fallingBack interface {
+	Notes() []string
+	Gaps() []history.Gap
+}
+
+// notes lists what the generators have worked around.
+func (l *Load) notes() (all []string) {
+	for _, g := range l.generators {
+		if f, ok := g.(fallingBack); ok {
+			all = append(all, f.Notes()...)
+		}
+	}
+	return all
+}
+
+// Gaps lists what that has left untested.
+func (l *Load) Gaps() (all []history.Gap) {
+	for _, g := range l.generators {
+		if f, ok := g.(fallingBack); ok {
+			all = append(all, f.Gaps()...)
+		}
+	}
+	return all
+}
+
 // Crash stops the clients that a fault has crashed.
 func (l *Load) Crash(who string) {
 	for _, g := range l.generators {

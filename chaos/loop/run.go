@@ -68,7 +68,7 @@ func (r *Run[A]) Note(format string, args ...any) {
 }
 
 // Notes lists them.
-func (r *Run[A]) Notes() []string { return slices.Clone(r.notes) }
+func (r *Run[A]) Notes() []string { return slices.Concat(r.notes, r.Load.notes()) }
 
 // WakeAt asks for a tick at t, or earlier.
 func (r *Run[A]) WakeAt(t int64) { r.Wake = min(r.Wake, t) }

@@ -230,6 +230,9 @@ func (l *Loop) Problem() string { return l.run.Problem }
 // Notes says what the loop had to give up on the way, for the run's notes.
 func (l *Loop) Notes() []string { return slices.Concat(l.setup.notes, l.run.Notes(), l.aims.notes()) }
 
+// Gaps lists what the load has had to do without. It is for after the run.
+func (l *Loop) Gaps() []history.Gap { return l.run.Load.Gaps() }
+
 // Phases is the phases so far; End is 0 in the one that runs.
 func (l *Loop) Phases() []history.Phase { return l.run.Phase.All() }
 
@@ -238,7 +241,7 @@ func (l *Loop) Topics() []history.TopicInfo {
 	var out []history.TopicInfo
 	for _, t := range l.s.Topics {
 		info := t.Info(l.brokers())
-		info.Assigned = l.assigned(t)
+		info.Assigned, info.Configs = l.assigned(t), t.Configs()
 		l.run.Final.Amend(&info)
 		out = append(out, info)
 	}

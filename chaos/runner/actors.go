@@ -76,7 +76,9 @@ func (s *shell) startWorkloads() (acting bool) {
 			acting = true
 			s.actors.preparing.Add(1)
 			s.actors.working.Add(1)
-			s.actors.open.Go(func() { s.actors.run(c.Settings, env, func(err error) { s.workloadError(c.Name, err) }) })
+			start := &workloadStart{name: c.Name, now: env.Now, note: env.Note, done: s.actors.preparing.Done}
+			env.OnRetry = start.retrying
+			s.actors.open.Go(func() { s.actors.run(c.Settings, env, start, func(err error) { s.workloadError(c.Name, err) }) })
 		}
 	}
 	if acting {
@@ -102,16 +104,6 @@ func (s *shell) startLimit() time.Duration {
 
 // preparation is about how long the workloads need before the first fault, if that is long.
 func (s *shell) preparation() time.Duration { return workload.PreparationOf(s.o.Workloads.Active()) }
-
-// awaitStart returns once an actor's load has begun, or will not.
-func (a *actors) awaitStart(actor workload.Actor) {
-	if s, prepares := actor.(workload.Starting); prepares {
-		select {
-		case <-s.Started():
-		case <-a.load.Done():
-		}
-	}
-}
 
 func (s *shell) env(c workload.Configured) *workload.Env {
 	env := &workload.Env{Seed: s.o.Run.Seed, Topics: s.o.Loop.Topics(), Prefix: "soak-" + s.o.Run.ID + "-", Clients: s.clients, Now: s.now}
@@ -174,26 +166,25 @@ func newActor(settings workload.Settings, env *workload.Env) (workload.Actor, er
 }
 
 // run takes one actor through all its steps.
-func (a *actors) run(settings workload.Settings, env *workload.Env, report func(error)) {
+func (a *actors) run(settings workload.Settings, env *workload.Env, start *workloadStart, report func(error)) {
 	actor, err := newActor(settings, env)
 	if err != nil {
 		report(err)
-		a.preparing.Done()
+		start.release()
 		a.working.Done()
 		return
 	}
-	go func() {
-		defer a.preparing.Done()
-		a.awaitStart(actor)
-	}()
-	report(a.work(actor))
+	go start.await(a.load, actor)
+	report(a.work(actor, start))
 	a.working.Done()
 	<-a.life.Done() // cleaning up must not change what the final read finds
 	report(bounded(actorClose, actor.Close))
 }
 
-func (a *actors) work(actor workload.Actor) error {
-	if err := actor.Run(a.load); err != nil && !errors.Is(err, a.load.Err()) {
+func (a *actors) work(actor workload.Actor, start *workloadStart) error {
+	err := actor.Run(a.load)
+	start.release()
+	if err != nil && !errors.Is(err, a.load.Err()) {
 		return err
 	}
 	select {

@@ -11,6 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
+
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
 	"soak/history"
@@ -63,12 +65,25 @@ func (p *probe) Run(ctx context.Context) error {
 	switch p.flaw {
 	case "empty":
 		p.env.Record(&history.Operation{Outcome: history.OK})
+	case "gives-up":
+		return nil
+	case "refused", "loading", "slow-cluster":
+		for workload.Sleep(ctx, time.Second) {
+			p.env.Retrying(startErrors[p.flaw])
+		}
 	case "undeclared":
 		p.env.Record(probeOperation("other"))
 	}
 	<-ctx.Done()
 	return ctx.Err()
 }
+
+var startErrors = map[string]error{
+	"refused": kerr.PolicyViolation, "loading": kerr.CoordinatorLoadInProgress, "slow-cluster": context.DeadlineExceeded,
+}
+
+// Started is never closed.
+func (*probe) Started() <-chan struct{} { return nil }
 
 func (p *probe) Finish(ctx context.Context) error {
 	if p.flaw == "slow" {
@@ -150,4 +165,30 @@ func TestAnInterruptDoesNotWaitForAnActorToFinish(t *testing.T) {
 			t.Errorf("took %v with the steps %v: %v", h.took, p.steps, err)
 		}
 	})
+}
+
+func TestFaultsWaitOnlyForAWorkloadThatMayStillBegin(t *testing.T) {
+	for flaw, want := range map[string]time.Duration{
+		"gives-up": 0, "refused": 3 * time.Second, "loading": 31 * time.Second, "slow-cluster": actorStart,
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			h, _ := probeRun(t, flaw)
+			began := time.Now()
+			var waited time.Duration
+			var loop *script
+			loop = newScript(func(_ int64, in runloop.Input) {
+				switch in.(type) {
+				case runloop.ClusterStarted:
+					loop.do(runloop.EnterPhase{Name: runloop.PhaseSteady})
+				case runloop.ActorsReady:
+					waited = time.Since(began)
+					loop.do(runloop.Finished{})
+				}
+			})
+			h.o.Loop = loop
+			if err := h.run(t.Context()); err != nil || waited.Round(time.Second) != want {
+				t.Errorf("%s: faults waited %v, want %v; error %v", flaw, waited, want, err)
+			}
+		})
+	}
 }

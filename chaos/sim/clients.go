@@ -77,13 +77,29 @@ func (s *sim) clientSends(o *simclient.Out) {
 	if s.mix.Wire {
 		req = s.requestThroughWire(req)
 	}
-	if s.intercept(o, s.conns[i], req) {
+	if s.standsIn(s.conns[i], req) || s.intercept(o, s.conns[i], req) {
 		return
 	}
 	s.carry(l, s.conns[i], req)
 	if s.resetNow(l, o.Conn) {
 		s.resetConn(o.Conn)
 	}
+}
+
+// standsIn reports whether Options.StandIn has handled a request.
+func (s *sim) standsIn(c clientConn, req *core.ClientRequest) bool {
+	if s.o.StandIn == nil {
+		return false
+	}
+	resp, handled := s.o.StandIn(req.Req)
+	switch {
+	case !handled:
+	case resp == nil:
+		s.resetConn(c.id)
+	default:
+		s.answer(c.node, &core.Response{Conn: req.Conn, Corr: req.Corr, Kmsg: resp})
+	}
+	return handled
 }
 
 // carry has a request arrive, behind all that was sent on its link before.

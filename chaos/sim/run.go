@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"soak/broker/bugs"
 	"soak/broker/core"
 	"soak/chaos/runloop"
@@ -48,6 +50,9 @@ type Options struct {
 	Steps bool
 	// BlackBox hides all that only the reference broker or the simulator can tell. It may be nil.
 	BlackBox *BlackBox
+	// StandIn may handle a client's request instead of the node, to show a server that lacks it. If
+	// its response is nil, the connection is closed. StandIn may be nil.
+	StandIn func(kmsg.Request) (resp kmsg.Response, handled bool)
 	// Status gets the state of the run once in a virtual second. It may be nil.
 	Status func(runloop.Status)
 	// Stop is asked between events whether to end at once; nil: never.
@@ -65,6 +70,7 @@ type Result struct {
 	Executed *scenario.Scenario
 	// Omissions are the parts that the workloads have left out.
 	Omissions []history.Omission
+	Gaps      []history.Gap // of the load
 	// Unrecovered says what was not healthy at the end, after all faults had been healed and the
 	// bounds had passed; "" if all was. It is a finding: a cluster that never recovers.
 	Unrecovered string
@@ -176,8 +182,8 @@ func Run(o Options) (*Result, error) {
 	}
 	return &Result{
 		Phases: loop.Phases(), Topics: loop.Topics(), Notes: append(loop.Notes(), s.clients.Notes()...), Problem: loop.Problem(), Executed: loop.Executed(), Unrecovered: loop.Unrecovered(), Liveness: loop.Liveness(), Status: loop.Status(),
-		Omissions: s.clients.Omissions(),
-		Virtual:   time.Duration(s.now - Epoch), Events: s.count, Hash: s.hash.sum,
+		Omissions: s.clients.Omissions(), Gaps: loop.Gaps(),
+		Virtual: time.Duration(s.now - Epoch), Events: s.count, Hash: s.hash.sum,
 	}, nil
 }
 

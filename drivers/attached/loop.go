@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"soak/chaos/loop"
@@ -18,11 +19,12 @@ import (
 type Config struct {
 	Topic      string
 	Partitions int32
-	Brokers    []int32       // ids, ascending
-	Duration   time.Duration // of the load; 0: until runloop.Conclude, LongestRun at most
-	Metadata   string        // prefix of topics to create and delete all the time; "": none
-	Start      int64         // Unix ns
-	Breaks     *Breaks       // nil: nothing
+	Configs    map[string]string // of the topic
+	Brokers    []int32           // ids, ascending
+	Duration   time.Duration     // of the load; 0: until runloop.Conclude, LongestRun at most
+	Metadata   string            // prefix of topics to create and delete all the time; "": none
+	Start      int64             // Unix ns
+	Breaks     *Breaks           // nil: nothing
 
 	Workloads scenario.Workloads
 	Seed      uint64 // of their choices; 0: Start
@@ -274,8 +276,9 @@ func (l *Loop) Problem() string { return l.run.Problem }
 // Notes says what the run could not do.
 func (l *Loop) Notes() []string { return l.run.Notes() }
 
-// Gaps say why the faults ended early, or the cluster did not recover. It is for after the run.
-func (l *Loop) Gaps() []history.Gap { return l.gaps }
+// Gaps say why the faults ended early, the cluster did not recover, or producers fell back. It is
+// for after the run.
+func (l *Loop) Gaps() []history.Gap { return slices.Concat(l.gaps, l.run.Load.Gaps()) }
 
 // Phases is the phases so far.
 func (l *Loop) Phases() []history.Phase { return l.run.Phase.All() }
@@ -283,6 +286,7 @@ func (l *Loop) Phases() []history.Phase { return l.run.Phase.All() }
 // Topics is the run's topic, with the replicas that the cluster chose, or the leaders if nobody may read followers.
 func (l *Loop) Topics() []history.TopicInfo {
 	t := history.TopicInfo{Name: l.c.Topic, Partitions: l.c.Partitions, Replicas: l.c.Brokers, Assigned: l.view.assigned(l.unread)}
+	t.Configs = l.c.Configs
 	l.run.Final.Amend(&t)
 	t.LeadersOnly = t.LeadersOnly || l.view.unlisted()
 	return []history.TopicInfo{t}

@@ -47,7 +47,7 @@ func TestAUserWithTheLeastPermissions(t *testing.T) {
 	}
 	t.Run("groups and transactions need more", func(t *testing.T) {
 		run := runLoad(t, briskLoad, as("soak")...)
-		const lacks = "Read on groups, Delete on groups, Write on transactional ids, DescribeConfigs on topics"
+		const lacks = "Read on groups, Delete on groups, Write on transactional ids"
 		if code := run.end(t); code != 2 || !strings.Contains(run.err.String(), lacks) {
 			t.Errorf("exit code %d", code)
 		}

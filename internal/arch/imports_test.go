@@ -31,7 +31,7 @@ var limits = []limit{
 		why: "the core does no I/O"},
 	{part: "broker/meta", only: []string{"history", "broker/bugs"},
 		why: "the core is built on it"},
-	{part: "workloads/gen", only: []string{"history"},
+	{part: "workloads/gen", only: []string{"history", "internal/kafka/operror"},
 		why: "real and simulated clients share it"},
 	{part: "workloads/protocol", only: []string{"history", "internal/…", "workloads/gen"},
 		why: "real and simulated clients share it"},

@@ -59,7 +59,7 @@ func (c *loadClient) useIdempotence(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	resp, err := c.ask(ctx, c.anyBroker, request.InitProducerID("", 0))
+	resp, err := c.ask(ctx, c.anyBroker, request.InitIdempotent())
 	if err != nil {
 		return err
 	}

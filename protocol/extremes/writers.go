@@ -95,7 +95,7 @@ func (w *drawnWriter) begin(ctx context.Context) error {
 	if w.kind == plainWriter {
 		return nil
 	}
-	to, req := brokerFinder(w.anyBroker), request.InitProducerID("", 0)
+	to, req := brokerFinder(w.anyBroker), request.InitIdempotent()
 	if w.kind != idempotentWriter {
 		w.id, w.newer = w.newName("txn")+w.nameStyle().ofOthers, w.kind == newerTransactions
 		to, req = w.coordinator(), request.InitProducerID(w.id, transactionTimeout)

@@ -103,7 +103,7 @@ func (a *actor) findBootstrap(ctx context.Context) (bootstrap, whyNot string, er
 	byNode, access := a.env.Access()
 	addrs := slices.Compact(slices.Sorted(maps.Values(byNode)))
 	var described *kmsg.MetadataResponse
-	err = retry(ctx, func(ctx context.Context) (err error) {
+	err = a.retry(ctx, func(ctx context.Context) (err error) {
 		described, err = request.Metadata(a.env.Topics[0].Name).RequestWith(ctx, a.admin)
 		return err
 	})
@@ -127,7 +127,7 @@ func (a *actor) findBootstrap(ctx context.Context) (bootstrap, whyNot string, er
 // askOffer trusts the levels of Kafka's features. Other servers advertise only what they have.
 func (a *actor) askOffer(ctx context.Context) (offer serverOffer, err error) {
 	var resp *kmsg.ApiVersionsResponse
-	err = retry(ctx, func(ctx context.Context) (err error) {
+	err = a.retry(ctx, func(ctx context.Context) (err error) {
 		resp, err = request.APIVersions(0).RequestWith(ctx, a.admin)
 		return err
 	})
@@ -197,7 +197,7 @@ func (a *actor) createTopics(ctx context.Context) error {
 		configs["min.insync.replicas"] = new(strconv.Itoa(like.MinISR))
 	}
 	for _, topic := range []string{a.topics.input, a.topics.output} {
-		err := retry(ctx, func(ctx context.Context) error {
+		err := a.retry(ctx, func(ctx context.Context) error {
 			_, err := kadm.NewClient(a.admin).CreateTopic(ctx, partitions, replicas, configs, topic)
 			if errors.Is(err, kerr.InvalidConfig) { // the next try has the server's default
 				clear(configs)
@@ -223,7 +223,7 @@ func (a *actor) configureShareGroup(ctx context.Context, g *copyGroup) error {
 	defer cancel()
 	earliest := request.SetConfig("share.auto.offset.reset", "earliest")
 	req := request.IncrementalAlterConfigs(kmsg.ConfigResourceTypeGroupConfig, a.env.Prefix+g.tag, earliest)
-	err := retry(ctx, func(ctx context.Context) error {
+	err := a.retry(ctx, func(ctx context.Context) error {
 		addrs, _ := a.env.Access() // franz-go cannot route a group's settings
 		resp, err := a.admin.Broker(int(slices.Min(slices.Collect(maps.Keys(addrs))))).Request(ctx, req)
 		if err != nil {
@@ -238,11 +238,12 @@ func (a *actor) configureShareGroup(ctx context.Context, g *copyGroup) error {
 }
 
 // retry calls try, each time with a bound, until it succeeds or ctx ends.
-func retry(ctx context.Context, try func(context.Context) error) error {
+func (a *actor) retry(ctx context.Context, try func(context.Context) error) error {
 	for {
 		bounded, cancel := context.WithTimeout(ctx, requestLimit)
 		err := try(bounded)
 		cancel()
+		a.env.Retrying(err)
 		if err == nil || !workload.Sleep(ctx, writeEvery) {
 			return err
 		}

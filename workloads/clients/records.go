@@ -131,7 +131,7 @@ func (a *actor) readTopics(ctx context.Context) (topicContents, error) {
 func (a *actor) readEnds(ctx context.Context) (map[history.TopicPartition]int64, error) {
 	topics := []history.TopicInfo{{Name: a.topics.input, Partitions: partitions}, {Name: a.topics.output, Partitions: partitions}}
 	ends := map[history.TopicPartition]int64{}
-	return ends, retry(ctx, func(ctx context.Context) error {
+	return ends, a.retry(ctx, func(ctx context.Context) error {
 		found := groupinfo.Ends(ctx, kadm.NewClient(a.admin), topics...)
 		if found == nil {
 			return errors.New("the high watermarks could not be read")

@@ -32,7 +32,6 @@ func (p Probe) Permitted(ctx context.Context, deleting bool) error {
 	describeGroup, alterGroup := p.groupSettings()
 	groups, transactions := slices.Contains(p.Needs, workload.Groups), slices.Contains(p.Needs, workload.Transactions)
 	end := request.EndTxn(p.name(), history.ProducerEpoch{}, false)
-	settings := request.DescribeTopicConfigs(nil, p.name())
 	grow := request.CreatePartitions(5000, p.name(), 2)
 	grow.ValidateOnly = true
 
@@ -45,7 +44,6 @@ func (p Probe) Permitted(ctx context.Context, deleting bool) error {
 		{groups, "Read on groups", p.heartbeat()},
 		{groups && deleting, "Delete on groups", request.DeleteGroups(p.name())},
 		{transactions, "Write on transactional ids", olderEndTxn{end}},
-		{transactions || shares, "DescribeConfigs on topics", settings}, // to make further topics like the first
 		{shares, "DescribeConfigs on groups", describeGroup},
 		{shares, "AlterConfigs on groups", alterGroup},
 		{shares, "Alter on topics", grow},

@@ -56,6 +56,8 @@ type Produce struct {
 	underWay   map[string]produceSlot
 	eased      bool
 	easedSlots int64 // that were due while it was eased
+
+	libraryIDs, pipelinedIDs idTrial
 }
 
 type producePartition struct {
@@ -202,6 +204,7 @@ func (p *Produce) send(id, at int, now int64) *history.Operation {
 		who.born = now
 		clear(who.seq)
 	}
+	p.fallBack(id)
 	part := &p.partitions[at]
 	op := &history.Operation{
 		ID:     who.prefix + strconv.FormatUint(who.ops, 10),
@@ -257,6 +260,9 @@ func (p *Produce) Done(_ int64, op *history.Operation) {
 	who.inFlight[slot.partition]--
 	who.total--
 	p.partitions[slot.partition].backoff.done(op)
+	if q := op.Produce; q != nil && q.Idempotent {
+		p.trialOf(q.Producer, q.Incarnation).see(op)
+	}
 	if op.Produce == nil || op.Outcome != history.OK {
 		return
 	}

@@ -47,7 +47,7 @@ func (s *settings) Actor(env *workload.Env) (workload.Actor, error) {
 // Run implements workload.Actor.
 func (a *actor) Run(ctx context.Context) error {
 	if err := a.plan(ctx); err != nil {
-		a.env.Note("no consumer group was started: no group coordinator answered during the load")
+		a.env.LeaveOut("", "no consumer group was started: no group coordinator answered during the load")
 		return err
 	}
 	var watch context.Context
@@ -116,7 +116,7 @@ func (a *actor) plan(ctx context.Context) error {
 // sessionOfClassic is 0 if the classic groups are left out.
 func (a *actor) sessionOfClassic(ctx context.Context) (time.Duration, error) {
 	wanted := a.settings.Session
-	taken, err := groupinfo.NearestSession(ctx, a.admin, a.env.Prefix+groupinfo.TrialGroup, wanted, script.LongestSession)
+	taken, err := groupinfo.NearestSession(ctx, trials{a}, a.env.Prefix+groupinfo.TrialGroup, wanted, script.LongestSession)
 	switch {
 	case err != nil:
 	case taken == 0:
@@ -132,7 +132,7 @@ func (a *actor) sessionOfKIP848(ctx context.Context, group string) (time.Duratio
 	why := "the clients are limited to an older protocol"
 	if !limited(a.admin) {
 		var err error
-		if why, err = groupinfo.LacksKIP848(ctx, a.admin, a.env.Prefix+groupinfo.TrialGroup); err != nil {
+		if why, err = groupinfo.LacksKIP848(ctx, trials{a}, a.env.Prefix+groupinfo.TrialGroup); err != nil {
 			return 0, err
 		}
 	}

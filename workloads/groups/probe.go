@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 	"github.com/twmb/franz-go/pkg/kversion"
@@ -18,6 +19,18 @@ const (
 	usualSession = 45 * time.Second
 	retryAfter   = 200 * time.Millisecond
 )
+
+// trials sends the requests that precede the load, and reports the failures that are retried.
+type trials struct{ of *actor }
+
+// Request implements kmsg.Requestor.
+func (t trials) Request(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
+	resp, err := t.of.admin.Request(ctx, req)
+	if failure := request.Err(resp, err); err != nil || kerr.IsRetriable(failure) {
+		t.of.env.Retrying(failure)
+	}
+	return resp, err
+}
 
 // limited reports whether the client's own limit of versions rules KIP-848 out.
 func limited(client *kgo.Client) bool {

@@ -176,7 +176,7 @@ func (c *keyedClient) writeIdempotent() {
 
 // newStreams returns nil if it gets no producer id.
 func (c *keyedClient) newStreams() []stream {
-	req := request.InVersion(c.Version(kmsg.InitProducerID, 0, 4), request.InitProducerID("", 0))
+	req := request.InVersion(c.Version(kmsg.InitProducerID, 0, 4), request.InitIdempotent())
 	resp, err := client.Send[kmsg.InitProducerIDResponse](c.Client, c.AnyNode(), req, c.ShortTimeout())
 	if err != nil || resp.ErrorCode != protocol.CodeNone {
 		return nil

@@ -82,7 +82,7 @@ func (a *actor) Started() <-chan struct{} { return a.started }
 func (a *actor) Run(ctx context.Context) error {
 	err := a.prepare(ctx)
 	if close(a.started); err != nil {
-		a.env.Note("the operator could not begin: %v", err)
+		a.env.LeaveOut("", "the operator could not begin: %v", err)
 		return nil
 	}
 	a.ready = true

@@ -7,6 +7,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"soak/history"
+	"soak/internal/kafka/operror"
 )
 
 // Kafka error codes that decide something in clients.
@@ -44,6 +45,9 @@ var ErrNotAnswered = errors.New("the answer does not speak of what was asked")
 type BrokerError struct{ Code int16 }
 
 func (e *BrokerError) Error() string { return CodeName(e.Code) }
+
+// IDRefused is the error of a write that was not sent, as InitProducerId got an error code.
+func IDRefused(code int16) error { return fmt.Errorf("%s %s", CodeName(code), operror.IDRefused) }
 
 // CodeName is Kafka's name of an error code, with the number; "" for none.
 func CodeName(code int16) string {

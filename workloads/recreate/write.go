@@ -70,7 +70,7 @@ func (w *writer) pause() time.Duration {
 }
 
 func (w *writer) initProducer() bool {
-	resp, err := w.ToAny(versioned(request.InitProducerID("", 0)))
+	resp, err := w.ToAny(versioned(request.InitIdempotent()))
 	if r, ok := resp.(*kmsg.InitProducerIDResponse); err == nil && ok && r.ErrorCode == protocol.CodeNone {
 		w.producer, w.sequences = &r.ProducerID, map[int32]*sequence{}
 	}

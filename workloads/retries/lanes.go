@@ -81,7 +81,7 @@ func (s *settings) Lanes(site lane.Site) []lane.Lane {
 
 // newID returns the id -1 if it gets none.
 func newID(c *client.Client) history.ProducerEpoch {
-	req, op := request.InitProducerID("", 0), lane.Begin(c, c.Name, c.AnyNode())
+	req, op := request.InitIdempotent(), lane.Begin(c, c.Name, c.AnyNode())
 	req.Version = c.Version(kmsg.InitProducerID, 0, 4)
 	resp, err := client.Send[kmsg.InitProducerIDResponse](c, op.Node, req, c.ShortTimeout())
 	if err != nil || resp.ErrorCode != protocol.CodeNone {

@@ -206,7 +206,7 @@ func (c *roundsClient) producers(count int) error {
 		return errUnavailable
 	}
 	return each(func(c *roundsClient) error {
-		req := request.InitProducerID("", 0)
+		req := request.InitIdempotent()
 		req.Version = c.Version(kmsg.InitProducerID, 0, 4)
 		var resp kmsg.Response
 		err := c.Retry(func() (err error) { // a broker may first have to get a block of ids

@@ -10,7 +10,7 @@ import (
 
 // Actor implements workload.Acting.
 func (s *settings) Actor(env *workload.Env) (_ workload.Actor, err error) {
-	a := &shareActor{config: *s, started: make(chan struct{})}
+	a := &shareActor{config: *s, env: env, started: make(chan struct{})}
 	a.Actor, err = live.Actor(env, a)
 	return a, err
 }
@@ -19,12 +19,13 @@ func (s *settings) Actor(env *workload.Env) (_ workload.Actor, err error) {
 type shareActor struct {
 	workload.Actor
 	config  settings
+	env     *workload.Env
 	started chan struct{}
 }
 
 // Lanes implements lane.Scripted.
 func (a *shareActor) Lanes(site lane.Site) []lane.Lane {
-	return newLanes(site, a.config, sync.OnceFunc(func() { close(a.started) }))
+	return newLanes(site, a.config, sync.OnceFunc(func() { close(a.started) }), a.env.Retrying)
 }
 
 // Started implements workload.Starting.

@@ -26,7 +26,7 @@ func (c shareClient) keep(started func()) {
 	defer started()
 	defer func() { c.phase = over }()
 	if err := c.setUp(); err != nil {
-		c.Note("the workload share has not started: %v", err)
+		c.LeaveOut("", "the workload share has not started: %v", err)
 		return
 	}
 	c.phase = consuming

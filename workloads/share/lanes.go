@@ -43,6 +43,8 @@ const (
 
 // group is what the lanes share.
 type group struct {
+	retrying func(error) // see workload.Env.Retrying
+
 	config  settings
 	setup   history.ShareSetup
 	name    string
@@ -100,8 +102,9 @@ type shareClient struct {
 }
 
 // newLanes makes all clients. One calls started once the group consumes, or never will.
-func newLanes(site lane.Site, config settings, started func()) (lanes []lane.Lane) {
+func newLanes(site lane.Site, config settings, started func(), retrying func(error)) (lanes []lane.Lane) {
 	team, g := &client.Team{Site: site, Patience: patience}, &group{config: config, name: site.Prefix + baseName}
+	g.retrying = retrying
 	g.setup.Compacted = config.Compacted && !site.Topics[0].Tiered // its topic copies that one, and cannot be both
 	for n := range config.Partitions {
 		g.addPart().held = config.Idle && n > 0

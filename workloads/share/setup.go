@@ -54,14 +54,16 @@ func (c shareClient) setUp() error {
 	return nil
 }
 
-// insist tries until the load is over: a cluster may be slow, or broken for a while.
+// insist tries until the load is over: a cluster may be slow, or broken for a while. It gives
+// up at once on a request that the server does not know.
 func (c shareClient) insist(what string, try func() error) error {
 	for {
 		err := try()
 		if err == nil {
 			return nil
 		}
-		if !c.Rest(poll) {
+		c.retrying(err)
+		if errors.Is(err, client.ErrUnserved) || !c.Rest(poll) {
 			return fmt.Errorf("%s: %w", what, err)
 		}
 	}
@@ -81,16 +83,12 @@ var compactedSoon = map[string]string{"cleanup.policy": "compact", "segment.ms":
 // scenario's retention, which would delete records that the group waits for.
 func (c shareClient) createTopic() error {
 	like := c.Topics[0]
-	settings, err := c.describe(c.AnyNode(), kmsg.ConfigResourceTypeTopic, like.Name)
-	if err != nil {
-		return err
-	}
 	t := request.NewTopic(c.name, c.config.Partitions, cmp.Or(int16(len(like.ReplicasOf(0))), c.Replicas()))
-	for _, s := range settings {
+	for _, s := range request.SortedConfigs(like.Configs) {
 		deletes := strings.Contains(s.Name, "retention.") && (like.RetentionMillis > 0 || like.RetentionBytes > 0)
 		isReplaced := c.setup.Compacted && compactedSoon[s.Name] != ""
-		if s.Source == kmsg.ConfigSourceDynamicTopicConfig && !deletes && !isReplaced {
-			t.Configs = append(t.Configs, request.TopicConfig{Name: s.Name, Value: s.Value})
+		if !deletes && !isReplaced {
+			t.Configs = append(t.Configs, s)
 		}
 	}
 	if c.setup.Compacted {

@@ -3,14 +3,12 @@ package transactions
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
 	"soak/workloads/transactions/internal/script"
@@ -24,23 +22,23 @@ const createTry = 15 * time.Second
 // ledLimit is how long the new topics are waited for. Then transactions begin all the same.
 const ledLimit = time.Minute
 
+var errNoOffsets = errors.New("ListOffsets fails for the topics of transactions")
+
 // createTopics gives the workload's topics the replicas and settings of the first record topic. It
 // tries until the load is over, and reports whether it has succeeded: a slow controller is no
 // failure of the harness.
 func (a *actor) createTopics(load context.Context) bool {
 	for _, t := range a.topics {
 		err := retryWithin(load, createTry, func(ctx context.Context) error {
-			settings, err := a.recordSettings(ctx)
-			if err == nil {
-				err = a.createTopic(ctx, t, settings)
-			}
+			err := a.createTopic(ctx, t)
 			if errors.Is(err, kerr.TopicAlreadyExists) { // an earlier try got no answer
 				return nil
 			}
+			a.env.Retrying(err)
 			return err
 		})
 		if err != nil {
-			a.env.Note("the workload transactions did not begin: the topic %s could not be created: %v", t.Name, err)
+			a.env.LeaveOut("", "the workload transactions did not begin: the topic %s could not be created: %v", t.Name, err)
 			return false
 		}
 	}
@@ -48,12 +46,13 @@ func (a *actor) createTopics(load context.Context) bool {
 	defer cancel()
 	// Kafka 3.6 fails a transaction that writes to a partition while its leader is creating it.
 	for len(a.lookAtStable(ctx)) < len(workload.Partitions(a.topics...)) && workload.Sleep(ctx, script.RetryPause) {
+		a.env.Retrying(errNoOffsets)
 	}
 	return load.Err() == nil
 }
 
-func (a *actor) createTopic(ctx context.Context, t history.TopicInfo, settings map[string]*string) error {
-	resp, err := script.CreateTopic(t, a.env.Topics[0], settings, a.OneBroker).RequestWith(ctx, a.client)
+func (a *actor) createTopic(ctx context.Context, t history.TopicInfo) error {
+	resp, err := script.CreateTopic(t, a.env.Topics[0], a.OneBroker).RequestWith(ctx, a.client)
 	switch {
 	case err != nil:
 		return err
@@ -61,27 +60,6 @@ func (a *actor) createTopic(ctx context.Context, t history.TopicInfo, settings m
 		return errors.New("the answer lacks the topic")
 	}
 	return kerr.ErrorForCode(resp.Topics[0].ErrorCode)
-}
-
-// recordSettings are the first record topic's own.
-func (a *actor) recordSettings(ctx context.Context) (map[string]*string, error) {
-	like := a.env.Topics[0]
-	described, err := a.admin.DescribeTopicConfigs(ctx, like.Name)
-	if err != nil {
-		return nil, err
-	}
-	settings := map[string]*string{}
-	for _, t := range described {
-		if t.Err != nil {
-			return nil, fmt.Errorf("reading the settings of %s: %w", like.Name, t.Err)
-		}
-		for _, c := range t.Configs {
-			if c.Source == kmsg.ConfigSourceDynamicTopicConfig {
-				settings[c.Key] = c.Value
-			}
-		}
-	}
-	return settings, nil
 }
 
 // abortInterval is the longest of all brokers, 0 if one of them does not tell.

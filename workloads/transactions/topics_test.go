@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"soak/history"
+	"soak/workloads/transactions/internal/script"
 	"soak/workloads/workload"
 )
 
@@ -26,8 +27,8 @@ func TestATopicThatCannotBeCreatedIsTriedToTheEndAndFailsNoRun(t *testing.T) {
 		defer client.Close()
 		var note string
 		topics := []history.TopicInfo{{Name: "txn", Partitions: 1}}
-		env := &workload.Env{Topics: topics, Note: func(format string, args ...any) { note = fmt.Sprintf(format, args...) }}
-		a := &actor{env: env, client: client, admin: kadm.NewClient(client), topics: topics, started: make(chan struct{})}
+		env := &workload.Env{Topics: topics, LeaveOut: func(_, format string, args ...any) { note = fmt.Sprintf(format, args...) }}
+		a := &actor{Config: new(script.Config), env: env, client: client, admin: kadm.NewClient(client), topics: topics, started: make(chan struct{})}
 		load, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 		defer cancel()
 		if err := a.Run(load); err != nil || load.Err() == nil || !strings.Contains(note, "txn could not be created") {

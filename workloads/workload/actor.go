@@ -63,6 +63,8 @@ type Env struct {
 	// LeaveOut reports a part of the workload that is not tested, such as its "transactions". That is
 	// a gap if the user has asked for the workload, and else a note.
 	LeaveOut func(part, format string, args ...any)
+	// OnRetry gets what Retrying reports. It may be nil.
+	OnRetry func(error)
 }
 
 // Clients are the run's own producers and consumers: *workloads.Clients.

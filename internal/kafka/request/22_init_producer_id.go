@@ -20,6 +20,10 @@ func InitProducerID(transactionalID string, timeout time.Duration) *kmsg.InitPro
 	return req
 }
 
+// InitIdempotent asks for a producer ID without a transactional ID. Kafka ignores its timeout, and
+// client libraries send odd ones. This one also suits a server that checks it by mistake.
+func InitIdempotent() *kmsg.InitProducerIDRequest { return InitProducerID("", 10*time.Second) }
+
 // ReadInitProducerID returns the ID and the epoch. They mean nothing if the response has an error.
 func ReadInitProducerID(resp kmsg.Response) history.ProducerEpoch {
 	given := orEmpty[kmsg.InitProducerIDResponse](resp)

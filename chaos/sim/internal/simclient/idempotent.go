@@ -35,6 +35,7 @@ type session struct {
 	client                string
 	turn                  int   // of the nodes that are asked for an id
 	id                    int64 // -1: not given yet
+	refusal               int16 // the error code that the last request for the id got
 	asks                  task  // for the id
 	conn                  *conn // for that
 	lanes                 []*lane
@@ -83,12 +84,15 @@ func (c *Clients) askID(now int64, s *session) {
 	if s.conn != nil {
 		c.hangUp(s.conn)
 	}
-	c.send(now, c.open(node, &s.conn), &s.asks, request.InitProducerID("", 0), "", metadataTimeout)
+	c.send(now, c.open(node, &s.conn), &s.asks, request.InitIdempotent(), "", metadataTimeout)
 }
 
 func (c *Clients) idAnswered(now int64, s *session, resp kmsg.Response) {
 	c.hangUp(s.conn)
 	r, ok := resp.(*kmsg.InitProducerIDResponse)
+	if ok {
+		s.refusal = r.ErrorCode
+	}
 	if !ok || r.ErrorCode != protocol.CodeNone || r.ProducerID < 0 {
 		c.idLost(now, s)
 		return
@@ -259,7 +263,11 @@ func (c *Clients) idempotentWaited(now int64, t *task) {
 		return
 	}
 	t.queue.remove(t)
-	c.finish(now, t.op, history.Failed, errNotInTime)
+	why := errNotInTime
+	if code := t.queue.of.refusal; code != protocol.CodeNone {
+		why = protocol.IDRefused(code)
+	}
+	c.finish(now, t.op, history.Failed, why)
 	q := t.queue
 	c.free(t)
 	c.endIfIdle(q.of)

@@ -104,20 +104,18 @@ func (p *Period) Due(now int64) bool {
 
 // CreateTopic asks for a topic with the replicas of a record topic, and with that topic's own
 // settings. A short retention is lifted, because the final read needs every record.
-func CreateTopic(t, like history.TopicInfo, own map[string]*string, oneBroker bool) *kmsg.CreateTopicsRequest {
-	replicas, settings := like.ReplicasOf(0), map[string]*string{}
-	maps.Copy(settings, own)
+func CreateTopic(t, like history.TopicInfo, oneBroker bool) *kmsg.CreateTopicsRequest {
+	replicas, settings := like.ReplicasOf(0), map[string]string{}
+	maps.Copy(settings, like.Configs)
 	if !like.KeepsAll() {
-		settings["retention.ms"], settings["retention.bytes"] = new("-1"), new("-1")
+		settings["retention.ms"], settings["retention.bytes"] = "-1", "-1"
 	}
 	topic := request.NewTopic(t.Name, t.Partitions, cmp.Or(int16(len(replicas)), -1))
 	if oneBroker && len(replicas) > 0 {
 		topic = request.NewPlacedTopic(t.Name, slices.Repeat([][]int32{replicas[:1]}, int(t.Partitions)))
-		settings["min.insync.replicas"] = new("1")
+		settings["min.insync.replicas"] = "1"
 	}
-	for _, name := range slices.Sorted(maps.Keys(settings)) {
-		topic.Configs = append(topic.Configs, request.TopicConfig{Name: name, Value: settings[name]})
-	}
+	topic.Configs = request.SortedConfigs(settings)
 	return request.CreateTopics(request.DefaultTimeoutMillis, topic)
 }
 

@@ -37,7 +37,7 @@ func Simulate(env *actor.Env, s *Config) actor.Actor {
 // Run implements actor.Actor. Readers and pipeline go on until Finish.
 func (c *cast) Run() {
 	if c.created = c.env.Until(c.env.LoadOver, c.createTopics); !c.created {
-		c.env.Note("the topics of the workload transactions could not be created while the load lasted")
+		c.env.LeaveOut("", "the topics of the workload transactions could not be created while the load lasted")
 		return
 	}
 	if c.Aged > 0 {

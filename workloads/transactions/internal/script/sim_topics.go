@@ -12,27 +12,25 @@ import (
 	"soak/workloads/protocol"
 )
 
-// createTopics returns when all partitions have leaders. Faults may begin at once, so it has no
-// bound of its own.
+// ledLimit is how long the new topics are waited for. Then transactions begin all the same.
+const ledLimit = 3 * time.Second
+
+// createTopics tries until the topics exist. Faults may begin at once, so it has no bound for that.
 func (c *cast) createTopics() {
-	like, own := c.env.Topics[0], map[string]*string{}
-	for _, setting := range c.describe(kmsg.ConfigResourceTypeTopic, like.Name) {
-		if setting.Source == kmsg.ConfigSourceDynamicTopicConfig {
-			own[setting.Name] = setting.Value
-		}
-	}
 	for _, t := range c.topics {
-		for try := 0; !c.createTopic(t, like, own); try++ {
+		for try := 0; !c.createTopic(t); try++ {
 			c.admin.PauseAfter(try)
 		}
 	}
-	for len(c.lookAtStable()) < len(c.partitions) {
-		c.env.Sleep(RetryPause)
-	}
+	c.env.Within(ledLimit, func() {
+		for len(c.lookAtStable()) < len(c.partitions) {
+			c.env.Sleep(RetryPause)
+		}
+	})
 }
 
-func (c *cast) createTopic(t, like history.TopicInfo, own map[string]*string) bool {
-	req := CreateTopic(t, like, own, c.OneBroker)
+func (c *cast) createTopic(t history.TopicInfo) bool {
+	req := CreateTopic(t, c.env.Topics[0], c.OneBroker)
 	req.TimeoutMillis = protocol.TimeoutMillis(actor.RequestTimeout)
 	answer, err := c.admin.ToAny(req)
 	if err != nil {
