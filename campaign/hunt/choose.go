@@ -53,7 +53,7 @@ func (p *Plan) Next() (t *Task, due bool, err error) {
 
 // choose takes the probe, the quick comparisons and repeats, and a quick search first, as somebody
 // may wait for them. Then come the other comparisons and repeats, the stalled runs, and the part
-// that is most behind. It changes nothing.
+// that is most behind. Comparisons may have to wait for a part's first run. It changes nothing.
 func (p *Plan) choose() *Task {
 	if probe := p.part(probePart); probe.today.begun == 0 && !p.isResting(probe) {
 		return &Task{Part: probePart, Seed: 1}
@@ -61,7 +61,10 @@ func (p *Plan) choose() *Task {
 	if t := p.nextBeforeComparisons(); t != nil {
 		return t
 	}
-	comparison, repeat := p.nextComparison(p.timeLeft()), p.nextRepeat()
+	comparison, repeat, ofParts := p.nextComparison(p.timeLeft()), p.nextRepeat(), p.nextOfParts()
+	if comparison != nil && ofParts != nil && p.comparisonsWaitFor(comparison, ofParts) {
+		comparison = nil
+	}
 	for _, t := range []*Task{comparison, repeat} {
 		if t != nil && t.needs < quickRepeat {
 			return t
@@ -71,7 +74,7 @@ func (p *Plan) choose() *Task {
 		return &Task{Part: searchPart, Seed: p.nextSeed(search), Length: quickSearch, Quick: true}
 	}
 	// A comparison that may not end in time can still show its failure early.
-	return cmp.Or(comparison, repeat, p.nextAlone(), p.nextOfParts(), p.nextComparison(p.Time))
+	return cmp.Or(comparison, repeat, p.nextAlone(), ofParts, p.nextComparison(p.Time))
 }
 
 // hasRoomFor keeps other runs away from one that must be alone. Pods do not share this machine.
@@ -102,8 +105,11 @@ func (p *Plan) nextOfParts() *Task {
 
 // turns counts a part's runs. The families have half of their features in each seed, so a hunt that
 // has the time gives them two in their first turn. A first run without a verdict gets a second at
-// once, as the hunt cannot hold otherwise.
+// once, as the hunt cannot hold otherwise. Reduced runs count once one has come to its end.
 func (p *Plan) turns(part *progress) int {
+	if part.name == reducedPart {
+		return part.today.begun - part.today.blocked
+	}
 	if part.today.begun == 1 && part.today.Runs[listing.Inconclusive] == 1 {
 		return 0
 	}
@@ -113,11 +119,24 @@ func (p *Plan) turns(part *progress) int {
 	return part.today.begun
 }
 
+// firstBesideBaseline begins with the parts whose failures take longest to compare.
+var firstBesideBaseline = []Part{upgradePart, clientsPart, randomPart, familiesPart, oldAgePart}
+
 // byFirstTurn orders parts without a run in this hunt. After those that a verdict needs come those
 // that have waited longest, so that short hunts take turns.
 func (p *Plan) byFirstTurn(a, b *progress) int {
-	isNeeded := func(part *progress) int { return slices.Index([]Part{searchPart, defaultPart}, part.name) }
-	return cmp.Or(cmp.Compare(isNeeded(b), isNeeded(a)), a.lastRun.Compare(b.lastRun))
+	byNeed := byPlaceIn([]Part{defaultPart, searchPart, reducedPart}, a, b)
+	order := cmp.Or(byNeed, a.lastRun.Compare(b.lastRun))
+	if p.baseline == nil {
+		return order
+	}
+	return cmp.Or(order, byPlaceIn(firstBesideBaseline, a, b))
+}
+
+// byPlaceIn orders two parts as a list has them, and puts those last that it lacks.
+func byPlaceIn(list []Part, a, b *progress) int {
+	atA, atB := slices.Index(list, a.name), slices.Index(list, b.name)
+	return cmp.Or(trueFirst(atA >= 0, atB >= 0), cmp.Compare(atA, atB))
 }
 
 // spent is a part's seconds in this hunt, with those that its runs under way are likely to take.
@@ -150,6 +169,11 @@ func (p *Plan) taskOf(part *progress) (t *Task, why string) {
 		t.Length = p.searchLength(part)
 		t.needs = max(t.Length, part.usual)
 		if t.Length < quickSearch && part.today.begun > 0 { // it would hardly begin a sequence
+			return nil, ""
+		}
+	case reducedPart:
+		var isDue bool
+		if t.Reduction, isDue = p.nextReduction(); !isDue {
 			return nil, ""
 		}
 	case nightPart:

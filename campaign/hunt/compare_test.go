@@ -357,22 +357,27 @@ func TestOneRepeatCountsForAllFailuresOfItsRun(t *testing.T) {
 	s.wantComparisons(s.hunt(30*time.Minute), "violated: records-lost after kill new, records-lost after partition new, records-lost after pause new")
 }
 
-func TestABaselineWithManyFailuresUnderFaultsNeedsMoreCleanRuns(t *testing.T) {
+func TestABaselineWithFlakyFailuresUnderFaultsNeedsMoreCleanRuns(t *testing.T) {
 	old := []failure.Finding{lossAfter("pause"), lossAfter("partition"), lossAfter("power-loss")}
-	runsUntilNew := func(old []failure.Finding) (runs int) {
+	runsUntilNew := func(oldIn func(try int) bool) int {
 		s := withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill")}}, nil)
+		tries := 0
 		s.change = func(task *Task, o *Outcome) {
+			o.Judged.Decided = []string{ofFaults.Checker}
 			if task.OnBaseline && task.Repeat != nil {
-				o.Findings = slices.Clone(old)
+				if tries++; oldIn(tries) {
+					o.Findings = slices.Clone(old)
+				}
 			}
 		}
-		for s.hunt(10*time.Minute).Verdict != listing.Violated && runs < mostTries {
-			runs += s.tasksOf(comparePart)
-		}
-		return runs
+		s.hunt(2 * time.Hour)
+		return s.comparisonsUntilViolated
 	}
-	if clean, noisy := runsUntilNew(nil), runsUntilNew(old); noisy <= clean {
-		t.Errorf("it is new after %d runs with a clean baseline, and after %d with a noisy one", clean, noisy)
+	clean := runsUntilNew(func(int) bool { return false })
+	constant := runsUntilNew(func(int) bool { return true })
+	flaky := runsUntilNew(func(try int) bool { return try%2 == 1 })
+	if flaky <= clean || constant != clean {
+		t.Errorf("it is new after %d runs with a clean baseline, %d with constant failures, and %d with flaky ones", clean, constant, flaky)
 	}
 }
 

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -76,7 +77,7 @@ func (p *Plan) hasQuickSuspect() bool {
 // build. So the hunt keeps as much time as the comparisons have taken so far.
 func (p *Plan) keptForComparisons(part *progress, needs time.Duration) time.Duration {
 	const least, most = 30 * time.Second, 10 * time.Minute
-	isFirstTurn := part.today.begun == 0 && (part.name == defaultPart || part.name == searchPart)
+	isFirstTurn := part.today.begun == 0
 	if p.baseline == nil || (isFirstTurn && part.name == defaultPart) {
 		return 0
 	}
@@ -99,13 +100,15 @@ func (p *Plan) countsForVerdict(f *trackedFailure) bool {
 	return f.isOnHuntedBuild() && !f.IsOutdoneOn(p.series.Build) && f.standing.Accepted == ""
 }
 
-// isNewUnderAnotherName reports whether another failure of the hunted build covers f, and is a
-// proven regression. The hunt fails anyway then, so f needs no tries of its own.
+// isNewUnderAnotherName reports whether f shares its row with a regression that does no less harm.
+// The hunt fails anyway then, so f needs no tries of its own.
 func (p *Plan) isNewUnderAnotherName(f *trackedFailure) bool {
 	return slices.ContainsFunc(p.failures(), func(other *trackedFailure) bool {
-		isProven := other.trial.IsRegression() && other.trial.IsSettled()
-		failsHunt := isProven && p.countsForVerdict(other)
-		return failsHunt && other != f && failure.Covers(&other.Sought, &f.Sought)
+		failsHunt := other.trial.IsRegression() && p.countsForVerdict(other)
+		standsForIt := failure.Resembles(&other.Sought, &f.Sought) && other.Sought.Rank >= f.Sought.Rank
+		// Of two names that are both new, the one with less doubt goes on until it is settled.
+		isAhead := !f.trial.IsRegression() || other.trial.Doubt() < f.trial.Doubt()
+		return failsHunt && standsForIt && isAhead
 	})
 }
 
@@ -126,30 +129,95 @@ func (p *Plan) nextComparison(longest time.Duration) *Task {
 		if t == nil || t.needs > longest {
 			continue
 		}
-		if order := orderOfTry(&f.trial, t.needs); chosen == nil || slices.Compare(order, best) < 0 {
+		if order := orderOfTry(f, t.needs); chosen == nil || slices.Compare(order, best) < 0 {
 			chosen, best = t, order
 		}
 	}
 	if chosen == nil {
-		return p.searchOnBaseline(longest)
+		return cmp.Or(p.searchOnBaseline(longest), p.secondProbeOnBaseline(longest))
 	}
 	return chosen
 }
 
+// comparisonsWaitFor reports whether a comparison lets a part's task go first. That is so until
+// each part has had a run, as a worse failure may be found yet: comparisons then get a third of the
+// time, and the minor ones none. They do not wait if they could no longer be made afterwards.
+func (p *Plan) comparisonsWaitFor(comparison, first *Task) bool {
+	if p.turns(p.part(first.Part)) > 0 {
+		return false
+	}
+	var spent float64
+	for _, part := range p.parts {
+		spent += p.spent(part)
+	}
+	hasHadItsThird := 3*p.spent(p.part(comparePart)) > spent
+	leftAfterwards := p.runTime() - time.Duration(spent*float64(time.Second)) - first.needs
+	fitsAfterwards := p.timeOwedToComparisons()*3/2 <= leftAfterwards // some repeats will miss
+	return (hasHadItsThird || comparison.isMinor) && fitsAfterwards
+}
+
+// timeOwedToComparisons estimates the runs that the open comparisons need. One run counts for all
+// failures of its schedule, and one probe for all checks.
+func (p *Plan) timeOwedToComparisons() (owed time.Duration) {
+	type sharedRun struct {
+		schedule string
+		folder   string
+		steps    failure.Name
+	}
+	longest := map[sharedRun]time.Duration{}
+	for _, f := range p.failures() {
+		isOpen := p.needsTries(f) && f.canRepeat && !p.repeatsToday(f, true).areFruitless()
+		if !isOpen || (f.isMinor() && f.trial.Baseline.Clean > 0) {
+			continue
+		}
+		run := sharedRun{schedule: f.example.Run.Judged.Schedule}
+		if run.schedule == "" {
+			run.folder = f.example.Folder
+		}
+		if f.Policy() == track.BySteps {
+			run.steps = f.Sought.Name
+		}
+		longest[run] = max(longest[run], time.Duration(f.trial.RepeatsNeeded())*f.repeatTakes())
+	}
+	for _, takes := range longest {
+		owed += takes
+	}
+	return owed
+}
+
+// isMinor reports whether a failure's comparison can wait until each part has had a run: ordinary
+// clients do not suffer from it, or it seldom repeats and so needs many tries.
+func (f *trackedFailure) isMinor() bool {
+	repeats := f.trial.Here.Shown + f.trial.Here.Clean
+	seldomRepeats := repeats >= track.RareAfter && track.RareAfter*f.trial.Here.Shown < repeats
+	return f.Sought.Rank == failure.Harmless || f.Sought.IsOdd() || seldomRepeats
+}
+
 // orderOfTry is the sort key of a failure's next repeat for the comparison, which takes needs. The
-// lowest key runs first, so that the hunt decides as many failures as its time allows.
-func orderOfTry(t *track.Trial, needs time.Duration) []int {
-	repeats := t.Here.Shown + t.Here.Clean
-	isRateLow := track.RareAfter*t.Here.Shown < repeats // below one in RareAfter
-	seldomRepeats := repeats >= track.RareAfter && isRateLow
+// lowest key runs first.
+func orderOfTry(f *trackedFailure, needs time.Duration) []int {
+	t := &f.trial
 	return []int{
 		btoi(t.IsRegression()), // last, as further tries only confirm it
-		btoi(seldomRepeats),    // late, as it needs many tries
-		costClass(needs),       // quick ones first
-		-t.Baseline.Clean,      // then those with the most evidence on the baseline,
-		-t.Here.Shown,          // and on this build
-		-int(t.Rank),           // then the most harmful
+		btoi(f.isMinor()),
+		btoi(needs >= quickRepeat),  // quick ones first, as they hardly delay the others
+		btoi(t.Baseline.Clean == 0), // then those that the baseline has missed, as most others are old
+		-int(t.Rank),                // and among these the most harmful
+		-t.Baseline.Clean,
+		-t.Here.Shown,
+		costClass(needs),
 	}
+}
+
+// secondProbeOnBaseline is due if the baseline's only probe has a wrong result that the hunted
+// build lacks. Once may have been chance, so that does not show a fix yet.
+func (p *Plan) secondProbeOnBaseline(longest time.Duration) *Task {
+	t := &Task{Part: comparePart, Like: probePart, OnBaseline: true, Seed: 1, needs: p.part(probePart).usual, isMinor: true}
+	isTaken := slices.ContainsFunc(p.underWay, func(other *Task) bool { return other.Like == probePart })
+	if isTaken || t.needs > longest || len(ofPart(p.ofBaseline(), probePart)) != 1 || p.checksOnlyOnBaseline() == nil {
+		return nil
+	}
+	return t
 }
 
 // searchOnBaseline looks for the findings of a search whose steps alone decide nothing. The
@@ -200,8 +268,10 @@ func (p *Plan) tryOf(f *trackedFailure) *Task {
 func (p *Plan) mayTry(f *trackedFailure, onBaseline bool) bool {
 	isTaken := slices.ContainsFunc(p.underWay, func(t *Task) bool {
 		isDefaultRun := t.Like == defaultPart // it may show any failure under faults
+		hasItsSchedule := t.schedule() != "" && t.schedule() == f.example.Run.Judged.Schedule
 		mayShowIt := t.looksFor(f) || (isDefaultRun && f.Policy() == track.BySchedule)
-		return t.Part == comparePart && t.OnBaseline == onBaseline && mayShowIt
+		countsForIt := hasItsSchedule || (t.Part == comparePart && mayShowIt)
+		return t.OnBaseline == onBaseline && countsForIt
 	})
 	today := p.repeatsToday(f, onBaseline)
 	return !isTaken && !today.areFruitless() && today.judged < p.mostTriesOf(f)
@@ -225,10 +295,14 @@ func (p *Plan) mostTriesOf(f *trackedFailure) int {
 }
 
 func (p *Plan) taskOfTry(f *trackedFailure, onBaseline bool) *Task {
+	t := &Task{Part: comparePart, OnBaseline: onBaseline, isMinor: f.isMinor()}
 	if f.Policy() == track.ByProbe {
-		return &Task{Part: comparePart, Like: probePart, OnBaseline: onBaseline, Seed: 1, needs: p.part(probePart).usual}
+		t.Like, t.Seed, t.needs = probePart, 1, p.part(probePart).usual
+		return t
 	}
-	return &Task{Part: comparePart, Like: repeatPart, OnBaseline: onBaseline, Repeat: f.sought(), needs: f.repeatTakes()}
+	t.Like, t.Repeat, t.needs = repeatPart, f.sought(), f.repeatTakes()
+	t.repeatedSchedule = f.example.Run.Judged.Schedule
+	return t
 }
 
 func (p *Plan) rowOfComparisons(row huntreport.Part) huntreport.Part {

@@ -32,6 +32,10 @@ func outcomeOf(folder *results.Folder, r *checkers.Report) Outcome {
 	r = r.WithoutSettings()
 	o.Observation = observe.Run(folder.Path(), run, r)
 	o.Judged.Checkers = nil // in a hunt, only repeats show that a failure is absent
+	o.Judged.MissedMinimums = observe.MissedMinimums(r)
+	if o.isWhole && r.HarnessError == "" && !run.OnlySearches() {
+		o.Judged.Decided = observe.DecidedCheckers(r)
+	}
 	o.Starved = checkers.BlamesMachine(narrate.Excuses(r))
 	o.Situations = situationsOf(run, r, report.ReadFaults(folder.Path()))
 	if run.Server != nil && len(run.Server.To) == 0 {

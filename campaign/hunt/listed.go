@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"soak/history/failure"
 	"soak/internal/text/english"
 	"soak/results/huntreport"
 	"soak/results/listing"
@@ -17,10 +18,13 @@ import (
 // findings are all that the hunt lists. One that went in an earlier hunt is not among them, unless
 // the baseline still has it.
 func (p *Plan) findings() (all []huntreport.Finding) {
+	blockers := p.blockers()
 	for _, f := range p.failures() {
 		isOldNews := f.Presence == track.Gone && !f.HasGone && f.standing.Comparison != track.Old
 		if !isOldNews && !f.IsOutdoneOn(p.series.Build) {
-			all = append(all, p.listed(f))
+			found := p.listed(f)
+			found.EndsRuns = slices.Contains(blockers, found.Name)
+			all = append(all, found)
 		}
 	}
 	all = append(all, p.fixedChecks()...)
@@ -56,7 +60,10 @@ func (p *Plan) listed(f *trackedFailure) huntreport.Finding {
 		found.Clean, found.Progress = f.Clean, p.progressWords(f)
 	}
 	if p.baseline != nil {
-		found.Evidence = p.evidenceWords(f)
+		t := &f.trial
+		found.Here = huntreport.RunCount{Shown: t.Sightings, Of: t.Sightings + t.Here.Clean}
+		found.OnBaseline = huntreport.RunCount{Shown: t.Baseline.Shown, Of: t.Baseline.Shown + t.Baseline.Clean}
+		found.Evidence = p.evidenceWords(f, found.Here, found.OnBaseline)
 	}
 	return found
 }
@@ -88,19 +95,13 @@ const evidenceOfList = "the baseline's release has this known bug"
 
 // evidenceWords tell the user why a failure counts as old, new or not compared, mostly by how often
 // each of the two builds has shown it.
-func (p *Plan) evidenceWords(f *trackedFailure) string {
+func (p *Plan) evidenceWords(f *trackedFailure, here, onBaseline huntreport.RunCount) string {
 	t := &f.trial
-	repeats := t.Here.Shown + t.Here.Clean
-	switch {
-	case t.Baseline.Shown > 0:
-		return fmt.Sprintf("this build has shown it in %s, the baseline in %d", english.Plural(t.Sightings, "run"), t.Baseline.Shown)
-	case t.Comparison() == track.Old:
+	if t.Comparison() == track.Old && onBaseline.Shown == 0 {
 		return evidenceOfList
-	case repeats+t.Baseline.Clean == 0:
-		return "no repeat has had a verdict; " + p.whyNotCompared(f)
 	}
-	const counts = "it has shown in %d of %s, and in 0 of %d on the baseline"
-	clauses := []string{fmt.Sprintf(counts, t.Here.Shown, english.Plural(repeats, "repeat"), t.Baseline.Clean)}
+	const counts = "it has shown in %d of %s of this build, and in %d of %d of the baseline"
+	clauses := []string{fmt.Sprintf(counts, here.Shown, english.Plural(here.Of, "run"), onBaseline.Shown, onBaseline.Of)}
 	if t.Lacking != "" {
 		clauses = append(clauses, "the baseline lacks "+t.Lacking)
 	}
@@ -128,22 +129,37 @@ func (p *Plan) whyNotCompared(f *trackedFailure) string {
 	return cmp.Or(here.why, "the next hunt goes on")
 }
 
-// fixedChecks are the baseline's wrong results that are gone from the hunted build. Those that a
-// hunted build has had too are listed with the other failures.
+// fixedChecks are the baseline's wrong results that are gone from the hunted build. Each of the
+// baseline's probes must have them, and at least two, as one may have met a slow start.
 func (p *Plan) fixedChecks() (fixed []huntreport.Finding) {
-	ownProbes := ofPart(p.ofHuntedBuild(), probePart)
-	for _, probe := range ofPart(p.ofBaseline(), probePart) {
-		for _, wrong := range probe.Findings {
-			var here track.Evidence
-			for _, own := range ownProbes {
-				here.Count(own.Says(&wrong))
-			}
-			isListed := p.book.HasSeen(wrong.Name) || slices.ContainsFunc(fixed, func(f huntreport.Finding) bool { return f.Name == wrong.Name })
-			if !isListed && track.ByProbe.IsGone(track.Evidence{}, here.Clean) {
-				standing := listing.Standing{Presence: track.Gone, Comparison: track.Old}
-				fixed = append(fixed, huntreport.Finding{Finding: wrong, Standing: standing, Parts: []string{"the probe on the baseline"}})
-			}
+	for _, wrong := range p.checksOnlyOnBaseline() {
+		if there := evidenceOf(ofPart(p.ofBaseline(), probePart), &wrong); there.Shown > 1 && there.Clean == 0 {
+			standing := listing.Standing{Presence: track.Gone, Comparison: track.Old}
+			fixed = append(fixed, huntreport.Finding{Finding: wrong, Standing: standing, Parts: []string{"the probe on the baseline"}})
 		}
 	}
 	return fixed
+}
+
+// checksOnlyOnBaseline are the baseline's wrong results of checks that the hunted build passes.
+// Those that a hunted build has had too are listed with the other failures.
+func (p *Plan) checksOnlyOnBaseline() (all []failure.Finding) {
+	ownProbes := ofPart(p.ofHuntedBuild(), probePart)
+	for _, probe := range ofPart(p.ofBaseline(), probePart) {
+		for _, wrong := range probe.Findings {
+			isListed := p.book.HasSeen(wrong.Name) || hasName(all, wrong.Name)
+			if !isListed && track.ByProbe.IsGone(track.Evidence{}, evidenceOf(ownProbes, &wrong).Clean) {
+				all = append(all, wrong)
+			}
+		}
+	}
+	return all
+}
+
+// evidenceOf counts what probes say about a wrong result.
+func evidenceOf(probes []*track.Entry, wrong *failure.Finding) (evidence track.Evidence) {
+	for _, probe := range probes {
+		evidence.Count(probe.Says(wrong))
+	}
+	return evidence
 }

@@ -289,6 +289,7 @@ func (p *Plan) Record(t *Task, o Outcome, crowd series.Crowd) error {
 		p.room.Suffered(crowd, o.isJudged() || crowd.Peak <= leastAtOnce, o.Starved)
 	}
 	o.Starved = o.Starved || crowd.Starved && !o.isJudged()
+	o.Judged.Schedule = t.schedule()
 	var first []failure.Finding
 	if !t.OnBaseline {
 		p.acceptGaps(&o)

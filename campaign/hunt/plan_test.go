@@ -54,6 +54,8 @@ type fakeServer struct {
 	baselineBugs map[Part][]failure.Finding
 	// stored has the findings of each run under faults, by its folder.
 	stored map[string][]failure.Finding
+	// comparisonsUntilViolated counts those after which a hunt was not VIOLATED yet.
+	comparisonsUntilViolated int
 }
 
 func newFakeServer(t *testing.T) *fakeServer {
@@ -63,10 +65,13 @@ func newFakeServer(t *testing.T) *fakeServer {
 	}
 }
 
-func (s *fakeServer) Began(t *Task)                                              { s.tasks = append(s.tasks, t) }
-func (*fakeServer) Doing(*Task, string)                                          {}
-func (*fakeServer) Suspected(*Task, string)                                      {}
-func (*fakeServer) Ended(*Task, *Outcome, []failure.Finding, *huntreport.Result) {}
+func (s *fakeServer) Began(t *Task)         { s.tasks = append(s.tasks, t) }
+func (*fakeServer) Doing(*Task, string)     {}
+func (*fakeServer) Suspected(*Task, string) {}
+
+func (s *fakeServer) Ended(t *Task, _ *Outcome, _ []failure.Finding, soFar *huntreport.Result) {
+	s.comparisonsUntilViolated += btoi(t.Part == comparePart && soFar.Verdict != listing.Violated)
+}
 
 func must[T any](t *testing.T) func(T, error) T {
 	return func(value T, err error) T {

@@ -8,6 +8,7 @@ import (
 	"soak/campaign/clusters"
 	"soak/history"
 	"soak/history/failure"
+	"soak/history/kafkabugs"
 	"soak/results/huntreport"
 	"soak/results/listing"
 )
@@ -35,6 +36,7 @@ type partTally struct {
 	hadQuick  bool      // see Task.Quick
 	foundNew  bool      // its last run has shown a new failure
 	avoids    bool      // the known bugs of Kafka
+	blocked   int       // runs that a failure has ended early
 	fruitless int       // runs in a row that broke down, or that an old failure has blocked
 	rests     string    // why it makes no further run
 	refusals  int       // in a row
@@ -135,22 +137,47 @@ func (p *progress) countRun(t *Task, o *Outcome, fresh firstSeenCounts) {
 		today.Tried++
 		today.Seeds = append(today.Seeds, t.Seed)
 	}
-	isKnownBug := func(f failure.Finding) bool { return f.KnownBug != "" }
-	showsOldKnownBugs := slices.ContainsFunc(o.Findings, isKnownBug) && !today.foundNew
-	if showsOldKnownBugs && !today.avoids && !t.Quick && p.name != comparePart {
-		today.avoids = true
+	today.blocked += btoi(o.stopper() != nil)
+	if p.countKnownBugs(t, o) {
 		return
 	}
 	if o.Verdict == listing.HarnessFailed {
 		p.countFruitless(true, "Soak itself failed: "+o.Why)
 		return
 	}
-	isBlocked := o.Blocked && !o.CutShort && !today.foundNew && p.name != pointsPart // that one isolates its failures
+	isolatesFailures := p.name == pointsPart || (p.name == reducedPart && o.stopper() != nil)
+	isBlocked := o.Blocked && !o.CutShort && !today.foundNew && !isolatesFailures
 	why := "its runs do not start: " + o.Why
 	if len(o.Findings) > 0 {
 		why = "its runs end early, at " + o.Findings[0].ID
 	}
 	p.countFruitless(isBlocked, why)
+}
+
+// countKnownBugs keeps a part from spending its time on Kafka's known bugs. Once a run has shown
+// nothing new beside them, the later ones avoid them. If those cannot, and always have the same
+// scenario, the run is fruitless. It reports whether it has dealt with the run.
+func (p *progress) countKnownBugs(t *Task, o *Outcome) bool {
+	var bugs []string
+	for _, f := range o.Findings {
+		if f.KnownBug != "" {
+			bugs = append(bugs, f.KnownBug)
+		}
+	}
+	if bugs == nil || t.Quick || p.name == comparePart {
+		return false
+	}
+	hasOneScenario := slices.Contains([]Part{defaultPart, clientsPart, oldAgePart, upgradePart}, p.name)
+	cannotAvoid := t.Avoid || !slices.ContainsFunc(bugs, kafkabugs.CanBeAvoided)
+	switch {
+	case hasOneScenario && cannotAvoid && len(bugs) == len(o.Findings):
+		p.countFruitless(true, "its runs show "+bugs[0]+", which Soak cannot avoid")
+	case hasOneScenario && cannotAvoid, p.today.foundNew, p.today.avoids:
+		return false
+	default:
+		p.today.avoids = true
+	}
+	return true
 }
 
 // countVerdict adds a run to its part's counts. A violated run with gaps also counts as ended

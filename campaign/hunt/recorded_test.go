@@ -90,6 +90,9 @@ func standingsOf(p *Plan, r *huntreport.Result) map[string]recordedFinding {
 func changedRule(p *Plan, name string, was, now recordedFinding) string {
 	at := slices.IndexFunc(p.failures(), func(f *trackedFailure) bool { return f.Sought.Words() == name })
 	if at < 0 {
+		if wasFixed := was.presence == string(track.Gone) && was.comparison == string(track.Old); wasFixed && now.presence == "" {
+			return "a check is fixed only if the baseline has failed it twice, and never passed it"
+		}
 		return ""
 	}
 	f := p.failures()[at]

@@ -71,6 +71,9 @@ func (p *Plan) rowOf(part *progress) (row huntreport.Part, isListed bool) {
 	if part.name == comparePart {
 		return p.rowOfComparisons(row), p.baseline != nil
 	}
+	if part.name == reducedPart && part.today.begun+row.AllRuns() == 0 {
+		return row, false
+	}
 	if part.name == probePart && row.Judged() > 0 {
 		row.Left = new(0)
 		if leftOut := p.checksLeftOut(); leftOut != "" {

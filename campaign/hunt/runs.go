@@ -147,7 +147,8 @@ func (s *Server) scenarioOfStep(ctx context.Context, t Task) (*scenario.Scenario
 }
 
 var builtInScenarios = map[Part]string{
-	searchPart: "search", defaultPart: "full", oldAgePart: "old-age", upgradePart: "upgrade", clientsPart: "clients",
+	searchPart: "search", defaultPart: "full", reducedPart: "full", oldAgePart: "old-age", upgradePart: "upgrade",
+	clientsPart: "clients",
 }
 
 // builtIn is the scenario of a part that has a built-in one, and the server that it starts.
@@ -173,6 +174,9 @@ func (s *Server) builtIn(ctx context.Context, t Task) (request launch.Request, p
 	plan = setup.Scenario
 	if t.Part == defaultPart {
 		plan = swarm.WithCompanionPauses(plan, s.profile)
+	}
+	if t.Part == reducedPart {
+		plan = t.Reduction.apply(plan)
 	}
 	plan.Search = scenario.Search{} // the search is a part of its own
 	if t.Part == searchPart {

@@ -34,9 +34,37 @@ type Task struct {
 	// repeat.
 	Like       Part `json:"like,omitempty"`
 	OnBaseline bool `json:"on_baseline,omitempty"`
+	// Reduction is what a reduced run leaves out of the default run.
+	Reduction reduction `json:"reduction,omitzero"`
 
 	needs time.Duration // an estimate
 	began time.Time
+	// repeatedSchedule is that of the run which a comparison repeats.
+	repeatedSchedule string
+	// isMinor says that a comparison can wait until each part has had a run.
+	isMinor bool
+}
+
+// schedule names the load and the faults of the task's run; see failure.Scope.Schedule.
+func (t *Task) schedule() string {
+	name := string(t.kind())
+	if t.Avoid {
+		name += ", without known bugs"
+	}
+	switch t.kind() {
+	case repeatPart:
+		return t.repeatedSchedule
+	case defaultPart, clientsPart:
+		return name
+	case reducedPart:
+		return name + ", " + t.Reduction.words()
+	case upgradePart, oldAgePart: // each other seed has another shape
+		return fmt.Sprintf("%s, shape %d", name, t.Seed%2)
+	case randomPart, pointsPart:
+		return fmt.Sprintf("%s, seed %d", name, t.Seed)
+	default:
+		return ""
+	}
 }
 
 // kind is the part whose run the task makes.
@@ -61,6 +89,8 @@ func (t *Task) Words() string {
 		return fmt.Sprintf("seed %d again, alone", t.Seed)
 	case t.Part == probePart:
 		return "all checks"
+	case t.Part == reducedPart:
+		return t.Reduction.words()
 	case t.surveys():
 		return "survey"
 	case t.Step != nil && t.Step.Trial != nil && len(t.Step.Trial.Values) == 1:

@@ -37,6 +37,30 @@ func (s *Scenario) WithoutWorkloads(names ...string) *Scenario {
 	return c
 }
 
+// WithOnlyWorkloads is WithoutWorkloads for all that are not kept. The records' writers and readers
+// always stay.
+func (s *Scenario) WithOnlyWorkloads(keeps func(workload.Configured) bool) *Scenario {
+	c := s.clone()
+	var names []string
+	for _, w := range slices.DeleteFunc(s.Workloads.Active(), keeps) {
+		names = append(names, w.Name)
+		if _, isMetadata := w.Settings.(*workload.Metadata); isMetadata {
+			c.Workloads.Metadata = Metadata{}
+		}
+	}
+	return c.WithoutWorkloads(names...)
+}
+
+// WithoutFaults returns the scenario without some kinds of fault. It also drops its situations, as
+// any of them may have needed such a fault.
+func (s *Scenario) WithoutFaults(kinds ...string) *Scenario {
+	c := s.clone()
+	c.dropSituations(s.Situations...)
+	c.dropFaults(func(f Fault) bool { return slices.Contains(kinds, f.Kind) })
+	c.LeftOut.Faults += len(s.Faults) - len(c.Faults)
+	return c
+}
+
 // doWithout has workloads leave out the parts that need a feature.
 func (s *Scenario) doWithout(f workload.Feature) {
 	for _, c := range s.Workloads.Active() {

@@ -140,3 +140,10 @@ func (f *Finding) PerVersion() (all []Finding) {
 	}
 	return all
 }
+
+// IsOdd reports whether ordinary clients are safe from the finding. They are not if somebody else's
+// odd request takes a node down, or harms them.
+func (f *Finding) IsOdd() bool {
+	takesNodeDown := f.Rank == Crash || f.Rank == Stop
+	return f.Facts.Odd != "" && !f.Facts.HarmsOthers && !takesNodeDown
+}

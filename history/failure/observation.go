@@ -40,6 +40,14 @@ type Scope struct {
 	Repeated string `json:"repeated,omitempty"`
 	Reached  []Name `json:"reached,omitempty"`
 	Lacking  string `json:"lacking,omitempty"`
+
+	// Schedule names the load and the faults of a hunt's run. Runs with the same one can be compared,
+	// whatever they were started for. It is "" if no other run is like this one.
+	Schedule string `json:"schedule,omitempty"`
+	// Decided are the checkers that have a verdict in a run that came to its end, also beside other
+	// failures and gaps. MissedMinimums are the measures of coverage in which the run fell short.
+	Decided        []string `json:"decided,omitempty"`
+	MissedMinimums []string `json:"missed_minimums,omitempty"`
 }
 
 // Gap is something that was asked, and not judged.
@@ -73,6 +81,23 @@ func (o *Observation) Says(sought *Finding) Answer {
 	case wasReached && o.Judged.Lacking != "":
 		return NotOffered
 	case wasReached, slices.Contains(o.Judged.Checkers, sought.Checker):
+		return Clean
+	}
+	return Unjudged
+}
+
+// SaysBeside is Says for a comparison with the run that has shown the failure, whose scope is
+// failed. A server with many bugs never has a run without a gap. So a run of the same schedule is
+// clean too if it has covered as much as the failed one, and the failure's checker has a verdict.
+func (o *Observation) SaysBeside(failed *Scope, sought *Finding) Answer {
+	if answer := o.Says(sought); answer != Unjudged {
+		return answer
+	}
+	isAlike := failed.Schedule != "" && o.Judged.Schedule == failed.Schedule
+	cameAsFar := isSubset(o.Judged.MissedMinimums, failed.MissedMinimums)
+	isDecided := slices.Contains(o.Judged.Decided, sought.Checker)
+	mayBeHidden := slices.ContainsFunc(o.Findings, func(other Finding) bool { return other.mayInclude(sought) })
+	if isAlike && cameAsFar && isDecided && !mayBeHidden {
 		return Clean
 	}
 	return Unjudged

@@ -48,6 +48,25 @@ func hasAllVersions(have, sought *Finding) bool {
 	return !haveVersions(have, sought) || isSubset(sought.Versions, have.Versions)
 }
 
+// mayInclude reports whether a report may have filed the sought failure under this other one: as
+// one of its consequences, among the violations that it did not keep, or with the sign of a known
+// bug that only one of the two has shown.
+func (f *Finding) mayInclude(sought *Finding) bool {
+	if f.ID == sought.ID {
+		return f.KnownBug != sought.KnownBug
+	}
+	isOtherKind := func(s Signature) bool { return s.Kind != f.Signatures[0].Kind }
+	mayHaveMore := f.Incomplete || slices.ContainsFunc(f.Signatures, isOtherKind)
+	return mayHaveMore && slices.ContainsFunc(f.Signatures, sought.mayHaveAsRoot)
+}
+
+// mayHaveAsRoot reports whether violations with a signature may be those that name the finding. A
+// signature without a kind stands for any of its checker.
+func (f *Finding) mayHaveAsRoot(s Signature) bool {
+	hasKind := slices.ContainsFunc(f.Signatures, func(own Signature) bool { return own.Kind == s.Kind })
+	return s.Checker == f.Checker && (s.Kind == "" || hasKind)
+}
+
 // Resembles reports whether two findings may be one defect: they are the same, have a name in
 // common, or one request gets the same wrong response in both.
 func Resembles(a, b *Finding) bool {

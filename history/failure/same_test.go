@@ -50,3 +50,31 @@ func TestWhichFindingsAreTheSameFailure(t *testing.T) {
 		}
 	}
 }
+
+func TestARunBesideOtherFailuresIsCleanOnlyIfItCouldHaveShownTheSoughtOne(t *testing.T) {
+	lost, stopped := Signature{Checker: "acked-records", Kind: "lost"}, Signature{Checker: "liveness", Kind: "stopped"}
+	sought := Finding{Name: Name{ID: "records-lost", Cause: "kill"}, Checker: lost.Checker, Signatures: []Signature{lost}}
+	failed := Scope{Schedule: "default run", MissedMinimums: []string{"aborts"}}
+	beside := func(other Finding) func(*Observation) {
+		return func(o *Observation) { o.Findings = []Finding{other} }
+	}
+	for name, c := range map[string]struct {
+		change func(*Observation)
+		want   Answer
+	}{
+		"as far":                   {func(*Observation) {}, Clean},
+		"another schedule":         {func(o *Observation) { o.Judged.Schedule = "upgrade" }, Unjudged},
+		"fewer faults":             {func(o *Observation) { o.Judged.MissedMinimums = []string{"faults"} }, Unjudged},
+		"its checker is undecided": {func(o *Observation) { o.Judged.Decided = nil }, Unjudged},
+		"an unrelated failure":     {beside(Finding{Name: Name{ID: "stop"}, Signatures: []Signature{stopped}}), Clean},
+		"a loss of another cause":  {beside(Finding{Name: Name{ID: sought.ID, Cause: "pause"}}), Clean},
+		"as a consequence":         {beside(Finding{Name: Name{ID: "stop"}, Signatures: []Signature{stopped, lost}}), Unjudged},
+		"as a known bug":           {beside(Finding{Name: Name{ID: sought.ID, KnownBug: "KAFKA-1"}}), Unjudged},
+	} {
+		o := Observation{Judged: failed}
+		o.Judged.Decided = []string{lost.Checker}
+		if c.change(&o); o.SaysBeside(&failed, &sought) != c.want {
+			t.Errorf("%s: the answer is %d, want %d", name, o.SaysBeside(&failed, &sought), c.want)
+		}
+	}
+}

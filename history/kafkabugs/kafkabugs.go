@@ -128,6 +128,11 @@ func WithCurrentIDs(text string) string { return formerIDs.Replace(text) }
 // HarmsData reports whether the bug loses or corrupts data.
 func (b Bug) HarmsData() bool { return b.harm >= failure.WrongData }
 
+// CanBeAvoided reports whether a scenario can leave out what provokes the bug with an id.
+func CanBeAvoided(id string) bool {
+	return slices.ContainsFunc(table, func(b Bug) bool { return b.ID == id && len(b.Triggers) > 0 })
+}
+
 // What says what the bug with an id does. An id that the table lacks stands for itself.
 func What(id string) string {
 	if i := slices.IndexFunc(table, func(b Bug) bool { return b.ID == id }); i >= 0 {

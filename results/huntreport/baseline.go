@@ -2,6 +2,7 @@ package huntreport
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"soak/history/failure"
@@ -18,6 +19,40 @@ var sectionsOfComparisons = map[track.Comparison]Section{
 func (f *Failure) mayStandUnder(cause *Failure) bool {
 	isOld, isCauseOld := f.Comparison == track.Old, cause.Comparison == track.Old
 	return isOld == isCauseOld && (cause.Fails() || !f.Fails())
+}
+
+// isBlocking reports whether the row is old, and has ended most runs of a part that a verdict needs.
+func (f *Failure) isBlocking() bool {
+	endsRuns := func(found Finding) bool { return found.EndsRuns }
+	return f.Section() == SectionOld && slices.ContainsFunc(f.findings(), endsRuns)
+}
+
+// nestUnderBlocker makes one row of an old failure that stops both builds. Each client sees such a
+// stop as another request that hangs, so the old hangs and stops go under the first blocking row.
+// The failures are sorted by harm.
+func nestUnderBlocker(failures []Failure) []Failure {
+	at := slices.IndexFunc(failures, func(f Failure) bool { return f.isBlocking() })
+	if at < 0 {
+		return failures
+	}
+	rows := []Failure{failures[at]}
+	for _, f := range slices.Delete(failures, at, at+1) {
+		isStuck := f.Rank == failure.Hang || f.Rank == failure.Stop
+		if f.isBlocking() || (f.Section() == SectionOld && isStuck && f.KnownBug == "") {
+			rows[0].MayFollow = append(rows[0].MayFollow, f)
+		} else {
+			rows = append(rows, f)
+		}
+	}
+	return rows
+}
+
+// blockerWords begin the verdict if an old failure stops both builds, and are "" otherwise.
+func (r *Result) blockerWords() string {
+	if len(r.Failures) == 0 || r.Failures[0].Heading != SectionBlocking {
+		return ""
+	}
+	return "an old failure stops both builds, so fix it first: " + r.Failures[0].Headline() + "; "
 }
 
 // comparisonWords are as in "no new failure; 14 old failures remain, 2 lose data".

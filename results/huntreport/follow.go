@@ -128,7 +128,7 @@ func brokenBasics(failures []Failure) (all []brokenBasic) {
 // mayFollow is false for a crash, a known bug and a setting, which have evidence of their own.
 func (f *Failure) mayFollow(cause brokenBasic) bool {
 	standsAlone := f.KnownBug != "" || f.place() != "" || f.Rank == failure.Crash || f.Rank == failure.UnsafeSetting
-	return f.isPresent() && !standsAlone && f.reliesOn()&cause.carries != 0
+	return f.isPresent() && !standsAlone && !f.isBlocking() && f.reliesOn()&cause.carries != 0
 }
 
 // causeOf finds the row that another may follow from; -1 if there is none. That is the last of the

@@ -84,7 +84,7 @@ var byPresence = []track.Presence{track.Open, track.Back, track.FirstSeen, track
 
 // precedence is lowest for the finding that names a failure, and tells it.
 func (f *Finding) precedence() []int {
-	return []int{btoi(!f.Fails()), slices.Index(byPresence, f.Presence), btoi(f.isOdd()), -int(f.Rank), btoi(f.Facts.Sent == "")}
+	return []int{btoi(!f.Fails()), slices.Index(byPresence, f.Presence), btoi(f.IsOdd()), -int(f.Rank), btoi(f.Facts.Sent == "")}
 }
 
 // addFinding gives a finding to the first failure that it joins. It may link later ones to that.

@@ -57,7 +57,8 @@ type Failure struct {
 	OwnRank failure.Rank `json:"own_rank,omitempty"` // of its first finding, if that is a lesser one
 	Heading Section      `json:"section,omitempty"`  // under which it is listed
 	Also    []Finding    `json:"also,omitempty"`     // the same defect under other names
-	// MayFollow are the failures whose evidence relies on the basic response that this one spoils.
+	// MayFollow are the failures whose evidence relies on the basic response that this one spoils, or
+	// the hangs beside an old failure that stops both builds.
 	MayFollow []Failure `json:"may_follow,omitempty"`
 }
 
@@ -74,6 +75,18 @@ type Finding struct {
 	Runs      int       `json:"runs,omitempty"`     // of this hunt that showed it
 	FirstSeen time.Time `json:"first_seen,omitzero"`
 	Reproduce string    `json:"reproduce,omitempty"`
+
+	// Here and OnBaseline count the runs of both builds, beside a baseline.
+	Here       RunCount `json:"here,omitzero"`
+	OnBaseline RunCount `json:"on_baseline,omitzero"`
+	// EndsRuns says that it has ended the runs of a part early, and the hunt needs that part.
+	EndsRuns bool `json:"ends_runs,omitempty"`
+}
+
+// RunCount says how many runs of a build have shown a failure, of those that could tell.
+type RunCount struct {
+	Shown int `json:"shown"`
+	Of    int `json:"of"`
 }
 
 // UnitOfRepeats is that of the parts which look for failures that were seen before.

@@ -43,13 +43,16 @@ const (
 	SectionRare       Section = "rare, as they repeat on neither build"
 )
 
+// SectionBlocking is the heading of an old failure that keeps the hunt from testing either build.
+const SectionBlocking Section = "old, and stops both builds: fix it first"
+
 var standings = []Section{
 	SectionNew, SectionOpen, SectionUnsure, SectionKnown, SectionUndecided, SectionElsewhere, SectionAccepted, SectionGone,
 }
 
 // headings begin with what has changed, and go on with what is to be fixed first.
 var headings = []Section{
-	SectionWorse, SectionNewFeature, SectionUncompared, SectionBetter,
+	SectionBlocking, SectionWorse, SectionNewFeature, SectionUncompared, SectionBetter,
 	SectionGone, SectionFading, SectionChanged, SectionOrdinary, SectionUndecided, SectionUnsure, SectionUntried,
 	SectionOdd, SectionOld, SectionRare, SectionElsewhere, SectionAccepted,
 }
@@ -91,15 +94,8 @@ func (f *Finding) isPresent() bool {
 	return f.Fails() || f.Section() == SectionUncompared || isStillThere
 }
 
-// isOdd reports whether ordinary clients are safe from the finding. They are not if somebody else's
-// odd request takes a node down, or harms them.
-func (f *Finding) isOdd() bool {
-	takesNodeDown := f.Rank == failure.Crash || f.Rank == failure.Stop
-	return f.Facts.Odd != "" && !f.Facts.HarmsOthers && !takesNodeDown
-}
-
 func (f *Failure) isOdd() bool {
-	return !slices.ContainsFunc(f.findings(), func(found Finding) bool { return !found.isOdd() })
+	return !slices.ContainsFunc(f.findings(), func(found Finding) bool { return !found.IsOdd() })
 }
 
 // listedRank also counts what may follow from the failure, so that no loss is listed late.
@@ -114,6 +110,8 @@ func (f *Failure) listedRank() failure.Rank {
 func (r *Result) headingOf(f *Failure) Section {
 	isClean := func(found Finding) bool { return found.Clean > 0 || found.Presence == track.Gone }
 	switch standing := f.Section(); {
+	case f.isBlocking():
+		return SectionBlocking
 	case standing == SectionUnsure && slices.ContainsFunc(f.findings(), isClean):
 		return SectionFading
 	case standing == SectionUnsure && f.isOdd():
@@ -133,7 +131,7 @@ func (r *Result) headingOf(f *Failure) Section {
 // list puts the failures into the order of every form.
 func (r *Result) list(failures []Failure) []Failure {
 	slices.SortStableFunc(failures, func(a, b Failure) int { return cmp.Compare(b.Rank, a.Rank) })
-	failures = nestFollowers(failures)
+	failures = nestFollowers(nestUnderBlocker(failures))
 	for i := range failures {
 		failures[i].Heading = r.headingOf(&failures[i])
 	}

@@ -9,6 +9,7 @@ import (
 	"soak/internal/text/english"
 	"soak/results/listing"
 	"soak/results/observe"
+	"soak/results/words"
 )
 
 // Conclude gives the verdict, and then joins the findings into rows. The parts must be filled in.
@@ -21,7 +22,7 @@ func (r *Result) Conclude(findings []Finding) {
 	gaps := r.gaps()
 	r.Type, r.Verdict = "hunt", listing.Decide(standings, gaps)
 	r.Failures = r.list(join(findings))
-	r.Sentence = r.sentence(gaps)
+	r.Sentence = r.blockerWords() + r.sentence(gaps)
 }
 
 // gaps lists what the hunt should have judged, and has not. Each keeps it from holding. The most
@@ -38,7 +39,8 @@ func (r *Result) gaps() (gaps []failure.Gap) {
 		}
 	}
 	if missing := r.missingProofs(); missing != nil {
-		gaps = append(gaps, failure.Gap{What: "no verdict from " + strings.Join(missing, ", nor from ")})
+		what := "no verdict from " + strings.Join(missing, ", nor from ")
+		gaps = append(gaps, failure.Gap{What: what + r.whyNoProof(missing[0])})
 	}
 	for _, p := range r.Parts {
 		if p.Unit != UnitOfRepeats { // a repeat without a verdict leaves its failure undecided instead
@@ -57,6 +59,18 @@ func (r *Result) missingProofs() (missing []string) {
 		}
 	}
 	return missing
+}
+
+// whyNoProof is the note, in brackets, of the first part that should have given a proof. It is ""
+// if there is none.
+func (r *Result) whyNoProof(proof string) string {
+	const longest = 160
+	for _, p := range r.Parts {
+		if p.Proof == proof && p.Note != "" {
+			return " (" + p.Name + ": " + words.Shorten(p.Note, longest) + ")"
+		}
+	}
+	return ""
 }
 
 // sentence is the summary beside the verdict. It counts the failures, and says what was not judged.

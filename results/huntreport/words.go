@@ -65,11 +65,15 @@ func (f *Finding) Headline() string {
 	return title + f.Cause.Words()
 }
 
-// Tag is a word or two beside the headline: the known bug, or what has changed. It may be "".
+// Tag is a few words beside the headline: the known bug, the counts of both builds, or what has
+// changed. It may be "".
 func (f *Failure) Tag() string {
 	switch {
 	case f.KnownBug != "":
 		return "known: " + f.KnownBug
+	case f.OnBaseline.Of > 0 && f.isPresent():
+		const counts = "%d of %d here, %d of %d on the baseline"
+		return fmt.Sprintf(counts, f.Here.Shown, f.Here.Of, f.OnBaseline.Shown, f.OnBaseline.Of)
 	case f.Comparison != "" && f.Presence != track.Unsure:
 		return ""
 	case f.Presence == track.Back:

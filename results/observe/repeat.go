@@ -50,3 +50,25 @@ func VerdictOf(r *checkers.Report, checker string) checkers.Verdict {
 	}
 	return checkers.Verdict{Checker: checker, Outcome: checkers.NotApplicable, Reason: "the run did not have its workload"}
 }
+
+// DecidedCheckers lists the checkers that hold or are violated, and have left nothing undecided.
+func DecidedCheckers(r *checkers.Report) (ids []string) {
+	isUndecided := func(x checkers.Excused) bool { return x.Ruling == checkers.RulingInconclusive }
+	for _, v := range r.Verdicts {
+		hasVerdict := v.Outcome == checkers.Holds || v.Outcome == checkers.Violated
+		if hasVerdict && !slices.ContainsFunc(v.Excused, isUndecided) {
+			ids = append(ids, v.Checker)
+		}
+	}
+	return ids
+}
+
+// MissedMinimums names the measures of coverage in which a run has fallen short.
+func MissedMinimums(r *checkers.Report) (names []string) {
+	for _, m := range VerdictOf(r, checkers.Coverage).Measures {
+		if m.Seen < m.Needed {
+			names = append(names, m.Name)
+		}
+	}
+	return names
+}

@@ -28,7 +28,8 @@ type Baseline struct {
 // Trial is the evidence for one failure on the tested build and on the baseline.
 type Trial struct {
 	Rank failure.Rank
-	// Sightings counts all runs of the tested build that have shown it. Here counts its repeats.
+	// Sightings counts all runs of the tested build that have shown it. Here counts its repeats, which
+	// include all further runs of the same schedule.
 	Sightings int
 	Here      Evidence
 	// Baseline counts any run that has shown it there, and the clean repeats.
@@ -52,8 +53,9 @@ func (t *Trial) Doubt() float64 {
 }
 
 // Comparison says whether the failure is old, new or too rare to compare. It is new once luck can
-// no longer explain the baseline's clean repeats. A grave failure is never excused as rare, nor by
-// the list of known bugs, as it may only look like one of those.
+// no longer explain the baseline's clean repeats, or once the baseline has refused its feature. A
+// grave failure is never excused as rare, nor by the list of known bugs, as it may only look like
+// one of those.
 func (t *Trial) Comparison() Comparison {
 	baselineLacksIt := t.Doubt() <= t.AllowedDoubt
 	isFluke := t.Sightings == 1 && t.Here.Clean >= RareAfter && t.Baseline.Clean > 0
@@ -62,7 +64,7 @@ func (t *Trial) Comparison() Comparison {
 		return Old
 	case t.IsListed && !t.Rank.IsGrave():
 		return Old
-	case baselineLacksIt && t.Lacking != "":
+	case t.Lacking != "":
 		return InNewFeature
 	case baselineLacksIt:
 		return Regression
@@ -80,15 +82,33 @@ func (t *Trial) IsRegression() bool {
 // IsSettled reports whether further repeats would be a waste. A failure under faults counts as a
 // regression early, so its repeats go on until the doubt is as small as for any other.
 func (t *Trial) IsSettled() bool {
-	if t.IsRegression() {
+	if t.Comparison() == Regression {
 		return t.Doubt() <= settledDoubt
 	}
 	return t.Comparison() != NotCompared
 }
 
+// RepeatsNeeded estimates how many further repeats decide the comparison. Most failures are old,
+// which one run on the baseline shows. Once that has missed it, the estimate is for a regression
+// that shows in each repeat.
+func (t *Trial) RepeatsNeeded() (repeats int) {
+	if t.Baseline.Clean == 0 {
+		return 1
+	}
+	for hoped := *t; hoped.Comparison() == NotCompared; repeats++ {
+		if hoped.Here.Shown+hoped.Here.Clean < hoped.Baseline.Clean {
+			hoped.Here.Shown++
+		} else {
+			hoped.Baseline.Clean++
+		}
+		hoped.Sightings++ // so that it does not pass for rare
+	}
+	return repeats
+}
+
 // Trial counts how often the failure has shown and stayed away, on the example's build and on the
-// baseline. Only repeats of the example's run count for the rate, as other runs may provoke the
-// failure more or less often.
+// baseline. Only runs like the example's count for the rate, as others may provoke the failure more
+// or less often.
 func (r *Record) Trial(example *Sighting, baseline Baseline, isAccepted func(*Sighting) bool) Trial {
 	build := example.Run.Build
 	baselineSightings := r.index.byFiles[baseline.Files]
@@ -99,16 +119,17 @@ func (r *Record) Trial(example *Sighting, baseline Baseline, isAccepted func(*Si
 		Sightings:    len(failedHere),
 		Baseline:     Evidence{Shown: len(failedOnBaseline)},
 		IsListed:     slices.Contains(baseline.Bugs, r.Sought.KnownBug),
-		AllowedDoubt: allowedDoubt(r.Policy(), baselineSightings),
+		AllowedDoubt: r.allowedDoubt(baselineSightings),
 	}
-	for _, repeat := range r.Repeats(example.Folder) {
+	for _, repeat := range r.runsLike(example) {
+		answer := repeat.SaysBeside(&example.Run.Judged, &r.Sought)
 		switch {
 		case failedHere[repeat]:
 			t.Here.Shown++
 		case repeat.Build == build:
-			t.Here.Count(repeat.Says(&r.Sought))
+			t.Here.Count(answer)
 		case repeat.Files == baseline.Files && !failedOnBaseline[repeat]:
-			t.countOnBaseline(repeat, r.Sought)
+			t.countOnBaseline(answer, repeat, r.Sought)
 		}
 	}
 	// The run that first found the failure may be among the repeats, but must not count as one.
@@ -118,21 +139,21 @@ func (r *Record) Trial(example *Sighting, baseline Baseline, isAccepted func(*Si
 
 // allowedDoubt is the greatest Trial.Doubt at which a failure counts as a regression. Failures
 // under faults (BySchedule) are slow to repeat, so they get a laxer limit. It is divided among this
-// failure and those of the baseline, as each might look like a regression by chance.
-func allowedDoubt(policy Policy, baselineSightings []Sighting) float64 {
-	if policy != BySchedule {
+// failure and the baseline's flaky ones, as each might look like a regression by chance.
+func (r *Record) allowedDoubt(baselineSightings []Sighting) float64 {
+	if r.Policy() != BySchedule {
 		return settledDoubt
 	}
-	return fairDoubt / float64(1+countUnderFaults(baselineSightings))
+	return fairDoubt / float64(1+r.index.countFlakyUnderFaults(baselineSightings))
 }
 
 // countOnBaseline counts one repeat on the baseline. If the baseline does not offer what the
 // failure needs, the repeat counts as clean. But if it has the same wrong result in another version
 // of the request, the bug is an old one in a new version.
-func (t *Trial) countOnBaseline(repeat *Entry, sought failure.Finding) {
+func (t *Trial) countOnBaseline(answer failure.Answer, repeat *Entry, sought failure.Finding) {
 	inAnyVersion := sought
 	inAnyVersion.AnyVersion = true
-	switch answer := repeat.Says(&sought); {
+	switch {
 	case answer != failure.NotOffered:
 		t.Baseline.Count(answer)
 	case repeat.Says(&inAnyVersion) == failure.Shown:
@@ -182,16 +203,32 @@ func runsThatCover(sightings []Sighting, sought *failure.Finding) map[*Entry]boo
 	return runs
 }
 
-// countUnderFaults counts the distinct failures among these sightings that need a run under faults
-// to be repeated.
-func countUnderFaults(sightings []Sighting) int {
-	keys := map[recordKey]bool{}
+// countFlakyUnderFaults counts the distinct failures among these sightings that need a run under
+// faults to be repeated, and are not known to show in each such run.
+func (x *index) countFlakyUnderFaults(sightings []Sighting) (count int) {
+	isCounted := map[recordKey]bool{}
 	for i := range sightings {
-		if found := &sightings[i].Finding; PolicyOf(found) == BySchedule {
-			keys[keyOf(found)] = true
+		s := &sightings[i]
+		if key := keyOf(&s.Finding); PolicyOf(&s.Finding) == BySchedule && !isCounted[key] {
+			isCounted[key] = true
+			if !x.alwaysShows(s) {
+				count++
+			}
 		}
 	}
-	return len(keys)
+	return count
+}
+
+// alwaysShows reports whether a server has had several runs like a sighting's, and has shown its
+// failure in all that could tell.
+func (x *index) alwaysShows(s *Sighting) bool {
+	var seen Evidence
+	for _, e := range x.bySchedule[s.Run.Judged.Schedule] {
+		if e.Files == s.Run.Files {
+			seen.Count(e.SaysBeside(&s.Run.Judged, &s.Finding))
+		}
+	}
+	return seen.Shown > 1 && seen.Clean == 0
 }
 
 // ForgetIfContradicted detaches the earlier runs of a baseline from it, if its new probe

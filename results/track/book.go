@@ -123,6 +123,7 @@ type index struct {
 	records          []*Record
 	byBuild          map[string][]*Entry   // the oldest first
 	repeats          map[string][]*Entry   // by the folder that they have followed
+	bySchedule       map[string][]*Entry   // see failure.Scope.Schedule
 	byFiles          map[string][]Sighting // also those of baselines
 	probes, searches []*Entry
 }
@@ -130,7 +131,10 @@ type index struct {
 // Records lists the failures that tested builds have shown, in the order in which they came. They
 // are valid until the book changes.
 func (b *Book) Records() []*Record {
-	x := &index{byBuild: map[string][]*Entry{}, repeats: map[string][]*Entry{}, byFiles: map[string][]Sighting{}}
+	x := &index{
+		byBuild: map[string][]*Entry{}, repeats: map[string][]*Entry{}, bySchedule: map[string][]*Entry{},
+		byFiles: map[string][]Sighting{},
+	}
 	for _, e := range b.entries {
 		x.addEntry(e)
 	}
@@ -157,6 +161,9 @@ func (x *index) sightingsThatShow(sought *failure.Finding) (all []Sighting) {
 // as they can show that a failure is gone.
 func (x *index) addEntry(e *Entry) {
 	x.byBuild[e.Build] = append(x.byBuild[e.Build], e)
+	if schedule := e.Judged.Schedule; schedule != "" {
+		x.bySchedule[schedule] = append(x.bySchedule[schedule], e)
+	}
 	switch {
 	case e.Judged.IsProbe():
 		x.probes = append(x.probes, e)
@@ -208,6 +215,21 @@ func (r *Record) Repeats(folder string) []*Entry {
 	// A search's folder has several failures, and a repeat sends the steps of only one.
 	hasOtherSteps := func(e *Entry) bool { return e.Steps != failure.Name{} && e.Steps != r.Sought.Name }
 	return slices.DeleteFunc(slices.Clone(r.index.repeats[folder]), hasOtherSteps)
+}
+
+// runsLike lists the other runs, on any build, that had the same chance to show the failure as its
+// example: the example's repeats, and all runs with its load and faults.
+func (r *Record) runsLike(example *Sighting) []*Entry {
+	runs := r.Repeats(example.Folder)
+	if r.Policy() != BySchedule {
+		return runs
+	}
+	for _, e := range r.index.bySchedule[example.Run.Judged.Schedule] {
+		if e != example.Run && !slices.Contains(runs, e) {
+			runs = append(runs, e)
+		}
+	}
+	return runs
 }
 
 // IsShownBy reports whether a build has ever shown the failure.

@@ -149,7 +149,7 @@ func (h *Hunt) Ended(t *hunt.Task, o *hunt.Outcome, first []failure.Finding, soF
 		if soFar.Verdict == listing.Violated {
 			h.failures, h.found = soFar.Sentence, len(soFar.Failures)
 		} else if soFar.Baseline != "" {
-			_, h.failures, _ = strings.Cut(soFar.Sentence, "; ") // after "the hunt has not ended"
+			h.failures = strings.Replace(soFar.Sentence, soFar.Unfinished+"; ", "", 1)
 		}
 	})
 }
@@ -178,7 +178,7 @@ const labelOfNew = "NEW"
 
 var huntLabels = map[huntreport.Section]string{
 	huntreport.SectionNew: labelOfNew, huntreport.SectionOpen: "open", huntreport.SectionKnown: "known", huntreport.SectionAccepted: "accepted",
-	huntreport.SectionWorse: labelOfNew, huntreport.SectionNewFeature: labelOfNew, huntreport.SectionUncompared: "found",
+	huntreport.SectionWorse: labelOfNew, huntreport.SectionNewFeature: "feature", huntreport.SectionUncompared: "found",
 	huntreport.SectionOld: "old", huntreport.SectionRare: "rare",
 }
 
