@@ -25,6 +25,7 @@
 // runs.go, probe.go, reproduce.go, families.go and findings.go (one run); plan.go (the journal),
 // older.go (that of older releases), memory.go (its observations), standing.go (one failure in this
 // hunt), stalls.go, forget.go, folders.go; choose.go, repeats.go and comparisons.go (what comes
-// next), weights.go (each part's time), reduction.go (a run around a failure), progress.go (what a part has done), refusals.go; listed.go
-// and result.go (the result); local.go (Run), shards.go (Merge).
+// next), weights.go (each part's time), reduction.go (a run around a failure), progress.go (what a
+// part has done), refusals.go; listed.go and result.go (the result); local.go (Run), shards.go
+// (Merge).
 package hunt

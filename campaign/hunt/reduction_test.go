@@ -22,7 +22,7 @@ var deadlock = failure.Finding{
 	Name: named("stopped-serving"), Checker: "liveness", Rank: failure.Stop, Facts: failure.Facts{Title: "The cluster stops serving"},
 }
 
-// stopsUnless has the deadlock end each run of the default scenario, unless its reduction is spared.
+// stopsUnless has the deadlock end each default run, and each reduced one that is not spared.
 func stopsUnless(s *fakeServer, isSpared func(reduction) bool) func(*Task, *Outcome) {
 	return func(task *Task, o *Outcome) {
 		if task.Part == reducedPart && !isSpared(task.Reduction) {

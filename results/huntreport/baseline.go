@@ -21,7 +21,7 @@ func (f *Failure) mayStandUnder(cause *Failure) bool {
 	return isOld == isCauseOld && (cause.Fails() || !f.Fails())
 }
 
-// isBlocking reports whether the row is old, and has ended most runs of a part that a verdict needs.
+// isBlocking reports whether the row is old, and has ended most runs of a part that a hunt needs.
 func (f *Failure) isBlocking() bool {
 	endsRuns := func(found Finding) bool { return found.EndsRuns }
 	return f.Section() == SectionOld && slices.ContainsFunc(f.findings(), endsRuns)
