@@ -8,6 +8,7 @@ import (
 	"soak/checkers/internal/coverage"
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/text/english"
 )
 
 // ReportFormat is the version of verdict.json.
@@ -159,12 +160,8 @@ func (r *Report) conclude() {
 // said is the reason of the first verdict, and the names of the other checkers with this outcome.
 func said(vs []*Verdict) string {
 	s := vs[0].Checker + ": " + vs[0].Reason
-	var others []string
-	for _, v := range vs[1:] {
-		others = append(others, v.Checker)
-	}
-	if len(others) > 0 {
-		s += "; also " + strings.Join(others, ", ")
+	if others := vs[1:]; len(others) > 0 {
+		s += "; also " + english.Join(others, ", ", func(v *Verdict) string { return v.Checker })
 	}
 	return s
 }

@@ -27,12 +27,14 @@ import (
 	"soak/history"
 	"soak/internal/input/runfiles"
 	"soak/internal/kafka/extreme"
+	"soak/internal/text/english"
 	"soak/internal/text/exitcode"
 	"soak/internal/text/hinted"
 	"soak/results"
 	"soak/results/again"
 	"soak/results/words"
 	"soak/servers"
+	"soak/workloads/workload"
 )
 
 // profileRuns makes the runs of one call of Campaign.Run, and looks after their folders.
@@ -264,11 +266,8 @@ func jobWords(j job) string {
 	if s.Search.Extremes {
 		return fmt.Sprintf("seed %d, %s: %s; %s, from %s on", j.Seed, about, nodes, s.Search.Words(), s.Search.Steps[0])
 	}
-	var load []string
-	for _, w := range s.Workloads.Active() {
-		load = append(load, w.Name)
-	}
-	return fmt.Sprintf("seed %d, %s: %s; %s; %s", j.Seed, about, nodes, strings.Join(load, ", "), cmp.Or(strings.Join(s.FaultKinds(), ", "), "no faults"))
+	load := english.Join(s.Workloads.Active(), ", ", func(w workload.Configured) string { return w.Name })
+	return fmt.Sprintf("seed %d, %s: %s; %s; %s", j.Seed, about, nodes, load, cmp.Or(strings.Join(s.FaultKinds(), ", "), "no faults"))
 }
 
 // uncounted finds a violated run of a job's seed that the journal lacks. Another run may well hold.

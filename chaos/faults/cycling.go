@@ -5,12 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"sync"
 	"time"
 
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/text/english"
 )
 
 const (
@@ -228,11 +228,8 @@ func (f *cycling) finish(ctx context.Context) ([]history.Evidence, error) {
 	if err := f.failed(); err != nil {
 		return f.take(), err
 	}
-	var names []string
-	for _, h := range f.hits {
-		names = append(names, fmt.Sprintf("n%d", h.ID()))
-	}
-	return append(f.take(), Seen("after", int64(f.starts), "%s: ended %d times, started again %d times in all", strings.Join(names, ", "), f.ends, f.starts)), nil
+	names := english.Join(f.hits, ", ", func(h hit) string { return english.Node(h.ID()) })
+	return append(f.take(), Seen("after", int64(f.starts), "%s: ended %d times, started again %d times in all", names, f.ends, f.starts)), nil
 }
 
 // Abandon ends the cycle where it is, and waits for its goroutine.

@@ -11,6 +11,7 @@ import (
 
 	"soak/internal/input/userfile"
 	"soak/internal/input/yamlfile"
+	"soak/internal/text/english"
 )
 
 // File is a user's file of commands.
@@ -204,10 +205,4 @@ func (s set) broker(id int32) (Broker, error) {
 	return b, nil
 }
 
-func list(ids []int32) string {
-	var words []string
-	for _, id := range slices.Sorted(slices.Values(ids)) {
-		words = append(words, strconv.Itoa(int(id)))
-	}
-	return strings.Join(words, ", ")
-}
+func list(ids []int32) string { return english.List(slices.Sorted(slices.Values(ids))) }

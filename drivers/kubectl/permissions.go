@@ -6,6 +6,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
+
+	"soak/internal/text/english"
 )
 
 // Permission is one verb of a Role's rule.
@@ -25,13 +27,7 @@ func (p Permission) String() string {
 // Permissions are joined in messages.
 type Permissions []Permission
 
-func (ps Permissions) String() string {
-	words := make([]string, len(ps))
-	for i, p := range ps {
-		words[i] = p.String()
-	}
-	return strings.Join(words, ", ")
-}
+func (ps Permissions) String() string { return english.List(ps) }
 
 // Missing asks the API server which of these the user lacks in c.Namespace, which must be set. It
 // changes nothing. It comes first, so a login plugin may prompt here.

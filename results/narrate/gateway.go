@@ -1,22 +1,17 @@
 package narrate
 
 import (
-	"strings"
-
 	"soak/checkers"
 	"soak/history"
-	"soak/results/words"
+	"soak/internal/text/english"
 )
 
 // Nodes names nodes of a violation's run, of which one may be a gateway.
 func Nodes(v *checkers.Violation, nodes []int32) string {
-	var names []string
-	for _, id := range nodes {
+	return english.Join(nodes, ", ", func(id int32) string {
 		if v.Facts.Gateway && id == history.GatewayNode {
-			names = append(names, "the gateway")
-		} else {
-			names = append(names, words.Nodes([]int32{id}))
+			return "the gateway"
 		}
-	}
-	return strings.Join(names, ", ")
+		return english.Node(id)
+	})
 }

@@ -9,6 +9,7 @@ import (
 	"soak/chaos"
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/text/english"
 	"soak/results/words"
 )
 
@@ -152,11 +153,8 @@ func excuses(r *checkers.Report) string {
 	}
 	names := slices.DeleteFunc(Excuses(r), func(e checkers.Excuse) bool { return !Weakens(e) })
 	slices.SortStableFunc(names, func(a, b checkers.Excuse) int { return cmp.Compare(counts[b], counts[a]) })
-	var parts []string
-	for _, name := range names {
-		parts = append(parts, words.Count(counts[name])+" by "+string(name))
-	}
-	return strings.Join(parts, ", ")
+	counted := func(name checkers.Excuse) string { return words.Count(counts[name]) + " by " + string(name) }
+	return english.Join(names, ", ", counted)
 }
 
 func (n Narrator) untestedSettings(r *checkers.Report) string {

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"soak/checkers"
 	"soak/history"
 	"soak/history/kafkabugs"
+	"soak/internal/text/english"
 	"soak/results/words"
 )
 
@@ -109,11 +109,7 @@ func request(op *history.Operation) string {
 	case r != nil && a.Request == history.RequestEndTxn:
 		text += "to abort " + r.Txn.String()
 	case r != nil && len(r.Partitions) > 0:
-		var to []string
-		for _, p := range r.Partitions {
-			to = append(to, p.String())
-		}
-		text += fmt.Sprintf("of %s to %s", r.Txn, strings.Join(to, ", "))
+		text += fmt.Sprintf("of %s to %s", r.Txn, english.List(r.Partitions))
 	default:
 		text += "of " + txnOf(op, r).String()
 	}

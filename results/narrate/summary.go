@@ -8,6 +8,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/text/english"
 	"soak/results/words"
 )
 
@@ -125,11 +126,7 @@ func (n Narrator) violated(s *Summary, r *checkers.Report, failures []checkers.F
 
 // addGaps names the parts that a violated run has left out. They may hide further harm.
 func (s *Summary) addGaps(r *checkers.Report) {
-	var all []string
-	for _, gap := range r.Gaps {
-		all = append(all, gap.What)
-	}
-	s.add(Caveat, "gaps", strings.Join(all, "; "))
+	s.add(Caveat, "gaps", english.Join(r.Gaps, "; ", func(gap history.Gap) string { return gap.What }))
 }
 
 // tell adds a failure's worst violation, and its root if that is another one.

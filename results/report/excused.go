@@ -2,8 +2,8 @@ package report
 
 import (
 	"fmt"
-	"strings"
 
+	"soak/internal/text/english"
 	"soak/results/narrate"
 	"soak/results/words"
 )
@@ -25,13 +25,9 @@ func (c *collected) ExcusedInAll() string {
 	if count == 0 {
 		return ""
 	}
-	var names []string
-	for _, excuse := range narrate.Excuses(c.Report) {
-		names = append(names, string(excuse))
-	}
 	what := words.Count(count) + " anomalies were"
 	if count == 1 {
 		what = "1 anomaly was"
 	}
-	return fmt.Sprintf("%s excused, by %s.", what, strings.Join(names, ", "))
+	return fmt.Sprintf("%s excused, by %s.", what, english.List(narrate.Excuses(c.Report)))
 }

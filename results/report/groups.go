@@ -9,6 +9,7 @@ import (
 
 	"soak/history"
 	"soak/internal/kafka/state"
+	"soak/internal/text/english"
 	"soak/results/internal/groupstats"
 	"soak/results/words"
 )
@@ -285,9 +286,5 @@ func threeDigits(v float64) string {
 
 // readout gives the script a lane's values, one for each cell, to show under the pointer.
 func (t *timeline) readout(y, height int, unit string, values []float64) {
-	texts := make([]string, len(values))
-	for i, v := range values {
-		texts[i] = threeDigits(v)
-	}
-	t.plot.empty("rect", "class", "values", "width", "100%", "y", y, "height", height, "data-unit", unit, "data-values", strings.Join(texts, " "))
+	t.plot.empty("rect", "class", "values", "width", "100%", "y", y, "height", height, "data-unit", unit, "data-values", english.Join(values, " ", threeDigits))
 }

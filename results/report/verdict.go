@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"soak/checkers"
+	"soak/internal/text/english"
 	"soak/results/narrate"
 	"soak/results/words"
 )
@@ -40,11 +41,8 @@ func (c *collected) Sentence() string {
 		}
 		return c.holdsSentence() + c.leftOut()
 	}
-	var missing []string
-	for _, gap := range c.Report.AllGaps() {
-		missing = append(missing, gap.What)
-	}
-	return "The run covered too little for a verdict: " + cmp.Or(words.Shorten(strings.Join(missing, "; "), 400), c.Report.Sentence) + "." + c.leftOut()
+	missing := english.Join(c.Report.AllGaps(), "; ", func(gap checkers.Gap) string { return gap.What })
+	return "The run covered too little for a verdict: " + cmp.Or(words.Shorten(missing, 400), c.Report.Sentence) + "." + c.leftOut()
 }
 
 func (c *collected) leftOut() string {

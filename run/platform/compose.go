@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"soak/drivers/docker"
+	"soak/internal/text/english"
 	"soak/results"
 	"soak/workloads/connect"
 )
@@ -109,11 +110,8 @@ func (c *compose) open(ctx context.Context, e *Endpoint, guessed bool) (*connect
 	case c.cluster != "" && addrs[c.cluster] != nil:
 		e.Bootstrap = addrs[c.cluster]
 	case len(ids) > 1:
-		var each []string
-		for _, id := range ids {
-			each = append(each, id+" at "+strings.Join(addrs[id], ", "))
-		}
-		return nil, problem(fmt.Sprintf("%s holds %d clusters: %s", c.name, len(ids), strings.Join(each, "; ")), "say which one: --bootstrap "+addrs[ids[0]][0])
+		each := english.Join(ids, "; ", func(id string) string { return id + " at " + strings.Join(addrs[id], ", ") })
+		return nil, problem(fmt.Sprintf("%s holds %d clusters: %s", c.name, len(ids), each), "say which one: --bootstrap "+addrs[ids[0]][0])
 	}
 	return e.Open(ctx, c.logf)
 }

@@ -10,6 +10,7 @@ import (
 
 	"soak/internal/kafka/admin"
 	"soak/internal/kafka/request"
+	"soak/internal/text/english"
 )
 
 const roles = "process.roles"
@@ -55,7 +56,7 @@ func (l *looker) separateControllers() {
 		why = "only the active controller tells its values of " + unclean + " and " + newReplicas
 	}
 	if len(apart) > 0 {
-		l.gap(controllerFiles+" ("+ids(apart)+")", why, "")
+		l.gap(controllerFiles+" ("+english.List(apart)+")", why, "")
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"soak/history"
+	"soak/internal/text/english"
 )
 
 // This file decides which of the things that were not judged keep an inspection from passing. No
@@ -94,7 +95,7 @@ func (f Finding) Settings() (all []history.UnsafeSetting) {
 	case len(f.Topics)+len(f.Groups)+len(f.Partitions) > 0:
 		objects = slices.Concat(f.Topics, f.Groups, f.Partitions)
 	case len(f.Brokers) > 0:
-		objects = strings.Split(ids(f.Brokers), ", ")
+		objects = strings.Split(english.List(f.Brokers), ", ")
 	default:
 		return []history.UnsafeSetting{{Setting: f.Kind}}
 	}

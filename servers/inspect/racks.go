@@ -79,7 +79,7 @@ func rackQuorum(c *cluster) *Finding {
 		Fix:   "Spread the controllers over three racks.",
 	}
 	for _, rack := range slices.Sorted(maps.Keys(held)) {
-		f.Details = append(f.Details, fmt.Sprintf("rack %s has %s (%s) of %d", rack, english.Count(len(held[rack]), "controller"), ids(held[rack]), len(c.quorum.Voters)))
+		f.Details = append(f.Details, fmt.Sprintf("rack %s has %s (%s) of %d", rack, english.Count(len(held[rack]), "controller"), english.List(held[rack]), len(c.quorum.Voters)))
 		f.Brokers = append(f.Brokers, held[rack]...)
 	}
 	return f
@@ -119,6 +119,6 @@ func (l *looker) unknownRacks() {
 	}
 	unknown = slices.DeleteFunc(sorted(append(unknown, l.c.away()...)), func(id int32) bool { return racks[id] != "" })
 	if len(unknown) > 0 {
-		l.gap("the racks of the nodes "+ids(unknown), "only brokers that are up and have broker.rack tell theirs", "")
+		l.gap("the racks of the nodes "+english.List(unknown), "only brokers that are up and have broker.rack tell theirs", "")
 	}
 }

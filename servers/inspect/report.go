@@ -3,7 +3,6 @@ package inspect
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"soak/history"
@@ -127,7 +126,7 @@ func (r *Report) ControllerWords() string {
 	case r.Controller < 0:
 		return "controller unknown"
 	case len(r.Voters) > 0:
-		return fmt.Sprintf("controller %d (of %s)", r.Controller, ids(r.Voters))
+		return fmt.Sprintf("controller %d (of %s)", r.Controller, english.List(r.Voters))
 	}
 	return fmt.Sprintf("controller %d", r.Controller)
 }
@@ -154,19 +153,10 @@ func (r *Report) Verdict() string {
 	return "nothing to fix"
 }
 
-// ids lists numbers: 1, 2, 3.
-func ids(list []int32) string {
-	words := make([]string, len(list))
-	for i, id := range list {
-		words[i] = strconv.Itoa(int(id))
-	}
-	return strings.Join(words, ", ")
-}
-
 // brokers names brokers by their ids: broker 2, brokers 2 and 3.
 func brokers(list []int32) string {
 	if len(list) == 1 {
-		return "broker " + ids(list)
+		return "broker " + english.List(list)
 	}
-	return "brokers " + ids(list)
+	return "brokers " + english.List(list)
 }

@@ -70,7 +70,7 @@ func fewControllers(c *cluster) *Finding {
 	}
 	if observers := c.observing(); len(observers) > 0 {
 		f.Title = strings.Replace(f.Title, "controller", "voting controller", 1)
-		f.Details = []string{"observers, which have no vote: " + ids(observers)}
+		f.Details = []string{"observers, which have no vote: " + english.List(observers)}
 		f.Fix = "Make each observer a voter, unless it is a broker that starts or stops. On its machine, run kafka-metadata-quorum.sh with its own settings file as --command-config, and add-controller."
 		if len(c.quorum.Voters)+len(observers) < 3 {
 			f.Fix += " Run three controllers in all."

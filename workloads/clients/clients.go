@@ -19,6 +19,7 @@ import (
 	"soak/history"
 	"soak/internal/input/yamlfile"
 	"soak/internal/kafka/clientlib"
+	"soak/internal/text/english"
 	"soak/internal/text/hinted"
 	"soak/workloads/gen"
 	"soak/workloads/workload"
@@ -70,18 +71,10 @@ func (s *settings) Fields(o *workload.Fields) {
 func oneOf[T ~string](what string, known []T) func(string) (T, error) {
 	return func(word string) (T, error) {
 		if !slices.Contains(known, T(word)) {
-			return "", &yamlfile.Error{Msg: fmt.Sprintf("unknown %s %q", what, word), Hint: "one of " + joined(known)}
+			return "", &yamlfile.Error{Msg: fmt.Sprintf("unknown %s %q", what, word), Hint: "one of " + english.List(known)}
 		}
 		return T(word), nil
 	}
-}
-
-func joined[T ~string](list []T) string {
-	var words []string
-	for _, word := range list {
-		words = append(words, string(word))
-	}
-	return strings.Join(words, ", ")
 }
 
 // chosen has each name once. An empty list stands for all.
@@ -98,7 +91,7 @@ func (s *settings) On() bool { return s.Members > 0 }
 // Explain implements workload.Settings.
 func (s *settings) Explain() string {
 	return fmt.Sprintf("real clients (%s) copy a topic in groups of %d (%s); in each, a member closes about every %s",
-		joined(s.libraries()), s.Members, joined(s.modes()), s.ChangeEvery)
+		english.List(s.libraries()), s.Members, english.List(s.modes()), s.ChangeEvery)
 }
 
 // Install implements workload.Installing.

@@ -12,11 +12,11 @@ package groups
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"soak/history"
 	"soak/internal/input/yamlfile"
+	"soak/internal/text/english"
 	"soak/workloads/groups/internal/script"
 	simactor "soak/workloads/internal/actor"
 	"soak/workloads/workload"
@@ -56,17 +56,9 @@ func (f flavour) protocol() history.GroupProtocol {
 
 func parseFlavour(word string) (flavour, error) {
 	if !slices.Contains(flavours, flavour(word)) {
-		return "", &yamlfile.Error{Msg: fmt.Sprintf("unknown flavour %q", word), Hint: "flavours: " + joined(flavours)}
+		return "", &yamlfile.Error{Msg: fmt.Sprintf("unknown flavour %q", word), Hint: "flavours: " + english.List(flavours)}
 	}
 	return flavour(word), nil
-}
-
-func joined(list []flavour) string {
-	var words []string
-	for _, f := range list {
-		words = append(words, string(f))
-	}
-	return strings.Join(words, ", ")
 }
 
 // settings are the workload's part of a scenario.
@@ -91,7 +83,7 @@ func (s *settings) Fields(o *workload.Fields) {
 		return
 	}
 	if o.Has("flavours") && len(s.Flavours) == 0 {
-		o.Fail("flavours", "leave it out for all of "+joined(flavours), "flavours: the list is empty")
+		o.Fail("flavours", "leave it out for all of "+english.List(flavours), "flavours: the list is empty")
 	}
 	for i, f := range s.Flavours {
 		if slices.Contains(s.Flavours[:i], f) {
@@ -133,7 +125,7 @@ func (s *settings) On() bool { return s.Members > 0 }
 
 // Explain implements workload.Settings.
 func (s *settings) Explain() string {
-	line := fmt.Sprintf("consumer groups of %d members (%s)", s.Members, joined(s.chosen()))
+	line := fmt.Sprintf("consumer groups of %d members (%s)", s.Members, english.List(s.chosen()))
 	if s.ChangeEvery > 0 {
 		line += fmt.Sprintf("; in each, a member stalls, crashes or leaves after about %s of rest", s.ChangeEvery)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"soak/drivers/kubectl"
 	"soak/internal/concurrent"
+	"soak/internal/text/english"
 )
 
 const (
@@ -134,12 +135,8 @@ func (w *watch) look(ctx context.Context) (v view, err error) {
 		v.failure = cmp.Or(c.Message, c.Reason, "the Job failed")
 	}
 	v.indexes = slices.Clone(w.open[:min(len(w.open), 100+min(mostParallel, max(w.options.Parallelism, v.job.Status.Active)))])
-	words := make([]string, len(v.indexes))
-	for i, index := range v.indexes {
-		words[i] = strconv.Itoa(index)
-	}
 	var pods kubectl.List[pod]
-	err = w.cluster.JSON(ctx, nil, &pods, "get", "pods", fmt.Sprintf("--selector=%s=%s,%s in (%s)", jobLabel, w.job.UID, indexLabel, strings.Join(words, ",")))
+	err = w.cluster.JSON(ctx, nil, &pods, "get", "pods", fmt.Sprintf("--selector=%s=%s,%s in (%s)", jobLabel, w.job.UID, indexLabel, english.Join(v.indexes, ",", strconv.Itoa)))
 	v.pods = slices.DeleteFunc(pods.Items, func(p pod) bool { return !has(v.indexes, p.index()) || !kubectl.IsName(p.Metadata.Name) })
 	return v, err
 }

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/text/english"
 )
 
 const (
@@ -91,11 +91,8 @@ func (c *groupProgress) othersCaughtUp(g *groupCourse) bool {
 }
 
 func (g *groupCourse) libraryNames() string {
-	var names []string
-	for _, l := range slices.Sorted(maps.Keys(g.libraries)) {
-		names = append(names, string(l))
-	}
-	return cmp.Or(strings.Join(names, " and "), "old")
+	name := func(l history.Library) string { return string(l) }
+	return cmp.Or(english.Join(slices.Sorted(maps.Keys(g.libraries)), " and ", name), "old")
 }
 
 // stuck judges a group that new members did not bring to the end either.

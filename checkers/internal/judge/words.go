@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -59,14 +60,7 @@ func NodeName(id int32) string {
 }
 
 func NodeNames(ids []int32) string {
-	var names []string
-	for _, id := range ids {
-		names = append(names, NodeName(id))
-	}
-	if len(names) == 0 {
-		return "nobody"
-	}
-	return strings.Join(names, ", ")
+	return cmp.Or(english.Join(ids, ", ", NodeName), "nobody")
 }
 
 // Plural is "1 record", "2 records".

@@ -9,6 +9,7 @@ import (
 
 	"soak/checkers/internal/judge"
 	"soak/history"
+	"soak/internal/text/english"
 )
 
 const (
@@ -183,11 +184,8 @@ func (c *resources) judgeMemory(w *worked) (note string) {
 	from, to := w.before(begin, g), w.kept(end, g)
 	grown := to - from - (w.samples[w.index(end+sampleAge)].written - w.samples[w.index(begin)].written) // records may be cached
 	slices.SortStableFunc(all, func(a, b left) int { return cmp.Compare(b.amount(), a.amount()) })
-	var parts []string
-	for _, l := range all[:min(len(all), 3)] {
-		parts = append(parts, fmt.Sprintf("%d MiB during %s", l.amount()/mib, l.series))
-	}
-	grew := fmt.Sprintf("grew from %d to %d MiB of memory in the rounds, and kept it (%s)", from/mib, to/mib, strings.Join(parts, ", "))
+	during := func(l left) string { return fmt.Sprintf("%d MiB during %s", l.amount()/mib, l.series) }
+	grew := fmt.Sprintf("grew from %d to %d MiB of memory in the rounds, and kept it (%s)", from/mib, to/mib, english.Join(all[:min(len(all), 3)], ", ", during))
 	switch bound := c.Traits().MemoryGrowth; {
 	case bound > 0 && grown > bound:
 		c.accuse(w, KindGrowth, begin, end, fmt.Sprintf("%s; it may grow by %d MiB", grew, bound/mib))

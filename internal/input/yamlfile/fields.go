@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"go.yaml.in/yaml/v4"
+
+	"soak/internal/text/english"
 )
 
 // Value is a field of one word, which parse reads. An *Error of parse may have a hint.
@@ -46,11 +48,7 @@ func Values[T any](o *Object, name string, list *[]T, parse func(string) (T, err
 	if o.Reading() || len(*list) == 0 {
 		return
 	}
-	var words []string
-	for _, v := range *list {
-		words = append(words, fmt.Sprint(v))
-	}
-	o.put(name, "["+strings.Join(words, ", ")+"]")
+	o.put(name, "["+english.List(*list)+"]")
 }
 
 // Lines is a field of an inner object that is a list of any texts. Each gets its own line.

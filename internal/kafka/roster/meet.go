@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"soak/internal/concurrent"
+	"soak/internal/text/english"
 )
 
 // MeetTime is how long nodes that have started may take to know each other. Kafka's take seconds.
@@ -89,14 +90,11 @@ func (l Listing) Lacks(of Node, all []Node) (names []string) {
 
 func (l Listing) String() string {
 	const most = 9
-	var words []string
-	for _, id := range slices.Sorted(maps.Keys(l))[:min(most, len(l))] {
-		words = append(words, fmt.Sprintf("broker %d at %.80q", id, l[id]))
-	}
-	if words == nil {
+	if len(l) == 0 {
 		return "no broker"
 	}
-	return strings.Join(words, ", ")
+	broker := func(id int32) string { return fmt.Sprintf("broker %d at %.80q", id, l[id]) }
+	return english.Join(slices.Sorted(maps.Keys(l))[:min(most, len(l))], ", ", broker)
 }
 
 // Meet waits until each node lists all others, and returns their broker ids. Nodes that never do

@@ -2,7 +2,6 @@ package survey
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -13,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/internal/kafka/request"
+	"soak/internal/text/english"
 )
 
 func (s *Survey) askQuotas(ctx context.Context, from Source) error {
@@ -59,9 +59,6 @@ func (s *Survey) QuotaWords() string {
 	if len(s.Quotas) == 0 {
 		return "request_percentage, producer_byte_rate, consumer_byte_rate or controller_mutation_rate"
 	}
-	var words []string
-	for _, kind := range slices.Sorted(maps.Keys(s.Quotas)) {
-		words = append(words, fmt.Sprintf("%s is %s", kind, strconv.FormatFloat(s.Quotas[kind], 'f', -1, 64)))
-	}
-	return strings.Join(words, ", ")
+	quota := func(kind string) string { return kind + " is " + strconv.FormatFloat(s.Quotas[kind], 'f', -1, 64) }
+	return english.Join(slices.Sorted(maps.Keys(s.Quotas)), ", ", quota)
 }

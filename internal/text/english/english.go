@@ -37,12 +37,20 @@ func Number[N int | int64](n N) string { return humanize.Comma(int64(n)) }
 func Node(id int32) string { return fmt.Sprintf("n%d", id) }
 
 // Nodes joins the names of nodes with a separator: "n1, n3".
-func Nodes(ids []int32, separator string) string {
-	var names []string
-	for _, id := range ids {
-		names = append(names, Node(id))
+func Nodes(ids []int32, separator string) string { return Join(ids, separator, Node) }
+
+// Join words each item, and joins the texts with a separator.
+func Join[T any](items []T, separator string, word func(T) string) string {
+	texts := make([]string, len(items))
+	for i, item := range items {
+		texts[i] = word(item)
 	}
-	return strings.Join(names, separator)
+	return strings.Join(texts, separator)
+}
+
+// List prints numbers, names or values with a method String, and joins them with commas: "1, 3".
+func List[T any](items []T) string {
+	return Join(items, ", ", func(item T) string { return fmt.Sprint(item) })
 }
 
 // Some joins the first items with commas, and counts the others: "a, b and 1 more".

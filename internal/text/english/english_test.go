@@ -14,6 +14,8 @@ func TestWording(t *testing.T) {
 		{Count(2000, "run"), "2,000 runs"},
 		{Number(-1_002_003), "-1,002,003"},
 		{Nodes([]int32{1, 3}, "+"), "n1+n3"},
+		{List([]int32{1, 3}), "1, 3"},
+		{Join(abc, " or ", strings.ToUpper), "A or B or C"},
 		{strings.Join(Ranges([]int{1, 3, 4, 5, 7, 8}), " "), "1 3-5 7-8"},
 		{Some(abc, 3), "a, b, c"},
 		{Some(abc, 2), "a, b and 1 more"},

@@ -1,7 +1,11 @@
 // Package shell writes commands that people paste.
 package shell
 
-import "strings"
+import (
+	"strings"
+
+	"soak/internal/text/english"
+)
 
 // Quote makes a word safe for a POSIX shell.
 func Quote(w string) string {
@@ -18,10 +22,4 @@ func Quote(w string) string {
 }
 
 // Command writes words as a command for a shell.
-func Command(words ...string) string {
-	q := make([]string, len(words))
-	for i, w := range words {
-		q[i] = Quote(w)
-	}
-	return strings.Join(q, " ")
-}
+func Command(words ...string) string { return english.Join(words, " ", Quote) }

@@ -72,12 +72,9 @@ func (s profileSummary) printExtremes() {
 	if len(x.WithoutService) > 0 {
 		e.printLine("%s, which is lawful: %s", history.ValueStopsService, english.Some(x.WithoutService, mostNamed))
 	}
-	var reasons []string
-	for _, why := range slices.Sorted(maps.Keys(x.LeftOut)) {
-		reasons = append(reasons, fmt.Sprintf("%s %d", why, len(x.LeftOut[why])))
-	}
-	if reasons != nil {
-		e.printLine("settings left out: %s", strings.Join(reasons, "; "))
+	if reasons := slices.Sorted(maps.Keys(x.LeftOut)); reasons != nil {
+		counted := func(why string) string { return fmt.Sprintf("%s %d", why, len(x.LeftOut[why])) }
+		e.printLine("settings left out: %s", english.Join(reasons, "; ", counted))
 	}
 	if len(x.Unused) > 0 {
 		e.printLine("not judged, as they fail with ordinary settings too: %s", strings.Join(x.Unused, ", "))

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -15,6 +14,7 @@ import (
 	"soak/cmd/soak/internal/show"
 	"soak/history/failure"
 	"soak/internal/input/shard"
+	"soak/internal/text/english"
 	"soak/internal/text/hinted"
 	"soak/internal/text/shell"
 	"soak/results/known"
@@ -213,9 +213,6 @@ func resumeHint(dir string, err error) string {
 
 // byChecker lists counts: "progress 2, recovery 1".
 func byChecker[K ~string](counts map[K]int) string {
-	var parts []string
-	for _, c := range slices.Sorted(maps.Keys(counts)) {
-		parts = append(parts, fmt.Sprintf("%s %d", c, counts[c]))
-	}
-	return strings.Join(parts, ", ")
+	counted := func(c K) string { return fmt.Sprintf("%s %d", c, counts[c]) }
+	return english.Join(slices.Sorted(maps.Keys(counts)), ", ", counted)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"soak/cmd/soak/internal/show"
+	"soak/internal/text/english"
 	"soak/run/control"
 )
 
@@ -47,12 +48,8 @@ func clusterTopicCommand(e *env) *cobra.Command {
 func (e *env) printGroups(groups []control.GroupStatus) {
 	rows := [][]string{{"GROUP", "STATE", "COORDINATOR", "MEMBERS", "LAG", "COMMITTED"}}
 	for _, g := range groups {
-		var offsets []string
-		for _, o := range g.Committed {
-			offsets = append(offsets, o.String())
-		}
 		rows = append(rows, []string{
-			show.Cut(g.Name, 60), g.State, fmt.Sprintf("n%d", g.Coordinator), show.Cut(strings.Join(g.Members, " "), 60), fmt.Sprint(g.Lag), show.Cut(strings.Join(offsets, ", "), 100),
+			show.Cut(g.Name, 60), g.State, fmt.Sprintf("n%d", g.Coordinator), show.Cut(strings.Join(g.Members, " "), 60), fmt.Sprint(g.Lag), show.Cut(english.List(g.Committed), 100),
 		})
 	}
 	if len(groups) > 0 {

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/text/english"
 	"soak/results"
 	"soak/results/narrate"
 	"soak/results/words"
@@ -79,9 +79,6 @@ func where(f *history.SearchFinding) string {
 	if len(f.Versions) == 0 || len(f.Versions) > few {
 		return fmt.Sprintf(" (%d times)", f.Seen)
 	}
-	var versions []string
-	for _, v := range f.Versions {
-		versions = append(versions, fmt.Sprint("v", v))
-	}
-	return fmt.Sprintf(" (%d times, in %s)", f.Seen, strings.Join(versions, ", "))
+	versions := english.Join(f.Versions, ", ", func(v int16) string { return fmt.Sprint("v", v) })
+	return fmt.Sprintf(" (%d times, in %s)", f.Seen, versions)
 }

@@ -8,6 +8,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/runloop"
 	"soak/history"
+	"soak/internal/text/english"
 )
 
 // nodeStates is what is known of the nodes from what they and the runner said.
@@ -47,11 +48,7 @@ func (n *nodeStates) row(s runloop.Status) string {
 	if len(n.ids) == 0 {
 		return "nodes    starting"
 	}
-	parts := make([]string, 0, len(n.ids))
-	for _, id := range n.ids {
-		parts = append(parts, n.node(id, s))
-	}
-	text := "nodes    " + strings.Join(parts, "   ")
+	text := "nodes    " + english.Join(n.ids, "   ", func(id int32) string { return n.node(id, s) })
 	if s.RaftLeader == 0 && !s.RaftUnseen {
 		text += "   no leader"
 	}

@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 
 	"soak/internal/input/yamlfile"
+	"soak/internal/text/english"
 )
 
 // This file makes one cluster of all files. Compose files and Kubernetes resources combine by the
@@ -124,9 +124,5 @@ func absolute(path string) string {
 }
 
 func pathsOf(files []inputFile) string {
-	var paths []string
-	for _, f := range files {
-		paths = append(paths, f.path)
-	}
-	return strings.Join(paths, ",")
+	return english.Join(files, ",", func(f inputFile) string { return f.path })
 }

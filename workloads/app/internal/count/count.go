@@ -15,6 +15,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"soak/internal/text/english"
 )
 
 // plain is the field of an output that is only a number.
@@ -29,11 +31,8 @@ type Reader struct {
 
 // NewReader takes the names of nested fields with dots between them.
 func NewReader(field string, keys []string) Reader {
-	var quoted []string
-	for _, key := range keys {
-		quoted = append(quoted, regexp.QuoteMeta(strings.ToValidUTF8(key, "?")))
-	}
-	return Reader{field, keys, regexp.MustCompile(`(?i)(?:^|[^\w])(` + strings.Join(quoted, "|") + `)(?:$|[^\w])`)}
+	quote := func(key string) string { return regexp.QuoteMeta(strings.ToValidUTF8(key, "?")) }
+	return Reader{field, keys, regexp.MustCompile(`(?i)(?:^|[^\w])(` + english.Join(keys, "|", quote) + `)(?:$|[^\w])`)}
 }
 
 // keyIn returns the first key in a text, and the text without it; 0 if there is none.
