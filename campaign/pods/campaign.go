@@ -34,9 +34,9 @@ func (s seedsSpec) of(unit int) (from, seeds uint64) {
 	return s.From + before, min(s.PerPod, s.Seeds-before)
 }
 
-// seedRanges are the units of a campaign. It collects their answers in the journal.
-type seedRanges struct {
-	work jobs.Work
+// Campaign is a simulated campaign in pods. It collects their answers in the journal.
+type Campaign struct {
+	order
 
 	o       campaign.Options
 	spec    seedsSpec
@@ -58,7 +58,8 @@ var (
 	errLastSeed = jobs.Refuse("--from and --seeds go beyond the last seed", "begin at a lower seed")
 )
 
-func splitSeeds(o campaign.Options, perPod uint64, parallelism int) (*seedRanges, error) {
+// NewCampaign splits o's seeds. With perPod 0, all of the pods that run at a time get some.
+func NewCampaign(o campaign.Options, perPod uint64, on Options) (*Campaign, error) {
 	switch {
 	case o.Seeds == 0:
 		return nil, errNoSeeds
@@ -67,9 +68,9 @@ func splitSeeds(o campaign.Options, perPod uint64, parallelism int) (*seedRanges
 	case perPod > mostPerPod:
 		return nil, jobs.Refuse(fmt.Sprintf("--seeds-per-pod %d: the results of %d at most fit a pod's log", perPod, mostPerPod), "leave it out for the default")
 	case perPod == 0:
-		perPod = min(usualPerPod, (o.Seeds-1)/uint64(parallelism)+1)
+		perPod = min(usualPerPod, (o.Seeds-1)/uint64(on.Parallelism)+1)
 	}
-	c := &seedRanges{o: o, spec: seedsSpec{o.From, o.Seeds, perPod, o.Time, o.Whole, o.Header}}
+	c := &Campaign{order: order{on: on}, o: o, spec: seedsSpec{o.From, o.Seeds, perPod, o.Time, o.Whole, o.Header}}
 	c.spec.Build = "" // pods have a program for their own platform, which the probe compares
 	if n := c.spec.units(); n > jobs.MostUnits {
 		return nil, jobs.Refuse(fmt.Sprintf("the seeds need %d pods, and a Job has %d at most", n, jobs.MostUnits), "raise --seeds-per-pod, or ask for fewer seeds")
@@ -83,7 +84,7 @@ func splitSeeds(o campaign.Options, perPod uint64, parallelism int) (*seedRanges
 }
 
 // units are those of which the journal lacks a seed.
-func (c *seedRanges) units() (units []int, err error) {
+func (c *Campaign) units() (units []int, err error) {
 	done, err := campaign.Done(c.o)
 	if err != nil {
 		return nil, err
@@ -96,7 +97,18 @@ func (c *seedRanges) units() (units []int, err error) {
 	return units, nil
 }
 
-func (c *seedRanges) run(ctx context.Context, s *jobs.Session) (_ *campaign.Tally, _ Missing, err error) {
+// Manifest is the JSON of the Job, or nil if the journal has all seeds. It needs no cluster.
+func (c *Campaign) Manifest() ([]byte, error) {
+	units, err := c.units()
+	if err != nil || len(units) == 0 {
+		return nil, err
+	}
+	return c.manifest(units)
+}
+
+// Run has the seeds simulated that the journal lacks, and sums all of them up. With an error it
+// returns what was done until then, all of which is in the journal.
+func (c *Campaign) Run(ctx context.Context, s *jobs.Session) (_ *campaign.Tally, _ Missing, err error) {
 	if c.merger, err = campaign.Merge(c.o); err != nil {
 		s.Keep()
 		return nil, Missing{}, err
@@ -114,7 +126,7 @@ func (c *seedRanges) run(ctx context.Context, s *jobs.Session) (_ *campaign.Tall
 }
 
 // Take implements jobs.Collector.
-func (c *seedRanges) Take(unit int, data json.RawMessage) error {
+func (c *Campaign) Take(unit int, data json.RawMessage) error {
 	var a campaign.Answer
 	if err := json.Unmarshal(data, &a); err != nil {
 		return fmt.Errorf("reading a pod's answer: %w", err)
@@ -130,13 +142,13 @@ func (c *seedRanges) Take(unit int, data json.RawMessage) error {
 }
 
 // WantsFile implements jobs.Collector. A failing seed is simulated again here, to get its folder.
-func (c *seedRanges) WantsFile(int, json.RawMessage) bool { return false }
+func (c *Campaign) WantsFile(int, json.RawMessage) bool { return false }
 
 // TakeFile implements jobs.Collector.
-func (c *seedRanges) TakeFile(int, json.RawMessage, io.Reader) error { return errors.ErrUnsupported }
+func (c *Campaign) TakeFile(int, json.RawMessage, io.Reader) error { return errors.ErrUnsupported }
 
 // count gives how many of a unit's seeds are such, and the first of them.
-func (c *seedRanges) count(unit int, such func(seed uint64) bool) (n, first uint64) {
+func (c *Campaign) count(unit int, such func(seed uint64) bool) (n, first uint64) {
 	from, seeds := c.spec.of(unit)
 	for i := range seeds {
 		if such(from + i) {
@@ -148,25 +160,25 @@ func (c *seedRanges) count(unit int, such func(seed uint64) bool) (n, first uint
 	return n, first
 }
 
-func (c *seedRanges) lacks(seed uint64) bool { return !c.merger.Has(seed) }
+func (c *Campaign) lacks(seed uint64) bool { return !c.merger.Has(seed) }
 
 // Has implements jobs.Collector.
-func (c *seedRanges) Has(unit int) bool {
+func (c *Campaign) Has(unit int) bool {
 	n, _ := c.count(unit, c.lacks)
 	return n == 0
 }
 
 // Found implements jobs.Collector.
-func (c *seedRanges) Found(unit int) bool {
+func (c *Campaign) Found(unit int) bool {
 	n, _ := c.count(unit, c.merger.Failed)
 	return n > 0
 }
 
 // Repeatable implements jobs.Collector.
-func (c *seedRanges) Repeatable(int) bool { return true }
+func (c *Campaign) Repeatable(int) bool { return true }
 
 // Ended implements jobs.Collector.
-func (c *seedRanges) Ended(unit int, end jobs.End) error {
+func (c *Campaign) Ended(unit int, end jobs.End) error {
 	if end.Missing == "" {
 		return nil
 	}

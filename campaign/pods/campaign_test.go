@@ -48,7 +48,7 @@ func everySeventhFails(seed uint64) *campaign.Answer {
 }
 
 // answer has a pod report the first seeds of its unit, most at most, and come to an outcome.
-func answer(p *jobstest.Pod, c *seedRanges, f answers, most uint64, o jobs.Outcome) {
+func answer(p *jobstest.Pod, c *Campaign, f answers, most uint64, o jobs.Outcome) {
 	p.Exit = jobs.Serve(context.Background(), p.Getenv, &p.Log, build(), func(in *jobs.Pod) (jobs.Outcome, error) {
 		from, seeds := c.spec.of(in.Unit)
 		for i := range min(seeds, most) {
@@ -60,13 +60,13 @@ func answer(p *jobstest.Pod, c *seedRanges, f answers, most uint64, o jobs.Outco
 	})
 }
 
-func inPods(t *testing.T, o campaign.Options, start func(*jobstest.Pod, *seedRanges)) (*campaign.Tally, Missing) {
+func inPods(t *testing.T, o campaign.Options, start func(*jobstest.Pod, *Campaign)) (*campaign.Tally, Missing) {
 	t.Helper()
-	c, err := splitSeeds(o, 0, 6)
+	c, err := NewCampaign(o, 0, Options{Parallelism: 6})
 	if err != nil {
 		t.Fatal(err)
 	}
-	tally, missing, err := c.run(t.Context(), open(t, c.work, &jobstest.Cluster{Start: func(p *jobstest.Pod) { start(p, c) }}))
+	tally, missing, err := c.Run(t.Context(), open(t, c.work, &jobstest.Cluster{Start: func(p *jobstest.Pod) { start(p, c) }}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -93,7 +93,7 @@ func TestLostPodsGiveTheTallyAndJournalOfOneMachine(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		got, missing := inPods(t, there, func(p *jobstest.Pod, c *seedRanges) {
+		got, missing := inPods(t, there, func(p *jobstest.Pod, c *Campaign) {
 			if p.Round == 1 && p.Index == 2 && p.Try == 1 {
 				answer(p, c, everySeventhFails, 20, jobs.Stopped)
 				return
@@ -110,7 +110,7 @@ func TestLostPodsGiveTheTallyAndJournalOfOneMachine(t *testing.T) {
 func TestMissingSeedsAreNamedAndTheSameCommandDoesOnlyThem(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := options(t, 60)
-		tally, missing := inPods(t, o, func(p *jobstest.Pod, c *seedRanges) {
+		tally, missing := inPods(t, o, func(p *jobstest.Pod, c *Campaign) {
 			if answer(p, c, everySeventhFails, 10-4*uint64(p.Index/5), jobs.Clean); p.Index == 5 {
 				p.Exit = 137
 			}
@@ -119,7 +119,7 @@ func TestMissingSeedsAreNamedAndTheSameCommandDoesOnlyThem(t *testing.T) {
 			t.Errorf("%d seeds, and %+v", tally.Seeds, missing)
 		}
 		pods := 0
-		tally, missing = inPods(t, o, func(p *jobstest.Pod, c *seedRanges) { pods++; answer(p, c, everySeventhFails, 10, jobs.Clean) })
+		tally, missing = inPods(t, o, func(p *jobstest.Pod, c *Campaign) { pods++; answer(p, c, everySeventhFails, 10, jobs.Clean) })
 		if tally.Seeds != 60 || missing.Seeds != 0 || pods != 1 {
 			t.Errorf("then %d seeds by %d pods, and %+v", tally.Seeds, pods, missing)
 		}
@@ -129,7 +129,7 @@ func TestMissingSeedsAreNamedAndTheSameCommandDoesOnlyThem(t *testing.T) {
 // --dry-run asks for them, and must not disturb a campaign that is under way.
 func TestMissingUnitsCanBeListedBesideACampaign(t *testing.T) {
 	o := options(t, 3)
-	c, err := splitSeeds(o, 1, 1)
+	c, err := NewCampaign(o, 1, Options{Parallelism: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -150,7 +150,7 @@ func TestAFailureOfAnyAttemptStandsAlsoInTheJournal(t *testing.T) {
 	for _, failing := range []int{1, 2} {
 		synctest.Test(t, func(t *testing.T) {
 			o := options(t, 1)
-			got, _ := inPods(t, o, func(p *jobstest.Pod, c *seedRanges) {
+			got, _ := inPods(t, o, func(p *jobstest.Pod, c *Campaign) {
 				answer(p, c, func(seed uint64) *campaign.Answer {
 					return &campaign.Answer{Seed: seed, Failures: map[int][]campaign.Failure{failing: {lost}}[p.Try]}
 				}, 1, map[int]jobs.Outcome{1: jobs.Stopped, 2: jobs.Clean}[p.Try])
@@ -167,7 +167,7 @@ func TestACampaignWithoutASeedInItsTimeProvesNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o := options(t, 60)
 		o.Time = time.Minute
-		if _, missing := inPods(t, o, func(p *jobstest.Pod, _ *seedRanges) { p.Waiting = "ContainerCreating" }); missing.Seeds != 60 {
+		if _, missing := inPods(t, o, func(p *jobstest.Pod, _ *Campaign) { p.Waiting = "ContainerCreating" }); missing.Seeds != 60 {
 			t.Errorf("got %+v", missing)
 		}
 	})
@@ -183,7 +183,7 @@ func BenchmarkMerge(b *testing.B) {
 	for b.Loop() {
 		b.StopTimer()
 		o := options(b, 100_000)
-		c, err := splitSeeds(o, 100, 50)
+		c, err := NewCampaign(o, 100, Options{Parallelism: 50})
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -203,7 +203,7 @@ func BenchmarkMerge(b *testing.B) {
 			}
 			return nil
 		}}
-		if tally, _, err := c.run(b.Context(), open(b, c.work, cluster)); err != nil || tally.Seeds != 100_000 {
+		if tally, _, err := c.Run(b.Context(), open(b, c.work, cluster)); err != nil || tally.Seeds != 100_000 {
 			b.Fatalf("%d seeds: %v", tally.Seeds, err)
 		}
 		b.ReportMetric((float64(peak)-float64(before))/(1<<20), "MiB-live")
@@ -220,7 +220,7 @@ func liveHeap() uint64 {
 }
 
 func TestAnAnswerForAnotherPodsSeedIsRefused(t *testing.T) {
-	c, err := splitSeeds(options(t, 60), 10, 6)
+	c, err := NewCampaign(options(t, 60), 10, Options{Parallelism: 6})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -233,7 +233,7 @@ func TestAnAnswerForAnotherPodsSeedIsRefused(t *testing.T) {
 
 func TestALogThatOverflowsLeavesItsFirstSeedsMissing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		tally, missing := inPods(t, options(t, 60), func(p *jobstest.Pod, c *seedRanges) {
+		tally, missing := inPods(t, options(t, 60), func(p *jobstest.Pod, c *Campaign) {
 			answer(p, c, everySeventhFails, mostPerPod, jobs.Found)
 			p.Log.Next(p.Log.Len() / 2) // the kubelet serves only the newest file
 		})

@@ -7,7 +7,7 @@
 //	tally, missing, err := c.Run(ctx, session)
 //	session.Close()
 //
-// Files: pods.go (Campaign, Gate), session.go (reaching the cluster), campaign.go and gate.go
+// Files: session.go (reaching the cluster), campaign.go and gate.go
 // (their units of work), gatespec.go (a gate in a pod), gatecheck.go (its images), server.go (what
 // a pod needs to start a real server), servercampaign.go (campaigns on one), hunt.go,
 // records.go (runs on their way back), pod.go (Serve).

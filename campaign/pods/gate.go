@@ -29,7 +29,8 @@ func Unfit(j gate.Job) string {
 	return ""
 }
 
-func (g *gateRuns) fits(j gate.Job) bool {
+// Takes reports whether a pod makes a run.
+func (g *Gate) Takes(j gate.Job) bool {
 	entry := g.entries[j.Entry]
 	if g.spec.Entries[entry].Server != nil {
 		return j.Driver != "docker" && g.refused[entry] == nil
@@ -38,10 +39,10 @@ func (g *gateRuns) fits(j gate.Job) bool {
 }
 
 // image is that of a job's pod; "" is the runner's. One image's pods run after another's.
-func (g *gateRuns) image(j gate.Job) string { return g.spec.Entries[g.entries[j.Entry]].Image }
+func (g *Gate) image(j gate.Job) string { return g.spec.Entries[g.entries[j.Entry]].Image }
 
 // host is that of a unit's entry.
-func (g *gateRuns) host(unit int) jobs.Host {
+func (g *Gate) host(unit int) jobs.Host {
 	entry := unit - g.spec.Checks
 	if !g.isCheck(unit) {
 		entry = g.spec.run(unit, 0).entry
@@ -56,10 +57,10 @@ type Scenario struct {
 	Server *Server // of an entry with a profile that pods run; else nil
 }
 
-// gateRuns are the units of a gate. It collects their run folders.
-type gateRuns struct {
+// Gate is the runs of a gate that pods can make. It collects their run folders.
+type Gate struct {
 	*runRecords[runRecord]
-	work     jobs.Work
+	order
 	returned func(gate.Job, gate.Returned) // may be nil
 
 	all   []gate.Job
@@ -73,8 +74,19 @@ type gateRuns struct {
 	refused   map[int]error        // by entry
 }
 
-func splitGate(plan *gate.Plan, scenarios []Scenario, out string) (*gateRuns, error) {
-	g := &gateRuns{
+// NewGate describes a gate whose run folders go into out. scenarios are by entry. It refuses a gate
+// that cannot fit its budget.
+func NewGate(plan *gate.Plan, scenarios []Scenario, out string, on Options) (*Gate, error) {
+	g, err := splitGate(plan, scenarios, out)
+	if err != nil {
+		return nil, err
+	}
+	g.on = on
+	return g, plan.CheckSpreadBudget(gate.Spread{Takes: g.Takes, Turn: g.image, Width: on.Parallelism})
+}
+
+func splitGate(plan *gate.Plan, scenarios []Scenario, out string) (*Gate, error) {
+	g := &Gate{
 		all:       plan.Jobs(),
 		spec:      gateSpec{Name: plan.Name, Label: plan.Label, Budget: plan.Budget},
 		entries:   map[*gate.Entry]int{},
@@ -108,19 +120,24 @@ func splitGate(plan *gate.Plan, scenarios []Scenario, out string) (*gateRuns, er
 }
 
 // units are the first attempts that pods make.
-func (g *gateRuns) units() []int {
+func (g *Gate) units() []int {
 	var units []int
 	for i, j := range g.all {
-		if g.fits(j) {
+		if g.Takes(j) {
 			units = append(units, i)
 		}
 	}
 	return units
 }
 
-func (g *gateRuns) spread(ctx context.Context, s *jobs.Session, width int) gate.Spread {
+// Manifest is the JSON of the Jobs for the checks and the first attempts. It needs no cluster.
+func (g *Gate) Manifest() ([]byte, error) { return g.manifest(append(g.units(), g.checkUnits()...)) }
+
+// Spread has the session make the runs. returned is called with each run that has come back.
+func (g *Gate) Spread(ctx context.Context, s *Session, returned func(gate.Job, gate.Returned)) gate.Spread {
+	g.returned = returned
 	return gate.Spread{
-		Takes: g.fits, Turn: g.image, Width: width, Started: s.Started,
+		Takes: g.Takes, Turn: g.image, Width: g.on.Parallelism, Started: s.Started,
 		Do: func(attempt int, due []int, ended func(int, gate.Returned) error) error {
 			g.salt, g.ended = s.Salt, ended
 			units := make([]int, len(due))
@@ -133,7 +150,7 @@ func (g *gateRuns) spread(ctx context.Context, s *jobs.Session, width int) gate.
 }
 
 // folder is a record's run if it is here, perhaps from an earlier command; else nil.
-func (g *gateRuns) folder(rec runRecord) *results.Folder {
+func (g *Gate) folder(rec runRecord) *results.Folder {
 	if rec.Folder == "" || rec.Folder != filepath.Base(rec.Folder) || !filepath.IsLocal(rec.Folder) {
 		return nil
 	}
@@ -147,30 +164,30 @@ func (g *gateRuns) folder(rec runRecord) *results.Folder {
 	return f
 }
 
-func (g *gateRuns) complete(rec runRecord) bool { return rec.Folder == "" || g.folder(rec) != nil }
+func (g *Gate) complete(rec runRecord) bool { return rec.Folder == "" || g.folder(rec) != nil }
 
-func (g *gateRuns) found(rec runRecord) bool { return rec.found() }
+func (g *Gate) found(rec runRecord) bool { return rec.found() }
 
-func (g *gateRuns) weight(rec runRecord) int {
+func (g *Gate) weight(rec runRecord) int {
 	return weigh(rec.Violated, rec.Crossed, rec.Starved, g.complete(rec), rec.Folder != "")
 }
 
 // WantsFile implements jobs.Collector. A second run that adds nothing would count twice in `soak
 // list`.
-func (g *gateRuns) WantsFile(unit int, data json.RawMessage) bool {
+func (g *Gate) WantsFile(unit int, data json.RawMessage) bool {
 	best, _ := g.best(unit)
 	return g.runRecords.WantsFile(unit, data) && g.folder(best) == nil
 }
 
 // Repeatable implements jobs.Collector.
-func (g *gateRuns) Repeatable(unit int) bool {
+func (g *Gate) Repeatable(unit int) bool {
 	return g.isCheck(unit) || g.spec.run(unit, g.salt).driver == simulated
 }
 
-func (g *gateRuns) isCheck(unit int) bool { return g.spec.Checks > 0 && unit >= g.spec.Checks }
+func (g *Gate) isCheck(unit int) bool { return g.spec.Checks > 0 && unit >= g.spec.Checks }
 
 // Ended implements jobs.Collector.
-func (g *gateRuns) Ended(unit int, end jobs.End) error {
+func (g *Gate) Ended(unit int, end jobs.End) error {
 	rec, _ := g.best(unit)
 	delete(g.byUnit, unit)
 	if g.isCheck(unit) {

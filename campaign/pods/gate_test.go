@@ -86,7 +86,7 @@ func gateInPods(t *testing.T, file, out string, c *jobstest.Cluster, play ...pod
 	r, err = plan.RunSpread(gate.Options{
 		Now: time.Now, Seed: func() uint64 { return 1 }, Stopped: func() string { return "" }, Save: func(*gate.Result) error { return nil },
 		Do: func(j gate.Job) gate.Done { return gate.Done{Trouble: "made here on " + j.Driver} },
-	}, g.spread(t.Context(), open(t, g.work, c), 2))
+	}, spread(t.Context(), g, open(t, g.work, c), 2))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -154,4 +154,10 @@ func TestAGateThatIsPickedUpMakesNoRunInAPodAgain(t *testing.T) {
 			t.Errorf("%q, and then %q after the runs %q, with %d folders", first.Sentence, second.Sentence, runs, len(folders))
 		}
 	})
+}
+
+// spread has so many pods make the runs at a time.
+func spread(ctx context.Context, g *Gate, s *Session, pods int) gate.Spread {
+	g.on.Parallelism = pods
+	return g.Spread(ctx, s, g.returned)
 }

@@ -13,16 +13,10 @@ import (
 	"soak/run/launch"
 )
 
-// Check has one pod look at the server of each entry that has one, before any run is made. It
-// returns why pods cannot run some entries, by their indexes. The gate no longer takes those.
-func (g *Gate) Check(ctx context.Context, s *Session) (map[int]error, error) {
-	return g.runs.check(ctx, s.jobs)
-}
-
 // Empty reports whether no run is left for the pods.
-func (g *Gate) Empty() bool { return len(g.runs.units()) == 0 }
+func (g *Gate) Empty() bool { return len(g.units()) == 0 }
 
-func (g *gateRuns) checkUnits() (units []int) {
+func (g *Gate) checkUnits() (units []int) {
 	for i, e := range g.spec.Entries {
 		if e.Server != nil {
 			units = append(units, g.spec.Checks+i)
@@ -31,7 +25,9 @@ func (g *gateRuns) checkUnits() (units []int) {
 	return units
 }
 
-func (g *gateRuns) check(ctx context.Context, s *jobs.Session) (map[int]error, error) {
+// Check has one pod look at the server of each entry that has one, before any run is made. It
+// returns why pods cannot run some entries, by their indexes. The gate no longer takes those.
+func (g *Gate) Check(ctx context.Context, s *jobs.Session) (map[int]error, error) {
 	byImage := map[string][]int{}
 	for _, unit := range g.checkUnits() {
 		byImage[g.host(unit).Image] = append(byImage[g.host(unit).Image], unit)
@@ -53,7 +49,7 @@ func (g *gateRuns) check(ctx context.Context, s *jobs.Session) (map[int]error, e
 }
 
 // checked takes what came of a check. If the gate has ended before, its runs are not made either.
-func (g *gateRuns) checked(entry int, rec runRecord, end jobs.End) {
+func (g *Gate) checked(entry int, rec runRecord, end jobs.End) {
 	if why := cmp.Or(end.Missing, rec.Sentence); why != "" {
 		g.refused[entry] = jobs.Refuse(why, rec.Hint)
 	}

@@ -39,9 +39,7 @@ type huntWave struct {
 // Hunt is a hunt in which each run has a pod.
 type Hunt struct {
 	Profile servers.Profile
-
-	on   Options
-	work jobs.Work
+	order
 }
 
 // NewHunt checks all that can be checked without a cluster.
@@ -64,14 +62,11 @@ func NewHunt(ctx context.Context, r hunt.Request, length time.Duration, on Optio
 		Host:  func(int) jobs.Host { return host },
 		About: fmt.Sprintf("soak hunt on %s: one cluster a pod", host.Image),
 	}
-	return &Hunt{Profile: *packed.Setup.Options(0).Server, on: on, work: work}, err
+	return &Hunt{Profile: *packed.Setup.Options(0).Server, order: order{work, on}}, err
 }
 
 // Manifest is the JSON of the first Job, which has the probe. It needs no cluster.
-func (h *Hunt) Manifest() ([]byte, error) { return h.on.manifest(h.work, []int{0}) }
-
-// Open reaches the cluster, and changes nothing there.
-func (h *Hunt) Open(ctx context.Context) (*Session, error) { return h.on.open(ctx, h.work) }
+func (h *Hunt) Manifest() ([]byte, error) { return h.manifest([]int{0}) }
 
 // Run is hunt.Run in waves of pods.
 func (h *Hunt) Run(ctx context.Context, s *Session, o hunt.Options) (*huntreport.Result, error) {
@@ -90,10 +85,10 @@ func (h *Hunt) Run(ctx context.Context, s *Session, o hunt.Options) (*huntreport
 			units = append(units, nextUnit)
 			nextUnit++
 		}
-		if s.jobs.Given, err = json.Marshal(runs.wave); err != nil {
+		if s.Given, err = json.Marshal(runs.wave); err != nil {
 			return err
 		}
-		return s.jobs.Do(ctx, units, runs)
+		return s.Do(ctx, units, runs)
 	}))
 }
 

@@ -100,7 +100,7 @@ func serverCampaign(t *testing.T, dir string, plays map[uint64]seedPlay) (end *c
 			p.Log.WriteString(text)
 		}
 	}}
-	session := &Session{open(t, c.work, cluster)}
+	session := open(t, c.work, cluster)
 	end, err = c.Run(t.Context(), session, dir, func(*clusters.Tally, *clusters.Result) {})
 	if session.Close(); len(cluster.Jobs) > 0 {
 		t.Errorf("%d Jobs are left", len(cluster.Jobs))
@@ -178,7 +178,7 @@ func keepVariables(t *testing.T, more ...string) {
 	}
 }
 
-func gateOfTwoReleases(t *testing.T) (*gate.Plan, *gateRuns) {
+func gateOfTwoReleases(t *testing.T) (*gate.Plan, *Gate) {
 	t.Helper()
 	const file = "drivers: [process]\nscenarios: [{scenario: quick, release: 4.4.0, repetitions: 2}, {scenario: quick, release: 3.9.2}]"
 	plan, err := gate.Parse("g.yaml", []byte(file), time.Now())
@@ -205,7 +205,7 @@ func TestACheckThatCannotStartFreesItsQuota(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, g := gateOfTwoReleases(t)
 		cluster := &jobstest.Cluster{Start: func(p *jobstest.Pod) { p.Waiting = "ImagePullBackOff" }}
-		if refused, err := g.check(t.Context(), open(t, g.work, cluster)); err != nil || len(refused) != 2 || len(cluster.Jobs) > 0 {
+		if refused, err := g.Check(t.Context(), open(t, g.work, cluster)); err != nil || len(refused) != 2 || len(cluster.Jobs) > 0 {
 			t.Errorf("refused: %v; %d Jobs are left; %v", refused, len(cluster.Jobs), err)
 		}
 	})
@@ -218,7 +218,7 @@ func TestAGateChecksEachImageFirst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		plan, g := gateOfTwoReleases(t)
 		plan.Entries[0].Expected, plan.Entries[1].Expected = time.Minute, time.Minute
-		if got := plan.Expected(g.spread(t.Context(), &jobs.Session{}, 3)); got != 2*time.Minute {
+		if got := plan.Expected(spread(t.Context(), g, &jobs.Session{}, 3)); got != 2*time.Minute {
 			t.Errorf("two images, one after the other, take %s", got)
 		}
 		looks := 0
@@ -237,13 +237,13 @@ func TestAGateChecksEachImageFirst(t *testing.T) {
 			},
 		}
 		session := open(t, g.work, &jobstest.Cluster{Start: func(p *jobstest.Pod) { serve(t.Context(), t, p, with) }})
-		if refused, err := g.check(t.Context(), session); err != nil || len(refused) != 1 || refused[1] == nil {
+		if refused, err := g.Check(t.Context(), session); err != nil || len(refused) != 1 || refused[1] == nil {
 			t.Fatalf("refused: %v; %v", refused, err)
 		}
 		r, err := plan.RunSpread(gate.Options{
 			Now: time.Now, Seed: func() uint64 { return 1 }, Stopped: func() string { return "" }, Save: func(*gate.Result) error { return nil },
 			Do: func(gate.Job) gate.Done { return gate.Done{Trouble: "made here"} },
-		}, g.spread(t.Context(), session, 2))
+		}, spread(t.Context(), g, session, 2))
 		if reps := r.Repetitions; err != nil || reps[0].Outcome != gate.Holds || !strings.Contains(reps[1].Why, "tag may have moved") || reps[2].Why != "made here" {
 			t.Errorf("%+v: %v", reps, err)
 		}
@@ -306,7 +306,8 @@ func TestJobsWithOtherSecretsAreOtherJobs(t *testing.T) {
 		on := threePods
 		on.Secrets = []string{secret}
 		var job struct{ Metadata struct{ Name string } }
-		text, err := on.manifest(jobs.Work{Kind: gateKind, Spec: []byte("{}")}, []int{0})
+		o := order{jobs.Work{Kind: gateKind, Spec: []byte("{}")}, on}
+		text, err := o.manifest([]int{0})
 		if err != nil || json.Unmarshal(text, &job) != nil {
 			t.Fatalf("%v: %s", err, text)
 		}

@@ -52,10 +52,9 @@ type ServerCampaign struct {
 	Software string // the server, for people
 	Profile  string // its name
 
-	on   Options
+	order
 	o    clusters.Options
 	spec serversSpec
-	work jobs.Work
 }
 
 const (
@@ -83,7 +82,7 @@ func NewServerCampaign(ctx context.Context, r clusters.Request, o clusters.Optio
 		return nil, err
 	}
 	host, profile := packed.host, packed.Setup.Options(0).Server
-	c := &ServerCampaign{Software: cmp.Or(profile.Software, profile.Name), Profile: profile.Name, on: on, o: o}
+	c := &ServerCampaign{Software: cmp.Or(profile.Software, profile.Name), Profile: profile.Name, order: order{on: on}, o: o}
 	c.spec = serversSpec{Server: packed.spec, Scenario: r.Scenario, CrashPoints: r.CrashPoints, From: o.From, Seeds: o.Seeds, Time: o.Time}
 	c.spec.Server.Run.Shape.Duration = r.Shape.Duration
 	c.spec.Extremes = r.Extremes
@@ -134,11 +133,8 @@ func (c *ServerCampaign) Manifest() ([]byte, error) {
 	for c.spec.CrashPoints == nil && len(units) <= int(c.o.Seeds) {
 		units = append(units, len(units))
 	}
-	return c.on.manifest(c.work, units)
+	return c.manifest(units)
 }
-
-// Open reaches the cluster, and changes nothing there.
-func (c *ServerCampaign) Open(ctx context.Context) (*Session, error) { return c.on.open(ctx, c.work) }
 
 // Run has the runs made that the journal in dir lacks, and sums all of them up.
 func (c *ServerCampaign) Run(ctx context.Context, s *Session, dir string, progress func(*clusters.Tally, *clusters.Result)) (*clusters.Ending, error) {
@@ -150,8 +146,8 @@ func (c *ServerCampaign) Run(ctx context.Context, s *Session, dir string, progre
 		for i, t := range tasks {
 			units[i] = c.spec.unit(t)
 		}
-		s.jobs.Given, runs.back = given, back
-		return s.jobs.Do(ctx, units, runs)
+		s.Given, runs.back = given, back
+		return s.Do(ctx, units, runs)
 	})
 }
 

@@ -68,10 +68,10 @@ func (h Host) program() string {
 
 // size gives each node and Soak itself 1 GiB. An hour of load leaves up to 1.5 GiB on the disk.
 func (h Host) size(o Options) resources {
-	if o.Defaults.CPU {
+	if o.DefaultCPU {
 		o.CPU = "2"
 	}
-	if o.Defaults.Memory {
+	if o.DefaultMemory {
 		o.Memory = fmt.Sprint(h.Nodes+1, "Gi")
 	}
 	return resources{o.CPU, o.Memory, fmt.Sprint(1+int(math.Ceil(1.5*h.Length.Hours())), "Gi")}

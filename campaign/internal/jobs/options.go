@@ -12,25 +12,27 @@ import (
 	"soak/internal/text/hinted"
 )
 
-// Options say how the pods are made.
+// Options say where and how the pods are made.
 type Options struct {
-	Image       string
-	Parallelism int
-	CPU, Memory string // of each pod, as Kubernetes writes them
-	PullSecrets []string
+	Context, Namespace string // "": those of the kubeconfig
+	Image              string // of this version of soak
+	Parallelism        int    // pods at a time
+	CPU, Memory        string // of each pod, as Kubernetes writes them
+	PullSecrets        []string
 
-	// Of the pods of a Host.
-	Defaults struct{ CPU, Memory bool } // the user has not chosen these, so the Host does
-	Secrets  []string
-	User     int64 // 0: the cluster chooses
+	// Of the pods of a Host, which run a profile's server.
+	DefaultCPU, DefaultMemory bool     // the user has not chosen these, so the Host does
+	Secrets                   []string // whose keys become variables
+	User                      int64    // 0: the cluster chooses
 
 	Note     func(format string, args ...any) // for what a person should know
-	Progress func(Status)                     // called after each look at a Job
+	Progress func(Status)                     // called after each look at a Job; may be nil
 }
 
 // Status is how far a Job is.
 type Status struct {
 	Job                        string
+	List                       string // the command that lists its pods
 	Running, Waiting, Done, Of int
 }
 
@@ -52,6 +54,8 @@ var (
 // Check refuses what Kubernetes would refuse later, or would take for something else.
 func (o Options) Check() error {
 	switch {
+	case o.Namespace != "" && !kubectl.IsName(o.Namespace):
+		return Refuse(fmt.Sprintf("--namespace: %q is no name of a namespace", o.Namespace), "kubectl get namespaces lists them")
 	case o.Image == "":
 		return Refuse("--on kubernetes needs --runner-image", "make image builds one; push it to a registry that the cluster can pull from")
 	case !imageName.MatchString(o.Image):

@@ -230,7 +230,10 @@ func (w *watch) mind(ctx context.Context, v view, before int) error {
 			}
 		}
 	}
-	w.options.Progress(status)
+	if w.options.Progress != nil {
+		status.List = w.cluster.Line("get", "pods", "-l", "job-name="+w.job.Name)
+		w.options.Progress(status)
+	}
 	if status.Running > 0 || len(w.open) < before {
 		w.alive, w.why = time.Now(), ""
 	}
