@@ -123,7 +123,8 @@ func (s *Stage) Finish(now int64, done func()) {
 	s.Tick(now)
 }
 
-// End kills all tasks, and records what is still unanswered.
+// End kills all tasks, and records what is still unanswered. It must be called when a run ends, and
+// may be called again.
 func (s *Stage) End(now int64) {
 	s.now = now
 	s.stopAll()

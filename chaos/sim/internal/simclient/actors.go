@@ -1,36 +1,22 @@
 package simclient
 
 import (
-	"time"
-
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
 	"soak/workloads/stage"
-	"soak/workloads/workload"
 )
 
 // Cast is what actors need to know of a run. Actors are the clients of the workloads that run loops
 // of their own. Crash leaves them alone: their workloads crash them.
-type Cast struct {
-	// Foreign has clients treat the nodes as another server's: see lane.Site.
-	Foreign   bool
-	Workloads []workload.Configured
-	Topics    []history.TopicInfo // the record topics
-	// Forgetting are the coordinators that get requests from a client which they do not know.
-	Forgetting []history.Coordinator
-	// CoordinatorTimeout is that of requests to coordinators; 0: that of all others.
-	CoordinatorTimeout time.Duration
-	// Version is the version in which a request is sent, and whether that is below the broker's.
-	Version func(key int16) (version int16, limited bool)
-}
+type Cast = stage.Config
 
-// StartActors is called at most once, when the load begins.
+// StartActors is called at most once, when the load begins. It adds the nodes, the seed and the
+// values to the cast.
 func (c *Clients) StartActors(now int64, cast Cast) {
-	c.stage = stage.Start(now, stage.Config{
-		Workloads: cast.Workloads, Forgetting: cast.Forgetting, Topics: cast.Topics, Version: cast.Version, Foreign: cast.Foreign,
-		Nodes: c.c.Nodes, Seed: c.c.Seed, Values: c.values, RunHash: c.c.RunHash, CoordinatorTimeout: cast.CoordinatorTimeout,
-	}, outlet{c})
+	cast.Nodes, cast.Seed = c.c.Nodes, c.c.Seed
+	cast.Values, cast.RunHash = c.values, c.c.RunHash
+	c.stage = stage.Start(now, cast, outlet{c})
 }
 
 // StopLoad tells the actors to make no more load.
