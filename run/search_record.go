@@ -73,12 +73,7 @@ func (r *Run) keepSearch(report *search.Report) (tests map[string]string) {
 	if d.Unkept = max(0, len(d.Findings)-findingsKept); d.Unkept > 0 {
 		d.Findings = d.Findings[:findingsKept]
 	}
-	for _, t := range report.Tallies {
-		d.Tallies = append(d.Tallies, history.SearchTally{
-			Request: t.Request, Version: t.Version, Sent: t.Sent, Succeeded: t.Succeeded, Refused: t.Refused, Unanswered: t.Unanswered,
-			Compared: t.Compared, Why: t.Why,
-		})
-	}
+	d.Tallies = append(d.Tallies, report.Tallies...)
 	for _, sentence := range report.UnconfirmedHangs[:min(len(report.UnconfirmedHangs), findingsKept)] {
 		d.UnconfirmedHangs = append(d.UnconfirmedHangs, words.Shorten(r.hideKnown(sentence), sentenceChars))
 	}

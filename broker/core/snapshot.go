@@ -54,7 +54,7 @@ func (n *Node) snapshotIfDue() {
 }
 
 func (n *Node) tellStateHash() {
-	n.emit(&history.StateHash{Index: n.applied, Hash: n.state.Hash(), Fields: history.FieldHashes(n.state.FieldHashes())})
+	n.emit(&history.StateHash{Index: n.applied, Hash: n.state.Hash(), Fields: n.state.FieldHashes()})
 }
 
 func (n *Node) tellSnapshot(what string, s *pb.Snapshot) {

@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"hash/crc32"
 	"hash/fnv"
+
+	"soak/history"
 )
 
 // chain folds an applied command and what it did into the state's chained hash: two nodes with the same chain at an
@@ -33,15 +35,8 @@ func (s *State) Hash() uint64 {
 	return h.Sum64()
 }
 
-// FieldHashes has a hash of each field, over all brokers, topics or partitions.
-type FieldHashes struct {
-	Brokers, Topics, Configs                               uint32
-	Replicas, ISRs, Leaders, LeaderEpochs, PartitionEpochs uint32
-	NextProducerID                                         uint32
-}
-
 // FieldHashes tell where two states with different hashes differ.
-func (s *State) FieldHashes() FieldHashes {
+func (s *State) FieldHashes() history.FieldHashes {
 	var brokers, topics, configs, replicas, isrs, leaders, leaderEpochs, partitionEpochs, next codec
 	pointers(&brokers, &s.Brokers, 4, (*Broker).code)
 	for _, t := range s.Topics {
@@ -58,7 +53,7 @@ func (s *State) FieldHashes() FieldHashes {
 	}
 	next.u64(&s.NextProducerID)
 	sum := func(c codec) uint32 { return crc32.ChecksumIEEE(c.buf) }
-	return FieldHashes{
+	return history.FieldHashes{
 		Brokers: sum(brokers), Topics: sum(topics), Configs: sum(configs), Replicas: sum(replicas), ISRs: sum(isrs),
 		Leaders: sum(leaders), LeaderEpochs: sum(leaderEpochs), PartitionEpochs: sum(partitionEpochs), NextProducerID: sum(next),
 	}

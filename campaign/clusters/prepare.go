@@ -69,7 +69,7 @@ func Prepare(ctx context.Context, r Request) (*Campaign, error) {
 		c.source = extremesSource
 		first = c.source
 	} else if r.Scenario == "" {
-		c.source, c.server.Asked, c.request.Shape.Duration = swarm.Survey, scenario.Flags(r.Shape), 0
+		c.source, c.server.Asked, c.request.Shape.Duration = swarm.Survey, r.Shape, 0
 		first = func(d scenario.Defaults) (*scenario.Scenario, error) {
 			c.server.Defaults = d
 			return swarm.Probe(d)

@@ -7,20 +7,12 @@ import (
 	"time"
 
 	"soak/chaos"
-	"soak/history"
+	"soak/internal/input/runspec"
 	"soak/internal/kafka/clientprotocol"
 )
 
 // Flags are what the command line changes. A zero value means not given.
-type Flags struct {
-	Intervals        int
-	Duration         time.Duration
-	ElectionInterval time.Duration
-	SessionTimeout   time.Duration
-	Nodes            int
-	Client           history.Library
-	ClientProtocol   string
-}
+type Flags = runspec.Shape
 
 // Limits by which flags change the minimums and the schedule. See Resolve.
 const (

@@ -33,6 +33,7 @@ import (
 	"errors"
 	"time"
 
+	"soak/history"
 	"soak/history/failure"
 	"soak/internal/kafka/clientharm"
 )
@@ -140,13 +141,7 @@ type Finding struct {
 }
 
 // Tally counts the requests of one kind and version that the server advertises.
-type Tally struct {
-	Request                              string
-	Version                              int16
-	Sent, Succeeded, Refused, Unanswered int
-	Compared                             int    // responses that were judged
-	Why                                  string // it is never sent, if there is a standing reason
-}
+type Tally = history.SearchTally
 
 // Report is the result of a search.
 type Report struct {

@@ -51,7 +51,7 @@ func judgeFiles(l *profiles.Laid, builds []kafkaBuild) *FileReport {
 		Refusals:    l.Refusals(),
 		Slips:       l.Slips(),
 		Complete:    true,
-		Unknown:     inspect.Unknown(l.Unknown()),
+		Unknown:     l.Unknown(),
 	}
 	d.BrokerRacks, d.ControllerRacks = l.Racks()
 	for _, n := range r.Nodes {

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 
-	"soak/chaos/scenario"
 	"soak/servers"
 	"soak/servers/profiles"
 )
@@ -26,7 +25,7 @@ func (s *Setup) resolve() (err error) {
 	case s.Shape.Nodes == 0 && s.Scenario.Nodes > most:
 		s.Shape.Nodes = most
 	}
-	if s.Scenario, err = s.Scenario.Resolve(scenario.Flags(s.Shape)); err == nil && s.Scenario.Small() && s.Profile == "" {
+	if s.Scenario, err = s.Scenario.Resolve(s.Shape); err == nil && s.Scenario.Small() && s.Profile == "" {
 		return problem(fmt.Sprintf("nodes: %d: the reference broker is tested with 3 to 9 nodes", s.Scenario.Nodes),
 			"a server with a profile may have fewer, such as --profile "+profiles.BlackBox)
 	}

@@ -20,7 +20,7 @@ func (s *Setup) PlaceRounds(ctx context.Context, length time.Duration, all bool)
 	if s.Driver == run.Simulated {
 		return n, problem("--round is for real clusters: a simulated night is over in minutes", "leave it out, or use --driver process")
 	}
-	if s.Scenario, n.Rounds, err = s.Scenario.InRounds(length, scenario.Flags(s.Shape)); err != nil {
+	if s.Scenario, n.Rounds, err = s.Scenario.InRounds(length, s.Shape); err != nil {
 		return n, err
 	}
 	if all {

@@ -9,6 +9,7 @@ import (
 	"soak/history"
 	"soak/internal/kafka/admin"
 	"soak/internal/text/english"
+	"soak/servers"
 )
 
 // kafkaDefaults are those of the settings that are judged in a file.
@@ -116,7 +117,7 @@ type Deployment struct {
 
 	BrokerSettings []map[string]string // each broker's own, to compare them
 	Complete       bool                // each broker has Kafka's default for what it lacks
-	Unknown        Unknown
+	Unknown        servers.Unknown
 	UnknownClasses string // why it is not known whether the release has the classes that are named
 }
 

@@ -22,17 +22,6 @@ const (
 	misspeltSetting  = "misspelt-setting"
 )
 
-// Unknown says why files do not show something about their cluster; "" if they do.
-type Unknown struct {
-	Brokers, Controllers         string // how many
-	BrokerRacks, ControllerRacks string
-	Folders, Storage             string
-	Settings, ControllerSettings string
-	Values                       []string // settings from a missing variable or a hidden source
-	Defaults                     string   // whether the cluster has Kafka's
-	Cluster, Addresses           string   // whether the nodes form one, and reach each other
-}
-
 // Rules gives every rule an outcome. found is what [Deployment.Judge] has returned.
 func (d Deployment) Rules(found []history.UnsafeSetting) (all history.RuleOutcomes) {
 	kinds := []string{ephemeralStorage, unusableClass, sharedFolder, splitCluster, imageRefuses, misspeltSetting}

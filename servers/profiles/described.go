@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"soak/history"
+	"soak/servers"
 	"soak/servers/profiles/internal/configfile"
 )
 
@@ -118,17 +119,6 @@ func (l *Laid) Release() (release string) {
 	return release
 }
 
-// Unknown says why the files do not show something about the user's cluster; "" if they do.
-type Unknown struct {
-	Brokers, Controllers         string // how many
-	BrokerRacks, ControllerRacks string
-	Folders, Storage             string
-	Settings, ControllerSettings string
-	Values                       []string // settings from a missing variable or a hidden source
-	Defaults                     string   // whether the cluster has Kafka's
-	Cluster, Addresses           string   // whether the nodes form one, and reach each other
-}
-
 // Topics are those that the user's files ask for. Each has its settings, and its replicas under the
 // name of the brokers' default.
 func (l *Laid) Topics() map[string]map[string]string {
@@ -146,7 +136,7 @@ func (l *Laid) Topics() map[string]map[string]string {
 }
 
 // Unknown lists what rules cannot go by.
-func (l *Laid) Unknown() Unknown {
+func (l *Laid) Unknown() servers.Unknown {
 	u := l.uncounted
 	u.Storage = "" // that of the nodes comes first
 	brokers, controllers := l.Racks()

@@ -44,7 +44,7 @@ type Laid struct {
 	Levels string
 
 	nodes     []configfile.Node
-	uncounted Unknown // why Brokers or Controllers is 0
+	uncounted servers.Unknown // why Brokers or Controllers is 0
 	plan      shape.Plan
 	lacks     []shape.Lack // why the plan is without some parts
 	shaped    []string     // the settings that the plan takes as they are written

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"soak/servers"
 	"soak/servers/profiles/internal/configfile"
 )
 
@@ -84,7 +85,7 @@ func (l *Laid) countNodes() {
 	} else if whyControllers == "" {
 		l.Controllers = controllers
 	}
-	l.uncounted = Unknown{
+	l.uncounted = servers.Unknown{
 		Brokers:     cmp.Or(whyBrokers, splitDoubt),
 		Controllers: cmp.Or(l.Split, whyControllers, splitDoubt),
 		Cluster:     cmp.Or(splitDoubt, whyBrokers),

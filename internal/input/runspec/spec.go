@@ -70,7 +70,7 @@ type Within struct {
 	NotTaken map[string][]string // keys, by the reason
 }
 
-// Shape changes a scenario. It converts to scenario.Flags.
+// Shape changes a scenario. A zero field is not given.
 type Shape struct {
 	Intervals        int             `flag:"intervals"`
 	Duration         time.Duration   `flag:"duration"`

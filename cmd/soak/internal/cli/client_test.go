@@ -14,7 +14,7 @@ func TestTheChosenClientIsWrittenIntoTheScenario(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := load(f.Scenario, scenario.Flags(f.Shape))
+	s, err := load(f.Scenario, f.Shape)
 	if err == nil {
 		s, err = scenario.Parse("schedule.yaml", s.YAML())
 	}

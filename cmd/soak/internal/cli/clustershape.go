@@ -26,7 +26,7 @@ func (f *upFlags) shapeOf() (*scenario.Scenario, error) {
 	if err != nil {
 		return nil, err
 	}
-	shape, err := base.Resolve(scenario.Flags(f.Shape))
+	shape, err := base.Resolve(f.Shape)
 	if e := (*scenario.Error)(nil); errors.As(err, &e) {
 		return nil, usage(e.Msg, "leave it out for the default")
 	}

@@ -132,7 +132,7 @@ func (f *runFlags) check(fs *pflag.FlagSet) error {
 	f.takeSeed(fs)
 	f.Scenario = scenario.Names()[0]
 	if f.Profile = impliedProfile(f.Profile, f.Release); f.Profile != "" {
-		f.Scenario = defaultOfProfiles(scenario.Flags(f.Shape))
+		f.Scenario = defaultOfProfiles(f.Shape)
 	}
 	if f.Round > 0 {
 		f.Scenario = inRounds
@@ -158,7 +158,7 @@ func (f *runFlags) check(fs *pflag.FlagSet) error {
 	if f.Driver == "sim" && f.metrics != "" {
 		return usage("--metrics-addr is for real clusters: a simulated run is over in seconds", "leave it out; soak campaign has the flag too")
 	}
-	return cmp.Or(f.checkClient(), f.attach.check(fs, scenario.Flags(f.Shape)), f.request().Check(), exclusive(fs, "json", "quiet"))
+	return cmp.Or(f.checkClient(), f.attach.check(fs, f.Shape), f.request().Check(), exclusive(fs, "json", "quiet"))
 }
 
 func (f *runFlags) takeSeed(fs *pflag.FlagSet) {

@@ -28,7 +28,7 @@ func (t *task) suggestRounds() {
 	if t.flags.Round > 0 || t.driver == run.Simulated || t.quiet || t.plan.Expected() < roundsFrom {
 		return
 	}
-	if _, _, err := s.InRounds(10*time.Minute, scenario.Flags(t.setup.Shape)); err == nil {
+	if _, _, err := s.InRounds(10*time.Minute, t.setup.Shape); err == nil {
 		t.note("this run is judged only at its end; with --round 10m, it gives a verdict every ten minutes, and its disk use stays level")
 	}
 }
