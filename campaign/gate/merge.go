@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"soak/campaign/internal/series"
+	"soak/internal/input/localfile"
 	"soak/internal/input/shard"
 	"soak/results"
 )
@@ -138,7 +139,7 @@ func bringScenarios(from, to string) error {
 	entries, err := os.ReadDir(from)
 	for _, e := range entries {
 		if matches, _ := filepath.Match("scenario-*.yaml", e.Name()); err == nil && matches && e.Type().IsRegular() { // the pattern is well-formed
-			err = shard.LinkOrCopy(filepath.Join(from, e.Name()), filepath.Join(to, e.Name()))
+			err = localfile.LinkOrCopy(filepath.Join(from, e.Name()), filepath.Join(to, e.Name()), 0o644)
 		}
 	}
 	return err

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/input/localfile"
 	"soak/results"
 )
 
@@ -79,6 +80,6 @@ func Write(dir string, r *Result) (beside, err error) {
 	data, err = r.JUnit()
 	put(results.JUnitFile, data, err)
 	put(results.SummaryFile, r.Summary(), nil)
-	data, err = r.Page(dir, func(path string) bool { _, err := os.Stat(path); return err == nil })
+	data, err = r.Page(dir, localfile.Exists)
 	return write(PageFile, data, err), errors.Join(errs...)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"soak/history"
+	"soak/internal/input/localfile"
 	"soak/internal/input/runspec"
 	"soak/internal/input/secret"
 	"soak/internal/text/shell"
@@ -80,7 +81,7 @@ func (c *Case) takeCopies(flag string, files []string) (all bool) {
 	all = true
 	for use, value := range files {
 		stored := c.file(again.FileOf(flag, use))
-		if !exists(stored) {
+		if !localfile.Exists(stored) {
 			all = false
 			continue
 		}

@@ -134,8 +134,6 @@ func (c *Case) file(name ...string) string {
 	return filepath.Join(c.folder.Path(), filepath.Join(name...))
 }
 
-func exists(path string) bool { _, err := os.Stat(path); return err == nil }
-
 func digest(parts ...string) string {
 	sum := sha256.Sum256(fmt.Appendf(nil, "%q", parts))
 	return hex.EncodeToString(sum[:16])

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"soak/internal/input/consent"
+	"soak/internal/input/localfile"
 	"soak/results/again"
 )
 
@@ -79,7 +80,7 @@ func (c *Case) needConsent() error {
 	if c.spec.Profile == c.file(again.Profile) && c.changes.Profile == "" {
 		_ = consent.RememberFile(c.spec.Profile)
 	}
-	if isFile(c.against) {
+	if localfile.IsRegular(c.against) {
 		_ = consent.RememberFile(c.against)
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/input/localfile"
 	"soak/internal/input/runfiles"
 	"soak/internal/input/secret"
 	"soak/internal/kafka/kafkarelease"
@@ -62,7 +63,7 @@ func (c *Case) chooseSecond() error {
 	}
 	named := stored.Search.Against
 	_, builtIn := profiles.Source(named)
-	if c.against = named; named == "" || builtIn || kafkarelease.Check(named) == nil && !isFile(named) {
+	if c.against = named; named == "" || builtIn || kafkarelease.Check(named) == nil && !localfile.IsRegular(named) {
 		return nil
 	}
 	c.against = c.file(again.Against)
@@ -74,7 +75,7 @@ func (c *Case) chooseSecond() error {
 	if !strings.Contains(string(text), secret.Placeholder) {
 		return nil
 	}
-	if c.madeHere() && isFile(named) {
+	if c.madeHere() && localfile.IsRegular(named) {
 		if own, err := profiles.Read(named); err == nil && isCopyOf(string(text), own.Source) {
 			c.against = named
 			return nil

@@ -3,7 +3,6 @@ package reproduce
 import (
 	"cmp"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -11,6 +10,7 @@ import (
 
 	"soak/broker/bugs"
 	"soak/history"
+	"soak/internal/input/localfile"
 	"soak/internal/input/runfiles"
 	"soak/internal/input/runspec"
 	"soak/internal/input/secret"
@@ -95,8 +95,8 @@ func (c *Case) inherit(was *history.Server, ch Changes) error {
 	// A flag that says where the server is makes all that the run said about that void.
 	moved := ch.Release != "" || ch.Image != "" || p.Software != cmp.Or(was.Software, p.Software)
 	for name, value := range ch.Set {
-		moved = moved || ch.Driver != "" && exists(value) || p.ImageSet[name] != "" && (p.Set[name] == "" || c.driver() == "docker" && exists(value))
-		c.altered = c.altered || !exists(value) && value != was.Set[name] && was.Set[name] != secret.Mask
+		moved = moved || ch.Driver != "" && localfile.Exists(value) || p.ImageSet[name] != "" && (p.Set[name] == "" || c.driver() == "docker" && localfile.Exists(value))
+		c.altered = c.altered || !localfile.Exists(value) && value != was.Set[name] && was.Set[name] != secret.Mask
 	}
 	if !moved {
 		r.Release = was.Release
@@ -127,11 +127,11 @@ func (c *Case) inherit(was *history.Server, ch Changes) error {
 // hasOutsideProfile reports whether the tries need a file that the run only names.
 func (c *Case) hasOutsideProfile() bool {
 	was := c.run.Server
-	if was == nil || c.changes.Profile != "" || exists(c.file(again.Profile)) {
+	if was == nil || c.changes.Profile != "" || localfile.Exists(c.file(again.Profile)) {
 		return false
 	}
 	_, builtIn := profiles.Source(was.Profile)
-	return !builtIn && isFile(was.Profile)
+	return !builtIn && localfile.IsRegular(was.Profile)
 }
 
 // showAll lists all that the run says of its commands: without the profile, any of it may count.
@@ -150,11 +150,6 @@ func (c *Case) showAll() {
 	}
 }
 
-func isFile(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.Mode().IsRegular()
-}
-
 // inheritProfile prefers the run's copy of a file, which cannot have changed since. A replay of the
 // user's own run takes the user's file as it is now.
 func (c *Case) inheritProfile(was *history.Server) (*profiles.File, error) {
@@ -163,11 +158,11 @@ func (c *Case) inheritProfile(was *history.Server) (*profiles.File, error) {
 		r.Profile = cmp.Or(r.Profile, was.Profile)
 		return profiles.Read(r.Profile)
 	}
-	ownFile := c.madeHere() && isFile(was.Profile)
-	if r.Profile = c.file(again.Profile); !exists(r.Profile) || c.replay && ownFile && !runfiles.Imported(c.folder.Path()) {
+	ownFile := c.madeHere() && localfile.IsRegular(was.Profile)
+	if r.Profile = c.file(again.Profile); !localfile.Exists(r.Profile) || c.replay && ownFile && !runfiles.Imported(c.folder.Path()) {
 		r.Profile = was.Profile
 	}
-	if !isFile(r.Profile) {
+	if !localfile.IsRegular(r.Profile) {
 		return nil, problem("--profile FILE", "the run does not hold its profile, and %s is not on this machine", was.Profile)
 	}
 	p, err := profiles.Read(r.Profile)
@@ -212,9 +207,9 @@ func (c *Case) inheritValues(flag string, values, stored map[string]string) erro
 			continue
 		case value == secret.Mask:
 			return problem(flag+" "+name+"=VALUE", "the run had a secret as %s, and did not keep it", name)
-		case here != "" && exists(here):
+		case here != "" && localfile.Exists(here):
 			value = here
-		case filepath.IsAbs(value) && c.driver() != "docker" && !exists(strings.Split(value, ":")[0]):
+		case filepath.IsAbs(value) && c.driver() != "docker" && !localfile.Exists(strings.Split(value, ":")[0]):
 			hint := flag + " " + name + "=PATH"
 			if version := c.run.Server.Version; c.run.Server.Software == "Kafka" && kafkarelease.Check(version) == nil {
 				hint = "--release " + version + ", or " + hint

@@ -13,6 +13,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
+	"soak/internal/input/localfile"
 	"soak/internal/input/runspec"
 	"soak/internal/input/secret"
 	"soak/internal/text/hinted"
@@ -183,7 +184,7 @@ func (c *Case) discard(t *Try) {
 // pathOf is "" if the try's folder is gone. A journal cannot name one outside the run's tries.
 func (c *Case) pathOf(t Try) string {
 	name := filepath.Base(t.Folder)
-	if path := c.file(again.Tries, name); filepath.IsLocal(name) && exists(filepath.Join(path, history.RunFile)) {
+	if path := c.file(again.Tries, name); filepath.IsLocal(name) && localfile.Exists(filepath.Join(path, history.RunFile)) {
 		return path
 	}
 	return ""

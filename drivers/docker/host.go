@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"soak/internal/input/localfile"
 	"soak/internal/input/secret"
 )
 
@@ -59,7 +60,7 @@ func namedHost(getenv func(string) string) (host, error) {
 		return host{}, fmt.Errorf("reading the docker context %q, which %s names: %w", name, from, err)
 	}
 	h := host{address: meta.Endpoints.Docker.Host, from: fmt.Sprintf("the docker context %q", name)}
-	if certs := filepath.Join(dir, "contexts", "tls", id, "docker"); isFolder(certs) {
+	if certs := filepath.Join(dir, "contexts", "tls", id, "docker"); localfile.IsFolder(certs) {
 		h.certs = certs
 	}
 	return h, nil
@@ -74,11 +75,6 @@ func readJSON(file string, into any) error {
 		return fmt.Errorf("%s: %w", file, err)
 	}
 	return nil
-}
-
-func isFolder(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.IsDir()
 }
 
 // usualSocket is where an engine listens if nobody says otherwise.

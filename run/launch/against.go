@@ -8,6 +8,7 @@ import (
 	"unicode"
 
 	"soak/chaos/scenario"
+	"soak/internal/input/localfile"
 	"soak/internal/input/runspec"
 	"soak/internal/kafka/kafkarelease"
 	"soak/internal/text/hinted"
@@ -45,7 +46,7 @@ func (s *Setup) placeSecond(ctx context.Context) error {
 // loadSecond gives the second server the user's settings if it is the same software.
 func (s *Setup) loadSecond(against string) (*Setup, error) {
 	r := Request{Spec: runspec.Spec{Driver: s.Driver, Profile: against}, Program: s.Program}
-	if unicode.IsDigit(rune(against[0])) && !isFile(against) {
+	if unicode.IsDigit(rune(against[0])) && !localfile.IsRegular(against) {
 		r.Profile, r.Release = "", against
 	}
 	r.Shape.Nodes, r.Shape.SessionTimeout = s.Scenario.Nodes, s.Scenario.SessionTimeout

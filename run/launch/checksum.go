@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"soak/drivers/docker"
+	"soak/internal/input/localfile"
 	"soak/internal/input/runspec"
 	"soak/servers"
 )
@@ -57,7 +58,7 @@ func programsOf(p servers.Profile) (files []string) {
 				files, wrapped = append(files, program), slices.Contains(wrappers, filepath.Base(program))
 			}
 			continue
-		case isCode(word) || i == 1 && isFile(word):
+		case isCode(word) || i == 1 && localfile.IsRegular(word):
 			files = append(files, word)
 			continue
 		}
@@ -116,7 +117,7 @@ const mostSummed = 1 << 30
 // side, and a server's own folder may hold data that changes.
 func filesIn(paths []string) (files []string) {
 	add := func(path string) {
-		if isFile(path) {
+		if localfile.IsRegular(path) {
 			files = append(slices.DeleteFunc(files, func(earlier string) bool { return earlier == path }), path)
 		}
 	}

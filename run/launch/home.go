@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"soak/internal/input/localfile"
 	"soak/internal/input/yamlfile"
 	"soak/internal/kafka/kafkarelease"
 	"soak/servers"
@@ -73,7 +74,7 @@ func (s *Setup) findJars(ctx context.Context, p servers.Profile, release string,
 	switch home := set[setHome]; {
 	case release != "":
 		set[setHome], err = kafkarelease.Fetch(ctx, release, s.Logf)
-	case isFile(home):
+	case localfile.IsRegular(home):
 		set[setHome], err = kafkarelease.Unpack(ctx, home, s.Logf)
 	case cmp.Or(set[setClasspath], p.Set[setClasspath]) == kafkarelease.Libs && kafkarelease.IsLibs(home) && !kafkarelease.IsLibs(filepath.Join(home, kafkarelease.Libs)):
 		set[setClasspath], err = filepath.Abs(home)
@@ -97,15 +98,10 @@ func explainHome(p servers.Profile, err error, releaseFlag, valuesFlag string) e
 // recorded is a user's value as a run's description has it. An archive is named itself, because
 // its folder in the cache means nothing on another machine.
 func recorded(p servers.Profile, name, given string) string {
-	if name == setHome && isKafka(p) && isFile(given) {
+	if name == setHome && isKafka(p) && localfile.IsRegular(given) {
 		if path, err := filepath.Abs(given); err == nil {
 			return path
 		}
 	}
 	return cmp.Or(p.Set[name], given)
-}
-
-func isFile(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.Mode().IsRegular()
 }

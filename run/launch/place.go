@@ -11,6 +11,7 @@ import (
 	"soak/broker/bugs"
 	"soak/drivers/docker"
 	"soak/drivers/nodeprogram"
+	"soak/internal/input/localfile"
 	"soak/internal/input/yamlfile"
 	"soak/internal/kafka/kafkarelease"
 	"soak/results"
@@ -61,7 +62,7 @@ func (s *Setup) placeProfile(ctx context.Context, has func(ctx context.Context, 
 	if s.Driver == "process" {
 		return s.forProcesses(ctx)
 	}
-	if s.Driver == "docker" && isKafka(p) && isFile(s.Set[setHome]) {
+	if s.Driver == "docker" && isKafka(p) && localfile.IsRegular(s.Set[setHome]) {
 		return p, problem("--set home="+s.Set[setHome]+" is a file on this machine, and the nodes are containers", "--driver process unpacks it; for containers, use --release or --image instead")
 	}
 	return s.placeImage(ctx, p, image, has)

@@ -1,14 +1,14 @@
 package jobs
 
 import (
-	"errors"
 	"fmt"
-	"io"
 	"math"
 	"os"
 	"path"
 	"strings"
 	"time"
+
+	"soak/internal/input/localfile"
 )
 
 // Host is the image in which a unit runs a cluster, and what that needs. The zero value is the
@@ -101,17 +101,8 @@ func install() error {
 	if err != nil {
 		return err
 	}
-	from, err := os.Open(own)
-	if err != nil {
-		return err
-	}
-	defer from.Close()
-	to, err := os.OpenFile(installed, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o755)
-	if err != nil {
-		return err
-	}
-	_, err = io.Copy(to, from)
-	return errors.Join(err, to.Close())
+	os.Remove(installed) // an earlier start of this container may have left one
+	return localfile.Copy(own, installed, 0o755)
 }
 
 // pullHint says what the cluster needs to start a pod of the host.

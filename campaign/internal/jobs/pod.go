@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"soak/internal/concurrent"
+	"soak/internal/input/localfile"
 )
 
 // Command is the hidden command of soak that a pod runs. It calls Serve, or with an argument Hand.
@@ -261,13 +262,7 @@ func Hand(word string, getenv func(string) string, out io.Writer) error {
 	case releaseWord:
 		return os.WriteFile(filepath.Join(tempDir(getenv), releasedFile), nil, 0o600)
 	case sendWord:
-		f, err := os.Open(filepath.Join(tempDir(getenv), heldFile))
-		if err != nil {
-			return err
-		}
-		defer f.Close()
-		_, err = io.Copy(out, f)
-		return err
+		return localfile.Stream(out, filepath.Join(tempDir(getenv), heldFile))
 	}
 	return fmt.Errorf("%q is neither %s nor %s", word, sendWord, releaseWord)
 }

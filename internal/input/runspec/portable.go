@@ -3,10 +3,11 @@ package runspec
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"io"
 	"maps"
 	"os"
 	"strings"
+
+	"soak/internal/input/localfile"
 )
 
 // AnyPath is the value of a portable variable that named a file or folder.
@@ -45,15 +46,7 @@ func byContent(words []string) (sums []string) {
 }
 
 func contentSum(path string) (_ string, read bool) {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
-		return "", false
-	}
-	file, err := os.Open(path)
-	if err != nil {
-		return "", false
-	}
-	defer file.Close()
 	sum := sha256.New()
-	_, err = io.Copy(sum, file)
-	return hex.EncodeToString(sum.Sum(nil)), err == nil
+	read = localfile.IsRegular(path) && localfile.Stream(sum, path) == nil
+	return hex.EncodeToString(sum.Sum(nil)), read
 }

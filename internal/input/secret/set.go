@@ -3,12 +3,13 @@ package secret
 import (
 	"encoding/json"
 	"net/url"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"soak/internal/input/localfile"
 )
 
 // Set is the secrets of a command and its environment. It does not change, so it is safe for
@@ -66,13 +67,7 @@ func (f finder) inFile(name, text string) (found []span) {
 	return found
 }
 
-func isFile(path string) bool {
-	if !filepath.IsAbs(path) {
-		return false
-	}
-	_, err := os.Stat(path)
-	return err == nil
-}
+func isFile(path string) bool { return filepath.IsAbs(path) && localfile.Exists(path) }
 
 // add remembers a secret, and what a program may make of it.
 func (s *Set) add(value, user string) {

@@ -3,12 +3,12 @@ package shard
 import (
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 
 	"soak/history"
+	"soak/internal/input/localfile"
 	"soak/internal/input/runfiles"
 )
 
@@ -56,25 +56,7 @@ func linkTree(source, target string) error {
 		case !entry.Type().IsRegular():
 			return nil
 		}
-		return LinkOrCopy(path, filepath.Join(target, relative))
+		// A link will do: Soak replaces the files of an ended run, and never changes one in place.
+		return localfile.LinkOrCopy(path, filepath.Join(target, relative), 0o644)
 	})
-}
-
-// LinkOrCopy makes a hard link, or a copy on another file system. Soak replaces the files of an
-// ended run, and never changes one in place.
-func LinkOrCopy(source, target string) error {
-	if os.Link(source, target) == nil {
-		return nil
-	}
-	in, err := os.Open(source)
-	if err != nil {
-		return err
-	}
-	defer in.Close()
-	out, err := os.OpenFile(target, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o644)
-	if err != nil {
-		return err
-	}
-	_, err = io.Copy(out, in)
-	return errors.Join(err, out.Close())
 }

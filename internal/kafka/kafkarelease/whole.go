@@ -5,12 +5,13 @@ import (
 	"encoding/json"
 	"errors"
 	"hash/crc32"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
+
+	"soak/internal/input/localfile"
 )
 
 // This file tells whether the jars of a cache entry are still as they were fetched.
@@ -83,12 +84,7 @@ func jarsOf(home string) []string {
 
 // checksum guards against accidents only, and is quick enough for each run.
 func checksum(path string) (uint32, error) {
-	file, err := os.Open(path)
-	if err != nil {
-		return 0, err
-	}
-	defer file.Close()
 	sum := crc32.NewIEEE()
-	_, err = io.Copy(sum, file)
+	err := localfile.Stream(sum, path)
 	return sum.Sum32(), err
 }

@@ -14,6 +14,7 @@ import (
 	"sync"
 
 	"soak/history"
+	"soak/internal/input/localfile"
 	"soak/internal/node/vfs"
 	"soak/internal/text/hinted"
 )
@@ -259,12 +260,7 @@ func copyFile(from, to string) error {
 func digestOf(files ...string) (string, error) {
 	sum := sha256.New()
 	for _, path := range files {
-		file, err := os.Open(path)
-		if err != nil {
-			return "", err
-		}
-		_, err = io.Copy(sum, file)
-		if err := errors.Join(err, file.Close()); err != nil {
+		if err := localfile.Stream(sum, path); err != nil {
 			return "", err
 		}
 	}

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"soak/internal/input/localfile"
 	"soak/internal/node/vfs"
 )
 
@@ -189,5 +190,5 @@ func (r *recorder) keepVictim(c *nameChange, path string) error {
 		return r.journal.add(journalEntry{Untested: pastBound})
 	}
 	c.Victim.Kept, c.Victim.Bytes = rand.Text(), info.Size()
-	return linkOrCopy(path, r.journal.keptPath(c.Victim))
+	return localfile.LinkOrCopy(path, r.journal.keptPath(c.Victim), 0o600)
 }

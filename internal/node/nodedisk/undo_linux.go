@@ -17,6 +17,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"soak/internal/input/localfile"
 	"soak/internal/node/vfs"
 )
 
@@ -274,7 +275,7 @@ func (p *powerLoss) putBack(v *lostName, at string) (err error) {
 			p.folders[v.ID], err = os.Open(at)
 		}
 	default:
-		err = linkOrCopy(p.keptPath(v), at)
+		err = localfile.LinkOrCopy(p.keptPath(v), at, 0o600)
 	}
 	if err == nil {
 		err = setMark(at, idMark, markOf(at, v.ID)) // an earlier change may look for it
@@ -284,22 +285,4 @@ func (p *powerLoss) putBack(v *lostName, at string) (err error) {
 	}
 	_ = os.Lchown(at, v.UID, v.GID) // without that right, it is the same user
 	return os.Chmod(at, v.Mode)
-}
-
-// linkOrCopy gives a file a second name, or copies it to another mount. Sizes are bounded.
-func linkOrCopy(from, to string) error {
-	if os.Link(from, to) == nil {
-		return nil
-	}
-	source, err := os.Open(from)
-	if err != nil {
-		return err
-	}
-	defer source.Close()
-	copied, err := os.OpenFile(to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = io.Copy(copied, source)
-	return errors.Join(err, copied.Close())
 }

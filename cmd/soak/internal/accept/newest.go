@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"soak/campaign/gate"
+	"soak/internal/input/localfile"
 	"soak/results"
 	"soak/results/huntreport"
 )
@@ -39,7 +40,7 @@ func Newest(parent string) string {
 	for _, dir := range pathsIn(parent) {
 		addIfExists(dir, results.VerdictFile, timeOfRun(dir)) // only a run has this file
 		journal, err := os.Stat(filepath.Join(dir, campaignFile))
-		isCampaign := err == nil && !exists(filepath.Join(dir, huntreport.File)) // hunts have a journal too
+		isCampaign := err == nil && !localfile.Exists(filepath.Join(dir, huntreport.File)) // hunts have a journal too
 		if isCampaign {
 			lastRunTime := timeOfRun(results.LatestIn(dir))
 			addIfExists(dir, campaignFile, cmp.Or(lastRunTime, journal.ModTime())) // it may have kept no run

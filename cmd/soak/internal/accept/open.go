@@ -9,6 +9,7 @@ import (
 	"soak/campaign"
 	"soak/campaign/gate"
 	"soak/history/failure"
+	"soak/internal/input/localfile"
 	"soak/internal/input/runfiles"
 	"soak/internal/text/hinted"
 	"soak/protocol/probe"
@@ -23,7 +24,7 @@ const campaignFile = "campaign.jsonl"
 // Open reads the result that ref names: a path, also one below parent, or the id of a run.
 func Open(parent, ref string) (*Result, error) {
 	path := ref
-	if !exists(path) && ref != "" {
+	if !localfile.Exists(path) && ref != "" {
 		path = filepath.Join(parent, ref)
 	}
 	if name := filepath.Base(path); name == huntreport.File || name == gate.ResultFile {
@@ -33,11 +34,11 @@ func Open(parent, ref string) (*Result, error) {
 	switch {
 	case err == nil && info.Mode().IsRegular():
 		return openProbe(path)
-	case exists(filepath.Join(path, huntreport.File)):
+	case localfile.Exists(filepath.Join(path, huntreport.File)):
 		return openHunt(path)
-	case exists(filepath.Join(path, gate.ResultFile)):
+	case localfile.Exists(filepath.Join(path, gate.ResultFile)):
 		return openGate(path)
-	case exists(filepath.Join(path, campaignFile)):
+	case localfile.Exists(filepath.Join(path, campaignFile)):
 		return openCampaign(path)
 	}
 	folder, err := results.Open(parent, ref)
@@ -46,11 +47,6 @@ func Open(parent, ref string) (*Result, error) {
 	}
 	r := &Result{Path: folder.Path(), Command: []string{"run"}}
 	return r, r.addRun(folder)
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
 }
 
 // observeRun reads the findings and gaps of the run in a folder.
@@ -84,7 +80,7 @@ func openGate(dir string) (*Result, error) {
 		return nil, err
 	}
 	r := &Result{Path: dir, Command: []string{"gate", stored.File}}
-	if !exists(stored.File) { // the built-in gate has no file
+	if !localfile.Exists(stored.File) { // the built-in gate has no file
 		r.Command = []string{"gate"}
 	}
 	for _, left := range stored.Unaccepted() {
@@ -106,7 +102,7 @@ func openCampaign(dir string) (*Result, error) {
 		r.add(seen, "")
 	}
 	for _, path := range pathsIn(dir) {
-		if !exists(filepath.Join(path, results.VerdictFile)) {
+		if !localfile.Exists(filepath.Join(path, results.VerdictFile)) {
 			continue
 		}
 		folder, err := results.Open("", path)

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,6 +15,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/watch"
 	"soak/internal/input/consent"
+	"soak/internal/input/localfile"
 	"soak/internal/text/exitcode"
 	"soak/results"
 	"soak/run/control"
@@ -115,18 +115,8 @@ func (e *env) lasting(home string) (string, error) {
 	if !strings.Contains(filepath.ToSlash(self), "/go-build") {
 		return self, nil
 	}
-	from, err := os.Open(self)
-	if err != nil {
-		return "", harness("copying this program for the owner", err, "")
-	}
-	defer from.Close()
 	copied := filepath.Join(home, "soak")
-	to, err := os.OpenFile(copied, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o700)
-	if err != nil {
-		return "", harness("copying this program for the owner", err, "")
-	}
-	_, err = io.Copy(to, from)
-	if err := errors.Join(err, to.Close()); err != nil {
+	if err := localfile.Copy(self, copied, 0o700); err != nil {
 		return "", harness("copying this program for the owner", err, "free some space")
 	}
 	return copied, nil

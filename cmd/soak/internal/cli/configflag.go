@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/spf13/pflag"
+
+	"soak/internal/input/localfile"
 )
 
 // configValue joins the files of a repeated --config, as commas do.
@@ -32,7 +34,7 @@ const oneConfigEach = "give one --config for each file: --config node1.propertie
 // lacksConfigFlag reports whether a command's last argument was meant for --config, as when a shell
 // has expanded node*.properties. The command takes at most so many arguments.
 func lacksConfigFlag(fs *pflag.FlagSet, args []string, most int) bool {
-	if !fs.Changed("config") || len(args) == 0 || !isFile(args[len(args)-1]) {
+	if !fs.Changed("config") || len(args) == 0 || !localfile.IsRegular(args[len(args)-1]) {
 		return false
 	}
 	ext := filepath.Ext(args[len(args)-1])

@@ -14,6 +14,7 @@ import (
 	"soak/cmd/soak/internal/show"
 	"soak/drivers/owner"
 	"soak/history/failure"
+	"soak/internal/input/localfile"
 	"soak/results"
 	"soak/results/ledger"
 	"soak/results/observe"
@@ -75,7 +76,7 @@ func (e *env) listFailures(fs *pflag.FlagSet, filter results.Filter) error {
 	e.failureTables(failures)
 	e.printCrossings(crossings)
 	e.printChanges(book)
-	if page := filepath.Join(e.out, ledger.PageFile); isFile(page) {
+	if page := filepath.Join(e.out, ledger.PageFile); localfile.IsRegular(page) {
 		e.print("\nreport  %s\n", page)
 	}
 	return e.broken

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"os"
 	"path/filepath"
 	"slices"
 
@@ -9,6 +8,7 @@ import (
 
 	"soak/drivers/owner"
 	"soak/history"
+	"soak/internal/input/localfile"
 	"soak/results"
 	"soak/results/ledger"
 )
@@ -46,7 +46,7 @@ func (e *env) open(refs []string) ([]*results.Folder, error) {
 
 func ofHistory(path string) bool {
 	name := filepath.Base(path)
-	return (name == ledger.File || name == ledger.PageFile) && isFile(path)
+	return (name == ledger.File || name == ledger.PageFile) && localfile.IsRegular(path)
 }
 
 // ended reads what a run is, and refuses one that goes on.
@@ -56,9 +56,4 @@ func ended(f *results.Folder) (*history.Run, error) {
 		err = usage(f.Path()+" is still being written: its run goes on", "wait for its end, or interrupt it")
 	}
 	return run, err
-}
-
-func isFile(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.Mode().IsRegular()
 }

@@ -19,6 +19,7 @@ import (
 	"soak/campaign/pods"
 	"soak/chaos/scenario"
 	"soak/cmd/soak/internal/show"
+	"soak/internal/input/localfile"
 	"soak/internal/input/runspec"
 	"soak/internal/input/shard"
 	"soak/internal/text/hinted"
@@ -504,7 +505,7 @@ func (g *gateTask) printResult(r *gate.Result) error {
 	if worst := r.Worst(); worst != "" && r.Exit != exitHolds {
 		command("explain:", "explain", worst)
 	}
-	if r.Exit != exitHolds && r.Missing == "" && isFile(g.plan.File) {
+	if r.Exit != exitHolds && r.Missing == "" && localfile.IsRegular(g.plan.File) {
 		words := []string{"gate", g.plan.File, "--failed", g.dir}
 		if b := g.plan.Baseline; b != nil {
 			words = append(words, "--baseline", b.Name, "--threshold", fmt.Sprint(b.Threshold))

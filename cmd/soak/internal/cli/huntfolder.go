@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"soak/cmd/soak/internal/show"
+	"soak/internal/input/localfile"
 	"soak/results"
 	"soak/results/huntreport"
 )
@@ -28,7 +29,7 @@ func (e *env) openHunt(ref string) (*huntreport.Stored, error) {
 	}
 	ref = strings.TrimSuffix(ref, huntreport.File)
 	for _, dir := range []string{ref, filepath.Join(e.out, ref)} {
-		if isFile(filepath.Join(dir, huntreport.File)) {
+		if localfile.IsRegular(filepath.Join(dir, huntreport.File)) {
 			return huntreport.Read(filepath.Clean(dir))
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"regexp"
 
 	"soak/chaos/scenario"
+	"soak/internal/input/localfile"
 	"soak/internal/text/shell"
 )
 
@@ -17,7 +18,7 @@ var (
 
 // mistaken gives the command for a gate or a profile that was named as a scenario; else "".
 func mistaken(path string) string {
-	if _, builtIn := scenario.Source(path); builtIn || !isFile(path) {
+	if _, builtIn := scenario.Source(path); builtIn || !localfile.IsRegular(path) {
 		return ""
 	}
 	file, err := os.Open(path)

@@ -10,6 +10,7 @@ import (
 
 	"soak/campaign"
 	"soak/campaign/gate"
+	"soak/internal/input/localfile"
 	"soak/internal/input/secret"
 	"soak/internal/input/shard"
 	"soak/results/huntreport"
@@ -60,7 +61,7 @@ func (e *env) withdrawMergedOnError(first shard.Stored) {
 			return // the folder is unknown
 		}
 		dir := filepath.Join(e.out, filepath.Base(details.Folder))
-		hasLocalHunt := isFile(filepath.Join(dir, campaign.JournalFile)) // a merge never overwrites one
+		hasLocalHunt := localfile.IsRegular(filepath.Join(dir, campaign.JournalFile)) // a merge never overwrites one
 		mergeMayWrite := shard.CheckTarget(dir) == nil && !hasLocalHunt
 		if mergeMayWrite {
 			e.markNotBegun = func(_ int, why string) error { return markHuntNotBegun(dir, why) }
@@ -71,7 +72,7 @@ func (e *env) withdrawMergedOnError(first shard.Stored) {
 // markHuntNotBegun withdraws the verdict in dir, if it has one and no hunt is under way there. dir
 // is "" if the folder is unknown.
 func markHuntNotBegun(dir, why string) error {
-	if dir == "" || !isFile(filepath.Join(dir, huntreport.File)) || campaign.UnderWay(dir) {
+	if dir == "" || !localfile.IsRegular(filepath.Join(dir, huntreport.File)) || campaign.UnderWay(dir) {
 		return nil
 	}
 	return huntreport.MarkNotBegun(dir, why)
@@ -103,7 +104,7 @@ func folderOfProfile(out, profile string) string {
 	name := strings.TrimSuffix(filepath.Base(profile), filepath.Ext(profile))
 	dir := huntFolder(out, name)
 	isBuiltInName := slices.Contains(profiles.Names(), name)
-	hasOtherOrigin := isFile(filepath.Join(dir, originFile))
+	hasOtherOrigin := localfile.IsRegular(filepath.Join(dir, originFile))
 	if isBuiltInName || hasOtherOrigin {
 		return "" // that folder is another profile's
 	}

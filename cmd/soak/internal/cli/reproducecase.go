@@ -10,6 +10,7 @@ import (
 
 	"soak/campaign/gate"
 	"soak/campaign/reproduce"
+	"soak/internal/input/localfile"
 	"soak/internal/input/runspec"
 	"soak/internal/text/shell"
 	"soak/results"
@@ -69,7 +70,7 @@ func (f *caseFlags) words() (words []string) {
 // openOrImport finds a run. It imports an archive, unless that has been done. Of a gate or a
 // hunt it takes the worst run.
 func (e *env) openOrImport(ref string, flags *caseFlags) (*results.Folder, error) {
-	if !isFile(ref) {
+	if !localfile.IsRegular(ref) {
 		if g, err := gate.Open(e.out, ref); err == nil && g.Worst() != "" {
 			return g.Run(g.Worst())
 		}

@@ -18,6 +18,7 @@ import (
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
+	"soak/internal/input/localfile"
 	"soak/internal/input/runspec"
 	"soak/results/known"
 	"soak/results/words"
@@ -140,7 +141,7 @@ func (f *runFlags) check(fs *pflag.FlagSet) error {
 	if fs.NArg() == 1 {
 		f.Scenario = fs.Arg(0)
 	}
-	if _, builtIn := scenario.Source(f.Scenario); !builtIn && slices.Contains(profiles.Names(), f.Scenario) && !isFile(f.Scenario) {
+	if _, builtIn := scenario.Source(f.Scenario); !builtIn && slices.Contains(profiles.Names(), f.Scenario) && !localfile.IsRegular(f.Scenario) {
 		return usage(f.Scenario+" is a profile, not a scenario", "soak run --profile "+f.Scenario)
 	}
 	if hint := mistaken(f.Scenario); hint != "" {

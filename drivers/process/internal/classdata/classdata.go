@@ -19,6 +19,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"soak/internal/input/localfile"
 )
 
 const (
@@ -105,7 +107,7 @@ func (a Archive) Use() string {
 // Record is the flag that has a node list its classes; "" if they are known. Call keep once the
 // node has started: the list of a start that failed is too short. Java goes on writing to it.
 func (a Archive) Record(run string) (flag string, keep func()) {
-	if exists(a.list()) || exists(a.path()) || os.MkdirAll(filepath.Dir(a.base), 0o700) != nil {
+	if localfile.Exists(a.list()) || localfile.Exists(a.path()) || os.MkdirAll(filepath.Dir(a.base), 0o700) != nil {
 		return "", nil
 	}
 	a.prune()
@@ -118,7 +120,7 @@ func (a Archive) Record(run string) (flag string, keep func()) {
 // Due reports whether the classes are listed, and their archive is still to be made.
 func (a Archive) Due() bool {
 	info, err := os.Stat(a.path())
-	return exists(a.list()) && (err != nil || info.Size() == 0 && time.Since(info.ModTime()) > retryAfter)
+	return localfile.Exists(a.list()) && (err != nil || info.Size() == 0 && time.Since(info.ModTime()) > retryAfter)
 }
 
 // Build makes the archive. wait runs a command to its end. Runs may build the same one at once.
@@ -187,9 +189,4 @@ func (a Archive) prune() {
 	for _, f := range files[min(len(files), mostFiles):] {
 		os.Remove(filepath.Join(dir, f.Name())) // another run may have been quicker
 	}
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
 }

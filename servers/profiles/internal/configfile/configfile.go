@@ -18,6 +18,7 @@ import (
 	"strings"
 
 	"soak/history"
+	"soak/internal/input/localfile"
 	"soak/internal/input/userfile"
 	"soak/internal/input/yamlfile"
 	"soak/workloads/connect/properties"
@@ -214,7 +215,7 @@ func (r Reader) Read(list string) ([]Node, error) {
 	defer silenceCompose()()
 	var paths, notes []string
 	for _, path := range Paths(list) {
-		if !isFolder(path) {
+		if !localfile.IsFolder(path) {
 			paths = append(paths, path)
 			continue
 		}

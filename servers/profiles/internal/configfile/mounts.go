@@ -12,6 +12,7 @@ import (
 
 	"github.com/compose-spec/compose-go/v2/types"
 
+	"soak/internal/input/localfile"
 	"soak/workloads/connect/properties"
 )
 
@@ -165,7 +166,7 @@ func (p *project) settingsOf(s service, img image, written map[string]bool) (fil
 		}
 		found, err := p.firstMounted(m, places)
 		needed := isSure && img.direct
-		if err != nil && (needed || looksSo && !(os.IsNotExist(err) && isFolder(m.source))) {
+		if err != nil && (needed || looksSo && !(os.IsNotExist(err) && localfile.IsFolder(m.source))) {
 			return nil, nil, problem(p.paths[0], "put it there, or give that file alone; or "+describeHint, "the service %s takes settings from a mounted file: %v", s.name, err)
 		}
 		if found != nil && isSure {
@@ -210,9 +211,4 @@ func usualPlacesIn(m mount) []string {
 		return []string{m.target}
 	}
 	return []string{path.Join(m.target, "server.properties"), path.Join(m.target, "kraft/server.properties")}
-}
-
-func isFolder(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.IsDir()
 }
