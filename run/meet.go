@@ -9,6 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/roster"
 	"soak/internal/kafka/tap"
 	"soak/run/internal/renumber"
@@ -169,10 +170,8 @@ func (e *earlyEnds) cut(ctx context.Context, wait func(context.Context) error) e
 	ctx, cancel := chaos.Until(ctx, e.ended)
 	defer cancel()
 	err := wait(ctx)
-	select {
-	case <-e.ended:
+	if concurrent.IsClosed(e.ended) {
 		return &servers.ProfileError{Err: errors.New(e.words)}
-	default:
-		return err
 	}
+	return err
 }

@@ -13,6 +13,7 @@ import (
 	"soak/chaos/runloop"
 	"soak/chaos/scenario"
 	"soak/history"
+	"soak/internal/concurrent"
 	"soak/servers"
 )
 
@@ -268,10 +269,8 @@ func (s *Session) Heal(id int) (history.Fault, error) {
 	f := s.Fault(id)
 	if f.Healed == 0 {
 		why := fmt.Sprintf("no answer within %s", within)
-		select {
-		case <-s.done:
+		if concurrent.IsClosed(s.done) {
 			why = "the run has ended"
-		default:
 		}
 		return f, fmt.Errorf("fault %d, %s, was not healed: %s", id, f.Words(), cmp.Or(f.Error, why))
 	}

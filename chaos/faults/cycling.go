@@ -10,6 +10,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/concurrent"
 	"soak/internal/text/english"
 )
 
@@ -122,10 +123,8 @@ func (f *cycling) crash(ctx context.Context) error {
 		if err := pause(ctx, f.spec.Every-time.Since(killed), f.hurry); err != nil {
 			return err
 		}
-		select {
-		case <-f.hurry:
+		if concurrent.IsClosed(f.hurry) {
 			return nil
-		default:
 		}
 	}
 }

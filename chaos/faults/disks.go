@@ -9,6 +9,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/internal/concurrent"
 	"soak/internal/node/faultshim"
 )
 
@@ -302,14 +303,7 @@ func (f *disks) look(ctx context.Context, p *part) ([]history.Evidence, error) {
 	return []history.Evidence{Seen("during", int64(st.Refused+st.Delayed), "n%d: %s; %s", id, probe.Words(), counts(st))}, nil
 }
 
-func over(l Life) bool {
-	select {
-	case <-l.Ended():
-		return true
-	default:
-		return false
-	}
-}
+func over(l Life) bool { return concurrent.IsClosed(l.Ended()) }
 
 func counts(st faultshim.Status) string {
 	if st.Delayed > 0 {

@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/internal/concurrent"
 )
 
 // overdueTime is how long a response to moves is awaited. It outlasts the faults of a mix.
@@ -53,13 +54,11 @@ func (w *wire) askForMoves(ctx context.Context, id int32, req kmsg.Request) (kms
 // inDoubt lists the partitions that an overdue request may still move.
 func (w *wire) inDoubt() (all []history.TopicPartition) {
 	w.overdue = slices.DeleteFunc(w.overdue, func(p *pendingMoves) bool {
-		select {
-		case <-p.done:
+		isDone := concurrent.IsClosed(p.done)
+		if isDone {
 			p.client.Close()
-			return true
-		default:
-			return false
 		}
+		return isDone
 	})
 	for _, p := range w.overdue {
 		for _, t := range p.req.Topics {

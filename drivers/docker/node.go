@@ -122,12 +122,7 @@ func (n *node) alive() (*life, bool) {
 	if n.current == nil {
 		return nil, false
 	}
-	select {
-	case <-n.current.ended:
-		return n.current, false
-	default:
-		return n.current, true
-	}
+	return n.current, !concurrent.IsClosed(n.current.ended)
 }
 
 // container is the node's newest one, nil if it has none.

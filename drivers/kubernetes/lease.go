@@ -55,10 +55,8 @@ func takeLease(at place, first []byte, script string, args ...string) (*lease, e
 
 // report is the newest line; "" if there is none, or only an old one.
 func (l *lease) report() (string, error) {
-	select {
-	case <-l.ended:
+	if concurrent.IsClosed(l.ended) {
 		return "", errors.Join(errLeaseEnded, l.stream.Err())
-	default:
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -18,6 +18,7 @@ import (
 	"soak/drivers/owner"
 	"soak/drivers/ports"
 	"soak/drivers/process/proxy"
+	"soak/internal/concurrent"
 	"soak/internal/node/coverage"
 	"soak/servers"
 )
@@ -422,10 +423,8 @@ func (c *cluster) endAll(ctx context.Context, nodes []*node) error {
 	}
 	var left []string
 	for i, p := range live {
-		select {
-		case <-p.ended:
+		if concurrent.IsClosed(p.ended) {
 			continue
-		default:
 		}
 		select {
 		case <-p.ended:

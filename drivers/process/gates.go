@@ -9,6 +9,7 @@ import (
 	"soak/chaos/late"
 	"soak/drivers/process/proxy"
 	"soak/history"
+	"soak/internal/concurrent"
 	"soak/internal/kafka/tap"
 	"soak/servers"
 )
@@ -132,10 +133,8 @@ func (g *gate) read(way proxy.Way, b []byte, now time.Time) (messages []late.Mes
 
 func (all *gates) forgetEnded() {
 	for g := range all.open {
-		select {
-		case <-g.conn.Ended():
+		if concurrent.IsClosed(g.conn.Ended()) {
 			delete(all.open, g)
-		default:
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"soak/chaos/faults"
 	"soak/chaos/late"
 	"soak/history"
+	"soak/internal/concurrent"
 )
 
 // holdFault makes single messages between nodes late, or one connection.
@@ -139,14 +140,7 @@ func (f *holdFault) arm() {
 	}
 }
 
-func (f *holdFault) isReleased() bool {
-	select {
-	case <-f.released:
-		return true
-	default:
-		return false
-	}
-}
+func (f *holdFault) isReleased() bool { return concurrent.IsClosed(f.released) }
 
 // Probe has nothing to look at: only this process can release a message.
 func (f *holdFault) Probe(context.Context) ([]history.Evidence, error) { return nil, nil }

@@ -95,12 +95,7 @@ func (n *node) running() (*process, bool) {
 	if n.current == nil {
 		return nil, false
 	}
-	select {
-	case <-n.current.ended:
-		return n.current, false
-	default:
-		return n.current, true
-	}
+	return n.current, !concurrent.IsClosed(n.current.ended)
 }
 
 // responsive reports whether the node runs and is not paused: whether it can be expected to send. A

@@ -1,6 +1,10 @@
 package proxy
 
-import "time"
+import (
+	"time"
+
+	"soak/internal/concurrent"
+)
 
 // Gate is shown the bytes of one connection before they enter the link. While it blocks, nothing
 // later in that direction is read, so the order stays. Both directions may call it at once.
@@ -22,10 +26,8 @@ func (c Connection) Taken() string { return c.c.target }
 // Connects waits until the target has been dialled, and reports whether it has accepted. It does
 // not wait for the end of a Hold, which must see the bytes that it keeps.
 func (c Connection) Connects() bool {
-	select {
-	case <-c.c.connected:
+	if concurrent.IsClosed(c.c.connected) {
 		return true
-	default:
 	}
 	c.c.proxy.mu.Lock()
 	held := c.c.proxy.holds[0] > 0

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"sync"
+
+	"soak/internal/concurrent"
 )
 
 // ErrNoWatch is wrapped by the errors of a Control whose watch could not be set up.
@@ -56,7 +58,7 @@ func (c *Control) Attach(ctx context.Context, conn io.ReadWriteCloser) error {
 	if err := c.ask(ctx); err != nil {
 		return err
 	}
-	if closed(l.ended) {
+	if concurrent.IsClosed(l.ended) {
 		return errors.New("the watch does not answer")
 	}
 	return nil

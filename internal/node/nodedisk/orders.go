@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"soak/internal/concurrent"
 )
 
 // Effect is what an Order does to the calls that it meets.
@@ -136,20 +138,11 @@ func (o *Orders) take(r request, to *json.Encoder) *reply {
 			s = &standing{Order: x, proceed: make(chan struct{}), ended: make(chan struct{}), returned: make(chan struct{}, 1)}
 			o.standing[x.ID] = s
 		}
-		if x.Proceed && !closed(s.proceed) {
+		if x.Proceed && !concurrent.IsClosed(s.proceed) {
 			close(s.proceed)
 		}
 	}
 	return &reply{Met: met, Broken: o.broken, Reach: o.reach}
-}
-
-func closed(c <-chan struct{}) bool {
-	select {
-	case <-c:
-		return true
-	default:
-		return false
-	}
 }
 
 // tell may block, so the loop of a watch never calls it.
