@@ -38,7 +38,7 @@ type Project struct {
 
 // Container is one that somebody else made.
 type Container struct {
-	ID, Name, Image string
+	ID, Name string
 
 	names     []string              // by which others on its networks know it
 	published []binding             // ports of this machine that lead inside
@@ -161,7 +161,7 @@ func (e *engine) lent(ctx context.Context, id string) (*Container, error) {
 
 func lentFrom(r *container.InspectResponse) *Container {
 	c := &Container{
-		ID: r.ID, Name: strings.TrimPrefix(r.Name, "/"), Image: r.Config.Image,
+		ID: r.ID, Name: strings.TrimPrefix(r.Name, "/"),
 		networks: map[string]netip.Addr{}, fragile: fragile(r), shared: shared(r), stop: stopRuleOf(r.Config),
 	}
 	c.names = []string{c.Name, r.Config.Labels[composeService]}

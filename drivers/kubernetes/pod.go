@@ -11,7 +11,7 @@ import (
 type Pod struct {
 	Metadata kubectl.Meta
 	Spec     struct {
-		Hostname, Subdomain             string
+		Subdomain                       string
 		HostNetwork, HostPID            bool
 		RestartPolicy                   string
 		TerminationGracePeriodSeconds   int64

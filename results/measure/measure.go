@@ -22,8 +22,6 @@ type Value struct {
 
 // Measures are what was measured of one run.
 type Measures struct {
-	Notes []string // what of the records could not be read
-
 	values  map[string]Value
 	samples map[string][]float64
 	periods map[string][]Period
@@ -58,7 +56,7 @@ func Of(dir string, run *history.Run, rep *checkers.Report) (*Measures, error) {
 	if err != nil {
 		return nil, fmt.Errorf("measuring the run in %s: %w", dir, err)
 	}
-	m := &Measures{Notes: notes.Lines(), values: map[string]Value{}, samples: map[string][]float64{}}
+	m := &Measures{values: map[string]Value{}, samples: map[string][]float64{}}
 	r.closeLoad()
 	r.load(m, notes)
 	r.groups(m)

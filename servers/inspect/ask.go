@@ -52,7 +52,7 @@ func (l *looker) askTopics(ctx context.Context) error {
 		if t.Topic == nil || len(t.Partitions) == 0 {
 			continue // being deleted
 		}
-		seen := topic{name: *t.Topic, internal: t.IsInternal}
+		seen := topic{name: *t.Topic}
 		for _, p := range t.Partitions {
 			leader, isr := admin.Leadership(resp, &p)
 			seen.partitions = append(seen.partitions, partition{id: p.Partition, leader: leader, replicas: p.Replicas, isr: isr, offline: p.OfflineReplicas})

@@ -49,7 +49,6 @@ type silent struct {
 
 type topic struct {
 	name       string
-	internal   bool
 	partitions []partition
 	settings   settings        // as one broker applies them; nil: not readable
 	own        map[string]bool // those that the topic has itself; the others are the brokers' defaults
