@@ -2,16 +2,15 @@ package broker
 
 import (
 	"context"
-	"io/fs"
 	"log/slog"
 	"math"
 	"net"
 	"os"
-	"path/filepath"
 	"runtime"
 	"time"
 
 	"soak/broker/core"
+	"soak/internal/input/localfile"
 	"soak/internal/node/machine"
 	"soak/internal/node/usage"
 )
@@ -50,7 +49,7 @@ func watchUsage(ctx context.Context, data string, clients net.Addr, stats func(c
 		}
 		if time.Since(at) > statsEvery-statsEvery/waitingLooks/2 {
 			if lines%diskEvery == 0 {
-				disk = dirBytes(data)
+				disk = localfile.BytesUnder(data)
 			}
 			u, now := usage.Read(), time.Now()
 			line := append([]any{"memory", u.Memory, "heap_live", u.HeapLive, "disk", disk}, descriptors(u, clients)...)
@@ -111,19 +110,4 @@ func watchStalls(ctx context.Context, clock func() time.Time, log *slog.Logger) 
 		}
 		last = now
 	}
-}
-
-// dirBytes adds up the files under dir. Files that vanish meanwhile count nothing.
-func dirBytes(dir string) (n int64) {
-	// The walk itself cannot fail: each error is passed over below.
-	_ = filepath.WalkDir(dir, func(_ string, e fs.DirEntry, err error) error {
-		if err != nil || e.IsDir() {
-			return nil
-		}
-		if info, err := e.Info(); err == nil {
-			n += info.Size()
-		}
-		return nil
-	})
-	return n
 }

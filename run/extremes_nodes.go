@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"sync/atomic"
 
 	"soak/history"
+	"soak/internal/input/localfile"
 	"soak/protocol/extremes"
 	"soak/servers"
 	"soak/servers/profiles"
@@ -84,22 +84,6 @@ func (n *trialNodes) removeLogs() error {
 	return os.RemoveAll(filepath.Join(n.run.Folder.Logs(), n.logs))
 }
 
-// loggedBytes is the size of the logs while the nodes run.
-func (n *trialNodes) loggedBytes() int64 {
-	var size int64
-	// A file that vanishes meanwhile counts as empty.
-	_ = filepath.WalkDir(filepath.Join(n.run.dir(), n.logs), func(_ string, file fs.DirEntry, err error) error {
-		if err != nil {
-			return nil
-		}
-		if info, err := file.Info(); err == nil {
-			size += info.Size()
-		}
-		return nil
-	})
-	return size
-}
-
 // trialSink watches the nodes' logs, and what they use.
 type trialSink struct {
 	servers.Sink
@@ -120,7 +104,7 @@ func (s trialSink) Stats(m history.NodeMetric) {
 		err = fmt.Errorf("a node has more than %d MiB of memory", trialMemory>>20)
 	case m.StoredBytes > trialDisk:
 		err = fmt.Errorf("a node has more than %d MiB on its disk", trialDisk>>20)
-	case s.nodes.loggedBytes() > trialLog:
+	case localfile.BytesUnder(filepath.Join(s.nodes.run.dir(), s.nodes.logs)) > trialLog:
 		err = fmt.Errorf("the nodes have logged more than %d MiB", trialLog>>20)
 	default:
 		return

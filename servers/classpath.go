@@ -54,6 +54,9 @@ func (p *Profile) HasClass(class string) bool {
 	return hasClass(p.Set["home"], p.Set["classpath"], "", class)
 }
 
+// ClassPath lists the jars and folders of jars that the variables home and classpath name.
+func (p Profile) ClassPath() []string { return classPathEntries(p.Set["home"], p.Set["classpath"]) }
+
 func jarHas(jar, class string) bool {
 	r, err := zip.OpenReader(jar)
 	if err != nil {

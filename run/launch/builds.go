@@ -3,8 +3,6 @@ package launch
 import (
 	"cmp"
 	"context"
-	"path/filepath"
-	"strings"
 
 	"soak/internal/kafka/kafkarelease"
 	"soak/servers"
@@ -27,7 +25,7 @@ func (s *Setup) readImageReleases(ctx context.Context, p servers.Profile, find f
 		if image == kafkarelease.Image(kafkarelease.OfTag(image)) {
 			continue // Apache's own tag is exact
 		}
-		jar := find(ctx, image, jarFolders(p), func(name string) bool { return kafkarelease.OfJar(name) != "" })
+		jar := find(ctx, image, p.ClassPath(), func(name string) bool { return kafkarelease.OfJar(name) != "" })
 		s.imageReleases[image] = kafkarelease.OfJar(jar)
 	}
 }
@@ -40,15 +38,5 @@ func (s *Setup) releaseOf(p servers.Profile, image string) string {
 	if s.Driver == "docker" || s.remote {
 		return cmp.Or(s.imageReleases[image], kafkarelease.OfTag(cmp.Or(s.Within.Image, image)))
 	}
-	return kafkarelease.VersionIn(jarFolders(p)...)
-}
-
-func jarFolders(p servers.Profile) []string {
-	dirs := strings.Split(p.Set[setClasspath], ":")
-	for i, dir := range dirs {
-		if dirs[i] = strings.TrimSuffix(dir, "/*"); !filepath.IsAbs(dir) {
-			dirs[i] = filepath.Join(p.Set[setHome], dirs[i])
-		}
-	}
-	return dirs
+	return kafkarelease.VersionIn(p.ClassPath()...)
 }

@@ -12,6 +12,7 @@ import (
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 )
 
 // Exists reports whether there is anything at a path.
@@ -30,6 +31,18 @@ func IsRegular(path string) bool {
 func IsFolder(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()
+}
+
+// BytesUnder adds up the files in and below a folder. Files that vanish meanwhile count nothing.
+func BytesUnder(dir string) (n int64) {
+	// The walk itself cannot fail: each error is passed over below.
+	_ = filepath.Walk(dir, func(_ string, info fs.FileInfo, err error) error {
+		if err == nil && !info.IsDir() {
+			n += info.Size()
+		}
+		return nil
+	})
+	return n
 }
 
 // Stream writes a file's content to w, such as a hash, without holding all of it in memory.
