@@ -15,6 +15,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/prometheus/procfs"
 )
 
 // onlyReal are the bugs that no simulated run shows.
@@ -22,15 +24,10 @@ var onlyReal = []string{"waiter-leak", "socket-leak", "eof-busy-loop"}
 
 // detections measures the CPU time until `soak campaign` has a failed seed, for each bug that both
 // builds know. Each search begins at another seed, so that no lucky seed decides for all bugs.
-func detections(ctx context.Context, o options) error {
+func detections(ctx context.Context, o options, dir string) error {
 	if o.seeds < 1 || o.seeds >= seedsPerWorker || o.every < 1 {
 		return fmt.Errorf("want -seeds from 1 to %d, and -every of at least 1", seedsPerWorker-1)
 	}
-	dir, err := os.MkdirTemp("", "soak-bench-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
 	old, err := baseline(ctx, o.baseline, dir)
 	if err != nil {
 		return err
@@ -143,13 +140,10 @@ func seedsUntilFailure(journal []byte) (seeds int, found bool) {
 }
 
 func childrenOf(parent int) (pids []int) {
-	stats, _ := filepath.Glob("/proc/[0-9]*/stat") // the pattern is well-formed
-	for _, file := range stats {
-		stat, _ := os.ReadFile(file) // the process may have ended
-		_, after, _ := strings.Cut(string(stat), ") ")
-		if fields := strings.Fields(after); len(fields) > 1 && fields[1] == strconv.Itoa(parent) {
-			pid, _ := strconv.Atoi(filepath.Base(filepath.Dir(file))) // the pattern allows only digits
-			pids = append(pids, pid)
+	all, _ := procfs.AllProcs() // processorTime reports a missing /proc
+	for _, p := range all {
+		if stat, err := p.Stat(); err == nil && stat.PPID == parent { // it may have ended
+			pids = append(pids, p.PID)
 		}
 	}
 	return pids

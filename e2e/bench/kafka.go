@@ -30,7 +30,7 @@ const (
 
 // againstKafka puts the same loads on three reference brokers and on three nodes of Kafka, one
 // cluster at a time. Both are processes on loopback.
-func againstKafka(ctx context.Context, o options) error {
+func againstKafka(ctx context.Context, o options, _ string) error {
 	// The client shares the processors. The less it takes, the more the brokers decide the result.
 	defer debug.SetGCPercent(debug.SetGCPercent(400))
 

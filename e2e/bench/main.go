@@ -53,7 +53,8 @@ type options struct {
 	release releaseOptions
 }
 
-var parts = map[string]func(context.Context, options) error{
+// Each part gets an empty folder, which is removed after it.
+var parts = map[string]func(ctx context.Context, o options, dir string) error{
 	"clusters": clusters, "runner": runners, "kafka": againstKafka, "sim": simulators, "detection": detections,
 	"release": againstRelease, "own": ownCost,
 }
@@ -104,7 +105,11 @@ func run(chosen []string, o options) error {
 		if ctx.Err() != nil {
 			break
 		}
-		if err := parts[name](ctx, o); err != nil {
+		dir, err := os.MkdirTemp("", "soak-bench-")
+		if err == nil {
+			err = errors.Join(parts[name](ctx, o, dir), os.RemoveAll(dir))
+		}
+		if err != nil {
 			errs = append(errs, fmt.Errorf("%s: %w", name, err))
 		}
 	}
@@ -112,7 +117,7 @@ func run(chosen []string, o options) error {
 }
 
 // clusters measures whole clusters on each driver.
-func clusters(ctx context.Context, o options) error {
+func clusters(ctx context.Context, o options, _ string) error {
 	fmt.Print("\n| driver | what | median | least | most |\n|---|---|---|---|---|\n")
 	var errs []error
 	try := func(driver string, measure func(*table) error) {

@@ -15,12 +15,7 @@ import (
 const ownRelease = "31c87e2d"
 
 // ownCost measures the processor time of Soak's own process in a default run on processes.
-func ownCost(ctx context.Context, o options) error {
-	dir, err := os.MkdirTemp("", "soak-bench-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
+func ownCost(ctx context.Context, o options, dir string) error {
 	o.release.rows = []ratio{cpuRow} // so that the release is built
 	p, err := newPair(ctx, o, ownRelease, dir)
 	if err != nil {
@@ -40,9 +35,8 @@ func ownCost(ctx context.Context, o options) error {
 func (s simulator) ownRun(ctx context.Context, file string, seed int) error {
 	out := filepath.Join(s.dir, "results")
 	defer os.RemoveAll(out)
-	cmd := exec.CommandContext(ctx, s.soak, "run", file, "--profile", "black-box", "--driver", "process", "--seed", strconv.Itoa(seed), "--quiet", "--out", out)
-	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // so that it removes its nodes
-	cmd.WaitDelay, cmd.Stdout, cmd.Stderr = patience, os.Stderr, os.Stderr
+	cmd := soakCommand(ctx, s.soak, "run", file, "--profile", "black-box", "--driver", "process", "--seed", strconv.Itoa(seed), "--quiet", "--out", out)
+	cmd.Stdout, cmd.Stderr = os.Stderr, os.Stderr
 	began := time.Now()
 	if err := cmd.Start(); err != nil {
 		return err

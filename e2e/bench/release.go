@@ -53,16 +53,11 @@ type pair struct {
 }
 
 // againstRelease measures both in turn, and fails if a ratio has worsened.
-func againstRelease(ctx context.Context, o options) error {
+func againstRelease(ctx context.Context, o options, dir string) error {
 	rec, err := readStanding(standingText)
 	if err != nil {
 		return err
 	}
-	dir, err := os.MkdirTemp("", "soak-bench-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
 	p, err := newPair(ctx, o, rec.Release, dir)
 	if err != nil {
 		return err

@@ -36,15 +36,10 @@ const (
 )
 
 // runners measures what the runner takes beside its nodes, and what the baseline's takes.
-func runners(ctx context.Context, o options) error {
+func runners(ctx context.Context, o options, dir string) error {
 	if time.Duration(o.load)*time.Second <= runnerStart+runnerEnd {
 		return fmt.Errorf("-load %d leaves nothing to measure: want more than %v", o.load, runnerStart+runnerEnd)
 	}
-	dir, err := os.MkdirTemp("", "soak-bench-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
 	old, err := baseline(ctx, o.baseline, dir)
 	if err != nil {
 		return err
@@ -86,9 +81,7 @@ type loadedRun struct {
 func (r loadedRun) measure(ctx context.Context, soak string, t *table, what string) error {
 	ctx, cancel := context.WithTimeout(ctx, r.lasts+2*patience)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, soak, "run", r.scenario, "--driver", r.driver, "--seed", "1", "--out", r.out)
-	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // so that it removes its nodes
-	cmd.WaitDelay = patience
+	cmd := soakCommand(ctx, soak, "run", r.scenario, "--driver", r.driver, "--seed", "1", "--out", r.out)
 	var out bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &out
 	if err := cmd.Start(); err != nil {

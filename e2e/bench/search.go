@@ -28,9 +28,7 @@ func (s simulator) search(ctx context.Context, flags []string) (sequences int, e
 	out := filepath.Join(s.dir, "results")
 	defer os.RemoveAll(out)
 	args := append([]string{"run", "search", "--driver", "process", "--seed", "1", "--out", out}, flags...)
-	cmd := exec.CommandContext(ctx, s.soak, args...)
-	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // so that it removes its nodes
-	cmd.WaitDelay = patience
+	cmd := soakCommand(ctx, s.soak, args...)
 	_, err = output(cmd)
 	if exit, hasExited := errors.AsType[*exec.ExitError](err); err != nil && (!hasExited || exit.ExitCode() != 1) {
 		return 0, err

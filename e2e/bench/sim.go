@@ -16,12 +16,7 @@ import (
 
 // simulators measures how fast this build and the baseline simulate. Every figure is a rate, so
 // its ratio says how many times as fast this build is.
-func simulators(ctx context.Context, o options) error {
-	dir, err := os.MkdirTemp("", "soak-bench-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
+func simulators(ctx context.Context, o options, dir string) error {
 	old, err := baseline(ctx, o.baseline, dir)
 	if err != nil {
 		return err
@@ -159,9 +154,7 @@ type took struct {
 func (s simulator) timed(ctx context.Context, args ...string) (took, error) {
 	out := filepath.Join(s.dir, "results")
 	defer os.RemoveAll(out)
-	cmd := exec.CommandContext(ctx, s.soak, append(args, "--out", out)...)
-	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // so that it removes its nodes
-	cmd.WaitDelay = patience
+	cmd := soakCommand(ctx, s.soak, append(args, "--out", out)...)
 	began := time.Now()
 	said, err := output(cmd)
 	if err != nil {
@@ -179,4 +172,12 @@ func output(cmd *exec.Cmd) (string, error) {
 		return "", fmt.Errorf("%s: %w; it said:\n%s%s", cmd, err, out, &stderr)
 	}
 	return string(out), nil
+}
+
+// soakCommand ends by SIGINT when ctx does, so that Soak removes its nodes.
+func soakCommand(ctx context.Context, soak string, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, soak, args...)
+	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
+	cmd.WaitDelay = patience
+	return cmd
 }
