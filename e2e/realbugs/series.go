@@ -16,6 +16,7 @@ import (
 	"syscall"
 	"time"
 
+	"soak/history"
 	"soak/internal/text/exitcode"
 )
 
@@ -208,9 +209,5 @@ func (j job) save(p progress) error {
 	if err != nil {
 		return err
 	}
-	next := j.progressFile() + ".new"
-	if err := os.WriteFile(next, text, 0o600); err != nil {
-		return err
-	}
-	return os.Rename(next, j.progressFile())
+	return history.WriteFileAtomic(j.progressFile(), text)
 }
