@@ -10,17 +10,12 @@ func UnderWay(dir string) bool { return journal.InUse(dir) }
 
 // Header is the first line of a journal: what its seeds were run with. Only a campaign with the
 // same header may continue it.
-type Header struct {
-	Format   int      `json:"format"`
-	Version  string   `json:"version"`
-	Commit   string   `json:"commit"`
-	Bugs     []string `json:"bugs,omitempty"`
-	Scenario string   `json:"scenario,omitempty"` // YAML that every seed runs; "": what it draws
-	Build    string   `json:"build,omitempty"`    // the checksum of the program that simulates
-}
+type Header = journal.Header
 
-func (o *Options) stored() journal.Header {
-	return journal.Header{Version: o.Version, Commit: o.Commit, Build: o.Build, Bugs: o.Bugs, Scenario: o.Scenario, Shard: o.Shard.String()}
+func (o *Options) stored() Header {
+	h := o.Header
+	h.Shard = o.Shard.String()
+	return h
 }
 
 // Done lists the seeds that need no further run, by the journal in o.Dir. It locks and changes

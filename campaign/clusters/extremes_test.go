@@ -24,7 +24,7 @@ func (s settingsServer) Survey() (survey, error) {
 	for i := range s.switches {
 		catalogue.Ends = append(catalogue.Ends, extreme.Value{Scope: extreme.Broker, Key: fmt.Sprint("s", i), Text: "true"})
 	}
-	return survey{Extremes: storedCatalogue{catalogue}}, nil
+	return survey{Extremes: catalogue}, nil
 }
 
 func (s settingsServer) Run(j job) (Result, error) {

@@ -1,7 +1,6 @@
 package clusters
 
 import (
-	"encoding/json"
 	"errors"
 	"os"
 
@@ -27,7 +26,7 @@ type survey struct {
 	// Calls are those on its files, if the campaign is a sweep.
 	Calls []history.DiskCallSeen `json:"calls,omitempty"`
 	// Extremes has the values to try, if the campaign is a sweep of extremes.
-	Extremes storedCatalogue `json:"extremes,omitzero"`
+	Extremes *extreme.Catalogue `json:"extremes,omitzero"`
 	// SyncedLogs are the profile's disk.logs, if it promises to sync. Untested is what disk faults
 	// cannot reach, and Unreached says that no write of a record was seen besides.
 	SyncedLogs []string `json:"synced_logs,omitempty"`
@@ -64,14 +63,8 @@ func (s *survey) catalogue() *extreme.Catalogue {
 	if s == nil {
 		return nil
 	}
-	return s.Extremes.values
+	return s.Extremes
 }
-
-// storedCatalogue keeps a catalogue's type out of this package's exported names.
-type storedCatalogue struct{ values *extreme.Catalogue }
-
-func (s storedCatalogue) MarshalJSON() ([]byte, error)     { return json.Marshal(s.values) }
-func (s *storedCatalogue) UnmarshalJSON(text []byte) error { return json.Unmarshal(text, &s.values) }
 
 // openJournal passes each stored entry to each.
 func openJournal(dir string, h journal.Header, each func(entry)) (*journal.Journal[entry], error) {

@@ -164,7 +164,7 @@ func (c *Campaign) readSurvey(ctx context.Context, folder *results.Folder, run *
 		return has
 	}
 	if asked := c.request.Extremes; asked != nil {
-		found.Extremes.values, err = asked.catalogueIn(folder)
+		found.Extremes, err = asked.catalogueIn(folder)
 		if err == nil && !offers(servers.ExtraTiered) {
 			found.catalogue().LeaveOut("no tiered storage", extreme.Value.IsTiered)
 		}
