@@ -209,7 +209,7 @@ func TestKafkaMustTellAFencedWriterThatItIsFenced(t *testing.T) {
 
 func TestOnlyATransactionalIDHasATimeoutToRefuse(t *testing.T) {
 	for id, isViolation := range map[string]bool{"": true, "t": false} {
-		s := onKafka()
+		s := onServer(history.Server{}) // whose settings are unknown
 		s.asks(kmsg.InitProducerID, kerr.InvalidTransactionTimeout, traffic.Exchange{TransactionalID: id})
 		if v := s.Verdict(Responses); (v.Outcome == judge.Violated) != isViolation {
 			t.Errorf("with the id %q: %s: %s", id, v.Outcome, v.Reason)

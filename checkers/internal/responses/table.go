@@ -269,9 +269,15 @@ func (q *inquiry) readsOwnState() bool {
 	return reads && q.it.Partition >= 0 && q.traits.Exact && q.traits.OwnCluster && !q.traits.OneAddress
 }
 
+// refusesUnusedTimeout is true if the server has checked the transaction timeout of a producer
+// without a transactional id. No setting bounds that.
+func (q *inquiry) refusesUnusedTimeout() bool {
+	return q.code == kerr.InvalidTransactionTimeout.Code && q.x.Is(kmsg.InitProducerID) && q.x.TransactionalID == ""
+}
+
 // unlessSetting pleads a setting that can cause the code.
 func (q *inquiry) unlessSetting(f finding) finding {
-	if !f.lacking() {
+	if !f.lacking() || q.refusesUnusedTimeout() {
 		return f
 	}
 	const namesInvalid = 8 // before that version, a record without a key is "corrupt" in a compacted topic
@@ -315,7 +321,7 @@ func (q *inquiry) forbidden() finding {
 }
 
 func (q *inquiry) beyondLimits() finding {
-	if q.x.Is(kmsg.InitProducerID) && q.x.TransactionalID == "" {
+	if q.refusesUnusedTimeout() {
 		return lacks("a producer without a transactional id has no transaction timeout")
 	}
 	_, _, m := q.asker()
