@@ -91,6 +91,7 @@ func TestIdempotentProduceRequest(t *testing.T) {
 func TestRetryProduce(t *testing.T) {
 	for code, want := range map[int16][2]bool{
 		CodeNotLeader: {true, false}, CodeNotEnoughReplicas: {true, false}, CodeNotEnoughAfterAppend: {true, false}, CodeRequestTimedOut: {true, false},
+		codeBrokerNotAvailable: {true, false},
 		CodeOutOfOrderSequence: {false, true}, CodeUnknownProducerID: {false, true},
 		CodeNone: {}, CodeMessageTooLarge: {}, 47: {}, 87: {},
 	} {

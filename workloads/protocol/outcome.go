@@ -20,6 +20,7 @@ const (
 	CodeMessageTooLarge      int16 = 10
 	CodeInvalidTopic         int16 = 17
 	CodeRequestTimedOut      int16 = 7
+	codeBrokerNotAvailable   int16 = 8
 	CodeNotEnoughReplicas    int16 = 19
 	CodeNotEnoughAfterAppend int16 = 20
 	CodeUnsupportedVersion   int16 = 35
@@ -88,7 +89,7 @@ func ProduceOutcome(code int16) history.Outcome {
 func RetryProduce(code int16) (again, sequence bool) {
 	switch code {
 	case CodeUnknownTopic, CodeLeaderNotAvailable, CodeNotLeader, CodeRequestTimedOut, CodeNotEnoughReplicas, CodeNotEnoughAfterAppend,
-		CodeFencedLeaderEpoch, CodeUnknownLeaderEpoch:
+		CodeFencedLeaderEpoch, CodeUnknownLeaderEpoch, codeBrokerNotAvailable:
 		return true, false
 	case CodeOutOfOrderSequence, CodeUnknownProducerID:
 		return false, true
