@@ -38,7 +38,7 @@ type Streak struct {
 // IsConstant reports whether the error has lasted so long that more retries are pointless.
 func (s Streak) IsConstant() bool {
 	err := kerr.ErrorForCode(s.Code)
-	mayPass := err == nil || err == kerr.UnknownServerError || kerr.IsRetriable(err)
+	mayPass := err == nil || s.Code == kerr.UnknownServerError.Code || kerr.IsRetriable(err)
 	if mayPass {
 		return s.To-s.From >= int64(retriableAfter)
 	}
