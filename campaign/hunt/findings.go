@@ -48,7 +48,7 @@ func outcomeOf(folder *results.Folder, r *checkers.Report) Outcome {
 	case r.Outcome == checkers.Violated:
 		o.Verdict = listing.Violated
 		o.dropBugsOfFormerRelease(r, run.Server)
-		if !o.isWhole {
+		if !o.isWhole || run.Stopped != nil { // a run whose cluster stops still has its final read
 			o.Blocked, o.Gaps = true, append(o.Gaps, failure.Gap{What: "it ended early"})
 		}
 	case r.HarnessError != "":

@@ -5,6 +5,7 @@ import (
 
 	"soak/checkers"
 	"soak/history"
+	"soak/results"
 )
 
 func TestOnlyAFailureThatIsWhollyTheFormerReleasesAccusesNoUpgrade(t *testing.T) {
@@ -29,6 +30,18 @@ func TestOnlyAFailureThatIsWhollyTheFormerReleasesAccusesNoUpgrade(t *testing.T)
 		r := &checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{verdict}}
 		if got := isOfFormerRelease(&r.Failures()[0], r, &history.Server{MetadataLog: true, Version: c.versions}); got != c.want {
 			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}
+
+func TestARunWhoseClusterStopsIsBlockedAlthoughItHasItsFinalRead(t *testing.T) {
+	violated := checkers.Verdict{Checker: "progress", Outcome: checkers.Violated, Violations: []checkers.Violation{{Kind: "stopped-serving"}}}
+	report := &checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{violated}}
+	for _, stopped := range []*history.StoppedServing{nil, {}} {
+		run := &history.Run{ID: results.NewID(), Phases: []history.Phase{{Name: "drain", End: 1}}, Stopped: stopped}
+		folder := must[*results.Folder](t)(results.Create(t.TempDir(), "full", run))
+		if o := outcomeOf(folder, report); (o.stopper() != nil) != (stopped != nil) {
+			t.Errorf("with the stop %v, the outcome is %+v", stopped, o)
 		}
 	}
 }

@@ -116,7 +116,7 @@ func TestARowThatIsNewUnderOneNameIsSettled(t *testing.T) {
 
 // besideOldBugs makes each run as a young server has it: no repeat is free of gaps, but the checker
 // of losses has a verdict. missed are the minimums in which the baseline's runs fall short.
-func besideOldBugs(missed ...string) func(*Task, *Outcome) {
+func besideOldBugs(missed map[string]int64) func(*Task, *Outcome) {
 	return func(task *Task, o *Outcome) {
 		o.Judged.Decided = []string{ofFaults.Checker}
 		if task.OnBaseline {
@@ -130,7 +130,7 @@ func besideOldBugs(missed ...string) func(*Task, *Outcome) {
 
 func TestARunWithAGapIsCleanIfItCameAsFarAsTheFailedOne(t *testing.T) {
 	s := withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill")}}, nil)
-	s.change = besideOldBugs()
+	s.change = besideOldBugs(nil)
 	r := s.hunt(time.Hour)
 	s.wantComparisons(r, "violated: records-lost after kill new")
 	if row := r.Failures[0]; row.Here.Shown != row.Here.Of || !strings.Contains(row.Tag(), " here, 0 of ") {
@@ -138,13 +138,13 @@ func TestARunWithAGapIsCleanIfItCameAsFarAsTheFailedOne(t *testing.T) {
 	}
 
 	s = withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill")}}, nil)
-	s.change = besideOldBugs("faults")
+	s.change = besideOldBugs(map[string]int64{"faults": 3})
 	s.wantComparisons(s.hunt(time.Hour), "inconclusive: records-lost after kill undecided")
 }
 
 func TestTheBaselinesRunsCountForALaterSuspectOfTheirSchedule(t *testing.T) {
 	s := withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill")}}, nil)
-	s.change = besideOldBugs()
+	s.change = besideOldBugs(nil)
 	s.hunt(time.Hour)
 	s.build, s.bugs = "second", bugsByPart{defaultPart: {lossAfter("pause")}}
 	s.killAfter = 1

@@ -45,9 +45,21 @@ type Scope struct {
 	// whatever they were started for. It is "" if no other run is like this one.
 	Schedule string `json:"schedule,omitempty"`
 	// Decided are the checkers that have a verdict in a run that came to its end, also beside other
-	// failures and gaps. MissedMinimums are the measures of coverage in which the run fell short.
-	Decided        []string `json:"decided,omitempty"`
-	MissedMinimums []string `json:"missed_minimums,omitempty"`
+	// failures and gaps. MissedMinimums has the count of each measure of coverage that fell short.
+	Decided        []string         `json:"decided,omitempty"`
+	MissedMinimums map[string]int64 `json:"missed_minimums,omitempty"`
+}
+
+// cameAsFarAs reports whether each minimum that a run has missed was missed by another run too, and
+// by nearly as much.
+func (s *Scope) cameAsFarAs(other *Scope) bool {
+	for measure, count := range s.MissedMinimums {
+		otherCount, wasMissed := other.MissedMinimums[measure]
+		if !wasMissed || 10*count < 9*otherCount {
+			return false
+		}
+	}
+	return true
 }
 
 // Gap is something that was asked, and not judged.
@@ -94,10 +106,9 @@ func (o *Observation) SaysBeside(failed *Scope, sought *Finding) Answer {
 		return answer
 	}
 	isAlike := failed.Schedule != "" && o.Judged.Schedule == failed.Schedule
-	cameAsFar := isSubset(o.Judged.MissedMinimums, failed.MissedMinimums)
 	isDecided := slices.Contains(o.Judged.Decided, sought.Checker)
 	mayBeHidden := slices.ContainsFunc(o.Findings, func(other Finding) bool { return other.mayInclude(sought) })
-	if isAlike && cameAsFar && isDecided && !mayBeHidden {
+	if isAlike && o.Judged.cameAsFarAs(failed) && isDecided && !mayBeHidden {
 		return Clean
 	}
 	return Unjudged

@@ -97,7 +97,9 @@ func sameResponse(a, b *Facts) bool {
 	case "UNKNOWN_SERVER_ERROR": // any exception gives this code
 		return a.Odd == b.Odd
 	}
-	return a.Due == b.Due || a.Due == "" || b.Due == ""
+	// An error that even valid requests get has nothing to do with what another check has sent.
+	fitsAnyCheck := func(f *Facts) bool { return f.Due == "" || f.Due == "NONE" }
+	return a.Due == b.Due || fitsAnyCheck(a) || fitsAnyCheck(b)
 }
 
 // sameCheck has the errors that one check of a server gives instead of another, by the state or the

@@ -54,7 +54,7 @@ func TestWhichFindingsAreTheSameFailure(t *testing.T) {
 func TestARunBesideOtherFailuresIsCleanOnlyIfItCouldHaveShownTheSoughtOne(t *testing.T) {
 	lost, stopped := Signature{Checker: "acked-records", Kind: "lost"}, Signature{Checker: "liveness", Kind: "stopped"}
 	sought := Finding{Name: Name{ID: "records-lost", Cause: "kill"}, Checker: lost.Checker, Signatures: []Signature{lost}}
-	failed := Scope{Schedule: "default run", MissedMinimums: []string{"aborts"}}
+	failed := Scope{Schedule: "default run", MissedMinimums: map[string]int64{"aborts": 4}}
 	beside := func(other Finding) func(*Observation) {
 		return func(o *Observation) { o.Findings = []Finding{other} }
 	}
@@ -64,7 +64,8 @@ func TestARunBesideOtherFailuresIsCleanOnlyIfItCouldHaveShownTheSoughtOne(t *tes
 	}{
 		"as far":                   {func(*Observation) {}, Clean},
 		"another schedule":         {func(o *Observation) { o.Judged.Schedule = "upgrade" }, Unjudged},
-		"fewer faults":             {func(o *Observation) { o.Judged.MissedMinimums = []string{"faults"} }, Unjudged},
+		"fewer faults":             {func(o *Observation) { o.Judged.MissedMinimums = map[string]int64{"faults": 9} }, Unjudged},
+		"stopped earlier":          {func(o *Observation) { o.Judged.MissedMinimums = map[string]int64{"aborts": 1} }, Unjudged},
 		"its checker is undecided": {func(o *Observation) { o.Judged.Decided = nil }, Unjudged},
 		"an unrelated failure":     {beside(Finding{Name: Name{ID: "stop"}, Signatures: []Signature{stopped}}), Clean},
 		"a loss of another cause":  {beside(Finding{Name: Name{ID: sought.ID, Cause: "pause"}}), Clean},
@@ -76,5 +77,18 @@ func TestARunBesideOtherFailuresIsCleanOnlyIfItCouldHaveShownTheSoughtOne(t *tes
 		if c.change(&o); o.SaysBeside(&failed, &sought) != c.want {
 			t.Errorf("%s: the answer is %d, want %d", name, o.SaysBeside(&failed, &sought), c.want)
 		}
+	}
+}
+
+func TestAnErrorThatValidRequestsGetIsOneDefectInEveryCheck(t *testing.T) {
+	refused := func(check, due string) *Finding {
+		return &Finding{Name: OfCheck(check), Facts: Facts{Request: "Produce", Got: "NOT_ENOUGH_REPLICAS_AFTER_APPEND", Due: due}}
+	}
+	keyless := refused("keyless-record", "INVALID_RECORD")
+	if !Resembles(refused("acks-all", "NONE"), keyless) {
+		t.Error("the error of a valid write is another defect")
+	}
+	if Resembles(refused("bad-checksum", "CORRUPT_MESSAGE"), keyless) {
+		t.Error("two checks that each get a wrong error are one defect")
 	}
 }

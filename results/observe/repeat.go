@@ -63,12 +63,13 @@ func DecidedCheckers(r *checkers.Report) (ids []string) {
 	return ids
 }
 
-// MissedMinimums names the measures of coverage in which a run has fallen short.
-func MissedMinimums(r *checkers.Report) (names []string) {
+// MissedMinimums has the count of each measure of coverage in which a run has fallen short.
+func MissedMinimums(r *checkers.Report) map[string]int64 {
+	counts := map[string]int64{}
 	for _, m := range VerdictOf(r, checkers.Coverage).Measures {
 		if m.Seen < m.Needed {
-			names = append(names, m.Name)
+			counts[m.Name] = m.Seen
 		}
 	}
-	return names
+	return counts
 }

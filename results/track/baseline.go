@@ -112,8 +112,12 @@ func (t *Trial) RepeatsNeeded() (repeats int) {
 func (r *Record) Trial(example *Sighting, baseline Baseline, isAccepted func(*Sighting) bool) Trial {
 	build := example.Run.Build
 	baselineSightings := r.index.byFiles[baseline.Files]
-	failedHere := r.runsUnderAnyName(build, baselineSightings, isAccepted)
 	failedOnBaseline := runsThatCover(baselineSightings, &r.Sought)
+	sightings := r.Sightings
+	if len(failedOnBaseline) == 0 { // what resembles an old failure may be a new one
+		sightings = slices.Concat(sightings, r.underOtherNames(baselineSightings, isAccepted))
+	}
+	failedHere := runsOf(build, sightings)
 	t := Trial{
 		Rank:         r.Sought.Rank,
 		Sightings:    len(failedHere),
@@ -164,11 +168,10 @@ func (t *Trial) countOnBaseline(answer failure.Answer, repeat *Entry, sought fai
 	}
 }
 
-// runsUnderAnyName is the set of a build's runs that have shown the failure, or one that resembles
-// it. One defect may get several names, as timing decides which check it trips.
-func (r *Record) runsUnderAnyName(build string, baselineSightings []Sighting, isAccepted func(*Sighting) bool) map[*Entry]bool {
+// runsOf is the set of a build's runs that have any of these sightings.
+func runsOf(build string, sightings []Sighting) map[*Entry]bool {
 	runs := map[*Entry]bool{}
-	for _, s := range slices.Concat(r.Sightings, r.underOtherNames(baselineSightings, isAccepted)) {
+	for _, s := range sightings {
 		if s.Run.Build == build {
 			runs[s.Run] = true
 		}
@@ -176,8 +179,9 @@ func (r *Record) runsUnderAnyName(build string, baselineSightings []Sighting, is
 	return runs
 }
 
-// underOtherNames lists the sightings of failures that resemble this one. Those that are old or
-// accepted say nothing about it, so they are left out.
+// underOtherNames lists the sightings of failures that resemble this one. One defect may get
+// several names, as timing decides which check it trips. Those that are old or accepted say nothing
+// about it, so they are left out.
 func (r *Record) underOtherNames(baselineSightings []Sighting, isAccepted func(*Sighting) bool) (all []Sighting) {
 	for _, other := range r.index.records {
 		if other.Sought.ID == r.Sought.ID || !failure.Resembles(&other.Sought, &r.Sought) {
