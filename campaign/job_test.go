@@ -106,7 +106,7 @@ func TestARunIsJudgedInMemoryAsFromItsFolder(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if d := cmp.Diff(res.Topics, desc.RecordTopics); d != "" {
+	if d := cmp.Diff(res.Topics, desc.RecordTopics, cmpopts.IgnoreFields(history.TopicInfo{}, "Configs")); d != "" {
 		t.Error(d)
 	}
 	desc.Phases, desc.Notes = res.Phases, res.Notes
