@@ -33,7 +33,21 @@ func (f *Failure) Facts() failure.Facts {
 	facts := factsOf(cmp.Or(f.spoiled, f.Root))
 	facts.Place = f.Root.Facts.CodePlace
 	facts.Title = f.title(facts)
+	facts.Threads = f.blockedThreads()
 	return facts
+}
+
+// blockedThreads prefers the dumps of a stop. A deadlock may also show without one, in the dump of
+// a node that has not recovered or does not shut down.
+func (f *Failure) blockedThreads() string {
+	var blocked string
+	if f.Worst.Violation != nil && f.Worst.Facts.Stop != nil {
+		blocked = failure.BlockedThreads(f.Worst.Facts.Stop.Threads)
+	}
+	if blocked == "" && f.Root.Facts.Deadlock != nil {
+		return f.Root.Sentence
+	}
+	return blocked
 }
 
 // KnownBug returns the ID of the known Kafka bug that the failure matches, or "". The root

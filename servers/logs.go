@@ -60,6 +60,7 @@ type Collector struct {
 	dump     *threaddump.Reader // nil unless that process was asked for its threads
 
 	deadlocks threaddump.DeadlockReader
+	deadlock  *threaddump.Deadlock // the last one of that process; nil if it has none
 	bugs      bugFinder
 
 	objection   objection
@@ -280,7 +281,7 @@ func (c *Collector) Begin() {
 	c.begun, c.early, c.leads = true, nil, false
 	c.refusing.Store(false)
 	c.began, c.lastLine = time.Now(), nil
-	c.dump, c.deadlocks = nil, threaddump.DeadlockReader{}
+	c.dump, c.deadlock, c.deadlocks = nil, nil, threaddump.DeadlockReader{}
 	clear(c.limits)
 	c.bugs.restart()
 	c.heap, c.hook = loggedHeap{}, shutdownHook{}

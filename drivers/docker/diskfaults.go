@@ -27,11 +27,16 @@ func (l *life) Dial(ctx context.Context) (net.Conn, error) {
 
 // relay runs Soak's program in the container, to reach a port there.
 func (l *life) relay(ctx context.Context, program []string, port int) (net.Conn, error) {
+	return l.execute(ctx, slices.Concat(program, tunnel.RelayArgs(port)))
+}
+
+// execute runs a command in the container, and connects to its standard input and output.
+func (l *life) execute(ctx context.Context, argv []string) (net.Conn, error) {
 	if now, up := l.of.running(); !up || now != l {
 		return nil, fmt.Errorf("that life of n%d is over", l.of.id)
 	}
 	made, err := l.of.of.engine.ExecCreate(ctx, l.of.container().ID, client.ExecCreateOptions{
-		Cmd: slices.Concat(program, tunnel.RelayArgs(port)), AttachStdin: true, AttachStdout: true, AttachStderr: true,
+		Cmd: argv, AttachStdin: true, AttachStdout: true, AttachStderr: true,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("making a relay into n%d: %w", l.of.id, explain(ctx, err))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strconv"
 	"syscall"
@@ -15,6 +16,7 @@ import (
 	"soak/chaos/faults"
 	"soak/drivers/owner"
 	"soak/drivers/ping"
+	"soak/servers"
 )
 
 // This file is what package faults can do with a node and the lives of its container.
@@ -95,8 +97,34 @@ func (l *life) HungStop(ctx context.Context) string {
 func (l *life) DumpThreads(ctx context.Context) string {
 	l.dumped.Store(true)
 	sendQuit := func() error { return l.quit(ctx) }
-	return l.of.collector.DumpThreads(ctx, sendQuit, l.ended)
+	return l.of.collector.DumpThreads(ctx, servers.Dumpable{Quit: sendQuit, AllThreads: l.allJavaThreads, Ended: l.ended})
 }
+
+// allJavaThreads asks the container's JVM for all its threads. It returns nil if the image lacks
+// sh, or has no jcmd beside java.
+func (l *life) allJavaThreads(ctx context.Context) []byte {
+	const script = `exec 2>/dev/null
+for process in /proc/[0-9]*; do
+	java=$(readlink "$process/exe")
+	[ "${java##*/}" = java ] || continue
+	"${java%java}jcmd" "${process#/proc/}" Thread.dump_to_file /tmp/soak-threads >/dev/null
+	cat /tmp/soak-threads && rm /tmp/soak-threads
+done`
+	conn, err := l.execute(ctx, []string{"sh", "-c", script})
+	if err != nil {
+		return nil
+	}
+	defer conn.Close()
+	defer context.AfterFunc(ctx, func() { conn.Close() })()
+	dump, err := io.ReadAll(io.LimitReader(conn, longestDump))
+	if err != nil {
+		return nil
+	}
+	return dump
+}
+
+// longestDump bounds the memory that a container can take, and is enough for 20,000 threads.
+const longestDump = 64 << 20
 
 // quit sends SIGQUIT only if the container's programs handle it, as those in Go and Java do. Any
 // other program could write a core file. Kafka and the reference broker are known to handle it.

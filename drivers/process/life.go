@@ -14,6 +14,7 @@ import (
 	"soak/drivers/owner"
 	"soak/drivers/ping"
 	"soak/internal/concurrent"
+	"soak/servers"
 )
 
 // This file is what package faults can do with a node and its processes.
@@ -136,8 +137,11 @@ func (p *process) HungStop(ctx context.Context) string {
 // DumpThreads also reaches a server that a launcher has started as its child.
 func (p *process) DumpThreads(ctx context.Context) string {
 	p.dumped.Store(true)
-	sendQuit := func() error { return quit(p.cmd) }
-	return p.of.collector.DumpThreads(ctx, sendQuit, p.ended)
+	return p.of.collector.DumpThreads(ctx, servers.Dumpable{
+		Quit:       func() error { return quit(p.cmd) },
+		AllThreads: func(ctx context.Context) []byte { return allJavaThreads(ctx, p.cmd) },
+		Ended:      p.ended,
+	})
 }
 
 func (p *process) Expect()        { p.asked.Store(true) }

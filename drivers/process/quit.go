@@ -1,6 +1,7 @@
 package process
 
 import (
+	"context"
 	"debug/buildinfo"
 	"errors"
 	"os"
@@ -24,6 +25,30 @@ func quit(cmd *exec.Cmd) error {
 		}
 	}
 	return err
+}
+
+// allJavaThreads asks the node's JVM for all its threads, with the jcmd of that JVM's own JDK. It
+// returns nil if that fails, as in a JRE.
+func allJavaThreads(ctx context.Context, cmd *exec.Cmd) []byte {
+	dir, err := os.MkdirTemp("", "soak-threads-")
+	if err != nil {
+		return nil
+	}
+	defer os.RemoveAll(dir)
+	file := filepath.Join(dir, "dump")
+	for pid, program := range programsInGroup(cmd) {
+		java, err := filepath.EvalSymlinks(program)
+		if err != nil || !isJava(java) {
+			continue
+		}
+		jcmd := filepath.Join(filepath.Dir(java), "jcmd")
+		// The file shows whether it has worked. The quotes keep a path with spaces in one piece.
+		_ = exec.CommandContext(ctx, jcmd, strconv.Itoa(pid), "Thread.dump_to_file", `"`+file+`"`).Run()
+		if dump, err := os.ReadFile(file); err == nil {
+			return dump
+		}
+	}
+	return nil
 }
 
 // programsInGroup maps the process ids of a node to their files. Without /proc, it knows only the

@@ -1,5 +1,10 @@
 package failure
 
+import (
+	"slices"
+	"strings"
+)
+
 // Facts describe a failure in the same way for every engine. Any field may be empty. Run folders
 // and the journals of hunts store them.
 type Facts struct {
@@ -19,6 +24,9 @@ type Facts struct {
 	// Place is the function of the server that has crashed or thrown, as "ScramDelta.apply". It has no
 	// line number, so that it survives edits.
 	Place string `json:"place,omitempty"`
+	// Threads says where a node that had stopped serving was blocked, by its thread dump. It has the
+	// word "deadlock" if the dump shows one: "n1: deadlock in Log.read and Log.roll; …".
+	Threads string `json:"threads,omitempty"`
 
 	// Odd says what the failure needs that ordinary clients do not send: "version 0", or "a partition
 	// that is named twice". It is empty if they can meet the failure, or if that is unknown.
@@ -29,4 +37,15 @@ type Facts struct {
 	// Sent is one request that shows the failure, and Received its response, each in a short line.
 	Sent     string `json:"sent,omitempty"`
 	Received string `json:"received,omitempty"`
+}
+
+// BlockedThreads chooses Facts.Threads from the summaries of the nodes' thread dumps: the first one
+// with a deadlock, or else with blocked threads.
+func BlockedThreads(summaries []string) string {
+	for _, words := range []string{": deadlock", " threads are blocked in "} {
+		if at := slices.IndexFunc(summaries, func(s string) bool { return strings.Contains(s, words) }); at >= 0 {
+			return strings.TrimPrefix(summaries[at], "threads of ")
+		}
+	}
+	return ""
 }

@@ -68,9 +68,12 @@ func (n *standIn) Crashed() error   { return nil }
 
 func (n *standIn) Sleep(ctx context.Context, d time.Duration) { _ = concurrent.Sleep(ctx, d) }
 
-func (n *standIn) WatchStarvation() func() bool         { return func() bool { return n.starved } }
-func (n *standIn) FirstNewLine(time.Time) string        { return "n1: ERROR unknown topic" }
-func (n *standIn) DumpThreads(context.Context) []string { return []string{"threads of n1: blocked"} }
+func (n *standIn) WatchStarvation() func() bool  { return func() bool { return n.starved } }
+func (n *standIn) FirstNewLine(time.Time) string { return "n1: ERROR unknown topic" }
+
+func (n *standIn) DumpThreads(context.Context) []string {
+	return []string{"threads of n1: 2 of 9 threads are blocked in Log.read", "threads of n2: deadlock in Log.roll"}
+}
 
 // inItsTime waits for the time that the broker has spent.
 func (n *standIn) inItsTime(do func() error) (err error) {

@@ -212,7 +212,9 @@ func (s *searcher) examineStoppedNodes(ctx context.Context, f *Finding, seen *st
 			f.Details = append(f.Details, "the first new line in the logs: "+line)
 		}
 		s.doing("the cluster has stopped serving; dumping its threads")
-		f.Details = append(f.Details, nodes.DumpThreads(ctx)...)
+		dumps := nodes.DumpThreads(ctx)
+		f.Details = append(f.Details, dumps...)
+		f.Facts.Threads = failure.BlockedThreads(dumps)
 	}
 	if !s.Restarts {
 		return
@@ -258,7 +260,7 @@ func (s *searcher) addCause(f *Finding, seen *stop, cause *stopCause) {
 	f.Sentence, f.Steps, f.Minimal = sentence, cause.steps.lines(), cause.isMinimal
 	// DeleteTopics ends each sequence and is tried first, so it is also blamed for what any load does.
 	if cause.name() != kmsg.DeleteTopics.Name() {
-		f.Facts = seen.facts(sentence)
+		f.Facts.Title = seen.facts(sentence).Title
 	}
 	if cause.blamed != nil && cause.blamed.kind != nil {
 		f.Request, f.Facts.Request = cause.name(), cause.name()

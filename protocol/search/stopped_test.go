@@ -66,6 +66,9 @@ func TestAStopIsOneFindingWithItsCause(t *testing.T) {
 					t.Errorf("%q is not in %q", part, details)
 				}
 			}
+			if f.Facts.Threads != "n2: deadlock in Log.roll" {
+				t.Errorf("its facts are %+v", f.Facts)
+			}
 			if f.Seen != 1 || len(f.Steps) > 2 || f.Starved || !strings.Contains(strings.Join(r.Notes, ""), "went on without") {
 				t.Errorf("it stopped %d times, by %q; notes: %q", f.Seen, f.Steps, r.Notes)
 			}

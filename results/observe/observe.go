@@ -131,7 +131,11 @@ func findingOf(r *checkers.Report, f *checkers.Failure) failure.Finding {
 // root, it describes the root first, as the failure is named after it.
 func sentenceOf(f *checkers.Failure) string {
 	if f.Root.Violation == f.Worst.Violation {
-		return words.Shorten(narrate.Sentence(f), sentenceLength)
+		sentence := words.Shorten(narrate.Sentence(f), sentenceLength)
+		if threads := f.Facts().Threads; threads != "" && f.Root.Facts.Deadlock == nil {
+			sentence += "; threads of " + words.Shorten(threads, sentenceLength)
+		}
+		return sentence
 	}
 	const half = sentenceLength / 2
 	return words.Shorten(narrate.Deed(f.Root.Violation), half) + "; as a result, " + words.Shorten(narrate.Sentence(f), half)

@@ -71,3 +71,14 @@ func TestLossesThatTheVerdictHasOnlyCountedHaveNoKnownCause(t *testing.T) {
 		t.Errorf("%+v", all)
 	}
 }
+
+func TestAStopNamesItsBlockedThreads(t *testing.T) {
+	const blocked = "n2: 5 of 9 threads are blocked in Log.read"
+	stop := checkers.Violation{Kind: "stopped-serving", Sentence: "writes stopped"}
+	stop.Facts.Stop = &checkers.StopFacts{Threads: []string{"n1: none of 9 threads waits for a lock", blocked}}
+	verdict := checkers.Verdict{Checker: "progress", Outcome: checkers.Violated, Violations: []checkers.Violation{stop}}
+	found := InMemory(nil, nil, &checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{verdict}}).Findings[0]
+	if found.Facts.Threads != blocked || !strings.HasSuffix(found.Sentence, blocked) {
+		t.Errorf("%+v", found)
+	}
+}

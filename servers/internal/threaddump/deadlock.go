@@ -61,9 +61,17 @@ func (d Deadlock) Name() string {
 	return "deadlock in " + d.Places[0]
 }
 
+// Summary has all places, in few words.
+func (d Deadlock) Summary() string {
+	if len(d.Places) == 0 {
+		return "deadlock"
+	}
+	return "deadlock in " + strings.Join(d.Places, " and ")
+}
+
 // Sentence is for people.
 func (d Deadlock) Sentence() string {
-	sentence := "the JVM has found threads that wait for each other's locks"
+	sentence := "the JVM has threads that wait for each other's locks"
 	if len(d.Places) > 0 {
 		sentence += ", in " + strings.Join(d.Places, " and ")
 	}

@@ -34,6 +34,7 @@ var (
 type Reader struct {
 	threads int
 	ended   bool
+	virtual bool           // the JVM has begun to run virtual threads
 	blocked bool           // the thread that is being read, until its place is known
 	places  map[string]int // of blocked threads
 }
@@ -49,6 +50,7 @@ func (r *Reader) Line(line string) {
 	case javaThread.MatchString(line):
 		r.threads++
 		r.blocked = false
+		r.virtual = r.virtual || strings.HasPrefix(line, `"VirtualThread-`) // a helper of their scheduler
 	case strings.HasPrefix(line, "JNI global ref"):
 		r.ended = true
 	case javaLock.MatchString(line):
@@ -78,6 +80,9 @@ func (r *Reader) frame(line string) {
 
 // Ended reports whether a JVM has printed its last thread. A Go program exits instead.
 func (r *Reader) Ended() bool { return r.ended }
+
+// LacksVirtualThreads reports whether a JVM has threads that only ReadAllThreads can show.
+func (r *Reader) LacksVirtualThreads() bool { return r.virtual }
 
 // Summary names the two places at which most threads are blocked. It is "" without a dump.
 func (r *Reader) Summary() string {
