@@ -10,6 +10,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -75,6 +76,34 @@ func TestWrongResultsAreListedByTheirHarm(t *testing.T) {
 		if !slices.Contains(summaries(r.Results), want) {
 			t.Errorf("no %q in %q", want, summaries(r.Results))
 		}
+	}
+}
+
+// withoutAborts has Fetch return nothing after an abort: for good, or only while the log ends with
+// the abort's marker.
+func withoutAborts(forGood bool) foreign.Quirk {
+	return fetchedPartitions(func(_ int16, p *kmsg.FetchResponseTopicPartition) {
+		if len(p.AbortedTransactions) == 0 {
+			return
+		}
+		endsWithMarker := p.HighWatermark == p.AbortedTransactions[0].FirstOffset+perWrite+1
+		if forGood || endsWithMarker {
+			p.RecordBatches, p.AbortedTransactions = nil, nil
+		}
+	})
+}
+
+func TestAFetchWithoutAbortedRecordsLosesNoData(t *testing.T) {
+	longtest.Medium(t)
+	for want, forGood := range map[string]bool{"txn-abort wrong failure": false, "txn-abort wrong hang": true} {
+		t.Run(want, func(t *testing.T) {
+			t.Parallel()
+			c := start(t, 1, withoutAborts(forGood))
+			c.Only, c.Timeout = "txn-abort", 5*time.Second
+			if got := summaries(c.full(t).WorstFirst()); !slices.Equal(got, []string{want}) {
+				t.Errorf("got %q", got)
+			}
+		})
 	}
 }
 

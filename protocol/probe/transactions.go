@@ -13,6 +13,7 @@ import (
 	"soak/internal/kafka/clientprotocol"
 	"soak/internal/kafka/request"
 	"soak/protocol/internal/gotest"
+	"soak/protocol/internal/show"
 )
 
 // firstCurrent are the versions from which a request belongs to the current transaction protocol
@@ -245,7 +246,32 @@ func (x *transaction) hidden(tp *topic, w *write) error {
 			inField(kmsg.Fetch, "Records", clientharm.Extra).at(w.offset).
 			whereKafka(counts(consumed(), 0))
 	}
+	if f := found(err); f.outcome == Wrong && f.lasted && f.field != nil && !f.vanished {
+		return x.staysBeforeAbort(tp, w)
+	}
 	return err
+}
+
+// staysBeforeAbort judges a server whose Fetch never passes an aborted write. No record is missing
+// for that, so the harm depends on whether a consumer gets the next one.
+func (x *transaction) staysBeforeAbort(tp *topic, aborted *write) error {
+	next := x.newWrite(anonymous)
+	if err := x.produce(tp, next, allReplicas); err != nil {
+		return needed("writing after the abort", err)
+	}
+	err := x.poll(func() error {
+		got, err := x.fetch(tp, aborted.offset, committed)
+		if err == nil && got.next < next.end() {
+			return passing("read_committed does not get past an aborted transaction").
+				inField(kmsg.Fetch, "Progress", clientharm.Missing).whereKafka(givesRecords)
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return wrong("read_committed passes an aborted transaction only after the next write").
+		blames(kmsg.Fetch, "Progress", show.StaysBeforeAbort).so(clientharm.OfDroppedAborts())
 }
 
 func (p *prober) checkTransactionalOffsets(id string, main *topic) {

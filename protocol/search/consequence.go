@@ -90,6 +90,8 @@ func (d *difference) clientsDo() clientharm.Consequence {
 		return clientharm.OfError(key, int16(got), int16(want))
 	case d.lacksMarkers():
 		return harmless("the server spends fewer offsets on markers, which consumers skip")
+	case d.dropsAborted():
+		return clientharm.OfDroppedAborts()
 	case d.field() == "LeaderEpoch" && d.world.partition(d.place()).epoch < 0:
 		return harmless("clients check no leader epochs, as Metadata gives none")
 	}
@@ -208,6 +210,19 @@ func (d *difference) lacksMarkers() bool {
 		return fits && d.field() == "Offset" && asksHighWatermark
 	}
 	return fits && d.field() == "HighWatermark"
+}
+
+// dropsAborted is true for an empty Fetch with read_committed, if the log has only aborted records
+// and markers from there to its stable end, and the server knows that they are stable.
+func (d *difference) dropsAborted() bool {
+	if d.field() != "Progress" || d.got != false || !asks("IsolationLevel", 1)(d) {
+		return false
+	}
+	gotStable, _ := d.gotItem.get("LastStableOffset").(int64)
+	wantStable, _ := d.wantItem.get("LastStableOffset").(int64)
+	isStable := d.gotItem.get("Until").(int64) < gotStable
+	hasAll := d.wantItem.get("Until").(int64) >= wantStable
+	return isStable && hasAll && countData(d.wantItem.list("Records")) == 0
 }
 
 func (s *step) mayAskForMemberID() bool {

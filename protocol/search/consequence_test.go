@@ -89,6 +89,8 @@ func TestHarmIsWhatClientsDo(t *testing.T) {
 		{"an internal topic", internalTopics, of(create, metadata), clientharm.Data, "by pattern"},
 		{"a long throttle", field(kmsg.Metadata, "ThrottleMillis", always(30_000)), of(metadata), clientharm.Hang, "for that long"},
 		{"no abort marker", withoutBatch(1), of(create, begin, transact, abort, transact, commitTxn, readCommitted), clientharm.Data, "does not get a record"},
+		{"an abort that is left out", together(withoutBatch(0), withoutBatch(0)), of(create, begin, transact, abort, readCommitted), clientharm.Failure, "gets the right records"},
+		{"a commit that is left out", together(withoutBatch(0), withoutBatch(0)), of(create, begin, transact, commitTxn, readCommitted), clientharm.Hang, "gets no records"},
 		{"a lost last record", together(withoutBatch(1), field(kmsg.Fetch, "HighWatermark", func(n int64) int64 { return min(n, 2) })),
 			of(create, write, write, read), clientharm.Data, "does not get a record"},
 		{"a retry at a new offset", storesTwice, of(create, getID, writeAs("p1", "0", ""), writeAs("p1", "$sequence(p1)-1", "")), clientharm.Data, "written twice"},

@@ -67,6 +67,9 @@ func (d *difference) factsOfResponse() failure.Facts {
 		facts.Field, deviation = d.field(), d.deviation()
 	}
 	facts.Title = showing.Title(facts, deviation)
+	if d.consequence == clientharm.OfDroppedAborts() {
+		facts.Title = showing.StaysBeforeAbort
+	}
 	return facts
 }
 

@@ -73,6 +73,12 @@ func OfHeldFetch(want int16) Consequence {
 	return Consequence{Hang, "a consumer gets records that are there only after fetch.max.wait.ms"}
 }
 
+// OfDroppedAborts is the consequence of a Fetch with read_committed that is empty where the log has
+// only aborted records. Consumers must not get those anyway, but they move past them.
+func OfDroppedAborts() Consequence {
+	return Consequence{Failure, "a consumer gets the right records, but its position stays before the aborted ones, so its lag does not reach 0 until the next write"}
+}
+
 // OfUnreadable is the consequence of a response whose bytes do not fit its version. It is not for
 // extra bytes at the end, which clients ignore.
 func OfUnreadable(request kmsg.Key) Consequence {

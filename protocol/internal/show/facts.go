@@ -21,6 +21,9 @@ const (
 	RecordsReturn = "The records of a deleted topic come back in a new topic of its name"
 )
 
+// StaysBeforeAbort is the title of a Fetch that leaves out aborted records, and their offsets too.
+const StaysBeforeAbort = "Fetch with read_committed does not move a consumer past an aborted transaction"
+
 // NoError is the name of the error code 0.
 const NoError = "NONE"
 
