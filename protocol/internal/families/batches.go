@@ -91,6 +91,9 @@ func (d *drawing) batch() request.Batch {
 
 // oddBatch has one odd field, and a correct length and checksum.
 func oddBatch(d *drawing) any {
+	if d.isPlain {
+		return d.batch().Encode()
+	}
 	var header kmsg.RecordBatch
 	_ = header.ReadFrom(d.batch().Encode()) // it was just encoded
 	name := pick(d.Rand, []string{

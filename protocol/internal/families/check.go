@@ -49,6 +49,7 @@ type Breach struct {
 	AfterOdd bool
 
 	failed     *sentRequest   // nil unless the breach is in its response
+	repeats    *sentRequest   // has failed in the same way, with odd fields; nil if this is no repeat
 	earlierOdd []*sentRequest // have changed the object since such a request last succeeded on it
 	change     *sentRequest   // that is described wrongly; nil if none is known
 }

@@ -1,6 +1,7 @@
 package families
 
 import (
+	"maps"
 	"math/rand/v2"
 	"reflect"
 	"slices"
@@ -51,12 +52,18 @@ func pick[T any](r *rand.Rand, values []T) T { return values[r.IntN(len(values))
 // drawing is the state of one request's draw.
 type drawing struct {
 	*rand.Rand
+	source *rand.PCG // of Rand
 	// The request is routed by these, so they are drawn first.
 	broker, partition int32
 	group             string
 
 	roles []roles // the first one that has a field counts
 	isOdd bool
+	// isPlain forbids all odd values.
+	isPlain bool
+	// fieldSeeds has the state of source before each draw of a field. A plain drawing takes them
+	// back in the same order, and so repeats the values that were not odd.
+	fieldSeeds map[string][]rand.PCG
 	// oddFields have values that no careful client would send.
 	oddFields []string
 	// oddValues has the values of odd fields, as far as they are known. It changes no finding's name.
@@ -67,9 +74,35 @@ type drawing struct {
 
 func (d *drawing) oneIn(n int) bool { return d.IntN(n) == 0 }
 
+// plain returns a drawing for the same broker and objects that draws no odd value.
+func (d *drawing) plain(source *rand.PCG) *drawing {
+	plain := *d
+	plain.Rand, plain.source = rand.New(source), source
+	plain.isOdd, plain.isPlain, plain.fieldSeeds = false, true, nil
+	plain.oddFields, plain.oddValues, plain.last = nil, map[string]reflect.Value{}, maps.Clone(d.last)
+	return &plain
+}
+
+// withoutOddFields returns the drawing that repeats this one's request with ordinary values.
+func (d *drawing) withoutOddFields() *drawing {
+	plain := d.plain(new(*d.source))
+	plain.fieldSeeds = d.fieldSeeds
+	return plain
+}
+
+// seedField records the seed of a field's value, or in a plain drawing restores it.
+func (d *drawing) seedField(name string) {
+	seeds := d.fieldSeeds[name]
+	if !d.isPlain {
+		d.fieldSeeds[name] = append(seeds, *d.source)
+	} else if len(seeds) > 0 {
+		*d.source, d.fieldSeeds[name] = seeds[0], seeds[1:]
+	}
+}
+
 // request draws each field that a version has.
 func (d *drawing) request(key kmsg.Key, version int16) kmsg.Request {
-	d.isOdd, d.last = d.oneIn(oddRequestOneIn), map[string]any{}
+	d.isOdd, d.last = !d.isPlain && d.oneIn(oddRequestOneIn), map[string]any{}
 	d.oddValues = map[string]reflect.Value{}
 	req := key.Request()
 	req.SetVersion(version)
@@ -83,15 +116,25 @@ func (d *drawing) fillStruct(v reflect.Value, layout *schema.StructLayout, paren
 		if !slices.Contains(layout.Untagged, f) {
 			continue
 		}
-		r := d.roleOf(parent, f.Name)
-		isOdd := !r.isFixed && d.isOdd && d.oneIn(oddFieldOneIn)
-		if isOdd {
-			r = role{}
-			d.oddFields = append(d.oddFields, f.Name)
-			d.oddValues[f.Name] = v.Field(f.Index)
+		field, r := v.Field(f.Index), d.roleOf(parent, f.Name)
+		ignoresRole := !r.isFixed && d.isOdd && d.oneIn(oddFieldOneIn)
+		d.seedField(parent + "." + f.Name)
+		if ignoresRole {
+			d.fillWithoutRole(field, f, r)
+		} else {
+			d.fill(field, f, r, false)
 		}
-		d.fill(v.Field(f.Index), f, r, isOdd)
-		d.last[f.Name] = v.Field(f.Index).Interface()
+		d.last[f.Name] = field.Interface()
+	}
+}
+
+// fillWithoutRole draws any value, and notes the field as odd unless clients send that value.
+func (d *drawing) fillWithoutRole(v reflect.Value, f *schema.Field, r role) {
+	usual := v.Interface()
+	d.fill(v, f, role{}, true)
+	if !d.clientsSend(v, f, r, usual) {
+		d.oddFields = append(d.oddFields, f.Name)
+		d.oddValues[f.Name] = v
 	}
 }
 
@@ -142,7 +185,7 @@ func (d *drawing) fillArray(v reflect.Value, f *schema.Field, r role, isOdd bool
 		case value == nil || reflect.TypeOf(value) == v.Type():
 			assign(v, value)
 			return
-		case f.Struct() != nil: // the role is meant for an array of the same name in another request
+		case isForOtherArray(value, v, f):
 			r = role{}
 		}
 	}
@@ -153,6 +196,14 @@ func (d *drawing) fillArray(v reflect.Value, f *schema.Field, r role, isOdd bool
 	for i := range count {
 		d.fill(v.Index(i), f.Element, r, isOdd)
 	}
+}
+
+// isForOtherArray reports whether a role has drawn a plain element for an array of structs. It is
+// then meant for an array of the same name in another request.
+func isForOtherArray(value any, v reflect.Value, f *schema.Field) bool {
+	_, isLength := value.(length)
+	fitsArray := isLength || value == nil || reflect.TypeOf(value) == v.Type()
+	return f.Kind == schema.Array && f.Struct() != nil && !fitsArray
 }
 
 // assign panics if a role's value does not fit its field, which the tests of the table show.

@@ -20,9 +20,11 @@ var (
 	topicNameStyles = []string{"", ".a.b", "_A-0", strings.Repeat("x", 200)}
 )
 
+// highestFree bounds the ordinary values of a number without a role.
+const highestFree = 100
+
 // free draws an ordinary value for a field without a role, which is no array and no struct.
 func (d *drawing) free(t reflect.Type) any {
-	const highest = 100
 	switch t.Kind() {
 	case reflect.Bool:
 		return d.oneIn(2)
@@ -33,7 +35,7 @@ func (d *drawing) free(t reflect.Type) any {
 	case reflect.Array:
 		return [16]byte(d.bytes(16))
 	default:
-		return 1 + d.IntN(highest)
+		return 1 + d.IntN(highestFree)
 	}
 }
 

@@ -97,7 +97,7 @@ func strayMembers(s *Session) family {
 
 // orRandomBytes makes the request odd if it replaces them: a server may read a consumer's bytes.
 func (d *drawing) orRandomBytes(field string, readable []byte) []byte {
-	if !d.oneIn(3) {
+	if !d.oneIn(3) || d.isPlain {
 		return readable
 	}
 	d.oddFields = append(d.oddFields, field)

@@ -25,7 +25,7 @@ type sentRequest struct {
 	twice string
 }
 
-// sent describes the request that was drawn. Both values of a switch are ordinary.
+// sent describes the request that was drawn.
 func (d *drawing) sent(req kmsg.Request) *sentRequest {
 	const longestValue = 40
 	r := &sentRequest{req: req, at: time.Now(), oddValues: map[string]string{}, twice: namedTwice(req)}
@@ -35,9 +35,6 @@ func (d *drawing) sent(req kmsg.Request) *sentRequest {
 	for field, value := range d.oddValues {
 		if shown := show.Value(value); len(shown) <= longestValue {
 			r.oddValues[field] = "(" + shown + ")"
-		}
-		if value.Kind() == reflect.Bool {
-			delete(r.oddValues, field)
 		}
 	}
 	return r

@@ -121,15 +121,21 @@ func (s *Session) reseed(stage string) {
 // request again after an election, and the refusal of that copy does not undo the first.
 func (s *Session) MovesController() bool { return s.family.movesController }
 
-// Breaches are those so far.
+// Breaches are those so far. The failure of an odd request is left out if its repeat shows that it
+// needs no odd field.
 func (s *Session) Breaches() []Breach {
 	breaches := slices.Clone(s.breaches)
+	needlesslyOdd := map[*sentRequest]bool{}
 	for i := range breaches {
-		if b := &breaches[i]; b.failed != nil {
+		b := &breaches[i]
+		if b.failed != nil {
 			s.findHiddenOddity(b)
 		}
+		if b.repeats != nil && !b.AfterOdd {
+			needlesslyOdd[b.repeats] = true
+		}
 	}
-	return breaches
+	return slices.DeleteFunc(breaches, func(b Breach) bool { return needlesslyOdd[b.failed] })
 }
 
 // Notes say what the session has left out.

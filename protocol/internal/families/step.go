@@ -19,10 +19,11 @@ import (
 	"soak/protocol/search"
 )
 
-// step draws one request, sends it once, and records what its response promises.
+// step draws one request, and sends it. If it fails with odd fields, it is sent again without them.
 func (s *Session) step(ctx context.Context, brokers []int32, isDisturbed bool) {
 	r := pick(s.random, s.family.rows)
-	d := &drawing{Rand: rand.New(rand.NewPCG(s.random.Uint64(), 0))}
+	source := rand.NewPCG(s.random.Uint64(), 0)
+	d := &drawing{Rand: rand.New(source), source: source, fieldSeeds: map[string][]rand.PCG{}}
 	d.roles = []roles{r.roles, s.family.roles, s.commonRoles()}
 	d.broker, d.partition, d.group = pick(d.Rand, brokers), d.Int32N(Partitions), pick(d.Rand, s.names)
 	if r.groups != nil {
@@ -39,11 +40,24 @@ func (s *Session) step(ctx context.Context, brokers []int32, isDisturbed bool) {
 	if !slices.Contains(brokers, d.broker) {
 		return
 	}
+	failed := s.send(ctx, d, r, version, isDisturbed)
+	// A change that hangs may hold up the next one on its object, so a repeat would prove nothing.
+	if failed == nil || d.oddFields == nil || (failed.Rule == Unanswered && r.effects != nil) {
+		return
+	}
+	if again := s.send(ctx, d.withoutOddFields(), r, version, isDisturbed); again != nil && again.Rule == failed.Rule {
+		again.repeats = failed.failed
+	}
+}
+
+// send draws a row's request, sends it once, and records what its response promises. It returns the
+// breach if the request has failed.
+func (s *Session) send(ctx context.Context, d *drawing, r row, version int16, isDisturbed bool) (failed *Breach) {
 	x := exchange{broker: d.broker, group: d.group, req: d.request(r.key, version)}
 	sent := d.sent(x.req)
 	resp, err := s.Exchange(ctx, x.broker, x.req)
 	if ctx.Err() != nil {
-		return
+		return nil
 	}
 	if d.oddFields != nil { // the server may close the connection after its response
 		s.Disconnect(x.broker)
@@ -52,9 +66,9 @@ func (s *Session) step(ctx context.Context, brokers []int32, isDisturbed bool) {
 	isTurnedAway := d.oddFields != nil && errors.Is(err, search.ErrClosed)
 	switch {
 	case err != nil && !isDisturbed && !isTurnedAway:
-		s.accuse(sent, d.oddFields, err)
+		failed = s.accuse(sent, d.oddFields, err)
 	case err == nil && slices.Contains(request.Codes(resp), kerr.UnknownServerError.Code):
-		s.accuse(sent, d.oddFields, nil)
+		failed = s.accuse(sent, d.oddFields, nil)
 	}
 	x.resp = resp
 	came := outcomeOf(resp)
@@ -66,7 +80,7 @@ func (s *Session) step(ctx context.Context, brokers []int32, isDisturbed bool) {
 		if came == accepted {
 			s.noteSuccess(sent)
 		}
-		return
+		return failed
 	}
 	switch {
 	case came == accepted:
@@ -77,6 +91,7 @@ func (s *Session) step(ctx context.Context, brokers []int32, isDisturbed bool) {
 		s.firstRefusal = fmt.Errorf("%s gets %s", r.key.Name(), show.Code(sent.code))
 	}
 	s.record(r.effects(x), came, sent)
+	return failed
 }
 
 func (s *Session) record(effects []effect, came outcome, by *sentRequest) {
@@ -110,7 +125,7 @@ func setsAFactTwice(effects []effect) bool {
 
 // accuse reports a request whose response was lost, or else has UNKNOWN_SERVER_ERROR. It keeps odd
 // requests apart, so that whoever accepts their failure still sees that of an ordinary one.
-func (s *Session) accuse(sent *sentRequest, oddFields []string, lost error) {
+func (s *Session) accuse(sent *sentRequest, oddFields []string, lost error) *Breach {
 	const mostNamed = 3
 	f := sent.facts()
 	b := Breach{Rule: UnknownError, Subject: f.Request, Oddities: len(sent.oddities()), SentAt: sent.at}
@@ -134,6 +149,7 @@ func (s *Session) accuse(sent *sentRequest, oddFields []string, lost error) {
 		b.Sentence = fmt.Sprintf("%s with odd %s %s", f.Request, english.Some(fields, mostNamed), what)
 	}
 	s.breaches = append(s.breaches, b)
+	return &s.breaches[len(s.breaches)-1]
 }
 
 // findHiddenOddity marks the failure of a request that ordinary clients would not meet. Either an
