@@ -41,6 +41,9 @@ type Fault struct {
 	// Observed: nobody asked Soak for it. Somebody else disturbed the cluster, and Soak saw that. Asked is then when the cluster was last seen
 	// without the disturbance, and HealAsked when it was last seen with it.
 	Observed bool `json:"observed,omitempty"`
+	// Idle says that Soak had chosen the fault itself, and that its links carried nothing. It is not
+	// confirmed, and the run is judged without it.
+	Idle bool `json:"idle,omitempty"`
 	// Retired: the broker that was away had no replicas left, so nobody waited for it.
 	Retired bool `json:"retired,omitempty"`
 }

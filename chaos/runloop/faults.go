@@ -320,7 +320,7 @@ func (l *Loop) resolve(st *step) []int32 {
 		}
 	}
 	if l.c.Outside {
-		hit = append(hit, l.view.withoutClients(st.target, kind, hit)...)
+		hit = append(hit, l.view.withIdleLinks(st.target, st.plan, hit)...)
 	}
 	return l.view.choose(st.target, kind, hit, l.rand)
 }
@@ -494,6 +494,9 @@ func (l *Loop) faultInjected(in FaultInjected) {
 	case errors.Is(in.Err, chaos.ErrMissed), errors.Is(in.Err, chaos.ErrNotOffered):
 		l.cameTooLate(st, in.Err)
 	case in.Err != nil:
+		if errors.Is(in.Err, chaos.ErrIdle) {
+			l.metIdleLinks(st)
+		}
 		loop.AddError(&st.fault, in.Err.Error())
 		l.heal(st) // a part of it may have taken effect
 	case st.plan.Foreign: // see confirmByHit

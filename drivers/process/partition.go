@@ -159,7 +159,7 @@ func (c *cluster) before(ctx context.Context, links []*link) ([]history.Evidence
 	if err == nil && len(evidence) == 0 {
 		err = errors.New("no link that it concerns has a running node at both ends")
 		if slices.ContainsFunc(links, (*link).expected) {
-			err = errUnused
+			err = c.whyNoTraffic()
 		}
 	}
 	return evidence, err

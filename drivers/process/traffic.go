@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"soak/chaos"
 	"soak/internal/concurrent"
 	"soak/servers"
 )
@@ -24,6 +25,17 @@ const trafficWithin = 20 * time.Second
 var errUnused = errors.New("the server sends nothing over the links that it concerns; " +
 	"nodes must be told each other's {{.Peer.NAME}}, and must not advertise {{.Listen.NAME}}")
 
+// whyNoTraffic explains why a fault's links carry nothing. The profile is to blame only if the
+// server has never used any link: a node that leads nothing may be called by nobody.
+func (c *cluster) whyNoTraffic() error {
+	for ends, l := range c.links {
+		if ends.from != stranger && ends.from != ends.to && l.Counters().Carried > 0 {
+			return chaos.ErrIdle
+		}
+	}
+	return errUnused
+}
+
 // expected reports whether the server could use a link now.
 func (l *link) expected() bool { return l.guests && l.from.responsive() && l.to.responsive() }
 
@@ -36,7 +48,7 @@ func (c *cluster) awaitTraffic(ctx context.Context, links []*link) error {
 	defer cancel()
 	for !slices.ContainsFunc(links, (*link).carried) && slices.ContainsFunc(links, (*link).expected) {
 		if concurrent.Sleep(ctx, lookEvery) != nil {
-			return cmp.Or(c.bypassed(links), errUnused)
+			return cmp.Or(c.bypassed(links), c.whyNoTraffic())
 		}
 	}
 	return c.bypassed(links)

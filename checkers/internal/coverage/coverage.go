@@ -154,6 +154,12 @@ func (c *coverage) measures(started int64, ready bool) []judge.Measure {
 	}
 	var proven, long, onLeader int64
 	for _, f := range c.Faults() {
+		if f.Idle {
+			m.Faults, m.LongFaults = oneLess(m.Faults), oneLess(m.LongFaults)
+		}
+		if f.Idle && f.OnRaftLeader {
+			m.LeaderFaults, m.LeaderChanges = oneLess(m.LeaderFaults), oneLess(m.LeaderChanges)
+		}
 		// Late messages are drawn by the dozen. They must not stand in for faults that never came.
 		drawnBeside := chaos.Does(f.Kind, chaos.Holding) && c.Run.Schedule != nil && slices.Contains(c.Run.Schedule.Optional, f.ID)
 		if !f.Proven() || drawnBeside {
@@ -178,6 +184,9 @@ func (c *coverage) measures(started int64, ready bool) []judge.Measure {
 	}, slices.Concat(c.coordination.rows(c.Run), c.payloads.rows(c.Run))...)
 }
 
+// oneLess lowers a minimum for a fault that met idle links. The run still needs one that did not.
+func oneLess(minimum int) int { return max(minimum-1, min(minimum, 1)) }
+
 // unproven names each fault that was not confirmed, or that ended early.
 func unproven(faults []*history.Fault) []string {
 	var out []string
@@ -188,7 +197,7 @@ func unproven(faults []*history.Fault) []string {
 			text = fmt.Sprintf("fault %d, %s, ended before it was to be healed", f.ID, f.Plain())
 		case chaos.KindOf(f.Kind).Fate == history.FateLate && f.Proven() && slices.ContainsFunc(f.Evidence, func(e history.Evidence) bool { return e.Phase == "after" && e.Count == 0 }):
 			text = fmt.Sprintf("fault %d, %s, held requests back, but no broker answered one of them", f.ID, f.Plain())
-		case f.Proven():
+		case f.Proven(), f.Idle && f.Healed != 0:
 			continue
 		}
 		if f.Error != "" {
