@@ -302,6 +302,9 @@ func (c *cluster) view(n *node) servers.NodeView {
 		for port, d := range to.doors {
 			peer[port] = d.listener.Addr().String()
 		}
+		if to.doors != nil && to.doors[servers.PortClient] == nil && to.companion == nil {
+			peer[servers.PortClient] = to.client.Addr() // it tells nodes from clients: see openDoors
+		}
 		if l := c.links[pair{n.id, to.id}]; l != nil && to.doors == nil {
 			peer[servers.PortPeer] = l.Addr()
 		}

@@ -67,6 +67,7 @@ func (c *cluster) meetAsClients() (bool, error) {
 	view := c.view(c.nodes[0])
 	for i := range view.Nodes {
 		view.Nodes[i].Clients = told
+		view.Nodes[i].Peer[servers.PortClient] = told
 	}
 	texts := slices.Concat(c.profile.Command, slices.Collect(maps.Values(c.profile.Files)), slices.Collect(maps.Values(c.profile.Env)))
 	for _, text := range texts {

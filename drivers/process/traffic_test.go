@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -72,7 +73,39 @@ func TestTheDriversOwnBytesConfirmNoPartition(t *testing.T) {
 		}
 		time.Sleep(10 * lookEvery)
 	}()
-	if evidence, err := f.Inject(ctx, chaos.Spec{ID: 1, Kind: chaos.Bridge, Nodes: []int32{1, 2}}); !errors.Is(err, errUnused) {
+	if evidence, err := f.Inject(ctx, chaos.Spec{ID: 1, Kind: chaos.Bridge, Nodes: []int32{1, 2}}); !errors.Is(err, chaos.ErrIdle) {
 		t.Errorf("%v, with the evidence %v", err, evidence)
 	}
+}
+
+// Each node greets only itself, so no link between two nodes has ever carried anything.
+func TestTheProfileIsBlamedIfNoLinkWasEverUsed(t *testing.T) {
+	longtest.Medium(t)
+	f := buildGuests(t)
+	own := []string{"{{.Clients}}", "{{.Peer.peer}}", "{{.Peer.raft}}"}
+	f.profile.Command = slices.Concat(f.profile.Command[:6], own, own)
+	if err := f.Start(f.ctx); err != nil {
+		t.Fatal(err)
+	}
+	f.awaitLogged(t, 1, "heard 1 at 1")
+	if _, err := f.Inject(f.ctx, chaos.Spec{ID: 1, Kind: chaos.Partition, Nodes: []int32{1}}); !errors.Is(err, errUnused) {
+		t.Error(err)
+	}
+}
+
+// A server with one port for peers and clients may be told .Peer.client, as for any other port.
+func TestNodesMayReachEachOtherAtThePortForClients(t *testing.T) {
+	longtest.Medium(t)
+	f := buildGuests(t)
+	delete(f.profile.Env, "AT")
+	for i, word := range f.profile.Command {
+		f.profile.Command[i] = strings.Replace(word, ").Clients", ").Peer.client", 1)
+	}
+	if err := f.Start(f.ctx); err != nil {
+		t.Fatal(err)
+	}
+	f.awaitLogged(t, 2, "heard 1 at 0")
+	f.inject(t, chaos.Spec{ID: 1, Kind: chaos.Partition, Nodes: []int32{2}})
+	f.heard(t, 2, "2 at 0", "2 at 1", "2 at 2")
+	f.heal(t, 1)
 }
