@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"io"
+	"maps"
 	"time"
 
 	"soak/campaign/child"
@@ -177,6 +178,13 @@ func (s *Server) builtIn(ctx context.Context, t Task) (request launch.Request, p
 	}
 	if t.Part == reducedPart {
 		plan = t.Reduction.apply(plan)
+	}
+	if t.Part == clientsPart && s.profile.Software == "Kafka" && !t.Avoid {
+		// Soak's profile skips a group's first rebalance, which lasts this long by default. Members
+		// that join during it provoke a known bug.
+		settings := map[string]string{"group.initial.rebalance.delay.ms": "3000"}
+		maps.Copy(settings, plan.Settings)
+		plan.Settings = settings
 	}
 	plan.Search = scenario.Search{} // the search is a part of its own
 	if t.Part == searchPart {

@@ -14,6 +14,7 @@ import org.apache.kafka.common.serialization.*;
 public class Copier {
     static final Duration POLL = Duration.ofMillis(300), CLOSE = Duration.ofSeconds(3);
     static final int POLL_INTERVAL_MILLIS = 8000;
+    static final int LATE_MILLIS = 1000; // Kafka's first rebalance takes 3 s by default
     static final String ASSIGNORS = "org.apache.kafka.clients.consumer.";
 
     static String bootstrap, input, output, prefix, idempotence;
@@ -37,6 +38,9 @@ public class Copier {
             for (int seat = 0; seat < members; seat++) {
                 threads.add(new Thread(new Seat(parts[0], parts[1], seat, members, new Random(seeds.nextLong()))));
             }
+            if (parts[1].equals("mixed") && hasKIP848) {
+                threads.add(new Thread(new Seat(parts[0], parts[1], members, members, new Random(seeds.nextLong()))));
+            }
         }
         threads.forEach(Thread::start);
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in));
@@ -51,12 +55,16 @@ public class Copier {
         Runtime.getRuntime().halt(0); // a member that is still copying must not commit
     }
 
-    /** One member after the other has a seat. */
+    /**
+     * One member after the other has a seat. A mixed group begins with classic members. It has one
+     * more seat, for a single KIP-848 member that joins during their first rebalance.
+     */
     static class Seat implements Runnable {
         final String tag, mode;
         final int seat, members;
         final Random random;
         long leavesAt;
+        boolean isFirstMember = true;
         Producer<String, String> producer;
 
         Seat(String tag, String mode, int seat, int members, Random random) {
@@ -69,7 +77,8 @@ public class Copier {
 
         @Override
         public void run() {
-            while (!stopping) {
+            if (isLatecomer()) sleep(LATE_MILLIS);
+            while (!stopping && (isFirstMember || !isLatecomer())) {
                 leavesAt = System.currentTimeMillis() + (long) (changeMillis * members * (0.5 + random.nextDouble()));
                 try {
                     producer = newProducer();
@@ -83,7 +92,12 @@ public class Copier {
                     sleep(500);
                 }
                 closeProducer();
+                isFirstMember = false;
             }
+        }
+
+        boolean isLatecomer() {
+            return seat == members;
         }
 
         boolean stays() {
@@ -116,7 +130,8 @@ public class Copier {
         }
 
         Consumer<String, String> newConsumer() {
-            boolean isKIP848 = mode.equals("kip-848") || (mode.equals("mixed") && hasKIP848 && random.nextBoolean());
+            boolean prefersKIP848 = isFirstMember ? isLatecomer() : random.nextBoolean();
+            boolean isKIP848 = mode.equals("kip-848") || (mode.equals("mixed") && hasKIP848 && prefersKIP848);
             Map<String, Object> settings = clientSettings();
             settings.put("group.id", prefix + tag);
             settings.put("auto.offset.reset", "earliest");

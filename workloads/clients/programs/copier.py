@@ -13,6 +13,7 @@ SEED, CHANGE_SECONDS = int(sys.argv[5]), int(sys.argv[6]) / 1000
 IDEMPOTENCE, HAS_KIP848 = sys.argv[7] == "true", sys.argv[8] == "true"
 
 POLL, CLOSE, POLL_INTERVAL, BLOCK = 0.3, 4, 8, 15  # seconds
+LATE = 1  # Kafka's first rebalance takes 3 s by default
 
 settled, stopping = threading.Event(), threading.Event()
 
@@ -22,24 +23,29 @@ def say(line):
 
 
 class Seat:
-    """One member after the other has a seat."""
+    """One member after the other has a seat. A mixed group begins with classic members. It has one
+    more seat, for a single KIP-848 member that joins during their first rebalance."""
 
     def __init__(self, tag, mode, seat, members):
         self.tag, self.mode, self.seat, self.members = tag, mode, seat, members
         self.random = random.Random(f"{SEED} {tag} {seat}")
+        self.is_first_member, self.is_latecomer = True, seat == members
         self.leaves_at = 0
         self.batch = []
         self.member = None  # the group's metadata at the last assignment
 
     def run(self):
         copy = {"share": self.copy_in_share_group, "transactions": self.copy_in_transactions}.get(self.mode, self.copy_in_group)
-        while not stopping.is_set():
+        if self.is_latecomer:
+            time.sleep(LATE)
+        while not stopping.is_set() and (self.is_first_member or not self.is_latecomer):
             self.leaves_at = time.monotonic() + CHANGE_SECONDS * self.members * (0.5 + self.random.random())
             try:
                 copy()
             except Exception as error:
                 self.report(error)
                 time.sleep(0.5)
+            self.is_first_member = False
 
     def stays(self):
         return not stopping.is_set() and (settled.is_set() or time.monotonic() < self.leaves_at)
@@ -66,7 +72,8 @@ class Seat:
         return kafka.Producer(settings)
 
     def new_consumer(self):
-        is_kip848 = self.mode == "kip-848" or (self.mode == "mixed" and HAS_KIP848 and self.random.random() < 0.5)
+        prefers_kip848 = self.is_latecomer if self.is_first_member else self.random.random() < 0.5
+        is_kip848 = self.mode == "kip-848" or (self.mode == "mixed" and HAS_KIP848 and prefers_kip848)
         settings = self.client_settings()
         settings.update({
             "group.id": PREFIX + self.tag,
@@ -207,7 +214,8 @@ def main():
     threads = []
     for group in sys.argv[9:]:
         tag, mode, members = group.split(":")
-        threads += [threading.Thread(target=Seat(tag, mode, seat, int(members)).run) for seat in range(int(members))]
+        seats = int(members) + (1 if mode == "mixed" and HAS_KIP848 else 0)
+        threads += [threading.Thread(target=Seat(tag, mode, seat, int(members)).run) for seat in range(seats)]
     for thread in threads:
         thread.start()
     for _ in sys.stdin:
