@@ -18,6 +18,8 @@ import (
 
 const fetchBytes = 1 << 20
 
+var errNoRecords = errors.New("the leader sends no records")
+
 // finalRead reads each partition up to its last stable offset. It sends its own fetches: a consumer
 // does not tell how far it has come through aborted records. Then it waits for the readers.
 func (a *actor) finalRead(ctx context.Context, ends []history.StableOffset) error {
@@ -32,6 +34,9 @@ func (a *actor) finalRead(ctx context.Context, ends []history.StableOffset) erro
 			err := retry(ctx, func(ctx context.Context) error {
 				invoke := a.env.Now()
 				records, next, err := a.fetch(ctx, client, end.TopicPartition, from, fetchBytes)
+				if errors.Is(err, errNoRecords) && !a.env.Topics[0].Tiered { // a remote read may be late
+					records, next, err = a.skipWithheld(ctx, client, end, from)
+				}
 				if err == nil {
 					read := script.ReadOf(end.TopicPartition, records)
 					read.Final, from = true, next
@@ -51,8 +56,33 @@ func (a *actor) finalRead(ctx context.Context, ends []history.StableOffset) erro
 	return nil
 }
 
+// skipWithheld gets past aborted records on a server that drops them itself, and writes no markers.
+// A read of uncommitted records shows how far they reach. If a committed one is among them, the
+// checkers miss it, as any consumer would.
+func (a *actor) skipWithheld(
+	ctx context.Context, client *kgo.Client, end history.StableOffset, from int64,
+) (records []*kgo.Record, next int64, err error) {
+	const readUncommitted = 0
+	// Half the bytes keep this read within what the empty one has covered.
+	_, behind, err := a.fetchAt(ctx, client, readUncommitted, end.TopicPartition, from, fetchBytes/2)
+	if err != nil {
+		return nil, 0, err
+	}
+	records, next, err = a.fetch(ctx, client, end.TopicPartition, from, fetchBytes)
+	if errors.Is(err, errNoRecords) {
+		return nil, min(behind, end.Stable), nil
+	}
+	return records, next, err
+}
+
 // fetch asks a partition's leader for committed records. Without an error, next is above from.
 func (a *actor) fetch(ctx context.Context, client *kgo.Client, p history.TopicPartition, from int64, maxBytes int32) (records []*kgo.Record, next int64, err error) {
+	return a.fetchAt(ctx, client, request.ReadCommitted, p, from, maxBytes)
+}
+
+func (a *actor) fetchAt(
+	ctx context.Context, client *kgo.Client, isolation int8, p history.TopicPartition, from int64, maxBytes int32,
+) (records []*kgo.Record, next int64, err error) {
 	meta, err := a.admin.Metadata(ctx, p.Topic)
 	if err != nil {
 		return nil, 0, err
@@ -62,7 +92,7 @@ func (a *actor) fetch(ctx context.Context, client *kgo.Client, p history.TopicPa
 		return nil, 0, errors.New("it has no leader")
 	}
 	req := request.Fetch(maxBytes)
-	req.IsolationLevel = request.ReadCommitted
+	req.IsolationLevel = isolation
 	request.AddToFetch(req, p, from, maxBytes).CurrentLeaderEpoch = detail.LeaderEpoch
 	req.Topics[0].TopicID = meta.Topics[p.Topic].ID
 	response, err := client.Broker(int(detail.Leader)).Request(ctx, clientprotocol.Limited(req))
@@ -76,11 +106,14 @@ func (a *actor) fetch(ctx context.Context, client *kgo.Client, p history.TopicPa
 	if !answered {
 		return nil, 0, errors.New("the answer lacks the partition")
 	}
+	if isolation == request.ReadCommitted && answer.LastStableOffset <= from && len(answer.RecordBatches) == 0 {
+		return nil, 0, errors.New("the leader's last stable offset is behind") // as after a failover
+	}
 	answer.AbortedTransactions = distinct(answer.AbortedTransactions)
 	options := kgo.ProcessFetchPartitionOpts{Offset: from, IsolationLevel: kgo.ReadCommitted(), Topic: p.Topic, Partition: p.Partition}
 	got, next := kgo.ProcessFetchPartition(options, &answer, decompress.Franz{}, nil)
 	if got.Err == nil && next <= from {
-		got.Err = errors.New("the leader sends no records")
+		got.Err = errNoRecords
 	}
 	return got.Records, next, got.Err
 }
