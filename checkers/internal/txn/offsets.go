@@ -16,7 +16,10 @@ const noOffset = -1
 
 // finalOffsets are the last final fetches of each group, and what earlier ones have shown. Only a
 // fetch with require_stable counts: another may come before the markers of a committed transaction.
+// If the server's versions lack that flag, a final fetch counts once all transactions have ended.
 type finalOffsets struct {
+	allEnded bool // each transactional id was initialised anew, which waits for its markers
+
 	fetch  map[string]*history.Operation
 	offset map[groupInput]int64
 	shown  map[inputOffset]*shownOffset
@@ -46,8 +49,11 @@ func (a groupInput) compare(b groupInput) int {
 }
 
 func (f *finalOffsets) add(op *history.Operation) {
+	if look, is := op.Payload().(*history.StableOffsetsOp); is && look.Ended != 0 {
+		f.allEnded = true
+	}
 	p, ok := op.Payload().(*history.OffsetFetchOp)
-	if !ok || !p.Stable || op.Outcome != history.OK {
+	if !ok || !f.isStable(p) || op.Outcome != history.OK {
 		return
 	}
 	if f.fetch == nil {
@@ -64,6 +70,12 @@ func (f *finalOffsets) add(op *history.Operation) {
 			f.shown[key] = &shownOffset{fetch: op}
 		}
 	}
+}
+
+func (f *finalOffsets) isStable(fetch *history.OffsetFetchOp) bool {
+	const firstWithFlag = 7
+	lacksFlag := 0 < fetch.Version && fetch.Version < firstWithFlag
+	return fetch.Stable || lacksFlag && fetch.Final && f.allEnded
 }
 
 // of is noOffset for a partition that no answer names: a fetch of all offsets leaves those out.

@@ -198,6 +198,15 @@ func TestTransactionalOffsetsCountAsRecords(t *testing.T) {
 			after(2, committed)(s)
 			s.fetched.Stable = false
 		}),
+		txnOpen("an older fetch may be stale too", "could not be fetched", func(s *txnStory) {
+			after(2, committed)(s)
+			s.fetched.Stable, s.fetched.Version = false, 5
+		}),
+		txnBroken("an older fetch after all transactions have ended", judge.KindTxnOffsetLost, "", func(s *txnStory) {
+			after(2, committed)(s)
+			s.add("admin", &history.StableOffsetsOp{Ended: 1})
+			s.fetched.Stable, s.fetched.Version = false, 5
+		}),
 	)
 }
 
