@@ -32,12 +32,13 @@ func outcomeOf(folder *results.Folder, r *checkers.Report) Outcome {
 	r = r.WithoutSettings()
 	o.Observation = observe.Run(folder.Path(), run, r)
 	o.Judged.Checkers = nil // in a hunt, only repeats show that a failure is absent
-	o.Judged.MissedMinimums = observe.MissedMinimums(r)
+	faults := report.ReadFaults(folder.Path())
+	o.Judged.MissedMinimums, o.Judged.Faults = observe.MissedMinimums(r), confirmedKinds(faults)
 	if o.isWhole && r.HarnessError == "" && !run.OnlySearches() {
 		o.Judged.Decided = observe.DecidedCheckers(r)
 	}
 	o.Starved = checkers.BlamesMachine(narrate.Excuses(r))
-	o.Situations = situationsOf(run, r, report.ReadFaults(folder.Path()))
+	o.Situations = situationsOf(run, r, faults)
 	if run.Server != nil && len(run.Server.To) == 0 {
 		o.Version = run.Server.Version
 	}
@@ -91,6 +92,15 @@ func isOfFormerRelease(f *checkers.Failure, r *checkers.Report, server *history.
 		}
 	}
 	return named > 0 && named == f.Violations && !f.Rank.IsGrave()
+}
+
+func confirmedKinds(faults []history.Fault) (kinds []string) {
+	for _, f := range faults {
+		if f.Proven() && !slices.Contains(kinds, f.Kind) {
+			kinds = append(kinds, f.Kind)
+		}
+	}
+	return kinds
 }
 
 func cameToItsEnd(run *history.Run) bool {

@@ -50,7 +50,7 @@ var parts = []partInfo{
 	{name: probePart, unit: "check", usual: 10 * time.Second, proof: "the probe"},
 	{name: searchPart, unit: "seed", share: 2, usual: 15 * time.Second, proof: "the search"},
 	{name: defaultPart, unit: "seed", share: 0.5, usual: 4 * time.Minute, proof: "a run under faults"},
-	{name: reducedPart, unit: "seed", share: 0.5, usual: 4 * time.Minute},
+	{name: reducedPart, unit: huntreport.UnitOfReductions, share: 0.5, usual: 4 * time.Minute},
 	{name: familiesPart, unit: "seed", share: 1, usual: 3 * time.Minute},
 	{name: clientsPart, unit: "seed", share: 0.5, usual: 150 * time.Second},
 	{name: extremesPart, unit: "value", share: 2, usual: time.Minute, survey: 90 * time.Second},

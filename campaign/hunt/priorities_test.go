@@ -142,19 +142,48 @@ func TestARunWithAGapIsCleanIfItCameAsFarAsTheFailedOne(t *testing.T) {
 	s.wantComparisons(s.hunt(time.Hour), "inconclusive: records-lost after kill undecided")
 }
 
-func TestTheBaselinesRunsCountForALaterSuspectOfTheirSchedule(t *testing.T) {
+func TestTheBaselinesRunsCountForALaterSuspectOfTheirSeed(t *testing.T) {
 	s := withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill")}}, nil)
-	s.change = besideOldBugs(nil)
-	s.hunt(time.Hour)
-	s.build, s.bugs = "second", bugsByPart{defaultPart: {lossAfter("pause")}}
-	s.killAfter = 1
-	s.hunt(time.Hour)
-	s.killAfter = 0
-	r := s.hunt(5 * time.Minute) // too short for any repeat
-	at := slices.IndexFunc(r.Findings(), func(f huntreport.Finding) bool { return f.Cause == "pause" })
-	if at < 0 || r.Findings()[at].OnBaseline.Of < track.RareAfter {
-		t.Errorf("the findings are %+v", r.Findings())
+	repeats := 0
+	s.change = func(task *Task, o *Outcome) {
+		besideOldBugs(nil)(task, o)
+		if repeats += btoi(task.Repeat != nil && !task.OnBaseline); repeats == 2 && task.Repeat != nil && !task.OnBaseline {
+			o.Findings = append(o.Findings, lossAfter("pause"))
+			o.Findings[1].Folder = o.Folder
+		}
 	}
+	findings := s.hunt(time.Hour).Findings()
+	baselineRunsOf := func(cause failure.Cause) int {
+		return findings[slices.IndexFunc(findings, func(f huntreport.Finding) bool { return f.Cause == cause })].OnBaseline.Of
+	}
+	if first, later := baselineRunsOf("kill"), baselineRunsOf("pause"); later != first {
+		t.Errorf("%d runs of the baseline count for the first suspect, and %d for the later one", first, later)
+	}
+}
+
+func TestRunsOfOtherSeedsSayNothingAboutAFailure(t *testing.T) {
+	hang := failure.Finding{Name: named("no-recovery"), Checker: ofFaults.Checker, Rank: failure.Hang}
+	s := withBaseline(t, nil, nil)
+	s.change = besideOldBugs(nil)
+	for range 2 * track.RareAfter {
+		s.hunt(5 * time.Minute) // each makes its default run on both builds
+	}
+	s.bugs = bugsByPart{defaultPart: {hang}}
+	s.baselineBugs = s.bugs
+	s.wantComparisons(s.hunt(time.Hour), "holds: no-recovery old")
+}
+
+func TestACheckThatAnOlderProbeLackedIsNoNewFeature(t *testing.T) {
+	added := failure.Finding{Name: named("probe:added"), Rank: failure.FailingRequest, Versions: []int16{0}}
+	s := withBaseline(t, nil, nil)
+	s.hunt(5 * time.Minute)
+	s.bugs = bugsByPart{probePart: {added}}
+	s.change = func(task *Task, o *Outcome) {
+		if task.OnBaseline && task.Like == probePart {
+			o.Judged.Checks["added"] = added.Versions
+		}
+	}
+	s.wantComparisons(s.hunt(10*time.Minute), "violated: probe:added new")
 }
 
 func TestOneSlowProbeOfTheBaselineShowsNoFix(t *testing.T) {

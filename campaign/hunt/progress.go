@@ -133,7 +133,7 @@ func (p *progress) countRun(t *Task, o *Outcome, fresh firstSeenCounts) {
 	switch p.unit {
 	case "check":
 		today.Tried = len(o.Judged.Checks)
-	case "seed":
+	case "seed", huntreport.UnitOfReductions:
 		today.Tried++
 		today.Seeds = append(today.Seeds, t.Seed)
 	}

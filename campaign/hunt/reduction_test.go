@@ -106,3 +106,17 @@ func TestEachReductionLeavesAValidScenarioWithLess(t *testing.T) {
 		}
 	}
 }
+
+func TestReducedRunsThatEndEarlyCostNoVerdict(t *testing.T) {
+	s := withBaseline(t, bugsByPart{defaultPart: {deadlock}}, bugsByPart{defaultPart: {deadlock}})
+	stops := stopsUnless(s, func(reduction) bool { return false })
+	s.change = func(task *Task, o *Outcome) {
+		if task.Part == defaultPart && task.Seed > 1 {
+			miss(o)
+		}
+		stops(task, o)
+	}
+	if r := s.hunt(3 * time.Hour); r.Verdict != listing.Holds || s.tasksOf(reducedPart) == 0 {
+		t.Errorf("after %d reduced runs: %s", s.tasksOf(reducedPart), r.Sentence)
+	}
+}

@@ -163,7 +163,7 @@ func (f *trackedFailure) parts() (names []string) {
 func (f *trackedFailure) repeatTakes() time.Duration {
 	takes := f.estimateRepeat()
 	for _, repeat := range f.Repeats(f.example.Folder) {
-		if repeat.SaysBeside(&f.example.Run.Judged, &f.Sought) == failure.Unjudged {
+		if repeat.SaysBeside(&f.example.Run.Observation, &f.Sought) == failure.Unjudged {
 			takes = max(takes, repeat.Took)
 		} else {
 			takes = repeat.Took
@@ -221,7 +221,7 @@ func (p *Plan) repeatsToday(f *trackedFailure, onBaseline bool) (today repeatsTo
 		if t.OnBaseline != onBaseline || !t.looksFor(f) {
 			continue
 		}
-		answer := o.SaysBeside(&f.example.Run.Judged, &f.Sought)
+		answer := o.SaysBeside(&f.example.Run.Observation, &f.Sought)
 		hasAnswer := answer == failure.Shown || answer == failure.Clean || (answer == failure.NotOffered && onBaseline)
 		// In a comparison, another failure often spoils one run under faults, and spares the next.
 		// Such repeats are counted apart, as more of them are worth making.

@@ -45,23 +45,14 @@ type Task struct {
 	isMinor bool
 }
 
-// schedule names the load and the faults of the task's run; see failure.Scope.Schedule.
+// schedule names the load and the faults of the task's run; see failure.Scope.Schedule. It has the
+// seed, as a failure may need what only that seed draws.
 func (t *Task) schedule() string {
-	name := string(t.kind())
-	if t.Avoid {
-		name += ", without known bugs"
-	}
 	switch t.kind() {
 	case repeatPart:
 		return t.repeatedSchedule
-	case defaultPart, clientsPart:
-		return name
-	case reducedPart:
-		return name + ", " + t.Reduction.words()
-	case upgradePart, oldAgePart: // each other seed has another shape
-		return fmt.Sprintf("%s, shape %d", name, t.Seed%2)
-	case randomPart, pointsPart:
-		return fmt.Sprintf("%s, seed %d", name, t.Seed)
+	case defaultPart, reducedPart, clientsPart, upgradePart, oldAgePart, randomPart, pointsPart:
+		return fmt.Sprintf("%s, seed %d, avoid %t, %s", t.kind(), t.Seed, t.Avoid, t.Reduction.words())
 	default:
 		return ""
 	}

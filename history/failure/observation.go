@@ -48,18 +48,8 @@ type Scope struct {
 	// failures and gaps. MissedMinimums has the count of each measure of coverage that fell short.
 	Decided        []string         `json:"decided,omitempty"`
 	MissedMinimums map[string]int64 `json:"missed_minimums,omitempty"`
-}
-
-// cameAsFarAs reports whether each minimum that a run has missed was missed by another run too, and
-// by nearly as much.
-func (s *Scope) cameAsFarAs(other *Scope) bool {
-	for measure, count := range s.MissedMinimums {
-		otherCount, wasMissed := other.MissedMinimums[measure]
-		if !wasMissed || 10*count < 9*otherCount {
-			return false
-		}
-	}
-	return true
+	// Faults are the kinds of which the run has confirmed one.
+	Faults []string `json:"faults,omitempty"`
 }
 
 // Gap is something that was asked, and not judged.
@@ -98,20 +88,38 @@ func (o *Observation) Says(sought *Finding) Answer {
 	return Unjudged
 }
 
-// SaysBeside is Says for a comparison with the run that has shown the failure, whose scope is
-// failed. A server with many bugs never has a run without a gap. So a run of the same schedule is
-// clean too if it has covered as much as the failed one, and the failure's checker has a verdict.
-func (o *Observation) SaysBeside(failed *Scope, sought *Finding) Answer {
+// SaysBeside is Says for a comparison with the run that has shown the failure. A server with many
+// bugs never has a run without a gap. So a run of the same schedule is clean too if it has covered
+// as much as the failed one, and the failure's checker has a verdict.
+func (o *Observation) SaysBeside(failed *Observation, sought *Finding) Answer {
 	if answer := o.Says(sought); answer != Unjudged {
 		return answer
 	}
-	isAlike := failed.Schedule != "" && o.Judged.Schedule == failed.Schedule
+	isAlike := failed.Judged.Schedule != "" && o.Judged.Schedule == failed.Judged.Schedule
 	isDecided := slices.Contains(o.Judged.Decided, sought.Checker)
 	mayBeHidden := slices.ContainsFunc(o.Findings, func(other Finding) bool { return other.mayInclude(sought) })
-	if isAlike && o.Judged.cameAsFarAs(failed) && isDecided && !mayBeHidden {
+	if isAlike && o.cameAsFarAs(failed) && isDecided && !mayBeHidden {
 		return Clean
 	}
 	return Unjudged
+}
+
+// cameAsFarAs reports whether a run has had each kind of fault that another had, has left out no
+// further part, and has missed only the minimums that the other missed, by nearly as much.
+func (o *Observation) cameAsFarAs(other *Observation) bool {
+	for measure, count := range o.Judged.MissedMinimums {
+		otherCount, wasMissed := other.Judged.MissedMinimums[measure]
+		if !wasMissed || 10*count < 9*otherCount {
+			return false
+		}
+	}
+	for _, gap := range o.Gaps {
+		isShared := slices.ContainsFunc(other.Gaps, func(g Gap) bool { return g.Name == gap.Name })
+		if gap.Name != "" && !isShared {
+			return false
+		}
+	}
+	return isSubset(other.Judged.Faults, o.Judged.Faults)
 }
 
 // answerOfCheck says why a probe lacks a wrong result: the check has passed, could not be made, or

@@ -54,7 +54,7 @@ func TestWhichFindingsAreTheSameFailure(t *testing.T) {
 func TestARunBesideOtherFailuresIsCleanOnlyIfItCouldHaveShownTheSoughtOne(t *testing.T) {
 	lost, stopped := Signature{Checker: "acked-records", Kind: "lost"}, Signature{Checker: "liveness", Kind: "stopped"}
 	sought := Finding{Name: Name{ID: "records-lost", Cause: "kill"}, Checker: lost.Checker, Signatures: []Signature{lost}}
-	failed := Scope{Schedule: "default run", MissedMinimums: map[string]int64{"aborts": 4}}
+	failed := Observation{Judged: Scope{Schedule: "default run", MissedMinimums: map[string]int64{"aborts": 4}, Faults: []string{"kill"}}}
 	beside := func(other Finding) func(*Observation) {
 		return func(o *Observation) { o.Findings = []Finding{other} }
 	}
@@ -66,13 +66,15 @@ func TestARunBesideOtherFailuresIsCleanOnlyIfItCouldHaveShownTheSoughtOne(t *tes
 		"another schedule":         {func(o *Observation) { o.Judged.Schedule = "upgrade" }, Unjudged},
 		"fewer faults":             {func(o *Observation) { o.Judged.MissedMinimums = map[string]int64{"faults": 9} }, Unjudged},
 		"stopped earlier":          {func(o *Observation) { o.Judged.MissedMinimums = map[string]int64{"aborts": 1} }, Unjudged},
+		"its kill has failed":      {func(o *Observation) { o.Judged.Faults = nil }, Unjudged},
+		"without idempotence":      {func(o *Observation) { o.Gaps = []Gap{{Name: "idempotence"}} }, Unjudged},
 		"its checker is undecided": {func(o *Observation) { o.Judged.Decided = nil }, Unjudged},
 		"an unrelated failure":     {beside(Finding{Name: Name{ID: "stop"}, Signatures: []Signature{stopped}}), Clean},
 		"a loss of another cause":  {beside(Finding{Name: Name{ID: sought.ID, Cause: "pause"}}), Clean},
 		"as a consequence":         {beside(Finding{Name: Name{ID: "stop"}, Signatures: []Signature{stopped, lost}}), Unjudged},
 		"as a known bug":           {beside(Finding{Name: Name{ID: sought.ID, KnownBug: "KAFKA-1"}}), Unjudged},
 	} {
-		o := Observation{Judged: failed}
+		o := failed
 		o.Judged.Decided = []string{lost.Checker}
 		if c.change(&o); o.SaysBeside(&failed, &sought) != c.want {
 			t.Errorf("%s: the answer is %d, want %d", name, o.SaysBeside(&failed, &sought), c.want)

@@ -92,6 +92,9 @@ type RunCount struct {
 // UnitOfRepeats is that of the parts which look for failures that were seen before.
 const UnitOfRepeats = "failure"
 
+// UnitOfReductions is that of the part which looks behind a failure that ends runs early.
+const UnitOfReductions = "reduced run"
+
 // Part is what one part of the hunt has done.
 type Part struct {
 	Name    string                  `json:"name"`

@@ -43,7 +43,9 @@ func (r *Result) gaps() (gaps []failure.Gap) {
 		gaps = append(gaps, failure.Gap{What: what + r.whyNoProof(missing[0])})
 	}
 	for _, p := range r.Parts {
-		if p.Unit != UnitOfRepeats { // a repeat without a verdict leaves its failure undecided instead
+		// A repeat without a verdict leaves its failure undecided instead. Reduced runs are expected to
+		// end early, and the whole runs beside them count.
+		if p.Unit != UnitOfRepeats && p.Unit != UnitOfReductions {
 			gaps = append(gaps, listing.TooFewJudged("runs of the part "+p.Name, p.JudgedInFull(), p.AllRuns())...)
 		}
 	}

@@ -126,7 +126,7 @@ func (r *Record) Trial(example *Sighting, baseline Baseline, isAccepted func(*Si
 		AllowedDoubt: r.allowedDoubt(baselineSightings),
 	}
 	for _, repeat := range r.runsLike(example) {
-		answer := repeat.SaysBeside(&example.Run.Judged, &r.Sought)
+		answer := repeat.SaysBeside(&example.Run.Observation, &r.Sought)
 		switch {
 		case failedHere[repeat]:
 			t.Here.Shown++
@@ -160,6 +160,7 @@ func (t *Trial) countOnBaseline(answer failure.Answer, repeat *Entry, sought fai
 	switch {
 	case answer != failure.NotOffered:
 		t.Baseline.Count(answer)
+		t.Lacking = "" // an earlier probe may have come from a release of Soak without this check
 	case repeat.Says(&inAnyVersion) == failure.Shown:
 		t.Baseline.Shown++
 	default:
@@ -229,7 +230,7 @@ func (x *index) alwaysShows(s *Sighting) bool {
 	var seen Evidence
 	for _, e := range x.bySchedule[s.Run.Judged.Schedule] {
 		if e.Files == s.Run.Files {
-			seen.Count(e.SaysBeside(&s.Run.Judged, &s.Finding))
+			seen.Count(e.SaysBeside(&s.Run.Observation, &s.Finding))
 		}
 	}
 	return seen.Shown > 1 && seen.Clean == 0
