@@ -242,6 +242,9 @@ func (l *Loop) Topics() []history.TopicInfo {
 	for _, t := range l.s.Topics {
 		info := t.Info(l.brokers())
 		info.Assigned, info.Configs = l.assigned(t), t.Configs()
+		if l.setup.withoutMinimum && t.Replication == 1 { // the workloads' topics would be refused too
+			delete(info.Configs, "min.insync.replicas")
+		}
 		l.run.Final.Amend(&info)
 		out = append(out, info)
 	}

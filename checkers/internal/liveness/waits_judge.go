@@ -276,7 +276,7 @@ func (c *progress) unknowns(w wait, span judge.Window) (pleas []judge.Grounds) {
 		plead(judge.ExcuseOtherClients, "other clients may have held the group up")
 	case !t.OtherClients && !t.OwnCluster:
 		plead(judge.ExcuseUnknownCause, unseenCause)
-	case !judge.OutageBounds.In(c.Run) && !c.neverEnds(w, span) && !w.pace.HasConstantError(span):
+	case !judge.OutageBounds.In(c.Run) && !c.neverEnds(w, span):
 		plead(judge.ExcuseUnknownCause, "how fast this cluster must be is not known")
 	}
 	if w.refusal != nil {
