@@ -22,6 +22,9 @@ func HitsSoFar(s Spec, n int64) string {
 	if n != 1 {
 		what += "s"
 	}
+	if s.Request == history.EachRequest {
+		return fmt.Sprintf("%d %s %s", n, what, done)
+	}
 	return fmt.Sprintf("%d %s %s %s", n, s.Request, what, done)
 }
 

@@ -131,6 +131,14 @@ func ofRequests(more ...Field) []Field {
 	return append([]Field{{Name: "request", Example: string(history.RequestProduce)}, every}, more...)
 }
 
+// onceEach refuses a fault of each request that would let no retry pass.
+func onceEach(p Parameters) (field, why, hint string) {
+	if p.Request == history.EachRequest && p.Every == 0 {
+		return "every", "request: each needs every, or no request would ever pass", "every: 1m"
+	}
+	return "", "", ""
+}
+
 func ofDelays() []Field {
 	return ofRequests(Field{Name: "by", Optional: true}, Field{Name: "jitter", Optional: true})
 }
@@ -366,6 +374,8 @@ var kinds = []Kind{
 		Fields: ofRequests(Field{Name: "by", Example: "500ms", Low: 10 * time.Millisecond, High: 6 * time.Second}, Field{Name: "jitter", Optional: true}),
 		Problem: func(p Parameters) (field, why, hint string) {
 			switch {
+			case p.Request == history.EachRequest:
+				return "request", "request: each cannot be late, as many requests are not safe then", "kind: answer-drop"
 			case p.By <= 0:
 				return "by", "by: nothing would be late", "by: 500ms"
 			case p.By > maxLate:
@@ -379,12 +389,12 @@ var kinds = []Kind{
 		Name: RequestDrop, Title: "dropped request", Class: Intercepting, Needs: Tap, Fate: history.FateDropped, State: "requests dropped", Targets: UsuallyAll, Low: requested,
 		What:   "a request never reaches the node, and its connection breaks (request: OffsetCommit, every: 1s)",
 		Why:    "the client cannot tell whether it took effect: nothing may count on it",
-		Fields: ofRequests(),
+		Fields: ofRequests(), Problem: onceEach,
 	}, {
 		Name: AnswerDrop, Title: "dropped answer", Class: Intercepting, Needs: Tap, Fate: history.FateAnswerDropped, State: "answers dropped", Targets: UsuallyAll, Low: requested,
 		What:   "the node carries a request out, and the connection breaks before the response (request: Produce, every: 1s)",
 		Why:    "the client sends it again: it must not take effect twice",
-		Fields: ofRequests(),
+		Fields: ofRequests(), Problem: onceEach,
 	}, {
 		Name: RequestDelay, Title: "delayed request", Class: Intercepting, Needs: ForeignTap, Fate: history.FateDelayed, State: "requests delayed", Targets: UsuallyAll,
 		What:   "a request of your own client waits on an open connection, until healed or for some time (request: OffsetCommit, by: 2s)",

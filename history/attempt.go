@@ -28,7 +28,10 @@ const (
 	RequestEndTxn          Request = "EndTxn"
 )
 
-// Requests lists them all.
+// EachRequest has a fault hit every type of request but those that open a connection.
+const EachRequest Request = "each"
+
+// Requests lists the single types.
 func Requests() []Request {
 	return []Request{
 		RequestProduce, RequestFetch, RequestFindCoordinator, RequestJoinGroup, RequestSyncGroup, RequestHeartbeat,

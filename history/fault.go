@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -54,7 +55,7 @@ func (f *Fault) Proven() bool { return f.Effective != 0 }
 // Hinders reports whether the fault can explain trouble of a client that sends these requests. A
 // fault of nodes or links always can.
 func (f *Fault) Hinders(requests ...Request) bool {
-	return f.Request == "" || slices.Contains(requests, f.Request)
+	return f.Request == "" || slices.Contains(requests, f.Request) || (f.Request == EachRequest && len(requests) > 0)
 }
 
 // PlainWrite lists the requests that a write outside of transactions depends on.
@@ -149,6 +150,8 @@ func (f *Fault) words(target string) string {
 		words += " of " + late[0].Words()
 	case f.ClientID != "":
 		words += fmt.Sprintf(" of %s from %s to %s", f.Request, f.ClientID, who)
+	case f.Request == EachRequest:
+		words += " of each request to " + cmp.Or(who, "all nodes")
 	case f.Request != "" && who != "":
 		words += fmt.Sprintf(" of %s to %s", f.Request, who)
 	case who != "":
@@ -179,4 +182,6 @@ type Evidence struct {
 	Outcomes string `json:"outcomes,omitempty"`
 	// Message is the one between two nodes that What is about.
 	Message *LateMessage `json:"message,omitempty"`
+	// Requests are the types of request that a fault of EachRequest has hit.
+	Requests []string `json:"requests,omitempty"`
 }

@@ -25,6 +25,7 @@ import (
 
 	"soak/chaos"
 	"soak/history"
+	"soak/history/traffic"
 	"soak/internal/kafka/tap"
 )
 
@@ -81,6 +82,9 @@ func (f *Faults) add(s chaos.Spec, begun *tap.Fault) *fault {
 }
 
 func keyOf(r history.Request) (key int16, known bool) {
+	if r == history.EachRequest {
+		return tap.EachKey, true
+	}
 	for key := range int16(kmsg.MaxKey + 1) {
 		if strings.EqualFold(kmsg.NameForKey(key), string(r)) { // kmsg writes InitProducerID
 			return key, true
@@ -130,6 +134,9 @@ func (f *fault) heal(ctx context.Context) ([]history.Evidence, error) {
 		what += fmt.Sprintf(", and %d never arrived because the client had left", n.Abandoned)
 	}
 	after := history.Evidence{Time: time.Now().UnixNano(), Phase: "after", What: what, Count: count}
+	if f.spec.Request == history.EachRequest {
+		after.Requests = traffic.Names(f.Keys())
+	}
 	if f.spec.Foreign {
 		return append(f.first(), after), nil
 	}

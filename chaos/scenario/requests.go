@@ -102,7 +102,7 @@ func (w Workloads) commits() bool {
 
 // requestNames lists what a fault can hit. A user's clients also send what no workload records.
 func requestNames(foreign bool) []string {
-	var names []string
+	names := []string{string(history.EachRequest)}
 	if foreign {
 		names = []string{"Metadata", "ListOffsets"}
 	}
@@ -119,6 +119,8 @@ func (w Workloads) sends(r history.Request) (may bool, hint string) {
 	groups, transactions := w.uses(workload.Groups), w.uses(workload.Transactions)
 	members, pipeline := w.hasMembers(workload.Groups), w.hasMembers(workload.Transactions)
 	switch r {
+	case history.EachRequest:
+		return true, ""
 	case history.RequestProduce:
 		may, hint = w.Produce.Rate > 0 || w.Autocreate.PerMinute > 0 || transactions, "produce"
 	case history.RequestFetch:

@@ -8,6 +8,7 @@ import (
 	"soak/chaos"
 	"soak/chaos/runloop"
 	"soak/history"
+	"soak/internal/kafka/tap"
 )
 
 // fault is an injected fault. As on real clusters, it is confirmed only when a message, a call or a
@@ -88,7 +89,7 @@ func (s *sim) effectOf(k chaos.Kind) (e effect, known bool) {
 	return effect{heal: s.over}, false
 }
 
-func armTap(f *fault) { f.requests = &intercepting{spared: map[string]int64{}} }
+func armTap(f *fault) { f.requests = &intercepting{spared: map[tap.Sender]int64{}} }
 
 // proofLimit is how long a fault waits for something that meets it. Then it is given up, as on real
 // clusters.

@@ -10,6 +10,8 @@ import (
 	"soak/chaos"
 	"soak/chaos/sim/internal/simclient"
 	"soak/history"
+	"soak/history/traffic"
+	"soak/internal/kafka/tap"
 )
 
 // Faults of requests do here what internal/kafka/tap does to real clients.
@@ -23,8 +25,9 @@ const (
 
 // intercepting is the state of a fault of requests.
 type intercepting struct {
-	spared        map[string]int64 // until when, by client; for look-ups only
+	spared        map[tap.Sender]int64 // until when; for look-ups only
 	hit, answered int64
+	keys          []int16 // of the requests that it has hit
 }
 
 // hitRequest is a late request, or one whose answer is to be dropped, until its node has answered.
@@ -33,6 +36,7 @@ type hitRequest struct {
 	conn   clientConn
 	req    *core.ClientRequest
 	corr   int32
+	key    int16
 	held   bool // late, and not sent on yet
 	actors bool // an actor records what comes of it
 }
@@ -47,7 +51,7 @@ func (s *sim) intercept(o *simclient.Out, c clientConn, req *core.ClientRequest)
 	if f == nil {
 		return false
 	}
-	h := &hitRequest{by: f, conn: c, req: req, corr: o.Corr}
+	h := &hitRequest{by: f, conn: c, req: req, corr: o.Corr, key: o.Req.Key()}
 	switch chaos.KindOf(f.spec.Kind).Fate {
 	case history.FateAnswerDropped:
 		s.hit = append(s.hit, h)
@@ -60,7 +64,7 @@ func (s *sim) intercept(o *simclient.Out, c clientConn, req *core.ClientRequest)
 	default:
 		s.clients.Befall(s.now, c.id, o.Corr, history.FateDropped, 0)
 	}
-	s.countHit(f)
+	s.countHit(h)
 	s.breakConn(c)
 	return true
 }
@@ -68,20 +72,26 @@ func (s *sim) intercept(o *simclient.Out, c clientConn, req *core.ClientRequest)
 // hitBy returns the first fault that hits a request, nil if none does.
 func (s *sim) hitBy(o *simclient.Out) *fault {
 	for _, f := range s.active {
-		r := f.requests
-		if r == nil || !slices.Contains(f.spec.Nodes, o.Node) || s.now < r.spared[o.Client] ||
-			!strings.EqualFold(kmsg.NameForKey(o.Req.Key()), string(f.spec.Request)) {
+		r, from := f.requests, tap.Sender{Client: o.Client, Key: o.Req.Key()}
+		if r == nil || !slices.Contains(f.spec.Nodes, o.Node) || s.now < r.spared[from] {
 			continue
 		}
-		r.spared[o.Client] = s.now + int64(f.spec.Every)
+		isNamed := strings.EqualFold(kmsg.NameForKey(from.Key), string(f.spec.Request))
+		if !isNamed && (f.spec.Request != history.EachRequest || !tap.HitsKey(tap.EachKey, from.Key)) {
+			continue
+		}
+		r.spared[from] = s.now + int64(f.spec.Every)
 		return f
 	}
 	return nil
 }
 
-func (s *sim) countHit(f *fault) {
-	f.requests.hit++
-	s.proveByHits(f)
+func (s *sim) countHit(h *hitRequest) {
+	r := h.by.requests
+	if r.hit++; !slices.Contains(r.keys, h.key) {
+		r.keys = append(r.keys, h.key)
+	}
+	s.proveByHits(h.by)
 }
 
 // proveByHits confirms a fault by its first hit. In a patient run a late request must have been
@@ -164,7 +174,7 @@ func (s *sim) interceptAnswer(conn simclient.Conn, corr int32, resp kmsg.Respons
 		return broken
 	default:
 		h.actors = s.clients.Befall(s.now, conn, corr, history.FateAnswerDropped, 0)
-		s.countHit(h.by)
+		s.countHit(h)
 		s.breakConn(h.conn)
 	}
 	if h.actors {
@@ -186,6 +196,9 @@ func (s *sim) passRequests(f *fault) {
 	s.when(func() bool { return !slices.ContainsFunc(s.hit, of) }, 0, func() {
 		what, count := chaos.HitsInAll(f.spec, f.requests.hit, f.requests.answered)
 		f.see("after", what, count, s.now)
+		if f.spec.Request == history.EachRequest {
+			f.evidence[len(f.evidence)-1].Requests = traffic.Names(f.requests.keys)
+		}
 		s.over(f)
 	})
 }

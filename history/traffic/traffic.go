@@ -36,6 +36,15 @@ func (r Request) String() string {
 	return kmsg.NameForKey(int16(r))
 }
 
+// Names lists types of request by their keys, in alphabetical order.
+func Names(keys []int16) (names []string) {
+	for _, key := range keys {
+		names = append(names, Request(key).String())
+	}
+	slices.Sort(names)
+	return names
+}
+
 // MarshalText implements encoding.TextMarshaler.
 func (r Request) MarshalText() ([]byte, error) { return []byte(r.String()), nil }
 

@@ -40,7 +40,7 @@ func (s *Shared) Serve(seconds ServedSeconds, at Position, instant int64) {
 // cannotFetch reports whether a fault hit the consumers themselves at an instant.
 func (s *Shared) cannotFetch(at int64) bool {
 	return slices.ContainsFunc(s.Faults(), func(f *history.Fault) bool {
-		return (chaos.Does(f.Kind, chaos.Crashing) || f.Request == history.RequestFetch) && Touches(f, at)
+		return (chaos.Does(f.Kind, chaos.Crashing) || f.Request != "" && f.Hinders(history.RequestFetch)) && Touches(f, at)
 	})
 }
 

@@ -35,8 +35,8 @@ func RequestsOf(op *history.Operation) []history.Request {
 		return []history.Request{history.RequestProduce}
 	case op.Consume != nil:
 		return []history.Request{history.RequestFetch}
-	case op.Meta != nil:
-		return nil
+	case op.Meta != nil: // no fault names its requests
+		return []history.Request{history.EachRequest}
 	}
 	return history.Requests()
 }

@@ -51,7 +51,7 @@ func newLink(broker net.Conn, addr string, t *Tap, hangUp func(late bool)) *link
 // exchange is a request on its way to its answer.
 type exchange struct {
 	correlation uint32
-	client      string
+	from        Sender
 	fault       *Fault        // may be nil
 	wait        time.Duration // for which the fault is to hold it or its answer
 	late        time.Duration // for which it was held
@@ -89,7 +89,7 @@ func (l *link) send(frame []byte) error {
 		return l.write(frame)
 	}
 	r.Addr = l.addr
-	x := &exchange{correlation: r.correlation, client: r.Client}
+	x := &exchange{correlation: r.correlation, from: Sender{r.Client, r.Key}}
 	if l.observer != nil {
 		x.done = l.observer(&r)
 	}
@@ -178,7 +178,7 @@ func (l *link) settle(x *exchange, rest []byte) (passes bool) {
 		return true
 	}
 	broken, _ := l.state() // then no client would notice a delay
-	if x.ofAnswer() && (broken && x.fate() == history.FateAnswerDelayed || !x.fault.hitAnswer(x.client, l.addr)) {
+	if x.ofAnswer() && (broken && x.fate() == history.FateAnswerDelayed || !x.fault.hitAnswer(x.from, l.addr)) {
 		x.fault = nil
 	}
 	x.report(rest)

@@ -16,6 +16,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+
 	"soak/history"
 )
 
@@ -60,10 +62,25 @@ func (t *Tap) Dial(dial Dial) Dial {
 	}
 }
 
+// EachKey stands for every type of request, except those by which a client opens a connection.
+const EachKey = -1
+
+// HitsKey reports whether a rule for one key, which may be EachKey, hits a request with another.
+func HitsKey(ofRule, ofRequest int16) bool {
+	opens := []kmsg.Key{kmsg.ApiVersions, kmsg.SASLHandshake, kmsg.SASLAuthenticate}
+	return ofRule == ofRequest || (ofRule == EachKey && !slices.Contains(opens, kmsg.Key(ofRequest)))
+}
+
+// Sender is a client id with a type of request. A fault spares each by itself.
+type Sender struct {
+	Client string
+	Key    int16
+}
+
 // Rule says which requests a fault hits, and what it does to them.
 type Rule struct {
 	Fate  history.Fate
-	Key   int16    // of the type of request
+	Key   int16    // of the type of request, or EachKey
 	Addrs []string // of the brokers, as clients dial them; nil: all
 
 	Clients func(id string) bool // whose requests are hit; nil: everybody's
@@ -71,13 +88,13 @@ type Rule struct {
 
 	// What is held waits for By, and at most Jitter more. Without By, a delay lasts as the fault does.
 	By, Jitter time.Duration
-	// Every spares a client, known by its id, for so long after a hit, so that its retry passes.
+	// Every spares a Sender for so long after a hit, so that its retry passes.
 	// 0: every request is hit.
 	Every time.Duration
 }
 
 func (rule *Rule) matches(r *Request) bool {
-	return rule.Key == r.Key && (rule.Addrs == nil || slices.Contains(rule.Addrs, r.Addr)) && (rule.Clients == nil || rule.Clients(r.Client))
+	return HitsKey(rule.Key, r.Key) && (rule.Addrs == nil || slices.Contains(rule.Addrs, r.Addr)) && (rule.Clients == nil || rule.Clients(r.Client))
 }
 
 func (rule *Rule) ofAnswers() bool {
@@ -114,12 +131,13 @@ type Fault struct {
 	counts   Counts
 	firstHit Hit
 	held     int
-	spared   map[string]time.Time
+	spared   map[Sender]time.Time
+	keys     []int16 // of the requests that it has hit
 }
 
 // Begin puts a rule into effect.
 func (t *Tap) Begin(r Rule) *Fault {
-	f := &Fault{tap: t, rule: r, first: make(chan struct{}), ended: make(chan struct{}), spent: make(chan struct{}), spared: map[string]time.Time{}}
+	f := &Fault{tap: t, rule: r, first: make(chan struct{}), ended: make(chan struct{}), spent: make(chan struct{}), spared: map[Sender]time.Time{}}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.faults = append(t.faults, f)
@@ -142,6 +160,13 @@ func (f *Fault) Counts() Counts {
 	f.tap.mu.Lock()
 	defer f.tap.mu.Unlock()
 	return f.counts
+}
+
+// Keys returns the types of request that the fault has hit so far.
+func (f *Fault) Keys() []int16 {
+	f.tap.mu.Lock()
+	defer f.tap.mu.Unlock()
+	return slices.Clone(f.keys)
 }
 
 // End hits no more requests, and sends those that are held at once. It waits for their answers,
@@ -183,15 +208,15 @@ func (t *Tap) match(r *Request) (*Fault, time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, f := range t.faults {
-		rule, now := &f.rule, time.Now()
-		if !rule.matches(r) || f.exhausted() || now.Before(f.spared[r.Client]) {
+		rule, now, from := &f.rule, time.Now(), Sender{r.Client, r.Key}
+		if !rule.matches(r) || f.exhausted() || now.Before(f.spared[from]) {
 			continue
 		}
 		if rule.Every > 0 {
-			f.spared[r.Client] = now.Add(rule.Every)
+			f.spared[from] = now.Add(rule.Every)
 		}
 		if !rule.ofAnswers() {
-			f.addHit(r.Client, r.Addr)
+			f.addHit(from, r.Addr)
 		}
 		return f, rule.By + time.Duration(t.rand.Int64N(int64(rule.Jitter)+1))
 	}
@@ -200,12 +225,12 @@ func (t *Tap) match(r *Request) (*Fault, time.Duration) {
 
 // hitAnswer counts an answer as hit, unless the fault has ended or reached its count while a broker
 // worked on it.
-func (f *Fault) hitAnswer(client, addr string) bool {
+func (f *Fault) hitAnswer(from Sender, addr string) bool {
 	f.tap.mu.Lock()
 	defer f.tap.mu.Unlock()
 	hits := slices.Contains(f.tap.faults, f) && !f.exhausted()
 	if hits {
-		f.addHit(client, addr)
+		f.addHit(from, addr)
 	}
 	return hits
 }
@@ -214,9 +239,12 @@ func (f *Fault) hitAnswer(client, addr string) bool {
 func (f *Fault) exhausted() bool { return f.rule.Count > 0 && f.counts.Hit >= f.rule.Count }
 
 // addHit needs tap.mu.
-func (f *Fault) addHit(client, addr string) {
+func (f *Fault) addHit(from Sender, addr string) {
+	if !slices.Contains(f.keys, from.Key) {
+		f.keys = append(f.keys, from.Key)
+	}
 	if f.counts.Hit++; f.counts.Hit == 1 {
-		f.firstHit = Hit{Time: time.Now(), Client: client, Addr: addr}
+		f.firstHit = Hit{Time: time.Now(), Client: from.Client, Addr: addr}
 		close(f.first)
 	}
 	if f.rule.holds() {

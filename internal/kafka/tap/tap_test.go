@@ -11,6 +11,7 @@ import (
 	"math/big"
 	"net"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -175,10 +176,26 @@ func TestEverySparesOnlyTheClientThatWasHit(t *testing.T) {
 	connect(t, tap.Dial(tcp), m, "a").passes(m, produce, "retry")
 	isHit("b")
 	tap.mu.Lock()
-	f.spared["a"] = time.Now().Add(-time.Second)
+	f.spared[Sender{"a", produce}] = time.Now().Add(-time.Second)
 	tap.mu.Unlock()
 	isHit("a")
 	wantHits(t, f, 3)
+}
+
+func TestEachTypeIsHitOnceAndItsRetryPasses(t *testing.T) {
+	const apiVersions = 18
+	m, tap := newMock(t), New(1)
+	f := tap.Begin(Rule{Fate: history.FateDropped, Key: EachKey, Every: never})
+	for _, key := range []int16{produce, fetch} {
+		c := connect(t, tap.Dial(tcp), m, "a")
+		c.passes(m, apiVersions, "handshake")
+		c.send(key, "lost")
+		c.isCut()
+		connect(t, tap.Dial(tcp), m, "a").passes(m, key, "retry")
+	}
+	if got := f.Keys(); !slices.Equal(got, []int16{produce, fetch}) {
+		t.Errorf("it has hit the keys %v", got)
+	}
 }
 
 func TestWithoutEveryEachRetryIsHit(t *testing.T) {
