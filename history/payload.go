@@ -70,6 +70,7 @@ var payloads = kindsOf(
 	func() Payload { return new(LookOp) },
 	func() Payload { return new(LastEpochOp) },
 	func() Payload { return new(ClientCopyOp) },
+	func() Payload { return new(Pair) },
 )
 
 // knownPayload is a line of the table.

@@ -128,6 +128,11 @@ func situationsOf(run *history.Run, r *checkers.Report, faults []history.Fault) 
 			add(t.Request, t.Version, t.Succeeded > 0, t.Refused > 0)
 		}
 	}
+	for _, v := range r.Verdicts {
+		for _, pair := range v.Pairs {
+			add(pair)
+		}
+	}
 	before := ""
 	for _, f := range faults {
 		if !f.Proven() {

@@ -75,6 +75,7 @@ func (c *attachedCoverage) Finish() judge.Verdict {
 	v := c.Verdict(int64(len(rows)), "minimums", found.holds(), missing)
 	v.Situations = found.shown
 	v.Measures = rows
+	c.countPairs(&v)
 	return v
 }
 

@@ -47,6 +47,7 @@ type coverage struct {
 	coordination coordination
 	answered     int64
 	situations   situations
+	pairs        pairs
 }
 
 func coverageChecker(b judge.Base) judge.Checker {
@@ -79,6 +80,7 @@ func (c *coverage) Event(e *history.Event) {
 
 func (c *coverage) Operation(op *history.Operation) {
 	c.payloads.add(op)
+	c.pairs.add(op)
 	c.coordination.add(op)
 	if judge.OfMetadataWorkload(op) && op.Outcome == history.OK {
 		c.answered++
@@ -119,6 +121,7 @@ func (c *coverage) Finish() judge.Verdict {
 	v := c.Verdict(int64(len(measures)), "minimums", found.holds(), missing)
 	v.Situations = found.shown
 	v.Measures, v.Lacks = measures, lacks
+	c.countPairs(&v)
 	return v
 }
 

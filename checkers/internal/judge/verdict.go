@@ -94,6 +94,8 @@ type Verdict struct {
 	Situations []string  `json:"situations,omitempty"`
 	Measures   []Measure `json:"measures,omitempty"`
 	Lacks      []string  `json:"lacks,omitempty"` // of coverage: why an injected bug could not show, in a few words
+	// Pairs, of coverage, are the states and requests that have met an ordinary event.
+	Pairs []string `json:"pairs,omitempty"`
 	// Requests, of responses, count what the load has sent, in the order of keys and versions.
 	Requests []traffic.Count `json:"requests,omitempty"`
 	// Clients, of real-clients, say which library has worked in which mode.
