@@ -37,6 +37,8 @@ type producer struct {
 	pending, last *batch // not acknowledged yet; acknowledged last
 	fenced        *batch // the next one of the epoch before
 	twin          twin
+	electing      bool // its partition is changing its leader
+	attempts      int  // that have ended
 }
 
 type batch struct {
@@ -68,8 +70,8 @@ func (s *settings) Lanes(site lane.Site) []lane.Lane {
 	for _, leader := range router.Leaders(topic, partitions) {
 		p := &producer{Leader: leader, ProducerEpoch: history.ProducerEpoch{ID: -1}, aged: s.Aged}
 		name := fmt.Sprint("retries-", leader.Partition)
-		lanes = append(lanes, team.Lane(name+"-twin", p.echo), team.Lane(name, func(c *client.Client) {
-			for p.Client = c; c.Rest(s.Every); {
+		lanes = append(lanes, team.Lane(name+"-twin", p.echo), team.Lane(name+"-elect", p.elect), team.Lane(name, func(c *client.Client) {
+			for p.Client = c; p.rest(s.Every); {
 				if ready {
 					p.step()
 				}
@@ -111,6 +113,8 @@ func (p *producer) step() {
 		return
 	}
 	switch n := p.Rand.Intn(8); {
+	case p.electing:
+		p.write(p.Node, p.begin())
 	case n < 1:
 		p.write(p.follower(), p.begin())
 	case n < 2:
@@ -169,6 +173,7 @@ func (p *producer) age() {
 
 func (p *producer) write(node int32, b *batch) (acked bool) {
 	err := attempt(p.Client, node, b)
+	p.attempts++
 	refused := client.Is(err, kerr.OutOfOrderSequenceNumber, kerr.UnknownProducerID, kerr.InvalidProducerEpoch)
 	switch due := b == p.pending || b == p.last; {
 	case due && (err == nil || client.Is(err, kerr.DuplicateSequenceNumber)):

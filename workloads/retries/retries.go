@@ -66,7 +66,7 @@ func (s *settings) Explain() string {
 
 // Payloads implements workload.Recording. They have no minimum: a server may refuse the topics.
 func (*settings) Payloads() []history.PayloadUse {
-	return []history.PayloadUse{{Kind: history.KindProducerID}, {Kind: history.KindSequenced}}
+	return []history.PayloadUse{{Kind: history.KindProducerID}, {Kind: history.KindSequenced}, {Kind: history.KindPair}}
 }
 
 // Smaller implements workload.Shrinking. The workload can only be left out.
