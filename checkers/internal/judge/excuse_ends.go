@@ -116,7 +116,7 @@ var ExcuseEnds = sync.OnceValue(func() map[Excuse]ExcuseEnd {
 		ExcuseUnsteady:      lag("a start, a stall, a change of leader, or a fault of any node"),
 		ExcuseChangedTopic:  lag("a change of the topic"),
 		ExcuseWarmUp:        lag("the start, or a fault of any node"),
-		ExcuseDisturbed:     lag("a fault of any node"),
+		ExcuseDisturbed:     lag("a fault of that node or of a majority; on Kafka, of any node"),
 		ExcuseLateAck:       lag("a lock that expires"),
 		ExcuseHinderedStop:  lag("a fault of other nodes, or of links"),
 		ExcuseStopOrDamage:  lag("SIGTERM, a disk error, `power-loss`, `disk-loss` or `bit-rot`"),

@@ -251,7 +251,7 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseDisturbed, Means: "a coordinator, or a server other than Kafka that Soak started, has no better error code during a fault",
 			Place: "a node", Until: "quiet time begins",
-			Refuted:   "it comes in quiet time",
+			Refuted:   "it comes in quiet time, or only planned restarts and faults of other nodes were near",
 			Tolerated: kinds{KindUnexpected},
 		},
 		{

@@ -82,3 +82,33 @@ func (t *Timeline) Outages() []Window {
 	always := []Window{{From: 1, To: Never}}
 	return Without(always, Without(always, all))
 }
+
+// MayFailClients reports whether faults can excuse that a node gave an error which clients do not
+// retry. A cluster exists to bear the faults of other nodes, and planned restarts. So it takes a
+// fault of the node itself, of something that all nodes need, or the loss of its majority.
+//
+// It is true if the run does not show all faults, or which node responded. It is also true on
+// the known servers, whose coordinators pass on the errors of other nodes.
+func (t *Timeline) MayFailClients(node int32, w Window) bool {
+	run := t.s.Run
+	if !run.IsNode(node) || !t.traits.OwnCluster || t.traits.OneAddress || t.traits.KnownServer || t.s.HistoryCut() {
+		return true
+	}
+	near := Window{From: w.From - t.Slack, To: w.To}
+	_, starved := t.s.StarvedBefore(near)
+	if starved || StallIn(t.s.StallWindows(), near) != nil || w.From < run.Phase("steady").Start {
+		return true
+	}
+	var hit []int32
+	for _, f := range t.s.Faults() {
+		if !Overlapping(f, near) || f.Request != "" || chaos.Needs(f.Kind, chaos.StopSignal) {
+			continue
+		}
+		ofController := slices.ContainsFunc(f.Nodes, func(id int32) bool { return int(id) > run.Nodes })
+		if len(f.Nodes) == 0 || slices.Contains(f.Nodes, node) || ofController {
+			return true
+		}
+		hit = append(hit, Except(f.Nodes, hit)...)
+	}
+	return !run.Spares(hit)
+}

@@ -56,10 +56,11 @@ type errorsQuiet struct {
 	writers map[uint32]string // the class of each producer
 }
 
-// doubtKey is a second and a kind of operation; "" for attempts.
+// doubtKey is a second, a node and a kind of operation; "" for attempts.
 type doubtKey struct {
 	second int64
 	kind   string
+	node   int32
 }
 
 // doubt is the first of some operations, and their number.
@@ -69,7 +70,7 @@ type doubt struct {
 }
 
 func (c *errorsQuiet) doubt(op *history.Operation, kind string) {
-	key := doubtKey{op.Invoke / judge.NanosOfSecond, kind}
+	key := doubtKey{op.Invoke / judge.NanosOfSecond, kind, op.Node}
 	if c.doubtful[key] == nil {
 		c.doubtful[key] = &doubt{op: op}
 	}
@@ -254,14 +255,16 @@ func requestWords(op *history.Operation) string {
 func (c *errorsQuiet) judgeDoubts() {
 	calm := map[string][]judge.Window{}
 	for _, key := range slices.SortedFunc(maps.Keys(c.doubtful), func(a, b doubtKey) int {
-		return cmp.Or(cmp.Compare(a.second, b.second), cmp.Compare(a.kind, b.kind))
+		return cmp.Or(cmp.Compare(a.second, b.second), cmp.Compare(a.kind, b.kind), cmp.Compare(a.node, b.node))
 	}) {
 		if _, known := calm[key.kind]; !known {
 			calm[key.kind], _ = c.calmWithin(c.Calm(judge.ForClients).Ignoring(c.IsStep), key.kind) // no step explains one
 		}
 		d := c.doubtful[key]
 		found, w := judge.Anomaly{Violation: c.unexpectedError(d.op), Count: d.count}, judge.Window{From: d.op.Invoke, To: d.op.Complete}
-		if !judge.Inside(calm[key.kind], w) {
+		// Operations other than these may have passed through further nodes.
+		direct := d.op.Produce != nil || d.op.Consume != nil || d.op.Attempt() != nil
+		if !judge.Inside(calm[key.kind], w) && (!direct || c.Timeline().MayFailClients(key.node, w)) {
 			place := "a node"
 			if c.Run.IsNode(d.op.Node) {
 				place = judge.NodeName(d.op.Node)

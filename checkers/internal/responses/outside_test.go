@@ -124,9 +124,27 @@ func TestAHealthyNodeMeetsNoUnknownError(t *testing.T) {
 	if due := tell(2, 3).Violations[0].Facts.Due; due != "NOT_LEADER_OR_FOLLOWER" {
 		t.Errorf("by the facts, %q was due", due)
 	}
-	for _, v := range []judge.Verdict{tell(1, 3), tell(2, 2), tell(2, 1)} {
+	for _, v := range []judge.Verdict{tell(1, 1), tell(1, 2, 3), tell(2, 2)} {
 		judgetest.WantsExcused(t, v, judge.Holds, "fatal-error by unsteady-cluster")
 	}
+}
+
+func TestOnlyItsOwnFaultExcusesAnErrorThatClientsDoNotRetry(t *testing.T) {
+	tell := func(s story, key kmsg.Key, code *kerr.Error, kind string, node int32) judge.Verdict {
+		s.fault(kind, node)
+		s.asks(key, code, write, orders)
+		return s.Verdict(Responses)
+	}
+	for code, kind := range map[*kerr.Error]string{kerr.UnknownServerError: judge.KindFatalError, kerr.InvalidRequiredAcks: judge.KindUnlisted} {
+		excused := kind + " by unsteady-cluster"
+		judgetest.Wants(t, tell(blackBox(), kmsg.Produce, code, chaos.Kill, 3), judge.Violated, code.Message, kind)
+		judgetest.Wants(t, tell(blackBox(), kmsg.Produce, code, chaos.Delay, 3), judge.Violated, code.Message, kind)
+		judgetest.Wants(t, tell(blackBox(), kmsg.Produce, code, chaos.Stop, 1), judge.Violated, code.Message, kind)
+		judgetest.WantsExcused(t, tell(blackBox(), kmsg.Produce, code, chaos.Delay, 1), judge.Holds, excused)
+		judgetest.WantsExcused(t, tell(blackBox(), kmsg.CreatePartitions, code, chaos.Kill, 3), judge.Holds, excused)
+	}
+	retriable := tell(blackBox(), kmsg.Produce, kerr.BrokerNotAvailable, chaos.Kill, 3)
+	judgetest.Wants(t, retriable, judge.Holds, "")
 }
 
 func TestOnlyTheWrongNodeDeniesARoleAgainAndAgain(t *testing.T) {

@@ -203,7 +203,7 @@ func (q *inquiry) reasonOf() finding {
 	}
 	f.kind = judge.KindUnlisted
 	noFaultExplains := q.readsOwnState() || q.misdirects() || q.blamesIntactData()
-	undisturbed := q.calm(q.during()) || noFaultExplains
+	undisturbed := q.calm(q.during()) || noFaultExplains || q.givesUpUnharmed()
 	return q.unlessDisturbed(q.unlessHarmless(f), undisturbed)
 }
 
@@ -305,7 +305,17 @@ func (q *inquiry) exception() finding {
 	// In Kafka, a request may meet the deletion or the compaction of its topic.
 	untouched := q.it.Topic == "" || !q.beingChanged(q.it.Topic)
 	f := lacks("no request of Soak's can cause that").given(q.traits.NodeEvents || untouched, changedTopic)
-	return q.unlessDisturbed(f, judge.Inside(q.unbroken, q.during()) && !q.starved(q.during()))
+	undisturbed := judge.Inside(q.unbroken, q.during()) && !q.starved(q.during())
+	return q.unlessDisturbed(f, undisturbed || q.givesUpUnharmed())
+}
+
+// givesUpUnharmed is true for an error that clients do not retry, if no fault was near that can
+// excuse it. The controller's requests depend on a node that is not known.
+func (q *inquiry) givesUpUnharmed() bool {
+	if clientharm.Transient(q.code) || q.x.Is(ofController...) || q.faultsMissing {
+		return false
+	}
+	return !q.MayFailClients(q.x.Node, q.during())
 }
 
 func (q *inquiry) negotiating() finding {
