@@ -20,7 +20,7 @@ var files embed.FS
 // names of the embedded scenarios; the first is the default of `soak run`.
 var names = []string{
 	"quick", "story", "healthy", "kill", "partition", "restart-all", "rolling", "disk", "mixed", "nightly",
-	"groups", "transactions", "late-requests", "late-writes",
+	"groups", "transactions", "late-requests", "late-writes", "timeouts",
 }
 
 // foreign are those that are written for servers with a profile; the first is their default.

@@ -30,6 +30,7 @@ import (
 	"soak/workloads/share"
 	"soak/workloads/sticky"
 	"soak/workloads/tiered"
+	"soak/workloads/timeouts"
 	"soak/workloads/transactions"
 	"soak/workloads/workload"
 )
@@ -57,6 +58,7 @@ var kinds = []workload.Kind{
 	inflight.Kind,
 	replicas.Kind,
 	bursts.Kind,
+	timeouts.Kind,
 	clients.Kind,
 }
 

@@ -103,6 +103,7 @@ func (c *checker) sortCauses() {
 		g.commits.sort()
 		g.plainCommits.sort()
 		g.syncs.sort()
+		g.lostHeartbeats.sort()
 	}
 	for _, t := range c.ids {
 		t.inits.sort()

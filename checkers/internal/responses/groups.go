@@ -109,6 +109,8 @@ type group struct {
 	syncs            acts // with a success
 	commits          acts // of transactions
 	plainCommits     acts
+	lostHeartbeats   acts               // without a success
+	transactionalIDs []string           // that have sent offsets
 	rosters          map[int32][]string // the members of each generation, as its leaders were told
 	longestRebalance int32
 	deleted          bool // somebody has asked for that
@@ -151,7 +153,8 @@ func (c *checker) collectOfGroup(x *traffic.Exchange, virtual bool) {
 			c.groupOf(it.Key).deleted = true
 		}
 	}
-	if !x.Is(kmsg.JoinGroup, kmsg.LeaveGroup, kmsg.SyncGroup, kmsg.ConsumerGroupHeartbeat, kmsg.OffsetCommit, kmsg.TxnOffsetCommit) {
+	ofMember := x.Is(ofMembers...) || x.Is(kmsg.ConsumerGroupHeartbeat)
+	if !ofMember || (x.Is(kmsg.Heartbeat) && x.OK()) {
 		return
 	}
 	linger := 60 * second
@@ -163,8 +166,13 @@ func (c *checker) collectOfGroup(x *traffic.Exchange, virtual bool) {
 	switch {
 	case x.Is(kmsg.ConsumerGroupHeartbeat):
 		g.modern = true
+	case x.Is(kmsg.Heartbeat):
+		g.lostHeartbeats.add(a)
 	case x.Is(kmsg.TxnOffsetCommit):
 		g.commits.add(a)
+		if !slices.Contains(g.transactionalIDs, x.TransactionalID) {
+			g.transactionalIDs = append(g.transactionalIDs, x.TransactionalID)
+		}
 	case x.Is(kmsg.OffsetCommit):
 		g.plainCommits.add(a)
 	case x.Is(kmsg.JoinGroup):
@@ -393,11 +401,14 @@ func (q *inquiry) pendingCommit() finding {
 	if !q.x.Stable {
 		return lacks("it did not ask for require_stable")
 	}
-	g := q.groupOf(cmp.Or(q.x.Group, q.it.Key))
+	name := cmp.Or(q.x.Group, q.it.Key)
+	g := q.groupOf(name)
 	every := func(*act) bool { return true }
 	var longest int32
-	for _, t := range q.ids {
-		longest = max(longest, t.longestTimeout)
+	mayLoseMarker := q.MayRewind(q.logOf(judge.OffsetsLog, name))
+	for _, id := range g.transactionalIDs {
+		longest = max(longest, q.idOf(id).longestTimeout)
+		mayLoseMarker = mayLoseMarker || q.MayRewind(q.logOf(judge.TransactionsLog, id))
 	}
 	open := q.since(q.x.Sent - int64(longest)*millisecond - 5*second)
 	switch {
@@ -409,6 +420,8 @@ func (q *inquiry) pendingCommit() finding {
 		return lacks("no transaction had ever sent offsets of that group").given(!q.traits.OtherClients, otherClients).given(q.traits.KnownServer || q.calm(q.during()), unsteadyCluster)
 	case g.commits.any(open, every):
 		return found
+	case mayLoseMarker:
+		return untold
 	}
 	f := lacks("every transaction with offsets of that group had ended or timed out by %s", q.Clock(q.x.Sent-5*second))
 	return f.endless().given(q.traits.VirtualTime, unseenState).given(q.calm(q.since(q.x.Sent-5*second)) && q.Drift(open) < second, unsteadyCluster)
@@ -427,6 +440,34 @@ func (q *inquiry) ofCurrentGeneration() finding {
 	}
 	f := lacks("it is of generation %d, and the node had begun generation %d", x.Generation, n.generation)
 	return f.in(q.logOf(judge.OffsetsLog, name)).given(q.mustKnow(name, &member{node: n.node, heard: n.at, confirmed: n.at, generation: n.generation, synced: q.logged || q.traits.OwnCluster && q.calm(q.since(n.at))}), unseenState)
+}
+
+// withinSession refuses the success of a Heartbeat whose member had been silent for much longer
+// than its session. Until then, the coordinator had kept that member's partitions from the others.
+func (q *inquiry) withinSession() finding {
+	const expirySlack = 5 * second
+	x := q.x
+	if !x.Is(kmsg.Heartbeat) || q.blind() {
+		return untold
+	}
+	name, g, m := q.asker()
+	if m == nil || g.modern || m.generation != x.Generation {
+		return untold
+	}
+	silence := judge.Window{From: m.confirmed, To: x.Sent}
+	if silence.Length()-q.Drift(silence) < int64(m.session)*millisecond+expirySlack {
+		return found
+	}
+	// Each of these requests renews a session, even if it fails.
+	renews := func(a *act) bool { return a.sent > m.heard && a.member == m.id }
+	for _, list := range []*acts{&g.acts, &g.syncs, &g.commits, &g.plainCommits, &g.lostHeartbeats} {
+		if list.any(silence, renews) {
+			return found
+		}
+	}
+	f := lacks("member %s had been silent for %v, and its session lasts %d ms", m.id, rounded(silence.Length()), m.session)
+	f = f.in(q.logOf(judge.OffsetsLog, name)).given(q.traits.Exact && q.traits.OwnCluster, serversDiffer)
+	return f.given(q.healthy(q.since(m.heard)) && q.sameNode(m.node, m.heard), unsteadyCluster)
 }
 
 // startsRebalance refuses a member's own generation as the response to a JoinGroup that must end

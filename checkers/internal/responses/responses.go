@@ -222,6 +222,7 @@ func (c *checker) judge(x *traffic.Exchange) {
 	}
 	if q.it, q.code = wholeResponse, 0; x.OK() {
 		q.judgeSuccess(q.ofCurrentGeneration())
+		q.judgeSuccess(q.withinSession())
 		q.judgeSuccess(q.startsRebalance())
 		q.judgeSuccess(q.grantsAnew())
 		if !q.accused && len(x.Mismatches) == 0 && !q.blind() {

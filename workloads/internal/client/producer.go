@@ -119,6 +119,13 @@ func (p *Producer) Add(topic string, partitions []int32) error {
 	})
 }
 
+// AddGroup adds a group to the transaction, so that the producer may send its offsets.
+func (p *Producer) AddGroup(group string) error {
+	req := request.AddOffsetsToTxn(p.Key, p.ProducerEpoch, group)
+	req.Version = p.Version(kmsg.AddOffsetsToTxn, 0, 3)
+	return p.toCoordinator(req, firstError)
+}
+
 // End commits or aborts the transaction.
 func (p *Producer) End(commit bool) error {
 	req := request.EndTxn(p.Key, p.ProducerEpoch, commit)

@@ -108,7 +108,7 @@ var helpSections = map[string][]section{
 var scenarioSections = []section{
 	under("general", "quick full search all-requests takeover healthy mixed nightly old-age"),
 	under("one kind of fault", "kill partition restart-all rolling disk last-replica stale-replica companions"),
-	under("groups and transactions", "groups share-groups transactions clients"),
+	under("groups and transactions", "groups share-groups transactions timeouts clients"),
 	under("Kafka operations", "upgrade controllers operations reassign tiered log-dirs clocks"),
 	under("reproductions of known bugs", "story late-requests late-writes recreated frozen-leader compressed lost-commits overridden-moves full-index max-timestamp late-copies late-markers leaderless-markers tiered-aborts share-added share-idle clock-stall half-rolled zombie-commit"),
 }
