@@ -1,7 +1,7 @@
 # The default for servers with a profile (--profile): every workload that the server can run, and one
 # fault of each sort. The load is light, as most bugs need a certain request, not many requests.
 name: full
-description: all that the server offers, while nodes are paused, cut off, slowed and killed, and lose responses, a disk and power; then a short search
+description: all that the server offers, while nodes are paused, cut off, slowed, stopped and killed, and lose responses, a disk and power; then a short search
 nodes: 3
 controllers: 1
 election_interval: 2s
@@ -31,6 +31,7 @@ workloads:
   inflight: {groups: true, transactions: true}
   replicas: {}
   bursts: {groups: true, producer_ids: true, transactions: true, topics: true}
+  timeouts: {groups: true, transactions: true}
   census: {partitions: 64}
   rounds: {}   # they end before the first fault, and the first boots last long enough to show what stays
 search: {for: 55s, sequences: 300}   # afterwards, on fresh nodes
@@ -40,6 +41,10 @@ faults:
   - {kind: partition, target: group-coordinator, at: 24, for: 9s}
   - {kind: answer-drop, request: EndTxn, every: 2s, at: 29, for: 5s, brief: true}
   - {kind: answer-drop, request: Produce, every: 2s, at: 29, for: 4s, brief: true, overlap: true}
+  - {kind: answer-drop, request: each, every: 1m, at: 29, for: 7s, brief: true, overlap: true}   # once for each client and type
+  # A slow follower keeps writes waiting while n1 hands its partitions over in order.
+  - {kind: link-delay, target: n3, by: 700ms, at: 31, for: 4s, brief: true, overlap: true}
+  - {kind: stop, target: n1, at: 31.5, for: 500ms, brief: true, overlap: true}
   # n3 lives, but lags, so the leaders must keep it out of their ISRs. Then n2 is back before
   # anybody has missed it, and n3 is the next in line for its partitions.
   - {kind: link-delay, target: n3, by: 2s, at: 32, for: 10s, brief: true}
@@ -56,4 +61,4 @@ faults:
   - {kind: kill, target: n2+n3, at: 52, until: last_replica_down}
   - {kind: kill, target: n1, at: 52, when: last_replica, until: stale_replica_first, overlap: true}
 situations: [failover, long_outage, last_replica, last_replica_down, stale_replica_first]
-minimums: {faults: 15, acked_records: 1500, rebalances: 5, group_failovers: 1, aborts: 5, txn_failovers: 1}
+minimums: {faults: 18, acked_records: 1500, rebalances: 5, group_failovers: 1, aborts: 5, txn_failovers: 1}

@@ -12,12 +12,15 @@ topics:
   - name: payments
     partitions: 6
 workloads:
-  produce: {rate: 500, producers: 4, batch: 5, value_bytes: 256}
+  produce: {rate: 500, producers: 4, batch: 5, value_bytes: 256, idempotent: true}
   metadata: {rate: 12, clients: 6, names: 4}
   autocreate: {per_minute: 60}
   consume: {readers: 2, stale_epochs: true}
 faults:
   - {kind: rolling-restart, every: 2s, at: 3.3}
+  # A slow follower keeps writes waiting while n1 hands its partitions over, and gets them back.
+  - {kind: link-delay, target: n3, by: 300ms, at: 7, for: 5s, brief: true}
+  - {kind: stop, target: n1, at: 7.2, for: 500ms, brief: true, overlap: true}
   - {kind: stop, target: raft-leader, at: 10, for: 1.6 intervals}
   - {kind: stop, target: partition-leader, at: 14, for: 1.6 intervals}
   - {kind: rolling-restart, every: 500ms, at: 18}

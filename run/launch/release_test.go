@@ -93,7 +93,7 @@ func TestTheDriverOfAReleaseIsOneThatWorks(t *testing.T) {
 		"an upgrade to a folder":  {release: "4.4.0", to: values{"home": "own"}, want: "process []"},
 		"macOS":                   {release: "4.3.1", processes: uncut, want: "docker [4.3.1] apache/kafka:4.3.1; child processes would leave out link-delay, partition"},
 		"macOS, an upgrade":       {release: "4.2.0", to: values{"release": "4.3.1"}, processes: uncut, want: "docker [4.2.0 4.3.1]"},
-		"macOS, no network fault": {release: "4.3.1", scenario: "rolling", processes: uncut, want: "process []"},
+		"macOS, no network fault": {release: "4.3.1", scenario: "restart-all", processes: uncut, want: "process []"},
 		"macOS, offline":          {release: "4.3.1", processes: uncut, offline: true, want: "process [4.3.1] no registry"},
 		"macOS, no daemon":        {release: "4.3.1", processes: uncut, noDaemon: true, want: "process []"},
 		"macOS, before images":    {release: "3.6.2", processes: uncut, want: "process []"},
