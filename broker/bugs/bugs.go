@@ -85,6 +85,9 @@ const (
 	ReadWithoutBarrier
 	CommitMetadataDropped
 	CompactionIgnoresLag
+	TimeoutKeepsOffsets
+	HandoverForgetsBatches
+	HandoverUnknownError
 )
 
 // Name is the bug's name for --bug.
@@ -830,6 +833,35 @@ var Catalogue = []Entry{
 		Symptom:   "a consumer that keeps within the lag misses a value",
 		Checkers:  []string{"keyed-logs"},
 		Workload:  Keyed,
+	},
+	{
+		Bug: TimeoutKeepsOffsets, Name: "timeout-keeps-offsets",
+		Source:    "derived: an abort by timeout that has its own code, and knows only of records",
+		Mechanism: "a transaction that times out gets no marker at its group's coordinator",
+		Trigger:   "a producer dies after it has sent offsets, and has no successor in time",
+		Symptom:   "the group's consumers get UNSTABLE_OFFSET_COMMIT for ever",
+		Checkers:  []string{"responses"},
+		May:       []string{"coordinator-state"},
+		Scenario:  "timeouts",
+	},
+	{
+		Bug: HandoverForgetsBatches, Name: "handover-forgets-batches",
+		Source:    "derived: a planned handover that passes on sequences, but not the last batches",
+		Mechanism: "after a planned change of leader, the retry of a batch from before it is appended again",
+		Trigger:   "a leader hands over while an idempotent write waits, or its response is lost",
+		Symptom:   "a record is at two offsets",
+		Checkers:  []string{"no-duplicates", "producer-state"},
+		May:       []string{"replication", "record-order"},
+		Scenario:  "rolling",
+	},
+	{
+		Bug: HandoverUnknownError, Name: "handover-unknown-error",
+		Source:    "derived: waiting writes that are cancelled, with an error that has no code",
+		Mechanism: "at a planned change of leader, stored writes that wait get UNKNOWN_SERVER_ERROR",
+		Trigger:   "a leader hands over while a follower is slow",
+		Symptom:   "the producer gives up a write that is stored",
+		Checkers:  []string{"errors-quiet", "responses"},
+		Scenario:  "rolling",
 	},
 }
 

@@ -39,6 +39,8 @@ func (n *Node) judge(r *replica, h batch.Header) (first producers.Batch, duplica
 		verdict = producers.Gap
 	case verdict == producers.Duplicate && first.End() > r.durable && n.injected(bugs.SequenceWhenDurable):
 		verdict = producers.Append
+	case verdict == producers.Duplicate && first.End() <= r.forgottenBelow && n.injected(bugs.HandoverForgetsBatches):
+		verdict = producers.Append
 	}
 	switch verdict {
 	case producers.Duplicate:

@@ -78,3 +78,21 @@ func (n *Node) swapBatch(c *fetchCall, r *replica, data []byte) []byte {
 	batch.SetOffsetAndEpoch(previous, h.BaseOffset, h.LeaderEpoch)
 	return previous
 }
+
+// handOverWrongly has the bugs of a planned change of leader. The replica has its new state, and
+// still its old role.
+func (n *Node) handOverWrongly(r *replica, former int32) {
+	from := n.sessionOf(former)
+	planned := from != nil && r.state.Leader != former && (slices.Contains(r.state.ISR, former) || from.leaving)
+	r.forgottenBelow = 0
+	if planned && n.cfg.Bugs.Has(bugs.HandoverForgetsBatches) {
+		r.forgottenBelow = r.end
+	}
+	if planned && len(r.waitHW) > 0 && n.injected(bugs.HandoverUnknownError) {
+		waiting := r.waitHW
+		r.waitHW = nil
+		for _, p := range waiting {
+			n.produceFailed(p, errUnknownServer)
+		}
+	}
+}

@@ -72,6 +72,8 @@ type replica struct {
 	role    replicaRole
 	deleted bool
 
+	forgottenBelow int64 // the log end at the last handover; only with bugs.HandoverForgetsBatches
+
 	replicaLog
 
 	// as leader
@@ -159,6 +161,7 @@ func (n *Node) partitionChanged(at meta.Place, index uint64) {
 		return
 	}
 	if r.state.LeaderEpoch != old.LeaderEpoch || r.role != n.roleFor(r) {
+		n.handOverWrongly(r, old.Leader)
 		n.takeRole(r)
 		n.reopenOldLog(r)
 	} else if r.role == replicaLeader {

@@ -97,7 +97,20 @@ func (c *Coordinator) watch(t *transaction) {
 			c.host.Hit(bugs.TimeoutWithoutMarkers)
 			t.parts = nil
 		}
+		if c.host.Injected(bugs.TimeoutKeepsOffsets) {
+			t.parts = slices.DeleteFunc(slices.Clone(t.parts), c.forgetsOffsets)
+		}
 		t.cause = history.CauseTxnTimeout
 		c.fence(t, t.Producer) // it has no successor, so it may ask for the new epoch (KIP-588)
 	})
+}
+
+// forgetsOffsets is the bug timeout-keeps-offsets: it is true for a group coordinator's partition.
+func (c *Coordinator) forgetsOffsets(part meta.PartitionID) bool {
+	name, _ := c.cluster.TopicName(part)
+	if name != "__consumer_offsets" {
+		return false
+	}
+	c.host.Hit(bugs.TimeoutKeepsOffsets)
+	return true
 }
