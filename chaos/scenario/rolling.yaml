@@ -27,7 +27,7 @@ faults:
   - {kind: rolling-restart, every: 1s, at: 24}
 minimums:
   intervals: 30
-  faults: 5
+  faults: 7
   long_faults: 2
   leader_faults: 1
   leader_changes: 2
