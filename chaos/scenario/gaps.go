@@ -88,6 +88,10 @@ const clientPart = "client:"
 // background is what built-in scenarios have beside their subject. Nobody names one for that.
 var background = []string{"workload:metadata", history.Idempotence, "settings"}
 
+// backgroundOf has the same for single scenarios. A slow link only makes rolling restarts harder,
+// and most attached clusters cannot have one.
+var backgroundOf = map[string]string{"rolling": "fault:" + chaos.LinkDelay}
+
 // mayLack reports whether the scenario still tests what was asked without a part.
 func (s *Scenario) mayLack(p part) bool {
 	_, isBuiltIn := Source(s.Name)
@@ -104,7 +108,8 @@ func (s *Scenario) mayLack(p part) bool {
 	}
 	needsPeers := p.kind != "" && (chaos.Needs(p.kind, chaos.Isolation) || !s.HasRoomFor(p.kind))
 	isMoot := s.Nodes == 1 && needsPeers && p.kind != s.Name
-	return isBuiltIn && (isMoot || slices.Contains(background, p.name))
+	isBackground := slices.Contains(background, p.name) || backgroundOf[s.Name] == p.name
+	return isBuiltIn && (isMoot || isBackground)
 }
 
 // Cause says why a stage of adaptation leaves parts out, and what the user can do about it.
