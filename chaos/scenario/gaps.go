@@ -90,7 +90,7 @@ var background = []string{"workload:metadata", history.Idempotence, "settings"}
 
 // backgroundOf has the same for single scenarios. A slow link only makes rolling restarts harder,
 // and most attached clusters cannot have one.
-var backgroundOf = map[string]string{"rolling": "fault:" + chaos.LinkDelay}
+var backgroundOf = map[string]string{"rolling": "fault:" + chaos.Delay}
 
 // mayLack reports whether the scenario still tests what was asked without a part.
 func (s *Scenario) mayLack(p part) bool {

@@ -100,7 +100,7 @@ func TestFaultsThatWouldHarmDataAreNotAvoidedSilently(t *testing.T) {
 
 func TestRollingRestartsNeedNoSlowLink(t *testing.T) {
 	asked := loadBuiltIn(t, "rolling")
-	for kind, want := range map[string]string{chaos.LinkDelay: "", chaos.Stop: "fault:stop"} {
+	for kind, want := range map[string]string{chaos.Delay: "", chaos.Stop: "fault:stop"} {
 		left := asked.WithoutFaults(kind)
 		left.AddGaps(asked, Cause{})
 		if got := gapNames(left); got != want {
