@@ -117,11 +117,21 @@ func TestAHangIsFoundWhileItBlocksAllSequences(t *testing.T) {
 
 func TestAHangIsListedIfNoTimeIsLeftToConfirmIt(t *testing.T) {
 	longtest.Medium(t)
-	nodes := &standIn{swallows: ignoresListOffsets, changes: func(n *standIn, resp kmsg.Response) {
-		if r, is := resp.(*kmsg.ProduceResponse); is && len(r.Topics) > 0 && len(r.Topics[0].Partitions) > 0 {
-			r.Topics[0].Partitions[0].BaseOffset += 5
-		}
-	}}
+	// The hangs begin after the first wrong offset. Otherwise they may block all sequences before
+	// any has written, and a search waits as long as it takes to confirm its first finding.
+	hasWrongOffset := false
+	nodes := &standIn{
+		swallows: func(n *standIn, req kmsg.Request) bool { return hasWrongOffset && ignoresListOffsets(n, req) },
+		changes: func(_ *standIn, resp kmsg.Response) {
+			r, is := resp.(*kmsg.ProduceResponse)
+			if !is || len(r.Topics) == 0 || len(r.Topics[0].Partitions) == 0 {
+				return
+			}
+			written := &r.Topics[0].Partitions[0]
+			written.BaseOffset += 5
+			hasWrongOffset = hasWrongOffset || written.ErrorCode == 0
+		},
+	}
 	slowReport := func(search.Finding) { time.Sleep(time.Minute) } // on the bubble's clock
 	r := searchStandIn(t, nodes, search.Options{For: 15 * time.Second, Sequences: 16, Found: slowReport})
 	if notes := strings.Join(r.Notes, "\n"); !strings.Contains(notes, "a client would hang: ListOffsets gets no response") {
