@@ -1,6 +1,6 @@
 # What an operator does on a good day: each node is stopped in order and started again, while clients go on.
 name: rolling
-description: three rolling restarts; orderly stops of the active controller and of a partition leader
+description: three rolling restarts; orderly stops of the active controller, of a partition leader, and of a node beside a slow follower
 nodes: 3
 election_interval: 2s
 session_timeout: 1s
