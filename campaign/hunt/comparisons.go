@@ -134,7 +134,7 @@ func (p *Plan) nextComparison(longest time.Duration) *Task {
 		}
 	}
 	if chosen == nil {
-		return cmp.Or(p.searchOnBaseline(longest), p.secondProbeOnBaseline(longest))
+		return cmp.Or(p.brokenFeaturesOnBaseline(longest), p.searchOnBaseline(longest), p.secondProbeOnBaseline(longest))
 	}
 	return chosen
 }

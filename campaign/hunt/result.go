@@ -80,6 +80,7 @@ func (p *Plan) rowOf(part *progress) (row huntreport.Part, isListed bool) {
 			row.EndedEarly, row.Note = row.Judged(), leftOut
 		}
 	}
+	p.countOldGaps(part, &row)
 	if part.planner != nil {
 		if left, finite := part.planner.Left(); finite {
 			row.Left = &left

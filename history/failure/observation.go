@@ -58,6 +58,8 @@ type Gap struct {
 	What string `json:"what"`
 	// OfHarness says that Soak itself has failed.
 	OfHarness bool `json:"of_harness,omitempty"`
+	// IsBrokenFeature says that the server advertises a feature, which does not work.
+	IsBrokenFeature bool `json:"broken_feature,omitempty"`
 }
 
 // Answer is what an observation says about one failure.

@@ -56,6 +56,8 @@ func (r *Result) addPart(p Part) {
 	sum.AddGaps(p.Gaps)
 	sum.Cut += p.Cut
 	sum.EndedEarly += p.EndedEarly
+	sum.WithOldGaps += p.WithOldGaps
+	sum.AddBrokenOnBoth(p.BrokenOnBoth...)
 	sum.Starved += p.Starved
 	sum.Seconds += p.Seconds
 	sum.Tried += p.Tried

@@ -105,6 +105,10 @@ type Part struct {
 	// EndedEarly counts the violated runs with a gap, as when their failure has kept them from their
 	// end.
 	EndedEarly int `json:"ended_early,omitempty"`
+	// WithOldGaps counts the runs whose only gaps are features that the baseline has broken too.
+	// BrokenOnBoth describes these features.
+	WithOldGaps  int      `json:"with_old_gaps,omitempty"`
+	BrokenOnBoth []string `json:"broken_on_both,omitempty"`
 
 	Unit  string   `json:"unit"` // of Tried and Left: "check", "seed", "value"
 	Tried int      `json:"tried"`
@@ -138,8 +142,13 @@ func (p *Part) AddGaps(gaps []failure.Gap) {
 // Judged counts the runs with a verdict.
 func (p *Part) Judged() int { return p.Runs[listing.Holds] + p.Runs[listing.Violated] }
 
-// JudgedInFull counts the runs with a verdict, except those that a failure has ended early.
-func (p *Part) JudgedInFull() int { return p.Judged() - p.EndedEarly }
+// JudgedInFull counts the runs with a verdict that have no gap, or only the baseline's.
+func (p *Part) JudgedInFull() int { return p.Judged() - p.EndedEarly + p.WithOldGaps }
+
+// AddBrokenOnBoth adds the features that the part does not list yet.
+func (p *Part) AddBrokenOnBoth(features ...string) {
+	p.BrokenOnBoth = slices.Compact(slices.Sorted(slices.Values(slices.Concat(p.BrokenOnBoth, features))))
+}
 
 // AllRuns counts the runs that came to their end.
 func (p *Part) AllRuns() int {

@@ -106,7 +106,7 @@ func (r *Result) untriedWords() string {
 	var names []string
 	for _, p := range r.Parts {
 		hasTriedAll := p.Left != nil && *p.Left <= 0
-		if p.Judged() == 0 && !hasTriedAll {
+		if p.Judged()+p.WithOldGaps == 0 && !hasTriedAll {
 			names = append(names, p.Name)
 		}
 	}
@@ -126,6 +126,13 @@ func (r *Result) remarks() (text string) {
 	}
 	if odd > 0 {
 		text += fmt.Sprintf("; only odd requests or settings reach %d of them", odd)
+	}
+	var all Part
+	for _, p := range r.Parts {
+		all.AddBrokenOnBoth(p.BrokenOnBoth...)
+	}
+	if all.BrokenOnBoth != nil {
+		text += "; untested, as on the baseline: " + strings.Join(all.BrokenOnBoth, "; ")
 	}
 	if r.Forgotten != nil {
 		text += "; forgotten on request: " + strings.Join(r.Forgotten, ", ")

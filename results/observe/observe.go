@@ -39,7 +39,7 @@ func InMemory(faults []history.Fault, run *history.Run, r *checkers.Report) fail
 // name.
 func observationOf(faults faultsByRound, run *history.Run, r *checkers.Report) failure.Observation {
 	run = cmp.Or(run, &history.Run{})
-	o := failure.Observation{Scenario: run.Scenario, Stalls: stallsOf(run, r), Gaps: gapsOf(r)}
+	o := failure.Observation{Scenario: run.Scenario, Stalls: stallsOf(run, r), Gaps: gapsOf(run, r)}
 	o.Judged.Checkers = judgedCheckers(r)
 	for _, f := range r.Failures() {
 		o.Findings = append(o.Findings, findingsOf(faults, r, &f)...)
@@ -57,12 +57,19 @@ func observationOf(faults faultsByRound, run *history.Run, r *checkers.Report) f
 }
 
 // gapsOf lists what a run has left unjudged: an error of Soak itself, and the report's own gaps.
-func gapsOf(r *checkers.Report) (gaps []failure.Gap) {
+func gapsOf(run *history.Run, r *checkers.Report) (gaps []failure.Gap) {
 	if r.HarnessError != "" {
 		gaps = append(gaps, failure.Gap{What: words.Shorten(r.HarnessError, sentenceLength), OfHarness: true})
 	}
 	for _, gap := range r.AllGaps() {
-		gaps = append(gaps, failure.Gap{Name: gap.Name, What: words.Shorten(gap.String(), sentenceLength)})
+		what := gap.String()
+		isBrokenFeature := slices.ContainsFunc(run.Obstacles, func(o history.Obstacle) bool {
+			return o.Kind == history.ObstacleFeature && o.What == gap.What
+		})
+		if isBrokenFeature { // it reads the same in each run, whichever checkers it has held up
+			what = gap.What
+		}
+		gaps = append(gaps, failure.Gap{Name: gap.Name, What: words.Shorten(what, sentenceLength), IsBrokenFeature: isBrokenFeature})
 	}
 	return gaps
 }

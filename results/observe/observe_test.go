@@ -82,3 +82,16 @@ func TestAStopNamesItsBlockedThreads(t *testing.T) {
 		t.Errorf("%+v", found)
 	}
 }
+
+func TestOnlyAFeatureThatDoesNotWorkIsABrokenFeature(t *testing.T) {
+	run := &history.Run{Obstacles: []history.Obstacle{
+		{Kind: history.ObstacleFeature, What: "groups do not work"}, {Kind: history.ObstacleLockout, What: "logins were refused"},
+	}}
+	coverage := checkers.Verdict{
+		Checker: checkers.Coverage, Outcome: checkers.Inconclusive, Missing: []string{"groups do not work", "logins were refused"},
+	}
+	gaps := InMemory(nil, run, &checkers.Report{Verdicts: []checkers.Verdict{coverage}}).Gaps
+	if len(gaps) != 2 || gaps[0] != (failure.Gap{What: "groups do not work", IsBrokenFeature: true}) || gaps[1].IsBrokenFeature {
+		t.Errorf("the gaps are %+v", gaps)
+	}
+}
