@@ -38,7 +38,7 @@ func HopMain(args []string, getenv func(string) string, stdin io.Reader, stderr 
 		return 1
 	}
 	go func() { _ = ServeHop(l, token) }() // it serves until the program ends
-	io.Copy(io.Discard, stdin)             // nothing comes; however it ends, the runner is gone
+	_, _ = io.Copy(io.Discard, stdin)      // nothing comes; however it ends, the runner is gone
 	return 0
 }
 
