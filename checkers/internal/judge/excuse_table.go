@@ -490,7 +490,7 @@ func ExcuseTable() []excuseEntry {
 			Place: "who waited", Until: "the pressure falls",
 			Refuted:      "requests are refused at once, and no slow node explains that; or nobody waits more than while writes were quick (docs/troubleshooting.md#the-machine-stalls)",
 			find:         (*Shared).findStarvation,
-			Inconclusive: slices.Concat(late, idle, groupStalls, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck, KindTxnOverdue, KindReaderStuck, KindKeyHanging, KindNeverCompacted, KindAppHung, KindStopped}),
+			Inconclusive: slices.Concat(late, idle, groupStalls, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck, KindTxnOverdue, KindReaderStuck, KindKeyHanging, KindNeverCompacted, KindAppHung, KindStopped, KindUnexpected}),
 		},
 		{
 			Excuse: ExcuseUnknownCause, Means: "a group stalled, and nothing shows whether the cluster or a client caused that. Or work waited on an attached cluster, or on a server that promises no times",

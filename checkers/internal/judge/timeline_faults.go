@@ -95,8 +95,7 @@ func (t *Timeline) MayFailClients(node int32, w Window) bool {
 		return true
 	}
 	near := Window{From: w.From - t.Slack, To: w.To}
-	_, starved := t.s.StarvedBefore(near)
-	if starved || StallIn(t.s.StallWindows(), near) != nil || w.From < run.Phase("steady").Start {
+	if StallIn(t.s.StallWindows(), near) != nil || w.From < run.Phase("steady").Start {
 		return true
 	}
 	var hit []int32

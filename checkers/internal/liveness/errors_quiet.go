@@ -264,12 +264,17 @@ func (c *errorsQuiet) judgeDoubts() {
 		found, w := judge.Anomaly{Violation: c.unexpectedError(d.op), Count: d.count}, judge.Window{From: d.op.Invoke, To: d.op.Complete}
 		// Operations other than these may have passed through further nodes.
 		direct := d.op.Produce != nil || d.op.Consume != nil || d.op.Attempt() != nil
-		if !judge.Inside(calm[key.kind], w) && (!direct || c.Timeline().MayFailClients(key.node, w)) {
+		starvation, wasStarved := c.StarvedBefore(w)
+		switch {
+		case judge.Inside(calm[key.kind], w):
+		case !direct || c.Timeline().MayFailClients(key.node, w):
 			place := "a node"
 			if c.Run.IsNode(d.op.Node) {
 				place = judge.NodeName(d.op.Node)
 			}
 			found = found.Plead(judge.Grounds{Excuse: judge.ExcuseDisturbed, Place: place, Window: w, Why: "it was not quiet time, and this server may have no better code for that"})
+		case wasStarved: // that may be like a fault of the node, but nothing shows it
+			found = found.Plead(starvation)
 		}
 		c.Suspect(found)
 	}

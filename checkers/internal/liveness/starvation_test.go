@@ -5,6 +5,7 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
+	"soak/chaos"
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
 	"soak/history"
@@ -111,6 +112,22 @@ func TestStarvationExcusesNoErrorThatComesAtOnceEveryTime(t *testing.T) {
 		s.starve(shared, 200, 400)
 		if v := judgetest.Feed(ErrorsQuiet.Make(shared), s.Story); v.Outcome != want {
 			t.Errorf("from second %v on: %s: %s", from, v.Outcome, v.Reason)
+		}
+	}
+}
+
+// A fault of n3 is near, and n2 fails a write with UNKNOWN_SERVER_ERROR.
+func TestStarvationNeverLetsAnUnexpectedErrorHold(t *testing.T) {
+	for isStarved, want := range map[bool]judge.Outcome{false: judge.Violated, true: judge.Inconclusive} {
+		s := newBusy(80, during("writes", 30, 30.1, kerr.UnknownServerError.Code))
+		slow := step(s.at(25), s.at(35), 0, 0)
+		slow.Kind, slow.Nodes, s.Faults = chaos.Delay, []int32{3}, append(s.Faults, slow)
+		shared := judgetest.Alone(&s.Run)
+		if isStarved {
+			s.starve(shared, 200, 400)
+		}
+		if v := judgetest.Feed(ErrorsQuiet.Make(shared), s.Story); v.Outcome != want {
+			t.Errorf("starved: %t; %s: %s", isStarved, v.Outcome, v.Reason)
 		}
 	}
 }

@@ -315,7 +315,7 @@ func (q *inquiry) givesUpUnharmed() bool {
 	if clientharm.Transient(q.code) || q.x.Is(ofController...) || q.faultsMissing {
 		return false
 	}
-	return !q.MayFailClients(q.x.Node, q.during())
+	return !q.MayFailClients(q.x.Node, q.during()) && !q.starved(q.during()) // errors-quiet judges the rest
 }
 
 func (q *inquiry) negotiating() finding {
