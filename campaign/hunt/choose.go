@@ -62,8 +62,9 @@ func (p *Plan) choose() *Task {
 		return t
 	}
 	comparison, repeat, ofParts := p.nextComparison(p.timeLeft()), p.nextRepeat(), p.nextOfParts()
+	alone := p.nextAlone()
 	if comparison != nil && ofParts != nil && p.comparisonsWaitFor(comparison, ofParts) {
-		comparison = nil
+		comparison, alone = nil, nil // a stall matters less than a suspect, and takes the whole machine
 	}
 	for _, t := range []*Task{comparison, repeat} {
 		if t != nil && t.needs < quickRepeat {
@@ -74,7 +75,7 @@ func (p *Plan) choose() *Task {
 		return &Task{Part: searchPart, Seed: p.nextSeed(search), Length: quickSearch, Quick: true}
 	}
 	// A comparison that may not end in time can still show its failure early.
-	return cmp.Or(comparison, repeat, p.nextAlone(), ofParts, p.nextComparison(p.Time))
+	return cmp.Or(comparison, repeat, alone, ofParts, p.nextComparison(p.Time))
 }
 
 // hasRoomFor keeps other runs away from one that must be alone. Pods do not share this machine.

@@ -143,7 +143,7 @@ func (p *Plan) nextComparison(longest time.Duration) *Task {
 // each part has had a run, as a worse failure may be found yet: comparisons then get a third of the
 // time, and the minor ones none. They do not wait if they could no longer be made afterwards.
 func (p *Plan) comparisonsWaitFor(comparison, first *Task) bool {
-	if p.turns(p.part(first.Part)) > 0 {
+	if p.turns(p.part(first.Part)) > 0 || slices.ContainsFunc(p.failures(), p.isUrgent) {
 		return false
 	}
 	var spent float64
@@ -154,6 +154,14 @@ func (p *Plan) comparisonsWaitFor(comparison, first *Task) bool {
 	leftAfterwards := p.runTime() - time.Duration(spent*float64(time.Second)) - first.needs
 	fitsAfterwards := p.timeOwedToComparisons()*3/2 <= leftAfterwards // some repeats will miss
 	return (hasHadItsThird || comparison.isMinor) && fitsAfterwards
+}
+
+// isUrgent reports whether a failure's comparison must not wait for other parts. None can find
+// anything worse than a grave failure of the default run, which is likely to spoil their runs too.
+func (p *Plan) isUrgent(f *trackedFailure) bool {
+	isOfDefaultRun := slices.Contains(f.parts(), string(defaultPart))
+	return f.Sought.Rank.IsGrave() && isOfDefaultRun && !f.isMinor() && !f.trial.IsRegression() && p.needsTries(f) &&
+		f.canRepeat && !p.repeatsToday(f, true).areFruitless()
 }
 
 // timeOwedToComparisons estimates the runs that the open comparisons need. One run counts for all

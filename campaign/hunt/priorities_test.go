@@ -204,3 +204,33 @@ func TestAPartRestsIfItCannotAvoidAKnownBug(t *testing.T) {
 		t.Errorf("%s: %s", part.RunWords(), part.Note)
 	}
 }
+
+func TestAGraveFailureOfTheDefaultRunIsComparedFirst(t *testing.T) {
+	s := withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill")}}, nil)
+	s.hunt(2 * time.Hour)
+	// The upgrade fills the second lane, while only one try is due.
+	clients := slices.IndexFunc(s.tasks, func(task *Task) bool { return task.Part == clientsPart })
+	tries := slices.DeleteFunc(slices.Clone(s.tasks[:clients]), func(task *Task) bool { return task.Repeat == nil })
+	const leastForARegression = 5
+	if len(tries) < leastForARegression {
+		t.Errorf("the real clients began after %d tries", len(tries))
+	}
+}
+
+func TestNoStallIsRepeatedWhileAComparisonWaits(t *testing.T) {
+	var regressions []failure.Finding
+	for i := range 20 {
+		regressions = append(regressions, failure.Finding{Name: named(fmt.Sprint("wrong-", i)), Checker: checkers.Sequences, Rank: failure.WrongData})
+	}
+	s := withBaseline(t, bugsByPart{searchPart: regressions}, nil)
+	s.change = func(task *Task, o *Outcome) {
+		if task.Part == defaultPart && !task.Alone {
+			o.Stalls, o.Verdict = []failure.Finding{{Name: named("no-progress"), Rank: failure.Hang}}, listing.Inconclusive
+		}
+	}
+	s.hunt(3 * time.Hour)
+	alone := slices.IndexFunc(s.tasks, func(task *Task) bool { return task.Alone })
+	if random := slices.IndexFunc(s.tasks, func(task *Task) bool { return task.Part == randomPart }); alone < random {
+		t.Errorf("task %d repeats the stall, and task %d is the first random scenario", alone, random)
+	}
+}

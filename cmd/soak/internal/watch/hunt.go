@@ -25,7 +25,7 @@ type Hunt struct {
 	failures string
 	found    int // failures that make the hunt VIOLATED
 	// announced has the label under which each finding of this hunt was printed.
-	announced map[failure.Name]string
+	announced map[announcement]string
 }
 
 type huntRun struct {
@@ -36,7 +36,7 @@ type huntRun struct {
 
 // NewHunt begins the view of a hunt of some length. Of c, it takes where and how to print.
 func NewHunt(c Config, length time.Duration) *Hunt {
-	h := &Hunt{screen: New(c), length: length, closed: make(chan struct{}), failures: "no failure so far", announced: map[failure.Name]string{}}
+	h := &Hunt{screen: New(c), length: length, closed: make(chan struct{}), failures: "no failure so far", announced: map[announcement]string{}}
 	if c.Style.Terminal && !c.Quiet {
 		go h.redrawEverySecond()
 	}
@@ -154,16 +154,23 @@ func (h *Hunt) Ended(t *hunt.Task, o *hunt.Outcome, first []failure.Finding, soF
 	})
 }
 
+// announcement tells findings apart. One name has a row for each harm that it has done.
+type announcement struct {
+	name failure.Name
+	rank failure.Rank
+}
+
 // announce prints a row when this hunt first meets it, and again when its comparison is decided.
 func (h *Hunt) announce(row *huntreport.Failure, first []failure.Finding) {
 	label := huntLabels[row.Section()]
 	isMet, isSaid := false, false
 	for _, f := range append([]huntreport.Finding{row.Finding}, row.Also...) {
 		isFirst := slices.ContainsFunc(first, func(other failure.Finding) bool { return other.Name == f.Name })
-		before, wasMet := h.announced[f.Name]
+		key := announcement{f.Name, f.Rank}
+		before, wasMet := h.announced[key]
 		if isFirst || wasMet {
 			isMet, isSaid = true, isSaid || before == label
-			h.announced[f.Name] = label
+			h.announced[key] = label
 		}
 	}
 	if isMet && !isSaid {
