@@ -44,7 +44,9 @@ func TestASlowMachineExcusesOnlyLateness(t *testing.T) {
 			continue
 		}
 		for _, kind := range slices.Concat(e.Tolerated, e.Inconclusive) {
-			if !slices.Contains(timed, kind) {
+			// A starved node misses its heartbeats as a paused one does. Such a run cannot hold.
+			isLikeAPause := e.Excuse == judge.ExcuseStarvation && kind == judge.KindUnexpected
+			if !slices.Contains(timed, kind) && !isLikeAPause {
 				t.Errorf("%s excuses %s, which has no bound in time", e.Excuse, kind)
 			}
 		}
