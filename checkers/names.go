@@ -60,8 +60,11 @@ const (
 
 // Measures of acked-records that are present only if retention deleted records.
 const (
-	MeasureStartsMoved = records.MeasureStartsMoved
-	MeasureGone        = records.MeasureGone
+	MeasureStartsMoved  = records.MeasureStartsMoved
+	MeasureGone         = records.MeasureGone
+	MeasureWeak         = records.MeasureWeak
+	MeasureWeakLost     = records.MeasureWeakLost
+	MeasureWeakUnjudged = records.MeasureWeakUnjudged
 )
 
 // Names of measures of coverage.

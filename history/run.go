@@ -216,15 +216,16 @@ type Phase struct {
 
 // Contract is what the run's configuration promises, and so what checkers hold it to.
 type Contract struct {
-	Acks         int16  `json:"acks"`
-	MinISR       int    `json:"min_isr,omitempty"`
-	Idempotent   bool   `json:"idempotent,omitempty"`
-	Unclean      bool   `json:"unclean,omitempty"`
-	Flush        string `json:"flush,omitempty"`
-	Transactions bool   `json:"transactions,omitempty"`
-	ValueBytes   int    `json:"value_bytes,omitempty"` // of each record that the workload produces; 0: not known
-	LossPPM      int64  `json:"loss_ppm,omitempty"`    // messages that the simulated network loses by itself, in millionths
-	SmallQueue   bool   `json:"small_queue,omitempty"` // few bytes may wait for a node's disk, so writes may be held up
+	Acks          int16  `json:"acks"`
+	MinISR        int    `json:"min_isr,omitempty"`
+	Idempotent    bool   `json:"idempotent,omitempty"`
+	Unclean       bool   `json:"unclean,omitempty"`
+	Flush         string `json:"flush,omitempty"`
+	Transactions  bool   `json:"transactions,omitempty"`
+	ValueBytes    int    `json:"value_bytes,omitempty"`    // of the largest record that the workload produces; 0: not known
+	SmallestValue int    `json:"smallest_value,omitempty"` // in bytes; 0: all values have one size
+	LossPPM       int64  `json:"loss_ppm,omitempty"`       // messages that the simulated network loses by itself, in millionths
+	SmallQueue    bool   `json:"small_queue,omitempty"`    // few bytes may wait for a node's disk, so writes may be held up
 }
 
 // Minimums are what the run must have seen to prove anything. 0 means not asked for.

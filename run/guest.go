@@ -91,7 +91,10 @@ func (p *Plan) attach(ctx context.Context) (*Run, attached.Topic, error) {
 		Format: history.PlainFormat, Version: v.Version, Commit: v.Commit, Command: secret.HideAll(t.Command), Machine: Machine(), Seed: t.Seed,
 		Scenario: attached.Driver, Driver: attached.Driver, DriverWhy: "--bootstrap", Notes: notes, NotOffered: notOffered,
 		Readers: load.Consume.Readers, Minimums: plan.Minimums, Payloads: load.Payloads(), ClientProtocol: plan.ClientProtocol,
-		Contract: history.Contract{Acks: -1, Idempotent: produce.Idempotent, ValueBytes: produce.ValueBytes},
+		Contract: history.Contract{
+			Acks: -1, Idempotent: produce.Idempotent,
+			ValueBytes: produce.Shape.RecordBytes(produce.ValueBytes), SmallestValue: produce.Shape.SmallestValue,
+		},
 		Attached: &history.Attached{Software: attached.Software(p.Cluster), Metadata: load.Metadata.Rate > 0, Risks: p.Risks, RequestFaults: plan.HasRequestFaults()},
 		Schedule: plan.Schedule(), Gaps: plan.LeftOut.Gaps, AskedWorkloads: plan.AskedWorkloads(),
 	}}
@@ -175,7 +178,7 @@ func (p *Plan) attach(ctx context.Context) (*Run, attached.Topic, error) {
 		},
 		clients: func(func(int32) string) (runner.Clients, error) {
 			return workloads.New(workloads.Config{
-				Addrs: addrs, Seed: r.Desc.Seed, RunHash: r.Desc.RunHash, ValueBytes: produce.ValueBytes, Batch: produce.Batch, FirstAlone: true,
+				Addrs: addrs, Seed: r.Desc.Seed, RunHash: r.Desc.RunHash, ValueBytes: produce.ValueBytes, Shape: produce.Shape, Batch: produce.Batch, FirstAlone: true,
 				Access: tap.access(r.watch(p.Cluster.Access(), addrs)), Library: cmp.Or(plan.Client, history.KafkaGo), Options: clientprotocol.Options(plan.ClientProtocol),
 			})
 		},

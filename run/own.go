@@ -94,7 +94,7 @@ func (r *Run) own(h Hooks, settings *settingsReader, refused func(error)) parts 
 			produce := p.Workloads.Produce
 			clients := workloads.Config{
 				Addrs: of, Gateway: r.behindGateway(), Timeout: r.requestTimeout(),
-				Seed: d.Seed, RunHash: d.RunHash, ValueBytes: produce.ValueBytes, Batch: produce.Batch, FirstAlone: r.o.Server != nil,
+				Seed: d.Seed, RunHash: d.RunHash, ValueBytes: produce.ValueBytes, Shape: produce.Shape, Batch: produce.Batch, FirstAlone: r.o.Server != nil,
 				RecheckEnds: r.o.Server != nil && !r.o.Steered,
 				Options:     clientprotocol.Options(r.serverLimit(), p.ClientProtocol), Library: r.library(), Access: access,
 			}

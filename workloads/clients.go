@@ -15,6 +15,7 @@ import (
 	"soak/history"
 	"soak/internal/kafka/operror"
 	"soak/workloads/connect"
+	"soak/workloads/gen"
 	"soak/workloads/protocol"
 )
 
@@ -51,6 +52,8 @@ type Config struct {
 	RunHash uint64
 	// ValueBytes is the size of a value in bytes, header included; 0 means DefaultValueBytes. A value is never smaller than its header.
 	ValueBytes int
+	// Shape gives records their keys, their compression and a range of sizes up to ValueBytes.
+	Shape gen.Shape
 	// Batch is how many records a produce operation has; 0 where that is not known.
 	Batch int
 	// Timeout bounds one request and its answer; 0 means DefaultTimeout.
@@ -108,7 +111,7 @@ func New(cfg Config) (*Clients, error) {
 
 // values is what makes the values written.
 func (c *Config) values() protocol.Values {
-	return protocol.Values{RunHash: c.RunHash, Seed: c.Seed, Bytes: c.ValueBytes}
+	return protocol.Values{RunHash: c.RunHash, Seed: c.Seed, Bytes: c.ValueBytes, Shape: c.Shape}
 }
 
 // Do carries out op and fills in its answer: Outcome, Error, the results of its kind, and Node where the caller left the

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -42,7 +43,11 @@ func (p *producers) client(k producerKey) (*kgo.Client, error) {
 	if c := p.idempotent[k]; c != nil {
 		return c, nil
 	}
-	compressor, err := kgo.DefaultCompressor(codecs[int(k.producer)%len(codecs)])
+	codec := codecs[int(k.producer)%len(codecs)]
+	if asked := slices.Index(gen.Compressions, p.cfg.Shape.Compression); asked >= 0 {
+		codec = protocol.Codecs[asked]
+	}
+	compressor, err := kgo.DefaultCompressor(codec)
 	if err != nil {
 		return nil, err
 	}
@@ -208,7 +213,7 @@ func (p *producers) send(ctx context.Context, k producerKey, op *history.Operati
 		start := len(values)
 		values = made.Append(values, op, i)
 		d.records = append(d.records, p.attempts.begin(values[start:]))
-		r := &kgo.Record{Topic: q.Topic, Partition: q.Partition, Value: values[start:len(values):len(values)]}
+		r := &kgo.Record{Topic: q.Topic, Partition: q.Partition, Key: made.Key(op, i), Value: values[start:len(values):len(values)]}
 		// With the context of the client, not of the operation: a record that is given up breaks the sequence for those behind it.
 		c.Produce(context.WithoutCancel(ctx), r, func(r *kgo.Record, err error) { d.took(i, r, knownLeader(c, q), err) })
 	}

@@ -4,12 +4,14 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soak/history"
+	"soak/workloads/gen"
 	"soak/workloads/internal/kafkago"
 	"soak/workloads/protocol"
 )
@@ -60,9 +62,11 @@ func (k kafkaGo) produce(node int32, ops []*history.Operation) (kmsg.Response, e
 	}
 	p, values := ops[0].Produce, k.of.cfg.values()
 	batch := kafkago.Batch{Topic: p.Topic, Partition: p.Partition, Acks: p.Acks}
+	batch.Codec = max(slices.Index(gen.Compressions, values.Shape.Compression), 0)
 	for _, op := range ops {
 		for i := range int(op.Produce.Count) {
 			batch.Values = append(batch.Values, values.Append(make([]byte, 0, values.Bytes), op, i))
+			batch.Keys = append(batch.Keys, values.Key(op, i))
 		}
 	}
 	a, err := k.client.Produce(k.of.life, addr, batch)

@@ -196,46 +196,58 @@ func (l *lane) send(ops []*history.Operation) (sent time.Time) {
 // askAlone sends a request to a node on a connection that nobody else uses meanwhile. A broker
 // answers each connection in order, so a slow partition would hold up the others on it.
 func (p *producers) askAlone(node int32, req kmsg.Request) (kmsg.Response, error) {
-	client, err := p.borrow(node)
+	link := spareKey{node: node, acks: -1}
+	if write, isWrite := req.(*kmsg.ProduceRequest); isWrite {
+		link.acks = write.Acks
+	}
+	client, err := p.borrow(link)
 	if err != nil {
 		return nil, err
 	}
 	resp, err := p.clients.ask(p.clients.life, client, node, req, p.cfg.Timeout)
 	if wait := throttleOf(resp); wait > 0 { // the broker reads nothing from it meanwhile
-		time.AfterFunc(wait, func() { p.giveBack(node, client) })
+		time.AfterFunc(wait, func() { p.giveBack(link, client) })
 	} else {
-		p.giveBack(node, client)
+		p.giveBack(link, client)
 	}
 	return resp, err
 }
 
-func (p *producers) borrow(node int32) (*kgo.Client, error) {
+// spareKey has the acks too, as franz-go gives every Produce request those of its client.
+type spareKey struct {
+	node int32
+	acks int16
+}
+
+var requiredAcks = map[int16]kgo.Acks{-1: kgo.AllISRAcks(), 0: kgo.NoAck(), 1: kgo.LeaderAck()}
+
+func (p *producers) borrow(link spareKey) (*kgo.Client, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	spare := p.spare[node]
+	spare := p.spare[link]
 	last := len(spare) - 1
 	switch {
 	case p.closed:
 		return nil, errClosed
 	case last < 0:
-		return p.clients.client()
+		return p.clients.client(kgo.RequiredAcks(requiredAcks[link.acks]), kgo.DisableIdempotentWrite())
 	}
-	p.spare[node] = spare[:last]
+	p.spare[link] = spare[:last]
 	return spare[last], nil
 }
 
-func (p *producers) giveBack(node int32, client *kgo.Client) {
+func (p *producers) giveBack(link spareKey, client *kgo.Client) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.closed {
 		client.Close()
 		return
 	}
-	p.spare[node] = append(p.spare[node], client)
+	p.spare[link] = append(p.spare[link], client)
 }
 
 // recordsInBatch is how many records fit into one batch. Each takes up to 12 bytes beside its value.
 func (c *Config) recordsInBatch() int32 {
 	const header, around = 61, 12
-	return int32(max(1, (gen.MaxBatch-header)/(max(c.ValueBytes, gen.HeaderSize)+around)))
+	return int32(max(1, (gen.MaxBatch-header)/(c.Shape.RecordBytes(max(c.ValueBytes, gen.HeaderSize))+around)))
 }

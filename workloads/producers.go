@@ -24,7 +24,7 @@ type producers struct {
 	mu         sync.Mutex
 	closed     bool
 	lanes      map[laneKey]*lane           // of plain producers
-	spare      map[int32][]*kgo.Client     // that no lane uses, by the node that they are connected to
+	spare      map[spareKey][]*kgo.Client  // that no lane uses, by the node that they are connected to
 	idempotent map[producerKey]*kgo.Client // of franz-go's
 	pipelines  map[producerKey]*pipeline   // of pipelined ones
 	newest     map[uint32]uint32           // incarnation, by producer
@@ -43,7 +43,7 @@ type producerKey struct{ producer, incarnation uint32 }
 
 func newProducers(c *Clients) *producers {
 	return &producers{
-		clients: c, cfg: &c.cfg, lanes: map[laneKey]*lane{}, spare: map[int32][]*kgo.Client{},
+		clients: c, cfg: &c.cfg, lanes: map[laneKey]*lane{}, spare: map[spareKey][]*kgo.Client{},
 		idempotent: map[producerKey]*kgo.Client{}, pipelines: map[producerKey]*pipeline{},
 		newest: map[uint32]uint32{}, turns: map[turnKey]*sequencer{}, idempotentWaits: map[uint32]*throttles{},
 	}

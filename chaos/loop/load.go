@@ -68,7 +68,7 @@ func (l *Load) done(now int64, op *history.Operation) {
 	switch p := op.Produce; {
 	case op.Meta != nil && op.Outcome == history.OK:
 		l.MetaOps++
-	case p == nil:
+	case p == nil, op.HasWeakAcks():
 	case op.Outcome == history.OK:
 		l.Acked += int64(p.Count)
 	case op.Outcome == history.Failed:

@@ -21,7 +21,7 @@ type Workloads struct {
 
 // The settings of the workloads that Go programs can set. docs/scenarios.md describes them.
 type (
-	// Produce has Rate, Producers, Batch, ValueBytes, Idempotent and Lifetime.
+	// Produce has Rate, Producers, Batch, ValueBytes, Shape, Acks, Idempotent and Lifetime.
 	Produce workload.Produce
 	// Metadata has Rate, Clients and Names.
 	Metadata workload.Metadata

@@ -231,6 +231,7 @@ func (s *sim) config(n *node) core.Config {
 func (s *sim) clientConfig() simclient.Config {
 	c := simclient.Config{Seed: s.seed, RunHash: s.o.RunHash, ValueBytes: s.o.Scenario.Workloads.Produce.ValueBytes, Readers: s.mix.Readers, StaleEpochs: s.o.Scenario.Workloads.Consume.StaleEpochs}
 	c.StaleEpochs = c.StaleEpochs || s.outside != nil // as real consumers do
+	c.Shape = s.o.Scenario.Workloads.Produce.Shape
 	c.InFlight, c.Patience = s.mix.InFlight, s.mix.AdminTimeout
 	for id := 1; id < len(s.nodes); id++ {
 		c.Nodes = append(c.Nodes, int32(id))

@@ -133,6 +133,9 @@ func (r *reading) operation(op *history.Operation) error {
 	r.freeze()
 	at := cmp.Or(op.Complete, op.Invoke)
 	r.seen, r.lastOp = max(r.seen, at), max(r.lastOp, at)
+	if op.HasWeakAcks() { // it would hide an outage of the writes with acks=all
+		return nil
+	}
 	r.stats.Take(op)
 	txn, _ := op.Payload().(*history.TransactionOp)
 	if op.Produce != nil && op.Outcome == history.OK && !op.Sticky() {

@@ -129,7 +129,20 @@ func records(r *checkers.Report) string {
 		twice = words.Count(n) + " duplicated lawfully"
 	}
 	acked := cmp.Or(measured(v, "records acknowledged"), v.Checked)
-	return ifHeld(r, checkers.AckedRecords, join(", ", words.Count(acked)+" acknowledged", lost, twice))
+	return ifHeld(r, checkers.AckedRecords, join(", ", words.Count(acked)+" acknowledged", lost, twice)+weakRecords(v))
+}
+
+// weakRecords stand apart, as Kafka may lose them and only the user can say whether that matters.
+func weakRecords(v *checkers.Verdict) string {
+	sent := measured(v, checkers.MeasureWeak)
+	if sent == 0 {
+		return ""
+	}
+	text := "; with acks=1 or 0, " + words.Count(measured(v, checkers.MeasureWeakLost)) + " of " + words.Count(sent) + " lost"
+	if absent := measured(v, checkers.MeasureWeakUnjudged); absent > 0 {
+		text += ", and perhaps " + words.Count(absent) + " more"
+	}
+	return text
 }
 
 func metadata(r *checkers.Report) string {

@@ -134,7 +134,7 @@ func Carries(driver string, plan *scenario.Scenario) error {
 	if err := capable(driver, capabilities(driver), plan.FaultKinds()); err != nil {
 		return err
 	}
-	if p := plan.Workloads.Produce; driver == "sim" && p.Rate > 0 && gen.BatchBytes(p.Batch, p.ValueBytes) > gen.MaxBatch {
+	if p := plan.Workloads.Produce; driver == "sim" && p.Rate > 0 && gen.BatchBytes(p.Batch, p.Shape.RecordBytes(p.ValueBytes)) > gen.MaxBatch {
 		return problem(fmt.Sprintf("%d records of %d bytes: simulated clients send them as one batch, and it holds %d bytes", p.Batch, p.ValueBytes, gen.MaxBatch),
 			"lower the scenario's value_bytes or batch; the clients of real clusters split what is larger")
 	}

@@ -3,11 +3,13 @@ package gen
 import (
 	"strconv"
 	"strings"
+
+	"soak/history"
 )
 
 // Names of the workloads' clients, as operations carry them: produce-1 and so on, metadata-1, consume-1, and one that auto-creates.
 const (
-	ProducerClient   = "produce"
+	ProducerClient   = history.ProducerClient
 	MetadataClient   = "metadata"
 	ConsumerClient   = "consume"
 	AutocreateClient = "autocreate"

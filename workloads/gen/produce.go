@@ -30,6 +30,8 @@ type ProduceConfig struct {
 	Idempotent bool
 	// Lifetime of an idempotent producer in ns, 0: as long as the run. Then it comes back as a new incarnation, with sequences from 0.
 	Lifetime int64
+	// WeakAcks are those of all producers but the first of every four; nil: all have acks=all.
+	WeakAcks *int16
 }
 
 const (
@@ -216,6 +218,9 @@ func (p *Produce) send(id, at int, now int64) *history.Operation {
 			FirstSeq: who.seq[at], Count: int32(p.c.Batch),
 			Acked: part.acked, Acks: acksAll, Idempotent: who.idempotent,
 		},
+	}
+	if p.c.WeakAcks != nil && id%4 != 0 {
+		op.Produce.Acks = *p.c.WeakAcks
 	}
 	who.ops++
 	who.seq[at] += uint64(p.c.Batch)

@@ -1,6 +1,7 @@
 package protocol
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 
 	"soak/internal/kafka/decompress"
 	"soak/internal/kafka/operror"
+	"soak/workloads/gen"
 )
 
 // Layout of a record batch of magic 2 (KIP-98), in bytes from its start.
@@ -38,7 +40,7 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 func AppendBatch(dst []byte, millis int64, values ...[]byte) []byte {
 	dst, start := beginBatch(dst, millis, len(values))
 	for i, v := range values {
-		dst = append(append(beginRecord(dst, i, len(v)), v...), 0)
+		dst = append(append(beginRecord(dst, i, nil, len(v)), v...), 0)
 	}
 	return endBatch(dst, start)
 }
@@ -71,14 +73,40 @@ func putSequence(batch []byte, s Sequence) {
 	be.PutUint32(batch[batchProducerAt+10:], uint32(s.First))
 }
 
-func beginRecord(dst []byte, i, valueSize int) []byte {
-	delta, size := int64(i), int64(valueSize)
-	// Attributes, time delta, no key and no headers take a byte each.
-	dst = binary.AppendVarint(dst, 4+varintSize(delta)+varintSize(size)+size)
+func beginRecord(dst []byte, i int, key []byte, valueSize int) []byte {
+	delta, size, keySize := int64(i), int64(valueSize), int64(len(key))
+	if key == nil {
+		keySize = -1
+	}
+	// Attributes, time delta and no headers take a byte each.
+	dst = binary.AppendVarint(dst, 3+varintSize(delta)+varintSize(keySize)+int64(len(key))+varintSize(size)+size)
 	dst = append(dst, 0, 0)
 	dst = binary.AppendVarint(dst, delta)
-	dst = binary.AppendVarint(dst, -1)
+	dst = append(binary.AppendVarint(dst, keySize), key...)
 	return binary.AppendVarint(dst, size)
+}
+
+// Codecs are franz-go's, in the order of gen.Compressions.
+var Codecs = []kgo.CompressionCodec{kgo.NoCompression(), kgo.GzipCompression(), kgo.SnappyCompression(), kgo.Lz4Compression(), kgo.ZstdCompression()}
+
+// compressors make their encoders only when they are used.
+var compressors = func() map[string]kgo.Compressor {
+	all := map[string]kgo.Compressor{}
+	for i, name := range gen.Compressions {
+		all[name], _ = kgo.DefaultCompressor(Codecs[i]) // it refuses only unknown codecs
+	}
+	return all
+}()
+
+// compress replaces the records of a batch that was begun, if the name is that of a codec.
+func compress(dst []byte, start int, name string) []byte {
+	if name == "" || name == "none" {
+		return dst
+	}
+	recordsAt := start + batchHeaderSize
+	packed, codec := compressors[name].Compress(new(bytes.Buffer), dst[recordsAt:])
+	binary.BigEndian.PutUint16(dst[start+batchAttrsAt:], uint16(codec))
+	return append(dst[:recordsAt], packed...)
 }
 
 func endBatch(dst []byte, start int) []byte {

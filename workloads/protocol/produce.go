@@ -49,14 +49,14 @@ func produceRequest(ops []*history.Operation, v *Values, now int64, timeout time
 	if s != nil {
 		putSequence(records[start:], *s)
 	}
-	partition, size, at := gen.PartitionHash(p.Topic, p.Partition), v.size(), 0
+	partition, at := gen.PartitionHash(p.Topic, p.Partition), 0
 	for _, op := range ops {
 		for i := range int(op.Produce.Count) {
-			records = append(v.append(beginRecord(records, at, size), op, i, partition), 0)
+			records = append(v.append(beginRecord(records, at, v.Key(op, i), v.sizeOf(op, i)), op, i, partition), 0)
 			at++
 		}
 	}
-	records = endBatch(records, start)
+	records = endBatch(compress(records, start, v.Shape.Compression), start)
 	return produceTo(p.Topic, p.Partition, p.Acks, timeout, records)
 }
 
@@ -92,11 +92,12 @@ func AnswerTogether(ops []*history.Operation, resp kmsg.Response) (code int16) {
 }
 
 // ProduceAnswer takes the answer to ProduceRequest: it settles the operation, fills in its offsets, and answers the error code, with
-// which a client decides whether to look for the leader anew. With acks=0 nothing is answered, and resp is nil.
+// which a client decides whether to look for the leader anew.
+// With acks=0 nothing is answered, and resp is ignored.
 func ProduceAnswer(op *history.Operation, resp kmsg.Response) (code int16) {
 	p := op.Produce
 	p.Offsets = nil
-	if resp == nil && p.Acks == 0 {
+	if p.Acks == 0 {
 		Settle(op, history.OK, nil)
 		p.Offsets = make([]int64, p.Count)
 		for i := range p.Offsets {
@@ -121,7 +122,7 @@ func ProduceAnswer(op *history.Operation, resp kmsg.Response) (code int16) {
 	base := resp.(*kmsg.ProduceResponse).Topics[0].Partitions[0].BaseOffset
 	p.Offsets = make([]int64, p.Count)
 	for i := range p.Offsets {
-		if p.Offsets[i] = -1; base >= 0 {
+		if p.Offsets[i] = -1; base >= 0 && !op.HasWeakAcks() {
 			p.Offsets[i] = base + int64(i)
 		}
 	}

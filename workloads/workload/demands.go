@@ -56,7 +56,7 @@ func BatchBytes(records, valueBytes int) int {
 // Operations that wait for the same partition go into one batch.
 func (p *Produce) Demands() Demands {
 	const waiting = 4
-	return Demands{Connections: 2 * p.Producers, BatchBytes: min(BatchBytes(waiting*p.Batch, p.ValueBytes), gen.MaxBatch), Idempotent: p.Idempotent}
+	return Demands{Connections: 2 * p.Producers, BatchBytes: min(BatchBytes(waiting*p.Batch, p.recordBytes()), gen.MaxBatch), Idempotent: p.Idempotent}
 }
 
 // Demands implements Demanding.

@@ -48,6 +48,7 @@ const (
 func classify(op *history.Operation) (attempt, result) {
 	switch {
 	case op.Sticky(): // it asks a node that cannot serve it, on purpose
+	case op.HasWeakAcks(): // it succeeds without the replicas
 	case op.Produce != nil && op.Produce.Acks != 0:
 		p := history.TopicPartition{Topic: op.Produce.Topic, Partition: op.Produce.Partition}
 		return attempt{work: writes, subject: "the writes of " + p.String()}, resultOf(op, true)

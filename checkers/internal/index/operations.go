@@ -14,12 +14,13 @@ import (
 
 // Operations is what clients did with records, by partition.
 type Operations struct {
-	spill   *spill // nil: everything stays in memory
-	sent    map[Partition]*OperationLog
-	given   map[Partition]*OperationLog // fetches of consumers
-	commits map[string]*OperationLog    // by group
-	records map[history.Outcome]int64   // how many records were sent with each outcome
-	count   int                         // of operations
+	spill       *spill // nil: everything stays in memory
+	sent        map[Partition]*OperationLog
+	given       map[Partition]*OperationLog // fetches of consumers
+	commits     map[string]*OperationLog    // by group
+	records     map[history.Outcome]int64   // how many records were sent with each outcome
+	weakRecords int64
+	count       int // of operations
 
 	delivered map[groupPartition]*OperationLog
 }
@@ -39,7 +40,11 @@ func (r *Operations) add(op *history.Operation) {
 	switch p, f := op.Produce, op.Consume; {
 	case p != nil:
 		r.log(r.sent, Partition{Topic: p.Topic, Partition: p.Partition}).add(op)
-		r.records[op.Outcome] += int64(p.Count)
+		if !op.HasWeakAcks() {
+			r.records[op.Outcome] += int64(p.Count)
+		} else if op.Outcome == history.OK {
+			r.weakRecords += int64(p.Count)
+		}
 	case f != nil && !f.StaleEpoch: // nothing is read by a fetch that is to be refused
 		r.log(r.given, Partition{Topic: f.Topic, Partition: f.Partition}).add(op)
 	case op.Tagged != nil:
@@ -89,7 +94,10 @@ func (r *Operations) Fetched() []Partition {
 	return slices.SortedFunc(maps.Keys(r.given), state.ComparePartitions)
 }
 
-// Records counts the records that were sent with an outcome.
+// WeakRecords counts the records that were acknowledged with acks=1, or sent with acks=0.
+func (r *Operations) WeakRecords() int64 { return r.weakRecords }
+
+// Records counts the other records that were sent with an outcome.
 func (r *Operations) Records(o history.Outcome) int64 { return r.records[o] }
 
 // Count is the number of operations of all kinds.

@@ -62,6 +62,9 @@ func (p *Panel) Operation(op *history.Operation) {
 	p.fed++
 	op = withKnownOutcome(op)
 	p.in.Operation(op)
+	if op.HasWeakAcks() { // it must not pass for a sign that replication works
+		return
+	}
 	p.each(func(c Checker) { c.Operation(op) })
 }
 

@@ -115,7 +115,7 @@ func (c *partitionRetention) overlaps(m move) []Grounds {
 // repeated bounds the records that a leader uploads again, if it takes over at a time in ms. A
 // segment rolls at the first of its limits. Bytes count as records of the size in sizeFloor.
 func (c *partitionRetention) repeated(kept []ackedAt, at int64) int64 {
-	t, size := c.topic, int64(c.Run.Contract.ValueBytes)+recordOverhead
+	t, size := c.topic, int64(cmp.Or(c.Run.Contract.SmallestValue, c.Run.Contract.ValueBytes))+recordOverhead
 	bySize, byAge := (t.SegmentBytes+size-1)/size, lastSegment(kept, at, t.SegmentMillis)
 	if t.SegmentBytes > 0 && (t.SegmentMillis == 0 || bySize < byAge) {
 		return bySize

@@ -69,6 +69,7 @@ func (a *audit) run() {
 	a.reportConflicts()
 	a.reportStrangers()
 	a.reportLost()
+	a.countWeakLosses()
 	if !a.checker.Run.Contract.Transactions { // transactions write control records, which take offsets of their own
 		for _, r := range a.replicas {
 			a.holes(r)

@@ -138,6 +138,30 @@ func (a *audit) reportLost() {
 	a.groupLosses(losses)
 }
 
+// countWeakLosses counts the records with acks=1 or 0 that no replica holds. Kafka allows that
+// whenever a leader changes. It cannot be told in a partition that retention has shortened.
+func (a *audit) countWeakLosses() {
+	if a.checker.Operations().WeakRecords() == 0 {
+		return
+	}
+	canTell := a.reading().whole && !a.retirement().at(-1)
+	for _, op := range a.sent.All() {
+		if op.Outcome != history.OK || op.Produce.Acks == judge.AllReplicas {
+			continue
+		}
+		sent := a.sends.producers[judge.ProducerOf(op.Produce)]
+		for i := range uint64(op.Produce.Count) {
+			switch {
+			case sent.flags(op.Produce.FirstSeq+i)&(flagRead|flagAbove) != 0:
+			case canTell:
+				a.checker.weakLost++
+			default:
+				a.checker.weakUnjudged++
+			}
+		}
+	}
+}
+
 // retirement is, for each replica, up to which offset retention may have deleted records, and how
 // far it was read below its own high watermark.
 type retirement []struct{ gone, settled int64 }

@@ -39,6 +39,13 @@ const (
 	MeasureGone        = "acknowledged records gone by retention"
 )
 
+// Measures of acked-records that are present only if producers had acks=1 or 0.
+const (
+	MeasureWeak         = "records with acks=1 or 0"
+	MeasureWeakLost     = "of these lost"
+	MeasureWeakUnjudged = "of these absent where the log was not read whole"
+)
+
 // familyRecords is the Info.Family of the checkers that see one defect from several sides.
 const familyRecords = "records"
 
@@ -77,9 +84,10 @@ type ackedRecords struct {
 	sends   map[judge.Partition]*sends
 	tenures map[judge.Partition][]judge.LogChange // who led each partition, as the nodes reported it
 
-	unknownVisible, read int64
-	retired              int64 // acknowledged, and deleted by retention
-	undecided            int64 // acknowledged and absent, but not every replica was read to its end
+	unknownVisible, read   int64
+	retired                int64 // acknowledged, and deleted by retention
+	undecided              int64 // acknowledged and absent, but not every replica was read to its end
+	weakLost, weakUnjudged int64 // of the records with acks=1 or 0
 
 	spare []*recordsPage
 	*secondCopies
@@ -207,6 +215,10 @@ func (c *ackedRecords) judge(unclaimed string) judge.Verdict {
 		judge.Measure{Name: "records read, all replicas", Seen: c.read}, judge.Measure{Name: "duplicates", Seen: c.duplicates})
 	if c.Retention.Moves > 0 {
 		v.Measures = append(v.Measures, judge.Measure{Name: MeasureStartsMoved, Seen: c.Retention.Moves}, judge.Measure{Name: MeasureGone, Seen: c.retired})
+	}
+	if weak := c.Operations().WeakRecords(); weak > 0 {
+		v.Measures = append(v.Measures, judge.Measure{Name: MeasureWeak, Seen: weak},
+			judge.Measure{Name: MeasureWeakLost, Seen: c.weakLost}, judge.Measure{Name: MeasureWeakUnjudged, Seen: c.weakUnjudged})
 	}
 	if exempt > 0 {
 		v.Measures = append(v.Measures, judge.Measure{Name: "acknowledged records of which nothing is claimed", Seen: exempt})

@@ -75,7 +75,9 @@ func (r *Round) measure(dir string, run *history.Run, spared int32) error {
 		slices.Sort(values)
 		r.Levels[g] = values[len(values)/2]
 	}
-	r.Bytes = r.Records * int64(run.Contract.ValueBytes)
+	if run.Contract.SmallestValue == 0 { // the history does not have the sizes of a range
+		r.Bytes = r.Records * int64(run.Contract.ValueBytes)
+	}
 	return err
 }
 

@@ -26,6 +26,7 @@ import (
 	"soak/history"
 	"soak/internal/concurrent"
 	"soak/workloads"
+	"soak/workloads/gen"
 )
 
 const (
@@ -91,7 +92,7 @@ func (k *Keeper) Judged() {
 // New connects to nothing yet.
 func New(c Config) (_ *Keeper, err error) {
 	k := &Keeper{c: c}
-	c.Clients.Batch, c.Clients.ValueBytes = perRound, 0
+	c.Clients.Batch, c.Clients.ValueBytes, c.Clients.Shape = perRound, 0, gen.Shape{}
 	if k.clients, err = workloads.New(c.Clients); err != nil {
 		return nil, err
 	}

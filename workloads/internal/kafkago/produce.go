@@ -18,7 +18,9 @@ type Batch struct {
 	Topic     string
 	Partition int32
 	Acks      int16
+	Codec     int // as a batch numbers it
 	Values    [][]byte
+	Keys      [][]byte // of the first values
 }
 
 // Answer is what a broker said about a batch.
@@ -65,10 +67,13 @@ func (b Batch) request() *kafka.ProduceRequest {
 	records, now := make([]kafka.Record, len(b.Values)), time.Now()
 	for i, value := range b.Values {
 		records[i] = kafka.Record{Time: now, Value: kafka.NewBytes(value)}
+		if i < len(b.Keys) {
+			records[i].Key = kafka.NewBytes(b.Keys[i])
+		}
 	}
 	return &kafka.ProduceRequest{
 		Topic: b.Topic, Partition: int(b.Partition), RequiredAcks: kafka.RequiredAcks(b.Acks),
-		Records: kafka.NewRecordReader(records...),
+		Records: kafka.NewRecordReader(records...), Compression: kafka.Compression(b.Codec),
 	}
 }
 

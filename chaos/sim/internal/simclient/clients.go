@@ -39,6 +39,7 @@ type Config struct {
 	Readers     int     // consumers that read along, see Read
 	StaleEpochs bool    // consumers also ask each new leader for the old epoch
 
+	Shape    gen.Shape     // of the records
 	Patience time.Duration // the timeout of the first metadata client; 0: that of the others
 }
 
@@ -93,7 +94,7 @@ func New(c Config) *Clients {
 	slices.Sort(c.Nodes)
 	return &Clients{
 		c:          c,
-		values:     protocol.Values{RunHash: c.RunHash, Seed: c.Seed, Bytes: max(c.ValueBytes, gen.HeaderSize)},
+		values:     protocol.Values{RunHash: c.RunHash, Seed: c.Seed, Bytes: max(c.ValueBytes, gen.HeaderSize), Shape: c.Shape},
 		conns:      map[Conn]*conn{},
 		topicIndex: map[string]*topic{},
 		lanes:      map[laneKey]*lane{},
