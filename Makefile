@@ -42,6 +42,9 @@ docs: ## renew the manual's generated tables
 check: ## all that CI runs (about an hour on two cores)
 	tools/check.sh
 
+kafka-facts: ## read Kafka's settings and versions anew from the jars of its releases (needs Maven and a JDK)
+	go run ./internal/kafka/kafkafacts/generate >facts.new && mv facts.new internal/kafka/kafkafacts/facts.tsv
+
 fuzz: ## each decoder of outside bytes for 30 s
 	@for p in $$(grep -rl '^func Fuzz' --include=*_test.go . | xargs -n1 dirname | sort -u); do \
 	  for f in $$(grep -ho '^func Fuzz[A-Za-z0-9]*' $$p/*_test.go | awk '{print $$2}'); do \

@@ -71,6 +71,7 @@ var payloads = kindsOf(
 	func() Payload { return new(LastEpochOp) },
 	func() Payload { return new(ClientCopyOp) },
 	func() Payload { return new(Pair) },
+	func() Payload { return new(UserClientOp) },
 )
 
 // knownPayload is a line of the table.

@@ -16,6 +16,7 @@
 //	measure, compare         a run's figures, and what has changed between runs
 //	ledger                   the history of many runs: runs.jsonl and index.html
 //	gate, huntreport         the verdict and the page of a gate, and of a hunt
+//	upgradereport            the decision and the page of an upgrade
 //	codecoverage             the page of --coverage
 //
 // In a checkout, this folder is also the default place of run folders. .gitignore lists the names

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 
+	"soak/chaos"
 	"soak/chaos/runloop"
 	"soak/chaos/runner"
 	"soak/drivers/ports"
@@ -57,12 +58,35 @@ func (r *Run) appEnv(s *Session, h Hooks) app.Env {
 	return app.Env{
 		Brokers: s.Addrs(), Options: r.options(), Log: filepath.Join(r.dir(), history.AppLog), Intercept: r.tap.faults.Intercept,
 		Record: r.Record, Fault: r.rec.Fault, Say: h.Logf,
-		KillNode: func(node int32) (func() (history.Fault, error), error) {
-			f, err := s.Break(map[string]string{"kind": "kill", "target": fmt.Sprintf("n%d", node)}, false)
-			return func() (history.Fault, error) { return s.Heal(f.ID) }, err
-		},
-		Proxy: openLink, FreePort: freePort,
+		KillNode: s.nodeFault(chaos.Kill), Upgrader: r.upgrader(s), Proxy: openLink, FreePort: freePort,
 	}
+}
+
+// inject begins a fault, and returns how to end it.
+func (s *Session) inject(kind, target string) (end func() (history.Fault, error), err error) {
+	f, err := s.Break(map[string]string{"kind": kind, "target": target}, false)
+	return func() (history.Fault, error) { return s.Heal(f.ID) }, err
+}
+
+func (s *Session) nodeFault(kind string) func(node int32) (func() (history.Fault, error), error) {
+	return func(node int32) (func() (history.Fault, error), error) {
+		return s.inject(kind, fmt.Sprintf("n%d", node))
+	}
+}
+
+// upgrader is nil unless the run has another release.
+func (r *Run) upgrader(s *Session) *app.Upgrader {
+	if r.o.Server == nil || r.o.Server.Next == nil {
+		return nil
+	}
+	u := &app.Upgrader{Upgrade: s.nodeFault(chaos.Upgrade), Downgrade: s.nodeFault(chaos.Downgrade)}
+	for node := range int32(r.o.Plan.Nodes) {
+		u.Nodes = append(u.Nodes, node+1)
+	}
+	if r.cannot(chaos.RaiseFeatures) == "" {
+		u.Finalize = func() (func() (history.Fault, error), error) { return s.inject(chaos.RaiseFeatures, "all") }
+	}
+	return u
 }
 
 // dependencyLink keeps its port reserved, as the proxy closes it during an outage.

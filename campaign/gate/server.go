@@ -39,6 +39,9 @@ func readUpgrade(o *yamlfile.Object, s *runspec.Spec) {
 		if s.To = map[string]string{name: value}; !isPair {
 			o.Fail("to", "to: "+kafkarelease.Example+", to: {home: DIR} or to: {image: IMAGE}", "to: %q is no release", text)
 		}
+	} else if o.IsList("to") {
+		o.Fail("to", "write one entry for each release; soak upgrade --plan compares several", "to: an entry upgrades to one release")
+		o.Names([]string{"to"})
 	} else {
 		o.Texts("to", &s.To)
 	}

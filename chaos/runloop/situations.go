@@ -33,7 +33,7 @@ func (l *Loop) newSituations() *situations {
 
 func (l *Loop) keepWrite(op *history.Operation) {
 	switch s := l.situations; {
-	case s == nil || op.Produce == nil:
+	case s == nil || op.Produce == nil || op.HasWeakAcks():
 	case l.faults.busy():
 		p := situation.Partition{Topic: op.Produce.Topic, Number: op.Produce.Partition}
 		s.writes[p] = append(s.writes[p], op)
@@ -109,7 +109,7 @@ const clientsSettle = 4 * time.Second
 
 // rest is the time without faults that a fault needs before it.
 func (l *Loop) rest(st *step) time.Duration {
-	least := max(l.s.ElectionInterval/2, l.mixedTime(st))
+	least := max(l.s.ElectionInterval/2, l.mixedTime(st), st.plan.Rest)
 	if l.situations == nil {
 		return least
 	}

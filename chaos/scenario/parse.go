@@ -196,6 +196,7 @@ func (s *Scenario) fault(o *yamlfile.Object, f *Fault, byHand bool) {
 	o.Flag("overlap", &f.Overlap)
 	if !byHand {
 		o.Flag("follows", &f.Follows)
+		o.Duration("rest", &f.Rest, 0, 0, 24*time.Hour)
 	}
 	yamlfile.Values(o, "nodes", &f.Nodes, func(text string) (int32, error) {
 		id, err := strconv.ParseInt(text, 0, 32)

@@ -110,6 +110,8 @@ type Fault struct {
 	chaos.Parameters
 	Overlap bool // may begin while another fault is active or the cluster is not healthy
 	Follows bool // it is due only once the fault before it is confirmed, and After that
+	// Rest is the least time from the end of the fault before it, however late that was.
+	Rest time.Duration
 
 	// Until keeps the fault beyond For, until it or a later fault has brought this situation about.
 	// It may name a transition instead: see KeptFor.

@@ -39,7 +39,7 @@ func (s *Scenario) OneByOne(back bool) *Scenario {
 				one := f
 				one.Target, one.Nodes = fmt.Sprintf("n%d", id), nil
 				one.At = Fixed(f.At.In(s.ElectionInterval) + time.Duration(len(faults))*time.Millisecond) // their order
-				faults = append(faults, one)
+				faults, f.Rest = append(faults, one), 0                                                   // only the first node waits for that
 			}
 		}
 	}

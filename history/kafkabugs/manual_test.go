@@ -12,34 +12,12 @@ import (
 	"soak/internal/testkit/doctable"
 )
 
-// oldest names the oldest release that is known to have the bug.
-func (b Bug) oldest() string {
-	parts := []string{"any"}
-	if b.from != (release{}) {
-		parts[0] = b.from.String()
-	}
-	for _, p := range b.spared {
-		if p != since(p.first) {
-			parts = append(parts, "not "+p.first.String())
-		}
-	}
-	if b.kraft && b.from.before(release{4, 0, 0}) {
-		parts = append(parts, "KRaft")
-	}
-	return strings.Join(parts, ", ")
-}
-
 // protection names the releases with the fix, and what else helps.
 func (b Bug) protection() string {
 	if b.fixed == (release{}) {
 		return cmp.Or(b.safe, "nothing known")
 	}
-	var fixes []string
-	for _, p := range b.spared {
-		fixes = append(fixes, p.first.String())
-	}
-	fixes = append(fixes, b.fixed.String())
-	words := "**" + strings.Join(fixes, ", ") + "**"
+	words := "**" + strings.Join(b.fixes(), ", ") + "**"
 	if b.safe != "" {
 		words += ", or " + b.safe
 	}
@@ -53,7 +31,7 @@ func (b Bug) end() []int {
 }
 
 func (b Bug) showing() string {
-	words := doctable.Code(cmp.Or(b.command, "run "+b.scenario) + " --release " + b.seen)
+	words := doctable.Code(b.showingCommand())
 	if b.unshown {
 		words += " †"
 	}

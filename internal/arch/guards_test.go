@@ -64,6 +64,8 @@ func TestCommandsFromFilesNeedConsent(t *testing.T) {
 		"internal/node/nodeclock":            "python3 or java, with a program of Soak's",
 		"internal/kafka/clientlib":           "java and python3, or $PYTHON",
 		"workloads/clients":                  "those, with a program of Soak's",
+		"workloads/userclients":              "those, with a program of Soak's",
+		"internal/kafka/kafkafacts":          "java, with a program of Soak's",
 		"internal/node/nodedisk":             "the command of a node that is being started",
 		"campaign/child":                     "soak itself",
 		"campaign":                           "soak itself",

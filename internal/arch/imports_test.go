@@ -49,8 +49,8 @@ var limits = []limit{
 		why: "families of checkers share only what judge publishes"},
 	{part: "checkers", never: []string{"checkers/internal/judgetest"},
 		why: "it is for tests"},
-	{part: "results/…", only: []string{"history/…", "internal/…", "chaos", "checkers", "results/…"},
-		why: "results come from the run folder alone"},
+	{part: "results/…", only: []string{"history/…", "internal/…", "chaos", "checkers", "results/…", "servers/upgrade"},
+		why: "results come from the run folder alone, or from the plan of an upgrade"},
 }
 
 func matches(pattern, pkg string) bool {

@@ -232,7 +232,7 @@ var AppFaults = []string{
 	"dependency-outage", "dependency-errors", "dependency-start", "dependency-lost-response", "reject",
 	"before-commit", "before-end", "after-end", "ahead", "after-commit", "sigkill", "lost-response",
 	"lost-responses", "errors", "slow-offsets", "rebalance", "sigterm", "kill-coordinator", "kill-leader",
-	"zombie",
+	"zombie", "upgrade",
 }
 
 // parseCause reads the field after, such as "kill", "kill or pause" or "unknown". It refuses a word

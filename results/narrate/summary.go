@@ -178,6 +178,7 @@ func losesRecords(u history.UnsafeSetting) bool {
 	return !slices.Contains([]string{
 		"min-isr-topics", "none-to-spare", "two-replicas", "few-controllers", "few-brokers", "ephemeral-storage",
 		"temporary-folder", "cleaner-off", "rack-stops", "rack-quorum", "brokers-differ", "limits-differ", "unusable-class",
+		"abrupt-stops", "dropped", "refused-setting",
 	}, u.Kind)
 }
 

@@ -1,16 +1,19 @@
 package launch
 
 import (
+	"cmp"
 	"os"
 	"regexp"
 	"slices"
 	"strings"
 
 	"soak/history"
+	"soak/internal/kafka/kafkafacts"
 	"soak/internal/kafka/kafkarelease"
 	"soak/servers"
 	"soak/servers/inspect"
 	"soak/servers/profiles"
+	"soak/servers/upgrade"
 )
 
 // This file applies the rules of `soak inspect` to the cluster that the user's files describe.
@@ -23,15 +26,54 @@ type FileReport struct {
 	Assumed []string                `json:"assumed,omitempty"`
 	// Differences are what a run would not test as it is written.
 	Differences history.SettingDifferences `json:"differences,omitempty"`
+	// ToCheck is what a release demands, and the files do not show.
+	ToCheck []string               `json:"to_check,omitempty"`
+	Written []profiles.WrittenNode `json:"-"`
 }
 
-// InspectFiles judges the files of --config without starting anything.
-func InspectFiles(config string) (*FileReport, error) {
+// InspectFiles judges the files of --config without starting anything. release is the one that is
+// to start with them; "" leaves that to the files.
+func InspectFiles(config, release string) (*FileReport, error) {
 	l, err := profiles.Lay(profiles.BuiltIn(kafkarelease.Profile).Profile, config, os.LookupEnv)
 	if err != nil {
 		return nil, err
 	}
-	return judgeFiles(l, []kafkaBuild{{release: l.Release()}}), nil
+	r := judgeFiles(l, []kafkaBuild{{release: cmp.Or(release, l.Release())}})
+	r.Written = l.AsWritten()
+	if release != "" {
+		r.addChanges("", release)
+	}
+	return r, nil
+}
+
+// ClusterOf is the user's cluster as the plan of an upgrade takes it.
+func ClusterOf(nodes []profiles.WrittenNode) *upgrade.Cluster {
+	c := new(upgrade.Cluster)
+	for _, n := range nodes {
+		c.Nodes = append(c.Nodes, upgrade.Node{Name: n.Name, Settings: n.Settings, IsWhole: n.IsWhole})
+	}
+	return c
+}
+
+// addChanges adds the settings that a release has removed or refuses, if Soak knows that release.
+// from is the one before an upgrade, or "".
+func (r *FileReport) addChanges(from, to string) {
+	for _, release := range []string{cmp.Or(from, to), to} {
+		if _, err := kafkafacts.Find(release); err != nil {
+			return
+		}
+	}
+	for _, f := range ClusterOf(r.Written).Findings(from, to) {
+		isListed := slices.ContainsFunc(r.Unsafe, func(u history.UnsafeSetting) bool { return u.Setting == f.Setting })
+		switch {
+		case f.Kind != upgrade.KindRemoved && f.Kind != upgrade.KindRefused:
+			if f.Action == upgrade.Check {
+				r.ToCheck = append(r.ToCheck, f.Words())
+			}
+		case !isListed:
+			r.Unsafe = append(r.Unsafe, f.UnsafeSetting)
+		}
+	}
 }
 
 // judgeFiles takes the builds of Kafka that will start with the files.
@@ -80,6 +122,10 @@ func judgeFiles(l *profiles.Laid, builds []kafkaBuild) *FileReport {
 		}
 	}
 	r.Rules = d.Rules(r.Unsafe)
+	if isUpgrade := len(builds) == 2 && builds[0].release != ""; isUpgrade {
+		r.Written = l.AsWritten()
+		r.addChanges(builds[0].release, builds[1].release)
+	}
 	return r
 }
 

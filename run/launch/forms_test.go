@@ -243,7 +243,7 @@ func TestEveryFormOfAClusterGivesTheSameFindings(t *testing.T) {
 			for _, text := range forms[name].files {
 				paths = append(paths, save(text))
 			}
-			r, err := InspectFiles(strings.Join(paths, ","))
+			r, err := InspectFiles(strings.Join(paths, ","), "")
 			if err != nil {
 				t.Fatalf("seed %d, %s: %v", seed, name, err)
 			}

@@ -58,6 +58,7 @@ func TestFilesAreJudgedByWhereNodesAndDataLie(t *testing.T) {
 		{"a.properties", safe + "log.dirs=/data, /tmp/kafka-logs", "temporary-folder"},
 		{"a.properties", safe + "log.dirs=/data\nlog.dir=/tmp/kafka-logs", ""},
 		{"a.properties", safe + "log.cleaner.enable=false", "cleaner-off"},
+		{"a.properties", safe + "controlled.shutdown.enable=false", "abrupt-stops"},
 		{"a.properties", safe + "broker.rack=a", "unshown"},
 		{"a.yaml", composeIn("aab", "/data", "/data"), "rack-stops rack-quorum"},
 		{"a.yaml", composeIn("abc", "/tmp/logs", "/tmp/logs"), ""},

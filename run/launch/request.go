@@ -116,7 +116,7 @@ func (r Request) checkUpgrade(plan *scenario.Scenario) error {
 		return problem("the scenario "+plan.Name+" starts nodes with another release, and the reference broker has one", "soak run upgrade --release 4.3.1 --to 4.4.0")
 	case plan.Upgrades() && !to:
 		return problem("the scenario "+plan.Name+" starts nodes with another release, and none is named", "--to 4.4.0, or --to home=DIR; in containers --to image=IMAGE")
-	case to && !plan.Upgrades():
+	case to && !plan.Upgrades() && !r.App.Given():
 		return problem("--to: the scenario "+plan.Name+" upgrades nothing", "soak run upgrade; or add a fault of the kind upgrade")
 	}
 	return nil

@@ -134,6 +134,9 @@ func (s *Setup) judgeSettings(p *servers.Profile) {
 	}
 	r := judgeFiles(s.settings, s.buildsOf(p))
 	s.called.Unsafe, s.called.Rules = r.Unsafe, r.Rules
+	for _, text := range r.ToCheck {
+		s.Logf("settings: to check: %s", text)
+	}
 	if s.Within.Image != "" && !s.remote {
 		s.called.Unsafe, s.called.Rules = s.Within.Unsafe, s.Within.Rules
 	}

@@ -112,7 +112,7 @@ func (l *looker) askMoving(ctx context.Context) {
 
 // askDefaults learns the settings of each broker.
 func (l *looker) askDefaults(ctx context.Context) {
-	names := slices.Concat(safetySettings, limitSettings, listenerSettings, []string{longestTxn, admin.AllowEveryone, roles, cleaner})
+	names := slices.Concat(safetySettings, limitSettings, listenerSettings, []string{longestTxn, admin.AllowEveryone, roles, cleaner, orderlyStop})
 	l.eachBroker(kmsg.DescribeConfigs, func(broker int32) {
 		resources, err := l.settingsOf(ctx, broker, request.DescribeBrokerConfigs(names, broker))
 		if err == nil {

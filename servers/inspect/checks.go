@@ -93,6 +93,7 @@ func checks() []check {
 		{"disk-full", Stop, diskFull},
 		{"future-timestamp", Stop, futureTimestamp},
 		{"cleaner-off", Stop, cleanerOff},
+		{"abrupt-stops", Stop, abruptStops},
 		{"throttled", Stop, throttled},
 	}
 }

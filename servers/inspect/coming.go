@@ -16,7 +16,10 @@ import (
 
 // These checks are about failures that need no fault: time or a reboot brings them.
 
-const cleaner = "log.cleaner.enable"
+const (
+	cleaner     = "log.cleaner.enable"
+	orderlyStop = "controlled.shutdown.enable"
+)
 
 // isTemporary reports whether a folder is one that systems empty at boot, or by age.
 func isTemporary(dir string) bool {
@@ -52,6 +55,19 @@ func cleanerOff(c *cluster) *Finding {
 		Why:    "They grow until the disk is full.",
 		Fix:    fmt.Sprintf("Remove %s=false from the file of %s, and restart.", cleaner, brokers(off)),
 		Topics: compacted, Brokers: off,
+	}
+}
+
+func abruptStops(c *cluster) *Finding {
+	off := c.brokerValues(orderlyStop)["false"]
+	if len(off) == 0 {
+		return nil
+	}
+	return &Finding{
+		Title:   have(len(off), "broker", "stops", "stop") + " without handing partitions over",
+		Why:     "Each restart pauses writes until the broker's session has timed out.",
+		Fix:     fmt.Sprintf("Remove %s=false from the file of %s, and restart.", orderlyStop, brokers(off)),
+		Brokers: off,
 	}
 }
 

@@ -44,6 +44,7 @@ func TestFailuresThatAreComing(t *testing.T) {
 	}{
 		"Kafka's default folder":  {folder("/tmp/kafka-logs"), "temporary-folder"},
 		"a folder of a like name": {folder("/tmpdata/tmp"), ""},
+		"no controlled shutdown":  {func(f *fake) { f.defaults[2][orderlyStop] = "false" }, "abrupt-stops"},
 		"no cleaner":              {func(f *fake) { f.defaults[2][cleaner] = "false" }, "cleaner-off"},
 		"old levels":              {eligible("4.3", 0), "old-features"},
 		"raised levels":           {eligible("4.3", 1), ""},

@@ -14,7 +14,7 @@ import (
 
 // kafkaDefaults are those of the settings that are judged in a file.
 var kafkaDefaults = settings{unclean: "false", minISR: "1", newReplicas: "1", offsetCopies: "3", transCopies: "3", transMinISR: "2", cleaner: "true",
-	shareCopies: "3", shareMinISR: "2", tierCopies: "3"}
+	orderlyStop: "true", shareCopies: "3", shareMinISR: "2", tierCopies: "3"}
 
 func withDefaults(file map[string]string) settings {
 	values := settings{}
@@ -53,6 +53,7 @@ var harms = []struct {
 	{"none-to-spare two-replicas", shareTopic, shareMinISR, "stops share groups whenever a broker is away", "keep it below " + shareCopies, "share-groups"},
 	{"few-controllers", "", voters, "stops all elections when one fails", "run three controllers", ""},
 	{"cleaner-off", "", cleaner, "lets committed offsets and other compacted topics fill the disk", "remove it", ""},
+	{"abrupt-stops", "", orderlyStop, "makes each restart pause writes until the broker's session has timed out", "set it to true", "rolling"},
 }
 
 const voters = "controller.quorum.voters"

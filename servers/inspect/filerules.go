@@ -77,7 +77,7 @@ func (d Deployment) inputs() []ruleInput {
 		{"the controllers' racks", u.ControllerRacks, "rack-quorum"},
 		{"the data folders", u.Folders, "temporary-folder"},
 		{"whether disks persist", u.Storage, ephemeralStorage + " " + sharedFolder},
-		{"the settings", u.Settings, "min-isr-topics cleaner-off few-brokers rack-stops " + ofFiles + ofControllers + ofComparison},
+		{"the settings", u.Settings, "min-isr-topics cleaner-off abrupt-stops few-brokers rack-stops " + ofFiles + ofControllers + ofComparison},
 		{"the controllers' settings", u.ControllerSettings, ofControllers},
 		{"Kafka's classes", d.UnknownClasses, unusableClass},
 	}

@@ -88,7 +88,7 @@ func (l *looker) inputs() []ruleInput {
 		input("the replicas of", false, "", ofTopics+ofReplicas),
 		input("lagging replicas", false, "", "no-leader under-replicated writes-refused"),
 		input(topicSettings, false, "", ofTopics),
-		input("the settings of the brokers", c.defaults == nil, unlisted, "unclean-default min-isr-default new-topics brokers-differ limits-differ few-brokers cleaner-off offsets-expire "+wrongAddress),
+		input("the settings of the brokers", c.defaults == nil, unlisted, "unclean-default min-isr-default new-topics brokers-differ limits-differ few-brokers cleaner-off abrupt-stops offsets-expire "+wrongAddress),
 		input(sharedAddressGap, false, "", wrongAddress),
 		input(controllerFiles, false, "", "unclean-default new-topics"),
 		setting(unclean, "unclean-default"),

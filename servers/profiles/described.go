@@ -3,10 +3,13 @@ package profiles
 import (
 	"cmp"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
 	"soak/history"
+	"soak/internal/input/secret"
+	"soak/internal/kafka/kafkafacts"
 	"soak/servers"
 	"soak/servers/profiles/internal/configfile"
 )
@@ -218,4 +221,48 @@ func (l *Laid) hidesDefault(key string) (hides bool) {
 		hides = true
 	}
 	return hides
+}
+
+// WrittenNode has all settings of a node. A secret one is secret.Placeholder, and one with a
+// variable that this machine lacks has "${}".
+type WrittenNode struct {
+	Name     string
+	Settings map[string]string
+	// IsWhole says that Kafka starts with just these settings.
+	IsWhole bool
+	// Files are the files of properties that it has its settings from; nil for any other form.
+	Files []string
+}
+
+// AsWritten lists the user's nodes with the settings that a run would replace, too.
+func (l *Laid) AsWritten() (all []WrittenNode) {
+	for _, n := range l.nodes {
+		node := WrittenNode{Name: n.Name, Settings: map[string]string{}}
+		node.IsWhole = n.Literal && !n.Guessed && n.ID() != "" && n.Settings[kafkaRoles] != ""
+		for key := range n.Settings {
+			text := n.Outline(key)
+			if l.isSecret(key, text) {
+				text = secret.Placeholder
+			}
+			node.Settings[key] = text
+			if n.Literal && !slices.Contains(node.Files, n.Origin[key]) {
+				node.Files = append(node.Files, n.Origin[key])
+			}
+		}
+		slices.Sort(node.Files)
+		all = append(all, node)
+	}
+	return all
+}
+
+// listenerPrefix begins the form of a setting for one listener.
+var listenerPrefix = regexp.MustCompile(`^listener\.name\.[^.]+\.`)
+
+// isSecret goes by the name only for a setting that Kafka calls a password, or does not know.
+func (l *Laid) isSecret(key, text string) bool {
+	setting, isKnown := kafkafacts.Newest().Broker[listenerPrefix.ReplaceAllString(key, "")]
+	if isKnown && setting.Type != "password" {
+		return secret.Hide(text) != text || filledBy(l.nodes, key, secret.Concerns)
+	}
+	return isKnown || secret.LogsIn(key, text) || l.hidden(key, text) != text
 }

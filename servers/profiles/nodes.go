@@ -155,8 +155,10 @@ func (l *Laid) OfEachNode() []map[string]string {
 				own[key] = text
 			}
 		}
-		if n.Broker() && strings.EqualFold(n.Settings[kafkaCleaner], "false") {
-			own[kafkaCleaner] = "false"
+		for _, key := range []string{kafkaCleaner, "controlled.shutdown.enable"} {
+			if n.Broker() && strings.EqualFold(n.Settings[key], "false") {
+				own[key] = "false"
+			}
 		}
 		if !slices.ContainsFunc(all, func(other map[string]string) bool { return maps.Equal(own, other) }) {
 			all = append(all, own)

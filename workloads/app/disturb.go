@@ -174,10 +174,14 @@ func (r *trial) killLeader(a *attempt) error {
 	return r.killNode(a, node, target)
 }
 
-// killNode keeps a node down until the application works without it. Its output flows without a
-// coordinator, so that takes a commit as well.
 func (r *trial) killNode(a *attempt, node int32, target string) error {
-	restart, err := r.env.KillNode(node)
+	return r.stopNode(a, target, func() (func() (history.Fault, error), error) { return r.env.KillNode(node) })
+}
+
+// stopNode keeps a node down until the application works without it. Its output flows without a
+// coordinator, so that takes a commit as well.
+func (r *trial) stopNode(a *attempt, target string, stop func() (restart func() (history.Fault, error), err error)) error {
+	restart, err := stop()
 	if err != nil {
 		return err
 	}

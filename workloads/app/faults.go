@@ -86,6 +86,7 @@ var faults = []kind{
 	{Fault{"sigterm", "SIGTERM in the middle of a batch, as in a deployment"}, nothing, "", once((*trial).sigterm)},
 	{Fault{faultKillCoordinator, "the group's coordinator is killed"}, grouped, "", once((*trial).killCoordinator)},
 	{Fault{"kill-leader", "the leader of a partition is killed"}, nothing, "", once((*trial).killLeader)},
+	{Fault{FaultUpgrade, "with --to: each node is upgraded, downgraded and upgraded again; then the upgrade is finalized"}, hasNewRelease, "", eachPhase},
 	{Fault{faultZombie, "SIGSTOP; a second copy takes over; SIGCONT, until the first has tried to commit"}, doubles, "no second copy took over", once((*trial).zombie)},
 }
 

@@ -29,6 +29,7 @@ type Env struct {
 	Intercept func(tap.Interceptor) // the clients' later connections; nil ends that
 	// KillNode returns when the node is dead. restart returns when it runs again, with the evidence.
 	KillNode func(node int32) (restart func() (history.Fault, error), err error)
+	Upgrader *Upgrader // nil without another release
 	// Proxy opens a link to a dependency on a port of loopback, 0 for any. wrap gets each of its
 	// connections to the target. FreePort finds a port for an instance to listen on.
 	Proxy    func(port int, target string, wrap func(tap.Socket) tap.Socket) (Link, error)

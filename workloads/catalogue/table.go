@@ -32,6 +32,7 @@ import (
 	"soak/workloads/tiered"
 	"soak/workloads/timeouts"
 	"soak/workloads/transactions"
+	"soak/workloads/userclients"
 	"soak/workloads/workload"
 )
 
@@ -60,6 +61,7 @@ var kinds = []workload.Kind{
 	bursts.Kind,
 	timeouts.Kind,
 	clients.Kind,
+	userclients.Kind,
 }
 
 // Kinds lists all workloads.

@@ -65,7 +65,10 @@ func (s *settings) Fields(o *workload.Fields) {
 	workload.Values(o, "libraries", &s.Libraries, oneOf("library", clientlib.Names))
 	workload.Values(o, "modes", &s.Modes, oneOf("mode", history.ClientModes()))
 	workload.Number(o, "members", &s.Members, 2, 0, 8)
-	o.Duration("change_every", &s.ChangeEvery, 5*time.Second, time.Second, time.Hour)
+	o.Duration("change_every", &s.ChangeEvery, 5*time.Second, 0, time.Hour)
+	if s.ChangeEvery > 0 && s.ChangeEvery < time.Second {
+		o.Fail("change_every", "change_every: 1s, or 0s for members that stay", "change_every: %s is too short for a rebalance", s.ChangeEvery)
+	}
 }
 
 func oneOf[T ~string](what string, known []T) func(string) (T, error) {
@@ -90,8 +93,11 @@ func (s *settings) On() bool { return s.Members > 0 }
 
 // Explain implements workload.Settings.
 func (s *settings) Explain() string {
-	return fmt.Sprintf("real clients (%s) copy a topic in groups of %d (%s); in each, a member closes about every %s",
-		english.List(s.libraries()), s.Members, english.List(s.modes()), s.ChangeEvery)
+	line := fmt.Sprintf("real clients (%s) copy a topic in groups of %d (%s)", english.List(s.libraries()), s.Members, english.List(s.modes()))
+	if s.ChangeEvery == 0 {
+		return line + "; their members stay"
+	}
+	return line + "; in each, a member closes about every " + s.ChangeEvery.String()
 }
 
 // Install implements workload.Installing.

@@ -2,6 +2,7 @@ package clients
 
 import (
 	"bufio"
+	"cmp"
 	"embed"
 	"errors"
 	"fmt"
@@ -114,7 +115,7 @@ func (p *libraryProcess) arguments(groups []*copyGroup) []string {
 	hasKIP848 := p.whyNot(p.library, history.ModeKIP848) == ""
 	words := []string{
 		p.bootstrap, p.topics.input, p.topics.output, p.env.Prefix,
-		fmt.Sprint(p.env.Seed % math.MaxInt32), fmt.Sprint(p.ChangeEvery.Milliseconds()),
+		fmt.Sprint(p.env.Seed % math.MaxInt32), fmt.Sprint(cmp.Or(p.ChangeEvery, never).Milliseconds()),
 		strconv.FormatBool(p.offer.hasIdempotence), strconv.FormatBool(hasKIP848),
 	}
 	for _, g := range groups {
@@ -223,3 +224,6 @@ func (p *libraryProcess) forget() {
 	_ = os.RemoveAll(p.dir) // a file that stays in the temporary folder does no harm
 	p.cmd, p.dir = nil, ""
 }
+
+// never is the time between changes of members that stay.
+const never = 10 * 24 * time.Hour

@@ -13,10 +13,11 @@ import (
 
 // undrawnWorkloads says why no seed chooses them.
 var undrawnWorkloads = map[string]string{
-	"timeouts":   "it enumerates its states, so the default run reaches them all",
-	"autocreate": "only the reference broker with its events runs it",
-	"tiered":     "it follows a tiered topic, which is drawn as an extra",
-	"rounds":     "it needs 25 s without faults, and boots that last; the default run has it",
+	"timeouts":     "it enumerates its states, so the default run reaches them all",
+	"autocreate":   "only the reference broker with its events runs it",
+	"user-clients": "it has a user's properties",
+	"tiered":       "it follows a tiered topic, which is drawn as an extra",
+	"rounds":       "it needs 25 s without faults, and boots that last; the default run has it",
 }
 
 // wantedValues has each value of a shape as a scenario shows it.

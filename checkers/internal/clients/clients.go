@@ -1,6 +1,7 @@
 // Package clients judges the workload clients: whether the Java client and librdkafka can copy a
 // topic through the server. It trusts only what Soak's own reader has seen, and what a library has
-// called stored. Package checkers lists the entry in its table.
+// called stored. It also judges the workload user-clients.
+// Package checkers lists the entry in its table.
 package clients
 
 import (
@@ -25,9 +26,9 @@ var RealClients = &judge.Entry{
 	Info: judge.Info{
 		ID: "real-clients", Family: "real-clients",
 		Short: "real clients copy every record",
-		What:  "the Java client and librdkafka copy a topic in each mode that the server offers: each record unchanged and at least once, and in transactions exactly once",
+		What:  "the Java client and librdkafka copy a topic in each mode that the server offers: each record unchanged and at least once, and in transactions exactly once. With your own properties, they lose no record with acks=all, and repeat none with idempotence",
 	},
-	Needs: judge.OwnTopics(history.KindClientCopy),
+	Needs: judge.OwnTopics(history.KindClientCopy).Or(history.KindUserClient),
 	Kinds: judge.Kinds{
 		judge.KindClientLost: located, judge.KindClientTwice: located, judge.KindClientWrong: "topic", judge.KindClientStuck: "topic bound took",
 	},
@@ -41,6 +42,7 @@ const freshTries = 2
 type realClients struct {
 	judge.Base
 	groups []copyGroup
+	users  []*userClient
 }
 
 // copyGroup is the record of one group.
@@ -51,8 +53,11 @@ type copyGroup struct {
 
 // Operation implements judge.Checker.
 func (c *realClients) Operation(op *history.Operation) {
-	if p, isCopy := op.Payload().(*history.ClientCopyOp); isCopy {
+	switch p := op.Payload().(type) {
+	case *history.ClientCopyOp:
 		c.groups = append(c.groups, copyGroup{op, p})
+	case *history.UserClientOp:
+		c.addUserClient(op, p)
 	}
 }
 
@@ -75,10 +80,20 @@ func (c *realClients) Finish() judge.Verdict {
 		case history.ClientFails:
 		}
 	}
-	if len(absent) > 0 && len(absent) == len(results) && c.hasFinished() {
+	for _, u := range c.users {
+		c.judgeUserClient(u)
+		checked += u.records
+		if u.Unjudged != "" {
+			missing = append(missing, u.Who()+": "+u.Unjudged)
+		} else if u.Refused == "" && !slices.Contains(worked, u.Who()) {
+			worked = append(worked, u.Who())
+		}
+	}
+	hasNoneRun := len(absent) == len(results) && len(c.users) == 0
+	if len(absent) > 0 && hasNoneRun && c.hasFinished() {
 		return judge.Verdict{Checker: c.ID(), Outcome: judge.NotApplicable, Reason: "no library has run; " + absent[0], Clients: results}
 	}
-	if len(absent) == len(results) {
+	if hasNoneRun {
 		missing = append(missing, "the libraries have not come to their end")
 	}
 	c.Settle()

@@ -16,6 +16,8 @@ type Evidence struct {
 	// Records are the kinds of operation that a workload must record. A run without that workload
 	// gets no verdict of the checker at all.
 	Records []history.PayloadKind
+	// OrRecord is a kind that does instead of all these; "" if none does.
+	OrRecord history.PayloadKind
 }
 
 // RecordsOf is the evidence of a workload, which it gives on every kind of cluster.
@@ -26,6 +28,12 @@ func RecordsOf(kinds ...history.PayloadKind) *Evidence {
 // OwnTopics is the evidence of a workload that runs only on clusters that Soak starts.
 func OwnTopics(kinds ...history.PayloadKind) *Evidence {
 	return &Evidence{Lack: "its workload does not run on a cluster that Soak did not start", Profile: everyRun, Records: kinds}
+}
+
+// Or returns the evidence, for which a run with another kind of operation does too.
+func (e Evidence) Or(kind history.PayloadKind) *Evidence {
+	e.OrRecord = kind
+	return &e
 }
 
 // RecordedIn reports whether a run has the workloads.
@@ -41,6 +49,9 @@ func (e *Evidence) RecordedIn(run *history.Run) bool {
 	}
 	if run.App != nil && e != OfApp || run.OnlySearches() {
 		return false
+	}
+	if e != nil && e.OrRecord != "" && run.Records(e.OrRecord) {
+		return true
 	}
 	return e == nil || !slices.ContainsFunc(e.Records, func(k history.PayloadKind) bool { return !run.Records(k) })
 }

@@ -158,6 +158,9 @@ func (o *Object) Single(name string) bool {
 	return is
 }
 
+// IsList reports whether the file has the field as a list.
+func (o *Object) IsList(name string) bool { return is(o.get(name), yaml.SequenceNode) }
+
 // get is the value of a field, nil if it is not there or empty: people comment out what stood
 // behind a name.
 func (o *Object) get(name string) *yaml.Node {

@@ -1,6 +1,6 @@
 // Package clientlib finds the Java client and librdkafka on this machine. The workload clients
 // runs them, and a hunt asks whether that is worth a cluster. It installs nothing, and only
-// FetchJava downloads anything.
+// FetchJava and JavaOf download anything.
 //
 //	library := clientlib.Find(ctx, clientlib.Java)
 //	if library.Missing != "" { … } // it says how to get it
@@ -97,18 +97,30 @@ func findJava(ctx context.Context) Library {
 	if !HasJDK(ctx) {
 		return Library{Name: Java, Missing: getJDK}
 	}
-	missing := Library{Name: Java, Missing: getJars}
 	release := javaRelease()
 	if release == "" {
-		return missing
+		return Library{Name: Java, Missing: getJars}
 	}
-	home, err := kafkarelease.Fetch(ctx, release, func(string, ...any) {}) // it is in the cache
+	return javaOf(ctx, release, func(string, ...any) {}) // it is in the cache
+}
+
+// JavaOf is the Java client of a release, which it fetches if need be.
+func JavaOf(ctx context.Context, release string, logf func(string, ...any)) Library {
+	if !HasJDK(ctx) {
+		return Library{Name: Java, Missing: getJDK}
+	}
+	return javaOf(ctx, release, logf)
+}
+
+func javaOf(ctx context.Context, release string, logf func(string, ...any)) Library {
+	home, err := kafkarelease.Fetch(ctx, release, logf)
 	if err != nil {
-		return missing
+		return Library{Name: Java, Missing: getJars}
 	}
 	jars := filepath.Join(home, kafkarelease.Libs, "*")
 	return Library{
-		Name: Java, Version: release, IsPinned: slices.Contains(pinnedJava, release), HasKIP848: true, HasShareGroups: true,
+		Name: Java, Version: release, IsPinned: slices.Contains(pinnedJava, release),
+		HasKIP848: !kafkarelease.Before(release, 4, 0), HasShareGroups: !kafkarelease.Before(release, 4, 2),
 		Command: []string{
 			"java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Dlog4j2.level=WARN",
 			"-Djava.net.preferIPv4Stack=true", // on ::1, a node's port may be a stranger's

@@ -93,6 +93,7 @@ func (f *runFlags) appCommand(e *env, test func(*runFlags) (int, error)) *cobra.
 	choice(c, "driver", "driver", []string{"docker", "process"})
 	fs.StringVar(&f.Image, "image", "", "container image of the nodes (default: the profile's; soak builds the reference broker's)")
 	f.profileFlags(c)
+	toFlag(fs, &f.To, "the release of the fault upgrade, as 4.4.0, home=DIR or image=IMAGE")
 	fs.Uint64Var(&f.seed, "seed", 0, "") // gates give one to each run
 	fs.Lookup("seed").Hidden = true
 	e.outFlag(c)

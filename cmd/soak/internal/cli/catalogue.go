@@ -117,8 +117,13 @@ func (e *env) explainScenario(plan *scenario.Scenario) error {
 }
 
 func bugsCommand(e *env) *cobra.Command {
-	const about = "List the historical bugs that run --bug injects into the reference broker, or show one in full."
-	c := e.command("bugs [NAME] [FLAGS]", "list the bugs that run --bug can inject", about, 0, 1, func(fs *pflag.FlagSet) (int, error) {
+	const about = "List the historical bugs that run --bug injects into the reference broker, or show one in full.\n" +
+		"NAME may also be a known bug of Apache Kafka, such as KAFKA-20734."
+	var release string
+	c := e.command("bugs [NAME] [FLAGS]", "look up Kafka's known bugs, and those that run --bug can inject", about, 0, 1, func(fs *pflag.FlagSet) (int, error) {
+		if fs.Changed("release") {
+			return e.listKafkaBugs(release, fs.Args())
+		}
 		var entries []entry
 		for _, b := range bugs.Catalogue {
 			object := map[string]any{"name": b.Name, "source": b.Source, "mechanism": b.Mechanism, "trigger": b.Trigger,
@@ -131,11 +136,12 @@ func bugsCommand(e *env) *cobra.Command {
 			entries = append(entries, entry{object, []string{b.Name, b.Mechanism}})
 		}
 		if fs.NArg() == 1 {
-			return 0, unknownBug(fs.Arg(0))
+			return e.showKafkaBug(fs.Arg(0))
 		}
 		return e.list(entries)
 	})
 	c.ValidArgs = bugNames()
+	c.Flags().StringVar(&release, "release", "", "list the known bugs of this release of Apache Kafka, the worst first")
 	e.jsonFlag(c, "print one JSON object a line")
 	return c
 }

@@ -71,6 +71,7 @@ func (e *env) commands() *cobra.Command {
 		"  soak campaign --seeds 100                            test it with 100 random scenarios in the simulator\n" +
 		"  soak run --profile kafka --config server.properties  start Kafka with your settings, and break it\n" +
 		"  soak hunt --profile ./mine.yaml                      look for bugs in the server that you build, in every way\n" +
+		"  soak upgrade --from 3.9.1 --config server.properties find out whether you can upgrade Kafka\n" +
 		"  soak inspect --bootstrap kafka-1:9092                audit a running cluster, and change nothing\n" +
 		"  soak run --bootstrap kafka-1:9092                    test a running cluster while you restart its brokers\n" +
 		"  soak app --input in --output out -- ./my-consumer    test whether your application loses records\n" +
@@ -82,7 +83,7 @@ func (e *env) commands() *cobra.Command {
 	root.SetHelpFunc(e.help)
 	root.SetFlagErrorFunc(flagFailure)
 	root.AddCommand(
-		runCommand(e), huntCommand(e), acceptCommand(e), appCommand(e), inspectCommand(e), probeCommand(e), checkCommand(e), explainCommand(e), reportCommand(e), listCommand(e), compareCommand(e), gateCommand(e), mergeCommand(e), pruneCommand(e),
+		runCommand(e), upgradeCommand(e), huntCommand(e), acceptCommand(e), appCommand(e), inspectCommand(e), probeCommand(e), checkCommand(e), explainCommand(e), reportCommand(e), listCommand(e), compareCommand(e), gateCommand(e), mergeCommand(e), pruneCommand(e),
 		exportCommand(e), importCommand(e), campaignCommand(e), reproduceCommand(e), replayCommand(e), shrinkCommand(e), selftestCommand(e), clusterCommand(e),
 		scenariosCommand(e), profilesCommand(e), faultsCommand(e), checkersCommand(e), bugsCommand(e), doctorCommand(e), healCommand(e), cleanCommand(e), completionCommand(e), versionCommand(e),
 	)

@@ -21,7 +21,7 @@ func under(heading, names string) section { return section{heading, strings.Fiel
 // helpSections sorts the commands or flags of the long help texts, by the command's path.
 var helpSections = map[string][]section{
 	"soak": {
-		under("test", "run hunt accept app inspect probe cluster campaign gate merge"),
+		under("test", "run upgrade hunt accept app inspect probe cluster campaign gate merge"),
 		under("investigate a run", "explain report reproduce shrink replay compare check"),
 		under("stored runs", "list export import prune"),
 		under("recover", "heal clean doctor"),
@@ -37,6 +37,19 @@ var helpSections = map[string][]section{
 		under("break a running cluster", "attach kubernetes context commands yes majority unguarded"),
 		under("length and clients", "duration client client-protocol"),
 		under("output", "known out label records metrics-addr json quiet verbose"),
+	},
+	"soak upgrade": {
+		under("the change", "from to config was plan"),
+		under("read a running cluster", "bootstrap command-config map kubernetes context"),
+		under("your traffic", "producer consumer size limit"),
+		under("your program", "input output sample expect"),
+		under("the rehearsal", "stay driver"),
+		under("output", "known out json quiet"),
+	},
+	"soak inspect": {
+		under("a running cluster", "bootstrap command-config kubernetes context map client-protocol"),
+		under("files of settings", "config release"),
+		under("output", "known json reassignment"),
 	},
 	"soak hunt": {
 		under("the server", "profile release set config image driver nodes upgrade-from baseline bug"),
@@ -55,7 +68,7 @@ var helpSections = map[string][]section{
 		under("the application's output", "output read dead-letters expect ordered count"),
 		under("how the application runs", "dependency instances kill patience liveness-probe"),
 		under("faults", "faults error error-for outage break heal"),
-		under("cluster", "topic partitions port profile release set config driver image"),
+		under("cluster", "topic partitions port profile release to set config driver image"),
 		under("output", "known out label json quiet verbose"),
 	},
 	"soak campaign": {

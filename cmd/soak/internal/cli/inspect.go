@@ -19,7 +19,9 @@ import (
 
 	"soak/cmd/soak/internal/show"
 	"soak/history"
+	"soak/internal/kafka/kafkafacts"
 	"soak/internal/text/exitcode"
+	"soak/internal/text/hinted"
 	"soak/internal/text/shell"
 	"soak/results/known"
 	"soak/servers/inspect"
@@ -30,7 +32,7 @@ const inspectWithin = time.Minute
 
 func inspectCommand(e *env) *cobra.Command {
 	b := bootstrapFlags{partial: true} // what is broken has to be found, too
-	var moves, config, knownFile string
+	var moves, config, knownFile, release string
 	c := e.command("inspect --bootstrap HOST:PORT [FLAGS]", "find out where a Kafka cluster can lose records or stop taking writes",
 		"Find out where a Kafka cluster can lose acknowledged records, or stop taking writes. Nothing in the cluster is changed.\n"+
 			"Exit codes: 0 nothing to fix, 1 something to fix, 2 wrong usage, or the cluster cannot be reached, 3 too little could be judged.", 0, 0, func(fs *pflag.FlagSet) (int, error) {
@@ -39,11 +41,17 @@ func inspectCommand(e *env) *cobra.Command {
 				return 0, err
 			}
 			if config != "" {
-				forFiles := slices.DeleteFunc([]string{"config", "json", "known"}, func(name string) bool { return !fs.Changed(name) })
+				forFiles := slices.DeleteFunc([]string{"config", "json", "known", "release"}, func(name string) bool { return !fs.Changed(name) })
 				if fs.NFlag() > len(forFiles) {
-					return 0, usage("--config inspects files, and the other flags are for a running cluster", "leave out --config, or all others but --json and --known")
+					return 0, usage("--config inspects files, and the other flags are for a running cluster", "leave out --config, or all others but --release, --json and --known")
 				}
-				return e.inspectFiles(config, file)
+				if _, err := kafkafacts.Find(release); err != nil && fs.Changed("release") {
+					return 0, exitcode.Wrap(exitUsage, "--release", err, hinted.Hint(err))
+				}
+				return e.inspectFiles(config, release, file)
+			}
+			if fs.Changed("release") {
+				return 0, usage("--release belongs to --config", "for a running cluster: soak upgrade --plan --bootstrap HOST:PORT --to RELEASE")
 			}
 			if err := cmp.Or(checkProtocol(b.release), b.check(fs)); err != nil {
 				return 0, err
@@ -60,6 +68,7 @@ func inspectCommand(e *env) *cobra.Command {
 		"  soak inspect --config compose.yaml               a cluster's files, before it runs"
 	b.add(c.Flags(), "inspect", "inspect")
 	configFlag(c.Flags(), &config, "inspect the cluster that these files of settings describe; may be repeated")
+	c.Flags().StringVar(&release, "release", "", "with --config: also find the settings that this release of Kafka has removed, or refuses")
 	c.Flags().StringVar(&knownFile, "known", "", "accept the findings and gaps that this file lists in known_failures")
 	protocolFlag(c.Flags(), &b.release)
 	e.jsonFlag(c, "print one JSON object; its lists of names are not shortened")

@@ -13,8 +13,8 @@ import (
 )
 
 // inspectFiles prints the cluster that files of settings describe, and what the rules make of it.
-func (e *env) inspectFiles(config string, file *known.File) (int, error) {
-	r, err := launch.InspectFiles(config)
+func (e *env) inspectFiles(config, release string, file *known.File) (int, error) {
+	r, err := launch.InspectFiles(config, release)
 	if err != nil {
 		return 0, err
 	}
@@ -41,6 +41,7 @@ func (e *env) inspectFiles(config string, file *known.File) (int, error) {
 		unsafe = append(unsafe, u.Brief()+": "+u.Remedy())
 	}
 	e.printSection("unsafe", unsafe)
+	e.printSection("to check", r.ToCheck)
 	e.printSection("not judged", r.Rules.Gaps())
 	e.printSection("assumed", r.Assumed)
 	e.printSection("in a run", r.Differences.Lines())

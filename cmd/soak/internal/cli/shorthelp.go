@@ -34,7 +34,7 @@ var plainExamples = map[string][]string{
 	"soak faults":         {"soak faults"},
 	"soak checkers":       {"soak checkers", "soak checkers acked-records", "soak checkers NOT_COORDINATOR"},
 	"soak profiles":       {"soak profiles", "soak profiles kafka"},
-	"soak bugs":           {"soak bugs", "soak bugs elector-gate-has-leader"},
+	"soak bugs":           {"soak bugs", "soak bugs elector-gate-has-leader", "soak bugs KAFKA-20734", "soak bugs --release 4.4.0"},
 	"soak completion":     {"soak completion bash"},
 	"soak version":        {"soak version --json"},
 	"soak cluster":        {"soak cluster up -d --port 9092", "soak cluster fault kill n2", "soak cluster down"},

@@ -119,7 +119,8 @@ func TestAnAttachedClusterIsTheSameByFlagsAndBySpec(t *testing.T) {
 
 func TestEveryOptionOfAnApplicationSurvivesFlagsAndJSON(t *testing.T) {
 	want := runspec.Spec{Driver: "process", Profile: "p", Release: "4.4.0", Image: "i", Config: "c", Set: map[string]string{"a": "b"}, Label: "l", Seed: new(uint64(0))}
-	flags := append(fillAll(reflect.ValueOf(&want.App).Elem()), "driver", "profile", "release", "image", "config", "set", "label", "seed")
+	flags := append(fillAll(reflect.ValueOf(&want.App).Elem()), "driver", "profile", "release", "image", "config", "set", "label", "seed", "to")
+	want.To = map[string]string{"release": "4.4.1"}
 	want.App.Command = []string{"./billing", "--", "--out", "x"}
 	survives(t, want)
 

@@ -2,7 +2,6 @@ package configfile
 
 import (
 	"cmp"
-	_ "embed"
 	"fmt"
 	"maps"
 	"regexp"
@@ -10,23 +9,18 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+
+	"soak/internal/kafka/kafkafacts"
 )
 
-// This file checks values as Kafka parses them. Their ranges differ between releases, so only a run
-// checks those.
+// This file checks values as Kafka parses them. Their ranges differ between releases, so package
+// upgrade checks those.
 
-//go:embed types.txt
-var typesText string
-
-// settingTypes has the type of each setting of a broker.
+// settingTypes has the type of each setting of the newest broker, and of two more that rules go by.
 var settingTypes = sync.OnceValue(func() map[string]string {
-	all, current := map[string]string{}, ""
-	for word := range strings.FieldsSeq(comment.ReplaceAllString(typesText, "")) {
-		if name, isHeading := strings.CutSuffix(word, ":"); isHeading {
-			current = name
-		} else {
-			all[word] = current
-		}
+	all := map[string]string{"rlmm.config.remote.log.metadata.topic.replication.factor": "short", "zookeeper.connect": "string"}
+	for key, setting := range kafkafacts.Newest().Broker {
+		all[key] = setting.Type
 	}
 	return all
 })

@@ -1,0 +1,164 @@
+package upgrade
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"soak/history/kafkabugs"
+	"soak/internal/input/secret"
+	"soak/internal/kafka/kafkarelease"
+)
+
+// Cluster is what is known of the user's cluster.
+type Cluster struct {
+	Nodes []Node
+	// Topics have their own settings, by name. It is nil if the topics are not known.
+	Topics map[string]map[string]string
+	// Clients are the properties of producers and consumers. HasConsumers says that some are of those.
+	Clients      []map[string]string
+	HasConsumers bool
+	// MetadataLevel is that of the feature metadata.version; 0 if it is not known.
+	MetadataLevel int
+}
+
+// Node is a broker or a controller. A secret value is secret.Placeholder, and one that comes from
+// elsewhere has "${".
+type Node struct {
+	Name     string
+	Settings map[string]string
+	// IsWhole says that Kafka starts with just these settings. No operator or script adds any.
+	IsWhole bool
+}
+
+func isOpaque(value string) bool {
+	return strings.Contains(value, secret.Placeholder) || strings.Contains(value, "${")
+}
+
+// keys lists the settings of all nodes.
+func (c *Cluster) keys() []string {
+	var keys []string
+	for _, n := range c.Nodes {
+		keys = slices.AppendSeq(keys, maps.Keys(n.Settings))
+	}
+	slices.Sort(keys)
+	return slices.Compact(keys)
+}
+
+// values lists the different values that nodes have for a setting.
+func (c *Cluster) values(key string) (values []string) {
+	for _, n := range c.Nodes {
+		if value, has := n.Settings[key]; has && !slices.Contains(values, value) {
+			values = append(values, value)
+		}
+	}
+	return values
+}
+
+// value is that of the first node with the setting; "" if none has it.
+func (c *Cluster) value(key string) string { return append(c.values(key), "")[0] }
+
+func (c *Cluster) has(key string) bool { return c.values(key) != nil }
+
+// keysEndingIn also finds the forms of a setting for one listener.
+func (c *Cluster) keysEndingIn(key string) []string {
+	return slices.DeleteFunc(c.keys(), func(own string) bool { return own != key && !strings.HasSuffix(own, "."+key) })
+}
+
+// mentions reports whether any form of a setting has a word in its value.
+func (c *Cluster) mentions(key, word string) bool {
+	hasWord := func(value string) bool { return strings.Contains(strings.ToUpper(value), word) }
+	return slices.ContainsFunc(c.keysEndingIn(key), func(own string) bool { return slices.ContainsFunc(c.values(own), hasWord) })
+}
+
+// UsesZooKeeper reports whether any node is in ZooKeeper mode, or still migrates from it.
+func (c *Cluster) UsesZooKeeper() bool {
+	return slices.ContainsFunc(c.Nodes, func(n Node) bool {
+		isMigrating := strings.EqualFold(n.Settings["zookeeper.metadata.migration.enable"], "true")
+		return isMigrating || (n.Settings["zookeeper.connect"] != "" && n.Settings["process.roles"] == "")
+	})
+}
+
+// Features lists those that the cluster uses on a release, or may use. Settings do not show what
+// clients do, so transactions count unless the topics are known.
+func (c *Cluster) Features(release string) (uses []kafkabugs.Need) {
+	hasTopic := func(name string) bool { return c.Topics[name] != nil }
+	clientSets := func(key, value string) bool {
+		return slices.ContainsFunc(c.Clients, func(client map[string]string) bool {
+			return client[key] != "" && (value == "" || strings.EqualFold(client[key], value))
+		})
+	}
+	hasShareSettings := slices.ContainsFunc(c.keys(), func(key string) bool { return strings.HasPrefix(key, "group.share.") })
+	mayHaveKIP848 := !c.HasConsumers && !kafkarelease.Before(release, 4, 0)
+	for need, isUsed := range map[kafkabugs.Need]bool{
+		kafkabugs.Transactions:  !hasTopic("__consumer_offsets") || hasTopic("__transaction_state") || clientSets("transactional.id", ""),
+		kafkabugs.KIP848Groups:  mayHaveKIP848 || clientSets("group.protocol", "consumer"),
+		kafkabugs.ShareGroups:   hasShareSettings || hasTopic("__share_group_state"),
+		kafkabugs.TieredStorage: c.mentions("remote.log.storage.system.enable", "TRUE"),
+		kafkabugs.SeveralDisks:  c.mentions("log.dirs", ","),
+		kafkabugs.SCRAM:         c.mentions("sasl.enabled.mechanisms", "SCRAM"),
+		kafkabugs.TLS:           c.mentions("listener.security.protocol.map", "SSL") || c.mentions("listeners", "SSL:"),
+	} {
+		if isUsed {
+			uses = append(uses, need)
+		}
+	}
+	slices.Sort(uses)
+	return uses
+}
+
+// standIns take the place of the ids and addresses that a node's files do not show.
+var standIns = map[string]string{
+	"process.roles": "broker,controller", "node.id": "1", "controller.quorum.voters": "1@localhost:9093",
+	"listeners": "PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093", "controller.listener.names": "CONTROLLER",
+}
+
+// besideStandIns must fit those ids and addresses, so they go when the stand-ins come.
+var besideStandIns = []string{
+	"broker.id", "advertised.listeners", "early.start.listeners", "listener.security.protocol.map",
+	"inter.broker.listener.name", "security.inter.broker.protocol", "control.plane.listener.name",
+	"controller.quorum.bootstrap.servers", "zookeeper.connect",
+}
+
+// ForValidation is the node's file as Kafka's own validation gets it: without config providers, and
+// without the values that are not known here.
+func (n Node) ForValidation() map[string]string {
+	file, isWhole := maps.Clone(n.Settings), n.IsWhole
+	for key, value := range n.Settings {
+		if isOpaque(value) || strings.HasPrefix(key, "config.providers") {
+			delete(file, key)
+			isWhole = isWhole && standIns[key] == "" && !slices.Contains(besideStandIns, key)
+		}
+	}
+	if !isWhole {
+		maps.DeleteFunc(file, func(key, _ string) bool { return slices.Contains(besideStandIns, key) })
+		maps.Copy(file, standIns)
+	}
+	return file
+}
+
+// Change is a setting that has another value than before.
+type Change struct {
+	Key string `json:"key"`
+	Was string `json:"was"`
+	Now string `json:"now"`
+}
+
+// String is as in "num.io.threads: 8 becomes 16".
+func (c Change) String() string { return c.Key + ": " + c.Was + " becomes " + c.Now }
+
+// ChangesSince compares the cluster with an earlier state. A change of a secret cannot be seen.
+func (c *Cluster) ChangesSince(old *Cluster) (changes []Change) {
+	for _, key := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.keys(), old.keys())))) {
+		words := func(of *Cluster) string {
+			if !of.has(key) {
+				return "unset"
+			}
+			return strings.ReplaceAll(strings.Join(of.values(key), " or "), secret.Placeholder, secret.Mask)
+		}
+		if words(old) != words(c) {
+			changes = append(changes, Change{key, words(old), words(c)})
+		}
+	}
+	return changes
+}
