@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +17,7 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/input/night"
+	"soak/internal/input/runfiles"
 	"soak/internal/text/exitcode"
 	"soak/results/words"
 	"soak/run"
@@ -32,6 +36,25 @@ func (c *Case) shrunkFile() string {
 		return c.file(fmt.Sprintf("shrunk-%d.yaml", i+1))
 	}
 	return c.file(campaign.ShrunkFile)
+}
+
+// ShrunkScenario is the scenario that `soak shrink` has left in a run's folder for a failure, or
+// nil. The comment at the head of each file names the failure that it shows.
+func ShrunkScenario(folder string, f *checkers.Failure) *scenario.Scenario {
+	ofRealRuns := "# " + oneLine(f.ID) + ": "
+	ofSimulation := fmt.Sprintf("\n# Then %s: ", campaign.Class{Checker: f.Root.Checker, Kind: f.Root.Kind})
+	names, _ := fs.Glob(os.DirFS(folder), "shrunk*.yaml") // the pattern is well formed
+	for _, name := range names {
+		text, err := runfiles.Read(filepath.Join(folder, name))
+		isOfFailure := strings.HasPrefix(string(text), ofRealRuns) || strings.Contains(string(text), ofSimulation)
+		if err != nil || !isOfFailure {
+			continue
+		}
+		if plan, err := scenario.Parse(name, text); err == nil {
+			return plan
+		}
+	}
+	return nil
 }
 
 // Shrink looks for a short scenario with the same failure. When ctx or the budget ends, it writes

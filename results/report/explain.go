@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"soak/checkers"
 	"soak/history"
@@ -24,6 +25,7 @@ type Explanation struct {
 	GoTest   string   // that shows a finding of the search without Soak
 
 	Background []string // sentences: who was in sync, what the node knew
+	Clients    []string // whose requests are the evidence, with their libraries
 }
 
 // Moment is a step of an explanation, or a line of a log.
@@ -67,7 +69,7 @@ func Explain(in Input) *Explanation {
 	out := &Explanation{
 		Report: in.Report, Faults: c.faults, Notes: c.Notes, Expected: s.Expected(), Inferred: s.Inferred(),
 		Observed:   slices.Concat(stated(labelled("first", narrate.Deed(s.V)), labelled("when", c.Narrator().When(s.V))), s.Observed(), origin),
-		Background: s.background(),
+		Background: s.background(), Clients: s.clients(),
 	}
 	if s.lineage.Knew != nil { // the page has a section for it
 		label := "background"
@@ -88,6 +90,43 @@ func Explain(in Input) *Explanation {
 		out.Log = append(out.Log, Moment{At: c.Clock(l.At), Text: fmt.Sprintf("n%d %s", l.Node, l.Text)})
 	}
 	return out
+}
+
+// clients lists those of the operations that the violation cites.
+func (s *story) clients() (names []string) {
+	for _, op := range s.operations {
+		if s.cited[op.ID] && op.Client != "" {
+			names = append(names, op.Client+" ("+libraryOf(s.c.Run, op)+")")
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(names)))
+}
+
+func libraryOf(run *history.Run, op *history.Operation) string {
+	if ofRealClient, is := op.Payload().(interface{ Name() string }); is {
+		return ofRealClient.Name()
+	}
+	switch {
+	case run.Driver == "sim":
+		return "simulated"
+	case op.Library != "":
+		return string(op.Library)
+	case strings.Contains(op.Client, string(history.KafkaGo)):
+		return string(history.KafkaGo)
+	}
+	return string(history.FranzGo)
+}
+
+// TopicAsCreated has the partitions with which the metadata log first shows a topic. It is empty if
+// the run has no such log.
+func TopicAsCreated(dir, topic string) (partitions []history.PartitionChange) {
+	_, _ = history.ReadFolder(dir, history.Handler{Event: func(e *history.Event) error { // Explain notes what cannot be read
+		if applied, is := e.Body.(*history.Apply); is && len(partitions) == 0 {
+			partitions = slices.DeleteFunc(slices.Clone(applied.Changes), func(c history.PartitionChange) bool { return c.Topic != topic })
+		}
+		return nil
+	}})
+	return partitions
 }
 
 func (s *story) background() []string {

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/campaign/gate"
+	"soak/campaign/reproduce"
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/cmd/soak/internal/show"
@@ -151,15 +152,16 @@ func (e *env) bugReport(f *results.Folder, which string) error {
 	if round, id := roundWith(f, r, failure); round != nil {
 		return e.bugReport(round, id)
 	}
-	var load []narrate.Line
+	setup := show.Setup{Shrunk: reproduce.ShrunkScenario(f.Path(), failure)}
 	// A scenario may have workloads of the user's own program. The report then goes without them.
 	if s, err := scenario.Parse(history.RunFile, []byte(run.ScenarioYAML)); err == nil && run.ScenarioYAML != "" {
-		for _, w := range s.Workloads.Active() {
-			load = append(load, narrate.Line{Label: w.Name, Text: w.Settings.Explain()})
-		}
+		setup.Scenario = s
+	}
+	if topic := failure.Root.Facts.Topic; topic != "" {
+		setup.FailingTopic = report.TopicAsCreated(f.Path(), topic)
 	}
 	r = narrate.Only(r, failure)
-	return e.print("%s", show.BugReport(run, r, failure, e.explanation(f, run, r), load))
+	return e.print("%s", show.BugReport(run, r, failure, e.explanation(f, run, r), setup))
 }
 
 func nothingToReport(what string) error {

@@ -212,5 +212,6 @@ func (e *env) shrunk(s *source, small *campaign.Shrunk, took time.Duration) erro
 		rows = append(rows, []string{path, file.what})
 	}
 	e.table(rows)
+	e.print("ticket:    %s\n", shell.Command(append(e.program(), "explain", s.folder.Path(), "--markdown")...))
 	return e.print("reproduce: %s\n", shell.Command(append(e.program(), "replay", filepath.Join(s.folder.Path(), campaign.ShrunkFile))...))
 }

@@ -10,18 +10,29 @@ import (
 	"time"
 
 	"soak/chaos"
+	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
+	"soak/history/kafkabugs"
 	"soak/internal/input/secret"
+	"soak/internal/text/english"
 	"soak/internal/text/shell"
 	"soak/results/narrate"
 	"soak/results/report"
 	"soak/results/words"
 )
 
+// Setup is what a ticket's steps are made from. Any field may be missing.
+type Setup struct {
+	Scenario *scenario.Scenario
+	// Shrunk shows the same failure with fewer faults and less load. The steps are then its own.
+	Shrunk       *scenario.Scenario
+	FailingTopic []history.PartitionChange
+}
+
 // BugReport is the explanation of a failure in Markdown, for a maintainer who does not know Soak.
-// The report has only that failure, and load describes each workload.
-func BugReport(run *history.Run, r *checkers.Report, f *checkers.Failure, x *report.Explanation, load []narrate.Line) string {
+// The report has only that failure.
+func BugReport(run *history.Run, r *checkers.Report, f *checkers.Failure, x *report.Explanation, setup Setup) string {
 	b := bugReport{run: new(*run)}
 	if run.Server != nil { // the user's folders are private
 		b.run.Server = new(*run.Server)
@@ -31,14 +42,20 @@ func BugReport(run *history.Run, r *checkers.Report, f *checkers.Failure, x *rep
 		b.finding(f, finding, x.GoTest)
 		return b.String()
 	}
-	b.heading(1, narrate.Headline(r))
+	b.heading(1, cmp.Or(f.Facts().Title, narrate.Headline(r)))
+	b.knownBug(f)
 	b.paragraph("Found by Soak, which puts load on a Kafka-protocol cluster, injects faults, and checks what the clients saw. " +
 		"n1 is node 1, and times count from the start of the run.")
 	b.versions()
 	b.settings()
 	b.heading(2, "Steps to reproduce")
-	b.cluster(load)
-	b.faults(x.Faults, f)
+	b.cluster(setup)
+	b.load(cmp.Or(setup.Shrunk, setup.Scenario), x.Clients)
+	if setup.Shrunk != nil {
+		b.shrunkFaults(setup.Shrunk)
+	} else {
+		b.faults(x.Faults, f)
+	}
 	b.commands(f)
 	b.heading(2, "Expected result")
 	b.list(x.Expected...)
@@ -73,6 +90,7 @@ func item(label, text string) narrate.Line { return narrate.Line{Label: label, T
 // finding is the whole report of a failure that the search has found.
 func (b *bugReport) finding(failure *checkers.Failure, f *history.SearchFinding, test string) {
 	b.heading(1, words.Shorten(f.Sentence, asideLength))
+	b.knownBug(failure)
 	b.list(item("consequence", f.Consequence))
 	how := "sends generated requests to a Kafka-protocol cluster, and compares the responses with a second server's."
 	steps := "Send these requests. Fields have franz-go's names, and the others keep their usual values."
@@ -113,6 +131,18 @@ func (b *bugReport) finding(failure *checkers.Failure, f *history.SearchFinding,
 			"HOST:PORT is the address of a server on which it may create topics and groups.")
 		b.code("go mod init finding && go mod tidy", "KAFKA_BOOTSTRAP=HOST:PORT go test")
 		b.code(strings.Split(strings.ReplaceAll(strings.TrimSpace(test), "\t", "    "), "\n")...)
+	}
+}
+
+// knownBug comes first, as a second ticket would only cost a maintainer time.
+func (b *bugReport) knownBug(f *checkers.Failure) {
+	bug, isKnown := kafkabugs.Find(f.KnownBug())
+	switch {
+	case !isKnown:
+	case strings.HasPrefix(bug.ID, "KAFKA-"):
+		b.paragraph("This is probably " + bug.ID + ", so add it there as a comment: " + bug.What + ".")
+	default:
+		b.paragraph("Soak knows this bug as " + bug.ID + ": " + bug.What + ".")
 	}
 }
 
@@ -166,10 +196,18 @@ func (b *bugReport) settings() {
 	}
 }
 
-func (b *bugReport) cluster(load []narrate.Line) {
+func (b *bugReport) cluster(setup Setup) {
 	run := b.run
-	b.heading(3, "1. Set up a cluster of "+Plural(int64(len(run.NodeIDs())), "broker"))
+	nodes := Plural(int64(len(run.NodeIDs())), "broker")
+	if run.Server != nil && run.Server.Controllers > 0 {
+		nodes += " and " + Plural(int64(run.Server.Controllers), "dedicated controller")
+	}
+	b.heading(3, "1. Set up a cluster of "+nodes)
 	var topics []narrate.Line
+	if failing := setup.FailingTopic; len(failing) > 0 {
+		text := fmt.Sprintf("%s, %s, replication factor %d", failing[0].Topic, Plural(int64(len(failing)), "partition"), len(failing[0].Replicas))
+		topics = append(topics, item("the topic that fails", text))
+	}
 	for _, t := range run.RecordTopics {
 		text := fmt.Sprintf("%s, %s", t.Name, Plural(int64(t.Partitions), "partition"))
 		if n := len(t.ReplicasOf(0)); n > 0 && !t.LeadersOnly {
@@ -187,14 +225,35 @@ func (b *bugReport) cluster(load []narrate.Line) {
 		topics = append(topics, item("topic", text))
 	}
 	b.list(topics...)
+}
+
+func (b *bugReport) load(plan *scenario.Scenario, clients []string) {
 	b.heading(3, "2. Keep this load on it")
-	if a := run.App; a != nil {
+	var load []narrate.Line
+	if plan != nil {
+		for _, w := range plan.Workloads.Active() {
+			load = append(load, item(w.Name, w.Settings.Explain()))
+		}
+	}
+	if a := b.run.App; a != nil {
 		load = []narrate.Line{item("application", shell.Command(secret.HideAll(a.Command)...)), item("its promise", string(a.Promise)),
 			item("input", strings.Join(a.Inputs, ", ")), item("output", strings.Join(a.Outputs, ", "))}
 	}
-	if b.list(load...); len(load) == 0 {
+	if len(load) == 0 {
 		b.paragraph("The run's scenario does not describe its load.")
 	}
+	b.list(append(load, item("clients that saw the failure", english.Some(clients, 4)))...)
+}
+
+func (b *bugReport) shrunkFaults(plan *scenario.Scenario) {
+	if len(plan.Faults) == 0 {
+		b.heading(3, "3. Wait: the failure needs no fault")
+	} else {
+		b.heading(3, "3. Inject these faults, and undo each after its time")
+		b.code(plan.FaultLines()...)
+	}
+	b.paragraph(fmt.Sprintf("soak shrink has found that these steps are enough, with %s. The times and names below are those of the longer run that found the failure.",
+		Plural(int64(plan.Nodes), "broker")))
 }
 
 // faults lists later faults too: a lost record has the time of its write.

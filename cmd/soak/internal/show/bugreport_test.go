@@ -42,9 +42,22 @@ func TestABugReportHasNoSecretAndOnlyCommandsThatWork(t *testing.T) {
 		"application": {App: &history.App{Command: []string{"app", "--password", "hunter2"}}},
 		"attached":    {Attached: &history.Attached{}},
 	} {
-		got := BugReport(run, r, &r.Failures()[0], x, nil)
+		got := BugReport(run, r, &r.Failures()[0], x, Setup{})
 		if strings.Contains(got, "hunter2") || strings.Contains(got, "soak reproduce") != (run.Attached == nil) {
 			t.Errorf("%s:\n%s", name, got)
 		}
+	}
+}
+
+func TestATicketBeginsWithItsKnownBugAndNamesTheFailingTopic(t *testing.T) {
+	violation := checkers.Violation{Kind: "wrong"}
+	violation.Facts.KnownFlaw = "KAFKA-20734"
+	r := &checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{
+		{Checker: "own", Outcome: checkers.Violated, Violations: []checkers.Violation{violation}}}}
+	setup := Setup{FailingTopic: []history.PartitionChange{{Topic: "payments", Replicas: []int32{2}}}}
+	got := BugReport(&history.Run{}, r, &r.Failures()[0], &report.Explanation{Clients: []string{"txn-1 (franz-go)"}}, setup)
+	paragraphs := strings.Split(got, "\n\n")
+	if !strings.Contains(paragraphs[1], "KAFKA-20734") || !strings.Contains(got, "payments, 1 partition, replication factor 1") || !strings.Contains(got, "txn-1 (franz-go)") {
+		t.Error(got)
 	}
 }
