@@ -42,7 +42,9 @@ func (c *Case) judgeSiblings(t judged, all []SiblingFailure) {
 			continue
 		}
 		other := &Case{run: c.run, report: c.report, faults: c.faults, failure: &failures[at]}
-		if other.notOffered(t) == "" {
+		_, isWithoutFaults := c.stoppedBeforeFaults()
+		_, needsNoFault := other.stoppedBeforeFaults()
+		if other.notOffered(t) == "" && isWithoutFaults == needsNoFault {
 			outcome, _ := other.judge(t, &Comparison{Counts: sibling.Counts})
 			sibling.Judged(outcome)
 		}

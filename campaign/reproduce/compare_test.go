@@ -97,3 +97,30 @@ func TestATryIsJudgedForTheOtherFailuresOfTheStoredRun(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAStopBeforeAnyFaultIsComparedWithoutFaults(t *testing.T) {
+	stop := violated("progress", "stopped-serving")
+	stop.Violations[0].Time, stop.Violations[0].Facts.Stop = 5e9, new(checkers.StopFacts)
+	never, restart := history.Fault{ID: 1, Kind: "pause"}, history.Fault{ID: 2, Kind: "kill", Asked: 9e9}
+	for name, x := range map[string]struct {
+		faults []history.Fault
+		cause  *int
+		stops  bool
+		want   bool
+	}{
+		"only the stopped cluster's restart": {[]history.Fault{never, restart}, nil, true, true},
+		"the restart has lost the records":   {[]history.Fault{never, restart}, &restart.ID, true, false},
+		"a planned fault has come":           {[]history.Fault{{ID: 1, Kind: "pause", Asked: 1}, restart}, nil, true, false},
+		"the cluster has not stopped":        {[]history.Fault{never}, nil, false, false},
+	} {
+		report := lossReport()
+		report.Verdicts[0].Violations[0].Faults, report.Verdicts[0].Violations[0].Facts.Cause = nil, x.cause
+		c := &Case{run: &history.Run{Schedule: &history.Schedule{Faults: 1}}, report: report, failure: &report.Failures()[0], faults: x.faults}
+		if x.stops {
+			report.Verdicts = append(report.Verdicts, stop)
+		}
+		if _, got := c.stoppedBeforeFaults(); got != x.want {
+			t.Errorf("%s: %t", name, got)
+		}
+	}
+}

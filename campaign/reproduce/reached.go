@@ -91,15 +91,19 @@ func (c *Case) unstruck(t judged) string {
 	if s := t.run.Schedule; s != nil && t.plan != nil && s.LeftOut > t.plan.LeftOut.Faults {
 		return "the run had " + t.report.LeftOut
 	}
-	root := c.failure.Root
 	for _, f := range c.faults {
-		named := slices.Contains(root.Faults, f.ID) || root.Facts.Blames(f.ID)
 		planned := t.plan == nil || slices.Contains(t.plan.FaultKinds(), f.Kind)
-		if named && planned && f.Proven() && !slices.ContainsFunc(t.faults, func(o history.Fault) bool { return o.Kind == f.Kind && o.Proven() }) {
+		if c.cameWith(f) && planned && f.Proven() && !slices.ContainsFunc(t.faults, func(o history.Fault) bool { return o.Kind == f.Kind && o.Proven() }) {
 			return "the failure came with a " + f.Kind + ", and the run had none"
 		}
 	}
 	return ""
+}
+
+// cameWith reports whether the failure's root names a fault.
+func (c *Case) cameWith(f history.Fault) bool {
+	root := c.failure.Root
+	return slices.Contains(root.Faults, f.ID) || root.Facts.Blames(f.ID)
 }
 
 // unloaded names what the server no longer offers. A run holds without that, too.

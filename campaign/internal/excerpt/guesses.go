@@ -52,6 +52,11 @@ func (s *Source) Before(length time.Duration) *scenario.Scenario {
 	return s.cut(c.episodes, Frame{min(in.Lead, length), min(in.Tail, length)}, length/3)
 }
 
+// WithoutFaults has only the load, for at least this long.
+func (s *Source) WithoutFaults(length time.Duration) *scenario.Scenario {
+	return s.cut(nil, Frame{max(longLead, length).Round(time.Second), shortTail}, 0)
+}
+
 // window is the episodes from one to another, and those that the root violation names.
 func (s *Source) window(from, to int) []int {
 	all := slices.Clone(s.clues[0].episodes)
