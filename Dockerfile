@@ -24,7 +24,7 @@ ENV PATH=/usr/local/bin HOME=/tmp
 WORKDIR /tmp
 ENTRYPOINT ["soak"]
 
-FROM golang:1.26 AS build
+FROM golang:1.27 AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download

@@ -5,34 +5,25 @@
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 
-version=2.12.2
-prebuilt_for=go1.26 # conda-forge's build cannot read the code of a newer Go
+version=2.16.0
 
 toolchain=$(cd "$root" && go env GOVERSION | cut -d ' ' -f 1)
 go=$(cut -d . -f 1,2 <<<"$toolchain")
 home=$root/bin/golangci-lint-$version-$go
 
-# from_conda and from_source leave the program in FOLDER/bin.
-from_conda() {
-  [ "$go" = "$prebuilt_for" ] && command -v micromamba >/dev/null &&
-    micromamba create -y -q -p "$1" --override-channels -c conda-forge "golangci-lint=$version"
-}
-from_source() {
-  echo "building golangci-lint $version, which takes some minutes"
-  GOTOOLCHAIN=$toolchain GOBIN=$1/bin go install "github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v$version"
-}
-
 fetch() (
   work=$(mktemp -d)
   trap 'rm -rf "$work"' EXIT
-  from_conda "$work/tool" || from_source "$work/tool" || exit
+  # A build for an older Go cannot read the code of a newer one.
+  echo "building golangci-lint $version, which takes some minutes"
+  GOTOOLCHAIN=$toolchain GOBIN=$work go install "github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v$version" || exit
   # By way of another name, so that an interrupt leaves no half of a program.
-  mkdir -p "$home" && cp "$work/tool/bin/golangci-lint" "$home/part.$$" && mv "$home/part.$$" "$home/golangci-lint"
+  mkdir -p "$home" && cp "$work/golangci-lint" "$home/part.$$" && mv "$home/part.$$" "$home/golangci-lint"
 )
 
 [ -x "$home/golangci-lint" ] || fetch >&2 || {
   echo "error: golangci-lint $version cannot be fetched" >&2
-  echo "hint: it needs the Go module proxy, or micromamba and conda-forge" >&2
+  echo "hint: it needs the Go module proxy" >&2
   exit 2
 }
 

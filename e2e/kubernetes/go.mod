@@ -1,10 +1,10 @@
 // A real Kubernetes for tests and for trying Soak by hand. A module of its own, because it needs root and Kubernetes' programs.
 module soakkubernetes
 
-go 1.26.0
+go 1.27.0
 
 require (
-	golang.org/x/net v0.61.0
+	golang.org/x/net v0.65.0
 	soakkafka v0.0.0
 )
 
@@ -12,13 +12,13 @@ require (
 	github.com/goccy/go-json v0.12.0 // indirect
 	github.com/gofrs/flock v0.13.2 // indirect
 	github.com/google/renameio/v2 v2.0.2 // indirect
-	github.com/klauspost/compress v1.20.3 // indirect
-	github.com/pierrec/lz4/v4 v4.1.33 // indirect
-	github.com/twmb/franz-go v1.22.2 // indirect
-	github.com/twmb/franz-go/pkg/kadm v1.18.0 // indirect
-	github.com/twmb/franz-go/pkg/kmsg v1.15.0 // indirect
-	golang.org/x/crypto v0.58.0 // indirect
-	golang.org/x/sys v0.49.0 // indirect
+	github.com/klauspost/compress v1.21.1 // indirect
+	github.com/pierrec/lz4/v4 v4.2.1 // indirect
+	github.com/twmb/franz-go v1.22.6 // indirect
+	github.com/twmb/franz-go/pkg/kadm v1.20.1 // indirect
+	github.com/twmb/franz-go/pkg/kmsg v1.15.3 // indirect
+	golang.org/x/crypto v0.61.0 // indirect
+	golang.org/x/sys v0.51.0 // indirect
 	soak v0.0.0 // indirect
 	software.sslmate.com/src/go-pkcs12 v0.8.0 // indirect
 )

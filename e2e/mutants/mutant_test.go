@@ -106,7 +106,7 @@ func TestOneBuildHasEachMutant(t *testing.T) {
 	}
 	dir := t.TempDir()
 	must(t, os.MkdirAll(filepath.Join(dir, "internal/mutation"), 0o700))
-	for name, text := range map[string][]byte{"go.mod": []byte("module soak\ngo 1.26\n"), "main.go": s.edited(edits), "internal/mutation/m.go": theSwitch} {
+	for name, text := range map[string][]byte{"go.mod": []byte("module soak\ngo 1.27\n"), "main.go": s.edited(edits), "internal/mutation/m.go": theSwitch} {
 		must(t, os.WriteFile(filepath.Join(dir, name), text, 0o600))
 	}
 	_, err := output(t.Context(), "go", "build", "-C", dir, "-o", "soak")

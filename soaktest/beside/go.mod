@@ -1,7 +1,7 @@
 // A module beside Soak's, as yours would be: its test uses soaktest as anybody can. The end-to-end tests run it.
 module example.org/beside
 
-go 1.26
+go 1.27
 
 require soak v0.0.0
 

@@ -87,7 +87,7 @@ func checkShardsAddUp(t *testing.T, command []string, run func(*exec.Cmd, *Recor
 func TestAGoServersShardsAddUp(t *testing.T) {
 	longtest.Medium(t)
 	dir := t.TempDir()
-	compile(t, dir, map[string]string{"go.mod": "module server\ngo 1.26\n", "main.go": `package main
+	compile(t, dir, map[string]string{"go.mod": "module server\ngo 1.27\n", "main.go": `package main
 import "os"
 func main() {
 	if os.Args[1] == "left" {

@@ -51,7 +51,7 @@ func TestAGoServerAndItsGatewayAddUpInFewFiles(t *testing.T) {
 	longtest.Medium(t)
 	build := func(name string) string {
 		dir := t.TempDir()
-		compile(t, dir, map[string]string{"go.mod": "module " + name + "\ngo 1.26\n", "main.go": `package main
+		compile(t, dir, map[string]string{"go.mod": "module " + name + "\ngo 1.27\n", "main.go": `package main
 import "os"
 func main() {
 	if os.Args[1] == "left" {
