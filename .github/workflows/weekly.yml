@@ -30,6 +30,7 @@ jobs:
           - power-losses
           - old-age
           - variants
+          - upgrades
           - client-harm
           - known
           - kafka4 N=1
@@ -50,7 +51,7 @@ jobs:
         with:
           go-version: "1.27"
           cache: false # root fills it, so the runner's user could not save it
-      # For Kubernetes and golangci-lint.
+      # For Kubernetes.
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none

@@ -12,6 +12,7 @@ import (
 // (KIP-734), and 8 EarliestLocal (KIP-405). Version 10 has a timeout, here Kafka's 30 seconds.
 func ListOffsets(timestamp int64, partitions ...history.TopicPartition) *kmsg.ListOffsetsRequest {
 	req := kmsg.NewPtrListOffsetsRequest()
+	req.TimeoutMillis = 30_000
 	for _, p := range partitions {
 		AddToListOffsets(req, p, timestamp)
 	}

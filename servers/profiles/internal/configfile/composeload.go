@@ -360,9 +360,13 @@ func (p *project) fileWith(service, text string) string {
 	return p.paths[0]
 }
 
+// unknownField follows the path of a service's field that the library's schema lacks.
+const unknownField = " false schema"
+
 // plainCause matches the parts of the library's errors that have names, and no values.
 var plainCause = regexp.MustCompile(strings.Join([]string{
 	`\S* ?additional properties '[\w.', -]+' not allowed`,
+	`[\w.-]+` + unknownField,
 	`\S+ must be (an? |one of )?[\w', ]+`,
 	`\S+ missing propert(y|ies) '[\w', ]+'`,
 	`cannot extend service .*`,
@@ -378,7 +382,8 @@ var plainCause = regexp.MustCompile(strings.Join([]string{
 }, "|"))
 
 func composeCause(err error) string {
-	return cmp.Or(strings.TrimSpace(plainCause.FindString(err.Error())), "a field is not valid")
+	cause := strings.TrimSpace(plainCause.FindString(err.Error()))
+	return cmp.Or(strings.Replace(cause, unknownField, " is no field of a service", 1), "a field is not valid")
 }
 
 func (p *project) refusal(path string, err error) error {

@@ -11,9 +11,11 @@ import (
 	"bytes"
 	"cmp"
 	"crypto"
+	"crypto/sha1"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/pavlo-v-chernykh/keystore-go/v4"
@@ -150,14 +152,22 @@ func explainPKCS12(err error) error {
 // loadJKS reads a store. The password only protects it against changes; Java reads truststores without.
 func loadJKS(data []byte, password string) (keystore.KeyStore, error) {
 	store := keystore.New(keystore.WithOrderedAliases(), keystore.WithCaseExactAliases())
+	if password == "" {
+		data = signedWithoutPassword(data)
+	}
 	err := store.Load(bytes.NewReader(data), []byte(password))
 	if err != nil && strings.Contains(err.Error(), "invalid digest") {
 		err = ErrPassword
-		if password == "" {
-			err = nil
-		}
 	}
 	return store, err
+}
+
+// signedWithoutPassword gives a JKS store the digest of an empty password, as the library reads no
+// store that it cannot verify. The format fixes the hash function and its prefix.
+func signedWithoutPassword(data []byte) []byte {
+	content := data[:max(0, len(data)-sha1.Size)]
+	digest := sha1.Sum(slices.Concat([]byte("Mighty Aphrodite"), content))
+	return slices.Concat(content, digest[:])
 }
 
 func trustedJKS(data []byte, password string) ([]*x509.Certificate, error) {
