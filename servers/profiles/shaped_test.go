@@ -120,10 +120,10 @@ func TestARunFixesNoMistake(t *testing.T) {
 		}
 	}
 	for more, why := range map[string]string{
-		"inter.broker.listener.name=TYPO":                                                "TYPO, which is not advertised",
-		"process.roles=broker":                                                           "must not have QUORUM",
-		"listeners=OUT://:1,IN://:1,QUORUM://:3":                                         "different port",
-		"advertised.listeners=IN://0.0.0.0:2":                                            "0.0.0.0",
+		"inter.broker.listener.name=TYPO":        "TYPO, which is not advertised",
+		"process.roles=broker":                   "must not have QUORUM",
+		"listeners=OUT://:1,IN://:1,QUORUM://:3": "different port",
+		"advertised.listeners=IN://0.0.0.0:2":    "0.0.0.0",
 		`#soak-shape:{"broker":{"listeners":"A://","ssl.keystore.location":"/etc/key"}}`: "damaged",
 	} {
 		if _, err := rebuild(t, 0, savedAs(t, securedNode+more)); err == nil || !strings.Contains(err.Error(), why) {
