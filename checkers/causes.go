@@ -109,7 +109,7 @@ var remedies = map[string]string{
 
 func remedyOf(class string) string {
 	if strings.HasSuffix(class, "AUTHORIZATION_FAILED") {
-		return "grant the permissions of docs/connecting.md"
+		return "grant the permissions of docs/your-cluster.md"
 	}
 	if remedy := remedies[class]; remedy != "" {
 		return remedy

@@ -1,6 +1,6 @@
 // Package checkers judges a run by its history. Each checker tests one guarantee. It reads every
 // fault, operation and event, and ends with a verdict: Holds, Violated (with evidence),
-// Inconclusive (with what is missing) or NotApplicable. docs/checkers.md describes each checker.
+// Inconclusive (with what is missing) or NotApplicable. docs/checkers.md lists the checkers.
 //
 //	report, pictures, err := checkers.Judge(dir, run) // the same folder gives the same bytes
 //	failures := report.Failures()                     // related violations, the worst first

@@ -2,7 +2,6 @@ package checkers
 
 import (
 	"cmp"
-	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -19,7 +18,10 @@ import (
 	"soak/internal/text/manual"
 )
 
-const manualPage = "docs/checkers.md"
+const (
+	manualPage    = "docs/checkers.md"
+	referencePage = "internal/text/manual/checkers.md" // what `soak checkers NAME` prints
+)
 
 // Needs says whether a checker applies always, never or on a condition, which the page words.
 func TestManualSaysWhereEachCheckerApplies(t *testing.T) {
@@ -31,13 +33,13 @@ func TestManualSaysWhereEachCheckerApplies(t *testing.T) {
 		{{}, {}},
 	}
 	notes := doctable.ReadNotes(t, manualPage, "checkers")
-	table := doctable.New(append([]string{"checker"}, columns...)...)
+	table := doctable.New(append([]string{"checker", "guarantee"}, columns...)...)
 	for _, e := range inOrderOfSections(t) {
-		name := fmt.Sprintf("[`%s`](#%[1]s)", e.ID)
+		name := doctable.Code(e.ID)
 		if e.Live {
 			name += " *live*"
 		}
-		cells := []string{name}
+		cells := []string{name, e.Short}
 		for i, runs := range targets {
 			cell := "no"
 			if e.Family == "shares" && !runs[0].Outside() { // the reference broker has no share groups
@@ -68,9 +70,9 @@ func TestManualSaysWhereEachCheckerApplies(t *testing.T) {
 	doctable.Check(t, manualPage, "checkers", table.String())
 }
 
-// inOrderOfSections lists the checkers as the page does: those that judge Kafka first.
+// inOrderOfSections lists the checkers as their reference does: those that judge Kafka first.
 func inOrderOfSections(t *testing.T) []*judge.Entry {
-	page, err := os.ReadFile("../" + manualPage)
+	page, err := os.ReadFile("../" + referencePage)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,8 +80,8 @@ func inOrderOfSections(t *testing.T) []*judge.Entry {
 	return slices.SortedFunc(slices.Values(shipped), func(a, b *judge.Entry) int { return section(a) - section(b) })
 }
 
-// ofReferenceBroker are the checkers whose kinds hardly concern another server. Only
-// `soak checkers NAME` prints those.
+// ofReferenceBroker are the checkers whose kinds hardly concern another server. Those
+// are in kinds.json.
 var ofReferenceBroker = []string{
 	"high-watermark", "single-leader-proposing", "zero-proposal-errors", "metadata-agreement", "claims",
 	"balance", "latency-quiet", "replication", "raft-safety", "coordinator-state", "bounded-work",
@@ -109,7 +111,7 @@ func TestManualStatesEachGuaranteeAndKind(t *testing.T) {
 		if onPage && len(e.Kinds) > 0 {
 			text += "\n" + kinds.String()
 		}
-		doctable.Check(t, manualPage, e.ID, text)
+		doctable.Check(t, referencePage, e.ID, text)
 	}
 	doctable.CheckJSON(t, "internal/text/manual/generated/kinds.json", omitted)
 }

@@ -58,16 +58,12 @@ func TestASlowMachineExcusesOnlyLateness(t *testing.T) {
 
 func TestManualListsTheExcuses(t *testing.T) {
 	var all []manual.Excuse
-	var ids []string
 	for _, e := range judge.ExcuseTable() {
-		ids = append(ids, string(e.Excuse))
 		all = append(all, manual.Excuse{
 			ID: string(e.Excuse), Evidence: e.Means, Place: e.Place, Until: e.Until, ViolationIf: e.Refuted,
 			Causes: judge.ExcuseEnds()[e.Excuse].Causes, Forever: judge.ExcuseEnds()[e.Excuse].Forever,
 			Tolerated: e.Tolerated, Inconclusive: e.Inconclusive,
 		})
 	}
-	slices.Sort(ids)
-	doctable.Check(t, manualPage, "excuses", doctable.Code(ids...)+"\n")
 	doctable.CheckJSON(t, "internal/text/manual/generated/excuses.json", all)
 }

@@ -37,7 +37,7 @@ type Verdict = judge.Verdict
 
 // Violation is one thing that must not have happened:
 //
-//	Kind        as docs/checkers.md lists them, or a rule's own
+//	Kind        as `soak checkers NAME` lists them, or a rule's own
 //	Sentence    in plain words, without its time
 //	Time        Unix ns, 0 if it has no instant
 //	Nodes       the nodes that did it, or where it was seen
@@ -96,7 +96,8 @@ type Measure = judge.Measure
 // another. It has their Count, the Ruling, Why the excuse applies, and an Example.
 type Excused = judge.Excused
 
-// Excuse names a reason for which an anomaly may be no violation. docs/checkers.md lists them.
+// Excuse names a reason for which an anomaly may be no violation. `soak checkers excuses` lists
+// them.
 type Excuse = judge.Excuse
 
 // Ruling is what an excuse makes of an anomaly that it covers.

@@ -16,8 +16,9 @@ import (
 	"soak/servers/profiles"
 )
 
-// chronik stands in for chronik-server, the broker of docs/story.md. It takes that server's command line and file, and
-// writes the lines that it writes. Below them works the reference broker, with the same bug in the release that has it.
+// chronik stands in for chronik-server, the broker of docs/architecture.md. It takes that server's
+// command line and file, and writes the lines that it writes. Below them works the reference
+// broker, with the same bug in the release that has it.
 func chronik(release string, args []string) int {
 	text, err := os.ReadFile(args[len(args)-1])
 	if err != nil {

@@ -38,7 +38,8 @@ func AppendLogLine(buf []byte, e *Event) []byte {
 }
 
 // Message is an event in words, with the level of its log line: "INFO" or "WARN". The texts of a leader check
-// and of a refused proposal are the ones that people search their logs for (docs/story.md); they must not change.
+// and of a refused proposal are the ones that people search their logs for (docs/architecture.md);
+// they must not change.
 func Message(b Body) (level, msg string) {
 	level = "INFO"
 	switch b := b.(type) {

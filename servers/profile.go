@@ -72,7 +72,7 @@ type Profile struct {
 	// Session is the shortest session of a node that the server bears.
 	Session time.Duration
 	// Interval is that of what the server does least often. A run lasts ten of them at least: the bug of
-	// docs/story.md passed a test that was shorter.
+	// docs/architecture.md passed a test that was shorter.
 	Interval time.Duration
 	// Client is the newest release of Kafka, as "3.5", whose requests clients may send; "": any that
 	// the server says it knows.

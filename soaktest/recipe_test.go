@@ -89,7 +89,7 @@ func TestTheManualShowsThisRecipe(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page, err := os.ReadFile("../docs/recipes.md")
+	page, err := os.ReadFile("../docs/your-app.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -97,6 +97,6 @@ func TestTheManualShowsThisRecipe(t *testing.T) {
 	recipe, _, _ = strings.Cut(recipe, "// The recipe ends.")
 	recipe = strings.ReplaceAll(recipe, "\n\t", "\n")
 	if !strings.Contains(string(page), "```go"+recipe+"```\n") {
-		t.Errorf("docs/recipes.md does not show the recipe as it is here:\n%s", recipe)
+		t.Errorf("docs/your-app.md does not show the recipe as it is here:\n%s", recipe)
 	}
 }

@@ -142,7 +142,7 @@ const (
 var Catalogue = []Entry{
 	{
 		Bug: ElectorGateHasLeader, Name: "elector-gate-has-leader",
-		Source:    "a Kafka-compatible broker, fixed in its release 2.2.3 (docs/story.md)",
+		Source:    "a Kafka-compatible broker, fixed in its release 2.2.3 (docs/architecture.md)",
 		Mechanism: "the leader-election service is gated by \"a raft leader is known\", which is true on followers too",
 		Trigger:   "none for the checks; a partition leader's session must expire for the proposals",
 		Symptom:   "every node runs partition leader checks; followers' proposals fail with \"Cannot propose\"",

@@ -100,7 +100,7 @@ func (s *Server) prepareBaseline(ctx context.Context, say func(format string, ar
 		s.baseline, _, err = newServer(ctx, Request{Request: r, UpgradeFrom: s.request.UpgradeFrom}, say)
 	}
 	if err != nil {
-		hint := cmp.Or(hinted.Hint(err), "docs/baseline.md shows how to name one")
+		hint := cmp.Or(hinted.Hint(err), "docs/hunt.md shows how to name one")
 		return exitcode.Wrap(exitcode.Usage, "--baseline", err, hint)
 	}
 	if s.baseline.identity == s.identity {

@@ -1,4 +1,4 @@
-# Every node is a controller too, so that voters can change. docs/families.md has the rules.
+# Every node is a controller too, so that voters can change. docs/hunt-parts.md has the rules.
 name: all-requests
 description: requests with freely drawn fields, also for quotas, voters and streams groups, while a broker is away, and after a restart
 nodes: 3

@@ -14,30 +14,6 @@ import (
 
 const manualPage = "docs/scenarios.md"
 
-// The times are measured, and written on the page: Expected leaves out what faults wait for.
-func TestManualListsTheBuiltInScenarios(t *testing.T) {
-	measured := func(notes doctable.Notes, name string) string {
-		time := notes[doctable.Code(name)]["time"]
-		if time == "" {
-			t.Errorf("%s: after make docs, write the time of %s into its row", manualPage, name)
-		}
-		return time
-	}
-	notes := doctable.ReadNotes(t, manualPage, "scenarios")
-	table := doctable.New("scenario", "time", "what happens")
-	for _, name := range Names() {
-		table.Row(doctable.Code(name), measured(notes, name), builtIn(t, name).Description)
-	}
-	doctable.Check(t, manualPage, "scenarios", table.String())
-
-	notes = doctable.ReadNotes(t, manualPage, "scenarios for profiles")
-	table = doctable.New("scenario", "time", "see")
-	for _, name := range Foreign() {
-		table.Row(doctable.Code(name), measured(notes, name), notes[doctable.Code(name)]["see"])
-	}
-	doctable.Check(t, manualPage, "scenarios for profiles", table.String())
-}
-
 func builtIn(t *testing.T, name string) *Scenario {
 	t.Helper()
 	s, err := Load(name)
@@ -54,19 +30,47 @@ func TestManualListsTheFields(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	notes := doctable.ReadNotes(t, manualPage, "specialised workloads")
+	specialised := doctable.New("workload", "what it does", "fields")
 	var list func(path string, fields []yamlfile.Field)
 	list = func(path string, fields []yamlfile.Field) {
 		if len(fields) == 0 || slices.Contains(withoutTable, path) {
 			return
 		}
+		if name, ok := strings.CutPrefix(path, "workloads."); ok && !slices.Contains(commonWorkloads, name) {
+			does := notes[doctable.Code(name)]["what it does"]
+			if does == "" {
+				t.Errorf("%s: after make docs, write what %s does into its row", manualPage, name)
+			}
+			specialised.Row(doctable.Code(name), does, namesOf(fields))
+			return
+		}
 		if path != "workloads" { // each has a heading instead of a row
-			checkFieldTable(t, manualPage, path, fields)
+			checkFieldTable(t, path, fields)
 		}
 		for _, f := range fields {
 			list(strings.TrimPrefix(path+"."+f.Name, "scenario."), f.Fields)
 		}
 	}
 	list("scenario", yamlfile.Describe(s.fields))
+	doctable.Check(t, manualPage, "specialised workloads", specialised.String())
+}
+
+// commonWorkloads have a table each. Package catalogue describes the fields of the others.
+var commonWorkloads = []string{"produce", "consume", "metadata", "groups", "transactions", "share", "clients"}
+
+// writtenBySoak are the fields that no user sets.
+var writtenBySoak = []string{
+	"scenario.server", "scenario.own_settings", "scenario.tried_pairs", "scenario.left_out",
+	"faults.waited", "faults.nodes", "faults.role",
+}
+
+func namesOf(fields []yamlfile.Field) string {
+	var names []string
+	for _, f := range fields {
+		names = append(names, f.Name)
+	}
+	return doctable.Code(names...)
 }
 
 // withoutTable are the objects that the manual describes in other ways.
@@ -83,18 +87,17 @@ var derived = map[string]struct{ byDefault, bounds string }{
 	"scenario.session_timeout":   {byDefault: "half the interval"},
 	"topics.replication":         {"`nodes`", "1 to `nodes`"},
 	"topics.min_insync_replicas": {bounds: "1 to `replication`"},
-	"workloads.offsets.roaming":  {byDefault: "a twelfth"},
 	"minimums.intervals":         {byDefault: "the scenario's"},
 }
 
 func TestManualListsTheSimSettings(t *testing.T) {
 	fields := yamlfile.Describe(func(o *yamlfile.Object) { new(Sim).fields(o, 3) })
-	checkFieldTable(t, "docs/campaigns.md", "sim", fields)
+	doctable.Check(t, manualPage, "fields of sim", namesOf(fields)+"\n")
 }
 
-func checkFieldTable(t *testing.T, page, path string, fields []yamlfile.Field) {
+func checkFieldTable(t *testing.T, path string, fields []yamlfile.Field) {
 	block := "fields of " + path
-	notes := doctable.ReadNotes(t, page, block)
+	notes := doctable.ReadNotes(t, manualPage, block)
 	columns := func(cells ...string) []string {
 		if slices.Contains(withBounds, path) {
 			return cells
@@ -103,14 +106,17 @@ func checkFieldTable(t *testing.T, page, path string, fields []yamlfile.Field) {
 	}
 	table := doctable.New(columns("field", "default", "bounds", "meaning")...)
 	for _, f := range fields {
+		if slices.Contains(writtenBySoak, path+"."+f.Name) {
+			continue
+		}
 		row, d := notes[doctable.Code(f.Name)], derived[path+"."+f.Name]
 		if row["meaning"] == "" {
-			t.Errorf("%s, %s: after make docs, write the meaning of %s into its row", page, block, f.Name)
+			t.Errorf("%s, %s: after make docs, write the meaning of %s into its row", manualPage, block, f.Name)
 		}
 		byDefault := cmp.Or(d.byDefault, defaultOf(f, row["default"]))
 		table.Row(columns(doctable.Code(f.Name), byDefault, cmp.Or(d.bounds, boundsOf(f)), row["meaning"])...)
 	}
-	doctable.Check(t, page, block, table.String())
+	doctable.Check(t, manualPage, block, table.String())
 }
 
 // defaultOf keeps the page's words for a default of zero, such as "required" or "never". It keeps

@@ -38,7 +38,7 @@ type Sim struct {
 
 	CrashSites bool // a disk-crash waits for a call that creates, renames, removes or truncates a file
 	Forgotten  bool // the load's coordinators get requests of a client that they do not know
-	Patient    bool // faults wait for each other: see docs/campaigns.md
+	Patient    bool // faults wait for their targets, and the load up to 80 s for its minimums
 
 	InFlight     int           // requests of a producer at a node; 0: five, which is also the most of an idempotent one
 	AdminTimeout time.Duration // of the first metadata client; 0: that of the others

@@ -185,7 +185,7 @@ func (s *Scenario) Watching(server *history.Server) (notes []string, err error) 
 			case !f.Optional:
 				return nil, &Error{
 					Msg:  fmt.Sprintf("a %s waits for %s, which Soak cannot observe of this server", f.Kind, name),
-					Hint: "docs/profiles.md says which transitions a profile's log: can name",
+					Hint: "docs/profile-reference.md says which transitions a profile's log: can name",
 				}
 			case !slices.Contains(left, string(name)):
 				left = append(left, string(name))

@@ -1,4 +1,4 @@
-# The least Role for soak campaign and soak gate with --on kubernetes (docs/pods.md).
+# The least Role for soak campaign and soak gate with --on kubernetes (docs/many-machines.md).
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata: {name: soak-jobs}

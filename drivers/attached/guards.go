@@ -73,7 +73,7 @@ func (g Guard) failed(what string, err error, permission string) *Refusal {
 
 // allow advises a permission on the cluster or on all topics.
 func allow(permission string) string {
-	return "allow " + permission + " (read docs/connecting.md first: " + admin.LocksOut + ")"
+	return "allow " + permission + " (read docs/your-cluster.md first: " + admin.LocksOut + ")"
 }
 
 // waives reports whether the user accepts that a guard is blind.

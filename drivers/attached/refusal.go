@@ -26,7 +26,7 @@ func (t *Topic) refusal(name string, err error) *topicRefusal {
 var errUnusable = errors.New("the user may not both write and read it")
 
 func (t *Topic) hintFor(err error) string {
-	const manual = " (docs/connecting.md)"
+	const manual = " (docs/your-cluster.md)"
 	onTopics := " on topics with the prefix " + string(t.naming()) + manual
 	switch is := func(target error) bool { return errors.Is(err, target) }; {
 	case is(ErrUndeletable) && is(kerr.TopicAuthorizationFailed):

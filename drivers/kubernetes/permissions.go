@@ -5,7 +5,7 @@ import (
 	"soak/drivers/kubectl"
 )
 
-// What Soak needs in the cluster's namespace. The Role in docs/kubernetes.md has all of it.
+// What Soak needs in the cluster's namespace. The Role in docs/your-cluster.md has all of it.
 var (
 	// ToReach is for soak inspect and soak clean.
 	ToReach = kubectl.Permissions{

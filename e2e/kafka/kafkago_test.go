@@ -11,8 +11,8 @@ import (
 	"soakkafka/cluster"
 )
 
-// docs/groups.md explains kafka-go's stalls by this: a record waits behind a whole queue of another
-// partition's backlog, and so for as many commits.
+// docs/scenarios.md explains kafka-go's stalls by this: a record waits behind a whole queue of
+// another partition's backlog, and so for as many commits.
 func TestAReadersPartitionsShareOneQueue(t *testing.T) {
 	if !*series {
 		t.Skip("it is for make coordinators")

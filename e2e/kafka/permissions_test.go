@@ -10,8 +10,8 @@ import (
 	"soakkafka/cluster"
 )
 
-// A user with the permissions of docs/connecting.md, and no others, watches a restart over TLS. Its
-// password stays out of the run folder. Another one does so with groups and transactions.
+// A user with the permissions of docs/your-cluster.md, and no others, watches a restart over TLS.
+// Its password stays out of the run folder. Another one does so with groups and transactions.
 func TestAUserWithTheLeastPermissions(t *testing.T) {
 	besideAnother(t)
 	const password = "open-sesame-4711"

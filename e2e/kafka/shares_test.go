@@ -55,7 +55,7 @@ func TestAServerWithoutShareGroups(t *testing.T) {
 	}
 }
 
-// With the permissions of docs/connecting.md and Kafka's default locks and sessions, the scenario
+// With the permissions of docs/your-cluster.md and Kafka's default locks and sessions, the scenario
 // holds while its share coordinator restarts. Nothing stays of it, nor of a run that is killed.
 func TestShareGroupsOnARunningCluster(t *testing.T) {
 	if !*features {

@@ -9,7 +9,7 @@ import (
 	"soak/soaktest"
 )
 
-// The recipe of docs/recipes.md.
+// The recipe of docs/your-app.md.
 func TestAGoTestStartsKafka(t *testing.T) {
 	variantOf(t, "TestAFreshClusterOfKafka, and TestGoTestsStartAProfile in e2e")
 	besideAnother(t)

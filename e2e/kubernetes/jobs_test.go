@@ -33,10 +33,10 @@ faults:
 	smallBug = "cached-is-leader"
 )
 
-// jobsYAML is the block of docs/kubernetes.md that begins with a file's name.
+// jobsYAML is the block of docs/your-cluster.md that begins with a file's name.
 func jobsYAML(t *testing.T, name string) string {
 	t.Helper()
-	_, rest, found := strings.Cut(textOf(t, "../../docs/kubernetes.md"), "```yaml\n# "+name+"\n")
+	_, rest, found := strings.Cut(textOf(t, "../../docs/your-cluster.md"), "```yaml\n# "+name+"\n")
 	block, _, _ := strings.Cut(rest, "```")
 	if !found {
 		t.Fatalf("the manual has no %s", name)

@@ -288,7 +288,7 @@ var table = []Bug{
 		spared: []patches{since(release{3, 9, 2}), since(release{4, 0, 2}), since(release{4, 1, 1})},
 		What:   "a fenced producer's write gets INVALID_TXN_STATE instead of INVALID_PRODUCER_EPOCH, which is fatal to Kafka Streams",
 		Sign:   FencingHidden, Triggers: []Trigger{FencedProducers},
-		harm: failure.FailingRequest, seen: "4.0.0", note: "with a [late response](late-messages.md) to AddPartitionsToTxn",
+		harm: failure.FailingRequest, seen: "4.0.0", note: "with a [late response](faults.md#late-messages) to AddPartitionsToTxn",
 	},
 	{
 		ID: "KAFKA-19446", from: release{4, 0, 0}, fixed: release{4, 2, 0}, scenario: "late-markers",
@@ -521,7 +521,7 @@ var table = []Bug{
 		ID: "KAFKA-14617", fixed: release{3, 5, 0},
 		What: "a late AlterPartition puts a follower with an empty disk into the ISR, and its election loses acknowledged records",
 		Sign: LostAfterLateISRChange,
-		harm: failure.Loss, seen: "3.4.1", command: "run late.yaml", note: "with [these faults](late-messages.md#chains)",
+		harm: failure.Loss, seen: "3.4.1", command: "run late.yaml", note: "with [these faults](faults.md#chains)",
 	},
 	{
 		// A state write of the old epoch is refused. SharePartitionManager then removes the share

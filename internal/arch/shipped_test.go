@@ -40,7 +40,7 @@ func TestTheImageGetsEveryFolderThatSoakNeeds(t *testing.T) {
 	for _, pkg := range fieldsOfOutput(t, "go", "list", "-deps", "soak/cmd/soak") {
 		folder, isOurs := strings.CutPrefix(pkg, "soak/")
 		top, _, _ := strings.Cut(folder, "/")
-		isListedByPart := top == "results" || top == "docs"
+		isListedByPart := top == "results"
 		if isOurs && !isListedByPart && !slices.Contains(allowed, "!"+top) {
 			t.Errorf(".dockerignore lacks the line !%s, so it leaves out the package %s", top, pkg)
 		}

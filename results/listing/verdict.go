@@ -1,5 +1,5 @@
 // Package listing gives a series of runs its verdict, from the standing of each finding. Hunts,
-// gates and campaigns all end here. docs/failures.md has the rules.
+// gates and campaigns all end here. docs/hunt.md has the rules.
 //
 //	verdict := listing.Decide(findings, gaps)
 //

@@ -7,9 +7,9 @@ import (
 )
 
 func TestManualListsTheMeasures(t *testing.T) {
-	table := doctable.New("measure", "unit", "better", "what", "sample")
+	table := doctable.New("measure", "unit", "better", "what")
 	for _, d := range List() {
-		table.Row(doctable.Code(d.Name), string(d.Unit), d.Better.String(), d.What, d.Sample)
+		table.Row(doctable.Code(d.Name), string(d.Unit), d.Better.String(), d.What)
 	}
-	doctable.Check(t, "docs/compare.md", "measures", table.String())
+	doctable.Check(t, "docs/gate.md", "measures", table.String())
 }

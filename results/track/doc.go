@@ -1,5 +1,5 @@
 // Package track remembers observations, and decides whether a failure is gone (gone.go,
-// presence.go), and whether it is a regression (baseline.go). docs/failures.md has the rules.
+// presence.go), and whether it is a regression (baseline.go). docs/hunt.md has the rules.
 //
 //	isGone := later.Clean >= track.ByChance.CleanNeeded(before)
 //

@@ -23,7 +23,7 @@ func (c clusters) cells(k chaos.Kind) [4]string {
 	return [4]string{
 		first([]string{own, containers, "yes"}, k.ByHand(), onlyContainers, c.process.Has(n)),
 		first([]string{"yes"}, c.sim.Has(n)),
-		first([]string{own, containers, "yes", "yes, with the profile's [`extras`](profiles.md#extras), as `kafka` has", "yes, if the profile has `disk`, as `kafka` does", "yes, with `--to`"},
+		first([]string{own, containers, "yes", "yes, with the profile's [`extras`](profile-reference.md#extras), as `kafka` has", "yes, if the profile has `disk`, as `kafka` does", "yes, with `--to`"},
 			k.ByHand(), onlyContainers && c.bare.Has(n), c.bare.Has(n), c.kafka.Has(n) && k.Needs.Any(chaos.SecondLogDir|chaos.FeatureLevels), c.kafka.Has(n), c.upgraded.Has(n)),
 		first([]string{"yes", "yes, if you let Soak break it", "yes, with `--attach` or `--kubernetes`"},
 			c.attached.Has(n), c.commands.Has(n), c.compose.Has(n) && c.pods.Has(n)),

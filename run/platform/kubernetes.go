@@ -96,7 +96,7 @@ func (k *onKubernetes) lacks(some kubectl.Permissions) kubectl.Permissions {
 }
 
 func (k *onKubernetes) forbidden(namespace string) error {
-	return problem(fmt.Sprintf("permissions are missing in the namespace %s: %s", namespace, k.missing), "docs/kubernetes.md has the least Role, and what each rule is for")
+	return problem(fmt.Sprintf("permissions are missing in the namespace %s: %s", namespace, k.missing), "docs/your-cluster.md has the least Role, and what each rule is for")
 }
 
 // Dial tries the pods' ports in turn, unless the user has named a listener.

@@ -48,7 +48,7 @@ func (k *onKubernetes) Faults(ctx context.Context, brokers []connect.Broker, atO
 		k.logf("left alone: %s", english.Some(alone, mostNamed))
 	}
 	if len(f.Kinds) == 0 {
-		return f, problem("no pod of "+k.name+" allows a fault: "+strings.Join(f.Warnings, "; "), "docs/kubernetes.md says what each fault needs")
+		return f, problem("no pod of "+k.name+" allows a fault: "+strings.Join(f.Warnings, "; "), "docs/your-cluster.md says what each fault needs")
 	}
 	return f, nil
 }
@@ -107,7 +107,7 @@ func (k *onKubernetes) match(ctx context.Context, brokers []connect.Broker) erro
 		}
 	}
 	if len(k.brokers) == 0 {
-		return problem("no broker of the cluster "+k.cluster.ID()+" was found in a pod of "+k.name, "check that --bootstrap names the same cluster; docs/kubernetes.md says what a pod needs")
+		return problem("no broker of the cluster "+k.cluster.ID()+" was found in a pod of "+k.name, "check that --bootstrap names the same cluster; docs/your-cluster.md says what a pod needs")
 	}
 	for _, b := range brokers {
 		if k.brokers[b.ID] == nil {

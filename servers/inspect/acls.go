@@ -10,7 +10,7 @@ import (
 // aclWarning warns if brokers may be open to everyone, or if the report asks for a permission.
 // Kafka lists the setting only if a broker's file has it, and hides its value.
 func (c *cluster) aclWarning(gaps []Gap) string {
-	const see = " (docs/connecting.md)."
+	const see = " (docs/your-cluster.md)."
 	for _, of := range c.defaults {
 		if value, set := of[admin.AllowEveryone]; set && !strings.EqualFold(value, "false") {
 			return "The brokers set " + admin.AllowEveryone + ". If it is true, an ACL on the cluster or on * locks other clients out, " +

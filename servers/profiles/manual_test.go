@@ -12,7 +12,7 @@ import (
 
 // The code gives the keys, and the page their meanings.
 func TestManualListsTheKeys(t *testing.T) {
-	const page = "docs/profiles.md"
+	const page = "docs/profile-reference.md"
 	var list func(prefix string, fields []yamlfile.Field) []string
 	list = func(prefix string, fields []yamlfile.Field) (names []string) {
 		for _, f := range fields {

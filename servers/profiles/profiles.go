@@ -1,6 +1,6 @@
 // Package profiles reads profiles, and lays a user's settings over them. A profile is a YAML file
 // that says how to start a server, how to read its log, and what it promises. The built-in ones are
-// the YAML files of this folder, and docs/profiles.md describes the keys.
+// the YAML files of this folder, and docs/profile-reference.md describes the keys.
 //
 // The result is a [servers.Profile], from which a driver starts the nodes. Package run/launch
 // builds it in this order, so that later settings override earlier ones:

@@ -1,9 +1,3 @@
-// Package catalogue lists the workloads that a scenario can name, and draws them for random
-// scenarios. It alone imports the packages of single workloads. Another module adds its own:
-//
-//	catalogue.Register(workload.Kind{Name: "ends", New: newSettings, Simulated: true})
-//
-// examples/workload is such a module.
 package catalogue
 
 import (

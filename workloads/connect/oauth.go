@@ -20,7 +20,7 @@ const (
 	tokenURL    = oauth + "token.endpoint.url"
 	// tokenCommand is Soak's own setting. Kafka's tools ignore it.
 	tokenCommand = "soak.oauthbearer.token.command"
-	byCommand    = "set " + tokenCommand + " to a command that prints a token (docs/connecting.md)"
+	byCommand    = "set " + tokenCommand + " to a command that prints a token (docs/your-cluster.md)"
 )
 
 // tokenClasses are the Java classes whose work Soak does itself, without their packages.

@@ -18,7 +18,7 @@ import (
 func (p Probe) permissionsHint() string {
 	const marker = "soak-"
 	own := p.Prefix[:max(0, strings.LastIndex(p.Prefix, marker))]
-	return "allow that for the prefix " + own + marker + " (docs/connecting.md has the commands), or name a prefix that you may use with --prefix"
+	return "allow that for the prefix " + own + marker + " (docs/your-cluster.md has the commands), or name a prefix that you may use with --prefix"
 }
 
 // Permitted returns a *Refusal that names each permission that the user lacks. Without deleting,

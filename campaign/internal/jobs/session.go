@@ -152,7 +152,7 @@ func (s *Session) Open(ctx context.Context, c Cluster) error {
 	s.cluster = c
 	lacking, err := c.Missing(ctx, s.work.Permissions())
 	if len(lacking) > 0 {
-		return Refuse(fmt.Sprintf("in the namespace %s you may not: %s", s.namespace, lacking), "docs/pods.md links to the least Role")
+		return Refuse(fmt.Sprintf("in the namespace %s you may not: %s", s.namespace, lacking), "docs/many-machines.md links to the least Role")
 	}
 	var found kubectl.List[job]
 	if err == nil {

@@ -214,7 +214,7 @@ func (c *realClients) wrongOutput(g copyGroup) (all []judge.Anomaly) {
 	}
 	for i := range all {
 		if !g.Pinned {
-			why := "Soak's program has not been run with " + g.Name() + ": see docs/real-clients.md"
+			why := "Soak's program has not been run with " + g.Name() + ": see docs/hunt-parts.md"
 			all[i] = all[i].Plead(g.grounds(judge.ExcuseOtherLibrary, why))
 		}
 	}

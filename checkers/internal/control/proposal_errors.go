@@ -33,7 +33,7 @@ var ZeroProposalErrors = &judge.Entry{
 }
 
 // proposalErrors checks the second property that the bug behind this project violated
-// (docs/story.md): no node attempts a proposal while it is not raft leader, not even during
+// (docs/architecture.md): no node attempts a proposal while it is not raft leader, not even during
 // start-up. An attempt counts whether it was refused, dropped or forwarded. Two things that also
 // happen to a correct broker are only counted: proposals that raft dropped around a loss of
 // leadership, and entries that were refused when applied.

@@ -44,8 +44,8 @@ var SingleLeaderProposing = &judge.Entry{
 	New: newSingleLeader,
 }
 
-// singleLeader checks the first property that the bug behind this project violated (docs/story.md):
-// in each term one node acts, and it is the raft leader.
+// singleLeader checks the first property that the bug behind this project violated
+// (docs/architecture.md): in each term one node acts, and it is the raft leader.
 type singleLeader struct {
 	judge.Base
 	actors    map[uint64][]*history.Event // term → the first check or proposal of each node that reports to be leader

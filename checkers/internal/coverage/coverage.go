@@ -11,7 +11,7 @@ import (
 )
 
 // fewestIntervals is required of every run, whatever its minimums are. The bug behind this project
-// (docs/story.md) passed a test that had seen a single interval.
+// (docs/architecture.md) passed a test that had seen a single interval.
 const fewestIntervals = 10
 
 // Rows that other servers count in their own way.

@@ -97,7 +97,7 @@ func TestCoverageNamesWhatIsMissing(t *testing.T) {
 	}
 }
 
-// The test that the bug behind this project passed (docs/story.md): 15 seconds, at the real
+// The test that the bug behind this project passed (docs/architecture.md): 15 seconds, at the real
 // interval and at a short one.
 func TestFifteenSecondsProveNothing(t *testing.T) {
 	for interval, seen := range map[int64]int{12 * judgetest.Second: 1, 2 * judgetest.Second: 7} {

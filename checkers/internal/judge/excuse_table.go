@@ -435,7 +435,7 @@ func ExcuseTable() []excuseEntry {
 			find: (*Shared).findHarnessFailure, Inconclusive: slices.Concat(late, idle, kinds{KindFailingInQuiet, KindNeverWorks}),
 		},
 		{
-			Excuse: ExcuseLimit, Means: "a node reached a limit of the machine (docs/troubleshooting.md#limits-of-the-machine), and was not seen to use more than the load explains",
+			Excuse: ExcuseLimit, Means: "a node reached a limit of the machine (docs/results.md#limits-of-the-machine), and was not seen to use more than the load explains",
 			Place: "that node's crash; else the cluster", Until: "a minute later. After a crash: the run ends",
 			find: (*Shared).findLimit,
 			Inconclusive: slices.Concat(late, idle, groupStalls, refusals, kinds{
@@ -473,13 +473,13 @@ func ExcuseTable() []excuseEntry {
 			Inconclusive: kinds{KindGroupStuck, KindUnrecovered, KindShareStuck, KindNoProgress, KindClientStuck},
 		},
 		{
-			Excuse: ExcuseLockout, Means: "brokers refused new connections or logins (docs/connecting.md#limits), or no token could be had",
+			Excuse: ExcuseLockout, Means: "brokers refused new connections or logins (docs/your-cluster.md#limits), or no token could be had",
 			Place: "Soak's clients", Until: "the last refusal",
 			find:         (*Shared).findLockout,
 			Inconclusive: slices.Concat(groupStalls, kinds{KindWriteLate, KindNoWrites, KindStandstill, KindNoProgress, KindSlowInQuiet, KindFailingInQuiet, KindReaderStuck, KindShareStuck, KindNeverWorks, KindStopped}),
 		},
 		{
-			Excuse: ExcuseStall, Means: "the machine, its disk or a node without a fault stalled (docs/troubleshooting.md#the-machine-stalls)",
+			Excuse: ExcuseStall, Means: "the machine, its disk or a node without a fault stalled (docs/results.md#the-machine-stalls)",
 			Place: "the machine, or that node", Until: "the stall ends",
 			Refuted: "the failures go on without a stall",
 			find:    (*Shared).findStall, Tolerated: kinds{KindFailingInQuiet},
@@ -488,7 +488,7 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseStarvation, Means: "while the time was lost, the CPU pressure was 80 % or more, and a node waited for a processor half of the time, or Soak all the time. A slow stop counts only that node's wait",
 			Place: "who waited", Until: "the pressure falls",
-			Refuted:      "requests are refused at once, and no slow node explains that; or nobody waits more than while writes were quick (docs/troubleshooting.md#the-machine-stalls)",
+			Refuted:      "requests are refused at once, and no slow node explains that; or nobody waits more than while writes were quick (docs/results.md#the-machine-stalls)",
 			find:         (*Shared).findStarvation,
 			Inconclusive: slices.Concat(late, idle, groupStalls, kinds{KindFailingInQuiet, KindNotPreferred, KindIncarnationStuck, KindTxnOverdue, KindReaderStuck, KindKeyHanging, KindNeverCompacted, KindAppHung, KindStopped, KindUnexpected}),
 		},

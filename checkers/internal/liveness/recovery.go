@@ -51,7 +51,7 @@ var Recovery = &judge.Entry{
 // acknowledges a write, and until each ISR is full. If a bound was missed while the machine
 // stalled, the result is inconclusive. Other faults extend a bound (overlap.go).
 //
-// docs/checkers.md has the bounds of a fresh cluster. These are the reference broker's:
+// `soak checkers recovery` has the bounds of a fresh cluster. These are the reference broker's:
 //
 //   - failover-late, never-led, never-followed: F = max(session, 2 s) + 1 s. Up to three raft
 //     elections without a winner add 2 s each.

@@ -30,7 +30,7 @@ const (
 	soonMinutes          = 60
 )
 
-// Guards is the table. The manual shows it.
+// Guards is the table. The manual links to it.
 var Guards = []Guard{
 	{
 		Keys:    []string{"retention.ms", "log.retention.ms"},

@@ -11,7 +11,7 @@
 //		for _, d := range List() {
 //			table.Row(doctable.Code(d.Name), d.What)
 //		}
-//		doctable.Check(t, "docs/compare.md", "measures", table.String())
+//		doctable.Check(t, "docs/gate.md", "measures", table.String())
 //	}
 //
 // The test fails if the page has another text. With the flag -update it writes the page instead.

@@ -47,7 +47,7 @@ type Settings struct {
 	Presumed string   `json:"presumed"` // when Soak assumes that one is set
 }
 
-// Kind is a kind of violation that the page leaves out.
+// Kind is a kind of violation that checkers.md leaves out.
 type Kind struct {
 	Checker string `json:"checker"`
 	ID      string `json:"id"`
@@ -60,7 +60,7 @@ func Excuses() []Excuse { return load[Excuse]("excuses") }
 // ErrorCodes lists the codes that some request may get, by name.
 func ErrorCodes() []ErrorCode { return load[ErrorCode]("errors") }
 
-// Reference is a checker's section of the page, with all its kinds of violation.
+// Reference is a checker's section of checkers.md, with all its kinds of violation.
 func Reference(checker string) []Block {
 	blocks := Section(Checkers, checker)
 	rows := [][]string{{"kind", "what happened"}}

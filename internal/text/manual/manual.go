@@ -1,15 +1,18 @@
-// Package manual gives the command line and the reports the manual's own words. It must hold no
-// copy of a page.
+// Package manual gives the command line and the reports their reference texts. It must hold no
+// copy of a page of docs/.
 package manual
 
 import (
+	_ "embed" // for Checkers
 	"regexp"
 	"strings"
 
 	"soak/history"
 )
 
-// Checkers is docs/checkers.md. Package docs sets it, as no other can embed that file.
+// Checkers has a section for each checker, which `soak checkers NAME` prints.
+//
+//go:embed checkers.md
 var Checkers string
 
 // Block is a paragraph or an item of a list in one line of plain text, or else a table.

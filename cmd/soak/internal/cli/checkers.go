@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/checkers"
-	_ "soak/docs" // sets manual.Checkers
 	"soak/internal/text/manual"
 )
 

@@ -49,7 +49,7 @@ func (e *env) cleanTopics(of run.Target) error {
 		}
 	}
 	if failed != nil {
-		return harness("removing what killed runs left", failed, "the user needs the permissions of a run (docs/connecting.md), and the brokers need delete.topic.enable=true")
+		return harness("removing what killed runs left", failed, "the user needs the permissions of a run (docs/your-cluster.md), and the brokers need delete.topic.enable=true")
 	}
 	if unlisted != nil {
 		return harness("looking for groups and transactions of killed runs", unlisted, "try again once all brokers are up")

@@ -65,16 +65,18 @@ type env struct {
 // commands makes the whole command line. helpSections has the order of the help.
 func (e *env) commands() *cobra.Command {
 	cobra.EnableCommandSorting = false
-	root := e.group("soak COMMAND [ARGUMENTS] [FLAGS]", "", "soak injects faults into a Kafka-protocol cluster under load, and judges what the cluster did.")
+	const about = "soak injects faults into a Kafka-protocol cluster under load, and judges what the cluster did.\n\n" +
+		"if you:\n" +
+		"  build a server        soak hunt --profile ./mine.yaml\n" +
+		"  upgrade Kafka         soak upgrade --from 3.9.1 --config server.properties\n" +
+		"  run a cluster         soak inspect --bootstrap kafka-1:9092\n" +
+		"  write an application  soak app --input in --output out -- ./my-consumer"
+	root := e.group("soak COMMAND [ARGUMENTS] [FLAGS]", "", about)
 	root.Example = "examples:\n" +
 		"  soak run                                             test the built-in reference broker; needs no Kafka\n" +
 		"  soak campaign --seeds 100                            test it with 100 random scenarios in the simulator\n" +
 		"  soak run --profile kafka --config server.properties  start Kafka with your settings, and break it\n" +
-		"  soak hunt --profile ./mine.yaml                      look for bugs in the server that you build, in every way\n" +
-		"  soak upgrade --from 3.9.1 --config server.properties find out whether you can upgrade Kafka\n" +
-		"  soak inspect --bootstrap kafka-1:9092                audit a running cluster, and change nothing\n" +
 		"  soak run --bootstrap kafka-1:9092                    test a running cluster while you restart its brokers\n" +
-		"  soak app --input in --output out -- ./my-consumer    test whether your application loses records\n" +
 		"  soak cluster up -d --port 9092                       start a cluster for your own clients\n\n" +
 		"soak COMMAND --help shows a command's flags. A RUN is a folder, the beginning of a run's id, or latest.\n" + exitCodes
 	root.SilenceErrors, root.SilenceUsage, root.CompletionOptions.DisableDefaultCmd = true, true, true

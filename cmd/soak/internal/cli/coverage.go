@@ -26,7 +26,7 @@ func (e *env) checkCoverage(r launch.Request, driver *string, isElsewhere bool) 
 	case !e.countsCode:
 		return nil
 	case r.Profile == "" && !isElsewhere:
-		return usage("--coverage needs a server with a profile", "--release 4.4.0, or --profile ./mine.yaml (docs/coverage.md)")
+		return usage("--coverage needs a server with a profile", "--release 4.4.0, or --profile ./mine.yaml (docs/hunt-parts.md)")
 	case isElsewhere:
 		return usage("--coverage is for nodes that soak starts on this machine", "leave it out")
 	case r.Image != "", *driver != "auto" && *driver != "process":

@@ -31,7 +31,7 @@ var valueWords = map[string]string{
 	"shard": "I/N", "label": "TEXT", "baseline": "GATE|RUNS", "failed": "GATE", "failure": "NAME", "against": "VERSION|PROFILE",
 	"on": "PLACE", "runner-image": "IMAGE", "pod-cpu": "CORES", "pod-memory": "SIZE", "namespace": "NAME", "context": "NAME",
 	"pod-secret": "NAME", "pull-secret": "NAME", "crash-files": "PATTERN", "crash-faults": "KIND,...", "crash-during": "PART",
-	"check": "NAME", "known": "FILE", "extreme-keys": "PATTERN", "owner": "NAME", "why": "TEXT", "expires": "DAY",
+	"check": "NAME", "forget": "NAME", "known": "FILE", "extreme-keys": "PATTERN", "owner": "NAME", "why": "TEXT", "expires": "DAY",
 }
 
 // valueWord is the annotation of a flag whose value is not that of its namesakes in valueWords.

@@ -56,7 +56,7 @@ func probeCommand(e *env) *cobra.Command {
 		"Send each version of the common requests to a server, and compare the responses with those of Apache Kafka.\n"+
 			"No fault is injected. The probe creates topics and groups that begin with soak-, and removes them.\n"+
 			"Exit codes: 0 nothing is wrong, 1 something is, 2 wrong usage or no server, 3 not all could be tested or removed.\n"+
-			"With --search it looks for unknown bugs instead, in a run with a folder and a verdict (docs/search.md).", 0, 0, func(fs *pflag.FlagSet) (int, error) {
+			"With --search it looks for unknown bugs instead, in a run with a folder and a verdict (docs/hunt-parts.md).", 0, 0, func(fs *pflag.FlagSet) (int, error) {
 			if err := f.check(fs); err != nil {
 				return 0, err
 			}

@@ -19,7 +19,7 @@ func TestRecipesSayWhatThereIs(t *testing.T) {
 	command := regexp.MustCompile(`(?m)(?:bin/|^ *|exec |run: )soak ([a-z]+)([^#\n` + "`" + `]*)`)
 	flag := regexp.MustCompile(`(?:^|\s)(--?[a-z][a-z-]*)`)
 	seen := 0
-	for _, f := range append(files, "../../../../docs/recipes.md", "../../../../docs/nightly.md", "../../../../docs/baseline.md") {
+	for _, f := range append(files, "../../../../docs/hunt.md", "../../../../docs/many-machines.md") {
 		text, err := os.ReadFile(f)
 		if err != nil {
 			t.Fatal(err)

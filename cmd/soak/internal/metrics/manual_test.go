@@ -70,5 +70,5 @@ func TestManualListsTheMetrics(t *testing.T) {
 			entries = append(entries, entry)
 		}
 	}
-	doctable.Check(t, "docs/recipes.md", "metrics", doctable.Code(entries...)+"\n")
+	doctable.Check(t, "docs/command-line.md", "metrics", doctable.Code(entries...)+"\n")
 }
