@@ -101,9 +101,10 @@ func (c *Case) choose(o Options) (choice, error) {
 	return choice{p, whole, "the run's schedule"}, err
 }
 
-// stoppedBeforeFaults reports whether the cluster stopped serving before the scenario's first fault,
-// and how long the load had run by then. A better build would spend minutes on the faults that this
-// one never got. A failure that came with the restart of the stopped cluster does need a fault.
+// stoppedBeforeFaults reports whether the cluster stopped serving before the scenario's first
+// fault, and how long the load had run by then. A better build would spend minutes on the faults
+// that this one never got. A failure that came with the restart of the stopped cluster does need a
+// fault.
 func (c *Case) stoppedBeforeFaults() (lasted time.Duration, isEarly bool) {
 	mayHaveCaused := func(f history.Fault) bool {
 		isPlanned := c.run.Schedule == nil || f.ID <= c.run.Schedule.Faults
