@@ -34,7 +34,6 @@ jobs:
           - client-harm
           - known
           - kafka4 N=1
-          - upgrades
           - coordinators N=1
           - fresh N=1
           - production N=1

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/log"
 	"github.com/chromedp/cdproto/page"
@@ -39,7 +40,7 @@ func TestMain(m *testing.M) {
 		chromedp.NoSandbox, chromedp.Flag("hide-scrollbars", true), chromedp.Flag("disable-gpu", true), chromedp.WSURLReadTimeout(patience))...)
 	var end context.CancelFunc
 	browser, end = chromedp.NewContext(allocator)
-	if err := chromedp.Run(browser); err != nil {
+	if err := chromedp.Do(browser); err != nil {
 		fmt.Fprintln(os.Stderr, "starting the browser:", err)
 		os.Exit(1)
 	}
@@ -72,10 +73,10 @@ func open(t *testing.T, file string, v view) *tab {
 	t.Cleanup(cancel)
 	b := &tab{Context: ctx, t: t}
 	bad := func(what string) { b.mu.Lock(); b.no = append(b.no, what); b.mu.Unlock() }
-	chromedp.ListenTarget(ctx, func(e any) {
+	err := chromedp.Listen(ctx, func(e any) {
 		switch e := e.(type) {
 		case *runtime.EventExceptionThrown:
-			bad("exception: " + e.ExceptionDetails.Error())
+			bad("exception: " + (&chromedp.ExceptionError{ExceptionDetails: e.ExceptionDetails}).Error())
 		case *runtime.EventConsoleAPICalled:
 			bad(fmt.Sprintf("console: %s %v", e.Type, e.Args))
 		case *log.EventEntryAdded:
@@ -84,12 +85,18 @@ func open(t *testing.T, file string, v view) *tab {
 			bad("a dialog: " + e.Message)
 		}
 	})
+	if err != nil {
+		t.Fatal(err)
+	}
 	scheme := "light"
 	if v.dark {
 		scheme = "dark"
 	}
-	b.run(log.Enable(), emulation.SetEmulatedMedia().WithFeatures([]*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}, {Name: "prefers-reduced-motion", Value: "reduce"}}),
-		emulation.SetScriptExecutionDisabled(v.noScript), chromedp.EmulateViewport(v.width, v.height), chromedp.Navigate("file://"+file))
+	features := []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}, {Name: "prefers-reduced-motion", Value: "reduce"}}
+	call(b, log.Enable, cdp.Empty{})
+	call(b, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{Features: features})
+	call(b, emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: v.noScript})
+	b.run(chromedp.EmulateViewport(v.width, v.height), chromedp.Navigate("file://"+file))
 	t.Cleanup(func() {
 		b.mu.Lock()
 		defer b.mu.Unlock()
@@ -100,17 +107,30 @@ func open(t *testing.T, file string, v view) *tab {
 	return b
 }
 
-func (b *tab) run(actions ...chromedp.Action) {
+func (b *tab) run(actions ...chromedp.Action[chromedp.Void]) {
 	b.t.Helper()
-	if err := chromedp.Run(b, actions...); err != nil {
+	if err := chromedp.Do(b, actions...); err != nil {
 		b.t.Fatal(err)
 	}
 }
 
-// js evaluates an expression.
-func js[T any](b *tab, expression string) (out T) {
+// call sends a command of the browser's protocol.
+func call[P, R any](b *tab, command cdp.Command[P, R], params P) R {
 	b.t.Helper()
-	b.run(chromedp.Evaluate(expression, &out))
+	result, err := chromedp.Call(b, command, params)
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	return result
+}
+
+// js evaluates an expression.
+func js[T any](b *tab, expression string) T {
+	b.t.Helper()
+	out, err := chromedp.Run(b, chromedp.Evaluate[T](expression))
+	if err != nil {
+		b.t.Fatal(err)
+	}
 	return out
 }
 
@@ -120,8 +140,7 @@ func (b *tab) shot(name string) {
 	if dir == "" {
 		return
 	}
-	var png []byte
-	b.run(chromedp.CaptureScreenshot(&png))
+	png := call(b, page.CaptureScreenshot, page.CaptureScreenshotParams{}).Data
 	if err := os.WriteFile(filepath.Join(dir, name+".png"), png, 0o644); err != nil {
 		b.t.Fatal(err)
 	}

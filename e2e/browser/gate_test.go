@@ -84,7 +84,7 @@ func TestAGatesPageLeadsToReports(t *testing.T) {
 	if n := js[int](b, `[...document.links].filter(a => a.textContent === "report").length`); n != 7 {
 		t.Fatalf("%d links to reports, want one for each of the 7 runs that have one", n)
 	}
-	b.run(chromedp.Click(`a[href$="report.html"]`, chromedp.ByQuery), chromedp.WaitVisible("#timeline", chromedp.ByQuery))
+	b.run(chromedp.Click(chromedp.CSS(`a[href$="report.html"]`)), chromedp.WaitVisible(chromedp.CSS("#timeline")))
 	if path := js[string](b, `location.pathname`); !strings.HasSuffix(path, "-quick-0a000000/report.html") {
 		t.Errorf("the link leads to %s", path)
 	}

@@ -2,7 +2,6 @@ package browser
 
 import (
 	"bytes"
-	"context"
 	"fmt"
 	"image/png"
 	"math"
@@ -15,7 +14,6 @@ import (
 	"testing"
 
 	"github.com/chromedp/cdproto/page"
-	"github.com/chromedp/chromedp"
 )
 
 // The pages under docs show these pictures. `make pictures` makes the runs and draws them.
@@ -66,11 +64,8 @@ func (b *tab) picture(from, to string) []byte {
 	at := js[[]float64](b, fmt.Sprintf(`[document.querySelector(%q).getBoundingClientRect().top + scrollY, document.querySelector(%q).getBoundingClientRect().bottom + scrollY, document.documentElement.clientWidth]`, from, to))
 	const margin = 6
 	top := math.Max(at[0]-margin, 0)
-	var shot []byte
-	b.run(chromedp.ActionFunc(func(ctx context.Context) (err error) {
-		shot, err = page.CaptureScreenshot().WithCaptureBeyondViewport(true).WithClip(&page.Viewport{Y: top, Width: at[2], Height: at[1] + margin - top, Scale: 2}).Do(ctx)
-		return err
-	}))
+	clip := &page.Viewport{Y: top, Width: at[2], Height: at[1] + margin - top, Scale: 2}
+	shot := call(b, page.CaptureScreenshot, page.CaptureScreenshotParams{CaptureBeyondViewport: new(true), Clip: clip}).Data
 	return shot
 }
 

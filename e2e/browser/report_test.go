@@ -39,7 +39,7 @@ func TestMarksStandAtTheirInstants(t *testing.T) {
 		}
 	}
 	check("at first")
-	b.run(chromedp.Focus("#timeline", chromedp.ByQuery), chromedp.KeyEvent("+"), chromedp.KeyEvent("+"), chromedp.KeyEvent(kb.ArrowRight))
+	b.run(chromedp.Focus(chromedp.CSS("#timeline")), chromedp.KeyEvent("+"), chromedp.KeyEvent("+"), chromedp.KeyEvent(kb.ArrowRight))
 	if w := js[window](b, windowNow); w.Zoom != 4 || w.From <= 0 {
 		t.Fatalf("after + + → the window is %+v", w)
 	}
@@ -98,13 +98,13 @@ func TestJumps(t *testing.T) {
 			t.Errorf("%s begins at %.0f px of the window", id, top)
 		}
 	}
-	b.run(chromedp.Evaluate(`document.querySelectorAll(".mark")[1].dispatchEvent(new MouseEvent("click", {bubbles: true, cancelable: true}))`, nil))
+	b.run(chromedp.Evaluate[chromedp.Void](`document.querySelectorAll(".mark")[1].dispatchEvent(new MouseEvent("click", {bubbles: true, cancelable: true}))`))
 	if hash := js[string](b, `location.hash`); hash != "#violation-2" {
 		t.Fatalf("the mark leads to %q", hash)
 	}
 	inView("violation-2")
 	b.shot("story-light")
-	b.run(chromedp.Click(`#violation-2 [data-goto]`, chromedp.ByQuery))
+	b.run(chromedp.Click(chromedp.CSS(`#violation-2 [data-goto]`)))
 	marks := js[[]place](b, marksNow)
 	if m := marks[1]; m.Left < 0 || m.Left > m.Width {
 		t.Errorf("back in the timeline the violation stands at %.0f of %.0f px", m.Left, m.Width)
@@ -122,7 +122,7 @@ func TestKeyboardAlone(t *testing.T) {
 	if hash := js[string](b, `location.hash`); hash != "#violation-1" {
 		t.Fatalf("Enter leads to %q", hash)
 	}
-	b.run(chromedp.Focus("#timeline", chromedp.ByQuery), chromedp.KeyEvent("n"), chromedp.KeyEvent("n"))
+	b.run(chromedp.Focus(chromedp.CSS("#timeline")), chromedp.KeyEvent("n"), chromedp.KeyEvent("n"))
 	if label := js[string](b, `document.activeElement.getAttribute("aria-label")`); !strings.HasPrefix(label, "violation 2") {
 		t.Fatalf("after n n the focus is on %q", label)
 	}
@@ -134,7 +134,7 @@ func TestKeyboardAlone(t *testing.T) {
 
 func TestHoverShowsValues(t *testing.T) {
 	b := open(t, report(t, "sound"), wide)
-	b.run(chromedp.ScrollIntoView("#timeline", chromedp.ByQuery))
+	b.run(chromedp.ScrollIntoView(chromedp.CSS("#timeline")))
 	at := js[[]float64](b, `(() => { const r = document.querySelector(".plot").getBoundingClientRect(); return [r.left + r.width / 2, Math.min(r.top + 90, innerHeight - 20)] })()`)
 	b.run(chromedp.MouseEvent("mouseMoved", at[0], at[1]))
 	if text := js[string](b, `document.querySelector(".readout").innerText`); !strings.Contains(text, "records/s") || !strings.Contains(text, " s") {
