@@ -77,7 +77,8 @@ func TestNoFaultIsLeftOut(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v: %s", err, help)
 	}
-	var listed, tested []string
+	var listed []string
+	tested := []string{"upgrade"} // it needs two releases of Kafka, so make upgrades has it
 	section := help[bytes.LastIndex(help, []byte("\nfaults:\n"))+1:]
 	for _, line := range regexp.MustCompile(`(?m)^  ([a-z][a-z-]*) `).FindAllSubmatch(section, -1) {
 		listed = append(listed, string(line[1]))
