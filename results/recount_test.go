@@ -104,7 +104,7 @@ func TestTheVerdictsFiguresAreThoseOfTheHistory(t *testing.T) {
 				t.Fatal(err)
 			}
 			n := recount(t, dir, run)
-			figures := []string{"longest write outage " + words.Length(n.outage), words.Count(n.acked) + " acknowledged", ": " + words.Count(n.faults) + " "}
+			figures := []string{"longest write outage of a partition was " + words.Length(n.outage), words.Count(n.acked) + " acknowledged", ": " + words.Count(n.faults) + " "}
 			for _, v := range j.Report.Verdicts {
 				switch {
 				case v.Outcome != checkers.Holds:

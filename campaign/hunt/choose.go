@@ -7,6 +7,7 @@ import (
 
 	"soak/campaign/clusters"
 	"soak/internal/kafka/clientlib"
+	"soak/results/huntreport"
 	"soak/results/listing"
 	"soak/results/words"
 )
@@ -193,7 +194,7 @@ func (p *Plan) taskOf(part *progress) (t *Task, why string) {
 		return nil, ""
 	}
 	if t.needs+p.keptForComparisons(part, t.needs) > p.timeLeft() {
-		return nil, "no time was left for it: a run needs about " + words.Duration(t.needs)
+		return nil, huntreport.NoTimeLeft + words.Duration(t.needs)
 	}
 	return t, ""
 }

@@ -84,3 +84,15 @@ func TestAnEntrysLimitsAreHeldAgainstTheRunsOfARelease(t *testing.T) {
 		}
 	}
 }
+
+func TestAHuntWithAnUndecidedFailureIsContinued(t *testing.T) {
+	s := newFakeServer(t)
+	s.dir = filepath.Join(t.TempDir(), "hunt-black-box")
+	if err := os.CopyFS(s.dir, os.DirFS("../../internal/released/testdata/0.10.0/hunt-black-box")); err != nil {
+		t.Fatal(err)
+	}
+	r := s.hunt(tenMinutes)
+	if len(r.Earlier) != 1 || len(r.Findings()) == 0 {
+		t.Errorf("%d earlier hunts: %s", len(r.Earlier), statuses(r))
+	}
+}

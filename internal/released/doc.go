@@ -60,6 +60,13 @@
 //	                 Its run held with an unsafe setting, and without a fault and a workload
 //	runs/*.tar.zst   shortened (sim) held with one of its three faults
 //
+// testdata/0.10.0 has:
+//
+//	runs/*.tar.zst   shaped (sim, from shaped.yaml) holds, and has lost records with acks=1. gap
+//	                 has left out a fault, which known.yaml accepts
+//	hunt-black-box/  the journal and the result of a hunt with an injected bug, without its runs
+//	upgrade.json     the answer of a rehearsal from Kafka 3.9.1 to 4.2.2
+//
 // A stored run keeps its outcomes and findings, except for those in corrected_test.go.
 //
 // e2e/promise runs the scripts of the last release.

@@ -38,6 +38,7 @@ const (
 	fifth  = "testdata/0.5.0" // 31c87e2d
 	sixth  = "testdata/0.6.0" // 52d969de
 	ninth  = "testdata/0.9.0" // e301aafb
+	tenth  = "testdata/0.10.0"
 )
 
 // stored is a run as the release left it.

@@ -95,6 +95,9 @@ const UnitOfRepeats = "failure"
 // UnitOfReductions is that of the part which looks behind a failure that ends runs early.
 const UnitOfReductions = "reduced run"
 
+// NoTimeLeft begins the note of a part whose run did not fit. The length of that run follows.
+const NoTimeLeft = "no time was left for it: a run needs about "
+
 // Part is what one part of the hunt has done.
 type Part struct {
 	Name    string                  `json:"name"`

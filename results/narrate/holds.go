@@ -9,7 +9,6 @@ import (
 	"soak/chaos"
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/text/english"
 	"soak/results/words"
 )
 
@@ -32,15 +31,15 @@ func (n Narrator) holds(s *Summary, r *checkers.Report, outage time.Duration) {
 		n.appHolds(s, r)
 		return
 	}
-	s.add(Main, "records", records(r))
-	s.add(Main, "metadata", metadata(r))
-	s.add(Main, "coordinators", coordinators(r))
-	s.add(Main, "search", n.searchInShort())
+	s.add(Limit, "records", records(r))
 	if outage > 0 {
-		s.add(Main, "recovery", "longest write outage "+words.Length(int64(outage)))
+		s.add(Limit, "recovery", "The longest write outage of a partition was "+words.Length(int64(outage))+".")
 	}
+	s.add(Main, "coordinators", coordinators(r))
+	s.add(Main, "metadata", metadata(r))
+	s.add(Main, "search", n.searchInShort())
 	n.addChanges(s)
-	s.add(Caveat, "excused", excuses(r))
+	s.add(Limit, "excused", excuses(r))
 	s.add(Caveat, "unlike Kafka", differences(r))
 	s.add(Caveat, "left out", leftOut(r))
 	s.add(Caveat, "settings", n.untestedSettings(r))
@@ -59,6 +58,9 @@ func (n Narrator) holds(s *Summary, r *checkers.Report, outage time.Duration) {
 	s.add(Main, "never sent", r.NeverSent)
 	if len(r.Notes) > 0 && n.Run.SimHash == 0 { // a simulation always notes its hash
 		s.add(Detail, "note", r.Notes[0])
+	}
+	if !slices.ContainsFunc(s.Rows, func(row Row) bool { return row.Label == "unsafe" || row.Label == "cluster" }) {
+		s.add(Main, "what to do", "This run has found nothing to fix.")
 	}
 }
 
@@ -114,22 +116,22 @@ func differences(r *checkers.Report) string {
 }
 
 func leftOut(r *checkers.Report) string {
-	return join("; ", prefixed("not offered: ", r.NotOffered), prefixed("known bugs: ", r.Avoided))
+	return join("; ", prefixed("what the server or its profile lacks: ", r.NotOffered), prefixed("what would trigger known bugs: ", r.Avoided))
 }
 
 func records(r *checkers.Report) string {
 	v := verdictOf(r, checkers.AckedRecords)
-	lost, twice := "0 lost", ifHeld(r, checkers.NoDuplicates, "0 duplicated")
+	lost, twice := "none was lost", ifHeld(r, checkers.NoDuplicates, "none was duplicated")
 	if n := excusedLosses(r); n > 0 {
-		lost = words.Count(n) + " lost with an excuse"
+		lost = words.Count(n) + " " + byCount(n, "was", "were") + " lost for a valid reason"
 	}
 	if slices.ContainsFunc(verdictOf(r, checkers.NoDuplicates).Excused, func(x checkers.Excused) bool { return Weakens(x.Excuse) }) {
-		twice = "duplicates with an excuse"
+		twice = "some were duplicated for a valid reason"
 	} else if n := measured(v, "duplicates"); n > 0 {
-		twice = words.Count(n) + " duplicated lawfully"
+		twice = "producers without idempotence duplicated " + words.Count(n)
 	}
 	acked := cmp.Or(measured(v, "records acknowledged"), v.Checked)
-	return ifHeld(r, checkers.AckedRecords, join(", ", words.Count(acked)+" acknowledged", lost, twice)+weakRecords(v))
+	return ifHeld(r, checkers.AckedRecords, "Of "+words.Plural(acked, "acknowledged record")+", "+join(", and ", lost, twice)+"."+weakRecords(v))
 }
 
 // weakRecords stand apart, as Kafka may lose them and only the user can say whether that matters.
@@ -138,36 +140,39 @@ func weakRecords(v *checkers.Verdict) string {
 	if sent == 0 {
 		return ""
 	}
-	text := "; with acks=1 or 0, " + words.Count(measured(v, checkers.MeasureWeakLost)) + " of " + words.Count(sent) + " lost"
+	text := " With acks=1 or 0, " + words.Count(measured(v, checkers.MeasureWeakLost)) + " of " + words.Count(sent) + " more were lost, as Kafka allows."
 	if absent := measured(v, checkers.MeasureWeakUnjudged); absent > 0 {
-		text += ", and perhaps " + words.Count(absent) + " more"
+		text += " Another " + words.Count(absent) + " may be lost."
 	}
 	return text
 }
 
 func metadata(r *checkers.Report) string {
-	return join(", ",
-		ifHeld(r, checkers.SingleLeaderProposing, "only the leader proposed"),
-		ifHeld(r, checkers.ZeroProposalErrors, "0 proposal errors"),
-		ifHeld(r, checkers.LinearizableMetadata, checked(r, checkers.LinearizableMetadata, "operation")+" linearizable"))
+	return join(" ",
+		ifHeld(r, checkers.LinearizableMetadata, "Topics changed consistently: "+checked(r, checkers.LinearizableMetadata, "operation")+" linearizable."),
+		ifHeld(r, checkers.SingleLeaderProposing, "Only the leader of the controllers proposed changes."),
+		ifHeld(r, checkers.ZeroProposalErrors, "No proposal failed."))
 }
 
 func coordinators(r *checkers.Report) string {
-	return join(", ",
-		ifHeld(r, checkers.GroupDelivery, "groups missed no record"),
-		ifHeld(r, checkers.TxnAtomic, checked(r, checkers.TxnAtomic, "transaction")+" atomic"))
+	return join(" ",
+		ifHeld(r, checkers.GroupDelivery, "Consumer groups missed no record."),
+		ifHeld(r, checkers.TxnAtomic, "Each of "+checked(r, checkers.TxnAtomic, "transaction")+" was atomic."))
 }
 
-// excuses counts the anomalies of each excuse, the most frequent first.
+// excuses counts the anomalies that had one. Their names are Soak's own, so only the report and
+// --verbose have them.
 func excuses(r *checkers.Report) string {
-	counts := map[checkers.Excuse]int64{}
+	var count int64
 	for _, x := range AllExcused(r) {
-		counts[x.Excuse] += x.Count
+		if Weakens(x.Excuse) {
+			count += x.Count
+		}
 	}
-	names := slices.DeleteFunc(Excuses(r), func(e checkers.Excuse) bool { return !Weakens(e) })
-	slices.SortStableFunc(names, func(a, b checkers.Excuse) int { return cmp.Compare(counts[b], counts[a]) })
-	counted := func(name checkers.Excuse) string { return words.Count(counts[name]) + " by " + string(name) }
-	return english.Join(names, ", ", counted)
+	if count == 0 {
+		return ""
+	}
+	return words.Plural(count, "suspicious case") + " can also happen on a correct cluster. The report says why."
 }
 
 func (n Narrator) untestedSettings(r *checkers.Report) string {

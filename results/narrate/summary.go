@@ -33,8 +33,8 @@ type Weight int
 // Weights, from the row that goes first.
 const (
 	Detail Weight = iota // may be left out
-	Main                 // may be shortened, and left out at last
-	Limit                // may be shortened
+	Main                 // may lose its last sentences, and be left out at last
+	Limit                // may lose its last sentences
 	Caveat               // changes what the verdict means, so it stands even in one line
 )
 
@@ -67,8 +67,8 @@ func (s *Summary) add(w Weight, label, text string) {
 	}
 }
 
-// caveatLength bounds a caveat in OneLine.
-const caveatLength = 160
+// caveatLength bounds a caveat in OneLine. Only a server's own words get that long.
+const caveatLength = 600
 
 // OneLine is the headline with the caveats.
 func (s Summary) OneLine() string {
@@ -103,6 +103,7 @@ func (n Narrator) violated(s *Summary, r *checkers.Report, failures []checkers.F
 		}
 		if len(failures) == 1 {
 			s.add(Main, "failure", text)
+			s.add(Main, "in short", titleOf(&first))
 			n.tell(s, first)
 		} else {
 			s.add(Limit, failureLabel(0), text)
@@ -117,11 +118,31 @@ func (n Narrator) violated(s *Summary, r *checkers.Report, failures []checkers.F
 	for _, c := range r.Causes {
 		s.add(Main, "what to do", c.Remedy)
 	}
+	if len(r.Causes) == 0 && len(failures) > 0 {
+		s.add(Detail, "what to do", adviceOn(&failures[0]))
+	}
 	if len(failures) < failuresShown {
 		s.add(Main, "tested", n.tested(r))
 	} else { // their sentences need the room
 		s.add(Detail, "tested", n.tested(r))
 	}
+}
+
+// titleOf is "" for a failure that has only its name, or whose sentence follows anyway.
+func titleOf(f *checkers.Failure) string {
+	title := f.Facts().Title
+	isInHeadline := f.IsSetting() || IsLoss(f.Root.Violation)
+	if title == f.ID || title == "" || isInHeadline || f.Root.Facts.Sequence != nil {
+		return ""
+	}
+	return title + "."
+}
+
+func adviceOn(f *checkers.Failure) string {
+	if f.IsSetting() {
+		return "Correct the setting, or accept it with soak accept."
+	}
+	return "Read how it happened with soak explain. Add --markdown to get a ticket."
 }
 
 // addGaps names the parts that a violated run has left out. They may hide further harm.
@@ -225,6 +246,7 @@ func (n Narrator) inconclusive(s *Summary, r *checkers.Report) {
 	if more := len(missing) - gapsShown; more > 0 {
 		missing = append(missing[:gapsShown], "and "+words.Count(int64(more))+" more")
 	}
+	s.add(Main, "clients", "Soak can show no harm to them, but this run is no proof that the cluster is safe.")
 	s.add(Main, "also missing", strings.Join(missing, "; "))
 	s.add(Main, "what to do", strings.Join(n.Advice(r), "; "))
 	s.add(Main, "tested", n.tested(r))

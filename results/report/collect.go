@@ -248,7 +248,7 @@ func (c *collected) operation(op *history.Operation) {
 	if gotRecords && c.Run.Attached != nil {
 		c.reads.acked(op.Consume.Topic, op.Consume.Partition, op.Complete)
 	}
-	if op.Produce == nil {
+	if op.Produce == nil || op.HasWeakAcks() { // it would hide an outage of the writes with acks=all
 		return
 	}
 	partition := history.TopicPartition{Topic: op.Produce.Topic, Partition: op.Produce.Partition}

@@ -16,6 +16,6 @@
     <testcase name="harness" classname="soak.quick.process">
       <error type="harness" message="closing the cluster: the engine stopped answering">closing the cluster: the engine stopped answering</error>
     </testcase>
-    <system-out>VIOLATED  single-leader-proposing: 1 violation of &#34;only the raft leader checks and proposes&#34;&#xA;failure      single-leader-proposing/follower-check: 1 violation&#xA;first        n2 ran a &lt;check&gt; in term 1 | n1 leads&#xA;when         3.500 s after the start, on n2, during fault 1&#xA;tested       reference broker, 3 nodes as processes: 0 faults; injected: elector-gate-has-leader&#xA;harness      closing the cluster: the engine stopped answering&#xA;</system-out>
+    <system-out>VIOLATED  single-leader-proposing: 1 violation of &#34;only the raft leader checks and proposes&#34;&#xA;failure      single-leader-proposing/follower-check: 1 violation&#xA;first        n2 ran a &lt;check&gt; in term 1 | n1 leads&#xA;when         3.500 s after the start, on n2, during fault 1&#xA;what to do   Read how it happened with soak explain. Add --markdown to get a ticket.&#xA;tested       reference broker, 3 nodes as processes: 0 faults; injected: elector-gate-has-leader&#xA;harness      closing the cluster: the engine stopped answering&#xA;</system-out>
   </testsuite>
 </testsuites>

@@ -119,7 +119,7 @@ func (s *situations) advice(d situation.Definition) string {
 func (s *situations) writes(p situation.Partition) iter.Seq[*history.Operation] {
 	return func(yield func(*history.Operation) bool) {
 		for _, op := range s.of.Operations().Sends(judge.Partition{Topic: p.Topic, Partition: p.Number}).All() {
-			if !op.Sticky() && !yield(op) {
+			if !op.Sticky() && !op.HasWeakAcks() && !yield(op) {
 				return
 			}
 		}

@@ -164,7 +164,8 @@ func (c *recovery) load(p judge.Partition) {
 		if moves {
 			c.growth.add(op)
 		}
-		if op.Sticky() { // it does not look for the leader, so its attempts prove nothing
+		// The one does not look for the leader, and the other does not wait for the followers.
+		if op.Sticky() || op.HasWeakAcks() {
 			continue
 		}
 		c.waits.Add(op)

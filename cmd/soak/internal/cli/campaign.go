@@ -104,6 +104,7 @@ func campaignCommand(e *env) *cobra.Command {
 	metricsFlag(fs, &f.metrics, "campaign")
 	e.jsonFlag(c, "print one JSON object at the end")
 	e.quietFlag(c, "print no progress")
+	e.verboseFlag(c)
 	f.on.add(c, 1, true)
 	f.real.add(c)
 	e.coverageFlag(fs)
@@ -207,10 +208,12 @@ func (e *env) campaignEnd(s campaignSummary, f *campaignFlags, t *campaign.Tally
 	e.printLine("%s  %s: %s; %s simulated in %s, %s, %s simulated twice",
 		s.head(), count(t.Seeds, "seed"), t.Outcomes(), words.Duration(t.Virtual), words.Duration(s.took), findings(s.seeds), thousands(t.Rechecked))
 	s.printGaps()
-	if s := t.Snapshots; len(s) > 0 {
+	if s := t.Snapshots; len(s) > 0 && e.isVerbose() {
 		e.print("raft snapshots: %d taken, %d restored at a start, %d sent and installed\n", s[history.SnapshotTaken], s[history.SnapshotRestored], s[history.SnapshotInstalled])
 	}
-	e.coverageTable(t) // it fills a window, and would push the failures out of sight
+	if e.isVerbose() {
+		e.coverageTable(t) // it fills a window, and would push the failures out of sight
+	}
 	if len(t.Inconclusive) > 0 {
 		e.print("\nruns that a checker could not judge: %s\n", byChecker(t.Inconclusive))
 	}

@@ -132,7 +132,7 @@ func (e *env) ending(f *results.Folder, run *history.Run, j *results.Judged, kno
 		e.print("to accept what is left, add to the file of --known:\n%s", known.Entries)
 	}
 	r, facts := j.Report, j.Facts
-	st, verbose := e.style(), e.verbose || e.getenv(verboseVariable) == "1"
+	st, verbose := e.style(), e.isVerbose()
 	verbose = verbose && len(accepted.Used) == 0 // that form has only the run's own verdict
 	switch {
 	case e.json:

@@ -76,7 +76,7 @@ var helpSections = map[string][]section{
 		under("in the simulator (the default)", "jobs bug"),
 		under("on Kafka, or another server", "profile release set image config driver nodes duration session-timeout client client-protocol to back finalize repeat coverage crash-points crash-files crash-faults crash-during extremes extreme-keys"),
 		under("in pods on Kubernetes", "on runner-image parallelism seeds-per-pod pod-cpu pod-memory pod-user pod-secret pull-secret context namespace dry-run"),
-		under("output", "out metrics-addr json quiet"),
+		under("output", "out metrics-addr json quiet verbose"),
 	},
 	"soak gate": {
 		under("several runs at a time", "jobs"),

@@ -30,6 +30,8 @@ func (o *output) quietFlag(c *cobra.Command, help string) {
 // verboseVariable makes --verbose the default, for scripts that read those lines.
 const verboseVariable = "SOAK_VERBOSE"
 
+func (e *env) isVerbose() bool { return e.verbose || e.getenv(verboseVariable) == "1" }
+
 func (e *env) verboseFlag(c *cobra.Command) {
 	c.Flags().BoolVarP(&e.verbose, "verbose", "v", false, "print the whole verdict, not its summary; "+verboseVariable+"=1 does the same")
 }

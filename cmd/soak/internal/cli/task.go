@@ -90,7 +90,9 @@ func (t *task) once(nth int) (outcome, error) {
 func (t *task) ready(o run.Options, notes []string) error {
 	shown, _ := scenario.Opening(notes) // the run names what the server lacks, once that has started
 	for _, n := range shown {
-		t.note("%s", n)
+		if !t.quiet || t.isVerbose() { // the run's folder keeps them
+			t.note("%s", n)
+		}
 	}
 	for _, gap := range o.Plan.LeftOut.Gaps {
 		if t.flags.known.AcceptGap(gap.Name, t.flags.Scenario, t.flags.began) == "" {

@@ -11,16 +11,22 @@ import (
 )
 
 // huntSentence bounds what the terminal says of a failure. The page has more.
-const huntSentence = 300
+const huntSentence = 600
 
 // Hunt is the end of a hunt. What matters most comes last, so that the rest does not push it off
 // the screen: a line for each failure, and the verdict.
 func Hunt(s Style, r *huntreport.Result, page string) []string {
 	lines := append([]string{""}, Table(s, r.PartRows())...)
+	var tooLong []string
 	for _, p := range r.Parts {
-		if p.Note != "" {
+		if needs, hadNoTime := strings.CutPrefix(p.Note, huntreport.NoTimeLeft); hadNoTime {
+			tooLong = append(tooLong, p.Name+" ("+needs+")")
+		} else if p.Note != "" {
 			lines = append(lines, s.folded("  "+p.Name+": "+Cut(p.Note, huntSentence))...)
 		}
+	}
+	if tooLong != nil {
+		lines = append(lines, s.folded("  Too little time was left for a run of: "+strings.Join(tooLong, ", ")+". Give a longer --time.")...)
 	}
 	for _, line := range r.ClientLines() {
 		lines = append(lines, s.folded("  "+Cut(line, huntSentence))...)

@@ -1,7 +1,6 @@
 package show
 
 import (
-	"cmp"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,16 +16,15 @@ import (
 // A summary leaves room for the command and the prompt on a screen of 80 by 24.
 const (
 	screenColumns = 80
-	rowsOfHolds   = 12
-	rowsOfOthers  = 20
-	rowsOfText    = 3 // of one line of the summary, at most
+	screenRows    = 22
+	rowsOfText    = 3 // a line of the summary loses sentences beyond these
 )
 
 // Summary is the short end of a run. Of e it takes the folder and the commands.
 func Summary(s Style, sum narrate.Summary, e Ending) []string {
-	room, links := rowsOfHolds, Ending{}
+	room, links := screenRows, Ending{}
 	if sum.Outcome != checkers.Holds || sum.Accepted {
-		room, links.Explain, links.Reproduce = rowsOfOthers, e.Explain, e.Reproduce
+		links.Explain, links.Reproduce = e.Explain, e.Reproduce
 	}
 	if !s.Terminal { // scripts look for this line
 		links.Folder = e.Folder
@@ -75,45 +73,70 @@ func (f *fitting) rows(s Style) int {
 	return rows
 }
 
-func (f *fitting) shortenTo(s Style, rows int) {
-	whole := f.Text
-	for n := rows * (screenColumns - Columns(f.head)); n > 0 && f.rows(s) > rows; n-- {
-		f.Text = words.Shorten(whole, n)
+// andMore stands for the clauses that a line has lost.
+const andMore = "; the report has more"
+
+// withoutLastSentence is the text unchanged if it has only one sentence or clause.
+func withoutLastSentence(text string) string {
+	whole := strings.TrimSuffix(text, andMore)
+	sentence, clause := strings.LastIndex(whole, ". "), strings.LastIndex(whole, "; ")
+	switch {
+	case sentence > clause:
+		return whole[:sentence+1]
+	case clause > 0:
+		return whole[:clause] + andMore
 	}
+	return text
 }
 
-// fit takes rows away until the lines have room: first details, then the ends of the longest texts,
-// and at last whole lines. The headline and the caveats always keep a row.
+func (f *fitting) hasSeveralSentences() bool { return withoutLastSentence(f.Text) != f.Text }
+
+// fit takes rows away until the lines have room: first details, then the last sentences of the
+// longest texts, and then whole lines. The headline and the caveats always stay. Only a sentence
+// that fills a third of the screen by itself is cut, such as a server's own message.
 func fit(s Style, all []*fitting, room int) []*fitting {
 	for _, f := range all {
-		f.Text = strings.TrimSpace(f.Text)
-		f.shortenTo(s, rowsOfText)
+		f.Text = words.Shorten(strings.TrimSpace(f.Text), screenColumns*screenRows/3)
+		for f.Weight != narrate.Caveat && f.rows(s) > rowsOfText && f.hasSeveralSentences() {
+			f.Text = withoutLastSentence(f.Text)
+		}
 	}
 	for {
 		rows := 0
+		var longest *fitting
 		for _, f := range all {
 			rows += f.rows(s)
-		}
-		if rows <= room {
-			return all
-		}
-		var longest *fitting
-		for _, f := range all[1:] {
-			if f.rows(s) > 1 && (longest == nil || cmp.Or(cmp.Compare(longest.Weight, f.Weight), cmp.Compare(f.rows(s), longest.rows(s))) >= 0) {
+			mayShrink := f.Weight != narrate.Caveat && f.rows(s) > 1 && f.hasSeveralSentences()
+			if mayShrink && (longest == nil || f.rows(s) > longest.rows(s)) {
 				longest = f
 			}
 		}
 		switch detail, main := lastOf(all, narrate.Detail), lastOf(all, narrate.Main); {
+		case rows <= room:
+			return all
 		case detail >= 0:
 			all = slices.Delete(all, detail, detail+1)
 		case longest != nil:
-			longest.shortenTo(s, longest.rows(s)-1)
+			longest.Text = withoutLastSentence(longest.Text)
 		case main >= 0:
 			all = slices.Delete(all, main, main+1)
-		default:
+		case !nameOnly(s, all):
 			return all
 		}
 	}
+}
+
+// nameOnly takes the sentence from the last failure that needs several rows, and leaves its name.
+// It reports whether there was one.
+func nameOnly(s Style, all []*fitting) bool {
+	for _, f := range slices.Backward(all) {
+		name, _, hasName := strings.Cut(f.Text, ": ")
+		if hasName && strings.HasPrefix(f.Label, "failure ") && f.rows(s) > 1 {
+			f.Text = name
+			return true
+		}
+	}
+	return false
 }
 
 func lastOf(all []*fitting, w narrate.Weight) int {

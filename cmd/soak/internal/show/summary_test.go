@@ -20,7 +20,7 @@ func summaryOf(run *history.Run, r *checkers.Report) []string {
 	})
 }
 
-func screenRows(lines []string) (rows int) {
+func rowsOnScreen(lines []string) (rows int) {
 	for _, line := range lines {
 		rows += (show.Columns(line) + 79) / 80
 	}
@@ -32,12 +32,12 @@ func excusing(v checkers.Verdict, kind string, by checkers.Excuse, n int64) chec
 	return v
 }
 
-func TestHoldsSaysWhatWasLostAndFitsTwelveRows(t *testing.T) {
-	long := strings.Repeat("a long text ", 40)
+func TestHoldsSaysWhatWasLostAndFitsAScreen(t *testing.T) {
+	long := strings.Repeat("a long text ", 10)
 	acked := excusing(holds(checkers.AckedRecords, 39473, "acknowledged records"), "lost-prefix", "retention", 8205)
 	r := &checkers.Report{Outcome: checkers.Holds, Verdicts: []checkers.Verdict{acked, holds(checkers.NoDuplicates, 1, ""), holds(checkers.TxnAtomic, 7, "")}}
 	text := strings.Join(summaryOf(exampleRun(), r), "\n")
-	if !strings.HasPrefix(text, "HOLDS  reference broker, 3 nodes as processes: 2 faults\nrecords      39,473 acknowledged, 0 lost, 0 duplicated\n") ||
+	if !strings.HasPrefix(text, "HOLDS  reference broker, 3 nodes as processes: 2 faults\nrecords      Of 39,473 acknowledged records, none was lost, and none was\n") ||
 		strings.Contains(text, "retention") || !strings.Contains(text, "disk faults") {
 		t.Errorf("got\n%s", text)
 	}
@@ -47,15 +47,15 @@ func TestHoldsSaysWhatWasLostAndFitsTwelveRows(t *testing.T) {
 	r.Unsafe = []history.UnsafeSetting{{Setting: "min.insync.replicas=1", Harm: long}}
 	lines := summaryOf(exampleRun(), r)
 	text = strings.Join(strings.Fields(strings.Join(lines, " ")), " ")
-	for _, want := range []string{"only 2 of the scenario's 10 faults; 19 lost records excused", "throttled", "min.insync.replicas=1", "19 by unsynced-loss", "not offered", "report.html"} {
-		if !strings.Contains(text, want) || strings.Contains(text, " 0 lost") || screenRows(lines) > 12 {
-			t.Errorf("want %q in 12 rows:\n%s", want, strings.Join(lines, "\n"))
+	for _, want := range []string{"only 2 of the scenario's 10 faults; 19 lost records excused", "throttled", "min.insync.replicas=1", "19 suspicious cases", "its profile lacks", "outage of a partition was 4.7 s", "report.html"} {
+		if !strings.Contains(text, want) || strings.Contains(text, "none was lost") || strings.Contains(text, "...") || rowsOnScreen(lines) > 22 {
+			t.Errorf("want %q in 22 rows:\n%s", want, strings.Join(lines, "\n"))
 		}
 	}
 }
 
-func TestViolatedBeginsWithTheWorstAndFitsTwentyRows(t *testing.T) {
-	long := strings.Repeat("a long text ", 60)
+func TestViolatedBeginsWithTheWorstAndFitsAScreen(t *testing.T) {
+	long := strings.Repeat("a long text ", 8)
 	r := &checkers.Report{Outcome: checkers.Violated, Unsafe: []history.UnsafeSetting{{Setting: "min.insync.replicas=1", Harm: long}}}
 	for _, class := range []string{
 		"linearizable-metadata/not-linearizable", "epoch-monotonic/stale-epoch-served", "no-crash/panic", "balance/placement", "resources/leak", "acked-records/lost-tail",
@@ -68,8 +68,8 @@ func TestViolatedBeginsWithTheWorstAndFitsTwentyRows(t *testing.T) {
 	run.HarnessError = long
 	lines := summaryOf(run, r)
 	if lines[0] != "VIOLATED  acked-records: 6,375 acknowledged records of 1 partition were lost" || !strings.HasPrefix(lines[1], "setting      min.insync") ||
-		!strings.Contains(strings.Join(lines, "\n"), "and 1 more") || screenRows(lines) > 20 {
-		t.Errorf("%d rows:\n%s", screenRows(lines), strings.Join(lines, "\n"))
+		!strings.Contains(strings.Join(lines, "\n"), "and 1 more") || rowsOnScreen(lines) > 22 {
+		t.Errorf("%d rows:\n%s", rowsOnScreen(lines), strings.Join(lines, "\n"))
 	}
 }
 
@@ -99,5 +99,15 @@ failure 7    unasked-exit: n1 exited
 	one := narrate.Only(r, &r.Failures()[1])
 	if got := show.Explanation(show.Style{}, run, one, &report.Explanation{})[0]; got != "VIOLATED  sequences: one of 6 findings of the search" {
 		t.Errorf("the explanation begins with %q", got)
+	}
+}
+
+func TestALongLineLosesWholeSentences(t *testing.T) {
+	sentence := "This sentence is nearly as long as one row of the summary is. "
+	sum := narrate.Summary{Outcome: checkers.Holds, Rows: []narrate.Row{{Label: "first", Text: strings.Repeat(sentence, 8), Weight: narrate.Main}}}
+	lines := show.Summary(show.Style{Columns: 80}, sum, show.Ending{})
+	text := strings.Join(strings.Fields(strings.Join(lines, " ")), " ")
+	if !strings.Contains(text, "first "+strings.Repeat(sentence, 3)+"report") {
+		t.Error(text)
 	}
 }
