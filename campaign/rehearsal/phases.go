@@ -84,6 +84,8 @@ type observation struct {
 	hasWeakAcks       bool
 	firstErrors       map[string]string // by client
 	wentBack          bool              // all nodes have had the old release again
+	// samples counts the measurements of the machine, and starved those in which it lacked CPU.
+	samples, starved int
 }
 
 // read adds a run.
@@ -94,6 +96,14 @@ func (o *observation) read(dir string, run *history.Run, names phaseNames) error
 		Fault: func(f *history.Fault) error {
 			if f.Proven() && f.Healed != 0 {
 				faults = append(faults, *f)
+			}
+			return nil
+		},
+		Metric: func(m *history.Metric) error {
+			const starvedFrom = 80 // percent, as for the checkers
+			o.samples++
+			if m.CPUPressure >= starvedFrom {
+				o.starved++
 			}
 			return nil
 		},
@@ -212,7 +222,11 @@ func (j *Job) describe(o *observation) {
 	if o.wentBack && len(r.Failures)+len(r.Gaps) == 0 {
 		r.Rollback = "it has worked after " + words.Duration(j.Stay) + " on " + j.Report.To
 	}
-	r.Remarks = slices.Concat(j.explainPauses(r.Phases), explainWeakAcks(r.Phases), compareLatencies(r.Phases))
+	r.Remarks = slices.Concat(j.explainPauses(r.Phases), j.explainWeakAcks(r.Phases), compareLatencies(r.Phases))
+	if 3*o.starved > o.samples { // a starting node alone starves a small machine for a while
+		r.Remarks = append(r.Remarks, fmt.Sprintf("This machine was short of CPU for %d %% of the rehearsal, which makes pauses longer. "+
+			"Stop other work on it, or take more cores.", 100*o.starved/o.samples))
+	}
 	for _, client := range slices.Sorted(maps.Keys(o.firstErrors)) {
 		r.Remarks = append(r.Remarks, client+" first saw: "+o.firstErrors[client])
 	}
@@ -273,7 +287,7 @@ func (j *Job) explainPauses(phases []upgradereport.Phase) (remarks []string) {
 	return remarks
 }
 
-func explainWeakAcks(phases []upgradereport.Phase) []string {
+func (j *Job) explainWeakAcks(phases []upgradereport.Phase) []string {
 	var lost, acked int
 	for _, p := range phases {
 		lost, acked = lost+p.LostWeak, acked+p.AckedWeak
@@ -281,15 +295,18 @@ func explainWeakAcks(phases []upgradereport.Phase) []string {
 	if lost == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("With acks=1 or 0, %s of %s records were lost. Kafka allows that whenever a leader changes. "+
-		"Set acks=all, or accept it with --limit 'lost<1%%'.", english.Number(lost), english.Number(acked))}
+	remark := fmt.Sprintf("With acks=1 or 0, %s of %s records were lost. Kafka allows that whenever a leader changes.", english.Number(lost), english.Number(acked))
+	if !slices.ContainsFunc(j.Limits, upgradereport.Limit.IsOfLosses) {
+		remark += " Set acks=all, or accept it with --limit 'lost<1%'."
+	}
+	return []string{remark}
 }
 
 // compareLatencies holds the two calm phases against each other. Clients and nodes share a machine,
 // so less than a factor of two says nothing.
 func compareLatencies(phases []upgradereport.Phase) []string {
 	const factor, leastDifference = 2, 0.02
-	if len(phases) < 3 {
+	if len(phases) < 3 || phases[0].WriteP99 == 0 {
 		return nil
 	}
 	before, after := phases[0], phases[2]

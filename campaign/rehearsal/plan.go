@@ -115,7 +115,7 @@ func (j *Job) checkReleases() error {
 			return err
 		}
 		if kafkarelease.Compare(release, j.From) < 0 {
-			return &hinted.Problem{Msg: "--to " + release + " is older than --from " + j.From, Hint: "an upgrade's rehearsal includes its way back"}
+			return &hinted.Problem{Msg: "--to " + release + " is older than --from " + j.From, Hint: "--from " + release + " --to " + j.From + " also rehearses the way back"}
 		}
 	}
 	isStill := !slices.ContainsFunc(j.candidates(), func(release string) bool { return release != j.From })

@@ -68,7 +68,9 @@ func (r *Row) statusWords() string {
 		return "not significant"
 	}
 	switch r.Status {
-	case Same, Improved, Shown, Apart:
+	case Shown:
+		return "not tested"
+	case Same, Improved, Apart:
 		return string(r.Status)
 	}
 	return strings.ToUpper(string(r.Status))

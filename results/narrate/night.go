@@ -55,7 +55,7 @@ func (n Narrator) night(s *Summary, r *checkers.Report, failures []checkers.Fail
 	}
 	s.add(Main, "tested", fmt.Sprintf("%s: %s, %s", Subject(n.Run),
 		words.Plural(measured(coverage, checkers.RowDisturbances), "fault"), words.Plural(measured(coverage, checkers.RowAcked), "record")))
-	s.add(Limit, "slow harm", r.SlowHarm)
+	s.add(Limit, "leaks, drift", r.SlowHarm)
 	if len(failures) == 0 || !failures[0].IsSetting() {
 		s.add(Caveat, "unsafe", n.riskySettings(r))
 	}

@@ -119,7 +119,7 @@ func (n Narrator) violated(s *Summary, r *checkers.Report, failures []checkers.F
 		s.add(Main, "what to do", c.Remedy)
 	}
 	if len(r.Causes) == 0 && len(failures) > 0 {
-		s.add(Detail, "what to do", adviceOn(&failures[0]))
+		s.add(Detail, "what to do", n.adviceOn(r, &failures[0]))
 	}
 	if len(failures) < failuresShown {
 		s.add(Main, "tested", n.tested(r))
@@ -138,9 +138,12 @@ func titleOf(f *checkers.Failure) string {
 	return title + "."
 }
 
-func adviceOn(f *checkers.Failure) string {
-	if f.IsSetting() {
+func (n Narrator) adviceOn(r *checkers.Report, f *checkers.Failure) string {
+	switch {
+	case f.IsSetting():
 		return "Correct the setting, or accept it with soak accept."
+	case f.Harm == checkers.HarmLoss && n.riskySettings(r) != "":
+		return "Correct the setting above, and run again. soak explain shows how the loss happened."
 	}
 	return "Read how it happened with soak explain. Add --markdown to get a ticket."
 }

@@ -46,12 +46,20 @@ func (r *Rehearsal) ReadLogErrors(dir string, run *history.Run) {
 	}
 }
 
-// errors counts those that the clients have seen.
-func (r *Rehearsal) errors() (count int) {
-	for _, p := range r.judgedPhases() {
-		count += p.Errors
+// caveats qualify a GO with what the clients have suffered, although it crossed no limit.
+func (r *Rehearsal) caveats() (all []string) {
+	const longPause = 10 // seconds; an orderly restart takes a few
+	if pause := r.LongestPause(); pause >= longPause {
+		all = append(all, "expect pauses of up to "+measure.Seconds.Format(pause))
 	}
-	return count
+	var errors int
+	for _, p := range r.judgedPhases() {
+		errors += p.Errors
+	}
+	if errors > 0 {
+		all = append(all, "your applications must retry, as the clients saw "+english.Plural(errors, "error"))
+	}
+	return all
 }
 
 // Failure is one of a run.
@@ -124,6 +132,9 @@ const (
 var limitUnits = map[string]measure.Unit{
 	limitP99: measure.Seconds, limitPause: measure.Seconds, limitErrors: measure.Share, limitLostWeak: measure.Share,
 }
+
+// IsOfLosses reports whether the limit accepts some losses with acks=1 or 0.
+func (l Limit) IsOfLosses() bool { return l.Name == limitLostWeak }
 
 // LimitExamples has one limit of each name.
 const LimitExamples = "'pause<5s', 'errors<0.1%', 'p99<2s' or 'lost<0.5%'"

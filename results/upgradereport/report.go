@@ -83,8 +83,8 @@ func (r *Report) Conclude() {
 		if n := len(r.With(upgrade.Check)) + len(r.Demands.Before); n > 0 {
 			r.Conditions = []string{"first check " + english.Plural(n, "thing") + " that Soak cannot see"}
 		}
-		if r.Rehearsal != nil && r.Rehearsal.errors() > 0 {
-			r.Conditions = append(r.Conditions, "your applications must retry, as the clients saw "+english.Plural(r.Rehearsal.errors(), "error"))
+		if r.Rehearsal != nil {
+			r.Conditions = append(r.Conditions, r.Rehearsal.caveats()...)
 		}
 	}
 }

@@ -58,7 +58,7 @@ func gainWords(c upgrade.Choice) string {
 	if len(c.Gained) > 0 {
 		words += "; adds " + english.Some(ids(c.Gained), 2)
 	}
-	return words + fmt.Sprintf("; %d remain", len(c.Remaining))
+	return words + fmt.Sprintf("; %d older bugs remain", len(c.Remaining))
 }
 
 // Risks are the bugs that the new release adds, and the remaining ones that harm data.
@@ -69,7 +69,7 @@ func (r *Report) Risks() (risks []string) {
 	c := r.Choices[0]
 	harmsNoData := func(b kafkabugs.Entry) bool { return b.Harm < failure.WrongData }
 	for i, b := range slices.Concat(c.Gained, slices.DeleteFunc(slices.Clone(c.Remaining), harmsNoData)) {
-		verb := "stays"
+		verb := "is in both releases"
 		if i < len(c.Gained) {
 			verb = "is new"
 		}

@@ -48,7 +48,7 @@ func (d Deployment) judgeFolders() (found []history.UnsafeSetting) {
 	for _, setting := range d.Folders {
 		if _, dir, _ := strings.Cut(setting, "="); isTemporary(dir) {
 			found = append(found, history.UnsafeSetting{
-				Kind: "temporary-folder", Setting: setting, Harm: "keeps data where a reboot can erase it", Fix: "name a folder that lasts",
+				Kind: "temporary-folder", Setting: setting, Harm: "keeps data where a reboot can erase it", Fix: "name a folder that lasts, and move each stopped node's data there",
 			})
 		}
 	}

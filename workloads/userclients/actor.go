@@ -28,6 +28,8 @@ const (
 	// startLimit is how long faults wait for each client's first record. warmUp follows it.
 	startLimit = 60 * time.Second
 	warmUp     = 5 * time.Second
+	// calmTime follows the warm-up without faults, so that there are latencies to compare with.
+	calmTime = 15 * time.Second
 	// finishLimit bounds each of three steps. They must fit into a workload's two minutes.
 	finishLimit = 35 * time.Second
 	// mostSending bounds the memory of the ledger, which has every record.
@@ -70,6 +72,9 @@ func (a *actor) Run(ctx context.Context) error {
 		workload.Sleep(ctx, warmUp)
 	}
 	a.ledger.endWarmUp(a.env.Now())
+	if err == nil {
+		workload.Sleep(ctx, calmTime)
+	}
 	close(a.started)
 	if err == nil && workload.Sleep(ctx, mostSending) {
 		a.env.LeaveOut("", "the user's clients have stopped after %s", mostSending)

@@ -112,15 +112,17 @@ func (s *Settings) Explain() string {
 		english.List(s.libraries()), time.Second/s.sendEvery(), s.Smallest, s.Largest)
 }
 
-// sendEvery keeps a producer to 100 records and about 500 kB a second, so that a small machine can
-// carry several. Each order of magnitude of sizes is equally likely.
+// sendEvery keeps a producer to 25 records and about 500 kB a second, so that a small machine can
+// carry several. librdkafka sends a request for each, and a broker serves them one by one: at a
+// higher rate they queue up during a restart, which looks like a long pause.
+// Each order of magnitude of sizes is equally likely.
 func (s *Settings) sendEvery() time.Duration {
 	const bytesPerSecond = 500_000
 	mean := float64(s.Smallest)
 	if s.Largest > s.Smallest {
 		mean = float64(s.Largest-s.Smallest) / math.Log(float64(s.Largest)/float64(s.Smallest))
 	}
-	return min(max(time.Duration(mean/bytesPerSecond*float64(time.Second)), 10*time.Millisecond), time.Second)
+	return min(max(time.Duration(mean/bytesPerSecond*float64(time.Second)), 40*time.Millisecond), time.Second)
 }
 
 // Install implements workload.Installing.

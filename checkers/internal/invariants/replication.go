@@ -173,6 +173,9 @@ func lack(x history.Copy, c history.Commitment) (how string, first int64) {
 	case x.End < c.End:
 		return fmt.Sprintf("had a log that ended at %d", x.End), x.End
 	case x.Stored < c.End:
+		if x.Stored == 0 {
+			return "had no record safely on its disk", 0
+		}
 		return fmt.Sprintf("had only offsets below %d safely on its disk", x.Stored), x.Stored
 	}
 	for _, at := range slices.Backward(x.Epochs) {

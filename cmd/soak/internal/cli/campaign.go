@@ -205,8 +205,11 @@ func (e *env) campaignEnd(s campaignSummary, f *campaignFlags, t *campaign.Tally
 		e.printJSON(simulatedObject(s, f.missing, t, kept))
 		return
 	}
-	e.printLine("%s  %s: %s; %s simulated in %s, %s, %s simulated twice",
-		s.head(), count(t.Seeds, "seed"), t.Outcomes(), words.Duration(t.Virtual), words.Duration(s.took), findings(s.seeds), thousands(t.Rechecked))
+	e.printLine("%s  %s: %s; %s simulated in %s, %s",
+		s.head(), count(t.Seeds, "seed"), t.Outcomes(), words.Duration(t.Virtual), words.Duration(s.took), findings(s.seeds))
+	if e.isVerbose() {
+		e.printLine("%s simulated twice, to see that a seed repeats", count(t.Rechecked, "seed"))
+	}
 	s.printGaps()
 	if s := t.Snapshots; len(s) > 0 && e.isVerbose() {
 		e.print("raft snapshots: %d taken, %d restored at a start, %d sent and installed\n", s[history.SnapshotTaken], s[history.SnapshotRestored], s[history.SnapshotInstalled])

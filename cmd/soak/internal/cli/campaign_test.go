@@ -38,7 +38,7 @@ func TestTheHeadlineSetsAllThousandsApart(t *testing.T) {
 	e := &env{stdout: &out, getenv: noEnv}
 	e.campaignEnd(campaignSummary{env: e, seeds: &tally.SeedTally, verdict: tally.Decide(tally.TooFewJudged())}, &campaignFlags{}, tally, nil)
 	const want = "HOLDS  30,000 seeds: 20,000 hold, 0 violated, 10,000 inconclusive; 1,164 left out faults of the scenario; " +
-		"0 s simulated in 0 s, 60,000 faults, 0 seeds failed in 0 groups, 1,500 simulated twice\n  10,000 inconclusive, as seed 0"
+		"0 s simulated in 0 s, 60,000 faults\n  10,000 inconclusive, as seed 0"
 	if !strings.HasPrefix(out.String(), want) {
 		t.Errorf("got\n%s\nwant\n%s", &out, want)
 	}

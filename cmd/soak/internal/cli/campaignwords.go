@@ -83,6 +83,9 @@ func (s campaignSummary) folder(name string) string {
 // findings are what a campaign's headline says of its faults and failures.
 func findings(t *campaign.SeedTally) string {
 	failing := slices.DeleteFunc(t.Rows(), func(row *campaign.Row) bool { return row.By != "" })
+	if t.Failed == 0 && len(failing) == 0 {
+		return thousands(t.Faults) + " faults"
+	}
 	return fmt.Sprintf("%s faults, %s failed in %s", thousands(t.Faults), count(t.Failed, "seed"), count(len(failing), "group"))
 }
 

@@ -82,7 +82,7 @@ func (e *env) concludeInspection(in inspection, verdict string) error {
 	e.printSection("needed for a verdict", gaps)
 	e.printSection("accepted", in.Accepted)
 	if len(in.ToAccept) > 0 {
-		e.print("\nto accept the rest, add to the file of --known:\nknown_failures:\n")
+		e.print("\nto accept these findings instead of fixing them, add this to the file of --known:\nknown_failures:\n")
 	}
 	for _, entry := range in.ToAccept[:min(len(in.ToAccept), entriesShown)] {
 		e.print("  - %s\n", e.style().Text(entry))

@@ -119,7 +119,10 @@ func (e *env) stripTable(strips []results.Strip) error {
 	for _, s := range strips {
 		rows = append(rows, []string{s.Scenario, s.Driver, show.Count(int64(len(s.Entries))), flakeWords(&s), s.Marks(stripWidth), strings.Join(s.Bugs, ",")})
 	}
-	return e.table(withServers(rows, 2, func(i int) string { return strips[i].Server }))
+	if err := e.table(withServers(rows, 2, func(i int) string { return strips[i].Server })); err != nil {
+		return err
+	}
+	return e.print("A dot holds, V is violated, ? is inconclusive. The range has the true rate, with 95 %% confidence.\n")
 }
 
 // withServers adds a column that says what nodes ran, if any ran something else than the reference broker.

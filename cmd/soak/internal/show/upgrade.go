@@ -108,9 +108,9 @@ func closingRows(r *upgradereport.Report, dir string) (rows [][]string) {
 	add("rollback", strings.TrimPrefix(rehearsal.Rollback+"; "+r.WayBack(), "; "))
 	add("not tested", strings.Join(r.Untested, "; "))
 	if patch := shell.Quote(filepath.Join(dir, upgradereport.PatchFile)); r.PatchCommand != "" {
-		add("correct", r.PatchCommand+" < "+patch)
+		add("to fix", r.PatchCommand+" < "+patch)
 	} else if r.Patch != "" {
-		add("correct", patch+" shows what to change")
+		add("to fix", patch+" shows what to change")
 	}
 	add("page", filepath.Join(dir, upgradereport.PageFile))
 	return rows
