@@ -84,7 +84,7 @@ func TestThePageKeepsTextAsTextUntilItIsWithdrawn(t *testing.T) {
 func TestAGoNamesLongPausesAndErrors(t *testing.T) {
 	r := &Report{From: "3.9.1", To: "4.2.2", Rehearsal: &Rehearsal{Phases: []Phase{{Acked: 9, WritePause: 62, Errors: 2}}}}
 	r.Conclude()
-	if got := r.Decision() + " " + r.Sentence(); got != "GO 3.9.1 to 4.2.2: expect pauses of up to 62.0 s; your applications must retry, as the clients saw 2 errors" {
+	if got := r.Decision() + " " + r.Sentence(); got != "GO 3.9.1 to 4.2.2: expect pauses of up to 62 s; your applications must retry, as the clients saw 2 errors" {
 		t.Error(got)
 	}
 }
