@@ -15,6 +15,7 @@ import (
 	"soak/internal/kafka/kafkarelease"
 	"soak/internal/text/english"
 	"soak/internal/text/hinted"
+	"soak/results/upgradereport"
 	"soak/workloads/connect/properties"
 	"soak/workloads/userclients"
 )
@@ -110,4 +111,17 @@ func (j *Job) findLibraries(ctx context.Context) error {
 		return &hinted.Problem{Msg: "a rehearsal needs the Java client or librdkafka", Hint: strings.Join(remedies, "; or ") + "; or give --plan"}
 	}
 	return nil
+}
+
+// warnOfWeakAcks says before the rehearsal what it would only find out after minutes.
+func (j *Job) warnOfWeakAcks() {
+	if slices.ContainsFunc(j.Limits, upgradereport.Limit.IsOfLosses) {
+		return
+	}
+	for _, c := range j.clients.Producers {
+		if acks := c.Properties["acks"]; acks == "0" || acks == "1" {
+			j.Report.Demands.Before = append(j.Report.Demands.Before, fmt.Sprintf(
+				"The producer %s has acks=%s, so any restart can lose its records, also today. Set acks=all, or rehearse with --limit 'lost<1%%'.", c.Name, acks))
+		}
+	}
 }

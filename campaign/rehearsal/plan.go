@@ -90,6 +90,7 @@ func (j *Job) plan(ctx context.Context) error {
 		return err
 	}
 	j.chooseRelease()
+	j.warnOfWeakAcks()
 	findings, err := j.findingsOf(j.Config)
 	if err != nil {
 		return err

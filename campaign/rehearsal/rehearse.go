@@ -182,7 +182,7 @@ func (j *Job) Rehearse(ctx context.Context, runs child.Runner, progress io.Write
 	text, takes := j.scenario()
 	spec := runspec.Spec{Scenario: "rehearsal", YAML: text, Driver: j.Driver, Release: j.From, Config: corrected}
 	j.Report.Rehearsal = &upgradereport.Rehearsal{Limits: j.Limits}
-	j.Report.Untested = append(j.Report.Untested, "your data volume, hardware and network")
+	j.Report.Untested = append(j.Report.Untested, "your data volume, hardware and network (the load was light: "+j.clients.Load()+")")
 	seen := new(observation)
 	if j.Report.IsUpgrade() {
 		spec.To = map[string]string{"release": j.Report.To}

@@ -59,7 +59,10 @@ func (n Narrator) holds(s *Summary, r *checkers.Report, outage time.Duration) {
 	if len(r.Notes) > 0 && n.Run.SimHash == 0 { // a simulation always notes its hash
 		s.add(Detail, "note", r.Notes[0])
 	}
-	if !slices.ContainsFunc(s.Rows, func(row Row) bool { return row.Label == "unsafe" || row.Label == "cluster" }) {
+	asksForAction := func(row Row) bool { return row.Label == "unsafe" || row.Label == "cluster" }
+	if excusedLosses(r) > 0 {
+		s.add(Main, "what to do", "Decide whether you can afford such a loss. Kafka's guarantees allow it.")
+	} else if !slices.ContainsFunc(s.Rows, asksForAction) {
 		s.add(Main, "what to do", "This run has found nothing to fix.")
 	}
 }
@@ -107,6 +110,13 @@ func excusedLosses(r *checkers.Report) (records int64) {
 	return records
 }
 
+// whyLossesAreExcused gives the first reason. The report has all.
+func whyLossesAreExcused(v *checkers.Verdict) string {
+	isOfLoss := func(x checkers.Excused) bool { return Weakens(x.Excuse) && strings.HasPrefix(x.Kind, "lost-") }
+	first := v.Excused[slices.IndexFunc(v.Excused, isOfLoss)]
+	return cmp.Or(first.Why, string(first.Excuse))
+}
+
 func differences(r *checkers.Report) string {
 	var all []string
 	for _, v := range r.Verdicts {
@@ -123,7 +133,7 @@ func records(r *checkers.Report) string {
 	v := verdictOf(r, checkers.AckedRecords)
 	lost, twice := "none was lost", ifHeld(r, checkers.NoDuplicates, "none was duplicated")
 	if n := excusedLosses(r); n > 0 {
-		lost = words.Count(n) + " " + byCount(n, "was", "were") + " lost for a valid reason"
+		lost = words.Count(n) + " " + byCount(n, "was", "were") + " lost for a valid reason (" + whyLossesAreExcused(v) + ")"
 	}
 	if slices.ContainsFunc(verdictOf(r, checkers.NoDuplicates).Excused, func(x checkers.Excused) bool { return Weakens(x.Excuse) }) {
 		twice = "some were duplicated for a valid reason"
@@ -140,7 +150,7 @@ func weakRecords(v *checkers.Verdict) string {
 	if sent == 0 {
 		return ""
 	}
-	text := " With acks=1 or 0, " + words.Count(measured(v, checkers.MeasureWeakLost)) + " of " + words.Count(sent) + " more were lost, as Kafka allows."
+	text := " With acks=1 or 0, " + "producers wrote another " + words.Count(sent) + " and lost " + words.Count(measured(v, checkers.MeasureWeakLost)) + ", as Kafka allows."
 	if absent := measured(v, checkers.MeasureWeakUnjudged); absent > 0 {
 		text += " Another " + words.Count(absent) + " may be lost."
 	}

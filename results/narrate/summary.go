@@ -119,7 +119,7 @@ func (n Narrator) violated(s *Summary, r *checkers.Report, failures []checkers.F
 		s.add(Main, "what to do", c.Remedy)
 	}
 	if len(r.Causes) == 0 && len(failures) > 0 {
-		s.add(Detail, "what to do", n.adviceOn(r, &failures[0]))
+		s.add(Main, "what to do", n.adviceOn(r, &failures[0]))
 	}
 	if len(failures) < failuresShown {
 		s.add(Main, "tested", n.tested(r))

@@ -179,7 +179,9 @@ func (r *Rehearsal) rows() []row {
 		timeRow("longest consumer pause", limitPause, func(p Phase) float64 { return p.ConsumerPause }),
 		countRow("errors that you see", limitErrors, func(p Phase) int { return p.Errors }, func(p Phase) int { return p.Acked + p.Errors }),
 		countRow("repeated records", "", func(p Phase) int { return p.Repeated }, acked),
-		countRow("lost, acks=all", "", func(p Phase) int { return p.Lost }, acked),
+	}
+	if slices.ContainsFunc(r.Phases, func(p Phase) bool { return p.Acked > p.AckedWeak }) { // zeros would pass for a test
+		rows = append(rows, countRow("lost, acks=all", "", func(p Phase) int { return p.Lost }, acked))
 	}
 	if r.HasWeakAcks {
 		rows = append(rows, countRow("lost, acks=1 or 0", limitLostWeak, func(p Phase) int { return p.LostWeak }, func(p Phase) int { return p.AckedWeak }))
@@ -210,7 +212,7 @@ func (r *Rehearsal) judge(x row) (cell, condition string) {
 		}
 	}
 	if cell == "" && x.limit == limitLostWeak && x.value(worst) > 0 {
-		return "DECIDE", "decide on acks=1"
+		return "DECIDE", "decide on acks=1: producers that have it lose records at restarts"
 	}
 	return cell, ""
 }

@@ -69,11 +69,11 @@ func (r *Report) Risks() (risks []string) {
 	c := r.Choices[0]
 	harmsNoData := func(b kafkabugs.Entry) bool { return b.Harm < failure.WrongData }
 	for i, b := range slices.Concat(c.Gained, slices.DeleteFunc(slices.Clone(c.Remaining), harmsNoData)) {
-		verb := "is in both releases"
+		age := "Old"
 		if i < len(c.Gained) {
-			verb = "is new"
+			age = "New"
 		}
-		text := fmt.Sprintf("%s %s (%s): %s. It needs %s", b.ID, verb, b.Harm.Words(), firstSentence(b.What), b.NeedsWords())
+		text := fmt.Sprintf("%s risk (%s, see %s): %s. It needs %s", age, b.Harm.Words(), b.ID, firstSentence(b.What), b.NeedsWords())
 		if b.Workaround != "" {
 			text += ". To be safe: " + b.Workaround
 		}
@@ -88,7 +88,7 @@ func (r *Report) WayBack() string {
 	case !r.IsUpgrade():
 		return "restore the old file, and restart each node"
 	case r.Demands.NoReturn != "":
-		return "possible until you finalize; metadata version " + r.Demands.NoReturn + " is the point of no return"
+		return "possible until you finalize. That is the point of no return, as it passes metadata version " + r.Demands.NoReturn
 	case r.Demands.Metadata != "":
 		return "possible; after finalizing, lower the feature levels first"
 	}
@@ -107,9 +107,15 @@ func (r *Report) Procedure() (steps []Step) {
 	if r.PatchCommand != "" {
 		steps = append(steps, Step{What: "Correct the settings", Command: r.PatchCommand + " < " + PatchFile, Expect: "They take effect at each node's restart.", Back: "Add -R to that command."})
 	}
+	if len(r.Changes) > 0 && r.IsUpgrade() {
+		steps = append(steps, Step{What: "Give each node the changed settings", Expect: "They take effect at its restart.", Back: "Restore the old file."})
+	}
+	if len(r.Demands.Before) > 0 {
+		steps = append(steps, Step{What: "Go through the lines marked check", Expect: "Soak cannot see these things.", Back: "Nothing has changed yet."})
+	}
 	roll := Step{
 		What: "Restart one node after the other with the new settings", Back: "Restart the nodes with the old file.",
-		Command: "kafka-topics.sh" + server + "--describe --under-replicated-partitions", Expect: "Go on when this lists nothing.",
+		Command: "kafka-topics.sh" + server + "--describe --under-replicated-partitions", Expect: "Restart the next node once this command lists no partition.",
 	}
 	if r.Rehearsal != nil && len(r.Rehearsal.Phases) > 0 {
 		roll.Expect += " Clients paused for up to " + measure.Seconds.Format(r.Rehearsal.LongestPause()) + "."
@@ -117,9 +123,9 @@ func (r *Report) Procedure() (steps []Step) {
 	if !r.IsUpgrade() {
 		return append(steps, roll)
 	}
-	roll.What, roll.Back = "Restart one node after the other with "+r.To+", controllers first", "Restart the nodes with "+r.From+"."
+	roll.What, roll.Back = "Restart one node after the other with "+r.To+", any dedicated controllers first", "Restart the nodes with "+r.From+"."
 	steps = append(steps, roll, Step{
-		What: "Check, and wait some days", Command: "soak inspect --bootstrap HOST:PORT", Expect: "Nothing is broken.", Back: roll.Back,
+		What: "Check, and wait some days", Command: "soak inspect --bootstrap HOST:PORT", Expect: "It exits with 0, and your clients' error rates are as before.", Back: roll.Back,
 	})
 	if r.Demands.Metadata == "" {
 		return steps

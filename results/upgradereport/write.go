@@ -34,7 +34,7 @@ var pageTemplate = template.Must(template.New("upgrade").Funcs(template.FuncMap{
 	"style": overview.Style, "chart": (*Rehearsal).chart, "join": strings.Join, "some": english.Some, "abridge": english.Abridge,
 	"link":  func(folder string) string { return "./" + url.PathEscape(folder) + "/" + results.ReportFile },
 	"known": func(f upgrade.Finding) bool { return f.Action == upgrade.Know },
-	"lines": changedLines,
+	"lines": changedLines, "fields": strings.Fields,
 }).Parse(pageText))
 
 // changedLines are those of a patch that a reader needs.

@@ -16,6 +16,7 @@ import (
 	"math"
 	"regexp"
 	"slices"
+	"strconv"
 	"time"
 
 	"soak/history"
@@ -107,9 +108,18 @@ func (s *Settings) On() bool { return len(s.Producers) > 0 }
 
 // Explain implements workload.Settings.
 func (s *Settings) Explain() string {
-	return fmt.Sprintf("%s and %s with your properties, in %s; each producer sends %d records a second of %d to %d bytes",
+	return fmt.Sprintf("%s and %s with your properties, in %s; %s",
 		english.Plural(len(s.Producers), "producer"), english.Plural(len(s.Consumers), "consumer"),
-		english.List(s.libraries()), time.Second/s.sendEvery(), s.Smallest, s.Largest)
+		english.List(s.libraries()), s.Load())
+}
+
+// Load says how much the producers write.
+func (s *Settings) Load() string {
+	size := strconv.Itoa(s.Smallest)
+	if s.Largest > s.Smallest {
+		size += " to " + strconv.Itoa(s.Largest)
+	}
+	return fmt.Sprintf("%d records a second of %s bytes from each producer", time.Second/s.sendEvery(), size)
 }
 
 // sendEvery keeps a producer to 25 records and about 500 kB a second, so that a small machine can

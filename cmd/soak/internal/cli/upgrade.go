@@ -37,7 +37,7 @@ type upgradeFlags struct {
 func upgradeCommand(e *env) *cobra.Command {
 	f := new(upgradeFlags)
 	const about = "Find out whether your Kafka cluster can take a new release, or new settings.\n" +
-		"Soak judges your settings and Kafka's known bugs, and recommends a release. Then it rehearses on a fresh cluster, for about eight minutes:\n" +
+		"Soak judges your settings and Kafka's known bugs, and recommends a release. Then it rehearses on a fresh cluster, for six to nine minutes:\n" +
 		"it upgrades, goes back, upgrades again and finalizes, while clients with your properties write and read. It writes a page for a change board.\n" +
 		"Neither your files nor your cluster are changed. COMMAND is your own program, as for soak app."
 	c := e.command("upgrade --from RELEASE --config FILE [FLAGS] [-- COMMAND...]", "find out whether you can upgrade Kafka, with your settings and traffic",
@@ -57,7 +57,7 @@ func upgradeCommand(e *env) *cobra.Command {
 	fs.StringVar(&f.From, "from", "", "the release that the cluster has now, such as 3.9.1")
 	fs.StringSliceVar(&f.To, "to", nil, "the release to go to; of several, Soak takes the best (default: the best of Kafka 4; with --was, none)")
 	configFlag(fs, &f.Config, "your broker settings, in any form that soak run takes; may be repeated")
-	fs.StringVar(&f.Was, "was", "", "the settings before a change, to judge only that change")
+	fs.StringVar(&f.Was, "was", "", "the settings before a change. Without --to, only that change is judged; with it, the page lists it")
 	fs.BoolVar(&f.onlyPlans, "plan", false, "start no cluster: judge only the settings and the known bugs")
 	f.cluster.add(fs, "instead of --config: read the settings of", "instead of --config: read the settings of")
 	fs.StringArrayVar(&f.Producers, "producer", nil, "the properties of a producer of yours; may be repeated (default: the libraries' defaults)")
@@ -77,6 +77,11 @@ func upgradeCommand(e *env) *cobra.Command {
 	fs.StringVar(&e.out, "out", defaultOut, "folder for the answer's own folder, upgrade")
 	e.jsonFlag(c, "print one JSON object")
 	e.quietFlag(c, "print the decision only")
+	for name, word := range map[string]string{
+		"from": "RELEASE", "to": "RELEASE,...", "was": "FILE", "producer": "FILE", "consumer": "FILE", "size": "SIZE", "limit": "LIMIT",
+	} {
+		fs.Lookup(name).Annotations = map[string][]string{valueWord: {word}}
+	}
 	return c
 }
 

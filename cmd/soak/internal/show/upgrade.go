@@ -109,6 +109,9 @@ func closingRows(r *upgradereport.Report, dir string) (rows [][]string) {
 	add("not tested", strings.Join(r.Untested, "; "))
 	if patch := shell.Quote(filepath.Join(dir, upgradereport.PatchFile)); r.PatchCommand != "" {
 		add("to fix", r.PatchCommand+" < "+patch)
+		if r.IsUpgrade() && r.Was == "" {
+			add("", "Keep a copy of the old file. With --to "+r.To+" --was COPY, the next page has these fixes in its procedure.")
+		}
 	} else if r.Patch != "" {
 		add("to fix", patch+" shows what to change")
 	}
