@@ -104,14 +104,14 @@ type Step struct {
 // Procedure is what the operator does.
 func (r *Report) Procedure() (steps []Step) {
 	const server = " --bootstrap-server HOST:PORT "
+	if len(r.Demands.Before) > 0 {
+		steps = append(steps, Step{What: "Go through the lines marked check", Expect: "Soak cannot see these things.", Back: "Nothing has changed yet."})
+	}
 	if r.PatchCommand != "" {
 		steps = append(steps, Step{What: "Correct the settings", Command: r.PatchCommand + " < " + PatchFile, Expect: "They take effect at each node's restart.", Back: "Add -R to that command."})
 	}
 	if len(r.Changes) > 0 && r.IsUpgrade() {
 		steps = append(steps, Step{What: "Give each node the changed settings", Expect: "They take effect at its restart.", Back: "Restore the old file."})
-	}
-	if len(r.Demands.Before) > 0 {
-		steps = append(steps, Step{What: "Go through the lines marked check", Expect: "Soak cannot see these things.", Back: "Nothing has changed yet."})
 	}
 	roll := Step{
 		What: "Restart one node after the other with the new settings", Back: "Restart the nodes with the old file.",
