@@ -52,7 +52,7 @@ func ReadLive(ctx context.Context, cluster *connect.Cluster) (*Live, error) {
 		return nil, fmt.Errorf("reading the feature levels: %w", err)
 	}
 	live.MetadataLevel = int(request.FinalizedFeatures(versions)["metadata.version"])
-	return live, live.readTopics(ctx, client)
+	return live, live.readTopics(ctx, client.Broker(int(first.ID)))
 }
 
 func describe(ctx context.Context, from kmsg.Requestor, req *kmsg.DescribeConfigsRequest) ([]kmsg.DescribeConfigsResponseResource, error) {
@@ -81,9 +81,10 @@ func describedBroker(broker kmsg.DescribeConfigsResponseResource) string {
 	return text.String()
 }
 
-func (live *Live) readTopics(ctx context.Context, client *kgo.Client) error {
+// readTopics asks one broker for both names and settings. Another may not know a new topic yet.
+func (live *Live) readTopics(ctx context.Context, broker kmsg.Requestor) error {
 	const topicsAtOnce = 200
-	metadata, err := request.MetadataOfAll().RequestWith(ctx, client)
+	metadata, err := request.MetadataOfAll().RequestWith(ctx, broker)
 	if err != nil {
 		return fmt.Errorf("listing the topics: %w", err)
 	}
@@ -94,7 +95,7 @@ func (live *Live) readTopics(ctx context.Context, client *kgo.Client) error {
 		}
 	}
 	for some := range slices.Chunk(names, topicsAtOnce) {
-		resources, err := describe(ctx, client, request.DescribeTopicConfigs(nil, some...))
+		resources, err := describe(ctx, broker, request.DescribeTopicConfigs(nil, some...))
 		if err != nil {
 			return fmt.Errorf("reading the settings of topics: %w", err)
 		}

@@ -6,8 +6,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"soakkafka/cluster"
 )
@@ -90,7 +95,32 @@ func TestAPlanReadsARunningCluster(t *testing.T) {
 		Version: "3.9.2", Config: map[string]string{"log.message.timestamp.difference.max.ms": "86400000"},
 		Topics: []cluster.Topic{{Name: "orders", Config: map[string]string{"segment.bytes": "524288"}}},
 	})
+	awaitTopicOnEachBroker(t, c, "orders")
 	wantAnswer(t, folder(t), "--plan --from 3.9.2 --to 4.2.2 --bootstrap "+c.Addrs()[0], 1, "timestamp.difference.max.ms", "segment.bytes", "orders")
+}
+
+// awaitTopicOnEachBroker waits for the metadata, which reaches brokers after CreateTopics returns.
+func awaitTopicOnEachBroker(t *testing.T, c *cluster.Cluster, topic string) {
+	t.Helper()
+	client, err := kgo.NewClient(kgo.SeedBrokers(c.Addrs()...))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	isIt := func(listed kmsg.MetadataResponseTopic) bool { return *listed.Topic == topic }
+	end := time.Now().Add(time.Minute)
+	for _, broker := range client.SeedBrokers() {
+		for {
+			metadata, err := kmsg.NewPtrMetadataRequest().RequestWith(t.Context(), broker)
+			if err == nil && slices.ContainsFunc(metadata.Topics, isIt) {
+				break
+			}
+			if time.Now().After(end) {
+				t.Fatalf("a broker does not list %s: %v", topic, err)
+			}
+			time.Sleep(100 * time.Millisecond)
+		}
+	}
 }
 
 func rehearsing(t *testing.T) {
