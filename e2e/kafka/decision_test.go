@@ -79,9 +79,6 @@ func applyCorrections(t *testing.T, dir string) {
 
 func TestKafkaItselfAcceptsTheCorrectedSettings(t *testing.T) {
 	besideAnother(t)
-	if _, err := exec.LookPath("patch"); err != nil {
-		t.Skip("no program patch")
-	}
 	const plan = "--plan --from 3.9.2 --to 4.2.2 --config server.properties"
 	dir := operatorsFolder(t, outdatedSettings)
 	wantAnswer(t, dir, plan, 1, "NOT YET", "copier.thread.pool.size=-1", "offsets.retention.minutes", "controlled.shutdown.enable=false")

@@ -32,6 +32,7 @@ func (n Narrator) holds(s *Summary, r *checkers.Report, outage time.Duration) {
 		return
 	}
 	s.add(Limit, "records", records(r))
+	s.add(Caveat, weakAcksLabel, weakRecords(verdictOf(r, checkers.AckedRecords)))
 	if outage > 0 {
 		s.add(Limit, "recovery", "The longest write outage of a partition was "+words.Length(int64(outage))+".")
 	}
@@ -39,7 +40,7 @@ func (n Narrator) holds(s *Summary, r *checkers.Report, outage time.Duration) {
 	s.add(Main, "metadata", metadata(r))
 	s.add(Main, "search", n.searchInShort())
 	n.addChanges(s)
-	s.add(Limit, "excused", excuses(r))
+	s.add(Caveat, "excused", excuses(r))
 	s.add(Caveat, "unlike Kafka", differences(r))
 	s.add(Caveat, "left out", leftOut(r))
 	s.add(Caveat, "settings", n.untestedSettings(r))
@@ -59,12 +60,20 @@ func (n Narrator) holds(s *Summary, r *checkers.Report, outage time.Duration) {
 	if len(r.Notes) > 0 && n.Run.SimHash == 0 { // a simulation always notes its hash
 		s.add(Detail, "note", r.Notes[0])
 	}
-	asksForAction := func(row Row) bool { return row.Label == "unsafe" || row.Label == "cluster" }
-	if excusedLosses(r) > 0 {
-		s.add(Main, "what to do", "Decide whether you can afford such a loss. Kafka's guarantees allow it.")
-	} else if !slices.ContainsFunc(s.Rows, asksForAction) {
-		s.add(Main, "what to do", "This run has found nothing to fix.")
+	s.add(Main, "what to do", adviceAfterHolds(s, r))
+}
+
+// adviceAfterHolds is "" if a row above already says what is wrong.
+func adviceAfterHolds(s *Summary, r *checkers.Report) string {
+	lostWithWeakAcks := measured(verdictOf(r, checkers.AckedRecords), checkers.MeasureWeakLost)
+	namesAProblem := func(row Row) bool { return slices.Contains([]string{"but", "unsafe", "cluster"}, row.Label) }
+	switch {
+	case excusedLosses(r)+lostWithWeakAcks > 0:
+		return "Decide whether you can afford such a loss. Kafka's guarantees allow it."
+	case slices.ContainsFunc(s.Rows, namesAProblem):
+		return ""
 	}
+	return "This run has found nothing to fix."
 }
 
 func (n Narrator) appHolds(s *Summary, r *checkers.Report) {
@@ -101,9 +110,13 @@ func checked(r *checkers.Report, checker, what string) string {
 	return words.Plural(verdictOf(r, checker).Checked, what)
 }
 
+func isExcusedLoss(x checkers.Excused) bool {
+	return Weakens(x.Excuse) && strings.HasPrefix(x.Kind, "lost-")
+}
+
 func excusedLosses(r *checkers.Report) (records int64) {
 	for _, x := range verdictOf(r, checkers.AckedRecords).Excused {
-		if Weakens(x.Excuse) && strings.HasPrefix(x.Kind, "lost-") {
+		if isExcusedLoss(x) {
 			records += x.Count
 		}
 	}
@@ -112,8 +125,7 @@ func excusedLosses(r *checkers.Report) (records int64) {
 
 // whyLossesAreExcused gives the first reason. The report has all.
 func whyLossesAreExcused(v *checkers.Verdict) string {
-	isOfLoss := func(x checkers.Excused) bool { return Weakens(x.Excuse) && strings.HasPrefix(x.Kind, "lost-") }
-	first := v.Excused[slices.IndexFunc(v.Excused, isOfLoss)]
+	first := v.Excused[slices.IndexFunc(v.Excused, isExcusedLoss)]
 	return cmp.Or(first.Why, string(first.Excuse))
 }
 
@@ -141,8 +153,10 @@ func records(r *checkers.Report) string {
 		twice = "producers without idempotence duplicated " + words.Count(n)
 	}
 	acked := cmp.Or(measured(v, "records acknowledged"), v.Checked)
-	return ifHeld(r, checkers.AckedRecords, "Of "+words.Plural(acked, "acknowledged record")+", "+join(", and ", lost, twice)+"."+weakRecords(v))
+	return ifHeld(r, checkers.AckedRecords, "Of "+words.Plural(acked, "acknowledged record")+", "+join(", and ", lost, twice)+".")
 }
+
+const weakAcksLabel = "acks=1 or 0"
 
 // weakRecords stand apart, as Kafka may lose them and only the user can say whether that matters.
 func weakRecords(v *checkers.Verdict) string {
@@ -150,7 +164,8 @@ func weakRecords(v *checkers.Verdict) string {
 	if sent == 0 {
 		return ""
 	}
-	text := " With acks=1 or 0, " + "producers wrote another " + words.Count(sent) + " and lost " + words.Count(measured(v, checkers.MeasureWeakLost)) + ", as Kafka allows."
+	lost := measured(v, checkers.MeasureWeakLost)
+	text := "Such producers lost " + words.Count(lost) + " of " + words.Plural(sent, "record") + ", as Kafka allows."
 	if absent := measured(v, checkers.MeasureWeakUnjudged); absent > 0 {
 		text += " Another " + words.Count(absent) + " may be lost."
 	}

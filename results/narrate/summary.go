@@ -131,8 +131,9 @@ func (n Narrator) violated(s *Summary, r *checkers.Report, failures []checkers.F
 // titleOf is "" for a failure that has only its name, or whose sentence follows anyway.
 func titleOf(f *checkers.Failure) string {
 	title := f.Facts().Title
-	isInHeadline := f.IsSetting() || IsLoss(f.Root.Violation)
-	if title == f.ID || title == "" || isInHeadline || f.Root.Facts.Sequence != nil {
+	hasOnlyAName := title == "" || title == f.ID
+	isSaidAnyway := f.IsSetting() || IsLoss(f.Root.Violation) || f.Root.Facts.Sequence != nil
+	if hasOnlyAName || isSaidAnyway {
 		return ""
 	}
 	return title + "."

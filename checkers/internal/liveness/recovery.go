@@ -164,7 +164,8 @@ func (c *recovery) load(p judge.Partition) {
 		if moves {
 			c.growth.add(op)
 		}
-		// The one does not look for the leader, and the other does not wait for the followers.
+		// A sticky client does not look for the leader, and weak acks do not wait for followers.
+		// So neither shows whether the partition has recovered.
 		if op.Sticky() || op.HasWeakAcks() {
 			continue
 		}

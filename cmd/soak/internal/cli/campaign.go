@@ -207,14 +207,13 @@ func (e *env) campaignEnd(s campaignSummary, f *campaignFlags, t *campaign.Tally
 	}
 	e.printLine("%s  %s: %s; %s simulated in %s, %s",
 		s.head(), count(t.Seeds, "seed"), t.Outcomes(), words.Duration(t.Virtual), words.Duration(s.took), findings(s.seeds))
+	s.printGaps()
 	if e.isVerbose() {
 		e.printLine("%s simulated twice, to see that a seed repeats", count(t.Rechecked, "seed"))
-	}
-	s.printGaps()
-	if s := t.Snapshots; len(s) > 0 && e.isVerbose() {
-		e.print("raft snapshots: %d taken, %d restored at a start, %d sent and installed\n", s[history.SnapshotTaken], s[history.SnapshotRestored], s[history.SnapshotInstalled])
-	}
-	if e.isVerbose() {
+		if s := t.Snapshots; len(s) > 0 {
+			e.print("raft snapshots: %d taken, %d restored at a start, %d sent and installed\n",
+				s[history.SnapshotTaken], s[history.SnapshotRestored], s[history.SnapshotInstalled])
+		}
 		e.coverageTable(t) // it fills a window, and would push the failures out of sight
 	}
 	if len(t.Inconclusive) > 0 {

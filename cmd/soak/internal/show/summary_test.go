@@ -111,3 +111,13 @@ func TestALongLineLosesWholeSentences(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestEvenOneLineHasWeakLossesAndExcuses(t *testing.T) {
+	acked := excusing(holds(checkers.AckedRecords, 100, "acknowledged records"), "phantom", "other-fault", 3)
+	acked.Measures = []checkers.Measure{{Name: checkers.MeasureWeak, Seen: 450}, {Name: checkers.MeasureWeakLost, Seen: 20}}
+	sum := narrate.Narrator{Run: exampleRun()}.Summary(&checkers.Report{Outcome: checkers.Holds, Verdicts: []checkers.Verdict{acked}}, 0)
+	line := sum.OneLine()
+	if !strings.Contains(line, "lost 20 of 450") || !strings.Contains(line, "3 suspicious cases") || strings.Contains(sum.Text(), "nothing to fix") {
+		t.Errorf("%s\n%s", line, sum.Text())
+	}
+}
