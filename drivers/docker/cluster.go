@@ -79,8 +79,10 @@ type cluster struct {
 	unmeasured chaos.Unmeasured
 
 	closing atomic.Bool
-	ended   context.Context // until Close
-	end     context.CancelFunc
+	// linksUsed says that a fault has counted packets between nodes.
+	linksUsed atomic.Bool
+	ended     context.Context // until Close
+	end       context.CancelFunc
 
 	trouble  sync.Mutex
 	troubles []error // what the engine or a companion did to the run, for Close to say

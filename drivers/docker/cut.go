@@ -9,6 +9,7 @@ import (
 	"io"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/moby/moby/client"
@@ -34,6 +35,8 @@ type cut struct {
 
 	container string // its id; set by begin, for finish
 	life      *life  // of the node, whose namespace it is; set by begin
+
+	idle atomic.Bool // its links carried nothing, so its end waits for no packets
 
 	work sync.Mutex // held by what ends the cut, or has another take its place
 	over bool       // it has been ended: none takes its place any more

@@ -77,12 +77,35 @@ func (c *cluster) partition(ctx context.Context, f *linkFault, targets []*node) 
 		}
 		for _, k := range cuts {
 			evidence = append(evidence, k.evidence(step.phase)...)
+			if k.carries(k.report()) {
+				c.linksUsed.Store(true)
+			}
 		}
 		if err != nil {
-			return evidence, err
+			return evidence, c.markIfIdle(cuts, step.state, err)
 		}
 	}
 	return evidence, nil
+}
+
+// markIfIdle adds chaos.ErrIdle to the error of a fault that has waited in vain for any packet
+// between nodes. If no fault has ever counted one, the nodes may reach each other past the rules.
+func (c *cluster) markIfIdle(cuts []*cut, state string, err error) error {
+	if !errors.Is(err, context.DeadlineExceeded) || !c.linksUsed.Load() {
+		return err
+	}
+	for _, k := range cuts {
+		r := k.report()
+		isInPlace := r.State == state && k.failed() == nil
+		countsOnlySome := k.spec.Kind == chaos.Loss && state == sidecar.Dropping
+		if !isInPlace || countsOnlySome || k.clients || k.carries(r) {
+			return err
+		}
+	}
+	for _, k := range cuts {
+		k.idle.Store(true)
+	}
+	return fmt.Errorf("%w: %w", chaos.ErrIdle, err)
 }
 
 // open ends a fault's partitions: packets pass again, the counters show it, and the sidecars take their rules away.
@@ -180,6 +203,9 @@ func (k *cut) since() time.Duration {
 
 // missing names a link without packets that should have some, or "".
 func (c *cluster) missing(ctx context.Context, k *cut, r sidecar.Report) string {
+	if k.idle.Load() {
+		return ""
+	}
 	if k.spec.Kind == chaos.Loss && r.State == sidecar.Dropping {
 		for _, n := range r.Packets { // a share of few packets may be none
 			if n > 0 {

@@ -1,6 +1,8 @@
 package docker
 
 import (
+	"context"
+	"errors"
 	"io"
 	"net/http"
 	"net/netip"
@@ -48,6 +50,36 @@ func TestDroppedQuestionsShowTheCutFromANodeThatOnlyAnswers(t *testing.T) {
 		r := sidecar.Report{State: sidecar.Dropping, Packets: map[string]int64{"out n4": dropped}}
 		if got := c.missing(t.Context(), k, r); got != want {
 			t.Errorf("with %d questions dropped, %q is missing", dropped, got)
+		}
+	}
+}
+
+func TestAFaultIsIdleOnlyIfItsRulesAreSetAndMeetNoPacket(t *testing.T) {
+	for name, tc := range map[string]struct {
+		change func(*cluster, *cut)
+		isIdle bool
+	}{
+		"no packet":          {func(*cluster, *cut) {}, true},
+		"a packet":           {func(_ *cluster, k *cut) { k.last.Packets = map[string]int64{"out n2": 1} }, false},
+		"no link was used":   {func(c *cluster, _ *cut) { c.linksUsed.Store(false) }, false},
+		"no rules":           {func(_ *cluster, k *cut) { k.last.State = sidecar.Passing }, false},
+		"a failed sidecar":   {func(_ *cluster, k *cut) { k.lastErr = io.EOF }, false},
+		"clients are cut":    {func(_ *cluster, k *cut) { k.clients = true }, false},
+		"no packet was lost": {func(_ *cluster, k *cut) { k.spec.Kind = chaos.Loss }, false},
+	} {
+		c := &cluster{engine: answering(t, func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, `{"State": {"Running": true}}`) })}
+		c.linksUsed.Store(true)
+		peer := &node{
+			of: c, current: &life{ended: make(chan struct{})}, containers: []*testcontainers.DockerContainer{{ID: "c2"}},
+			lent: &Container{Name: "n2", networks: map[string]netip.Addr{"run": netip.MustParseAddr("172.18.0.2")}},
+		}
+		k := &cut{node: &node{of: c, id: 1}, peers: []*node{peer}, last: sidecar.Report{State: sidecar.Dropping}}
+		tc.change(c, k)
+		if err := c.markIfIdle([]*cut{k}, sidecar.Dropping, context.DeadlineExceeded); errors.Is(err, chaos.ErrIdle) != tc.isIdle {
+			t.Errorf("%s: %v", name, err)
+		}
+		if missing := c.missing(t.Context(), k, sidecar.Report{State: sidecar.Passing}); (missing == "") != tc.isIdle {
+			t.Errorf("%s: healing waits for %q", name, missing)
 		}
 	}
 }
