@@ -46,6 +46,10 @@ type actors struct {
 	working       sync.WaitGroup // until Finish has returned
 	open          sync.WaitGroup // until Close has returned
 
+	starts    []*workloadStart
+	responses responseTimes
+	hadFault  bool
+
 	senders map[history.PayloadKind]func(context.Context, *history.Operation)
 }
 
@@ -76,7 +80,11 @@ func (s *shell) startWorkloads() (acting bool) {
 			acting = true
 			s.actors.preparing.Add(1)
 			s.actors.working.Add(1)
-			start := &workloadStart{name: c.Name, now: env.Now, note: env.Note, done: s.actors.preparing.Done}
+			start := &workloadStart{
+				name: c.Name, now: env.Now, note: env.Note, done: s.actors.preparing.Done,
+				responses: &s.actors.responses, progressAt: env.Now(),
+			}
+			s.actors.starts = append(s.actors.starts, start)
 			env.OnRetry = start.retrying
 			s.actors.open.Go(func() { s.actors.run(c.Settings, env, start, func(err error) { s.workloadError(c.Name, err) }) })
 		}
@@ -207,9 +215,13 @@ func (s *shell) finishActors() {
 	if s.stopped() != nil {
 		limit = loop.ActorsAfterStop
 	}
+	untested := s.actors.untested()
 	go func() {
 		if !waitFor(&s.actors.working, limit) {
 			s.in.put(workloadFailed{fmt.Errorf("the workloads had not finished after %v", limit)})
+		}
+		for _, omission := range untested { // a workload's own reason comes first, and is kept
+			s.in.put(omission)
 		}
 		s.in.put(runloop.ActorsFinished{})
 	}()

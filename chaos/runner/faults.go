@@ -98,6 +98,7 @@ func (f *faults) looks() map[int]runloop.Look {
 // inject asks the cluster for a fault. Its context ends with an early end of the run: whatever came of it by then is
 // healed with the rest.
 func (s *shell) inject(spec chaos.Spec) {
+	s.actors.markFault()
 	s.faults.byID[spec.ID] = &activeFault{kind: spec.Kind}
 	s.restarts.unhealed = append(s.restarts.unhealed, spec)
 	go func() {
@@ -124,6 +125,7 @@ func (s *shell) inject(spec chaos.Spec) {
 
 // heal asks the cluster to heal a fault, after a last look whether it is still there. An early end does not cut it short, but for the look.
 func (s *shell) heal(id int) {
+	s.actors.markFault()
 	look, patience := false, faultTimeout
 	if a := s.faults.byID[id]; a != nil {
 		look, a.effective = a.effective && !s.ending, false

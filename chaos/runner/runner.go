@@ -300,6 +300,7 @@ func (s *shell) take(x any) {
 		s.diskAnswered(x)
 	case opDone:
 		s.pool.landed(x.op)
+		s.actors.responses.add(x.op)
 		s.win.add(x)
 		s.o.Recorder.Operation(x.op)
 		s.o.Observe(x.op)

@@ -18,17 +18,23 @@ const (
 	// usualSession is Kafka's default for KIP-848.
 	usualSession = 45 * time.Second
 	retryAfter   = 200 * time.Millisecond
+	// trialWithin ends franz-go's own retries, which would hide a request that hangs.
+	trialWithin = 10 * time.Second
 )
 
-// trials sends the requests that precede the load, and reports the failures that are retried.
+// trials sends the requests that precede the load, and reports their results.
 type trials struct{ of *actor }
 
 // Request implements kmsg.Requestor.
 func (t trials) Request(ctx context.Context, req kmsg.Request) (kmsg.Response, error) {
+	ctx, cancel := context.WithTimeout(ctx, trialWithin)
+	defer cancel()
 	resp, err := t.of.admin.Request(ctx, req)
-	if failure := request.Err(resp, err); err != nil || kerr.IsRetriable(failure) {
-		t.of.env.Retrying(failure)
+	failure := request.Err(resp, err)
+	if err == nil && !kerr.IsRetriable(failure) { // a trial expects to be refused
+		failure = nil
 	}
+	t.of.env.Retrying(failure)
 	return resp, err
 }
 

@@ -3,6 +3,7 @@ package operator
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -119,7 +120,7 @@ func (a *actor) prepare(ctx context.Context) error {
 		return err
 	}
 	for _, w := range a.watchers {
-		if _, err := insist(ctx, w.look); err != nil {
+		if _, err := a.insist(ctx, w.look); err != nil {
 			return err
 		}
 		if a.env.Security != nil {
@@ -195,13 +196,15 @@ func refused(err error) bool {
 }
 
 // insist tries until it works or is refused. If it is in doubt, a try may take effect later.
-func insist(ctx context.Context, try func(context.Context) error) (doubt bool, err error) {
+func (a *actor) insist(ctx context.Context, try func(context.Context) error) (doubt bool, err error) {
 	for {
 		once, cancel := context.WithTimeout(ctx, tryWithin)
 		err = try(once)
 		if cancel(); err == nil || refused(err) {
+			a.env.Retrying(nil)
 			return doubt, err
 		}
+		a.env.Retrying(fmt.Errorf("%w: %w", workload.ErrNoProgress, err))
 		if doubt = doubt || !neverSent(err); !workload.Sleep(ctx, retryPause) {
 			return true, err
 		}
@@ -214,7 +217,7 @@ func (a *actor) change(ctx context.Context, c history.ChangeOp, try func(context
 		return false
 	}
 	op := &history.Operation{Client: clientID, Invoke: a.env.Now(), Outcome: history.OK}
-	doubt, err := insist(ctx, try)
+	doubt, err := a.insist(ctx, try)
 	c.Refused, c.Due = refused(err), c.Due || a.allowed[c.What]
 	c.CutShort = err != nil && !c.Refused && !a.ending
 	a.closed[c.What], a.allowed[c.What] = doubt || err != nil, err == nil

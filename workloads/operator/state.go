@@ -44,7 +44,7 @@ type oldState struct {
 
 func (a *actor) makeState(ctx context.Context) error {
 	var configs request.Configs
-	_, err := insist(ctx, func(ctx context.Context) error {
+	_, err := a.insist(ctx, func(ctx context.Context) error {
 		_, err := a.admin.CreateTopic(ctx, 2, int16(min(3, len(a.addrs))), nil, a.topic)
 		if err == nil || errors.Is(err, kerr.TopicAlreadyExists) {
 			configs, err = a.describe(ctx, kmsg.ConfigResourceTypeTopic, a.topic)
@@ -60,7 +60,7 @@ func (a *actor) makeState(ctx context.Context) error {
 	if a.Carry {
 		a.carry(ctx, configs)
 	}
-	_, err = insist(ctx, a.configure(marker, firstMark))
+	_, err = a.insist(ctx, a.configure(marker, firstMark))
 	return err
 }
 
@@ -91,7 +91,7 @@ func (a *actor) configure(key, value string) func(context.Context) error {
 // even if the brokers go on reporting the longer.
 func (a *actor) writeAged(ctx context.Context, configs request.Configs) error {
 	stamp := time.Now().Add(-timeOf(configs, "retention.ms", 365*24*time.Hour) / 3 * 2)
-	_, err := insist(ctx, func(ctx context.Context) error {
+	_, err := a.insist(ctx, func(ctx context.Context) error {
 		client, err := a.open(kgo.DisableIdempotentWrite(), kgo.WithContext(ctx))
 		if err != nil {
 			return err
@@ -111,13 +111,13 @@ func (a *actor) writeAged(ctx context.Context, configs request.Configs) error {
 func (a *actor) carry(ctx context.Context, configs request.Configs) {
 	for _, c := range configs {
 		if c.Value != nil && *c.Value != "" && c.Name != marker {
-			_, _ = insist(ctx, a.configure(c.Name, *c.Value)) // the first look shows which it took
+			_, _ = a.insist(ctx, a.configure(c.Name, *c.Value)) // the first look shows which it took
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, carryWithin)
 	defer cancel()
-	_, noGroup := insist(ctx, a.commitOffset(0))
-	_, noTransaction := insist(ctx, a.begin)
+	_, noGroup := a.insist(ctx, a.commitOffset(0))
+	_, noTransaction := a.insist(ctx, a.begin)
 	if a.old.offset = noGroup == nil; noGroup != nil || noTransaction != nil {
 		a.env.LeaveOut("carry", "the operator carries no offset or no transaction: %v", cmp.Or(noGroup, noTransaction))
 	}

@@ -1,6 +1,7 @@
 package share
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"soak/workloads/internal/client"
 	"soak/workloads/lane"
 	"soak/workloads/protocol"
+	"soak/workloads/workload"
 )
 
 const (
@@ -30,7 +32,7 @@ func (c shareClient) keep(started func()) {
 		return
 	}
 	c.phase = consuming
-	if c.await(c.consumed) && c.config.Idle {
+	if c.awaitConsumption() && c.config.Idle {
 		c.wakeIdle()
 	}
 	started()
@@ -40,6 +42,18 @@ func (c shareClient) keep(started func()) {
 	for c.Rest(time.Second) {
 	}
 	c.close()
+}
+
+// awaitConsumption reports whether the group has consumed before the load was over. The faults
+// must not wait for ever if ShareFetch or ShareAcknowledge never works.
+func (c shareClient) awaitConsumption() bool {
+	c.retrying(nil)
+	return c.await(func() bool {
+		if !slices.ContainsFunc(c.parts, func(p *part) bool { return p.stored }) {
+			c.retrying(fmt.Errorf("%w: no record was acknowledged", workload.ErrNoProgress))
+		}
+		return c.consumed()
+	})
 }
 
 // wakeIdle writes to the idle partitions while no member is there. Leaders forget a group then.

@@ -32,7 +32,7 @@ func (a *actor) createTopics(load context.Context) bool {
 		err := retryWithin(load, createTry, func(ctx context.Context) error {
 			err := a.createTopic(ctx, t)
 			if errors.Is(err, kerr.TopicAlreadyExists) { // an earlier try got no answer
-				return nil
+				err = nil
 			}
 			a.env.Retrying(err)
 			return err

@@ -30,6 +30,8 @@ const (
 	warmUp     = 5 * time.Second
 	// calmTime follows the warm-up without faults, so that there are latencies to compare with.
 	calmTime = 15 * time.Second
+	// createTry ends franz-go's own retries, which would hide a request that hangs.
+	createTry = 15 * time.Second
 	// finishLimit bounds each of three steps. They must fit into a workload's two minutes.
 	finishLimit = 35 * time.Second
 	// mostSending bounds the memory of the ledger, which has every record.
@@ -137,7 +139,9 @@ func (a *actor) addClients(library clientlib.Library, role Role, clients []Clien
 func (a *actor) createTopic(ctx context.Context) (err error) {
 	replicas := cmp.Or(int16(len(a.env.Topics[0].ReplicasOf(0))), -1)
 	await(ctx, startLimit, func() bool {
-		_, err = kadm.NewClient(a.admin).CreateTopic(ctx, partitions, replicas, nil, a.topic)
+		try, cancel := context.WithTimeout(ctx, createTry)
+		defer cancel()
+		_, err = kadm.NewClient(a.admin).CreateTopic(try, partitions, replicas, nil, a.topic)
 		if errors.Is(err, kerr.TopicAlreadyExists) { // an earlier try got no response
 			err = nil
 		}
