@@ -1,6 +1,8 @@
 package share
 
 import (
+	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -18,7 +20,62 @@ const (
 	markTries = 10
 	// markWithin bounds the wait for a server that does not say where a setting comes from.
 	markWithin = 30 * time.Second
+	// describeTries is how often in a row a responsive node may fail to describe the group.
+	describeTries = 5
+	// undescribedWait is the time that a server gets to apply settings which it does not show.
+	undescribedWait = 10 * time.Second
 )
+
+var errUndescribed = errors.New("DescribeConfigs does not show them")
+
+// awaitSettings waits until all nodes have applied the group's settings. The workload does not test
+// DescribeConfigs, so without that request it only waits for a fixed time.
+func (c shareClient) awaitSettings() error {
+	for _, node := range c.Nodes {
+		err := c.awaitShown(node)
+		if errors.Is(err, errUndescribed) {
+			c.Note("the share group begins %s after its settings were changed: %v", undescribedWait, err)
+			c.limits = nil
+			c.retrying(nil)
+			lane.Rest(c, undescribedWait)
+			return nil
+		}
+		if err != nil {
+			return fmt.Errorf("reading its group's settings from n%d: %w", node, err)
+		}
+	}
+	c.awaitApplied()
+	return nil
+}
+
+// awaitShown waits until a node shows the group's settings, or the load is over. A node that is
+// merely slow is waited for: it does not respond to ApiVersions either.
+func (c shareClient) awaitShown(node int32) error {
+	for failures := 0; ; {
+		err := c.configured(node)
+		switch {
+		case err == nil:
+			c.retrying(nil)
+			return nil
+		case errors.Is(err, errOldSettings) || !c.responds(node):
+			failures = 0
+			c.retrying(err)
+		default:
+			failures++
+		}
+		if failures == describeTries {
+			return fmt.Errorf("%w: %w", errUndescribed, err)
+		}
+		if !c.Rest(poll) {
+			return err
+		}
+	}
+}
+
+func (c shareClient) responds(node int32) bool {
+	_, err := c.Ask(node, request.APIVersions(0), c.ShortTimeout())
+	return err == nil
+}
 
 // awaitApplied is for after all nodes have shown the group's settings. Kafka shows a batch of
 // metadata first, and applies its settings after its new partitions, which may take many seconds.

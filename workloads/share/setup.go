@@ -25,6 +25,8 @@ const (
 	usualAttempts = 5
 )
 
+var errOldSettings = errors.New("it shows the old ones")
+
 // setUp makes the topic and the group. The settings come after the first member: they outlast
 // everything else, and a clean-up finds them only by their group.
 func (c shareClient) setUp() error {
@@ -39,12 +41,9 @@ func (c shareClient) setUp() error {
 	if err := c.insist("changing its group's settings", c.configure); err != nil {
 		return err
 	}
-	for _, node := range c.Nodes {
-		if err := c.insist(fmt.Sprintf("reading its group's settings from n%d", node), func() error { return c.configured(node) }); err != nil {
-			return err
-		}
+	if err := c.awaitSettings(); err != nil {
+		return err
 	}
-	c.awaitApplied()
 	start := c.step(history.ShareStart, 0)
 	start.Setup = &history.ShareSetup{
 		Members: c.config.Members, Latest: c.config.Reset == resetLatest, Transactions: c.config.Transactions,
@@ -59,10 +58,10 @@ func (c shareClient) setUp() error {
 func (c shareClient) insist(what string, try func() error) error {
 	for {
 		err := try()
+		c.retrying(err)
 		if err == nil {
 			return nil
 		}
-		c.retrying(err)
 		if errors.Is(err, client.ErrUnserved) || !c.Rest(poll) {
 			return fmt.Errorf("%s: %w", what, err)
 		}
@@ -124,12 +123,16 @@ func (c shareClient) alter(changes ...request.ConfigChange) error {
 func (c shareClient) configured(node int32) error {
 	settings, err := c.describe(node, kmsg.ConfigResourceTypeGroupConfig, c.name)
 	switch {
+	case errors.Is(err, client.ErrUnserved):
+		return err
 	case err != nil && lane.Lost(err) == history.Failed:
 		return nil
 	case err != nil:
 		return err
+	case settings.Value(resetKey) == "" || settings.Value(isolationKey) == "":
+		return errors.New("the response lacks them")
 	case settings.Value(resetKey) != string(c.config.Reset) || settings.Value(isolationKey) != readCommitted:
-		return errors.New("it shows the old ones")
+		return errOldSettings
 	}
 	limit := settings.Value(limitKey)
 	if limit == "" { // older releases have only the broker's setting
