@@ -7,6 +7,15 @@ const KindPair PayloadKind = "pair"
 type Pair struct {
 	Subject string `json:"subject"` // such as "a transaction with offsets"
 	Event   string `json:"event"`   // such as MetTimeout, or a kind of fault
+
+	// Overdue is set if the subject is a KIP-848 member, whose requests do not name its session.
+	Overdue *OverdueMember `json:"overdue,omitempty"`
+}
+
+// OverdueMember must be removed from its group after a timeout that ran from Operation.Invoke on.
+type OverdueMember struct {
+	Member        string `json:"member"` // its id, which no other member of the run has
+	TimeoutMillis int32  `json:"timeout_ms"`
 }
 
 // The events that are no faults.

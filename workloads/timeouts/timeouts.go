@@ -1,4 +1,4 @@
-// Package timeouts is the workload that lets each state of a transaction and of a classic group
+// Package timeouts is the workload that lets each state of a transaction and of a consumer group
 // meet its timeout. Each state has a client, which reaches it, falls silent, and then comes back.
 // The checkers responses and admin-state judge what the coordinators say afterwards. Only package
 // catalogue imports it.
@@ -43,12 +43,12 @@ func (s *settings) On() bool { return s.Groups || s.Transactions }
 
 // Explain implements workload.Settings.
 func (s *settings) Explain() string {
-	return fmt.Sprintf("%d clients each leave another state at a coordinator until it times out", s.clients())
+	return fmt.Sprintf("up to %d clients each leave another state at a coordinator until it times out", s.clients())
 }
 
 func (s *settings) clients() (n int) {
 	if s.Groups {
-		n += len(groupStates())
+		n += len(groupStates()) + len(consumerStates())
 	}
 	if s.Transactions {
 		n += len(s.transactionStates())
@@ -91,6 +91,9 @@ func (s *settings) Lanes(site lane.Site) []lane.Lane {
 	}
 	if s.Groups {
 		lanes = append(lanes, s.memberLanes(team)...)
+	}
+	if s.Groups && site.Real { // the simulated broker lacks KIP-848
+		lanes = append(lanes, s.consumerLanes(team)...)
 	}
 	return lanes
 }

@@ -27,7 +27,7 @@ func (p *pairs) add(op *history.Operation) {
 		if p.reported == nil {
 			p.reported = map[history.Pair]bool{}
 		}
-		p.reported[*pair] = true
+		p.reported[history.Pair{Subject: pair.Subject, Event: pair.Event}] = true
 	}
 }
 

@@ -298,6 +298,9 @@ func (q *inquiry) unknownMember() finding {
 	if q.x.Is(kmsg.JoinGroup) && q.x.Member == "" { // it was removed while it waited
 		return untold
 	}
+	if o, is := q.overdue[q.x.Member]; is && q.mayHavePassed(o.timeoutMillis, o.since, q.x.Ended) {
+		return found
+	}
 	if m != nil && m.generation == 0 && !q.x.Is(kmsg.JoinGroup) || g.modern {
 		return untold
 	}
@@ -442,10 +445,35 @@ func (q *inquiry) ofCurrentGeneration() finding {
 	return f.in(q.logOf(judge.OffsetsLog, name)).given(q.mustKnow(name, &member{node: n.node, heard: n.at, confirmed: n.at, generation: n.generation, synced: q.logged || q.traits.OwnCluster && q.calm(q.since(n.at))}), unseenState)
 }
 
+// expirySlack is how late a coordinator may remove a member.
+const expirySlack = 5 * second
+
+// overdueMember is a KIP-848 member that has stayed silent, or has not revoked its partitions.
+type overdueMember struct {
+	node          int32
+	since         int64
+	timeoutMillis int32
+}
+
+// notOverdue refuses the success of a ConsumerGroupHeartbeat whose member had to be removed.
+func (q *inquiry) notOverdue() finding {
+	x := q.x
+	m, isOverdue := q.overdue[x.Member]
+	if !isOverdue || !x.Is(kmsg.ConsumerGroupHeartbeat) || x.Generation <= 0 || q.blind() {
+		return untold
+	}
+	wait := judge.Window{From: m.since, To: x.Sent}
+	if wait.Length()-q.Drift(wait) < int64(m.timeoutMillis)*millisecond+expirySlack {
+		return found
+	}
+	f := lacks("member %s had been silent or kept revoked partitions for %v, and its timeout is %d ms", x.Member, rounded(wait.Length()), m.timeoutMillis)
+	f = f.in(q.logOf(judge.OffsetsLog, x.Group)).given(q.traits.Exact && q.traits.OwnCluster, serversDiffer)
+	return f.given(q.healthy(q.since(m.since)) && q.sameNode(m.node, m.since), unsteadyCluster)
+}
+
 // withinSession refuses the success of a Heartbeat whose member had been silent for much longer
 // than its session. Until then, the coordinator had kept that member's partitions from the others.
 func (q *inquiry) withinSession() finding {
-	const expirySlack = 5 * second
 	x := q.x
 	if !x.Is(kmsg.Heartbeat) || q.blind() {
 		return untold

@@ -44,7 +44,7 @@ var Responses = &judge.Entry{
 			topics: map[string]*topicUse{}, streaks: map[streakKey]streak{}, untold: map[string]int64{},
 			holders: map[role][]*holder{}, epochs: map[judge.Partition]int32{}, fromZero: map[judge.Partition]int64{}, accepted: map[streakKey]bool{},
 			lastAcknowledged: map[int32]int64{}, served: map[outlet][]judge.Window{},
-			sent: map[versionKey]*sent{}, lags: map[lagKey]judge.Window{},
+			sent: map[versionKey]*sent{}, lags: map[lagKey]judge.Window{}, overdue: map[string]overdueMember{},
 		}
 	},
 }
@@ -65,6 +65,7 @@ type checker struct {
 	lastAcknowledged map[int32]int64 // when each node last acknowledged a write
 	served           map[outlet][]judge.Window
 	groups           map[string]*group
+	overdue          map[string]overdueMember // by member id
 	ids              map[string]*transactional
 	topics           map[string]*topicUse
 	streaks          map[streakKey]streak
@@ -223,6 +224,7 @@ func (c *checker) judge(x *traffic.Exchange) {
 	if q.it, q.code = wholeResponse, 0; x.OK() {
 		q.judgeSuccess(q.ofCurrentGeneration())
 		q.judgeSuccess(q.withinSession())
+		q.judgeSuccess(q.notOverdue())
 		q.judgeSuccess(q.startsRebalance())
 		q.judgeSuccess(q.grantsAnew())
 		if !q.accused && len(x.Mismatches) == 0 && !q.blind() {

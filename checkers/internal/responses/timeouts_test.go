@@ -9,6 +9,7 @@ import (
 	"soak/chaos"
 	"soak/checkers/internal/judge"
 	"soak/checkers/internal/judgetest"
+	"soak/history"
 	"soak/history/traffic"
 )
 
@@ -47,4 +48,21 @@ func TestASilentMemberMustNotOutliveItsSession(t *testing.T) {
 		s.asks(kmsg.Heartbeat, nil, lost)
 	}), judge.Holds)
 	judgetest.WantsExcused(t, tell(12, func(s story) { s.fault(chaos.Pause, 1) }), judge.Holds, "wrong-response by unsteady-cluster")
+}
+
+func TestAKIP848MemberMustNotOutliveItsTimeout(t *testing.T) {
+	tell := func(silent int64, code *kerr.Error, meanwhile func(story)) judge.Verdict {
+		s := newStory()
+		s.asks(kmsg.ConsumerGroupHeartbeat, nil, fromM)
+		s.Op(history.Operation{Node: 1, Tagged: history.Tag(&history.Pair{Overdue: &history.OverdueMember{Member: "m", TimeoutMillis: 6000}})})
+		meanwhile(s)
+		s.wait(silent)
+		s.asks(kmsg.ConsumerGroupHeartbeat, code, fromM)
+		return s.Verdict(Responses)
+	}
+	idle := func(story) {}
+	judgetest.Wants(t, tell(12, nil, idle), judge.Violated, "its timeout is 6000 ms", judge.KindWrongResponse)
+	judgetest.WantsExcused(t, tell(10, nil, idle), judge.Holds)
+	judgetest.Wants(t, tell(12, kerr.UnknownMemberID, idle), judge.Holds, "1 error had a reason")
+	judgetest.WantsExcused(t, tell(12, nil, func(s story) { s.fault(chaos.Pause, 1) }), judge.Holds, "wrong-response by unsteady-cluster")
 }

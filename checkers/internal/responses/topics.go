@@ -41,6 +41,10 @@ func (c *checker) Operation(op *history.Operation) {
 		u.keyed, u.trimmed = true, true
 	case *history.IncarnationOp: // a request may delete it by an id whose name is not recorded
 		c.useOf(p.Topic).changed = 0
+	case *history.Pair:
+		if m := p.Overdue; m != nil {
+			c.overdue[m.Member] = overdueMember{node: op.Node, since: op.Invoke, timeoutMillis: m.TimeoutMillis}
+		}
 	}
 }
 
