@@ -39,7 +39,7 @@ func TestALinkWithPacketsShowsTheCutOfAForeignBroker(t *testing.T) {
 
 func TestDroppedQuestionsShowTheCutFromANodeThatOnlyAnswers(t *testing.T) {
 	c := &cluster{profile: servers.Profile{Silent: true}, engine: answering(t, func(w http.ResponseWriter, _ *http.Request) {
-		io.WriteString(w, `{"State": {"Running": true}}`)
+		_, _ = io.WriteString(w, `{"State": {"Running": true}}`)
 	})}
 	controller := &node{
 		of: c, current: &life{ended: make(chan struct{})}, containers: []*testcontainers.DockerContainer{{ID: "c4"}},
@@ -67,7 +67,7 @@ func TestAFaultIsIdleOnlyIfItsRulesAreSetAndMeetNoPacket(t *testing.T) {
 		"clients are cut":    {func(_ *cluster, k *cut) { k.clients = true }, false},
 		"no packet was lost": {func(_ *cluster, k *cut) { k.spec.Kind = chaos.Loss }, false},
 	} {
-		c := &cluster{engine: answering(t, func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, `{"State": {"Running": true}}`) })}
+		c := &cluster{engine: answering(t, func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, `{"State": {"Running": true}}`) })}
 		c.linksUsed.Store(true)
 		peer := &node{
 			of: c, current: &life{ended: make(chan struct{})}, containers: []*testcontainers.DockerContainer{{ID: "c2"}},
