@@ -54,7 +54,7 @@ func (s *Server) probeReport(ctx context.Context, seed uint64) (*probe.Report, e
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // it has only logs
-	report, err := run.Probe(ctx, setup.Options(seed), dir, probe.Server{Timeout: probe.DefaultTimeout, Logf: silent})
+	report, err := run.Probe(ctx, setup.Options(seed), dir, probe.Server{Timeout: probe.DefaultTimeout, Waits: true, Logf: silent})
 	if report != nil && len(report.Results) > 0 {
 		return report, err
 	}

@@ -188,7 +188,7 @@ func (t *trial) wasLeaderEpoch(tp *topic, got int32, path gotest.Path) error {
 		helper := t.begin(check{}, anyVersion) // the evidence stays this trial's last exchange
 		err := helper.poll(func() error {
 			described, err := helper.find(tp)
-			if err == nil && firstPartition(described).LeaderEpoch < got {
+			if err == nil && tp.partitionIn(described).LeaderEpoch < got {
 				return passing("Metadata does not have the leader epoch %d", got).about("LeaderEpoch")
 			}
 			return err

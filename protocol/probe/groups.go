@@ -100,14 +100,17 @@ func (m *member) assignment() []byte {
 }
 
 // join makes a group with one member.
-func (t *trial) join(tp *topic) (*member, error) {
+func (t *trial) join(tp *topic) (*member, error) { return t.joinFor(tp, t.longTimeouts(sessions)) }
+
+// joinFor is join with the first of these session timeouts, in milliseconds, that the server takes.
+func (t *trial) joinFor(tp *topic, timeouts []int64) (*member, error) {
 	m := t.newGroup(tp)
 	t.made.groups.add(m)
 	subscription := request.Subscribe(assignor, tp.name)
 	const rebalance = 5 * time.Minute // the default of Java and librdkafka
 	req := request.JoinGroup(m.membership(), 0, rebalance, subscription)
 	var resp *kmsg.JoinGroupResponse
-	err := t.withTimeout(sessions, func(millis int32) (err error) {
+	err := t.withFirstOf(timeouts, sessions, func(millis int32) (err error) {
 		req.SessionTimeoutMillis = millis
 		// Each offsets.retention.check.interval.ms, Kafka removes the groups without a member. It then
 		// forgets an id that it has just given out, and clients begin anew.

@@ -46,7 +46,12 @@ func (p *prober) ample() time.Duration {
 var usualTimeouts = []int64{60_000, 45_000, 30_000, 20_000, 10_000, 6000, 3000, 1000, 300_000, 1_800_000}
 
 // withTimeout sends a request with a timeout that the brokers take, and begins the trial's lease.
-func (t *trial) withTimeout(b bounds, send func(millis int32) error) (err error) {
+func (t *trial) withTimeout(b bounds, send func(millis int32) error) error {
+	return t.withFirstOf(t.longTimeouts(b), b, send)
+}
+
+// longTimeouts lists the timeouts to try for a lease that should not end, in milliseconds.
+func (t *trial) longTimeouts(b bounds) []int64 {
 	least, _ := t.survey.Highest(b.least)
 	tries := []int64{max(t.ample().Milliseconds(), least.Number)}
 	if most, _ := t.survey.Lowest(b.most); most.Number > 0 {
@@ -54,7 +59,12 @@ func (t *trial) withTimeout(b bounds, send func(millis int32) error) (err error)
 	} else {
 		tries = append(tries, usualTimeouts...)
 	}
-	for _, millis := range tries {
+	return tries
+}
+
+// withFirstOf sends a request with each of the timeouts, until the brokers take one.
+func (t *trial) withFirstOf(timeouts []int64, b bounds, send func(millis int32) error) (err error) {
+	for _, millis := range timeouts {
 		t.lease = lease{b, time.Now(), time.Duration(millis) * time.Millisecond}
 		if err = send(int32(millis)); !has(err, b.refusal) {
 			break

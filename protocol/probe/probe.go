@@ -59,6 +59,8 @@ type Server struct {
 	Stated Stated
 	// Promised are the areas that the profile says the server offers.
 	Promised []Area
+	// Waits adds the check that outlasts a session timeout, which takes some seconds.
+	Waits bool
 	// Exact keeps a result wrong, although it harms no client.
 	Exact bool
 	// Only is the name of the one check to report; "": all. Those that it builds on run too.
@@ -285,6 +287,7 @@ func (p *prober) checkAll() error {
 	p.checkSeveralTopics()
 	p.checkRecreation()
 	p.checkMissingPartition(main)
+	p.checkLiveMember(main)
 	return nil
 }
 

@@ -127,7 +127,7 @@ func (t *trial) produce(tp *topic, w *write, acks int16) error {
 	if err != nil {
 		return err
 	}
-	if len(resp.Topics) != 1 || !tp.about(resp.Topics[0].Topic, resp.Topics[0].TopicID) || len(resp.Topics[0].Partitions) != 1 || resp.Topics[0].Partitions[0].Partition != 0 {
+	if len(resp.Topics) != 1 || !tp.about(resp.Topics[0].Topic, resp.Topics[0].TopicID) || len(resp.Topics[0].Partitions) != 1 || resp.Topics[0].Partitions[0].Partition != tp.partition {
 		return wrong(otherPartition).about("Partitions")
 	}
 	if w.offset = resp.Topics[0].Partitions[0].BaseOffset; w.offset < 0 {
@@ -180,7 +180,7 @@ func (t *trial) fetchOnce(tp *topic, offset int64, isolation int8) (fetched, err
 	if err != nil {
 		return fetched{}, err
 	}
-	if len(resp.Topics) != 1 || !tp.about(resp.Topics[0].Topic, resp.Topics[0].TopicID) || len(resp.Topics[0].Partitions) != 1 || resp.Topics[0].Partitions[0].Partition != 0 {
+	if len(resp.Topics) != 1 || !tp.about(resp.Topics[0].Topic, resp.Topics[0].TopicID) || len(resp.Topics[0].Partitions) != 1 || resp.Topics[0].Partitions[0].Partition != tp.partition {
 		return fetched{}, wrong(otherPartition).about("Partitions")
 	}
 	if err := readableIn(req.Version, resp.Topics[0].Partitions[0].RecordBatches); err != nil {

@@ -20,10 +20,11 @@ import (
 // partitions are more than an auto-created topic has.
 const partitions = 2
 
-// topic is one that the probe has made. Records go to its partition 0.
+// topic is one that the probe has made, with the partition that gets its records.
 type topic struct {
 	name       string
 	id         [16]byte
+	partition  int32
 	partitions int
 	replicas   int
 	epoch      int32 // of the leader of partition 0, before the first write
@@ -34,7 +35,9 @@ type topic struct {
 }
 
 // first names the partition that gets the records.
-func (tp *topic) first() history.TopicPartition { return history.TopicPartition{Topic: tp.name} }
+func (tp *topic) first() history.TopicPartition {
+	return history.TopicPartition{Topic: tp.name, Partition: tp.partition}
+}
 
 // toLeader is a route.
 func (tp *topic) toLeader(t *trial, again bool) (string, error) {
@@ -61,21 +64,21 @@ func (t *trial) find(tp *topic) (*kmsg.MetadataResponseTopic, error) {
 	if err := t.led(described); err != nil {
 		return nil, err
 	}
-	first := firstPartition(described)
-	if first == nil {
-		return nil, wrong("the topic has no partition 0").inField(kmsg.Metadata, "Leader", clientharm.Unset)
+	partition := tp.partitionIn(described)
+	if partition == nil {
+		return nil, wrong("the topic has no partition %d", tp.partition).inField(kmsg.Metadata, "Leader", clientharm.Unset)
 	}
-	leader := t.address(first.Leader)
+	leader := t.address(partition.Leader)
 	tp.mu.Lock()
 	defer tp.mu.Unlock()
 	tp.leader = leader
 	return described, nil
 }
 
-// firstPartition is partition 0; nil if the topic lacks it.
-func firstPartition(described *kmsg.MetadataResponseTopic) *kmsg.MetadataResponseTopicPartition {
+// partitionIn finds the partition that gets the records. It is nil if the description lacks it.
+func (tp *topic) partitionIn(described *kmsg.MetadataResponseTopic) *kmsg.MetadataResponseTopicPartition {
 	for i, p := range described.Partitions {
-		if p.Partition == 0 {
+		if p.Partition == tp.partition {
 			return &described.Partitions[i]
 		}
 	}
@@ -89,7 +92,7 @@ func (t *trial) await(name string) (*topic, error) {
 		described, err := t.find(tp)
 		if err == nil {
 			tp.id, tp.partitions, tp.replicas = described.TopicID, len(described.Partitions), len(described.Partitions[0].Replicas)
-			tp.epoch = firstPartition(described).LeaderEpoch
+			tp.epoch = tp.partitionIn(described).LeaderEpoch
 		}
 		return err
 	})

@@ -63,7 +63,7 @@ func (t *trial) open(id string) (*transaction, error) {
 }
 
 func (x *transaction) addPartition(tp *topic) error {
-	req := request.AddPartitionsToTxn(x.name, x.by.identity(), tp.name, 0)
+	req := request.AddPartitionsToTxn(x.name, x.by.identity(), tp.name, tp.partition)
 	resp, err := ask[*kmsg.AddPartitionsToTxnResponse](x.trial, x.route, req)
 	if err == nil && (len(resp.Topics) != 1 || len(resp.Topics[0].Partitions) != 1) {
 		return wrong(otherPartition).about("Partitions")
@@ -200,6 +200,9 @@ func (p *prober) checkTransactionalRecords(id string) {
 		}))
 	p.once(check{area: Transactions, name: "the records of a replaced producer", key: kmsg.EndTxn, kafka: "they are aborted, so read_committed gives only those of its successor"},
 		written(func(x *transaction, w *write) error { return x.replaced(tp, w, a.Outcome == Works) }))
+	if a.Outcome == Works {
+		p.checkTransactionOnTwoLeaders(id)
+	}
 }
 
 // replaced has a successor commit a transaction of its own, which must not take this one's write.
@@ -229,12 +232,7 @@ func (x *transaction) replaced(tp *topic, old *write, commitsShow bool) error {
 
 // hidden aborts the transaction. Its write must not show before that, nor after.
 func (x *transaction) hidden(tp *topic, w *write) error {
-	got, err := x.fetch(tp, w.offset, committed)
-	if err == nil && len(got.records) > 0 {
-		return wrong("read_committed gives the records of an open transaction").
-			inField(kmsg.Fetch, "Records", clientharm.Extra).whereKafka(counts(consumed(), 0))
-	}
-	if err != nil {
+	if err := x.hiddenWhileOpen(tp, w); err != nil {
 		return err
 	}
 	if err := x.end(false); err != nil {
@@ -248,6 +246,16 @@ func (x *transaction) hidden(tp *topic, w *write) error {
 	}
 	if f := found(err); f.outcome == Wrong && f.lasted && f.field != nil && !f.vanished {
 		return x.staysBeforeAbort(tp, w)
+	}
+	return err
+}
+
+// hiddenWhileOpen is nil if read_committed gives no record from the open transaction's write on.
+func (x *transaction) hiddenWhileOpen(tp *topic, w *write) error {
+	got, err := x.fetch(tp, w.offset, committed)
+	if err == nil && len(got.records) > 0 {
+		return wrong("read_committed gives the records of an open transaction").
+			inField(kmsg.Fetch, "Records", clientharm.Extra).whereKafka(counts(consumed(), 0))
 	}
 	return err
 }

@@ -143,7 +143,7 @@ func (e *env) probe(f *probeFlags) (int, error) {
 		return 0, err
 	}
 	e.stoppable("stopping: removing what the probe made (a second signal stops at once)")
-	s := probe.Server{Timeout: f.timeout, Limit: f.release, Keep: f.to.KeepTopic, Only: f.only, Tests: f.markdown, Logf: e.say}
+	s := probe.Server{Timeout: f.timeout, Limit: f.release, Keep: f.to.KeepTopic, Only: f.only, Tests: f.markdown, Waits: true, Logf: e.say}
 	do := e.probeStarted
 	if f.to.Given() {
 		do = e.probeRunning
