@@ -39,7 +39,7 @@ func (r *Run) awaitCoordinators(ctx context.Context, open outside.Open, brokers 
 	defer r.waits.Begin("the coordinators to work").End()
 	t := &featureTrial{
 		configured: r.o.Laid != nil,
-		profile:    r.o.Server, avoids: r.o.Plan.AvoidKnownBugs, used: map[workload.Feature]error{},
+		profile:    r.o.Server, avoids: needsNoGuard(r.o.Plan), used: map[workload.Feature]error{},
 		probe: coordinator.Probe{Client: client, Survey: r.survey.Load(), Prefix: attached.Prefix(r.Desc.ID), Brokers: len(brokers)},
 	}
 	if err := t.admit(ctx, false, load.Required().Active()...); err != nil {

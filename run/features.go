@@ -47,10 +47,18 @@ type featureTrial struct {
 	profile    *servers.Profile
 	probe      coordinator.Probe // without its Needs
 	configured bool              // the user's settings may take away what the profile promises
-	avoids     bool              // the scenario avoids known bugs by itself
+	avoids     bool              // see needsNoGuard
 
 	used    map[workload.Feature]error // what came of each feature that was tried
 	failing []history.Obstacle
+}
+
+// needsNoGuard reports whether a scenario keeps its optional transactions on a server whose
+// protocol lets a fault tear them. One that avoids known bugs has no such fault. A stored schedule
+// has only what ran, and its repeat must have the same load, or no failure of a transaction repeats.
+func needsNoGuard(plan *scenario.Scenario) bool {
+	isStoredSchedule := plan.Server != ""
+	return plan.AvoidKnownBugs || isStoredSchedule
 }
 
 // admit returns a *coordinator.Refusal if the workloads cannot run on the server.
