@@ -21,6 +21,7 @@ import (
 	"soak/internal/text/exitcode"
 	"soak/internal/text/hinted"
 	"soak/results/listing"
+	"soak/results/track"
 	"soak/run"
 	"soak/run/launch"
 	"soak/servers/profiles"
@@ -43,8 +44,8 @@ type baselineInfo struct {
 	release history.Server
 	// hasSameFiles says that only its settings differ.
 	hasSameFiles bool
-	// bugs are the known bugs of its release, if a shard has worked them out.
-	bugs []string
+	// bugs and laterBugs are those of track.Baseline, if a shard has worked them out.
+	bugs, laterBugs []string
 }
 
 func (s *Server) baselineInfo() *baselineInfo {
@@ -58,12 +59,12 @@ func (s *Server) baselineInfo() *baselineInfo {
 	}
 }
 
-// bugsOfBaseline lists the ids of the known bugs in the baseline's release. If its version was not
-// given, it comes from the first run that reports one, on the baseline or on a build with the same
-// files.
-func (p *Plan) bugsOfBaseline() []string {
+// knownOfBaseline says which known bugs the baseline's release has, and which came later. If its
+// version was not given, it comes from the first run that reports one, on the baseline or on a build
+// with the same files.
+func (p *Plan) knownOfBaseline() (known track.Baseline) {
 	if p.baseline == nil {
-		return nil
+		return known
 	}
 	release := p.baseline.release
 	for _, run := range p.runs {
@@ -71,8 +72,13 @@ func (p *Plan) bugsOfBaseline() []string {
 			release.Version = cmp.Or(release.Version, run.Outcome.Version)
 		}
 	}
-	ids := slices.Clone(p.baseline.bugs)
-	for _, bug := range kafkabugs.Of(&release) {
+	known.Bugs = slices.Concat(p.baseline.bugs, idsOf(kafkabugs.Of(&release)))
+	known.LaterBugs = slices.Concat(p.baseline.laterBugs, idsOf(kafkabugs.After(&release)))
+	return known
+}
+
+func idsOf(bugs []kafkabugs.Bug) (ids []string) {
+	for _, bug := range bugs {
 		ids = append(ids, bug.ID)
 	}
 	return ids

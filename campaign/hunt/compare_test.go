@@ -197,6 +197,11 @@ func TestCleanRunsOnTheBaselineDoNotMakeARegressionGone(t *testing.T) {
 
 func TestTriesAddUpAndASightingMakesANewFailureOld(t *testing.T) {
 	s := withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill")}}, nil)
+	s.change = func(task *Task, o *Outcome) {
+		if task.Excerpt { // so that each try takes minutes
+			miss(o)
+		}
+	}
 	s.wantComparisons(s.hunt(10*time.Minute), "inconclusive: records-lost after kill undecided")
 	var r *huntreport.Result
 	for range 3 {

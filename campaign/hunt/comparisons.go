@@ -129,12 +129,12 @@ func (p *Plan) nextComparison(longest time.Duration) *Task {
 		if t == nil || t.needs > longest {
 			continue
 		}
-		if order := orderOfTry(f, t.needs); chosen == nil || slices.Compare(order, best) < 0 {
+		if order := orderOfTry(f, t); chosen == nil || slices.Compare(order, best) < 0 {
 			chosen, best = t, order
 		}
 	}
 	if chosen == nil {
-		return cmp.Or(p.brokenFeaturesOnBaseline(longest), p.searchOnBaseline(longest), p.secondProbeOnBaseline(longest))
+		return cmp.Or(p.gapsOnBaseline(longest), p.searchOnBaseline(longest), p.secondProbeOnBaseline(longest))
 	}
 	return chosen
 }
@@ -201,16 +201,17 @@ func (f *trackedFailure) isMinor() bool {
 	return f.Sought.Rank == failure.Harmless || f.Sought.IsOdd() || seldomRepeats
 }
 
-// orderOfTry is the sort key of a failure's next repeat for the comparison, which takes needs. The
-// lowest key runs first.
-func orderOfTry(f *trackedFailure, needs time.Duration) []int {
-	t := &f.trial
+// orderOfTry is the sort key of a failure's next repeat for the comparison. The lowest key runs
+// first.
+func orderOfTry(f *trackedFailure, try *Task) []int {
+	t, needs := &f.trial, try.needs
 	return []int{
 		btoi(t.IsRegression()), // last, as further tries only confirm it
 		btoi(f.isMinor()),
 		btoi(needs >= quickRepeat),  // quick ones first, as they hardly delay the others
 		btoi(t.Baseline.Clean == 0), // then those that the baseline has missed, as most others are old
 		-int(t.Rank),                // and among these the most harmful
+		btoi(try.Excerpt),           // an excerpt that works is compared before another is sought
 		-t.Baseline.Clean,
 		-t.Here.Shown,
 		costClass(needs),
@@ -255,7 +256,11 @@ func (p *Plan) tryOf(f *trackedFailure) *Task {
 	if !f.canRepeat || !p.needsTries(f) {
 		return nil
 	}
-	here, onBaseline := f.trial.Here.Shown+f.trial.Here.Clean, f.trial.Baseline.Clean
+	if p.wantsExcerpt(f) {
+		return p.taskOfExcerpt(f)
+	}
+	here := (f.trial.Here.Shown + f.trial.Here.Clean) * f.baselineTriesPerOwn()
+	onBaseline := f.trial.Baseline.Clean
 	lead := 1
 	if f.Policy() == track.BySteps && f.trial.Here.Clean == 0 {
 		lead = 2 * track.RareAfter // steps that pass are quick, and those that fail wait for a deadline
@@ -269,6 +274,18 @@ func (p *Plan) tryOf(f *trackedFailure) *Task {
 		return p.taskOfTry(f, false)
 	}
 	return nil
+}
+
+// baselineTriesPerOwn is how many tries the baseline gets for each on the hunted build. A cluster
+// that stops takes minutes to be given up, so the baseline's tries may lower the doubt far sooner.
+func (f *trackedFailure) baselineTriesPerOwn() int {
+	const most = 4
+	for _, repeat := range slices.Backward(f.Repeats(f.example.Folder)) {
+		if f.Policy() == track.BySchedule && repeat.IsOnBaseline() && repeat.Took > 0 {
+			return min(max(int(f.example.Run.Took/repeat.Took), 1), most)
+		}
+	}
+	return 1
 }
 
 // mayTry reports whether a further try of a failure may begin on one of the two builds: none is

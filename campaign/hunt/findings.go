@@ -33,7 +33,7 @@ func outcomeOf(folder *results.Folder, r *checkers.Report) Outcome {
 	o.Observation = observe.Run(folder.Path(), run, r)
 	o.Judged.Checkers = nil // in a hunt, only repeats show that a failure is absent
 	faults := report.ReadFaults(folder.Path())
-	o.Judged.MissedMinimums, o.Judged.Faults = observe.MissedMinimums(r), confirmedKinds(faults)
+	o.Judged.MissedMinimums, o.Judged.Faults = observe.MissedMinimums(r), confirmedKinds(run, faults)
 	if o.isWhole && r.HarnessError == "" && !run.OnlySearches() {
 		o.Judged.Decided = observe.DecidedCheckers(r)
 	}
@@ -94,9 +94,12 @@ func isOfFormerRelease(f *checkers.Failure, r *checkers.Report, server *history.
 	return named > 0 && named == f.Violations && !f.Rank.IsGrave()
 }
 
-func confirmedKinds(faults []history.Fault) (kinds []string) {
+// confirmedKinds leaves out the restart of a cluster that has stopped serving. A better build never
+// gets that, and has still come as far.
+func confirmedKinds(run *history.Run, faults []history.Fault) (kinds []string) {
 	for _, f := range faults {
-		if f.Proven() && !slices.Contains(kinds, f.Kind) {
+		isRestart := run.Stopped != nil && f.ID == run.Stopped.Restart
+		if f.Proven() && !isRestart && !slices.Contains(kinds, f.Kind) {
 			kinds = append(kinds, f.Kind)
 		}
 	}

@@ -63,13 +63,15 @@ func (o *Outcome) isExample() bool {
 
 // hasExampleFor reports whether a kept run of the same build shows the same failure as a fresh
 // sighting, so that the fresh run need not be kept. A kept repeat follows an earlier build's run,
-// so it serves only for another repeat. An accepted run serves only for another accepted one.
+// so it serves only for another repeat. An accepted run serves only for another accepted one, and
+// a long run for no excerpt.
 func (p *Plan) hasExampleFor(fresh *track.Sighting) bool {
 	isRepeat := func(s *track.Sighting) bool { return s.Run.Source == string(repeatPart) }
 	serves := func(kept track.Sighting) bool {
 		onlyKeptIsRepeat := isRepeat(&kept) && !isRepeat(fresh)
 		onlyKeptIsAccepted := p.isAccepted(&kept) && !p.isAccepted(fresh)
-		if onlyKeptIsRepeat || onlyKeptIsAccepted {
+		onlyFreshIsShort := fresh.Run.IsExcerpt && !kept.Run.IsExcerpt
+		if onlyKeptIsRepeat || onlyKeptIsAccepted || onlyFreshIsShort {
 			return false
 		}
 		return kept.Run.Build == fresh.Run.Build && p.hasFolder(kept.Folder)

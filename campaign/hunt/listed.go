@@ -27,7 +27,7 @@ func (p *Plan) findings() (all []huntreport.Finding) {
 			all = append(all, found)
 		}
 	}
-	all = append(all, p.fixedChecks()...)
+	all = slices.Concat(all, p.fixedChecks(), p.withdrawnVersions())
 	for _, run := range p.stalls {
 		all = append(all, p.openStalls(run)...)
 	}
@@ -91,7 +91,11 @@ func (p *Plan) progressWords(f *trackedFailure) string {
 	return counted
 }
 
-const evidenceOfList = "the baseline's release has this known bug"
+// The evidence that comes from the list of Kafka's known bugs.
+const (
+	evidenceOfList     = "the baseline's release has this known bug"
+	evidenceOfLaterBug = "this known bug came after the baseline's release, and a run there was clean"
+)
 
 // evidenceWords tell the user why a failure counts as old, new or not compared, mostly by how often
 // each of the two builds has shown it.
@@ -99,6 +103,9 @@ func (p *Plan) evidenceWords(f *trackedFailure, here, onBaseline huntreport.RunC
 	t := &f.trial
 	if t.Comparison() == track.Old && onBaseline.Shown == 0 {
 		return evidenceOfList
+	}
+	if t.Comparison() == track.Regression && t.CameLater {
+		return evidenceOfLaterBug
 	}
 	const counts = "it has shown in %d of %s of this build, and in %d of %d of the baseline"
 	clauses := []string{fmt.Sprintf(counts, here.Shown, english.Plural(here.Of, "run"), onBaseline.Shown, onBaseline.Of)}

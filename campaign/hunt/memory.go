@@ -96,8 +96,10 @@ func (m *memory) entryOf(t *Task, o *Outcome) *track.Entry {
 		e.Files = m.ownFiles
 	}
 	if t.Repeat != nil {
-		e.IsComparison = t.Part == comparePart
-		e.Judged.Repeated = t.Repeat.Folder
+		e.IsComparison, e.IsExcerpt = t.Part == comparePart, t.Excerpt
+		if !t.Excerpt { // that is a run with a schedule of its own
+			e.Judged.Repeated = t.Repeat.Folder
+		}
 		if hasSteps(t.Repeat) {
 			e.Steps = t.Repeat.Name
 		}

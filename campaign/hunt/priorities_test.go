@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"soak/checkers"
+	"soak/history"
 	"soak/history/failure"
 	"soak/results/huntreport"
 	"soak/results/listing"
@@ -232,5 +233,27 @@ func TestNoStallIsRepeatedWhileAComparisonWaits(t *testing.T) {
 	alone := slices.IndexFunc(s.tasks, func(task *Task) bool { return task.Alone })
 	if random := slices.IndexFunc(s.tasks, func(task *Task) bool { return task.Part == randomPart }); alone < random {
 		t.Errorf("task %d repeats the stall, and task %d is the first random scenario", alone, random)
+	}
+}
+
+func TestOneCleanRunSettlesAKnownBugOfALaterRelease(t *testing.T) {
+	for name, c := range map[string]struct {
+		bug, baseline string
+		isSettled     bool
+	}{
+		"it came later":      {"KAFKA-20322", "4.1.2", true},
+		"it has no ticket":   {"evicted-locks", "4.1.2", false},
+		"a vendor's release": {"KAFKA-20322", "8.1.2-ccs", false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			stalled := failure.Finding{Name: failure.Name{ID: "txn-hanging", KnownBug: c.bug}, Checker: checkers.TxnHanging, Rank: failure.Hang}
+			s := withBaseline(t, bugsByPart{upgradePart: {stalled}}, nil)
+			s.baseline.release = history.Server{Software: "Kafka", Version: c.baseline}
+			s.wantComparisons(s.hunt(time.Hour), "violated: txn-hanging new")
+			const withItsProbe = 2
+			if n := s.tasksOf(comparePart); (n == withItsProbe) != c.isSettled {
+				t.Errorf("it had %d comparisons", n)
+			}
+		})
 	}
 }

@@ -20,7 +20,9 @@ import (
 
 // repeat looks once for a failure of a stored run, as `soak reproduce` does.
 func (s *Server) repeat(ctx context.Context, runs child.Runner, t Task, dir string) Outcome {
-	attempt := &repeatAttempt{sought: t.Repeat, isComparison: t.Part == comparePart}
+	attempt := &repeatAttempt{sought: t.Repeat, isComparison: t.Part == comparePart, onlyExcerpt: t.Excerpt}
+	attempt.renamed = *t.Repeat
+	attempt.renamed.Folder = "" // that is the stored run's
 	result, err := s.reproduceOnce(ctx, runs, attempt, filepath.Join(dir, filepath.Base(t.Repeat.Folder)))
 	if err != nil {
 		return without(listing.Inconclusive, err)
@@ -70,8 +72,10 @@ func (a *repeatAttempt) addAnswer(o *Outcome, result *reproduce.Result) {
 type repeatAttempt struct {
 	sought       *failure.Finding
 	isComparison bool
+	onlyExcerpt  bool
 	// renamed is the sought failure as the try has shown it, but under the sought name. How failures
-	// split varies with the seed, so the try may have given it another.
+	// split varies with the seed, so the try may have given it another. If the try has seen it
+	// only once, its report has no failure, and this stays the sought one.
 	renamed failure.Finding
 	// missed are the stored run's other failures that the try could have shown, and has not.
 	missed []failure.Name
@@ -92,7 +96,9 @@ func (s *Server) reproduceOnce(ctx context.Context, runs child.Runner, attempt *
 	if err != nil {
 		return nil, err
 	}
-	comparison := &reproduce.Comparison{Counts: attempt.keepIfSought, MayShrink: !attempt.isComparison, Adapt: s.adapt}
+	comparison := &reproduce.Comparison{
+		Counts: attempt.keepIfSought, MayShrink: !attempt.isComparison, OnlyExcerpt: attempt.onlyExcerpt, Adapt: s.adapt,
+	}
 	for _, other := range observe.Run(path, nil, report).Findings {
 		isUnderFaults := !hasSteps(&other) && !hasSteps(attempt.sought) // steps repeat only their own failure
 		if isUnderFaults && other.Name != attempt.sought.Name {

@@ -71,7 +71,9 @@ func (p *Plan) merged(shards []*huntreport.Result, lacking string) *huntreport.R
 		p.shardFindings = append(p.shardFindings, r.Findings()...)
 	}
 	if whole.Baseline != "" {
-		p.baseline = &baselineInfo{bugs: listedBugs(p.shardFindings)}
+		p.baseline = &baselineInfo{
+			bugs: listedBugs(p.shardFindings, evidenceOfList), laterBugs: listedBugs(p.shardFindings, evidenceOfLaterBug),
+		}
 	}
 	whole.Conclude(p.findings())
 	return whole
@@ -136,11 +138,11 @@ func acceptedByShards(listed []huntreport.Finding, found *failure.Finding) (owne
 	return owner
 }
 
-// listedBugs recovers the known bugs of the baseline's release from the shards' findings that were
-// excused as such. The merge cannot look them up, as it does not know that release.
-func listedBugs(listed []huntreport.Finding) (ids []string) {
+// listedBugs recovers the known bugs that the shards have compared by the list of Kafka's bugs, with
+// this evidence. A merge does not know the baseline's release.
+func listedBugs(listed []huntreport.Finding, evidence string) (ids []string) {
 	for _, f := range listed {
-		if f.Evidence == evidenceOfList {
+		if f.Evidence == evidence {
 			ids = append(ids, f.KnownBug)
 		}
 	}

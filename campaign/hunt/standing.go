@@ -28,7 +28,8 @@ func (p *Plan) failures() []*trackedFailure {
 	if p.tracked != nil {
 		return p.tracked
 	}
-	baseline := track.Baseline{Files: p.baselineFiles, Bugs: p.bugsOfBaseline()}
+	baseline := p.knownOfBaseline()
+	baseline.Files = p.baselineFiles
 	if !p.isBaselineProbed {
 		baseline.Files = "none" // no run has this digest, so none counts before the baseline's probe
 	}
@@ -82,9 +83,11 @@ func bestExampleFirst(a, b *trackedFailure) int {
 	return cmp.Or(
 		trueFirst(a.trial.IsRegression(), b.trial.IsRegression()), // a proof must not be lost
 		trueFirst(a.canRepeat, b.canRepeat),
-		trueFirst(wasKept(a), wasKept(b)),             // its repeats count even if its folder is gone by now
-		trueFirst(isUnaccepted(a), isUnaccepted(b)),   // it shows why the hunt fails
+		trueFirst(wasKept(a), wasKept(b)),           // its repeats count even if its folder is gone by now
+		trueFirst(isUnaccepted(a), isUnaccepted(b)), // it shows why the hunt fails
+		trueFirst(a.repeatsInExcerpt(), b.repeatsInExcerpt()),
 		cmp.Compare(a.trial.Doubt(), b.trial.Doubt()), // its repeats have come furthest
+		trueFirst(!a.example.Run.IsExcerpt, !b.example.Run.IsExcerpt),
 	)
 }
 
@@ -246,7 +249,7 @@ func (t *Task) looksFor(f *trackedFailure) bool {
 	switch {
 	case f.Policy() == track.ByProbe:
 		return t.kind() == probePart
-	case t.Repeat == nil || t.Repeat.Folder != f.example.Folder:
+	case t.Repeat == nil || t.Excerpt || t.Repeat.Folder != f.example.Folder:
 		return false
 	case f.Policy() == track.BySteps:
 		return t.Repeat.Name == f.Sought.Name

@@ -34,6 +34,8 @@ type Task struct {
 	// repeat.
 	Like       Part `json:"like,omitempty"`
 	OnBaseline bool `json:"on_baseline,omitempty"`
+	// Excerpt has a comparison look for its failure in a short part of the failed run.
+	Excerpt bool `json:"excerpt,omitempty"`
 	// Reduction is what a reduced run leaves out of the default run.
 	Reduction reduction `json:"reduction,omitzero"`
 
@@ -50,6 +52,9 @@ type Task struct {
 func (t *Task) schedule() string {
 	switch t.kind() {
 	case repeatPart:
+		if t.Excerpt {
+			return fmt.Sprintf("excerpt of %s for %s", t.Repeat.Folder, t.Repeat.Words())
+		}
 		return t.repeatedSchedule
 	case defaultPart, reducedPart, clientsPart, upgradePart, oldAgePart, randomPart, pointsPart:
 		return fmt.Sprintf("%s, seed %d, avoid %t, %s", t.kind(), t.Seed, t.Avoid, t.Reduction.words())
@@ -101,6 +106,9 @@ func (t *Task) comparisonWords() string {
 	}
 	if t.OnBaseline {
 		return what + " on the baseline"
+	}
+	if t.Excerpt {
+		return what + " in a shorter run"
 	}
 	return what + " again"
 }

@@ -18,11 +18,21 @@ type Comparison struct {
 	Counts func(f *checkers.Failure, r *checkers.Report, faults []history.Fault) bool
 	// MayShrink lets a try follow the shrunk scenario. That of one build may not suit another.
 	MayShrink bool
+	// OnlyExcerpt makes the try short: it has the whole load, but only the faults that came with the
+	// failure. A clean one proves nothing.
+	OnlyExcerpt bool
 	// Adapt changes the stored scenario for the build that is tried. It may be nil.
 	Adapt func(*scenario.Scenario)
 	// Beside are further failures of the stored run. A try of its whole schedule is judged for them
 	// too, as it takes minutes.
 	Beside []SiblingFailure
+}
+
+// needsWholeTry reports whether a try must go on after the first violation of a failure. That one
+// may lack the harm or the cause that counts, and later tries may follow an excerpt as it has run.
+func (c *Comparison) needsWholeTry(f *checkers.Failure) bool {
+	mayGetWorse := len(f.Checkers) > 1 || f.Harm == checkers.HarmLoss
+	return mayGetWorse || c.Beside != nil || c.OnlyExcerpt
 }
 
 // SiblingFailure is a failure of the stored run that a try is judged for beside its own.
@@ -42,13 +52,25 @@ func (c *Case) judgeSiblings(t judged, all []SiblingFailure) {
 			continue
 		}
 		other := &Case{run: c.run, report: c.report, faults: c.faults, failure: &failures[at]}
-		_, isWithoutFaults := c.stoppedBeforeFaults()
-		_, needsNoFault := other.stoppedBeforeFaults()
-		if other.notOffered(t) == "" && isWithoutFaults == needsNoFault {
+		if other.notOffered(t) == "" {
 			outcome, _ := other.judge(t, &Comparison{Counts: sibling.Counts})
 			sibling.Judged(outcome)
 		}
 	}
+}
+
+// isSeenOnce reports whether the steps of a try got the stored run's wrong response, which then did
+// not repeat. The stored run has confirmed that it is a bug, so once is enough to say that a build
+// has it. A search keeps no such sighting if a race or a lag of a correct server may explain it.
+func (c *Case) isSeenOnce(t judged) bool {
+	stored := c.finding()
+	if stored == nil || t.run.Search == nil {
+		return false
+	}
+	return slices.ContainsFunc(t.run.Search.Findings, func(f history.SearchFinding) bool {
+		isSame := f.Signature == stored.Signature && f.Harm == stored.Harm && f.Impact == stored.Impact
+		return isSame && f.Unconfirmed && !f.Starved
+	})
 }
 
 // mayHideInComparison reports whether another failure of a try may have kept the stored one from

@@ -98,29 +98,30 @@ func TestATryIsJudgedForTheOtherFailuresOfTheStoredRun(t *testing.T) {
 	}
 }
 
-func TestOnlyAStopBeforeAnyFaultIsComparedWithoutFaults(t *testing.T) {
-	stop := violated("progress", "stopped-serving")
-	stop.Violations[0].Time, stop.Violations[0].Facts.Stop = 5e9, new(checkers.StopFacts)
-	never, restart := history.Fault{ID: 1, Kind: "pause"}, history.Fault{ID: 2, Kind: "kill", Asked: 9e9}
+func TestAWrongResponseThatDoesNotRepeatStillShowsInAComparison(t *testing.T) {
+	stored := history.SearchFinding{Harm: "unguarded", Signature: "Produce:NONE", Impact: "failure"}
+	verdict := violated(checkers.Sequences, stored.Harm)
+	verdict.Violations[0].Facts.Sequence = &stored
+	report := &checkers.Report{Outcome: checkers.Violated, Verdicts: []checkers.Verdict{verdict}}
+	c := &Case{run: &history.Run{}, report: report, failure: &report.Failures()[0]}
 	for name, x := range map[string]struct {
-		faults []history.Fault
-		cause  *int
-		stops  bool
-		want   bool
+		change  func(*history.SearchFinding)
+		compare *Comparison
+		isShown bool
 	}{
-		"only the stopped cluster's restart": {[]history.Fault{never, restart}, nil, true, true},
-		"the restart has lost the records":   {[]history.Fault{never, restart}, &restart.ID, true, false},
-		"a planned fault has come":           {[]history.Fault{{ID: 1, Kind: "pause", Asked: 1}, restart}, nil, true, false},
-		"the cluster has not stopped":        {[]history.Fault{never}, nil, false, false},
+		"the same response":      {func(*history.SearchFinding) {}, anyNamesake, true},
+		"outside a comparison":   {func(*history.SearchFinding) {}, nil, false},
+		"another response":       {func(f *history.SearchFinding) { f.Signature = "Fetch:NONE" }, anyNamesake, false},
+		"less harm":              {func(f *history.SearchFinding) { f.Impact = "unknown" }, anyNamesake, false},
+		"a starved node gave it": {func(f *history.SearchFinding) { f.Starved = true }, anyNamesake, false},
 	} {
-		report := lossReport()
-		report.Verdicts[0].Violations[0].Faults, report.Verdicts[0].Violations[0].Facts.Cause = nil, x.cause
-		c := &Case{run: &history.Run{Schedule: &history.Schedule{Faults: 1}}, report: report, failure: &report.Failures()[0], faults: x.faults}
-		if x.stops {
-			report.Verdicts = append(report.Verdicts, stop)
-		}
-		if _, got := c.stoppedBeforeFaults(); got != x.want {
-			t.Errorf("%s: %t", name, got)
+		seen := stored
+		seen.Unconfirmed = true
+		x.change(&seen)
+		run := &history.Run{Search: &history.Search{Findings: []history.SearchFinding{seen}}}
+		got, _ := c.judge(judged{run: run, report: &checkers.Report{Outcome: checkers.Inconclusive, Sentence: "seen once"}}, x.compare)
+		if (got == Shown) != x.isShown {
+			t.Errorf("%s: %s", name, got)
 		}
 	}
 }

@@ -42,6 +42,9 @@ func (c *Case) judge(t judged, compare *Comparison) (Outcome, string) {
 		}
 		others = append(others, f.ID)
 	}
+	if compare != nil && c.isSeenOnce(t) {
+		return Shown, c.finding().Sentence
+	}
 	if slices.ContainsFunc(failures, func(f checkers.Failure) bool { return !c.isSought(t, &f) && mayHide(t, &f) }) {
 		return Other, strings.Join(others, ", ")
 	}

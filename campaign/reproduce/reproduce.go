@@ -11,7 +11,6 @@ import (
 
 	"soak/campaign/internal/excerpt"
 	"soak/chaos/scenario"
-	"soak/history"
 	"soak/internal/input/night"
 	"soak/internal/input/runfiles"
 	"soak/internal/input/runspec"
@@ -89,8 +88,8 @@ func (c *Case) choose(o Options) (choice, error) {
 		return choice{p, whole, "the run's scenario"}, err
 	}
 	p, err := c.executed()
-	if lasted, isEarly := c.stoppedBeforeFaults(); err == nil && isEarly && o.Compare != nil {
-		return choice{c.excerpts(p).WithoutFaults(2 * lasted), whole, "the run's load, without its faults"}, nil
+	if err == nil && o.Compare != nil && o.Compare.OnlyExcerpt {
+		return choice{c.excerpts(p).Likeliest(), window, "the faults that came with the failure"}, nil
 	}
 	if err == nil && !o.Whole && excerpt.Length(p) > longRun {
 		return choice{c.excerpts(p).Before(windowLength), window, "the last minutes before the failure"}, nil
@@ -99,25 +98,6 @@ func (c *Case) choose(o Options) (choice, error) {
 		return choice{p, window, "the round alone"}, err
 	}
 	return choice{p, whole, "the run's schedule"}, err
-}
-
-// stoppedBeforeFaults reports whether the cluster stopped serving before any planned fault,
-// and how long the load had run by then. A better build would spend minutes on the faults that this
-// one never got. A failure that came with the restart of the stopped cluster does need a fault.
-func (c *Case) stoppedBeforeFaults() (lasted time.Duration, isEarly bool) {
-	mayHaveCaused := func(f history.Fault) bool {
-		isPlanned := c.run.Schedule == nil || f.ID <= c.run.Schedule.Faults
-		return f.Asked != 0 && (isPlanned || c.cameWith(f))
-	}
-	if slices.ContainsFunc(c.faults, mayHaveCaused) {
-		return 0, false
-	}
-	for _, f := range c.report.Failures() {
-		if stop := f.Worst.Violation; stop != nil && stop.Facts.Stop != nil {
-			return time.Duration(stop.Time - c.run.Phase("start").End), true
-		}
-	}
-	return 0, false
 }
 
 func size(p *scenario.Scenario) string {
@@ -170,7 +150,7 @@ func (c *Case) Reproduce(ctx context.Context, o Options) (*Result, error) {
 		o.Compare.Adapt(chosen.plan)
 	}
 	if o.Compare != nil && chosen.key != whole {
-		o.Compare = &Comparison{Counts: o.Compare.Counts}
+		o.Compare = &Comparison{Counts: o.Compare.Counts, OnlyExcerpt: o.Compare.OnlyExcerpt}
 	}
 	checksum, err := c.prepare(ctx, chosen.plan, &o)
 	if err != nil {

@@ -142,8 +142,8 @@ func (c *Case) try(ctx context.Context, p *scenario.Scenario, seed uint64, o Opt
 	}
 	o.Runner.Out = c.file(again.Tries)
 	spec := c.specOf(p, seed)
-	if o.Compare != nil && (len(c.failure.Checkers) > 1 || c.failure.Harm == checkers.HarmLoss || o.Compare.Beside != nil) {
-		spec.FailOn = "" // its first violation may lack the harm or the cause that counts
+	if o.Compare != nil && o.Compare.needsWholeTry(c.failure) {
+		spec.FailOn = ""
 	}
 	made := o.Runner.Do(ctx, spec, expected, io.Discard)
 	_ = os.Remove(c.file(again.Tries, results.Latest)) // it would dangle once the try is moved

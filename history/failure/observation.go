@@ -34,6 +34,11 @@ type Scope struct {
 	Checks   map[string][]int16 `json:"checks,omitempty"`
 	Skipped  []string           `json:"skipped,omitempty"`
 	Declined []string           `json:"declined,omitempty"`
+	// Watched are the checks that have a result only if something is amiss.
+	Watched []string `json:"watched,omitempty"`
+	// OldestVersions has the oldest version of each request that the server offers, and that a
+	// supported client may need.
+	OldestVersions map[string]int16 `json:"oldest_versions,omitempty"`
 
 	// Repeated is the folder of the run that a repeat has followed. Reached are that run's failures
 	// whose situation it has reached. Lacking is what they need, and this build does not offer.
@@ -100,15 +105,15 @@ func (o *Observation) SaysBeside(failed *Observation, sought *Finding) Answer {
 	isAlike := failed.Judged.Schedule != "" && o.Judged.Schedule == failed.Judged.Schedule
 	isDecided := slices.Contains(o.Judged.Decided, sought.Checker)
 	mayBeHidden := slices.ContainsFunc(o.Findings, func(other Finding) bool { return other.mayInclude(sought) })
-	if isAlike && o.cameAsFarAs(failed) && isDecided && !mayBeHidden {
+	if isAlike && o.CameAsFarAs(failed) && isDecided && !mayBeHidden {
 		return Clean
 	}
 	return Unjudged
 }
 
-// cameAsFarAs reports whether a run has had each kind of fault that another had, has left out no
+// CameAsFarAs reports whether a run has had each kind of fault that another had, has left out no
 // further part, and has missed only the minimums that the other missed, by nearly as much.
-func (o *Observation) cameAsFarAs(other *Observation) bool {
+func (o *Observation) CameAsFarAs(other *Observation) bool {
 	for measure, count := range o.Judged.MissedMinimums {
 		otherCount, wasMissed := other.Judged.MissedMinimums[measure]
 		if !wasMissed || 10*count < 9*otherCount {
@@ -130,7 +135,7 @@ func (s *Scope) answerOfCheck(sought *Finding) Answer {
 	versions, wasMade := s.Checks[sought.Check()]
 	hasVersions := !sought.dependsOnVersion() || isSubset(sought.Versions, versions)
 	switch {
-	case wasMade && hasVersions:
+	case wasMade && hasVersions, slices.Contains(s.Watched, sought.Check()):
 		return Clean
 	case !s.IsProbe(), s.MayHaveSkipped(sought.Check()):
 		return Unjudged

@@ -68,6 +68,20 @@ func LeftBehind(server *history.Server) []Bug {
 	return slices.DeleteFunc(Of(&first), func(b Bug) bool { return b.protocol || b.arriving || b.in(&last) })
 }
 
+// After lists the bugs that came with a later release than a server's. It has only those with a
+// ticket, as nobody else has confirmed when the others began.
+func After(server *history.Server) []Bug {
+	own, isKnown := parseRelease(server.Version)
+	isKafka := server.MetadataLog || strings.EqualFold(server.Software, "Kafka")
+	if !isKnown || !isKafka {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(table), func(b Bug) bool {
+		mayBeBackported := own.String() != server.Version // to a vendor's release
+		return !strings.HasPrefix(b.ID, "KAFKA-") || !own.before(b.from) || mayBeBackported
+	})
+}
+
 func (b Bug) in(s *history.Server) bool {
 	if s == nil || !s.MetadataLog && (b.kraft || !strings.EqualFold(s.Software, "Kafka")) {
 		return false

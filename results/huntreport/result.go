@@ -108,8 +108,8 @@ type Part struct {
 	// EndedEarly counts the violated runs with a gap, as when their failure has kept them from their
 	// end.
 	EndedEarly int `json:"ended_early,omitempty"`
-	// WithOldGaps counts the runs whose only gaps are features that the baseline has broken too.
-	// BrokenOnBoth describes these features.
+	// WithOldGaps counts the runs whose only gaps are those that the baseline has too.
+	// BrokenOnBoth describes these gaps.
 	WithOldGaps  int      `json:"with_old_gaps,omitempty"`
 	BrokenOnBoth []string `json:"broken_on_both,omitempty"`
 

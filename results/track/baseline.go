@@ -23,6 +23,8 @@ const (
 type Baseline struct {
 	Files string   // see Entry.Files
 	Bugs  []string // the known bugs of its release
+	// LaterBugs are the known bugs that came only with a later release.
+	LaterBugs []string
 }
 
 // Trial is the evidence for one failure on the tested build and on the baseline.
@@ -36,6 +38,8 @@ type Trial struct {
 	Baseline Evidence
 	// IsListed says that it is a known bug of the baseline's release.
 	IsListed bool
+	// CameLater says that it is a known bug of a later release only. One clean repeat is then enough.
+	CameLater bool
 	// Lacking is what the failure needs, and the baseline does not offer.
 	Lacking string
 	// AllowedDoubt is the greatest Doubt at which it counts as a regression.
@@ -44,8 +48,11 @@ type Trial struct {
 
 // Doubt is the chance that the baseline has the failure too, at the tested build's rate, and that
 // its repeats were all clean by luck. It is 1 while no repeat has shown the failure, as there is no
-// rate then.
+// rate then. The list of known bugs, borne out by a clean repeat, leaves no doubt.
 func (t *Trial) Doubt() float64 {
+	if t.CameLater && t.Baseline.Clean > 0 {
+		return 0
+	}
 	if t.Here.Shown == 0 {
 		return 1
 	}
@@ -123,6 +130,7 @@ func (r *Record) Trial(example *Sighting, baseline Baseline, isAccepted func(*Si
 		Sightings:    len(failedHere),
 		Baseline:     Evidence{Shown: len(failedOnBaseline)},
 		IsListed:     slices.Contains(baseline.Bugs, r.Sought.KnownBug),
+		CameLater:    slices.Contains(baseline.LaterBugs, r.Sought.KnownBug),
 		AllowedDoubt: r.allowedDoubt(baselineSightings),
 	}
 	for _, repeat := range r.runsLike(example) {
@@ -209,16 +217,18 @@ func runsThatCover(sightings []Sighting, sought *failure.Finding) map[*Entry]boo
 }
 
 // countFlakyUnderFaults counts the distinct failures among these sightings that need a run under
-// faults to be repeated, and are not known to show in each such run.
+// faults to be repeated, and are not known to show in each run of some schedule.
 func (x *index) countFlakyUnderFaults(sightings []Sighting) (count int) {
-	isCounted := map[recordKey]bool{}
+	isConstant := map[recordKey]bool{}
 	for i := range sightings {
 		s := &sightings[i]
-		if key := keyOf(&s.Finding); PolicyOf(&s.Finding) == BySchedule && !isCounted[key] {
-			isCounted[key] = true
-			if !x.alwaysShows(s) {
-				count++
-			}
+		if key := keyOf(&s.Finding); PolicyOf(&s.Finding) == BySchedule && !isConstant[key] {
+			isConstant[key] = x.alwaysShows(s)
+		}
+	}
+	for _, constant := range isConstant {
+		if !constant {
+			count++
 		}
 	}
 	return count

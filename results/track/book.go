@@ -24,6 +24,8 @@ type Entry struct {
 	// IsComparison says that the run was made for the failure's rate. It may be only a part of the
 	// failed run, so it does not show that the failure is gone.
 	IsComparison bool
+	// IsExcerpt says that the run had only a short part of a failed run's schedule.
+	IsExcerpt bool
 	// Steps names the failure whose steps a repeat has sent. It is zero for any other run.
 	Steps failure.Name
 }

@@ -52,9 +52,15 @@ func (s *Source) Before(length time.Duration) *scenario.Scenario {
 	return s.cut(c.episodes, Frame{min(in.Lead, length), min(in.Tail, length)}, length/3)
 }
 
-// WithoutFaults has only the load, for at least this long.
-func (s *Source) WithoutFaults(length time.Duration) *scenario.Scenario {
-	return s.cut(nil, Frame{max(longLead, length).Round(time.Second), shortTail}, 0)
+// Likeliest has only the faults that the root violation names, and none if it came before the first.
+// It aims at twice the usual records, so that it has enough on a server that refuses some writers.
+func (s *Source) Likeliest() *scenario.Scenario {
+	root := s.clues[0]
+	p := s.cut(root.episodes, s.frame(root, longLead), gap)
+	if produce := &p.Workloads.Produce; s.outside && produce.Rate > 0 {
+		produce.Rate = max(produce.Rate, int(2*enoughRecords*time.Second/Length(p)))
+	}
+	return p
 }
 
 // window is the episodes from one to another, and those that the root violation names.

@@ -28,6 +28,13 @@ func Sent(request kmsg.Key, version, newest int16) bool {
 	return version >= min(oldestSent[request], newest)
 }
 
+// OldestNeeded is the oldest version of a request that a supported client may have as its newest.
+// A server that offers only later ones shuts such a client out. isSent is false if applications do
+// not send the request.
+func OldestNeeded(request kmsg.Key) (version int16, isSent bool) {
+	return oldestSent[request], handlers[request] != nil
+}
+
 // oldestServed are the first versions that Kafka 4 has kept, where that is not 0. Old clients, and
 // libraries with fixed versions such as kafka-go, send those below oldestSent.
 var oldestServed = map[kmsg.Key]int16{

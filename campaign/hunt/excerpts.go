@@ -1,0 +1,48 @@
+package hunt
+
+import (
+	"slices"
+	"time"
+
+	"soak/chaos/runloop"
+	"soak/results/track"
+)
+
+// A failure under faults needs six runs or more to be called new, and a hunt has no time for so many
+// whole ones. So it looks for the failure once in an excerpt, which has only the faults that came
+// with it. If the failure shows there, that run becomes its example, and both builds repeat only that.
+
+// excerptTakes is about how long an excerpt takes, with the start of its cluster and its final read.
+const excerptTakes = time.Minute
+
+// wantsExcerpt reports whether a failure's next try should be an excerpt. The baseline has the whole
+// run first, as that shows most of the run's failures to be old at once. A grave failure that came
+// before any fault does not wait for that.
+func (p *Plan) wantsExcerpt(f *trackedFailure) bool {
+	isLong := f.Policy() == track.BySchedule && !f.example.Run.IsExcerpt && f.repeatTakes() > 2*excerptTakes
+	baselineHadItsRun := f.trial.Baseline.Clean > 0 || p.repeatsToday(f, true).count() > 0
+	isItsExcerpt := func(t *Task) bool { return t.Excerpt && t.Repeat.Name == f.Sought.Name }
+	wasItsExcerpt := func(run *taskRun) bool { return isItsExcerpt(&run.Task) }
+	isDue := baselineHadItsRun || (f.Sought.Rank.IsGrave() && f.cameBeforeFaults())
+	return isLong && isDue && !slices.ContainsFunc(p.runs, wasItsExcerpt)
+}
+
+func (f *trackedFailure) cameBeforeFaults() bool {
+	signatures := f.example.Signatures
+	return len(signatures) > 0 && signatures[0].Place == runloop.PhaseSteady
+}
+
+// taskOfExcerpt is nil while any excerpt is under way, as that may show this failure too.
+func (p *Plan) taskOfExcerpt(f *trackedFailure) *Task {
+	if slices.ContainsFunc(p.underWay, func(t *Task) bool { return t.Excerpt }) {
+		return nil
+	}
+	return &Task{Part: comparePart, Like: repeatPart, Repeat: f.sought(), Excerpt: true, needs: excerptTakes, isMinor: f.isMinor()}
+}
+
+// repeatsInExcerpt reports whether the failure's example is an excerpt that is worth repeating. One
+// whose repeats never show the failure gives way to the whole run again.
+func (f *trackedFailure) repeatsInExcerpt() bool {
+	here := f.trial.Here
+	return f.example.Run.IsExcerpt && (here.Shown > 0 || here.Clean < track.RareAfter)
+}

@@ -1,0 +1,80 @@
+package hunt
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"soak/history"
+	"soak/history/failure"
+	"soak/results/track"
+)
+
+// countWholeRepeats counts the comparisons that took as long as a default run.
+func (s *fakeServer) countWholeRepeats() (count int) {
+	for _, task := range s.tasks {
+		count += btoi(task.Repeat != nil && s.lengthOf(task) > excerptTakes)
+	}
+	return count
+}
+
+func TestAFailureUnderFaultsIsComparedInAnExcerpt(t *testing.T) {
+	s := withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill")}}, nil)
+	s.wantComparisons(s.hunt(20*time.Minute), "violated: records-lost after kill new")
+	if n := s.countWholeRepeats(); n != 1 {
+		t.Errorf("the whole run was repeated %d times, want once, on the baseline", n)
+	}
+}
+
+func TestCleanExcerptsExcuseNothing(t *testing.T) {
+	for name, isMissed := range map[string]func(s *fakeServer, task *Task) bool{
+		"the excerpt lacks the failure": func(_ *fakeServer, task *Task) bool { return task.Excerpt },
+		"it shows there only once": func(s *fakeServer, task *Task) bool {
+			return task.Repeat != nil && !task.Excerpt && s.lengthOf(task) <= excerptTakes
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill")}}, nil)
+			s.change = func(task *Task, o *Outcome) {
+				if isMissed(s, task) {
+					miss(o)
+				}
+			}
+			s.wantComparisons(s.hunt(time.Hour), "violated: records-lost after kill new")
+			if n := s.countWholeRepeats(); n <= track.RareAfter {
+				t.Errorf("the whole run was repeated only %d times", n)
+			}
+		})
+	}
+}
+
+func TestALossBeforeAnyFaultNeedsNoWholeRepeat(t *testing.T) {
+	early := lossAfter("unknown")
+	early.Signatures = []failure.Signature{{Checker: early.Checker, Kind: "lost-tail", Place: "steady"}}
+	s := withBaseline(t, bugsByPart{defaultPart: {early}}, nil)
+	s.wantComparisons(s.hunt(20*time.Minute), "violated: records-lost for an unknown reason new")
+	if n := s.countWholeRepeats(); n != 0 {
+		t.Errorf("the whole run was repeated %d times", n)
+	}
+}
+
+func TestAQuickBaselineGetsMoreTriesThanABuildThatStops(t *testing.T) {
+	s := withBaseline(t, bugsByPart{defaultPart: {lossAfter("kill")}}, nil)
+	s.change = func(task *Task, o *Outcome) {
+		if task.Repeat != nil && task.OnBaseline {
+			o.Took = excerptTakes / 4
+		}
+	}
+	row := s.hunt(time.Hour).Failures[0]
+	if row.Comparison != track.Regression || row.OnBaseline.Of < 2*(row.Here.Of-2) {
+		t.Errorf("it is %s: %s", row.Comparison, row.Evidence)
+	}
+}
+
+func TestTheRestartOfAStoppedClusterIsNoFaultOfItsSchedule(t *testing.T) {
+	faults := []history.Fault{{ID: 1, Kind: "pause", Effective: 1}, {ID: 2, Kind: "kill", Effective: 2}}
+	stopped := &history.Run{Stopped: &history.StoppedServing{Restart: 2}}
+	if got := confirmedKinds(stopped, faults); !slices.Equal(got, []string{"pause"}) {
+		t.Errorf("its faults are %v", got)
+	}
+}

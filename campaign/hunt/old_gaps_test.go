@@ -1,0 +1,84 @@
+package hunt
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"soak/history/failure"
+	"soak/results/listing"
+)
+
+func TestOnlyAFeatureThatBothBuildsHaveBrokenIsNoGap(t *testing.T) {
+	broken := failure.Gap{What: "transactions do not work: INVALID_TXN_STATE", IsBrokenFeature: true}
+	otherError := failure.Gap{What: "transactions do not work: NOT_COORDINATOR", IsBrokenFeature: true}
+	unconfirmed := failure.Gap{What: "no fault was confirmed"}
+	for name, c := range map[string]struct {
+		here, onBaseline []failure.Gap
+		want             listing.Verdict
+	}{
+		"on both":              {[]failure.Gap{broken}, []failure.Gap{broken}, listing.Holds},
+		"only here":            {[]failure.Gap{broken}, nil, listing.Inconclusive},
+		"with another error":   {[]failure.Gap{broken}, []failure.Gap{otherError}, listing.Inconclusive},
+		"beside a further gap": {[]failure.Gap{broken, unconfirmed}, []failure.Gap{broken, unconfirmed}, listing.Inconclusive},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := withBaseline(t, nil, nil)
+			s.change = func(task *Task, o *Outcome) {
+				gaps := c.here
+				if task.OnBaseline {
+					gaps = c.onBaseline
+				}
+				if task.schedule() != "" && gaps != nil {
+					o.Gaps, o.Verdict = gaps, listing.Inconclusive
+				}
+			}
+			r := s.hunt(30 * time.Minute)
+			isNamed := strings.Contains(r.Sentence, "untested, as on the baseline: "+broken.What)
+			if r.Verdict != c.want || isNamed != (c.want == listing.Holds) {
+				t.Errorf("%s: %s", r.Verdict, r.Sentence)
+			}
+		})
+	}
+}
+
+func TestAGapThatAnOldFailureLeavesOnBothBuildsIsNoGap(t *testing.T) {
+	unread := failure.Gap{What: "keyed-logs: keyed-0 was not read to its end"}
+	further := failure.Gap{What: "acked-records: orders-0 was not read to its end"}
+	missesFaults := func(o *Outcome) { o.Judged.MissedMinimums = map[string]int64{"disturbances": 3} }
+	endsEarly := func(o *Outcome) { o.Gaps = append(o.Gaps, failure.Gap{What: "it ended early"}) }
+	nothing := func(*Outcome) {}
+	for name, c := range map[string]struct {
+		here, onBaseline func(*Outcome)
+		want             listing.Verdict
+	}{
+		"on both":                 {nothing, nothing, listing.Holds},
+		"only here":               {nothing, func(o *Outcome) { o.Gaps = nil }, listing.Inconclusive},
+		"of a further checker":    {func(o *Outcome) { o.Gaps = append(o.Gaps, further) }, nothing, listing.Inconclusive},
+		"both miss faults":        {missesFaults, missesFaults, listing.Inconclusive},
+		"both end early":          {endsEarly, endsEarly, listing.Inconclusive},
+		"the baseline is starved": {nothing, func(o *Outcome) { o.Starved = true }, listing.Inconclusive},
+		"it covers less here":     {func(o *Outcome) { o.Judged.MissedMinimums = map[string]int64{"failover": 0} }, nothing, listing.Inconclusive},
+	} {
+		t.Run(name, func(t *testing.T) {
+			old := bugsByPart{defaultPart: {lossAfter("kill")}}
+			s := withBaseline(t, old, old)
+			s.change = func(task *Task, o *Outcome) {
+				if !strings.HasPrefix(task.schedule(), string(defaultPart)) {
+					return
+				}
+				o.Gaps, o.Judged.Faults = []failure.Gap{unread}, []string{"kill"}
+				if task.OnBaseline {
+					c.onBaseline(o)
+				} else {
+					c.here(o)
+				}
+			}
+			r := s.hunt(20 * time.Minute)
+			isNamed := strings.Contains(r.Sentence, "untested, as on the baseline: a part of keyed-logs")
+			if r.Verdict != c.want || isNamed != (c.want == listing.Holds) {
+				t.Errorf("%s: %s", r.Verdict, r.Sentence)
+			}
+		})
+	}
+}
