@@ -202,7 +202,7 @@ func (p *prober) attempt(c check, version int16, try func(*trial) error) *findin
 			r.Facts.Object = t.sent.names()[0]
 		}
 		p.rate(&r, c.key, f.consequenceOf(shown.key, t.sent))
-		if !f.once {
+		if !f.once && !f.noGoTest {
 			r.testCase = testCase{f, t.sent}
 		}
 	}

@@ -31,6 +31,7 @@ type finding struct {
 	crashes  bool // the request was held back, as it has crashed a node
 	reported bool // that crash is the result of this check
 	once     bool // the check has worked when it was repeated alone
+	noGoTest bool // the steps of a Go test cannot show it
 
 	vanished    bool // the start of the log is gone, as after retention
 	otherOffset bool // OffsetFetch has answered, but not with the expected offset

@@ -337,8 +337,32 @@ func (p *prober) checkGroups(main *topic) {
 	})
 	p.each(check{area: Groups, name: "a heartbeat", key: kmsg.Heartbeat, kafka: "no error"}, func(t *trial) error { return t.heartbeat(m) })
 	p.checkProtocolType(m)
+	p.checkListed(m)
 	p.checkCommits(m)
 	p.checkLeaving(main, &joined)
+}
+
+// checkListed asks one broker after the other for its groups, as admin clients ask all of them.
+func (p *prober) checkListed(m *member) {
+	c := check{area: Groups, name: "the list of groups", key: kmsg.ListGroups, kafka: "the group's coordinator lists it"}
+	isOurs := func(g kmsg.ListGroupsResponseGroup) bool { return g.Group == m.name }
+	p.each(c, func(t *trial) error {
+		return t.poll(func() error {
+			for _, id := range t.brokerIDs() {
+				resp, err := ask[*kmsg.ListGroupsResponse](t, to(t.address(id)), request.ListGroups())
+				if err != nil || slices.ContainsFunc(resp.Groups, isOurs) {
+					return err
+				}
+			}
+			// A group without members may be gone. The evidence stays this trial's last exchange.
+			if err := t.begin(check{}, anyVersion).heartbeat(m); err != nil {
+				return untested("the member has not stayed in its group: %v", err).after(kmsg.Heartbeat)
+			}
+			f := passing("no broker lists a group that has a member").inField(kmsg.ListGroups, "Groups", clientharm.Missing)
+			f.noGoTest = true // it would ask only one broker
+			return f
+		})
+	})
 }
 
 func (p *prober) checkCommits(m *member) {

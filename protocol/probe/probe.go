@@ -286,6 +286,7 @@ func (p *prober) checkAll() error {
 	p.checkAutoCreated(auto)
 	p.checkSeveralTopics()
 	p.checkRecreation()
+	p.checkConcurrentTopics()
 	p.checkMissingPartition(main)
 	p.checkLiveMember(main)
 	return nil

@@ -278,9 +278,22 @@ func (p *prober) checkCreationAndDeletion(main *topic) {
 
 // deleteAndAwait deletes a topic, and waits until Metadata no longer lists it.
 func (t *trial) deleteAndAwait(name string) error {
-	if err := t.delete(name); err != nil && !(t.retried && has(err, kerr.UnknownTopicOrPartition)) {
+	if err := t.deleteOnce(name); err != nil {
 		return err
 	}
+	return t.awaitUnlisted(name)
+}
+
+// deleteOnce accepts that a retry finds the topic deleted by its first attempt.
+func (t *trial) deleteOnce(name string) error {
+	err := t.delete(name)
+	if t.retried && has(err, kerr.UnknownTopicOrPartition) {
+		return nil
+	}
+	return err
+}
+
+func (t *trial) awaitUnlisted(name string) error {
 	return t.poll(func() error {
 		described, err := t.lookUp(name)
 		if described != nil {

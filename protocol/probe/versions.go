@@ -18,7 +18,7 @@ import (
 // tested are the requests that the checks send.
 var tested = []kmsg.Key{
 	kmsg.ApiVersions, kmsg.Metadata, kmsg.CreateTopics, kmsg.Produce, kmsg.Fetch, kmsg.ListOffsets, kmsg.InitProducerID,
-	kmsg.FindCoordinator, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.LeaveGroup, kmsg.DeleteGroups,
+	kmsg.FindCoordinator, kmsg.JoinGroup, kmsg.SyncGroup, kmsg.Heartbeat, kmsg.OffsetCommit, kmsg.OffsetFetch, kmsg.LeaveGroup, kmsg.DeleteGroups, kmsg.ListGroups,
 	kmsg.AddPartitionsToTxn, kmsg.AddOffsetsToTxn, kmsg.TxnOffsetCommit, kmsg.EndTxn, kmsg.DeleteTopics,
 }
 
