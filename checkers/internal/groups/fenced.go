@@ -48,14 +48,14 @@ type membersFenced struct {
 	waiting []*history.Operation            // commits, until all earlier answers are recorded
 	stale   int64
 
-	stored     withOffsets
+	beginnings beginnings
 	firstJoins map[groupMember]*history.Operation // only while the group may begin anew
 }
 
 type groupMember struct{ group, member string }
 
 func newMembersFenced(b judge.Base) judge.Checker {
-	return &membersFenced{Base: b, synced: map[string][]*history.Operation{}, stored: withOffsets{}, firstJoins: map[groupMember]*history.Operation{}}
+	return &membersFenced{Base: b, synced: map[string][]*history.Operation{}, beginnings: newBeginnings(), firstJoins: map[groupMember]*history.Operation{}}
 }
 
 func (c *membersFenced) Operation(op *history.Operation) {
@@ -65,7 +65,7 @@ func (c *membersFenced) Operation(op *history.Operation) {
 		}
 		return
 	}
-	c.stored.note(op)
+	c.beginnings.note(c.Shared, op)
 	switch p := op.Payload().(type) {
 	case *history.GroupRequestOp:
 		if p.Request == history.RequestJoinGroup && op.Outcome == history.OK {
@@ -89,7 +89,7 @@ func (c *membersFenced) joined(op *history.Operation, p *history.GroupRequestOp)
 		return
 	}
 	who := groupMember{p.Group, p.Member}
-	if _, hasOffsets := c.stored[p.Group]; !hasOffsets && c.firstJoins[who] == nil {
+	if !c.beginnings.isSettled(p.Group) && c.firstJoins[who] == nil {
 		c.firstJoins[who] = op
 	}
 }
@@ -97,7 +97,7 @@ func (c *membersFenced) joined(op *history.Operation, p *history.GroupRequestOp)
 // beganAnew reports whether a member may be of a new group, and the sync of the former one.
 func (c *membersFenced) beganAnew(m history.Membership, sync *history.Operation) bool {
 	join := c.firstJoins[groupMember{m.Group, m.Member}]
-	return join != nil && join.Payload().(*history.GroupRequestOp).Generation <= m.Generation && c.stored.mayBeNew(c.Traits(), m.Group, sync, join)
+	return join != nil && joinedGeneration(join) <= m.Generation && c.beginnings.mayBeNew(c.Traits(), m.Group, sync, join)
 }
 
 // fencing returns the sync of a newer generation that came before a commit, or nil. It prefers one

@@ -33,7 +33,7 @@ var OneOwner = &judge.Entry{
 type oneOwner struct {
 	judge.Base
 	groups     map[string]map[int32]*groupGeneration
-	stored     withOffsets
+	beginnings beginnings
 	rebalances judge.Rebalances
 	checked    int64
 	contested  bool // some generation had two members
@@ -58,11 +58,11 @@ func identityOf(m history.Membership) memberIdentity {
 }
 
 func newOneOwner(b judge.Base) judge.Checker {
-	return &oneOwner{Base: b, stored: withOffsets{}, groups: map[string]map[int32]*groupGeneration{}}
+	return &oneOwner{Base: b, beginnings: newBeginnings(), groups: map[string]map[int32]*groupGeneration{}}
 }
 
 func (c *oneOwner) Operation(op *history.Operation) {
-	c.stored.note(op)
+	c.beginnings.note(c.Shared, op)
 	a, ok := op.Payload().(*history.AssignmentOp)
 	if !ok || op.Outcome != history.OK {
 		return
@@ -76,7 +76,7 @@ func (c *oneOwner) Operation(op *history.Operation) {
 		case first == nil:
 			g.owners[p] = op
 		case identityOf(first.Payload().(*history.AssignmentOp).Membership) != who && !g.violated:
-			anew := c.stored.mayBeNew(c.Traits(), a.Group, first, op)
+			anew := c.beginnings.mayBeNew(c.Traits(), a.Group, first, op)
 			if c.twoOwners(first, op, p, anew); anew {
 				delete(c.groups, a.Group)
 				g = c.generation(a, op.Complete)
