@@ -69,12 +69,17 @@ func (c *progress) judgeStop() {
 	c.Suspect(found.Plead(c.lostLogs(stop.Ended)...).Plead(c.stalledThrough(calm)...))
 }
 
-// heldUpBy are the waits of a stopped function that took half of a time or more.
+// heldUpBy are the waits of a stopped function that took half of a time or more. Work that has
+// never made progress has not stopped, so it stands for the function only if there is no other.
 func (c *progress) heldUpBy(f history.Function, calm judge.Window) (held []wait) {
 	for _, w := range c.work.all() {
 		if !w.lane.narrow && w.lane.work.function == f && 2*w.Within(calm).Length() >= calm.Length() {
 			held = append(held, w)
 		}
+	}
+	neverBegan := func(w wait) bool { return w.after == 0 }
+	if stopped := slices.DeleteFunc(slices.Clone(held), neverBegan); len(stopped) > 0 {
+		return stopped
 	}
 	return held
 }

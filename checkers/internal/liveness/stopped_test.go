@@ -146,3 +146,36 @@ func TestStarvationExplainsNoConstantError(t *testing.T) {
 		}
 	}
 }
+
+// Joins are refused from second 30 on, as some were all along. A few connections close meanwhile,
+// and the commits of another group have never worked.
+func TestAStopNamesNeitherAStrayErrorNorWorkThatNeverBegan(t *testing.T) {
+	s := refusingJoins(80, 30, 81)
+	fail := func(second float64, group string, request history.Request, code int16, text string) {
+		attempt, member := history.Attempt{Request: request, Code: code}, history.Membership{Group: group}
+		tagged := history.Tag(&history.GroupRequestOp{Attempt: attempt, Membership: member})
+		if request == history.RequestOffsetCommit {
+			tagged = history.Tag(&history.OffsetCommitOp{Attempt: attempt, Membership: member})
+		}
+		s.Op(history.Operation{Client: "other", Node: 2, Invoke: s.at(second), Complete: s.at(second + 0.01), Outcome: history.Failed, Error: text, Tagged: tagged})
+	}
+	for second := 0.1; second < 80; second++ {
+		fail(second, "g", history.RequestJoinGroup, 27, "REBALANCE_IN_PROGRESS (27)")
+		fail(second, "never", history.RequestOffsetCommit, 25, "UNKNOWN_MEMBER_ID (25)")
+	}
+	for _, second := range []float64{50, 60, 70} {
+		fail(second, "g", history.RequestJoinGroup, 0, "the connection closed without an answer")
+	}
+	slices.SortStableFunc(s.Ops, func(a, b *history.Operation) int { return cmp.Compare(a.Complete, b.Complete) })
+	s.Run.Stopped = &history.StoppedServing{
+		Stopped: []history.Function{history.FunctionGroups}, Ended: s.at(30), From: s.at(30), Confirmed: s.at(75), Bound: 45e9,
+	}
+	v := s.Verdict(Progress)
+	at := slices.IndexFunc(v.Violations, func(x judge.Violation) bool { return x.Kind == judge.KindStopped })
+	if at < 0 {
+		t.Fatalf("%s: %s", v.Outcome, v.Reason)
+	}
+	if got := v.Violations[at].Sentence; !strings.HasSuffix(got, "JoinGroup got REBALANCE_IN_PROGRESS at once, for group g") {
+		t.Errorf("the sentence is %q", got)
+	}
+}

@@ -52,10 +52,15 @@ type wait struct {
 	pace        judge.Pace
 
 	// An old error came already while the lane made progress, so it did not stop the lane. Such
-	// errors stand for the wait only if it has no others.
+	// errors stand for the wait only if it has no others, or only stray ones.
 	oldRefusal *history.Operation
 	oldPace    judge.Pace
+	newFailing int64 // how long requests with other errors took; each counts for a second or more
 }
+
+// hasOnlyStrayErrors reports whether the errors that began with the wait are too few to explain it,
+// as when a member that is killed loses its connection.
+func (w *wait) hasOnlyStrayErrors() bool { return 4*w.newFailing < w.Length() }
 
 // waits follows all lanes through the history. It keeps only the waits that may miss a bound.
 type waits struct {
@@ -84,6 +89,8 @@ func (ws *waits) try(l *lane, op *history.Operation, during judge.Window) {
 	pace, refusal := &w.pace, &w.refusal
 	if op.Error != "" && l.errors.Add(judge.ErrorCodeOf(op), during.From, during.To).Predates(l.served) {
 		pace, refusal = &w.oldPace, &w.oldRefusal
+	} else if op.Error != "" {
+		w.newFailing += max(during.Length(), judge.NanosOfSecond)
 	}
 	if op.Outcome != history.OK || op.Complete-op.Invoke >= slowSuccess {
 		pace.Add(op)
@@ -148,7 +155,7 @@ func (ws *waits) attempt(l *lane, op *history.Operation, during judge.Window, pr
 func (ws *waits) end(l *lane) {
 	w := l.open
 	w.From = max(w.From, w.after)
-	if w.refusal == nil && w.oldRefusal != nil {
+	if w.oldRefusal != nil && (w.refusal == nil || w.hasOnlyStrayErrors()) {
 		w.refusal, w.pace = w.oldRefusal, w.oldPace
 	}
 	l.open = wait{tries: w.tries[:0], nodes: w.nodes[:0]}
