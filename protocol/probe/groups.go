@@ -342,14 +342,19 @@ func (p *prober) checkGroups(main *topic) {
 	p.checkLeaving(main, &joined)
 }
 
-// checkListed asks one broker after the other for its groups, as admin clients ask all of them.
+// checkListed asks the coordinator first. Any other broker may list the group instead, as admin
+// clients ask all of them.
 func (p *prober) checkListed(m *member) {
 	c := check{area: Groups, name: "the list of groups", key: kmsg.ListGroups, kafka: "the group's coordinator lists it"}
 	isOurs := func(g kmsg.ListGroupsResponseGroup) bool { return g.Group == m.name }
 	p.each(c, func(t *trial) error {
+		brokers := []route{m.route}
+		for _, id := range t.brokerIDs() {
+			brokers = append(brokers, to(t.address(id)))
+		}
 		return t.poll(func() error {
-			for _, id := range t.brokerIDs() {
-				resp, err := ask[*kmsg.ListGroupsResponse](t, to(t.address(id)), request.ListGroups())
+			for _, broker := range brokers {
+				resp, err := ask[*kmsg.ListGroupsResponse](t, broker, request.ListGroups())
 				if err != nil || slices.ContainsFunc(resp.Groups, isOurs) {
 					return err
 				}
