@@ -55,7 +55,8 @@ type featureTrial struct {
 
 // needsNoGuard reports whether a scenario keeps its optional transactions on a server whose
 // protocol lets a fault tear them. One that avoids known bugs has no such fault. A stored schedule
-// has only what ran, and its repeat must have the same load, or no failure of a transaction repeats.
+// has only what ran, and its repeat must have the same load, or no failure of a transaction
+// repeats.
 func needsNoGuard(plan *scenario.Scenario) bool {
 	isStoredSchedule := plan.Server != ""
 	return plan.AvoidKnownBugs || isStoredSchedule

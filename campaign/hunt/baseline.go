@@ -60,8 +60,8 @@ func (s *Server) baselineInfo() *baselineInfo {
 }
 
 // knownOfBaseline says which known bugs the baseline's release has, and which came later. If its
-// version was not given, it comes from the first run that reports one, on the baseline or on a build
-// with the same files.
+// version was not given, it comes from the first run that reports one, on the baseline or on a
+// build with the same files.
 func (p *Plan) knownOfBaseline() (known track.Baseline) {
 	if p.baseline == nil {
 		return known

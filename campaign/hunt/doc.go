@@ -24,8 +24,8 @@
 // Files: parts.go (the table of parts), task.go (what the halves exchange); server.go, baseline.go,
 // runs.go, probe.go, reproduce.go, families.go and findings.go (one run); plan.go (the journal),
 // older.go (that of older releases), memory.go (its observations), standing.go (one failure in this
-// hunt), stalls.go, old_gaps.go, forget.go, folders.go; choose.go, repeats.go and comparisons.go (what comes
-// next), excerpts.go (a shorter run to compare), weights.go (each part's time), reduction.go (a run around a failure), progress.go (what a
-// part has done), refusals.go; withdrawn.go, listed.go and result.go (the result); local.go (Run), shards.go
-// (Merge).
+// hunt), stalls.go, old_gaps.go, forget.go, folders.go; choose.go, repeats.go and comparisons.go
+// (what comes next), excerpts.go (a shorter run to compare), weights.go (each part's time),
+// reduction.go (a run around a failure), progress.go (what a part has done), refusals.go;
+// withdrawn.go, listed.go and result.go (the result); local.go (Run), shards.go (Merge).
 package hunt

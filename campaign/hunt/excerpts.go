@@ -8,16 +8,18 @@ import (
 	"soak/results/track"
 )
 
-// A failure under faults needs six runs or more to be called new, and a hunt has no time for so many
-// whole ones. So it looks for the failure once in an excerpt, which has only the faults that came
-// with it. If the failure shows there, that run becomes its example, and both builds repeat only that.
+// A failure under faults needs six runs or more to be called new, and a hunt has no time for so
+// many whole ones. So it looks for the failure once in an excerpt, which has only the faults that
+// came with it. If the failure shows there, that run becomes its example, and both builds repeat
+// only that.
 
-// excerptTakes is about how long an excerpt takes, with the start of its cluster and its final read.
+// excerptTakes is about how long an excerpt takes, with the start of its cluster and its final
+// read.
 const excerptTakes = time.Minute
 
-// wantsExcerpt reports whether a failure's next try should be an excerpt. The baseline has the whole
-// run first, as that shows most of the run's failures to be old at once. A grave failure that came
-// before any fault does not wait for that.
+// wantsExcerpt reports whether a failure's next try should be an excerpt. The baseline has the
+// whole run first, as that shows most of the run's failures to be old at once. A grave failure that
+// came before any fault does not wait for that.
 func (p *Plan) wantsExcerpt(f *trackedFailure) bool {
 	isLong := f.Policy() == track.BySchedule && !f.example.Run.IsExcerpt && f.repeatTakes() > 2*excerptTakes
 	baselineHadItsRun := f.trial.Baseline.Clean > 0 || p.repeatsToday(f, true).count() > 0

@@ -30,8 +30,8 @@ func checkersOf(gap failure.Gap) string {
 	return checkers
 }
 
-// mayHaveOnlyOldGaps reports whether the server's own bugs may explain all gaps of a run. That needs
-// a run that had all its faults and came to its end, on a machine that was not starved.
+// mayHaveOnlyOldGaps reports whether the server's own bugs may explain all gaps of a run. That
+// needs a run that had all its faults and came to its end, on a machine that was not starved.
 func (o *Outcome) mayHaveOnlyOldGaps() bool {
 	_, missedFaults := o.Judged.MissedMinimums["disturbances"]
 	hadItsFaults := len(o.Judged.Faults) > 0 && !missedFaults

@@ -138,8 +138,8 @@ func acceptedByShards(listed []huntreport.Finding, found *failure.Finding) (owne
 	return owner
 }
 
-// listedBugs recovers the known bugs that the shards have compared by the list of Kafka's bugs, with
-// this evidence. A merge does not know the baseline's release.
+// listedBugs recovers the known bugs that the shards have compared by the list of Kafka's bugs,
+// with this evidence. A merge does not know the baseline's release.
 func listedBugs(listed []huntreport.Finding, evidence string) (ids []string) {
 	for _, f := range listed {
 		if f.Evidence == evidence {

@@ -46,7 +46,8 @@ func (r *Report) Observe() failure.Observation {
 	return o
 }
 
-// oldestVersions leaves out the versions that no supported client needs, so a server may drop those.
+// oldestVersions leaves out the versions that no supported client needs, so a server may drop
+// those.
 func (r *Report) oldestVersions() map[string]int16 {
 	oldest := map[string]int16{}
 	for key := range kmsg.Key(kmsg.MaxKey + 1) {

@@ -52,8 +52,9 @@ func (s *Source) Before(length time.Duration) *scenario.Scenario {
 	return s.cut(c.episodes, Frame{min(in.Lead, length), min(in.Tail, length)}, length/3)
 }
 
-// Likeliest has only the faults that the root violation names, and none if it came before the first.
-// It aims at twice the usual records, so that it has enough on a server that refuses some writers.
+// Likeliest has only the faults that the root violation names, and none if it came before the
+// first. It aims at twice the usual records, so that it has enough on a server that refuses some
+// writers.
 func (s *Source) Likeliest() *scenario.Scenario {
 	root := s.clues[0]
 	p := s.cut(root.episodes, s.frame(root, longLead), gap)
