@@ -64,7 +64,7 @@ func (t *trial) repeatsAlone(try func(*trial) error, first *finding) bool {
 
 // nodeHangs ends the checks as a crash does, if the node responds to none of them any more.
 func (p *prober) nodeHangs(addr string) bool {
-	hangs := p.watchesForHangs && found(p.askAnything(addr)).silent
+	hangs := p.watchesForHangs && (found(p.askAnything(addr)).silent || p.changesHang())
 	suspects := p.flights.atSilence.Swap(nil)
 	if hangs {
 		p.stop(&crash{addr: addr, inFlight: *suspects, hangs: true})
@@ -78,6 +78,17 @@ func (p *prober) askAnything(addr string) error {
 	t := p.begin(check{}, anyVersion)
 	_, err := t.send(addr, t.lookUpRequest(p.missingTopic()))
 	return err
+}
+
+// changesHang reports whether a topic can no longer be created, although that has worked. A node
+// in a deadlock may still serve Metadata from its cache. Only nodes that can be replaced are asked.
+func (p *prober) changesHang() bool {
+	if p.Nodes == nil || p.autoOnly || !p.works("create-topic") {
+		return false
+	}
+	t := p.begin(check{}, anyVersion)
+	_, err := t.create(t.newTopicName(), nil)
+	return found(err).silent
 }
 
 // run gives the trial connections of its own, so that no late response reaches another check.
