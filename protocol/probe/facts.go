@@ -68,6 +68,9 @@ func (f *finding) due() int16 {
 
 func (c *crash) facts() failure.Facts {
 	facts := failure.Facts{Title: "A node ends during the probe", Place: logbug.PlaceIn(c.log)}
+	if c.hangs {
+		facts.Title = "A node stops responding during the probe"
+	}
 	if f := c.culprit; f != nil {
 		facts.Request, facts.Sent = f.key.Name(), f.request
 		facts.Title = facts.Request + " " + c.effect()
