@@ -54,12 +54,11 @@ type featureTrial struct {
 }
 
 // needsNoGuard reports whether a scenario keeps its optional transactions on a server whose
-// protocol lets a fault tear them. One that avoids known bugs has no such fault. A stored schedule
-// has only what ran, and its repeat must have the same load, or no failure of a transaction
-// repeats.
+// protocol lets a fault tear them. One that avoids known bugs has no such fault. The stored
+// schedule of one that adapts has only what ran, and its repeat needs the same load.
 func needsNoGuard(plan *scenario.Scenario) bool {
-	isStoredSchedule := plan.Server != ""
-	return plan.AvoidKnownBugs || isStoredSchedule
+	hasOnlyWhatRan := plan.Server != "" && plan.Adapt
+	return plan.AvoidKnownBugs || hasOnlyWhatRan
 }
 
 // admit returns a *coordinator.Refusal if the workloads cannot run on the server.

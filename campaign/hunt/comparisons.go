@@ -280,6 +280,9 @@ func (p *Plan) tryOf(f *trackedFailure) *Task {
 // that stops takes minutes to be given up, so the baseline's tries may lower the doubt far sooner.
 func (f *trackedFailure) baselineTriesPerOwn() int {
 	const most = 4
+	if f.trial.Here.Shown == 0 { // no try of the baseline lowers the doubt yet
+		return 1
+	}
 	for _, repeat := range slices.Backward(f.Repeats(f.example.Folder)) {
 		if f.Policy() == track.BySchedule && repeat.IsOnBaseline() && repeat.Took > 0 {
 			return min(max(int(f.example.Run.Took/repeat.Took), 1), most)
@@ -294,7 +297,7 @@ func (p *Plan) mayTry(f *trackedFailure, onBaseline bool) bool {
 	isTaken := slices.ContainsFunc(p.underWay, func(t *Task) bool {
 		isDefaultRun := t.Like == defaultPart // it may show any failure under faults
 		hasItsSchedule := t.schedule() != "" && t.schedule() == f.example.Run.Judged.Schedule
-		mayShowIt := t.looksFor(f) || (isDefaultRun && f.Policy() == track.BySchedule)
+		mayShowIt := t.looksFor(f) || t.makesCheckOf(f) || (isDefaultRun && f.Policy() == track.BySchedule)
 		countsForIt := hasItsSchedule || (t.Part == comparePart && mayShowIt)
 		return t.OnBaseline == onBaseline && countsForIt
 	})
@@ -322,7 +325,10 @@ func (p *Plan) mostTriesOf(f *trackedFailure) int {
 func (p *Plan) taskOfTry(f *trackedFailure, onBaseline bool) *Task {
 	t := &Task{Part: comparePart, OnBaseline: onBaseline, isMinor: f.isMinor()}
 	if f.Policy() == track.ByProbe {
-		t.Like, t.Seed, t.needs = probePart, 1, p.part(probePart).usual
+		t.Like, t.Seed, t.needs = probePart, 1, p.part(probePart).needs()
+		if p.maySpareOtherChecks(f, onBaseline) {
+			t.Checks, t.needs = p.suspectChecks(onBaseline), p.part(probePart).usual
+		}
 		return t
 	}
 	t.Like, t.Repeat, t.needs = repeatPart, f.sought(), f.repeatTakes()

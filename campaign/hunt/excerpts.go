@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"soak/chaos/runloop"
+	"soak/protocol/probe"
 	"soak/results/track"
 )
 
@@ -21,7 +22,8 @@ const excerptTakes = time.Minute
 // whole run first, as that shows most of the run's failures to be old at once. A grave failure that
 // came before any fault does not wait for that.
 func (p *Plan) wantsExcerpt(f *trackedFailure) bool {
-	isLong := f.Policy() == track.BySchedule && !f.example.Run.IsExcerpt && f.repeatTakes() > 2*excerptTakes
+	canBeCut := f.Policy() == track.BySchedule && !f.example.Run.IsExcerpt && f.example.Run.Source != string(nightPart)
+	isLong := canBeCut && f.repeatTakes() > 2*excerptTakes
 	baselineHadItsRun := f.trial.Baseline.Clean > 0 || p.repeatsToday(f, true).count() > 0
 	isItsExcerpt := func(t *Task) bool { return t.Excerpt && t.Repeat.Name == f.Sought.Name }
 	wasItsExcerpt := func(run *taskRun) bool { return isItsExcerpt(&run.Task) }
@@ -40,6 +42,39 @@ func (p *Plan) taskOfExcerpt(f *trackedFailure) *Task {
 		return nil
 	}
 	return &Task{Part: comparePart, Like: repeatPart, Repeat: f.sought(), Excerpt: true, needs: excerptTakes, isMinor: f.isMinor()}
+}
+
+// makesCheckOf reports whether a task is a probe of some checks, among them the failure's.
+func (t *Task) makesCheckOf(f *trackedFailure) bool {
+	return slices.Contains(t.Checks, f.Sought.Check())
+}
+
+// maySpareOtherChecks reports whether a wrong result of the probe may be repeated without the other
+// checks, whose old failures may take minutes. The hunted build tries that once, and both builds go
+// on so only if it shows there.
+func (p *Plan) maySpareOtherChecks(f *trackedFailure, onBaseline bool) bool {
+	tries := 0
+	for _, run := range p.runs {
+		tries += btoi(run.Task.OnBaseline == onBaseline && run.Task.makesCheckOf(f))
+	}
+	if f.ShowsInExcerptOn(p.series.Build) {
+		judged := f.trial.Here.Shown + f.trial.Here.Clean
+		if onBaseline {
+			judged = f.trial.Baseline.Clean
+		}
+		return tries < min(judged+mostUnjudged, mostTries)
+	}
+	return !onBaseline && tries == 0 && probe.RunsAlone(f.Sought.Check())
+}
+
+// suspectChecks lists the checks that one short probe repeats together.
+func (p *Plan) suspectChecks(onBaseline bool) (checks []string) {
+	for _, f := range p.failures() {
+		if f.Policy() == track.ByProbe && p.needsTries(f) && p.maySpareOtherChecks(f, onBaseline) {
+			checks = append(checks, f.Sought.Check())
+		}
+	}
+	return slices.Compact(slices.Sorted(slices.Values(checks)))
 }
 
 // repeatsInExcerpt reports whether the failure's example is an excerpt that is worth repeating. One

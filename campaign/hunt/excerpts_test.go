@@ -78,3 +78,23 @@ func TestTheRestartOfAStoppedClusterIsNoFaultOfItsSchedule(t *testing.T) {
 		t.Errorf("its faults are %v", got)
 	}
 }
+
+func TestACheckIsComparedAloneOnlyIfItFailsAlone(t *testing.T) {
+	for failsAlone, mostWholeProbes := range map[bool]int{true: 1, false: 2 * mostTries} {
+		s := withBaseline(t, bugsByPart{probePart: {wrongFetch}}, nil)
+		wholeProbes, aloneOnBaseline := 0, 0
+		s.change = func(task *Task, o *Outcome) {
+			wholeProbes += btoi(task.Like == probePart && task.Checks == nil)
+			aloneOnBaseline += btoi(task.Checks != nil && task.OnBaseline)
+			if task.Checks != nil && !failsAlone {
+				miss(o)
+			}
+		}
+		r := s.hunt(10 * time.Minute)
+		s.wantComparisons(r, "violated: probe:fetch new")
+		here := r.Failures[0].Here
+		if wholeProbes > mostWholeProbes || (aloneOnBaseline > 0) != failsAlone || here.Shown != here.Of {
+			t.Errorf("fails alone: %t; %d whole probes, %d others on the baseline, and here %+v", failsAlone, wholeProbes, aloneOnBaseline, here)
+		}
+	}
+}

@@ -95,6 +95,9 @@ func (m *memory) entryOf(t *Task, o *Outcome) *track.Entry {
 	case o.Build == m.series.Build: // a run that a killed hunt has left may be of another build
 		e.Files = m.ownFiles
 	}
+	if t.Checks != nil { // it must not pass for a whole probe
+		e.Source, e.IsComparison, e.IsExcerpt = string(repeatPart), true, true
+	}
 	if t.Repeat != nil {
 		e.IsComparison, e.IsExcerpt = t.Part == comparePart, t.Excerpt
 		if !t.Excerpt { // that is a run with a schedule of its own

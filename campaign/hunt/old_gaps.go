@@ -1,10 +1,12 @@
 package hunt
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"soak/checkers"
 	"soak/history/failure"
 	"soak/results/huntreport"
 	"soak/results/listing"
@@ -23,19 +25,37 @@ func (p *Plan) isBrokenOnBaseline(gap failure.Gap) bool {
 
 // checkersOf names the checkers that a gap has kept from a verdict. It is "" if it is not theirs.
 func checkersOf(gap failure.Gap) string {
-	checkers, _, hasCheckers := strings.Cut(gap.What, ": ")
+	ids, _, hasCheckers := strings.Cut(gap.What, ": ")
 	if !hasCheckers || gap.Name != "" || gap.OfHarness {
 		return ""
 	}
-	return checkers
+	return ids
+}
+
+// essentialMinimums are the measures of coverage without which a run has tested nothing.
+var essentialMinimums = []string{"disturbances", "faults", checkers.RowAcked}
+
+// idsAndNumbers differ between two runs that have the same gap.
+var idsAndNumbers = regexp.MustCompile(`[0-9a-f]{16}|[0-9]+`)
+
+// countAlike counts the gaps that read like one, but for their ids and numbers.
+func countAlike(gaps []failure.Gap, sought failure.Gap) (count int) {
+	for _, gap := range gaps {
+		count += btoi(idsAndNumbers.ReplaceAllString(gap.What, "") == idsAndNumbers.ReplaceAllString(sought.What, ""))
+	}
+	return count
 }
 
 // mayHaveOnlyOldGaps reports whether the server's own bugs may explain all gaps of a run. That
-// needs a run that had all its faults and came to its end, on a machine that was not starved.
+// needs a run that had its load and all its faults, and came to its end, on a machine that was not
+// starved.
 func (o *Outcome) mayHaveOnlyOldGaps() bool {
-	_, missedFaults := o.Judged.MissedMinimums["disturbances"]
-	hadItsFaults := len(o.Judged.Faults) > 0 && !missedFaults
-	failuresMayExplain := o.Verdict == listing.Violated && hadItsFaults && !o.Starved
+	wasMissed := func(minimum string) bool {
+		_, isListed := o.Judged.MissedMinimums[minimum]
+		return isListed
+	}
+	hadLoadAndFaults := len(o.Judged.Faults) > 0 && !slices.ContainsFunc(essentialMinimums, wasMissed)
+	failuresMayExplain := o.Verdict == listing.Violated && hadLoadAndFaults && !o.Starved
 	mayBeOld := func(gap failure.Gap) bool {
 		return gap.IsBrokenFeature || (failuresMayExplain && checkersOf(gap) != "")
 	}
@@ -44,16 +64,16 @@ func (o *Outcome) mayHaveOnlyOldGaps() bool {
 }
 
 // isOldGap reports whether the baseline has a run's gap too. Unless that is a broken feature, a run
-// of the same schedule there must have come no further, and have a gap of the same checkers.
+// of the same schedule there must have come no further, and have as many such gaps.
 func (p *Plan) isOldGap(o *Outcome, gap failure.Gap) bool {
 	if gap.IsBrokenFeature {
 		return p.isBrokenOnBaseline(gap)
 	}
-	isAlike := func(other failure.Gap) bool { return checkersOf(other) == checkersOf(gap) }
 	return slices.ContainsFunc(p.runs, func(run *taskRun) bool {
 		there := &run.Outcome
 		isTwin := run.Task.OnBaseline && o.Judged.Schedule != "" && there.Judged.Schedule == o.Judged.Schedule
-		return isTwin && there.mayHaveOnlyOldGaps() && o.CameAsFarAs(&there.Observation) && slices.ContainsFunc(there.Gaps, isAlike)
+		hasAsMany := countAlike(there.Gaps, gap) >= countAlike(o.Gaps, gap)
+		return isTwin && hasAsMany && there.mayHaveOnlyOldGaps() && o.CameAsFarAs(&there.Observation)
 	})
 }
 

@@ -46,6 +46,10 @@ func TestAGapThatAnOldFailureLeavesOnBothBuildsIsNoGap(t *testing.T) {
 	unread := failure.Gap{What: "keyed-logs: keyed-0 was not read to its end"}
 	further := failure.Gap{What: "acked-records: orders-0 was not read to its end"}
 	missesFaults := func(o *Outcome) { o.Judged.MissedMinimums = map[string]int64{"disturbances": 3} }
+	writesNothing := func(o *Outcome) { o.Judged.MissedMinimums = map[string]int64{"acknowledged records": 0} }
+	adds := func(what string) func(*Outcome) {
+		return func(o *Outcome) { o.Gaps = append(o.Gaps, failure.Gap{What: what}) }
+	}
 	endsEarly := func(o *Outcome) { o.Gaps = append(o.Gaps, failure.Gap{What: "it ended early"}) }
 	nothing := func(*Outcome) {}
 	for name, c := range map[string]struct {
@@ -56,6 +60,9 @@ func TestAGapThatAnOldFailureLeavesOnBothBuildsIsNoGap(t *testing.T) {
 		"only here":               {nothing, func(o *Outcome) { o.Gaps = nil }, listing.Inconclusive},
 		"of a further checker":    {func(o *Outcome) { o.Gaps = append(o.Gaps, further) }, nothing, listing.Inconclusive},
 		"both miss faults":        {missesFaults, missesFaults, listing.Inconclusive},
+		"both write nothing":      {writesNothing, writesNothing, listing.Inconclusive},
+		"in a further partition":  {adds("keyed-logs: keyed-1 was not read to its end"), nothing, listing.Inconclusive},
+		"for another reason":      {adds("keyed-logs: no key was compacted"), adds("keyed-logs: no look-up was made"), listing.Inconclusive},
 		"both end early":          {endsEarly, endsEarly, listing.Inconclusive},
 		"the baseline is starved": {nothing, func(o *Outcome) { o.Starved = true }, listing.Inconclusive},
 		"it covers less here":     {func(o *Outcome) { o.Judged.MissedMinimums = map[string]int64{"failover": 0} }, nothing, listing.Inconclusive},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"os"
+	"strings"
 
 	"soak/campaign/clusters"
 	"soak/history/failure"
@@ -15,7 +16,7 @@ import (
 
 // probe is `soak probe`. It comes first, so it also shows whether the server starts at all.
 func (s *Server) probe(ctx context.Context, t Task) Outcome {
-	report, err := s.probeReport(ctx, t.Seed)
+	report, err := s.probeReport(ctx, t)
 	if report == nil || len(report.Results) == 0 {
 		o := without(listing.HarnessFailed, err)
 		if t.Part == probePart || t.OnBaseline { // otherwise the server has started before
@@ -40,7 +41,7 @@ func (s *Server) probe(ctx context.Context, t Task) Outcome {
 }
 
 // probeReport returns an error unless it has some results.
-func (s *Server) probeReport(ctx context.Context, seed uint64) (*probe.Report, error) {
+func (s *Server) probeReport(ctx context.Context, t Task) (*probe.Report, error) {
 	const nodes = 3
 	silent := func(string, ...any) {}
 	s.mu.Lock()
@@ -54,7 +55,8 @@ func (s *Server) probeReport(ctx context.Context, seed uint64) (*probe.Report, e
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // it has only logs
-	report, err := run.Probe(ctx, setup.Options(seed), dir, probe.Server{Timeout: probe.DefaultTimeout, Waits: true, Logf: silent})
+	server := probe.Server{Timeout: probe.DefaultTimeout, Only: strings.Join(t.Checks, ","), Waits: true, Logf: silent}
+	report, err := run.Probe(ctx, setup.Options(t.Seed), dir, server)
 	if report != nil && len(report.Results) > 0 {
 		return report, err
 	}

@@ -107,6 +107,8 @@ func (p *Plan) reproduce(f *huntreport.Finding) string {
 	folder := filepath.Join(p.Dir, f.Folder)
 	var words []string
 	switch {
+	case f.Check() != "" && f.Name.Request != "": // a withdrawn version, which fails no check
+		words = slices.Concat([]string{"probe"}, p.ProbeFlags, []string{"--json"})
 	case f.Check() != "":
 		words = slices.Concat([]string{"probe"}, p.ProbeFlags, []string{"--check", f.Check()})
 	case f.Folder == "":

@@ -248,7 +248,7 @@ func (p *Plan) repeatsToday(f *trackedFailure, onBaseline bool) (today repeatsTo
 func (t *Task) looksFor(f *trackedFailure) bool {
 	switch {
 	case f.Policy() == track.ByProbe:
-		return t.kind() == probePart
+		return t.kind() == probePart && t.Checks == nil
 	case t.Repeat == nil || t.Excerpt || t.Repeat.Folder != f.example.Folder:
 		return false
 	case f.Policy() == track.BySteps:

@@ -3,6 +3,7 @@ package hunt
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"time"
 
 	"soak/campaign/clusters"
@@ -36,6 +37,8 @@ type Task struct {
 	OnBaseline bool `json:"on_baseline,omitempty"`
 	// Excerpt has a comparison look for its failure in a short part of the failed run.
 	Excerpt bool `json:"excerpt,omitempty"`
+	// Checks are the only ones that a comparison's probe makes; nil: all.
+	Checks []string `json:"checks,omitempty"`
 	// Reduction is what a reduced run leaves out of the default run.
 	Reduction reduction `json:"reduction,omitzero"`
 
@@ -103,6 +106,9 @@ func (t *Task) comparisonWords() string {
 	what := "the " + string(t.Like)
 	if t.Repeat != nil {
 		what = t.Repeat.Words()
+	}
+	if t.Checks != nil {
+		what = strings.Join(t.Checks, ", ")
 	}
 	if t.OnBaseline {
 		return what + " on the baseline"

@@ -94,7 +94,7 @@ func (p *prober) each(c check, try func(*trial) error) Ability {
 		return Ability{}
 	case p.short:
 		return p.first(c, try)
-	case p.chosen != nil && nameOf(c.area, c.name) != p.Only: // it only prepares the chosen check
+	case p.chosen != nil && !slices.Contains(p.onlyNames(), nameOf(c.area, c.name)): // it only prepares the chosen check
 		return p.first(c, try)
 	}
 	if c.serial {

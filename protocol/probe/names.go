@@ -122,12 +122,20 @@ func CheckName(name string) error {
 	return &hinted.Problem{Msg: fmt.Sprintf("the probe has no check %.80q", name), Hint: hint}
 }
 
-// withBasis lists a check and all that it builds on. It is nil if all checks must run.
-func withBasis(name string) []string {
-	if name == "" {
+// onlyNames splits Only.
+func (s *Server) onlyNames() []string {
+	return strings.FieldsFunc(s.Only, func(r rune) bool { return r == ',' })
+}
+
+// RunsAlone reports whether a check can be made without all others.
+func RunsAlone(name string) bool { return CheckName(name) == nil && withBasis(name) != nil }
+
+// withBasis lists some checks and all that they build on. It is nil if all checks must run.
+func withBasis(chosen ...string) []string {
+	if len(chosen) == 0 {
 		return nil
 	}
-	names := []string{name}
+	names := slices.Clone(chosen)
 	for i := 0; i < len(names); i++ {
 		at := slices.IndexFunc(namedChecks, func(c namedCheck) bool { return c.name == names[i] })
 		for _, before := range strings.Fields(namedChecks[at].after) {
@@ -147,13 +155,21 @@ func (p *prober) needs(c check) bool {
 	return p.chosen == nil || slices.Contains(p.chosen, nameOf(c.area, c.name))
 }
 
-// keepOnly leaves the results of one check. If it has none, a new one says what was in its way.
-func (r *Report) keepOnly(name string) {
-	all, basis := r.Results, withBasis(name)
+// keepOnly leaves the results of some checks.
+func (r *Report) keepOnly(names []string) {
+	var kept []Result
+	for _, name := range names {
+		kept = append(kept, r.resultsNamed(name)...)
+	}
+	r.Results, r.isPartial = kept, true
 	r.Profile = nil // it rests on all checks
-	r.Results = slices.DeleteFunc(slices.Clone(all), func(x Result) bool { return x.Name != name })
-	if len(r.Results) > 0 {
-		return
+}
+
+// resultsNamed lists the results of one check. If it has none, a new one says what was in its way.
+func (r *Report) resultsNamed(name string) []Result {
+	all, basis := r.Results, withBasis(name)
+	if own := slices.DeleteFunc(slices.Clone(all), func(x Result) bool { return x.Name != name }); len(own) > 0 {
+		return own
 	}
 	c := namedChecks[slices.IndexFunc(namedChecks, func(c namedCheck) bool { return c.name == name })]
 	missing := Result{Name: name, Area: c.area, Check: name, Outcome: NotTested, Why: "it does not apply to this server"}
@@ -171,5 +187,5 @@ func (r *Report) keepOnly(name string) {
 	if r.Cut != "" {
 		missing.Why = r.Cut
 	}
-	r.Results = []Result{missing}
+	return []Result{missing}
 }

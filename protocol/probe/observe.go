@@ -35,11 +35,16 @@ func (r *Report) Observe() failure.Observation {
 			o.Judged.Declined = append(o.Judged.Declined, x.Name)
 		}
 	}
+	if r.isPartial {
+		o.Judged.Skipped = append(o.Judged.Skipped, "other-checks")
+	}
 	if whyCutShort := r.Cut; whyCutShort != "" {
 		o.Gaps = []failure.Gap{{What: whyCutShort}}
 		return o
 	}
-	o.Judged.Watched = []string{"passing-error", "nodes-stay-up"}
+	if o.Judged.Skipped == nil { // any check may provoke these
+		o.Judged.Watched = []string{"passing-error", "nodes-stay-up"}
+	}
 	if unexplained > 0 {
 		o.Gaps = []failure.Gap{{What: fmt.Sprintf("%d results were not tested; soak probe lists them", unexplained)}}
 	}

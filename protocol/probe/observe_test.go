@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"soak/history/failure"
+	"soak/internal/testkit/longtest"
 )
 
 func TestAProbeWithoutAPassingErrorIsCleanOfIt(t *testing.T) {
@@ -25,5 +26,20 @@ func TestVersionsThatNoClientNeedsAreNotObserved(t *testing.T) {
 	want := map[string]int16{"Fetch": 10, "ListGroups": 5}
 	if got := r.Observe().Judged.OldestVersions; !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestSomeChecksSayNothingAboutTheOthers(t *testing.T) {
+	longtest.Medium(t)
+	t.Parallel()
+	c := start(t, 1)
+	c.Only = "offset-by-time,heartbeat"
+	seen := c.full(t).Observe()
+	for check, want := range map[string]failure.Answer{
+		"offset-by-time": failure.Clean, "heartbeat": failure.Clean, "txn-commit": failure.Unjudged, "passing-error": failure.Unjudged,
+	} {
+		if got := seen.Says(&failure.Finding{Name: failure.OfCheck(check)}); got != want {
+			t.Errorf("%s: the answer is %d, want %d", check, got, want)
+		}
 	}
 }

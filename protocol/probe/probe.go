@@ -63,7 +63,8 @@ type Server struct {
 	Waits bool
 	// Exact keeps a result wrong, although it harms no client.
 	Exact bool
-	// Only is the name of the one check to report; "": all. Those that it builds on run too.
+	// Only has the names of the checks to report, with commas between them; "": all. Those that they
+	// build on run too.
 	Only string
 	// Tests has a Go test written for each wrong result.
 	Tests bool
@@ -145,8 +146,8 @@ func probe(ctx context.Context, s Server, short bool) (*Report, error) {
 	if err := clientprotocol.Check(s.Limit); err != nil {
 		return &Report{}, err
 	}
-	if s.Only != "" {
-		if err := CheckName(s.Only); err != nil {
+	for _, name := range s.onlyNames() {
+		if err := CheckName(name); err != nil {
 			return &Report{}, err
 		}
 	}
@@ -173,7 +174,7 @@ func probe(ctx context.Context, s Server, short bool) (*Report, error) {
 			p.report.excuseHarmless()
 		}
 		if s.Only != "" && len(p.report.Results) > 0 {
-			p.report.keepOnly(s.Only)
+			p.report.keepOnly(s.onlyNames())
 		}
 		if s.Tests {
 			p.report.writeTests()
@@ -187,7 +188,7 @@ func newProber(s Server, short bool, earlier crashes) *prober {
 		Server: s, short: short, limit: clientprotocol.Newest(s.Limit), started: time.Now(), crashes: earlier,
 		patience: &patience{timeout: s.Timeout}, coordinators: map[coordinated]string{}, flaws: map[versionOf]flaw{},
 	}
-	p.conns, p.chosen = newPool(s.Access, p.patience), withBasis(s.Only)
+	p.conns, p.chosen = newPool(s.Access, p.patience), withBasis(s.onlyNames()...)
 	return p
 }
 

@@ -124,6 +124,8 @@ type Report struct {
 
 	// Requests are the oldest and the newest version that all brokers advertise, by kmsg's name.
 	Requests map[string][2]int16 `json:"requests"`
+
+	isPartial bool // it has only the checks of Server.Only
 	// Survey is what the server says of itself.
 	Survey *survey.Survey `json:"survey,omitempty"`
 	// Cut says why the checks have ended early; "" if they have not.

@@ -51,8 +51,12 @@ func (t *trial) partitionsOfTwoLeaders() ([]*topic, error) {
 		return nil, unoffered("a new topic has only one partition")
 	}
 	second := &topic{name: first.name, id: first.id, partition: 1}
-	if _, err := second.toLeader(t, true); err != nil {
+	leader, err := second.toLeader(t, true)
+	if err != nil {
 		return nil, err
+	}
+	if leader == first.leader {
+		return nil, unoffered("one broker leads both partitions of a new topic")
 	}
 	return []*topic{first, second}, nil
 }

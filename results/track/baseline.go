@@ -133,9 +133,11 @@ func (r *Record) Trial(example *Sighting, baseline Baseline, isAccepted func(*Si
 		CameLater:    slices.Contains(baseline.LaterBugs, r.Sought.KnownBug),
 		AllowedDoubt: r.allowedDoubt(baselineSightings),
 	}
+	showsInExcerpt := r.ShowsInExcerptOn(build)
 	for _, repeat := range r.runsLike(example) {
 		answer := repeat.SaysBeside(&example.Run.Observation, &r.Sought)
 		switch {
+		case repeat.IsExcerpt && !showsInExcerpt: // it may lack what the failure needs
 		case failedHere[repeat]:
 			t.Here.Shown++
 		case repeat.Build == build:

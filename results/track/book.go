@@ -24,7 +24,7 @@ type Entry struct {
 	// IsComparison says that the run was made for the failure's rate. It may be only a part of the
 	// failed run, so it does not show that the failure is gone.
 	IsComparison bool
-	// IsExcerpt says that the run had only a short part of a failed run's schedule.
+	// IsExcerpt says that the run had only a part of a failed run's schedule, or of the probe.
 	IsExcerpt bool
 	// Steps names the failure whose steps a repeat has sent. It is zero for any other run.
 	Steps failure.Name
@@ -236,6 +236,11 @@ func (r *Record) runsLike(example *Sighting) []*Entry {
 
 // IsShownBy reports whether a build has ever shown the failure.
 func (r *Record) IsShownBy(build string) bool { return hasBuild(r.Sightings, build) }
+
+// ShowsInExcerptOn reports whether a build has shown the failure in an excerpt.
+func (r *Record) ShowsInExcerptOn(build string) bool {
+	return slices.ContainsFunc(r.Sightings, func(s Sighting) bool { return s.Run.Build == build && s.Run.IsExcerpt })
+}
 
 // IsOutdoneOn reports whether a build has shown the failure only with more harm, or under another
 // name. That form has a record of its own, so this one need not be listed or repeated.

@@ -154,10 +154,22 @@ func (h *Hunt) Ended(t *hunt.Task, o *hunt.Outcome, first []failure.Finding, soF
 	})
 }
 
-// announcement tells findings apart. One name has a row for each harm that it has done.
+// announcement tells findings apart. One name has a row for each harm that it has done, and for
+// each request that it is about.
 type announcement struct {
-	name failure.Name
-	rank failure.Rank
+	name    failure.Name
+	rank    failure.Rank
+	request string
+}
+
+// hasAnnounced reports whether any row with a finding's name and harm was printed.
+func (h *Hunt) hasAnnounced(f *failure.Finding) bool {
+	for key := range h.announced {
+		if key.name == f.Name && key.rank == f.Rank {
+			return true
+		}
+	}
+	return false
 }
 
 // announce prints a row when this hunt first meets it, and again when its comparison is decided.
@@ -166,10 +178,9 @@ func (h *Hunt) announce(row *huntreport.Failure, first []failure.Finding) {
 	isMet, isSaid := false, false
 	for _, f := range append([]huntreport.Finding{row.Finding}, row.Also...) {
 		isFirst := slices.ContainsFunc(first, func(other failure.Finding) bool { return other.Name == f.Name })
-		key := announcement{f.Name, f.Rank}
-		before, wasMet := h.announced[key]
-		if isFirst || wasMet {
-			isMet, isSaid = true, isSaid || before == label
+		if isFirst || h.hasAnnounced(&f.Finding) {
+			key := announcement{f.Name, f.Rank, f.Facts.Request}
+			isMet, isSaid = true, isSaid || h.announced[key] == label
 			h.announced[key] = label
 		}
 	}
