@@ -129,7 +129,7 @@ func (p *Plan) nextComparison(longest time.Duration) *Task {
 		if t == nil || t.needs > longest {
 			continue
 		}
-		if order := orderOfTry(f, t); chosen == nil || slices.Compare(order, best) < 0 {
+		if order := p.orderOfTry(f, t); chosen == nil || slices.Compare(order, best) < 0 {
 			chosen, best = t, order
 		}
 	}
@@ -203,15 +203,18 @@ func (f *trackedFailure) isMinor() bool {
 
 // orderOfTry is the sort key of a failure's next repeat for the comparison. The lowest key runs
 // first.
-func orderOfTry(f *trackedFailure, try *Task) []int {
+func (p *Plan) orderOfTry(f *trackedFailure, try *Task) []int {
 	t, needs := &f.trial, try.needs
+	// Most failures that the baseline has not missed yet are old. But an urgent one may stop both
+	// builds, which the verdict must say first.
+	canWait := t.Baseline.Clean == 0 && !p.isUrgent(f)
 	return []int{
 		btoi(t.IsRegression()), // last, as further tries only confirm it
 		btoi(f.isMinor()),
-		btoi(needs >= quickRepeat),  // quick ones first, as they hardly delay the others
-		btoi(t.Baseline.Clean == 0), // then those that the baseline has missed, as most others are old
-		-int(t.Rank),                // and among these the most harmful
-		btoi(try.Excerpt),           // an excerpt that works is compared before another is sought
+		btoi(needs >= quickRepeat), // quick ones first, as they hardly delay the others
+		btoi(canWait),
+		-int(t.Rank),      // then the most harmful
+		btoi(try.Excerpt), // an excerpt that works is compared before another is sought
 		-t.Baseline.Clean,
 		-t.Here.Shown,
 		costClass(needs),

@@ -257,3 +257,23 @@ func TestOneCleanRunSettlesAKnownBugOfALaterRelease(t *testing.T) {
 		})
 	}
 }
+
+func TestAStopIsComparedBeforeLesserFailuresOfASlowProbe(t *testing.T) {
+	stop := failure.Finding{Name: named("stopped-serving"), Checker: "progress", Rank: failure.Stop}
+	needsAllChecks := failure.Finding{Name: named("probe:passing-error"), Rank: failure.FailingRequest}
+	s := withBaseline(t, bugsByPart{probePart: {needsAllChecks}, defaultPart: {stop}}, bugsByPart{defaultPart: {stop}})
+	s.change = func(task *Task, o *Outcome) {
+		if task.kind() == probePart {
+			o.Took, o.Judged.Watched = 5*time.Minute, []string{needsAllChecks.Check()}
+		}
+	}
+	s.hunt(time.Hour)
+	defaultRun := slices.IndexFunc(s.tasks, func(task *Task) bool { return task.Part == defaultPart })
+	ofStop := slices.IndexFunc(s.tasks, func(task *Task) bool { return task.Repeat != nil })
+	endOfDefault := s.tasks[defaultRun].began.Add(s.lengthOf(s.tasks[defaultRun]))
+	for _, task := range s.tasks[:ofStop] {
+		if task.Like == probePart && !task.began.Before(endOfDefault) {
+			t.Error("a whole probe was repeated before the stop")
+		}
+	}
+}
