@@ -67,6 +67,9 @@ func (p *Plan) choose() *Task {
 	if comparison != nil && ofParts != nil && p.comparisonsWaitFor(comparison, ofParts) {
 		comparison, alone = nil, nil // a stall matters less than a suspect, and takes the whole machine
 	}
+	if alone != nil && ofParts != nil && p.stallsWaitFor(alone, ofParts) {
+		alone = nil
+	}
 	for _, t := range []*Task{comparison, repeat} {
 		if t != nil && t.needs < quickRepeat {
 			return t

@@ -277,3 +277,20 @@ func TestAStopIsComparedBeforeLesserFailuresOfASlowProbe(t *testing.T) {
 		}
 	}
 }
+
+func TestAStallWaitsUntilEveryPartHasRun(t *testing.T) {
+	s := withBaseline(t, nil, nil)
+	s.change = func(task *Task, o *Outcome) {
+		if task.Part == searchPart && task.Seed == 2 && !task.Alone {
+			o.Stalls, o.Verdict = []failure.Finding{{Name: named("unanswered:Fetch"), Rank: failure.Hang}}, listing.Inconclusive
+		}
+	}
+	r := s.hunt(time.Hour)
+	alone := slices.IndexFunc(s.tasks, func(task *Task) bool { return task.Alone })
+	if oldAge := slices.IndexFunc(s.tasks, func(task *Task) bool { return task.Part == oldAgePart }); alone < oldAge {
+		t.Errorf("task %d repeats the stall, and task %d is the first of old age", alone, oldAge)
+	}
+	if r.Verdict != listing.Holds {
+		t.Errorf("%s: %s", r.Verdict, r.Sentence)
+	}
+}

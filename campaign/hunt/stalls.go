@@ -208,6 +208,19 @@ func (p *Plan) nextAlone() *Task {
 	return nil
 }
 
+// stallsWaitFor reports whether the repeat of a stall, which takes the whole machine, lets a part's
+// first run go first. Beside a baseline it does, unless it may decide the verdict, and could no
+// longer be made afterwards.
+func (p *Plan) stallsWaitFor(alone, first *Task) bool {
+	if p.baseline == nil || p.turns(p.part(first.Part)) > 0 {
+		return false
+	}
+	failsHunt := func(f *trackedFailure) bool { return f.trial.IsRegression() && p.countsForVerdict(f) }
+	kept := p.keptForComparisons(p.part(alone.kind()), alone.needs)
+	fitsAfterwards := first.needs+alone.needs+kept <= p.timeLeft()
+	return fitsAfterwards || slices.ContainsFunc(p.failures(), failsHunt)
+}
+
 // repeatOfStalled is the next run for a stalled one: first its repeat alone, and if that decides
 // nothing, the same on the baseline. It is nil if neither is due. kept is the time that must be
 // left afterwards, to compare what it finds.
