@@ -37,14 +37,13 @@ func TestEachSeedIsCountedByItsOutcome(t *testing.T) {
 	}
 	defer resumed.Close()
 	want := []string{
-		"1 holds, 1 violated, 4 inconclusive; 1 left out faults of the scenario; 1 had anomalies excused",
-		"map[quota:1 stall:1]",
+		"{Holds:1 Violated:1 Inconclusive:4 Accepted:0 LeftOut:1 Excused:1 ByExcuse:map[quota:1 stall:1]}",
 		"3, as 2: coverage: intervals 2 of 10", // these are runs, so the first of seed 4 counts
 		"1, as 5: coverage: the journal does not say what is missing",
 		"1, as 6: recovery: the journal does not say what is missing",
 	}
 	for _, tally := range []*Tally{m.Tally(), resumed.Tally()} {
-		got := []string{tally.Outcomes().String(), fmt.Sprint(tally.Outcomes().ByExcuse)}
+		got := []string{fmt.Sprintf("%+v", tally.Outcomes())}
 		for _, r := range tally.Reasons() {
 			got = append(got, fmt.Sprintf("%d, as %d: %s: %s", r.Runs, r.Seed, r.Checker, r.What))
 		}

@@ -2,7 +2,6 @@ package campaign
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -12,7 +11,6 @@ import (
 	"soak/history/failure"
 	"soak/results/known"
 	"soak/results/listing"
-	"soak/results/words"
 )
 
 // SeedTally sums up what the runs of any campaign have shown, simulated or on a server.
@@ -257,24 +255,4 @@ func (t *SeedTally) Outcomes() Outcomes {
 		}
 	}
 	return o
-}
-
-// String is "48 hold, 0 violated, 52 inconclusive", with the caveats.
-func (o Outcomes) String() string {
-	hold := "hold"
-	if o.Holds == 1 {
-		hold = "holds"
-	}
-	n := func(seeds int) string { return words.Count(int64(seeds)) }
-	text := fmt.Sprintf("%s %s, %s violated, %s inconclusive", n(o.Holds), hold, n(o.Violated), n(o.Inconclusive))
-	if o.Accepted > 0 {
-		text += fmt.Sprintf("; %s had failures accepted", n(o.Accepted))
-	}
-	if o.LeftOut > 0 {
-		text += fmt.Sprintf("; %s left out faults of the scenario", n(o.LeftOut))
-	}
-	if o.Excused > 0 {
-		text += fmt.Sprintf("; %s had anomalies excused", n(o.Excused))
-	}
-	return text
 }

@@ -341,9 +341,8 @@ func TestSeedsAreCountedByTheirStrongestRun(t *testing.T) {
 	cut := Result{Outcome: Held, Observed: campaign.Observed{Caveats: campaign.Caveats{LeftOut: true}}}
 	f, dir := newFake(map[uint64][]Result{1: {violated("a")}, 2: {inconclusive("faults 1 of 2")}, 3: {cut}}), t.TempDir()
 	for range 2 { // the second time from the journal
-		const want = "2 hold, 1 violated, 1 inconclusive; 1 left out faults of the scenario"
-		if got := f.campaign(t, dir, 4, 0).Outcomes().String(); got != want {
-			t.Errorf("got %q, want %q", got, want)
+		if o := f.campaign(t, dir, 4, 0).Outcomes(); o.Holds != 2 || o.Violated != 1 || o.Inconclusive != 1 || o.LeftOut != 1 {
+			t.Errorf("got %+v", o)
 		}
 	}
 }

@@ -2,7 +2,6 @@ package gate
 
 import (
 	"slices"
-	"strings"
 
 	"soak/history"
 )
@@ -40,25 +39,4 @@ func (r *Result) judgedFiles() (rules history.RuleOutcomes, assumed []string) {
 	}
 	slices.Sort(assumed)
 	return rules, slices.Compact(assumed)
-}
-
-// Limits is the end of Sentence: the scenarios that were left out, what was not judged in the
-// user's files, and what was assumed.
-func (r *Result) Limits() string {
-	rules, assumed := r.judgedFiles()
-	text := notJudged(rules)
-	if r.LeftOut != nil {
-		text = "; left out: " + strings.Join(r.LeftOut, ", ") + text
-	}
-	for _, one := range assumed {
-		text += "; assumed: " + one
-	}
-	return text
-}
-
-func notJudged(rules history.RuleOutcomes) string {
-	if rules.Missing() == nil {
-		return ""
-	}
-	return "; not judged: " + strings.Join(rules.Missing(), ", ")
 }

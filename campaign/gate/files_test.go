@@ -18,7 +18,7 @@ func TestAGateNamesWhatItsRunsLackedOfTheUsersCluster(t *testing.T) {
 	rep.conclude()
 	r := Result{Repetitions: []Repetition{rep, rep}}
 	r.sum()
-	if want := "holds 2 of 2; tested without your authorizer, encryption"; r.Sentence != want || !strings.Contains(string(r.Summary()), want) {
+	if want := "Soak tested without your authorizer, encryption."; !strings.Contains(r.Sentence, want) || !strings.Contains(string(r.Summary()), want) {
 		t.Errorf("%s\n%s", r.Sentence, r.Summary())
 	}
 }

@@ -45,14 +45,6 @@ func (f *FailureUse) Words() string {
 	return text
 }
 
-// harmWords fall back on the harm, as older gates have stored no rank.
-func (f *FailureUse) harmWords() string {
-	if f.Rank == 0 {
-		return f.Harm.String()
-	}
-	return f.Rank.Words()
-}
-
 // GapUse is a part that an attempt has left out.
 type GapUse struct {
 	history.Gap
@@ -195,22 +187,6 @@ func (r *Result) Failures() []Failure {
 		return cmp.Or(failingFirst, cmp.Compare(b.Rank, a.Rank), cmp.Compare(b.Harm, a.Harm), cmp.Compare(b.Lost, a.Lost))
 	})
 	return out
-}
-
-// accepted says what known failures have let pass; "" if nothing.
-func (r *Result) accepted() string {
-	var parts []string
-	for _, f := range r.Failures() {
-		if f.Known != "" {
-			parts = append(parts, fmt.Sprintf("%s in %s (at worst %s; harm: %s)", f.ID, words.Plural(int64(f.Runs), "run"), narrate.Damage(f.Lost, f.Violations), f.harmWords()))
-		}
-	}
-	for _, k := range r.Known {
-		if k.Gap != "" && k.Runs > 0 {
-			parts = append(parts, fmt.Sprintf("the gap %s in %s", k.Gap, words.Plural(int64(k.Runs), "run")))
-		}
-	}
-	return strings.Join(parts, ", ")
 }
 
 // Unaccepted lists, for each attempt, the findings and the gaps that no entry of known_failures has

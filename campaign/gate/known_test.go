@@ -46,12 +46,12 @@ func TestOneEntryAcceptsOneFailure(t *testing.T) {
 		exit   int
 		says   string
 	}{
-		{entries, losing(80, "bridge"), 0, "accepted: records-lost in 2 runs (at worst 80 records lost, 2 violations; harm: lost data)"},
-		{entries, losing(113, "kill"), 1, "113 records lost, 2 violations; max_lost is 112"},
-		{entries, losing(1, "kill", crash), 1, "kill on sim, repetition 1 of 1: panic: 1 violation"},
-		{strings.Replace(entries, "scenario: partition", "scenario: kill", 1), losing(1, "kill"), 1, "partition on sim, repetition 1 of 1: records-lost: 1 record lost, 2 violations; it is accepted only in kill"},
+		{entries, losing(80, "bridge"), 0, "Acknowledged data was lost; accepted: records-lost occurred in 2 runs of kill, partition (at worst 80 records lost, 2 violations)"},
+		{entries, losing(113, "kill"), 1, "not accepted: records-lost: max_lost is 112"},
+		{entries, losing(1, "kill", crash), 1, "failure 1: panic occurred in 2 runs of kill, partition"},
+		{strings.Replace(entries, "scenario: partition", "scenario: kill", 1), losing(1, "kill"), 1, "records-lost: it is accepted only in kill"},
 		{strings.ReplaceAll(entries, "max_lost: 112", "max_violations: 1"), losing(1, "kill"), 1, "max_violations is 1"},
-		{"known_failures: [{signature: acked-records/lost-tail, after: unknown, owner: a, expires: 2030-01-01}]", losing(1, "kill"), 1, "violated 2 of 2"},
+		{"known_failures: [{signature: acked-records/lost-tail, after: unknown, owner: a, expires: 2030-01-01}]", losing(1, "kill"), 1, "All 2 runs were violated"},
 		{"known_failures: [{signature: acked-records/lost-tail, after: unknown, owner: a, expires: 2030-01-01}, {signature: record-order/real-time-order @ kill, after: unknown, owner: a, expires: 2030-01-01}]",
 			losing(80, "kill"), 0, "80 records lost"},
 	} {

@@ -62,7 +62,7 @@ func TestAnUnsafeSettingFailsAGateUnlessItIsAccepted(t *testing.T) {
 		d.Report = checkers.OfSettings([]history.UnsafeSetting{{Setting: "min.insync.replicas=1", Harm: "can lose records", Fix: "set it to 2"}})
 	}
 	r := runGateFile(t, file, unsafe)
-	if _, lines := r.Short(); r.Exit != exitViolated || !strings.Contains(lines[0].Text, "min.insync.replicas=1 can lose records: set it to 2") {
+	if lines := r.Short().Rows; r.Exit != exitViolated || !strings.Contains(lines[1].Text, "min.insync.replicas=1 can lose records: set it to 2") {
 		t.Errorf("exit %d: %v", r.Exit, lines)
 	}
 	if r := runGateFile(t, known, unsafe); r.Exit != exitHolds {

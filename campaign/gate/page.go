@@ -75,8 +75,8 @@ func (r *Result) Page(dir string, exists func(string) bool) (out []byte, err err
 		lines = append(lines, l)
 	}
 	var b bytes.Buffer
-	counts, short := r.Short()
-	err = page.Execute(&b, map[string]any{"R": r, "Rows": lines, "Counts": counts, "Short": short, "Heads": shownMeasures, "Measured": measured, "Entries": r.Entries(),
+	short := r.Short()
+	err = page.Execute(&b, map[string]any{"R": r, "Rows": lines, "Short": short, "Heads": shownMeasures, "Measured": measured, "Entries": r.Entries(),
 		"Took": r.Ended.Sub(r.Started).Round(time.Second).String()})
 	if err != nil {
 		return nil, fmt.Errorf("drawing the gate's page: %w", err)

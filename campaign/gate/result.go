@@ -1,8 +1,8 @@
 package gate
 
 import (
-	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -16,7 +16,6 @@ import (
 	"soak/results/measure"
 	"soak/results/narrate"
 	"soak/results/observe"
-	"soak/results/words"
 )
 
 // Format of gate.json.
@@ -245,6 +244,9 @@ func (p *Plan) assess(e *Entry, d Done, now time.Time) Attempt {
 	return a
 }
 
+// excuseNames matches the clause of a verdict's sentence that only --verbose shows.
+var excuseNames = regexp.MustCompile(`; excused: [^;]*`)
+
 // verdict is the outcome before any threshold.
 func (a *Attempt) verdict(openGaps []failure.Gap) (outcome, why string) {
 	var standings []listing.Standing
@@ -264,7 +266,7 @@ func (a *Attempt) verdict(openGaps []failure.Gap) (outcome, why string) {
 	case decided == listing.Inconclusive && len(entries) > 0:
 		return Inconclusive, openGaps[0].What + " (beside a known failure)"
 	case decided == listing.Inconclusive:
-		return Inconclusive, rep.Sentence
+		return Inconclusive, excuseNames.ReplaceAllString(rep.Sentence, "")
 	case len(entries) > 0 && rep.LeftOut != "":
 		return KnownFailure, entries[0] + "; " + rep.LeftOut
 	case len(entries) > 0:
@@ -405,103 +407,5 @@ func (r *Result) sum() {
 	if r.Exit == exitHolds && !r.manifest.Part.Whole() {
 		r.Outcome = outcomeOfShard
 	}
-	r.Sentence = r.counts()
-	if first := r.firstFailure(); first != "" {
-		r.Sentence += "; first: " + first
-	}
-	r.Sentence += r.Limits()
-}
-
-// counts says how many repetitions had each outcome, and how many of them prove less than it says.
-func (r *Result) counts() string {
-	var parts []string
-	shown := map[string]int{}
-	for i := range r.Repetitions {
-		shown[r.Repetitions[i].Outcome]++
-	}
-	for _, o := range outcomes {
-		if n := shown[o]; n > 0 {
-			parts = append(parts, fmt.Sprintf("%s %d of %d", o, n, len(r.Repetitions)))
-		}
-	}
-	text := cmp.Or(strings.Join(parts, ", "), "no runs")
-	for _, caveat := range []string{r.Missing, r.Part} {
-		if caveat != "" {
-			text += "; " + caveat
-		}
-	}
-	if untested := r.untestedParts(); untested != nil {
-		text += "; tested without your " + strings.Join(untested, ", ")
-	}
-	if accepted := r.accepted(); accepted != "" {
-		text += "; accepted: " + accepted
-	}
-	if n := r.runs(func(a *Attempt) bool { return a.LeftOut != "" }); n > 0 {
-		text += "; " + words.Plural(n, "run") + " left out faults of the scenario"
-	}
-	if n := r.runs(func(a *Attempt) bool { return slices.ContainsFunc(a.Excused, narrate.Weakens) }); n > 0 {
-		text += "; " + words.Plural(n, "run") + " had anomalies excused"
-	}
-	return text
-}
-
-// runs counts the repetitions whose last attempt is such. A violated one needs no caveat.
-func (r *Result) runs(such func(*Attempt) bool) (n int64) {
-	for _, x := range r.rows() {
-		if x.Attempt != nil && !x.again && x.Outcome != Violated && such(x.Attempt) {
-			n++
-		}
-	}
-	return n
-}
-
-// firstFailure describes the first repetition with the gate's exit code, "" if the gate passed.
-func (r *Result) firstFailure() string {
-	for i := range r.Repetitions {
-		if x := &r.Repetitions[i]; exitOf(x.Outcome) == r.Exit && r.Exit != exitHolds {
-			return x.Words() + ": " + x.Why
-		}
-	}
-	for _, c := range r.Comparisons {
-		if exitOf(c.Outcome) == r.Exit && r.Exit != exitHolds {
-			return c.Name + " against the baseline: " + c.Why
-		}
-	}
-	return ""
-}
-
-// Short is the gate in a few lines, for the terminal and the top of its page and of summary.md.
-func (r *Result) Short() (headline string, lines []narrate.Line) {
-	for _, f := range r.Failures() {
-		label := "failure"
-		if f.Known != "" {
-			label = "accepted"
-		}
-		detail := fmt.Sprintf("in %s of %s", words.Plural(int64(f.Runs), "run"), strings.Join(f.Scenarios, ", "))
-		if f.Rank == failure.UnsafeSetting { // every run has it, and its sentence has the fix
-			detail = f.Sentence
-		}
-		lines = append(lines, narrate.Line{Label: label, Text: f.Words() + "; " + detail})
-	}
-	if first := r.firstFailure(); first != "" && (len(lines) == 0 || lines[0].Label == "accepted") {
-		lines = slices.Insert(lines, 0, narrate.Line{Label: "first", Text: first})
-	}
-	lines = append(lines, r.thresholdLines()...)
-	for _, c := range r.Comparisons {
-		lines = append(lines, narrate.Line{Label: "baseline", Text: c.Name + ": " + c.Why})
-	}
-	for _, text := range r.LeftOut {
-		lines = append(lines, narrate.Line{Label: "left out", Text: text})
-	}
-	rules, assumed := r.judgedFiles()
-	for _, text := range rules.Gaps() {
-		lines = append(lines, narrate.Line{Label: "not judged", Text: text})
-	}
-	for _, text := range assumed {
-		lines = append(lines, narrate.Line{Label: "assumed", Text: text})
-	}
-	if r.Exit == exitViolated { // the failures come first
-		return r.counts(), lines
-	}
-	return r.counts() + notJudged(rules), lines
+	r.Sentence = r.Short().OneLine()
 }

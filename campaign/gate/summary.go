@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"soak/internal/text/english"
 	"soak/results"
 )
 
@@ -17,16 +18,13 @@ const summaryLines = 30
 // Summary is the gate in Markdown, for a build server's page. It never takes more than 900 KiB: rows that do not fit are counted.
 func (r *Result) Summary() []byte {
 	var b bytes.Buffer
-	headline, lines := r.Short()
-	fmt.Fprintf(&b, "# Gate %s: %s\n\n%s\n\n", cell(r.Name), strings.ToUpper(r.Outcome), cell(headline))
-	for i, l := range lines[:min(len(lines), summaryLines)] {
-		if fmt.Fprintf(&b, "- **%s** %s\n", l.Label, cell(l.Text)); i == min(len(lines), summaryLines)-1 {
-			b.WriteString("\n")
-		}
+	short := r.Short()
+	fmt.Fprintf(&b, "# Gate %s: %s\n\n%s\n\n", cell(r.Name), short.Word(), cell(short.Headline))
+	var items []string
+	for _, row := range short.Rows {
+		items = append(items, fmt.Sprintf("**%s** %s", row.Label, cell(row.Text)))
 	}
-	if r.Interrupted != "" {
-		fmt.Fprintf(&b, "The gate was ended early by %s.\n\n", cell(r.Interrupted))
-	}
+	fmt.Fprintf(&b, "- %s\n\n", strings.Join(english.Abridge(items, summaryLines), "\n- "))
 	b.WriteString("| scenario | driver | repetition | outcome | reason | seed | run |\n|---|---|---|---|---|---|---|\n")
 	r.table(&b, summaryLimit/2)
 	if len(r.Known) > 0 {

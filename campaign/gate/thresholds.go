@@ -53,8 +53,8 @@ func (t ThresholdUse) isWorse(other ThresholdUse) bool {
 	return *t.Value > *other.Value
 }
 
-// thresholdLines show each threshold once, with the value of its worst run.
-func (r *Result) thresholdLines() (lines []narrate.Line) {
+// thresholdRows show each threshold once, with the value of its worst run.
+func (r *Result) thresholdRows() (rows []narrate.Row) {
 	var worst []ThresholdUse
 	var scenarios []string // of those runs
 	for _, x := range r.rows() {
@@ -75,9 +75,9 @@ func (r *Result) thresholdLines() (lines []narrate.Line) {
 		if len(r.Repetitions) > 1 {
 			text += "; worst in " + scenarios[i]
 		}
-		lines = append(lines, narrate.Line{Label: ThresholdLabel, Text: text})
+		rows = append(rows, narrate.Row{Label: ThresholdLabel, Text: text, Weight: weightOf(t.Outcome)})
 	}
-	return lines
+	return rows
 }
 
 // Crossing is a run that has crossed thresholds of its gate. Its own verdict does not know them.

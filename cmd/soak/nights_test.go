@@ -135,11 +135,11 @@ func TestLongAGateAcceptsOneBugAndNoOther(t *testing.T) {
 	if len(slices.Compact(names)) != 1 {
 		t.Fatalf("want the entries of one failure in\n%s", out)
 	}
-	if out := gate("5, 6, 7, 8, 9, 10, 11", known, entry); !regexp.MustCompile(`(?m)^PASSED .*accepted: .* records lost`).MatchString(out) {
+	if out := gate("5, 6, 7, 8, 9, 10, 11", known, entry); !regexp.MustCompile(`(?ms)^PASSED .*^accepted .* records lost`).MatchString(out) {
 		t.Errorf("new seeds do not pass with\n%s%s", entry, out)
 	}
 	for _, bugs := range []string{"acks-before-replication", known + ", acks-before-replication"} {
-		if out := gate("5", bugs, entry); !strings.Contains(out, "\nFAILED  violated 1 of 1") {
+		if out := gate("5", bugs, entry); !strings.Contains(out, "\nFAILED  The only run was violated") {
 			t.Errorf("%s passes:\n%s", bugs, out)
 		}
 	}

@@ -340,11 +340,11 @@ func TestLongNoSecretIsStoredOrPrinted(t *testing.T) {
 			l.wantIn(filepath.Join(own, "notes.txt"), "mine")
 		},
 		"gate": func(l *leakTest) {
-			l.soak("FAILED +violated 1", "gate", l.path("gate.yaml"))
+			l.soak("FAILED +.* was violated", "gate", l.path("gate.yaml"))
 			l.soak("gate.zip", "export gates/latest --to gate.zip")
 		},
 		"campaign": func(l *leakTest) {
-			l.soak("1 violated", "campaign --seeds 1 --repeat 0", append(l.server, l.path("short.yaml"))...)
+			l.soak("seed was violated", "campaign --seeds 1 --repeat 0", append(l.server, l.path("short.yaml"))...)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

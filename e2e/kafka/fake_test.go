@@ -64,7 +64,7 @@ func TestAGateOnAClusterThatRuns(t *testing.T) {
 	run.await(t, "run.json", `"steady"`, 1)
 	c.ShufflePartitionLeaders()
 	run.await(t, "faults.jsonl", `"leaders-moved"`, 1)
-	if code := run.end(t); code != 0 || !strings.Contains(run.out.String(), "PASSED  holds 1 of 1") {
+	if code := run.end(t); code != 0 || !strings.Contains(run.out.String(), "PASSED  The only run held") {
 		t.Errorf("exit code %d", code)
 	}
 }

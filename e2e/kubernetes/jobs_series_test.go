@@ -132,7 +132,7 @@ func TestJobsThatAreEnded(t *testing.T) {
 	r := u.inPods(args...)
 	u.working()
 	r.signal(t, os.Interrupt)
-	if out := u.ends(r, 130, "ENDED EARLY"); strings.Contains(out, "so far  0 seeds") {
+	if out := u.ends(r, 130, "ENDED EARLY"); strings.Contains(out, "so far  No seed") {
 		t.Error("what the pod had done was not collected")
 	}
 	u.leftNothing()
@@ -198,7 +198,7 @@ func TestJobsCronJobOfTheManual(t *testing.T) {
 	u.ns.Kubectl("create", "job", "tonight", "--from=cronjob/soak-nightly")
 	u.ns.Kubectl("wait", "--for=jsonpath={.status.conditions[0].type}", "--timeout=5m", "job/tonight")
 	log := u.ns.Kubectl("logs", "job/tonight")
-	if jobs := u.ns.Kubectl("get", "jobs", "--output=name"); !strings.Contains(log, "PASSED  holds 1 of 1") || jobs != "job.batch/tonight" {
+	if jobs := u.ns.Kubectl("get", "jobs", "--output=name"); !strings.Contains(log, "PASSED  The only run held") || jobs != "job.batch/tonight" {
 		t.Errorf("%s, with the log:\n%s", jobs, log)
 	}
 }

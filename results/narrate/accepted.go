@@ -1,6 +1,7 @@
 package narrate
 
 import (
+	"cmp"
 	"slices"
 
 	"soak/checkers"
@@ -20,9 +21,9 @@ func (s Summary) With(a Acceptance) Summary {
 	}
 	with := Summary{Outcome: a.Outcome, Headline: a.Why, Accepted: a.Outcome == checkers.Holds}
 	for _, entry := range a.Used {
-		with.add(Caveat, "accepted", entry)
+		with.Add(Caveat, "accepted", entry)
 	}
-	with.add(Caveat, "the run", s.Outcome.String()+": "+s.Headline)
+	with.Add(Harm, "the run", s.Outcome.String()+": "+s.Headline)
 	isAdvice := func(row Row) bool { return with.Accepted && row.Label == "what to do" }
 	with.Rows = append(with.Rows, slices.DeleteFunc(slices.Clone(s.Rows), isAdvice)...)
 	return with
@@ -33,5 +34,5 @@ func (s Summary) Word() string {
 	if s.Accepted {
 		return "ACCEPTED"
 	}
-	return s.Outcome.String()
+	return cmp.Or(s.SeriesWord, s.Outcome.String())
 }

@@ -93,10 +93,10 @@ func (s *Summary) addOthers(failures []checkers.Failure, name func(*checkers.Fai
 		if f.Worst.Facts.Sequence == nil { // the name of a finding only repeats its sentence
 			text = shortName(name(f)) + ": " + text
 		}
-		s.Rows = append(s.Rows, Row{Line{failureLabel(at), text}, Caveat})
+		s.Rows = append(s.Rows, Row{Line{failureLabel(at), text}, Harm})
 	}
 	if more := len(failures) - failuresShown; more > 0 {
-		s.add(Caveat, "", fmt.Sprintf("and %s more; soak explain lists them", words.Count(int64(more))))
+		s.Add(Harm, "", fmt.Sprintf("and %s more; soak explain lists them", words.Count(int64(more))))
 	}
 }
 

@@ -23,44 +23,44 @@ func (n Narrator) holds(s *Summary, r *checkers.Report, outage time.Duration) {
 		s.Headline += "; " + words.Plural(lost, "lost record") + " excused"
 	}
 	for _, c := range r.Causes {
-		s.add(Caveat, "but", c.What)
+		s.Add(Caveat, "but", c.What)
 	}
-	s.add(Caveat, "but", r.Throttled)
-	s.add(Caveat, "unsafe", n.riskySettings(r))
+	s.Add(Caveat, "but", r.Throttled)
+	s.Add(Harm, "unsafe", n.riskySettings(r))
 	if n.Run.App != nil {
 		n.appHolds(s, r)
 		return
 	}
-	s.add(Limit, "records", records(r))
-	s.add(Caveat, weakAcksLabel, weakRecords(verdictOf(r, checkers.AckedRecords)))
+	s.Add(Limit, "records", records(r))
+	s.Add(Harm, weakAcksLabel, weakRecords(verdictOf(r, checkers.AckedRecords)))
 	if outage > 0 {
-		s.add(Limit, "recovery", "The longest write outage of a partition was "+words.Length(int64(outage))+".")
+		s.Add(Limit, "recovery", "The longest write outage of a partition was "+words.Length(int64(outage))+".")
 	}
-	s.add(Main, "coordinators", coordinators(r))
-	s.add(Main, "metadata", metadata(r))
-	s.add(Main, "search", n.searchInShort())
+	s.Add(Main, "coordinators", coordinators(r))
+	s.Add(Main, "metadata", metadata(r))
+	s.Add(Main, "search", n.searchInShort())
 	n.addChanges(s)
-	s.add(Caveat, "excused", excuses(r))
-	s.add(Caveat, "unlike Kafka", differences(r))
-	s.add(Caveat, "left out", leftOut(r))
-	s.add(Caveat, "settings", n.untestedSettings(r))
+	s.Add(Caveat, "excused", excuses(r))
+	s.Add(Caveat, "unlike Kafka", differences(r))
+	s.Add(Caveat, "left out", leftOut(r))
+	s.Add(Caveat, "settings", n.untestedSettings(r))
 	if server := n.Run.Server; server != nil {
-		s.add(Caveat, "not judged", strings.Join(server.Rules.Missing(), ", "))
-		s.add(Caveat, "assumed", strings.Join(server.Assumed, "; "))
+		s.Add(Caveat, "not judged", strings.Join(server.Rules.Missing(), ", "))
+		s.Add(Caveat, "assumed", strings.Join(server.Assumed, "; "))
 	}
 	if a := n.Run.Attached; a != nil {
-		s.add(Caveat, "cluster", prefixed("not as before: ", a.Differs))
+		s.Add(Caveat, "cluster", prefixed("not as before: ", a.Differs))
 	}
 	untested := Limit
 	if !held(r, checkers.AckedRecords) {
 		untested = Caveat
 	}
-	s.add(untested, "not tested", strings.Join(n.untested(r), ", "))
-	s.add(Main, "never sent", r.NeverSent)
+	s.Add(untested, "not tested", strings.Join(n.untested(r), ", "))
+	s.Add(Main, "never sent", r.NeverSent)
 	if len(r.Notes) > 0 && n.Run.SimHash == 0 { // a simulation always notes its hash
-		s.add(Detail, "note", r.Notes[0])
+		s.Add(Detail, "note", r.Notes[0])
 	}
-	s.add(Main, "what to do", adviceAfterHolds(s, r))
+	s.Add(Limit, "what to do", adviceAfterHolds(s, r))
 }
 
 // adviceAfterHolds is "" if a row above already says what is wrong.
@@ -77,14 +77,14 @@ func adviceAfterHolds(s *Summary, r *checkers.Report) string {
 }
 
 func (n Narrator) appHolds(s *Summary, r *checkers.Report) {
-	s.add(Main, "promise", r.Sentence)
+	s.Add(Main, "promise", r.Sentence)
 	for _, v := range With(r, checkers.NotApplicable) {
-		s.add(Main, "not judged", v.Reason)
+		s.Add(Main, "not judged", v.Reason)
 	}
 	for _, l := range AppFaults(n.Run.App, r) {
-		s.add(Main, l.Label, l.Text)
+		s.Add(Main, l.Label, l.Text)
 	}
-	s.add(Caveat, "warning", strings.Join(n.Run.App.Warnings, "; "))
+	s.Add(Caveat, "warning", strings.Join(n.Run.App.Warnings, "; "))
 }
 
 func prefixed(prefix string, list []string) string {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"soak/checkers"
+	"soak/history/failure"
 	"soak/internal/text/english"
 	"soak/results/words"
 )
@@ -44,22 +45,37 @@ func (n Narrator) night(s *Summary, r *checkers.Report, failures []checkers.Fail
 	if len(failures) > 0 {
 		first := &failures[0]
 		s.Headline = fmt.Sprintf("%s: %s; %s", name(first), Damage(first.Lost, first.Violations), r.Rounds)
-		s.add(Main, "first", Sentence(first))
+		s.Add(Main, "first", Sentence(first))
 	}
 	s.addOthers(failures, name)
+	var harms []failure.Rank
+	for i := range failures {
+		harms = append(harms, failures[i].Rank)
+	}
+	if harms != nil || r.Outcome != checkers.Violated {
+		s.addClients(harms)
+	}
 	if r.Outcome == checkers.Inconclusive {
 		s.Headline = coverage.Reason
 	}
 	if len(coverage.Missing) > 1 {
-		s.add(Main, "not judged", coverage.Missing[1])
+		s.Add(Caveat, "not judged", coverage.Missing[1])
 	}
-	s.add(Main, "tested", fmt.Sprintf("%s: %s, %s", Subject(n.Run),
+	s.Add(Main, "tested", fmt.Sprintf("%s: %s, %s", Subject(n.Run),
 		words.Plural(measured(coverage, checkers.RowDisturbances), "fault"), words.Plural(measured(coverage, checkers.RowAcked), "record")))
-	s.add(Limit, "leaks, drift", r.SlowHarm)
+	s.Add(Limit, "leaks, drift", r.SlowHarm)
 	if len(failures) == 0 || !failures[0].IsSetting() {
-		s.add(Caveat, "unsafe", n.riskySettings(r))
+		s.Add(Harm, "unsafe", n.riskySettings(r))
 	}
-	s.add(Caveat, "excused", excuses(r))
-	s.add(Caveat, "unlike Kafka", differences(r))
-	s.add(Caveat, "left out", leftOut(r))
+	s.Add(Caveat, "excused", excuses(r))
+	s.Add(Caveat, "unlike Kafka", differences(r))
+	s.Add(Caveat, "left out", leftOut(r))
+	switch {
+	case len(failures) > 0:
+		s.Add(Limit, "what to do", n.adviceOn(r, &failures[0]))
+	case r.Outcome == checkers.Holds:
+		s.Add(Limit, "what to do", adviceAfterHolds(s, r))
+	default:
+		s.Add(Limit, "what to do", "Read in the report why rounds lack a verdict, and run again.")
+	}
 }

@@ -82,13 +82,13 @@ func lastStep(steps []string) []string {
 
 // tellFinding has room only for the request whose response differs.
 func (n Narrator) tellFinding(s *Summary, f history.SearchFinding) {
-	s.add(Main, "first", join("; ", f.Sentence, f.Consequence))
+	s.Add(Main, "first", join("; ", f.Sentence, f.Consequence))
 	f.Also, f.Consequence = nil, ""
 	if !n.triedExtremes() {
 		f.Sent = lastStep(SentSteps(&f))
 	}
 	for _, l := range n.Sequence(&f) {
-		s.add(Main, l.Label, l.Text)
+		s.Add(Main, l.Label, l.Text)
 	}
 }
 
@@ -166,9 +166,9 @@ func (n Narrator) addChanges(s *Summary) {
 	switch count := n.countFindings(func(f *history.SearchFinding) bool { return f.Change }); {
 	case count == 0:
 	case n.Run.Search.Lenient == history.AnotherBuild:
-		s.add(Caveat, "changed", fmt.Sprintf("%s from %s, in the report", words.Plural(count, "change"), n.Run.Search.Against))
+		s.Add(Caveat, "changed", fmt.Sprintf("%s from %s, in the report", words.Plural(count, "change"), n.Run.Search.Against))
 	default:
-		s.add(Caveat, "differs", fmt.Sprintf("%s from %s that the settings may explain, in the report", words.Plural(count, "difference"), n.Run.Search.Against))
+		s.Add(Caveat, "differs", fmt.Sprintf("%s from %s that the settings may explain, in the report", words.Plural(count, "difference"), n.Run.Search.Against))
 	}
 }
 
@@ -185,7 +185,7 @@ func (n Narrator) addBlindSpots(s *Summary) {
 			undecided = append(undecided, join(", see ", f.Sentence, f.File))
 		}
 	}
-	s.add(Caveat, "unsure", strings.Join(english.Abridge(undecided, mostNamed), "; "))
+	s.Add(Caveat, "unsure", strings.Join(english.Abridge(undecided, mostNamed), "; "))
 	var rare []string
 	for _, request := range mainRequests {
 		judged, isSendable := 0, false
@@ -199,7 +199,7 @@ func (n Narrator) addBlindSpots(s *Summary) {
 		}
 	}
 	if len(rare) > 0 && !search.Given {
-		s.add(Limit, "but", "it hardly judged "+strings.Join(rare, ", "))
+		s.Add(Limit, "but", "it hardly judged "+strings.Join(rare, ", "))
 	}
 }
 
@@ -211,12 +211,12 @@ func (n Narrator) searchedOnly(s *Summary, r *checkers.Report) {
 	case checkers.Violated:
 		s.Headline = n.harms()
 		if failures := r.Failures(); len(failures) > 0 {
-			s.add(Main, "worst", failures[0].Worst.Sentence)
-			s.add(Main, "known", Known(failures[0].Worst.Violation))
+			s.Add(Main, "worst", failures[0].Worst.Sentence)
+			s.Add(Main, "known", Known(failures[0].Worst.Violation))
 		}
-		s.add(Main, "tested", n.searchedWhat())
+		s.Add(Main, "tested", n.searchedWhat())
 		if n.Run.HarnessError == "" { // which has a row of its own
-			s.add(Caveat, "but", n.Run.Search.Cut)
+			s.Add(Caveat, "but", n.Run.Search.Cut)
 		}
 	default:
 		n.inconclusive(s, r)
@@ -224,13 +224,13 @@ func (n Narrator) searchedOnly(s *Summary, r *checkers.Report) {
 	n.addChanges(s)
 	n.addBlindSpots(s)
 	if text := n.harmless(); text != "" {
-		s.add(Main, "harmless", text+", in the report")
+		s.Add(Main, "harmless", text+", in the report")
 	}
 	if r.Outcome == checkers.Holds {
-		s.add(Limit, "never sent", r.NeverSent)
+		s.Add(Limit, "never sent", r.NeverSent)
 	}
 	if len(r.Notes) > 0 {
-		s.add(Detail, "note", r.Notes[len(r.Notes)-1]) // the search's come last
+		s.Add(Detail, "note", r.Notes[len(r.Notes)-1]) // the search's come last
 	}
 }
 

@@ -15,10 +15,11 @@ import (
 // Summary is a verdict in a few lines. The terminal, summary.md, JUnit and the report begin with
 // it, and add only their own links.
 type Summary struct {
-	Outcome  checkers.Outcome
-	Accepted bool // entries of a known file have accepted all harm and all gaps
-	Headline string
-	Rows     []Row
+	Outcome    checkers.Outcome
+	Accepted   bool   // entries of a known file have accepted all harm and all gaps
+	SeriesWord string // replaces the outcome's name, as "PASSED" does in a gate
+	Headline   string
+	Rows       []Row
 }
 
 // Row is a line of a summary.
@@ -36,6 +37,7 @@ const (
 	Main                 // may lose its last sentences, and be left out at last
 	Limit                // may lose its last sentences
 	Caveat               // changes what the verdict means, so it stands even in one line
+	Harm                 // is a caveat that leaves the screen last
 )
 
 // Summary sums a run up. outage is the longest time without an acknowledged write, 0 if unknown.
@@ -55,30 +57,30 @@ func (n Narrator) Summary(r *checkers.Report, outage time.Duration) Summary {
 	default:
 		n.inconclusive(&s, r)
 	}
-	s.add(Caveat, "harness", n.Run.HarnessError)
-	s.add(Caveat, "ended by", n.Run.Interrupted)
+	s.Add(Caveat, "harness", n.Run.HarnessError)
+	s.Add(Caveat, "ended by", n.Run.Interrupted)
 	return s
 }
 
-// add leaves an empty text out, and one that the headline has.
-func (s *Summary) add(w Weight, label, text string) {
+// Add appends a row. It leaves out an empty text, and one that the headline has.
+func (s *Summary) Add(w Weight, label, text string) {
 	if text != "" && (w == Main || w == Limit || !strings.Contains(s.Headline, text)) {
 		s.Rows = append(s.Rows, Row{Line{label, text}, w})
 	}
 }
 
 // caveatLength bounds a caveat in OneLine. Only a server's own words get that long.
-const caveatLength = 600
+const caveatLength = 1500
 
 // OneLine is the headline with the caveats.
 func (s Summary) OneLine() string {
-	parts := []string{s.Headline}
+	line := s.Headline
 	for _, row := range s.Rows {
-		if row.Weight == Caveat {
-			parts = append(parts, join(": ", row.Label, words.Shorten(row.Text, caveatLength)))
+		if row.Weight >= Caveat {
+			line = strings.TrimSuffix(line, ".") + "; " + join(": ", row.Label, words.Shorten(row.Text, caveatLength))
 		}
 	}
-	return strings.Join(parts, "; ")
+	return line
 }
 
 // Text is the whole summary as plain lines.
@@ -95,36 +97,36 @@ func (n Narrator) violated(s *Summary, r *checkers.Report, failures []checkers.F
 	if len(failures) > 0 {
 		first := failures[0]
 		if first.Harm == checkers.HarmLoss {
-			s.add(Caveat, "setting", n.riskySettings(r))
+			s.Add(Harm, "setting", n.riskySettings(r))
 		}
 		text := first.ID + ": " + Damage(first.Lost, first.Violations)
 		if len(first.Checkers) > 1 {
 			text += " of " + words.Plural(int64(len(first.Checkers)), "checker")
 		}
 		if len(failures) == 1 {
-			s.add(Main, "failure", text)
-			s.add(Main, "in short", titleOf(&first))
+			s.Add(Main, "failure", text)
+			s.Add(Main, "in short", titleOf(&first))
 			n.tell(s, first)
 		} else {
-			s.add(Limit, failureLabel(0), text)
+			s.Add(Limit, failureLabel(0), text)
 			n.tellBriefly(s, first)
 		}
 	}
 	s.addOthers(failures, func(f *checkers.Failure) string { return f.ID })
 	if rest := r.WithoutSettings(); rest.Outcome != checkers.Violated {
-		s.add(Main, "otherwise", rest.Outcome.String()+": "+rest.Sentence)
+		s.Add(Main, "otherwise", rest.Outcome.String()+": "+rest.Sentence)
 	}
 	s.addGaps(r)
 	for _, c := range r.Causes {
-		s.add(Main, "what to do", c.Remedy)
+		s.Add(Limit, "what to do", c.Remedy)
 	}
 	if len(r.Causes) == 0 && len(failures) > 0 {
-		s.add(Main, "what to do", n.adviceOn(r, &failures[0]))
+		s.Add(Limit, "what to do", n.adviceOn(r, &failures[0]))
 	}
 	if len(failures) < failuresShown {
-		s.add(Main, "tested", n.tested(r))
+		s.Add(Main, "tested", n.tested(r))
 	} else { // their sentences need the room
-		s.add(Detail, "tested", n.tested(r))
+		s.Add(Detail, "tested", n.tested(r))
 	}
 }
 
@@ -139,10 +141,13 @@ func titleOf(f *checkers.Failure) string {
 	return title + "."
 }
 
+// CorrectTheSetting is the advice if the worst failure is an unsafe setting.
+const CorrectTheSetting = "Correct the setting, or accept it with soak accept."
+
 func (n Narrator) adviceOn(r *checkers.Report, f *checkers.Failure) string {
 	switch {
 	case f.IsSetting():
-		return "Correct the setting, or accept it with soak accept."
+		return CorrectTheSetting
 	case f.Harm == checkers.HarmLoss && n.riskySettings(r) != "":
 		return "Correct the setting above, and run again. soak explain shows how the loss happened."
 	}
@@ -151,7 +156,7 @@ func (n Narrator) adviceOn(r *checkers.Report, f *checkers.Failure) string {
 
 // addGaps names the parts that a violated run has left out. They may hide further harm.
 func (s *Summary) addGaps(r *checkers.Report) {
-	s.add(Caveat, "gaps", english.Join(r.Gaps, "; ", func(gap history.Gap) string { return gap.What }))
+	s.Add(Caveat, "gaps", english.Join(r.Gaps, "; ", func(gap history.Gap) string { return gap.What }))
 }
 
 // tell adds a failure's worst violation, and its root if that is another one.
@@ -172,10 +177,10 @@ func (n Narrator) tell(s *Summary, f checkers.Failure) {
 		if l.Label == "when" && IsLoss(f.Worst.Violation) && f.Worst.Time != 0 { // its cause comes later
 			l.Text = "acknowledged " + l.Text
 		}
-		s.add(weight, l.Label, l.Text)
+		s.Add(weight, l.Label, l.Text)
 	}
 	if f.Root != f.Worst {
-		s.add(Main, "root", f.Root.Checker+": "+Deed(f.Root.Violation))
+		s.Add(Main, "root", f.Root.Checker+": "+Deed(f.Root.Violation))
 	}
 }
 
@@ -190,7 +195,7 @@ func (n Narrator) tellBriefly(s *Summary, f checkers.Failure) {
 		}
 	}
 	if from < len(s.Rows) {
-		s.Rows[from] = Row{Line{s.Rows[from].Label, briefSentence(&f)}, Caveat}
+		s.Rows[from] = Row{Line{s.Rows[from].Label, briefSentence(&f)}, Harm}
 	}
 }
 
@@ -250,10 +255,10 @@ func (n Narrator) inconclusive(s *Summary, r *checkers.Report) {
 	if more := len(missing) - gapsShown; more > 0 {
 		missing = append(missing[:gapsShown], "and "+words.Count(int64(more))+" more")
 	}
-	s.add(Main, "clients", "Soak can show no harm to them, but this run is no proof that the cluster is safe.")
-	s.add(Main, "also missing", strings.Join(missing, "; "))
-	s.add(Main, "what to do", strings.Join(n.Advice(r), "; "))
-	s.add(Main, "tested", n.tested(r))
+	s.Add(Main, "clients", "Soak can show no harm to them, but this run is no proof that the cluster is safe.")
+	s.Add(Caveat, "also missing", strings.Join(missing, "; "))
+	s.Add(Limit, "what to do", strings.Join(n.Advice(r), "; "))
+	s.Add(Main, "tested", n.tested(r))
 }
 
 // tested names the server, and what was done to it.

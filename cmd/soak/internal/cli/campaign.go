@@ -19,11 +19,13 @@ import (
 	"soak/cmd/soak/internal/metrics"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
+	"soak/history/failure"
 	"soak/internal/input/runspec"
 	"soak/internal/text/shell"
 	"soak/internal/version"
 	"soak/results/again"
 	"soak/results/listing"
+	"soak/results/narrate"
 	"soak/results/words"
 	"soak/run"
 	"soak/run/launch"
@@ -103,7 +105,7 @@ func campaignCommand(e *env) *cobra.Command {
 	fs.String("known", "", "accept the failures and gaps that this file lists in known_failures; soak accept writes it")
 	metricsFlag(fs, &f.metrics, "campaign")
 	e.jsonFlag(c, "print one JSON object at the end")
-	e.quietFlag(c, "print no progress")
+	e.quietFlag(c, "print the result only")
 	e.verboseFlag(c)
 	f.on.add(c, 1, true)
 	f.real.add(c)
@@ -145,9 +147,8 @@ func (e *env) campaign(f *campaignFlags) (int, error) {
 		if f.Seeds > 0 {
 			of = fmt.Sprintf(" of %d", f.Shard.Count(f.Seeds))
 		}
-		e.say("%s  %d%s seeds, %.1f/s, %s simulated, %s, %s, %s failed in %s",
-			took.Round(time.Second), t.Seeds, of, float64(done)/took.Seconds(), words.Duration(t.Virtual), show.Plural(int64(t.Faults), "fault"), show.Plural(int64(len(t.Holes())), "coverage hole"),
-			show.Plural(int64(t.Failed), "seed"), show.Plural(int64(len(t.Rows())), "group"))
+		e.say("%s  %d%s seeds, %.1f/s, %s simulated, %s",
+			took.Round(time.Second), t.Seeds, of, float64(done)/took.Seconds(), words.Duration(t.Virtual), findings(&t.SeedTally))
 	}
 	began := time.Now()
 	t, err := simulate()
@@ -205,9 +206,28 @@ func (e *env) campaignEnd(s campaignSummary, f *campaignFlags, t *campaign.Tally
 		e.printJSON(simulatedObject(s, f.missing, t, kept))
 		return
 	}
-	e.printLine("%s  %s: %s; %s simulated in %s, %s",
-		s.head(), count(t.Seeds, "seed"), t.Outcomes(), words.Duration(t.Virtual), words.Duration(s.took), findings(s.seeds))
-	s.printGaps()
+	var differing []failure.Finding
+	for _, k := range kept {
+		if k.Differs != "" {
+			differing = append(differing, failure.Finding{Sentence: fmt.Sprintf("Seed %d did not repeat: %s", k.Seed, k.Differs)})
+		}
+	}
+	sum := s.summary(differing...)
+	if m := f.missing; m.Seeds > 0 {
+		const text = "Soak has no result for %s, first for seed %d: %s. The same command continues."
+		sum.Add(narrate.Caveat, "gap", fmt.Sprintf(text, show.Plural(int64(m.Seeds), "seed"), m.First, m.Why))
+	}
+	sum.Add(narrate.Main, "tested", fmt.Sprintf("In %s, Soak simulated %s of the reference broker, with %s.",
+		words.Duration(s.took), words.Duration(t.Virtual), count(t.Faults, "fault")))
+	var worstRun string
+	if len(kept) > 0 {
+		worstRun = kept[0].Folder
+	}
+	s.end(sum, worstRun, func() { e.campaignDetails(s, f, t, kept) })
+}
+
+// campaignDetails prints each failure with its commands, and with --verbose what the seeds covered.
+func (e *env) campaignDetails(s campaignSummary, f *campaignFlags, t *campaign.Tally, kept []campaign.Kept) {
 	if e.isVerbose() {
 		e.printLine("%s simulated twice, to see that a seed repeats", count(t.Rechecked, "seed"))
 		if s := t.Snapshots; len(s) > 0 {
@@ -216,12 +236,8 @@ func (e *env) campaignEnd(s campaignSummary, f *campaignFlags, t *campaign.Tally
 		}
 		e.coverageTable(t) // it fills a window, and would push the failures out of sight
 	}
-	if len(t.Inconclusive) > 0 {
+	if len(t.Inconclusive) > 0 && e.isVerbose() {
 		e.print("\nruns that a checker could not judge: %s\n", byChecker(t.Inconclusive))
-	}
-	if m := f.missing; m.Seeds > 0 {
-		e.print("\n")
-		e.printLine("no result for %s, the first is seed %d: %s; the same command continues", show.Plural(int64(m.Seeds), "seed"), m.First, m.Why)
 	}
 	for _, k := range kept {
 		e.campaignFailure(s, f, k)

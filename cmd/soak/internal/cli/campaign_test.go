@@ -37,8 +37,14 @@ func TestTheHeadlineSetsAllThousandsApart(t *testing.T) {
 	var out strings.Builder
 	e := &env{stdout: &out, getenv: noEnv}
 	e.campaignEnd(campaignSummary{env: e, seeds: &tally.SeedTally, verdict: tally.Decide(tally.TooFewJudged())}, &campaignFlags{}, tally, nil)
-	const want = "HOLDS  30,000 seeds: 20,000 hold, 0 violated, 10,000 inconclusive; 1,164 left out faults of the scenario; " +
-		"0 s simulated in 0 s, 60,000 faults\n  10,000 inconclusive, as seed 0"
+	const want = `
+HOLDS  Of 30,000 seeds, 10,000 were inconclusive and 20,000 held.
+clients      Soak saw no broken guarantee.
+gap          10,000 runs had no verdict for this reason (see seed 0): coverage: the journal does not say what is missing
+left out     1,164 seeds left out faults of the scenario.
+tested       In 0 s, Soak simulated 0 s of the reference broker, with 60,000 faults.
+what to do   This campaign has found nothing to fix.
+`
 	if !strings.HasPrefix(out.String(), want) {
 		t.Errorf("got\n%s\nwant\n%s", &out, want)
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/campaign/clusters"
-	"soak/history"
 	"soak/internal/text/english"
+	"soak/results/narrate"
 )
 
 // extremesFlags ask for a sweep of extreme settings.
@@ -64,19 +64,22 @@ func triedWords(s *clusters.SweptExtremes) string {
 	return fmt.Sprintf("tried %d of %s of %s", s.Tried(), count(s.Values, "value"), count(s.Settings, "setting"))
 }
 
-// printExtremes says what came of the values, and what the sweep says nothing about.
-func (s profileSummary) printExtremes() {
+// addExtremes says how many values were tried, and what the sweep says nothing about.
+func (s profileSummary) addExtremes(sum *narrate.Summary) {
 	const mostNamed = 3
-	e, x := s.env, s.Extremes
-	e.printLine("extremes: %s", strings.TrimSuffix(triedWords(x)+": "+byChecker(x.Outcomes), ": "))
+	x := s.Extremes
+	if x == nil {
+		return
+	}
+	sum.Add(narrate.Caveat, "extremes", "Soak "+triedWords(x)+".")
 	if len(x.WithoutService) > 0 {
-		e.printLine("%s, which is lawful: %s", history.ValueStopsService, english.Some(x.WithoutService, mostNamed))
+		sum.Add(narrate.Limit, "allowed", "These values stop the service, as they may: "+english.Some(x.WithoutService, mostNamed)+".")
 	}
 	if reasons := slices.Sorted(maps.Keys(x.LeftOut)); reasons != nil {
-		counted := func(why string) string { return fmt.Sprintf("%s %d", why, len(x.LeftOut[why])) }
-		e.printLine("settings left out: %s", english.Join(reasons, "; ", counted))
+		counted := func(why string) string { return fmt.Sprintf("%d (%s)", len(x.LeftOut[why]), why) }
+		sum.Add(narrate.Caveat, "left out", "Soak skipped some settings: "+english.Join(reasons, ", ", counted)+".")
 	}
 	if len(x.Unused) > 0 {
-		e.printLine("not judged, as they fail with ordinary settings too: %s", strings.Join(x.Unused, ", "))
+		sum.Add(narrate.Caveat, "not judged", "These fail with ordinary settings too: "+strings.Join(x.Unused, ", ")+".")
 	}
 }

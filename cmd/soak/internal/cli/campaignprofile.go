@@ -186,7 +186,7 @@ func (e *env) profileCampaign(f *campaignFlags, ownFolder bool) (int, error) {
 	summary := profileSummary{Ending: end, software: c.software, again: c.again}
 	summary.campaignSummary = campaignSummary{env: e, shard: f.Shard, took: time.Since(began), early: e.stop.asked() || err != nil}
 	if end.Missing > 0 {
-		summary.lacking = fmt.Sprintf("no result for %s; the first is %s; the same command continues", count(end.Missing, "seed"), end.MissingWhy)
+		summary.lacking = fmt.Sprintf("Soak has no result for %s; the first is %s; the same command continues", count(end.Missing, "seed"), end.MissingWhy)
 	}
 	code := summary.conclude()
 	if err != nil {

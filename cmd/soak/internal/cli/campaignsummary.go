@@ -11,8 +11,10 @@ import (
 	"soak/campaign"
 	"soak/campaign/clusters"
 	"soak/cmd/soak/internal/show"
+	"soak/history/failure"
 	"soak/internal/text/english"
 	"soak/internal/text/shell"
+	"soak/results/narrate"
 	"soak/results/words"
 )
 
@@ -85,38 +87,60 @@ func (s profileSummary) server() string {
 }
 
 func (s profileSummary) print() {
-	e := s.env
-	head := s.head() + "  "
+	sum := s.summary(s.outsideSeeds()...)
 	for _, u := range s.Unsafe {
 		if by := s.AcceptedSetting(u); by != "" {
-			e.printLine("%saccepted unsafe setting: %s: %s", head, u.Brief(), by)
-		} else {
-			e.printLine("%sunsafe setting: %s: %s", head, u.Brief(), u.Remedy())
+			sum.Add(narrate.Harm, "accepted", u.Brief()+": "+by)
 		}
-		head = ""
 	}
-	e.printLine("%s%s on %s: %s; %s in %s, %s", head, count(s.Seeds, "seed"), s.server(), s.Outcomes(),
-		count(s.AllRuns(), "run"), words.Duration(s.Took), findings(s.seeds))
-	s.printGaps()
+	s.addSweep(&sum)
+	s.addExtremes(&sum)
+	if s.Unfit > 0 {
+		const text = "The next run needs about %s, more than was left of --time. The same command continues."
+		sum.Add(narrate.Limit, "time", fmt.Sprintf(text, s.Unfit.Round(time.Second)))
+	}
+	sum.Add(narrate.Main, "tested", fmt.Sprintf("In %s, Soak made %s on %s, with %s.",
+		words.Duration(s.Took), count(s.AllRuns(), "run"), s.server(), count(s.Faults, "fault")))
+	var worstRun string
+	if rows := s.Rows(); len(rows) > 0 && rows[0].By == "" {
+		worstRun = s.folder(rows[0].Folder)
+	}
+	s.end(sum, worstRun, s.printDetails)
+}
+
+// outsideSeeds returns the unaccepted failures of the settings, the survey and single crash points.
+func (s profileSummary) outsideSeeds() (all []failure.Finding) {
+	for _, u := range s.Unsafe {
+		if s.AcceptedSetting(u) == "" {
+			all = append(all, failure.Finding{Rank: failure.UnsafeSetting, Sentence: u.Brief() + ": " + u.Remedy()})
+		}
+	}
+	if s.SurveyFails {
+		all = append(all, failure.Finding{Sentence: "A run without faults was violated: " + s.folder(s.ViolatedSurvey)})
+	}
 	if s.Swept != nil {
-		e.printLine("crash points: %s", sweptWords(s.Swept))
+		for _, p := range s.Swept.Failed {
+			if p.By == "" {
+				all = append(all, failure.Finding{Rank: p.Rank, Sentence: fmt.Sprintf("%s occurred at %s: %s", p.Words(), p.Point, p.Sentence)})
+			}
+		}
 	}
-	if s.Extremes != nil {
-		s.printExtremes()
-	}
-	if s.AllRuns() > 0 {
+	return all
+}
+
+// printDetails prints each failure with its commands, and with --verbose what the runs covered.
+func (s profileSummary) printDetails() {
+	if e := s.env; e.isVerbose() && s.AllRuns() > 0 {
 		e.printLine("runs: %s", byChecker(s.Runs))
+		e.printLine("confirmed faults: %s", cmp.Or(byChecker(s.FaultsByKind), "none"))
+		if len(s.LatePairs) > 0 {
+			e.printLine("late messages: %s of message and transition; --json lists them", count(len(s.LatePairs), "pair"))
+		}
+		if s.Extremes != nil {
+			e.printLine("extremes: %s", byChecker(s.Extremes.Outcomes))
+		}
 	}
 	s.printSurvey()
-	if s.Faults > 0 {
-		e.printLine("confirmed faults: %s", byChecker(s.FaultsByKind))
-	}
-	if len(s.LatePairs) > 0 {
-		e.printLine("late messages: %s of message and transition; --json lists them", count(len(s.LatePairs), "pair"))
-	}
-	if s.Unfit > 0 {
-		e.printLine("the next run needs about %s, more than was left of --time; the same command continues", s.Unfit.Round(time.Second))
-	}
 	s.printUntested()
 	for _, row := range s.Rows() {
 		s.printFailure(row)

@@ -10,6 +10,7 @@ import (
 
 	"soak/campaign/clusters"
 	"soak/chaos"
+	"soak/results/narrate"
 )
 
 // sweepFlags ask for a sweep of crash points.
@@ -72,6 +73,18 @@ func sweptWords(s *clusters.Swept) string {
 	return words
 }
 
+// addSweep says how many crash points were hit, and counts those that the sweep says nothing about.
+func (s profileSummary) addSweep(sum *narrate.Summary) {
+	if s.Swept == nil {
+		return
+	}
+	sum.Add(narrate.Caveat, "crash points", "The sweep "+sweptWords(s.Swept)+".")
+	if n := len(s.Swept.Untested) + len(s.Swept.Missed) + len(s.Swept.Unjudged); n > 0 {
+		sum.Add(narrate.Caveat, "gap", "The sweep could not test or judge "+count(n, "point")+".")
+	}
+	sum.Add(narrate.Limit, "not tested", "Soak does not see the first start, or writes through mmap or io_uring.")
+}
+
 // mostPointsNamed keeps the failures in sight. --json has all points.
 const mostPointsNamed = 12
 
@@ -89,7 +102,6 @@ func (s profileSummary) printUntested() {
 			e.printLine("  %s", point)
 		}
 	}
-	e.printLine("not seen, and so not tried: writes through mmap or io_uring, and the first start")
 	list("what no fault could reach on this server", s.Swept.Untested)
 	list("points whose call did not come again", s.Swept.Missed)
 	list("points whose runs had no verdict", s.Swept.Unjudged)

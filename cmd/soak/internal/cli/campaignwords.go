@@ -6,6 +6,7 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
@@ -19,14 +20,12 @@ import (
 	"soak/internal/text/shell"
 	"soak/results/known"
 	"soak/results/listing"
-	"soak/results/words"
+	"soak/results/narrate"
 )
 
 // This file has what simulated campaigns and those on a profile print alike.
 
 func count(n int, word string) string { return show.Plural(int64(n), word) }
-
-func thousands(n int) string { return words.Count(int64(n)) }
 
 const holdsHead = "HOLDS"
 
@@ -80,37 +79,102 @@ func (s campaignSummary) folder(name string) string {
 	return filepath.Join(s.dir, name)
 }
 
-// findings are what a campaign's headline says of its faults and failures.
+// findings are what a campaign's line of progress says of its faults and failures.
 func findings(t *campaign.SeedTally) string {
 	failing := slices.DeleteFunc(t.Rows(), func(row *campaign.Row) bool { return row.By != "" })
 	if t.Failed == 0 && len(failing) == 0 {
-		return thousands(t.Faults) + " faults"
+		return count(t.Faults, "fault")
 	}
-	return fmt.Sprintf("%s faults, %s failed in %s", thousands(t.Faults), count(t.Failed, "seed"), count(len(failing), "group"))
+	return fmt.Sprintf("%s, %s violated, %s", count(t.Faults, "fault"), count(t.Failed, "seed"), count(len(failing), "failure"))
 }
 
-// printGaps prints what the campaign did not judge: lacking shards, the most frequent reasons for
-// inconclusive runs, and the seeds that were excused.
-func (s campaignSummary) printGaps() {
-	e := s.env
-	e.printShard(s.shard, s.lacking)
+// summary says what the seeds have shown. others are the failures that belong to no seed.
+func (s campaignSummary) summary(others ...failure.Finding) narrate.Summary {
+	var harms []failure.Rank
+	var failing, accepted []string
+	for _, f := range others {
+		harms, failing = append(harms, f.Rank), append(failing, f.Sentence)
+	}
+	for _, row := range s.seeds.Rows() {
+		harms = append(harms, row.Rank)
+		text := fmt.Sprintf("%s occurred in %s", row.Words(), count(len(row.Seeds), "seed"))
+		if row.By == "" {
+			failing = append(failing, text+": "+row.Sentence)
+		} else {
+			accepted = append(accepted, text+".")
+		}
+	}
+	o := s.seeds.Outcomes()
+	headline := narrate.Shares("seed", narrate.Share{Count: o.Violated, Did: "was violated"},
+		narrate.Share{Count: o.Inconclusive, Did: "was inconclusive"}, narrate.Share{Count: o.Holds, Did: "held"})
+	sum := narrate.Series(s.verdict, s.head(), headline, harms)
+	sum.AddFailures(failing)
+	sum.Add(narrate.Harm, "accepted", strings.Join(accepted, " "))
+	if !s.shard.Whole() {
+		sum.Add(narrate.Caveat, "part", "This is "+s.shard.Words()+".")
+	}
+	if s.lacking != "" {
+		sum.Add(narrate.Caveat, "gap", "This is not the whole campaign: "+s.lacking+".")
+	}
+	s.addReasons(&sum)
+	sum.AddCaveats("seed", int64(o.LeftOut), int64(o.Excused))
+	return sum
+}
+
+// addReasons gives the most frequent reasons for inconclusive runs, and counts the others.
+func (s campaignSummary) addReasons(sum *narrate.Summary) {
 	runsOfRarerReasons := 0
 	for i, r := range s.seeds.Reasons() {
 		if i >= campaign.MostKept {
 			runsOfRarerReasons += r.Runs
 			continue
 		}
-		e.printLine("  %s inconclusive, as seed %d: %s: %s", thousands(r.Runs), r.Seed, r.Checker, show.Cut(r.What, 400))
+		example := fmt.Sprint("seed ", r.Seed)
 		if r.Folder != "" {
-			e.printLine("    folder: %s", s.folder(r.Folder))
+			example += " in " + s.folder(r.Folder)
 		}
+		sum.Add(narrate.Caveat, "gap", fmt.Sprintf("%s had no verdict for this reason (see %s): %s: %s", count(r.Runs, "run"), example, r.Checker, r.What))
 	}
 	if runsOfRarerReasons > 0 {
-		e.printLine("  %s inconclusive for rarer reasons, which --json lists", thousands(runsOfRarerReasons))
+		sum.Add(narrate.Caveat, "gap", count(runsOfRarerReasons, "run")+" had no verdict for rarer reasons, which --json lists.")
 	}
-	if o := s.seeds.Outcomes(); o.Excused > 0 {
+}
+
+func (s campaignSummary) advice() string {
+	switch {
+	case s.verdict == listing.Violated:
+		return "Read how it happened with soak explain. Each failure has its commands above."
+	case s.early:
+		return "Run the same command again to continue."
+	case !s.shard.Whole():
+		return "Join all shards with soak merge for the verdict."
+	case s.verdict != listing.Holds:
+		return "Close the gaps above, and run again. soak explain says what a run lacked."
+	case s.seeds.Outcomes().Accepted > 0:
+		return "Fix what is accepted before its entry expires."
+	}
+	return "This campaign has found nothing to fix."
+}
+
+// end prints the summary, after the details that details prints. With -q, it prints only one line.
+// worstRun is the folder of the run to explain, or "".
+func (s campaignSummary) end(sum narrate.Summary, worstRun string, details func()) {
+	e := s.env
+	if e.quiet {
+		e.print("%s\n", show.OneLine(e.style(), sum, ""))
+		return
+	}
+	if o := s.seeds.Outcomes(); o.Excused > 0 && e.isVerbose() {
 		e.printLine("seeds by excuse: %s", byChecker(o.ByExcuse))
 	}
+	details()
+	e.print("\n")
+	sum.Add(narrate.Limit, "what to do", s.advice())
+	var links []string
+	if worstRun != "" && s.verdict == listing.Violated {
+		links = append(links, e.commandLink("explain:", "explain", worstRun))
+	}
+	e.printSummary(sum, append(links, show.Link(e.style(), "folder:", s.dir)))
 }
 
 // printRow prints one failure of the campaign. titleSuffix is appended to its first line.
@@ -127,13 +191,16 @@ func (s campaignSummary) printRow(row *campaign.Row, titleSuffix, exampleLabel s
 	} else if row.Refused != "" {
 		e.printLine("  not accepted: %s", row.Refused)
 	}
-	if len(row.Places) > 1 {
-		e.printLine("  seeds by place: %s", byChecker(row.Places))
+	if e.isVerbose() {
+		if len(row.Places) > 1 {
+			e.printLine("  seeds by place: %s", byChecker(row.Places))
+		}
+		if len(row.Also) > 0 {
+			e.printLine("  seeds that also broke: %s", byChecker(row.Also))
+		}
+		exampleLabel += ": " + row.Signature()
 	}
-	if len(row.Also) > 0 {
-		e.printLine("  seeds that also broke: %s", byChecker(row.Also))
-	}
-	e.printLine("  %s: %s", exampleLabel, row.Signature())
+	e.printLine("  %s", exampleLabel)
 	e.failureWords(&row.Finding)
 }
 

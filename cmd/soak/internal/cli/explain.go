@@ -82,7 +82,7 @@ func (e *env) explainGate(g *gate.Stored, failure string, markdown bool) error {
 		}
 		return e.bugReport(f, failure)
 	}
-	if err := e.print("%s\n", strings.Join(show.Gate(e.style(), g.Result), "\n")); err != nil || folder == "" {
+	if err := e.print("%s\n", strings.Join(show.Screen(e.style(), g.Short(), nil), "\n")); err != nil || folder == "" {
 		return err
 	}
 	f, err := g.Run(folder)

@@ -23,7 +23,6 @@ import (
 	"soak/internal/input/runspec"
 	"soak/internal/input/shard"
 	"soak/internal/text/hinted"
-	"soak/internal/text/shell"
 	"soak/internal/version"
 	"soak/results/narrate"
 	"soak/results/words"
@@ -115,6 +114,7 @@ func gateCommand(e *env) *cobra.Command {
 	e.outFlag(c)
 	e.jsonFlag(c, "print one JSON object with the result")
 	e.quietFlag(c, "print the result only")
+	e.verboseFlag(c)
 	c.Flags().IntVar(&jobs, "jobs", 1, "make up to this many runs at a time, if the machine has room; a real run with thresholds or a baseline runs alone")
 	positive(c.Flags(), "jobs")
 	c.Flags().StringVar(&knownFile, "known", "", "also accept the failures and gaps that this file lists in known_failures")
@@ -431,12 +431,17 @@ func (g *gateTask) once(j gate.Job) gate.Done {
 		}
 		return done
 	}
+	done := gate.Read(made.Folder, j.Seed, made.Took)
 	if !g.quiet {
+		verdict := narrate.Headline(narrate.ByHarm(made.Report))
+		if done.Run != nil && !g.isVerbose() {
+			sum := narrate.Narrator{Run: done.Run}.Summary(made.Report, 0)
+			verdict = sum.Word() + "  " + sum.Headline
+		}
 		g.printing.Lock()
-		g.print("%s\n", g.style().Text(fmt.Sprintf("%s%s: %s", j.Words, seed, narrate.Headline(narrate.ByHarm(made.Report)))))
+		g.print("%s\n", g.style().Text(fmt.Sprintf("%s%s: %s", j.Words, seed, verdict)))
 		g.printing.Unlock()
 	}
-	done := gate.Read(made.Folder, j.Seed, made.Took)
 	done.Refusal = refusalWords(made.Refusal)
 	return done
 }
@@ -463,9 +468,7 @@ func attemptWords(j gate.Job) string {
 // printResult tells a person what came of the gate.
 func (g *gateTask) printResult(r *gate.Result) error {
 	if g.quiet {
-		// What the verdict leaves out stands last, and must not be cut off.
-		limits := r.Limits()
-		return g.printText("%s  %s%s", strings.ToUpper(r.Outcome), show.Cut(strings.TrimSuffix(r.Sentence, limits), 400), limits)
+		return g.print("%s\n", show.OneLine(g.style(), r.Short(), ""))
 	}
 	rows := [][]string{{"SCENARIO", "DRIVER", "REPETITION", "OUTCOME", "WHY"}}
 	labelOf := r.Labels()
@@ -498,9 +501,9 @@ func (g *gateTask) printResult(r *gate.Result) error {
 		}
 		g.print("%s\n", g.style().Text(strings.TrimSuffix(line, "\n")))
 	}
-	g.print("%s\n", strings.Join(show.Gate(g.style(), r), "\n"))
+	var links []string
 	command := func(label string, words ...string) {
-		g.print("%-13s%s\n", label, g.style().Text(shell.Command(slices.Concat(g.program(), words)...)))
+		links = append(links, g.commandLink(label, words...))
 	}
 	if worst := r.Worst(); worst != "" && r.Exit != exitHolds {
 		command("explain:", "explain", worst)
@@ -518,5 +521,6 @@ func (g *gateTask) printResult(r *gate.Result) error {
 		}
 		command("repeat:", words...)
 	}
-	return g.print("report       %s\nfolder:      %s\n", filepath.Join(g.dir, gate.PageFile), g.dir)
+	links = append(links, show.Link(g.style(), "report", filepath.Join(g.dir, gate.PageFile)), show.Link(g.style(), "folder:", g.dir))
+	return g.printSummary(r.Short(), links)
 }

@@ -84,7 +84,7 @@ var helpSections = map[string][]section{
 		under("build on an earlier gate", "baseline threshold failed"),
 		under("test your broker settings, without a gate file", "config profile release set image"),
 		under("in pods on Kubernetes", "on runner-image parallelism pod-cpu pod-memory pod-user pod-secret pull-secret context namespace dry-run"),
-		under("output", "known out label json quiet"),
+		under("output", "known out label json quiet verbose"),
 	},
 	"soak reproduce": {
 		under("tries", "failure times jobs whole bisect yes"),

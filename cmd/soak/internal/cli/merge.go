@@ -71,6 +71,7 @@ func mergeCommand(e *env) *cobra.Command {
 	c.Flags().String("known", "", "for a campaign: accept the failures and gaps that this file lists in known_failures")
 	e.jsonFlag(c, "print one JSON object, as the whole gate or campaign would")
 	e.quietFlag(c, "print the result only")
+	e.verboseFlag(c)
 	return c
 }
 

@@ -8,6 +8,8 @@ import (
 
 	"soak/cmd/soak/internal/show"
 	"soak/cmd/soak/internal/watch"
+	"soak/internal/text/shell"
+	"soak/results/narrate"
 )
 
 // output says how a command prints.
@@ -66,6 +68,16 @@ func (e *env) printText(format string, args ...any) error {
 
 // printLine is printText for who wants to know nothing of errors.
 func (e *env) printLine(format string, args ...any) { e.printText(format, args...) }
+
+// printSummary ends a gate, campaign or hunt.
+func (e *env) printSummary(s narrate.Summary, links []string) error {
+	return e.print("%s\n", strings.Join(show.Screen(e.style(), s, links), "\n"))
+}
+
+// commandLink is a command of Soak among the links of a summary.
+func (e *env) commandLink(label string, words ...string) string {
+	return show.Link(e.style(), label, shell.Command(append(e.program(), words...)...))
+}
 
 func (e *env) table(rows [][]string) error {
 	for _, l := range show.Table(e.style(), rows) {

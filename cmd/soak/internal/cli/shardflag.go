@@ -4,7 +4,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"soak/internal/input/shard"
-	"soak/internal/text/shell"
 )
 
 func shardFlag(fs *pflag.FlagSet, what string) {
@@ -36,14 +35,4 @@ func shardExit(part shard.Part, code int) int {
 		return exitHolds
 	}
 	return code
-}
-
-// printShard ends the summary of a campaign that is a shard, or that lacks some.
-func (e *env) printShard(part shard.Part, lacking string) {
-	if !part.Whole() {
-		e.printLine("this is %s; for the verdict: %s FOLDER...", part.Words(), shell.Command(append(e.program(), "merge")...))
-	}
-	if lacking != "" {
-		e.printLine("not the whole campaign: %s", lacking)
-	}
 }

@@ -149,7 +149,7 @@ func runLines(s Style, e Ending) []string {
 func commandLines(s Style, e Ending) (lines []string) {
 	add := func(label, text string) {
 		if text != "" {
-			lines = append(lines, pad(label)+s.Text(text))
+			lines = append(lines, Link(s, label, text))
 		}
 	}
 	add("explain:", shell.Command(e.Explain...))

@@ -1,6 +1,7 @@
 package show_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -119,5 +120,31 @@ func TestEvenOneLineHasWeakLossesAndExcuses(t *testing.T) {
 	line := sum.OneLine()
 	if !strings.Contains(line, "lost 20 of 450") || !strings.Contains(line, "3 suspicious cases") || strings.Contains(sum.Text(), "nothing to fix") {
 		t.Errorf("%s\n%s", line, sum.Text())
+	}
+}
+
+func TestCaveatsWithoutRoomStandWholeAboveTheSummary(t *testing.T) {
+	sum := narrate.Summary{Outcome: checkers.Holds, Headline: "It held."}
+	labels := []string{"unsafe", "left out", "settings", "assumed", "gaps"}
+	text := func(label string) string {
+		return strings.Repeat(label+" has a rather long clause of its own; ", 14) + "the end"
+	}
+	sum.Add(narrate.Harm, labels[0], text(labels[0]))
+	for _, label := range labels[1:] {
+		sum.Add(narrate.Caveat, label, text(label))
+	}
+	sum.Add(narrate.Limit, "what to do", "Correct the setting.")
+	lines := show.Summary(show.Style{Columns: 80}, sum, show.Ending{Folder: "results/run"})
+	screen := lines[slices.Index(lines, "HOLDS  It held."):]
+	flat := func(lines []string) string { return strings.Join(strings.Fields(strings.Join(lines, " ")), " ") }
+	for _, want := range []string{text("unsafe"), "Correct the setting.", "no room for 4 more lines"} {
+		if !strings.Contains(flat(screen), want) || rowsOnScreen(screen) > 22 {
+			t.Errorf("want %q in 22 rows:\n%s", want, strings.Join(screen, "\n"))
+		}
+	}
+	for _, label := range labels {
+		if strings.Count(flat(lines), text(label)) != 1 {
+			t.Errorf("want %s once and whole:\n%s", label, strings.Join(lines, "\n"))
+		}
 	}
 }
