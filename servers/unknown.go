@@ -5,6 +5,7 @@ type Unknown struct {
 	Brokers, Controllers         string // how many
 	BrokerRacks, ControllerRacks string
 	Folders, Storage             string
+	Volume                       string // whether a Compose service keeps its data
 	Settings, ControllerSettings string
 	Values                       []string // settings from a missing variable or a hidden source
 	Defaults                     string   // whether the cluster has Kafka's

@@ -26,9 +26,25 @@ type FileReport struct {
 	Assumed []string                `json:"assumed,omitempty"`
 	// Differences are what a run would not test as it is written.
 	Differences history.SettingDifferences `json:"differences,omitempty"`
-	// ToCheck is what a release demands, and the files do not show.
+	// ToCheck is what a release demands and the files do not show, and what it merely ignores.
 	ToCheck []string               `json:"to_check,omitempty"`
 	Written []profiles.WrittenNode `json:"-"`
+
+	variablePrefix string
+}
+
+var settingName = regexp.MustCompile(`\b[a-z][a-z0-9]*(\.[a-z0-9]+)+\b`)
+
+// AsWritten gives each setting in a text the name of its environment variable, if the user's files
+// have their settings in that form.
+func (r *FileReport) AsWritten(text string) string {
+	return settingName.ReplaceAllStringFunc(text, func(name string) string {
+		isWritten := slices.ContainsFunc(r.Written, func(n profiles.WrittenNode) bool { return n.Settings[name] != "" })
+		if r.variablePrefix == "" || (!isWritten && kafkafacts.LastWith(name) == nil) {
+			return name
+		}
+		return r.variablePrefix + strings.ToUpper(strings.ReplaceAll(name, ".", "_"))
+	})
 }
 
 // InspectFiles judges the files of --config without starting anything. release is the one that is
@@ -39,7 +55,7 @@ func InspectFiles(config, release string) (*FileReport, error) {
 		return nil, err
 	}
 	r := judgeFiles(l, []kafkaBuild{{release: cmp.Or(release, l.Release())}})
-	r.Written = l.AsWritten()
+	r.Written, r.variablePrefix = l.AsWritten(), l.VariablePrefix()
 	if release != "" {
 		r.addChanges("", release)
 	}
@@ -66,6 +82,8 @@ func (r *FileReport) addChanges(from, to string) {
 	for _, f := range ClusterOf(r.Written).Findings(from, to) {
 		isListed := slices.ContainsFunc(r.Unsafe, func(u history.UnsafeSetting) bool { return u.Setting == f.Setting })
 		switch {
+		case f.Action == upgrade.Drop && from == "": // it does no harm, as in the plan of an upgrade
+			r.ToCheck = append(r.ToCheck, f.Words())
 		case f.Kind != upgrade.KindRemoved && f.Kind != upgrade.KindRefused:
 			if f.Action == upgrade.Check {
 				r.ToCheck = append(r.ToCheck, f.Words())

@@ -42,6 +42,9 @@ func (d Deployment) Rules(found []history.UnsafeSetting) (all history.RuleOutcom
 	return noteLossUnjudged(all)
 }
 
+// containerData is what the rules miss if a Compose service has no lasting volume.
+const containerData = "whether data outlives its container"
+
 // LossUnjudged is what the rules miss if none about replicas or elections could be judged.
 const LossUnjudged = "whether acknowledged records can be lost"
 
@@ -76,6 +79,7 @@ func (d Deployment) inputs() []ruleInput {
 		{"the brokers' racks", u.BrokerRacks, "one-rack rack-stops"},
 		{"the controllers' racks", u.ControllerRacks, "rack-quorum"},
 		{"the data folders", u.Folders, "temporary-folder"},
+		{containerData, u.Volume, ephemeralStorage + " " + sharedFolder},
 		{"whether disks persist", u.Storage, ephemeralStorage + " " + sharedFolder},
 		{"the settings", u.Settings, "min-isr-topics cleaner-off abrupt-stops few-brokers rack-stops " + ofFiles + ofControllers + ofComparison},
 		{"the controllers' settings", u.ControllerSettings, ofControllers},

@@ -57,6 +57,9 @@ func GapsOfFiles(rules history.RuleOutcomes) (gaps []history.Gap) {
 		}
 		gaps = history.AddGaps(gaps, newGap(r.Missing, r.Reason, advice))
 	}
+	if i := slices.IndexFunc(rules, func(r history.RuleOutcome) bool { return r.Missing == containerData }); i >= 0 {
+		gaps = append(gaps, newGap(containerData, rules[i].Reason, "mount a named volume at each node's data folder"))
+	}
 	return gaps
 }
 

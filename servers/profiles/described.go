@@ -122,6 +122,18 @@ func (l *Laid) Release() (release string) {
 	return release
 }
 
+// VariablePrefix begins the variables that hold the settings of all nodes, such as "KAFKA_". It is
+// "" if a node has its settings in another form.
+func (l *Laid) VariablePrefix() (prefix string) {
+	for i, n := range l.nodes {
+		if i > 0 && n.Prefix != prefix {
+			return ""
+		}
+		prefix = n.Prefix
+	}
+	return prefix
+}
+
 // Topics are those that the user's files ask for. Each has its settings, and its replicas under the
 // name of the brokers' default.
 func (l *Laid) Topics() map[string]map[string]string {
@@ -176,6 +188,7 @@ func (l *Laid) Unknown() servers.Unknown {
 		if n.ZooKeeper != nil && l.inZooKeeperMode(n) && !n.ZooKeeper.FoldersShown {
 			u.Folders = cmp.Or(u.Folders, "the files do not show those of ZooKeeper")
 		}
+		u.Volume = cmp.Or(u.Volume, n.WithoutVolume())
 		u.Storage = cmp.Or(u.Storage, n.DoubtfulVolume())
 		if l.Shared != nil {
 			u.Storage = cmp.Or(u.Storage, "several nodes have the same folder")

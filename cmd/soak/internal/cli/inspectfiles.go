@@ -10,6 +10,7 @@ import (
 	"soak/results/known"
 	"soak/run/launch"
 	"soak/servers/inspect"
+	"soak/servers/upgrade"
 )
 
 // inspectFiles prints the cluster that files of settings describe, and what the rules make of it.
@@ -36,15 +37,29 @@ func (e *env) inspectFiles(config, release string, file *known.File) (int, error
 		rows = append(rows, []string{n.Name, count, cmp.Or(n.ID, "-"), cmp.Or(n.Roles, "-"), cmp.Or(n.Rack, "-"), cmp.Or(data, "-")})
 	}
 	e.table(rows)
-	var unsafe []string
+	var unsafe, ofRelease []string
 	for _, u := range r.Unsafe {
-		unsafe = append(unsafe, u.Brief()+": "+u.Remedy())
+		if text := u.Brief() + ": " + u.Remedy(); u.Kind == upgrade.KindRemoved || u.Kind == upgrade.KindRefused {
+			ofRelease = append(ofRelease, text)
+		} else {
+			unsafe = append(unsafe, text)
+		}
 	}
-	e.printSection("unsafe", unsafe)
-	e.printSection("to check", r.ToCheck)
-	e.printSection("not judged", r.Rules.Gaps())
-	e.printSection("assumed", r.Assumed)
-	e.printSection("in a run", r.Differences.Lines())
+	section := func(title string, lines []string) {
+		for i := range lines {
+			lines[i] = r.AsWritten(lines[i])
+		}
+		e.printSection(title, lines)
+	}
+	section("unsafe", unsafe)
+	section("to change for Kafka "+release, ofRelease)
+	section("to check", r.ToCheck)
+	section("not judged", r.Rules.Gaps())
+	section("assumed", r.Assumed)
+	section("in a run", r.Differences.Lines())
+	for i, gap := range in.Unjudged {
+		in.Unjudged[i].What = r.AsWritten(gap.What)
+	}
 	return in.Outcome.ExitCode(), e.concludeInspection(in, filesVerdict(r))
 }
 

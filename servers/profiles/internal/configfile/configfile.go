@@ -83,6 +83,8 @@ type Node struct {
 	Refusals []Refusal
 	// A Verbatim node is a container whose Kafka gets these settings, and no others.
 	Verbatim bool
+	// Prefix begins the variables that hold its settings; "" if they stand in a file.
+	Prefix string
 	// MixedPrefixes: an unknown image has both KAFKA_* and KAFKA_CFG_* variables for settings.
 	MixedPrefixes bool
 	// UnsetHint says what to do about Unresolved values, if no variable of this machine helps.

@@ -50,6 +50,9 @@ func (v variables) node(name string, img image) Node {
 	if prefix == bitnamiPrefix {
 		aliases = bitnami.aliases
 	}
+	if !img.noVariables {
+		n.Prefix = prefix
+	}
 	v = maps.Clone(v)
 	for _, alias := range aliases {
 		_, hasBoth := v[prefix+alias[1]]

@@ -120,6 +120,18 @@ func (n Node) DoubtfulVolume() string {
 	return ""
 }
 
+// WithoutVolume says why the data of a Compose service may end with its container. It is "" for
+// other nodes, and if the files show a lasting volume or leave the data's folder open.
+func (n Node) WithoutVolume() string {
+	switch {
+	case !n.runnable || n.storage(0) != 0:
+		return ""
+	case n.Unmounted() != nil:
+		return "the files show no volume for the data of " + n.Name
+	}
+	return n.DoubtfulVolume()
+}
+
 // hiddenVolume is a remark for the node's name if its data misses the volume that was meant for it.
 func (n Node) hiddenVolume() string {
 	folders, _ := n.Folders()
