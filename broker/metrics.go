@@ -25,7 +25,7 @@ func (a *admin) Collect(ch chan<- prometheus.Metric) {
 			ready = 1
 		}
 		gauge("raft_term", "Raft term.", float64(s.Term))
-		gauge("raft_leader", "Id of the raft leader, 0 if none is known.", float64(s.Leader))
+		gauge("raft_leader", "Id of the active controller, 0 if none is known.", float64(s.Leader))
 		gauge("raft_applied", "Raft index of the last applied entry.", float64(s.Applied))
 		gauge("raft_snapshot", "Raft index of the last snapshot, 0 if there is none.", float64(s.Snapshot))
 		gauge("raft_log_entries", "Entries of the raft log, in memory and on disk.", float64(s.RaftLog))

@@ -90,21 +90,21 @@ func selftestJob(try int, planted []string) (j Job, what string) {
 	var o sim.SwarmOptions
 	switch i := slices.IndexFunc(bugs.Catalogue, func(e bugs.Entry) bool { return e.Workload != "" && slices.Contains(planted, e.Name) }); {
 	case i >= 0:
-		o, what = swarmFor(bugs.Catalogue[i]), "swarm with "+string(bugs.Catalogue[i].Workload)
+		o, what = swarmFor(bugs.Catalogue[i]), "random scenario with "+string(bugs.Catalogue[i].Workload)
 	case bugs.Retaining(planted):
-		o.Retain, what = true, "swarm with retention"
+		o.Retain, what = true, "random scenario with retention"
 	case bugs.Crowded(planted):
-		o.Many, o.Nodes, what = true, 3, "swarm with many partitions"
+		o.Many, o.Nodes, what = true, 3, "random scenario with many partitions"
 	case bugs.Unsynced(planted):
-		o.Aimed, what = true, "swarm of aimed faults"
+		o.Aimed, what = true, "random scenario of aimed faults"
 	case slices.ContainsFunc(bugs.Catalogue, func(e bugs.Entry) bool {
 		return slices.Contains(planted, e.Name) && slices.Contains(e.Checkers, checkers.Recovery) && e.Needs == ""
 	}) && try%3 != 0:
-		o.Solo, what = true, "swarm of single faults"
+		o.Solo, what = true, "random scenario of single faults"
 	case try%3 == 2:
 		return builtIn(scenario.Names()[0])
 	case len(needs) > 0:
-		o.Kinds, what = append(needs, chaos.Kill), "swarm of "+strings.Join(needs, " and ")
+		o.Kinds, what = append(needs, chaos.Kill), "random scenario of "+strings.Join(needs, " and ")
 	default:
 		return j, "swarm"
 	}

@@ -4,13 +4,13 @@ package checkers
 // caller replaces {request}, {error} and {symptom}.
 var defectTitles = map[string]string{
 	"ahead-of-disk":       "A raft node votes or acknowledges before it has synced",
-	"led-without-quorum":  "A raft leader lacks the votes of a majority",
+	"led-without-quorum":  "An active controller lacks the votes of a majority",
 	"raft-forgotten":      "A raft node forgets a synced term, vote or entry in a restart",
 	"voted-twice":         "A raft node votes twice in one term",
 	"two-leaders":         "Two nodes lead one raft term",
 	"metadata-differs":    "Nodes have different metadata at the same raft index",
-	"non-leader-checks":   "A node that is not the raft leader runs partition leader elections",
-	"non-leader-proposes": "A node that is not the raft leader proposes metadata changes",
+	"non-leader-checks":   "A node that is not the active controller runs partition leader elections",
+	"non-leader-proposes": "A node that is not the active controller proposes metadata changes",
 	"claimed-uncommitted": "A metadata change is acknowledged before it is committed",
 
 	"stale-applied":         "The controller applies a change from an old partition epoch",
@@ -114,7 +114,7 @@ var defectTitles = map[string]string{
 	"no-progress":       "Clients stall without a fault: {symptom}",
 	"move-stuck":        "A reassignment never completes",
 	"move-held":         "A reassignment waits for a replica that it does not move",
-	"not-resigned":      "A raft leader without a majority does not resign",
+	"not-resigned":      "An active controller without a majority does not resign",
 	"client-copy-lost":  "A real client's copy of a topic lacks records",
 	"client-copy-twice": "A real client's transactions copy records twice",
 	"client-copy-wrong": "A real client's copy of a record differs from it",

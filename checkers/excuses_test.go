@@ -46,7 +46,7 @@ func TestNoExcuseHidesAWrongAnswer(t *testing.T) {
 			m.Change(s)
 			got := verdictIn(underEveryExcuse(s), checker)
 			// Starvation may cause failures. Then the run proves nothing, so it must not hold.
-			starved := m.Kind == judge.KindFailingInQuiet && got.Outcome == Inconclusive && strings.Contains(got.Reason, "starved")
+			starved := m.Kind == judge.KindFailingInQuiet && got.Outcome == Inconclusive && strings.Contains(got.Reason, "short of CPU")
 			if !m.Noticed(got) && !starved {
 				t.Errorf("%s, %s: %s: %s", checker, m.Name, got.Outcome, got.Reason)
 			}
@@ -63,7 +63,7 @@ func TestNoExcuseLetsALateFailoverHold(t *testing.T) {
 		s := recorded(t, filepath.Join(recordedDir, "profile"))
 		s.Run.Version = ""
 		m.Change(s)
-		if got := verdictIn(underEveryExcuse(s), Recovery); got.Outcome != Inconclusive || !strings.Contains(got.Reason, "starved") {
+		if got := verdictIn(underEveryExcuse(s), Recovery); got.Outcome != Inconclusive || !strings.Contains(got.Reason, "short of CPU") {
 			t.Errorf("%s: %s: %s", m.Name, got.Outcome, got.Reason)
 		}
 	}

@@ -64,7 +64,7 @@ var promises = map[string]string{
 	"expired-broker-chosen": "a broker without a session joins no ISR",
 	"follower-stuck":        "a follower stores what it fetches",
 
-	"led-without-quorum": "a raft leader has the votes of a majority",
+	"led-without-quorum": "an active controller has the votes of a majority",
 
 	"load-differs":       "a coordinator loads what the last one had",
 	"timeout-early":      "coordinators wait for the whole timeout",

@@ -44,7 +44,7 @@ func TestLongAModuleBesideThisOne(t *testing.T) {
 		if err == nil {
 			return
 		}
-		if try == 3 || !strings.Contains(out, "INCONCLUSIVE") || !strings.Contains(out, "stalled") && !strings.Contains(out, "starved") || strings.Contains(out, "VIOLATED") {
+		if try == 3 || !strings.Contains(out, "INCONCLUSIVE") || !strings.Contains(out, "stalled") && !strings.Contains(out, "short of CPU") || strings.Contains(out, "VIOLATED") {
 			t.Fatal(err)
 		}
 	}

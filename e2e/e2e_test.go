@@ -191,7 +191,7 @@ func soakUnlessStalled(t *testing.T, args ...string) result {
 // isStarved reports whether a run was inconclusive on a machine that stalled or was starved.
 func (r result) isStarved(t *testing.T) bool {
 	t.Helper()
-	saysSo := strings.Contains(r.stdout, "stall") || strings.Contains(r.stdout, "starved")
+	saysSo := strings.Contains(r.stdout, "stall") || strings.Contains(r.stdout, "short of CPU")
 	return r.exit == 3 && (saysSo || stalled(t, r.dir))
 }
 

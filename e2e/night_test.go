@@ -26,7 +26,7 @@ mix: {period: 12s, most: 1, kinds: [kill]}
 		t.Fatal(err)
 	}
 	r := soak(t, "run", file, "--round", "30s", "--driver", "process", "--seed", nextSeed(t))
-	starved := r.exit == 3 && (strings.Contains(r.stdout, "stall") || strings.Contains(r.stdout, "starved"))
+	starved := r.exit == 3 && (strings.Contains(r.stdout, "stall") || strings.Contains(r.stdout, "short of CPU"))
 	if r.exit != 0 && !starved || strings.Count(r.stdout, `"type":"round"`) != 2 {
 		r.fail(t, "two rounds hold")
 	}

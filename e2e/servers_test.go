@@ -160,7 +160,7 @@ func TestLongFailoverIsJudgedByWhatClientsSee(t *testing.T) {
 		t.Run(session, func(t *testing.T) {
 			r := runOn(t, killOne, quirkyProfile+"times: {failover: 4s}\n", "--set", "session="+session)
 			late := strings.Contains(r.stdout, "no healthy node took over from n")
-			starved := late && r.outcomeOf("recovery") == "inconclusive" && strings.Contains(r.stdout, "the machine was starved meanwhile")
+			starved := late && r.outcomeOf("recovery") == "inconclusive" && strings.Contains(r.stdout, "the machine was short of CPU meanwhile")
 			if late != (want == "violated") || r.outcomeOf("recovery") != want && !starved || strings.Contains(r.stdout, "no failover was judged") {
 				r.fail(t, "recovery must be: "+want)
 			}

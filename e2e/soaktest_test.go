@@ -54,7 +54,7 @@ func unlessStalled(t *testing.T, name, final string, f func(t testing.TB)) (w *s
 		w = standin.New(strings.Replace(name, "Test", "Test"+mark, 1))
 		w.Test(f)
 		failed := w.Failures()
-		stall := strings.Contains(failed, "stalled") || strings.Contains(failed, "starved")
+		stall := strings.Contains(failed, "stalled") || strings.Contains(failed, "short of CPU")
 		for _, kept := range folders(t, mark) {
 			parent := filepath.Dir(filepath.Dir(kept))
 			t.Cleanup(func() { os.RemoveAll(parent) })

@@ -90,7 +90,7 @@ func (f *Fault) observedWords() string {
 		return fmt.Sprintf("broker %d retired", f.Nodes[0])
 	}
 	if f.Kind == BrokerAway && len(f.Nodes) == 1 {
-		return fmt.Sprintf("broker %d away", f.Nodes[0])
+		return fmt.Sprintf("broker %d unavailable", f.Nodes[0])
 	}
 	return "leaders moved"
 }
@@ -123,7 +123,7 @@ func (f *Fault) Plain() string {
 
 // plainTargets are the roles that a schedule names targets by.
 var plainTargets = map[string]string{
-	"raft-leader": "the raft leader", "follower": "a raft follower", "partition-leader": "the leader of a partition", "all": "all nodes", "any": "any node",
+	"raft-leader": "the active controller", "follower": "a raft follower", "partition-leader": "the leader of a partition", "all": "all nodes", "any": "any node",
 	"event-node": "the node of the transition", "event-leader": "the leader of the transition's partition",
 	string(GroupCoordinator): "the group coordinator", string(TransactionCoordinator): "the transaction coordinator",
 	string(ShareCoordinator): "the share coordinator",

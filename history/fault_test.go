@@ -23,7 +23,7 @@ func TestFaultPlain(t *testing.T) {
 	for want, f := range map[string]Fault{
 		"kill of n3 (the leader of a partition)":         {Kind: "kill", Target: "partition-leader", Nodes: []int32{3}},
 		"kill of n3 (the leader of orders-0)":            {Kind: "kill", Target: "leader(orders-0)", Nodes: []int32{3}},
-		"kill of the raft leader":                        {Kind: "kill", Target: "raft-leader"},
+		"kill of the active controller":                  {Kind: "kill", Target: "raft-leader"},
 		"pause of n2":                                    {Kind: "pause", Target: "n2", Nodes: []int32{2}},
 		"pause of n1, n2":                                {Kind: "pause", Target: "n1+n2", Nodes: []int32{1, 2}},
 		"partition of n1 (a raft follower), clients too": {Kind: "partition", Target: "follower", Nodes: []int32{1}, Clients: true},

@@ -21,7 +21,7 @@ func exampleReport() *checkers.Report {
 		Verdicts: []checkers.Verdict{
 			{Checker: "single-leader-proposing", Outcome: checkers.Violated, Reason: "1 violation", Checked: 9, CheckedWhat: "proposals",
 				Violations: []checkers.Violation{{Kind: "follower-check", Sentence: "n2 ran a <check> in term 1 | n1 leads", Time: 1003.5e9, Nodes: []int32{2}, Faults: []int{1}}}},
-			{Checker: "acked-records", Outcome: checkers.Inconclusive, Reason: "the drain of orders-3 on n2 stopped at 918 of 1204"},
+			{Checker: "acked-records", Outcome: checkers.Inconclusive, Reason: "the final read of orders-3 on n2 stopped at 918 of 1204"},
 			{Checker: "no-duplicates", Outcome: checkers.NotApplicable, Reason: "the producers are not idempotent"},
 			{Checker: "no-crash", Outcome: checkers.Holds, Reason: "no node crashed", Checked: 3, CheckedWhat: "nodes",
 				Excused:  []checkers.Excused{{Kind: "exit", Excuse: "disk-loss", Ruling: checkers.RulingTolerated, Count: 2, Place: "a|<b>", From: 1002e9, To: 1004e9, Why: "its disk was lost", Example: "n1 <exited> | twice"}},

@@ -12,7 +12,6 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/input/runfiles"
-	"soak/internal/text/manual"
 	"soak/internal/text/shell"
 	"soak/results/again"
 	"soak/results/internal/serverlog"
@@ -73,7 +72,7 @@ func summarise(run *history.Run, rep *checkers.Report, facts *report.Facts, logg
 		}
 		for _, m := range v.Measures {
 			if m.Needed != 0 {
-				m.Name = manual.Terms(n.Run, m.Name)
+				m.Name = m.Label()
 				s.Coverage = append(s.Coverage, m)
 			}
 		}

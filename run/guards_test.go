@@ -51,7 +51,7 @@ func TestAttachRefusesToTakeTheControllersMajority(t *testing.T) {
 		"three combined nodes":       {answers{voters: combined}, one, combined, ""},
 		"two of them at once":        {answers{voters: combined}, two, nil, ""},
 		"which is accepted":          {answers{voters: combined}, majority, combined, "every topic can stop"},
-		"one of them is away":        {answers{voters: combined, late: []int32{2}}, one, nil, ""},
+		"one of them is unavailable": {answers{voters: combined, late: []int32{2}}, one, nil, ""},
 		"a separate controller":      {answers{voters: []int32{9}}, one, combined, ""},
 		"ZooKeeper":                  {answers{}, one, combined, ""},
 		"broker 0 is the controller": {answers{voters: []int32{0}}, one, []int32{1, 2}, "broker 0 is left alone"},

@@ -133,7 +133,7 @@ func (p *Plan) planFaults(ctx context.Context) error {
 	}
 	p.Faults, p.Topics, p.Warnings = allowed.Breaks.Can, allowed.State, slices.Concat(allowed.Warnings, supported.Warnings)
 	for _, name := range p.added {
-		p.Warnings = append(p.Warnings, name+" does not exist yet: Kafka creates it for this run, and it may stop while brokers are away")
+		p.Warnings = append(p.Warnings, name+" does not exist yet: Kafka creates it for this run, and it may stop while brokers are unavailable")
 	}
 	b := &Breaking{
 		By: p.platform.String(), Before: allowed.State, Warnings: supported.Warnings, Breaks: allowed.Breaks, Undo: p.platform.Undo(),

@@ -38,7 +38,7 @@ func TestRefusals(t *testing.T) {
 		{"interval", func(t testing.TB) { soaktest.Start(t, soaktest.Options{ElectionInterval: time.Millisecond}) }, "election_interval"},
 		{"topic", func(t testing.TB) {
 			soaktest.Start(t, soaktest.Options{Topics: []soaktest.Topic{{Name: "a b", Partitions: 1}}})
-		}, `"a b" cannot be a record topic's name`},
+		}, `"a b" cannot be a test topic's name`},
 		{"load", func(t testing.TB) { soaktest.Start(t, soaktest.Options{Load: &soaktest.Load{Records: -1}}) }, "rate"},
 		{"scenario", func(t testing.TB) { soaktest.Run(t, "quik", soaktest.Options{}) }, `did you mean "quick"?`},
 		{"yaml", func(t testing.TB) { soaktest.Run(t, "name: x\nnodess: 3\n", soaktest.Options{}) }, "scenario.yaml:2:1"},

@@ -171,11 +171,11 @@ func (c *localPlan) Record(j job, r Result, crowd series.Crowd) error {
 		return c.count(&r)
 	}
 	if r.Outcome == Violated {
-		c.note("the machine was starved during seed %d, one of %d runs at a time; now at most %d", j.Seed, crowd.Peak, c.room.Ceiling())
+		c.note("the machine was short of CPU during seed %d, one of %d runs at a time; now at most %d", j.Seed, crowd.Peak, c.room.Ceiling())
 		return c.count(&r)
 	}
 	c.starved[j.Seed]++
-	c.note("seed %d was starved as one of %d runs at a time, and runs again; now at most %d", j.Seed, crowd.Peak, c.room.Ceiling())
+	c.note("seed %d was short of CPU as one of %d runs at a time, and runs again; now at most %d", j.Seed, crowd.Peak, c.room.Ceiling())
 	c.runner.Tidy(j.Seed, c.kept(j.Seed))
 	return nil
 }

@@ -135,7 +135,7 @@ func TestARunIsWatchedBeforeTheNextBegins(t *testing.T) {
 }
 
 func starvedRun() Result {
-	r := inconclusive("the machine was starved")
+	r := inconclusive("the machine was short of CPU")
 	r.Caveats = campaign.Caveats{Excused: []checkers.Excuse{"cpu-starvation"}}
 	return r
 }

@@ -101,7 +101,7 @@ func (g *localPlan) nextAttempt(position int) Job {
 	switch {
 	case wasStarved:
 		j.Seed = starvedSeed
-		j.Words += ", alone after other runs starved it"
+		j.Words += ", alone after other runs left it short of CPU"
 	case len(j.Entry.Seeds) > 0:
 		j.Seed = j.Entry.Seeds[j.Number-1]
 	default:

@@ -44,7 +44,7 @@ func (f *FinalRead) next(now, since int64, inFlight int) (ops []*history.Operati
 	}
 	ops, wake = f.drain.Next(now)
 	if f.finished() && f.drain.GaveUp() && !f.leadersOnly() {
-		f.note("the drain stopped with %d replicas not read to their end", f.drain.Left())
+		f.note("the final read stopped with %d replicas not read to their end", f.drain.Left())
 	}
 	return ops, wake
 }

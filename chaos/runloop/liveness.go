@@ -192,7 +192,7 @@ func (l *Loop) coreLacks(enough int) (lacks []string) {
 	core, since := l.s.Liveness.Core, l.core.result.From-1
 	add := func(format string, args ...any) { lacks = append(lacks, fmt.Sprintf(format, args...)) }
 	if !slices.Contains(core, l.view.leader) {
-		add("no raft leader in the core")
+		add("no active controller in the core")
 	}
 	for _, id := range core {
 		if l.polls.answered[id] <= since {

@@ -43,7 +43,7 @@ func (v *view) unhealthy() string {
 			return fmt.Sprintf("the reassignment of %s has not completed", p)
 		}
 	}
-	return "not every record partition has its whole ISR"
+	return "not every test partition has its whole ISR"
 }
 
 // everywhere reports whether each partition of a topic has a replica on every node now.

@@ -127,7 +127,7 @@ func (l *Loop) loadOutlook() (left time.Duration, overdue string) {
 	case l.s.Duration > 0:
 		load = l.s.Duration - elapsed
 	case load > 0 && !l.c.Outside && l.now > max(l.lastHit, l.loadFrom)+int64(l.s.ElectionInterval)+worthTelling:
-		return 0, "a raft leader's next check"
+		return 0, "an active controller's next check"
 	case !l.faults.finished():
 		load = max(load, l.scheduled-elapsed)
 	}
@@ -188,7 +188,7 @@ func (l *Loop) awaitedHealth() string {
 	case down != 0:
 		return fmt.Sprintf("n%d to start", down)
 	case v.leader == 0 && !v.raftUnseen:
-		return "a raft leader"
+		return "an active controller"
 	case len(v.Silent) > 0:
 		return "a response of " + l.silentWords([]string{fmt.Sprint("n", v.Silent[0])})
 	case !v.led():

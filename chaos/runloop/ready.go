@@ -70,7 +70,7 @@ func (l *Loop) waitsFor() string {
 	case len(l.polls.silent(0)) > 0:
 		return "a response of " + l.silentWords(l.polls.silent(0))
 	case !l.setup.finished():
-		return strings.TrimSuffix("the record topics: "+l.setupWords(), ": ")
+		return strings.TrimSuffix("the test topics: "+l.setupWords(), ": ")
 	}
 	return "a leader of " + l.leaderless()
 }
@@ -100,7 +100,7 @@ func (l *Loop) leaderless() string {
 			return p.String()
 		}
 	}
-	return "each record partition"
+	return "each test partition"
 }
 
 // hopelessStart says why waiting will not give the run its topics; "" while it may. Apache Kafka
@@ -111,7 +111,7 @@ func (l *Loop) hopelessStart() string {
 	case l.c.Server == nil || l.c.Server.MetadataLog:
 		return ""
 	case u.refused && l.now >= u.failure.since+refusedFor:
-		return "the server refuses the record topics: " + l.setupWords()
+		return "the server refuses the test topics: " + l.setupWords()
 	case !u.finished():
 		return ""
 	case u.there == 0:

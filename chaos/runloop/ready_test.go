@@ -46,13 +46,13 @@ func starting(t *testing.T, code int16, partitions int32) (l *Loop, waited strin
 func TestTheStartSaysWhatItWaitsFor(t *testing.T) {
 	const notController, invalidReplication = 41, 38
 	l, waited := starting(t, notController, 0)
-	if !strings.HasPrefix(waited, "the record topics: create of orders") || !strings.HasSuffix(waited, " times)") || l.Problem() != "" {
+	if !strings.HasPrefix(waited, "the test topics: create of orders") || !strings.HasSuffix(waited, " times)") || l.Problem() != "" {
 		t.Errorf("it waits for %q; %s", waited, l.Problem())
 	}
-	if l.Step(61*second, EndNow{}); !strings.Contains(l.Problem(), "waited for the record topics") {
+	if l.Step(61*second, EndNow{}); !strings.Contains(l.Problem(), "waited for the test topics") {
 		t.Errorf("after an interrupt: %q", l.Problem())
 	}
-	if l, _ = starting(t, invalidReplication, 0); !strings.Contains(l.Problem(), "refuses the record topics") {
+	if l, _ = starting(t, invalidReplication, 0); !strings.Contains(l.Problem(), "refuses the test topics") {
 		t.Errorf("after a minute of refusals: %q", l.Problem())
 	}
 }

@@ -280,7 +280,7 @@ func TestStartThatFails(t *testing.T) {
 		deaf       func(*history.Operation) bool
 	}{
 		{"node", "no answer from n2", func(op *history.Operation) bool { return op.Node == 2 }},
-		{"topics", "the record topics are not there: create of orders at n", func(op *history.Operation) bool { return op.Meta.Kind == history.MetaCreate }},
+		{"topics", "the test topics are not there: create of orders at n", func(op *history.Operation) bool { return op.Meta.Kind == history.MetaCreate }},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			f := newFake(t, resolved(t, "testdata/plain.yaml", scenario.Flags{}), 1)

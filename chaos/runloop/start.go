@@ -230,9 +230,9 @@ func (l *Loop) notReady(silent []string) string {
 	case len(silent) > 0:
 		return "no answer from " + l.silentWords(silent)
 	case !l.setup.finished():
-		return "the record topics are not there: " + l.setupWords()
+		return "the test topics are not there: " + l.setupWords()
 	case l.c.Outside:
 		return "no leader is named for " + l.leaderless()
 	}
-	return "not every record partition has a leader in the nodes' audit events"
+	return "not every test partition has a leader in the nodes' audit events"
 }

@@ -1,6 +1,6 @@
 # Every node is a controller too, so that voters can change. docs/hunt-parts.md has the rules.
 name: all-requests
-description: requests with freely drawn fields, also for quotas, voters and streams groups, while a broker is away, and after a restart
+description: requests with freely drawn fields, also for quotas, voters and streams groups, while a broker is unavailable, and after a restart
 nodes: 3
 election_interval: 1s
 session_timeout: 3s

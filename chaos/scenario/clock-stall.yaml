@@ -1,7 +1,7 @@
 # Kafka's active controller stands still for as long as its clock was set back, if that happens
 # while a metadata record waits for others to join its batch.
 name: clock-stall
-description: the raft leader's clock is set back while topics change; they must go on changing
+description: the active controller's clock is set back while topics change; they must go on changing
 nodes: 3
 election_interval: 2s
 session_timeout: 3s

@@ -56,7 +56,7 @@ func (s *Scenario) Explain() []string {
 		p("  liveness: %s are healed, and must serve while %s of the others goes on", NodesTarget(s.Liveness.Core), s.Liveness.Others)
 	}
 	p("  heal, recover: all faults are healed, and the cluster must be healthy again")
-	p("  drain: every replica of the record topics is read to its end")
+	p("  final read: every replica of the test topics is read to its end")
 	out = append(out, s.searchWords()...)
 	p("")
 	p("the run must cover, or it ends inconclusive")
@@ -64,7 +64,7 @@ func (s *Scenario) Explain() []string {
 		p("  %s", m)
 	}
 	p("")
-	p("takes about %s, from the cluster's start to the end of the drain; judging comes on top", s.Expected().Round(time.Second))
+	p("takes about %s, from the cluster's start to the end of the final read; judging comes on top", s.Expected().Round(time.Second))
 	if s.Search.On() {
 		p("the search takes about %s more", s.Search.Expected())
 	}
@@ -204,11 +204,11 @@ func (s *Scenario) minimumWords() []string {
 		n    int
 		what string
 	}{
-		{max(m.Intervals, fewestIntervals), "election intervals, of each a check by the acting raft leader"},
+		{max(m.Intervals, fewestIntervals), "election intervals, of each a check by the acting active controller"},
 		{m.Faults, "confirmed faults"},
 		{m.LongFaults, fmt.Sprintf("of them longer than session + interval (%s)", s.SessionTimeout+s.ElectionInterval)},
-		{m.LeaderFaults, "of them on the raft leader"},
-		{m.LeaderChanges, "changes of the raft leader"},
+		{m.LeaderFaults, "of them on the active controller"},
+		{m.LeaderChanges, "changes of the active controller"},
 		{m.AckedRecords, "acknowledged records"},
 		{m.MetaOps, "metadata operations"},
 		{m.MetaOverlaps, "pairs of them at the same time on the same name"},

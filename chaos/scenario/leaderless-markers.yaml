@@ -1,6 +1,6 @@
 # KAFKA-20734: a coordinator takes a partition without a leader for a deleted one, and drops its marker.
 name: leaderless-markers
-description: transactions end while the only replica of a partition is away, and must not hang or be torn
+description: transactions end while the only replica of a partition is unavailable, and must not hang or be torn
 nodes: 3
 controllers: 1
 election_interval: 2s

@@ -144,7 +144,7 @@ func (s *Scenario) settle(o *yamlfile.Object) {
 // checkLoad refuses topics that the load or the brokers can do nothing with.
 func (s *Scenario) checkLoad(o *yamlfile.Object) {
 	if len(s.Topics) == 0 || len(s.Topics) > maxTopics {
-		o.Fail("topics", "topics: [{name: orders, partitions: 6}]", "topics: want between 1 and %d record topics", maxTopics)
+		o.Fail("topics", "topics: [{name: orders, partitions: 6}]", "topics: want between 1 and %d test topics", maxTopics)
 	}
 	if s.ReadsTiers() && !s.Tiered() {
 		o.Fail("workloads", `give a topic configs: {remote.storage.enable: "true", segment.ms: "8000", local.retention.ms: "1000"}`, "workloads: tiered reads tiered topics, and no topic is one")
@@ -301,7 +301,7 @@ func (s *Scenario) targetProblem(t Target) string {
 				return ""
 			}
 		}
-		return "no record topic has that partition"
+		return "no test topic has that partition"
 	case TargetGroupCoordinator:
 		return ofGroups.unused(s.certain())
 	case TargetTransactionCoordinator:

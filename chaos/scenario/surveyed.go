@@ -35,7 +35,7 @@ func (f *fitter) settings() {
 		t.Retention, t.RetentionBytes, t.SegmentBytes, t.DrawRetention = 0, 0, 0, false
 	}
 	f.RetentionCheck = 0
-	f.lacks("the topic setting "+f.NoRetention, "the record topics have no retention")
+	f.lacks("the topic setting "+f.NoRetention, "the test topics have no retention")
 }
 
 // usingKafkaGo is a workload that has clients of kafka-go, whatever the scenario's client is.

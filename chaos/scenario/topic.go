@@ -66,7 +66,7 @@ func (s *Scenario) topic(o *yamlfile.Object, t *Topic, d Defaults) {
 	}
 	t.Retention = t.Retention.Truncate(time.Millisecond)
 	if !plainName(t.Name) || strings.HasPrefix(t.Name, "meta-") || strings.HasPrefix(t.Name, "auto-") || strings.HasPrefix(t.Name, "__") {
-		o.Fail("name", "letters, digits, dots, dashes and underscores; meta-, auto- and __ are taken", "name: %q cannot be a record topic's name", t.Name)
+		o.Fail("name", "letters, digits, dots, dashes and underscores; meta-, auto- and __ are taken", "name: %q cannot be a test topic's name", t.Name)
 	}
 	if slices.ContainsFunc(s.Topics, func(other Topic) bool { return other.Name == t.Name }) {
 		o.Fail("name", "", "name: there are two topics %q", t.Name)

@@ -41,7 +41,7 @@ func (t *Timeline) raftFailover(f *history.Fault) (string, bool) {
 	w.From = f.Asked
 	for _, e := range t.elections {
 		if w.Has(e.time) && !slices.Contains(f.Nodes, e.node) {
-			return fmt.Sprintf("n%d became raft leader without %s", e.node, english.Nodes(f.Nodes, ", ")), true
+			return fmt.Sprintf("n%d became active controller without %s", e.node, english.Nodes(f.Nodes, ", ")), true
 		}
 	}
 	return "", false
@@ -59,5 +59,5 @@ func (t *Timeline) longOutage(f *history.Fault) (string, bool) {
 		}
 	}
 	lasted := time.Duration(w.Length())
-	return fmt.Sprintf("%s stayed away for %s", english.Nodes(f.Nodes, ", "), lasted.Round(time.Second)), lasted >= t.Bounds.Outage
+	return fmt.Sprintf("%s stayed unavailable for %s", english.Nodes(f.Nodes, ", "), lasted.Round(time.Second)), lasted >= t.Bounds.Outage
 }

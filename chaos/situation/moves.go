@@ -30,7 +30,7 @@ func (t *Timeline) moveDisturbed(f *history.Fault) (string, bool) {
 				hit := slices.ContainsFunc(f.Nodes, func(id int32) bool { return slices.Contains(s.replicas, id) })
 				moving := len(s.added) > 0 && !over && s.since <= w.To
 				if moving && hit {
-					return fmt.Sprintf("%s was moving to %s while %s was away", p, english.Nodes(s.added, ", "), english.Nodes(f.Nodes, ", ")), true
+					return fmt.Sprintf("%s was moving to %s while %s was unavailable", p, english.Nodes(s.added, ", "), english.Nodes(f.Nodes, ", ")), true
 				}
 			}
 		}

@@ -13,8 +13,8 @@ func TestAMoveIsDisturbed(t *testing.T) {
 		node     int32
 		want     string
 	}{
-		{15, 30, 1, "orders-0 was moving to n4 while n1 was away"},
-		{5, 12, 4, "orders-0 was moving to n4 while n4 was away"},
+		{15, 30, 1, "orders-0 was moving to n4 while n1 was unavailable"},
+		{5, 12, 4, "orders-0 was moving to n4 while n4 was unavailable"},
 		{15, 30, 5, ""},
 		{2, 9, 1, ""},
 		{21, 30, 1, ""},

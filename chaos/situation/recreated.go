@@ -76,7 +76,7 @@ func (t *Timeline) missed(f *history.Fault) iter.Seq2[*incarnation, int32] {
 
 func (t *Timeline) topicRecreated(f *history.Fault) (string, bool) {
 	for topic, node := range t.missed(f) {
-		return fmt.Sprintf("%s was deleted and created again while n%d was away", topic.name, node), true
+		return fmt.Sprintf("%s was deleted and created again while n%d was unavailable", topic.name, node), true
 	}
 	return "", false
 }

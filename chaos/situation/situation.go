@@ -31,19 +31,19 @@ type Definition struct {
 func All() []Definition {
 	return []Definition{{
 		Name: history.Failover, Shown: (*Timeline).failover, Timed: true,
-		Means: "another node takes over a partition while its leader is away",
+		Means: "another node takes over a partition while its leader is unavailable",
 		Needs: "topics with several replicas, and a fault on a leader that outlasts its session",
 	}, {
 		Name: history.RaftFailover, Shown: (*Timeline).raftFailover,
-		Means: "another node leads raft while the raft leader is away",
-		Needs: "a fault on the raft leader, and nodes that log who leads raft",
+		Means: "another node takes over while the active controller is unavailable",
+		Needs: "a fault on the active controller, and nodes that log which controller is active",
 	}, {
 		Name: history.LongOutage, Shown: (*Timeline).longOutage, Timed: true,
-		Means: "a minority of the nodes is away for so long that writes must have resumed",
+		Means: "a minority of the nodes is unavailable for so long that writes must have resumed",
 		Needs: "a kill, pause or network partition with until: long_outage, and no other fault meanwhile",
 	}, {
 		Name: history.LastReplica, Shown: (*Timeline).lastReplica,
-		Means: "a replica acknowledges or refuses writes while all others are away",
+		Means: "a replica acknowledges or refuses writes while all others are unavailable",
 		Needs: "topics with several replicas, a fault on all but one of them, and a controller that stays up",
 	}, {
 		Name: history.LastReplicaDown, Shown: (*Timeline).lastReplicaDown, After: history.LastReplica,
@@ -59,7 +59,7 @@ func All() []Definition {
 		Needs: "a power-loss with when: last_replica on a server with unsynced records, and until: lossy_replica_first on the others",
 	}, {
 		Name: history.TopicRecreated, Shown: (*Timeline).topicRecreated,
-		Means: "a topic is deleted and created again while one of its replicas is away",
+		Means: "a topic is deleted and created again while one of its replicas is unavailable",
 		Needs: "the metadata workload, and in a profile observe: metadata-log",
 	}, {
 		Name: history.RecreatedRejoin, Shown: (*Timeline).recreatedRejoin, After: history.TopicRecreated, Late: true,
@@ -67,7 +67,7 @@ func All() []Definition {
 		Needs: "a node that starts before the load deletes the topic again: try a less busy machine",
 	}, {
 		Name: history.MoveDisturbed, Shown: (*Timeline).moveDisturbed,
-		Means: "a replica's node is away while its partition is gaining a new replica",
+		Means: "a replica's node is unavailable while its partition is gaining a new replica",
 		Needs: "a reassign with a low bytes_per_second, and a kill, pause or network partition that overlaps it",
 	}}
 }

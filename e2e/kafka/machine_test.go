@@ -35,7 +35,7 @@ func soakUnlessStarved(t *testing.T, dir string, args ...string) *soakRun {
 		r := soakIn(t, dir, args...)
 		<-r.ended
 		verdict := r.read("verdict.json")
-		starved := strings.Contains(verdict, "was starved") || strings.Contains(verdict, " stalled")
+		starved := strings.Contains(verdict, "was short of CPU") || strings.Contains(verdict, " stalled")
 		if r.cmd.ProcessState.ExitCode() != 3 || !starved || try == 3 {
 			return r
 		}

@@ -72,7 +72,7 @@ func TestARollingRestartHolds(t *testing.T) {
 			t.Error("the end does not say that nothing was lost")
 		}
 		// On a busy machine brokers are slow as well, which counts.
-		if !strings.Contains(run.read("faults.jsonl"), "no answer within") && !strings.Contains(out, "disturbed    3 times, one broker away each time") {
+		if !strings.Contains(run.read("faults.jsonl"), "no answer within") && !strings.Contains(out, "disturbed    3 times, one broker unavailable each time") {
 			t.Error("the end does not say that three brokers were away")
 		}
 		if outcome, of := run.verdict(t); outcome != "holds" || of["acked-records"] != "holds" || of["replica-agreement"] != "holds" {

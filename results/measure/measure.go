@@ -219,7 +219,7 @@ func (r *reading) recoveries(m *Measures, noFaults bool) {
 		m.lack(r.run.Minimums.Faults == 0, "no confirmed fault ended during the load", ofRecovery...)
 		return
 	case partitions == 0:
-		m.lack(false, "the run names no record topic", ofRecovery...)
+		m.lack(false, "the run names no test topic", ofRecovery...)
 		return
 	}
 	for _, e := range recoveries {

@@ -5,13 +5,12 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/text/manual"
 )
 
 // remedies say what to do about a missed minimum, by the name of its measure, where a longer run
 // does not help.
 var remedies = map[string]string{
-	"raft leader changes":        "try another seed, or longer faults on the raft leader",
+	"raft leader changes":        "try another seed, or longer faults on the active controller",
 	"replicas read to their end": "read the logs of the nodes whose replicas were not read",
 	"responses compared":         "search for longer; the report shows what the server refused",
 }
@@ -58,7 +57,7 @@ func (n Narrator) Advice(r *checkers.Report) []string {
 			case n.awaitsRestart(m):
 				add("restart every broker, one after the other, while Soak watches: a coordinator must move")
 			case remedies[m.Name] != "":
-				add(manual.Terms(n.Run, remedies[m.Name]))
+				add(remedies[m.Name])
 			default:
 				add("run for longer (--duration)")
 			}

@@ -25,9 +25,9 @@ func (c *collected) ExcusedInAll() string {
 	if count == 0 {
 		return ""
 	}
-	what := words.Count(count) + " anomalies were"
+	what := words.Count(count) + " suspicious cases were"
 	if count == 1 {
-		what = "1 anomaly was"
+		what = "1 suspicious case was"
 	}
 	return fmt.Sprintf("%s excused, by %s.", what, english.List(narrate.Excuses(c.Report)))
 }

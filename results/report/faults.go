@@ -9,7 +9,6 @@ import (
 	"soak/checkers"
 	"soak/history"
 	"soak/internal/text/english"
-	"soak/internal/text/manual"
 	"soak/results/narrate"
 	"soak/results/words"
 )
@@ -45,9 +44,9 @@ func withoutPartitions(f *history.Fault) *history.Fault {
 // says adds the partitions that a node led when the fault hit it: those that the reader is told of.
 func (c *collected) says(f *history.Fault, about concern) string {
 	if about.without {
-		return manual.Terms(c.Run, words.Fault(withoutPartitions(f)))
+		return words.Fault(withoutPartitions(f))
 	}
-	words := manual.Terms(c.Run, words.Fault(f))
+	words := words.Fault(f)
 	if aim := f.AimWords(); aim != "" {
 		return words + ", " + aim
 	}

@@ -164,7 +164,7 @@ func (s *states) place(next state.Partition) {
 // stateWords say what a kind of fault makes of a node, as a class of the drawing and as a word.
 func stateWords(kind string) (class, word string) {
 	if kind == history.BrokerAway {
-		return "down", "away"
+		return "down", "unavailable"
 	}
 	k := chaos.KindOf(kind)
 	switch k.Class {
@@ -217,7 +217,7 @@ func (c *collected) leadStretches(node int32) []stretch {
 			return stretch{}
 		}
 		return stretch{class: nodeClass(node), texts: []string{fmt.Sprintf("n%d, term %d", node, term), fmt.Sprintf("n%d", node)},
-			title: fmt.Sprintf("n%d is raft leader in term %d, as far as it knows", node, term)}
+			title: fmt.Sprintf("n%d is active controller in term %d, as far as it knows", node, term)}
 	})
 }
 

@@ -135,14 +135,14 @@ func wantLines(t *testing.T, lines []string, want ...string) {
 func TestAStoryTellsWhatTheAnsweringNodeKnew(t *testing.T) {
 	_, lines := theStory(t, draw(t, stale(t, nil)))
 	wantLines(t, lines,
-		"n2 knew no raft leader, as a raft pre-candidate in term 3, since 20.700 s.",
+		"n2 knew no active controller, as a raft pre-candidate in term 3, since 20.700 s.",
 		"At that time n2 itself was cut off.",
-		"The newest raft leader was n1: term 3, since 1.000 s.",
+		"The newest active controller was n1: term 3, since 1.000 s.",
 		"The last raft entry that it had applied was 20, at 9.000 s.",
 		"The write that the answer contradicts is raft entry 30. n2 applied it only at 33.000 s, 12.0 s after the answer. So the answer was stale, but nothing was lost.",
 		"Its log may have held newer entries. Only applied entries are recorded.",
 		"11 to 20 answered", "5.000 s, killed",
-		"n2 answers m33. Its last applied raft entry was 20, and it knew no raft leader, as a raft pre-candidate in term 3",
+		"n2 answers m33. Its last applied raft entry was 20, and it knew no active controller, as a raft pre-candidate in term 3",
 		"fault 3 ends: network partition of n2 (a raft follower)",
 		"until then it lacked entry 30")
 }
@@ -201,7 +201,7 @@ func TestAMetadataStoryLeavesPartitionsOut(t *testing.T) {
 	}
 	wantLines(t, lines, "during fault 3: network partition of n2 (a raft follower)")
 	f := &history.Fault{Kind: "kill", Target: "leader(orders-0)", Nodes: []int32{1}, OnRaftLeader: true}
-	if got := words.Fault(withoutPartitions(f)); got != "kill of n1 (the raft leader)" {
+	if got := words.Fault(withoutPartitions(f)); got != "kill of n1 (the active controller)" {
 		t.Error(got)
 	}
 	f.OnRaftLeader = false
@@ -217,7 +217,7 @@ func TestAMetadataStoryLeavesPartitionsOut(t *testing.T) {
 // A fault that ended shortly before the first operation of a violation is told, with how long before; one that ended long before is not.
 func TestAFaultThatHadEndedBeforeAViolationIsTold(t *testing.T) {
 	source, lines := theStory(t, draw(t, stale(t, nil)))
-	wantLines(t, lines, "2. pause of n1 (the raft leader). From 15.000 s, for 3.0 s, ended 3.0 s before", "3. network partition of n2 (a raft follower). From 20.000 s, for 10.0 s")
+	wantLines(t, lines, "2. pause of n1 (the active controller). From 15.000 s, for 3.0 s, ended 3.0 s before", "3. network partition of n2 (a raft follower). From 20.000 s, for 10.0 s")
 	if strings.Contains(source, "1. pause of n3") {
 		t.Error("a fault that ended 15 s before is told")
 	}

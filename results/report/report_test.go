@@ -153,11 +153,11 @@ func TestPageTells(t *testing.T) {
 		"The cluster broke a guarantee: n2 checked orders.", // the verdict in a sentence
 		"It happened 9.000 s after the start, on n2, during fault 1 (orders of n3).",
 		`href="#violation-1"`, `id="violation-1"`, // the mark and its story
-		"n2, raft follower in term 1, checks the partition leaders. Only the raft leader may do that", // the evidence in words
-		"3 of 3 replicas in sync (ISR): n1, n2, n3",                                                   // of a partition
-		"n1 is raft leader in term",
+		"n2, raft follower in term 1, checks the partition leaders. Only the active controller may do that", // the evidence in words
+		"3 of 3 replicas in sync (ISR): n1, n2, n3",                                                         // of a partition
+		"n1 is active controller in term",
 		"memory", // measured
-		"19 anomalies were excused, by orders.", "In orders, from 8.000 s to 12.000 s: orders.",
+		"19 suspicious cases were excused, by orders.", "In orders, from 8.000 s to 12.000 s: orders.",
 		"soak run orders --driver process --seed 7",
 	} {
 		if !strings.Contains(page, want) {
@@ -187,13 +187,13 @@ func TestHalfWrittenFolders(t *testing.T) {
 		in     Input
 		want   []string
 	}{
-		"no description":  {in: Input{Report: rep, Notes: []string{"no run.json here"}}, want: []string{"no run.json here", "n1 is raft leader in term 1", "8.500 s"}},
-		"not judged":      {in: Input{Run: run}, want: []string{"NOT JUDGED", "soak check", "n1 is raft leader in term 1"}},
+		"no description":  {in: Input{Report: rep, Notes: []string{"no run.json here"}}, want: []string{"no run.json here", "n1 is active controller in term 1", "8.500 s"}},
+		"not judged":      {in: Input{Run: run}, want: []string{"NOT JUDGED", "soak check", "n1 is active controller in term 1"}},
 		"nothing but run": {break_: remove(history.EventsFile, history.HistoryFile, history.FaultsFile, history.MetricsFile), in: Input{Run: run}, want: []string{"events.jsonl is missing", "history.jsonl is missing", "faults.jsonl is missing", "metrics.jsonl is missing"}},
 		"nothing at all":  {break_: remove(history.EventsFile, history.HistoryFile, history.FaultsFile, history.MetricsFile), in: Input{}, want: []string{"events.jsonl is missing"}},
-		"cut":             {break_: cut(history.EventsFile, 20), in: Input{Run: run, Report: rep}, want: []string{"The last line of events.jsonl is incomplete", "n1 is raft leader in term 1"}},
+		"cut":             {break_: cut(history.EventsFile, 20), in: Input{Run: run, Report: rep}, want: []string{"The last line of events.jsonl is incomplete", "n1 is active controller in term 1"}},
 		"damaged": {break_: damage(history.HistoryFile), in: Input{Run: run, Report: rep},
-			want: []string{"history.jsonl has 1 damaged line,", "The first is line 2", "n1 is raft leader in term 1", "895 acknowledged"}},
+			want: []string{"history.jsonl has 1 damaged line,", "The first is line 2", "n1 is active controller in term 1", "895 acknowledged"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()

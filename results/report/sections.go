@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"soak/checkers"
-	"soak/internal/text/manual"
 	"soak/results/internal/timing"
 	"soak/results/words"
 )
@@ -43,7 +42,7 @@ func (c *collected) measures(needed bool) []measured {
 	for _, v := range c.verdicts() {
 		for _, m := range v.Measures {
 			if (m.Needed != 0) == needed {
-				m.Name = manual.Terms(c.Run, m.Name)
+				m.Name = m.Label()
 				out = append(out, measured{m, v.Checker})
 			}
 		}

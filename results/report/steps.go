@@ -8,7 +8,6 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/text/manual"
 	"soak/results/internal/lineage"
 	"soak/results/narrate"
 	"soak/results/words"
@@ -313,6 +312,6 @@ func (s *story) faultSteps(f *history.Fault) []step {
 		f = withoutPartitions(f)
 	}
 	end := begin
-	end.at, end.Text = f.Healed, fmt.Sprintf("fault %d ends: %s", f.ID, manual.Terms(s.c.Run, words.Fault(f)))
+	end.at, end.Text = f.Healed, fmt.Sprintf("fault %d ends: %s", f.ID, words.Fault(f))
 	return []step{begin, end}
 }

@@ -9,7 +9,6 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/text/manual"
 	"soak/results/words"
 )
 
@@ -265,7 +264,7 @@ func faultLabels(f *history.Fault) []string {
 
 // faultTitle is a fault with its evidence, in text.
 func (c *collected) faultTitle(f *history.Fault) string {
-	says, evidence := manual.Terms(c.Run, words.Fault(f)), 1
+	says, evidence := words.Fault(f), 1
 	if len(c.faults) <= 200 {
 		says, evidence = c.says(f, concern{}), 6
 	}
@@ -316,7 +315,7 @@ func (t *timeline) node(n int32) {
 		head = nameLine
 	}
 	y := t.begin(head+strip+8) + head
-	t.name(fmt.Sprintf("n%d", n), fmt.Sprintf("the states of n%d; bottom bar: it believes that it is raft leader", n), y+12)
+	t.name(fmt.Sprintf("n%d", n), fmt.Sprintf("the states of n%d; bottom bar: it believes that it is active controller", n), y+12)
 	for _, m := range marks {
 		t.smallMark(m, y-head)
 	}
@@ -369,7 +368,7 @@ func (t *timeline) raft() {
 	if len(list) == 0 {
 		return
 	}
-	y := t.lane("raft leader", manual.Terms(t.c.Run, "the raft leader of each term"), 16)
+	y := t.lane("controller", "the active controller of each term", 16)
 	for _, s := range t.thin(list) {
 		t.box(s, y, 16, "", s.texts)
 	}
@@ -390,12 +389,12 @@ func (t *timeline) checks() {
 	if len(sound)+len(foreign) == 0 {
 		return
 	}
-	y := t.lane("leader checks", "each partition leader check of the leader-election service; a cross: by a node that was not raft leader", 16)
+	y := t.lane("leader checks", "each partition leader check of the leader-election service; a cross: by a node that was not active controller", 16)
 	t.Drawn["check"], t.Drawn["wrong"] = true, len(foreign) > 0
 	for _, k := range some(t, sound, t.c.room(maxTicks, 100)) {
 		x := t.x(k.at)
 		t.plot.open("line", "class", "tick "+nodeClass(k.node), "x1", x, "x2", x, "y1", y+2, "y2", y+14)
-		t.plot.text("title", fmt.Sprintf("partition leader check by n%d, raft leader in term %d; %s, %s", k.node, k.Term, k.Cause, t.c.Clock(k.at)))
+		t.plot.text("title", fmt.Sprintf("partition leader check by n%d, active controller in term %d; %s, %s", k.node, k.Term, k.Cause, t.c.Clock(k.at)))
 		t.plot.close("line")
 	}
 	for _, k := range some(t, foreign, t.c.room(maxTicks, 100)) {

@@ -18,17 +18,19 @@ func Event(e *history.Event) string {
 	case *history.RoleChange:
 		switch {
 		case b.Role == history.RoleFollower && b.Leader > 0:
-			return fmt.Sprintf("%s follows n%d as raft leader in term %d", who, b.Leader, b.Term)
-		case b.Role != history.RoleLeader && b.Leader == 0:
-			return fmt.Sprintf("%s becomes raft %s in term %d and knows no raft leader", who, b.Role, b.Term)
+			return fmt.Sprintf("%s follows n%d as active controller in term %d", who, b.Leader, b.Term)
+		case b.Role == history.RoleLeader:
+			return fmt.Sprintf("%s becomes active controller in term %d", who, b.Term)
+		case b.Leader == 0:
+			return fmt.Sprintf("%s becomes raft %s in term %d and knows no active controller", who, b.Role, b.Term)
 		}
 		return fmt.Sprintf("%s becomes raft %s in term %d", who, b.Role, b.Term)
 	case *history.LeaderCheck:
-		text := fmt.Sprintf("%s, raft %s in term %d, checks the partition leaders", who, cmp.Or(b.Role, "role unknown"), b.Term)
-		if b.Role != history.RoleLeader {
-			text += ". Only the raft leader may do that"
+		if b.Role == history.RoleLeader {
+			return fmt.Sprintf("%s, active controller in term %d, checks the partition leaders", who, b.Term)
 		}
-		return text
+		const text = "%s, raft %s in term %d, checks the partition leaders. Only the active controller may do that"
+		return fmt.Sprintf(text, who, cmp.Or(b.Role, "role unknown"), b.Term)
 	case *history.Propose:
 		return proposeWords(e.Node, b)
 	case *history.Apply:

@@ -129,7 +129,7 @@ func (s *Setup) useTiers(ctx context.Context, p *servers.Profile) (bool, error) 
 	}
 	if !needed && s.Scenario.Workloads.Produce.Rate > 0 && s.Scenario.Expected() >= leastTiered {
 		if s.Scenario = s.Scenario.WithTieredTopics(); s.Scenario.Tiered() {
-			s.Notes = append(s.Notes, "record topics use tiered storage in a folder of the run, as "+s.Config+" enables it")
+			s.Notes = append(s.Notes, "test topics use tiered storage in a folder of the run, as "+s.Config+" enables it")
 		}
 	}
 	s.Scenario = s.Scenario.WithTieredReaders()

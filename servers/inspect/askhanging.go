@@ -165,7 +165,7 @@ func (l *looker) unseenCoordinators(ctx context.Context) error {
 	}
 	for _, p := range l.c.topics[i].partitions {
 		if !slices.ContainsFunc(l.c.brokers, func(b Broker) bool { return b.ID == p.leader }) {
-			return fmt.Errorf("the coordinator of %s is away", l.c.topics[i].at(p.id))
+			return fmt.Errorf("the coordinator of %s is unavailable", l.c.topics[i].at(p.id))
 		}
 	}
 	return nil

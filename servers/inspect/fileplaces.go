@@ -71,7 +71,7 @@ func (d Deployment) judgeRacks(file map[string]string) (found []history.UnsafeSe
 	if rackStops(c) != nil {
 		found = append(found, history.UnsafeSetting{
 			Kind: "rack-stops", Setting: "having brokers in the racks " + strings.Join(d.BrokerRacks, ", "),
-			Harm: "stops writes whenever a certain rack is away", Fix: "use three racks",
+			Harm: "stops writes whenever a certain rack is unavailable", Fix: "use three racks",
 		})
 	}
 	// The brokers' racks count too: all controllers may be in one of several.
@@ -82,7 +82,7 @@ func (d Deployment) judgeRacks(file map[string]string) (found []history.UnsafeSe
 	if rackQuorum(c) != nil {
 		found = append(found, history.UnsafeSetting{
 			Kind: "rack-quorum", Setting: "having controllers in the racks " + strings.Join(d.ControllerRacks, ", "),
-			Harm: "stops all elections whenever a certain rack is away", Fix: "spread them over three racks",
+			Harm: "stops all elections whenever a certain rack is unavailable", Fix: "spread them over three racks",
 		})
 	}
 	return found

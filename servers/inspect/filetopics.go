@@ -128,7 +128,7 @@ func (d Deployment) judgeTopic(own map[string]string, defaults settings) (found 
 		if replicas == 2 {
 			kind = "two-replicas"
 		}
-		add(kind, copies+" with a minimum of "+strconv.Itoa(least), "stops writes whenever a broker is away", "have three replicas, and a minimum of 2")
+		add(kind, copies+" with a minimum of "+strconv.Itoa(least), "stops writes whenever a broker is unavailable", "have three replicas, and a minimum of 2")
 	}
 	if own[newReplicas] != "" && d.Unknown.Brokers == "" && d.Brokers > 0 && replicas > d.Brokers {
 		add("few-brokers", copies, "cannot be created on "+english.Count(d.Brokers, "broker"), "run "+english.Count(replicas, "broker"))

@@ -137,7 +137,7 @@ func TestHangingTransactions(t *testing.T) {
 		}, "", "(1 old open one, first in orders-1) permission is missing " + seeTransactions},
 		{"a coordinator loads", func(f *fake, _ *fakeTxn) { f.refused[kmsg.ListTransactions] = kerr.CoordinatorLoadInProgress }, "", "COORDINATOR_LOAD_IN_PROGRESS"},
 		{"a coordinator is silent", func(f *fake, _ *fakeTxn) { f.open = map[kmsg.Key]bool{kmsg.ListTransactions: true} }, "", "no answer in time"},
-		{"a coordinator is away", func(f *fake, _ *fakeTxn) { f.topic(transTopic, "4,5,6 ") }, "", "__transaction_state-0 is away"},
+		{"a coordinator is unavailable", func(f *fake, _ *fakeTxn) { f.topic(transTopic, "4,5,6 ") }, "", "__transaction_state-0 is unavailable"},
 		{"coordinators are hidden", func(f *fake, _ *fakeTxn) { f.refused[kmsg.Metadata] = kerr.TopicAuthorizationFailed }, "", "has a leader"},
 		{"no DescribeProducers", func(f *fake, _ *fakeTxn) { f.unknown[kmsg.DescribeProducers] = true }, "", "does not know DescribeProducers"},
 		{"no ListTransactions", func(f *fake, _ *fakeTxn) { f.unknown[kmsg.ListTransactions] = true }, "", "does not know ListTransactions"},

@@ -35,7 +35,7 @@ func TestEachThingToFixIsFound(t *testing.T) {
 		change  func(*fake)
 		finding lines
 	}{
-		{"broker away", func(f *fake) { f.topics = nil; f.topic("orders", "1,2,3 1,2", "2,3,1 1,2").gone(3) },
+		{"broker unavailable", func(f *fake) { f.topics = nil; f.topic("orders", "1,2,3 1,2", "2,3,1 1,2").gone(3) },
 			lines{"under-replicated", "2 partitions are under-replicated", "orders-0", "orders-1", "Start broker 3."}},
 		{"one copy left", func(f *fake) { f.own["o"] = settings{minISR: "1"}; f.topic("o", "1,2,3 2") },
 			lines{"min-isr-topics under-replicated", "1 partition is under-replicated, 1 with one copy left", "Check log, disks and network of brokers 1, 3."}},
@@ -56,7 +56,7 @@ func TestEachThingToFixIsFound(t *testing.T) {
 		{"no controller", func(f *fake) { f.open = map[kmsg.Key]bool{kmsg.DescribeQuorum: true} },
 			lines{"no-controller", "the brokers reach no controller"}},
 		{"controller away", func(f *fake) { f.voters[3] -= 60_000 },
-			lines{"controller-away", "1 controller is away: 3", "2 of 3 take part"}},
+			lines{"controller-away", "1 controller is unavailable: 3", "2 of 3 take part"}},
 
 		{"unclean by default", func(f *fake) { f.setAll(unclean, "true") },
 			lines{"unclean-default", "on by default, and 3 topics inherit this", "--entity-default --add-config unclean.leader.election.enable=false"}},

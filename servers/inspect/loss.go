@@ -76,11 +76,11 @@ func oneReplica(c *cluster) *Finding {
 	}
 	f := &Finding{
 		Title:  have(len(topics), "topic", "has one replica", "have one replica"),
-		Why:    "If its broker is away, nobody can write or read. If its disk fails, the records are lost.",
+		Why:    "If its broker is unavailable, nobody can write or read. If its disk fails, the records are lost.",
 		Topics: topics,
 	}
 	if c.mayDropMarkers() {
-		f.Why += " In this release, a transaction that ends while that broker is away can hang, or be torn (KAFKA-20734)."
+		f.Why += " In this release, a transaction that ends while that broker is unavailable can hang, or be torn (KAFKA-20734)."
 	}
 	f.Fix, f.Commands = c.moreReplicas()
 	return f
@@ -93,7 +93,7 @@ func (c *cluster) mayDropMarkers() bool {
 	return hasTransactions && c.release != release{} && !c.release.before(4, 3)
 }
 
-const minISRWhy = "While the other replicas are away, the leader acknowledges records that only it has. If it fails then, they are lost."
+const minISRWhy = "While the other replicas are unavailable, the leader acknowledges records that only it has. If it fails then, they are lost."
 
 func minISRDefault(c *cluster) *Finding {
 	if n, known := c.defaultMinISR(); !known || n > 1 || len(c.brokers)+len(c.away()) < 2 {
@@ -161,7 +161,7 @@ func (c *cluster) spareFirst(topics []string) string {
 		warning = fmt.Sprintf(" First give more replicas to %s with one, or their writes stop at once.", english.Count(with[1], "topic"))
 	}
 	if with[2] > 0 {
-		warning += fmt.Sprintf(" First give a third replica to %s with two, or one broker away will stop their writes.", english.Count(with[2], "topic"))
+		warning += fmt.Sprintf(" First give a third replica to %s with two, or one broker unavailable will stop their writes.", english.Count(with[2], "topic"))
 	}
 	return warning
 }

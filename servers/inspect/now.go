@@ -214,7 +214,7 @@ func controllerAway(c *cluster) *Finding {
 	}
 	all := len(c.quorum.Voters)
 	return &Finding{
-		Title:    have(len(c.quorum.Late), "controller", "is away", "are away") + ": " + english.List(c.quorum.Late),
+		Title:    have(len(c.quorum.Late), "controller", "is unavailable", "are unavailable") + ": " + english.List(c.quorum.Late),
 		Why:      fmt.Sprintf("%d of %d take part. With fewer than %d, no partition gets a new leader.", all-len(c.quorum.Late), all, all/2+1),
 		Fix:      fmt.Sprintf("Start %s, or check log and connection to controller %d.", english.List(c.quorum.Late), c.quorum.Leader),
 		Commands: []string{"kafka-metadata-quorum.sh " + Server + " describe --replication"},

@@ -42,7 +42,7 @@ func rackStops(c *cluster) *Finding {
 	}
 	f := &Finding{
 		Title:      have(len(places), "partition", "falls", "fall") + " below " + minISR + " without one rack",
-		Why:        "While that rack is away, " + c.refusedWrites() + ". Records that only its replicas have acknowledged are lost with it.",
+		Why:        "While that rack is unavailable, " + c.refusedWrites() + ". Records that only its replicas have acknowledged are lost with it.",
 		Fix:        "Put brokers into a third rack, and one replica of each partition into each rack. With two racks it takes four replicas, two in each.",
 		Partitions: places,
 	}
@@ -75,7 +75,7 @@ func rackQuorum(c *cluster) *Finding {
 	}
 	f := &Finding{
 		Title: "the controllers lose their majority without one rack",
-		Why:   "While that rack is away, no partition gets a new leader. So all that were led there stop.",
+		Why:   "While that rack is unavailable, no partition gets a new leader. So all that were led there stop.",
 		Fix:   "Spread the controllers over three racks.",
 	}
 	for _, rack := range slices.Sorted(maps.Keys(held)) {

@@ -115,7 +115,7 @@ func (r *Report) Size() string {
 	}
 	size := fmt.Sprintf("%s, %s", kafka, english.Count(len(r.Brokers), "broker"))
 	if len(r.Away) > 0 {
-		size += fmt.Sprintf(" up and %d away", len(r.Away))
+		size += fmt.Sprintf(" up and %d unavailable", len(r.Away))
 	}
 	return fmt.Sprintf("%s, %s with %s", size, english.Count(r.Topics, "topic"), english.Count(r.Partitions, "partition"))
 }

@@ -21,7 +21,7 @@ func (c *cluster) spareless(is func(replicas int) bool) []string {
 }
 
 func (c *cluster) sparelessWhy() string {
-	return "If one broker is away, even for a restart, " + c.refusedWrites() + "."
+	return "If one broker is unavailable, even for a restart, " + c.refusedWrites() + "."
 }
 
 func noneToSpare(c *cluster) *Finding {
@@ -49,7 +49,7 @@ func twoReplicas(c *cluster) *Finding {
 		Topics: topics,
 	}
 	if c.redpanda {
-		f.Why = "If one broker is away, even for a restart, the other is no majority."
+		f.Why = "If one broker is unavailable, even for a restart, the other is no majority."
 	}
 	f.Fix, f.Commands = c.moreReplicas()
 	return f
@@ -61,12 +61,12 @@ func fewControllers(c *cluster) *Finding {
 	}
 	f := &Finding{
 		Title:   "there is only 1 controller",
-		Why:     "While it is away, no partition gets a new leader. Its disk has the only copy of the cluster's metadata.",
+		Why:     "While it is unavailable, no partition gets a new leader. Its disk has the only copy of the cluster's metadata.",
 		Fix:     "Run three controllers.",
 		Brokers: c.quorum.Voters,
 	}
 	if len(c.quorum.Voters) == 2 {
-		f.Title, f.Why = "there are only 2 controllers", "While one of them is away, no partition gets a new leader."
+		f.Title, f.Why = "there are only 2 controllers", "While one of them is unavailable, no partition gets a new leader."
 	}
 	if observers := c.observing(); len(observers) > 0 {
 		f.Title = strings.Replace(f.Title, "controller", "voting controller", 1)

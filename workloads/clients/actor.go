@@ -44,7 +44,7 @@ type actor struct {
 // Actor implements workload.Acting.
 func (s *settings) Actor(env *workload.Env) (workload.Actor, error) {
 	if len(env.Topics) == 0 {
-		return nil, errors.New("it needs a record topic, whose replicas its own topics take")
+		return nil, errors.New("it needs a test topic, whose replicas its own topics take")
 	}
 	admin, err := env.NewClient()
 	if err != nil {

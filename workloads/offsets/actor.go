@@ -29,7 +29,7 @@ type actor struct {
 // Actor implements workload.Acting.
 func (s *settings) Actor(env *workload.Env) (workload.Actor, error) {
 	if len(env.Topics) == 0 {
-		return nil, errors.New("the run has no record topic to commit offsets of")
+		return nil, errors.New("the run has no test topic to commit offsets of")
 	}
 	a := &actor{settings: *s, env: env, site: wire.NewSite(env)}
 	a.topic = slices.MaxFunc(env.Topics, func(a, b history.TopicInfo) int { return cmp.Compare(a.Partitions, b.Partitions) })

@@ -41,7 +41,7 @@ type actor struct {
 // Actor implements workload.Acting.
 func (s *settings) Actor(env *workload.Env) (workload.Actor, error) {
 	if len(env.Topics) == 0 {
-		return nil, errors.New("it needs a record topic, whose replicas and settings its own topics take")
+		return nil, errors.New("it needs a test topic, whose replicas and settings its own topics take")
 	}
 	if _, can := env.Connector.(asker); s.Aged > 0 && !can {
 		return nil, errors.New("aged: the run's clients cannot send single requests")

@@ -52,7 +52,7 @@ type actor struct {
 // Actor implements workload.Acting.
 func (s *Settings) Actor(env *workload.Env) (workload.Actor, error) {
 	if len(env.Topics) == 0 {
-		return nil, errors.New("it needs a record topic, whose replicas its own topic takes")
+		return nil, errors.New("it needs a test topic, whose replicas its own topic takes")
 	}
 	admin, err := env.NewClient()
 	if err != nil {

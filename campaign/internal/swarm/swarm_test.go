@@ -95,7 +95,7 @@ func unfit(s *scenario.Scenario, server Server) string {
 		case transacts && (server.Offers.Tearable || s.OlderTransactions()) && (f.Delays() || f.Clients || f.Kind == chaos.ClientsCut):
 			return f.Kind + " can tear a transaction of the older protocol"
 		case f.Target == scenario.TargetRaftLeader && !f.Optional && (s.Controllers == 1 || !server.Profile.MetadataLog):
-			return "no fault can hit the raft leader"
+			return "no fault can hit the active controller"
 		}
 	}
 	return ""

@@ -237,7 +237,7 @@ func (l *controllerLife) count(before int64, e *history.Event) {
 		if w.checks++; w.checks != quietChecks {
 			continue
 		}
-		sentence := fmt.Sprintf("n%d led %s through %d quiet checks of n%d, though its preferred replica n%d was in the ISR", w.Leader, p, w.checks, e.Node, w.Replicas[0])
+		sentence := fmt.Sprintf("n%d led %s through %d fault-free checks of n%d, though its preferred replica n%d was in the ISR", w.Leader, p, w.checks, e.Node, w.Replicas[0])
 		found := judge.Anomaly{Violation: judge.ShownBy(judge.KindNotPreferred, []int32{w.Leader}, judge.About(p).By(e.Node), sentence, e), During: judge.Window{From: w.since, To: e.Time}}
 		l.Suspect(found)
 	}

@@ -35,7 +35,7 @@ func TestBalanceInQuiet(t *testing.T) {
 	}{
 		{"at home", func(s *judgetest.Story) { s.Created(); checks(s, 20) }, judge.Holds, "leaders were where they should be", nil},
 		{"away for too long", func(s *judgetest.Story) { away(s); checks(s, 1+1+quietChecks) }, judge.Violated,
-			"n2 led orders-0 through 5 quiet checks of n1, though its preferred replica n1 was in the ISR", []string{judge.KindNotPreferred}},
+			"n2 led orders-0 through 5 fault-free checks of n1, though its preferred replica n1 was in the ISR", []string{judge.KindNotPreferred}},
 		{"away for too long, as a snapshot had it", func(s *judgetest.Story) {
 			away(s)
 			s.Restart(1)
@@ -44,7 +44,7 @@ func TestBalanceInQuiet(t *testing.T) {
 			for range 1 + 1 + quietChecks {
 				s.Interval(1, 2)
 			}
-		}, judge.Violated, "n2 led orders-0 through 5 quiet checks of n1", []string{judge.KindNotPreferred}},
+		}, judge.Violated, "n2 led orders-0 through 5 fault-free checks of n1", []string{judge.KindNotPreferred}},
 		{"brought home before the snapshot", func(s *judgetest.Story) {
 			away(s)
 			home := judgetest.Changes("set_partition_leader", judgetest.Change(1, 2, 2, 1, 2, 3))
@@ -53,7 +53,7 @@ func TestBalanceInQuiet(t *testing.T) {
 			s.Snapshot(1, history.SnapshotInstalled, s.Index, 5)
 			checks(s, 20)
 		}, judge.Holds, "", nil},
-		{"away, and told once", func(s *judgetest.Story) { away(s); checks(s, 40) }, judge.Violated, "5 quiet checks", []string{judge.KindNotPreferred}},
+		{"away, and told once", func(s *judgetest.Story) { away(s); checks(s, 40) }, judge.Violated, "5 fault-free checks", []string{judge.KindNotPreferred}},
 		{"not yet too long", func(s *judgetest.Story) { away(s); checks(s, quietChecks) }, judge.Holds, "", nil},
 		{"brought home", func(s *judgetest.Story) {
 			away(s)
@@ -99,7 +99,7 @@ func TestBalanceInQuiet(t *testing.T) {
 			checks(s, 20)
 		}, judge.Holds, "", nil},
 		{"under a fault, by a clock that is ahead", func(s *judgetest.Story) { away(s); ahead(s, 100); checks(s, 20) }, judge.Holds, "", nil},
-		{"after a fault, by a clock that is ahead", func(s *judgetest.Story) { away(s); ahead(s, 10); checks(s, 20) }, judge.Violated, "5 quiet checks", []string{judge.KindNotPreferred}},
+		{"after a fault, by a clock that is ahead", func(s *judgetest.Story) { away(s); ahead(s, 10); checks(s, 20) }, judge.Violated, "5 fault-free checks", []string{judge.KindNotPreferred}},
 		{"topics come and go", func(s *judgetest.Story) {
 			for range 6 {
 				s.Deleted(1, 2, 3)

@@ -109,7 +109,7 @@ func (c *metadataAgreement) fromSnapshot(b judge.Boot, index uint64) string {
 		}
 		how := "restored a snapshot from its disk"
 		if s.What == history.SnapshotInstalled {
-			how = "installed the raft leader's snapshot"
+			how = "installed the active controller's snapshot"
 		}
 		if s.Index == index {
 			return fmt.Sprintf("n%d had just %s", b.Node, how)

@@ -31,11 +31,11 @@ func TestADifferenceInTheMetadataLeadsToItsCause(t *testing.T) {
 		}
 	}
 	for want, tell := range map[string]func(s *judgetest.Story){
-		"index 40: they differ in the leader epochs. n2 had just installed the raft leader's snapshot": func(s *judgetest.Story) {
+		"index 40: they differ in the leader epochs. n2 had just installed the active controller's snapshot": func(s *judgetest.Story) {
 			installs(s)
 			hashes(s, 40, epochs)
 		},
-		"index 100: they differ in the leader epochs. n2 had installed the raft leader's snapshot at raft index 40": func(s *judgetest.Story) {
+		"index 100: they differ in the leader epochs. n2 had installed the active controller's snapshot at raft index 40": func(s *judgetest.Story) {
 			installs(s)
 			hashes(s, 100, epochs)
 		},

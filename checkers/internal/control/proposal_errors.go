@@ -10,7 +10,7 @@ import (
 
 // Kinds of violation of zero-proposal-errors.
 const (
-	KindCannotPropose = "cannot-propose" // a node attempted a proposal while it was not the raft leader
+	KindCannotPropose = "cannot-propose" // a node attempted a proposal while it was not the active controller
 	KindCannotLog     = "cannot-log"     // a node's log contains "Cannot propose", or the profile's pattern for it
 )
 
@@ -21,8 +21,8 @@ const ZeroProposalErrorsID = "zero-proposal-errors"
 var ZeroProposalErrors = &judge.Entry{
 	Info: judge.Info{
 		ID: ZeroProposalErrorsID, Family: familyLeadership, Live: true,
-		Short: "only the raft leader attempts proposals",
-		What:  "no node attempts a proposal while it is not the raft leader",
+		Short: "only the controller attempts proposals",
+		What:  "no node attempts a proposal while it is not the active controller",
 	},
 	Needs: judge.RefusedProposals,
 	Kinds: judge.Kinds{
@@ -60,7 +60,7 @@ func (c *proposalErrors) Event(e *history.Event) {
 		}
 	case *history.LogLine:
 		if b.What == "cannot_propose" {
-			sentence := fmt.Sprintf("n%d tried to propose while it was not the raft leader, and logged: %s", b.Of, logbug.Message(b.Line))
+			sentence := fmt.Sprintf("n%d tried to propose while it was not the active controller, and logged: %s", b.Of, logbug.Message(b.Line))
 			c.Report(KindCannotLog, []int32{b.Of}, judge.Facts{}.By(b.Of), sentence, e)
 			c.Tally(KindCannotLog, int64(b.Repeats))
 		}
@@ -96,7 +96,7 @@ func (c *proposalErrors) Finish() judge.Verdict {
 		missing = append(missing, "no proposal was seen")
 	}
 	missing = append(missing, c.EventGaps()...)
-	v := c.Verdict(c.attempts, "proposals", fmt.Sprintf("all %s were attempted by the raft leader", judge.Plural(c.attempts, "proposal")), missing)
+	v := c.Verdict(c.attempts, "proposals", fmt.Sprintf("all %s were attempted by the active controller", judge.Plural(c.attempts, "proposal")), missing)
 	v.Measures = append(v.Measures,
 		judge.Measure{Name: "proposals", Seen: c.attempts},
 		judge.Measure{Name: "dropped around a loss of leadership", Seen: c.dropped},

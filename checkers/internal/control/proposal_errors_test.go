@@ -37,7 +37,7 @@ func TestProposalErrors(t *testing.T) {
 		{"dropped from a follower", func(s *judgetest.Story) { s.Event(1, attempt(history.RoleFollower, history.ProposeDropped, "")) }, judge.Violated, "", []string{KindCannotPropose}},
 		{"a line of a foreign image", func(s *judgetest.Story) {
 			s.Event(0, &history.LogLine{Of: 3, What: "cannot_propose", Line: "Cannot propose: no"})
-		}, judge.Violated, "n3 tried to propose while it was not the raft leader, and logged: Cannot propose: no", []string{KindCannotLog}},
+		}, judge.Violated, "n3 tried to propose while it was not the active controller, and logged: Cannot propose: no", []string{KindCannotLog}},
 		{"another line", func(s *judgetest.Story) { s.Event(0, &history.LogLine{Of: 3, What: "panic"}) }, judge.Holds, "", nil},
 		{"a gap", func(s *judgetest.Story) { s.Seqs[judge.Boot{Node: 1, Number: 1}]++; s.Follows(1, 3, 2) }, judge.Inconclusive, "1 event of n1", nil},
 	} {

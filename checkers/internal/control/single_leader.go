@@ -13,8 +13,8 @@ import (
 
 // Kinds of violation of single-leader-proposing.
 const (
-	KindCheckByOther    = "check-by-non-leader"    // a node ran a check of partition leaders, and was not the term's raft leader
-	KindProposalByOther = "proposal-by-non-leader" // a node attempted a proposal, and was not the term's raft leader
+	KindCheckByOther    = "check-by-non-leader"    // a node ran a check of partition leaders, and was not the term's active controller
+	KindProposalByOther = "proposal-by-non-leader" // a node attempted a proposal, and was not the term's active controller
 	KindTwoLeaders      = "two-leaders"            // two nodes led one raft term, or acted as its leader
 	KindForeignProposer = "foreign-proposer"       // a committed entry was proposed by a node that did not lead the entry's term
 	KindTwiceElected    = "elected-twice"          // two elections for one partition epoch were committed, even if one was then refused
@@ -30,8 +30,8 @@ const SingleLeaderProposingID = "single-leader-proposing"
 var SingleLeaderProposing = &judge.Entry{
 	Info: judge.Info{
 		ID: SingleLeaderProposingID, Family: familyLeadership, Live: true,
-		Short: "only the raft leader checks and proposes",
-		What:  "only the raft leader looks for failed partition leaders and proposes metadata changes; no election is committed twice",
+		Short: "only the controller checks and proposes",
+		What:  "only the active controller looks for failed partition leaders and proposes metadata changes; no election is committed twice",
 	},
 	Needs: judge.LeaderChecks,
 	Kinds: judge.Kinds{
@@ -177,7 +177,7 @@ func (c *singleLeader) acts(e *history.Event, term uint64) {
 	if c.Leaders().Leader(term) == 0 && len(c.actors[term]) > 0 {
 		other := c.actors[term][0]
 		c.Report(KindTwoLeaders, []int32{other.Node, e.Node}, judge.Facts{Term: term},
-			fmt.Sprintf("n%d and n%d both acted as raft leader of term %d", other.Node, e.Node, term), other, e)
+			fmt.Sprintf("n%d and n%d both acted as active controller of term %d", other.Node, e.Node, term), other, e)
 	}
 	c.actors[term] = append(c.actors[term], e)
 	c.compare(e, term)
@@ -194,7 +194,7 @@ func (c *singleLeader) compare(actor *history.Event, term uint64) {
 		kind, what = KindProposalByOther, "proposed"
 	}
 	c.Report(kind, []int32{actor.Node}, judge.DoneBy(actor),
-		fmt.Sprintf("n%d %s as leader of term %d, whose raft leader is n%d", actor.Node, what, term, leader), c.Leaders().Elected(term), actor)
+		fmt.Sprintf("n%d %s as leader of term %d, whose active controller is n%d", actor.Node, what, term, leader), c.Leaders().Elected(term), actor)
 }
 
 func (c *singleLeader) apply(e *history.Event, a *history.Apply) {
@@ -247,7 +247,7 @@ func (c *singleLeader) proposer(entry *commit) {
 	c.Violate(judge.Violation{
 		Kind: KindForeignProposer, Time: entry.time, Nodes: []int32{entry.proposer}, Evidence: []string{judge.EventLine(leader), entry.line},
 		Facts:    judge.Facts{Term: entry.term, Index: entry.index}.By(entry.proposer),
-		Sentence: fmt.Sprintf("the committed entry %d (%s %s) was proposed by n%d, but the raft leader of its term %d is n%d", entry.index, entry.command, entry.key, entry.proposer, entry.term, leader.Node),
+		Sentence: fmt.Sprintf("the committed entry %d (%s %s) was proposed by n%d, but the active controller of its term %d is n%d", entry.index, entry.command, entry.key, entry.proposer, entry.term, leader.Node),
 	})
 }
 
@@ -283,7 +283,7 @@ func (c *singleLeader) Finish() judge.Verdict {
 	}
 	missing = append(missing, gaps...)
 	for _, term := range slices.Sorted(maps.Keys(c.waiting)) {
-		missing = append(missing, fmt.Sprintf("the raft leader of term %d is unknown, and %s in it", term, countEntries(len(c.waiting[term]))))
+		missing = append(missing, fmt.Sprintf("the active controller of term %d is unknown, and %s in it", term, countEntries(len(c.waiting[term]))))
 	}
 	if c.unnamed > 0 {
 		missing = append(missing, fmt.Sprintf("committed entries without a proposer: %d", c.unnamed))

@@ -107,17 +107,17 @@ func TestSingleLeaderRefuses(t *testing.T) {
 		{"a foreign proposer, whose term's leader is learnt later", func(s *judgetest.Story) {
 			s.Enter(1, 5, judgetest.TopicCommand("create_topic", "a"), 1, 2, 3)
 			s.Leads(3, 5)
-		}, "was proposed by n1, but the raft leader of its term 5 is n3", []string{KindForeignProposer}},
+		}, "was proposed by n1, but the active controller of its term 5 is n3", []string{KindForeignProposer}},
 		{"two leaders of a term", func(s *judgetest.Story) { s.Leads(1, 3) }, "n2 and n1 both led raft term 3", []string{KindTwoLeaders}},
 		{"two that act as leader of a term nobody is known to lead", func(s *judgetest.Story) {
 			s.Check(1, 5, history.RoleLeader)
 			s.Check(3, 5, history.RoleLeader)
 		}, "both acted", []string{KindTwoLeaders}},
-		{"a check in another's term", func(s *judgetest.Story) { s.Check(1, 3, history.RoleLeader) }, "whose raft leader is n2", []string{KindCheckByOther}},
+		{"a check in another's term", func(s *judgetest.Story) { s.Check(1, 3, history.RoleLeader) }, "whose active controller is n2", []string{KindCheckByOther}},
 		{"a check in what turns out to be another's term", func(s *judgetest.Story) {
 			s.Check(1, 5, history.RoleLeader)
 			s.Leads(3, 5)
-		}, "whose raft leader is n3", []string{KindCheckByOther}},
+		}, "whose active controller is n3", []string{KindCheckByOther}},
 		{"an election committed twice, the second refused", func(s *judgetest.Story) {
 			a := judgetest.Election("orders-0", 0)
 			a.Outcome, a.Error = history.Refused, "partition epoch is not the expected one"
@@ -168,7 +168,7 @@ func TestSingleLeaderCannotTell(t *testing.T) {
 			s.Follows(1, 3, 2)
 			return s
 		}},
-		{"an unknown leader", "the raft leader of term 7 is unknown, and 2 entries were committed in it", func() *judgetest.Story {
+		{"an unknown leader", "the active controller of term 7 is unknown, and 2 entries were committed in it", func() *judgetest.Story {
 			s := calm()
 			s.Commit(3, 7, judgetest.TopicCommand("create_topic", "a"), 1)
 			s.Commit(3, 7, judgetest.TopicCommand("create_topic", "b"), 1)

@@ -65,7 +65,7 @@ func (c *attachedCoverage) Finish() judge.Verdict {
 	missing = append(missing, found.missing...)
 	for _, m := range rows {
 		if m.Seen < m.Needed && (m.Name != RowDisturbances || m.Seen > 0) { // that there was none is said above
-			missing = append(missing, fmt.Sprintf("%s %d of %d", m.Name, m.Seen, m.Needed))
+			missing = append(missing, fmt.Sprintf("%s %d of %d", m.Label(), m.Seen, m.Needed))
 		}
 	}
 	missing = append(missing, c.failedFaults()...)

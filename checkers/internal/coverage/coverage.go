@@ -107,7 +107,7 @@ func (c *coverage) Finish() judge.Verdict {
 	missing = append(missing, found.missing...)
 	for _, m := range measures {
 		if m.Seen < m.Needed {
-			missing = append(missing, fmt.Sprintf("%s %d of %d", m.Name, m.Seen, m.Needed))
+			missing = append(missing, fmt.Sprintf("%s %d of %d", m.Label(), m.Seen, m.Needed))
 		}
 	}
 	missing = slices.Concat(missing, unproven(c.Faults()), unhealed(c.Faults()))

@@ -40,23 +40,23 @@ func TestCoverageNamesWhatIsMissing(t *testing.T) {
 		}},
 		{"an end of start", "never ready", func(s *judgetest.Story) { s.Run.Phases[0].End = 0 }},
 		{"any phase", "intervals 0 of 10", func(s *judgetest.Story) { s.Run.Phases = nil }},
-		{"a fault", "faults 2 of 3; long faults 1 of 2; faults on the raft leader 0 of 1", func(s *judgetest.Story) { s.Faults = s.Faults[1:] }},
-		{"the evidence of a fault", "fault 3, kill of the raft leader, was not confirmed: timed out", func(s *judgetest.Story) {
+		{"a fault", "faults 2 of 3; long faults 1 of 2; faults on the active controller 0 of 1", func(s *judgetest.Story) { s.Faults = s.Faults[1:] }},
+		{"the evidence of a fault", "fault 3, kill of the active controller, was not confirmed: timed out", func(s *judgetest.Story) {
 			s.Faults[2].Effective, s.Faults[2].Error = 0, "timed out"
 		}},
 		{"the evidence of a fault beyond the minimum", "fault 4, pause, was not confirmed", func(s *judgetest.Story) {
 			s.Faults = append(s.Faults, &history.Fault{ID: 4, Kind: "pause", Asked: 1})
 		}},
 		{"length", "long faults 1 of 2", func(s *judgetest.Story) { s.Faults[0].HealAsked-- }},
-		{"the raft leader as target", "faults on the raft leader 0 of 1", func(s *judgetest.Story) { s.Faults[0].OnRaftLeader = false }},
-		{"a change of leader", "raft leader changes 0 of 1", func(s *judgetest.Story) {
+		{"the active controller as target", "faults on the active controller 0 of 1", func(s *judgetest.Story) { s.Faults[0].OnRaftLeader = false }},
+		{"a change of leader", "controller changes 0 of 1", func(s *judgetest.Story) {
 			for _, e := range s.Events {
 				if r, ok := e.Body.(*history.RoleChange); ok && r.Term == 2 {
 					e.Node = 1
 				}
 			}
 		}},
-		{"a change of leader after start", "raft leader changes 0 of 1", func(s *judgetest.Story) { s.Run.Phases[0].End = s.Now + 100*judgetest.Second }},
+		{"a change of leader after start", "controller changes 0 of 1", func(s *judgetest.Story) { s.Run.Phases[0].End = s.Now + 100*judgetest.Second }},
 		{"records", "acknowledged records 8 of 9", func(s *judgetest.Story) { s.Run.Minimums.AckedRecords = 9 }},
 		{"the produce workload", "acknowledged records 0 of 8", dropOps(func(op *history.Operation) bool { return op.Produce != nil })},
 		{"the metadata workload", "metadata operations 0 of 4; overlapping metadata operations 0 of 1", dropOps(func(op *history.Operation) bool { return op.Meta != nil })},
@@ -68,10 +68,10 @@ func TestCoverageNamesWhatIsMissing(t *testing.T) {
 			}
 		}},
 		{"topics through followers", "topics auto-created through followers 1 of 2", func(s *judgetest.Story) { s.Run.Minimums.AutoCreated = 2 }},
-		{"a fault that lasted", "fault 1, kill of the raft leader, ended before it was to be healed: it did not last: n1 runs", func(s *judgetest.Story) {
+		{"a fault that lasted", "fault 1, kill of the active controller, ended before it was to be healed: it did not last: n1 runs", func(s *judgetest.Story) {
 			s.Faults[0].Lapsed, s.Faults[0].Error = s.Faults[0].HealAsked-1, "it did not last: n1 runs"
 		}},
-		{"a long fault that was long", "long faults 1 of 2; fault 1, kill of the raft leader, ended before", func(s *judgetest.Story) {
+		{"a long fault that was long", "long faults 1 of 2; fault 1, kill of the active controller, ended before", func(s *judgetest.Story) {
 			s.Faults[0].Lapsed = s.Faults[0].Effective + 3*judgetest.Second
 		}},
 		{"a replica of the drain", "replicas read to their end 1 of 2; orders-0 on n2 was never read", dropOps(func(op *history.Operation) bool { return op.Drain != nil && op.Drain.Replica == 2 })},

@@ -29,7 +29,7 @@ func TestAScenariosDemandsCountOnAnotherServer(t *testing.T) {
 		{"a fault was displaced", func(r *history.Run) { r.Minimums.Faults = 2 }, judge.Inconclusive, "disturbances 1 of 2"},
 		{"records", func(r *history.Run) { r.Minimums.AckedRecords = 5000 }, judge.Inconclusive, "acknowledged records 1200 of 5000"},
 		{"intervals", func(r *history.Run) { r.Minimums.Intervals = 13 }, judge.Inconclusive, "intervals 12 of 13"},
-		{"raft leaders", func(r *history.Run) { r.Minimums.LeaderChanges = 1 }, judge.Inconclusive, "raft leader changes 0 of 1"},
+		{"active controllers", func(r *history.Run) { r.Minimums.LeaderChanges = 1 }, judge.Inconclusive, "controller changes 0 of 1"},
 		{"topic operations", func(r *history.Run) { r.Minimums.MetaOps = 9 }, judge.Inconclusive, "metadata operations 0 of 9"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

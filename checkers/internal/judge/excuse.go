@@ -264,7 +264,7 @@ func (r *rulings) doubts(all []Excused) (out []string) {
 		out = append(out, text)
 	}
 	if r.dropped > 0 {
-		out = append(out, fmt.Sprintf("%d more anomalies were found than can be judged", r.dropped))
+		out = append(out, fmt.Sprintf("%d more suspicious cases were found than can be judged", r.dropped))
 	}
 	return out
 }

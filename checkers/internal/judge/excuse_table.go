@@ -231,7 +231,7 @@ func ExcuseTable() []excuseEntry {
 			Tolerated: kinds{KindNoWrites},
 		},
 		{
-			Excuse: ExcuseDeletion, Means: "while a replica is away, each deleted topic can keep a Kafka broker from applying metadata for 10 s",
+			Excuse: ExcuseDeletion, Means: "while a replica is unavailable, each deleted topic can keep a Kafka broker from applying metadata for 10 s",
 			Place: "that node", Until: "it has cleaned up",
 			Refuted:   "no topic was deleted during the fault, or it is later still. ISRs may be late only if one replica of `__consumer_offsets` was left in sync. If a partition is never seen to recover, nothing in that backlog is excused",
 			Tolerated: kinds{KindAnswerLate, KindISRLate, KindLeftOut, KindWriteLate},
@@ -250,8 +250,8 @@ func ExcuseTable() []excuseEntry {
 		},
 		{
 			Excuse: ExcuseDisturbed, Means: "a coordinator, or a server other than Kafka that Soak started, has no better error code during a fault",
-			Place: "a node", Until: "quiet time begins",
-			Refuted:   "it comes in quiet time, or only planned restarts and faults of other nodes were near",
+			Place: "a node", Until: "fault-free time begins",
+			Refuted:   "it comes in fault-free time, or only planned restarts and faults of other nodes were near",
 			Tolerated: kinds{KindUnexpected},
 		},
 		{
@@ -274,7 +274,7 @@ func ExcuseTable() []excuseEntry {
 		{
 			Excuse: ExcuseLaggingRead, Means: "another server describes topics and groups from copies that lag",
 			Place: "a topic, or a group", Until: "20 s after the load; for a group, its coordinator acknowledges a change",
-			Refuted:   "it lasts for 20 s of quiet time (a group: a minute), or the response shows a later change",
+			Refuted:   "it lasts for 20 s of fault-free time (a group: a minute), or the response shows a later change",
 			Tolerated: kinds{KindTopicStale, KindCoordinatorStale},
 		},
 		{

@@ -152,7 +152,7 @@ func TestAnomaliesThatCouldNotWaitKeepACheckerFromHolding(t *testing.T) {
 	for range judge.MaxWaiting + 1 {
 		l.Suspect(judge.Anomaly{Violation: judge.Violation{Kind: judge.KindIncarnationForked}, Written: 1})
 	}
-	judgetest.Wants(t, l.Verdict(1, "things", "fine", nil), judge.Inconclusive, "1 more anomalies")
+	judgetest.Wants(t, l.Verdict(1, "things", "fine", nil), judge.Inconclusive, "1 more suspicious cases")
 }
 
 // The reference broker reports its stalls, but has none while it gets a tenth of a core.

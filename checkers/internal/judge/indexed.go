@@ -46,7 +46,7 @@ func (s *Shared) Shortfalls() []string {
 		if known := d.KnownEnd(r.Partition); known > next {
 			of = fmt.Sprint(known)
 		}
-		out = append(out, fmt.Sprintf("drain of %s on n%d stopped at %d of %s", r.Partition, r.Node, next, of))
+		out = append(out, fmt.Sprintf("the final read of %s on n%d stopped at %d of %s", r.Partition, r.Node, next, of))
 	}
 	return out
 }

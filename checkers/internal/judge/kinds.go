@@ -88,7 +88,7 @@ const (
 	KindMoveStuck  = "move-stuck" // a reassignment did not complete, although all nodes were healthy and no throttle was on
 
 	KindMoveHeld    = "move-held"    // a reassignment had its new replicas in sync, and waited for a replica that it does not move
-	KindNotResigned = "not-resigned" // a controller went on as the raft leader, long after a majority had last fetched from it
+	KindNotResigned = "not-resigned" // a controller went on as the active controller, long after a majority had last fetched from it
 
 	// KindMoveBelowMinISR: a reassignment took the ISR below min.insync.replicas.
 	KindMoveBelowMinISR = "move-below-min-isr"

@@ -131,7 +131,7 @@ func (s *Shared) starvationOf(w Window, waited func() bool) (Grounds, bool) {
 	if pressure < starvedPressure || !waited() {
 		return g, false
 	}
-	g.Why = fmt.Sprintf("the machine was starved meanwhile (CPU pressure %d %%): stop other work on it, or use more cores", pressure)
+	g.Why = fmt.Sprintf("the machine was short of CPU meanwhile (CPU pressure %d %%): stop other work on it, or use more cores", pressure)
 	return g, true
 }
 

@@ -74,6 +74,11 @@ type Measure struct {
 	Unit   string `json:"unit,omitempty"`
 }
 
+// Label is the name as people read it. The stored names stay, as comparisons match by them.
+func (m Measure) Label() string {
+	return strings.NewReplacer("raft leader changes", "controller changes", "raft leader", "active controller").Replace(m.Name)
+}
+
 // Verdict is the result of one checker.
 type Verdict struct {
 	Checker     string      `json:"checker"`

@@ -272,7 +272,7 @@ func (c *errorsQuiet) judgeDoubts() {
 			if c.Run.IsNode(d.op.Node) {
 				place = judge.NodeName(d.op.Node)
 			}
-			found = found.Plead(judge.Grounds{Excuse: judge.ExcuseDisturbed, Place: place, Window: w, Why: "it was not quiet time, and this server may have no better code for that"})
+			found = found.Plead(judge.Grounds{Excuse: judge.ExcuseDisturbed, Place: place, Window: w, Why: "it was not fault-free time, and this server may have no better code for that"})
 		case wasStarved: // that may be like a fault of the node, but nothing shows it
 			found = found.Plead(starvation)
 		}

@@ -206,7 +206,7 @@ func TestProgressOfAClusterThatRanAlready(t *testing.T) {
 			f.HealAsked, f.Healed = f.Asked+26e9, f.Asked+27e9
 			s.Event(0, &history.TopicsSeen{Lagging: 6, Endangered: "audit-0"}).Time = f.HealAsked - 1e8
 		}, judge.Violated, "orders-1: no write was acknowledged for 26s, above 22s, while fault 1"},
-		{"the machine stalls while broker 0 is away", func(s *judgetest.Story) {
+		{"the machine stalls while broker 0 is unavailable", func(s *judgetest.Story) {
 			s.Mute(10, 60, "i/o timeout")
 			s.Run.RecordTopics[0].Replicas, s.Faults[0].Nodes = []int32{0, 1, 2}, []int32{0}
 			s.Event(0, &history.Stall{Nanos: 10e9}).Time = s.Faults[0].Asked + 20e9

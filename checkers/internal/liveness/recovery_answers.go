@@ -126,7 +126,7 @@ func (c *recovery) heldUpByDeletions(w *slowWrite, cause *history.Fault, over ti
 	}
 	return []judge.Grounds{{
 		Excuse: judge.ExcuseDeletion, Place: fmt.Sprint("n", w.node), Window: judge.Window{From: w.freed, To: w.complete},
-		Why: fmt.Sprintf("it had to clean up after %s while a replica was away", judge.Plural(deleted, "deleted topic")),
+		Why: fmt.Sprintf("it had to clean up after %s while a replica was unavailable", judge.Plural(deleted, "deleted topic")),
 	}}
 }
 

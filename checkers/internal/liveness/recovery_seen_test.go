@@ -32,7 +32,7 @@ func TestFailoverByWhatClientsSee(t *testing.T) {
 			mute(s, 22)
 			s.Faults[0].HealAsked, s.Faults[0].Healed = s.Faults[0].Asked+11e9, s.Faults[0].Asked+12e9
 		}, judge.Holds, judge.NotApplicable},
-		{"the only replica is away", func(s *judgetest.Story) { mute(s, 50); names(s, 2, 1, 1) }, judge.Holds, judge.NotApplicable},
+		{"the only replica is unavailable", func(s *judgetest.Story) { mute(s, 50); names(s, 2, 1, 1) }, judge.Holds, judge.NotApplicable},
 		{"the same with shared storage", func(s *judgetest.Story) { mute(s, 50); names(s, 2, 1, 1); s.Run.Server.Replicas = 1 }, judge.Violated, judge.Violated},
 		{"behind a gateway, in time", func(s *judgetest.Story) { gateway(s); mute(s, 26) }, judge.Holds, judge.Holds},
 		{"behind a gateway, late", func(s *judgetest.Story) { gateway(s); mute(s, 27) }, judge.Violated, judge.Holds},

@@ -40,7 +40,7 @@ func TestRecovery(t *testing.T) {
 			s.Writes(history.OK, 3.6, 30, 0.01)
 			s.Rejoins(5)
 			s.Ends(30)
-		}, judge.Violated, "orders-0: no healthy node of n1, n2, n3 took over from n1 within 3s of fault 1 (kill of n1 (the raft leader))", []string{judge.KindFailoverLate}},
+		}, judge.Violated, "orders-0: no healthy node of n1, n2, n3 took over from n1 within 3s of fault 1 (kill of n1 (the active controller))", []string{judge.KindFailoverLate}},
 		{"the dead node is elected again", func(s *judgetest.Story) {
 			s.At(1.5)
 			s.Enter(2, 2, judgetest.Changes("set_partition_leader", judgetest.Change(1, 1, 1, 1, 2, 3)), 2, 3)
@@ -304,7 +304,7 @@ func TestRecovery(t *testing.T) {
 			s.TakesOver(1.5)
 			s.Ends(30)
 		}, judge.Holds, "1 time", nil},
-		{"told late by a node that was away", func(s *judgetest.Story) {
+		{"told late by a node that was unavailable", func(s *judgetest.Story) {
 			sound(s)
 			s.Restart(1)
 			s.Index -= 3
@@ -348,7 +348,7 @@ func TestRecovery(t *testing.T) {
 // A core that is late while the machine stalls proves nothing.
 func TestRecoveryOfACoreOnAMachineThatStalls(t *testing.T) {
 	s := judgetest.NewStory()
-	s.Run.Liveness = &history.Liveness{Core: []int32{1, 3}, Others: "kill", From: s.Now, Bound: judgetest.Second, Missing: []string{"no raft leader in the core"}}
+	s.Run.Liveness = &history.Liveness{Core: []int32{1, 3}, Others: "kill", From: s.Now, Bound: judgetest.Second, Missing: []string{"no active controller in the core"}}
 	s.Now += judgetest.Second / 2
 	s.Event(0, &history.Stall{Nanos: judgetest.Second / 4})
 	judgetest.Wants(t, s.Verdict(Recovery), judge.Inconclusive, "the machine stalled meanwhile")
@@ -362,7 +362,7 @@ func TestRecoveryOfACore(t *testing.T) {
 	}{
 		"it served":         {&history.Liveness{Core: []int32{1, 3}, Others: "kill", From: 100, Served: 200, Bound: 1000}, judge.NotApplicable, nil},
 		"it was not tried":  {&history.Liveness{Core: []int32{1, 3}, Others: "kill", Bound: 1000}, judge.NotApplicable, nil},
-		"it did not serve":  {&history.Liveness{Core: []int32{1, 3}, Others: "kill", From: 100, Bound: 1000, Missing: []string{"no raft leader in the core"}}, judge.Violated, []string{judge.KindCoreNotServing}},
+		"it did not serve":  {&history.Liveness{Core: []int32{1, 3}, Others: "kill", From: 100, Bound: 1000, Missing: []string{"no active controller in the core"}}, judge.Violated, []string{judge.KindCoreNotServing}},
 		"there was no core": {nil, judge.NotApplicable, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -372,7 +372,7 @@ func TestRecoveryOfACore(t *testing.T) {
 			var kinds []string
 			for _, x := range v.Violations {
 				kinds = append(kinds, x.Kind)
-				if !strings.Contains(x.Sentence, "n1, n3") || !strings.Contains(x.Sentence, "no raft leader in the core") {
+				if !strings.Contains(x.Sentence, "n1, n3") || !strings.Contains(x.Sentence, "no active controller in the core") {
 					t.Error(x.Sentence)
 				}
 			}

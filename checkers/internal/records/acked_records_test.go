@@ -282,26 +282,26 @@ func TestAckedRecordsCannotTell(t *testing.T) {
 			s.Drain(1, 0, 4, 4, true)
 			s.Drain(3, 0, 4, 4, true)
 		}},
-		{"stopped early", "drain of orders-0 on n2 stopped at 2 of 4", func(s *judgetest.LedgerStory) {
+		{"stopped early", "the final read of orders-0 on n2 stopped at 2 of 4", func(s *judgetest.LedgerStory) {
 			s.Send(1, 4)
 			s.Drain(1, 0, 4, 4, true)
 			s.Drain(2, 0, 2, 4, false)
 			s.Drain(3, 0, 4, 4, true)
 		}},
-		{"an end below another's high watermark", "drain of orders-0 on n2 stopped at 2 of 4", func(s *judgetest.LedgerStory) {
+		{"an end below another's high watermark", "the final read of orders-0 on n2 stopped at 2 of 4", func(s *judgetest.LedgerStory) {
 			s.Send(1, 4)
 			s.Drain(1, 0, 4, 4, true)
 			s.Drain(2, 0, 2, 2, true)
 			s.Drain(3, 0, 4, 4, true)
 		}},
-		{"a piece is missing", "drain of orders-0 on n2 stopped at 1 of 4", func(s *judgetest.LedgerStory) {
+		{"a piece is missing", "the final read of orders-0 on n2 stopped at 1 of 4", func(s *judgetest.LedgerStory) {
 			s.Send(1, 4)
 			s.Drain(1, 0, 4, 4, true)
 			s.Drain(2, 0, 1, 4, false)
 			s.Drain(2, 2, 4, 4, true)
 			s.Drain(3, 0, 4, 4, true)
 		}},
-		{"more came after an end", "drain of orders-0 on n1 stopped at 4 of", func(s *judgetest.LedgerStory) {
+		{"more came after an end", "the final read of orders-0 on n1 stopped at 4 of", func(s *judgetest.LedgerStory) {
 			s.Send(1, 4)
 			s.Drain(1, 0, 2, 2, true)
 			s.Drain(1, 2, 4, 2, false)

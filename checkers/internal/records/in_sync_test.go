@@ -165,12 +165,12 @@ func TestASingleReplicaLeadsAgain(t *testing.T) {
 		"it was paused":                 {asTold, judge.Violated},
 		"it is back only later":         {func(c *polledCluster) { c.Faults[0].Healed = c.at(25) }, judge.Holds},
 		"it lost its disk":              {func(c *polledCluster) { c.Faults[0].Kind = chaos.DiskLoss }, judge.Holds},
-		"another node is away":          {func(c *polledCluster) { c.fault(chaos.Kill, 3, 25, 35) }, judge.Violated},
+		"another node is unavailable":   {func(c *polledCluster) { c.fault(chaos.Kill, 3, 25, 35) }, judge.Violated},
 		"the profile has no time":       {func(c *polledCluster) { c.Run.Server.InSync = 0 }, judge.Holds},
 		"others were reassigned":        {func(c *polledCluster) { c.fault(chaos.Reassign, 3, 5, 6) }, judge.Violated},
 		"the metadata log has a leader": {func(c *polledCluster) { c.ISR(c.at(22), "single", "elect", 2, 2) }, judge.Holds},
 		"it has one only late":          {func(c *polledCluster) { c.ISR(c.at(39), "single", "elect", 2, 2) }, judge.Violated},
-		"both others are away": {func(c *polledCluster) {
+		"both others are unavailable": {func(c *polledCluster) {
 			c.fault(chaos.Kill, 3, 25, 35)
 			c.fault(chaos.Kill, 1, 26, 35)
 		}, judge.Holds},

@@ -189,7 +189,7 @@ func (c *replicaAgreement) Finish() judge.Verdict {
 			v.Outcome, v.Reason = judge.Inconclusive, "every follower refused the final read, which Kafka does only if it lacks the replica"
 		}
 	case !replicated:
-		v.Outcome, v.Reason = judge.NotApplicable, "no record topic has a second replica"
+		v.Outcome, v.Reason = judge.NotApplicable, "no test topic has a second replica"
 	case records && !hashes:
 		v.Outcome, v.Reason = judge.NotApplicable, "the final read recorded no hashes of what it read"
 	case c.guaranteed == 0 && c.Retention.Moves > 0:

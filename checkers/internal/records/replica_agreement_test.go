@@ -59,7 +59,7 @@ func TestReplicaAgreement(t *testing.T) {
 			d := s.Ops[len(s.Ops)-1].Drain
 			d.Stretches = append(d.Stretches[:1:1], d.Stretches[2:]...)
 		}, judge.Holds, "180 records compared", nil},
-		{"not to its end", func(s *judgetest.LedgerStory) { read(s, 3, 0, 60, 100, false, judgetest.SameBytes) }, judge.Inconclusive, "drain of orders-0 on n3 stopped at 60 of 100", nil},
+		{"not to its end", func(s *judgetest.LedgerStory) { read(s, 3, 0, 60, 100, false, judgetest.SameBytes) }, judge.Inconclusive, "the final read of orders-0 on n3 stopped at 60 of 100", nil},
 		{"not at all", func(*judgetest.LedgerStory) {}, judge.Inconclusive, "orders-0 on n3 was never read", nil},
 		{"without hashes, and too short to miss them", func(s *judgetest.LedgerStory) { s.Drain(3, 0, 100, 100, true) }, judge.Holds, "100 records compared", nil},
 		{"unclean elections", func(s *judgetest.LedgerStory) {
@@ -88,7 +88,7 @@ func TestReplicaAgreementWithoutHashes(t *testing.T) {
 	judgetest.Wants(t, s.Verdict(ReplicaAgreement), judge.Inconclusive, "no two replicas could be compared")
 	s.Run.RecordTopics[0].Replicas = []int32{1}
 	s.Ops = s.Ops[:2] // only n1's
-	judgetest.Wants(t, s.Verdict(ReplicaAgreement), judge.NotApplicable, "no record topic has a second replica")
+	judgetest.Wants(t, s.Verdict(ReplicaAgreement), judge.NotApplicable, "no test topic has a second replica")
 }
 
 // A partition whose last in-sync replica lost unsynced records is exempt, as for acked-records.

@@ -60,13 +60,13 @@ func TestLeaksAroundFaults(t *testing.T) {
 
 func TestWhatIsNoLeakAroundFaults(t *testing.T) {
 	for name, bend := range map[string]func(healed int64, m *history.NodeMetric){
-		"more clients and segments": nil,
-		"a pool that fills once":    func(n int64, m *history.NodeMetric) { m.Sockets += 9 * min(n, 1) },
-		"and again in each boot":    func(n int64, m *history.NodeMetric) { m.Boot, m.Sockets = 1+uint64(n/2), m.Sockets+n%2 },
-		"given back in the end":     func(n int64, m *history.NodeMetric) { m.Sockets += n % 7 },
-		"a peer that was away":      func(n int64, m *history.NodeMetric) { m.Sockets -= 2 * (n % 2) },
-		"threads of Go":             func(n int64, m *history.NodeMetric) { m.Threads += n },
-		"fetches follow leaders":    func(n int64, m *history.NodeMetric) { *m.Waiting += 6 * n },
+		"more clients and segments":   nil,
+		"a pool that fills once":      func(n int64, m *history.NodeMetric) { m.Sockets += 9 * min(n, 1) },
+		"and again in each boot":      func(n int64, m *history.NodeMetric) { m.Boot, m.Sockets = 1+uint64(n/2), m.Sockets+n%2 },
+		"given back in the end":       func(n int64, m *history.NodeMetric) { m.Sockets += n % 7 },
+		"a peer that was unavailable": func(n int64, m *history.NodeMetric) { m.Sockets -= 2 * (n % 2) },
+		"threads of Go":               func(n int64, m *history.NodeMetric) { m.Threads += n },
+		"fetches follow leaders":      func(n int64, m *history.NodeMetric) { *m.Waiting += 6 * n },
 	} {
 		t.Run(name, func(t *testing.T) {
 			judgetest.Wants(t, faulted(7, 8, false, bend), judge.Holds, "faults left no sockets, no descriptors, no goroutines")

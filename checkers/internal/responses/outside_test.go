@@ -44,8 +44,8 @@ func TestALoneReplicaMustNotAcknowledge(t *testing.T) {
 		violated bool
 		excused  []string
 	}{
-		"both followers are away": {change: func(story, *history.Operation) {}, violated: true},
-		"the leader is cut off":   {change: cutOff, violated: true},
+		"both followers are unavailable": {change: func(story, *history.Operation) {}, violated: true},
+		"the leader is cut off":          {change: cutOff, violated: true},
 		"a companion that stores nothing": {violated: true, change: func(s story, _ *history.Operation) {
 			s.Run.Server.Companions, s.Run.Server.SharedStorage = []string{"etcd"}, new(false)
 		}},

@@ -74,7 +74,7 @@ func table() []row {
 		{codes{kerr.OffsetOutOfRange}, requests{kmsg.Fetch, kmsg.DeleteRecords}, 0, "the offset lay outside the log", (*inquiry).outsideLog},
 		{codes{kerr.OffsetNotAvailable}, ofReaders, 5, newLeader, (*inquiry).newLeader},
 		{codes{kerr.LeaderNotAvailable}, requests{kmsg.ListOffsets, kmsg.DeleteRecords}, 0, newLeader, (*inquiry).newLeader},
-		{codes{kerr.LeaderNotAvailable}, requests{kmsg.Metadata}, 0, "the topic is new, or its leader is away", (*inquiry).leaderless},
+		{codes{kerr.LeaderNotAvailable}, requests{kmsg.Metadata}, 0, "the topic is new, or its leader is unavailable", (*inquiry).leaderless},
 		{codes{kerr.KafkaStorageError}, ofLeaders, 0, diskFault, (*inquiry).diskFault},
 		{codes{kerr.CorruptMessage}, fetch, 0, diskFault, (*inquiry).diskFault},
 		{
@@ -116,7 +116,7 @@ func table() []row {
 		{codes{kerr.InvalidPartitions}, requests{kmsg.CreateTopics, kmsg.CreatePartitions}, 0, "the number is invalid, or the topic had as many", (*inquiry).wrongCount},
 		{
 			codes{kerr.InvalidReplicationFactor}, requests{kmsg.CreateTopics, kmsg.CreatePartitions, kmsg.Metadata}, 0,
-			"there are fewer nodes, or some may be away", (*inquiry).tooFewNodes,
+			"there are fewer nodes, or some may be unavailable", (*inquiry).tooFewNodes,
 		},
 		{codes{kerr.ElectionNotNeeded}, requests{kmsg.ElectLeaders}, 0, "the preferred replica led", (*inquiry).preferredLeads},
 		{codes{kerr.NotController, kerr.RequestTimedOut}, slices.Concat(ofController, ofCluster), 0, disturbance, (*inquiry).disturbed},

@@ -66,9 +66,9 @@ func TestNodesThatNeverMet(t *testing.T) {
 		knows [3][]int32
 		want  string
 	}{
-		"one cluster":    {knows: [3][]int32{{1, 2, 3}, {1, 2, 3}, {3, 2, 1}}},
-		"three clusters": {[3][]int32{{1}, {2}, {3}}, "n1 does not know n2 and n3, n2 does not know n1 and n3, n3 does not know n1 and n2; the likely cause is how the profile"},
-		"one stays away": {[3][]int32{{1, 2}, {1, 2}, {1, 2, 3}}, "after 2s: n1 does not know n3, n2 does not know n3; "},
+		"one cluster":           {knows: [3][]int32{{1, 2, 3}, {1, 2, 3}, {3, 2, 1}}},
+		"three clusters":        {[3][]int32{{1}, {2}, {3}}, "n1 does not know n2 and n3, n2 does not know n1 and n3, n3 does not know n1 and n2; the likely cause is how the profile"},
+		"one stays unavailable": {[3][]int32{{1, 2}, {1, 2}, {1, 2, 3}}, "after 2s: n1 does not know n3, n2 does not know n3; "},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var brokers []Node

@@ -6,8 +6,6 @@ import (
 	_ "embed" // for Checkers
 	"regexp"
 	"strings"
-
-	"soak/history"
 )
 
 // Checkers has a section for each checker, which `soak checkers NAME` prints.
@@ -60,13 +58,4 @@ func cells(row string) (all []string) {
 		all = append(all, strings.TrimSpace(strings.ReplaceAll(cell, `\|`, "|")))
 	}
 	return all
-}
-
-// Terms puts a text of Soak's own into the terms of a run's server. Only the reference broker is
-// said to have a raft leader.
-func Terms(run *history.Run, text string) string {
-	if run == nil || !run.Outside() {
-		return text
-	}
-	return strings.ReplaceAll(text, "raft leader", "active controller")
 }

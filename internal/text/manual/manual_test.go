@@ -4,8 +4,6 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-
-	"soak/history"
 )
 
 func TestASectionIsPlainTextAndTables(t *testing.T) {
@@ -20,13 +18,5 @@ func TestASectionIsPlainTextAndTables(t *testing.T) {
 	}
 	if got := Section(page, "c"); got != nil {
 		t.Errorf("a section that is missing is %v", got)
-	}
-}
-
-func TestOnlyOtherServersHaveAnActiveController(t *testing.T) {
-	for want, run := range map[string]*history.Run{"the raft leader": {}, "the active controller": {Server: new(history.Server)}} {
-		if got := Terms(run, "the raft leader"); got != want {
-			t.Errorf("%q, want %q", got, want)
-		}
 	}
 }

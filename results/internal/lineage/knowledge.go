@@ -131,11 +131,11 @@ func (k *NodeKnowledge) leader() string {
 	b := k.role.Body.(*history.RoleChange)
 	switch {
 	case b.Role == history.RoleLeader:
-		return fmt.Sprintf("believed that it was raft leader, in term %d", b.Term)
+		return fmt.Sprintf("believed that it was active controller, in term %d", b.Term)
 	case b.Leader == 0:
-		return fmt.Sprintf("knew no raft leader, as a raft %s in term %d", b.Role, b.Term)
+		return fmt.Sprintf("knew no active controller, as a raft %s in term %d", b.Role, b.Term)
 	}
-	return fmt.Sprintf("followed n%d as raft leader, in term %d", b.Leader, b.Term)
+	return fmt.Sprintf("followed n%d as active controller, in term %d", b.Leader, b.Term)
 }
 
 // Who is the node.
@@ -159,7 +159,7 @@ func (k *NodeKnowledge) Lines() []string {
 	if leader := k.leader(); leader != "" {
 		say("%s %s, since %s.", k.Who(), leader, k.run.Clock(k.role.Time))
 	} else {
-		say("No event says which raft leader %s knew.", k.Who())
+		say("No event says which active controller %s knew.", k.Who())
 	}
 	if how := k.run.ShutOff(k.node, k.at()); how != "" {
 		say("At that time %s itself was %s.", k.Who(), how)
@@ -172,7 +172,7 @@ func (k *NodeKnowledge) Lines() []string {
 	}
 	newest, term, since := k.run.NewestRaftLeader(k.node, k.answer.Complete)
 	if newest != 0 && !k.knows(newest, term) {
-		say("The newest raft leader was n%d: term %d, since %s.", newest, term, k.run.Clock(since))
+		say("The newest active controller was n%d: term %d, since %s.", newest, term, k.run.Clock(since))
 	}
 	b, entry := k.boots[in], k.answer.Meta.Index
 	if k.read != nil {

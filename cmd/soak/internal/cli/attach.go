@@ -48,7 +48,7 @@ func (e *env) attach(f *runFlags) (int, error) {
 	e.stop.calm("ending: the load stops once the cluster is healthy, then every record is read back (a second signal leaves that out)")
 	t.sayPlan(r, topic)
 	if len(r.WayBack()) > 0 {
-		e.stop.leaving("stopped at once; the run's guard heals the cluster now. If a broker stays away: " + t.heals(r))
+		e.stop.leaving("stopped at once; the run's guard heals the cluster now. If a broker stays unavailable: " + t.heals(r))
 	}
 	inputs := make(chan runloop.Input, 1)
 	ctx, giveUp := context.WithCancel(context.Background())

@@ -79,7 +79,7 @@ func excuseArticles() (all []article) {
 			{"INCONCLUSIVE", strings.Join(x.Inconclusive, ", ")},
 		}
 		blocks := []manual.Block{
-			{Text: "This excuse keeps the kinds of anomaly below from being violations."},
+			{Text: "This excuse keeps the kinds of suspicious case below from being violations."},
 			{Rows: slices.DeleteFunc(rows, func(row []string) bool { return row[1] == "" })},
 		}
 		all = append(all, article{x.ID, entry{x, []string{x.ID, x.Evidence}}, blocks})

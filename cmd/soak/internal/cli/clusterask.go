@@ -62,7 +62,7 @@ func problem(doing string, err error) error {
 }
 
 func clusterStatusCommand(e *env) *cobra.Command {
-	const about = "Show a cluster's nodes, its raft leader, its partitions, its groups and clients, and the active faults with their evidence."
+	const about = "Show a cluster's nodes, its active controller, its partitions, its groups and clients, and the active faults with their evidence."
 	c := e.command("status [ID] [FLAGS]", "show nodes, leaders, groups, clients and faults", about, 0, 1, e.clusterStatus)
 	c.ValidArgsFunction = clusterIDs
 	e.jsonFlag(c, "print one JSON object")
@@ -98,10 +98,7 @@ func (e *env) clusterStatus(fs *pflag.FlagSet) (int, error) {
 }
 
 func (e *env) printStatus(s control.Status) {
-	role := "raft leader"
-	if s.Profile != "" {
-		role = "active controller"
-	}
+	const role = "active controller"
 	leader := "no " + role + " is known"
 	if s.Leader != 0 {
 		leader = fmt.Sprintf("n%d is the %s (term %d)", s.Leader, role, s.Term)

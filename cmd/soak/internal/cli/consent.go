@@ -37,9 +37,9 @@ func (e *env) agree(p *run.Plan) (*run.Run, attached.Topic, error) {
 }
 
 func (e *env) sayHarm(p *run.Plan) {
-	at, away := "one", "one broker is away"
+	at, away := "one", "one broker is unavailable"
 	if p.AtOnce > 1 {
-		at, away = strconv.Itoa(p.AtOnce), fmt.Sprintf("%d brokers are away", p.AtOnce)
+		at, away = strconv.Itoa(p.AtOnce), fmt.Sprintf("%d brokers are unavailable", p.AtOnce)
 	}
 	e.say("cluster %s: %s, broken %s at a time", p.ClusterID, show.Plural(int64(len(p.Cluster.Brokers())), "broker"), at)
 	all := p.Topics.Sufferers(p.AtOnce)

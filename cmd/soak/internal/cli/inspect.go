@@ -236,7 +236,7 @@ func (e *env) printBrokers(r *inspect.Report) {
 		e.printText("  Kafka %s: brokers %s", cmp.Or(release, "of an unknown release"), someOf(releases[release]))
 	}
 	for _, id := range r.Away {
-		e.printText("  broker %d is away", id)
+		e.printText("  broker %d is unavailable", id)
 	}
 }
 

@@ -80,7 +80,7 @@ func (s *Server) Collect(ch chan<- prometheus.Metric) {
 	}
 	ch <- gauge("soak_run_intervals", "Election intervals counted.", st.Intervals)
 	ch <- gauge("soak_run_intervals_wanted", "Election intervals that the run must count.", st.Wanted)
-	ch <- gauge("soak_run_raft_leader", "Id of the raft leader, 0 if none is known.", st.RaftLeader)
+	ch <- gauge("soak_run_raft_leader", "Id of the active controller, 0 if none is known.", st.RaftLeader)
 	ch <- gauge("soak_run_raft_term", "Raft term of that leader.", st.Term)
 	ch <- gauge("soak_run_left_seconds", "Estimated time until the run's end.", st.Left.Seconds())
 	const recordsHelp = "Records produced, by what became of them."

@@ -75,14 +75,14 @@ func disturbed(faults []history.Fault) string {
 		together = max(together, at)
 	}
 	moves := "leaders moved " + times(moved)
-	each := "one broker away"
+	each := "one broker unavailable"
 	switch {
 	case len(lengths) == 0 && moved == 0:
 		return "not at all"
 	case len(lengths) == 0:
-		return moves + ", no broker away"
+		return moves + ", no broker unavailable"
 	case together > 1:
-		each = fmt.Sprintf("up to %d brokers away at once", together)
+		each = fmt.Sprintf("up to %d brokers unavailable at once", together)
 	case len(lengths) > 1:
 		each += " each time"
 	}

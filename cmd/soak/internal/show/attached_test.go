@@ -17,10 +17,10 @@ func TestDisturbed(t *testing.T) {
 		want   string
 	}{
 		{nil, "not at all"},
-		{[]history.Fault{moved}, "leaders moved once, no broker away"},
-		{[]history.Fault{away(1, 5, 9)}, "once, one broker away (4.0 s)"},
-		{[]history.Fault{away(1, 5, 9), away(2, 9, 15), away(3, 20, 22), moved, moved}, "3 times, one broker away each time (4.0 s, 6.0 s, 2.0 s); leaders moved 2 times besides"},
-		{[]history.Fault{away(1, 5, 9), away(2, 7, 0)}, "2 times, up to 2 brokers away at once (4.0 s, not back)"},
+		{[]history.Fault{moved}, "leaders moved once, no broker unavailable"},
+		{[]history.Fault{away(1, 5, 9)}, "once, one broker unavailable (4.0 s)"},
+		{[]history.Fault{away(1, 5, 9), away(2, 9, 15), away(3, 20, 22), moved, moved}, "3 times, one broker unavailable each time (4.0 s, 6.0 s, 2.0 s); leaders moved 2 times besides"},
+		{[]history.Fault{away(1, 5, 9), away(2, 7, 0)}, "2 times, up to 2 brokers unavailable at once (4.0 s, not back)"},
 	} {
 		if got := disturbed(c.faults); got != c.want {
 			t.Errorf("got  %s\nwant %s", got, c.want)

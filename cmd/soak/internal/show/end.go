@@ -10,7 +10,6 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/text/manual"
 	"soak/internal/text/shell"
 	"soak/results"
 	"soak/results/narrate"
@@ -84,7 +83,7 @@ func coverageLines(s Style, n narrate.Narrator, r *checkers.Report) []string {
 			if m.Needed == 0 || n.IsSituation(m) && len(v.Situations) > 0 {
 				continue
 			}
-			item := s.Text(fmt.Sprintf("%s %s/%s", manual.Terms(n.Run, m.Name), Count(m.Seen), Count(m.Needed)))
+			item := s.Text(fmt.Sprintf("%s %s/%s", m.Label(), Count(m.Seen), Count(m.Needed)))
 			if m.Seen < m.Needed {
 				item += " (!)"
 			}

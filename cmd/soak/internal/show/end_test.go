@@ -96,7 +96,7 @@ func TestEnd(t *testing.T) {
 			holds("no-crash", 3, "nodes"), coverage(checkers.Holds, "every minimum was seen", 31))}, 0},
 		{"violated", show.Ending{Run: exampleRun(), Facts: exampleFacts(), Report: exampleReport(checkers.Violated, "single-leader-proposing: nodes that do not lead acted as if they did",
 			checkers.Verdict{Checker: "single-leader-proposing", Outcome: checkers.Violated, Reason: "18 violations", Checked: 500, CheckedWhat: "proposals", Violations: violations()},
-			checkers.Verdict{Checker: "acked-records", Outcome: checkers.Inconclusive, Reason: "the drain of orders-3 on n2 stopped at 918 of 1204"},
+			checkers.Verdict{Checker: "acked-records", Outcome: checkers.Inconclusive, Reason: "the final read of orders-3 on n2 stopped at 918 of 1204"},
 			holds("no-crash", 3, "nodes"),
 			checkers.Verdict{Checker: "no-duplicates", Outcome: checkers.NotApplicable, Reason: "the producers are not idempotent"},
 			coverage(checkers.Holds, "every minimum was seen", 31))}, 1},

@@ -9,7 +9,6 @@ import (
 
 	"soak/checkers"
 	"soak/history"
-	"soak/internal/text/manual"
 	"soak/results"
 	"soak/results/narrate"
 	"soak/results/report"
@@ -121,7 +120,7 @@ func faultTable(s Style, run *history.Run, faults []history.Fault) []string {
 }
 
 func faultMoment(run *history.Run, f *history.Fault) report.Moment {
-	m := report.Moment{At: "never", Text: fmt.Sprintf("fault %d: %s", f.ID, manual.Terms(run, words.Fault(f)))}
+	m := report.Moment{At: "never", Text: fmt.Sprintf("fault %d: %s", f.ID, words.Fault(f))}
 	if at, ok := results.SinceStart(run, f.Asked); ok {
 		m.At = fmt.Sprintf("%.1f s", at.Seconds())
 	}

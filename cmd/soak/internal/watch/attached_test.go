@@ -19,7 +19,7 @@ func TestAttachedLine(t *testing.T) {
 	}{
 		{runloop.Status{Phase: runloop.PhaseStart}, "creating the topic"},
 		{runloop.Status{Phase: runloop.PhaseSteady, Left: 61 * time.Second}, "watching  all brokers respond  99 records/s, 1 error  p99 5.0 ms  61.0 s left"},
-		{runloop.Status{Phase: runloop.PhaseSteady, Active: []history.Fault{back, away}}, "watching  broker 1001 catches up, broker 1002 away  99 records/s, 1 error  p99 5.0 ms"},
+		{runloop.Status{Phase: runloop.PhaseSteady, Active: []history.Fault{back, away}}, "watching  broker 1001 catches up, broker 1002 unavailable  99 records/s, 1 error  p99 5.0 ms"},
 		{runloop.Status{Phase: runloop.PhaseDrain}, "reading all records back"},
 	} {
 		if got := attachedLine(c.status, m, 0); got != c.want {
