@@ -1,46 +1,50 @@
 package cli
 
 import (
-	"bytes"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// Recipes are copied by hand into other people's machines: each command and flag in them must be one.
-func TestRecipesSayWhatThereIs(t *testing.T) {
-	files, err := filepath.Glob("../../../../docs/recipes/*")
-	if err != nil || len(files) == 0 {
-		t.Fatal(files, err)
-	}
-	command := regexp.MustCompile(`(?m)(?:bin/|^ *|exec |run: )soak ([a-z]+)([^#\n` + "`" + `]*)`)
-	flag := regexp.MustCompile(`(?:^|\s)(--?[a-z][a-z-]*)`)
-	seen := 0
-	for _, f := range append(files, "../../../../docs/hunt.md", "../../../../docs/many-machines.md") {
+// People copy the commands of recipes and of the manual, so each command and flag must exist.
+func TestRecipesAndPagesSayWhatThereIs(t *testing.T) {
+	const top = "../../../../"
+	recipes, _ := filepath.Glob(top + "docs/recipes/*") // the patterns are valid
+	pages, _ := filepath.Glob(top + "docs/*.md")
+	command := regexp.MustCompile("(?m)(?:bin/|^ *|exec |run: |\\$ |[(`])soak ([a-z][^#\n`|;)]*)")
+	flag := regexp.MustCompile(`\s--?([a-z][a-z-]*)`)
+	quoted := regexp.MustCompile(`'[^']*'`)
+	root, seen := (&env{}).commands(), 0
+	for _, f := range slices.Concat(recipes, pages, []string{top + "README.md"}) {
 		text, err := os.ReadFile(f)
 		if err != nil {
 			t.Fatal(err)
 		}
-		for _, m := range command.FindAllStringSubmatch(string(text), -1) {
-			if m[1] == "to" || strings.HasPrefix(m[2], "/") { // the program's path, in a sentence
+		for _, m := range command.FindAllStringSubmatch(strings.ReplaceAll(string(text), "\\\n", " "), -1) {
+			own, _, _ := strings.Cut(quoted.ReplaceAllString(m[1], "VALUE"), " -- ")
+			words := strings.Fields(own)
+			// The first two begin prose, and the others read their own arguments.
+			if slices.Contains([]string{"to", "cannot", "broker", "help"}, words[0]) {
 				continue
 			}
 			seen++
-			var help, said bytes.Buffer
-			if code := Main([]string{"soak", m[1], "--help"}, &help, &said, os.Getenv); code != exitHolds {
-				t.Errorf("%s: soak %s%s: %s", filepath.Base(f), m[1], m[2], said.String())
+			c, _, _ := root.Find(words)
+			if c == root {
+				t.Errorf("%s: there is no soak %s", filepath.Base(f), own)
 			}
-			for _, x := range flag.FindAllStringSubmatch(m[2], -1) {
-				if !strings.Contains(help.String(), x[1]+" ") && !strings.Contains(help.String(), x[1]+",") {
-					t.Errorf("%s: soak %s has no flag %s", filepath.Base(f), m[1], x[1])
+			for _, x := range flag.FindAllStringSubmatch(own, -1) {
+				isShort := len(x[1]) == 1 && c.Flags().ShorthandLookup(x[1]) != nil
+				if c.Flags().Lookup(x[1]) == nil && !isShort && x[1] != "help" {
+					t.Errorf("%s: soak %s: there is no flag %s", filepath.Base(f), own, x[1])
 				}
 			}
 		}
 	}
-	if seen < 10 {
+	if seen < 200 {
 		t.Errorf("only %d commands seen: the test looks for something else", seen)
 	}
 }
