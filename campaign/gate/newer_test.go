@@ -49,8 +49,8 @@ func TestSignaturesAcceptTheNewerKindsOfTheirFailure(t *testing.T) {
 		"a loss is known":    {knowing(lacks, "acked-records/lost-tail"), lacks + " acked-records/lost-tail " + dropped, 0, "accepted: "},
 		"the author knew it": {knowing(lacks, early), lacks + " " + early + " " + beyond, 1, "no entry accepts " + beyond},
 		"in another place":   {knowing(lacks, early+" @ pause"), lacks + " " + early, 1, "no entry accepts " + early + " @ kill"},
-		"without the root":   {knowing(lacks), early, 1, "unreplicated-ack: 1 violation"},
-		"another failure":    {knowing(lacks), lacks + " share-locks/lock-broken", 1, "lock-broken: 1 violation"},
+		"without the root":   {knowing(lacks), early, 1, "failure 1: unreplicated-ack occurred"},
+		"another failure":    {knowing(lacks), lacks + " share-locks/lock-broken", 1, "failure 1: lock-broken occurred"},
 	} {
 		if r := gateOf(t, c.known, finding(c.found)); r.Exit != c.exit || !strings.Contains(r.Sentence, c.says) {
 			t.Errorf("%s: exit %d: %s\nwant %d: %s", name, r.Exit, r.Sentence, c.exit, c.says)
