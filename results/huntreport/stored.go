@@ -107,11 +107,13 @@ func (s *Stored) Run(folder string) (*results.Folder, error) {
 	return f, nil
 }
 
+const notBegun = "this hunt did not begin: "
+
 // MarkNotBegun notes in a hunt's folder that a new hunt could not begin, and why, so that nobody
 // takes the former verdict for its result. hunt.json keeps its failures, for soak accept. A shard's
 // manifest is removed, or a merge would count the former result.
 func MarkNotBegun(dir, why string) error {
-	sentence := "this hunt did not begin: " + why
+	sentence := notBegun + why
 	err := os.Remove(filepath.Join(dir, shard.File))
 	if errors.Is(err, fs.ErrNotExist) {
 		err = nil

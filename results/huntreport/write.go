@@ -116,7 +116,11 @@ func (f *Failure) details() []string {
 func (r *Result) summary() ([]byte, error) {
 	var b bytes.Buffer
 	text := results.MarkdownText
-	fmt.Fprintf(&b, "## %s: %s\n\n%s\n", r.Head(), text(r.Sentence), text(r.Effort()))
+	short := r.Short()
+	fmt.Fprintf(&b, "## %s: %s\n\n", r.Head(), text(short.Headline))
+	for _, row := range short.Rows {
+		fmt.Fprintf(&b, "- **%s** %s\n", row.Label, text(row.Text))
+	}
 	for _, listed := range r.Sections() {
 		listed.writeMarkdown(&b)
 	}

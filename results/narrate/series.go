@@ -81,6 +81,8 @@ type Share struct {
 	Did   string
 }
 
+var pluralVerbs = map[string]string{"is": "are", "was": "were"}
+
 // Shares is a sentence such as "Of 4 runs, 1 was violated and 3 held."
 func Shares(noun string, shares ...Share) string {
 	var all int64
@@ -90,8 +92,9 @@ func Shares(noun string, shares ...Share) string {
 		if x.Count == 0 {
 			continue
 		}
-		if did = x.Did; x.Count > 1 && strings.HasPrefix(did, "was ") {
-			did = "were" + strings.TrimPrefix(did, "was")
+		did = x.Did
+		if verb, rest, _ := strings.Cut(did, " "); x.Count > 1 && pluralVerbs[verb] != "" {
+			did = pluralVerbs[verb] + " " + rest
 		}
 		all += int64(x.Count)
 		parts = append(parts, words.Count(int64(x.Count))+" "+did)

@@ -18,7 +18,6 @@ import (
 	"soak/internal/input/shard"
 	"soak/internal/kafka/kafkarelease"
 	"soak/internal/text/exitcode"
-	"soak/internal/text/shell"
 	"soak/results"
 	"soak/results/huntreport"
 	"soak/results/known"
@@ -92,7 +91,7 @@ func huntCommand(e *env) *cobra.Command {
 	e.coverageFlag(fs)
 	labelFlag(c, &f.Label)
 	e.jsonFlag(c, "print one JSON object at the end")
-	e.quietFlag(c, "print no progress")
+	e.quietFlag(c, "print the result only")
 	f.on.add(c, 1, false)
 	return c
 }
@@ -217,9 +216,9 @@ func (e *env) concludeHunt(r *huntreport.Result, dir, knownFile string) int {
 		return r.Verdict.ExitCode()
 	}
 	lines := show.Hunt(e.style(), r, filepath.Join(dir, results.ReportFile))
-	if r.Shard != "" {
-		lines = append(lines, "this is shard "+r.Shard+"; for the verdict: "+shell.Command(append(e.program(), "merge")...)+" FOLDER...")
-	} else if r.Verdict == listing.Violated {
+	if e.quiet {
+		lines = []string{show.OneLine(e.style(), r.Short(), dir)}
+	} else if r.Verdict == listing.Violated && r.Shard == "" {
 		lines = append(lines, e.acceptHint(dir, knownFile))
 	}
 	_ = e.print("%s\n", strings.Join(lines, "\n"))

@@ -69,7 +69,7 @@ func (e *env) printText(format string, args ...any) error {
 // printLine is printText for who wants to know nothing of errors.
 func (e *env) printLine(format string, args ...any) { e.printText(format, args...) }
 
-// printSummary ends a gate, campaign or hunt.
+// printSummary ends a gate or a campaign.
 func (e *env) printSummary(s narrate.Summary, links []string) error {
 	return e.print("%s\n", strings.Join(show.Screen(e.style(), s, links), "\n"))
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"soak/results/huntreport"
-	"soak/results/listing"
 	"soak/results/track"
 )
 
@@ -50,13 +49,7 @@ func Hunt(s Style, r *huntreport.Result, page string) []string {
 	if overview != nil {
 		lines = slices.Concat(lines, details, []string{""}, overview)
 	}
-	head := s.Bold(r.Head())
-	if r.Verdict == listing.Violated {
-		head = s.Bad(r.Head())
-	}
-	verdict := s.folded(r.Head() + "  " + r.Sentence)
-	verdict[0] = strings.Replace(verdict[0], r.Head(), head, 1)
-	return slices.Concat(lines, []string{""}, verdict, s.folded(r.Effort()), []string{"page: " + s.Text(page)})
+	return slices.Concat(lines, []string{""}, Screen(s, r.Short(), []string{Link(s, "report", page)}))
 }
 
 func (s Style) folded(text string) []string { return Fold(s.Text(text), s.Columns) }
