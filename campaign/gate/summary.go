@@ -2,11 +2,14 @@ package gate
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"soak/internal/text/english"
 	"soak/results"
+	"soak/results/narrate"
 )
 
 // summaryLimit is below what build servers show of a page (1 MiB), with room for what they put around it.
@@ -21,7 +24,11 @@ func (r *Result) Summary() []byte {
 	short := r.Short()
 	fmt.Fprintf(&b, "# Gate %s: %s\n\n%s\n\n", cell(r.Name), short.Word(), cell(short.Headline))
 	var items []string
-	for _, row := range short.Rows {
+	rows := slices.Clone(short.Rows)
+	if len(rows) > summaryLines { // harm and gaps must not be the ones that are cut
+		slices.SortStableFunc(rows, func(a, b narrate.Row) int { return cmp.Compare(b.Weight, a.Weight) })
+	}
+	for _, row := range rows {
 		items = append(items, fmt.Sprintf("**%s** %s", row.Label, cell(row.Text)))
 	}
 	fmt.Fprintf(&b, "- %s\n\n", strings.Join(english.Abridge(items, summaryLines), "\n- "))

@@ -204,7 +204,7 @@ func (s *Scenario) minimumWords() []string {
 		n    int
 		what string
 	}{
-		{max(m.Intervals, fewestIntervals), "election intervals, of each a check by the acting active controller"},
+		{max(m.Intervals, fewestIntervals), "election intervals in which the active controller checked the leaders"},
 		{m.Faults, "confirmed faults"},
 		{m.LongFaults, fmt.Sprintf("of them longer than session + interval (%s)", s.SessionTimeout+s.ElectionInterval)},
 		{m.LeaderFaults, "of them on the active controller"},

@@ -20,7 +20,7 @@ func TestExplain(t *testing.T) {
 		}
 	}
 	for name, want := range map[string][]string{
-		"quick":   {"at 6.6s: kill of leader(orders-0), for 3.2s", "at 38s: partition of raft-leader, for 3.2s", "election intervals, of each a check by the acting active controller: 30", "changes of the active controller: 2", "confirmed faults: 11", "consume: ", "takes about 1m"},
+		"quick":   {"at 6.6s: kill of leader(orders-0), for 3.2s", "at 38s: partition of raft-leader, for 3.2s", "election intervals in which the active controller checked the leaders: 30", "changes of the active controller: 2", "confirmed faults: 11", "consume: ", "takes about 1m"},
 		"mixed":   {"the run's seed draws up to 2 faults for each 5.6 intervals", "power-loss: data that was not synced is lost"},
 		"rolling": {"the election service must act"},
 		"healthy": {"faults: none"},

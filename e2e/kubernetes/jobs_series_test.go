@@ -218,7 +218,7 @@ func TestJobsCostOfPodsAndOfMerging(t *testing.T) {
 	began = time.Now()
 	r := u.inPods(args...)
 	peak := peakMemory(r)
-	u.ends(r, 0, "picking up the Job", fmt.Sprintf("HOLDS  %d seeds", n))
+	u.ends(r, 0, "picking up the Job", fmt.Sprintf("HOLDS  All %d seeds held", n))
 	state := r.cmd.ProcessState
 	t.Logf("merging them: %s, %s of processor time with kubectl, %d MiB in soak",
 		time.Since(began).Round(100*time.Millisecond), (state.UserTime() + state.SystemTime()).Round(100*time.Millisecond), peak>>10)

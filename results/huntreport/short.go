@@ -1,6 +1,7 @@
 package huntreport
 
 import (
+	"slices"
 	"strings"
 
 	"soak/history/failure"
@@ -67,8 +68,11 @@ func (r *Result) headline() string {
 		}
 	}
 	text := "Soak found " + noNewFailure + "."
-	if len(r.Failures) > 0 {
+	isDecided := func(f Failure) bool { return f.Section() != SectionUndecided }
+	if slices.ContainsFunc(r.Failures, isDecided) {
 		text = narrate.Shares("failure", shares...)
+	} else if len(r.Failures) > 0 {
+		text += " " + narrate.Shares("failure", shares...)
 	}
 	if r.Baseline != "" && r.Verdict == listing.Holds {
 		return "This build is no worse than " + r.Baseline + ". " + text

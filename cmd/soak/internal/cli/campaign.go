@@ -212,7 +212,7 @@ func (e *env) campaignEnd(s campaignSummary, f *campaignFlags, t *campaign.Tally
 			differing = append(differing, failure.Finding{Sentence: fmt.Sprintf("Seed %d did not repeat: %s", k.Seed, k.Differs)})
 		}
 	}
-	sum := s.summary(differing...)
+	sum := s.summary(differing, nil)
 	if m := f.missing; m.Seeds > 0 {
 		const text = "Soak has no result for %s, first for seed %d: %s. The same command continues."
 		sum.Add(narrate.Caveat, "gap", fmt.Sprintf(text, show.Plural(int64(m.Seeds), "seed"), m.First, m.Why))

@@ -87,11 +87,14 @@ func (s profileSummary) server() string {
 }
 
 func (s profileSummary) print() {
-	sum := s.summary(s.outsideSeeds()...)
+	sum := s.summary(s.outsideSeeds(), s.acceptedHarms())
 	for _, u := range s.Unsafe {
 		if by := s.AcceptedSetting(u); by != "" {
 			sum.Add(narrate.Harm, "accepted", u.Brief()+": "+by)
 		}
+	}
+	if s.ViolatedSurvey != "" && !s.SurveyFails {
+		sum.Add(narrate.Harm, "accepted", "A run without faults had accepted failures: "+s.folder(s.ViolatedSurvey))
 	}
 	s.addSweep(&sum)
 	s.addExtremes(&sum)
@@ -106,6 +109,19 @@ func (s profileSummary) print() {
 		worstRun = s.folder(rows[0].Folder)
 	}
 	s.end(sum, worstRun, s.printDetails)
+}
+
+// acceptedHarms has the ranks of the accepted failures of the settings and the survey.
+func (s profileSummary) acceptedHarms() (harms []failure.Rank) {
+	for _, u := range s.Unsafe {
+		if s.AcceptedSetting(u) != "" {
+			harms = append(harms, failure.UnsafeSetting)
+		}
+	}
+	if s.ViolatedSurvey != "" && !s.SurveyFails {
+		harms = append(harms, failure.UnknownHarm)
+	}
+	return harms
 }
 
 // outsideSeeds returns the unaccepted failures of the settings, the survey and single crash points.

@@ -88,9 +88,10 @@ func findings(t *campaign.SeedTally) string {
 	return fmt.Sprintf("%s, %s violated, %s", count(t.Faults, "fault"), count(t.Failed, "seed"), count(len(failing), "failure"))
 }
 
-// summary says what the seeds have shown. others are the failures that belong to no seed.
-func (s campaignSummary) summary(others ...failure.Finding) narrate.Summary {
-	var harms []failure.Rank
+// summary says what the seeds have shown. others are the failures that belong to no seed. Of
+// such failures that are accepted, only the harms are given.
+func (s campaignSummary) summary(others []failure.Finding, acceptedHarms []failure.Rank) narrate.Summary {
+	harms := slices.Clone(acceptedHarms)
 	var failing, accepted []string
 	for _, f := range others {
 		harms, failing = append(harms, f.Rank), append(failing, f.Sentence)
@@ -140,7 +141,8 @@ func (s campaignSummary) addReasons(sum *narrate.Summary) {
 	}
 }
 
-func (s campaignSummary) advice() string {
+func (s campaignSummary) advice(sum narrate.Summary) string {
+	isAccepted := func(row narrate.Row) bool { return row.Label == "accepted" }
 	switch {
 	case s.verdict == listing.Violated:
 		return "Read how it happened with soak explain. Each failure has its commands above."
@@ -150,7 +152,7 @@ func (s campaignSummary) advice() string {
 		return "Join all shards with soak merge for the verdict."
 	case s.verdict != listing.Holds:
 		return "Close the gaps above, and run again. soak explain says what a run lacked."
-	case s.seeds.Outcomes().Accepted > 0:
+	case s.seeds.Outcomes().Accepted > 0, slices.ContainsFunc(sum.Rows, isAccepted):
 		return "Fix what is accepted before its entry expires."
 	}
 	return "This campaign has found nothing to fix."
@@ -169,7 +171,7 @@ func (s campaignSummary) end(sum narrate.Summary, worstRun string, details func(
 	}
 	details()
 	e.print("\n")
-	sum.Add(narrate.Limit, "what to do", s.advice())
+	sum.Add(narrate.Limit, "what to do", s.advice(sum))
 	var links []string
 	if worstRun != "" && s.verdict == listing.Violated {
 		links = append(links, e.commandLink("explain:", "explain", worstRun))
