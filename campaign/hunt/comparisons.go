@@ -74,11 +74,13 @@ func (p *Plan) hasQuickSuspect() bool {
 
 // keptForComparisons is the time that must be left after a run, to compare what it finds. On a
 // server with many old bugs, each run finds a further one, which may need several tries on each
-// build. So the hunt keeps as much time as the comparisons have taken so far.
+// build. So the hunt keeps as much time as the comparisons have taken so far. Once the hunt fails
+// anyway, no part loses its first run for that.
 func (p *Plan) keptForComparisons(part *progress, needs time.Duration) time.Duration {
 	const least, most = 30 * time.Second, 10 * time.Minute
 	isFirstTurn := part.today.begun == 0
-	if p.baseline == nil || (isFirstTurn && part.name == defaultPart) {
+	mustRun := isFirstTurn && (part.name == defaultPart || p.hasRegression())
+	if p.baseline == nil || mustRun {
 		return 0
 	}
 	kept := min(max(p.Time/8, least), most)
@@ -92,6 +94,11 @@ func (p *Plan) keptForComparisons(part *progress, needs time.Duration) time.Dura
 	}
 	taken := time.Duration(p.part(comparePart).today.Seconds * float64(time.Second))
 	return max(kept, min(taken, 2*track.RareAfter*needs, p.Time/3))
+}
+
+// hasRegression reports whether the hunt fails, whatever its further runs show.
+func (p *Plan) hasRegression() bool {
+	return slices.ContainsFunc(p.failures(), func(f *trackedFailure) bool { return f.trial.IsRegression() && p.countsForVerdict(f) })
 }
 
 // countsForVerdict reports whether the hunted build has the failure in this very form, and nobody

@@ -294,3 +294,15 @@ func TestAStallWaitsUntilEveryPartHasRun(t *testing.T) {
 		t.Errorf("%s: %s", r.Verdict, r.Sentence)
 	}
 }
+
+func TestAHuntThatFailsAnywayKeepsNoTimeFromAFirstRun(t *testing.T) {
+	partsThatRan := func(bugs bugsByPart) (count int) {
+		for _, part := range withBaseline(t, bugs, nil).hunt(20 * time.Minute).Parts {
+			count += btoi(part.AllRuns() > 0)
+		}
+		return count
+	}
+	if failing, holding := partsThatRan(bugsByPart{probePart: {wrongFetch}}), partsThatRan(nil); failing <= holding {
+		t.Errorf("%d parts ran beside a regression, and %d without one", failing, holding)
+	}
+}

@@ -215,10 +215,9 @@ func (p *Plan) stallsWaitFor(alone, first *Task) bool {
 	if p.baseline == nil || p.turns(p.part(first.Part)) > 0 {
 		return false
 	}
-	failsHunt := func(f *trackedFailure) bool { return f.trial.IsRegression() && p.countsForVerdict(f) }
 	kept := p.keptForComparisons(p.part(alone.kind()), alone.needs)
 	fitsAfterwards := first.needs+alone.needs+kept <= p.timeLeft()
-	return fitsAfterwards || slices.ContainsFunc(p.failures(), failsHunt)
+	return fitsAfterwards || p.hasRegression()
 }
 
 // repeatOfStalled is the next run for a stalled one: first its repeat alone, and if that decides
