@@ -19,6 +19,7 @@ linters:
         - (*soak/run.Run).Release # as Close
         # These keep their error for later.
         - (*soak/cmd/soak/internal/cli.env).printJSON
+        - (*soak/cmd/soak/internal/cli.env).printSummary
         - (*soak/cmd/soak/internal/cli.env).printText
         - (*soak/cmd/soak/internal/cli.env).table
         - (*soak/cmd/soak/internal/cli.env).wrote

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"soak/chaos/runloop"
+	"soak/history/failure"
 	"soak/protocol/probe"
 	"soak/results/track"
 )
@@ -50,12 +51,15 @@ func (t *Task) makesCheckOf(f *trackedFailure) bool {
 }
 
 // maySpareOtherChecks reports whether a wrong result of the probe may be repeated without the other
-// checks, whose old failures may take minutes. The hunted build tries that once, and both builds go
-// on so only if it shows there.
+// checks, whose old failures may take minutes. The hunted build tries that first, and both builds
+// go on so only if it shows there.
 func (p *Plan) maySpareOtherChecks(f *trackedFailure, onBaseline bool) bool {
-	tries := 0
+	tries, hasPassed := 0, false
 	for _, run := range p.runs {
-		tries += btoi(run.Task.OnBaseline == onBaseline && run.Task.makesCheckOf(f))
+		if run.Task.OnBaseline == onBaseline && run.Task.makesCheckOf(f) {
+			tries++
+			hasPassed = hasPassed || run.Outcome.Says(&f.Sought) == failure.Clean
+		}
 	}
 	if f.ShowsInExcerptOn(p.series.Build) {
 		judged := f.trial.Here.Shown + f.trial.Here.Clean
@@ -64,7 +68,7 @@ func (p *Plan) maySpareOtherChecks(f *trackedFailure, onBaseline bool) bool {
 		}
 		return tries < min(judged+mostUnjudged, mostTries)
 	}
-	return !onBaseline && tries == 0 && probe.RunsAlone(f.Sought.Check())
+	return !onBaseline && !hasPassed && tries <= mostUnjudged && probe.RunsAlone(f.Sought.Check())
 }
 
 // suspectChecks lists the checks that one short probe repeats together.

@@ -7,6 +7,7 @@ import (
 
 	"soak/history"
 	"soak/history/failure"
+	"soak/results/listing"
 	"soak/results/track"
 )
 
@@ -96,5 +97,21 @@ func TestACheckIsComparedAloneOnlyIfItFailsAlone(t *testing.T) {
 		if wholeProbes > mostWholeProbes || (aloneOnBaseline > 0) != failsAlone || here.Shown != here.Of {
 			t.Errorf("fails alone: %t; %d whole probes, %d others on the baseline, and here %+v", failsAlone, wholeProbes, aloneOnBaseline, here)
 		}
+	}
+}
+
+func TestACheckThatCouldNotBeMadeAloneIsTriedAloneAgain(t *testing.T) {
+	s := withBaseline(t, bugsByPart{probePart: {wrongFetch}}, nil)
+	wholeProbes, wasHindered := 0, false
+	s.change = func(task *Task, o *Outcome) {
+		wholeProbes += btoi(task.Like == probePart && task.Checks == nil)
+		if task.Checks != nil && !wasHindered {
+			wasHindered, o.Findings, o.Verdict = true, nil, listing.Inconclusive
+			o.Judged = failure.Scope{Skipped: task.Checks}
+		}
+	}
+	s.wantComparisons(s.hunt(10*time.Minute), "violated: probe:fetch new")
+	if wholeProbes != 1 {
+		t.Errorf("it had %d whole probes, want only the baseline's first", wholeProbes)
 	}
 }
