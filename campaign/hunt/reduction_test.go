@@ -40,6 +40,9 @@ func TestAHuntWorksAroundAnOldFailureAndNamesItFirst(t *testing.T) {
 	s := withBaseline(t, bugsByPart{defaultPart: {deadlock}, searchPart: {hang, wrongError}, reducedPart: {lossAfter("kill")}}, old)
 	s.change = stopsUnless(s, func(r reduction) bool { return r.Load == 2 })
 	r := s.hunt(time.Hour)
+	if headline := r.Short().Headline; !strings.HasPrefix(headline, "An old failure stops both builds.") {
+		t.Errorf("the headline is %q", headline)
+	}
 	if want := "an old failure stops both builds, so fix it first: The cluster stops serving; 1 new failure"; !strings.HasPrefix(r.Sentence, want) {
 		t.Errorf("the verdict is %q", r.Sentence)
 	}

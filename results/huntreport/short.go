@@ -75,7 +75,10 @@ func (r *Result) headline() string {
 		text += " " + narrate.Shares("failure", shares...)
 	}
 	if r.Baseline != "" && r.Verdict == listing.Holds {
-		return "This build is no worse than " + r.Baseline + ". " + text
+		text = "This build is no worse than " + r.Baseline + ". " + text
+	}
+	if r.blockerWords() != "" {
+		text = "An old failure stops both builds. " + text
 	}
 	return text
 }
