@@ -2,12 +2,10 @@ package hunt
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"time"
 
 	"soak/history/failure"
-	"soak/internal/text/english"
 	"soak/results/huntreport"
 	"soak/results/track"
 )
@@ -128,6 +126,9 @@ func (p *Plan) needsTries(f *trackedFailure) bool {
 func (p *Plan) nextComparison(longest time.Duration) *Task {
 	if p.baseline == nil || p.awaitsBaselineProbe() || p.isResting(p.part(comparePart)) {
 		return nil
+	}
+	if t := p.missingChecksAgain(); t != nil && t.needs <= longest {
+		return t
 	}
 	var chosen *Task
 	var best []int
@@ -356,42 +357,4 @@ func (p *Plan) rowOfComparisons(row huntreport.Part) huntreport.Part {
 		*row.Left += btoi(p.needsTries(f) && !f.trial.IsRegression())
 	}
 	return row
-}
-
-// checksLeftOut is a note on the checks that the baseline passes, and that no probe could make on
-// this build, as they may have become worse. It is "" if there are none.
-func (p *Plan) checksLeftOut() string {
-	baselineProbes := ofPart(p.ofBaseline(), probePart)
-	if len(baselineProbes) == 0 {
-		return ""
-	}
-	baseline, ownProbes := baselineProbes[len(baselineProbes)-1], ofPart(p.ofHuntedBuild(), probePart)
-	var missing []string
-	for _, check := range slices.Sorted(maps.Keys(baseline.Judged.Checks)) {
-		if answerOfCheck(baseline, check) == failure.Clean && !p.hasMadeCheck(ownProbes, check) {
-			missing = append(missing, check)
-		}
-	}
-	if missing == nil {
-		return ""
-	}
-	return "it could not make " + english.Plural(len(missing), "check") + " that the baseline passes, such as " + missing[0]
-}
-
-// hasMadeCheck reports whether any of these probes has passed or failed a check. "Not offered"
-// counts too if the baseline is the same build with other settings, as settings may switch a
-// feature off on purpose.
-func (p *Plan) hasMadeCheck(probes []*track.Entry, check string) bool {
-	return slices.ContainsFunc(probes, func(probe *track.Entry) bool {
-		answer := answerOfCheck(probe, check)
-		if answer == failure.NotOffered {
-			return p.baseline.hasSameFiles
-		}
-		return answer != failure.Unjudged
-	})
-}
-
-// answerOfCheck is Shown if a probe has any wrong result for a check, and Clean if it has passed.
-func answerOfCheck(probe *track.Entry, check string) failure.Answer {
-	return probe.Says(&failure.Finding{Name: failure.OfCheck(check)})
 }

@@ -27,5 +27,6 @@
 // hunt), stalls.go, old_gaps.go, forget.go, folders.go; choose.go, repeats.go and comparisons.go
 // (what comes next), excerpts.go (a shorter run to compare), weights.go (each part's time),
 // reduction.go (a run around a failure), progress.go (what a part has done), refusals.go;
-// withdrawn.go, listed.go and result.go (the result); local.go (Run), shards.go (Merge).
+// missing_checks.go, withdrawn.go, listed.go and result.go (the result); local.go (Run), shards.go
+// (Merge).
 package hunt

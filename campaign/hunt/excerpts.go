@@ -66,9 +66,9 @@ func (p *Plan) maySpareOtherChecks(f *trackedFailure, onBaseline bool) bool {
 		if onBaseline {
 			judged = f.trial.Baseline.Clean
 		}
-		return tries < min(judged+mostUnjudged, mostTries)
+		return tries < min(judged+mostHidden, mostTries)
 	}
-	return !onBaseline && !hasPassed && tries <= mostUnjudged && probe.RunsAlone(f.Sought.Check())
+	return !onBaseline && !hasPassed && tries < mostHidden && probe.RunsAlone(f.Sought.Check())
 }
 
 // suspectChecks lists the checks that one short probe repeats together.

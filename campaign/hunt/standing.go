@@ -196,7 +196,7 @@ func (f *trackedFailure) estimateRepeat() time.Duration {
 // Bounds of one hunt's repeats of a failure that say nothing, on each build.
 const (
 	mostUnjudged = 2
-	// mostHidden is for runs under faults that another failure has spoilt. The next may still show it.
+	// mostHidden is for tries that another failure has spoilt. The next may still show it.
 	mostHidden = 6
 )
 
