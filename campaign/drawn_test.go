@@ -17,7 +17,7 @@ func TestLongMostDrawnSeedsCanBeJudged(t *testing.T) {
 		tally.Add(Simulate(Job{Seed: seed + 1, Observe: true}))
 	}
 	if o := tally.Outcomes(); o.Violated > 0 || o.Inconclusive > seeds/5 || tally.Faults < 22*seeds {
-		t.Errorf("%s; %d faults", o, tally.Faults)
+		t.Errorf("%+v; %d faults", o, tally.Faults)
 		for _, s := range tally.Reasons() {
 			t.Logf("%d seeds, as %d: %s", s.Runs, s.Seed, s.What)
 		}
