@@ -183,6 +183,7 @@ func (p *prober) attempt(c check, version int16, try func(*trial) error) *findin
 	}
 	r := Result{Area: c.area, Check: c.name, API: c.key.Name(), Outcome: f.outcome, Why: f.why, TimedOut: f.silent || f.lasted, Request: shown.request, Response: shown.response, Kafka: c.kafka}
 	r.AnyVersion, r.once = version == anyVersion, f.once
+	r.isLastingRefusal = f.lasted && f.code != 0
 	r.Behind, r.BehindVersions = f.behind, f.behindVersions
 	if f.step != nil {
 		r.Behind, r.BehindVersions = shown.key.Name(), []int16{shown.version}

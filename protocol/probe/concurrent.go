@@ -22,10 +22,7 @@ func (p *prober) checkConcurrentTopics() {
 	}
 	c := check{area: Create, name: concurrentTopics, key: kmsg.CreateTopics, kafka: "each acknowledged creation and deletion lasts"}
 	p.once(c, func(t *trial) error {
-		names := make([]string, concurrentClients*topicsPerClient)
-		for i := range names {
-			names[i] = t.newTopicName()
-		}
+		names := t.topicNamesForClients()
 		err := t.changeConcurrently(kmsg.CreateTopics, names, (*trial).createOnce, (*trial).awaitListed)
 		if err == nil && p.works("delete-topic") {
 			err = t.changeConcurrently(kmsg.DeleteTopics, names, (*trial).deleteOnce, (*trial).awaitUnlisted)
@@ -35,8 +32,17 @@ func (p *prober) checkConcurrentTopics() {
 	})
 }
 
-// changeConcurrently has several clients change the topics, and then awaits each change's effect.
-func (t *trial) changeConcurrently(key kmsg.Key, names []string, change, await func(*trial, string) error) error {
+// topicNamesForClients has new names for each of the concurrent clients.
+func (t *trial) topicNamesForClients() []string {
+	names := make([]string, concurrentClients*topicsPerClient)
+	for i := range names {
+		names[i] = t.newTopicName()
+	}
+	return names
+}
+
+// concurrently divides topics among several clients. If one fails, the trial shows its exchange.
+func (t *trial) concurrently(names []string, use func(*trial, string) error) error {
 	type attempt struct {
 		client *trial
 		err    error
@@ -48,7 +54,7 @@ func (t *trial) changeConcurrently(key kmsg.Key, names []string, change, await f
 		client.conns = t.conns
 		jobs = append(jobs, func() {
 			for _, name := range own {
-				if err := change(client, name); err != nil {
+				if err := use(client, name); err != nil {
 					refusals.add(attempt{client, err})
 					return
 				}
@@ -56,9 +62,19 @@ func (t *trial) changeConcurrently(key kmsg.Key, names []string, change, await f
 		})
 	}
 	together(jobs...)
-	if refused, exists := refusals.take(); exists {
-		t.last, t.sent, t.addr = refused.client.last, refused.client.sent, refused.client.addr
-		return refused.err
+	refused, exists := refusals.take()
+	if !exists {
+		return nil
+	}
+	t.last, t.sent, t.addr = refused.client.last, refused.client.sent, refused.client.addr
+	t.tested = refused.client.tested
+	return refused.err
+}
+
+// changeConcurrently has several clients change the topics, and then awaits each change's effect.
+func (t *trial) changeConcurrently(key kmsg.Key, names []string, change, await func(*trial, string) error) error {
+	if err := t.concurrently(names, change); err != nil {
+		return err
 	}
 	for _, name := range names {
 		err := await(t, name)

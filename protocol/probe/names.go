@@ -46,6 +46,7 @@ var namedChecks = []namedCheck{
 	{"old-format", Write, "records in the old format", "fetch"},
 	{"keyless-record", Write, "no key", "fetch"},
 	{"write-several", Write, severalTopics, "fetch"},
+	{"first-write", Write, "the first write", "acks-all"},
 	{"write-missing-partition", Write, missingPartition, "acks-all"},
 	{"fetch", Read, "all records", "acks-1 offset-order"},
 	{"fetch-mid-batch", Read, "from the middle", "fetch"},

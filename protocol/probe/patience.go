@@ -2,6 +2,7 @@ package probe
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -9,7 +10,8 @@ import (
 )
 
 // A timeout alone cannot tell a wrong server from a slow one, or from a busy machine. So the probe
-// waits slowFactor times as long as the slowest step that has succeeded, up to longest timeouts.
+// waits slowFactor times as long as the slowest step that has succeeded, up to longest timeouts. A
+// slow step counts only for that long, or one slow election would excuse all that follows.
 const (
 	slowFactor = 8
 	longest    = 6
@@ -19,8 +21,14 @@ const (
 type patience struct {
 	mu      sync.Mutex
 	timeout time.Duration
-	slowest time.Duration
+	slow    []slowStep
 	quota   string // that has throttled a request; "": none has
+}
+
+// slowStep is the longer wait that a slow step has earned the server.
+type slowStep struct {
+	wait    time.Duration
+	expires time.Time
 }
 
 // extend adds a wait that the server's settings demand.
@@ -42,7 +50,9 @@ func (p *patience) throttle(quota string) (first bool) {
 func (p *patience) saw(took time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.slowest = max(p.slowest, took)
+	if wait := min((slowFactor * took).Truncate(time.Second), longest*p.timeout); wait > p.timeout {
+		p.slow = append(p.slow, slowStep{wait, time.Now().Add(wait)})
+	}
 }
 
 func (p *patience) now() time.Duration {
@@ -51,7 +61,12 @@ func (p *patience) now() time.Duration {
 	if p.quota != "" {
 		return longest * p.timeout
 	}
-	return min(max(p.timeout, (slowFactor*p.slowest).Truncate(time.Second)), longest*p.timeout)
+	p.slow = slices.DeleteFunc(p.slow, func(step slowStep) bool { return time.Now().After(step.expires) })
+	wait := p.timeout
+	for _, step := range p.slow {
+		wait = max(wait, step.wait)
+	}
+	return wait
 }
 
 // exhausted is the finding after a wait in vain. It accuses only a server that is otherwise quick.

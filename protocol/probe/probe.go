@@ -288,6 +288,7 @@ func (p *prober) checkAll() error {
 	p.checkSeveralTopics()
 	p.checkRecreation()
 	p.checkConcurrentTopics()
+	p.checkFirstWrites()
 	p.checkMissingPartition(main)
 	p.checkLiveMember(main)
 	return nil

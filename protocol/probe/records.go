@@ -390,9 +390,11 @@ func (p *prober) checkMessageSets() {
 
 func (p *prober) checkWrites(l *log) {
 	c := check{area: Write, name: "records with acks=all", key: kmsg.Produce, from: firstWithBatches, kafka: "no error, and the next free offset"}
-	a := p.each(c, func(t *trial) error {
-		return l.write(t, allReplicas)
-	})
+	write := func(t *trial) error { return l.write(t, allReplicas) }
+	a := p.each(c, write)
+	if p.replaceStuckTopic(c, l) {
+		a = p.each(c, write)
+	}
 	if !p.passed(c, a) {
 		return
 	}

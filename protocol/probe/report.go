@@ -80,6 +80,8 @@ type Result struct {
 
 	testCase testCase
 	once     bool // see finding.once
+	// isLastingRefusal says that an error code has lasted for the whole timeout.
+	isLastingRefusal bool
 }
 
 // Ability says whether clients can begin to use a feature. It Works even if a later check finds the

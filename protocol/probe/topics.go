@@ -130,6 +130,15 @@ func (t *trial) newTopicWith(settings map[string]string) (*topic, error) {
 }
 
 func (t *trial) newTopicNamed(name string, settings map[string]string) (*topic, error) {
+	tp, err := t.createAndFind(name, settings)
+	if err == nil {
+		t.awaitOtherBrokers(name)
+	}
+	return tp, err
+}
+
+// createAndFind returns as soon as one broker names the new topic's leader.
+func (t *trial) createAndFind(name string, settings map[string]string) (*topic, error) {
 	if t.autoOnly {
 		req := request.Metadata(name)
 		req.AllowAutoTopicCreation = true

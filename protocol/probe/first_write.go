@@ -1,0 +1,109 @@
+package probe
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"soak/internal/concurrent"
+	"soak/internal/kafka/request"
+)
+
+// Brokers learn of a new topic one after the other, and a write in between may leave its partition
+// unusable. One check provokes that race. All others wait until it is over, so that such a bug has
+// one name, and hides nothing.
+
+var firstWrites = check{
+	area: Write, name: "the first write to a new topic", key: kmsg.Produce,
+	kafka: "no error, or one that ends once the replicas know the topic",
+}
+
+// checkFirstWrites has several clients race, as busy brokers lag further behind each other. It
+// spares a running cluster, which may have little room for more partitions.
+func (p *prober) checkFirstWrites() {
+	hasFailedAlready := len(p.resultsOf(firstWrites)) > 0
+	if !p.Disposable || p.autoOnly || hasFailedAlready || !p.works("acks-all") {
+		return
+	}
+	p.once(firstWrites, func(t *trial) error {
+		err := t.concurrently(t.topicNamesForClients(), (*trial).createAndWrite)
+		found(err).noGoTest = true // it would seldom win the race
+		return err
+	})
+}
+
+func (t *trial) createAndWrite(name string) error {
+	tp, err := t.createAndFind(name, nil)
+	if err != nil {
+		return needed("creating a topic", err)
+	}
+	return t.produce(tp, t.newWrite(anonymous), allReplicas)
+}
+
+// replaceStuckTopic gives a log another topic, if the server has refused all its writes until the
+// timeout, and takes them in a new one. The results of the check that has met this become those of
+// the first write, and the check can be made again.
+func (p *prober) replaceStuckTopic(c check, l *log) (isReplaced bool) {
+	isRefusal := func(x Result) bool { return x.isLastingRefusal }
+	if p.frugal || len(l.writes) > 0 || !slices.ContainsFunc(p.resultsOf(c), isRefusal) {
+		return false
+	}
+	t := p.begin(check{}, anyVersion)
+	fresh, err := t.newTopic()
+	if err != nil {
+		return false
+	}
+	own := &log{topic: fresh}
+	if own.write(t, allReplicas) != nil {
+		return false
+	}
+	l.topic, l.writes = fresh, own.writes
+	refusals := p.resultsOf(c)
+	stuck := refusals[slices.IndexFunc(refusals, isRefusal)]
+	stuck.Check, stuck.Kafka, stuck.AnyVersion = firstWrites.name, firstWrites.kafka, true
+	stuck.Facts.Title = strings.Replace(stuck.Facts.Title, c.name, firstWrites.name, 1)
+	stuck.testCase = testCase{}
+	p.forgetResults(c)
+	p.record(stuck)
+	return true
+}
+
+func (p *prober) forgetResults(c check) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.report.Results = slices.DeleteFunc(p.report.Results, func(x Result) bool { return x.Area == c.area && x.Check == c.name })
+}
+
+// awaitOtherBrokers gives each broker a moment to learn of a new topic. It blames none that does
+// not, as the check that follows shows whether that does harm.
+func (t *trial) awaitOtherBrokers(name string) {
+	const longestWait, pause = time.Second, 10 * time.Millisecond
+	ctx, cancel := context.WithTimeout(t.ctx, longestWait)
+	defer cancel()
+	for _, addr := range t.flights.nodes.all() {
+		for addr != t.seed && t.doesNotListYet(ctx, addr, name) {
+			if concurrent.Sleep(ctx, pause) != nil {
+				return
+			}
+		}
+	}
+}
+
+// doesNotListYet is false if the broker gives no response, as no wait helps then. The request
+// bypasses the trial, so that it appears in no result.
+func (t *trial) doesNotListYet(ctx context.Context, addr, name string) bool {
+	req := t.lookUpRequest(name)
+	var err error
+	if req.Version, err = t.choose(kmsg.Metadata); err != nil {
+		return false
+	}
+	resp, _, err := t.conns.exchange(ctx, addr, req)
+	if err != nil {
+		return false
+	}
+	described := request.TopicMetadata(resp.(*kmsg.MetadataResponse), name)
+	return described == nil || described.ErrorCode != 0
+}
