@@ -38,6 +38,9 @@ func (p *Plan) Next() (t *Task, due bool, err error) {
 	if t == nil || !p.hasRoomFor(t) {
 		return nil, false, nil
 	}
+	if t.kind() == searchPart {
+		t.Confirm = p.timeToConfirm()
+	}
 	part := p.part(t.Part)
 	part.today.begun += btoi(t.isTurn())
 	part.today.hadQuick = part.today.hadQuick || t.Quick
@@ -231,6 +234,17 @@ func (p *Plan) searchLength(search *progress) time.Duration {
 		length = max(left, time.Second)
 	}
 	return length.Round(time.Second)
+}
+
+// timeToConfirm is the Confirm of a search. A search hurries once it has a finding, as that decides
+// its verdict. Beside a baseline the finding may be old, and the verdict then depends on the rest.
+func (p *Plan) timeToConfirm() time.Duration {
+	const least, most = time.Minute, 5 * time.Minute
+	spare := min(p.timeLeft()/8, most).Truncate(time.Second)
+	if p.baseline == nil || p.hasRegression() || spare < least {
+		return 0
+	}
+	return spare
 }
 
 // addStep gives a task its survey, values, points or seed. It reports whether there is any.

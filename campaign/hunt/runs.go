@@ -189,6 +189,7 @@ func (s *Server) builtIn(ctx context.Context, t Task) (request launch.Request, p
 	plan.Search = scenario.Search{} // the search is a part of its own
 	if t.Part == searchPart {
 		plan.Search.For, plan.Search.NoRestarts = t.Length, t.Quick
+		plan.Search.Confirm = t.Confirm
 	}
 	return request, plan, nil
 }

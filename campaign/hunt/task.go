@@ -26,6 +26,8 @@ type Task struct {
 	Avoid bool `json:"avoid,omitempty"`
 	// Quick is the first search of a hunt, which restarts no node.
 	Quick bool `json:"quick,omitempty"`
+	// Confirm is how long after its Length a search may confirm what it has seen; 0: as usual.
+	Confirm time.Duration `json:"confirm,omitempty"`
 	// Anew begins a finished sweep again.
 	Anew   bool             `json:"anew,omitempty"`
 	Repeat *failure.Finding `json:"repeat,omitempty"`

@@ -20,6 +20,7 @@ type Search struct {
 	Steps     []string      // one sequence, instead of generated ones
 	Finding   string        // the signature that Steps test; "": each difference counts
 	Shrink    time.Duration // for shrinking what Steps show; 0: none
+	Confirm   time.Duration // after For, for confirming the differences seen; 0: half a minute
 	// NoRestarts keeps all nodes running. The first findings then come in seconds.
 	NoRestarts bool
 
@@ -91,6 +92,7 @@ func (x *Search) fields(o *yamlfile.Object) {
 	o.Lines("steps", &x.Steps)
 	o.Text("finding", &x.Finding, "")
 	o.Duration("shrink", &x.Shrink, 0, minSearch, maxDuration)
+	o.Duration("confirm", &x.Confirm, 0, minSearch, maxDuration)
 	o.Flag("no_restarts", &x.NoRestarts)
 	o.Flag("extremes", &x.Extremes)
 	o.Flag("families", &x.Families)

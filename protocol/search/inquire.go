@@ -176,13 +176,14 @@ func (s *searcher) shrinkUntil() time.Time {
 // confirmUntil is zero while the verdict depends on the inquiries: it is worth any wait. Harm to
 // data is worth a longer one.
 func (s *searcher) confirmUntil(open []*inquiry) time.Time {
-	switch {
-	case len(s.findings) == 0 || s.For == 0:
+	if len(s.findings) == 0 || s.For == 0 {
 		return time.Time{}
-	case slices.ContainsFunc(open, (*inquiry).harmsData):
-		return s.lastConfirmation().Add(dataGrace)
 	}
-	return s.lastConfirmation()
+	until := s.began.Add(s.For + cmp.Or(s.Confirm, confirmingGrace))
+	if slices.ContainsFunc(open, (*inquiry).harmsData) {
+		return until.Add(dataGrace)
+	}
+	return until
 }
 
 // lastConfirmation is zero for a search without a limit of time.

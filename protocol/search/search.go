@@ -75,6 +75,8 @@ type Options struct {
 	Finding string
 	// Shrink is how long a finding of Steps is shrunk.
 	Shrink time.Duration
+	// Confirm is how long after For a search that has a finding still confirms others; 0: 30 s.
+	Confirm time.Duration
 
 	Progress func(Progress) // about once a second; may be nil
 	Found    func(Finding)  // for each finding, once it is shrunk; may be nil
