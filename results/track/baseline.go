@@ -150,7 +150,7 @@ func (r *Record) Trial(example *Sighting, baseline Baseline, isAccepted func(*Si
 	}
 	// The run that first found the failure may be among the repeats, but must not count as one.
 	t.Here.Shown = min(t.Here.Shown, t.Sightings-1)
-	hasNotRecurred := t.Here.Shown == 0 && t.Here.Clean > 0
+	hasNotRecurred := t.Sightings == 1 && t.Here.Clean >= RareAfter
 	if hasNotRecurred && t.Baseline.Shown == 0 {
 		t.countWanderingLoss(r.lossesLike(example, baselineSightings))
 	}

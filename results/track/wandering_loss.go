@@ -1,6 +1,7 @@
 package track
 
 import (
+	"maps"
 	"slices"
 
 	"soak/history/failure"
@@ -14,19 +15,20 @@ import (
 const mostLossGrowth = 10
 
 // lossesLike lists the kinds of fault that are blamed for the example's loss on the baseline, for
-// each run there that is like the example's. It is empty if the example has lost far more.
+// each run there of the same schedule. It is empty if the example has lost far more.
 func (r *Record) lossesLike(example *Sighting, baselineSightings []Sighting) map[*Entry][]string {
-	if r.Sought.Cause == "" {
+	schedule := example.Run.Judged.Schedule
+	if r.Sought.Cause == "" || schedule == "" {
 		return nil
 	}
 	afterAnyFault := r.Sought
 	afterAnyFault.Cause = ""
-	alike := r.runsLike(example)
 	blamed := map[*Entry][]string{}
 	mostLosses := int64(1) // a loss that was not counted is at least one
 	for _, s := range baselineSightings {
 		s.Aliases = nil // many failures share an alias, so it must not make a match
-		if slices.Contains(alike, s.Run) && failure.Covers(&s.Finding, &afterAnyFault) {
+		blamesFault := s.Cause != "" && s.Cause != failure.UnknownCause
+		if blamesFault && s.Run.Judged.Schedule == schedule && failure.Covers(&s.Finding, &afterAnyFault) {
 			blamed[s.Run] = append(blamed[s.Run], s.Cause.Faults()...)
 			mostLosses = max(mostLosses, s.Damage.Losses)
 		}
@@ -37,17 +39,20 @@ func (r *Record) lossesLike(example *Sighting, baselineSightings []Sighting) map
 	return blamed
 }
 
-// countWanderingLoss counts the baseline's runs as showing the loss, if two of them have had the
-// same faults and agree on none to blame.
+// countWanderingLoss counts the baseline's runs as showing the loss, unless most of them blame one
+// kind of fault.
 func (t *Trial) countWanderingLoss(blamed map[*Entry][]string) {
+	runsOfKind := map[string]int{}
 	for _, kinds := range blamed {
-		for _, others := range blamed {
-			isShared := func(kind string) bool { return slices.Contains(others, kind) }
-			t.HasOtherCauses = t.HasOtherCauses || !slices.ContainsFunc(kinds, isShared)
+		for _, kind := range kinds {
+			runsOfKind[kind]++
 		}
 	}
-	if t.HasOtherCauses {
-		t.Baseline.Shown = len(blamed)
-		t.Baseline.Clean = max(t.Baseline.Clean-len(blamed), 0)
+	isUsual := func(runs int) bool { return 2*runs > len(blamed) }
+	if len(blamed) == 0 || slices.ContainsFunc(slices.Collect(maps.Values(runsOfKind)), isUsual) {
+		return
 	}
+	t.HasOtherCauses = true
+	t.Baseline.Shown = len(blamed)
+	t.Baseline.Clean = max(t.Baseline.Clean-len(blamed), 0)
 }

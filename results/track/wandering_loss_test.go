@@ -1,6 +1,7 @@
 package track
 
 import (
+	"cmp"
 	"testing"
 
 	"soak/history/failure"
@@ -14,32 +15,43 @@ func lossAfter(cause failure.Cause, records int64) failure.Finding {
 }
 
 func TestALossWithAnotherCauseIsOldOnlyIfTheBaselinesCauseVaries(t *testing.T) {
+	type causes = []failure.Cause
+	varying := causes{"stop", "pause"}
 	for name, c := range map[string]struct {
-		lost       int64
-		repeats    []bool // on the hunted build: whether each has shown it
-		onBaseline []failure.Cause
-		elsewhere  bool // the baseline's runs are of another scenario
-		isOld      bool
+		onBaseline       causes
+		baselineSchedule string // "": that of the loss
+		lost             int64  // 0: a few
+		missingRepeats   int
+		recursIn         string // a schedule
+		isOld            bool
 	}{
-		"the cause varies":              {lost: 6, repeats: []bool{false}, onBaseline: []failure.Cause{"stop", "pause"}, isOld: true},
-		"the baseline has one cause":    {lost: 6, repeats: []bool{false}, onBaseline: []failure.Cause{"stop", "pause or stop"}},
-		"the baseline had one run":      {lost: 6, repeats: []bool{false}, onBaseline: []failure.Cause{"stop"}},
-		"it was not repeated":           {lost: 6, onBaseline: []failure.Cause{"stop", "pause"}},
-		"it recurs after its fault":     {lost: 6, repeats: []bool{false, true}, onBaseline: []failure.Cause{"stop", "pause"}},
-		"it is ten times as large":      {lost: 20, repeats: []bool{false}, onBaseline: []failure.Cause{"stop", "pause"}},
-		"the baseline had other faults": {lost: 6, repeats: []bool{false}, onBaseline: []failure.Cause{"stop", "pause"}, elsewhere: true},
+		"the cause varies":              {onBaseline: varying, isOld: true},
+		"the baseline has one cause":    {onBaseline: causes{"stop", "pause or stop"}},
+		"it has mostly one cause":       {onBaseline: causes{"stop", "stop", "pause"}},
+		"its other cause is unknown":    {onBaseline: causes{"stop", failure.UnknownCause}},
+		"the baseline had one run":      {onBaseline: causes{"stop"}},
+		"the baseline had other faults": {onBaseline: varying, baselineSchedule: "seed 2"},
+		"it had too few repeats":        {onBaseline: varying, missingRepeats: 1},
+		"it recurs":                     {onBaseline: varying, recursIn: "seed 1"},
+		"it recurs with another seed":   {onBaseline: varying, recursIn: "seed 2"},
+		"it is ten times as large":      {onBaseline: varying, lost: 20},
 	} {
-		loss := lossAfter("kill", c.lost)
-		book := bookWith(loss)
-		for _, isShown := range c.repeats {
-			book.Add(repeatOf(loss, "bad", night(1), isShown))
+		book := new(Book)
+		add := func(f failure.Finding, build, schedule string, isShown bool) {
+			run := repeatOf(f, build, night(1), isShown)
+			run.Judged.Repeated, run.Judged.Schedule = "", schedule
+			book.Add(run)
+		}
+		loss := lossAfter("kill", cmp.Or(c.lost, 6))
+		add(loss, "bad", "seed 1", true)
+		for range RareAfter - c.missingRepeats {
+			add(loss, "bad", "seed 1", false)
+		}
+		if c.recursIn != "" {
+			add(loss, "bad", c.recursIn, true)
 		}
 		for _, cause := range c.onBaseline {
-			run := repeatOf(lossAfter(cause, 2), "", night(1), true)
-			if c.elsewhere {
-				run.Judged.Repeated = "another run"
-			}
-			book.Add(run)
+			add(lossAfter(cause, 2), "", cmp.Or(c.baselineSchedule, "seed 1"), true)
 		}
 		record := book.Records()[0]
 		trial := record.Trial(&record.Own[0], Baseline{Files: "files of "}, func(*Sighting) bool { return false })
