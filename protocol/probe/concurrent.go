@@ -62,10 +62,12 @@ func (t *trial) concurrently(names []string, use func(*trial, string) error) err
 		})
 	}
 	together(jobs...)
-	refused, exists := refusals.take()
-	if !exists {
+	all := refusals.all()
+	if len(all) == 0 {
 		return nil
 	}
+	isWrong := func(a attempt) bool { return found(a.err).outcome == Wrong }
+	refused := all[max(slices.IndexFunc(all, isWrong), 0)] // no other end may hide a wrong one
 	t.last, t.sent, t.addr = refused.client.last, refused.client.sent, refused.client.addr
 	t.tested = refused.client.tested
 	return refused.err

@@ -40,27 +40,50 @@ func (t *trial) createAndWrite(name string) error {
 	if err != nil {
 		return needed("creating a topic", err)
 	}
-	return t.produce(tp, t.newWrite(anonymous), allReplicas)
+	err = t.produce(tp, t.newWrite(anonymous), allReplicas)
+	if f := found(err); f.outcome == Wrong && f.lasted && t.overtake(tp) == nil {
+		return untested("%s; the server may only be slow", f.why)
+	}
+	return err
 }
 
-// replaceStuckTopic gives a log another topic, if the server has refused all its writes until the
-// timeout, and takes them in a new one. The results of the check that has met this become those of
-// the first write, and the check can be made again.
+// overtake shows that a topic is stuck, and not just late: a newer topic takes a write, and the
+// older one then still refuses. It returns the newer topic's log, or nil if it shows no such thing.
+func (p *prober) overtake(stuck *topic) *log {
+	t := p.begin(check{}, anyVersion)
+	newer, err := t.newTopic()
+	if err != nil {
+		return nil
+	}
+	written := &log{topic: newer}
+	if written.write(t, allReplicas) != nil {
+		return nil
+	}
+	leader, err := stuck.toLeader(t, true)
+	if err != nil {
+		return nil
+	}
+	resp, err := t.send(leader, t.produceRequest(stuck, t.newWrite(anonymous), allReplicas))
+	if err != nil || request.Code(resp) == 0 {
+		return nil
+	}
+	return written
+}
+
+// replaceStuckTopic gives a log another topic, if its own has refused each write and stays stuck.
+// The results of the check that has met this become those of the first write, and the check can be
+// made again. A probe that would report only that check keeps them.
 func (p *prober) replaceStuckTopic(c check, l *log) (isReplaced bool) {
 	isRefusal := func(x Result) bool { return x.isLastingRefusal }
-	if p.frugal || len(l.writes) > 0 || !slices.ContainsFunc(p.resultsOf(c), isRefusal) {
+	wouldHideIt := slices.Contains(p.onlyNames(), nameOf(c.area, c.name)) && !p.needs(firstWrites)
+	if p.frugal || wouldHideIt || len(l.writes) > 0 || !slices.ContainsFunc(p.resultsOf(c), isRefusal) {
 		return false
 	}
-	t := p.begin(check{}, anyVersion)
-	fresh, err := t.newTopic()
-	if err != nil {
+	newer := p.overtake(l.topic)
+	if newer == nil {
 		return false
 	}
-	own := &log{topic: fresh}
-	if own.write(t, allReplicas) != nil {
-		return false
-	}
-	l.topic, l.writes = fresh, own.writes
+	l.topic, l.writes = newer.topic, newer.writes
 	refusals := p.resultsOf(c)
 	stuck := refusals[slices.IndexFunc(refusals, isRefusal)]
 	stuck.Check, stuck.Kafka, stuck.AnyVersion = firstWrites.name, firstWrites.kafka, true
@@ -81,6 +104,10 @@ func (p *prober) forgetResults(c check) {
 // not, as the check that follows shows whether that does harm.
 func (t *trial) awaitOtherBrokers(name string) {
 	const longestWait, pause = time.Second, 10 * time.Millisecond
+	countsEachRequest := t.flights.slots != nil || len(t.crashes) > 0
+	if countsEachRequest {
+		return
+	}
 	ctx, cancel := context.WithTimeout(t.ctx, longestWait)
 	defer cancel()
 	for _, addr := range t.flights.nodes.all() {

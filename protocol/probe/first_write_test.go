@@ -60,22 +60,37 @@ func TestAWriteThatRacesWithItsTopicSpoilsOnlyItsOwnCheck(t *testing.T) {
 	}
 }
 
-func TestAStuckFirstTopicIsReplaced(t *testing.T) {
-	longtest.Medium(t)
-	t.Parallel()
+// refusesFirstTopic never acknowledges a write to the topic that gets the first one.
+func refusesFirstTopic() foreign.Quirk {
 	var first atomic.Pointer[string]
-	c := start(t, 1, foreign.OnResponse(func(resp *kmsg.ProduceResponse) {
+	return foreign.OnResponse(func(resp *kmsg.ProduceResponse) {
 		first.CompareAndSwap(nil, &resp.Topics[0].Topic)
 		if resp.Topics[0].Topic == *first.Load() {
 			resp.Topics[0].Partitions[0].ErrorCode = kerr.NotEnoughReplicasAfterAppend.Code
 		}
-	}))
+	})
+}
+
+func TestAStuckFirstTopicIsReplaced(t *testing.T) {
+	longtest.Medium(t)
+	t.Parallel()
+	c := start(t, 1, refusesFirstTopic())
 	c.Only, c.Timeout, c.Limit = "first-write,acks-all,offset-by-time", 3*time.Second, "3.9"
 	results := c.full(t).Results
 	for _, x := range results {
 		if x.Name == "first-write" && !hasLasted(x) || x.Name != "first-write" && x.Outcome != Works {
 			t.Errorf("got %+v", x)
 		}
+	}
+}
+
+func TestAStuckTopicFailsTheOnlyCheckThatIsReported(t *testing.T) {
+	longtest.Medium(t)
+	t.Parallel()
+	c := start(t, 1, refusesFirstTopic())
+	c.Only, c.Timeout, c.Limit = "acks-all", 3*time.Second, "3.9"
+	if results := c.full(t).Results; !slices.ContainsFunc(results, hasLasted) {
+		t.Errorf("got %+v", results)
 	}
 }
 
