@@ -13,6 +13,7 @@ import (
 	"soak/history"
 	"soak/internal/testkit/longtest"
 	"soak/servers"
+	"soak/workloads/workload"
 )
 
 func TestOnlyAServerThatSaysSoLacksAFeature(t *testing.T) {
@@ -90,5 +91,29 @@ func TestATransactionIsStartedIfAnyWorkloadHasGroups(t *testing.T) {
 	}
 	if err := r.awaitCoordinators(t.Context(), to.Client, to.Brokers()); err != nil || !f.got(kmsg.AddOffsetsToTxn) {
 		t.Errorf("no transaction was started: %v", err)
+	}
+}
+
+func TestARepeatKeepsItsTransactionsOnTheOlderProtocol(t *testing.T) {
+	const load = "duration: 1m\ntopics: [{name: a}]\nworkloads: {produce: {}, transactions: {optional: true}}\n"
+	for storedFor, wantsThem := range map[string]bool{"": false, "mine": true} {
+		plan, err := scenario.Parse("mine.yaml", []byte(load))
+		if err != nil {
+			t.Fatal(err)
+		}
+		plan.Server, plan.Adapt = storedFor, true
+		plan.AvoidKnownBugs = false
+		_, to := serveFake(t, answers{coordinates: true, olderLevel: true})
+		r, err := New(Options{Plan: plan, Driver: "process", Server: &servers.Profile{Name: "mine"}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := r.awaitCoordinators(t.Context(), to.Client, to.Brokers()); err != nil {
+			t.Fatal(err)
+		}
+		isTransactions := func(w workload.Configured) bool { return w.Name == "transactions" }
+		if hasThem := slices.ContainsFunc(r.load(plan.Workloads).Active(), isTransactions); hasThem != wantsThem {
+			t.Errorf("a schedule stored for %q has transactions: %t", storedFor, hasThem)
+		}
 	}
 }
