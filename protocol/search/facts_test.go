@@ -115,8 +115,9 @@ func TestAHangIsFoundWhileItBlocksAllSequences(t *testing.T) {
 	}
 }
 
-func TestAHangIsListedIfNoTimeIsLeftToConfirmIt(t *testing.T) {
-	longtest.Medium(t)
+// searchWithLateHang has a hang still unconfirmed when the search's time is long over.
+func searchWithLateHang(t *testing.T, confirm time.Duration) *search.Report {
+	t.Helper()
 	// The hangs begin after the first wrong offset. Otherwise they may block all sequences before
 	// any has written, and a search waits as long as it takes to confirm its first finding.
 	hasWrongOffset := false
@@ -133,8 +134,34 @@ func TestAHangIsListedIfNoTimeIsLeftToConfirmIt(t *testing.T) {
 		},
 	}
 	slowReport := func(search.Finding) { time.Sleep(time.Minute) } // on the bubble's clock
-	r := searchStandIn(t, nodes, search.Options{For: 15 * time.Second, Sequences: 16, Found: slowReport})
+	return searchStandIn(t, nodes, search.Options{For: 15 * time.Second, Sequences: 16, Found: slowReport, Confirm: confirm})
+}
+
+func TestAHangIsListedIfNoTimeIsLeftToConfirmIt(t *testing.T) {
+	longtest.Medium(t)
+	r := searchWithLateHang(t, 0)
 	if notes := strings.Join(r.Notes, "\n"); !strings.Contains(notes, "a client would hang: ListOffsets gets no response") {
 		t.Errorf("notes: %s", notes)
+	}
+}
+
+func TestASearchWithTimeToConfirmLeavesNothingOpen(t *testing.T) {
+	longtest.Medium(t)
+	r := searchWithLateHang(t, time.Hour)
+	if r.Open > 0 || len(harmful(r)) < 2 {
+		t.Errorf("%d are open; findings: %+v; notes: %q", r.Open, harmful(r), r.Notes)
+	}
+}
+
+func TestASlowStartLeavesAShortSearchItsSequences(t *testing.T) {
+	longtest.Medium(t)
+	requests := 0
+	ignoresFirst := func(*standIn, kmsg.Request) bool {
+		requests++
+		return requests == 1
+	}
+	r := searchStandIn(t, &standIn{swallows: ignoresFirst}, search.Options{For: 10 * time.Second, Sequences: 8})
+	if r.Sequences == 0 {
+		t.Errorf("it sent no sequence; notes: %q", r.Notes)
 	}
 }

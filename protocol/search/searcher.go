@@ -137,6 +137,7 @@ func (s *searcher) run(ctx context.Context) error {
 		s.note("no partition loses its last replica: that needs three brokers, replica assignments and min.insync.replicas")
 	}
 	s.plots = s.possiblePlots()
+	s.keepHalfOfTime()
 	if s.Server.Virtual() {
 		err = s.playInTurn(ctx)
 	} else {
@@ -146,6 +147,17 @@ func (s *searcher) run(ctx context.Context) error {
 		return err
 	}
 	return s.shrinkFurther(ctx)
+}
+
+// keepHalfOfTime puts the search's start off, so that at least half of its time is left. Nodes that
+// are slow to serve would otherwise leave a short search none.
+func (s *searcher) keepHalfOfTime() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if lost := time.Since(s.began) - s.For/2; s.For > 0 && lost > 0 {
+		s.began = s.began.Add(lost)
+		s.server.timeUp = s.began.Add(s.For)
+	}
 }
 
 func (s *searcher) newPlay(on *stage, steps sequence, at pace) *play {
