@@ -25,7 +25,7 @@ const (
 //	Checker               its id
 //	Outcome, Reason       the result, and one sentence that says why
 //	Checked, CheckedWhat  how many things were checked, and what they are: "proposals"
-//	Violations, Totals    the first 1,000 violations, and the sums of all
+//	Violations, Totals    the first 1,000 violations and of each symptom, and the sums of all
 //	Excused               anomalies that are no violations
 //	Missing               what an inconclusive checker lacks, if that is more than one thing
 //	Measures              what it has counted

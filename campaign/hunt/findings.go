@@ -36,6 +36,7 @@ func outcomeOf(folder *results.Folder, r *checkers.Report) Outcome {
 	o.Judged.MissedMinimums, o.Judged.Faults = observe.MissedMinimums(r), confirmedKinds(run, faults)
 	if o.isWhole && r.HarnessError == "" && !run.OnlySearches() {
 		o.Judged.Decided = observe.DecidedCheckers(r)
+		o.Judged.WithEachSymptom = observe.CheckersWithEachSymptom(r)
 	}
 	o.Starved = checkers.BlamesMachine(narrate.Excuses(r))
 	o.Situations = situationsOf(run, r, faults)

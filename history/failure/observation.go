@@ -53,6 +53,8 @@ type Scope struct {
 	// failures and gaps. MissedMinimums has the count of each measure of coverage that fell short.
 	Decided        []string         `json:"decided,omitempty"`
 	MissedMinimums map[string]int64 `json:"missed_minimums,omitempty"`
+	// WithEachSymptom are the checkers that have dropped violations, but kept one of each symptom.
+	WithEachSymptom []string `json:"with_each_symptom,omitempty"`
 	// Faults are the kinds of which the run has confirmed one.
 	Faults []string `json:"faults,omitempty"`
 }
@@ -104,7 +106,13 @@ func (o *Observation) SaysBeside(failed *Observation, sought *Finding) Answer {
 	}
 	isAlike := failed.Judged.Schedule != "" && o.Judged.Schedule == failed.Judged.Schedule
 	isDecided := slices.Contains(o.Judged.Decided, sought.Checker)
-	mayBeHidden := slices.ContainsFunc(o.Findings, func(other Finding) bool { return other.mayInclude(sought) })
+	hasEachSymptom := slices.Contains(o.Judged.WithEachSymptom, sought.Checker)
+	mayBeHidden := slices.ContainsFunc(o.Findings, func(other Finding) bool {
+		if hasEachSymptom {
+			other = other.withoutDropped()
+		}
+		return other.mayInclude(sought)
+	})
 	if isAlike && o.CameAsFarAs(failed) && isDecided && !mayBeHidden {
 		return Clean
 	}

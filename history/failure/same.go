@@ -60,6 +60,14 @@ func (f *Finding) mayInclude(sought *Finding) bool {
 	return mayHaveMore && slices.ContainsFunc(f.Signatures, sought.mayHaveAsRoot)
 }
 
+// withoutDropped returns a copy that has only the violations which its verdict has kept.
+func (f *Finding) withoutDropped() Finding {
+	kept := *f
+	kept.Incomplete = false
+	kept.Signatures = slices.DeleteFunc(slices.Clone(f.Signatures), func(s Signature) bool { return s.Kind == "" })
+	return kept
+}
+
 // mayHaveAsRoot reports whether violations with a signature may be those that name the finding. A
 // signature without a kind stands for any of its checker.
 func (f *Finding) mayHaveAsRoot(s Signature) bool {

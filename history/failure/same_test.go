@@ -55,6 +55,7 @@ func TestARunBesideOtherFailuresIsCleanOnlyIfItCouldHaveShownTheSoughtOne(t *tes
 	lost, stopped := Signature{Checker: "acked-records", Kind: "lost"}, Signature{Checker: "liveness", Kind: "stopped"}
 	sought := Finding{Name: Name{ID: "records-lost", Cause: "kill"}, Checker: lost.Checker, Signatures: []Signature{lost}}
 	failed := Observation{Judged: Scope{Schedule: "default run", MissedMinimums: map[string]int64{"aborts": 4}, Faults: []string{"kill"}}}
+	frequent := Finding{Name: Name{ID: "frequent"}, Incomplete: true, Signatures: []Signature{lost, {Checker: lost.Checker}}}
 	beside := func(other Finding) func(*Observation) {
 		return func(o *Observation) { o.Findings = []Finding{other} }
 	}
@@ -72,7 +73,11 @@ func TestARunBesideOtherFailuresIsCleanOnlyIfItCouldHaveShownTheSoughtOne(t *tes
 		"an unrelated failure":     {beside(Finding{Name: Name{ID: "stop"}, Signatures: []Signature{stopped}}), Clean},
 		"a loss of another cause":  {beside(Finding{Name: Name{ID: sought.ID, Cause: "pause"}}), Clean},
 		"as a consequence":         {beside(Finding{Name: Name{ID: "stop"}, Signatures: []Signature{stopped, lost}}), Unjudged},
-		"as a known bug":           {beside(Finding{Name: Name{ID: sought.ID, KnownBug: "KAFKA-1"}}), Unjudged},
+		"among dropped violations": {beside(frequent), Unjudged},
+		"each symptom was kept": {func(o *Observation) {
+			o.Findings, o.Judged.WithEachSymptom = []Finding{frequent}, []string{lost.Checker}
+		}, Clean},
+		"as a known bug": {beside(Finding{Name: Name{ID: sought.ID, KnownBug: "KAFKA-1"}}), Unjudged},
 	} {
 		o := failed
 		o.Judged.Decided = []string{lost.Checker}

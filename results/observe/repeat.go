@@ -63,6 +63,16 @@ func DecidedCheckers(r *checkers.Report) (ids []string) {
 	return ids
 }
 
+// CheckersWithEachSymptom lists the checkers whose dropped violations only repeat kept ones.
+func CheckersWithEachSymptom(r *checkers.Report) (ids []string) {
+	for _, v := range r.Verdicts {
+		if v.Totals.KeepsEachSymptom {
+			ids = append(ids, v.Checker)
+		}
+	}
+	return ids
+}
+
 // MissedMinimums has the count of each measure of coverage in which a run has fallen short.
 func MissedMinimums(r *checkers.Report) map[string]int64 {
 	counts := map[string]int64{}

@@ -14,6 +14,13 @@ import (
 // what anybody reads. All violations are counted.
 const MaxViolations = 1000
 
+// maxLateSymptoms bounds the violations that are kept beyond MaxViolations, as each is the first
+// of its kind and symptom. Without them, one frequent bug would hide all that show later.
+const maxLateSymptoms = 200
+
+// kindAndSymptom is what names a violation's failure.
+type kindAndSymptom struct{ kind, symptom string }
+
 // measureViolations counts all violations of a checker, kept or not.
 const measureViolations = "violations"
 
@@ -27,6 +34,9 @@ type Base struct {
 	rulings  rulings
 	attached int // how many violations of Found have their faults set
 	among    int // of how many faults
+
+	keptSymptoms map[kindAndSymptom]bool
+	repeats      int64 // counts the violations that were dropped, and have a symptom that is kept
 
 	differences []string
 }
@@ -56,7 +66,15 @@ func (l *Base) Violate(v Violation) { l.Suspect(Anomaly{Violation: v}) }
 func (l *Base) convict(v Violation) {
 	Inspect(l.entry, v)
 	l.Tally(v.Kind, 1)
-	if len(l.Found) < MaxViolations {
+	symptom := kindAndSymptom{v.Kind, v.Facts.Symptom}
+	switch {
+	case len(l.Found) >= MaxViolations && l.keptSymptoms[symptom]:
+		l.repeats++
+	case len(l.Found) < MaxViolations+maxLateSymptoms:
+		if l.keptSymptoms == nil {
+			l.keptSymptoms = map[kindAndSymptom]bool{}
+		}
+		l.keptSymptoms[symptom] = true
 		l.Found = append(l.Found, v)
 	}
 }
@@ -126,6 +144,7 @@ func (l *Base) Violations() []Violation {
 func (l *Base) Verdict(checked int64, what, holds string, missing []string) Verdict {
 	l.Settle()
 	v := Verdict{Checker: l.ID(), Checked: checked, CheckedWhat: what, Violations: l.Violations(), Totals: l.Totals, Excused: l.rulings.all()}
+	v.Totals.KeepsEachSymptom = l.repeats > 0 && l.repeats == v.Totals.Violations-int64(len(l.Found))
 	missing = append(l.rulings.doubts(v.Excused), missing...)
 	switch {
 	case l.Totals.Violations > 0:

@@ -145,6 +145,29 @@ func TestExcusedAnomaliesDoNotCrowdOutAViolation(t *testing.T) {
 	}
 }
 
+func TestAFrequentViolationDoesNotCrowdOutALaterSymptom(t *testing.T) {
+	l := judgetest.AnyChecker("any", judgetest.Alone(&judgetest.NewStory().Run))
+	l.Settle()
+	violate := func(symptom string) {
+		l.Violate(judge.Violation{Kind: judge.KindDuplicate, Sentence: symptom, Evidence: []string{"e"}, Facts: judge.Facts{Symptom: symptom}})
+	}
+	for range 2 * judge.MaxViolations {
+		violate("old")
+	}
+	violate("new")
+	violate("new")
+	v := l.Verdict(1, "things", "fine", nil)
+	if kept := v.Violations; len(kept) != judge.MaxViolations+1 || kept[len(kept)-1].Sentence != "new" || !v.Totals.KeepsEachSymptom {
+		t.Errorf("%d of %+v are kept", len(kept), v.Totals)
+	}
+	for i := range judge.MaxViolations {
+		violate(fmt.Sprint("symptom ", i))
+	}
+	if v = l.Verdict(1, "things", "fine", nil); len(v.Violations) >= 2*judge.MaxViolations || v.Totals.KeepsEachSymptom {
+		t.Errorf("with endless symptoms, %d of %+v are kept", len(v.Violations), v.Totals)
+	}
+}
+
 func TestAnomaliesThatCouldNotWaitKeepACheckerFromHolding(t *testing.T) {
 	run := judgetest.NewStory().Run
 	run.Contract.Unclean = true

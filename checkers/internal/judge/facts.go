@@ -139,6 +139,8 @@ type Totals struct {
 	Violations int64            `json:"violations"`
 	Kinds      map[string]int64 `json:"kinds"` // violations of each kind
 	Lost       Lost             `json:"lost,omitzero"`
+	// KeepsEachSymptom says that violations were dropped, but one of each kind and symptom is kept.
+	KeepsEachSymptom bool `json:"keeps_each_symptom,omitempty"`
 }
 
 // Lost sums up the acknowledged records that were lost.
