@@ -68,10 +68,16 @@ func (p *Plan) choose() *Task {
 	comparison, repeat, ofParts := p.nextComparison(p.timeLeft()), p.nextRepeat(), p.nextOfParts()
 	alone := p.nextAlone()
 	if comparison != nil && ofParts != nil && p.comparisonsWaitFor(comparison, ofParts) {
-		comparison, alone = nil, nil // a stall matters less than a suspect, and takes the whole machine
+		if !comparison.isMinor && !comparison.isLongShot {
+			alone = nil // a stall matters less than a suspect, and takes the whole machine
+		}
+		comparison = nil
 	}
 	if alone != nil && ofParts != nil && p.stallsWaitFor(alone, ofParts) {
 		alone = nil
+	}
+	if alone != nil && comparison != nil && (comparison.isMinor || comparison.isLongShot) {
+		comparison = nil // a stall may hide an outage of ordinary clients
 	}
 	for _, t := range []*Task{comparison, repeat} {
 		if t != nil && t.needs < quickRepeat {
@@ -138,7 +144,9 @@ func (p *Plan) byFirstTurn(a, b *progress) int {
 	if p.baseline == nil {
 		return order
 	}
-	return cmp.Or(order, byPlaceIn(firstBesideBaseline, a, b))
+	// The families' second seed would take the time of another part's only run.
+	isSecondSeed := func(part *progress) int { return btoi(part.name == familiesPart && part.today.begun > 0) }
+	return cmp.Or(isSecondSeed(a)-isSecondSeed(b), order, byPlaceIn(firstBesideBaseline, a, b))
 }
 
 // byPlaceIn orders two parts as a list has them, and puts those last that it lacks.

@@ -149,10 +149,14 @@ func (p *Plan) nextComparison(longest time.Duration) *Task {
 
 // comparisonsWaitFor reports whether a comparison lets a part's task go first. That is so until
 // each part has had a run, as a worse failure may be found yet: comparisons then get a third of the
-// time, and the minor ones none. They do not wait if they could no longer be made afterwards.
+// time, and the minor ones none. They do not wait if they could no longer be made afterwards, except
+// for a long shot.
 func (p *Plan) comparisonsWaitFor(comparison, first *Task) bool {
 	if p.turns(p.part(first.Part)) > 0 || slices.ContainsFunc(p.failures(), p.isUrgent) {
 		return false
+	}
+	if comparison.isLongShot {
+		return true
 	}
 	var spent float64
 	for _, part := range p.parts {
@@ -183,7 +187,7 @@ func (p *Plan) timeOwedToComparisons() (owed time.Duration) {
 	longest := map[sharedRun]time.Duration{}
 	for _, f := range p.failures() {
 		isOpen := p.needsTries(f) && f.canRepeat && !p.repeatsToday(f, true).areFruitless()
-		if !isOpen || (f.isMinor() && f.trial.Baseline.Clean > 0) {
+		if !isOpen || (f.isMinor() && f.isLongShot()) {
 			continue
 		}
 		run := sharedRun{schedule: f.example.Run.Judged.Schedule}
@@ -209,6 +213,13 @@ func (f *trackedFailure) isMinor() bool {
 	return f.Sought.Rank == failure.Harmless || f.Sought.IsOdd() || seldomRepeats
 }
 
+// isLongShot reports whether a failure needs many more tries that are worth little: it is minor, or
+// has not come again. Most are settled by their first run on the baseline, which this one has had.
+func (f *trackedFailure) isLongShot() bool {
+	hasNotRecurred := f.trial.Here.Shown == 0 && f.trial.Here.Clean > 0
+	return f.trial.Baseline.Clean > 0 && (f.isMinor() || hasNotRecurred)
+}
+
 // orderOfTry is the sort key of a failure's next repeat for the comparison. The lowest key runs
 // first.
 func (p *Plan) orderOfTry(f *trackedFailure, try *Task) []int {
@@ -219,6 +230,7 @@ func (p *Plan) orderOfTry(f *trackedFailure, try *Task) []int {
 	return []int{
 		btoi(t.IsRegression()), // last, as further tries only confirm it
 		btoi(f.isMinor()),
+		btoi(f.isLongShot()),
 		btoi(needs >= quickRepeat), // quick ones first, as they hardly delay the others
 		btoi(canWait),
 		-int(t.Rank),      // then the most harmful
@@ -334,7 +346,7 @@ func (p *Plan) mostTriesOf(f *trackedFailure) int {
 }
 
 func (p *Plan) taskOfTry(f *trackedFailure, onBaseline bool) *Task {
-	t := &Task{Part: comparePart, OnBaseline: onBaseline, isMinor: f.isMinor()}
+	t := &Task{Part: comparePart, OnBaseline: onBaseline, isMinor: f.isMinor(), isLongShot: f.isLongShot()}
 	if f.Policy() == track.ByProbe {
 		t.Like, t.Seed, t.needs = probePart, 1, p.part(probePart).needs()
 		if p.maySpareOtherChecks(f, onBaseline) {

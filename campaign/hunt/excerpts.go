@@ -1,7 +1,9 @@
 package hunt
 
 import (
+	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"soak/chaos/runloop"
@@ -18,6 +20,19 @@ import (
 // excerptTakes is about how long an excerpt takes, with the start of its cluster and its final
 // read.
 const excerptTakes = time.Minute
+
+// excerptPrefix begins the schedule of an excerpt, and of its repeats.
+const excerptPrefix = "excerpt of "
+
+// forgiveShortfalls drops the minimums that an excerpt has reached only in part. They are meant for
+// whole runs, and the failed excerpt may have met them only while it waited for a stopped cluster.
+func forgiveShortfalls(judged *failure.Scope) {
+	if strings.HasPrefix(judged.Schedule, excerptPrefix) {
+		maps.DeleteFunc(judged.MissedMinimums, func(measure string, count int64) bool {
+			return count > 0 && !slices.Contains(essentialMinimums, measure)
+		})
+	}
+}
 
 // wantsExcerpt reports whether a failure's next try should be an excerpt. The baseline has the
 // whole run first, as that shows most of the run's failures to be old at once. A grave failure that
@@ -42,7 +57,9 @@ func (p *Plan) taskOfExcerpt(f *trackedFailure) *Task {
 	if slices.ContainsFunc(p.underWay, func(t *Task) bool { return t.Excerpt }) {
 		return nil
 	}
-	return &Task{Part: comparePart, Like: repeatPart, Repeat: f.sought(), Excerpt: true, needs: excerptTakes, isMinor: f.isMinor()}
+	t := &Task{Part: comparePart, Like: repeatPart, Repeat: f.sought(), Excerpt: true, needs: excerptTakes}
+	t.isMinor, t.isLongShot = f.isMinor(), f.isLongShot()
+	return t
 }
 
 // makesCheckOf reports whether a task is a probe of some checks, among them the failure's.

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"soak/checkers"
 	"soak/history"
 	"soak/history/failure"
 	"soak/results/listing"
@@ -56,6 +57,28 @@ func TestALossBeforeAnyFaultNeedsNoWholeRepeat(t *testing.T) {
 	s.wantComparisons(s.hunt(20*time.Minute), "violated: records-lost for an unknown reason new")
 	if n := s.countWholeRepeats(); n != 0 {
 		t.Errorf("the whole run was repeated %d times", n)
+	}
+}
+
+func TestAnExcerptNeedsOnlySomeOfEachWorkload(t *testing.T) {
+	early := lossAfter("unknown")
+	early.Signatures = []failure.Signature{{Checker: early.Checker, Kind: "lost-tail", Place: "steady"}}
+	for name, c := range map[string]struct {
+		measure string
+		count   int64
+		isNew   bool
+	}{
+		"few transactions": {"transaction operations", 15, true},
+		"no transactions":  {"transaction operations", 0, false},
+		"few records":      {checkers.RowAcked, 15, false},
+	} {
+		s := withBaseline(t, bugsByPart{defaultPart: {early}}, nil)
+		s.change = func(task *Task, o *Outcome) {
+			besideOldBugs(map[string]int64{c.measure: c.count})(task, o)
+		}
+		if row := s.hunt(20 * time.Minute).Failures[0]; (row.Comparison == track.Regression) != c.isNew {
+			t.Errorf("with %s on the baseline, it is %s: %s", name, row.Comparison, row.Evidence)
+		}
 	}
 }
 

@@ -49,6 +49,30 @@ func TestOddRegressionsLeaveTimeForEveryPart(t *testing.T) {
 	}
 }
 
+func TestFailuresThatDoNotRepeatWaitForEveryPartAndForAStall(t *testing.T) {
+	stopped := failure.Finding{Name: named("stopped-serving"), Checker: checkers.TxnHanging, Rank: failure.Stop}
+	odd := oddFailures(8)
+	for i := range odd {
+		odd[i].Rank = failure.Crash
+	}
+	s := withBaseline(t, bugsByPart{familiesPart: odd, upgradePart: {stopped}}, nil)
+	s.change = func(task *Task, o *Outcome) {
+		if task.Part == upgradePart && !task.Alone {
+			o.Findings, o.Stalls, o.Verdict = nil, o.Findings, listing.Inconclusive
+		}
+		if task.Repeat != nil && task.Repeat.ID != stopped.ID {
+			miss(o)
+		}
+	}
+	s.hunt(time.Hour)
+	firstRetry := slices.IndexFunc(s.tasks, func(task *Task) bool { return task.isLongShot })
+	alone := slices.IndexFunc(s.tasks, func(task *Task) bool { return task.Alone })
+	points := slices.IndexFunc(s.tasks, func(task *Task) bool { return task.Part == pointsPart })
+	if alone < 0 || points < 0 || firstRetry < max(alone, points) {
+		t.Errorf("task %d retries a failure, %d repeats the stall, and %d begins crash points", firstRetry, alone, points)
+	}
+}
+
 func TestComparisonsGetAThirdUntilEveryPartHasRun(t *testing.T) {
 	var regressions []failure.Finding
 	for i := range 20 {

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -131,6 +132,13 @@ func (r *stalledRun) stallsAgain(stalls []failure.Finding) {
 	}
 }
 
+func (r *stalledRun) worstRank() (worst failure.Rank) {
+	for _, stall := range r.found {
+		worst = max(worst, stall.Rank)
+	}
+	return worst
+}
+
 func (r *stalledRun) folders() (names []string) {
 	for _, stall := range r.found {
 		names = append(names, stall.Folder)
@@ -198,7 +206,8 @@ func (p *Plan) nextAlone() *Task {
 	if drain > longestDrain {
 		return nil
 	}
-	for _, run := range p.stalls {
+	worstFirst := func(a, b *stalledRun) int { return cmp.Compare(b.worstRank(), a.worstRank()) }
+	for _, run := range slices.SortedStableFunc(slices.Values(p.stalls), worstFirst) {
 		t, kept := p.repeatOfStalled(run)
 		isTaken := slices.ContainsFunc(p.underWay, func(t *Task) bool { return t.repeats(run) || t.repeatsOnBaseline(run) })
 		if t != nil && !isTaken && drain+t.needs+kept <= p.timeLeft() {

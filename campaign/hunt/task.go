@@ -50,6 +50,8 @@ type Task struct {
 	repeatedSchedule string
 	// isMinor says that a comparison can wait until each part has had a run.
 	isMinor bool
+	// isLongShot says that its failure needs many more tries; see trackedFailure.isLongShot.
+	isLongShot bool
 }
 
 // schedule names the load and the faults of the task's run; see failure.Scope.Schedule. It has the
@@ -58,7 +60,7 @@ func (t *Task) schedule() string {
 	switch t.kind() {
 	case repeatPart:
 		if t.Excerpt {
-			return fmt.Sprintf("excerpt of %s for %s", t.Repeat.Folder, t.Repeat.Words())
+			return excerptPrefix + t.Repeat.Folder + " for " + t.Repeat.Words()
 		}
 		return t.repeatedSchedule
 	case defaultPart, reducedPart, clientsPart, upgradePart, oldAgePart, randomPart, pointsPart:
