@@ -149,8 +149,8 @@ func (p *Plan) nextComparison(longest time.Duration) *Task {
 
 // comparisonsWaitFor reports whether a comparison lets a part's task go first. That is so until
 // each part has had a run, as a worse failure may be found yet: comparisons then get a third of the
-// time, and the minor ones none. They do not wait if they could no longer be made afterwards, except
-// for a long shot.
+// time, and the minor ones none. They do not wait if they could no longer be made afterwards,
+// except for a long shot.
 func (p *Plan) comparisonsWaitFor(comparison, first *Task) bool {
 	if p.turns(p.part(first.Part)) > 0 || slices.ContainsFunc(p.failures(), p.isUrgent) {
 		return false
