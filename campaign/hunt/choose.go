@@ -68,7 +68,7 @@ func (p *Plan) choose() *Task {
 	comparison, repeat, ofParts := p.nextComparison(p.timeLeft()), p.nextRepeat(), p.nextOfParts()
 	alone := p.nextAlone()
 	if comparison != nil && ofParts != nil && p.comparisonsWaitFor(comparison, ofParts) {
-		if !comparison.isMinor && !comparison.isLongShot {
+		if !comparison.yieldsToStall() {
 			alone = nil // a stall matters less than a suspect, and takes the whole machine
 		}
 		comparison = nil
@@ -76,8 +76,8 @@ func (p *Plan) choose() *Task {
 	if alone != nil && ofParts != nil && p.stallsWaitFor(alone, ofParts) {
 		alone = nil
 	}
-	if alone != nil && comparison != nil && (comparison.isMinor || comparison.isLongShot) {
-		comparison = nil // a stall may hide an outage of ordinary clients
+	if alone != nil && comparison != nil && comparison.yieldsToStall() {
+		comparison = nil
 	}
 	for _, t := range []*Task{comparison, repeat} {
 		if t != nil && t.needs < quickRepeat {

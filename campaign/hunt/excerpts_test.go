@@ -73,7 +73,7 @@ func TestAnExcerptNeedsOnlySomeOfEachWorkload(t *testing.T) {
 		"few records":      {checkers.RowAcked, 15, false},
 	} {
 		s := withBaseline(t, bugsByPart{defaultPart: {early}}, nil)
-		s.change = func(task *Task, o *Outcome) {
+		s.change = func(task *Task, o *Outcome) { // each run needs its own map, as the hunt deletes from it
 			besideOldBugs(map[string]int64{c.measure: c.count})(task, o)
 		}
 		if row := s.hunt(20 * time.Minute).Failures[0]; (row.Comparison == track.Regression) != c.isNew {

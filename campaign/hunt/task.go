@@ -70,6 +70,10 @@ func (t *Task) schedule() string {
 	}
 }
 
+// yieldsToStall reports whether a comparison matters less than a stall, which may hide an outage of
+// ordinary clients.
+func (t *Task) yieldsToStall() bool { return t.isMinor || t.isLongShot }
+
 // kind is the part whose run the task makes.
 func (t *Task) kind() Part { return cmp.Or(t.Like, t.Part) }
 

@@ -68,9 +68,14 @@ func (t *trial) concurrently(names []string, use func(*trial, string) error) err
 	}
 	isWrong := func(a attempt) bool { return found(a.err).outcome == Wrong }
 	refused := all[max(slices.IndexFunc(all, isWrong), 0)] // no other end may hide a wrong one
-	t.last, t.sent, t.addr = refused.client.last, refused.client.sent, refused.client.addr
-	t.tested = refused.client.tested
+	t.adoptExchanges(refused.client)
 	return refused.err
+}
+
+// adoptExchanges has the trial's result show the requests of one of its clients.
+func (t *trial) adoptExchanges(client *trial) {
+	t.last, t.tested = client.last, client.tested
+	t.sent, t.addr = client.sent, client.addr
 }
 
 // changeConcurrently has several clients change the topics, and then awaits each change's effect.

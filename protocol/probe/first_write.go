@@ -25,7 +25,8 @@ var firstWrites = check{
 // spares a running cluster, which may have little room for more partitions.
 func (p *prober) checkFirstWrites() {
 	hasFailedAlready := len(p.resultsOf(firstWrites)) > 0
-	if !p.Disposable || p.autoOnly || hasFailedAlready || !p.works("acks-all") {
+	mayCreateMany := p.Disposable && !p.autoOnly
+	if !mayCreateMany || hasFailedAlready || !p.works("acks-all") {
 		return
 	}
 	p.once(firstWrites, func(t *trial) error {
@@ -74,9 +75,11 @@ func (p *prober) overtake(stuck *topic) *log {
 // The results of the check that has met this become those of the first write, and the check can be
 // made again. A probe that would report only that check keeps them.
 func (p *prober) replaceStuckTopic(c check, l *log) (isReplaced bool) {
-	isRefusal := func(x Result) bool { return x.isLastingRefusal }
+	results := p.resultsOf(c)
+	refusal := slices.IndexFunc(results, func(x Result) bool { return x.isLastingRefusal })
+	hasRefusedAll := refusal >= 0 && len(l.writes) == 0
 	wouldHideIt := slices.Contains(p.onlyNames(), nameOf(c.area, c.name)) && !p.needs(firstWrites)
-	if p.frugal || wouldHideIt || len(l.writes) > 0 || !slices.ContainsFunc(p.resultsOf(c), isRefusal) {
+	if !hasRefusedAll || p.frugal || wouldHideIt {
 		return false
 	}
 	newer := p.overtake(l.topic)
@@ -84,9 +87,9 @@ func (p *prober) replaceStuckTopic(c check, l *log) (isReplaced bool) {
 		return false
 	}
 	l.topic, l.writes = newer.topic, newer.writes
-	refusals := p.resultsOf(c)
-	stuck := refusals[slices.IndexFunc(refusals, isRefusal)]
-	stuck.Check, stuck.Kafka, stuck.AnyVersion = firstWrites.name, firstWrites.kafka, true
+	stuck := results[refusal]
+	stuck.Check, stuck.Kafka = firstWrites.name, firstWrites.kafka
+	stuck.AnyVersion = true
 	stuck.Facts.Title = strings.Replace(stuck.Facts.Title, c.name, firstWrites.name, 1)
 	stuck.testCase = testCase{}
 	p.forgetResults(c)
