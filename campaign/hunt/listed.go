@@ -109,9 +109,6 @@ func (p *Plan) evidenceWords(f *trackedFailure, here, onBaseline huntreport.RunC
 	}
 	const counts = "it has shown in %d of %s of this build, and in %d of %d of the baseline"
 	clauses := []string{fmt.Sprintf(counts, here.Shown, english.Plural(here.Of, "run"), onBaseline.Shown, onBaseline.Of)}
-	if t.HasOtherCauses {
-		clauses = append(clauses, "there, the blamed fault varies")
-	}
 	if t.Lacking != "" {
 		clauses = append(clauses, "the baseline lacks "+t.Lacking)
 	}

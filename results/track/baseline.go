@@ -40,8 +40,6 @@ type Trial struct {
 	IsListed bool
 	// CameLater says that it is a known bug of a later release only. One clean repeat is then enough.
 	CameLater bool
-	// HasOtherCauses says that it is a loss which the baseline has only after other faults.
-	HasOtherCauses bool
 	// Lacking is what the failure needs, and the baseline does not offer.
 	Lacking string
 	// AllowedDoubt is the greatest Doubt at which it counts as a regression.
@@ -150,10 +148,6 @@ func (r *Record) Trial(example *Sighting, baseline Baseline, isAccepted func(*Si
 	}
 	// The run that first found the failure may be among the repeats, but must not count as one.
 	t.Here.Shown = min(t.Here.Shown, t.Sightings-1)
-	hasNotRecurred := t.Sightings == 1 && t.Here.Clean >= RareAfter
-	if hasNotRecurred && t.Baseline.Shown == 0 {
-		t.countWanderingLoss(r.lossesLike(example, baselineSightings))
-	}
 	return t
 }
 
