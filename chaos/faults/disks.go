@@ -22,9 +22,8 @@ const (
 	// askTime bounds one question to a shim.
 	askTime = 5 * time.Second
 
-	// reachTime is how much longer the first question to a node may take. Of a container it
-	// includes the start of a relay, which on a machine that is short of processors was seen to
-	// take more than 2 s, and of several nodes they start at once.
+	// reachTime is how much longer a question may take, as any one may need a new connection. Into
+	// a container that means the start of a relay, which takes seconds on a busy machine.
 	reachTime = 7 * time.Second
 
 	// stopTime is how long a node may take to stop of an error that it met.
@@ -84,7 +83,7 @@ func stops(kind string) bool {
 // Inject brings the fault about and returns when its effect has been seen.
 func (f *disks) Inject(ctx context.Context) ([]history.Evidence, error) {
 	evidence, err := Each(f.parts, func(p *part) ([]history.Evidence, error) {
-		probe, err := askFor(ctx, reachTime+askTime, p.client.Probe)
+		probe, err := ask(ctx, p.client.Probe)
 		if err == nil && probe.Refused != "" {
 			err = errors.New("the disk is broken already: " + probe.Words())
 		}
@@ -113,7 +112,7 @@ func ask[A any](ctx context.Context, question func(context.Context) (A, error)) 
 }
 
 func askFor[A any](ctx context.Context, bound time.Duration, question func(context.Context) (A, error)) (A, error) {
-	ctx, cancel := context.WithTimeout(ctx, bound)
+	ctx, cancel := context.WithTimeout(ctx, reachTime+bound)
 	defer cancel()
 	return question(ctx)
 }

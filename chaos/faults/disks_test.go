@@ -26,6 +26,8 @@ type diskNode struct {
 	t        *testing.T
 	id       int32
 	stubborn bool
+	// dialTime is how long a connection takes to the lives that begin from now on.
+	dialTime time.Duration
 
 	mu   sync.Mutex
 	life *diskLife
@@ -42,6 +44,8 @@ type diskLife struct {
 	why     string
 	byFault bool
 	killed  bool
+
+	dialTime time.Duration
 }
 
 func (n *diskNode) ID() int32 { return n.id }
@@ -58,6 +62,7 @@ func (n *diskNode) Life() (Life, bool) {
 }
 
 func (l *diskLife) Dial(ctx context.Context) (net.Conn, error) {
+	time.Sleep(l.dialTime)
 	var d net.Dialer
 	return d.DialContext(ctx, "tcp", l.server.Listener.Addr().String())
 }
@@ -90,7 +95,7 @@ func (n *diskNode) start(t *testing.T) {
 	}
 	n.mu.Lock()
 	n.boot++
-	l := &diskLife{boot: n.boot, shim: shim, ended: make(chan struct{})}
+	l := &diskLife{boot: n.boot, shim: shim, ended: make(chan struct{}), dialTime: n.dialTime}
 	n.life = l
 	n.mu.Unlock()
 	leases, stop := context.WithCancel(context.Background())
@@ -266,5 +271,19 @@ func TestANodeThatCannotBeReachedGivesNoEvidence(t *testing.T) {
 	n.life.server.Close()
 	if e, err := f.Inject(t.Context()); err == nil || len(e) > 0 {
 		t.Errorf("inject: %v, %v", e, err)
+	}
+}
+
+func TestARestartedNodeGetsTimeForItsFirstConnection(t *testing.T) {
+	longtest.Medium(t)
+	t.Parallel()
+	n := &diskNode{id: 1}
+	f, _ := diskFault(t, chaos.Spec{ID: 4, Kind: chaos.SyncError}, n)
+	if _, err := f.Inject(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	n.dialTime = askTime + 100*time.Millisecond
+	if _, err := f.Heal(t.Context()); err != nil {
+		t.Error(err)
 	}
 }
