@@ -73,13 +73,12 @@ func (p *prober) overtake(stuck *topic) *log {
 
 // replaceStuckTopic gives a log another topic, if its own has refused each write and stays stuck.
 // The results of the check that has met this become those of the first write, and the check can be
-// made again. A probe that would report only that check keeps them.
+// made again.
 func (p *prober) replaceStuckTopic(c check, l *log) (isReplaced bool) {
 	results := p.resultsOf(c)
 	refusal := slices.IndexFunc(results, func(x Result) bool { return x.isLastingRefusal })
 	hasRefusedAll := refusal >= 0 && len(l.writes) == 0
-	wouldHideIt := slices.Contains(p.onlyNames(), nameOf(c.area, c.name)) && !p.needs(firstWrites)
-	if !hasRefusedAll || p.frugal || wouldHideIt {
+	if !hasRefusedAll || p.frugal {
 		return false
 	}
 	newer := p.overtake(l.topic)

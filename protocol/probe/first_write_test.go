@@ -84,13 +84,18 @@ func TestAStuckFirstTopicIsReplaced(t *testing.T) {
 	}
 }
 
-func TestAStuckTopicFailsTheOnlyCheckThatIsReported(t *testing.T) {
+func TestAStuckTopicIsReportedBesideTheOnlyCheck(t *testing.T) {
 	longtest.Medium(t)
 	t.Parallel()
-	c := start(t, 1, refusesFirstTopic())
-	c.Only, c.Timeout, c.Limit = "acks-all", 3*time.Second, "3.9"
-	if results := c.full(t).Results; !slices.ContainsFunc(results, hasLasted) {
-		t.Errorf("got %+v", results)
+	for _, only := range []string{"acks-all", "fetch", "first-write"} {
+		t.Run(only, func(t *testing.T) {
+			t.Parallel()
+			c := start(t, 1, refusesFirstTopic())
+			c.Only, c.Timeout, c.Limit = only, 3*time.Second, "3.9"
+			if results := c.full(t).Results; !slices.ContainsFunc(results, hasLasted) {
+				t.Errorf("got %+v", results)
+			}
+		})
 	}
 }
 

@@ -156,9 +156,13 @@ func (p *prober) needs(c check) bool {
 	return p.chosen == nil || slices.Contains(p.chosen, nameOf(c.area, c.name))
 }
 
-// keepOnly leaves the results of some checks.
+// keepOnly leaves the results of some checks. A stuck topic stays too, as those checks may have
+// passed only on the topic that replaced it.
 func (r *Report) keepOnly(names []string) {
 	var kept []Result
+	if name := nameOf(firstWrites.area, firstWrites.name); !slices.Contains(names, name) {
+		kept = slices.DeleteFunc(r.resultsNamed(name), func(x Result) bool { return x.Outcome != Wrong })
+	}
 	for _, name := range names {
 		kept = append(kept, r.resultsNamed(name)...)
 	}
