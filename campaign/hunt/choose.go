@@ -67,6 +67,9 @@ func (p *Plan) choose() *Task {
 	}
 	comparison, repeat, ofParts := p.nextComparison(p.timeLeft()), p.nextRepeat(), p.nextOfParts()
 	alone := p.nextAlone()
+	if alone != nil && comparison != nil && p.hardlyDelays(alone, comparison) {
+		return alone
+	}
 	if comparison != nil && ofParts != nil && p.comparisonsWaitFor(comparison, ofParts) {
 		if !comparison.yieldsToStall() {
 			alone = nil // a stall matters less than a suspect, and takes the whole machine

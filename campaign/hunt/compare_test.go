@@ -381,7 +381,8 @@ func TestABaselineWithFlakyFailuresUnderFaultsNeedsMoreCleanRuns(t *testing.T) {
 	clean := runsUntilNew(func(int) bool { return false })
 	constant := runsUntilNew(func(int) bool { return true })
 	flaky := runsUntilNew(func(try int) bool { return try%2 == 1 })
-	if flaky <= clean || constant != clean {
+	// Only its second whole run shows that the baseline's failures are constant.
+	if flaky <= constant || constant != clean+1 {
 		t.Errorf("it is new after %d runs with a clean baseline, %d with constant failures, and %d with flaky ones", clean, constant, flaky)
 	}
 }

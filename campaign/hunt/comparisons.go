@@ -279,6 +279,9 @@ func (p *Plan) tryOf(f *trackedFailure) *Task {
 	if !f.canRepeat || !p.needsTries(f) {
 		return nil
 	}
+	if p.baselineMayYetShow(f) && p.mayTry(f, true) {
+		return p.taskOfTry(f, true)
+	}
 	if p.wantsExcerpt(f) {
 		return p.taskOfExcerpt(f)
 	}

@@ -7,8 +7,10 @@ import (
 	"time"
 
 	"soak/chaos/runloop"
+	"soak/checkers"
 	"soak/history/failure"
 	"soak/protocol/probe"
+	"soak/results/observe"
 	"soak/results/track"
 )
 
@@ -26,12 +28,23 @@ const excerptPrefix = "excerpt of "
 
 // forgiveShortfalls drops the minimums that an excerpt has reached only in part. They are meant for
 // whole runs, and the failed excerpt may have met them only while it waited for a stopped cluster.
-func forgiveShortfalls(judged *failure.Scope) {
-	if strings.HasPrefix(judged.Schedule, excerptPrefix) {
-		maps.DeleteFunc(judged.MissedMinimums, func(measure string, count int64) bool {
-			return count > 0 && !slices.Contains(essentialMinimums, measure)
-		})
+// Less than a tenth is not forgiven, as an old hang may have ended that workload.
+func (o *Outcome) forgiveShortfalls() {
+	if !strings.HasPrefix(o.Judged.Schedule, excerptPrefix) {
+		return
 	}
+	maps.DeleteFunc(o.Judged.MissedMinimums, func(measure string, count int64) bool {
+		hasFairShare := count > 0 && 10*count >= o.minimums[measure]
+		return hasFairShare && !slices.Contains(essentialMinimums, measure)
+	})
+}
+
+func minimumsOf(r *checkers.Report) map[string]int64 {
+	minimums := map[string]int64{}
+	for _, measure := range observe.VerdictOf(r, checkers.Coverage).Measures {
+		minimums[measure.Name] = measure.Needed
+	}
+	return minimums
 }
 
 // wantsExcerpt reports whether a failure's next try should be an excerpt. The baseline has the

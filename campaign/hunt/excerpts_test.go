@@ -70,11 +70,13 @@ func TestAnExcerptNeedsOnlySomeOfEachWorkload(t *testing.T) {
 	}{
 		"few transactions": {"transaction operations", 15, true},
 		"no transactions":  {"transaction operations", 0, false},
+		"one transaction":  {"transaction operations", 1, false},
 		"few records":      {checkers.RowAcked, 15, false},
 	} {
 		s := withBaseline(t, bugsByPart{defaultPart: {early}}, nil)
 		s.change = func(task *Task, o *Outcome) { // each run needs its own map, as the hunt deletes from it
 			besideOldBugs(map[string]int64{c.measure: c.count})(task, o)
+			o.minimums = map[string]int64{c.measure: 100}
 		}
 		if row := s.hunt(20 * time.Minute).Failures[0]; (row.Comparison == track.Regression) != c.isNew {
 			t.Errorf("with %s on the baseline, it is %s: %s", name, row.Comparison, row.Evidence)

@@ -34,6 +34,7 @@ func outcomeOf(folder *results.Folder, r *checkers.Report) Outcome {
 	o.Judged.Checkers = nil // in a hunt, only repeats show that a failure is absent
 	faults := report.ReadFaults(folder.Path())
 	o.Judged.MissedMinimums, o.Judged.Faults = observe.MissedMinimums(r), confirmedKinds(run, faults)
+	o.minimums = minimumsOf(r)
 	if o.isWhole && r.HarnessError == "" && !run.OnlySearches() {
 		o.Judged.Decided = observe.DecidedCheckers(r)
 		o.Judged.WithEachSymptom = observe.CheckersWithEachSymptom(r)

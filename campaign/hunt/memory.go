@@ -97,6 +97,7 @@ func (m *memory) entryOf(t *Task, o *Outcome) *track.Entry {
 	}
 	if t.Checks != nil { // it must not pass for a whole probe
 		e.Source, e.IsComparison, e.IsExcerpt = string(repeatPart), true, true
+		e.OnlyChecks = t.Checks
 	}
 	if t.Repeat != nil {
 		e.IsComparison, e.IsExcerpt = t.Part == comparePart, t.Excerpt

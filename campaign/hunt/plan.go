@@ -290,7 +290,7 @@ func (p *Plan) Record(t *Task, o Outcome, crowd series.Crowd) error {
 	}
 	o.Starved = o.Starved || crowd.Starved && !o.isJudged()
 	o.Judged.Schedule = t.schedule()
-	forgiveShortfalls(&o.Judged)
+	o.forgiveShortfalls()
 	var first []failure.Finding
 	if !t.OnBaseline {
 		p.acceptGaps(&o)

@@ -27,11 +27,12 @@ import (
 	"soak/results/track"
 )
 
-// fakeServer answers tasks in virtual time, two at a time.
+// fakeServer answers tasks in virtual time.
 type fakeServer struct {
 	t     *testing.T
 	dir   string
 	now   time.Time
+	lanes int // runs at a time
 	build string
 	shard shard.Part
 	known *known.File
@@ -60,7 +61,7 @@ type fakeServer struct {
 
 func newFakeServer(t *testing.T) *fakeServer {
 	return &fakeServer{
-		t: t, dir: filepath.Join(t.TempDir(), "hunt-fake"), build: "first", bugs: map[Part][]failure.Finding{},
+		t: t, dir: filepath.Join(t.TempDir(), "hunt-fake"), lanes: 2, build: "first", bugs: map[Part][]failure.Finding{},
 		now: time.Date(2026, 3, 14, 2, 0, 0, 0, time.UTC), change: func(*Task, *Outcome) {}, stored: map[string][]failure.Finding{},
 	}
 }
@@ -117,7 +118,7 @@ func (s *fakeServer) hunt(length time.Duration) *huntreport.Result {
 	endOf := func(t *Task) time.Time { return t.began.Add(s.lengthOf(t)) }
 	var failed error
 	for recorded := 1; ; recorded++ {
-		for due := true; due && failed == nil && len(p.underWay) < 2; {
+		for due := true; due && failed == nil && len(p.underWay) < s.lanes; {
 			_, due, _ = p.Next()
 		}
 		for _, t := range p.underWay {

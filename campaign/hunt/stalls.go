@@ -217,6 +217,13 @@ func (p *Plan) nextAlone() *Task {
 	return nil
 }
 
+// hardlyDelays reports whether the repeat of a stall may go before a comparison: it is far shorter,
+// both fit, and the machine is idle anyway. After the comparison there may be no time for it.
+func (p *Plan) hardlyDelays(alone, comparison *Task) bool {
+	bothFit := alone.needs+comparison.needs <= p.timeLeft()
+	return len(p.underWay) == 0 && 3*alone.needs <= comparison.needs && bothFit
+}
+
 // stallsWaitFor reports whether the repeat of a stall, which takes the whole machine, lets a part's
 // first run go first. Beside a baseline it does, unless it may decide the verdict, and could no
 // longer be made afterwards.
@@ -240,7 +247,7 @@ func (p *Plan) repeatOfStalled(run *stalledRun) (t *Task, kept time.Duration) {
 		return nil, 0
 	case run.whyUndecided == "": // this hunt has not repeated it yet
 		return t, p.keptForComparisons(p.part(t.Part), t.needs)
-	case p.baseline == nil || run.wasTriedOnBaseline:
+	case p.baseline == nil || run.wasTriedOnBaseline || p.isResting(p.part(comparePart)):
 		return nil, 0
 	}
 	t.Like = t.Part // it is the same kind of run, but counts among the comparisons

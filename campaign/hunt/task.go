@@ -163,7 +163,8 @@ type Outcome struct {
 	Version string          `json:"version,omitempty"`
 	Subject results.Subject `json:"subject,omitzero"`
 
-	isWhole bool // the run came to its end
+	isWhole  bool             // the run came to its end
+	minimums map[string]int64 // what the run's coverage needed of each measure
 }
 
 func (o *Outcome) isJudged() bool {

@@ -26,6 +26,8 @@ type Entry struct {
 	IsComparison bool
 	// IsExcerpt says that the run had only a part of a failed run's schedule, or of the probe.
 	IsExcerpt bool
+	// OnlyChecks are those that a part of the probe was asked to make.
+	OnlyChecks []string
 	// Steps names the failure whose steps a repeat has sent. It is zero for any other run.
 	Steps failure.Name
 }
@@ -212,7 +214,9 @@ func PolicyOf(f *failure.Finding) Policy {
 // folder: every probe repeats it.
 func (r *Record) Repeats(folder string) []*Entry {
 	if r.Policy() == ByProbe {
-		return r.index.probes
+		// A probe of other checks may report this one, but only if it fails. That would inflate its rate.
+		isOfOthers := func(e *Entry) bool { return e.OnlyChecks != nil && !slices.Contains(e.OnlyChecks, r.Sought.Check()) }
+		return slices.DeleteFunc(slices.Clone(r.index.probes), isOfOthers)
 	}
 	// A search's folder has several failures, and a repeat sends the steps of only one.
 	hasOtherSteps := func(e *Entry) bool { return e.Steps != failure.Name{} && e.Steps != r.Sought.Name }

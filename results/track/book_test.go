@@ -1,6 +1,7 @@
 package track
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -102,5 +103,16 @@ func TestAFormerNameOnTheBaselineMakesNoFailureOld(t *testing.T) {
 	record := book.Records()[0]
 	if trial := record.Trial(&record.Own[0], Baseline{Files: "base"}, func(*Sighting) bool { return false }); trial.Comparison() == Old {
 		t.Errorf("%+v", trial)
+	}
+}
+
+func TestAProbeOfOtherChecksIsNoRepeat(t *testing.T) {
+	for asked, isRepeat := range map[string]bool{"fetch": true, "acks-0": false} {
+		book, partial := bookWith(ofProbe), repeatOf(ofProbe, "bad", night(1), true)
+		partial.OnlyChecks = []string{asked}
+		book.Add(partial)
+		if got := slices.Contains(book.Records()[0].Repeats(""), partial); got != isRepeat {
+			t.Errorf("a probe of %s counts as a repeat: %t", asked, got)
+		}
 	}
 }

@@ -49,10 +49,12 @@ func untested(r *probe.Report) (n int) {
 	return n
 }
 
-// lacksChosen reports whether the server offers the check of --check in no version.
+// lacksChosen reports whether the check of --check was made in no version.
 func lacksChosen(r *probe.Report, name string) bool {
-	isOffered := func(x probe.Result) bool { return x.Name == name && x.Outcome != probe.NotOffered }
-	return name != "" && !slices.ContainsFunc(r.Results, isOffered)
+	wasMade := func(x probe.Result) bool {
+		return x.Name == name && x.Outcome != probe.NotOffered && x.Outcome != probe.NotTested
+	}
+	return name != "" && !slices.ContainsFunc(r.Results, wasMade)
 }
 
 // behindKnown reports whether known results have the request that blocked x, in each such version.

@@ -24,6 +24,10 @@ func TestAChosenCheckMustBeOffered(t *testing.T) {
 	if !lacksChosen(r, "old-format") || lacksChosen(r, "") {
 		t.Error("only --check makes a result that is not offered a gap")
 	}
+	r.Results = append(r.Results, probe.Result{Name: "old-format", Outcome: probe.NotTested})
+	if !lacksChosen(r, "old-format") {
+		t.Error("a check that was not tested is a gap, whatever was in its way")
+	}
 	r.Results = append(r.Results, probe.Result{Name: "old-format", Outcome: probe.Works})
 	if lacksChosen(r, "old-format") {
 		t.Error("one version that works tests the check")
