@@ -94,7 +94,7 @@ kubernetes: ## the tests on a real Kubernetes (a module of its own; needs root, 
 platforms: ## go vet for linux/arm64 and darwin/arm64
 	tools/check.sh $@
 
-weekly: ## what the whole check leaves out: the slowest tests of the steps race, simulations, kafka and clients, and those that need clang
+weekly: ## what the whole check leaves out: the step apps, the slowest tests of other steps, and those that need clang
 	tools/check.sh $@
 
 ##@ Releases

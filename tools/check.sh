@@ -15,7 +15,7 @@ plan() {
   lane idle "${background[@]}" &
   local filler=$!
   # Each of these fills both cores: two at once would only take twice as long each.
-  lane normal test long containers examples apps race kafka clients kubernetes suites browser
+  lane normal test long containers examples race kafka clients kubernetes suites browser
   lane normal "${background[@]}" # those that have not begun yet
   wait "$filler"
 }
@@ -125,7 +125,7 @@ if [ $# -gt 0 ]; then
 else
   plan
   for name in $steps; do
-    [[ $name =~ ^(build|platforms|weekly)$ ]] || grep -q "^$name " "$work/table" ||
+    [[ $name =~ ^(apps|build|platforms|weekly)$ ]] || grep -q "^$name " "$work/table" ||
       printf '%-12s %-8s %6s %6s  %s\n' "$name" - - - "FAILED: it did not run" >>"$work/table"
   done
 fi

@@ -18,7 +18,8 @@ concurrent+='|exchange|jobs|kafkarelease|kubectl|kubernetes|lent|metrics|olddata
 # whole check. These packages mostly plan or compare, and the step test runs them without the detector.
 seldom_racing='^soak/(history|run/launch|protocol/(search|probe|extremes|internal/.*))$'
 weekly='^(TestAUserWithTheLeastPermissions|TestAnUpgradeOfKafkaInContainersAndBack|TestImagesAndSettingsOfOtherVendors'
-weekly+='|TestClientsSeeWhatKafkaShows|TestLongMostDrawnSeedsCanBeJudged'
+weekly+='|TestAStreamsWordCountIsExactAfterThreeKills|TestAnIdleProducerGoesOnAfterRetention'
+weekly+='|TestAServersOwnImageHoldsAndReturnsItsLoss|TestClientsSeeWhatKafkaShows|TestLongMostDrawnSeedsCanBeJudged'
 weekly+='|TestLongGroupCheckersJudgeANightInLittleMemory|TestLongANightOfTransactionsNeedsLittleMemory)$'
 need_clang='^TestLong(ACServersShardsAddUp|ARunCountsTheCodeOfAServerInC)$'
 
@@ -145,14 +146,15 @@ step_browser() { tests e2e/browser ./...; }
 step_clients() { tests e2e/clients -timeout 20m -skip "$weekly" ./...; }
 step_suites() { tests e2e/suites -timeout 20m ./...; }
 step_kafka() { tests e2e/kafka -p 1 -parallel 2 -timeout 40m -skip "$weekly" ./...; } # -p 1: both of its packages start JVMs
-step_kubernetes() { tests e2e/kubernetes -timeout 20m ./...; }
+step_kubernetes() { tests e2e/kubernetes -timeout 20m -skip "$weekly" ./...; }
 
 step_weekly() {
   local module code=0
   race_tests $(go list ./... | grep -E "$seldom_racing") || code=1
   tests . -timeout 20m -run "$weekly" $(long_packages | grep -E "$simulating") || code=1
   tests . -p 1 -run "$need_clang" ./internal/node/coverage ./e2e || code=1
-  for module in e2e/kafka e2e/clients; do tests "$module" -p 1 -parallel 2 -timeout 40m -run "$weekly" ./... || code=1; done
+  for module in e2e/kafka e2e/clients e2e/kubernetes; do tests "$module" -p 1 -parallel 2 -timeout 40m -run "$weekly" ./... || code=1; done
+  step_apps || code=1
   return "$code"
 }
 
