@@ -88,5 +88,9 @@ func TooFewJudged(what string, judged, all int) []failure.Gap {
 	if 2*judged >= all {
 		return nil
 	}
-	return []failure.Gap{{What: fmt.Sprintf("only %d of %d %s could be judged in full", judged, all, what)}}
+	share := fmt.Sprintf("only %d of %d", judged, all)
+	if judged == 0 {
+		share = "none of the"
+	}
+	return []failure.Gap{{What: share + " " + what + " could be judged in full"}}
 }
