@@ -259,6 +259,8 @@ func (p *play) do(ctx context.Context, i int) {
 	}
 	if p.held[i] == nil {
 		p.judge(i, i)
+	} else if want != nil { // the wait for its response was its pause
+		return
 	}
 	if s.is(kmsg.AlterConfigs, kmsg.IncrementalAlterConfigs) { // a broker shows a config before it obeys it
 		p.stage.cluster.Sleep(ctx, max(p.pace.pause, 100*time.Millisecond))
@@ -274,8 +276,11 @@ func (p *play) waitFor(s *step, i int, want *result) time.Duration {
 		return 0
 	case want != nil && want.after == i:
 		return 0
-	case want != nil: // long enough to see an error of a coordinator that is not ready
-		return 20 * time.Millisecond
+	case want != nil:
+		// A response that comes before the next step must count as early, or it would be compared
+		// with one that has seen that step. Even a play without pauses must see the error of a
+		// coordinator that is not ready.
+		return max(p.pace.pause, 20*time.Millisecond)
 	case s.is(kmsg.JoinGroup) && len(p.world.membersOf(s.fields.name("Group"))) == 0:
 		return 0 // a server may hold a group's first member for some seconds
 	}
