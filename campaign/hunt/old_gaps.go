@@ -38,10 +38,12 @@ var essentialMinimums = []string{"disturbances", "faults", checkers.RowAcked}
 // idsAndNumbers differ between two runs that have the same gap.
 var idsAndNumbers = regexp.MustCompile(`[0-9a-f]{16}|[0-9]+`)
 
+func withoutNumbers(text string) string { return idsAndNumbers.ReplaceAllString(text, "") }
+
 // countAlike counts the gaps that read like one, but for their ids and numbers.
 func countAlike(gaps []failure.Gap, sought failure.Gap) (count int) {
 	for _, gap := range gaps {
-		count += btoi(idsAndNumbers.ReplaceAllString(gap.What, "") == idsAndNumbers.ReplaceAllString(sought.What, ""))
+		count += btoi(withoutNumbers(gap.What) == withoutNumbers(sought.What))
 	}
 	return count
 }
@@ -83,18 +85,39 @@ func (p *Plan) hasOnlyOldGaps(o *Outcome) bool {
 	return o.mayHaveOnlyOldGaps() && !slices.ContainsFunc(o.Gaps, isNew)
 }
 
+// hasOnlyOldStalls reports whether each gap of a search only repeats a stall, and the baseline has
+// that stall too. A difference that neither build can confirm would otherwise fail each hunt.
+func (p *Plan) hasOnlyOldStalls(o *Outcome) bool {
+	var oldSentences []string
+	for _, run := range p.stalls {
+		for _, stall := range p.openStalls(run) {
+			if stall.Comparison == track.Old {
+				oldSentences = append(oldSentences, withoutNumbers(stall.Sentence))
+			}
+		}
+	}
+	isNew := func(gap failure.Gap) bool {
+		isRepeated := func(sentence string) bool { return strings.HasSuffix(withoutNumbers(gap.What), ": "+sentence) }
+		return checkersOf(gap) != checkers.Sequences || !slices.ContainsFunc(oldSentences, isRepeated)
+	}
+	return len(o.Gaps) > 0 && !o.CutShort && !slices.ContainsFunc(o.Gaps, isNew)
+}
+
 // countOldGaps adds to a part's row the runs whose gaps the baseline has too.
 func (p *Plan) countOldGaps(part *progress, row *huntreport.Part) {
 	for _, run := range p.runs {
 		o := &run.Outcome
 		countsAnyway := part.isSweep() && o.Verdict == listing.Violated
-		if run.Task.Part != part.name || countsAnyway || !p.hasOnlyOldGaps(o) {
+		if run.Task.Part != part.name || countsAnyway {
+			continue
+		}
+		if !p.hasOnlyOldGaps(o) && !p.hasOnlyOldStalls(o) {
 			continue
 		}
 		row.WithOldGaps++
 		for _, gap := range o.Gaps {
 			if gap.IsBrokenFeature {
-				row.AddBrokenOnBoth(gap.What)
+				row.AddBrokenOnBoth(strings.TrimSuffix(gap.What, "."))
 			} else {
 				row.AddBrokenOnBoth("a part of " + checkersOf(gap))
 			}

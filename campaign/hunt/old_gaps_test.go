@@ -89,3 +89,30 @@ func TestAGapThatAnOldFailureLeavesOnBothBuildsIsNoGap(t *testing.T) {
 		})
 	}
 }
+
+func TestADifferenceThatNeitherBuildConfirmsIsNoGap(t *testing.T) {
+	stall := failure.Finding{Name: named("wrong-value:Fetch.Records"), Rank: failure.WrongData, Sentence: "Fetch leaves out the record at offset 0"}
+	unconfirmed := failure.Gap{What: "sequences: this was seen, and could not be confirmed: " + stall.Sentence}
+	undecided := failure.Gap{What: "sequences: the search left 1 sequence undecided"}
+	for name, c := range map[string]struct {
+		gaps         []failure.Gap
+		isOnBaseline bool
+		want         listing.Verdict
+	}{
+		"on both":              {[]failure.Gap{unconfirmed}, true, listing.Holds},
+		"only here":            {[]failure.Gap{unconfirmed}, false, listing.Inconclusive},
+		"beside a further gap": {[]failure.Gap{unconfirmed, undecided}, true, listing.Inconclusive},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := withBaseline(t, nil, nil)
+			s.change = func(task *Task, o *Outcome) {
+				if task.kind() == searchPart && (c.isOnBaseline || !task.OnBaseline) {
+					o.Stalls, o.Gaps, o.Verdict = []failure.Finding{stall}, c.gaps, listing.Inconclusive
+				}
+			}
+			if r := s.hunt(time.Hour); r.Verdict != c.want {
+				t.Errorf("%s: %s", r.Verdict, r.Sentence)
+			}
+		})
+	}
+}

@@ -182,15 +182,19 @@ func (p *Plan) listedStall(run *stalledRun, stall failure.Finding) huntreport.Fi
 }
 
 // whyStallIsOld says why a stall would be no regression even if it were a failure; "" if it might
-// be one. A failure of the baseline makes it old. A stall of the baseline does so only once a
-// repeat alone has stalled too, as a busy machine may explain both.
+// be one. A failure of the baseline makes it old. A stall of the baseline does so only once
+// a run of that part has stalled alone too, as a busy machine may explain both.
 func (p *Plan) whyStallIsOld(run *stalledRun, stall *failure.Finding) (why string) {
 	isSame := func(found failure.Finding) bool { return observe.IsSameStall(&found, stall) }
+	wasUndecidedAlone := slices.ContainsFunc(p.stalls, func(other *stalledRun) bool {
+		isLikeRun := other.task.Part == run.task.Part && other.seen.Build == run.seen.Build
+		return isLikeRun && other.staysUndecided && slices.ContainsFunc(other.found, isSame)
+	})
 	for _, e := range p.ofBaseline() {
 		if slices.ContainsFunc(e.Findings, isSame) {
 			return "it is undecided on this build, and the baseline has shown it"
 		}
-		if run.staysUndecided && slices.ContainsFunc(e.Stalls, isSame) {
+		if wasUndecidedAlone && slices.ContainsFunc(e.Stalls, isSame) {
 			why = "it is undecided on both builds"
 		}
 	}
