@@ -110,6 +110,7 @@ func (s *searcher) tryOnce(ctx context.Context, trials []*trial, at pace, until 
 		for i, t := range plots[plot] {
 			cutShort := len(plays[i].results) == 0 || plays[i].outOfTime || seconds[i].outOfTime
 			t.shown = plays[i].shows(t.of)
+			s.suspectEarlyResponse(plays[i], t.of)
 			t.spoiled = plays[i].spoiled && t.shown == nil
 			t.inTime = !t.spoiled && (!cutShort || !s.late(until))
 			t.upset = t.shown == nil && slices.ContainsFunc(plays[i].found, func(other sighting) bool {
@@ -122,6 +123,19 @@ func (s *searcher) tryOnce(ctx context.Context, trials []*trial, at pace, until 
 		}
 	}
 	return nil
+}
+
+// suspectEarlyResponse gives an inquiry to a response that should have waited. A drawn play is too
+// hasty to see that of a slow server, and blames the response's fields instead.
+func (s *searcher) suspectEarlyResponse(trial *play, of *inquiry) {
+	for _, seen := range trial.found {
+		signature := seen.signature()
+		isEarly := seen.field() == earlyField && seen.harm != Harmless
+		isNew := signature != of.signature && !s.known.has(seen.difference)
+		if isEarly && isNew && s.deservesTry(seen) {
+			s.suspects[signature] = s.suspects[signature].with(seen, true)
+		}
+	}
 }
 
 // late is never true in virtual time, where a seed must repeat.

@@ -276,11 +276,10 @@ func (p *play) waitFor(s *step, i int, want *result) time.Duration {
 		return 0
 	case want != nil && want.after == i:
 		return 0
-	case want != nil:
-		// A response that comes before the next step must count as early, or it would be compared
-		// with one that has seen that step. Even a play without pauses must see the error of a
-		// coordinator that is not ready.
-		return max(p.pace.pause, 20*time.Millisecond)
+	case want != nil && p.isDrawn(): // long enough to see an error of a coordinator that is not ready
+		return 20 * time.Millisecond
+	case want != nil: // a slow response that is early must not pass for one that has seen the next step
+		return confirming.pause
 	case s.is(kmsg.JoinGroup) && len(p.world.membersOf(s.fields.name("Group"))) == 0:
 		return 0 // a server may hold a group's first member for some seconds
 	}
