@@ -38,12 +38,10 @@ var essentialMinimums = []string{"disturbances", "faults", checkers.RowAcked}
 // idsAndNumbers differ between two runs that have the same gap.
 var idsAndNumbers = regexp.MustCompile(`[0-9a-f]{16}|[0-9]+`)
 
-func withoutNumbers(text string) string { return idsAndNumbers.ReplaceAllString(text, "") }
-
 // countAlike counts the gaps that read like one, but for their ids and numbers.
 func countAlike(gaps []failure.Gap, sought failure.Gap) (count int) {
 	for _, gap := range gaps {
-		count += btoi(withoutNumbers(gap.What) == withoutNumbers(sought.What))
+		count += btoi(idsAndNumbers.ReplaceAllString(gap.What, "") == idsAndNumbers.ReplaceAllString(sought.What, ""))
 	}
 	return count
 }
@@ -87,17 +85,18 @@ func (p *Plan) hasOnlyOldGaps(o *Outcome) bool {
 
 // hasOnlyOldStalls reports whether each gap of a search only repeats a stall, and the baseline has
 // that stall too. A difference that neither build can confirm would otherwise fail each hunt.
-func (p *Plan) hasOnlyOldStalls(o *Outcome) bool {
+func (p *Plan) hasOnlyOldStalls(run *taskRun) bool {
+	o := &run.Outcome
+	stalled := &stalledRun{task: run.Task, seen: o.Observation}
 	var oldSentences []string
-	for _, run := range p.stalls {
-		for _, stall := range p.openStalls(run) {
-			if stall.Comparison == track.Old {
-				oldSentences = append(oldSentences, withoutNumbers(stall.Sentence))
-			}
+	for _, stall := range slices.Concat(o.Stalls, o.FurtherStalls) {
+		if p.whyStallIsOld(stalled, &stall) != "" {
+			sentence, _, _ := strings.Cut(stall.Sentence, "; ") // a gap lacks the consequence
+			oldSentences = append(oldSentences, sentence)
 		}
 	}
 	isNew := func(gap failure.Gap) bool {
-		isRepeated := func(sentence string) bool { return strings.HasSuffix(withoutNumbers(gap.What), ": "+sentence) }
+		isRepeated := func(sentence string) bool { return strings.HasSuffix(gap.What, ": "+sentence) }
 		return checkersOf(gap) != checkers.Sequences || !slices.ContainsFunc(oldSentences, isRepeated)
 	}
 	return len(o.Gaps) > 0 && !o.CutShort && !slices.ContainsFunc(o.Gaps, isNew)
@@ -111,7 +110,7 @@ func (p *Plan) countOldGaps(part *progress, row *huntreport.Part) {
 		if run.Task.Part != part.name || countsAnyway {
 			continue
 		}
-		if !p.hasOnlyOldGaps(o) && !p.hasOnlyOldStalls(o) {
+		if !p.hasOnlyOldGaps(o) && !p.hasOnlyOldStalls(run) {
 			continue
 		}
 		row.WithOldGaps++

@@ -1,6 +1,7 @@
 package hunt
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -91,23 +92,31 @@ func TestAGapThatAnOldFailureLeavesOnBothBuildsIsNoGap(t *testing.T) {
 }
 
 func TestADifferenceThatNeitherBuildConfirmsIsNoGap(t *testing.T) {
-	stall := failure.Finding{Name: named("wrong-value:Fetch.Records"), Rank: failure.WrongData, Sentence: "Fetch leaves out the record at offset 0"}
-	unconfirmed := failure.Gap{What: "sequences: this was seen, and could not be confirmed: " + stall.Sentence}
+	const sentence = "Fetch leaves out the record at offset 0"
+	stall := failure.Finding{Name: named("wrong-value:Fetch.Records"), Rank: failure.WrongData, Sentence: sentence + "; a consumer lacks it"}
+	milder := stall
+	milder.Rank = failure.Hang
+	unconfirmed := failure.Gap{What: "sequences: this was seen, and could not be confirmed: " + sentence}
 	undecided := failure.Gap{What: "sequences: the search left 1 sequence undecided"}
 	for name, c := range map[string]struct {
-		gaps         []failure.Gap
-		isOnBaseline bool
-		want         listing.Verdict
+		gaps       []failure.Gap
+		onBaseline []failure.Finding
+		want       listing.Verdict
 	}{
-		"on both":              {[]failure.Gap{unconfirmed}, true, listing.Holds},
-		"only here":            {[]failure.Gap{unconfirmed}, false, listing.Inconclusive},
-		"beside a further gap": {[]failure.Gap{unconfirmed, undecided}, true, listing.Inconclusive},
+		"on both":              {[]failure.Gap{unconfirmed}, []failure.Finding{stall}, listing.Holds},
+		"only here":            {[]failure.Gap{unconfirmed}, nil, listing.Inconclusive},
+		"milder there":         {[]failure.Gap{unconfirmed}, []failure.Finding{milder}, listing.Inconclusive},
+		"beside a further gap": {[]failure.Gap{unconfirmed, undecided}, []failure.Finding{stall}, listing.Inconclusive},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := withBaseline(t, nil, nil)
 			s.change = func(task *Task, o *Outcome) {
-				if task.kind() == searchPart && (c.isOnBaseline || !task.OnBaseline) {
-					o.Stalls, o.Gaps, o.Verdict = []failure.Finding{stall}, c.gaps, listing.Inconclusive
+				if task.kind() != searchPart {
+					return
+				}
+				o.Stalls, o.Gaps, o.Verdict = []failure.Finding{stall}, c.gaps, listing.Inconclusive
+				if task.OnBaseline {
+					o.Stalls = slices.Clone(c.onBaseline)
 				}
 			}
 			if r := s.hunt(time.Hour); r.Verdict != c.want {

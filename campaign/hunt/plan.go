@@ -328,7 +328,9 @@ func (p *Plan) unseenToday(findings []failure.Finding) []failure.Finding {
 func (p *Plan) recordRun(t *Task, o *Outcome) error {
 	folder, met := o.Folder, len(o.Situations)
 	if !t.OnBaseline {
+		all := slices.Clone(o.Stalls)
 		o.Stalls = p.stallsWorthARepeat(t, o)
+		o.FurtherStalls = slices.DeleteFunc(all, func(stall failure.Finding) bool { return hasName(o.Stalls, stall.Name) })
 		p.chooseExamples(t, o)
 		o.Situations = slices.DeleteFunc(o.Situations, func(sum uint32) bool { return p.situations[sum] })
 	}

@@ -33,6 +33,7 @@ type stalledRun struct {
 	isCleanElsewhere bool
 	// staysUndecided says that its repeat alone has not decided it either.
 	staysUndecided bool
+	foundAlone     []failure.Finding // the stalls of its repeats
 
 	whyUndecided       string // why its repeat in this hunt has not decided it; "" if it had none
 	wasTriedOnBaseline bool   // in this hunt
@@ -124,6 +125,7 @@ func (m *memory) settle(stalled *stalledRun, repeat *Outcome) (spare []string) {
 // stallsAgain notes that the run has stalled on an idle machine too.
 func (r *stalledRun) stallsAgain(stalls []failure.Finding) {
 	r.staysUndecided = true
+	r.foundAlone = append(r.foundAlone, stalls...)
 	r.whyUndecided = "it was undecided alone too; stop other work on the machine, or use more cores"
 	for _, stall := range stalls {
 		if !hasName(r.found, stall.Name) {
@@ -186,9 +188,9 @@ func (p *Plan) listedStall(run *stalledRun, stall failure.Finding) huntreport.Fi
 // a run of that part has stalled alone too, as a busy machine may explain both.
 func (p *Plan) whyStallIsOld(run *stalledRun, stall *failure.Finding) (why string) {
 	isSame := func(found failure.Finding) bool { return observe.IsSameStall(&found, stall) }
-	wasUndecidedAlone := slices.ContainsFunc(p.stalls, func(other *stalledRun) bool {
-		isLikeRun := other.task.Part == run.task.Part && other.seen.Build == run.seen.Build
-		return isLikeRun && other.staysUndecided && slices.ContainsFunc(other.found, isSame)
+	wasUndecidedAlone := run.staysUndecided || slices.ContainsFunc(p.stalls, func(other *stalledRun) bool {
+		hasSameServer := other.seen.Build == run.seen.Build && other.seen.Settings == run.seen.Settings
+		return hasSameServer && other.task.Part == run.task.Part && slices.ContainsFunc(other.foundAlone, isSame)
 	})
 	for _, e := range p.ofBaseline() {
 		if slices.ContainsFunc(e.Findings, isSame) {

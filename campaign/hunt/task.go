@@ -150,6 +150,9 @@ type Outcome struct {
 	// was made for.
 	Clean bool `json:"clean,omitempty"`
 
+	// FurtherStalls are those that get no repeat, as other runs have shown them too.
+	FurtherStalls []failure.Finding `json:"further_stalls,omitempty"`
+
 	// Situations are checksums of what the run has met. The journal has only the new ones.
 	Situations []uint32          `json:"situations,omitempty"`
 	Learned    *clusters.Learned `json:"learned,omitempty"`
