@@ -232,6 +232,13 @@ const (
 	ofProgram
 )
 
+func whyUnfinished(made *child.Result) string {
+	if made.Ending == child.Stopped {
+		return "the rehearsal was interrupted"
+	}
+	return fmt.Sprintf("the rehearsal did not come to its end: %v", made.Err)
+}
+
 // take adds a run to the report, and its clients' records to seen. The plan judges the settings.
 func (j *Job) take(made child.Result, seen *observation, of purpose) error {
 	r := j.Report.Rehearsal
@@ -240,7 +247,9 @@ func (j *Job) take(made child.Result, seen *observation, of purpose) error {
 	}
 	if made.Ending != child.Judged {
 		r.HasHarnessFailed = r.HasHarnessFailed || made.Ending == child.Lost
-		r.Gaps = append(r.Gaps, fmt.Sprintf("the rehearsal did not come to its end: %v", made.Err))
+		if gap := whyUnfinished(&made); !slices.Contains(r.Gaps, gap) {
+			r.Gaps = append(r.Gaps, gap)
+		}
 	}
 	if made.Folder == nil || made.Report == nil {
 		return nil

@@ -2,6 +2,7 @@ package runner
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 )
@@ -29,7 +30,7 @@ func (s *shell) finish(interrupted bool) {
 	go func() {
 		var errs []error
 		waitFor(&s.starting, startGrace)
-		if err := s.healAll(healBudget, blame); err != nil {
+		if err := s.healAll(healBudget, blame); err != nil && !s.mayLeaveUnhealed(err, interrupted) {
 			errs = append(errs, fmt.Errorf("healing all faults at the end: %w", err))
 		}
 		began, closeBudget := time.Now(), closeBudget
@@ -92,6 +93,13 @@ func (s *shell) finish(interrupted bool) {
 	s.flush()
 }
 
+// mayLeaveUnhealed reports whether healing has only lacked the time that an interrupt leaves, on
+// nodes that are removed next anyway. A JVM needs longer than that to stop or to start.
+func (s *shell) mayLeaveUnhealed(err error, interrupted bool) bool {
+	isLate := errors.Is(err, errNoAnswer) || errors.Is(err, context.DeadlineExceeded)
+	return isLate && interrupted && s.o.Run.Attached == nil
+}
+
 // recordUnfinished writes the line of each fault that a loop which was given up has not recorded.
 func (s *shell) recordUnfinished() {
 	for _, f := range s.o.Loop.Status().Active {
@@ -120,6 +128,8 @@ func (s *shell) takeRest() {
 	}
 }
 
+var errNoAnswer = errors.New("no answer")
+
 // bounded calls fn with a context of that length, and leaves it to itself when it does not heed that.
 func bounded(d time.Duration, fn func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(context.Background(), d)
@@ -132,6 +142,6 @@ func bounded(d time.Duration, fn func(context.Context) error) error {
 	case err := <-done:
 		return err
 	case <-guard.C:
-		return fmt.Errorf("no answer after %v", (d + overrun).Round(time.Millisecond))
+		return fmt.Errorf("%w after %v", errNoAnswer, (d + overrun).Round(time.Millisecond))
 	}
 }

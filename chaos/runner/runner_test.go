@@ -370,6 +370,26 @@ func TestInterruptHealsClosesAndLeavesInSevenSeconds(t *testing.T) {
 	})
 }
 
+func TestOnlyAnAttachedClusterMustBeHealedAfterAnInterrupt(t *testing.T) {
+	for _, attached := range []*history.Attached{nil, {}} {
+		synctest.Test(t, func(t *testing.T) {
+			var reason string
+			h := newHarness(untilEnd(&reason))
+			h.o.Run.Attached = attached
+			h.cluster.healAll = func(context.Context) error {
+				time.Sleep(time.Minute)
+				return nil
+			}
+			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+			defer cancel()
+			if err := h.run(ctx); (err != nil) != (attached != nil) {
+				t.Errorf("attached: %t; the error is %v", attached != nil, err)
+			}
+			time.Sleep(time.Minute) // the healing ends within the test
+		})
+	}
+}
+
 // Nodes take their time to end, and removing their files heeds no context.
 func TestAnInterruptedRunWaitsForANodeThatIsSlowToEnd(t *testing.T) {
 	for slow, want := range map[time.Duration]string{4 * time.Second: "", 5500 * time.Millisecond: "", 20 * time.Second: "closing the cluster: no answer"} {
