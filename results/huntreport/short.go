@@ -68,6 +68,9 @@ func (r *Result) headline() string {
 		}
 	}
 	text := "Soak found " + noNewFailure + "."
+	if r.Baseline != "" && r.Verdict != listing.Holds {
+		text = "Soak found no failure that is new against " + r.Baseline + "."
+	}
 	isDecided := func(f Failure) bool { return f.Section() != SectionUndecided }
 	if slices.ContainsFunc(r.Failures, isDecided) {
 		text = narrate.Shares("failure", shares...)

@@ -208,11 +208,15 @@ func (n Narrator) searchedOnly(s *Summary, r *checkers.Report) {
 	switch r.Outcome {
 	case checkers.Holds:
 		s.Headline = n.searchedWhat()
+		s.Add(Main, "clients", "Soak saw no response that harms clients.")
+		s.Add(Main, "what to do", "This run has found nothing to fix.")
 	case checkers.Violated:
 		s.Headline = n.harms()
 		if failures := r.Failures(); len(failures) > 0 {
 			s.Add(Main, "worst", failures[0].Worst.Sentence)
+			s.Add(Main, "clients", harmSentences[failures[0].Rank])
 			s.Add(Main, "known", Known(failures[0].Worst.Violation))
+			s.Add(Limit, "what to do", n.adviceOn(r, &failures[0]))
 		}
 		s.Add(Main, "tested", n.searchedWhat())
 		if n.Run.HarnessError == "" { // which has a row of its own

@@ -255,7 +255,7 @@ func (n Narrator) inconclusive(s *Summary, r *checkers.Report) {
 	if more := len(missing) - gapsShown; more > 0 {
 		missing = append(missing[:gapsShown], "and "+words.Count(int64(more))+" more")
 	}
-	s.Add(Main, "clients", "Soak can show no harm to them, but this run is no proof that the cluster is safe.")
+	s.Add(Main, "clients", "Soak saw no harm to clients, but this run is no proof that the cluster is safe.")
 	s.Add(Caveat, "also missing", strings.Join(missing, "; "))
 	s.Add(Limit, "what to do", strings.Join(n.Advice(r), "; "))
 	s.Add(Main, "tested", n.tested(r))

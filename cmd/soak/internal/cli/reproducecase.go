@@ -125,7 +125,7 @@ func (e *env) openCase(folder *results.Folder, f *caseFlags) (*reproduce.Case, e
 	if failure == nil {
 		hint := "soak list shows the runs and their verdicts"
 		if words := again.Words(e.program(), run, folder.Path(), false); words != nil {
-			hint = shell.Command(words...) + " runs it again"
+			hint = shell.Command(words...) + " runs it again as it was"
 		}
 		return nil, usage(folder.Path()+" has no failure to look for", hint)
 	}

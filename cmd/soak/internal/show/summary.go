@@ -167,7 +167,7 @@ func moveAbove(s Style, all []*fitting, excess int) []*fitting {
 		if f.Label != "" && !slices.Contains(labels, f.Label) {
 			labels = append(labels, f.Label)
 		}
-		note.Text = fmt.Sprintf("This screen has no room for %s: %s.", Plural(int64(i+1), "more line"), english.Some(labels, labelsNamed))
+		note.Text = fmt.Sprintf("Scroll up for %s: %s.", Plural(int64(i+1), "more line"), english.Some(labels, labelsNamed))
 		if excess+note.rows(s) <= 0 {
 			break
 		}

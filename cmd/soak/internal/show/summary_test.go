@@ -137,7 +137,7 @@ func TestCaveatsWithoutRoomStandWholeAboveTheSummary(t *testing.T) {
 	lines := show.Summary(show.Style{Columns: 80}, sum, show.Ending{Folder: "results/run"})
 	screen := lines[slices.Index(lines, "HOLDS  It held."):]
 	flat := func(lines []string) string { return strings.Join(strings.Fields(strings.Join(lines, " ")), " ") }
-	for _, want := range []string{text("unsafe"), "Correct the setting.", "no room for 4 more lines"} {
+	for _, want := range []string{text("unsafe"), "Correct the setting.", "Scroll up for 4 more lines"} {
 		if !strings.Contains(flat(screen), want) || rowsOnScreen(screen) > 22 {
 			t.Errorf("want %q in 22 rows:\n%s", want, strings.Join(screen, "\n"))
 		}

@@ -110,7 +110,7 @@ func closingRows(r *upgradereport.Report, dir string) (rows [][]string) {
 	if patch := shell.Quote(filepath.Join(dir, upgradereport.PatchFile)); r.PatchCommand != "" {
 		add("to fix", r.PatchCommand+" < "+patch)
 		if r.IsUpgrade() && r.Was == "" {
-			add("", "Keep a copy of the old file. With --to "+r.To+" --was COPY, the next page has these fixes in its procedure.")
+			add("", "Keep a copy of the old file. Rehearse with --to "+r.To+" --was COPY, so that the procedure includes these fixes.")
 		}
 	} else if r.Patch != "" {
 		add("to fix", patch+" shows what to change")
