@@ -209,7 +209,6 @@ func (n Narrator) searchedOnly(s *Summary, r *checkers.Report) {
 	case checkers.Holds:
 		s.Headline = n.searchedWhat()
 		s.Add(Main, "clients", "Soak saw no response that harms clients.")
-		s.Add(Main, "what to do", "This run has found nothing to fix.")
 	case checkers.Violated:
 		s.Headline = n.harms()
 		if failures := r.Failures(); len(failures) > 0 {
@@ -232,6 +231,7 @@ func (n Narrator) searchedOnly(s *Summary, r *checkers.Report) {
 	}
 	if r.Outcome == checkers.Holds {
 		s.Add(Limit, "never sent", r.NeverSent)
+		s.Add(Main, "what to do", adviceAfterHolds(s, r))
 	}
 	if len(r.Notes) > 0 {
 		s.Add(Detail, "note", r.Notes[len(r.Notes)-1]) // the search's come last
