@@ -89,3 +89,11 @@ func TestTheFilesOfAServerHoldSecrets(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+// Reading each name of such a value with all that follows it would take minutes.
+func TestASecretIsFoundBehindThousandsOfNames(t *testing.T) {
+	users := strings.Repeat("User:u;", 10_000)
+	if got := strings.TrimPrefix(HideInYAML(users+"password=hunter2"), users); got != "password="+Placeholder {
+		t.Errorf("got %.100q", got)
+	}
+}

@@ -18,17 +18,24 @@ const (
 var (
 	noSecret = regexp.MustCompile(`(?i)^(|true|false|none|yes|no|[|>][+-]?|(--|\{|\[|\(\?|\$\{).*|[^&;]*\{\{.*)$`)
 
-	// Each has the groups: what comes before the value, the name in that, and the value.
-	assignments = []*regexp.Regexp{
-		regexp.MustCompile(`(?i)([?&](` + name + `)=)([^\s"'&,\]}]+)`),
-		regexp.MustCompile(`(?im)^([ \t]*(` + name + `)(?::[ \t]+|[ \t]*=[ \t]*))([^\s"'#](?:[^\s,}]|,\S| +[^\s#])*)`),
-		regexp.MustCompile(`(?i)((` + name + `)(?:\\?["'])?[ \t]*[=:][ \t]*)` + value),
-		regexp.MustCompile(`(?i)((--` + name + `)["']?(?:,\s*|\s+- +| +))` + value),
+	assignments = []assignment{
+		newAssignment(`(?i)([?&](`+name+`)=)`, `([^\s"'&,\]}]+)`),
+		newAssignment(`(?im)^([ \t]*(`+name+`)(?::[ \t]+|[ \t]*=[ \t]*))`, `([^\s"'#](?:[^\s,}]|,\S| +[^\s#])*)`),
+		newAssignment(`(?i)((`+name+`)(?:\\?["'])?[ \t]*[=:][ \t]*)`, value),
+		newAssignment(`(?i)((--`+name+`)["']?(?:,\s*|\s+- +| +))`, value),
 	}
 	privateKey  = regexp.MustCompile(`(?s)-----BEGIN [A-Z ]*PRIVATE KEY-----.*?-----END [A-Z ]*PRIVATE KEY-----`)
 	variableUse = regexp.MustCompile(`\{\{ *\$?\.Set\.(\w+) *\}\}`)
 	blockHead   = regexp.MustCompile(`^( *)["']?([\w.-]+)["']?: +[|>][+-]?\s*$`)
 )
+
+// assignment is a way to give a name a value. Its groups are what comes before the value, the name
+// in that, and the value, which only whole has.
+type assignment struct{ head, whole *regexp.Regexp }
+
+func newAssignment(head, value string) assignment {
+	return assignment{regexp.MustCompile(head), regexp.MustCompile(head + value)}
+}
 
 // HideInYAML replaces the secrets of a file, and of the files and commands that it holds. Templates
 // and references stay. A variable of a profile is a secret too if a template uses it as one.
@@ -68,9 +75,18 @@ func hideInYAML(text string, isName func(string) bool) string {
 }
 
 // assignedIn finds the values that one form of assignment gives to the names of secrets.
-func assignedIn(text string, assignment *regexp.Regexp, isName func(string) bool) (found []span) {
+func assignedIn(text string, a assignment, isName func(string) bool) (found []span) {
 	for at := 0; ; {
-		m := assignment.FindStringSubmatchIndex(text[at:])
+		// Only a secret's value is read. A long one may hold thousands of names, each with the rest.
+		head := a.head.FindStringSubmatchIndex(text[at:])
+		if head == nil {
+			return found
+		}
+		if !isName(text[at+head[4] : at+head[5]]) {
+			at += head[5]
+			continue
+		}
+		m := a.whole.FindStringSubmatchIndex(text[at:])
 		if m == nil {
 			return found
 		}
