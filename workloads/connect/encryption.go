@@ -6,11 +6,13 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net"
 	"strings"
 	"sync"
 
 	"soak/internal/input/userfile"
+	"soak/internal/kafka/harmless"
 	"soak/workloads/connect/internal/stores"
 )
 
@@ -71,7 +73,8 @@ const maxStore = 16 << 20
 func storeOf(p map[string]string, location, inline string) (data []byte, from string, err error) {
 	if path := p[location]; path != "" {
 		data, err = userfile.ReadFile(path, maxStore)
-		if err != nil {
+		if failed, is := errors.AsType[*fs.PathError](err); is {
+			failed.Path = harmless.List(path) // a slip may have joined the password's line to it
 			p := &Problem{Msg: location + " cannot be read", Err: err, Hint: "a relative path counts from the working directory"}
 			if beyondASCII(path) {
 				p.Hint = latin

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
+	"soak/internal/kafka/harmless"
 	"soak/internal/text/nearest"
 	"soak/workloads/connect/internal/token"
 	"soak/workloads/connect/properties"
@@ -67,10 +68,20 @@ func refuse(p map[string]string, way string, keys ...string) error {
 	return nil
 }
 
+// quotedInErrors are plain lists, so anything else in them is a slip that may have a secret.
+var quotedInErrors = []string{
+	"bootstrap.servers", "metadata.broker.list", "security.protocol", "sasl.mechanism", "sasl.mechanisms", "ssl.enabled.protocols",
+}
+
 func readSettings(path string) (map[string]string, error) {
 	p, err := properties.Read(path, os.LookupEnv)
 	if err != nil {
 		return nil, &Problem{Msg: "reading the connection's settings", Err: err, Hint: "it is the file that Kafka's own tools take with --command-config"}
+	}
+	for _, key := range quotedInErrors {
+		if value, isSet := p[key]; isSet {
+			p[key] = harmless.List(value)
+		}
 	}
 	return p, nil
 }
@@ -129,6 +140,9 @@ func newSecurity(p map[string]string) (*security, error) {
 func checkNames(p map[string]string) error {
 	for _, key := range slices.Sorted(maps.Keys(p)) {
 		if meant := slip(key); meant != "" && p[meant] == "" && !slices.Contains(librdkafkaSettings, key) {
+			if !harmless.Name(key, p[key]) {
+				key = "a name near " + meant
+			}
 			return &Problem{Msg: key + " is no setting of Kafka's clients", Hint: "did you mean " + meant + "?"}
 		}
 	}

@@ -11,6 +11,9 @@ func TestSettingsThatSoakCannotFollowAreRefusedByName(t *testing.T) {
 	const ssl, login = "security.protocol=SSL\n", "security.protocol=SASL_PLAINTEXT\n"
 	for text, want := range map[string][2]string{
 		"security.protocol=SASL":                                              {`security.protocol is "SASL"`, "SASL_SSL"},
+		"security.protocol=SSL\\\nsasl.pasword=secret":                        {`security.protocol is "***"`, ""},
+		login + "sasl.mechanism=PLAIN # secret":                               {"the sasl.mechanism PLAIN #*** is not supported", ""},
+		ssl + "ssl.truststore.location=a.jks ssl.truststore.pasword=secret":   {"open a.jks ***", ""},
 		"security.protocl=SSL":                                                {"security.protocl is no setting", "did you mean security.protocol?"},
 		ssl + "ssl.ca.location=none.pem":                                      {"ssl.ca.location cannot be read", "working directory"},
 		ssl + "ssl.key.pem=secret":                                            {"ssl.key.pem comes without its certificate", "ssl.certificate.location"},

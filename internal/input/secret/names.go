@@ -3,6 +3,8 @@ package secret
 import (
 	"regexp"
 	"strings"
+
+	"soak/internal/text/nearest"
 )
 
 // stems are in the names of secrets, wherever they stand.
@@ -93,4 +95,22 @@ func (f finder) behind(name, text string, from, to int) []span {
 	}
 	from += len(scheme.FindString(text[from:to]))
 	return f.at(text, from, to, "")
+}
+
+var runsOn = regexp.MustCompile(`(?i)[a-z]\.(pass?w[a-z]?rd|passphrase|secret|(keystore|master|secret)\.key)([^.s_-]|s[^./\\])|jaas\.config[^.]`)
+
+// RunsOn reports whether a text has a secret's name and goes on behind it. That is what a lost
+// separator or line end leaves, as in "ssl.key.passwordhunter2".
+func RunsOn(text string) bool { return runsOn.MatchString(text) }
+
+// Resembles reports whether a name has a misspelt word for a secret, as "db.pasword" has.
+func Resembles(name string) bool {
+	const lettersPerEdit = 3
+	for _, word := range alphanumerics.FindAllString(strings.ToLower(name), -1) {
+		near := nearest.Within(word, []string{"password", "passphrase", "secret"}, min(2, len(word)/lettersPerEdit))
+		if near != "" && !about.MatchString(name) && !besideSecret.MatchString(name) {
+			return true
+		}
+	}
+	return false
 }

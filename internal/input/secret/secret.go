@@ -1,6 +1,7 @@
 // Package secret finds passwords by their names and places, so that run folders can be shared. A
 // Set remembers those of a command, and then also finds them where they stand alone. It is the only
-// detector, and a heuristic: no other package lists names or forms of secrets.
+// detector, and a heuristic: no other package lists names or forms of secrets. For Kafka's
+// settings, package harmless adds an allow-list.
 //
 //	s := secret.Find(os.Args, os.Environ())
 //	fmt.Println(s.Hide(line))

@@ -1,8 +1,10 @@
 package yamlfile
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -70,6 +72,9 @@ func hasOwnTag(n *yaml.Node) bool {
 	return isTagged && !slices.Contains([]string{"!!str", "!!int", "!!float", "!!bool", "!!null", "!!seq", "!!map"}, n.Tag)
 }
 
+// plainKey matches a key that an error may quote. A lost colon can put a password into any other.
+var plainKey = regexp.MustCompile(`^([a-z0-9_.<-]+|[A-Z0-9_]+|[A-Za-z]+)$`)
+
 // mapping checks the keys of a mapping, and puts the fields of merge keys (<<) behind its own.
 func (r *resolver) mapping(m *yaml.Node) {
 	var content, bases []*yaml.Node
@@ -84,7 +89,7 @@ func (r *resolver) mapping(m *yaml.Node) {
 		case m.Style == yaml.FlowStyle && value.Tag == "!!null" && strings.Contains(key.Value, ":"):
 			r.failAt(key, "write {name: value}", "a space must follow the colon")
 		case twice && !r.repeats:
-			r.failAt(key, "", fmt.Sprintf("mapping key %q already defined at line %d", key.Value, first))
+			r.failAt(key, "", fmt.Sprintf("mapping key %q already defined at line %d", cmp.Or(plainKey.FindString(key.Value), "***"), first))
 		}
 		lines[key.Value] = key.Line
 		switch {

@@ -3,6 +3,7 @@ package nearest
 
 import (
 	"strings"
+	"unicode/utf8"
 
 	"github.com/agnivade/levenshtein"
 )
@@ -24,7 +25,11 @@ func Word(word string, known []string) string {
 
 // Within finds the known word with the least edit distance, if that is at most so many edits.
 func Within(word string, known []string, edits int) (best string) {
+	letters := utf8.RuneCountInString(word)
 	for _, k := range known {
+		if n := utf8.RuneCountInString(k); n > letters+edits || n < letters-edits {
+			continue // the distance takes far longer to find
+		}
 		if d := levenshtein.ComputeDistance(word, k); d <= edits {
 			best, edits = k, d-1
 		}

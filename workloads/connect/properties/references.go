@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"soak/internal/kafka/harmless"
 )
 
 // reference is how Kafka's configuration providers are written: ${env:NAME}, ${file:PATH:KEY} and
@@ -70,7 +72,7 @@ func kindOf(p map[string]string, name string) (string, error) {
 	if kind, known := providerClasses[class[strings.LastIndexByte(class, '.')+1:]]; known {
 		return kind, nil
 	}
-	return "", fmt.Errorf("the configuration provider %s is not supported; use ${env:NAME}, ${file:PATH:KEY} or ${directory:PATH:FILE}", class)
+	return "", fmt.Errorf("the configuration provider %s is not supported; use ${env:NAME}, ${file:PATH:KEY} or ${directory:PATH:FILE}", harmless.List(class))
 }
 
 // provide finds one secret.
