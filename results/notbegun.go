@@ -21,10 +21,16 @@ func WriteNotBegun(dir, page, sentence string) error {
 		page:        fmt.Appendf(nil, notBegunPage, html.EscapeString(sentence)),
 	}
 	for name, text := range files {
-		// The file is written in place, so that the old verdict goes even on a full disk.
-		err = errors.Join(err, os.WriteFile(filepath.Join(dir, name), text, 0o644))
+		err = errors.Join(err, Overwrite(filepath.Join(dir, name), text))
 	}
 	return err
+}
+
+// Overwrite replaces a file that has an outdated verdict. It removes that first, so that it goes
+// even on a full disk, and makes room for the new text.
+func Overwrite(path string, text []byte) error {
+	_ = os.Remove(path) // there may be none, and writing reports any other cause
+	return os.WriteFile(path, text, 0o644)
 }
 
 const notBegunPage = `<!doctype html>

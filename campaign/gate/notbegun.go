@@ -3,6 +3,7 @@ package gate
 import (
 	"encoding/json"
 	"errors"
+	"os"
 	"path/filepath"
 	"slices"
 	"time"
@@ -20,8 +21,12 @@ func MarkNotBegun(parent string, exit int, why string) error {
 	}
 	now := time.Now()
 	dir, err := MakeFolder(parent, "not-begun", now)
-	if err != nil {
-		return err
+	if err != nil { // as on a full disk, where removing still works
+		latest := filepath.Join(parent, foldersDir, results.Latest)
+		if _, notLink := os.Readlink(latest); notLink != nil {
+			return err
+		}
+		return os.Remove(latest)
 	}
 	sentence := "this gate did not begin: " + why
 	text, err := json.MarshalIndent(&Result{

@@ -142,5 +142,8 @@ func withdrawVerdict(dir, sentence string) error {
 	if text, err = json.MarshalIndent(keys, "", "  "); err != nil {
 		return err
 	}
-	return history.WriteFileAtomic(path, text)
+	if err := history.WriteFileAtomic(path, text); err != nil { // a full disk has no room for both
+		return os.Rename(path, path+".withdrawn")
+	}
+	return nil
 }

@@ -54,6 +54,7 @@ type env struct {
 	exit   int      // of the command, where it gives no error
 	broken error    // the first error of writing to stdout
 
+	hasBegun       bool     // the command line has been accepted
 	isChild        bool     // a gate or a campaign has started this process for one run
 	saidOfSettings []string // the lines that sayOfSetup has printed
 
@@ -127,7 +128,10 @@ func Main(args []string, stdout, stderr io.Writer, getenv func(string) string) i
 	root := e.commands()
 	e.words = commandFirst(root, args[min(1, len(args)):])
 	root.SetArgs(e.words)
-	err := root.Execute()
+	command, err := root.ExecuteC()
+	if err != nil && !e.hasBegun {
+		e.withdrawUnparsedOnError(command)
+	}
 	if err != nil {
 		defer e.withdrawVerdict(err)
 	} else if e.stop != nil && e.stop.asked() {

@@ -32,6 +32,7 @@ func (e *env) command(use, short, long string, least, most int, run func(fs *pfl
 		return nil
 	}
 	c.RunE = func(*cobra.Command, []string) (err error) {
+		e.hasBegun = true
 		e.exit, err = run(c.Flags())
 		return err
 	}

@@ -157,7 +157,9 @@ func (e *env) hunt(f *huntFlags) (int, error) {
 	result, err := run(o)
 	view.Close()
 	if result != nil {
-		e.markNotBegun = nil
+		if !results.DiskFull(err) { // else the page may still be that of the hunt before
+			e.markNotBegun = nil
+		}
 		// Without this file, only a refused hunt whose profile cannot be read misses its folder.
 		_ = os.WriteFile(filepath.Join(o.Dir, originFile), []byte(originText(f.Profile, o.Dir)), 0o644)
 	}
@@ -166,6 +168,7 @@ func (e *env) hunt(f *huntFlags) (int, error) {
 	}
 	code := e.stop.or(shardExit(o.Shard, e.concludeHunt(result, o.Dir, f.known)))
 	if err != nil {
+		e.withdrawVerdict(err)
 		failed, _, _ := explain(err)
 		code = stronger(code, e.fail(exitcode.Wrap(failed, "the hunt stopped early", err, "")))
 	}

@@ -22,6 +22,7 @@ func mergeCommand(e *env) *cobra.Command {
 		"Join what soak gate, campaign or hunt has left with --shard, and decide as for the whole.\n"+
 			"A missing or unfinished shard makes the verdict inconclusive. Shards of different builds, files or flags are refused.",
 		1, -1, func(fs *pflag.FlagSet) (int, error) {
+			e.withdrawAnyMergedOnError()
 			if err := exclusive(fs, "json", "quiet"); err != nil {
 				return 0, err
 			}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -52,6 +53,7 @@ func (e *env) withdrawHuntOnError(fs *pflag.FlagSet) {
 // withdrawMergedOnError arranges that a merge that ends with an error withdraws the earlier verdict
 // which it would have replaced. The first shard tells which one that is. A campaign stores none.
 func (e *env) withdrawMergedOnError(first shard.Stored) {
+	e.markNotBegun = nil
 	switch first.Kind {
 	case shard.Gate:
 		e.withdrawGateOnError()
@@ -66,6 +68,19 @@ func (e *env) withdrawMergedOnError(first shard.Stored) {
 		if mergeMayWrite {
 			e.markNotBegun = func(_ int, why string) error { return markHuntNotBegun(dir, why) }
 		}
+	}
+}
+
+// withdrawAnyMergedOnError is for a merge that has not read a shard yet. It may have been meant to
+// replace the latest gate, or any hunt that a merge has made.
+func (e *env) withdrawAnyMergedOnError() {
+	e.markNotBegun = func(exit int, why string) (err error) {
+		for _, h := range huntreport.List(e.out) {
+			if shard.CheckTarget(h.Dir) == nil && !localfile.IsRegular(filepath.Join(h.Dir, campaign.JournalFile)) {
+				err = errors.Join(err, markHuntNotBegun(h.Dir, why))
+			}
+		}
+		return errors.Join(err, gate.MarkNotBegun(e.out, exit, why))
 	}
 }
 
