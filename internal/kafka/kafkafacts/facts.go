@@ -97,7 +97,7 @@ func (r *Release) add(kind string, fields []string) {
 
 // Find looks up the minor release of a version that a user has named.
 func Find(version string) (*Release, error) {
-	if err := kafkarelease.Check(version); err != nil {
+	if err := kafkarelease.CheckApache(version); err != nil {
 		return nil, err
 	}
 	if r := Of(version); r != nil {

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"soak/history/kafkabugs"
+	"soak/internal/text/hinted"
 )
 
 var (
@@ -51,4 +52,22 @@ func ofConfluent(version string) string {
 		return release
 	}
 	return ""
+}
+
+// CheckApache is Check for a version that must be one of Apache Kafka. It refuses a vendor's
+// number.
+func CheckApache(version string) error {
+	if err := Check(version); err != nil {
+		return err
+	}
+	newest := NewestPatches()[len(NewestPatches())-1]
+	major := func(v string) string { first, _, _ := strings.Cut(v, "."); return first + ".0.0" }
+	if Compare(major(version), major(newest)) <= 0 {
+		return nil
+	}
+	hint := "the newest that it knows is " + newest
+	if own := ofConfluent(version); own != "" && Compare(own, newest) <= 0 {
+		hint = "Confluent Platform " + Minor(version) + " has Kafka " + Minor(own) + ", so give " + own
+	}
+	return &hinted.Problem{Msg: "Soak does not know the settings of Kafka " + version + ", nor its bugs", Hint: hint}
 }

@@ -16,7 +16,7 @@ func (e *env) listKafkaBugs(release string, names []string) (int, error) {
 	if len(names) > 0 {
 		return 0, usage("--release lists all bugs of a release, and takes no NAME", "leave out one of them")
 	}
-	if err := kafkarelease.Check(release); err != nil {
+	if err := kafkarelease.CheckApache(release); err != nil {
 		return 0, exitcode.Wrap(exitUsage, "--release", err, hinted.Hint(err))
 	}
 	entries := []entry{{row: []string{"BUG", "HARM", "FIXED IN", "WHAT HAPPENS"}}}
