@@ -58,6 +58,18 @@ var aliases = map[string]string{
 	"max.in.flight": "max.in.flight.requests.per.connection", "fetch.message.max.bytes": "max.partition.fetch.bytes",
 }
 
+// notTaken matches the libraries' other properties that change what a client sends or receives.
+var notTaken = map[Role]*regexp.Regexp{
+	Producer: regexp.MustCompile(notTakenOfBoth + `|^(partitioner\b|compression\.|queue\.buffering\.|batch\.|sticky\.|delivery\.report\.|enable\.gapless\.)`),
+	Consumer: regexp.MustCompile(notTakenOfBoth + `|^(auto\.offset\.reset$|enable\.(auto\.offset\.store|partition\.eof)$|allow\.auto\.create\.|` +
+		`check\.crcs$|client\.rack$|queued\.|group\.remote\.|partition\.assignment\.|listener\.(ack|type|concurrency))`),
+}
+
+const notTakenOfBoth = `^(api\.version\.|broker\.version\.|socket\.|topic\.metadata\.|metadata\.max\.idle\.|interceptor\.classes$)`
+
+// Knows reports whether a property is one of this role that the workload does not take.
+func (r Role) Knows(name string) bool { return notTaken[r].MatchString(name) }
+
 const (
 	assignorsKey    = "partition.assignment.strategy"
 	assignorPackage = "org.apache.kafka.clients.consumer."
@@ -101,6 +113,8 @@ func (r Role) Take(written map[string]string) (properties map[string]string, lef
 	for _, name := range slices.Sorted(maps.Keys(written)) {
 		key, value := r.javaName(name), strings.ToLower(written[name])
 		switch {
+		case name == "auto.offset.reset" && slices.Contains([]string{"earliest", "smallest", "beginning"}, value):
+			continue // the workload's consumers begin there
 		case key == "":
 			leftOut = append(leftOut, name)
 			continue
