@@ -11,12 +11,12 @@ import (
 
 	"github.com/dustin/go-humanize"
 
+	"soak/history"
 	"soak/internal/kafka/clientlib"
 	"soak/internal/kafka/kafkarelease"
 	"soak/internal/text/english"
 	"soak/internal/text/hinted"
 	"soak/results/upgradereport"
-	"soak/workloads/connect/properties"
 	"soak/workloads/userclients"
 )
 
@@ -45,11 +45,18 @@ func (j *Job) readClients() (err error) {
 	return err
 }
 
-// notOfTraffic matches the properties that say where and as whom a client connects, or how it
-// encodes records. Nobody expects a rehearsal to take them.
-var notOfTraffic = regexp.MustCompile(`^(bootstrap\.|security\.|ssl\.|sasl\.|client\.id|group\.id|config\.providers|schema\.)|serializer$`)
+// notOfTraffic matches the properties that say where and as whom a client connects, how it encodes
+// records, and what it reports. Nobody expects a rehearsal to take them.
+var notOfTraffic = regexp.MustCompile(`^(bootstrap|brokers?$|security|ssl|sasl|jaas|client\.(id|dns)|(group|application)\.id|config\.providers|schema|` +
+	`basic\.auth|bearer|auto\.register|use\.latest|specific\.avro|spring\.(json|deserializer)|(key|value)\.|template\.|topics?$|connector$|` +
+	`metadata\.broker|metrics?\.|enable\.(metrics|ssl)|statistics\.|log\.|debug$|(send|receive)\.buffer|socket\.(keepalive|send|receive))|serializer$`)
 
 var notInName = regexp.MustCompile(`[^\w.-]`)
+
+var clientHints = map[userclients.Role]string{
+	userclients.Producer: "give one producer's properties, as acks=all or spring.kafka.producer.acks=all; leave the flag out for the defaults",
+	userclients.Consumer: "give one consumer's properties, as max.poll.records=500 or consumer.max.poll.records=500; leave the flag out for the defaults",
+}
 
 // readRole gives a role without a file one client with its library's defaults.
 func (j *Job) readRole(role userclients.Role, paths []string) (clients []userclients.Client, err error) {
@@ -62,7 +69,7 @@ func (j *Job) readRole(role userclients.Role, paths []string) (clients []usercli
 	for i, path := range paths {
 		c, err := j.readClient(role, path)
 		if err != nil {
-			return nil, &hinted.Problem{Msg: "--" + string(role) + " " + path, Err: err, Hint: "give the properties of a Java or librdkafka " + string(role)}
+			return nil, &hinted.Problem{Msg: "--" + string(role) + " " + path, Err: err, Hint: clientHints[role]}
 		}
 		if c.Name == "" || slices.ContainsFunc(clients, func(other userclients.Client) bool { return other.Name == c.Name }) {
 			c.Name += "-" + strconv.Itoa(i+1)
@@ -73,11 +80,7 @@ func (j *Job) readRole(role userclients.Role, paths []string) (clients []usercli
 }
 
 func (j *Job) readClient(role userclients.Role, path string) (c userclients.Client, err error) {
-	text, err := properties.ReadFile(path)
-	if err != nil {
-		return c, err
-	}
-	written, err := properties.Parse(text)
+	written, err := role.Read(path)
 	if err != nil {
 		return c, err
 	}
@@ -88,8 +91,15 @@ func (j *Job) readClient(role userclients.Role, path string) (c userclients.Clie
 	if taken["group.protocol"] == "consumer" && kafkarelease.Before(j.From, 4, 0) {
 		return c, &hinted.Problem{Msg: "group.protocol=consumer needs Kafka 4, and the cluster has " + j.From}
 	}
-	if leftOut = slices.DeleteFunc(leftOut, notOfTraffic.MatchString); len(leftOut) > 0 {
+	leftOut = slices.DeleteFunc(leftOut, notOfTraffic.MatchString)
+	if len(taken) == 0 && written["auto.offset.reset"] == "" && !slices.ContainsFunc(leftOut, role.Knows) {
+		return c, &hinted.Problem{Msg: "it has no property for a " + string(role) + "'s traffic that Soak knows"}
+	}
+	if len(leftOut) > 0 {
 		j.Report.Untested = append(j.Report.Untested, english.Some(leftOut, 4)+" of "+filepath.Base(path))
+	}
+	for _, key := range leftOut {
+		j.dropped = append(j.dropped, history.Gap{Name: "unrehearsed:" + key, What: "the rehearsal's clients do not take " + key + " of " + filepath.Base(path)})
 	}
 	name := notInName.ReplaceAllString(strings.TrimSuffix(filepath.Base(path), filepath.Ext(path)), "-")
 	return userclients.Client{Name: name[:min(len(name), 24)], Properties: taken}, nil
@@ -113,15 +123,14 @@ func (j *Job) findLibraries(ctx context.Context) error {
 	return nil
 }
 
-// warnOfWeakAcks says before the rehearsal what it would only find out after minutes.
-func (j *Job) warnOfWeakAcks() {
+// decideOnWeakAcks says in the plan what a rehearsal would find out after minutes, or miss by luck.
+func (j *Job) decideOnWeakAcks() {
 	if slices.ContainsFunc(j.Limits, upgradereport.Limit.IsOfLosses) {
 		return
 	}
 	for _, c := range j.clients.Producers {
 		if acks := c.Properties["acks"]; acks == "0" || acks == "1" {
-			j.Report.Demands.Before = append(j.Report.Demands.Before, fmt.Sprintf(
-				"The producer %s has acks=%s, so any restart can lose its records, also today. Set acks=all, or rehearse with --limit 'lost<1%%'.", c.Name, acks))
+			j.Report.WeakProducers = append(j.Report.WeakProducers, upgradereport.WeakProducer{Name: c.Name, Acks: acks})
 		}
 	}
 }

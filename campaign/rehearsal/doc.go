@@ -10,6 +10,7 @@
 // checkers judge the runs, and package upgradereport gives the verdict.
 //
 //	plan.go      the user's files, the choice of a release, and the findings
+//	patch.go     the correction of those files
 //	live.go      the settings of a running cluster
 //	clients.go   the user's producers and consumers
 //	rehearse.go  the runs, and what the checkers have found

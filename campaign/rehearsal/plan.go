@@ -1,15 +1,11 @@
 package rehearsal
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
-	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -25,6 +21,7 @@ import (
 	"soak/results/upgradereport"
 	"soak/run/launch"
 	"soak/servers/inspect"
+	"soak/servers/profiles"
 	"soak/servers/upgrade"
 	"soak/workloads/connect/properties"
 	"soak/workloads/userclients"
@@ -53,9 +50,13 @@ type Job struct {
 	Request
 	Report *upgradereport.Report
 
-	cluster *upgrade.Cluster
-	clients userclients.Settings
-	tempDir string // has the files of settings that Soak has made
+	files, oldFiles *profiles.Files // of Config and Was
+	cluster         *upgrade.Cluster
+	correction      correction
+	clients         userclients.Settings
+	dropped         []history.Gap // the clients' properties that a rehearsal does not take
+	tempDir         string        // has the files of settings that Soak has made
+	copies          int           // how many of them are copies
 }
 
 // Close removes the job's temporary files.
@@ -78,7 +79,8 @@ func (j *Job) plan(ctx context.Context) error {
 	if err := errors.Join(j.takeLive(), j.checkReleases()); err != nil {
 		return err
 	}
-	files, err := launch.InspectFiles(j.Config, "")
+	j.files = &profiles.Files{List: j.Config}
+	files, err := launch.InspectFiles(j.files, "")
 	if err != nil {
 		return err
 	}
@@ -90,21 +92,34 @@ func (j *Job) plan(ctx context.Context) error {
 		return err
 	}
 	j.chooseRelease()
-	j.warnOfWeakAcks()
-	findings, err := j.findingsOf(j.Config)
+	j.decideOnWeakAcks()
+	all, err := j.findingsOf(j.files)
 	if err != nil {
 		return err
 	}
-	if j.Was != "" {
-		if findings, err = j.withoutOld(findings); err != nil {
-			return err
-		}
+	counted, old, err := j.splitOffOld(all)
+	if err != nil {
+		return err
 	}
-	j.Report.Findings = j.withoutAccepted(upgrade.Sorted(append(findings, j.askKafka(ctx)...)))
+	counted = j.withoutAccepted(counted)
+	refused := j.withoutAccepted(j.correct(ctx, all, counted))
+	j.report(upgrade.Sorted(slices.Concat(counted, refused, old)))
 	for _, gap := range inspect.GapsOfFiles(files.Rules) {
 		j.addGap(gap)
 	}
-	return cmp.Or(ctx.Err(), j.makePatch(files))
+	return ctx.Err()
+}
+
+// report lists the findings and the patch, and marks what that leaves to the user.
+func (j *Job) report(findings []upgrade.Finding) {
+	remaining := j.correction.remaining
+	for i, f := range findings {
+		remains := slices.ContainsFunc(remaining, func(r upgrade.Finding) bool { return r.Action == f.Action && r.Key() == f.Key() })
+		if remains {
+			findings[i].Set, findings[i].Remove, findings[i].ByHand = nil, "", f.Action == upgrade.Fix
+		}
+	}
+	j.Report.Findings, j.Report.Patch, j.Report.PatchCommand = findings, j.correction.diff, j.correction.command
 }
 
 func (j *Job) checkReleases() error {
@@ -155,59 +170,68 @@ func (j *Job) chooseRelease() {
 	}
 }
 
-// findingsOf judges files of settings by the rules of `soak inspect`, and by the new release.
-func (j *Job) findingsOf(config string) ([]upgrade.Finding, error) {
-	files, err := launch.InspectFiles(config, j.Report.To)
+// findingsOf judges each node by the rules of `soak inspect`, and by the new release.
+func (j *Job) findingsOf(settings *profiles.Files) ([]upgrade.Finding, error) {
+	files, err := launch.InspectFiles(settings, j.Report.To)
 	if err != nil {
 		return nil, err
 	}
 	cluster := *j.cluster
 	cluster.Nodes = launch.ClusterOf(files.Written).Nodes
-	findings := cluster.Findings(j.From, j.Report.To)
+	findings := cluster.OfEachNode(j.From, j.Report.To)
 	for _, u := range files.Unsafe {
 		// The inspection does not know the old release, so the plan's own findings of these kinds count.
 		if u.Kind != upgrade.KindRemoved && u.Kind != upgrade.KindRefused {
-			findings = append(findings, upgrade.OfUnsafe(u))
+			findings = append(findings, cluster.OfUnsafe(u)...)
 		}
 	}
 	return findings, nil
 }
 
-// withoutOld notes what the change is. If the release stays, what was wrong before does not count
-// against the change.
-func (j *Job) withoutOld(findings []upgrade.Finding) ([]upgrade.Finding, error) {
-	files, err := launch.InspectFiles(j.Was, "")
-	if err != nil {
-		return nil, err
+// splitOffOld notes what the change is. If the release stays, what was wrong with a node before
+// does not count against the change.
+func (j *Job) splitOffOld(all []upgrade.Finding) (counted, old []upgrade.Finding, err error) {
+	if j.Was == "" {
+		return slices.Clone(all), nil, nil
 	}
 	if j.Was == j.Config {
-		return nil, &hinted.Problem{Msg: "--was names the same file as --config", Hint: "give the file as it was before the change"}
+		return nil, nil, &hinted.Problem{Msg: "--was names the same file as --config", Hint: "give the file as it was before the change"}
 	}
-	j.Report.Changes = j.cluster.ChangesSince(launch.ClusterOf(files.Written))
-	j.Report.Untested = append(j.Report.Untested, "changes of secrets")
-	old, err := j.findingsOf(j.Was)
-	for i, f := range findings {
-		wasThere := slices.ContainsFunc(old, func(o upgrade.Finding) bool { return o.Setting == f.Setting && o.Harm == f.Harm })
-		if wasThere && !j.Report.IsUpgrade() && !j.changes(f.Key()) {
-			findings[i] = upgrade.Finding{Action: upgrade.Know, UnsafeSetting: f.UnsafeSetting}
-			findings[i].Harm += ", as before"
+	j.oldFiles = &profiles.Files{List: j.Was}
+	files, err := launch.InspectFiles(j.oldFiles, "")
+	if err != nil && j.oldFiles.Texts != nil { // the change may be the repair
+		j.oldFiles.MayBeBroken = true
+		files, err = launch.InspectFiles(j.oldFiles, "")
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	comparison := j.cluster.Compare(launch.ClusterOf(files.Written))
+	j.Report.Changes = comparison.Changes()
+	before, err := j.findingsOf(j.oldFiles)
+	for _, f := range all {
+		if j.Report.IsUpgrade() || !comparison.WasThere(f, before) {
+			counted = append(counted, f)
+			continue
 		}
+		f.Harm += ", as before"
+		old = append(old, upgrade.Finding{Action: upgrade.Know, UnsafeSetting: f.UnsafeSetting})
 	}
-	return findings, err
+	return counted, old, err
 }
 
 func (j *Job) changes(key string) bool {
 	return slices.ContainsFunc(j.Report.Changes, func(c upgrade.Change) bool { return c.Key == key })
 }
 
-// askKafka has both releases validate the files, side by side. The old one must start with them for
-// the way back. Where that cannot be done, the plan has a gap.
-func (j *Job) askKafka(ctx context.Context) (findings []upgrade.Finding) {
+// askKafka has both releases validate the settings before and after their correction, side by side.
+// The old one must start with them for the way back. Where that cannot be done, the plan has a gap.
+func (j *Job) askKafka(ctx context.Context, corrected *upgrade.Cluster) (before, after []upgrade.Finding) {
 	if j.cluster.UsesZooKeeper() && !kafkarelease.Before(j.Report.To, 4, 0) {
-		return nil
+		return nil, nil
 	}
 	var files []map[string]string
-	for _, n := range j.cluster.Nodes {
+	for _, n := range slices.Concat(j.cluster.Nodes, corrected.Nodes) {
 		files = append(files, n.ForValidation())
 	}
 	releases := slices.Compact([]string{j.Report.To, j.From})
@@ -223,10 +247,15 @@ func (j *Job) askKafka(ctx context.Context) (findings []upgrade.Finding) {
 			j.addGap(history.Gap{Name: "unjudged:validation", What: what})
 		}
 		for _, refusal := range refusals[i] {
-			findings = append(findings, j.cluster.OfRefusal(refusal, release))
+			if refusal.File < len(j.cluster.Nodes) {
+				before = append(before, j.cluster.OfRefusal(refusal, release))
+				continue
+			}
+			refusal.File -= len(j.cluster.Nodes)
+			after = append(after, corrected.OfRefusal(refusal, release))
 		}
 	}
-	return findings
+	return before, after
 }
 
 func (j *Job) addGap(gap history.Gap) {
@@ -252,48 +281,4 @@ func (j *Job) withoutAccepted(findings []upgrade.Finding) []upgrade.Finding {
 		ofSetting := observe.Run("", nil, checkers.OfSettings([]history.UnsafeSetting{f.UnsafeSetting})).Findings[0]
 		return f.Action == upgrade.Fix && j.accepts(&ofSetting, "")
 	})
-}
-
-// makePatch corrects the user's files of properties. Any other form gets the patch of such a file,
-// which shows what to change.
-func (j *Job) makePatch(files *launch.FileReport) error {
-	var paths []string
-	merged := map[string]string{}
-	for _, n := range files.Written {
-		paths = append(paths, n.Files...)
-		maps.Copy(merged, n.Settings)
-	}
-	r, command := j.Report, "patch -p0"
-	// patch refuses a name outside its working folder.
-	areLocal := !slices.ContainsFunc(paths, func(path string) bool { return !filepath.IsLocal(path) })
-	if !areLocal {
-		command += " -d /"
-	}
-	for _, path := range slices.Compact(slices.Sorted(slices.Values(paths))) {
-		text, err := os.ReadFile(path)
-		if err == nil && !areLocal {
-			path, err = filepath.Abs(path)
-		}
-		if err != nil {
-			return err
-		}
-		r.Patch += upgrade.Diff(strings.TrimPrefix(path, "/"), string(text), r.Findings)
-	}
-	switch {
-	case r.Patch == "":
-		r.Patch = upgrade.Diff("settings", propertiesText(merged), r.Findings)
-	case strings.Contains(r.Patch, "\r"):
-		r.PatchCommand = command + " --binary"
-	default:
-		r.PatchCommand = command
-	}
-	return nil
-}
-
-func propertiesText(settings map[string]string) string {
-	var text strings.Builder
-	for _, key := range slices.Sorted(maps.Keys(settings)) {
-		text.WriteString(properties.Line(key, settings[key]))
-	}
-	return text.String()
 }

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -119,7 +117,8 @@ func (j *Job) scenario() (text string, takes time.Duration) {
 func (j *Job) WhyNoRehearsal() string {
 	for _, f := range j.Report.With(upgrade.Fix) {
 		isOfRunsNodes := !strings.HasPrefix(f.Setting, "topics:") && !strings.Contains(f.Setting, "sasl.")
-		if f.Kind == upgrade.KindRefused && f.Set == nil && isOfRunsNodes {
+		isLeft := f.ByHand || (f.Set == nil && j.correction.texts == nil)
+		if f.Kind == upgrade.KindRefused && isLeft && isOfRunsNodes {
 			return f.Setting
 		}
 	}
@@ -139,6 +138,9 @@ func (j *Job) Check(ctx context.Context) error {
 	if most := j.mostBytes(); j.Largest >= most {
 		return &hinted.Problem{Msg: fmt.Sprintf("--size: the brokers or a producer refuse records of %d bytes", j.Largest), Hint: fmt.Sprintf("stay below %d bytes", most)}
 	}
+	for _, gap := range j.dropped {
+		j.addGap(gap)
+	}
 	return j.findLibraries(ctx)
 }
 
@@ -155,7 +157,7 @@ func (j *Job) mostBytes() int {
 
 // setting is a broker's value in the rehearsal.
 func (j *Job) setting(key string) string {
-	corrected := upgrade.Corrections(j.Report.Findings)[key]
+	corrected := j.correction.values()[key]
 	return cmp.Or(corrected, j.cluster.Nodes[0].Settings[key], kafkafacts.Of(j.From).Broker[key].Default)
 }
 
@@ -186,9 +188,13 @@ func (j *Job) Rehearse(ctx context.Context, runs child.Runner, progress io.Write
 	seen := new(observation)
 	if j.Report.IsUpgrade() {
 		spec.To = map[string]string{"release": j.Report.To}
+	} else if j.oldFiles.MayBeBroken {
+		j.Report.Untested = append(j.Report.Untested, "the old settings, as Kafka does not start with them")
 	} else {
 		old := spec
-		old.Config = j.Was
+		if old.Config, err = j.configOf(j.oldFiles, nil); err != nil {
+			return err
+		}
 		if err := j.take(runs.Do(ctx, old, takes, progress), seen, ofOldSettings); err != nil {
 			return err
 		}
@@ -206,21 +212,6 @@ func (j *Job) Rehearse(ctx context.Context, runs child.Runner, progress io.Write
 		j.Report.Rehearsal.Gaps = append(j.Report.Rehearsal.Gaps, "your program has not run: "+err.Error())
 	}
 	return nil
-}
-
-// correctedConfig is a private copy of a single file of properties, with the patch applied. Any
-// other form gets a further file with the corrections, and keeps what the patch would remove.
-func (j *Job) correctedConfig() (string, error) {
-	if text, err := os.ReadFile(j.Config); err == nil && j.Report.PatchCommand != "" {
-		path := filepath.Join(j.tempDir, "corrected-"+filepath.Base(j.Config))
-		return path, os.WriteFile(path, []byte(propertiesText(upgrade.Corrected(string(text), j.Report.Findings))), 0o600)
-	}
-	corrections := upgrade.Corrections(j.Report.Findings)
-	if len(corrections) == 0 {
-		return j.Config, nil
-	}
-	path := filepath.Join(j.tempDir, "corrections.properties")
-	return j.Config + "," + path, os.WriteFile(path, []byte(propertiesText(corrections)), 0o600)
 }
 
 // purpose is what a run is made for.
@@ -275,7 +266,7 @@ func (j *Job) take(made child.Result, seen *observation, of purpose) error {
 		r.Program = words.Shorten(report.Sentence, 300)
 		return nil
 	}
-	j.noteUnrehearsed(run.Server)
+	j.noteUnrehearsed(run.Server, of)
 	if of == ofChange {
 		j.noteUntested(run.Server)
 		r.ReadLogErrors(made.Folder.Path(), run)
@@ -284,7 +275,13 @@ func (j *Job) take(made child.Result, seen *observation, of purpose) error {
 }
 
 // noteUnrehearsed has a gap for each changed setting that a run's nodes did not get.
-func (j *Job) noteUnrehearsed(server *history.Server) {
+func (j *Job) noteUnrehearsed(server *history.Server, of purpose) {
+	for _, d := range server.Differences {
+		isOfOtherNode := func(c upgrade.Change) bool { return c.Key == d.Key && c.Nodes != nil && c.Now != d.Tested }
+		if of == ofChange && d.Kind == history.SettingDisputed && slices.ContainsFunc(j.Report.Changes, isOfOtherNode) {
+			j.addGap(history.Gap{Name: "unrehearsed:" + d.Key, What: "the rehearsal's nodes all have " + d.Key + " as on " + d.Detail})
+		}
+	}
 	for _, why := range slices.Sorted(maps.Keys(server.NotTaken)) {
 		for _, key := range server.NotTaken[why] {
 			if j.changes(key) {
@@ -297,7 +294,7 @@ func (j *Job) noteUnrehearsed(server *history.Server) {
 // noteUntested lists what the nodes lacked of the user's files, and of the corrections. With some
 // forms of files, the less safe value wins over its correction.
 func (j *Job) noteUntested(server *history.Server) {
-	corrections := upgrade.Corrections(j.Report.Findings)
+	corrections := j.correction.values()
 	for _, key := range slices.Sorted(maps.Keys(corrections)) {
 		if had, isTaken := server.Settings[key]; isTaken && had != corrections[key] {
 			j.Report.Untested = append(j.Report.Untested, "the correction of "+key+", as the nodes had "+had)

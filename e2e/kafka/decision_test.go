@@ -33,7 +33,7 @@ min.insync.replicas=2
 
 const outdatedSettings = safeSettings + `log.message.format.version=3.0
 log.message.timestamp.difference.max.ms=86400000
-offset.retention.minutes=20160
+num.io.thread=9
 controlled.shutdown.enable=false
 remote.log.manager.copier.thread.pool.size=-1
 `
@@ -81,7 +81,7 @@ func TestKafkaItselfAcceptsTheCorrectedSettings(t *testing.T) {
 	besideAnother(t)
 	const plan = "--plan --from 3.9.2 --to 4.2.2 --config server.properties"
 	dir := operatorsFolder(t, outdatedSettings)
-	wantAnswer(t, dir, plan, 1, "NOT YET", "copier.thread.pool.size=-1", "offsets.retention.minutes", "controlled.shutdown.enable=false")
+	wantAnswer(t, dir, plan, 1, "NOT YET", "copier.thread.pool.size=-1", "num.io.threads", "controlled.shutdown.enable=false")
 	applyCorrections(t, dir)
 	wantAnswer(t, dir, plan, 0, "PLAN HOLDS")
 }

@@ -212,7 +212,7 @@ func (r *Rehearsal) judge(x row) (cell, condition string) {
 		}
 	}
 	if cell == "" && x.limit == limitLostWeak && x.value(worst) > 0 {
-		return "DECIDE", "decide on acks=1: producers that have it lose records at restarts"
+		return "DECIDE", decideOnAcks("1")
 	}
 	return cell, ""
 }

@@ -43,6 +43,8 @@ type Report struct {
 	// PatchCommand applies Patch from its standard input. It is "" for other forms of files.
 	PatchCommand string `json:"patch_command,omitempty"`
 
+	// WeakProducers can lose records at a restart, and no limit accepts that.
+	WeakProducers []WeakProducer `json:"weak_producers,omitempty"`
 	// Blockers are the gained bugs that nobody has accepted, and Accepted the entries that were used.
 	Blockers []kafkabugs.Entry `json:"blockers,omitempty"`
 	Accepted []string          `json:"accepted,omitempty"`
@@ -57,6 +59,20 @@ type Report struct {
 	Made    time.Time `json:"made"`
 }
 
+// WeakProducer is one with acks=1 or acks=0.
+type WeakProducer struct {
+	Name string `json:"name"`
+	Acks string `json:"acks"`
+}
+
+func (p WeakProducer) String() string {
+	return fmt.Sprintf("The producer %s has acks=%s, so any restart can lose its records, also today. Set acks=all, or accept it with --limit 'lost<1%%'.", p.Name, p.Acks)
+}
+
+func decideOnAcks(acks string) string {
+	return "decide on acks=" + acks + ": producers that have it lose records at restarts"
+}
+
 // Conclude gives the verdict and its conditions.
 func (r *Report) Conclude() {
 	var harm []string
@@ -69,6 +85,9 @@ func (r *Report) Conclude() {
 	gaps := r.Gaps
 	if r.Rehearsal != nil {
 		harm, gaps = append(harm, r.Rehearsal.conditions()...), slices.Concat(gaps, r.Rehearsal.Gaps)
+	}
+	if len(r.WeakProducers) > 0 && !slices.Contains(harm, decideOnAcks("1")) {
+		harm = append(harm, decideOnAcks(r.WeakProducers[0].Acks))
 	}
 	r.Type, r.Conditions = "upgrade", harm
 	switch {
@@ -94,6 +113,16 @@ func (r *Report) With(action upgrade.Action) []upgrade.Finding {
 	return slices.DeleteFunc(slices.Clone(r.Findings), func(f upgrade.Finding) bool { return f.Action != action })
 }
 
+// ByHand names the settings to fix that the patch does not correct.
+func (r *Report) ByHand() (keys []string) {
+	for _, f := range r.Findings {
+		if f.ByHand {
+			keys = append(keys, f.Key())
+		}
+	}
+	return keys
+}
+
 // Decision is the verdict in a word or two.
 func (r *Report) Decision() string {
 	switch {
@@ -115,7 +144,8 @@ func (r *Report) Subject() string {
 	if r.IsUpgrade() {
 		return r.From + " to " + r.To
 	}
-	return fmt.Sprintf("%s on %s", english.Plural(len(r.Changes), "changed setting"), r.From)
+	keys := slices.CompactFunc(slices.Clone(r.Changes), func(a, b upgrade.Change) bool { return a.Key == b.Key })
+	return fmt.Sprintf("%s on %s", english.Plural(len(keys), "changed setting"), r.From)
 }
 
 // Sentence follows the decision.

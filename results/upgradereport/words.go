@@ -110,6 +110,9 @@ func (r *Report) Procedure() (steps []Step) {
 	if r.PatchCommand != "" {
 		steps = append(steps, Step{What: "Correct the settings", Command: r.PatchCommand + " < " + PatchFile, Expect: "They take effect at each node's restart.", Back: "Add -R to that command."})
 	}
+	if keys := r.ByHand(); keys != nil {
+		steps = append(steps, Step{What: "Correct by hand: " + strings.Join(keys, ", "), Expect: "The lines marked fix say how.", Back: "Restore the old file."})
+	}
 	if len(r.Changes) > 0 && r.IsUpgrade() {
 		steps = append(steps, Step{What: "Give each node the changed settings", Expect: "They take effect at its restart.", Back: "Restore the old file."})
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"soak/history"
+	"soak/internal/input/localfile"
 	"soak/internal/text/english"
 	"soak/results"
 	"soak/results/internal/overview"
@@ -41,7 +42,7 @@ var pageTemplate = template.Must(template.New("upgrade").Funcs(template.FuncMap{
 func changedLines(patch string) (lines []string) {
 	for line := range strings.Lines(strings.ToValidUTF8(patch, "?")) {
 		if strings.IndexAny(line, "+-") == 0 && !strings.HasPrefix(line, "+++ ") {
-			lines = append(lines, strings.TrimPrefix(strings.TrimRight(line, "\r\n"), "--- "))
+			lines = append(lines, strings.TrimPrefix(strings.TrimRight(line, "\t\r\n"), "--- "))
 		}
 	}
 	return lines
@@ -61,21 +62,25 @@ func (r *Report) Write(dir string) error {
 	if r.Patch != "" {
 		return errors.Join(err, history.WriteFileAtomic(filepath.Join(dir, PatchFile), []byte(r.Patch)))
 	}
-	if stale := os.Remove(filepath.Join(dir, PatchFile)); !errors.Is(stale, fs.ErrNotExist) {
-		return errors.Join(err, stale)
-	}
-	return err
+	return errors.Join(err, removePatch(dir))
 }
 
-// Withdraw replaces an earlier report in a folder by a page that says why there is no new one. It
-// does nothing where there is none.
+// Withdraw replaces an earlier report in a folder by a page that says why there is no new one, and
+// removes its patch. It does nothing where there is none.
 func Withdraw(dir, why string) error {
-	if _, err := os.Stat(filepath.Join(dir, File)); err != nil {
+	if !localfile.Exists(filepath.Join(dir, File)) && !localfile.Exists(filepath.Join(dir, PageFile)) {
 		return nil
 	}
 	r := &Report{Gaps: []string{why}, Made: time.Now()}
 	r.Conclude()
 	stored, err := json.MarshalIndent(r, "", "  ")
 	page := "<!doctype html><meta charset=utf-8><title>No answer</title><h1>No answer</h1><p>" + template.HTMLEscapeString(why)
-	return errors.Join(err, history.WriteFileAtomic(filepath.Join(dir, File), stored), history.WriteFileAtomic(filepath.Join(dir, PageFile), []byte(page)))
+	return errors.Join(err, removePatch(dir), results.Overwrite(filepath.Join(dir, PageFile), []byte(page)), results.Overwrite(filepath.Join(dir, File), stored))
+}
+
+func removePatch(dir string) error {
+	if err := os.Remove(filepath.Join(dir, PatchFile)); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
 }

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"soak/history"
 	"soak/internal/kafka/kafkafacts"
@@ -47,10 +48,13 @@ func (r *FileReport) AsWritten(text string) string {
 	})
 }
 
+// kafkaProfile is read once, as the plan of an upgrade judges many corrections of the same files.
+var kafkaProfile = sync.OnceValue(func() servers.Profile { return profiles.BuiltIn(kafkarelease.Profile).Profile })
+
 // InspectFiles judges the files of --config without starting anything. release is the one that is
 // to start with them; "" leaves that to the files.
-func InspectFiles(config, release string) (*FileReport, error) {
-	l, err := profiles.Lay(profiles.BuiltIn(kafkarelease.Profile).Profile, config, os.LookupEnv)
+func InspectFiles(files *profiles.Files, release string) (*FileReport, error) {
+	l, err := profiles.LayFiles(kafkaProfile(), files, os.LookupEnv)
 	if err != nil {
 		return nil, err
 	}
@@ -66,7 +70,7 @@ func InspectFiles(config, release string) (*FileReport, error) {
 func ClusterOf(nodes []profiles.WrittenNode) *upgrade.Cluster {
 	c := new(upgrade.Cluster)
 	for _, n := range nodes {
-		c.Nodes = append(c.Nodes, upgrade.Node{Name: n.Name, Settings: n.Settings, IsWhole: n.IsWhole})
+		c.Nodes = append(c.Nodes, upgrade.Node{Name: n.Name, Settings: n.Settings, Digests: n.Digests, Unread: n.Unread, Files: n.Files, IsWhole: n.IsWhole})
 	}
 	return c
 }

@@ -21,7 +21,7 @@ import (
 
 // describeFiles prints all that Soak makes of some files.
 func describeFiles(config string) string {
-	r, err := InspectFiles(config, "")
+	r, err := InspectFiles(&profiles.Files{List: config}, "")
 	if err != nil {
 		wrong, _ := errors.AsType[*yamlfile.Error](err)
 		return "error: " + err.Error() + "\n hint: " + cmp.Or(wrong, &yamlfile.Error{}).Hint

@@ -13,6 +13,7 @@ import (
 
 	"soak/history"
 	"soak/internal/testkit/longtest"
+	"soak/servers/profiles"
 )
 
 type (
@@ -243,7 +244,7 @@ func TestEveryFormOfAClusterGivesTheSameFindings(t *testing.T) {
 			for _, text := range forms[name].files {
 				paths = append(paths, save(text))
 			}
-			r, err := InspectFiles(strings.Join(paths, ","), "")
+			r, err := InspectFiles(&profiles.Files{List: strings.Join(paths, ",")}, "")
 			if err != nil {
 				t.Fatalf("seed %d, %s: %v", seed, name, err)
 			}

@@ -2,14 +2,14 @@ package profiles
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"soak/history"
 	"soak/internal/input/secret"
-	"soak/internal/kafka/kafkafacts"
+	"soak/internal/kafka/harmless"
 	"soak/servers"
 	"soak/servers/profiles/internal/configfile"
 )
@@ -100,6 +100,9 @@ func (l *Laid) Origins() map[string]string {
 func (l *Laid) Assumed() (all []string) {
 	for _, n := range l.nodes {
 		all = append(all, n.Assumed...)
+		for _, place := range n.Unread {
+			all = append(all, "a line of "+place+" is no setting, and is not shown; the line before it may lack a backslash")
+		}
 		if n.MixedPrefixes {
 			all = append(all, "the prefixes KAFKA_ and KAFKA_CFG_ are mixed, and only the image says which it reads; the more frequent one counts, and an unsafe value with either")
 		}
@@ -161,6 +164,7 @@ func (l *Laid) Unknown() servers.Unknown {
 	if l.hasRacks() && controllers == nil {
 		u.ControllerRacks = "the files do not show each controller's"
 	}
+	hasOnlyDoubt := false // a node without any volume is named first
 	for _, n := range l.nodes {
 		if source := n.HiddenSource(); source != "" {
 			u.Settings = source + " may hold more"
@@ -188,7 +192,9 @@ func (l *Laid) Unknown() servers.Unknown {
 		if n.ZooKeeper != nil && l.inZooKeeperMode(n) && !n.ZooKeeper.FoldersShown {
 			u.Folders = cmp.Or(u.Folders, "the files do not show those of ZooKeeper")
 		}
-		u.Volume = cmp.Or(u.Volume, n.WithoutVolume())
+		if why := n.WithoutVolume(); u.Volume == "" || (why != "" && !n.HasDataVolume() && hasOnlyDoubt) {
+			u.Volume, hasOnlyDoubt = why, n.HasDataVolume()
+		}
 		u.Storage = cmp.Or(u.Storage, n.DoubtfulVolume())
 		if l.Shared != nil {
 			u.Storage = cmp.Or(u.Storage, "several nodes have the same folder")
@@ -236,46 +242,37 @@ func (l *Laid) hidesDefault(key string) (hides bool) {
 	return hides
 }
 
-// WrittenNode has all settings of a node. A secret one is secret.Placeholder, and one with a
-// variable that this machine lacks has "${}".
+// WrittenNode has all settings of a node. A value that may not be shown is secret.Placeholder or
+// ends with secret.Mask. One with a variable that this machine lacks has "${}".
 type WrittenNode struct {
 	Name     string
 	Settings map[string]string
+	// Digests tell whether two nodes have the same value, also where it is hidden.
+	Digests map[string][sha256.Size]byte
+	// Unread are the places of the lines that are no settings.
+	Unread []string
 	// IsWhole says that Kafka starts with just these settings.
 	IsWhole bool
-	// Files are the files of properties that it has its settings from; nil for any other form.
+	// Files are the files of properties that it has all its settings from; nil for any other form.
 	Files []string
 }
 
 // AsWritten lists the user's nodes with the settings that a run would replace, too.
 func (l *Laid) AsWritten() (all []WrittenNode) {
 	for _, n := range l.nodes {
-		node := WrittenNode{Name: n.Name, Settings: map[string]string{}}
+		node := WrittenNode{Name: n.Name, Settings: map[string]string{}, Digests: n.Digests, Unread: n.Unread}
 		node.IsWhole = n.Literal && !n.Guessed && n.ID() != "" && n.Settings[kafkaRoles] != ""
 		for key := range n.Settings {
 			text := n.Outline(key)
-			if l.isSecret(key, text) {
+			if harmless.IsOpaque(key, text) || secret.Hide(text) != text || filledBy(l.nodes, key, secret.Concerns) {
 				text = secret.Placeholder
 			}
 			node.Settings[key] = text
-			if n.Literal && !slices.Contains(node.Files, n.Origin[key]) {
-				node.Files = append(node.Files, n.Origin[key])
-			}
 		}
-		slices.Sort(node.Files)
+		if n.Literal {
+			node.Files = n.Files
+		}
 		all = append(all, node)
 	}
 	return all
-}
-
-// listenerPrefix begins the form of a setting for one listener.
-var listenerPrefix = regexp.MustCompile(`^listener\.name\.[^.]+\.`)
-
-// isSecret goes by the name only for a setting that Kafka calls a password, or does not know.
-func (l *Laid) isSecret(key, text string) bool {
-	setting, isKnown := kafkafacts.Newest().Broker[listenerPrefix.ReplaceAllString(key, "")]
-	if isKnown && setting.Type != "password" {
-		return secret.Hide(text) != text || filledBy(l.nodes, key, secret.Concerns)
-	}
-	return isKnown || secret.LogsIn(key, text) || l.hidden(key, text) != text
 }

@@ -13,6 +13,7 @@ import (
 	"soak/history"
 	"soak/internal/input/secret"
 	"soak/internal/input/yamlfile"
+	"soak/internal/kafka/harmless"
 	"soak/servers"
 	"soak/servers/profiles/internal/configfile"
 	"soak/servers/profiles/internal/shape"
@@ -70,21 +71,36 @@ const (
 	kafkaDefaultSession = "9000"
 )
 
+// Files are those of one --config, and Edit a change to one of their nodes.
+type (
+	Files = configfile.Files
+	Edit  = configfile.Edit
+)
+
+// notKept stands for a value that is not known to be harmless. It has the form of a reference, as
+// the nodes get another text.
+const notKept = "${hidden}"
+
 // Lay reads a user's settings of the server, and sorts out which the profile takes. lookup finds
 // variables of the environment. path may name several files, with commas between them.
 // Each error is a *yamlfile.Error, and quotes no secret.
 func Lay(p servers.Profile, path string, lookup func(string) (string, bool)) (*Laid, error) {
+	return LayFiles(p, &Files{List: path}, lookup)
+}
+
+// LayFiles is Lay for files that are judged more than once.
+func LayFiles(p servers.Profile, files *Files, lookup func(string) (string, bool)) (*Laid, error) {
 	if p.Settings.File == "" {
 		return nil, &yamlfile.Error{Msg: fmt.Sprintf("the profile %s takes no file of settings", p.Name), Hint: "its section config says which of its files has them: soak profiles kafka shows one"}
 	}
-	s := p.Settings
-	nodes, err := configfile.Reader{Kind: s.Kind, At: s.At, OfKafka: s.Shaped, Always: []string{s.MinISR, s.Unclean, s.Session, s.ReplicaLag}, Lookup: lookup}.Read(path)
+	s, path := p.Settings, files.List
+	nodes, err := configfile.Reader{Kind: s.Kind, At: s.At, OfKafka: s.Shaped, Always: []string{s.MinISR, s.Unclean, s.Session, s.ReplicaLag}, Lookup: lookup}.Read(files)
 	if err != nil {
 		return nil, err
 	}
 	l := &Laid{File: path, Taken: map[string]string{}, Unsaid: map[string]string{}, nodes: nodes, spec: p.Settings, providers: map[string]string{}}
 	l.countNodes()
-	if err := l.readShape(); err != nil {
+	if err := l.readShape(); err != nil && !files.MayBeBroken {
 		return nil, err
 	}
 	all, err := l.merge(nodes)
@@ -121,6 +137,10 @@ func Lay(p servers.Profile, path string, lookup func(string) (string, bool)) (*L
 		if strings.Contains(all[key], secret.Placeholder) {
 			return nil, &yamlfile.Error{File: path, Msg: key + " had a secret, which a run does not keep", Hint: "--config FILE, with your own file"}
 		}
+		if all[key] == notKept {
+			l.differ(history.SettingDifference{Kind: history.SettingUnset, Key: key, Detail: "Soak stores no value of a setting that Kafka does not know"})
+			continue
+		}
 		l.Taken[key] = all[key]
 	}
 	for key, value := range l.spec.Unsaid {
@@ -133,10 +153,10 @@ func Lay(p servers.Profile, path string, lookup func(string) (string, bool)) (*L
 	if l.spec.Session == kafkaSession && all[kafkaSession] == "" && l.Taken[kafkaHeartbeat] != "" {
 		l.Unsaid[kafkaSession] = kafkaDefaultSession
 	}
-	if err := l.resolve(all, lookup); err != nil {
+	if err := l.resolve(all, lookup); err != nil && !files.MayBeBroken {
 		return l, err
 	}
-	if err := l.checkTypes(); err != nil {
+	if err := l.checkTypes(); err != nil && !files.MayBeBroken {
 		return l, err
 	}
 	l.hideSecrets()
@@ -164,12 +184,16 @@ func (l *Laid) hideSecrets() {
 
 // hidden is a setting's value as it may be stored.
 func (l *Laid) hidden(key, text string) string {
-	byVariable := filledBy(l.nodes, key, secret.Concerns)
-	if !byVariable && !secret.Is(key, references.ReplaceAllLiteralString(text, "${}")) {
+	isOpaque := l.spec.Shaped && harmless.IsOpaque(key, text)
+	isWhole := filledBy(l.nodes, key, secret.Concerns) || (!l.spec.Shaped && secret.Resembles(key) && !secret.Concerns(key))
+	if !isWhole && !secret.Is(key, references.ReplaceAllLiteralString(text, "${}")) {
+		if isOpaque {
+			return notKept
+		}
 		return text
 	}
 	masked := strings.TrimPrefix(secret.Field(key, text), key+"=")
-	if byVariable || masked == text {
+	if isWhole || isOpaque || masked == text {
 		return secret.Placeholder
 	}
 	return strings.ReplaceAll(masked, secret.Mask, secret.Placeholder)

@@ -166,7 +166,7 @@ func TestWhatIsWrongWithAFileOfSettings(t *testing.T) {
 		"apiVersion: apps/v1\nkind: Deployment\n":                              "it holds no resource of the kind Kafka, only Deployment",
 		"apiVersion: x\nkind: Kafka\nmetadata: {name: a}\nspec: {kafka: {}}\n": "a has no settings at spec.kafka.config",
 		strimzi + "---\n" + strings.SplitAfter(strimzi, "---\n")[1]:            "it holds 2 resources of the kind Kafka: ours, ours",
-		"apiVersion: x\nkind: Kafka\nspec: {kafka: {config: {a: [1]}}}\n":      "spec.kafka.config: a is not a single value",
+		"apiVersion: x\nkind: Kafka\nspec: {kafka: {config: {a.b: [1]}}}\n":    "spec.kafka.config: a.b is not a single value",
 		"apiVersion: x\nkind: Kafka\nspec: {kafka: {config: {a: 1}\n":          ":3:",
 	} {
 		if _, err := lay(t, "any.conf", text); err == nil || !strings.Contains(err.Error(), want) {
@@ -237,5 +237,16 @@ func TestTheSecretsOfAllNodesAreKnownAndNoPathIsOne(t *testing.T) {
 	got := secret.Find(Inputs(&p, []string{"HOME=" + home})).HideKnown("Zx81kq77a Yw72jp66b " + home)
 	if want := "*** *** " + home; got != want || secret.Is("jaas_file", "/etc/kafka/server.jaas") {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestTheNodesAloneGetTheValueOfAnUnknownSetting(t *testing.T) {
+	l, err := lay(t, "server.properties", "num.io.threads=2\nalerts.hook=https://a.example/swordfish\n")
+	if err != nil || l.Written()["alerts.hook"] != "https://a.example/swordfish" || strings.Contains(string(l.Text()), "swordfish") {
+		t.Fatalf("%v, %v", l, err)
+	}
+	again, err := lay(t, "server.properties", string(l.Text()))
+	if err != nil || again.Written()["alerts.hook"] != "" || !strings.Contains(strings.Join(again.Words(), "\n"), "not tested, as the value is unknown here: alerts.hook") {
+		t.Errorf("laid again, it is %v, %v", again, err)
 	}
 }

@@ -153,6 +153,9 @@ func (l *Laid) noteLeftOut(n configfile.Node) {
 	for _, name := range n.Secrets {
 		l.differ(history.SettingDifference{Kind: history.SettingUnset, Key: "the Secret " + name, Detail: "it may hold settings"})
 	}
+	for _, place := range n.Unread {
+		l.leave("lines that are no settings", strings.TrimSuffix(place, ","))
+	}
 	for _, name := range n.Others {
 		l.leave("variables that are no settings", name)
 	}

@@ -93,7 +93,7 @@ func (l *Laid) Slips() (found []history.UnsafeSetting) {
 			dotted := strings.NewReplacer("_", ".", "-", ".").Replace(strings.ToLower(key))
 			meant := nearest.Within(dotted, judged, min(mostEdits, len(key)/6))
 			_, hasMeant := n.Settings[meant]
-			u := history.UnsafeSetting{Setting: key, Harm: "is no setting of Kafka, which ignores it", Fix: "write " + meant, From: n.Origin[key]}
+			u := history.UnsafeSetting{Setting: key, Harm: "is no setting of Kafka, which ignores it", Fix: "write " + meant + " if you mean its value, or remove it", From: n.Origin[key]}
 			isListed := slices.ContainsFunc(found, func(old history.UnsafeSetting) bool { return old.Setting == key })
 			if meant != "" && !hasMeant && !configfile.IsSetting(key) && !isListed {
 				found = append(found, u)

@@ -1,6 +1,7 @@
 package upgrade
 
 import (
+	"crypto/sha256"
 	"maps"
 	"slices"
 	"strings"
@@ -22,11 +23,17 @@ type Cluster struct {
 	MetadataLevel int
 }
 
-// Node is a broker or a controller. A secret value is secret.Placeholder, and one that comes from
-// elsewhere has "${".
+// Node is a broker or a controller. A value that may not be shown is secret.Placeholder or ends
+// with secret.Mask, and one that comes from elsewhere has "${".
 type Node struct {
 	Name     string
 	Settings map[string]string
+	// Digests tell whether two nodes have the same value, also where it is hidden.
+	Digests map[string][sha256.Size]byte
+	// Unread are the places of the lines that are no settings.
+	Unread []string
+	// Files are the files of properties that it has all its settings from; nil for any other form.
+	Files []string
 	// IsWhole says that Kafka starts with just these settings. No operator or script adds any.
 	IsWhole bool
 }
@@ -34,6 +41,9 @@ type Node struct {
 func isOpaque(value string) bool {
 	return strings.Contains(value, secret.Placeholder) || strings.Contains(value, "${")
 }
+
+// isWhole reports whether a correction can use a value.
+func isWhole(value string) bool { return !isOpaque(value) && !strings.HasSuffix(value, secret.Mask) }
 
 // keys lists the settings of all nodes.
 func (c *Cluster) keys() []string {
@@ -123,42 +133,33 @@ var besideStandIns = []string{
 // ForValidation is the node's file as Kafka's own validation gets it: without config providers, and
 // without the values that are not known here.
 func (n Node) ForValidation() map[string]string {
-	file, isWhole := maps.Clone(n.Settings), n.IsWhole
+	file, isComplete := maps.Clone(n.Settings), n.IsWhole
 	for key, value := range n.Settings {
 		if isOpaque(value) || strings.HasPrefix(key, "config.providers") {
 			delete(file, key)
-			isWhole = isWhole && standIns[key] == "" && !slices.Contains(besideStandIns, key)
+			isComplete = isComplete && standIns[key] == "" && !slices.Contains(besideStandIns, key)
 		}
 	}
-	if !isWhole {
+	if !isComplete {
 		maps.DeleteFunc(file, func(key, _ string) bool { return slices.Contains(besideStandIns, key) })
 		maps.Copy(file, standIns)
 	}
 	return file
 }
 
-// Change is a setting that has another value than before.
-type Change struct {
-	Key string `json:"key"`
-	Was string `json:"was"`
-	Now string `json:"now"`
-}
-
-// String is as in "num.io.threads: 8 becomes 16".
-func (c Change) String() string { return c.Key + ": " + c.Was + " becomes " + c.Now }
-
-// ChangesSince compares the cluster with an earlier state. A change of a secret cannot be seen.
-func (c *Cluster) ChangesSince(old *Cluster) (changes []Change) {
-	for _, key := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.keys(), old.keys())))) {
-		words := func(of *Cluster) string {
-			if !of.has(key) {
-				return "unset"
-			}
-			return strings.ReplaceAll(strings.Join(of.values(key), " or "), secret.Placeholder, secret.Mask)
-		}
-		if words(old) != words(c) {
-			changes = append(changes, Change{key, words(old), words(c)})
+// After is the cluster with some edits.
+func (c *Cluster) After(edits []Edit) *Cluster {
+	after := *c
+	after.Nodes = slices.Clone(c.Nodes)
+	for i := range after.Nodes {
+		after.Nodes[i].Settings = maps.Clone(c.Nodes[i].Settings)
+	}
+	for _, e := range edits {
+		if e.Removes {
+			delete(after.Nodes[e.Node].Settings, e.Key)
+		} else {
+			after.Nodes[e.Node].Settings[e.Key] = e.Value
 		}
 	}
-	return changes
+	return &after
 }

@@ -2,146 +2,134 @@ package upgrade
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
+	"soak/internal/kafka/harmless"
 	"soak/workloads/connect/properties"
 )
 
-// Corrections are the settings that the findings give a value.
-func Corrections(findings []Finding) map[string]string {
-	set := map[string]string{}
-	for _, f := range findings {
-		maps.Copy(set, f.Set)
-	}
-	return set
+// File is a file of properties that a patch can correct.
+type File struct {
+	text    string
+	entries []properties.Entry
 }
 
-// Diff corrects a file of properties, as a patch for `patch -p0`. It is "" if nothing changes. The
-// patch has no lines of context, as these could have secrets.
-func Diff(name, text string, findings []Finding) string {
-	p := patch{lineEnd: "\n"}
-	if strings.Contains(text, "\r\n") {
-		p.lineEnd = "\r\n"
+// NewFile takes the bytes of a file that properties.Parse accepts.
+func NewFile(text string) File { return File{text, properties.Entries(text)} }
+
+// Has reports whether any line sets a key.
+func (f File) Has(key string) bool {
+	return slices.ContainsFunc(f.entries, func(e properties.Entry) bool { return e.Key == key })
+}
+
+// CanRemove reports whether a patch may quote all lines of a setting. They must be harmless, and
+// whole lines for the program patch, which takes no lone carriage return for a line's end.
+func (f File) CanRemove(key string) bool {
+	return !slices.ContainsFunc(f.entries, func(e properties.Entry) bool {
+		startsLine := e.From == 0 || f.text[e.From-1] == '\n'
+		endsLine := e.To == len(f.text) || f.text[e.To-1] == '\n'
+		return e.Key == key && (!startsLine || !endsLine || !harmless.Line(e.Key, e.Value))
+	})
+}
+
+// Diff returns a patch for `patch -p0`, and the text after it. The patch is "" if nothing changes.
+// It has no lines of context, as these could have secrets. A value whose old line may not be quoted
+// goes to the file's end, where it counts most.
+func (f File) Diff(name string, edits []Edit) (diff, patched string) {
+	lineEnd := "\n"
+	if strings.Contains(f.text, "\r\n") {
+		lineEnd = "\r\n"
 	}
-	entries := entriesOf(text)
-	replacements := replacementsOf(entries, findings)
-	end := entry{first: strings.Count(text, "\n") + 1}
-	if last := len(entries) - 1; last >= 0 && entries[last].first+len(entries[last].lines) > end.first {
-		entries = slices.Insert(entries, last, entry{first: entries[last].first}) // the last line has no end
-	} else {
-		entries = append(entries, end)
-	}
-	for _, e := range entries {
-		if added, changes := replacements[e.key]; changes {
-			p.replace(e, added)
+	const atEnd = ""
+	replacements := map[string][]string{} // by the key whose lines they replace
+	for _, e := range edits {
+		if e.Removes {
+			replacements[e.Key] = slices.Clone(replacements[e.Key]) // the key is there, maybe without a line
+			continue
 		}
+		place := e.Key
+		if !f.Has(place) {
+			place = e.Replaces
+		}
+		if !f.Has(place) || !f.CanRemove(place) {
+			place = atEnd
+		}
+		line := strings.TrimSuffix(properties.Line(e.Key, e.Value), "\n") + lineEnd
+		if !slices.Contains(replacements[place], line) { // several nodes may share the file
+			replacements[place] = append(replacements[place], line)
+		}
+	}
+	p := patch{text: f.text}
+	isOpen := false
+	for _, e := range f.entries {
+		lines, isReplaced := replacements[e.Key]
+		isReplaced = isReplaced && e.Key != atEnd
+		if isOpen = e.IsOpen && !isReplaced; isReplaced {
+			p.replace(e.From, e.To, lines)
+			replacements[e.Key] = nil // a repeated key keeps one line
+		}
+	}
+	if lines := replacements[atEnd]; lines != nil {
+		if isOpen {
+			lines = append([]string{lineEnd}, lines...)
+		}
+		p.replace(len(f.text), len(f.text), lines)
 	}
 	if p.hunks.Len() == 0 {
-		return ""
+		return "", f.text
 	}
-	return "--- " + name + "\n+++ " + name + "\n" + p.hunks.String()
+	name = patchName(name)
+	return "--- " + name + "\n+++ " + name + "\n" + p.hunks.String(), p.patched.String() + f.text[p.done:]
 }
 
-// Corrected has the settings of a file of properties once Diff's patch is applied.
-func Corrected(text string, findings []Finding) map[string]string {
-	entries, settings := entriesOf(text), map[string]string{}
-	for _, e := range entries {
-		settings[e.key] = e.value
-	}
-	replacements := replacementsOf(entries, findings)
-	for key := range replacements {
-		delete(settings, key)
-	}
-	for _, added := range replacements {
-		maps.Copy(settings, added)
-	}
-	return settings
-}
-
-// replacementsOf has the settings that take an entry's place, by its key. "" is the file's end.
-func replacementsOf(entries []entry, findings []Finding) map[string]map[string]string {
-	replacements := map[string]map[string]string{}
-	for _, f := range findings {
-		place, applies := placeOf(f, entries)
-		if !applies {
-			continue
-		}
-		if replacements[place] == nil {
-			replacements[place] = map[string]string{}
-		}
-		maps.Copy(replacements[place], f.Set)
-	}
-	return replacements
-}
-
-// placeOf is the key of the entry that a finding corrects, or "" if it adds one. A finding does not
-// apply to the file of a node that has another value.
-func placeOf(f Finding, entries []entry) (key string, applies bool) {
-	if f.Remove == "" && f.Set == nil {
-		return "", false
-	}
-	key, value, hasValue := strings.Cut(f.Setting, "=")
-	for _, e := range slices.Backward(entries) { // the last one counts
-		if e.key == key {
-			return key, !hasValue || strings.EqualFold(e.value, value)
+// patchName writes a file's name as git does. A tab ends a name that has blanks.
+func patchName(name string) string {
+	var escaped strings.Builder
+	for _, b := range []byte(name) {
+		if b < ' ' || b == '"' || b == '\\' {
+			fmt.Fprintf(&escaped, `\%03o`, b)
+		} else {
+			escaped.WriteByte(b)
 		}
 	}
-	return "", f.Default
-}
-
-// entry is a setting in a file, with the lines that it takes.
-type entry struct {
-	key, value string
-	first      int // counted from 1
-	lines      []string
-}
-
-func entriesOf(text string) (entries []entry) {
-	e, number := entry{first: 1}, 0
-	for line := range strings.Lines(text) {
-		number++
-		e.lines = append(e.lines, line)
-		content := strings.TrimRight(line, "\r\n")
-		isComment := len(e.lines) == 1 && strings.IndexAny(strings.TrimSpace(content), "#!") == 0
-		backslashes := len(content) - len(strings.TrimRight(content, `\`))
-		if backslashes%2 == 1 && !isComment {
-			continue
-		}
-		parsed, _ := properties.Parse([]byte(strings.Join(e.lines, ""))) // the whole file has been parsed
-		for e.key, e.value = range parsed {
-			entries = append(entries, e)
-		}
-		e = entry{first: number + 1}
+	switch {
+	case escaped.String() != name, strings.TrimSpace(name) != name:
+		return `"` + escaped.String() + `"`
+	case strings.Contains(name, " "):
+		return name + "\t"
 	}
-	return entries
+	return name
 }
 
 // patch collects hunks in the order of their lines.
 type patch struct {
-	lineEnd string
-	hunks   strings.Builder
-	growth  int // lines that the hunks so far have added
+	text           string
+	hunks, patched strings.Builder
+	done           int // bytes of text that patched covers
+	line           int // the lines that begin within those bytes
+	growth         int // lines that the hunks so far have added
 }
 
-func (p *patch) replace(e entry, added map[string]string) {
-	// An empty range is named by the line before it.
-	span := func(first, count int) string {
-		if count == 0 {
-			first--
-		}
-		return fmt.Sprintf("%d,%d", first, count)
+func (p *patch) replace(from, to int, added []string) {
+	kept := p.text[p.done:from]
+	if kept != "" && !strings.HasSuffix(kept, "\n") { // patch ends the last line before it adds one
+		kept += "\n"
 	}
-	fmt.Fprintf(&p.hunks, "@@ -%s +%s @@\n", span(e.first, len(e.lines)), span(e.first+p.growth, len(added)))
-	for _, line := range e.lines {
+	removed := slices.Collect(strings.Lines(p.text[from:to]))
+	p.line += strings.Count(kept, "\n")
+	// An empty range is named by the line before it.
+	span := func(before, count int) string { return fmt.Sprintf("%d,%d", before+min(count, 1), count) }
+	fmt.Fprintf(&p.hunks, "@@ -%s +%s @@\n", span(p.line, len(removed)), span(p.line+p.growth, len(added)))
+	for _, line := range removed {
 		p.hunks.WriteString("-" + line)
 		if !strings.HasSuffix(line, "\n") {
 			p.hunks.WriteString("\n\\ No newline at end of file\n")
 		}
 	}
-	for _, key := range slices.Sorted(maps.Keys(added)) {
-		p.hunks.WriteString("+" + strings.TrimSuffix(properties.Line(key, added[key]), "\n") + p.lineEnd)
+	for _, line := range added {
+		p.hunks.WriteString("+" + line)
 	}
-	p.growth += len(added) - len(e.lines)
+	p.patched.WriteString(kept + strings.Join(added, ""))
+	p.done, p.line, p.growth = to, p.line+len(removed), p.growth+len(added)-len(removed)
 }

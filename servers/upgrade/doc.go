@@ -4,8 +4,9 @@
 //
 //	choices := upgrade.Choose("3.9.1", upgrade.Candidates("3.9.1"), cluster.Features("3.9.1"))
 //	findings := cluster.Findings("3.9.1", choices[0].Release)
-//	patch := upgrade.Diff("server.properties", text, findings)
+//	edits, remaining := upgrade.Corrector{Judge: judge}.Correct(cluster.OfEachNode(from, to))
+//	patch, _ := upgrade.NewFile(text).Diff("server.properties", edits)
 //
-// It starts nothing, and is given no secret. What Kafka's jars show comes from package kafkafacts.
+// It starts nothing, and shows no secret. What Kafka's jars show comes from package kafkafacts.
 // notes.go has what only Kafka's upgrade notes say.
 package upgrade

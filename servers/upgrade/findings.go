@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"soak/history"
+	"soak/internal/input/secret"
 	"soak/internal/kafka/kafkafacts"
 	"soak/internal/kafka/kafkarelease"
 	"soak/internal/text/english"
@@ -47,10 +48,16 @@ type Finding struct {
 	// The corrected file lacks the setting Remove, and has those of Set.
 	Remove string            `json:"remove,omitempty"`
 	Set    map[string]string `json:"set,omitempty"`
+	// ByHand says that the patch leaves it to the user.
+	ByHand bool `json:"by_hand,omitempty"`
+	// Node is the index of the node that has it, or noNode.
+	Node int `json:"-"`
 }
 
+const noNode = -1
+
 func finding(action Action, kind, setting, harm, fix string) Finding {
-	return Finding{Action: action, UnsafeSetting: history.UnsafeSetting{Kind: kind, Setting: setting, Harm: harm, Fix: fix}}
+	return Finding{Action: action, Node: noNode, UnsafeSetting: history.UnsafeSetting{Kind: kind, Setting: setting, Harm: harm, Fix: fix}}
 }
 
 // Words are the finding as a sentence.
@@ -69,30 +76,57 @@ func (f Finding) Key() string {
 
 // Findings judges the settings for a release that package kafkafacts knows. from is the release
 // that the cluster has now, or "" if only the new one is of interest.
-func (c *Cluster) Findings(from, to string) (all []Finding) {
+func (c *Cluster) Findings(from, to string) []Finding { return Sorted(c.OfEachNode(from, to)) }
+
+// OfEachNode is Findings with one for each node that has it, and with that node's correction.
+func (c *Cluster) OfEachNode(from, to string) []Finding {
 	release := kafkafacts.Of(to)
 	if c.UsesZooKeeper() && !kafkarelease.Before(to, 4, 0) {
 		fix := "migrate to KRaft on 3.9 first, and then ask again with the new files"
 		return []Finding{finding(Fix, KindRefused, "zookeeper.connect", "keeps Kafka "+to+" from starting, which has no ZooKeeper mode", fix)}
 	}
-	for _, key := range c.keys() {
-		all = append(all, c.judgeSetting(key, to, release)...)
-	}
-	all = slices.Concat(all, c.judgeTopics(to, release), c.applyNotes(from, to), c.changedDefaults(from, release))
-	for i := range all {
-		if slices.ContainsFunc(c.values(all[i].Remove), isOpaque) { // a diff would show the secret
-			all[i].Remove = ""
+	all := c.judgeLevel(to)
+	for i, n := range c.Nodes {
+		alone := &Cluster{Nodes: []Node{n}}
+		var own []Finding
+		for _, key := range alone.keys() {
+			own = append(own, alone.judgeSetting(key, to, release)...)
+		}
+		for _, f := range slices.Concat(own, alone.applyNotes(from, to), n.slips()) {
+			f.Node = i
+			all = append(all, f)
 		}
 	}
-	return Sorted(slices.Concat(c.judgeLevel(to), all))
+	if crosses(from, to, "4.1") {
+		all = append(all, c.minISRWithELR()...)
+	}
+	return slices.Concat(all, c.judgeTopics(to, release), c.changedDefaults(from, release))
 }
 
-// Sorted puts the most urgent first, and keeps only the first finding that asks to fix a setting.
+// slips points to the text that Soak does not show, as it may be a misplaced secret.
+func (n Node) slips() (found []Finding) {
+	for _, place := range n.Unread {
+		found = append(found, finding(Check, kindNote, "a line", "is no setting, and is not shown", "see whether the line before "+place+" lacks a backslash"))
+	}
+	for _, key := range slices.Sorted(maps.Keys(n.Settings)) {
+		if strings.HasSuffix(n.Settings[key], secret.Mask) {
+			found = append(found, finding(Check, kindNote, key, "has unusual text in its value, which is not shown", "see whether a comment or the next line became a part of it"))
+		}
+	}
+	return found
+}
+
+// Sorted puts the most urgent first. It keeps one of the findings that several nodes have, and only
+// the first that asks to fix a setting.
 func Sorted(all []Finding) (sorted []Finding) {
+	seen := map[string]bool{}
 	for _, f := range all {
-		fixesTheSame := func(other Finding) bool { return other.Action == Fix && other.Key() == f.Key() }
-		if f.Action != Fix || !slices.ContainsFunc(sorted, fixesTheSame) {
-			sorted = append(sorted, f)
+		words := f.Words()
+		if f.Action == Fix {
+			words = f.Key()
+		}
+		if !seen[words] {
+			sorted, seen[words] = append(sorted, f), true
 		}
 	}
 	slices.SortStableFunc(sorted, func(a, b Finding) int {
@@ -105,15 +139,12 @@ func Sorted(all []Finding) (sorted []Finding) {
 var notOfKafkaConfig = regexp.MustCompile(`^(listener\.name|config\.providers|kafka\.(csv\.)?metrics|metrics\.jmx|rsm\.config|rlmm\.config|` +
 	`remote\.log\.metadata|super\.users|allow\.everyone\.if\.no\.acl\.found)\b`)
 
-func (c *Cluster) judgeSetting(key, to string, release *kafkafacts.Release) (found []Finding) {
+func (c *Cluster) judgeSetting(key, to string, release *kafkafacts.Release) []Finding {
 	setting, exists := release.Broker[key]
 	last := kafkafacts.LastWith(key)
 	switch {
 	case exists:
-		for _, value := range c.values(key) {
-			found = append(found, judgeValue(key, value, to, setting)...)
-		}
-		return found
+		return judgeValue(key, c.value(key), to, setting)
 	case last != nil && kafkarelease.Compare(last.Version, release.Version) < 0,
 		successors[key] != nil && !kafkarelease.Before(to, 4, 0):
 		return []Finding{c.removed(key, to)}
@@ -155,17 +186,17 @@ func (c *Cluster) removed(key, to string) Finding {
 	return f
 }
 
-// moveValue has the correction give a removed setting's value to others. A secret, or a value in
-// which nodes differ, is left to the user.
+// moveValue has the correction give a removed setting's value to others. A value that is not shown
+// is left to the user.
 func (c *Cluster) moveValue(f *Finding, keys ...string) {
-	values := c.values(f.Remove)
-	if len(values) > 1 || isOpaque(values[0]) {
+	value := c.value(f.Remove)
+	if !isWhole(value) {
 		f.Remove = ""
 		return
 	}
 	f.Set = map[string]string{}
 	for _, key := range keys {
-		f.Set[key] = values[0]
+		f.Set[key] = value
 	}
 }
 
@@ -183,24 +214,11 @@ func (c *Cluster) unknown(key string, release *kafkafacts.Release) Finding {
 	f := finding(Drop, kindMisspelt, key, "is no setting of a broker, and "+meant+" is set too", "remove it")
 	f.Remove = key
 	if !c.has(meant) {
-		f.Action, f.Fix = Fix, "write "+meant
+		f.Action, f.Fix = Fix, "write "+meant+" if you mean its value, or remove it"
 		f.Harm = fmt.Sprintf("is no setting of a broker, so %s has its default, %s", meant, cmp.Or(setting.Default, "none"))
-		if deletesData(meant, c.value(key), setting) {
-			f.Fix, f.Remove = "remove it, or write "+meant+" if that value may delete your data", ""
-		} else {
-			c.moveValue(&f, meant)
-		}
+		c.moveValue(&f, meant)
 	}
 	return f
-}
-
-var ofRetention = regexp.MustCompile(`^log\.(cleanup\.policy|(local\.)?retention\.(ms|minutes|hours|bytes))$`)
-
-// deletesData reports whether a value that the broker has ignored so far may delete records or
-// offsets. No patch may put that in force.
-func deletesData(key, value string, setting kafkafacts.Setting) bool {
-	atLeastDefault := kafkafacts.Setting{Lowest: setting.Default}
-	return ofRetention.MatchString(key) || (key == "offsets.retention.minutes" && atLeastDefault.Nearest(value) != "")
 }
 
 // brokerNames has the settings of topics whose default a broker does not have as "log." and their
@@ -281,10 +299,29 @@ func (c *Cluster) goesBy(key string) bool {
 	return !strings.HasPrefix(key, "remote.") || c.mentions("remote.log.storage.system.enable", "TRUE")
 }
 
-// OfUnsafe turns a finding of `soak inspect` into one of the plan, with its correction if its fix
-// names a value.
-func OfUnsafe(u history.UnsafeSetting) Finding {
-	f := Finding{Action: Fix, UnsafeSetting: u}
+// OfUnsafe turns a finding of `soak inspect` into one of the plan for each node that has it, with
+// its correction if its fix names a value.
+func (c *Cluster) OfUnsafe(u history.UnsafeSetting) (found []Finding) {
+	f := ofUnsafe(u)
+	key, value, hasValue := strings.Cut(strings.ToLower(u.Setting), "=")
+	for i, n := range c.Nodes {
+		own, has := n.Settings[f.Key()]
+		if !has {
+			own = kafkafacts.Newest().Broker[key].Default
+		}
+		if (has && !hasValue) || (hasValue && slices.Contains(strings.Split(strings.ToLower(own), ","), value)) {
+			f.Node = i
+			found = append(found, f)
+		}
+	}
+	if found == nil {
+		return []Finding{f}
+	}
+	return found
+}
+
+func ofUnsafe(u history.UnsafeSetting) Finding {
+	f := Finding{Action: Fix, UnsafeSetting: u, Node: noNode}
 	setting, isSetting := kafkafacts.Newest().Broker[f.Key()]
 	value, hasValue := strings.CutPrefix(u.Fix, "set it to ")
 	switch {
@@ -304,5 +341,7 @@ func (c *Cluster) OfRefusal(r kafkafacts.Refusal, release string) Finding {
 	if r.Key != "" {
 		setting = r.Key + "=" + node.Settings[r.Key]
 	}
-	return finding(Fix, KindRefused, setting, "keeps Kafka "+release+" from starting: "+strings.TrimSuffix(r.Why, "."), "")
+	f := finding(Fix, KindRefused, setting, "keeps Kafka "+release+" from starting: "+strings.TrimSuffix(r.Why, "."), "")
+	f.Node = r.File
+	return f
 }

@@ -32,7 +32,7 @@ var effectsOfDefaults = map[string]string{
 	"remote.log.manager.thread.pool.size": "2 threads instead of 10 serve tiered storage",
 }
 
-// note is an item of the upgrade notes that depends on settings.
+// note is an item of the upgrade notes that depends on the settings of one node.
 type note struct {
 	since string // the minor release
 	apply func(c *Cluster, to string) []Finding
@@ -42,7 +42,6 @@ var notes = []note{
 	{"4.0", (*Cluster).jmxReporter},
 	{"4.0", (*Cluster).allowedURLs},
 	{"4.0", (*Cluster).removedClasses},
-	{"4.1", (*Cluster).minISRWithELR},
 	{"4.1", deprecated("log.cleaner.enable", "remove it")},
 	{"4.2", (*Cluster).principalBuilder},
 	{"4.2", deprecated("remote.log.manager.thread.pool.size", "use remote.log.manager.follower.thread.pool.size")},
@@ -81,7 +80,7 @@ func deprecated(key, fix string) func(*Cluster, string) []Finding {
 func (c *Cluster) jmxReporter(to string) []Finding {
 	const key, reporter = "metric.reporters", "org.apache.kafka.common.metrics.JmxReporter"
 	isOff := strings.EqualFold(c.value("auto.include.jmx.reporter"), "false")
-	if !c.has(key) || isOff || isOpaque(c.value(key)) || strings.Contains(c.value(key), reporter) {
+	if !c.has(key) || isOff || !isWhole(c.value(key)) || strings.Contains(c.value(key), reporter) {
 		return nil
 	}
 	f := finding(Fix, KindRemoved, key, "lacks JmxReporter, so Kafka "+to+" shows fewer metrics in JMX", "add "+reporter)
@@ -138,7 +137,7 @@ func (c *Cluster) oauthClaims(to string) []Finding {
 	return []Finding{finding(Fix, KindRefused, c.keysEndingIn(jwksURL)[0], harm, "set "+strings.Join(lacking, " and "))}
 }
 
-func (c *Cluster) minISRWithELR(string) []Finding {
+func (c *Cluster) minISRWithELR() []Finding {
 	const key = "min.insync.replicas"
 	if len(c.values(key)) < 2 {
 		return nil

@@ -1,15 +1,12 @@
 package upgrade
 
 import (
+	"fmt"
 	"maps"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
-	"soak/history"
 	"soak/history/kafkabugs"
 	"soak/internal/input/secret"
 	"soak/workloads/connect/properties"
@@ -116,63 +113,53 @@ func TestKafkaGetsNoSecretAndNoProvider(t *testing.T) {
 	}
 }
 
-func TestThePatchHasNoSecret(t *testing.T) {
-	const file = "delegation.token.master.key=hunter2\nlog.message.format.version=2.8\npassword.encoder.secret=hunter2\n"
-	c := clusterOf(t, strings.ReplaceAll(file, "hunter2", secret.Placeholder))
-	patch := Diff("f", file, c.Findings("3.9.1", "4.2.2"))
-	if strings.Contains(patch, "hunter2") || strings.Contains(patch, secret.Placeholder) || !strings.Contains(patch, "-log.message.format") {
-		t.Error(patch)
-	}
-}
-
-func TestThePatchAppliesToFilesAsPeopleSaveThem(t *testing.T) {
-	if _, err := exec.LookPath("patch"); err != nil {
-		t.Skip("no program patch")
-	}
-	const file = "# a comment \\\noffset.retention.minutes : 20\\\n  160\nnum.io.threads=8\nlog.message.format.version=2.8\nlog.segment.bytes=5000\n"
-	const want = "# a comment \\\noffsets.retention.minutes=20160\nnum.io.threads=8\nlog.segment.bytes=1048576\n"
-	unsafeDefault := OfUnsafe(history.UnsafeSetting{Setting: "min.insync.replicas=1", Default: true, Fix: "set it to 2, with three replicas"})
-	for name, save := range map[string]func(string) string{
-		"plain": strings.Clone, "Windows": strings.NewReplacer("\n", "\r\n").Replace,
-		"no last line end": func(text string) string { return strings.TrimSuffix(text, "\n") },
-	} {
-		dir, text := t.TempDir(), save(file)
-		if err := os.WriteFile(filepath.Join(dir, "f"), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		patch := exec.Command("patch", "-p0", "--binary")
-		patch.Dir, patch.Stdin = dir, strings.NewReader(Diff("f", text, append(clusterOf(t, text).Findings("3.9.1", "4.2.2"), unsafeDefault)))
-		output, err := patch.CombinedOutput()
-		patched, _ := os.ReadFile(filepath.Join(dir, "f"))
-		if got := Corrected(text, append(clusterOf(t, text).Findings("3.9.1", "4.2.2"), unsafeDefault)); !maps.Equal(got, clusterOf(t, string(patched)).Nodes[0].Settings) {
-			t.Errorf("%s: the rehearsal would have %v", name, got)
-		}
-		rest, hasDefault := strings.ReplaceAll(string(patched), "\r", ""), strings.Contains(string(patched), "min.insync.replicas=2")
-		if rest = strings.Replace(rest, "min.insync.replicas=2\n", "", 1); err != nil || !hasDefault || rest != want {
-			t.Errorf("%s: %v: %s\n%s", name, err, output, patched)
-		}
+func TestThePatchTakesTheLinesOfWhatItReplaces(t *testing.T) {
+	const file = "# a comment \\\nnum.io.thread : 1\\\n  6\nlog.segment.bytes=1\nlog.message.format.version=2.8\nlog.segment.bytes=5000\nsuper.users=User:a;\\"
+	const want = "# a comment \\\nnum.io.threads=16\nlog.segment.bytes=1048576\nsuper.users=User:a;\\\n\nmin.insync.replicas=2\n"
+	_, got := NewFile(file).Diff("f", []Edit{
+		{Key: "num.io.threads", Value: "16", Replaces: "num.io.thread"}, {Key: "num.io.thread", Removes: true},
+		{Key: "log.message.format.version", Removes: true}, {Key: "log.segment.bytes", Value: "1048576"}, {Key: "min.insync.replicas", Value: "2"},
+	})
+	if got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
 func FuzzDiff(f *testing.F) {
 	f.Add("log.message.format.version=2.8\\\n\n!x\r\nretention.ms 5")
+	f.Add("num.io.threads=1\rssl.key.password=a\\\r")
 	f.Fuzz(func(t *testing.T, text string) {
-		for line := range strings.Lines(Diff("f", text, clusterOf(t, text).Findings("3.9.1", "4.4.0"))) {
-			if strings.IndexAny(line, `+-@\`) != 0 {
-				t.Errorf("the patch has the line %q", line)
-			}
+		if strings.HasPrefix(text, "\xff\xfe") || strings.HasPrefix(text, "\xfe\xff") || strings.HasPrefix(text, "\ufeff") {
+			t.Skip("the first line decides the encoding")
+		}
+		want := clusterOf(t, text).Nodes[0].Settings
+		want["num.io.threads"] = "3"
+		_, patched := NewFile(text).Diff("f", []Edit{{Key: "num.io.threads", Value: "3"}})
+		if got := clusterOf(t, patched).Nodes[0].Settings; !maps.Equal(got, want) {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	})
 }
 
-func TestThePatchDoesNoHarm(t *testing.T) {
-	for _, file := range []string{"retention.ms=3600000", "cleanup.policy=compact", "log.retention.hour=1", "offset.retention.minutes=5"} {
-		if patch := Diff("f", file, clusterOf(t, file).Findings("3.9.1", "4.2.2")); patch != "" {
-			t.Errorf("%s: %s", file, patch)
+func TestChangesAreThoseOfEachNode(t *testing.T) {
+	clusterWith := func(files ...string) *Cluster {
+		c := new(Cluster)
+		for _, file := range files {
+			n := clusterOf(t, file).Nodes[0]
+			n.Name = "k" + n.Settings["node.id"]
+			c.Nodes = append(c.Nodes, n)
 		}
+		return c
 	}
-	ofOtherNode := clusterOf(t, "log.segment.bytes=5000").Findings("3.9.1", "4.2.2")
-	if patch := Diff("f", "log.segment.bytes=1073741824\n", ofOtherNode); patch != "" {
-		t.Error(patch)
+	old := clusterWith("node.id=1\na.b=1", "node.id=2")
+	for want, now := range map[string]*Cluster{
+		"[]":                           clusterWith("node.id=2", "node.id=1\na.b=1"),
+		"[a.b: unset becomes 1 on k2]": clusterWith("node.id=1\na.b=1", "node.id=2\na.b=1"),
+		"[a.b: unset becomes 1 on k2 a.b: 1 becomes unset on k1]": clusterWith("node.id=2\na.b=1", "node.id=1"),
+		"[the node k2: present becomes absent]":                   clusterWith("node.id=1\na.b=1"),
+	} {
+		if got := fmt.Sprint(now.Compare(old).Changes()); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
 	}
 }

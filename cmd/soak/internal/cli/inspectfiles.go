@@ -10,12 +10,13 @@ import (
 	"soak/results/known"
 	"soak/run/launch"
 	"soak/servers/inspect"
+	"soak/servers/profiles"
 	"soak/servers/upgrade"
 )
 
 // inspectFiles prints the cluster that files of settings describe, and what the rules make of it.
 func (e *env) inspectFiles(config, release string, file *known.File) (int, error) {
-	r, err := launch.InspectFiles(config, release)
+	r, err := launch.InspectFiles(&profiles.Files{List: config}, release)
 	if err != nil {
 		return 0, err
 	}

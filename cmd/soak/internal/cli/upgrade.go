@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -57,7 +58,7 @@ func upgradeCommand(e *env) *cobra.Command {
 	fs.StringVar(&f.From, "from", "", "the release that the cluster has now, such as 3.9.1")
 	fs.StringSliceVar(&f.To, "to", nil, "the release to go to; of several, Soak takes the best (default: the best of Kafka 4; with --was, none)")
 	configFlag(fs, &f.Config, "your broker settings, in any form that soak run takes; may be repeated")
-	fs.StringVar(&f.Was, "was", "", "the settings before a change. Without --to, only that change is judged; with it, the page lists it")
+	fs.Var(configValue{&f.Was}, "was", "the settings before a change; may be repeated. Without --to, only that change is judged; with it, the page lists it")
 	fs.BoolVar(&f.onlyPlans, "plan", false, "start no cluster: judge only the settings and the known bugs")
 	f.cluster.add(fs, "instead of --config: read the settings of", "instead of --config: read the settings of")
 	fs.StringArrayVar(&f.Producers, "producer", nil, "the properties of a producer of yours; may be repeated (default: the libraries' defaults)")
@@ -110,11 +111,12 @@ func (f *upgradeFlags) check(fs *pflag.FlagSet) (err error) {
 	if err := cmp.Or(exclusive(fs, "json", "quiet"), f.cluster.check(fs), f.readTraffic()); err != nil {
 		return err
 	}
+	needsCluster := func(l upgradereport.Limit) bool { return !l.IsOfLosses() }
 	switch {
 	case f.cluster.Given() == (f.Config != ""):
 		return usage("soak upgrade needs your settings, from one place", "give either --config server.properties, or --bootstrap HOST:PORT")
-	case f.onlyPlans && (len(f.limits) > 0 || fs.NArg() > 0):
-		return usage("--plan starts no cluster, so it can judge neither a --limit nor a program", "leave out one of them")
+	case f.onlyPlans && (slices.ContainsFunc(f.Limits, needsCluster) || fs.NArg() > 0):
+		return usage("--plan starts no cluster, so it can judge neither a --limit on pauses or errors nor a program", "leave out one of them")
 	case f.Stay > time.Hour:
 		return usage("--stay: an hour is the most", "soak run upgrade --duration 8h makes a longer test")
 	}
@@ -137,8 +139,13 @@ func (f *upgradeFlags) readTraffic() error {
 }
 
 func (e *env) upgrade(f *upgradeFlags) (_ int, err error) {
-	e.stoppable("stopping: the cluster is removed (a second signal stops at once)")
-	ctx, dir := e.stop.ctx, filepath.Join(e.out, upgradeFolder)
+	dir := filepath.Join(e.out, upgradeFolder)
+	// No earlier answer stands if this process is killed.
+	if err := upgradereport.Withdraw(dir, "soak upgrade has not ended"); err != nil {
+		return 0, harness("writing to "+dir, err, "")
+	}
+	e.stoppable("stopping (a second signal stops at once)")
+	ctx := e.stop.ctx
 	if f.Logf = e.say; f.cluster.Given() {
 		if f.Live, err = e.readLive(ctx, &f.cluster); err != nil {
 			return 0, err
@@ -157,10 +164,10 @@ func (e *env) upgrade(f *upgradeFlags) (_ int, err error) {
 		}
 	}
 	r.Conclude()
-	e.markNotBegun = nil
 	if err := r.Write(dir); err != nil {
 		return 0, harness("writing the answer to "+dir, err, "")
 	}
+	e.markNotBegun = nil
 	return e.stop.or(r.Verdict.ExitCode()), e.printUpgrade(r, dir)
 }
 
@@ -187,9 +194,7 @@ func (e *env) rehearse(ctx context.Context, job *rehearsal.Job, dir string) erro
 	if err := job.Check(ctx); err != nil {
 		return err
 	}
-	if err := upgradereport.Withdraw(dir, "the rehearsal has not ended"); err != nil {
-		return harness("writing to "+dir, err, "")
-	}
+	e.stoppable("stopping: the cluster is removed (a second signal stops at once)")
 	job.Report.Conclude()
 	e.say("the plan: %s", job.Report.Sentence())
 	e.say("the rehearsal takes about %s; --plan leaves it out", words.Duration(job.Takes().Round(time.Minute)))

@@ -64,6 +64,9 @@ func settingRows(r *upgradereport.Report) (rows [][]string) {
 	for _, f := range slices.Concat(r.With(upgrade.Fix), r.With(upgrade.Check)) {
 		rows = append(rows, []string{string(f.Action), f.Words()})
 	}
+	for _, producer := range r.WeakProducers {
+		rows = append(rows, []string{"decide", producer.String()})
+	}
 	for _, demand := range r.Demands.Before {
 		rows = append(rows, []string{string(upgrade.Check), demand})
 	}
@@ -107,14 +110,24 @@ func closingRows(r *upgradereport.Report, dir string) (rows [][]string) {
 	add("accepted", r.Accepted...)
 	add("rollback", strings.TrimPrefix(rehearsal.Rollback+"; "+r.WayBack(), "; "))
 	add("not tested", strings.Join(r.Untested, "; "))
-	if patch := shell.Quote(filepath.Join(dir, upgradereport.PatchFile)); r.PatchCommand != "" {
-		add("to fix", r.PatchCommand+" < "+patch)
-		if r.IsUpgrade() && r.Was == "" {
-			add("", "Keep a copy of the old file. Rehearse with --to "+r.To+" --was COPY, so that the procedure includes these fixes.")
-		}
-	} else if r.Patch != "" {
-		add("to fix", patch+" shows what to change")
-	}
+	add("to fix", fixWords(r, dir)...)
 	add("page", filepath.Join(dir, upgradereport.PageFile))
 	return rows
+}
+
+// fixWords say what the patch corrects, and what it leaves to the user.
+func fixWords(r *upgradereport.Report, dir string) (texts []string) {
+	patch := shell.Quote(filepath.Join(dir, upgradereport.PatchFile))
+	if r.PatchCommand != "" {
+		texts = append(texts, r.PatchCommand+" < "+patch)
+	} else if r.Patch != "" {
+		texts = append(texts, patch+" shows what to change")
+	}
+	if keys := r.ByHand(); keys != nil {
+		texts = append(texts, "by hand: "+strings.Join(keys, ", "))
+	}
+	if r.PatchCommand != "" && r.IsUpgrade() && r.Was == "" {
+		texts = append(texts, "Keep a copy of the old file. Rehearse with --to "+r.To+" --was COPY, so that the procedure includes these fixes.")
+	}
+	return texts
 }

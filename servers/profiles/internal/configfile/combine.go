@@ -53,7 +53,7 @@ func (r Reader) combine(files []inputFile) ([]Node, error) {
 	for _, f := range others {
 		read, err := r.parse(f)
 		if err == nil {
-			err = plausible(f.path, read)
+			err = plausible(f.path, read, r.mayBeBroken)
 		}
 		switch {
 		case err != nil:
@@ -113,7 +113,7 @@ func (r Reader) composeNodes(files, others []inputFile) ([]Node, []inputFile, er
 		maps.Copy(given, vars)
 		return true
 	})
-	c := compose{files: map[string]inputFile{}, lookup: r.Lookup, envFile: given, opened: map[string]bool{}}
+	c := compose{files: map[string]inputFile{}, lookup: r.Lookup, envFile: given, opened: map[string]bool{}, mayBeBroken: r.mayBeBroken}
 	nodes, err := c.projects(files)
 	return nodes, slices.DeleteFunc(others, func(f inputFile) bool { return c.opened[absolute(f.path)] }), err
 }

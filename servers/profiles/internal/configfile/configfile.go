@@ -3,17 +3,18 @@
 // all files together, into the nodes of one cluster.
 // Package profiles decides which settings a run takes.
 //
-//	nodes, err := configfile.Reader{Lookup: os.LookupEnv}.Read("compose.yaml")
+//	reader := configfile.Reader{Lookup: os.LookupEnv}
+//	nodes, err := reader.Read(&configfile.Files{List: "compose.yaml"})
 //
 // The files hold passwords, so no error quotes a value. Each error is a *yamlfile.Error.
 package configfile
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -35,6 +36,12 @@ type Node struct {
 	From map[string][]string
 	// Origin names the file or the image that each of Settings came from.
 	Origin map[string]string
+	// Digests tell whether two nodes have the same value, also where it is masked.
+	Digests map[string][sha256.Size]byte
+	// Unread are the places of the lines that are no settings, and may be parts of a secret.
+	Unread []string
+	// Files are the files of properties that it is made of, in their order.
+	Files []string
 	// Assumed says how the files were read where they leave room for doubt.
 	Assumed []string
 	// Others are KAFKA_* variables that are no settings, such as KAFKA_HEAP_OPTS.
@@ -202,6 +209,8 @@ type Reader struct {
 	Always []string
 	// Lookup finds variables of the environment.
 	Lookup func(name string) (string, bool)
+
+	mayBeBroken bool
 }
 
 // Paths splits a list of files at its commas, unless a file has that very name.
@@ -212,10 +221,8 @@ func Paths(list string) []string {
 	return strings.Split(list, ",")
 }
 
-// Read returns the nodes that a file or a folder describes, or several with commas between them.
-func (r Reader) Read(list string) ([]Node, error) {
-	defer silenceCompose()()
-	var paths, notes []string
+// expand replaces the folders of a list by their files, and says which others it has left out.
+func (r Reader) expand(list string) (paths, notes []string, err error) {
 	for _, path := range Paths(list) {
 		if !localfile.IsFolder(path) {
 			paths = append(paths, path)
@@ -223,30 +230,40 @@ func (r Reader) Read(list string) ([]Node, error) {
 		}
 		chosen, note, err := r.filesIn(path)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		if paths = append(paths, chosen...); note != "" {
 			notes = append(notes, note)
 		}
 	}
-	var files []inputFile
-	for _, path := range paths {
-		raw, err := readSettings(path)
-		if err != nil {
-			return nil, problem("", "--config FILE takes properties, KAFKA_* variables, a Compose file, or the output of kafka-configs", "reading the settings: %v", err)
-		}
-		if !slices.ContainsFunc(files, func(f inputFile) bool { return absolute(f.path) == absolute(path) }) {
-			files = append(files, inputFile{path: path, raw: raw})
-		}
+	return paths, notes, nil
+}
+
+// Read returns the nodes that the files describe.
+func (r Reader) Read(f *Files) ([]Node, error) {
+	defer silenceCompose()()
+	if err := r.load(f); err != nil {
+		return nil, err
 	}
+	var files []inputFile
+	for _, path := range f.Paths {
+		files = append(files, inputFile{path: path, raw: f.Texts[path]})
+	}
+	r.mayBeBroken = f.MayBeBroken
 	nodes, err := r.combine(files)
 	if err != nil && r.OfKafka && areOfRedpanda(files) {
-		return nil, problem(list, "soak inspect --bootstrap HOST:PORT judges the running cluster", "these are Redpanda's nodes, whose files Soak does not read")
+		return nil, problem(f.List, "soak inspect --bootstrap HOST:PORT judges the running cluster", "these are Redpanda's nodes, whose files Soak does not read")
 	}
 	if err != nil {
 		return nil, err
 	}
-	nodes[0].Assumed = append(nodes[0].Assumed, notes...)
+	for _, e := range f.Edits {
+		nodes[e.Node].edit(e)
+	}
+	for i := range nodes {
+		r.screen(&nodes[i], f.Texts)
+	}
+	nodes[0].Assumed = append(nodes[0].Assumed, f.notes...)
 	return nodes, nil
 }
 
@@ -324,17 +341,8 @@ func parseProperties(path string, raw []byte, text string) ([]Node, error) {
 	}
 	n := nodeWith(path, path, all)
 	n.Remarks, n.Shape = remarks(text, RemarkPrefix), strings.Join(remarks(text, ShapePrefix), "")
-	n.Literal = true
+	n.Literal, n.Files = true, []string{path}
 	return []Node{n}, nil
-}
-
-// readSettings reads a file, and refuses one that is no text. Its settings would be overlooked.
-func readSettings(path string) ([]byte, error) {
-	raw, err := properties.ReadFile(path)
-	if _, noText := userfile.Latin1Text(raw); noText != nil {
-		return nil, fmt.Errorf("%s: %w", path, noText)
-	}
-	return raw, err
 }
 
 // decode returns the text of a file, with Unix line ends and without invisible characters.
@@ -345,7 +353,7 @@ func decode(raw []byte) string {
 }
 
 // plausible refuses what was parsed without an error but is no file of settings.
-func plausible(path string, nodes []Node) error {
+func plausible(path string, nodes []Node, mayBeBroken bool) error {
 	control := func(r rune) bool { return r < ' ' && !strings.ContainsRune("\t\n\r\f", r) }
 	count := 0
 	for _, n := range nodes {
@@ -353,8 +361,8 @@ func plausible(path string, nodes []Node) error {
 			if strings.ContainsFunc(key+value, control) {
 				return problem(path, "give the server's file of properties", "this is no file of settings: it holds control characters")
 			}
-			if inner := safetySettingIn(value); inner != "" {
-				return problem(path, onePerLine, "%s stands inside the value of %s", inner, key)
+			if inner := safetySettingIn(value); inner != "" && !mayBeBroken {
+				return problem(path, onePerLine, "%s stands inside the value of %s", inner, shownName(key, value))
 			}
 		}
 		count = max(count, len(n.Settings)+len(n.Strays)+len(n.Operated))

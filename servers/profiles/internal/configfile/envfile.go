@@ -1,6 +1,7 @@
 package configfile
 
 import (
+	"cmp"
 	"regexp"
 	"strings"
 )
@@ -11,6 +12,8 @@ var (
 	assignment = regexp.MustCompile(`^[ \t]*(?:(?:export|declare -x|-)[ \t]+)?([A-Za-z_][\w.-]*)[ \t]*[=:][ \t]*`)
 	passedOn   = regexp.MustCompile(`^\s*(KAFKA_\w+)\s*$`)
 	comment    = regexp.MustCompile(`(^|\s)#.*`)
+	// capitalName matches a name that may be shown. A line of a key has small letters too.
+	capitalName = regexp.MustCompile(`^[A-Z][A-Z0-9_]*$`)
 	// quoted matches a value in quotes, which may span lines.
 	quoted   = regexp.MustCompile(`(?s)^(?:'[^']*'|"(?:[^"\\]|\\.)*")`)
 	unescape = strings.NewReplacer(`\"`, `"`, `\\`, `\`, `\$`, `$$`, `\n`, "\n", "\\\n", "")
@@ -36,7 +39,7 @@ func parseEnv(path, text string, lookup lookupFunc) (variables, error) {
 				}
 				number += strings.Count(written, "\n")
 			case strings.HasPrefix(line, `"`), strings.HasPrefix(line, "'"):
-				return nil, problemAt(path, number, "", "the quote of "+m[1]+" is not closed")
+				return nil, problemAt(path, number, "", "the quote of "+cmp.Or(capitalName.FindString(m[1]), "a value")+" is not closed")
 			default:
 				vars[m[1]] = interpolate(strings.TrimSpace(comment.ReplaceAllString(line, "")), lookup)
 			}

@@ -64,7 +64,7 @@ func (r Reader) resource(path string, found, topics, pools []yamlfile.Node) ([]N
 		return nil, problem(path, "copy spec.configOverrides.server into a file of properties; or, with the operator's own settings: "+describeHint,
 			"%s is a resource of Confluent's operator, which adds settings that the file does not show", names[0])
 	case odd != "":
-		return nil, problem(path, hint, "%s: %s is not a single value", r.At, odd)
+		return nil, problem(path, hint, "%s: %s is not a single value", r.At, shownName(odd, "a list"))
 	case len(all) == 0 && !strings.Contains(found[0].At("apiVersion").Text(), "strimzi.io"):
 		return nil, problem(path, hint, "%s has no settings at %s", names[0], r.At)
 	}

@@ -73,7 +73,7 @@ func (r Reader) manifestNodes(files []inputFile) ([]Node, error) {
 			nodes[i].forgetImage()
 		}
 	}
-	return nodes, plausible(m.path, nodes)
+	return nodes, plausible(m.path, nodes, r.mayBeBroken)
 }
 
 func changesResources(kustomization yamlfile.Node) bool {

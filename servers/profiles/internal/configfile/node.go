@@ -60,6 +60,7 @@ func (n *Node) overlay(later Node) {
 	}
 	n.sourced, n.Unseen = cmp.Or(n.sourced, later.sourced), cmp.Or(n.Unseen, later.Unseen)
 	n.UnsetHint, n.MixedPrefixes = cmp.Or(n.UnsetHint, later.UnsetHint), n.MixedPrefixes || later.MixedPrefixes
+	n.Files = append(n.Files, later.Files...)
 	n.Others = append(n.Others, later.Others...)
 	n.Strays = append(n.Strays, later.Strays...)
 	n.Remarks = append(n.Remarks, later.Remarks...)

@@ -23,7 +23,7 @@ func TestTheCopyInARunFolderReadsNoFileOrVariable(t *testing.T) {
 				return "my-variable", true
 			}
 			return "", false
-		}}.Read("server.properties"))
+		}}.Read(&Files{List: "server.properties"}))
 	}
 	write("private.env", "KAFKA_MY_NOTE=my-file\n")
 	write("server.properties", "services:\n  kafka:\n    image: apache/kafka\n    env_file: private.env\n    environment: [KAFKA_FROM_ENV]\n")

@@ -20,6 +20,8 @@ type compose struct {
 	lookup  lookupFunc
 	envFile variables       // given as with --env-file
 	opened  map[string]bool // the absolute paths of all files that the projects have read
+
+	mayBeBroken bool
 }
 
 // projects returns the nodes of Compose files. A file overrides those before it, unless it has
@@ -60,7 +62,7 @@ func (c compose) projects(files []inputFile) ([]Node, error) {
 	if len(projects) > 1 {
 		all[0].assume("the Compose files are for %d hosts of one cluster, as their nodes have different ids or roles", len(projects))
 	}
-	return all, plausible(pathsOf(files), all)
+	return all, plausible(pathsOf(files), all, c.mayBeBroken)
 }
 
 // project returns the nodes of one.

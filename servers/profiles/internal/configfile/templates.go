@@ -44,6 +44,7 @@ func refuseTemplate(path string) error {
 func parseTemplate(path, text string) ([]Node, error) {
 	var plain strings.Builder
 	n, depth := newNode(path), 0
+	n.Files = []string{path}
 	n.Literal, n.UnsetHint = true, "give the rendered file, or write the value into a copy of the template"
 	for line := range strings.Lines(templateComment.ReplaceAllString(text, "")) {
 		statements := templateStatement.FindAllString(line, -1)

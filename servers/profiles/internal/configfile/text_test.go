@@ -18,7 +18,7 @@ func TestAnEnvFileThatIsNoTextIsNotOverlooked(t *testing.T) {
 		}
 	}
 	for _, name := range []string{"compose.yaml", "kafka.env"} {
-		_, err := Reader{Lookup: nothingSet}.Read(name)
+		_, err := Reader{Lookup: nothingSet}.Read(&Files{List: name})
 		if !strings.Contains(fmt.Sprint(err), "kafka.env: this is no text in UTF-8") {
 			t.Errorf("%s: %v", name, err)
 		}

@@ -2,6 +2,7 @@ package configfile
 
 import (
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -121,15 +122,31 @@ func (n Node) DoubtfulVolume() string {
 }
 
 // WithoutVolume says why the data of a Compose service may end with its container. It is "" for
-// other nodes, and if the files show a lasting volume or leave the data's folder open.
+// other nodes, and if the files show a lasting volume that may have the data.
 func (n Node) WithoutVolume() string {
-	switch {
-	case !n.runnable || n.storage(0) != 0:
+	if !n.runnable || n.storage(0) != 0 {
 		return ""
-	case n.Unmounted() != nil:
+	}
+	if doubt := n.DoubtfulVolume(); doubt != "" && n.Unmounted() == nil {
+		return doubt
+	}
+	if n.Unmounted() != nil || !n.HasDataVolume() {
 		return "the files show no volume for the data of " + n.Name
 	}
-	return n.DoubtfulVolume()
+	for _, key := range []string{"log.dirs", "log.dir", "metadata.log.dir"} {
+		if isReference(n.Outline(key)) {
+			return "the data of " + n.Name + " may be on none of its volumes, as a variable that Soak lacks decides on " + key
+		}
+	}
+	return ""
+}
+
+// notForData matches the places of single files, settings, keys, plugins and the server's own log.
+var notForData = regexp.MustCompile(`\w\.\w+$|^/(etc|run|dev|proc|sys|var/run)(/|$)|/(conf(ig)?s?|secrets?|certs?|ssl|tls|libs?|plugins|scripts|jmx[\w-]*)/?$`)
+
+// HasDataVolume reports whether any mount of the node's container lasts, and may be for data.
+func (n Node) HasDataVolume() bool {
+	return slices.ContainsFunc(n.mounts, func(m mount) bool { return m.lasts() && m.content == "" && !notForData.MatchString(m.target) })
 }
 
 // hiddenVolume is a remark for the node's name if its data misses the volume that was meant for it.
