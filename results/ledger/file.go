@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -29,6 +30,7 @@ const (
 // only if it brings the measures. So files of several machines can be joined with cat.
 type file struct {
 	runs     map[string]*Run // by the folder's name, which has the run's time and id
+	byID     map[string]*Run // the same without hunts, as a run's folder may be renamed or copied
 	size     int64
 	open     bool // the last line has no end
 	wide     bool // it was saved as UTF-16
@@ -38,7 +40,7 @@ type file struct {
 
 func read(parent string) (*file, error) {
 	path := filepath.Join(parent, File)
-	f := &file{runs: map[string]*Run{}}
+	f := &file{runs: map[string]*Run{}, byID: map[string]*Run{}}
 	src, err := runfiles.Read(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return f, nil
@@ -88,10 +90,17 @@ func (f *file) parse() {
 
 // take reports whether the line adds something.
 func (f *file) take(r *Run) bool {
-	if old := f.runs[r.Folder]; old != nil && (old.Measures != nil || r.Measures == nil) {
+	old := cmp.Or(f.runs[r.Folder], f.byID[r.ID])
+	if old != nil && (old.Measures != nil || r.Measures == nil) {
 		return false
 	}
+	if old != nil {
+		r.Folder, r.Time = old.Folder, old.Time
+	}
 	f.runs[r.Folder] = r
+	if r.ID != "" && r.Hunt == "" {
+		f.byID[r.ID] = r
+	}
 	return true
 }
 

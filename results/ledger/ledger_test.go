@@ -251,7 +251,7 @@ func FuzzFile(f *testing.F) {
 		f.Add(string(line))
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		in, b := &file{runs: map[string]*Run{}, text: text}, &Book{}
+		in, b := &file{runs: map[string]*Run{}, byID: map[string]*Run{}, text: text}, &Book{}
 		in.parse()
 		b.fill(in)
 		if _, err := b.page(); err != nil {

@@ -22,7 +22,8 @@ type Book struct {
 	Problems   []Problem // of what was skipped
 	Unmeasured int       // stored runs whose measures a later call will read
 
-	stored map[string]bool // names of the run folders that are there
+	stored  map[string]bool   // names of the run folders that are there
+	renamed map[string]string // by a run's id: its folder, if that has another name than its line says
 }
 
 // Problem names a folder or file that could not be read.
@@ -50,7 +51,7 @@ func Renew(parent string, o Options) (*Book, error) {
 	if err != nil {
 		return nil, err
 	}
-	b := &Book{stored: map[string]bool{}}
+	b := &Book{stored: map[string]bool{}, renamed: map[string]string{}}
 	if len(folders) == 0 && f.size == 0 && o.Hunt == nil {
 		return b, nil
 	}
@@ -119,6 +120,11 @@ func ours(path string) bool {
 }
 
 func (b *Book) fill(f *file) {
+	for id, name := range b.renamed {
+		if r := f.byID[id]; r != nil && !b.stored[r.Folder] {
+			r.Folder = name
+		}
+	}
 	b.Runs = slices.SortedFunc(maps.Values(f.runs), func(x, y *Run) int { return cmp.Or(x.Time.Compare(y.Time), cmp.Compare(x.Folder, y.Folder)) })
 }
 
@@ -143,6 +149,12 @@ func (b *Book) collect(f *file, folders []*results.Folder, o Options) (fresh []R
 		if err != nil {
 			b.Problems = append(b.Problems, Problem{folder.Name(), "no usable " + history.RunFile})
 			continue
+		}
+		if same := f.byID[run.ID]; same != nil && old == nil {
+			b.renamed[run.ID] = folder.Name()
+			if same.Measures != nil {
+				continue
+			}
 		}
 		rep, err := folder.Report()
 		if err != nil {
