@@ -41,6 +41,18 @@ func (s *sim) strikeClients(f *fault) {
 	}
 }
 
+// crashIdleClients ends a crash's wait for an operation. A client may get none for long, as the
+// load goes to whichever is free, and it can be killed all the same.
+func (s *sim) crashIdleClients(f *fault) {
+	s.strikeClients(f)
+	if !f.crash {
+		return
+	}
+	s.disarmCrash(f)
+	s.clients.CrashIdle(f.spec.Client)
+	s.prove(f, f.spec.Client+": crashed while it had nothing open", 1)
+}
+
 func (s *sim) disarmCrash(f *fault) {
 	if f.crash {
 		f.crash = false

@@ -129,6 +129,7 @@ func (s *sim) inject(spec chaos.Spec, optional bool) {
 		limit = firstRequest
 	}
 	s.at(s.now+limit, func() {
+		s.crashIdleClients(f)
 		if !f.proven && !f.healed {
 			s.tellInjected(f, fmt.Errorf("nothing met it within %s", time.Duration(limit)))
 		}

@@ -63,6 +63,9 @@ func (c *Clients) Crash(now int64, who string) Cut {
 	return cut
 }
 
+// CrashIdle ends a client that Crash has left alone. Until Restart it starts nothing.
+func (c *Clients) CrashIdle(who string) { c.down = append(c.down, who) }
+
 // belongings are the tasks under way of the clients meant, in the order in which they began what they wait for, and their connections.
 func (c *Clients) belongings(who string) (tasks []*task, conns []*conn) {
 	// Whatever is under way has a timer armed.
