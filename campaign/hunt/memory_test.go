@@ -17,7 +17,6 @@ import (
 	"soak/results"
 	"soak/results/huntreport"
 	"soak/results/listing"
-	"soak/results/track"
 )
 
 const tenMinutes = 10 * time.Minute
@@ -75,7 +74,7 @@ func (h *observedHistory) brokenInvariant(s *fakeServer, r *huntreport.Result) s
 		return "this build has failed"
 	case !h.failedBuilds[s.build] && r.Verdict == listing.Violated:
 		return "this build has never failed"
-	case holds && hasShown && clean < int(track.BySchedule):
+	case holds && hasShown && clean < 2:
 		return fmt.Sprintf("these settings have had only %d clean repeats", clean)
 	case holds && h.lastTested.Sub(r.Started) < tenMinutes/2:
 		return "it has stopped testing early"
@@ -141,12 +140,15 @@ func TestRandomHistoriesKeepTheInvariantsOfTheMemory(t *testing.T) {
 	}
 }
 
+// enoughForRepeats is the length of a hunt that can find a failure of one run gone.
+const enoughForRepeats = 35 * time.Minute
+
 func TestABuildThatHasFailedStaysViolatedAfterAnotherIsClean(t *testing.T) {
 	s := newFakeServer(t)
 	s.bugs[defaultPart] = []failure.Finding{ofFaults}
 	s.hunt(tenMinutes)
 	s.build, s.bugs = "second", nil
-	s.want(s.hunt(tenMinutes), "holds: records-lost gone")
+	s.want(s.hunt(enoughForRepeats), "holds: records-lost gone")
 	s.build = "first"
 	s.want(s.hunt(tenMinutes), "violated: records-lost open")
 }
@@ -156,12 +158,12 @@ func TestOtherSettingsSayNothingAboutAFix(t *testing.T) {
 	s.settings, s.bugs[defaultPart] = "production", []failure.Finding{ofFaults}
 	s.hunt(tenMinutes)
 	s.build, s.settings, s.bugs = "stock", "stock", nil
-	s.want(s.hunt(tenMinutes), "holds: records-lost other-settings")
+	s.want(s.hunt(enoughForRepeats), "holds: records-lost other-settings")
 	s.build, s.settings = "second", "production"
 	s.change = func(_ *Task, o *Outcome) { o.Clean = false }
 	s.want(s.hunt(tenMinutes), "inconclusive: records-lost unsure")
 	s.change = func(*Task, *Outcome) {}
-	s.want(s.hunt(tenMinutes), "holds: records-lost gone")
+	s.want(s.hunt(enoughForRepeats), "holds: records-lost gone")
 	s.build, s.settings = "stock", "stock"
 	s.want(s.hunt(tenMinutes), "holds: ")
 }

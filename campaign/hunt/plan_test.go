@@ -441,7 +441,7 @@ func TestFailuresOverSeveralBuilds(t *testing.T) {
 		{"d", all, "violated: probe:fetch back, records-lost back, wrong-value:Fetch back"},
 	} {
 		s.build, s.bugs = night.build, night.bugs
-		if got := statuses(s.hunt(10 * time.Minute)); got != night.want {
+		if got := statuses(s.hunt(enoughForRepeats)); got != night.want {
 			t.Fatalf("build %s: got %s\nwant %s", night.build, got, night.want)
 		}
 	}
@@ -552,7 +552,8 @@ func TestMissesOfTheFailingBuildDoNotCountForTheNext(t *testing.T) {
 	s.hunt(10 * time.Minute)
 	s.hunt(10 * time.Minute)
 	s.build = "second"
-	if r := s.hunt(10 * time.Minute); statuses(r) != "holds: records-lost gone" || partOf(r, repeatPart).AllRuns() != int(track.BySchedule)+2 {
+	needed := track.ByChance.CleanNeeded(track.Evidence{Shown: 1, Clean: 2})
+	if r := s.hunt(enoughForRepeats); statuses(r) != "holds: records-lost gone" || partOf(r, repeatPart).AllRuns() != needed {
 		t.Errorf("%s after %d repeats", statuses(r), partOf(r, repeatPart).AllRuns())
 	}
 }

@@ -101,6 +101,8 @@ func changedRule(p *Plan, name string, was, now recordedFinding) string {
 	hasOtherRepeats := len(examples) > 1 || slices.ContainsFunc(f.Repeats(f.example.Folder), isOtherBuild)
 	hasOldChanged := (was.comparison == string(track.Old)) != (now.comparison == string(track.Old))
 	switch {
+	case needsMoreRepeats(f) && (was.presence != now.presence || was.next != now.next):
+		return "a failure under faults is gone by the same rule as outside a hunt"
 	case was.presence == string(track.FirstSeen) && now.presence == string(track.Open), was.presence == string(track.Back) && now.presence == string(track.Open):
 		return "a failure is first seen, or back, only by what earlier hunts have shown"
 	case was.presence == string(track.Gone) && now.presence == "" && f.Presence == track.Gone:
@@ -123,6 +125,16 @@ func changedRule(p *Plan, name string, was, now recordedFinding) string {
 		return "an example stays once its repeats have begun"
 	}
 	return ""
+}
+
+// needsMoreRepeats reports whether a failure under faults has had the three clean repeats that were
+// once enough.
+func needsMoreRepeats(f *trackedFailure) bool {
+	repeats := 0
+	for _, seen := range f.Own {
+		repeats += len(f.Repeats(seen.Folder))
+	}
+	return f.Policy() == track.BySchedule && f.Presence != track.Gone && repeats >= 3
 }
 
 func lacksVerdicts(r *huntreport.Result) bool {
@@ -167,6 +179,8 @@ func TestRecordedHuntsAreJudgedAsBefore(t *testing.T) {
 			met["the same verdict"]++
 		case verdict == listing.Holds && r.Verdict == listing.Inconclusive && lacksVerdicts(r):
 			met["half of each part's runs must be judged in full"]++
+		case verdict == listing.Holds && r.Verdict == listing.Inconclusive && slices.ContainsFunc(p.failures(), needsMoreRepeats):
+			met["a failure is not gone yet"]++
 		case verdict == listing.Inconclusive && p.whyIdle() != "":
 			met["it was idle, which no journal says"]++
 		case hasOtherComparison:

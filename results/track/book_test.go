@@ -45,7 +45,7 @@ func TestAFailureIsGoneAfterExactlyItsCleanRepeats(t *testing.T) {
 		build   string
 		want    int
 	}{
-		{ofProbe, "fixed", 1}, {ofSteps, "fixed", 2}, {ofFaults, "fixed", 3}, {ofFaults, "bad", 20},
+		{ofProbe, "fixed", 1}, {ofSteps, "fixed", 2}, {ofFaults, "fixed", 20}, {ofFaults, "bad", 20},
 	} {
 		book, series := bookWith(c.finding), Series{Build: c.build, Began: night(2)}
 		repeats := 0

@@ -20,16 +20,16 @@ func (e *Evidence) Count(answer failure.Answer) {
 	}
 }
 
-// Policy says how much a clean run proves. Repeats that aim at a failure prove more than runs that
-// meet it by chance.
+// Policy says how much a clean run proves. A check or a few steps give the same result each time. A
+// run under faults meets a failure by chance, also if it repeats the failed run's schedule.
 type Policy int
 
-// The policies. Each but ByChance is the least number of clean repeats.
+// The policies. ByProbe and BySteps are the least number of clean repeats.
 const (
 	ByChance   Policy = 0
 	ByProbe    Policy = 1
 	BySteps    Policy = 2 // the search or a trial has repeated them before it reported the failure
-	BySchedule Policy = 3
+	BySchedule Policy = 3 // it needs as many as ByChance
 )
 
 // CleanOnSameBuild is in how many series a repeat must miss a failure on a build that has shown it.
@@ -48,10 +48,10 @@ func (p Policy) IsGone(before Evidence, clean int) bool {
 }
 
 // CleanNeeded is how many clean runs must follow the last sighting. before counts the runs of the
-// builds that have the failure. Repeats need the policy's least number, and one more for each of
-// those runs that was clean.
+// builds that have the failure. A check or steps need the policy's least number, and one more for
+// each of those runs that was clean.
 func (p Policy) CleanNeeded(before Evidence) int {
-	if p == ByChance {
+	if p == ByChance || p == BySchedule {
 		return cleanNeededByChance(before)
 	}
 	leastRepeats := int(p)

@@ -29,6 +29,8 @@ type Absence struct {
 	// Missed counts the series with a clean repeat on a build that has shown it, since it last did.
 	// They only show that it is rare.
 	Missed int
+	// Shown counts the failed run, and the repeats that have shown it again.
+	Shown int
 	// Clean counts those on other builds, since a build that has shown it was last tested. The next
 	// build may descend from that one.
 	Clean, CleanNeeded int
@@ -44,7 +46,7 @@ func (a Absence) isGone(policy Policy) bool {
 	if a.AwaitsSearch {
 		clean = 0
 	}
-	return policy.IsGone(Evidence{Clean: a.Missed}, clean)
+	return policy.IsGone(Evidence{Shown: a.Shown, Clean: a.Missed}, clean)
 }
 
 // Status says whether the build of a series has the failure. It compares that with what was known
@@ -191,8 +193,8 @@ func (k knowledge) absenceWith(settings string) Absence {
 	isOnLaterBuild := func(e *Entry) bool {
 		return e.Settings == settings && !failed.builds[e.Build] && e.Began.After(failed.lastTested) && k.has(e)
 	}
-	a := Absence{Missed: k.seriesWithACleanRepeat(isOnFailedBuild)}
-	a.CleanNeeded = k.record.Policy().CleanNeeded(Evidence{Clean: a.Missed})
+	a := Absence{Missed: k.seriesWithACleanRepeat(isOnFailedBuild), Shown: k.runsThatShow()}
+	a.CleanNeeded = k.record.Policy().CleanNeeded(Evidence{Shown: a.Shown, Clean: a.Missed})
 	for _, repeat := range k.cleans {
 		if isOnLaterBuild(repeat) {
 			a.Clean++
@@ -201,6 +203,18 @@ func (k knowledge) absenceWith(settings string) Absence {
 	wasFoundBySearch := slices.ContainsFunc(k.sightings, func(s Sighting) bool { return s.Run.IsSearch })
 	a.AwaitsSearch = wasFoundBySearch && !slices.ContainsFunc(k.record.index.searches, isOnLaterBuild)
 	return a
+}
+
+// runsThatShow counts the failed run, and its repeats that have shown the failure again. Other runs
+// have other schedules, so they say nothing about the chance of a repeat.
+func (k knowledge) runsThatShow() int {
+	repeats := map[*Entry]bool{}
+	for _, s := range k.sightings {
+		if s.Run.Judged.Repeated != "" && !s.Run.IsComparison {
+			repeats[s.Run] = true
+		}
+	}
+	return 1 + len(repeats)
 }
 
 // failedBuilds are those that have shown a failure.
