@@ -148,6 +148,9 @@ identities: build ## how many failures each bug gives in five failing seeds, and
 	$(SOAK) selftest --black-box --quiet --seeds $(or $(SEEDS),5) --out results/identities || [ $$? = 1 ]
 	go test ./campaign -count=1 -v -timeout 0 -run OneBugIsOneFailure -identities -identities-of $(abspath results/identities)
 
+accepted-pairs: ## for N pairs of injected bugs, accepting the first must accept no kind of violation of the second; and how often an entry accepts its bug on other seeds (5 minutes; N=300)
+	go test ./campaign -count=1 -v -timeout 0 -run 'AcceptingOneBug|AcceptsItsBug' -pairs $(or $(N),300) -other-seeds 5
+
 causes: build ## how often the fault that is blamed for lost records is the wrong one, for simulated black-box bugs (5 minutes; FLAGS=-h)
 	go run ./e2e/causes -soak $(SOAK) $(FLAGS)
 

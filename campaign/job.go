@@ -299,11 +299,13 @@ func (a *Answer) storeFindings(run *history.Run, report *checkers.Report, faults
 // purposes are dropped, to keep the journal short.
 func (a *Answer) storePartialFindings(run *history.Run, report *checkers.Report, faults []history.Fault) {
 	a.storeFindings(run, a.foundBeforeStop(report), faults)
+	a.Stalls = nil
 	a.Hash = 0 // only a whole run has a hash that a replay can be checked against
 	for i := range a.Findings {
 		f := &a.Findings[i]
 		f.Partial = true
 		f.Signatures, f.Broad, f.Facts = nil, nil, failure.Facts{}
+		f.Kinds, f.Consequences, f.OwnRank = nil, nil, 0
 	}
 }
 

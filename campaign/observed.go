@@ -20,6 +20,8 @@ import (
 type Observed struct {
 	Scenario string    `json:"scenario,omitempty"` // its name, if the run has something to accept
 	Findings []Finding `json:"findings,omitempty"`
+	// Stalls are the possible harm that the run could not decide.
+	Stalls []failure.Finding `json:"undecided,omitempty"`
 	// NamedGaps can be accepted. Gap is the first of those that cannot.
 	NamedGaps []failure.Gap `json:"named_gaps,omitempty"`
 	Gap       Gap           `json:"gap,omitzero"`
@@ -55,10 +57,11 @@ type Gap struct {
 type Caveats struct {
 	LeftOut bool              `json:"left_out,omitempty"` // it had only some faults of its scenario
 	Excused []checkers.Excuse `json:"excused,omitempty"`  // those that covered an anomaly
+	Cases   []string          `json:"cases,omitempty"`    // what those anomalies were, as plurals
 }
 
 func caveatsOf(r *checkers.Report) Caveats {
-	return Caveats{LeftOut: r.LeftOut != "" && r.Outcome != checkers.Violated, Excused: narrate.Excuses(r)}
+	return Caveats{LeftOut: r.LeftOut != "" && r.Outcome != checkers.Violated, Excused: narrate.Excuses(r), Cases: narrate.ExcusedCases(r)}
 }
 
 // Condense reduces a run's observation and report to what a journal keeps: the findings, the gaps
@@ -66,7 +69,8 @@ func caveatsOf(r *checkers.Report) Caveats {
 func Condense(seen failure.Observation, r *checkers.Report, began int64) Observed {
 	o := Observed{Findings: findingsOf(seen.Findings, r, began), Gap: firstUnnamedGap(r), Caveats: caveatsOf(r)}
 	o.NamedGaps = slices.DeleteFunc(slices.Clone(seen.Gaps), func(gap failure.Gap) bool { return gap.Name == "" })
-	if len(o.Findings) > 0 || len(o.NamedGaps) > 0 {
+	o.Stalls = seen.Stalls
+	if len(o.Findings)+len(o.Stalls)+len(o.NamedGaps) > 0 {
 		o.Scenario = seen.Scenario
 	}
 	return o
@@ -119,7 +123,7 @@ func firstUnnamedGap(r *checkers.Report) Gap {
 		return Gap{Harness, r.HarnessError}
 	}
 	for _, gap := range r.AllGaps() {
-		if gap.Name == "" {
+		if gap.Name == "" && !r.IsOfFailure(gap) {
 			checker := checkers.Coverage
 			if len(gap.Checkers) > 0 {
 				checker = gap.Checkers[0]
@@ -182,6 +186,7 @@ type Judgement struct {
 	Verdict   listing.Verdict
 	Decisions []known.Decision // one for each finding
 	Gap       Gap              // the first that is not accepted
+	Undecided string           // the first possible harm that is not accepted; "" if there is none
 }
 
 // Judge gives a run its verdict, from those of its findings and gaps that the file of known
@@ -197,7 +202,17 @@ func (k Known) Judge(o *Observed) Judgement {
 	openNamedGaps := k.File.OpenGaps(o.NamedGaps, o.Scenario, k.Now)
 	unnamedGaps := o.Gap.asList() // no entry can accept a gap without a name
 	verdict := listing.Decide(standings, slices.Concat(openNamedGaps, unnamedGaps))
-	return Judgement{Verdict: verdict, Decisions: decisions, Gap: gapToShow(openNamedGaps, o.Gap)}
+	return Judgement{Verdict: verdict, Decisions: decisions, Gap: gapToShow(openNamedGaps, o.Gap), Undecided: k.firstUndecided(o)}
+}
+
+// firstUndecided describes the first stall of a run that no entry would accept as a failure.
+func (k Known) firstUndecided(o *Observed) string {
+	for _, stall := range o.Stalls {
+		if k.File.Accept(&stall, o.Scenario, k.Now).By == "" {
+			return stall.Sentence
+		}
+	}
+	return ""
 }
 
 // accept asks the file of known failures whether it accepts a finding. An entry that matches a

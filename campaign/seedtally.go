@@ -2,6 +2,7 @@ package campaign
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -9,6 +10,7 @@ import (
 
 	"soak/checkers"
 	"soak/history/failure"
+	"soak/internal/text/english"
 	"soak/results/known"
 	"soak/results/listing"
 )
@@ -23,15 +25,17 @@ type SeedTally struct {
 	verdicts map[uint64]listing.Verdict // by seed: that of its most telling run
 	caveats  map[uint64]Caveats         // of that run, if it has any
 	accepted map[uint64]bool            // seeds with an accepted failure
-	rows     map[rowKey]*Row
-	reasons  map[Gap]*Shortfall // by the gap without its numbers
+	// undecided has, by seed, the possible harm that no run of that seed has decided since.
+	undecided map[uint64]string
+	rows      map[rowKey]*Row
+	reasons   map[Gap]*Shortfall // by the gap without its numbers
 }
 
 // NewSeedTally returns an empty tally, which judges its runs against the known failures k.
 func NewSeedTally(k Known) SeedTally {
 	return SeedTally{
 		Known: k, Runs: map[listing.Verdict]int{}, verdicts: map[uint64]listing.Verdict{}, caveats: map[uint64]Caveats{},
-		accepted: map[uint64]bool{}, rows: map[rowKey]*Row{}, reasons: map[Gap]*Shortfall{},
+		accepted: map[uint64]bool{}, undecided: map[uint64]string{}, rows: map[rowKey]*Row{}, reasons: map[Gap]*Shortfall{},
 	}
 }
 
@@ -91,6 +95,32 @@ func (t *SeedTally) AddRun(run Example, o *Observed) {
 	if judged.Verdict == listing.Inconclusive || judged.Verdict == listing.HarnessFailed {
 		t.addReason(run, judged.Gap)
 	}
+	switch {
+	case judged.Verdict == listing.Holds, judged.Verdict == listing.Violated:
+		delete(t.undecided, run.Seed)
+	case judged.Undecided != "":
+		t.undecided[run.Seed] = judged.Undecided
+	}
+}
+
+// UndecidedSeeds lists the seeds that saw possible harm, and have had no verdict since.
+func (t *SeedTally) UndecidedSeeds() []uint64 { return slices.Sorted(maps.Keys(t.undecided)) }
+
+// Undecided says which possible harm keeps the campaign from holding; "" if none does.
+func (t *SeedTally) Undecided() string {
+	seeds := t.UndecidedSeeds()
+	if len(seeds) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%s left possible harm undecided, first seed %d: %s", english.Count(len(seeds), "seed"), seeds[0], t.undecided[seeds[0]])
+}
+
+// ExcusedCases says what was excused in the seeds.
+func (t *SeedTally) ExcusedCases() (cases []string) {
+	for _, c := range t.caveats {
+		cases = append(cases, c.Cases...)
+	}
+	return cases
 }
 
 // setVerdict replaces a seed's verdict and caveats, and updates the counts of seeds. AddRun never
@@ -105,6 +135,16 @@ func (t *SeedTally) setVerdict(seed uint64, verdict listing.Verdict, c Caveats) 
 	if c.LeftOut || len(c.Excused) > 0 {
 		t.caveats[seed] = c
 	}
+}
+
+// HeldByAcceptance counts the seeds that pass only because their failures are accepted.
+func (t *SeedTally) HeldByAcceptance() (count int) {
+	for seed := range t.accepted {
+		if t.verdicts[seed] == listing.Holds {
+			count++
+		}
+	}
+	return count
 }
 
 // VerdictOf returns the verdict of a seed, or "" if the seed has had no run.
@@ -213,6 +253,9 @@ func (t *SeedTally) Decide(gaps []failure.Gap, outsideRuns ...listing.Standing) 
 	}
 	if t.Runs[listing.HarnessFailed] > 0 {
 		gaps = append(gaps, failure.Gap{What: "Soak has failed in a run", OfHarness: true})
+	}
+	if what := t.Undecided(); what != "" {
+		gaps = append(gaps, failure.Gap{What: what})
 	}
 	return listing.Decide(standings, gaps)
 }

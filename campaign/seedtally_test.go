@@ -42,3 +42,23 @@ func TestARareLossStandsBeforeAFrequentError(t *testing.T) {
 		t.Errorf("%s is first", first)
 	}
 }
+
+func TestPossibleHarmKeepsACampaignFromHoldingUntilItsSeedIsJudged(t *testing.T) {
+	tally := NewSeedTally(Known{})
+	for seed := range uint64(9) {
+		tally.AddRun(Example{Seed: seed}, &Observed{})
+	}
+	tally.AddRun(Example{Seed: 9}, &Observed{Gap: Gap{checkers.Coverage, "intervals 7 of 10"}})
+	if got := tally.Decide(nil).ExitCode(); got != 0 {
+		t.Errorf("a missed minimum gives the exit code %d", got)
+	}
+	stuck := []failure.Finding{{Name: failure.Name{ID: "group-stuck"}, Sentence: "a group stalled"}}
+	tally.AddRun(Example{Seed: 10}, &Observed{Gap: Gap{"group-progress", "a group stalled"}, Stalls: stuck})
+	if got := tally.Decide(nil).ExitCode(); got != 3 || !slices.Equal(tally.UndecidedSeeds(), []uint64{10}) {
+		t.Errorf("a stuck group gives the exit code %d, and the seeds %v to repeat", got, tally.UndecidedSeeds())
+	}
+	tally.AddRun(Example{Seed: 10}, &Observed{})
+	if got := tally.Decide(nil).ExitCode(); got != 0 {
+		t.Errorf("after a clean repeat, the exit code is %d", got)
+	}
+}

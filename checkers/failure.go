@@ -67,6 +67,10 @@ type Failure struct {
 	Lost        int64 // acknowledged records
 	// Losses are Lost, and all else that is gone: transactions, offsets, an application's records.
 	Losses int64
+	// Kinds are those of its own violations, as "checker/kind", and OwnRank is the worst of these.
+	// Consequences are the kinds of all others. Each has ":symptom" if that tells failures apart.
+	Kinds, Consequences []string
+	OwnRank             failure.Rank
 	// Unsure says that it has violations which the verdict did not keep, and which may have other
 	// symptoms.
 	Unsure bool
@@ -310,12 +314,26 @@ func (r *Report) failureOf(parts []*part) Failure {
 			f.Losses += p.count + p.records
 		}
 		f.Rank = max(f.Rank, p.rank())
+		f.addKind(p, root)
 		if !slices.Contains(f.Checkers, p.checker) {
 			f.Checkers = append(f.Checkers, p.checker)
 		}
 	}
 	f.Lost = max(f.Lost, overwritten) // a final read that fails proves no loss, but these need none
 	return f
+}
+
+// addKind lists the kind of one of the failure's parts, as its own or as a consequence.
+func (f *Failure) addKind(p, root *part) {
+	kind := p.checker + "/" + p.kind
+	if p == root || p.same(root) || p.sameOfAnyObject(root) || p.exception == root {
+		f.Kinds, f.OwnRank = union(f.Kinds, []string{kind}), max(f.OwnRank, p.rank())
+		return
+	}
+	if _, symptom, hasSymptom := strings.Cut(p.id, ":"); hasSymptom && p.Symptoms == eachSymptom {
+		kind += ":" + symptom
+	}
+	f.Consequences = union(f.Consequences, []string{kind})
 }
 
 // FailureNames are the identities that failures of the shipped checkers can have, without symptoms.

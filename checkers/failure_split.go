@@ -3,6 +3,7 @@ package checkers
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"soak/checkers/internal/invariants"
 	"soak/checkers/internal/judge"
@@ -34,7 +35,7 @@ func (r *Report) split(parts []*part) [][]*part {
 	hadFaults := r.hadFaults()
 	groups := group(rest, func(p *part, causes []*part) bool {
 		causes = slices.DeleteFunc(slices.Clone(causes), func(q *part) bool {
-			isUnrelated := !p.follows(q) || (hadFaults && p.precedes(q)) || p.crashedElsewhere(q)
+			isUnrelated := !p.follows(q) || (hadFaults && p.precedes(q)) || p.cameBefore(q) || p.crashedElsewhere(q)
 			isOnlyReadByGroup := p.OfGroup() && q.OfReads()
 			return (isUnrelated || isOnlyReadByGroup) && !p.sameOfAnyObject(q)
 		})
@@ -68,6 +69,21 @@ func (p *part) precedes(cause *part) bool {
 	}
 	// The final read may find what has been there all along.
 	return !slices.Contains([]string{"start", "steady", "drain", judge.WholeRun}, cause.first.Place)
+}
+
+// causeLag is how much later than a client a node may log what both have seen.
+const causeLag = int64(time.Second)
+
+// cameBefore reports whether p was seen before the cause began. Two kinds of time prove no order: a
+// loss has that of its write, and what the final read finds may have been there all along.
+// part.follows orders outages and crashes, which a checker dates from the start of the wait.
+func (p *part) cameBefore(cause *part) bool {
+	isDatedByWrite := p.Harm == HarmLoss && !p.SeenAtOnce()
+	isFoundLate := cause.first.Time == 0 || cause.first.Place == "drain" || cause.first.Place == judge.WholeRun
+	if isDatedByWrite || isFoundLate || p.Harm == HarmOutage || p.Harm == HarmCrash {
+		return false
+	}
+	return p.began() < cause.began()-causeLag
 }
 
 // sharesObjects reports whether each violation of the part has an object in common with a cause.

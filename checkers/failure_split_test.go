@@ -84,3 +84,12 @@ func TestFailuresAreRankedByWhatTheyDoToClients(t *testing.T) {
 		t.Errorf("a search alone has lost its order: %s", got)
 	}
 }
+
+func TestAConsequenceNeverComesBeforeItsCause(t *testing.T) {
+	for effect, want := range map[string]int{"read-committed/early-read@9": 1, "read-committed/early-read@1": 2} {
+		r := reportOfViolations(t, "coordinator-state/timeout-missed@5", effect)
+		if got := identitiesOf(r); len(got) != want {
+			t.Errorf("%s gives %v", effect, got)
+		}
+	}
+}

@@ -46,7 +46,7 @@ func TestAFailureIsARootWithItsConsequences(t *testing.T) {
 		want  string
 	}{
 		"a loss explains disorder": {
-			[]string{"record-order/real-time-order@5", "acked-records/lost-tail@9", "acked-records/lost-overwritten@70", "one-owner/two-owners@12"}, "records-lost*4"},
+			[]string{"record-order/real-time-order@10", "acked-records/lost-tail@9", "acked-records/lost-overwritten@70", "one-owner/two-owners@12"}, "records-lost*4"},
 		"but no stale epoch": {
 			[]string{"epoch-monotonic/stale-epoch-served@2", "responses/wrong-response:Fetch@2", "acked-records/lost-tail@9"}, "records-lost*1 stale-epoch-served*2"},
 		"and a stale epoch explains no loss": {

@@ -18,24 +18,14 @@ import (
 // temporary folder if the run folder is read-only. The file has no name, and disappears with this
 // call or with the process.
 func Judge(dir string, run *history.Run) (*Report, Pictures, error) {
-	if run.DiskFull {
-		return reportOfFullDisk(run), nil, nil
-	}
 	if night.In(dir) {
 		r, err := judgeNight(dir, run)
 		return r, nil, err
 	}
+	if run.DiskFull {
+		return judgeUntilFull(dir, run), nil, nil
+	}
 	return judgeOn(dir, judge.NewIntake(run, index.NewBuilder(run, storageFor(dir, inMemoryUpTo))))
-}
-
-// reportOfFullDisk returns the inconclusive report of a run that met a full disk. No checker runs:
-// the run's files are cut off at different points, and nodes that could not write may have failed,
-// so a healthy server would be accused.
-func reportOfFullDisk(run *history.Run) *Report {
-	unjudged := Verdict{Checker: Coverage, Outcome: Inconclusive, Reason: "a disk of this machine was full, so nothing is judged"}
-	r := &Report{Format: ReportFormat, Run: run.ID, HarnessError: run.HarnessError, Verdicts: []Verdict{unjudged}}
-	r.conclude()
-	return r
 }
 
 func judgeOn(dir string, in judge.Intake) (*Report, Pictures, error) {
@@ -58,6 +48,9 @@ func judgeBy(dir string, in judge.Intake, cs []Checker) (*Report, Pictures, erro
 	})
 	if err != nil {
 		return nil, nil, fmt.Errorf("judging the run in %s: %w", dir, err)
+	}
+	if run := in.Shared.Run; run.DiskFull && run.HistoryCut { // a failed write may end between two lines
+		notes.Truncated = union(notes.Truncated, []string{history.EventsFile, history.TrafficFile})
 	}
 	r := f.report(notes)
 	return r, f.panel.Pictures(), nil

@@ -78,6 +78,21 @@ const (
 // ExcuseFilter covers the records that an application may have dropped on purpose.
 const ExcuseFilter Excuse = judge.ExcuseFilter
 
+// askedFor are the excuses for which the scenario, or the run's early end, is the whole reason. The
+// same seed would need them again on any server.
+var askedFor = []Excuse{
+	judge.ExcuseUnsynced, judge.ExcuseDiskLoss, judge.ExcuseCoordinatorLog, judge.ExcuseUnclean, judge.ExcuseWeakAcks,
+	judge.ExcuseRetention, judge.ExcuseSegmentSize, judge.ExcuseClocks, judge.ExcuseStep, judge.ExcuseQuota,
+	judge.ExcuseOlderProtocol, judge.ExcuseLostFetch, judge.ExcuseRecordsLost, judge.ExcuseInputLost,
+	judge.ExcuseHistoryCut, judge.ExcuseUnrecorded, judge.ExcuseHarness,
+}
+
+// MayBeHarm reports whether a run saw something that it could neither blame on the server nor
+// explain, such as a stuck group. A series does not hold while that is undecided.
+func MayBeHarm(x Excused) bool {
+	return x.Ruling == RulingInconclusive && !slices.Contains(askedFor, x.Excuse)
+}
+
 // BlamesMachine reports whether a verdict's excuses put something down to a slow machine.
 func BlamesMachine(excuses []Excuse) bool {
 	return slices.Contains(excuses, judge.ExcuseStarvation) || slices.Contains(excuses, judge.ExcuseStall)

@@ -76,6 +76,7 @@ func union(all, more []string) []string {
 type nightSum struct {
 	of                                      map[string]*checkerSum
 	held, violated, judged, faults, records int64
+	undecided                               string // the first possible harm that a round has left open
 }
 
 // checkerSum is one checker in all rounds.
@@ -122,6 +123,9 @@ func (s *nightSum) add(r *night.Round) error {
 		if err = cmp.Or(err, json.Unmarshal(text, &v)); err != nil {
 			return err
 		}
+		if at := slices.IndexFunc(v.Excused, MayBeHarm); at >= 0 && !r.IsJudged() && s.undecided == "" {
+			s.undecided = fmt.Sprintf("round %d saw possible harm: %s; %s", r.Number, v.Excused[at].Example, v.Excused[at].Why)
+		}
 		s.checker(v.Checker).add(v, r.Number)
 		shown = shown || len(v.Violations) > 0
 	}
@@ -137,6 +141,7 @@ func (c *checkerSum) add(v Verdict, round int) {
 		same := func(y Excused) bool { return x.Kind == y.Kind && x.Excuse == y.Excuse && x.Ruling == y.Ruling }
 		if i := slices.IndexFunc(c.Excused, same); i >= 0 {
 			c.Excused[i].Count, c.Excused[i].To, c.Excused[i].Place = c.Excused[i].Count+x.Count, x.To, "several places"
+			c.Excused[i].AddCodes(x.Codes)
 		} else {
 			x.Example = fmt.Sprintf("in round %d: %s", round, x.Example)
 			c.Excused = append(c.Excused, x)
@@ -209,8 +214,8 @@ func (s *nightSum) words(j *night.Journal) string {
 	return strings.Join(parts, ", ")
 }
 
-// coverage wants all rounds run, and nine in ten judged. The end must be judged too: a cluster that
-// is stuck fails each later round's set-up.
+// coverage wants all rounds run, nine in ten judged, and none that left possible harm undecided.
+// The end must be judged too: a cluster that is stuck fails each later round's set-up.
 func (s *nightSum) coverage(run *history.Run, j *night.Journal, rounds string) Verdict {
 	planned, done, judged := int64(j.Rounds), len(j.Done), s.judged
 	needed := planned - planned/10
@@ -227,6 +232,9 @@ func (s *nightSum) coverage(run *history.Run, j *night.Journal, rounds string) V
 		v.Reason += "; nine in ten must be judged"
 	case unverified || j.Done[done-1].Outcome == night.Unjudged || done > 1 && open(j.Done[done-1]) && open(j.Done[done-2]):
 		v.Reason += "; the night's end is not judged"
+	case s.undecided != "":
+		v.Reason += "; " + s.undecided
+		return v
 	default:
 		v.Outcome = Holds
 		return v

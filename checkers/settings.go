@@ -13,6 +13,10 @@ const SafeSettings = judge.SafeSettingsID
 // KnownBugs is the id of the checker that reports the faults which a run had to leave out.
 const KnownBugs = judge.KnownBugsID
 
+// HasKnownBug is the kind of violation which says only that a server has a known bug, whose harm no
+// run has shown.
+const HasKnownBug = KnownBugs + "/" + judge.KindAvoidedBug
+
 // OfSettings is a report with no other verdict than that on a user's settings. It is for commands
 // that know these without a run.
 func OfSettings(unsafe []history.UnsafeSetting) *Report {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 )
 
 // ErrHistoryCut matches the errors of a Recorder that could not write all operations.
@@ -38,6 +39,9 @@ const DiskFullFile = "disk-full"
 // MarkDiskFull writes DiskFullFile. If even that fails, it removes run.json, so that nobody judges
 // the folder later as if nothing had happened.
 func MarkDiskFull(dir string) error {
+	if _, err := os.Stat(filepath.Join(dir, DiskFullFile)); err == nil { // its time must stay
+		return nil
+	}
 	if err := os.WriteFile(filepath.Join(dir, DiskFullFile), nil, 0o644); err != nil {
 		_ = os.Remove(filepath.Join(dir, RunFile)) // an earlier call may have done so
 		return fmt.Errorf("noting that the disk is full: %w", err)
@@ -45,9 +49,25 @@ func MarkDiskFull(dir string) error {
 	return nil
 }
 
+// DiskWasFull is the HarnessError of a run whose run.json does not know of the full disk.
+const DiskWasFull = "a disk was full"
+
+// readDiskFull looks for DiskFullFile. If run.json does not say when the disk was full, the time of
+// that file does. A copy of the folder has a later time, which must not count for a run that the
+// full disk has cut short.
 func (r *Run) readDiskFull(dir string) {
-	if _, err := os.Stat(filepath.Join(dir, DiskFullFile)); err == nil {
-		r.DiskFull = true
-		r.HarnessError = cmp.Or(r.HarnessError, "a disk was full")
+	mark, err := os.Stat(filepath.Join(dir, DiskFullFile))
+	if err != nil {
+		return
 	}
+	if marked := mark.ModTime().UnixNano(); r.DiskFullAt == 0 && len(r.Phases) > 0 {
+		const longestPhaseBeyondLoad = int64(10 * time.Minute)
+		last := r.Phases[len(r.Phases)-1]
+		cameToItsEnd := r.HarnessError == "" && last.End != 0
+		if cameToItsEnd || marked < last.Start+r.Duration+longestPhaseBeyondLoad {
+			r.DiskFullAt = marked
+		}
+	}
+	r.DiskFull = true
+	r.HarnessError = cmp.Or(r.HarnessError, DiskWasFull)
 }

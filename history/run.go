@@ -51,6 +51,8 @@ type Run struct {
 
 	// DiskFull says that a disk of the machine was full during the run. DiskFullFile stores it.
 	DiskFull bool `json:"-"`
+	// DiskFullAt is when that was noticed, in Unix ns; 0 if that is unknown.
+	DiskFullAt int64 `json:"disk_full_at,omitempty"`
 
 	// Image is that of the nodes; "" without containers, and for the one that Soak builds.
 	Image string `json:"image,omitempty"`

@@ -35,6 +35,10 @@ func addRound(t *testing.T, f *Folder, n int, letter rune) {
 	switch letter {
 	case '?':
 		r.Outcome, r.Why, r.Held, r.Open = night.Inconclusive, "it starved", []string{"old-data"}, r.Held
+	case 's':
+		r.Outcome, r.Why, r.Open = night.Inconclusive, "a group stalled", []string{"group-progress"}
+		stuck := json.RawMessage(`{"kind": "group-stuck", "excuse": "unknown-cause", "ruling": "inconclusive", "count": 1}`)
+		r.Noted = []night.Verdict{{Checker: "group-progress", Outcome: night.Inconclusive, Excused: []json.RawMessage{stuck}}}
 	case 'u':
 		r.Outcome, r.Why = night.Inconclusive, "it has not recovered, so nothing old was read"
 	case 'o':
@@ -87,6 +91,7 @@ func TestANightPassesOnlyIfItIsWholeAndJudged(t *testing.T) {
 		{48, strings.Repeat("h", 42), 3, "42 of 48 rounds hold, 6 not run"},
 		{11, "!" + ten, 0, "10 of 11 rounds hold, 1 not judged"},
 		{11, ten + "?", 0, "10 of 11 rounds hold, 1 not judged"},
+		{11, "s" + ten, 3, "round 1 saw possible harm"},
 		{12, "?!" + ten, 3, "nine in ten must be judged"},
 		{11, ten + "!", 3, "the night's end is not judged"},
 		{11, ten + "o", 3, "the night's end is not judged"},
@@ -104,6 +109,16 @@ func TestANightPassesOnlyIfItIsWholeAndJudged(t *testing.T) {
 				t.Errorf("%s: %s lacks %q, or has markup of the server (%v):\n%s", c.letters, name, says, err, text)
 			}
 		}
+	}
+}
+
+func TestAFullDiskLeavesANightItsRounds(t *testing.T) {
+	f, _ := judgedNight(t, 9, "hL")
+	if err := history.MarkDiskFull(f.Path()); err != nil {
+		t.Fatal(err)
+	}
+	if j, err := Judge(f); err != nil || j.Report.ExitCode() != 1 {
+		t.Errorf("%+v, %v", j, err)
 	}
 }
 

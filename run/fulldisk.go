@@ -4,11 +4,14 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"path/filepath"
+	"slices"
 	"sync"
 	"syscall"
 	"time"
 
 	"soak/history"
+	"soak/internal/kafka/clientharm"
 )
 
 const (
@@ -89,12 +92,21 @@ func (o Options) waitUntilFull(dir string, stopped <-chan struct{}) error {
 	}
 }
 
-// dropFindings marks the run's description as having met a full disk, and removes the failures that
-// it records. The full disk may have caused them, so they must not accuse the server.
-func (r *Run) dropFindings() {
-	r.Desc.DiskFull = true
-	r.Desc.Stopped, r.Desc.Unrecovered = nil, nil
-	if s := r.Desc.Search; s != nil {
-		s.Findings, s.UnconfirmedHangs, s.UnconfirmedData = nil, nil, nil
+// noteFullDisk marks the run's description as having met a full disk. It removes the failures that
+// the description records without a time, as the full disk may have caused them. Wrong data stays:
+// no full disk excuses that.
+func (r *Run) noteFullDisk() {
+	d := r.Desc
+	d.DiskFull, d.DiskFullAt = true, time.Now().UnixNano()
+	if mark, err := os.Stat(filepath.Join(r.Folder.Path(), history.DiskFullFile)); err == nil {
+		d.DiskFullAt = mark.ModTime().UnixNano()
+	}
+	if d.Stopped != nil && (d.Stopped.Resumed == 0 || d.Stopped.Resumed > d.DiskFullAt) {
+		d.Stopped = nil
+	}
+	d.Unrecovered = nil
+	if s := d.Search; s != nil {
+		s.Findings = slices.DeleteFunc(s.Findings, func(f history.SearchFinding) bool { return f.Impact != string(clientharm.Data) })
+		s.UnconfirmedHangs, s.UnconfirmedData = nil, nil
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"soak/chaos/scenario"
+	"soak/checkers"
 	"soak/drivers/owner"
 	"soak/history"
 	"soak/internal/input/night"
@@ -148,6 +149,9 @@ func (n *Night) Finish(r *Run, failed error) (*results.Judged, error) {
 	if n.failedStarts++; r != nil && r.Folder != nil {
 		entry = night.RoundOf(r.Folder.Path(), n.number, n.Spared())
 		entry.Measures, entry.Unswept = measuresOf(r), n.unswept
+		if hasOnlyGapsOfFailures(r) {
+			entry.Open = nil
+		}
 		if n.old != nil && r.o.round.looked.Load() && entry.Outcome != night.Unjudged {
 			n.old.Judged()
 		}
@@ -167,6 +171,16 @@ func (n *Night) Finish(r *Run, failed error) (*results.Judged, error) {
 		return nil, err
 	}
 	return results.Judge(n.Folder)
+}
+
+// hasOnlyGapsOfFailures reports whether a round lacks only the evidence that its own failures have
+// kept from it. The night fails for those, unless they are accepted.
+func hasOnlyGapsOfFailures(r *Run) bool {
+	report, err := r.Folder.Report()
+	if err != nil || report.Outcome != checkers.Violated {
+		return false
+	}
+	return !slices.ContainsFunc(report.AllGaps(), func(gap checkers.Gap) bool { return gap.Name == "" && !report.IsOfFailure(gap) })
 }
 
 // measuresOf a round are what the night's thresholds and history rest on. The entry names a damaged
@@ -196,8 +210,10 @@ func (n *Night) Close(ctx context.Context, cut string) (*results.Judged, error) 
 	}
 	n.Desc.Phases[0].End = time.Now().UnixNano()
 	defer n.whole.Release()
-	if err := history.WriteRun(n.Folder.Path(), n.Desc); err != nil {
-		return nil, err
+	if err := history.WriteRun(n.Folder.Path(), n.Desc); err != nil { // a full disk keeps the rounds
+		n.Desc.HarnessError = cmp.Or(n.Desc.HarnessError, OneLine(err))
+		judged, unjudged := results.JudgeRun(n.Folder, n.Desc)
+		return judged, errors.Join(err, unjudged)
 	}
 	return results.Judge(n.Folder)
 }

@@ -193,7 +193,7 @@ func (r *Run) Do(ctx context.Context, h Hooks) error {
 		err = full
 	}
 	if full != nil || results.DiskFull(err) {
-		r.dropFindings()
+		r.noteFullDisk()
 	}
 	if err != nil {
 		r.Desc.HarnessError, r.Desc.HistoryCut = OneLine(err), errors.Is(err, history.ErrHistoryCut)

@@ -20,6 +20,7 @@ import (
 	"soak/chaos/scenario"
 	"soak/checkers"
 	"soak/history"
+	"soak/history/failure"
 	"soak/results/track"
 )
 
@@ -367,4 +368,15 @@ func TestAJournalOfAReleaseGoesOn(t *testing.T) {
 		t.Fatalf("%v, %+v", err, end)
 	}
 	f.want(t, 2)
+}
+
+func TestASeedWithPossibleHarmIsRepeatedOnce(t *testing.T) {
+	stuck := inconclusive("a group stalled")
+	stuck.Stalls = []failure.Finding{{Name: failure.Name{ID: "group-stuck"}, Sentence: "a group stalled"}}
+	f := newFake(map[uint64][]Result{2: {stuck, stuck, stuck}, 3: {inconclusive("too few records")}})
+	end := f.campaign(t, t.TempDir(), 5, 0)
+	f.want(t, 1, 2, 2, 3, 4, 5)
+	if got := end.Verdict(nil); got != Inconclusive {
+		t.Errorf("the campaign is %s", got)
+	}
 }

@@ -102,6 +102,11 @@ func (c *localPlan) choose() (j job, found bool) {
 			return job{Seed: seed, Repeat: runs}, true
 		}
 	}
+	for _, seed := range c.UndecidedSeeds() {
+		if c.sweep == nil && c.RunsOf(seed) == 1 { // a sweep's seeds only number its runs
+			return job{Seed: seed, Repeat: 1}, true
+		}
+	}
 	j, found = c.kind.nextRun(c.From, func(seed uint64) bool { return c.underWay[seed] })
 	surveyFindsRuns := c.sweep != nil && c.survey == nil
 	return j, found || surveyFindsRuns

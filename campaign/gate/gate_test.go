@@ -513,7 +513,7 @@ func TestAGateThatPassesSaysWhatItsRunsExcusedAndLeftOut(t *testing.T) {
 		r.Repetitions = append(r.Repetitions, rep)
 	}
 	r.sum()
-	if want := "All 2 runs held; left out: 1 run left out faults of the scenario; excused: 1 run had suspicious cases that can also happen on a correct cluster."; r.Sentence != want || r.Exit != 0 {
+	if want := "All 2 runs held; left out: 1 run left out faults of the scenario; excused: 1 run had cases of exit, which a correct cluster can show too."; r.Sentence != want || r.Exit != 0 {
 		t.Errorf("exit code %d and %q, want 0 and %q", r.Exit, r.Sentence, want)
 	}
 	junit, err := r.JUnit()

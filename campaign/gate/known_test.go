@@ -1,6 +1,7 @@
 package gate
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -138,10 +139,12 @@ func TestAnEntryAcceptsWhatSplitsOffFromItsFailure(t *testing.T) {
 	if n := len(split.Failures()); n != 2 {
 		t.Fatalf("%d failures", n)
 	}
+	kinds := "kinds: [" + strings.Join(slices.Concat(split.Failures()[0].Kinds, split.Failures()[1].Kinds), ", ") + "]"
 	for entry, exit := range map[string]int{
-		"failure: records-lost, max_lost: 6":       0,
-		"failure: records-lost, max_violations: 1": 1, // the limit is for both together
-		"failure: records-disordered":              1,
+		"failure: records-lost, max_lost: 6":                 1, // it does not say that it was written for both
+		"failure: records-lost, max_lost: 6, " + kinds:       0,
+		"failure: records-lost, max_violations: 1, " + kinds: 1, // the limit is for both together
+		"failure: records-disordered":                        1,
 	} {
 		if r := gateOf(t, "known_failures: [{"+entry+", after: unknown, owner: a, expires: 2030-01-01}]", split); r.Exit != exit {
 			t.Errorf("%s: exit %d: %s", entry, r.Exit, r.Sentence)

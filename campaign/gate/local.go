@@ -102,6 +102,8 @@ func (g *localPlan) nextAttempt(position int) Job {
 	case wasStarved:
 		j.Seed = starvedSeed
 		j.Words += ", alone after other runs left it short of CPU"
+	case j.Attempt > 1 && g.result.Repetitions[position].mustKeepSeed():
+		j.Seed = g.result.Repetitions[position].Attempts[j.Attempt-2].Seed
 	case len(j.Entry.Seeds) > 0:
 		j.Seed = j.Entry.Seeds[j.Number-1]
 	default:

@@ -164,6 +164,7 @@ type Attempt struct {
 	Measures   map[string]float64 `json:"measures,omitempty"` // those that are known
 	LeftOut    string             `json:"left_out,omitempty"` // as in its verdict
 	Excused    []checkers.Excuse  `json:"excused,omitempty"`  // those that its verdict has used
+	Cases      []string           `json:"cases,omitempty"`    // what those have covered, as plurals
 	Untested   []string           `json:"untested,omitempty"` // parts of the user's cluster that the run lacked
 
 	// Rules and Assumed are about the user's files of settings, as in the run's description.
@@ -227,6 +228,7 @@ func (p *Plan) assess(e *Entry, d Done, now time.Time) Attempt {
 		return a
 	}
 	a.LeftOut, a.Excused = d.Report.LeftOut, narrate.Excuses(d.Report)
+	a.Cases = narrate.ExcusedCases(d.Report)
 	a.seen = observe.Run(d.Folder, d.Run, d.Report)
 	a.recordAcceptance(&p.Known, e.Scenario, now)
 	openGaps := p.Known.OpenGaps(a.seen.Gaps, e.Scenario, now)
@@ -326,6 +328,14 @@ func (a *Attempt) again() bool {
 	crossed, _ := a.worst()
 	foundMore := slices.ContainsFunc(a.Findings, func(f FindingUse) bool { return f.Checker != checkers.SafeSettings })
 	return (a.Outcome == Inconclusive || a.Outcome == Harness) && crossed != Crossed && !foundMore
+}
+
+// mustKeepSeed reports whether a retry with another seed could pass over harm: the last attempt saw
+// some that it could not decide, or a full disk has cut it short.
+func (r *Repetition) mustKeepSeed() bool {
+	last := &r.Attempts[len(r.Attempts)-1]
+	metFullDisk := last.run != nil && last.run.DiskFull
+	return metFullDisk || len(last.seen.Stalls) > 0
 }
 
 // conclude gives a repetition its outcome. What an earlier attempt found is not tried away.

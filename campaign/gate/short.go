@@ -147,9 +147,15 @@ func (r *Result) addLimits(s *narrate.Summary) {
 	for _, text := range r.LeftOut {
 		s.Add(narrate.Caveat, "left out", "The gate did not run "+text+".")
 	}
+	var cases []string
+	for _, x := range r.rows() {
+		if x.Attempt != nil && !x.again && x.Outcome != Violated {
+			cases = append(cases, x.Attempt.Cases...)
+		}
+	}
 	s.AddCaveats("run",
 		r.runs(func(a *Attempt) bool { return a.LeftOut != "" }),
-		r.runs(func(a *Attempt) bool { return slices.ContainsFunc(a.Excused, narrate.Weakens) }))
+		r.runs(func(a *Attempt) bool { return slices.ContainsFunc(a.Excused, narrate.Weakens) }), cases)
 	rules, assumed := r.judgedFiles()
 	for _, text := range rules.Gaps() {
 		s.Add(narrate.Caveat, "not judged", text)

@@ -37,8 +37,8 @@ func (p *Plan) findings() (all []huntreport.Finding) {
 	return append(all, p.settingFindings()...)
 }
 
-// listed describes a failure for the hunt's result, in the words of its example. Its damage is the
-// worst on the hunted build, so that an entry of `soak accept` covers all of it.
+// listed describes a failure for the hunt's result, in the words of its example. It has all kinds
+// and the worst damage on the hunted build, so that an entry of `soak accept` covers all of it.
 func (p *Plan) listed(f *trackedFailure) huntreport.Finding {
 	found := huntreport.Finding{Finding: f.example.Finding, Standing: f.standing, Parts: f.parts(), FirstSeen: f.Own[0].Run.Began}
 	if !f.canRepeat {
@@ -47,9 +47,7 @@ func (p *Plan) listed(f *trackedFailure) huntreport.Finding {
 	for _, s := range p.onHuntedBuild(f.Own) {
 		isOfThisHunt := !s.Run.Began.Before(p.series.Began)
 		found.Runs += btoi(isOfThisHunt)
-		if s.Damage.Losses > found.Damage.Losses {
-			found.Damage = s.Damage
-		}
+		found.Widen(&s.Finding)
 	}
 	switch {
 	case f.Presence == track.Elsewhere:

@@ -310,6 +310,12 @@ func (p *Plan) Record(t *Task, o Outcome, crowd series.Crowd) error {
 // acceptGaps removes from an outcome the gaps (what the run could not judge) that an entry of
 // known_failures accepts. An inconclusive run holds if all its gaps are accepted.
 func (p *Plan) acceptGaps(o *Outcome) {
+	isRefused := func(f failure.Finding) bool { return p.Known.AcceptAlike(&f, o.Scenario, p.now()).By == "" }
+	if slices.ContainsFunc(o.Findings, isRefused) { // a baseline may excuse it, and then its gaps count
+		for i := range o.Gaps {
+			o.Gaps[i].IsOfFailure = false
+		}
+	}
 	open := p.Known.OpenGaps(o.Gaps, o.Scenario, p.now())
 	if o.Verdict == listing.Inconclusive && len(o.Gaps) > 0 && len(open) == 0 {
 		o.Verdict, o.Why = listing.Holds, ""

@@ -126,7 +126,7 @@ func (m *memory) settle(stalled *stalledRun, repeat *Outcome) (spare []string) {
 func (r *stalledRun) stallsAgain(stalls []failure.Finding) {
 	r.staysUndecided = true
 	r.foundAlone = append(r.foundAlone, stalls...)
-	r.whyUndecided = "it was undecided alone too; stop other work on the machine, or use more cores"
+	r.whyUndecided = "it was undecided alone too; if the machine was busy, stop other work on it, or use more cores"
 	for _, stall := range stalls {
 		if !hasName(r.found, stall.Name) {
 			r.found = append(r.found, stall)

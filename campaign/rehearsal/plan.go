@@ -164,6 +164,7 @@ func (j *Job) chooseRelease() {
 	r.Demands = j.cluster.DemandsOf(r.From, r.To)
 	for _, b := range r.Choices[0].Blockers() {
 		gained := failure.Finding{Name: failure.Name{ID: "gained-bug:" + b.ID, KnownBug: b.ID}, Rank: b.Harm}
+		gained.Kinds = []string{checkers.HasKnownBug}
 		if !j.accepts(&gained, "") {
 			r.Blockers = append(r.Blockers, b)
 		}
@@ -261,11 +262,23 @@ func (j *Job) askKafka(ctx context.Context, corrected *upgrade.Cluster) (before,
 func (j *Job) addGap(gap history.Gap) {
 	if !j.noteAccepted(j.Known.AcceptGap(gap.Name, "", time.Now())) && !slices.Contains(j.Report.Gaps, gap.What) {
 		j.Report.Gaps = append(j.Report.Gaps, gap.What)
+		j.suggest(known.EntryForGap(gap.Name, "", time.Now()))
 	}
 }
 
 func (j *Job) accepts(f *failure.Finding, scenario string) bool {
-	return j.noteAccepted(j.Known.Accept(f, scenario, time.Now()).By)
+	isAccepted := j.noteAccepted(j.Known.Accept(f, scenario, time.Now()).By)
+	if !isAccepted {
+		j.suggest(known.EntryFor(f, "", time.Now()))
+	}
+	return isAccepted
+}
+
+// suggest lists an entry that `soak accept` would add for this answer.
+func (j *Job) suggest(entry known.Entry) {
+	if entry.Name() != "" && !slices.Contains(j.Report.ToAccept, entry.String()) {
+		j.Report.ToAccept = append(j.Report.ToAccept, entry.String())
+	}
 }
 
 // noteAccepted lists an entry of the known file, and reports whether there is one.

@@ -19,6 +19,7 @@ import (
 	"soak/internal/input/yamlfile"
 	"soak/internal/kafka/kafkafacts"
 	"soak/internal/text/hinted"
+	"soak/results/known"
 	"soak/results/observe"
 	"soak/results/upgradereport"
 	"soak/results/words"
@@ -260,6 +261,7 @@ func (j *Job) take(made child.Result, seen *observation, of purpose) error {
 	for _, gap := range j.Known.OpenGaps(o.Gaps, run.Scenario, time.Now()) {
 		if of != ofOldSettings {
 			r.Gaps, r.HasHarnessFailed = append(r.Gaps, gap.What), r.HasHarnessFailed || gap.OfHarness
+			j.suggest(known.EntryForGap(gap.Name, "", time.Now()))
 		}
 	}
 	if of == ofProgram {

@@ -85,6 +85,13 @@ type Finding struct {
 	Damage   Damage   `json:"damage,omitzero"`
 	Folder   string   `json:"folder,omitempty"` // the name of its run's; "" if that is not kept
 
+	// Kinds are those of its own violations, as "checker/kind". Consequences are those of the
+	// violations that are filed under it, and OwnRank is its rank without them. Findings of the probe
+	// and of older journals have none of these.
+	Kinds        []string `json:"kinds,omitempty"`
+	Consequences []string `json:"consequences,omitempty"`
+	OwnRank      Rank     `json:"own_rank,omitempty"`
+
 	// Signatures are those of its violations.
 	Signatures []Signature `json:"signatures,omitempty"`
 	// Incomplete says that it has violations which the verdict did not keep, and which may have other
@@ -124,6 +131,24 @@ type Signature struct {
 
 // HasName reports whether an ID is the finding's own, or one of its aliases.
 func (f *Finding) HasName(id string) bool { return f.ID == id || slices.Contains(f.Aliases, id) }
+
+// AllKinds lists the kinds of all its violations, with the consequences.
+func (f *Finding) AllKinds() []string { return union(f.Kinds, f.Consequences) }
+
+// Widen adds the kinds of violation of another sighting of the same failure, and takes the worse
+// damage. An entry of known_failures that is written for the result then accepts both.
+func (f *Finding) Widen(other *Finding) {
+	f.Kinds, f.Consequences = union(f.Kinds, other.Kinds), union(f.Consequences, other.Consequences)
+	violations := max(f.Damage.Violations, other.Damage.Violations)
+	if other.Damage.Losses > f.Damage.Losses {
+		f.Damage = other.Damage
+	}
+	f.Damage.Violations = violations
+}
+
+func union(a, b []string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(a, b))))
+}
 
 func (f *Finding) dependsOnVersion() bool { return len(f.Versions) > 0 && !f.AnyVersion }
 

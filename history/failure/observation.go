@@ -17,7 +17,7 @@ type Observation struct {
 	Took     time.Duration `json:"took"`
 
 	Findings []Finding `json:"findings,omitempty"`
-	// Stalls would be findings, but a busy machine may explain them.
+	// Stalls would be findings, but a busy machine or a client may explain them.
 	Stalls []Finding `json:"anomalies,omitempty"`
 	Judged Scope     `json:"judged,omitzero"`
 	Gaps   []Gap     `json:"gaps,omitempty"`
@@ -65,6 +65,8 @@ type Gap struct {
 	What string `json:"what"`
 	// OfHarness says that Soak itself has failed.
 	OfHarness bool `json:"of_harness,omitempty"`
+	// IsOfFailure says that a failure of the same run has caused it, so it is accepted with that.
+	IsOfFailure bool `json:"of_failure,omitempty"`
 	// IsBrokenFeature says that the server advertises a feature, which does not work.
 	IsBrokenFeature bool `json:"broken_feature,omitempty"`
 }

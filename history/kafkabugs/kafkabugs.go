@@ -142,6 +142,14 @@ func WithCurrentIDs(text string) string { return formerIDs.Replace(text) }
 // HarmsData reports whether the bug loses or corrupts data.
 func (b Bug) HarmsData() bool { return b.harm >= failure.WrongData }
 
+// HarmOf is the worst that the bug with an id is known to do; 0 for an id that the table lacks.
+func HarmOf(id string) failure.Rank {
+	if i := slices.IndexFunc(table, func(b Bug) bool { return b.ID == id }); i >= 0 {
+		return table[i].harm
+	}
+	return 0
+}
+
 // CanBeAvoided reports whether a scenario can leave out what provokes the bug with an id.
 func CanBeAvoided(id string) bool {
 	return slices.ContainsFunc(table, func(b Bug) bool { return b.ID == id && len(b.Triggers) > 0 })

@@ -22,6 +22,8 @@ func (r *Result) Head() string {
 		return "HARNESS FAILED"
 	case r.Shard != "" && r.Verdict != listing.Violated: // only the merge can tell
 		return "NO VIOLATION"
+	case r.Verdict == listing.Holds && slices.ContainsFunc(r.Failures, func(f Failure) bool { return f.Section() == SectionAccepted }):
+		return "ACCEPTED"
 	}
 	return strings.ToUpper(string(r.Verdict))
 }

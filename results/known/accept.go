@@ -36,7 +36,8 @@ func (f *File) Accept(x *failure.Finding, scenario string, now time.Time) Decisi
 	broad := *x.Broad
 	broad.Cause, broad.Request = x.Cause, x.Request
 	broad.KnownBug = "" // it may stem from another part, whose entry must not accept x
-	ofBroad := f.decide(&broad, scenario, now)
+	broad.Rank = x.Rank // the harm of the other parts is for their own entries
+	ofBroad := f.forSplitOff(x).decide(&broad, scenario, now)
 	if ofBroad.By == "" {
 		return Decision{Refused: cmp.Or(own.Refused, ofBroad.Refused)}
 	}
@@ -64,7 +65,7 @@ func OtherName(id, acceptedAs string) string {
 // refuses an incomplete finding, as its unstored violations may be of a new failure.
 func (f *File) decide(x *failure.Finding, scenario string, now time.Time) Decision {
 	ownEntries := f.unexpired(now, func(e *Entry) bool { return e.namesFinding(x) })
-	entry, whyOwnRefuse := firstAccepting(ownEntries, x, scenario)
+	entry, whyOwnRefuse := f.firstAcceptingKinds(ownEntries, x.AllKinds(), x, scenario, now)
 	var d Decision
 	if entry != nil {
 		d = Decision{By: entry.Words(), As: entry.Failure, Entries: []string{entry.Words()}}
@@ -108,6 +109,25 @@ func firstAccepting(entries []*Entry, x *failure.Finding, scenario string) (acce
 		return e, ""
 	}
 	return nil, cmp.Or(firstLimitReason, firstScopeReason)
+}
+
+// firstAcceptingKinds is firstAccepting among the entries that were written for these kinds of
+// violation.
+func (f *File) firstAcceptingKinds(entries []*Entry, kinds []string, x *failure.Finding, scenario string, now time.Time) (*Entry, string) {
+	var firstKindsReason string
+	entries = slices.DeleteFunc(slices.Clone(entries), func(e *Entry) bool {
+		if e.whyRefused(x, scenario) != "" {
+			return false // firstAccepting gives that reason
+		}
+		why := f.whyOtherKinds(e, kinds, x, scenario, now)
+		firstKindsReason = cmp.Or(firstKindsReason, why)
+		return why != ""
+	})
+	accepting, refused := firstAccepting(entries, x, scenario)
+	if accepting != nil {
+		return accepting, ""
+	}
+	return nil, cmp.Or(firstKindsReason, refused)
 }
 
 // IsAbout reports whether the entry is for a finding, even if its limits refuse that finding.
@@ -173,7 +193,7 @@ func (e *Entry) whyBeyondLimits(x *failure.Finding) string {
 	case e.MaxViolations > 0 && x.Damage.Violations > e.MaxViolations:
 		return fmt.Sprintf("max_violations is %d", e.MaxViolations)
 	}
-	return ""
+	return e.whyMoreHarm(x)
 }
 
 // isLossOfKnownBug reports whether a finding is a loss under faults that is blamed on a known bug
@@ -217,7 +237,8 @@ func (f *File) AcceptAlike(x *failure.Finding, scenario string, now time.Time) D
 		scenario = ""
 	}
 	resembling := f.unexpired(now, func(e *Entry) bool { return e.resembles(x) })
-	alike, refused := firstAccepting(resembling, x, scenario)
+	// Another engine sees the same defect as another kind, so only the consequences must be listed.
+	alike, refused := f.firstAcceptingKinds(resembling, x.Consequences, x, scenario, now)
 	if alike == nil {
 		return Decision{Refused: cmp.Or(exact.Refused, refused)}
 	}
@@ -230,7 +251,8 @@ func (f *File) AcceptAlike(x *failure.Finding, scenario string, now time.Time) D
 // worse harm.
 func (e *Entry) resembles(x *failure.Finding) bool {
 	isHarmUnknown := x.Rank == 0
-	if e.Defect == nil || isHarmUnknown || x.Rank > e.Defect.Rank {
+	hasUnlistedConsequences := e.Kinds == nil && x.Rank > cmp.Or(x.OwnRank, x.Rank)
+	if e.Defect == nil || isHarmUnknown || x.Rank > e.Defect.Rank || hasUnlistedConsequences {
 		return false
 	}
 	compared := *x
@@ -254,10 +276,11 @@ func (f *File) AcceptGap(name, scenario string, now time.Time) string {
 	return accepting.Words()
 }
 
-// OpenGaps returns the gaps that no entry accepts.
+// OpenGaps returns the gaps that no entry accepts. It leaves out those that a failure has caused:
+// either that is accepted, or it fails the run anyway.
 func (f *File) OpenGaps(gaps []failure.Gap, scenario string, now time.Time) (open []failure.Gap) {
 	for _, gap := range gaps {
-		if f.AcceptGap(gap.Name, scenario, now) == "" {
+		if !gap.IsOfFailure && f.AcceptGap(gap.Name, scenario, now) == "" {
 			open = append(open, gap)
 		}
 	}

@@ -22,7 +22,7 @@ func wrongCheck(check string, rank failure.Rank, versions ...int16) *failure.Fin
 
 func TestALossIsAcceptedOnlyAfterTheFaultOfItsEntry(t *testing.T) {
 	for _, entry := range []string{
-		"failure: records-lost", "signature: acked-records/lost-tail", "failure: isr-lacks-committed",
+		"failure: records-lost", "signature: acked-records/lost-tail", "failure: isr-lacks-committed, kinds: [acked-records/lost-tail]",
 		"failure: panic, facts: {rank: loss, place: Log.read}",
 	} {
 		for _, c := range []struct {
@@ -37,7 +37,7 @@ func TestALossIsAcceptedOnlyAfterTheFaultOfItsEntry(t *testing.T) {
 			{"power-loss", "kill", "only after power-loss"},
 			{"kill", "unknown", "only after kill"},
 			{"unknown", "kill", "only for an unknown reason"},
-			{"", "power-loss", ", after: power-loss, ...}"},
+			{"", "power-loss", ", after: power-loss, "},
 		} {
 			x := lossAfter(c.cause)
 			x.Broad = &failure.Finding{Name: failure.Name{ID: "isr-lacks-committed"}, Rank: failure.Loss, Damage: x.Damage}
@@ -129,12 +129,12 @@ func TestAWrittenEntryAcceptsItsFinding(t *testing.T) {
 	signed.KnownBug, unmeasured.Damage = "KAFKA-19690", failure.Damage{}
 	ofSearch := &failure.Finding{Name: failure.Name{ID: "wrong-response:<x>"}, Checker: checkers.Sequences, Aliases: []string{"null"}, Rank: failure.Hang}
 	for want, x := range map[string]*failure.Finding{
-		`failure: records-lost, after: "kill or pause", max_lost: 20`: lossAfter("kill or pause"),
-		`failure: records-lost, after: unknown`:                       unmeasured,
-		`known_bug: "KAFKA-19690", max_lost: 20`:                      signed,
-		`failure: "wrong-response:\x3cx>", max_lost: 0`:               ofSearch,
-		`failure: "fatal-error:X", request: Fetch, max_lost: 0`:       {Name: failure.Name{ID: "fatal-error:X", Request: "Fetch"}},
-		`probe: fetch, versions: [0, 1], harm: hang`:                  wrongCheck("fetch", failure.Hang, 0, 1),
+		`failure: records-lost, after: "kill or pause", max_lost: 20, rank: loss`: lossAfter("kill or pause"),
+		`failure: records-lost, after: unknown, rank: loss`:                       unmeasured,
+		`known_bug: "KAFKA-19690", max_lost: 20, rank: loss`:                      signed,
+		`failure: "wrong-response:\x3cx>", max_lost: 0, rank: hang`:               ofSearch,
+		`failure: "fatal-error:X", request: Fetch, max_lost: 0`:                   {Name: failure.Name{ID: "fatal-error:X", Request: "Fetch"}},
+		`probe: fetch, versions: [0, 1], harm: hang`:                              wrongCheck("fetch", failure.Hang, 0, 1),
 	} {
 		entry := EntryFor(x, "kill", today)
 		if entry.KnownBug == "" {

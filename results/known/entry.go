@@ -18,7 +18,7 @@ import (
 	"soak/internal/kafka/clientharm"
 )
 
-// AllBugs is the value of known_bug that accepts every known bug of Kafka.
+// AllBugs is the value of known_bug that accepts every known bug of Kafka. Only users write it.
 const AllBugs = "all"
 
 // File is the entries of one known_failures. A nil File accepts nothing.
@@ -58,6 +58,11 @@ type Entry struct {
 	MaxViolations int64           `json:"max_violations,omitempty"`
 	Versions      []int16         `json:"-"` // of the probe's request
 	Harm          clientharm.Harm `json:"-"` // the worst that the probe's check may do
+
+	// Rank and Kinds are the worst harm and the kinds of violation that the entry was written for.
+	// bounds.go says what an entry accepts without them.
+	Rank  failure.Rank `json:"-"`
+	Kinds []string     `json:"-"`
 
 	// Defect has the rank, facts and aliases by which a hunt finds the failure under other names.
 	// It is nil if the entry accepts no other name.

@@ -81,7 +81,7 @@ var noContent = regexp.MustCompile(`(?m)^(---|\.\.\.)|#.*$`)
 // isBlank reports whether a YAML file has nothing but comments, document markers and white space.
 func isBlank(src []byte) bool {
 	text, err := userfile.Text(src)
-	return err == nil && strings.TrimSpace(noContent.ReplaceAllString(text, "")) == ""
+	return err == nil && strings.TrimSpace(noContent.ReplaceAllString(userfile.UnixLines(text), "")) == ""
 }
 
 // Read reads the field known_failures of a file. scenarios are those that entries may name; nil
@@ -118,6 +118,8 @@ func (e *Entry) read(o *yamlfile.Object, now time.Time) {
 		e.MaxLost = &maxLost
 	}
 	yamlfile.Number(o, "max_violations", &e.MaxViolations, 0, 1, maxLimit)
+	yamlfile.Value(o, "rank", &e.Rank, 0, parseRank)
+	yamlfile.Values(o, "kinds", &e.Kinds, parseKind)
 	o.Text("owner", &e.Owner, "")
 	o.Text("expires", &expires, "")
 	o.Text("why", &e.Why, "")
@@ -157,13 +159,14 @@ func (e *Entry) readSubject(o *yamlfile.Object, signature string) {
 	}
 	switch {
 	case e.Gap != "":
-		forbidFields("gap", "make two entries", "failure", "signature", "probe", "known_bug", "facts", "max_lost", "max_violations", "after", "request")
+		forbidFields("gap", "make two entries", "failure", "signature", "probe", "known_bug", "facts", "max_lost", "max_violations", "after", "request", "rank", "kinds")
 	case e.KnownBug != "":
 		forbidFields("known_bug", "make two entries", "failure", "signature", "probe", "facts", "after", "request")
 		e.readKnownBug(o)
 	case e.Probe != "":
-		forbidFields("probe", "copy the entry from soak probe --known", "failure", "signature", "scenario", "max_lost", "max_violations", "after", "request")
+		forbidFields("probe", "copy the entry from soak probe --known", "failure", "signature", "scenario", "max_lost", "max_violations", "after", "request", "rank", "kinds")
 	case e.Failure == "": // only a signature is left
+		forbidFields("signature", "write failure instead of signature", "kinds")
 		e.readSignature(o, signature)
 	case signature != "":
 		o.Fail("signature", "keep failure, which covers the signatures of its consequences too", "it has both a failure and a signature")
@@ -179,6 +182,11 @@ func (e *Entry) readKnownBug(o *yamlfile.Object) {
 	isListed := kafkabugs.Explain(e.KnownBug) != e.KnownBug // Explain returns an unknown id as it is
 	if !isListed && e.KnownBug != AllBugs {
 		o.Fail("known_bug", "write all, or a name from docs/kafka-bugs.md", "%q is no known bug of Kafka", e.KnownBug)
+	}
+	// Earlier releases of `soak accept` wrote this entry, and only for bugs that had lost no data.
+	isGenerated := e.KnownBug == AllBugs && strings.HasPrefix(e.Why, "Kafka itself has them")
+	if isGenerated && e.MaxLost == nil {
+		e.MaxLost = new(int64(0))
 	}
 }
 
@@ -253,6 +261,22 @@ func parseCause(text string) (failure.Cause, error) {
 var probeHarms = []string{
 	string(clientharm.Data), string(clientharm.Crash), string(clientharm.Hang),
 	string(clientharm.Failure), string(clientharm.Unknown), string(clientharm.None),
+}
+
+func parseRank(text string) (rank failure.Rank, err error) {
+	_ = rank.UnmarshalText([]byte(text)) // an unknown name gives no rank
+	if rank == 0 {
+		return 0, &yamlfile.Error{Msg: fmt.Sprintf("%q is no rank of harm", text), Hint: "write one such as hang, crash, wrong-data or loss"}
+	}
+	return rank, nil
+}
+
+// parseKind checks only the form of a kind of violation, as a user's own checker may have any.
+func parseKind(text string) (string, error) {
+	if checker, kind, _ := strings.Cut(text, "/"); checker == "" || kind == "" {
+		return "", &yamlfile.Error{Msg: fmt.Sprintf("%q is no kind of violation", text), Hint: "kinds: [acked-records/lost-tail]"}
+	}
+	return text, nil
 }
 
 func parseVersion(text string) (int16, error) {

@@ -106,8 +106,9 @@ func decide(t *testing.T, x *failure.Finding, form []string, after failure.Cause
 	return refused
 }
 
-// Two differences are intended. The entry for a loss needs after, and the loss of a known bug needs
-// an entry for that bug.
+// Three differences are intended. The entry for a loss needs after, the loss of a known bug needs
+// an entry for that bug, and a name alone accepts neither worse harm than that of the named
+// failure, nor harm to data that has split off from it.
 func TestEntriesAcceptWhatTheyDidInTheLastRelease(t *testing.T) {
 	golden, err := os.ReadFile("testdata/0.9.0.txt")
 	if err != nil {
@@ -129,7 +130,13 @@ func TestEntriesAcceptWhatTheyDidInTheLastRelease(t *testing.T) {
 				if isLossOfBug && form != nil && !strings.HasPrefix(form[0], "known_bug") {
 					want = refused
 				}
-				if got := decide(t, &x, form, x.Cause); got != want {
+				got := decide(t, &x, form, x.Cause)
+				isWorseThanNamed := x.Rank > x.OwnRank || (x.Broad != nil && x.Rank > x.Broad.OwnRank)
+				isSplitOffHarm := x.Broad != nil && x.Rank >= failure.WrongData
+				if got == refused && ((isWorseThanNamed && x.Cause == "") || isSplitOffHarm) {
+					continue
+				}
+				if got != want {
 					t.Errorf("%s, %s: %q gives %c, want %c", r.name, x.Words(), form, got, want)
 				}
 				if x.Cause != "" && form != nil && decide(t, &x, form, "") != refused {

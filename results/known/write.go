@@ -2,6 +2,7 @@ package known
 
 import (
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -33,7 +34,7 @@ func EntryFor(x *failure.Finding, scenario string, now time.Time) Entry {
 	}
 	e := newEntry(scenario, now)
 	e.Failure, e.After, e.Request = x.ID, x.Cause, x.Request
-	if isLossOfKnownBug(x) {
+	if isLossOfKnownBug(x) || slices.Contains(x.Kinds, checkers.HasKnownBug) {
 		e.Failure, e.KnownBug = "", x.KnownBug
 	}
 	if x.Rank == failure.UnsafeSetting {
@@ -44,8 +45,20 @@ func EntryFor(x *failure.Finding, scenario string, now time.Time) Entry {
 	if !isLossOfUnknownSize {
 		e.MaxLost = new(lossLimit(x.Damage)) // 0 if nothing was lost, so a later loss is refused
 	}
+	harmsDataUncounted := x.Rank >= failure.WrongData && x.Damage.Losses == 0
+	if harmsDataUncounted && hasStoredDamage(x) && x.Checker != checkers.Sequences {
+		e.MaxViolations = violationsMargin * x.Damage.Violations
+	}
+	e.Rank = x.Rank
+	if x.Checker != checkers.Sequences { // a search names one defect after whichever symptom came first
+		e.Kinds = x.AllKinds()
+	}
 	return e
 }
+
+// violationsMargin is how many times as much wrong data a new entry accepts as was seen. The count
+// varies far more from seed to seed than the size of a loss.
+const violationsMargin = 10
 
 // lossLimit is the max_lost of a new entry: twice the losses seen, as they vary from run to run. It
 // stays below the loss of all acknowledged records, unless that is what happened.
@@ -67,27 +80,42 @@ func EntryForGap(name, scenario string, now time.Time) Entry {
 	return e
 }
 
-// Join gives all entries for one failure the highest of their limits max_lost, in every scenario
-// and after every fault: losses vary from run to run, and a limit counts those of all causes
-// together. It then drops the duplicates.
+// Join gives all entries for one failure the widest of their bounds, in every scenario and after
+// every fault: the damage and the kinds of violation vary from run to run, and a limit counts the
+// losses of all causes together. It then drops the duplicates.
 func Join(entries []Entry) (joined []Entry) {
-	highestLimit := map[string]*int64{}
+	widest := map[string]*Entry{}
 	for _, e := range entries {
-		limit := e.MaxLost
-		if earlier, isSeen := highestLimit[e.Name()]; isSeen {
-			limit = higherLimit(limit, earlier)
+		if bounds := widest[e.Name()]; bounds != nil {
+			bounds.widen(&e)
+		} else {
+			widest[e.Name()] = &e
 		}
-		highestLimit[e.Name()] = limit
 	}
 	isJoined := map[string]bool{}
 	for _, e := range entries {
-		e.MaxLost = highestLimit[e.Name()]
+		e.widen(widest[e.Name()])
 		if !isJoined[e.Identity()] {
 			joined = append(joined, e)
 		}
 		isJoined[e.Identity()] = true
 	}
 	return joined
+}
+
+// widen raises the entry's bounds to those of another entry for the same failure. A limit of
+// violations stays only if the entry with the worst harm has one, as only that harm needs it.
+func (e *Entry) widen(other *Entry) {
+	switch {
+	case other.Rank > e.Rank:
+		e.Rank, e.MaxViolations = other.Rank, other.MaxViolations
+	case other.Rank == e.Rank && min(e.MaxViolations, other.MaxViolations) == 0:
+		e.MaxViolations = 0
+	case other.Rank == e.Rank:
+		e.MaxViolations = max(e.MaxViolations, other.MaxViolations)
+	}
+	e.MaxLost = higherLimit(e.MaxLost, other.MaxLost)
+	e.Kinds = slices.Compact(slices.Sorted(slices.Values(slices.Concat(e.Kinds, other.Kinds))))
 }
 
 // higherLimit returns the higher of two limits. nil means no limit, and so is the highest.
@@ -136,6 +164,10 @@ func (e *Entry) Subject() string {
 	if e.MaxViolations > 0 {
 		f.add("max_violations", strconv.FormatInt(e.MaxViolations, 10))
 	}
+	if e.Rank != 0 {
+		f.add("rank", rankName(e.Rank))
+	}
+	f.addList("kinds", e.Kinds)
 	if len(e.Versions) > 0 {
 		f.add("versions", versionList(e.Versions))
 	}
@@ -159,22 +191,20 @@ func (e Entry) String() string {
 // factsText writes an entry's Defect as the YAML inside the braces of its field facts.
 func factsText(d *failure.Finding) string {
 	var f fields
-	rank, _ := d.Rank.MarshalText() // it never fails
-	f.add("rank", string(rank))
+	f.add("rank", rankName(d.Rank))
 	f.addText("request", d.Facts.Request)
 	f.addText("field", d.Facts.Field)
 	f.addText("got", d.Facts.Got)
 	f.addText("due", d.Facts.Due)
 	f.addText("place", d.Facts.Place)
 	f.addText("odd", d.Facts.Odd)
-	var aliases fields
-	for _, alias := range d.Aliases {
-		aliases = append(aliases, yamlWord(alias))
-	}
-	if aliases != nil {
-		f.add("aliases", "["+aliases.String()+"]")
-	}
+	f.addList("aliases", d.Aliases)
 	return f.String()
+}
+
+func rankName(rank failure.Rank) string {
+	name, _ := rank.MarshalText() // it never fails
+	return string(name)
 }
 
 // fields are the items between a pair of YAML's braces or brackets.
@@ -189,9 +219,20 @@ func (f *fields) addText(name, value string) {
 	}
 }
 
+// addList adds a field with a list of texts. It skips an empty list.
+func (f *fields) addList(name string, values []string) {
+	var items fields
+	for _, value := range values {
+		items = append(items, yamlWord(value))
+	}
+	if items != nil {
+		f.add(name, "["+items.String()+"]")
+	}
+}
+
 func (f *fields) String() string { return strings.Join(*f, ", ") }
 
-var plainWord = regexp.MustCompile(`^[A-Za-z][A-Za-z-]*$`)
+var plainWord = regexp.MustCompile(`^[A-Za-z][A-Za-z/-]*$`)
 
 // yamlWord writes a text as a YAML string, and quotes all but plain words. It escapes "<", so that
 // a Markdown or HTML page that shows the entry finds no tag in it.

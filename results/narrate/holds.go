@@ -185,19 +185,14 @@ func coordinators(r *checkers.Report) string {
 		ifHeld(r, checkers.TxnAtomic, "Each of "+checked(r, checkers.TxnAtomic, "transaction")+" was atomic."))
 }
 
-// excuses counts the anomalies that had one. Their names are Soak's own, so only the report and
+// excuses says which anomalies had one. The excuses' names are Soak's own, so only the report and
 // --verbose have them.
 func excuses(r *checkers.Report) string {
-	var count int64
-	for _, x := range AllExcused(r) {
-		if Weakens(x.Excuse) {
-			count += x.Count
-		}
-	}
-	if count == 0 {
+	cases := CountedCases(r, Weakens)
+	if cases == "" {
 		return ""
 	}
-	return words.Plural(count, "suspicious case") + " can also happen on a correct cluster. The report says why."
+	return cases + ", which a correct cluster can show too. The report says why."
 }
 
 func (n Narrator) untestedSettings(r *checkers.Report) string {

@@ -64,13 +64,14 @@ func (s *Summary) AddFailures(texts []string) {
 	}
 }
 
-// AddCaveats says how many runs or seeds prove less than their verdicts say.
-func (s *Summary) AddCaveats(noun string, leftOut, excused int64) {
+// AddCaveats says how many runs or seeds prove less than their verdicts say. cases has the
+// ExcusedCases of each.
+func (s *Summary) AddCaveats(noun string, leftOut, excused int64, cases []string) {
 	if leftOut > 0 {
 		s.Add(Caveat, "left out", words.Plural(leftOut, noun)+" left out faults of the scenario.")
 	}
 	if excused > 0 {
-		s.Add(Caveat, "excused", words.Plural(excused, noun)+" had suspicious cases that can also happen on a correct cluster.")
+		s.Add(Caveat, "excused", words.Plural(excused, noun)+" had "+commonestCases(cases)+", which a correct cluster can show too.")
 	}
 }
 

@@ -69,7 +69,10 @@ func gapsOf(run *history.Run, r *checkers.Report) (gaps []failure.Gap) {
 		if isBrokenFeature { // it reads the same in each run, whichever checkers it has held up
 			what = gap.What
 		}
-		gaps = append(gaps, failure.Gap{Name: gap.Name, What: words.Shorten(what, sentenceLength), IsBrokenFeature: isBrokenFeature})
+		gaps = append(gaps, failure.Gap{
+			Name: gap.Name, What: words.Shorten(what, sentenceLength),
+			IsOfFailure: r.IsOfFailure(gap), IsBrokenFeature: isBrokenFeature,
+		})
 	}
 	return gaps
 }
@@ -131,6 +134,10 @@ func findingOf(r *checkers.Report, f *checkers.Failure) failure.Finding {
 		Damage:     failure.Damage{Violations: f.Violations, Lost: f.Lost, Losses: f.Losses, Acked: ackedRecords(r)},
 		Signatures: signaturesOf(r, f),
 		Incomplete: f.Unsure,
+
+		Kinds:        f.Kinds,
+		Consequences: f.Consequences,
+		OwnRank:      f.OwnRank,
 	}
 }
 

@@ -44,7 +44,7 @@ func TestEachCauseOfALossShowsItsOwnPartition(t *testing.T) {
 	}
 }
 
-func TestOnlyWhatTheMachineMayExplainIsAStall(t *testing.T) {
+func TestOnlyPossibleHarmIsAStall(t *testing.T) {
 	report := &checkers.Report{Verdicts: []checkers.Verdict{{Checker: checkers.AckedRecords, Excused: []checkers.Excused{
 		{Kind: "no-progress", Excuse: "cpu-starvation", Ruling: checkers.RulingInconclusive, Example: "nothing was committed"},
 		{Kind: "write-late", Excuse: "cpu-starvation", Ruling: checkers.RulingTolerated},
@@ -52,6 +52,14 @@ func TestOnlyWhatTheMachineMayExplainIsAStall(t *testing.T) {
 	}}}}
 	stalls := Run("", nil, report).Stalls
 	if len(stalls) != 1 || stalls[0].ID != "no-progress" || stalls[0].Sentence != "nothing was committed" {
+		t.Errorf("%+v", stalls)
+	}
+}
+
+func TestAGroupThatIsStuckForAnUnknownCauseIsAStall(t *testing.T) {
+	stuck := checkers.Excused{Kind: "group-stuck", Excuse: "unknown-cause", Ruling: checkers.RulingInconclusive}
+	report := &checkers.Report{Verdicts: []checkers.Verdict{{Checker: "group-progress", Excused: []checkers.Excused{stuck}}}}
+	if stalls := Run("", nil, report).Stalls; len(stalls) != 1 || stalls[0].ID != "group-stuck" {
 		t.Errorf("%+v", stalls)
 	}
 }

@@ -10,12 +10,12 @@ import (
 // unansweredKind names all unconfirmed hangs of a search, whatever their request.
 const unansweredKind = "unanswered"
 
-// stallsOf returns a run's stalls: suspected failures that a busy machine may explain. To name and
+// stallsOf returns a run's stalls: suspected failures that the run could not decide. To name and
 // rank them like real failures, it builds a report in which they are violations.
 func stallsOf(run *history.Run, r *checkers.Report) (stalls []failure.Finding) {
 	suspected := &checkers.Report{Outcome: checkers.Violated}
 	for _, v := range r.Verdicts {
-		violations := excusedByMachine(&v)
+		violations := undecidedViolations(r, &v)
 		if v.Checker == checkers.Sequences && run.Search != nil {
 			violations = append(violations, unconfirmedViolations(run.Search)...)
 		}
@@ -30,10 +30,11 @@ func stallsOf(run *history.Run, r *checkers.Report) (stalls []failure.Finding) {
 	return stalls
 }
 
-// excusedByMachine returns, as violations, what a checker left undecided as the machine was slow.
-func excusedByMachine(verdict *checkers.Verdict) (all []checkers.Violation) {
+// undecidedViolations returns, as violations, the possible harm that a checker left undecided.
+func undecidedViolations(r *checkers.Report, verdict *checkers.Verdict) (all []checkers.Violation) {
 	for _, x := range verdict.Excused {
-		if x.Ruling == checkers.RulingInconclusive && checkers.BlamesMachine([]checkers.Excuse{x.Excuse}) {
+		asGap := checkers.Gap{Gap: history.Gap{What: x.Example}}
+		if checkers.MayBeHarm(x) && !r.IsOfFailure(asGap) {
 			all = append(all, checkers.Violation{Kind: x.Kind, Sentence: x.Example, Time: x.From})
 		}
 	}

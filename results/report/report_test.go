@@ -157,7 +157,7 @@ func TestPageTells(t *testing.T) {
 		"3 of 3 replicas in sync (ISR): n1, n2, n3",                                                         // of a partition
 		"n1 is active controller in term",
 		"memory", // measured
-		"19 suspicious cases were excused, by orders.", "In orders, from 8.000 s to 12.000 s: orders.",
+		"Excused by orders: 19 cases of orders.", "In orders, from 8.000 s to 12.000 s: orders.",
 		"soak run orders --driver process --seed 7",
 	} {
 		if !strings.Contains(page, want) {

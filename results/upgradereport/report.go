@@ -48,6 +48,8 @@ type Report struct {
 	// Blockers are the gained bugs that nobody has accepted, and Accepted the entries that were used.
 	Blockers []kafkabugs.Entry `json:"blockers,omitempty"`
 	Accepted []string          `json:"accepted,omitempty"`
+	// ToAccept are the entries of known_failures that would accept the rest.
+	ToAccept []string `json:"to_accept,omitempty"`
 	// Gaps were asked, and not judged. Untested is what no such rehearsal can show.
 	Gaps     []string `json:"gaps,omitempty"`
 	Untested []string `json:"untested,omitempty"`

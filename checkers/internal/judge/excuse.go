@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -44,6 +45,22 @@ type Excused struct {
 	To      int64  `json:"to"`    // and when it ends
 	Why     string `json:"why"`
 	Example string `json:"example"` // the sentence of the first anomaly
+	// Codes counts the anomalies by the error code of their response, as far as they have one.
+	Codes map[string]int64 `json:"codes,omitempty"`
+}
+
+var nameOfCode = regexp.MustCompile(`^[A-Z_]+$`)
+
+// AddCodes adds to the counts of error codes. It makes a new map, which copies of x do not share.
+func (x *Excused) AddCodes(more map[string]int64) {
+	if len(more) == 0 {
+		return
+	}
+	sums := maps.Clone(more)
+	for code, count := range x.Codes {
+		sums[code] += count
+	}
+	x.Codes = sums
 }
 
 // Anomaly is a violation, unless an excuse covers it.
@@ -205,6 +222,9 @@ func (l *Base) excuse(a *Anomaly, g Grounds, ruling Ruling) {
 		l.rulings.sums[key] = sum
 	}
 	sum.Count, sum.From, sum.To = sum.Count+max(1, a.Count), min(sum.From, w.From), max(sum.To, w.To)
+	if _, code, hasCode := strings.Cut(a.Facts.Symptom, " "); hasCode && nameOfCode.MatchString(code) {
+		sum.AddCodes(map[string]int64{code: max(1, a.Count)})
+	}
 	// Some checkers walk maps. The same folder must still give the same bytes.
 	if cmp.Or(cmp.Compare(a.Time, sum.first), cmp.Compare(a.Sentence, sum.Example)) < 0 {
 		sum.first, sum.Example, sum.Why = a.Time, a.Sentence, g.Why
@@ -247,6 +267,7 @@ func (r *rulings) all() (out []Excused) {
 		x := &out[others[of]]
 		x.Place = fmt.Sprintf("%d other places", places[of]-MaxPlaces+1)
 		x.Count, x.From, x.To = x.Count+sum.Count, min(x.From, sum.From), max(x.To, sum.To)
+		x.AddCodes(sum.Codes)
 	}
 	return out
 }

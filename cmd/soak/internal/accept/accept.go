@@ -1,10 +1,12 @@
 // Package accept turns the failures and gaps of a result into entries of known_failures, for `soak
-// accept`. A result is a hunt, a gate, a campaign, a run, a night, or the probe's JSON.
+// accept`. A result is a hunt, a gate, a campaign, a run, a night, an inspection, an upgrade's
+// plan or rehearsal, or the JSON that one of these has printed.
 //
 //	result, err := accept.Open("results", "gates/latest")
 //	added, err := result.Accept(accept.Options{File: "known.yaml", Owner: "ana", Until: day}, now)
 //
-// It only adds to the user's file. It must not change, renew or remove an entry.
+// It only adds to the user's file. It must not change, renew or remove an entry: a further entry
+// for the same failure widens the first.
 package accept
 
 import (
@@ -23,9 +25,13 @@ type Result struct {
 	Path    string
 	Command []string // that has made it, as in "gate release.yaml"
 	Notes   []string // about entries that cannot be exact
+	// Lacking is what keeps the result from passing, and what no entry can accept.
+	Lacking []string
 
 	defects []defect
 	gaps    []gap
+	// suggested are the entries that the result's command has written out itself.
+	suggested []known.Entry
 }
 
 // defect is the findings of one row of a hunt, or one finding of another result.
@@ -39,8 +45,8 @@ type gap struct {
 	scenario string
 }
 
-// add appends the findings and gaps of an observation to the result. It skips a gap without a name,
-// which no entry can accept.
+// add appends the findings and gaps of an observation to the result. No entry can accept a gap
+// without a name, unless one of the findings has caused it.
 func (r *Result) add(seen failure.Observation, scenario string) {
 	for _, x := range seen.Findings {
 		r.defects = append(r.defects, defect{[]failure.Finding{x}, scenario})
@@ -48,6 +54,8 @@ func (r *Result) add(seen failure.Observation, scenario string) {
 	for _, g := range seen.Gaps {
 		if g.Name != "" {
 			r.gaps = append(r.gaps, gap{g, scenario})
+		} else if !g.IsOfFailure && !slices.Contains(r.Lacking, g.What) {
+			r.Lacking = append(r.Lacking, g.What)
 		}
 	}
 }
@@ -70,29 +78,30 @@ func (r *Result) only(names []string) (*Result, error) {
 	for _, name := range names {
 		isDefect := slices.ContainsFunc(r.defects, func(d defect) bool { return d.hasName(name) })
 		isGap := slices.ContainsFunc(r.gaps, func(g gap) bool { return g.Name == name })
-		if !isDefect && !isGap {
+		isSuggested := slices.ContainsFunc(r.suggested, func(e known.Entry) bool { return e.Name() == name })
+		if !isDefect && !isGap && !isSuggested {
 			return nil, &hinted.Problem{Msg: r.Path + " has no unaccepted failure " + name, Hint: "copy a name from its report"}
 		}
 	}
 	return &Result{
 		defects: slices.DeleteFunc(slices.Clone(r.defects), func(d defect) bool { return !slices.ContainsFunc(names, d.hasName) }),
 		gaps:    slices.DeleteFunc(slices.Clone(r.gaps), func(g gap) bool { return !slices.Contains(names, g.Name) }),
+
+		suggested: slices.DeleteFunc(slices.Clone(r.suggested), func(e known.Entry) bool { return !slices.Contains(names, e.Name()) }),
 	}, nil
 }
 
-// missingEntries returns new entries for the findings and gaps that the file does not accept. Known
-// bugs of Kafka share the entry `known_bug: all`, unless the user chose failures by name, or one of
-// those bugs needs a limit.
-func (r *Result) missingEntries(file *known.File, chosenByName bool, now time.Time) (entries []known.Entry) {
-	acceptAllBugs := !chosenByName && !r.knownBugNeedsLimit(file)
+// missingEntries returns new entries for the findings and gaps that the file does not accept. A
+// known bug of Kafka gets an entry of its own, with the bounds of any other failure.
+func (r *Result) missingEntries(file *known.File, now time.Time) (entries []known.Entry) {
 	for _, d := range r.defects {
 		for _, x := range d.findings {
 			if file.Accept(&x, d.scenario, now).By != "" {
 				continue
 			}
 			entry := d.entryFor(&x, now)
-			if x.KnownBug != "" {
-				entry = forKnownBug(entry, x.KnownBug, acceptAllBugs)
+			if x.KnownBug != "" && entry.Probe == "" { // an entry for a check cannot name a bug
+				entry.KnownBug, entry.Failure, entry.Defect = x.KnownBug, "", nil
 			}
 			entries = append(entries, entry)
 		}
@@ -104,42 +113,11 @@ func (r *Result) missingEntries(file *known.File, chosenByName bool, now time.Ti
 			entries = append(entries, entry)
 		}
 	}
+	for _, entry := range r.suggested {
+		entry.Why = cmp.Or(entry.Why, entry.Title())
+		entries = append(entries, entry)
+	}
 	return known.Join(entries)
-}
-
-// forKnownBug turns the entry for a failure into one for the known bug of Kafka behind it, or for
-// all known bugs. An entry for a check of the probe cannot name a single bug, and stays as it is.
-func forKnownBug(entry known.Entry, bug string, acceptAllBugs bool) known.Entry {
-	if acceptAllBugs {
-		return known.Entry{KnownBug: known.AllBugs, Why: "Kafka itself has them"}
-	}
-	if entry.Probe == "" {
-		entry.KnownBug = bug
-		entry.Failure, entry.Defect = "", nil
-	}
-	return entry
-}
-
-// knownBugNeedsLimit reports whether `known_bug: all`, which has no limits, would accept too much.
-// That is so if a known bug of Kafka in the result loses data. It is also so if any entry of the
-// file has a limit, since a later run may show that a known bug is behind that entry's failure.
-func (r *Result) knownBugNeedsLimit(file *known.File) bool {
-	isKnownLoss := func(x failure.Finding) bool {
-		losesData := x.Damage.Losses > 0 || x.Rank == failure.Loss
-		return x.KnownBug != "" && losesData
-	}
-	hasKnownLoss := func(d defect) bool { return slices.ContainsFunc(d.findings, isKnownLoss) }
-	return slices.ContainsFunc(r.defects, hasKnownLoss) || slices.ContainsFunc(file.All(), hasLimit)
-}
-
-// hasLimit reports whether an entry for a failure restricts the damage that it accepts, or where it
-// applies.
-func hasLimit(e known.Entry) bool {
-	limitsDamage := e.MaxLost != nil || e.MaxViolations > 0 || e.Harm != ""
-	limitsRequests := e.Request != "" || len(e.Versions) > 0
-	limitsRuns := e.Scenario != "" || e.After != ""
-	isLimited := limitsDamage || limitsRequests || limitsRuns
-	return e.Gap == "" && isLimited
 }
 
 // entryFor returns the entry that accepts x, one of the defect's findings. The entry also has the

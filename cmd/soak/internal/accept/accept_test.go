@@ -71,11 +71,12 @@ func TestEachNameThatFailsAHuntGetsOneEntry(t *testing.T) {
 		{"id": "panic:undecided", "status": "undecided"},
 		{"id": "panic:bug", "status": "new", "known_bug": "KAFKA-19690"},
 		{"id": "panic:other", "status": "new", "known_bug": "KAFKA-17754"}`)
-	const ofProbe, ofAlso = `probe: fetch, harm: hang`, `failure: "panic:also", max_lost: 0`
+	const ofProbe, ofAlso = `probe: fetch, harm: hang`, `failure: "panic:also", max_lost: 0, rank: hang`
+	const ofBug = `known_bug: "KAFKA-19690", max_lost: 0, rank: unknown`
 	for name, want := range map[string][]string{
-		"":            {ofProbe, ofAlso, `failure: group-stuck, max_lost: 0`, `known_bug: all`},
+		"":            {ofProbe, ofAlso, `failure: group-stuck, max_lost: 0, rank: hang`, ofBug, `known_bug: "KAFKA-17754", max_lost: 0, rank: unknown`},
 		"panic:also":  {ofProbe, ofAlso},
-		"KAFKA-19690": {`known_bug: "KAFKA-19690", max_lost: 0`},
+		"KAFKA-19690": {ofBug},
 	} {
 		o := optionsIn(t)
 		o.Names = strings.Fields(name)
@@ -168,6 +169,9 @@ func TestExtendingKeepsTheUsersFile(t *testing.T) {
 		"no list":           "drivers: [sim]\nscenarios:\n- quick\n",
 		"no item":           "known_failures:\nname: mine\n",
 		"an empty list":     "known_failures: [] # mine\n",
+		"null":              "known_failures: null\n",
+		"a tilde":           "known_failures: ~ # mine\n",
+		"old line ends":     "# mine\rknown_failures:\r  - " + old + "\r",
 		"a list in a line":  "known_failures: [" + old + "] # mine\n",
 		"no indentation":    "known_failures:\n- " + old + "\n",
 		"a block":           "---\nknown_failures:\n  - failure: records-lost\n    owner: bo\n    expires: 2030-02-01\n",
@@ -189,7 +193,7 @@ func TestExtendingKeepsTheUsersFile(t *testing.T) {
 			after, _ := os.ReadFile(o.File)
 			oldText, _ := userfile.Text([]byte(before))
 			newText, _ := userfile.Text(after)
-			for word := range strings.FieldsSeq(strings.NewReplacer("[", " ", "]", " ").Replace(oldText)) {
+			for word := range strings.FieldsSeq(strings.NewReplacer("[", " ", "]", " ", "null", "", "~", "").Replace(oldText)) {
 				if !strings.Contains(newText, word) {
 					t.Errorf("%q is gone from:\n%s", word, newText)
 				}
@@ -224,10 +228,10 @@ func TestTheLimitOfLossesCoversTheWorstRun(t *testing.T) {
 		return failure.Finding{Name: name, Rank: failure.Loss, Damage: failure.Damage{Violations: 1, Losses: records}}
 	}
 	o := optionsIn(t)
-	if got := subjects(t, resultWith(lossOf(1), lossOf(2)), o); !slices.Equal(got, []string{`failure: records-lost, after: kill, max_lost: 4`}) {
+	if got := subjects(t, resultWith(lossOf(1), lossOf(2)), o); !slices.Equal(got, []string{`failure: records-lost, after: kill, max_lost: 4, rank: loss`}) {
 		t.Errorf("added %q", got)
 	}
-	if got := subjects(t, resultWith(lossOf(2), lossOf(30)), o); !slices.Equal(got, []string{`failure: records-lost, after: kill, max_lost: 60`}) {
+	if got := subjects(t, resultWith(lossOf(2), lossOf(30)), o); !slices.Equal(got, []string{`failure: records-lost, after: kill, max_lost: 60, rank: loss`}) {
 		t.Errorf("after a greater loss, added %q", got)
 	}
 }
@@ -240,22 +244,17 @@ func TestALossAfterEachFaultOfAnApplicationCanBeAccepted(t *testing.T) {
 	}
 }
 
-func TestAnEntryForAllKnownBugsLiftsNoLimit(t *testing.T) {
+func TestEachKnownBugGetsAnEntryWithItsBounds(t *testing.T) {
 	hang, loss := found("panic:bug"), found("records-lost")
 	hang.KnownBug, loss.KnownBug = "KAFKA-19690", "KAFKA-17754"
 	loss.Rank, loss.Damage = failure.Loss, failure.Damage{Violations: 1, Losses: 3}
-	const ofHang = `known_bug: "KAFKA-19690", max_lost: 0`
+	const ofHang = `known_bug: "KAFKA-19690", max_lost: 0, rank: hang`
 	got := subjects(t, resultWith(hang, loss), optionsIn(t))
-	if !slices.Equal(got, []string{ofHang, `known_bug: "KAFKA-17754", max_lost: 6`}) {
+	if !slices.Equal(got, []string{ofHang, `known_bug: "KAFKA-17754", max_lost: 6, rank: loss`}) {
 		t.Errorf("with a loss, it adds %q", got)
 	}
-	// The result shows neither subject, but a later run may.
-	for _, subject := range []string{"known_bug: KAFKA-17754", `failure: "panic:other"`} {
-		o := optionsIn(t)
-		write(t, o.File, "known_failures: [{"+subject+", max_lost: 1, owner: bo, expires: 2030-02-01}]")
-		if got := subjects(t, resultWith(hang), o); !slices.Equal(got, []string{ofHang}) {
-			t.Errorf("beside a limit for %s, it adds %q", subject, got)
-		}
+	if got := subjects(t, resultWith(hang), optionsIn(t)); !slices.Equal(got, []string{ofHang}) {
+		t.Errorf("without a loss, it adds %q", got)
 	}
 }
 

@@ -32,8 +32,7 @@ func (r *Result) Accept(o Options, now time.Time) (added []known.Entry, err erro
 	if err != nil {
 		return nil, err
 	}
-	chosenByName := len(o.Names) > 0
-	for _, entry := range chosen.missingEntries(file, chosenByName, now) {
+	for _, entry := range chosen.missingEntries(file, now) {
 		entry.Owner, entry.Until = o.Owner, o.Until
 		if o.Why != "" {
 			entry.Why += "; " + o.Why

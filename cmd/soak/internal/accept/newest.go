@@ -2,6 +2,7 @@ package accept
 
 import (
 	"cmp"
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"slices"
@@ -21,14 +22,14 @@ type stored struct {
 	written time.Time // by its file, which a copy changes
 }
 
-// Newest returns the folder of the newest hunt, gate, run or campaign below parent; "" if there is
-// none. It goes by the time that each result records. The time of its file only breaks a tie.
+// Newest returns the folder of the newest result below parent; "" if there is none. It goes by the
+// time that each result records. The time of its file breaks a tie, or stands in for a lost name.
 func Newest(parent string) string {
 	var all []stored
 	addIfExists := func(dir, file string, made time.Time) {
 		info, err := os.Stat(filepath.Join(dir, file))
 		if err == nil {
-			all = append(all, stored{dir, made.Truncate(time.Second), info.ModTime()})
+			all = append(all, stored{dir, cmp.Or(made, info.ModTime()).Truncate(time.Second), info.ModTime()})
 		}
 	}
 	for _, hunt := range huntreport.List(parent) {
@@ -36,6 +37,14 @@ func Newest(parent string) string {
 	}
 	for _, g := range gate.List(parent) {
 		addIfExists(g.Dir, gate.ResultFile, g.Ended)
+	}
+	for _, command := range suggesting {
+		dir := filepath.Join(parent, command)
+		var kept suggestion
+		if text, err := lastObject(filepath.Join(dir, fileOf(command))); err == nil {
+			_ = json.Unmarshal(text, &kept) // Open says what is wrong with it
+		}
+		addIfExists(dir, fileOf(command), kept.Made)
 	}
 	for _, dir := range pathsIn(parent) {
 		addIfExists(dir, results.VerdictFile, timeOfRun(dir)) // only a run has this file

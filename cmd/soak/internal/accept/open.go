@@ -3,19 +3,22 @@ package accept
 import (
 	"encoding/json"
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"soak/campaign"
 	"soak/campaign/gate"
 	"soak/history/failure"
 	"soak/internal/input/localfile"
-	"soak/internal/input/runfiles"
+	"soak/internal/input/userfile"
 	"soak/internal/text/hinted"
 	"soak/protocol/probe"
 	"soak/results"
 	"soak/results/huntreport"
 	"soak/results/observe"
+	"soak/results/upgradereport"
 )
 
 // campaignFile is the journal in a campaign's folder.
@@ -30,20 +33,27 @@ func Open(parent, ref string) (*Result, error) {
 	if name := filepath.Base(path); name == huntreport.File || name == gate.ResultFile {
 		path = filepath.Dir(path)
 	}
+	for _, command := range suggesting {
+		if file := filepath.Join(path, fileOf(command)); filepath.Base(path) == command && localfile.Exists(file) {
+			return openJSON(parent, file)
+		}
+	}
 	info, err := os.Stat(path)
 	switch {
-	case err == nil && info.Mode().IsRegular():
-		return openProbe(path)
+	case err == nil && !info.IsDir():
+		return openJSON(parent, path)
 	case localfile.Exists(filepath.Join(path, huntreport.File)):
 		return openHunt(path)
 	case localfile.Exists(filepath.Join(path, gate.ResultFile)):
 		return openGate(path)
 	case localfile.Exists(filepath.Join(path, campaignFile)):
 		return openCampaign(path)
+	case localfile.Exists(filepath.Join(path, upgradereport.File)): // a renamed download
+		return openJSON(parent, filepath.Join(path, upgradereport.File))
 	}
 	folder, err := results.Open(parent, ref)
 	if err != nil {
-		return nil, &hinted.Problem{Msg: "reading the result", Err: err, Hint: "name the folder of a hunt, a gate, a campaign or a run, such as results/hunt-kafka"}
+		return nil, &hinted.Problem{Msg: "reading the result", Err: err, Hint: "name the folder of a result, such as results/hunt-kafka"}
 	}
 	r := &Result{Path: folder.Path(), Command: []string{"run"}}
 	return r, r.addRun(folder)
@@ -113,23 +123,61 @@ func openCampaign(dir string) (*Result, error) {
 			return nil, err
 		}
 	}
+	r.Lacking = nil // a campaign can hold although some of its runs lack evidence
 	return r, nil
 }
 
-// openProbe reads the output of soak probe --json.
-func openProbe(path string) (*Result, error) {
-	var report probe.Report
-	text, err := runfiles.Read(path)
+// mostJSON bounds the output of a command. That of a large cluster's inspection has some megabytes.
+const mostJSON = 256 << 20
+
+// openJSON reads what a command has printed with --json, or kept. A run prints many objects, of
+// which the last names its folder.
+func openJSON(parent, path string) (*Result, error) {
+	unreadable := func(err error) error {
+		hint := "name the folder of a result, or the output of soak run, probe, inspect or upgrade with --json"
+		return &hinted.Problem{Msg: "reading " + path, Err: err, Hint: hint}
+	}
+	last, err := lastObject(path)
+	var printed struct {
+		suggestion
+		Folder string
+	}
 	if err == nil {
-		err = json.Unmarshal(text, &report)
+		err = json.Unmarshal(last, &printed)
 	}
-	if err == nil && len(report.Results) == 0 {
-		err = errors.New("it has no results")
+	var report probe.Report
+	switch {
+	case err != nil:
+		return nil, unreadable(err)
+	case printed.Type == "verdict" && printed.Folder != "" && !isFile(printed.Folder):
+		return Open(parent, printed.Folder)
+	case printed.Type == upgrade, printed.Outcome != "" && printed.Type != "gate":
+		return printed.result(path)
+	case json.Unmarshal(last, &report) != nil || len(report.Results) == 0:
+		return nil, unreadable(errors.New("it has no results"))
 	}
-	if err != nil {
-		return nil, &hinted.Problem{Msg: "reading " + path, Err: err, Hint: "name the output of soak probe --json, or the folder of a result"}
-	}
-	r := &Result{Path: path, Command: []string{"probe"}}
+	r := &Result{Path: path, Command: []string{Probe}}
 	r.add(report.Observe(), "")
 	return r, nil
+}
+
+func isFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && !info.IsDir()
+}
+
+// lastObject returns the last JSON value of a file, which a shell may have saved as UTF-16.
+func lastObject(path string) (last json.RawMessage, err error) {
+	src, err := userfile.ReadFile(path, mostJSON)
+	if err != nil {
+		return nil, err
+	}
+	text, err := userfile.Text(src)
+	for values := json.NewDecoder(strings.NewReader(text)); err == nil; {
+		err = values.Decode(&last)
+	}
+	if errors.Is(err, io.EOF) {
+		return last, nil
+	}
+	return nil, err
 }

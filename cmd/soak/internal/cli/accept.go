@@ -12,6 +12,7 @@ import (
 	"soak/cmd/soak/internal/accept"
 	"soak/internal/text/shell"
 	"soak/results/known"
+	"soak/results/listing"
 )
 
 const defaultKnownFile = "known.yaml"
@@ -20,8 +21,8 @@ func acceptCommand(e *env) *cobra.Command {
 	var o accept.Options
 	var expires string
 	c := e.command("accept [RESULT] [FLAGS]", "accept the failures of a result, so that only other ones fail the next",
-		"Add each failure and gap of a result to known_failures in a file, for --known. RESULT is the folder of a hunt, a gate, a campaign "+
-			"or a run, or the output of soak probe --json (default: the newest folder).\n"+
+		"Add each failure and gap of a result to known_failures in a file, for --known. RESULT is the folder of any result, or the "+
+			"--json of a run, a probe, an inspection or an upgrade (default: the newest result).\n"+
 			"The file may be new, or a gate file. Its entries and comments stay as they are (docs/gate.md).",
 		0, 1, func(fs *pflag.FlagSet) (int, error) {
 			if err := e.completeAcceptance(&o, expires, fs, time.Now()); err != nil {
@@ -32,9 +33,9 @@ func acceptCommand(e *env) *cobra.Command {
 				ref = accept.Newest(e.out)
 			}
 			if ref == "" {
-				return 0, usage("there is no hunt in "+cmp.Or(e.out, ".")+", and no gate, campaign or run", "run one first, or name its folder")
+				return 0, usage("there is no hunt in "+cmp.Or(e.out, ".")+", and no other result", "run one first, or name its folder")
 			}
-			return exitHolds, e.acceptFailures(ref, o)
+			return e.acceptFailures(ref, o)
 		})
 	c.Example = "examples:\n" +
 		"  soak accept                                      all failures of the last result, into " + defaultKnownFile + "\n" +
@@ -68,17 +69,24 @@ func (e *env) completeAcceptance(o *accept.Options, expires string, fs *pflag.Fl
 	return nil
 }
 
-func (e *env) acceptFailures(ref string, o accept.Options) error {
+func (e *env) acceptFailures(ref string, o accept.Options) (int, error) {
 	result, err := accept.Open(e.out, ref)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	added, err := result.Accept(o, time.Now())
 	if err != nil {
-		return err
+		return 0, err
+	}
+	if len(result.Lacking) > 0 {
+		e.note("no entry can accept this, so %s does not pass: %s", result.Path, result.Lacking[0])
 	}
 	if len(added) == 0 {
-		return e.printText("nothing to add: no failure of %s needs a new entry in %s", result.Path, o.File)
+		code := exitHolds
+		if len(result.Lacking) > 0 {
+			code = exitInconclusive
+		}
+		return code, e.printText("nothing to add: no failure of %s needs a new entry in %s", result.Path, o.File)
 	}
 	for _, note := range result.Notes {
 		e.note("%s", note)
@@ -92,7 +100,14 @@ func (e *env) acceptFailures(ref string, o accept.Options) error {
 	if !slices.Contains(result.Command, o.File) { // a gate reads its own file
 		next = append(next, "--known", o.File)
 	}
-	return e.printText("next, with your other flags: %s", shell.Command(next...))
+	return exitHolds, e.printText("next, with your other flags: %s", shell.Command(next...))
+}
+
+// keepForAccept stores the entries that would accept an inspection or a probe, for soak accept.
+func (e *env) keepForAccept(command string, outcome listing.Verdict, entries []string) {
+	if err := accept.Keep(cmp.Or(e.out, defaultOut), command, outcome, entries, time.Now()); err != nil {
+		e.note("soak accept will not find this result: %v", err)
+	}
 }
 
 // acceptHint names the command that accepts a hunt's failures. known is the hunt's file, or "".

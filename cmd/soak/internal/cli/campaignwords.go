@@ -27,7 +27,7 @@ import (
 
 func count(n int, word string) string { return show.Plural(int64(n), word) }
 
-const holdsHead = "HOLDS"
+const holdsHead, acceptedHead = "HOLDS", "ACCEPTED"
 
 // campaignSummary is what came of any campaign.
 type campaignSummary struct {
@@ -61,6 +61,8 @@ func (s campaignSummary) head() string {
 		return "ENDED EARLY, holds so far"
 	case !s.shard.Whole(): // one shard alone must not read as a pass
 		return "NOTHING FOUND"
+	case s.seeds.HeldByAcceptance() > 0:
+		return acceptedHead
 	}
 	return holdsHead
 }
@@ -106,9 +108,15 @@ func (s campaignSummary) summary(others []failure.Finding, acceptedHarms []failu
 		}
 	}
 	o := s.seeds.Outcomes()
+	byAcceptance := s.seeds.HeldByAcceptance()
 	headline := narrate.Shares("seed", narrate.Share{Count: o.Violated, Did: "was violated"},
-		narrate.Share{Count: o.Inconclusive, Did: "was inconclusive"}, narrate.Share{Count: o.Holds, Did: "held"})
-	sum := narrate.Series(s.verdict, s.head(), headline, harms)
+		narrate.Share{Count: o.Inconclusive, Did: "was inconclusive"}, narrate.Share{Count: byAcceptance, Did: "had only accepted failures"},
+		narrate.Share{Count: o.Holds - byAcceptance, Did: "held"})
+	head := s.head()
+	if head == holdsHead && len(acceptedHarms) > 0 {
+		head = acceptedHead
+	}
+	sum := narrate.Series(s.verdict, head, headline, harms)
 	sum.AddFailures(failing)
 	sum.Add(narrate.Harm, "accepted", strings.Join(accepted, " "))
 	if !s.shard.Whole() {
@@ -117,8 +125,9 @@ func (s campaignSummary) summary(others []failure.Finding, acceptedHarms []failu
 	if s.lacking != "" {
 		sum.Add(narrate.Caveat, "gap", "This is not the whole campaign: "+s.lacking+".")
 	}
+	sum.Add(narrate.Caveat, "undecided", s.seeds.Undecided())
 	s.addReasons(&sum)
-	sum.AddCaveats("seed", int64(o.LeftOut), int64(o.Excused))
+	sum.AddCaveats("seed", int64(o.LeftOut), int64(o.Excused), s.seeds.ExcusedCases())
 	return sum
 }
 

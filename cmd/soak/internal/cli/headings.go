@@ -49,7 +49,7 @@ var helpSections = map[string][]section{
 	"soak inspect": {
 		under("a running cluster", "bootstrap command-config kubernetes context map client-protocol"),
 		under("files of settings", "config release"),
-		under("output", "known json reassignment"),
+		under("output", "known out json reassignment"),
 	},
 	"soak hunt": {
 		under("the server", "profile release set config image driver nodes upgrade-from baseline bug"),

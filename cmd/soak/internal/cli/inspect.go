@@ -41,9 +41,9 @@ func inspectCommand(e *env) *cobra.Command {
 				return 0, err
 			}
 			if config != "" {
-				forFiles := slices.DeleteFunc([]string{"config", "json", "known", "release"}, func(name string) bool { return !fs.Changed(name) })
+				forFiles := slices.DeleteFunc([]string{"config", "json", "known", "out", "release"}, func(name string) bool { return !fs.Changed(name) })
 				if fs.NFlag() > len(forFiles) {
-					return 0, usage("--config inspects files, and the other flags are for a running cluster", "leave out --config, or all others but --release, --json and --known")
+					return 0, usage("--config inspects files, and the other flags are for a running cluster", "leave out --config, or all others but --release, --json, --known and --out")
 				}
 				if _, err := kafkafacts.Find(release); err != nil && fs.Changed("release") {
 					return 0, exitcode.Wrap(exitUsage, "--release", err, hinted.Hint(err))
@@ -70,6 +70,7 @@ func inspectCommand(e *env) *cobra.Command {
 	configFlag(c.Flags(), &config, "inspect the cluster that these files of settings describe; may be repeated")
 	c.Flags().StringVar(&release, "release", "", "with --config: also find the settings that this release of Kafka has removed, or refuses")
 	c.Flags().StringVar(&knownFile, "known", "", "accept the findings and gaps that this file lists in known_failures")
+	c.Flags().StringVar(&e.out, "out", defaultOut, "folder in which to keep the findings for soak accept")
 	protocolFlag(c.Flags(), &b.release)
 	e.jsonFlag(c, "print one JSON object; its lists of names are not shortened")
 	c.Flags().StringVar(&moves, "reassignment", "", "write a plan for kafka-reassign-partitions.sh that gives each partition three replicas")
@@ -105,6 +106,7 @@ func (e *env) inspect(b *bootstrapFlags, moves string, file *known.File) (int, e
 		f.Commands = b.commands(f.Commands, moves, cluster.Brokers()[0].Advertised)
 	}
 	in := judgeInspection(file, unsafe, report.Unjudged)
+	e.keepInspection(in)
 	if e.json {
 		return in.Outcome.ExitCode(), e.printJSON(struct {
 			*inspect.Report

@@ -21,6 +21,7 @@ func (e *env) inspectFiles(config, release string, file *known.File) (int, error
 		return 0, err
 	}
 	in := judgeInspection(file, r.Unsafe, inspect.GapsOfFiles(r.Rules))
+	e.keepInspection(in)
 	if e.json {
 		return in.Outcome.ExitCode(), e.printJSON(struct {
 			*launch.FileReport

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"soak/checkers"
+	"soak/cmd/soak/internal/accept"
 	"soak/cmd/soak/internal/show"
 	"soak/history"
 	"soak/history/failure"
@@ -59,6 +60,9 @@ func judgeInspection(file *known.File, unsafe []history.UnsafeSetting, gaps []hi
 	in.Outcome = listing.Decide(standings, open)
 	return in
 }
+
+// keepInspection makes an inspection the newest result, for soak accept.
+func (e *env) keepInspection(in inspection) { e.keepForAccept(accept.Inspect, in.Outcome, in.ToAccept) }
 
 // recordEntry adds acceptedBy, the entry that accepts a setting or a gap, to Accepted. If there is
 // none (""), it adds the suggested entry to ToAccept instead. Neither list gets duplicates.

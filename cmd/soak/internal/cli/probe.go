@@ -182,6 +182,7 @@ func (e *env) probe(f *probeFlags) (int, error) {
 		fmt.Fprintf(e.stderr, "VIOLATED  a setting is unsafe. Fix it, or accept it with --known: %s\n", e.style().Text(entry))
 		code = exitViolated
 	}
+	e.keepProbe(report, settings)
 	return code, err
 }
 

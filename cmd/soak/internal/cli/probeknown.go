@@ -5,8 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"soak/cmd/soak/internal/accept"
 	"soak/protocol/probe"
 	"soak/results/known"
+	"soak/results/listing"
 )
 
 // knownOfProbe reads the file of --known, and checks the names in the probe's entries.
@@ -72,10 +74,26 @@ func behindKnown(x probe.Result, all []probe.Result) bool {
 
 // knownEntries would accept the wrong results that are not known yet.
 func knownEntries(r *probe.Report) (lines string) {
-	for _, x := range r.WorstFirst() {
-		if x.Known == "" {
-			lines += "  - " + known.EntryFor(new(r.FindingOf(x)), "", time.Now()).String() + "\n"
-		}
+	for _, entry := range missingEntries(r) {
+		lines += "  - " + entry + "\n"
 	}
 	return lines
+}
+
+func missingEntries(r *probe.Report) (entries []string) {
+	for _, x := range r.WorstFirst() {
+		if x.Known == "" {
+			entries = append(entries, known.EntryFor(new(r.FindingOf(x)), "", time.Now()).String())
+		}
+	}
+	return entries
+}
+
+// keepProbe makes a probe the newest result, for soak accept.
+func (e *env) keepProbe(r *probe.Report, settings inspection) {
+	entries, outcome := append(missingEntries(r), settings.ToAccept...), listing.Holds
+	if len(entries) > 0 {
+		outcome = listing.Violated
+	}
+	e.keepForAccept(accept.Probe, outcome, entries)
 }

@@ -35,6 +35,9 @@ func (t *task) accept(f *results.Folder, run *history.Run, r *checkers.Report) (
 	left := *r
 	left.Outcome = single.Outcome
 	code := exitOf(run, &left)
+	if code != exitViolated && t.stop != nil {
+		t.stop.counting(nil) // what was found is accepted, so a signal gives its own exit code
+	}
 	if len(single.Used) == 0 {
 		return single, code
 	}

@@ -77,6 +77,11 @@ func (t *task) night(rounds scenario.Night) (outcome, error) {
 		if err != nil {
 			code, cut = t.unwritten(n, err), "its verdict could not be written"
 		}
+		// A full disk can keep the round's verdict from the night's journal.
+		isRoundViolated := j != nil && j.Report.Outcome == checkers.Violated
+		if isRoundViolated && (soFar == nil || soFar.Report.Outcome != checkers.Violated) {
+			code = exitViolated
+		}
 		if soFar != nil && soFar.Report.Outcome == checkers.Violated {
 			if !t.nightViolated && (j == nil || j.Report.Outcome != checkers.Violated) { // slow harm, which no round shows
 				fmt.Fprintf(t.stderr, "after round %d: %s\n", number, show.Headline(show.StyleOf(t.stderr, t.getenv), soFar.Report))
@@ -94,7 +99,7 @@ func (t *task) night(rounds scenario.Night) (outcome, error) {
 		return outcome{}, err
 	}
 	if err != nil {
-		code = t.unwritten(n, err)
+		code = stronger(code, t.unwritten(n, err))
 	}
 	known, judged := t.accept(n.Folder, n.Desc, j.Report)
 	code = t.stop.or(stronger(code, judged))

@@ -48,7 +48,7 @@ func TestHoldsSaysWhatWasLostAndFitsAScreen(t *testing.T) {
 	r.Unsafe = []history.UnsafeSetting{{Setting: "min.insync.replicas=1", Harm: long}}
 	lines := summaryOf(exampleRun(), r)
 	text = strings.Join(strings.Fields(strings.Join(lines, " ")), " ")
-	for _, want := range []string{"only 2 of the scenario's 10 faults; 19 lost records excused", "throttled", "min.insync.replicas=1", "19 suspicious cases", "its profile lacks", "outage of a partition was 4.7 s", "report.html"} {
+	for _, want := range []string{"only 2 of the scenario's 10 faults; 19 lost records excused", "throttled", "min.insync.replicas=1", "19 gaps in logs", "its profile lacks", "outage of a partition was 4.7 s", "report.html"} {
 		if !strings.Contains(text, want) || strings.Contains(text, "none was lost") || strings.Contains(text, "...") || rowsOnScreen(lines) > 22 {
 			t.Errorf("want %q in 22 rows:\n%s", want, strings.Join(lines, "\n"))
 		}
@@ -118,7 +118,7 @@ func TestEvenOneLineHasWeakLossesAndExcuses(t *testing.T) {
 	acked.Measures = []checkers.Measure{{Name: checkers.MeasureWeak, Seen: 450}, {Name: checkers.MeasureWeakLost, Seen: 20}}
 	sum := narrate.Narrator{Run: exampleRun()}.Summary(&checkers.Report{Outcome: checkers.Holds, Verdicts: []checkers.Verdict{acked}}, 0)
 	line := sum.OneLine()
-	if !strings.Contains(line, "lost 20 of 450") || !strings.Contains(line, "3 suspicious cases") || strings.Contains(sum.Text(), "nothing to fix") {
+	if !strings.Contains(line, "lost 20 of 450") || !strings.Contains(line, "which a correct cluster can show too") || strings.Contains(sum.Text(), "nothing to fix") {
 		t.Errorf("%s\n%s", line, sum.Text())
 	}
 }
