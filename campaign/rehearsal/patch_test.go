@@ -143,6 +143,11 @@ func TestAPatchNeverAddsAFinding(outer *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		for _, key := range []string{"unclean.leader.election.enable", "controlled.shutdown.enable", "log.segment.bytes"} {
+			if slices.Contains(before.Report.ByHand(), key) {
+				t.Fatalf("no patch corrects %s", key)
+			}
+		}
 		if before.Report.Patch == "" {
 			return
 		}
@@ -179,7 +184,8 @@ func TestWhatAPatchCorrectsAndWhatItLeaves(t *testing.T) {
 		{[]string{nodeText(1, "min.insync.replicas=1"), nodeText(2, safe), nodeText(3)}, ""},
 		{[]string{nodeText(1, "min.insync.replica=3", "logs.dirs=/mnt/new")}, "logs.dirs"},
 		{[]string{nodeText(1, "default.replication.factor=1")}, ""},
-		{[]string{nodeText(1, safe, "num.io.thread=4", "unclean.leader.election.enabled=true")}, "unclean.leader.election.enabled"},
+		{[]string{nodeText(1, "message.max.byte=100", "num.io.thread=1")}, "message.max.byte num.io.thread"},
+		{[]string{nodeText(1, safe, "num.io.thread=16", "unclean.leader.election.enabled=true")}, "unclean.leader.election.enabled"},
 		{[]string{nodeText(1, safe, "delegation.token.master.key=x", "metrics.jmx.blacklist=kafka.log:.*")}, "delegation.token.master.key"},
 		{[]string{strings.ReplaceAll(nodeText(1, safe, "unclean.leader.election.enable=true"), "\n", "\r")}, ""},
 		{[]string{nodeText(1), nodeText(2), nodeText(3), "controlled.shutdown.enable=false\n"}, ""},

@@ -216,9 +216,26 @@ func (c *Cluster) unknown(key string, release *kafkafacts.Release) Finding {
 	if !c.has(meant) {
 		f.Action, f.Fix = Fix, "write "+meant+" if you mean its value, or remove it"
 		f.Harm = fmt.Sprintf("is no setting of a broker, so %s has its default, %s", meant, cmp.Or(setting.Default, "none"))
-		c.moveValue(&f, meant)
+		if mayTakeEffect(meant, c.value(key), setting) {
+			c.moveValue(&f, meant)
+		} else {
+			f.Remove = ""
+		}
 	}
 	return f
+}
+
+var (
+	ofReplicas = regexp.MustCompile(`(replication\.factor|min\.isr|min\.insync\.replicas)$`)
+	ofCapacity = regexp.MustCompile(`^num\..*(threads|fetchers)|^socket\..*buffer\.bytes$`)
+)
+
+// mayTakeEffect reports whether a patch may put a value in force that the broker has ignored so
+// far. It must be the default, more capacity than that, or a count of replicas, which rules judge.
+func mayTakeEffect(key, value string, setting kafkafacts.Setting) bool {
+	atLeastDefault := kafkafacts.Setting{Lowest: setting.Default}
+	isMore := ofCapacity.MatchString(key) && atLeastDefault.Nearest(value) == ""
+	return strings.EqualFold(value, setting.Default) || isMore || ofReplicas.MatchString(key)
 }
 
 // brokerNames has the settings of topics whose default a broker does not have as "log." and their

@@ -2,6 +2,7 @@ package configfile
 
 import (
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"maps"
 	"regexp"
@@ -36,7 +37,8 @@ func (r Reader) screen(n *Node, texts map[string][]byte) {
 			continue
 		}
 		n.Digests[key] = sha256.Sum256([]byte(written))
-		if unset, is := n.Unresolved[key].(Unset); is && !harmless.IsKnown(key) && !usualVariable.MatchString(string(unset)) {
+		unset, isUnset := errors.AsType[Unset](n.Unresolved[key])
+		if isUnset && !harmless.IsKnown(key) && !usualVariable.MatchString(string(unset)) {
 			n.Unresolved[key] = Unset("a variable in its value is not set")
 		}
 		switch {
