@@ -34,7 +34,7 @@ linters:
       - std-error-handling # Close, Flush, os.Remove and printing
 
 issues:
-  new-from-rev: e301aafb # 0.9.0. Older lines stay as they are.
+  new-from-rev: e60aad27 # 0.10.0. Older lines stay as they are.
   max-issues-per-linter: 0
   max-same-issues: 0
 

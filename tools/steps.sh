@@ -137,7 +137,7 @@ step_race() {
 
 # The last release's scripts and examples come from git. One gate has a budget of ten minutes, and needs ten seconds.
 step_promise() {
-  tools/need-commit.sh e301aafb && CGO_ENABLED=0 go build -o "$work/promise/" ./cmd/soak &&
+  tools/need-commit.sh e60aad27 && CGO_ENABLED=0 go build -o "$work/promise/" ./cmd/soak &&
     tests . -timeout 60m ./e2e/promise -run OfTheRelease -soak "$work/promise/soak"
 }
 

@@ -18,8 +18,8 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 )
 
-// release is the commit of 0.9.0.
-const release = "e301aafb"
+// release is the commit of 0.10.0.
+const release = "e60aad27"
 
 // releasedScripts are the release's testscripts, and those that are made from its manual.
 func releasedScripts(t *testing.T, listed *differences) (scripts []*script) {
@@ -30,7 +30,7 @@ func releasedScripts(t *testing.T, listed *differences) (scripts []*script) {
 			all[strings.TrimPrefix(script, "script/")] = txtar.Parse(text)
 		}
 	}
-	for _, page := range []string{"docs/results.md", "docs/campaigns.md", "docs/gate.md"} {
+	for _, page := range []string{"docs/results.md", "docs/gate.md"} {
 		all[page] = examples(files[page])
 	}
 	for _, name := range slices.Sorted(maps.Keys(all)) {

@@ -31,14 +31,14 @@ import (
 
 // The folders of the releases.
 const (
-	first  = "testdata/0.1.0" // 54da534
-	second = "testdata/0.2.0" // acf2643
-	third  = "testdata/0.3.0" // de97e712
-	fourth = "testdata/0.4.0" // 2cf6c3bc
-	fifth  = "testdata/0.5.0" // 31c87e2d
-	sixth  = "testdata/0.6.0" // 52d969de
-	ninth  = "testdata/0.9.0" // e301aafb
-	tenth  = "testdata/0.10.0"
+	first  = "testdata/0.1.0"  // 54da534
+	second = "testdata/0.2.0"  // acf2643
+	third  = "testdata/0.3.0"  // de97e712
+	fourth = "testdata/0.4.0"  // 2cf6c3bc
+	fifth  = "testdata/0.5.0"  // 31c87e2d
+	sixth  = "testdata/0.6.0"  // 52d969de
+	ninth  = "testdata/0.9.0"  // e301aafb
+	tenth  = "testdata/0.10.0" // e60aad27
 )
 
 // stored is a run as the release left it.

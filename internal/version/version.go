@@ -8,7 +8,7 @@ import (
 )
 
 // Version of Soak, as released: MAJOR.MINOR.PATCH.
-const Version = "0.10.0"
+const Version = "0.11.0"
 
 // Unknown stands where the build does not say.
 const Unknown = "unknown"
